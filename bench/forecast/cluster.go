@@ -1,154 +1,144 @@
 package forecast
 
 import (
-	"context"
-	"fmt"
-	"hash/fnv"
+	"cmp"
 	"math"
 
 	"github.com/assaydb/assay/bench/scale"
-	"github.com/assaydb/assay/planner/fragment"
-	"github.com/assaydb/assay/planner/operator"
-	"github.com/assaydb/assay/planner/scatter"
-	"github.com/assaydb/assay/raft/catalog"
-	"github.com/assaydb/assay/raft/placement"
-	"github.com/assaydb/assay/storage/errs"
-	"github.com/assaydb/assay/storage/schema"
 )
 
-// cluster is a simulated cluster. It is not safe for concurrent use.
+// cluster turns the size of a scan into a time. A node's processors, disk and link work at once, because a scan reads
+// ahead while it computes, so the slowest of them sets the pace. Partial results are merged after the scan.
 type cluster struct {
 	deployment scale.Deployment
 	hardware   Hardware
 	store      ObjectStore
 	measured   *Measurement
-	catalog    *catalog.Machine
-	seed       uint64
-	all        segmentList // the segments of the large table
-	placed     placementCache
 }
 
-// placementCache remembers each segment's holders. Computing them is half the cost of assigning a segment.
-type placementCache map[schema.ID][maxCachedReplicas]int16
+// These follow the scheduler.
+const (
+	taskRows     = 1 << 28 // scanned by one task that aggregates
+	workerRows   = 1 << 19 // that justify one more core
+	receiverRows = 1 << 17 // partial results that justify one more merging node
+)
 
-const maxCachedReplicas = 3
+const (
+	openedBytes = 200 << 10 // read on opening a segment: footer, index and statistics
+	maxPatients = 500e6     // caps the groups of per-patient aggregates
+)
 
-// clusterView is the scheduler's view of the members. The first is the coordinator.
-type clusterView struct {
-	rule    *placement.Rule
-	nodes   []scatter.Transport
-	choices int // replicas to choose from; 0 if diskless
+// demand is the seconds that a query keeps each resource of the busiest node fully occupied.
+type demand struct{ processors, disks, network float64 }
 
-	placed placementCache // nil disables caching
-}
+func (d demand) seconds() float64 { return max(d.processors, d.disks, d.network) }
 
-func (c *clusterView) View() scatter.View         { return c }
-func (c *clusterView) Nodes() []scatter.Transport { return c.nodes }
+// forecast returns the time and price of one query.
+func (c cluster) forecast(s scanSize, cond Conditions) Outcome {
+	e, h, m := c.deployment, c.hardware, c.measured
+	x := Outcome{Query: s.query, TB: e.TB, Nodes: e.Nodes, Conditions: cond, Busy: map[string]float64{}}
+	capacity := float64(h.DiskCapacity) * float64(e.Nodes)
+	if x.TooSmall = !cond.Diskless && capacity > 0 && e.TB*1e12*float64(e.Replicas) > capacity; x.TooSmall {
+		return x
+	}
+	x.Segments, x.Bytes, x.Athena = int64(s.segments), s.columnBytes, AthenaPrice(s.columnBytes)
 
-func (c *clusterView) Holders(seg *schema.Segment, to []int) []int {
-	if c.choices == 0 {
-		return to
+	service, _ := m.service(s.query)
+	planning := m.AnswerMS + m.PlanMS*float64(max(e.Hospitals*e.Months-measuredHospitals*measuredMonths, 0))/1e3
+	if planning += service.OverheadMS; s.listed {
+		planning += service.SegmentMS * max(s.segments-float64(service.Segments), 0)
 	}
 
-	before := len(to)
-	if at, ok := c.placed[seg.ID]; ok {
-		for _, n := range at[:c.rule.Replicas()] {
-			to = append(to, int(n))
-		}
-	} else {
-		to = c.rule.Ordinals(seg.ID, to)
-		if c.placed != nil {
-			for i, n := range to[before:] {
-				at[i] = int16(n)
-			}
-			c.placed[seg.ID] = at
-		}
-	}
-	return to[:min(len(to), before+c.choices)]
-}
-
-// stubTransport names a simulated node.
-type stubTransport string
-
-func (d stubTransport) Node() string { return string(d) }
-
-func (d stubTransport) Run(context.Context, *fragment.Fragment) (operator.Stream, error) {
-	return nil, errs.New(errs.Unavailable, "no-node", "node %s is simulated", string(d))
-}
-
-// scheduler returns the real scheduler over the simulated nodes.
-func (c *cluster) scheduler(cond Conditions) *scatter.Scatter {
-	members := c.deployment.Members()
-	replicas := c.deployment.Replicas
-	if cond.Replicas > 0 {
-		replicas = cond.Replicas
-	}
-
-	over := &clusterView{rule: placement.New(members, replicas), choices: replicas}
-	if replicas == c.deployment.Replicas && replicas <= maxCachedReplicas {
-		over.placed = c.placed
-	}
-
+	var scan, merge demand
+	var dealing float64
 	switch {
-	case cond.Diskless:
-		over.choices = 0
-	case cond.OneChoice:
-		over.choices = 1
+	case s.rows == 0:
+	case e.Nodes == 1 || h.Shared:
+		scan = c.readDemand(s, service, cond, 1, &x)
+		scan.processors = c.wholeQuerySeconds(s, service, cond)
+	default:
+		scan, merge = c.distribute(s, service, cond, &x)
+		dealing = m.AssignNS * s.segments / 1e9
 	}
 
-	local := scatter.NewLocal(members[0].ID, operator.Env{Parallelism: int(c.hardware.Cores)}, nil)
-	over.nodes = []scatter.Transport{local}
-	for _, m := range members[1:] {
-		over.nodes = append(over.nodes, stubTransport(m.ID))
-	}
-	return scatter.New(scatter.Config{Local: local, Cluster: over})
-}
-
-// host holds one node's resources.
-type host struct {
-	cpu, disk, in *pool
-	slow          float64
-	lost          bool
-}
-
-// newHosts creates the resources for one run.
-func (c *cluster) newHosts(clock *clock, cond Conditions) []*host {
-	h := c.hardware
-	one := &pool{clock: clock, capacity: h.Cores}
-	nodes := make([]*host, c.deployment.Nodes)
-	for i := range nodes {
-		n := &host{
-			cpu:  &pool{clock: clock, capacity: h.Cores},
-			disk: &pool{clock: clock, capacity: h.Disk},
-			in:   &pool{clock: clock, capacity: h.Net},
-			slow: 1,
+	copies := float64(max(cond.Concurrent, 1))
+	x.Seconds = planning/1000 + max(copies*scan.seconds(), dealing) + copies*merge.seconds()
+	x.Price += x.Seconds / 3600 * h.HourPrice * float64(e.Nodes)
+	x.Limit = "waiting"
+	for _, busy := range []struct {
+		kind    string
+		seconds float64
+	}{
+		{"processors", copies * (scan.processors + merge.processors)},
+		{"disks", copies * scan.disks},
+		{"network", copies * (scan.network + merge.network)},
+		{"coordinator", planning / 1000},
+		{"dealing", dealing},
+	} {
+		if x.Busy[busy.kind] = busy.seconds / x.Seconds; x.Busy[busy.kind] > max(x.Busy[x.Limit], 0.25) {
+			x.Limit = busy.kind
 		}
-		if h.Shared {
-			n.cpu = one
-		}
-		if c.uniform("slow", i) < cond.Slow && i > 0 {
-			n.slow = max(cond.SlowBy, 1)
-		}
-		nodes[i] = n
 	}
-
-	for i := range min(cond.Lost, len(nodes)-1) {
-		nodes[len(nodes)-1-i].lost = true
-	}
-	return nodes
+	return x
 }
 
-// uniform returns a number in [0, 1) determined by the seed and the arguments.
-func (c *cluster) uniform(what ...any) float64 {
-	h := fnv.New64a()
-	fmt.Fprint(h, c.seed, what)
-	x := h.Sum64()
-	x = (x ^ x>>33) * 0xff51afd7ed558ccd
-	return float64((x^x>>33)>>11) / (1 << 53)
+// wholeQuerySeconds returns the processors' time if the coordinator runs the query alone. It assumes that the measured
+// parallelism scales with the core count.
+func (c cluster) wholeQuerySeconds(s scanSize, service Service, cond Conditions) float64 {
+	output := service.Groups.estimate(s.rows, maxPatients)
+	work := service.Whole.seconds(s.rows, output)
+	if !cond.Warm {
+		work *= service.Cold.seconds(s.rows, output) / max(service.Warm.seconds(s.rows, output), 1e-9)
+	}
+	return work / max(max(service.Cores, 1)*c.hardware.Cores/float64(max(c.measured.Machine.Cores, 1)), 1)
 }
 
-// logNormal returns a deterministic log-normal factor with median 1.
-func (c *cluster) logNormal(deviation float64, what ...any) float64 {
-	p := min(max(c.uniform(what...), 1e-9), 1-1e-9)
-	return math.Exp(deviation * math.Sqrt2 * math.Erfinv(2*p-1))
+// distribute returns the demands of the scan and of merging its output, when segments are spread evenly.
+func (c cluster) distribute(s scanSize, service Service, cond Conditions, x *Outcome) (scan, merge demand) {
+	e, h, m := c.deployment, c.hardware, c.measured
+	nodes := min(float64(e.Nodes), s.segments)
+	segments := math.Ceil(s.segments / nodes)
+	rows := s.rows * segments / s.segments
+	tasks := math.Ceil(rows / taskRows)
+	x.Tasks = int(tasks * nodes)
+
+	// A task's segments are neighbours in the catalog, so it meets the patients of only some hospitals.
+	hospitals := max(1, segments/tasks*nodes/float64(e.Months)/100)
+	output := service.Groups.estimate(rows/tasks, maxPatients/float64(e.Hospitals)*hospitals)
+	cached := c.cachedFraction(cond, memoryForPages, rows*pageBytes*s.columns)
+	work := cached*service.Warm.seconds(rows/tasks, output) + (1-cached)*service.Cold.seconds(rows/tasks, output)
+	work += m.RequestMS/1000 + output*service.SendNS/1e9
+
+	scan = c.readDemand(s, service, cond, segments/s.segments, x)
+	scan.processors = tasks * work / min(h.Cores, math.Ceil(rows/workerRows))
+
+	received := output * tasks * nodes
+	received /= min(float64(e.Nodes), math.Ceil(max(received, 1)/receiverRows))
+	merge.processors = received * cmp.Or(service.MergeNS, m.MergeNS) / 1e9 / min(h.Cores, 1+received/workerRows)
+	merge.network = received*service.GroupLen/h.Net + 2*h.RoundTripMS/1000
+	return scan, merge
+}
+
+// readDemand returns the time that a node needs to get its share of the bytes. A diskless one fetches whole segments.
+func (c cluster) readDemand(s scanSize, service Service, cond Conditions, share float64, x *Outcome) demand {
+	read := (s.columnBytes*service.Part + openedBytes*s.segments) * share
+	missing := 1 - c.cachedFraction(cond, memoryForFiles, read)
+	if !cond.Diskless {
+		return demand{disks: missing * read / c.hardware.Disk}
+	}
+
+	// Each core fetches 16 parts at once, and waits for the first byte of each. All nodes share the rate limit.
+	st := c.store
+	parts := min(16*c.hardware.Cores/(st.FirstByteMS/1000), st.PerPrefix*float64(max(st.Prefixes, 1))*share)
+	x.Fetched = missing * s.storedBytes
+	x.Price = x.Fetched / st.PartBytes / 1000 * st.GetPrice
+	return demand{network: x.Fetched * share / min(c.hardware.Net, parts*st.PartBytes)}
+}
+
+// cachedFraction returns how much of a node's bytes a repeated query finds in a part of the memory.
+func (c cluster) cachedFraction(cond Conditions, memoryPart, bytes float64) float64 {
+	if !cond.Warm {
+		return 0
+	}
+	return min(1, memoryPart*float64(c.hardware.Memory)/max(bytes, 1))
 }

@@ -46,7 +46,7 @@ type Result struct {
 	Model       *Model         `json:"model"` // deterministic
 }
 
-// Model holds the parameters and outcomes of the simulations.
+// Model holds the parameters and the forecasts.
 type Model struct {
 	Hardware Hardware    `json:"hardware"`
 	Store    ObjectStore `json:"object_store"`
@@ -54,27 +54,26 @@ type Model struct {
 	Effects  []Outcome   `json:"effects"`
 }
 
-// Outcome is the result of simulating a query on one cluster.
+// Outcome is the forecast of a query on one cluster.
 type Outcome struct {
 	Query      string     `json:"query"`
 	TB         float64    `json:"tb"`
 	Nodes      int        `json:"nodes"`
 	Conditions Conditions `json:"conditions,omitzero"`
 
-	TooSmall bool               `json:"too_small,omitempty"` // not simulated: the data exceeds the disks
+	TooSmall bool               `json:"too_small,omitempty"` // no forecast: the data exceeds the disks
 	Seconds  float64            `json:"seconds"`
 	Segments int64              `json:"segments"`
 	Bytes    float64            `json:"bytes"` // of the columns that are read
 	Tasks    int                `json:"shares"`
-	Hedged   int                `json:"hedged,omitempty"`
-	Fetched  float64            `json:"fetched_bytes,omitempty"` // from peers or the object store
+	Fetched  float64            `json:"fetched_bytes,omitempty"` // from the object store
 	Busy     map[string]float64 `json:"busy"`                    // highest utilization per kind of resource
 	Limit    string             `json:"limit"`                   // the bottleneck
 	Price    float64            `json:"price"`                   // cluster time plus object store requests
 	Athena   float64            `json:"athena_price"`
 }
 
-// Run measures service times, surveys the catalog, calibrates and simulates.
+// Run measures service times, surveys the catalog, calibrates and forecasts.
 func Run(ctx context.Context, cfg Config) (*Result, error) {
 	cfg.Deployment = cfg.Deployment.WithDefaults()
 	if err := cfg.Deployment.Check(); err != nil {
@@ -112,8 +111,8 @@ func Run(ctx context.Context, cfg Config) (*Result, error) {
 		}
 	}
 
-	if r.Model, err = simulate(ctx, &cfg, r.Measurement, machine); err != nil {
-		return nil, fmt.Errorf("simulate: %w", err)
+	if r.Model, err = newModel(ctx, &cfg, r.Measurement, machine); err != nil {
+		return nil, fmt.Errorf("forecast: %w", err)
 	}
 
 	r.Machine.LoadAfter = contest.Machine().LoadBefore

@@ -22,7 +22,7 @@ func TestMain(m *testing.M) {
 // assumed returns a measurement in which a million rows take 10 ms and yield a thousand groups.
 func assumed() *Measurement {
 	m := &Measurement{
-		Format: Format, Rows: 1, AnswerMS: 1, RequestMS: 0.2, AssignNS: 3000, PlanMS: 1, MergeNS: 100, Jitter: 0.05,
+		Format: Format, Rows: 1, AnswerMS: 1, RequestMS: 0.2, AssignNS: 3000, PlanMS: 1, MergeNS: 100,
 	}
 	m.Machine.Cores = 2
 	for _, q := range workload.LabBench() {
@@ -71,6 +71,14 @@ func TestSameSeedSameForecast(t *testing.T) {
 		t.Errorf("3 nodes take %v s, 20 take %v s", few, many)
 	}
 
+	seconds := map[string]float64{}
+	for _, x := range r.Model.Effects {
+		seconds[x.Query+" "+x.Conditions.Name] = x.Seconds
+	}
+	if pruned, all := seconds["Q08 baseline"], seconds["Q08 without pruning"]; all < 3*pruned {
+		t.Errorf("%v s with pruning, %v s without", pruned, all)
+	}
+
 	var text, shown bytes.Buffer
 	if err := errors.Join(r.Write(&text), r.Table(&shown)); err != nil {
 		t.Fatal(err)
@@ -100,64 +108,38 @@ func TestSameSeedSameForecast(t *testing.T) {
 	}
 }
 
-// TestEffects checks that each condition moves the time in the right direction.
-func TestEffects(t *testing.T) {
-	cfg := setup(t)
-	e := scale.Deployment{TB: 5, Nodes: 20, Hospitals: 50, Months: 26, Seed: 7}.WithDefaults()
-	machine, err := scale.Build(t.Context(), e)
-	if err != nil {
-		t.Fatal(err)
+// TestForecast compares with sums done by hand, for 10^12 rows at 10 ms of CPU time per million, on 10 nodes.
+func TestForecast(t *testing.T) {
+	c := cluster{
+		deployment: scale.Deployment{TB: 20, Nodes: 10, Replicas: 2, Hospitals: 4, Months: 6},
+		hardware:   StorageNode(), store: PublicStore(), measured: assumed(),
 	}
+	c.measured.Services[0].Groups.Exponent = 0
+	narrow := scanSize{query: "Q01", rows: 1e12, segments: 80_000, columns: 1, columnBytes: 1e11, storedBytes: 20e12}
+	broad := narrow
+	broad.columnBytes = 8e12
 
-	segments := listSegments(machine.Snapshot(), "labs")
-	ask := func(query int, cond Conditions) float64 {
-		t.Helper()
-		x, err := newCluster(e, &cfg, cfg.Measurement, machine, segments, cfg.Store).simulate(t.Context(),
-			workload.LabBench()[query], cond)
-		if err != nil {
-			t.Fatal(err)
-		}
-		return x.Seconds
-	}
-	plain := ask(4, Conditions{})
-	if slow := ask(4, Conditions{Slow: 0.1, SlowBy: 10}); slow <= plain || slow > 4*plain {
-		t.Errorf("%v s; %v s with slow nodes: what follows goes to the other holders", plain, slow)
-	}
-
-	if lost := ask(4, Conditions{Lost: 1}); lost < lostAfter || lost > lostAfter+10*plain {
-		t.Errorf("%v s with a dead node", lost)
-	}
-	if pruned, all := ask(7, Conditions{}), ask(7, Conditions{NoPrune: true}); all < 3*pruned {
-		t.Errorf("%v s with pruning, %v s without", pruned, all)
-	}
-	if eight := ask(4, Conditions{Concurrent: 8}); eight < 4*plain {
-		t.Errorf("%v s alone, %v s for eight at once", plain, eight)
-	}
-	if far := ask(4, Conditions{Diskless: true}); far < 2*plain {
-		t.Errorf("%v s from disks, %v s from the object store", plain, far)
-	}
-}
-
-// TestPoolShares checks max-min fairness.
-func TestPoolShares(t *testing.T) {
-	c := &clock{}
-	p := &pool{clock: c, capacity: 4}
-	ends := map[string]float64{}
-	end := func(name string) func() { return func() { ends[name] = c.now } }
-	p.add(1, 1, end("narrow")) // takes 1 of 4
-	p.add(6, 4, end("wide"))   // the other 3
-	c.after(1, func() { p.add(2, 4, end("late")) })
-	gone := p.add(100, 0.000001, nil)
-	c.after(0.5, func() { p.cancel(gone) })
-	c.run()
-	for name, want := range map[string]float64{"narrow": 1, "late": 2, "wide": 2.25} {
-		if math.Abs(ends[name]-want) > 1e-3 {
-			t.Errorf("%s ends at %v, want %v", name, ends[name], want)
+	const processors = 1e11 / 1e6 * 0.010 / 24
+	for _, want := range []struct {
+		scan    scanSize
+		cond    Conditions
+		seconds float64
+		limit   string
+	}{
+		{narrow, Conditions{}, processors, "processors"},
+		{narrow, Conditions{Concurrent: 8}, 8 * processors, "processors"},
+		{broad, Conditions{}, 8e11 / 4e9, "disks"},
+		{broad, Conditions{Warm: true}, (8e11 - 0.4*(192<<30)) / 4e9, "disks"},
+		{narrow, Conditions{Diskless: true}, 2e12 / (25e9 / 8), "network"},
+		{scanSize{query: "Q01"}, Conditions{}, 0.001, "coordinator"},
+	} {
+		if x := c.forecast(want.scan, want.cond); math.Abs(x.Seconds/want.seconds-1) > 0.01 || x.Limit != want.limit {
+			t.Errorf("%+v: %v s, limited by %s; want %v s, %s", want.cond, x.Seconds, x.Limit, want.seconds, want.limit)
 		}
 	}
 
-	if math.Abs(p.busy-9) > 1e-3 {
-		t.Errorf("%v units were worked off", p.busy)
+	if c.deployment.TB = 76; !c.forecast(narrow, Conditions{}).TooSmall {
+		t.Error("two replicas of 76 TB fit on disks of 150 TB")
 	}
 }
 

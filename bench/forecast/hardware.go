@@ -30,7 +30,6 @@ func StorageNode() Hardware {
 // ObjectStore describes an S3-compatible store.
 type ObjectStore struct {
 	FirstByteMS float64 `json:"first_byte_ms"` // median of the time to the first byte
-	Spread      float64 `json:"spread"`        // standard deviation of its logarithm
 	PerPrefix   float64 `json:"requests_per_prefix_and_second"`
 	Prefixes    int     `json:"prefixes"` // one per hospital
 	PartBytes   float64 `json:"part_bytes"`
@@ -39,7 +38,7 @@ type ObjectStore struct {
 
 // PublicStore returns the published figures for S3.
 func PublicStore() ObjectStore {
-	return ObjectStore{FirstByteMS: 100, Spread: 0.5, PerPrefix: 5500, PartBytes: 8 << 20, GetPrice: 0.0004}
+	return ObjectStore{FirstByteMS: 100, PerPrefix: 5500, PartBytes: 8 << 20, GetPrice: 0.0004}
 }
 
 // Athena charges per TB scanned, rounded up to whole MB, with a 10 MB minimum.
@@ -57,21 +56,12 @@ func AthenaPrice(bytes float64) float64 {
 
 // Conditions are a scenario's deviations from the default cluster.
 type Conditions struct {
-	Name       string  `json:"name"`
-	Replicas   int     `json:"replicas"` // 0 keeps the default
-	NoHedge    bool    `json:"no_hedge,omitempty"`
-	NoPrune    bool    `json:"no_prune,omitempty"`
-	OneChoice  bool    `json:"one_choice,omitempty"` // use the first replica, not the least loaded
-	Slow       float64 `json:"slow,omitempty"`       // fraction of nodes that are SlowBy times slower
-	SlowBy     float64 `json:"slow_by,omitempty"`
-	Lost       int     `json:"lost,omitempty"`     // nodes that stop responding when the query starts
-	Warm       bool    `json:"again,omitempty"`    // repeated query with warm caches
-	Diskless   bool    `json:"diskless,omitempty"` // every segment comes from the object store
-	Concurrent int     `json:"together,omitempty"` // concurrent copies of the query
+	Name       string `json:"name"`
+	NoPrune    bool   `json:"no_prune,omitempty"`
+	Warm       bool   `json:"again,omitempty"`    // repeated query with warm caches
+	Diskless   bool   `json:"diskless,omitempty"` // every segment comes from the object store
+	Concurrent int    `json:"together,omitempty"` // concurrent copies of the query
 }
-
-// lostAfter is the number of seconds after which a silent node counts as dead.
-const lostAfter = 6.0
 
 // Fractions of a node's memory that cache files and decoded pages.
 const (

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"math"
 	"path/filepath"
 	"time"
 
@@ -73,9 +72,6 @@ func Measure(ctx context.Context, cfg MeasureConfig) (m *Measurement, err error)
 	m.MergeNS = report.Median(merges)
 	if m.RequestMS, err = r.measureRequest(ctx, cfg); err != nil {
 		return nil, fmt.Errorf("measure a request between nodes: %w", err)
-	}
-	if m.Jitter, err = r.measureJitter(ctx); err != nil {
-		return nil, fmt.Errorf("measure jitter: %w", err)
 	}
 	if m.Columns, err = r.columns(ctx, cfg); err != nil {
 		return nil, fmt.Errorf("measure columns: %w", err)
@@ -234,30 +230,6 @@ func (r *rig) measureRequest(ctx context.Context, cfg MeasureConfig) (ms float64
 		}
 	}
 	return max(costs[1].CPUMS-costs[0].CPUMS, 0), nil
-}
-
-// measureJitter repeats one stage and returns the standard deviation of its log CPU time.
-func (r *rig) measureJitter(ctx context.Context) (float64, error) {
-	plan, err := r.plan.Plan(ctx, workload.LabBench()[14].SQL)
-	if err != nil {
-		return 0, err
-	}
-
-	k, _ := scanOf(plan)
-	var logs []float64
-	for range 30 {
-		cost, err := scale.Timed(func() error { _, err := runStage(ctx, r.warm, plan, k, nil); return err })
-		if err != nil {
-			return 0, err
-		}
-		logs = append(logs, math.Log(max(cost.CPUMS, 0.01)))
-	}
-
-	middle, sum := report.Median(logs), 0.0
-	for _, l := range logs[3:] {
-		sum += (l - middle) * (l - middle)
-	}
-	return min(math.Sqrt(sum/float64(len(logs)-3)), 0.5), nil
 }
 
 // columns reads single columns of one segment in each codec.

@@ -136,9 +136,8 @@ func (r *Result) serviceSection() section {
 	m := r.Measurement
 	return section{name: "service", rows: rows, notes: []string{fmt.Sprintf(
 		"CPU milliseconds of one core for a million rows, measured on %d rows in %d segments. Overheads: a request "+
-			"between nodes %s µs, a segment found and assigned %s ns, a query that reads nothing %s ms; equal work "+
-			"varies by %.0f %%.",
-		m.Rows, m.Segments, number(m.RequestMS*1000), number(m.AssignNS), number(m.AnswerMS), 100*m.Jitter,
+			"between nodes %s µs, a segment found and assigned %s ns, a query that reads nothing %s ms.",
+		m.Rows, m.Segments, number(m.RequestMS*1000), number(m.AssignNS), number(m.AnswerMS),
 	)}}
 }
 

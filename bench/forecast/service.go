@@ -25,7 +25,6 @@ type Measurement struct {
 	AssignNS  float64 `json:"deal_ns"`    // CPU to find and assign a segment
 	PlanMS    float64 `json:"plan_ms"`    // CPU to plan 1,000 partitions
 	MergeNS   float64 `json:"merge_ns"`   // fallback for Service.MergeNS
-	Jitter    float64 `json:"scattering"` // standard deviation of the log time of equal work
 }
 
 // ColumnRate is how fast one column is read, from pages in the system's cache to vectors.

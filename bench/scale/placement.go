@@ -155,24 +155,19 @@ func (s *Survey) route(ctx context.Context, m *catalog.Machine, r *repair.Repair
 func assignSegments(
 	ctx context.Context, scheduler *scatter.Scatter, plan *fragment.Plan, nodes int,
 ) (x Routed, err error) {
-	sim, err := scheduler.Simulate(plan)
+	tasks, err := scheduler.Assign(ctx, plan)
 	if err != nil {
 		return x, err
 	}
 
 	bytes := make([]int64, nodes)
 	w := startStopwatch()
-	for k := range plan.Stages {
-		if !sim.Distributed(k) || len(sim.Reads(k)) > 0 {
-			continue
+	for task := range tasks {
+		if x.Tasks++; x.Tasks == 1 {
+			x.First = w.elapsed()
 		}
-		for task := range sim.Stage(k).Tasks(ctx) {
-			if x.Tasks++; x.Tasks == 1 {
-				x.First = w.elapsed()
-			}
-			x.Segments += int64(task.Segments)
-			bytes[task.Node] += task.Bytes
-		}
+		x.Segments += int64(task.Segments)
+		bytes[task.Node] += task.Bytes
 	}
 
 	x.All = w.elapsed()

@@ -12,8 +12,8 @@ import (
 )
 
 const (
-	// MaxInlineRows is the largest task output that is sent to the coordinator instead of being buffered.
-	MaxInlineRows = batch.MaxRows
+	// maxInlineRows is the largest task output that is sent to the coordinator instead of being buffered.
+	maxInlineRows = batch.MaxRows
 	// frameRows is the target number of rows per frame.
 	frameRows = batch.MaxRows / 2
 	// holdbackBytes bounds a query's memory for the rows of incomplete tasks. The excess spills.
@@ -94,7 +94,7 @@ func (buf *exchangeBuffer) fill(ctx context.Context, in operator.Stream) error {
 // tryRetain reports whether b can be stored without encoding, and reserves memory for it if required.
 func (buf *exchangeBuffer) tryRetain(b *batch.Batch) bool {
 	if !buf.transient {
-		return buf.rows <= MaxInlineRows
+		return buf.rows <= maxInlineRows
 	}
 	n := b.MemBytes()
 	if !buf.grant.Reserve(n) {

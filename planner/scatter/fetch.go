@@ -27,8 +27,8 @@ type fetchStream struct {
 // more than refetching.
 const maxFetchAttempts = 4
 
-// MaxBuffersPerFetch is the maximum number of buffers in one request.
-const MaxBuffersPerFetch = 64
+// maxBuffersPerFetch is the maximum number of buffers in one request.
+const maxBuffersPerFetch = 64
 
 func (s *fetchStream) Fields() []batch.Field { return s.fields }
 
@@ -79,7 +79,7 @@ func (s *fetchStream) nextRequest() []fragment.BufferRef {
 	if n < 0 {
 		n = len(s.from)
 	}
-	return s.from[:min(n, MaxBuffersPerFetch)]
+	return s.from[:min(n, maxBuffersPerFetch)]
 }
 
 func (s *fetchStream) readCurrent(ctx context.Context) (b *batch.Batch, err error) {

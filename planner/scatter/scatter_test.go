@@ -336,12 +336,12 @@ func TestShuffleTasksGrow(t *testing.T) {
 				Output: fragment.Distribution{Kind: to},
 			},
 		}}
-		r, err := over.Simulate(plan)
+		tasks, err := over.Assign(t.Context(), plan)
 		if err != nil {
 			t.Fatal(err)
 		}
 
-		for x := range r.Stage(1).Tasks(t.Context()) {
+		for x := range tasks {
 			shares, segments = shares+1, segments+x.Segments
 		}
 		return shares, segments
@@ -366,14 +366,7 @@ func TestOnlyExpensiveQueriesAreDistributed(t *testing.T) {
 
 	s := scatter.New(scatter.Config{Local: m.Local(), Cluster: m})
 	plan := *src.plans(t)["keys"]
-	near := func() bool {
-		t.Helper()
-		r, err := s.Simulate(&plan)
-		if err != nil {
-			t.Fatal(err)
-		}
-		return r.RunsLocally(false)
-	}
+	near := func() bool { small, missing := s.IsSmall(&plan); return small && missing == 0 }
 	for _, c := range []struct {
 		work  time.Duration
 		bytes int64
@@ -397,11 +390,7 @@ func TestOnlyExpensiveQueriesAreDistributed(t *testing.T) {
 	}
 
 	delete(m.here, src.segments[0].ID)
-	r, err := s.Simulate(&plan)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if r.RunsLocally(false) || !r.RunsLocally(true) {
-		t.Error("a query runs here alone once what was away has been brought, and not before")
+	if small, missing := s.IsSmall(&plan); !small || missing != 1 {
+		t.Error("a small query must name the segment that is away")
 	}
 }

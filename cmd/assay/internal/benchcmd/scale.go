@@ -29,9 +29,9 @@ func (bc benchCmd) scaleCommand() *cobra.Command {
 		Short: "Forecast LabBench performance for a cluster of any size",
 		Long: `Build a real catalog for a deployment of any size and measure planning, routing and repair on it.
 Measure scan and aggregation costs on this machine, calibrate against one and three real processes,
-and simulate LabBench on the hardware that the flags describe.
+and forecast LabBench on the hardware that the flags describe.
 
-The simulation is deterministic for a given seed and --measurement, and needs only this machine. To
+The forecast is deterministic for a given seed and --measurement, and needs only this machine. To
 measure an existing cluster, use 'assay bench run'.`,
 		Example: `  assay bench scale --tb 500 --nodes 100 --seed 7 -o json
   assay bench scale --tb 50 --nodes 12 --cores 32 --hour-price 1.90
@@ -42,7 +42,7 @@ measure an existing cluster, use 'assay bench run'.`,
 	fl, e, h := cmd.Flags(), &f.cfg.Deployment, &f.cfg.Hardware
 	fl.Float64Var(&e.TB, "tb", 500, "stored data in TB (10^12 bytes), excluding replicas")
 	fl.IntVar(&e.Nodes, "nodes", 100, "number of nodes")
-	fl.Uint64Var(&e.Seed, "seed", 7, "random seed for the catalog and the simulation")
+	fl.Uint64Var(&e.Seed, "seed", 7, "random seed for the catalog")
 	fl.IntVar(&e.Hospitals, "hospitals", 0, "number of hospitals (default 4 per TB, between 200 and 10000)")
 	fl.IntVar(&e.Months, "months", 60, "months of data")
 	fl.IntVar(&e.Replicas, "replicas", 2, "replicas per segment")

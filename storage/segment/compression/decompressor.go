@@ -6,12 +6,12 @@ import (
 	"fmt"
 	"io"
 
+	"github.com/parquet-go/parquet-go/format"
+
 	"github.com/andybalholm/brotli"
 	"github.com/klauspost/compress/gzip"
 	"github.com/klauspost/compress/snappy"
 	"github.com/klauspost/compress/zstd"
-
-	"github.com/assaydb/assay/storage/segment/parquetmeta"
 )
 
 // Decompressor decompresses untrusted pages to exactly the size in their header. parquet-go's codecs grow their buffers
@@ -22,17 +22,17 @@ type Decompressor struct {
 	zstd   *zstd.Decoder
 }
 
-// Decompress fills dst exactly or fails. codec is one of the Codec constants of package parquetmeta.
-func (u *Decompressor) Decompress(codec int32, dst, src []byte) error {
+// Decompress fills dst exactly or fails.
+func (u *Decompressor) Decompress(codec format.CompressionCodec, dst, src []byte) error {
 	switch codec {
-	case parquetmeta.CodecSnappy:
+	case format.Snappy:
 		return decompressSnappy(dst, src)
-	case parquetmeta.CodecGzip:
+	case format.Gzip:
 		if err := u.gzip.Reset(bytes.NewReader(src)); err != nil {
 			return fmt.Errorf("gzip: %w", err)
 		}
 		return readExactly(dst, &u.gzip)
-	case parquetmeta.CodecBrotli:
+	case format.Brotli:
 		if u.brotli == nil {
 			u.brotli = brotli.NewReader(nil)
 		}
@@ -40,23 +40,23 @@ func (u *Decompressor) Decompress(codec int32, dst, src []byte) error {
 			return fmt.Errorf("brotli: %w", err)
 		}
 		return readExactly(dst, u.brotli)
-	case parquetmeta.CodecZstd:
+	case format.Zstd:
 		return u.decompressZstd(dst, src)
-	case parquetmeta.CodecLZ4Raw:
+	case format.Lz4Raw:
 		_, err := decompressLZ4(dst, src)
 		return err
-	case parquetmeta.CodecLZ4:
+	case format.Lz4:
 		return decompressHadoopLZ4(dst, src)
 	}
 	return fmt.Errorf("the codec %d is unknown", codec)
 }
 
 // CheckSupported returns an error unless Decompressor supports the Parquet codec.
-func CheckSupported(codec int32) error {
+func CheckSupported(codec format.CompressionCodec) error {
 	switch {
-	case codec == parquetmeta.CodecLZO:
+	case codec == format.LZO:
 		return fmt.Errorf("the codec LZO cannot be read")
-	case codec < parquetmeta.CodecUncompressed || codec > parquetmeta.CodecLZ4Raw:
+	case codec < format.Uncompressed || codec > format.Lz4Raw:
 		return fmt.Errorf("the codec %d is unknown", codec)
 	}
 	return nil

@@ -6,10 +6,10 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/parquet-go/parquet-go/format"
+
 	"github.com/klauspost/compress/gzip"
 	rawlz4 "github.com/pierrec/lz4/v4"
-
-	"github.com/assaydb/assay/storage/segment/parquetmeta"
 )
 
 func lz4Block(t *testing.T, src []byte) []byte {
@@ -38,12 +38,12 @@ func TestHadoopLZ4(t *testing.T) {
 		"one": frame(text), "two": frame(text[:500], text[500:]), "bare": lz4Block(t, text),
 	} {
 		dst := make([]byte, len(text))
-		if err := u.Decompress(parquetmeta.CodecLZ4, dst, src); err != nil || !bytes.Equal(dst, text) {
+		if err := u.Decompress(format.Lz4, dst, src); err != nil || !bytes.Equal(dst, text) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
 
-	if err := u.Decompress(parquetmeta.CodecLZ4, make([]byte, len(text)+1), frame(text)); err == nil {
+	if err := u.Decompress(format.Lz4, make([]byte, len(text)+1), frame(text)); err == nil {
 		t.Error("a block of another size was accepted")
 	}
 }
@@ -61,7 +61,7 @@ func TestDecompressIsBounded(t *testing.T) {
 
 	var u Decompressor
 	for _, size := range []int{1000, 11 << 20} {
-		if err := u.Decompress(parquetmeta.CodecGzip, make([]byte, size), bomb.Bytes()); err == nil {
+		if err := u.Decompress(format.Gzip, make([]byte, size), bomb.Bytes()); err == nil {
 			t.Errorf("10 MiB were accepted as %d bytes", size)
 		}
 	}

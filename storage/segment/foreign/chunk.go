@@ -5,6 +5,8 @@ import (
 	"strings"
 	"sync/atomic"
 
+	"github.com/parquet-go/parquet-go/format"
+
 	"github.com/assaydb/assay/storage/prefetch"
 	"github.com/assaydb/assay/storage/segment/compression"
 	"github.com/assaydb/assay/storage/segment/parquetmeta"
@@ -13,7 +15,7 @@ import (
 // Chunk locates the pages of one column in one row group. It may be shared by concurrent Readers.
 type Chunk struct {
 	Column     *Column
-	codec      int32
+	codec      format.CompressionCodec
 	Start, End int64 // file range of the pages, including the dictionary
 	Rows       int64
 
@@ -34,12 +36,12 @@ func (c *Chunk) IndexRanges() []prefetch.Range {
 
 // NewChunk validates the metadata of one of the column's chunks. end is the offset of the footer.
 func (col *Column) NewChunk(m *parquetmeta.ColumnChunk, rows, end int64, by CreatedBy) (*Chunk, error) {
-	switch {
-	case m.External:
+	switch name := strings.Join(m.Path, "."); {
+	case m.File != "" || m.Encrypted:
 		return nil, fmt.Errorf("it is stored in another file or is encrypted")
-	case m.Physical != col.physical || m.Name != col.Name:
+	case m.Physical != col.physical || name != col.Name:
 		return nil, fmt.Errorf("the column chunk belongs to %q with physical type %d, the schema has type %d",
-			m.Name, m.Physical, col.physical)
+			name, m.Physical, col.physical)
 	case m.Values != rows:
 		return nil, fmt.Errorf("%d values in %d rows", m.Values, rows)
 	}

@@ -3,6 +3,9 @@ package foreign
 import (
 	"fmt"
 
+	"github.com/parquet-go/parquet-go/deprecated"
+	"github.com/parquet-go/parquet-go/format"
+
 	"github.com/assaydb/assay/storage/decimal"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/segment/parquetmeta"
@@ -29,10 +32,10 @@ const (
 // Column maps a Parquet column to an Assay type.
 type Column struct {
 	Name        string
-	FieldID     int32 // 0 if the writer assigned none
-	Ordinal     int   // position among a row group's chunks
-	physical    int32 // as stored
-	width       int   // bytes per stored value; 0 for byte arrays and booleans
+	FieldID     int32       // 0 if the writer assigned none
+	Ordinal     int         // position among a row group's chunks
+	physical    format.Type // as stored
+	width       int         // bytes per stored value; 0 for byte arrays and booleans
 	Optional    bool
 	conv        conversion
 	Type        schema.Type
@@ -55,14 +58,14 @@ func newColumn(e *parquetmeta.SchemaElement, chunk int) (*Column, error) {
 		FieldID:  e.FieldID,
 		Ordinal:  chunk,
 		physical: e.Physical,
-		Optional: e.Repetition == parquetmeta.Optional,
+		Optional: e.Repetition == format.Optional,
 		width:    [8]int{0, 4, 8, 12, 4, 8, 0, 0}[e.Physical&7],
 	}
-	if e.Physical < parquetmeta.TypeBoolean || e.Physical > parquetmeta.TypeFixedLenByteArray {
+	if e.Physical < format.Boolean || e.Physical > format.FixedLenByteArray {
 		return nil, fmt.Errorf("it has the unknown physical type %d", e.Physical)
 	}
 
-	if e.Physical == parquetmeta.TypeFixedLenByteArray {
+	if e.Physical == format.FixedLenByteArray {
 		if e.Length <= 0 || e.Length > maxFixedBytes {
 			return nil, fmt.Errorf("its values have a fixed length of %d bytes", e.Length)
 		}
@@ -77,14 +80,9 @@ func newColumn(e *parquetmeta.SchemaElement, chunk int) (*Column, error) {
 // maxFixedBytes bounds FIXED_LEN_BYTE_ARRAY.
 const maxFixedBytes = 1 << 16
 
-// annotate derives the type and conversion from the logical type or, failing that, the legacy converted type.
+// annotate derives the type and conversion from the logical type.
 func (col *Column) annotate(e *parquetmeta.SchemaElement) error {
-	a := e.Logical
-	if a.Kind == 0 {
-		a = convertedType(e)
-	}
-
-	switch a.Kind {
+	switch a := logicalType(e); a.Kind {
 	case 0, parquetmeta.LogicalUnknown:
 		return col.setUnannotated()
 	case parquetmeta.LogicalString, parquetmeta.LogicalEnum:
@@ -123,7 +121,7 @@ func logicalName(kind int) string {
 		parquetmeta.LogicalVariant:   "VARIANT",
 		parquetmeta.LogicalGeometry:  "GEOMETRY",
 		parquetmeta.LogicalGeography: "GEOGRAPHY",
-		kindInterval:                 "INTERVAL",
+		parquetmeta.LogicalInterval:  "INTERVAL",
 	}
 	if n, ok := names[kind]; ok {
 		return n
@@ -131,58 +129,53 @@ func logicalName(kind int) string {
 	return fmt.Sprintf("the logical type %d", kind)
 }
 
-// kindInterval stands for the converted type INTERVAL, which has no logical type.
-const kindInterval = -1
+// convertedTypes translates the legacy annotations other than those of integers.
+var convertedTypes = map[deprecated.ConvertedType]parquetmeta.LogicalType{
+	deprecated.UTF8:            {Kind: parquetmeta.LogicalString},
+	deprecated.Map:             {Kind: parquetmeta.LogicalMap},
+	deprecated.MapKeyValue:     {Kind: parquetmeta.LogicalMap},
+	deprecated.List:            {Kind: parquetmeta.LogicalList},
+	deprecated.Enum:            {Kind: parquetmeta.LogicalEnum},
+	deprecated.Decimal:         {Kind: parquetmeta.LogicalDecimal},
+	deprecated.Date:            {Kind: parquetmeta.LogicalDate},
+	deprecated.TimeMillis:      {Kind: parquetmeta.LogicalTime},
+	deprecated.TimeMicros:      {Kind: parquetmeta.LogicalTime},
+	deprecated.TimestampMillis: {Kind: parquetmeta.LogicalTimestamp, Unit: 1},
+	deprecated.TimestampMicros: {Kind: parquetmeta.LogicalTimestamp, Unit: 2},
+	deprecated.Json:            {Kind: parquetmeta.LogicalJSON},
+	deprecated.Bson:            {Kind: parquetmeta.LogicalBSON},
+	deprecated.Interval:        {Kind: parquetmeta.LogicalInterval},
+}
 
-// convertedType translates a legacy ConvertedType into a logical type.
-func convertedType(e *parquetmeta.SchemaElement) parquetmeta.LogicalType {
-	t := parquetmeta.LogicalType{Precision: e.Precision, Scale: e.Scale, UTC: true}
-	switch c := e.Converted; {
-	case c == parquetmeta.ConvertedUTF8:
-		t.Kind = parquetmeta.LogicalString
-	case c == parquetmeta.ConvertedMap || c == parquetmeta.ConvertedMapKeyValue:
-		t.Kind = parquetmeta.LogicalMap
-	case c == parquetmeta.ConvertedList:
-		t.Kind = parquetmeta.LogicalList
-	case c == parquetmeta.ConvertedEnum:
-		t.Kind = parquetmeta.LogicalEnum
-	case c == parquetmeta.ConvertedDecimal:
-		t.Kind = parquetmeta.LogicalDecimal
-	case c == parquetmeta.ConvertedDate:
-		t.Kind = parquetmeta.LogicalDate
-	case c == parquetmeta.ConvertedTimeMillis || c == parquetmeta.ConvertedTimeMicros:
-		t.Kind, t.Unit = parquetmeta.LogicalTime, 1+int(c-parquetmeta.ConvertedTimeMillis)
-	case c == parquetmeta.ConvertedTimestampMillis || c == parquetmeta.ConvertedTimestampMicros:
-		t.Kind, t.Unit = parquetmeta.LogicalTimestamp, 1+int(c-parquetmeta.ConvertedTimestampMillis)
-	case c >= parquetmeta.ConvertedUint8 && c <= parquetmeta.ConvertedUint64:
-		t.Kind, t.Bits = parquetmeta.LogicalInteger, 8<<(c-parquetmeta.ConvertedUint8)
-	case c >= parquetmeta.ConvertedInt8 && c <= parquetmeta.ConvertedInt64:
-		t.Kind, t.Bits, t.Signed = parquetmeta.LogicalInteger, 8<<(c-parquetmeta.ConvertedInt8), true
-	case c == parquetmeta.ConvertedJSON:
-		t.Kind = parquetmeta.LogicalJSON
-	case c == parquetmeta.ConvertedBSON:
-		t.Kind = parquetmeta.LogicalBSON
-	case c == parquetmeta.ConvertedInterval:
-		t.Kind = kindInterval
+// logicalType returns the logical type of an element or, failing that, its translated legacy annotation.
+func logicalType(e *parquetmeta.SchemaElement) parquetmeta.LogicalType {
+	if e.Logical.Kind != 0 {
+		return e.Logical
 	}
+
+	t := convertedTypes[e.Converted]
+	if n := e.Converted - deprecated.Uint8; n >= 0 && e.Converted <= deprecated.Int64 { // four unsigned, four signed
+		t = parquetmeta.LogicalType{Kind: parquetmeta.LogicalInteger, Bits: 8 << (n % 4), Signed: n >= 4}
+	}
+	t.Precision, t.Scale = e.Precision, e.Scale
 	return t
 }
 
 // setUnannotated maps a column by its physical type alone. Byte arrays are assumed to be text, as most are.
 func (col *Column) setUnannotated() error {
 	switch col.physical {
-	case parquetmeta.TypeBoolean:
+	case format.Boolean:
 		col.conv, col.Type = fromBool, schema.TypeBoolean
-	case parquetmeta.TypeInt32:
+	case format.Int32:
 		col.conv, col.Type = fromInt32, schema.TypeInt32
-	case parquetmeta.TypeInt64:
+	case format.Int64:
 		col.conv, col.Type = fromInt64, schema.TypeInt64
-	case parquetmeta.TypeInt96:
+	case format.Int96:
 		col.conv, col.Type = fromInt96, schema.TypeTimestamp
 		col.setRange(firstMicro, lastMicro)
-	case parquetmeta.TypeFloat:
+	case format.Float:
 		col.conv, col.Type = fromFloat, schema.TypeDouble
-	case parquetmeta.TypeDouble:
+	case format.Double:
 		col.conv, col.Type = fromDouble, schema.TypeDouble
 	default:
 		col.conv, col.Type = fromText, schema.TypeVarchar
@@ -228,19 +221,16 @@ func (col *Column) setDecimal(precision, scale int32) error {
 
 	col.Type = schema.DecimalType(int(precision), int(scale))
 	switch col.physical {
-	case parquetmeta.TypeInt32:
+	case format.Int32:
 		col.conv = fromInt32
-	case parquetmeta.TypeInt64:
+	case format.Int64:
 		col.conv = fromInt64
 	default:
 		col.conv = fromDecimal
 	}
 
 	if precision <= schema.MaxInt64Digits {
-		top := int64(1)
-		for range precision {
-			top *= 10
-		}
+		top := decimal.Pow10Int64[precision]
 		col.setRange(1-top, top-1)
 	}
 	return nil
@@ -248,26 +238,16 @@ func (col *Column) setDecimal(precision, scale int32) error {
 
 // checkPhysicalType checks that the annotation fits the physical type.
 func (col *Column) checkPhysicalType(e *parquetmeta.SchemaElement) error {
-	ok := false
+	ok := true // conversions that setUnannotated alone chooses
 	switch col.conv {
-	case fromBool:
-		ok = col.physical == parquetmeta.TypeBoolean
 	case fromInt32, fromUint32:
-		ok = col.physical == parquetmeta.TypeInt32 && col.Type.Class() == schema.ClassInt64
+		ok = col.physical == format.Int32 && col.Type.Class() == schema.ClassInt64
 	case fromInt64, fromMillis, fromNanos:
-		ok = col.physical == parquetmeta.TypeInt64 && col.Type.Class() == schema.ClassInt64
-	case fromInt96:
-		ok = col.physical == parquetmeta.TypeInt96
-	case fromFloat:
-		ok = col.physical == parquetmeta.TypeFloat
-	case fromDouble:
-		ok = col.physical == parquetmeta.TypeDouble
-	case fromText:
-		ok = col.physical == parquetmeta.TypeByteArray || col.physical == parquetmeta.TypeFixedLenByteArray
+		ok = col.physical == format.Int64 && col.Type.Class() == schema.ClassInt64
+	case fromText, fromDecimal:
+		ok = col.physical == format.ByteArray || col.physical == format.FixedLenByteArray
 	case fromUUID:
-		ok = col.physical == parquetmeta.TypeFixedLenByteArray && col.width == 16
-	case fromDecimal:
-		ok = col.physical == parquetmeta.TypeByteArray || col.physical == parquetmeta.TypeFixedLenByteArray
+		ok = col.physical == format.FixedLenByteArray && col.width == 16
 	}
 
 	if !ok {

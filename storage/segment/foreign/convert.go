@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 
+	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/decimal"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/segment/encoding"
@@ -183,7 +184,7 @@ func skipTexts(raw []byte, n int) (int, error) {
 func (col *Column) appendBytes(p *encoding.Values, b []byte) error {
 	switch col.conv {
 	case fromUUID:
-		p.Data = appendUUID(p.Data, b)
+		p.Data = batch.AppendUUID(p.Data, binary.BigEndian.Uint64(b), binary.BigEndian.Uint64(b[8:]))
 		p.Off = append(p.Off, uint32(len(p.Data)))
 		return p.CheckTextLimit()
 	case fromDecimal:
@@ -193,18 +194,6 @@ func (col *Column) appendBytes(p *encoding.Values, b []byte) error {
 	p.Data = append(p.Data, b...)
 	p.Off = append(p.Off, uint32(len(p.Data)))
 	return p.CheckText(from, 1)
-}
-
-// appendUUID writes 16 bytes as 8-4-4-4-12 hexadecimal digits.
-func appendUUID(dst, b []byte) []byte {
-	const digits = "0123456789abcdef"
-	for i, c := range b {
-		if i == 4 || i == 6 || i == 8 || i == 10 {
-			dst = append(dst, '-')
-		}
-		dst = append(dst, digits[c>>4], digits[c&15])
-	}
-	return dst
 }
 
 // appendDecimal reads a big-endian two's complement number of any length.

@@ -3,6 +3,8 @@ package foreign
 import (
 	"fmt"
 
+	"github.com/parquet-go/parquet-go/format"
+
 	"github.com/zeebo/xxh3"
 
 	"github.com/assaydb/assay/storage/batch"
@@ -30,7 +32,7 @@ func readDictionary(p *pageCursor, h *parquetmeta.PageHeader) (*dictionary, erro
 	if err != nil {
 		return nil, fmt.Errorf("dictionary: %w", err)
 	}
-	if h.Encoding != parquetmeta.EncPlain && h.Encoding != parquetmeta.EncPlainDictionary {
+	if h.Encoding != format.Plain && h.Encoding != format.PlainDictionary {
 		return nil, fmt.Errorf("unsupported dictionary encoding %d", h.Encoding)
 	}
 
@@ -43,7 +45,7 @@ func readDictionary(p *pageCursor, h *parquetmeta.PageHeader) (*dictionary, erro
 	var v valueCursor
 	var flat encoding.Values
 	flat.Reset()
-	err = v.begin(p.chunk.Column, parquetmeta.EncPlain, body, int(h.Values))
+	err = v.begin(p.chunk.Column, format.Plain, body, int(h.Values))
 	if err == nil {
 		err = v.append(&flat, int(h.Values))
 	}

@@ -5,6 +5,8 @@ import (
 	"hash/crc32"
 	"sort"
 
+	"github.com/parquet-go/parquet-go/format"
+
 	"github.com/assaydb/assay/storage/segment/compression"
 	"github.com/assaydb/assay/storage/segment/encoding"
 	"github.com/assaydb/assay/storage/segment/parquetmeta"
@@ -94,7 +96,7 @@ func (p *pageCursor) header() (parquetmeta.PageHeader, error) {
 // stored returns the bytes of the page whose header is h.
 func (p *pageCursor) stored(h *parquetmeta.PageHeader) ([]byte, error) {
 	b, err := p.bytes(p.offset+int64(h.HeaderSize), int(h.CompressedSize), false)
-	if err == nil && h.HasCRC && crc32.ChecksumIEEE(b) != h.CRC {
+	if err == nil && h.HasCRC && crc32.ChecksumIEEE(b) != uint32(h.CRC) {
 		err = fmt.Errorf("the page at offset %d does not match its CRC", p.offset)
 	}
 	return b, err
@@ -103,14 +105,14 @@ func (p *pageCursor) stored(h *parquetmeta.PageHeader) ([]byte, error) {
 // advance moves past the page with header h.
 func (p *pageCursor) advance(h *parquetmeta.PageHeader) {
 	p.offset += int64(h.HeaderSize) + int64(h.CompressedSize)
-	if h.Kind == parquetmeta.PageData || h.Kind == parquetmeta.PageDataV2 {
+	if h.Kind == format.DataPage || h.Kind == format.DataPageV2 {
 		p.firstRow += int64(h.Rows)
 	}
 }
 
 // decompress returns a page's raw uncompressed bytes, with encoding.Padding spare capacity.
 func (p *pageCursor) decompress(stored []byte, raw int64, compressed bool) ([]byte, error) {
-	if !compressed || p.chunk.codec == parquetmeta.CodecUncompressed {
+	if !compressed || p.chunk.codec == format.Uncompressed {
 		if int64(len(stored)) != raw {
 			return nil, fmt.Errorf("%d bytes, expected %d", len(stored), raw)
 		}

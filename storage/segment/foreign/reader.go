@@ -4,6 +4,8 @@ import (
 	"encoding/binary"
 	"fmt"
 
+	"github.com/parquet-go/parquet-go/format"
+
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/kernel"
 	"github.com/assaydb/assay/storage/schema"
@@ -97,7 +99,7 @@ func (r *Reader) loadDictionary() error {
 	}
 
 	h, err := p.header()
-	if err == nil && h.Kind == parquetmeta.PageDict {
+	if err == nil && h.Kind == format.DictionaryPage {
 		if r.dict, err = readDictionary(p, &h); err == nil {
 			p.advance(&h)
 		}
@@ -143,8 +145,8 @@ func (r *Reader) nextPage(row int64) error {
 			return err
 		}
 
-		data := h.Kind == parquetmeta.PageData || h.Kind == parquetmeta.PageDataV2
-		if data && (h.Rows < 0 || h.Kind == parquetmeta.PageDataV2 && h.Rows != h.Values ||
+		data := h.Kind == format.DataPage || h.Kind == format.DataPageV2
+		if data && (h.Rows < 0 || h.Kind == format.DataPageV2 && h.Rows != h.Values ||
 			int64(h.Rows) > p.chunk.Rows-p.firstRow) {
 			return fmt.Errorf("a page of %d rows and %d values, %d rows are left",
 				h.Rows, h.Values, p.chunk.Rows-p.firstRow)
@@ -169,7 +171,7 @@ func (r *Reader) loadPage(h *parquetmeta.PageHeader) error {
 	}
 
 	var levels, body []byte
-	if h.Kind == parquetmeta.PageDataV2 {
+	if h.Kind == format.DataPageV2 {
 		levels, body, err = r.splitV2(h, stored)
 	} else {
 		levels, body, err = r.splitV1(h, stored)
@@ -228,7 +230,7 @@ func (r *Reader) splitV1(h *parquetmeta.PageHeader, stored []byte) (levels, body
 	if err != nil || !r.column.Optional {
 		return nil, body, err
 	}
-	if h.LevelEncoding == parquetmeta.EncBitPacked {
+	if h.LevelEncoding == format.BitPacked {
 		return splitBitPacked(body, int(h.Rows))
 	}
 	if len(body) < 4 || uint64(binary.LittleEndian.Uint32(body)) > uint64(len(body)-4) {

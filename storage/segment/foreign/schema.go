@@ -3,6 +3,8 @@ package foreign
 import (
 	"fmt"
 
+	"github.com/parquet-go/parquet-go/format"
+
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/segment/parquetmeta"
 )
@@ -50,14 +52,13 @@ func topLevelColumn(e *parquetmeta.SchemaElement, chunk int) (*Column, string) {
 	switch {
 	case e.Physical < 0:
 		what := "structure"
-		if e.Logical.Kind == parquetmeta.LogicalMap || e.Converted == parquetmeta.ConvertedMap ||
-			e.Converted == parquetmeta.ConvertedMapKeyValue {
+		if kind := logicalType(e).Kind; kind == parquetmeta.LogicalMap {
 			what = "map"
-		} else if e.Logical.Kind == parquetmeta.LogicalList || e.Converted == parquetmeta.ConvertedList {
+		} else if kind == parquetmeta.LogicalList {
 			what = "list"
 		}
 		return nil, "it is nested (a " + what + ")"
-	case e.Repetition == parquetmeta.Repeated:
+	case e.Repetition == format.Repeated:
 		return nil, "it is repeated (several values per row)"
 	}
 

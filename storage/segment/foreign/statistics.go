@@ -2,8 +2,9 @@ package foreign
 
 import (
 	"encoding/binary"
-	"math"
 	"strings"
+
+	"github.com/parquet-go/parquet-go/format"
 
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/segment/encoding"
@@ -15,7 +16,7 @@ import (
 func (col *Column) HasExactBounds(s *parquetmeta.Statistics) bool {
 	switch col.conv {
 	case fromBool, fromInt32, fromUint32, fromInt64, fromMillis:
-		return s.Min != nil && s.Max != nil && !s.Inexact
+		return s.Min != nil && s.Max != nil && s.ExactMin == s.MarksMin && s.ExactMax == s.MarksMax
 	case fromText:
 		return s.ExactMin && s.ExactMax
 	}
@@ -74,11 +75,9 @@ func (col *Column) bound(b []byte, upper bool) (schema.Value, bool) {
 		if len(b) != col.width {
 			return v, false
 		}
-		v.F = math.Float64frombits(binary.LittleEndian.Uint64(append(b[:len(b):len(b)], make([]byte, 8-len(b))...)))
-		if col.conv == fromFloat {
-			v.F = float64(math.Float32frombits(binary.LittleEndian.Uint32(b)))
-		}
-		v.F = encoding.CanonicalFloat(v.F)
+		var one encoding.Values
+		col.appendFloats(&one, b, 1)
+		v.F = one.Floats[0]
 		return v, v.F == v.F
 	case fromInt96, fromUUID, fromDecimal:
 		return v, false
@@ -87,50 +86,30 @@ func (col *Column) bound(b []byte, upper bool) (schema.Value, bool) {
 }
 
 func (col *Column) integerBound(b []byte, upper bool) (schema.Value, bool) {
-	v := schema.Value{Type: col.Type}
-	switch {
-	case len(b) != col.width:
-		return v, false
-	case col.conv == fromUint32:
-		v.I = int64(binary.LittleEndian.Uint32(b))
-		return v, true
-	case col.width == 4:
-		v.I = int64(int32(binary.LittleEndian.Uint32(b)))
-	default:
-		v.I = int64(binary.LittleEndian.Uint64(b))
+	if len(b) != col.width {
+		return schema.Value{}, false
 	}
-
 	if col.conv == fromNanos { // round outwards; such values are rejected when read
-		q, rest := v.I/1000, v.I%1000
-		switch {
-		case upper && rest > 0:
-			q++
-		case !upper && rest < 0:
-			q--
+		x := int64(binary.LittleEndian.Uint64(b))
+		micros := x / 1000
+		if rest := x % 1000; upper && rest > 0 {
+			micros++
+		} else if !upper && rest < 0 {
+			micros--
 		}
-		v.I = q
+		return schema.IntValue(col.Type, micros), true // nanoseconds reach only from 1677 to 2262
 	}
 
-	x := [1]int64{v.I}
-	form := col.conv
-	if form == fromNanos {
-		form = fromInt64
-	}
-
-	check := *col
-	check.conv = form
-	if check.normalizeInts(x[:]) != nil {
-		return v, false
-	}
-	v.I = x[0]
-	return v, true
+	var one encoding.Values
+	err := col.appendFixed(&one, b, 1)
+	return schema.IntValue(col.Type, one.Ints[0]), err == nil
 }
 
 // BloomCompatible reports whether values are stored exactly as in a segment, and so have the same bloom filter hash.
 func (col *Column) BloomCompatible() bool {
 	switch col.conv {
 	case fromText:
-		return col.physical == parquetmeta.TypeByteArray
+		return col.physical == format.ByteArray
 	case fromInt32, fromUint32:
 		return encoding.PhysicalOf(col.Type) == encoding.Int32
 	case fromInt64:

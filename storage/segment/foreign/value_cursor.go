@@ -5,10 +5,11 @@ import (
 	"fmt"
 	"math"
 
+	"github.com/parquet-go/parquet-go/format"
+
 	"github.com/parquet-go/parquet-go/encoding/bytestreamsplit"
 
 	"github.com/assaydb/assay/storage/segment/encoding"
-	"github.com/assaydb/assay/storage/segment/parquetmeta"
 )
 
 // valueKind says how a valueCursor advances.
@@ -48,15 +49,15 @@ type decodeScratch struct {
 const maxPageValues = 1 << 24
 
 // begin positions the cursor at the start of a page of n values.
-func (v *valueCursor) begin(col *Column, enc int32, body []byte, n int) error {
+func (v *valueCursor) begin(col *Column, enc format.Encoding, body []byte, n int) error {
 	v.column, v.body, v.at, v.left = col, body, 0, n
 	switch enc {
-	case parquetmeta.EncRLEDictionary, parquetmeta.EncPlainDictionary:
+	case format.RLEDictionary, format.PlainDictionary:
 		v.kind = valueCodes
 		return v.beginCodes(n)
-	case parquetmeta.EncPlain:
+	case format.Plain:
 		return v.beginPlain(n)
-	case parquetmeta.EncRLE:
+	case format.RLE:
 		return v.beginBooleans()
 	}
 
@@ -184,17 +185,17 @@ func (v *valueCursor) skip(n int) (err error) {
 }
 
 // decode decodes the whole page into v.decoded.
-func (v *valueCursor) decode(enc int32, n int) error {
+func (v *valueCursor) decode(enc format.Encoding, n int) error {
 	switch {
-	case enc == parquetmeta.EncDeltaBinaryPacked &&
-		(v.column.physical == parquetmeta.TypeInt32 || v.column.physical == parquetmeta.TypeInt64):
+	case enc == format.DeltaBinaryPacked &&
+		(v.column.physical == format.Int32 || v.column.physical == format.Int64):
 		return v.decodeDelta(n)
-	case enc == parquetmeta.EncDeltaLengthByteArray && v.column.physical == parquetmeta.TypeByteArray:
+	case enc == format.DeltaLengthByteArray && v.column.physical == format.ByteArray:
 		return v.decodeDeltaLength(n)
-	case enc == parquetmeta.EncDeltaByteArray &&
-		(v.column.physical == parquetmeta.TypeByteArray || v.column.physical == parquetmeta.TypeFixedLenByteArray):
+	case enc == format.DeltaByteArray &&
+		(v.column.physical == format.ByteArray || v.column.physical == format.FixedLenByteArray):
 		return v.decodeDeltaBytes(n)
-	case enc == parquetmeta.EncByteStreamSplit && v.column.width > 0:
+	case enc == format.ByteStreamSplit && v.column.width > 0:
 		return v.decodeSplit(n)
 	}
 	return fmt.Errorf("the encoding %d is unknown for physical type %d", enc, v.column.physical)
@@ -207,7 +208,7 @@ func (v *valueCursor) decodeDelta(n int) error {
 	if _, err := encoding.DecodeDelta(out, v.body); err != nil {
 		return err
 	}
-	if v.decoded.Ints = out; v.column.physical == parquetmeta.TypeInt32 {
+	if v.decoded.Ints = out; v.column.physical == format.Int32 {
 		encoding.Widen32(out, out, v.column.conv == fromUint32)
 	}
 	return v.column.normalizeInts(out)

@@ -2,6 +2,9 @@ package parquetmeta
 
 import (
 	"fmt"
+
+	"github.com/parquet-go/parquet-go/deprecated"
+	"github.com/parquet-go/parquet-go/format"
 )
 
 // Footer is a file's metadata.
@@ -17,11 +20,11 @@ type Footer struct {
 // SchemaElement is one node of the schema tree, in depth-first order.
 type SchemaElement struct {
 	Name       string
-	Physical   int32 // -1: a group
+	Physical   format.Type // -1: a group
 	Length     int32
-	Repetition int32
+	Repetition format.FieldRepetitionType
 	Children   int32
-	Converted  int32 // -1: none
+	Converted  deprecated.ConvertedType // -1: none
 	Scale      int32
 	Precision  int32
 	FieldID    int32 // 0: none
@@ -33,11 +36,32 @@ type LogicalType struct {
 	Kind      int
 	Scale     int32
 	Precision int32
-	UTC       bool
 	Unit      int // 1 milliseconds, 2 microseconds, 3 nanoseconds
 	Bits      int32
 	Signed    bool
 }
+
+// Members of the LogicalType union.
+const (
+	LogicalString = iota + 1
+	LogicalMap
+	LogicalList
+	LogicalEnum
+	LogicalDecimal
+	LogicalDate
+	LogicalTime
+	LogicalTimestamp
+	LogicalInterval // only reserved, and used here for the converted type
+	LogicalInteger
+	LogicalUnknown
+	LogicalJSON
+	LogicalBSON
+	LogicalUUID
+	LogicalFloat16
+	LogicalVariant
+	LogicalGeometry
+	LogicalGeography
+)
 
 // RowGroup is the metadata of one row group.
 type RowGroup struct {
@@ -47,10 +71,11 @@ type RowGroup struct {
 
 // ColumnChunk is the metadata of one column chunk.
 type ColumnChunk struct {
-	External             bool // in another file, or encrypted
-	Physical             int32
-	Codec                int32
-	Name                 string // the path, its components joined with dots
+	File                 string // empty unless the chunk is stored elsewhere
+	Encrypted            bool
+	Physical             format.Type
+	Codec                format.CompressionCodec
+	Path                 []string
 	Values               int64
 	UncompressedSize     int64
 	CompressedSize       int64
@@ -68,214 +93,67 @@ type Statistics struct {
 	LegacyMin, LegacyMax []byte // deprecated fields with an ill-defined sort order
 	Min, Max             []byte
 	Nulls                int64 // -1 if absent
-	ExactMin             bool
-	ExactMax             bool
-	Inexact              bool // a bound is explicitly marked as inexact
+	ExactMin, ExactMax   bool
+	MarksMin, MarksMax   bool // the field above is present
 }
 
 // DecodeFooter reads the Thrift structure of a footer.
 func DecodeFooter(b []byte) (*Footer, error) {
-	r := &thriftReader{b: b}
 	f := &Footer{Rows: -1}
-	r.fields(func(id int, k compactKind) bool {
-		switch id {
-		case 2:
-			r.list(k, compactStruct, 1, func() { f.Schema = append(f.Schema, r.schemaElement()) })
-		case 3:
-			f.Rows = r.int(k)
-		case 4:
-			r.list(k, compactStruct, 1, func() { f.RowGroups = append(f.RowGroups, r.rowGroup()) })
-		case 6:
-			f.CreatedBy = string(r.bytes(k))
-		case 7:
-			r.list(k, compactStruct, 1, func() { f.TypeOrdered = append(f.TypeOrdered, r.columnOrder()) })
-		case 8:
-			f.Encrypted = true
-			r.skip(k)
-		default:
-			return false
-		}
-		return true
+	_, err := decode(b, fields{
+		2: structsOf(&f.Schema, (*SchemaElement).fields),
+		3: &f.Rows,
+		4: structsOf(&f.RowGroups, (*RowGroup).fields),
+		6: &f.CreatedBy,
+		7: structsOf(&f.TypeOrdered, func(ordered *bool) any { return fields{1: marking(ordered, nil)} }),
+		8: marking(&f.Encrypted, nil),
 	})
-	if r.err != nil {
-		return nil, fmt.Errorf("the footer cannot be read: %w", r.err)
+	if err != nil {
+		return nil, fmt.Errorf("the footer cannot be read: %w", err)
 	}
 	return f, nil
 }
 
-// columnOrder reports whether a column's order is TYPE_ORDER.
-func (r *thriftReader) columnOrder() (typed bool) {
-	r.fields(func(id int, _ compactKind) bool {
-		typed = typed || id == 1
-		return false
-	})
-	return typed
-}
-
-func (r *thriftReader) schemaElement() SchemaElement {
-	e := SchemaElement{Physical: -1, Converted: -1}
-	r.fields(func(id int, k compactKind) bool {
-		switch id {
-		case 1:
-			e.Physical = r.int32(k)
-		case 2:
-			e.Length = r.int32(k)
-		case 3:
-			e.Repetition = r.int32(k)
-		case 4:
-			e.Name = string(r.bytes(k))
-		case 5:
-			e.Children = r.int32(k)
-		case 6:
-			e.Converted = r.int32(k)
-		case 7:
-			e.Scale = r.int32(k)
-		case 8:
-			e.Precision = r.int32(k)
-		case 9:
-			e.FieldID = r.int32(k)
-		case 10:
-			r.structure(k, func(id int, k compactKind) bool { return r.logicalType(&e.Logical, id, k) })
-		default:
-			return false
-		}
-		return true
-	})
-	return e
-}
-
-// logicalType reads one member of the LogicalType union.
-func (r *thriftReader) logicalType(l *LogicalType, id int, k compactKind) bool {
-	l.Kind = id
-	r.structure(k, func(field int, k compactKind) bool {
-		switch {
-		case id == LogicalDecimal && field == 1:
-			l.Scale = r.int32(k)
-		case id == LogicalDecimal && field == 2:
-			l.Precision = r.int32(k)
-		case (id == LogicalTime || id == LogicalTimestamp) && field == 1:
-			l.UTC = r.bool(k)
-		case (id == LogicalTime || id == LogicalTimestamp) && field == 2:
-			r.structure(k, func(unit int, _ compactKind) bool { l.Unit = unit; return false })
-		case id == LogicalInteger && field == 1:
-			l.Bits = r.int32(k)
-		case id == LogicalInteger && field == 2:
-			l.Signed = r.bool(k)
-		default:
-			return false
-		}
-		return true
-	})
-	return true
-}
-
-func (r *thriftReader) rowGroup() RowGroup {
-	g := RowGroup{Rows: -1}
-	r.fields(func(id int, k compactKind) bool {
-		switch id {
-		case 1:
-			r.list(k, compactStruct, 1, func() { g.Columns = append(g.Columns, r.columnChunk()) })
-		case 3:
-			g.Rows = r.int(k)
-		default:
-			return false
-		}
-		return true
-	})
-	return g
-}
-
-func (r *thriftReader) columnChunk() ColumnChunk {
-	col := ColumnChunk{Physical: -1}
-	r.fields(func(id int, k compactKind) bool {
-		switch id {
-		case 1:
-			col.External = len(r.bytes(k)) > 0 || col.External
-		case 3:
-			r.structure(k, func(id int, k compactKind) bool { return r.columnMeta(&col, id, k) })
-		case 4:
-			col.OffsetIndex = r.int(k)
-		case 5:
-			col.OffsetIndexLength = r.int32(k)
-		case 6:
-			col.ColumnIndex = r.int(k)
-		case 7:
-			col.ColumnIndexLength = r.int32(k)
-		case 8, 9:
-			col.External = true
-			r.skip(k)
-		default:
-			return false
-		}
-		return true
-	})
-	return col
-}
-
-func (r *thriftReader) columnMeta(col *ColumnChunk, id int, k compactKind) bool {
-	switch id {
-	case 1:
-		col.Physical = r.int32(k)
-	case 3:
-		first := true
-		r.list(k, compactBinary, 1, func() {
-			if !first {
-				col.Name += "."
-			}
-			first = false
-			col.Name += string(r.bytes(compactBinary))
-		})
-	case 4:
-		col.Codec = r.int32(k)
-	case 5:
-		col.Values = r.int(k)
-	case 6:
-		col.UncompressedSize = r.int(k)
-	case 7:
-		col.CompressedSize = r.int(k)
-	case 9:
-		col.DataPageOffset = r.int(k)
-	case 11:
-		col.DictionaryPageOffset = r.int(k)
-	case 12:
-		col.Stats = r.statistics(k)
-	case 14:
-		col.BloomOffset = r.int(k)
-	case 15:
-		_ = r.int32(k) // bloom filter length; its own header has it too
-	default:
-		return false
+func (e *SchemaElement) fields() any {
+	e.Physical, e.Converted = -1, -1
+	return fields{
+		1: (*int32)(&e.Physical), 2: &e.Length, 3: (*int32)(&e.Repetition), 4: &e.Name, 5: &e.Children,
+		6: (*int32)(&e.Converted), 7: &e.Scale, 8: &e.Precision, 9: &e.FieldID, 10: union(e.Logical.member),
 	}
-	return true
 }
 
-// statistics reads a Statistics structure. An empty but present bound is not nil.
-func (r *thriftReader) statistics(k compactKind) Statistics {
-	s := Statistics{Nulls: -1}
-	r.structure(k, func(id int, k compactKind) bool {
-		switch id {
-		case 1:
-			s.LegacyMax = r.bytes(k)
-		case 2:
-			s.LegacyMin = r.bytes(k)
-		case 3:
-			s.Nulls = r.int(k)
-		case 5:
-			s.Max = r.bytes(k)
-		case 6:
-			s.Min = r.bytes(k)
-		case 7:
-			s.ExactMax = r.bool(k)
-			s.Inexact = s.Inexact || !s.ExactMax
-		case 8:
-			s.ExactMin = r.bool(k)
-			s.Inexact = s.Inexact || !s.ExactMin
-		default:
-			return false
-		}
-		return true
-	})
-	return s
+func (l *LogicalType) member(id int) any {
+	switch l.Kind = id; id {
+	case LogicalDecimal:
+		return fields{1: &l.Scale, 2: &l.Precision}
+	case LogicalTimestamp:
+		return fields{2: union(func(unit int) any { l.Unit = unit; return nil })}
+	case LogicalInteger:
+		return fields{1: &l.Bits, 2: &l.Signed}
+	}
+	return fields{}
+}
+
+func (g *RowGroup) fields() any {
+	g.Rows = -1
+	return fields{1: structsOf(&g.Columns, (*ColumnChunk).fields), 3: &g.Rows}
+}
+
+func (c *ColumnChunk) fields() any {
+	c.Physical, c.Stats.Nulls = -1, -1
+	s, encrypted := &c.Stats, marking(&c.Encrypted, nil)
+	statistics := fields{
+		1: &s.LegacyMax, 2: &s.LegacyMin, 3: &s.Nulls, 5: &s.Max, 6: &s.Min,
+		7: marking(&s.MarksMax, &s.ExactMax), 8: marking(&s.MarksMin, &s.ExactMin),
+	}
+	metadata := fields{
+		1: (*int32)(&c.Physical), 3: listOf(&c.Path), 4: (*int32)(&c.Codec), 5: &c.Values, 6: &c.UncompressedSize,
+		7: &c.CompressedSize, 9: &c.DataPageOffset, 11: &c.DictionaryPageOffset, 12: statistics, 14: &c.BloomOffset,
+	}
+	return fields{
+		1: &c.File, 3: metadata, 4: &c.OffsetIndex, 5: &c.OffsetIndexLength, 6: &c.ColumnIndex,
+		7: &c.ColumnIndexLength, 8: encrypted, 9: encrypted,
+	}
 }
 
 // Magic starts and ends every Parquet file.

@@ -1,97 +1,64 @@
 package parquetmeta
 
-import "fmt"
+import (
+	"fmt"
+
+	"github.com/parquet-go/parquet-go/format"
+)
 
 // PageHeader is the header of a data or dictionary page. The level sizes and Compressed apply only to V2 pages.
 type PageHeader struct {
-	Kind             int32
+	Kind             format.PageType
 	UncompressedSize int32
 	CompressedSize   int32
-	CRC              uint32
+	CRC              int32
 	HasCRC           bool
 	Values           int32
 	Rows             int32
 	Nulls            int32 // -1 if absent
-	Encoding         int32
-	LevelEncoding    int32 // encoding of definition levels, version 1
-	DefinitionBytes  int32 // bytes of definition levels
-	RepetitionBytes  int32 // bytes of repetition levels
+	Encoding         format.Encoding
+	LevelEncoding    format.Encoding // encoding of definition levels, version 1
+	DefinitionBytes  int32           // bytes of definition levels
+	RepetitionBytes  int32           // bytes of repetition levels
 	Compressed       bool
 	HeaderSize       int // size of the header itself
 }
 
 // DecodePageHeader reads the header at the start of b, which may hold more.
-func DecodePageHeader(b []byte) (PageHeader, error) {
-	r := &thriftReader{b: b}
-	h := PageHeader{Kind: -1, Values: -1, Nulls: -1, Compressed: true}
-	r.fields(func(id int, k compactKind) bool {
-		switch id {
-		case 1:
-			h.Kind = r.int32(k)
-		case 2:
-			h.UncompressedSize = r.int32(k)
-		case 3:
-			h.CompressedSize = r.int32(k)
-		case 4:
-			h.CRC, h.HasCRC = uint32(r.int32(k)), true
-		case 5, 7:
-			r.structure(k, func(id int, k compactKind) bool { return r.pageV1(&h, id, k) })
-		case 8:
-			r.structure(k, func(id int, k compactKind) bool { return r.pageV2(&h, id, k) })
-		default:
-			return false
-		}
-		return true
+func DecodePageHeader(b []byte) (h PageHeader, err error) {
+	h = PageHeader{Kind: -1, Values: -1, Nulls: -1, Compressed: true}
+	encoding := (*int32)(&h.Encoding)
+	h.HeaderSize, err = decode(b, fields{
+		1: (*int32)(&h.Kind), 2: &h.UncompressedSize, 3: &h.CompressedSize, 4: marking(&h.HasCRC, &h.CRC),
+		5: fields{1: &h.Values, 2: encoding, 3: (*int32)(&h.LevelEncoding)},
+		7: fields{1: &h.Values, 2: encoding},
+		8: fields{
+			1: &h.Values, 2: &h.Nulls, 3: &h.Rows, 4: encoding, 5: &h.DefinitionBytes, 6: &h.RepetitionBytes,
+			7: &h.Compressed,
+		},
 	})
-	h.HeaderSize = r.pos
-	if r.err != nil {
-		return h, r.err
-	}
-
-	if h.CompressedSize < 0 || h.UncompressedSize < 0 || h.DefinitionBytes < 0 || h.RepetitionBytes < 0 ||
-		h.Values < 0 && h.Kind != PageIndex {
-		return h, fmt.Errorf("a page header with a negative size or count")
-	}
-	return h, nil
-}
-
-// pageV1 reads a data page header of version 1, or a dictionary page header, which begins the same way.
-func (r *thriftReader) pageV1(h *PageHeader, id int, k compactKind) bool {
-	switch id {
-	case 1:
-		h.Values = r.int32(k)
+	if h.Kind == format.DataPage {
 		h.Rows = h.Values
-	case 2:
-		h.Encoding = r.int32(k)
-	case 3:
-		if k == compactTrue || k == compactFalse {
-			return false // a dictionary's is_sorted
-		}
-		h.LevelEncoding = r.int32(k)
-	default:
-		return false
 	}
-	return true
+
+	if err == nil && (min(h.CompressedSize, h.UncompressedSize, h.DefinitionBytes, h.RepetitionBytes) < 0 ||
+		h.Values < 0 && h.Kind != format.IndexPage) {
+		err = fmt.Errorf("a page header with a negative size or count")
+	}
+	return h, err
 }
 
-func (r *thriftReader) pageV2(h *PageHeader, id int, k compactKind) bool {
-	switch id {
-	case 1:
-		h.Values = r.int32(k)
-	case 2:
-		h.Nulls = r.int32(k)
-	case 3:
-		h.Rows = r.int32(k)
-	case 4:
-		h.Encoding = r.int32(k)
-	case 5:
-		h.DefinitionBytes = r.int32(k)
-	case 6:
-		h.RepetitionBytes = r.int32(k)
-	case 7:
-		h.Compressed = r.bool(k)
-	default:
-		return false
+// DecodeBloomHeader returns the sizes in bytes of a bloom filter's bitset and header. bits is 0 for unsupported kinds.
+func DecodeBloomHeader(b []byte) (bits int32, header int, err error) {
+	var splitBlock, xxh64, uncompressed bool
+	header, err = decode(b, fields{
+		1: &bits,
+		2: fields{1: marking(&splitBlock, nil)},
+		3: fields{1: marking(&xxh64, nil)},
+		4: fields{1: marking(&uncompressed, nil)},
+	})
+	if !splitBlock || !xxh64 || !uncompressed {
+		bits = 0
 	}
-	return true
+	return bits, header, err
 }

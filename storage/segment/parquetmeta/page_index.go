@@ -9,32 +9,9 @@ type PageLocation struct {
 
 // DecodeOffsetIndex decodes the page locations of a chunk.
 func DecodeOffsetIndex(b []byte) (locations []PageLocation, err error) {
-	r := &thriftReader{b: b}
-	r.fields(func(id int, k compactKind) bool {
-		if id != 1 {
-			return false
-		}
-
-		r.list(k, compactStruct, 1, func() {
-			var p PageLocation
-			r.fields(func(id int, k compactKind) bool {
-				switch id {
-				case 1:
-					p.Offset = r.int(k)
-				case 2:
-					p.Size = r.int32(k)
-				case 3:
-					p.FirstRow = r.int(k)
-				default:
-					return false
-				}
-				return true
-			})
-			locations = append(locations, p)
-		})
-		return true
-	})
-	return locations, r.err
+	location := func(p *PageLocation) any { return fields{1: &p.Offset, 2: &p.Size, 3: &p.FirstRow} }
+	_, err = decode(b, fields{1: structsOf(&locations, location)})
+	return locations, err
 }
 
 // ColumnIndex is a column index: bounds per page.
@@ -46,21 +23,6 @@ type ColumnIndex struct {
 
 // DecodeColumnIndex decodes the page bounds of a chunk.
 func DecodeColumnIndex(raw []byte) (b ColumnIndex, err error) {
-	r := &thriftReader{b: raw}
-	r.fields(func(id int, k compactKind) bool {
-		switch id {
-		case 1:
-			b.NullPages = r.bools(k)
-		case 2:
-			r.list(k, compactBinary, 1, func() { b.Min = append(b.Min, r.bytes(compactBinary)) })
-		case 3:
-			r.list(k, compactBinary, 1, func() { b.Max = append(b.Max, r.bytes(compactBinary)) })
-		case 5:
-			r.list(k, compactI64, 1, func() { b.NullCounts = append(b.NullCounts, r.zigzag()) })
-		default:
-			return false
-		}
-		return true
-	})
-	return b, r.err
+	_, err = decode(raw, fields{1: listOf(&b.NullPages), 2: listOf(&b.Min), 3: listOf(&b.Max), 5: listOf(&b.NullCounts)})
+	return b, err
 }

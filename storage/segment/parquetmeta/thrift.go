@@ -35,7 +35,7 @@ const (
 	compactUUID
 )
 
-// maxCompactDepth bounds nesting; Parquet's deepest structure has nine levels.
+// maxCompactDepth bounds nesting; Parquet's deepest structure has about ten levels.
 const maxCompactDepth = 32
 
 func (r *thriftReader) fail(format string, args ...any) {
@@ -69,63 +69,141 @@ func (r *thriftReader) zigzag() int64 {
 	return int64(u>>1) ^ -int64(u&1)
 }
 
-// fields calls read with every field of a structure. read returns false for a field that it does not know, which is
-// then skipped.
-func (r *thriftReader) fields(read func(id int, k compactKind) bool) {
+// fields says where the fields of a structure go, by field ID. Those without a destination are skipped. A destination
+// is a pointer to an int32, int64, bool, string or []byte, another fields, a union, a list, or a function that is called
+// when the field is present and returns the destination.
+type fields []any
+
+// union is a function that notes which member is present and returns its destination.
+type union func(id int) any
+
+// list is a function that appends an element and returns its destination.
+type list func() any
+
+// listOf returns the destination of a list whose elements are plain values.
+func listOf[T any](all *[]T) list { return structsOf(all, func(x *T) any { return x }) }
+
+// structsOf returns the destination of a list, given that of an element.
+func structsOf[T any](all *[]T, destination func(*T) any) list {
+	return func() any {
+		var x T
+		*all = append(*all, x)
+		return destination(&(*all)[len(*all)-1])
+	}
+}
+
+// marking returns a destination that sets a flag when its field is present.
+func marking(present *bool, destination any) func() any {
+	return func() any {
+		*present = true
+		return destination
+	}
+}
+
+// decode reads the structure at the start of b, which may hold more, and returns its size.
+func decode(b []byte, into fields) (size int, err error) {
+	r := &thriftReader{b: b}
+	r.value(compactStruct, into)
+	return r.pos, r.err
+}
+
+func (r *thriftReader) value(k compactKind, into any) {
+	switch to := into.(type) {
+	case nil:
+		r.skip(k)
+	case func() any:
+		r.value(k, to())
+	case *int64:
+		*to = r.int(k)
+	case *int32:
+		v := r.int(k)
+		if *to = int32(v); v != int64(*to) {
+			r.fail("the number %d does not fit 32 bits", v)
+		}
+	case *bool:
+		r.expect(k == compactTrue || k == compactFalse, "a boolean", k)
+		*to = k == compactTrue
+	case *[]byte: // not nil, even if empty
+		r.expect(k == compactBinary, "bytes", k)
+		*to = r.next(r.uvarint())
+	case *string:
+		r.expect(k == compactBinary, "bytes", k)
+		*to = string(r.next(r.uvarint()))
+	case fields:
+		r.expect(k == compactStruct, "a struct", k)
+		r.structure(func(id int) any {
+			if id < 0 || id >= len(to) {
+				return nil
+			}
+			return to[id]
+		})
+	case union:
+		r.expect(k == compactStruct, "a struct", k)
+		r.structure(to)
+	case list:
+		r.elements(k, to)
+	default:
+		panic(fmt.Sprintf("BUG: %T is no destination", into))
+	}
+}
+
+func (r *thriftReader) expect(ok bool, what string, found compactKind) {
+	if !ok {
+		r.fail("expected %s, found kind %d", what, found)
+	}
+}
+
+// nest guards the stack. The caller decrements depth afterwards.
+func (r *thriftReader) nest() {
 	if r.depth++; r.depth > maxCompactDepth {
 		r.fail("structures are nested more than %d deep", maxCompactDepth)
 	}
+}
 
-	last := 0
-	for r.err == nil {
+func (r *thriftReader) structure(destination func(id int) any) {
+	r.nest()
+	for id := 0; r.err == nil; {
 		h := r.byte()
-		k := compactKind(h & 0x0f)
-		if k == compactStop {
+		if compactKind(h&0x0f) == compactStop {
 			break
 		}
-		if d := int(h >> 4); d != 0 {
-			last += d
-		} else {
-			last = int(int16(r.zigzag()))
+		if id += int(h >> 4); h>>4 == 0 {
+			id = int(int16(r.zigzag()))
 		}
-
-		if r.err == nil && !read(last, k) {
-			r.skip(k)
-		}
+		r.value(compactKind(h&0x0f), destination(id))
 	}
 	r.depth--
 }
 
-// list calls read for every element of a list whose elements have the wanted kind and take at least size bytes each.
-func (r *thriftReader) list(k, want compactKind, size int, read func()) {
-	n, of := r.listHeader(k)
-	if n > 0 && of != want {
-		r.fail("a list holds elements of kind %d, not %d", of, want)
+func (r *thriftReader) elements(k compactKind, next list) {
+	r.expect(k == compactList || k == compactSet, "a list", k)
+	h := r.byte()
+	n := uint64(h >> 4)
+	if n == 15 {
+		n = r.uvarint()
 	}
-	if n > (len(r.b)-r.pos)/size {
-		r.fail("a list of %d elements in %d bytes", n, len(r.b)-r.pos)
-	}
-	for ; n > 0 && r.err == nil; n-- {
-		read()
-	}
+	r.repeat(n, func() { r.element(compactKind(h&0x0f), next()) })
 }
 
-func (r *thriftReader) listHeader(k compactKind) (n int, of compactKind) {
-	if k != compactList && k != compactSet {
-		r.fail("expected a list, found kind %d", k)
-		return 0, 0
+// repeat reads n elements, each of which takes at least a byte.
+func (r *thriftReader) repeat(n uint64, read func()) {
+	if n > uint64(len(r.b)-r.pos) {
+		r.fail("a list of %d elements in %d bytes", n, len(r.b)-r.pos)
 	}
+	for r.nest(); n > 0 && r.err == nil; n-- {
+		read()
+	}
+	r.depth--
+}
 
-	h := r.byte()
-	if n = int(h >> 4); n == 15 {
-		u := r.uvarint()
-		if u > uint64(len(r.b)) {
-			r.fail("a list of %d elements", u)
-			return 0, 0
+// element is value within a list or map, where a boolean takes a byte: 1 is true, 0 (or 2, by other writers) false.
+func (r *thriftReader) element(k compactKind, into any) {
+	if k == compactTrue || k == compactFalse {
+		if k = compactFalse; r.byte() == 1 {
+			k = compactTrue
 		}
-		n = int(u)
 	}
-	return n, compactKind(h & 0x0f)
+	r.value(k, into)
 }
 
 func (r *thriftReader) int(k compactKind) int64 {
@@ -139,31 +217,6 @@ func (r *thriftReader) int(k compactKind) int64 {
 	return 0
 }
 
-// int32 is a number that Parquet declares as i32.
-func (r *thriftReader) int32(k compactKind) int32 {
-	v := r.int(k)
-	if v != int64(int32(v)) {
-		r.fail("the number %d does not fit 32 bits", v)
-	}
-	return int32(v)
-}
-
-func (r *thriftReader) bool(k compactKind) bool {
-	if k != compactTrue && k != compactFalse {
-		r.fail("expected a boolean, found kind %d", k)
-	}
-	return k == compactTrue
-}
-
-// bytes returns a binary field without copying it.
-func (r *thriftReader) bytes(k compactKind) []byte {
-	if k != compactBinary {
-		r.fail("expected bytes, found kind %d", k)
-		return nil
-	}
-	return r.next(r.uvarint())
-}
-
 func (r *thriftReader) next(n uint64) []byte {
 	if n > uint64(len(r.b)-r.pos) {
 		r.fail("%d bytes announced, %d left", n, len(r.b)-r.pos)
@@ -171,15 +224,6 @@ func (r *thriftReader) next(n uint64) []byte {
 	}
 	r.pos += int(n)
 	return r.b[r.pos-int(n) : r.pos : r.pos]
-}
-
-// structure reads a nested structure.
-func (r *thriftReader) structure(k compactKind, read func(id int, k compactKind) bool) {
-	if k != compactStruct {
-		r.fail("expected a struct, found kind %d", k)
-		return
-	}
-	r.fields(read)
 }
 
 func (r *thriftReader) skip(k compactKind) {
@@ -196,57 +240,15 @@ func (r *thriftReader) skip(k compactKind) {
 	case compactBinary:
 		r.next(r.uvarint())
 	case compactList, compactSet:
-		n, of := r.listHeader(k)
-		r.skipElements(n, of)
+		r.elements(k, func() any { return nil })
 	case compactMap:
-		r.skipMap()
+		if n := r.uvarint(); n > 0 {
+			kinds := compactKind(r.byte())
+			r.repeat(n, func() { r.element(kinds>>4, nil); r.element(kinds&0x0f, nil) })
+		}
 	case compactStruct:
-		r.fields(func(int, compactKind) bool { return false })
+		r.value(k, fields{})
 	default:
 		r.fail("unknown kind %d", k)
 	}
-}
-
-// skipElements skips the elements of a list, where a boolean takes a whole byte.
-func (r *thriftReader) skipElements(n int, of compactKind) {
-	if r.depth++; r.depth > maxCompactDepth {
-		r.fail("lists are nested more than %d deep", maxCompactDepth)
-	}
-	if of == compactTrue || of == compactFalse {
-		of = compactByte
-	}
-	for ; n > 0 && r.err == nil; n-- {
-		r.skip(of)
-	}
-	r.depth--
-}
-
-func (r *thriftReader) skipMap() {
-	n := r.uvarint()
-	if n == 0 {
-		return
-	}
-	if n > uint64(len(r.b)) {
-		r.fail("a map of %d entries", n)
-		return
-	}
-
-	kinds := r.byte()
-	for ; n > 0 && r.err == nil; n-- {
-		r.skipElements(1, compactKind(kinds>>4))
-		r.skipElements(1, compactKind(kinds&0x0f))
-	}
-}
-
-// bools reads a list of booleans, a byte each: 1 is true, 0 (or 2, by other writers) false.
-func (r *thriftReader) bools(k compactKind) (out []bool) {
-	n, of := r.listHeader(k)
-	if n > 0 && of != compactTrue && of != compactFalse || n > len(r.b)-r.pos {
-		r.fail("a list of %d booleans of kind %d", n, of)
-		return nil
-	}
-	for ; n > 0 && r.err == nil; n-- {
-		out = append(out, r.byte() == 1)
-	}
-	return out
 }

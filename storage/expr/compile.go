@@ -7,7 +7,6 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/kernel"
 	"github.com/assaydb/assay/storage/schema"
-	"github.com/assaydb/assay/storage/timefmt"
 )
 
 // MaxDepth bounds the nesting of an expression, in the codec and in Compile.
@@ -251,10 +250,6 @@ func compileCall(c *Call, args []node, env *Env) (node, error) {
 			return newRowNode(c, args, true, arithmeticRow(c)), nil
 		}
 		return newArithmeticNode(c, args), nil
-	case "datediff":
-		if len(args) == 2 {
-			return &dayDiffNode{args: [2]node(args)}, nil
-		}
 	}
 
 	if f, t := dayPartOfCall(c), timePartOf(c.Name); f != nil || t != nil && len(c.Operands) == 1 {
@@ -265,11 +260,6 @@ func compileCall(c *Call, args []node, env *Env) (node, error) {
 	}
 	if c.Name == "try" {
 		return &tryNode{arg: args[0], typ: c.Typ, fixed: len(Columns(c)) == 0}, nil
-	}
-	if c.Name == "timestampdiff" && !env.NoKernels {
-		if n := newTimestampDiffNode(c, args, env); n != nil {
-			return n, nil
-		}
 	}
 
 	f := lookup(c.Name)
@@ -304,36 +294,22 @@ func withKernel(c *Call, n *rowNode, env *Env) node {
 			return like
 		}
 	case c.Name == "upper" || c.Name == "lower":
-		return &letterCaseNode{slow: n, upper: c.Name == "upper"}
+		return n.withColumnFunc(letterCaseKernel(c.Name == "upper"))
 	case c.Name == "concat":
 		n.concat = &concatenator{parts: make([]concatPart, len(args))}
 		return n
 	case c.Name == "length" || c.Name == "char_length":
-		return &lengthNode{slow: n, chars: c.Name != "length"}
+		return n.withColumnFunc(lengthKernel(c.Name != "length"))
 	case (c.Name == "least" || c.Name == "greatest") && c.Typ.Kind == schema.Varchar:
 		return newTextExtremumNode(c, args, env)
 	case (c.Name == "least" || c.Name == "greatest") &&
 		c.Typ.Class() != schema.ClassBytes && c.Typ.Kind != schema.Uint64:
 		return &extremumNode{args: args, typ: c.Typ, least: c.Name == "least"}
-	}
-	return withTimeKernel(c, n, env)
-}
-
-func withTimeKernel(c *Call, n *rowNode, env *Env) node {
-	switch utc := env.Zone == nil || env.Zone == time.UTC; {
-	case c.Name == "date_trunc":
-		return newTruncNode(c, n, env)
-	case c.Name == "date_bin":
-		b, _ := newBins(c.Operands[0]) // the row function has checked it
-		return newTimeBinNode(c, b, firstMonday*timefmt.MicrosPerDay, n, env)
-	case c.Name == "date_add" || c.Name == "date_sub":
-		return newDateShiftNode(c, n, env)
-	case c.Name == "unix_timestamp" && len(n.args) == 1 && c.Typ.Class() == schema.ClassInt64:
-		return &unixNode{slow: n}
 	case c.Name == "from_unixtime" || c.Name == "sec_to_time":
 		return newSecondsNode(c, n)
-	case c.Name == "timediff" && c.Operands[0].Type() == c.Operands[1].Type() && utc:
-		return &timeDiffNode{slow: n}
+	}
+	if f := timeKernel(c, env); f != nil {
+		return n.withColumnFunc(f)
 	}
 	return newNumberNode(c, n)
 }

@@ -9,7 +9,7 @@
 //
 //	func_*.go      SQL functions by family: add a new function here; func.go is the registry
 //	bind*.go       typing and implicit casts
-//	node_*.go      vectorized evaluation; node_row.go runs functions that have no node of their own
+//	node_*.go      vectorized evaluation; node_row.go runs a row function, node_kernel.go tries a faster one first
 //	fraction*.go   exact quotients
 //	prune*.go      predicates over min/max statistics
 //

@@ -10,10 +10,10 @@ import (
 )
 
 // arithmeticNode is the fast path for +, - and * over exact values that fit 64 bits, which covers nearly all queries.
-// Everything else falls back to a wideArithmeticNode or the row node.
+// Everything else falls back to wideArithmetic or the row node.
 type arithmeticNode struct {
 	slow    *rowNode
-	long    *wideArithmeticNode // may be nil
+	long    *wideArithmetic // may be nil
 	op      byte
 	checked bool // BIGINT can overflow; a DECIMAL result type is always wide enough
 	wide    bool // the result has 128 bits
@@ -28,7 +28,7 @@ type arithmeticNode struct {
 func newArithmeticNode(c *Call, args []node) node {
 	slow := newRowNode(c, args, true, arithmeticRow(c))
 	if (c.Name == "%" || c.Name == "div") && !areLiterals(c.Operands[1:]) {
-		return newDivideNode(c, slow)
+		return slow.withColumnFunc(divideKernel(c))
 	}
 	if len(args) != 2 || len(c.Name) != 1 || c.Name == "%" {
 		return newNumberNode(c, slow)
@@ -36,7 +36,7 @@ func newArithmeticNode(c *Call, args []node) node {
 
 	ta, tb := c.Operands[0].Type(), c.Operands[1].Type()
 	if ta.Kind == schema.Double {
-		return &doubleNode{slow: slow, op: c.Name[0], a: args[0], b: args[1]}
+		return slow.withColumnFunc(doubleKernel(c.Name[0]))
 	}
 
 	if c.Name == "/" && c.Typ.Kind == schema.Decimal {
@@ -45,7 +45,7 @@ func newArithmeticNode(c *Call, args []node) node {
 
 	n := &arithmeticNode{
 		slow:    slow,
-		long:    newWideArithmeticNode(c, slow),
+		long:    newWideArithmetic(c),
 		op:      c.Name[0],
 		checked: c.Typ.Kind == schema.Int64,
 		wide:    c.Typ.Class() == schema.ClassInt128,
@@ -58,7 +58,7 @@ func newArithmeticNode(c *Call, args []node) node {
 	}
 	if n.a == nil || n.b == nil || c.Typ.Kind == schema.Uint64 {
 		if n.long != nil {
-			return n.long
+			return slow.withColumnFunc(func(in *kernelNode) *batch.Vector { return n.long.apply(in.args[0], in.args[1]) })
 		}
 		return slow
 	}
@@ -78,7 +78,7 @@ func (n *arithmeticNode) eval(b *batch.Batch, rows []int32) (*batch.Vector, erro
 		return out, nil
 	}
 	if va, vb = n.a.restore(va), n.b.restore(vb); n.long != nil && suitsColumns(va, vb) {
-		if out := n.long.byColumn(va, vb); out != nil {
+		if out := n.long.apply(va, vb); out != nil {
 			return out, nil
 		}
 	}

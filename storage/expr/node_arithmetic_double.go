@@ -7,56 +7,36 @@ import (
 	"github.com/assaydb/assay/storage/kernel"
 )
 
-// doubleNode is + - * / over DOUBLE.
-type doubleNode struct {
-	slow    *rowNode
-	op      byte
-	a, b    node
-	buf     buffer
-	x, y    []float64
-	nonZero []byte // of the divisors
+// doubleKernel is + - * / over DOUBLE. If a result is not finite, the row function tells overflow from infinite input.
+func doubleKernel(op byte) columnFunc {
+	var nonZero []byte // of the divisors
+	return func(in *kernelNode) *batch.Vector {
+		out, x, y := in.result(), in.floats(0), in.floats(1)
+		if op != '/' {
+			if !kernel.CombineFloats(op, out.F, x, y) {
+				return nil
+			}
+			return out
+		}
+
+		if nonZero = resize(nonZero, len(x)); !divideDoubles(out.F, nonZero, x, y) {
+			return nil
+		}
+		if !kernel.AllValid(nonZero) {
+			out.Valid = kernel.MergeValid(nonZero, nonZero, out.Valid)
+		}
+		return out
+	}
 }
 
-func (n *doubleNode) eval(b *batch.Batch, rows []int32) (*batch.Vector, error) {
-	va, vb, err := evalBoth(n.a, n.b, b, rows)
-	if err != nil {
-		return nil, err
-	}
-	if va.Enc == batch.Const && vb.Enc == batch.Const || va.AllNull() || vb.AllNull() {
-		return n.slow.evalWith(b, rows, va, vb)
-	}
-
-	out := n.buf.reset(n.slow.typ, b.Len)
-	if !n.compute(out.F, flatFloats(va, &n.x), flatFloats(vb, &n.y)) {
-		return n.slow.evalWith(b, rows, va, vb)
-	}
-	mergeValid(&n.buf, out, va, vb)
-	if n.op == '/' && !kernel.AllValid(n.nonZero) {
-		out.Valid = kernel.MergeValid(n.nonZero, n.nonZero, out.Valid)
-	}
-	return out, nil
-}
-
-// compute reports whether every result is finite. If not, the row node distinguishes overflow from infinite input.
-func (n *doubleNode) compute(dst, x, y []float64) bool {
-	if n.op != '/' {
-		return kernel.CombineFloats(n.op, dst, x, y)
-	}
-
-	n.divide(dst, x, y[:len(x)])
+// divideDoubles writes 0 where the divisor is 0, and reports whether every result is finite.
+func divideDoubles(dst []float64, nonZero []byte, x, y []float64) bool {
 	var special uint64 // the largest exponent carries into the top bit
-	for _, f := range dst[:len(x)] {
-		special |= math.Float64bits(f)&(0x7ff<<52) + 1<<52
+	for i, d := range y[:len(x)] {
+		ok := boolInt(math.Float64bits(d)<<1 != 0)
+		bits := math.Float64bits(normalizeZero(x[i]/d)) & -uint64(ok)
+		dst[i], nonZero[i] = math.Float64frombits(bits), byte(ok)
+		special |= bits&(0x7ff<<52) + 1<<52
 	}
 	return special>>63 == 0
-}
-
-// divide writes 0 where the divisor is 0.
-func (n *doubleNode) divide(dst, x, y []float64) {
-	n.nonZero = resize(n.nonZero, len(x))
-	for i, d := range y {
-		ok := boolInt(math.Float64bits(d)<<1 != 0)
-		dst[i] = math.Float64frombits(math.Float64bits(normalizeZero(x[i]/d)) & -uint64(ok))
-		n.nonZero[i] = byte(ok)
-	}
 }

@@ -1,6 +1,9 @@
 package expr
 
-import "github.com/assaydb/assay/storage/batch"
+import (
+	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/kernel"
+)
 
 // minMeanRunLength is the mean run length at which per-run evaluation pays off.
 const minMeanRunLength = 16
@@ -16,7 +19,7 @@ func (n *arithmeticNode) perRun(va, vb *batch.Vector, rows int) *batch.Vector {
 		return nil
 	}
 
-	n.ends = mergeEnds(n.ends[:0], ea, eb)
+	n.ends = kernel.MergeEnds(n.ends[:0], ea, eb)
 	if len(n.ends)*minMeanRunLength > rows {
 		return nil
 	}
@@ -39,21 +42,6 @@ func runEnds(v *batch.Vector) []int32 {
 		return v.Ends
 	}
 	return v.CodeRuns()
-}
-
-// mergeEnds appends the union of two ascending lists of run ends. Either may be empty.
-func mergeEnds(dst, a, b []int32) []int32 {
-	for len(a) > 0 && len(b) > 0 {
-		end := min(a[0], b[0])
-		dst = append(dst, end)
-		if a[0] == end {
-			a = a[1:]
-		}
-		if b[0] == end {
-			b = b[1:]
-		}
-	}
-	return append(append(dst, a...), b...)
 }
 
 // runValues returns the value of v in each run. ends must include v's own run ends.

@@ -9,10 +9,10 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// wideArithmeticNode computes +, - and * of decimals whose values need 128 bits. It leaves a batch to the row node
+// wideArithmetic computes +, - and * of decimals whose values need 128 bits. It leaves a batch to the row node
 // unless the sizes of the operands rule out an overflow.
-type wideArithmeticNode struct {
-	slow     *rowNode
+type wideArithmetic struct {
+	typ      schema.Type
 	op       byte
 	operands [2]wideOperand
 	drop     int // digits that a product has beyond the result's scale
@@ -29,9 +29,9 @@ type wideOperand struct {
 	wide   []decimal.Int128
 }
 
-// newWideArithmeticNode returns nil unless the result is a wide DECIMAL.
-func newWideArithmeticNode(c *Call, slow *rowNode) *wideArithmeticNode {
-	n := &wideArithmeticNode{slow: slow, op: c.Name[0]}
+// newWideArithmetic returns nil unless the result is a wide DECIMAL.
+func newWideArithmetic(c *Call) *wideArithmetic {
+	n := &wideArithmetic{typ: c.Typ, op: c.Name[0]}
 	for i, operand := range c.Operands {
 		t, up := operand.Type(), 0
 		if n.op != '*' {
@@ -51,11 +51,7 @@ func newWideArithmeticNode(c *Call, slow *rowNode) *wideArithmeticNode {
 	return n
 }
 
-func (n *wideArithmeticNode) eval(b *batch.Batch, rows []int32) (*batch.Vector, error) {
-	return n.slow.evalPair(b, rows, n.byColumn)
-}
-
-func (n *wideArithmeticNode) byColumn(va, vb *batch.Vector) *batch.Vector {
+func (n *wideArithmetic) apply(va, vb *batch.Vector) *batch.Vector {
 	xs, xBits := n.operands[0].load(va)
 	ys, yBits := n.operands[1].load(vb)
 	size := max(xBits, yBits) + 1
@@ -67,7 +63,7 @@ func (n *wideArithmeticNode) byColumn(va, vb *batch.Vector) *batch.Vector {
 	}
 
 	wayWideArithmetic.Hit()
-	out := n.buf.reset(n.slow.typ, len(xs))
+	out := n.buf.reset(n.typ, len(xs))
 	switch ys = ys[:len(xs)]; n.op {
 	case '+':
 		for i, x := range xs {

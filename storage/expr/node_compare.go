@@ -38,10 +38,7 @@ func newCompareNode(op kernel.Op, c *Call, args []node) *compareNode {
 }
 
 func (n *compareNode) operands(b *batch.Batch, rows []int32) (va, vb *batch.Vector, err error) {
-	if va, err = n.a.eval(b, rows); err != nil {
-		return nil, nil, err
-	}
-	if vb, err = n.b.eval(b, rows); err != nil || n.wide[0] == nil || va.AllNull() || vb.AllNull() {
+	if va, vb, err = evalBoth(n.a, n.b, b, rows); err != nil || n.wide[0] == nil || va.AllNull() || vb.AllNull() {
 		return va, vb, err
 	}
 

@@ -6,33 +6,28 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// divideNode computes DIV or % of exact numbers whose divisor is not constant. Values that are too large for
-// kernel.DivRem send their batch to the row node.
-type divideNode struct {
-	slow      *rowNode
+// divider computes DIV or % of exact numbers whose divisor is not constant, if they are small enough for kernel.DivRem.
+type divider struct {
 	remainder bool
 	a, b      *narrower
-	buf       buffer
 
 	x, y, divisors, quotients, rests []int64
+	nonZero                          []byte
 }
 
-func newDivideNode(c *Call, slow *rowNode) node {
+func divideKernel(c *Call) columnFunc {
 	ta, tb := c.Operands[0].Type(), c.Operands[1].Type()
 	scale := max(ta.Scale, tb.Scale)
-	n := &divideNode{slow: slow, remainder: c.Name == "%", a: newNarrower(ta, scale), b: newNarrower(tb, scale)}
+	n := &divider{remainder: c.Name == "%", a: newNarrower(ta, scale), b: newNarrower(tb, scale)}
 	if n.a == nil || n.b == nil || c.Typ.IsUnsigned() || n.remainder && c.Typ.Scale != scale {
-		return slow
+		return nil
 	}
-	return n
+	return n.apply
 }
 
-func (n *divideNode) eval(b *batch.Batch, rows []int32) (*batch.Vector, error) {
-	return n.slow.evalPair(b, rows, n.byColumn)
-}
-
-func (n *divideNode) byColumn(va, vb *batch.Vector) *batch.Vector {
-	if va, vb = n.a.narrow(va), n.b.narrow(vb); va == nil || vb == nil {
+func (n *divider) apply(in *kernelNode) *batch.Vector {
+	va, vb := n.a.narrow(in.args[0]), n.b.narrow(in.args[1])
+	if va == nil || vb == nil {
 		return nil
 	}
 	x, y := flatInts(va, &n.x), flatInts(vb, &n.y)
@@ -40,9 +35,7 @@ func (n *divideNode) byColumn(va, vb *batch.Vector) *batch.Vector {
 		return nil
 	}
 
-	out := n.buf.reset(n.slow.typ, len(x))
-	mergeValid(&n.buf, out, va, vb)
-	divisors := y
+	out, divisors := in.result(), y
 	if lowest, _ := kernel.Bounds(y); lowest <= 0 {
 		divisors = n.positiveDivisors(out, y)
 	}
@@ -63,14 +56,11 @@ func (n *divideNode) byColumn(va, vb *batch.Vector) *batch.Vector {
 }
 
 // positiveDivisors returns the magnitudes of y. It replaces 0 by 1, and makes the result NULL there.
-func (n *divideNode) positiveDivisors(out *batch.Vector, y []int64) []int64 {
-	if out.Valid == nil {
-		out.Valid = n.buf.allValid(len(y))
-	}
-	n.divisors = resize(n.divisors, len(y))
+func (n *divider) positiveDivisors(out *batch.Vector, y []int64) []int64 {
+	n.divisors, n.nonZero = resize(n.divisors, len(y)), resize(n.nonZero, len(y))
 	for i, d := range y {
-		n.divisors[i] = max(d, -d, 1)
-		out.Valid[i] &= byte(boolInt(d != 0))
+		n.divisors[i], n.nonZero[i] = max(d, -d, 1), byte(boolInt(d != 0))
 	}
+	out.Valid = kernel.MergeValid(n.nonZero, n.nonZero, out.Valid)
 	return n.divisors
 }

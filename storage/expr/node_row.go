@@ -69,27 +69,6 @@ func (n *rowNode) evalWith(b *batch.Batch, rows []int32, known ...*batch.Vector)
 	return n.loop(b.Len, rows)
 }
 
-// evalPair offers the two arguments to a function of whole columns, and computes row by row if that returns nil.
-func (n *rowNode) evalPair(
-	b *batch.Batch, rows []int32, byColumn func(x, y *batch.Vector) *batch.Vector,
-) (*batch.Vector, error) {
-	x, y, err := evalBoth(n.args[0], n.args[1], b, rows)
-	if err != nil {
-		return nil, err
-	}
-	if suitsColumns(x, y) {
-		if out := byColumn(x, y); out != nil {
-			return out, nil
-		}
-	}
-	return n.evalWith(b, rows, x, y)
-}
-
-// suitsColumns reports whether a function of two arguments is worth computing a column at a time.
-func suitsColumns(x, y *batch.Vector) bool {
-	return (x.Enc != batch.Const || y.Enc != batch.Const) && !x.AllNull() && !y.AllNull()
-}
-
 func evalBoth(first, second node, b *batch.Batch, rows []int32) (x, y *batch.Vector, err error) {
 	if x, err = first.eval(b, rows); err == nil {
 		y, err = second.eval(b, rows)

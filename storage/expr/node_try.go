@@ -3,6 +3,7 @@ package expr
 import (
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/kernel"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -23,10 +24,7 @@ func (n *tryNode) eval(b *batch.Batch, rows []int32) (*batch.Vector, error) {
 		return constant(schema.NullValue(n.typ), b.Len), nil
 	}
 	if rows == nil {
-		rows = make([]int32, b.Len)
-		for i := range rows {
-			rows[i] = int32(i)
-		}
+		rows = kernel.FirstRows(b.Len)
 	}
 
 	out := batch.NewBuilder(n.typ, b.Len)

@@ -133,3 +133,18 @@ func SelectCodeRuns(dst, codes, ends []int32, table []byte) []int32 {
 	}
 	return dst[:len(dst)+k]
 }
+
+// MergeEnds appends the union of two ascending lists of run ends. Unlike those of Union, they may share elements.
+func MergeEnds(dst, a, b []int32) []int32 {
+	for len(a) > 0 && len(b) > 0 {
+		end := min(a[0], b[0])
+		dst = append(dst, end)
+		if a[0] == end {
+			a = a[1:]
+		}
+		if b[0] == end {
+			b = b[1:]
+		}
+	}
+	return append(append(dst, a...), b...)
+}

@@ -1,6 +1,9 @@
 package groupkey
 
-import "github.com/assaydb/assay/storage/batch"
+import (
+	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/kernel"
+)
 
 // Runs splits the selected rows of a batch into runs of equal keys, using the columns' run metadata. If one column
 // changes at row 40 and another at row 70 of 100, Heads is [0 40 70] and Ends is [40 70 100].
@@ -20,7 +23,7 @@ func (s *Runs) Split(b *batch.Batch, cols []*batch.Vector, mean int) bool {
 	other := s.scratch[1]
 	for _, v := range cols {
 		if v.Enc != batch.Const {
-			other = mergeEnds(other[:0], ends, v.CodeRuns())
+			other = kernel.MergeEnds(other[:0], ends, v.CodeRuns())
 			ends, other = other, ends
 		}
 	}
@@ -46,21 +49,6 @@ func (s *Runs) Split(b *batch.Batch, cols []*batch.Vector, mean int) bool {
 		}
 	}
 	return true
-}
-
-// mergeEnds appends the union of two ascending lists that have the same last element.
-func mergeEnds(dst, a, b []int32) []int32 {
-	for len(a) > 0 && len(b) > 0 {
-		end := min(a[0], b[0])
-		dst = append(dst, end)
-		if a[0] == end {
-			a = a[1:]
-		}
-		if b[0] == end {
-			b = b[1:]
-		}
-	}
-	return dst
 }
 
 // countBefore counts the rows below end. It gallops, because most runs are short.

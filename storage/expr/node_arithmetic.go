@@ -58,7 +58,9 @@ func newArithmeticNode(c *Call, args []node) node {
 	}
 	if n.a == nil || n.b == nil || c.Typ.Kind == schema.Uint64 {
 		if n.long != nil {
-			return slow.withColumnFunc(func(in *kernelNode) *batch.Vector { return n.long.apply(in.args[0], in.args[1]) })
+			return slow.withColumnFunc(func(in *kernelNode) *batch.Vector {
+				return n.long.apply(in.args[0], in.args[1])
+			})
 		}
 		return slow
 	}

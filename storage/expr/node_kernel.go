@@ -26,7 +26,8 @@ func (n *rowNode) withColumnFunc(f columnFunc) node {
 	if f == nil {
 		return n
 	}
-	return &kernelNode{slow: n, kernel: f, args: make([]*batch.Vector, len(n.args)), decoded: make([]buffer, len(n.args))}
+	args := len(n.args)
+	return &kernelNode{slow: n, kernel: f, args: make([]*batch.Vector, args), decoded: make([]buffer, args)}
 }
 
 func (n *kernelNode) eval(b *batch.Batch, rows []int32) (_ *batch.Vector, err error) {

@@ -23,6 +23,8 @@ type ColumnIndex struct {
 
 // DecodeColumnIndex decodes the page bounds of a chunk.
 func DecodeColumnIndex(raw []byte) (b ColumnIndex, err error) {
-	_, err = decode(raw, fields{1: listOf(&b.NullPages), 2: listOf(&b.Min), 3: listOf(&b.Max), 5: listOf(&b.NullCounts)})
+	_, err = decode(raw, fields{
+		1: listOf(&b.NullPages), 2: listOf(&b.Min), 3: listOf(&b.Max), 5: listOf(&b.NullCounts),
+	})
 	return b, err
 }

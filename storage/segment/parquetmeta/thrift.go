@@ -70,8 +70,8 @@ func (r *thriftReader) zigzag() int64 {
 }
 
 // fields says where the fields of a structure go, by field ID. Those without a destination are skipped. A destination
-// is a pointer to an int32, int64, bool, string or []byte, another fields, a union, a list, or a function that is called
-// when the field is present and returns the destination.
+// is a pointer to an int32, int64, bool, string or []byte, another fields, a union, a list, or a function that is
+// called when the field is present and returns the destination.
 type fields []any
 
 // union is a function that notes which member is present and returns its destination.

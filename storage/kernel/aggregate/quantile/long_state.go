@@ -27,15 +27,8 @@ func newDecimalState(o interpolator, keepWide bool) *longState[decimal.Int128] {
 }
 
 func newTextState(o interpolator) *longState[string] {
-	var f accum.Dense[string]
-	q := &longState[string]{load: func(r *accum.Rows, v *batch.Vector) accum.Dense[string] {
-		wayQuantileTexts.Hit()
-		f.Values, f.Groups = f.Values[:0], f.Groups[:0]
-		r.Each(v, func(row int, g int32) {
-			f.Values, f.Groups = append(f.Values, string(v.Bytes(row))), append(f.Groups, g)
-		})
-		return f
-	}}
+	q := new(longState[string])
+	q.load = (&textLoader{state: &q.state}).load
 	q.interpolator, q.codec = o, accum.TextCodec{}
 	q.emit = func(out *batch.Builder, lo, _ string, _ decimal.Int128) error {
 		out.Text(lo)
@@ -43,6 +36,46 @@ func newTextState(o interpolator) *longState[string] {
 	}
 	return q
 }
+
+// textLoader copies the texts of a batch in one allocation. Those of a group lie together there if the groups are few,
+// so that comparing them stays in the cache.
+type textLoader struct {
+	state *state[string]
+	dense accum.Dense[string]
+	rows  []int32
+	data  []byte
+	ends  []int
+}
+
+func (l *textLoader) load(r *accum.Rows, v *batch.Vector) accum.Dense[string] {
+	wayQuantileTexts.Hit()
+	f := &l.dense
+	f.Values, f.Groups, l.rows, l.data, l.ends = f.Values[:0], f.Groups[:0], l.rows[:0], l.data[:0], l.ends[:0]
+	r.Each(v, func(row int, g int32) { l.rows, f.Groups = append(l.rows, int32(row)), append(f.Groups, g) })
+
+	rows, out := l.rows, accum.Dense[string]{Groups: f.Groups}
+	if q := l.state; len(rows) > 0 && q.sortingPays(len(rows), f.Groups) {
+		rows, out.Runs = q.sorter.Sort(rows, f.Groups, q.groups)
+		out.Groups = nil
+	}
+	for _, row := range rows {
+		l.data = append(l.data, v.Bytes(int(row))...)
+		l.ends = append(l.ends, len(l.data))
+	}
+
+	all, from := string(l.data), 0
+	for _, end := range l.ends {
+		f.Values, from = append(f.Values, all[from:end]), end
+	}
+	if len(l.data) > maxRetainedBytes {
+		l.data = nil
+	}
+	out.Values = f.Values
+	return out
+}
+
+// maxRetainedBytes bounds a textLoader's buffer, which Bytes does not count.
+const maxRetainedBytes = 256 << 10
 
 // Bytes counts a loader's buffers as three times the size of ints.
 func (q *longState[T]) Bytes() int64 { return q.state.Bytes() + int64(4*8*cap(q.ints)) }

@@ -33,11 +33,11 @@ func (q *numberState) AppendPart(out []*batch.Builder, groups []int32, p, n int)
 		case len(narrow) > 0 && len(wide) == 0:
 			text = append(text, stateNarrow)
 			for _, s := range narrow {
-				text = append(text, accum.AsBytes(accum.SlicePart(q.narrow.chunks[s.chunk].values[s.from:s.to], p, n))...)
+				text = append(text, accum.AsBytes(accum.SlicePart(q.narrow.valuesOf(s), p, n))...)
 			}
 		case len(wide) > 0 || len(text) == 0:
 			text = append(text, accum.StateVersion)
-			q.eachLogged(g, p, n, func(x int64) { text = accum.IntCodec{}.Append(text, x) })
+			q.eachInt(g, p, n, func(x int64) { text = accum.IntCodec{}.Append(text, x) })
 		}
 		out[0].Bytes(text)
 	}

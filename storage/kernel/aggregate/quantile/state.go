@@ -157,14 +157,19 @@ func (q *state[T]) Absorb(other accum.State, from, to []int32) error {
 	return nil
 }
 
-// eachLogged visits part p of n of a group's values, except for the counted ones.
-func (q *state[T]) eachLogged(g int32, p, n int, visit func(T)) {
+// eachInt visits part p of n of a group's values in the two integer logs.
+func (q *state[T]) eachInt(g int32, p, n int, visit func(int64)) {
 	for x := range q.narrow.part(g, p, n) {
-		visit(q.fromInt(int64(x)))
+		visit(int64(x))
 	}
 	for x := range q.wide.part(g, p, n) {
-		visit(q.fromInt(x))
+		visit(x)
 	}
+}
+
+// eachLogged is eachInt for all logs.
+func (q *state[T]) eachLogged(g int32, p, n int, visit func(T)) {
+	q.eachInt(g, p, n, func(x int64) { visit(q.fromInt(x)) })
 	for x := range q.others.part(g, p, n) {
 		visit(x)
 	}
@@ -254,9 +259,12 @@ func (s *selector[T]) selectFrom(g int32) (r result[T]) {
 
 	var lo, hi int64
 	switch k, _ := q.at.locate(r.n); {
+	case others == r.n && len(q.others.spansOf(g)) == 1: // this selection loses no value, so it needs no copy
+		r.lo, r.hi = comparisonSelect(q.others.valuesOf(q.others.spansOf(g)[0]), k, q.codec.Compare)
+		return r
 	case others > 0: // such states count nothing
-		s.others = accum.Resize(s.others, r.n)[:0]
-		q.eachLogged(g, 0, 1, func(x T) { s.others = append(s.others, x) })
+		s.others = q.others.gather(accum.Resize(s.others, r.n)[:0], g)
+		q.eachInt(g, 0, 1, func(x int64) { s.others = append(s.others, q.fromInt(x)) })
 		r.lo, r.hi = comparisonSelect(s.others, k, q.codec.Compare)
 		return r
 	case wide > 0:

@@ -219,6 +219,8 @@ func (l *valueLog[T]) spansOf(g int32) []span {
 	return l.spans[l.start[g]:l.start[g+1]]
 }
 
+func (l *valueLog[T]) valuesOf(s span) []T { return l.chunks[s.chunk].values[s.from:s.to] }
+
 // size returns the number of values in a group.
 func (l *valueLog[T]) size(g int32) (n int) {
 	for _, s := range l.spansOf(g) {
@@ -231,7 +233,7 @@ func (l *valueLog[T]) size(g int32) (n int) {
 func (l *valueLog[T]) gather(dst []T, g int32) []T {
 	dst = slices.Grow(dst, l.size(g))
 	for _, s := range l.spansOf(g) {
-		dst = append(dst, l.chunks[s.chunk].values[s.from:s.to]...)
+		dst = append(dst, l.valuesOf(s)...)
 	}
 	return dst
 }
@@ -240,7 +242,7 @@ func (l *valueLog[T]) gather(dst []T, g int32) []T {
 func (l *valueLog[T]) part(g int32, p, n int) iter.Seq[T] {
 	return func(yield func(T) bool) {
 		for _, s := range l.spansOf(g) {
-			for _, x := range accum.SlicePart(l.chunks[s.chunk].values[s.from:s.to], p, n) {
+			for _, x := range accum.SlicePart(l.valuesOf(s), p, n) {
 				if !yield(x) {
 					return
 				}

@@ -3,6 +3,7 @@ package hunt
 import (
 	"fmt"
 	"slices"
+	"strings"
 )
 
 // largeJoin joins the fact table with itself, with several tables, by a range, or as the inner side of EXISTS.
@@ -10,7 +11,7 @@ func (a analyst) largeJoin(t scope) selection {
 	d, u := a.scopeOf(&a.data.dimension, "d")[2:], a.scopeOf(&a.data.fact, "u")
 	previous := "t " + oneOf(a.random, "JOIN", "JOIN", "LEFT JOIN") + " t u ON u.id = t.id - 1" +
 		oneOf(a.random, "", optional(" AND u.c1 = t.c1"))
-	switch a.IntN(6) {
+	switch a.IntN(7) {
 	case 0:
 		return a.summary(previous+a.where(oneOf(a.random, t, u)), oneOf(a.random, nil, t[1:2]), slices.Concat(t, u))
 	case 1:
@@ -30,6 +31,12 @@ func (a analyst) largeJoin(t scope) selection {
 		q := a.selectList(u[:1], []output{a.count("COUNT(*)"), total("SUM("+x.sql+")", x)})
 		q.sql = "SELECT " + q.sql + " FROM " + peers + " GROUP BY u.id"
 		return q
+	case 5: // several tables by computed keys, in any order
+		tables := []string{"t", "t u", "d"}
+		a.Shuffle(len(tables), func(i, j int) { tables[i], tables[j] = tables[j], tables[i] })
+		from := fmt.Sprintf("%s WHERE u.id + 1 = t.id AND d.k1 = %s AND %s", strings.Join(tables, ", "),
+			a.joinKey(), a.predicate(oneOf(a.random, d, u)))
+		return a.summary(from, a.keys(d, 1), slices.Concat(t, u))
 	}
 	first := fmt.Sprintf("t JOIN (SELECT u.c2 AS k, MIN(u.c5) AS since FROM t u%s GROUP BY 1) f", a.where(u))
 	return a.summary(first+" ON f.k = t.c2 AND t.c5 > f.since"+a.where(t), oneOf(a.random, nil, t[1:2]), t)

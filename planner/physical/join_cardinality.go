@@ -1,11 +1,11 @@
 package physical
 
 import (
+	"cmp"
 	"math"
 
 	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/planner/logical"
-	"github.com/assaydb/assay/storage/expr"
 )
 
 // estimateRelation refines a relation's row count with statistics, where there are any.
@@ -55,66 +55,58 @@ func (g *joinGraph) distinctCount(c int) float64 {
 	return g.columns[c].distinct
 }
 
-// innerJoinRows estimates the cardinality of an inner join and reports whether an equality connects its sides.
-func (g *joinGraph) innerJoinRows(a, b *joinTree) (rows float64, connected bool) {
-	rows = a.rows * b.rows
-	keyValues, upper := 1.0, math.Inf(1)
+// innerJoinRows estimates the cardinality of an inner join, and the pairs of rows that it finds by its keys and by one
+// range before it tests the rest of its condition. Without either, the sides are not connected.
+func (g *joinGraph) innerJoinRows(a, b *joinTree) (rows, pairs float64, connected bool) {
+	// The values of a composite key are those of its parts multiplied, but no more than the smaller table has rows,
+	// since one side is usually unique, and no fewer than any part has.
+	product, upper, lower, bounds := 1.0, math.Inf(1), 1.0, 0
+	addKey := func(x, y keySide) {
+		smaller := min(x.baseRows, y.baseRows)
+		values := cmp.Or(max(x.distinct, y.distinct), smaller)
+		product, upper, lower, connected = product*values, min(upper, smaller), max(lower, values), true
+	}
+
 	for _, class := range g.classes {
-		x, y := g.classMember(class, a.set), g.classMember(class, b.set)
-		if x < 0 || y < 0 {
-			continue
-		}
-
-		connected = true
-		smaller := math.Min(g.relations[g.columns[x].rel].baseRows, g.relations[g.columns[y].rel].baseRows)
-		// One side is usually a key, so a composite key has no more values than the smaller table has rows.
-		upper = math.Min(upper, smaller)
-		if d := math.Max(g.distinctCount(x), g.distinctCount(y)); d > 0 {
-			keyValues *= d
-		} else {
-			keyValues *= smaller
+		if x, y := g.classMember(class, a.set), g.classMember(class, b.set); x >= 0 && y >= 0 {
+			addKey(g.columnSide(x), g.columnSide(y))
 		}
 	}
 
-	rows /= math.Max(math.Min(keyValues, upper), 1)
-	set := a.set.union(b.set)
+	set, others := a.set.union(b.set), 0
 	for _, c := range g.conds {
-		if !c.reads.empty() && set.containsAll(c.reads) && !a.set.containsAll(c.reads) && !b.set.containsAll(c.reads) {
-			rows *= defaultSelectivity
-			connected = connected || isEquiJoin(c.expr)
+		switch {
+		case c.bounds == 0 && joins(c.key, a.set, b.set):
+			addKey(c.key[0], c.key[1])
+		case joins(c.key, a.set, b.set):
+			bounds += c.bounds
+		case !c.reads.empty() && set.containsAll(c.reads) && !a.set.containsAll(c.reads) && !b.set.containsAll(c.reads):
+			others++
 		}
 	}
-	return math.Max(rows, 1), connected
-}
 
-// isEquiJoin reports whether a join predicate can serve as a hash key.
-func isEquiJoin(e expr.Expr) bool {
-	c, ok := e.(*expr.Call)
-	return ok && (c.Name == "=" || c.Name == "<=>")
+	passing := func(conditions int) float64 {
+		keyed := a.rows * b.rows / max(min(product, upper), lower)
+		return max(keyed*math.Pow(defaultSelectivity, float64(conditions)), 1)
+	}
+	return passing(bounds + others), passing(min(bounds, 2)), connected || bounds >= 2
 }
 
 // nonInnerJoinRows estimates the cardinality of a left, semi or anti join.
-func (g *joinGraph) nonInnerJoinRows(a *joinTree, r *relation) float64 {
-	matched, perRow := 0.5, 1.0
-	if r.on != nil {
-		for _, c := range expr.Conjuncts(r.on) {
-			call, ok := c.(*expr.Call)
-			if !ok || call.Name != "=" {
-				continue
-			}
-
-			for i, e := range call.Operands {
-				inner, isColumn := e.(*expr.Column)
-				outer, outerIsColumn := call.Operands[1-i].(*expr.Column)
-				if !isColumn || !outerIsColumn || inner.Index < r.first || inner.Index >= r.first+len(r.node.Fields()) {
-					continue
-				}
-				innerDistinct, other := g.distinctCount(inner.Index), g.distinctCount(outer.Index)
-				if innerDistinct > 0 && other > 0 {
-					matched = math.Min(matched, math.Min(innerDistinct, r.rows)/other)
-					perRow = r.rows / innerDistinct
-				}
-			}
+func (g *joinGraph) nonInnerJoinRows(a, b *joinTree, r *relation) float64 {
+	matched, perRow, values := 0.5, 1.0, 0.0
+	for _, key := range r.keys {
+		if !joins(key, a.set, b.set) {
+			continue
+		}
+		outer, inner := key[0], key[1]
+		if outer.reads == b.set {
+			outer, inner = inner, outer
+		}
+		if inner.distinct > 0 && outer.distinct > 0 {
+			matched = min(matched, min(inner.distinct, r.rows)/outer.distinct)
+			values = max(values, inner.distinct) // a further key can only narrow the matches
+			perRow = r.rows / values
 		}
 	}
 

@@ -28,6 +28,7 @@ type relation struct {
 	kind     logical.JoinKind // how it is joined
 	on       expr.Expr        // condition of a non-inner join, over the graph's columns
 	needs    relationSet      // the other relations that the condition reads
+	keys     []*[2]keySide    // its equalities; set by findKeys
 	first    int              // its first column
 	input    subplan
 	rows     float64 // estimate
@@ -43,6 +44,10 @@ type graphColumn struct {
 type predicate struct {
 	expr  expr.Expr
 	reads relationSet
+
+	// Set by findKeys: the operands of a comparison, and how many ends of a range it gives, which is 0 for an equality.
+	key    *[2]keySide
+	bounds int
 }
 
 // addTree adds a join tree to the graph and returns its output in terms of the graph's columns.
@@ -135,7 +140,7 @@ func (g *joinGraph) addPredicate(cond expr.Expr, columns []expr.Expr) {
 			g.mergeClasses(a, b)
 			continue
 		}
-		g.conds = append(g.conds, predicate{c, g.relationsOf(c)})
+		g.conds = append(g.conds, predicate{expr: c, reads: g.relationsOf(c)})
 	}
 }
 
@@ -193,7 +198,7 @@ func (g *joinGraph) extendClass(class int, list []int) {
 				Operands: []expr.Expr{g.columnExpr(o), g.columnExpr(c)},
 				Typ:      schema.TypeBoolean,
 			}
-			g.conds = append(g.conds, predicate{same, singleton(g.columns[c].rel)})
+			g.conds = append(g.conds, predicate{expr: same, reads: singleton(g.columns[c].rel)})
 		}
 	}
 }
@@ -218,5 +223,5 @@ type joinTree struct {
 	left, right *joinTree
 	set         relationSet
 	rows, cost  float64
-	cross       bool // no equality connects left and right
+	cross       bool // no key or range connects left and right
 }

@@ -13,11 +13,12 @@ const maxExhaustive = 9
 // Join costs per row, relative to one probe with one match.
 const (
 	buildCost = 3   // copy, hash, store and broadcast a build row
-	outCost   = 0.5 // emit a row
+	outCost   = 0.5 // emit a row, or test a pair that a key or range has found
 	crossCost = 100 // test a pair in a cross join; a last resort
 )
 
 func (g *joinGraph) chooseOrder() *joinTree {
+	g.findKeys()
 	switch n := len(g.relations); {
 	case g.b.opts.NoReorder:
 		return g.asWritten()
@@ -48,17 +49,17 @@ func (g *joinGraph) tryJoin(a, b *joinTree) *joinTree {
 
 	out := &joinTree{left: a, right: b, set: a.set.union(b.set)}
 	probe, build := math.Max(a.rows, b.rows), math.Min(a.rows, b.rows)
-	connected := true
+	pairs, connected := 0.0, true
 	if r != nil {
 		probe, build = a.rows, b.rows
-		out.rows = g.nonInnerJoinRows(a, r)
+		out.rows = g.nonInnerJoinRows(a, b, r)
 	} else {
-		out.rows, connected = g.innerJoinRows(a, b)
+		out.rows, pairs, connected = g.innerJoinRows(a, b)
 	}
 	if out.cross = !connected; out.cross && build > 1 {
 		out.cost = crossCost * probe * build
 	}
-	out.cost += a.cost + b.cost + probe + buildCost*build + outCost*out.rows
+	out.cost += a.cost + b.cost + probe + buildCost*build + outCost*max(out.rows, pairs)
 	return out
 }
 

@@ -25,3 +25,9 @@ SELECT MAX(s) FROM (SELECT STDDEV_SAMP(value) AS s FROM labs GROUP BY patient_id
 
 -- window_join
 SELECT MAX(d) FROM (SELECT value - MIN(value) OVER (PARTITION BY sex) AS d FROM labs) q;
+
+-- cheap_tests
+SELECT COUNT(*) FROM labs WHERE CONCAT(patient_id, '/', comment) IS NOT NULL;
+
+-- size_bands
+SELECT sex, SUM(EXP(CAST(age AS DOUBLE) * 3 - ref_low / 1000)) FROM labs GROUP BY sex;

@@ -39,6 +39,7 @@ func (s *execution) planTree(b *bind.Binder, tree logical.Node) (_ *physical.Pla
 		rules = logical.RequiredRules()
 	}
 
+	s.env.NoCheapTests = debug.NoCheapTests
 	tree = logical.Optimize(tree, s.env, rules)
 	if s.req.Footprint != nil || s.trail != nil {
 		s.footprint.snap, s.footprint.trees = s.snap, append(s.footprint.trees, tree)

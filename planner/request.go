@@ -65,6 +65,7 @@ type Debug struct {
 	NoTopN       bool  `disable:"top_n"`             // never add a top-N below a window or a join
 	NoShare      bool  `disable:"common_subplans"`   // recompute common subplans for each reader
 	NoSplitSums  bool  `disable:"constant_divisors"` // divide every row of SUM(x / 3)
+	NoCheapTests bool  `disable:"cheap_tests"`       // see expr.Simplify
 	NoRules      bool  `disable:"rules"`             // apply only the rewrites that execution needs
 }
 

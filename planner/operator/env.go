@@ -30,6 +30,8 @@ type Debug struct {
 	NoCommon        bool `disable:"common_expressions"` // do not eliminate common subexpressions
 	NoDictionary    bool `disable:"dictionaries"`       // evaluate expressions per row, not per entry or day
 	NoKernels       bool `disable:"kernels"`            // compute functions row by row
+	NoCheapTests    bool `disable:"cheap_tests"`        // see expr.Simplify
+	NoSizeBands     bool `disable:"size_bands"`         // sum doubles of very different sizes one by one
 	NoEstimates     bool `disable:"short_statistics"`   // compute all statistics in their widest types
 	NoTopN          bool `disable:"top_n"`              // sort everything before a limit
 	NoFusion        bool `disable:"fusion"`             // run Partial and Final apart even if both are local

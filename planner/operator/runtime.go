@@ -49,6 +49,7 @@ func NewRuntime(ctx context.Context, env Env, f *fragment.Fragment, inputs Input
 		Env: env,
 		ExprEnv: expr.Env{
 			Zone: zone, Now: env.Now, NoDictionary: env.Debug.NoDictionary, NoKernels: env.Debug.NoKernels,
+			NoCheapTests: env.Debug.NoCheapTests,
 		},
 		inputs:   inputs,
 		disabled: f.Disabled,

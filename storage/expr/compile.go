@@ -24,6 +24,8 @@ type Env struct {
 	NoDictionary bool
 	// NoKernels likewise computes arithmetic, casts and functions by their row functions, where they have one.
 	NoKernels bool
+	// NoCheapTests likewise makes Simplify only fold.
+	NoCheapTests bool
 	// Stop, if set, is polled every few rows by row functions; its error aborts the evaluation. Otherwise one batch of
 	// expensive text functions could delay cancellation.
 	Stop func() error

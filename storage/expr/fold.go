@@ -16,6 +16,9 @@ func Fold(e Expr, env *Env) Expr {
 // Simplify is Fold, and also replaces some tests by cheaper ones. These take their operands apart, so the binder,
 // which still has to recognize a GROUP BY key in them, must only fold.
 func Simplify(e Expr, env *Env) Expr {
+	if env != nil && env.NoCheapTests {
+		return Fold(e, env)
+	}
 	return Rewrite(e, func(x Expr) Expr {
 		x = foldNode(x, env)
 		return cmp.Or(compareAsIntegers(x), testOperandsForNull(x), testsAsLists(x), x)

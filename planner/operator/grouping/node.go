@@ -128,7 +128,8 @@ func (a *aggNode) checkWeights() error {
 func (a *aggNode) isFinal() bool { return a.node.Mode == fragment.Final }
 
 func (a *aggNode) newState(spec aggregate.Spec) (accum.State, error) {
-	spec.NoEstimates, spec.KeepRepeats = a.rt.Env.Debug.NoEstimates, a.rt.Env.Debug.KeepRepeats
+	debug := &a.rt.Env.Debug
+	spec.NoEstimates, spec.NoSizeBands, spec.KeepRepeats = debug.NoEstimates, debug.NoSizeBands, debug.KeepRepeats
 	st, err := aggregate.New(spec)
 	if x, ok := st.(accum.Numberer); ok && a.rt.Env.Debug.NoNumbers {
 		x.DisableNumbering()

@@ -70,10 +70,10 @@ func (w *windowNode) validate() error {
 // specOf returns the function of a call under the query's switches.
 func (w *windowNode) specOf(c fragment.WindowCall) *window.Spec {
 	c.Spec.StatesOnly = w.rt.Env.Debug.NoFrameMethods
-	if c.Spec.Aggregate != nil && w.rt.Env.Debug.NoEstimates {
-		exact := *c.Spec.Aggregate // the plan is shared
-		exact.NoEstimates = true
-		c.Spec.Aggregate = &exact
+	if c.Spec.Aggregate != nil {
+		own := *c.Spec.Aggregate // the plan is shared
+		own.NoEstimates, own.NoSizeBands = w.rt.Env.Debug.NoEstimates, w.rt.Env.Debug.NoSizeBands
+		c.Spec.Aggregate = &own
 	}
 	return &c.Spec
 }

@@ -64,7 +64,7 @@ func TestDigitsAreExact(t *testing.T) {
 		counts, exact := make([]int64, groups), exactSums(in, f, groups)
 		countValues(counts, f)
 		for _, haveSIMD = range []bool{false, vectors} {
-			s := newDoubleSums(products)
+			s := newDoubleSums(&Spec{}, products)
 			if s.grow(groups); round%3 == 0 {
 				s.bands = &sizeBands{}
 			}
@@ -98,7 +98,7 @@ func TestFullDigitsAreEvicted(t *testing.T) {
 				for range n {
 					f.Values = append(f.Values, x)
 				}
-				s := newDoubleSums(false)
+				s := newDoubleSums(&Spec{}, false)
 				s.grow(1)
 				s.places = placesFor(1, valueDigits)
 				for range batches {
@@ -122,7 +122,7 @@ func TestOverflowIsForeseen(t *testing.T) {
 		{[]float64{1, math.MaxFloat64, math.MaxFloat64}, true},
 		{[]float64{1, 1e-300, 9e307, 9e307}, true},
 	} {
-		s := newDoubleSums(false)
+		s := newDoubleSums(&Spec{}, false)
 		s.grow(1)
 		s.add(accum.Dense[float64]{Values: c.values, Groups: make([]int32, len(c.values))}, nil)
 		if _, overflow := s.float(0); overflow != c.overflows || s.mayOverflow() != c.overflows {

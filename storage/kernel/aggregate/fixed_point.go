@@ -19,15 +19,16 @@ type doubleSums struct {
 	outliers int         // among those terms
 	misses   int         // moves of the places in a row that left many outliers
 	pinned   bool        // the places never move
+	noBands  bool        // Spec.NoSizeBands
 	bands    *sizeBands  // takes all further terms, once set
 	rest     superaccumulators
 }
 
-func newDoubleSums(products bool) doubleSums {
+func newDoubleSums(s *Spec, products bool) doubleSums {
 	if products {
-		return doubleSums{places: places{digits: productDigits}}
+		return doubleSums{places: places{digits: productDigits}, noBands: s.NoSizeBands}
 	}
-	return doubleSums{places: places{digits: valueDigits}}
+	return doubleSums{places: places{digits: valueDigits}, noBands: s.NoSizeBands}
 }
 
 func (s *doubleSums) grow(n int)   { s.cells = accum.Grow(s.cells, n) }
@@ -119,7 +120,7 @@ func (s *doubleSums) noteOutlier(x float64) {
 		wayFloatWordsLeft.Hit()
 		if s.misses++; s.terms > 32*s.outliers {
 			s.misses = 0
-		} else if s.misses == maxMisses {
+		} else if s.misses == maxMisses && !s.noBands {
 			s.bands = &sizeBands{}
 		}
 		for g := range s.cells {

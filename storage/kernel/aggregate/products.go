@@ -67,7 +67,7 @@ func newProducts(s Spec) (accum.State, []schema.Type) {
 	p.x.Payload, p.y.Payload = accum.Float64s, accum.Float64s
 	types := []schema.Type{schema.TypeInt64}
 	for _, t := range p.terms {
-		p.sums = append(p.sums, newTermSum(t.degree()))
+		p.sums = append(p.sums, newTermSum(&s, t.degree()))
 		types = append(types, schema.TypeBinary)
 	}
 	return p, types

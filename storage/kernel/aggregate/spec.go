@@ -13,6 +13,7 @@ type Spec struct {
 
 	// These switch optimizations off. They change no result, and are not sent to other nodes.
 	NoEstimates bool // finish statistics with big integers alone, and select among wide decimals in 128 bits
+	NoSizeBands bool // see sizeBands
 	KeepRepeats bool // let DISTINCT hash every row, even if it equals the one before
 }
 

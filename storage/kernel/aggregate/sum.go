@@ -36,7 +36,7 @@ func newAvg(s Spec) (accum.State, []schema.Type) { return newMean(s, true) }
 func newMean(s Spec, avg bool) (accum.State, []schema.Type) {
 	switch s.Args[0].Class() {
 	case schema.ClassFloat64:
-		return &floatSum{in: accum.Loader[float64]{Payload: accum.Float64s}, avg: avg, sum: newDoubleSums(false)},
+		return &floatSum{in: accum.Loader[float64]{Payload: accum.Float64s}, avg: avg, sum: newDoubleSums(&s, false)},
 			[]schema.Type{schema.TypeBinary, schema.TypeInt64}
 	case schema.ClassInt128:
 		return &wideSum{

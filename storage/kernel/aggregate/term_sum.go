@@ -5,10 +5,10 @@ package aggregate
 // before, so it needs places of its own.
 type termSum []doubleSums
 
-func newTermSum(degree int) termSum {
+func newTermSum(s *Spec, degree int) termSum {
 	parts := make(termSum, max(1, degree-1))
 	for i := range parts {
-		parts[i] = newDoubleSums(degree > 1)
+		parts[i] = newDoubleSums(s, degree > 1)
 	}
 	return parts
 }

@@ -26,8 +26,8 @@ func newVariance(s Spec) (accum.State, []schema.Type) {
 	case schema.ClassFloat64:
 		st.moments = &floatMoments{
 			in:      accum.Loader[float64]{Payload: accum.Float64s},
-			sum:     newDoubleSums(false),
-			squares: newDoubleSums(true),
+			sum:     newDoubleSums(&s, false),
+			squares: newDoubleSums(&s, true),
 		}
 	case schema.ClassInt128:
 		st.moments = &wideMoments{

@@ -12,6 +12,8 @@ import (
 	"github.com/assaydb/assay/storage/segment/parquetmeta"
 )
 
+const plainDictionary = format.PlainDictionary //nolint:staticcheck // deprecated, but many writers still use it
+
 // dictionary is a chunk's decoded dictionary. A batch.Dictionary must have distinct entries, which other writers do not
 // guarantee, so duplicates, including values that are equal only in SQL such as 0 and -0, are merged.
 type dictionary struct {
@@ -32,7 +34,7 @@ func readDictionary(p *pageCursor, h *parquetmeta.PageHeader) (*dictionary, erro
 	if err != nil {
 		return nil, fmt.Errorf("dictionary: %w", err)
 	}
-	if h.Encoding != format.Plain && h.Encoding != format.PlainDictionary {
+	if h.Encoding != format.Plain && h.Encoding != plainDictionary {
 		return nil, fmt.Errorf("unsupported dictionary encoding %d", h.Encoding)
 	}
 

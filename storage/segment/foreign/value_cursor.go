@@ -52,7 +52,7 @@ const maxPageValues = 1 << 24
 func (v *valueCursor) begin(col *Column, enc format.Encoding, body []byte, n int) error {
 	v.column, v.body, v.at, v.left = col, body, 0, n
 	switch enc {
-	case format.RLEDictionary, format.PlainDictionary:
+	case format.RLEDictionary, plainDictionary:
 		v.kind = valueCodes
 		return v.beginCodes(n)
 	case format.Plain:

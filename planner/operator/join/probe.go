@@ -162,6 +162,9 @@ func (p *prober) lookup(b *batch.Batch) {
 // next returns the next output for the current probe batch, or nil when it is done.
 func (p *prober) next() (*batch.Batch, error) {
 	for p.stage == probePairs {
+		if err := p.join.rt.Err(); err != nil { // one batch can have billions of pairs, of which none passes
+			return nil, err
+		}
 		out, err := p.nextPairs()
 		if err != nil {
 			return nil, err

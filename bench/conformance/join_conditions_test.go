@@ -4,9 +4,12 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"testing"
+	"time"
 
 	"github.com/assaydb/assay/bench/conformance"
+	"github.com/assaydb/assay/planner"
 )
 
 // staysTable has NULLs, ties, texts that differ only after eight bytes, and decimals beyond 64 bits.
@@ -68,16 +71,56 @@ func TestJoinConditionsAgainstAllPairs(t *testing.T) {
 			t.Errorf("%s\n  got  %.200q\n  want %.200q", fmt.Sprintf(query, on), got, want)
 		}
 	}
-	for range 40 {
-		x, y := one("k", "lo", "code"), one("hi", "x", "w")
-		few := one("", " AND b.id < 20", fmt.Sprintf(" AND b.%s IS NOT NULL", x),
-			fmt.Sprintf(" AND b.%s IS NOT NULL AND b.%s IS NOT NULL", x, y))
-		query := fmt.Sprintf("SELECT id FROM a WHERE (%s, %s) NOT IN (SELECT %[1]s, %[2]s FROM b WHERE TRUE%s)", x, y, few)
-		if got, want := ask(query), ask("SET STATEMENT assay_disable = 'rules' FOR "+query); !slices.Equal(got, want) {
-			t.Errorf("%s\n  got  %.200q\n  want %.200q", query, got, want)
-		}
-	}
 	if ranges.Hits() == before[0] || rounds.Hits() == before[1] {
 		t.Error("no join searched a range, or none needed a second round")
+	}
+}
+
+// IN and NOT IN pair only the rows that have a NULL. They must agree with their definition, which tests all pairs.
+func TestInWithNullsAgainstAllPairs(t *testing.T) {
+	r := rand.New(rand.NewPCG(12, 29))
+	one := func(list ...string) string { return list[r.IntN(len(list))] }
+	a := node(t, t.TempDir(), "2")
+	defer a.Close()
+	for _, table := range []conformance.Table{staysTable(r, "a", 60), staysTable(r, "b", 300)} {
+		if err := a.Create(t.Context(), table); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for range 150 {
+		columns := []string{one("k", "lo", "code", "id"), one("hi", "x", "w", "k + 1")}[:1+r.IntN(2)]
+		left, right := "a."+strings.Join(columns, ", a."), "b."+strings.Join(columns, ", b.")
+		if len(columns) == 2 {
+			left = one(left, left, "a."+columns[0]+", 1", "NULL, a."+columns[1])
+		}
+		from := "FROM b WHERE " + one("TRUE", "b.k = a.k", "b.code = a.code AND b.id > a.id", "b.lo < a.lo - 100") +
+			one("", " AND b.id < 20", " AND b."+strings.Join(columns, " IS NOT NULL AND b.")+" IS NOT NULL")
+
+		in := fmt.Sprintf("(%s) IN (SELECT %s %s)", left, right, from)
+		defined := fmt.Sprintf("CASE (SELECT MAX(CASE WHEN (%s) = (%s) THEN 2 WHEN (%[1]s) <> (%[2]s) THEN 0 ELSE 1 END) %s) "+
+			"WHEN 2 THEN TRUE WHEN 1 THEN NULL ELSE FALSE END", left, right, from)
+		query := one("SELECT id FROM a WHERE NOT (%s)", "SELECT id FROM a WHERE NOT (%s)", "SELECT id, %s FROM a",
+			"SELECT id FROM a WHERE k = 1 OR NOT (%s)") + " ORDER BY id"
+		got, want := askRows(t, a, fmt.Sprintf(query, in)), askRows(t, a, fmt.Sprintf(query, defined))
+		if !slices.Equal(got, want) {
+			t.Errorf("%s\n  got  %.200q\n  want %.200q", fmt.Sprintf(query, in), got, want)
+		}
+	}
+}
+
+// One batch of this join has a billion pairs and no output, so a timeout must be noticed between its pairs.
+func TestTimeoutStopsJoinWithoutMatches(t *testing.T) {
+	a := node(t, t.TempDir(), "2")
+	defer a.Close()
+	if err := a.Create(t.Context(), staysTable(rand.New(rand.NewPCG(1, 2)), "a", 400)); err != nil {
+		t.Fatal(err)
+	}
+	const many = "(SELECT DISTINCT a.id * 400 + b.id AS n FROM a, a b)"
+	_, _, err := a.Ask(t.Context(), &planner.Request{
+		SQL:     "SELECT COUNT(*) FROM " + many + " x JOIN " + many + " y ON SHA2(REPEAT(x.n + y.n, 50), 512) = ''",
+		Timeout: 300 * time.Millisecond,
+	})
+	if err == nil || !strings.Contains(err.Error(), "timeout") {
+		t.Errorf("got %v, want a timeout", err)
 	}
 }

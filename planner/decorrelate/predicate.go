@@ -57,9 +57,21 @@ func (j *Joiner) anyEqual(q *Subquery) (expr.Expr, error) {
 	return j.anyRow(q, func(same expr.Expr) (expr.Expr, error) { return same, nil })
 }
 
-// anyUnknown tests whether comparing the operands to some row of the subquery yields NULL.
+// anyUnknown tests whether comparing the operands to some row of the subquery yields NULL. That has no key and takes a
+// test of all pairs, so it pairs only the rows that have a NULL, first of one side and then of the other.
 func (j *Joiner) anyUnknown(q *Subquery) (expr.Expr, error) {
-	return j.anyRow(q, func(same expr.Expr) (expr.Expr, error) { return expr.NewCall("is null", same) })
+	var sides [2]expr.Expr
+	for side := range sides {
+		var err error
+		sides[side], err = j.anyRow(q, func(same expr.Expr) (expr.Expr, error) {
+			unknown, err := expr.NewCall("is null", same)
+			return logical.And(logical.AnyOperandIsNull(same, side), unknown), err
+		})
+		if err != nil {
+			return nil, err
+		}
+	}
+	return expr.NewLogic(expr.Or, sides[:]...)
 }
 
 // anyRow tests whether the subquery has a row that satisfies f(operands = row).

@@ -58,9 +58,12 @@ function keyboardStory(title: string, user: string, steps: (p: Person) => Promis
 
 keyboardStory("a clerk sends and undoes a file by keyboard", "clerk", async (p) => {
   await press(p, /^August/);
-  await tabTo(p, p.page.locator("input[type=file]"));
   writeFileSync(join(scratch, "august.csv"), labFile(8, 430));
-  const [chooser] = await Promise.all([p.page.waitForEvent("filechooser"), p.page.keyboard.press("Space")]);
+  // Playwright does not await its subscription, so a key pressed at once could open the browser's own dialog.
+  const [chooser] = await Promise.all([
+    p.page.waitForEvent("filechooser"),
+    tabTo(p, p.page.locator("input[type=file]")).then(() => p.page.keyboard.press("Space")),
+  ]);
   await chooser.setFiles(join(scratch, "august.csv"));
   await press(p, "Load 430 rows");
   await p.see("stored safely");

@@ -240,7 +240,7 @@ func percent(is, should float64) string {
 	return fmt.Sprintf("%+.0f %%", 100*(is/should-1))
 }
 
-// clusters returns one outcome per simulated cluster, ordered by data size and node count.
+// clusters returns one outcome per modelled cluster, ordered by data size and node count.
 func (m *Model) clusters() []Outcome {
 	var out []Outcome
 	for _, x := range m.Times {

@@ -71,7 +71,7 @@ func (s *Store) loadAttached(p externalFile, seg *schema.Segment, now fileVersio
 		return nil, nil, err
 	}
 
-	file, err := s.indexes.OpenForeign(ctx, h, now.bytes, seg.URL(), seg.ID)
+	file, err := s.indexes.OpenForeign(ctx, s.ahead.Local(h), now.bytes, seg.URL(), seg.ID)
 	if err == nil && (file.FooterDigest() != seg.SHA256 || file.Rows() != seg.Rows) {
 		err = errAttachedChanged(seg, "its footer is different")
 	}

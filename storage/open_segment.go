@@ -61,7 +61,7 @@ func (s *Store) checkSegment(h vfs.File, name string, seg *schema.Segment) (*seg
 			name, st.Size(), seg.Bytes)
 	}
 
-	file, err := s.indexes.Open(context.Background(), h, st.Size(), name, seg.ID)
+	file, err := s.indexes.Open(context.Background(), s.ahead.Local(h), st.Size(), name, seg.ID)
 	if err != nil {
 		return nil, err
 	}

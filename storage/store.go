@@ -27,7 +27,7 @@ const (
 	DefaultPageCacheBytes  = 128 << 20
 )
 
-// The memory for ranges of attached objects that are read ahead is a quarter of the page cache's, within these limits.
+// The memory for ranges that are read ahead is a quarter of the page cache's, within these limits.
 const minPrefetchBytes, maxPrefetchBytes = 8 << 20, 512 << 20
 
 // Config configures a Store. Only Dir is required.
@@ -69,6 +69,7 @@ type Store struct {
 	files   *fileCache
 	indexes *segment.IndexCache // separate from files: parsing an index costs more than opening its file
 	pages   *segment.PageCache
+	ahead   *prefetch.Pool
 
 	mu      sync.Mutex
 	fetcher Fetcher
@@ -80,21 +81,19 @@ type Store struct {
 // acknowledged.
 func Open(cfg Config) (*Store, error) {
 	cfg = cfg.withDefaults()
+	ahead := prefetch.NewPool(min(max(cfg.PageCacheBytes/4, minPrefetchBytes), maxPrefetchBytes))
 	s := &Store{
-		cfg: cfg,
-		log: cfg.Logger,
-		fs:  cfg.FS,
-		dir: newDataDir(cfg.FS, cfg.Dir),
-		attached: &attachResolver{
-			policy:  cfg.Attach,
-			pool:    prefetch.NewPool(min(max(cfg.PageCacheBytes/4, minPrefetchBytes), maxPrefetchBytes)),
-			buckets: map[object.S3Config]object.Store{},
-		},
-		files:   newFileCache(cfg.MaxOpen),
-		indexes: segment.NewIndexCache(cfg.IndexCacheBytes),
-		pages:   segment.NewPageCache(cfg.PageCacheBytes),
-		fetcher: cfg.Fetcher,
-		drafts:  map[schema.ID]bool{},
+		cfg:      cfg,
+		log:      cfg.Logger,
+		fs:       cfg.FS,
+		dir:      newDataDir(cfg.FS, cfg.Dir),
+		attached: &attachResolver{policy: cfg.Attach, pool: ahead, buckets: map[object.S3Config]object.Store{}},
+		ahead:    ahead,
+		files:    newFileCache(cfg.MaxOpen),
+		indexes:  segment.NewIndexCache(cfg.IndexCacheBytes),
+		pages:    segment.NewPageCache(cfg.PageCacheBytes),
+		fetcher:  cfg.Fetcher,
+		drafts:   map[schema.ID]bool{},
 	}
 	if err := s.recover(); err != nil {
 		return nil, fmt.Errorf("open store %s: %w", cfg.Dir, err)

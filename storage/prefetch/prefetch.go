@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"io"
-	"os"
 	"slices"
 )
 
@@ -18,17 +17,19 @@ type Reader interface {
 	io.ReaderAt
 	// Start begins to read ranges, each of which the caller will read from front to back. It may reorder the list.
 	Start(ranges []Range)
+	// Window returns how many bytes should be on their way to hide the latency. More would only take memory.
+	Window() int64
 	// Stop abandons reads in flight and frees their memory. The end of the Reader's context does the same.
 	Stop()
 }
 
-// New returns a Reader for r. It prefetches if r is an *os.File or an *Object.
+// New returns a Reader for r. It prefetches if r is an *Object or comes from Pool.Local.
 func New(ctx context.Context, r io.ReaderAt) Reader {
 	switch r := r.(type) {
-	case *os.File:
-		return localReader{r}
+	case *localFile:
+		return &spanReader{source: r, pool: r.pool, parent: ctx}
 	case *Object:
-		return &objectReader{object: r, parent: ctx}
+		return &spanReader{source: r, pool: r.Pool, parent: ctx}
 	}
 	return plainReader{r}
 }
@@ -36,6 +37,7 @@ func New(ctx context.Context, r io.ReaderAt) Reader {
 type plainReader struct{ io.ReaderAt }
 
 func (plainReader) Start([]Range) {}
+func (plainReader) Window() int64 { return localWindowBytes }
 func (plainReader) Stop()         {}
 
 // coalesce sorts ranges and joins those that are at most gap apart, as long as the result is at most limit long.

@@ -52,7 +52,7 @@ func (b *bucket) expect(t *testing.T, r io.ReaderAt, offset, size int64) {
 	got, want := make([]byte, size), b.data[offset:min(offset+size, int64(len(b.data)))]
 	n, err := r.ReadAt(got, offset)
 	if !bytes.Equal(got[:n], want) || (err != nil) != (len(want) < len(got)) {
-		t.Fatalf("%d bytes at %d: got %d, %v", size, offset, n, err)
+		t.Errorf("%d bytes at %d: got %d, %v", size, offset, n, err)
 	}
 }
 
@@ -73,7 +73,7 @@ func TestReadsAreThoseOfTheFile(t *testing.T) {
 			return prefetch.Range{Offset: rng.Int64N(24 << 20), Bytes: rng.Int64N(1 << rng.IntN(25))}
 		}
 		for round := range 30 {
-			r := prefetch.New(t.Context(), []io.ReaderAt{b.object(pool), b.object(pool), file}[round%3])
+			r := prefetch.New(t.Context(), []io.ReaderAt{b.object(pool), b.object(pool), pool.Local(file)}[round%3])
 			for range 3 {
 				b.failing.Store(rng.IntN(4) == 0)
 				r.Start([]prefetch.Range{draw(), draw(), draw()})

@@ -16,9 +16,9 @@ import (
 const (
 	// oftenDivisor is the inverse of the share of pages from which whole chunks are read.
 	oftenDivisor = 4
-	// The queue reads ahead by at most this many row groups and stored bytes. 24 row groups take longer to decode than
-	// an object store takes to answer.
-	maxAheadGroups, maxAheadBytes = 24, 64 << 20
+	// maxAheadGroups limits how far the queue reads ahead. 24 row groups take longer to decode than an object store
+	// takes to answer.
+	maxAheadGroups = 24
 )
 
 // demand is a reader's record of the columns that it has needed.
@@ -115,9 +115,9 @@ func (q *queue) want(columns []int) {
 func (q *queue) readAhead() {
 	q.mu.Lock()
 	var start []*workUnit
-	wanted, groups, bytes := q.wanted, min(maxAheadGroups, 4*q.taken), int64(maxAheadBytes)
+	wanted, groups, bytes := q.wanted, min(maxAheadGroups, 4*q.taken), int64(0)
 	for u := range q.upcoming() {
-		if groups--; wanted == nil || groups < 0 || bytes <= 0 {
+		if groups--; wanted == nil || groups < 0 || bytes >= u.view.Window() {
 			break
 		}
 		if u.requested == nil && !q.scan.mayBeSkipped(u) {
@@ -126,7 +126,7 @@ func (q *queue) readAhead() {
 				u.requestedBytes += u.file.Stats(u.group, column).Bytes
 			}
 		}
-		bytes -= u.requestedBytes
+		bytes += u.requestedBytes
 	}
 	q.mu.Unlock()
 

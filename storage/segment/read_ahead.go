@@ -26,6 +26,9 @@ func (f *File) ReadAhead(ctx context.Context) *ReadAhead {
 	return a
 }
 
+// Window returns how many stored bytes are worth requesting ahead.
+func (a *ReadAhead) Window() int64 { return a.reader.Window() }
+
 // Stop frees what was prefetched.
 func (a *ReadAhead) Stop() { a.reader.Stop() }
 

@@ -1,0 +1,32 @@
+package prefetch
+
+import (
+	"hash/maphash"
+	"sync/atomic"
+
+	"golang.org/x/sync/semaphore"
+)
+
+// maxRequests is the number of reads in flight, per Pool.
+const maxRequests = 64
+
+// Pool limits the memory and the requests of all files that share it.
+type Pool struct {
+	memory, requests *semaphore.Weighted
+
+	seed   maphash.Seed
+	recent [1 << 16]atomic.Uint32 // hashes of ranges; a new one replaces the one in its place
+}
+
+// NewPool returns a Pool whose fetched ranges take at most that many bytes.
+func NewPool(bytes int64) *Pool {
+	return &Pool{
+		memory: semaphore.NewWeighted(bytes), requests: semaphore.NewWeighted(maxRequests), seed: maphash.MakeSeed(),
+	}
+}
+
+// isRepeated notes a read at an offset of a file, and reports whether the pool remembers an earlier one.
+func (p *Pool) isRepeated(name string, offset int64) bool {
+	h := maphash.String(p.seed, name) ^ maphash.Comparable(p.seed, offset)
+	return p.recent[h%uint64(len(p.recent))].Swap(uint32(h>>32)) == uint32(h>>32)
+}

@@ -6,6 +6,7 @@ type Options struct {
 	NoLateColumns bool `disable:"late_columns"`   // decode all columns before the filter
 	NoHot         bool `disable:"page_cache"`     // bypass the page cache
 	NoReadAhead   bool `disable:"read_ahead"`     // open and read only on demand
+	NoSplits      bool `disable:"scan_splits"`    // never split a row group among readers
 	NoTop         bool `disable:"top_n"`          // ignore Request.Top and Request.Order
 	NoRuns        bool `disable:"runs"`           // return dictionary codes without run ends
 	NoFilterOrder bool `disable:"filter_order"`   // evaluate every conjunct, in the order given

@@ -86,7 +86,7 @@ func (r *reader) pageBound(k, rows int) (b schema.Bound, ok bool, err error) {
 func (r *reader) firstPage() (page, step int) {
 	last := r.unit.file.Pages(r.unit.group) - 1
 	if r.scan.top == nil || r.unit.file.seg.Location != "" || last == 0 {
-		return 0, 1
+		return r.unit.pages[0], 1
 	}
 
 	order := r.scan.readingOrder(2, func(end, k int) (schema.Bound, bool) {

@@ -46,6 +46,9 @@ func (r *reader) nextFromRowGroup() (*batch.Batch, error) {
 		if b != nil || err != nil {
 			return b, err
 		}
+		if r.preAgg.state == emitRows && !r.unit.asRows {
+			r.scan.queue.splitRows(r.unit)
+		}
 	}
 
 	switch r.preAgg.state {
@@ -61,6 +64,10 @@ func (r *reader) nextFromRowGroup() (*batch.Batch, error) {
 func (r *reader) chooseEmitMode() (*batch.Batch, error) {
 	r.preAgg.state = emitRows
 	clear(r.passed)
+	if r.unit.asRows {
+		return nil, nil
+	}
+
 	p := &r.scan.preAgg
 	if b := r.totals(); b != nil {
 		r.preAgg.state = emitDone

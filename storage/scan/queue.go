@@ -33,8 +33,9 @@ type queue struct {
 	ahead   []*opening // opened in the background, in order
 	slow    bool       // opening a segment has waited
 	opened  int        // segments accepted, apart from pruned ones
-	taken   int        // row groups
-	wanted  []int      // the columns to read ahead; replaced, never changed
+	taken   int        // units
+	readers int
+	wanted  []int // the columns to read ahead; replaced, never changed
 }
 
 // segmentFile is an open segment. It is released when its last row group is done.
@@ -51,13 +52,16 @@ type segmentFile struct {
 // position returns the value of schema.RowPositionID for a row of the segment.
 func (f *segmentFile) position(row int64) int64 { return schema.RowPosition(f.ordinal, row) }
 
-// workUnit is one row group to read.
+// workUnit is one row group to read, or a piece of it (split.go).
 type workUnit struct {
 	file     *segmentFile
 	group    int
 	firstRow int64 // its first row within the segment
 	allMatch bool  // statistics prove that every row passes the filter
+	asRows   bool  // it is certain not to be pre-aggregated
+	pages    pageRange
 
+	pieces         *int               // the unfinished units that share the view; guarded by the queue's mutex
 	view           *segment.ReadAhead // through which its pages are read
 	requested      []int              // the columns that the queue has started to read
 	requestedBytes int64
@@ -100,6 +104,7 @@ func (q *queue) take(ctx context.Context) (*workUnit, error) {
 			u := q.units[0]
 			q.units = q.units[1:]
 			q.taken++
+			q.split(u)
 			q.mu.Unlock()
 			return u, nil
 		case len(q.ahead) > 0 && q.ahead[0].finished:
@@ -201,7 +206,8 @@ func (q *queue) expand(ctx context.Context, o *opening) ([]*workUnit, error) {
 		return nil, err
 	}
 	for _, u := range units {
-		u.view = f.ReadAhead(q.ctx)
+		u.view, u.pieces, u.pages = f.ReadAhead(q.ctx), new(1), pageRange{0, f.Pages(u.group)}
+		u.asRows = !s.preAgg.byValue && (s.preAgg.totals == nil || !u.allMatch)
 	}
 
 	q.mu.Lock()
@@ -235,16 +241,19 @@ func (q *queue) openFile(ctx context.Context, f *segmentFile) error {
 	return nil
 }
 
-// done marks a row group as finished and releases its file after the last one.
+// done marks a unit as finished and releases its file after the last one.
 func (q *queue) done(u *workUnit) {
-	u.view.Stop()
 	q.mu.Lock()
+	*u.pieces--
 	u.file.refs--
-	last := u.file.refs == 0 && q.files[u.file]
+	lastPiece, last := *u.pieces == 0, u.file.refs == 0 && q.files[u.file]
 	if last {
 		delete(q.files, u.file)
 	}
 	q.mu.Unlock()
+	if lastPiece {
+		u.view.Stop()
+	}
 	if last {
 		u.file.release()
 	}

@@ -32,6 +32,7 @@ func (d *demand) often(k int) bool { return d.decoded[k] >= 2 && oftenDivisor*d.
 // pageRange is the pages from the first up to, but not including, the second.
 type pageRange [2]int
 
+func (p pageRange) len() int               { return p[1] - p[0] }
 func (p pageRange) contains(page int) bool { return p[0] <= page && page < p[1] }
 
 // isTested reports whether a column is decoded before it is known which rows remain.

@@ -49,6 +49,10 @@ type reader struct {
 
 // Reader returns an independent reader.
 func (s *tableScan) Reader() Reader {
+	s.queue.mu.Lock()
+	s.queue.readers++
+	s.queue.mu.Unlock()
+
 	r := &reader{scan: s, cols: make([]*batch.Vector, len(s.columns)), live: []int32{}}
 	r.demand.decoded, r.undecided = make([]int, len(s.columns)), make([]int, len(s.filter))
 	for k, c := range s.columns {
@@ -134,7 +138,7 @@ func (r *reader) next(ctx context.Context) (*batch.Batch, error) {
 
 // nextFromPages returns the next batch of ordinary rows, or nil at the end of the row group.
 func (r *reader) nextFromPages() (*batch.Batch, error) {
-	for ; 0 <= r.page && r.page < r.unit.file.Pages(r.unit.group); r.page, r.lo = r.page+r.step, -1 {
+	for ; r.unit.pages.contains(r.page); r.page, r.lo = r.page+r.step, -1 {
 		if err := r.ctx.Err(); err != nil {
 			return nil, err
 		}
@@ -149,7 +153,9 @@ func (r *reader) nextFromPages() (*batch.Batch, error) {
 func (r *reader) beginRowGroup(ctx context.Context) (bool, error) {
 	u, err := r.scan.queue.pop(ctx)
 	for u != nil && err == nil && (r.scan.groupBeyondTopN(u) || r.scan.groupMissesKeys(u)) {
-		r.scan.counts.groupsPruned.Add(1)
+		if u.pages[0] == 0 {
+			r.scan.counts.groupsPruned.Add(1)
+		}
 		r.scan.queue.done(u)
 		u, err = r.scan.queue.pop(ctx)
 	}

@@ -61,7 +61,7 @@ func (q *queue) reopen(ctx context.Context, old *workUnit) (*workUnit, error) {
 	q.files[&f] = true
 	q.mu.Unlock()
 	u := *old
-	u.file, u.view, u.requested = &f, f.ReadAhead(q.ctx), nil
+	u.file, u.view, u.pieces, u.requested = &f, f.ReadAhead(q.ctx), new(1), nil
 	q.done(old)
 	return &u, nil
 }

@@ -19,6 +19,7 @@ var (
 	wayTopPages     = ways.Taken("scan: top-N prunes a page")
 	wayTopBackwards = ways.Taken("scan: top-N from the last page")
 	wayReadAhead    = ways.Taken("scan: read-ahead")
+	waySplit        = ways.Taken("scan: row group split among readers")
 	wayDeadRows     = ways.Taken("scan: dead rows")
 	wayJoinKeys     = ways.Taken("scan: join keys")
 	wayCachedRows   = ways.Taken("scan: selected rows of a cached page")

@@ -9,6 +9,9 @@ import (
 // IsASCII reports whether no byte of b has its top bit set.
 func IsASCII(b []byte) bool {
 	high := uint64(0)
+	for word := binary.LittleEndian; len(b) >= 32; b = b[32:] {
+		high |= word.Uint64(b) | word.Uint64(b[8:]) | word.Uint64(b[16:]) | word.Uint64(b[24:])
+	}
 	for len(b) >= 8 {
 		high |= binary.LittleEndian.Uint64(b)
 		b = b[8:]

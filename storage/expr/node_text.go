@@ -14,8 +14,9 @@ func lengthKernel(chars bool) columnFunc {
 			return nil
 		}
 		out := in.result()
-		for i := range out.I {
-			out.I[i] = int64(v.Off[i+1] - v.Off[i])
+		lengths, begin := out.I, v.Off[0]
+		for i, end := range v.Off[1:][:len(lengths)] {
+			lengths[i], begin = int64(end-begin), end
 		}
 		return out
 	}

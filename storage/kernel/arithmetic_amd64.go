@@ -10,6 +10,11 @@ func boundsInt64AVX2(lanes *[16]int64, values *int64, blocks int)
 //go:noescape
 func boundsUint32AVX2(lanes *[16]uint32, values *uint32, blocks int)
 
+// sumHalvesAVX2 leaves four sums of blocks >= 1 of eight values, then four of their upper halves plus 2^31.
+//
+//go:noescape
+func sumHalvesAVX2(lanes *[8]int64, values *int64, blocks int)
+
 // mulSigned is Mul for n >= 1 values. Go has no signed multiplication that reports overflow or has 128 bits.
 //
 //go:noescape

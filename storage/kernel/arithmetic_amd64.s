@@ -51,6 +51,34 @@ block:
 	VZEROUPPER
 	RET
 
+// AVX2 has no signed shift of 64-bit integers, so each upper half is biased by 2^31.
+#define ADD_HALVES(at) \
+	VPADDQ at(SI), Y0, Y0; \
+	VPXOR  at(SI), Y2, Y3; \
+	VPSRLQ $32, Y3, Y3; \
+	VPADDQ Y3, Y1, Y1
+
+// func sumHalvesAVX2(lanes *[8]int64, values *int64, blocks int)
+TEXT ·sumHalvesAVX2(SB), NOSPLIT, $0-24
+	MOVQ     lanes+0(FP), DI
+	MOVQ     values+8(FP), SI
+	MOVQ     blocks+16(FP), CX
+	VPXOR    Y0, Y0, Y0
+	VPXOR    Y1, Y1, Y1
+	VPCMPEQD Y2, Y2, Y2
+	VPSLLQ   $63, Y2, Y2
+
+block:
+	ADD_HALVES(0)
+	ADD_HALVES(32)
+	ADDQ    $64, SI
+	DECQ    CX
+	JNZ     block
+	VMOVDQU Y0, (DI)
+	VMOVDQU Y1, 32(DI)
+	VZEROUPPER
+	RET
+
 // func mulSigned(dst, a, b *int64, n int) (overflow bool)
 TEXT ·mulSigned(SB), NOSPLIT, $0-33
 	MOVQ dst+0(FP), DI

@@ -26,6 +26,8 @@ func boundsInt64AVX2(*[16]int64, *int64, int) {}
 
 func boundsUint32AVX2(*[16]uint32, *uint32, int) {}
 
+func sumHalvesAVX2(*[8]int64, *int64, int) {}
+
 func mulSigned(_, _, _ *int64, _ int) bool { return false }
 
 func mulSignedWide(_ *decimal.Int128, _, _ *int64, _ int) {}

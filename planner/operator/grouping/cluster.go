@@ -9,10 +9,13 @@ import (
 )
 
 // Clustering pays for at most maxClusterGroups groups, and at least minClusterCalls aggregates. Those that do more per
-// row than to add or compare count twice.
+// row than to add or compare count twice. Updates in memory are slow only where they wait for one another, so one row
+// in maxRowsPerRepeat must have the group of the row before it.
 const (
 	maxClusterGroups = 64
 	minClusterCalls  = 4
+	maxRowsPerRepeat = 6
+	repeatSampleRows = 256
 )
 
 // shouldCluster reports whether the rows of b, which have scattered groups, are better off ordered by group.
@@ -28,8 +31,14 @@ func (t *aggTable) shouldCluster(b *batch.Batch) bool {
 	if calls < minClusterCalls || t.keys.Len() > maxClusterGroups || t.merge || t.agg.rt.Env.Debug.NoClusters {
 		return false
 	}
-	return b.NumSelected() >= minGroupRun*t.keys.Len() && !t.isPivot(b) &&
+	return b.NumSelected() >= minGroupRun*t.keys.Len() && repeatsOften(t.gids) && !t.isPivot(b) &&
 		!slices.ContainsFunc(t.agg.arguments, func(c int) bool { return b.Cols[c].Enc == batch.Runs })
+}
+
+func repeatsOften(groups []int32) bool {
+	groups = groups[:min(len(groups), repeatSampleRows)]
+	var changes [repeatSampleRows + 8]int32
+	return maxRowsPerRepeat*(len(groups)-len(kernel.AppendChanges(changes[:0], groups, 1))) >= len(groups)
 }
 
 // cluster orders rows by group. Every aggregate then works on a few runs in registers, instead of updating memory for

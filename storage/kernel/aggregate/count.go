@@ -1,8 +1,7 @@
 package aggregate
 
 import (
-	"encoding/binary"
-	"math/bits"
+	"bytes"
 
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
@@ -12,13 +11,14 @@ import (
 // count implements COUNT(*) and COUNT(x, ...), which counts the rows without a NULL argument.
 type count struct {
 	n      []int64
+	valid  []byte // scratch
 	states accum.Loader[int64]
 }
 
 func newCount(Spec) (accum.State, []schema.Type) { return &count{}, []schema.Type{schema.TypeInt64} }
 
 func (c *count) Grow(n int)   { c.n = accum.Grow(c.n, n) }
-func (c *count) Bytes() int64 { return int64(8*cap(c.n)) + c.states.Bytes() }
+func (c *count) Bytes() int64 { return int64(8*cap(c.n)+cap(c.valid)) + c.states.Bytes() }
 
 func (c *count) Update(r *accum.Rows, args []*batch.Vector) error {
 	for _, v := range args {
@@ -63,40 +63,25 @@ func (c *count) updateNullable(r *accum.Rows, args []*batch.Vector) {
 
 func (c *count) addValidity(r *accum.Rows, valid []byte) {
 	wayCountValidity.Hit()
+	if r.Sel != nil {
+		c.valid = accum.Resize(c.valid, r.Len)
+		batch.Take(c.valid, valid, r.Sel[:r.Len])
+		valid = c.valid
+	}
 	if r.Groups != nil {
-		for k, g := range r.Groups[:r.Len] {
-			c.n[g] += int64(valid[r.Row(k)])
+		counts, groups := c.n, r.Groups[:r.Len]
+		for k, bit := range valid[:len(groups)] {
+			counts[groups[k]] += int64(bit)
 		}
 		return
 	}
 
 	var one [1]accum.Run
-	k := 0
+	from := int32(0)
 	for _, run := range r.AsRuns(&one) {
-		if r.Sel == nil {
-			c.n[run.Group] += countValid(valid[k:run.End])
-			k = int(run.End)
-			continue
-		}
-		n := int64(0)
-		for ; k < int(run.End); k++ {
-			n += int64(valid[r.Row(k)])
-		}
-		c.n[run.Group] += n
+		c.n[run.Group] += int64(bytes.Count(valid[from:run.End], []byte{1}))
+		from = run.End
 	}
-}
-
-// countValid sums validity bytes, eight at a time.
-func countValid(valid []byte) int64 {
-	n := 0
-	for len(valid) >= 8 {
-		n += bits.OnesCount64(binary.LittleEndian.Uint64(valid))
-		valid = valid[8:]
-	}
-	for _, v := range valid {
-		n += int(v)
-	}
-	return int64(n)
 }
 
 func (c *count) Merge(r *accum.Rows, state []*batch.Vector) error {

@@ -3,6 +3,7 @@ package aggregate
 import (
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/decimal"
+	"github.com/assaydb/assay/storage/kernel"
 	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -92,8 +93,8 @@ func (s *intSum) Update(r *accum.Rows, args []*batch.Vector) error {
 	from := int32(0)
 	for _, run := range f.Runs {
 		if int(from) < len(f.Values) {
-			lo, hi := sumInts(f.Values[from:run.End])
-			s.add(run.Group, lo, hi, int64(run.End-from))
+			sum := kernel.Sum(f.Values[from:run.End])
+			s.add(run.Group, sum.Lo, sum.Hi, int64(run.End-from))
 		}
 		from = run.End
 	}
@@ -185,19 +186,6 @@ func (s *intSum) addUnsigned(f accum.Dense[int64]) {
 	for i, v := range f.Values {
 		s.add(r.Group(i, &run), uint64(v), 0, 1)
 	}
-}
-
-// sumInts returns the exact sum as a 128-bit pair. Low and high halves are summed separately, so that nothing can wrap
-// within 2^31 values and the loop has no branch.
-func sumInts(vals []int64) (lo uint64, hi int64) {
-	var low uint64
-	var high int64
-	for _, v := range vals {
-		low += uint64(uint32(v))
-		high += v >> 32
-	}
-	s, _ := decimal.Int128{Hi: high >> 32, Lo: uint64(high) << 32}.Add(decimal.FromUint64(low))
-	return s.Lo, s.Hi
 }
 
 // add adds a 128-bit sum of n values to group g.

@@ -31,14 +31,16 @@ type bucket[W word] struct {
 type setSpace[W word] struct {
 	format    *recordFormat[W]
 	heapBytes atomic.Int64
-	slab      []W // unused words for first chunks
-	slabWords int // the size of the last slab
+	slab      []W  // unused words for first chunks
+	slabWords int  // the size of the last slab
+	mostlyNew bool // the last compaction between rows found few duplicates
 }
 
 const (
 	setBuckets   = 256
-	splitWords   = 1 << 15  // a set becomes large at this many deduplicated words
+	splitWords   = 1 << 15  // a set becomes large at this many deduplicated words, or at half in a small state
 	lazyBytes    = 32 << 20 // a smaller state compacts large sets only when it is read or short of memory
+	hopefulBytes = 4 << 20  // a smaller state leaves small sets alone while its values are mostly new
 	compactWords = 256      // a shorter bucket is compacted only when it is read
 	chunkWords   = 256      // a shorter chunk grows by copying
 	carvedWords  = 16       // a chunk up to this size is part of a slab
@@ -115,16 +117,24 @@ func (s *hashSet[W]) tryAppendAll(sp *setSpace[W], words []W) bool {
 // the work per record constant.
 func (s *hashSet[W]) growBucket(sp *setSpace[W], hash uint64, n int) *bucket[W] {
 	b := s.bucket(hash)
-	if b.words() >= 4*b.clean+compactWords && (s.large == nil || sp.heapBytes.Load() >= lazyBytes) {
+	if words := b.words(); words >= 4*b.clean+compactWords && !s.isLazy(sp) {
 		wayEarlyCompaction.HitIf(b.clean == 0)
 		b.compact(sp)
-		if b.clean >= splitWords {
+		sp.mostlyNew = 2*b.clean > words
+		if b.clean >= splitWords || b.clean >= splitWords/2 && sp.heapBytes.Load() < hopefulBytes {
 			s.split(sp)
 			b = s.bucket(hash)
 		}
 	}
 	b.reserve(sp, n)
 	return b
+}
+
+func (s *hashSet[W]) isLazy(sp *setSpace[W]) bool {
+	if s.large != nil {
+		return sp.heapBytes.Load() < lazyBytes
+	}
+	return sp.mostlyNew && s.small[0].words() < splitWords && sp.heapBytes.Load() < hopefulBytes
 }
 
 // split makes a set large.

@@ -17,7 +17,9 @@ type numberSet struct {
 }
 
 const (
-	pageNumbers   = 512 // a range with this many numbers gets a page
+	// A range gets a page once its numbers take as much memory. In a set that is on its way to being large, where an
+	// append costs more, a quarter of them suffices.
+	pageNumbers   = pageBytes / 4
 	surveyNumbers = 2048
 )
 
@@ -55,11 +57,9 @@ func (s *numberSet) insert(sp *setSpace[uint32], numbers []uint32) {
 		s.credit -= len(numbers)
 		return
 	}
-	for _, x := range numbers {
-		if !s.pages.setBit(x) {
-			s.sparse.extend(sp, intern.HashNumber(uint64(x)), 1)[0] = x
-			s.credit--
-		}
+	for i := s.pages.setBits(numbers); i < len(numbers); i += 1 + s.pages.setBits(numbers[i+1:]) {
+		s.sparse.extend(sp, intern.HashNumber(uint64(numbers[i])), 1)[0] = numbers[i]
+		s.credit--
 	}
 }
 
@@ -68,20 +68,22 @@ func (s *numberSet) pageDenseRanges(sp *setSpace[uint32]) {
 	tmp := sp.format.borrow()
 	defer sp.format.pool.Put(tmp)
 
-	lo, hi := int64(math.MaxUint32), int64(0)
+	lo, hi, total := int64(math.MaxUint32), int64(0), 0
 	for numbers := range sp.contents(s.sparse.buckets()) {
 		least, most := kernel.Bounds(numbers)
-		lo, hi = min(lo, least), max(hi, most)
+		lo, hi, total = min(lo, least), max(hi, most), total+len(numbers)
 	}
 	first := int(lo >> pageBits)
 	counts := append(tmp.slots[:0], make([]uint32, max(int(hi>>pageBits)+1-first, 0))...)
 
-	total, created := 0, false
+	enough, created := uint32(pageNumbers), false
+	if total >= splitWords/2 {
+		enough /= 4
+	}
 	for numbers := range sp.contents(s.sparse.buckets()) {
-		total += len(numbers)
 		for _, x := range numbers {
 			at := int(x >> pageBits)
-			if counts[at-first]++; counts[at-first] == pageNumbers {
+			if counts[at-first]++; counts[at-first] == enough {
 				s.setPage(sp, at, new(numberPage))
 				created = true
 			}

@@ -66,6 +66,21 @@ func (t *pageTable) setBit(x uint32) bool {
 	return page != nil
 }
 
+// setBits is setBit up to the first number without a page. It returns how many came before that.
+//
+//go:noinline
+func (t *pageTable) setBits(numbers []uint32) int {
+	first, list := uint(t.first), t.list
+	for i, x := range numbers {
+		k := uint(x>>pageBits) - first
+		if k >= uint(len(list)) || list[k] == nil {
+			return i
+		}
+		list[k][uint16(x)/64] |= 1 << (x % 64)
+	}
+	return len(numbers)
+}
+
 func (t *pageTable) count() (n int) {
 	for _, page := range t.all() {
 		for _, w := range page {

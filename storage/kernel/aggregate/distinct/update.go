@@ -122,6 +122,11 @@ func (d *setState) addTexts(r *accum.Rows, v *batch.Vector) {
 		return
 	}
 
+	if v.Enc == batch.Flat && v.Valid != nil && r.Groups == nil && r.Runs == nil { // spares a branch per row
+		d.in.present = kernel.SelectValid(d.in.present[:0], v.Valid, r.Sel, r.Len)
+		r = &accum.Rows{Len: len(d.in.present), Sel: d.in.present}
+	}
+
 	r, cols := d.in.repeats.Drop(r, []*batch.Vector{v})
 	switch v = cols[0]; v.Enc {
 	case batch.Numbered:
@@ -140,11 +145,6 @@ func (d *setState) addTexts(r *accum.Rows, v *batch.Vector) {
 
 	if !d.fixed {
 		d.guessNumbering(r, v)
-	}
-
-	if v.Enc == batch.Flat && v.Valid != nil && r.Groups == nil && r.Runs == nil { // spares a branch per row
-		d.in.present = kernel.SelectValid(d.in.present[:0], v.Valid, r.Sel, r.Len)
-		r = &accum.Rows{Len: len(d.in.present), Sel: d.in.present}
 	}
 
 	run := 0

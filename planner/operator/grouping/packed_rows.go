@@ -24,7 +24,7 @@ type packedRows struct {
 
 // logPart holds the rows of one partition and their long texts.
 type logPart struct {
-	chunks [][]uint64 // of whole rows; only the last has room
+	chunks [][]uint64 // of whole rows; only the last is appended to
 	texts  intern.Arena
 }
 
@@ -50,7 +50,9 @@ func newPackedRows(layout *groupkey.RowLayout, tables *logTables, spareBytes int
 // writing to one place at a time is several times faster than to hundreds in turn.
 func (l *packedRows) add(cols []*batch.Vector, sel []int32, n int, tags []uint32) []uint64 {
 	rows := l.packer.Pack(cols, sel, n, tags)
-	wayArenaTexts.HitIf(l.packer.HasLongTexts())
+	textBytes := l.packer.StoreLongTexts(func(head uint64) *intern.Arena { return &l.parts[head>>l.shift].texts })
+	wayArenaTexts.HitIf(textBytes > 0)
+	l.bytes += textBytes
 
 	l.order = accum.Resize(l.order, n)
 	sortByPartition(l.order, l.ends, rows, l.layout.Width, l.shift)
@@ -110,19 +112,16 @@ func sortByPartition(order, ends []int32, rows []uint64, width int, shift uint) 
 }
 
 func (l *packedRows) appendRows(p *logPart, rows []uint64, list []int32) {
-	if l.packer.HasLongTexts() {
-		l.bytes -= p.texts.Bytes()
-		l.packer.StoreLongTexts(list, &p.texts)
-		l.bytes += p.texts.Bytes()
-	}
-
 	for width := l.layout.Width; len(list) > 0; {
 		if len(p.chunks) == 0 || len(p.chunks[len(p.chunks)-1])+width > l.chunkWords {
 			p.chunks = append(p.chunks, l.newChunk())
 		}
 		chunk := &p.chunks[len(p.chunks)-1]
 		used := len(*chunk)
-		n := min(len(list), (l.chunkWords-used)/width)
+		n := len(list)
+		if used+n*width > l.chunkWords { // spares most calls the division
+			n = (l.chunkWords - used) / width
+		}
 		*chunk = (*chunk)[:used+n*width]
 		copyRows((*chunk)[used:], rows, width, list[:n])
 		list = list[n:]

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/assaydb/assay/storage/batch"
-	"github.com/assaydb/assay/storage/kernel"
 	"github.com/assaydb/assay/storage/kernel/intern"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -37,7 +36,7 @@ func (t *hashedTable) Intern(dst []int32, cols []*batch.Vector, sel []int32) Tab
 
 	var texts intern.Arena
 	rows, width := p.Pack(cols, sel, len(dst), nil), p.layout.Width
-	p.StoreLongTexts(kernel.FirstRows(len(dst)), &texts)
+	p.StoreLongTexts(func(uint64) *intern.Arena { return &texts })
 	for ids := range slices.Chunk(dst, tileRows) { // the table reserves room for all rows of a call
 		t.InternRows(ids, rows, width, &texts)
 		rows = rows[len(ids)*width:]

@@ -87,7 +87,7 @@ func (l *RowLayout) Split() (keys, args *RowLayout) {
 const (
 	sampleRows = 512
 	// longTextCost is what a text in an arena costs beyond its length, in bytes of a row that take as long.
-	longTextCost = 48
+	longTextCost = 128
 )
 
 // fitSpan returns the cheapest Span for texts like those of v. The choice affects only speed.

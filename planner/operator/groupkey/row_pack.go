@@ -1,8 +1,6 @@
 package groupkey
 
 import (
-	"slices"
-
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/kernel"
 	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
@@ -16,10 +14,13 @@ type RowPacker struct {
 	rows    []uint64
 	cols    []*batch.Vector // the current batch, in encodings that packColumn reads
 	sel     []int32         // its rows
-	long    []int           // its columns with texts that do not fit their span
+	long    []longText      // its texts that do not fit their span
 	entries [tileRows]int32
 	dicts   []packedDictionary // by column
 }
+
+// longText is a position in the packed rows.
+type longText struct{ column, row int32 }
 
 // tileRows is the number of rows that are filled column by column, and stay in the L1 cache meanwhile.
 const tileRows = 256
@@ -31,7 +32,7 @@ func NewRowPacker(l *RowLayout) *RowPacker {
 
 // Bytes returns the memory that the packer occupies.
 func (p *RowPacker) Bytes() int64 {
-	words := cap(p.rows)
+	words := cap(p.rows) + cap(p.long)
 	for i := range p.dicts {
 		words += cap(p.dicts[i].words)
 	}
@@ -57,7 +58,9 @@ func (p *RowPacker) Pack(cols []*batch.Vector, sel []int32, n int, tags []uint32
 		tile := p.rows[from*l.Width : to*l.Width]
 		clear(tile)
 		for i := range p.cols {
-			p.packColumn(tile, i, p.sel[from:to])
+			if p.packColumn(tile, i, p.sel[from:to]) {
+				p.listLongTexts(i, from, to)
+			}
 		}
 
 		if l.keys > 0 {
@@ -71,7 +74,8 @@ func (p *RowPacker) Pack(cols []*batch.Vector, sel []int32, n int, tags []uint32
 	return p.rows
 }
 
-func (p *RowPacker) packColumn(tile []uint64, i int, rows []int32) {
+// packColumn reports whether it may have met long texts.
+func (p *RowPacker) packColumn(tile []uint64, i int, rows []int32) (long bool) {
 	c, v, width := &p.layout.cols[i], p.cols[i], p.layout.Width
 	payload, at := v, rows
 	switch v.Enc {
@@ -88,14 +92,10 @@ func (p *RowPacker) packColumn(tile []uint64, i int, rows []int32) {
 	case class == schema.ClassInt64:
 		gather(out, width, view[uint64](payload.I), at)
 	case class == schema.ClassBytes:
-		var long bool
 		if v.Enc == batch.Dict && p.dicts[i].prepare(v.Dict, c.Span, len(at)) {
 			long = p.dicts[i].put(tile[c.At:], width, c.Words, at)
 		} else {
 			long = c.Put(tile, width, payload, at)
-		}
-		if long && !slices.Contains(p.long, i) {
-			p.long = append(p.long, i)
 		}
 	case class == schema.ClassInt128:
 		for k, e := range at {
@@ -111,6 +111,16 @@ func (p *RowPacker) packColumn(tile []uint64, i int, rows []int32) {
 
 	if v.Valid != nil {
 		c.markNulls(tile, width, v.Valid, rows)
+	}
+	return long
+}
+
+func (p *RowPacker) listLongTexts(column, from, to int) {
+	span, width := p.layout.cols[column].Span, p.layout.Width
+	for k := from; k < to; k++ {
+		if span.IsLong(p.rows[k*width:]) {
+			p.long = append(p.long, longText{int32(column), int32(k)})
+		}
 	}
 }
 
@@ -139,50 +149,31 @@ func (l *RowLayout) keyFlags() uint32 { return 1<<l.keys - 1 }
 
 // hashRows adds the hashes of the keys to the first words. Like wyhash, it multiplies two words at a time.
 func (l *RowLayout) hashRows(rows []uint64) {
-	width, flags := l.Width, uint64(l.keyFlags())
-	var buf [tileRows]uint64
-	hashes, w := buf[:len(rows)/width], 1
-	if l.keyWords%2 == 0 {
-		for i := range hashes {
-			hashes[i] = kernel.Combine(rows[i*width]&flags, rows[i*width+1])
+	width, keyWords, flags := l.Width, l.keyWords, uint64(l.keyFlags())
+	for ; len(rows) >= width; rows = rows[width:] {
+		key := rows[:keyWords]
+		h, w := key[0]&flags*spread, len(key)-1
+		for ; w >= 2; w -= 2 {
+			h = kernel.Combine(key[w]^h, key[w-1])
 		}
-		w++
-	} else {
-		for i := range hashes {
-			hashes[i] = (rows[i*width] & flags) * spread
+		if w == 1 {
+			h = kernel.Combine(h, key[1])
 		}
-	}
-
-	for ; w < l.keyWords; w += 2 {
-		mixPairs(hashes, rows[w:], width)
-	}
-	for i, h := range hashes {
-		rows[i*width] |= h * spread >> 32 << 32
+		key[0] |= h * spread >> 32 << 32
 	}
 }
 
 const spread = 0x9e3779b97f4a7c15
 
-//go:noinline
-func mixPairs(hashes, rows []uint64, width int) {
-	at := 0
-	for i, h := range hashes {
-		hashes[i] = kernel.Combine(rows[at]^h, rows[at+1])
-		at += width
+// StoreLongTexts completes the packed rows: it copies each text that does not fit to the arena for its row, which it
+// knows by the first word. It returns the number of bytes by which the arenas grew.
+func (p *RowPacker) StoreLongTexts(arenaOf func(head uint64) *intern.Arena) (grown int64) {
+	for _, at := range p.long {
+		row := p.rows[int(at.row)*p.layout.Width:]
+		texts := arenaOf(row[0])
+		grown -= texts.Bytes()
+		p.layout.cols[at.column].Store(row, p.cols[at.column].Bytes(int(p.sel[at.row])), texts)
+		grown += texts.Bytes()
 	}
-}
-
-// HasLongTexts reports whether StoreLongTexts has anything to do for the current batch.
-func (p *RowPacker) HasLongTexts() bool { return len(p.long) > 0 }
-
-// StoreLongTexts completes the listed packed rows: it copies the texts that do not fit to the arena.
-func (p *RowPacker) StoreLongTexts(list []int32, texts *intern.Arena) {
-	for _, i := range p.long {
-		c, v := &p.layout.cols[i], p.cols[i]
-		for _, k := range list {
-			if row := p.rows[int(k)*p.layout.Width:]; c.IsLong(row) {
-				c.Store(row, v.Bytes(int(p.sel[k])), texts)
-			}
-		}
-	}
+	return grown
 }

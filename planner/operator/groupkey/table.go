@@ -130,7 +130,7 @@ func (k *Keys) Packed(t Table) Table {
 	packed := newHashedTable(k)
 	for p, rows := range k.packChunks(t) {
 		var texts intern.Arena
-		p.StoreLongTexts(kernel.FirstRows(len(rows)/k.layout.Width), &texts)
+		p.StoreLongTexts(func(uint64) *intern.Arena { return &texts })
 		packed.tuples.Append(rows, &texts)
 		if packed.Bytes() > k.packedBytes || int64(8*k.layout.Width*t.Len()) > k.packedBytes {
 			return t

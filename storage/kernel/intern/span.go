@@ -83,17 +83,21 @@ var textMasks = func() (masks [8 * MaxSpanWords][MaxSpanWords]uint64) {
 // putInline is the fast path of putText. It loads whole words and masks what follows the text, so no branch depends on
 // the length. It returns the number of texts before the first that is long, or too near the end of the data.
 func putInline(rows []uint64, stride, words int, v *batch.Vector, at []int32) int {
-	data, off := v.Data, v.Off
+	_ = rows[(len(at)-1)*stride+words-1] // checking each word would take half the time
+	first, data := unsafe.Pointer(&rows[0]), unsafe.Pointer(unsafe.SliceData(v.Data))
+	lastWord, lastText := 8*(words-1), len(v.Data)-8*words
 	for i, k := range at {
-		from, n := int(off[k]), int(off[k+1]-off[k])
-		if n >= 8*words || from+8*words > len(data) {
+		end, from := int(v.Off[k+1]), int(v.Off[k])
+		n := end - from
+		if uint(n) >= uint(lastWord+8) || from > lastText {
 			return i
 		}
-		text, mask, dst := unsafe.Pointer(&data[from]), &textMasks[n], rows[i*stride:][:words]
-		for w := range dst {
-			dst[w] = binary.LittleEndian.Uint64((*[8]byte)(unsafe.Add(text, 8*w))[:]) & mask[w%MaxSpanWords]
+
+		dst, text, mask := unsafe.Add(first, 8*i*stride), unsafe.Add(data, from), unsafe.Pointer(&textMasks[n])
+		*wordAt(dst, lastWord) = *wordAt(text, lastWord)&*wordAt(mask, lastWord) | uint64(n+1)<<56
+		for w := lastWord - 8; w >= 0; w -= 8 {
+			*wordAt(dst, w) = *wordAt(text, w) & *wordAt(mask, w)
 		}
-		dst[words-1] |= uint64(n+1) << 56
 	}
 	return len(at)
 }

@@ -53,6 +53,7 @@ type Debug struct {
 	LogGroups       int  // number of groups at which row logs start; 0 means automatic
 	NoNumbers       bool `disable:"identifiers"` // treat identifiers as texts, never as numbers
 	NoLateGroups    bool `disable:"late_groups"` // materialize all groups despite HAVING or LIMIT
+	KeepRareGroups  bool `disable:"rare_groups"` // build groups with too few rows for a HAVING or LIMIT
 	NoFirstGroups   bool `disable:"top_n"`       // aggregate the rows of groups beyond a limit on their keys
 	NoClusters      bool `disable:"clustering"`  // do not order a batch by group before aggregating it
 	KeepRepeats     bool `disable:"runs"`        // hash every key, even if it equals the one before

@@ -7,7 +7,8 @@
 //     appends to a rowLog, which is flushed into cache-sized tables that all sinks share. Below ORDER BY keys LIMIT n,
 //     it drops the rows of later groups instead (firstGroups).
 //  2. The tables are merged: into one if they are small, otherwise partition by partition (radixMerge).
-//  3. Workers claim finished tables and emit the groups that survive the Demand from above.
+//  3. Workers claim finished tables and emit the groups that survive the Demand from above. Groups that have too
+//     few rows to survive are not even built (rareGroups).
 //
 // A table that exceeds the memory grant is written to 32 files by key hash (spill_write.go). A partition that is still
 // too large is repartitioned (spill_read.go) until it has at most eight groups. Those are finished one aggregate at a

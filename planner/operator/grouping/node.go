@@ -32,6 +32,9 @@ type aggNode struct {
 	newLimit   NewLimit
 	incomplete bool // it has done so, and demand.having selects the complete groups
 
+	havingRows   int  // demand.having rejects every group with fewer rows
+	mostFrequent bool // demand.top asks for the highest counts
+
 	spillMu sync.Mutex
 	spilled *aggSpill // set once anything has spilled
 }

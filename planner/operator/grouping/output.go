@@ -14,6 +14,7 @@ type groupOutput struct {
 	selected []int32 // the groups to emit, unless all is set
 	all      bool
 	pruner   groupPruner
+	rare     rareGroups
 	ids      []int32
 	scratch  logScratch
 	spare    *aggTable // the previous partition's table

@@ -98,20 +98,34 @@ func (r *radixMerge) mergePartition(partition int, out *groupOutput) (t *aggTabl
 		tables, p = r.logs.dense, p-len(tables.parts)
 	}
 
-	t, tables.parts[p].table = tables.parts[p].table, nil
+	var logs []*rowLog
+	groups := 0
 	for i, s := range r.sinks {
-		groups, log := r.groups[i][partition], s.logFor(tables)
-		logged := log != nil && log.keysIn(p) > 0
-		if t == nil && (logged || len(groups) > 0) {
-			t, err = out.newPartitionTable(tables, p)
+		if log := s.logFor(tables); log != nil && log.keysIn(p) > 0 {
+			logs = append(logs, log)
 		}
-		if err == nil && len(groups) > 0 {
-			err = t.absorb(s.table, groups)
+		groups += len(r.groups[i][partition])
+	}
+
+	if t, tables.parts[p].table = tables.parts[p].table, nil; len(logs)+groups == 0 {
+		return t, nil
+	}
+	if t == nil {
+		if t, err = out.newPartitionTable(tables, p); err != nil {
+			return nil, err
 		}
-		if err == nil && logged {
-			err = log.flushInto(t, p, &out.scratch)
+	}
+	for i, s := range r.sinks {
+		if groups := r.groups[i][partition]; len(groups) > 0 {
+			if err := t.absorb(s.table, groups); err != nil {
+				return nil, err
+			}
 		}
-		if err != nil {
+	}
+
+	out.rare.drop(t, logs, p)
+	for _, log := range logs {
+		if err := log.flushInto(t, p, &out.scratch); err != nil {
 			return nil, err
 		}
 	}

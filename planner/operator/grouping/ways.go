@@ -29,6 +29,7 @@ var (
 	wayLateHaving      = ways.Taken("aggregation: HAVING before rows are made")
 	wayFirstGroups     = ways.Taken("aggregation: rows beyond the limit dropped")
 	wayFirstGroupsLeft = ways.LeftEarly("aggregation: rows beyond the limit dropped")
+	wayRareGroups      = ways.Taken("aggregation: rows of rare groups dropped")
 	wayLateTop         = ways.Taken("aggregation: top-N before rows are made")
 
 	wayAggSpill        = ways.Taken("aggregation spill: by key")

@@ -31,6 +31,7 @@ func New(
 
 	a.keys = groupkey.New(a.keyTypes, a.workerBytes(), r.Env.Debug)
 	a.demand = a.usableDemand(demand)
+	a.findRareGroups()
 	a.firstKeys, a.newLimit = a.limitKeys(), newLimit
 	a.stats.Detail = fmt.Sprintf("%d keys, %d aggregates", len(n.Keys), len(n.Calls))
 	shared := &aggregation{agg: a}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/decimal"
+	"github.com/assaydb/assay/storage/kernel"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/wire"
 )
@@ -98,13 +99,7 @@ func addValues(sum decimal.Int128, v *batch.Vector) decimal.Int128 {
 	case v.Enc == batch.Const:
 		sum, _ = sum.Add(decimal.MulInt64(v.I[0], int64(v.Len)))
 	case v.Enc == batch.Flat:
-		low, high := uint64(0), int64(0)
-		for _, x := range v.I[:v.Len] {
-			low += uint64(uint32(x))
-			high += x >> 32
-		}
-		sum, _ = sum.Add(decimal.FromUint64(low))
-		sum, _ = sum.Add(decimal.MulInt64(high, 1<<32))
+		sum, _ = sum.Add(kernel.Sum(v.I[:v.Len]))
 	}
 	return sum
 }

@@ -31,7 +31,7 @@ func (s *execution) planQuery(q sqlparse.Query) (*physical.Plan, error) {
 // planTree optimizes a bound tree and builds its physical plan.
 func (s *execution) planTree(b *bind.Binder, tree logical.Node) (_ *physical.Plan, err error) {
 	debug := s.debug()
-	rules := slices.DeleteFunc(logical.Rules(), func(r logical.Rule) bool {
+	rules := slices.DeleteFunc(logical.Rules(s.columnSizes), func(r logical.Rule) bool {
 		// column pruning waits until common subplans are final
 		return r.Name == "prune" || r.Name == "share" && debug.NoShare
 	})
@@ -199,4 +199,13 @@ func (s *execution) collectRows(stream operator.Stream) ([][]schema.Value, error
 				WithHint("select fewer columns, or end it earlier")
 		}
 	}
+}
+
+// columnSizes implements logical.Sizes.
+func (s *execution) columnSizes(t *schema.Table, column uint32) (rows, distinct int64) {
+	if s.statistics.files == nil {
+		return 0, 0
+	}
+	stats, _ := s.statistics.columnStats(s.ctx, s.snap, t, column)
+	return s.snap.Totals(t.ID).Rows, stats.Distinct
 }

@@ -35,7 +35,7 @@ func TestJoinConditionsAgainstAllPairs(t *testing.T) {
 	one := func(list ...string) string { return list[r.IntN(len(list))] }
 	a := node(t, t.TempDir(), "2")
 	defer a.Close()
-	for _, table := range []conformance.Table{staysTable(r, "a", 60), staysTable(r, "b", 700)} {
+	for _, table := range []conformance.Table{staysTable(r, "a", 70), staysTable(r, "b", 700)} {
 		if err := a.Create(t.Context(), table); err != nil {
 			t.Fatal(err)
 		}
@@ -56,7 +56,11 @@ func TestJoinConditionsAgainstAllPairs(t *testing.T) {
 		on := one(unequal(), unequal()+" AND "+unequal(), "a.lo BETWEEN b.lo AND b.hi", "b.lo BETWEEN a.lo AND a.hi + 1",
 			"a.lo <= b.hi AND b.lo <= a.hi", "("+compare("=", "<=>")+" OR "+compare("=")+")",
 			"(a.lo = b.hi OR "+one("a.lo IS NULL AND b.hi IS NULL", "b.hi IS NULL AND a.lo IS NULL", "a.hi IS NULL AND b.hi IS NULL")+")",
-			"a.lo + 1 = b.hi - 1", matches(), matches(), "("+compare("=")+" AND "+unequal()+" OR a.lo IN (b.lo, b.hi))") + one("", " AND a.k = b.k", " AND a.k <=> b.k")
+			"("+compare("=")+" OR "+one("b.hi IS NULL", "a.x IS NULL", "a.k = 1 OR b.id < 3")+")",
+			fmt.Sprintf(one("NOT (%s)", "(%s) IS TRUE", "(%s) IS FALSE", "NOT ((%s) IS TRUE)", "NOT ((%s) IS NOT TRUE)"),
+				compare("=", "<>", "<=>")),
+			"a.lo + 1 = b.hi - 1", matches(), matches(), "("+compare("=")+" AND "+unequal()+" OR a.lo IN (b.lo, b.hi))") +
+			one("", "", " AND a.k = b.k", " AND a.k <=> b.k", " AND a.k < 2")
 		query := one(
 			"SELECT a.id, b.id, b.code FROM a JOIN b ON %s", "SELECT a.id, b.id FROM a LEFT JOIN b ON %s",
 			"SELECT a.id, b.id FROM b LEFT JOIN a ON %s", "SELECT a.id, b.id FROM a LEFT JOIN b ON %s WHERE b.lo IS NULL",
@@ -122,5 +126,34 @@ func TestTimeoutStopsJoinWithoutMatches(t *testing.T) {
 	})
 	if err == nil || !strings.Contains(err.Error(), "timeout") {
 		t.Errorf("got %v, want a timeout", err)
+	}
+}
+
+// An OR of keys is split beside a key of few values, and only then.
+func TestAlternativesBesideCoarseKey(t *testing.T) {
+	r := rand.New(rand.NewPCG(12, 31))
+	a := node(t, t.TempDir(), "2")
+	defer a.Close()
+	for _, table := range []conformance.Table{staysTable(r, "a", 400), staysTable(r, "b", 500)} {
+		if err := a.Create(t.Context(), table); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for _, query := range []string{
+		"SELECT a.id, b.id FROM a JOIN b ON %s ORDER BY 1, 2", "SELECT a.id, b.id FROM a LEFT JOIN b ON %s ORDER BY 1, 2",
+		"SELECT id FROM a WHERE NOT EXISTS (SELECT 1 FROM b WHERE %s) ORDER BY 1",
+	} {
+		for key, split := range map[string]bool{"a.k = b.k": true, "a.id = b.id": false} {
+			on := key + " AND (a.lo = b.lo OR a.hi = b.hi)"
+			plan := strings.Join(askRows(t, a, "EXPLAIN "+fmt.Sprintf(query, on)), "\n")
+			if strings.Count(plan, "Scan b") > 1 != split {
+				t.Errorf("split is not %v:\n%s", split, plan)
+			}
+			got := askRows(t, a, fmt.Sprintf(query, on))
+			want := askRows(t, a, fmt.Sprintf(query, "CASE WHEN "+on+" THEN a.id + b.id END >= 0"))
+			if !slices.Equal(got, want) {
+				t.Errorf("%s\n  got  %.200q\n  want %.200q", fmt.Sprintf(query, on), got, want)
+			}
+		}
 	}
 }

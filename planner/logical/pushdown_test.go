@@ -30,7 +30,7 @@ func TestPushdownBoundsPredicateGrowth(t *testing.T) {
 
 	n = &logical.Filter{Input: n, Cond: call(">", x, &expr.Literal{Value: schema.IntValue(schema.TypeInt64, 0)})}
 	filters := 0
-	for n = logical.Optimize(n, &expr.Env{}, logical.Rules()); len(n.Inputs()) > 0; n = n.Inputs()[0] {
+	for n = logical.Optimize(n, &expr.Env{}, logical.Rules(nil)); len(n.Inputs()) > 0; n = n.Inputs()[0] {
 		if f, ok := n.(*logical.Filter); ok {
 			filters++
 			if size := expr.Size(f.Cond, 1<<20); size > 1<<12 {

@@ -18,7 +18,7 @@ func RequiredRules() []Rule {
 
 // Rules returns all rules in the order they apply. share runs after pushdown, so that readers with different predicates
 // get separate subplans, and before prune, which would make equal subplans differ.
-func Rules() []Rule {
+func Rules(sizes Sizes) []Rule {
 	return []Rule{
 		{"distinct", ruleDistinct},
 		{"unordered", ruleUnordered},
@@ -29,7 +29,7 @@ func Rules() []Rule {
 		{"fold", ruleFold},
 		{"empty", ruleEmpty},
 		{"unmatched", ruleUnmatched},
-		{"alternatives", ruleAlternatives},
+		{"alternatives", sizes.ruleAlternatives},
 		{"not-in", ruleNotIn},
 		{"extremes", ruleExtremes},
 		{"tuples", ruleTuples},

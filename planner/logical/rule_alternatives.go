@@ -6,8 +6,12 @@ import (
 	"github.com/assaydb/assay/storage/expr"
 )
 
-// maxAlternatives bounds how often ruleAlternatives reads the inputs of a join.
-const maxAlternatives = 6
+const (
+	// maxAlternatives bounds how often ruleAlternatives reads the inputs of a join.
+	maxAlternatives = 6
+	// manyPairs is the number of pairs per row that take longer to test than the inputs take to read again.
+	manyPairs = 64
+)
 
 // ruleAlternatives gives each alternative of a join condition a hash join of its own, where otherwise all pairs would
 // be tested. An inner join ON a.x = b.k OR a.y = b.k becomes the union of two joins:
@@ -16,36 +20,40 @@ const maxAlternatives = 6
 //	ON a.y = b.k AND (a.x = b.k) IS NOT TRUE
 //
 // It leaves the inputs of a split join alone, since each level would multiply the plan.
-func ruleAlternatives(n Node, env *expr.Env) Node { return splitJoins(n, nil, env) }
+func (s Sizes) ruleAlternatives(n Node, env *expr.Env) Node { return s.splitJoins(n, nil, env) }
 
 // splitJoins applies the rule to n, whose listed columns are keys of the inner joins directly above it.
-func splitJoins(n Node, keys []int, env *expr.Env) Node {
+func (s Sizes) splitJoins(n Node, keys []int, env *expr.Env) Node {
 	j, ok := n.(*Join)
-	if ok && j.Kind != InnerJoin && j.Kind != NotInJoin && keyColumns(j.On, columnCount(j.Left)) == nil {
-		if alternatives, rest := keyedAlternatives(j); alternatives != nil {
+	if ok && j.Kind != InnerJoin && j.Kind != NotInJoin {
+		keys := keyColumns(j.On, columnCount(j.Left))
+		if alternatives, rest := s.alternatives(j, keys); alternatives != nil {
 			return rulePushdown(splitOtherJoin(j, alternatives, rest), env)
 		}
 	}
 	if !ok || j.Kind != InnerJoin {
-		return MapInputs(n, func(in Node) Node { return splitJoins(in, nil, env) })
+		return MapInputs(n, func(in Node) Node { return s.splitJoins(in, nil, env) })
 	}
 
 	left := columnCount(j.Left)
-	keys = append(slices.Clone(keys), keyColumns(j.On, left)...)
+	keys = slices.Concat(keys, keyColumns(j.On, left))
+	keys = slices.DeleteFunc(keys, func(c int) bool { return c >= columnCount(j) })
 	var leftKeys, rightKeys []int
 	for _, c := range keys {
 		if c < left {
 			leftKeys = append(leftKeys, c)
-		} else if c < columnCount(j) {
+		} else {
 			rightKeys = append(rightKeys, c-left)
 		}
 	}
 
-	// If both sides have keys, some order of the joins needs no test of all pairs.
-	if alternatives, rest := keyedAlternatives(j); alternatives != nil && (leftKeys == nil || rightKeys == nil) {
+	if leftKeys == nil || rightKeys == nil { // whatever the order of the joins, all pairs are tested
+		keys = nil
+	}
+	if alternatives, rest := s.alternatives(j, keys); alternatives != nil {
 		return rulePushdown(splitInnerJoin(j, alternatives, rest), env)
 	}
-	return &Join{j.Kind, splitJoins(j.Left, leftKeys, env), splitJoins(j.Right, rightKeys, env), j.On}
+	return &Join{j.Kind, s.splitJoins(j.Left, leftKeys, env), s.splitJoins(j.Right, rightKeys, env), j.On}
 }
 
 // keyColumns returns the columns that a condition, which may be nil, reads in equalities between the two sides.
@@ -61,17 +69,32 @@ func keyColumns(on expr.Expr, left int) (columns []int) {
 	return columns
 }
 
-// keyedAlternatives finds an OR in the join's condition of which every operand has a key, and returns them and the
-// other conjuncts. Keys are computed for all rows, so none may be able to fail.
-func keyedAlternatives(j *Join) (alternatives []expr.Expr, rest expr.Expr) {
+// alternatives finds an OR in the join's condition that is worth splitting, and returns its operands and the other
+// conjuncts. Keys are computed for all rows, so none may be able to fail.
+//
+// Without other keys, an OR of keys always is. Beside keys such as a hospital, or with an operand such as b.k IS NULL
+// that reads one side, it is only if many pairs are tested.
+func (s Sizes) alternatives(j *Join, keys []int) (alternatives []expr.Expr, rest expr.Expr) {
 	if j.On == nil {
 		return nil, nil
 	}
 	conds, left := expr.Conjuncts(j.On), columnCount(j.Left)
 	for i, c := range conds {
 		or, ok := c.(*expr.Logic)
-		if ok && or.Op == expr.Or && len(or.Operands) <= maxAlternatives && expr.Infallible(or) &&
-			!slices.ContainsFunc(or.Operands, func(e expr.Expr) bool { return keyColumns(e, left) == nil }) {
+		if !ok || or.Op != expr.Or || len(or.Operands) > maxAlternatives || !expr.Infallible(or) {
+			continue
+		}
+
+		keyed, oneSided := 0, 0
+		for _, e := range or.Operands {
+			if keyColumns(e, left) != nil {
+				keyed++
+			} else if Sides(e, left) != LeftSide|RightSide {
+				oneSided++
+			}
+		}
+		if keyed > 0 && keyed+oneSided == len(or.Operands) &&
+			(keys == nil && oneSided == 0 || s.pairsPerRow(j, keys) >= manyPairs) {
 			return or.Operands, And(slices.Concat(conds[:i], conds[i+1:])...)
 		}
 	}

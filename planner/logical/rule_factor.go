@@ -10,6 +10,7 @@ import (
 //
 //	a = b AND x OR a = b AND y        =>  a = b AND (x OR y)
 //	a = b OR a IS NULL AND b IS NULL  =>  a <=> b
+//	NOT a <> b, (a = b) IS TRUE       =>  a = b
 func ruleFactor(n Node, _ *expr.Env) Node {
 	return BottomUp(n, func(n Node) Node {
 		switch n := n.(type) {
@@ -29,9 +30,31 @@ func factorConjuncts(cond expr.Expr) expr.Expr {
 	for i, c := range list {
 		if or, ok := c.(*expr.Logic); ok && or.Op == expr.Or {
 			list[i] = factorOr(or)
+		} else if equal := asEquality(c); equal != nil {
+			list[i] = equal
 		}
 	}
 	return And(list...)
+}
+
+// asEquality returns the equality that is true exactly where e is, or nil.
+func asEquality(e expr.Expr) expr.Expr {
+	switch x := e.(type) {
+	case *expr.Logic:
+		if x.Op == expr.Not {
+			return asEquality(expr.Negated(x.Operands[0]))
+		}
+	case *expr.Call:
+		switch x.Name {
+		case "=", "<=>":
+			return x
+		case "is true":
+			return asEquality(x.Operands[0])
+		case "is false":
+			return asEquality(expr.Negated(x.Operands[0]))
+		}
+	}
+	return nil
 }
 
 // asNullSafe recognizes how standard SQL, and so most BI tools, spell <=>. It returns nil for any other OR.

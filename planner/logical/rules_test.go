@@ -88,7 +88,7 @@ func TestRules(t *testing.T) {
 			}
 
 			var rules []logical.Rule
-			for _, r := range logical.Rules() {
+			for _, r := range logical.Rules(nil) {
 				if d.Cmd == "all" || d.Cmd == r.Name || d.HasArg(r.Name) {
 					rules = append(rules, r)
 				}

@@ -30,6 +30,9 @@ func (b *builder) hashJoin(kind fragment.JoinKind, probe, build subplan, on expr
 	rows := probe.rows
 	if len(j.ProbeKeys) == 0 {
 		rows = saturatingMul(rows, build.rows)
+		if (kind == fragment.LeftJoin || kind == fragment.AntiJoin) && build.rows > 1 {
+			keyByProbeTests(j, width)
+		}
 	}
 
 	b.addWork(rows, rowWork)
@@ -47,6 +50,27 @@ func (b *builder) hashJoin(kind fragment.JoinKind, probe, build subplan, on expr
 		node, j.Cond = &fragment.Filter{Input: j, Cond: j.Cond}, nil
 	}
 	return subplan{node: node, distributed: probe.distributed, rows: rows}
+}
+
+// keyByProbeTests turns the conjuncts that read only the probe side into a key that equals TRUE. They cannot filter
+// that side, whose rows are kept anyway, but a row that fails them need not meet every row of the other.
+func keyByProbeTests(j *fragment.HashJoin, width int) {
+	if j.Cond == nil {
+		return
+	}
+	var tests, rest []expr.Expr
+	for _, c := range expr.Conjuncts(j.Cond) {
+		if logical.Sides(c, width) == logical.LeftSide && expr.Infallible(c) {
+			tests = append(tests, c)
+		} else {
+			rest = append(rest, c)
+		}
+	}
+	if tests != nil {
+		passes := &expr.Call{Name: "is true", Operands: []expr.Expr{logical.And(tests...)}, Typ: schema.TypeBoolean}
+		j.ProbeKeys, j.BuildKeys = []expr.Expr{passes}, []expr.Expr{&expr.Literal{Value: schema.BoolValue(true)}}
+		j.Cond = logical.And(rest...)
+	}
 }
 
 // largeBuild is the build side size, in rows, from which a shuffle join is considered.

@@ -39,14 +39,17 @@ func (p *Pool) Local(r io.ReaderAt) io.ReaderAt {
 
 func (f *localFile) plan(ranges []Range) (direct []Range) {
 	f.control(func(fd uintptr) {
+		needed := int64(0)
 		for _, r := range coalesce(ranges, localGapBytes, spanBytes) {
-			if r.Bytes >= minDirectBytes && !f.noDirect.Load() && isUncached(fd, r) &&
-				!f.pool.isRepeated(f.Name(), r.Offset) {
-				first := r.Offset / blockBytes * blockBytes
-				direct = append(direct, Range{first, (r.end() - first + blockBytes - 1) / blockBytes * blockBytes})
-			} else {
+			memory := min(r.Bytes, spanBytes)
+			if r.Bytes < minDirectBytes || f.noDirect.Load() || !isUncached(fd, r) ||
+				f.pool.isRepeated(f.Name(), r.Offset) || !f.pool.hasRoom(needed+memory) {
 				advise(fd, Range{r.Offset, min(r.Bytes, maxAdviceBytes)})
+				continue
 			}
+			needed += memory
+			first := r.Offset / blockBytes * blockBytes
+			direct = append(direct, Range{first, (r.end() - first + blockBytes - 1) / blockBytes * blockBytes})
 		}
 	})
 	return direct

@@ -1,11 +1,13 @@
 package prefetch_test
 
 import (
+	"context"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
 	"sync"
 	"testing"
+	"testing/synctest"
 
 	"golang.org/x/sys/unix"
 
@@ -107,4 +109,24 @@ func TestKernelCachesWhatIsReadAgain(t *testing.T) {
 	if n := read(); n < size {
 		t.Errorf("the second read left only %d bytes there", n)
 	}
+}
+
+func TestSilentBucketHoldsUpNoDisk(t *testing.T) {
+	b := newBucket(1 << 20)
+	file := coldFile(t, b)
+	synctest.Test(t, func(t *testing.T) {
+		pool := prefetch.NewPool(16 << 20)
+		silent := &prefetch.Object{Pool: pool, Fetch: func(ctx context.Context, _ []byte, _ int64) (int, error) {
+			<-ctx.Done()
+			return 0, ctx.Err()
+		}}
+		for range 100 {
+			prefetch.New(t.Context(), silent).Start([]prefetch.Range{{Bytes: 10}})
+		}
+		synctest.Wait()
+
+		r := prefetch.New(t.Context(), pool.Local(file))
+		r.Start([]prefetch.Range{{Bytes: 1 << 20}})
+		b.expect(t, r, 0, 1<<20) // waiting for the bucket would be a deadlock, which fails the test
+	})
 }

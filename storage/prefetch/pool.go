@@ -7,12 +7,13 @@ import (
 	"golang.org/x/sync/semaphore"
 )
 
-// maxRequests is the number of reads in flight, per Pool.
+// maxRequests is the number of reads in flight per Pool, to buckets and again to disks.
 const maxRequests = 64
 
 // Pool limits the memory and the requests of all files that share it.
 type Pool struct {
-	memory, requests *semaphore.Weighted
+	memory              *semaphore.Weighted
+	requests, diskReads *semaphore.Weighted // apart, so that a silent bucket holds up no disk
 
 	seed   maphash.Seed
 	recent [1 << 16]atomic.Uint32 // hashes of ranges; a new one replaces the one in its place
@@ -21,8 +22,20 @@ type Pool struct {
 // NewPool returns a Pool whose fetched ranges take at most that many bytes.
 func NewPool(bytes int64) *Pool {
 	return &Pool{
-		memory: semaphore.NewWeighted(bytes), requests: semaphore.NewWeighted(maxRequests), seed: maphash.MakeSeed(),
+		memory:    semaphore.NewWeighted(bytes),
+		requests:  semaphore.NewWeighted(maxRequests),
+		diskReads: semaphore.NewWeighted(maxRequests),
+		seed:      maphash.MakeSeed(),
 	}
+}
+
+// hasRoom reports whether that much memory is free at the moment.
+func (p *Pool) hasRoom(bytes int64) bool {
+	free := p.memory.TryAcquire(bytes)
+	if free {
+		p.memory.Release(bytes)
+	}
+	return free
 }
 
 // isRepeated notes a read at an offset of a file, and reports whether the pool remembers an earlier one.

@@ -27,9 +27,9 @@ type Reader interface {
 func New(ctx context.Context, r io.ReaderAt) Reader {
 	switch r := r.(type) {
 	case *localFile:
-		return &spanReader{source: r, pool: r.pool, parent: ctx}
+		return &spanReader{source: r, pool: r.pool, requests: r.pool.diskReads, parent: ctx}
 	case *Object:
-		return &spanReader{source: r, pool: r.Pool, parent: ctx}
+		return &spanReader{source: r, pool: r.Pool, requests: r.Pool.requests, parent: ctx}
 	}
 	return plainReader{r}
 }

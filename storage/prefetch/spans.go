@@ -4,6 +4,8 @@ import (
 	"context"
 	"slices"
 	"sync"
+
+	"golang.org/x/sync/semaphore"
 )
 
 const (
@@ -25,9 +27,10 @@ type source interface {
 
 // spanReader serves reads from the spans that it has fetched.
 type spanReader struct {
-	source source
-	pool   *Pool
-	parent context.Context
+	source   source
+	pool     *Pool
+	requests *semaphore.Weighted // of the pool
+	parent   context.Context
 
 	mu      sync.Mutex
 	ctx     context.Context // nil until Start
@@ -89,10 +92,10 @@ func (r *spanReader) advance(s *span) {
 
 func (r *spanReader) fetch(s *span) {
 	defer close(s.fetched)
-	if r.pool.requests.Acquire(r.ctx, 1) != nil {
+	if r.requests.Acquire(r.ctx, 1) != nil {
 		return
 	}
-	defer r.pool.requests.Release(1)
+	defer r.requests.Release(1)
 
 	data := newBuffer(s.Bytes)
 	s.data = data[:r.source.fetch(r.ctx, data, s.Offset)]

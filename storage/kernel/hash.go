@@ -155,9 +155,12 @@ func fill(out []uint64, x uint64, rows []int32, n int) {
 }
 
 func hashFlat(out []uint64, v *batch.Vector, rows []int32) {
-	if v.Type.Class() == schema.ClassInt64 && rows == nil {
-		for i, x := range v.I[:v.Len] {
-			out[i] = HashUint64(uint64(x))
+	if values := v.I; v.Type.Class() == schema.ClassInt64 {
+		if rows == nil {
+			rows = FirstRows(v.Len)
+		}
+		for _, r := range rows {
+			out[r] = HashUint64(uint64(values[r]))
 		}
 		return
 	}

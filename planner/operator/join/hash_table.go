@@ -231,6 +231,10 @@ func bit(b bool) uint {
 
 // allEqual reports whether the listed rows of v equal the rows of a flat vector.
 func allEqual(v *batch.Vector, rows []int32, flat *batch.Vector) bool {
+	if v.Type.Class() == schema.ClassInt64 && v.Enc != batch.Runs {
+		return allIntsEqual(v, rows, flat.I[:len(rows)])
+	}
+
 	text := v.Type.Class() == schema.ClassBytes
 	for i, r := range rows {
 		switch {
@@ -238,15 +242,31 @@ func allEqual(v *batch.Vector, rows []int32, flat *batch.Vector) bool {
 			if !bytes.Equal(v.Data[v.Off[r]:v.Off[r+1]], flat.Data[flat.Off[i]:flat.Off[i+1]]) {
 				return false
 			}
-		case flat.I != nil && v.Enc == batch.Flat:
-			if v.I[r] != flat.I[i] {
-				return false
-			}
 		case !equalAt(v, int(r), flat, i):
 			return false
 		}
 	}
 	return true
+}
+
+func allIntsEqual(v *batch.Vector, rows []int32, want []int64) bool {
+	differs := int64(0)
+	switch v.Enc {
+	case batch.Const:
+		for _, x := range want {
+			differs |= v.I[0] ^ x
+		}
+	case batch.Dict:
+		entries, codes := v.Dict.Values.I, v.Codes
+		for i, x := range want {
+			differs |= entries[codes[rows[i]]] ^ x
+		}
+	default:
+		for i, x := range want {
+			differs |= v.I[rows[i]] ^ x
+		}
+	}
+	return differs == 0
 }
 
 // find returns the group that matches a probe row, or -1.

@@ -11,7 +11,7 @@ const (
 	localGapBytes    = 16 << 10 // cheaper to read than to skip
 	minDirectBytes   = 64 << 10 // a shorter range is not worth a goroutine
 	localWindowBytes = 16 << 20
-	// blockBytes is the alignment of a direct read's offset, length and memory. Go aligns an allocation of whole blocks.
+	// blockBytes is the alignment of a direct read's offset, length and memory. Go aligns buffers of whole blocks.
 	blockBytes = 4096
 	// maxAdviceBytes is the part of a range that the kernel is told of. Beyond it, its own read-ahead has got going.
 	maxAdviceBytes = 8 << 20

@@ -40,6 +40,7 @@ func TestSplitsShareTheLastRowGroups(t *testing.T) {
 		w := drawFixture(t)
 		filter, readers := w.drawFilter(t), rapid.IntRange(2, 9).Draw(t, "readers")
 		read := func(opt scan.Options) ([]string, int, scan.Stats) {
+			opt.NoFilterOrder = true // each reader finds its own order, which decides what it decodes
 			sc, err := scan.New(w.opener, &scan.Request{
 				Table: scanTable, Columns: scanColumns, Output: len(scanColumns), Filter: filter, Segments: w.segments,
 			}, opt)
@@ -47,9 +48,7 @@ func TestSplitsShareTheLastRowGroups(t *testing.T) {
 				t.Fatal(err)
 			}
 			rows, busy := readInTurn(t, sc, readers)
-			stats := sc.Stats()
-			stats.BytesScanned = 0 // each reader of a row group counts its dictionaries
-			return rows, busy, stats
+			return rows, busy, sc.Stats()
 		}
 
 		want, wantBusy, wantStats := read(scan.Options{NoSplits: true})

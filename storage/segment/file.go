@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"fmt"
 	"io"
+	"sync"
 
 	"github.com/zeebo/xxh3"
 
@@ -21,6 +22,7 @@ type File struct {
 	index     *index
 	memory    int64
 	pageCache *PageCache // optional
+	counted   *sync.Map  // in a ReadAhead: the chunks whose dictionaries have been counted as read
 
 	foreign *foreignFile // nil for segments
 }

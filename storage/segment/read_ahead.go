@@ -2,6 +2,7 @@ package segment
 
 import (
 	"context"
+	"sync"
 
 	"github.com/assaydb/assay/storage/prefetch"
 )
@@ -22,7 +23,7 @@ type ReadAhead struct {
 // ReadAhead returns a view for one piece of work, which ends with Stop or with ctx.
 func (f *File) ReadAhead(ctx context.Context) *ReadAhead {
 	a := &ReadAhead{File: *f, reader: prefetch.New(ctx, f.r)}
-	a.r = a.reader
+	a.r, a.counted = a.reader, new(sync.Map)
 	return a
 }
 

@@ -185,6 +185,11 @@ func (r *ChunkReader) Dictionary() (*batch.Dictionary, error) {
 	if r.dict != nil || r.chunk.encoding != encoding.Dictionary {
 		return r.dict, nil
 	}
+	if counted := r.file.counted; counted != nil { // statistics must not depend on how many readers share a row group
+		if _, again := counted.LoadOrStore(r.chunk, true); again {
+			defer func(before int64) { r.bytesRead = before }(r.bytesRead)
+		}
+	}
 	if r.cached != nil {
 		if cached := r.cached.dict.Load(); cached != nil {
 			r.dict, r.remap = cached.Dictionary, cached.remap

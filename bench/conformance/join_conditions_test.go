@@ -157,3 +157,23 @@ func TestAlternativesBesideCoarseKey(t *testing.T) {
 		}
 	}
 }
+
+// A test of the left side alone becomes a key, which must not cost an anti join its stop at the first match.
+func TestAntiJoinSwapsOnlyWithRealKey(t *testing.T) {
+	r := rand.New(rand.NewPCG(12, 33))
+	a := node(t, t.TempDir(), "2")
+	defer a.Close()
+	for _, table := range []conformance.Table{staysTable(r, "a", 40), staysTable(r, "b", 500)} {
+		if err := a.Create(t.Context(), table); err != nil {
+			t.Fatal(err)
+		}
+	}
+	swaps := wayNamed("sides swapped")
+	for on, want := range map[string]bool{"a.k < 2": false, "a.k = b.k": true} {
+		before := swaps.Hits()
+		askRows(t, a, "SELECT id FROM a WHERE NOT EXISTS (SELECT 1 FROM b WHERE "+on+" AND (a.lo < b.lo OR a.hi < b.hi))")
+		if got := swaps.Hits() > before; got != want {
+			t.Errorf("%s: swapped is %v", on, got)
+		}
+	}
+}

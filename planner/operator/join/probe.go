@@ -162,9 +162,6 @@ func (p *prober) lookup(b *batch.Batch) {
 // next returns the next output for the current probe batch, or nil when it is done.
 func (p *prober) next() (*batch.Batch, error) {
 	for p.stage == probePairs {
-		if err := p.join.rt.Err(); err != nil { // one batch can have billions of pairs, of which none passes
-			return nil, err
-		}
 		out, err := p.nextPairs()
 		if err != nil {
 			return nil, err
@@ -187,6 +184,9 @@ func (p *prober) next() (*batch.Batch, error) {
 
 // nextPairs returns the next batch of pairs, or nil if none of them passes the condition or is to be emitted.
 func (p *prober) nextPairs() (*batch.Batch, error) {
+	if err := p.join.rt.Err(); err != nil { // one batch can have billions of pairs, of which none passes
+		return nil, err
+	}
 	p.collectPairs()
 	if len(p.probeRows) == 0 {
 		return nil, nil

@@ -2,6 +2,7 @@ package join
 
 import (
 	"context"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -35,8 +36,10 @@ func ShouldSwap(r *operator.Runtime, n *fragment.HashJoin) bool {
 	if r.Distributed || r.Env.Debug.NoTurnedJoins || n.Kind == fragment.InnerJoin || n.Kind == fragment.NotInJoin {
 		return false
 	}
-	// Without keys, a semi or anti join is done with a row at its first match, which swapping would give up.
-	if len(n.ProbeKeys) == 0 && (n.Kind != fragment.LeftJoin || n.Cond == nil) {
+	// Without keys, a semi or anti join is done with a row at its first match, which swapping would give up. A
+	// key that is the same in all right rows does not change that.
+	varies := func(key expr.Expr) bool { return len(expr.Columns(key)) > 0 }
+	if !slices.ContainsFunc(n.BuildKeys, varies) && (n.Kind != fragment.LeftJoin || n.Cond == nil) {
 		return false
 	}
 	return n.ProbeRows > 0 && n.BuildRows/minSwapRatio >= n.ProbeRows

@@ -37,14 +37,14 @@ type setSpace[W word] struct {
 }
 
 const (
-	setBuckets   = 256
-	splitWords   = 1 << 15  // a set becomes large at this many deduplicated words, or at half in a small state
-	lazyBytes    = 32 << 20 // a smaller state compacts large sets only when it is read or short of memory
-	hopefulBytes = 4 << 20  // a smaller state leaves small sets alone while its values are mostly new
-	compactWords = 256      // a shorter bucket is compacted only when it is read
-	chunkWords   = 256      // a shorter chunk grows by copying
-	carvedWords  = 16       // a chunk up to this size is part of a slab
-	maxSlabWords = 1 << 11
+	setBuckets     = 256
+	splitWords     = 1 << 15  // a set becomes large at this many deduplicated words, or at half in a small state
+	lazyBytes      = 32 << 20 // a smaller state compacts large sets only when it is read or short of memory
+	lazySmallBytes = 4 << 20  // a smaller state leaves small sets alone while its values are mostly new
+	compactWords   = 256      // a shorter bucket is compacted only when it is read
+	chunkWords     = 256      // a shorter chunk grows by copying
+	carvedWords    = 16       // a chunk up to this size is part of a slab
+	maxSlabWords   = 1 << 11
 )
 
 func (sp *setSpace[W]) account(words int) {
@@ -121,7 +121,7 @@ func (s *hashSet[W]) growBucket(sp *setSpace[W], hash uint64, n int) *bucket[W] 
 		wayEarlyCompaction.HitIf(b.clean == 0)
 		b.compact(sp)
 		sp.mostlyNew = 2*b.clean > words
-		if b.clean >= splitWords || b.clean >= splitWords/2 && sp.heapBytes.Load() < hopefulBytes {
+		if b.clean >= splitWords || b.clean >= splitWords/2 && sp.heapBytes.Load() < lazySmallBytes {
 			s.split(sp)
 			b = s.bucket(hash)
 		}
@@ -134,7 +134,7 @@ func (s *hashSet[W]) isLazy(sp *setSpace[W]) bool {
 	if s.large != nil {
 		return sp.heapBytes.Load() < lazyBytes
 	}
-	return sp.mostlyNew && s.small[0].words() < splitWords && sp.heapBytes.Load() < hopefulBytes
+	return sp.mostlyNew && s.small[0].words() < splitWords && sp.heapBytes.Load() < lazySmallBytes
 }
 
 // split makes a set large.

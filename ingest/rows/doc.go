@@ -1,6 +1,6 @@
 // Package rows turns an opened file into chunks of records and, given a conversion plan, into batches of values.
 //
 // A Reader runs one scanning goroutine and up to four converting ones, and returns the Chunks in file order, without
-// the header and trailer. Its Counts account for every record and byte. A fixed pool of chunks bounds its memory: three
-// per converter, of at most 512 KiB each unless a single record is longer.
+// the header and trailer. Its Counts account for every record and byte. A fixed pool of chunks bounds its memory: six
+// per converter, of at most 256 KiB each unless a single record is longer.
 package rows

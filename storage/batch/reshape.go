@@ -166,19 +166,36 @@ func touch(data []byte, at []uint32) {
 	runtime.KeepAlive(sum)
 }
 
-// copyTexts copies the texts that begin at starts to their offsets in dst, which has shortText bytes to spare. Most
-// texts are short, and a fixed move beats a call of memmove. The next text overwrites the excess.
+// copyTexts copies the texts that begin at starts to their offsets in dst, which has shortText bytes to spare.
 func copyTexts(dst []byte, off []uint32, src []byte, starts []uint32) {
 	off = off[:len(starts)+1]
 	for i, from := range starts {
-		at, n := off[i], off[i+1]-off[i]
-		if rest := src[from:]; n <= shortText && len(rest) >= shortText {
-			to := (*[shortText]byte)(dst[at:])
-			*(*[16]byte)(to[:]), *(*[16]byte)(to[16:]) = [16]byte(rest), [16]byte(rest[16:])
-		} else {
-			copy(dst[at:at+n], rest)
-		}
+		copyText(dst[off[i]:], src[from:], off[i+1]-off[i])
 	}
+}
+
+// copyText copies n bytes to dst, which has shortText bytes to spare. Most texts are short, and a fixed move beats a
+// call of memmove. The next text overwrites the excess.
+func copyText(dst, src []byte, n uint32) {
+	if n > shortText || len(src) < shortText {
+		copy(dst[:n], src)
+		return
+	}
+	to := (*[shortText]byte)(dst)
+	*(*[16]byte)(to[:]), *(*[16]byte)(to[16:]) = [16]byte(src), [16]byte(src[16:])
+}
+
+// SetTexts replaces the payloads of a Flat vector, reusing its memory. total is the sum of their lengths. It may read a
+// text up to its capacity.
+func (v *Vector) SetTexts(texts [][]byte, total int) {
+	off, data, at := resize(v.Off, len(texts)+1), resize(v.Data, total+shortText), uint32(0)
+	off[0] = 0
+	for i, text := range texts {
+		copyText(data[at:], text[:cap(text)], uint32(len(text)))
+		at += uint32(len(text))
+		off[i+1] = at
+	}
+	v.Off, v.Data = off, data[:total]
 }
 
 // Slice returns rows lo to hi (exclusive), sharing memory with v.

@@ -7,37 +7,68 @@ import (
 	"github.com/assaydb/assay/storage/timefmt"
 )
 
-// datePartNode extracts a date or time field. There are few distinct results, so it returns codes of a dictionary that
-// is stable across batches; grouping and comparing then work on codes.
+// datePartNode evaluates a function of the day, such as MONTH(t) or DATE_FORMAT(t, '%Y-%m'), or of the time of day.
+// There are few distinct results, so it returns codes of a dictionary that is stable across batches; grouping and
+// comparing then work on codes.
 type datePartNode struct {
-	arg   node
-	name  string
-	typ   schema.Type
-	f     dayPart  // set for date fields
-	t     timePart // set for time fields
-	zone  *timefmt.Zone
-	plain bool // Env.NoDictionary
-	buf   buffer
-	x     []int64
-	wall  []int64
-	days  dayCodes
-	seen  numberCodes
-	out   batch.Vector
+	arg    node
+	name   string
+	typ    schema.Type
+	f      dayPart  // set for date fields
+	t      timePart // set for time fields
+	hourly bool     // for a format that shows hours: the hour takes the place of the day
+	zone   *timefmt.Zone
+	plain  bool // Env.NoDictionary, for numbers
+
+	days           dayCodes
+	book           *codebook
+	buf            buffer
+	x, wall, hours []int64
+	out            batch.Vector
 }
 
 func newDatePartNode(name string, typ schema.Type, f dayPart, t timePart, arg node, env *Env) *datePartNode {
-	n := &datePartNode{
-		arg:   arg,
-		name:  name,
-		typ:   typ,
-		f:     f,
-		t:     t,
-		zone:  zoneOf(env),
-		plain: env.NoDictionary,
-		seen:  numberCodes{typ: typ},
-	}
-	n.days.add = func(day int64) int32 { return n.seen.code(f(day)) }
+	n := &datePartNode{arg: arg, name: name, typ: typ, f: f, t: t, zone: zoneOf(env), plain: env.NoDictionary}
+	n.book = newCodebook(typ)
+	n.days.add = func(day int64) int32 { return n.book.number(f(day)) }
 	return n
+}
+
+func newDayTextNode(format string, arg node, env *Env) *datePartNode {
+	n := &datePartNode{arg: arg, typ: schema.TypeVarchar, hourly: timefmt.HasTime(format), zone: zoneOf(env)}
+	n.book = newCodebook(n.typ)
+	unit := int64(kernel.Day)
+	if n.hourly {
+		unit = kernel.Hour
+	}
+
+	var text []byte
+	n.days.add = func(day int64) int32 {
+		wayDailyTexts.Hit()
+		text = timefmt.AppendFormat(text[:0], format, day*unit, false)
+		return n.book.text(text)
+	}
+	return n
+}
+
+// dayFormat returns the format of a call whose text depends only on the day or the hour.
+func dayFormat(c *Call) (format string, ok bool) {
+	if len(c.Operands) == 0 || c.Operands[0].Type().Kind == schema.Time {
+		return "", false
+	}
+	switch c.Name {
+	case "dayname":
+		return "%W", true
+	case "monthname":
+		return "%M", true
+	case "date_format":
+		l, ok := c.Operands[1].(*Literal)
+		if !ok || l.Value.Null || timefmt.HasMinutes(l.Value.S) {
+			return "", false
+		}
+		return l.Value.S, !timefmt.HasTime(l.Value.S) || c.Operands[0].Type().Kind == schema.Timestamp
+	}
+	return "", false
 }
 
 // maxDateParts bounds a dictionary; beyond it a new one begins with the next batch.
@@ -52,20 +83,19 @@ func (n *datePartNode) eval(b *batch.Batch, rows []int32) (*batch.Vector, error)
 }
 
 func (n *datePartNode) apply(v *batch.Vector, rows []int32) *batch.Vector {
+	if v.AllNull() {
+		return constant(schema.NullValue(n.typ), v.Len)
+	}
 	if v.Enc == batch.Const {
-		if v.IsNull(0) {
-			return constant(schema.NullValue(n.typ), v.Len)
-		}
-		out := []int64{0}
-		n.compute(out, n.clocks(v)[:1], v.Type)
-		return constant(schema.IntValue(n.typ, out[0]), v.Len)
+		return constant(n.apply(v.Slice(0, 1).Flatten(), nil).Value(0), v.Len)
 	}
 
 	valid := rowValid(v)
 	if !n.plain {
-		if codes, dict := n.codes(n.clocks(v), v.Type, valid, rows); codes != nil {
+		if codes := n.codes(n.clocks(v), v.Type, valid, rows); codes != nil {
 			wayDatePartCodes.Hit()
-			n.out = batch.Vector{Type: n.typ, Enc: batch.Dict, Len: v.Len, Codes: codes, Dict: dict, Valid: valid}
+			n.out = batch.Vector{Type: n.typ, Enc: batch.Dict, Len: v.Len, Codes: codes, Valid: valid}
+			n.out.Dict = n.book.dictionary()
 			return &n.out
 		}
 	}
@@ -85,18 +115,22 @@ func (n *datePartNode) clocks(v *batch.Vector) []int64 {
 	return x
 }
 
-// codes gives the results as codes of a dictionary; nil where it is not worth it.
-func (n *datePartNode) codes(x []int64, t schema.Type, valid []byte, rows []int32) ([]int32, *batch.Dictionary) {
-	if n.t == nil {
-		if len(n.seen.vals) > maxDateParts {
-			n.seen = numberCodes{typ: n.typ}
-			n.days.reset()
-		}
-		codes := n.days.encode(x, t.Kind == schema.Timestamp, valid, rows)
-		return codes, n.seen.dictionary()
+// codes returns the codes of the results, or nil if they are too many.
+func (n *datePartNode) codes(x []int64, t schema.Type, valid []byte, rows []int32) []int32 {
+	if n.book.values.Len > maxDateParts {
+		n.book = newCodebook(n.typ)
+		n.days.reset()
 	}
-	if t.Kind != schema.Timestamp || n.name == "microsecond" || n.name == "time" {
-		return nil, nil
+
+	switch {
+	case n.hourly:
+		n.hours = resize(n.hours, len(x))
+		kernel.DivConst(n.hours, x, kernel.Hour, kernel.Floor)
+		return n.days.encode(n.hours, false, valid, rows)
+	case n.t == nil:
+		return n.days.encode(x, t.Kind == schema.Timestamp, valid, rows)
+	case t.Kind != schema.Timestamp || n.name == "microsecond" || n.name == "time":
+		return nil
 	}
 
 	n.days.codes = resize(n.days.codes, len(x))
@@ -111,10 +145,10 @@ func (n *datePartNode) codes(x []int64, t schema.Type, valid []byte, rows []int3
 		kernel.SecondCodes(n.days.codes, x)
 	}
 
-	for k := int64(len(n.seen.vals)); k < limit; k++ {
-		n.seen.code(k)
+	for k := int64(n.book.values.Len); k < limit; k++ {
+		n.book.number(k)
 	}
-	return n.days.codes, n.seen.dictionary()
+	return n.days.codes
 }
 
 // compute is the row-by-row reference implementation.

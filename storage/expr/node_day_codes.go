@@ -1,16 +1,12 @@
 package expr
 
 import (
-	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/kernel"
 	"github.com/assaydb/assay/storage/schema"
 )
 
 // dayCodes memoizes a function of the day as dictionary codes, so that a row costs one division and one lookup. For
 // MONTH(t) with from = 2025-01-30, table is [0 0 1 1 ...] over the dictionary [1 2].
-//
-// Codes are stable across batches. When new results appear, the owner publishes a new dictionary that extends the old
-// one and shares its memory, so caches keyed by the old one stay valid.
 type dayCodes struct {
 	add   func(day int64) int32 // computes a day's code, adding an entry for a new result
 	from  int64                 // the day of table[0]
@@ -124,35 +120,3 @@ func (d *dayCodes) cover(day int64) bool {
 
 // reset discards the memoized codes.
 func (d *dayCodes) reset() { d.table = nil }
-
-// numberCodes assigns codes to numbers in order of first appearance.
-type numberCodes struct {
-	typ   schema.Type
-	byVal map[int64]int32
-	vals  []int64
-	dict  *batch.Dictionary
-}
-
-func (c *numberCodes) code(x int64) int32 {
-	k, ok := c.byVal[x]
-	if !ok {
-		if c.byVal == nil {
-			c.byVal = map[int64]int32{}
-		}
-		k = int32(len(c.vals))
-		c.byVal[x], c.vals = k, append(c.vals, x)
-	}
-	return k
-}
-
-// dictionary returns a snapshot of the entries. An empty dictionary gets one unused entry.
-func (c *numberCodes) dictionary() *batch.Dictionary {
-	if len(c.vals) == 0 {
-		c.code(0)
-	}
-	if c.dict == nil || c.dict.Values.Len < len(c.vals) {
-		n := len(c.vals)
-		c.dict = &batch.Dictionary{Values: &batch.Vector{Type: c.typ, Len: n, I: c.vals[:n:n]}}
-	}
-	return c.dict
-}

@@ -3,7 +3,6 @@ package expr
 import (
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/kernel"
-	"github.com/assaydb/assay/storage/kernel/intern"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -36,13 +35,11 @@ type entryResults struct {
 	seen    int           // selected rows seen before values was computed
 	failed  bool          // computing them raised an error
 	values  *batch.Vector // flat, one per entry; nil until computed
-	out     *batch.Dictionary
-	recode  []int32      // input code to output code, for text and low-cardinality numbers
-	numbers *numberCodes // distinct numeric results
-	truth   []byte       // BOOLEAN: 1 where true
+	results *codebook     // the distinct ones, for text and low-cardinality numbers
+	recode  []int32       // input code to the code in results
+	truth   []byte        // BOOLEAN: 1 where true
 	null    *batch.Vector
 	nullOK  bool
-	texts   *intern.Table // distinct text results
 	// checked is non-nil if some entry warns. It marks the entries seen in a selected row; the last element stands for
 	// NULL.
 	checked []bool
@@ -213,10 +210,8 @@ func (n *dictNode) compute(t *entryResults) bool {
 			t.truth[i] = byte(boolInt(x != 0))
 		}
 		t.truth = kernel.MergeValid(t.truth, t.truth, t.values.Valid)
-	case n.typ.Class() == schema.ClassBytes:
+	case n.typ.Class() == schema.ClassBytes || n.typ.Class() == schema.ClassInt64:
 		t.distinct(n.typ)
-	case n.typ.Class() == schema.ClassInt64:
-		t.distinctNumbers(n.typ)
 	}
 	return true
 }
@@ -232,42 +227,26 @@ func (n *dictNode) computeNull(t *entryResults, typ schema.Type) bool {
 	return t.null != nil
 }
 
-// distinct makes the dictionary of results: entries that became equal share a code. NULL results take code 0 and are
-// marked by the rows' validity.
+// distinct makes the dictionary of results, in which entries that became equal share a code. Numbers get one only if at
+// most half are distinct, as with MONTH(day) or CASE ... THEN 1 ELSE 0. NULL results take code 0 and are marked by the
+// rows' validity.
 func (t *entryResults) distinct(typ schema.Type) {
-	t.texts, t.recode = &intern.Table{}, make([]int32, t.values.Len)
+	results, recode := newCodebook(typ), make([]int32, t.values.Len)
 	rows := kernel.SelectValid(nil, t.values.Valid, nil, t.values.Len)
-	codes := make([]uint32, len(rows))
-	t.texts.InternRows(codes, t.values, rows)
-	for i, row := range rows {
-		t.recode[row] = int32(codes[i])
+	if typ.Class() == schema.ClassBytes {
+		results.encodeTexts(recode, t.values, rows)
+	} else if !results.encodeNumbers(recode, t.values, rows, min(1+len(recode)/2, maxDistinctResults)) {
+		return
 	}
-	if t.texts.Len() == 0 {
-		t.texts.Intern(nil)
-	}
-	t.publishTexts(typ)
+	t.results, t.recode = results, recode
 }
 
-func (t *entryResults) publishTexts(typ schema.Type) {
-	b, buf := batch.NewBuilder(typ, t.texts.Len()), [16]byte{}
-	b.Reserve(len(t.values.Data))
-	for code := range t.texts.Len() {
-		b.Bytes(t.texts.Text(uint32(code), &buf))
-	}
-	t.out = &batch.Dictionary{Values: b.Finish()}
-}
-
-// nullCode returns the code of the result for NULL, such as that of COALESCE(c, 'none'), and adds it to the dictionary
-// of results if it is new.
+// nullCode returns the code of the result for NULL, such as that of COALESCE(c, 'none'), which may be a new one.
 func (t *entryResults) nullCode(typ schema.Type) int32 {
-	if t.numbers != nil {
-		return t.numbers.code(t.null.I[0])
+	if typ.Class() == schema.ClassBytes {
+		return t.results.text(t.null.Bytes(0))
 	}
-	code, fresh := t.texts.Intern(t.null.Bytes(0))
-	if fresh {
-		t.publishTexts(typ)
-	}
-	return int32(code)
+	return t.results.number(t.null.I[0])
 }
 
 // mapped expands the per-entry results to rows.
@@ -338,9 +317,7 @@ func (n *dictNode) recoded(v *batch.Vector, t *entryResults) *batch.Vector {
 			n.codes[i] = null + (n.codes[i]-null)*int32(ok)
 		}
 	}
-	if out.Dict = t.out; t.numbers != nil {
-		out.Dict = t.numbers.dictionary()
-	}
+	out.Dict = t.results.dictionary()
 	return out
 }
 

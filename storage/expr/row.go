@@ -80,7 +80,8 @@ func (c *cell) textAt(i int32) []byte {
 	} else if c.codes != nil {
 		i = c.codes[i]
 	}
-	return c.vec.Data[c.vec.Off[i]:c.vec.Off[i+1]]
+	data := c.vec.Data
+	return data[c.vec.Off[i]:c.vec.Off[i+1]:len(data)]
 }
 
 func (c *cell) null(i int) bool {

@@ -5,7 +5,6 @@ import (
 
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/kernel"
-	"github.com/assaydb/assay/storage/kernel/intern"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -16,8 +15,8 @@ type textChoice struct {
 	maxTextBytes int // of one batch
 	allConstant  bool
 	buf          buffer
-	codes        []int32 // per row: its code or, for a flat result, its branch
-	cells        []cell
+	codes        []int32  // per row, for a result with a dictionary
+	texts        [][]byte // per row, for a flat one; all nil between calls
 
 	sources []choiceSource    // by branch; nil without dictionaries
 	union   *batch.Dictionary // nil if the sources have changed
@@ -44,7 +43,7 @@ func newTextChoice(e Expr, branches []Expr, env *Env) textChoice {
 		return c
 	}
 
-	c.cells, c.sources, c.allConstant = make([]cell, len(branches)), make([]choiceSource, len(branches)), true
+	c.sources, c.allConstant = make([]choiceSource, len(branches)), true
 	for k, branch := range branches {
 		l, ok := branch.(*Literal)
 		if c.allConstant = c.allConstant && ok; ok {
@@ -59,12 +58,12 @@ func newTextChoice(e Expr, branches []Expr, env *Env) textChoice {
 
 // assemble returns a column of n rows that has rows[k] of vecs[k], which is nil if there are none.
 func (c *textChoice) assemble(vecs []*batch.Vector, rows [][]int32, n int) (*batch.Vector, error) {
-	c.codes = resize(c.codes, n)
 	if !c.prepareUnion(vecs, rows) {
-		return c.copyTexts(vecs, rows)
+		return c.copyTexts(vecs, rows, n)
 	}
 
 	wayChoiceCodes.Hit()
+	c.codes = resize(c.codes, n)
 	out := &c.buf.vec
 	*out = batch.Vector{Type: c.expr.Type(), Enc: batch.Dict, Len: n, Dict: c.union, Codes: c.codes}
 	clear(c.codes)
@@ -106,7 +105,7 @@ func (c *textChoice) prepareUnion(vecs []*batch.Vector, rows [][]int32) bool {
 		return false
 	}
 	c.credit -= entries * rowsPerEntry
-	c.buildUnion(entries)
+	c.buildUnion()
 	return true
 }
 
@@ -126,42 +125,43 @@ func (c *textChoice) track(k int, v *batch.Vector) bool {
 	return true
 }
 
-func (c *textChoice) buildUnion(entries int) {
-	var table intern.Table
-	values := batch.NewBuilder(c.expr.Type(), entries)
-	for k, s := range c.sources {
-		if s.texts != nil {
-			c.sources[k].recode = table.AppendNew(values, s.texts)
+func (c *textChoice) buildUnion() {
+	union := newCodebook(c.expr.Type())
+	for k := range c.sources {
+		if s := &c.sources[k]; s.texts != nil {
+			s.recode = resize(s.recode, s.texts.Len)
+			union.encodeTexts(s.recode, s.texts, kernel.FirstRows(s.texts.Len))
 		}
 	}
-	c.union = &batch.Dictionary{Values: values.Finish()}
+	c.union = union.dictionary()
 }
 
-// copyTexts is assemble with a flat result.
-func (c *textChoice) copyTexts(vecs []*batch.Vector, rows [][]int32) (*batch.Vector, error) {
-	kernel.Fill(c.codes, -1)
+// copyTexts is assemble with a flat result. It finds all texts before it copies any, so that cache misses overlap.
+func (c *textChoice) copyTexts(vecs []*batch.Vector, rows [][]int32, n int) (*batch.Vector, error) {
+	out, total := c.buf.reset(c.expr.Type(), n), 0
+	c.texts = resize(c.texts, n)
+	defer clear(c.texts)
 	for k, v := range vecs {
-		if v != nil {
-			c.cells[k] = bindCell(v)
-			scatter(c.codes, []int32{int32(k)}, cell{fixed: true}, rows[k])
+		if v == nil {
+			continue
 		}
+		if c.buf.scatterValid(out, v, rows[k]); v.AllNull() {
+			continue
+		}
+		from := bindCell(v)
+		for _, r := range rows[k] {
+			text := from.textAt(r)
+			if v.Valid != nil && !from.fixed {
+				text = text[:len(text)*int(v.Valid[r])]
+			}
+			c.texts[r], total = text, total+len(text)
+		}
+	}
+	if total > c.maxTextBytes {
+		return nil, batchTooLarge(c.expr, c.maxTextBytes)
 	}
 
-	out := c.buf.reset(c.expr.Type(), len(c.codes))
-	out.Off = append(out.Off, 0)
-	for i, k := range c.codes {
-		if k >= 0 {
-			if from := &c.cells[k]; from.move(i) {
-				out.Data = append(out.Data, from.vec.Data[from.vec.Off[from.k]:from.vec.Off[from.k+1]]...)
-			} else {
-				c.buf.setNull(out, i)
-			}
-		}
-		out.Off = append(out.Off, uint32(len(out.Data)))
-		if len(out.Data) > c.maxTextBytes {
-			return nil, batchTooLarge(c.expr, c.maxTextBytes)
-		}
-	}
+	out.SetTexts(c.texts, total)
 	c.buf.retainText(out)
 	return out, nil
 }

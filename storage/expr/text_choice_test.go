@@ -3,6 +3,8 @@ package expr_test
 import (
 	"fmt"
 	"math/rand/v2"
+	"slices"
+	"strings"
 	"testing"
 
 	"github.com/assaydb/assay/storage/batch"
@@ -47,6 +49,45 @@ func TestChoicesOfTexts(t *testing.T) {
 		if coded < 50 {
 			t.Errorf("%s: only %d results have a dictionary", expr.Format(e), coded)
 		}
+	}
+}
+
+// Flat results are copied in moves of a fixed size, so lengths around that size must come out whole.
+func TestChoicesOfTextsOfEveryLength(t *testing.T) {
+	a, b := &expr.Column{Typ: schema.TypeVarchar}, &expr.Column{Index: 1, Typ: schema.TypeVarchar}
+	e, r := callOf(t, "coalesce", a, b), rand.New(rand.NewPCG(3, 9))
+	p, err := expr.Compile(e, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	for round := range 100 {
+		in, values := &batch.Batch{Len: 1 + r.IntN(60), Cols: make([]*batch.Vector, 2)}, make([][]schema.Value, 2)
+		for k := range values {
+			for range in.Len {
+				v := schema.TextValue(strings.Repeat(fmt.Sprint(r.Uint64()), 9)[:r.IntN(70)])
+				if r.IntN(3) == 0 {
+					v = schema.NullValue(schema.TypeVarchar)
+				}
+				values[k] = append(values[k], v)
+			}
+			in.Cols[k] = encode(schema.TypeVarchar, []batch.Encoding{batch.Flat, batch.Dict}[round>>k&1], values[k])
+		}
+		checkBatch(t, p, e, &expr.Env{NoDictionary: true}, in, values)
+	}
+}
+
+// A long constant is refused before it is copied for every row.
+func TestChoiceOfLongConstantExceedsTheBatch(t *testing.T) {
+	long := &expr.Literal{Value: schema.TextValue(strings.Repeat("x", expr.MaxTextBytes))}
+	p, err := expr.Compile(callOf(t, "coalesce", &expr.Column{Typ: schema.TypeVarchar}, long), nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	values := slices.Repeat([]schema.Value{schema.NullValue(schema.TypeVarchar), schema.TextValue("HB")}, 4096)
+	in := &batch.Batch{Len: len(values), Cols: []*batch.Vector{encode(schema.TypeVarchar, batch.Flat, values)}}
+	if _, err := p.Eval(in); !expr.IsBatchTooLarge(err) {
+		t.Errorf("got %v", err)
 	}
 }
 

@@ -64,6 +64,10 @@ func (x Int128) ScaledFloat64(scale int) float64 {
 // QuoFloat64 returns the double nearest to x/y*10^-scale, for a positive y. It reports false if that is too close to
 // halfway between two doubles, or if scale is beyond MaxDigits in either direction.
 func (x Int128) QuoFloat64(y Int128, scale int) (float64, bool) {
+	if f, ok := quoShort(x, y, scale); ok {
+		return f, true
+	}
+
 	q := x.magnitude().div(y.magnitude())
 	switch {
 	case max(scale, -scale) > MaxDigits:
@@ -75,4 +79,15 @@ func (x Int128) QuoFloat64(y Int128, scale int) (float64, bool) {
 	}
 	f, certain := q.round()
 	return f * float64(x.Hi>>63|1), certain
+}
+
+// quoShort is QuoFloat64 if dividend and divisor, with the power of ten, are exact as doubles: only the division rounds.
+func quoShort(x, y Int128, scale int) (float64, bool) {
+	a, fitsA := x.Int64()
+	b, fitsB := y.Int64()
+	if !fitsA || !fitsB || max(scale, -scale) >= len(Pow10Int64) {
+		return 0, false
+	}
+	num, den := float64(a)*float64(Pow10Int64[max(-scale, 0)]), float64(b)*float64(Pow10Int64[max(scale, 0)])
+	return num / den, math.Abs(num) < 1<<53 && den < 1<<53
 }

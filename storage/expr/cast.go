@@ -21,6 +21,16 @@ func castFunc(from, to schema.Type, z *timefmt.Zone) castRow {
 			r.extend(func(dst []byte) []byte { return strconv.AppendInt(dst, r.i64(0), 10) })
 			return true
 		}
+	case to.Kind == schema.Varchar && from.Kind == schema.Decimal && from.Class() == schema.ClassInt64:
+		return func(r *row) bool {
+			r.extend(func(dst []byte) []byte { return decimal.AppendInt64(dst, r.i64(0), int(from.Scale)) })
+			return true
+		}
+	case to.Kind == schema.Varchar && from.Kind == schema.Timestamp:
+		return func(r *row) bool {
+			r.extend(func(dst []byte) []byte { return timefmt.AppendWall(dst, z.Wall(r.i64(0))) })
+			return true
+		}
 	case to.Kind == schema.Varchar || to.Kind == schema.Binary:
 		return func(r *row) bool {
 			r.extend(func(dst []byte) []byte { return mysqlText(dst, r.value(0), z) })
@@ -134,8 +144,8 @@ func (r *row) setTruth(s string) bool {
 }
 
 func (r *row) textToDecimal(s string, to schema.Type) bool {
-	if _, _, ok := decimal.Parse(s); ok {
-		return r.setDecimalText(s, to)
+	if w, scale, ok := decimal.Parse(s); ok {
+		return r.setRounded(w, scale, to)
 	}
 	f, rest := leadingDouble(s)
 	if s == "" || rest != "" || math.Abs(f) >= 1e38 {

@@ -13,25 +13,19 @@ import (
 )
 
 func hashFunctions() []*function {
-	digest := func(name, doc string, f func([]byte) []byte, aliases ...string) *function {
+	digest := func(name, doc string, f digester, aliases ...string) *function {
 		return &function{
 			Function: Function{name, "hash", []string{upperSignature(name, "text")}, doc, NullStrict, Immutable},
 			aliases:  aliases,
 			min:      1,
 			max:      1,
 			bind:     signature(schema.TypeVarchar, "t"),
-			row: stateless(func(r *row) error {
-				r.extend(func(dst []byte) []byte { return hex.AppendEncode(dst, f(r.text(0))) })
-				return nil
-			}),
+			row:      stateless(f.row),
 		}
 	}
 	return []*function{
-		//nolint:gosec // see above
-		digest("md5", "The MD5 digest in hexadecimal.", func(s []byte) []byte { d := md5.Sum(s); return d[:] }),
-		//nolint:gosec // see above
-		digest("sha1", "The SHA-1 digest in hexadecimal.", func(s []byte) []byte { d := sha1.Sum(s); return d[:] },
-			"sha"),
+		digest("md5", "The MD5 digest in hexadecimal.", appendMD5),
+		digest("sha1", "The SHA-1 digest in hexadecimal.", appendSHA1, "sha"),
 		{
 			Function: Function{
 				"sha2", "hash",
@@ -44,10 +38,8 @@ func hashFunctions() []*function {
 			bind: signature(schema.TypeVarchar, "ti"),
 			row:  stateless(sha2Row),
 		},
-		digest("sha256", "The SHA-256 digest in hexadecimal.",
-			func(s []byte) []byte { d := sha256.Sum256(s); return d[:] }),
-		digest("sha512", "The SHA-512 digest in hexadecimal.",
-			func(s []byte) []byte { d := sha512.Sum512(s); return d[:] }),
+		digest("sha256", "The SHA-256 digest in hexadecimal.", appendSHA256),
+		digest("sha512", "The SHA-512 digest in hexadecimal.", appendSHA512),
 		{
 			Function: Function{
 				"crc32", "hash", []string{"CRC32(text)"}, "The CRC-32 (IEEE) checksum.", NullStrict, Immutable,
@@ -60,25 +52,39 @@ func hashFunctions() []*function {
 	}
 }
 
+// digester appends the digest of s in hexadecimal.
+type digester func(dst, s []byte) []byte
+
+func (f digester) row(r *row) error {
+	r.extend(func(dst []byte) []byte { return f(dst, r.text(0)) })
+	return nil
+}
+
+//nolint:gosec // see above
+func appendMD5(dst, s []byte) []byte { d := md5.Sum(s); return hex.AppendEncode(dst, d[:]) }
+
+//nolint:gosec // see above
+func appendSHA1(dst, s []byte) []byte { d := sha1.Sum(s); return hex.AppendEncode(dst, d[:]) }
+
+func appendSHA224(dst, s []byte) []byte { d := sha256.Sum224(s); return hex.AppendEncode(dst, d[:]) }
+
+func appendSHA256(dst, s []byte) []byte { d := sha256.Sum256(s); return hex.AppendEncode(dst, d[:]) }
+
+func appendSHA384(dst, s []byte) []byte { d := sha512.Sum384(s); return hex.AppendEncode(dst, d[:]) }
+
+func appendSHA512(dst, s []byte) []byte { d := sha512.Sum512(s); return hex.AppendEncode(dst, d[:]) }
+
 func sha2Row(r *row) error {
-	var sum []byte
-	switch s := r.text(0); r.i64(1) {
+	switch r.i64(1) {
 	case 224:
-		d := sha256.Sum224(s)
-		sum = d[:]
+		return digester(appendSHA224).row(r)
 	case 0, 256:
-		d := sha256.Sum256(s)
-		sum = d[:]
+		return digester(appendSHA256).row(r)
 	case 384:
-		d := sha512.Sum384(s)
-		sum = d[:]
+		return digester(appendSHA384).row(r)
 	case 512:
-		d := sha512.Sum512(s)
-		sum = d[:]
-	default:
-		return nil
+		return digester(appendSHA512).row(r)
 	}
-	r.extend(func(dst []byte) []byte { return hex.AppendEncode(dst, sum) })
 	return nil
 }
 

@@ -264,8 +264,9 @@ func (r *row) repeat(s []byte, n int64) error {
 }
 
 func padRow(left bool) rowFunc {
+	space := []byte{' '}
 	return func(r *row) error {
-		s, n, pad := r.text(0), r.i64(1), []byte{' '}
+		s, n, pad := r.text(0), r.i64(1), space
 		if len(r.in) == 3 {
 			pad = r.text(2)
 		}
@@ -298,6 +299,15 @@ func padRow(left bool) rowFunc {
 
 // fillChars adds n characters of a repeated text.
 func (r *row) fillChars(pad []byte, n int64) {
+	if len(pad) == 1 {
+		data := r.out.Data
+		for range n {
+			data = append(data, pad[0])
+		}
+		r.out.Data, r.set = data, true
+		return
+	}
+
 	per := charCount(pad)
 	for ; n >= per; n -= per {
 		r.setBytes(pad)

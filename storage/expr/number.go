@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/assaydb/assay/storage/decimal"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -15,6 +16,10 @@ var pow10Float = [...]float64{
 
 // leadingDouble reads the number at the beginning of s, after blanks, and returns what follows it. Without one it is 0.
 func leadingDouble(s string) (f float64, rest string) {
+	if x, scale, ok := decimal.Parse(s); ok && x.Sign() != 0 { // a zero may have a sign
+		return x.ScaledFloat64(scale), ""
+	}
+
 	s = strings.TrimLeft(s, " \t\n\r\v\f")
 	i := 0
 	if i < len(s) && (s[i] == '+' || s[i] == '-') {

@@ -62,7 +62,8 @@ func TestTopNBoundKeepsTheFirstRows(t *testing.T) {
 	before := pruned.Hits()
 	for range 80 {
 		keys := []string{
-			one("few", "code", "few > 0", "CONCAT(code, few)", "x"), one("id", "rising", "x", "rising + few", "-id"), "id",
+			one("few", "code", "few > 0", "CONCAT(code, few)", "x", "MD5(rising)", "rising - few", "rising / 7"),
+			one("id", "rising", "x", "rising + few", "-id"), "id",
 		}
 		for i := range keys {
 			keys[i] += one("", " DESC") + one("", " NULLS FIRST", " NULLS LAST")

@@ -49,7 +49,7 @@ func NewRuntime(ctx context.Context, env Env, f *fragment.Fragment, inputs Input
 		Env: env,
 		ExprEnv: expr.Env{
 			Zone: zone, Now: env.Now, NoDictionary: env.Debug.NoDictionary, NoKernels: env.Debug.NoKernels,
-			NoCheapTests: env.Debug.NoCheapTests,
+			NoCheapTests: env.Debug.NoCheapTests, NoCommon: env.Debug.NoCommon,
 		},
 		inputs:   inputs,
 		disabled: f.Disabled,

@@ -26,6 +26,8 @@ type Env struct {
 	NoKernels bool
 	// NoCheapTests likewise makes Simplify only fold.
 	NoCheapTests bool
+	// NoCommon likewise computes a repeated subexpression each time.
+	NoCommon bool
 	// Stop, if set, is polled every few rows by row functions; its error aborts the evaluation. Otherwise one batch of
 	// expensive text functions could delay cancellation.
 	Stop func() error
@@ -179,12 +181,17 @@ func compile(e Expr, env *Env) (node, error) {
 }
 
 func compileNode(e Expr, env *Env) (node, error) {
-	if c, ok := e.(*Call); ok {
-		if simpler := withoutEncoding(c); simpler != nil {
+	switch x := e.(type) {
+	case *Call:
+		if simpler := withoutEncoding(x); simpler != nil {
 			return compileNode(simpler, env)
 		}
-		if fractionOp(c) != "" {
-			return compileFractions(c, env)
+		if fractionOp(x) != "" {
+			return compileFractions(x, env)
+		}
+	case *Case, *Logic:
+		if n, err := compileShared(e, env); n != nil || err != nil {
+			return n, err
 		}
 	}
 

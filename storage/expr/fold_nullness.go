@@ -12,7 +12,7 @@ var nullOnlyByOperand = []string{
 }
 
 // testOperandsForNull turns CONCAT(a, UPPER(b)) IS NULL into a IS NULL OR b IS NULL, which builds no text and can
-// prune. It also handles IS NOT NULL, and returns nil for anything else.
+// prune. It also handles IS NOT NULL and arithmetic that cannot overflow, and returns nil for anything else.
 func testOperandsForNull(e Expr) Expr {
 	test, ok := e.(*Call)
 	if !ok || test.Name != "is null" && test.Name != "is not null" || !isNullOnlyByOperand(test.Operands[0]) {
@@ -36,9 +36,12 @@ func testOperandsForNull(e Expr) Expr {
 func isNullOnlyByOperand(e Expr) bool {
 	switch x := e.(type) {
 	case *Call:
+		if slices.Contains([]string{"+", "-", "*", "abs"}, x.Name) {
+			return x.Typ.IsExact() && isInfallibleNode(x)
+		}
 		return x.Typ == schema.TypeVarchar && slices.Contains(nullOnlyByOperand, x.Name)
 	case *Cast:
-		return x.To == schema.TypeVarchar && x.Operand.Type().IsExact()
+		return x.To == schema.TypeVarchar && x.Operand.Type().IsExact() || widens(x.Operand.Type(), x.To)
 	}
 	return false
 }

@@ -11,10 +11,11 @@ import (
 )
 
 // A test for NULL must agree with the value that it no longer computes.
-func TestNullTestsOfTextFunctions(t *testing.T) {
+func TestNullTestsOfFunctions(t *testing.T) {
 	a, b := &expr.Column{Typ: schema.TypeVarchar}, &expr.Column{Index: 1, Typ: schema.TypeVarchar}
 	n, in, r := &expr.Column{Index: 2, Typ: schema.TypeInt64}, &batch.Batch{Len: 300}, rand.New(rand.NewPCG(12, 30))
-	for _, typ := range []schema.Type{a.Typ, b.Typ, n.Typ} {
+	small := &expr.Column{Index: 3, Typ: schema.Type{Kind: schema.Int32}}
+	for _, typ := range []schema.Type{a.Typ, b.Typ, n.Typ, small.Typ} {
 		column := batch.NewBuilder(typ, in.Len)
 		for range in.Len {
 			text := []string{"", " ", "ä", "ward 3"}[r.IntN(4)]
@@ -39,12 +40,14 @@ func TestNullTestsOfTextFunctions(t *testing.T) {
 		callOf(t, "ltrim", a), callOf(t, "rtrim", a, b), callOf(t, "left", a, n), callOf(t, "right", a, n),
 		callOf(t, "substring", a, n, n), callOf(t, "replace", a, b, str("")), callOf(t, "least", a, b),
 		callOf(t, "greatest", a, callOf(t, "coalesce", b, str("x"))),
+		callOf(t, "abs", callOf(t, "-", small, callOf(t, "length", a))),
+		callOf(t, "*", small, num(3)),
 	} {
 		values := eval(e)
 		for name, ofNull := range map[string]bool{"is null": true, "is not null": false} {
 			test := callOf(t, name, e)
 			if folded := expr.Format(expr.Simplify(test, nil)); strings.Contains(folded, expr.Format(e)) {
-				t.Errorf("%s still builds its text", folded)
+				t.Errorf("%s still computes its operand", folded)
 			}
 			got := eval(test)
 			for row := range in.Len {

@@ -137,6 +137,9 @@ func logicIn(a node, b *batch.Batch) *logicNode {
 	if d, ok := a.(*dictNode); ok && b.Cols[d.col].Enc == batch.Flat {
 		a = d.inner
 	}
+	if s, ok := a.(*sharedNode); ok {
+		a = s.plain
+	}
 	l, ok := a.(*logicNode)
 	if !ok || l.op == Not && logicIn(l.args[0], b) == nil {
 		return nil

@@ -5,6 +5,7 @@ import (
 
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/decimal"
+	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -41,6 +42,9 @@ func interpret(e expr.Expr, row []schema.Value, env *expr.Env) (schema.Value, er
 	args := make([]schema.Value, len(e.Args()))
 	for i, a := range e.Args() {
 		v, err := interpret(a, row, env)
+		if c, ok := e.(*expr.Call); ok && c.Name == "try" && errs.Is(err, errs.Meaning) {
+			return schema.NullValue(c.Typ), nil
+		}
 		if err != nil {
 			return v, err
 		}

@@ -1,6 +1,10 @@
 package expr
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/assaydb/assay/storage/schema"
+)
 
 // maxSubexpressions bounds the quadratic search for duplicates.
 const maxSubexpressions = 400
@@ -100,7 +104,7 @@ func reachOf(e Expr, operand int) reach {
 		}
 	case *Call:
 		_, compares := comparison(x.Name)
-		if !compares && !slices.Contains([]string{"+", "-", "*", "/", "%", "div"}, x.Name) {
+		if !compares && (x.Typ.Kind == schema.Boolean || x.Name == "try" || fractionOp(x) != "") {
 			return guarded
 		}
 	}

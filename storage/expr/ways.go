@@ -12,6 +12,7 @@ var (
 	wayIntoBranches   = ways.Taken("expression: function moved into a CASE")
 	waySwitch         = ways.Taken("expression: rows sorted by the constant they equal")
 	wayFewRows        = ways.Taken("expression: a copy of few rows")
+	wayShared         = ways.Taken("expression: a repeated part once")
 	wayPairs          = ways.Taken("expression: once per pair of dictionary entries")
 	wayOperandCodes   = ways.Taken("expression: once per entry of computed operands")
 	wayChoiceCodes    = ways.Taken("expression: choice of texts as codes")

@@ -8,8 +8,8 @@ import (
 	"github.com/assaydb/assay/storage/expr"
 )
 
-// filterStep is the unit of evaluation: one conjunct, or several plain conjuncts over the same column, which are
-// then evaluated together once per dictionary entry.
+// filterStep is the unit of evaluation: one conjunct, or several over the same columns. Those are evaluated together
+// once per dictionary entry, and compute once what they share, such as the operand of a BETWEEN.
 type filterStep struct {
 	conjunct
 	conjuncts []int // ordinals of the conjuncts
@@ -24,6 +24,8 @@ func newSteps(filter []conjunct, opt Options) []filterStep {
 	for i, c := range filter {
 		s := filterStep{conjunct: c, conjuncts: []int{i}, plain: !opt.NoFilterOrder && isPlain(c.expr)}
 		switch at := stepOnSameColumn(plain, s); {
+		case !s.plain && !opt.NoFilterOrder && len(rest) > 0 && slices.Equal(rest[len(rest)-1].columns, s.columns):
+			rest[len(rest)-1].merge(s)
 		case !s.plain:
 			rest = append(rest, s)
 		case at >= 0:

@@ -71,7 +71,7 @@ func (s *tableScan) Reader() Reader {
 
 	r.env = &expr.Env{
 		Zone: s.zone, Stop: r.contextErr, Warnings: s.req.Warnings,
-		NoDictionary: s.opt.NoDictionary, NoKernels: s.opt.NoKernels,
+		NoDictionary: s.opt.NoDictionary, NoKernels: s.opt.NoKernels, NoCommon: s.opt.NoCommon,
 	}
 	for i := range s.steps {
 		p, err := expr.Compile(s.steps[i].expr, r.env)

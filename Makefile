@@ -14,6 +14,7 @@ BENCHROWS ?= 1000000
 BENCHCOUNT ?= 8
 BENCHOUT  ?= .tools/bench
 BENCH     ?= .
+PGO       ?= cmd/assay/cpu.pprof
 
 # Property tests draw the same cases in every run, so that a change is not refused by chance. `make soak` draws others.
 export RAPID_SEED ?= $(SEED)
@@ -25,14 +26,14 @@ GARAGE       := $(TOOLS)/garage
 BENCHSTAT    := $(TOOLS)/benchstat
 
 .DEFAULT_GOAL := help
-.PHONY: help build demo cluster test quick unit functions race lint fuzz bench bench-go bench-compare hunt soak scale check rivals s3server garage fmt clean
+.PHONY: help build demo cluster test quick unit functions race lint fuzz bench bench-go bench-compare profile hunt soak scale check rivals s3server garage fmt clean
 
 help: ## print this list
 	@awk 'BEGIN {FS = ":.*## "} /^[a-z0-9-]+:.*## / {printf "  make %-14s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
-build: ## build the binary into bin/assay
+build: ## build the binary into bin/assay; PGO=off compiles sooner, and runs a little slower
 	@mkdir -p bin
-	CGO_ENABLED=0 $(GO) build -trimpath -ldflags "-X main.version=$(VERSION)" -o bin/assay ./cmd/assay
+	CGO_ENABLED=0 $(GO) build -pgo=$(PGO) -trimpath -ldflags "-X main.version=$(VERSION)" -o bin/assay ./cmd/assay
 
 demo: build ## start a node, load sample data over HTTP, run queries, stay up until ^C
 	@bin/assay demo
@@ -121,6 +122,9 @@ bench: build rivals ## a small benchmark against DuckDB and ClickHouse (BENCHROW
 	bin/assay bench rivals --track all --rows $(BENCHROWS) --out $(BENCHOUT) $(BENCHFLAGS)
 	bin/assay bench rivals --track own --cold --runs 1 --rows $(BENCHROWS)
 	bin/assay bench hunt --only speed --seed $(SEED) --tables 4 --shrink 0
+
+profile: build rivals ## record the CPU profile that guides the compiler in make build; takes about 7 minutes
+	bench/profile.sh bin/assay cmd/assay/cpu.pprof
 
 scale: build ## forecast 500 TB on 100 nodes (SCALEFLAGS); takes minutes and rewrites bench/SCALE.md
 	bin/assay bench scale --out bench/results/scale.json --page bench/SCALE.md $(SCALEFLAGS)

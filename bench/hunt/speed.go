@@ -24,6 +24,7 @@ type SpeedConfig struct {
 	ByCPU    bool     // judge losses by CPU time, as a busy machine requires
 	Pick     []int    // the numbers of the queries to run on each table; none means all
 	Profiles string   // directory for a CPU profile of each loss; "" for none
+	Profile  string   // file for one CPU profile of the whole hunt instead; "" for none
 	Without  []string // optimizations, as assay_disable names them, whose gains are measured
 }
 
@@ -48,6 +49,14 @@ func RunSpeed(ctx context.Context, cfg Config, speed SpeedConfig) (r *SpeedRepor
 	defer func() { err = errors.Join(err, h.bed.close()) }()
 	if err := h.bed.start(ctx, cfg.Modules); err != nil {
 		return r, err
+	}
+
+	if speed.Profile != "" {
+		var stop func() error
+		if stop, err = startProfile(speed.Profile); err != nil {
+			return r, err
+		}
+		defer func() { err = errors.Join(err, stop()) }()
 	}
 
 	for began := time.Now(); !cfg.finished(r.Tables, began); {

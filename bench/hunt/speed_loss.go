@@ -91,15 +91,11 @@ func (h *speedHunt) profile(ctx context.Context, l *Loss) (err error) {
 	if err := os.MkdirAll(h.Profiles, 0o755); err != nil {
 		return err
 	}
-	f, err := os.Create(filepath.Join(h.Profiles, l.Name+".pprof"))
+	stop, err := startProfile(filepath.Join(h.Profiles, l.Name+".pprof"))
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, f.Close()) }()
-	if err := pprof.StartCPUProfile(f); err != nil {
-		return err
-	}
-	defer pprof.StopCPUProfile()
+	defer func() { err = errors.Join(err, stop()) }()
 
 	for spentMS := 0.0; spentMS < 500; {
 		t, err := timeQuery(ctx, h.bed.planner, l.query, planner.Debug{})
@@ -143,4 +139,19 @@ func (c *column) describe(rows int) string {
 		s += fmt.Sprintf(" %.40q", value)
 	}
 	return s
+}
+
+// startProfile profiles the process's CPU time into a file until stop is called.
+func startProfile(name string) (stop func() error, err error) {
+	f, err := os.Create(name)
+	if err != nil {
+		return nil, err
+	}
+	if err := pprof.StartCPUProfile(f); err != nil {
+		return nil, errors.Join(err, f.Close())
+	}
+	return func() error {
+		pprof.StopCPUProfile()
+		return f.Close()
+	}, nil
 }

@@ -61,6 +61,8 @@ DuckDB and ClickHouse are installed from npm. No server is needed.`,
 	fl.IntSliceVar(&f.speed.Pick, "pick", nil, "time only the queries with these numbers")
 	fl.StringSliceVar(&f.speed.Without, "without", nil, "measure what these optimizations of assay_disable gain")
 	fl.StringVar(&f.speed.Profiles, "profiles", "", "directory for a CPU profile of each loss")
+	fl.StringVar(&f.speed.Profile, "cpu-profile", "", "file for one CPU profile of all timed loads and queries")
+	cmd.MarkFlagsMutuallyExclusive("profiles", "cpu-profile")
 	return cmd
 }
 

@@ -81,7 +81,7 @@ func (x Int128) QuoFloat64(y Int128, scale int) (float64, bool) {
 	return f * float64(x.Hi>>63|1), certain
 }
 
-// quoShort is QuoFloat64 if dividend and divisor, with the power of ten, are exact as doubles: only the division rounds.
+// quoShort is QuoFloat64 if the scaled dividend and divisor are exact as doubles, so that only the division rounds.
 func quoShort(x, y Int128, scale int) (float64, bool) {
 	a, fitsA := x.Int64()
 	b, fitsB := y.Int64()

@@ -116,19 +116,10 @@ func (e *textMinMax) setDictionary(d *batch.Dictionary) {
 
 	e.flushRanks()
 	e.dict, e.codes.Payload = d, func(v *batch.Vector) []int32 { return v.Codes }
-	n := d.Values.Len
-	e.order, e.rank = accum.Resize(e.order, n), accum.Resize(e.rank, n)
-	for i := range e.order {
-		e.order[i] = int32(i)
+	e.order, e.rank = sortkey.OrderTexts(d.Values), accum.Resize(e.rank, d.Values.Len)
+	if e.max {
+		slices.Reverse(e.order)
 	}
-
-	slices.SortFunc(e.order, func(a, b int32) int {
-		c := bytes.Compare(d.Values.Bytes(int(a)), d.Values.Bytes(int(b)))
-		if e.max {
-			return -c
-		}
-		return c
-	})
 	for i, code := range e.order {
 		e.rank[code] = int32(i)
 	}

@@ -38,10 +38,27 @@ func (s *floatSum) Merge(r *accum.Rows, state []*batch.Vector) error {
 // Additive implements accum.Additive.
 func (*floatSum) Additive() {}
 
+// Absorb lists the groups that have values first. Most sums of a pivot have none.
 func (s *floatSum) Absorb(other accum.State, from, to []int32) error {
 	o := other.(*floatSum)
-	for i, g := range from {
-		s.sum.absorb(to[i], &o.sum, g)
+	if o == s { // a window chains its groups, so one may get its values on the way
+		for i, g := range from {
+			s.sum.absorb(to[i], &s.sum, g)
+		}
+		return nil
+	}
+
+	var filled [256]int
+	for lo := 0; lo < len(from); lo += len(filled) {
+		n := 0
+		for i := lo; i < min(lo+len(filled), len(from)); i++ { // without a branch, so that the cache misses overlap
+			count := *o.sum.count(from[i])
+			filled[n] = i
+			n += int(uint64(count|-count) >> 63)
+		}
+		for _, i := range filled[:n] {
+			s.sum.absorb(to[i], &o.sum, from[i])
+		}
 	}
 	return nil
 }

@@ -7,8 +7,8 @@ import (
 
 	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/ingest/infer"
-	"github.com/assaydb/assay/ingest/permit"
 	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/raft/access/permit"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )

@@ -10,9 +10,9 @@ import (
 
 	"github.com/assaydb/assay/ingest/convert"
 	"github.com/assaydb/assay/ingest/dialect"
-	"github.com/assaydb/assay/ingest/permit"
 	"github.com/assaydb/assay/ingest/reject"
 	"github.com/assaydb/assay/ingest/retype"
+	"github.com/assaydb/assay/raft/access/permit"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/errs"

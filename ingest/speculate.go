@@ -7,9 +7,9 @@ import (
 
 	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/ingest/infer"
-	"github.com/assaydb/assay/ingest/permit"
 	"github.com/assaydb/assay/ingest/rows"
 	"github.com/assaydb/assay/ingest/source"
+	"github.com/assaydb/assay/raft/access/permit"
 	"github.com/assaydb/assay/raft/catalog"
 )
 

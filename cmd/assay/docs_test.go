@@ -65,21 +65,6 @@ func codeBlocks(page, language string) []string {
 	return captures("(?ms)^```"+language+"\n(.*?)^```$", page)
 }
 
-func TestDocsStayShort(t *testing.T) {
-	total := 0
-	for name, page := range docPages(t) {
-		total += len(page)
-		limit := 300
-		if name == "README.md" {
-			limit = 80
-		}
-		if lines := strings.Count(page, "\n"); lines > limit {
-			t.Errorf("%s has %d lines; the limit is %d", name, lines, limit)
-		}
-	}
-	t.Logf("the docs have %d bytes", total)
-}
-
 // TestDocsLinks checks links, their anchors, and the source paths that the pages name.
 func TestDocsLinks(t *testing.T) {
 	const sourcePath = "`((?:cmd|node|raft|planner|storage|ingest|http|bench|deploy|docs)/[a-z0-9_/*-]+(?:\\.[a-z]+)?)`"

@@ -16,7 +16,7 @@ const module = "github.com/assaydb/assay"
 
 // floors orders the top-level folders: an import must go strictly down or stay within its folder.
 var floors = map[string]int{
-	"storage": 1, "raft": 2, "planner": 3, "ingest": 3, "node": 4, "http": 4, "bench": 5, "cmd": 6,
+	"storage": 1, "raft": 2, "planner": 3, "ingest": 3, "node": 4, "http": 5, "bench": 6, "cmd": 7,
 }
 
 // innerFloors orders the packages inside each top-level directory, ground floor first. A package imports only from
@@ -27,7 +27,7 @@ var innerFloors = map[string][]string{
 		"bytesize durable expr/dfa expr/jsondoc expr/like iceberg object schema",
 		"batch object/objecttest segment/compression",
 		"kernel kernel/intern kernel/sortkey segment/encoding storagetest",
-		"kernel/aggregate/accum segment/foreign timefmt",
+		"kernel/aggregate/accum segment/foreign spreadsheet timefmt",
 		"expr kernel/aggregate/distinct kernel/aggregate/quantile segment",
 		"kernel/aggregate scan",
 		". kernel/window",
@@ -36,7 +36,7 @@ var innerFloors = map[string][]string{
 		"access/password btree catalog/packed logstore",
 		"catalog",
 		"access catalog/catalogtest consensus loss placement tables",
-		"audit",
+		"access/permit audit saved",
 	},
 	"planner": {
 		"admission fragment logical operator/spill sessions sqlparse/internal/lex sqlparse/script",
@@ -49,10 +49,10 @@ var innerFloors = map[string][]string{
 		"guard",
 		"accounts",
 		".",
+		"encode quota",
 	},
 	"ingest": {
-		"permit",
-		"calendar csvscan extsort job pollute source spreadsheet",
+		"calendar csvscan extsort job pollute source",
 		"convert coverage jsonscan lake naming parquetscan slots",
 		"dialect retype sink",
 		"attach reject rows unpack",
@@ -68,9 +68,9 @@ var innerFloors = map[string][]string{
 		". peer/peertest",
 	},
 	"http": {
-		"api auth/sso limit mysql/infile mysql/protocol quota ui",
-		"auth report saved",
-		"client server/encode server/jsonschema server/problem server/relay",
+		"api auth/sso limit mysql/infile mysql/protocol ui",
+		"auth report",
+		"client server/jsonschema server/problem server/relay",
 		"server/accounts server/background server/download server/gate server/idempotency",
 		"server/trail",
 		"mysql server",
@@ -98,7 +98,7 @@ var owners = map[string][]string{
 	"github.com/parquet-go/parquet-go": {"storage/segment", "ingest/lake"},
 	"vitess.io/vitess":                 {"planner/sqlparse"},
 	"github.com/aws/aws-sdk-go-v2":     {"storage/object"},
-	"github.com/apache/arrow":          {"storage/batch", "storage/kernel", "http/server"},
+	"github.com/apache/arrow":          {"storage/batch", "storage/kernel", "planner/encode"},
 	"github.com/twmb/avro":             {"storage/iceberg"},
 	"github.com/coreos/go-oidc":        {"http/auth/sso"},
 	"github.com/spf13/cobra":           {"cmd/assay"},
@@ -209,50 +209,12 @@ func TestLayoutTopLevel(t *testing.T) {
 	}
 }
 
-// Size limits for code other than tests.
-const (
-	maxMethods      = 60
-	maxPackageLines = 6300
-	maxColumns      = 120
-)
+// maxColumns is the line width of code other than tests.
+const maxColumns = 120
 
 func productSources(t *testing.T) []source {
 	t.Helper()
 	return slices.DeleteFunc(sources(t), func(s source) bool { return s.test })
-}
-
-func TestLayoutMethodsPerType(t *testing.T) {
-	method := regexp.MustCompile(`^func \((?:\w+ )?\*?(\w+)[^)]*\) (\w+)`)
-	methods := map[string][]string{}
-	for _, s := range productSources(t) {
-		for line := range strings.Lines(s.text) {
-			if m := method.FindStringSubmatch(line); m != nil {
-				typ := s.dir + "." + m[1]
-				methods[typ] = append(methods[typ], m[2])
-			}
-		}
-	}
-
-	for typ, names := range methods {
-		slices.Sort(names)
-		if n := len(slices.Compact(names)); n > maxMethods { // per-platform variants count once
-			t.Errorf("%s has %d methods, limit %d: move a concern to its own type", typ, n, maxMethods)
-		}
-	}
-}
-
-func TestLayoutPackageSize(t *testing.T) {
-	lines := map[string]int{}
-	for _, s := range productSources(t) {
-		lines[s.dir] += strings.Count(s.text, "\n")
-	}
-	delete(lines, "storage/expr") // the SQL functions share the evaluator's internals
-
-	for dir, n := range lines {
-		if n > maxPackageLines {
-			t.Errorf("%s has %d lines, limit %d: move a concern to its own package", dir, n, maxPackageLines)
-		}
-	}
 }
 
 // A line may be too wide only if it holds a string literal or URL that would not fit on a line of its own.

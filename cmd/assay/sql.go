@@ -12,7 +12,7 @@ import (
 
 	"github.com/assaydb/assay/cmd/assay/internal/cli"
 	"github.com/assaydb/assay/http/client"
-	"github.com/assaydb/assay/http/server/encode"
+	"github.com/assaydb/assay/planner/encode"
 	sqlscript "github.com/assaydb/assay/planner/sqlparse/script"
 	"github.com/spf13/cobra"
 )

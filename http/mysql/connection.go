@@ -10,9 +10,9 @@ import (
 
 	"github.com/assaydb/assay/http/auth"
 	"github.com/assaydb/assay/http/mysql/protocol"
-	"github.com/assaydb/assay/http/quota"
 	"github.com/assaydb/assay/http/server/problem"
 	"github.com/assaydb/assay/planner"
+	"github.com/assaydb/assay/planner/quota"
 	"github.com/assaydb/assay/planner/sessions"
 	"github.com/assaydb/assay/storage/errs"
 )

@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"github.com/assaydb/assay/http/api"
-	"github.com/assaydb/assay/http/quota"
 	"github.com/assaydb/assay/http/server/problem"
+	"github.com/assaydb/assay/planner/quota"
 	"github.com/assaydb/assay/storage/errs"
 )
 

@@ -12,10 +12,10 @@ import (
 	"github.com/assaydb/assay/http/mysql/protocol"
 	"github.com/assaydb/assay/http/report"
 	"github.com/assaydb/assay/ingest"
-	"github.com/assaydb/assay/ingest/permit"
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/planner/system"
+	"github.com/assaydb/assay/raft/access/permit"
 	"github.com/assaydb/assay/raft/audit"
 	"github.com/assaydb/assay/storage/errs"
 )

@@ -5,8 +5,8 @@ import (
 	"math"
 
 	"github.com/assaydb/assay/http/mysql/protocol"
-	"github.com/assaydb/assay/http/quota"
 	"github.com/assaydb/assay/planner"
+	"github.com/assaydb/assay/planner/quota"
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"

@@ -10,8 +10,8 @@ import (
 	"unicode/utf8"
 
 	"github.com/assaydb/assay/http/mysql/protocol"
-	"github.com/assaydb/assay/http/quota"
 	"github.com/assaydb/assay/planner"
+	"github.com/assaydb/assay/planner/quota"
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/planner/sqlparse/script"
 	"github.com/assaydb/assay/raft/audit"

@@ -12,9 +12,9 @@ import (
 
 	"github.com/assaydb/assay/http/auth"
 	"github.com/assaydb/assay/http/limit"
-	"github.com/assaydb/assay/http/quota"
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/planner"
+	"github.com/assaydb/assay/planner/quota"
 	"github.com/assaydb/assay/planner/system"
 	"github.com/assaydb/assay/raft/catalog"
 )

@@ -12,6 +12,7 @@ import (
 	"github.com/assaydb/assay/http/server/gate"
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/raft/saved"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -206,7 +207,7 @@ func (c *consortium) create(kind string) string {
 	case "inbox":
 		return c.watch("H1", labHeader+row, "loaded")
 	case "saved":
-		return bodyAs[api.SavedQuery](c.t, c.try("h1", `POST /v1/saved {"sql":"SELECT 1"}`)).ID
+		return bodyAs[saved.Query](c.t, c.try("h1", `POST /v1/saved {"sql":"SELECT 1"}`)).ID
 	case "token":
 		return c.addToken(name, `"user":"h1"`)
 	case "session":

@@ -10,8 +10,8 @@ import (
 	"testing"
 
 	"github.com/assaydb/assay/http/api"
-	"github.com/assaydb/assay/http/quota"
 	"github.com/assaydb/assay/ingest/upload"
+	"github.com/assaydb/assay/planner/quota"
 )
 
 // One test for each entry of the OWASP API Security Top 10 (2023).

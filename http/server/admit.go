@@ -4,11 +4,11 @@ import (
 	"cmp"
 	"net/http"
 
-	"github.com/assaydb/assay/http/quota"
 	"github.com/assaydb/assay/http/server/gate"
 	"github.com/assaydb/assay/http/server/problem"
-	"github.com/assaydb/assay/ingest/permit"
+	"github.com/assaydb/assay/planner/quota"
 	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/raft/access/permit"
 )
 
 // Meter returns the node's meter, which other protocols must share.

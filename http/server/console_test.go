@@ -5,9 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/assaydb/assay/http/api"
-	"github.com/assaydb/assay/http/saved"
-	"github.com/assaydb/assay/http/server/encode"
+	"github.com/assaydb/assay/planner/encode"
+	"github.com/assaydb/assay/raft/saved"
 )
 
 func TestSavedQueriesAreBoundedAndListedForTheirOwner(t *testing.T) {
@@ -15,7 +14,7 @@ func TestSavedQueriesAreBoundedAndListedForTheirOwner(t *testing.T) {
 	analyst, steward := c.as("analyst"), c.as("steward")
 	const link, chart = `POST /v1/saved {"sql":"SELECT 1"}`, `POST /v1/saved {"sql":"SELECT 2","title":"two"}`
 
-	oldest := "GET /v1/saved/" + bodyAs[api.SavedQuery](t, analyst.expect(link, 201, "")).ID
+	oldest := "GET /v1/saved/" + bodyAs[saved.Query](t, analyst.expect(link, 201, "")).ID
 	for range saved.MaxPerOwner {
 		steward.expect(oldest, 200, "SELECT 1")
 		analyst.expect(link, 201, "")

@@ -13,10 +13,10 @@ import (
 	"github.com/assaydb/assay/ingest/attach"
 	"github.com/assaydb/assay/ingest/inbox"
 	"github.com/assaydb/assay/ingest/job"
-	"github.com/assaydb/assay/ingest/permit"
 	"github.com/assaydb/assay/ingest/reject"
 	"github.com/assaydb/assay/ingest/upload"
 	"github.com/assaydb/assay/planner"
+	"github.com/assaydb/assay/raft/access/permit"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/schema"
 )

@@ -10,7 +10,7 @@ import (
 	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/ingest/calendar"
 	"github.com/assaydb/assay/ingest/coverage"
-	"github.com/assaydb/assay/ingest/permit"
+	"github.com/assaydb/assay/raft/access/permit"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/tables"
 	"github.com/assaydb/assay/storage/errs"

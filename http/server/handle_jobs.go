@@ -14,8 +14,8 @@ import (
 	"github.com/assaydb/assay/http/server/problem"
 	"github.com/assaydb/assay/http/server/relay"
 	"github.com/assaydb/assay/ingest/job"
-	"github.com/assaydb/assay/ingest/permit"
 	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/raft/access/permit"
 	"github.com/assaydb/assay/storage/errs"
 )
 

@@ -10,9 +10,9 @@ import (
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/naming"
 	"github.com/assaydb/assay/ingest/source"
-	"github.com/assaydb/assay/ingest/spreadsheet"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/failpoint"
+	"github.com/assaydb/assay/storage/spreadsheet"
 )
 
 // loadHandlers serves loads whose data is the request body.

@@ -6,8 +6,8 @@ import (
 
 	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/ingest"
-	"github.com/assaydb/assay/ingest/permit"
 	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/raft/access/permit"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/tables"
 	"github.com/assaydb/assay/storage/errs"

@@ -10,10 +10,10 @@ import (
 	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/http/server/background"
 	"github.com/assaydb/assay/http/server/download"
-	"github.com/assaydb/assay/http/server/encode"
 	"github.com/assaydb/assay/http/server/relay"
-	"github.com/assaydb/assay/ingest/permit"
 	"github.com/assaydb/assay/planner"
+	"github.com/assaydb/assay/planner/encode"
+	"github.com/assaydb/assay/raft/access/permit"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )

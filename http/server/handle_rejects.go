@@ -5,9 +5,9 @@ import (
 	"net/http"
 	"strings"
 
-	"github.com/assaydb/assay/http/server/encode"
 	"github.com/assaydb/assay/ingest/reject"
-	"github.com/assaydb/assay/ingest/spreadsheet"
+	"github.com/assaydb/assay/planner/encode"
+	"github.com/assaydb/assay/storage/spreadsheet"
 )
 
 // rejectHandlers serves the rejected records of deliveries.

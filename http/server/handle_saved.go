@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/assaydb/assay/http/api"
-	"github.com/assaydb/assay/http/saved"
+	"github.com/assaydb/assay/raft/saved"
 )
 
 // savedHandlers serves saved charts and short links.
@@ -17,17 +17,17 @@ func (h savedHandlers) routes() []route {
 		{
 			method: "GET", path: "/v1/saved", handle: h.list, params: pageParams(),
 			id: "listSaved", tag: "queries", summary: "List the caller's saved charts",
-			responses: okJSON("a page of charts"), output: api.Page[api.SavedQuery]{},
+			responses: okJSON("a page of charts"), output: api.Page[saved.Query]{},
 		},
 		{
-			method: "POST", path: "/v1/saved", handle: h.add, accepts: []string{jsonMedia}, input: api.NewSavedQuery{},
+			method: "POST", path: "/v1/saved", handle: h.add, accepts: []string{jsonMedia}, input: saved.NewQuery{},
 			id: "createSaved", tag: "queries", summary: "Save a query as a chart or, without a title, as a short link",
-			responses: []response{{201, jsonMedia, "the saved query"}}, output: api.SavedQuery{},
+			responses: []response{{201, jsonMedia, "the saved query"}}, output: saved.Query{},
 		},
 		{
 			method: "GET", path: "/v1/saved/{id}", handle: h.get,
 			id: "getSaved", tag: "queries", summary: "Get a saved query",
-			responses: okJSON("the saved query"), output: api.SavedQuery{},
+			responses: okJSON("the saved query"), output: saved.Query{},
 		},
 		{
 			method: "DELETE", path: "/v1/saved/{id}", handle: h.remove,
@@ -38,12 +38,12 @@ func (h savedHandlers) routes() []route {
 }
 
 func (h savedHandlers) list(w http.ResponseWriter, r *http.Request) error {
-	key := func(q api.SavedQuery) string { return fmt.Sprint(q.CreatedAt.UnixNano(), q.ID) }
+	key := func(q saved.Query) string { return fmt.Sprint(q.CreatedAt.UnixNano(), q.ID) }
 	return writePage(w, r, slices.Values(h.store.Charts(r.Context())), key, asIs)
 }
 
 func (h savedHandlers) add(w http.ResponseWriter, r *http.Request) error {
-	var body api.NewSavedQuery
+	var body saved.NewQuery
 	if err := readJSON(r, &body); err != nil {
 		return err
 	}

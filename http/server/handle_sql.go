@@ -9,8 +9,8 @@ import (
 
 	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/http/server/download"
-	"github.com/assaydb/assay/http/server/encode"
 	"github.com/assaydb/assay/planner"
+	"github.com/assaydb/assay/planner/encode"
 	"github.com/assaydb/assay/raft/audit"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"
@@ -55,7 +55,7 @@ type resultBody struct {
 	Columns  []batch.Field     `json:"columns"`
 	Rows     [][]any           `json:"rows"`
 	RowCount int64             `json:"row_count"`
-	Stats    api.Stats         `json:"stats"`
+	Stats    encode.Stats      `json:"stats"`
 	Warnings []planner.Warning `json:"warnings,omitempty"`
 }
 

@@ -14,7 +14,7 @@ import (
 	"github.com/assaydb/assay/http/server/gate"
 	"github.com/assaydb/assay/ingest/attach"
 	"github.com/assaydb/assay/ingest/job"
-	"github.com/assaydb/assay/ingest/permit"
+	"github.com/assaydb/assay/raft/access/permit"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/tables"
 	"github.com/assaydb/assay/storage/errs"

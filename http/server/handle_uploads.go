@@ -14,8 +14,8 @@ import (
 	"github.com/assaydb/assay/http/server/problem"
 	"github.com/assaydb/assay/http/server/relay"
 	"github.com/assaydb/assay/ingest"
-	"github.com/assaydb/assay/ingest/permit"
 	"github.com/assaydb/assay/ingest/upload"
+	"github.com/assaydb/assay/raft/access/permit"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )

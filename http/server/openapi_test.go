@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/assaydb/assay/http/server/encode"
+	"github.com/assaydb/assay/planner/encode"
 	"github.com/getkin/kin-openapi/openapi3"
 )
 

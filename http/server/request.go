@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/http/auth"
-	"github.com/assaydb/assay/http/quota"
 	"github.com/assaydb/assay/http/server/trail"
-	"github.com/assaydb/assay/ingest/permit"
+	"github.com/assaydb/assay/planner/quota"
 	"github.com/assaydb/assay/planner/sessions"
+	"github.com/assaydb/assay/raft/access/permit"
 	"github.com/assaydb/assay/storage/errs"
 )
 

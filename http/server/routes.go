@@ -5,10 +5,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/assaydb/assay/http/saved"
-	"github.com/assaydb/assay/http/server/encode"
 	"github.com/assaydb/assay/http/server/gate"
 	"github.com/assaydb/assay/http/server/relay"
+	"github.com/assaydb/assay/planner/encode"
+	"github.com/assaydb/assay/raft/saved"
 )
 
 // routes returns the route table, from which the router, the parameter checks and the OpenAPI document are all built.

@@ -15,12 +15,12 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/http/limit"
-	"github.com/assaydb/assay/http/quota"
 	"github.com/assaydb/assay/http/server/background"
 	"github.com/assaydb/assay/http/server/download"
 	"github.com/assaydb/assay/http/server/idempotency"
 	"github.com/assaydb/assay/http/server/relay"
 	"github.com/assaydb/assay/http/ui"
+	"github.com/assaydb/assay/planner/quota"
 )
 
 // Server serves the HTTP API. It owns the listener lifecycle and the middleware; the handlers do the rest.

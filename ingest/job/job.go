@@ -6,7 +6,7 @@ import (
 	"errors"
 	"time"
 
-	"github.com/assaydb/assay/ingest/permit"
+	"github.com/assaydb/assay/raft/access/permit"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )

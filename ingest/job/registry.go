@@ -10,7 +10,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/assaydb/assay/ingest/permit"
+	"github.com/assaydb/assay/raft/access/permit"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/failpoint"
 	"github.com/assaydb/assay/storage/schema"

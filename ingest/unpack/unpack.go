@@ -9,8 +9,8 @@ import (
 
 	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/ingest/source"
-	"github.com/assaydb/assay/ingest/spreadsheet"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/spreadsheet"
 )
 
 // Config configures Open.

@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/ingest/job"
-	"github.com/assaydb/assay/ingest/permit"
 	"github.com/assaydb/assay/ingest/upload"
+	"github.com/assaydb/assay/raft/access/permit"
 	"github.com/assaydb/assay/storage/errs"
 )
 

@@ -2,8 +2,8 @@ package background
 
 import (
 	"github.com/assaydb/assay/http/server/problem"
-	"github.com/assaydb/assay/ingest/permit"
 	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/raft/access/permit"
 	"github.com/assaydb/assay/storage/errs"
 )
 

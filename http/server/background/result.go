@@ -8,8 +8,8 @@ import (
 	"os"
 
 	"github.com/assaydb/assay/http/api"
-	"github.com/assaydb/assay/http/server/encode"
 	"github.com/assaydb/assay/planner"
+	"github.com/assaydb/assay/planner/encode"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )

@@ -22,11 +22,11 @@ import (
 
 	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/http/auth"
-	"github.com/assaydb/assay/http/quota"
-	"github.com/assaydb/assay/http/server/encode"
 	"github.com/assaydb/assay/http/server/problem"
-	"github.com/assaydb/assay/ingest/permit"
 	"github.com/assaydb/assay/planner"
+	"github.com/assaydb/assay/planner/encode"
+	"github.com/assaydb/assay/planner/quota"
+	"github.com/assaydb/assay/raft/access/permit"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )

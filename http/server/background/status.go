@@ -5,6 +5,7 @@ import (
 
 	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/planner"
+	"github.com/assaydb/assay/planner/encode"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -20,18 +21,18 @@ const (
 
 // Status describes a query to clients and is stored in query.json. It omits the SQL, which may contain patient data.
 type Status struct {
-	ID           schema.ID    `json:"id"`
-	State        string       `json:"state"`
-	Principal    string       `json:"who,omitempty"`
-	Created      time.Time    `json:"created_at"`
-	Ended        *time.Time   `json:"ended_at,omitempty"`
-	Expires      *time.Time   `json:"expires_at,omitempty"`
-	CatalogIndex uint64       `json:"catalog_index"`
-	Rows         int64        `json:"rows"`
-	ResultBytes  int64        `json:"result_bytes"`
-	Stats        *api.Stats   `json:"stats,omitempty"`
-	Error        *api.Problem `json:"error,omitempty"`
-	Expired      bool         `json:"expired,omitempty"`
+	ID           schema.ID     `json:"id"`
+	State        string        `json:"state"`
+	Principal    string        `json:"who,omitempty"`
+	Created      time.Time     `json:"created_at"`
+	Ended        *time.Time    `json:"ended_at,omitempty"`
+	Expires      *time.Time    `json:"expires_at,omitempty"`
+	CatalogIndex uint64        `json:"catalog_index"`
+	Rows         int64         `json:"rows"`
+	ResultBytes  int64         `json:"result_bytes"`
+	Stats        *encode.Stats `json:"stats,omitempty"`
+	Error        *api.Problem  `json:"error,omitempty"`
+	Expired      bool          `json:"expired,omitempty"`
 
 	Warnings []planner.Warning `json:"warnings,omitempty"`
 

@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/assaydb/assay/ingest/permit"
 	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/raft/access/permit"
 	"github.com/assaydb/assay/storage/schema"
 )
 

@@ -8,10 +8,10 @@ import (
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/inbox"
 	"github.com/assaydb/assay/ingest/job"
-	"github.com/assaydb/assay/ingest/permit"
 	"github.com/assaydb/assay/ingest/upload"
 	"github.com/assaydb/assay/planner/guard"
 	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/raft/access/permit"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/schema"
 )

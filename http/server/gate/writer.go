@@ -8,7 +8,7 @@ import (
 	"strconv"
 
 	"github.com/assaydb/assay/http/api"
-	"github.com/assaydb/assay/http/quota"
+	"github.com/assaydb/assay/planner/quota"
 )
 
 // heldBytes is how much of a response a Writer holds back.

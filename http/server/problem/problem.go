@@ -11,8 +11,8 @@ import (
 	"strconv"
 
 	"github.com/assaydb/assay/http/api"
-	"github.com/assaydb/assay/http/quota"
 	"github.com/assaydb/assay/http/report"
+	"github.com/assaydb/assay/planner/quota"
 	"github.com/assaydb/assay/storage/errs"
 )
 

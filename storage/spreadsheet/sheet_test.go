@@ -14,8 +14,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/assaydb/assay/ingest/spreadsheet"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/spreadsheet"
 )
 
 type parts map[string]string

@@ -10,7 +10,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
@@ -33,7 +32,7 @@ type Store struct {
 }
 
 type record struct {
-	api.SavedQuery
+	Query
 	Owner  string `json:"owner"`
 	UserID string `json:"user_id,omitempty"`
 }
@@ -49,18 +48,18 @@ func decode(body string) (r record, ok bool) {
 }
 
 // owned returns an owner's charts or links, oldest first.
-func owned(snap *catalog.Snapshot, owner string, charts bool) (list []api.SavedQuery) {
+func owned(snap *catalog.Snapshot, owner string, charts bool) (list []Query) {
 	for _, body := range catalog.RecordsOf(snap, kind).Prefix(prefixOf(owner)) {
 		if r, ok := decode(body); ok && r.Owner == owner && (r.Title != "") == charts {
-			list = append(list, r.SavedQuery)
+			list = append(list, r.Query)
 		}
 	}
-	slices.SortStableFunc(list, func(a, b api.SavedQuery) int { return a.CreatedAt.Compare(b.CreatedAt) })
+	slices.SortStableFunc(list, func(a, b Query) int { return a.CreatedAt.Compare(b.CreatedAt) })
 	return list
 }
 
 // Charts returns the caller's charts, oldest first.
-func (s Store) Charts(ctx context.Context) []api.SavedQuery {
+func (s Store) Charts(ctx context.Context) []Query {
 	return owned(s.Snapshot(), s.Access.Rights(ctx).Principal().Owner(), true)
 }
 
@@ -74,9 +73,9 @@ func (s Store) find(id string) (record, error) {
 }
 
 // Get returns anybody's query.
-func (s Store) Get(id string) (api.SavedQuery, error) {
+func (s Store) Get(id string) (Query, error) {
 	r, err := s.find(id)
-	return r.SavedQuery, err
+	return r.Query, err
 }
 
 // Delete removes one of the caller's queries. Administrators may remove any.
@@ -92,30 +91,34 @@ func (s Store) Delete(ctx context.Context, id string) error {
 }
 
 // Add stores a query.
-func (s Store) Add(ctx context.Context, q api.NewSavedQuery) (api.SavedQuery, error) {
+func (s Store) Add(ctx context.Context, q NewQuery) (Query, error) {
 	if strings.TrimSpace(q.SQL) == "" {
-		return api.SavedQuery{}, errs.New(errs.Invalid, "empty-statement", "there is no SQL to save")
+		return Query{}, errs.New(errs.Invalid, "empty-statement", "there is no SQL to save")
 	}
 
 	p := s.Access.Rights(ctx).Principal()
 	id := prefixOf(p.Owner()) + strings.ToLower(rand.Text()[:16])
-	r := record{api.SavedQuery{NewSavedQuery: q, ID: id, CreatedAt: time.Now().UTC()}, p.Owner(), p.UserID}
+	r := record{Query{NewQuery: q, ID: id, CreatedAt: time.Now().UTC()}, p.Owner(), p.UserID}
 	for attempt := 1; ; attempt++ {
 		err := s.insert(ctx, r)
 		if e := errs.As(err); e == nil || e.Code != "records-changed" || attempt == maxAttempts {
-			return r.SavedQuery, err
+			return r.Query, err
 		}
 	}
 }
 
 // insert writes r, unless the records change after the limits were checked.
 func (s Store) insert(ctx context.Context, r record) error {
-	snap, body := s.Snapshot(), string(api.MustMarshal(r))
+	body, err := json.Marshal(r)
+	if err != nil {
+		return err
+	}
 	if len(body) > MaxBytes {
 		return errs.New(errs.TooLarge, "saved-query-too-large", "a saved query may have %d bytes, not %d",
 			MaxBytes, len(body)).WithHint("move part of it into a view")
 	}
 
+	snap := s.Snapshot()
 	put, err := s.makeRoom(snap, len(body))
 	if err != nil {
 		return err
@@ -129,7 +132,7 @@ func (s Store) insert(ctx context.Context, r record) error {
 	}
 
 	return s.Access.Write(ctx, &catalog.WriteRecords{
-		Put:      append(put, catalog.Record{Kind: kind, Name: r.ID, Body: body}),
+		Put:      append(put, catalog.Record{Kind: kind, Name: r.ID, Body: string(body)}),
 		Versions: []catalog.KindVersion{{Kind: kind, Version: catalog.RecordsOf(snap, kind).Version()}},
 	})
 }

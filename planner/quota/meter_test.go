@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/assaydb/assay/http/quota"
+	"github.com/assaydb/assay/planner/quota"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
 )

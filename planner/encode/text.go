@@ -5,10 +5,10 @@ import (
 	"io"
 	"strconv"
 
-	"github.com/assaydb/assay/ingest/spreadsheet"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/decimal"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/spreadsheet"
 )
 
 // csvWriter writes RFC 4180 with a header row and LF line ends: NULL is an empty cell, the empty string is "".

@@ -4,9 +4,9 @@ import (
 	"io"
 	"net/http"
 
-	"github.com/assaydb/assay/ingest/spreadsheet"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/spreadsheet"
 )
 
 // Format is the name of a response format, as in format=.

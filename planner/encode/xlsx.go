@@ -3,9 +3,9 @@ package encode
 import (
 	"io"
 
-	"github.com/assaydb/assay/ingest/spreadsheet"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/spreadsheet"
 )
 
 // xlsxWriter writes an Excel workbook with typed cells.

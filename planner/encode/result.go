@@ -2,9 +2,9 @@ package encode
 
 import (
 	"context"
+	"encoding/json"
 	"io"
 
-	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/storage/batch"
 )
@@ -32,8 +32,12 @@ func CopyRows(
 			return rows, err
 		}
 	}
-	footer := Footer{Rows: rows, Stats: api.MustMarshal(StatsOf(res.Stats())), Warnings: WarningsJSON(res.Warnings)}
-	return rows, enc.Finish(footer)
+
+	stats, err := json.Marshal(StatsOf(res.Stats()))
+	if err != nil {
+		return rows, err
+	}
+	return rows, enc.Finish(Footer{Rows: rows, Stats: stats, Warnings: WarningsJSON(res.Warnings)})
 }
 
 // WriteAll encodes a whole result to a file and returns the row count.
@@ -45,26 +49,11 @@ func WriteAll(ctx context.Context, w io.Writer, res *planner.Result, f Format) (
 	return CopyRows(ctx, w, res, first, f, Options{}, func() error { return nil })
 }
 
-// StatsOf converts query statistics to their JSON form.
-func StatsOf(st planner.Stats) api.Stats {
-	return api.Stats{
-		RowsScanned:     st.RowsScanned,
-		BytesScanned:    st.BytesScanned,
-		SegmentsTotal:   st.SegmentsTotal,
-		SegmentsPruned:  st.SegmentsPruned,
-		RowGroupsTotal:  st.RowGroupsTotal,
-		RowGroupsPruned: st.RowGroupsPruned,
-		ElapsedMS:       float64(st.Elapsed.Microseconds()) / 1000,
-		Nodes:           st.Nodes,
-		Cache:           st.Cache,
-		Withheld:        st.Withheld,
-	}
-}
-
 // WarningsJSON is the value of "warnings" in a JSON result, nil if there are none.
 func WarningsJSON(list []planner.Warning) []byte {
 	if len(list) == 0 {
 		return nil
 	}
-	return api.MustMarshal(list)
+	text, _ := json.Marshal(list) // strings and integers always encode
+	return text
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/apache/arrow/go/v17/arrow/ipc"
 	"github.com/apache/arrow/go/v17/arrow/memory"
 
-	"github.com/assaydb/assay/http/server/encode"
+	"github.com/assaydb/assay/planner/encode"
 )
 
 // countingReader counts the bytes that are read.

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/assaydb/assay/http/server/encode"
+	"github.com/assaydb/assay/planner/encode"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/decimal"
 	"github.com/assaydb/assay/storage/schema"

@@ -6,7 +6,7 @@ import (
 )
 
 // NewAccessStore returns a store for the cluster's users and their rights.
-func NewAccessStore(n *Node) *access.Store {
+func (n *Node) NewAccessStore() *access.Store {
 	if n.peers == nil {
 		return access.NewStore(n.audit.Watched(), nil)
 	}

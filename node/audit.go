@@ -13,9 +13,9 @@ import (
 const restoredAuditDir = "restored-audit"
 
 // AuditLog returns the node's audit log.
-func AuditLog(n *Node) *audit.Log { return n.audit }
+func (n *Node) AuditLog() *audit.Log { return n.audit }
 
-func openAudit(n *Node) error {
+func (n *Node) openAudit(context.Context) error {
 	cfg := audit.Config{
 		Node:     n.settings.NodeID,
 		Catalog:  n.catalog,

@@ -52,7 +52,7 @@ func (p *peers) openElection() error {
 // isEmpty reports whether this node never belonged to a cluster. The ID file outlives a damaged catalog.
 func (p *peers) isEmpty() bool {
 	_, err := os.Stat(filepath.Join(p.settings.Data, catalogIDFile))
-	return errors.Is(err, fs.ErrNotExist) && p.catalog.Load().Directory().IsUnaffiliated()
+	return errors.Is(err, fs.ErrNotExist) && p.catalog.Load().IsUnaffiliated()
 }
 
 // createOrJoin makes one attempt to become a member.
@@ -66,7 +66,7 @@ func (p *peers) createOrJoin(ctx context.Context) error {
 		if elected {
 			p.log.Info("creating a new cluster", "with", p.discovered())
 			p.newMember = false
-			return p.catalog.Load().Directory().Bootstrap()
+			return p.catalog.Load().Bootstrap()
 		}
 	}
 	return p.catalog.Load().Join(ctx, p.localMember(), p.forwardToAny)

@@ -21,7 +21,7 @@ type lossTracker struct {
 	scanned  atomic.Pointer[[]storage.Replica]
 }
 
-func newLossTracker(n *Node) *lossTracker {
+func (n *Node) newLossTracker() *lossTracker {
 	t := &lossTracker{self: n.settings.NodeID, store: n.store, replicas: n.replicas}
 	if n.replicas != nil {
 		t.fetcher = n.replicas

@@ -85,7 +85,7 @@ func Open(ctx context.Context, settings *config.Settings, log *slog.Logger) (*No
 	n := &Node{settings: settings, log: log, stop: func() {}}
 	for _, step := range []func(context.Context) error{
 		n.openDataDir, n.openPeers, n.openStore, n.openCatalog, n.openUpkeep, n.openMirror, n.openReplicas,
-		n.startMirror, func(context.Context) error { return openAudit(n) },
+		n.startMirror, n.openAudit,
 		n.openJobs, n.openLoader, n.openUploads, n.openInboxes, n.openEngine, n.openCompactor,
 	} {
 		if err := step(ctx); err != nil {
@@ -175,7 +175,7 @@ func (n *Node) openJobs(context.Context) (err error) {
 }
 
 func (n *Node) openLoader(context.Context) (err error) {
-	n.losses = newLossTracker(n)
+	n.losses = n.newLossTracker()
 	cfg := ingest.Config{
 		Store:    n.store,
 		Files:    n.store,
@@ -259,7 +259,7 @@ func (n *Node) openEngine(context.Context) error {
 		Storage: n.store, Memory: n.grant, TempDir: n.path(spillDir), Parallelism: threads, Logger: log,
 	}
 	n.engine = planner.New(planner.Config{
-		Access:     NewAccessStore(n),
+		Access:     n.NewAccessStore(),
 		Audit:      n.audit,
 		Catalog:    n.catalog,
 		Statistics: n.store,

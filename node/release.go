@@ -21,7 +21,7 @@ func checkRelease(snap *catalog.Snapshot, node, header string) error {
 	version, _ := strconv.Atoi(header)
 	var feature string
 	switch {
-	case version < catalog.RecordsVersion && catalog.HasRecords(snap):
+	case version < catalog.RecordsVersion && snap.HasRecords():
 		feature = "users and permissions"
 	case version < catalog.RetypeVersion && hasRetypes(snap):
 		feature = "retyped columns"
@@ -39,8 +39,8 @@ func guardDowngrade(ctx context.Context, c *consensus.Log, log *slog.Logger) {
 	for last := false; !last; sleep(ctx, retryInterval) {
 		last = ctx.Err() != nil
 		snap := c.Snapshot()
-		if snap.Index() != checked && (catalog.HasRecords(snap) || hasRetypes(snap)) {
-			err := c.Directory().ForbidDowngrade()
+		if snap.Index() != checked && (snap.HasRecords() || hasRetypes(snap)) {
+			err := c.ForbidDowngrade()
 			if err == nil {
 				return
 			}

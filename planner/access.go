@@ -8,11 +8,8 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 )
 
-// accessHandler runs the statements about users and their rights. They ignore at=: the policy has no history.
-type accessHandler struct{ exec *execution }
-
-func (h accessHandler) change(n sqlparse.AccessChange) (*Result, error) {
-	s := h.exec
+// changeAccess runs a statement about users or their rights. It ignores at=: the policy has no history.
+func (s *execution) changeAccess(n sqlparse.AccessChange) (*Result, error) {
 	if s.accounts == nil {
 		return nil, noWriterError()
 	}
@@ -39,16 +36,16 @@ func (h accessHandler) change(n sqlparse.AccessChange) (*Result, error) {
 	return res, nil
 }
 
-func (h accessHandler) show(n *sqlparse.ShowAccess) (*Result, error) {
-	l, err := h.listing(n)
+func (s *execution) showAccess(n *sqlparse.ShowAccess) (*Result, error) {
+	l, err := s.accessListing(n)
 	if err != nil {
 		return nil, err
 	}
-	return h.exec.constantResult(textTable(l.Columns, l.Rows...)), nil
+	return s.constantResult(textTable(l.Columns, l.Rows...)), nil
 }
 
-func (h accessHandler) listing(n *sqlparse.ShowAccess) (*accounts.Listing, error) {
-	caller, today := h.exec.guard.Rights(), h.exec.catalog.Snapshot()
+func (s *execution) accessListing(n *sqlparse.ShowAccess) (*accounts.Listing, error) {
+	caller, today := s.guard.Rights(), s.catalog.Snapshot()
 	if n.Topic != "ACCESS" {
 		return accounts.Show(caller, n, today.Tables())
 	}
@@ -61,19 +58,19 @@ func (h accessHandler) listing(n *sqlparse.ShowAccess) (*accounts.Listing, error
 		return accounts.Explain(caller, subject, t), nil
 	}
 
-	e := h.exec.errorf(n.Table.Pos, errs.NotFound, "unknown-table", 1146, "there is no table %q", n.Table.Name)
-	if _, ok := h.exec.newBinder().FindView(n.Table.Name); ok {
+	e := s.errorf(n.Table.Pos, errs.NotFound, "unknown-table", 1146, "there is no table %q", n.Table.Name)
+	if _, ok := s.newBinder().FindView(n.Table.Name); ok {
 		e.WithHint("it is a view, which is read with the reader's rights on its tables")
 	}
 	return nil, e
 }
 
 // visibleQueries lists the running queries of this node that the principal may see.
-func (h accessHandler) visibleQueries() (visible []Running) {
-	all, withText := h.exec.guard.SeesAllQueries()
-	for _, q := range h.exec.queries.list() {
-		own := q.Owner == h.exec.principal.Owner()
-		if !withText && (!own || q.ID != h.exec.id && !h.exec.principal.Scope.Covers(q.scope)) {
+func (s *execution) visibleQueries() (visible []Running) {
+	all, withText := s.guard.SeesAllQueries()
+	for _, q := range s.queries.list() {
+		own := q.Owner == s.principal.Owner()
+		if !withText && (!own || q.ID != s.id && !s.principal.Scope.Covers(q.scope)) {
 			q.SQL = ""
 		}
 		if own || all {

@@ -74,21 +74,21 @@ func (r *registry) connectionsOf(owner string, all bool) []*Connection {
 func (c *Connection) name() string { return strconv.FormatUint(uint64(c.ID), 10) }
 
 // processList lists this node's connections, and the statements that run without one.
-func (h accessHandler) processList() *logical.Values {
+func (s *execution) processList() *logical.Values {
 	v := textTable([]string{"Id", "User", "Host", "db", "Command", "Time", "State", "Info", "Program"})
 	seconds := func(d time.Duration) string { return strconv.Itoa(int(d.Seconds())) }
 
 	statements := map[*Connection]string{}
-	for _, q := range h.visibleQueries() {
+	for _, q := range s.visibleQueries() {
 		if statements[q.connection] = q.SQL; q.connection == nil {
-			age := seconds(h.exec.now().Sub(q.Started))
+			age := seconds(s.now().Sub(q.Started))
 			row := textValues(q.ID.String(), q.Principal, "", system.Database, "Query", age, "executing")
 			v.Rows = append(v.Rows, append(row, textOrNull(q.SQL), textOrNull("")))
 		}
 	}
 
-	all, _ := h.exec.guard.SeesAllQueries()
-	for _, c := range h.exec.queries.connectionsOf(h.exec.principal.Owner(), all) {
+	all, _ := s.guard.SeesAllQueries()
+	for _, c := range s.queries.connectionsOf(s.principal.Owner(), all) {
 		now, state := c.activity.Load(), ""
 		sql, running := statements[c]
 		if running {
@@ -102,9 +102,9 @@ func (h accessHandler) processList() *logical.Values {
 }
 
 // connectionRows is the process list with MySQL's columns and types. Only connections have a number as their ID.
-func (h accessHandler) connectionRows() (rows [][]schema.Value) {
+func (s *execution) connectionRows() (rows [][]schema.Value) {
 	const idColumn, timeColumn, programColumn = 0, 5, 8
-	for _, row := range h.processList().Rows {
+	for _, row := range s.processList().Rows {
 		if id, err := strconv.ParseInt(row[idColumn].S, 10, 64); err == nil {
 			seconds, _ := strconv.ParseInt(row[timeColumn].S, 10, 64)
 			row[idColumn], row[timeColumn] = intValue(id), intValue(seconds)

@@ -69,7 +69,7 @@ func (s *execution) runWith(options sqlparse.Options) (*Result, error) {
 
 	s.needs, s.options = needs, options
 	s.warn(needs.Warnings)
-	if err := (snapshotHandler{s}).pin(); err != nil {
+	if err := s.pinSnapshot(); err != nil {
 		return nil, err
 	}
 	if err := s.applyOverrides(); err != nil {
@@ -99,8 +99,7 @@ func (s *execution) dispatch(stmt sqlparse.Statement) (_ *Result, err error) {
 		return nil, err
 	}
 
-	transaction := transactionHandler{s}
-	if err := transaction.useSnapshot(stmt); err != nil {
+	if err := s.useTransactionSnapshot(stmt); err != nil {
 		return nil, err
 	}
 
@@ -117,7 +116,7 @@ func (s *execution) dispatch(stmt sqlparse.Statement) (_ *Result, err error) {
 	case *sqlparse.Show:
 		return s.runShow(n)
 	case *sqlparse.ShowAccess:
-		return accessHandler{s}.show(n)
+		return s.showAccess(n)
 	case *sqlparse.Use:
 		return s.useDatabase(n)
 	case *sqlparse.Set:
@@ -129,9 +128,9 @@ func (s *execution) dispatch(stmt sqlparse.Statement) (_ *Result, err error) {
 	case *sqlparse.Deallocate:
 		return s.deallocate(n)
 	case *sqlparse.Transaction:
-		return transaction.run(n)
+		return s.runTransaction(n)
 	case *sqlparse.NoOp:
-		return transaction.noOp(n)
+		return s.runNoOp(n)
 	}
 
 	if s.req.ReadOnly {
@@ -140,7 +139,7 @@ func (s *execution) dispatch(stmt sqlparse.Statement) (_ *Result, err error) {
 	if err := s.trail.beforeChange(stmt); err != nil {
 		return nil, err
 	}
-	return transaction.write(stmt)
+	return s.runWrite(stmt)
 }
 
 func (s *execution) dispatchWrite(stmt sqlparse.Statement) (*Result, error) {
@@ -162,7 +161,7 @@ func (s *execution) dispatchWrite(stmt sqlparse.Statement) (*Result, error) {
 	case *sqlparse.DropView:
 		return newDDL(s).dropView(n)
 	case sqlparse.AccessChange:
-		return accessHandler{s}.change(n)
+		return s.changeAccess(n)
 	case *sqlparse.Kill:
 		return s.kill(n)
 	}
@@ -224,7 +223,7 @@ func (s *execution) runShow(n *sqlparse.Show) (*Result, error) {
 		guard:     s.guard,
 		snap:      s.snap,
 		settings:  s.effectiveSettings(),
-		processes: accessHandler{s}.processList,
+		processes: s.processList,
 		previous:  s.req.Conditions,
 		registry:  s.queries,
 		newBinder: s.newBinder,

@@ -51,8 +51,8 @@ func (s *execution) planTree(b *bind.Binder, tree logical.Node) (_ *physical.Pla
 		env:       s.env,
 		guard:     s.guard,
 		footprint: s.footprint,
-		visible:   accessHandler{s}.visibleQueries,
-		clients:   accessHandler{s}.connectionRows,
+		visible:   s.visibleQueries,
+		clients:   s.connectionRows,
 		queries:   s.queries,
 		rejects:   s.rejects,
 		fillAudit: s.fillAudit,
@@ -63,7 +63,7 @@ func (s *execution) planTree(b *bind.Binder, tree logical.Node) (_ *physical.Pla
 
 	opts := physical.Options{
 		Query:            s.planID(),
-		Past:             snapshotHandler{s}.snapshotAt,
+		Past:             s.snapshotAt,
 		Zone:             s.req.Zone,
 		Memory:           s.limits.MemoryBytes,
 		Disabled:         s.settings()[disableVariable].S,

@@ -10,7 +10,7 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 )
 
-// transactionHandler offers as much of a transaction as is possible when each write is its own commit:
+// runTransaction offers as much of a transaction as is possible when each write is its own commit:
 //
 //	BEGIN      queries read one snapshot from here on
 //	INSERT     is committed at once, with a warning; queries read the newest data again
@@ -18,12 +18,9 @@ import (
 //	COMMIT     ends the transaction
 //
 // For tables without transactions MySQL's ROLLBACK only warns, but drivers hide warnings.
-type transactionHandler struct{ exec *execution }
-
-func (h transactionHandler) run(n *sqlparse.Transaction) (*Result, error) {
-	s := h.exec
+func (s *execution) runTransaction(n *sqlparse.Transaction) (*Result, error) {
 	if n.Kind == sqlparse.Rollback || n.Kind == sqlparse.RollbackToSavepoint {
-		if err := h.checkRollback(); err != nil {
+		if err := s.checkRollback(); err != nil {
 			return nil, err
 		}
 	}
@@ -33,7 +30,7 @@ func (h transactionHandler) run(n *sqlparse.Transaction) (*Result, error) {
 		next.EndTransaction()
 	}
 	if n.Kind == sqlparse.Begin || n.Chain {
-		next.Begin(h.snapshotFor(n))
+		next.Begin(s.transactionSnapshot(n))
 	}
 	if n.ReadOnly || n.ReadWrite || n.Chain {
 		next.SetReadOnly(n.ReadOnly || n.Chain && s.session.ReadOnly())
@@ -41,8 +38,7 @@ func (h transactionHandler) run(n *sqlparse.Transaction) (*Result, error) {
 	return s.saveSettings(next)
 }
 
-func (h transactionHandler) checkRollback() error {
-	s := h.exec
+func (s *execution) checkRollback() error {
 	if s.session.ChangedRows() {
 		return s.errorf(sqlparse.Pos{}, errs.Meaning, "no-transactions", 1196,
 			"the changes cannot be rolled back: each statement was committed when it ran").
@@ -54,9 +50,9 @@ func (h transactionHandler) checkRollback() error {
 	return nil
 }
 
-// snapshotFor returns what a new transaction reads. The client holds it in its session token and can decode that.
-func (h transactionHandler) snapshotFor(n *sqlparse.Transaction) sessions.Snapshot {
-	s := h.exec
+// transactionSnapshot returns what a new transaction reads. The client holds it in its session token and can
+// decode that.
+func (s *execution) transactionSnapshot(n *sqlparse.Transaction) sessions.Snapshot {
 	switch {
 	case !n.Snapshot && strings.HasPrefix(s.session.Settings["transaction_isolation"].S, "READ-"):
 		return sessions.Snapshot{}
@@ -67,9 +63,10 @@ func (h transactionHandler) snapshotFor(n *sqlparse.Transaction) sessions.Snapsh
 	return sessions.Snapshot{Index: sealed[0], Seal: sealed[1]}
 }
 
-// useSnapshot moves a statement that only reads to the snapshot of its transaction. Rights remain today's.
-func (h transactionHandler) useSnapshot(stmt sqlparse.Statement) error {
-	s, reads := h.exec, h.exec.session.Snapshot()
+// useTransactionSnapshot moves a statement that only reads to the snapshot of its transaction. Rights remain
+// today's.
+func (s *execution) useTransactionSnapshot(stmt sqlparse.Statement) error {
+	reads := s.session.Snapshot()
 	switch stmt.(type) {
 	case sqlparse.Query, *sqlparse.Explain, *sqlparse.Show, *sqlparse.Set:
 	default:
@@ -87,26 +84,24 @@ func (h transactionHandler) useSnapshot(stmt sqlparse.Statement) error {
 			WithHint("end it with COMMIT")
 	}
 
-	snapshots := snapshotHandler{s}
 	if index > s.snap.Index() { // the transaction began on a node that is ahead of this one
-		if err := snapshots.awaitIndex(index); err != nil {
+		if err := s.awaitIndex(index); err != nil {
 			return err
 		}
 	}
-	snap, err := snapshots.atStoredIndex(s.catalog.Snapshot(), index)
+	snap, err := s.atStoredIndex(s.catalog.Snapshot(), index)
 	if err == nil {
 		s.snap = snap
 	}
 	return err
 }
 
-// write runs a statement that changes something and records it in the transaction.
-func (h transactionHandler) write(stmt sqlparse.Statement) (*Result, error) {
-	s := h.exec
+// runWrite runs a statement that changes something and records it in the transaction.
+func (s *execution) runWrite(stmt sqlparse.Statement) (*Result, error) {
 	if _, ok := stmt.(*sqlparse.Kill); ok {
 		return s.dispatchWrite(stmt)
 	}
-	if err := h.checkWrite(stmt); err != nil {
+	if err := s.checkWrite(stmt); err != nil {
 		return nil, err
 	}
 	if !s.session.Transactional() || s.req.DryRun {
@@ -128,8 +123,7 @@ func (h transactionHandler) write(stmt sqlparse.Statement) (*Result, error) {
 }
 
 // checkWrite enforces the restrictions that the client has put on its own session.
-func (h transactionHandler) checkWrite(stmt sqlparse.Statement) error {
-	s := h.exec
+func (s *execution) checkWrite(stmt sqlparse.Statement) error {
 	if s.session.ReadOnly() {
 		return s.errorf(sqlparse.Pos{}, errs.Meaning, "read-only-transaction", 1792,
 			"nothing can be changed in a READ ONLY transaction").
@@ -155,9 +149,8 @@ func (h transactionHandler) checkWrite(stmt sqlparse.Statement) error {
 	return nil
 }
 
-// noOp checks the tables that a statement without effect names.
-func (h transactionHandler) noOp(n *sqlparse.NoOp) (*Result, error) {
-	s := h.exec
+// runNoOp checks the tables that a statement without effect names.
+func (s *execution) runNoOp(n *sqlparse.NoOp) (*Result, error) {
 	for _, t := range n.Tables {
 		describe := &sqlparse.Show{Pos: t.Pos, Kind: sqlparse.ShowColumns, Database: t.Database, Table: t.Name}
 		if _, err := s.runShow(describe); err != nil {

@@ -41,7 +41,7 @@ func openAt(t testing.TB, data, mirror string) *database {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = n.Close() })
-	return &database{t: t, node: n, access: node.NewAccessStore(n)}
+	return &database{t: t, node: n, access: n.NewAccessStore()}
 }
 
 // as returns the context of a user. "token" has all rights, and "anonymous" has no principal.

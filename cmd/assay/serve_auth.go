@@ -32,8 +32,8 @@ func newAuth(n *node.Node, s *config.Settings, log *slog.Logger) (*auth.Service,
 
 	cfg := auth.Config{
 		Catalog:        n.Catalog(),
-		Store:          node.NewAccessStore(n),
-		AuditLog:       node.AuditLog(n),
+		Store:          n.NewAccessStore(),
+		AuditLog:       n.AuditLog(),
 		Node:           s.NodeID,
 		Logger:         log.With("part", "auth"),
 		Required:       s.RequiresAuth(),

@@ -112,7 +112,7 @@ func (c *Credential) record(body string) catalog.Record {
 
 // get returns a credential, which may have expired, or nil.
 func (s *Service) get(kind Kind, id string) *Credential {
-	body, _ := catalog.RecordsOf(s.cfg.Catalog.Snapshot(), string(kind)).Get(id)
+	body, _ := s.cfg.Catalog.Snapshot().Records(string(kind)).Get(id)
 	return decodeCredential(kind, id, body)
 }
 
@@ -149,7 +149,7 @@ func (s *Service) live(c *Credential) bool {
 // scan returns the live credentials whose IDs have a prefix, oldest first.
 func (s *Service) scan(kind Kind, prefix string) []*Credential {
 	var found []*Credential
-	for id, body := range catalog.RecordsOf(s.cfg.Catalog.Snapshot(), string(kind)).Prefix(prefix) {
+	for id, body := range s.cfg.Catalog.Snapshot().Records(string(kind)).Prefix(prefix) {
 		if c := decodeCredential(kind, id, body); s.live(c) {
 			found = append(found, c)
 		}
@@ -192,7 +192,7 @@ func (s *Service) issue(ctx context.Context, c, spent *Credential) (string, erro
 // sweep returns deletions for the expired among a few records from a random position. Every new record pays for a
 // sweep, which bounds the garbage without a background task.
 func (s *Service) sweep(added *Credential) (deletions []catalog.Record) {
-	records := catalog.RecordsOf(s.cfg.Catalog.Snapshot(), string(added.kind))
+	records := s.cfg.Catalog.Snapshot().Records(string(added.kind))
 	seen := map[string]bool{}
 	for _, start := range []string{added.ID, fingerprint(added.ID), ""} {
 		left := sweepSample

@@ -128,7 +128,7 @@ func TestStoredSessionsAreBoundedAndHashed(t *testing.T) {
 			for range sessions {
 				secret = r.session(ada, auth.Program)
 			}
-			for _, body := range catalog.RecordsOf(r.log.Snapshot(), string(auth.Sessions)).Prefix("") {
+			for _, body := range r.log.Snapshot().Records(string(auth.Sessions)).Prefix("") {
 				if stored++; strings.Contains(body, secret[len(secret)-20:]) {
 					t.Error("the secret is stored")
 				}

@@ -11,7 +11,7 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-func newIcebergView(m *Mirror) *lakeview.View {
+func (m *Mirror) newIcebergView() *lakeview.View {
 	return lakeview.New(lakeview.Config{
 		Objects:    m.cfg.Objects,
 		Location:   m.cfg.Location,

@@ -110,7 +110,7 @@ func New(cfg Config) *Mirror {
 		m.peers = &peerClient{cluster: cfg.Cluster, catalog: cfg.Catalog}
 	}
 	m.migration.mirror, m.notices.mirror = m, m
-	m.iceberg = newIcebergView(m)
+	m.iceberg = m.newIcebergView()
 	return m
 }
 

@@ -28,7 +28,7 @@ type Policy struct {
 }
 
 func loadPolicy(snap *catalog.Snapshot, earlier *Policy) *Policy {
-	records := catalog.RecordsOf(snap, recordKind)
+	records := snap.Records(recordKind)
 	p := &Policy{epoch: snap.Epoch(), version: records.Version()}
 	err := errors.Join(
 		p.users.load(records, "user/", &earlier.users),

@@ -31,7 +31,7 @@ func (c *Cache) Policy(snap *catalog.Snapshot) *Policy {
 	if p == nil {
 		p = &Policy{}
 	}
-	if p.epoch != snap.Epoch() || p.version != catalog.RecordsOf(snap, recordKind).Version() {
+	if p.epoch != snap.Epoch() || p.version != snap.Records(recordKind).Version() {
 		p = loadPolicy(snap, p)
 		c.last.Store(p)
 	}
@@ -63,7 +63,7 @@ func (s *Store) Rights(ctx context.Context) *Rights {
 // Write stores records of any kind, without authorization. The cluster's first record needs every member to be
 // reachable and upgraded; later ones need only a quorum.
 func (s *Store) Write(ctx context.Context, cmd *catalog.WriteRecords) error {
-	if snap := s.catalog.Snapshot(); s.cluster != nil && !catalog.HasRecords(snap) {
+	if snap := s.catalog.Snapshot(); s.cluster != nil && !snap.HasRecords() {
 		for _, m := range snap.Members() {
 			if m.ID == s.cluster.Self() {
 				continue

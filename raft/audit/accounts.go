@@ -26,7 +26,7 @@ func (w watched) Propose(ctx context.Context, cmd catalog.Command) (catalog.Resu
 	res, err := w.Catalog.Propose(ctx, cmd)
 	if write, ok := cmd.(*catalog.WriteRecords); ok && err == nil {
 		for _, r := range write.Put {
-			old, _ := catalog.RecordsOf(before, r.Kind).Get(r.Name)
+			old, _ := before.Records(r.Kind).Get(r.Name)
 			if e, ok := describeChange(r, old); ok {
 				w.log.Record(ctx, e, nil)
 			}

@@ -33,13 +33,13 @@ type chain struct {
 }
 
 func chainOf(snap *catalog.Snapshot, node string) chain {
-	return chain{node, catalog.RecordsOf(snap, recordKind)}
+	return chain{node, snap.Records(recordKind)}
 }
 
 // chainsOf returns the chains of which any record exists, ordered by node.
 func chainsOf(snap *catalog.Snapshot) (chains []chain) {
 	var nodes []string
-	for name := range catalog.RecordsOf(snap, recordKind).Prefix("") {
+	for name := range snap.Records(recordKind).Prefix("") {
 		_, rest, _ := strings.Cut(name, "/")
 		if node, _, _ := strings.Cut(rest, "/"); !slices.Contains(nodes, node) {
 			nodes = append(nodes, node)
@@ -85,7 +85,7 @@ func record(name, body string) catalog.Record {
 // the index.
 func DataVersion(snap *catalog.Snapshot) uint64 {
 	version := snap.Index()
-	for name := range catalog.RecordsOf(snap, recordKind).Prefix("head/") {
+	for name := range snap.Records(recordKind).Prefix("head/") {
 		c := chainOf(snap, strings.TrimPrefix(name, "head/"))
 		head, _ := c.head()
 		sealed, _ := c.sealed()

@@ -100,7 +100,7 @@ func (c *cluster) entries(l *Log, since time.Time) (all []Entry) {
 }
 
 func (c *cluster) records() (all []catalog.Record, bytes int) {
-	for name, body := range catalog.RecordsOf(c.Snapshot(), recordKind).Prefix("") {
+	for name, body := range c.Snapshot().Records(recordKind).Prefix("") {
 		all, bytes = append(all, record(name, body)), bytes+len(body)
 	}
 	return all, bytes
@@ -113,7 +113,7 @@ func TestNothingIsWrittenWithoutUsers(t *testing.T) {
 	l.Record(t.Context(), Entry{}, nil)
 	l.RecordRepeating(t.Context(), Entry{}, nil)
 	l.Close()
-	if catalog.HasRecords(cat.Snapshot()) {
+	if cat.Snapshot().HasRecords() {
 		t.Fatal("the catalog has records")
 	}
 }

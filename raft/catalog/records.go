@@ -118,11 +118,11 @@ type Records struct {
 	kind  string
 }
 
-// RecordsOf returns a snapshot's records of one kind.
-func RecordsOf(s *Snapshot, kind string) Records { return Records{s.state, kind} }
+// Records returns the records of one kind.
+func (s *Snapshot) Records(kind string) Records { return Records{s.state, kind} }
 
 // HasRecords reports whether any record was ever written.
-func HasRecords(s *Snapshot) bool { return len(s.Documents(recordVersionKey("").kind, 0)) > 0 }
+func (s *Snapshot) HasRecords() bool { return s.state.documents.hasRecords() }
 
 // Version returns the catalog index at which a record of this kind last changed, or 0.
 func (r Records) Version() uint64 {

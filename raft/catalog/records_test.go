@@ -52,7 +52,7 @@ func TestRecords(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	records := catalog.RecordsOf(past, "token")
+	records := past.Records("token")
 	last, _, _ := records.Last("a/")
 	got := fmt.Sprintf("%d %s %q %q", records.Version(), last, maps.Collect(records.Prefix("a/")),
 		maps.Collect(records.From("a/3")))

@@ -12,7 +12,7 @@ import (
 // proposers' clocks). It fails with Gone if that change may have been purged. It scans all deliveries.
 func (s *Snapshot) AtTime(micros int64) (*Snapshot, error) {
 	next, previous := s.index+1, uint64(0)
-	eachChange(s, func(index uint64, at int64) {
+	s.eachChange(func(index uint64, at int64) {
 		if at > micros {
 			next = min(next, index)
 		} else {
@@ -23,19 +23,19 @@ func (s *Snapshot) AtTime(micros int64) (*Snapshot, error) {
 	// Purging forgets when something was retired. That was before micros if a change since then was.
 	horizon := s.state.horizon
 	if next <= horizon || previous < horizon && micros < s.state.clock-s.state.retention {
-		return nil, ErrExpired(s)
+		return nil, s.ErrExpired()
 	}
 	return s.At(next - 1)
 }
 
 // ErrExpired reports that a past version cannot be read, without naming an index.
-func ErrExpired(s *Snapshot) error {
+func (s *Snapshot) ErrExpired() error {
 	return errs.New(errs.Gone, "history-expired", "that version of the tables is past retention").
 		WithHint("give a time within the last %g hours", (time.Duration(s.Retention()) * time.Microsecond).Hours())
 }
 
 // eachChange visits the index and time of every remembered change to a table, in no order.
-func eachChange(s *Snapshot, visit func(index uint64, at int64)) {
+func (s *Snapshot) eachChange(visit func(index uint64, at int64)) {
 	for d := range s.AllDeliveries() {
 		visit(d.Added, d.LoadedAt)
 	}

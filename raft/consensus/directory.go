@@ -11,23 +11,16 @@ import (
 // currentTermKey is where Raft stores its term.
 var currentTermKey = []byte("CurrentTerm")
 
-// Directory controls which cluster and which releases an open Log's directory belongs to.
-type Directory struct{ log *Log }
-
-// Directory returns the log's Directory.
-func (l *Log) Directory() Directory { return Directory{l} }
-
 // IsUnaffiliated reports whether this node has neither created a cluster nor been admitted to one.
-func (d Directory) IsUnaffiliated() bool {
-	id, err := d.log.identity.cluster()
-	return err == nil && id == nil && d.log.isBlank()
+func (l *Log) IsUnaffiliated() bool {
+	id, err := l.identity.cluster()
+	return err == nil && id == nil && l.isBlank()
 }
 
 // Bootstrap makes a node that was opened with Config.Join the first member of a new cluster. It must not run
 // concurrently with Join.
-func (d Directory) Bootstrap() error {
-	l := d.log
-	if !d.IsUnaffiliated() {
+func (l *Log) Bootstrap() error {
+	if !l.IsUnaffiliated() {
 		return errs.New(errs.Conflict, "other-cluster", "node %q already belongs to a cluster", l.conf.NodeID)
 	}
 
@@ -48,6 +41,6 @@ func (d Directory) Bootstrap() error {
 }
 
 // ForbidDowngrade makes releases before catalog.RetypeVersion refuse this directory.
-func (d Directory) ForbidDowngrade() error {
-	return d.log.disk.Set(nodeKey, []byte(d.log.conf.NodeID+downgradeGuard))
+func (l *Log) ForbidDowngrade() error {
+	return l.disk.Set(nodeKey, []byte(l.conf.NodeID+downgradeGuard))
 }

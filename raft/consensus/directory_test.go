@@ -7,7 +7,7 @@ func TestDowngradeGuardSurvivesRestarts(t *testing.T) {
 	for start := range 2 {
 		l, err := Open(conf)
 		if err == nil && start == 0 {
-			err = l.Directory().ForbidDowngrade()
+			err = l.ForbidDowngrade()
 		}
 		if err != nil {
 			t.Fatal(err)

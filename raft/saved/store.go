@@ -49,7 +49,7 @@ func decode(body string) (r record, ok bool) {
 
 // owned returns an owner's charts or links, oldest first.
 func owned(snap *catalog.Snapshot, owner string, charts bool) (list []Query) {
-	for _, body := range catalog.RecordsOf(snap, kind).Prefix(prefixOf(owner)) {
+	for _, body := range snap.Records(kind).Prefix(prefixOf(owner)) {
 		if r, ok := decode(body); ok && r.Owner == owner && (r.Title != "") == charts {
 			list = append(list, r.Query)
 		}
@@ -64,7 +64,7 @@ func (s Store) Charts(ctx context.Context) []Query {
 }
 
 func (s Store) find(id string) (record, error) {
-	body, _ := catalog.RecordsOf(s.Snapshot(), kind).Get(id)
+	body, _ := s.Snapshot().Records(kind).Get(id)
 	r, ok := decode(body)
 	if !ok {
 		return r, errs.New(errs.NotFound, "unknown-saved-query", "this link or chart does not exist, or was deleted")
@@ -133,13 +133,13 @@ func (s Store) insert(ctx context.Context, r record) error {
 
 	return s.Access.Write(ctx, &catalog.WriteRecords{
 		Put:      append(put, catalog.Record{Kind: kind, Name: r.ID, Body: string(body)}),
-		Versions: []catalog.KindVersion{{Kind: kind, Version: catalog.RecordsOf(snap, kind).Version()}},
+		Versions: []catalog.KindVersion{{Kind: kind, Version: snap.Records(kind).Version()}},
 	})
 }
 
 // makeRoom returns the deletions that let size more bytes fit. It gives up only the queries of removed users.
 func (s Store) makeRoom(snap *catalog.Snapshot, size int) (deletions []catalog.Record, _ error) {
-	all := catalog.RecordsOf(snap, kind)
+	all := snap.Records(kind)
 	for _, body := range all.Prefix("") {
 		size += len(body)
 	}

@@ -7,9 +7,7 @@ import (
 	"github.com/assaydb/assay/raft/access"
 )
 
-type auditHandlers Handlers
-
-func (h auditHandlers) routes() []Route {
+func (h Handlers) auditRoutes() []Route {
 	return []Route{{
 		Method: "POST", Path: "/v1/audit/verify", Call: h.verifyAudit,
 		ID: "verifyAudit", Summary: "Check the hash chains of the audit log",
@@ -17,7 +15,7 @@ func (h auditHandlers) routes() []Route {
 	}}
 }
 
-func (h auditHandlers) verifyAudit(_ http.ResponseWriter, r *http.Request) (any, error) {
+func (h Handlers) verifyAudit(_ http.ResponseWriter, r *http.Request) (any, error) {
 	if err := h.Auth.Store().Rights(r.Context()).Can(access.Audit); err != nil {
 		return nil, err
 	}

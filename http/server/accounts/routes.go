@@ -64,7 +64,7 @@ type Item struct {
 func (h Handlers) Routes() []Route {
 	return slices.Concat(
 		h.signInRoutes(), h.oidcRoutes(), h.deviceRoutes(), h.meRoutes(), h.credentialRoutes(),
-		h.userRoutes(), h.roleRoutes(), h.grantRoutes(), h.policyRoutes(), h.limitRoutes(), auditHandlers(h).routes(),
+		h.userRoutes(), h.roleRoutes(), h.grantRoutes(), h.policyRoutes(), h.limitRoutes(), h.auditRoutes(),
 	)
 }
 

@@ -51,11 +51,11 @@ type Mirror interface {
 	WaitIndex(ctx context.Context, index uint64) error
 }
 
-// Cluster identifies this node and its peers; *share.Client implements it.
+// Cluster identifies this node and asks its peers.
 type Cluster interface {
 	Self() string
-	// CommandVersion returns the latest catalog command version that a member can apply.
-	CommandVersion(ctx context.Context, node string) (int, error)
+	// CheckLevel returns why the cluster neither has a format level nor can rise to it; see consensus.Log.CheckLevel.
+	CheckLevel(ctx context.Context, level catalog.Level) error
 }
 
 // Config configures a Loader.
@@ -165,4 +165,11 @@ func (l *Loader) distribution() distribute.Config {
 // ConvertRun converts part of another node's upload. See distribute.Worker.Serve.
 func (l *Loader) ConvertRun(ctx context.Context, request io.ReadCloser, response io.Writer) error {
 	return classify(ctx, l.worker.Serve(ctx, request, response))
+}
+
+func (l *Loader) checkLevel(ctx context.Context, level catalog.Level) error {
+	if l.cfg.Cluster == nil {
+		return nil
+	}
+	return l.cfg.Cluster.CheckLevel(ctx, level)
 }

@@ -86,7 +86,7 @@ func (op *retyping) run(ctx context.Context) error {
 	if err := op.prepare(ctx); err != nil || op.result.Unchanged {
 		return err
 	}
-	if err := op.loader.requireVersion(ctx, catalog.RetypeVersion); err != nil {
+	if err := op.loader.checkLevel(ctx, catalog.LevelUsers); err != nil { // Propose would tell only after the rewrite
 		return err
 	}
 	if err := op.examine(ctx); err != nil {
@@ -103,31 +103,9 @@ func (op *retyping) run(ctx context.Context) error {
 	if err := op.recoverRejects(ctx, cmd); err != nil {
 		return err
 	}
-	if err := op.loader.requireVersion(ctx, catalog.RetypeVersion); err != nil { // a member may have joined
-		return err
-	}
 	op.result.Change = cmd.Rows.Change.ID
 	_, err = op.loader.proposeChange(ctx, cmd, &cmd.Rows, op.table.Name, op.started)
 	return err
-}
-
-// requireVersion checks that every member can apply commands of a version. One that cannot would diverge.
-func (l *Loader) requireVersion(ctx context.Context, version int) error {
-	if l.cfg.Cluster == nil {
-		return nil
-	}
-
-	for _, m := range l.cfg.Catalog.Snapshot().Members() {
-		if m.ID == l.cfg.Cluster.Self() {
-			continue
-		}
-		if v, err := l.cfg.Cluster.CommandVersion(ctx, m.ID); err != nil || v < version {
-			return errs.New(errs.Conflict, "upgrade-incomplete", "node %s is unreachable or runs an older release",
-				m.ID).
-				WithHint("start or upgrade every node, then try again")
-		}
-	}
-	return nil
 }
 
 func (op *retyping) prepare(ctx context.Context) error {

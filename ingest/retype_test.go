@@ -133,7 +133,7 @@ func TestRetypeNeedsUpgradedMembers(t *testing.T) {
 	r := newRig(t, 0)
 	r.create("t", []string{"n VARCHAR"}, nil, nil)
 	r.join(member{id: "a"})
-	_, err := r.join(member{"b", catalog.RetypeVersion - 1}).retype("column=n&type=INT")
+	_, err := r.join(member{"b", catalog.LevelBase}).retype("column=n&type=INT")
 	_ = wantRefusal(t, err, "upgrade-incomplete")
-	r.join(member{"c", catalog.RetypeVersion}).mustRetype("column=n&type=INT")
+	r.join(member{"c", catalog.LevelUsers}).mustRetype("column=n&type=INT")
 }

@@ -3,6 +3,7 @@ package ingest
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -42,17 +43,11 @@ func (ld *load) resolveSlot(ctx context.Context, snap *catalog.Snapshot, table *
 	}
 }
 
-// hasOlderMember reports whether a reachable member predates canonical periods, which came with RetypeVersion.
+// hasOlderMember reports whether a member that answers promptly predates canonical periods.
 func (l *Loader) hasOlderMember(ctx context.Context) bool {
-	return l.cfg.Cluster != nil && slices.ContainsFunc(l.cfg.Catalog.Snapshot().Members(), func(m catalog.Member) bool {
-		if m.ID == l.cfg.Cluster.Self() {
-			return false
-		}
-		ctx, cancel := context.WithTimeout(ctx, time.Second)
-		defer cancel()
-		version, err := l.cfg.Cluster.CommandVersion(ctx, m.ID)
-		return err == nil && version < catalog.RetypeVersion
-	})
+	ctx, cancel := context.WithTimeout(ctx, time.Second)
+	defer cancel()
+	return errors.Is(l.checkLevel(ctx, catalog.LevelUsers), catalog.ErrOlderMember)
 }
 
 // checkSlot refuses, or warns about, a load that would count rows twice.

@@ -9,17 +9,23 @@ import (
 
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/errs"
 )
 
-// member is a node in a cluster whose members all apply commands up to one version.
+// member is a node in a cluster whose members all support one format level.
 type member struct {
-	id      string
-	version int
+	id    string
+	level catalog.Level
 }
 
 func (m member) Self() string { return m.id }
 
-func (m member) CommandVersion(context.Context, string) (int, error) { return m.version, nil }
+func (m member) CheckLevel(_ context.Context, level catalog.Level) error {
+	if level > m.level {
+		return errs.New(errs.Conflict, "upgrade-incomplete", "a node %w", catalog.ErrOlderMember)
+	}
+	return nil
+}
 
 // join adds a member to the rig's catalog and returns its view of the rig.
 func (r *rig) join(m member) *rig {

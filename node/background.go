@@ -13,7 +13,6 @@ func (n *Node) startBackground() {
 	n.wg.Go(func() { n.uploads.Run(ctx) })
 	n.wg.Go(func() { n.newGCTuner().run(ctx) })
 	n.wg.Go(func() { n.upkeep.Run(ctx) })
-	n.wg.Go(func() { guardDowngrade(ctx, n.catalog, n.log) })
 	if n.peers != nil {
 		n.wg.Go(func() { n.replicas.Run(ctx) })
 		n.peers.started.Store(true)

@@ -65,7 +65,7 @@ func (p *peers) createOrJoin(ctx context.Context) error {
 		}
 		if elected {
 			p.log.Info("creating a new cluster", "with", p.discovered())
-			p.newMember = false
+			p.newMember, p.elected = false, true
 			return p.catalog.Load().Bootstrap()
 		}
 	}
@@ -124,6 +124,7 @@ func (p *peers) serveBootstrap(w http.ResponseWriter, r *http.Request) (err erro
 			return err
 		}
 	}
+	state.Level = catalog.MaxLevel
 	return json.NewEncoder(w).Encode(state)
 }
 

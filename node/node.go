@@ -25,6 +25,7 @@ import (
 	"github.com/assaydb/assay/node/upkeep"
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/planner/operator"
+	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/audit"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/consensus"
@@ -75,6 +76,8 @@ type Node struct {
 
 	inventory *storage.Inventory // local files; nil on a standalone node
 	losses    *lossTracker
+
+	soleFounder bool // this start created a cluster without an election
 
 	stop context.CancelFunc
 	wg   sync.WaitGroup
@@ -144,6 +147,9 @@ func (n *Node) awaitCatalog(ctx context.Context) error {
 	if err := n.catalog.Ready(ctx); err != nil {
 		return err
 	}
+	if err := n.setFirstLevel(ctx); err != nil {
+		return fmt.Errorf("set the format level: %w", err)
+	}
 	return n.applyClusterSettings(ctx)
 }
 
@@ -200,8 +206,8 @@ func (n *Node) openLoader(context.Context) (err error) {
 	}
 
 	if n.peers != nil {
-		client := share.NewClient(n.peers.self, n.peers.port, n.peers.storageMembers)
-		cfg.Workers, cfg.Cluster = client, client
+		cfg.Workers = share.NewClient(n.peers.self, n.peers.port, n.peers.storageMembers)
+		cfg.Cluster = loaderCluster{n.catalog, n.peers.self}
 		cfg.CheckQuorum = n.peers.checkQuorum
 	}
 	if n.loader, err = ingest.New(cfg); err != nil {
@@ -338,11 +344,17 @@ func (n *Node) Store() *storage.Store { return n.store }
 // Catalog returns this node's replica of the catalog.
 func (n *Node) Catalog() *consensus.Log { return n.catalog }
 
+// NewAccessStore returns a store for the cluster's users and their rights.
+func (n *Node) NewAccessStore() *access.Store { return access.NewStore(n.audit.Watched()) }
+
 // ResultDir returns the directory for results of background queries.
 func (n *Node) ResultDir() string { return n.path(resultDir) }
 
 // Ready returns an error if the node cannot serve requests.
 func (n *Node) Ready() error {
+	if err := n.catalog.Err(); err != nil {
+		return err
+	}
 	if err := n.peers.checkRemoved(); err != nil {
 		return err
 	}

@@ -39,6 +39,7 @@ type peers struct {
 
 	election *bootstrap.Election
 	expected int         // the expect setting, if this node started empty
+	elected  bool        // to create the cluster; used only by the goroutine running Open
 	started  atomic.Bool // Open has finished
 	removed  atomic.Bool
 }
@@ -82,6 +83,7 @@ func (n *Node) openPeers(ctx context.Context) (err error) {
 	p.port.HandleOpen("GET "+removedPath, p.serveRemoved)
 	p.port.HandleOpen("POST "+raftPath+"join", p.serveJoin)
 	p.port.Handle("POST "+raftPath+"{kind}", p.serveRaft)
+	p.port.Handle("GET "+commandVersionPath, serveCommandVersion)
 	p.gossip, err = gossip.Open(gossip.Config{
 		Node:        p.self,
 		Bind:        n.settings.Gossip,
@@ -195,7 +197,7 @@ func (p *peers) forward(ctx context.Context, node, kind string, body []byte) ([]
 	if err != nil {
 		return nil, err
 	}
-	r.Header.Set(commandVersionHeader, strconv.Itoa(catalog.CommandVersion()))
+	r.Header.Set(commandVersionHeader, strconv.Itoa(catalog.MaxLevel.CommandVersion()))
 
 	resp, err := p.port.Call(ctx, node, r)
 	if err != nil {
@@ -234,7 +236,7 @@ func (p *peers) serve(w http.ResponseWriter, r *http.Request, kind string, check
 	if c == nil {
 		return p.errStarting()
 	}
-	if err := checkRelease(c.Snapshot(), peer.From(r), r.Header.Get(commandVersionHeader)); err != nil {
+	if err := checkSenderLevel(c.Snapshot(), peer.From(r), r.Header.Get(commandVersionHeader)); err != nil {
 		return err
 	}
 

@@ -32,12 +32,14 @@ func (n *Node) startCatalog(ctx context.Context) error {
 	if p := n.peers; p != nil {
 		conf.Network = p.port.Raft()
 		conf.Forward = p.forward
+		conf.SupportedLevel = p.supportedLevel
 		conf.Find = p.gossipAddress
 		conf.Join = n.settings.SeeksCluster()
 	}
 
 	err := n.checkCatalogPresent()
 	if err == nil {
+		n.soleFounder = !conf.Join && !consensus.Exists(conf.Dir)
 		if n.catalog, err = consensus.Open(conf); !errs.Is(err, errs.Corrupt) {
 			return err
 		}

@@ -25,9 +25,10 @@ type clusterCmd struct {
 }
 
 func (cc clusterCmd) command() *cobra.Command {
-	return cli.Group("cluster", "Show cluster status, change cluster-wide settings, run a local demo cluster",
+	return cli.Group("cluster", "Show cluster status, change settings, finish an upgrade, run a local demo cluster",
 		cc.statusCommand(),
 		cc.setCommand(),
+		cc.upgradeCommand(),
 		cc.demoCommand(),
 	)
 }
@@ -96,6 +97,7 @@ func printCluster(term cli.Terminal, format string, v *admin.Cluster) error {
 
 	fmt.Fprintf(term.Out, "\n%s, %s, %s in %s; catalog index %d\n", plural.Count(v.Tables, "table"),
 		plural.Count(v.Rows, "row"), bytesize.Format(v.Bytes), plural.Count(v.Segments, "segment"), v.CatalogIndex)
+	fmt.Fprintln(term.Out, levelText(v))
 	if m := v.Mirror; m != nil {
 		fmt.Fprintf(term.Out, "mirror %s: %s\n", m.Location, mirrorText(m, v.CatalogIndex))
 	}

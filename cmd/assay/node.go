@@ -50,16 +50,22 @@ func (nc nodeCmd) listCommand() *cobra.Command {
 }
 
 func printNodes(term cli.Terminal, format string, all []admin.Node) error {
-	header := []string{"node", "state", "raft", "role", "version", "behind", "files", "missing", "free", "zone", "http"}
+	header := []string{
+		"node", "state", "raft", "role", "version", "behind", "files", "missing", "free", "zone", "http", "max level",
+	}
 	return cli.PrintList(term, format, all, header, func(n admin.Node) []any {
 		r := n.Report
 		if r == nil {
-			return []any{n.ID, n.State, "-", n.Role, "-", "-", "-", "-", "-", orDash(n.Zone), orDash(n.HTTP)}
+			return []any{n.ID, n.State, "-", n.Role, "-", "-", "-", "-", "-", orDash(n.Zone), orDash(n.HTTP), "-"}
+		}
+		level := "-"
+		if r.MaxLevel != 0 {
+			level = strconv.Itoa(int(r.MaxLevel))
 		}
 
 		return []any{
 			n.ID, n.State, raftText(&n), n.Role, r.Version, n.Behind,
-			filesText(r.Held), r.Files.Missing.Files, freeText(r.Disk), orDash(n.Zone), orDash(n.HTTP),
+			filesText(r.Held), r.Files.Missing.Files, freeText(r.Disk), orDash(n.Zone), orDash(n.HTTP), level,
 		}
 	})
 }

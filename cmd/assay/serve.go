@@ -139,6 +139,8 @@ func runNode(
 
 	select {
 	case err = <-failed:
+	case <-n.Catalog().Done():
+		err = n.Catalog().Err()
 	case <-ctx.Done():
 		log.Info("stopping", "drain", settings.DrainTimeout)
 	}

@@ -13,6 +13,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
 )
@@ -100,7 +101,7 @@ func parseSecret(secret string) (Kind, string) {
 // decodeCredential returns nil for a missing record, and for one whose restrictions this release may not know.
 func decodeCredential(kind Kind, id, body string) *Credential {
 	c := &Credential{ID: id, kind: kind, stored: body}
-	if json.Unmarshal([]byte(body), c) != nil || c.Version != credentialVersion {
+	if access.DecodeRecord(body, c) != nil || c.Version != credentialVersion {
 		return nil
 	}
 	return c

@@ -25,7 +25,7 @@ type rig struct {
 func newRig(t *testing.T, cfg auth.Config) rig {
 	t.Helper()
 	log := catalogtest.New()
-	cfg.Catalog, cfg.Store = log, access.NewStore(log, nil)
+	cfg.Catalog, cfg.Store = log, access.NewStore(log)
 	service, err := auth.New(cfg)
 	must(t, err)
 	return rig{service, t, log}

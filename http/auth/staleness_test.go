@@ -33,7 +33,7 @@ func (f *follower) Barrier(context.Context) error {
 func (r rig) follow(marker string) (rig, *follower) {
 	f := &follower{Log: r.log, applied: catalog.New().Snapshot()}
 	service, err := auth.New(auth.Config{
-		Catalog: f, Store: access.NewStore(f, nil), UsersMarker: marker,
+		Catalog: f, Store: access.NewStore(f), UsersMarker: marker,
 		Leaderless: func() time.Duration { return f.leaderless },
 	})
 	must(r.t, err)

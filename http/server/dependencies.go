@@ -15,6 +15,7 @@ import (
 	"github.com/assaydb/assay/ingest/job"
 	"github.com/assaydb/assay/ingest/reject"
 	"github.com/assaydb/assay/ingest/upload"
+	"github.com/assaydb/assay/node/admin"
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/raft/access/permit"
 	"github.com/assaydb/assay/raft/catalog"
@@ -86,7 +87,7 @@ type Overview interface {
 	Lag(what string) float64
 }
 
-// Membership changes the members, the leader and the replication factor.
+// Membership changes the members, the leader, the replication factor and the format level.
 type Membership interface {
 	// Drainable returns the reason why a node cannot be drained, or nil.
 	Drainable(id string) error
@@ -101,6 +102,7 @@ type Membership interface {
 	// Transfer hands leadership to the given node, or to any voter if to is empty, and returns the new leader.
 	Transfer(ctx context.Context, to string) (string, error)
 	SetReplicas(ctx context.Context, n int) error
+	Upgrade(ctx context.Context) (admin.Upgraded, error)
 }
 
 // Maintenance runs cluster-wide maintenance.

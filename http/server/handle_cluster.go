@@ -4,6 +4,7 @@ import (
 	"net/http"
 
 	"github.com/assaydb/assay/http/api"
+	"github.com/assaydb/assay/node/admin"
 )
 
 // clusterHandlers serves cluster status, cluster-wide settings and Raft leadership.
@@ -26,6 +27,13 @@ func (h clusterHandlers) routes() []route {
 			accepts:   []string{jsonMedia},
 			responses: okJSON("the cluster"),
 			input:     api.ClusterSettings{},
+		},
+		{
+			method: "POST", path: "/v1/cluster/upgrade", handle: h.upgrade,
+			id: "upgradeCluster", tag: "cluster",
+			summary:   "Raise the format level, which shuts out earlier releases for good",
+			responses: okJSON("the level before and after"),
+			output:    admin.Upgraded{},
 		},
 		{
 			method: "GET", path: "/v1/raft/peers", handle: h.peers,
@@ -58,6 +66,14 @@ func (h clusterHandlers) put(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	return h.get(w, r)
+}
+
+func (h clusterHandlers) upgrade(w http.ResponseWriter, r *http.Request) error {
+	levels, err := h.cluster.Upgrade(r.Context())
+	if err != nil {
+		return err
+	}
+	return writeJSON(w, http.StatusOK, levels)
 }
 
 func (h clusterHandlers) peers(w http.ResponseWriter, r *http.Request) error {

@@ -10,6 +10,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/assaydb/assay/node/admin"
 	"github.com/assaydb/assay/storage/errs"
 )
 
@@ -103,6 +104,10 @@ func (o *recordingAdmin) Backup(context.Context) (any, error) {
 	return map[string]string{"name": "b3"}, nil
 }
 
+func (o *recordingAdmin) Upgrade(context.Context) (admin.Upgraded, error) {
+	return admin.Upgraded{Previous: 2, Level: 3}, nil
+}
+
 func TestClusterRoutes(t *testing.T) {
 	o := &recordingAdmin{}
 	r := start(t, setup{admin: o})
@@ -114,6 +119,7 @@ func TestClusterRoutes(t *testing.T) {
 		{"GET", "/v1/cluster", "", 200, `"health":"fine"`},
 		{"PUT", "/v1/cluster", `{"replicas":3}`, 200, `"health":"fine"`},
 		{"PUT", "/v1/cluster", `{"replica":3}`, 400, "replica"},
+		{"POST", "/v1/cluster/upgrade", "", 200, `{"previous_format_level":2,"format_level":3}`},
 		{"GET", "/v1/nodes?limit=1", "", 200, `{"items":[{"id":"n1"}],"next_cursor":"`},
 		{"GET", "/v1/nodes/n2", "", 200, `{"id":"n2"}`},
 		{"GET", "/v1/nodes/n3", "", 404, "unknown-node"},

@@ -225,7 +225,7 @@ func openParts(t *testing.T, with *setup, log *slog.Logger) server.Dependencies 
 	}
 	engine := planner.New(planner.Config{
 		Catalog: cat, Scatter: scatter.New(scatter.Config{Local: scatter.NewLocal("local", env, nil), Logger: log}),
-		Logger: log, Access: access.NewStore(cat, nil), Audit: with.auth.AuditLog,
+		Logger: log, Access: access.NewStore(cat), Audit: with.auth.AuditLog,
 	})
 	return server.Dependencies{
 		Engine: engine, Loader: loader, Catalog: cat, Node: stubNode{}, Cluster: stubAdmin{}, Jobs: jobs,
@@ -312,7 +312,7 @@ type singleToken string
 func openAuth(t *testing.T, parts server.Dependencies, with setup) *auth.Service {
 	t.Helper()
 	cat, cfg := parts.Catalog.(*consensus.Log), with.auth
-	cfg.Catalog, cfg.Store, cfg.Node, cfg.Logger = cat, access.NewStore(cat, nil), with.cfg.Node, parts.Logger
+	cfg.Catalog, cfg.Store, cfg.Node, cfg.Logger = cat, access.NewStore(cat), with.cfg.Node, parts.Logger
 	if with.tokens != "" {
 		cfg.TokenFile = filepath.Join(t.TempDir(), "tokens")
 		if err := os.WriteFile(cfg.TokenFile, []byte("tester "+with.tokens), 0o600); err != nil {

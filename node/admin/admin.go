@@ -17,6 +17,7 @@ type Catalog interface {
 	Snapshot() *catalog.Snapshot
 	Propose(ctx context.Context, cmd catalog.Command) (catalog.Result, error)
 	Status() consensus.Status
+	RaiseLevel(ctx context.Context, to catalog.Level) error
 }
 
 // Voting changes Raft membership and leadership from any node.
@@ -72,6 +73,9 @@ type Config struct {
 
 	Expect  int             // nodes of a cluster that is just forming, or 0
 	Removed func() *Problem // optional; nil while this node is a member
+
+	// SupportedLevel asks a member whose report names no format level. Optional.
+	SupportedLevel func(ctx context.Context, node string) (catalog.Level, error)
 }
 
 // Admin inspects and manages the cluster from one node.

@@ -51,6 +51,7 @@ type Cluster struct {
 	CommitIndex  uint64        `json:"commit_index"`
 	CatalogIndex uint64        `json:"catalog_index"`
 	Epoch        uint64        `json:"epoch"`
+	Level        catalog.Level `json:"format_level,omitempty"`
 	Replicas     int           `json:"replicas"` // replication factor
 	Missing      repair.Amount `json:"missing_copies"`
 	Members      []Node        `json:"members"`
@@ -79,6 +80,7 @@ func (a *Admin) status(ctx context.Context) *Cluster {
 		CommitIndex:  st.Committed,
 		CatalogIndex: st.Index,
 		Epoch:        st.Epoch,
+		Level:        view.Level(),
 		Replicas:     view.Replicas(),
 		Members:      a.members(ctx, view),
 		Tables:       counts.Tables,

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/node/repair"
+	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/loss"
 	"github.com/assaydb/assay/storage/errs"
 )
@@ -90,6 +91,8 @@ type Report struct {
 	Mirror       *Mirror    `json:"mirror,omitempty"`
 	LastBackup   *time.Time `json:"last_backup_at,omitempty"`
 
+	MaxLevel catalog.Level `json:"max_format_level,omitempty"` // the highest that its release supports
+
 	Lost []loss.Delivery `json:"lost,omitempty"` // with files that are assigned here but exist nowhere
 }
 
@@ -104,6 +107,7 @@ func (a *Admin) Report() *Report {
 	st := a.cfg.Catalog.Status()
 	r := &Report{
 		Version:      a.cfg.Version,
+		MaxLevel:     catalog.MaxLevel,
 		Started:      a.started,
 		Clock:        time.Now().UTC(),
 		Raft:         st.State,
@@ -191,7 +195,12 @@ func (a *Admin) fetchReport(ctx context.Context, node string) reportResult {
 				node, got.Format),
 		}
 	}
-	return reportResult{report: &got.Report, skew: skewOf(got.Clock, sent, time.Now())}
+
+	skew := skewOf(got.Clock, sent, time.Now())
+	if got.MaxLevel == 0 && a.cfg.SupportedLevel != nil {
+		got.MaxLevel, _ = a.cfg.SupportedLevel(ctx, node) // it stays unknown on an error
+	}
+	return reportResult{report: &got.Report, skew: skew}
 }
 
 // skewOf returns the smallest skew consistent with a remote clock having been read between from and to.

@@ -41,6 +41,11 @@ func (w *world) Propose(_ context.Context, c catalog.Command) (catalog.Result, e
 	return w.catalog.Apply(catalog.Encode(c))
 }
 
+func (w *world) RaiseLevel(ctx context.Context, to catalog.Level) error {
+	_, err := w.Propose(ctx, catalog.RaiseLevel(to))
+	return err
+}
+
 func (w *world) Status() consensus.Status {
 	w.mu.Lock()
 	defer w.mu.Unlock()

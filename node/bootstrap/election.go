@@ -6,6 +6,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
 )
 
@@ -14,6 +15,8 @@ type State struct {
 	Formed bool   `json:"formed,omitempty"` // it belongs to a cluster
 	Expect int    `json:"expect,omitempty"` // 0 if it takes no part in the election
 	Vote   string `json:"vote,omitempty"`   // the node it waits for; its own ID while it is a candidate
+
+	Level catalog.Level `json:"level,omitempty"` // the highest format level that it supports
 }
 
 // Config configures an Election. Every function is required.

@@ -283,7 +283,9 @@ func (r *restorer) readCommand(ctx context.Context, want, index uint64) ([]byte,
 }
 
 func (r *restorer) apply(index uint64, command []byte) error {
-	if _, err := r.machine.Apply(command); err != nil {
+	if _, err := r.machine.Apply(command); catalog.NeedsUpgrade(err) {
+		return err // not a gap, which AllowGap would give up
+	} else if err != nil {
 		return errs.New(errs.Corrupt, "bad-log-entry", "entry %d is refused: %w", index, err)
 	}
 	if got := r.machine.Snapshot().Index(); got != index {

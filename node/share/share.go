@@ -74,7 +74,6 @@ func NewServer(l Loader, concurrency int) *Server {
 // Register adds the handler to the peer port.
 func (s *Server) Register(handle func(pattern string, h func(w http.ResponseWriter, r *http.Request) error)) {
 	handle("POST "+path, s.serve)
-	handle("GET "+versionPath, serveVersion)
 }
 
 func (s *Server) serve(w http.ResponseWriter, r *http.Request) error {

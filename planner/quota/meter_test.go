@@ -25,7 +25,7 @@ func (memoryCatalog) Barrier(context.Context) error { return nil }
 
 // accounts gives the users ana and bob a role with limits, and the network 192.0.2.0/24 others.
 func accounts(t *testing.T, now *time.Time, role, network access.Limits) func(user, address string) *quota.Account {
-	store := access.NewStore(memoryCatalog{catalog.New()}, nil)
+	store := access.NewStore(memoryCatalog{catalog.New()})
 	err := store.Update(access.WithPrincipal(t.Context(), access.Unrestricted("test")), func(e *access.Edit) error {
 		return errors.Join(
 			e.CreateUser(access.User{Name: "ana"}), e.GrantRole(access.Analyst, "ana"),

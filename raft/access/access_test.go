@@ -55,7 +55,7 @@ func wantCode(t *testing.T, err error, code string) {
 // An edit that another node overtakes is checked again.
 func TestRacingEdits(t *testing.T) {
 	log := catalogtest.New()
-	here, there := access.NewStore(log, nil), access.NewStore(log, nil)
+	here, there := access.NewStore(log), access.NewStore(log)
 	race := func(ctx context.Context, loser, winner func(*access.Edit) error) error {
 		return here.Update(ctx, func(e *access.Edit) error {
 			if winner != nil {
@@ -78,7 +78,7 @@ func TestRacingEdits(t *testing.T) {
 }
 
 func TestRecreatedUserIsAnother(t *testing.T) {
-	s := access.NewStore(catalogtest.New(), nil)
+	s := access.NewStore(catalogtest.New())
 	update(t, s, create("ana", access.Analyst))
 	old := principal(s, "ana")
 	update(t, s, drop("ana"), create("ana", access.Analyst))
@@ -90,7 +90,7 @@ func TestRecreatedUserIsAnother(t *testing.T) {
 }
 
 func TestScopesOnlyNarrow(t *testing.T) {
-	s := access.NewStore(catalogtest.New(), nil)
+	s := access.NewStore(catalogtest.New())
 	update(t, s, create("root", access.Administrator), create("clinic", access.Hospital))
 	labs := &schema.Table{ID: 1, Name: "labs", Columns: []schema.Column{{ID: 1, Name: "crp"}}}
 	for _, c := range []struct {
@@ -128,7 +128,7 @@ func TestScopesOnlyNarrow(t *testing.T) {
 }
 
 func TestLimitsCombine(t *testing.T) {
-	s := access.NewStore(catalogtest.New(), nil)
+	s := access.NewStore(catalogtest.New())
 	set := func(name string, to access.Limits) func(*access.Edit) error {
 		return func(e *access.Edit) error { return e.AlterLimits(name, func(l *access.Limits) { *l = to }) }
 	}
@@ -147,29 +147,46 @@ func TestLimitsCombine(t *testing.T) {
 	}
 }
 
-// peer is a cluster whose other member applies commands up to a version.
-type peer int
-
-func (peer) Self() string                                          { return "self" }
-func (p peer) CommandVersion(context.Context, string) (int, error) { return int(p), nil }
-
-func TestFirstRecordWaitsForTheUpgrade(t *testing.T) {
-	log := catalogtest.New()
-	member := catalog.Member{ID: "other", Address: "127.0.0.1:1", Role: "voter"}
-	if _, err := log.Propose(t.Context(), &catalog.PutMember{Member: member}); err != nil {
-		t.Fatal(err)
-	}
-	wantCode(t, access.NewStore(log, peer(catalog.RecordsVersion-1)).Update(root(t), create("a")), "upgrade-incomplete")
-	update(t, access.NewStore(log, peer(catalog.RecordsVersion)), create("a"))
-	update(t, access.NewStore(log, peer(0)), drop("a")) // revoking must not depend on every member
-}
-
 func TestDamagedPolicyDenies(t *testing.T) {
-	s := access.NewStore(catalogtest.New(), nil)
+	s := access.NewStore(catalogtest.New())
 	update(t, s, create("ana", access.Analyst))
 	damage := &catalog.WriteRecords{Put: []catalog.Record{{Kind: "access", Name: "mask/labs/crp/", Body: "{"}}}
 	if err := s.Write(t.Context(), damage); err != nil {
 		t.Fatal(err)
 	}
 	wantCode(t, s.Policy().For(principal(s, "ana")).Can(access.Select), "access-denied")
+}
+
+// A later release may store a restriction as a new kind of record, or as a new member at any depth.
+func TestUnknownRuleDeniesAndIsKept(t *testing.T) {
+	for name, body := range map[string]string{
+		"threshold/labs": `{"min":5}`,
+		"lockdown":       `true`,
+		"user/ada":       `{"id":"x","name":"ada","limits":{"bytes_per_month":5}}`,
+		"role/study":     `{"name":"study","grants":[{"right":"select","until":"2027-01-01"}]}`,
+		"rows/labs/p":    `{"name":"p","table":{"id":1,"name":"labs"},"restrictive":true}`,
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := access.NewStore(catalogtest.New())
+			update(t, s, create("ana", access.Analyst))
+			write := func(name, body string) {
+				put := []catalog.Record{{Kind: "access", Name: name, Body: body}}
+				if err := s.Write(t.Context(), &catalog.WriteRecords{Put: put}); err != nil {
+					t.Fatal(err)
+				}
+			}
+			read := func() error { return s.Policy().For(principal(s, "ana")).Can(access.Select) }
+
+			write(name, body)
+			wantCode(t, read(), "access-denied")
+			write("role/other", `{"name":"other"}`) // the next version reuses decoded records
+			wantCode(t, read(), "access-denied")
+			wantCode(t, s.Update(root(t), drop("ada")), "corrupt-policy")
+
+			write(name, "")
+			if err := read(); err != nil {
+				t.Error(err)
+			}
+		})
+	}
 }

@@ -2,7 +2,9 @@ package access
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
+	"io"
 	"maps"
 	"slices"
 	"strings"
@@ -25,19 +27,35 @@ type item[T any] struct {
 	body  string
 }
 
-// load decodes the records, reusing the values of an earlier version where they are unchanged.
-func (c *collection[T]) load(records catalog.Records, prefix string, earlier *collection[T]) error {
+// load decodes the records, reusing the values of an earlier version where they are unchanged. It keeps what it can
+// read of a damaged one: users who seemed to be gone would lose their tokens and saved queries.
+func (c *collection[T]) load(records catalog.Records, prefix string, earlier *collection[T]) (damage error) {
 	c.prefix, c.items = prefix, make(map[string]item[T], len(earlier.items))
 	for name, body := range records.Prefix(prefix) {
 		key := strings.TrimPrefix(name, prefix)
 		it := earlier.items[key]
 		if it.body != body {
 			it = item[T]{new(T), body}
-			if err := json.Unmarshal([]byte(body), it.value); err != nil {
-				return fmt.Errorf("decode record %q: %w", name, err)
+			if err := DecodeRecord(body, it.value); err != nil {
+				damage = fmt.Errorf("decode record %q: %w", name, err)
+				it.body = "" // so that the next version does not reuse it
 			}
 		}
 		c.items[key] = it
+	}
+	return damage
+}
+
+// DecodeRecord decodes the JSON of a record that grants or restricts access. A member that this release does not know
+// is an error: it may be a restriction, which would be ignored now and erased by the next edit.
+func DecodeRecord(body string, into any) error {
+	d := json.NewDecoder(strings.NewReader(body))
+	d.DisallowUnknownFields()
+	if err := d.Decode(into); err != nil {
+		return err
+	}
+	if _, err := d.Token(); err != io.EOF {
+		return errors.New("there is text after the JSON value")
 	}
 	return nil
 }

@@ -1,8 +1,11 @@
 package access
 
 import (
+	"cmp"
 	"errors"
+	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
@@ -11,7 +14,7 @@ import (
 // Policy is one version of the access rules. Neither it nor anything that it returns may be modified.
 type Policy struct {
 	epoch, version uint64
-	damage         error // a record could not be decoded, so no user has any right
+	damage         error // a record is damaged or unknown, so no user has any right
 
 	users       collection[User]
 	roles       collection[Role]
@@ -38,8 +41,9 @@ func loadPolicy(snap *catalog.Snapshot, earlier *Policy) *Policy {
 		p.networks.load(records, "network/", &earlier.networks),
 		p.secrets.load(records, "secret/", &earlier.secrets),
 	)
-	if err != nil {
-		p.damage = errs.New(errs.Corrupt, "corrupt-policy", "the access policy cannot be read: %w", err)
+	if err = cmp.Or(err, p.checkKinds(records)); err != nil {
+		p.damage = errs.New(errs.Corrupt, "corrupt-policy", "the access policy cannot be read: %w", err).
+			WithHint("if a newer release wrote that record, upgrade this node")
 	}
 
 	for name, grants := range builtinGrants() {
@@ -52,6 +56,19 @@ func loadPolicy(snap *catalog.Snapshot, earlier *Policy) *Policy {
 	}
 	p.buildIndexes()
 	return p
+}
+
+// checkKinds fails if a record belongs to no collection. It may be a restriction of a later release.
+func (p *Policy) checkKinds(records catalog.Records) error {
+	known := []string{
+		p.users.prefix, p.roles.prefix, p.rowPolicies.prefix, p.masks.prefix, p.networks.prefix, p.secrets.prefix,
+	}
+	for name := range records.Prefix("") {
+		if !slices.Contains(known, name[:strings.IndexByte(name, '/')+1]) {
+			return fmt.Errorf("record %q is of an unknown kind", name)
+		}
+	}
+	return nil
 }
 
 func (p *Policy) buildIndexes() {

@@ -191,6 +191,9 @@ func (r *Rights) check(right Right, t *schema.Table, suffices func(reach) bool, 
 	}
 	granted := r.granted(right, t)
 	switch {
+	case !r.active && r.policy.damage != nil:
+		return denied("%s is withheld because this node cannot read all access rules", what).
+			WithHint("ask the operator to upgrade this node")
 	case !r.active:
 		return denied("%s needs an enabled user", what).WithHint("sign in again")
 	case suffices(granted):

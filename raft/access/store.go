@@ -16,12 +16,6 @@ type Catalog interface {
 	Barrier(ctx context.Context) error
 }
 
-// Cluster reports the latest catalog command version that each member can apply.
-type Cluster interface {
-	Self() string
-	CommandVersion(ctx context.Context, node string) (int, error)
-}
-
 // Cache decodes each version of a catalog's policy once. The zero value is ready for concurrent use.
 type Cache struct{ last atomic.Pointer[Policy] }
 
@@ -41,14 +35,13 @@ func (c *Cache) Policy(snap *catalog.Snapshot) *Policy {
 // Store reads and changes the policy. It is safe for concurrent use, and several may share a catalog.
 type Store struct {
 	catalog Catalog
-	cluster Cluster
 	cache   Cache
 	editing chan struct{} // a mutex that spares local edits from conflicting with each other
 }
 
-// NewStore returns a store. cluster is nil for a node without peers.
-func NewStore(cat Catalog, cluster Cluster) *Store {
-	return &Store{catalog: cat, cluster: cluster, editing: make(chan struct{}, 1)}
+// NewStore returns a store.
+func NewStore(cat Catalog) *Store {
+	return &Store{catalog: cat, editing: make(chan struct{}, 1)}
 }
 
 // Policy returns the latest policy that this node has applied.
@@ -60,21 +53,8 @@ func (s *Store) Rights(ctx context.Context) *Rights {
 	return s.Policy().For(p)
 }
 
-// Write stores records of any kind, without authorization. The cluster's first record needs every member to be
-// reachable and upgraded; later ones need only a quorum.
+// Write stores records of any kind, without authorization.
 func (s *Store) Write(ctx context.Context, cmd *catalog.WriteRecords) error {
-	if snap := s.catalog.Snapshot(); s.cluster != nil && !snap.HasRecords() {
-		for _, m := range snap.Members() {
-			if m.ID == s.cluster.Self() {
-				continue
-			}
-			if v, err := s.cluster.CommandVersion(ctx, m.ID); err != nil || v < catalog.RecordsVersion {
-				return errs.New(errs.Conflict, "upgrade-incomplete", "node %s is unreachable or runs an older release",
-					m.ID).WithHint("start or upgrade every node, then try again")
-			}
-		}
-	}
-
 	_, err := s.catalog.Propose(ctx, cmd)
 	return err
 }

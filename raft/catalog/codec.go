@@ -11,7 +11,7 @@ import (
 	"github.com/zeebo/xxh3"
 )
 
-// commandVersion is the latest version of the command format:
+// A command is encoded as
 //
 //	version | kind | fields | XXH3-64 of the preceding bytes
 //
@@ -25,10 +25,11 @@ import (
 //	6: views, DELETE and UPDATE
 //	7: changing a column's type
 //	8: cluster-wide records
-const commandVersion = 8
-
-// CommandVersion returns the latest command version that this release can apply.
-func CommandVersion() int { return commandVersion }
+//	9: the stored format level; each later Level adds one version
+const (
+	retypeVersion  = 7
+	recordsVersion = 8
+)
 
 // checksumBytes is the length of the XXH3-64 at the end of a command.
 const checksumBytes = 8
@@ -69,16 +70,19 @@ func versionOf(c Command) byte {
 	case *ChangeRows:
 		return 6
 	case *RetypeColumn:
-		return RetypeVersion
+		return retypeVersion
 	case *WriteRecords:
-		return RecordsVersion
+		return recordsVersion
+	case *raiseLevel:
+		return byte(c.to.CommandVersion())
 	}
 	return 1 + boolByte(needsV2)
 }
 
 func tableNeedsV2(t *schema.Table) bool { return t.Policy != schema.Policy{} || t.IsAttached() }
 
-// Decode parses a command. Its memory use is proportional to len(b), even for malformed input.
+// Decode parses a command. Its memory use is proportional to len(b), even for malformed input. For an intact command of
+// a later release, the error satisfies NeedsUpgrade.
 func Decode(b []byte) (Command, error) {
 	if len(b) < 2+checksumBytes {
 		return nil, errCorruptCommand(fmt.Errorf("only %s", plural.Count(len(b), "byte")))
@@ -87,15 +91,13 @@ func Decode(b []byte) (Command, error) {
 	if xxh3.Hash(body) != binary.LittleEndian.Uint64(sum) {
 		return nil, errCorruptCommand(fmt.Errorf("the checksum of its %d bytes does not match", len(b)))
 	}
-	if body[0] == 0 || body[0] > commandVersion {
-		return nil, errs.New(errs.Invalid, "command-version",
-			"catalog command has format version %d, this release reads %d", body[0], commandVersion).
-			WithHint("upgrade this node")
+	if level := RequiredLevel(body); level > MaxLevel {
+		return nil, ErrLevelUnsupported("a catalog command", level)
 	}
 
 	c := newCommand(commandKind(body[1]))
 	if c == nil {
-		return nil, errCorruptCommand(fmt.Errorf("unknown command %d", body[1]))
+		return nil, errTooOld("this release does not know catalog command %d", body[1])
 	}
 
 	r := wire.NewStringReader(string(body))

@@ -88,6 +88,7 @@ func samples() map[string]catalog.Command {
 		},
 		"change-rows":        changing(3, 70, 40, 4),
 		"retype-column":      retyping(3, 70, 40),
+		"raise-level":        catalog.RaiseLevel(catalog.LevelFailClosed),
 		"put-table-v2":       putPolicy(),
 		"commit-delivery-v2": amending(1, 50, 40),
 		"write-records": &catalog.WriteRecords{

@@ -37,6 +37,7 @@ const (
 	kindChangeRows
 	kindRetypeColumn
 	kindWriteRecords
+	kindRaiseLevel
 )
 
 // PutTable creates a table (Expect 0; a Conflict if the name exists) or replaces the definition at version Expect. The
@@ -174,6 +175,8 @@ func newCommand(k commandKind) Command {
 		return new(RetypeColumn)
 	case kindWriteRecords:
 		return new(WriteRecords)
+	case kindRaiseLevel:
+		return new(raiseLevel)
 	}
 	return nil
 }

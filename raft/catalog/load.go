@@ -186,6 +186,7 @@ var newestFrame = [snapshotVersion + 1]frameKind{
 	4: frameCompacted,
 	5: frameReplicas,
 	6: frameReplicas,
+	7: frameReplicas,
 }
 
 // kindOf maps a stored frame kind to the current numbering, or to 0 if the file's version does not have it.

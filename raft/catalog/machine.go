@@ -7,6 +7,7 @@ import "sync/atomic"
 type Machine struct {
 	state     *state
 	published atomic.Pointer[Snapshot]
+	halted    error // it met a command of a later release
 }
 
 // New returns the empty catalog: index 0, epoch 1.
@@ -30,7 +31,8 @@ func (m *Machine) publish() {
 func (m *Machine) StateHash() StateHash { return m.state.hash() }
 
 // Apply applies one encoded command. An error means that the command was refused and changed nothing; every node gets
-// the same error.
+// the same error. The exception is an error that satisfies NeedsUpgrade: other nodes may have applied that command, so
+// the machine applies none after it and returns the same error for each.
 func (m *Machine) Apply(cmd []byte) (Result, error) {
 	res, err := m.apply(cmd)
 	m.publish()
@@ -48,12 +50,22 @@ func (m *Machine) ApplyBatch(cmds [][]byte, done func(i int, res Result, err err
 }
 
 func (m *Machine) apply(cmd []byte) (Result, error) {
+	if m.halted != nil {
+		return Result{Index: m.state.index}, m.halted
+	}
+
 	c, err := Decode(cmd)
+	if NeedsUpgrade(err) {
+		m.halted = err
+	}
 	if err != nil {
 		return Result{Index: m.state.index}, err
 	}
 	return m.state.apply(c)
 }
+
+// Halted returns why the machine has stopped applying commands, or nil. It must be serialized with Apply.
+func (m *Machine) Halted() error { return m.halted }
 
 // BumpEpoch starts a new epoch. A restored catalog needs one because it reuses the indexes issued after its backup.
 func (m *Machine) BumpEpoch() {

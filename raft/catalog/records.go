@@ -9,9 +9,6 @@ import (
 	"github.com/assaydb/assay/storage/wire"
 )
 
-// RecordsVersion is the command version that introduced WriteRecords.
-const RecordsVersion = 8
-
 // Record is an opaque, cluster-wide value, such as a user or a session. Records have no history: a historical snapshot
 // shows the current ones.
 type Record struct {
@@ -26,7 +23,7 @@ type KindVersion struct {
 }
 
 // WriteRecords atomically stores and deletes records. It fails with the code "records-changed" unless Expect and
-// Versions match the catalog. The proposer must ensure that every member reads RecordsVersion.
+// Versions match the catalog. It needs LevelUsers.
 type WriteRecords struct {
 	Put      []Record // an empty body deletes
 	Expect   []Record

@@ -14,19 +14,15 @@ import (
 // live delivery has no rewrite or a delivery is held.
 //
 // Deliveries retired before it lack the new column, so no revert can restore them afterwards. Historical snapshots
-// still show them. The proposer must ensure that every member reads RetypeVersion.
+// still show them. It needs LevelUsers.
 type RetypeColumn struct {
 	Rows       ChangeRows // of kind RetypeKind
 	Table      schema.Table
 	Amendments []CommitDelivery // each amends one of the rewrites
 }
 
-const (
-	// RetypeKind is the Change.Kind of a RetypeColumn.
-	RetypeKind = "retype"
-	// RetypeVersion is the command version that introduced RetypeColumn.
-	RetypeVersion = 7
-)
+// RetypeKind is the Change.Kind of a RetypeColumn.
+const RetypeKind = "retype"
 
 func (*RetypeColumn) kind() commandKind { return kindRetypeColumn }
 

@@ -18,7 +18,7 @@ import (
 // loader recomputes.
 const (
 	snapshotMagic          = "ASSAYCAT"
-	snapshotVersion        = 6 // added views and changed rows; 5 member details; 4 compactions; 3 documents
+	snapshotVersionViews   = 6 // added views and changed rows; 5 member details; 4 compactions; 3 documents
 	snapshotVersionMembers = 5
 	snapshotVersionBase    = 4 // the oldest version written
 	snapshotVersionOldest  = 2
@@ -26,6 +26,9 @@ const (
 	frameTargetSize        = 1 << 20   // a frame is flushed at this size
 	frameMaxBytes          = 128 << 20 // entries are never split, so a frame can be as large as a command
 )
+
+// snapshotVersion is the latest version. Each stored level adds one, so that older releases refuse its snapshots.
+const snapshotVersion = snapshotVersionViews + byte(MaxLevel-LevelUsers)
 
 // Save writes the latest snapshot. Commands may be applied concurrently.
 func (m *Machine) Save(w io.Writer) error { return m.Snapshot().Save(w) }
@@ -125,6 +128,10 @@ func (s *state) writeMembers(out *frameWriter, kind frameKind) {
 
 // snapshotVersion returns the oldest version that can represent the state, so that older releases can load it.
 func (s *state) snapshotVersion() byte {
+	if level := s.storedLevel(); level != 0 {
+		return snapshotVersionViews + byte(level-LevelUsers)
+	}
+
 	version := byte(snapshotVersionBase)
 	if s.replicas != 0 {
 		version = snapshotVersionMembers
@@ -137,14 +144,14 @@ func (s *state) snapshotVersion() byte {
 		return version == snapshotVersionBase
 	})
 	if s.changes.Len() > 0 {
-		version = snapshotVersion
+		version = snapshotVersionViews
 	}
 
 	s.tables.versions.All(func(_ tableKey, e tableEntry) bool {
 		if e.def.IsView() {
-			version = snapshotVersion
+			version = snapshotVersionViews
 		}
-		return version < snapshotVersion
+		return version < snapshotVersionViews
 	})
 	return version
 }

@@ -62,7 +62,7 @@ func timeKey(index uint64) documentKey {
 	return documentKey{kind: timeKind, name: fmt.Sprintf("%016x", index)}
 }
 
-// noteTime dates the current command. Members before RecordsVersion would not, and their state would diverge, so it
+// noteTime dates the current command. Members below LevelUsers would not, and their state would diverge, so it
 // waits for the first record.
 func (s *state) noteTime(at int64) {
 	if s.documents.hasRecords() {

@@ -47,7 +47,7 @@ func (l *Log) locate(ctx context.Context, index uint64) (uint64, error) {
 		select {
 		case <-advanced:
 		case <-l.done:
-			return 0, errClosing()
+			return 0, l.Err()
 		case <-ctx.Done():
 			return 0, ctx.Err()
 		}

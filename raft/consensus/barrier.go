@@ -11,8 +11,8 @@ import (
 
 // Barrier returns once everything committed before the call has been applied locally. It works on any node.
 func (l *Log) Barrier(ctx context.Context) error {
-	if l.closed.Load() {
-		return errClosing()
+	if err := l.Err(); err != nil {
+		return err
 	}
 
 	ctx, cancel := l.withDeadline(ctx)
@@ -61,7 +61,7 @@ func (l *Log) leaderBarrier(ctx context.Context) (uint64, error) {
 	switch {
 	case err == nil:
 		index, _, _ := l.fsm.progress()
-		return index, nil
+		return index, context.Cause(l.ctx) // Raft does not know whether the catalog has halted
 	case errors.Is(err, raft.ErrNotLeader), errors.Is(err, raft.ErrLeadershipLost):
 		return 0, l.errNoLeader()
 	}
@@ -78,7 +78,7 @@ func (l *Log) waitApplied(ctx context.Context, index uint64) error {
 		select {
 		case <-advanced:
 		case <-l.done:
-			return errClosing()
+			return l.Err()
 		case <-ctx.Done():
 			return errNoBarrier(ctx.Err())
 		}

@@ -5,6 +5,7 @@ import (
 	"log/slog"
 	"time"
 
+	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/hashicorp/raft"
 )
@@ -31,6 +32,8 @@ type Config struct {
 	Network Network
 	// Forward delivers a request to another node's Log.Serve and returns the response. Required with Network.
 	Forward func(ctx context.Context, node, kind string, body []byte) ([]byte, error)
+	// SupportedLevel asks a member for the highest format level that it supports. Required with Network.
+	SupportedLevel func(ctx context.Context, node string) (catalog.Level, error)
 	// Find optionally returns the address where a node was last seen, or "". It is tried if the catalog's address
 	// fails.
 	Find func(node string) string
@@ -62,8 +65,8 @@ func (c Config) withDefaults() (Config, error) {
 	if c.Logger == nil {
 		c.Logger = slog.New(slog.DiscardHandler)
 	}
-	if c.Network != nil && c.Forward == nil {
-		return c, errs.New(errs.Invalid, "bad-config", "the consensus log has a network but no Forward function")
+	if c.Network != nil && (c.Forward == nil || c.SupportedLevel == nil) {
+		return c, errs.New(errs.Invalid, "bad-config", "a consensus log with a network needs Forward and SupportedLevel")
 	}
 
 	orDefault(&c.StoreTimeout, DefaultStoreTimeout)

@@ -12,6 +12,8 @@ const (
 	codeBusy     = "busy"
 	codeClosing  = "closing"
 	codeUnknown  = "outcome-unknown"
+
+	codeUpgradeIncomplete = "upgrade-incomplete"
 )
 
 // errWrongTerm is the outcome of an entry that was logged in a term other than its tag's.

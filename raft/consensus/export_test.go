@@ -1,6 +1,7 @@
 package consensus
 
 import (
+	"context"
 	"fmt"
 
 	"github.com/assaydb/assay/raft/catalog"
@@ -23,3 +24,12 @@ func Corrupt(l *Log) {
 	}
 	l.fsm.catalog = other
 }
+
+// MarkLevel makes a node store and send a format level, as a later release would.
+func MarkLevel(l *Log, level catalog.Level) error { return l.identity.markLevel(level) }
+
+// MarkedLevel returns the level of a node's directory.
+func MarkedLevel(l *Log) catalog.Level { return l.identity.markedLevel() }
+
+// Append logs bytes on the leader without any check, and returns the catalog's error.
+func Append(ctx context.Context, l *Log, cmd []byte) error { return l.appendLocal(ctx, nil, cmd).err }

@@ -14,7 +14,9 @@ import (
 // The two differ because only commands that change the catalog get a catalog index. If entries 11 to 14 are a commit, a
 // barrier, a refused command and a commit, and base is 5, then raftIndexes is [11, 14] for catalog indexes 6 and 7.
 type fsm struct {
-	catalog *catalog.Machine
+	catalog  *catalog.Machine
+	halt     func(error)               // called if the catalog meets a command of a later release
+	restored func(catalog.Level) error // called with the level of a snapshot that was loaded
 
 	mu          sync.Mutex
 	raftLast    uint64        // last applied Raft index
@@ -38,7 +40,13 @@ type indexedHash struct {
 var _ raft.BatchingFSM = (*fsm)(nil)
 
 func newFSM() *fsm {
-	return &fsm{catalog: catalog.New(), advanced: make(chan struct{}), subscribers: map[tagID]chan outcome{}}
+	return &fsm{
+		catalog:     catalog.New(),
+		halt:        func(error) {},
+		restored:    func(catalog.Level) error { return nil },
+		advanced:    make(chan struct{}),
+		subscribers: map[tagID]chan outcome{},
+	}
 }
 
 // outcome is the state machine's response to a proposal.
@@ -74,6 +82,9 @@ func (m *fsm) ApplyBatch(logs []*raft.Log) []any {
 	var hashes []indexedHash
 	failpoint.Hit("catalog/applying")
 	m.catalog.ApplyBatch(cmds, func(i int, res catalog.Result, err error) {
+		if catalog.NeedsUpgrade(err) {
+			err = errOutcomeUnknown(err) // newer nodes apply it
+		}
 		out[at[i]] = outcome{res, err}
 		if res.Index > index {
 			index = res.Index
@@ -86,7 +97,11 @@ func (m *fsm) ApplyBatch(logs []*raft.Log) []any {
 	m.raftIndexes = append(m.raftIndexes, positions...)
 	m.recordHashesLocked(hashes...)
 	m.notifyLocked(logs, out)
-	m.advanceLocked(last.Index, last.Term)
+	if err := m.catalog.Halted(); err != nil {
+		m.halt(err)
+	} else {
+		m.advanceLocked(last.Index, last.Term)
+	}
 	m.mu.Unlock()
 	failpoint.Hit("catalog/applied")
 	return out
@@ -183,6 +198,10 @@ func (m *fsm) trim(first, last uint64) {
 
 // Snapshot returns an immutable view that can be persisted while commands are applied.
 func (m *fsm) Snapshot() (raft.FSMSnapshot, error) {
+	if err := m.catalog.Halted(); err != nil {
+		return nil, err // Raft would delete the entries that the next release has to apply
+	}
+
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	return &fsmSnapshot{m.catalog.Snapshot(), m.raftLast, m.raftTerm}, nil
@@ -209,7 +228,7 @@ func (m *fsm) Restore(rc io.ReadCloser) error {
 		delete(m.subscribers, id)
 	}
 	m.advanceLocked(head.index, head.term)
-	return nil
+	return m.restored(s.Level())
 }
 
 // fsmSnapshot implements raft.FSMSnapshot.

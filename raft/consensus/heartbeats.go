@@ -81,7 +81,9 @@ func (t *clusterTransport) AppendEntries(
 		t.awaitReachable(id, r.Term, recovered)
 	}
 
-	err := t.NetworkTransport.AppendEntries(id, target, r, resp)
+	fenced := *r
+	fenced.RPCHeader = t.fence(r.RPCHeader)
+	err := t.NetworkTransport.AppendEntries(id, target, &fenced, resp)
 	if err == nil || errors.Is(err, errUnreachable) { // a pooled stream can break although the node is up
 		t.log.heartbeats.record(id, r.Term, err == nil)
 	}

@@ -1,9 +1,12 @@
 package consensus
 
-import "github.com/hashicorp/raft"
+import (
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/hashicorp/raft"
+)
 
 // hookedStore intercepts Raft's log writes. It tracks unapplied commands for FullyApplied, runs Config.BeforeCommand,
-// and keeps the log contiguous with an installed snapshot.
+// marks the directory with their format level, and keeps the log contiguous with an installed snapshot.
 type hookedStore struct {
 	raft.LogStore
 	log *Log
@@ -19,10 +22,15 @@ func (s *hookedStore) StoreLogs(logs []*raft.Log) error {
 	}
 
 	var newest uint64
+	var level catalog.Level
 	for _, l := range logs {
 		if isCommand(l) {
 			newest = l.Index
+			level = max(level, catalog.RequiredLevel(l.Data))
 		}
+	}
+	if err := s.log.identity.markLevel(level); err != nil {
+		return err
 	}
 
 	started := &s.log.lastStarted

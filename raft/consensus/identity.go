@@ -1,9 +1,10 @@
 package consensus
 
 import (
-	"bytes"
 	"crypto/rand"
 	"errors"
+	"sync"
+	"sync/atomic"
 
 	"github.com/assaydb/assay/raft/logstore"
 	"github.com/assaydb/assay/storage/errs"
@@ -24,28 +25,23 @@ var (
 type identity struct {
 	disk      *logstore.Store
 	dir, node string
+
+	level   atomic.Uint32 // see markedLevel
+	marking sync.Mutex
 }
 
-// downgradeGuard follows the stored node ID once the catalog has commands that the first release would silently skip.
-// That release then refuses the directory and quotes this text. It would treat any other unknown format as damage, and
-// replace the catalog.
-const downgradeGuard = " (upgraded: only a newer release can open this directory)"
-
-func readOwner(disk *logstore.Store) ([]byte, error) {
-	name, err := disk.Get(nodeKey)
-	return bytes.TrimSuffix(name, []byte(downgradeGuard)), err
-}
-
-// checkOwner verifies that the directory belongs to this node. Directories from releases that stored no owner pass.
+// checkOwner verifies that the directory belongs to this node and that this release supports its level. Directories
+// from releases that stored no owner pass.
 func (i *identity) checkOwner() error {
-	name, err := readOwner(i.disk)
-	if errors.Is(err, logstore.ErrNotFound) || err == nil && string(name) == i.node {
+	name, level, err := readOwner(i.disk, i.dir)
+	i.level.Store(uint32(level))
+	if errors.Is(err, logstore.ErrNotFound) || err == nil && name == i.node {
 		return nil
 	}
 	if err != nil {
 		return err
 	}
-	return i.errWrongNode(string(name))
+	return i.errWrongNode(name)
 }
 
 func (i *identity) errWrongNode(owner string) error {

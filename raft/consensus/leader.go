@@ -44,8 +44,8 @@ func (l *Log) awaitLeader(ctx context.Context) (leadership, error) {
 			return leadership{string(id), term}, nil
 		}
 		if !l.backoff(ctx) {
-			if l.closed.Load() {
-				return leadership{}, errClosing()
+			if err := l.Err(); err != nil {
+				return leadership{}, err
 			}
 			return leadership{}, l.errNoLeader()
 		}
@@ -77,8 +77,8 @@ func (l *Log) errNoLeader() error {
 
 // callLeader sends a request to the leader, local or remote, and retries as long as the request was not started.
 func (l *Log) callLeader(ctx context.Context, kind string, body []byte) (response []byte, err error) {
-	if l.closed.Load() {
-		return nil, errClosing()
+	if err := l.Err(); err != nil {
+		return nil, err
 	}
 
 	ctx, cancel := l.withDeadline(ctx)
@@ -102,8 +102,8 @@ func (l *Log) callLeader(ctx context.Context, kind string, body []byte) (respons
 // VerifyLeader returns nil if a quorum acknowledged this node as leader no earlier than one heartbeat before the call.
 // Unlike Barrier, it writes no entry and guarantees nothing about the applied state.
 func (l *Log) VerifyLeader(ctx context.Context) error {
-	if l.closed.Load() {
-		return errClosing()
+	if err := l.Err(); err != nil {
+		return err
 	}
 	if err := wait(ctx, l.raft.VerifyLeader()); err != nil {
 		return l.errNoLeader()

@@ -25,8 +25,8 @@ type Log struct {
 	snaps       *snapshotStore
 	lastStarted atomic.Uint64 // Raft index of the latest command whose write has started
 	closed      atomic.Bool
-	ctx         context.Context // canceled by Close
-	cancel      context.CancelFunc
+	ctx         context.Context // see Done
+	cancel      context.CancelCauseFunc
 	done        <-chan struct{} // ctx.Done()
 
 	transport      raft.Transport
@@ -56,7 +56,7 @@ func (l *Log) Ready(ctx context.Context) error {
 		case <-ctx.Done():
 			return l.errNotReady(ctx.Err())
 		case <-l.done:
-			return errClosing()
+			return l.Err()
 		case <-time.After(5 * time.Millisecond):
 		}
 	}
@@ -85,7 +85,7 @@ func (l *Log) WaitIndex(ctx context.Context, index uint64) error {
 		select {
 		case <-advanced:
 		case <-l.done:
-			return errClosing()
+			return l.Err()
 		case <-ctx.Done():
 			return errs.New(errs.Timeout, "index-wait", "catalog index %d has not been reached; this node is at %d: %w",
 				index, l.Snapshot().Index(), ctx.Err())
@@ -111,7 +111,7 @@ func (l *Log) Close() error {
 	}
 
 	l.transferOnClose()
-	l.cancel()
+	l.cancel(errClosing())
 	stopped := l.raft.Shutdown()
 	err := l.closeTransport() // unblocks any RPC that Raft is waiting for
 	ctx, cancel := context.WithTimeout(context.Background(), 3*l.conf.StoreTimeout)

@@ -225,6 +225,7 @@ func TestForeignDirectoriesAreRefused(t *testing.T) {
 		p := &port{w: w, id: "n4", address: "n4:1", closed: make(chan struct{})}
 		l, err := consensus.Open(consensus.Config{
 			Dir: filepath.Join(w.dir, "n4"), NodeID: "n4", Network: p, Join: true,
+			SupportedLevel: sameRelease,
 			Forward: func(context.Context, string, string, []byte) ([]byte, error) {
 				return nil, errs.New(errs.Unavailable, "x", "x")
 			},
@@ -252,6 +253,7 @@ func TestDuplicateNodeID(t *testing.T) {
 		p := &port{w: w, id: "n1", address: "elsewhere:1", closed: make(chan struct{})}
 		l, err := consensus.Open(consensus.Config{
 			Dir: filepath.Join(w.dir, "second"), NodeID: "n1", Network: p, Join: true,
+			SupportedLevel: sameRelease,
 			Forward: func(context.Context, string, string, []byte) ([]byte, error) {
 				return nil, errs.New(errs.Unavailable, "x", "x")
 			},

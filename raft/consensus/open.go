@@ -39,11 +39,12 @@ func Open(conf Config) (*Log, error) {
 	l := &Log{conf: conf, disk: disk, fsm: newFSM(), peers: newPeerTracker(conf.Logger)}
 	l.identity = identity{disk: disk, dir: conf.Dir, node: conf.NodeID}
 	l.hold.disk = disk
-	l.ctx, l.cancel = context.WithCancel(context.Background())
+	l.ctx, l.cancel = context.WithCancelCause(context.Background())
 	l.done = l.ctx.Done()
+	l.fsm.halt = l.cancel
 	l.transport, l.streams = l.newTransport()
 	if err := l.start(); err != nil {
-		l.cancel()
+		l.cancel(err)
 		return nil, errors.Join(err, l.closeTransport(), disk.Close())
 	}
 
@@ -96,6 +97,11 @@ func (l *Log) start() error {
 	if err != nil {
 		return err
 	}
+
+	if err := l.identity.markLevel(l.Snapshot().Level()); err != nil { // a seed brings no marker
+		return err
+	}
+	l.fsm.restored = l.identity.markLevel
 
 	last, err := l.disk.LastIndex()
 	if err != nil {

@@ -18,6 +18,8 @@ import (
 //   - Unavailable with "no-leader" or "busy": it never started and may be retried.
 //   - Unavailable with "outcome-unknown": it may yet take effect. Call Barrier and check the catalog before retrying or
 //     deleting any files.
+//
+// If the command needs a higher format level, Propose first raises it; see RaiseLevel.
 func (l *Log) Propose(ctx context.Context, c catalog.Command) (catalog.Result, error) {
 	cmd := catalog.Encode(c)
 	if len(cmd) > catalog.MaxCommandBytes {
@@ -25,8 +27,15 @@ func (l *Log) Propose(ctx context.Context, c catalog.Command) (catalog.Result, e
 			"the catalog command has %d bytes; the limit is %d", len(cmd), catalog.MaxCommandBytes).
 			WithHint("split the load or use fewer partitions")
 	}
-	if l.closed.Load() {
-		return catalog.Result{}, errClosing()
+	if err := l.RaiseLevel(ctx, catalog.RequiredLevel(cmd)); err != nil {
+		return catalog.Result{}, err
+	}
+	return l.proposeEncoded(ctx, cmd)
+}
+
+func (l *Log) proposeEncoded(ctx context.Context, cmd []byte) (catalog.Result, error) {
+	if err := l.Err(); err != nil {
+		return catalog.Result{}, err
 	}
 
 	ctx, cancel := l.withDeadline(ctx)
@@ -103,7 +112,7 @@ func (l *Log) attempt(ctx context.Context, to leadership, cmd []byte) (out outco
 		case <-ctx.Done():
 			return outcome{err: errOutcomeUnknown(cmp.Or(lost, ctx.Err()))}, nil
 		case <-l.done:
-			return outcome{err: errOutcomeUnknown(errClosing())}, nil
+			return outcome{err: errOutcomeUnknown(l.Err())}, nil
 		}
 	}
 }

@@ -21,7 +21,7 @@ const (
 // Serve handles a request sent with Config.Forward. The caller must ensure that the sender is a member or, for "join",
 // the node that JoiningNode returns.
 func (l *Log) Serve(ctx context.Context, kind string, body []byte) ([]byte, error) {
-	if l.closed.Load() {
+	if l.Err() != nil { // whatever the cause, the sender should try another node
 		return nil, errClosing()
 	}
 	if l.conf.Network == nil {

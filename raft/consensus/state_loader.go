@@ -91,7 +91,7 @@ func (s *stateLoader) checkCoverage(snapshot, need uint64, damaged []error) erro
 }
 
 func (s *stateLoader) replayAll() (*OfflineCatalog, error) {
-	name, err := readOwner(s.disk)
+	name, _, err := readOwner(s.disk, s.dir)
 	if err != nil && !errors.Is(err, logstore.ErrNotFound) {
 		return nil, err
 	}
@@ -111,7 +111,7 @@ func (s *stateLoader) replayAll() (*OfflineCatalog, error) {
 		return nil, err
 	}
 
-	out := &OfflineCatalog{Node: string(name)}
+	out := &OfflineCatalog{Node: name}
 	for index := newest.index + 1; index <= last; index++ {
 		var entry raft.Log
 		if err := s.disk.GetLog(index, &entry); err != nil {
@@ -123,5 +123,5 @@ func (s *stateLoader) replayAll() (*OfflineCatalog, error) {
 		}
 	}
 	out.Machine = s.fsm.catalog
-	return out, nil
+	return out, out.Machine.Halted()
 }

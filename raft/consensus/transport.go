@@ -35,6 +35,10 @@ func (t *clusterTransport) filterIncoming() {
 	for {
 		select {
 		case rpc := <-t.NetworkTransport.Consumer():
+			if err := t.unfence(rpc); err != nil {
+				rpc.Respond(nil, err)
+				continue
+			}
 			if r, ok := rpc.Command.(*raft.InstallSnapshotRequest); ok && t.ackStaleSnapshot(r, rpc) {
 				continue
 			}

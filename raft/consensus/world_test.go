@@ -71,7 +71,7 @@ func (w *world) open(id string) string {
 	w.mu.Unlock()
 	conf := consensus.Config{
 		Dir: filepath.Join(w.dir, id), NodeID: id, Network: p, Join: !first, StateInterval: 200 * time.Millisecond,
-		WrapStore: consensus.NoSync,
+		WrapStore: consensus.NoSync, SupportedLevel: sameRelease,
 		Forward: func(ctx context.Context, node, kind string, body []byte) ([]byte, error) {
 			return w.forward(ctx, id, node, kind, body)
 		},

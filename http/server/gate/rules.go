@@ -50,7 +50,7 @@ func RuleOf(operation string) (rule Rule, classified bool) {
 	case "attachTable", "putInbox", "deleteInbox", "retryInbox":
 		return func(c permit.Caller, _ string) error { return c.Import() }, true
 
-	case "getCluster", "putCluster", "listPeers", "transferLeader", "getConfig",
+	case "getCluster", "putCluster", "upgradeCluster", "listPeers", "transferLeader", "getConfig",
 		"listNodes", "getNode", "removeNode", "drainNode", "undrainNode", "decommissionNode",
 		"startVerify", "startRepair", "startRebalance", "listBackups", "createBackup":
 		return Needs(access.Operate), true

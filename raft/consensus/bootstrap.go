@@ -39,8 +39,3 @@ func (l *Log) Bootstrap() error {
 	l.hold.until.Store(1)
 	return allowElections(l.raft, l.conf.raftConfig())
 }
-
-// ForbidDowngrade makes releases before catalog.RetypeVersion refuse this directory.
-func (l *Log) ForbidDowngrade() error {
-	return l.disk.Set(nodeKey, []byte(l.conf.NodeID+downgradeGuard))
-}

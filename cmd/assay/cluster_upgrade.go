@@ -1,0 +1,60 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+
+	"github.com/assaydb/assay/cmd/assay/internal/cli"
+	"github.com/assaydb/assay/http/client"
+	"github.com/assaydb/assay/node/admin"
+	"github.com/spf13/cobra"
+)
+
+func (cc clusterCmd) upgradeCommand() *cobra.Command {
+	var format string
+	cmd := &cobra.Command{
+		Use:   "upgrade",
+		Short: "Raise the format level once every node runs the new release",
+		Args:  cobra.NoArgs,
+		Long: `Raise the cluster's format level to the highest one that this release supports. Every node must be up and
+run a release that supports it; 'assay cluster status' shows both.
+
+This cannot be undone: earlier releases can then neither join the cluster nor open its data.`,
+	}
+	cli.FormatFlag(cmd, &format)
+
+	cmd.RunE = cc.remote.Run(func(ctx context.Context, c *client.Client, _ []string) error {
+		var v admin.Upgraded
+		err := c.Call(ctx, http.MethodPost, "/v1/cluster/upgrade", nil, &v)
+		if e, ok := errors.AsType[*client.Problem](err); ok && e.Code == "no-route" {
+			e.Status, e.Code = http.StatusConflict, "upgrade-incomplete"
+			e.Detail, e.Hint = "the node that answered runs an older release", "upgrade every node, then try again"
+		}
+
+		switch {
+		case err != nil:
+		case format == "json":
+			err = cc.term.PrintJSON(v)
+		case v.Level == v.Previous:
+			_, err = fmt.Fprintf(cc.term.Out, "the cluster is already at format level %d\n", v.Level)
+		default:
+			_, err = fmt.Fprintf(cc.term.Out, "raised the format level from %d to %d\n", v.Previous, v.Level)
+		}
+		return err
+	})
+	return cmd
+}
+
+// levelText describes the format level, and the next step of an upgrade.
+func levelText(c *admin.Cluster) string {
+	if c.Level == 0 {
+		return "format level: not reported by the release of the node that answered"
+	}
+	text := fmt.Sprintf("format level %d", c.Level)
+	if supported := c.SupportedLevel(); supported > c.Level {
+		text += fmt.Sprintf("; every node supports level %d (see 'assay cluster upgrade --help')", supported)
+	}
+	return text
+}

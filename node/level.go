@@ -1,0 +1,81 @@
+package node
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"strconv"
+
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/consensus"
+	"github.com/assaydb/assay/storage/errs"
+)
+
+// A node states the format level that it supports as its latest command version: in a header of its consensus requests,
+// and when asked. Release dd5cbab does neither.
+const (
+	commandVersionHeader = "Assay-Command-Version"
+	commandVersionPath   = "/share/command-version"
+)
+
+// checkSenderLevel refuses a node that does not support the cluster's level. A new node fails at its join request, and
+// a returning one at the barrier that precedes serving.
+func checkSenderLevel(snap *catalog.Snapshot, node, header string) error {
+	version, _ := strconv.Atoi(header)
+	supported := catalog.SupportedLevel(version)
+	if supported >= catalog.MaxLevel || supported >= snap.Level() {
+		return nil
+	}
+	return errs.New(errs.Conflict, "release-too-old",
+		"upgrade node %s: its release supports format level %d and is too old for this cluster, which is at level %d",
+		node, supported, snap.Level()).WithHint("install the release that the other nodes run")
+}
+
+// supportedLevel asks a member for the highest level that it supports.
+func (p *peers) supportedLevel(ctx context.Context, node string) (catalog.Level, error) {
+	var version int
+	err := p.ask(ctx, node, http.MethodGet, commandVersionPath, &version)
+	if err != nil && !errs.Is(err, errs.NotFound) {
+		return 0, err
+	}
+	return catalog.SupportedLevel(version), nil
+}
+
+func serveCommandVersion(w http.ResponseWriter, _ *http.Request) error {
+	_, err := fmt.Fprintln(w, catalog.MaxLevel.CommandVersion())
+	return err
+}
+
+// foundersLevel returns the highest level that all the nodes support which are waiting for this one to create a
+// cluster. They are no members yet, and answer only the questions of the election.
+func (p *peers) foundersLevel(ctx context.Context) catalog.Level {
+	level := catalog.MaxLevel
+	for _, node := range p.discovered() {
+		state, err := p.askBootstrap(ctx, node, false)
+		if err != nil || state.Formed {
+			return catalog.LevelBase // too low a level can be raised later
+		}
+		level = min(level, max(catalog.LevelUsers, state.Level)) // release 4f39800 names none
+	}
+	return level
+}
+
+// setFirstLevel gives a cluster that this node has just created its level, before any other node is admitted.
+func (n *Node) setFirstLevel(ctx context.Context) error {
+	switch {
+	case n.peers != nil && n.peers.elected:
+		return n.catalog.RaiseLevel(ctx, n.peers.foundersLevel(ctx))
+	case n.soleFounder:
+		return n.catalog.RaiseLevel(ctx, catalog.MaxLevel)
+	}
+	return nil
+}
+
+// loaderCluster implements ingest.Cluster.
+type loaderCluster struct {
+	*consensus.Log
+	self string
+}
+
+// Self returns this node's ID.
+func (c loaderCluster) Self() string { return c.self }

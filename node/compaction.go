@@ -34,7 +34,7 @@ func (n *Node) openCompactor(context.Context) error {
 }
 
 // Compact merges a table's small segments and returns when none is left to merge.
-func (n *Node) Compact(ctx context.Context, table uint32, report func(done, total int64)) (any, error) {
+func (n *Node) Compact(ctx context.Context, table uint32, report func(done, total int64)) (*compact.Result, error) {
 	return n.compactor.Table(ctx, table, report)
 }
 

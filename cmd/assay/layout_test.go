@@ -71,7 +71,7 @@ var innerFloors = map[string][]string{
 		"api auth/sso limit mysql/infile mysql/protocol ui",
 		"auth report",
 		"client server/jsonschema server/problem server/relay",
-		"server/accounts server/background server/download server/gate server/idempotency",
+		"server/background server/download server/gate server/idempotency",
 		"server/trail",
 		"mysql server",
 	},

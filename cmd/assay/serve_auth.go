@@ -16,7 +16,7 @@ import (
 	"github.com/assaydb/assay/cmd/assay/internal/cli"
 	"github.com/assaydb/assay/http/auth"
 	"github.com/assaydb/assay/http/auth/sso"
-	"github.com/assaydb/assay/http/server/accounts"
+	"github.com/assaydb/assay/http/server"
 	"github.com/assaydb/assay/http/server/gate"
 	"github.com/assaydb/assay/ingest/inbox"
 	"github.com/assaydb/assay/node"
@@ -108,7 +108,7 @@ func printSetupLink(
 	}
 	code, _ := identities.SetupCode()
 	fmt.Fprintf(term.Err, "assay: to create the first administrator, open within an hour: %s\n",
-		accounts.SetupURL(cmp.Or(publicURL(s), scheme+net.JoinHostPort(host, port)), code))
+		server.SetupURL(cmp.Or(publicURL(s), scheme+net.JoinHostPort(host, port)), code))
 }
 
 // unlistedLocations reports where the settings leave the choice of a location open.

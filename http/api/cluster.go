@@ -9,3 +9,8 @@ type ClusterSettings struct {
 type LeaderTransfer struct {
 	Leader string `json:"leader"`
 }
+
+// Probe is the response to GET /healthz and GET /readyz.
+type Probe struct {
+	Status string `json:"status"`
+}

@@ -11,7 +11,6 @@ import (
 	"testing"
 
 	"github.com/assaydb/assay/http/api"
-	"github.com/assaydb/assay/http/server/gate"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -71,10 +70,15 @@ func (c *consortium) play(caller, template string, objects map[string]string) (a
 }
 
 func TestAccessMatrix(t *testing.T) {
+	doc := start(t, setup{}).openAPI(t)
 	c, objects := newConsortium(t, setup{}), map[string]string{}
 	for _, row := range readMatrix(t) {
+		operation := operationOf(doc, row.request)
 		for i, caller := range matrixCallers() {
 			a, request, object := c.play(caller, row.request, objects)
+			if err := checkResponse(operation, a); err != nil {
+				t.Errorf("%s: %q contradicts the OpenAPI document: %.500v", caller, row.request, err)
+			}
 			switch got := outcomeOf(a); {
 			case got != row.outcomes[i]:
 				t.Errorf("%s: %q: want %c, got %d %.300s", caller, row.request, row.outcomes[i], a.status, a.body)
@@ -103,25 +107,13 @@ func (c *consortium) compareWithMissing(caller, request, object string, hidden r
 
 // The OpenAPI document is generated from the route table.
 func TestAccessMatrixCoversEveryRoute(t *testing.T) {
-	type operation struct {
-		OperationID string
-		Tags        []string
-	}
-	doc := bodyAs[struct {
-		Paths map[string]map[string]operation
-	}](t,
-		start(t, setup{}).send(t, "GET", "/v1/openapi.json", ""))
+	doc := start(t, setup{}).openAPI(t)
 	rows := readMatrix(t)
 
-	for path, operations := range doc.Paths {
-		for method, op := range operations {
-			if _, ok := gate.RuleOf(op.OperationID); !ok && op.Tags[0] != "access" {
-				t.Errorf("classify %s in gate/rules.go", op.OperationID)
-			}
-
-			route := strings.ToUpper(method) + " " + path
-			pattern := regexp.MustCompile("^" + regexp.MustCompile(`\{\w+\}`).ReplaceAllString(route, `[^/? ]+`) +
-				`($|[? ])`)
+	for path, item := range doc.Paths.Map() {
+		for method := range item.Operations() {
+			route := method + " " + path
+			pattern := routePattern(route)
 			if !slices.ContainsFunc(rows, func(row matrixRow) bool { return pattern.MatchString(row.request) }) {
 				t.Errorf("add %s to testdata/access_matrix.txt", route)
 			}

@@ -45,7 +45,7 @@ func (s *Server) admit(rt route, state *requestState, r *http.Request) error {
 
 // respondMetered is respond within the caller's hourly limits.
 func (s *Server) respondMetered(rt route, state *requestState, r *http.Request) error {
-	if !gate.CarriesData(rt.id) || !state.account.LimitsOutput() || r.Method == http.MethodHead {
+	if !rt.audit.CarriesData() || !state.account.LimitsOutput() || r.Method == http.MethodHead {
 		return s.respond(rt, state, r)
 	}
 	w := gate.NewWriter(state, state.account, &state.changed)
@@ -66,16 +66,6 @@ func (s *Server) guardAdmin(next http.Handler) http.Handler {
 		}
 		next.ServeHTTP(w, r)
 	})
-}
-
-// classify gives a rule to each route that has none.
-func classify(routes []route) []route {
-	for i, rt := range routes {
-		if rt.rule == nil {
-			routes[i].rule, _ = gate.RuleOf(rt.id)
-		}
-	}
-	return routes
 }
 
 // callerOf returns the caller, with its rights at the start of the request.

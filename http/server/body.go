@@ -56,3 +56,11 @@ func writeJSON(w http.ResponseWriter, status int, v any) error {
 	_, err := w.Write(append(body, '\n'))
 	return err
 }
+
+// writeDone responds with 204 unless an action has failed.
+func writeDone(w http.ResponseWriter, err error) error {
+	if err == nil {
+		w.WriteHeader(http.StatusNoContent)
+	}
+	return err
+}

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/http/server/gate"
+	"github.com/assaydb/assay/node/config"
 )
 
 // Config configures a Server. Zero values select the defaults.
@@ -12,7 +13,7 @@ type Config struct {
 	Node            string        // ID of this node, shown in cluster-wide lists
 	Dir             string        // directory for background query results; required
 	PublicURL       string        // base of the links given to browsers; default: from each request
-	Settings        any           // shown at /v1/config; must marshal to JSON and contain no secrets
+	Settings        []config.Item // shown at /v1/config
 	MaxLoads        int           // concurrent loads; default 4
 	MaxUpload       int64         // bytes per upload, before decompression; default 1 TiB
 	MaxConns        int           // open connections; default 4096

@@ -2,8 +2,8 @@ package server
 
 import (
 	"context"
+	"encoding/json"
 	"io"
-	"iter"
 	"log/slog"
 
 	"github.com/assaydb/assay/http/auth"
@@ -16,6 +16,7 @@ import (
 	"github.com/assaydb/assay/ingest/reject"
 	"github.com/assaydb/assay/ingest/upload"
 	"github.com/assaydb/assay/node/admin"
+	"github.com/assaydb/assay/node/compact"
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/raft/access/permit"
 	"github.com/assaydb/assay/raft/catalog"
@@ -59,7 +60,7 @@ type Node interface {
 	Ready() error
 	// Compact merges a table's small segments until none are left to merge. Compacted returns a compaction counter;
 	// metrics.go lists the names.
-	Compact(ctx context.Context, table uint32, report func(done, total int64)) (any, error)
+	Compact(ctx context.Context, table uint32, report func(done, total int64)) (*compact.Result, error)
 	Compacted(what string) float64
 	// Memory returns a size in bytes: "granted" to running queries, "hot" for cached pages and dictionaries, or the
 	// overall "limit".
@@ -68,7 +69,7 @@ type Node interface {
 	DDL(table, engine string) (string, error)
 }
 
-// ClusterAdmin administers the cluster; node/admin implements it. Results of type any must marshal to JSON.
+// ClusterAdmin administers the cluster; node/admin implements it.
 type ClusterAdmin interface {
 	Overview
 	Membership
@@ -78,11 +79,9 @@ type ClusterAdmin interface {
 // Overview reports the state of the cluster as seen from this node.
 type Overview interface {
 	// Cluster returns a status summary. Peers returns the members with their Raft log positions.
-	Cluster(ctx context.Context) any
-	Peers(ctx context.Context) any
-	// Nodes yields the members in ID order.
-	Nodes(ctx context.Context) iter.Seq2[string, any]
-	Node(ctx context.Context, id string) (any, error)
+	Cluster(ctx context.Context) *admin.Cluster
+	Peers(ctx context.Context) []admin.Peer
+	Node(ctx context.Context, id string) (*admin.Node, error)
 	// Lag returns one measure of how far this node is behind; metrics.go lists the names.
 	Lag(what string) float64
 }
@@ -92,11 +91,11 @@ type Membership interface {
 	// Drainable returns the reason why a node cannot be drained, or nil.
 	Drainable(id string) error
 	// Drain returns once all of the node's files are stored on other nodes. Undrain returns the node to service.
-	Drain(ctx context.Context, id string, report func(done, total int64)) (any, error)
+	Drain(ctx context.Context, id string, report func(done, total int64)) (*admin.DrainResult, error)
 	Undrain(ctx context.Context, id string) error
 	// Plan is a dry run of Decommission, which drains a node and then removes it.
-	Plan(ctx context.Context, id string) (any, error)
-	Decommission(ctx context.Context, id string, report func(done, total int64)) (any, error)
+	Plan(ctx context.Context, id string) (*admin.Plan, error)
+	Decommission(ctx context.Context, id string, report func(done, total int64)) (*admin.DrainResult, error)
 	// Remove removes a node without draining it.
 	Remove(ctx context.Context, id string, force bool) error
 	// Transfer hands leadership to the given node, or to any voter if to is empty, and returns the new leader.
@@ -107,13 +106,14 @@ type Membership interface {
 
 // Maintenance runs cluster-wide maintenance.
 type Maintenance interface {
-	// RunOnAll runs "verify" or "repair" on every node and merges the results.
-	RunOnAll(ctx context.Context, kind string, report func(done, total int64)) (any, error)
+	// RunOnAll runs "verify" or "repair" on every node and merges their node.VerifyResults. It works on the JSON,
+	// so that it keeps what a node of another release adds.
+	RunOnAll(ctx context.Context, kind string, report func(done, total int64)) (json.RawMessage, error)
 	// Rebalance returns once every segment is on its assigned nodes.
-	Rebalance(ctx context.Context, report func(done, total int64)) (any, error)
+	Rebalance(ctx context.Context, report func(done, total int64)) (*admin.RebalanceResult, error)
 	// Backups lists the catalog backups, newest first. Backup creates one.
-	Backups(ctx context.Context) ([]any, error)
-	Backup(ctx context.Context) (any, error)
+	Backups(ctx context.Context) ([]admin.Backup, error)
+	Backup(ctx context.Context) (admin.Backup, error)
 }
 
 // Jobs tracks work that outlives a request.

@@ -7,69 +7,49 @@ import (
 	"strings"
 
 	"github.com/assaydb/assay/http/auth"
-	"github.com/assaydb/assay/http/server/accounts"
-	"github.com/assaydb/assay/http/server/gate"
+	"github.com/assaydb/assay/http/auth/sso"
+	"github.com/assaydb/assay/http/server/relay"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/storage/errs"
 )
 
-// accountHandlers mounts the handlers of package accounts, and is their accounts.Host.
-type accountHandlers struct{ *Server }
-
-func (h accountHandlers) routes() (routes []route) {
-	handlers := accounts.Handlers{
-		Auth: h.deps.Auth, OIDC: h.deps.OIDC, Snapshot: h.deps.Catalog.Snapshot, PublicURL: h.cfg.PublicURL, Host: h,
-	}
-	for _, a := range handlers.Routes() {
-		rt := route{
-			method: a.Method, path: a.Path, params: a.Params,
-			id: a.ID, tag: "access", summary: a.Summary,
-			anonymous: a.Callers == accounts.Anybody, secret: a.Secret,
-			handle:    func(w http.ResponseWriter, r *http.Request) error { return h.serve(a, w, r) },
-			responses: []response{{a.Status, jsonMedia, http.StatusText(a.Status)}},
-		}
-		switch {
-		case a.List != nil:
-			rt.params = pageParams(a.Params...)
-		case a.Status >= http.StatusNoContent:
-			rt.responses[0].media = ""
-		case a.Page != nil:
-			rt.responses[0].media = "text/html"
-		}
-		if rt.rule = gate.Anybody; a.Callers == accounts.Administrators {
-			rt.rule = gate.Needs(access.Administer)
-		}
-		if a.Body {
-			rt.accepts = []string{jsonMedia}
-		}
-		routes = append(routes, rt)
-	}
-	return routes
+// accountHandlers serves signing in, users, roles, grants, tokens and sessions. The handlers only translate JSON:
+// http/auth and raft/access make the decisions, and confine callers to what is their own.
+type accountHandlers struct {
+	auth      *auth.Service
+	oidc      *sso.Provider // nil if none is configured
+	catalog   Catalog
+	publicURL string       // without a trailing slash; empty: taken from each request
+	relay     *relay.Relay // nil on a standalone node
+	members   relay.Members
 }
 
-func (h accountHandlers) serve(a accounts.Route, w http.ResponseWriter, r *http.Request) error {
-	w.Header().Set("Cache-Control", "no-store")
-	switch {
-	case a.Page != nil:
-		return a.Page(w, r)
-	case a.List != nil:
-		return writePage(w, r, slices.Values(a.List(r)),
-			func(item accounts.Item) string { return item.Key }, func(item accounts.Item) any { return item.View })
+func (h accountHandlers) routes() []route {
+	all := slices.Concat(
+		h.signInRoutes(), h.oidcRoutes(), h.deviceRoutes(), h.meRoutes(), h.credentialRoutes(),
+		h.userRoutes(), h.roleRoutes(), h.grantRoutes(), h.policyRoutes(), h.limitRoutes(), h.auditRoutes(),
+	)
+	for i, rt := range all {
+		all[i].privatePath = true // it may have a device code, or a token in place of its ID
+		all[i].handle = func(w http.ResponseWriter, r *http.Request) error {
+			w.Header().Set("Cache-Control", "no-store")
+			return rt.handle(w, r)
+		}
 	}
-
-	body, err := a.Call(w, r)
-	switch forwarded := stateOf(r).status != 0; {
-	case err != nil || forwarded:
-		return err
-	case body == nil:
-		w.WriteHeader(a.Status)
-		return nil
-	}
-	return writeJSON(w, a.Status, body)
+	return all
 }
 
-// ReadJSON accepts only small bodies from anonymous callers.
-func (accountHandlers) ReadJSON(r *http.Request, into any) error {
+func (h accountHandlers) policy() *access.Policy { return h.auth.Store().Policy() }
+
+func (h accountHandlers) edit(r *http.Request, change func(*access.Edit) error) error {
+	return h.auth.Store().Update(r.Context(), change)
+}
+
+// orEmpty makes a nil slice encode as [] instead of null.
+func orEmpty[T any](list []T) []T { return append([]T{}, list...) }
+
+// readAccountJSON accepts only small bodies from anonymous callers.
+func readAccountJSON(r *http.Request, into any) error {
 	if stateOf(r).identity.Method != "" {
 		return hintFields(readJSON(r, into), into)
 	}
@@ -95,12 +75,3 @@ func hintFields(err error, request any) error {
 	}
 	return e.WithHint("the fields are %s", strings.Join(names, ", "))
 }
-
-func (h accountHandlers) Forward(w http.ResponseWriter, r *http.Request, node string) (bool, error) {
-	if h.relay == nil || stateOf(r).relayed || !slices.Contains(h.deps.Members.PeerIDs(), node) {
-		return false, nil
-	}
-	return true, h.relay.Forward(w, r, node)
-}
-
-func (accountHandlers) SignedIn(r *http.Request, id auth.Identity) { stateOf(r).identity = id }

@@ -6,6 +6,9 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/http/api"
+	"github.com/assaydb/assay/http/server/gate"
+	"github.com/assaydb/assay/http/server/trail"
+	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
 )
 
@@ -20,24 +23,27 @@ func (h changeHandlers) routes() []route {
 		{
 			method: "GET", path: "/v1/tables/{t}/changes", handle: h.list,
 			id: "listChanges", tag: "deliveries",
-			summary:   "List DELETE and UPDATE statements, newest first",
+			summary: "List DELETE and UPDATE statements, newest first",
+			rule:    gate.SeesWholeTable, audit: trail.Refusals,
 			params:    pageParams(),
-			responses: okJSON("a page of changes"),
-			output:    api.Page[api.Change]{},
+			request:   noBody(),
+			responses: okJSON[api.Page[api.Change]]("a page of changes"),
 		},
 		{
 			method: "GET", path: "/v1/changes/{id}", handle: h.get,
 			id: "getChange", tag: "deliveries",
-			summary:   "Get a change: author, time, row count and affected deliveries",
-			responses: okJSON("the change"),
-			output:    api.Change{},
+			summary: "Get a change: author, time, row count and affected deliveries",
+			rule:    gate.SignedIn, audit: trail.Refusals,
+			request:   noBody(),
+			responses: okJSON[api.Change]("the change"),
 		},
 		{
 			method: "POST", path: "/v1/changes/{id}/revert", handle: h.revert,
 			id: "revertChange", tag: "deliveries",
-			summary:   "Undo a DELETE or UPDATE statement",
-			responses: okJSON("the change"),
-			output:    api.Change{},
+			summary: "Undo a DELETE or UPDATE statement",
+			rule:    gate.Needs(access.Delete, access.Update, access.Manage), audit: trail.Ahead,
+			request:   noBody(),
+			responses: okJSON[api.Change]("the change"),
 		},
 	}
 }

@@ -3,6 +3,8 @@ package server
 import (
 	"net/http"
 
+	"github.com/assaydb/assay/http/server/gate"
+	"github.com/assaydb/assay/http/server/trail"
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/tables"
@@ -18,24 +20,26 @@ func (h checkHandlers) routes() []route {
 		{
 			method: "GET", path: "/v1/tables/{t}/checks", handle: h.get,
 			id: "getChecks", tag: "slots",
-			summary:   "Get the checks that compare a delivery with the previous period",
-			responses: okJSON("the checks"),
-			output:    checksResponse{},
+			summary: "Get the checks that compare a delivery with the previous period",
+			rule:    gate.SeesTable, audit: trail.Refusals,
+			request:   noBody(),
+			responses: okJSON[checksResponse]("the checks"),
 		},
 		{
 			method: "PUT", path: "/v1/tables/{t}/checks", handle: h.put,
 			id: "putChecks", tag: "slots",
-			summary:   "Set the checks, and whether a failed check holds the delivery",
-			accepts:   []string{jsonMedia},
-			input:     ingest.Checks{},
-			responses: okJSON("the checks"),
-			output:    checksResponse{},
+			summary: "Set the checks, and whether a failed check holds the delivery",
+			rule:    gate.Manages, audit: trail.Ahead,
+			request:   jsonBody[ingest.Checks](),
+			responses: okJSON[checksResponse]("the checks"),
 		},
 		{
 			method: "DELETE", path: "/v1/tables/{t}/checks", handle: deleteDocument(h.catalog, ingest.ChecksKind),
 			id: "deleteChecks", tag: "slots",
-			summary:   "Reset the checks to their defaults",
-			responses: []response{{204, "", "reset"}},
+			summary: "Reset the checks to their defaults",
+			rule:    gate.Manages, audit: trail.Ahead,
+			request:   noBody(),
+			responses: []response{{204, noBody(), "reset"}},
 		},
 	}
 }
@@ -90,10 +94,6 @@ func deleteDocument(cat Catalog, kind string) handlerFunc {
 			return err
 		}
 
-		if err := tables.DeleteDocument(r.Context(), cat, kind, t.ID, ""); err != nil {
-			return err
-		}
-		w.WriteHeader(http.StatusNoContent)
-		return nil
+		return writeDone(w, tables.DeleteDocument(r.Context(), cat, kind, t.ID, ""))
 	}
 }

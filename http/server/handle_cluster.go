@@ -4,7 +4,10 @@ import (
 	"net/http"
 
 	"github.com/assaydb/assay/http/api"
+	"github.com/assaydb/assay/http/server/gate"
+	"github.com/assaydb/assay/http/server/trail"
 	"github.com/assaydb/assay/node/admin"
+	"github.com/assaydb/assay/raft/access"
 )
 
 // clusterHandlers serves cluster status, cluster-wide settings and Raft leadership.
@@ -17,37 +20,43 @@ func (h clusterHandlers) routes() []route {
 		{
 			method: "GET", path: "/v1/cluster", handle: h.get,
 			id: "getCluster", tag: "cluster",
-			summary:   "Get cluster health, nodes, replication lag and recommended actions",
-			responses: okJSON("the cluster"),
+			summary: "Get cluster health, nodes, replication lag and recommended actions",
+			rule:    gate.Needs(access.Operate), audit: trail.Refusals,
+			request:   noBody(),
+			responses: okJSON[admin.Cluster]("the cluster"),
 		},
 		{
 			method: "PUT", path: "/v1/cluster", handle: h.put,
 			id: "putCluster", tag: "cluster",
-			summary:   "Set the number of replicas per segment",
-			accepts:   []string{jsonMedia},
-			responses: okJSON("the cluster"),
-			input:     api.ClusterSettings{},
+			summary: "Set the number of replicas per segment",
+			rule:    gate.Needs(access.Operate), audit: trail.Urgent,
+			request:   jsonBody[api.ClusterSettings](),
+			responses: okJSON[admin.Cluster]("the cluster"),
 		},
 		{
 			method: "POST", path: "/v1/cluster/upgrade", handle: h.upgrade,
 			id: "upgradeCluster", tag: "cluster",
-			summary:   "Raise the format level, which shuts out earlier releases for good",
-			responses: okJSON("the level before and after"),
-			output:    admin.Upgraded{},
+			summary: "Raise the format level, which shuts out earlier releases for good",
+			rule:    gate.Needs(access.Operate), audit: trail.Urgent,
+			request:   noBody(),
+			responses: okJSON[admin.Upgraded]("the level before and after"),
 		},
 		{
 			method: "GET", path: "/v1/raft/peers", handle: h.peers,
 			id: "listPeers", tag: "cluster",
-			summary:   "List members with their Raft log positions",
-			responses: okJSON("the peers"),
+			summary: "List members with their Raft log positions",
+			rule:    gate.Needs(access.Operate), audit: trail.Refusals,
+			request:   noBody(),
+			responses: okJSON[peerList]("the peers"),
 		},
 		{
 			method: "POST", path: "/v1/raft/transfer", handle: h.transfer,
 			id: "transferLeader", tag: "cluster",
-			summary:   "Transfer leadership to the given node, or to any other voter",
+			summary: "Transfer leadership to the given node, or to any other voter",
+			rule:    gate.Needs(access.Operate), audit: trail.Urgent,
 			params:    []string{"to"},
-			responses: okJSON("the new leader"),
-			output:    api.LeaderTransfer{},
+			request:   noBody(),
+			responses: okJSON[api.LeaderTransfer]("the new leader"),
 		},
 	}
 }
@@ -76,8 +85,12 @@ func (h clusterHandlers) upgrade(w http.ResponseWriter, r *http.Request) error {
 	return writeJSON(w, http.StatusOK, levels)
 }
 
+type peerList struct {
+	Items []admin.Peer `json:"items"`
+}
+
 func (h clusterHandlers) peers(w http.ResponseWriter, r *http.Request) error {
-	return writeJSON(w, http.StatusOK, map[string]any{"items": h.cluster.Peers(r.Context())})
+	return writeJSON(w, http.StatusOK, peerList{h.cluster.Peers(r.Context())})
 }
 
 func (h clusterHandlers) transfer(w http.ResponseWriter, r *http.Request) error {

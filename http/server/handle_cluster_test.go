@@ -4,8 +4,8 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"iter"
 	"net/http"
+	"regexp"
 	"strings"
 	"sync"
 	"testing"
@@ -33,17 +33,16 @@ func (o *recordingAdmin) notes() string {
 	return strings.Join(o.done, "; ")
 }
 
-func (o *recordingAdmin) Cluster(context.Context) any { return map[string]string{"health": "fine"} }
-func (o *recordingAdmin) Peers(context.Context) any   { return []string{"n1", "n2"} }
-
-func (o *recordingAdmin) Nodes(context.Context) iter.Seq2[string, any] {
-	return func(yield func(string, any) bool) {
-		_ = yield("n1", map[string]string{"id": "n1"}) && yield("n2", map[string]string{"id": "n2"})
-	}
+func (o *recordingAdmin) Cluster(context.Context) *admin.Cluster {
+	return &admin.Cluster{Health: "fine", Members: []admin.Node{{ID: "n1"}, {ID: "n2"}}}
 }
 
-func (o *recordingAdmin) Node(_ context.Context, id string) (any, error) {
-	return map[string]string{"id": id}, o.Drainable(id)
+func (o *recordingAdmin) Peers(context.Context) []admin.Peer {
+	return []admin.Peer{{ID: "n1"}, {ID: "n2"}}
+}
+
+func (o *recordingAdmin) Node(_ context.Context, id string) (*admin.Node, error) {
+	return &admin.Node{ID: id}, o.Drainable(id)
 }
 
 func (o *recordingAdmin) Drainable(id string) error {
@@ -53,7 +52,7 @@ func (o *recordingAdmin) Drainable(id string) error {
 	return errs.New(errs.NotFound, "unknown-node", "there is no node %q", id)
 }
 
-func (o *recordingAdmin) Drain(ctx context.Context, id string, report func(done, total int64)) (any, error) {
+func (o *recordingAdmin) Drain(ctx context.Context, id string, report func(done, total int64)) (*admin.DrainResult, error) {
 	o.note("drain %s", id)
 	report(3, 10)
 	<-ctx.Done()
@@ -65,13 +64,13 @@ func (o *recordingAdmin) Undrain(_ context.Context, id string) error {
 	return nil
 }
 
-func (o *recordingAdmin) Plan(_ context.Context, id string) (any, error) {
-	return map[string]bool{"possible": true}, o.Drainable(id)
+func (o *recordingAdmin) Plan(_ context.Context, id string) (*admin.Plan, error) {
+	return &admin.Plan{Possible: true}, o.Drainable(id)
 }
 
-func (o *recordingAdmin) Decommission(_ context.Context, id string, _ func(done, total int64)) (any, error) {
+func (o *recordingAdmin) Decommission(_ context.Context, id string, _ func(done, total int64)) (*admin.DrainResult, error) {
 	o.note("decommission %s", id)
-	return map[string]string{"node": id}, nil
+	return &admin.DrainResult{Node: id}, nil
 }
 
 func (o *recordingAdmin) Remove(_ context.Context, id string, force bool) error {
@@ -92,16 +91,16 @@ func (o *recordingAdmin) SetReplicas(_ context.Context, n int) error {
 	return nil
 }
 
-func (o *recordingAdmin) Rebalance(context.Context, func(done, total int64)) (any, error) {
-	return map[string]int{}, nil
+func (o *recordingAdmin) Rebalance(context.Context, func(done, total int64)) (*admin.RebalanceResult, error) {
+	return &admin.RebalanceResult{}, nil
 }
 
-func (o *recordingAdmin) Backups(context.Context) ([]any, error) {
-	return []any{map[string]string{"name": "b2"}, map[string]string{"name": "b1"}}, nil
+func (o *recordingAdmin) Backups(context.Context) ([]admin.Backup, error) {
+	return []admin.Backup{{Name: "b2"}, {Name: "b1"}}, nil
 }
 
-func (o *recordingAdmin) Backup(context.Context) (any, error) {
-	return map[string]string{"name": "b3"}, nil
+func (o *recordingAdmin) Backup(context.Context) (admin.Backup, error) {
+	return admin.Backup{Name: "b3"}, nil
 }
 
 func (o *recordingAdmin) Upgrade(context.Context) (admin.Upgraded, error) {
@@ -120,24 +119,25 @@ func TestClusterRoutes(t *testing.T) {
 		{"PUT", "/v1/cluster", `{"replicas":3}`, 200, `"health":"fine"`},
 		{"PUT", "/v1/cluster", `{"replica":3}`, 400, "replica"},
 		{"POST", "/v1/cluster/upgrade", "", 200, `{"previous_format_level":2,"format_level":3}`},
-		{"GET", "/v1/nodes?limit=1", "", 200, `{"items":[{"id":"n1"}],"next_cursor":"`},
-		{"GET", "/v1/nodes/n2", "", 200, `{"id":"n2"}`},
+		{"GET", "/v1/nodes?limit=1", "", 200, `^{"items":\[{"id":"n1"[^}]*}],"next_cursor":"`},
+		{"GET", "/v1/nodes/n2", "", 200, `^{"id":"n2",`},
 		{"GET", "/v1/nodes/n3", "", 404, "unknown-node"},
 		{"POST", "/v1/nodes/n3/drain", "", 404, "unknown-node"},
-		{"DELETE", "/v1/nodes/n2/drain", "", 200, `{"id":"n2"}`},
+		{"DELETE", "/v1/nodes/n2/drain", "", 200, `^{"id":"n2",`},
 		{"POST", "/v1/nodes/n2/decommission?dry_run=1", "", 200, `"possible":true`},
 		{"POST", "/v1/nodes/n2/decommission?dry_run=maybe", "", 400, "dry_run"},
 		{"DELETE", "/v1/nodes/n2", "", 409, "last-copy"},
 		{"DELETE", "/v1/nodes/n2?force=1", "", 204, ""},
-		{"GET", "/v1/raft/peers", "", 200, `"items":["n1","n2"]`},
+		{"GET", "/v1/raft/peers", "", 200, `"items":\[{"id":"n1".*{"id":"n2"`},
 		{"POST", "/v1/raft/transfer?to=n2", "", 200, `{"leader":"n2"}`},
-		{"GET", "/v1/backups", "", 200, `{"items":[{"name":"b2"},{"name":"b1"}],"next_cursor":null}`},
+		{"GET", "/v1/backups", "", 200, `{"items":\[{"name":"b2".*{"name":"b1"[^}]*}],"next_cursor":null}`},
 		{"POST", "/v1/backups", "", 202, `"kind":"backup"`},
 		{"POST", "/v1/rebalance", "", 202, `"kind":"rebalance"`},
 		{"GET", "/v1/config", "", 200, `"settings":`},
 		{"GET", "/v1/config?node=n9", "", 404, "unknown-node"},
 	} {
-		if a := r.send(t, c.method, c.path, c.body); a.status != c.status || !strings.Contains(a.body, c.in) {
+		a := r.send(t, c.method, c.path, c.body)
+		if a.status != c.status || !regexp.MustCompile(c.in).MatchString(a.body) {
 			t.Errorf("%s %s: %d %s, want %d with %q", c.method, c.path, a.status, a.body, c.status, c.in)
 		}
 	}

@@ -3,7 +3,11 @@ package server
 import (
 	"net/http"
 
+	"github.com/assaydb/assay/http/server/gate"
 	"github.com/assaydb/assay/http/server/relay"
+	"github.com/assaydb/assay/http/server/trail"
+	"github.com/assaydb/assay/node/config"
+	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/storage/errs"
 )
 
@@ -19,18 +23,25 @@ func (h configHandlers) routes() []route {
 		{
 			method: "GET", path: "/v1/config", handle: h.get,
 			id: "getConfig", tag: "cluster",
-			summary:   "Get a node's effective settings and their sources",
+			summary: "Get a node's effective settings and their sources",
+			rule:    gate.Needs(access.Operate), audit: trail.Refusals,
 			params:    []string{"node"},
-			responses: okJSON("the settings"),
+			request:   noBody(),
+			responses: okJSON[configResponse]("the settings"),
 		},
 	}
+}
+
+type configResponse struct {
+	Node     string        `json:"node"`
+	Settings []config.Item `json:"settings"`
+	Version  string        `json:"version"`
 }
 
 func (h configHandlers) get(w http.ResponseWriter, r *http.Request) error {
 	node := paramsOf(r).text("node")
 	if node == "" || node == h.cfg.Node || stateOf(r).relayed {
-		body := map[string]any{"node": h.cfg.Node, "version": h.cfg.Version, "settings": h.cfg.Settings}
-		return writeJSON(w, http.StatusOK, body)
+		return writeJSON(w, http.StatusOK, configResponse{h.cfg.Node, h.cfg.Settings, h.cfg.Version})
 	}
 
 	if _, err := h.cluster.Node(r.Context(), node); err != nil {

@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/http/api"
+	"github.com/assaydb/assay/http/server/gate"
+	"github.com/assaydb/assay/http/server/trail"
 	"github.com/assaydb/assay/ingest/calendar"
 	"github.com/assaydb/assay/ingest/coverage"
 	"github.com/assaydb/assay/raft/access/permit"
@@ -27,32 +29,35 @@ func (h coverageHandlers) routes() []route {
 		{
 			method: "GET", path: "/v1/tables/{t}/expectations", handle: h.getExpectations,
 			id: "getExpectations", tag: "slots",
-			summary:   "Get the expected deliveries of a table",
-			responses: okJSON("the expectations"),
-			output:    coverage.Expectation{},
+			summary: "Get the expected deliveries of a table",
+			rule:    gate.SeesTable, audit: trail.Refusals,
+			request:   noBody(),
+			responses: okJSON[coverage.Expectation]("the expectations"),
 		},
 		{
 			method: "PUT", path: "/v1/tables/{t}/expectations", handle: h.putExpectations,
 			id: "putExpectations", tag: "slots",
-			summary:   "Set the expected deliveries of a table",
-			accepts:   []string{jsonMedia},
-			responses: okJSON("the expectations"),
-			output:    coverage.Expectation{},
-			input:     coverage.Expectation{},
+			summary: "Set the expected deliveries of a table",
+			rule:    gate.Manages, audit: trail.Ahead,
+			request:   jsonBody[coverage.Expectation](),
+			responses: okJSON[coverage.Expectation]("the expectations"),
 		},
 		{
 			method: "DELETE", path: "/v1/tables/{t}/expectations", handle: deleteDocument(h.catalog, coverage.Kind),
 			id: "deleteExpectations", tag: "slots",
-			summary:   "Delete the expectations of a table",
-			responses: []response{{204, "", "deleted"}},
+			summary: "Delete the expectations of a table",
+			rule:    gate.Manages, audit: trail.Ahead,
+			request:   noBody(),
+			responses: []response{{204, noBody(), "deleted"}},
 		},
 		{
 			method: "GET", path: "/v1/coverage", handle: h.report,
 			id: "getCoverage", tag: "slots",
-			summary:   "List slots with their state (expected, missing, held, loaded) and marks, such as late",
+			summary: "List slots with their state (expected, missing, held, loaded) and marks, such as late",
+			rule:    gate.SignedIn, audit: trail.Refusals,
 			params:    pageParams("table", "source", "period", "state"),
-			responses: okJSON("a page of slots"),
-			output:    api.Page[object]{},
+			request:   noBody(),
+			responses: okJSON[api.Page[coverage.Slot]]("a page of slots"),
 		},
 	}
 }

@@ -8,8 +8,11 @@ import (
 
 	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/http/report"
+	"github.com/assaydb/assay/http/server/gate"
+	"github.com/assaydb/assay/http/server/trail"
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/calendar"
+	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -25,41 +28,46 @@ func (h deliveryHandlers) routes() []route {
 		{
 			method: "GET", path: "/v1/tables/{t}/deliveries", handle: h.list,
 			id: "listDeliveries", tag: "tables",
-			summary:   "List deliveries, newest first; filter by source and period for a slot's history",
+			summary: "List deliveries, newest first; filter by source and period for a slot's history",
+			rule:    gate.SeesTable, audit: trail.Refusals,
 			params:    pageParams("source", "period", "state"),
-			responses: okJSON("a page of deliveries"),
-			output:    api.Page[api.Delivery]{},
+			request:   noBody(),
+			responses: okJSON[api.Page[api.Delivery]]("a page of deliveries"),
 		},
 		{
 			method: "GET", path: "/v1/deliveries/{id}", handle: h.get,
 			id: "getDelivery", tag: "deliveries",
-			summary:   "Get the receipt and state of a delivery; format=table for text",
-			params:    []string{"format"},
+			summary: "Get the receipt and state of a delivery; format=table for text",
+			rule:    gate.SignedIn, audit: trail.Ahead,
 			readable:  true,
-			responses: okJSON("the receipt"),
-			output:    ingest.Receipt{},
+			params:    []string{"format"},
+			request:   noBody(),
+			responses: okJSON[deliveryResponse]("the receipt"),
 		},
 		{
 			method: "POST", path: "/v1/deliveries/{id}/revert", handle: h.revert,
 			id: "revertDelivery", tag: "deliveries",
-			summary:   "Revert a delivery and restore the one it replaced",
-			responses: okJSON("the receipt of the reverted delivery"),
-			output:    ingest.Receipt{},
+			summary: "Revert a delivery and restore the one it replaced",
+			rule:    gate.Needs(access.Load), audit: trail.Ahead,
+			request:   noBody(),
+			responses: okJSON[ingest.Receipt]("the receipt of the reverted delivery"),
 		},
 		{
 			method: "POST", path: "/v1/deliveries/{id}/approve", handle: h.approve,
 			id: "approveDelivery", tag: "slots",
-			summary:   "Approve a held delivery",
-			responses: okJSON("the receipt"),
-			output:    ingest.Receipt{},
+			summary: "Approve a held delivery",
+			rule:    gate.Needs(access.Approve), audit: trail.Ahead,
+			request:   noBody(),
+			responses: okJSON[ingest.Receipt]("the receipt"),
 		},
 		{
 			method: "POST", path: "/v1/deliveries/{id}/reject", handle: h.reject,
 			id: "rejectDelivery", tag: "slots",
-			summary:   "Reject a held delivery",
+			summary: "Reject a held delivery",
+			rule:    gate.Needs(access.Approve), audit: trail.Ahead,
 			params:    []string{"reason"},
-			responses: okJSON("the receipt"),
-			output:    ingest.Receipt{},
+			request:   noBody(),
+			responses: okJSON[ingest.Receipt]("the receipt"),
 		},
 	}
 }
@@ -137,11 +145,14 @@ func (h deliveryHandlers) get(w http.ResponseWriter, r *http.Request) error {
 	}
 
 	v := describeDelivery(receipt.Table, snap, d)
-	return writeJSON(w, http.StatusOK, struct {
-		*ingest.Receipt
-		State      string     `json:"state"`
-		Superseded *schema.ID `json:"superseded_by,omitempty"`
-	}{receipt, v.State, v.Superseded})
+	return writeJSON(w, http.StatusOK, deliveryResponse{receipt, v.State, v.Superseded})
+}
+
+// deliveryResponse is a receipt with the present state of its delivery.
+type deliveryResponse struct {
+	*ingest.Receipt
+	State      string     `json:"state"`
+	Superseded *schema.ID `json:"superseded_by,omitempty"`
 }
 
 func (h deliveryHandlers) revert(w http.ResponseWriter, r *http.Request) error {

@@ -4,6 +4,10 @@ import (
 	"net/http"
 	"sync/atomic"
 
+	"github.com/assaydb/assay/http/api"
+	"github.com/assaydb/assay/http/server/gate"
+	"github.com/assaydb/assay/http/server/trail"
+	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/storage/errs"
 )
 
@@ -19,28 +23,34 @@ func (h healthHandlers) routes() []route {
 		{
 			method: "GET", path: "/healthz", handle: h.live,
 			id: "getHealth", tag: "cluster",
-			summary:   "Liveness probe",
+			summary: "Liveness probe",
+			rule:    gate.Anybody, audit: trail.Refusals,
 			public:    true,
-			responses: okJSON("the process is running"),
+			request:   noBody(),
+			responses: okJSON[api.Probe]("the process is running"),
 		},
 		{
 			method: "GET", path: "/readyz", handle: h.ready,
 			id: "getReady", tag: "cluster",
-			summary:   "Readiness probe",
+			summary: "Readiness probe",
+			rule:    gate.Anybody, audit: trail.Refusals,
 			public:    true,
-			responses: okJSON("the node can serve requests"),
+			request:   noBody(),
+			responses: okJSON[api.Probe]("the node can serve requests"),
 		},
 		{
 			method: "GET", path: "/metrics", handle: h.scrape,
 			id: "getMetrics", tag: "cluster",
-			summary:   "Get Prometheus metrics",
-			responses: []response{{200, metricsMedia, "the metrics"}},
+			summary: "Get Prometheus metrics",
+			rule:    gate.Needs(access.Metrics), audit: trail.Refusals,
+			request:   noBody(),
+			responses: []response{{200, rawBody(metricsMedia), "the metrics"}},
 		},
 	}
 }
 
 func (h healthHandlers) live(w http.ResponseWriter, _ *http.Request) error {
-	return writeJSON(w, http.StatusOK, map[string]string{"status": "ok"})
+	return writeJSON(w, http.StatusOK, api.Probe{Status: "ok"})
 }
 
 func (h healthHandlers) ready(w http.ResponseWriter, _ *http.Request) error {
@@ -51,7 +61,7 @@ func (h healthHandlers) ready(w http.ResponseWriter, _ *http.Request) error {
 	if err := h.node.Ready(); err != nil {
 		return errs.New(errs.Unavailable, "not-ready", "this node is not ready: %w", err)
 	}
-	return writeJSON(w, http.StatusOK, map[string]string{"status": "ready"})
+	return writeJSON(w, http.StatusOK, api.Probe{Status: "ready"})
 }
 
 func (h healthHandlers) scrape(w http.ResponseWriter, r *http.Request) error {

@@ -8,6 +8,7 @@ import (
 	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/http/server/gate"
 	"github.com/assaydb/assay/http/server/relay"
+	"github.com/assaydb/assay/http/server/trail"
 	"github.com/assaydb/assay/ingest/inbox"
 )
 
@@ -23,56 +24,62 @@ func (h inboxHandlers) routes() []route {
 		{
 			method: "GET", path: "/v1/inboxes", handle: h.list,
 			id: "listInboxes", tag: "inboxes",
-			summary:   "List inboxes",
+			summary: "List inboxes",
+			rule:    gate.SignedIn, audit: trail.Refusals,
 			params:    pageParams(),
-			responses: okJSON("a page of inboxes"),
-			output:    api.Page[inbox.View]{},
+			request:   noBody(),
+			responses: okJSON[api.Page[listedInbox]]("a page of inboxes"),
 		},
 		{
 			method: "GET", path: "/v1/inboxes/{name}", handle: h.get,
 			id: "getInbox", tag: "inboxes", nodeLocal: relay.Inboxes,
-			summary:   "Get an inbox and its status",
-			responses: okJSON("the inbox"),
-			output:    inbox.View{},
+			summary: "Get an inbox and its status",
+			rule:    gate.SignedIn, audit: trail.Refusals,
+			request:   noBody(),
+			responses: okJSON[inbox.View]("the inbox"),
 		},
 		{
 			method: "PUT", path: "/v1/inboxes/{name}", handle: h.put,
 			id: "putInbox", tag: "inboxes", nodeLocal: relay.Inboxes,
-			summary:   "Watch a directory or an object store prefix",
-			accepts:   []string{jsonMedia},
-			responses: okJSON("the inbox"),
-			output:    inbox.View{},
-			input:     inbox.Spec{},
+			summary: "Watch a directory or an object store prefix",
+			rule:    gate.Imports, audit: trail.Ahead,
+			request:   jsonBody[inbox.Spec](),
+			responses: okJSON[inbox.View]("the inbox"),
 		},
 		{
 			method: "DELETE", path: "/v1/inboxes/{name}", handle: h.remove,
 			id: "deleteInbox", tag: "inboxes", nodeLocal: relay.Inboxes,
-			summary:   "Remove an inbox; loaded data is not affected",
-			responses: []response{{204, "", "deleted"}},
+			summary: "Remove an inbox; loaded data is not affected",
+			rule:    gate.Imports, audit: trail.Ahead,
+			request:   noBody(),
+			responses: []response{{204, noBody(), "deleted"}},
 		},
 		{
 			method: "GET", path: "/v1/inboxes/{name}/objects", handle: h.objects(""),
 			id: "listInboxObjects", tag: "inboxes", nodeLocal: relay.Inboxes,
-			summary:   "List the objects of an inbox with their states",
+			summary: "List the objects of an inbox with their states",
+			rule:    gate.SignedIn, audit: trail.Refusals,
 			params:    pageParams(),
-			responses: okJSON("a page of objects"),
-			output:    api.Page[inbox.Object]{},
+			request:   noBody(),
+			responses: okJSON[api.Page[inbox.Object]]("a page of objects"),
 		},
 		{
 			method: "GET", path: "/v1/inboxes/{name}/dead", handle: h.objects(inbox.Dead),
 			id: "listDeadObjects", tag: "inboxes", nodeLocal: relay.Inboxes,
-			summary:   "List objects that failed permanently",
+			summary: "List objects that failed permanently",
+			rule:    gate.SignedIn, audit: trail.Refusals,
 			params:    pageParams(),
-			responses: okJSON("a page of objects"),
-			output:    api.Page[inbox.Object]{},
+			request:   noBody(),
+			responses: okJSON[api.Page[inbox.Object]]("a page of objects"),
 		},
 		{
 			method: "POST", path: "/v1/inboxes/{name}/retry", handle: h.retry,
 			id: "retryInbox", tag: "inboxes", nodeLocal: relay.Inboxes,
-			summary:   "Retry all dead objects, or the one given by key",
+			summary: "Retry all dead objects, or the one given by key",
+			rule:    gate.Imports, audit: trail.Ahead,
 			params:    []string{"key"},
-			responses: okJSON("the number of objects requeued"),
-			output:    api.InboxRetry{},
+			request:   noBody(),
+			responses: okJSON[api.InboxRetry]("the number of objects requeued"),
 		},
 	}
 }
@@ -129,11 +136,7 @@ func (h inboxHandlers) put(w http.ResponseWriter, r *http.Request) error {
 }
 
 func (h inboxHandlers) remove(w http.ResponseWriter, r *http.Request) error {
-	if err := h.inboxes.Delete(r.PathValue("name")); err != nil {
-		return err
-	}
-	w.WriteHeader(http.StatusNoContent)
-	return nil
+	return writeDone(w, h.inboxes.Delete(r.PathValue("name")))
 }
 
 // objects returns a handler that lists the objects in the given state, or all objects if state is empty.
@@ -156,4 +159,10 @@ func (h inboxHandlers) retry(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	return writeJSON(w, http.StatusOK, api.InboxRetry{Retried: n})
+}
+
+// listedInbox documents an item of the cluster-wide list; see clusterLister.
+type listedInbox struct {
+	Node string `json:"node"`
+	inbox.View
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/assaydb/assay/http/server/gate"
 	"github.com/assaydb/assay/http/server/problem"
 	"github.com/assaydb/assay/http/server/relay"
+	"github.com/assaydb/assay/http/server/trail"
 	"github.com/assaydb/assay/ingest/job"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/access/permit"
@@ -33,37 +34,42 @@ func (h jobHandlers) routes() []route {
 		{
 			method: "GET", path: "/v1/jobs", handle: h.list,
 			id: "listJobs", tag: "cluster",
-			summary:   "List jobs, newest first, without their results",
+			summary: "List jobs, newest first, without their results",
+			rule:    gate.SignedIn, audit: trail.Refusals,
 			params:    pageParams("kind", "state"),
-			responses: okJSON("a page of jobs"),
-			output:    api.Page[jobResponse]{},
+			request:   noBody(),
+			responses: okJSON[api.Page[listedJob]]("a page of jobs"),
 		},
 		{
 			method: "GET", path: "/v1/jobs/{id}", handle: h.get,
 			id: "getJob", tag: "cluster", nodeLocal: relay.Jobs,
-			summary:   "Get the status and result of a job",
-			responses: okJSON("the job"),
-			output:    jobResponse{},
+			summary: "Get the status and result of a job",
+			rule:    gate.SignedIn, audit: trail.Refusals,
+			request:   noBody(),
+			responses: okJSON[jobResponse]("the job"),
 		},
 		{
 			method: "DELETE", path: "/v1/jobs/{id}", handle: h.cancel,
 			id: "cancelJob", tag: "cluster", nodeLocal: relay.Jobs,
 			summary: "Cancel a job",
+			rule:    gate.SignedIn, audit: trail.Urgent,
+			request: noBody(),
 			responses: []response{
-				{202, jsonMedia, "the job, which is stopping"},
-				{200, jsonMedia, "the job, which has ended"},
+				{202, jsonBody[jobResponse](), "the job, which is stopping"},
+				{200, jsonBody[jobResponse](), "the job, which has ended"},
 			},
-			output: jobResponse{},
 		},
 		{
 			method: "GET", path: "/v1/jobs/{id}/events", handle: h.events,
 			id: "watchJob", tag: "cluster", nodeLocal: relay.Jobs,
 			summary: "Stream a job's events; resume with Last-Event-ID",
-			responses: []response{
-				{200, eventMedia, "server-sent events: phase, progress, end"},
-				{204, "", "no event can follow Last-Event-ID"},
-			},
+			rule:    gate.SignedIn, audit: trail.Refusals,
 			headers: []string{"Last-Event-ID"},
+			request: noBody(),
+			responses: []response{
+				{200, rawBody(eventMedia), "server-sent events: phase, progress, end"},
+				{204, noBody(), "no event can follow Last-Event-ID"},
+			},
 		},
 	}
 }
@@ -235,4 +241,10 @@ func describeJob(j job.Job) jobResponse {
 func acceptJob(w http.ResponseWriter, j job.Job) error {
 	w.Header().Set("Location", "/v1/jobs/"+j.ID.String())
 	return writeJSON(w, http.StatusAccepted, describeJob(j))
+}
+
+// listedJob documents an item of the cluster-wide list; see clusterLister.
+type listedJob struct {
+	Node string `json:"node"`
+	jobResponse
 }

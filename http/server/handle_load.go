@@ -5,11 +5,15 @@ import (
 	"net/http"
 	"strings"
 
+	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/http/limit"
 	"github.com/assaydb/assay/http/report"
+	"github.com/assaydb/assay/http/server/gate"
+	"github.com/assaydb/assay/http/server/trail"
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/naming"
 	"github.com/assaydb/assay/ingest/source"
+	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/failpoint"
 	"github.com/assaydb/assay/storage/spreadsheet"
@@ -29,31 +33,33 @@ func (h loadHandlers) routes() []route {
 		spreadsheet.MediaType, "application/zip",
 	}
 	receipts := []response{
-		{201, jsonMedia, "the receipt"},
-		{200, jsonMedia, "the receipt of a duplicate or a rehearsal; for a multi-file form, a list"},
-		{202, jsonMedia, "the receipt of a delivery that is held for approval"},
+		{201, jsonBody[ingest.Receipt](), "the receipt"},
+		{200, jsonBody[ingest.Receipt](), "the receipt of a duplicate or a rehearsal"},
+		{202, jsonBody[ingest.Receipt](), "the receipt of a delivery that is held for approval"},
+		{201, jsonBody[api.FormResult](), "the outcomes of a form with several files"},
+		{200, jsonBody[api.FormResult](), "the outcomes of a form with no new file"},
 	}
 
 	return []route{
 		{
 			method: "PUT", path: "/v1/tables/{t}/load", handle: h.load,
 			id: "putLoad", tag: "load",
-			summary:   "Load a CSV, Excel, JSON Lines, Parquet or ZIP file, or the files of a form",
-			params:    loadParams(),
+			summary: "Load a CSV, Excel, JSON Lines, Parquet or ZIP file, or the files of a form",
+			rule:    gate.Needs(access.Load), audit: trail.Delegated,
 			readable:  true,
-			accepts:   formats,
+			params:    loadParams(),
+			request:   rawBody(formats...),
 			responses: receipts,
-			output:    ingest.Receipt{},
 		},
 		{
 			method: "POST", path: "/v1/tables/{t}/load", handle: h.load,
 			id: "postLoad", tag: "load",
-			summary:   "Load a CSV, Excel, JSON Lines, Parquet or ZIP file, or the files of a form",
-			params:    loadParams(),
+			summary: "Load a CSV, Excel, JSON Lines, Parquet or ZIP file, or the files of a form",
+			rule:    gate.Needs(access.Load), audit: trail.Delegated,
 			readable:  true,
-			accepts:   formats,
+			params:    loadParams(),
+			request:   rawBody(formats...),
 			responses: receipts,
-			output:    ingest.Receipt{},
 		},
 	}
 }

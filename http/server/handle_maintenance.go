@@ -3,9 +3,14 @@ package server
 import (
 	"context"
 	"net/http"
+	"slices"
 
 	"github.com/assaydb/assay/http/api"
+	"github.com/assaydb/assay/http/server/gate"
+	"github.com/assaydb/assay/http/server/trail"
 	"github.com/assaydb/assay/ingest/job"
+	"github.com/assaydb/assay/node/admin"
+	"github.com/assaydb/assay/raft/access"
 )
 
 // maintenanceHandlers serves verification, repair, rebalancing and backups.
@@ -19,38 +24,43 @@ func (h maintenanceHandlers) routes() []route {
 		{
 			method: "POST", path: "/v1/verify", handle: h.start("verify", h.verify),
 			id: "startVerify", tag: "cluster",
-			summary:   "Verify the checksums of all files on all nodes",
-			responses: []response{{202, jsonMedia, "the job"}},
-			output:    jobResponse{},
+			summary: "Verify the checksums of all files on all nodes",
+			rule:    gate.Needs(access.Operate), audit: trail.Urgent,
+			request:   noBody(),
+			responses: []response{{202, jsonBody[jobResponse](), "the job"}},
 		},
 		{
 			method: "POST", path: "/v1/repair", handle: h.start("repair", h.repair),
 			id: "startRepair", tag: "cluster",
-			summary:   "Restore damaged or missing files and remove orphans on all nodes",
-			responses: []response{{202, jsonMedia, "the job"}},
-			output:    jobResponse{},
+			summary: "Restore damaged or missing files and remove orphans on all nodes",
+			rule:    gate.Needs(access.Operate), audit: trail.Urgent,
+			request:   noBody(),
+			responses: []response{{202, jsonBody[jobResponse](), "the job"}},
 		},
 		{
 			method: "POST", path: "/v1/rebalance", handle: h.start("rebalance", h.rebalance),
 			id: "startRebalance", tag: "cluster",
-			summary:   "Track the movement of segments to their assigned nodes",
-			responses: []response{{202, jsonMedia, "the job"}},
-			output:    jobResponse{},
+			summary: "Track the movement of segments to their assigned nodes",
+			rule:    gate.Needs(access.Operate), audit: trail.Urgent,
+			request:   noBody(),
+			responses: []response{{202, jsonBody[jobResponse](), "the job"}},
 		},
 		{
 			method: "GET", path: "/v1/backups", handle: h.listBackups,
 			id: "listBackups", tag: "cluster",
-			summary:   "List catalog backups, newest first",
+			summary: "List catalog backups, newest first",
+			rule:    gate.Needs(access.Operate), audit: trail.Refusals,
 			params:    pageParams(),
-			responses: okJSON("a page of backups"),
-			output:    api.Page[object]{},
+			request:   noBody(),
+			responses: okJSON[api.Page[admin.Backup]]("a page of backups"),
 		},
 		{
 			method: "POST", path: "/v1/backups", handle: h.start("backup", h.backup),
 			id: "createBackup", tag: "cluster",
-			summary:   "Back up the catalog",
-			responses: []response{{202, jsonMedia, "the job"}},
-			output:    jobResponse{},
+			summary: "Back up the catalog",
+			rule:    gate.Needs(access.Operate), audit: trail.Urgent,
+			request:   noBody(),
+			responses: []response{{202, jsonBody[jobResponse](), "the job"}},
 		},
 	}
 }
@@ -60,17 +70,7 @@ func (h maintenanceHandlers) listBackups(w http.ResponseWriter, r *http.Request)
 	if err != nil {
 		return err
 	}
-
-	numbered := func(yield func(keyedItem) bool) {
-		for _, v := range all {
-			if !yield(keyedItem{string(api.MustMarshal(v)), v}) {
-				return
-			}
-		}
-	}
-
-	key := func(i keyedItem) string { return i.key }
-	return writePage(w, r, numbered, key, func(i keyedItem) any { return i.view })
+	return writePage(w, r, slices.Values(all), func(b admin.Backup) string { return b.Name }, asIs)
 }
 
 // jobFunc is the body of a job that reports progress as a count.

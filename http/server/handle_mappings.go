@@ -5,6 +5,8 @@ import (
 	"slices"
 
 	"github.com/assaydb/assay/http/api"
+	"github.com/assaydb/assay/http/server/gate"
+	"github.com/assaydb/assay/http/server/trail"
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/access/permit"
@@ -24,32 +26,35 @@ func (h mappingHandlers) routes() []route {
 		{
 			method: "GET", path: "/v1/tables/{t}/mappings", handle: h.list,
 			id: "listMappings", tag: "load",
-			summary:   "List source mappings",
+			summary: "List source mappings",
+			rule:    gate.SeesTable, audit: trail.Refusals,
 			params:    pageParams(),
-			responses: okJSON("a page of mappings"),
-			output:    api.Page[mappingResponse]{},
+			request:   noBody(),
+			responses: okJSON[api.Page[mappingResponse]]("a page of mappings"),
 		},
 		{
 			method: "GET", path: "/v1/tables/{t}/mappings/{source}", handle: h.get,
 			id: "getMapping", tag: "load",
-			summary:   "Get a source's column mapping and load options",
-			responses: okJSON("the mapping"),
-			output:    mappingResponse{},
+			summary: "Get a source's column mapping and load options",
+			rule:    gate.SeesTable, audit: trail.Refusals,
+			request:   noBody(),
+			responses: okJSON[mappingResponse]("the mapping"),
 		},
 		{
 			method: "PUT", path: "/v1/tables/{t}/mappings/{source}", handle: h.put,
 			id: "putMapping", tag: "load",
-			summary:   "Set a source's column mapping and load options",
-			accepts:   []string{jsonMedia},
-			input:     ingest.Mapping{},
-			responses: okJSON("the mapping"),
-			output:    mappingResponse{},
+			summary: "Set a source's column mapping and load options",
+			rule:    gate.Manages, audit: trail.Ahead,
+			request:   jsonBody[ingest.Mapping](),
+			responses: okJSON[mappingResponse]("the mapping"),
 		},
 		{
 			method: "DELETE", path: "/v1/tables/{t}/mappings/{source}", handle: h.remove,
 			id: "deleteMapping", tag: "load",
-			summary:   "Delete a source's mapping",
-			responses: []response{{204, "", "deleted"}},
+			summary: "Delete a source's mapping",
+			rule:    gate.Manages, audit: trail.Ahead,
+			request:   noBody(),
+			responses: []response{{204, noBody(), "deleted"}},
 		},
 	}
 }
@@ -125,11 +130,7 @@ func (h mappingHandlers) remove(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 
-	if err := tables.DeleteDocument(r.Context(), h.catalog, ingest.MappingKind, t.ID, sourceOf(r)); err != nil {
-		return err
-	}
-	w.WriteHeader(http.StatusNoContent)
-	return nil
+	return writeDone(w, tables.DeleteDocument(r.Context(), h.catalog, ingest.MappingKind, t.ID, sourceOf(r)))
 }
 
 // anySource names the default mapping, used by sources that have none of their own.

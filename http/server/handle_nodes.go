@@ -3,9 +3,14 @@ package server
 import (
 	"context"
 	"net/http"
+	"slices"
 
 	"github.com/assaydb/assay/http/api"
+	"github.com/assaydb/assay/http/server/gate"
+	"github.com/assaydb/assay/http/server/trail"
 	"github.com/assaydb/assay/ingest/job"
+	"github.com/assaydb/assay/node/admin"
+	"github.com/assaydb/assay/raft/access"
 )
 
 // nodeHandlers serves cluster membership.
@@ -19,61 +24,63 @@ func (h nodeHandlers) routes() []route {
 		{
 			method: "GET", path: "/v1/nodes", handle: h.list,
 			id: "listNodes", tag: "cluster",
-			summary:   "List nodes with their status",
+			summary: "List nodes with their status",
+			rule:    gate.Needs(access.Operate), audit: trail.Refusals,
 			params:    pageParams(),
-			responses: okJSON("a page of nodes"),
-			output:    api.Page[object]{},
+			request:   noBody(),
+			responses: okJSON[api.Page[admin.Node]]("a page of nodes"),
 		},
 		{
 			method: "GET", path: "/v1/nodes/{id}", handle: h.get,
 			id: "getNode", tag: "cluster",
-			summary:   "Get a node",
-			responses: okJSON("the node"),
+			summary: "Get a node",
+			rule:    gate.Needs(access.Operate), audit: trail.Refusals,
+			request:   noBody(),
+			responses: okJSON[admin.Node]("the node"),
 		},
 		{
 			method: "DELETE", path: "/v1/nodes/{id}", handle: h.remove,
 			id: "removeNode", tag: "cluster",
-			summary:   "Remove a node immediately; with force, files that only it has come from the mirror",
+			summary: "Remove a node immediately; with force, files that only it has come from the mirror",
+			rule:    gate.Needs(access.Operate), audit: trail.Urgent,
 			params:    []string{"force"},
-			responses: []response{{204, "", "removed"}},
+			request:   noBody(),
+			responses: []response{{204, noBody(), "removed"}},
 		},
 		{
 			method: "POST", path: "/v1/nodes/{id}/drain", handle: h.drain,
 			id: "drainNode", tag: "cluster",
-			summary:   "Move a node's segments to other nodes",
-			responses: []response{{202, jsonMedia, "the job, with the number of files remaining"}},
-			output:    jobResponse{},
+			summary: "Move a node's segments to other nodes",
+			rule:    gate.Needs(access.Operate), audit: trail.Urgent,
+			request:   noBody(),
+			responses: []response{{202, jsonBody[jobResponse](), "the job, with the number of files remaining"}},
 		},
 		{
 			method: "DELETE", path: "/v1/nodes/{id}/drain", handle: h.undrain,
 			id: "undrainNode", tag: "cluster",
-			summary:   "Return a drained node to service",
-			responses: okJSON("the node"),
+			summary: "Return a drained node to service",
+			rule:    gate.Needs(access.Operate), audit: trail.Urgent,
+			request:   noBody(),
+			responses: okJSON[admin.Node]("the node"),
 		},
 		{
 			method: "POST", path: "/v1/nodes/{id}/decommission", handle: h.decommission,
 			id: "decommissionNode", tag: "cluster",
 			summary: "Drain a node, then remove it",
+			rule:    gate.Needs(access.Operate), audit: trail.Urgent,
 			params:  []string{"dry_run"},
+			request: noBody(),
 			responses: []response{
-				{202, jsonMedia, "the job"},
-				{200, jsonMedia, "the plan, with dry_run"},
+				{202, jsonBody[jobResponse](), "the job"},
+				{200, jsonBody[admin.Plan](), "the plan, with dry_run"},
 			},
 		},
 	}
 }
 
 func (h nodeHandlers) list(w http.ResponseWriter, r *http.Request) error {
-	nodes := func(yield func(keyedItem) bool) {
-		for id, v := range h.cluster.Nodes(r.Context()) {
-			if !yield(keyedItem{id, v}) {
-				return
-			}
-		}
-	}
-
-	key := func(i keyedItem) string { return i.key }
-	return writePage(w, r, nodes, key, func(i keyedItem) any { return i.view })
+	key := func(n admin.Node) string { return n.ID }
+	return writePage(w, r, slices.Values(h.cluster.Cluster(r.Context()).Members), key, asIs)
 }
 
 func (h nodeHandlers) get(w http.ResponseWriter, r *http.Request) error {
@@ -91,11 +98,7 @@ func (h nodeHandlers) remove(w http.ResponseWriter, r *http.Request) error {
 		return q.err
 	}
 
-	if err := h.cluster.Remove(r.Context(), r.PathValue("id"), force); err != nil {
-		return err
-	}
-	w.WriteHeader(http.StatusNoContent)
-	return nil
+	return writeDone(w, h.cluster.Remove(r.Context(), r.PathValue("id"), force))
 }
 
 func (h nodeHandlers) drain(w http.ResponseWriter, r *http.Request) error {
@@ -133,7 +136,8 @@ func (h nodeHandlers) decommission(w http.ResponseWriter, r *http.Request) error
 
 // startJob starts a job for a node. If the same job is already running, it responds with that one.
 func (h nodeHandlers) startJob(
-	w http.ResponseWriter, kind, id string, do func(context.Context, string, func(done, total int64)) (any, error),
+	w http.ResponseWriter, kind, id string,
+	do func(context.Context, string, func(done, total int64)) (*admin.DrainResult, error),
 ) error {
 	for _, j := range h.jobs.List() {
 		if j.Kind == kind && j.Subject["node"] == id && !j.State.Ended() {

@@ -10,7 +10,9 @@ import (
 	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/http/server/background"
 	"github.com/assaydb/assay/http/server/download"
+	"github.com/assaydb/assay/http/server/gate"
 	"github.com/assaydb/assay/http/server/relay"
+	"github.com/assaydb/assay/http/server/trail"
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/planner/encode"
 	"github.com/assaydb/assay/raft/access/permit"
@@ -30,44 +32,47 @@ func (h queryHandlers) routes() []route {
 		{
 			method: "POST", path: "/v1/queries", handle: h.start,
 			id: "startQuery", tag: "queries",
-			summary:   "Run a read-only statement in the background",
-			params:    sqlParams(),
-			accepts:   statementMedia(),
+			summary: "Run a read-only statement in the background",
+			rule:    gate.SignedIn, audit: trail.Delegated,
 			session:   true,
-			responses: []response{{202, jsonMedia, "the query"}},
-			output:    background.Status{},
-			input:     statementBody{},
+			params:    sqlParams(),
+			request:   statementRequest(),
+			responses: []response{{202, jsonBody[background.Status](), "the query"}},
 		},
 		{
 			method: "GET", path: "/v1/queries", handle: h.list,
 			id: "listQueries", tag: "queries",
-			summary:   "List background queries or, with running=1, all statements that are executing",
+			summary: "List background queries or, with running=1, all statements that are executing",
+			rule:    gate.SignedIn, audit: trail.Refusals,
 			params:    pageParams("running"),
-			responses: okJSON("a page of queries"),
-			output:    api.Page[background.Status]{},
+			request:   noBody(),
+			responses: okJSON[api.Page[listedQuery]]("a page of queries"),
 		},
 		{
 			method: "GET", path: "/v1/queries/{id}", handle: h.get,
 			id: "getQuery", tag: "queries", nodeLocal: relay.Queries,
-			summary:   "Get the status of a background query",
-			responses: okJSON("the query"),
-			output:    background.Status{},
+			summary: "Get the status of a background query",
+			rule:    gate.SignedIn, audit: trail.Refusals,
+			request:   noBody(),
+			responses: okJSON[background.Status]("the query"),
 		},
 		{
 			method: "DELETE", path: "/v1/queries/{id}", handle: h.cancel,
 			id: "cancelQuery", tag: "queries", nodeLocal: relay.Queries,
-			summary:   "Cancel a background or /v1/sql query, or discard a stored result",
-			responses: okJSON("the query"),
-			output:    background.Status{},
+			summary: "Cancel a background or /v1/sql query, or discard a stored result",
+			rule:    gate.SignedIn, audit: trail.Urgent,
+			request:   noBody(),
+			responses: okJSON[background.Status]("the query"),
 		},
 		{
 			method: "GET", path: "/v1/queries/{id}/results", handle: h.results,
 			id: "getResults", tag: "queries", nodeLocal: relay.Queries,
-			summary:   "Get the result of a background query; supports Range and If-None-Match",
+			summary: "Get the result of a background query; supports Range and If-None-Match",
+			rule:    gate.SignedIn, audit: trail.Download,
 			params:    []string{"format", "download", "offset", "limit"},
-			responses: rangedResponses(),
-			output:    resultBody{},
 			headers:   []string{"Range", "If-Range", "If-None-Match"},
+			request:   noBody(),
+			responses: rangedResponses(),
 		},
 	}
 }
@@ -222,4 +227,10 @@ func (h queryHandlers) window(w http.ResponseWriter, r *http.Request, v backgrou
 
 	w.Header().Set("Content-Type", format.ContentType())
 	return encode.CopyArrowRows(r.Context(), w, f, offset, limit)
+}
+
+// listedQuery documents an item of the cluster-wide list; see clusterLister.
+type listedQuery struct {
+	Node string `json:"node"`
+	background.Status
 }

@@ -5,6 +5,8 @@ import (
 	"net/http"
 	"strings"
 
+	"github.com/assaydb/assay/http/server/gate"
+	"github.com/assaydb/assay/http/server/trail"
 	"github.com/assaydb/assay/ingest/reject"
 	"github.com/assaydb/assay/planner/encode"
 	"github.com/assaydb/assay/storage/spreadsheet"
@@ -20,28 +22,36 @@ func (h rejectHandlers) routes() []route {
 		{
 			method: "GET", path: "/v1/deliveries/{id}/rejects", handle: h.rejects,
 			id: "getRejects", tag: "deliveries",
-			summary:   "Get rejected records with line, offset, column, reason and raw bytes",
-			responses: []response{{200, ndjsonMedia, "the records"}},
+			summary: "Get rejected records with line, offset, column, reason and raw bytes",
+			rule:    gate.SignedIn, audit: trail.Download,
+			request:   noBody(),
+			responses: []response{{200, rawBody(ndjsonMedia), "the records"}},
 		},
 		{
 			method: "GET", path: "/v1/deliveries/{id}/rejects.csv", handle: h.rejects,
 			id: "getRejectsCSV", tag: "deliveries",
-			summary:   "Get rejected records as CSV",
+			summary: "Get rejected records as CSV",
+			rule:    gate.SignedIn, audit: trail.Download,
 			params:    []string{"download"},
-			responses: []response{{200, csvMedia, "the records"}},
+			request:   noBody(),
+			responses: []response{{200, rawBody(csvMedia), "the records"}},
 		},
 		{
 			method: "GET", path: "/v1/deliveries/{id}/rejects.ndjson", handle: h.rejects,
 			id: "getRejectsNDJSON", tag: "deliveries",
-			summary:   "Get rejected records as NDJSON",
-			responses: []response{{200, ndjsonMedia, "the records"}},
+			summary: "Get rejected records as NDJSON",
+			rule:    gate.SignedIn, audit: trail.Download,
+			request:   noBody(),
+			responses: []response{{200, rawBody(ndjsonMedia), "the records"}},
 		},
 		{
 			method: "GET", path: "/v1/deliveries/{id}/resend.csv", handle: h.resend,
 			id: "getResend", tag: "deliveries",
-			summary:   "Get the original rejected lines with an error column, to correct and load with amends=",
+			summary: "Get the original rejected lines with an error column, to correct and load with amends=",
+			rule:    gate.SignedIn, audit: trail.Download,
 			params:    []string{"download"},
-			responses: []response{{200, csvMedia, "the lines"}},
+			request:   noBody(),
+			responses: []response{{200, rawBody(csvMedia), "the lines"}},
 		},
 	}
 }

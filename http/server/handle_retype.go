@@ -4,6 +4,8 @@ import (
 	"net/http"
 
 	"github.com/assaydb/assay/http/limit"
+	"github.com/assaydb/assay/http/server/gate"
+	"github.com/assaydb/assay/http/server/trail"
 	"github.com/assaydb/assay/ingest"
 )
 
@@ -18,12 +20,13 @@ func (h retypeHandlers) routes() []route {
 		method: "POST", path: "/v1/tables/{t}/retype", handle: h.retype,
 		id: "retypeColumn", tag: "tables",
 		summary: "Change a column's type by reading its stored cells and rejects again",
+		rule:    gate.Manages, audit: trail.Ahead,
 		params: []string{
 			"column", "type", "decimal", "thousands", "date_format", "timestamp_format", "tz", "null",
 			"force", "rehearse",
 		},
-		responses: okJSON("counts of the converted cells, and what could not be recovered"),
-		output:    ingest.Retyped{},
+		request:   noBody(),
+		responses: okJSON[ingest.Retyped]("counts of the converted cells, and what could not be recovered"),
 	}}
 }
 

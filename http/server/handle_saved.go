@@ -6,6 +6,9 @@ import (
 	"slices"
 
 	"github.com/assaydb/assay/http/api"
+	"github.com/assaydb/assay/http/server/gate"
+	"github.com/assaydb/assay/http/server/trail"
+	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/saved"
 )
 
@@ -15,24 +18,37 @@ type savedHandlers struct{ store saved.Store }
 func (h savedHandlers) routes() []route {
 	return []route{
 		{
-			method: "GET", path: "/v1/saved", handle: h.list, params: pageParams(),
-			id: "listSaved", tag: "queries", summary: "List the caller's saved charts",
-			responses: okJSON("a page of charts"), output: api.Page[saved.Query]{},
+			method: "GET", path: "/v1/saved", handle: h.list,
+			id: "listSaved", tag: "queries",
+			summary: "List the caller's saved charts",
+			rule:    gate.Needs(access.Select), audit: trail.Refusals,
+			params:    pageParams(),
+			request:   noBody(),
+			responses: okJSON[api.Page[saved.Query]]("a page of charts"),
 		},
 		{
-			method: "POST", path: "/v1/saved", handle: h.add, accepts: []string{jsonMedia}, input: saved.NewQuery{},
-			id: "createSaved", tag: "queries", summary: "Save a query as a chart or, without a title, as a short link",
-			responses: []response{{201, jsonMedia, "the saved query"}}, output: saved.Query{},
+			method: "POST", path: "/v1/saved", handle: h.add,
+			id: "createSaved", tag: "queries",
+			summary: "Save a query as a chart or, without a title, as a short link",
+			rule:    gate.Needs(access.Select), audit: trail.Ahead,
+			request:   jsonBody[saved.NewQuery](),
+			responses: []response{{201, jsonBody[saved.Query](), "the saved query"}},
 		},
 		{
 			method: "GET", path: "/v1/saved/{id}", handle: h.get,
-			id: "getSaved", tag: "queries", summary: "Get a saved query",
-			responses: okJSON("the saved query"), output: saved.Query{},
+			id: "getSaved", tag: "queries",
+			summary: "Get a saved query",
+			rule:    gate.Needs(access.Select), audit: trail.Refusals,
+			request:   noBody(),
+			responses: okJSON[saved.Query]("the saved query"),
 		},
 		{
 			method: "DELETE", path: "/v1/saved/{id}", handle: h.remove,
-			id: "deleteSaved", tag: "queries", summary: "Delete a saved query",
-			responses: []response{{204, "", "deleted"}},
+			id: "deleteSaved", tag: "queries",
+			summary: "Delete a saved query",
+			rule:    gate.Needs(access.Select), audit: trail.Ahead,
+			request:   noBody(),
+			responses: []response{{204, noBody(), "deleted"}},
 		},
 	}
 }
@@ -64,9 +80,5 @@ func (h savedHandlers) get(w http.ResponseWriter, r *http.Request) error {
 }
 
 func (h savedHandlers) remove(w http.ResponseWriter, r *http.Request) error {
-	if err := h.store.Delete(r.Context(), r.PathValue("id")); err != nil {
-		return err
-	}
-	w.WriteHeader(http.StatusNoContent)
-	return nil
+	return writeDone(w, h.store.Delete(r.Context(), r.PathValue("id")))
 }

@@ -7,6 +7,8 @@ import (
 	"slices"
 
 	"github.com/assaydb/assay/http/api"
+	"github.com/assaydb/assay/http/server/gate"
+	"github.com/assaydb/assay/http/server/trail"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -20,18 +22,20 @@ func (h segmentHandlers) routes() []route {
 		{
 			method: "GET", path: "/v1/tables/{t}/partitions", handle: h.listPartitions,
 			id: "listPartitions", tag: "tables",
-			summary:   "List partitions",
+			summary: "List partitions",
+			rule:    gate.SeesWholeTable, audit: trail.Refusals,
 			params:    pageParams(),
-			responses: okJSON("a page of partitions"),
-			output:    api.Page[api.Partition]{},
+			request:   noBody(),
+			responses: okJSON[api.Page[api.Partition]]("a page of partitions"),
 		},
 		{
 			method: "GET", path: "/v1/tables/{t}/segments", handle: h.listSegments,
 			id: "listSegments", tag: "tables",
-			summary:   "List live segments",
+			summary: "List live segments",
+			rule:    gate.SeesWholeTable, audit: trail.Ahead,
 			params:    pageParams(),
-			responses: okJSON("a page of segments"),
-			output:    api.Page[api.Segment]{},
+			request:   noBody(),
+			responses: okJSON[api.Page[api.Segment]]("a page of segments"),
 		},
 	}
 }

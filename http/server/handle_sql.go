@@ -9,6 +9,8 @@ import (
 
 	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/http/server/download"
+	"github.com/assaydb/assay/http/server/gate"
+	"github.com/assaydb/assay/http/server/trail"
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/planner/encode"
 	"github.com/assaydb/assay/raft/audit"
@@ -25,27 +27,28 @@ type sqlHandlers struct {
 }
 
 func (h sqlHandlers) routes() []route {
+	estimate := response{200, jsonBody[dryRunResponse](), "the estimate, with dry_run"}
 	return []route{
 		{
 			method: "GET", path: "/v1/sql", handle: h.run,
 			id: "querySQL", tag: "sql",
-			summary:   "Run a read-only statement",
-			params:    sqlParams(),
+			summary: "Run a read-only statement",
+			rule:    gate.SignedIn, audit: trail.Statement,
 			session:   true,
-			responses: rangedResponses(),
+			params:    sqlParams(),
 			headers:   []string{"Range", "If-Range", "If-None-Match"},
-			output:    resultBody{},
+			request:   noBody(),
+			responses: append(rangedResponses(), estimate),
 		},
 		{
 			method: "POST", path: "/v1/sql", handle: h.run,
 			id: "runSQL", tag: "sql",
-			summary:   "Run a statement",
-			params:    sqlParams(),
-			accepts:   statementMedia(),
+			summary: "Run a statement",
+			rule:    gate.SignedIn, audit: trail.Statement,
 			session:   true,
-			responses: inEveryFormat(200, "the rows, in the requested format"),
-			output:    resultBody{},
-			input:     statementBody{},
+			params:    sqlParams(),
+			request:   statementRequest(),
+			responses: []response{{200, rowsBody(), "the rows, in the requested format"}, estimate},
 		},
 	}
 }
@@ -122,15 +125,17 @@ func setResultHeaders(h http.Header, res *planner.Result) {
 	setWarnings(h, res.Warnings)
 }
 
-func dryRun(res *planner.Result) any {
-	return struct {
-		DryRun   bool              `json:"dry_run"`
-		Columns  []batch.Field     `json:"columns"`
-		Estimate errs.Estimate     `json:"estimate"`
-		Index    uint64            `json:"catalog_index"`
-		Warnings []planner.Warning `json:"warnings,omitempty"`
-		Withheld bool              `json:"withheld,omitempty"`
-	}{
+type dryRunResponse struct {
+	DryRun   bool              `json:"dry_run"`
+	Columns  []batch.Field     `json:"columns"`
+	Estimate errs.Estimate     `json:"estimate"`
+	Index    uint64            `json:"catalog_index"`
+	Warnings []planner.Warning `json:"warnings,omitempty"`
+	Withheld bool              `json:"withheld,omitempty"`
+}
+
+func dryRun(res *planner.Result) dryRunResponse {
+	return dryRunResponse{
 		true, append([]batch.Field{}, res.Fields...), errs.Estimate(res.Estimate), res.CatalogIndex, res.Warnings,
 		res.Withheld,
 	}

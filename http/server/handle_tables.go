@@ -12,6 +12,7 @@ import (
 
 	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/http/server/gate"
+	"github.com/assaydb/assay/http/server/trail"
 	"github.com/assaydb/assay/ingest/attach"
 	"github.com/assaydb/assay/ingest/job"
 	"github.com/assaydb/assay/raft/access/permit"
@@ -35,61 +36,66 @@ func (h tableHandlers) routes() []route {
 		{
 			method: "GET", path: "/v1/tables", handle: h.list,
 			id: "listTables", tag: "tables",
-			summary:   "List tables",
+			summary: "List tables",
+			rule:    gate.SignedIn, audit: trail.Refusals,
 			params:    pageParams(),
-			responses: okJSON("a page of tables"),
-			output:    api.Page[api.Table]{},
+			request:   noBody(),
+			responses: okJSON[api.Page[api.Table]]("a page of tables"),
 		},
 		{
 			method: "GET", path: "/v1/tables/{t}", handle: h.get,
 			id: "getTable", tag: "tables",
-			summary:   "Get the definition and size of a table",
-			responses: okJSON("the table"),
-			output:    api.Table{},
+			summary: "Get the definition and size of a table",
+			rule:    gate.SeesTable, audit: trail.Refusals,
+			request:   noBody(),
+			responses: okJSON[api.Table]("the table"),
 		},
 		{
 			method: "PUT", path: "/v1/tables/{t}", handle: h.put,
 			id: "putTable", tag: "tables",
 			summary: "Create a table or extend its definition",
-			accepts: []string{jsonMedia},
+			rule:    gate.Manages, audit: trail.Ahead,
+			request: jsonBody[api.TableDefinition](),
 			responses: []response{
-				{201, jsonMedia, "the new table"},
-				{200, jsonMedia, "the updated table"},
+				{201, jsonBody[api.Table](), "the new table"},
+				{200, jsonBody[api.Table](), "the updated table"},
 			},
-			output: api.Table{},
-			input:  api.TableDefinition{},
 		},
 		{
 			method: "DELETE", path: "/v1/tables/{t}", handle: h.drop,
 			id: "dropTable", tag: "tables",
-			summary:   "Drop a table",
-			responses: []response{{204, "", "dropped"}},
+			summary: "Drop a table",
+			rule:    gate.Manages, audit: trail.Ahead,
+			request:   noBody(),
+			responses: []response{{204, noBody(), "dropped"}},
 		},
 		{
 			method: "POST", path: "/v1/tables/{t}/attach", handle: h.attach,
 			id: "attachTable", tag: "tables",
 			summary: "Create a table from external Parquet files, or refresh its file list",
-			accepts: []string{jsonMedia},
+			rule:    gate.Imports, audit: trail.Ahead,
+			request: jsonBody[api.AttachRequest](),
 			responses: []response{
-				{201, jsonMedia, "the new table"},
-				{200, jsonMedia, "the refreshed table"},
+				{201, jsonBody[api.AttachedTable](), "the new table"},
+				{200, jsonBody[api.AttachedTable](), "the refreshed table"},
 			},
-			output: api.AttachedTable{},
-			input:  api.AttachRequest{},
 		},
 		{
 			method: "POST", path: "/v1/tables/{t}/compact", handle: h.compact,
 			id: "compactTable", tag: "tables",
-			summary:   "Merge a table's small segments",
-			responses: []response{{202, jsonMedia, "the job"}},
-			output:    jobResponse{},
+			summary: "Merge a table's small segments",
+			rule:    gate.Compacts, audit: trail.Ahead,
+			request:   noBody(),
+			responses: []response{{202, jsonBody[jobResponse](), "the job"}},
 		},
 		{
 			method: "GET", path: "/v1/tables/{t}/ddl", handle: h.ddl,
 			id: "getDDL", tag: "tables",
-			summary:   "Get the DDL that lets another engine read the table's mirror",
+			summary: "Get the DDL that lets another engine read the table's mirror",
+			rule:    gate.SeesWholeTable, audit: trail.Ahead,
 			params:    []string{"for"},
-			responses: []response{{200, sqlMedia, "the statement"}},
+			request:   noBody(),
+			responses: []response{{200, rawBody(sqlMedia), "the statement"}},
 		},
 	}
 }
@@ -159,11 +165,7 @@ func (h tableHandlers) drop(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 
-	if err := tables.Drop(r.Context(), h.catalog, r.PathValue("t")); err != nil {
-		return err
-	}
-	w.WriteHeader(http.StatusNoContent)
-	return nil
+	return writeDone(w, tables.Drop(r.Context(), h.catalog, r.PathValue("t")))
 }
 
 // attach creates a table from external Parquet files, or refreshes the file list of an attached table.

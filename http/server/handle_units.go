@@ -6,6 +6,8 @@ import (
 	"slices"
 
 	"github.com/assaydb/assay/http/api"
+	"github.com/assaydb/assay/http/server/gate"
+	"github.com/assaydb/assay/http/server/trail"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/tables"
 	"github.com/assaydb/assay/storage/errs"
@@ -24,13 +26,19 @@ func (h unitHandlers) routes() []route {
 	return []route{
 		{
 			method: "GET", path: "/v1/tables/{t}/units", handle: h.get,
-			id: "getUnits", tag: "tables", summary: "Get the units of a table's columns",
-			responses: okJSON("the units by column"), output: api.Units{},
+			id: "getUnits", tag: "tables",
+			summary: "Get the units of a table's columns",
+			rule:    gate.SeesTable, audit: trail.Refusals,
+			request:   noBody(),
+			responses: okJSON[api.Units]("the units by column"),
 		},
 		{
-			method: "PUT", path: "/v1/tables/{t}/units", handle: h.put, accepts: []string{jsonMedia},
-			id: "putUnits", tag: "tables", summary: "Set the units of a table's columns",
-			responses: okJSON("the units by column"), input: api.Units{}, output: api.Units{},
+			method: "PUT", path: "/v1/tables/{t}/units", handle: h.put,
+			id: "putUnits", tag: "tables",
+			summary: "Set the units of a table's columns",
+			rule:    gate.Manages, audit: trail.Ahead,
+			request:   jsonBody[api.Units](),
+			responses: okJSON[api.Units]("the units by column"),
 		},
 	}
 }

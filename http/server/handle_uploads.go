@@ -13,8 +13,10 @@ import (
 	"github.com/assaydb/assay/http/server/gate"
 	"github.com/assaydb/assay/http/server/problem"
 	"github.com/assaydb/assay/http/server/relay"
+	"github.com/assaydb/assay/http/server/trail"
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/upload"
+	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/access/permit"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
@@ -32,69 +34,80 @@ func (h uploadHandlers) routes() []route {
 		{
 			method: "OPTIONS", path: "/v1/uploads", handle: h.options,
 			id: "describeUploads", tag: "uploads",
-			summary:   "Get the supported tus version and extensions",
-			responses: []response{{204, "", "see the Tus-* headers"}},
+			summary: "Get the supported tus version and extensions",
+			rule:    gate.Needs(access.Load), audit: trail.Refusals,
+			request:   noBody(),
+			responses: []response{{204, noBody(), "see the Tus-* headers"}},
 		},
 		{
 			method: "POST", path: "/v1/uploads", handle: withTus(true, h.create),
 			id: "createUpload", tag: "uploads",
-			summary:   "Create a resumable upload (tus 1.0), optionally with its first chunk",
-			accepts:   []string{api.TusChunkMedia},
-			responses: []response{{201, "", "created; see the Location header"}},
+			summary: "Create a resumable upload (tus 1.0), optionally with its first chunk",
+			rule:    gate.Needs(access.Load), audit: trail.Ahead,
 			headers:   []string{"Upload-Length", "Upload-Metadata", "Upload-Checksum"},
+			request:   rawBody(api.TusChunkMedia),
+			responses: []response{{201, noBody(), "created; see the Location header"}},
 		},
 		{
 			method: "GET", path: "/v1/uploads", handle: h.list,
 			id: "listUploads", tag: "uploads",
-			summary:   "List uploads, newest first",
+			summary: "List uploads, newest first",
+			rule:    gate.Needs(access.Load), audit: trail.Refusals,
 			params:    pageParams(),
-			responses: okJSON("a page of uploads"),
-			output:    api.Page[upload.Upload]{},
+			request:   noBody(),
+			responses: okJSON[api.Page[listedUpload]]("a page of uploads"),
 		},
 		{
 			method: "GET", path: "/v1/uploads/{id}", handle: withTus(false, h.get),
 			id: "getUpload", tag: "uploads", nodeLocal: relay.Uploads,
-			summary:   "Get the progress of an upload; tus clients use HEAD",
-			responses: okJSON("the upload"),
-			output:    upload.Upload{},
+			summary: "Get the progress of an upload; tus clients use HEAD",
+			rule:    gate.Needs(access.Load), audit: trail.Refusals,
+			request:   noBody(),
+			responses: okJSON[upload.Upload]("the upload"),
 		},
 		{
 			method: "PATCH", path: "/v1/uploads/{id}", handle: withTus(true, h.patch),
 			id: "appendUpload", tag: "uploads", nodeLocal: relay.Uploads,
-			summary:   "Append a chunk; data up to the returned offset is durable",
-			accepts:   []string{api.TusChunkMedia},
-			responses: []response{{204, "", "appended"}},
+			summary: "Append a chunk; data up to the returned offset is durable",
+			rule:    gate.Needs(access.Load), audit: trail.Refusals,
 			headers:   []string{"Upload-Offset", "Upload-Checksum"},
+			request:   rawBody(api.TusChunkMedia),
+			responses: []response{{204, noBody(), "appended"}},
 		},
 		{
 			method: "DELETE", path: "/v1/uploads/{id}", handle: withTus(true, h.remove),
 			id: "deleteUpload", tag: "uploads", nodeLocal: relay.Uploads,
-			summary:   "Discard an upload",
-			responses: []response{{204, "", "deleted"}},
+			summary: "Discard an upload",
+			rule:    gate.Needs(access.Load), audit: trail.Ahead,
+			request:   noBody(),
+			responses: []response{{204, noBody(), "deleted"}},
 		},
 		{
 			method: "POST", path: "/v1/uploads/{id}", handle: withTus(true, h.override),
 			id: "overrideUpload", tag: "uploads", nodeLocal: relay.Uploads,
-			summary:   "Send PATCH, DELETE or HEAD through X-HTTP-Method-Override",
-			accepts:   []string{api.TusChunkMedia},
-			responses: []response{{204, "", "done"}},
+			summary: "Send PATCH, DELETE or HEAD through X-HTTP-Method-Override",
+			rule:    gate.Needs(access.Load), audit: trail.Ahead,
 			headers:   []string{"X-HTTP-Method-Override", "Upload-Offset", "Upload-Checksum"},
+			request:   rawBody(api.TusChunkMedia),
+			responses: []response{{204, noBody(), "done"}, {200, noBody(), "the headers, for HEAD"}},
 		},
 		{
 			method: "GET", path: "/v1/uploads/{id}/preview", handle: h.preview,
 			id: "previewUpload", tag: "uploads", nodeLocal: relay.Uploads,
-			summary:   "Preview the first MiB: dialect, columns, types and sample rows",
+			summary: "Preview the first MiB: dialect, columns, types and sample rows",
+			rule:    gate.Needs(access.Load), audit: trail.Ahead,
 			params:    ingest.DialectParameters(),
-			responses: okJSON("the preview"),
-			output:    ingest.Sniffed{},
+			request:   noBody(),
+			responses: okJSON[ingest.Sniffed]("the preview"),
 		},
 		{
 			method: "POST", path: "/v1/uploads/{id}/commit", handle: h.commit,
 			id: "commitUpload", tag: "uploads", nodeLocal: relay.Uploads,
-			summary:   "Start a job that loads a completed upload",
+			summary: "Start a job that loads a completed upload",
+			rule:    gate.Needs(access.Load), audit: trail.Ahead,
 			params:    commitParams(),
-			responses: []response{{202, jsonMedia, "the job; repeating the request returns the same job"}},
-			output:    jobResponse{},
+			request:   noBody(),
+			responses: []response{{202, jsonBody[jobResponse](), "the job; repeating the request returns the same job"}},
 		},
 	}
 }
@@ -260,11 +273,7 @@ func (h uploadHandlers) remove(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 
-	if err := h.uploads.Remove(r.Context(), id); err != nil {
-		return err
-	}
-	w.WriteHeader(http.StatusNoContent)
-	return nil
+	return writeDone(w, h.uploads.Remove(r.Context(), id))
 }
 
 // override serves clients that can send only GET and POST.
@@ -382,3 +391,9 @@ func commitValues(r *http.Request) (map[string]string, error) {
 }
 
 func commitParams() []string { return append([]string{"table"}, ingest.RequestParameters()...) }
+
+// listedUpload documents an item of the cluster-wide list; see clusterLister.
+type listedUpload struct {
+	Node string `json:"node"`
+	upload.Upload
+}

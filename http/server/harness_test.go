@@ -26,6 +26,7 @@ import (
 	"github.com/assaydb/assay/ingest/inbox"
 	"github.com/assaydb/assay/ingest/job"
 	"github.com/assaydb/assay/ingest/upload"
+	"github.com/assaydb/assay/node/compact"
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/planner/operator"
 	"github.com/assaydb/assay/planner/scatter"
@@ -90,9 +91,9 @@ func (l *logBuffer) String() string {
 type stubNode struct{}
 
 func (stubNode) Ready() error { return nil }
-func (stubNode) Compact(_ context.Context, table uint32, report func(done, total int64)) (any, error) {
+func (stubNode) Compact(_ context.Context, _ uint32, report func(done, total int64)) (*compact.Result, error) {
 	report(1, 1)
-	return map[string]uint32{"table": table}, nil
+	return &compact.Result{}, nil
 }
 
 func (stubNode) Compacted(string) float64 { return 0 }
@@ -103,7 +104,7 @@ func (stubNode) DDL(string, string) (string, error) { return "SELECT 1", nil }
 // stubAdmin implements only a verify job that runs until it is canceled.
 type stubAdmin struct{ server.ClusterAdmin }
 
-func (stubAdmin) RunOnAll(ctx context.Context, kind string, _ func(done, total int64)) (any, error) {
+func (stubAdmin) RunOnAll(ctx context.Context, kind string, _ func(done, total int64)) (json.RawMessage, error) {
 	if kind != "verify" {
 		return nil, errors.New("not in this test")
 	}

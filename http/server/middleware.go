@@ -39,7 +39,7 @@ func (s *Server) wrap(rt route) http.Handler {
 		r.Body = &idleTimeoutBody{ReadCloser: r.Body, control: control, idle: s.cfg.IdleRead, http2: state.http2}
 		r = withState(r, state)
 		state.trail = trail.Request{
-			Auth: s.deps.Auth, Catalog: s.deps.Catalog, Operation: rt.id, Tag: rt.tag, Anonymous: rt.anonymous,
+			Auth: s.deps.Auth, Catalog: s.deps.Catalog, Operation: rt.id, Mode: rt.audit, PrivatePath: rt.privatePath,
 		}
 
 		err := s.dispatch(rt, state, r)

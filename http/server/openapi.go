@@ -2,13 +2,16 @@ package server
 
 import (
 	"net/http"
+	"reflect"
 	"regexp"
 	"strconv"
 	"strings"
 
 	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/http/auth"
+	"github.com/assaydb/assay/http/server/gate"
 	"github.com/assaydb/assay/http/server/jsonschema"
+	"github.com/assaydb/assay/http/server/trail"
 )
 
 // withOpenAPI adds a route for the OpenAPI document of the given routes, including the new one.
@@ -16,7 +19,9 @@ func withOpenAPI(routes []route, version string) []route {
 	routes = append(routes, route{
 		method: "GET", path: "/v1/openapi.json",
 		id: "getOpenAPI", tag: "cluster", summary: "Get this document",
-		responses: okJSON("an OpenAPI 3.1 document"),
+		rule: gate.Anybody, audit: trail.Refusals,
+		request:   noBody(),
+		responses: okJSON[openAPIDocument]("an OpenAPI 3.1 document"),
 		handle: func(w http.ResponseWriter, _ *http.Request) error {
 			return writeJSON(w, http.StatusOK, openAPI(routes, version))
 		},
@@ -26,13 +31,22 @@ func withOpenAPI(routes []route, version string) []route {
 
 type object = map[string]any
 
-func openAPI(routes []route, version string) object {
+// openAPIDocument is the top level of the document. The OpenAPI specification defines the rest.
+type openAPIDocument struct {
+	OpenAPI    string                `json:"openapi"`
+	Info       map[string]string     `json:"info"`
+	Security   []map[string][]string `json:"security"`
+	Paths      object                `json:"paths"`
+	Components object                `json:"components"`
+}
+
+func openAPI(routes []route, version string) openAPIDocument {
 	if version == "" {
 		version = "unknown"
 	}
 
 	schemas := jsonschema.Components{}
-	failure := object{problemMedia: describeContent(problemMedia, nil, schemas)}
+	failure := describeContent(schemas, rawBody(problemMedia))
 	schemas["Problem"]["required"] = []string{"type", "title", "status", "detail", "code"}
 
 	paths := object{}
@@ -45,12 +59,12 @@ func openAPI(routes []route, version string) object {
 		item[strings.ToLower(rt.method)] = describeOperation(rt, schemas)
 	}
 
-	return object{
-		"openapi":  "3.1.0",
-		"info":     object{"title": "Assay", "version": version, "summary": "Land CSVs, query them with SQL."},
-		"security": []object{{"bearer": []string{}}, {"basic": []string{}}, {"session": []string{}}, {}},
-		"paths":    paths,
-		"components": object{
+	return openAPIDocument{
+		OpenAPI:  "3.1.0",
+		Info:     map[string]string{"title": "Assay", "version": version, "summary": "Land CSVs, query them with SQL."},
+		Security: []map[string][]string{{"bearer": {}}, {"basic": {}}, {"session": {}}, {}},
+		Paths:    paths,
+		Components: object{
 			"securitySchemes": object{
 				"bearer":  object{"type": "http", "scheme": "bearer"},
 				"basic":   object{"type": "http", "scheme": "basic"},
@@ -65,19 +79,31 @@ func openAPI(routes []route, version string) object {
 	}
 }
 
-// describeContent describes a body. value has the type of its JSON form, or is nil for an open-ended object.
-func describeContent(media string, value any, schemas jsonschema.Components) object {
-	switch {
-	case media == problemMedia:
-		value = api.Problem{}
-	case strings.HasPrefix(media, "text/") || media == sqlMedia:
-		value = ""
-	case media != jsonMedia:
-		return object{} // raw bytes
-	case value == nil:
-		value = object{}
+// describeContent describes alternative bodies by media type.
+func describeContent(schemas jsonschema.Components, bodies ...*body) object {
+	content := object{}
+	var alternatives []jsonschema.Schema
+	for _, b := range bodies {
+		for _, media := range b.media {
+			switch {
+			case media == jsonMedia:
+				alternatives = append(alternatives, schemas.Of(b.json))
+			case media == problemMedia:
+				content[media] = object{"schema": schemas.Of(reflect.TypeFor[api.Problem]())}
+			case strings.HasPrefix(media, "text/") || media == sqlMedia:
+				content[media] = object{"schema": object{"type": "string"}}
+			default:
+				content[media] = object{} // raw bytes
+			}
+		}
 	}
-	return object{"schema": schemas.Of(value)}
+
+	if len(alternatives) == 1 {
+		content[jsonMedia] = object{"schema": alternatives[0]}
+	} else if len(alternatives) > 1 {
+		content[jsonMedia] = object{"schema": object{"anyOf": alternatives}}
+	}
+	return content
 }
 
 var pathParameter = regexp.MustCompile(`\{(\w+)\}`)
@@ -127,11 +153,7 @@ func describeOperation(rt route, schemas jsonschema.Components) object {
 	if len(params) > 0 {
 		op["parameters"] = params
 	}
-	if len(rt.accepts) > 0 {
-		content := object{}
-		for _, media := range rt.accepts {
-			content[media] = describeContent(media, rt.input, schemas)
-		}
+	if content := describeContent(schemas, rt.request); len(content) > 0 {
 		op["requestBody"] = object{"content": content}
 	}
 
@@ -144,19 +166,20 @@ func describeOperation(rt route, schemas jsonschema.Components) object {
 func describeResponses(rt route, schemas jsonschema.Components) object {
 	out := object{"default": object{"$ref": "#/components/responses/Problem"}}
 	for _, a := range rt.responses {
-		content := object{}
+		var bodies []*body
+		var descriptions []string
 		for _, b := range rt.responses {
-			if b.status == a.status && b.media != "" {
-				content[b.media] = describeContent(b.media, rt.output, schemas)
+			if b.status == a.status {
+				bodies = append(bodies, b.body)
+				descriptions = append(descriptions, b.description)
 			}
 		}
-
 		if rt.readable {
-			content["text/plain"] = describeContent("text/plain", nil, schemas)
+			bodies = append(bodies, rawBody("text/plain"))
 		}
 
-		r := object{"description": a.description}
-		if len(content) > 0 {
+		r := object{"description": strings.Join(descriptions, "; or ")}
+		if content := describeContent(schemas, bodies...); len(content) > 0 {
 			r["content"] = content
 		}
 		if headers := describeResponseHeaders(rt, a.status); len(headers) > 0 {

@@ -45,9 +45,11 @@ func describeResponseHeaders(rt route, status int) object {
 
 // rangedResponses documents a result that supports Range and If-None-Match.
 func rangedResponses() []response {
-	return slices.Concat(inEveryFormat(200, "the rows"), inEveryFormat(206, "a range of bytes"), []response{
-		{206, "multipart/byteranges", "a range of bytes"},
-		{304, "", "the client's copy is current"},
-		{416, problemMedia, "the range is not within the result"},
-	})
+	return []response{
+		{200, rowsBody(), "the rows"},
+		{206, rowsBody(), "a range of bytes"},
+		{206, rawBody("multipart/byteranges"), "several ranges"},
+		{304, noBody(), "the client's copy is current"},
+		{416, rawBody(problemMedia), "the range is not within the result"},
+	}
 }

@@ -3,7 +3,11 @@ package server_test
 import (
 	"cmp"
 	"encoding/json"
+	"errors"
+	"fmt"
 	"net/http"
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -18,42 +22,107 @@ func finishedQuery(t *testing.T, r *testServer) string {
 	return at
 }
 
-func TestResponsesMatchOpenAPI(t *testing.T) {
-	r := start(t, setup{})
-	doc, err := openapi3.NewLoader().LoadFromData([]byte(r.send(t, "GET", "/v1/openapi.json", "").body))
+// openAPI returns the server's document, changed so that a property which it does not name is an error.
+func (r *testServer) openAPI(t *testing.T) *openapi3.T {
+	text := r.send(t, "GET", "/v1/openapi.json", "").body
+	text = strings.ReplaceAll(text, `{"properties":`, `{"additionalProperties":false,"properties":`)
+	text = strings.ReplaceAll(text, `"items":{}`, `"items":{"nullable":true}`) // the validator keeps to OpenAPI 3.0
+	doc, err := openapi3.NewLoader().LoadFromData([]byte(text))
 	if err == nil {
 		err = doc.Validate(t.Context())
 	}
 	if err != nil {
 		t.Fatal(err)
 	}
+	return doc
+}
 
+// routePattern matches the requests for a route such as "GET /v1/tables/{t}".
+func routePattern(route string) *regexp.Regexp {
+	return regexp.MustCompile("^" + regexp.MustCompile(`\{\w+\}`).ReplaceAllString(route, `[^/? ]+`) + `($|[? ])`)
+}
+
+func operationOf(doc *openapi3.T, request string) *openapi3.Operation {
+	method, _, _ := strings.Cut(request, " ")
+	for path, item := range doc.Paths.Map() {
+		if op := item.GetOperation(method); op != nil && routePattern(method+" "+path).MatchString(request) {
+			return op
+		}
+	}
+	return nil
+}
+
+// checkResponse compares a response with its description. TestAccessMatrix does so for every route.
+func checkResponse(op *openapi3.Operation, a response) error {
+	if op == nil {
+		return errors.New("the route is not documented")
+	}
+	described := op.Responses.Status(a.status)
+	if described != nil && a.body == "" {
+		return nil
+	}
+
+	media := a.header.Get("Content-Type")
+	content := cmp.Or(described, op.Responses.Default()).Value.Content.Get(media)
+	if content == nil {
+		return fmt.Errorf("status %d with %q is not documented", a.status, media)
+	}
+	var value map[string]any
+	if isJSON := json.Unmarshal([]byte(a.body), &value) == nil; !isJSON || content.Schema == nil {
+		return nil
+	}
+	return content.Schema.Value.VisitJSON(value)
+}
+
+// isBare reports whether a schema says nothing about the members of a body, or of the items of a page.
+func isBare(ref *openapi3.SchemaRef) bool {
+	if ref == nil {
+		return true
+	}
+	switch s := ref.Value; {
+	case len(s.AnyOf) > 0:
+		return slices.ContainsFunc(s.AnyOf, isBare)
+	case s.Properties["items"] != nil:
+		return isBare(s.Properties["items"])
+	case s.Type.Is("array"):
+		return isBare(s.Items)
+	default:
+		return s.Type == nil || s.Type.Is("object") && len(s.Properties) == 0 && isBare(s.AdditionalProperties.Schema)
+	}
+}
+
+func TestOpenAPIHasNoBareObject(t *testing.T) {
+	for _, item := range start(t, setup{}).openAPI(t).Paths.Map() {
+		for _, op := range item.Operations() {
+			bodies := map[string]openapi3.Content{}
+			if op.RequestBody != nil {
+				bodies["request"] = op.RequestBody.Value.Content
+			}
+			for status, r := range op.Responses.Map() {
+				bodies[status] = r.Value.Content
+			}
+			for name, content := range bodies {
+				if media := content["application/json"]; media != nil && isBare(media.Schema) {
+					t.Errorf("%s: the %s body has no type", op.OperationID, name)
+				}
+			}
+		}
+	}
+}
+
+func TestResponsesMatchOpenAPI(t *testing.T) {
+	r := start(t, setup{})
+	doc := r.openAPI(t)
 	fill := strings.NewReplacer("{t}", "t", "/v1/queries/{id}", finishedQuery(t, r))
 	check := func(method, target, body string, header ...string) {
 		t.Helper()
 		a := r.send(t, method, fill.Replace(target), body, header...)
-		route, _, _ := strings.Cut(target, "?")
-		responses := doc.Paths.Value(route).GetOperation(method).Responses
-		media := a.header.Get("Content-Type")
-		content := cmp.Or(responses.Status(a.status), responses.Default()).Value.Content.Get(media)
-		if content == nil {
-			t.Fatalf("%s: status %d with %s is not documented", target, a.status, media)
-		}
-
-		var value map[string]any
-		if content.Schema == nil || json.Unmarshal([]byte(a.body), &value) != nil {
-			return
-		}
-		if err := content.Schema.Value.VisitJSON(value); err != nil {
+		if err := checkResponse(operationOf(doc, method+" "+target), a); err != nil {
 			t.Errorf("%s: %v", target, err)
-		}
-		for name := range value {
-			if content.Schema.Value.Properties[name] == nil {
-				t.Errorf("%s: the property %q is not documented", target, name)
-			}
 		}
 	}
 
+	check("POST", "/v1/sql?dry_run=1", "SELECT 1")
 	check("PUT", "/v1/tables/{t}/load", numbers(3))
 	check("POST", "/v1/verify", "")
 	check("POST", "/v1/sql", "SELECT nothing")

@@ -72,6 +72,14 @@ type keyedItem struct {
 	view any
 }
 
+// paginated returns a handler that responds with the requested page of a list.
+func paginated(list func(*http.Request) []keyedItem) handlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) error {
+		key := func(item keyedItem) string { return item.key }
+		return writePage(w, r, slices.Values(list(r)), key, func(item keyedItem) any { return item.view })
+	}
+}
+
 // clusterLister lists node-local resources across the cluster.
 type clusterLister struct {
 	node  string

@@ -2,6 +2,7 @@ package server
 
 import (
 	"errors"
+	"fmt"
 	"net/http"
 	"net/url"
 	"strings"
@@ -21,6 +22,10 @@ func newRouter(routes []route, wrap func(route) http.Handler) http.Handler {
 		writeUnrouted(c.Response(), c.Request(), unmatched(err, c.Request()))
 	}
 	for _, rt := range routes {
+		if err := rt.validate(); err != nil {
+			panic(fmt.Sprintf("BUG: route %s %s: %v", rt.method, rt.path, err))
+		}
+
 		h := wrap(rt)
 		serve := func(c echo.Context) error {
 			r := c.Request()

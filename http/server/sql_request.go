@@ -192,7 +192,7 @@ type statementBody struct {
 	Params any    `json:"params"` // an object for :name, or an array for ?
 }
 
-// statementMedia lists the media types of a statement. `curl -d` labels plain SQL as a form.
-func statementMedia() []string {
-	return []string{sqlMedia, jsonMedia, "text/plain", "application/x-www-form-urlencoded"}
+// statementRequest describes the body with a statement. `curl -d` labels plain SQL as a form.
+func statementRequest() *body {
+	return jsonBody[statementBody](sqlMedia, "text/plain", "application/x-www-form-urlencoded")
 }

@@ -22,7 +22,7 @@ func TestCluster(t *testing.T) {
 	})
 	w.ports["n3"].Close()
 	for _, a := range nodes[:2] {
-		c := a.Cluster(t.Context()).(*admin.Cluster)
+		c := a.Cluster(t.Context())
 		var states []string
 		for _, m := range c.Members {
 			states = append(states, m.ID+" "+m.State)
@@ -47,7 +47,7 @@ func TestCluster(t *testing.T) {
 func TestAloneIsHealthy(t *testing.T) {
 	w := &world{catalog: catalog.New(), leader: "n1"}
 	a := admin.New(admin.Config{Node: "n1", Catalog: w, Ready: func() error { return nil }})
-	if c := a.Cluster(t.Context()).(*admin.Cluster); c.Health != "healthy: one node, ready" || len(c.Members) != 1 ||
+	if c := a.Cluster(t.Context()); c.Health != "healthy: one node, ready" || len(c.Members) != 1 ||
 		len(c.Problems) != 0 {
 		t.Errorf("%+v", c)
 	}

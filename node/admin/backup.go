@@ -12,22 +12,17 @@ func errNoBackups() error {
 }
 
 // Backups lists the backups of the catalog, newest first.
-func (a *Admin) Backups(ctx context.Context) ([]any, error) {
+func (a *Admin) Backups(ctx context.Context) ([]Backup, error) {
 	if a.cfg.Backups == nil {
 		return nil, errNoBackups()
 	}
-	all, err := a.cfg.Backups.List(ctx)
-	out := make([]any, len(all))
-	for i, b := range all {
-		out[i] = b
-	}
-	return out, err
+	return a.cfg.Backups.List(ctx)
 }
 
 // Backup backs up the catalog now.
-func (a *Admin) Backup(ctx context.Context) (any, error) {
+func (a *Admin) Backup(ctx context.Context) (Backup, error) {
 	if a.cfg.Backups == nil {
-		return nil, errNoBackups()
+		return Backup{}, errNoBackups()
 	}
 	return a.cfg.Backups.Create(ctx)
 }

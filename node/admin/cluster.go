@@ -3,7 +3,6 @@ package admin
 import (
 	"cmp"
 	"context"
-	"iter"
 	"slices"
 	"strings"
 	"time"
@@ -69,9 +68,7 @@ type Cluster struct {
 }
 
 // Cluster polls every member and returns the cluster status.
-func (a *Admin) Cluster(ctx context.Context) any { return a.status(ctx) }
-
-func (a *Admin) status(ctx context.Context) *Cluster {
+func (a *Admin) Cluster(ctx context.Context) *Cluster {
 	view := a.cfg.Catalog.Snapshot()
 	st, counts := a.cfg.Catalog.Status(), view.Counts()
 	c := &Cluster{
@@ -175,23 +172,11 @@ func (a *Admin) voters() []string {
 	return a.cfg.Voting.Voters()
 }
 
-// Nodes yields the members by id.
-func (a *Admin) Nodes(ctx context.Context) iter.Seq2[string, any] {
-	c := a.status(ctx)
-	return func(yield func(string, any) bool) {
-		for _, n := range c.Members {
-			if !yield(n.ID, n) {
-				return
-			}
-		}
-	}
-}
-
 // Node describes one member.
-func (a *Admin) Node(ctx context.Context, id string) (any, error) {
-	for _, n := range a.status(ctx).Members {
+func (a *Admin) Node(ctx context.Context, id string) (*Node, error) {
+	for _, n := range a.Cluster(ctx).Members {
 		if n.ID == id {
-			return n, nil
+			return &n, nil
 		}
 	}
 	return nil, a.errUnknownNode(id)
@@ -219,7 +204,7 @@ type Peer struct {
 }
 
 // Peers lists the members with their Raft indexes.
-func (a *Admin) Peers(ctx context.Context) any {
+func (a *Admin) Peers(ctx context.Context) []Peer {
 	out := []Peer{}
 	for _, n := range a.members(ctx, a.cfg.Catalog.Snapshot()) {
 		p := Peer{ID: n.ID, Address: n.Address, Voter: n.Voter, State: stateUnreachable, Problem: n.Problem}

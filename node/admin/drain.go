@@ -72,11 +72,7 @@ func (a *Admin) Drainable(id string) error {
 
 // Drain moves all segments off a node and waits until they are fully replicated elsewhere. The node still serves
 // queries. If ctx is canceled the node keeps draining: call Drain to resume waiting or Undrain to stop.
-func (a *Admin) Drain(ctx context.Context, id string, report func(done, total int64)) (any, error) {
-	return a.drain(ctx, id, report)
-}
-
-func (a *Admin) drain(ctx context.Context, id string, report func(done, total int64)) (*DrainResult, error) {
+func (a *Admin) Drain(ctx context.Context, id string, report func(done, total int64)) (*DrainResult, error) {
 	if err := a.Drainable(id); err != nil {
 		return nil, err
 	}

@@ -80,7 +80,7 @@ func (l *progressWriter) write(p progress) error {
 
 // RunOnAll runs a maintenance job on every node and merges the results. Failed nodes are listed under "failed"; if
 // all fail, it returns the first error.
-func (a *Admin) RunOnAll(ctx context.Context, kind string, report func(done, total int64)) (any, error) {
+func (a *Admin) RunOnAll(ctx context.Context, kind string, report func(done, total int64)) (json.RawMessage, error) {
 	nodes := a.memberIDs()
 	sum, results, errors := &progressSum{report: report, parts: map[string][2]int64{}},
 		make([]json.RawMessage, len(nodes)), make([]error, len(nodes))
@@ -178,7 +178,7 @@ type NodeFailure struct {
 
 // mergeResults sums numbers and concatenates lists, tagging each item with its node, so the result has the same shape
 // for one node or many. Per-node results are under "nodes".
-func mergeResults(nodes []string, results []json.RawMessage, problems []error) (any, error) {
+func mergeResults(nodes []string, results []json.RawMessage, problems []error) (json.RawMessage, error) {
 	if len(nodes) == 1 {
 		return results[0], problems[0]
 	}
@@ -208,7 +208,7 @@ func mergeResults(nodes []string, results []json.RawMessage, problems []error) (
 		sum["lost"] = lost // every holder of a file reports its loss
 	}
 	sum["nodes"], sum["failed"] = each, failed
-	return sum, nil
+	return json.Marshal(sum)
 }
 
 func mergeValue(sum, v any, node string) any {

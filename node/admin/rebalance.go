@@ -15,7 +15,7 @@ type RebalanceResult struct {
 
 // Rebalance waits until every segment is on its assigned nodes. Segments move automatically when a node joins, leaves
 // or changes weight, so Rebalance only reports progress. It fails if a node is unreachable or stuck.
-func (a *Admin) Rebalance(ctx context.Context, report func(done, total int64)) (any, error) {
+func (a *Admin) Rebalance(ctx context.Context, report func(done, total int64)) (*RebalanceResult, error) {
 	var peak repair.Amount
 	for quiet := 0; ; {
 		var left repair.Amount

@@ -22,7 +22,7 @@ type Plan struct {
 }
 
 // Plan is a dry run of Decommission.
-func (a *Admin) Plan(ctx context.Context, id string) (any, error) {
+func (a *Admin) Plan(ctx context.Context, id string) (*Plan, error) {
 	m, err := a.member(id)
 	if err != nil {
 		return nil, err
@@ -42,11 +42,11 @@ func (a *Admin) Plan(ctx context.Context, id string) (any, error) {
 }
 
 // Decommission drains a node and takes it out of the cluster.
-func (a *Admin) Decommission(ctx context.Context, id string, report func(done, total int64)) (any, error) {
+func (a *Admin) Decommission(ctx context.Context, id string, report func(done, total int64)) (*DrainResult, error) {
 	if err := a.checkQuorumWithout(ctx, id); err != nil {
 		return nil, err
 	}
-	out, err := a.drain(ctx, id, report)
+	out, err := a.Drain(ctx, id, report)
 	if err != nil {
 		return nil, err
 	}

@@ -66,7 +66,7 @@ func Job(c permit.Caller, j job.Job) (_ job.Job, visible bool) {
 	operates := c.Can(access.Operate) == nil
 	if j.Kind != upload.JobKind {
 		table, onTable := j.Subject["table"]
-		return j, operates || onTable && manages(c, table) == nil
+		return j, operates || onTable && Manages(c, table) == nil
 	}
 	if readsLoad(c, j) {
 		var receipt ingest.Receipt

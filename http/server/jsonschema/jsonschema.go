@@ -17,10 +17,8 @@ type Schema = map[string]any
 // Components holds the schemas of named structs, for the document's components section.
 type Components map[string]Schema
 
-// Of returns the schema of the JSON that encoding/json produces for v's type.
-func (c Components) Of(v any) Schema { return c.describe(reflect.TypeOf(v)) }
-
-func (c Components) describe(t reflect.Type) Schema {
+// Of returns the schema of the JSON that encoding/json produces for a type.
+func (c Components) Of(t reflect.Type) Schema {
 	switch reflect.New(t).Interface().(type) {
 	case *time.Time:
 		return Schema{"type": "string", "format": "date-time"}
@@ -40,7 +38,7 @@ func (c Components) describe(t reflect.Type) Schema {
 	case kind == reflect.String, kind == reflect.Slice && t.Elem().Kind() == reflect.Uint8:
 		return Schema{"type": "string"}
 	case kind == reflect.Pointer:
-		return c.describe(t.Elem())
+		return c.Of(t.Elem())
 	case kind == reflect.Slice || kind == reflect.Array:
 		return Schema{"type": "array", "items": c.nullable(t.Elem())}
 	case kind == reflect.Map:
@@ -51,12 +49,12 @@ func (c Components) describe(t reflect.Type) Schema {
 	return Schema{}
 }
 
-// nullable is describe for a place where nil is not omitted.
+// nullable is Of for a place where nil is not omitted.
 func (c Components) nullable(t reflect.Type) Schema {
 	if kind := t.Kind(); kind == reflect.Pointer || kind == reflect.Slice || kind == reflect.Map {
-		return Schema{"anyOf": []Schema{c.describe(t), {"type": "null"}}}
+		return Schema{"anyOf": []Schema{c.Of(t), {"type": "null"}}}
 	}
-	return c.describe(t)
+	return c.Of(t)
 }
 
 // reference registers a struct under its name. Anonymous and generic structs are described in place.
@@ -86,14 +84,17 @@ func (c Components) properties(t reflect.Type) Schema {
 		switch {
 		case f.Anonymous && name == "" && target.Kind() == reflect.Struct:
 			maps.Copy(all, c.properties(target))
+		case target == reflect.TypeFor[struct{}](): // it only hides an embedded field
+			own[name] = nil
 		case name == "-" || !f.IsExported():
 		case strings.Contains(options, "omit"):
-			own[cmp.Or(name, f.Name)] = c.describe(f.Type)
+			own[cmp.Or(name, f.Name)] = c.Of(f.Type)
 		default:
 			own[cmp.Or(name, f.Name)] = c.nullable(f.Type)
 		}
 	}
 
 	maps.Copy(all, own)
+	maps.DeleteFunc(all, func(_ string, schema any) bool { return schema == nil })
 	return all
 }

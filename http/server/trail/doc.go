@@ -1,4 +1,4 @@
 // Package trail writes the audit entries of HTTP requests. Statements, loads, sign-ins and changes to accounts are
-// logged where they happen, for every protocol; this package adds downloads, administration and refusals. A new route
-// is logged unless it only reads metadata.
+// logged where they happen, for every protocol; this package adds downloads, administration and refusals. Every route
+// states its [Mode].
 package trail

@@ -7,7 +7,6 @@ import (
 	"unicode"
 
 	"github.com/assaydb/assay/http/auth"
-	"github.com/assaydb/assay/http/server/gate"
 	"github.com/assaydb/assay/raft/audit"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
@@ -16,11 +15,11 @@ import (
 
 // Request follows one request.
 type Request struct {
-	Auth      *auth.Service
-	Catalog   interface{ Snapshot() *catalog.Snapshot }
-	Operation string // the route's ID
-	Tag       string // its group
-	Anonymous bool   // it needs no credentials
+	Auth        *auth.Service
+	Catalog     interface{ Snapshot() *catalog.Snapshot }
+	Operation   string // the route's ID
+	Mode        Mode
+	PrivatePath bool // log the name in the path instead of the path
 
 	admitted bool
 	action   *audit.Action
@@ -29,12 +28,12 @@ type Request struct {
 // Begin logs an admitted request before its handler runs. A relayed one was logged by the first node.
 func (q *Request) Begin(r *http.Request, relayed bool) error {
 	q.admitted = true
-	if q.Anonymous || relayed || !q.loggedAhead(r) || !q.Auth.AuditLog().Active() {
+	if relayed || !q.loggedAhead(r) || !q.Auth.AuditLog().Active() {
 		return nil
 	}
 
 	q.action = q.Auth.AuditLog().Begin(r.Context(), q.entry(r))
-	if q.Tag == "access" || q.Tag == "cluster" || strings.HasPrefix(q.Operation, "cancel") {
+	if q.Mode == Urgent {
 		q.action.WaitBriefly(r.Context())
 		return nil
 	}
@@ -42,24 +41,10 @@ func (q *Request) Begin(r *http.Request, relayed bool) error {
 }
 
 func (q *Request) loggedAhead(r *http.Request) bool {
-	if q.loggedElsewhere() {
-		return q.Operation == "runSQL" && r.Header.Get("Idempotency-Key") != "" // a replay bypasses the planner
+	if q.Mode == Statement {
+		return r.Method == http.MethodPost && r.Header.Get("Idempotency-Key") != ""
 	}
-	switch q.Operation {
-	case "getDelivery", "previewUpload", "listSegments", "getDDL": // they quote records, or say where the files are
-		return true
-	case "appendUpload", "describeUploads":
-		return false
-	}
-	return gate.CarriesData(q.Operation) || r.Method != http.MethodGet && r.Method != http.MethodHead
-}
-
-func (q *Request) loggedElsewhere() bool {
-	switch q.Operation {
-	case "querySQL", "runSQL", "startQuery", "putLoad", "postLoad":
-		return true
-	}
-	return false
+	return q.Mode == Ahead || q.Mode == Urgent || q.Mode == Download
 }
 
 // End logs the outcome, given the status and the number of bytes sent.
@@ -74,7 +59,7 @@ func (q *Request) End(r *http.Request, id auth.Identity, status int, bytes int64
 	}
 
 	log, known := q.Auth.AuditLog(), id.Method != ""
-	if err == nil && !q.Anonymous || !log.Active() {
+	if err == nil && !q.Mode.isSignIn() || !log.Active() {
 		return
 	}
 	id.Origin = q.Auth.Origin(r)
@@ -82,12 +67,12 @@ func (q *Request) End(r *http.Request, id auth.Identity, status int, bytes int64
 
 	switch {
 	case !known:
-		if q.Anonymous && err != nil && q.Operation != "pollDeviceLogin" {
+		if q.Mode == SignIn && err != nil {
 			log.RecordRepeating(ctx, q.entry(r), err)
 		}
 	case errs.Is(err, errs.Busy):
 		log.RecordRepeating(ctx, q.entry(r), err)
-	case q.Anonymous || !q.admitted || errs.Is(err, errs.Denied) && !q.loggedElsewhere():
+	case q.Mode.isSignIn() || !q.admitted || errs.Is(err, errs.Denied) && !q.Mode.isDelegated():
 		log.Record(ctx, q.entry(r), err)
 	}
 }
@@ -103,7 +88,7 @@ func relayedError(status int) error {
 
 func (q *Request) entry(r *http.Request) audit.Entry {
 	e := audit.Entry{Action: words(q.Operation), Object: r.URL.Path}
-	if q.Tag == "access" { // the path may have a device code, or a token in place of its ID
+	if q.PrivatePath {
 		e.Object = r.PathValue("name")
 	}
 	if table := r.PathValue("t"); table != "" {

@@ -1,4 +1,4 @@
-package accounts
+package server
 
 import (
 	"iter"
@@ -6,26 +6,38 @@ import (
 	"slices"
 
 	"github.com/assaydb/assay/http/api"
+	"github.com/assaydb/assay/http/server/gate"
+	"github.com/assaydb/assay/http/server/trail"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/storage/errs"
 )
 
-func (h Handlers) grantRoutes() []Route {
-	return []Route{
+func (h accountHandlers) grantRoutes() []route {
+	return []route{
 		{
-			Method: "GET", Path: "/v1/grants", List: h.listGrants,
-			ID: "listGrants", Summary: "List the roles and rights that were granted directly",
-			Params: []string{"grantee"}, Status: http.StatusOK,
+			method: "GET", path: "/v1/grants", handle: paginated(h.listGrants),
+			id: "listGrants", tag: "access",
+			summary: "List the roles and rights that were granted directly",
+			rule:    gate.Needs(access.Administer), audit: trail.Refusals,
+			params:    pageParams("grantee"),
+			request:   noBody(),
+			responses: okJSON[api.Page[api.Grant]]("a page of grants"),
 		},
 		{
-			Method: "POST", Path: "/v1/grants", Call: h.grant,
-			ID: "grant", Summary: "Grant a role or right",
-			Body: true, Status: http.StatusCreated,
+			method: "POST", path: "/v1/grants", handle: h.grant,
+			id: "grant", tag: "access",
+			summary: "Grant a role or right",
+			rule:    gate.Needs(access.Administer), audit: trail.Urgent,
+			request:   jsonBody[api.Grant](),
+			responses: []response{{201, jsonBody[api.Grant](), "the grant"}},
 		},
 		{
-			Method: "POST", Path: "/v1/grants/revoke", Call: h.revoke,
-			ID: "revoke", Summary: "Revoke a role or right",
-			Body: true, Status: http.StatusNoContent,
+			method: "POST", path: "/v1/grants/revoke", handle: h.revoke,
+			id: "revoke", tag: "access",
+			summary: "Revoke a role or right",
+			rule:    gate.Needs(access.Administer), audit: trail.Urgent,
+			request:   jsonBody[api.Grant](),
+			responses: []response{{204, noBody(), "done"}},
 		},
 	}
 }
@@ -46,53 +58,57 @@ func grantees(policy *access.Policy) iter.Seq2[string, access.Holdings] {
 	}
 }
 
-func (h Handlers) listGrants(r *http.Request) (items []Item) {
+func (h accountHandlers) listGrants(r *http.Request) (items []keyedItem) {
 	filter := r.URL.Query().Get("grantee")
 	for name, held := range grantees(h.policy()) {
-		if !matches(filter, name) {
+		if !matchesName(filter, name) {
 			continue
 		}
 		for _, role := range held.Roles {
-			items = append(items, Item{name + "/" + role, api.Grant{Grantee: name, Role: role}})
+			items = append(items, keyedItem{name + "/" + role, api.Grant{Grantee: name, Role: role}})
 		}
 		for _, g := range h.showGrants(name, held.Grants) {
 			// Grants that differ only in the contents of their lists are stored as one.
 			key := []any{name, g.Right, g.Table, len(g.Columns) > 0, len(g.Sources) > 0, g.OwnSources}
-			items = append(items, Item{string(api.MustMarshal(key)), g})
+			items = append(items, keyedItem{string(api.MustMarshal(key)), g})
 		}
 	}
 	return items
 }
 
-func (h Handlers) grant(_ http.ResponseWriter, r *http.Request) (any, error) {
+func (h accountHandlers) grant(w http.ResponseWriter, r *http.Request) error {
 	g, privilege, err := h.readGrant(r)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	return g, h.edit(r, func(e *access.Edit) error {
+	err = h.edit(r, func(e *access.Edit) error {
 		if g.Role != "" {
 			return e.GrantRole(g.Role, g.Grantee)
 		}
 		return e.Grant(privilege, g.Grantee)
 	})
+	if err != nil {
+		return err
+	}
+	return writeJSON(w, http.StatusCreated, g)
 }
 
-func (h Handlers) revoke(_ http.ResponseWriter, r *http.Request) (any, error) {
+func (h accountHandlers) revoke(w http.ResponseWriter, r *http.Request) error {
 	g, privilege, err := h.readGrant(r)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	return nil, h.edit(r, func(e *access.Edit) error {
+	return writeDone(w, h.edit(r, func(e *access.Edit) error {
 		if g.Role != "" {
 			return e.RevokeRole(g.Role, g.Grantee)
 		}
 		return e.Revoke(privilege, g.Grantee)
-	})
+	}))
 }
 
 // readGrant refuses omissions and empty lists that would grant more than the sender meant.
-func (h Handlers) readGrant(r *http.Request) (g api.Grant, p access.Privilege, err error) {
-	if err := h.Host.ReadJSON(r, &g); err != nil {
+func (h accountHandlers) readGrant(r *http.Request) (g api.Grant, p access.Privilege, err error) {
+	if err := readAccountJSON(r, &g); err != nil {
 		return g, p, err
 	}
 	if g.Role != "" {
@@ -114,8 +130,8 @@ func (h Handlers) readGrant(r *http.Request) (g api.Grant, p access.Privilege, e
 }
 
 // showGrants uses today's names, and omits grants on tables and columns that were dropped.
-func (h Handlers) showGrants(grantee string, grants []access.Grant) []api.Grant {
-	snap, views := h.Snapshot(), []api.Grant{}
+func (h accountHandlers) showGrants(grantee string, grants []access.Grant) []api.Grant {
+	snap, views := h.catalog.Snapshot(), []api.Grant{}
 	for _, g := range grants {
 		view := api.Grant{Grantee: grantee, Right: string(g.Right), Sources: g.Sources, OwnSources: g.OwnSources}
 		if g.Table.ID != 0 {

@@ -1,4 +1,4 @@
-package accounts
+package server
 
 import (
 	"crypto/sha256"
@@ -18,7 +18,7 @@ var (
 	pageScript string
 )
 
-func servePage(w http.ResponseWriter, _ *http.Request) error {
+func serveSignInPage(w http.ResponseWriter, _ *http.Request) error {
 	return writeSignInPage(w, http.StatusOK, "")
 }
 

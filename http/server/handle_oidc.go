@@ -1,4 +1,4 @@
-package accounts
+package server
 
 import (
 	"crypto/rand"
@@ -8,7 +8,9 @@ import (
 	"strings"
 
 	"github.com/assaydb/assay/http/auth"
+	"github.com/assaydb/assay/http/server/gate"
 	"github.com/assaydb/assay/http/server/problem"
+	"github.com/assaydb/assay/http/server/trail"
 	"github.com/assaydb/assay/storage/errs"
 )
 
@@ -19,27 +21,37 @@ const (
 	maxNextBytes = 1024
 )
 
-func (h Handlers) oidcRoutes() []Route {
-	return []Route{
+func (h accountHandlers) oidcRoutes() []route {
+	return []route{
 		{
-			Method: "GET", Path: "/v1/auth/oidc/login", Page: h.redirectTo(h.beginOIDC),
-			ID: "beginOIDC", Summary: "Send the browser to the identity provider",
-			Callers: Anybody, Params: []string{"next"}, Status: http.StatusSeeOther,
+			method: "GET", path: "/v1/auth/oidc/login", handle: h.redirectTo(h.beginOIDC),
+			id: "beginOIDC", tag: "access",
+			summary: "Send the browser to the identity provider",
+			rule:    gate.Anybody, audit: trail.SignIn,
+			anonymous: true,
+			params:    []string{"next"},
+			request:   noBody(),
+			responses: []response{{303, noBody(), "see the Location header"}},
 		},
 		{
-			Method: "GET", Path: callbackPath, Page: h.redirectTo(h.finishOIDC),
-			ID: "finishOIDC", Summary: "Start a session when the browser returns from the identity provider",
-			Callers: Anybody, Params: []string{"code", "state", "error"}, Status: http.StatusSeeOther,
+			method: "GET", path: callbackPath, handle: h.redirectTo(h.finishOIDC),
+			id: "finishOIDC", tag: "access",
+			summary: "Start a session when the browser returns from the identity provider",
+			rule:    gate.Anybody, audit: trail.SignIn,
+			anonymous: true,
+			params:    []string{"code", "state", "error"},
+			request:   noBody(),
+			responses: []response{{303, noBody(), "see the Location header"}},
 		},
 	}
 }
 
 // redirectTo sends the browser to the address that step returns, or shows its error on the sign-in page.
-func (h Handlers) redirectTo(
+func (h accountHandlers) redirectTo(
 	step func(http.ResponseWriter, *http.Request) (string, error),
-) func(http.ResponseWriter, *http.Request) error {
+) handlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) error {
-		if h.OIDC == nil {
+		if h.oidc == nil {
 			return errs.New(errs.NotFound, "no-oidc", "no identity provider is configured").
 				WithHint("see --oidc-issuer")
 		}
@@ -56,29 +68,29 @@ func (h Handlers) redirectTo(
 	}
 }
 
-func (h Handlers) beginOIDC(w http.ResponseWriter, r *http.Request) (string, error) {
+func (h accountHandlers) beginOIDC(w http.ResponseWriter, r *http.Request) (string, error) {
 	flow := url.Values{"seed": {rand.Text()}, "next": {localPath(r.URL.Query().Get("next"))}}
 	h.setCookie(w, r, flowCookie, flow.Encode(), flowSeconds)
-	return h.OIDC.Begin(r.Context(), h.baseURL(r)+callbackPath, flow.Get("seed"))
+	return h.oidc.Begin(r.Context(), h.baseURL(r)+callbackPath, flow.Get("seed"))
 }
 
-func (h Handlers) finishOIDC(w http.ResponseWriter, r *http.Request) (string, error) {
+func (h accountHandlers) finishOIDC(w http.ResponseWriter, r *http.Request) (string, error) {
 	flow, _ := url.ParseQuery(h.takeCookie(w, r, flowCookie))
-	person, err := h.OIDC.Finish(r.Context(), h.baseURL(r)+callbackPath, flow.Get("seed"), r.URL.Query())
+	person, err := h.oidc.Finish(r.Context(), h.baseURL(r)+callbackPath, flow.Get("seed"), r.URL.Query())
 	if err != nil {
 		return "", err
 	}
 
-	id, err := h.Auth.AdmitExternal(r.Context(), person, h.Auth.Origin(r))
+	id, err := h.auth.AdmitExternal(r.Context(), person, h.auth.Origin(r))
 	if err != nil {
 		return "", err
 	}
-	_, secret, err := h.Auth.StartSession(r.Context(), id, auth.Browser)
+	_, secret, err := h.auth.StartSession(r.Context(), id, auth.Browser)
 	if err != nil {
 		return "", err
 	}
 
-	h.Host.SignedIn(r, id)
+	stateOf(r).identity = id
 	h.setCookie(w, r, auth.SessionCookie, secret, 0)
 	return localPath(flow.Get("next")), nil
 }

@@ -1,0 +1,65 @@
+package server
+
+import (
+	"net/http"
+
+	"github.com/assaydb/assay/http/api"
+	"github.com/assaydb/assay/http/auth"
+	"github.com/assaydb/assay/http/server/gate"
+	"github.com/assaydb/assay/http/server/trail"
+	"github.com/assaydb/assay/raft/access"
+)
+
+func (h accountHandlers) meRoutes() []route {
+	return []route{
+		{
+			method: "GET", path: "/v1/me", handle: h.me,
+			id: "getMe", tag: "access",
+			summary: "Show who the caller is and what it may do",
+			rule:    gate.Anybody, audit: trail.Refusals,
+			request:   noBody(),
+			responses: okJSON[api.Me]("the caller"),
+		},
+		{
+			method: "PUT", path: "/v1/me/password", handle: h.changePassword,
+			id: "changePassword", tag: "access",
+			summary: "Change the caller's password and end the sessions started with it",
+			rule:    gate.Anybody, audit: trail.Urgent,
+			secret:    true,
+			request:   jsonBody[api.PasswordChange](),
+			responses: []response{{204, noBody(), "done"}},
+		},
+	}
+}
+
+func (h accountHandlers) me(w http.ResponseWriter, r *http.Request) error {
+	id, rights := auth.IdentityFrom(r.Context()), h.auth.Store().Rights(r.Context())
+	me := api.Me{
+		Name:      id.Name,
+		Method:    string(id.Method),
+		Session:   id.Session,
+		ExpiresAt: id.Expires,
+		Address:   id.Origin.Address.String(),
+		Roles:     orEmpty(rights.Roles()),
+		Rights:    []string{},
+		Grants:    h.showGrants("", rights.Grants(h.catalog.Snapshot().Tables())),
+		Limits:    showLimits(rights.Limits()),
+	}
+	for _, right := range access.AllRights() {
+		if rights.CanAny(right) == nil {
+			me.Rights = append(me.Rights, string(right))
+		}
+	}
+	if user, ok := rights.Policy().UserByID(id.UserID); ok {
+		me.Attributes = user.Attributes
+	}
+	return writeJSON(w, http.StatusOK, me)
+}
+
+func (h accountHandlers) changePassword(w http.ResponseWriter, r *http.Request) error {
+	var req api.PasswordChange
+	if err := readAccountJSON(r, &req); err != nil {
+		return err
+	}
+	return writeDone(w, h.auth.ChangePassword(r.Context(), req.Current, req.New))
+}

@@ -1,0 +1,160 @@
+package server
+
+import (
+	"context"
+	"net/http"
+	"strings"
+
+	"github.com/assaydb/assay/http/api"
+	"github.com/assaydb/assay/http/server/gate"
+	"github.com/assaydb/assay/http/server/trail"
+	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/raft/access/password"
+	"github.com/assaydb/assay/storage/errs"
+)
+
+func (h accountHandlers) userRoutes() []route {
+	return []route{
+		{
+			method: "GET", path: "/v1/users", handle: paginated(h.listUsers),
+			id: "listUsers", tag: "access",
+			summary: "List users",
+			rule:    gate.Needs(access.Administer), audit: trail.Refusals,
+			params:    pageParams(),
+			request:   noBody(),
+			responses: okJSON[api.Page[api.User]]("a page of users"),
+		},
+		{
+			method: "POST", path: "/v1/users", handle: h.createUser,
+			id: "createUser", tag: "access",
+			summary: "Create a user",
+			rule:    gate.Needs(access.Administer), audit: trail.Urgent,
+			secret:    true,
+			request:   jsonBody[api.NewUser](),
+			responses: []response{{201, jsonBody[api.User](), "the user"}},
+		},
+		{
+			method: "GET", path: "/v1/users/{name}", handle: h.getUser,
+			id: "getUser", tag: "access",
+			summary: "Get a user",
+			rule:    gate.Needs(access.Administer), audit: trail.Refusals,
+			request:   noBody(),
+			responses: okJSON[api.User]("the user"),
+		},
+		{
+			method: "PATCH", path: "/v1/users/{name}", handle: h.changeUser,
+			id: "changeUser", tag: "access",
+			summary: "Change a user's password, roles, attributes, certificate or state",
+			rule:    gate.Needs(access.Administer), audit: trail.Urgent,
+			secret:    true,
+			request:   jsonBody[api.UserChange](),
+			responses: okJSON[api.User]("the user"),
+		},
+		{
+			method: "DELETE", path: "/v1/users/{name}", handle: h.dropUser,
+			id: "dropUser", tag: "access",
+			summary: "Remove a user with its grants, tokens and sessions",
+			rule:    gate.Needs(access.Administer), audit: trail.Urgent,
+			request:   noBody(),
+			responses: []response{{204, noBody(), "done"}},
+		},
+	}
+}
+
+func (h accountHandlers) listUsers(*http.Request) (items []keyedItem) {
+	for _, user := range h.policy().Users() {
+		items = append(items, keyedItem{user.Name, showUser(user)})
+	}
+	return items
+}
+
+func (h accountHandlers) getUser(w http.ResponseWriter, r *http.Request) error {
+	return h.writeUser(w, http.StatusOK, r.PathValue("name"))
+}
+
+func (h accountHandlers) writeUser(w http.ResponseWriter, status int, name string) error {
+	user, ok := h.policy().User(name)
+	if !ok {
+		return errs.New(errs.NotFound, "unknown-user", "there is no user %q", name)
+	}
+	return writeJSON(w, status, showUser(user))
+}
+
+func (h accountHandlers) createUser(w http.ResponseWriter, r *http.Request) error {
+	var req api.NewUser
+	if err := readAccountJSON(r, &req); err != nil {
+		return err
+	}
+	apply, err := prepareChange(r.Context(), req.UserChange)
+	if err != nil {
+		return err
+	}
+
+	user := access.User{Name: req.Name, Attributes: map[string][]string{}}
+	apply(&user)
+	if err := h.edit(r, func(e *access.Edit) error { return e.CreateUser(user) }); err != nil {
+		return err
+	}
+	return h.writeUser(w, http.StatusCreated, req.Name)
+}
+
+func (h accountHandlers) changeUser(w http.ResponseWriter, r *http.Request) error {
+	var req api.UserChange
+	if err := readAccountJSON(r, &req); err != nil {
+		return err
+	}
+	apply, err := prepareChange(r.Context(), req)
+	if err != nil {
+		return err
+	}
+
+	if err := h.edit(r, func(e *access.Edit) error { return e.AlterUser(r.PathValue("name"), apply) }); err != nil {
+		return err
+	}
+	return h.writeUser(w, http.StatusOK, r.PathValue("name"))
+}
+
+// prepareChange hashes the password ahead of the edit, which may run several times.
+func prepareChange(ctx context.Context, change api.UserChange) (func(*access.User), error) {
+	hash := change.Password
+	if hash != nil && *hash != "" {
+		hashed, err := password.Hash(ctx, *change.Password)
+		if err != nil {
+			return nil, err
+		}
+		hash = &hashed
+	}
+
+	return func(u *access.User) {
+		setIfGiven(&u.PasswordHash, hash)
+		setIfGiven(&u.Roles, change.Roles)
+		setIfGiven(&u.Disabled, change.Disabled)
+		setIfGiven(&u.Certificate, change.Certificate)
+		for name, values := range change.Attributes {
+			u.Attributes[strings.ToLower(name)] = values
+		}
+	}, nil
+}
+
+func setIfGiven[T any](field, given *T) {
+	if given != nil {
+		*field = *given
+	}
+}
+
+func (h accountHandlers) dropUser(w http.ResponseWriter, r *http.Request) error {
+	return writeDone(w, h.edit(r, func(e *access.Edit) error { return e.DropUser(r.PathValue("name")) }))
+}
+
+func showUser(u *access.User) api.User {
+	return api.User{
+		Name:        u.Name,
+		Roles:       orEmpty(u.Roles),
+		Attributes:  u.Attributes,
+		Disabled:    u.Disabled,
+		HasPassword: u.PasswordHash != "",
+		External:    u.External,
+		Certificate: u.Certificate,
+		Limits:      showLimits(u.Limits),
+	}
+}

@@ -1,6 +1,6 @@
 // Package ui serves the web console, a client of the HTTP API with no rights of its own.
 //
-//	src    TypeScript: a directory for each screen, and api, lib and widgets for what they share; texts in src/text
+//	src    TypeScript: a directory for each screen, above widgets, state, api, lib and text; imports.js has the floors
 //	dist   the bundle, compressed with Brotli; it is committed, so building Assay needs no Node.js
 //	test   unit tests, and the end-to-end suite in test/e2e
 //

@@ -1,7 +1,7 @@
 import { render } from "preact";
-import "./style/index.css";
 import { App } from "./shell/app";
-import { applyTheme } from "./shell/theme";
+import { applyTheme } from "./state/theme";
+import "./style/index.css";
 
 applyTheme();
 render(<App />, document.body);

@@ -1,13 +1,13 @@
 import { deepEqual, doesNotMatch, equal, match, ok } from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
+import { holdsPassword, indexAtByte, isQuery, parameterNames, reachesLimit } from "../src/api/statement";
 import { narrowTo, type Question, toSQL } from "../src/ask/question";
 import { binsOf } from "../src/charts/bins";
 import { reasonInWords, warningsInWords } from "../src/deliveries/words";
 import { formatFigure } from "../src/lib/format";
 import { range } from "../src/lib/lists";
 import { cellText } from "../src/lib/values";
-import { holdsPassword, indexAtByte, isQuery, parameterNames, reachesLimit } from "../src/sql/text";
 
 test("values keep every digit", () => {
   equal(cellText(-50n, "DECIMAL(9,3)"), "-0.050");

@@ -1,7 +1,7 @@
 import { call, signIn, v1 } from "../api/http";
 import { me } from "../api/me";
-import { remember } from "../lib/storage";
-import { applyTheme, currentTheme } from "../shell/theme";
+import { remember } from "../state/storage";
+import { applyTheme, currentTheme } from "../state/theme";
 import { t } from "../text/en";
 import { Confirm, Input, Select, type Values } from "../widgets/form";
 import { Card, Facts, Page } from "../widgets/layout";

@@ -1,5 +1,5 @@
-import { route, setParams } from "../lib/route";
 import { LiveResult } from "../results/result";
+import { route, setParams } from "../state/route";
 import { t } from "../text/en";
 import { Input, Select } from "../widgets/form";
 import { Page } from "../widgets/layout";

@@ -1,9 +1,8 @@
 import { call, v1 } from "../api/http";
 import { formatTime } from "../lib/format";
-import { useList } from "../lib/load";
+import { useList } from "../state/load";
 import { t } from "../text/en";
-import { openCopyDialog } from "../widgets/dialog";
-import { Confirm, Input, type Values } from "../widgets/form";
+import { Confirm, Input, openCopyDialog, type Values } from "../widgets/form";
 import { ListCard, type ListColumn } from "../widgets/list";
 
 interface Credential {

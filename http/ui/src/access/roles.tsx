@@ -1,7 +1,7 @@
 import { call, v1 } from "../api/http";
 import type { Grant } from "../api/types";
 import { splitList } from "../lib/lists";
-import { useList, useTables } from "../lib/load";
+import { useList, useTables } from "../state/load";
 import { t } from "../text/en";
 import { Confirm, Input, Select } from "../widgets/form";
 import { ListCard } from "../widgets/list";

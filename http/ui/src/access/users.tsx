@@ -1,8 +1,7 @@
 import { call, v1 } from "../api/http";
-import { me } from "../api/me";
+import { me, setUpUsers } from "../api/me";
 import { splitList } from "../lib/lists";
-import { useList } from "../lib/load";
-import { setUpUsers } from "../shell/app";
+import { useList } from "../state/load";
 import { t } from "../text/en";
 import { Action, Checkbox, Confirm, Input, type Values } from "../widgets/form";
 import { Empty, Page, Tabs } from "../widgets/layout";

@@ -1,9 +1,6 @@
 import { tableFromIPC } from "@uwdata/flechette";
-import { cellText } from "../lib/values";
+import { type Cell, cellText } from "../lib/values";
 import type { Column } from "./types";
-
-/** Values are exact text from here on. Only the geometry of charts uses floating point. */
-export type Cell = string | null;
 
 export interface Rows {
   columns: Column[];

@@ -1,16 +1,6 @@
 import { t } from "../text/en";
 import { activityHeader } from "./activity";
-import type { Work } from "./types";
-
-/** An error response of the API. */
-export interface Problem {
-  code: string;
-  detail: string;
-  status?: number;
-  hint?: string;
-  suggestions?: string[];
-  sql?: { offset: number; length: number };
-}
+import type { Problem, Work } from "./types";
 
 export class ApiError extends Error {
   constructor(readonly problem: Problem) {

@@ -1,5 +1,6 @@
 import { signal } from "@preact/signals";
 import { unique } from "../lib/lists";
+import { call, v1 } from "./http";
 import type { Grant } from "./types";
 
 export interface Identity {
@@ -23,4 +24,8 @@ export function loadableSources(table: string): string[] | null {
 
   const own = me.value.attributes?.source ?? [];
   return unique(grants.flatMap((g) => [...(g.sources ?? []), ...(g.own_sources ? own : [])]));
+}
+
+export async function setUpUsers() {
+  location.assign((await call<{ url: string }>("POST", v1`/auth/links`)).url);
 }

@@ -1,6 +1,14 @@
 // The parts of the API's JSON that several screens use.
 
-import type { Problem } from "./http";
+/** An error response of the API. */
+export interface Problem {
+  code: string;
+  detail: string;
+  status?: number;
+  hint?: string;
+  suggestions?: string[];
+  sql?: { offset: number; length: number };
+}
 
 export interface Grant {
   right?: string;

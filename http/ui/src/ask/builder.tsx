@@ -2,17 +2,11 @@ import type { ComponentChildren } from "preact";
 import type { Table } from "../api/types";
 import { isNumeric } from "../lib/values";
 import { t } from "../text/en";
-import { Checkbox, type Choice, Input, Select } from "../widgets/form";
-import { FilterFields } from "./filter";
+import { Checkbox, Input, Select } from "../widgets/form";
+import { columnChoices, FilterFields } from "./filter";
 import { type Filter, type Group, groupBy, type Measure, outputNames, type Question } from "./question";
 
 const ROW_LIMIT = 1000;
-
-export const columnChoices = (table: Table): Choice[] => [
-  ...table.columns.map((c) => c.name),
-  ["_source", t.ask.sendingHospital],
-  ["_period", t.ask.deliveryMonth],
-];
 
 interface ClauseProps<T> {
   title: string;

@@ -2,11 +2,10 @@ import { useState } from "preact/hooks";
 import { sleep } from "../api/http";
 import { selectRows } from "../api/sql";
 import type { Table } from "../api/types";
-import { useLoad } from "../lib/load";
 import { isNumeric, isTemporal } from "../lib/values";
+import { useLoad } from "../state/load";
 import { t } from "../text/en";
 import { type Choice, Input, Select } from "../widgets/form";
-import { columnChoices } from "./builder";
 import { choicesSQL, type Filter, isComplete, needsValue, typeOf } from "./question";
 
 const MAX_CHOICES = 200;
@@ -91,3 +90,9 @@ function ValueField({ table, filter, onChange }: Props) {
     <Input {...field} type={kind} suggestions={found ?? values} onInput={setTyped} />
   );
 }
+
+export const columnChoices = (table: Table): Choice[] => [
+  ...table.columns.map((c) => c.name),
+  ["_source", t.ask.sendingHospital],
+  ["_period", t.ask.deliveryMonth],
+];

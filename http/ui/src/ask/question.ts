@@ -5,9 +5,8 @@
 //
 // Questions arrive in URLs, so every part is quoted or looked up.
 
-import type { Cell } from "../api/arrow";
 import type { Column, Table } from "../api/types";
-import { isNumeric, isTemporal } from "../lib/values";
+import { type Cell, isNumeric, isTemporal } from "../lib/values";
 
 const buckets = { year: "%Y", month: "%Y-%m", day: "%Y-%m-%d" };
 const comparisons = { is: "=", not: "IS DISTINCT FROM", min: ">=", max: "<=", above: ">", below: "<" };

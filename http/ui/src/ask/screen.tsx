@@ -1,17 +1,17 @@
 import { useLayoutEffect } from "preact/hooks";
-import type { Cell } from "../api/arrow";
 import { read, v1 } from "../api/http";
 import type { Table } from "../api/types";
 import { cellLabel } from "../charts/spec";
-import { useLoad, useTables } from "../lib/load";
-import { linkTo, linkWith, navigate, redirect, route } from "../lib/route";
+import type { Cell } from "../lib/values";
 import { LiveResult } from "../results/result";
+import { useLoad, useTables } from "../state/load";
+import { linkTo, linkWith, navigate, redirect, route } from "../state/route";
 import { t } from "../text/en";
-import { openForm } from "../widgets/dialog";
-import { Select, type Values } from "../widgets/form";
+import { openForm, Select, type Values } from "../widgets/form";
 import { Card, NoTables, Page } from "../widgets/layout";
 import { Await, Notice } from "../widgets/notice";
-import { Builder, columnChoices } from "./builder";
+import { Builder } from "./builder";
+import { columnChoices } from "./filter";
 import { groupBy, narrowTo, type Question, toSQL } from "./question";
 
 const firstQuestion: Question = { filters: [], measures: [{ fn: "count", column: "" }], groups: [] };

@@ -1,6 +1,6 @@
 import { extent } from "../lib/lists";
 import { t } from "../text/en";
-import type { Drawing } from "./chart";
+import type { Drawing } from "./drawing";
 import { cellLabel, figureLabel, overlaps, toNumber } from "./spec";
 
 /** One bar for each row, from zero, with its value beside it. */

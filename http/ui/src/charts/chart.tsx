@@ -1,29 +1,19 @@
-import type { Cell, Rows } from "../api/arrow";
+import type { Rows } from "../api/arrow";
 import { readRows } from "../api/sql";
 import type { Column, Query } from "../api/types";
-import { useLoad } from "../lib/load";
-import { setParams } from "../lib/route";
 import { isNumeric } from "../lib/values";
+import { useLoad } from "../state/load";
+import { setParams } from "../state/route";
 import { t } from "../text/en";
 import { type Choice, Select } from "../widgets/form";
 import { Facts } from "../widgets/layout";
 import { Await, Notice } from "../widgets/notice";
 import { Bars } from "./bars";
+import type { ChartOptions, Drawing } from "./drawing";
 import { HeatMap } from "./heatmap";
 import { Histogram } from "./histogram";
 import { Plot } from "./plot";
 import { cellLabel, type ChartSpec, figureLabel } from "./spec";
-
-export interface ChartOptions {
-  spec: ChartSpec;
-  /** The number of leading columns that are groups. */
-  keys?: number;
-  onPick?(row: Cell[]): void;
-  /** Sorts the result by a column, highest first. */
-  onRank?(column: string): void;
-}
-
-export type Drawing = Rows & ChartOptions;
 
 const kinds = [
   { key: "bar", label: t.charts.bars, Draw: Bars, maxRows: 60, axes: "xyz" },
@@ -99,8 +89,4 @@ function SingleNumber({ columns, rows }: Drawing) {
       />
     </div>
   );
-}
-
-export function Omitted({ rows }: { rows: number }) {
-  return rows ? <Notice tone="warn">{t.charts.omitted(rows)}</Notice> : null;
 }

@@ -1,8 +1,8 @@
-import type { Cell } from "../api/arrow";
 import { extent, unique } from "../lib/lists";
+import type { Cell } from "../lib/values";
 import { t } from "../text/en";
 import { Notice } from "../widgets/notice";
-import type { Drawing } from "./chart";
+import type { Drawing } from "./drawing";
 import { cellLabel, figureLabel, overlaps, toNumber } from "./spec";
 
 const MAX_CELLS = 10_000;

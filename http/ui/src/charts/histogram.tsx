@@ -2,7 +2,7 @@ import { formatCount } from "../lib/format";
 import { t } from "../text/en";
 import { List } from "../widgets/list";
 import { type Bin, binsOf } from "./bins";
-import { type Drawing, Omitted } from "./chart";
+import { type Drawing, Omitted } from "./drawing";
 import { toNumber } from "./spec";
 
 export function Histogram({ rows, columns, spec: { y } }: Drawing) {

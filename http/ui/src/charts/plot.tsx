@@ -1,9 +1,9 @@
 import uPlot from "uplot";
 import { useEffect, useMemo, useRef } from "preact/hooks";
-import type { Cell } from "../api/arrow";
+import type { Cell } from "../lib/values";
 import { t } from "../text/en";
 import { Notice } from "../widgets/notice";
-import { type Drawing, Omitted } from "./chart";
+import { type Drawing, Omitted } from "./drawing";
 import { cellLabel, overlaps, toNumber, toSeconds } from "./spec";
 
 // These stand out on both the light and the dark background.

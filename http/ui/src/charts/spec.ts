@@ -1,8 +1,8 @@
-import type { Cell, Rows } from "../api/arrow";
+import type { Rows } from "../api/arrow";
 import type { Params } from "../api/http";
 import { formatFigure } from "../lib/format";
 import { range } from "../lib/lists";
-import { isNumeric } from "../lib/values";
+import { type Cell, isNumeric } from "../lib/values";
 import { t } from "../text/en";
 
 /** A kind of chart and the positions of its columns. z is a second grouping, or -1. */

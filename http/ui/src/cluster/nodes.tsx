@@ -1,7 +1,7 @@
 import { call, v1 } from "../api/http";
 import { TechnicalNotes } from "../deliveries/findings";
 import { formatBytes, formatCount, sentence } from "../lib/format";
-import { useLoad } from "../lib/load";
+import { useLoad } from "../state/load";
 import { t } from "../text/en";
 import { Action, Confirm } from "../widgets/form";
 import { Facts } from "../widgets/layout";

@@ -1,13 +1,13 @@
 import { read, v1 } from "../api/http";
 import { formatBytes, formatCount, formatTime, sentence } from "../lib/format";
-import { useList, useLoad } from "../lib/load";
+import { useList, useLoad } from "../state/load";
 import { t } from "../text/en";
 import { Action } from "../widgets/form";
 import { Card, Facts, Page, Tabs } from "../widgets/layout";
 import { ListCard } from "../widgets/list";
 import { Await, Notice, toneOf } from "../widgets/notice";
 import { type Member, Nodes } from "./nodes";
-import { Jobs, RunningQueries, startJob } from "./work";
+import { CLUSTER_REFRESH_MS, Jobs, RunningQueries, startJob } from "./work";
 
 interface Health {
   health: string;
@@ -21,8 +21,6 @@ interface Health {
   bytes: number;
   mirror?: { location: string; objects_behind: number; commands_behind: number; error?: string };
 }
-
-export const CLUSTER_REFRESH_MS = 3000;
 
 /** The server's advice is written for the command line. */
 function forThisPage(advice: string): string {

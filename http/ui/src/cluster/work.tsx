@@ -3,14 +3,16 @@ import type { Job, Query } from "../api/types";
 import { TechnicalNotes } from "../deliveries/findings";
 import { isCheck } from "../deliveries/screen";
 import { formatCount, formatTime, sentence } from "../lib/format";
-import { useList, useLoad } from "../lib/load";
+import { useList, useLoad } from "../state/load";
+import { notify } from "../state/toast";
 import { t } from "../text/en";
-import { notify, openDialog } from "../widgets/dialog";
+import { openDialog } from "../widgets/dialog";
 import { Action, Confirm } from "../widgets/form";
 import { Facts } from "../widgets/layout";
 import { ListCard } from "../widgets/list";
 import { Badge, Failure, Progress } from "../widgets/notice";
-import { CLUSTER_REFRESH_MS } from "./screen";
+
+export const CLUSTER_REFRESH_MS = 3000;
 
 export const startJob = (path: string) => call("POST", path).then(() => notify(t.cluster.jobStarted));
 

@@ -1,8 +1,8 @@
 import type { Delivery } from "../api/types";
 import { formatPeriod, isMonth, monthsOf } from "../lib/format";
 import { unique } from "../lib/lists";
-import { linkTo, linkWith, route } from "../lib/route";
-import { dropTarget } from "../send/dropped";
+import { dropTarget } from "../state/dropped";
+import { linkTo, linkWith, route } from "../state/route";
 import { t } from "../text/en";
 import { Card } from "../widgets/layout";
 import { Badge, Notice, toneOf } from "../widgets/notice";

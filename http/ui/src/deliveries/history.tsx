@@ -1,8 +1,8 @@
 import { readAll, v1 } from "../api/http";
 import type { Delivery } from "../api/types";
 import { formatCount, formatPeriod, formatTime } from "../lib/format";
-import { useLoad } from "../lib/load";
-import { linkTo } from "../lib/route";
+import { useLoad } from "../state/load";
+import { linkTo } from "../state/route";
 import { t } from "../text/en";
 import { ListCard, type ListColumn } from "../widgets/list";
 import { Badge } from "../widgets/notice";

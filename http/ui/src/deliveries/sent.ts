@@ -1,6 +1,6 @@
 // The server keeps no file names, so only the sender's browser can put one on a receipt.
 
-import { recall, remember } from "../lib/storage";
+import { recall, remember } from "../state/storage";
 
 const KEPT = 200;
 

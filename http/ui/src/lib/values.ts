@@ -1,4 +1,5 @@
-import type { Cell } from "../api/arrow";
+/** Values are exact text from here on. Only the geometry of charts uses floating point. */
+export type Cell = string | null;
 
 export const isNumeric = (type: string) => /^(\w*INT\b|DECIMAL|DOUBLE)/.test(type);
 export const isTemporal = (type: string) => type === "DATE" || type === "TIMESTAMP";

@@ -2,13 +2,13 @@
 // position. Browsers limit the height of a box, so in a very long result a row gets fewer pixels of it.
 
 import { useMemo, useState } from "preact/hooks";
-import type { Cell, Rows } from "../api/arrow";
+import type { Rows } from "../api/arrow";
 import { sleep } from "../api/http";
 import { readRows } from "../api/sql";
 import type { Column, Query } from "../api/types";
 import { range, unique } from "../lib/lists";
-import { useLoad } from "../lib/load";
-import { isNumeric } from "../lib/values";
+import { type Cell, isNumeric } from "../lib/values";
+import { useLoad } from "../state/load";
 import { t } from "../text/en";
 import { Failure } from "../widgets/notice";
 

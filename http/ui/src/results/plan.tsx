@@ -1,6 +1,6 @@
 import { readRows } from "../api/sql";
 import type { Query } from "../api/types";
-import { useLoad } from "../lib/load";
+import { useLoad } from "../state/load";
 import { t } from "../text/en";
 import { Card } from "../widgets/layout";
 import { Await } from "../widgets/notice";

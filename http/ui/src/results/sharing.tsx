@@ -1,10 +1,10 @@
 import { call, v1 } from "../api/http";
 import type { SavedQuery, Statement } from "../api/types";
 import type { ChartSpec } from "../charts/spec";
-import { linkTo, linkWith, route } from "../lib/route";
+import { linkTo, linkWith, route } from "../state/route";
+import { notify } from "../state/toast";
 import { t } from "../text/en";
-import { notify, openCopyDialog } from "../widgets/dialog";
-import { Action, Confirm, Input } from "../widgets/form";
+import { Action, Confirm, Input, openCopyDialog } from "../widgets/form";
 
 /** Sharing the same thing again must not push an older link out. */
 const links = new Map<string, string>();

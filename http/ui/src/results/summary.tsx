@@ -1,8 +1,8 @@
-import type { Cell } from "../api/arrow";
 import { selectRows } from "../api/sql";
 import type { Query, Statement } from "../api/types";
 import { formatFigure } from "../lib/format";
-import { useLoad } from "../lib/load";
+import type { Cell } from "../lib/values";
+import { useLoad } from "../state/load";
 import { t } from "../text/en";
 import { Facts } from "../widgets/layout";
 import { Await, Notice } from "../widgets/notice";

@@ -2,14 +2,14 @@ import type { ComponentChildren } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { call, orMissing, read, v1 } from "../api/http";
 import { formatBytes } from "../lib/format";
-import { useLoad } from "../lib/load";
-import { linkTo, linkWith, redirect, route } from "../lib/route";
-import { remember } from "../lib/storage";
+import { takeDroppedFile } from "../state/dropped";
+import { useLoad } from "../state/load";
+import { linkTo, linkWith, redirect, route } from "../state/route";
+import { remember } from "../state/storage";
+import { notify } from "../state/toast";
 import { t } from "../text/en";
-import { notify } from "../widgets/dialog";
 import { Card } from "../widgets/layout";
 import { Failure, Progress } from "../widgets/notice";
-import { takeDroppedFile } from "./dropped";
 import { fingerprintOf, newTransfer, type StoredUpload, type Transfer } from "./transfer";
 
 function DropZone({ label, onFile }: { label: string; onFile(file: File): void }) {

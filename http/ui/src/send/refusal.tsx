@@ -1,10 +1,9 @@
-import type { Problem } from "../api/http";
-import type { Receipt } from "../api/types";
+import type { Problem, Receipt } from "../api/types";
 import { Findings, TechnicalNotes } from "../deliveries/findings";
 import { plainWords } from "../deliveries/words";
 import { formatPeriod, sentence } from "../lib/format";
-import { useLoad } from "../lib/load";
-import { linkWith } from "../lib/route";
+import { useLoad } from "../state/load";
+import { linkWith } from "../state/route";
 import { t } from "../text/en";
 import { List } from "../widgets/list";
 import { Await, Notice } from "../widgets/notice";

@@ -1,6 +1,6 @@
 import { DetailedError, Upload } from "tus-js-client";
 import { ApiError, v1 } from "../api/http";
-import { parseJSON } from "../lib/storage";
+import { parseJSON } from "../state/storage";
 import { t } from "../text/en";
 
 export interface StoredUpload {

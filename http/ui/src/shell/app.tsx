@@ -1,8 +1,8 @@
 import { useEffect, useErrorBoundary, useLayoutEffect, useRef } from "preact/hooks";
 import { call, read, v1 } from "../api/http";
-import { can, type Identity, me } from "../api/me";
-import { useLoad } from "../lib/load";
-import { linkTo, redirect, route } from "../lib/route";
+import { can, type Identity, me, setUpUsers } from "../api/me";
+import { useLoad } from "../state/load";
+import { linkTo, redirect, route } from "../state/route";
 import { t } from "../text/en";
 import { Overlays } from "../widgets/dialog";
 import { Action } from "../widgets/form";
@@ -30,10 +30,6 @@ async function signOut() {
   await call("POST", v1`/auth/logout`);
   announceSignOut();
   location.assign("/signin");
-}
-
-export async function setUpUsers() {
-  location.assign((await call<{ url: string }>("POST", v1`/auth/links`)).url);
 }
 
 function Shell() {

@@ -1,7 +1,7 @@
 // URLs hold statements, and people share computers. This keeps one user's screens from the next user.
 
 import { effect } from "@preact/signals";
-import { redirect, route } from "../lib/route";
+import { redirect, route } from "../state/route";
 
 const KEY = "assay.user";
 

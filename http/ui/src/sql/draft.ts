@@ -1,8 +1,8 @@
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
-import { linkWith, redirect, route } from "../lib/route";
-import { recall, remember } from "../lib/storage";
+import { holdsPassword } from "../api/statement";
+import { linkWith, redirect, route } from "../state/route";
+import { recall, remember } from "../state/storage";
 import { addToHistory, readHistory } from "./history";
-import { holdsPassword } from "./text";
 
 const URL_DELAY_MS = 300; // browsers limit how often a page may change its URL
 

@@ -1,14 +1,14 @@
 import { useState } from "preact/hooks";
 import { read, v1 } from "../api/http";
 import { releaseQuery } from "../api/sql";
+import { holdsPassword } from "../api/statement";
 import type { Query, Statement } from "../api/types";
 import { formatTime } from "../lib/format";
-import { linkTo } from "../lib/route";
-import { recall, remember } from "../lib/storage";
+import { linkTo } from "../state/route";
+import { recall, remember } from "../state/storage";
 import { t } from "../text/en";
 import { Input } from "../widgets/form";
 import { Card } from "../widgets/layout";
-import { holdsPassword } from "./text";
 
 /** A statement that was run, or a draft that was displaced. */
 export interface Entry extends Statement {

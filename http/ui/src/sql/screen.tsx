@@ -2,22 +2,22 @@ import { useState } from "preact/hooks";
 import { decodeRows } from "../api/arrow";
 import { problemOf, read, sleep, v1 } from "../api/http";
 import { postStatement, releaseQuery, startQuery } from "../api/sql";
+import { holdsPassword, indexAtByte, isQuery, parameterNames } from "../api/statement";
 import type { Query, Statement, Table } from "../api/types";
 import { quoteName } from "../ask/question";
 import { formatBytes, sentence } from "../lib/format";
-import { useLoad, useTables } from "../lib/load";
-import { linkWith, redirect, route, setParams } from "../lib/route";
-import { parseJSON, recall, remember } from "../lib/storage";
 import { SmallResult, StoredResult } from "../results/result";
+import { useLoad, useTables } from "../state/load";
+import { linkWith, redirect, route, setParams } from "../state/route";
+import { parseJSON, recall, remember } from "../state/storage";
 import { t } from "../text/en";
-import { openDialog, openForm } from "../widgets/dialog";
-import { Action, Input, type Values } from "../widgets/form";
+import { openDialog } from "../widgets/dialog";
+import { Action, Input, openForm, type Values } from "../widgets/form";
 import { Card, Page } from "../widgets/layout";
 import { Await, Failure } from "../widgets/notice";
 import { useSqlDraft } from "./draft";
 import { Editor, type Span } from "./editor";
 import { addToHistory, QueryHistory, readHistory } from "./history";
-import { holdsPassword, indexAtByte, isQuery, parameterNames } from "./text";
 
 const TYPING_PAUSE_MS = 400;
 

@@ -1,7 +1,7 @@
 import { call, read, v1 } from "../api/http";
-import { useLoad } from "../lib/load";
+import { useLoad } from "../state/load";
+import { notify } from "../state/toast";
 import { t } from "../text/en";
-import { notify } from "../widgets/dialog";
 import { Checkbox, Form, Input, Select, type Values } from "../widgets/form";
 import { Card } from "../widgets/layout";
 import { Await } from "../widgets/notice";

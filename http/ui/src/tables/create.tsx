@@ -1,14 +1,14 @@
 import { useState } from "preact/hooks";
 import { call, orMissing, read, v1 } from "../api/http";
 import type { Column, Job } from "../api/types";
-import { useLoad } from "../lib/load";
-import { linkTo, redirect, route } from "../lib/route";
 import { isNumeric, isTemporal } from "../lib/values";
 import { FileStep } from "../send/file";
 import { FilePreview, readingOptions, withoutCompanions } from "../send/preview";
 import { rehearse } from "../send/review";
+import { useLoad } from "../state/load";
+import { linkTo, redirect, route } from "../state/route";
+import { notify } from "../state/toast";
 import { t } from "../text/en";
-import { notify } from "../widgets/dialog";
 import { Checkbox, type Choice, Form, Input, Select, type Values } from "../widgets/form";
 import { Card, Page } from "../widgets/layout";
 import { List } from "../widgets/list";

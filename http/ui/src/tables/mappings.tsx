@@ -1,7 +1,7 @@
 import { call, orMissing, read, v1 } from "../api/http";
 import type { Mapping, Table } from "../api/types";
-import { useList } from "../lib/load";
 import { ReadingFields } from "../send/preview";
+import { useList } from "../state/load";
 import { t } from "../text/en";
 import { Confirm, Input, Select, type Values } from "../widgets/form";
 import { ListCard } from "../widgets/list";

@@ -1,7 +1,8 @@
 import type { ComponentChildren } from "preact";
 import { useId, useLayoutEffect, useState } from "preact/hooks";
+import { notify } from "../state/toast";
 import { t } from "../text/en";
-import { openDialog, openForm } from "./dialog";
+import { closeDialog, openDialog, shownDialog } from "./dialog";
 import { Failure } from "./notice";
 
 export type Values = Record<string, string>;
@@ -174,5 +175,38 @@ export function Checkbox(props: { label: string; name?: string; on?: boolean; on
       />
       {props.label}
     </label>
+  );
+}
+
+/** Asks before acting. The dialog stays open if the action fails or replaces it. */
+export function openForm(title: string, verb: string, body: ComponentChildren, action: (values: Values) => unknown) {
+  async function submit(values: Values) {
+    const opened = shownDialog();
+    await action(values);
+    if (shownDialog() === opened) closeDialog();
+  }
+  openDialog(
+    title,
+    <Form verb={verb} action={submit}>
+      {body}
+    </Form>,
+  );
+}
+
+export function openCopyDialog(title: string, note: string, text: string) {
+  const copy = () =>
+    navigator.clipboard
+      .writeText(text)
+      .then(closeDialog)
+      .then(() => notify(t.widgets.copied));
+  openDialog(
+    title,
+    <>
+      <p>{note}</p>
+      <input readOnly aria-label={title} value={text} onFocus={(event) => event.currentTarget.select()} />
+      <Action primary run={copy}>
+        {t.widgets.copy}
+      </Action>
+    </>,
   );
 }

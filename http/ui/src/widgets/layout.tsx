@@ -1,7 +1,7 @@
 import type { ComponentChildren } from "preact";
 import { useEffect } from "preact/hooks";
 import { can } from "../api/me";
-import { linkTo, linkWith, route } from "../lib/route";
+import { linkTo, linkWith, route } from "../state/route";
 import { t } from "../text/en";
 
 interface Titled {

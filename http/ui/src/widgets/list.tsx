@@ -1,7 +1,7 @@
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import type { Listing } from "../api/http";
-import type { Loading } from "../lib/load";
+import type { Loading } from "../state/load";
 import { t } from "../text/en";
 import { Card } from "./layout";
 import { Await, Notice } from "./notice";

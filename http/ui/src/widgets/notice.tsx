@@ -1,7 +1,7 @@
 import type { ComponentChildren } from "preact";
 import { problemOf } from "../api/http";
 import { sentence } from "../lib/format";
-import type { Loading } from "../lib/load";
+import type { Loading } from "../state/load";
 import { t } from "../text/en";
 
 export type Tone = "good" | "warn" | "bad" | "info";

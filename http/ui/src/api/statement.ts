@@ -1,5 +1,5 @@
-import type { Statement } from "../api/types";
 import { unique } from "../lib/lists";
+import type { Statement } from "./types";
 
 const quotedOrComment = /'(?:[^'\\]|\\.)*'|"(?:[^"\\]|\\.)*"|`[^`]*`|\/\*.*?\*\/|(?:--(?=\s)|#)[^\n]*/gs;
 

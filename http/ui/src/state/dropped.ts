@@ -1,4 +1,4 @@
-import { navigate } from "../lib/route";
+import { navigate } from "./route";
 
 /** A file that was dropped on the calendar, on its way to the screen that sends it. */
 const waiting: File[] = [];

@@ -2,7 +2,7 @@
 
 import { me } from "../api/me";
 import { t } from "../text/en";
-import { notify } from "../widgets/dialog";
+import { notify } from "./toast";
 
 const keyOf = (name: string) => `assay.${name}.${me.value.name}`;
 

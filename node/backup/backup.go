@@ -198,6 +198,12 @@ func (b *Backups) manifests(ctx context.Context) ([]*manifest, error) {
 		}
 		all = append(all, m)
 	}
+
+	// Names order backups of the same second wrongly: as text, index 19 precedes index 2.
+	slices.SortStableFunc(all, func(x, y *manifest) int {
+		return cmp.Or(y.Made.Compare(x.Made), cmp.Compare(y.Epoch, x.Epoch),
+			cmp.Compare(y.CatalogIndex, x.CatalogIndex))
+	})
 	return all, nil
 }
 

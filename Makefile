@@ -26,7 +26,7 @@ GARAGE       := $(TOOLS)/garage
 BENCHSTAT    := $(TOOLS)/benchstat
 
 .DEFAULT_GOAL := help
-.PHONY: help build demo cluster test quick unit functions race lint fuzz bench bench-go bench-compare profile hunt soak scale check rivals s3server garage fmt clean
+.PHONY: help build demo cluster test quick functions race lint fuzz bench bench-go bench-compare profile hunt soak scale check rivals s3server fmt clean
 
 help: ## print this list
 	@awk 'BEGIN {FS = ":.*## "} /^[a-z0-9-]+:.*## / {printf "  make %-14s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -41,7 +41,49 @@ demo: build ## start a node, load sample data over HTTP, run queries, stay up un
 cluster: build s3server ## start three nodes and an S3 server on this machine, stay up until ^C; data in .cluster
 	@bin/assay cluster demo --data .cluster $$([ -x $(VERSITYGW) ] && echo --s3server $(VERSITYGW))
 
-test: rivals s3server garage mysql2 console-test unit ## every test that belongs in CI
+# Runs go test, lists the skipped tests, and keeps its events in .tools/test. STRICT=1, as in CI, fails if a tool cannot
+# be installed or an integration test is skipped.
+TESTRUN    = $(GO) run ./cmd/testrun -log .tools/test/$@.json
+SKIPS     ?= .ci/allowed-skips
+FULLTEST   = $(TESTRUN) $(if $(STRICT),-allow-skips $(SKIPS)) -- -vet=off -count=1
+SUBMAKE    = $(MAKE) --no-print-directory
+OR_SKIP    = $(if $(STRICT),,|| echo "not every tool could be installed: the tests that need one will skip")
+
+.PHONY: integration tools mariadb releases upgrade-test release-check
+# Many tests wait for timers, disks and child processes, so more run at once than there are cores.
+OVERLAP   ?= $(shell echo $$(($$(getconf _NPROCESSORS_ONLN) + 1)))
+
+test: ## the short tests of every part; needs only Go
+	$(TESTRUN) -- -short -vet=off -p $(OVERLAP) -parallel $(OVERLAP) -timeout 20m ./...
+
+integration: ## every test at full size, with outside servers, drivers, rivals and a browser; installs 3 GB
+	@$(SUBMAKE) -k tools $(OR_SKIP)
+	PATH="$$PATH:/usr/sbin" ASSAY_MYSQL_TOOLS=$(MYSQLTOOLS) $(FULLTEST) -parallel $(OVERLAP) -timeout 50m ./...
+	@if [ -n "$(STRICT)" ] || { command -v npm > /dev/null && [ -n "$$(http/ui/test/browser.sh)" ]; }; then $(SUBMAKE) e2e; \
+	else echo "Skipped: the console's browser tests need npm and Chromium"; fi
+
+tools: mariadb chromium drivers releases $(RIVALS) $(VERSITYGW) $(GARAGE)
+	.ci/apt-install curl e2fsprogs iproute2 python3
+
+mariadb:
+	.ci/apt-install mariadb-server-core mariadb-client
+
+RELEASES ?= 4f39800
+releases: $(RELEASES:%=.tools/releases/%/assay)
+
+# Built like the tests, so that the Go cache has most dependencies.
+.tools/releases/%/assay:
+	mkdir -p $(@D)/source && git archive -o $(@D)/source.tar $* && tar -xf $(@D)/source.tar -C $(@D)/source
+	cd $(@D)/source && $(GO) build -ldflags '-s -w -X main.version=$*' -o ../assay ./cmd/assay
+	rm -r $(@D)/source $(@D)/source.tar
+
+upgrade-test: releases ## build the last release from git, and upgrade three of its nodes under load, with users
+	$(FULLTEST) -timeout 20m -run '^TestUpgrade' ./cmd/assay
+
+release-check: ## what does not fit CI: Superset, Spark, Trino, the first release, fuzzing and make soak; takes hours
+	mkdir -p .tools && sed '/\[release-check]/,/^$$/d' .ci/allowed-skips > .tools/release-skips
+	$(SUBMAKE) STRICT=1 SKIPS=.tools/release-skips RELEASES='dd5cbab 4f39800' tools upgrade-test clients engines
+	$(SUBMAKE) fuzz soak
 
 quick: ## the short tests of packages changed since BASE (default HEAD), plus the layout and docs checks
 	GO="$(GO)" .ci/quick $(BASE)
@@ -51,63 +93,76 @@ SUPERSET   ?= $(CURDIR)/.tools/superset
 SNIPPETS   ?= $(CURDIR)/.tools/clients
 CONDA      := micromamba create -q -y --no-pyc --override-channels -c conda-forge
 
-.PHONY: clients mysql-drivers mysql2
-mysql2: ## Node's MySQL driver for the client tests (skipped without npm)
-	@cd cmd/assay/testdata/mysql && { [ -d node_modules/mysql2 ] || \
-		npm install --no-package-lock --no-audit --no-fund --loglevel=error || echo "tests with mysql2 will skip"; }
+.PHONY: clients mysql-drivers drivers
+drivers: mariadb $(MYSQLTOOLS)/conda/.installed
+	.ci/apt-install libmariadb-java $$(command -v javac > /dev/null || echo default-jdk-headless)
+	cd cmd/assay/testdata/mysql && \
+		{ [ -d node_modules/mysql2 ] || npm install --no-package-lock --no-audit --no-fund --loglevel=error; }
 
-mysql-drivers: mysql2 ## install and test eight MySQL clients and mariadb-dump (2 GB; needs micromamba, and root for apt-get)
-	cmd/assay/testdata/mysql/install.sh $(MYSQLTOOLS)
-	ASSAY_MYSQL_TOOLS=$(MYSQLTOOLS) $(GO) test -v -vet=off -count=1 -timeout 90m -run 'TestMySQL(Clients|Tools)' ./cmd/assay
+$(MYSQLTOOLS)/conda/.installed:
+	$(CONDA) -p $(@D) mysql-client=9.6 mysql-connector-odbc=9.6 unixodbc r-rmariadb=1.3 r-dbplyr=2 \
+		pandas=3 sqlalchemy=2.0 mysqlclient=2.2 pyodbc=5
+	touch $@
+
+mysql-drivers: ## install and test eight MySQL clients and mariadb-dump (2 GB; needs micromamba, and root for apt-get)
+	@$(SUBMAKE) -k drivers $(OR_SKIP)
+	ASSAY_MYSQL_TOOLS=$(MYSQLTOOLS) $(FULLTEST) -timeout 90m -run 'TestMySQL(Clients|Tools)' ./cmd/assay
 
 clients: ## mysql-drivers with a real Superset, and the snippets of docs/clients.md (3 GB more)
 	[ -x $(SUPERSET)/bin/superset ] || $(CONDA) -p $(SUPERSET) \
 		superset=4.1.2 mysqlclient 'flask-limiter<3.12' 'marshmallow<4' 'setuptools<80'
 	[ -x $(SNIPPETS)/bin/duckdb ] || $(CONDA) -p $(SNIPPETS) python=3.12 polars r-base nodejs duckdb-cli
-	ASSAY_SUPERSET=$(SUPERSET) $(MAKE) --no-print-directory mysql-drivers
-	PATH="$(SNIPPETS)/bin:$$PATH" $(GO) test -v -vet=off -count=1 -run TestDocsClients ./cmd/assay
+	ASSAY_SUPERSET=$(SUPERSET) $(SUBMAKE) mysql-drivers
+	PATH="$(SNIPPETS)/bin:$$PATH" $(FULLTEST) -run TestDocsClients ./cmd/assay
 
 CONSOLE := http/ui/node_modules/.installed
 
-.PHONY: console console-test e2e e2e-ci screenshots
+.PHONY: console console-test e2e chromium screenshots
 console: $(CONSOLE) ## format and bundle the web console into http/ui/dist
 	cd http/ui && npm run --silent build
 
-console-test:
-	@if command -v npm >/dev/null 2>&1; then $(MAKE) --no-print-directory $(CONSOLE) && cd http/ui && npm test; \
-	else echo "npm is not here: the console's source will not be checked"; fi
+console-test: $(CONSOLE)
+	cd http/ui && npm test
 
 # Built like the tests, so that only the link step is new to the Go cache. A release build would compile everything.
 e2e: $(CONSOLE) ## walk through the console in Chromium, against three nodes
 	$(GO) build -ldflags '-s -w -X main.version=$(VERSION)' -o .tools/e2e/assay ./cmd/assay
 	cd http/ui && npm run --silent e2e
 
-e2e-ci: ## e2e; installs Chromium if run as root (skipped without npm or Chromium)
-	@if ! command -v npm >/dev/null 2>&1; then echo "npm is not here: the console's browser tests will skip"; \
-	elif [ -z "$$(http/ui/test/browser.sh --install)" ]; then \
-		echo "Chromium is not here and could not be installed: the console's browser tests will skip"; \
-	else $(MAKE) --no-print-directory e2e; fi
+chromium:
+	[ -n "$$(http/ui/test/browser.sh)" ] || .ci/apt-install chromium-headless-shell fonts-dejavu-core
 
 screenshots: ## renew the pictures in the README
-	ASSAY_E2E_SHOTS=1 $(MAKE) --no-print-directory e2e
+	ASSAY_E2E_SHOTS=1 $(SUBMAKE) e2e
 	cp $(addprefix .tools/e2e/,deliveries-light.png ask-light.png cluster-dark.png) docs/images
 
 $(CONSOLE): http/ui/package-lock.json
 	cd http/ui && npm ci --no-audit --no-fund --loglevel=error && touch node_modules/.installed
 
-unit:
-	ASSAY_VERSITYGW=$$([ -x $(VERSITYGW) ] && echo $(VERSITYGW)) $(GO) test -vet=off -timeout 40m ./...
-
-# Packages that share memory between goroutines. This excludes packages whose tests start no goroutines, and
-# cmd/assay, whose tests run subprocesses that the race detector cannot see.
+# Packages that share memory between goroutines. This excludes packages whose tests start no goroutines.
 RACEPKG = $$($(GO) list -f '{{$$p := .ImportPath}}{{range .Imports}}{{if or (eq . "sync") (eq . "sync/atomic") (eq . "golang.org/x/sync/errgroup")}}{{$$p}}{{"\n"}}{{end}}{{end}}' ./... | sort -u | grep -v -e /cmd/ -e /bench/datagen -e /bench/engine -e /kernel/aggregate -e /ingest/convert -e /storage/expr) ./planner/operator/pipeline
 
-race: ## the short tests of concurrent packages under the race detector
-	$(GO) test -race -short -vet=off -timeout 20m $(RACEPKG)
+# Servers that the tests start are the test binary itself. Their reports go to files, because a test of faults would
+# take a server that stops on a race for one more fault.
+RACELOGS = $(CURDIR)/.tools/race
+RACECLUSTERS = ^Test(MySQL|MySQLQueryNode|ClusterSurvivesItsLeader|ClusterSignIn|SessionOnEveryNode|ReleaseData|API)$$
 
-lint: $(GOFUMPT) $(GOLANGCI) ## gofumpt and golangci-lint, which runs go vet and staticcheck too
+.PHONY: race-packages race-servers
+race: ## the race detector on concurrent packages, the MySQL server and clusters of processes
+	@rm -rf $(RACELOGS) && mkdir -p $(RACELOGS)
+	@GORACE='log_path=$(RACELOGS)/report atexit_sleep_ms=0' $(SUBMAKE) race-servers race-packages; status=$$?; \
+	if [ -n "$$(ls $(RACELOGS))" ]; then cat $(RACELOGS)/*; exit 1; fi; exit $$status
+
+race-servers:
+	$(FULLTEST) -race -parallel $(OVERLAP) -timeout 20m -run '$(RACECLUSTERS)' ./cmd/assay
+
+race-packages:
+	$(TESTRUN) -- -race -short -vet=off -count=1 -timeout 20m $(RACEPKG)
+
+lint: $(GOFUMPT) $(GOLANGCI) console-test ## gofumpt, golangci-lint (with vet and staticcheck) and the console's checks
 	@bad=$$(git ls-files '*.go' | xargs $(GOFUMPT) -l); if [ -n "$$bad" ]; then echo "gofumpt would change:"; echo "$$bad"; exit 1; fi
 	$(GOLANGCI) run
+	GOARCH=arm64 $(GO) build $$(git ls-files '*_amd64.go' | sed 's|\(.*\)/.*|./\1|' | sort -u) # their portable twins
 
 fmt: $(GOFUMPT) ## format the code
 	@git ls-files '*.go' | xargs $(GOFUMPT) -w
@@ -152,24 +207,20 @@ ENGINES ?= $(CURDIR)/.tools/engines
 .PHONY: engines
 engines: rivals ## read the mirror with Spark, Trino and PyIceberg, too; installs 3 GB with micromamba
 	[ -d $(ENGINES) ] || micromamba create -y -p $(ENGINES) -c conda-forge pyspark=4.1 pyiceberg=0.11 pyarrow trino-server=434
-	ASSAY_ENGINES=$(ENGINES) $(GO) test -count=1 -timeout 30m -run TestEnginesRead -v ./cmd/assay
+	ASSAY_ENGINES=$(ENGINES) $(FULLTEST) -timeout 30m -run TestEnginesRead ./cmd/assay
 
-check: test lint e2e-ci mysql-drivers race ## what CI runs
+check: ## what CI runs: test, lint, race and integration, with STRICT=1
+	.ci/run
 
 rivals: ## DuckDB and ClickHouse from npm for the comparison tests (skipped without npm)
-	@if command -v npm >/dev/null 2>&1 && [ -f bench/rival/package-lock.json ]; then $(MAKE) --no-print-directory $(RIVALS); \
+	@if command -v npm >/dev/null 2>&1 && [ -f bench/rival/package-lock.json ]; then $(SUBMAKE) $(RIVALS); \
 	else echo "npm is not here: tests that compare with DuckDB and ClickHouse will skip"; fi
 
 $(RIVALS): bench/rival/package-lock.json
 	cd bench/rival && npm install --no-save --no-audit --no-fund --loglevel=error && touch node_modules/.installed
 
 s3server: ## the S3 server that the object-store tests talk to
-	@[ -x $(VERSITYGW) ] || $(MAKE) --no-print-directory $(VERSITYGW) || echo "versitygw could not be built: tests against a real S3 server will skip"
-
-garage: ## a second S3 server for those tests, from conda-forge (skipped without micromamba)
-	@if [ -x $(GARAGE) ]; then :; \
-	elif ! command -v micromamba >/dev/null 2>&1; then echo "micromamba is not here: tests against Garage will skip"; \
-	else $(MAKE) --no-print-directory $(GARAGE) || echo "Garage could not be installed: tests against it will skip"; fi
+	@[ -x $(VERSITYGW) ] || $(SUBMAKE) $(VERSITYGW) || echo "versitygw could not be built: tests against a real S3 server will skip"
 
 $(GARAGE):
 	micromamba create -q -y -p $(CURDIR)/.tools/garage --override-channels -c conda-forge garage=2.2.0

@@ -6,21 +6,23 @@ import (
 	"testing"
 
 	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
-// dataDir returns the directory of real lab files: ASSAY_DATA, or ../shared/data next to the repository.
+// dataDir returns the directory of real lab files: ASSAY_PUBLIC_DATA, or ../shared/data next to the repository.
 func dataDir(t testing.TB) string {
-	dir := os.Getenv("ASSAY_DATA")
+	dir := os.Getenv("ASSAY_PUBLIC_DATA")
 	if dir == "" {
 		dir = filepath.Join("..", "..", "shared", "data")
 	}
 	if _, err := os.Stat(dir); err != nil {
-		t.Skipf("the real files are not at %s (set ASSAY_DATA)", dir)
+		t.Skipf("the real files are not at %s (set ASSAY_PUBLIC_DATA)", dir)
 	}
 	return dir
 }
 
 func TestRealFiles(t *testing.T) {
+	testtier.Integration(t, "reads public files outside the repository")
 	dir := dataDir(t)
 	for _, c := range []struct {
 		file, table string
@@ -38,10 +40,6 @@ func TestRealFiles(t *testing.T) {
 		},
 	} {
 		t.Run(c.file, func(t *testing.T) {
-			if c.rows > 1e6 && testing.Short() {
-				t.Skip("long")
-			}
-
 			f, err := os.Open(filepath.Join(dir, c.file))
 			if err != nil {
 				t.Skip(err)

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 // wideLines streams a header and rows with many columns.
@@ -76,9 +77,7 @@ const widePeak = 176 << 20
 
 // Loads maximally wide files of distinct numbers, of texts and of mostly empty cells.
 func TestWideUploadsStayWithinMemory(t *testing.T) {
-	if testing.Short() {
-		t.Skip("what memory is in use says nothing under the race detector")
-	}
+	testtier.Integration(t, "measures memory")
 
 	rows := 500
 	for name, cell := range map[string]func(i, j int) string{

@@ -15,6 +15,7 @@ import (
 	"github.com/assaydb/assay/bench/conformance"
 	"github.com/assaydb/assay/node/remote/remotetest"
 	"github.com/assaydb/assay/planner"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 var fill = flag.Bool("fill", false, "write the answers of the oracles into the scripts that lack them")
@@ -42,29 +43,33 @@ func scripts(t *testing.T) []*conformance.Script {
 
 // TestOracles verifies every script's expected results against its oracle.
 func TestOracles(t *testing.T) {
-	engines := map[string]conformance.Engine{}
-	if m, err := conformance.StartMariaDB(t.TempDir()); err == nil {
+	testtier.Integration(t, "needs MariaDB and DuckDB")
+	t.Run("mariadb", func(t *testing.T) {
+		m, err := conformance.StartMariaDB(t.TempDir())
+		if errors.Is(err, exec.ErrNotFound) {
+			t.Skip("MariaDB is not installed")
+		} else if err != nil {
+			t.Fatal(err)
+		}
 		defer m.Close()
-		engines["mariadb"] = m
-	} else if !errors.Is(err, exec.ErrNotFound) {
-		t.Fatal(err)
-	}
-	if d, err := conformance.StartDuckDB("../rival"); err == nil {
-		engines["duckdb"] = d
-	}
+		runScripts(t, m, "mariadb")
+	})
+	t.Run("duckdb", func(t *testing.T) {
+		d, err := conformance.StartDuckDB("../rival")
+		if err != nil {
+			t.Skip("DuckDB is not installed (make rivals)")
+		}
+		runScripts(t, d, "duckdb")
+	})
+}
 
-	if len(engines) == 0 {
-		t.Skip("neither MariaDB nor DuckDB is installed: the scripts' answers are not compared with their oracles here")
-	}
-
+func runScripts(t *testing.T, e conformance.Engine, name string) {
 	for _, s := range scripts(t) {
 		t.Run(filepath.Base(s.Path), func(t *testing.T) {
-			for name, e := range engines {
-				if d, ok := e.(*conformance.DuckDB); ok {
-					prefetch(t, d, s)
-				}
-				runScript(t, s, e, name)
+			if d, ok := e.(*conformance.DuckDB); ok {
+				prefetch(t, d, s)
 			}
+			runScript(t, s, e, name)
 			if *fill {
 				if err := s.Write(); err != nil {
 					t.Fatal(err)
@@ -220,6 +225,9 @@ func TestAssay(t *testing.T) {
 	}
 	for name, set := range modes {
 		t.Run(name, func(t *testing.T) {
+			if name != "optimised" && name != "exchange" {
+				testtier.Integration(t, "takes long")
+			}
 			a, err := conformance.StartAssay(t.Context(), t.TempDir(), nil)
 			if err != nil {
 				t.Fatal(err)
@@ -227,16 +235,7 @@ func TestAssay(t *testing.T) {
 			defer a.Close()
 
 			set(t, a)
-			for _, s := range scripts(t) {
-				t.Run(filepath.Base(s.Path), func(t *testing.T) {
-					runScript(t, s, a, "assay")
-					if *fill {
-						if err := s.Write(); err != nil {
-							t.Fatal(err)
-						}
-					}
-				})
-			}
+			runScripts(t, a, "assay")
 		})
 	}
 }

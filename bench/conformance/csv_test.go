@@ -17,6 +17,7 @@ import (
 
 	"github.com/assaydb/assay/bench/conformance"
 	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 // csvCase is a random table and its dialect.
@@ -303,6 +304,7 @@ for f in json.load(sys.stdin):
 `
 
 func throughPython(t *testing.T, dir string, sheets []*csvCase) {
+	testtier.Integration(t, "needs Python")
 	if _, err := exec.LookPath("python3"); err != nil {
 		t.Skip("python3 is not here")
 	}
@@ -344,6 +346,7 @@ func throughPython(t *testing.T, dir string, sheets []*csvCase) {
 // throughDuckDB asks about the files it can read: UTF-8 with LF or CRLF, of more than one column, and no line ends or
 // quotes that its reader is known to lose (a CRLF file with a bare LF in a cell).
 func throughDuckDB(t *testing.T, dir string, sheets []*csvCase) {
+	testtier.Integration(t, "needs DuckDB and ClickHouse")
 	duck, err := conformance.StartDuckDB(rivals())
 	if err != nil {
 		t.Skip("DuckDB is not installed (make rivals)")

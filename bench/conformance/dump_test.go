@@ -7,9 +7,11 @@ import (
 	"testing"
 
 	"github.com/assaydb/assay/bench/conformance"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 func TestCreateTextRunsOnMariaDB(t *testing.T) {
+	testtier.Integration(t, "needs MariaDB")
 	m, err := conformance.StartMariaDB(t.TempDir())
 	if errors.Is(err, exec.ErrNotFound) {
 		t.Skip("MariaDB is not installed")

@@ -14,6 +14,7 @@ import (
 	"github.com/assaydb/assay/bench/conformance"
 	"github.com/assaydb/assay/bench/datagen"
 	"github.com/assaydb/assay/bench/workload"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 // file is a public data set and its queries, with two variants where the dialects differ.
@@ -88,7 +89,7 @@ var files = []file{
 }
 
 func dataFolder() string {
-	if dir := os.Getenv("ASSAY_DATA"); dir != "" {
+	if dir := os.Getenv("ASSAY_PUBLIC_DATA"); dir != "" {
 		return dir
 	}
 	return "../../../shared/data"
@@ -97,14 +98,12 @@ func dataFolder() string {
 // TestRealFiles loads public laboratory files, checks that their rows are conserved, and compares answers with DuckDB
 // value by value. DuckDB reads the same text with the types that the load inferred.
 func TestRealFiles(t *testing.T) {
+	testtier.Integration(t, "reads public files outside the repository")
 	for _, f := range files {
 		t.Run(f.table, func(t *testing.T) {
 			path := filepath.Join(dataFolder(), f.name)
 			if _, err := os.Stat(path); err != nil {
-				t.Skipf("%s is not here: set ASSAY_DATA to the folder of the public files", f.name)
-			}
-			if testing.Short() && f.rows > 1_000_000 {
-				t.Skip("short")
+				t.Skipf("%s is not here: set ASSAY_PUBLIC_DATA to the folder of the public files", f.name)
 			}
 
 			a, err := conformance.StartAssay(t.Context(), t.TempDir(), nil)
@@ -271,9 +270,6 @@ func labRows(t *testing.T) int64 {
 		}
 		return n
 	}
-	if testing.Short() {
-		return 100_000
-	}
 	return 2_000_000
 }
 
@@ -282,6 +278,7 @@ var later = map[string]bool{"Q19": true, "Q21": true, "Q22": true}
 
 // TestLabBench compares the benchmark's answers with DuckDB's over the same CSV.
 func TestLabBench(t *testing.T) {
+	testtier.Integration(t, "needs DuckDB and ClickHouse")
 	set, err := datagen.New(datagen.Spec{Rows: labRows(t), Seed: 1})
 	if err != nil {
 		t.Fatal(err)

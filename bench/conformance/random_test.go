@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/bench/conformance"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 // iterations returns the number of random statements to run. ASSAY_RANDOM overrides the default.
@@ -140,6 +141,7 @@ func (g *grammar) next() statement {
 // besideMariaDB starts a node and a MariaDB with the same random tables.
 func besideMariaDB(t *testing.T, r *rand.Rand) (*conformance.MariaDB, *conformance.Assay) {
 	t.Helper()
+	testtier.Integration(t, "needs MariaDB")
 	m, err := conformance.StartMariaDB(t.TempDir())
 	if errors.Is(err, exec.ErrNotFound) {
 		t.Skip("MariaDB is not installed: random statements are not compared with it here")

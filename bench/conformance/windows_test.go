@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/bench/conformance"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 // dialect is what window statements may hold besides what every engine takes.
@@ -210,6 +211,7 @@ func TestRandomWindowsAgainstMariaDB(t *testing.T) {
 // TestRandomWindowsAgainstDuckDB does so with DuckDB, which knows the whole window clause of the standard, defaults of
 // LAG and DISTINCT, too. It gets all statements at once.
 func TestRandomWindowsAgainstDuckDB(t *testing.T) {
+	testtier.Integration(t, "needs DuckDB and ClickHouse")
 	d, err := conformance.StartDuckDB("../rival")
 	if errors.Is(err, exec.ErrNotFound) {
 		t.Skip("DuckDB is not installed: random window functions are not compared with it here")

@@ -12,6 +12,7 @@ import (
 
 	"github.com/assaydb/assay/bench/scale"
 	"github.com/assaydb/assay/bench/workload"
+	"github.com/assaydb/assay/storage/testtier"
 	"go.uber.org/goleak"
 )
 
@@ -217,9 +218,7 @@ func TestLines(t *testing.T) {
 
 // TestMeasure takes real service times, of little.
 func TestMeasure(t *testing.T) {
-	if testing.Short() {
-		t.Skip("runs every query of LabBench several times")
-	}
+	testtier.Integration(t, "takes long")
 
 	m, err := Measure(t.Context(), MeasureConfig{
 		Dir: t.TempDir(), Rows: 24_000, Runs: 1, Threads: 2, Seed: 1, Say: t.Logf,

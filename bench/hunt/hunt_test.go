@@ -13,10 +13,12 @@ import (
 	"github.com/assaydb/assay/bench/rival"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 func modules(t *testing.T) string {
 	t.Helper()
+	testtier.Integration(t, "needs DuckDB and ClickHouse")
 	dir, ok := rival.Locate("../rival")
 	if !ok {
 		t.Skip("DuckDB is not installed: run make rivals")
@@ -47,16 +49,13 @@ func runHunt(t *testing.T, cfg Config) *Report {
 
 func TestHunt(t *testing.T) {
 	cfg := Config{Seed: 1, Tables: 16, Queries: 50}
-	if testing.Short() {
-		cfg.Tables, cfg.Queries = 2, 15
-	}
 	r := runHunt(t, cfg)
 
 	weak := r.Empty
 	for _, n := range r.Exemptions {
 		weak += n
 	}
-	if r.Queries != cfg.Tables*cfg.Queries || !testing.Short() && weak > r.Queries/4 {
+	if r.Queries != cfg.Tables*cfg.Queries || weak > r.Queries/4 {
 		t.Errorf("too few queries prove something:\n%s", r)
 	}
 }
@@ -83,9 +82,7 @@ func TestCases(t *testing.T) {
 
 // The oracle is made wrong for one value among 10,000; the case that is written must hold just that row.
 func TestDifferenceIsShrunkAndWritten(t *testing.T) {
-	if testing.Short() {
-		t.Skip("loads tables some dozen times")
-	}
+	testtier.Integration(t, "takes long")
 	c, r := testChecker(t), newRandom(3)
 	if err := c.duck.run("CREATE MACRO abs(x) AS IF(x = 7777, 0, x)"); err != nil {
 		t.Fatal(err)

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/assaydb/assay/bench/rival"
+	"github.com/assaydb/assay/storage/testtier"
 	"go.uber.org/goleak"
 )
 
@@ -15,6 +16,7 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 // TestWorkers: both engines answer, refuse without ending, and find their data again after a restart.
 func TestWorkers(t *testing.T) {
+	testtier.Integration(t, "needs DuckDB and ClickHouse")
 	modules, ok := rival.Locate(".")
 	if !ok {
 		t.Skip("DuckDB and ClickHouse are not installed (make rivals)")
@@ -75,6 +77,7 @@ func TestWorkers(t *testing.T) {
 
 // An engine that exits must produce an error with its last output instead of a hang.
 func TestExitIsReported(t *testing.T) {
+	testtier.Integration(t, "needs DuckDB and ClickHouse")
 	modules, ok := rival.Locate(".")
 	if !ok {
 		t.Skip("DuckDB and ClickHouse are not installed (make rivals)")

@@ -14,6 +14,7 @@ import (
 	"github.com/assaydb/assay/bench/report"
 	rivals "github.com/assaydb/assay/bench/rival"
 	"github.com/assaydb/assay/bench/scale"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 // bench runs assay bench in a child process and returns its standard output and error.
@@ -30,9 +31,7 @@ func bench(t *testing.T, env []string, args ...string) (out, output string, err 
 
 // All three engines agree on every track, using a small data set.
 func TestBenchRivals(t *testing.T) {
-	if testing.Short() {
-		t.Skip("starts three engines in turn")
-	}
+	testtier.Integration(t, "needs DuckDB and ClickHouse")
 
 	rival, ok := rivals.Locate(filepath.Join("..", "..", "bench", "rival"))
 	if !ok {

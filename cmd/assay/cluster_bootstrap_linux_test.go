@@ -28,7 +28,7 @@ func newEmptyFleet(t *testing.T, mirror string) *fleet {
 // spawn starts nodes without waiting for them.
 func (f *fleet) spawn(members ...*member) {
 	for _, m := range members {
-		m.p = spawn(f.t, exec.Command(f.bin, append([]string{
+		m.p = spawn(f.t, exec.Command(m.bin, append([]string{
 			"serve", "--data", m.data, "--certs", filepath.Join(f.dir, "certs", m.id),
 			"--http", m.http, "--peer", m.peer, "--gossip", m.gossip,
 		}, f.flags...)...))

@@ -6,14 +6,14 @@ import (
 	"os"
 	"testing"
 	"time"
+
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 // notShort skips multi-process tests under -short. They run in parallel because they mostly wait.
 func notShort(t *testing.T) {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("its servers are processes of their own: the race detector would see nothing of them")
-	}
+	testtier.Integration(t, "runs a cluster for long")
 	t.Parallel()
 }
 

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/http/api"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 // workday is a cluster with three hospitals, two analysts, a steward, an operator and an auditor.
@@ -37,9 +38,7 @@ type workdayReply struct {
 
 // TestWorkingDayWithKills kills each node once, in the middle of the work. With ASSAY_SOAK it kills one every minute.
 func TestWorkingDayWithKills(t *testing.T) {
-	if testing.Short() {
-		t.Skip("starts a cluster")
-	}
+	testtier.Integration(t, "runs a cluster for long")
 	kills, interval := 3, time.Duration(0)
 	if soak, err := time.ParseDuration(os.Getenv("ASSAY_SOAK")); err == nil {
 		kills, interval = max(kills, int(soak.Minutes())), time.Minute

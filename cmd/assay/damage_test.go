@@ -142,6 +142,7 @@ func mentions(t *testing.T, log, file string) {
 
 // A node with a corrupt catalog reports the damage and rebuilds the catalog from a complete mirror.
 func TestDamagedCatalogIsRebuilt(t *testing.T) {
+	t.Parallel()
 	d := newDamageFixture(t)
 	log := filepath.Join(d.data, "raft", "raft.db")
 	epoch := uint64(1)
@@ -194,6 +195,7 @@ func TestDamagedCatalogIsRebuilt(t *testing.T) {
 
 // With an incomplete mirror the node refuses to start, and the advice it prints works.
 func TestDamagedCatalogWithoutACompleteMirror(t *testing.T) {
+	t.Parallel()
 	d := newDamageFixture(t)
 	if err := os.Remove(filepath.Join(d.data, "MIRROR-COMPLETE")); err != nil {
 		// as after a crash in the middle of loads
@@ -223,6 +225,7 @@ func TestDamagedCatalogWithoutACompleteMirror(t *testing.T) {
 }
 
 func TestDamagedCatalogWithoutAMirror(t *testing.T) {
+	t.Parallel()
 	d := newDamageFixture(t)
 	lost := filepath.Join(t.TempDir(), "half")
 	if err := os.CopyFS(filepath.Join(lost, "segments"), os.DirFS(filepath.Join(d.data, "segments"))); err != nil {
@@ -241,6 +244,7 @@ func TestDamagedCatalogWithoutAMirror(t *testing.T) {
 
 // TestDamagedFilesAreHealed corrupts delivery files, both while the node is running and while it is stopped.
 func TestDamagedFilesAreHealed(t *testing.T) {
+	t.Parallel()
 	for _, running := range []bool{true, false} {
 		t.Run(fmt.Sprintf("running=%v", running), func(t *testing.T) {
 			d := newDamageFixture(t)
@@ -292,6 +296,7 @@ func TestDamagedFilesAreHealed(t *testing.T) {
 
 // Verification reports corrupt mirror objects, and they are rewritten.
 func TestDamagedMirrorIsRewritten(t *testing.T) {
+	t.Parallel()
 	d := newDamageFixture(t)
 	p := serve(t, d.bin, d.data)
 	drained(t, p.url)
@@ -329,6 +334,7 @@ func TestDamagedMirrorIsRewritten(t *testing.T) {
 
 // A segment that is corrupt both locally and in the mirror yields an error naming it, never a wrong result.
 func TestDamageEverywhereIsReported(t *testing.T) {
+	t.Parallel()
 	d := newDamageFixture(t)
 	segment := d.largest(t, "segments/1/*/*.parquet")
 	flip(t, segment, 400)

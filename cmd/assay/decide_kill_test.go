@@ -107,6 +107,7 @@ func (d *decisionRun) post(url, body string, want ...int) bool {
 // TestDecideKill kills the server while deliveries are loaded, held, approved, rejected and reverted. Requests are
 // retried until acknowledged, and each must take effect exactly once.
 func TestDecideKill(t *testing.T) {
+	t.Parallel()
 	kills := 6
 	if os.Getenv("ASSAY_SOAK") != "" {
 		kills = 150

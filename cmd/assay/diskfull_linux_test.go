@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/assaydb/assay/storage/storagetest"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 // fillUp writes until the disk is full.
@@ -44,9 +45,7 @@ func noise(seed uint64, rows int) []byte {
 // On a full disk, loads fail with 507 while queries and small catalog changes continue. Loads work again once space is
 // freed.
 func TestFullDisk(t *testing.T) {
-	if testing.Short() {
-		t.Skip("the disk is at fault here, not the order of goroutines")
-	}
+	testtier.Integration(t, "needs root")
 
 	d := storagetest.NewLoopDisk(t, 64<<20)
 	data := filepath.Join(d.Mount, "data")

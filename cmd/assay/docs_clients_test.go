@@ -6,10 +6,13 @@ import (
 	"os/exec"
 	"strings"
 	"testing"
+
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 // TestDocsClients runs each snippet of the clients page after the tutorial. A snippet's last word is its output.
 func TestDocsClients(t *testing.T) {
+	testtier.Integration(t, "needs outside clients")
 	pages := docPages(t)
 	for _, client := range []struct{ language, probe, run string }{
 		{"python", "python3 -c 'import polars'", "python3 -"},

@@ -50,6 +50,7 @@ func examplesOf(page string) []example {
 // TestDocsSessions types the console blocks of each page into one shell in an empty directory. A page that starts no
 // node of its own continues the tutorial.
 func TestDocsSessions(t *testing.T) {
+	t.Parallel()
 	for _, program := range []string{"bash", "curl"} {
 		if _, err := exec.LookPath(program); err != nil {
 			t.Skipf("%s is not installed", program)

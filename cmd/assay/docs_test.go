@@ -96,6 +96,7 @@ func TestDocsLinks(t *testing.T) {
 // TestDocsCommandsExist covers the commands that no session can run, because they have placeholders or take minutes:
 // their make targets, subcommands and flags must exist.
 func TestDocsCommandsExist(t *testing.T) {
+	t.Parallel()
 	targets := captures(`(?m)^([a-z0-9-]+):`, readText(t, repoRoot+"Makefile"))
 	for name, page := range docPages(t) {
 		commands := slices.Concat(

@@ -20,6 +20,7 @@ import (
 // TestSameFileFromManyClients sends one file from several clients at once: one delivery, one receipt, the others
 // duplicates.
 func TestSameFileFromManyClients(t *testing.T) {
+	t.Parallel()
 	n := start(t, filepath.Join(t.TempDir(), "data"))
 	for round := range 5 {
 		body, want := file(round, 2000)
@@ -66,6 +67,7 @@ func TestSameFileFromManyClients(t *testing.T) {
 
 // TestLostReply drops the connection between upload and response, then sends the file again.
 func TestLostReply(t *testing.T) {
+	t.Parallel()
 	n := start(t, filepath.Join(t.TempDir(), "data"))
 	body, _ := file(1, 3000)
 	conn, err := net.Dial("tcp", strings.TrimPrefix(n.url, "http://"))
@@ -100,6 +102,7 @@ func TestLostReply(t *testing.T) {
 
 // Old uncommitted deliveries are removed. Recent ones stay, since they may still be committed.
 func TestOrphans(t *testing.T) {
+	t.Parallel()
 	d := newDamageFixture(t)
 	var folders []string
 	for _, age := range []time.Duration{25 * time.Hour, 23 * time.Hour} {

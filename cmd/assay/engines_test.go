@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/storage/object/objecttest"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 var awkwardHospitals = []string{
@@ -241,6 +242,7 @@ func (f *engineFixture) pyiceberg(t *testing.T, r *engineRun) {
 
 // Other engines give Assay's answers, through the printed DDL and through the Iceberg view.
 func TestEnginesReadTheMirror(t *testing.T) {
+	testtier.Integration(t, "needs DuckDB and ClickHouse")
 	dir := t.TempDir()
 	f := &engineFixture{bucket: &bucket{p: serve(t, binary(t), filepath.Join(dir, "data"), "--compact", "off")}}
 	f.fillAwkward(t)

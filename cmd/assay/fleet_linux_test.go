@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -35,6 +36,8 @@ type site struct {
 	disk  int64    // size of each server's fault-injecting disk; 0 shares the host's
 	flags []string // of every server
 	env   []string
+
+	release string // the binary that the servers start with, if not this build
 }
 
 // member is one node of a fleet. Its addresses survive restarts.
@@ -42,6 +45,7 @@ type member struct {
 	of           *fleet
 	number       int
 	id, data     string
+	bin          string
 	url          string // where clients find it, also while it is down
 	http         string // where it listens for them
 	peer, gossip string
@@ -118,7 +122,7 @@ func (f *fleet) newMember() *member {
 		number = f.members[n-1].number + 1
 	}
 
-	m := &member{of: f, number: number, id: fmt.Sprintf("n%d", number)}
+	m := &member{of: f, number: number, bin: cmp.Or(f.release, f.bin), id: fmt.Sprintf("n%d", number)}
 	f.members = append(f.members, m)
 	m.data = filepath.Join(f.dir, m.id)
 	m.clock = newFakeClock(f.t, m.data+".clock")
@@ -138,8 +142,16 @@ func (f *fleet) newMember() *member {
 	return m
 }
 
-// start starts the server. Every start except the one that bootstraps the cluster passes --join.
+// start is launch for a server that must start.
 func (m *member) start() {
+	m.of.t.Helper()
+	if err := m.launch(); err != nil {
+		m.of.fail("node %s does not start: %v", m.id, err)
+	}
+}
+
+// launch starts the server. Every start except the one that bootstraps the cluster passes --join.
+func (m *member) launch() error {
 	f := m.of
 	f.t.Helper()
 	args := []string{
@@ -156,7 +168,7 @@ func (m *member) start() {
 		args = append(args, "--join", strings.Join(others, ","))
 	}
 
-	args = slices.Concat([]string{f.bin}, args, f.flags, m.flags)
+	args = slices.Concat([]string{m.bin}, args, f.flags, m.flags)
 	if f.hosts != nil {
 		args = f.hosts.inside(m.number, args)
 	}
@@ -164,10 +176,10 @@ func (m *member) start() {
 	cmd := exec.Command(args[0], args[1:]...)
 	cmd.Env = slices.Concat(os.Environ(), f.env, []string{m.clock.environment()})
 	p, err := launchCommand(f.t, cmd)
-	if err != nil {
-		f.fail("node %s does not start: %v", m.id, err)
+	if err == nil {
+		m.p = p
 	}
-	m.p = p
+	return err
 }
 
 // wipe gives the server an empty disk.

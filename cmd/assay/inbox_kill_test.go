@@ -16,6 +16,7 @@ import (
 
 // TestInboxKill kills the server repeatedly while an inbox fills. Every file must be loaded exactly once.
 func TestInboxKill(t *testing.T) {
+	t.Parallel()
 	kills := 5
 	if os.Getenv("ASSAY_SOAK") != "" {
 		kills = 100

@@ -15,6 +15,7 @@ import (
 // operation in flight must be atomic, and must not be duplicated by a retry. Finally, a repeatedly killed restore must
 // produce the same data. ASSAY_SOAK raises the number of kills to 200.
 func TestKill(t *testing.T) {
+	t.Parallel()
 	kills := 4
 	if os.Getenv("ASSAY_SOAK") != "" {
 		kills = 200

@@ -23,7 +23,7 @@ var floors = map[string]int{
 // lower floors. "." is the directory's own package.
 var innerFloors = map[string][]string{
 	"storage": {
-		"decimal errs failpoint plural prefetch segment/parquetmeta vfs ways wire",
+		"decimal errs failpoint plural prefetch segment/parquetmeta testtier vfs ways wire",
 		"bytesize durable expr/dfa expr/jsondoc expr/like iceberg object schema",
 		"batch object/objecttest segment/compression",
 		"kernel kernel/intern kernel/sortkey segment/encoding storagetest",
@@ -84,7 +84,7 @@ var innerFloors = map[string][]string{
 	"cmd": {
 		"assay/internal/cli",
 		"assay/internal/accesscmd assay/internal/benchcmd",
-		"assay",
+		"assay testrun",
 	},
 }
 

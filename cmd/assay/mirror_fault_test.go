@@ -14,6 +14,7 @@ import (
 	"testing"
 
 	"github.com/assaydb/assay/storage/object/objecttest"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 // flaky is an S3 proxy that fails requests and drops responses.
@@ -90,9 +91,7 @@ func (f roundTrip) RoundTrip(r *http.Request) (*http.Response, error) { return f
 
 // Nothing is lost or duplicated when S3 fails 30% of requests with 503 and drops 10% of responses.
 func TestMirrorOnFlakyS3(t *testing.T) {
-	if testing.Short() {
-		t.Skip("waits for many retries")
-	}
+	testtier.Integration(t, "takes long")
 
 	b := newBucket(t)
 	b.p.kill()

@@ -15,11 +15,13 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/planner/system"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 // TestMySQLClients has each client list tables and columns, run a prepared statement and read a table: a million rows
 // with the tools of `make mysql-drivers`.
 func TestMySQLClients(t *testing.T) {
+	t.Parallel()
 	clients, rows := []string{"go", "mysql2"}, 10_000
 	others := []string{"mariadb", "mysql", "jdbc", "odbc", "pandas", "dbplyr"}
 	if os.Getenv("ASSAY_MYSQL_TOOLS") != "" {
@@ -153,6 +155,7 @@ func (n *mysqlNode) readWithGo(t *testing.T, secret string, secure bool, rows in
 
 // TestMySQLTools restores a dump into a MariaDB, and drives a Superset.
 func TestMySQLTools(t *testing.T) {
+	t.Parallel()
 	if os.Getenv("ASSAY_MYSQL_TOOLS") == "" {
 		t.Skip("`make mysql-drivers` and `make clients` run this test")
 	}
@@ -179,6 +182,7 @@ func TestMySQLTools(t *testing.T) {
 // runClient returns the output of an outside program, or skips the test if that is not installed.
 func (n *mysqlNode) runClient(t *testing.T, name, user, secret string, secure bool, rows int) string {
 	t.Helper()
+	testtier.Integration(t, "needs outside clients")
 	_, port, _ := net.SplitHostPort(n.address)
 	var stderr strings.Builder
 	cmd := exec.CommandContext(t.Context(), "bash", "client.sh", name)

@@ -9,12 +9,14 @@ import (
 	"math"
 	"path/filepath"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/go-sql-driver/mysql"
 )
 
 func TestMySQL(t *testing.T) {
+	t.Parallel()
 	for _, nodes := range []int{1, 3} {
 		t.Run(fmt.Sprint("nodes=", nodes), func(t *testing.T) {
 			if nodes > 1 {
@@ -30,6 +32,7 @@ func TestMySQL(t *testing.T) {
 			t.Run("cancel", n.testCancel)
 			t.Run("load", n.testLoad)
 			t.Run("like-http", n.testLikeHTTP)
+			t.Run("concurrent", n.testConcurrent)
 
 			for _, secret := range []string{mysqlPassword, "FROM labs", "Müller"} {
 				if strings.Contains(n.log(), secret) {
@@ -279,4 +282,26 @@ func TestMySQLQueryNode(t *testing.T) {
 	c.returns("t", "SHOW TABLES LIKE 't'")
 	m.p.stop()
 	c.awaitEnd()
+}
+
+// testConcurrent has connections sign in, prepare, query and fail at the same time, which the race detector needs.
+func (n *mysqlNode) testConcurrent(t *testing.T) {
+	n.admin(t, "CREATE USER crowd IDENTIFIED BY '"+mysqlPassword+"' DEFAULT ROLE analyst")
+	var clients sync.WaitGroup
+	for i := range 8 {
+		clients.Go(func() {
+			t.Run(fmt.Sprint(i), func(t *testing.T) {
+				for range 3 {
+					c := n.connect(t, "crowd", "")
+					c.affects(0, fmt.Sprint("SET @own = ", i))
+					for range 4 {
+						c.returns(fmt.Sprint(i), "SELECT @own")
+						c.returns(fmt.Sprint(i), "SELECT COUNT(*) FROM labs WHERE id < ?", i)
+						c.fails("1146", "SELECT * FROM missing")
+					}
+				}
+			})
+		})
+	}
+	clients.Wait()
 }

@@ -8,14 +8,13 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/storage/storagetest"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 // TestPowerCut simulates power loss on the disk with the Raft log, snapshots, segments, side files and mirror. Every
 // acknowledged operation must survive exactly once. ASSAY_SOAK raises the number of cuts from 3 to 60.
 func TestPowerCut(t *testing.T) {
-	if testing.Short() {
-		t.Skip("the disk is at fault here, not the order of goroutines")
-	}
+	testtier.Integration(t, "needs root")
 
 	cuts := 3
 	if os.Getenv("ASSAY_SOAK") != "" {

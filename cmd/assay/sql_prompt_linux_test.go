@@ -75,6 +75,7 @@ func (s *screen) wait(t *testing.T, from int, text string) int {
 // TestPrompt drives the interactive shell: a two-line statement, an error, completion, Ctrl-C on a line and on a
 // running query, exit, and the saved history.
 func TestPrompt(t *testing.T) {
+	t.Parallel()
 	n := start(t, filepath.Join(t.TempDir(), "data"))
 	var csv strings.Builder
 	csv.WriteString("hospital,note\n")

@@ -16,6 +16,7 @@ import (
 	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/http/client"
 	"github.com/assaydb/assay/storage/failpoint"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 var hitCall = regexp.MustCompile(`failpoint\.Hit\("([^"]*)"\)`)
@@ -57,9 +58,8 @@ func TestStepsAreListed(t *testing.T) {
 // After a restart, unacknowledged requests are retried and must take effect exactly once. Without -short, it covers
 // every hit of every failpoint in every operation.
 func TestKillAtEveryStep(t *testing.T) {
-	if testing.Short() {
-		t.Skip("it is about the order of steps in a server of its own build: the race detector would see nothing of it")
-	}
+	t.Parallel()
+	testtier.Integration(t, "builds a server with failpoints")
 
 	bin, reached := failing(t), &steps{seen: map[string]bool{}}
 	t.Run("at", func(t *testing.T) {

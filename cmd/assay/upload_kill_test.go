@@ -22,6 +22,7 @@ import (
 // TestUploadKill kills the server repeatedly during resumable uploads. Whichever phase is interrupted, senders resume
 // and each file is loaded exactly once.
 func TestUploadKill(t *testing.T) {
+	t.Parallel()
 	kills := 6
 	if os.Getenv("ASSAY_SOAK") != "" {
 		kills = 200

@@ -107,7 +107,7 @@ func (h uploadHandlers) routes() []route {
 			rule:    gate.Needs(access.Load), audit: trail.Ahead,
 			params:    commitParams(),
 			request:   noBody(),
-			responses: []response{{202, jsonBody[jobResponse](), "the job; repeating the request returns the same job"}},
+			responses: []response{{202, jsonBody[jobResponse](), "the job; a repeated request gets the same one"}},
 		},
 	}
 }

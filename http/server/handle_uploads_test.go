@@ -12,6 +12,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 const tus = "Tus-Resumable"
@@ -302,9 +304,7 @@ func TestUploadInterrupted(t *testing.T) {
 
 // A partially uploaded compressed file can be previewed.
 func TestPreviewOfPartialUpload(t *testing.T) {
-	if testing.Short() {
-		t.Skip("the long form does this")
-	}
+	testtier.Integration(t, "takes long")
 
 	r := start(t, setup{})
 	var z bytes.Buffer

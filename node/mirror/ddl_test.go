@@ -15,6 +15,7 @@ import (
 	"github.com/assaydb/assay/storage/object"
 	"github.com/assaydb/assay/storage/object/objecttest"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 var rewrite = flag.Bool("rewrite", false, "rewrite the golden files")
@@ -98,6 +99,7 @@ func rival(t *testing.T, engine string, setup []string, sql string) [][]string {
 	if err != nil {
 		t.Fatal(err)
 	}
+	testtier.Integration(t, "needs DuckDB and ClickHouse")
 	if _, err := os.Stat(filepath.Join(dir, "node_modules")); err != nil {
 		t.Skip("the rival engines are not installed: npm ci in bench/rival")
 	}

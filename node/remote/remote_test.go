@@ -20,6 +20,7 @@ import (
 	"github.com/assaydb/assay/storage/kernel/aggregate"
 	"github.com/assaydb/assay/storage/scan"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/testtier"
 	"go.uber.org/goleak"
 )
 
@@ -164,7 +165,7 @@ func TestFaults(t *testing.T) {
 	alone := scatter.New(scatter.Config{Local: scatter.NewLocal("alone", operator.Env{Storage: numbers{}}, nil)})
 	places := []int64{0, 700, 50_000, 300_000}
 	if testing.Short() {
-		places = []int64{0, 50_000}
+		places = []int64{50_000}
 	}
 
 	for name, p := range plans(t) {
@@ -249,9 +250,7 @@ func (nowhere) Scan(context.Context, *scan.Request) (scan.Scan, error) {
 
 // TestCoordinatorMemory groups by a unique key. The coordinator must buffer less than a third of the result.
 func TestCoordinatorMemory(t *testing.T) {
-	if testing.Short() {
-		t.Skip("the race detector's own pace decides what is on its way at once")
-	}
+	testtier.Integration(t, "measures memory")
 	const segments = 3000 // with fewer, fixed per-request memory approaches a third
 	rows, bytes, held := passOn(t, segments)
 	t.Logf("%d rows, %d bytes, at most %d held", rows, bytes, held)
@@ -335,9 +334,7 @@ func widen(scan *fragment.Scan, segments int) {
 // TestRequestsOfAnExchange checks that the reader of a partition sends one request per node, however many buffers it
 // has, and that small results are merged on the coordinator.
 func TestRequestsOfAnExchange(t *testing.T) {
-	if testing.Short() {
-		t.Skip("12 million rows")
-	}
+	testtier.Integration(t, "takes long")
 
 	const segments = 4000
 	c := cluster(t)
@@ -377,9 +374,7 @@ func TestRequestsOfAnExchange(t *testing.T) {
 
 // TestOlderNode checks the fallback to one request per exchange buffer.
 func TestOlderNode(t *testing.T) {
-	if testing.Short() {
-		t.Skip("9 million rows")
-	}
+	testtier.Integration(t, "takes long")
 
 	c := cluster(t)
 	s := scatter.New(scatter.Config{Local: c.Local(0), Cluster: c.Members(0)})

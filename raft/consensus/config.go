@@ -66,7 +66,7 @@ func (c Config) withDefaults() (Config, error) {
 		c.Logger = slog.New(slog.DiscardHandler)
 	}
 	if c.Network != nil && (c.Forward == nil || c.SupportedLevel == nil) {
-		return c, errs.New(errs.Invalid, "bad-config", "a consensus log with a network needs Forward and SupportedLevel")
+		return c, errs.New(errs.Invalid, "bad-config", "a networked consensus log needs Forward and SupportedLevel")
 	}
 
 	orDefault(&c.StoreTimeout, DefaultStoreTimeout)

@@ -8,6 +8,7 @@ import (
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 // TestConstantsAndColumnsAgree calls every function with constants, and again with one of them in a column. Binding
@@ -38,7 +39,7 @@ func TestConstantsAndColumnsAgree(t *testing.T) {
 			tries = 5000
 		}
 
-		for range tries {
+		for range testtier.Scaled(tries) {
 			args := make([]expr.Expr, 1+r.IntN(4))
 			for i := range args {
 				args[i] = lit(pool[r.IntN(len(pool))])
@@ -67,7 +68,7 @@ func TestConstantsAndColumnsAgree(t *testing.T) {
 			}
 		}
 	}
-	if compared < 50_000 {
+	if compared < testtier.Scaled(50_000) {
 		t.Errorf("only %d calls were compared", compared)
 	}
 }

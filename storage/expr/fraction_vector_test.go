@@ -11,6 +11,7 @@ import (
 	"github.com/assaydb/assay/storage/decimal"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 // exactColumns returns numbers of a few bits, with runs of larger ones, so that tiles differ in the checks they need.
@@ -72,7 +73,7 @@ func exactResult(op string, x, y *big.Rat) *big.Rat {
 // TestQuotientsOfManyRows compares (a / b) op c with rational arithmetic, over several tiles.
 func TestQuotientsOfManyRows(t *testing.T) {
 	r, compared := rand.New(rand.NewPCG(5, 8)), 0
-	for range 600 {
+	for range testtier.Scaled(600) {
 		b, op := exactColumns(r, 1300), []string{"+", "-", "*", "/", "<", "floor", "ceil", "least", "greatest"}[r.IntN(9)]
 		var leaves [3]expr.Expr
 		var values [3]*batch.Vector
@@ -104,7 +105,7 @@ func TestQuotientsOfManyRows(t *testing.T) {
 			}
 		}
 	}
-	if compared < 400_000 {
+	if compared < testtier.Scaled(400_000) {
 		t.Errorf("only %d rows were compared", compared)
 	}
 }
@@ -136,7 +137,7 @@ func evalQuotient(t *testing.T, op string, leaves [3]expr.Expr, b *batch.Batch) 
 // The two parts that SUM adds give the quotient to 18 more digits, whatever the sizes of its operands.
 func TestSplitFractionOfManyRows(t *testing.T) {
 	r := rand.New(rand.NewPCG(6, 8))
-	for range 200 {
+	for range testtier.Scaled(200) {
 		b, i, k := exactColumns(r, 1300), r.IntN(3), r.IntN(3)
 		scale := []int{4, 4, 11, 16, 17}[r.IntN(5-2*(i/2))] // the wide column leaves room for 11
 		typ := schema.DecimalType(38, scale)

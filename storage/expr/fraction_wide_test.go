@@ -10,6 +10,7 @@ import (
 	"github.com/assaydb/assay/storage/decimal"
 	"github.com/assaydb/assay/storage/kernel"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 // drawWide returns a positive number of up to size bits, often next to a power of two.
@@ -130,7 +131,7 @@ func compareNodes(t *testing.T, e Expr, b *batch.Batch, fast, slow node, togethe
 // Without kernels, only math/big computes.
 func TestFractionsOfLongDecimals(t *testing.T) {
 	r, compared := rand.New(rand.NewPCG(15, 29)), 0
-	for range 2500 {
+	for range testtier.Scaled(2500) {
 		b := longDecimals(r, 20)
 		encoded, err := Compile(DivideExactly(drawFraction(r, b, 0), drawFraction(r, b, 0)), nil)
 		if err != nil {
@@ -153,7 +154,7 @@ func TestFractionsOfLongDecimals(t *testing.T) {
 		}
 		compared += compareNodes(t, e, b, fast, slow, []int{20, 20, 20, 5 * tileRows}[r.IntN(4)])
 	}
-	if compared < 30_000 {
+	if compared < testtier.Scaled(30_000) {
 		t.Errorf("only %d rows were compared", compared)
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 // An expression that can fail for some row must never be reported as infallible.
@@ -98,7 +99,7 @@ func TestInfallibleHolds(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for range 150_000 {
+	for range testtier.Scaled(150_000) {
 		args := []expr.Expr{g.expr(r.IntN(3)), g.expr(r.IntN(2)), g.leaf(), g.leaf()}
 		e, err := expr.NewCall(g.names[r.IntN(len(g.names))], args[:1+r.IntN(len(args))]...)
 		if err != nil {
@@ -111,7 +112,7 @@ func TestInfallibleHolds(t *testing.T) {
 		env := expr.Env{NoKernels: r.IntN(2) == 0, Zone: []*time.Location{nil, vienna}[r.IntN(2)]}
 		neverFails(t, e, env, extremeBatch(r))
 	}
-	if found < 10_000 {
+	if found < testtier.Scaled(10_000) {
 		t.Errorf("only %d expressions were infallible", found)
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 // The outcomes of a predicate for one row, in order of precedence under AND. OR mirrors it.
@@ -79,7 +80,7 @@ func settled(op expr.LogicOp, a, b int) int {
 // gives by itself.
 func TestLogicAgainstRows(t *testing.T) {
 	rng := rand.New(rand.NewPCG(3, 9))
-	for n := range 1000 {
+	for n := range testtier.Scaled(1000) {
 		const rows = 40
 		columns, in := make([][]int, 4), &batch.Batch{Len: rows}
 		for i := range columns {

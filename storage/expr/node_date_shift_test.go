@@ -8,6 +8,7 @@ import (
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 // Intervals give the same by column as by row: at the ends of months and of the calendar, and before 1970.
@@ -20,7 +21,7 @@ func TestDatesAreShiftedByColumn(t *testing.T) {
 	const day = 86_400_000_000
 
 	r := rand.New(rand.NewPCG(4, 12))
-	for round := range 3000 {
+	for round := range testtier.Scaled(3000) {
 		typ := []schema.Type{schema.TypeDate, schema.TypeTimestamp}[round%2]
 		first := []int64{19_700, -200, -719_162, 2_932_896 - 399}[r.IntN(4)]
 		values := make([]schema.Value, 1+r.IntN(100))

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 	"math/rand/v2"
+	"strings"
 	"testing"
 	"time"
 
@@ -194,7 +195,7 @@ func TestTruncByColumn(t *testing.T) {
 
 // byColumnAndByRow returns the results of both ways, or "fails".
 func byColumnAndByRow(t rapid.TB, e expr.Expr, env *expr.Env, rows [][]schema.Value) (byColumn, byRow string) {
-	eval := func(b *batch.Batch) (text string) {
+	eval := func(b *batch.Batch) string {
 		p, err := expr.Compile(e, env)
 		if err != nil {
 			t.Fatal(err)
@@ -203,10 +204,11 @@ func byColumnAndByRow(t rapid.TB, e expr.Expr, env *expr.Env, rows [][]schema.Va
 		if err != nil {
 			return "fails"
 		}
+		var text strings.Builder
 		for i := range b.Len {
-			text += fmt.Sprint(v.Value(i), " ")
+			fmt.Fprint(&text, v.Value(i), " ")
 		}
-		return text
+		return text.String()
 	}
 
 	all := &batch.Batch{Len: len(rows)}
@@ -218,6 +220,7 @@ func byColumnAndByRow(t rapid.TB, e expr.Expr, env *expr.Env, rows [][]schema.Va
 		all.Cols = append(all.Cols, b.Finish())
 	}
 
+	var texts []string
 	for _, row := range rows {
 		one := &batch.Batch{Len: 1}
 		for _, v := range row {
@@ -227,7 +230,7 @@ func byColumnAndByRow(t rapid.TB, e expr.Expr, env *expr.Env, rows [][]schema.Va
 		if text == "fails" {
 			return eval(all), text
 		}
-		byRow += text
+		texts = append(texts, text)
 	}
-	return eval(all), byRow
+	return eval(all), strings.Join(texts, "")
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/testtier"
 	"github.com/assaydb/assay/storage/ways"
 )
 
@@ -47,7 +48,7 @@ func TestSharedPartsAgreeWithInterpreter(t *testing.T) {
 	})]
 
 	reached := 0
-	for range 1000 {
+	for range testtier.Scaled(1000) {
 		e, before := g.repeatingPart(), shared.Hits()
 		p, err := expr.Compile(e, nil)
 		if _, plainErr := expr.Compile(e, &expr.Env{NoCommon: true}); (err == nil) != (plainErr == nil) {
@@ -63,7 +64,7 @@ func TestSharedPartsAgreeWithInterpreter(t *testing.T) {
 			reached++
 		}
 	}
-	if reached < 100 {
+	if reached < testtier.Scaled(100) {
 		t.Errorf("only %d expressions shared a part", reached)
 	}
 }

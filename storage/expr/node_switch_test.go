@@ -8,6 +8,7 @@ import (
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/testtier"
 	"github.com/assaydb/assay/storage/ways"
 )
 
@@ -99,7 +100,7 @@ func (g codeLists) batch() (*batch.Batch, [][]schema.Value) {
 
 func TestListsByCode(t *testing.T) {
 	g := codeLists{rand.New(rand.NewPCG(12, 31)), t}
-	for range 700 {
+	for range testtier.Scaled(700) {
 		e := g.draw()
 		p, err := expr.Compile(e, nil)
 		if err != nil {
@@ -111,7 +112,7 @@ func TestListsByCode(t *testing.T) {
 		}
 	}
 	for _, c := range ways.All() {
-		if c.Way == "expression: rows sorted by the constant they equal" && c.Hits() < 300 {
+		if c.Way == "expression: rows sorted by the constant they equal" && int(c.Hits()) < testtier.Scaled(300) {
 			t.Errorf("only %d batches went through a switch", c.Hits())
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 // Whatever an expression gives in some row must be within its range, for rows as close as those of a partition. One that
@@ -65,7 +66,7 @@ func TestRangesHoldEveryValue(t *testing.T) {
 func TestInfallibleWithinHolds(t *testing.T) {
 	r := rand.New(rand.NewPCG(5, 6))
 	g, proven := newGenerator(r), 0
-	for range 12_000 {
+	for range testtier.Scaled(12_000) {
 		b, values := randomBatch(r)
 		if r.IntN(2) == 0 {
 			values = closeRows(r)
@@ -82,7 +83,7 @@ func TestInfallibleWithinHolds(t *testing.T) {
 			neverFails(t, e, expr.Env{}, b)
 		}
 	}
-	if proven < 400 {
+	if proven < testtier.Scaled(400) {
 		t.Errorf("bounds proved only %d expressions", proven)
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 // repeated draws expressions that hold one part in several places.
@@ -59,7 +60,7 @@ func TestCommonChangesNothing(t *testing.T) {
 	r := rand.New(rand.NewPCG(5, 8))
 	g := newGenerator(r)
 	found, refused := 0, 0
-	for range 10_000 {
+	for range testtier.Scaled(10_000) {
 		list := g.repeated()
 		in, _ := randomBatch(r)
 		once, rest := expr.ExtractCommon(list, len(in.Cols))
@@ -98,7 +99,7 @@ func TestCommonChangesNothing(t *testing.T) {
 		}
 	}
 
-	if found < 700 || refused < 30 {
+	if found < testtier.Scaled(700) || refused < testtier.Scaled(30) {
 		t.Errorf("only %d lists had something in common, and %d were refused", found, refused)
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/segment"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 // everyType writes a small segment with every type, NULLs, several pages, several row groups and a bloom filter.
@@ -91,7 +92,7 @@ func zeroOf(t schema.Type) schema.Value { return schema.Value{Type: t} }
 // TestBitFlips flips single bits throughout files of each codec. Reading must return correct data or a Corrupt error
 // that names the file.
 func TestBitFlips(t *testing.T) {
-	segment.SkipIfShort(t)
+	testtier.Integration(t, "takes long")
 	const flips = 600
 	for _, codec := range []schema.Codec{
 		schema.CodecZstd, schema.CodecSnappy, schema.CodecGzip, schema.CodecLZ4, schema.CodecNone,

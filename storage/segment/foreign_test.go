@@ -13,6 +13,7 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/segment"
+	"github.com/assaydb/assay/storage/testtier"
 	"github.com/parquet-go/parquet-go"
 	"github.com/parquet-go/parquet-go/compress"
 	"github.com/parquet-go/parquet-go/deprecated"
@@ -228,7 +229,7 @@ func payloadOf(v schema.Value) any {
 }
 
 func TestForeignLayouts(t *testing.T) {
-	segment.SkipIfShort(t)
+	testtier.Integration(t, "takes long")
 	codecs := map[string]compress.Codec{
 		"none": &parquet.Uncompressed, "snappy": &parquet.Snappy, "gzip": &parquet.Gzip, "brotli": &parquet.Brotli,
 		"lz4raw": &parquet.Lz4Raw, "zstd": &parquet.Zstd,

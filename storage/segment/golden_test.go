@@ -14,6 +14,7 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/segment"
+	"github.com/assaydb/assay/storage/testtier"
 	"github.com/google/go-cmp/cmp"
 )
 
@@ -139,7 +140,7 @@ func goldenStats(t require) *segment.StatsFile {
 var byUnexported = cmp.AllowUnexported(segment.Sketch{})
 
 func TestStatisticsGolden(t *testing.T) {
-	segment.SkipIfShort(t)
+	testtier.Integration(t, "takes long")
 	s := goldenStats(t)
 	old := golden(t, "segment_v1.stats", s.Append(nil))
 	got, err := segment.DecodeStats(old)
@@ -152,7 +153,7 @@ func TestStatisticsGolden(t *testing.T) {
 }
 
 func TestStatisticsOfLargeColumns(t *testing.T) {
-	segment.SkipIfShort(t)
+	testtier.Integration(t, "takes long")
 	_, info := everyType(t, schema.CodecZstd, 5000)
 	s := &segment.StatsFile{Columns: tableOf(schema.CodecZstd, append(columnTypes, schema.TypeVarchar)...).Columns}
 	s.Segments = []segment.SegmentStats{{ID: schema.ID{1}, Info: info}}

@@ -9,6 +9,7 @@ import (
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/segment"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 // checkHistograms compares each chunk's histogram with its rows and returns how many chunks had one.
@@ -87,7 +88,7 @@ func compareHistogram(t *testing.T, name string, h *segment.Histogram, want map[
 }
 
 func TestHistograms(t *testing.T) {
-	segment.SkipIfShort(t)
+	testtier.Integration(t, "takes long")
 	const rows = 40_000
 	table := tableOf(schema.CodecZstd, schema.TypeVarchar, schema.TypeInt64, schema.TypeDouble,
 		schema.DecimalType(30, 2), schema.TypeBoolean, schema.TypeInt32, schema.TypeDate)
@@ -141,7 +142,7 @@ func TestHistograms(t *testing.T) {
 
 // TestHistogramsCountPages reads a file without stored counts.
 func TestHistogramsCountPages(t *testing.T) {
-	segment.SkipIfShort(t)
+	testtier.Integration(t, "takes long")
 	columns := foreignColumns()
 	raw, _ := writeForeign(t, columns, 2500, 1100)
 	f := bind(t, raw)

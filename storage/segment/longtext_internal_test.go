@@ -8,6 +8,7 @@ import (
 
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 // longTexts returns rows that cycle through a dictionary of 100 KB strings.
@@ -29,7 +30,7 @@ func longTexts(first, entries, rows int) *batch.Vector {
 // TestLongTextsThatRepeat writes a few long strings shared by thousands of rows, then overflows the dictionary. The
 // writer must not expand the shared strings.
 func TestLongTextsThatRepeat(t *testing.T) {
-	SkipIfShort(t)
+	testtier.Integration(t, "takes long")
 	table := &schema.Table{
 		ID: 1, Name: "t", Version: 1, Codec: schema.CodecZstd,
 		Columns: []schema.Column{{ID: 1, Name: "report", Type: schema.TypeVarchar}},

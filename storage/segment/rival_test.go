@@ -18,15 +18,14 @@ import (
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/segment"
+	"github.com/assaydb/assay/storage/testtier"
 	"github.com/parquet-go/parquet-go"
 )
 
 // rivalDir finds the installed rivals or skips.
 func rivalDir(t *testing.T) string {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("DuckDB and ClickHouse read the same in the long tests")
-	}
+	testtier.Integration(t, "needs DuckDB and ClickHouse")
 
 	dir := os.Getenv("ASSAY_RIVALS")
 	if dir == "" {

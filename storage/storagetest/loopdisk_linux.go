@@ -9,6 +9,8 @@ import (
 	"testing"
 	"time"
 	"unsafe"
+
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 // LoopDisk is an ext4 file system on a loop device. It can lose power, hang or fill up.
@@ -17,6 +19,7 @@ type LoopDisk struct{ Image, Mount string }
 // NewLoopDisk makes and mounts one of the given size, or skips the test where that is not allowed.
 func NewLoopDisk(t testing.TB, bytes int64) *LoopDisk {
 	t.Helper()
+	testtier.Integration(t, "needs root")
 	if os.Geteuid() != 0 {
 		t.Skip("mounting a file system requires root")
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 // checkColumns are what both sides of the tests' joins read.
@@ -185,7 +186,7 @@ func constants(rows [][]schema.Value) *fragment.Values {
 
 // TestJoinsAgainstNestedLoop compares every kind of join, under every setting, with its definition.
 func TestJoinsAgainstNestedLoop(t *testing.T) {
-	skipIfShort(t)
+	testtier.Integration(t, "takes long")
 	probe, build := newMemory(21, 120, 37, false), newMemory(22, 60, 29, true)
 	cases := map[string]joinCase{
 		"dictionary": {keys: []int{colTest}}, "text": {keys: []int{colPatient}}, "int": {keys: []int{colKey}},
@@ -241,7 +242,7 @@ func TestJoinsAgainstNestedLoop(t *testing.T) {
 
 // TestJoinsSkipUnusedColumns puts projections, filters, aggregations and further joins above a join.
 func TestJoinsSkipUnusedColumns(t *testing.T) {
-	skipIfShort(t)
+	testtier.Integration(t, "takes long")
 	probe, build := newMemory(24, 300, 64, false), newMemory(25, 80, 29, true)
 	right := valuesOf(build.batches)
 	n, dir := len(joinColumns), t.TempDir()
@@ -294,7 +295,7 @@ func TestJoinsSkipUnusedColumns(t *testing.T) {
 // TestJoinSpillsUnderTinyGrant joins sides that do not fit in memory, and expects an error where partitioning cannot
 // help.
 func TestJoinSpillsUnderTinyGrant(t *testing.T) {
-	skipIfShort(t)
+	testtier.Integration(t, "takes long")
 	m := newMemory(23, 60_000, 4096, false)
 	for name, c := range map[string]joinCase{"int": {keys: []int{colKey}}, "text": {keys: []int{colPatient, colKey}}} {
 		for _, kind := range []fragment.JoinKind{fragment.InnerJoin, fragment.LeftJoin, fragment.AntiJoin} {

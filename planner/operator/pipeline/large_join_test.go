@@ -8,11 +8,12 @@ import (
 	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/planner/operator"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 // Several workers insert into one table, where keys repeat within and between their ranges of rows.
 func TestLargeJoinsAgainstMap(t *testing.T) {
-	skipIfShort(t)
+	testtier.Integration(t, "takes long")
 	probe := newMemory(23, 40_000, 4096, false)
 	left, right := valuesOf(probe.batches), valuesOf(newMemory(24, 40_000, 4096, false).batches)
 	for _, c := range []joinCase{

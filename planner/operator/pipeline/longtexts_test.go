@@ -8,12 +8,13 @@ import (
 	"github.com/assaydb/assay/planner/operator/pipeline"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 // TestLongTexts derives 80 MB of text from one batch. It must arrive in several batches, complete and in order, also
 // through a sort and a filter.
 func TestLongTexts(t *testing.T) {
-	skipIfShort(t)
+	testtier.Integration(t, "takes long")
 	const rows, times = 4000, 5000
 	in := &fragment.Values{Types: []schema.Type{schema.TypeInt64}, Names: []string{"n"}}
 	for i := range rows {

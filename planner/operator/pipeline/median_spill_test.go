@@ -7,11 +7,12 @@ import (
 	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/planner/operator"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 // TestMedianSpillsUnderTinyGrant: the values of all groups do not fit into memory, those of one do.
 func TestMedianSpillsUnderTinyGrant(t *testing.T) {
-	skipIfShort(t)
+	testtier.Integration(t, "takes long")
 	dec, dbl := []schema.Type{schema.DecimalType(12, 3)}, []schema.Type{schema.TypeDouble}
 	checkSpillsWithSameResult(t, 4<<20, &fragment.Aggregate{
 		Input: scanOf(colKey, colValue, colRatio), Keys: []int{0}, Mode: fragment.Complete,
@@ -21,7 +22,7 @@ func TestMedianSpillsUnderTinyGrant(t *testing.T) {
 
 // TestMedianCountsUnderTinyGrant: the values of the only group fit in memory only as (value, count) pairs.
 func TestMedianCountsUnderTinyGrant(t *testing.T) {
-	skipIfShort(t)
+	testtier.Integration(t, "takes long")
 	hour := &fragment.Aggregate{
 		Input: scanOf(colHour), Mode: fragment.Complete,
 		Calls: []fragment.AggregateCall{call(t, "median", false, nil, []schema.Type{schema.TypeInt64}, 0)},
@@ -37,7 +38,7 @@ func TestMedianCountsUnderTinyGrant(t *testing.T) {
 
 // TestModeSpillsByValue: the values of the only group do not fit into memory.
 func TestModeSpillsByValue(t *testing.T) {
-	skipIfShort(t)
+	testtier.Integration(t, "takes long")
 	dec, dbl := []schema.Type{schema.DecimalType(12, 3)}, []schema.Type{schema.TypeDouble}
 	checkSpillsWithSameResult(t, 4<<20, &fragment.Aggregate{
 		Input: scanOf(colKey, colValue, colRatio), Mode: fragment.Complete,

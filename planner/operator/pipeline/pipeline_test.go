@@ -16,6 +16,7 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -180,14 +181,6 @@ func settings(dir string) map[string]operator.Env {
 	}
 }
 
-// skipIfShort skips tests of results rather than concurrency: short mode is for the race detector.
-func skipIfShort(t *testing.T) {
-	t.Helper()
-	if testing.Short() {
-		t.Skip("the long form does this")
-	}
-}
-
 // testRows scales a row count down in short mode, since the race detector is ten times slower.
 func testRows(rows int) int {
 	if testing.Short() {
@@ -281,7 +274,7 @@ func TestGroupsAgainstMap(t *testing.T) {
 
 // TestSpillUnderTinyGrant groups many keys and counts many distinct values in far less memory than they take.
 func TestSpillUnderTinyGrant(t *testing.T) {
-	skipIfShort(t)
+	testtier.Integration(t, "takes long")
 	const rows = 200_000
 	m := newMemory(11, rows, 4096, false)
 	text := []schema.Type{schema.TypeVarchar}
@@ -389,7 +382,7 @@ func TestLimitIsDeterministic(t *testing.T) {
 
 // TestManyDistinctValues counts with and without number sets, in memory and spilling.
 func TestManyDistinctValues(t *testing.T) {
-	skipIfShort(t)
+	testtier.Integration(t, "takes long")
 	m := newMemory(3, 60_000, 5000, true)
 	for _, column := range []int{colPatient, colKey, colRatio, colLong, colValue} {
 		in := scanOf(column)
@@ -412,7 +405,7 @@ func TestManyDistinctValues(t *testing.T) {
 // TestRowLogs compares logging the rows of many groups with direct aggregation, over keys and arguments of every kind
 // that is logged, with NULLs, NaN, skew and long texts, in memory and spilling.
 func TestRowLogs(t *testing.T) {
-	skipIfShort(t)
+	testtier.Integration(t, "takes long")
 	dec, dbl := []schema.Type{schema.DecimalType(12, 3)}, []schema.Type{schema.TypeDouble}
 	all := []int{colHospital, colTest, colPatient, colKey, colHour, colValue, colRatio, colLong}
 	calls := []fragment.AggregateCall{

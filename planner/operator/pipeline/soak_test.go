@@ -16,6 +16,7 @@ import (
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/scan"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 // counted is a table of one column that is made while it is read: every number from 0 to rows-1 once in a scattered
@@ -172,7 +173,7 @@ func peakRSS() int64 {
 
 // TestManyKeys is the short form of TestSoakManyKeys.
 func TestManyKeys(t *testing.T) {
-	skipIfShort(t)
+	testtier.Integration(t, "takes long")
 	for _, c := range everyForm(40) {
 		askMany(t, c, 6<<20)
 		sortMany(t, c, 6<<20)

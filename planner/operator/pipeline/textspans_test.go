@@ -11,6 +11,7 @@ import (
 	"github.com/assaydb/assay/planner/operator"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 // spanned returns a table of nearly unique long texts. The first batch determines their width in a log. Later batches
@@ -55,7 +56,7 @@ func spanned(first, rows int) *memory {
 // TestTextSpans compares logs with inline texts over 15 bytes against direct aggregation, and early logging against
 // late.
 func TestTextSpans(t *testing.T) {
-	skipIfShort(t)
+	testtier.Integration(t, "takes long")
 	all := []int{colHospital, colTest, colPatient, colKey, colHour, colValue, colRatio, colLong}
 	calls := []fragment.AggregateCall{
 		call(t, "count", false, nil, nil),

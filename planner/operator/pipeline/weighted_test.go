@@ -10,6 +10,7 @@ import (
 	"github.com/assaydb/assay/planner/operator/pipeline"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 // weigh replaces a column with weights, all 1 in every third batch, and also returns the equivalent expanded rows.
@@ -44,7 +45,7 @@ func weigh(m *memory, column int) (weighted, plain *memory) {
 
 // TestWeightedGroups compares pre-aggregated rows with their expansion, under every setting.
 func TestWeightedGroups(t *testing.T) {
-	skipIfShort(t)
+	testtier.Integration(t, "takes long")
 	dec, dbl, text := []schema.Type{schema.DecimalType(12, 3)}, []schema.Type{schema.TypeDouble},
 		[]schema.Type{schema.TypeVarchar}
 	calls := []fragment.AggregateCall{

@@ -17,6 +17,7 @@ import (
 	"github.com/assaydb/assay/storage/kernel/aggregate"
 	"github.com/assaydb/assay/storage/kernel/window"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 func windowCall(
@@ -288,7 +289,7 @@ func TestFramesAgainstDefinition(t *testing.T) {
 // TestWindowMemory holds that windows spill within their grant, that leaving out rows keeps them small, and that a
 // partition which does not fit is an error that says so.
 func TestWindowMemory(t *testing.T) {
-	skipIfShort(t)
+	testtier.Integration(t, "takes long")
 	m := newMemory(5, 120_000, 4000, false)
 	parts := overRows(scanOf(everyColumn...), []int{colPatient}, []fragment.SortKey{{Column: colKey}},
 		manyCalls(t)[:2]...)

@@ -11,6 +11,7 @@ import (
 	"github.com/assaydb/assay/storage/kernel/aggregate"
 	"github.com/assaydb/assay/storage/kernel/window"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 // variedColumn has many values, each of them several times, and a few NULLs and outliers.
@@ -35,11 +36,11 @@ func variedColumn(r *rand.Rand, t schema.Type, n int) *batch.Vector {
 
 // Frames that are longer than a batch of them, in partitions of many batches, give what the plain aggregate does.
 func TestLongFramesAgainstTwin(t *testing.T) {
-	const rows, split = 24_000, 3000 // of two partitions
+	rows, split := testtier.Scaled(24_000), testtier.Scaled(3000) // of two partitions
 	r := rand.New(rand.NewPCG(4, 1))
 	types := []schema.Type{schema.DecimalType(12, 3), schema.DecimalType(30, 2), schema.TypeDouble}
 	names := []string{"median", "percentile_cont", "percentile_disc", "mode", "stddev_samp", "corr", "kurtosis", "sum"}
-	for i := range 3 * len(types) * len(names) {
+	for i := range max(len(names), testtier.Scaled(3*len(types)*len(names))) {
 		spec := resolveAny(t, names[i%len(names)], types[i%len(types)], r)
 		var args []*batch.Vector
 		for _, typ := range spec.Args {
@@ -53,12 +54,12 @@ func TestLongFramesAgainstTwin(t *testing.T) {
 			Start: window.Bound{Kind: window.Preceding, Rows: int64(before)},
 			End:   window.Bound{Kind: window.Following, Rows: int64(after)},
 		}}
-		got, err := window.Eval(s, args, window.NewBlock([]int32{split, rows}, nil), noStop)
+		got, err := window.Eval(s, args, window.NewBlock([]int32{int32(split), int32(rows)}, nil), noStop)
 		if err != nil {
 			t.Fatal(err)
 		}
 
-		for row := r.IntN(9); row < rows; row += 1 + r.IntN(1000) {
+		for row := r.IntN(9); row < rows; row += 1 + r.IntN(rows/24) {
 			lo, hi := 0, split
 			if row >= split {
 				lo, hi = split, rows

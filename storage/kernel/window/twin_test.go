@@ -14,6 +14,7 @@ import (
 	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
 	"github.com/assaydb/assay/storage/kernel/window"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 var argTypes = []schema.Type{
@@ -414,7 +415,7 @@ func TestAggregatesAgainstTwin(t *testing.T) {
 					continue
 				}
 
-				for range 6 {
+				for range testtier.Scaled(6) {
 					l := drawLayout(r)
 					f := drawFrame(r, l.desc)
 					if f.Unit != window.ByRange && (f.Start.Rows < 0 || f.End.Rows < 0) {

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/storage/object"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 // Credentials of the test servers, in the form that Garage requires.
@@ -39,6 +40,7 @@ type Gateway struct {
 // NewGateway starts a Gateway, or skips the test like Server.
 func NewGateway(t *testing.T) *Gateway {
 	t.Helper()
+	testtier.Integration(t, "needs an S3 server")
 	g := &Gateway{program: findProgram("versitygw"), Bucket: testBucket}
 	if g.program == "" {
 		t.Skip("no versitygw: go install github.com/versity/versitygw/cmd/versitygw@v1.8.0 into .tools/bin, or set " +

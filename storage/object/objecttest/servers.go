@@ -11,12 +11,14 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
+
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 const testBucket = "assay"
 
 // EachServer runs a test against a mock with rare behavior and against every real server that is installed. `make
-// test` installs versitygw and Garage; MinIO is used if ASSAY_MINIO names it.
+// integration` installs versitygw and Garage; MinIO is used if ASSAY_MINIO names it.
 func EachServer(t *testing.T, test func(t *testing.T, endpoint, bucket string)) {
 	for name, start := range map[string]func(*testing.T) (string, string){
 		"mock":      func(t *testing.T) (string, string) { return Mock(t, EmptyPages, IgnoreConditions) },
@@ -54,9 +56,10 @@ api_bind_addr = %[3]q
 
 // startGarage starts Garage, which ignores If-None-Match and lists times with milliseconds.
 func startGarage(t *testing.T) (endpoint, bucket string) {
+	testtier.Integration(t, "needs an S3 server")
 	program := findProgram("garage")
-	if program == "" || testing.Short() {
-		t.Skip("needs Garage (make garage, or set ASSAY_GARAGE) and a run without -short")
+	if program == "" {
+		t.Skip("needs Garage (make tools, or set ASSAY_GARAGE)")
 	}
 
 	dir := t.TempDir()
@@ -88,6 +91,7 @@ func startGarage(t *testing.T) (endpoint, bucket string) {
 }
 
 func startMinIO(t *testing.T) (endpoint, bucket string) {
+	testtier.Integration(t, "needs an S3 server")
 	program := os.Getenv("ASSAY_MINIO")
 	if program == "" {
 		t.Skip("ASSAY_MINIO is not set")

@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 	"testing"
 
+	"github.com/assaydb/assay/storage/testtier"
 	"github.com/klauspost/compress/zstd"
 )
 
@@ -27,9 +28,7 @@ func pow10(n int) int {
 }
 
 func TestRecordsAreZstd(t *testing.T) {
-	if testing.Short() {
-		t.Skip("slow and single-threaded")
-	}
+	testtier.Integration(t, "takes long")
 
 	r := rand.New(rand.NewPCG(31, 32))
 	d, err := zstd.NewReader(nil)

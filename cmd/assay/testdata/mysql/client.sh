@@ -7,7 +7,7 @@ unset PYTHONUNBUFFERED # it costs a system call per row
 export COUNT='SELECT COUNT(*) FROM labs WHERE id < ? AND note = ?' NOTE='Müller 🧪'
 export ALL="SELECT * FROM labs WHERE id < $ROWS"
 
-# The Makefile sets these two; see install.sh.
+# The Makefile sets these two.
 tools=${ASSAY_MYSQL_TOOLS:-/nonexistent}/conda superset=${ASSAY_SUPERSET:-/nonexistent}
 server=(--no-defaults -h 127.0.0.1 -P "$DB_PORT" -u "$DB_USER" --default-character-set=utf8mb4)
 if $DB_TLS; then
@@ -17,7 +17,7 @@ else
 	export SSL_MODE=DISABLED
 	mariadb_tls=(--skip-ssl)
 fi
-PATH=$PATH:${tools%/*}/mariadb/usr/sbin:/usr/sbin
+PATH=$PATH:/usr/sbin
 
 need() {
 	for program; do [ -e "$program" ] || command -v "$program" > /dev/null || exit 77; done

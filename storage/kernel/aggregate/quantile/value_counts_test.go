@@ -5,6 +5,7 @@ import (
 	"encoding/hex"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"testing"
 
 	"pgregory.net/rapid"
@@ -176,11 +177,12 @@ func resultText(t *testing.T, st accum.State, groups int) string {
 		t.Fatal(err)
 	}
 
-	v, text := out.Finish(), ""
+	v := out.Finish()
+	var text strings.Builder
 	for g := range list {
-		text += v.Value(g).String() + " "
+		text.WriteString(v.Value(g).String() + " ")
 	}
-	return text
+	return text.String()
 }
 
 // BenchmarkShrink counts a million values, 13,000 of them distinct.

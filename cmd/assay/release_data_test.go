@@ -1,0 +1,220 @@
+package main
+
+import (
+	"archive/zip"
+	"encoding/json"
+	"net/http"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/assaydb/assay/node/admin"
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/testtier"
+)
+
+// release is an earlier release. testdata/releases has a data directory that its binary wrote, and its answers.
+type release struct {
+	commit string
+	level  catalog.Level
+}
+
+// releases lists the releases, oldest first.
+func releases() []release {
+	return []release{{"dd5cbab", catalog.LevelBase}, {"4f39800", catalog.LevelUsers}}
+}
+
+func (r release) path(extension string) string { return "testdata/releases/" + r.commit + extension }
+
+// binary returns the release's own binary, or skips the test.
+func (r release) binary(t *testing.T) string {
+	t.Helper()
+	testtier.Integration(t, "needs the binary of an earlier release")
+	bin, err := filepath.Abs("../../.tools/releases/" + r.commit + "/assay")
+	noError(t, err)
+	if _, err := os.Stat(bin); err != nil {
+		t.Skipf("the release is not built: make upgrade-test RELEASES=%s", r.commit)
+	}
+	return bin
+}
+
+// unpack returns a copy of the release's data directory, and the recorded answers.
+func (r release) unpack(t *testing.T) (data string, answers []exchange) {
+	archive, err := zip.OpenReader(r.path(".zip"))
+	noError(t, err)
+	defer archive.Close()
+	data = filepath.Join(t.TempDir(), "data")
+	noError(t, os.CopyFS(data, archive))
+
+	text, err := os.ReadFile(r.path(".json"))
+	noError(t, err)
+	noError(t, json.Unmarshal(text, &answers))
+	if len(answers) == 0 {
+		t.Fatal("no answers are recorded")
+	}
+	return data, answers
+}
+
+// samplePassword is that of every user in the recorded directories.
+const samplePassword = "sample password"
+
+// sampleNode serves a release's sample data. Nothing expires or falls due, however old the data is.
+type sampleNode struct {
+	*process
+	t     *testing.T
+	admin string // empty while there are no users
+}
+
+func (r release) serve(t *testing.T, bin, data string) *sampleNode {
+	t.Helper()
+	n := &sampleNode{t: t}
+	n.process = serve(t, bin, data, "--retain-history", "876000h", "--backup-every", "876000h", "--compact", "off")
+	if r.level >= catalog.LevelUsers {
+		n.admin = "root"
+	}
+	return n
+}
+
+// exchange is a request such as "POST /v1/sql SELECT 1", and its response.
+type exchange struct {
+	User    string `json:"user,omitempty"`
+	Request string `json:"request"`
+	Status  int    `json:"status"`
+	Body    string `json:"body"`
+}
+
+const askCSV = "POST /v1/sql?format=csv "
+
+func (n *sampleNode) ask(user, request string) exchange {
+	n.t.Helper()
+	method, rest, _ := strings.Cut(request, " ")
+	path, body, _ := strings.Cut(rest, " ")
+	req, err := http.NewRequest(method, n.url+path, strings.NewReader(body))
+	noError(n.t, err)
+	if user != "" {
+		req.SetBasicAuth(user, samplePassword)
+	}
+	status, text := do(n.t, req)
+	return exchange{user, request, status, text}
+}
+
+// must sends the administrator's request, which has to succeed.
+func (n *sampleNode) must(request string) string {
+	n.t.Helper()
+	got := n.ask(n.admin, request)
+	if got.Status >= http.StatusMultipleChoices {
+		n.t.Fatalf("%.200s: %d %s", request, got.Status, got.Body)
+	}
+	return got.Body
+}
+
+func (n *sampleNode) wantLevel(want catalog.Level) {
+	n.t.Helper()
+	var c admin.Cluster
+	if err := json.Unmarshal([]byte(n.must("GET /v1/cluster")), &c); err != nil || c.Level != want {
+		n.t.Fatalf("format level %d, want %d: %v", c.Level, want, err)
+	}
+}
+
+// wantAnswers asks the recorded questions again. JSON may gain members, and a refusal may be reworded.
+func (n *sampleNode) wantAnswers(answers []exchange) {
+	n.t.Helper()
+	for _, want := range answers {
+		got := n.ask(want.User, want.Request)
+		same := got.Body == want.Body || want.Status >= http.StatusBadRequest
+		var then, now any
+		if !same && json.Unmarshal([]byte(want.Body), &then) == nil && json.Unmarshal([]byte(got.Body), &now) == nil {
+			same = keepsMembers(then, now)
+		}
+		if !same || got.Status != want.Status {
+			n.t.Errorf("%s %s\n got %d %.500s\nwant %d %.500s",
+				want.User, want.Request, got.Status, got.Body, want.Status, want.Body)
+		}
+	}
+}
+
+func keepsMembers(then, now any) bool {
+	switch then := then.(type) {
+	case map[string]any:
+		members, ok := now.(map[string]any)
+		for name, value := range then {
+			ok = ok && keepsMembers(value, members[name])
+		}
+		return ok
+	case []any:
+		items, ok := now.([]any)
+		return ok && slices.EqualFunc(then, items, keepsMembers)
+	}
+	return then == now
+}
+
+// runJob starts a job and returns it once it has succeeded.
+func (n *sampleNode) runJob(path string) string {
+	n.t.Helper()
+	var job struct{ ID, State string }
+	noError(n.t, json.Unmarshal([]byte(n.must("POST "+path)), &job))
+	n.must("GET /v1/jobs/" + job.ID + "/events") // ends with the job
+	text := n.must("GET /v1/jobs/" + job.ID)
+	if json.Unmarshal([]byte(text), &job) != nil || !strings.EqualFold(job.State, "succeeded") {
+		n.t.Fatalf("%s: %s", path, text)
+	}
+	return text
+}
+
+// workAsUsual changes the sample data without any new feature, and returns an answer that shows the changes.
+func (n *sampleNode) workAsUsual() []exchange {
+	n.t.Helper()
+	n.must("PUT /v1/tables/labs/load?source=H1&period=2025-01&ack=mirror " + sampleMonth(7, 1, 50))
+	n.must(askCSV + "DELETE FROM labs WHERE _source <> 'H1' OR _period <> '2025-01'")
+	n.must(askCSV + "UPDATE labs SET patient = 'X'")
+	n.must(askCSV + "CREATE TABLE cohort AS SELECT patient FROM labs")
+	answers := []exchange{{
+		n.admin, askCSV + "SELECT patient, COUNT(*) AS n FROM cohort GROUP BY 1", http.StatusOK, "patient,n\nX,50\n",
+	}}
+	n.wantAnswers(answers)
+	return answers
+}
+
+// TestReleaseData opens a whole data directory of each release, works with it, upgrades it and restores its backup.
+func TestReleaseData(t *testing.T) {
+	t.Parallel()
+	for _, r := range releases() {
+		t.Run(r.commit, func(t *testing.T) {
+			if *recordRelease == r.commit {
+				r.record(t)
+			}
+			bin := binary(t)
+			data, answers := r.unpack(t)
+			n := r.serve(t, bin, data)
+			n.wantAnswers(answers)
+			if job := n.runJob("/v1/verify"); !strings.Contains(job, `"damaged":[]`) {
+				t.Error(job)
+			}
+			if n.admin != "" && !strings.Contains(n.must("POST /v1/audit/verify"), `"problems":[]`) {
+				t.Error("the audit log is not intact")
+			}
+
+			changed := n.workAsUsual()
+			n.wantLevel(r.level)
+			n.must("POST /v1/cluster/upgrade")
+			n.kill()
+			n = r.serve(t, bin, data)
+			n.wantLevel(catalog.MaxLevel)
+			n.wantAnswers(changed)
+			n.stop()
+
+			restored := filepath.Join(t.TempDir(), "restored")
+			restore := exec.Command(bin, "restore", "--from", "file://"+data+"/mirror", "--data", restored,
+				"--backup", "latest")
+			if out, err := restore.CombinedOutput(); err != nil {
+				t.Fatalf("restore: %v: %s", err, out)
+			}
+			n = r.serve(t, bin, restored)
+			n.wantLevel(r.level)
+			n.wantAnswers(answers)
+		})
+	}
+}

@@ -1,0 +1,135 @@
+package main
+
+import (
+	"archive/zip"
+	"bytes"
+	"encoding/json"
+	"errors"
+	"flag"
+	"fmt"
+	"net/http"
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/assaydb/assay/raft/catalog"
+)
+
+var recordRelease = flag.String("record-release", "", "write the sample data of this release with its own binary")
+
+// sampleMonth returns a laboratory export with limits, words, NULLs and most column types.
+func sampleMonth(seed, month, rows int) string {
+	var csv strings.Builder
+	csv.WriteString("patient,test,taken,born,value,ratio,urgent,ward\n")
+	for i := range rows {
+		k := i*7 + seed
+		value := fmt.Sprintf("%d.%d", k%23, k%10)
+		if i%16 == 9 {
+			value = []string{"<0.5", "pending", ""}[i/16%3]
+		}
+		fmt.Fprintf(&csv, "P%03d,%s,2025-%02d-%02d %02d:30:00,19%d-06-15,%s,%d.5e-30,%t,%d\n",
+			k%41, []string{"GLU", "K", "Hämoglobin"}[k%3], month, 1+i%28, k%24, 40+k%41, value, k%9, i%5 == 0, k%6)
+	}
+	return csv.String()
+}
+
+// record writes the files that TestReleaseData reads. It is run once for a release, whose files then never change.
+func (r release) record(t *testing.T) {
+	data := t.TempDir()
+	n := r.serve(t, r.binary(t), data)
+	n.admin = ""
+	questions := n.fillTables()
+	var answers []exchange
+	if r.level >= catalog.LevelUsers {
+		questions = append(questions, n.fillUsers()...)
+		for _, user := range []string{"", "clerk", "researcher", "locked"} {
+			answers = append(answers, n.ask(user, "GET /v1/users"), n.ask(user, askCSV+"SELECT MIN(ward) FROM labs"),
+				n.ask(user, askCSV+"SELECT test, COUNT(*), MIN(patient), MIN(born) FROM labs GROUP BY 1 ORDER BY 1"))
+		}
+	}
+	for _, request := range questions {
+		answers = append(answers, exchange{n.admin, request, http.StatusOK, n.must(request)})
+	}
+	n.runJob("/v1/backups")
+	n.stop()
+
+	var archive bytes.Buffer
+	w := zip.NewWriter(&archive)
+	text, err := json.MarshalIndent(answers, "", " ")
+	noError(t, errors.Join(err, w.AddFS(os.DirFS(data)), w.Close()))
+	noError(t, os.WriteFile(r.path(".zip"), archive.Bytes(), 0o644))
+	noError(t, os.WriteFile(r.path(".json"), append(text, '\n'), 0o644))
+}
+
+// fillTables uses what the first release can store, and returns requests that read it.
+func (n *sampleNode) fillTables() []string {
+	load := func(source string, month int, csv string) (id string, index uint64) {
+		var receipt struct {
+			ID    string `json:"delivery_id"`
+			Index uint64 `json:"catalog_index"`
+		}
+		text := n.must(fmt.Sprintf("PUT /v1/tables/labs/load?source=%s&period=2025-%02d %s", source, month, csv))
+		noError(n.t, json.Unmarshal([]byte(text), &receipt))
+		return receipt.ID, receipt.Index
+	}
+
+	_, first := load("H1", 1, sampleMonth(1, 1, 60))
+	load("H1", 1, sampleMonth(2, 1, 55))
+	load("H2", 1, sampleMonth(3, 1, 60))
+	mistake, _ := load("H2", 1, sampleMonth(4, 1, 58))
+	n.must("POST /v1/deliveries/" + mistake + "/revert")
+	rejecting, _ := load("H1", 2, sampleMonth(5, 2, 110)+"P1,K,a,b,c,d,e,f,too,many\n")
+	n.runJob("/v1/tables/labs/compact")
+	for _, statement := range []string{
+		"UPDATE labs SET ward = 9 WHERE _source = 'H2' AND test = 'K'",
+		"DELETE FROM labs WHERE _source = 'H2' AND patient = 'P003'",
+		"ALTER TABLE labs ADD COLUMN note VARCHAR",
+		"CREATE TABLE codes (test VARCHAR, label VARCHAR, factor DECIMAL(30,4))",
+		"INSERT INTO codes VALUES ('GLU', 'Glucose', 18.016), ('K', 'Potassium', NULL)",
+		"ALTER TABLE codes RENAME COLUMN label TO name",
+		"CREATE VIEW named AS SELECT name, patient, ward * factor AS x FROM labs JOIN codes USING (test)",
+		"CREATE TABLE dropped AS SELECT patient FROM labs",
+		"DROP TABLE dropped",
+	} {
+		n.must(askCSV + statement)
+	}
+	n.must(`PUT /v1/tables/labs/mappings/H3 {"columns":{"PatNr":"patient"}}`)
+
+	return []string{
+		askCSV + "SHOW TABLES",
+		askCSV + "SELECT _source, _period, labs.* FROM labs ORDER BY _source, taken, patient, test",
+		askCSV + "SELECT test, COUNT(*), SUM(ward), MIN(taken) FROM labs WHERE taken >= '2025-02-10' GROUP BY 1 ORDER BY 1",
+		askCSV + "SELECT name, COUNT(DISTINCT patient), SUM(x) FROM named GROUP BY 1 ORDER BY 1",
+		fmt.Sprintf("POST /v1/sql?format=csv&at=%d SELECT COUNT(*), SUM(ward) FROM labs", first),
+		askCSV + "SELECT kind FROM assay.changes ORDER BY 1",
+		"GET /v1/tables/labs", "GET /v1/tables/labs/deliveries", "GET /v1/tables/labs/mappings",
+		"GET /v1/deliveries/" + rejecting, "GET /v1/deliveries/" + rejecting + "/rejects.csv",
+	}
+}
+
+// fillUsers uses what catalog.LevelUsers adds, and returns requests that read it.
+func (n *sampleNode) fillUsers() []string {
+	const password = " IDENTIFIED BY '" + samplePassword + "'"
+	n.must("POST /v1/tables/codes/retype?column=factor&type=DOUBLE")
+	n.must(askCSV + "CREATE USER root" + password + " DEFAULT ROLE administrator")
+	n.admin = "root"
+	for _, statement := range []string{
+		"CREATE ROLE study WITH MAX_ROWS_PER_HOUR 100000",
+		"CREATE USER clerk" + password + " DEFAULT ROLE hospital ATTRIBUTE source = ('H2')",
+		"CREATE USER researcher" + password + " DEFAULT ROLE study ATTRIBUTE tests = ('GLU', 'K')",
+		"CREATE USER locked" + password + " DEFAULT ROLE analyst",
+		"ALTER USER locked ACCOUNT LOCK",
+		"GRANT SELECT (patient, test, born) ON labs TO study",
+		"CREATE ROW POLICY own ON labs TO study USING (test IN (USER_ATTRIBUTE('tests')))",
+		"CREATE MASK ON labs (patient) TO study USING HASH",
+		"CREATE MASK ON labs (born) TO study USING YEAR",
+	} {
+		n.must(askCSV + statement)
+	}
+	n.must(`PUT /v1/limits {"network":"192.0.2.0/24","limits":{"requests_per_second":5}}`)
+	n.must(`POST /v1/saved {"title":"Tests","sql":"SELECT test, COUNT(*) FROM labs GROUP BY 1"}`)
+	return []string{
+		"GET /v1/users", "GET /v1/roles/study", "GET /v1/policies", "GET /v1/masks", "GET /v1/limits", "GET /v1/saved",
+		askCSV + "SELECT action, object FROM assay.audit WHERE action LIKE '%mask%' ORDER BY 1, 2",
+	}
+}

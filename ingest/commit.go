@@ -75,6 +75,9 @@ func (ld *load) propose(
 
 	cmd := ld.command(target, r, sealed.Segments)
 	describeFiles(&cmd.Delivery, target.Table, sealed)
+	if err := ld.loader.checkStillUntyped(ctx, cmd.Table); err != nil {
+		return nil, err
+	}
 	if ld.req.Intent != nil {
 		if err := ld.req.Intent(ld.id); err != nil {
 			return nil, fmt.Errorf("record the intent to commit delivery %s: %w", ld.id, err)

@@ -119,7 +119,7 @@ var dirty = []struct {
 		rows: "9223372036854775808 / 1",
 	},
 	{name: "exponents", in: "a\n1e3\n2.5\n", table: "a DOUBLE", rows: "1000 / 2.5"},
-	{name: "nan", in: "a\n1.5\nNaN\n", table: "a DOUBLE", rows: "1.5 / NaN"},
+	{name: "nan", in: "a\n1.5\nNaN\n", table: "a DECIMAL(18,1)", rows: "1.5 / NULL"},
 	{name: "trailing zeros kept", in: "a\n2.850\n1\n", table: "a DECIMAL(18,3)", rows: "2.850 / 1.000"},
 	{name: "null and empty", in: "a,b\n,\"\"\n1,x\n", table: "a BIGINT, b VARCHAR", rows: "NULL| / 1|x"},
 	{

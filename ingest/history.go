@@ -4,30 +4,29 @@ import (
 	"cmp"
 	"context"
 	"strings"
-	"sync"
 
 	"github.com/assaydb/assay/ingest/infer"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// maxReceipts bounds the receipts read to learn the magnitude of a table's values.
+// maxReceipts bounds the receipts read to learn about a table's values.
 const maxReceipts = 10_000
 
 // history implements infer.History from the receipts of a table's deliveries.
 type history struct {
-	snap   *catalog.Snapshot
-	table  *schema.Table
-	empty  bool
-	hidden bool // the sender may not read all of the table
-	priors map[string]infer.Prior
-	digits func() (map[string]int, bool) // memoized Loader.wholeDigits
+	snap    *catalog.Snapshot
+	table   *schema.Table
+	empty   bool
+	hidden  bool // the sender may not read all of the table
+	priors  map[string]infer.Prior
+	columns *storedColumns
 }
 
 func (ld *load) newHistory(ctx context.Context, snap *catalog.Snapshot, table *schema.Table) *history {
 	h := &history{snap: snap, table: table, empty: true, priors: priorsOf(ld.previousReceipt(ctx, snap, table))}
 	h.hidden = ld.loader.caller(ctx).Whole(table) != nil
-	h.digits = sync.OnceValues(func() (map[string]int, bool) { return ld.loader.wholeDigits(ctx, snap, table) })
+	h.columns = ld.loader.storedColumns(ctx, snap, table.ID)
 	for d := range snap.Deliveries(table.ID) {
 		if d.Rows > 0 && !d.Purged {
 			h.empty = false
@@ -43,30 +42,14 @@ func (h *history) Hidden() bool { return h.hidden }
 
 func (h *history) Priors() map[string]infer.Prior { return h.priors }
 
+func (h *history) Untyped(column int) bool { return h.columns.untyped(h.table.Columns[column].ID) }
+
 func (h *history) WholeDigits(column int) int {
 	c := h.table.Columns[column]
-	if digits, ok := h.digits(); ok {
-		return max(1, digits[c.Name])
+	if digits, ok := h.columns.wholeDigits(c.ID); ok {
+		return max(1, digits)
 	}
 	return infer.TypeDigits(c.Type)
-}
-
-// wholeDigits returns the maximum integer digits by column name. It reports false if it cannot read every receipt.
-func (l *Loader) wholeDigits(ctx context.Context, snap *catalog.Snapshot, table *schema.Table) (map[string]int, bool) {
-	digits, read := map[string]int{}, 0
-	for d := range snap.Deliveries(table.ID) {
-		if d.Purged || d.Rows == 0 {
-			continue
-		}
-		r, err := l.readReceipt(ctx, d)
-		if read++; err != nil || read > maxReceipts {
-			return nil, false
-		}
-		for _, c := range r.Columns {
-			digits[c.Name] = max(digits[c.Name], c.Whole)
-		}
-	}
-	return digits, true
 }
 
 // previousReceipt returns the receipt whose forms decide the ambiguous columns of this load, or nil: that of the
@@ -113,7 +96,7 @@ func priorsOf(r *Receipt) map[string]infer.Prior {
 			described.DateFormat, described.TimestampFormat = r.Dialect.DateFormat, r.Dialect.TimestampFormat
 		}
 		if form, err := described.Parse(); err == nil {
-			priors[c.Name] = infer.Prior{Form: form, Signed: strings.HasPrefix(c.Min, "-")}
+			priors[c.Name] = infer.Prior{Form: form, Signed: strings.HasPrefix(c.Min, "-"), Untyped: c.isUntyped()}
 		}
 	}
 	return priors

@@ -63,6 +63,9 @@ func (l *Loader) Approve(ctx context.Context, delivery schema.ID, by string) (*R
 	}
 
 	if h, ok := l.cfg.Catalog.Snapshot().Held(delivery); ok && !h.Rejected {
+		if err := l.checkStillUntyped(ctx, h.NewDefinition()); err != nil {
+			return nil, err
+		}
 		if err := l.verifyHeld(ctx, h); err != nil {
 			return nil, err
 		}

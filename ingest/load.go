@@ -232,6 +232,12 @@ func (ld *load) attempt(ctx context.Context, evidence *infer.Evidence) (*Receipt
 	if err != nil {
 		return nil, ld.explainMismatch(ctx, file, err)
 	}
+	if target.Partial {
+		if evidence, err = ld.reexamine(ctx, evidence); err != nil {
+			return nil, err
+		}
+		return ld.attempt(ctx, evidence)
+	}
 	target.Warnings = append(target.Warnings, evidence.Warnings...)
 
 	if ld.state == speculative && ld.speculation.matches(file, target) {

@@ -38,7 +38,11 @@ var objects = []struct {
 		rows:  "0.100|123456789012345678901234567890|-7 / 12345678901234.123|1|9223372036854775807",
 	},
 	{name: "exponents", in: `{"a":1e3}` + "\n" + `{"a":2.5E-1}`, table: "a DOUBLE", rows: "1000 / 0.25"},
-	{name: "numbers beside text", in: `{"a":1.50}` + "\n" + `{"a":"x"}`, table: "a VARCHAR", rows: "1.50 / x"},
+	{
+		name: "numbers beside text", in: `{"a":1.50}` + "\n" + `{"a":"x"}`,
+		table: "a DECIMAL(18,2), a__text VARCHAR", rows: "1.50|NULL / NULL|x",
+	},
+	{name: "numbers beside codes", in: `{"a":1.50}` + "\n" + `{"a":"x1"}`, table: "a VARCHAR", rows: "1.50 / x1"},
 	{
 		name: "a surprise at the end", in: strings.Repeat(`{"a":1}`+"\n", 3000) + `{"a":"x"}`,
 		table: "a BIGINT, a__text VARCHAR",

@@ -54,7 +54,8 @@ func (ld *load) inferredTarget(
 	return t, nil
 }
 
-// reexamine repeats the examination of JSON Lines, whose keys were unknown to date_formats= the first time.
+// reexamine examines every cell of the spool. That is needed if the first pass skipped words that matter, or did not
+// know the keys of JSON Lines that date_formats= names.
 func (ld *load) reexamine(ctx context.Context, first *infer.Evidence) (*infer.Evidence, error) {
 	file, err := ld.openSpool(ctx)
 	if err != nil {

@@ -1,6 +1,8 @@
 package convert
 
 import (
+	"math"
+
 	"github.com/assaydb/assay/storage/decimal"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/timefmt"
@@ -17,10 +19,14 @@ type cellReader struct {
 
 	// summary is set while all cells of the current chunk match it; see Watch.
 	summary *summary
+
+	classifier classifier
+	sawValue   bool // some cell in the dictionary of a text column does not pass the word sieve
 }
 
 func newCellReader(p *Plan, column int) cellReader {
 	r := cellReader{typ: p.Types[column], form: p.form(column), rules: &p.Rules}
+	r.classifier = newClassifier(r.rules, p.Fields[column])
 	r.dates = dateParser{date: r.form.Date, stamp: r.form.Stamp}
 	if p.Rules.Zone != nil && r.typ.Kind == schema.Timestamp {
 		r.dates.zone = timefmt.NewZone(p.Rules.Zone)
@@ -37,7 +43,7 @@ func (r *cellReader) watch(cell []byte) {
 
 // retry reads a cell that parse did not accept as it is. The reason is storeNull if the cell is NULL.
 func retry[T any](r *cellReader, cell []byte, parse func([]byte) (T, Reason), why Reason) (x T, _ Reason) {
-	if trimmed := trim(cell); len(trimmed) < len(cell) {
+	if trimmed := r.classifier.prepare(cell); len(trimmed) < len(cell) {
 		if cell = trimmed; len(cell) == 0 || r.rules.isNull(cell) {
 			return x, storeNull
 		}
@@ -54,10 +60,10 @@ func retry[T any](r *cellReader, cell []byte, parse func([]byte) (T, Reason), wh
 		switch {
 		case r.form.RejectCodes && r.isCode(&n):
 			return x, IsCode
-		case n.looksTruncated() && r.typ.Kind != schema.Double:
+		case n.looksTruncated() && r.typ.Kind != schema.Double && !r.rules.Typed:
 			return x, Truncated
 		case comparator == "" || r.form.Comparator:
-			r.buf = n.appendPlain(r.buf[:0], r.form.Point)
+			r.buf = r.appendNumber(r.buf[:0], &n)
 			if x, why = parse(r.buf); why == OK || n.storable() {
 				return x, why
 			}
@@ -74,7 +80,18 @@ func retry[T any](r *cellReader, cell []byte, parse func([]byte) (T, Reason), wh
 }
 
 func (r *cellReader) isCode(n *numeral) bool {
-	return n.zeroPadded() || n.plus && n.isInteger() && holdsIntegers(r.typ)
+	return n.zeroPadded() || n.plus && n.isInteger() && holdsIntegers(r.typ) ||
+		n.hasBareExponent() && n.whole > 1 && r.typ.IsExact()
+}
+
+// appendNumber appends a numeral in the notation of the column's parser. 7.0 is a whole number, but 250.000 is one only
+// if the point is known to be the decimal separator.
+func (r *cellReader) appendNumber(dst []byte, n *numeral) []byte {
+	known := n.point == r.form.Point && (r.rules.Point != 0 || r.rules.Typed)
+	if r.typ.IsExact() && (len(n.exponent) > 0 || r.typ.IsInteger() && (!n.ambiguous || known)) {
+		return n.appendExact(dst, r.form.Point)
+	}
+	return n.appendPlain(dst, r.form.Point)
 }
 
 // guardCodes makes a number parser leave 01067 and +49 to retry, if the column rejects codes.
@@ -97,7 +114,13 @@ func (r *cellReader) isPlainTimestamp() bool {
 
 func (r *cellReader) doubleParser() func([]byte) (float64, Reason) {
 	point := r.form.Point
-	return guardCodes(r, func(b []byte) (float64, Reason) { return ParseDouble(b, point) })
+	return guardCodes(r, func(b []byte) (float64, Reason) {
+		x, why := ParseDouble(b, point)
+		if math.IsNaN(x) && r.form.NullWords {
+			return 0, NotDouble // retry makes it NULL
+		}
+		return x, why
+	})
 }
 
 func (r *cellReader) int128Parser() func([]byte) (decimal.Int128, Reason) {

@@ -3,6 +3,8 @@ package convert
 import (
 	"bytes"
 	"slices"
+
+	"github.com/assaydb/assay/storage/schema"
 )
 
 // cellInfo is the classification of one cell. It depends only on the cell and the Rules. Four fields are the most that
@@ -17,21 +19,24 @@ type cellInfo struct {
 // markers are the words that commonly replace a result. Receipts quote only these, never a file's own text, which may
 // be personal data. The order is part of the protocol of distributed loads.
 var markers = [...]string{
-	// NULL as R and databases write it.
-	"NA", "NULL", `\N`,
+	// NULL as R, databases and pandas write it.
+	"NA", "NULL", `\N`, "NaN",
 	// No result. Any number of these leaves a column numeric.
 	"N/A", "n.a.", "None", "?", "-", "--", "---", ".", "*", "#N/A", "#NV", "#DIV/0!", "#VALUE!", "#REF!",
 	"#NUM!", "#NULL!",
 	"pending", "missing", "unknown", "Not Available", "not done", "cancelled", "QNS", "TNP", "folgt", "k.A.",
 	"0000-00-00", "0000-00-00 00:00:00",
-	// Qualitative results. Many of these make a column text.
+	// Qualitative results.
 	"neg", "pos", "negative", "positive", "TNTC", "trace", "ND", "n.d.", "hemolyzed", "see comment",
+	"negativ", "positiv", "haemolysed", "detected", "not detected", "target not detected", "undetectable", "undetected",
+	"nicht nachweisbar", "reactive", "non-reactive", "nonreactive", "equivocal", "indeterminate", "no growth",
 }
 
 // The sections of markers.
 const (
-	firstMissingMarker     = 3
-	firstQualitativeMarker = 30
+	nanMarker              = 3
+	firstMissingMarker     = 4
+	firstQualitativeMarker = 31
 )
 
 // markerIndex returns the index in markers, ignoring case, or -1.
@@ -46,7 +51,7 @@ func markerIndex(cell []byte) int {
 
 func isNullWord(cell []byte) bool {
 	switch string(cell) {
-	case "NA", "NULL", "null", `\N`:
+	case "NA", "NULL", "null", `\N`, "NaN", "nan":
 		return true
 	}
 	return false
@@ -58,10 +63,35 @@ type classifier struct {
 	declared dateParser
 	layout   int // index of the date layout that matched last
 	sawDate  bool
+	buf      []byte
+}
+
+func newClassifier(rules *Rules, field int) classifier {
+	k := classifier{rules: rules}
+	k.declared.date, k.declared.stamp = rules.formats(field)
+	return k
+}
+
+// prepare removes what the rules ignore: surrounding blanks and, if asked, digits beyond microseconds. The result is
+// valid until the next call.
+func (k *classifier) prepare(cell []byte) []byte {
+	if cell = trim(cell); !k.rules.CutSubseconds {
+		return cell
+	}
+
+	const kept = len(":05.000000")
+	point := bytes.LastIndexAny(cell, ".,")
+	if colon := point - len(":05"); colon >= 0 && cell[colon] == ':' {
+		if end := point + 1 + leadingDigits(cell[point+1:]); end > colon+kept {
+			k.buf = append(append(k.buf[:0], cell[:colon+kept]...), cell[end:]...)
+			return k.buf
+		}
+	}
+	return cell
 }
 
 func (k *classifier) classify(cell []byte, quoted bool) cellInfo {
-	if cell = trim(cell); len(cell) == 0 || k.rules.isNull(cell) {
+	if cell = k.prepare(cell); len(cell) == 0 || k.rules.isNull(cell) {
 		return cellInfo{}
 	}
 
@@ -131,12 +161,13 @@ func (k *classifier) number(cell []byte, typed bool) (cellInfo, bool) {
 	set.addIf(traitZeroPadded, n.zeroPadded())
 
 	if len(n.exponent) > 0 {
-		bare := n.point == 0 && n.exponent[1]-'0' <= 9 && !typed
+		bare := n.hasBareExponent() && !typed
 		set.addIf(traitBareExponent, bare)
 		set.addIf(traitExponent, !bare)
 		set.addIf(traitTruncated, !typed && n.looksTruncated())
-		return cellInfo{classes: set}, true
+		return powerInfo(&n, set), true
 	}
+	set.addIf(traitFraction, n.ambiguous || n.hasFraction())
 
 	if n.whole > exactDigits {
 		var buf [48]byte
@@ -152,6 +183,22 @@ func (k *classifier) number(cell []byte, typed bool) (cellInfo, bool) {
 		info.digits.scale = uint8(min(n.scale, 255))
 	}
 	return info, true
+}
+
+// powerInfo adds the digits that an exact column needs for a number with an exponent, if it would take it.
+func powerInfo(n *numeral, set classSet) cellInfo {
+	info := cellInfo{classes: set}
+	var buf [48]byte
+	digits, whole := n.significant(buf[:0])
+	if isCode := set.has(traitBareExponent) && n.whole > 1; isCode || set.has(traitTruncated) {
+		return info
+	}
+	if whole <= schema.MaxInt64Digits {
+		info.digits.whole = uint8(max(whole, 0))
+	}
+	info.digits.scale = uint8(min(max(len(digits)-whole, 0), 255))
+	info.classes.addIf(traitFraction, len(digits) > whole)
+	return info
 }
 
 // exactDigits is the number of digits that a DOUBLE always preserves.
@@ -202,17 +249,33 @@ func (k *classifier) word(cell []byte) cellInfo {
 		c = classMissing
 	case !k.rules.Typed && len(unwrap(cell)) < len(cell):
 		c = classWrapped
-	case isIdentifier(cell):
+	case isIdentifier(cell) && !isGrade(cell):
 		c = classIdentifier
 	}
-	return cellInfo{classes: 1 << c, marker: uint8(marker + 1)}
+
+	info := cellInfo{classes: 1 << c, marker: uint8(marker + 1)}
+	switch {
+	case c != classWord:
+	case marker >= firstQualitativeMarker || isGrade(cell):
+		info.classes |= 1 << traitResult
+	case marker < 0 && !isLetter(cell[0]) && hintOf(cell) != NoHint:
+		info.classes |= 1 << traitMisspelt
+	}
+	return info
 }
 
-// isIdentifier recognizes codes such as A123, V58.6, 12B and 2+. They suggest that the digits around them are codes
+// isGrade recognizes the semi-quantitative results 1+ to 4+, ++, +/- and (+).
+func isGrade(cell []byte) bool {
+	if len(cell) == 2 && cell[0]-'1' < 4 && cell[1] == '+' {
+		return true
+	}
+	return (cell[0] == '+' || hasPrefix(cell, "(+")) && len(bytes.Trim(cell, "+-/()")) == 0
+}
+
+// isIdentifier recognizes codes such as A123, V58.6, 12B and 65+. They suggest that the digits around them are codes
 // too.
 func isIdentifier(cell []byte) bool {
 	isDigit := func(c byte) bool { return c-'0' <= 9 }
-	isLetter := func(c byte) bool { return (c|0x20)-'a' < 26 }
 	if isLetter(cell[0]) {
 		return slices.ContainsFunc(cell, isDigit) && !bytes.ContainsAny(cell, " /")
 	}
@@ -233,7 +296,7 @@ func isBoolWord(b []byte) bool {
 
 func isDoubleWord(b []byte) bool {
 	switch string(b) {
-	case "NaN", "nan", "inf", "Inf", "-inf", "-Inf", "Infinity", "-Infinity":
+	case "inf", "Inf", "-inf", "-Inf", "Infinity", "-Infinity":
 		return true
 	}
 	return false

@@ -78,6 +78,7 @@ func (c *Converter) encodeCell(j int, cell []byte, f csvscan.Field) (int32, Reas
 	r := &c.readers[j]
 	null := len(cell) == 0 || r.rules.isNull(cell)
 	if r.typ.Class() == schema.ClassBytes {
+		r.sawValue = r.sawValue || c.watch != nil && !r.classifier.passes(wordSieve, cell)
 		cell, null = r.text(cell, f)
 	}
 	if null {

@@ -64,8 +64,8 @@ func (n *Inference) conventions(targets []Target, lineOffset int64) *conventions
 		c.priorOrder.add(t.priorOrder(), t.Name, 0)
 
 		switch half := e.except(classNullWord, classMissing).Count / 2; {
-		case e.Text:
-		case e.count(classNumber) > half && !e.has(traitZeroPadded) && !e.hasIdentifiers():
+		case e.Sieved && e.mostlyWords():
+		case e.count(classNumber) > half && !e.has(classCode) && !e.has(traitZeroPadded) && !e.hasIdentifiers():
 			point, line := e.provenPoint()
 			c.point.add(point, t.Name, line+lineOffset)
 		case e.count(classLocalDate) > half:

@@ -115,6 +115,7 @@ func (c *Converter) Convert(ch *csvscan.Chunk, old *Result) *Result {
 	c.hashColumns(r)
 	if c.watch != nil {
 		c.endWatch(r, bad)
+		c.sieveFields(ch, rows, r)
 	}
 	c.regroup(ch, b)
 	return r

@@ -3,9 +3,7 @@ package convert
 import (
 	"cmp"
 	"fmt"
-	"strings"
 
-	"github.com/assaydb/assay/storage/plural"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -14,6 +12,7 @@ type Target struct {
 	Name     string
 	Type     schema.Type // of an existing column
 	Declared bool        // a person chose Type
+	Guarded  bool        // cells that are mostly unreadable are rejected, even if a companion could keep them
 
 	Prior  Form // how the source's previous delivery was read
 	Signed bool // that delivery had negative values
@@ -37,6 +36,11 @@ type Decision struct {
 	Form  Form
 	Notes []Note
 
+	// Partial is set if the decision is a guess, because it depends on words that the sieve passed over.
+	Partial bool
+	// Natural is the type that the cells of a VARCHAR column would give to a new one.
+	Natural schema.Type
+
 	Whole  int    // most digits before the decimal separator
 	Values int64  // non-NULL cells examined
 	Nulls  int64  // not counted under a Watch
@@ -44,6 +48,9 @@ type Decision struct {
 	Line   int64  // of Cell
 	Cell   string // the latest cell that widened the evidence, cut to 64 bytes
 }
+
+// NoValues ends the note on a new column that is VARCHAR for lack of values. Stored receipts are searched for it.
+const NoValues = "no values"
 
 // Note explains one part of a Decision.
 type Note struct {
@@ -98,9 +105,7 @@ func (d *decider) isNew() bool { return d.target.Type == schema.Type{} }
 
 func (d *decider) decide() {
 	e, t := &d.e, d.target.Type
-	if e.Text {
-		d.dropPartialEvidence()
-	}
+	d.out.Partial = e.Sieved && (!e.mostlyWords() || t.IsNumeric() || t.IsTemporal() || t.Kind == schema.Boolean)
 	numbers, dates := e.count(classNumber)+e.count(classCode), e.dates().Count
 	switch {
 	case t.IsNumeric():
@@ -109,6 +114,12 @@ func (d *decider) decide() {
 		d.decideDates()
 	case t.Kind == schema.Boolean:
 		d.decideBooleans()
+	case t == schema.TypeVarchar:
+		fresh, target := *d, *d.target
+		target.Type, target.Declared = schema.Type{}, false
+		fresh.target = &target
+		fresh.decide()
+		d.out.Natural = fresh.out.Type
 	case !d.isNew():
 	case e.has(classWrapped):
 		d.note(Note{What: "type", Value: "VARCHAR", Line: e.Classes[classWrapped].Line}, "is marked as text")
@@ -118,6 +129,9 @@ func (d *decider) decide() {
 		d.decideDates()
 	case numbers > 0:
 		d.decideNumbers()
+	case e.has(classNullWord) && e.nans() == d.out.Values:
+		d.setType(schema.TypeDouble, 0, "only NaN")
+		d.acceptNullWords()
 	default:
 		d.plainText()
 	}
@@ -127,25 +141,6 @@ func (d *decider) decide() {
 		d.warn("cells", "unwrapped", wrapped.Line, `has spreadsheet marks (="..." or a leading apostrophe, line %d), `+
 			`which were removed; types=text keeps them`, wrapped.Line)
 	}
-}
-
-// dropPartialEvidence reduces the evidence of a field that was not examined to its end. How much of it was examined
-// depends on how the load was distributed, and the table must not.
-func (d *decider) dropPartialEvidence() {
-	e := &d.e
-	values := e.sum(classNumber, classISODate, classDeclaredDate, classLocalDate)
-	if words := e.sum(classWord, classIdentifier); d.isNew() && words.Count > 0 && values.Count*10 >= words.Count {
-		d.warn("cells", "mixed", words.Line, "is text because it mixes numbers or dates with at least %d other cells "+
-			"(first in line %d)", maxWords, words.Line)
-	}
-
-	reduced := Evidence{Text: true, Hint: e.Hint}
-	for _, c := range []class{classWord, classIdentifier, classCode, classWrapped} {
-		if c != classWrapped || e.Classes[c].Line <= leadingWords {
-			reduced.Classes[c] = e.Classes[c]
-		}
-	}
-	*e = reduced
 }
 
 func (d *decider) note(n Note, format string, args ...any) {
@@ -169,7 +164,7 @@ func (d *decider) plainText() {
 	case d.e.Hint != NoHint && d.e.Hint != LooksSpelled:
 		d.unreadable(d.e.Hint, line)
 	case d.out.Values == 0:
-		d.setType(schema.TypeVarchar, 0, "no values")
+		d.setType(schema.TypeVarchar, 0, NoValues)
 	case d.e.has(classNullWord) && !d.rules.Typed && d.e.Classes[classNullWord].Line == d.e.except().Line:
 		// After other text it is probably a value: NA among test codes is sodium.
 		d.unreadable(LooksSpelled, d.e.Classes[classNullWord].Line)
@@ -199,89 +194,4 @@ func (d *decider) decideBooleans() {
 	}
 	d.setType(schema.TypeBoolean, values.Line, "true and false")
 	d.acceptNullWords()
-}
-
-// oddCells are the cells of a number or date field that are neither values nor NULL.
-type oddCells struct {
-	Occurrence
-	values int64  // the count of proper values
-	noun   string // "number" or "date"
-}
-
-// tolerable reports whether odd cells are exceptions: a single one, or at most a fifth. Markers of a missing result do
-// not count.
-func (e *Evidence) tolerable(values, odd int64) bool {
-	odd -= e.count(classMissing)
-	return odd*4 <= values || odd == 1 && values >= 2
-}
-
-// staysTyped reports whether the column can have its type despite odd cells, and otherwise explains why it is text.
-func (d *decider) staysTyped(odd oddCells) bool {
-	if !d.isNew() || odd.Count == 0 || d.e.tolerable(odd.values, odd.Count) && d.target.Text != Unavailable {
-		return true
-	}
-	d.mixed(odd.noun, odd.values, odd.Occurrence)
-	return false
-}
-
-func (d *decider) mixed(noun string, values int64, odd Occurrence) {
-	if values*20 < odd.Count {
-		d.plainText()
-		return
-	}
-	var advice string
-	if d.out.Hint = d.e.Hint; d.e.Hint != NoHint {
-		advice = "; it " + d.e.Hint.String()
-	}
-	d.warn("type", "VARCHAR", odd.Line, "is text because it mixes %s with %s (first in line %d)%s",
-		plural.Count(values, noun), plural.Count(odd.Count, "other cell"), odd.Line, advice)
-}
-
-// keepOddCells stores odd cells as NULL with their text in a companion column. Rejecting them would drop the rest of
-// the record, and could refuse a whole file over some pending results.
-//
-// An existing column that was clean so far gets a companion only for well-known markers. Arbitrary text is more likely
-// a broken record there, and is rejected.
-func (d *decider) keepOddCells(odd oddCells) {
-	d.acceptNullWords()
-	t := d.target
-	known, list := d.e.listMarkers(firstMissingMarker, len(markers))
-	wasClean := !d.isNew() && t.Comparator != Present && !t.Prior.NullWords
-	expected := !wasClean || known > 0 && d.e.tolerable(odd.values, odd.Count)
-	d.out.Form.KeepText = t.Text == Present || t.Text == Addable && odd.Count > 0 && expected
-	if !d.out.Form.KeepText || odd.Count == 0 {
-		return
-	}
-
-	if other := odd.Count - known; other > 0 {
-		list = append(list, fmt.Sprintf("%d × other text", other))
-	}
-	count := plural.Count(odd.Count, "cell")
-	if d.e.Text {
-		count = "at least " + count
-	}
-	d.warn("cells", "kept", odd.Line,
-		"has %s without a %s (%s; first in line %d): stored as NULL, with the original text in column %q",
-		count, odd.noun, strings.Join(list, ", "), odd.Line, t.Name+string(TextRole))
-}
-
-func (d *decider) acceptNullWords() {
-	words := d.e.Classes[classNullWord]
-	if words.Count == 0 || d.target.Declared && d.target.Text != Present {
-		return
-	}
-	d.out.Form.NullWords = true
-	_, list := d.e.listMarkers(0, firstMissingMarker)
-	d.warn("cells", "null", words.Line, "has %s (first in line %d), read as NULL", strings.Join(list, ", "), words.Line)
-}
-
-// listMarkers describes the occurrences of markers[from:to].
-func (e *Evidence) listMarkers(from, to int) (total int64, list []string) {
-	for i := from; i < min(to, len(e.Markers)); i++ {
-		if n := e.Markers[i]; n > 0 {
-			total += n
-			list = append(list, fmt.Sprintf(`%d × "%s"`, n, markers[i]))
-		}
-	}
-	return total, list
 }

@@ -54,7 +54,7 @@ func (d *decider) decideDates() {
 		var hint Hint
 		layout = e.mainLayout()
 		if order, hint = d.chooseOrder(layout); hint != NoHint {
-			if !e.tolerable(e.count(classISODate), e.count(classLocalDate)+e.count(classMissing)) {
+			if !isException(e.count(classLocalDate), e.count(classISODate)) {
 				d.unreadable(hint, e.inLayout(layout).Line)
 				return
 			}
@@ -132,12 +132,17 @@ func (d *decider) chooseOrder(layout int) (choice[dateOrder], Hint) {
 // oddDates counts the cells that neither ISO 8601, a declared pattern nor the chosen layout reads.
 func (d *decider) oddDates(layout int, order dateOrder) oddCells {
 	e := &d.e
-	odd := oddCells{e.except(classISODate, classDeclaredDate, classLocalDate, classNullWord), e.dates().Count, "date"}
+	odd := oddCells{
+		Occurrence: e.except(classISODate, classDeclaredDate, classLocalDate, classNullWord),
+		values:     e.dates().Count,
+		noun:       "date",
+	}
 	for i, o := range e.Dates {
 		if r := dateReading(i); layout < 0 || r != readingOf(layout, eitherOrder) && r != readingOf(layout, order) {
 			odd.add(o)
 			odd.values -= o.Count
 		}
 	}
+	odd.misspelt = odd.Count - e.count(classMissing)
 	return odd
 }

@@ -2,6 +2,7 @@ package convert
 
 import (
 	"cmp"
+	"math/bits"
 
 	"github.com/assaydb/assay/storage/decimal"
 	"github.com/assaydb/assay/storage/plural"
@@ -61,10 +62,12 @@ func (e *Evidence) hasFractions() bool {
 	return e.sum(traitPoint, traitComma, traitPointOrGroup, traitCommaOrGroup, traitExponent).Count > 0
 }
 
-// hasIdentifiers reports whether cells such as V58.6 are too frequent to be typing errors.
+// hasIdentifiers reports whether cells such as V58.6 are too frequent to be typing errors. Beside limits or
+// qualitative results they are results themselves.
 func (e *Evidence) hasIdentifiers() bool {
 	n := e.count(classIdentifier)
-	return n*100 > e.count(classNumber) && (n > 1 || e.count(classNumber) < 10)
+	return !e.holdsResults() &&
+		(n*10 > e.count(classNumber) || e.Identifiers == several && n*100 > e.count(classNumber))
 }
 
 func (d *decider) decideNumbers() {
@@ -110,7 +113,15 @@ func (d *decider) oddNumbers(n notation) oddCells {
 	if d.target.Comparator == Unavailable {
 		foreign.add(e.Classes[traitCensored])
 	}
-	odd := oddCells{e.except(classNumber, classCode, classNullWord), e.count(classNumber) - foreign.Count, "number"}
+	odd := oddCells{
+		Occurrence: e.except(classNumber, classCode, classNullWord),
+		values:     e.count(classNumber) - foreign.Count,
+		misspelt:   foreign.Count + e.dates().Count + e.count(traitMisspelt) + e.count(classWrapped),
+		noun:       "number",
+	}
+	if !e.holdsResults() {
+		odd.misspelt += e.count(classIdentifier)
+	}
 	odd.add(foreign)
 	return odd
 }
@@ -127,10 +138,6 @@ func (d *decider) codes() Occurrence {
 	return codes
 }
 
-// minUncensored is the number of exact values that make a column numeric even if most results are beyond a limit. With
-// fewer, cells such as <18 and >65 are probably categories.
-const minUncensored = 5
-
 // looksLikeCodes reports whether a new column is text although its cells parse as numbers, and records why.
 func (d *decider) looksLikeCodes() bool {
 	e := &d.e
@@ -141,7 +148,7 @@ func (d *decider) looksLikeCodes() bool {
 		d.note(note, "is text because line %d holds %s", o.Line, what)
 	}
 
-	switch codes, exact := d.codes(), numbers-censored.Count; {
+	switch codes := d.codes(); {
 	case codes.Count > 0:
 		text(codes, "a code: its leading zero or plus sign would be lost in a number")
 	case e.has(traitBareExponent) && !e.hasFractions():
@@ -151,7 +158,7 @@ func (d *decider) looksLikeCodes() bool {
 	case e.has(traitTruncated) && e.Whole >= 10:
 		text(e.Classes[traitTruncated], "an exponent among long identifiers")
 		d.warnTruncated()
-	case exact <= censored.Count && exact < minUncensored:
+	case numbers == censored.Count && e.Limits == several && !e.hasFractions(): // categories, as <18 and >65
 		d.unreadable(LooksMark, censored.Line)
 	case e.onlyGroups() && !d.groupsAreThousands():
 		d.unreadable(LooksGrouped, e.Classes[classNumber].Line)
@@ -248,26 +255,31 @@ func (d *decider) chooseNumberType(n notation) bool {
 	if e.has(n.ambiguousFraction) {
 		scale = max(scale, 3)
 	}
+	if !d.isNew() {
+		d.chooseExactType(n, max(whole, e.PowerWhole))
+		return true
+	}
+
 	d.out.Whole = whole
 
 	fractions, inexact := e.sum(n.fraction, n.ambiguousFraction),
 		e.sum(traitExponent, traitBareExponent, traitNonFinite)
 	tooLong := whole+scale > decimal.MaxDigits
-	switch double := d.isNew() && (inexact.Count > 0 || tooLong); {
+	switch double := inexact.Count > 0 || tooLong; {
 	case double && e.has(traitBeyondDouble):
 		line := e.Classes[traitBeyondDouble].Line
 		d.warn("type", "VARCHAR", line, "is text because DOUBLE would round its whole numbers (line %d)", line)
 		return false
 	case double && e.has(traitNonFinite):
 		d.out.Type = schema.TypeDouble
-		d.warn("type", "DOUBLE", e.Classes[traitNonFinite].Line, "is DOUBLE because it holds NaN or infinity")
+		d.warn("type", "DOUBLE", e.Classes[traitNonFinite].Line, "is DOUBLE because it holds infinity")
 	case double && inexact.Count > 0:
 		d.setType(schema.TypeDouble, inexact.Line, "numbers with an exponent")
 	case double:
 		d.out.Type = schema.TypeDouble
 		d.warn("type", "DOUBLE", fractions.Line,
 			"is DOUBLE because its numbers need more than 38 digits: they are rounded to about 16")
-	case fractions.Count > 0 && (scale > 0 || d.isNew()):
+	case fractions.Count > 0:
 		d.setType(DecimalFor(whole, scale), fractions.Line, "numbers with up to "+plural.Count(scale, "decimal place"))
 	case e.has(traitBeyondInt64):
 		d.setType(schema.DecimalType(decimal.MaxDigits, 0), e.Classes[traitBeyondInt64].Line, "integers beyond 64 bits")
@@ -277,11 +289,35 @@ func (d *decider) chooseNumberType(n notation) bool {
 	return true
 }
 
+// maxWidenedScale is the most decimal places to which a file can widen a column. More are the noise of a double, as in
+// 0.30000000000000004, and would make products of everybody's earlier values overflow.
+const maxWidenedScale = 10
+
+// chooseExactType picks the narrowest type for the numbers that an existing column can be widened to hold.
+func (d *decider) chooseExactType(n notation, whole int) {
+	e, places := &d.e, d.e.Places
+	if e.has(n.ambiguousFraction) {
+		places |= placeBit(3)
+	}
+	scale := bits.Len64(places&(placeBit(maxWidenedScale+1)-1)|1) - 1
+
+	d.out.Whole = whole
+	switch {
+	case scale > 0 && e.has(traitFraction):
+		d.out.Type = DecimalFor(whole, scale)
+	case e.has(traitBeyondInt64):
+		d.out.Type = schema.DecimalType(decimal.MaxDigits, 0)
+	default:
+		d.out.Type = schema.TypeInt64
+	}
+}
+
 // handleCodes deals with 01067 in a numeric column. An inferred type was probably wrong, so the cell is rejected. A
 // declared type is trusted.
 func (d *decider) handleCodes() {
 	codes := d.codes()
-	d.out.Form.RejectCodes = !d.target.Declared && (codes.Count > 0 || d.e.Text)
+	d.out.Form.RejectCodes = !d.target.Declared &&
+		(codes.Count > 0 || d.e.has(traitBareExponent) && d.target.Type.IsExact())
 	switch {
 	case codes.Count == 0:
 	case d.target.Declared:

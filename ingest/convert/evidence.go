@@ -1,6 +1,10 @@
 package convert
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/zeebo/xxh3"
+)
 
 // class is a kind of cell. The numbers are part of the protocol of distributed loads.
 type class uint8
@@ -33,7 +37,7 @@ const (
 	traitExponent         // 1.5e3, 1e-3
 	traitBareExponent     // 482e3
 	traitTruncated        // 2.40117E+15
-	traitNonFinite        // NaN
+	traitNonFinite        // Inf
 	traitNegative
 	traitUnusualMinus // 2.5-
 	traitPlusInteger  // +49
@@ -43,6 +47,9 @@ const (
 	traitBeyondDouble  // DOUBLE would round its integer part
 	traitTime          // a date with a time of day
 	traitContradiction // impossible under the declared pattern, valid under another
+	traitFraction      // 7.5 and 7.000, which may be 7000, but not 7.0
+	traitResult        // negative, 1+
+	traitMisspelt      // a word that resembles a value: 5 mg, 01/01/25
 	classCount
 
 	firstTrait = traitInteger
@@ -61,17 +68,20 @@ func (o *Occurrence) add(other Occurrence) {
 	o.Count += other.Count
 }
 
-// Evidence summarizes the cells of one field. The counts of classes are exact. The traits of plain
+// Evidence summarizes the cells of one field. The counts of classes are exact unless Sieved is set. The traits of plain
 // numbers and ISO dates are undercounted, so decisions may depend only on their presence.
 type Evidence struct {
-	Classes [classCount]Occurrence `json:"classes"`
-	Dates   []Occurrence           `json:"dates,omitempty"`   // by dateReading; nil if there are none
-	Markers []int64                `json:"markers,omitempty"` // by index in markers; nil if there are none
-	Whole   int                    `json:"whole,omitempty"`   // most digits before the decimal separator
-	Scale   [2]int                 `json:"scale"`             // most digits after an unambiguous point, and comma
-	Hint    Hint                   `json:"hint,omitempty"`    // of the first classWord cell
-	// Text is set once the field is certainly text. Its further cells are not examined.
-	Text bool `json:"text,omitempty"`
+	Classes     [classCount]Occurrence `json:"classes"`
+	Dates       []Occurrence           `json:"dates,omitempty"`       // by dateReading; nil if there are none
+	Markers     []int64                `json:"markers,omitempty"`     // by index in markers; nil if there are none
+	Whole       int                    `json:"whole,omitempty"`       // most digits before the decimal separator
+	Scale       [2]int                 `json:"scale"`                 // most digits after an unambiguous point, and comma
+	Hint        Hint                   `json:"hint,omitempty"`        // of the first classWord cell
+	Places      uint64                 `json:"places,omitempty"`      // bit n: a number has n decimal places, counting its exponent
+	PowerWhole  int                    `json:"power_whole,omitempty"` // like Whole, of the numbers with an exponent
+	Identifiers variety                `json:"identifiers,omitempty"`
+	Limits      variety                `json:"limits,omitempty"`
+	Sieved      bool                   `json:"sieved,omitempty"` // some words were not counted; see sieve.go
 
 	nulls       int64
 	example     string // the latest cell that widened the evidence
@@ -79,13 +89,23 @@ type Evidence struct {
 	smallFloat  bool // of the first cell with the most decimal places
 }
 
-// A field is text if it starts with leadingWords words within headLines lines, or has maxWords words in total. This
-// keeps inference cheap on text columns, and neither rule depends on how a distributed load splits the file.
-const (
-	leadingWords = 1000
-	headLines    = 10_000
-	maxWords     = 100_000
-)
+// variety tells one repeated cell from several different ones. It is 0 for none, several, or a hash of the only one.
+type variety uint32
+
+const several variety = 1
+
+func varietyOf(cell []byte) variety { return variety(xxh3.Hash(cell)) | 2 }
+
+func (v *variety) add(other variety) {
+	if *v == 0 {
+		*v = other
+	} else if other != 0 && other != *v {
+		*v = several
+	}
+}
+
+// placeBit is the bit of Evidence.Places for a number of decimal places.
+func placeBit(scale int) uint64 { return 1 << min(scale, 63) }
 
 func (e *Evidence) has(c class) bool { return e.Classes[c].Count > 0 }
 
@@ -146,7 +166,11 @@ func (e *Evidence) merge(other *Evidence, lineOffset int64) {
 
 	e.Whole = max(e.Whole, other.Whole)
 	e.Scale = [2]int{max(e.Scale[0], other.Scale[0]), max(e.Scale[1], other.Scale[1])}
-	e.Text = e.Text || other.Text || e.words() >= maxWords
+	e.Places |= other.Places
+	e.PowerWhole = max(e.PowerWhole, other.PowerWhole)
+	e.Identifiers.add(other.Identifiers)
+	e.Limits.add(other.Limits)
+	e.Sieved = e.Sieved || other.Sieved
 	e.nulls += other.nulls
 }
 

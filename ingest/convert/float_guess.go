@@ -19,7 +19,7 @@ func isSmallFloat(cell []byte) bool {
 // will come closer, and Python, R and most databases then write an exponent.
 func (n *Inference) SmallFloats() (fields []int) {
 	for field := range n.evidence {
-		if e := &n.evidence[field]; e.smallFloat && !e.Text {
+		if e := &n.evidence[field]; e.smallFloat && !e.Sieved {
 			fields = append(fields, field)
 		}
 	}

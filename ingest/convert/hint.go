@@ -32,7 +32,7 @@ var hintText = [...]string{
 	LooksComma:   "looks like numbers with a decimal comma: declare decimal=,",
 	LooksMark:    "holds numbers with a comparison sign",
 	LooksNoDay:   "holds dates or times, and one that does not exist or is outside the years 1 to 9999",
-	LooksFine:    "holds times, and one finer than microseconds, which is what TIMESTAMP keeps",
+	LooksFine:    "holds times, and one finer than microseconds, which TIMESTAMP keeps: declare subseconds=cut",
 	LooksGrouped: "looks like numbers with thousands marks: declare thousands= to remove them",
 	LooksUnit:    "holds numbers with a unit or a currency sign, which is not removed",
 	LooksEither: "looks like numbers, but the comma may be the decimal point or a thousands mark: declare decimal=, " +
@@ -49,7 +49,7 @@ func (h Hint) String() string { return hintText[h] }
 
 func hintOf(b []byte) Hint {
 	switch string(b) {
-	case "NULL", "null", "NA", "N/A", "n/a", "na", "None", "none", "-", "\\N", ".":
+	case "NULL", "null", "NA", "N/A", "n/a", "na", "None", "none", "-", "\\N", ".", "NaN", "nan":
 		return LooksSpelled
 	}
 
@@ -68,7 +68,7 @@ func hintOf(b []byte) Hint {
 			}
 		}
 	}
-	if namedMonthShortYear.Match(b) {
+	if len(b) >= len("1MAR25") && isLetter(b[3]) && namedMonthShortYear.Match(b) {
 		return LooksShortYear
 	}
 	return hintOfShape(b)

@@ -9,6 +9,9 @@ import (
 
 // Inference collects Evidence about the fields of a file. It is not safe for concurrent use.
 type Inference struct {
+	// Sieve lets it pass over words. The caller must then heed Decision.Partial.
+	Sieve bool
+
 	rules    Rules
 	rows     int64
 	evidence []Evidence
@@ -71,24 +74,25 @@ func (n *Inference) Observe(ch *csvscan.Chunk) (rejects []Reject) {
 }
 
 func (n *Inference) observe(ch *csvscan.Chunk, rows []rowRef, field int) {
-	e, k := &n.evidence[field], classifier{rules: &n.rules}
-	k.declared.date, k.declared.stamp = n.rules.formats(field)
+	e, k := &n.evidence[field], newClassifier(&n.rules, field)
 	if n.caches[field] == nil && len(rows) > 16 {
 		n.caches[field] = make([]cachedCell, cacheSize(len(n.evidence)))
 	}
 
-	if e.Text {
-		e.nulls += n.countNulls(ch, rows, field)
+	cells := n.check.column(ch, rows, field)
+	if s := n.sieveOf(field); s != noSieve && k.passesAll(s, ch.Data, cells) {
+		e.Sieved = true
+		e.nulls += n.countNulls(ch, cells)
 		return
 	}
 
-	// Numbers like earlier ones only need counting, unless the field may turn into text within this chunk.
-	cells := n.check.column(ch, rows, field)
-	if e.has(classNumber) && !e.has(traitComma) && !k.declared.hasPatterns() && e.words()+int64(len(rows)) < maxWords {
-		usual := summarize(e, &n.rules, field)
+	// Numbers like earlier ones only need counting.
+	if e.has(classNumber) && !e.has(traitComma) && !k.declared.hasPatterns() {
+		usual := n.summarize(field)
 		n.plain.scan(ch.Data, cells, usual.point)
+		covered := usual.coversFractions(&n.plain)
 		n.rest = selectOthers(n.rest, n.plain.shapes, func(s shape) bool {
-			return usual.coversShape(s) && !n.rules.mayBeNull(s, usual.point)
+			return covered && usual.coversShape(s) && !n.rules.mayBeNull(s, usual.point)
 		})
 		e.Classes[classNumber].Count += int64(len(rows) - len(n.rest))
 	} else {
@@ -99,14 +103,13 @@ func (n *Inference) observe(ch *csvscan.Chunk, rows []rowRef, field int) {
 		switch cell := ch.Bytes(cells[i]); {
 		case len(cell) == 0 || n.rules.isNull(cell):
 			e.nulls++
-		case !e.Text:
+		default:
 			e.add(n.lookup(&k, n.caches[field], ch.Data, cells[i]), cell, ch.Records[rows[i].record].Line)
 		}
 	}
 }
 
-func (n *Inference) countNulls(ch *csvscan.Chunk, rows []rowRef, field int) (nulls int64) {
-	cells := n.check.column(ch, rows, field)
+func (n *Inference) countNulls(ch *csvscan.Chunk, cells []csvscan.Field) (nulls int64) {
 	for _, f := range cells {
 		nulls += int64((f.End() - f.Start - 1) >> 31)
 	}
@@ -151,8 +154,16 @@ func (e *Evidence) add(info cellInfo, cell []byte, line int64) {
 		}
 	}
 
+	if info.classes.has(traitCensored) && e.Limits != several {
+		e.Limits.add(varietyOf(cell))
+	}
+
 	switch set := info.classes; {
+	case set.has(traitExponent), set.has(traitBareExponent):
+		e.PowerWhole = max(e.PowerWhole, int(info.digits.whole))
+		e.Places |= placeBit(int(info.digits.scale))
 	case set.has(classNumber):
+		e.Places |= placeBit(int(info.digits.scale))
 		e.Whole = max(e.Whole, int(info.digits.whole))
 		if scale := &e.Scale[set>>traitComma&1]; int(info.digits.scale) > *scale {
 			*scale = int(info.digits.scale)
@@ -163,13 +174,10 @@ func (e *Evidence) add(info cellInfo, cell []byte, line int64) {
 		e.addDate(info.date, Occurrence{1, line})
 	case set == 0:
 		e.nulls++
-	case !set.has(classISODate):
-		if info.marker != 0 {
-			e.addMarker(int(info.marker-1), 1)
-		}
-		words := e.words()
-		e.Text = words >= maxWords || words == leadingWords && line <= headLines && !e.has(classNumber) &&
-			e.dates().Count == 0
+	case set.has(classIdentifier) && e.Identifiers != several:
+		e.Identifiers.add(varietyOf(cell))
+	case info.marker != 0:
+		e.addMarker(int(info.marker-1), 1)
 	}
 }
 
@@ -186,7 +194,7 @@ func (e *Evidence) addFirst(c class, cell []byte, line int64) {
 			texts += seen.Count
 		}
 	}
-	if c != traitNegative && c != traitInteger && texts <= 1 {
+	if c != traitNegative && c != traitInteger && c < traitFraction && texts <= 1 {
 		e.setExample(cell, line)
 	}
 }

@@ -153,17 +153,34 @@ func (n *numeral) appendPlain(dst []byte, point byte) []byte {
 	return append(dst, n.exponent...)
 }
 
+// comparators lists each spelling before its prefixes. An equals sign marks a measured value, which has no comparator.
 var comparators = [...]struct{ written, canonical string }{
-	{"<=", "<="}, {">=", ">="}, {"<", "<"}, {">", ">"}, {"≤", "<="}, {"≥", ">="},
+	{"<=", "<="},
+	{">=", ">="},
+	{"<", "<"},
+	{">", ">"},
+	{"≤", "<="},
+	{"≥", ">="},
+	{"=<", "<="},
+	{"=>", ">="},
+	{"=", ""},
+	{"less than or equal to", "<="},
+	{"less than", "<"},
+	{"greater than or equal to", ">="},
+	{"greater than", ">"},
+	{"more than", ">"},
 }
 
 // cutComparator splits "≤ 5" into "<=" and "5". The comparator is empty if the cell has none.
 func cutComparator(cell []byte) (comparator string, rest []byte) {
-	if len(cell) > 1 && cell[0] >= '<' {
-		for i := range comparators {
-			if c := &comparators[i]; hasPrefix(cell, c.written) {
-				return c.canonical, trim(cell[len(c.written):])
-			}
+	if len(cell) < 2 || cell[0] < '<' {
+		return "", cell
+	}
+	for i := range comparators {
+		c := &comparators[i]
+		n := len(c.written)
+		if len(cell) >= n && cell[0]|0x20 == c.written[0] && bytes.EqualFold(cell[:n], []byte(c.written)) {
+			return c.canonical, trim(cell[n:])
 		}
 	}
 	return "", cell

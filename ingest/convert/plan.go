@@ -31,6 +31,8 @@ type Rules struct {
 	Escape  byte // within quoted fields
 	MaxCell int  // in bytes; 0: unlimited
 	Ends    bool // records end with a delimiter, so one extra empty field is ignored
+
+	CutSubseconds bool // digits beyond microseconds are dropped
 }
 
 func (r *Rules) point() byte { return cmp.Or(r.Point, '.') }
@@ -64,7 +66,7 @@ type Form struct {
 	Stamp     *timefmt.Pattern
 
 	RejectCodes bool // 01067 and +49 are not numbers
-	NullWords   bool // NA, NULL and \N mean NULL
+	NullWords   bool // NA, NULL, \N and NaN mean NULL
 	Unwrap      bool // ="00123" and '00123 mean 00123
 	Comparator  bool // <0.5 is stored as 0.5, with the sign in a companion column
 	KeepText    bool // other non-values are stored as NULL, with the text in a companion column

@@ -27,6 +27,14 @@ const (
 func (s shape) whole() int { return int(s & 31) }
 func (s shape) scale() int { return int(s >> shapeScaleShift & 31) }
 
+// hasFraction reports whether the number with these digits is not whole.
+func (s shape) hasFraction(digits int64) bool {
+	if s.scale() > schema.MaxInt64Digits {
+		return digits != 0
+	}
+	return digits%decimal.Pow10Int64[s.scale()] != 0
+}
+
 // shapeOf returns the shape of a cell and its digits as an integer, which must be below 2^63.
 func shapeOf(cell []byte, point byte) (s shape, digits int64) {
 	if len(cell) > maxPlainBytes {
@@ -130,6 +138,9 @@ func (c *Converter) numbers(data []byte, cells []csvscan.Field, r *cellReader, v
 		}
 	}
 
+	if r.summary != nil && !r.summary.coversFractions(&c.plain) {
+		r.summary = nil
+	}
 	c.rest = selectOthers(c.rest, shapes, func(s shape) bool {
 		return r.accepts(s) && (r.summary == nil || r.summary.point == r.form.Point && r.summary.coversShape(s) &&
 			r.summary.plain == classNumber)

@@ -25,7 +25,8 @@ type Watch struct {
 type summary struct {
 	present      classSet
 	whole, scale int
-	text         bool
+	places       uint64
+	sieve        sieve
 
 	// plain is classNumber, classISODate or classBoolean if the field holds only that class in its usual notation, and
 	// otherwise classWord.
@@ -46,7 +47,8 @@ func (w *Watch) Observe(ch *csvscan.Chunk, r *Result) (changed bool) {
 	var rows []rowRef
 	for field := range n.evidence {
 		e, s := &n.evidence[field], &w.current[field]
-		if e.Text {
+		if r.plainCells[field] == sieved {
+			e.Sieved = true
 			continue
 		}
 		// A converter reports a cached cell only once, so a field that is no longer plain is always rescanned.
@@ -60,7 +62,7 @@ func (w *Watch) Observe(ch *csvscan.Chunk, r *Result) (changed bool) {
 			rows = n.check.rows(ch, len(n.evidence), &n.rules, &malformed)
 		}
 		n.observe(ch, rows, field)
-		next := summarize(e, &n.rules, field)
+		next := n.summarize(field)
 		changed = changed || next != *s
 		*s = next
 	}
@@ -72,12 +74,14 @@ func (w *Watch) Observe(ch *csvscan.Chunk, r *Result) (changed bool) {
 	return changed
 }
 
-func summarize(e *Evidence, rules *Rules, field int) summary {
+func (n *Inference) summarize(field int) summary {
+	e, rules := &n.evidence[field], &n.rules
 	s := summary{
 		present: e.present(),
 		whole:   e.Whole,
 		scale:   e.Scale[0],
-		text:    e.Text,
+		places:  e.Places,
+		sieve:   n.sieveOf(field),
 		plain:   classWord,
 		point:   rules.point(),
 	}
@@ -88,7 +92,8 @@ func summarize(e *Evidence, rules *Rules, field int) summary {
 	}
 	s.proven, s.ambiguous = e.has(proven), e.has(ambiguous)
 
-	const magnitude = 1<<traitInteger | 1<<traitNegative | 1<<traitBeyondInt64 | 1<<traitBeyondDouble
+	const magnitude = 1<<traitInteger | 1<<traitNegative | 1<<traitBeyondInt64 | 1<<traitBeyondDouble |
+		1<<traitFraction
 	switch date, stamp := rules.formats(field); {
 	case date != nil || stamp != nil: // a pattern may match plain digits
 	case s.present&^(magnitude|1<<proven|1<<ambiguous) == 1<<classNumber:
@@ -105,8 +110,8 @@ func summarize(e *Evidence, rules *Rules, field int) summary {
 func (s *summary) covers(cell []byte) bool {
 	switch s.plain {
 	case classNumber:
-		number, _ := shapeOf(cell, s.point)
-		return s.coversShape(number)
+		number, digits := shapeOf(cell, s.point)
+		return s.coversShape(number) && (s.present.has(traitFraction) || !number.hasFraction(digits))
 	case classISODate:
 		return len(cell) == dateBytes || s.present.has(traitTime)
 	case classBoolean:
@@ -115,7 +120,19 @@ func (s *summary) covers(cell []byte) bool {
 	return false
 }
 
-// coversShape reports whether all numbers of a shape match the summary.
+// coversFractions reports false if a field of numbers like 7.0 gets its first one like 7.5, which has the same shape.
+func (s *summary) coversFractions(numbers *plainNumbers) bool {
+	if s.proven && !s.present.has(traitFraction) {
+		for i, number := range numbers.shapes {
+			if number.hasFraction(numbers.digits[i]) {
+				return false
+			}
+		}
+	}
+	return true
+}
+
+// coversShape reports whether all numbers of a shape match the summary, apart from coversFractions.
 func (s *summary) coversShape(number shape) bool {
 	whole, scale, zero := number.whole(), number.scale(), number&shapeZero != 0
 	switch {
@@ -130,7 +147,7 @@ func (s *summary) coversShape(number shape) bool {
 	case scale == 3 && whole <= 3 && !zero:
 		return s.ambiguous
 	}
-	return s.proven && scale <= s.scale
+	return s.proven && scale <= s.scale && s.places&placeBit(scale) != 0
 }
 
 // beginWatch gives each column the latest summary of its field, if the column's parser can vouch for such cells.
@@ -168,6 +185,29 @@ func (c *Converter) endWatch(r *Result, dropped bool) {
 		}
 		if count := int64(v.Len) - nulls; count == 0 || s.present != 0 {
 			r.plainCells[c.plan.Fields[j]] = count
+		}
+	}
+}
+
+// sieved stands in Result.plainCells for a field whose sieve passed the whole chunk.
+const sieved = -2
+
+// sieveFields applies the sieves here, where it runs in parallel and a dictionary spares most of the work.
+func (c *Converter) sieveFields(ch *csvscan.Chunk, rows []rowRef, r *Result) {
+	published := c.watch.published.Load()
+	if published == nil {
+		return
+	}
+
+	for field := range *published {
+		s := (*published)[field].sieve
+		if s == noSieve {
+			continue
+		}
+		j, k := slices.Index(c.plan.Fields, field), newClassifier(&c.plan.Rules, field)
+		known := j >= 0 && c.plan.Types[j] == schema.TypeVarchar && r.raw[j].Enc == batch.Dict && !c.readers[j].sawValue
+		if known || k.passesAll(s, ch.Data, c.check.column(ch, rows, field)) {
+			r.plainCells[field] = sieved
 		}
 	}
 }

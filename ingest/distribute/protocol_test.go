@@ -138,7 +138,7 @@ func sampleResult() *result {
 				Stats:     []byte{1, 2},
 			},
 		},
-		Evidence: infer.Partial{Fields: []convert.Evidence{{Whole: 3}, {Text: true}}, InvalidUTF8: 1},
+		Evidence: infer.Partial{Fields: []convert.Evidence{{Whole: 3}, {Sieved: true}}, InvalidUTF8: 1},
 	}
 }
 

@@ -20,7 +20,7 @@ import (
 const (
 	// protocolVersion also covers the rules for reading cells. Nodes with different versions refuse each other, and the
 	// coordinator converts the spans itself.
-	protocolVersion = 2
+	protocolVersion = 3
 	endOfSpans      = 0
 
 	maxSpecBytes = 64 << 20 // enough for the widest table

@@ -18,13 +18,15 @@ type Collector struct {
 	malformed reject.Summary
 }
 
-// NewCollector returns an empty Collector.
+// NewCollector returns an empty Collector. It passes over words, so a Target from its evidence can be Partial.
 func NewCollector(file *dialect.File) (*Collector, error) {
 	rules, err := file.Rules()
 	if err != nil {
 		return nil, err
 	}
-	return &Collector{file: file, rules: rules, inference: convert.NewInference(rules, file.Width)}, nil
+	c := &Collector{file: file, rules: rules, inference: convert.NewInference(rules, file.Width)}
+	c.inference.Sieve = true
+	return c, nil
 }
 
 // StartWatch returns the watch under which chunks for ObserveConverted must be converted.

@@ -12,8 +12,9 @@ import (
 
 // Prior is what a source's previous delivery showed about a column.
 type Prior struct {
-	Form   convert.Form
-	Signed bool // it had negative values
+	Form    convert.Form
+	Signed  bool // it had negative values
+	Untyped bool // it was text for lack of values
 }
 
 // History describes the values of a table that are live or that a revert could restore.
@@ -24,6 +25,8 @@ type History interface {
 	Hidden() bool
 	// WholeDigits returns the maximum number of integer digits in a numeric column. It may be expensive.
 	WholeDigits(column int) int
+	// Untyped reports whether a column is text only because it has never held a value.
+	Untyped(column int) bool
 	// Priors returns what the source's previous delivery showed, by column name.
 	Priors() map[string]Prior
 }
@@ -53,6 +56,7 @@ func (y *typing) targets(t *Target) []convert.Target {
 		c := y.def.Columns[i]
 		targets[field] = convert.Target{
 			Name: c.Name, Prior: priors[c.Name].Form, Signed: priors[c.Name].Signed,
+			Guarded:    !y.evidence.file.Corrections,
 			Comparator: availability(c.Name, convert.ComparatorRole), Text: availability(c.Name, convert.TextRole),
 		}
 		if i < y.existing && !y.retypable(c) {
@@ -64,13 +68,13 @@ func (y *typing) targets(t *Target) []convert.Target {
 
 func (y *typing) widenable(c schema.Column) bool {
 	partitions := slices.ContainsFunc(y.def.PartitionBy, func(p schema.Transform) bool { return p.Column == c.ID })
-	return y.def.EffectivePolicy().Widen == schema.WidenYes && c.Type != schema.TypeVarchar && !partitions
+	return y.def.EffectivePolicy().Widen == schema.WidenYes && !partitions
 }
 
 // retypable reports whether a column's type was inferred from rows that no longer exist. A sender that may not
 // read every row must not learn that.
 func (y *typing) retypable(c schema.Column) bool {
-	return y.def.Inferred && y.widenable(c) && !y.history.Hidden() && y.history.Empty()
+	return y.def.Inferred && c.Type != schema.TypeVarchar && y.widenable(c) && !y.history.Hidden() && y.history.Empty()
 }
 
 func (y *typing) apply(t *Target) error {
@@ -81,6 +85,10 @@ func (y *typing) apply(t *Target) error {
 
 	targets := y.targets(t)
 	decisions := y.evidence.inference.Decide(targets, file.BaseLine)
+	if y.reopenUntyped(t, targets, decisions) {
+		decisions = y.evidence.inference.Decide(targets, file.BaseLine)
+	}
+	t.Partial = slices.ContainsFunc(decisions, func(d convert.Decision) bool { return d.Partial })
 	t.Streamable = !y.evidence.headOnly || y.evidence.inference.ProvesDefaults(targets, decisions)
 	t.Forms = make([]convert.Form, len(t.Fields))
 	t.evidence = make([][]dialect.Evidence, len(t.Fields))
@@ -91,10 +99,15 @@ func (y *typing) apply(t *Target) error {
 			continue
 		}
 		d := &decisions[field]
-		if i >= y.existing {
+		switch {
+		case i >= y.existing:
 			y.evidence.applySchema(field, d)
 			column.Type = d.Type
-		} else {
+		case column.Type == schema.TypeVarchar && targets[field].Type == schema.Type{}:
+			y.takeFirstType(t, column, field, d)
+		case column.Type == schema.TypeVarchar:
+			y.adviseRetype(t, column, d)
+		default:
 			y.widen(t, i, d)
 		}
 

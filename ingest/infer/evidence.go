@@ -77,6 +77,7 @@ func Examine(ctx context.Context, file *dialect.File) (*Evidence, error) {
 	if err != nil {
 		return nil, err
 	}
+	c.inference.Sieve = false
 	reader := rows.Scan(ctx, file)
 	defer reader.Close()
 

@@ -22,6 +22,8 @@ type Target struct {
 	Warnings []string
 	// Streamable is false if the target rests on the head of a file whose other cells may prove different forms.
 	Streamable bool
+	// Partial is set if the evidence does not suffice. That of Examine always does.
+	Partial bool
 
 	evidence [][]dialect.Evidence // per column, except new companions
 }

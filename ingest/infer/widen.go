@@ -18,6 +18,7 @@ func (y *typing) widen(t *Target, i int, d *convert.Decision) {
 	typ := d.Type
 	switch {
 	case y.retypable(*column):
+	case column.Type == schema.TypeDate && typ == schema.TypeTimestamp && !y.history.Hidden() && y.history.Empty():
 	case y.history.Hidden():
 		typ = widenedUnseen(column.Type, d)
 	default:
@@ -27,6 +28,9 @@ func (y *typing) widen(t *Target, i int, d *convert.Decision) {
 			}
 			return y.history.WholeDigits(i)
 		})
+		if typ.Scale > column.Type.Scale && overflowsProducts(y.history.WholeDigits(i), column.Type, typ) {
+			return
+		}
 	}
 	if typ != column.Type {
 		t.Warnings = append(t.Warnings,
@@ -34,6 +38,12 @@ func (y *typing) widen(t *Target, i int, d *convert.Decision) {
 		column.Type = typ
 		t.Changed = true
 	}
+}
+
+// overflowsProducts reports whether the product of two stored values fits a DECIMAL before a widening, but not after.
+func overflowsProducts(whole int, old, wider schema.Type) bool {
+	const factorDigits = decimal.MaxDigits / 2
+	return whole+int(old.Scale) < factorDigits && whole+int(wider.Scale) > factorDigits
 }
 
 // widenedUnseen is widenedType from the old type alone, which tells the sender nothing of the stored values. It adds no
@@ -48,14 +58,12 @@ func widenedUnseen(old schema.Type, o *convert.Decision) schema.Type {
 
 // widenedType returns a type for both the stored and the observed values, or old if there is none. Casting a stored
 // value must give exactly what a load under the new type would have given. That excludes DOUBLE, which loses digits,
-// and text: a cell written 1.5 could come back as 1.50.
+// text, where 1.5 could come back as 1.50, and TIMESTAMP, where a date would be another day in another time zone.
 func widenedType(old schema.Type, o *convert.Decision, storedDigits func() int) schema.Type {
 	seen := o.Type
 	switch {
 	case seen == old:
 		return old
-	case old.Kind == schema.Date && seen.Kind == schema.Timestamp:
-		return seen
 	case !IsExact(old) || !IsExact(seen):
 		return old
 	case old.Kind == schema.Decimal && seen.Scale <= old.Scale && o.Whole <= TypeDigits(old):

@@ -297,8 +297,8 @@ func valueKinds() []kind {
 		},
 		{
 			name: "not a number",
-			apply: add("ratio", "DOUBLE", func(i int) (string, string) {
-				return same([]string{"1.5", "NaN", "2.25"}[i%3])
+			apply: add("ratio", "DECIMAL(18,2)", func(i int) (string, string) {
+				return []string{"1.5", "NaN", "2.25"}[i%3], []string{"1.50", "NULL", "2.25"}[i%3]
 			}),
 		},
 		{

@@ -223,6 +223,9 @@ func (c *DecideDelivery) apply(s *state) (Result, error) {
 	return s.approve(h, c.At)
 }
 
+// NewDefinition returns the table definition that an approval would install, or nil.
+func (h *Held) NewDefinition() *schema.Table { return h.commit.Table }
+
 // approve applies a held commit as if it had just arrived.
 func (s *state) approve(h *Held, at int64) (Result, error) {
 	c := h.commit

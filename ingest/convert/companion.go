@@ -6,14 +6,13 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// Role is the purpose of a companion column, and the suffix of its name. The double underscore avoids names such as
-// result_text, which exports use themselves.
-type Role string
+// Role is the purpose of a companion column.
+type Role = schema.Role
 
 // The roles.
 const (
-	ComparatorRole Role = "__comparator"
-	TextRole       Role = "__text"
+	ComparatorRole = schema.ComparatorRole
+	TextRole       = schema.TextRole
 )
 
 // Companion is a VARCHAR column that holds what the type of its base column cannot:

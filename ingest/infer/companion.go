@@ -9,17 +9,10 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// Companion columns (see convert.Companion) are recognized by name and type alone. The catalog needs no new field, and
-// a declared table opts in by declaring one.
-
-// isCompanion reports whether a column has the name and type of another column's companion.
+// isCompanion reports whether a column is a companion, or was one until its base column became text.
 func isCompanion(table *schema.Table, c schema.Column) bool {
-	for _, role := range []convert.Role{convert.ComparatorRole, convert.TextRole} {
-		if base, ok := strings.CutSuffix(c.Name, string(role)); ok && c.Type == schema.TypeVarchar {
-			return table.Column(base) >= 0
-		}
-	}
-	return false
+	base, _ := schema.SplitCompanionName(c.Name)
+	return base != "" && c.Type == schema.TypeVarchar && table.Column(base) >= 0
 }
 
 func hasField(file *dialect.File, name string) bool {
@@ -51,14 +44,14 @@ func (t *Target) matchWithoutCompanions(file *dialect.File) (extra []int, err er
 func (t *Target) availability(def *schema.Table) func(base string, role convert.Role) convert.Availability {
 	existing := map[string]int{}
 	for i, c := range def.Columns {
-		if strings.Contains(c.Name, "__") {
+		if _, role := schema.SplitCompanionName(c.Name); role != "" {
 			existing[strings.ToLower(c.Name)] = i
 		}
 	}
 	canAdd := def.EffectivePolicy().Columns == schema.ColumnsAdd && 3*len(def.Columns) <= schema.MaxColumns
 
 	return func(base string, role convert.Role) convert.Availability {
-		name := base + string(role)
+		name := role.Name(base)
 		switch i, exists := existing[strings.ToLower(name)]; {
 		case exists && t.Fields[i] < 0 && def.Columns[i].Type == schema.TypeVarchar:
 			return convert.Present
@@ -73,7 +66,7 @@ func (t *Target) availability(def *schema.Table) func(base string, role convert.
 func (t *Target) addCompanions(def *schema.Table) {
 	for _, k := range companions(def, t.Forms) {
 		if k.Column < 0 {
-			t.addColumn(def, def.Columns[k.Base].Name+string(k.Role), -1)
+			t.addColumn(def, k.Role.Name(def.Columns[k.Base].Name), -1)
 			t.Forms = append(t.Forms, convert.Form{})
 		}
 	}
@@ -82,7 +75,7 @@ func (t *Target) addCompanions(def *schema.Table) {
 // companions lists the companions that the forms need. Column is -1 for one that the table lacks.
 func companions(table *schema.Table, forms []convert.Form) (list []convert.Companion) {
 	add := func(base int, role convert.Role) {
-		column := table.Column(table.Columns[base].Name + string(role))
+		column := table.Column(role.Name(table.Columns[base].Name))
 		list = append(list, convert.Companion{Column: column, Base: base, Role: role})
 	}
 	for i, form := range forms {

@@ -65,14 +65,11 @@ func (p *Policy) MaskKey() string {
 	return ""
 }
 
-// mainColumn returns "crp" for its companions crp__text and crp__comparator, and "" for other columns.
+// mainColumn returns "crp" for crp__text and crp__comparator, and "" for other columns. Unlike schema.Table.Base it
+// ignores types: what was a companion still tells of its column after one of them has become something else.
 func mainColumn(name string) string {
-	for _, suffix := range []string{"__text", "__comparator"} {
-		if main, ok := strings.CutSuffix(fold(name), suffix); ok {
-			return main
-		}
-	}
-	return ""
+	base, _ := schema.SplitCompanionName(fold(name))
+	return base
 }
 
 func (b *viewBuilder) applyMasks() error {
@@ -109,7 +106,8 @@ func (b *viewBuilder) applyMasks() error {
 	return nil
 }
 
-// lostItsMainColumn reports whether c is a companion whose column was renamed. It may then belong to any number.
+// lostItsMainColumn reports whether c is a companion that an earlier release left behind when its column was
+// renamed. It may then belong to any number.
 func (b *viewBuilder) lostItsMainColumn(c schema.Column) bool {
 	main := mainColumn(c.Name)
 	return main != "" && b.table.Column(main) < 0

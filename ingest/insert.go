@@ -16,7 +16,7 @@ import (
 
 // Insertion is the output of a statement, to be stored as one delivery.
 type Insertion struct {
-	Table  *schema.Table // the rows' schema, with IDs assigned
+	Table  *schema.Table // the rows' schema, with IDs assigned; a version after Expect is committed with them
 	Expect uint32        // required table version; 0 creates the table
 	Rows   func(context.Context) (*batch.Batch, error)
 	Statement
@@ -82,7 +82,7 @@ func (l *Loader) insert(ctx context.Context, in *Insertion) (*Receipt, error) {
 	}
 
 	ld.sha = in.identity(ld.id)
-	target := &infer.Target{Table: in.Table, Version: in.Expect, Changed: in.Expect == 0}
+	target := &infer.Target{Table: in.Table, Version: in.Expect, Changed: in.Expect != in.Table.Version}
 	sealed, r, err := ld.storeRows(ctx, target, in.Rows, func(r *Receipt, _ *storage.Draft) error {
 		r.Statement = in.note()
 		return nil

@@ -19,12 +19,20 @@ func (d *ddlHandler) alterTable(n *sqlparse.AlterTable) (*Result, error) {
 	}
 
 	t := *old
-	t.Columns = slices.Clone(old.Columns)
-	for _, a := range n.Actions {
+	for i, a := range n.Actions {
+		if d.alreadyMoved(&t, a) {
+			continue
+		}
+		before := t
+		t.Columns = slices.Clone(t.Columns)
 		if err := d.applyAlter(&t, a); err != nil {
 			return nil, err
 		}
+		if err := d.moveCompanions(&t, &before, n, i); err != nil {
+			return nil, err
+		}
 	}
+	d.warnOfChangedLinks(old, &t)
 	if err := d.exec.guard.Rights().Policy().CheckRedefinition(old, &t); err != nil {
 		return nil, d.exec.withPosition(err, n.Pos, 0)
 	}

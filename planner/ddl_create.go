@@ -3,6 +3,7 @@ package planner
 import (
 	"math/rand/v2"
 
+	"github.com/assaydb/assay/planner/bind"
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/raft/catalog"
@@ -19,16 +20,15 @@ func (d *ddlHandler) createFrom(n *sqlparse.CreateTable, t schema.Table) (*Resul
 	}
 
 	b := d.exec.executingBinder()
-	tree, err := b.Bind(n.Query)
+	tree, columns, err := b.BindStored(n.Query, func(query logical.Node) (*bind.Destination, error) {
+		columns, err := d.columnsOf(n, &t, query.Fields())
+		return &bind.Destination{Table: &t, Columns: columns, MayAdd: true}, err
+	})
 	if err != nil {
 		d.exec.warn(b.Warnings)
 		return nil, err
 	}
 
-	columns, err := d.columnsOf(n, &t, tree.Fields())
-	if err != nil {
-		return nil, err
-	}
 	if err := d.applyLayout(n, &t); err != nil {
 		return nil, err
 	}

@@ -23,12 +23,20 @@ func (d *dmlHandler) insert(n *sqlparse.Insert) (*Result, error) {
 	}
 
 	b := d.exec.executingBinder()
-	tree, err := b.BindInsert(n, t)
+	into := bind.NewDestination(t)
+	tree, err := b.BindInsert(n, into)
 	if err != nil {
 		d.exec.warn(b.Warnings)
 		return nil, err
 	}
-	return d.writeRows(b, tree, &Insertion{Table: t, Expect: t.Version, Statement: info}, n.Pos)
+
+	in := &Insertion{Table: t, Expect: t.Version, Statement: info}
+	if len(into.Table.Columns) > len(t.Columns) {
+		if in.Table, err = d.exec.snap.Define(into.Table, t.Version); err != nil {
+			return nil, d.exec.withPosition(err, n.Pos, 0)
+		}
+	}
+	return d.writeRows(b, tree, in, n.Pos)
 }
 
 // writeRows runs a plan that produces a table's columns and inserts its rows.

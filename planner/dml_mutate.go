@@ -33,6 +33,9 @@ type mutation struct {
 	right access.Right
 	where sqlparse.Expr
 	set   []sqlparse.Assignment
+
+	next   *schema.Table         // table, with any companions that the new values need
+	values map[int]sqlparse.Expr // by ordinal in next
 }
 
 func (d *dmlHandler) deleteRows(n *sqlparse.Delete) (*Result, error) {
@@ -64,14 +67,14 @@ func (d *dmlHandler) mutate(m *mutation) (*Result, error) {
 		return nil, err
 	}
 
-	m.table = t
+	m.table, m.next = t, t
 	info := d.statementInfo()
 	if done, err := d.writer.Changed(&info); err != nil {
 		return nil, err
 	} else if done != nil {
 		return d.changeResult(done, true), nil
 	}
-	if err := m.checkAssignments(); err != nil {
+	if err := m.bindAssignments(); err != nil {
 		return nil, err
 	}
 
@@ -83,7 +86,11 @@ func (d *dmlHandler) mutate(m *mutation) (*Result, error) {
 		return d.changeResult(&catalog.Change{Index: d.exec.snap.Index()}, false), nil
 	}
 
-	out := &Alteration{Table: t, Kind: m.kind, Statement: info}
+	if err := m.addCompanions(); err != nil {
+		return nil, d.exec.withPosition(err, m.name.Pos, 0)
+	}
+
+	out := &Alteration{Table: m.next, Kind: m.kind, Statement: info}
 	for _, f := range found {
 		out.Rows += f.rows
 		part := AlteredPart{Delivery: f.id, Open: m.opener(f)}
@@ -100,41 +107,60 @@ func (d *dmlHandler) mutate(m *mutation) (*Result, error) {
 	return d.changeResult(done, false), nil
 }
 
-// checkAssignments validates SET before any data is read, and warns about possible rounding.
-func (m *mutation) checkAssignments() error {
+// addCompanions commits the new companions ahead of the rows, because no command that every release knows does both. If
+// the statement then fails, they stay empty.
+func (m *mutation) addCompanions() error {
+	if len(m.next.Columns) == len(m.table.Columns) {
+		return nil
+	}
+	def, err := m.exec.snap.Define(m.next, m.table.Version)
+	if err != nil {
+		return err
+	}
+	m.next = def
+	put := &catalog.PutTable{Table: *def, Expect: m.table.Version, At: m.exec.now().UnixMicro()}
+	_, err = m.exec.catalog.Propose(m.exec.ctx, put)
+	return err
+}
+
+// bindAssignments validates SET before any data is read, warns about possible rounding, and extends it to companions.
+func (m *mutation) bindAssignments() error {
 	b := m.exec.executingBinder()
-	q := &sqlparse.Select{Pos: m.name.Pos, From: []sqlparse.TableExpr{&m.name}}
+	q := &sqlparse.Select{Pos: m.name.Pos, From: []sqlparse.TableExpr{&m.name}, Where: m.where}
+	into := bind.NewDestination(m.table)
 	var columns []*schema.Column
-	for i, set := range m.set {
+	var values []sqlparse.Expr
+	for _, set := range m.set {
 		at, err := b.TableColumn(m.table, set.Name)
 		if err != nil {
 			return err
 		}
-		if slices.ContainsFunc(m.set[:i], func(o sqlparse.Assignment) bool {
-			return m.table.Column(o.Name.Name) == at
-		}) {
+		if slices.Contains(into.Columns, at) {
 			return m.exec.errorf(set.Pos, errs.Meaning, "duplicate-column", 1110, "column %q is set twice",
 				set.Name.Name)
 		}
 
-		if set.Value != nil {
-			columns = append(columns, &m.table.Columns[at])
-			q.Items = append(q.Items, sqlparse.SelectItem{Pos: set.Pos, Expr: set.Value})
+		value := set.Value
+		if value == nil {
+			value = &sqlparse.Literal{Pos: set.Pos, Kind: sqlparse.NullLiteral}
 		}
+		into.Columns = append(into.Columns, at)
+		columns = append(columns, &m.table.Columns[at])
+		values = append(values, value)
+		q.Items = append(q.Items, sqlparse.SelectItem{Pos: set.Pos, Expr: value})
 	}
 
 	if len(q.Items) == 0 {
 		return nil
 	}
 
-	tree, err := b.Bind(q)
-	if err == nil {
-		err = b.CheckAssignable(tree.Fields(), columns, m.name.Pos)
-	}
-	if err == nil {
+	_, _, err := b.BindStored(q, func(tree logical.Node) (*bind.Destination, error) {
+		err := b.CheckAssignable(tree.Fields(), columns, m.name.Pos)
 		m.warnOfOldValues(b, tree, columns, q.Items)
-	}
+		return into, err
+	})
 	m.exec.warn(b.Warnings)
+	m.next, m.values = into.Table, into.Assignments(values, m.oldValue)
 	return err
 }
 
@@ -184,6 +210,10 @@ func (m *mutation) findAffected() ([]affectedDelivery, *Result, error) {
 		return nil, nil, err
 	}
 
+	if len(m.set) > 0 {
+		b.Warnings = nil // bindAssignments has reported those of WHERE
+	}
+
 	rows, res, err := m.dml.openRows(b, tree)
 	if res != nil || err != nil {
 		return nil, res, err
@@ -230,13 +260,10 @@ func (m *mutation) opener(target affectedDelivery) func(context.Context) (nextBa
 		}
 
 		b := m.exec.executingBinder()
+		b.MayHold = nil // the statement was warned once already
 		tree, err := b.Bind(m.rewriteQuery(target.id))
 		if err == nil {
-			all := make([]int, len(m.table.Columns))
-			for i := range all {
-				all[i] = i
-			}
-			tree, err = b.ProjectOntoTable(tree, m.table, all, m.name.Pos)
+			tree, err = b.ProjectOntoTable(tree, m.next, logical.Ordinals(0, len(m.next.Columns)), m.name.Pos)
 		}
 		if err != nil {
 			return nil, nil, err
@@ -263,8 +290,8 @@ func (m *mutation) rewriteQuery(delivery schema.ID) *sqlparse.Select {
 		q.Where = &sqlparse.Logic{Pos: p, Operands: []sqlparse.Expr{of, stays}}
 	}
 
-	for _, c := range m.table.Columns {
-		q.Items = append(q.Items, sqlparse.SelectItem{Pos: p, Expr: m.newValue(&c), Alias: c.Name})
+	for i, c := range m.next.Columns {
+		q.Items = append(q.Items, sqlparse.SelectItem{Pos: p, Expr: m.newValue(i), Alias: c.Name})
 	}
 	return q
 }
@@ -279,27 +306,27 @@ func (m *mutation) matchExpr() sqlparse.Expr {
 
 // newValue returns the expression for a column's new content. Only matching rows evaluate the assignment, so only they
 // can fail.
-func (m *mutation) newValue(c *schema.Column) sqlparse.Expr {
-	old := m.columnRef(c.Name)
-	i := slices.IndexFunc(m.set, func(s sqlparse.Assignment) bool {
-		return m.table.Column(s.Name.Name) == m.table.ColumnByID(c.ID)
-	})
-	if i < 0 {
-		return old
+func (m *mutation) newValue(column int) sqlparse.Expr {
+	to, assigned := m.values[column]
+	if !assigned {
+		return m.oldValue(column)
 	}
 
-	to := m.set[i].Value
-	if to == nil {
-		to = &sqlparse.Literal{Pos: m.set[i].Pos, Kind: sqlparse.NullLiteral}
-	}
-
-	to = &sqlparse.Cast{Pos: m.set[i].Pos, Operand: to, Type: c.Type.String()}
+	p := to.Position()
 	return &sqlparse.Case{
-		Pos:   m.set[i].Pos,
+		Pos:   p,
 		Whens: []sqlparse.Expr{m.matchExpr()},
-		Thens: []sqlparse.Expr{to},
-		Else:  old,
+		Thens: []sqlparse.Expr{&sqlparse.Cast{Pos: p, Operand: to, Type: m.next.Columns[column].Type.String()}},
+		Else:  m.oldValue(column),
 	}
+}
+
+// oldValue returns the expression for a column's present content, which is NULL for a new companion.
+func (m *mutation) oldValue(column int) sqlparse.Expr {
+	if column >= len(m.table.Columns) {
+		return &sqlparse.Literal{Pos: m.name.Pos, Kind: sqlparse.NullLiteral}
+	}
+	return m.columnRef(m.table.Columns[column].Name)
 }
 
 // changeResult builds the result of a DELETE or UPDATE.

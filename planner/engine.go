@@ -81,7 +81,7 @@ func New(c Config) *Engine {
 		catalog: c.Catalog, scatter: c.Scatter, accounts: c.Access, limits: c.Limits, now: c.Now, log: c.Logger,
 		queue: newAdmissionQueue(c.Limits), queries: newRegistry(),
 		rejects: c.Rejects, writer: c.Writer, audit: c.Audit, peers: c.Peers,
-		statistics: &statsCache{files: c.Statistics, segments: map[schema.ID]map[uint32]int64{}},
+		statistics: &statsCache{files: c.Statistics, segments: map[schema.ID]map[uint32]segmentColumn{}},
 	}
 }
 

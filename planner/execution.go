@@ -168,8 +168,8 @@ func (s *execution) newBinder() *bind.Binder {
 			return k.Rows, k.Bytes
 		},
 		Text: s.req.SQL, Tables: s.snap, Policy: s.guard, Params: s.req.Params, Env: s.env,
-		SnapshotAt: s.tablesAsOf,
-		Principal:  s.principal.Name, Roles: s.guard.Rights().Roles(), OnTable: s.footprint.addTable,
+		SnapshotAt: s.tablesAsOf, MayHold: s.mayHold,
+		Principal: s.principal.Name, Roles: s.guard.Rights().Roles(), OnTable: s.footprint.addTable,
 		Auditor:  s.trail != nil && s.footprint.Kind == "select" && s.guard.Rights().Can(access.Audit) == nil,
 		Settings: s.effectiveSettings(), UserVariables: s.session.Variables, Missing: s.missing,
 		Use:       s.session.Settings[sessions.DatabaseSetting].S,

@@ -20,25 +20,32 @@ type Statistics interface {
 type statsCache struct {
 	files    Statistics
 	mu       sync.Mutex
-	segments map[schema.ID]map[uint32]int64
+	segments map[schema.ID]map[uint32]segmentColumn
 
 	columns map[columnKey]cachedColumn
+	probes  map[columnKey]probe
 }
 
-// maxCachedStats bounds the cache to about 60 MB at 16 columns.
+// segmentColumn describes a column within one segment.
+type segmentColumn struct {
+	bytes     int64
+	hasValues bool
+}
+
+// maxCachedStats bounds the cache to about 80 MB at 16 columns.
 const maxCachedStats = 1 << 16
 
 // segmentBytes returns the compressed bytes of some columns of a segment, false when its statistics cannot be read.
 func (c *statsCache) segmentBytes(ctx context.Context, seg *schema.Segment, columns []uint32) (int64, bool) {
-	sizes, ok := c.columnSizes(ctx, seg)
+	sizes, ok := c.segmentColumns(ctx, seg)
 	total := int64(0)
 	for _, id := range columns {
-		total += sizes[id] // 0 for a virtual column or one added after the segment
+		total += sizes[id].bytes // 0 for a virtual column or one added after the segment
 	}
 	return total, ok
 }
 
-func (c *statsCache) columnSizes(ctx context.Context, seg *schema.Segment) (map[uint32]int64, bool) {
+func (c *statsCache) segmentColumns(ctx context.Context, seg *schema.Segment) (map[uint32]segmentColumn, bool) {
 	c.mu.Lock()
 	sizes, ok := c.segments[seg.ID]
 	c.mu.Unlock()
@@ -59,11 +66,11 @@ func (c *statsCache) columnSizes(ctx context.Context, seg *schema.Segment) (map[
 
 	for i := range file.Segments {
 		s := &file.Segments[i]
-		bytes := make(map[uint32]int64, len(s.Columns))
+		columns := make(map[uint32]segmentColumn, len(s.Columns))
 		for k := range s.Columns {
-			bytes[s.Columns[k].Column] = s.Columns[k].Bytes
+			columns[s.Columns[k].Column] = segmentColumn{s.Columns[k].Bytes, s.Columns[k].Nulls < s.Rows}
 		}
-		c.segments[s.ID] = bytes
+		c.segments[s.ID] = columns
 	}
 	sizes, ok = c.segments[seg.ID]
 	return sizes, ok

@@ -29,7 +29,7 @@ type Statement struct {
 
 // Insertion is a stream of rows to add to a table.
 type Insertion struct {
-	Table  *schema.Table // the rows' schema, with IDs assigned
+	Table  *schema.Table // the rows' schema, with IDs assigned; a version after Expect is committed with them
 	Expect uint32        // expected table version; 0 creates the table
 	Rows   func(context.Context) (*batch.Batch, error)
 	Statement

@@ -2,6 +2,7 @@ package bind
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/sqlparse"
@@ -50,45 +51,71 @@ func mayRound(from, to schema.Type) bool {
 }
 
 // evalRows evaluates INSERT ... VALUES. Each value is converted separately, so the rows need no common type.
-func (a *assigner) evalRows(n *sqlparse.Insert, t *schema.Table, columns []int) (logical.Node, error) {
-	out := &logical.Values{}
-	for _, c := range t.Columns {
-		out.Columns = append(out.Columns, batch.Field{Name: c.Name, Type: c.Type})
-	}
-
+func (a *assigner) evalRows(n *sqlparse.Insert, d *Destination) (logical.Node, error) {
+	out, columns := &logical.Values{}, d.Columns
 	for i, items := range n.Rows {
 		if len(items) != len(columns) && (len(items) > 0 || len(n.Columns) > 0) {
 			return nil, a.report.Errorf(n.Pos, errs.Meaning, "column-count", 1136, "row %d has %s for %s",
 				i+1, plural.Count(len(items), "value"), plural.Count(len(columns), "column"))
 		}
 
-		row := make([]schema.Value, len(t.Columns))
-		for k, c := range t.Columns {
-			row[k] = schema.NullValue(c.Type)
-		}
-
+		row := padRow(nil, d.Table)
 		for k, item := range items {
 			if item == nil {
 				continue
 			}
-			v, err := a.evalValue(item, &t.Columns[columns[k]])
-			if err != nil {
+			var err error
+			if row, err = a.evalItem(row, item, d, columns[k]); err != nil {
 				return nil, prefixError(err, fmt.Sprintf("row %d: ", i+1))
 			}
-			row[columns[k]] = v
 		}
 		out.Rows = append(out.Rows, row)
+	}
+
+	for i, row := range out.Rows { // a later row may have added a companion
+		out.Rows[i] = padRow(row, d.Table)
+	}
+	for _, c := range d.Table.Columns {
+		out.Columns = append(out.Columns, batch.Field{Name: c.Name, Type: c.Type})
 	}
 	return out, nil
 }
 
-// evalValue evaluates one item of VALUES and converts it to the column's type.
-func (a *assigner) evalValue(item sqlparse.Expr, c *schema.Column) (schema.Value, error) {
+func padRow(row []schema.Value, t *schema.Table) []schema.Value {
+	row = slices.Grow(row, len(t.Columns)-len(row))
+	for _, c := range t.Columns[len(row):] {
+		row = append(row, schema.NullValue(c.Type))
+	}
+	return row
+}
+
+// evalItem stores one item of VALUES in a row. Text that does not fit its column is divided among the companions.
+func (a *assigner) evalItem(
+	row []schema.Value, item sqlparse.Expr, d *Destination, column int,
+) ([]schema.Value, error) {
 	e, err := a.bindExpr(clause{name: "VALUES", scope: &scope{}}, item)
 	if err != nil {
-		return schema.Value{}, err
+		return nil, err
+	}
+	row[column], err = a.evalValue(e, item, &d.Table.Columns[column])
+	if err == nil || !e.Type().IsText() {
+		return row, err
 	}
 
+	d.addForConstant(column, e, a.env)
+	if err := d.checkLimit(column, e); err != nil {
+		return nil, a.report.Locate(err, item.Position())
+	}
+	row = padRow(row, d.Table)
+	parts, at, err := d.split(column, e)
+	for i := 0; err == nil && i < len(parts); i++ {
+		row[at[i]], err = a.evalValue(parts[i], item, &d.Table.Columns[at[i]])
+	}
+	return row, err
+}
+
+// evalValue evaluates e, which is bound from item, and converts it to the column's type.
+func (a *assigner) evalValue(e expr.Expr, item sqlparse.Expr, c *schema.Column) (schema.Value, error) {
 	e = a.fold(e)
 	if e.Type().Kind == schema.Null {
 		return schema.NullValue(c.Type), nil

@@ -5,6 +5,7 @@ import (
 
 	"github.com/assaydb/assay/planner/bind/diag"
 	"github.com/assaydb/assay/planner/bind/quotient"
+	"github.com/assaydb/assay/planner/bind/reported"
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/storage/batch"
@@ -33,6 +34,9 @@ type Binder struct {
 	OnTable func(*schema.Table, Access)            // called for each table that the statement names; may be nil
 	Auditor bool                                   // no table can shadow the name assay.audit
 
+	// MayHold reports whether the companion with this ID may have values. nil turns the warnings about them off.
+	MayHold func(scan *logical.Scan, column uint32) bool
+
 	Warnings []Warning // appended to by every call
 }
 
@@ -41,7 +45,7 @@ type Warning = sqlparse.Warning
 
 // Bind returns the plan of a query. Errors point into the text.
 func (b *Binder) Bind(q sqlparse.Query) (logical.Node, error) {
-	n, err := b.begin().bindUnrounded(q)
+	n, err := b.begin().bindResult(q)
 	if err != nil {
 		return nil, err
 	}
@@ -50,7 +54,7 @@ func (b *Binder) Bind(q sqlparse.Query) (logical.Node, error) {
 
 // BindForVariables is Bind for a query whose values become variables, which keep more digits of a quotient.
 func (b *Binder) BindForVariables(q sqlparse.Query) (logical.Node, error) {
-	n, err := b.begin().bindUnrounded(q)
+	n, err := b.begin().bindResult(q)
 	if err != nil {
 		return nil, err
 	}
@@ -76,7 +80,7 @@ func (b *Binder) FilterRows(v *logical.Values, where sqlparse.Expr) error {
 		return st.report.Locate(err, where.Position())
 	}
 
-	p, err := expr.Compile(st.fold(cond), b.Env)
+	p, err := expr.Compile(st.fold(reported.StripExpr(cond)), b.Env)
 	if err != nil {
 		return err
 	}
@@ -117,10 +121,11 @@ func (b *Binder) begin(enclosingViews ...string) *queryBinder {
 			userVars:  b.UserVariables,
 			missing:   b.Missing,
 		},
-		run:       b.Run,
-		quotients: b.Quotients,
-		totals:    &statementTotals{},
-		viewStack: enclosingViews,
+		run:        b.Run,
+		quotients:  b.Quotients,
+		totals:     &statementTotals{},
+		companions: companionTables{mayHold: b.MayHold},
+		viewStack:  enclosingViews,
 	}
 	return newQueryBinder(st, b.newCatalog())
 }

@@ -1,8 +1,10 @@
 package bind
 
 import (
+	"slices"
 	"strings"
 
+	"github.com/assaydb/assay/planner/bind/reported"
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/storage/batch"
@@ -13,37 +15,74 @@ import (
 )
 
 // BindInsert plans the rows of an INSERT in the table's layout: every column, in table order, with the column's type.
-func (b *Binder) BindInsert(n *sqlparse.Insert, t *schema.Table) (logical.Node, error) {
-	columns, err := b.insertColumns(n, t)
-	if err != nil {
+func (b *Binder) BindInsert(n *sqlparse.Insert, d *Destination) (_ logical.Node, err error) {
+	if d.Columns, err = b.namedColumns(n, d.Table); err != nil {
 		return nil, err
 	}
 	if n.Query == nil {
-		return b.newAssigner().evalRows(n, t, columns)
+		if len(n.Columns) == 0 && len(n.Rows) > 0 {
+			d.Columns = positionalColumns(d.Table, len(n.Rows[0]))
+		}
+		return b.newAssigner().evalRows(n, d)
 	}
 
-	rows, err := b.begin().bindUnrounded(n.Query)
+	st := b.begin()
+	rows, err := st.bindUnrounded(n.Query)
 	if err != nil {
 		return nil, err
 	}
-	if got := len(rows.Fields()); got != len(columns) {
+	got := len(rows.Fields())
+	if len(n.Columns) == 0 {
+		d.Columns = positionalColumns(d.Table, got)
+	}
+	if got != len(d.Columns) {
 		return nil, b.reporter().Errorf(n.Pos, errs.Meaning, "column-count", 1136,
 			"the query returns %s but the insert into table %q expects %d",
-			plural.Count(got, "column"), t.Name, len(columns))
+			plural.Count(got, "column"), d.Table.Name, len(d.Columns))
 	}
-	return b.ProjectOntoTable(rows, t, columns, n.Pos)
+
+	rows, columns, err := st.withCompanions(rows, d)
+	if err != nil {
+		return nil, err
+	}
+	return b.ProjectOntoTable(rows, d.Table, columns, n.Pos)
 }
 
-// insertColumns maps each column of the INSERT to its ordinal in the table.
-func (b *Binder) insertColumns(n *sqlparse.Insert, t *schema.Table) ([]int, error) {
-	var out []int
-	if len(n.Columns) == 0 {
-		for i := range t.Columns {
-			out = append(out, i)
-		}
-		return out, nil
+// BindStored is Bind for the values of CREATE TABLE ... AS or UPDATE. destination gets the plan of the query alone and
+// says where its columns go. The result has their companions too, and the table's ordinal for each column.
+func (b *Binder) BindStored(
+	q sqlparse.Query, destination func(logical.Node) (*Destination, error),
+) (logical.Node, []int, error) {
+	st := b.begin()
+	rows, err := st.bindUnrounded(q)
+	if err != nil {
+		return nil, nil, err
 	}
+	d, err := destination(b.Quotients.Lower(reported.Strip(rows)))
+	if err != nil {
+		return nil, nil, err
+	}
+	rows, columns, err := st.withCompanions(rows, d)
+	if err != nil {
+		return nil, nil, err
+	}
+	return b.Quotients.Lower(rows), columns, nil
+}
 
+// positionalColumns returns the columns of an INSERT that names none. Its values may leave out all companions, so that
+// the statement still works after the first limit has arrived.
+func positionalColumns(t *schema.Table, values int) []int {
+	all := logical.Ordinals(0, len(t.Columns))
+	bases := slices.DeleteFunc(slices.Clone(all), func(i int) bool { return t.IsCompanion(t.Columns[i]) })
+	if values == len(bases) {
+		return bases
+	}
+	return all
+}
+
+// namedColumns maps each column that the INSERT names to its ordinal in the table.
+func (b *Binder) namedColumns(n *sqlparse.Insert, t *schema.Table) ([]int, error) {
+	var out []int
 	seen := map[int]bool{}
 	for _, c := range n.Columns {
 		i, err := b.TableColumn(t, c)
@@ -108,7 +147,11 @@ func (b *Binder) ProjectOntoTable(
 
 // DefineView binds the query of CREATE VIEW and returns the view's catalog definition.
 func (b *Binder) DefineView(n *sqlparse.CreateView) (*schema.Table, error) {
-	tree, err := b.begin(strings.ToLower(n.Name)).bindUnrounded(n.Query)
+	st := b.begin(strings.ToLower(n.Name))
+	tree, err := st.bindUnrounded(n.Query)
+	if err == nil {
+		tree, err = st.resolveCompanions(tree, reported.Deferred)
+	}
 	if err != nil {
 		return nil, err
 	}

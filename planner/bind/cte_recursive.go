@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/assaydb/assay/planner/bind/quotient"
+	"github.com/assaydb/assay/planner/bind/reported"
 	"github.com/assaydb/assay/planner/decorrelate"
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/sqlparse"
@@ -130,6 +131,10 @@ func (b *cteBinder) iterate(
 	if decorrelate.IsCorrelated(anchor) {
 		return nil, b.badRecursion(c, "it references the outer query")
 	}
+	anchor, err := b.resolveCompanions(anchor, reported.Returned)
+	if err != nil {
+		return nil, err
+	}
 	if op.Distinct && len(quotient.UnroundedColumns(anchor)) > 0 { // a converging series ends only if it is rounded
 		b.report.WarnOnce(op.Pos, "may-round", fmt.Sprintf("the quotients of %q keep only the digits that they show; "+
 			"with UNION ALL they stay exact", c.Name))
@@ -164,6 +169,9 @@ func (b *cteBinder) iterate(
 		var step logical.Node
 		if step, err = b.bindIteration(c, r, steps, op); err == nil && decorrelate.IsCorrelated(step) {
 			err = b.badRecursion(c, "it references the outer query")
+		}
+		if err == nil {
+			step, err = b.resolveCompanions(step, reported.Returned)
 		}
 		if err == nil {
 			next, err = b.run(b.quotients.LowerToFractions(step))

@@ -16,7 +16,7 @@
 //
 // They share a statement and recurse through its bindExpr and bindQuery. placeholder.go explains how an expression
 // refers to values that are computed later. Scalar functions are bound by package function, subqueries become joins in
-// planner/decorrelate, and package quotient makes the final pass over the plan.
+// planner/decorrelate, and packages reported (companion columns) and quotient make the final passes over the plan.
 //
 // The package starts no goroutines. It executes queries in one case only: recursive CTEs, through Binder.Run.
 package bind

@@ -6,6 +6,7 @@ import (
 
 	"github.com/assaydb/assay/planner/bind/function"
 	"github.com/assaydb/assay/planner/bind/literal"
+	"github.com/assaydb/assay/planner/bind/reported"
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/expr"
@@ -45,7 +46,9 @@ func (b *exprBinder) bindLocated(c clause, e sqlparse.Expr) (expr.Expr, error) {
 func (b *exprBinder) dispatchExpr(c clause, e sqlparse.Expr) (expr.Expr, error) {
 	switch e := e.(type) {
 	case *sqlparse.Column:
-		return b.names.resolveName(c, e)
+		return b.bindColumn(c, e)
+	case *assignedPart:
+		return b.bindAssignedPart(c, e)
 	case *sqlparse.Literal:
 		if e.Kind == sqlparse.StringLiteral && e.Quoted {
 			b.names.warnQuotedName(c, e)
@@ -128,8 +131,10 @@ func (b *exprBinder) bindIn(c clause, e *sqlparse.In) (expr.Expr, error) {
 	for i := range list {
 		list[i] = b.fold(list[i])
 	}
-	b.functions.CheckJSONComparison(e.Pos, "=", append([]expr.Expr{x}, list...))
-	return expr.NewIn(x, list, e.Negate)
+	operands := append([]expr.Expr{x}, list...)
+	b.functions.CheckJSONComparison(e.Pos, "=", operands)
+	out, err := expr.NewIn(x, list, e.Negate)
+	return out, b.hintReported(err, operands)
 }
 
 func (b *exprBinder) bindCase(c clause, e *sqlparse.Case) (expr.Expr, error) {
@@ -191,6 +196,9 @@ func (b *exprBinder) bindNamedCall(c clause, e *sqlparse.Call) (expr.Expr, error
 	if v, ok := b.session.evalFunction(e); ok {
 		return &expr.Literal{Value: v}, nil
 	}
+	if reported.IsFunction(e.Name) {
+		return b.bindReported(c, e)
+	}
 	if e.Name == "grouping" {
 		return b.aggregates.bindGrouping(c, e)
 	}
@@ -206,7 +214,8 @@ func (b *exprBinder) bindScalarCall(c clause, e *sqlparse.Call) (expr.Expr, erro
 	if err != nil {
 		return nil, err
 	}
-	return b.functions.BindCall(e, args)
+	out, err := b.functions.BindCall(e, args)
+	return out, b.hintReported(err, args)
 }
 
 func (b *exprBinder) bindCast(c clause, e *sqlparse.Cast) (expr.Expr, error) {

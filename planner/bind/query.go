@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/assaydb/assay/planner/bind/function"
+	"github.com/assaydb/assay/planner/bind/reported"
 	"github.com/assaydb/assay/planner/decorrelate"
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/sqlparse"
@@ -24,6 +25,7 @@ type queryBinder struct {
 // newQueryBinder completes st and connects the binders that work on it.
 func newQueryBinder(st *statement, cat *catalog) *queryBinder {
 	st.session.report = st.report
+	st.companions.policy, st.companions.report = cat.policy, st.report
 	st.session.inView = len(st.viewStack) > 0
 	st.names = &resolver{report: st.report, ids: &st.totals.params, positions: map[expr.Expr]sqlparse.Pos{}}
 	st.functions = function.NewBinder(st.report, st.env, st.session.divIncrement())
@@ -48,7 +50,16 @@ func bindViewQuery(st *statement, cat *catalog, q sqlparse.Query) (logical.Node,
 // exponentially.
 const maxNodes = 20_000
 
-// bindUnrounded binds a top-level query. The caller must lower its quotients.
+// bindResult binds a query whose rows go to the client. The caller must lower its quotients.
+func (b *queryBinder) bindResult(q sqlparse.Query) (logical.Node, error) {
+	n, err := b.bindUnrounded(q)
+	if err != nil {
+		return nil, err
+	}
+	return b.resolveCompanions(n, reported.Returned)
+}
+
+// bindUnrounded binds a top-level query. The caller must resolve its companions and lower its quotients.
 func (b *queryBinder) bindUnrounded(q sqlparse.Query) (logical.Node, error) {
 	n, err := b.bindQuery(q)
 	if err != nil {

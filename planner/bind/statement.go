@@ -20,14 +20,15 @@ const maxQueryDepth = 50
 // statement is the context that all binders of one SQL text share. Each view has its own text, and so its own
 // statement.
 type statement struct {
-	report    *diag.Reporter
-	env       *expr.Env
-	session   session
-	run       Runner
-	quotients quotient.Options
-	totals    *statementTotals
-	viewStack []string // views being expanded, outermost first
-	stored    bool     // the text is that of an existing view
+	report     *diag.Reporter
+	env        *expr.Env
+	session    session
+	run        Runner
+	quotients  quotient.Options
+	totals     *statementTotals
+	companions companionTables
+	viewStack  []string // views being expanded, outermost first
+	stored     bool     // the text is that of an existing view
 
 	depth         int // current query nesting
 	derivedTables int // bound so far
@@ -48,6 +49,9 @@ type statement struct {
 type statementTotals struct {
 	tables int
 	params decorrelate.ParamIDs
+
+	companions bool // some table has companions
+	markers    bool // some expression has a marker of package reported
 }
 
 func (st *statement) bindExprs(c clause, list []sqlparse.Expr) ([]expr.Expr, error) {

@@ -71,6 +71,7 @@ func (b *tableBinder) bindTableName(t *sqlparse.TableName) (logical.Node, *scope
 	if access.Warning != "" {
 		b.report.WarnOnce(t.Pos, "no-row-policy", access.Warning)
 	}
+	b.totals.companions = b.totals.companions || slices.ContainsFunc(table.Columns, table.IsCompanion)
 	return b.catalog.newScan(table, access, alias)
 }
 

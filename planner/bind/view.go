@@ -42,15 +42,16 @@ func (b *viewBinder) expandView(v *schema.Table, p sqlparse.Pos) (n logical.Node
 
 	var warnings []sqlparse.Warning
 	nested := &statement{
-		report:    diag.NewReporter(v.View.Query, &warnings),
-		env:       b.env,
-		session:   session{principal: b.session.principal, roles: b.session.roles, settings: b.session.settings},
-		run:       b.run,
-		quotients: b.quotients,
-		totals:    b.totals,
-		viewStack: append(slices.Clip(b.viewStack), name),
-		stored:    true,
-		depth:     b.depth,
+		report:     diag.NewReporter(v.View.Query, &warnings),
+		env:        b.env,
+		session:    session{principal: b.session.principal, roles: b.session.roles, settings: b.session.settings},
+		run:        b.run,
+		quotients:  b.quotients,
+		totals:     b.totals,
+		companions: b.companions,
+		viewStack:  append(slices.Clip(b.viewStack), name),
+		stored:     true,
+		depth:      b.depth,
 	}
 	cat := *b.catalog
 	cat.denied = false
@@ -118,6 +119,11 @@ func originalColumns(n logical.Node, v *schema.Table) (logical.Node, error) {
 	for _, name := range v.View.Names {
 		called := func(f batch.Field) bool { return strings.EqualFold(f.Name, name) }
 		at := slices.IndexFunc(fields, called)
+		if base, _ := schema.SplitCompanionName(name); at < 0 && base != "" && hasTextField(fields, base) {
+			// A retype to text has moved the companion's content into its column.
+			p.Exprs = append(p.Exprs, &expr.Literal{Value: schema.NullValue(schema.TypeVarchar)})
+			continue
+		}
 		if at < 0 || slices.ContainsFunc(fields[at+1:], called) {
 			return nil,
 				errs.New(errs.Meaning, "view-outdated", "its query no longer returns exactly one column %q", name).
@@ -126,6 +132,12 @@ func originalColumns(n logical.Node, v *schema.Table) (logical.Node, error) {
 		p.Exprs = append(p.Exprs, &expr.Column{Index: at, Name: name, Typ: fields[at].Type})
 	}
 	return p, nil
+}
+
+func hasTextField(fields []batch.Field, name string) bool {
+	return slices.ContainsFunc(fields, func(f batch.Field) bool {
+		return f.Type.IsText() && strings.EqualFold(f.Name, name)
+	})
 }
 
 // visibleViews lists the views that the principal may see, sorted by name.

@@ -73,7 +73,7 @@ func All() []Info {
 		})
 	}
 
-	out = slices.Concat(out, sessionFunctions(), syntaxForms(), dialectFunctions())
+	out = slices.Concat(out, sessionFunctions(), resultFunctions(), syntaxForms(), dialectFunctions())
 	texts := examples()
 	for i := range out {
 		out[i].Name = strings.ToUpper(out[i].Name)
@@ -143,6 +143,22 @@ func sessionFunctions() []Info {
 		entry("database", "The name of the database.", "schema"),
 		entry("user", "The name of the current user.", "current_user", "session_user", "system_user"),
 		entry("version", "The MySQL release whose semantics Assay follows, plus a suffix."),
+	}
+}
+
+// resultFunctions describes the functions of package reported.
+func resultFunctions() []Info {
+	entry := func(name, args, doc string) Info {
+		signature := strings.ToUpper(name) + "(" + args + ")"
+		return Info{Name: name, Kind: "laboratory", Signatures: []string{signature}, Nulls: "as described", Doc: doc}
+	}
+	return []Info{
+		entry("as_reported", "column",
+			"The result as text: its number with any comparison sign and without trailing zeros, or its word."),
+		entry("certainly_above", "column, x",
+			"Whether the result is a measurement above x, or a limit that allows only such values; NULL for a word."),
+		entry("certainly_below", "column, x",
+			"Whether the result is a measurement below x, or a limit that allows only such values; NULL for a word."),
 	}
 }
 

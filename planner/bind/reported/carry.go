@@ -1,0 +1,126 @@
+package reported
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/assaydb/assay/storage/expr"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// carry returns the companion of an expression over in, or nil if it has none. Where a computation loses it, the result
+// is fallback, which may be nil.
+func (t *tracer) carry(e expr.Expr, in *inputs, fallback expr.Expr) expr.Expr {
+	switch e := e.(type) {
+	case *expr.Column:
+		if c := in.companion(t, e.Index); c != nil {
+			return c
+		}
+		return nil
+	case *expr.Case:
+		return t.carryCase(e, in, fallback)
+	}
+
+	if operand := monotoneOperand(e); operand != nil {
+		return t.carry(operand, in, fallback)
+	}
+	if isCall(e, wholeMarker) || e.Type().Kind == schema.Boolean || !t.lose(e.Args(), in) {
+		return nil
+	}
+	if fallback == nil || isConstant(fallback) {
+		return nil
+	}
+	return t.fitting(e, fallback)
+}
+
+func (t *tracer) carryCase(e *expr.Case, in *inputs, fallback expr.Expr) expr.Expr {
+	found := false
+	out := mapBranches(e, func(x expr.Expr) expr.Expr {
+		c := t.carry(x, in, fallback)
+		found = found || c != nil
+		return cmp.Or(c, nullText())
+	})
+	if !found {
+		return nil
+	}
+	return out
+}
+
+// mapBranches returns the CASE that gives a part, as text, of whichever branch e chooses.
+func mapBranches(e *expr.Case, part func(expr.Expr) expr.Expr) expr.Expr {
+	out := &expr.Case{Whens: e.Whens, Typ: schema.TypeVarchar}
+	for _, then := range e.Thens {
+		out.Thens = append(out.Thens, part(then))
+	}
+	if e.Else != nil {
+		out.Else = part(e.Else)
+	}
+	return out
+}
+
+// lose records and reports whether any operand of a computation has a companion.
+func (t *tracer) lose(operands []expr.Expr, in *inputs) bool {
+	unused := &inputs{nodes: slices.Clone(in.nodes), first: in.first}
+	for _, e := range operands {
+		for _, c := range expr.Columns(e) {
+			if unused.companion(t, c) != nil {
+				t.lost = true
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// fitting keeps a sign only beside a number, and a word only in place of one.
+func (t *tracer) fitting(value, companion expr.Expr) expr.Expr {
+	test := "is not null"
+	if t.role == schema.TextRole {
+		test = "is null"
+	}
+	return t.call("if", t.call(test, value), companion, nullText())
+}
+
+// monotoneOperand returns x if e rises with x and depends on nothing else, and otherwise nil. Such a change of type or
+// unit leaves a limit a limit: ten times <0.5 is <5.
+func monotoneOperand(e expr.Expr) expr.Expr {
+	args := e.Args()
+	if cast, ok := e.(*expr.Cast); ok {
+		from := cast.Operand.Type()
+		if from.IsNumeric() && cast.To.IsNumeric() || from.IsTemporal() && cast.To.IsTemporal() {
+			return cast.Operand
+		}
+	}
+
+	switch {
+	case isCall(e, "round") && (len(args) == 1 || isConstant(args[1])):
+		return args[0]
+	case len(args) != 2:
+	case isCall(e, "+", "-") && isNumber(args[1]), isCall(e, "*", "/") && isPositive(args[1]):
+		return args[0]
+	case isCall(e, "+") && isNumber(args[0]), isCall(e, "*") && isPositive(args[0]):
+		return args[1]
+	}
+	return nil
+}
+
+func isNumber(e expr.Expr) bool {
+	_, ok := constantNumber(e)
+	return ok
+}
+
+func isPositive(e expr.Expr) bool {
+	number, ok := constantNumber(e)
+	return ok && number > 0
+}
+
+func constantNumber(e expr.Expr) (float64, bool) {
+	if !e.Type().IsNumeric() || !isConstant(e) {
+		return 0, false
+	}
+	l, ok := expr.Fold(new(builder).check(expr.NewCast(e, schema.TypeDouble, false)), nil).(*expr.Literal)
+	if !ok || l.Value.Null {
+		return 0, false
+	}
+	return l.Value.F, true
+}

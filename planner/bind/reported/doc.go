@@ -1,0 +1,16 @@
+// Package reported treats a column and its companions (see schema.Role) as the one value that a laboratory reported.
+//
+// While a statement is bound, Companion stands for "the comparator (or text) of this expression". That marker passes
+// through aliases, grouping and decorrelation like any call. Resolve then follows each one down the plan to its table,
+// and widens the nodes in between. A view or subquery thus need not select the companions, and a statement that does
+// not ask for them keeps its plan. Check finds the places where a number is used without them, and Strip removes the
+// last markers, so the optimizer and other nodes see only ordinary expressions.
+//
+//	marker.go     the markers
+//	function.go   CERTAINLY_ABOVE, CERTAINLY_BELOW and AS_REPORTED
+//	target.go     splitting an assigned value among a column and its companions
+//	resolve.go    Resolve; trace.go follows a value through plan nodes, carry.go through expressions
+//	check.go      Check; warning.go has its messages
+//
+// Only package bind calls it. It has no state and no goroutines.
+package reported

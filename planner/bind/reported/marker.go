@@ -1,0 +1,110 @@
+package reported
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/assaydb/assay/planner/bind/literal"
+	"github.com/assaydb/assay/planner/logical"
+	"github.com/assaydb/assay/storage/expr"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// Markers are calls that the function table does not have, so they are never folded.
+const (
+	companionMarker = "companion of" // (value, role), and a fallback if the companion may be lost
+	wholeMarker     = "whole value"  // (e): e accounts for the companions of what it reads
+)
+
+// Companion returns the comparator or text of a value. Resolve fails if the value has lost it, as SQRT(crp) has.
+func Companion(value expr.Expr, role schema.Role) expr.Expr { return newMarker(value, role) }
+
+func newMarker(value expr.Expr, role schema.Role, fallback ...expr.Expr) expr.Expr {
+	if isConstant(value) || !value.Type().TakesCompanions() {
+		return nullText()
+	}
+	operands := append([]expr.Expr{value, literal.Text(string(role))}, fallback...)
+	return &expr.Call{Name: companionMarker, Operands: operands, Typ: schema.TypeVarchar}
+}
+
+func whole(e expr.Expr) expr.Expr {
+	if isConstant(e) {
+		return e
+	}
+	return &expr.Call{Name: wholeMarker, Operands: []expr.Expr{e}, Typ: e.Type()}
+}
+
+// Strip removes the markers that Resolve has left for Check.
+func Strip(n logical.Node) logical.Node {
+	return logical.BottomUp(n, func(n logical.Node) logical.Node { return mapExprs(n, StripExpr) })
+}
+
+// StripExpr removes the markers from an expression whose input has no companions, or that is already resolved.
+func StripExpr(e expr.Expr) expr.Expr {
+	return expr.Rewrite(e, func(x expr.Expr) expr.Expr {
+		switch {
+		case isCall(x, wholeMarker):
+			return x.Args()[0]
+		case isCall(x, companionMarker):
+			return nullText()
+		}
+		return x
+	})
+}
+
+// mapExprs returns a copy of n with f applied to each of logical.Expressions(n).
+func mapExprs(n logical.Node, f func(expr.Expr) expr.Expr) logical.Node {
+	all := func(list []expr.Expr) []expr.Expr {
+		out := slices.Clone(list)
+		for i, e := range list {
+			out[i] = f(e)
+		}
+		return out
+	}
+	switch n := n.(type) {
+	case *logical.Filter:
+		return &logical.Filter{Input: n.Input, Cond: f(n.Cond)}
+	case *logical.Project:
+		return &logical.Project{Input: n.Input, Exprs: all(n.Exprs), Names: n.Names}
+	case *logical.Join:
+		if n.On != nil {
+			return &logical.Join{Kind: n.Kind, Left: n.Left, Right: n.Right, On: f(n.On)}
+		}
+	case *logical.Aggregate:
+		out := *n
+		out.Keys, out.Calls = all(n.Keys), slices.Clone(n.Calls)
+		for i, c := range n.Calls {
+			out.Calls[i].Args = all(c.Args)
+		}
+		return &out
+	}
+	return n
+}
+
+func isCall(e expr.Expr, names ...string) bool {
+	c, ok := e.(*expr.Call)
+	return ok && slices.Contains(names, c.Name)
+}
+
+func isConstant(e expr.Expr) bool { return len(expr.Columns(e)) == 0 }
+
+func nullText() expr.Expr { return &expr.Literal{Value: schema.NullValue(schema.TypeVarchar)} }
+
+// builder builds expressions and keeps the first error.
+type builder struct{ err error }
+
+func (b *builder) check(e expr.Expr, err error) expr.Expr {
+	if err != nil {
+		b.err = cmp.Or(b.err, err)
+		return nullText()
+	}
+	return e
+}
+
+func (b *builder) call(name string, args ...expr.Expr) expr.Expr {
+	return b.check(expr.NewCall(name, args...))
+}
+
+func (b *builder) logic(op expr.LogicOp, args ...expr.Expr) expr.Expr {
+	return b.check(expr.NewLogic(op, args...))
+}

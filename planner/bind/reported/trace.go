@@ -1,0 +1,201 @@
+package reported
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/assaydb/assay/planner/bind/literal"
+	"github.com/assaydb/assay/planner/logical"
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/expr"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// tracer finds one companion of one value.
+type tracer struct {
+	builder
+	tables Tables
+	role   schema.Role
+	lost   bool // some part of the value had a companion that does not apply to the result
+	steps  int
+}
+
+// maxSteps bounds a trace, which forks at every CASE of every nested query.
+const maxSteps = 100_000
+
+// trace returns n, with more columns after its own if necessary, and the ordinal of a column's companion or -1.
+func (t *tracer) trace(n logical.Node, column int) (logical.Node, int) {
+	t.steps++
+	if t.steps > maxSteps {
+		t.err = errs.New(errs.TooLarge, "too-deep", "a value passes through too many nested expressions")
+		return n, -1
+	}
+
+	switch n := n.(type) {
+	case *logical.Values:
+		return n, -1
+	case *logical.Scan:
+		return t.traceScan(n, column)
+	case *logical.Project:
+		return t.traceProject(n, column)
+	case *logical.Union:
+		return t.traceUnion(n, column)
+	case *logical.Aggregate:
+		return t.traceAggregate(n, column)
+	case *logical.Window:
+		if call := column - len(n.Input.Fields()); call >= 0 {
+			return t.traceWindowCall(n, n.Calls[call])
+		}
+	}
+	return t.passThrough(n, column)
+}
+
+// passThrough traces a column that n takes unchanged from an input.
+func (t *tracer) passThrough(n logical.Node, column int) (logical.Node, int) {
+	in := newInputs(n)
+	c := in.companion(t, column)
+	if c == nil {
+		return n, -1
+	}
+
+	at := c.Index
+	switch n := n.(type) {
+	case *logical.Distinct:
+		if at >= in.first { // one more column would give other rows
+			t.lost = true
+			return n, -1
+		}
+		return n, at
+	case *logical.Window:
+		if at >= in.first {
+			at += len(n.Calls)
+		}
+	case *logical.Join:
+		if at >= addedLeft {
+			at += len(n.Fields()) - in.first - addedLeft
+		}
+	}
+	return in.rebuild(n), at
+}
+
+// traceScan relies on a scan of the binder returning all columns in the table's order.
+func (t *tracer) traceScan(n *logical.Scan, column int) (logical.Node, int) {
+	if column >= len(n.Table.Columns) {
+		return n, -1
+	}
+	at := n.Table.Companion(column, t.role)
+	if at < 0 {
+		return n, -1
+	}
+
+	switch e := t.tables.Read(n, at).(type) {
+	case nil:
+		return n, -1
+	case *expr.Column:
+		return n, at
+	default:
+		return appendColumn(logical.Identity(n), e, n.Table.Columns[at].Name)
+	}
+}
+
+func appendColumn(p *logical.Project, e expr.Expr, name string) (logical.Node, int) {
+	p.Exprs, p.Names = slices.Clip(p.Exprs), slices.Clip(p.Names)
+	p.AddColumn(e, name)
+	return p, len(p.Exprs) - 1
+}
+
+func indexOf(list []expr.Expr, e expr.Expr) int {
+	return slices.IndexFunc(list, func(x expr.Expr) bool { return expr.Equal(x, e) })
+}
+
+func (t *tracer) traceProject(n *logical.Project, column int) (logical.Node, int) {
+	// In SELECT crp * factor AS mg, crp__comparator AS mg__comparator, the query has said which sign applies.
+	name := t.role.Name(n.Names[column])
+	if _, plain := n.Exprs[column].(*expr.Column); !plain && !isConstant(n.Exprs[column]) {
+		at := slices.IndexFunc(n.Names, func(other string) bool { return strings.EqualFold(other, name) })
+		unique := slices.Index(n.Names, n.Names[column]) == column &&
+			!slices.Contains(n.Names[column+1:], n.Names[column])
+		if at >= 0 && unique && n.Exprs[at].Type() == schema.TypeVarchar {
+			return n, at
+		}
+	}
+
+	in := newInputs(n)
+	e := t.carry(n.Exprs[column], in, nil)
+	if e == nil {
+		return n, -1
+	}
+	if at := indexOf(n.Exprs, e); at >= 0 {
+		return n, at
+	}
+	return appendColumn(&logical.Project{Input: in.nodes[0], Exprs: n.Exprs, Names: n.Names}, e, name)
+}
+
+func (t *tracer) traceUnion(n *logical.Union, column int) (logical.Node, int) {
+	fields := n.Fields()
+	out := &logical.Union{}
+	var found []int
+	for _, branch := range n.Branches {
+		wide, at := t.trace(branch, column)
+		companion := nullText()
+		if at >= 0 {
+			companion = logical.ColumnRefs(wide)[at]
+		}
+		p := logical.SelectColumns(wide, logical.Ordinals(0, len(fields)))
+		p.AddColumn(companion, t.role.Name(fields[column].Name))
+		out.Branches = append(out.Branches, p)
+		found = append(found, at)
+	}
+
+	if at := slices.Max(found); at == slices.Min(found) && at < len(fields) {
+		return n, at
+	}
+	return out, len(fields)
+}
+
+func (t *tracer) traceAggregate(n *logical.Aggregate, column int) (logical.Node, int) {
+	in := newInputs(n)
+	if column < len(n.Keys) {
+		e := t.carry(n.Keys[column], in, nil)
+		at := indexOf(n.Keys, e)
+		t.lost = t.lost || e != nil && at < 0
+		return n, at
+	}
+	if column < n.FirstCallColumn() {
+		return n, -1
+	}
+
+	call := n.Calls[column-n.FirstCallColumn()]
+	if call.Spec.Name != "any_value" {
+		t.lose(call.Args, in)
+		return n, -1
+	}
+	e := t.carry(call.Args[0], in, nil)
+	if e == nil {
+		return n, -1
+	}
+
+	// A scalar subquery is planned as ANY_VALUE, which takes the smallest number. The sign must come from the same row,
+	// and a word counts only if there is no number.
+	name, args := "arg_min", []expr.Expr{whole(t.call("coalesce", e, literal.Text(""))), whole(call.Args[0])}
+	if t.role == schema.TextRole {
+		name, args = "any_value", []expr.Expr{e}
+	}
+	extra, err := logical.ResolveCall(name, args...)
+	if err != nil {
+		t.err = err
+		return n, -1
+	}
+
+	wide := *n
+	wide.Input, wide.Calls = in.nodes[0], append(slices.Clip(n.Calls), extra)
+	p := logical.Identity(&wide)
+	at := len(p.Exprs) - 1
+	p.Exprs[at] = whole(t.fitting(p.Exprs[column], t.call("nullif", p.Exprs[at], literal.Text(""))))
+	return p, at
+}
+
+func (t *tracer) traceWindowCall(n *logical.Window, call logical.WindowCall) (logical.Node, int) {
+	t.lose(logical.SelectColumns(n.Input, call.Args).Exprs, newInputs(n))
+	return n, -1
+}

@@ -1,0 +1,57 @@
+package reported
+
+import (
+	"fmt"
+	"strings"
+	"unicode"
+
+	"github.com/assaydb/assay/planner/sqlparse"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// warning says "any", because a reader of some rows gets it whether or not those rows have limits or words.
+func (f finding) warning() sqlparse.Warning {
+	code, subject := "limits-as-values", "limits (<x, >x)"
+	if f.role == schema.TextRole {
+		code, subject = "words-as-null", "words"
+	}
+	message := fmt.Sprintf("any %s in column %q %s", subject, f.name, f.advice())
+	return sqlparse.Warning{Code: code, Message: message}
+}
+
+func (f finding) advice() string {
+	value, companion := QuoteName(f.name), QuoteName(f.role.Name(f.name))
+	effect := "count as measurements"
+	if f.role == schema.TextRole {
+		effect = "count as NULL"
+	}
+
+	switch {
+	case f.use == Stored:
+		return fmt.Sprintf("may be wrong or missing in the stored value; assign %s to a companion of the target "+
+			"column, or store AS_REPORTED(%s) as text", companion, value)
+	case f.use == Returned:
+		return fmt.Sprintf("are not shown as such; select AS_REPORTED(%s), or %s as well", value, companion)
+	case f.use == grouped:
+		return fmt.Sprintf("%s; group by AS_REPORTED(%s), or by %s as well", effect, value, companion)
+	case f.use == compared && f.role == schema.ComparatorRole:
+		return fmt.Sprintf("%s; write CERTAINLY_ABOVE(%s, x) or CERTAINLY_BELOW(%[2]s, x), or add the condition "+
+			"%s IS NULL to leave them out", effect, value, companion)
+	}
+	return fmt.Sprintf("%s; AS_REPORTED(%s) shows them, and the condition %s IS NULL leaves them out",
+		effect, value, companion)
+}
+
+// QuoteName returns a column's name as advice should spell it.
+func QuoteName(name string) string {
+	if isPlainName(name) {
+		return name
+	}
+	return "`" + name + "`"
+}
+
+func isPlainName(name string) bool {
+	return name != "" && !strings.ContainsFunc(name, func(r rune) bool {
+		return r != '_' && r != '.' && !unicode.IsLetter(r) && !unicode.IsDigit(r)
+	})
+}

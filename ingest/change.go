@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"slices"
 	"time"
 
 	"github.com/assaydb/assay/ingest/convert"
@@ -224,6 +225,9 @@ func (r *Receipt) inherit(was *Receipt, c ReceiptChange) {
 		for j := range was.Columns {
 			if was.Columns[j].Name == r.Columns[i].Name {
 				r.Columns[i].Form = was.Columns[j].Form
+				if k := slices.IndexFunc(was.Columns[j].Evidence, provesPoint); k >= 0 {
+					r.Columns[i].Evidence = was.Columns[j].Evidence[k : k+1]
+				}
 			}
 		}
 	}

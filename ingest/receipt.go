@@ -59,6 +59,8 @@ type Receipt struct {
 	Mapping      map[string]string     `json:"mapping,omitempty"`       // columns=, source_column= and period_column=
 	Fixed        []string              `json:"fixed,omitempty"`         // what a table's first load decided
 	Warnings     []string              `json:"warnings"`
+
+	DecimalDeclared bool `json:"decimal_declared,omitempty"` // Dialect.Decimal is not just the default
 }
 
 // ByteLedger accounts for every byte of the UTF-8 text: Text = Accepted + Rejected + Skipped.
@@ -169,7 +171,7 @@ func (c *conversion) receipt() *Receipt {
 	r.BytesIn, r.RecordsIn = c.ld.body.Bytes(), counts.Records
 	r.Ledger = c.byteLedger()
 
-	r.Dialect = c.file.Dialect
+	r.Dialect, r.DecimalDeclared = c.file.Dialect, c.file.DecimalDeclared
 	r.Member, r.Sheet = c.ld.body.Member, c.ld.body.Sheet
 	r.Blank = counts.Blank
 	r.Header, r.HeaderLine = counts.Header, c.file.HeaderLine

@@ -6,12 +6,14 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/assaydb/assay/ingest/convert"
 	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/ingest/reject"
 	"github.com/assaydb/assay/ingest/retype"
+	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/access/permit"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage"
@@ -24,7 +26,7 @@ import (
 type RetypeRequest struct {
 	Table, Column string
 	Type          schema.Type
-	Options       dialect.Options // the notation of the cells, where they do not prove it
+	Options       dialect.Options // the notation of the cells, where a delivery has none of its own
 	Force         bool            // drop leading zeros, and proceed even if most cells do not fit
 	Rehearse      bool            // only count
 	By            string
@@ -92,6 +94,7 @@ func (op *retyping) run(ctx context.Context) error {
 	if err := op.examine(ctx); err != nil {
 		return err
 	}
+	op.warnOfEndedLinks(ctx)
 	if err := op.assess(); err != nil || op.req.Rehearse {
 		return err
 	}
@@ -148,21 +151,33 @@ func (op *retyping) prepare(ctx context.Context) error {
 // examine tries the conversion of every live delivery before anything is written.
 func (op *retyping) examine(ctx context.Context) error {
 	op.rejects = map[schema.ID]bool{}
+	bySource := map[string]convert.Form{} // as in loads, a delivery that proves nothing follows its predecessor
+	var live []*catalog.Delivery
 	for d := range op.snap.Deliveries(op.table.ID) {
-		if d.Removed != 0 {
-			continue
+		if d.Removed == 0 {
+			live = append(live, new(*d))
 		}
+	}
+
+	for _, d := range slices.Backward(live) {
 		receipt, err := op.loader.readReceipt(ctx, d)
 		if err != nil {
 			return err
 		}
-		rules, err := op.rules(receipt)
+		notation, err := op.notation(d, receipt)
 		if err != nil {
 			return err
 		}
-		form, warnings, err := op.plan.Examine(ctx, d.ID, rules, notationOf(receipt, op.req.Type))
+		notation.Prior = cmp.Or(notation.Prior, bySource[d.Source])
+		form, warnings, err := op.plan.Examine(ctx, d.ID, notation)
+		if err == nil && !notation.Stored.IsText() {
+			form, err = keepSendersNotation(form, op.receiptColumn(d, receipt))
+		}
 		if err != nil {
 			return err
+		}
+		if d.Source != "" && form.String() != "" {
+			bySource[d.Source] = form
 		}
 
 		op.result.Warnings = append(op.result.Warnings, warnings...)
@@ -170,34 +185,28 @@ func (op *retyping) examine(ctx context.Context) error {
 		op.rejects[d.ID] = slices.ContainsFunc(receipt.Problems,
 			func(p reject.Problem) bool { return p.Column == op.result.Column })
 	}
-	slices.Reverse(op.parts)
 	return nil
 }
 
-// rules returns the request's notation, with the time zone under which the delivery was loaded.
-func (op *retyping) rules(r *Receipt) (convert.Rules, error) {
-	d, err := op.req.Options.Apply(dialect.Dialect{
-		Delimiter: cmp.Or(r.Dialect.Delimiter, ","),
-		Decimal:   ".",
-		TimeZone:  r.Dialect.TimeZone,
-	})
-	if err != nil {
-		return convert.Rules{}, err
+// warnOfEndedLinks reports what is tied to the old column and does not pass to the new one. Only administrators may
+// learn who holds a grant.
+func (op *retyping) warnOfEndedLinks(ctx context.Context) {
+	r, caller := &op.result, op.loader.caller(ctx)
+	if base, _ := op.table.Base(op.table.Columns[op.table.Column(r.Column)]); base >= 0 && r.To != r.From {
+		r.warn("column %q is no longer a companion of %q, which loses its limits or words",
+			r.Column, op.table.Columns[base].Name)
 	}
-	file := dialect.File{Dialect: d, DecimalDeclared: op.req.Options.Decimal != ""}
-	return file.Rules()
-}
 
-// notationOf returns the notation that a delivery proved or declared for other columns of the same kind as typ.
-func notationOf(r *Receipt, typ schema.Type) convert.Form {
-	priors := priorsOf(r)
-	for _, c := range r.Columns {
-		f := priors[c.Name].Form
-		if typ.IsNumeric() && f.Point != 0 || typ.IsTemporal() && cmp.Or(f.Date, f.Stamp) != nil {
-			return f
-		}
+	names := caller.Policy().ColumnGrantees(op.table, op.plan.Table())
+	if len(names) == 0 {
+		return
 	}
-	return convert.Form{}
+	grantees := "..."
+	if caller.Can(access.Administer) == nil {
+		grantees = "`" + strings.Join(names, "`, `") + "`"
+	}
+	r.warn("the grants on column %q end with the retype; an administrator can renew them with "+
+		"GRANT SELECT (`%s`) ON `%s` TO %s", r.Column, r.Column, r.Table, grantees)
 }
 
 // assess reports what the new type cannot hold and what the old one has lost.
@@ -212,11 +221,11 @@ func (op *retyping) assess() error {
 	}
 	if r.Texts > 0 {
 		r.warn("%s could not be read as %s: now NULL, with the original text in column %q",
-			plural.Count(r.Texts, "cell"), r.To, r.Column+string(convert.TextRole))
+			plural.Count(r.Texts, "cell"), r.To, schema.TextRole.Name(r.Column))
 	}
 	if r.Comparators > 0 {
 		r.warn("%s had a comparison sign, which is now in column %q",
-			plural.Count(r.Comparators, "value"), r.Column+string(convert.ComparatorRole))
+			plural.Count(r.Comparators, "value"), schema.ComparatorRole.Name(r.Column))
 	}
 
 	lostSpelling := !r.From.IsText() && r.To.IsText()
@@ -238,7 +247,7 @@ func (op *retyping) rewrite(ctx context.Context) (*catalog.RetypeColumn, error) 
 	}
 	r := &op.result
 	a := &Alteration{Table: def, Kind: catalog.RetypeKind, Statement: Statement{
-		Text: fmt.Sprintf("retype column %q from %s to %s", r.Column, r.From, r.To),
+		Text: fmt.Sprintf("%s%s to %s", retypePrefix(r.Column), r.From, r.To),
 		By:   truncate(op.req.By, catalog.MaxReasonBytes),
 	}}
 	change := catalog.Change{ID: schema.NewID(), Table: def.ID, Kind: a.Kind, Statement: a.Text, By: a.By, Rows: r.Rows}

@@ -1,10 +1,11 @@
 package retype
 
 import (
+	"cmp"
 	"context"
-	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/assaydb/assay/ingest/convert"
 	"github.com/assaydb/assay/ingest/csvscan"
@@ -24,7 +25,8 @@ type Plan struct {
 	old      *schema.Table
 	to       schema.Type
 	segments map[schema.ID][]schema.Segment
-	plans    map[schema.ID]*convert.Plan // per delivery, since each sender has its own notation
+	plans    map[schema.ID]*convert.Plan  // per delivery, since each sender has its own notation
+	zones    map[schema.ID]*time.Location // in which a date is a midnight
 	chunk    csvscan.Chunk
 
 	column, comparator, text int // ordinals in old; a missing companion is -1
@@ -47,6 +49,7 @@ func NewPlan(store Scanner, snap *catalog.Snapshot, table *schema.Table, column 
 	}
 
 	p := &Plan{store: store, old: table, to: to, column: column, plans: map[schema.ID]*convert.Plan{}}
+	p.zones = map[schema.ID]*time.Location{}
 	names := p.outputNames()
 	p.comparator, p.text = table.Column(names[1]), table.Column(names[2])
 	for _, i := range []int{p.comparator, p.text} {
@@ -63,86 +66,48 @@ func NewPlan(store Scanner, snap *catalog.Snapshot, table *schema.Table, column 
 // outputNames names the columns of a converted batch.
 func (p *Plan) outputNames() []string {
 	name := p.old.Columns[p.column].Name
-	return []string{name, name + string(convert.ComparatorRole), name + string(convert.TextRole)}
+	return []string{name, schema.ComparatorRole.Name(name), schema.TextRole.Name(name)}
 }
 
 func (p *Plan) hasCompanions() bool { return p.to.IsNumeric() || p.to.IsTemporal() }
 
-// Examine decides how to read a delivery's cells, and fails if one of them would be lost or rounded. prior is the
-// notation of the delivery's other columns. Examine returns the form and its warnings.
-func (p *Plan) Examine(
-	ctx context.Context, delivery schema.ID, rules convert.Rules, prior convert.Form,
-) (form convert.Form, warnings []string, err error) {
-	old := p.old.Columns[p.column]
-	if old.Type.IsNumeric() { // rendered by this package, not by the sender
-		rules.Point, rules.Thousands, rules.NoThousands = '.', 0, true
+// Examine decides how to read a delivery's cells, and fails if one of them would be lost or rounded. It returns the
+// form and its warnings.
+func (p *Plan) Examine(ctx context.Context, delivery schema.ID, n Notation) (convert.Form, []string, error) {
+	if n.Stored.IsNumeric() { // rendered by this package, not by the sender
+		n.Requested.NoThousands = true
 	}
-	if old.Type.IsTemporal() {
-		rules.Zone, prior = nil, convert.Form{}
-	}
+	p.zones[delivery] = cmp.Or(n.Requested.Zone, time.UTC)
 
-	plan := &convert.Plan{Rules: rules, Width: 1, Types: []schema.Type{p.to}, Fields: []int{0}}
-	if p.hasCompanions() {
-		if form, warnings, err = p.decide(ctx, delivery, rules, prior); err != nil {
-			return form, nil, err
-		}
-		plan.Types = append(plan.Types, schema.TypeVarchar, schema.TypeVarchar)
-		plan.Fields = append(plan.Fields, -1, -1)
-		plan.Forms = []convert.Form{form, {}, {}}
-		plan.Companions = []convert.Companion{
-			{Column: 1, Role: convert.ComparatorRole}, {Column: 2, Role: convert.TextRole},
-		}
-	}
-	p.plans[delivery] = plan
-	return form, warnings, p.tryConversion(ctx, delivery)
-}
-
-func (p *Plan) decide(
-	ctx context.Context, delivery schema.ID, rules convert.Rules, prior convert.Form,
-) (form convert.Form, warnings []string, err error) {
-	inference := convert.NewInference(rules, 1)
-	err = p.eachChunk(ctx, delivery, func(ch *csvscan.Chunk) error {
-		inference.Observe(ch)
-		return nil
-	})
+	r, err := p.choose(ctx, delivery, n)
 	if err != nil {
-		return form, nil, err
+		return convert.Form{}, nil, err
+	}
+	if r.rejects > 0 {
+		return convert.Form{}, nil, p.refusal(delivery, r.reason)
 	}
 
-	name := p.old.Columns[p.column].Name
-	target := convert.Target{
-		Name:       name,
-		Type:       p.to,
-		Declared:   true,
-		Prior:      prior,
-		Comparator: convert.Present,
-		Text:       convert.Present,
-	}
-	decision := inference.Decide([]convert.Target{target}, 0)[0]
-	for _, note := range decision.Notes {
-		if note.Assumed {
-			warnings = append(warnings, fmt.Sprintf("delivery %s: %s=%s is assumed; the column's cells do not prove it",
-				delivery, note.What, note.Value))
-		}
-	}
-
-	form = decision.Form
-	form.NullWords = false // retain them as text, so that retyping back restores them
-	form.RejectCodes = !p.AllowCodes
-	return form, warnings, nil
+	p.plans[delivery] = r.plan
+	p.Counts.Values += r.counts.Values
+	p.Counts.Comparators += r.counts.Comparators
+	p.Counts.Texts += r.counts.Texts
+	return r.form, r.warnings, nil
 }
 
-func (p *Plan) tryConversion(ctx context.Context, delivery schema.ID) error {
-	converter := convert.NewConverter(p.plans[delivery], nil, nil)
+func (p *Plan) tryConversion(ctx context.Context, delivery schema.ID, r *reading) error {
+	converter := convert.NewConverter(r.plan, nil, nil)
 	return p.eachChunk(ctx, delivery, func(ch *csvscan.Chunk) error {
-		r := converter.Convert(ch, nil)
-		if len(r.Rejects) > 0 {
-			return p.refusal(delivery, r.Rejects[0].Reason)
+		out := converter.Convert(ch, nil)
+		if r.rejects == 0 && len(out.Rejects) > 0 {
+			r.reason = out.Rejects[0].Reason
 		}
-		p.Counts.Values += r.Records - r.Nulls[0]
+		r.rejects += int64(len(out.Rejects))
+
+		accepted := out.Records - int64(len(out.Rejects))
+		r.counts.Values += accepted - out.Nulls[0]
 		if p.hasCompanions() {
-			p.Counts.Comparators += r.Records - r.Nulls[1]
-			p.Counts.Texts += r.Records - r.Nulls[2]
+			r.counts.Comparators += accepted - out.Nulls[1]
+			r.counts.Texts += accepted - out.Nulls[2]
 		}
 		return nil
 	})

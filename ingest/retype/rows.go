@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/assaydb/assay/ingest/convert"
 	"github.com/assaydb/assay/ingest/csvscan"
@@ -76,7 +77,7 @@ func (p *Plan) eachChunk(ctx context.Context, delivery schema.ID, fn func(*csvsc
 			for k, i := range columns {
 				vectors[i] = b.Cols[k]
 			}
-			if err := fn(p.cells(vectors, first)); err != nil {
+			if err := fn(p.cells(vectors, first, p.zones[delivery])); err != nil {
 				return err
 			}
 			first += int64(b.Len)
@@ -85,7 +86,7 @@ func (p *Plan) eachChunk(ctx context.Context, delivery schema.ID, fn func(*csvsc
 }
 
 // cells rebuilds a batch's cells as one-field records, numbered from first. The chunk is valid until the next call.
-func (p *Plan) cells(vectors []*batch.Vector, first int64) *csvscan.Chunk {
+func (p *Plan) cells(vectors []*batch.Vector, first int64, zone *time.Location) *csvscan.Chunk {
 	ch, values := &p.chunk, vectors[p.column]
 	*ch = csvscan.Chunk{Data: ch.Data[:0], Fields: ch.Fields[:0], Records: ch.Records[:0], High: true}
 	appendCompanion := func(column, row int) {
@@ -100,7 +101,7 @@ func (p *Plan) cells(vectors []*batch.Vector, first int64) *csvscan.Chunk {
 			appendCompanion(p.text, row)
 		} else {
 			appendCompanion(p.comparator, row)
-			ch.Data = p.appendValue(ch.Data, values.Value(row))
+			ch.Data = p.appendValue(ch.Data, values.Value(row), zone)
 		}
 
 		end := len(ch.Data)
@@ -118,7 +119,18 @@ func (p *Plan) cells(vectors []*batch.Vector, first int64) *csvscan.Chunk {
 }
 
 // appendValue formats a value without the padding that would keep it out of a narrower type.
-func (p *Plan) appendValue(dst []byte, v schema.Value) []byte {
+func (p *Plan) appendValue(dst []byte, v schema.Value, zone *time.Location) []byte {
+	switch {
+	case v.Type.Kind == schema.Date && p.to.Kind == schema.Timestamp:
+		return startOfDay(time.Unix(v.I*24*60*60, 0).UTC(), zone).UTC().AppendFormat(dst, time.RFC3339)
+	case v.Type.Kind == schema.Timestamp && p.to.Kind == schema.Timestamp:
+		return time.UnixMicro(v.I).UTC().AppendFormat(dst, time.RFC3339Nano) // the zone is for cells kept as text
+	case v.Type.Kind == schema.Timestamp && p.to.Kind == schema.Date:
+		if local := time.UnixMicro(v.I).In(zone); local.Equal(startOfDay(local, zone)) {
+			return local.AppendFormat(dst, time.DateOnly)
+		}
+	}
+
 	dst = v.AppendText(dst)
 	switch {
 	case v.Type.Kind == schema.Decimal && v.Type.Scale > 0 && p.to.IsNumeric():
@@ -127,6 +139,15 @@ func (p *Plan) appendValue(dst []byte, v schema.Value) []byte {
 		return bytes.TrimSuffix(dst, []byte(" 00:00:00"))
 	}
 	return dst
+}
+
+// startOfDay returns the first instant in a zone that has the date of day. Some zones skip midnight in spring.
+func startOfDay(day time.Time, zone *time.Location) time.Time {
+	start := time.Date(day.Year(), day.Month(), day.Day(), 0, 0, 0, 0, zone)
+	if start.Day() != day.Day() {
+		_, start = start.ZoneBounds()
+	}
+	return start
 }
 
 // Rewrite passes an examined delivery's rows to write, with the columns of Table.
@@ -144,7 +165,7 @@ func (p *Plan) Rewrite(ctx context.Context, delivery schema.ID, write func(stora
 			if b == nil {
 				return nil, err
 			}
-			converted := converter.Convert(p.cells(b.Cols, 1), nil).Batch
+			converted := converter.Convert(p.cells(b.Cols, 1, p.zones[delivery]), nil).Batch
 			if converted.Len != b.Len {
 				return nil, fmt.Errorf("BUG: delivery %s converts differently than when it was examined", delivery)
 			}

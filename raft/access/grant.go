@@ -83,6 +83,26 @@ func (g Grant) Current(t *schema.Table) (Grant, bool) {
 	return g, len(granted) == 0 || len(g.Columns) > 0
 }
 
+// ColumnGrantees lists the users and roles with a grant on a column that the table's next definition lacks.
+func (p *Policy) ColumnGrantees(old, next *schema.Table) (names []string) {
+	ends := func(g Grant) bool {
+		return g.Table.ID == old.ID && slices.ContainsFunc(g.Columns, func(c Ref) bool {
+			return old.ColumnByID(c.ID) >= 0 && next.ColumnByID(c.ID) < 0
+		})
+	}
+	for _, u := range p.Users() {
+		if slices.ContainsFunc(u.Grants, ends) {
+			names = append(names, u.Name)
+		}
+	}
+	for _, r := range p.Roles() {
+		if slices.ContainsFunc(r.Grants, ends) {
+			names = append(names, r.Name)
+		}
+	}
+	return names
+}
+
 // String returns the grant as it is written between GRANT and TO.
 func (g Grant) String() string {
 	s := g.Right.keyword()

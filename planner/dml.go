@@ -4,6 +4,11 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
 
 	"github.com/assaydb/assay/planner/bind"
 	"github.com/assaydb/assay/planner/logical"
@@ -59,8 +64,8 @@ func (d *dmlHandler) statementInfo() Statement {
 	return Statement{Text: d.withValuesHash(d.exec.req.SQL), By: d.exec.principal.Name, Key: d.exec.req.Key}
 }
 
-// withValuesHash prefixes text with a hash of the session values it uses. Reusing an idempotency key with other values
-// then counts as a different statement.
+// withValuesHash prefixes text with a hash of its parameters and the session values it uses. Reusing an idempotency key
+// with other values then counts as a different statement.
 func (d *dmlHandler) withValuesHash(text string) string {
 	var b []byte
 	for _, name := range d.exec.needs.Variables {
@@ -69,11 +74,38 @@ func (d *dmlHandler) withValuesHash(text string) string {
 	for _, v := range d.exec.using {
 		b = expr.AppendValue(b, v)
 	}
+	b = appendParameters(b, d.exec.req)
 	if len(b) == 0 || d.exec.req.Key == "" {
 		return text
 	}
 	sum := sha256.Sum256(b)
 	return "/* values " + hex.EncodeToString(sum[:8]) + " */ " + text
+}
+
+// appendParameters appends what else gives a statement its meaning, if anything. The key goes with it, so that readers
+// of the hash cannot try out patient numbers.
+func appendParameters(b []byte, req *Request) []byte {
+	start := len(b)
+	for _, name := range slices.Sorted(maps.Keys(req.Params)) {
+		switch v := req.Params[name].(type) {
+		case schema.Value: // from USING, which is hashed already
+		case time.Time:
+			b = fmt.Appendf(b, "%q time %d;", name, v.UnixMicro())
+		default:
+			b = fmt.Appendf(b, "%q %#v;", name, v)
+		}
+	}
+	if req.Zone != "" && req.Zone != "UTC" {
+		b = fmt.Appendf(b, "zone %q;", req.Zone)
+	}
+	if req.AnsiQuotes && strings.Contains(req.SQL, `"`) {
+		b = append(b, "ansi quotes;"...)
+	}
+
+	if len(b) == start {
+		return b
+	}
+	return append(b, req.Key...)
 }
 
 // openRows starts the plan that feeds a write. A dry run returns a Result instead.

@@ -19,7 +19,8 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 )
 
-// Cache limits. A response above maxReplyBytes is not cached, so repeating its request runs it again.
+// Cache limits. A response above maxReplyBytes is not cached, so repeating its request runs it again. Its key
+// stays bound to its parameters.
 const (
 	maxReplies      = 1024
 	maxReplyBytes   = 256 << 10
@@ -37,13 +38,14 @@ type Cache struct {
 }
 
 type reply struct {
-	key, rawQuery string
-	created       time.Time
-	running       bool
-	status        int
-	header        http.Header
-	body          []byte
-	request       *fingerprint // nil if the request body was not fully read
+	key, query string
+	created    time.Time
+	running    bool
+	tooLarge   bool // the response was not kept
+	status     int
+	header     http.Header
+	body       []byte
+	request    *fingerprint // nil if the request body was not fully read
 }
 
 // NewCache returns an empty cache.
@@ -59,7 +61,7 @@ func (c *Cache) Do(
 	}
 
 	key = scope + "\x00" + key
-	cached, err := c.begin(key, r.URL.RawQuery)
+	cached, err := c.begin(key, r.URL.Query().Encode())
 	if err != nil {
 		return err
 	}
@@ -118,20 +120,21 @@ func (c *Cache) begin(key, target string) (*reply, error) {
 	if e, ok := c.byKey[key]; ok {
 		old := e.Value.(*reply)
 		switch {
-		case old.rawQuery != target:
+		case !old.running && time.Since(old.created) >= retention:
+		case old.query != target:
 			return nil, errs.New(errs.Meaning, "idempotency-key-reused",
 				"this Idempotency-Key was already used with different parameters")
 		case old.running:
 			return nil, errs.New(errs.Conflict, "idempotency-key-running",
 				"a request with this Idempotency-Key is still running")
-		case time.Since(old.created) < retention:
+		case !old.tooLarge:
 			return old, nil
 		}
 		c.remove(e)
 	}
 
 	c.evict(func() bool { return c.order.Len() >= maxReplies })
-	c.byKey[key] = c.order.PushBack(&reply{key: key, rawQuery: target, created: time.Now(), running: true})
+	c.byKey[key] = c.order.PushBack(&reply{key: key, query: target, created: time.Now(), running: true})
 	return nil, nil
 }
 
@@ -145,7 +148,7 @@ func (c *Cache) store(key string, status int, header http.Header, body *recorder
 	}
 
 	retryable := status >= 500 || status == http.StatusTooManyRequests || status == problem.StatusClientClosed
-	if retryable || status == 0 || body.overflowed {
+	if retryable || status == 0 {
 		c.remove(e)
 		return
 	}
@@ -157,6 +160,7 @@ func (c *Cache) store(key string, status int, header http.Header, body *recorder
 	done := *e.Value.(*reply)
 	done.running = false
 	done.request = sent
+	done.tooLarge = body.overflowed
 	done.status, done.header, done.body = status, header, body.buf.Bytes()
 	e.Value = &done
 	c.bytes += len(done.body)

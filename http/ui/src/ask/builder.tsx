@@ -1,5 +1,6 @@
 import type { ComponentChildren } from "preact";
 import type { Table } from "../api/types";
+import { extremesInWords } from "../lib/format";
 import { isNumeric } from "../lib/values";
 import { t } from "../text/en";
 import { Checkbox, Input, Select } from "../widgets/form";
@@ -49,8 +50,7 @@ function MeasureFields({ table, measure, onChange }: { table: Table; measure: Me
     avg: t.ask.averageOf,
     median: t.ask.medianOf,
     sum: t.ask.sumOf,
-    min: t.ask.lowest,
-    max: t.ask.highest,
+    ...extremesInWords(table.columns.find(({ name }) => name === measure.column)?.type),
   });
 
   // Whole numbers tend to be IDs, and their average means nothing.

@@ -20,6 +20,7 @@ export function reasonInWords(reason: string): string {
 const routine = [
   "which its cells prove",
   "rejected and not loaded",
+  "that another type would hold",
   "the table begins here",
   "too few or too many delimiters",
   "more cells than columns",

@@ -59,3 +59,9 @@ export function formatFigure(text: string): string {
   const short = format(digits);
   return decimals <= FIGURE_DIGITS || short === format({ maximumSignificantDigits: 21 }) ? short : `≈\u00a0${short}`;
 }
+
+/** Names MIN and MAX of a type. As text, "96.4" comes after "106.4", so "highest" would mislead. */
+export const extremesInWords = (type?: string | null) =>
+  type === "VARCHAR"
+    ? { min: t.ask.firstByAlphabet, max: t.ask.lastByAlphabet }
+    : { min: t.ask.lowest, max: t.ask.highest };

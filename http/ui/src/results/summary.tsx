@@ -1,6 +1,6 @@
 import { selectRows } from "../api/sql";
 import type { Query, Statement } from "../api/types";
-import { formatFigure } from "../lib/format";
+import { extremesInWords, formatFigure } from "../lib/format";
 import type { Cell } from "../lib/values";
 import { useLoad } from "../state/load";
 import { t } from "../text/en";
@@ -37,7 +37,7 @@ function ColumnSummary({ facts }: { facts: Record<string, Cell> }) {
     <section>
       <b>{facts.column_name}</b> <small class="muted">{facts.column_type}</small>
       <Facts
-        items={Object.entries(t.statistics).map(([key, label]) => {
+        items={Object.entries({ ...t.statistics, ...extremesInWords(facts.column_type) }).map(([key, label]) => {
           const cell = facts[key] ?? null;
           return cell !== null && [label, shown(key, cell)];
         })}

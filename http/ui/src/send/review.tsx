@@ -58,8 +58,9 @@ export function Review({ id, table, slot }: { id: string; table: Table; slot: Pa
 function Verdict({ receipt, load }: { receipt: Receipt; load(): unknown }) {
   if (receipt.duplicate) {
     return (
-      <Notice tone="info">
-        {t.send.duplicate} <a href={linkTo("receipt", { id: receipt.delivery_id })}>{t.deliveries.viewReceipt}</a>
+      <Notice tone={receipt.deleted ? "warn" : "info"}>
+        {t.send.duplicate} {!!receipt.deleted && t.send.deletedSince(receipt.deleted)}{" "}
+        <a href={linkTo("receipt", { id: receipt.delivery_id })}>{t.deliveries.viewReceipt}</a>
       </Notice>
     );
   }

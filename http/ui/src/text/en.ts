@@ -202,7 +202,8 @@ export const t = {
     undoEffect: (n: number) =>
       `This withdraws ${count(n, "row")}. If the file replaced another, that one counts again.`,
     correctTheRejectedRows: "Correct the rejected rows",
-    howToCorrect: 'Download them, fix what the column "error" describes, and send that file. The accepted rows stay.',
+    howToCorrect:
+      'Download them, fix what the column "error" describes, and send that file with that column kept. The accepted rows stay.',
     downloadRejectedRows: "Download rejected rows",
     sendCorrectedRows: "Send corrected rows",
     approve: "Approve",
@@ -231,6 +232,7 @@ export const t = {
     resultOfTheCheck: "Result of the check",
     checkingEveryRow: "Checking every row…",
     duplicate: "This file has already been received, and counts only once.",
+    deletedSince: (n: number) => `Deleted since then: ${count(n, "row")}. Sending it again does not undo that.`,
     correctInstead: "These are corrections: add them instead",
     replaceWith: (n: number) => `Replace the whole month with ${count(n, "row")}`,
     replaces: (n: number) => `This month already has ${count(n, "row")}. Loading replaces them; you can undo that.`,
@@ -372,6 +374,8 @@ export const t = {
     sumOf: "Sum of",
     lowest: "Lowest",
     highest: "Highest",
+    firstByAlphabet: "First by alphabet",
+    lastByAlphabet: "Last by alphabet",
     calculation: "Calculation",
     calculatedColumn: "Calculated column",
     onlyRowsWhere: "Only rows where",

@@ -88,26 +88,6 @@ func (ld *load) inheritCellOptions(was *dialect.Dialect) {
 	ld.req.Options.FillFrom(&declared)
 }
 
-// checkAmended refuses more corrections than there are outstanding rejects: the excess would be new records.
-func (c *conversion) checkAmended(snap *catalog.Snapshot) error {
-	a := c.ld.amended
-	if a == nil {
-		return nil
-	}
-
-	open := max(a.RejectLines, a.Rejected)
-	for _, other := range snap.Amendments(a.DeliveryID) {
-		open -= other.RecordsIn
-	}
-
-	if in := c.reader.Counts.Records; in > open {
-		return errs.New(errs.Meaning, "amends-too-many", "the file holds %d records, but of the %d that delivery %s "+
-			"rejected only %d lines are left to be corrected", in, a.Rejected, a.DeliveryID, max(0, open)).
-			WithHint("send only the corrected lines; load new records with mode=append")
-	}
-	return nil
-}
-
 // addAmendments adds the delivery's live corrections to its receipt.
 func (r *Receipt) addAmendments(snap *catalog.Snapshot, d *catalog.Delivery) {
 	r.Amended, r.AmendedBy = snap.Amended(d), nil

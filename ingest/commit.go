@@ -17,12 +17,13 @@ import (
 // commit validates the conversion, seals and replicates the draft, and proposes it to the catalog.
 func (c *conversion) commit(ctx context.Context) (*Receipt, error) {
 	ld := c.ld
-	release, err := ld.loader.commits.Acquire(ctx, ld.req.Table, ld.body.Digest())
+	release, err := ld.loader.commits.Acquire(ctx, ld.req.Table, ld.commitKey())
 	if err != nil {
 		return nil, err
 	}
 	defer release()
 
+	checkedAt := ld.snapshot().Index()
 	if duplicate, err := c.validate(ctx); duplicate != nil || err != nil {
 		return duplicate, err
 	}
@@ -61,7 +62,11 @@ func (c *conversion) commit(ctx context.Context) (*Receipt, error) {
 		return nil, err
 	}
 	c.reportPhase(PhaseCommit)
-	return ld.propose(ctx, c.target, sealed, receipt, hold)
+	receipt, err = ld.propose(ctx, c.target, sealed, receipt, hold)
+	if refusal := c.withdrawIfOvertaken(ctx, checkedAt); refusal != nil {
+		return nil, refusal
+	}
+	return receipt, err
 }
 
 // propose commits the delivery, or holds it for approval if hold gives a reason. After a lost response it consults the

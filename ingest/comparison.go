@@ -263,7 +263,12 @@ func (c *comparer) ranges(old, col *ReceiptColumn) {
 	lo, hi, ok := bounds(old)
 	from, to, fine := bounds(col)
 	width := hi - lo
-	if !ok || !fine || width <= 0 || from >= lo-width && to <= hi+width {
+	if !ok || !fine || width <= 0 {
+		return
+	}
+	values := min(c.before.Accepted-old.Nulls, c.now.Accepted-col.Nulls)
+	rescaled := shrank(lo, hi, from, to, values) || shrank(-hi, -lo, -to, -from, values)
+	if !rescaled && from >= lo-width && to <= hi+width {
 		return
 	}
 
@@ -272,6 +277,15 @@ func (c *comparer) ranges(old, col *ReceiptColumn) {
 		Text: fmt.Sprintf("column %q ranges from %s to %s, %s to %s before",
 			col.Name, col.Min, col.Max, old.Min, old.Max),
 	})
+}
+
+// shrank reports whether both ends of a positive range fell by a ratio that suggests another unit. Such a fall stays
+// within one width of the old range, whereas the same rise does not. The ends of few values vary too much to tell,
+// unless the ranges do not even overlap.
+func shrank(lo, hi, from, to float64, values int64) bool {
+	const ratio, fewValues, manyValues = 3, 3, 20
+	bothFell := lo > 0 && from*ratio <= lo && to*ratio <= hi
+	return bothFell && (values >= manyValues || values >= fewValues && to < lo)
 }
 
 func bounds(c *ReceiptColumn) (lo, hi float64, ok bool) {

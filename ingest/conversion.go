@@ -31,12 +31,14 @@ type conversion struct {
 	constants constants
 	sources   sourceCheck
 	totals    *sink.Totals
-	dates     *slots.DateCheck
 	complete  bool // the whole file was read
 
 	rejects   reject.Log
 	diagnosis *advise.Diagnosis
 	diagnosed int64 // rejects that the diagnosis covers
+
+	corrections *reject.Corrections // nil unless the load amends a delivery
+	corrected   reject.Lines        // of that delivery; set by validate
 }
 
 // observer follows a conversion, and stops it by returning an error.
@@ -99,17 +101,21 @@ func (ld *load) newConversion(file *dialect.File, target *infer.Target) (*conver
 		return nil, err
 	}
 
-	return &conversion{
+	c := &conversion{
 		ld: ld, file: file, target: target,
 		config:      rows.Config{Plan: plan, Debug: ld.loader.cfg.Debug.rows()},
 		distributor: distribute.Local{},
 		totals:      sink.NewTotals(target.Table),
 		constants:   constants,
 		sources:     sources,
-		dates:       slots.NewDateCheck(ld.req.Period, target.Table, target.Fields),
 		diagnosis:   advise.NewDiagnosis(file, target.Table, plan),
 		rejects:     reject.Log{Dir: ld.loader.cfg.TempDir},
-	}, nil
+	}
+	c.totals.Dates = slots.NewDateCheck(ld.req.Period, target.Table, plan.Fields, plan.Rules.Zone)
+	if ld.amended != nil {
+		c.corrections = reject.NewCorrections(file, target.Table, plan, ld.amended.rejectedLines())
+	}
+	return c, nil
 }
 
 // beginDraft creates the draft and, if other nodes can contribute to it, their coordinator.
@@ -139,7 +145,8 @@ func (ld *load) draftOptions() storage.DraftOptions {
 
 func (c *conversion) distributable() bool {
 	hasWorkers := c.ld.loader.cfg.Workers != nil && c.ld.clustered
-	return hasWorkers && len(c.constants)+len(c.sources.columns) == 0 && distribute.Supports(c.file, c.target)
+	needsAllRows := len(c.constants)+len(c.sources.columns) > 0 || c.corrections != nil
+	return hasWorkers && !needsAllRows && distribute.Supports(c.file, c.target)
 }
 
 // start starts scanning and converting.
@@ -191,7 +198,9 @@ func (c *conversion) nextBatch(ctx context.Context) (*batch.Batch, error) {
 			return nil, err
 		}
 		c.totals.AddConverted(chunk.Result)
-		c.dates.Observe(chunk.Result.Batch)
+		if c.corrections != nil {
+			c.corrections.Observe(&chunk.Chunk)
+		}
 		if err := c.logRejects(chunk); err != nil {
 			return nil, err
 		}

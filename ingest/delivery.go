@@ -21,6 +21,7 @@ func (l *Loader) duplicateReceipt(ctx context.Context, d *catalog.Delivery, tabl
 		return nil, err
 	}
 	r.Table, r.Duplicate = table, true
+	r.warnOfDeletedRows()
 	return r, nil
 }
 

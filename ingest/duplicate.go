@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
+	"strings"
 
 	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/ingest/infer"
@@ -45,9 +46,14 @@ func (c *conversion) adoptEquivalent(ctx context.Context, snap *catalog.Snapshot
 			ld.options = d.Options
 			return nil
 		}
-		if d.Removed == 0 && !ld.req.replaces() {
+		if d.Removed == 0 && d.Deleted > 0 {
 			c.target.Warnings = append(c.target.Warnings, fmt.Sprintf(
-				"delivery %s has the same bytes, read with other options; both count until one is reverted", d.ID))
+				"delivery %s has the same bytes, read with other options; its deleted rows are now back", d.ID))
+		}
+		if d.Removed == 0 && !ld.req.replaces() && !allDeleted(d) {
+			c.target.Warnings = append(c.target.Warnings, fmt.Sprintf(
+				"delivery %s has the same bytes, read with other options; both count until one is reverted: "+
+					"assay delivery revert %[1]s", d.ID))
 		}
 	}
 	return nil
@@ -68,11 +74,12 @@ func sameRows(before, now *Receipt) bool {
 			return c.Nulls != now.Accepted
 		}
 		old := before.Columns[i]
-		if old.Type != c.Type || len(before.Changes) > 0 { // widened or updated since, so the hashes differ anyway
+		// A hash ignores the order of rows, and exchanging day and month may only permute the dates.
+		differs := old.Hash != c.Hash || c.Type.IsTemporal() && conflict(timeFormats(a, old), timeFormats(b, c))
+		if old.Type != c.Type || differs && len(before.Changes) > 0 { // widened or updated since
 			return !sameDialect
 		}
-		// A hash ignores the order of rows, and exchanging day and month may only permute the dates.
-		return old.Hash != c.Hash || c.Type.IsTemporal() && conflict(timeFormats(a, old), timeFormats(b, c))
+		return differs
 	})
 }
 
@@ -89,6 +96,56 @@ func conflict(a, b [2]string) bool {
 
 // findDuplicate returns the original receipt if the content is live in its slot, and an error if it was superseded.
 func (ld *load) findDuplicate(ctx context.Context, snap *catalog.Snapshot, t *schema.Table) (*Receipt, error) {
+	if err := ld.distinguishReading(ctx, snap, t); err != nil {
+		return nil, err
+	}
+	return ld.findIdentical(ctx, snap, t)
+}
+
+// distinguishReading changes the load's identity if the same bytes were read contrary to an option that the digest does
+// not show. The digest must stay as earlier releases computed it, and they took quote=none for no declaration.
+func (ld *load) distinguishReading(ctx context.Context, snap *catalog.Snapshot, t *schema.Table) error {
+	o := &ld.req.Options
+	noQuote, noThousands := strings.EqualFold(o.Quote, "none"), strings.EqualFold(o.Thousands, "none")
+	doubledQuotes := o.Quote == "" && o.Escape != "" && o.Escape != `\`
+	if !noQuote && !noThousands && !doubledQuotes || ld.options != o.Digest() {
+		return nil
+	}
+
+	distinct := deriveDigest(ld.options, fmt.Sprint(noQuote, noThousands, doubledQuotes))
+	d, ok := snap.Find(t.ID, ld.req.slot(), ld.sha, ld.options)
+	if !ok || d.Purged {
+		if _, used := snap.Find(t.ID, ld.req.slot(), ld.sha, distinct); used {
+			ld.options = distinct
+		}
+		return nil
+	}
+
+	before, err := ld.loader.receiptOrSummary(ctx, d)
+	if err != nil {
+		return err
+	}
+	grouped := slices.ContainsFunc(before.Columns, func(c ReceiptColumn) bool {
+		return c.Form != nil && c.Form.Thousands != ""
+	})
+	was := &before.Dialect
+	switch contrary := noQuote && was.Quote != "" || noThousands && grouped || doubledQuotes && was.Escape == `\`; {
+	case !contrary:
+	case d.Removed != 0 || ld.req.replaces():
+		ld.options = distinct
+	default: // appending it would double its rows
+		ld.readOtherwise = true
+	}
+	return nil
+}
+
+func deriveDigest(options schema.Digest, tag string) schema.Digest {
+	return sha256.Sum256(append(options[:], tag...))
+}
+
+// findIdentical is findDuplicate for a load whose options digest is settled.
+func (ld *load) findIdentical(ctx context.Context, snap *catalog.Snapshot, t *schema.Table) (*Receipt, error) {
+	ld.skipDeleted(snap, t)
 	d := catalog.Delivery{
 		Table:   t.ID,
 		Source:  ld.req.Source,
@@ -121,6 +178,10 @@ func (ld *load) findDuplicate(ctx context.Context, snap *catalog.Snapshot, t *sc
 		if r != nil {
 			r.Rehearsal = ld.req.Rehearse
 		}
+		if r != nil && ld.readOtherwise && len(r.Changes) == 0 {
+			r.warn("the file was loaded with other options; to have it read anew, send it again after: "+
+				"assay delivery revert %s", r.DeliveryID)
+		}
 		return r, err
 	}
 	return nil, nil
@@ -128,7 +189,7 @@ func (ld *load) findDuplicate(ctx context.Context, snap *catalog.Snapshot, t *sc
 
 // distinguishFrom changes the load's identity, so that the catalog does not see a duplicate of d.
 func (ld *load) distinguishFrom(d *catalog.Delivery) {
-	ld.options = sha256.Sum256(slices.Concat(ld.options[:], d.ID[:]))
+	ld.options = deriveDigest(ld.options, string(d.ID[:]))
 }
 
 // confirmDuplicate returns the receipt of identical live content, once that is as durable as this request demands.

@@ -67,6 +67,9 @@ type load struct {
 	early     *earlyReplicas
 
 	progress progressReporter
+	evidence *infer.Evidence // with which the file was last matched to a table
+
+	readOtherwise bool // see distinguishReading
 }
 
 func (l *Loader) runLoad(ctx context.Context, req *Request) (*Receipt, error) {

@@ -11,6 +11,7 @@ import (
 	"github.com/assaydb/assay/ingest/infer"
 	"github.com/assaydb/assay/ingest/reject"
 	"github.com/assaydb/assay/ingest/sink"
+	"github.com/assaydb/assay/ingest/slots"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/plural"
 	"github.com/assaydb/assay/storage/schema"
@@ -38,6 +39,8 @@ type Receipt struct {
 	Amends       *schema.ID            `json:"amends,omitempty"`
 	Amended      int64                 `json:"amended"` // rejects corrected by live deliveries
 	AmendedBy    []schema.ID           `json:"amended_by,omitempty"`
+	Corrects     reject.Lines          `json:"corrects,omitempty"` // the rejected lines of Amends
+	Outside      *slots.Outside        `json:"outside_period,omitempty"`
 	CatalogIndex uint64                `json:"catalog_index"`
 	Duplicate    bool                  `json:"duplicate"`
 	State        string                `json:"state,omitempty"`      // held or rejected; the rows are not live
@@ -181,7 +184,7 @@ func (c *conversion) receipt() *Receipt {
 	r.Rejected, r.RejectLines = c.rejects.Count, c.rejects.Lines
 	r.Problems, r.FirstRejects = c.rejects.Kinds, c.rejects.First
 	if !req.Amends.IsZero() {
-		r.Amends = &req.Amends
+		r.Amends, r.Corrects = &req.Amends, c.corrected
 	}
 
 	r.Mapping = req.Options.columnParams()
@@ -197,12 +200,12 @@ func (c *conversion) addWarnings(r *Receipt) {
 	r.Warnings = append(r.Warnings, c.ld.body.Warnings...)
 	r.Warnings = append(r.Warnings, c.ld.notes...)
 	r.Warnings = append(r.Warnings, c.reader.Findings().Warnings...)
-	if warning := c.dates.Warning(); warning != "" {
-		if c.reader.OffloadedBytes() > 0 {
-			warning += " (rows converted on other nodes were not checked)"
-		}
+	outside, warning := c.totals.Dates.Result()
+	r.Outside = outside
+	if warning != "" {
 		r.Warnings = append(r.Warnings, warning)
 	}
+	c.adviseWiderTypes(r)
 	if req.Options.MaxRejects.tolerates(r.RejectLines, r.RecordsIn) {
 		r.warn("%d of %d records %s rejected and not loaded: more than 1%%, but a small file may have up to %d "+
 			"rejects by default; correct them with amends=, or set max_rejects=0 to refuse such files", r.Rejected,

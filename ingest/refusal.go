@@ -4,14 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
-	"strconv"
 
 	"github.com/assaydb/assay/ingest/advise"
 	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/ingest/infer"
 	"github.com/assaydb/assay/ingest/rows"
+	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"
@@ -36,6 +35,7 @@ func (m *headerMismatch) Unwrap() error { return m.cause }
 func (ld *load) matchTable(
 	ctx context.Context, snap *catalog.Snapshot, table *schema.Table, file *dialect.File, evidence *infer.Evidence,
 ) (*infer.Target, error) {
+	ld.evidence = evidence
 	t, err := ld.evolve(ctx, snap, table, file, evidence)
 	cause := errs.As(err)
 	refused := cause != nil && (cause.Code == "no-column" || cause.Code == "unknown-column")
@@ -132,8 +132,20 @@ func (ld *load) explainMismatch(ctx context.Context, file *dialect.File, err err
 		text += fmt.Sprintf("\nwith that mapping, %s would be rejected:%s",
 			plural.Count(c.rejects.Count, "record"), &c.diagnosis.Problems)
 	}
+	if ld.rereadsOnlyDelivery(m.target.Table) {
+		text += "\nnote: the table holds only another reading of this file; to take its columns from this reading, " +
+			"drop the table and send the file again"
+	}
 	return c.withCommand(errs.New(m.cause.Kind, m.cause.Code, "%s", text),
 		map[string]string{"columns": m.columns.String()})
+}
+
+// rereadsOnlyDelivery reports whether a manager is sending the one file of an inferred table again.
+func (ld *load) rereadsOnlyDelivery(t *schema.Table) bool {
+	snap := ld.snapshot()
+	isLive := func(d *catalog.Delivery) bool { return d.Removed == 0 }
+	return t.Inferred && ld.sender.CanOn(access.Manage, t) == nil && snap.Totals(t.ID).Deliveries == 1 &&
+		slices.ContainsFunc(snap.FindBytes(t.ID, ld.req.slot(), ld.sha), isLive)
 }
 
 // alwaysDiagnosed is the number of rejects that are diagnosed even while the load is within its limit.
@@ -174,42 +186,4 @@ func (c *conversion) tooManyRejects() error {
 		text += "\nall problems, by column:" + c.diagnosis.Problems.String()
 	}
 	return c.withCommand(errs.New(errs.Limit, code, "%s", text), nil)
-}
-
-// withCommand adds the command that would load the file to an error, for both curl and the command line.
-func (c *conversion) withCommand(e *errs.Error, fixes map[string]string) error {
-	req, records := c.ld.req, c.reader.Counts.Records
-	if !c.complete {
-		return e.WithHint(
-			"the load stopped at the limit; rehearse=1 reads the whole file and proposes a command that loads it")
-	}
-
-	for _, warning := range slices.Concat(c.file.LayoutWarnings(), c.reader.Findings().Warnings) {
-		e.Detail += "\nnote: " + warning
-	}
-
-	remedy := c.diagnosis.Remedy(records)
-	remaining := c.rejects.Lines - remedy.Recovered
-	if remaining > 0 && c.rejects.Count-remedy.Recovered == records && fixes == nil {
-		return e.WithHint("no option is known to make these records fit: fix the file, or change a wrong type with: "+
-			"assay table retype %s COLUMN TYPE", req.Table)
-	}
-
-	params := map[string]string{}
-	for _, more := range []map[string]string{req.params, fixes, remedy.Options} {
-		maps.Copy(params, more)
-	}
-	if remaining > 0 && (req.Options.BadRow == RejectFile || req.Options.MaxRejects.Exceeded(remaining, records)) {
-		delete(params, "on_bad_row")
-		params["max_rejects"] = strconv.FormatInt(remaining, 10)
-		remedy.Caveats = append(remedy.Caveats,
-			fmt.Sprintf("up to %s will be stored as rejected, to be corrected with amends=",
-				plural.Count(remaining, "line")))
-	}
-
-	for _, caveat := range remedy.Caveats {
-		e.Detail += "\nnote: " + caveat
-	}
-	e.Detail += "\nproposed URL parameters: " + advise.Query(params) + "\n"
-	return e.WithHint("this command loads the file: %s", advise.Command(req.FileName, req.Table, params))
 }

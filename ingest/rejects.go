@@ -18,7 +18,7 @@ func (l *Loader) Rejects(ctx context.Context, delivery schema.ID, format reject.
 	return l.streamRejects(ctx, delivery, func(r *reject.Reader, w io.Writer) error { return r.Export(w, format) })
 }
 
-// Resend returns a delivery's rejected lines in the sender's dialect, to be corrected and loaded with Request.Amends.
+// Resend returns a delivery's open rejects in the sender's dialect, to be corrected and loaded with Request.Amends.
 func (l *Loader) Resend(ctx context.Context, delivery schema.ID) (io.ReadCloser, error) {
 	return l.resend(ctx, delivery, func(*reject.Record) bool { return true })
 }
@@ -87,7 +87,12 @@ func (l *Loader) resend(
 	if err != nil {
 		return nil, err
 	}
+	earlier, err := l.readAmendments(ctx, l.cfg.Catalog.Snapshot().Amendments(delivery))
+	if err != nil {
+		return nil, err
+	}
 	return l.streamRejects(ctx, delivery, func(r *reject.Reader, w io.Writer) error {
-		return r.Resend(w, &receipt.Dialect, receipt.HeaderLine, include)
+		wanted := func(rec *reject.Record) bool { return include(rec) && earlier.IsOpen(rec) }
+		return r.Resend(w, receipt.origin(), wanted)
 	})
 }

@@ -25,19 +25,26 @@ func (c *conversion) validate(ctx context.Context) (*Receipt, error) {
 	if !ok {
 		return nil, nil
 	}
+	if err := c.ld.distinguishReading(ctx, snap, table); err != nil {
+		return nil, err
+	}
 	if err := c.adoptEquivalent(ctx, snap); err != nil {
 		return nil, err
 	}
-	if r, err := c.ld.findDuplicate(ctx, snap, table); r != nil || err != nil {
-		return r, err
+	if r, err := c.ld.findIdentical(ctx, snap, table); err != nil {
+		return nil, err
+	} else if r != nil {
+		c.adviseRetypes(r)
+		return r, nil
 	}
 	if c.ld.heals != nil {
-		return nil, c.checkHealing(snap)
-	}
-	if err := c.checkSlot(snap); err != nil {
+		if err := c.checkHealing(snap); err != nil || c.ld.heals == nil {
+			return nil, err
+		}
+	} else if err := c.checkSlot(snap); err != nil {
 		return nil, err
 	}
-	return nil, c.checkAmended(snap)
+	return nil, c.checkAmended(ctx, snap)
 }
 
 // checkRejects enforces on_bad_row and max_rejects. A broken quote can join thousands of lines into one record; each

@@ -233,6 +233,14 @@ func (n *mysqlNode) testLoad(t *testing.T) {
 	c.fails("1235 (42000)", "LOAD DATA INFILE 'on-the-server.csv' INTO TABLE sent")
 	n.interruptLoad(t, c)
 	c.returns("9\tC:\\new\n10\ty", all)
+
+	const wayOut = "@force = 1, @mode = 'append'"
+	again := load("id;note\n9;C:\\new\n10;y\n", "")
+	c.affects(2, "DELETE FROM sent")
+	c.fails("1105", again)
+	c.mentions(wayOut, "SHOW WARNINGS")
+	c.affects(2, again+", "+wayOut)
+	c.affects(0, again)
 }
 
 // interruptLoad ends a connection after part of a file.

@@ -25,7 +25,11 @@ func (c *connection) load(ctx context.Context, stmt *sqlparse.LoadData) error {
 	start := time.Now()
 	receipt, err := c.receive(ctx, stmt)
 	c.cfg.Shared.ObserveLoad(receipt, err)
-	if c.log(ctx, "load", start, err); err != nil {
+	if err == nil && receipt.Duplicate && receipt.AllDeleted() {
+		err = errRowsDeleted(receipt)
+	}
+	c.log(ctx, "load", start, err)
+	if err != nil {
 		return err
 	}
 
@@ -34,6 +38,17 @@ func (c *connection) load(ctx context.Context, stmt *sqlparse.LoadData) error {
 	}
 	c.sendReceipt(receipt)
 	return nil
+}
+
+// errRowsDeleted is an error because tools that empty a table and load it again do not read warnings.
+func errRowsDeleted(r *ingest.Receipt) error {
+	hint := "to load it anew, add SET @force = 1, @mode = 'append' to the statement"
+	if r.Amends != nil {
+		hint = "to restore them, run: assay delivery revert " + r.DeliveryID.String()
+	}
+	return errs.New(errs.Conflict, "rows-deleted",
+		"nothing was loaded: this file is a duplicate of delivery %s, whose rows were all deleted", r.DeliveryID).
+		WithHint("%s", hint)
 }
 
 func (c *connection) receive(ctx context.Context, stmt *sqlparse.LoadData) (*ingest.Receipt, error) {

@@ -22,6 +22,9 @@ func Summary(r *ingest.Receipt) string {
 		what = "held for approval:"
 	case !isCurrent(r):
 		what = r.State + ", not visible:"
+	case r.Duplicate && r.Deleted > 0:
+		return fmt.Sprintf("not loaded again: %s deleted since, %d left in %s, %d rejected, delivery %s",
+			plural.Count(r.Deleted, "row"), r.Accepted, r.Table, r.Rejected, r.DeliveryID)
 	case r.Duplicate:
 		what = "already there:"
 	case r.Rehearsal:
@@ -80,6 +83,10 @@ func understood(r *ingest.Receipt) []string {
 	if r.Source != "" || r.Period != "" {
 		lines = append(lines, fmt.Sprintf("source %s, period %s", cmp.Or(r.Source, "none"), cmp.Or(r.Period, "none")))
 	}
+	if o := r.Outside; o != nil && o.Rows > 0 {
+		lines = append(lines, fmt.Sprintf("%s (%.1f %%) dated outside the period, by column %s",
+			plural.Count(o.Rows, "row"), 100*o.Share, o.Column))
+	}
 	if r.Statement == nil {
 		lines = append(lines, Layout(&r.Dialect, r.Member, r.Sheet))
 	}
@@ -121,6 +128,8 @@ func firstRejects(r *ingest.Receipt) (lines []string) {
 func nextSteps(r *ingest.Receipt) []string {
 	id := r.DeliveryID.String()
 	switch {
+	case r.Duplicate && r.Deleted > 0: // a revert would bring the deleted rows back
+		return []string{"Nothing was loaded, and the deleted rows are still gone. Check the warnings."}
 	case r.Rehearsal:
 		return []string{"Nothing was stored. To load the file, send it again without rehearse."}
 	case r.State == ingest.StateHeld:

@@ -34,6 +34,8 @@ type columnState struct {
 	bad       int64
 	nullWords map[string]int64
 	notations []notation
+	tooFine   int64
+	misfits   misfits
 }
 
 // notation is a candidate declaration for a column.
@@ -91,13 +93,22 @@ func (d *Diagnosis) examineColumn(ch *csvscan.Chunk, column int) {
 		d.columns[column] = state
 	}
 
+	separators := form
+	if form.Point == 0 {
+		separators.Point, separators.Thousands = d.plan.Rules.Point, d.plan.Rules.Thousands
+	}
 	state.bad += int64(len(bad))
 	for _, r := range bad {
 		r.Column = int32(column)
 		d.count(ch, r)
 		cell := bytes.TrimSpace(ch.Bytes(ch.Row(&ch.Records[r.Record])[d.plan.Fields[column]]))
-		if placeholder.Match(cell) {
+		switch {
+		case placeholder.Match(cell):
 			state.nullWords[string(cell)]++
+		case r.Reason == convert.TooFine:
+			state.tooFine++
+		default:
+			state.misfits.add(string(cell), r.Reason, d.plan.Types[column], separators)
 		}
 	}
 
@@ -152,6 +163,9 @@ type Remedy struct {
 	Options   map[string]string
 	Recovered int64    // a lower bound on the records that are no longer rejected
 	Caveats   []string // choices that the file does not prove
+
+	Alterations []Alteration // for cells that no option reads
+	Kept        int64        // what they add to Recovered
 }
 
 // Remedy chooses the options for a file with the given number of records.
@@ -161,6 +175,7 @@ func (d *Diagnosis) Remedy(records int64) Remedy {
 	for _, column := range slices.Sorted(maps.Keys(d.columns)) {
 		state := d.columns[column]
 		r.Recovered -= state.bad
+		d.addAlterations(&r, d.table.Columns[column], &state.misfits, records)
 		if d.file.Parquet != nil {
 			continue // no option applies to its values
 		}
@@ -172,12 +187,17 @@ func (d *Diagnosis) Remedy(records int64) Remedy {
 			r.Options["null"] = strings.Join(null, ",")
 			r.Recovered += state.nullWords[word]
 		}
+		if state.tooFine > 0 {
+			r.Options["subseconds"] = "cut"
+			r.Recovered += state.tooFine
+		}
 		d.addNotation(&r, state, records)
 	}
 
 	if words, ok := r.Options["null"]; ok {
 		r.Caveats = append(r.Caveats, fmt.Sprintf("null=%s applies to text columns too", words))
 	}
+	r.Kept = max(0, r.Recovered+r.Kept) - max(0, r.Recovered)
 	r.Recovered = max(0, r.Recovered)
 	return r
 }

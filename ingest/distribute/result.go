@@ -7,6 +7,7 @@ import (
 
 	"github.com/assaydb/assay/ingest/infer"
 	"github.com/assaydb/assay/ingest/reject"
+	"github.com/assaydb/assay/ingest/slots"
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/decimal"
 	"github.com/assaydb/assay/storage/errs"
@@ -24,6 +25,7 @@ type result struct {
 	Rejects  reject.Summary      `json:"rejects"`
 	Written  []wireSegment       `json:"written"`
 	Evidence infer.Partial       `json:"heard,omitzero"`
+	Dates    []slots.DateCount   `json:"dates,omitempty"`
 
 	written []storage.Written
 	files   []*storage.ReceivedSegment
@@ -51,7 +53,7 @@ func newResult(t *task, draft *storage.Draft) *result {
 	res := &result{
 		Records: t.reader.Counts.Records, Span: t.reader.Counts.RecordBytes,
 		Rows: t.totals.Rows, Hashes: t.totals.Hashes, Nulls: t.totals.Nulls, Codes: t.totals.Profile.Values(),
-		Rejects: t.rejects.Summary, Evidence: t.collector.Partial(),
+		Rejects: t.rejects.Summary, Evidence: t.collector.Partial(), Dates: t.totals.Dates.Counts,
 	}
 	for _, one := range draft.Written() {
 		out := wireSegment{Stats: one.Stats, Partition: []wireValue{}}

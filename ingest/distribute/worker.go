@@ -11,6 +11,7 @@ import (
 	"github.com/assaydb/assay/ingest/reject"
 	"github.com/assaydb/assay/ingest/rows"
 	"github.com/assaydb/assay/ingest/sink"
+	"github.com/assaydb/assay/ingest/slots"
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/schema"
@@ -104,6 +105,7 @@ func readTask(request io.Reader) (*task, error) {
 	if t.plan, err = target.Plan(file); err != nil {
 		return nil, err
 	}
+	t.totals.Dates = slots.NewDateCheck(s.Period, s.Table, t.plan.Fields, t.plan.Rules.Zone)
 	if t.collector, err = infer.NewCollector(file); err != nil {
 		return nil, err
 	}

@@ -2,5 +2,7 @@
 //
 // Describe turns a failed record into a Record. A Log appends Records to a temporary file and maintains their Summary,
 // so memory does not grow with the number of rejects. The file is stored with the delivery, and a Reader reads it back.
+// Corrections ties the records that come back to their rejected lines.
+//
 // Nothing here is safe for concurrent use.
 package reject

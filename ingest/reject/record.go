@@ -3,6 +3,7 @@ package reject
 import (
 	"bytes"
 	"fmt"
+	"strings"
 	"unicode/utf8"
 
 	"github.com/assaydb/assay/ingest/convert"
@@ -114,4 +115,12 @@ func (r Record) String() string {
 		where += fmt.Sprintf(", column %q", r.Column)
 	}
 	return where + ": " + r.Reason
+}
+
+// JoinedLines returns how many lines a stored reject stands for: one, unless a broken quote joined several.
+func (r *Record) JoinedLines() int64 {
+	if !strings.HasPrefix(r.Reason, csvscan.FaultStrayQuote.String()) {
+		return 1
+	}
+	return max(1, csvscan.Lines(append([]byte(r.Raw), r.RawBase64...)))
 }

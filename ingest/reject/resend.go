@@ -14,7 +14,8 @@ import (
 // Resend writes the header and the rejected lines byte for byte in the sender's dialect, each with an error column.
 // That column comes first, where it can be read no matter what is wrong with the line. Rejects of JSON Lines and
 // Parquet are written as JSON objects.
-func (r *Reader) Resend(to io.Writer, d *dialect.Dialect, header string, include func(*Record) bool) error {
+func (r *Reader) Resend(to io.Writer, origin *Origin, include func(*Record) bool) error {
+	d, header := origin.Dialect, origin.header()
 	w := bufio.NewWriter(to)
 	end := cmp.Or(map[string]string{"crlf": "\r\n", "cr": "\r"}[d.LineEnd], "\n")
 	if header != "" {
@@ -25,7 +26,7 @@ func (r *Reader) Resend(to io.Writer, d *dialect.Dialect, header string, include
 		if !include(rec) {
 			return nil
 		}
-		line := cmp.Or(rec.Raw, string(rec.RawBase64))
+		line := origin.text(rec)
 		if d.Format != "" {
 			line = rec.asObject(line)
 		} else {

@@ -5,6 +5,7 @@ import (
 
 	"github.com/assaydb/assay/ingest/convert"
 	"github.com/assaydb/assay/ingest/extsort"
+	"github.com/assaydb/assay/ingest/slots"
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"
@@ -18,6 +19,7 @@ type Totals struct {
 	Hashes  []schema.ColumnHash // per column
 	Nulls   []int64             // per column
 	Profile *Profile
+	Dates   *slots.DateCheck // checks nothing unless it is replaced
 
 	table *schema.Table
 }
@@ -25,10 +27,13 @@ type Totals struct {
 // NewTotals returns empty totals for a table.
 func NewTotals(t *schema.Table) *Totals {
 	n := len(t.Columns)
-	return &Totals{Hashes: make([]schema.ColumnHash, n), Nulls: make([]int64, n), Profile: newProfile(t), table: t}
+	return &Totals{
+		Hashes: make([]schema.ColumnHash, n), Nulls: make([]int64, n), Profile: newProfile(t),
+		Dates: &slots.DateCheck{}, table: t,
+	}
 }
 
-// Add adds sums computed elsewhere. It does not update the Profile.
+// Add adds sums computed elsewhere. It does not update Profile and Dates.
 func (t *Totals) Add(rows int64, hashes []schema.ColumnHash, nulls []int64) {
 	t.Rows += rows
 	for i := range hashes {
@@ -41,6 +46,7 @@ func (t *Totals) Add(rows int64, hashes []schema.ColumnHash, nulls []int64) {
 func (t *Totals) AddConverted(r *convert.Result) {
 	t.Add(int64(r.Batch.Len), r.Hashes, r.Nulls)
 	t.Profile.add(r.Batch)
+	t.Dates.Observe(r.Batch)
 }
 
 // Track returns a stream that copies and adds the batches of a query, which reuses their memory.

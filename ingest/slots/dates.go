@@ -1,80 +1,180 @@
 package slots
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"regexp"
+	"slices"
+	"time"
 
 	"github.com/assaydb/assay/ingest/calendar"
 	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/plural"
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// DateCheck detects a file in which no row has a date within its period. It stops at the first row that does, so it
-// costs a correct file next to nothing.
+// DateCheck counts the rows that are dated outside their delivery's period.
 type DateCheck struct {
-	period     calendar.Period
-	first, end int64       // the period, in days since 1970
-	columns    []dateRange // empty once the check has passed
+	Counts []DateCount // per checked column
+
+	period  calendar.Period
+	zone    *time.Location
+	columns []dateColumn
+	partial bool // a node of an earlier release converted some rows, and did not count them
 }
 
-// dateRange is the range of days seen in one column.
-type dateRange struct {
-	column int
-	name   string
-	lo, hi int64
+// DateCount summarizes the values of one column. It is sent between nodes.
+type DateCount struct {
+	Dated  int64 `json:"dated"`
+	Inside int64 `json:"inside"`
+	Min    int64 `json:"min"` // Min and Max are maintained only while Inside is 0
+	Max    int64 `json:"max"`
 }
 
-const secondsPerDay = 24 * 60 * 60
+type dateColumn struct {
+	schema.Column
+	index      int
+	first, end int64 // the period, in the column's unit
+}
+
+// Outside is the part of a delivery that is dated outside its period.
+type Outside struct {
+	Column string  `json:"column"` // of the file's date columns, the one with the most rows inside
+	Rows   int64   `json:"rows"`
+	Dated  int64   `json:"dated_rows"` // rows in which Column is not NULL
+	Share  float64 `json:"share"`      // Rows / Dated
+}
+
+// toleratedShare lets a month include the samples of the day before it.
+const toleratedShare = 0.05
 
 // birthDate matches the columns whose dates are unrelated to the period.
 var birthDate = regexp.MustCompile(`(?i)birth|born|^dob|geb|naiss|nacim|nasc`)
 
-// NewDateCheck checks the temporal columns that have a field in the file. A free-form period always passes.
-func NewDateCheck(period string, table *schema.Table, fields []int) *DateCheck {
+// NewDateCheck checks the temporal columns that have a field in the file. The period begins and ends in the load's time
+// zone. A free-form period always passes.
+func NewDateCheck(period string, table *schema.Table, fields []int, zone *time.Location) *DateCheck {
 	p, ok := calendar.Parse(period)
 	if !ok {
 		return &DateCheck{}
 	}
-	c := &DateCheck{period: p, first: p.First().Unix() / secondsPerDay, end: p.End().Unix() / secondsPerDay}
+
+	c := &DateCheck{period: p, zone: cmp.Or(zone, time.UTC)}
 	for i, column := range table.Columns {
 		if column.Type.IsTemporal() && fields[i] >= 0 && !birthDate.MatchString(column.Name) {
-			c.columns = append(c.columns, dateRange{column: i, name: column.Name, lo: math.MaxInt64, hi: math.MinInt64})
+			first, end := c.startOf(p.First(), column.Type), c.startOf(p.End(), column.Type)
+			c.columns = append(c.columns, dateColumn{column, i, first, end})
+			c.Counts = append(c.Counts, DateCount{Min: math.MaxInt64, Max: math.MinInt64})
 		}
 	}
 	return c
 }
 
-// Observe examines a batch.
+func (c *DateCheck) startOf(day time.Time, t schema.Type) int64 {
+	if t.Kind == schema.Date {
+		return schema.DayOf(day.UnixMicro())
+	}
+	return time.Date(day.Year(), day.Month(), day.Day(), 0, 0, 0, 0, c.zone).UnixMicro()
+}
+
+func (c *DateCheck) formatDay(value int64, t schema.Type) string {
+	if t.Kind == schema.Date {
+		return schema.IntValue(t, value).String()
+	}
+	return time.UnixMicro(value).In(c.zone).Format(time.DateOnly)
+}
+
+// Observe counts the rows of a batch.
 func (c *DateCheck) Observe(b *batch.Batch) {
 	for i := range c.columns {
-		r := &c.columns[i]
-		v := b.Cols[r.column]
+		column, n := &c.columns[i], &c.Counts[i]
+		v := b.Cols[column.index]
+		if n.Inside > 0 && (v.Enc == batch.Flat || v.Enc == batch.Dict) {
+			n.count(v, column.first, uint64(column.end-column.first))
+			continue
+		}
+
 		for row := range b.Len {
 			if v.IsNull(row) {
 				continue
 			}
-			day := v.Int64(row)
-			if v.Type.Kind == schema.Timestamp {
-				day = schema.DayOf(day)
+			value := v.Int64(row)
+			n.Dated++
+			n.Min, n.Max = min(n.Min, value), max(n.Max, value)
+			if column.first <= value && value < column.end {
+				n.Inside++
 			}
-			if c.first <= day && day < c.end {
-				c.columns = nil
-				return
-			}
-			r.lo, r.hi = min(r.lo, day), max(r.hi, day)
 		}
 	}
 }
 
-// Warning returns "" if a row was within the period, or if there were no dates.
-func (c *DateCheck) Warning() string {
-	for _, r := range c.columns {
-		if r.lo <= r.hi {
-			return fmt.Sprintf("no row has a date in period %s: column %q ranges from %s to %s; check the file "+
-				"and period=", c.period, r.name, schema.IntValue(schema.TypeDate, r.lo),
-				schema.IntValue(schema.TypeDate, r.hi))
+// count is the loop that nearly all rows pass, in the load's serial part.
+func (n *DateCount) count(v *batch.Vector, first int64, length uint64) {
+	values, valid := v.I, v.Valid
+	var codes []int32
+	if v.Enc == batch.Dict {
+		values, codes = v.Dict.Values.I, v.Codes
+	}
+
+	var dated, inside int64
+	for row := range v.Len {
+		if valid != nil && valid[row] == 0 {
+			continue
+		}
+		if codes != nil {
+			row = int(codes[row])
+		}
+		dated++
+		if uint64(values[row]-first) < length {
+			inside++
 		}
 	}
-	return ""
+	n.Dated += dated
+	n.Inside += inside
+}
+
+// Merge adds the Counts of another part of the same file.
+func (c *DateCheck) Merge(counts []DateCount) {
+	if len(counts) != len(c.Counts) {
+		c.partial = true
+		return
+	}
+	for i, other := range counts {
+		n := &c.Counts[i]
+		n.Dated += other.Dated
+		n.Inside += other.Inside
+		n.Min, n.Max = min(n.Min, other.Min), max(n.Max, other.Max)
+	}
+}
+
+// Result returns nil if there were no dates, and a warning if too many were outside. The column that fits best counts,
+// because an admission or a report may well be dated in another period than the sample.
+func (c *DateCheck) Result() (_ *Outside, warning string) {
+	best := slices.IndexFunc(c.Counts, func(n DateCount) bool { return n.Dated > 0 })
+	if best < 0 {
+		return nil, ""
+	}
+	for i, n := range c.Counts {
+		if n.Inside > c.Counts[best].Inside {
+			best = i
+		}
+	}
+
+	column, n := &c.columns[best], c.Counts[best]
+	out := &Outside{Column: column.Name, Rows: n.Dated - n.Inside, Dated: n.Dated}
+	out.Share = float64(out.Rows) / float64(out.Dated)
+	switch {
+	case n.Inside == 0:
+		warning = fmt.Sprintf("no row has a date in period %s: column %q ranges from %s to %s; check the file "+
+			"and period=", c.period, column.Name, c.formatDay(n.Min, column.Type), c.formatDay(n.Max, column.Type))
+	case out.Share > toleratedShare:
+		warning = fmt.Sprintf("%d of %d rows (%.1f %%) %s dated outside period %s in column %q; check whether day and "+
+			"month were swapped, or send each period as a file of its own",
+			out.Rows, out.Dated, 100*out.Share, plural.Pick(out.Rows, "is", "are"), c.period, column.Name)
+	}
+	if warning != "" && c.partial {
+		warning += " (some rows converted on other nodes were not checked)"
+	}
+	return out, warning
 }

@@ -44,7 +44,7 @@ var innerFloors = map[string][]string{
 		"operator/groupkey operator/join sqlparse",
 		"bind/diag operator/grouping operator/sorting",
 		"bind/literal operator/pipeline",
-		"bind/function decorrelate scatter",
+		"bind/function bind/reported decorrelate scatter",
 		"bind",
 		"guard",
 		"accounts",

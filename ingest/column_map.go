@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/assaydb/assay/ingest/dialect"
+	"github.com/assaydb/assay/ingest/jsonscan"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -31,6 +32,9 @@ func parseColumnMap(text string) (ColumnMap, error) {
 
 	for pair := range strings.SplitSeq(text, "|") {
 		from, to, ok := strings.Cut(pair, ":")
+		if last := strings.LastIndexByte(pair, ':'); ok && strings.HasPrefix(pair, jsonscan.PathPrefix) {
+			from, to = pair[:last], pair[last+1:] // a path may select by a URL
+		}
 		if !ok {
 			return nil, bad
 		}
@@ -67,6 +71,9 @@ func (m ColumnMap) validate() error {
 	sources := map[string]string{}
 	for _, from := range slices.Sorted(maps.Keys(m)) {
 		to := m[from]
+		if _, ok := jsonscan.ParsePath(from); !ok && strings.HasPrefix(from, jsonscan.PathPrefix) {
+			return errs.New(errs.Invalid, "bad-mapping", "%q is not a path like $.code.coding[0].code", from)
+		}
 		if to == nil {
 			continue
 		}

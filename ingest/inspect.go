@@ -42,8 +42,9 @@ func (ld *load) inspect(ctx context.Context, body io.Reader) (*infer.Evidence, e
 	}
 
 	evidence.Warnings = append(evidence.Warnings, file.CharsetWarnings()...)
+	evidence.Warnings = append(evidence.Warnings, file.PathWarnings()...)
 	ld.input = ld.input.Pinned(file)
-	if file.IsJSON() && file.Dialect.DateFormats != "" {
+	if file.NeedsReexamination() {
 		return ld.reexamine(ctx, evidence)
 	}
 	return evidence, nil

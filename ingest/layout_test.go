@@ -66,7 +66,10 @@ var layouts = []struct{ name, in, options, want, warning string }{
 	{"comment over text", "# site 4, east\nk,v\nx,p\ny,q\n", "", "k|v / x|p / y|q / 2", "skip=0"},
 	{"many notes", numbered(1, 300, "# note %d") + "k;v\nx;1\ny;2\n", "", "k|v / x|1 / y|2 / 2", "skip=0"},
 	{"metadata", "Site,Ulm\nRun,12\nUser,roth\n\nk,a,b\nx,1,2\ny,3,4\n", "", "k|a|b / x|1|2 / y|3|4 / 2", "skip=0"},
-	{"column groups", ",serum,,urine,\nn,a,b,c,d\n1,2,3,4,5\n", "", "n|a|b|c|d / 1|2|3|4|5 / 1|2|3|4|5 / 1", "skip=0"},
+	{
+		"column groups", ",serum,,urine,\nn,a,b,c,d\n1,2,3,4,5\n", "",
+		"n|serum_a|serum_b|urine_c|urine_d / 1|2|3|4|5 / 1|2|3|4|5 / 1", "header_join=1",
+	},
 	{
 		"units", "who,ldl,bp\n,mmol/l,mmHg\nx,3,120\ny,4,130\n", "",
 		"who|ldl|bp / x|3|120 / y|4|130 / 2", "header_rows=1",

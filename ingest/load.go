@@ -92,6 +92,7 @@ func (l *Loader) runLoad(ctx context.Context, req *Request) (*Receipt, error) {
 	if err == nil {
 		ld.reconcileSlots(ctx, r)
 	}
+	ld.body.Explain(err)
 	ld.sender.conclude(r, err)
 	return r, classify(ctx, err)
 }
@@ -116,6 +117,15 @@ func (ld *load) unpack(ctx context.Context) (*unpack.Body, error) {
 	}
 
 	cfg := opts.unpackConfig()
+	cfg.Table, cfg.TextLimits = table, ld.loader.cfg.Text
+	if mapping != nil {
+		cfg.Rename = opts.Columns.over(mapping.Columns)
+	}
+	if table == nil && ld.req.Template != "" {
+		if cfg.Table, err = ld.sender.templateOf(snap, ld.req); err != nil {
+			return nil, err
+		}
+	}
 	cfg.Encoding, cfg.Limits, cfg.TempDir = ld.req.Encoding, ld.loader.cfg.Limits, ld.loader.cfg.TempDir
 	return unpack.Open(ctx, ld.req.Body, cfg)
 }
@@ -148,6 +158,7 @@ func (ld *load) run(ctx context.Context) (*Receipt, error) {
 	if ld.input.Format, err = ld.body.PickFormat(&ld.req.Options.Options); err != nil {
 		return nil, err
 	}
+	ld.input.Container = ld.body.Container
 
 	snap := ld.snapshot()
 	table, exists := snap.Table(ld.req.Table)

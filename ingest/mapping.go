@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/assaydb/assay/ingest/dialect"
+	"github.com/assaydb/assay/ingest/jsonscan"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
@@ -64,6 +66,24 @@ func (m *Mapping) validate() error {
 	}
 	_, err := ParseOptions(func(name string) string { return m.Options[name] })
 	return err
+}
+
+// Level returns the format level at which every node understands the mapping.
+func (m *Mapping) Level() catalog.Level {
+	for _, name := range []string{"header_join", "backslashes", "hidden", "merged", "subseconds"} {
+		if m.Options[name] != "" {
+			return catalog.LevelFailClosed
+		}
+	}
+	for name := range m.Columns {
+		if strings.HasPrefix(name, jsonscan.PathPrefix) {
+			return catalog.LevelFailClosed
+		}
+	}
+	if strings.ContainsAny(m.Options["sheet"], "*?[") {
+		return catalog.LevelFailClosed
+	}
+	return catalog.LevelBase
 }
 
 // Encode returns the JSON stored in the catalog.
@@ -138,6 +158,9 @@ func (ld *load) applyDefaults(ctx context.Context, snap *catalog.Snapshot, t *sc
 			return err
 		}
 		ld.input.Corrections = true
+		if ld.amended.Dialect.CutSubseconds {
+			req.Options.FillFrom(&dialect.Options{Subseconds: "cut"})
+		}
 	}
 
 	mapping, err := mappingFor(snap, t, req.Source)

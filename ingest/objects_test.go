@@ -75,8 +75,8 @@ var objects = []struct {
 	{name: "utf-16", in: "\xff\xfe{\x00\"\x00a\x00\"\x00:\x001\x00}\x00", table: "a BIGINT", rows: "1"},
 	{name: "duplicate key", in: `{"a":1,"a":2}` + "\n" + `{"a":3}`, table: "a BIGINT", rows: "3", bad: "1"},
 	{
-		name: "nested", in: `{"a":1}` + "\n" + `{"a":{"b":1}}` + "\n" + `{"a":[1]}`, table: "a BIGINT",
-		rows: "1", bad: "2 3",
+		name: "nested", in: `{"a":1}` + "\n" + `{"a":{"b":1}}` + "\n" + `{"a":[1]}`, table: "a JSON",
+		rows: `1 / {"b":1} / [1]`,
 	},
 	{
 		name: "broken lines", in: `{"a":1}` + "\n" + `{"a":2` + "\n" + `nonsense` + "\n" + `{"a":4}`, table: "a BIGINT",

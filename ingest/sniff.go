@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"math"
 	"os"
 	"slices"
 	"strconv"
@@ -66,10 +67,15 @@ func Sniff(ctx context.Context, r io.Reader, opts Options) (*Sniffed, error) {
 		return nil, err
 	}
 	sniff := sniffText
-	if format == source.Parquet {
+	switch format {
+	case source.JSONLines:
+		sniff = sniffJSON
+	case source.Parquet:
 		sniff = sniffParquet
 	}
-	s, err := sniff(ctx, body, dialect.Config{Options: opts.Options, Format: format, Verbatim: opts.TextTypes})
+	s, err := sniff(ctx, body, dialect.Config{
+		Options: opts.Options, Format: format, Verbatim: opts.TextTypes, Container: body.Container,
+	})
 	if err != nil {
 		return nil, err
 	}
@@ -85,20 +91,40 @@ func Sniff(ctx context.Context, r io.Reader, opts Options) (*Sniffed, error) {
 }
 
 func sniffText(ctx context.Context, body io.Reader, cfg dialect.Config) (*Sniffed, error) {
+	s, _, err := sniffPass(ctx, body, cfg)
+	return s, err
+}
+
+// sniffJSON spools the lines, because they may have to be examined twice.
+func sniffJSON(ctx context.Context, body io.Reader, cfg dialect.Config) (*Sniffed, error) {
+	spool, err := os.CreateTemp("", "assay-sniff-")
+	if err != nil {
+		return sniffText(ctx, body, cfg) // a read-only container still gets its preview
+	}
+	defer removeSpool(spool)
+
+	s, file, err := sniffPass(ctx, io.TeeReader(body, spool), cfg)
+	if err != nil || !file.NeedsReexamination() {
+		return s, err
+	}
+	return sniffText(ctx, io.NewSectionReader(spool, 0, math.MaxInt64), cfg.Pinned(file))
+}
+
+func sniffPass(ctx context.Context, body io.Reader, cfg dialect.Config) (*Sniffed, *dialect.File, error) {
 	sampler := dialect.NewSampler(body)
 	file, err := dialect.Open(source.NewReadAhead(ctx, sampler, io.Discard), cfg)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	defer file.Close()
 
 	s, err := sniffFile(ctx, file)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	s.Sample, err = sampler.Rows(file)
 	s.Sample = s.Sample[:min(int64(len(s.Sample)), s.Records)] // without the trailer
-	return s, err
+	return s, file, err
 }
 
 func sniffParquet(ctx context.Context, body io.Reader, cfg dialect.Config) (*Sniffed, error) {

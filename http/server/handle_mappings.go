@@ -117,6 +117,12 @@ func (h mappingHandlers) put(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 
+	if level := m.Level(); level > h.catalog.Snapshot().Level() {
+		if _, err := h.catalog.Propose(r.Context(), catalog.RaiseLevel(level)); err != nil {
+			return err
+		}
+	}
+
 	d := catalog.Document{Kind: ingest.MappingKind, Table: t.ID, Name: sourceOf(r), Body: m.Encode()}
 	if err := tables.PutDocument(r.Context(), h.catalog, d); err != nil {
 		return err

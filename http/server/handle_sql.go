@@ -203,7 +203,8 @@ func (h sqlHandlers) serveFile(
 		Fresh:   req.Cache == "bypass" || r.Method == http.MethodPost,
 		Release: func() { res.Close() },
 		Encode: func(file io.Writer) (http.Header, error) {
-			rows, err := encode.WriteAll(r.Context(), file, res, f)
+			opts := encode.Options{Zone: encode.Zone(req), TempDir: h.files.Dir()}
+			rows, err := encode.WriteAll(r.Context(), file, res, f, opts)
 			late := http.Header{}
 			setTotals(late, res, rows)
 			setWarnings(late, res.Warnings)

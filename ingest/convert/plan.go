@@ -32,7 +32,7 @@ type Rules struct {
 	MaxCell int  // in bytes; 0: unlimited
 	Ends    bool // records end with a delimiter, so one extra empty field is ignored
 
-	CutSubseconds bool // digits beyond microseconds are dropped
+	CutSubseconds bool // digits below a microsecond are dropped instead of rejected
 }
 
 func (r *Rules) point() byte { return cmp.Or(r.Point, '.') }

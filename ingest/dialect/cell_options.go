@@ -22,7 +22,7 @@ const (
 	quotedNullAll   = "all"   // those and ""
 )
 
-// applyCellOptions applies tz=, date_formats= and quoted_null=.
+// applyCellOptions applies tz=, date_formats=, subseconds= and quoted_null=.
 func (o *Options) applyCellOptions(d *Dialect) error {
 	if _, err := expr.Location(o.TimeZone); err != nil {
 		return BadOption("tz", o.TimeZone, "a zone such as Europe/Vienna or +01:00")
@@ -34,7 +34,7 @@ func (o *Options) applyCellOptions(d *Dialect) error {
 	d.DateFormats = cmp.Or(o.DateFormats, d.DateFormats)
 	d.QuotedNull = cmp.Or(o.QuotedNull, d.QuotedNull)
 	_, err := parseDateFormats(o.DateFormats)
-	return err
+	return cmp.Or(err, applyChoice("subseconds", o.Subseconds, "refuse", "cut", &d.CutSubseconds))
 }
 
 type columnFormat struct {
@@ -93,11 +93,6 @@ func (f *File) addCellRules(r *convert.Rules) (err error) {
 	r.QuotedNull = r.QuotedEmptyNull || d.QuotedNull == quotedNullWords
 	r.FieldFormats, _ = f.FieldFormats() // checked once all fields are named
 
-	if d.TimeZone != "" {
-		if r.Zone, err = expr.Location(d.TimeZone); err != nil {
-			return err
-		}
-	}
 	if d.DateFormat != "" {
 		if r.DateFormat, err = timefmt.Compile(d.DateFormat); err != nil {
 			return err

@@ -55,10 +55,13 @@ type layout struct {
 
 	preamble      []SkippedLine // and the header's lines after the first
 	preambleBytes int
+	preambleLines int64
 	header        record   // if the file has one
 	names         []string // one per field; empty for a field without a name
 	headings      []record // preamble and header, which paged and concatenated exports repeat
 	profile       profile
+	joinedRows    int   // of the header, or 0; all but the last count as preamble
+	dataLine      int64 // the first below the header
 
 	trailingDelimiter bool
 	ragged            raggedPolicy
@@ -86,12 +89,16 @@ type detector struct {
 
 // detectLayout finds the table in the head of a file. Declared options narrow each choice.
 func detectLayout(head []byte, whole bool, cfg *Config) (*layout, error) {
-	declared, err := cfg.Options.Apply(Dialect{Delimiter: ",", Quote: `"`, Escape: `"`, Decimal: "."})
+	opts := cfg.Options
+	if opts.Backslashes == "1" || opts.Backslashes == "true" {
+		opts.FillFrom(&Options{Delimiter: "tab", Quote: "none"})
+	}
+	declared, err := opts.Apply(Dialect{Delimiter: ",", Quote: `"`, Escape: `"`, Decimal: "."})
 	if err != nil {
 		return nil, err
 	}
 	g := &detector{
-		layout: &layout{}, cfg: cfg, opts: &cfg.Options, table: cfg.Table, limits: cfg.Limits.WithDefaults(),
+		layout: &layout{}, cfg: cfg, opts: &opts, table: cfg.Table, limits: cfg.Limits.WithDefaults(),
 		head: head, whole: whole,
 	}
 
@@ -108,9 +115,21 @@ func detectLayout(head []byte, whole bool, cfg *Config) (*layout, error) {
 	if g.dialect.LineEnd = lineEnds(head); g.dialect.LineEnd != "" {
 		g.explain("line_end", g.dialect.LineEnd, certain, 1, "counted in the first %d bytes", len(head))
 	}
+	g.detectBackslashes(r)
+
+	joined, err := g.findJoinedHeader(r)
+	if err != nil {
+		return nil, err
+	}
 	if err := g.skipPreamble(r); err != nil {
 		return nil, err
 	}
+	if joined != nil {
+		if err := g.joinHeader(r, joined); err != nil {
+			return nil, err
+		}
+	}
+	g.preambleLines = g.baseLine
 	return g.layout, g.readHeader(r)
 }
 

@@ -33,6 +33,12 @@ type Dialect struct {
 	Ragged     *bool `json:"ragged,omitempty"`
 	Trim       *bool `json:"trim,omitempty"`
 	KeepFiller bool  `json:"keep_filler,omitempty"`
+
+	HeaderJoin    int   `json:"header_join,omitempty"`
+	Backslashes   *bool `json:"backslashes,omitempty"`
+	LoadHidden    bool  `json:"load_hidden,omitempty"`
+	FillMerged    bool  `json:"fill_merged,omitempty"`
+	CutSubseconds bool  `json:"cut_subseconds,omitempty"`
 }
 
 // CSV returns the scanner settings of a complete dialect.

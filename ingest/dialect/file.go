@@ -11,6 +11,7 @@ import (
 	"github.com/assaydb/assay/ingest/parquetscan"
 	"github.com/assaydb/assay/ingest/source"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -36,7 +37,7 @@ type File struct {
 	Width      int      // fields per record
 	Supplied   []string // columns that the load fills with constants, so the file need not have them
 	HasHeader  bool     // the scanner's first record is the header
-	HeaderLine string   // verbatim
+	HeaderLine string   // verbatim, unless several rows were joined
 	Preamble   []SkippedLine
 
 	// The scanner's positions are relative to the end of the byte order mark and the preamble.
@@ -55,7 +56,12 @@ type File struct {
 	head   []byte        // the first bytes to be scanned, until ReleaseHead
 	whole  bool          // head is the entire file
 	layout *layout       // nil unless the file is CSV
-	table  *schema.Table // decides how nested JSON values are read
+	table  *schema.Table // the destination, or nil
+
+	container Container
+	paths     []jsonscan.Path // of the mapping
+	documents map[string]bool // JSON keys under which an earlier pass found nested values
+	guarded   bool            // formulas may have an apostrophe
 
 	mapping map[string]*string
 	mapped  bool   // the mapping named at least one field
@@ -88,6 +94,7 @@ func (f *File) openCSV(r io.Reader, cfg *Config) error {
 	}
 
 	f.applyLayout(cfg)
+	f.guarded = chars.Skipped > 0 && !cfg.literal()
 	f.explainCharset(chars, &cfg.Options)
 	f.Dialect.Charset = string(chars.Charset)
 	text.discard(f.layout.preambleBytes)
@@ -100,12 +107,13 @@ func (f *File) applyLayout(cfg *Config) {
 	l := f.layout
 	f.Dialect, f.DecimalDeclared = l.dialect, cfg.Options.Decimal != ""
 	f.Evidence, f.Warnings = append(f.Evidence, l.Evidence...), append(f.Warnings, l.Warnings...)
-	f.Preamble, f.BaseLine = l.preamble, int64(l.dialect.Skip)
+	f.Preamble, f.BaseLine = l.preamble, l.preambleLines
 	f.BaseOffset += int64(l.preambleBytes)
 	f.HasHeader, f.HeaderLine = *l.dialect.Header, l.header.raw
 	f.Width, f.TrailingDelimiter = len(l.names), l.trailingDelimiter
 
 	names := slices.Clone(l.names)
+	cfg.lowerSuperscripts(names)
 	if f.Corrections {
 		f.ignoreErrorColumn(names, cfg.Table)
 	}
@@ -143,8 +151,15 @@ func (f *File) EmptyLinesAreNull() bool {
 // Rules returns the file-wide rules for converting cells.
 func (f *File) Rules() (convert.Rules, error) {
 	d := &f.Dialect
-	r := convert.Rules{MaxCell: f.Limits.CellBytes, Typed: d.Format != ""}
-	if f.Parquet != nil {
+	r := convert.Rules{MaxCell: f.Limits.CellBytes, Typed: d.Format != "", CutSubseconds: d.CutSubseconds}
+	if d.TimeZone != "" {
+		zone, err := expr.Location(d.TimeZone)
+		if err != nil {
+			return r, err
+		}
+		r.Zone = zone
+	}
+	if f.HasSchema() {
 		return r, nil // Parquet values are rendered in canonical form
 	}
 

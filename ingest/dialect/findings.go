@@ -13,6 +13,7 @@ type findings struct {
 	padded, trimmed, split csvscan.Occurrences // repaired
 	joined, summaries      csvscan.Occurrences // loaded as they are, but suspect
 	unfinished             csvscan.Occurrences // padded, and without a line ending
+	guarded                csvscan.Occurrences // formulas behind an apostrophe
 	unlabeledTotal         int64               // its line
 
 	badQuotes, otherDelimiter, ragged, wide csvscan.Occurrences // left to be rejected
@@ -31,6 +32,7 @@ func (n *Normalizer) Findings() (r Report) {
 	}{
 		{seen.empty, "filler", "skip", "filler=keep", "line", "skipped %s with delimiters but no value"},
 		{seen.repeated, "filler", "skip", "filler=keep", "line", "skipped %s repeating the header or title"},
+		{seen.guarded, "types", "auto", "types=text", "formula", "removed the apostrophe that guards %s"},
 		{seen.padded, "ragged", "1", "ragged=0", "short record", "the missing last cells of %s are NULL"},
 		{seen.trimmed, "ragged", "1", "ragged=0", "record", "ignored the surplus delimiters at the end of %s"},
 		{

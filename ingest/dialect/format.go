@@ -9,7 +9,6 @@ import (
 	"github.com/assaydb/assay/ingest/jsonscan"
 	"github.com/assaydb/assay/ingest/source"
 	"github.com/assaydb/assay/storage/errs"
-	"github.com/assaydb/assay/storage/schema"
 )
 
 // PickFormat returns the declared format, or else the detected one. It clears a declaration that matches detection, so
@@ -36,7 +35,7 @@ func PickFormat(body *source.Reader, opts *Options) (source.Format, error) {
 }
 
 // openJSON opens JSON Lines. keys come from an earlier pass and are nil on the first.
-func (f *File) openJSON(r io.Reader, charset source.Charset, opts *Options, table *schema.Table, keys []string) error {
+func (f *File) openJSON(r io.Reader, charset source.Charset, opts *Options, keys []string) error {
 	f.Dialect.Format = string(source.JSONLines)
 	chars, begun, err := f.decode(r, charset, opts)
 	if err != nil {
@@ -49,9 +48,10 @@ func (f *File) openJSON(r io.Reader, charset source.Charset, opts *Options, tabl
 	f.Dialect.Charset = string(chars.Charset)
 	f.explainFormat(opts, "the first line begins with an object")
 	f.explainCharset(chars, opts)
-	f.table = table
 	cfg := jsonscan.Config{LineBytes: f.Limits.LineBytes, MaxKeys: f.Limits.Columns, Keys: keys, Nested: f.nesting}
-	if f.Dialect.Decimal != "" {
+	f.paths = f.parsePaths()
+	cfg.Paths = f.paths
+	if f.Dialect.Decimal != "" && !f.HasSchema() {
 		cfg.Point = f.Dialect.Decimal[0]
 	}
 
@@ -114,30 +114,6 @@ func (f *File) explainFormat(opts *Options, why string) {
 	})
 }
 
-// nesting decides how to treat objects and arrays under a key. A JSON column accepts them; they are skipped if the key
-// is ignored.
-func (f *File) nesting(key string) jsonscan.Nesting {
-	probe := &File{mapping: f.mapping}
-	name := probe.rename([]string{key})[0]
-	if probe.Ignores(0) {
-		return jsonscan.Ignore
-	}
-	if f.table == nil {
-		return jsonscan.Refuse
-	}
-
-	i := f.table.Column(cleanName(name))
-	switch {
-	case i >= 0 && f.table.Columns[i].Type.Kind == schema.JSON:
-		return jsonscan.AsJSON
-	case i < 0 &&
-		(f.table.EffectivePolicy().Columns == schema.ColumnsIgnore ||
-			f.Corrections && strings.EqualFold(name, ErrorColumn)):
-		return jsonscan.Ignore
-	}
-	return jsonscan.Refuse
-}
-
 // NameKeys derives Width and Names from the JSON keys seen so far.
 func (f *File) NameKeys() {
 	keys := f.json.Keys()
@@ -148,7 +124,12 @@ func (f *File) NameKeys() {
 			f.ignore(i, len(keys))
 		}
 	}
-	f.Names = f.uniqueNames(f.rename(keys))
+	for i, key := range keys {
+		if f.HasSchema() && IsVirtual(key) {
+			f.ignore(i, len(keys))
+		}
+	}
+	f.Names = f.uniqueNames(f.rename(f.ignoreFlattened(keys)))
 }
 
 // nameColumns takes the field names from the Parquet schema. Unreadable columns are an error unless the mapping ignores

@@ -24,6 +24,7 @@ func (g *detector) readHeader(r *reading) error {
 	g.names = make([]string, len(first.cells))
 	if *g.dialect.Header {
 		g.header, g.headings = first, append(g.headings, first)
+		g.dataLine = max(g.dataLine, first.nextLine())
 		copy(g.names, first.cells)
 		body = g.skipSubheader(r)
 	} else {
@@ -78,6 +79,9 @@ func (g *detector) checkFirstRecord(first *csvscan.Record) error {
 
 func (g *detector) decideHeader(r *reading) error {
 	first := r.first()
+	if g.joinedRows > 0 {
+		return nil
+	}
 	if declared := g.dialect.Header; declared != nil {
 		g.explain("header", flagValue(declared), certain, first.line, "declared")
 		return nil

@@ -5,35 +5,56 @@ import (
 	"strconv"
 )
 
-// maxDeclaredHeaderRows bounds header_rows=.
+// maxDeclaredHeaderRows bounds header_rows= and header_join=.
 const maxDeclaredHeaderRows = 20
 
-// applyLayout applies header=, header_rows=, row_names=, ragged=, trim= and filler=.
+// applyLayout applies the options that say which rows and columns are data.
 func (o *Options) applyLayout(d *Dialect) error {
-	if o.HeaderRows != "" {
-		n, err := strconv.Atoi(o.HeaderRows)
-		if err != nil || n < 1 || n > maxDeclaredHeaderRows {
-			return BadOption("header_rows", o.HeaderRows, "a number from 1 to "+strconv.Itoa(maxDeclaredHeaderRows))
-		}
-		d.HeaderRows, d.Header = n, enabled()
+	err := cmp.Or(
+		applyRows("header_rows", o.HeaderRows, &d.HeaderRows), applyRows("header_join", o.HeaderJoin, &d.HeaderJoin))
+	if o.HeaderRows != "" || d.HeaderJoin > 1 {
+		d.Header = enabled()
 	}
 
-	switch o.Filler {
-	case "", "skip":
-	case "keep":
-		d.KeepFiller = true
-	default:
-		return BadOption("filler", o.Filler, "skip or keep")
-	}
-
-	return cmp.Or(
+	return cmp.Or(err,
+		applyChoice("filler", o.Filler, "skip", "keep", &d.KeepFiller),
+		applyChoice("hidden", o.Hidden, "skip", "load", &d.LoadHidden),
+		applyChoice("merged", o.Merged, "first", "fill", &d.FillMerged),
 		applyFlag("header", o.Header, &d.Header), applyFlag("row_names", o.RowNames, &d.RowNames),
-		applyFlag("ragged", o.Ragged, &d.Ragged), applyFlag("trim", o.Trim, &d.Trim))
+		applyFlag("ragged", o.Ragged, &d.Ragged), applyFlag("trim", o.Trim, &d.Trim),
+		applyFlag("backslashes", o.Backslashes, &d.Backslashes))
 }
 
 // InheritLayout declares the undeclared options that are needed to read the rejects of a file in dialect d.
 func (o *Options) InheritLayout(d *Dialect) {
-	o.FillFrom(&Options{RowNames: flagValue(d.RowNames), Ragged: flagValue(d.Ragged), Trim: flagValue(d.Trim)})
+	o.FillFrom(&Options{
+		RowNames: flagValue(d.RowNames), Ragged: flagValue(d.Ragged), Trim: flagValue(d.Trim),
+		Backslashes: flagValue(d.Backslashes),
+	})
+}
+
+func applyRows(name, value string, rows *int) error {
+	if value == "" {
+		return nil
+	}
+	n, err := strconv.Atoi(value)
+	if err != nil || n < 1 || n > maxDeclaredHeaderRows {
+		return BadOption(name, value, "a number from 1 to "+strconv.Itoa(maxDeclaredHeaderRows))
+	}
+	*rows = n
+	return nil
+}
+
+// applyChoice applies an option with two values.
+func applyChoice(name, value, usual, other string, chosen *bool) error {
+	switch value {
+	case "":
+	case usual, other:
+		*chosen = value == other
+	default:
+		return BadOption(name, value, usual+" or "+other)
+	}
+	return nil
 }
 
 func applyFlag(name, value string, flag **bool) error {
@@ -68,9 +89,12 @@ func enabled() *bool {
 func isSet(flag *bool) bool { return flag != nil && *flag }
 
 // headerRecords returns the number of records between the preamble and the data.
-func (d *Dialect) headerRecords() int {
-	if !isSet(d.Header) {
+func (l *layout) headerRecords() int {
+	if !isSet(l.dialect.Header) {
 		return 0
 	}
-	return max(1, d.HeaderRows)
+	return 1 + l.subheaderRows()
 }
+
+// subheaderRows returns the number of header rows below the names.
+func (l *layout) subheaderRows() int { return max(0, l.dialect.HeaderRows-max(1, l.joinedRows)) }

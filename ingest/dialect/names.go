@@ -33,6 +33,9 @@ func (f *File) rename(names []string) []string {
 			name = fmt.Sprintf("col_%d", i+1)
 		}
 		to, ok := byName[strings.ToLower(cleanName(name))]
+		if exact, named := f.mapping[name]; named { // long paths may differ only beyond the length of a name
+			to = exact
+		}
 		switch {
 		case !ok:
 			continue

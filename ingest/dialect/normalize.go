@@ -21,6 +21,7 @@ type Normalizer struct {
 	headerLeft     int // records of the header still to come
 	policy         raggedPolicy
 	emptyIsNull    bool // so a record of "" is blank
+	guarded        bool // see File
 	multilineCells bool // a cell was seen that clearly has several lines
 
 	headingLines map[string]bool
@@ -58,8 +59,8 @@ func (f *File) NewNormalizer() *Normalizer {
 
 	n := &Normalizer{
 		layout: f.layout, scanner: scanner, baseLine: f.BaseLine,
-		headerLeft: f.Dialect.headerRecords(), policy: f.layout.ragged,
-		emptyIsNull: f.Dialect.QuotedNull == quotedNullAll,
+		headerLeft: f.layout.headerRecords(), policy: f.layout.ragged,
+		emptyIsNull: f.Dialect.QuotedNull == quotedNullAll, guarded: f.guarded,
 	}
 	n.indexHeadings()
 	n.indexTotals()
@@ -232,10 +233,18 @@ func (n *Normalizer) Repair(ch *csvscan.Chunk, regular bool) {
 	}
 
 	n.checkLastRecord(ch)
-	if regular {
-		return
+	if !regular {
+		n.repairWidths(ch)
 	}
+	if isSet(n.dialect.Backslashes) {
+		resolveBackslashes(ch, len(n.names))
+	}
+	if n.guarded {
+		n.removeGuards(ch)
+	}
+}
 
+func (n *Normalizer) repairWidths(ch *csvscan.Chunk) {
 	undecided := n.policy == raggedUndecided
 	for i := range ch.Records {
 		rec := &ch.Records[i]

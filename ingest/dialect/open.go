@@ -20,10 +20,12 @@ type Config struct {
 	Rename      map[string]*string // field name to column name; nil ignores the field
 	Verbatim    bool               // types=text: a quoted cell is NULL only if an option says so
 	Corrections bool               // the file holds corrected rejects, so ErrorColumn may precede its fields
+	Container   Container
 
-	Charset source.Charset // overrides detection
-	keys    []string       // JSON keys found by an earlier pass
-	layout  *layout        // of a CSV file, likewise
+	Charset   source.Charset  // overrides detection
+	keys      []string        // JSON keys found by an earlier pass
+	documents map[string]bool // those with nested values
+	layout    *layout         // of a CSV file, likewise
 }
 
 // Pinned returns a Config that repeats the decisions of an earlier, complete pass, even if the table has changed.
@@ -32,6 +34,10 @@ func (c Config) Pinned(earlier *File) Config {
 	switch c.Format {
 	case source.JSONLines:
 		c.keys = append([]string{}, earlier.json.Keys()...)
+		c.documents = map[string]bool{}
+		for i, key := range c.keys {
+			c.documents[key] = earlier.json.IsNested(i)
+		}
 	case source.CSV:
 		c.layout = earlier.layout
 	}
@@ -40,12 +46,15 @@ func (c Config) Pinned(earlier *File) Config {
 
 // Open opens CSV or JSON Lines. It takes ownership of input, even on error.
 func Open(input *source.ReadAhead, cfg Config) (*File, error) {
-	f := &File{Limits: cfg.Limits.WithDefaults(), Corrections: cfg.Corrections, mapping: cfg.Rename, input: input}
+	f := &File{
+		Limits: cfg.Limits.WithDefaults(), Corrections: cfg.Corrections, mapping: cfg.Rename, input: input,
+		table: cfg.Table, container: cfg.Container, documents: cfg.documents,
+	}
 	f.charsetDeclared = cfg.Options.Charset != ""
 
 	var err error
 	if cfg.Format == source.JSONLines {
-		err = f.openJSON(input, cfg.Charset, &cfg.Options, cfg.Table, cfg.keys)
+		err = f.openJSON(input, cfg.Charset, &cfg.Options, cfg.keys)
 	} else {
 		err = f.openCSV(input, &cfg)
 	}
@@ -74,12 +83,23 @@ func OpenParquet(ctx context.Context, spool *os.File, cfg Config) (*File, error)
 		mapping: cfg.Rename,
 	}
 	o := &cfg.Options
+	times := Options{TimeZone: o.TimeZone, Subseconds: o.Subseconds}
+	if err := times.applyCellOptions(&f.Dialect); err != nil {
+		return nil, err
+	}
+	if f.Dialect.TimeZone != "" {
+		p.KeepWallClocks()
+	}
+	if f.Dialect.CutSubseconds {
+		p.CutNanoseconds()
+	}
+
 	f.explainFormat(o, "the file begins with its mark")
 	f.warnIgnored(map[string]string{
 		"delimiter": o.Delimiter, "quote": o.Quote, "escape": o.Escape, "header": o.Header, "skip": o.Skip,
 		"trailer": o.Trailer, "null": strings.Join(o.Null, ","), "encoding": o.Charset, "date_format": o.DateFormat,
 		"timestamp_format": o.TimestampFormat, "decimal": o.Decimal, "thousands": o.Thousands,
-		"date_formats": o.DateFormats, "tz": o.TimeZone, "quoted_null": o.QuotedNull,
+		"date_formats": o.DateFormats, "quoted_null": o.QuotedNull,
 	})
 	return f, f.nameColumns()
 }

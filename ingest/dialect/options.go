@@ -26,6 +26,14 @@ type Options struct {
 	Trim       string // "1" or "0": whether spaces around cells are ignored
 	Filler     string // "keep" loads records without a value and repeated headers
 
+	HeaderJoin  string // rows of the header whose names are joined
+	Backslashes string // "1" or "0": whether \N is NULL and \t a tab
+	Hidden      string // "load" loads the hidden columns of a sheet
+	Merged      string // "fill" repeats a value that is merged down
+	Subseconds  string // "cut" drops digits below a microsecond
+
+	EscapesResolved bool // the caller has dealt with escapes outside quotes, so none are detected
+
 	Null            []string
 	DateFormat      string // such as %d.%m.%Y
 	TimestampFormat string
@@ -200,6 +208,11 @@ func (o *Options) fields() map[string]*string {
 		"date_formats":     &o.DateFormats,
 		"tz":               &o.TimeZone,
 		"quoted_null":      &o.QuotedNull,
+		"header_join":      &o.HeaderJoin,
+		"backslashes":      &o.Backslashes,
+		"hidden":           &o.Hidden,
+		"merged":           &o.Merged,
+		"subseconds":       &o.Subseconds,
 	}
 }
 

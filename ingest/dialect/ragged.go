@@ -28,7 +28,7 @@ func (g *detector) detectRagged() {
 		g.ragged = raggedNever
 	default:
 		data := g.chunk
-		data.Records = data.Records[min(g.dialect.headerRecords(), len(data.Records)):]
+		data.Records = data.Records[min(g.headerRecords(), len(data.Records)):]
 		if g.provesRagged(&data) {
 			g.ragged, g.dialect.Ragged = raggedIfAligned, enabled()
 		}

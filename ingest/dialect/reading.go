@@ -130,6 +130,10 @@ func (g *detector) fillSample(r *reading) {
 	for ch, rec := range g.scan(&r.dialect) {
 		next := copyRecord(ch, rec, escape)
 		next.line += g.baseLine
+		next.row = next.line
+		if n := len(r.sample); n > 0 {
+			next.row = r.sample[n-1].row + 1 + next.line - r.sample[n-1].nextLine()
+		}
 		next.afterGap = len(r.sample) > 0 && (rec.Offset > end || r.sample[len(r.sample)-1].blank())
 		r.sample, end = append(r.sample, next), rec.Offset+rec.Span
 

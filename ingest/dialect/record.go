@@ -10,6 +10,7 @@ import (
 // record is a copy of a scanned record, prepared for the heuristics.
 type record struct {
 	line     int64 // in the file
+	row      int64 // of a sheet, whose cells may have several lines
 	raw      string
 	cells    []string // nil if the record is faulty
 	kinds    []cellKind
@@ -41,6 +42,8 @@ func copyRecord(ch *csvscan.Chunk, rec *csvscan.Record, escape byte) record {
 func (r record) faulty() bool    { return r.cells == nil }
 func (r record) blank() bool     { return r.filled == 0 && !r.faulty() }
 func (r record) hasValues() bool { return slices.ContainsFunc(r.kinds, cellKind.isValue) }
+
+func (r record) nextLine() int64 { return r.line + csvscan.Lines([]byte(r.raw)) }
 
 // used returns the number of cells up to the last one that is not blank.
 func (r record) used() int {

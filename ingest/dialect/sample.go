@@ -103,5 +103,6 @@ func (s *Sampler) Rows(f *File) ([][]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	return FirstRows(jsonscan.New(chars, jsonscan.Config{LineBytes: f.Limits.LineBytes, Keys: f.json.Keys()})), nil
+	cfg := jsonscan.Config{LineBytes: f.Limits.LineBytes, Keys: f.json.Keys(), Nested: f.nesting, Paths: f.paths}
+	return FirstRows(jsonscan.New(chars, cfg)), nil
 }

@@ -82,7 +82,7 @@ func (g *detector) skipSubheader(r *reading) []record {
 	n := 0
 	switch {
 	case g.opts.HeaderRows != "":
-		n = min(g.dialect.HeaderRows-1, len(below))
+		n = min(g.subheaderRows(), len(below))
 		g.explain("header_rows", g.opts.HeaderRows, certain, 0, "declared")
 	case !g.cfg.Corrections:
 		for i, x := range below[:min(len(below), maxHeaderRows-1)] {
@@ -93,8 +93,9 @@ func (g *detector) skipSubheader(r *reading) []record {
 			}
 		}
 		if n > 0 {
-			g.dialect.HeaderRows = n + 1
-			g.decide("header_rows", strconv.Itoa(n+1), below[0].line, "header_rows=1",
+			g.dialect.HeaderRows = n + max(1, g.joinedRows)
+			g.decide("header_rows", strconv.Itoa(g.dialect.HeaderRows), below[0].line,
+				"header_rows="+strconv.Itoa(max(1, g.joinedRows)),
 				"%s of units, labels or dashes below the column names %s skipped",
 				plural.Count(n, "line"), plural.Pick(n, "was", "were"))
 		}
@@ -102,6 +103,7 @@ func (g *detector) skipSubheader(r *reading) []record {
 
 	for _, x := range below[:n] {
 		g.preamble = append(g.preamble, NewSkippedLine(x.line, []byte(x.raw)))
+		g.dataLine = x.nextLine()
 		if x.filled > 0 {
 			g.headings = append(g.headings, x)
 		}

@@ -3,6 +3,7 @@ package infer
 import (
 	"context"
 	"errors"
+	"fmt"
 
 	"github.com/assaydb/assay/ingest/convert"
 	"github.com/assaydb/assay/ingest/dialect"
@@ -57,9 +58,24 @@ func (e *Evidence) targets(t schema.Type) []convert.Target {
 
 // applySchema overrides the decision for a new column if the file's format has types of its own.
 func (e *Evidence) applySchema(field int, d *convert.Decision) {
-	if p := e.file.Parquet; p != nil {
-		d.Type, d.Form, d.Notes = p.Columns()[field].Type, convert.Form{}, nil
+	typ, stated := e.file.StatedType(field)
+	note := convert.Note{What: "type", Value: typ.String(), Warn: true}
+	switch {
+	case !stated:
+		return
+	case e.file.HasSchema():
+		d.Notes = nil
+	case typ == schema.TypeJSON:
+		note.Why = "holds objects or lists and is JSON; a mapping can name paths in it, as in columns=$.KEY.MEMBER:NAME"
+		d.Notes = []convert.Note{note}
+	default:
+		note.Why, note.Warn = "is text, as its cells are formatted", d.Type != typ
+		if note.Warn {
+			note.Why += fmt.Sprintf("; if it holds values, retype it to %s", d.Type)
+		}
+		d.Notes = []convert.Note{note}
 	}
+	d.Type, d.Form = typ, convert.Form{}
 }
 
 // Partial is the evidence from part of a file, as sent between nodes. Merging all parts gives the same types as

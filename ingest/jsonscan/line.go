@@ -1,6 +1,8 @@
 package jsonscan
 
 import (
+	"bytes"
+	"encoding/json"
 	"unicode/utf16"
 	"unicode/utf8"
 
@@ -32,8 +34,9 @@ type lineParser struct {
 
 // value is one member of the object.
 type value struct {
-	key   int
-	field csvscan.Field
+	key    int
+	field  csvscan.Field
+	nested bool
 }
 
 func (l *lineParser) reset(s *Scanner, c *csvscan.Chunk, start, end int) {
@@ -83,21 +86,14 @@ func (l *lineParser) object() (first csvscan.FaultDetail, ok bool) {
 			return t, false
 		}
 
-		k := &l.s.keys[place]
-		if k.row == l.s.row {
-			report(newFault(k.name, classDuplicate, "the key %q occurs twice in the line", abbreviate(k.name)))
-		}
-
-		k.row = l.s.row
-		f, t, good := l.value(k)
-		if !good {
+		from := l.at
+		if t, good := l.member(place, report); !good {
 			return t, false
 		}
-		if t.Class != "" {
-			report(t)
+		if paths := l.s.keys[place].paths; paths != nil {
+			l.followPaths(paths, from, report)
 		}
 
-		l.values = append(l.values, value{place, f})
 		if c := l.peek(); c == '}' {
 			break
 		} else if c != ',' {
@@ -111,6 +107,39 @@ func (l *lineParser) object() (first csvscan.FaultDetail, ok bool) {
 		return l.syntaxError("unexpected data after the object")
 	}
 	return first, ok
+}
+
+// member reads the value of a key. It returns a syntax error, and reports other faults.
+func (l *lineParser) member(place int, report func(csvscan.FaultDetail)) (csvscan.FaultDetail, bool) {
+	k := &l.s.keys[place]
+	if k.row == l.s.row {
+		report(newFault(k.name, classDuplicate, "the key %q occurs twice in the line", abbreviate(k.name)))
+	}
+	k.row = l.s.row
+
+	nested := opensNested(l.peek())
+	f, t, ok := l.value(k)
+	if ok && t.Class != "" {
+		report(t)
+	}
+	l.values = append(l.values, value{place, f, nested})
+	return t, ok
+}
+
+func opensNested(c byte) bool { return c == '{' || c == '[' }
+
+// document returns the value that ends here for a JSON column. Query results and other exports write such a column as
+// strings, so a string that holds an object or array stands for that.
+func (l *lineParser) document(from int) csvscan.Field {
+	if data := l.c.Data; data[from] == '"' && bytes.ContainsAny(data[from:l.at], "{[") {
+		grown, class := unescape(data, data[from+1:l.at-1])
+		text := grown[len(data):]
+		if class == "" && json.Valid(text) && opensNested(bytes.TrimSpace(text)[0]) {
+			l.c.Data = grown
+			return csvscan.NewField(len(data), len(grown), false)
+		}
+	}
+	return csvscan.NewField(from, l.at, false)
 }
 
 // name reads a key and its colon.
@@ -144,13 +173,13 @@ func (l *lineParser) name() (place int, t csvscan.FaultDetail, ok bool) {
 func (l *lineParser) value(k *key) (f csvscan.Field, t csvscan.FaultDetail, ok bool) {
 	c := l.peek()
 	from := l.at
-	if k.nesting != Refuse {
+	if k.nesting == Ignore || k.nesting == AsJSON || k.nesting == Accept && opensNested(c) {
 		if !l.skip(0) {
 			t, ok = l.syntaxError("invalid value")
 			return f, t, ok
 		}
-		if k.nesting == AsJSON && c != 'n' {
-			f = csvscan.NewField(from, l.at, false)
+		if k.nesting != Ignore && c != 'n' {
+			f = l.document(from)
 		}
 		return f, t, true
 	}

@@ -20,6 +20,8 @@ type Config struct {
 
 	// Nested decides how to treat objects and arrays under a key. Nil refuses them all.
 	Nested func(key string) Nesting
+	// Paths become further keys, from the first line that has the key at which they start.
+	Paths []Path
 }
 
 // Nesting is the treatment of nested values.
@@ -29,7 +31,8 @@ type Nesting uint8
 const (
 	Refuse Nesting = iota // objects and arrays are a fault
 	Ignore                // the key is unused; only its syntax is checked
-	AsJSON                // every value is passed on verbatim
+	AsJSON                // every value is passed on as JSON
+	Accept                // objects and arrays are passed on verbatim, other values as cells
 )
 
 // maxFields bounds a chunk, which has a field for every key in every line. maxKeyBytes bounds a key quoted in a fault.
@@ -48,6 +51,7 @@ type Scanner struct {
 	done  int64         // offset after the last record returned
 
 	keys   []key
+	paths  []pathState
 	index  map[string]int // by literal and by folded key
 	row    int            // serial number of the current line
 	parser lineParser
@@ -57,12 +61,18 @@ type Scanner struct {
 type key struct {
 	name    string
 	nesting Nesting
-	row     int // the last line that had it
+	values  int64        // that are not null
+	nested  int64        // objects and arrays among them
+	paths   []*pathState // that start at it
+	row     int          // the last line that had it
 }
 
 // New returns a Scanner over UTF-8 text.
 func New(r io.Reader, cfg Config) *Scanner {
 	s := &Scanner{cfg: cfg, lines: csvscan.New(r, csvscan.Dialect{}, cfg.LineBytes), index: map[string]int{}}
+	for _, p := range cfg.Paths {
+		s.paths = append(s.paths, pathState{Path: p, name: []byte(p.Name)})
+	}
 	for _, k := range cfg.Keys {
 		s.add(k)
 	}
@@ -81,12 +91,20 @@ func (s *Scanner) Keys() []string {
 	return out
 }
 
-// Nested replaces Config.Nested, for known keys too.
-func (s *Scanner) Nested(of func(key string) Nesting) {
-	s.cfg.Nested = of
-	for i := range s.keys {
-		s.keys[i].nesting = s.nesting(s.keys[i].name)
+// Key returns one of the Keys.
+func (s *Scanner) Key(i int) string { return s.keys[i].name }
+
+// IsNested reports whether the values of a key so far include objects or arrays, and not as mere exceptions.
+func (s *Scanner) IsNested(key int) bool { return 3*s.keys[key].nested > s.keys[key].values }
+
+// AcceptedStrays reports whether objects or arrays were accepted under a key that turns out to hold plain values.
+func (s *Scanner) AcceptedStrays() bool {
+	for i, k := range s.keys {
+		if k.nesting == Accept && k.nested > 0 && !s.IsNested(i) {
+			return true
+		}
 	}
+	return false
 }
 
 func (s *Scanner) nesting(name string) Nesting {
@@ -197,6 +215,12 @@ func (s *Scanner) record(c *csvscan.Chunk, rec *csvscan.Record) {
 	clear(row)
 	for _, v := range s.parser.values {
 		row[v.key] = v.field
+		if v.field != (csvscan.Field{}) {
+			s.keys[v.key].values++
+		}
+		if v.nested {
+			s.keys[v.key].nested++
+		}
 	}
 	rec.Fields = uint32(len(row))
 }
@@ -222,6 +246,11 @@ func fold(name string) string { return "\x00" + strings.ToLower(strings.TrimSpac
 func (s *Scanner) add(name string) int {
 	i := len(s.keys)
 	s.keys = append(s.keys, key{name: name, nesting: s.nesting(name)})
+	for j := range s.paths {
+		if p := &s.paths[j]; p.StartsAt(name) {
+			s.keys[i].paths = append(s.keys[i].paths, p)
+		}
+	}
 	s.index[name], s.index[fold(name)] = i, i
 	return i
 }

@@ -1,9 +1,12 @@
 package parquetscan
 
 import (
+	"bytes"
 	"context"
+	"errors"
 	"io"
 	"math"
+	"strconv"
 
 	"github.com/assaydb/assay/ingest/csvscan"
 	"github.com/assaydb/assay/storage/batch"
@@ -38,6 +41,8 @@ type Scanner struct {
 	bytes   int64 // of the group
 	done    int64 // bytes of the records returned
 	all     int64 // bytes of all records
+
+	wallClocks bool
 }
 
 // Open reads a file's footer. Damage is reported as errs.Invalid, since the sender is at fault.
@@ -75,8 +80,12 @@ func Open(ctx context.Context, r io.ReaderAt, size int64) (*Scanner, error) {
 
 func damaged(err error) error {
 	if errs.Is(err, errs.Corrupt) {
+		hint := "export the file again and resend it"
+		if errors.Is(err, segment.ErrNanoseconds) {
+			hint = "declare subseconds=cut to drop these digits"
+		}
 		return errs.New(errs.Invalid, "bad-parquet", "the Parquet file cannot be read; nothing was loaded: %w", err).
-			WithHint("export the file again and resend it")
+			WithHint("%s", hint)
 	}
 	return err
 }
@@ -90,6 +99,12 @@ func (s *Scanner) extent(group int) (start, bytes int64) {
 	}
 	return start, bytes
 }
+
+// KeepWallClocks renders times that have no zone without one, instead of as UTC. Call it before Next.
+func (s *Scanner) KeepWallClocks() { s.wallClocks = true }
+
+// CutNanoseconds drops digits below a microsecond, which otherwise fail the file. Call it before Next.
+func (s *Scanner) CutNanoseconds() { s.f.CutNanoseconds() }
 
 // Columns lists the columns with the types that the file's schema gives them.
 func (s *Scanner) Columns() []schema.Column { return s.columns }
@@ -168,12 +183,23 @@ func (s *Scanner) cell(c *csvscan.Chunk, v *batch.Vector, k int) {
 	switch t := s.columns[k].Type; {
 	case t.Class() == schema.ClassBytes:
 		c.Data = append(c.Data, v.Bytes(s.at)...)
+	case t.Kind == schema.Timestamp && s.wallClocks && s.f.IsWallClock(k):
+		c.Data = bytes.TrimSuffix(v.Value(s.at).AppendText(c.Data), []byte("Z"))
+	case t.Kind == schema.Double && s.f.IsFloat32(k):
+		c.Data = appendDouble(c.Data, asWritten(v.Float64(s.at)))
 	case t.Kind == schema.Double:
 		c.Data = appendDouble(c.Data, v.Float64(s.at))
 	default:
 		c.Data = v.Value(s.at).AppendText(c.Data)
 	}
 	c.Fields = append(c.Fields, csvscan.NewField(from, len(c.Data), true)) // quoted, so that it is never NULL
+}
+
+// asWritten returns the double with a FLOAT's shortest spelling: 5.7, not 5.699999809265137.
+func asWritten(f float64) float64 {
+	var buf [32]byte
+	written, _ := strconv.ParseFloat(string(strconv.AppendFloat(buf[:0], f, 'e', -1, 32)), 64) // always valid
+	return written
 }
 
 func appendDouble(dst []byte, f float64) []byte {

@@ -54,7 +54,7 @@ func FormatOfType(contentType string) Format {
 	}
 	switch kind {
 	case "application/x-ndjson", "application/ndjson", "application/jsonl", "application/x-jsonlines",
-		"application/jsonlines":
+		"application/jsonlines", "application/fhir+ndjson":
 		return JSONLines
 	case "application/vnd.apache.parquet", "application/x-parquet", "application/parquet":
 		return Parquet
@@ -68,15 +68,28 @@ func detectFormat(head []byte) (Format, error) {
 	if bytes.HasPrefix(head, []byte("PAR1")) && len(head) > 4 {
 		return Parquet, nil
 	}
+	for _, f := range lateMagics {
+		if bytes.HasPrefix(head[min(f.offset, len(head)):], []byte(f.magic)) {
+			return "", unsupportedError(f.what)
+		}
+	}
 	if c, n := detectBOM(head); n > 0 {
 		if head = head[n:]; isUTF16(c) {
 			head = bytes.ReplaceAll(head, []byte{0}, nil)
+		}
+	} else if LooksUTF16(head) != "" {
+		if err := checkDocument(bytes.ReplaceAll(head, []byte{0}, nil)); err != nil {
+			return "", err
 		}
 	}
 
 	head = bytes.TrimLeft(head, " \t\r\n")
 	if len(head) == 0 {
 		return CSV, nil
+	}
+
+	if err := checkDocument(head); err != nil {
+		return "", err
 	}
 
 	rest := bytes.TrimLeft(head[1:], " \t")

@@ -23,7 +23,42 @@ func unsupportedFormats() []struct{ magic, what string } {
 		{"\xfd7zXZ\x00", "compressed with xz"},
 		{"7z\xbc\xaf\x27\x1c", "a 7-Zip archive"},
 		{"\x04\x22\x4d\x18", "compressed with LZ4"},
+		{"Rar!\x1a\x07", "a RAR archive"},
+		{"GIF87a", "a GIF image"},
+		{"GIF89a", "a GIF image"},
+		{"II*\x00", "a TIFF image"},
+		{"MM\x00*", "a TIFF image"},
+		{"\x7fELF", "a program"},
+		{"MZ\x90\x00", "a program"},
+		{"\xff\xff\xff\xff", "an Arrow stream"},
+		{"\x89HDF\r\n", "an HDF5 file"},
+		{"\x00\x01\x00\x00Standard ", "an Access database"},
+		{"$FL2@(#)", "an SPSS file"},
+		{"$FL3@(#)", "an SPSS file"},
+		{"<stata_dta>", "a Stata file"},
+		{"HEADER RECORD***", "a SAS transport file"},
+		{"X\n\x00\x00\x00", "an R data file"},
+		{"RDX2\nX\n", "an R data file"},
+		{"RDX3\nX\n", "an R data file"},
 	}
+}
+
+// lateMagics lists the magic numbers that do not begin a file.
+var lateMagics = []struct {
+	offset      int
+	magic, what string
+}{
+	{12, "\xc2\xea\x81\x60\xb3\x14\x11\xcf", "a SAS data set"},
+	{128, "DICM\x02\x00", "a DICOM image"},
+	{257, "ustar\x00", "a tar archive"},
+	{257, "ustar  \x00", "a tar archive"},
+}
+
+const notTable = "the upload is %s, not CSV, Excel, JSON Lines or Parquet"
+
+func unsupportedError(what string) error {
+	return errs.New(errs.MediaType, "not-csv", notTable, what).
+		WithHint("export the table as one of these, plain or compressed with gzip, zstd or ZIP")
 }
 
 // checkMagic returns an error that names a recognized unsupported format, which is more useful than thousands of
@@ -37,9 +72,7 @@ func checkMagic(head []byte) error {
 
 	for _, f := range unsupportedFormats() {
 		if bytes.HasPrefix(head, []byte(f.magic)) {
-			return errs.New(errs.MediaType, "not-csv", "the upload is %s, not CSV, Excel, JSON Lines or Parquet",
-				f.what).
-				WithHint("export the table as one of these, plain or compressed with gzip, zstd or ZIP")
+			return unsupportedError(f.what)
 		}
 	}
 	return nil

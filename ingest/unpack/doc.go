@@ -1,6 +1,6 @@
 // Package unpack finds the table inside an upload: a member of a ZIP archive, a sheet of a workbook, or the upload
-// itself. Start with [Open].
+// itself. Several members or sheets with the same header are joined into one file. Start with [Open].
 //
 // An archive is spooled to disk, because its directory is at the end. Members are never extracted under their own
-// names. The package starts no goroutines.
+// names. No goroutine outlives Open.
 package unpack

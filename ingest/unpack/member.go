@@ -19,9 +19,9 @@ var (
 		`(?i)(^|/)(readme|licen[sc]e|liesmich)(\.txt)?$|\.(md|pdf|docx?|rtf|png|jpe?g|md5|sha\d+|sig)$`)
 )
 
-// chooseMember returns the file that pattern names, or else the only data file and the documents beside it. It never
-// picks among several: the others would be missing from the table.
-func chooseMember(all []*zip.File, pattern string) (member *zip.File, skipped []*zip.File, err error) {
+// chooseMembers returns the files that pattern names, or else the only data file, and the documents beside them. It
+// never picks among several: the others would be missing from the table.
+func chooseMembers(all []*zip.File, pattern string) (members, skipped []*zip.File, err error) {
 	files := filter(all, func(f *zip.File) bool {
 		return f.Name != "" && f.Mode().IsRegular() && !systemFile.MatchString(f.Name)
 	})
@@ -29,23 +29,37 @@ func chooseMember(all []*zip.File, pattern string) (member *zip.File, skipped []
 		return nil, nil, errs.New(errs.Invalid, "empty-file", "the ZIP archive has no files")
 	}
 
-	var found []*zip.File
-	if pattern == "" {
-		found = filter(files, func(f *zip.File) bool { return !document.MatchString(f.Name) })
-		skipped = filter(files, func(f *zip.File) bool { return document.MatchString(f.Name) })
+	if pattern != "" {
+		members = matchMembers(files, normalizeName(pattern))
 	} else {
-		found = matchMembers(files, normalizeName(pattern))
+		members = files
+	}
+	if pattern == "" || len(members) > 1 {
+		skipped = filter(members, func(f *zip.File) bool { return document.MatchString(f.Name) })
+		members = filter(members, func(f *zip.File) bool { return !document.MatchString(f.Name) })
 	}
 
-	switch len(found) {
-	case 0:
+	switch {
+	case len(members) == 0:
 		return nil, nil, errs.New(errs.Meaning, "unknown-member", "the ZIP archive has no matching data file").
 			WithHint("set member= to one of %s", listMembers(files))
-	case 1:
-		return found[0], skipped, nil
+	case len(members) > 1 && !isGlob(pattern):
+		return nil, nil, errs.New(errs.Meaning, "several-members",
+			"a delivery is one file, but the ZIP archive has %d: %s", len(members), listMembers(members)).
+			WithHint("load parts with the same header as one delivery with member=*%s (or a narrower glob); "+
+				"load others one by one with member=NAME and mode=append", pattern)
 	}
-	return nil, nil, errs.New(errs.Meaning, "several-members", "a delivery is one file, but the ZIP archive has %d: %s",
-		len(found), listMembers(found)).WithHint("load them one by one with member=NAME")
+
+	// The same parts are the same delivery, in whatever order they were packed.
+	slices.SortStableFunc(members, func(a, b *zip.File) int { return strings.Compare(a.Name, b.Name) })
+	return members, skipped, nil
+}
+
+func isGlob(pattern string) bool { return strings.ContainsAny(pattern, "*?[") }
+
+func matches(pattern, name string) bool {
+	ok, _ := path.Match(strings.ToLower(pattern), strings.ToLower(name))
+	return ok || name == pattern
 }
 
 // matchMembers prefers the exact path. Otherwise pattern is a name or glob, with or without the folder.
@@ -54,25 +68,36 @@ func matchMembers(files []*zip.File, pattern string) []*zip.File {
 		return exact
 	}
 
-	matches := func(name string) bool {
-		ok, _ := path.Match(strings.ToLower(pattern), strings.ToLower(name))
-		return ok || name == pattern
-	}
-	return filter(files, func(f *zip.File) bool { return matches(f.Name) || matches(path.Base(f.Name)) })
+	return filter(files, func(f *zip.File) bool {
+		return matches(pattern, f.Name) || matches(pattern, path.Base(f.Name))
+	})
 }
 
 func filter(files []*zip.File, keep func(*zip.File) bool) []*zip.File {
 	return slices.DeleteFunc(slices.Clone(files), func(f *zip.File) bool { return !keep(f) })
 }
 
-func listMembers(files []*zip.File) string {
+func memberNames(files []*zip.File) (names []string) {
+	for _, f := range files {
+		names = append(names, f.Name)
+	}
+	return names
+}
+
+func listMembers(files []*zip.File) string { return listNames(memberNames(files)) }
+
+func listNames(names []string) string {
+	quoted := make([]string, len(names))
+	for i, name := range names {
+		quoted[i] = fmt.Sprintf("%.200q", name)
+	}
+	return list(quoted)
+}
+
+func list(items []string) string {
 	const maxListed = 30
-	var names []string
-	for _, f := range files[:min(len(files), maxListed)] {
-		names = append(names, fmt.Sprintf("%.200q", f.Name))
+	if len(items) > maxListed {
+		return strings.Join(items[:maxListed], ", ") + ", ..."
 	}
-	if len(files) > maxListed {
-		names = append(names, "...")
-	}
-	return strings.Join(names, ", ")
+	return strings.Join(items, ", ")
 }

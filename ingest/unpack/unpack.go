@@ -1,8 +1,10 @@
 package unpack
 
 import (
+	"archive/zip"
 	"cmp"
 	"context"
+	"fmt"
 	"io"
 	"slices"
 	"strings"
@@ -10,16 +12,21 @@ import (
 	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/ingest/source"
 	"github.com/assaydb/assay/storage/errs"
-	"github.com/assaydb/assay/storage/spreadsheet"
+	"github.com/assaydb/assay/storage/schema"
 )
 
 // Config configures Open.
 type Config struct {
-	Member, Sheet string          // see docs/loading.md
-	Options       dialect.Options // for the separators of numbers entered as text
-	Encoding      string          // the Content-Encoding
+	Member, Sheet string // see docs/formats.md
+	Encoding      string // the Content-Encoding
 	Limits        source.Limits
 	TempDir       string
+
+	// How the content will be read, which decides among sheets and hidden columns. See dialect.Config.
+	Options    dialect.Options
+	Table      *schema.Table
+	Rename     map[string]*string
+	TextLimits dialect.Limits
 }
 
 // Body is the decoded content of an upload.
@@ -27,8 +34,11 @@ type Body struct {
 	*source.Reader
 	Member, Sheet string // what was read, if the upload is an archive or a workbook
 	Warnings      []string
+	Container     dialect.Container
 
 	decimal, thousands string // of the sheet
+	identity           []byte // see spreadsheet.Sheet.Identity
+	otherSheets        string // a warning about those that were not read
 	closers            []func()
 }
 
@@ -40,11 +50,9 @@ func Open(ctx context.Context, upload io.Reader, cfg Config) (*Body, error) {
 	}
 
 	b := &Body{Reader: r, closers: []func(){r.Close}}
-	for b.IsZip() {
-		if err := b.unzip(ctx, &cfg); err != nil {
-			b.Close()
-			return nil, err
-		}
+	if err := b.extract(ctx, &cfg); err != nil {
+		b.Close()
+		return nil, err
 	}
 
 	if cfg.Member != "" && b.Member == "" {
@@ -54,6 +62,15 @@ func Open(ctx context.Context, upload io.Reader, cfg Config) (*Body, error) {
 		b.Warnings = append(b.Warnings, "sheet= was ignored, because the file is not a workbook")
 	}
 	return b, nil
+}
+
+func (b *Body) extract(ctx context.Context, cfg *Config) error {
+	for b.IsZip() {
+		if err := b.unzip(ctx, cfg); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func (b *Body) unzip(ctx context.Context, cfg *Config) error {
@@ -73,26 +90,44 @@ func (b *Body) unzip(ctx context.Context, cfg *Config) error {
 	case a.has("word/document.xml") || a.has("ppt/presentation.xml"):
 		return unsupported("a Word or PowerPoint document", "copy the table into a workbook")
 	case a.has("_rels/.rels"):
-		return b.openSheet(a, cfg)
+		return b.openWorkbook(ctx, a, cfg)
 	case b.Member != "":
 		return unsupported("a ZIP archive inside a ZIP archive", "send the inner archive")
 	}
-	return b.openMember(a, cfg.Member)
+	return b.openMembers(ctx, a, cfg)
 }
 
 func unsupported(what, hint string) error {
 	return errs.New(errs.MediaType, "not-csv", "the upload is %s, which cannot be loaded", what).WithHint("%s", hint)
 }
 
-func (b *Body) openMember(a *archive, pattern string) error {
-	member, skipped, err := chooseMember(a.files, pattern)
+func (b *Body) openMembers(ctx context.Context, a *archive, cfg *Config) error {
+	members, skipped, err := chooseMembers(a.files, cfg.Member)
 	if err != nil {
 		return err
 	}
-	if b.Member = member.Name; len(skipped) > 0 {
-		b.Warnings = append(b.Warnings, "the archive's other files were not read: "+listMembers(skipped))
+	if len(skipped) > 0 {
+		b.warn("the archive's other files were not read: %s", listMembers(skipped))
+	}
+	if len(members) == 1 {
+		return b.readMember(a, members[0])
 	}
 
+	b.Member = cfg.Member
+	return b.join(ctx, cfg, "member", memberNames(members), func(i int) (*Body, error) {
+		part, same := &Body{Reader: b.Reader}, *cfg
+		same.Options.Decimal = cmp.Or(b.decimal, cfg.Options.Decimal) // the first workbook decides
+		err := part.readMember(a, members[i])
+		if err == nil {
+			err = part.extract(ctx, &same)
+		}
+		b.Sheet = cmp.Or(b.Sheet, part.Sheet)
+		return part, err
+	})
+}
+
+func (b *Body) readMember(a *archive, member *zip.File) error {
+	b.Member = member.Name
 	r, err := a.openFile(member)
 	if err != nil {
 		return err
@@ -100,24 +135,25 @@ func (b *Body) openMember(a *archive, pattern string) error {
 	return b.descend(r, func() { r.Close() })
 }
 
-func (b *Body) openSheet(a *archive, cfg *Config) error {
-	declared, err := cfg.Options.Apply(dialect.Dialect{})
-	if err != nil {
-		return err
-	}
-	if declared.Thousands == "," {
-		declared.Decimal = "."
-	}
+func (b *Body) warn(format string, args ...any) {
+	b.Warnings = append(b.Warnings, fmt.Sprintf(format, args...))
+}
 
-	sheet, err := spreadsheet.Read(a, spreadsheet.Options{
-		Sheet: cfg.Sheet, Decimal: declared.Decimal, TempDir: cfg.TempDir, CheckSize: b.CheckSize,
-	})
-	if err != nil {
-		return err
+// Digest identifies the content, once it has been read.
+func (b *Body) Digest() schema.Digest {
+	if b.identity != nil {
+		return schema.Digest(b.identity)
 	}
-	b.Sheet, b.Warnings = sheet.Name, append(b.Warnings, sheet.Warnings...)
-	b.decimal, b.thousands = sheet.Decimal, cmp.Or(cfg.Options.Thousands, "none")
-	return b.descend(sheet, sheet.Close)
+	return b.Reader.Digest()
+}
+
+// input returns the configuration for reading a part.
+func (b *Body) input(cfg *Config) (input dialect.Config, err error) {
+	input = dialect.Config{
+		Options: cfg.Options, Table: cfg.Table, Rename: cfg.Rename, Limits: cfg.TextLimits, Container: b.Container,
+	}
+	input.Format, err = b.PickFormat(&input.Options)
+	return input, err
 }
 
 // descend replaces the body with content that was extracted from it.
@@ -143,7 +179,8 @@ func (b *Body) PickFormat(o *dialect.Options) (source.Format, error) {
 		o.Format, o.Charset = string(source.CSV), string(source.UTF8)
 		o.Delimiter, o.Quote, o.Escape = ",", `"`, `"`
 		o.Decimal, o.Thousands = b.decimal, b.thousands
-	case format == source.Zip:
+		o.Backslashes = ""
+	case format == source.Zip || b.Container.Columns != nil:
 		o.Format = ""
 	}
 	return dialect.PickFormat(b.Reader, o)

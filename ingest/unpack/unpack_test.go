@@ -51,7 +51,7 @@ func TestArchives(t *testing.T) {
 		{zipOf(t, "d/", "", "__MACOSX/d/._a.csv", "x", "d/.DS_Store", "x", "d/~$a.xlsx", "x", "d/a.csv", "rows"), "", "rows"},
 		{zipOf(t, "README.txt", "x", "a.txt", "rows; "), "", `rows; the archive's other files were not read: "README.txt"`},
 		{two, "", `has 2: "q1/Jänner.csv", "q1/März.CSV"`},
-		{two, "*.csv", "has 2"},
+		{two, "*.csv", "its header differs"},
 		{two, "Jänner.csv", "first"},
 		{two, "q1/mä*.csv", "third"},
 		{two, "May.csv", "no matching data file"},

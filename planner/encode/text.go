@@ -59,7 +59,7 @@ func newTextSink(w io.Writer, opts Options) sink {
 // appendQuoted appends text as a CSV cell. To prevent formula injection, defuse prefixes risky cells with an
 // apostrophe, which marks them as text in a spreadsheet. Numbers and times never need it.
 func appendQuoted(dst, s []byte, defuse bool) []byte {
-	risky := defuse && spreadsheet.IsFormula(s)
+	risky := defuse && spreadsheet.NeedsApostrophe(s)
 	if len(s) > 0 && !risky && !bytes.ContainsAny(s, ",\"\r\n") {
 		return append(dst, s...)
 	}
@@ -120,7 +120,7 @@ func newTSV(w io.Writer, fields []batch.Field, opts Options) *tsvWriter {
 }
 
 func (t *tsvWriter) text(s []byte) {
-	if t.defuse && spreadsheet.IsFormula(s) {
+	if t.defuse && spreadsheet.NeedsApostrophe(s) {
 		t.buf = append(t.buf, '\'')
 	}
 	t.buf = appendBackslashed(t.buf, s)

@@ -3,6 +3,7 @@ package encode
 import (
 	"io"
 	"net/http"
+	"time"
 
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"
@@ -84,9 +85,19 @@ type Footer struct {
 // Options configures a Writer.
 type Options struct {
 	Defuse bool // CSV and TSV: add a byte order mark, and escape cells that a spreadsheet would run as formulas
+
+	Zone    *time.Location // in which a workbook shows times; nil is UTC
+	TempDir string         // where a large workbook is spooled
 }
 
-// New returns a Writer that encodes to w in format f. The caller closes w.
+// Release frees what a Writer holds, whether or not it has finished.
+func Release(w Writer) {
+	if x, ok := w.(xlsxWriter); ok {
+		x.w.Discard()
+	}
+}
+
+// New returns a Writer that encodes to w in format f. The caller calls Release, and closes w.
 func New(f Format, w io.Writer, fields []batch.Field, opts Options) (Writer, error) {
 	switch f {
 	case JSON:
@@ -104,7 +115,7 @@ func New(f Format, w io.Writer, fields []batch.Field, opts Options) (Writer, err
 	case Feather:
 		return newFeather(w, fields)
 	case XLSX:
-		return newXLSX(w, fields)
+		return newXLSX(w, fields, opts)
 	case Parquet:
 		return newParquet(w, fields), nil
 	}

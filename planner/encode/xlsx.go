@@ -11,12 +11,12 @@ import (
 // xlsxWriter writes an Excel workbook with typed cells.
 type xlsxWriter struct{ w *spreadsheet.Writer }
 
-func newXLSX(w io.Writer, fields []batch.Field) (Writer, error) {
+func newXLSX(w io.Writer, fields []batch.Field, opts Options) (Writer, error) {
 	names := make([]string, len(fields))
 	for i, f := range fields {
 		names[i] = f.Name
 	}
-	sheet, err := spreadsheet.NewWriter(w, names)
+	sheet, err := spreadsheet.NewWriter(w, names, opts.Zone, opts.TempDir)
 	return xlsxWriter{sheet}, err
 }
 

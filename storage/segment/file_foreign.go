@@ -19,6 +19,7 @@ type foreignFile struct {
 	unsupported []UnsupportedColumn
 	sizes       []int64 // stored bytes per column
 	fieldIDs    []int32
+	leaves      []*foreign.Column
 }
 
 // UnsupportedColumn is a column that cannot be read, and why.
@@ -129,6 +130,7 @@ func (f *File) buildIndex(meta *parquetmeta.Footer, end int64) error {
 	}
 
 	f.index = &index{}
+	f.foreign.leaves = leaves
 	for _, col := range leaves {
 		f.index.columns = append(f.index.columns, schema.Column{Name: col.Name, Type: col.Type})
 		f.foreign.fieldIDs = append(f.foreign.fieldIDs, col.FieldID)
@@ -192,6 +194,22 @@ func (f *File) ColumnBytes() []int64 { return f.foreign.sizes }
 
 // FieldIDs returns the Parquet field ID of each column of a foreign file, or 0 where there is none.
 func (f *File) FieldIDs() []int32 { return f.foreign.fieldIDs }
+
+// IsFloat32 reports whether a foreign file stores a DOUBLE column as FLOAT.
+func (f *File) IsFloat32(column int) bool { return f.foreign.leaves[column].IsFloat32() }
+
+// IsWallClock reports whether a TIMESTAMP column of a foreign file has no zone. Its values are read as if in UTC.
+func (f *File) IsWallClock(column int) bool { return f.foreign.leaves[column].WallClock }
+
+// ErrNanoseconds is the cause of an error that CutNanoseconds avoids.
+var ErrNanoseconds = foreign.ErrNanoseconds
+
+// CutNanoseconds makes a foreign file drop digits below a microsecond. The file must not be shared or in use.
+func (f *File) CutNanoseconds() {
+	for _, col := range f.foreign.leaves {
+		col.CutNanos = true
+	}
+}
 
 // Bind returns a view of a foreign file whose columns have the IDs in seg's column map or, without one, of the table
 // columns with the same names. Partition columns that the file lacks become constants, with the values in seg.

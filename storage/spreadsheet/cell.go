@@ -27,26 +27,57 @@ func (p position) valid() bool {
 	return p.row >= 1 && p.row <= MaxRows && p.column >= 1 && p.column <= maxColumns
 }
 
-func (p position) after(q position) bool { return cmp.Or(p.row-q.row, p.column-q.column) > 0 }
+func (p position) compare(q position) int { return cmp.Or(p.row-q.row, p.column-q.column) }
 
-func (p position) String() string {
-	ref := strconv.Itoa(p.row)
-	for n := p.column; n > 0; n = (n - 1) / 26 {
-		ref = string(rune('A'+(n-1)%26)) + ref
+func (p position) after(q position) bool { return p.compare(q) > 0 }
+
+func (p position) String() string { return columnLetters(p.column) + strconv.Itoa(p.row) }
+
+func columnLetters(column int) (letters string) {
+	for n := column; n > 0; n = (n - 1) / 26 {
+		letters = string(rune('A'+(n-1)%26)) + letters
 	}
-	return ref
+	return letters
 }
 
 // cell is a rendered cell.
 type cell struct {
 	position
-	text    string
-	numeric bool // a point in text is the decimal separator
+	text string
+	kind cellKind
+}
+
+type cellKind uint8
+
+const (
+	textCell   cellKind = iota
+	numberCell          // a point in the text is the decimal separator
+
+	// Only a Writer tells these apart.
+	decimalCell
+	boolCell
+	timeCell
+)
+
+// These bytes, which UTF-8 never contains, annotate the text of a cell with what only its formatting says.
+const (
+	superscriptMark = "\xff" // precedes a raised run
+	zoneMark        = "\xfe" // precedes the offset of a time
+)
+
+func (c cell) plainText() string {
+	text, _, _ := strings.Cut(c.text, zoneMark)
+	return strings.ReplaceAll(text, superscriptMark, "")
+}
+
+func (c cell) annotatedText() string {
+	return strings.ReplaceAll(strings.Replace(c.text, zoneMark, "", 1), superscriptMark, "^")
 }
 
 // storedCell is the content of a <c> element.
 type storedCell struct {
 	kind, value       string
+	source, sharedID  string // of the formula
 	style             int
 	formula, hasValue bool
 }
@@ -57,7 +88,8 @@ func readStoredCell(p *parser) storedCell {
 	for depth := p.depth; p.nextWithin(depth); {
 		switch p.tag() {
 		case "f":
-			c.formula = true
+			c.formula, c.sharedID = true, p.attr("si")
+			c.source = string(p.appendText(nil))
 		case "v":
 			c.value = unescape(string(p.appendText(nil)))
 			c.hasValue = c.value != "" || c.kind == "str"
@@ -69,13 +101,8 @@ func readStoredCell(p *parser) storedCell {
 }
 
 // render returns the text of a stored cell that is not empty.
-func (s *scanner) render(stored storedCell) (c cell, err error) {
+func (s *scanner) render(stored storedCell, format numberFormat) (c cell, err error) {
 	c = cell{position: s.at, text: stored.value}
-	var format numberFormat
-	if stored.style >= 0 && stored.style < len(s.book.formats) {
-		format = s.book.formats[stored.style]
-	}
-
 	switch stored.kind {
 	case "", "n":
 		return s.renderNumber(strings.TrimSpace(stored.value), format), nil
@@ -100,6 +127,8 @@ func (s *scanner) renderNumber(stored string, format numberFormat) cell {
 		return cell{position: s.at, text: stored}
 	case (format.date || format.clock) && v >= minSerial && v < maxSerial:
 		return cell{position: s.at, text: format.formatSerial(v, s.book.date1904)}
+	case s.book.exact:
+		return cell{s.at, stored, numberCell}
 	case format.percent:
 		s.found[percentage].add(s.at)
 	case math.Abs(v) >= 1e15:
@@ -107,8 +136,12 @@ func (s *scanner) renderNumber(stored string, format numberFormat) cell {
 	}
 
 	text := formatNumber(stored, v)
-	if code, ok := format.pad(text); ok {
-		return cell{s.at, code, format.places > 0}
+	switch code, padded := format.pad(text); {
+	case !padded:
+		return cell{s.at, text, numberCell}
+	case format.places > 0:
+		return cell{s.at, code, numberCell}
+	default:
+		return cell{s.at, code, textCell}
 	}
-	return cell{s.at, text, true}
 }

@@ -9,6 +9,7 @@ package spreadsheet
 //	5.449     0.0 "mg"     5.449 (a format never rounds a value)
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"regexp"
@@ -20,12 +21,16 @@ import (
 // numberFormat is what a format code says about the meaning of a number.
 type numberFormat struct {
 	date, clock, elapsed bool
-	percent              bool
+	percent, text        bool
+	zone                 string // Z or an offset, if the code of a time names one
 	mask                 string // of a zero-padded code: literal text, with digitSlot for each digit
 	places               int    // decimal places in mask
 }
 
-const digitSlot = "\x00"
+const (
+	digitSlot  = "\x00"
+	textFormat = 49 // the built-in format Text
+)
 
 // builtinFormat interprets the formats of ECMA-376 18.8.30, including the East Asian and Thai ones.
 func builtinFormat(id string) numberFormat {
@@ -36,11 +41,13 @@ func builtinFormat(id string) numberFormat {
 		clock:   in(18, 22) || in(32, 35) || in(45, 47) || in(75, 80),
 		elapsed: n == 46 || n == 79,
 		percent: in(9, 10) || in(67, 68),
+		text:    n == textFormat,
 	}
 }
 
 var (
 	formatToken  = regexp.MustCompile(`(?is)"[^"]*"|\[[^\]]*\]|[\\_*].|general|standard|boolean|am/pm|a/p|.`)
+	namedZone    = regexp.MustCompile(`(?:UTC|GMT|[s\x00] ?Z)([-+]\d\d:\d\d)?\)? *$`)
 	paddedDigits = regexp.MustCompile(`^0[-0 /()]*0(?:\.(0+))?$`)
 )
 
@@ -72,6 +79,10 @@ func parseFormat(code string) numberFormat {
 		f.date = strings.ContainsAny(symbols, "yd") || !f.clock && strings.Contains(symbols, "m")
 	}
 	f.percent = strings.Contains(symbols, "%")
+	f.text = strings.TrimSpace(symbols) == "@"
+	if zone := namedZone.FindStringSubmatch(mask); zone != nil && f.clock {
+		f.zone = cmp.Or(zone[1], "Z")
+	}
 	return f
 }
 
@@ -131,7 +142,11 @@ func (f numberFormat) formatSerial(serial float64, date1904 bool) string {
 	if !f.clock && millis%millisPerDay == 0 {
 		return t.Format(time.DateOnly)
 	}
-	return t.Format("2006-01-02 15:04:05.999")
+	text := t.Format("2006-01-02 15:04:05.999")
+	if f.zone != "" {
+		text += zoneMark + f.zone
+	}
+	return text
 }
 
 func formatDuration(millis int64) string {
@@ -155,7 +170,10 @@ func formatNumber(stored string, v float64) string {
 			v, _ = strconv.ParseFloat(rounded, 64)
 		}
 	}
+	return shortest(v)
+}
 
+func shortest(v float64) string {
 	if size := math.Abs(v); size != 0 && (size < 1e-12 || size >= 1e21) {
 		return strconv.FormatFloat(v, 'e', -1, 64)
 	}

@@ -33,6 +33,9 @@ func IsFormula(cell []byte) bool {
 	return false
 }
 
+// NeedsApostrophe is IsFormula for a cell that must be restorable: a formula behind apostrophes gets one more.
+func NeedsApostrophe(cell []byte) bool { return IsFormula(bytes.TrimLeft(cell, "'")) }
+
 // DefuseCSV copies possibly malformed CSV, adding a byte order mark and an apostrophe before each formula. Since quotes
 // may be broken, a cell is assumed to start after every delimiter and line end.
 func DefuseCSV(to io.Writer, from io.Reader, delimiter string) error {

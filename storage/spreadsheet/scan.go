@@ -3,7 +3,7 @@ package spreadsheet
 import (
 	"cmp"
 	"fmt"
-	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -19,18 +19,28 @@ const (
 	percentage
 	longNumber
 	hiddenRow
-	mergedRange
+	mergedAcross
+	mergedDown
+	superscript
+	strayText
+	unusedRow
+	zeroOfNothing
 	staleFormula
 	findingCount
 )
 
 var findingTexts = [findingCount]struct{ noun, consequence string }{
-	errorValue:   {"error value", "read as text, such as #DIV/0!"},
-	percentage:   {"percentage", "read as stored, so 5.4% is 0.054"},
-	longNumber:   {"long number", "a spreadsheet keeps only 15 digits, so identifiers must be entered as text"},
-	hiddenRow:    {"hidden or filtered row", "loaded like any other"},
-	mergedRange:  {"merged range", "only the first cell of a range has a value; the others are NULL"},
-	staleFormula: {"formula", "the stored results were read, but the workbook says that they may be out of date"},
+	errorValue:    {"error value", "read as text, such as #DIV/0!"},
+	percentage:    {"percentage", "read as stored, so 5.4% is 0.054"},
+	longNumber:    {"long number", "a spreadsheet keeps only 15 digits, so identifiers must be entered as text"},
+	hiddenRow:     {"hidden or filtered row", "loaded like any other"},
+	mergedDown:    {"merged range", "only the first row has the value; declare merged=fill to repeat it in the others"},
+	superscript:   {"superscript", "kept as text after a ^"},
+	strayText:     {"Text cell", "read like the other numbers or dates of the column, which are the majority"},
+	unusedRow:     {"unused row", "skipped, having only formulas without input; declare filler=keep if that is wrong"},
+	zeroOfNothing: {"formula", "loaded as 0, although it was calculated from empty cells"},
+	mergedAcross:  {"merged range", "only the first cell of a range has a value; the others are NULL"},
+	staleFormula:  {"formula", "the stored results were read, but the workbook says that they may be out of date"},
 }
 
 type occurrences struct {
@@ -46,16 +56,18 @@ func (o *occurrences) add(at position) {
 // scanner is the first pass over a sheet. It spools the cells, because the width of the table and its decimal separator
 // are known only at the end.
 type scanner struct {
-	book  *workbook
+	book  *Workbook
 	sheet *Sheet
-	check func(size int64) error
 
-	at, last   position // the current cell, and the last one with a value
-	rowHidden  bool
-	tableStart int // the first row with several values
-	columns    map[int]*columnCounts
-	found      [findingCount]occurrences
-	calculated bool // some formula has a result other than 0
+	at, last    position // the current cell, and the last one with a value
+	rowHidden   bool
+	tableStart  int // the first row with several values
+	firstNumber int // the first row with a number
+	widest      int // the most cells in a row
+	use         rowUse
+	shared      map[string]formula // by ID
+	found       [findingCount]occurrences
+	calculated  bool // some formula has a result other than 0
 }
 
 func (s *scanner) visit(p *parser) error {
@@ -72,12 +84,22 @@ func (s *scanner) visit(p *parser) error {
 		}
 		return s.addCell(readStoredCell(p))
 	case p.tag() == "mergeCell":
-		from, _, _ := strings.Cut(p.attr("ref"), ":")
-		if at := parsePosition(from); at.row >= s.tableStart && at.row <= s.last.row {
-			s.found[mergedRange].add(at)
-		}
+		return s.addMerged(p.attr("ref"))
+	case p.tag() == "col" && p.depth == 3:
+		s.addColumns(p)
 	}
 	return nil
+}
+
+func (s *scanner) addColumns(p *parser) {
+	if width, err := strconv.ParseFloat(p.attr("width"), 64); !p.flag("hidden") && (err != nil || width > 0) {
+		return
+	}
+	first, _ := strconv.Atoi(p.attr("min"))
+	last, _ := strconv.Atoi(p.attr("max"))
+	for column := max(first, 1); column <= min(last, maxColumns) && !s.sheet.hidden.has(column); column++ {
+		s.sheet.hidden.add(column)
+	}
 }
 
 func (s *scanner) addCell(stored storedCell) error {
@@ -88,7 +110,11 @@ func (s *scanner) addCell(stored storedCell) error {
 		s.found[staleFormula].add(s.at)
 		s.calculated = s.calculated || stored.value != "0"
 	}
-	if stored.value == "" {
+	if s.at.valid() && stored.formula {
+		s.trackUse(stored)
+	}
+	keepEmpty := s.book.exact && stored.hasValue
+	if stored.value == "" && !keepEmpty {
 		return nil
 	}
 	if !s.at.valid() || !s.at.after(s.last) {
@@ -96,29 +122,49 @@ func (s *scanner) addCell(stored storedCell) error {
 			s.last, MaxRows, maxColumns)
 	}
 
-	c, err := s.render(stored)
-	if err != nil || c.text == "" {
+	format := s.book.format(stored.style)
+	s.beginRow()
+	c, err := s.render(stored, format)
+	if err != nil || c.text == "" && !keepEmpty {
 		return err
 	}
-	s.observe(c)
-	if err := s.sheet.add(c); err != nil {
+	if !stored.formula {
+		s.trackUse(stored) // only now, because a shared string may be empty
+	}
+	s.observe(c, format.text)
+	if err := s.book.cells.writeCell(c); err != nil {
 		return err
 	}
-	return s.check(s.sheet.cells.size) // one long shared string can be repeated any number of times
+	return s.book.opts.CheckSize(s.book.cells.size) // one long shared string can be repeated any number of times
 }
 
-func (s *scanner) observe(c cell) {
+func (s *scanner) observe(c cell, asText bool) {
 	if c.row == s.last.row {
 		s.tableStart = cmp.Or(s.tableStart, c.row)
 	} else if s.rowHidden {
 		s.found[hiddenRow].add(c.position)
 	}
 	s.last = c.position
-
-	if s.columns[c.column] == nil {
-		s.columns[c.column] = &columnCounts{}
+	if c.kind == numberCell {
+		s.firstNumber = cmp.Or(s.firstNumber, c.row)
 	}
-	s.columns[c.column].add(c)
+	if strings.Contains(c.text, superscriptMark) {
+		s.found[superscript].add(c.position)
+	}
+
+	sheet := s.sheet
+	sheet.left, sheet.right = min(sheet.left, c.column), max(sheet.right, c.column)
+	if plain := c.plainText(); len(plain) < len(c.text) {
+		sheet.annotated = true
+		c.text = plain
+	}
+	counts := sheet.columns[c.column]
+	if counts == nil {
+		counts = &columnCounts{}
+		sheet.columns[c.column] = counts
+	}
+	counts.addFormat(c, asText)
+	counts.add(c)
 }
 
 func notCalculated(at position) error {
@@ -128,6 +174,7 @@ func notCalculated(at position) error {
 
 // finish checks the sheet as a whole and reports the findings.
 func (s *scanner) finish() error {
+	s.endRow()
 	sheet := s.sheet
 	switch formulas := s.found[staleFormula]; {
 	case s.last.row == 0:
@@ -139,6 +186,13 @@ func (s *scanner) finish() error {
 			sheet.Name, position{s.last.row, sheet.right}, maxGridCells)
 	}
 
+	slices.SortFunc(sheet.down, func(a, b area) int { return a.first().compare(b.first()) })
+	for _, column := range sheet.allColumns() {
+		if n := sheet.columns[column]; n != nil && !n.isText() {
+			s.found[strayText].count += n.asText.count
+			s.found[strayText].first = cmp.Or(s.found[strayText].first, n.asText.first)
+		}
+	}
 	for kind, o := range s.found {
 		if text := findingTexts[kind]; o.count > 0 {
 			sheet.Warnings = append(sheet.Warnings, fmt.Sprintf("sheet %q has %s (first at %s): %s",
@@ -146,40 +200,4 @@ func (s *scanner) finish() error {
 		}
 	}
 	return nil
-}
-
-// columnCounts is a column's evidence for the decimal separator of numbers that were entered as text, such as <0,5.
-type columnCounts struct{ cells, numbers, commas, points int }
-
-var textNumber = regexp.MustCompile(`^[<>=≤≥ ]*[-+−]?(\d+)(?:([.,])(\d+))? *$`)
-
-func (n *columnCounts) add(c cell) {
-	if n.cells++; c.numeric {
-		n.numbers++
-		return
-	}
-	parts := textNumber.FindStringSubmatch(c.text)
-	if parts == nil {
-		return
-	}
-
-	n.numbers++
-	switch whole, separator, fraction := parts[1], parts[2], parts[3]; {
-	case len(fraction) == 3 && len(whole) <= 3 && whole != "0": // may be thousands
-	case separator == ",":
-		n.commas++
-	case separator == ".":
-		n.points++
-	}
-}
-
-// usesDecimalComma polls the columns that hold mostly numbers.
-func (s *scanner) usesDecimalComma() bool {
-	balance := 0
-	for _, n := range s.columns {
-		if 2*n.numbers >= n.cells {
-			balance += n.commas - n.points
-		}
-	}
-	return balance > 0
 }

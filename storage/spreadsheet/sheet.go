@@ -1,159 +1,135 @@
 package spreadsheet
 
 import (
-	"bufio"
-	"bytes"
-	"cmp"
-	"encoding/binary"
-	"errors"
-	"fmt"
+	"crypto/sha256"
 	"io"
-	"strings"
+	"slices"
 )
 
-// Options configures Read.
-type Options struct {
-	Sheet     string // a name, or a position from 1; by default the first visible sheet with data
-	Decimal   string // "." or ","; by default the one used by numbers that were entered as text
-	TempDir   string
-	CheckSize func(size int64) error // refuses a sheet that expands too far
-}
-
-// Sheet reads a worksheet as UTF-8 CSV (RFC 4180) with one record per row. Empty columns on the left are omitted.
+// Sheet is a scanned worksheet. It is valid until its Workbook is closed.
+//
+// Its methods count fields from 0, as they appear in CSV: without the empty columns on the left and the omitted ones.
 type Sheet struct {
 	Name     string
-	Decimal  string // the separator of its numbers, which never have thousands separators
 	Warnings []string
 
-	cells       spool // per cell: row (4 bytes), length (4), column (2), numeric (1), text
+	book        *Workbook
+	start, end  int64 // of its cells in the workbook's spool
 	left, right int   // the columns in use
-	scratch     []byte
-
-	in  *bufio.Reader
-	out bytes.Buffer
-	at  position // of the last cell in out
-	err error
+	fields      []int // the column of each field
+	columns     map[int]*columnCounts
+	hidden      bitset // columns
+	unused      bitset // rows
+	across      []area // merged ranges that may belong to the header
+	down        []area // merged ranges to fill, in the order of their first cells
+	annotated   bool   // some cell has a superscript or a zone
 }
 
-const cellHeaderBytes = 11
-
-// Read scans one sheet of a workbook. The caller must close it.
-func Read(archive Archive, opts Options) (*Sheet, error) {
-	empty := spool{dir: opts.TempDir}
-	book := &workbook{archive: archive, strings: stringTable{empty, empty}}
-	defer book.strings.close()
-	for _, step := range []func() error{book.readIndex, book.readStyles, book.readStrings} {
-		if err := step(); err != nil {
-			return nil, err
-		}
-	}
-
-	s := &Sheet{cells: empty, left: maxColumns}
-	if err := s.scan(book, opts); err != nil {
-		s.Close()
+// Scan reads a sheet, given its name or its position from 1.
+func (w *Workbook) Scan(name string) (*Sheet, error) {
+	entry, err := w.findSheet(name)
+	if err != nil {
 		return nil, err
 	}
-	s.in = bufio.NewReaderSize(io.NewSectionReader(&s.cells, 0, s.cells.size), 64<<10)
-	s.out.WriteString(ByteOrderMark) // so that no first cell is taken for the magic number of another format
+
+	s := &Sheet{Name: entry.name, book: w, start: w.cells.size, left: maxColumns, columns: map[int]*columnCounts{}}
+	scan := &scanner{book: w, sheet: s, shared: map[string]formula{}}
+	if err := parse(w.archive, entry.part, scan.visit); err != nil {
+		return nil, err
+	}
+	if err := scan.finish(); err != nil {
+		return nil, err
+	}
+	s.end, s.fields = w.cells.size, s.allColumns()
 	return s, nil
 }
 
-func (s *Sheet) scan(book *workbook, opts Options) error {
-	entry, err := s.choose(book, opts.Sheet)
-	if err != nil {
-		return err
+func (s *Sheet) allColumns() (columns []int) {
+	for column := s.left; column <= s.right; column++ {
+		columns = append(columns, column)
 	}
-
-	s.Name = entry.name
-	scan := &scanner{book: book, sheet: s, check: opts.CheckSize, columns: map[int]*columnCounts{}}
-	if err := parse(book.archive, entry.part, scan.visit); err != nil {
-		return err
-	}
-	if s.Decimal = cmp.Or(opts.Decimal, "."); opts.Decimal == "" && scan.usesDecimalComma() {
-		s.Decimal = ","
-		s.Warnings = append(s.Warnings, "numbers entered as text were read with a decimal comma; declare decimal=. "+
-			"if that is wrong")
-	}
-	return scan.finish()
+	return columns
 }
 
-func (s *Sheet) choose(book *workbook, name string) (sheetEntry, error) {
-	if name != "" {
-		return book.findSheet(name)
-	}
-	entry, others, err := book.defaultSheet()
-	if len(others) > 0 {
-		s.Warnings = append(s.Warnings, fmt.Sprintf(
-			"only sheet %q was read, but there is also data in %s; choose with sheet=", entry.name, listSheets(others)))
-	}
-	return entry, err
-}
-
-func (s *Sheet) add(c cell) error {
-	s.left, s.right = min(s.left, c.column), max(s.right, c.column)
-
-	b := binary.LittleEndian.AppendUint32(s.scratch[:0], uint32(c.row))
-	b = binary.LittleEndian.AppendUint32(b, uint32(len(c.text)))
-	b = append(binary.LittleEndian.AppendUint16(b, uint16(c.column)), 0)
-	if c.numeric {
-		b[10] = 1
-	}
-	s.scratch = append(b, c.text...)
-	return s.cells.write(s.scratch)
-}
-
-func (s *Sheet) next() (cell, error) {
-	header := s.scratch[:cellHeaderBytes]
-	if _, err := io.ReadFull(s.in, header); err != nil {
-		return cell{}, err
-	}
-	at := position{int(binary.LittleEndian.Uint32(header)), int(binary.LittleEndian.Uint16(header[8:]))}
-	numeric := header[10] == 1
-
-	text := s.scratch[:binary.LittleEndian.Uint32(header[4:])] // add grew scratch to the longest cell
-	_, err := io.ReadFull(s.in, text)
-	return cell{at, string(text), numeric}, err
-}
-
-// Read implements io.Reader.
-func (s *Sheet) Read(p []byte) (int, error) {
-	for s.out.Len() < len(p) && s.err == nil {
-		var c cell
-		if c, s.err = s.next(); s.err == nil {
-			s.writeCell(c)
-		} else if errors.Is(s.err, io.EOF) {
-			s.endRow()
+func (s *Sheet) fieldsWhere(test func(column int, counts *columnCounts) bool) (fields []int) {
+	for field, column := range s.fields {
+		if counts := s.columns[column]; counts != nil && test(column, counts) {
+			fields = append(fields, field)
 		}
 	}
-	if s.out.Len() == 0 {
-		return 0, s.err
-	}
-	return s.out.Read(p)
+	return fields
 }
 
-func (s *Sheet) writeCell(c cell) {
-	if c.row > s.at.row {
-		s.endRow()
-		s.out.WriteString(strings.Repeat("\n", c.row-s.at.row-1))
-		s.at.column = s.left
-	}
-	s.out.WriteString(strings.Repeat(",", c.column-s.at.column))
-	s.at = c.position
+// Width returns the number of fields.
+func (s *Sheet) Width() int { return len(s.fields) }
 
-	if c.numeric {
-		c.text = strings.Replace(c.text, ".", s.Decimal, 1)
-	}
-	if strings.ContainsAny(c.text, ",\"\r\n") {
-		c.text = `"` + strings.ReplaceAll(c.text, `"`, `""`) + `"`
-	}
-	s.out.WriteString(c.text)
+// Letter returns a field's column as a spreadsheet program names it.
+func (s *Sheet) Letter(field int) string { return columnLetters(s.fields[field]) }
+
+// HiddenFields lists the hidden columns that are not empty.
+func (s *Sheet) HiddenFields() []int {
+	return s.fieldsWhere(func(column int, _ *columnCounts) bool { return s.hidden.has(column) })
 }
 
-func (s *Sheet) endRow() {
-	if s.at.row > 0 {
-		s.out.WriteString(strings.Repeat(",", s.right-s.at.column) + "\n")
-	}
+// TextFields lists the columns in which at least half of what looks like a value is formatted as Text.
+func (s *Sheet) TextFields() []int {
+	return s.fieldsWhere(func(_ int, n *columnCounts) bool { return n.isText() })
 }
 
-// Close removes the sheet's temporary file.
-func (s *Sheet) Close() { s.cells.close() }
+// Omit removes a field from the CSV. Later fields move up.
+func (s *Sheet) Omit(field int) { s.fields = slices.Delete(s.fields, field, field+1) }
+
+// Span is a range of cells near the top of a sheet that is merged across the fields First to Last.
+type Span struct{ Row, First, Last int }
+
+// Spans lists the ranges that may name a group of columns.
+func (s *Sheet) Spans() (spans []Span) {
+	for _, a := range s.across {
+		first, _ := slices.BinarySearch(s.fields, int(a.left))
+		end, _ := slices.BinarySearch(s.fields, int(a.right)+1)
+		if first < end {
+			spans = append(spans, Span{int(a.top), first, end - 1})
+		}
+	}
+	return spans
+}
+
+// CSV returns the sheet as UTF-8 CSV (RFC 4180) with one record per row. Its numbers have the given decimal separator,
+// and no thousands separators.
+func (s *Sheet) CSV(decimal string) io.Reader { return newRenderer(s, decimal, false) }
+
+// Identity returns the SHA-256 of the sheet's plain CSV, or nil if that is what CSV returns.
+func (s *Sheet) Identity(decimal string) ([]byte, error) {
+	if !s.annotated && len(s.unused)+len(s.down) == 0 && len(s.fields) == s.right-s.left+1 {
+		return nil, nil
+	}
+	sum := sha256.New()
+	_, err := io.Copy(sum, newRenderer(s, decimal, true))
+	return sum.Sum(nil), err
+}
+
+// UseDecimalComma reports whether the numbers that were entered as text mostly have a decimal comma. It polls the
+// columns that hold mostly numbers.
+func UseDecimalComma(sheets ...*Sheet) bool {
+	balance := 0
+	for _, s := range sheets {
+		for _, n := range s.columns {
+			if 2*n.numbers >= n.cells && !s.book.exact {
+				balance += n.commas - n.points
+			}
+		}
+	}
+	return balance > 0
+}
+
+// bitset is a set of rows or columns.
+type bitset []uint64
+
+func (b bitset) has(i int) bool { return i/64 < len(b) && b[i/64]>>(i%64)&1 != 0 }
+
+func (b *bitset) add(i int) {
+	for len(*b) <= i/64 {
+		*b = append(*b, 0)
+	}
+	(*b)[i/64] |= 1 << (i % 64)
+}

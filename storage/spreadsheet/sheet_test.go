@@ -42,12 +42,25 @@ func sheetXML(rows string) string { return "<x:w><x:sheetData>" + rows + "</x:sh
 
 func read(a spreadsheet.Archive, opts spreadsheet.Options) (text, warnings string, err error) {
 	opts.CheckSize = func(int64) error { return nil }
-	s, err := spreadsheet.Read(a, opts)
+	w, err := spreadsheet.Open(a, opts)
 	if err != nil {
 		return "", "", err
 	}
-	defer s.Close()
-	all, err := io.ReadAll(io.LimitReader(s, 16<<20))
+	defer w.Close()
+	visible, _, err := w.SheetsWithData()
+	if err != nil {
+		return "", "", err
+	}
+	s, err := w.Scan(visible[0])
+	if err != nil {
+		return "", "", err
+	}
+
+	decimal := "."
+	if spreadsheet.UseDecimalComma(s) {
+		decimal = ","
+	}
+	all, err := io.ReadAll(io.LimitReader(s.CSV(decimal), 16<<20))
 	return strings.TrimPrefix(string(all), "\ufeff"), strings.Join(s.Warnings, "\n"), err
 }
 
@@ -95,7 +108,7 @@ var sheetCases = []struct{ properties, rows, want, message string }{
 		"", `<row r="2"><c r="B2" t="s"><v>0</v></c></row><row r="4"><c r="D4" t="b"><v>1</v></c><c s="1"/></row>`,
 		"\nNa+,,\n\n,,true\n", "",
 	},
-	{"", `<row><c t="s"><v>1</v></c><c><v>1.234</v></c></row>`, `"<0,5","1,234"` + "\n", "decimal comma"},
+	{"", `<row><c t="s"><v>1</v></c><c><v>1.234</v></c></row>`, `"<0,5","1,234"` + "\n", ""},
 	{
 		"", `<row><c><f>1+1</f><v>2</v></c><c t="str"><f>""</f><v/></c><c t="e"><v>#N/A</v></c></row>`,
 		"2,,#N/A\n", "1 error value (first at C1)",
@@ -109,6 +122,10 @@ var sheetCases = []struct{ properties, rows, want, message string }{
 	{"", `<row><c r="B1"><v>1</v></c><c r="A1"><v>1</v></c></row>`, "", "out of order"},
 	{"", `<row><c t="s"><v>2</v></c></row>`, "", "missing shared string"},
 	{"", `<row><c r="XFD1048576"><v>1</v></c></row>`, "", "extends to XFD1048576"},
+	{
+		"", `<row><c><v>1</v></c><c><f si="0">SUM($A1:A1,'a b'!$C$1)</f><v>1</v></c></row>` +
+			`<row><c/><c><f si="0"/><v>0</v></c></row>`, "1,1\n", "1 unused row",
+	},
 	{"", `<row/>`, "", "no visible sheet with data"},
 }
 
@@ -127,10 +144,14 @@ func TestSheets(t *testing.T) {
 func TestSheetChoice(t *testing.T) {
 	b := book("", "", `<row><c><v>1</v></c></row>`)
 	b["xl/b"] = sheetXML(`<row><c><v>2</v></c></row>`)
-	for name, want := range map[string]string{"": "1\n", "lists": "2\n", "2": "1\n", "3": ""} {
-		got, warnings, _ := read(b, spreadsheet.Options{Sheet: name})
-		if got != want || strings.Contains(warnings, `"Lists" (hidden)`) != (name == "") {
-			t.Errorf("sheet=%s: %q, %s", name, got, warnings)
+	w := must(spreadsheet.Open(b, spreadsheet.Options{CheckSize: func(int64) error { return nil }}))
+	defer w.Close()
+	if got := fmt.Sprint(w.SheetsWithData()); got != "[Lab] [Lists] <nil>" {
+		t.Error(got)
+	}
+	for name, want := range map[string]string{"lists": "Lists", "2": "Lab", "3": ""} {
+		if s, err := w.Scan(name); (err != nil) != (want == "") || err == nil && s.Name != want {
+			t.Errorf("sheet=%s: %v, %v", name, s, err)
 		}
 	}
 }
@@ -184,7 +205,7 @@ func TestRandomCellsRoundTrip(t *testing.T) {
 	pieces := []string{"_x0041", "_", "\x01", "<&>", `"`, ",", "\n", "\r ", " ", "=", "ü", "🧪", "\uffff"}
 	want := [][]string{{"text", "number", "time"}}
 	var file bytes.Buffer
-	w := must(spreadsheet.NewWriter(&file, want[0]))
+	w := must(spreadsheet.NewWriter(&file, want[0], nil, t.TempDir()))
 	for range 3000 {
 		var text string
 		for range random.IntN(6) {
@@ -197,7 +218,7 @@ func TestRandomCellsRoundTrip(t *testing.T) {
 		w.Decimal(number)
 		w.Time(at.Format(time.RFC3339Nano))
 		must(0, w.EndRow())
-		want = append(want, []string{text, number, at.Format("2006-01-02 15:04:05.999")})
+		want = append(want, []string{text, number, at.Format("2006-01-02 15:04:05.999Z")})
 	}
 	must(0, w.Close())
 
@@ -211,7 +232,7 @@ func TestRandomCellsRoundTrip(t *testing.T) {
 }
 
 func TestWriterRefusesRowBeyondLimit(t *testing.T) {
-	w, rows := must(spreadsheet.NewWriter(io.Discard, nil)), 1
+	w, rows := must(spreadsheet.NewWriter(io.Discard, nil, nil, t.TempDir())), 1
 	for rows <= spreadsheet.MaxRows && w.EndRow() == nil {
 		rows++
 	}
@@ -234,7 +255,7 @@ func FuzzRead(f *testing.F) {
 		f.Add(c.properties, `"a"000-0;[h]`, c.rows+`<row><c s="1"><v>12</v></c></row>`)
 	}
 	f.Fuzz(func(t *testing.T, properties, format, rows string) {
-		text, _, err := read(book(properties, format, rows), spreadsheet.Options{})
+		text, _, err := read(book(properties, format, rows), spreadsheet.Options{FillMerged: len(rows)%2 == 0})
 		if err != nil && errs.As(err) == nil {
 			t.Fatalf("unclassified error: %v", err)
 		}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"strconv"
 )
 
@@ -15,11 +16,12 @@ const spoolMemory = 2 << 20
 // spool is an append-only buffer that overflows into a temporary file. Its start stays in memory, because frequent
 // shared strings tend to occur early.
 type spool struct {
-	dir    string
-	head   []byte
-	file   *os.File
-	writer *bufio.Writer
-	size   int64
+	dir     string
+	head    []byte
+	file    *os.File
+	writer  *bufio.Writer
+	size    int64
+	scratch []byte
 }
 
 func (s *spool) write(p []byte) (err error) {
@@ -60,7 +62,43 @@ func (s *spool) close() {
 	if s.file != nil {
 		s.file.Close()
 		os.Remove(s.file.Name())
+		s.file = nil
 	}
+}
+
+// cellHeaderBytes precede the text of a spooled cell: row (4 bytes), length (4), column (2) and kind (1).
+const cellHeaderBytes = 11
+
+func (s *spool) writeCell(c cell) error {
+	b := binary.LittleEndian.AppendUint32(s.scratch[:0], uint32(c.row))
+	b = binary.LittleEndian.AppendUint32(b, uint32(len(c.text)))
+	b = binary.LittleEndian.AppendUint16(b, uint16(c.column))
+	s.scratch = append(append(b, byte(c.kind)), c.text...)
+	return s.write(s.scratch)
+}
+
+// cellReader reads what writeCell wrote.
+type cellReader struct {
+	in     *bufio.Reader
+	header [cellHeaderBytes]byte
+	text   []byte
+}
+
+func (s *spool) readCells(start, end int64) *cellReader {
+	return &cellReader{in: bufio.NewReaderSize(io.NewSectionReader(s, start, end-start), 64<<10)}
+}
+
+func (r *cellReader) next() (cell, error) {
+	header := r.header[:]
+	if _, err := io.ReadFull(r.in, header); err != nil {
+		return cell{}, err
+	}
+	at := position{int(binary.LittleEndian.Uint32(header)), int(binary.LittleEndian.Uint16(header[8:]))}
+	size := int(binary.LittleEndian.Uint32(header[4:]))
+
+	r.text = slices.Grow(r.text[:0], size)[:size]
+	_, err := io.ReadFull(r.in, r.text)
+	return cell{at, string(r.text), cellKind(header[10])}, err
 }
 
 // stringTable holds a workbook's shared strings.

@@ -16,8 +16,18 @@ type Archive interface {
 	Open(name string) (io.ReadCloser, error)
 }
 
-// workbook holds what the sheets share.
-type workbook struct {
+// Options configures Open.
+type Options struct {
+	FillMerged bool // a value that is merged down stands in each of its rows
+	KeepUnused bool // rows whose formulas have no input are read like others
+	TempDir    string
+	CheckSize  func(size int64) error // refuses sheets that expand too far
+}
+
+// Workbook holds what the sheets share. Neither it nor its sheets are safe for concurrent use.
+type Workbook struct {
+	opts     Options
+	cells    spool // of the scanned sheets
 	archive  Archive
 	sheets   []sheetEntry
 	parts    map[string]string // by relationship ID and by relationship type
@@ -25,6 +35,33 @@ type workbook struct {
 	strings  stringTable
 	date1904 bool
 	stale    bool // the stored results of formulas may be out of date
+	exact    bool // a Writer wrote it, so numbers have no noise and an empty string is not NULL
+}
+
+// Open reads the shared parts of a workbook. The caller must close it.
+func Open(archive Archive, opts Options) (*Workbook, error) {
+	empty := spool{dir: opts.TempDir}
+	w := &Workbook{opts: opts, archive: archive, cells: empty, strings: stringTable{empty, empty}}
+	for _, step := range []func() error{w.readIndex, w.readStyles, w.readStrings} {
+		if err := step(); err != nil {
+			w.Close()
+			return nil, err
+		}
+	}
+	return w, nil
+}
+
+// Close removes the temporary files.
+func (w *Workbook) Close() {
+	w.strings.close()
+	w.cells.close()
+}
+
+func (w *Workbook) format(style int) numberFormat {
+	if style < 0 || style >= len(w.formats) {
+		return numberFormat{}
+	}
+	return w.formats[style]
 }
 
 type sheetEntry struct {
@@ -72,7 +109,7 @@ func relationships(archive Archive, part string) (map[string]string, error) {
 	})
 }
 
-func (w *workbook) readIndex() error {
+func (w *Workbook) readIndex() error {
 	root, err := relationships(w.archive, "")
 	if err != nil {
 		return err
@@ -82,8 +119,9 @@ func (w *workbook) readIndex() error {
 	}
 
 	return parseList(w.archive, root["officeDocument"], map[string]func(*parser){
-		"workbookPr": func(p *parser) { w.date1904 = w.date1904 || p.flag("date1904") },
-		"calcPr":     func(p *parser) { w.stale = p.flag("fullCalcOnLoad") || p.attr("calcMode") == "manual" },
+		"workbookPr":  func(p *parser) { w.date1904 = w.date1904 || p.flag("date1904") },
+		"fileVersion": func(p *parser) { w.exact = p.attr("appName") == appName },
+		"calcPr":      func(p *parser) { w.stale = p.flag("fullCalcOnLoad") || p.attr("calcMode") == "manual" },
 		"sheet": func(p *parser) {
 			hidden := p.attr("state") != "" && p.attr("state") != "visible"
 			if part := w.parts["#"+p.attr("id")]; part != "" || !hidden { // a macro module has no part
@@ -93,7 +131,7 @@ func (w *workbook) readIndex() error {
 	})
 }
 
-func (w *workbook) readStyles() error {
+func (w *Workbook) readStyles() error {
 	if w.parts["styles"] == "" {
 		return nil
 	}
@@ -108,6 +146,7 @@ func (w *workbook) readStyles() error {
 			if !ok {
 				format = builtinFormat(p.attr("numFmtId"))
 			}
+			format.text = format.text || p.flag("quotePrefix") // typed with a leading apostrophe
 			if inCellStyles {
 				w.formats = append(w.formats, format)
 			}
@@ -115,7 +154,7 @@ func (w *workbook) readStyles() error {
 	})
 }
 
-func (w *workbook) readStrings() error {
+func (w *Workbook) readStrings() error {
 	if w.parts["sharedStrings"] == "" {
 		return nil
 	}
@@ -128,7 +167,7 @@ func (w *workbook) readStrings() error {
 }
 
 // findSheet looks up a sheet by name, or else by its position from 1.
-func (w *workbook) findSheet(name string) (sheetEntry, error) {
+func (w *Workbook) findSheet(name string) (sheetEntry, error) {
 	for _, s := range w.sheets {
 		if strings.EqualFold(s.name, name) {
 			return s, nil
@@ -141,8 +180,8 @@ func (w *workbook) findSheet(name string) (sheetEntry, error) {
 		WithHint("set sheet= to one of %s", listSheets(w.sheets))
 }
 
-// defaultSheet returns the first visible sheet with data, and all other sheets with data.
-func (w *workbook) defaultSheet() (first sheetEntry, others []sheetEntry, err error) {
+// SheetsWithData names the sheets that are not empty. It fails if none of them is visible.
+func (w *Workbook) SheetsWithData() (visible, hidden []string, _ error) {
 	found := errors.New("found a value")
 	for _, s := range w.sheets {
 		err := parse(w.archive, s.part, func(p *parser) error {
@@ -154,19 +193,19 @@ func (w *workbook) defaultSheet() (first sheetEntry, others []sheetEntry, err er
 		switch {
 		case err == nil:
 		case !errors.Is(err, found):
-			return first, nil, err
-		case first.part == "" && !s.hidden:
-			first = s
+			return nil, nil, err
+		case s.hidden:
+			hidden = append(hidden, s.name)
 		default:
-			others = append(others, s)
+			visible = append(visible, s.name)
 		}
 	}
 
-	if first.part == "" {
-		return first, nil, errs.New(errs.Invalid, "empty-file", "the workbook has no visible sheet with data "+
+	if len(visible) == 0 {
+		return nil, nil, errs.New(errs.Invalid, "empty-file", "the workbook has no visible sheet with data "+
 			"(sheets: %s)", listSheets(w.sheets))
 	}
-	return first, others, nil
+	return visible, hidden, nil
 }
 
 func listSheets(sheets []sheetEntry) string {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"unicode/utf16"
@@ -131,13 +132,27 @@ func (p *parser) appendText(dst []byte) []byte {
 	return dst
 }
 
-// richText consumes a string item and joins its runs, without the phonetic guides.
+// ornament matches raised text that means the same on the line.
+var ornament = regexp.MustCompile(`^\s*(st|nd|rd|th|TM|[®™°¹²³]*)\s*$`)
+
+// richText consumes a string item and joins its runs, without the phonetic guides. It marks superscripts.
 func (p *parser) richText() string {
 	var text []byte
+	var raised, marked bool // the current run; the text just before it
 	for depth := p.depth; p.nextWithin(depth); {
 		switch p.tag() {
+		case "r":
+			raised = false
+		case "vertAlign":
+			raised = p.attr("val") == "superscript"
 		case "t":
+			start := len(text)
 			text = p.appendText(text)
+			if raised && !marked && !ornament.Match(text[start:]) {
+				text = slices.Insert(text, start, superscriptMark[0])
+				marked = true
+			}
+			marked = marked && raised
 		case "rPh":
 			p.appendText(nil)
 		}

@@ -112,6 +112,7 @@ func Attach(req *ingest.Request, stmt *sqlparse.LoadData, table *schema.Table, f
 // setBody resolves escapes if the layout of the file is known.
 func setBody(req *ingest.Request, stmt *sqlparse.LoadData, in *bufio.Reader, isText bool) error {
 	o, escape := &req.Options, valueOr(stmt.Escape, `\`)
+	o.EscapesResolved = true
 	switch req.Body = in; {
 	case escape == "" || escape == o.Quote:
 	case isText && len(o.Delimiter) == 1:

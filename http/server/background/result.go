@@ -6,11 +6,13 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"path/filepath"
 
 	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/planner/encode"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -23,7 +25,7 @@ func saveResult(ctx context.Context, name string, res *planner.Result, limit int
 	defer f.Close()
 
 	out := &limitedWriter{w: f, limit: limit}
-	rows, err = encode.WriteAll(ctx, out, res, encode.Arrow)
+	rows, err = encode.WriteAll(ctx, out, res, encode.Arrow, encode.Options{})
 	if err != nil {
 		return rows, out.size, err
 	}
@@ -66,9 +68,14 @@ func (r *Runner) OpenResult(ctx context.Context, status Status, format encode.Fo
 		return f, nil
 	}
 
+	zone, err := expr.Location(status.Zone)
+	if err != nil {
+		return nil, err
+	}
+	opts := encode.Options{Defuse: defuse, Zone: zone, TempDir: filepath.Dir(name)}
 	tmp := name + "." + schema.NewID().String() + ".tmp"
 	defer os.Remove(tmp)
-	if err := r.convert(ctx, status, tmp, format, encode.Options{Defuse: defuse}); err != nil {
+	if err := r.convert(ctx, status, tmp, format, opts); err != nil {
 		return nil, err
 	}
 	if err := os.Rename(tmp, name); err != nil {
@@ -108,6 +115,7 @@ func (r *Runner) convert(
 	if err != nil {
 		return err
 	}
+	defer encode.Release(enc)
 
 	for {
 		batch, err := rows.Next(ctx)

@@ -230,7 +230,12 @@ func (r *Runner) execute(ctx context.Context, q *trackedQuery, req *planner.Requ
 		r.cfg.Observe(res.Stats(), err)
 	}()
 
-	r.update(q, func() { q.res, q.CatalogIndex = res, res.CatalogIndex })
+	r.update(q, func() {
+		q.res, q.CatalogIndex = res, res.CatalogIndex
+		if zone := encode.Zone(req); zone != time.UTC {
+			q.Zone = zone.String()
+		}
+	})
 	rows, size, err := saveResult(ctx, r.path(q.ID, resultFile), res, r.cfg.MaxResult)
 	res.Transfer()(size, err)
 	st := encode.StatsOf(res.Stats())

@@ -33,6 +33,7 @@ type Status struct {
 	Stats        *encode.Stats `json:"stats,omitempty"`
 	Error        *api.Problem  `json:"error,omitempty"`
 	Expired      bool          `json:"expired,omitempty"`
+	Zone         string        `json:"tz,omitempty"`
 
 	Warnings []planner.Warning `json:"warnings,omitempty"`
 

@@ -41,6 +41,9 @@ type entry struct {
 	served    time.Time
 }
 
+// Dir returns the directory, where Result.Encode may keep temporary files.
+func (c *Cache) Dir() string { return c.dir }
+
 // Open returns an empty cache. It deletes what an earlier process left in dir.
 func Open(dir string, limit int64) (*Cache, error) {
 	if err := os.RemoveAll(dir); err != nil {

@@ -42,7 +42,13 @@ type Column struct {
 	ranged      bool // integers must be in [lo, hi]
 	lo, hi      int64
 	typeOrdered bool // its statistics declare TYPE_ORDER
+
+	WallClock bool // a TIMESTAMP without a zone
+	CutNanos  bool // digits below a microsecond are dropped instead of refused
 }
+
+// IsFloat32 reports whether a DOUBLE column is stored as FLOAT.
+func (col *Column) IsFloat32() bool { return col.conv == fromFloat }
 
 // The range of DATE and TIMESTAMP: years 1 to 9999.
 const (
@@ -100,6 +106,7 @@ func (col *Column) annotate(e *parquetmeta.SchemaElement) error {
 		col.conv, col.Type = [...]conversion{fromInt64, fromMillis, fromInt64, fromNanos}[a.Unit&3],
 			schema.TypeTimestamp
 		col.setRange(firstMicro, lastMicro)
+		col.WallClock = !a.UTC
 		if a.Unit < 1 || a.Unit > 3 {
 			return fmt.Errorf("its time unit is unknown")
 		}
@@ -140,8 +147,8 @@ var convertedTypes = map[deprecated.ConvertedType]parquetmeta.LogicalType{
 	deprecated.Date:            {Kind: parquetmeta.LogicalDate},
 	deprecated.TimeMillis:      {Kind: parquetmeta.LogicalTime},
 	deprecated.TimeMicros:      {Kind: parquetmeta.LogicalTime},
-	deprecated.TimestampMillis: {Kind: parquetmeta.LogicalTimestamp, Unit: 1},
-	deprecated.TimestampMicros: {Kind: parquetmeta.LogicalTimestamp, Unit: 2},
+	deprecated.TimestampMillis: {Kind: parquetmeta.LogicalTimestamp, Unit: 1, UTC: true},
+	deprecated.TimestampMicros: {Kind: parquetmeta.LogicalTimestamp, Unit: 2, UTC: true},
 	deprecated.Json:            {Kind: parquetmeta.LogicalJSON},
 	deprecated.Bson:            {Kind: parquetmeta.LogicalBSON},
 	deprecated.Interval:        {Kind: parquetmeta.LogicalInterval},

@@ -2,6 +2,7 @@ package foreign
 
 import (
 	"encoding/binary"
+	"errors"
 	"fmt"
 	"math"
 
@@ -56,6 +57,9 @@ func (col *Column) appendInt32(p *encoding.Values, raw []byte, n int) error {
 	return col.normalizeInts(out)
 }
 
+// ErrNanoseconds is the cause of an error that Column.CutNanos avoids.
+var ErrNanoseconds = errors.New("digits below a microsecond")
+
 // normalizeInts converts timestamps to microseconds and checks the range of all integers.
 func (col *Column) normalizeInts(x []int64) error {
 	switch col.conv {
@@ -68,11 +72,14 @@ func (col *Column) normalizeInts(x []int64) error {
 		}
 	case fromNanos:
 		for i, v := range x {
-			if v%1000 != 0 {
+			if v%1000 != 0 && !col.CutNanos {
 				return fmt.Errorf(
-					"the timestamp of %d nanoseconds has digits below a microsecond, which TIMESTAMP cannot hold", v)
+					"the timestamp of %d nanoseconds has %w, which TIMESTAMP cannot hold", v, ErrNanoseconds)
 			}
 			x[i] = v / 1000
+			if v%1000 < 0 {
+				x[i]-- // before 1970, cutting digits moves away from zero
+			}
 		}
 	}
 
@@ -106,9 +113,9 @@ func (col *Column) appendInt96(p *encoding.Values, raw []byte, n int) error {
 	for i := range n {
 		nanos, day := int64(binary.LittleEndian.Uint64(raw[12*i:])),
 			int64(int32(binary.LittleEndian.Uint32(raw[12*i+8:])))
-		if nanos%1000 != 0 {
-			return fmt.Errorf("a timestamp has digits below a microsecond (%d nanoseconds of its day), which "+
-				"TIMESTAMP cannot hold", nanos)
+		if nanos%1000 != 0 && !col.CutNanos {
+			return fmt.Errorf("a timestamp has %w (%d nanoseconds of its day), which "+
+				"TIMESTAMP cannot hold", ErrNanoseconds, nanos)
 		}
 		if nanos < 0 || nanos >= 2*microsPerDay*1000 || day < julianEpoch+firstDay || day > julianEpoch+lastDay {
 			return fmt.Errorf("the stored timestamp (day %d, %d nanoseconds) is outside the range of TIMESTAMP",

@@ -39,6 +39,7 @@ type LogicalType struct {
 	Unit      int // 1 milliseconds, 2 microseconds, 3 nanoseconds
 	Bits      int32
 	Signed    bool
+	UTC       bool // a timestamp is an instant, not a wall clock time
 }
 
 // Members of the LogicalType union.
@@ -127,7 +128,7 @@ func (l *LogicalType) member(id int) any {
 	case LogicalDecimal:
 		return fields{1: &l.Scale, 2: &l.Precision}
 	case LogicalTimestamp:
-		return fields{2: union(func(unit int) any { l.Unit = unit; return nil })}
+		return fields{1: &l.UTC, 2: union(func(unit int) any { l.Unit = unit; return nil })}
 	case LogicalInteger:
 		return fields{1: &l.Bits, 2: &l.Signed}
 	}

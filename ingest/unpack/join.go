@@ -1,0 +1,224 @@
+package unpack
+
+import (
+	"bufio"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"math"
+	"os"
+	"reflect"
+	"slices"
+	"strings"
+
+	"github.com/assaydb/assay/ingest/csvscan"
+	"github.com/assaydb/assay/ingest/dialect"
+	"github.com/assaydb/assay/ingest/infer"
+	"github.com/assaydb/assay/ingest/source"
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/plural"
+	"github.com/assaydb/assay/storage/spreadsheet"
+)
+
+// joiner writes the members of an archive, or the sheets of a workbook, as one file in UTF-8: the preamble and header
+// of the first, the records of all, and the trailer of the last. Parquet files become JSON Lines.
+type joiner struct {
+	body   *Body
+	cfg    *Config
+	option string // member or sheet
+	names  []string
+
+	scratch *os.File // the current part
+	out     lineWriter
+	first   *dialect.File
+	starts  []string // where each part begins
+	notes   []string
+}
+
+// join replaces the body with its parts, which it opens and closes one at a time.
+func (b *Body) join(
+	ctx context.Context, cfg *Config, option string, names []string, open func(int) (*Body, error),
+) error {
+	joined, err := b.newSpool(cfg.TempDir)
+	if err != nil {
+		return err
+	}
+	j := &joiner{body: b, cfg: cfg, option: option, names: names}
+	j.out = lineWriter{to: bufio.NewWriterSize(joined, 64<<10), check: b.CheckSize}
+	if j.scratch, err = b.newSpool(cfg.TempDir); err != nil {
+		return err
+	}
+	if err := j.out.write([]byte(spreadsheet.ByteOrderMark)); err != nil { // overrides encoding=
+		return err
+	}
+
+	for i, name := range names {
+		part, err := open(i)
+		if err == nil {
+			err = j.add(ctx, i, part)
+		}
+		part.Close()
+		if e := errs.As(err); e != nil && e.Code == "empty-file" {
+			j.note("%s %.200q is empty", option, name)
+			continue
+		} else if e != nil {
+			e.Detail = fmt.Sprintf("%s %.200q: %s", option, name, e.Detail)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	if err := j.out.to.Flush(); err != nil {
+		return err
+	}
+
+	b.warn("%s were read as one file, to which line numbers refer: %s",
+		plural.Count(len(names), option), list(j.starts))
+	b.Warnings = append(b.Warnings, j.notes...)
+	return b.descend(fromStart(joined), func() {})
+}
+
+func (b *Body) newSpool(dir string) (*os.File, error) {
+	f, err := os.CreateTemp(dir, "spool-*")
+	if err != nil {
+		return nil, fmt.Errorf("create spool: %w", err)
+	}
+	b.closers = append(b.closers, func() {
+		f.Close()
+		os.Remove(f.Name())
+	})
+	return f, nil
+}
+
+func fromStart(f *os.File) io.Reader { return io.NewSectionReader(f, 0, math.MaxInt64) }
+
+func (j *joiner) note(format string, args ...any) {
+	const maxNotes = 100
+	switch {
+	case len(j.notes) < maxNotes:
+		j.notes = append(j.notes, fmt.Sprintf(format, args...))
+	case len(j.notes) == maxNotes:
+		j.notes = append(j.notes, "further warnings about the parts are not listed")
+	}
+}
+
+func (j *joiner) add(ctx context.Context, i int, part *Body) error {
+	input, err := part.input(j.cfg)
+	if err != nil {
+		return err
+	}
+	if err := j.scratch.Truncate(0); err != nil {
+		return err
+	}
+	if _, err := io.Copy(io.NewOffsetWriter(j.scratch, 0), part); err != nil {
+		return err
+	}
+	file, trailer, err := j.examine(ctx, input)
+	if err != nil {
+		return err
+	}
+
+	from, end := file.DataLine(), int64(math.MaxInt64)
+	if j.first == nil {
+		from = 1
+	} else if file.BaseLine > 0 {
+		part.warn("skipped %s above the header", plural.Count(file.BaseLine, "line"))
+	}
+	if n := len(trailer); n > 0 && i < len(j.names)-1 {
+		end = trailer[n-1].Line
+		part.warn("set aside %s as a trailer; declare trailer=0 if that is wrong", plural.Count(n, "record"))
+	}
+	if err := j.admit(part, file); err != nil {
+		return err
+	}
+
+	for _, warning := range slices.Concat(part.Warnings, file.CharsetWarnings()) {
+		j.note("%s %.200q: %s", j.option, j.names[i], warning)
+	}
+	j.starts = append(j.starts, fmt.Sprintf("%.200q from line %d", j.names[i], j.out.lines+1))
+	if file.Parquet != nil {
+		return j.copyRows(file)
+	}
+	text, err := source.NewText(fromStart(j.scratch), source.Charset(file.Dialect.Charset))
+	if err != nil {
+		return err
+	}
+	return j.out.copyLines(text, from, end)
+}
+
+// examine finds the layout, charset and trailer of the current part, as a load of it alone would.
+func (j *joiner) examine(ctx context.Context, input dialect.Config) (*dialect.File, []dialect.SkippedLine, error) {
+	if input.Format == source.Parquet {
+		file, err := dialect.OpenParquet(ctx, j.scratch, input)
+		return file, nil, err
+	}
+
+	file, err := dialect.Open(source.NewReadAhead(ctx, fromStart(j.scratch), io.Discard), input)
+	if err != nil {
+		return nil, nil, err
+	}
+	defer file.Close()
+	evidence, err := infer.Examine(ctx, file)
+	if err != nil {
+		return nil, nil, err
+	}
+	if charset := file.BetterCharset(evidence.Charset); charset != "" && input.Charset == "" {
+		input.Charset = charset
+		return j.examine(ctx, input)
+	}
+	return file, evidence.Trailer, nil
+}
+
+// admit checks a part against the first one, which describes the whole.
+func (j *joiner) admit(part *Body, file *dialect.File) error {
+	b, first := j.body, j.first
+	if first == nil {
+		j.first, b.Container = file, part.Container
+		b.decimal, b.thousands = part.decimal, part.thousands
+		if file.Parquet != nil {
+			b.Container.Columns = file.Parquet.Columns()
+		}
+		return nil
+	}
+
+	var what string
+	switch {
+	case file.Dialect.Format != first.Dialect.Format || part.Container.Sheet != b.Container.Sheet:
+		what = "format"
+	case file.IsJSON(): // each line names its own columns
+	case !slices.EqualFunc(file.Names, first.Names, strings.EqualFold):
+		what = "header"
+	case file.Dialect.Delimiter != first.Dialect.Delimiter || file.TrailingDelimiter != first.TrailingDelimiter:
+		what = "delimiter"
+	case file.Parquet != nil && !reflect.DeepEqual(file.Parquet.Columns(), first.Parquet.Columns()):
+		what = "schema"
+	}
+	if what != "" {
+		return errs.New(errs.Meaning, "parts-differ", "its %s differs from that of the first %s", what, j.option).
+			WithHint("narrow the glob, or load %s one by one with %s=NAME and mode=append",
+				listNames(j.names), j.option)
+	}
+
+	all := slices.Concat(b.Container.TextFields, part.Container.TextFields)
+	slices.Sort(all)
+	b.Container.TextFields = slices.Compact(all)
+	return nil
+}
+
+func (j *joiner) copyRows(file *dialect.File) error {
+	var ch csvscan.Chunk
+	for {
+		if err := file.Parquet.Next(&ch); errors.Is(err, io.EOF) {
+			return nil
+		} else if err != nil {
+			return err
+		}
+		for i := range ch.Records {
+			j.out.lines++
+			if err := j.out.write(append(file.Parquet.Raw(&ch, &ch.Records[i]), '\n')); err != nil {
+				return err
+			}
+		}
+	}
+}

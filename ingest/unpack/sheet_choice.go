@@ -1,0 +1,118 @@
+package unpack
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/assaydb/assay/ingest/infer"
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/spreadsheet"
+)
+
+// maxSheets bounds the sheets that one load scans, each of which keeps some state per column.
+const maxSheets = 400
+
+// choose scans the sheets that sheet= names, or else the default one.
+func (w *workbook) choose(ctx context.Context) ([]*spreadsheet.Sheet, error) {
+	pattern := w.cfg.Sheet
+	if pattern != "" && !isGlob(pattern) { // Excel allows no wildcard in a name
+		return w.scanAll([]string{pattern})
+	}
+	visible, hidden, err := w.SheetsWithData()
+	if err != nil {
+		return nil, err
+	}
+
+	if pattern != "" {
+		names := slices.DeleteFunc(slices.Clone(visible), func(name string) bool { return !matches(pattern, name) })
+		if len(names) == 0 {
+			return nil, errs.New(errs.Meaning, "unknown-sheet", "no visible sheet with data matches %q", pattern).
+				WithHint("set sheet= to one of %s", listNames(visible))
+		}
+		return w.scanAll(names)
+	}
+
+	s, err := w.defaultSheet(ctx, visible)
+	if err == nil {
+		w.noteOthers(s.Name, slices.DeleteFunc(visible, func(name string) bool { return name == s.Name }), hidden)
+	}
+	return []*spreadsheet.Sheet{s}, err
+}
+
+func (w *workbook) scanAll(names []string) (sheets []*spreadsheet.Sheet, _ error) {
+	if len(names) > maxSheets {
+		return nil, errs.New(errs.TooLarge, "workbook-too-large", "sheet= matches more than %d sheets", maxSheets)
+	}
+	for _, name := range names {
+		s, err := w.Scan(name)
+		if err != nil {
+			return nil, err
+		}
+		sheets = append(sheets, s)
+	}
+	return sheets, nil
+}
+
+func (w *workbook) noteOthers(read string, visible, hidden []string) {
+	var lists []string
+	advice := "choose with sheet="
+	if len(visible) > 0 {
+		lists = append(lists, listNames(visible))
+		advice += ", or load sheets with the same header as one delivery with a glob such as sheet=*"
+	}
+	if len(hidden) > 0 {
+		lists = append(lists, listNames(hidden)+" (hidden)")
+	}
+	if b := w.body; lists != nil {
+		b.otherSheets = fmt.Sprintf("only sheet %q was read, but there is also data in %s; %s",
+			read, strings.Join(lists, " and "), advice)
+		b.Warnings = append(b.Warnings, b.otherSheets)
+	}
+}
+
+// defaultSheet returns the first sheet that fits the table, or else the very first.
+func (w *workbook) defaultSheet(ctx context.Context, names []string) (*spreadsheet.Sheet, error) {
+	first, err := w.Scan(names[0])
+	if w.cfg.Table == nil || len(names) == 1 || err != nil || w.fits(ctx, first, true) {
+		return first, err
+	}
+
+	for _, name := range names[1:min(len(names), maxSheets)] {
+		// A sheet that cannot be read does not fit; the load of the first one then names it.
+		if s, err := w.Scan(name); err == nil && w.fits(ctx, s, false) {
+			return s, nil
+		}
+	}
+	return first, ctx.Err()
+}
+
+// fits reports whether most fields of a sheet have a column, or most columns a field. Only the first sheet may lack a
+// header, and only if the table was made from such a file or the sender says so.
+func (w *workbook) fits(ctx context.Context, s *spreadsheet.Sheet, first bool) bool {
+	file, err := w.header(ctx, s)
+	if err != nil {
+		return false
+	}
+	table := w.cfg.Table
+	if !file.Named() {
+		return first && fillsByPosition(file, table) && (table.Column("col_1") >= 0 || w.cfg.Options.Header != "")
+	}
+
+	fields, columns := infer.Unmatched(table, file)
+	matched := -len(fields)
+	for field := range file.Names {
+		if !file.Ignores(field) {
+			matched++
+		}
+	}
+	return matched > len(columns) || matched > max(1, len(fields))
+}
+
+// Explain adds the sheets that were not read to the refusal of the one that was.
+func (b *Body) Explain(err error) {
+	if e := errs.As(err); e != nil && b.otherSheets != "" && (e.Kind == errs.Meaning || e.Kind == errs.Limit) {
+		e.Detail = strings.TrimSuffix(e.Detail, "\n") + "\nnote: " + b.otherSheets + "\n"
+	}
+}

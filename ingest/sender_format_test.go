@@ -118,6 +118,11 @@ func TestHeaderRowsAreJoined(t *testing.T) {
 	const grouped, joined = ",Urea,,Iron,\nid,v,f,v,f\n" + data, "id|Urea_v|Urea_f|Iron_v|Iron_f" + rows
 	runFormatCases(t, []formatCase{
 		{name: "gaps", file: grouped, want: joined, hint: "header_join=1", followed: "id|v|f|v_2|f_2" + rows},
+		{name: "spaced", file: strings.ReplaceAll(grouped, ",", ", "), want: joined},
+		{
+			name: "words in the first record", file: ",a,b\nIda,neg,neg\nUdo,1,2\nEva,3,4\n",
+			query: "types=text&skip=0", want: "col_1|a|b / Ida|neg|neg / Udo|1|2 / Eva|3|4",
+		},
 		{name: "key above", file: "id,Urea,,Iron,\n,v,f,v,f\n" + data, want: joined},
 		{name: "repeated", file: "id,Urea,Urea,Iron,Iron\n,v,f,v,f\n" + data, want: joined},
 		{name: "title and units", file: "Ward list\n,Urea,,Iron,\nid,v,f,v,f\n,mg/dl,,mg/l,\n" + data, want: joined},

@@ -85,6 +85,8 @@ type detector struct {
 	whole    bool
 	baseLine int64 // lines skipped so far
 	chunk    csvscan.Chunk
+
+	lowestRow record // of a joined header, as it was written
 }
 
 // detectLayout finds the table in the head of a file. Declared options narrow each choice.

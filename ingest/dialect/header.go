@@ -38,6 +38,9 @@ func (g *detector) readHeader(r *reading) error {
 		body = body[:len(body)-1]
 	}
 	g.alignNames(r, body)
+	if g.joinedRows > 0 {
+		first = g.lowestRow
+	}
 	g.detectTrim(first, body)
 	g.profile = newProfile(filter(body, func(x record) bool {
 		return len(x.cells) == len(g.names) || len(x.cells) == r.width

@@ -105,33 +105,38 @@ func (g *detector) mayJoin(r *reading, rows []record) bool {
 
 // namesGroups reports whether the first row is neither a title nor a complete header.
 func (g *detector) namesGroups(rows []record) bool {
-	first, last := rows[0], rows[len(rows)-1]
+	first := rows[0]
 	joined := newRecord(g.joinNames(rows))
 	if !joined.distinct() {
 		return false
 	}
 
 	labels := g.spreadLabels(rows)
-	groups, alone := map[string]bool{}, 0
+	groups, keyAbove := map[string]bool{}, false
 	for j, label := range labels {
 		switch {
 		case label == "":
 		case standsAlone(rows, j):
-			alone++
+			keyAbove = keyAbove || len(groups) == 0
 		case j > 0 && labels[j-1] == label:
 			groups[label] = true
 		}
 	}
 
 	indented := labels[0] == ""
+	ambiguous := !newRecord(g.joinNames(rows[1:])).distinct()
 	switch {
+	case ambiguous && first.filled >= 2 && g.hasSpans(first):
+		return true
 	case len(groups) == 0:
-		return indented && first.filled >= 2 && !last.distinct() && last.filled > first.filled
-	case first.filled >= 2 && (alone > 0 || !newRecord(g.joinNames(rows[1:])).distinct()):
+		return false
+	case keyAbove && first.filled >= 2, ambiguous && indented && first.filled >= 2:
 		return true
 	case len(groups) > 1:
-		return indented || !first.distinct()
+		return ambiguous || indented || !first.distinct()
 	}
+
+	// A single merged label must not look like a title.
 	label := strings.Join(first.cells, " ")
 	return indented && g.hasSpans(first) && len(strings.Fields(label)) <= 2 && !strings.ContainsFunc(label, isDigit) &&
 		!titleWord.MatchString(label)
@@ -243,7 +248,7 @@ func (g *detector) joinHeader(r *reading, rows []record) error {
 
 	r.start += len(rows) - 1
 	r.sample[r.start] = joined
-	g.joinedRows = len(rows)
+	g.joinedRows, g.lowestRow = len(rows), last
 	g.dataLine = last.nextLine()
 	g.dialect.Header, g.dialect.HeaderJoin = enabled(), len(rows)
 	return nil

@@ -209,9 +209,21 @@ var hintCases = map[string]hintCase{
 	},
 	"more digits": {columns: "v SMALLINT", file: "k,v\na,70000\n", says: "v BIGINT", rows: "a,70000"},
 	"time of day": {
-		columns: "v DATE", file: "k,v\nb,2024-02-01 08:00\n",
+		earlier: []string{"k,v\na,2024-01-01\n", "source=B"}, file: "k,v\nb,2024-02-01 08:00\n",
 		query: "source=A&tz=America/Denver", says: "TIMESTAMP --set tz=America/Denver",
-		rows: "b,2024-02-01T15:00:00Z",
+		rows: "a,2024-01-01T07:00:00Z|b,2024-02-01T15:00:00Z",
+	},
+	"seven digits of a second": {
+		earlier: []string{"k,v\na,2024-01-01 07:00\n", "source=B"}, file: "k,v\nb,2024-02-01 08:00:00.7654321\n",
+		says: "subseconds=cut", rows: "a,2024-01-01T07:00:00Z|b,2024-02-01T08:00:00.765432Z",
+	},
+	"nothing but new words": {
+		earlier: []string{hintFile, "source=B"}, file: "k,v\nc,amber\nd,cloudy\n",
+		says: "odd_cells=keep", rows: "a,1,NULL|b,2,NULL|c,NULL,amber|d,NULL,cloudy",
+	},
+	"numbers in a text column": {
+		earlier: []string{"k,v\na,NA\n", "source=B&header=1"}, file: "k,v\nb,9.5\nc,10\n",
+		says: "by alphabet", rows: "a,NULL,NA|b,9.5,NULL|c,10.0,NULL",
 	},
 	"codes": {
 		earlier: []string{hintFile, "source=B"}, file: "k,v\nc,007\n", says: "v VARCHAR", rows: hintRows + "|c,007",

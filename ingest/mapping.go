@@ -70,7 +70,7 @@ func (m *Mapping) validate() error {
 
 // Level returns the format level at which every node understands the mapping.
 func (m *Mapping) Level() catalog.Level {
-	for _, name := range []string{"header_join", "backslashes", "hidden", "merged", "subseconds"} {
+	for _, name := range []string{"header_join", "backslashes", "hidden", "merged", "subseconds", "odd_cells"} {
 		if m.Options[name] != "" {
 			return catalog.LevelFailClosed
 		}

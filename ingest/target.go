@@ -55,7 +55,7 @@ func (ld *load) inferredTarget(
 }
 
 // reexamine examines every cell of the spool. That is needed if the first pass skipped words that matter, or did not
-// know the keys of JSON Lines that date_formats= names.
+// know enough about the keys of JSON Lines.
 func (ld *load) reexamine(ctx context.Context, first *infer.Evidence) (*infer.Evidence, error) {
 	file, err := ld.openSpool(ctx)
 	if err != nil {

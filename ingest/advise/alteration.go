@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/assaydb/assay/ingest/convert"
+	"github.com/assaydb/assay/ingest/naming"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -24,13 +25,16 @@ type Alteration struct {
 // Command returns the command line that makes the change.
 func (a Alteration) Command(table string) string {
 	if a.Add {
-		return "assay sql -c " + shellQuote(fmt.Sprintf("ALTER TABLE `%s` ADD COLUMN `%s` %s", table, a.Column, a.Type))
+		return "assay sql -c " +
+			naming.ShellQuote(fmt.Sprintf("ALTER TABLE `%s` ADD COLUMN `%s` %s", table, a.Column, a.Type))
 	}
 
-	words := []string{"assay table retype", shellQuote(table), shellQuote(a.Column), shellQuote(a.Type.String())}
+	words := []string{
+		"assay table retype", naming.ShellQuote(table), naming.ShellQuote(a.Column), naming.ShellQuote(a.Type.String()),
+	}
 	for _, name := range slices.Sorted(maps.Keys(a.Options)) {
 		if value := a.Options[name]; value != "" {
-			words = append(words, "--set", shellQuote(name+"="+value))
+			words = append(words, "--set", naming.ShellQuote(name+"="+value))
 		}
 	}
 	return strings.Join(words, " ")
@@ -50,10 +54,10 @@ func (m *misfits) add(cell string, why convert.Reason, t schema.Type, form conve
 		m.times++
 	case why == convert.IsCode:
 		m.codes++
-	case !t.IsNumeric() || why == convert.Truncated:
+	case !t.IsNumeric() && !t.IsTemporal() || why == convert.Truncated:
 	case !strings.ContainsAny(cell, "0123456789"):
 		m.words++
-	default:
+	case t.IsNumeric():
 		m.addNumber(cell, form)
 	}
 }
@@ -132,7 +136,15 @@ func (d *Diagnosis) addAlterations(r *Remedy, column schema.Column, m *misfits, 
 		}
 	}
 	addCompanion(convert.ComparatorRole, m.limits)
-	if m.words < records { // nothing but words is more likely the wrong column
+	hasRoom := d.table.Column(convert.TextRole.Name(column.Name)) >= 0 ||
+		d.table.EffectivePolicy().Columns == schema.ColumnsAdd
+	switch {
+	case m.words > 0 && hasRoom && !d.file.Dialect.KeepOddCells:
+		r.Options["odd_cells"] = "keep"
+		r.Recovered += m.words
+		r.Caveats = append(r.Caveats, fmt.Sprintf("odd_cells=keep stores what column %q cannot read as text; first "+
+			"check that the file has the right column there", column.Name))
+	case m.words < records: // nothing but words is more likely the wrong column
 		addCompanion(convert.TextRole, m.words)
 	}
 }

@@ -4,21 +4,22 @@ import (
 	"cmp"
 	"maps"
 	"net/url"
-	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/assaydb/assay/ingest/naming"
 )
 
 // Command returns the command line that loads a file with the given upload parameters.
 func Command(file, table string, params map[string]string) string {
-	words := []string{"assay load", shellQuote(cmp.Or(file, "FILE")), "--table", shellQuote(table)}
+	words := []string{"assay load", naming.ShellQuote(cmp.Or(file, "FILE")), "--table", naming.ShellQuote(table)}
 	for _, name := range slices.Sorted(maps.Keys(params)) {
 		switch value := params[name]; name {
 		case "filename", "rehearse":
 		case "source", "period":
-			words = append(words, "--"+name, shellQuote(value))
+			words = append(words, "--"+name, naming.ShellQuote(value))
 		default:
-			words = append(words, "--set", shellQuote(name+"="+value))
+			words = append(words, "--set", naming.ShellQuote(name+"="+value))
 		}
 	}
 	return strings.Join(words, " ")
@@ -33,13 +34,4 @@ func Query(params map[string]string) string {
 		}
 	}
 	return query.Encode()
-}
-
-var shellSafe = regexp.MustCompile(`^[\w.,:=/%+-]+$`)
-
-func shellQuote(s string) string {
-	if shellSafe.MatchString(s) {
-		return s
-	}
-	return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'"
 }

@@ -15,7 +15,7 @@ import (
 
 const everyKindOfCell = "1|-20|+3|007|1.5|1,5|7.0|1.234|1,234|1.234,5|1e5|1,5e-3|NaN|Inf|<1|>2,5|= 2|LESS THAN 4|1+|++|" +
 	"NA|?|pending|negative|too old|5 mg|A1|B2|true||'01|=\"02\"|2025-01-02|2025-01-02 03:04|13/01/2025|01/02/2025|" +
-	"01/02/25|March 3, 2025|03MAR2025|4e1f09aa|9b2d7c1e-0a4f-4c3b-8d6e-1f2a3b4c5d6e"
+	"10.2.30.4|1.234.567.890|/a/1|1e5-|01/02/25|March 3, 2025|03MAR2025|4e1f09aa|9b2d7c1e-0a4f-4c3b-8d6e-1f2a3b4c5d6e"
 
 // decideByChunks examines runs of cells, as a load does: with the sieve, and again without it if that was not enough.
 func decideByChunks(t *testing.T, runs [][]string, target convert.Target) (d convert.Decision, sieved bool) {

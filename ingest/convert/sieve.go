@@ -67,21 +67,28 @@ func (k *classifier) passes(s sieve, cell []byte) bool {
 	return k.classify(cell, false).classes&values == 0 && !hasPrefix(trim(cell), "=")
 }
 
-// isPlainWord recognizes most names, phrases, UUIDs and digests at a glance. It may miss a word, but never takes a
-// value for one.
+// isPlainWord recognizes most names, phrases, UUIDs, digests and addresses at a glance. It may miss a word, but never
+// takes a value for one.
 func isPlainWord(cell []byte) bool {
 	const uuidBytes = 36
 	if len(cell) == uuidBytes && cell[8] == '-' && cell[13] == '-' && cell[18] == '-' {
 		return true
 	}
 
-	rest := cell[leadingDigits(cell):]
-	if len(rest) < 3 {
-		return len(rest) == len(cell) && isLetter(rest[0])
+	digits := leadingDigits(cell)
+	rest := cell[digits:]
+	switch {
+	case len(rest) < 3:
+		return digits == 0 && isLetter(rest[0])
+	case digits == 0 && !isLetter(rest[0]): // a path, a list or an object
+		return rest[0] == '/' || rest[0] == '[' || rest[0] == '{'
+	case digits > 0 && rest[0]|0x20 == 'e':
+		_, isExponent := exponent(bytes.TrimRight(trim(rest), "-"))
+		return !isExponent
+	case !isLetter(rest[0]):
+		return isAddress(cell)
 	}
-	if exponent := len(rest) < len(cell) && rest[0]|0x20 == 'e'; exponent || !isLetter(rest[0]) {
-		return false
-	}
+
 	switch string([]byte{rest[0] | 0x20, rest[1] | 0x20, rest[2] | 0x20}) {
 	case "jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec", "les", "gre", "mor":
 		return !bytes.ContainsAny(rest, "0123456789")
@@ -89,6 +96,16 @@ func isPlainWord(cell []byte) bool {
 		return false
 	}
 	return true
+}
+
+// isAddress recognizes 10.20.3.4, unless it could be a number with thousands separators.
+func isAddress(cell []byte) bool {
+	points, odd := 0, byte(0)
+	for _, c := range cell {
+		points += int(^c >> 4 & 1) // of '.' to '9', only '.' and '/' lack this bit
+		odd |= ('9' - c) | (c - '.')
+	}
+	return odd < 0x80 && points == 3 && len(cell)-leadingDigits(cell) < len(".000.000.000")
 }
 
 func isLetter(c byte) bool { return (c|0x20)-'a' < 26 }

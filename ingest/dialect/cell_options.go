@@ -22,7 +22,7 @@ const (
 	quotedNullAll   = "all"   // those and ""
 )
 
-// applyCellOptions applies tz=, date_formats=, subseconds= and quoted_null=.
+// applyCellOptions applies tz=, date_formats=, subseconds=, odd_cells= and quoted_null=.
 func (o *Options) applyCellOptions(d *Dialect) error {
 	if _, err := expr.Location(o.TimeZone); err != nil {
 		return BadOption("tz", o.TimeZone, "a zone such as Europe/Vienna or +01:00")
@@ -34,7 +34,8 @@ func (o *Options) applyCellOptions(d *Dialect) error {
 	d.DateFormats = cmp.Or(o.DateFormats, d.DateFormats)
 	d.QuotedNull = cmp.Or(o.QuotedNull, d.QuotedNull)
 	_, err := parseDateFormats(o.DateFormats)
-	return cmp.Or(err, applyChoice("subseconds", o.Subseconds, "refuse", "cut", &d.CutSubseconds))
+	return cmp.Or(err, applyChoice("subseconds", o.Subseconds, "refuse", "cut", &d.CutSubseconds),
+		applyChoice("odd_cells", o.OddCells, "check", "keep", &d.KeepOddCells))
 }
 
 type columnFormat struct {

@@ -39,6 +39,7 @@ type Dialect struct {
 	LoadHidden    bool  `json:"load_hidden,omitempty"`
 	FillMerged    bool  `json:"fill_merged,omitempty"`
 	CutSubseconds bool  `json:"cut_subseconds,omitempty"`
+	KeepOddCells  bool  `json:"keep_odd_cells,omitempty"`
 }
 
 // CSV returns the scanner settings of a complete dialect.

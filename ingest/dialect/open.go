@@ -83,8 +83,8 @@ func OpenParquet(ctx context.Context, spool *os.File, cfg Config) (*File, error)
 		mapping: cfg.Rename,
 	}
 	o := &cfg.Options
-	times := Options{TimeZone: o.TimeZone, Subseconds: o.Subseconds}
-	if err := times.applyCellOptions(&f.Dialect); err != nil {
+	cells := Options{TimeZone: o.TimeZone, Subseconds: o.Subseconds, OddCells: o.OddCells}
+	if err := cells.applyCellOptions(&f.Dialect); err != nil {
 		return nil, err
 	}
 	if f.Dialect.TimeZone != "" {

@@ -31,6 +31,7 @@ type Options struct {
 	Hidden      string // "load" loads the hidden columns of a sheet
 	Merged      string // "fill" repeats a value that is merged down
 	Subseconds  string // "cut" drops digits below a microsecond
+	OddCells    string // "keep" stores them in the text companion, however many they are
 
 	EscapesResolved bool // the caller has dealt with escapes outside quotes, so none are detected
 
@@ -213,6 +214,7 @@ func (o *Options) fields() map[string]*string {
 		"hidden":           &o.Hidden,
 		"merged":           &o.Merged,
 		"subseconds":       &o.Subseconds,
+		"odd_cells":        &o.OddCells,
 	}
 }
 

@@ -87,7 +87,7 @@ func sampleRequest(t testing.TB) []byte {
 
 func TestRequestFormat(t *testing.T) {
 	raw := sampleRequest(t)
-	golden(t, "share-work-v2.hex", raw)
+	golden(t, "share-work-v3.hex", raw)
 	in := bufio.NewReader(bytes.NewReader(raw))
 	o, err := readSpec(in)
 	if err != nil {
@@ -156,7 +156,7 @@ func TestResponseFormat(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	golden(t, "share-answer-v2.hex", b.Bytes())
+	golden(t, "share-answer-v3.hex", b.Bytes())
 	text := b.Bytes()[len("\x01a\x00s\x13")+19+1:]
 	body, err := readSized(bufio.NewReader(bytes.NewReader(text)), maxResultBytes)
 	if err != nil {
@@ -253,14 +253,16 @@ func TestNothingFollowsTheResult(t *testing.T) {
 	}
 }
 
-// Version 1 read cells by other rules, so its nodes must not share a load with ours.
-func TestVersion1IsRefused(t *testing.T) {
-	text, err := os.ReadFile("testdata/share-work-v1.hex")
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, err = readSpec(bufio.NewReader(hex.NewDecoder(bytes.NewReader(text))))
-	if e := errs.As(err); e == nil || e.Code != "other-version" {
-		t.Errorf("got %v, want other-version", err)
+// Earlier versions read cells by other rules, so their nodes must not share a load with ours.
+func TestEarlierVersionsAreRefused(t *testing.T) {
+	for _, version := range []string{"v1", "v2"} {
+		text, err := os.ReadFile("testdata/share-work-" + version + ".hex")
+		if err != nil {
+			t.Fatal(err)
+		}
+		_, err = readSpec(bufio.NewReader(hex.NewDecoder(bytes.NewReader(text))))
+		if e := errs.As(err); e == nil || e.Code != "other-version" {
+			t.Errorf("got %v, want other-version", err)
+		}
 	}
 }

@@ -56,7 +56,7 @@ func (y *typing) targets(t *Target) []convert.Target {
 		c := y.def.Columns[i]
 		targets[field] = convert.Target{
 			Name: c.Name, Prior: priors[c.Name].Form, Signed: priors[c.Name].Signed,
-			Guarded:    !y.evidence.file.Corrections,
+			Guarded:    !y.evidence.file.Dialect.KeepOddCells,
 			Comparator: availability(c.Name, convert.ComparatorRole), Text: availability(c.Name, convert.TextRole),
 		}
 		if i < y.existing && !y.retypable(c) {
@@ -108,6 +108,9 @@ func (y *typing) apply(t *Target) error {
 		case column.Type == schema.TypeVarchar:
 			y.adviseRetype(t, column, d)
 		default:
+			if y.retypable(*column) && d.Values > 0 {
+				y.evidence.applySchema(field, d)
+			}
 			y.widen(t, i, d)
 		}
 

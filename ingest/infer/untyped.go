@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/assaydb/assay/ingest/convert"
+	"github.com/assaydb/assay/ingest/naming"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -46,6 +47,7 @@ func (y *typing) takeFirstType(t *Target, c *schema.Column, field int, d *conver
 func (y *typing) adviseRetype(t *Target, c *schema.Column, d *convert.Decision) {
 	if y.def.Inferred && (d.Natural.IsNumeric() || d.Natural.IsTemporal()) && !isCompanion(y.def, *c) {
 		t.Warnings = append(t.Warnings, fmt.Sprintf("column %q is text, so it sorts and compares by alphabet, but "+
-			"this file's cells are %s; unless they are codes, retype it", c.Name, d.Natural))
+			"this file's cells are %s; unless they are codes, run: assay table retype %s %s '%[2]s'",
+			c.Name, d.Natural, naming.ShellQuote(y.def.Name), naming.ShellQuote(c.Name)))
 	}
 }

@@ -16,9 +16,15 @@ type Target struct {
 
 // Patterns for assigned text. What resembles a value is never a word, so that '4,1' and '2025-02-30' remain errors.
 const (
-	signPattern       = `(?i)^\s*(<=|>=|[<>=≤≥]|less than|greater than)\s*`
+	atMost  = `<=|≤|=<|less than or equal to`
+	atLeast = `>=|≥|=>|greater than or equal to`
+	below   = `<|less than`
+	above   = `>|greater than|more than`
+	signs   = atMost + "|" + atLeast + "|" + below + "|" + above + "|="
+
+	signPattern       = `(?i)^\s*(` + signs + `)\s*`
 	digitPattern      = `\s*[-+]?[0-9.]+(e[-+]?[0-9]+)?\s*$`
-	numberLikePattern = `(?i)^\s*(less than|greater than)?[-+<>=≤≥\s]*[0-9.,'\s]*(e[-+]?[0-9]+)?\s*$`
+	numberLikePattern = `(?i)^\s*(` + signs + `)?[-+<>=≤≥\s]*[0-9.,'\s]*(e[-+]?[0-9]+)?\s*$`
 	dateLikePattern   = `[0-9]|^\s*$`
 )
 
@@ -112,8 +118,8 @@ func (b *builder) splitNumber(text expr.Expr, t Target) expr.Expr {
 // splitSign returns the sign as loads store it. "= 2" is a measurement and has none.
 func (b *builder) splitSign(text expr.Expr) expr.Expr {
 	var whens, thens []expr.Expr
-	for _, s := range [][2]string{{"<=", "≤"}, {">=", "≥"}, {"<", "less than"}, {">", "greater than"}} {
-		whens = append(whens, b.matches(text, `(?i)^\s*(`+s[0]+"|"+s[1]+")"+digitPattern))
+	for _, s := range [][2]string{{"<=", atMost}, {">=", atLeast}, {"<", below}, {">", above}} {
+		whens = append(whens, b.matches(text, `(?i)^\s*(`+s[1]+")"+digitPattern))
 		thens = append(thens, literal.Text(s[0]))
 	}
 	return b.check(expr.NewCase(whens, thens, nil))

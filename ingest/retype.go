@@ -213,7 +213,7 @@ func (op *retyping) warnOfEndedLinks(ctx context.Context) {
 func (op *retyping) assess() error {
 	r := &op.result
 	r.Counts, r.Deliveries = op.plan.Counts, len(op.parts)
-	if r.Texts > r.Values && !op.req.Force {
+	if r.Texts-r.EarlierTexts > r.Values && !op.req.Force {
 		return errs.New(errs.Meaning, "retype-mismatch",
 			"only %d of %s in column %q can be read as %s; nothing was changed",
 			r.Values, plural.Count(r.Values+r.Texts, "cell"), r.Column, r.To).

@@ -155,6 +155,8 @@ func (k *classifier) number(cell []byte, typed bool) (cellInfo, bool) {
 	n.ambiguous = n.ambiguous && !typed
 	set := 1<<classNumber | separatorTraits(&n)
 	set.addIf(traitCensored, comparator != "")
+	set.addIf(traitUnderWhole, comparator == "<" && n.isInteger())
+	set.addIf(traitOverWhole, comparator == ">" && n.isInteger())
 	set.addIf(traitNegative, n.negative)
 	set.addIf(traitUnusualMinus, n.unusualMinus)
 	set.addIf(traitPlusInteger, n.plus && n.isInteger())

@@ -13,6 +13,7 @@ type Target struct {
 	Type     schema.Type // of an existing column
 	Declared bool        // a person chose Type
 	Guarded  bool        // cells that are mostly unreadable are rejected, even if a companion could keep them
+	Excerpt  bool        // the cells are corrected lines, so their share of words says nothing
 
 	Prior  Form // how the source's previous delivery was read
 	Signed bool // that delivery had negative values

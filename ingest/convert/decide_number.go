@@ -70,6 +70,14 @@ func (e *Evidence) hasIdentifiers() bool {
 		(n*10 > e.count(classNumber) || e.Identifiers == several && n*100 > e.count(classNumber))
 }
 
+// holdsBands reports whether limits name groups, as <18 and >65 do. A test rarely leaves its range often on both sides.
+func (e *Evidence) holdsBands() bool {
+	numbers := e.count(classNumber)
+	onlyLimits := numbers == e.count(traitCensored) && e.Limits == several && !e.hasFractions()
+	bothSides := 4*min(e.count(traitUnderWhole), e.count(traitOverWhole)) >= numbers
+	return (onlyLimits || bothSides) && !e.has(traitResult)
+}
+
 func (d *decider) decideNumbers() {
 	e := &d.e
 	if d.isNew() && d.looksLikeCodes() {
@@ -158,7 +166,7 @@ func (d *decider) looksLikeCodes() bool {
 	case e.has(traitTruncated) && e.Whole >= 10:
 		text(e.Classes[traitTruncated], "an exponent among long identifiers")
 		d.warnTruncated()
-	case numbers == censored.Count && e.Limits == several && !e.hasFractions(): // categories, as <18 and >65
+	case e.holdsBands():
 		d.unreadable(LooksMark, censored.Line)
 	case e.onlyGroups() && !d.groupsAreThousands():
 		d.unreadable(LooksGrouped, e.Classes[classNumber].Line)

@@ -102,6 +102,8 @@ func TestDecisions(t *testing.T) {
 		{"5| |\u200b|\u00a07", "5|NULL|NULL|7", false},
 		{"4,2|≤ 0,5|7|>500|3", "4.2|<=0.5|7.0|>500.0|3.0", true},
 		{"<18|>65|40", unchanged, true},
+		{"<20|<20|<20|310.5|>9000", "<20.0|<20.0|<20.0|310.5|>9000.0", true},
+		{"<5|7|>80|9.5", unchanged, true},
 		{"<18|18-65|>65", unchanged, true},
 		{"1|?|#N/A|pending|NA", "1|[?]|[#N/A]|[pending]|NULL", true},
 		{"mg/dl|90|91", "[mg/dl]|90|91", true},

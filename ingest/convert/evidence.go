@@ -50,6 +50,8 @@ const (
 	traitFraction      // 7.5 and 7.000, which may be 7000, but not 7.0
 	traitResult        // negative, 1+
 	traitMisspelt      // a word that resembles a value: 5 mg, 01/01/25
+	traitUnderWhole    // <18
+	traitOverWhole     // >65
 	classCount
 
 	firstTrait = traitInteger
@@ -75,9 +77,9 @@ type Evidence struct {
 	Dates       []Occurrence           `json:"dates,omitempty"`       // by dateReading; nil if there are none
 	Markers     []int64                `json:"markers,omitempty"`     // by index in markers; nil if there are none
 	Whole       int                    `json:"whole,omitempty"`       // most digits before the decimal separator
-	Scale       [2]int                 `json:"scale"`                 // most digits after an unambiguous point, and comma
+	Scale       [2]int                 `json:"scale"`                 // most digits after a certain point, and comma
 	Hint        Hint                   `json:"hint,omitempty"`        // of the first classWord cell
-	Places      uint64                 `json:"places,omitempty"`      // bit n: a number has n decimal places, counting its exponent
+	Places      uint64                 `json:"places,omitempty"`      // bit n: a number has n decimal places
 	PowerWhole  int                    `json:"power_whole,omitempty"` // like Whole, of the numbers with an exponent
 	Identifiers variety                `json:"identifiers,omitempty"`
 	Limits      variety                `json:"limits,omitempty"`

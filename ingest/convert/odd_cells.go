@@ -42,10 +42,11 @@ func (d *decider) staysTyped(odd oddCells) bool {
 }
 
 // mostlyUnreadable reports whether most cells are misspelt values, or nearly all are unknown words.
-func (e *Evidence) mostlyUnreadable(odd oddCells) bool {
+func (d *decider) mostlyUnreadable(odd oddCells) bool {
+	e := &d.e
 	words := odd.Count - odd.misspelt - e.count(classMissing)
 	known := min(words, e.count(traitResult))
-	return odd.misspelt > odd.values || words-known > (odd.values+known)*wordsPerValue
+	return odd.misspelt > odd.values || !d.target.Excerpt && words-known > (odd.values+known)*wordsPerValue
 }
 
 // keepOddCells stores odd cells as NULL with their text in a companion column. Rejecting them would drop the rest of
@@ -56,7 +57,7 @@ func (e *Evidence) mostlyUnreadable(odd oddCells) bool {
 func (d *decider) keepOddCells(odd oddCells) {
 	d.acceptNullWords()
 	t := d.target
-	if t.Guarded && !d.isNew() && d.e.mostlyUnreadable(odd) {
+	if t.Guarded && !d.isNew() && d.mostlyUnreadable(odd) {
 		d.out.Hint = cmp.Or(d.e.Hint, LooksMixed)
 		return
 	}

@@ -56,7 +56,7 @@ func (y *typing) targets(t *Target) []convert.Target {
 		c := y.def.Columns[i]
 		targets[field] = convert.Target{
 			Name: c.Name, Prior: priors[c.Name].Form, Signed: priors[c.Name].Signed,
-			Guarded:    !y.evidence.file.Dialect.KeepOddCells,
+			Guarded: !y.evidence.file.Dialect.KeepOddCells, Excerpt: y.evidence.file.Corrections,
 			Comparator: availability(c.Name, convert.ComparatorRole), Text: availability(c.Name, convert.TextRole),
 		}
 		if i < y.existing && !y.retypable(c) {

@@ -21,22 +21,24 @@ type Plan struct {
 	// AllowCodes lets 01067 become the number 1067.
 	AllowCodes bool
 
-	store    Scanner
-	old      *schema.Table
-	to       schema.Type
-	segments map[schema.ID][]schema.Segment
-	plans    map[schema.ID]*convert.Plan  // per delivery, since each sender has its own notation
-	zones    map[schema.ID]*time.Location // in which a date is a midnight
-	chunk    csvscan.Chunk
+	store      Scanner
+	old        *schema.Table
+	to         schema.Type
+	segments   map[schema.ID][]schema.Segment
+	plans      map[schema.ID]*convert.Plan  // per delivery, since each sender has its own notation
+	zones      map[schema.ID]*time.Location // in which a date is a midnight
+	chunk      csvscan.Chunk
+	chunkTexts int64 // its cells that come from the text companion
 
 	column, comparator, text int // ordinals in old; a missing companion is -1
 }
 
 // Counts classifies the non-NULL cells.
 type Counts struct {
-	Values      int64 `json:"values"`       // converted to the new type
-	Comparators int64 `json:"comparators"`  // values with a comparison sign
-	Texts       int64 `json:"kept_as_text"` // now NULL, with the cell in the text companion
+	Values       int64 `json:"values"`       // converted to the new type
+	Comparators  int64 `json:"comparators"`  // values with a comparison sign
+	Texts        int64 `json:"kept_as_text"` // now NULL, with the cell in the text companion
+	EarlierTexts int64 `json:"-"`            // the cells that were in the text companion before
 }
 
 // NewPlan checks that a column can change its type.
@@ -91,6 +93,7 @@ func (p *Plan) Examine(ctx context.Context, delivery schema.ID, n Notation) (con
 	p.Counts.Values += r.counts.Values
 	p.Counts.Comparators += r.counts.Comparators
 	p.Counts.Texts += r.counts.Texts
+	p.Counts.EarlierTexts += r.counts.EarlierTexts
 	return r.form, r.warnings, nil
 }
 
@@ -108,6 +111,7 @@ func (p *Plan) tryConversion(ctx context.Context, delivery schema.ID, r *reading
 		if p.hasCompanions() {
 			r.counts.Comparators += accepted - out.Nulls[1]
 			r.counts.Texts += accepted - out.Nulls[2]
+			r.counts.EarlierTexts += p.chunkTexts
 		}
 		return nil
 	})

@@ -95,10 +95,13 @@ func (p *Plan) cells(vectors []*batch.Vector, first int64, zone *time.Location) 
 		}
 	}
 
+	p.chunkTexts = 0
 	for row := range values.Len {
 		start := len(ch.Data)
 		if values.IsNull(row) {
-			appendCompanion(p.text, row)
+			if appendCompanion(p.text, row); len(ch.Data) > start {
+				p.chunkTexts++
+			}
 		} else {
 			appendCompanion(p.comparator, row)
 			ch.Data = p.appendValue(ch.Data, values.Value(row), zone)

@@ -30,7 +30,8 @@ func (n *columnCounts) addFormat(c cell, asText bool) {
 	}
 }
 
-var textNumber = regexp.MustCompile(`^[<>=≤≥ ]*[-+−]?(\d+)(?:([.,])(\d+))? *$`)
+var textNumber = regexp.MustCompile(
+	`(?i)^(?:(?:less|greater) than)?[<>=≤≥ ]*[-+−]?(\d+)(?:([.,])(\d+))?(?:e[-+]\d+)? *$`)
 
 func (n *columnCounts) add(c cell) {
 	n.cells++

@@ -1,6 +1,7 @@
 package spreadsheet
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"io"
 	"slices"
@@ -109,17 +110,20 @@ func (s *Sheet) Identity(decimal string) ([]byte, error) {
 }
 
 // UseDecimalComma reports whether the numbers that were entered as text mostly have a decimal comma. It polls the
-// columns that hold mostly numbers.
+// columns that hold mostly numbers and, if those are silent, the columns of results where words prevail.
 func UseDecimalComma(sheets ...*Sheet) bool {
-	balance := 0
+	return cmp.Or(commaBalance(sheets, 2), commaBalance(sheets, 21)) > 0
+}
+
+func commaBalance(sheets []*Sheet, cellsPerNumber int) (balance int) {
 	for _, s := range sheets {
 		for _, n := range s.columns {
-			if 2*n.numbers >= n.cells && !s.book.exact {
+			if cellsPerNumber*n.numbers >= n.cells && !s.book.exact {
 				balance += n.commas - n.points
 			}
 		}
 	}
-	return balance > 0
+	return balance
 }
 
 // bitset is a set of rows or columns.

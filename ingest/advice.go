@@ -58,6 +58,9 @@ func (c *conversion) withCommand(e *errs.Error, fixes map[string]string) error {
 	default:
 		first = "to keep the rejected records, " + mend + "; without them, "
 	}
+	if len(remedy.Options) > 0 && strings.ContainsAny(params["member"]+params["sheet"], "*?[") {
+		first = "if the parts differ in notation, load each by its name with mode=append; otherwise " + first
+	}
 
 	notes = append(notes, remedy.Caveats...)
 	if remaining > 0 && (req.Options.BadRow == RejectFile || req.Options.MaxRejects.Exceeded(remaining, records)) {

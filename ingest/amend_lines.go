@@ -84,7 +84,8 @@ func (c *conversion) checkAmendedCount(others []*catalog.Delivery) error {
 	if in := c.reader.Counts.Records; in > open {
 		return errs.New(errs.Meaning, "amends-too-many", "the file holds %d records, but of the %d that delivery %s "+
 			"rejected only %d lines are left to be corrected", in, a.Rejected, a.DeliveryID, max(0, open)).
-			WithHint("send only the corrected lines; load new records with mode=append and without amends=")
+			WithHint("send only the corrected lines; load new records with mode=append and without amends=; " +
+				"to change a correction, revert it first")
 	}
 	return nil
 }

@@ -31,7 +31,7 @@ func TestRealFiles(t *testing.T) {
 		{"nhanes_wide_metals.csv", "SEQN BIGINT, LBXBCD DECIMAL(18,1)", 0},
 		{
 			"synthea_observations.csv", "DATE TIMESTAMP, PATIENT VARCHAR, ENCOUNTER VARCHAR, CATEGORY VARCHAR, CODE " +
-				"VARCHAR, DESCRIPTION VARCHAR, VALUE VARCHAR, UNITS VARCHAR, TYPE VARCHAR", 0,
+				"VARCHAR, DESCRIPTION VARCHAR, VALUE DECIMAL(18,1), UNITS VARCHAR, TYPE VARCHAR, VALUE__text VARCHAR", 0,
 		},
 		{"omop_measurement.csv.gz", "measurement_id BIGINT", 0},
 		{

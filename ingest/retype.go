@@ -219,9 +219,9 @@ func (op *retyping) assess() error {
 			r.Values, plural.Count(r.Values+r.Texts, "cell"), r.Column, r.To).
 			WithHint("declare date_format=, decimal= or null=; force=1 keeps the other cells in a companion column")
 	}
-	if r.Texts > 0 {
+	if n := r.Texts - r.EarlierTexts; n > 0 {
 		r.warn("%s could not be read as %s: now NULL, with the original text in column %q",
-			plural.Count(r.Texts, "cell"), r.To, schema.TextRole.Name(r.Column))
+			plural.Count(n, "cell"), r.To, schema.TextRole.Name(r.Column))
 	}
 	if r.Comparators > 0 {
 		r.warn("%s had a comparison sign, which is now in column %q",

@@ -48,6 +48,19 @@ func TestDownloadsLoadAsTheSameValues(t *testing.T) {
 	}
 }
 
+func TestDownloadIsNotReadInTheSourcesNotation(t *testing.T) {
+	s := start(t, setup{})
+	for _, format := range []string{"csv", "tsv", "ndjson", "parquet", "xlsx"} {
+		load, query := "/v1/tables/t_"+format+"/load?source=a&period=2025-01", "SELECT * FROM t_"+format+" ORDER BY id"
+		s.send(t, "PUT", load, "id;tsh\nA;4,5\nB;3,875\nC;61,75\n").mustMatch(t, 201, "")
+		s.send(t, "PUT", load, s.send(t, "POST", "/v1/sql?format="+format, query).body).mustMatch(t, 201, "")
+		got := strings.Join(strings.Fields(s.send(t, "POST", "/v1/sql?format=csv", query).body), " ")
+		if got != "id,tsh A,4.500 B,3.875 C,61.750" {
+			t.Errorf("%s: %s", format, got)
+		}
+	}
+}
+
 func TestWorkbookColumnIsWrittenInOneWay(t *testing.T) {
 	book := start(t, setup{}).send(t, "POST", "/v1/sql?format=xlsx&tz=Asia/Tokyo",
 		"SELECT 2.5 a, 1 b, TIMESTAMP '2025-01-31 12:00:00' c "+

@@ -14,6 +14,7 @@ type Target struct {
 	Declared bool        // a person chose Type
 	Guarded  bool        // cells that are mostly unreadable are rejected, even if a companion could keep them
 	Excerpt  bool        // the cells are corrected lines, so their share of words says nothing
+	Numeric  bool        // the file's own schema has numbers here, so no convention applies
 
 	Prior  Form // how the source's previous delivery was read
 	Signed bool // that delivery had negative values

@@ -130,6 +130,11 @@ func (d *decider) oddNumbers(n notation) oddCells {
 	if !e.holdsResults() {
 		odd.misspelt += e.count(classIdentifier)
 	}
+	if n.point == ',' {
+		odd.uncounted = e.count(traitPoint)
+		odd.values += odd.uncounted
+		odd.misspelt -= odd.uncounted
+	}
 	odd.add(foreign)
 	return odd
 }
@@ -195,8 +200,14 @@ func (d *decider) choosePoint() choice[byte] {
 	if d.rules.Point != 0 {
 		return choice[byte]{value: d.rules.Point, why: "which follows from the declared separator"}
 	}
+	if d.target.Numeric {
+		return choice[byte]{value: '.', why: "as the file's schema says that its cells are numbers"}
+	}
 	if point, line := e.provenPoint(); point != 0 {
 		return provenBy(point, line)
+	}
+	if d.looksDownloaded() {
+		return choice[byte]{value: '.', assumed: true}
 	}
 	if e.has(traitPointGroups) && e.onlyGroups() {
 		return provenBy[byte](',', e.Classes[traitPointGroups].Line)
@@ -209,6 +220,15 @@ func (d *decider) choosePoint() choice[byte] {
 		return choice[byte]{}
 	}
 	return choice[byte]{value: '.', assumed: true}
+}
+
+// looksDownloaded reports whether every number has a point and the three places of its column, as in a download, while
+// only the source's earlier decimal comma suggests thousands.
+func (d *decider) looksDownloaded() bool {
+	e, t := &d.e, d.target
+	return t.Type.Kind == schema.Decimal && t.Type.Scale == 3 && t.Prior.Point == ',' && t.Prior.Thousands != '.' &&
+		e.has(traitPointOrGroup) && e.sum(traitInteger, traitCommaOrGroup, traitPointGroups).Count == 0 &&
+		!d.rules.Semicolons && d.file.point.first.value == 0
 }
 
 // setSeparators records the separators in the form if they differ from the file's rules.
@@ -247,7 +267,8 @@ func (d *decider) setSeparators(n notation, point choice[byte]) {
 		d.note(note, "was read with decimal=., %s", point.why)
 	case e.has(traitPointOrGroup):
 		note.Line = e.Classes[traitPointOrGroup].Line
-		note.Warn = d.rules.CommaLocale || d.file.point.split || e.has(traitInteger) || d.target.Type.IsInteger()
+		note.Warn = d.rules.CommaLocale || d.file.point.split || e.has(traitInteger) || d.target.Type.IsInteger() ||
+			d.target.Prior.Point == ','
 		d.note(note, "is ambiguous: the point (line %d) was read as the decimal separator, but may separate "+
 			"thousands; declare decimal=. or thousands=.", note.Line)
 	}

@@ -16,7 +16,12 @@ type oddCells struct {
 	values   int64  // the count of proper values
 	misspelt int64  // those that are probably values in a notation that was not understood: 5 mg, 01/01/25
 	noun     string // "number" or "date"
+
+	// Stray points among decimal commas pass for values in the ratios, since Evidence may have counted only some.
+	uncounted int64
 }
+
+func (o *oddCells) counted() int64 { return o.Count - o.uncounted }
 
 // wordsPerValue is the most words that a column of results may have for each number.
 const wordsPerValue = 19
@@ -31,7 +36,7 @@ func (e *Evidence) holdsResults() bool { return e.has(traitCensored) || e.has(tr
 // Markers of a missing result do not count. Integers beside many other words are probably names, as of wards.
 func (d *decider) staysTyped(odd oddCells) bool {
 	e := &d.e
-	others := odd.Count - e.count(classMissing)
+	others := odd.counted() - e.count(classMissing)
 	measured := (e.holdsResults() || e.hasFractions()) && isException(odd.misspelt, odd.values)
 	fits := isException(others, odd.values) || measured && others <= odd.values*wordsPerValue
 	if !d.isNew() || odd.Count == 0 || fits && d.target.Text != Unavailable {
@@ -44,7 +49,7 @@ func (d *decider) staysTyped(odd oddCells) bool {
 // mostlyUnreadable reports whether most cells are misspelt values, or nearly all are unknown words.
 func (d *decider) mostlyUnreadable(odd oddCells) bool {
 	e := &d.e
-	words := odd.Count - odd.misspelt - e.count(classMissing)
+	words := odd.counted() - odd.misspelt - e.count(classMissing)
 	known := min(words, e.count(traitResult))
 	return odd.misspelt > odd.values || !d.target.Excerpt && words-known > (odd.values+known)*wordsPerValue
 }
@@ -63,7 +68,7 @@ func (d *decider) keepOddCells(odd oddCells) {
 	}
 
 	wasClean := t.Guarded && !d.isNew() && t.Comparator != Present && !t.Prior.NullWords
-	expected := !wasClean || odd.Count > odd.misspelt
+	expected := !wasClean || odd.counted() > odd.misspelt
 	d.out.Form.KeepText = t.Text == Present || t.Text == Addable && odd.Count > 0 && expected
 	if !d.out.Form.KeepText || odd.Count == 0 {
 		return

@@ -27,6 +27,7 @@ type Rules struct {
 	NoThousands bool // do not infer one
 	Typed       bool // unquoted cells are numbers by the format's syntax, as in JSON
 	CommaLocale bool // the delimiter is common where the comma is the decimal separator
+	Semicolons  bool // it is the one that spreadsheets write there
 
 	Escape  byte // within quoted fields
 	MaxCell int  // in bytes; 0: unlimited

@@ -89,7 +89,7 @@ func (f *File) FieldFormats() (map[int]*timefmt.Pattern, error) {
 func (f *File) addCellRules(r *convert.Rules) (err error) {
 	d := &f.Dialect
 	r.NoThousands = d.NoThousands
-	r.CommaLocale = d.Delimiter != ","
+	r.CommaLocale, r.Semicolons = d.Delimiter != ",", d.Delimiter == ";"
 	r.QuotedEmptyNull = d.QuotedNull == quotedNullAll
 	r.QuotedNull = r.QuotedEmptyNull || d.QuotedNull == quotedNullWords
 	r.FieldFormats, _ = f.FieldFormats() // checked once all fields are named

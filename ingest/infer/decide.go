@@ -54,8 +54,9 @@ func (y *typing) targets(t *Target) []convert.Target {
 			continue
 		}
 		c := y.def.Columns[i]
+		stated, _ := y.evidence.file.StatedType(field)
 		targets[field] = convert.Target{
-			Name: c.Name, Prior: priors[c.Name].Form, Signed: priors[c.Name].Signed,
+			Name: c.Name, Prior: priors[c.Name].Form, Signed: priors[c.Name].Signed, Numeric: stated.IsNumeric(),
 			Guarded: !y.evidence.file.Dialect.KeepOddCells, Excerpt: y.evidence.file.Corrections,
 			Comparator: availability(c.Name, convert.ComparatorRole), Text: availability(c.Name, convert.TextRole),
 		}

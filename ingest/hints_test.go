@@ -150,6 +150,20 @@ var hintCases = map[string]hintCase{
 		file: "k,v\na,1\nc,d,3\nb,2\n", says: "quote cells", mended: hintFile + "\"c,d\",3\n",
 		rows: hintRows + "|c,d,3",
 	},
+	"row names": {
+		columns: "v INT", file: "k,v\nx,a,1\ny,b,2\n", query: "source=A&row_names=0&header=1", says: "row_names=1",
+		set: "row_names=1", rows: hintRows,
+	},
+	"short records are damaged": {
+		file: "k,v,w\na,1,x\nb,2\nc,3,y\nd,4,z\n", query: "source=A&ragged=1", says: "are NULL", set: "ragged=0",
+		rows: "a,1,x|c,3,y|d,4,z",
+	},
+	"spaces": {
+		file: "k v\na 1\nb 2\n", says: `delimiter=" "`, drop: true, set: "delimiter= ", rows: hintRows,
+	},
+	"two delimiters": {
+		file: "k,v;w\na,x;p\nb,y;q\n", says: "delimiter=", drop: true, set: "delimiter=,", rows: "a,x;p|b,y;q",
+	},
 	"padded quotes": {file: "k,v\na, \"x\"\nb,y\n", says: "trim=0", set: "trim=0", rows: `a, "x"|b,y`},
 	"code page":     {file: "k,v\nK\xf5r,1\n", says: "encoding=", set: "encoding=iso-8859-2", rows: "Kőr,1"},
 	"quoted NULL": {

@@ -43,6 +43,11 @@ func TestHistories(t *testing.T) {
 			h.run(seed%20 == 0)
 		})
 	}
+	for line := range strings.Lines(p.log()) {
+		if t.Failed() && strings.Contains(line, "level=ERROR") {
+			t.Log(line)
+		}
+	}
 }
 
 // labHistory is one table and its model.

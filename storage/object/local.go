@@ -112,15 +112,15 @@ func (f *Local) put(ctx context.Context, key string, body io.Reader, move func(t
 	return syncDir(filepath.Dir(path))
 }
 
-// install moves a complete file to its path. It retries because a concurrent Delete may remove the new parent
-// directory.
+// install moves a complete file to its path. It retries because a concurrent Delete may remove any ancestor
+// that is still empty.
 func (f *Local) install(tmp, path string, move func(tmp, path string) error) error {
 	for attempt := 0; ; attempt++ {
-		if err := f.makeParents(path); err != nil {
-			return err
+		err := f.makeParents(path)
+		if err == nil {
+			err = move(tmp, path)
 		}
-		err := move(tmp, path)
-		if !errors.Is(err, fs.ErrNotExist) || attempt == 10 {
+		if !errors.Is(err, fs.ErrNotExist) || attempt == 100 {
 			return err
 		}
 	}

@@ -2,10 +2,13 @@ package object_test
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"io"
 	"os"
 	"path/filepath"
+	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -106,4 +109,25 @@ func TestFolderLeavesNothingOutside(t *testing.T) {
 	if entries, _ := os.ReadDir(root); len(entries) != 1 {
 		t.Fatalf("files outside the folder: %v", entries)
 	}
+}
+
+// Each Delete prunes the directories that the other writers are about to use.
+func TestLocalWritesBesideDeletes(t *testing.T) {
+	store, err := object.OpenLocal(t.TempDir())
+	if err != nil {
+		t.Fatal(err)
+	}
+	var writers sync.WaitGroup
+	for _, key := range []string{"staging/x/y/a/part", "staging/x/y/b/part"} {
+		writers.Go(func() {
+			for range 300 {
+				err := errors.Join(store.Put(t.Context(), key, strings.NewReader("x")), store.Delete(t.Context(), key))
+				if err != nil {
+					t.Error(err)
+					return
+				}
+			}
+		})
+	}
+	writers.Wait()
 }

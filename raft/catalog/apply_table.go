@@ -70,6 +70,13 @@ func (s *state) defineNew(def *schema.Table) error {
 		return errs.New(errs.Conflict, "table-id-taken", "table %q cannot have id %d: it is taken", def.Name, def.ID).
 			WithHint("try again with the next free id, %d", s.nextTable)
 	}
+	// The proposer was authorized for the database that it names, which may have been dropped since.
+	database := s.databaseOf(def.Name)
+	if def.Database != "" && def.Database != database {
+		return errs.New(errs.NotFound, "unknown-database", "there is no database %q", def.Database)
+	}
+
+	def.Database = database
 	def.Version = 1
 	def.NextColumn = max(def.NextColumn, 1)
 	return assignColumnIDs(def, nil)
@@ -77,6 +84,7 @@ func (s *state) defineNew(def *schema.Table) error {
 
 func (s *state) defineNext(def, old *schema.Table) error {
 	def.ID, def.Name, def.Version, def.NextColumn = old.ID, old.Name, old.Version+1, old.NextColumn
+	def.Database = old.Database
 	if err := assignColumnIDs(def, old); err != nil {
 		return err
 	}

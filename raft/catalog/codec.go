@@ -4,11 +4,12 @@ import (
 	"encoding/binary"
 	"fmt"
 
+	"github.com/zeebo/xxh3"
+
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/plural"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/wire"
-	"github.com/zeebo/xxh3"
 )
 
 // A command is encoded as
@@ -25,7 +26,7 @@ import (
 //	6: views, DELETE and UPDATE
 //	7: changing a column's type
 //	8: cluster-wide records
-//	9: the stored format level; each later Level adds one version
+//	9: the stored format level, the traits of tables; each later Level adds one version
 const (
 	retypeVersion  = 7
 	recordsVersion = 8
@@ -46,6 +47,10 @@ func Encode(c Command) []byte {
 
 // versionOf returns the oldest format version that can represent c.
 func versionOf(c Command) byte {
+	if t := definitionIn(c); t != nil && t.Traits != (schema.Traits{}) {
+		return byte(LevelFailClosed.CommandVersion())
+	}
+
 	needsV2 := false
 	switch c := c.(type) {
 	case *PutTable:
@@ -77,6 +82,21 @@ func versionOf(c Command) byte {
 		return byte(c.to.CommandVersion())
 	}
 	return 1 + boolByte(needsV2)
+}
+
+// definitionIn returns the table definition that a command installs, or nil.
+func definitionIn(c Command) *schema.Table {
+	switch c := c.(type) {
+	case *PutTable:
+		return &c.Table
+	case *CommitDelivery:
+		return c.Table
+	case *HoldDelivery:
+		return c.Commit.Table
+	case *RetypeColumn:
+		return &c.Table
+	}
+	return nil
 }
 
 func tableNeedsV2(t *schema.Table) bool { return t.Policy != schema.Policy{} || t.IsAttached() }

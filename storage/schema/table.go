@@ -50,6 +50,7 @@ type Table struct {
 	Policy      Policy      `json:"policy"`      // how loads may change the definition
 	Attached    Attachment  `json:"attached"`    // zero unless the table consists of external files
 	View        *View       `json:"view,omitempty"`
+	Traits
 }
 
 // Column returns the ordinal of the named column (case-insensitive), -1 when there is none.

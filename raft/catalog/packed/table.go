@@ -1,17 +1,21 @@
 package packed
 
 import (
+	"encoding/json"
+
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/wire"
 )
 
-// The flags byte of a table. Bit 0 dates from format version 1, views from version 6, the rest from version 2.
+// The flags byte of a table. Bit 0 dates from format version 1, views from version 6, traits from version 9, and the
+// rest from version 2.
 const (
 	tableInferred      = 1 << 0
 	columnsPolicyShift = 1      // two bits
 	widenPolicyShift   = 3      // two bits
 	tableAttached      = 1 << 5 // an attachment follows
 	tableView          = 1 << 6 // a query follows
+	tableTraits        = 1 << 7 // traits follow
 )
 
 // WireTable codes a table definition. Decoded strings are copies, because definitions outlive their commands.
@@ -50,6 +54,24 @@ func WireTable(w *wire.Codec, t *schema.Table) {
 		w.OwnedString(&t.View.Query)
 		wire.List(w, &t.View.Names, 1, wire.NoLimit, w.OwnedString)
 	}
+
+	if flags&tableTraits != 0 {
+		wireTraits(w, &t.Traits)
+	}
+}
+
+// wireTraits accepts only the text that it would write, and thus no trait that it does not know.
+func wireTraits(w *wire.Codec, t *schema.Traits) {
+	encode := func() string {
+		text, _ := json.Marshal(t) // strings and booleans cannot fail
+		return string(text)
+	}
+
+	text := encode()
+	w.String(&text)
+	if w.Reading() && (json.Unmarshal([]byte(text), t) != nil || encode() != text || *t == schema.Traits{}) {
+		w.Failf("unknown table traits %.200q", text)
+	}
 }
 
 func wireColumn(w *wire.Codec, c *schema.Column) {
@@ -73,13 +95,16 @@ func wireTableFlags(w *wire.Codec, t *schema.Table) byte {
 	if t.IsView() {
 		flags |= tableView
 	}
+	if t.Traits != (schema.Traits{}) {
+		flags |= tableTraits
+	}
 
 	wire.Byte(w, &flags)
 	if w.Reading() {
 		t.Inferred = flags&tableInferred != 0
 		t.Policy.Columns = schema.ColumnsPolicy(flags >> columnsPolicyShift & 3)
 		t.Policy.Widen = schema.WidenPolicy(flags >> widenPolicyShift & 3)
-		if flags >= tableView<<1 || t.Policy.Widen > schema.WidenNo {
+		if t.Policy.Widen > schema.WidenNo {
 			w.Failf("unknown table flags %#x", flags)
 		}
 	}

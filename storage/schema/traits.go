@@ -1,0 +1,35 @@
+package schema
+
+import "strings"
+
+// Traits say whose a table or view is and what it is for. Releases before format level 3 know none, so a definition
+// with any trait needs that level. The catalog stores them as this JSON: add members at the end, and omit empty ones.
+type Traits struct {
+	// Database is empty for the database assay. In any other, Table.Name is "database.table". The catalog sets it.
+	Database  string `json:"database,omitempty"`
+	Owner     string `json:"owner,omitempty"`     // ID of the user who made a private table or last defined a view
+	Private   bool   `json:"private,omitempty"`   // grants on a whole database reach it only for its owner
+	Reference bool   `json:"reference,omitempty"` // it holds codes or a list, not the deliveries of hospitals
+	Definer   bool   `json:"definer,omitempty"`   // a view that is read with its owner's rights
+	Summary   bool   `json:"summary,omitempty"`   // a materialized view, which only its refresh writes
+}
+
+// DefaultDatabase is the name of the database whose tables have no Traits.Database.
+const DefaultDatabase = "assay"
+
+// DatabaseName returns the name of the table's database.
+func (t *Table) DatabaseName() string {
+	if t.Database == "" {
+		return DefaultDatabase
+	}
+	return t.Database
+}
+
+// LocalName returns the table's name within its database.
+func (t *Table) LocalName() string {
+	if t.Database == "" {
+		return t.Name
+	}
+	_, name, _ := strings.Cut(t.Name, ".")
+	return name
+}

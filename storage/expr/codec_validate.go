@@ -48,7 +48,7 @@ func validCall(c *Call) bool {
 	if _, ok := comparison(c.Name); ok {
 		return validComparison(c)
 	}
-	if validFractionCall(c) || bindsTo(c, c.Operands) {
+	if validFractionCall(c) || unseal(c) != nil || bindsTo(c, c.Operands) {
 		return true
 	}
 

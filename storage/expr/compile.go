@@ -250,6 +250,8 @@ func compileCall(c *Call, args []node, env *Env) (node, error) {
 	}
 
 	switch c.Name {
+	case sealedName:
+		return newSealedNode(c, args, env)
 	case "<=>":
 		return &nullSafeNode{equal: newCompareNode(kernel.EQ, c, args)}, nil
 	case "is null", "is not null", "is true", "is not true", "is false", "is not false":

@@ -67,6 +67,9 @@ func formatList(b *strings.Builder, x *In) {
 }
 
 func formatCall(b *strings.Builder, x *Call) {
+	if body := unseal(x); body != nil {
+		x = &Call{Name: "sealed", Operands: []Expr{body}}
+	}
 	if x.Name == KeyedHash {
 		x = &Call{Name: "hash", Operands: x.Operands[:1]}
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/ingest/jsonscan"
+	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
@@ -154,7 +155,7 @@ func (ld *load) applyDefaults(ctx context.Context, snap *catalog.Snapshot, t *sc
 		if err := ld.inheritFromAmended(ctx, snap, t); err != nil {
 			return err
 		}
-		if err := ld.sender.CanLoad(t, req.Source); err != nil {
+		if err := ld.sender.CanSource(access.Load, t, req.Source); err != nil {
 			return err
 		}
 		ld.input.Corrections = true

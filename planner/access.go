@@ -1,6 +1,8 @@
 package planner
 
 import (
+	"slices"
+
 	"github.com/assaydb/assay/planner/accounts"
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/sqlparse"
@@ -47,14 +49,18 @@ func (s *execution) showAccess(n *sqlparse.ShowAccess) (*Result, error) {
 func (s *execution) accessListing(n *sqlparse.ShowAccess) (*accounts.Listing, error) {
 	caller, today := s.guard.Rights(), s.catalog.Snapshot()
 	if n.Topic != "ACCESS" {
-		return accounts.Show(caller, n, today.Tables())
+		return accounts.Show(caller, n, slices.Concat(today.Tables(), today.Views()))
 	}
 
 	subject, err := accounts.Subject(caller, n.For)
 	if err != nil {
 		return nil, err
 	}
-	if t, ok := today.Table(n.Table.Name); ok && (caller.SeesTable(t) || caller.Can(access.Audit) == nil) {
+	t, ok := today.Table(n.Table.Name)
+	if v, isView := today.View(n.Table.Name); isView && v.Definer {
+		t, ok = v, true
+	}
+	if ok && (caller.SeesTable(t) || caller.Can(access.Audit) == nil) {
 		return accounts.Explain(caller, subject, t), nil
 	}
 

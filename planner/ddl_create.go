@@ -40,6 +40,7 @@ func (d *ddlHandler) createFrom(n *sqlparse.CreateTable, t schema.Table) (*Resul
 
 	// A concurrent CREATE TABLE would claim the next ID and waste the rows written under it.
 	def.ID += 1 + rand.Uint32N(1<<12)
+	d.exec.protectCopy(def)
 	if tree, err = b.ProjectOntoTable(tree, def, columns, n.Pos); err != nil {
 		return nil, err
 	}

@@ -3,6 +3,7 @@ package planner
 import (
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/sqlparse"
+	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
 )
@@ -48,6 +49,9 @@ func (d *ddlHandler) dropView(n *sqlparse.DropView) (*Result, error) {
 	d.exec.footprint.addName(name.Name)
 	v, ok := d.exec.newBinder().FindView(name.Name)
 	if ok {
+		if err := d.exec.guard.Rights().CanOn(access.Manage, v.Table); err != nil {
+			return nil, d.exec.withPosition(err, name.Pos, 0)
+		}
 		res, err := d.propose(&catalog.DropTable{Name: v.Name, Expect: v.Version, At: d.exec.now().UnixMicro()})
 		return res, d.exec.withPosition(err, name.Pos, 1051)
 	}

@@ -121,6 +121,8 @@ func (s *execution) dispatch(stmt sqlparse.Statement) (_ *Result, err error) {
 		return s.useDatabase(n)
 	case *sqlparse.Set:
 		return s.runSet(n)
+	case *sqlparse.SetRole:
+		return s.setRole(n)
 	case *sqlparse.Prepare:
 		return s.prepare(n)
 	case *sqlparse.Execute:

@@ -31,7 +31,7 @@ func (d *dmlHandler) insert(n *sqlparse.Insert) (*Result, error) {
 	}
 
 	in := &Insertion{Table: t, Expect: t.Version, Statement: info}
-	if len(into.Table.Columns) > len(t.Columns) {
+	if d.exec.protectCopy(into.Table) || len(into.Table.Columns) > len(t.Columns) {
 		if in.Table, err = d.exec.snap.Define(into.Table, t.Version); err != nil {
 			return nil, d.exec.withPosition(err, n.Pos, 0)
 		}

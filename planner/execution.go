@@ -84,7 +84,7 @@ func (e *Engine) newExecution(ctx context.Context, req *Request) (*execution, er
 		env:     &expr.Env{Zone: zone, Now: now.UnixMicro()},
 		session: cmp.Or(req.Session, &sessions.State{}),
 
-		principal: principalOf(ctx, req),
+		principal: withSessionRoles(principalOf(ctx, req), req.Session),
 		footprint: cmp.Or(req.Footprint, &Footprint{}),
 	}
 	*s.footprint = Footprint{zone: zone}
@@ -169,7 +169,8 @@ func (s *execution) newBinder() *bind.Binder {
 		},
 		Text: s.req.SQL, Tables: s.snap, Policy: s.guard, Params: s.req.Params, Env: s.env,
 		SnapshotAt: s.tablesAsOf, MayHold: s.mayHold,
-		Principal: s.principal.Name, Roles: s.guard.Rights().Roles(), OnTable: s.footprint.addTable,
+		Principal: s.principal.Name, Roles: s.guard.Rights().ActiveRoles(), OnTable: s.footprint.addTable,
+		OnSystem: func(name string) { s.footprint.systemTable = name },
 		Auditor:  s.trail != nil && s.footprint.Kind == "select" && s.guard.Rights().Can(access.Audit) == nil,
 		Settings: s.effectiveSettings(), UserVariables: s.session.Variables, Missing: s.missing,
 		Use:       s.session.Settings[sessions.DatabaseSetting].S,

@@ -21,18 +21,27 @@ type Footprint struct {
 	Tables        []string // that it named, directly or in views; system tables as assay.NAME
 	Subjects      []string // the users, roles and tables of a statement that changes access
 
-	restricted bool // it reads a table of which the principal sees only a part
-	hidesRows  bool
-	snap       *catalog.Snapshot
-	zone       *time.Location
-	trees      []logical.Node
-	deliveries []schema.ID // those that no scan accounts for
+	restricted  bool // it reads a table of which the principal sees only a part
+	hidesRows   bool
+	reads       []tableRead
+	systemTable string            // one of those that it named
+	snap, today *catalog.Snapshot // today has the lists of row policies
+	zone        *time.Location
+	trees       []logical.Node
+	deliveries  []schema.ID // those that no scan accounts for
 
 	changedRows *int64 // set by INSERT, UPDATE and DELETE
 }
 
+// tableRead is a table, list or granted view that a statement has bound.
+type tableRead struct {
+	table *schema.Table
+	whole bool
+}
+
 func (f *Footprint) addTable(t *schema.Table, a bind.Access) {
 	f.addName(t.Name)
+	f.reads = append(f.reads, tableRead{t, a.Whole()})
 	f.restricted = f.restricted || a.Visible && a.Refusal == nil && !a.Whole()
 	f.hidesRows = f.hidesRows || a.RowFilter != nil
 }
@@ -68,7 +77,7 @@ func (f *Footprint) walkDeliveries(n logical.Node, yield func(schema.ID) bool) {
 	}
 	if scan, ok := n.(*logical.Scan); ok {
 		snap := f.snap
-		if past, err := snap.At(scan.Version); scan.Version != 0 && err == nil {
+		if past, err := f.today.At(scan.Version); scan.Version != 0 && err == nil {
 			snap = past
 		}
 		physical.Deliveries(scan, snap, f.zone)(yield)

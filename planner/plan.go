@@ -39,6 +39,9 @@ func (s *execution) planTree(b *bind.Binder, tree logical.Node) (_ *physical.Pla
 		rules = logical.RequiredRules()
 	}
 
+	if s.footprint.restricted {
+		tree = logical.SealBarriers(tree)
+	}
 	s.env.NoCheapTests = debug.NoCheapTests
 	tree = logical.Optimize(tree, s.env, rules)
 	if s.req.Footprint != nil || s.trail != nil {

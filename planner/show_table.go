@@ -82,8 +82,8 @@ func viewText(v *schema.Table, mysql bool) string {
 	}
 
 	create := "CREATE"
-	if mysql {
-		create += " SQL SECURITY INVOKER" // MySQL's default is DEFINER
+	if mysql || v.Definer {
+		create += " SQL SECURITY " + system.SecurityType(v) // MySQL's default is DEFINER
 	}
 	return create + " VIEW `" + v.Name + "` (" + strings.Join(names, ", ") + ") AS " + v.View.Query
 }

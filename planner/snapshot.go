@@ -18,6 +18,9 @@ func (s *execution) pinSnapshot() (err error) {
 		s.pinNewest()
 	}
 
+	if s.req.readsPast() {
+		s.guard = s.guard.InPast()
+	}
 	switch {
 	case s.req.At != 0:
 		s.snap, err = s.atIndex(s.req.At)
@@ -29,6 +32,7 @@ func (s *execution) pinSnapshot() (err error) {
 
 func (s *execution) pinNewest() {
 	s.snap = s.catalog.Snapshot()
+	s.footprint.today = s.snap
 	policy := s.policies.Policy(s.snap)
 	s.guard, s.footprint.PolicyVersion = guard.New(policy.For(s.principal), s.snap), policy.Version()
 }
@@ -90,9 +94,12 @@ func (s *execution) tablesAsOf(at bind.AsOf) (_ bind.Tables, index uint64, err e
 	return snap, snap.Index(), nil
 }
 
-// snapshotAt returns the snapshot for an AS OF scan. Binding has already validated the index.
+// snapshotAt returns the snapshot for an AS OF scan or a policy's list. Binding has already validated the index.
 func (s *execution) snapshotAt(index uint64) physical.Snapshot {
-	snap, err := s.snap.At(index)
+	snap, err := s.guard.Today().At(index)
+	if err != nil { // a transaction from a node that was ahead
+		snap, err = s.snap.At(index)
+	}
 	if err != nil {
 		return s.snap
 	}

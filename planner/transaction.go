@@ -51,12 +51,12 @@ func (s *execution) checkRollback() error {
 }
 
 // transactionSnapshot returns what a new transaction reads. The client holds it in its session token and can
-// decode that.
+// decode that, or alter it to read history.
 func (s *execution) transactionSnapshot(n *sqlparse.Transaction) sessions.Snapshot {
 	switch {
 	case !n.Snapshot && strings.HasPrefix(s.session.Settings["transaction_isolation"].S, "READ-"):
 		return sessions.Snapshot{}
-	case s.guard.SeesIndex():
+	case s.guard.SeesIndex() && !s.guard.Rights().Policy().HasUsers():
 		return sessions.Snapshot{Index: s.snap.Index()}
 	}
 	sealed := s.guard.Rights().Policy().SealIndex(s.snap.Index())
@@ -82,6 +82,8 @@ func (s *execution) useTransactionSnapshot(stmt sqlparse.Statement) error {
 	} else if !s.guard.SeesIndex() { // a client can write any index into its token
 		return errs.New(errs.Denied, "access-denied", "your rights have changed since the transaction began").
 			WithHint("end it with COMMIT")
+	} else if s.guard.Rights().Policy().HasUsers() {
+		s.guard = s.guard.InPast()
 	}
 
 	if index > s.snap.Index() { // the transaction began on a node that is ahead of this one

@@ -38,6 +38,7 @@ var matrix = map[string]string{
 	"LOCK TABLES labs READ, people READ":       readers,
 	"/*!40000 DROP TABLE labs */":              "steward",
 	"USE assay":                                everybody,
+	"SET ROLE ALL":                             everybody,
 	"SET @n = (SELECT COUNT(*) FROM labs)":     readers,
 	"PREPARE q FROM DELETE FROM labs":          "steward",
 	"EXECUTE p":                                "steward",

@@ -1,17 +1,20 @@
 package permissions_test
 
 import (
+	"regexp"
 	"strings"
 	"testing"
 	"time"
 
-	"github.com/assaydb/assay/planner"
 	"github.com/cockroachdb/datadriven"
+
+	"github.com/assaydb/assay/planner"
 )
 
 // TestScripts runs testdata on openLabs. The command is a user's name, and each line of input a statement. The argument
-// "past" reads the catalog as it was when the script began, and tz sets the time zone.
+// "past" reads the catalog as it was when the script began, and tz sets the time zone. "written" hides new IDs.
 func TestScripts(t *testing.T) {
+	newID := regexp.MustCompile(`[0-9a-f-]{32,}`)
 	datadriven.Walk(t, "testdata", func(t *testing.T, path string) {
 		db := openLabs(t)
 		start := time.Now().UTC()
@@ -28,6 +31,9 @@ func TestScripts(t *testing.T) {
 				text, _, err := db.query(db.as(d.Cmd), req)
 				if err != nil {
 					text = describe(err) + "\n"
+				}
+				if d.HasArg("written") {
+					text = newID.ReplaceAllString(text, "ID")
 				}
 				out.WriteString(text)
 			}

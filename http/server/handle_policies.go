@@ -96,7 +96,7 @@ func (h accountHandlers) createRowPolicy(w http.ResponseWriter, r *http.Request)
 		p.Conditions = append(p.Conditions,
 			access.Condition{Column: access.Ref{Name: c.Column}, Not: c.Not, Values: c.Values, Attribute: c.Attribute})
 	}
-	if err := accounts.CheckValues(h.catalog.Snapshot(), &p); err != nil {
+	if err := accounts.PreparePolicy(h.catalog.Snapshot(), &p); err != nil {
 		return err
 	}
 	if err := h.edit(r, func(e *access.Edit) error { return e.CreateRowPolicy(p) }); err != nil {

@@ -2,10 +2,8 @@ package accounts
 
 import (
 	"context"
-	"fmt"
 	"slices"
 
-	"github.com/assaydb/assay/planner/guard"
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/access/throttle"
@@ -50,7 +48,7 @@ func (c *Change) steps(ctx context.Context, stmt sqlparse.AccessChange) ([]step,
 	case *sqlparse.Grant:
 		return c.grant(n), nil
 	case *sqlparse.PutRule:
-		return c.putRule(n), CheckValues(c.Snapshot, n.RowPolicy)
+		return c.putRule(n), PreparePolicy(c.Snapshot, n.RowPolicy)
 	case *sqlparse.RefreshAccess:
 		return nil, nil
 	}
@@ -111,7 +109,8 @@ func (c *Change) dropAccounts(n *sqlparse.DropAccount) (steps []step) {
 }
 
 func (c *Change) grant(n *sqlparse.Grant) (steps []step) {
-	changeRole, changePrivilege := (*access.Edit).GrantRole, (*access.Edit).Grant
+	changeRole := func(e *access.Edit, role, to string) error { return e.GrantRoleUntil(role, to, n.ValidUntil) }
+	changePrivilege := (*access.Edit).Grant
 	if n.Revoke {
 		changeRole, changePrivilege = (*access.Edit).RevokeRole, (*access.Edit).Revoke
 	}
@@ -139,58 +138,38 @@ func (c *Change) grant(n *sqlparse.Grant) (steps []step) {
 			if n.Revoke || len(p.Columns)+len(p.Sources) > 0 {
 				add(c.warnOfWiderGrant(p, name))
 			}
+			if !n.Revoke && p.Right == access.Select {
+				add(c.warnOfSharedLoads(p, name))
+			}
 		}
 	}
 	return steps
 }
 
-// warnOfWiderGrant tells an administrator who means to limit somebody that another grant still allows everything.
-func (c *Change) warnOfWiderGrant(p access.Privilege, name string) step {
-	return func(e *access.Edit) error {
-		t, _ := c.Snapshot.Table(p.Table)
-		if g, ok := e.Policy().UnlimitedGrant(name, p.Right, t); ok {
-			c.warn("wider-grant", fmt.Sprintf("%s still holds %s, granted to %s", name, g.Grant, g.Grantee))
-		}
-		return nil
+func (c *Change) putRule(n *sqlparse.PutRule) []step {
+	if m := n.Mask; m != nil {
+		create := func(e *access.Edit) error { return e.CreateMask(*m) }
+		drop := func(e *access.Edit) error { return e.DropMask(m.Name, m.Table.Name, m.Column.Name) }
+		return []step{c.createOrDrop(n, sequence(create, c.warnOfRule(m.Table.Name, m.Except)), drop)}
 	}
+
+	p := n.RowPolicy
+	allowed := p.To
+	if p.Restrictive {
+		allowed = p.Except
+	}
+	create := sequence(func(e *access.Edit) error { return e.CreateRowPolicy(*p) },
+		c.warnOfRule(p.Table.Name, allowed), c.warnOfPolicy(p))
+	drop := func(e *access.Edit) error { return e.DropRowPolicy(p.Name, p.Table.Name) }
+	return []step{c.warnOfOpenRows(p.Table.Name, c.createOrDrop(n, create, drop))}
 }
 
-func (c *Change) putRule(n *sqlparse.PutRule) []step {
-	p, m := n.RowPolicy, n.Mask
-	create := func(e *access.Edit) error { return e.CreateRowPolicy(*p) }
-	drop := func(e *access.Edit) error { return e.DropRowPolicy(p.Name, p.Table.Name) }
-	if m != nil {
-		create = func(e *access.Edit) error { return e.CreateMask(*m) }
-		drop = func(e *access.Edit) error { return e.DropMask(m.Name, m.Table.Name, m.Column.Name) }
-	}
-
+func (c *Change) createOrDrop(n *sqlparse.PutRule, create, drop step) step {
 	switch {
 	case n.Create && n.Drop:
-		return []step{ignore(drop, "unknown-policy", "unknown-mask"), create}
+		return sequence(ignore(drop, "unknown-policy", "unknown-mask"), create)
 	case n.Create:
-		return []step{c.tolerate(n.Lenient, create, "policy-exists", "mask-exists")}
+		return c.tolerate(n.Lenient, create, "policy-exists", "mask-exists")
 	}
-	return []step{c.tolerate(n.Lenient, drop, "unknown-policy", "unknown-mask")}
-}
-
-// CheckValues refuses values that could never match. The edit reports unknown tables and columns.
-func CheckValues(snap *catalog.Snapshot, p *access.RowPolicy) error {
-	if p == nil {
-		return nil
-	}
-
-	t, exists := snap.Table(p.Table.Name)
-	for _, condition := range p.Conditions {
-		if !exists || t.Column(condition.Column.Name) < 0 {
-			continue
-		}
-		column := t.Columns[t.Column(condition.Column.Name)]
-		for _, text := range condition.Values {
-			if _, ok := guard.ParseValue(text, column.Type); !ok {
-				return errs.New(errs.Meaning, "bad-policy", "column %q is %s and cannot hold %q",
-					column.Name, column.Type, text)
-			}
-		}
-	}
-	return nil
+	return c.tolerate(n.Lenient, drop, "unknown-policy", "unknown-mask")
 }

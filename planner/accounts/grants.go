@@ -12,7 +12,7 @@ import (
 )
 
 // BI tools parse SHOW GRANTS, so it has MySQL's form: one line per object, starting with *.*, and then the roles. It
-// includes what comes from roles, since those are always active. What MySQL lacks follows the grantee, where parsers do
+// includes what comes from roles, if they are active. What MySQL lacks follows the grantee, where parsers do
 // not look.
 //
 //	GRANT USAGE ON *.* TO `ana`@`%`
@@ -56,7 +56,7 @@ func (l grantLine) privileges(yield func(string, []string) bool) {
 	if len(l) == 0 {
 		yield("USAGE", nil)
 	}
-	for _, right := range access.AllRights() {
+	for _, right := range append(access.AllRights(), access.History) {
 		columns, held := l[right]
 		for _, name := range mysqlNames(right) {
 			if held && !yield(name, columns) {
@@ -76,7 +76,8 @@ func mysqlNames(right access.Right) []string {
 	return []string{strings.ToUpper(string(right))}
 }
 
-func showGrants(r *access.Rights, tables []*schema.Table) *Listing {
+// showGrants names a table that a revocation hides only to a caller who reviews the policy.
+func showGrants(r *access.Rights, tables []*schema.Table, reviews bool) *Listing {
 	name := r.Principal().Name
 	l, to := newListing("Grants for "+name+"@%"), " TO `"+name+"`@`%`"
 	targets, lines := mergeGrants(r, tables)
@@ -96,6 +97,13 @@ func showGrants(r *access.Rights, tables []*schema.Table) *Listing {
 		l.add("GRANT " + strings.Join(words, ", ") + " ON " + object + to + target.sources)
 	}
 
+	for _, g := range r.Revocations() { // as MySQL lists partial revokes
+		named := func(t *schema.Table) bool { return strings.EqualFold(t.Name, g.Table.Name) && r.SeesTable(t) }
+		if g.Table.ID == 0 || reviews || slices.ContainsFunc(tables, named) {
+			l.add("REVOKE " + strings.Join(mysqlNames(g.Right), ", ") + " ON " + g.Object() +
+				" FROM `" + g.Grantee + "`@`%`")
+		}
+	}
 	if roles := slices.DeleteFunc(r.Roles(), func(role string) bool { return role == name }); len(roles) > 0 {
 		l.add("GRANT `" + strings.Join(roles, "`@`%`,`") + "`@`%`" + to)
 	}

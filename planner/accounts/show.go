@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/raft/access"
@@ -55,7 +56,7 @@ func Show(caller *access.Rights, n *sqlparse.ShowAccess, tables []*schema.Table)
 		if subject == caller && !caller.Policy().HasUsers() {
 			return anonymousGrants(caller.Principal().Name), nil
 		}
-		return showGrants(subject, tables), nil
+		return showGrants(subject, tables, canReview(caller) == nil), nil
 	}
 
 	if err := canReview(caller); err != nil {
@@ -73,16 +74,33 @@ func Show(caller *access.Rights, n *sqlparse.ShowAccess, tables []*schema.Table)
 }
 
 func showUsers(p *access.Policy) *Listing {
-	l := newListing("user", "roles", "attributes", "password", "locked", "limits")
+	l := newListing("user", "roles", "attributes", "password", "locked", "limits", "valid_until")
 	for _, u := range p.Users() {
 		var attributes []string
 		for _, name := range slices.Sorted(maps.Keys(u.Attributes)) {
 			attributes = append(attributes, name+"="+strings.Join(u.Attributes[name], ","))
 		}
-		l.add(u.Name, strings.Join(u.Roles, ", "), strings.Join(attributes, " "), yesOrNo(u.PasswordHash != ""),
-			yesOrNo(u.Disabled), limitsText(u.Limits))
+		l.add(u.Name, rolesText(u.Holdings), strings.Join(attributes, " "), yesOrNo(u.PasswordHash != ""),
+			yesOrNo(u.Disabled), limitsText(u.Limits), endText(u.ValidUntil))
 	}
 	return l
+}
+
+func rolesText(h access.Holdings) string {
+	roles := slices.Clone(h.Roles)
+	for i, role := range roles {
+		if end, ok := h.RolesUntil[role]; ok {
+			roles[i] += " until " + endText(end)
+		}
+	}
+	return strings.Join(roles, ", ")
+}
+
+func endText(end time.Time) string {
+	if end.IsZero() {
+		return ""
+	}
+	return end.UTC().Format(time.DateTime) + " UTC"
 }
 
 func showRoles(p *access.Policy) *Listing {
@@ -104,7 +122,11 @@ func showNetworks(p *access.Policy) *Listing {
 func showPolicies(p *access.Policy, table string) *Listing {
 	l := newListing("table", "kind", "name", "column", "applies_to", "rule")
 	for _, rp := range p.RowPolicies() {
-		l.add(rp.Table.Name, "row policy", rp.Name, "", rp.String(), rp.Predicate())
+		kind := "row policy"
+		if rp.Restrictive {
+			kind = "restrictive row policy"
+		}
+		l.add(rp.Table.Name, kind, rp.Name, "", rp.String(), rp.Predicate())
 	}
 	for _, m := range p.Masks() {
 		l.add(m.Table.Name, "mask", m.Name, m.Column.Name, m.Audience.String(), m.Masking.String())
@@ -149,6 +171,9 @@ func Explain(caller, subject *access.Rights, t *schema.Table) *Listing {
 	l := newListing("subject", "effect", "decided_by")
 	view := subject.Explain(t)
 	for _, reason := range view.Reasons {
+		if reason.Through != "" {
+			reason.Subject += " (as " + reason.Through + ")"
+		}
 		l.add(reason.Subject, reason.Effect, reason.Rule)
 	}
 
@@ -165,6 +190,12 @@ func Explain(caller, subject *access.Rights, t *schema.Table) *Listing {
 		l.add(what, "hidden", "no grant")
 	}
 
+	if view.Readable && !subject.TableAt(t, t, true).Readable {
+		l.add("history", "denied", "REVOKE HISTORY")
+	}
+	if t.Private {
+		l.add("table", "private", "grants on its whole database reach it only for its owner and administrators")
+	}
 	for _, g := range subject.GrantsOn(t) {
 		if g.Right != access.Select {
 			l.add(string(g.Right), "granted", fmt.Sprintf("GRANT %s TO %s", g.Grant, g.Grantee))

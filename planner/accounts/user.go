@@ -36,6 +36,9 @@ func applyOptions(u *access.User, n *sqlparse.PutUser, hash string) {
 	u.Roles = append(u.Roles, n.Roles...)
 	maps.Copy(u.Attributes, n.Attributes)
 	n.Limits.Apply(&u.Limits)
+	if n.ValidUntil != nil {
+		u.ValidUntil = *n.ValidUntil
+	}
 	if n.Locked != nil {
 		u.Disabled = *n.Locked
 	}

@@ -30,9 +30,10 @@ type Binder struct {
 	Quotients     quotient.Options
 	Run           Runner // nil binds recursive CTEs without running them
 
-	Sizes   func(table uint32) (rows, bytes int64) // for information_schema; nil reports NULL
-	OnTable func(*schema.Table, Access)            // called for each table that the statement names; may be nil
-	Auditor bool                                   // no table can shadow the name assay.audit
+	Sizes    func(table uint32) (rows, bytes int64) // for information_schema; nil reports NULL
+	OnTable  func(*schema.Table, Access)            // called for each table, list and granted view; may be nil
+	OnSystem func(name string)                      // likewise for each system table
+	Auditor  bool                                   // no table can shadow the name assay.audit
 
 	// MayHold reports whether the companion with this ID may have values. nil turns the warnings about them off.
 	MayHold func(scan *logical.Scan, column uint32) bool
@@ -134,6 +135,7 @@ func (b *Binder) reporter() *diag.Reporter { return diag.NewReporter(b.Text, &b.
 
 func (b *Binder) newCatalog() *catalog {
 	cat := &catalog{snapshot: b.Tables, policy: b.Policy, onTable: b.OnTable, past: b.SnapshotAt, auditor: b.Auditor}
+	cat.onSystem = b.OnSystem
 	if cat.policy == nil {
 		cat.policy = allowAll{}
 	}

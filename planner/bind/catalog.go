@@ -4,9 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/system"
-	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -33,9 +31,11 @@ type catalog struct {
 	snapshot Tables
 	policy   Policy
 	onTable  func(*schema.Table, Access) // may be nil
+	onSystem func(name string)           // may be nil
 	past     Past
 	version  uint64 // catalog index of snapshot under AS OF, otherwise 0
 	auditor  bool
+	borrowed bool // policy is that of a view's owner
 	denied   bool // a lookup found a table that the principal may not see
 }
 
@@ -63,38 +63,4 @@ func (cat *catalog) readsAnyTable() bool {
 		a := cat.policy.Access(t)
 		return a.Visible && a.Refusal == nil
 	})
-}
-
-// newScan builds a scan with the policy's row filter and projects the column masks over it. A predicate on a masked
-// column is therefore pushed down as a predicate on the mask. Hidden columns become NULL but stay in scope, so that
-// their names are refused instead of resolving to a column of an outer query.
-func (cat *catalog) newScan(t *schema.Table, a Access, alias string) (logical.Node, *scope, error) {
-	s := &logical.Scan{Table: t, Alias: alias, RowFilter: a.RowFilter, Version: cat.version}
-	sc := &scope{}
-	for _, c := range t.Columns {
-		sc.addColumn(alias, c.Name, c.Type, false)
-		s.Columns = append(s.Columns, c.ID)
-	}
-
-	for _, c := range schema.VirtualColumns() {
-		sc.addColumn(alias, c.Name, c.Type, true)
-		s.Columns = append(s.Columns, c.ID)
-	}
-
-	s.Output = len(s.Columns)
-	if len(a.Masks)+len(a.Hidden) == 0 {
-		return s, sc, nil
-	}
-
-	p := logical.Identity(s)
-	for i, id := range s.Columns {
-		if a.Hidden[id] {
-			p.Exprs[i], p.Names[i] = &expr.Literal{Value: schema.NullValue(sc.cols[i].typ)}, "NULL"
-			sc.cols[i].denied = true
-		} else if m, ok := a.Masks[id]; ok {
-			p.Exprs[i] = m
-			sc.cols[i].typ, sc.cols[i].mask = m.Type(), a.MaskNames[id]
-		}
-	}
-	return p, sc, nil
 }

@@ -15,20 +15,28 @@ type companionTables struct {
 	policy  Policy
 	mayHold func(scan *logical.Scan, column uint32) bool // nil: nothing warns
 	report  *diag.Reporter
+	totals  *statementTotals
+}
+
+func (t companionTables) accessOf(scan *logical.Scan) Access {
+	if a, ok := t.totals.scans[scan]; ok {
+		return a
+	}
+	return t.policy.Access(scan.Table)
 }
 
 func (t companionTables) Read(scan *logical.Scan, column int) expr.Expr {
-	a, c := t.policy.Access(scan.Table), scan.Table.Columns[column]
+	a, c := t.accessOf(scan), scan.Table.Columns[column]
 	mask, masked := a.Masks[c.ID]
 	switch {
-	case a.Hidden[c.ID]:
+	case !a.Visible || a.Refusal != nil || a.Hidden[c.ID]:
 		return nil
 	case !masked:
 		return &expr.Column{Index: column, Name: c.Name, Typ: c.Type}
 	}
 
 	warnOfMask(t.report, scopeColumn{name: c.Name, mask: a.MaskNames[c.ID]}, sqlparse.Pos{})
-	if _, null := mask.(*expr.Literal); null {
+	if _, null := mask.(*expr.Literal); null || readsJoined(mask, scan) {
 		return nil
 	}
 	return mask
@@ -36,8 +44,8 @@ func (t companionTables) Read(scan *logical.Scan, column int) expr.Expr {
 
 // MayHold consults the data only for a reader of all its rows. Others learn no more than the definition tells them.
 func (t companionTables) MayHold(scan *logical.Scan, column int) bool {
-	a, id := t.policy.Access(scan.Table), scan.Table.Columns[column].ID
-	if t.mayHold == nil || a.Hidden[id] || a.Masks[id] != nil {
+	a, id := t.accessOf(scan), scan.Table.Columns[column].ID
+	if t.mayHold == nil || !a.Visible || a.Hidden[id] || a.Masks[id] != nil {
 		return false
 	}
 	return a.RowFilter != nil || t.mayHold(scan, id)

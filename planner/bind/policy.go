@@ -20,6 +20,9 @@ type Access struct {
 	Masks     map[uint32]expr.Expr // replacement values by column ID
 	MaskNames map[uint32]string    // such as YEAR, for warnings
 	Warning   string               // for every statement that reads the table
+
+	Hashes     map[uint32]string // for the masks that give hashes; equal if the values can be compared
+	Conditions *Conditions       // from which RowFilter and Masks have the SQL of policies; may be nil
 }
 
 // Whole reports whether every value of the table may be read.
@@ -63,12 +66,27 @@ func warnOfMask(report *diag.Reporter, c scopeColumn, p sqlparse.Pos) {
 // Policy decides what one principal may read.
 type Policy interface {
 	Access(t *schema.Table) Access
-	// ManagesViews reports whether the principal may see views that no longer bind, whose tables are thus unknown.
-	ManagesViews() bool
+	View(v *schema.Table) ViewAccess
+	// Past returns the policy for an earlier version that the principal has chosen.
+	Past() Policy
+}
+
+// ViewAccess describes how the principal may read one view.
+type ViewAccess struct {
+	Visible bool // a view that is read with the reader's rights also needs visible tables
+	Refusal error
+	Manages bool   // it may see the view even if that no longer binds, so that its tables are unknown
+	Reader  Policy // for the view's query
+	Author  Policy
 }
 
 // allowAll is the default Policy.
 type allowAll struct{}
 
 func (allowAll) Access(*schema.Table) Access { return Access{Visible: true} }
-func (allowAll) ManagesViews() bool          { return true }
+
+func (p allowAll) View(*schema.Table) ViewAccess {
+	return ViewAccess{Visible: true, Manages: true, Reader: p, Author: p}
+}
+
+func (p allowAll) Past() Policy { return p }

@@ -26,6 +26,7 @@ type queryBinder struct {
 func newQueryBinder(st *statement, cat *catalog) *queryBinder {
 	st.session.report = st.report
 	st.companions.policy, st.companions.report = cat.policy, st.report
+	st.companions.totals = st.totals
 	st.session.inView = len(st.viewStack) > 0
 	st.names = &resolver{report: st.report, ids: &st.totals.params, positions: map[expr.Expr]sqlparse.Pos{}}
 	st.functions = function.NewBinder(st.report, st.env, st.session.divIncrement())

@@ -52,6 +52,9 @@ type statementTotals struct {
 
 	companions bool // some table has companions
 	markers    bool // some expression has a marker of package reported
+
+	scans  map[*logical.Scan]Access
+	hashes map[expr.Expr]hashedColumn // by mask
 }
 
 func (st *statement) bindExprs(c clause, list []sqlparse.Expr) ([]expr.Expr, error) {

@@ -72,7 +72,7 @@ func (b *tableBinder) bindTableName(t *sqlparse.TableName) (logical.Node, *scope
 		b.report.WarnOnce(t.Pos, "no-row-policy", access.Warning)
 	}
 	b.totals.companions = b.totals.companions || slices.ContainsFunc(table.Columns, table.IsCompanion)
-	return b.catalog.newScan(table, access, alias)
+	return b.newScan(table, access, alias)
 }
 
 // findTable returns a table that the principal may see.
@@ -155,6 +155,9 @@ func (b *tableBinder) bindInformationTable(t *sqlparse.TableName, alias string) 
 // bindSystemTable binds a system table. Its rows are filled in after predicate pushdown.
 func (b *tableBinder) bindSystemTable(t *sqlparse.TableName, alias string) (logical.Node, *scope, error) {
 	v := &logical.Values{Columns: system.Columns(t.Name), Source: strings.ToLower(t.Name)}
+	if b.catalog.onSystem != nil {
+		b.catalog.onSystem(system.Database + "." + v.Source)
+	}
 	s := newScope(alias, v.Columns)
 	return v, s, nil
 }
@@ -176,7 +179,9 @@ func (b *tableBinder) bindAsOf(t *sqlparse.TableName) (logical.Node, *scope, err
 		return nil, nil, b.report.Locate(err, t.AsOf.Pos)
 	}
 
-	now := b.catalog.snapshot
+	now, policy := b.catalog.snapshot, b.catalog.policy
+	b.catalog.policy = policy.Past()
+	defer func() { b.catalog.policy = policy }()
 	b.catalog.snapshot, b.catalog.version = tables, version
 	defer func() { b.catalog.snapshot, b.catalog.version = now, 0 }()
 

@@ -32,7 +32,7 @@ func (b *tableBinder) applySample(n logical.Node, sample *sqlparse.Sample) (logi
 	s, ok := n.(*logical.Scan)
 	if !ok {
 		return nil, b.report.Errorf(sample.Pos, errs.Meaning, "unsupported-syntax", 1235,
-			"not supported: TABLESAMPLE on a view or system table")
+			"not supported: TABLESAMPLE on a view, a system table, or a table whose row policy has a list")
 	}
 	if s.RowFilter != nil {
 		return nil, b.report.Errorf(sample.Pos, errs.Denied, "partly-visible", 1142,

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/assaydb/assay/planner/bind/diag"
+	"github.com/assaydb/assay/planner/bind/literal"
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/planner/system"
@@ -15,7 +16,7 @@ import (
 )
 
 // viewBinder expands views. A view is a derived table with its own SQL text, so it is bound as a separate statement. It
-// is bound for the same principal, and so never reveals more than its tables do.
+// is bound for the same principal, and so never reveals more than its tables do, unless it has its owner's rights.
 type viewBinder struct {
 	*statement
 	catalog    *catalog
@@ -40,6 +41,56 @@ func (b *viewBinder) expandView(v *schema.Table, p sqlparse.Pos) (n logical.Node
 			maxViews)
 	}
 
+	access := b.catalog.policy.View(v)
+	if b.catalog.onTable != nil && (v.Definer || v.Database != "") {
+		read := Access{Visible: access.Visible, Refusal: access.Refusal}
+		if v.Definer {
+			read.RowFilter = literal.Bool(true) // its plan and statistics depend on rows that it hides
+		}
+		b.catalog.onTable(v, read)
+	}
+
+	switch {
+	case !access.Visible:
+		b.catalog.denied = true
+		return nil, true, nil
+	case access.Refusal != nil:
+		return nil, false, b.report.Locate(access.Refusal, p)
+	case v.Definer:
+		n, err = b.bindAsOwner(v, access, p)
+		return n, false, err
+	}
+	return b.bindDefinition(v, access, p)
+}
+
+// bindAsOwner binds a view with SQL SECURITY DEFINER. The reader's session has no say in which rows it shows, and the
+// reader learns nothing of its tables from errors or warnings.
+func (b *viewBinder) bindAsOwner(v *schema.Table, access ViewAccess, p sqlparse.Pos) (logical.Node, error) {
+	st, cat := *b.statement, *b.catalog
+	st.report, st.session.settings = diag.NewReporter(b.report.SQL, new([]sqlparse.Warning)), nil
+	st.session.roles, cat.borrowed = nil, true
+	if b.env != nil {
+		st.env = &expr.Env{Now: b.env.Now}
+	}
+	if b.run != nil {
+		st.run = func(n logical.Node) ([][]schema.Value, error) {
+			return b.run(&logical.Barrier{Input: n, View: v.Name})
+		}
+	}
+
+	n, hidden, err := (&viewBinder{&st, &cat, b.bindNested}).bindDefinition(v, access, p)
+	if kind := errs.KindOf(err); hidden || err != nil && (kind == errs.Meaning || kind == errs.NotFound ||
+		kind == errs.Denied || kind == errs.Invalid) {
+		return nil, b.report.Errorf(p, errs.Denied, "view-invalid", 1356,
+			"view %q cannot be read: its owner lacks the rights, or what it reads has changed", v.Name).
+			WithHint("its owner or an administrator can renew it with CREATE OR REPLACE SQL SECURITY DEFINER VIEW")
+	}
+	return &logical.Barrier{Input: n, View: v.Name}, err
+}
+
+func (b *viewBinder) bindDefinition(
+	v *schema.Table, access ViewAccess, p sqlparse.Pos,
+) (n logical.Node, hidden bool, err error) {
 	var warnings []sqlparse.Warning
 	nested := &statement{
 		report:     diag.NewReporter(v.View.Query, &warnings),
@@ -49,17 +100,20 @@ func (b *viewBinder) expandView(v *schema.Table, p sqlparse.Pos) (n logical.Node
 		quotients:  b.quotients,
 		totals:     b.totals,
 		companions: b.companions,
-		viewStack:  append(slices.Clip(b.viewStack), name),
+		viewStack:  append(slices.Clip(b.viewStack), strings.ToLower(v.Name)),
 		stored:     true,
 		depth:      b.depth,
 	}
 	cat := *b.catalog
-	cat.denied = false
+	cat.denied, cat.policy = false, access.Reader
 	tablesBefore := b.totals.tables
 
 	stmt, err := sqlparse.Parse(v.View.Query)
 	if q, ok := stmt.(sqlparse.Query); ok && err == nil {
 		n, err = b.bindNested(nested, &cat, q)
+	}
+	if err == nil {
+		err = checkHashes(n, b.totals.hashes, access.Author)
 	}
 	if err == nil {
 		n, err = originalColumns(n, v)
@@ -69,10 +123,10 @@ func (b *viewBinder) expandView(v *schema.Table, p sqlparse.Pos) (n logical.Node
 	}
 
 	// A view of constants, such as a list of patients, has no table whose grants could protect it.
-	if b.totals.tables == tablesBefore && !cat.policy.ManagesViews() && !cat.readsAnyTable() {
+	if b.totals.tables == tablesBefore && !access.Manages && !cat.readsAnyTable() {
 		cat.denied = true
 	}
-	if cat.denied || errs.Is(err, errs.NotFound) && !cat.policy.ManagesViews() {
+	if cat.denied || errs.Is(err, errs.NotFound) && !access.Manages {
 		b.catalog.denied = true
 		return nil, true, nil
 	}
@@ -177,7 +231,7 @@ func (b *viewBinder) describeView(v *schema.Table) (system.View, bool) {
 	}
 
 	n, hidden, err := isolated.expandView(v, sqlparse.Pos{})
-	if hidden || err != nil && !b.catalog.policy.ManagesViews() {
+	if hidden || err != nil && !b.catalog.policy.View(v).Manages {
 		return system.View{}, false
 	}
 	if err != nil {

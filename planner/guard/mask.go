@@ -1,31 +1,87 @@
 package guard
 
 import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/assaydb/assay/planner/bind"
 	"github.com/assaydb/assay/planner/bind/literal"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// masks returns the expressions that replace masked columns.
-func masks(t *schema.Table, view access.TableView, policy *access.Policy) (out map[uint32]expr.Expr, err error) {
-	if len(view.Masks) > 0 {
-		out = make(map[uint32]expr.Expr, len(view.Masks))
-	}
+// addMasks sets the expressions that replace masked columns. rows has the predicate of each part.
+func addMasks(a *bind.Access, view access.TableView, rows []expr.Expr, policy *access.Policy) (err error) {
+	t := a.Conditions.Table
+	a.Masks, a.MaskNames, a.Hashes = map[uint32]expr.Expr{}, map[uint32]string{}, map[uint32]string{}
 	for id, how := range view.Masks {
-		if out[id], err = maskExpr(columnExpr(t, id), how, policy.MaskKey()); err != nil {
-			return nil, err
+		forms := formsOf(id, view.Parts, rows)
+		a.MaskNames[id] = how.String()
+		if len(forms) == 1 && len(forms[0].rows) < len(rows) || len(forms) > 1 {
+			a.MaskNames[id] += " in some rows"
+			a.Masks[id], err = mixedExpr(columnExpr(t, id), forms, policy)
+		} else {
+			a.Masks[id], err = maskExpr(columnExpr(t, id), how, policy.HashKey(how.Label))
+		}
+		if err != nil {
+			return err
+		}
+
+		if how.Method == access.MaskHash {
+			a.Hashes[id] = how.String()
+			if len(forms) > 1 {
+				a.Hashes[id] += " in " + t.Name
+			}
 		}
 	}
-	return out, nil
+	return nil
 }
 
-func maskNames(view access.TableView) map[uint32]string {
-	names := make(map[uint32]string, len(view.Masks))
-	for id, how := range view.Masks {
-		names[id] = how.String()
+// form is one way in which a column is shown, with the predicates of the parts that show it so.
+type form struct {
+	how  access.Masking // zero for the clear value
+	rows []expr.Expr
+}
+
+// formsOf lists the forms of a column other than NULL, the clear one first.
+func formsOf(column uint32, parts []access.Part, rows []expr.Expr) (forms []form) {
+	for i, p := range parts {
+		how := p.Masks[column]
+		switch at := slices.IndexFunc(forms, func(f form) bool { return f.how == how }); {
+		case p.Hidden[column] || how.Method == access.MaskNull:
+		case at >= 0:
+			forms[at].rows = append(forms[at].rows, rows[i])
+		default:
+			forms = append(forms, form{how, []expr.Expr{rows[i]}})
+		}
 	}
-	return names
+	slices.SortFunc(forms, func(a, b form) int { return strings.Compare(a.how.String(), b.how.String()) })
+	return forms
+}
+
+// mixedExpr shows each cell in the first form whose parts have its row, and otherwise as NULL.
+func mixedExpr(column *expr.Column, forms []form, policy *access.Policy) (_ expr.Expr, err error) {
+	var whens, thens []expr.Expr
+	for _, f := range forms {
+		var e expr.Expr = column
+		if f.how.Method != "" {
+			if e, err = maskExpr(column, f.how, policy.HashKey(f.how.Label)); err != nil {
+				return nil, err
+			}
+		}
+		whens, thens = append(whens, cmp.Or(anyOf(f.rows), literal.Bool(true))), append(thens, e)
+	}
+
+	if slices.ContainsFunc(thens, func(e expr.Expr) bool { return e.Type() == schema.TypeVarchar }) {
+		for i := range thens {
+			if thens[i], err = expr.NewCast(thens[i], schema.TypeVarchar, false); err != nil {
+				return nil, err
+			}
+		}
+	}
+	return expr.NewCase(whens, thens, nil)
 }
 
 func maskExpr(column *expr.Column, how access.Masking, key string) (expr.Expr, error) {

@@ -1,6 +1,7 @@
 package guard
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -18,13 +19,20 @@ type Resolver struct {
 	today     *catalog.Snapshot
 	resolved  map[tableVersion]bind.Access
 	seesIndex bool
+	decisions *Decisions // shared with derived ones
+	derived   map[string]*Resolver
+	past      bool
+	vouchers  []*Resolver // the authors of the views through which a delegate reads
 }
 
 type tableVersion struct{ id, version uint32 }
 
 // New returns a Resolver. today is the latest snapshot, from which the rights were taken.
 func New(rights *access.Rights, today *catalog.Snapshot) *Resolver {
-	return &Resolver{rights: rights, today: today, seesIndex: rights.SeesIndex(today)}
+	return &Resolver{
+		rights: rights, today: today, seesIndex: rights.SeesIndex(today),
+		decisions: new(Decisions), derived: map[string]*Resolver{},
+	}
 }
 
 // Rights returns the principal's rights.
@@ -41,8 +49,8 @@ func (r *Resolver) Index(index uint64) uint64 {
 	return index
 }
 
-// ManagesViews implements bind.Policy.
-func (r *Resolver) ManagesViews() bool { return r.rights.Can(access.Manage) == nil }
+// Today returns the snapshot from which the rights were taken. Row policies read their lists there.
+func (r *Resolver) Today() *catalog.Snapshot { return r.today }
 
 // Access implements bind.Policy.
 func (r *Resolver) Access(t *schema.Table) bind.Access {
@@ -61,24 +69,32 @@ func (r *Resolver) Access(t *schema.Table) bind.Access {
 func (r *Resolver) resolve(t *schema.Table) bind.Access {
 	// Grants and rules on a dropped table can no longer be changed, so its history is for those who manage all tables.
 	today, live := r.today.TableByID(t.ID)
-	if !r.rights.SeesTable(t) || !live && r.rights.Can(access.Manage) != nil {
+	last, _ := r.today.LastDefinition(t.ID)
+	if !r.rights.SeesTable(cmp.Or(last, t)) || !live && r.rights.CanIn(access.Manage, t.Database) != nil {
 		return bind.Access{}
 	}
 
-	view := r.rights.TableAt(t, today)
+	view := r.viewOf(t, today)
 	if !view.Readable {
 		return r.unreadable(t, view.Refusal)
 	}
 
-	a := bind.Access{Visible: true, Hidden: view.Hidden, MaskNames: maskNames(view)}
-	var err error
-	if a.RowFilter, err = rowFilter(t, view); err != nil {
+	a := bind.Access{Visible: true, Hidden: view.Hidden}
+	if view.Whole() {
+		return a
+	}
+
+	a.Conditions = &bind.Conditions{Table: t, Today: r.today, Index: r.today.Index()}
+	rows, err := r.rowsOfParts(a.Conditions, view.Parts)
+	if err == nil {
+		err = addMasks(&a, view, rows, r.rights.Policy())
+	}
+	if err != nil {
 		return r.unreadable(t, err)
 	}
-	if a.Masks, err = masks(t, view, r.rights.Policy()); err != nil {
-		return r.unreadable(t, err)
-	}
-	if view.Filtered && len(view.Rows) == 0 {
+
+	a.RowFilter = anyOf(rows)
+	if view.Parts[0].HasNoRows() {
 		a.Warning = fmt.Sprintf("table %q appears empty, because none of its row policies applies to you", t.Name)
 	}
 	return a

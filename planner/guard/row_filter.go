@@ -3,36 +3,105 @@ package guard
 import (
 	"math/big"
 	"slices"
+	"strings"
 
+	"github.com/assaydb/assay/planner/bind"
 	"github.com/assaydb/assay/planner/logical"
+	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// rowFilter returns the predicate for the visible rows, or nil if all are.
-func rowFilter(t *schema.Table, view access.TableView) (expr.Expr, error) {
-	var sources expr.Expr
-	if len(view.Sources) > 0 {
-		sources = matchExpr(columnExpr(t, schema.VirtualSourceID), view.Sources, false)
+// rowsOfParts returns the predicate for the rows of each part, or nil for one that has all.
+func (r *Resolver) rowsOfParts(c *bind.Conditions, parts []access.Part) (rows []expr.Expr, _ error) {
+	for _, p := range parts {
+		rules, err := r.predicates(c, slices.Concat(p.AnyOf, p.AllOf))
+		if err != nil {
+			return nil, err
+		}
+
+		var terms []expr.Expr
+		if len(p.Sources) > 0 {
+			terms = append(terms, matchExpr(columnExpr(c.Table, schema.VirtualSourceID), p.Sources, false))
+		}
+		if p.Filtered {
+			terms = append(terms, anyOf(rules[:len(p.AnyOf)]))
+		}
+		rows = append(rows, logical.And(append(terms, rules[len(p.AnyOf):]...)...))
 	}
-	if !view.Filtered {
-		return sources, nil
+	return rows, nil
+}
+
+func (r *Resolver) predicates(c *bind.Conditions, rules []access.RowRule) (list []expr.Expr, _ error) {
+	for _, rule := range rules {
+		var terms []expr.Expr
+		for _, m := range rule.Matches {
+			terms = append(terms, matchExpr(columnExpr(c.Table, m.Column.ID), m.Values, m.Not))
+		}
+
+		if rule.Policy.Using != "" {
+			e, ok := r.bindSQL(c, rule)
+			if !ok {
+				return nil, errs.New(errs.Denied, "access-denied", "row policy %q on table %q cannot be applied: a "+
+					"list that it reads is missing, or a column or attribute does not fit",
+					rule.Policy.Name, c.Table.Name).
+					WithHint("ask an administrator to replace it; see SHOW POLICIES")
+			}
+			terms = append(terms, e)
+		}
+		list = append(list, logical.And(terms...))
 	}
-	if len(view.Rows) == 0 {
-		return noRows(), nil
+	return list, nil
+}
+
+// bindSQL fails if a list is not the one that the policy was made with: whoever takes its name must gain nothing.
+func (r *Resolver) bindSQL(c *bind.Conditions, rule access.RowRule) (expr.Expr, bool) {
+	for _, read := range rule.Policy.Reads {
+		list, ok := r.today.TableByID(read.Table.ID)
+		lacks := func(name string) bool {
+			return list.Column(name) < 0 && !slices.ContainsFunc(schema.VirtualColumns(), func(c schema.Column) bool {
+				return strings.EqualFold(c.Name, name)
+			})
+		}
+		if read.Table.ID != rule.Policy.Table.ID && (!ok || slices.ContainsFunc(read.Columns, lacks)) {
+			return nil, false
+		}
 	}
 
-	var alternatives []expr.Expr
-	for _, matches := range view.Rows {
-		var terms []expr.Expr
-		for _, m := range matches {
-			terms = append(terms, matchExpr(columnExpr(t, m.Column.ID), m.Values, m.Not))
-		}
-		alternatives = append(alternatives, logical.And(terms...))
+	text, err := sqlparse.WithAttributes(rule.Policy.Using, rule.Attributes)
+	if err != nil {
+		return nil, false
 	}
-	policies, err := expr.NewLogic(expr.Or, alternatives...)
-	return logical.And(sources, policies), err
+	e, err := c.Add(text)
+	return e, err == nil
+}
+
+// anyOf returns the disjunction of predicates, where nil is true. What all of them require stands outside it, so that a
+// restrictive policy's list is joined once, and prunes.
+func anyOf(alternatives []expr.Expr) expr.Expr {
+	switch {
+	case len(alternatives) == 0:
+		return noRows()
+	case slices.Contains(alternatives, nil):
+		return nil
+	}
+
+	common := slices.DeleteFunc(slices.Clone(expr.Conjuncts(alternatives[0])), func(term expr.Expr) bool {
+		lacks := func(e expr.Expr) bool { return !logical.ContainsExpr(expr.Conjuncts(e), term) }
+		return slices.ContainsFunc(alternatives, lacks)
+	})
+	isCommon := func(term expr.Expr) bool { return logical.ContainsExpr(common, term) }
+	or := &expr.Logic{Op: expr.Or}
+	for _, e := range alternatives {
+		rest := slices.DeleteFunc(slices.Clone(expr.Conjuncts(e)), isCommon)
+		if len(rest) == 0 {
+			return logical.And(common...)
+		}
+		or.Operands = append(or.Operands, logical.And(rest...))
+	}
+	return logical.And(append(common, or)...)
 }
 
 func noRows() expr.Expr { return &expr.Literal{Value: schema.BoolValue(false)} }

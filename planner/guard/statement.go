@@ -39,7 +39,7 @@ func classify(stmt sqlparse.Statement) (kind string, needs []access.Right) {
 		return "show", nil
 	case *sqlparse.Use, *sqlparse.Set, *sqlparse.Prepare, *sqlparse.Execute, *sqlparse.Deallocate:
 		return "session", nil
-	case *sqlparse.Transaction, *sqlparse.NoOp:
+	case *sqlparse.Transaction, *sqlparse.NoOp, *sqlparse.SetRole:
 		return "session", nil
 
 	// These are checked once their object is found, so that a hidden one appears not to exist.

@@ -17,6 +17,9 @@ func Format(n Node) string {
 
 func formatTree(b *strings.Builder, n Node, depth int) {
 	fmt.Fprintf(b, "%s%s\n", strings.Repeat("  ", depth), describe(n))
+	if barrier, ok := n.(*Barrier); ok && barrier.View != "" {
+		return // the rules that apply to its owner are not the reader's business
+	}
 	for _, in := range n.Inputs() {
 		formatTree(b, in, depth+1)
 	}
@@ -44,6 +47,11 @@ func describe(n Node) string {
 		return "Sort " + formatKeys(n) + formatLimit(n.Count, n.Offset)
 	case *Limit:
 		return "Limit" + formatLimit(n.Count, n.Offset)
+	case *Barrier:
+		if n.View != "" {
+			return "View " + n.View
+		}
+		return "Row policy"
 	case *Distinct:
 		return "Distinct"
 	case *Join:

@@ -37,6 +37,9 @@ func prune(n Node, used columnSet) (Node, columnMap) {
 			out.Keys = append(out.Keys, SortKey{m[k.Column], k.Desc})
 		}
 		return out, m
+	case *Barrier:
+		input, m := prune(n.Input, used)
+		return &Barrier{input, n.View}, m
 	case *Limit:
 		input, m := prune(n.Input, used)
 		return &Limit{input, n.Count, n.Offset}, m

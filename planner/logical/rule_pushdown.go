@@ -1,6 +1,8 @@
 package logical
 
 import (
+	"slices"
+
 	"github.com/assaydb/assay/storage/expr"
 )
 
@@ -24,6 +26,8 @@ func push(n Node, cond expr.Expr, env *expr.Env) Node {
 	switch n := n.(type) {
 	case *Scan:
 		return pushScan(n, cond, env)
+	case *Barrier:
+		return pushBarrier(n, cond, env)
 	case *Values:
 		if n.Source != "" {
 			out := *n
@@ -59,15 +63,9 @@ func pushScan(n *Scan, cond expr.Expr, env *expr.Env) Node {
 		return &out
 	}
 
-	below, above := []expr.Expr{n.Filter}, []expr.Expr(nil)
-	for _, c := range expr.Conjuncts(expr.Simplify(cond, env)) {
-		if expr.Leakproof(c) {
-			below = append(below, c)
-		} else {
-			above = append(above, c)
-		}
-	}
-	if out.Filter = And(below...); len(above) > 0 {
+	below, above := splitLeakproof(cond, env)
+	out.Filter = And(slices.Insert(below, 0, n.Filter)...)
+	if len(above) > 0 {
 		return &Filter{&out, And(above...)}
 	}
 	return &out

@@ -86,6 +86,8 @@ func fingerprintOf(n Node) fingerprint {
 		return fingerprint{kind: 4, size: len(n.Exprs)}
 	case *Limit:
 		return fingerprint{kind: 5}
+	case *Barrier:
+		return fingerprint{kind: 7}
 	case *Union:
 		return fingerprint{kind: 6, size: len(n.Branches)}
 	case *Aggregate:
@@ -121,7 +123,7 @@ func passesOrder(c *subplanClass) bool {
 	switch c.node.(type) {
 	case *Limit:
 		return true
-	case *Filter, *Project:
+	case *Filter, *Project, *Barrier:
 		return c.orderMatters
 	}
 	return false
@@ -133,7 +135,7 @@ func (s *subplanIndex) isOrdered(i int) bool {
 	switch c.node.(type) {
 	case *Sort, *Limit:
 		return true
-	case *Filter, *Project:
+	case *Filter, *Project, *Barrier:
 		return s.isOrdered(c.inputs[0])
 	}
 	return false
@@ -180,6 +182,9 @@ func sameOperator(a, b Node) bool {
 	case *Join:
 		b, ok := b.(*Join)
 		return ok && a.Kind == b.Kind && expr.Equal(a.On, b.On)
+	case *Barrier:
+		b, ok := b.(*Barrier)
+		return ok && a.View == b.View
 	case *Union:
 		_, ok := b.(*Union)
 		return ok

@@ -49,7 +49,11 @@ func people() tables {
 // wardPolicy restricts the nurse to ward W1, masks names and hides the table secrets.
 type wardPolicy struct{}
 
-func (wardPolicy) ManagesViews() bool { return false }
+func (p wardPolicy) Past() bind.Policy { return p }
+
+func (p wardPolicy) View(*schema.Table) bind.ViewAccess {
+	return bind.ViewAccess{Visible: true, Reader: p, Author: p}
+}
 
 func (wardPolicy) Access(t *schema.Table) bind.Access {
 	if t.Name == "secrets" {

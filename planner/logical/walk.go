@@ -21,6 +21,8 @@ func MapInputs(n Node, f func(Node) Node) Node {
 		return n.WithInput(f(n.Input))
 	case *Limit:
 		return &Limit{f(n.Input), n.Count, n.Offset}
+	case *Barrier:
+		return &Barrier{f(n.Input), n.View}
 	case *Distinct:
 		return &Distinct{f(n.Input)}
 	case *Union:

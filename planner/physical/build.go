@@ -45,6 +45,8 @@ func (b *builder) planNode(n logical.Node) (subplan, error) {
 		return b.planUnion(n)
 	case *logical.Window:
 		return b.planWindow(n)
+	case *logical.Barrier:
+		return b.planNode(n.Input)
 	case *logical.Shared:
 		return b.planShared(n)
 	}

@@ -1,6 +1,10 @@
 package sessions
 
-import "github.com/assaydb/assay/storage/schema"
+import (
+	"strings"
+
+	"github.com/assaydb/assay/storage/schema"
+)
 
 // What a MySQL server knows about a connection is kept among the settings, so every release can read the token.
 const (
@@ -9,6 +13,7 @@ const (
 	ClientCharset   = "character_set_client"  // Latin1, or absent
 	ResultCharset   = "character_set_results" // likewise
 
+	activeRoles   = "active roles" // separated by slashes, which no name contains
 	inTransaction = "in_transaction"
 	snapshotIndex = "transaction snapshot"
 	snapshotSeal  = "transaction seal"
@@ -26,6 +31,24 @@ func ForMySQL() *State {
 
 // MySQLDialect reports whether tables are described in MySQL's terms.
 func (s *State) MySQLDialect() bool { return s != nil && s.Settings[DialectSetting].S == "mysql" }
+
+// ActiveRoles returns the choice of SET ROLE, or nil for all roles.
+func (s *State) ActiveRoles() []string {
+	if s != nil {
+		if v, ok := s.Settings[activeRoles]; ok {
+			return strings.Split(v.S, "/")
+		}
+	}
+	return nil
+}
+
+// SetActiveRoles stores what ActiveRoles returns.
+func (s *State) SetActiveRoles(roles []string) {
+	delete(s.Settings, activeRoles)
+	if roles != nil {
+		s.Settings[activeRoles] = schema.TextValue(strings.Join(roles, "/"))
+	}
+}
 
 // Autocommit reports the variable autocommit. Writes are committed at once in either case.
 func (s *State) Autocommit() bool { return s.number("autocommit", 1) != 0 }

@@ -2,6 +2,7 @@ package sqlparse
 
 import (
 	"net/netip"
+	"time"
 
 	"github.com/assaydb/assay/raft/access"
 )
@@ -58,6 +59,7 @@ type PutUser struct {
 	Roles      []string            // to add
 	Attributes map[string][]string // to set; one without values is removed
 	Locked     *bool
+	ValidUntil *time.Time // zero removes the end
 	Limits     LimitChanges
 }
 
@@ -108,6 +110,7 @@ type Grant struct {
 	Roles      []string
 	Privileges []access.Privilege
 	Grantees   []string
+	ValidUntil time.Time // of the memberships in Roles
 }
 
 func (*Grant) statement() {}
@@ -135,6 +138,14 @@ type ShowAccess struct {
 }
 
 func (*ShowAccess) statement() {}
+
+// SetRole is SET ROLE.
+type SetRole struct {
+	AllExcept bool // Roles are those to switch off
+	Roles     []string
+}
+
+func (*SetRole) statement() {}
 
 // Kill is KILL [QUERY | CONNECTION].
 type Kill struct {

@@ -70,6 +70,7 @@ type CreateView struct {
 	Name    string
 	Replace bool
 	Alter   bool
+	Definer bool     // SQL SECURITY DEFINER
 	Columns []string // nil to use the query's names
 	Query   Query
 	Text    string // source text of the query

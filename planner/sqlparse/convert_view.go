@@ -28,9 +28,7 @@ func (c *statementConverter) fillView(
 	out.Columns = c.loc.visitAll(columns)
 	out.Query = c.queries.query(q)
 	out.Text = c.loc.viewText(check != "")
-	if strings.EqualFold(security, "definer") {
-		c.loc.unsupportedAt(out.Pos, "SQL SECURITY DEFINER", "a view always runs with the privileges of the caller")
-	}
+	out.Definer = strings.EqualFold(security, "definer")
 	if check != "" {
 		out.Ignored = append(out.Ignored, "CHECK OPTION")
 	}

@@ -83,10 +83,18 @@ func (p *accessParser) statement() Statement {
 		return &RefreshAccess{}
 	case p.verb("set default role"):
 		if !p.accept("ALL TO") {
-			p.fail("ALL TO, because every granted role is always active")
+			p.fail("ALL TO, because a session starts with every granted role")
 		}
 		p.names()
 		return &RefreshAccess{}
+	case p.accept("SET ROLE ALL EXCEPT"):
+		return &SetRole{AllExcept: true, Roles: p.names()}
+	case p.accept("SET ROLE ALL", "SET ROLE DEFAULT"):
+		return &SetRole{AllExcept: true}
+	case p.accept("SET ROLE NONE"):
+		return &SetRole{}
+	case p.accept("SET ROLE"):
+		return &SetRole{Roles: p.names()}
 	case p.accept("SHOW ROW", "SHOW", "EXPLAIN"):
 		return p.show()
 	case p.accept("KILL QUERY"):
@@ -109,7 +117,7 @@ func (p *accessParser) show() Statement {
 	case p.accept("GRANTS FOR", "ACCESS FOR"):
 		n.For = p.accountOrSelf().Name
 		if p.accept("USING") {
-			p.names() // every role is always active
+			p.names() // the listing includes what comes from roles anyway
 		}
 	case p.accept("POLICIES", "MASKS"):
 		n.Topic = "POLICIES"

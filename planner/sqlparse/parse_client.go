@@ -47,8 +47,6 @@ func (p *clientParser) statement() Statement {
 		return &NoOp{}
 	case p.accept("DO 0", "DO 1"): // a pool's ping
 		return &NoOp{}
-	case p.accept("SET ROLE ALL", "SET ROLE DEFAULT"): // every role is always active
-		return &NoOp{}
 	case p.accept("FLUSH LOCAL", "FLUSH NO_WRITE_TO_BINLOG", "FLUSH"):
 		return p.flush()
 	case p.accept("ALTER TABLE"):

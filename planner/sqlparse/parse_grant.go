@@ -11,7 +11,7 @@ import (
 
 // grant reads one of the following, where REVOKE has FROM for TO. FOR may also come last, as in SHOW GRANTS.
 //
-//	roles TO names
+//	roles TO names [VALID UNTIL time]
 //	right [(columns)], ... ON table | *.* [FOR SOURCE sources | FOR OWN SOURCE] TO names
 //	ALL [PRIVILEGES] [, GRANT OPTION] FROM names
 func (p *accessParser) grant(n *Grant, preposition string) Statement {
@@ -36,6 +36,12 @@ func (p *accessParser) grant(n *Grant, preposition string) Statement {
 	n.Grantees = p.names()
 	if n.Privileges != nil {
 		p.sources(&target)
+	}
+	if p.accept("VALID UNTIL") {
+		if n.Roles == nil || n.Revoke {
+			p.reject("no VALID UNTIL: only users and their memberships in roles can end")
+		}
+		n.ValidUntil = p.end()
 	}
 	if p.accept("WITH") {
 		p.reject("no GRANT OPTION: only the role administrator can grant")
@@ -80,7 +86,7 @@ func (p *accessParser) right() access.Right {
 
 	right, err := access.ParseRight(p.name())
 	if err != nil {
-		p.reject("SELECT, LOAD, UPDATE, DELETE, APPROVE, MANAGE, OPERATE, METRICS, AUDIT or ALL")
+		p.reject("SELECT, HISTORY, LOAD, UPDATE, DELETE, APPROVE, MANAGE, OPERATE, METRICS, AUDIT or ALL")
 	}
 	return right
 }

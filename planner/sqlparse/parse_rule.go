@@ -1,21 +1,56 @@
 package sqlparse
 
-import "github.com/assaydb/assay/raft/access"
+import (
+	"strings"
 
-// rowPolicy reads name ON table [FOR SELECT] [TO audience] USING conditions.
+	vt "vitess.io/vitess/go/vt/sqlparser"
+
+	"github.com/assaydb/assay/raft/access"
+)
+
+// rowPolicy reads name ON table [AS PERMISSIVE | RESTRICTIVE] [FOR SELECT] [TO audience] USING condition.
 func (p *accessParser) rowPolicy(n *PutRule) Statement {
 	rule := &access.RowPolicy{Name: p.name()}
 	p.expect("ON")
 	n.RowPolicy, rule.Table.Name = rule, p.table()
 	if n.Create {
-		p.accept("AS PERMISSIVE")
+		readKind := func() { // it precedes USING in Postgres, and follows it in ClickHouse
+			rule.Restrictive = rule.Restrictive || !p.accept("AS PERMISSIVE") && p.accept("AS RESTRICTIVE")
+		}
+		readKind()
 		p.accept("FOR SELECT")
-		rule.Audience = p.audienceAround(func() { rule.Conditions = p.conditions() })
+		rule.Audience = p.audienceAround(func() {
+			p.using(rule)
+			readKind()
+		})
 	}
 	return n
 }
 
-// mask reads [name] ON table (column) [TO audience] USING HASH | NULL | YEAR | FIRST(n).
+// using reads a condition into the form that every release knows if it fits, and otherwise keeps its SQL.
+func (p *accessParser) using(rule *access.RowPolicy) {
+	start := p.at
+	for depth := 0; !p.done(); p.at++ {
+		word := strings.ToUpper(p.src.RawAt(p.at))
+		if depth == 0 && (word == "TO" || word == "AS") {
+			break
+		}
+		depth += map[string]int{"(": 1, ")": -1}[word]
+	}
+	if p.at == start {
+		p.fail("a condition")
+		return
+	}
+
+	simple := &accessParser{wordReader: &wordReader{src: p.src, at: start}}
+	if conditions := simple.conditions(); simple.err == nil && simple.at == p.at {
+		rule.Conditions = conditions
+		return
+	}
+	rule.Using = p.src.NormalizeQuotes(p.src.SpacedComments(p.src.Tokens[start].Start, p.src.Tokens[p.at-1].End))
+}
+
+// mask reads [name] ON table (column) [TO audience] USING HASH[('label')] | NULL | YEAR | FIRST(n).
 func (p *accessParser) mask(n *PutRule) Statement {
 	rule := &access.Mask{}
 	if !p.accept("ON") {
@@ -61,6 +96,11 @@ func (p *accessParser) audience() (a access.Audience) {
 }
 
 func (p *accessParser) masking() access.Masking {
+	if p.accept("HASH (") {
+		defer p.expect(")")
+		return access.Masking{Method: access.MaskHash, Label: p.name()}
+	}
+
 	for _, method := range []access.MaskMethod{access.MaskHash, access.MaskNull, access.MaskYear} {
 		if p.accept(string(method)) {
 			return access.Masking{Method: method}
@@ -83,14 +123,14 @@ func (p *accessParser) conditions() (list []access.Condition) {
 			list = append(list, p.condition())
 		}
 	}
-	if p.accept("OR") {
-		p.reject("AND; for OR create a second policy, since policies add up")
-	}
 	return list
 }
 
 // condition reads column = | <> | IN | NOT IN values | USER_ATTRIBUTE('name') | CURRENT_USER().
 func (p *accessParser) condition() (c access.Condition) {
+	if p.src.TypeAt(p.at) == vt.STRING && p.src.RawAt(p.at)[0] == '\'' || p.accept("CURRENT_USER") {
+		p.fail("a column")
+	}
 	c.Column.Name = p.name()
 	if c.Not = p.accept("NOT IN", "<>", "!="); !c.Not && !p.accept("IN", "=") {
 		p.fail("=, <>, IN or NOT IN after a column")

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	vt "vitess.io/vitess/go/vt/sqlparser"
 
@@ -16,7 +17,7 @@ import (
 // putUser reads
 //
 //	account [IDENTIFIED [WITH plugin] BY password [REPLACE old]], ...
-//	[DEFAULT ROLE roles] [ATTRIBUTE attributes] [ACCOUNT LOCK | UNLOCK] [WITH limits]
+//	[DEFAULT ROLE roles] [ATTRIBUTE attributes] [ACCOUNT LOCK | UNLOCK] [VALID UNTIL time] [WITH limits]
 func (p *accessParser) putUser(create bool) Statement {
 	n := &PutUser{Create: create, Attributes: map[string][]string{}, Accounts: readList(p.wordReader, p.identified)}
 	if a := n.Accounts[0]; !create && len(n.Accounts) == 1 && a.Password != nil && !p.common.Lenient {
@@ -32,6 +33,8 @@ func (p *accessParser) putUser(create bool) Statement {
 			n.Roles = append(n.Roles, p.names()...)
 		case p.accept("ATTRIBUTE", "ATTRIBUTES", "SET ATTRIBUTE", "WITH ATTRIBUTE"):
 			p.attributes(n.Attributes)
+		case p.accept("VALID UNTIL"):
+			n.ValidUntil = new(p.end())
 		case p.accept("ACCOUNT LOCK"):
 			n.Locked = new(true)
 		case p.accept("ACCOUNT UNLOCK"):
@@ -39,10 +42,26 @@ func (p *accessParser) putUser(create bool) Statement {
 		case p.src.TypeAt(p.at) == vt.WITH:
 			n.Limits = append(n.Limits, p.limits()...)
 		default:
-			p.fail("IDENTIFIED BY directly after the name, DEFAULT ROLE, ATTRIBUTE, ACCOUNT LOCK or UNLOCK, or WITH")
+			p.fail("IDENTIFIED BY directly after the name, DEFAULT ROLE, ATTRIBUTE, ACCOUNT LOCK or UNLOCK, " +
+				"VALID UNTIL, or WITH")
 		}
 	}
 	return n
+}
+
+// end reads the time after VALID UNTIL.
+func (p *accessParser) end() time.Time {
+	if p.accept("NULL") {
+		return time.Time{}
+	}
+
+	p.accept("DATE", "TIMESTAMP")
+	text := p.text()
+	end, err := access.ParseEnd(text)
+	if err != nil || text == "" {
+		p.reject("a date such as '2027-07-01', a time such as '2027-07-01 18:00:00+02:00', or 'infinity'")
+	}
+	return end
 }
 
 func (p *accessParser) identified() Account {

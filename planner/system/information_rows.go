@@ -91,7 +91,8 @@ func tableRows(cat Catalog) (rows [][]schema.Value) {
 func viewRows(cat Catalog) (rows [][]schema.Value) {
 	for _, t := range cat.Views() {
 		rows = append(rows,
-			textRow("def", Database, t.Name, t.View.Query, "NONE", "NO", "", "INVOKER", "utf8mb4", "utf8mb4_bin"))
+			textRow("def", Database, t.Name, t.View.Query, "NONE", "NO", "", SecurityType(t.Table),
+				"utf8mb4", "utf8mb4_bin"))
 	}
 	return rows
 }
@@ -163,4 +164,12 @@ func SortText(t *schema.Table) string {
 		out = append(out, logical.ColumnField(t, id).Name)
 	}
 	return strings.Join(out, ", ")
+}
+
+// SecurityType says with whose rights a view is read, as written after SQL SECURITY.
+func SecurityType(view *schema.Table) string {
+	if view.Definer {
+		return "DEFINER"
+	}
+	return "INVOKER"
 }

@@ -118,7 +118,7 @@ func TestScopesOnlyNarrow(t *testing.T) {
 		add("metrics", r.CanAny(access.Metrics) == nil)
 		add("whole", r.Table(labs).Whole())
 		for _, source := range []string{"H1", "H3"} {
-			add("load-"+source, r.CanLoad(labs, source) == nil)
+			add("load-"+source, r.CanLoad(labs, "", source) == nil)
 			add("see-"+source, r.SeesDelivery(labs, source))
 		}
 		if got != c.want {
@@ -164,7 +164,7 @@ func TestUnknownRuleDeniesAndIsKept(t *testing.T) {
 		"lockdown":       `true`,
 		"user/ada":       `{"id":"x","name":"ada","limits":{"bytes_per_month":5}}`,
 		"role/study":     `{"name":"study","grants":[{"right":"select","until":"2027-01-01"}]}`,
-		"rows/labs/p":    `{"name":"p","table":{"id":1,"name":"labs"},"restrictive":true}`,
+		"rows/labs/p":    `{"name":"p","table":{"id":1,"name":"labs"},"weekdays_only":true}`,
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := access.NewStore(catalogtest.New())

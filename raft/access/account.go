@@ -1,6 +1,10 @@
 package access
 
-import "slices"
+import (
+	"maps"
+	"slices"
+	"time"
+)
 
 // User is a person or a program. Users and roles share one case-insensitive namespace.
 type User struct {
@@ -11,6 +15,7 @@ type User struct {
 	Certificate  string              `json:"certificate,omitempty"` // common name of its client certificate; unique
 	Disabled     bool                `json:"disabled,omitempty"`
 	Attributes   map[string][]string `json:"attributes,omitempty"` // by lower-case name
+	ValidUntil   time.Time           `json:"valid_until,omitzero"`
 	Holdings
 }
 
@@ -20,7 +25,7 @@ func (u *User) Principal() Principal { return Principal{Name: u.Name, UserID: u.
 // Role is a named set of holdings.
 type Role struct {
 	Name    string `json:"name"`
-	Builtin bool   `json:"-"` // it holds no roles, and keeps its original grants
+	Builtin bool   `json:"-"` // it holds no roles, and comes with grants
 	Holdings
 }
 
@@ -29,10 +34,14 @@ type Holdings struct {
 	Roles  []string `json:"roles,omitempty"`
 	Grants []Grant  `json:"grants,omitempty"`
 	Limits Limits   `json:"limits,omitzero"`
+
+	RolesUntil map[string]time.Time `json:"roles_until,omitempty"` // the memberships in Roles that end
+	Revoked    []Grant              `json:"revoked,omitempty"`     // History, and tables taken from a built-in role
 }
 
 func (h Holdings) clone() Holdings {
 	h.Roles, h.Grants = slices.Clone(h.Roles), slices.Clone(h.Grants)
+	h.RolesUntil, h.Revoked = maps.Clone(h.RolesUntil), slices.Clone(h.Revoked)
 	h.Limits.Networks = slices.Clone(h.Limits.Networks)
 	return h
 }

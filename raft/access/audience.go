@@ -46,8 +46,13 @@ func (e *Edit) audience(a Audience) (out Audience, err error) {
 func (e *Edit) forget(name string) {
 	name = fold(name)
 	for _, old := range e.policy.RowPolicies() {
-		if p := *old; slices.Contains(p.To, name) {
-			p.To = without(p.To, name)
+		p := *old
+		allowing := &p.To
+		if p.Restrictive {
+			allowing = &p.Except
+		}
+		if slices.Contains(*allowing, name) {
+			*allowing = without(*allowing, name)
 			e.policy.rowPolicies.set(p.key(), &p)
 		}
 	}
@@ -85,6 +90,15 @@ func (p *Policy) CheckRedefinition(old, next *schema.Table) error {
 	for _, rp := range p.policiesByTable[fold(old.Name)] {
 		for _, c := range rp.Conditions {
 			filtered[fold(c.Column.Name)] = true
+		}
+	}
+	for _, rp := range p.RowPolicies() {
+		for _, read := range rp.Reads {
+			if fold(read.Table.Name) == fold(old.Name) {
+				for _, name := range read.Columns {
+					filtered[fold(name)] = true
+				}
+			}
 		}
 	}
 	for _, m := range p.masksByTable[fold(old.Name)] {

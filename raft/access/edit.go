@@ -2,8 +2,10 @@ package access
 
 import (
 	"crypto/rand"
+	"maps"
 	"slices"
 	"strings"
+	"time"
 	"unicode"
 	"unicode/utf8"
 
@@ -123,6 +125,7 @@ func (e *Edit) storeUser(u User) error {
 		roles = append(roles, role.Name)
 	}
 	u.Roles = union(roles)
+	maps.DeleteFunc(u.RolesUntil, func(role string, _ time.Time) bool { return !slices.Contains(u.Roles, role) })
 	e.policy.users.set(u.Name, &u)
 	return u.Limits.validate()
 }
@@ -228,6 +231,6 @@ func errUnknownGrantee(name string) error {
 
 func errBuiltin(role *Role) error {
 	return errs.New(errs.Conflict, "builtin-role",
-		"role %q is built in: it cannot be narrowed, dropped or given roles", role.Name).
-		WithHint("create a role of your own and grant it what it needs")
+		"role %q is built in: it cannot be dropped, given roles, or narrowed in this way", role.Name).
+		WithHint("revoke a whole right on one table and grant what should remain, or create a role of your own")
 }

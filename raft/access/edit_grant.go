@@ -1,7 +1,10 @@
 package access
 
 import (
+	"cmp"
 	"slices"
+	"strings"
+	"time"
 
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
@@ -10,7 +13,7 @@ import (
 // Privilege is a [Grant] by name, as a request states it.
 type Privilege struct {
 	Right      Right
-	Table      string // "" or "*" for all tables
+	Table      string // "" or "*" for all tables of assay, "study.*" for those of another database
 	Columns    []string
 	Sources    []string
 	OwnSources bool
@@ -47,12 +50,15 @@ func (e *Edit) grantee(name string) (*Holdings, error) {
 }
 
 // GrantRole gives a role to a user or to another role.
-func (e *Edit) GrantRole(name, to string) error {
+func (e *Edit) GrantRole(name, to string) error { return e.GrantRoleUntil(name, to, time.Time{}) }
+
+// GrantRoleUntil is GrantRole with an end, or without one if until is zero. It replaces an earlier end.
+func (e *Edit) GrantRoleUntil(name, to string, until time.Time) error {
 	role, err := e.role(name)
 	if err != nil {
 		return err
 	}
-	if e.policy.inherits([]string{name}, to) {
+	if e.policy.inherits([]string{name}, to, time.Time{}) {
 		return errs.New(errs.Conflict, "role-cycle", "role %q would hold itself through %q", to, name)
 	}
 
@@ -61,6 +67,10 @@ func (e *Edit) GrantRole(name, to string) error {
 		return err
 	}
 	h.Roles = union(h.Roles, []string{role.Name})
+	delete(h.RolesUntil, role.Name)
+	if !until.IsZero() {
+		h.RolesUntil = withEntry(h.RolesUntil, role.Name, until)
+	}
 	return nil
 }
 
@@ -79,6 +89,7 @@ func (e *Edit) RevokeRole(name, from string) error {
 		return errNotGranted("role "+role.Name, from)
 	}
 	h.Roles = without(h.Roles, role.Name)
+	delete(h.RolesUntil, role.Name)
 	return nil
 }
 
@@ -93,10 +104,12 @@ func (e *Edit) Grant(p Privilege, to string) error {
 		return err
 	}
 
-	// GRANT SELECT (crp) ON labs TO analyst is meant as a restriction, but would not be one.
-	covers := func(fixed Grant) bool { return fixed.includes(g) }
-	if role, _ := e.policy.Role(to); g.parts() > 0 && slices.ContainsFunc(builtinGrants()[fold(to)], covers) {
-		return errBuiltin(role)
+	if role, ok := e.policy.Role(to); g.Right == History {
+		h.restore(g)
+	} else if ok && role.Builtin {
+		if done, err := e.grantToBuiltin(role, h, g); done {
+			return err
+		}
 	}
 
 	if i := slices.IndexFunc(h.Grants, g.hasShapeOf); i >= 0 {
@@ -121,6 +134,12 @@ func (e *Edit) Revoke(p Privilege, from string) error {
 		return err
 	}
 
+	if g.Right == History {
+		h.Grants = slices.DeleteFunc(h.Grants, g.includes)
+		h.withdraw(g)
+		return nil
+	}
+
 	var kept []Grant
 	found, isFixed := false, isFixedIn(from)
 	for _, old := range h.Grants {
@@ -129,7 +148,7 @@ func (e *Edit) Revoke(p Privilege, from string) error {
 			kept = append(kept, old)
 		case g.includes(old):
 			found = true
-		case old.includes(g):
+		case old.includes(g) && (old.Table.ID != 0 || g.Table.ID == 0 || !e.definition(g.Table.Name).Private):
 			return errs.New(errs.Conflict, "wider-grant", "%q holds %s, which cannot be revoked in part", from, old).
 				WithHint("revoke that, then grant what should remain")
 		case g.hasShapeOf(old):
@@ -143,12 +162,13 @@ func (e *Edit) Revoke(p Privilege, from string) error {
 			kept = append(kept, old)
 		}
 	}
-	if role, ok := e.policy.Role(from); !found && ok && role.Builtin {
-		return errBuiltin(role)
-	} else if !found {
+	h.Grants = kept
+	if role, ok := e.policy.Role(from); ok && role.Builtin {
+		return e.narrowBuiltin(role, h, g, found)
+	}
+	if !found {
 		return errNotGranted(g.String(), from)
 	}
-	h.Grants = kept
 	return nil
 }
 
@@ -159,6 +179,7 @@ func (e *Edit) RevokeAll(from string) error {
 		return err
 	}
 	h.Grants, h.Roles = nil, nil
+	h.RolesUntil = nil
 	return nil
 }
 
@@ -171,13 +192,15 @@ func (g Grant) parts() int { return len(g.Columns) + len(g.Sources) }
 
 // includes reports whether g has no limits of its own and allows all that other does.
 func (g Grant) includes(other Grant) bool {
-	return g.Right == other.Right && g.parts() == 0 && !g.OwnSources && (g.Table.ID == 0 || g.Table == other.Table)
+	return g.Right == other.Right && g.parts() == 0 && !g.OwnSources && g.Database == other.Database &&
+		(g.Table.ID == 0 || g.Table == other.Table)
 }
 
 // hasShapeOf reports whether two grants differ at most in which columns or sources they list.
 func (g Grant) hasShapeOf(other Grant) bool {
-	return g.Right == other.Right && g.Table == other.Table && g.OwnSources == other.OwnSources &&
-		(len(g.Columns) > 0) == (len(other.Columns) > 0) && g.bySource() == other.bySource()
+	return g.Right == other.Right && g.Table == other.Table && g.Database == other.Database &&
+		g.OwnSources == other.OwnSources && (len(g.Columns) > 0) == (len(other.Columns) > 0) &&
+		g.bySource() == other.bySource()
 }
 
 func withoutColumns(list, drop []Ref) []Ref {
@@ -190,7 +213,7 @@ func (e *Edit) resolve(p Privilege) (g Grant, err error) {
 	if p.Right, err = ParseRight(string(p.Right)); err != nil {
 		return g, err
 	}
-	if p.Table == "*" {
+	if p.Table == "*" || fold(p.Table) == schema.DefaultDatabase+".*" {
 		p.Table = ""
 	}
 	g = Grant{Right: p.Right, Sources: union(p.Sources), OwnSources: p.OwnSources}
@@ -198,11 +221,19 @@ func (e *Edit) resolve(p Privilege) (g Grant, err error) {
 		return g, err
 	}
 
-	t, err := e.table(p.Table)
+	if database, all := strings.CutSuffix(p.Table, ".*"); all && e.definition(p.Table) == nil {
+		if !e.snap.HasDatabase(database) {
+			return g, errs.New(errs.NotFound, "unknown-database", "there is no database %q", database)
+		}
+		g.Database = fold(database)
+		return g, nil
+	}
+
+	t, err := e.grantable(p)
 	if err != nil {
 		return g, err
 	}
-	g.Table = Ref{t.ID, t.Name}
+	g.Table, g.Database = Ref{t.ID, t.Name}, t.Database
 	for _, name := range p.Columns {
 		c, err := columnRef(t, name)
 		if err != nil {
@@ -221,9 +252,9 @@ func (p Privilege) validate() error {
 	switch {
 	case p.Right == Administer:
 		return bad("ADMINISTER comes only with the role administrator").WithHint("GRANT administrator TO name")
-	case p.Table != "" && !slices.Contains(TableRights(), p.Right):
+	case p.Table != "" && p.Right != History && !slices.Contains(TableRights(), p.Right):
 		return bad(p.Right.keyword() + " is a right on the cluster, not on a table")
-	case len(p.Columns) > 0 && (p.Right != Select || p.Table == ""):
+	case len(p.Columns) > 0 && (p.Right != Select || p.Table == "" || strings.HasSuffix(p.Table, ".*")):
 		return bad("only SELECT on one table can be limited to columns")
 	case bySource && !p.Right.isPerSource():
 		return bad("only SELECT, LOAD and APPROVE can be limited to sources")
@@ -235,6 +266,30 @@ func (p Privilege) validate() error {
 	return nil
 }
 
+// definition returns the table or view with a name, or nil.
+func (e *Edit) definition(name string) *schema.Table {
+	t, _ := e.snap.Table(name)
+	v, _ := e.snap.View(name)
+	return cmp.Or(t, v)
+}
+
+// grantable finds the object of a privilege: a table, or a view that is read with its owner's rights.
+func (e *Edit) grantable(p Privilege) (*schema.Table, error) {
+	v, ok := e.snap.View(p.Table)
+	switch {
+	case !ok:
+		return e.table(p.Table)
+	case !v.Definer:
+		return nil, errs.New(errs.Meaning, "not-a-table",
+			"%q is a view, which is read with the reader's rights", v.Name).
+			WithHint("name the tables that it reads, or create it with SQL SECURITY DEFINER")
+	case p.OwnSources || len(p.Columns)+len(p.Sources) > 0:
+		return nil, errs.New(errs.Meaning, "bad-grant", "a grant on a view cannot be limited to columns or sources").
+			WithHint("create a narrower view")
+	}
+	return v, nil
+}
+
 func (e *Edit) table(name string) (*schema.Table, error) {
 	if err := e.actor.Can(Administer); err != nil {
 		return nil, err
@@ -243,7 +298,7 @@ func (e *Edit) table(name string) (*schema.Table, error) {
 		return t, nil
 	}
 	if _, ok := e.snap.View(name); ok {
-		return nil, errs.New(errs.Meaning, "not-a-table", "%q is a view, which is read with the reader's rights", name).
+		return nil, errs.New(errs.Meaning, "not-a-table", "%q is a view, which takes no policies or masks", name).
 			WithHint("name the tables that it reads")
 	}
 	return nil, errs.New(errs.NotFound, "unknown-table", "there is no table %q", name)

@@ -21,6 +21,9 @@ const (
 	Manage  Right = "manage"  // create, alter and drop tables, views, mappings and checks
 )
 
+// History is reading earlier versions of a table. It comes with Select until it is revoked, so AllRights lacks it.
+const History Right = "history"
+
 // Rights on the cluster.
 const (
 	Operate    Right = "operate"
@@ -37,11 +40,11 @@ func AllRights() []Right { return append(TableRights(), Operate, Metrics, Audit,
 
 // ParseRight returns the right with a case-insensitive name.
 func ParseRight(name string) (Right, error) {
-	if r := Right(fold(name)); slices.Contains(AllRights(), r) {
+	if r := Right(fold(name)); slices.Contains(AllRights(), r) || r == History {
 		return r, nil
 	}
 	return "", errs.New(errs.Invalid, "unknown-right", "there is no right %q", name).
-		WithHint("the rights are %s", join(AllRights(), Right.keyword))
+		WithHint("the rights are %s", join(append(AllRights(), History), Right.keyword))
 }
 
 func (r Right) keyword() string { return strings.ToUpper(string(r)) }
@@ -62,13 +65,20 @@ type Grant struct {
 	Columns    []Ref    `json:"columns,omitempty"`
 	Sources    []string `json:"sources,omitempty"`
 	OwnSources bool     `json:"own_sources,omitempty"` // those in the user's SourceAttribute
+	Database   string   `json:"database,omitempty"`    // of the table or tables; empty for assay
 }
 
 func (g Grant) bySource() bool { return g.OwnSources || len(g.Sources) > 0 }
 
-// appliesTo reports whether the grant covers t, or all tables if t is nil.
+// appliesTo reports whether the grant covers t, or all tables of assay if t is nil.
 func (g Grant) appliesTo(t *schema.Table) bool {
-	return g.Table.ID == 0 || t != nil && g.Table.ID == t.ID
+	switch {
+	case t == nil:
+		return g.Table.ID == 0 && g.Database == ""
+	case g.Table.ID == 0:
+		return g.Database == t.Database
+	}
+	return g.Table.ID == t.ID
 }
 
 // Current returns the grant with the column names of t, its table. It reports false if all its columns were dropped.
@@ -84,19 +94,29 @@ func (g Grant) Current(t *schema.Table) (Grant, bool) {
 }
 
 // ColumnGrantees lists the users and roles with a grant on a column that the table's next definition lacks.
-func (p *Policy) ColumnGrantees(old, next *schema.Table) (names []string) {
+func (p *Policy) ColumnGrantees(old, next *schema.Table) []string {
 	ends := func(g Grant) bool {
 		return g.Table.ID == old.ID && slices.ContainsFunc(g.Columns, func(c Ref) bool {
 			return old.ColumnByID(c.ID) >= 0 && next.ColumnByID(c.ID) < 0
 		})
 	}
+	return p.granteesOf(ends)
+}
+
+// IsGranted reports whether some grant names a table.
+func (p *Policy) IsGranted(t *schema.Table) bool {
+	return len(p.granteesOf(func(g Grant) bool { return g.Table.ID == t.ID })) > 0
+}
+
+// granteesOf lists the users and roles that directly hold a matching grant.
+func (p *Policy) granteesOf(matches func(Grant) bool) (names []string) {
 	for _, u := range p.Users() {
-		if slices.ContainsFunc(u.Grants, ends) {
+		if slices.ContainsFunc(u.Grants, matches) {
 			names = append(names, u.Name)
 		}
 	}
 	for _, r := range p.Roles() {
-		if slices.ContainsFunc(r.Grants, ends) {
+		if slices.ContainsFunc(r.Grants, matches) {
 			names = append(names, r.Name)
 		}
 	}
@@ -109,12 +129,19 @@ func (g Grant) String() string {
 	if len(g.Columns) > 0 {
 		s += " (" + join(g.Columns, func(c Ref) string { return quoteName(c.Name) }) + ")"
 	}
-	if g.Table.ID == 0 {
-		s += " ON *.*"
-	} else {
-		s += " ON `assay`." + quoteName(g.Table.Name)
+	return s + " ON " + g.Object() + g.SourceClause()
+}
+
+// Object returns what the grant is on, as it is written after ON.
+func (g Grant) Object() string {
+	t := &schema.Table{Name: g.Table.Name, Traits: schema.Traits{Database: g.Database}}
+	switch {
+	case g.Table.ID != 0:
+		return quoteName(t.DatabaseName()) + "." + quoteName(t.LocalName())
+	case g.Database != "":
+		return quoteName(g.Database) + ".*"
 	}
-	return s + g.SourceClause()
+	return "*.*"
 }
 
 // SourceClause returns the grant's FOR SOURCE clause with a leading space, or "".

@@ -2,7 +2,10 @@ package access
 
 import (
 	"crypto/rand"
+	"crypto/sha256"
+	"encoding/hex"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/assaydb/assay/storage/errs"
@@ -22,6 +25,7 @@ type Mask struct {
 type Masking struct {
 	Method MaskMethod `json:"method"`
 	Length int        `json:"length,omitempty"` // for MaskFirst
+	Label  string     `json:"label,omitempty"`  // for MaskHash: hashes under different labels cannot be linked
 }
 
 // MaskMethod is a kind of Masking. The values are stored.
@@ -40,10 +44,17 @@ func (m Masking) String() string {
 	if m.Method == MaskFirst {
 		return fmt.Sprintf("FIRST(%d)", m.Length)
 	}
+	if m.Label != "" {
+		return "HASH(" + quoteText(m.Label) + ")"
+	}
 	return strings.ToUpper(string(m.Method))
 }
 
 func (m Masking) fits(t schema.Type) bool {
+	if m.Label != "" {
+		return m.Method == MaskHash
+	}
+
 	switch m.Method {
 	case MaskYear:
 		return t.Kind == schema.Date || t.Kind == schema.Timestamp
@@ -65,6 +76,17 @@ func (p *Policy) MaskKey() string {
 	return ""
 }
 
+// HashKey returns the secret for the hashes under a label.
+func (p *Policy) HashKey(label string) string {
+	if label == "" {
+		return p.MaskKey()
+	}
+
+	// Not an HMAC under the same key: half of that is the pseudonym of a patient who is named like the label.
+	sum := sha256.Sum256([]byte(label + "\x00" + p.MaskKey()))
+	return hex.EncodeToString(sum[:])
+}
+
 // mainColumn returns "crp" for crp__text and crp__comparator, and "" for other columns. Unlike schema.Table.Base it
 // ignores types: what was a companion still tells of its column after one of them has become something else.
 func mainColumn(name string) string {
@@ -72,10 +94,10 @@ func mainColumn(name string) string {
 	return base
 }
 
-func (b *viewBuilder) applyMasks() error {
+func (b *partBuilder) applyMasks() error {
 	subject := false
 	for _, m := range b.policy.masksByTable[fold(b.table.Name)] {
-		if !b.isSubjectTo(m.Audience) {
+		if b.closenessOf(m.Audience) == notApplied || b.hasCloserHash(m) {
 			continue
 		}
 		subject = true
@@ -98,7 +120,7 @@ func (b *viewBuilder) applyMasks() error {
 	// A column that is gone today cannot be given a mask, and may be an earlier form of a masked one.
 	if subject && b.today != b.table {
 		for _, c := range b.table.Columns {
-			if _, masked := b.view.Masks[c.ID]; !masked && (b.today == nil || b.today.ColumnByID(c.ID) < 0) {
+			if _, masked := b.part.Masks[c.ID]; !masked && (b.today == nil || b.today.ColumnByID(c.ID) < 0) {
 				b.hide(c.ID)
 			}
 		}
@@ -106,28 +128,35 @@ func (b *viewBuilder) applyMasks() error {
 	return nil
 }
 
+// hasCloserHash reports whether a HASH gives way to another on its column. All hashes hide equally much, so a study
+// keeps its own pseudonyms beside those for PUBLIC or for a member's other study.
+func (b *partBuilder) hasCloserHash(m *Mask) bool {
+	return m.Method == MaskHash && slices.ContainsFunc(b.policy.masksByTable[fold(b.table.Name)], func(o *Mask) bool {
+		return o.Method == MaskHash && fold(o.Column.Name) == fold(m.Column.Name) &&
+			b.closenessOf(o.Audience) > b.closenessOf(m.Audience)
+	})
+}
+
 // lostItsMainColumn reports whether c is a companion that an earlier release left behind when its column was
 // renamed. It may then belong to any number.
-func (b *viewBuilder) lostItsMainColumn(c schema.Column) bool {
+func (b *partBuilder) lostItsMainColumn(c schema.Column) bool {
 	main := mainColumn(c.Name)
 	return main != "" && b.table.Column(main) < 0
 }
 
 // mask adds a masking. Where two meet, the result reveals no more than either.
-func (b *viewBuilder) mask(c schema.Column, how Masking, rule *Mask) {
-	if b.view.Hidden[c.ID] {
+func (b *partBuilder) mask(c schema.Column, how Masking, rule *Mask) {
+	if b.part.Hidden[c.ID] {
 		return
 	}
-	if other, ok := b.view.Masks[c.ID]; !how.fits(c.Type) || ok && other.Method != how.Method {
+	other, ok := b.part.Masks[c.ID]
+	if !how.fits(c.Type) || ok && (other.Method != how.Method || other.Label != how.Label) {
 		how = Masking{Method: MaskNull}
 	} else if ok {
 		how.Length = min(how.Length, other.Length)
 	}
 
-	if b.view.Masks == nil {
-		b.view.Masks = map[uint32]Masking{}
-	}
-	b.view.Masks[c.ID] = how
+	b.part.Masks = withEntry(b.part.Masks, c.ID, how)
 	if b.explain {
 		b.because("column "+c.Name, "masked: "+how.String(), "MASK ON %s (%s) TO %s",
 			rule.Table.Name, rule.Column.Name, rule.Audience)

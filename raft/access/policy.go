@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
@@ -28,6 +29,7 @@ type Policy struct {
 	policiesByTable map[string][]*RowPolicy
 	masksByTable    map[string][]*Mask
 	networkLimits   []NetworkLimit
+	ends            []time.Time // of users and memberships, in order
 }
 
 func loadPolicy(snap *catalog.Snapshot, earlier *Policy) *Policy {
@@ -49,7 +51,8 @@ func loadPolicy(snap *catalog.Snapshot, earlier *Policy) *Policy {
 	for name, grants := range builtinGrants() {
 		role := &Role{Name: name, Builtin: true, Holdings: Holdings{Grants: grants}}
 		if stored, ok := p.roles.get(name); ok {
-			role.Limits = stored.Limits
+			*role = *stored
+			role.Name, role.Builtin, role.Roles = name, true, nil
 			role.Grants = append(grants, slices.DeleteFunc(slices.Clone(stored.Grants), isFixedIn(name))...)
 		}
 		p.roles.items[name] = item[Role]{value: role}
@@ -72,6 +75,7 @@ func (p *Policy) checkKinds(records catalog.Records) error {
 }
 
 func (p *Policy) buildIndexes() {
+	p.ends = p.sortedEnds()
 	p.usersByID = make(map[string]*User, len(p.users.items))
 	for _, it := range p.users.items {
 		p.usersByID[it.value.ID] = it.value
@@ -104,10 +108,11 @@ func (p *Policy) Version() uint64 { return p.version }
 // HasUsers reports whether callers must identify themselves.
 func (p *Policy) HasUsers() bool { return len(p.users.items) > 0 || p.damage != nil }
 
-// HasAdministrator reports whether an administrator can sign in with a password.
+// HasAdministrator reports whether an administrator can sign in with a password, now and without an end.
 func (p *Policy) HasAdministrator() bool {
 	for _, it := range p.users.items {
-		if u := it.value; !u.Disabled && u.PasswordHash != "" && p.inherits(u.Roles, Administrator) {
+		u, at := it.value, forever()
+		if u.EnabledAt(at) && u.PasswordHash != "" && p.inherits(u.RolesAt(at), Administrator, at) {
 			return true
 		}
 	}
@@ -163,17 +168,17 @@ func (p *Policy) Masks() []*Mask { return p.masks.sorted() }
 // NetworkLimits lists the networks that have limits.
 func (p *Policy) NetworkLimits() []NetworkLimit { return p.networkLimits }
 
-// expand appends the named roles and those they hold, each once. It skips unknown names.
-func (p *Policy) expand(roles []*Role, names []string) []*Role {
+// expand appends the named roles and those they hold at a time, each once. It skips unknown names.
+func (p *Policy) expand(roles []*Role, names []string, at time.Time) []*Role {
 	for _, name := range names {
 		if role, ok := p.Role(name); ok && !slices.Contains(roles, role) {
-			roles = p.expand(append(roles, role), role.Roles)
+			roles = p.expand(append(roles, role), role.RolesAt(at), at)
 		}
 	}
 	return roles
 }
 
 // inherits reports whether the named roles are or hold the given one.
-func (p *Policy) inherits(names []string, role string) bool {
-	return slices.ContainsFunc(p.expand(nil, names), func(r *Role) bool { return fold(r.Name) == fold(role) })
+func (p *Policy) inherits(names []string, role string, at time.Time) bool {
+	return slices.ContainsFunc(p.expand(nil, names, at), func(r *Role) bool { return fold(r.Name) == fold(role) })
 }

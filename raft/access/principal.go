@@ -13,6 +13,12 @@ type Principal struct {
 	Roles  []string // in addition to the user's own, from an identity provider
 	Scope  Scope    // of the credential
 
+	// ActiveRoles, unless nil, are the only roles whose grants count, as after SET ROLE. All roles still restrict.
+	ActiveRoles []string
+	// Delegate marks a stored statement that runs with its owner's rights while the owner is not looking. Whoever can
+	// replace a view that it reads must not gain those rights.
+	Delegate bool
+
 	unrestricted, open bool
 }
 
@@ -68,7 +74,7 @@ func covers[T comparable](wide, narrow []T) bool {
 func (s Scope) hasRight(r Right) bool { return len(s.Rights) == 0 || slices.Contains(s.Rights, r) }
 
 func (s Scope) hasTable(name string) bool {
-	return len(s.Tables) == 0 || slices.ContainsFunc(s.Tables, func(t string) bool { return fold(t) == fold(name) })
+	return len(s.Tables) == 0 || containsName(s.Tables, name)
 }
 
 // fold returns the key of a case-insensitive name.
@@ -88,4 +94,8 @@ func union(lists ...[]string) []string {
 	all := slices.Concat(lists...)
 	slices.Sort(all)
 	return slices.Compact(all)
+}
+
+func containsName(names []string, name string) bool {
+	return slices.ContainsFunc(names, func(other string) bool { return fold(other) == fold(name) })
 }

@@ -1,8 +1,10 @@
 package access
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
@@ -14,8 +16,10 @@ type Rights struct {
 	policy    *Policy
 	principal Principal
 	user      *User // nil unless the principal is an enabled user
-	roles     []*Role
-	grants    []HeldGrant
+	at        time.Time
+	roles     []*Role     // all that it holds, active or not
+	chains    []chain     // through the active roles
+	grants    []HeldGrant // of the user and the active roles
 	active    bool
 }
 
@@ -23,17 +27,18 @@ type Rights struct {
 type HeldGrant struct {
 	*Grant
 	Grantee string
+
+	revoked []Grant // from the grantee
 }
 
 // For returns the rights of a principal.
 func (p *Policy) For(principal Principal) *Rights {
-	r := &Rights{policy: p, principal: principal}
+	r := &Rights{policy: p, principal: principal, at: time.Now()}
 	if principal.unrestricted || principal.open && !p.HasUsers() {
 		r.activate(Administrator)
-	} else if u, ok := p.UserByID(principal.UserID); ok && !u.Disabled && p.damage == nil {
+	} else if u, ok := p.UserByID(principal.UserID); ok && u.EnabledAt(r.at) && p.damage == nil {
 		r.user = u
-		r.addGrants(u.Name, u.Grants)
-		r.activate(slices.Concat(u.Roles, principal.Roles)...)
+		r.activate(slices.Concat(u.RolesAt(r.at), principal.Roles)...)
 	}
 	return r
 }
@@ -48,23 +53,70 @@ func (p *Policy) ForName(name string) (*Rights, error) {
 		return nil, errUnknownGrantee(name)
 	}
 
-	r := &Rights{policy: p, principal: Principal{Name: role.Name}, user: &User{Name: role.Name}}
+	return p.forRole(role.Name, time.Now()), nil
+}
+
+func (p *Policy) forRole(name string, at time.Time) *Rights {
+	r := &Rights{policy: p, principal: Principal{Name: name}, user: &User{Name: name}, at: at}
 	r.activate(name)
-	return r, nil
+	return r
 }
 
 func (r *Rights) activate(roles ...string) {
-	r.active, r.roles = true, r.policy.expand(nil, roles)
-	for _, role := range r.roles {
-		r.addGrants(role.Name, role.Grants)
+	r.active, r.roles = true, r.policy.expand(nil, roles, r.at)
+	var start chain
+	if r.user != nil {
+		start = chain{{fold(r.user.Name), &r.user.Holdings}}
+		r.addGrants(r.user.Name, &r.user.Holdings)
+	}
+
+	active := r.roles
+	if chosen := r.principal.ActiveRoles; chosen != nil && r.user != nil {
+		roles = slices.DeleteFunc(slices.Clone(roles), func(role string) bool { return !containsName(chosen, role) })
+		active = r.policy.expand(nil, roles, r.at)
+	}
+	for _, role := range active {
+		r.addGrants(role.Name, &role.Holdings)
+	}
+	r.chains = r.appendChains(nil, start, roles)
+}
+
+func (r *Rights) addGrants(grantee string, h *Holdings) {
+	r.grants = slices.Grow(r.grants, len(h.Grants))
+	for i := range h.Grants {
+		r.grants = append(r.grants, HeldGrant{&h.Grants[i], grantee, h.Revoked})
 	}
 }
 
-func (r *Rights) addGrants(grantee string, grants []Grant) {
-	r.grants = slices.Grow(r.grants, len(grants))
-	for i := range grants {
-		r.grants = append(r.grants, HeldGrant{&grants[i], grantee})
+// ActiveRoles is Roles without those that SET ROLE has switched off.
+func (r *Rights) ActiveRoles() []string {
+	return slices.DeleteFunc(r.Roles(), func(role string) bool {
+		return !slices.ContainsFunc(r.chains, func(c chain) bool { return c.isNamedIn(role) })
+	})
+}
+
+// DirectRoles lists the active roles that the user does not hold through another one, in lower case.
+func (r *Rights) DirectRoles() (names []string) {
+	for _, c := range r.chains {
+		if len(c) > 1 {
+			names = append(names, c[1].name)
+		}
 	}
+	return union(names)
+}
+
+// Revocations lists what was taken from the user and its roles; see Holdings.Revoked.
+func (r *Rights) Revocations() (list []HeldGrant) {
+	seen := map[*Holdings]bool{}
+	for _, h := range slices.Concat(r.chains...) {
+		for i := range h.Revoked {
+			if !seen[h.Holdings] {
+				list = append(list, HeldGrant{Grant: &h.Revoked[i], Grantee: h.name})
+			}
+		}
+		seen[h.Holdings] = true
+	}
+	return list
 }
 
 // Active reports whether the principal is still valid. A dropped or disabled user is not.
@@ -112,10 +164,27 @@ func (r *Rights) reachOf(g *Grant) reach {
 	return reach{all: !g.bySource(), sources: g.Sources}
 }
 
+// reaches reports whether a grant holds for t, or for all tables of assay if t is nil.
+func (r *Rights) reaches(g HeldGrant, t *schema.Table) bool {
+	switch {
+	case t == nil:
+		return g.appliesTo(t)
+	case g.Grantee == Administrator && g.appliesTo(nil):
+		return true
+	case !g.appliesTo(t) || t.Reference && g.OwnSources && (g.Right == Load || g.Table.ID == 0):
+		return false
+	case g.Table.ID != 0:
+		return true
+	case t.Private && (t.Owner == "" || r.user == nil || t.Owner != r.user.ID):
+		return false
+	}
+	return !slices.ContainsFunc(g.revoked, Grant{Right: g.Right, Table: Ref{t.ID, t.Name}}.hasTargetOf)
+}
+
 // granted returns the reach of a right on t, or on all tables if t is nil, regardless of the scope.
 func (r *Rights) granted(right Right, t *schema.Table) (total reach) {
 	for _, g := range r.grants {
-		if g.Right != right || !g.appliesTo(t) {
+		if g.Right != right || !r.reaches(g, t) {
 			continue
 		}
 		c := r.reachOf(g.Grant)
@@ -148,8 +217,21 @@ func (s Scope) narrow(right Right, c reach) reach {
 
 func (r Right) isPerSource() bool { return r == Select || r == Load || r == Approve }
 
-// Can checks a right on the cluster, or on all tables.
+// Can checks a right on the cluster, or on all tables of the database assay.
 func (r *Rights) Can(right Right) error { return r.CanOn(right, nil) }
+
+// CanIn checks a right on all tables of a database, which is "" for assay.
+func (r *Rights) CanIn(right Right, database string) error {
+	return r.CanOn(right, allTablesOf(database))
+}
+
+// allTablesOf returns a stand-in that only the grants on a whole database reach.
+func allTablesOf(database string) *schema.Table {
+	if database == "" {
+		return nil
+	}
+	return &schema.Table{Traits: schema.Traits{Database: fold(database)}}
+}
 
 // CanOn checks a right on a table, for every source. Which rows and columns may be read is decided by [Rights.Table].
 func (r *Rights) CanOn(right Right, t *schema.Table) error { return r.check(right, t, reach.isAll, "") }
@@ -163,12 +245,12 @@ func (r *Rights) CanSource(right Right, t *schema.Table, source string) error {
 	return r.check(right, t, func(c reach) bool { return c.has(source) }, detail)
 }
 
-// CanLoad checks a load. t is nil if the load would create the table, which also needs Manage.
-func (r *Rights) CanLoad(t *schema.Table, source string) error {
-	if err := r.CanSource(Load, t, source); err != nil || t != nil {
-		return err
+// CanLoad checks a load. t is nil if the load would create a table in the database, which also needs Manage.
+func (r *Rights) CanLoad(t *schema.Table, database, source string) error {
+	if t != nil {
+		return r.CanSource(Load, t, source)
 	}
-	return r.Can(Manage)
+	return cmp.Or(r.CanSource(Load, allTablesOf(database), source), r.CanIn(Manage, database))
 }
 
 // CanAny checks that a right is held at all, if only on one table or for one source.
@@ -186,7 +268,9 @@ func (r *Rights) check(right Right, t *schema.Table, suffices func(reach) bool, 
 	}
 
 	what := "the " + right.keyword() + " right"
-	if t != nil {
+	if t != nil && t.Name == "" {
+		what += fmt.Sprintf(" on database %q", t.Database)
+	} else if t != nil {
 		what += fmt.Sprintf(" on %s %q", t.Noun(), t.Name)
 	}
 	granted := r.granted(right, t)
@@ -204,7 +288,11 @@ func (r *Rights) check(right Right, t *schema.Table, suffices func(reach) bool, 
 	if granted.isAny() {
 		return e.WithHint("it is granted only for source %s", join(granted.sources, quoteText))
 	}
-	if slices.ContainsFunc(r.grants, func(g HeldGrant) bool { return g.Right == right && g.OwnSources }) {
+	if t != nil && t.Reference && right == Load {
+		return e.WithHint("it is a reference table, which takes no hospital's files")
+	}
+	forOwn := func(g HeldGrant) bool { return g.Right == right && g.OwnSources && r.reaches(g, t) }
+	if slices.ContainsFunc(r.grants, forOwn) {
 		return e.WithHint("ask an administrator to set the user's attribute %q", SourceAttribute)
 	}
 	return e.WithHint("SHOW GRANTS lists your rights; an administrator can grant more")
@@ -224,21 +312,6 @@ func (r *Rights) SeesTable(t *schema.Table) bool {
 	return slices.ContainsFunc(TableRights(), func(right Right) bool { return r.Holds(right, t) })
 }
 
-// SeesDelivery reports whether the principal may see the deliveries of a source, with their receipts and rejects.
-func (r *Rights) SeesDelivery(t *schema.Table, source string) bool {
-	return r.DeliveryFilter(t)(source)
-}
-
-// DeliveryFilter is SeesDelivery for many deliveries. Receipts and rejects count rows and quote raw values, so they are
-// for those who load or approve the source, and for those who may read all of its rows and columns anyway.
-func (r *Rights) DeliveryFilter(t *schema.Table) func(source string) bool {
-	load, approve, read := r.held(Load, t), r.held(Approve, t), reach{}
-	if v := r.Table(t); v.Readable && !v.Filtered && len(v.Hidden)+len(v.Masks) == 0 {
-		read = reach{all: len(v.Sources) == 0, sources: v.Sources}
-	}
-	return func(source string) bool { return load.has(source) || approve.has(source) || read.has(source) }
-}
-
 // Grants lists what the principal holds on the cluster and on the given tables, narrowed by the scope and with today's
 // column names.
 func (r *Rights) Grants(tables []*schema.Table) (all []Grant) {
@@ -255,11 +328,11 @@ func (r *Rights) Grants(tables []*schema.Table) (all []Grant) {
 		}
 
 		for _, t := range tables {
-			if !g.appliesTo(t) || !scope.hasTable(t.Name) || !slices.Contains(TableRights(), g.Right) {
+			if !r.reaches(held, t) || !scope.hasTable(t.Name) || !slices.Contains(TableRights(), g.Right) {
 				continue
 			}
 			if current, ok := g.Current(t); ok {
-				current.Table = Ref{t.ID, t.Name}
+				current.Table, current.Database = Ref{t.ID, t.Name}, t.Database
 				all = append(all, current)
 			}
 		}
@@ -270,23 +343,23 @@ func (r *Rights) Grants(tables []*schema.Table) (all []Grant) {
 // GrantsOn lists the grants that give the principal a right on a table.
 func (r *Rights) GrantsOn(t *schema.Table) []HeldGrant {
 	return slices.DeleteFunc(slices.Clone(r.grants), func(g HeldGrant) bool {
-		return !slices.Contains(TableRights(), g.Right) || !g.appliesTo(t) || !r.Holds(g.Right, t)
+		return !slices.Contains(TableRights(), g.Right) || !r.reaches(g, t) || !r.Holds(g.Right, t)
 	})
 }
 
 // UnlimitedGrant finds a grant that gives a user or role a right for all columns and sources of a table, or of all
 // tables if t is nil.
 func (p *Policy) UnlimitedGrant(name string, right Right, t *schema.Table) (HeldGrant, bool) {
-	r := &Rights{policy: p}
+	r := &Rights{policy: p, at: time.Now()}
 	if u, ok := p.User(name); ok {
-		r.addGrants(u.Name, u.Grants)
-		r.activate(u.Roles...)
+		r.user = u
+		r.activate(u.RolesAt(r.at)...)
 	} else {
 		r.activate(name)
 	}
 
 	for _, g := range r.grants {
-		if g.Right == right && g.appliesTo(t) && len(g.Columns) == 0 && !g.bySource() {
+		if g.Right == right && r.reaches(g, t) && len(g.Columns) == 0 && !g.bySource() {
 			return g, true
 		}
 	}

@@ -1,6 +1,8 @@
 package access
 
 import (
+	"cmp"
+	"maps"
 	"slices"
 	"strings"
 
@@ -8,13 +10,31 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// RowPolicy shows its audience the rows that pass all its conditions. Several policies add up. Once a table has one,
-// those to whom none applies see no rows, unless they manage the table or their grant is limited to sources.
+// RowPolicy shows its audience the rows that pass its condition. Permissive policies add up. Once a table has one,
+// those to whom none applies see no rows, unless they manage the table or their grant is limited to sources. A
+// restrictive policy takes rows away from whatever else shows them. No policy hides a hospital's own rows.
 type RowPolicy struct {
 	Name       string      `json:"name"`
 	Table      Ref         `json:"table"`
-	Conditions []Condition `json:"conditions,omitempty"`
+	Conditions []Condition `json:"conditions,omitempty"` // all must hold
 	Audience
+
+	Restrictive bool   `json:"restrictive,omitempty"`
+	Using       string `json:"using,omitempty"` // SQL, for what Conditions cannot say
+	Reads       []Read `json:"reads,omitempty"` // what Using reads: first the table itself, then its lists
+}
+
+// Read names the columns of one table that a policy's SQL depends on.
+type Read struct {
+	Table   Ref      `json:"table"`
+	Columns []string `json:"columns,omitempty"`
+}
+
+// RowRule is a RowPolicy for one user and one table definition.
+type RowRule struct {
+	Policy     *RowPolicy
+	Matches    []Match
+	Attributes map[string][]string // the user's, if the policy has SQL
 }
 
 // Condition compares a column with a list of values, or with those of a user's attribute. NULL never passes, and
@@ -39,7 +59,7 @@ type Match struct {
 // Predicate returns the conditions as SQL.
 func (p *RowPolicy) Predicate() string {
 	if len(p.Conditions) == 0 {
-		return "TRUE"
+		return cmp.Or(p.Using, "TRUE")
 	}
 
 	var terms []string
@@ -58,52 +78,110 @@ func (p *RowPolicy) Predicate() string {
 
 func (p *RowPolicy) key() string { return p.Table.Name + "/" + p.Name }
 
-func (b *viewBuilder) applyRowPolicies() error {
-	policies := b.policy.policiesByTable[fold(b.table.Name)]
-	for _, p := range policies {
-		if b.isSubjectTo(p.Audience) {
-			if err := b.addAlternative(p); err != nil {
-				return err
-			}
+// CountRowPolicies counts the policies on a table.
+func (p *Policy) CountRowPolicies(table string) (permissive, restrictive int) {
+	for _, it := range p.rowPolicies.items {
+		switch {
+		case fold(it.value.Table.Name) != fold(table):
+		case it.value.Restrictive:
+			restrictive++
+		default:
+			permissive++
+		}
+	}
+	return permissive, restrictive
+}
+
+func (b *partBuilder) applyRowPolicies() (err error) {
+	if b.kind == hospitalSources {
+		return nil
+	}
+
+	least := throughOtherRole
+	if b.kind == ownSources {
+		least = throughChain
+	}
+
+	var permissive, ofOtherRoles, restrictive []*RowPolicy
+	closed := false
+	for _, p := range b.policy.policiesByTable[fold(b.table.Name)] {
+		closed = closed || !p.Restrictive
+		switch how := b.closenessOf(p.Audience); {
+		case how < least:
+		case p.Restrictive:
+			restrictive = append(restrictive, p)
+		case b.isNamedIn(p.Except): // here an exception takes away, so that of any role counts
+			// It must not free a grant for some sources from the only policy that narrows it.
+			b.part.Filtered = b.part.Filtered || !b.chain.isNamedIn(p.Except...)
+		case how == throughOtherRole:
+			ofOtherRoles = append(ofOtherRoles, p)
+		default:
+			permissive = append(permissive, p)
 		}
 	}
 
-	switch {
-	case len(policies) == 0 || b.view.Filtered:
+	switch exempt := (b.manages || b.kind != allSources) && !b.part.Filtered; {
+	case !closed || len(permissive) > 0:
+	case !exempt:
+		b.part.Filtered = true
+		b.because("rows", "none", "the table has row policies, and none applies")
+	case len(ofOtherRoles) > 0: // the chain alone would show more, so they only narrow
+		permissive = ofOtherRoles
 	case b.manages:
 		b.because("rows", "all", "MANAGE exempts from row policies that do not name the user or its roles")
-	case b.allSources:
-		b.view.Filtered = true
-		b.because("rows", "none", "the table has row policies, and none applies")
 	}
-	if slices.ContainsFunc(b.view.Rows, func(matches []Match) bool { return len(matches) == 0 }) {
-		b.view.Filtered, b.view.Rows = false, nil
+
+	if b.part.AnyOf, err = b.rowRules(permissive); err != nil {
+		return err
 	}
-	return nil
+	b.part.Filtered = b.part.Filtered || len(permissive) > 0
+	if slices.ContainsFunc(b.part.AnyOf, RowRule.passesAll) {
+		b.part.Filtered, b.part.AnyOf = false, nil
+	}
+
+	b.part.AllOf, err = b.rowRules(restrictive)
+	b.part.AllOf = slices.DeleteFunc(b.part.AllOf, RowRule.passesAll)
+	return err
 }
 
-func (b *viewBuilder) addAlternative(p *RowPolicy) error {
-	var matches []Match
-	var resolved RowPolicy
+func (r RowRule) passesAll() bool { return len(r.Matches) == 0 && r.Policy.Using == "" }
+
+func (b *partBuilder) rowRules(policies []*RowPolicy) (rules []RowRule, _ error) {
+	for _, p := range policies {
+		rule, err := b.rowRule(p)
+		if err != nil {
+			return nil, err
+		}
+		rules = append(rules, rule)
+	}
+	return rules, nil
+}
+
+func (b *partBuilder) rowRule(p *RowPolicy) (RowRule, error) {
+	rule, resolved := RowRule{Policy: p}, RowPolicy{Using: p.Using}
+	attributes := withEntry(maps.Clone(b.user.Attributes), NameAttribute, []string{b.user.Name})
+	if p.Using != "" {
+		rule.Attributes = attributes
+	}
+
 	for _, c := range p.Conditions {
 		column, ok := resolve(b.table, p.Table, c.Column)
 		if !ok {
-			return b.errOutdated("row policy")
+			return rule, b.errOutdated("row policy")
 		}
-		if c.Attribute == NameAttribute {
-			c.Values = []string{b.user.Name}
-		} else if c.Attribute != "" {
-			c.Values = b.user.Attributes[c.Attribute]
+		if c.Attribute != "" {
+			c.Values, c.Attribute = attributes[c.Attribute], ""
 		}
-		c.Attribute = ""
-		matches, resolved.Conditions = append(matches, Match{column, c.Not, c.Values}), append(resolved.Conditions, c)
+		rule.Matches = append(rule.Matches, Match{column, c.Not, c.Values})
+		resolved.Conditions = append(resolved.Conditions, c)
 	}
 
-	b.view.Filtered, b.view.Rows = true, append(b.view.Rows, matches)
-	if b.explain {
+	if b.explain && p.Restrictive {
+		b.because("rows", "only if "+resolved.Predicate(), "ROW POLICY %s AS RESTRICTIVE TO %s", p.Name, p.Audience)
+	} else if b.explain {
 		b.because("rows", resolved.Predicate(), "ROW POLICY %s TO %s", p.Name, p.Audience)
 	}
-	return nil
+	return rule, nil
 }
 
 // CreateRowPolicy adds a row policy. Its table and columns are given by name.

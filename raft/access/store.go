@@ -2,6 +2,7 @@ package access
 
 import (
 	"context"
+	"slices"
 	"sync/atomic"
 
 	"github.com/assaydb/assay/raft/catalog"
@@ -89,6 +90,12 @@ func (s *Store) tryUpdate(ctx context.Context, fn func(*Edit) error) error {
 	cmd, err := s.Rehearse(ctx, fn)
 	if err != nil || len(cmd.Put) == 0 {
 		return err
+	}
+
+	if slices.ContainsFunc(cmd.Put, exceedsLevel2) {
+		if err := s.RequireLevel(ctx, catalog.LevelFailClosed); err != nil {
+			return err
+		}
 	}
 	return s.Write(ctx, cmd)
 }

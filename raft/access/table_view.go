@@ -1,45 +1,54 @@
 package access
 
 import (
-	"fmt"
+	"cmp"
+	"errors"
+	"maps"
 	"slices"
 
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// TableView is the part of a table that a principal may read. Under
+// TableView is what a principal may read of a table: the cells that at least one of its Parts shows. Under
 //
 //	GRANT SELECT (site, born, crp) ON labs TO ana
 //	CREATE ROW POLICY north ON labs TO ana USING (site IN ('H1', 'H2'))
 //	CREATE MASK ON labs (born) TO ana USING YEAR
 //
-// Hidden has every column but those three, crp__comparator and crp__text; Rows has one alternative; Masks has born.
+// there is one Part. It hides every column but those three, crp__comparator and crp__text, has one rule in AnyOf, and
+// masks born. If ana also becomes a hospital, a second Part shows her own source.
 type TableView struct {
 	Readable bool
-	Refusal  error              // why it is not readable
-	Hidden   map[uint32]bool    // by column ID, including virtual columns
-	Masks    map[uint32]Masking // by column ID
-	Sources  []string           // if not empty, only rows from these sources are visible
-	Filtered bool               // only rows that match Rows are visible
-	Rows     [][]Match          // a row must pass all matches of at least one alternative
+	Refusal  error // why it is not readable
+	Parts    []Part
+	Hidden   map[uint32]bool    // the columns that no part shows, by ID, including virtual columns
+	Masks    map[uint32]Masking // the other columns that are masked, or NULL, in at least some visible rows
 	Reasons  []Reason           // set by [Rights.Explain]
 }
 
 // Reason names a rule that shaped a TableView.
 type Reason struct {
 	Subject, Effect, Rule string
+	Through               string // the role whose part it shaped, if there are several parts
 }
 
 // HidesRows reports whether some rows may be invisible.
-func (v TableView) HidesRows() bool { return v.Filtered || len(v.Sources) > 0 }
+func (v TableView) HidesRows() bool {
+	return v.Readable && !slices.ContainsFunc(v.Parts, Part.HasAllRows)
+}
 
 // Whole reports whether every value may be read. Files, totals and statistics are only for those who see it all.
 func (v TableView) Whole() bool {
 	return v.Readable && !v.HidesRows() && len(v.Hidden)+len(v.Masks) == 0
 }
 
+// Covers reports whether v is sure to show every cell that other shows.
+func (v TableView) Covers(other TableView) bool {
+	return v.Whole() || !slices.ContainsFunc(other.Parts, func(p Part) bool { return !p.isCoveredBy(v.Parts) })
+}
+
 // Table returns what the principal may read of a table's current definition.
-func (r *Rights) Table(t *schema.Table) TableView { return r.TableAt(t, t) }
+func (r *Rights) Table(t *schema.Table) TableView { return r.TableAt(t, t, false) }
 
 // SeesInPart reports whether the user reads only a part of a table, whatever the scope of its present credential.
 func (r *Rights) SeesInPart(t *schema.Table) bool {
@@ -49,9 +58,10 @@ func (r *Rights) SeesInPart(t *schema.Table) bool {
 	return view.Readable && !view.Whole()
 }
 
-// TableAt is Table for an earlier definition. today is the current one, or nil if the table was dropped.
-func (r *Rights) TableAt(t, today *schema.Table) TableView {
-	return (&viewBuilder{Rights: r, table: t, today: today}).build()
+// TableAt is Table for an earlier definition. today is the current one, or nil if the table was dropped. past says that
+// the principal has chosen an earlier version, which needs History.
+func (r *Rights) TableAt(t, today *schema.Table, past bool) TableView {
+	return (&viewBuilder{Rights: r, table: t, today: today, past: past}).build()
 }
 
 // Explain is Table with Reasons.
@@ -61,117 +71,103 @@ func (r *Rights) Explain(t *schema.Table) TableView {
 
 type viewBuilder struct {
 	*Rights
-	table, today *schema.Table
-	explain      bool
-	manages      bool // like an owner, the principal is subject only to rules that name it
-	allSources   bool // the grants for all sources apply, not those for some
-	view         TableView
+	table, today  *schema.Table
+	past, explain bool
 }
+
+// current returns the definition that decides which grants apply. A table that is private today is so in its past too.
+func (b *viewBuilder) current() *schema.Table { return cmp.Or(b.today, b.table) }
 
 func (b *viewBuilder) build() TableView {
-	err := b.check(Select, b.table, reach.isAny, "")
-	if err == nil {
-		err = b.restrict()
-	}
+	parts, err := b.parts()
 	if err != nil {
-		b.view = TableView{Refusal: err}
-		b.because("table", "denied", "%v", err)
-	}
-	b.view.Readable = err == nil
-	return b.view
-}
-
-func (b *viewBuilder) restrict() error {
-	b.manages = b.granted(Manage, b.table).all
-	b.applyGrants()
-	if err := b.applyRowPolicies(); err != nil {
-		return err
-	}
-	if err := b.applyMasks(); err != nil {
-		return err
+		return TableView{Refusal: err, Reasons: []Reason{{Subject: "table", Effect: "denied", Rule: err.Error()}}}
 	}
 
-	if !slices.ContainsFunc(b.table.Columns, func(c schema.Column) bool { return !b.view.Hidden[c.ID] }) {
-		return denied("user %q may read no column of table %q", b.principal.Name, b.table.Name)
+	v := TableView{Readable: true, Parts: parts, Hidden: parts[0].Hidden, Masks: parts[0].Masks}
+	if len(parts) > 1 {
+		v.Hidden, v.Masks = mergeColumns(b.table, parts)
 	}
-	if b.view.HidesRows() || len(b.view.Masks) > 0 {
-		b.hide(schema.VirtualSegmentID) // files are partitioned and cut by values that the principal cannot see
+	if v.HidesRows() || len(v.Masks) > 0 { // files are partitioned and cut by values that the principal cannot see
+		v.Hidden = withEntry(maps.Clone(v.Hidden), schema.VirtualSegmentID, true)
+		delete(v.Masks, schema.VirtualSegmentID)
 	}
-	return nil
-}
 
-func (b *viewBuilder) because(subject, effect, format string, args ...any) {
-	if b.explain {
-		b.view.Reasons = append(b.view.Reasons, Reason{subject, effect, fmt.Sprintf(format, args...)})
-	}
-}
-
-func (b *viewBuilder) hide(column uint32) {
-	if b.view.Hidden == nil {
-		b.view.Hidden = map[uint32]bool{}
-	}
-	b.view.Hidden[column] = true
-}
-
-// applyGrants ignores grants for some sources if there is one for all. Otherwise all columns of one's own rows and one
-// column of all rows would add up to the whole table.
-func (b *viewBuilder) applyGrants() {
-	granting, allColumns := b.readableSources(), false
-	b.allSources = granting.all
-	var columns []Ref
-	for _, held := range b.grants {
-		if held.Right != Select || !held.appliesTo(b.table) || b.allSources == held.bySource() {
-			continue
+	for _, p := range parts {
+		for _, reason := range p.reasons {
+			if len(parts) > 1 {
+				reason.Through = p.Through
+			}
+			v.Reasons = append(v.Reasons, reason)
 		}
-		if g, ok := held.Current(b.table); ok {
-			allColumns = allColumns || len(g.Columns) == 0
-			columns = append(columns, g.Columns...)
-			b.because("table", "readable", "GRANT %s TO %s", g, held.Grantee)
+	}
+	return v
+}
+
+// parts returns at least one part, and none that another covers.
+func (b *viewBuilder) parts() (parts []Part, _ error) {
+	if err := b.check(Select, b.current(), reach.isAny, ""); err != nil {
+		return nil, err
+	}
+
+	var refusals []error
+	for _, c := range b.chains {
+		for _, candidate := range b.partBuilders(c) {
+			part, err := candidate.build()
+			if err != nil {
+				refusals = append(refusals, err)
+			} else if !part.isCoveredBy(parts) {
+				parts = append(slices.DeleteFunc(parts, part.covers), part)
+			}
 		}
 	}
 
-	if b.view.Sources = b.principal.Scope.narrow(Select, granting).sources; len(b.view.Sources) > 0 {
-		b.because("rows", "`_source` IN ("+join(b.view.Sources, quoteText)+")", "SELECT is held for these sources only")
-	}
-	if allColumns {
-		return
-	}
-
-	granted := map[string]bool{}
-	for _, c := range columns {
-		granted[fold(c.Name)] = true
-	}
-	for _, c := range slices.Concat(b.table.Columns, schema.VirtualColumns()) {
-		if !granted[fold(c.Name)] && !granted[mainColumn(c.Name)] {
-			b.hide(c.ID)
+	for _, err := range refusals {
+		// Leaving out a part because of a broken rule would make results silently incomplete.
+		if len(parts) == 0 || errors.Is(err, errMisfit) && !slices.ContainsFunc(parts, Part.isWhole) {
+			return nil, err
 		}
 	}
+	if len(parts) == 0 {
+		return nil, b.errNoColumn()
+	}
+	return parts, nil
 }
 
-// readableSources returns the reach of SELECT. If the table's row policies leave a grant for all sources without rows,
-// the grants for some sources still hold: a hospital must not lose its own rows by also becoming an analyst.
-func (b *viewBuilder) readableSources() reach {
-	granted, policies := b.granted(Select, b.table), b.policy.policiesByTable[fold(b.table.Name)]
-	applies := func(p *RowPolicy) bool { return b.isSubjectTo(p.Audience) }
-	if len(policies) == 0 || b.manages || slices.ContainsFunc(policies, applies) {
-		return granted
-	}
+func (b *viewBuilder) errNoColumn() error {
+	return denied("user %q may read no column of table %q", b.principal.Name, b.table.Name)
+}
 
-	var some reach
-	for _, g := range b.grants {
-		if g.Right == Select && g.appliesTo(b.table) {
-			some.sources = union(some.sources, b.reachOf(g.Grant).sources)
+// mergeColumns returns TableView.Hidden and TableView.Masks.
+func mergeColumns(t *schema.Table, parts []Part) (hidden map[uint32]bool, masks map[uint32]Masking) {
+	for _, c := range slices.Concat(t.Columns, schema.VirtualColumns()) {
+		inClear := slices.DeleteFunc(slices.Clone(parts), func(p Part) bool { return !p.ShowsInClear(c.ID) })
+		lacking := func(p Part) bool {
+			return !slices.ContainsFunc(inClear, func(other Part) bool { return other.coversRows(p) })
+		}
+
+		switch {
+		case !slices.ContainsFunc(parts, func(p Part) bool { return !p.Hidden[c.ID] }):
+			hidden = withEntry(hidden, c.ID, true)
+		case slices.ContainsFunc(parts, lacking):
+			masks = withEntry(masks, c.ID, Masking{Method: MaskNull})
+			for _, p := range parts {
+				if how, ok := p.Masks[c.ID]; ok && how.Method != MaskNull && masks[c.ID].Method != MaskHash {
+					masks[c.ID] = how
+				}
+			}
 		}
 	}
-	if b.principal.Scope.narrow(Select, some).isAny() {
-		return some
-	}
-	return granted
+	return hidden, masks
 }
 
-// isSubjectTo reports whether a row policy or mask applies to the principal.
-func (b *viewBuilder) isSubjectTo(a Audience) bool {
-	return !b.isNamedIn(a.Except) && (b.isNamedIn(a.To) || !b.manages && slices.Contains(a.To, Public))
+// withEntry sets an entry of a map that may be nil.
+func withEntry[K comparable, V any](m map[K]V, key K, value V) map[K]V {
+	if m == nil {
+		m = map[K]V{}
+	}
+	m[key] = value
+	return m
 }
 
 // resolve finds the column of a rule: by ID if that still exists, otherwise by name.
@@ -182,7 +178,23 @@ func resolve(t *schema.Table, table, column Ref) (schema.Column, bool) {
 	return columnNamed(t, column.Name)
 }
 
+var errMisfit = errors.New("does not fit the table's columns")
+
 func (b *viewBuilder) errOutdated(rule string) error {
-	return denied("a %s on table %q does not fit the table's columns", rule, b.table.Name).
+	return denied("a %s on table %q %w", rule, b.table.Name, errMisfit).
 		WithHint("ask an administrator to replace it; see SHOW POLICIES")
+}
+
+// Protects reports whether a rule keeps some of a table's cells from those who may read its database.
+func (p *Policy) Protects(t *schema.Table) bool {
+	name := fold(t.Name)
+	if t.Private || len(p.policiesByTable[name])+len(p.masksByTable[name]) > 0 {
+		return true
+	}
+
+	read := Grant{Right: Select, Table: Ref{t.ID, t.Name}}
+	return slices.ContainsFunc([]string{Analyst, Steward}, func(name string) bool {
+		role, _ := p.Role(name)
+		return slices.ContainsFunc(role.Revoked, read.hasTargetOf)
+	})
 }

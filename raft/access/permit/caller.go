@@ -44,8 +44,16 @@ func errUnknownTable(name string) *errs.Error {
 // target is Table for a request that would create a missing table. It returns nil if the caller may do that.
 func (c Caller) target(name string) (*schema.Table, error) {
 	t, err := c.Table(name)
-	if err == nil || c.Can(access.Manage) == nil {
+	if err == nil {
 		return t, nil
+	}
+
+	if c.CanIn(access.Manage, c.snap.DatabaseOf(name)) == nil {
+		if _, hidden := c.snap.Table(name); hidden {
+			return nil, errs.New(errs.Conflict, "table-exists",
+				"the name %q is taken by a table that you may not see", name)
+		}
+		return nil, nil
 	}
 	return nil, errUnknownTable(name).WithHint("check the name; creating a table needs the MANAGE right")
 }
@@ -63,11 +71,11 @@ func (c Caller) Load(table, source string, amends schema.ID) error {
 			return errs.New(errs.NotFound, "unknown-delivery", "there is no delivery %s in table %q to amend",
 				amends, table)
 		}
-		if err := c.CanLoad(t, d.Source); err != nil || source == "" {
+		if err := c.CanSource(access.Load, t, d.Source); err != nil || source == "" {
 			return err
 		}
 	}
-	return c.CanLoad(t, source)
+	return c.CanLoad(t, c.snap.DatabaseOf(table), source)
 }
 
 // Define checks creating, altering or dropping a table.

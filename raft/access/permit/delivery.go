@@ -26,12 +26,15 @@ func (c Caller) Delivery(id schema.ID) (*catalog.Delivery, error) {
 }
 
 // SeesStatements reports whether the caller may read the SQL that changed a table, which can quote any of its rows.
-// What remains of a dropped table is for those who manage and read all tables.
+// What remains of a dropped table is for those who manage and read all tables of its database.
 func (c Caller) SeesStatements(table uint32) bool {
 	if t, ok := c.snap.TableByID(table); ok {
 		return c.Whole(t) == nil
 	}
-	return c.Can(access.Manage) == nil && c.Can(access.Select) == nil
+
+	last, ok := c.snap.LastDefinition(table)
+	return ok && c.CanIn(access.Manage, last.Database) == nil && c.CanIn(access.Select, last.Database) == nil &&
+		c.CanOn(access.Select, last) == nil
 }
 
 // Decide checks approving or rejecting a held delivery.

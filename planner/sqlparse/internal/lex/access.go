@@ -26,7 +26,7 @@ func (s *Source) IsAccessStatement() bool {
 			return true
 		}
 	case "SET":
-		return word(1) == "PASSWORD" || word(1) == "DEFAULT" && word(2) == "ROLE"
+		return word(1) == "PASSWORD" || word(1) == "ROLE" || word(1) == "DEFAULT" && word(2) == "ROLE"
 	case "EXPLAIN":
 		return word(1) == "ACCESS" && (word(2) == "FOR" || word(2) == "ON")
 	case "FLUSH":

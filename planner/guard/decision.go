@@ -1,0 +1,45 @@
+package guard
+
+import (
+	"slices"
+
+	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// decision is what a principal was found to see of a table or granted view.
+type decision struct {
+	principal access.Principal
+	table     *schema.Table
+	past      bool
+	view      access.TableView
+}
+
+// Decisions are those on which a statement's result rests, including those for the owners of its views.
+type Decisions []decision
+
+// Decisions returns the decisions so far on the named tables and views.
+func (r *Resolver) Decisions(names []string) Decisions {
+	return slices.DeleteFunc(slices.Clone(*r.decisions), func(d decision) bool {
+		return !slices.Contains(names, d.table.Name)
+	})
+}
+
+// HoldUnder reports whether a later policy still shows everything that was decided. today is its snapshot.
+func (list Decisions) HoldUnder(policy *access.Policy, today *catalog.Snapshot) bool {
+	return !slices.ContainsFunc(list, func(d decision) bool {
+		now, _ := today.LastDefinition(d.table.ID)
+		return !policy.For(d.principal).TableAt(d.table, now, d.past).Covers(d.view)
+	})
+}
+
+// viewOf decides, and remembers the decision.
+func (r *Resolver) viewOf(t, today *schema.Table) access.TableView {
+	view := r.rights.TableAt(t, today, r.past)
+	if err := r.checkVouchers(t, today, view); err != nil {
+		return access.TableView{Refusal: err}
+	}
+	*r.decisions = append(*r.decisions, decision{r.rights.Principal(), t, r.past, view})
+	return view
+}

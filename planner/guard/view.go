@@ -1,0 +1,81 @@
+package guard
+
+import (
+	"slices"
+
+	"github.com/assaydb/assay/planner/bind"
+	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// View implements bind.Policy.
+func (r *Resolver) View(v *schema.Table) bind.ViewAccess {
+	a := bind.ViewAccess{
+		Visible: v.Database == "" && !v.Definer || r.rights.SeesTable(v),
+		Manages: r.rights.CanOn(access.Manage, v) == nil,
+		Reader:  r,
+		Author:  r.ownerOf(v),
+	}
+	if v.Database != "" || v.Definer {
+		a.Refusal = r.viewOf(v, v).Refusal
+	}
+
+	switch today, live := r.today.View(v.Name); {
+	case !v.Definer:
+		if r.rights.Principal().Delegate && v.Owner != r.rights.Principal().UserID {
+			a.Reader = r.derive("vouched for by "+v.Owner, func(d *Resolver) {
+				d.vouchers = append(slices.Clip(r.vouchers), r.ownerOf(v))
+			})
+		}
+	case a.Refusal != nil:
+	case r.past || !live || today.ID != v.ID || today.Version != v.Version:
+		// An earlier version of the view, or of its list of patients, may show more than its owner means to today.
+		a.Refusal = errs.New(errs.Denied, "access-denied", "view %q has its owner's rights, and shows only the present",
+			v.Name).WithHint("leave out at= and AS OF, or begin a new transaction")
+	default:
+		a.Reader = a.Author
+	}
+	return a
+}
+
+// ownerOf returns the Resolver of a view's owner. One who is no user had a token from the token file.
+func (r *Resolver) ownerOf(v *schema.Table) *Resolver {
+	return r.derive("owner "+v.Owner, func(d *Resolver) {
+		owner := access.Unrestricted("")
+		if v.Owner != "" {
+			owner = access.Principal{UserID: v.Owner}
+		}
+		owner.Delegate = true
+		d.rights, d.past, d.vouchers = r.rights.Policy().For(owner), false, nil
+	})
+}
+
+// Past implements bind.Policy.
+func (r *Resolver) Past() bind.Policy { return r.InPast() }
+
+// InPast returns the Resolver for an earlier version that the principal has chosen.
+func (r *Resolver) InPast() *Resolver { return r.derive("past", func(d *Resolver) { d.past = true }) }
+
+// derive returns a changed copy, the same for the same key.
+func (r *Resolver) derive(key string, change func(*Resolver)) *Resolver {
+	if r.derived[key] == nil {
+		d := *r
+		d.resolved, d.derived = nil, map[string]*Resolver{}
+		change(&d)
+		r.derived[key] = &d
+	}
+	return r.derived[key]
+}
+
+// checkVouchers keeps whoever can replace a view from borrowing the rights of a stored statement that reads it.
+func (r *Resolver) checkVouchers(t, today *schema.Table, view access.TableView) error {
+	for _, author := range r.vouchers {
+		if !author.rights.TableAt(t, today, r.past).Covers(view) {
+			return errs.New(errs.Denied, "access-denied", "a stored statement reads %q through a view whose author "+
+				"sees less of it than the statement's owner", t.Name).
+				WithHint("the owner can adopt that view with CREATE OR REPLACE VIEW")
+		}
+	}
+	return nil
+}

@@ -1,0 +1,51 @@
+package planner
+
+import (
+	"fmt"
+
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// Masks and policies belong to a table and do not follow its rows into a copy. So the copy is private until an
+// administrator shares it.
+
+// protectedSource names something that the statement has read and that the readers of into may not see, or returns "".
+func (s *execution) protectedSource(into *schema.Table) string {
+	policy := s.guard.Rights().Policy()
+	for _, read := range s.footprint.reads {
+		t := read.table
+		if today, ok := s.guard.Today().LastDefinition(t.ID); ok {
+			t = today
+		}
+		if t.ID != into.ID && (!read.whole || policy.Protects(t) ||
+			policy.HasUsers() && t.Database != "" && t.Database != into.Database) {
+			return t.Name
+		}
+	}
+
+	if policy.HasUsers() {
+		return s.footprint.systemTable
+	}
+	return ""
+}
+
+// protectCopy runs once the source of a write is bound. It makes a table without rows or rules private, and reports
+// that. A table that is in use keeps its readers, and the statement warns.
+func (s *execution) protectCopy(into *schema.Table) (changed bool) {
+	source, rights := s.protectedSource(into), s.guard.Rights()
+	_, exists := s.snap.TableByID(into.ID)
+	switch {
+	case source == "" || into.Private && !rights.Policy().IsGranted(into):
+		return false
+	case exists && (s.snap.Totals(into.ID).Rows > 0 || rights.Policy().Protects(into) ||
+		rights.Policy().IsGranted(into)):
+		s.addWarning(Warning{Code: "protected-data-shared", Message: fmt.Sprintf("the rules of %s do not follow its "+
+			"data: whoever may read %s can read what this statement writes", source, into.Name)})
+		return false
+	}
+
+	into.Private, into.Owner = true, s.principal.UserID
+	s.addWarning(Warning{Code: "private-table", Message: fmt.Sprintf("table %s is private, because it is made from "+
+		"protected data in %s; an administrator can share it with GRANT SELECT ON %[1]s TO name", into.Name, source)})
+	return true
+}

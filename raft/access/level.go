@@ -1,0 +1,54 @@
+package access
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/assaydb/assay/raft/catalog"
+)
+
+// The records as release 4f39800 knows them. It would ignore any other member, so a record that does not decode into
+// these types needs LevelFailClosed. They never change.
+type (
+	level2Limits struct {
+		Requests any `json:"requests_per_second"`
+		Queries  any `json:"concurrent_queries"`
+		Rows     any `json:"rows_per_hour"`
+		Bytes    any `json:"bytes_per_hour"`
+		Networks any
+	}
+	level2Grant struct {
+		Right                   Right
+		Table, Columns, Sources any
+		OwnSources              any `json:"own_sources"`
+	}
+	level2Record struct {
+		ID, Name, External, Certificate, Disabled, Attributes, Roles   any
+		Table, Column, Conditions, To, Except, Method, Length, Network any
+		PasswordHash                                                   any `json:"password_hash"`
+		Grants                                                         []level2Grant
+		Limits                                                         level2Limits
+	}
+)
+
+func exceedsLevel2(r catalog.Record) bool {
+	prefix, _, _ := strings.Cut(r.Name, "/")
+	if r.Body == "" || r.Kind != recordKind || prefix == "secret" {
+		return false
+	}
+
+	var old level2Record
+	return !slices.Contains([]string{"user", "role", "rows", "mask", "network"}, prefix) ||
+		DecodeRecord(r.Body, &old) != nil ||
+		slices.ContainsFunc(old.Grants, func(g level2Grant) bool { return g.Right == History })
+}
+
+// RequireLevel raises the cluster's format level if it is lower. That fails while a member runs an older release.
+func (s *Store) RequireLevel(ctx context.Context, level catalog.Level) error {
+	if s.catalog.Snapshot().Level() >= level {
+		return nil
+	}
+	_, err := s.catalog.Propose(ctx, catalog.RaiseLevel(level))
+	return err
+}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/planner/sessions"
+	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/expr"
 )
@@ -38,6 +39,11 @@ type Request struct {
 	StoredAs  string     // where the result will be kept, for the audit log
 	Footprint *Footprint // if not nil, Query fills it in
 	Debug     Debug
+
+	Endpoint string // the endpoint that runs the statement, for usage and the audit log
+	// Caller is who asked, if the statement runs with the rights of an endpoint's owner. Budgets, usage, the queue and
+	// the audit entry are then the caller's, and scan figures and the cache status are withheld.
+	Caller *access.Principal
 
 	// Describe only checks the statement, whose parameters need no values, and reports its Fields and Params.
 	Describe   bool

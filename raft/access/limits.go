@@ -15,6 +15,11 @@ type Limits struct {
 	RowsPerHour       int64          `json:"rows_per_hour,omitempty"`
 	BytesPerHour      int64          `json:"bytes_per_hour,omitempty"`
 	Networks          []netip.Prefix `json:"networks,omitempty"` // allowed client addresses
+
+	// Budgets bound the stored bytes that statements read, in the whole cluster. Days and months are those of UTC.
+	ScanBytesPerQuery int64 `json:"scan_bytes_per_query,omitempty"`
+	ScanBytesPerDay   int64 `json:"scan_bytes_per_day,omitempty"`
+	ScanBytesPerMonth int64 `json:"scan_bytes_per_month,omitempty"`
 }
 
 // NetworkLimit bounds the callers from one network.
@@ -25,11 +30,18 @@ type NetworkLimit struct {
 
 // IsZero reports whether no limit is set.
 func (l Limits) IsZero() bool {
-	return l.RequestsPerSecond|l.ConcurrentQueries|l.RowsPerHour|l.BytesPerHour == 0 && len(l.Networks) == 0
+	return l.RequestsPerSecond|l.ConcurrentQueries|l.RowsPerHour|l.BytesPerHour == 0 && len(l.Networks) == 0 &&
+		!l.HasBudget()
+}
+
+// HasBudget reports whether a limit on scanned bytes is set.
+func (l Limits) HasBudget() bool {
+	return l.ScanBytesPerQuery|l.ScanBytesPerDay|l.ScanBytesPerMonth != 0
 }
 
 func (l Limits) validate() error {
-	if min(l.RequestsPerSecond, l.ConcurrentQueries, l.RowsPerHour, l.BytesPerHour) < 0 {
+	if min(l.RequestsPerSecond, l.ConcurrentQueries, l.RowsPerHour, l.BytesPerHour,
+		l.ScanBytesPerQuery, l.ScanBytesPerDay, l.ScanBytesPerMonth) < 0 {
 		return errs.New(errs.Invalid, "bad-limit", "a limit cannot be negative").WithHint("0 removes a limit")
 	}
 	if slices.ContainsFunc(l.Networks, func(n netip.Prefix) bool { return !n.IsValid() }) {
@@ -43,6 +55,9 @@ func (l *Limits) combine(other Limits, pick func(a, b int64) int64) {
 	l.ConcurrentQueries = pick(l.ConcurrentQueries, other.ConcurrentQueries)
 	l.RowsPerHour = pick(l.RowsPerHour, other.RowsPerHour)
 	l.BytesPerHour = pick(l.BytesPerHour, other.BytesPerHour)
+	l.ScanBytesPerQuery = pick(l.ScanBytesPerQuery, other.ScanBytesPerQuery)
+	l.ScanBytesPerDay = pick(l.ScanBytesPerDay, other.ScanBytesPerDay)
+	l.ScanBytesPerMonth = pick(l.ScanBytesPerMonth, other.ScanBytesPerMonth)
 }
 
 // Limits returns the principal's limits. Each is the user's own if set, otherwise the most generous that a role sets.
@@ -97,6 +112,10 @@ func (e *Edit) AlterNetworkLimits(network netip.Prefix, change func(*Limits)) er
 	change(&n.Limits)
 	if !network.IsValid() || len(n.Limits.Networks) > 0 {
 		return errs.New(errs.Invalid, "bad-limit", "network limits need a valid network and cannot list other networks")
+	}
+	if n.Limits.HasBudget() {
+		return errs.New(errs.Invalid, "bad-limit", "a network cannot have a limit on scanned bytes").
+			WithHint("set it on a user or a role")
 	}
 
 	if n.Limits.IsZero() {

@@ -37,6 +37,8 @@ type Holdings struct {
 
 	RolesUntil map[string]time.Time `json:"roles_until,omitempty"` // the memberships in Roles that end
 	Revoked    []Grant              `json:"revoked,omitempty"`     // History, and tables taken from a built-in role
+
+	Definitions []DefinitionRef `json:"definitions,omitempty"` // that it may use; never modified in place
 }
 
 func (h Holdings) clone() Holdings {

@@ -179,7 +179,7 @@ func (e *Edit) RevokeAll(from string) error {
 		return err
 	}
 	h.Grants, h.Roles = nil, nil
-	h.RolesUntil = nil
+	h.RolesUntil, h.Definitions = nil, nil
 	return nil
 }
 

@@ -57,21 +57,27 @@ type Scope struct {
 	Rights  []Right  `json:"rights,omitempty"`
 	Tables  []string `json:"tables,omitempty"`
 	Sources []string `json:"sources,omitempty"`
+
+	// Endpoints, if any, exclude every right. The other lists then narrow those that run with the caller's rights.
+	Endpoints []DefinitionRef `json:"endpoints,omitempty"`
 }
 
 // IsZero reports whether the scope allows all that the user may do.
-func (s Scope) IsZero() bool { return len(s.Rights)+len(s.Tables)+len(s.Sources) == 0 }
+func (s Scope) IsZero() bool { return len(s.Rights)+len(s.Tables)+len(s.Sources)+len(s.Endpoints) == 0 }
 
 // Covers reports whether s allows everything that other does.
 func (s Scope) Covers(other Scope) bool {
-	return covers(s.Rights, other.Rights) && covers(s.Tables, other.Tables) && covers(s.Sources, other.Sources)
+	return covers(s.Rights, other.Rights) && covers(s.Tables, other.Tables) && covers(s.Sources, other.Sources) &&
+		covers(s.Endpoints, other.Endpoints)
 }
 
 func covers[T comparable](wide, narrow []T) bool {
 	return len(wide) == 0 || len(narrow) > 0 && len(without(narrow, wide...)) == 0
 }
 
-func (s Scope) hasRight(r Right) bool { return len(s.Rights) == 0 || slices.Contains(s.Rights, r) }
+func (s Scope) hasRight(r Right) bool {
+	return len(s.Endpoints) == 0 && (len(s.Rights) == 0 || slices.Contains(s.Rights, r))
+}
 
 func (s Scope) hasTable(name string) bool {
 	return len(s.Tables) == 0 || containsName(s.Tables, name)

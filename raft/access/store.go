@@ -45,6 +45,9 @@ func NewStore(cat Catalog) *Store {
 	return &Store{catalog: cat, editing: make(chan struct{}, 1)}
 }
 
+// Catalog returns the catalog that holds the policy.
+func (s *Store) Catalog() Catalog { return s.catalog }
+
 // Policy returns the latest policy that this node has applied.
 func (s *Store) Policy() *Policy { return s.cache.Policy(s.catalog.Snapshot()) }
 

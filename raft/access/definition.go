@@ -1,0 +1,136 @@
+package access
+
+import (
+	"encoding/json"
+	"slices"
+	"strings"
+
+	"github.com/assaydb/assay/storage/errs"
+)
+
+// DefinitionKind is a kind of named definition, in the singular; see package saved. The values are stored.
+type DefinitionKind string
+
+// Endpoint is the kind of a stored query with a URL.
+const Endpoint DefinitionKind = "endpoint"
+
+// RecordKind returns the kind of the catalog records that hold these definitions, by lower-case name.
+func (k DefinitionKind) RecordKind() string { return "definition/" + string(k) }
+
+// ErrUnknown is the error for a definition that is missing or hidden.
+func (k DefinitionKind) ErrUnknown(name string) error {
+	return errs.New(errs.NotFound, "unknown-"+string(k), "there is no %s %.70q", k, name)
+}
+
+// DefinitionRef refers to a definition, and never to a later one of the same name.
+type DefinitionRef struct {
+	Kind DefinitionKind `json:"kind"`
+	ID   string         `json:"id"` // random and never reused
+	Name string         `json:"name"`
+}
+
+// Privilege returns a grant on the definition as it is written between GRANT and TO.
+func (d DefinitionRef) Privilege() string {
+	return "EXECUTE ON " + strings.ToUpper(string(d.Kind)) + " " + quoteName(d.Name)
+}
+
+func isDefinition(kind DefinitionKind, name string) func(DefinitionRef) bool {
+	return func(d DefinitionRef) bool { return d.Kind == kind && fold(d.Name) == fold(name) }
+}
+
+// GrantDefinition lets a user or role use a definition.
+func (e *Edit) GrantDefinition(kind DefinitionKind, name, to string) error {
+	h, err := e.holdings(to)
+	if err != nil {
+		return err
+	}
+
+	var ref DefinitionRef
+	body, _ := e.snap.Records(kind.RecordKind()).Get(fold(name))
+	if json.Unmarshal([]byte(body), &ref) != nil {
+		return kind.ErrUnknown(name)
+	}
+	if !slices.Contains(h.Definitions, ref) {
+		h.Definitions = append(slices.DeleteFunc(slices.Clone(h.Definitions), isDefinition(kind, name)), ref)
+	}
+	return nil
+}
+
+// RevokeDefinition reverses GrantDefinition.
+func (e *Edit) RevokeDefinition(kind DefinitionKind, name, from string) error {
+	h, err := e.holdings(from)
+	if err != nil {
+		return err
+	}
+
+	i := slices.IndexFunc(h.Definitions, isDefinition(kind, name))
+	if i < 0 {
+		return errNotGranted(DefinitionRef{Kind: kind, Name: name}.Privilege(), from)
+	}
+	h.Definitions = without(h.Definitions, h.Definitions[i])
+	return nil
+}
+
+// ForgetDefinition removes the grants on a definition that is being deleted. It needs no right.
+func (e *Edit) ForgetDefinition(ref DefinitionRef) {
+	for _, name := range e.policy.DefinitionGrantees(ref) {
+		if old, ok := e.policy.User(name); ok {
+			u := *old
+			u.Definitions = without(u.Definitions, ref)
+			e.policy.users.set(name, &u)
+		} else if old, ok := e.policy.Role(name); ok {
+			role := *old
+			role.Definitions = without(role.Definitions, ref)
+			e.policy.roles.set(name, &role)
+		}
+	}
+}
+
+// Actor returns the rights of whoever makes the edit, as they were before it.
+func (e *Edit) Actor() *Rights { return e.actor }
+
+// DefinitionGrantees lists the users and roles to which a definition was granted.
+func (p *Policy) DefinitionGrantees(ref DefinitionRef) (names []string) {
+	for _, it := range p.users.items {
+		if slices.Contains(it.value.Definitions, ref) {
+			names = append(names, it.value.Name)
+		}
+	}
+	for _, it := range p.roles.items {
+		if slices.Contains(it.value.Definitions, ref) {
+			names = append(names, it.value.Name)
+		}
+	}
+	return union(names)
+}
+
+// Definitions lists what was granted to the user and its active roles, regardless of the scope.
+func (r *Rights) Definitions() (refs []DefinitionRef) {
+	for _, h := range slices.Concat(r.chains...) {
+		refs = append(refs, without(h.Definitions, refs...)...)
+	}
+	return refs
+}
+
+// HoldsDefinition reports whether Definitions lists ref.
+func (r *Rights) HoldsDefinition(ref DefinitionRef) bool {
+	for _, h := range slices.Concat(r.chains...) {
+		if slices.Contains(h.Definitions, ref) {
+			return true
+		}
+	}
+	return false
+}
+
+// Reaches reports whether a credential with this scope may use a definition that its user may use.
+func (s Scope) Reaches(ref DefinitionRef) bool {
+	return slices.Contains(s.Endpoints, ref) || s.hasRight(Select)
+}
+
+// CheckGeneral refuses a credential that is only for endpoints. It guards what needs no right, such as SELECT 1.
+func (s Scope) CheckGeneral() error {
+	if len(s.Endpoints) == 0 {
+		return nil
+	}
+	return denied("this token can only call endpoints").WithHint("use a token with a wider scope")
+}

@@ -1,0 +1,103 @@
+package saved
+
+import (
+	"time"
+
+	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/storage/errs"
+)
+
+// Definition is a named, versioned body with an owner. Its grants are part of the access policy.
+type Definition[B any] struct {
+	Header
+	Body B `json:"body"`
+}
+
+// Header is what all kinds of definition have in common.
+type Header struct {
+	access.DefinitionRef
+	Version   uint64    `json:"version"` // from 1
+	Owner     Owner     `json:"owner"`   // who last wrote the body
+	CreatedAt time.Time `json:"created_at"`
+	UpdatedAt time.Time `json:"updated_at"`
+}
+
+// Owner is the author of a definition. Without a UserID it had all rights: it used the token file, or there were no
+// users yet.
+type Owner struct {
+	Name   string `json:"name,omitempty"`
+	UserID string `json:"user_id,omitempty"`
+}
+
+// Principal returns the principal for running a definition with its owner's current rights. A dropped or disabled owner
+// has none.
+func (o Owner) Principal() access.Principal {
+	p := access.Principal{Name: o.Name, UserID: o.UserID}
+	if o.UserID == "" {
+		p = access.Unrestricted(o.Name)
+	}
+	p.Delegate = true
+	return p
+}
+
+func (o Owner) is(r *access.Rights) bool {
+	return r.Active() && o.UserID != "" && o.UserID == r.Principal().UserID
+}
+
+func administers(r *access.Rights) bool { return r.Can(access.Administer) == nil }
+
+// UsableBy reports whether a principal may use the definition: its owner, its grantees and administrators may. To all
+// others it must appear not to exist.
+func (h Header) UsableBy(r *access.Rights) bool {
+	p := r.Principal()
+	switch {
+	case !r.Active() || !p.Scope.Reaches(h.DefinitionRef):
+		return false
+	case h.Owner.is(r) || r.HoldsDefinition(h.DefinitionRef) || administers(r):
+		return true
+	}
+
+	// An administrator's narrow token may be in other hands, so it must not run what a lesser user can rewrite.
+	p.Scope = access.Scope{}
+	policy := r.Policy()
+	return administers(policy.For(p)) &&
+		(administers(policy.For(h.Owner.Principal())) || len(policy.DefinitionGrantees(h.DefinitionRef)) > 0)
+}
+
+// ManagedBy reports whether a principal is the owner or an administrator, with a credential that has no scope.
+func (h Header) ManagedBy(r *access.Rights) bool {
+	return r.Principal().Scope.IsZero() && (h.Owner.is(r) || administers(r))
+}
+
+func (h Header) checkManager(r *access.Rights) error {
+	if h.ManagedBy(r) {
+		return nil
+	}
+	return errs.New(errs.Denied, "access-denied", "only its owner or an administrator can change %s %q", h.Kind, h.Name)
+}
+
+// CanRewrite checks that a principal may replace the body. Only administrators hand out data, and a grant was made for
+// the body as it is.
+func (h Header) CanRewrite(r *access.Rights) error {
+	if err := h.checkManager(r); err != nil {
+		return err
+	}
+	if !administers(r) && len(r.Policy().DefinitionGrantees(h.DefinitionRef)) > 0 {
+		return errs.New(errs.Denied, "access-denied",
+			"%s %q is granted to others, so only an administrator can change it", h.Kind, h.Name).
+			WithHint("save it under another name")
+	}
+	return nil
+}
+
+// CanDefine checks that a principal may own definitions. They have all of its user's rights and outlive its credential.
+func CanDefine(r *access.Rights) error {
+	switch p := r.Principal(); {
+	case !r.Active():
+		return r.Can(access.Select)
+	case !p.Scope.IsZero() || p.ActiveRoles != nil || p.Delegate:
+		return errs.New(errs.Denied, "access-denied", "what you save has all your rights, which this session lacks").
+			WithHint("use a token without a scope")
+	}
+	return nil
+}

@@ -1,0 +1,80 @@
+package saved
+
+import (
+	"context"
+	"encoding/json"
+	"strings"
+
+	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/errs"
+)
+
+// Definitions stores the definitions of one kind, whose body B is encoded as JSON. Names are case-insensitive. Methods
+// with a context act as its principal; the others check no rights. The caller validates bodies.
+type Definitions[B any] struct {
+	Kind   access.DefinitionKind
+	Access *access.Store
+}
+
+func (s Definitions[B]) records() catalog.Records {
+	return s.Access.Catalog().Snapshot().Records(s.Kind.RecordKind())
+}
+
+// Version changes whenever a definition of this kind does.
+func (s Definitions[B]) Version() uint64 { return s.records().Version() }
+
+// headerOf reads what it can, so that rights are known even if the body is not understood.
+func headerOf(record string) (h Header) {
+	_ = json.Unmarshal([]byte(record), &h) // a damaged header names no owner, which leaves it to administrators
+	return h
+}
+
+// decode refuses unknown members, which may be restrictions of a later release. It returns the header in any case.
+func (s Definitions[B]) decode(name, record string) (d Definition[B], _ error) {
+	if record == "" {
+		return d, s.Kind.ErrUnknown(name)
+	}
+	if err := access.DecodeRecord(record, &d); err != nil {
+		return Definition[B]{Header: headerOf(record)},
+			errs.New(errs.Corrupt, "corrupt-definition", "%s %q cannot be read: %w", s.Kind, name, err).
+				WithHint("if a newer release wrote it, upgrade this node; otherwise delete it")
+	}
+	return d, nil
+}
+
+// Lookup returns anybody's definition.
+func (s Definitions[B]) Lookup(name string) (Definition[B], error) {
+	record, _ := s.records().Get(strings.ToLower(name))
+	return s.decode(name, record)
+}
+
+// All lists everybody's definitions by name, without those that cannot be read.
+func (s Definitions[B]) All() (list []Definition[B]) {
+	for name, record := range s.records().Prefix("") {
+		if d, err := s.decode(name, record); err == nil {
+			list = append(list, d)
+		}
+	}
+	return list
+}
+
+// Get returns a definition that the caller may use.
+func (s Definitions[B]) Get(ctx context.Context, name string) (Definition[B], error) {
+	d, err := s.Lookup(name)
+	if !d.UsableBy(s.Access.Rights(ctx)) {
+		return Definition[B]{}, s.Kind.ErrUnknown(name)
+	}
+	return d, err
+}
+
+// List lists the definitions that the caller may use, by name.
+func (s Definitions[B]) List(ctx context.Context) (list []Definition[B]) {
+	rights := s.Access.Rights(ctx)
+	for _, d := range s.All() {
+		if d.UsableBy(rights) {
+			list = append(list, d)
+		}
+	}
+	return list
+}

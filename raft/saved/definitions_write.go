@@ -1,0 +1,196 @@
+package saved
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"encoding/json"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/errs"
+)
+
+// Limits for each kind of definition. Every node holds the records in memory.
+const (
+	MaxDefinitionBytes     = 64 << 10
+	MaxDefinitions         = 2000
+	MaxDefinitionsPerOwner = 100 // unless it is an administrator
+	maxKindBytes           = 32 << 20
+	maxNameBytes           = 64
+	maxWriteAttempts       = 100
+)
+
+// CheckName refuses a name that would need escaping in a URL or a file name, or that looks like a flag.
+func CheckName(name string) error {
+	const allowed = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-"
+	if name == "" || len(name) > maxNameBytes || name[0] == '-' || strings.Trim(name, allowed) != "" {
+		return errs.New(errs.Invalid, "bad-name", "%.70q cannot be used as a name", name).
+			WithHint("use 1 to %d letters, digits, underscores and hyphens, but no hyphen first", maxNameBytes)
+	}
+	return nil
+}
+
+// Put creates or replaces a definition. The caller becomes its owner, so nobody's text runs with another's rights.
+// Repeating a Put changes nothing.
+func (s Definitions[B]) Put(
+	ctx context.Context, name string, body B, pre Precondition,
+) (d Definition[B], created bool, err error) {
+	if err := CheckName(name); err != nil {
+		return d, false, err
+	}
+
+	err = s.write(ctx, name, func(e *access.Edit, stored string) (_ string, err error) {
+		created = stored == ""
+		if d, err = s.openForPut(e.Actor(), name, stored, pre); err != nil {
+			return "", err
+		}
+		author := e.Actor().Principal()
+		d.Body, d.Owner = body, Owner{Name: author.Name, UserID: author.UserID}
+		return s.encodeNext(&d, stored)
+	})
+	return d, created, err
+}
+
+// openForPut returns the definition that a Put replaces, or a new one of version 0.
+func (s Definitions[B]) openForPut(r *access.Rights, name, stored string, pre Precondition) (d Definition[B], _ error) {
+	if err := CanDefine(r); err != nil {
+		return d, err
+	}
+	if stored == "" {
+		d.DefinitionRef = access.DefinitionRef{Kind: s.Kind, ID: rand.Text(), Name: name}
+		return d, cmp.Or(pre.check(Header{}, s.describe(name)), s.checkCount(r))
+	}
+
+	d, damage := s.decode(name, stored)
+	return d, cmp.Or(d.CanRewrite(r), damage, pre.check(d.Header, s.describe(name)))
+}
+
+// Amend lets the owner or an administrator change a body and keeps the owner. It is for switches such as a pause, never
+// for what runs or where its result goes. change may run more than once.
+func (s Definitions[B]) Amend(ctx context.Context, name string, change func(*B) error) (d Definition[B], err error) {
+	err = s.write(ctx, name, func(e *access.Edit, stored string) (_ string, err error) {
+		d, err = s.decode(name, stored)
+		if err := cmp.Or(s.checkManaged(e.Actor(), name, stored), err); err != nil {
+			return "", err
+		}
+		if err := change(&d.Body); err != nil {
+			return "", err
+		}
+		return s.encodeNext(&d, stored)
+	})
+	return d, err
+}
+
+// Delete removes a definition and its grants, for its owner or an administrator.
+func (s Definitions[B]) Delete(ctx context.Context, name string, pre Precondition) error {
+	return s.write(ctx, name, func(e *access.Edit, stored string) (string, error) {
+		h := headerOf(stored)
+		e.ForgetDefinition(h.DefinitionRef)
+		return "", cmp.Or(s.checkManaged(e.Actor(), name, stored), pre.check(h, s.describe(name)))
+	})
+}
+
+func (s Definitions[B]) describe(name string) string { return fmt.Sprintf("%s %q", s.Kind, name) }
+
+func (s Definitions[B]) checkManaged(r *access.Rights, name, stored string) error {
+	h := headerOf(stored)
+	if stored == "" || !h.UsableBy(r) {
+		return s.Kind.ErrUnknown(name)
+	}
+	return h.checkManager(r)
+}
+
+// encodeNext returns the record of d, whose version it advances if d differs from what is stored.
+func (s Definitions[B]) encodeNext(d *Definition[B], stored string) (string, error) {
+	if same, err := json.Marshal(d); err != nil || string(same) == stored {
+		return stored, err
+	}
+
+	d.Version++
+	d.UpdatedAt = time.Now().UTC().Truncate(time.Millisecond)
+	if stored == "" {
+		d.CreatedAt = d.UpdatedAt
+	}
+	record, err := json.Marshal(d)
+	return string(record), cmp.Or(err, s.checkSize(len(record), len(stored)))
+}
+
+func (s Definitions[B]) checkSize(size, replaced int) error {
+	if size > MaxDefinitionBytes {
+		return errs.New(errs.TooLarge, "definition-too-large", "this %s has %d bytes; the limit is %d",
+			s.Kind, size, MaxDefinitionBytes).WithHint("move part of it into a view")
+	}
+
+	total := size - replaced
+	for _, record := range s.records().Prefix("") {
+		total += len(record)
+	}
+	if total > maxKindBytes {
+		return errTooMany("the cluster's %d MiB for %ss are full", maxKindBytes>>20, s.Kind)
+	}
+	return nil
+}
+
+func (s Definitions[B]) checkCount(r *access.Rights) error {
+	all, own := 0, 0
+	limited := !administers(r)
+	for _, record := range s.records().Prefix("") {
+		all++
+		if limited && headerOf(record).Owner.is(r) {
+			own++
+		}
+	}
+
+	switch {
+	case own >= MaxDefinitionsPerOwner:
+		return errTooMany("you already have %d %ss", own, s.Kind)
+	case all >= MaxDefinitions:
+		return errTooMany("the cluster already has %d %ss", all, s.Kind)
+	}
+	return nil
+}
+
+func errTooMany(format string, args ...any) error {
+	return errs.New(errs.Limit, "too-many-definitions", format, args...).WithHint("delete one first")
+}
+
+// rewrite returns the record that replaces the stored one. Both are empty for none.
+type rewrite func(e *access.Edit, stored string) (string, error)
+
+// write runs fn again if the policy or the definitions change concurrently, so its checks hold for what is stored.
+func (s Definitions[B]) write(ctx context.Context, name string, fn rewrite) error {
+	for attempt := 1; ; attempt++ {
+		err := s.tryWrite(ctx, strings.ToLower(name), fn)
+		if e := errs.As(err); e == nil || e.Code != "records-changed" || attempt == maxWriteAttempts {
+			return err
+		}
+	}
+}
+
+func (s Definitions[B]) tryWrite(ctx context.Context, key string, fn rewrite) error {
+	if err := s.Access.Catalog().Barrier(ctx); err != nil {
+		return err
+	}
+
+	records := s.records()
+	stored, _ := records.Get(key)
+	next := catalog.Record{Kind: s.Kind.RecordKind(), Name: key}
+	cmd, err := s.Access.Rehearse(ctx, func(e *access.Edit) (err error) {
+		next.Body, err = fn(e, stored)
+		return err
+	})
+	if err != nil || next.Body == stored {
+		return err
+	}
+
+	if err := s.Access.RequireLevel(ctx, catalog.LevelFailClosed); err != nil {
+		return err
+	}
+	cmd.Put = append(cmd.Put, next)
+	cmd.Versions = append(cmd.Versions, catalog.KindVersion{Kind: next.Kind, Version: records.Version()})
+	return s.Access.Write(ctx, cmd)
+}

@@ -1,0 +1,37 @@
+package saved
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/assaydb/assay/storage/errs"
+)
+
+// ETag identifies this version, also among earlier definitions of the same name.
+func (h Header) ETag() string { return fmt.Sprintf(`"%s-%d"`, h.ID, h.Version) }
+
+// Precondition makes a change depend on what is stored. Its members are the HTTP headers of those names (RFC 9110,
+// 13.1): ETags with commas between them, or "*". The zero value always holds.
+type Precondition struct{ IfMatch, IfNoneMatch string }
+
+// check takes the zero Header if nothing is stored.
+func (p Precondition) check(stored Header, what string) error {
+	matches := func(tags string) bool {
+		return stored.ID != "" && (tags == "*" || strings.Contains(tags, stored.ETag()))
+	}
+	switch {
+	case p.IfMatch != "" && !matches(p.IfMatch):
+		return errs.New(errs.Conflict, "definition-changed", "%s was changed or deleted meanwhile", what).
+			WithHint("read it again")
+	case matches(p.IfNoneMatch):
+		return errs.New(errs.Conflict, "definition-exists", "%s already exists", what).
+			WithHint("choose another name")
+	}
+	return nil
+}
+
+// PreconditionFailed reports whether err says that a Precondition did not hold.
+func PreconditionFailed(err error) bool {
+	e := errs.As(err)
+	return e != nil && (e.Code == "definition-changed" || e.Code == "definition-exists")
+}

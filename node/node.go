@@ -26,6 +26,7 @@ import (
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/planner/operator"
 	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/raft/access/fair"
 	"github.com/assaydb/assay/raft/audit"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/consensus"
@@ -67,7 +68,7 @@ type Node struct {
 	jobs      *job.Registry
 	uploads   *upload.Store
 	inboxes   *inbox.Inboxes
-	loadSem   chan struct{} // limits concurrent loads by jobs and inboxes
+	loadSem   *fair.Slots // limits concurrent loads by jobs and inboxes
 	compactor *compact.Compactor
 	upkeep    *upkeep.Upkeep
 	backups   *backup.Backups // nil without a mirror
@@ -221,7 +222,7 @@ func (n *Node) openLoader(context.Context) (err error) {
 
 // openUploads opens the upload store and resumes loads interrupted by a crash. The catalog must be ready.
 func (n *Node) openUploads(context.Context) (err error) {
-	n.loadSem = make(chan struct{}, n.settings.MaxLoadJobs)
+	n.loadSem = fair.NewSlots(n.settings.MaxLoadJobs)
 	n.uploads, err = upload.Open(upload.Config{
 		Dir:      n.path(uploadDir),
 		Loader:   n.loader,

@@ -36,7 +36,7 @@ var innerFloors = map[string][]string{
 		"access/password btree catalog/packed logstore",
 		"catalog",
 		"access catalog/catalogtest consensus loss placement tables",
-		"access/permit audit saved",
+		"access/fair access/permit audit saved",
 	},
 	"planner": {
 		"admission fragment logical operator/spill sessions sqlparse/internal/lex sqlparse/script",

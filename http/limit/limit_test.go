@@ -4,10 +4,13 @@ import (
 	"context"
 	"errors"
 	"net"
+	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/assaydb/assay/http/limit"
+	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/storage/errs"
 )
 
@@ -75,5 +78,38 @@ func TestListenerLimitsConnections(t *testing.T) {
 	}
 	if _, open := <-accepted; open {
 		t.Error("accepted after Close")
+	}
+}
+
+func TestSemaphoreKeepsRoomForOtherUsers(t *testing.T) {
+	for user, share := range map[string]int{"H1": 2, "": 4} {
+		synctest.Test(t, func(t *testing.T) {
+			s := limit.NewSemaphore("loads", 4, time.Second)
+			var loaded atomic.Int32
+			load := func(user string) {
+				if release, err := s.Acquire(access.WithPrincipal(t.Context(), access.Principal{UserID: user})); err == nil {
+					time.Sleep(time.Minute)
+					loaded.Add(1)
+					release()
+				}
+			}
+			for range 6 {
+				go load(user)
+			}
+			synctest.Wait()
+			if s.Running() != share {
+				t.Errorf("user %q runs %d loads, want %d", user, s.Running(), share)
+			}
+
+			want := int32(4) // as many as there are slots get their turn
+			if user != "" {
+				want++
+			}
+			go load("H2")
+			time.Sleep(time.Hour)
+			if loaded.Load() != want || s.Running() != 0 {
+				t.Errorf("beside user %q: %d loaded, want %d; %d still run", user, loaded.Load(), want, s.Running())
+			}
+		})
 	}
 }

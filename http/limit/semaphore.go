@@ -5,37 +5,43 @@ package limit
 
 import (
 	"context"
+	"errors"
 	"time"
 
+	"github.com/assaydb/assay/raft/access/fair"
 	"github.com/assaydb/assay/storage/errs"
 )
 
-// Semaphore admits a fixed number of callers. Others wait briefly and are then refused.
+// Semaphore admits a fixed number of callers, and of each user only a share. Others wait briefly and are then refused.
 type Semaphore struct {
-	what    string
-	permits chan struct{}
-	wait    time.Duration
+	what     string
+	capacity int
+	slots    *fair.Slots
+	wait     time.Duration
 }
 
 // NewSemaphore returns a semaphore with the given capacity. what names the work in error messages.
 func NewSemaphore(what string, capacity int, wait time.Duration) *Semaphore {
-	return &Semaphore{what: what, permits: make(chan struct{}, capacity), wait: wait}
+	return &Semaphore{what: what, capacity: capacity, slots: fair.NewSlots(capacity), wait: wait}
 }
 
-// Acquire waits for a permit. The caller must call release exactly once.
+// Acquire waits for a permit for the context's principal. The caller must call release exactly once.
 func (s *Semaphore) Acquire(ctx context.Context) (release func(), err error) {
-	timeout := time.NewTimer(s.wait)
-	defer timeout.Stop()
-	select {
-	case s.permits <- struct{}{}:
-		return func() { <-s.permits }, nil
-	case <-ctx.Done():
-		return nil, errs.New(errs.Canceled, "canceled", "the request was canceled while queued: %w", ctx.Err())
-	case <-timeout.C:
-		return nil, errs.New(errs.Busy, "busy", "too many concurrent %s: the limit is %d", s.what, cap(s.permits)).
-			WithHint("try again shortly")
+	user := fair.UserOf(ctx)
+	switch err := s.slots.AcquireWithin(ctx, user, s.wait); {
+	case err == nil:
+		return func() { s.slots.Release(user) }, nil
+	case !errors.Is(err, fair.ErrBusy):
+		return nil, errs.New(errs.Canceled, "canceled", "the request was canceled while queued: %w", err)
 	}
+
+	hint := "try again shortly"
+	if user != fair.NoUser {
+		hint += "; each user gets a share of the limit"
+	}
+	return nil, errs.New(errs.Busy, "busy", "too many concurrent %s: the limit is %d", s.what, s.capacity).
+		WithHint("%s", hint)
 }
 
 // Running returns the number of permits in use.
-func (s *Semaphore) Running() int { return len(s.permits) }
+func (s *Semaphore) Running() int { return s.capacity - s.slots.Free() }

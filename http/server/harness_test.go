@@ -18,6 +18,8 @@ import (
 	"testing"
 	"time"
 
+	"go.uber.org/goleak"
+
 	"github.com/assaydb/assay/http/auth"
 	"github.com/assaydb/assay/http/auth/sso"
 	"github.com/assaydb/assay/http/server"
@@ -31,10 +33,10 @@ import (
 	"github.com/assaydb/assay/planner/operator"
 	"github.com/assaydb/assay/planner/scatter"
 	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/raft/access/fair"
 	"github.com/assaydb/assay/raft/audit"
 	"github.com/assaydb/assay/raft/consensus"
 	"github.com/assaydb/assay/storage"
-	"go.uber.org/goleak"
 )
 
 func TestMain(m *testing.M) {
@@ -207,7 +209,7 @@ func openParts(t *testing.T, with *setup, log *slog.Logger) server.Dependencies 
 	}
 	t.Cleanup(func() { jobs.Close() })
 	uploads, err := upload.Open(upload.Config{
-		Dir: filepath.Join(dir, "uploads"), Loader: loader, Jobs: jobs, Slots: make(chan struct{}, 2), Logger: log,
+		Dir: filepath.Join(dir, "uploads"), Loader: loader, Jobs: jobs, Slots: fair.NewSlots(2), Logger: log,
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -215,7 +217,7 @@ func openParts(t *testing.T, with *setup, log *slog.Logger) server.Dependencies 
 
 	inboxes, err := inbox.OpenInboxes(inbox.Settings{
 		Dir: filepath.Join(dir, "inboxes"), Roots: []string{os.TempDir()}, Loader: loader,
-		Slots: make(chan struct{}, 2), Logger: log, Authorize: loader.CanImport,
+		Slots: fair.NewSlots(2), Logger: log, Authorize: loader.CanImport,
 	})
 	if err != nil {
 		t.Fatal(err)

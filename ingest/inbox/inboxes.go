@@ -16,6 +16,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/assaydb/assay/raft/access/fair"
 	"github.com/assaydb/assay/raft/access/permit"
 	"github.com/assaydb/assay/storage/durable"
 	"github.com/assaydb/assay/storage/errs"
@@ -46,7 +47,7 @@ type Settings struct {
 	Dir    string
 	Roots  []string // directories and s3 prefixes that locations must be under
 	Loader Loader
-	Slots  chan struct{}
+	Slots  *fair.Slots
 	Logger *slog.Logger
 
 	// Authorize, if set, checks before each scan that the context's principal may still run an inbox.

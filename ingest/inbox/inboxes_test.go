@@ -10,6 +10,7 @@ import (
 
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/inbox"
+	"github.com/assaydb/assay/raft/access/fair"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -33,7 +34,7 @@ func TestPutWhileDeleted(t *testing.T) {
 
 		l := slow{make(chan struct{}), make(chan struct{})}
 		all, err := inbox.OpenInboxes(inbox.Settings{
-			Dir: t.TempDir(), Roots: []string{dir}, Loader: l, Slots: make(chan struct{}, 1),
+			Dir: t.TempDir(), Roots: []string{dir}, Loader: l, Slots: fair.NewSlots(1),
 		})
 		if err != nil {
 			t.Fatal(err)

@@ -16,14 +16,16 @@ import (
 	"sync"
 	"time"
 
+	"github.com/zeebo/xxh3"
+
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/lake"
+	"github.com/assaydb/assay/raft/access/fair"
 	"github.com/assaydb/assay/storage/durable"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/failpoint"
 	"github.com/assaydb/assay/storage/object"
 	"github.com/assaydb/assay/storage/schema"
-	"github.com/zeebo/xxh3"
 )
 
 // Loader loads files; *ingest.Loader implements it.
@@ -86,7 +88,7 @@ type Config struct {
 	Spec   Spec
 	Roots  []string
 	Loader Loader
-	Slots  chan struct{} // node-wide semaphore for concurrent loads
+	Slots  *fair.Slots // node-wide semaphore for concurrent loads
 	Logger *slog.Logger
 	Now    func() time.Time // defaults to time.Now
 }
@@ -253,12 +255,11 @@ func (w *Watch) due(i object.Info) (Object, bool) {
 
 // load attempts one version of an object and records the outcome. It returns only errors of the node itself.
 func (w *Watch) load(ctx context.Context, o Object) error {
-	select {
-	case w.cfg.Slots <- struct{}{}:
-		defer func() { <-w.cfg.Slots }()
-	case <-ctx.Done():
-		return ctx.Err()
+	user := fair.UserOf(ctx)
+	if err := w.cfg.Slots.Acquire(ctx, user); err != nil {
+		return err
 	}
+	defer w.cfg.Slots.Release(user)
 
 	failpoint.Hit("inbox/due")
 	o.Tries++

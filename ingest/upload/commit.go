@@ -8,6 +8,7 @@ import (
 
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/job"
+	"github.com/assaydb/assay/raft/access/fair"
 	"github.com/assaydb/assay/raft/access/permit"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/failpoint"
@@ -181,12 +182,11 @@ func (s *Store) loadJob(u *upload) job.Work {
 			return receipt, err
 		}
 		r.Report(job.Progress{Phase: "queue"})
-		select {
-		case s.cfg.Slots <- struct{}{}:
-			defer func() { <-s.cfg.Slots }()
-		case <-ctx.Done():
-			return nil, ctx.Err()
+		user := fair.UserOf(ctx)
+		if err := s.cfg.Slots.Acquire(ctx, user); err != nil {
+			return nil, err
 		}
+		defer s.cfg.Slots.Release(user)
 		return s.load(ctx, u, r)
 	}
 }

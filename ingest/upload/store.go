@@ -15,6 +15,7 @@ import (
 
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/job"
+	"github.com/assaydb/assay/raft/access/fair"
 	"github.com/assaydb/assay/raft/access/permit"
 	"github.com/assaydb/assay/storage/durable"
 	"github.com/assaydb/assay/storage/errs"
@@ -34,7 +35,7 @@ type Config struct {
 	Dir      string
 	Loader   Loader
 	Jobs     *job.Registry
-	Slots    chan struct{} // node-wide semaphore for concurrent loads
+	Slots    *fair.Slots   // node-wide semaphore for concurrent loads
 	MaxBytes int64         // of one upload
 	MaxOpen  int           // uploads that are not committed yet
 	Space    int64         // total announced bytes of all uploads

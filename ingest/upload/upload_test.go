@@ -13,6 +13,7 @@ import (
 
 	"github.com/assaydb/assay/ingest/job"
 	"github.com/assaydb/assay/ingest/upload"
+	"github.com/assaydb/assay/raft/access/fair"
 	"github.com/assaydb/assay/raft/access/permit"
 	"github.com/assaydb/assay/storage/errs"
 )
@@ -24,7 +25,7 @@ func open(t *testing.T, dir string, change ...func(*upload.Config)) *upload.Stor
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { jobs.Close() })
-	cfg := upload.Config{Dir: dir, Jobs: jobs, Slots: make(chan struct{}, 1)}
+	cfg := upload.Config{Dir: dir, Jobs: jobs, Slots: fair.NewSlots(1)}
 	for _, f := range change {
 		f(&cfg)
 	}

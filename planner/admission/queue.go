@@ -12,7 +12,7 @@ import (
 // Limits configures a Queue. All fields are required.
 type Limits struct {
 	Running int           // maximum number of permits in use
-	Waiting int           // maximum queue length; further callers are refused immediately
+	Waiting int           // maximum queue length; beyond it, the tenant with the most waiters is refused
 	Wait    time.Duration // how long Acquire waits before it refuses
 	Busy    func() error  // builds the error for a refusal
 }
@@ -35,8 +35,10 @@ type tenantQueue struct {
 }
 
 type waiter struct {
-	short bool
-	ready chan struct{} // closed when the permit is granted
+	short   bool
+	resumes bool          // the work was admitted before, so it is never refused
+	refused bool          // it gave way to another tenant; set before ready is closed
+	ready   chan struct{} // closed when the permit is granted or refused
 }
 
 // New returns an empty Queue.
@@ -81,14 +83,14 @@ func (p *Permit) Reacquire(ctx context.Context) error { return p.wait(ctx, nil, 
 func (p *Permit) wait(ctx context.Context, timeout <-chan time.Time, maxWaiting int) error {
 	q := p.queue
 	q.mu.Lock()
-	w := &waiter{short: p.short, ready: make(chan struct{})}
+	w := &waiter{short: p.short, resumes: timeout == nil, ready: make(chan struct{})}
 	if q.waiting == 0 && q.admits(w) || q.canOvertake(w) {
 		q.grant(w)
 		q.mu.Unlock()
 		p.granted = true
 		return nil
 	}
-	if timeout != nil && q.waiting >= maxWaiting {
+	if timeout != nil && q.waiting >= maxWaiting && !q.makeRoom(p.tenant) {
 		q.mu.Unlock()
 		return q.limits.Busy()
 	}
@@ -98,6 +100,9 @@ func (p *Permit) wait(ctx context.Context, timeout <-chan time.Time, maxWaiting 
 	var err error
 	select {
 	case <-w.ready:
+		if w.refused {
+			return q.limits.Busy()
+		}
 		p.granted = true
 		return nil
 	case <-timeout:
@@ -106,10 +111,34 @@ func (p *Permit) wait(ctx context.Context, timeout <-chan time.Time, maxWaiting 
 		err = context.Cause(ctx)
 	}
 
-	if p.granted = !q.cancel(p.tenant, w); p.granted { // granted while we were giving up
+	if p.granted = !q.cancel(p.tenant, w) && !w.refused; p.granted { // granted while we were giving up
 		p.Release()
 	}
 	return err
+}
+
+// makeRoom refuses the newest waiter of the longest queue, unless the tenant's own would then be longer.
+func (q *Queue) makeRoom(tenant string) bool {
+	var own, most, longest, newest int
+	for i, tq := range q.tenants {
+		if tq.tenant == tenant {
+			own = len(tq.waiters)
+		}
+		for k, w := range slices.Backward(tq.waiters) {
+			if !w.resumes && len(tq.waiters) > most {
+				most, longest, newest = len(tq.waiters), i, k
+			}
+		}
+	}
+	if most <= own+1 {
+		return false
+	}
+
+	w := q.tenants[longest].waiters[newest]
+	q.remove(longest, newest)
+	w.refused = true
+	close(w.ready)
+	return true
 }
 
 // canOvertake reports whether w can use a reserved permit that no earlier waiter is eligible for.
@@ -174,7 +203,7 @@ func (q *Queue) remove(i, at int) {
 	}
 }
 
-// cancel removes a waiter. It returns false if the permit has already been granted.
+// cancel removes a waiter. It returns false if the permit has already been granted or refused.
 func (q *Queue) cancel(tenant string, w *waiter) bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()

@@ -140,3 +140,30 @@ func TestLimits(t *testing.T) {
 		y.Release()
 	})
 }
+
+func TestFullQueueRefusesFromTheLongest(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		q := newQueue(1, 4)
+		first, err := q.Acquire(t.Context(), "a", false)
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		tenants := []string{"a", "a", "a", "a", "b", "b", "b", "a"}
+		refused := make([]bool, len(tenants))
+		for i, tenant := range tenants {
+			go func() {
+				permit, err := q.Acquire(t.Context(), tenant, false)
+				refused[i] = errors.Is(err, errBusy)
+				permit.Release()
+			}()
+			synctest.Wait()
+		}
+
+		first.Release()
+		synctest.Wait()
+		if want := []bool{false, false, true, true, false, false, true, true}; !slices.Equal(refused, want) {
+			t.Errorf("refused %v, want %v", refused, want)
+		}
+	})
+}

@@ -59,10 +59,10 @@ func (r *Runner) OpenResult(ctx context.Context, status Status, format encode.Fo
 		return f, nil
 	}
 
-	if err := r.encoding.acquire(ctx, status.Principal); err != nil {
+	if err := r.encoding.Acquire(ctx, status.Principal); err != nil {
 		return nil, err
 	}
-	defer r.encoding.release(status.Principal)
+	defer r.encoding.Release(status.Principal)
 
 	if f, err := os.Open(name); err == nil { // another request encoded it while we waited
 		return f, nil

@@ -26,6 +26,7 @@ import (
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/planner/encode"
 	"github.com/assaydb/assay/planner/quota"
+	"github.com/assaydb/assay/raft/access/fair"
 	"github.com/assaydb/assay/raft/access/permit"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
@@ -57,8 +58,8 @@ type Runner struct {
 	ctx      context.Context
 	stop     context.CancelFunc
 	wg       sync.WaitGroup
-	running  *slots
-	encoding *slots // for re-encoding results, which uses memory and disk
+	running  *fair.Slots
+	encoding *fair.Slots // for re-encoding results, which uses memory and disk
 
 	mu   sync.Mutex
 	byID map[schema.ID]*trackedQuery
@@ -83,8 +84,8 @@ func Open(cfg Config) (*Runner, error) {
 
 	r := &Runner{
 		cfg:      cfg,
-		running:  newSlots(cfg.MaxRunning),
-		encoding: newSlots(maxEncoding),
+		running:  fair.NewSlots(cfg.MaxRunning),
+		encoding: fair.NewSlots(maxEncoding),
 		byID:     map[schema.ID]*trackedQuery{},
 	}
 	r.ctx, r.stop = context.WithCancel(context.Background())
@@ -202,11 +203,11 @@ func (r *Runner) save(q *trackedQuery) error {
 
 func (r *Runner) run(ctx context.Context, q *trackedQuery, req *planner.Request) {
 	defer q.cancel()
-	if err := r.running.acquire(ctx, q.Principal); err != nil {
+	if err := r.running.Acquire(ctx, q.Principal); err != nil {
 		r.finish(q, err)
 		return
 	}
-	defer r.running.release(q.Principal)
+	defer r.running.Release(q.Principal)
 	r.finish(q, r.execute(ctx, q, req))
 }
 

@@ -1,4 +1,4 @@
-package background
+package fair
 
 import (
 	"context"
@@ -9,12 +9,12 @@ import (
 
 func TestSlotsAreSharedBetweenUsers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s := newSlots(8)
+		s := NewSlots(8)
 		ctx, cancel := context.WithCancel(t.Context())
 		defer cancel()
 		ask := func(user string, n int) {
 			for range n {
-				go func() { _ = s.acquire(ctx, user) }()
+				go func() { _ = s.Acquire(ctx, user) }()
 			}
 			synctest.Wait()
 		}
@@ -32,26 +32,26 @@ func TestSlotsAreSharedBetweenUsers(t *testing.T) {
 		ask("eve", 1)
 		expect(map[string]int{"ada": 4, "bob": 2, "cy": 1, "di": 1})
 
-		s.release("ada") // eve came last, but holds the fewest
+		s.Release("ada") // eve came last, but holds the fewest
 		expect(map[string]int{"ada": 3, "bob": 2, "cy": 1, "di": 1, "eve": 1})
 
-		s.release("eve") // the last slot stays free for a newcomer
+		s.Release("eve") // the last slot stays free for a newcomer
 		expect(map[string]int{"ada": 3, "bob": 2, "cy": 1, "di": 1})
 
 		cancel()
 		synctest.Wait()
-		s.release("di")
+		s.Release("di")
 		expect(map[string]int{"ada": 3, "bob": 2, "cy": 1})
 	})
 }
 
 func TestGivingUpLosesNoSlot(t *testing.T) {
-	s := newSlots(1)
+	s := NewSlots(1)
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	for range 100 { // select picks at random between the grant and the cancellation
-		if s.acquire(ctx, "ada") == nil {
-			s.release("ada")
+		if s.Acquire(ctx, "ada") == nil {
+			s.Release("ada")
 		}
 	}
 	if s.free != 1 || len(s.held)+len(s.waiters) > 0 {

@@ -28,7 +28,12 @@ func (l *Loader) CanImport(ctx context.Context) error { return l.caller(ctx).Imp
 func (l *Loader) authorize(ctx context.Context, ld *load) error {
 	ld.sender.Caller = l.caller(ctx)
 	ld.sender.standsIn = l.recovering && ld.sender.Policy().HasUsers()
-	return ld.sender.Load(ld.req.Table, ld.req.Source, ld.req.Amends)
+	if err := ld.sender.Load(ld.req.Table, ld.req.Source, ld.req.Amends); err != nil {
+		return err
+	}
+
+	table, _ := ld.sender.Table(ld.req.Table) // nil if the load creates it
+	return ld.req.checkReference(table)
 }
 
 // sender is the principal of a load, as of the latest authorize.

@@ -21,6 +21,7 @@ func (l *Loader) duplicateReceipt(ctx context.Context, d *catalog.Delivery, tabl
 		return nil, err
 	}
 	r.Table, r.Duplicate = table, true
+	r.Fixed = nil // this load creates nothing
 	r.warnOfDeletedRows()
 	return r, nil
 }

@@ -156,6 +156,7 @@ func (ld *load) findIdentical(ctx context.Context, snap *catalog.Snapshot, t *sc
 	}
 	res, err := snap.DryRun(&catalog.CommitDelivery{
 		Delivery:  d,
+		Replace:   ld.req.replaces(),
 		Force:     ld.req.Force,
 		Expect:    t.Version,
 		StartedAt: ld.startedAt(),

@@ -228,6 +228,10 @@ func (ld *load) runInferred(ctx context.Context, body io.Reader) (*Receipt, erro
 // attempt derives the target from the evidence and the current table, and commits the file under it.
 func (ld *load) attempt(ctx context.Context, evidence *infer.Evidence) (*Receipt, error) {
 	snap := ld.snapshot()
+	if err := ld.loader.authorize(ctx, ld); err != nil { // a private table may have taken the name during the upload
+		return nil, err
+	}
+
 	table, exists := snap.Table(ld.req.Table)
 	if exists {
 		if r, err := ld.findDuplicate(ctx, snap, table); r != nil || err != nil {

@@ -47,13 +47,14 @@ type Request struct {
 	Encoding string // Content-Encoding: "", "identity", "gzip" or "zstd"; also detected
 	FileName string // optional; used in messages
 
-	Options  Options
-	Template string // defines the table if it is new: a list of columns, or another table's name
-	Mode     Mode
-	Force    bool      // load even if the same content was superseded
-	Amends   schema.ID // the delivery whose rejects this upload corrects, if any
-	Ack      Ack
-	Rehearse bool // check everything, commit nothing
+	Options   Options
+	Template  string // defines the table if it is new: a list of columns, or another table's name
+	Reference bool   // the table is a reference table, or is created as one
+	Mode      Mode
+	Force     bool      // load even if the same content was superseded
+	Amends    schema.ID // the delivery whose rejects this upload corrects, if any
+	Ack       Ack
+	Rehearse  bool // check everything, commit nothing
 
 	// Intent, if set, is called with the delivery ID before the commit is proposed. A caller that persists the ID can
 	// pass it to Loader.FindCommitted after a crash instead of loading again. An error fails the load.
@@ -102,10 +103,6 @@ func (r *Request) validate() error {
 
 	if r.Body == nil {
 		return errs.New(errs.Invalid, "empty-body", "the upload has no body")
-	}
-	if r.Mode == ModeReplace && !r.named() {
-		return errs.New(errs.Invalid, "no-slot", "mode=replace needs a slot to replace").
-			WithHint("name source= or period=, or use mode=append")
 	}
 	if !r.Amends.IsZero() && r.Mode == ModeReplace {
 		return errs.New(errs.Invalid, "amend-appends",

@@ -56,6 +56,10 @@ func (c *conversion) checkSlot(snap *catalog.Snapshot) error {
 	if !req.Amends.IsZero() {
 		return nil
 	}
+	if table.Reference && !req.named() {
+		c.warnOfLongerList(snap)
+		return nil
+	}
 	visible := c.ld.sender.DeliveryFilter(table)
 	warning, err := slots.CheckContent(snap, table.ID, req.slot(), c.ld.sha, req.Force, visible)
 	if warning != "" {
@@ -80,7 +84,7 @@ func (c *conversion) checkSlot(snap *catalog.Snapshot) error {
 func (ld *load) reconcileSlots(ctx context.Context, r *Receipt) {
 	snap := ld.snapshot()
 	table, ok := snap.Table(r.Table)
-	if !ok || r.Rehearsal || !ld.req.Amends.IsZero() {
+	if !ok || r.Rehearsal || !ld.req.Amends.IsZero() || table.Reference && !ld.req.named() {
 		return
 	}
 

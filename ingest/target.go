@@ -50,6 +50,8 @@ func (ld *load) inferredTarget(
 	}
 	if t.Version == 0 {
 		t.Table.ID = ld.newTableID(snap)
+		t.Table.Reference = ld.req.Reference
+		ld.protectLookalike(snap, t)
 	}
 	return t, nil
 }

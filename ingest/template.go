@@ -27,7 +27,7 @@ func (s *sender) templateOf(snap *catalog.Snapshot, req *Request) (*schema.Table
 
 		def := *model
 		def.ID, def.Version, def.Name = 0, 0, req.Table
-		def.Attached = schema.Attachment{}
+		def.Attached, def.Traits = schema.Attachment{}, schema.Traits{}
 		return &def, nil
 	}
 
@@ -143,7 +143,9 @@ func fixedChoices(t *schema.Table, totals *sink.Totals) []string {
 	if len(empty) > 0 {
 		fixed = append(fixed, "these columns had no values and are text: "+abridge(empty))
 	}
-	if len(t.PartitionBy) == 0 {
+	if t.Reference {
+		fixed[0] = fmt.Sprintf("this load creates reference table %q: %s", t.Name, abridge(types))
+	} else if len(t.PartitionBy) == 0 {
 		fixed = append(fixed, "the table has no partitions, which cannot be added once it has rows")
 	}
 	return fixed

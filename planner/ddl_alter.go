@@ -19,6 +19,9 @@ func (d *ddlHandler) alterTable(n *sqlparse.AlterTable) (*Result, error) {
 	}
 
 	t := *old
+	if n.Reference != nil {
+		t.Reference = *n.Reference
+	}
 	for i, a := range n.Actions {
 		if d.alreadyMoved(&t, a) {
 			continue

@@ -146,6 +146,7 @@ func (d *ddlHandler) createTable(n *sqlparse.CreateTable) (*Result, error) {
 		t.Columns = append(t.Columns, schema.Column{Name: c.Name, Type: typ})
 	}
 
+	t.Reference = n.Reference
 	d.warnIgnored(n.Ignored)
 	if n.Query != nil {
 		return d.createFrom(n, t)

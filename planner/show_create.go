@@ -18,7 +18,7 @@ func createText(t *schema.Table, mysql bool) string {
 		columns[i] = fmt.Sprintf("  `%s` %s", c.Name, declaredType(c.Type, mysql))
 	}
 
-	text := fmt.Sprintf("CREATE TABLE `%s` (\n%s\n)", t.Name, strings.Join(columns, ",\n"))
+	text := fmt.Sprintf("CREATE %s `%s` (\n%s\n)", tableKeywords(t, mysql), t.Name, strings.Join(columns, ",\n"))
 	if mysql {
 		text += " DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_bin"
 	}
@@ -31,6 +31,16 @@ func createText(t *schema.Table, mysql bool) string {
 		text += fmt.Sprintf(" /* codec: %s */", t.Codec)
 	}
 	return text
+}
+
+func tableKeywords(t *schema.Table, mysql bool) string {
+	switch {
+	case !t.Reference:
+		return "TABLE"
+	case mysql:
+		return fmt.Sprintf("/*!%d REFERENCE */ TABLE", sqlparse.OwnVersion)
+	}
+	return "REFERENCE TABLE"
 }
 
 // declaredType is in lower case, as MySQL prints it: SQLAlchemy, for one, recognizes no other spelling.

@@ -54,7 +54,7 @@ func (s *systemTables) deliveryRows(tables []*schema.Table) (rows [][]schema.Val
 
 func (s *systemTables) deliveryRest(d *catalog.Delivery) []schema.Value {
 	mode := "replace"
-	if d.Append || !d.Named {
+	if d.Append || !d.Named && (len(d.Replaced) == 0 || !d.Changed.IsZero()) {
 		mode = "append"
 	}
 

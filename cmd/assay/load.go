@@ -10,10 +10,11 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/spf13/cobra"
+
 	"github.com/assaydb/assay/cmd/assay/internal/cli"
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/naming"
-	"github.com/spf13/cobra"
 )
 
 // loadCmd implements "assay load".
@@ -34,7 +35,7 @@ type loadFlags struct {
 	options               []string
 	amends                string
 	force, rehearse       bool
-	resume                bool
+	resume, reference     bool
 	pattern               string
 	parallel              int
 }
@@ -75,6 +76,7 @@ first failure. --resume uploads in checksummed chunks and continues an interrupt
 	fl.StringVar(&f.sourceColumn, "source-column", "", "column to fill with the source")
 	fl.StringVar(&f.periodColumn, "period-column", "", "column to fill with the period")
 	fl.StringArrayVar(&f.options, "set", nil, "override detection: "+strings.Join(ingest.DialectParameters(), "= ")+"=")
+	fl.BoolVar(&f.reference, "reference", false, "make a new table a reference table, such as a list of codes")
 	fl.BoolVar(&f.force, "force", false, "load content that was superseded or is live in another period")
 	fl.StringVar(&f.amends, "amends", "", "ID of the delivery whose rejected lines this file corrects")
 	fl.BoolVar(&f.rehearse, "rehearse", false, "validate the load without committing it")
@@ -125,6 +127,9 @@ func (f *loadFlags) values() (url.Values, error) {
 		v.Set(name, text)
 	}
 
+	if f.reference {
+		v.Set("reference", "1")
+	}
 	if f.force {
 		v.Set("force", "1")
 	}
@@ -210,7 +215,8 @@ func (f *loadFlags) files(args []string, values url.Values) ([]fileLoad, error) 
 			one.values.Set("period", slot.Period)
 		}
 
-		if other, taken := slots[slot]; taken && slot != (naming.Slot{}) && f.mode != "append" {
+		replaces := f.mode == "replace" || slot != (naming.Slot{}) && f.mode != "append"
+		if other, taken := slots[slot]; taken && replaces {
 			return nil, cli.Usagef("%s and %s cannot replace one another in the slot %s/%s: load them one by one, or "+
 				"with --mode append", other, name, slot.Source, slot.Period)
 		}

@@ -115,5 +115,6 @@ func printSetupLink(
 func unlistedLocations(s *config.Settings) gate.Locations {
 	anywhere := len(s.AttachRoot) == 0 && config.Loopback(s.HTTP)
 	listsBuckets := slices.ContainsFunc(s.InboxRoots, inbox.IsBucketRoot)
-	return gate.Locations{AnyAttachment: anywhere, AnyInboxBucket: anywhere && !listsBuckets}
+	stores := []string{s.Data, cmp.Or(s.Mirror, s.Data)}
+	return gate.Locations{AnyAttachment: anywhere, AnyInboxBucket: anywhere && !listsBuckets, Stores: stores}
 }

@@ -12,6 +12,7 @@ type TableDefinition struct {
 	SortBy      []string     `json:"sort_by,omitempty"`
 	Codec       schema.Codec `json:"codec,omitempty"`
 	Policy      *Policy      `json:"policy,omitempty"`
+	Reference   *bool        `json:"reference,omitempty"` // it holds codes or a list, and takes no hospital's files
 }
 
 // Column is a column of a table.
@@ -37,6 +38,7 @@ type Table struct {
 	Bytes      int64  `json:"bytes"`
 	Segments   int64  `json:"segments"`
 	Deliveries int64  `json:"deliveries"`
+	Private    bool   `json:"private,omitempty"` // grants on its whole database reach it only for its owner
 	Partial    bool   `json:"partial,omitempty"` // the caller sees a part; totals that it may not know are 0
 
 	Attached *schema.Attachment `json:"attached,omitempty"` // location of the external files, if any

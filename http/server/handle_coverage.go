@@ -84,6 +84,11 @@ func (h coverageHandlers) putExpectations(w http.ResponseWriter, r *http.Request
 		return err
 	}
 
+	if t.Reference {
+		return errs.New(errs.Conflict, "reference-table", "%q is a reference table and expects no deliveries", t.Name).
+			WithHint("ALTER TABLE %s UNSET REFERENCE opens it to hospitals", t.Name)
+	}
+
 	e := &coverage.Expectation{}
 	if err := readJSON(r, e); err != nil {
 		return err
@@ -172,7 +177,7 @@ func (h coverageHandlers) slots(c permit.Caller, name string) (iter.Seq[*coverag
 // expectationOf returns a table's expectations for the visible sources, or nil if it has none.
 func expectationOf(snap *catalog.Snapshot, t *schema.Table, sees func(string) bool) (*coverage.Expectation, error) {
 	doc, ok := snap.Document(coverage.Kind, t.ID, "")
-	if !ok {
+	if !ok || t.Reference {
 		return nil, nil
 	}
 

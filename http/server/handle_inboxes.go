@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"net/http"
 	"slices"
 	"strings"
@@ -10,6 +11,7 @@ import (
 	"github.com/assaydb/assay/http/server/relay"
 	"github.com/assaydb/assay/http/server/trail"
 	"github.com/assaydb/assay/ingest/inbox"
+	"github.com/assaydb/assay/storage/schema"
 )
 
 // inboxHandlers serves inboxes, which load files from watched locations.
@@ -128,6 +130,9 @@ func (h inboxHandlers) put(w http.ResponseWriter, r *http.Request) error {
 	if err := h.roots.CheckInbox(callerOf(r), spec.Location); err != nil {
 		return err
 	}
+	if err := cmp.Or(h.checkVisible(r), h.checkTables(r, spec)); err != nil {
+		return err
+	}
 	v, err := h.inboxes.Put(r.Context(), r.PathValue("name"), spec)
 	if err != nil {
 		return err
@@ -135,7 +140,29 @@ func (h inboxHandlers) put(w http.ResponseWriter, r *http.Request) error {
 	return writeJSON(w, http.StatusOK, v)
 }
 
+// checkVisible keeps the caller from changing the inbox of a table that is hidden from it.
+func (h inboxHandlers) checkVisible(r *http.Request) error {
+	if v, err := h.inboxes.Get(r.PathValue("name")); err == nil && callerOf(r).Hides(v.Table) {
+		return inbox.ErrUnknown(v.Name)
+	}
+	return nil
+}
+
+// checkTables refuses an inbox that would load into a hidden table, or read the files of one.
+func (h inboxHandlers) checkTables(r *http.Request, spec inbox.Spec) error {
+	c := callerOf(r)
+	for _, other := range h.inboxes.List() {
+		if err := c.ImportBeside(spec.Location, other.Table, other.Location); err != nil {
+			return err
+		}
+	}
+	return c.Load(spec.Table, "", schema.ID{})
+}
+
 func (h inboxHandlers) remove(w http.ResponseWriter, r *http.Request) error {
+	if err := h.checkVisible(r); err != nil {
+		return err
+	}
 	return writeDone(w, h.inboxes.Delete(r.PathValue("name")))
 }
 
@@ -154,6 +181,9 @@ func (h inboxHandlers) objects(state string) handlerFunc {
 }
 
 func (h inboxHandlers) retry(w http.ResponseWriter, r *http.Request) error {
+	if err := h.checkVisible(r); err != nil {
+		return err
+	}
 	n, err := h.inboxes.Revive(r.PathValue("name"), paramsOf(r).text("key"))
 	if err != nil {
 		return err

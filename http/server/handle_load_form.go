@@ -218,6 +218,7 @@ func (h loadHandlers) loadPart(
 	q.values.Del("pattern")
 	slot := fmt.Sprintf("%q %q", q.text("source"), calendar.Canonical(q.text("period")))
 	replaces := q.text("mode") != "append" && q.text("amends") == "" && slot != `"" ""`
+	replaces = replaces || q.text("mode") == "replace" // a reference table needs no slot
 	if other, taken := slots[slot]; taken && replaces {
 		return nil, errs.New(errs.Invalid, "same-slot", "%s and %s cannot replace one another in the slot %s",
 			other, file.FileName(), slot).

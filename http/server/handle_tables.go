@@ -179,7 +179,7 @@ func (h tableHandlers) attach(w http.ResponseWriter, r *http.Request) error {
 			WithHint(`send {"location":"file:///DIR/","format":"parquet"} or an s3://BUCKET/PREFIX/`)
 	}
 
-	if err := h.roots.CheckAttach(callerOf(r)); err != nil {
+	if err := h.roots.CheckAttach(callerOf(r), body.Location); err != nil {
 		return err
 	}
 	out, err := h.loader.Attach(r.Context(), &attach.Request{
@@ -242,10 +242,13 @@ func (h tableHandlers) ddl(w http.ResponseWriter, r *http.Request) error {
 }
 
 func describeTable(r *http.Request, snap *catalog.Snapshot, t *schema.Table) api.Table {
-	v := api.Table{ID: t.ID, Version: t.Version, Inferred: t.Inferred}
+	v := api.Table{ID: t.ID, Version: t.Version, Inferred: t.Inferred, Private: t.Private}
 	v.Name, v.Codec = t.Name, t.Codec
 	policy := t.EffectivePolicy()
 	v.Policy = &api.Policy{Columns: policy.Columns.String(), Widen: policy.Widen.String()}
+	if t.Reference {
+		v.Reference = &t.Reference
+	}
 	if t.IsAttached() {
 		v.Attached = &t.Attached
 	}
@@ -273,6 +276,7 @@ func definitionOf(body *api.TableDefinition) *tables.Definition {
 		SortBy:      body.SortBy,
 		Codec:       body.Codec,
 		Policy:      (*tables.Policy)(body.Policy),
+		Reference:   body.Reference,
 	}
 	for _, c := range body.Columns {
 		def.Columns = append(def.Columns, schema.Column{Name: c.Name, Type: c.Type})

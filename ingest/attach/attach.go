@@ -191,7 +191,7 @@ func (a *attachment) define(snap *catalog.Snapshot, old *schema.Table, exists bo
 		Attached: schema.Attachment{Location: a.req.Location, Format: a.format},
 	}
 	if exists {
-		t.NextColumn = old.NextColumn
+		t.NextColumn, t.Traits = old.NextColumn, old.Traits
 	}
 
 	columns, pathColumns, err := a.layout.tableColumns()

@@ -19,6 +19,7 @@ type CreateTable struct {
 	Pos
 	Name        string
 	IfNotExists bool
+	Reference   bool
 	Columns     []ColumnDef
 	Layout
 	Query   Query // AS SELECT; its columns are added to the declared ones
@@ -51,6 +52,8 @@ type AlterTable struct {
 	Pos
 	Name    string
 	Actions []AlterAction
+
+	Reference *bool // SET or UNSET REFERENCE; nil for neither
 }
 
 func (*AlterTable) statement() {}

@@ -24,6 +24,7 @@ func (c *statementConverter) createTable(n *vt.CreateTable) Statement {
 	if c.loc.err != nil {
 		return nil
 	}
+	out.Reference = c.reference != nil
 	if n.TableSpec != nil {
 		for _, col := range n.TableSpec.Columns {
 			out.Columns = append(out.Columns, c.columnDef(col, &out.Ignored))
@@ -139,7 +140,8 @@ func (c *statementConverter) alterTable(n *vt.AlterTable) Statement {
 		}
 	}
 
-	if len(out.Actions) == 0 {
+	out.Reference = c.reference
+	if len(out.Actions) == 0 && out.Reference == nil {
 		c.loc.unsupportedAt(out.Pos, "this form of ALTER TABLE",
 			"ADD COLUMN, MODIFY COLUMN, RENAME COLUMN and DROP COLUMN are supported")
 	}

@@ -14,7 +14,7 @@ func convertTree(src *lex.Source, tree vt.Statement, keys bridge.TableKeys) (Sta
 	queries := &queryConverter{loc: loc, exprs: exprs}
 	exprs.subquery = queries.query
 	layout := Layout{PartitionBy: keyNames(keys.PartitionBy), SortBy: keyNames(keys.SortBy)}
-	c := &statementConverter{loc: loc, exprs: exprs, queries: queries, layout: layout}
+	c := &statementConverter{loc: loc, exprs: exprs, queries: queries, layout: layout, reference: keys.Reference}
 
 	stmt := c.convert(tree)
 	if loc.err != nil {

@@ -27,6 +27,8 @@ type statementConverter struct {
 	exprs   *exprConverter
 	queries *queryConverter
 	layout  Layout // for CREATE TABLE
+
+	reference *bool // of CREATE or ALTER TABLE
 }
 
 // nodeName names an unsupported Vitess node for an error message.

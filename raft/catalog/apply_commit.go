@@ -19,7 +19,7 @@ func (c *CommitDelivery) apply(s *state) (Result, error) {
 	d := c.Delivery
 	if exists {
 		d.Table = current.ID
-		if res, err := s.checkDuplicate(&d, c.Force); err != nil || res.Duplicate {
+		if res, err := s.checkDuplicate(c, current); err != nil || res.Duplicate {
 			res.Table = current
 			return res, err
 		}
@@ -80,15 +80,16 @@ func (s *state) definitionAfter(c *CommitDelivery, current *schema.Table, exists
 
 // checkDuplicate detects content that the slot has seen before. Live content makes the commit a no-op; superseded
 // content is refused unless forced.
-func (s *state) checkDuplicate(d *Delivery, force bool) (Result, error) {
-	old, ok := s.head().Find(d.Table, d.Slot(), d.SHA256, d.Options)
-	if !ok {
+func (s *state) checkDuplicate(c *CommitDelivery, t *schema.Table) (Result, error) {
+	d := &c.Delivery
+	old, ok := s.head().Find(t.ID, d.Slot(), d.SHA256, d.Options)
+	if !ok || old.Removed == 0 && c.replacesList(t) && !s.isWholeList(old) {
 		return Result{}, nil
 	}
 	if old.Removed == 0 {
 		return Result{Delivery: old, Duplicate: true}, nil
 	}
-	if force || old.Superseded.IsZero() {
+	if c.Force || old.Superseded.IsZero() {
 		return Result{}, nil
 	}
 
@@ -176,7 +177,9 @@ func (s *state) commit(c *CommitDelivery, d *Delivery, def *schema.Table) Result
 	}
 	d.Replaced = nil
 	if c.Replace && d.Named {
-		d.Replaced = s.supersede(d, s.nextSeq, at)
+		d.Replaced = s.supersede(s.slotEntries(d.Table, d, slotTag.live), s.nextSeq, at)
+	} else if c.replacesList(def) {
+		d.Replaced = s.supersede(s.liveEntries(d.Table), s.nextSeq, at)
 	}
 	return Result{Delivery: s.addDelivery(d, c.Segments, def), Table: def}
 }
@@ -206,9 +209,9 @@ func (s *state) addDelivery(d *Delivery, segments []schema.Segment, def *schema.
 	return &out
 }
 
-// supersede retires every live delivery in d's slot.
-func (s *state) supersede(d *Delivery, successor uint32, at int64) (replaced []schema.ID) {
-	for _, k := range s.slotEntries(d.Table, d, slotTag.live) {
+// supersede retires live deliveries.
+func (s *state) supersede(keys []entryKey, successor uint32, at int64) (replaced []schema.ID) {
+	for _, k := range keys {
 		e, old := s.mustGet(k)
 		s.retire(k, e, old, successor, at)
 		replaced = append(replaced, old.ID)

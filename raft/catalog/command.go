@@ -57,7 +57,7 @@ type DropTable struct {
 }
 
 // CommitDelivery atomically makes a delivery and its segments live. With Replace it supersedes the live deliveries in
-// its slot; otherwise it is appended. It has no effect if
+// its slot or, if it names none, in its reference table; otherwise it is appended. It has no effect if
 //   - the table's version is not Expect (the loader must convert again),
 //   - the same content is already live in the slot (the result names that delivery),
 //   - the same content was superseded in the slot and Force is not set,

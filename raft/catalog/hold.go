@@ -121,7 +121,7 @@ func (c *HoldDelivery) apply(s *state) (Result, error) {
 	}
 
 	d.Table = current.ID
-	if res, err := s.checkDuplicate(&d, c.Commit.Force); err != nil || res.Duplicate {
+	if res, err := s.checkDuplicate(&c.Commit, current); err != nil || res.Duplicate {
 		res.Table = current
 		return res, err
 	}

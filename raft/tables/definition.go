@@ -34,6 +34,7 @@ type Definition struct {
 	SortBy      []string
 	Codec       schema.Codec
 	Policy      *Policy
+	Reference   *bool
 }
 
 // Policy is a schema evolution policy in the text form of schema.ParsePolicy.
@@ -52,6 +53,9 @@ func (d *Definition) Apply(t *schema.Table) error {
 		return err
 	}
 
+	if d.Reference != nil {
+		t.Reference = *d.Reference
+	}
 	t.Codec = cmp.Or(d.Codec, t.Codec)
 	return t.Validate()
 }

@@ -1,6 +1,7 @@
 package gate
 
 import (
+	"cmp"
 	"strings"
 
 	"github.com/assaydb/assay/raft/access"
@@ -13,16 +14,19 @@ import (
 type Locations struct {
 	AnyAttachment  bool
 	AnyInboxBucket bool
+
+	Stores []string // the data directory and the mirror, which hold the files of all tables
 }
 
 // CheckAttach checks who may choose the location of an attached table.
-func (l Locations) CheckAttach(c permit.Caller) error {
-	return checkUnlisted(c, l.AnyAttachment, "--attach-root")
+func (l Locations) CheckAttach(c permit.Caller, location string) error {
+	return cmp.Or(checkUnlisted(c, l.AnyAttachment, "--attach-root"), c.ImportFrom(location, l.Stores))
 }
 
 // CheckInbox checks who may choose the location of an inbox. Directories always need a root.
 func (l Locations) CheckInbox(c permit.Caller, location string) error {
-	return checkUnlisted(c, l.AnyInboxBucket && strings.HasPrefix(strings.ToLower(location), "s3:"), "--inbox-roots")
+	unlisted := l.AnyInboxBucket && strings.HasPrefix(strings.ToLower(location), "s3:")
+	return cmp.Or(checkUnlisted(c, unlisted, "--inbox-roots"), c.ImportFrom(location, l.Stores))
 }
 
 func checkUnlisted(c permit.Caller, unlisted bool, flag string) error {

@@ -95,7 +95,7 @@ func readsLoad(c permit.Caller, j job.Job) bool {
 
 	t, err := c.Table(name)
 	if err != nil {
-		return c.Import() == nil && c.Can(access.Select) == nil
+		return !c.Hides(name) && c.Import() == nil && c.Can(access.Select) == nil
 	}
 	return c.CanOn(access.Load, t) == nil && c.Whole(t) == nil
 }
@@ -103,7 +103,7 @@ func readsLoad(c permit.Caller, j job.Job) bool {
 // Inbox returns what the caller may see of an inbox and its objects. Operators see everything but the refusals, which
 // quote cells. A sender sees its own files, and the inbox only if there are any.
 func Inbox(c permit.Caller, v inbox.View, objects []inbox.Object) (_ inbox.View, _ []inbox.Object, visible bool) {
-	if c.Import() == nil {
+	if c.Import() == nil && !c.Hides(v.Table) {
 		return v, objects, true
 	}
 

@@ -11,7 +11,7 @@ import (
 // extractLayout parses and removes the layout clauses of CREATE TABLE. The grammar's own PARTITION BY has a different
 // syntax.
 func (ed *editor) extractLayout(end int, layout *TableKeys) error {
-	if ed.in.typeAt(0) != vt.CREATE || ed.in.typeAt(1) != vt.TABLE {
+	if ed.in.typeAt(0) != vt.CREATE || ed.in.typeAt(1) != vt.TABLE && !ed.src.CreatesReference() {
 		return nil
 	}
 
@@ -73,8 +73,33 @@ func (ed *editor) layoutList(from, open int, into *[]TableKey) int {
 	return len(ed.src.Tokens) // unbalanced; the parser reports it
 }
 
-// TableKeys holds the PARTITION BY and ORDER BY clauses of CREATE TABLE.
-type TableKeys struct{ PartitionBy, SortBy []TableKey }
+// extractReference removes the words that make a table a reference table or an ordinary one, and returns which. It
+// returns nil if there are none.
+func (ed *editor) extractReference() *bool {
+	reference := ed.src.CreatesReference()
+	if reference {
+		ed.drop(1, 1)
+		return &reference
+	}
+
+	verb := 3 // ALTER TABLE name SET
+	if ed.in.typeAt(verb) == '.' {
+		verb += 2
+	}
+	reference = ed.in.hasWords(verb, "SET", "REFERENCE")
+	if !ed.in.hasWords(0, "ALTER", "TABLE") || len(ed.src.Tokens) != verb+2 ||
+		!reference && !ed.in.hasWords(verb, "UNSET", "REFERENCE") {
+		return nil
+	}
+	ed.drop(verb, verb+1)
+	return &reference
+}
+
+// TableKeys holds the clauses of CREATE and ALTER TABLE that MySQL lacks.
+type TableKeys struct {
+	PartitionBy, SortBy []TableKey
+	Reference           *bool
+}
 
 // TableKey is a column, or a transform of one such as month(b).
 type TableKey struct {

@@ -3,8 +3,9 @@ package lex
 import (
 	"strings"
 
-	"github.com/assaydb/assay/storage/errs"
 	vt "vitess.io/vitess/go/vt/sqlparser"
+
+	"github.com/assaydb/assay/storage/errs"
 )
 
 // Limits of a statement, checked before the parser sees it.
@@ -100,7 +101,7 @@ func (s *Source) CheckVerb() error {
 		vt.INSERT, vt.REPLACE, vt.UPDATE, vt.DELETE, vt.SET, vt.PREPARE, vt.EXECUTE, vt.DEALLOCATE:
 		return nil
 	case vt.CREATE:
-		if second == vt.TABLE || s.createsView() {
+		if second == vt.TABLE || s.CreatesReference() || s.createsView() {
 			return nil
 		}
 		return s.unsupported(first, "CREATE "+strings.ToUpper(s.RawAt(1)), "CREATE TABLE and CREATE VIEW are supported")
@@ -171,4 +172,9 @@ func (s *Source) createsView() bool {
 		}
 	}
 	return false
+}
+
+// CreatesReference reports whether the statement is CREATE REFERENCE TABLE.
+func (s *Source) CreatesReference() bool {
+	return s.TypeAt(0) == vt.CREATE && strings.EqualFold(s.RawAt(1), "REFERENCE") && s.TypeAt(2) == vt.TABLE
 }

@@ -1,0 +1,73 @@
+package ingest
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+
+	"github.com/assaydb/assay/ingest/infer"
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// protectLookalike makes a new table private if it has the columns of a protected one. The sender has probably mistyped
+// the name, and masks and policies would not apply to these rows.
+func (ld *load) protectLookalike(snap *catalog.Snapshot, t *infer.Target) {
+	var original string
+	for _, other := range snap.Tables() {
+		if !ld.sender.Policy().Protects(other) || !ld.resembles(snap, t.Table, other) {
+			continue
+		}
+		original = "a protected table"
+		if ld.sender.SeesTable(other) {
+			original = "the protected table " + other.Name
+			break
+		}
+	}
+	if original == "" {
+		return
+	}
+
+	t.Table.Private, t.Table.Owner = true, ld.sender.Principal().UserID
+	t.Warnings = append(t.Warnings, fmt.Sprintf("the new table %s is private, because it has the columns of %s; "+
+		"drop it if the name is mistyped, or have an administrator share it with GRANT SELECT ON %[1]s TO name",
+		t.Table.Name, original))
+}
+
+// resembles reports whether two tables share several column names, and two thirds of those of each. The new table may
+// have the names that the source's mapping for the other one translates.
+func (ld *load) resembles(snap *catalog.Snapshot, created, other *schema.Table) bool {
+	theirs := baseNames(other, nil)
+	matches := func(ours map[string]bool) bool {
+		shared := 0
+		for name := range ours {
+			if theirs[name] {
+				shared++
+			}
+		}
+		return shared > 1 && 3*shared >= 2*max(len(ours), len(theirs))
+	}
+
+	mapping, _ := mappingFor(snap, other, ld.req.Source) // a damaged one must not fail the loads of other tables
+	return matches(baseNames(created, nil)) || mapping != nil && matches(baseNames(created, mapping.Columns))
+}
+
+// baseNames returns a table's column names after renaming, in lower case and without companions.
+func baseNames(t *schema.Table, rename ColumnMap) map[string]bool {
+	renamed := ColumnMap{}
+	for from, to := range rename {
+		renamed[strings.ToLower(from)] = to
+	}
+
+	names := map[string]bool{}
+	for _, c := range t.Columns {
+		base, _ := schema.SplitCompanionName(c.Name)
+		name := strings.ToLower(cmp.Or(base, c.Name))
+		if to, mapped := renamed[name]; !mapped {
+			names[name] = true
+		} else if to != nil {
+			names[strings.ToLower(*to)] = true
+		}
+	}
+	return names
+}

@@ -11,16 +11,23 @@ import (
 
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/planner/sessions"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
-// openTwin returns a database in which ana and h1 see the same, however many hidden rows it has. Those share files with
+// openTwin returns a database in which the users see the same, however many hidden rows it has. Those share files with
 // the rows that ana sees, and hold values on which expressions fail or warn.
 func openTwin(t *testing.T, hidden int) *database {
 	db := open(t)
 	db.must("CREATE TABLE labs (id INT, site TEXT, code TEXT, n BIGINT, note TEXT, day TEXT) ORDER BY (id)",
 		"CREATE VIEW recent AS SELECT * FROM labs WHERE id > 1000",
 		"CREATE USER ana DEFAULT ROLE analyst", "CREATE USER h1 DEFAULT ROLE hospital ATTRIBUTE source = 'H1'",
-		"CREATE ROW POLICY north ON labs TO ana USING (site IN ('north', 'east'))")
+		"CREATE ROW POLICY north ON labs TO ana USING (site IN ('north', 'east'))",
+		"CREATE TABLE sites AS SELECT 'north' AS site", "REVOKE SELECT ON sites FROM analyst",
+		"CREATE USER lis", "GRANT SELECT ON labs TO lis",
+		"CREATE ROW POLICY listed ON labs TO lis USING (site IN TABLE sites AND n * 2 + note >= 0)",
+		"CREATE SQL SECURITY DEFINER VIEW granted AS SELECT labs.*, labs._source AS origin FROM labs JOIN sites USING (site)",
+		"CREATE SQL SECURITY DEFINER VIEW filtered AS SELECT *, _source AS origin FROM labs WHERE site = 'north'",
+		"CREATE USER guest", "GRANT SELECT ON granted TO guest", "GRANT SELECT ON filtered TO guest")
 
 	r := rand.New(rand.NewPCG(1, uint64(hidden)))
 	csv := func(first, visible, hidden int) string {
@@ -98,7 +105,7 @@ func (db *database) observe(user string, req planner.Request) string {
 	return fmt.Sprint(res.Fields, timings.ReplaceAllString(text, ""), res.Estimate, stats, res.CatalogIndex)
 }
 
-func TestHiddenRowsChangeNothing(t *testing.T) { compareTwins(t, 400) }
+func TestHiddenRowsChangeNothing(t *testing.T) { compareTwins(t, max(200, testtier.Scaled(300))) }
 
 // The twins have different numbers of deliveries, so an index that one has reached is ahead of the other.
 func TestGuessingAnIndexRevealsNothing(t *testing.T) {
@@ -189,10 +196,14 @@ func compareTwins(t *testing.T, random int) {
 		if i >= fixed {
 			req.DryRun, req.MaxBytes = r.IntN(10) == 0, int64(r.IntN(8)/7*2000)
 		}
-		for _, user := range []string{"ana", "h1"} {
+		for _, user := range []string{"ana", "h1", "lis", "guest"} {
+			req := req
+			if user == "guest" {
+				req.SQL = strings.NewReplacer("labs", "granted", "recent", "filtered", "_source", "origin").Replace(sql)
+			}
 			a, b := without.observe(user, req), with.observe(user, req)
 			if a != b {
-				t.Fatalf("%s: %s\nwithout hidden rows: %s\nwith them: %s", user, sql, a, b)
+				t.Fatalf("%s: %s\nwithout hidden rows: %s\nwith them: %s", user, req.SQL, a, b)
 			}
 			if !strings.HasPrefix(a, "error") {
 				answered++
@@ -202,7 +213,7 @@ func compareTwins(t *testing.T, random int) {
 			revealing++
 		}
 	}
-	if answered < len(statements)*3/2 || revealing < 80 {
+	if answered < len(statements)*3 || revealing < 80 {
 		t.Errorf("the statements are too weak: %d answers; %d of 100 tell the twins apart", answered, revealing)
 	}
 }

@@ -56,12 +56,9 @@ func (s *execution) accessListing(n *sqlparse.ShowAccess) (*accounts.Listing, er
 	if err != nil {
 		return nil, err
 	}
-	t, ok := today.Table(n.Table.Name)
-	if v, isView := today.View(n.Table.Name); isView && v.Definer {
-		t, ok = v, true
-	}
+	t, ok := accounts.Grantable(today, n.Table.Name)
 	if ok && (caller.SeesTable(t) || caller.Can(access.Audit) == nil) {
-		return accounts.Explain(caller, subject, t), nil
+		return accounts.Explain(caller, subject, t, today), nil
 	}
 
 	e := s.errorf(n.Table.Pos, errs.NotFound, "unknown-table", 1146, "there is no table %q", n.Table.Name)

@@ -34,6 +34,10 @@ func (d *ddlHandler) dropTable(n *sqlparse.DropTable) (*Result, error) {
 		return nil, d.exec.withPosition(err, name.Pos, 0)
 	}
 
+	if d.exec.guard.Rights().Policy().IsList(t) {
+		d.exec.addWarning(Warning{Code: "list-dropped", Message: "a row policy reads " + t.Name + ", and refuses its " +
+			"readers until an administrator replaces it, even if a new table takes that name"})
+	}
 	res, err := d.propose(&catalog.DropTable{Name: t.Name, Expect: t.Version, At: d.exec.now().UnixMicro()})
 	return res, d.exec.withPosition(err, name.Pos, 1051)
 }

@@ -78,6 +78,7 @@ func (d *dmlHandler) mutate(m *mutation) (*Result, error) {
 		return nil, err
 	}
 
+	d.exec.warnOfSharedCopy(t)
 	found, res, err := m.findAffected()
 	if res != nil || err != nil {
 		return res, err

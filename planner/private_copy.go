@@ -32,15 +32,10 @@ func (s *execution) protectedSource(into *schema.Table) string {
 // protectCopy runs once the source of a write is bound. It makes a table without rows or rules private, and reports
 // that. A table that is in use keeps its readers, and the statement warns.
 func (s *execution) protectCopy(into *schema.Table) (changed bool) {
-	source, rights := s.protectedSource(into), s.guard.Rights()
+	source, policy := s.protectedSource(into), s.guard.Rights().Policy()
 	_, exists := s.snap.TableByID(into.ID)
-	switch {
-	case source == "" || into.Private && !rights.Policy().IsGranted(into):
-		return false
-	case exists && (s.snap.Totals(into.ID).Rows > 0 || rights.Policy().Protects(into) ||
-		rights.Policy().IsGranted(into)):
-		s.addWarning(Warning{Code: "protected-data-shared", Message: fmt.Sprintf("the rules of %s do not follow its "+
-			"data: whoever may read %s can read what this statement writes", source, into.Name)})
+	if source == "" || exists && (s.snap.Totals(into.ID).Rows > 0 || policy.Protects(into) || policy.IsGranted(into)) {
+		s.warnOfSharedCopy(into)
 		return false
 	}
 
@@ -48,4 +43,11 @@ func (s *execution) protectCopy(into *schema.Table) (changed bool) {
 	s.addWarning(Warning{Code: "private-table", Message: fmt.Sprintf("table %s is private, because it is made from "+
 		"protected data in %s; an administrator can share it with GRANT SELECT ON %[1]s TO name", into.Name, source)})
 	return true
+}
+
+func (s *execution) warnOfSharedCopy(into *schema.Table) {
+	if source := s.protectedSource(into); source != "" && (!into.Private || s.guard.Rights().Policy().IsGranted(into)) {
+		s.addWarning(Warning{Code: "protected-data-shared", Message: fmt.Sprintf("the rules of %s do not follow its "+
+			"data: whoever may read %s can read what this statement writes", source, into.Name)})
+	}
 }

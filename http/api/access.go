@@ -29,6 +29,11 @@ type User struct {
 	External    string              `json:"external,omitempty"`    // OIDC issuer and subject
 	Certificate string              `json:"certificate,omitempty"` // common name
 	Limits      Limits              `json:"limits"`
+
+	ValidUntil time.Time            `json:"valid_until,omitzero"`
+	RolesUntil map[string]time.Time `json:"roles_until,omitempty"` // the memberships that end
+	Grants     []Grant              `json:"grants,omitempty"`      // apart from those of its roles
+	Revoked    []Grant              `json:"revoked,omitempty"`
 }
 
 // NewUser creates a user.
@@ -37,13 +42,14 @@ type NewUser struct {
 	UserChange
 }
 
-// UserChange changes the fields that are present. An empty password, certificate or attribute is removed.
+// UserChange changes the fields that are present. An empty password, certificate, end or attribute is removed.
 type UserChange struct {
 	Password    *string    `json:"password,omitempty"`
 	Roles       *[]string  `json:"roles,omitempty"`
 	Attributes  Attributes `json:"attributes,omitempty"`
 	Disabled    *bool      `json:"disabled,omitempty"`
 	Certificate *string    `json:"certificate,omitempty"`
+	ValidUntil  *string    `json:"valid_until,omitempty"` // a date or time, in UTC unless it has an offset
 }
 
 // Attributes lists values by name. In a request, "H1" is short for ["H1"], and a number stands for its digits.
@@ -90,6 +96,9 @@ type Role struct {
 	Members []string `json:"members"`
 	Grants  []Grant  `json:"grants"`
 	Limits  Limits   `json:"limits"`
+
+	RolesUntil map[string]time.Time `json:"roles_until,omitempty"`
+	Revoked    []Grant              `json:"revoked,omitempty"` // history, and the tables taken from a built-in role
 }
 
 // Grant gives a user or role either another role or a right.
@@ -97,10 +106,11 @@ type Grant struct {
 	Grantee    string   `json:"grantee,omitempty"`
 	Role       string   `json:"role,omitempty"`
 	Right      string   `json:"right,omitempty"`
-	Table      string   `json:"table,omitempty"` // "*" for all; absent for a right on the cluster
+	Table      string   `json:"table,omitempty"` // "*" or "study.*" for a database; absent for the cluster
 	Columns    []string `json:"columns,omitempty"`
 	Sources    []string `json:"sources,omitempty"`
 	OwnSources bool     `json:"own_sources,omitempty"` // those in the user's attribute "source"
+	ValidUntil string   `json:"valid_until,omitempty"` // of a role: a date or time
 }
 
 // Audience lists the users and roles to which a row policy or mask applies. The default is everybody.
@@ -109,11 +119,13 @@ type Audience struct {
 	Except []string `json:"except,omitempty"`
 }
 
-// RowPolicy shows its audience the rows that pass all conditions.
+// RowPolicy shows its audience the rows that pass all Conditions, or the SQL condition Using.
 type RowPolicy struct {
-	Name       string         `json:"name"`
-	Table      string         `json:"table"`
-	Conditions []RowCondition `json:"conditions"`
+	Name        string         `json:"name"`
+	Table       string         `json:"table"`
+	Conditions  []RowCondition `json:"conditions"`
+	Using       string         `json:"using,omitempty"`
+	Restrictive bool           `json:"restrictive,omitempty"` // it only takes rows away
 	Audience
 }
 
@@ -132,6 +144,7 @@ type Mask struct {
 	Column string `json:"column"`
 	Method string `json:"method"`           // hash, null, year or first
 	Length int    `json:"length,omitempty"` // for first
+	Label  string `json:"label,omitempty"`  // for hash: different labels cannot be linked
 	Audience
 }
 

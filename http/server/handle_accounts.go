@@ -6,9 +6,13 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/http/auth"
 	"github.com/assaydb/assay/http/auth/sso"
 	"github.com/assaydb/assay/http/server/relay"
+	"github.com/assaydb/assay/planner"
+	"github.com/assaydb/assay/planner/accounts"
+	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/storage/errs"
 )
@@ -43,6 +47,27 @@ func (h accountHandlers) policy() *access.Policy { return h.auth.Store().Policy(
 
 func (h accountHandlers) edit(r *http.Request, change func(*access.Edit) error) error {
 	return h.auth.Store().Update(r.Context(), change)
+}
+
+// apply makes a change as its SQL statement would, and sends that statement's warnings as headers.
+func (h accountHandlers) apply(w http.ResponseWriter, r *http.Request, stmt sqlparse.AccessChange) error {
+	change := &accounts.Change{Rights: h.auth.Store().Rights(r.Context())}
+	err := h.edit(r, func(e *access.Edit) error {
+		change.Snapshot = h.catalog.Snapshot()
+		edit, err := change.Plan(r.Context(), stmt)
+		if err != nil {
+			return err
+		}
+		return edit(e)
+	})
+	if err != nil {
+		return err
+	}
+
+	for _, warning := range change.Warnings {
+		w.Header().Add(api.WarningHeader, warningText(planner.Warning{Code: warning.Code, Message: warning.Message}))
+	}
+	return nil
 }
 
 // orEmpty makes a nil slice encode as [] instead of null.

@@ -1,19 +1,25 @@
 package server
 
 import (
+	"cmp"
 	"iter"
 	"net/http"
 	"slices"
+	"strings"
+	"time"
 
 	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/http/server/gate"
 	"github.com/assaydb/assay/http/server/trail"
+	"github.com/assaydb/assay/planner/accounts"
+	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/storage/errs"
 )
 
 func (h accountHandlers) grantRoutes() []route {
 	return []route{
+		h.tableAccessRoute(),
 		{
 			method: "GET", path: "/v1/grants", handle: paginated(h.listGrants),
 			id: "listGrants", tag: "access",
@@ -65,7 +71,11 @@ func (h accountHandlers) listGrants(r *http.Request) (items []keyedItem) {
 			continue
 		}
 		for _, role := range held.Roles {
-			items = append(items, keyedItem{name + "/" + role, api.Grant{Grantee: name, Role: role}})
+			g := api.Grant{Grantee: name, Role: role}
+			if end, ok := held.RolesUntil[role]; ok {
+				g.ValidUntil = end.Format(time.RFC3339)
+			}
+			items = append(items, keyedItem{name + "/" + role, g})
 		}
 		for _, g := range h.showGrants(name, held.Grants) {
 			// Grants that differ only in the contents of their lists are stored as one.
@@ -77,16 +87,7 @@ func (h accountHandlers) listGrants(r *http.Request) (items []keyedItem) {
 }
 
 func (h accountHandlers) grant(w http.ResponseWriter, r *http.Request) error {
-	g, privilege, err := h.readGrant(r)
-	if err != nil {
-		return err
-	}
-	err = h.edit(r, func(e *access.Edit) error {
-		if g.Role != "" {
-			return e.GrantRole(g.Role, g.Grantee)
-		}
-		return e.Grant(privilege, g.Grantee)
-	})
+	g, err := h.changeGrant(w, r, &sqlparse.Grant{})
 	if err != nil {
 		return err
 	}
@@ -94,16 +95,26 @@ func (h accountHandlers) grant(w http.ResponseWriter, r *http.Request) error {
 }
 
 func (h accountHandlers) revoke(w http.ResponseWriter, r *http.Request) error {
+	_, err := h.changeGrant(w, r, &sqlparse.Grant{Revoke: true})
+	return writeDone(w, err)
+}
+
+func (h accountHandlers) changeGrant(w http.ResponseWriter, r *http.Request, stmt *sqlparse.Grant) (api.Grant, error) {
 	g, privilege, err := h.readGrant(r)
-	if err != nil {
-		return err
+	if err == nil {
+		stmt.ValidUntil, err = access.ParseEnd(g.ValidUntil)
 	}
-	return writeDone(w, h.edit(r, func(e *access.Edit) error {
-		if g.Role != "" {
-			return e.RevokeRole(g.Role, g.Grantee)
-		}
-		return e.Revoke(privilege, g.Grantee)
-	}))
+	if err != nil {
+		return g, err
+	}
+
+	stmt.Grantees = []string{g.Grantee}
+	if g.Role != "" {
+		stmt.Roles = []string{g.Role}
+	} else {
+		stmt.Privileges = []access.Privilege{privilege}
+	}
+	return g, h.apply(w, r, stmt)
 }
 
 // readGrant refuses omissions and empty lists that would grant more than the sender meant.
@@ -122,6 +133,8 @@ func (h accountHandlers) readGrant(r *http.Request) (g api.Grant, p access.Privi
 	switch p.Right, err = access.ParseRight(g.Right); {
 	case g.Table == "" && slices.Contains(access.TableRights(), p.Right):
 		err = errs.New(errs.Meaning, "bad-grant", "the right %s needs a table", p.Right).WithHint(`"*" means all`)
+	case g.ValidUntil != "":
+		err = errs.New(errs.Meaning, "bad-grant", "only users and their memberships in roles can end")
 	case g.Columns != nil && len(g.Columns) == 0, g.Sources != nil && len(g.Sources) == 0:
 		err = errs.New(errs.Meaning, "bad-grant", "the list of columns or sources is empty").
 			WithHint("omit it to mean all")
@@ -135,7 +148,8 @@ func (h accountHandlers) showGrants(grantee string, grants []access.Grant) []api
 	for _, g := range grants {
 		view := api.Grant{Grantee: grantee, Right: string(g.Right), Sources: g.Sources, OwnSources: g.OwnSources}
 		if g.Table.ID != 0 {
-			t, ok := snap.TableByID(g.Table.ID)
+			t, ok := accounts.Grantable(snap, g.Table.Name)
+			ok = ok && t.ID == g.Table.ID
 			if ok {
 				g, ok = g.Current(t)
 			}
@@ -143,14 +157,23 @@ func (h accountHandlers) showGrants(grantee string, grants []access.Grant) []api
 				continue
 			}
 			view.Table = t.Name
-		} else if slices.Contains(access.TableRights(), g.Right) {
-			view.Table = "*"
+		} else if slices.Contains(access.TableRights(), g.Right) || g.Right == access.History {
+			view.Table = allTablesOf(g)
 		}
 
 		for _, column := range g.Columns {
 			view.Columns = append(view.Columns, column.Name)
 		}
 		views = append(views, view)
+	}
+	return views
+}
+
+func allTablesOf(g access.Grant) string { return strings.TrimPrefix(g.Database+".*", ".") }
+
+func showRevoked(h access.Holdings) (views []api.Grant) {
+	for _, g := range h.Revoked {
+		views = append(views, api.Grant{Right: string(g.Right), Table: cmp.Or(g.Table.Name, allTablesOf(g))})
 	}
 	return views
 }

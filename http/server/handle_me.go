@@ -2,6 +2,7 @@ package server
 
 import (
 	"net/http"
+	"slices"
 
 	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/http/auth"
@@ -34,6 +35,7 @@ func (h accountHandlers) meRoutes() []route {
 
 func (h accountHandlers) me(w http.ResponseWriter, r *http.Request) error {
 	id, rights := auth.IdentityFrom(r.Context()), h.auth.Store().Rights(r.Context())
+	snap := h.catalog.Snapshot()
 	me := api.Me{
 		Name:      id.Name,
 		Method:    string(id.Method),
@@ -42,7 +44,7 @@ func (h accountHandlers) me(w http.ResponseWriter, r *http.Request) error {
 		Address:   id.Origin.Address.String(),
 		Roles:     orEmpty(rights.Roles()),
 		Rights:    []string{},
-		Grants:    h.showGrants("", rights.Grants(h.catalog.Snapshot().Tables())),
+		Grants:    h.showGrants("", rights.Grants(slices.Concat(snap.Tables(), snap.Views()))),
 		Limits:    showLimits(rights.Limits()),
 	}
 	for _, right := range access.AllRights() {

@@ -7,7 +7,7 @@ import (
 	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/http/server/gate"
 	"github.com/assaydb/assay/http/server/trail"
-	"github.com/assaydb/assay/planner/accounts"
+	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/raft/access"
 )
 
@@ -77,6 +77,7 @@ func (h accountHandlers) listRowPolicies(*http.Request) (items []keyedItem) {
 		}
 		items = append(items, keyedItem{p.Table.Name + "/" + p.Name, api.RowPolicy{
 			Name: p.Name, Table: p.Table.Name, Conditions: conditions, Audience: api.Audience(p.Audience),
+			Using: p.Using, Restrictive: p.Restrictive,
 		}})
 	}
 	return items
@@ -96,19 +97,16 @@ func (h accountHandlers) createRowPolicy(w http.ResponseWriter, r *http.Request)
 		p.Conditions = append(p.Conditions,
 			access.Condition{Column: access.Ref{Name: c.Column}, Not: c.Not, Values: c.Values, Attribute: c.Attribute})
 	}
-	if err := accounts.PreparePolicy(h.catalog.Snapshot(), &p); err != nil {
-		return err
-	}
-	if err := h.edit(r, func(e *access.Edit) error { return e.CreateRowPolicy(p) }); err != nil {
+	p.Using, p.Restrictive = req.Using, req.Restrictive
+	if err := h.apply(w, r, &sqlparse.PutRule{Create: true, RowPolicy: &p}); err != nil {
 		return err
 	}
 	return writeJSON(w, http.StatusCreated, req)
 }
 
 func (h accountHandlers) dropRowPolicy(w http.ResponseWriter, r *http.Request) error {
-	return writeDone(w, h.edit(r, func(e *access.Edit) error {
-		return e.DropRowPolicy(r.PathValue("name"), r.PathValue("table"))
-	}))
+	p := &access.RowPolicy{Name: r.PathValue("name"), Table: access.Ref{Name: r.PathValue("table")}}
+	return writeDone(w, h.apply(w, r, &sqlparse.PutRule{Drop: true, RowPolicy: p}))
 }
 
 func (h accountHandlers) listMasks(*http.Request) (items []keyedItem) {
@@ -119,6 +117,7 @@ func (h accountHandlers) listMasks(*http.Request) (items []keyedItem) {
 			Column:   m.Column.Name,
 			Method:   string(m.Method),
 			Length:   m.Length,
+			Label:    m.Label,
 			Audience: api.Audience(m.Audience),
 		}})
 	}
@@ -138,7 +137,8 @@ func (h accountHandlers) createMask(w http.ResponseWriter, r *http.Request) erro
 		Masking:  access.Masking{Method: access.MaskMethod(strings.ToLower(req.Method)), Length: req.Length},
 		Audience: access.Audience(req.Audience),
 	}
-	if err := h.edit(r, func(e *access.Edit) error { return e.CreateMask(mask) }); err != nil {
+	mask.Label = req.Label
+	if err := h.apply(w, r, &sqlparse.PutRule{Create: true, Mask: &mask}); err != nil {
 		return err
 	}
 	return writeJSON(w, http.StatusCreated, req)

@@ -101,5 +101,8 @@ func (h accountHandlers) showRole(role *access.Role) api.Role {
 		Members: orEmpty(h.policy().Members(role)),
 		Grants:  h.showGrants(role.Name, role.Grants),
 		Limits:  showLimits(role.Limits),
+
+		RolesUntil: role.RolesUntil,
+		Revoked:    showRevoked(role.Holdings),
 	}
 }

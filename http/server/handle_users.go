@@ -4,6 +4,7 @@ import (
 	"context"
 	"net/http"
 	"strings"
+	"time"
 
 	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/http/server/gate"
@@ -63,7 +64,7 @@ func (h accountHandlers) userRoutes() []route {
 
 func (h accountHandlers) listUsers(*http.Request) (items []keyedItem) {
 	for _, user := range h.policy().Users() {
-		items = append(items, keyedItem{user.Name, showUser(user)})
+		items = append(items, keyedItem{user.Name, h.showUser(user)})
 	}
 	return items
 }
@@ -77,7 +78,7 @@ func (h accountHandlers) writeUser(w http.ResponseWriter, status int, name strin
 	if !ok {
 		return errs.New(errs.NotFound, "unknown-user", "there is no user %q", name)
 	}
-	return writeJSON(w, status, showUser(user))
+	return writeJSON(w, status, h.showUser(user))
 }
 
 func (h accountHandlers) createUser(w http.ResponseWriter, r *http.Request) error {
@@ -116,6 +117,15 @@ func (h accountHandlers) changeUser(w http.ResponseWriter, r *http.Request) erro
 
 // prepareChange hashes the password ahead of the edit, which may run several times.
 func prepareChange(ctx context.Context, change api.UserChange) (func(*access.User), error) {
+	var end *time.Time
+	if change.ValidUntil != nil {
+		parsed, err := access.ParseEnd(*change.ValidUntil)
+		if err != nil {
+			return nil, err
+		}
+		end = &parsed
+	}
+
 	hash := change.Password
 	if hash != nil && *hash != "" {
 		hashed, err := password.Hash(ctx, *change.Password)
@@ -128,6 +138,7 @@ func prepareChange(ctx context.Context, change api.UserChange) (func(*access.Use
 	return func(u *access.User) {
 		setIfGiven(&u.PasswordHash, hash)
 		setIfGiven(&u.Roles, change.Roles)
+		setIfGiven(&u.ValidUntil, end)
 		setIfGiven(&u.Disabled, change.Disabled)
 		setIfGiven(&u.Certificate, change.Certificate)
 		for name, values := range change.Attributes {
@@ -146,7 +157,7 @@ func (h accountHandlers) dropUser(w http.ResponseWriter, r *http.Request) error 
 	return writeDone(w, h.edit(r, func(e *access.Edit) error { return e.DropUser(r.PathValue("name")) }))
 }
 
-func showUser(u *access.User) api.User {
+func (h accountHandlers) showUser(u *access.User) api.User {
 	return api.User{
 		Name:        u.Name,
 		Roles:       orEmpty(u.Roles),
@@ -156,5 +167,9 @@ func showUser(u *access.User) api.User {
 		External:    u.External,
 		Certificate: u.Certificate,
 		Limits:      showLimits(u.Limits),
+		ValidUntil:  u.ValidUntil,
+		RolesUntil:  u.RolesUntil,
+		Grants:      h.showGrants(u.Name, u.Grants),
+		Revoked:     showRevoked(u.Holdings),
 	}
 }

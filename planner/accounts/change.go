@@ -48,7 +48,7 @@ func (c *Change) steps(ctx context.Context, stmt sqlparse.AccessChange) ([]step,
 	case *sqlparse.Grant:
 		return c.grant(n), nil
 	case *sqlparse.PutRule:
-		return c.putRule(n), PreparePolicy(c.Snapshot, n.RowPolicy)
+		return c.putRule(n), preparePolicy(c.Snapshot, n.RowPolicy)
 	case *sqlparse.RefreshAccess:
 		return nil, nil
 	}

@@ -14,15 +14,17 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// PreparePolicy checks the condition of a new row policy and records what it reads. The edit reports an unknown table.
-func PreparePolicy(snap *catalog.Snapshot, p *access.RowPolicy) (err error) {
+// preparePolicy checks the condition of a new row policy and records what it reads.
+func preparePolicy(snap *catalog.Snapshot, p *access.RowPolicy) (err error) {
 	if p == nil {
 		return nil
 	}
 	t, exists := snap.Table(p.Table.Name)
 	switch {
-	case !exists:
+	case !exists && p.Using == "":
 		return nil
+	case !exists: // it may exist by the time of the edit, which would store the SQL unchecked
+		return errs.New(errs.NotFound, "unknown-table", "there is no table %q", p.Table.Name)
 	case p.Using == "":
 		return checkValues(t, p.Conditions)
 	case len(p.Conditions) > 0:

@@ -7,8 +7,10 @@ import (
 	"strings"
 	"time"
 
+	"github.com/assaydb/assay/planner/guard"
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -166,10 +168,18 @@ func limitsText(l access.Limits) string {
 	return strings.Join(parts, " ")
 }
 
+// Grantable finds what has rights of its own: a table, or a view that is read with its owner's rights.
+func Grantable(snap *catalog.Snapshot, name string) (*schema.Table, bool) {
+	if v, ok := snap.View(name); ok && v.Definer {
+		return v, true
+	}
+	return snap.Table(name)
+}
+
 // Explain answers EXPLAIN ACCESS. Only those who review the policy learn the names of hidden columns.
-func Explain(caller, subject *access.Rights, t *schema.Table) *Listing {
+func Explain(caller, subject *access.Rights, t *schema.Table, today *catalog.Snapshot) *Listing {
 	l := newListing("subject", "effect", "decided_by")
-	view := subject.Explain(t)
+	view := guard.New(subject, today).Explain(t)
 	for _, reason := range view.Reasons {
 		if reason.Through != "" {
 			reason.Subject += " (as " + reason.Through + ")"

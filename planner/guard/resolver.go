@@ -100,6 +100,14 @@ func (r *Resolver) resolve(t *schema.Table) bind.Access {
 	return a
 }
 
+// Explain is Rights.Explain, which cannot know whether the SQL of the policies still binds.
+func (r *Resolver) Explain(t *schema.Table) access.TableView {
+	if err := r.Access(t).Refusal; err != nil {
+		return access.Refused(err)
+	}
+	return r.rights.Explain(t)
+}
+
 // unreadable shows the columns of a table only to those who need them to load or manage it.
 func (r *Resolver) unreadable(t *schema.Table, why error) bind.Access {
 	a := bind.Access{Visible: true, Refusal: why}

@@ -79,7 +79,7 @@ func describeScan(n *Scan) string {
 
 	s := "Scan " + n.Table.Name + " [" + strings.Join(cols, ", ") + "]"
 	if n.Version != 0 {
-		s += " as of an earlier version" // its index is not for everybody
+		s += " at a fixed version" // its index is not for everybody
 	}
 	if n.RowFilter != nil {
 		s += " row filter " + expr.Format(n.RowFilter)

@@ -29,12 +29,13 @@ func (p *accessParser) rowPolicy(n *PutRule) Statement {
 
 // using reads a condition into the form that every release knows if it fits, and otherwise keeps its SQL.
 func (p *accessParser) using(rule *access.RowPolicy) {
-	start := p.at
+	start, enclosed := p.at, p.src.TypeAt(p.at) == '('
 	for depth := 0; !p.done(); p.at++ {
 		word := strings.ToUpper(p.src.RawAt(p.at))
 		if depth == 0 && (word == "TO" || word == "AS") {
 			break
 		}
+		enclosed = enclosed && (depth > 0 || p.at == start)
 		depth += map[string]int{"(": 1, ")": -1}[word]
 	}
 	if p.at == start {
@@ -47,7 +48,12 @@ func (p *accessParser) using(rule *access.RowPolicy) {
 		rule.Conditions = conditions
 		return
 	}
-	rule.Using = p.src.NormalizeQuotes(p.src.SpacedComments(p.src.Tokens[start].Start, p.src.Tokens[p.at-1].End))
+
+	tokens := p.src.Tokens[start:p.at]
+	if enclosed && len(tokens) > 2 && p.src.TypeAt(p.at-1) == ')' {
+		tokens = tokens[1 : len(tokens)-1]
+	}
+	rule.Using = p.src.NormalizeQuotes(p.src.SpacedComments(tokens[0].Start, tokens[len(tokens)-1].End))
 }
 
 // mask reads [name] ON table (column) [TO audience] USING HASH[('label')] | NULL | YEAR | FIRST(n).

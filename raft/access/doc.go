@@ -4,6 +4,9 @@
 // authenticated caller, carried in a context. Together they give [Rights], which make every decision. The [Store] reads
 // the policy from the catalog's records and changes it through an [Edit]. The package starts no goroutines.
 //
+// What allows combines only along one chain of roles, and gives one [Part] of a table. What restricts applies to all of
+// a user's parts, except a hospital's own rows. A [TableView] is the union of the parts.
+//
 // Reusing a name never widens access. What allows is bound to an ID: a grant ends with its table or column, and a
 // credential with its user. What restricts is bound to the name as well: a row policy or mask also applies to a
 // recreated table, and denies access if it no longer fits.

@@ -78,6 +78,13 @@ func (p *RowPolicy) Predicate() string {
 
 func (p *RowPolicy) key() string { return p.Table.Name + "/" + p.Name }
 
+// IsList reports whether a row policy on another table reads t.
+func (p *Policy) IsList(t *schema.Table) bool {
+	return slices.ContainsFunc(p.RowPolicies(), func(rp *RowPolicy) bool {
+		return rp.Table.ID != t.ID && slices.ContainsFunc(rp.Reads, func(r Read) bool { return r.Table.ID == t.ID })
+	})
+}
+
 // CountRowPolicies counts the policies on a table.
 func (p *Policy) CountRowPolicies(table string) (permissive, restrictive int) {
 	for _, it := range p.rowPolicies.items {
@@ -144,6 +151,15 @@ func (b *partBuilder) applyRowPolicies() (err error) {
 	return err
 }
 
+// predicate returns the rule as SQL, with the user's values in its simple conditions.
+func (r RowRule) predicate() string {
+	p := RowPolicy{Using: r.Policy.Using}
+	for _, m := range r.Matches {
+		p.Conditions = append(p.Conditions, Condition{Column: Ref{Name: m.Column.Name}, Not: m.Not, Values: m.Values})
+	}
+	return p.Predicate()
+}
+
 func (r RowRule) passesAll() bool { return len(r.Matches) == 0 && r.Policy.Using == "" }
 
 func (b *partBuilder) rowRules(policies []*RowPolicy) (rules []RowRule, _ error) {
@@ -158,7 +174,7 @@ func (b *partBuilder) rowRules(policies []*RowPolicy) (rules []RowRule, _ error)
 }
 
 func (b *partBuilder) rowRule(p *RowPolicy) (RowRule, error) {
-	rule, resolved := RowRule{Policy: p}, RowPolicy{Using: p.Using}
+	rule := RowRule{Policy: p}
 	attributes := withEntry(maps.Clone(b.user.Attributes), NameAttribute, []string{b.user.Name})
 	if p.Using != "" {
 		rule.Attributes = attributes
@@ -170,16 +186,15 @@ func (b *partBuilder) rowRule(p *RowPolicy) (RowRule, error) {
 			return rule, b.errOutdated("row policy")
 		}
 		if c.Attribute != "" {
-			c.Values, c.Attribute = attributes[c.Attribute], ""
+			c.Values = attributes[c.Attribute]
 		}
 		rule.Matches = append(rule.Matches, Match{column, c.Not, c.Values})
-		resolved.Conditions = append(resolved.Conditions, c)
 	}
 
 	if b.explain && p.Restrictive {
-		b.because("rows", "only if "+resolved.Predicate(), "ROW POLICY %s AS RESTRICTIVE TO %s", p.Name, p.Audience)
+		b.because("rows", "only if "+rule.predicate(), "ROW POLICY %s AS RESTRICTIVE TO %s", p.Name, p.Audience)
 	} else if b.explain {
-		b.because("rows", resolved.Predicate(), "ROW POLICY %s TO %s", p.Name, p.Audience)
+		b.because("rows", rule.predicate(), "ROW POLICY %s TO %s", p.Name, p.Audience)
 	}
 	return rule, nil
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/assaydb/assay/storage/schema"
@@ -32,6 +33,28 @@ func (p Part) HasNoRows() bool { return p.Filtered && len(p.AnyOf) == 0 }
 // ShowsInClear reports whether a column is neither hidden nor masked.
 func (p Part) ShowsInClear(column uint32) bool {
 	return !p.Hidden[column] && p.Masks[column] == Masking{}
+}
+
+// Predicate returns the condition on the part's rows as SQL, or "" if it has all.
+func (p Part) Predicate() string {
+	var terms, alternatives []string
+	if len(p.Sources) > 0 {
+		terms = append(terms, "`_source` IN ("+join(p.Sources, quoteText)+")")
+	}
+	for _, rule := range p.AnyOf {
+		alternatives = append(alternatives, rule.predicate())
+	}
+	if p.Filtered {
+		terms = append(terms, cmp.Or(strings.Join(alternatives, " OR "), "FALSE"))
+	}
+	for _, rule := range p.AllOf {
+		terms = append(terms, rule.predicate())
+	}
+
+	if len(terms) > 1 {
+		return "(" + strings.Join(terms, ") AND (") + ")"
+	}
+	return strings.Join(terms, "")
 }
 
 func (p Part) hasWholeDeliveries() bool { return !p.Filtered && len(p.AllOf) == 0 }

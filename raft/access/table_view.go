@@ -32,6 +32,11 @@ type Reason struct {
 	Through               string // the role whose part it shaped, if there are several parts
 }
 
+// Refused returns the view of a table that cannot be read.
+func Refused(why error) TableView {
+	return TableView{Refusal: why, Reasons: []Reason{{Subject: "table", Effect: "denied", Rule: why.Error()}}}
+}
+
 // HidesRows reports whether some rows may be invisible.
 func (v TableView) HidesRows() bool {
 	return v.Readable && !slices.ContainsFunc(v.Parts, Part.HasAllRows)
@@ -50,12 +55,17 @@ func (v TableView) Covers(other TableView) bool {
 // Table returns what the principal may read of a table's current definition.
 func (r *Rights) Table(t *schema.Table) TableView { return r.TableAt(t, t, false) }
 
-// SeesInPart reports whether the user reads only a part of a table, whatever the scope of its present credential.
+// SeesInPart reports whether the user reads only a part of a table, whatever the scope of its present credential. That
+// holds if it does so with its active roles or with all of them, since SET ROLE sheds no restriction.
 func (r *Rights) SeesInPart(t *schema.Table) bool {
 	user := *r
 	user.principal.Scope = Scope{}
-	view := user.Table(t)
-	return view.Readable && !view.Whole()
+	if view := user.Table(t); view.Readable || r.principal.ActiveRoles == nil {
+		return view.Readable && !view.Whole()
+	}
+
+	user.principal.ActiveRoles = nil
+	return r.policy.For(user.principal).SeesInPart(t)
 }
 
 // TableAt is Table for an earlier definition. today is the current one, or nil if the table was dropped. past says that
@@ -81,7 +91,7 @@ func (b *viewBuilder) current() *schema.Table { return cmp.Or(b.today, b.table) 
 func (b *viewBuilder) build() TableView {
 	parts, err := b.parts()
 	if err != nil {
-		return TableView{Refusal: err, Reasons: []Reason{{Subject: "table", Effect: "denied", Rule: err.Error()}}}
+		return Refused(err)
 	}
 
 	v := TableView{Readable: true, Parts: parts, Hidden: parts[0].Hidden, Masks: parts[0].Masks}

@@ -8,12 +8,14 @@ import (
 	"net/url"
 	"slices"
 	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
 
 	"github.com/assaydb/assay/cmd/assay/internal/cli"
 	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/http/client"
 	"github.com/assaydb/assay/raft/access"
-	"github.com/spf13/cobra"
 )
 
 func userPath(name string) string { return "/v1/users/" + url.PathEscape(name) }
@@ -26,6 +28,7 @@ func userFlags(cmd *cobra.Command) func() (api.UserChange, error) {
 	attributes := f.StringArray("attribute", nil, "NAME=VALUE for row policies; repeatable; NAME= removes it")
 	certificate := f.String("certificate", "", "common name of the user's client certificate")
 	disabled := f.Bool("disabled", false, "refuse all of the user's credentials; --disabled=false undoes it")
+	validUntil := f.String("valid-until", "", "date or time in UTC at which the account ends; empty removes the end")
 	noPassword := f.Bool("no-password", false, "allow only tokens and certificates")
 
 	return func() (api.UserChange, error) {
@@ -41,6 +44,9 @@ func userFlags(cmd *cobra.Command) func() (api.UserChange, error) {
 		}
 		if f.Changed("disabled") {
 			change.Disabled = disabled
+		}
+		if f.Changed("valid-until") {
+			change.ValidUntil = validUntil
 		}
 		if *noPassword {
 			change.Password = new("")
@@ -159,6 +165,9 @@ func (c commands) printUsers(format string, users ...api.User) error {
 func signInMethods(u api.User) (methods []string) {
 	if u.Disabled {
 		return []string{"disabled"}
+	}
+	if !u.ValidUntil.IsZero() && time.Now().After(u.ValidUntil) {
+		return []string{"expired"}
 	}
 	if u.HasPassword {
 		methods = append(methods, "password")

@@ -1,81 +1,62 @@
 import { call, v1 } from "../api/http";
-import type { Grant } from "../api/types";
-import { splitList } from "../lib/lists";
-import { useList, useTables } from "../state/load";
+import { useList } from "../state/load";
 import { t } from "../text/en";
-import { Confirm, Input, Select } from "../widgets/form";
+import { Checkbox, Confirm, Input } from "../widgets/form";
 import { ListCard } from "../widgets/list";
+import { describeRoles, GrantActions, type Grantee, Holdings } from "./grants";
 
-export interface Role {
-  name: string;
+export interface Role extends Grantee {
   builtin: boolean;
   members: string[];
-  grants: Grant[];
+  require_sso?: boolean;
 }
 
-const tableRights = ["select", "load", "update", "delete", "approve", "manage"];
-
-function describe({ right, role, table, columns, sources }: Grant): string {
-  return [right ?? role, table === "*" ? t.tables.allTables : table, columns?.join(", "), sources?.join(", ")]
-    .filter(Boolean)
-    .join(" · ");
+function Rights({ role }: { role: Role }) {
+  return (
+    <>
+      <Holdings of={role} />
+      {describeRoles(role).map((held) => (
+        <p>{t.rights.role(held)}</p>
+      ))}
+      {role.require_sso && <p class="muted">{t.rights.requiresSso}</p>}
+    </>
+  );
 }
 
 export function Roles() {
   const roles = useList<Role>(v1`/roles`);
-  const tables = useTables().data ?? [];
-  const post = (path: string, body: object) => call("POST", path, { body }).then(roles.reload);
+  const send = (method: string, path: string, body?: object) => call(method, path, { body }).then(roles.reload);
 
   return (
     <ListCard
       label={t.access.roles}
       value={roles}
       tools={
-        <Confirm primary verb={t.access.addRole} run={(values) => post(v1`/roles`, values)}>
+        <Confirm primary verb={t.access.addRole} run={(values) => send("POST", v1`/roles`, values)}>
           <Input name="name" label={t.tables.name} required />
         </Confirm>
       }
       columns={[
         [t.tables.name, (r) => <b>{r.name}</b>],
-        [t.access.rights, (r) => (r.builtin ? t.roles[r.name] : r.grants.map((grant) => <p>{describe(grant)}</p>))],
+        [t.access.rights, (r) => (r.name === "administrator" ? t.roles[r.name] : <Rights role={r} />)],
         [t.access.members, (r) => r.members.join(", ")],
       ]}
-      actions={({ name: grantee, builtin, grants }) =>
-        !builtin && (
+      actions={(role) =>
+        role.name !== "administrator" && (
           <>
+            <GrantActions to={role} builtin={role.builtin} roles={roles.data!.map((r) => r.name)} done={roles.reload} />
             <Confirm
-              verb={t.access.grant}
-              title={grantee}
-              run={(values) => post(v1`/grants`, { ...values, grantee, columns: splitList(values.columns) })}
+              verb={t.access.change}
+              title={role.name}
+              run={({ sso }) => send("PATCH", v1`/roles/${role.name}`, { require_sso: !!sso })}
             >
-              <Select name="right" label={t.access.right} choices={tableRights} />
-              <Select
-                name="table"
-                label={t.deliveries.table}
-                choices={[...tables.map(({ name }) => name), ["*", t.tables.allTables]]}
-              />
-              <Input name="columns" label={t.access.onlyColumns} />
+              <Checkbox name="sso" label={t.rights.requiresSso} on={role.require_sso} />
             </Confirm>
-            {grants.length > 0 && (
-              <Confirm
-                verb={t.access.revoke}
-                title={grantee}
-                run={({ index }) => post(v1`/grants/revoke`, { ...grants[Number(index)], grantee })}
-              >
-                <Select
-                  name="index"
-                  label={t.access.right}
-                  choices={grants.map((grant, i) => [String(i), describe(grant)])}
-                />
+            {!role.builtin && (
+              <Confirm verb={t.tables.delete} title={role.name} run={() => send("DELETE", v1`/roles/${role.name}`)}>
+                <p>{t.access.deleteRole}</p>
               </Confirm>
             )}
-            <Confirm
-              verb={t.tables.delete}
-              title={grantee}
-              run={() => call("DELETE", v1`/roles/${grantee}`).then(roles.reload)}
-            >
-              <p>{t.access.deleteRole}</p>
-            </Confirm>
           </>
         )
       }

@@ -1,5 +1,6 @@
 import { call, v1 } from "../api/http";
 import { me, setUpUsers } from "../api/me";
+import { sentence } from "../lib/format";
 import { splitList } from "../lib/lists";
 import { useList } from "../state/load";
 import { t } from "../text/en";
@@ -8,11 +9,14 @@ import { Empty, Page, Tabs } from "../widgets/layout";
 import { ListCard } from "../widgets/list";
 import { Await } from "../widgets/notice";
 import { Sessions, Tokens } from "./credentials";
+import { describeEnd, describeRoles, GrantActions, type Grantee, hasEnded, Holdings } from "./grants";
 import { type Role, Roles } from "./roles";
+import { Rules } from "./rules";
+import { Sight } from "./sight";
 
-interface User {
-  name: string;
-  roles: string[];
+interface User extends Grantee {
+  mapped_roles?: string[];
+  valid_until?: string;
   attributes?: Record<string, string[]>;
   disabled: boolean;
 }
@@ -37,12 +41,34 @@ export function UsersScreen() {
           tabs={[
             ["people", t.access.people, <People />],
             ["roles", t.access.roles, <Roles />],
+            ["rules", t.rights.rules, <Rules />],
+            ["sight", t.rights.sight, <Sight />],
             ["tokens", t.access.tokens, <Tokens />],
             ["sessions", t.access.sessions, <Sessions />],
           ]}
         />
       )}
     </Page>
+  );
+}
+
+const endDayOf = (user?: User) => user?.valid_until?.slice(0, 10) ?? "";
+
+function statusOf({ disabled, valid_until: end }: User): string {
+  if (disabled) return t.access.lockedOut;
+  if (!end) return t.access.active;
+  return hasEnded(end) ? sentence(describeEnd(end)) : `${t.access.active} ${describeEnd(end)}`;
+}
+
+/** A hospital code confines only the role hospital, so beside another role it must not pass for a limit. */
+function Hospitals({ user }: { user: User }) {
+  const sources = user.attributes?.source;
+  const confined = [...user.roles, ...(user.mapped_roles ?? [])].every((role) => role === "hospital") && !user.grants;
+  return (
+    <>
+      {sources?.join(", ")}
+      {sources && !confined && <p class="muted">{t.rights.codeOnly}</p>}
+    </>
   );
 }
 
@@ -62,6 +88,7 @@ function UserFields({ user, roles }: { user?: User; roles: Role[] }) {
         ))}
       </fieldset>
       <Input name="sources" label={t.access.sources} value={user?.attributes?.source?.join(", ")} />
+      <Input name="valid_until" type="date" label={t.rights.endsOn} value={endDayOf(user)} />
       {user && <Checkbox name="disabled" label={t.access.lockedOut} on={user.disabled} />}
     </>
   );
@@ -71,7 +98,7 @@ function People() {
   const users = useList<User>(v1`/users`);
   const known = useList<Role>(v1`/roles`);
 
-  async function save(method: string, path: string, values: Values) {
+  async function save(method: string, path: string, values: Values, old?: User) {
     const roles = known.data!.map(({ name }) => name).filter((name) => values[`role:${name}`]);
     const source = splitList(values.sources);
     if (roles.includes("hospital") && !source.length) throw new Error(t.access.needsSource);
@@ -83,6 +110,7 @@ function People() {
         roles,
         attributes: { source },
         disabled: !!values.disabled,
+        valid_until: values.valid_until === endDayOf(old) ? undefined : values.valid_until, // keeps a time of day
       },
     });
     users.reload();
@@ -101,19 +129,24 @@ function People() {
           }
           columns={[
             [t.tables.name, (u) => <b>{u.name}</b>],
-            [t.access.roles, (u) => u.roles.join(", ")],
-            [t.deliveries.hospital, (u) => u.attributes?.source?.join(", ")],
-            [t.deliveries.status, (u) => (u.disabled ? t.access.lockedOut : t.access.active)],
+            [
+              t.access.roles,
+              (u) => [...describeRoles(u), ...(u.mapped_roles ?? []).map(t.rights.fromProvider)].join(", "),
+            ],
+            [t.rights.ownRights, (u) => <Holdings of={u} />],
+            [t.deliveries.hospital, (u) => <Hospitals user={u} />],
+            [t.deliveries.status, statusOf],
           ]}
           actions={(user) => (
             <>
               <Confirm
                 verb={t.access.change}
                 title={user.name}
-                run={(values) => save("PATCH", v1`/users/${user.name}`, values)}
+                run={(values) => save("PATCH", v1`/users/${user.name}`, values, user)}
               >
                 <UserFields user={user} roles={roles} />
               </Confirm>
+              <GrantActions to={user} roles={roles.map(({ name }) => name)} done={users.reload} />
               <Confirm
                 verb={t.tables.delete}
                 title={user.name}

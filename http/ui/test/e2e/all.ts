@@ -8,5 +8,6 @@ import "./scale";
 import "./keyboard";
 import "./edges";
 import "./markup";
+import "./rights";
 import "./operator";
 import "./coverage";

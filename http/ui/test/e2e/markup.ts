@@ -128,7 +128,7 @@ story("markup in users, roles and tokens stays text", "root", async (p) => {
   await p.open("users?tab=roles");
   await p.click("Add role");
   await p.confirm({ Name: role });
-  await p.click("Grant");
+  await p.click("Grant", role);
   await p.choose("Table", TABLE);
   await p.confirm({ "Only these columns (empty for all)": MARKUP });
   await p.see(`select · ${TABLE}`);

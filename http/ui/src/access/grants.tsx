@@ -1,0 +1,135 @@
+import { useState } from "preact/hooks";
+import { v1 } from "../api/http";
+import type { Grant } from "../api/types";
+import { formatTime } from "../lib/format";
+import { splitList } from "../lib/lists";
+import { useTables } from "../state/load";
+import { t } from "../text/en";
+import { Checkbox, Confirm, Input, Select, type Values } from "../widgets/form";
+import { changeAccess, useOtherObjects } from "./change";
+
+/** What users and roles have in common. */
+export interface Grantee {
+  name: string;
+  roles: string[];
+  roles_until?: Record<string, string>;
+  grants?: Grant[];
+  revoked?: Grant[];
+}
+
+const TABLE_RIGHTS = ["select", "history", "load", "update", "delete", "approve", "manage"];
+
+export const hasEnded = (end?: string) => !!end && Date.parse(end) <= Date.now();
+
+export const describeEnd = (end: string) => (hasEnded(end) ? t.rights.ended : t.rights.until)(formatTime(end));
+
+export function describeRoles({ roles, roles_until: ends = {} }: Grantee): string[] {
+  return roles.map((role) => (Object.hasOwn(ends, role) ? `${role} (${describeEnd(ends[role])})` : role));
+}
+
+function describe({ right, role, table, columns, sources, own_sources }: Grant): string {
+  const limits = [columns?.join(", "), sources?.join(", "), own_sources && t.rights.ownSource];
+  return [right ?? t.rights.role(role!), table === "*" ? t.rights.allTables : table, ...limits]
+    .filter(Boolean)
+    .join(" · ");
+}
+
+/** Lists the grants, with one line for the rights on the same object, and then what was taken away. */
+export function Holdings({ of: { grants = [], revoked = [] } }: { of: Grantee }) {
+  const lines = new Map<string, Grant>();
+  for (const grant of grants) {
+    const key = JSON.stringify({ ...grant, right: "" });
+    lines.set(key, { ...grant, right: [lines.get(key)?.right, grant.right].filter(Boolean).join(", ") });
+  }
+
+  return (
+    <>
+      {Array.from(lines.values(), (grant) => (
+        <p>{describe(grant)}</p>
+      ))}
+      {revoked.map((grant) => (
+        <p>
+          <b>{t.rights.revoked}</b> {describe(grant)}
+        </p>
+      ))}
+    </>
+  );
+}
+
+function RightFields() {
+  const objects = [...(useTables().data ?? []).map(({ name }) => name), ...useOtherObjects()];
+  return (
+    <>
+      <Select name="right" label={t.access.right} choices={TABLE_RIGHTS} />
+      <Select name="table" label={t.deliveries.table} value="" choices={[...objects, ["*", t.rights.allTables]]} />
+    </>
+  );
+}
+
+function GrantFields({ roles }: { roles: string[] }) {
+  const [role, setRole] = useState("");
+  return (
+    <>
+      {roles.length > 0 && (
+        <Select
+          name="role"
+          label={t.rights.what}
+          onChange={setRole}
+          choices={[["", t.rights.aRight], ...roles.map((name): [string, string] => [name, t.rights.role(name)])]}
+        />
+      )}
+      {role ? (
+        <Input name="valid_until" type="date" label={t.rights.endsOn} />
+      ) : (
+        <>
+          <RightFields />
+          <Input name="columns" label={t.access.onlyColumns} />
+          <Checkbox name="own_sources" label={t.rights.onlyOwnSource} />
+        </>
+      )}
+    </>
+  );
+}
+
+function RevokeFields({ held }: { held: Grant[] }) {
+  const [index, setIndex] = useState(held.length ? "0" : "");
+  const choices = held.map((grant, i): [string, string] => [String(i), describe(grant)]);
+  return (
+    <>
+      <Select name="index" label={t.rights.what} onChange={setIndex} choices={[...choices, ["", t.rights.aRight]]} />
+      {!index && <RightFields />}
+    </>
+  );
+}
+
+/** The buttons Grant and Revoke. A built-in role takes no roles, and gives up what it comes with table by table. */
+export function GrantActions(props: { to: Grantee; roles: string[]; builtin?: boolean; done: () => void }) {
+  const { name: grantee, roles, grants = [] } = props.to;
+  const removable = grants.filter(({ table }) => !props.builtin || (table && table !== "*"));
+  const held: Grant[] = [...removable, ...roles.map((role) => ({ role }))];
+
+  async function send(path: string, grant: Grant) {
+    if (!grant.role && grant.table === "") throw new Error(t.rights.chooseTable);
+    await changeAccess("POST", path, { ...grant, grantee });
+    props.done();
+  }
+
+  function grant({ columns, own_sources, ...rest }: Values) {
+    return send(v1`/grants`, { ...rest, own_sources: !!own_sources, ...(columns && { columns: splitList(columns) }) });
+  }
+
+  return (
+    <>
+      <Confirm verb={t.access.grant} title={grantee} run={grant}>
+        <GrantFields roles={props.builtin ? [] : props.roles.filter((role) => role !== grantee)} />
+      </Confirm>
+      <Confirm
+        verb={t.access.revoke}
+        title={grantee}
+        run={({ index, ...named }) => send(v1`/grants/revoke`, index ? held[Number(index)] : named)}
+      >
+        <RevokeFields held={held} />
+      </Confirm>
+    </>
+  );
+}

@@ -1,0 +1,167 @@
+import { useState } from "preact/hooks";
+import { v1 } from "../api/http";
+import type { Table } from "../api/types";
+import { splitList } from "../lib/lists";
+import { useList, useTables } from "../state/load";
+import { t } from "../text/en";
+import { Checkbox, Confirm, Input, Select, type Values } from "../widgets/form";
+import { ListCard } from "../widgets/list";
+import { Await, Notice } from "../widgets/notice";
+import { changeAccess } from "./change";
+
+interface Rule {
+  name?: string;
+  table: string;
+  to: string[] | null;
+  except?: string[];
+}
+
+interface Policy extends Rule {
+  name: string;
+  conditions: { column: string; not?: boolean; values?: string[]; attribute?: string }[];
+  using?: string;
+  restrictive?: boolean;
+}
+
+interface Mask extends Rule {
+  column: string;
+  method: string;
+  length?: number;
+  label?: string;
+}
+
+const quote = (text: string) => `'${text.replaceAll("'", "''")}'`;
+
+function describeCondition({ using, conditions }: Policy): string {
+  const terms = conditions.map(({ column, not, values, attribute }) => {
+    const list = values?.map(quote).join(", ") ?? `USER_ATTRIBUTE(${quote(attribute!)})`;
+    return `${column} ${not ? "NOT IN" : "IN"} (${list})`;
+  });
+  return using ?? (terms.join(" AND ") || "TRUE");
+}
+
+function describeAudience({ to, except }: Rule): string {
+  const named = to?.map((name) => (name === "public" ? t.rights.everybody : name)).join(", ") || t.rights.nobody;
+  return except ? t.rights.except(named, except.join(", ")) : named;
+}
+
+const audienceOf = ({ to, except }: Values) => ({ to: splitList(to.trim() || "public"), except: splitList(except) });
+
+function AudienceFields() {
+  return (
+    <>
+      <Input name="to" label={t.rights.toField} />
+      <Input name="except" label={t.rights.exceptField} />
+    </>
+  );
+}
+
+export function Rules() {
+  return (
+    <Await value={useTables()}>
+      {(tables) => (
+        <>
+          <Policies tables={tables} />
+          <Masks tables={tables} />
+        </>
+      )}
+    </Await>
+  );
+}
+
+function Policies({ tables }: { tables: Table[] }) {
+  const policies = useList<Policy>(v1`/policies`);
+  const isLast = (p: Policy) =>
+    !policies.data!.some((other) => other !== p && other.table === p.table && (p.restrictive || !other.restrictive));
+
+  function add(values: Values) {
+    const body = { ...values, ...audienceOf(values), restrictive: !!values.restrictive };
+    return changeAccess("POST", v1`/policies`, body).then(policies.reload);
+  }
+
+  return (
+    <ListCard
+      label={t.rights.policies}
+      value={policies}
+      tools={
+        <Confirm primary verb={t.rights.addPolicy} run={add}>
+          <p>{t.rights.aboutPolicies}</p>
+          <Select name="table" label={t.deliveries.table} choices={tables.map(({ name }) => name)} />
+          <Input name="name" label={t.tables.name} required />
+          <Input name="using" label={t.rights.conditionField} required />
+          <AudienceFields />
+          <Checkbox name="restrictive" label={t.rights.restrictiveField} />
+        </Confirm>
+      }
+      columns={[
+        [t.deliveries.table, (p) => <b>{p.table}</b>],
+        [t.tables.name, (p) => p.name],
+        [t.rights.appliesTo, describeAudience],
+        [t.rights.effect, (p) => (p.restrictive ? t.rights.restrictive : t.rights.permissive)],
+        [t.rights.rows, (p) => <code>{describeCondition(p)}</code>],
+      ]}
+      actions={(p) => (
+        <Confirm
+          verb={t.tables.delete}
+          title={p.name}
+          run={() => changeAccess("DELETE", v1`/policies/${p.table}/${p.name}`).then(policies.reload)}
+        >
+          {isLast(p) ? <Notice tone="warn">{t.rights.lastPolicy(p.table)}</Notice> : <p>{t.rights.deleteRule}</p>}
+        </Confirm>
+      )}
+    />
+  );
+}
+
+function MaskFields({ tables }: { tables: Table[] }) {
+  const [table, setTable] = useState(tables[0]?.name);
+  const [method, setMethod] = useState("hash");
+  const columns = tables.find(({ name }) => name === table)?.columns.map(({ name }) => name) ?? [];
+  return (
+    <>
+      <Select name="table" label={t.deliveries.table} choices={tables.map(({ name }) => name)} onChange={setTable} />
+      <Select key={table} name="column" label={t.rights.column} choices={[...columns, "_source", "_period"]} />
+      <Select name="method" label={t.rights.shownAs} choices={Object.entries(t.rights.methods)} onChange={setMethod} />
+      {method === "hash" && <Input name="label" label={t.rights.labelField} />}
+      {method === "first" && <Input name="length" type="number" label={t.rights.lengthField} required />}
+      <AudienceFields />
+      <Input name="name" label={t.rights.maskNameField} />
+    </>
+  );
+}
+
+function Masks({ tables }: { tables: Table[] }) {
+  const masks = useList<Mask>(v1`/masks`);
+
+  function add(values: Values) {
+    const body = { ...values, ...audienceOf(values), length: Number(values.length ?? 0) };
+    return changeAccess("POST", v1`/masks`, body).then(masks.reload);
+  }
+
+  return (
+    <ListCard
+      label={t.rights.masks}
+      value={masks}
+      tools={
+        <Confirm primary verb={t.rights.addMask} run={add}>
+          <MaskFields tables={tables} />
+        </Confirm>
+      }
+      columns={[
+        [t.deliveries.table, (m) => <b>{m.table}</b>],
+        [t.rights.column, (m) => m.column],
+        [t.rights.appliesTo, describeAudience],
+        [t.rights.shownAs, (m) => [t.rights.methods[m.method], m.label, m.length].filter(Boolean).join(" · ")],
+      ]}
+      actions={({ table, column, name }) => (
+        <Confirm
+          verb={t.tables.delete}
+          title={name ?? column}
+          run={() => changeAccess("DELETE", v1`/masks/${table}/${column}`, undefined, { name }).then(masks.reload)}
+        >
+          <p>{t.rights.deleteRule}</p>
+        </Confirm>
+      )}
+    />
+  );
+}

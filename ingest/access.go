@@ -28,6 +28,9 @@ func (l *Loader) CanImport(ctx context.Context) error { return l.caller(ctx).Imp
 func (l *Loader) authorize(ctx context.Context, ld *load) error {
 	ld.sender.Caller = l.caller(ctx)
 	ld.sender.standsIn = l.recovering && ld.sender.Policy().HasUsers()
+	if ld.inserts != nil {
+		return ld.sender.Insert(ld.inserts)
+	}
 	if err := ld.sender.Load(ld.req.Table, ld.req.Source, ld.req.Amends); err != nil {
 		return err
 	}

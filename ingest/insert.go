@@ -75,6 +75,7 @@ func (l *Loader) insert(ctx context.Context, in *Insertion) (*Receipt, error) {
 
 	ld, err := l.newStatement(in.Table.Name, "", "")
 	if err == nil {
+		ld.inserts = in.Table
 		err = l.authorize(ctx, ld)
 	}
 	if err != nil {

@@ -44,6 +44,7 @@ type load struct {
 	id      schema.ID
 	started time.Time
 	sender  sender
+	inserts *schema.Table // of INSERT or CREATE TABLE AS
 
 	state       state
 	speculation speculation // meaningful in the speculative state only

@@ -48,6 +48,10 @@ func (s *execution) showAccess(n *sqlparse.ShowAccess) (*Result, error) {
 
 func (s *execution) accessListing(n *sqlparse.ShowAccess) (*accounts.Listing, error) {
 	caller, today := s.guard.Rights(), s.catalog.Snapshot()
+	var database string
+	if n.Table.Name != "" { // auditors review the rules of databases that they do not see
+		database, n.Table.Name = targetName(s.req.CurrentDatabase(), n.Table.Database, n.Table.Name)
+	}
 	if n.Topic != "ACCESS" {
 		return accounts.Show(caller, n, slices.Concat(today.Tables(), today.Views()))
 	}
@@ -57,7 +61,7 @@ func (s *execution) accessListing(n *sqlparse.ShowAccess) (*accounts.Listing, er
 		return nil, err
 	}
 	t, ok := accounts.Grantable(today, n.Table.Name)
-	if ok && (caller.SeesTable(t) || caller.Can(access.Audit) == nil) {
+	if ok && t.Database == database && (caller.SeesTable(t) || caller.Can(access.Audit) == nil) {
 		return accounts.Explain(caller, subject, t, today), nil
 	}
 

@@ -29,6 +29,7 @@ func (t *trail) beforeChange(stmt sqlparse.Statement) error {
 	t.action = t.exec.audit.Begin(t.exec.ctx, t.entry)
 
 	switch stmt.(type) {
+	case *sqlparse.DropDatabase: // it removes data
 	case sqlparse.AccessChange, *sqlparse.Kill:
 		t.action.WaitBriefly(t.exec.ctx)
 		return nil

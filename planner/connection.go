@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/planner/logical"
+	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/planner/system"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/storage/schema"
@@ -31,12 +32,15 @@ type Connection struct {
 }
 
 type activity struct {
-	command string
-	since   time.Time
+	command  string
+	database string
+	since    time.Time
 }
 
-// SetCommand records what the connection does from now on, such as "Query" or "Sleep".
-func (c *Connection) SetCommand(command string) { c.activity.Store(&activity{command, time.Now()}) }
+// SetCommand records what the connection does from now on, such as "Query" or "Sleep", and in which database.
+func (c *Connection) SetCommand(command, database string) {
+	c.activity.Store(&activity{command, database, time.Now()})
+}
 
 // Condition is an error, warning or note of a connection's previous statement.
 type Condition struct {
@@ -50,7 +54,7 @@ func NewConnectionID() uint32 { return 1 + rand.Uint32N(math.MaxInt32) }
 
 // Connect registers a connection until disconnect is called.
 func (e *Engine) Connect(c *Connection) (disconnect func()) {
-	c.SetCommand("Sleep")
+	c.SetCommand("Sleep", system.Database)
 	r := e.queries
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -82,7 +86,7 @@ func (s *execution) processList() *logical.Values {
 	for _, q := range s.visibleQueries() {
 		if statements[q.connection] = q.SQL; q.connection == nil {
 			age := seconds(s.now().Sub(q.Started))
-			row := textValues(q.ID.String(), q.Principal, "", system.Database, "Query", age, "executing")
+			row := textValues(q.ID.String(), q.Principal, "", s.ifVisible(q.database), "Query", age, "executing")
 			v.Rows = append(v.Rows, append(row, textOrNull(q.SQL), textOrNull("")))
 		}
 	}
@@ -95,10 +99,18 @@ func (s *execution) processList() *logical.Values {
 			state = "executing"
 		}
 		age := seconds(time.Since(now.since))
-		row := textValues(c.name(), c.Principal.Name, c.Host, system.Database, now.command, age, state)
+		row := textValues(c.name(), c.Principal.Name, c.Host, s.ifVisible(now.database), now.command, age, state)
 		v.Rows = append(v.Rows, append(row, textOrNull(sql), textOrNull(c.Program)))
 	}
 	return v
+}
+
+// ifVisible returns the name of a database, or "" if the principal does not see it.
+func (s *execution) ifVisible(database string) string {
+	if s.checkDatabase(database, sqlparse.Pos{}) != nil {
+		return ""
+	}
+	return database
 }
 
 // connectionRows is the process list with MySQL's columns and types. Only connections have a number as their ID.

@@ -138,6 +138,7 @@ func (d *ddlHandler) createTable(n *sqlparse.CreateTable) (*Result, error) {
 		return nil, d.exec.withPosition(err, n.Pos, 1050)
 	}
 
+	t.Database = n.Database
 	for _, c := range n.Columns {
 		typ, err := d.columnType(c)
 		if err != nil {

@@ -1,6 +1,9 @@
 package planner
 
 import (
+	"maps"
+	"slices"
+
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
@@ -37,10 +40,7 @@ func (d *ddlHandler) createView(n *sqlparse.CreateView) (*Result, error) {
 		expect = old.Version
 	}
 
-	b := d.exec.newBinder()
-	b.Params = nil // a view outlives the request and its parameters
-	v, err := b.DefineView(n)
-	d.exec.warn(b.Warnings)
+	v, err := d.defineView(n)
 	if err != nil {
 		return nil, err
 	}
@@ -52,6 +52,36 @@ func (d *ddlHandler) createView(n *sqlparse.CreateView) (*Result, error) {
 	d.warnIgnored(n.Ignored)
 	res, err := d.propose(&catalog.PutTable{Table: *v, Expect: expect, At: d.exec.now().UnixMicro()})
 	return res, d.exec.withPosition(err, n.Pos, 1050)
+}
+
+// defineView binds a view. Its stored text is read in its own database, so if another one is current, that is written
+// before each table that names none: under USE a, CREATE VIEW b.v AS SELECT * FROM t stores SELECT * FROM `a`.t.
+func (d *ddlHandler) defineView(n *sqlparse.CreateView) (*schema.Table, error) {
+	unqualified := map[int]bool{} // by offset
+	b := d.exec.newBinder()
+	b.Params = nil // a view outlives the request and its parameters
+	b.OnUnqualified = func(p sqlparse.Pos) { unqualified[p.Offset] = true }
+	v, err := b.DefineView(n)
+	d.exec.warn(b.Warnings)
+	if err != nil || len(unqualified) == 0 || b.Use == v.DatabaseName() {
+		return v, err
+	}
+
+	for _, at := range slices.Backward(slices.Sorted(maps.Keys(unqualified))) {
+		b.Text = b.Text[:at] + "`" + b.Use + "`." + b.Text[at:]
+	}
+	clear(unqualified)
+
+	// Binding it again proves that no name was missed.
+	stmt, _ := sqlparse.ParseWith(b.Text, d.exec.options)
+	if again, ok := stmt.(*sqlparse.CreateView); ok {
+		again.Database, again.Name = n.Database, n.Name
+		if v, err = b.DefineView(again); err == nil && len(unqualified) == 0 {
+			return v, nil
+		}
+	}
+	return nil, d.exec.errorf(n.Pos, errs.Meaning, "unqualified-table", 1046,
+		"view %q is not in the current database, so its query must name the database of each table", n.Name)
 }
 
 // setOwner records who defines a view. An ordinary view does without, rather than raise the format level.

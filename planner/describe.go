@@ -12,7 +12,7 @@ import (
 // describe checks a statement whose parameters have no values yet and finds its columns. See Request.Describe.
 func (s *execution) describe(stmt sqlparse.Statement) (*Result, error) {
 	defer func() { s.footprint.Kind = "session" }() // like PREPARE: the audit log must not say that it ran
-	if _, err := s.guard.Authorize(stmt); err != nil {
+	if _, err := s.authorize(stmt); err != nil {
 		return nil, err
 	}
 

@@ -5,11 +5,8 @@ import (
 	"context"
 	"strings"
 
-	"github.com/assaydb/assay/planner/sessions"
 	"github.com/assaydb/assay/planner/sqlparse"
-	"github.com/assaydb/assay/planner/system"
 	"github.com/assaydb/assay/storage/errs"
-	"github.com/assaydb/assay/storage/schema"
 )
 
 // Query accepts one statement. It returns once the columns are known: a failure before that is the returned error, one
@@ -92,10 +89,7 @@ func (s *execution) runWith(options sqlparse.Options) (*Result, error) {
 }
 
 func (s *execution) dispatch(stmt sqlparse.Statement) (_ *Result, err error) {
-	if change, ok := stmt.(sqlparse.AccessChange); ok {
-		s.footprint.Subjects = change.Subjects()
-	}
-	if s.footprint.Kind, err = s.guard.Authorize(stmt); err != nil {
+	if s.footprint.Kind, err = s.authorize(stmt); err != nil {
 		return nil, err
 	}
 
@@ -195,6 +189,9 @@ func (s *execution) executePrepared(n *sqlparse.Execute) (*Result, error) {
 	}
 
 	req.SQL, req.AnsiQuotes = p.Text, p.AnsiQuotes
+	if n.Immediate == nil {
+		req.Database = s.session.PreparedIn(n.Name.Name)
+	}
 	s.req = &req
 	s.needs, s.options = needs, sqlparse.Options{AnsiQuotes: p.AnsiQuotes, DashComments: true}
 	s.executing = n
@@ -218,7 +215,14 @@ func (s *execution) executePrepared(n *sqlparse.Execute) (*Result, error) {
 }
 
 func (s *execution) runShow(n *sqlparse.Show) (*Result, error) {
-	n.Database = cmp.Or(n.Database, s.session.Settings[sessions.DatabaseSetting].S)
+	if n.Table != "" || n.Kind == sqlparse.ShowTables || n.Kind == sqlparse.ShowTableStatus {
+		n.Database = cmp.Or(n.Database, s.req.CurrentDatabase())
+	}
+	if err := s.checkDatabase(n.Database, n.Pos); err != nil {
+		return nil, err
+	}
+	n.Database = strings.ToLower(n.Database)
+
 	h := showHandler{
 		mysql:     s.session.MySQLDialect(),
 		sql:       s.req.SQL,
@@ -237,19 +241,4 @@ func (s *execution) runShow(n *sqlparse.Show) (*Result, error) {
 	res := s.constantResult(v)
 	res.ListsConditions = n.Kind == sqlparse.ShowWarnings || n.Topic == "errors"
 	return res, nil
-}
-
-func (s *execution) useDatabase(n *sqlparse.Use) (*Result, error) {
-	next := s.session.Clone()
-	switch strings.ToLower(n.Database) {
-	case "", system.Database:
-		delete(next.Settings, sessions.DatabaseSetting)
-		return s.saveSettings(next)
-	case system.InformationSchema:
-		next.Settings[sessions.DatabaseSetting] = schema.TextValue(system.InformationSchema)
-		return s.saveSettings(next)
-	}
-	return nil, sqlparse.Errorf(s.req.SQL, n.Pos, errs.Meaning, "unknown-database", 1049, "there is no database %q",
-		n.Database).
-		WithHint("the databases are %s and information_schema", system.Database)
 }

@@ -98,6 +98,9 @@ func appendParameters(b []byte, req *Request) []byte {
 	if req.Zone != "" && req.Zone != "UTC" {
 		b = fmt.Appendf(b, "zone %q;", req.Zone)
 	}
+	if database := req.CurrentDatabase(); database != schema.DefaultDatabase {
+		b = fmt.Appendf(b, "database %q;", database)
+	}
 	if req.AnsiQuotes && strings.Contains(req.SQL, `"`) {
 		b = append(b, "ansi quotes;"...)
 	}

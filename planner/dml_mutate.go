@@ -68,6 +68,7 @@ func (d *dmlHandler) mutate(m *mutation) (*Result, error) {
 	}
 
 	m.table, m.next = t, t
+	m.name.Database, m.name.Name = t.DatabaseName(), t.LocalName()
 	info := d.statementInfo()
 	if done, err := d.writer.Changed(&info); err != nil {
 		return nil, err

@@ -104,7 +104,7 @@ func (e *Engine) newExecution(ctx context.Context, req *Request) (*execution, er
 	s.ctx = expr.WithWarnings(ctx, s.env.Warnings)
 	e.queries.add(Running{
 		ID: s.id, Principal: s.principal.Name, Owner: s.principal.Owner(), SQL: sqlparse.Redact(req.SQL), Started: now,
-		scope: s.principal.Scope, connection: req.Connection,
+		scope: s.principal.Scope, connection: req.Connection, database: req.CurrentDatabase(),
 	}, cancel)
 	ended := false
 	s.end = func() {
@@ -173,7 +173,7 @@ func (s *execution) newBinder() *bind.Binder {
 		OnSystem: func(name string) { s.footprint.systemTable = name },
 		Auditor:  s.trail != nil && s.footprint.Kind == "select" && s.guard.Rights().Can(access.Audit) == nil,
 		Settings: s.effectiveSettings(), UserVariables: s.session.Variables, Missing: s.missing,
-		Use:       s.session.Settings[sessions.DatabaseSetting].S,
+		Use:       s.req.CurrentDatabase(),
 		Quotients: quotient.Options{NoSplitSums: s.debug().NoSplitSums},
 	}
 }

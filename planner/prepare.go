@@ -33,6 +33,7 @@ func (s *execution) prepare(n *sqlparse.Prepare) (*Result, error) {
 
 	next := s.session.Clone()
 	next.Prepared[strings.ToLower(n.Name.Name)] = p
+	next.SetPreparedIn(n.Name.Name, s.req.CurrentDatabase())
 	return s.saveSession(next)
 }
 
@@ -85,6 +86,9 @@ func (s *execution) validatePrepared(p sessions.Prepared) error {
 	probe.req = &req
 	probe.missing = &missing
 	probe.warnings = nil
+	if err := sqlparse.ResolveTargets(stmt, probe.resolveTarget); err != nil {
+		return err
+	}
 	switch n := stmt.(type) {
 	case sqlparse.Query:
 		if q, ok := n.(*sqlparse.Select); ok && len(q.Into) > 0 {
@@ -104,6 +108,7 @@ func (s *execution) validatePrepared(p sessions.Prepared) error {
 	}
 	valueIndependent := []string{
 		"unknown-table", "unknown-column", "ambiguous-column", "unknown-function", "access-denied", "system-table",
+		"unknown-database",
 	}
 	if e := errs.As(err); missing && e != nil && !slices.Contains(valueIndependent, e.Code) {
 		return nil // it may be valid with real values
@@ -174,5 +179,6 @@ func (s *execution) deallocate(n *sqlparse.Deallocate) (*Result, error) {
 	}
 	next := s.session.Clone()
 	delete(next.Prepared, strings.ToLower(n.Name.Name))
+	next.SetPreparedIn(n.Name.Name, "")
 	return s.saveSession(next)
 }

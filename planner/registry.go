@@ -22,6 +22,7 @@ type Running struct {
 
 	scope      access.Scope
 	connection *Connection
+	database   string
 }
 
 // registry tracks the running queries and the open connections.

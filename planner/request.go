@@ -23,6 +23,7 @@ type Request struct {
 	MaxBytes int64 // refuse when the estimate exceeds it, before anything is read; 0 is the engine's limit
 	MaxRows  int64 // fail when the result grows past it; 0 is the engine's limit
 	Zone     string
+	Database string // of unqualified names; it overrides the session's
 	Cache    string // "use" (default) or "bypass"
 	DryRun   bool   // plan and estimate only
 	ReadOnly bool   // refuse statements that change anything

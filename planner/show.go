@@ -13,17 +13,16 @@ import (
 
 // tableFor returns the result of SHOW or DESCRIBE.
 func (h *showHandler) tableFor(n *sqlparse.Show) (*logical.Values, error) {
-	information, err := h.showsInformation(n)
-	if err != nil {
-		return nil, err
-	}
-
+	var err error
 	var v *logical.Values
 	switch n.Kind {
 	case sqlparse.ShowTables:
-		v = h.showTables(n, information)
+		v = h.showTables(n)
 	case sqlparse.ShowDatabases:
-		v = textTable([]string{"Database"}, []string{system.Database}, []string{"information_schema"})
+		v = textTable([]string{"Database"})
+		for _, name := range system.AllDatabases(h.guard.Databases()) {
+			v.Rows = append(v.Rows, textValues(name))
+		}
 	case sqlparse.ShowVariables:
 		v = h.showVariables(n.Global)
 	case sqlparse.ShowWarnings:
@@ -35,18 +34,13 @@ func (h *showHandler) tableFor(n *sqlparse.Show) (*logical.Values, error) {
 			v = showFunctions()
 		}
 	case sqlparse.ShowTableStatus:
-		v = h.showStatus(information)
+		v = h.showStatus(n.Database)
 	case sqlparse.ShowFixed:
 		v = h.showFixed(n.Topic)
 	case sqlparse.ShowCreateDatabase:
-		create := "CREATE DATABASE "
-		if n.IfNotExists {
-			create += "IF NOT EXISTS "
-		}
-		v = textTable([]string{"Database", "Create Database"},
-			[]string{n.Database, create + "`" + n.Database + "`"})
+		v = textTable([]string{"Database", "Create Database"}, []string{n.Database, h.createDatabaseText(n)})
 	default:
-		if v, err = h.showTable(n, information); err != nil {
+		if v, err = h.showTable(n); err != nil {
 			return nil, err
 		}
 	}

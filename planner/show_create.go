@@ -7,6 +7,7 @@ import (
 
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/planner/system"
+	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -18,7 +19,8 @@ func createText(t *schema.Table, mysql bool) string {
 		columns[i] = fmt.Sprintf("  `%s` %s", c.Name, declaredType(c.Type, mysql))
 	}
 
-	text := fmt.Sprintf("CREATE %s `%s` (\n%s\n)", tableKeywords(t, mysql), t.Name, strings.Join(columns, ",\n"))
+	text := fmt.Sprintf("CREATE %s `%s` (\n%s\n)", tableKeywords(t, mysql), t.LocalName(),
+		strings.Join(columns, ",\n"))
 	if mysql {
 		text += " DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_bin"
 	}
@@ -83,4 +85,22 @@ func withQuotedColumns(t *schema.Table) *schema.Table {
 		quoted.Columns[i].Name = "`" + c.Name + "`"
 	}
 	return &quoted
+}
+
+// createDatabaseText returns the CREATE DATABASE statement. In MySQL's dialect, other servers skip the quota.
+func (h *showHandler) createDatabaseText(n *sqlparse.Show) string {
+	text := "CREATE DATABASE "
+	if n.IfNotExists {
+		text += "IF NOT EXISTS "
+	}
+	text += "`" + n.Database + "`"
+
+	switch limit := h.snap.MaxBytes(catalog.DatabaseQuota(n.Database)); {
+	case limit == 0:
+		return text
+	case h.mysql:
+		return fmt.Sprintf("%s /*!%d WITH MAX_STORAGE_BYTES %d */", text, sqlparse.OwnVersion, limit)
+	default:
+		return fmt.Sprintf("%s WITH MAX_STORAGE_BYTES %d", text, limit)
+	}
 }

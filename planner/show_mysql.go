@@ -5,30 +5,15 @@ import (
 	"strings"
 
 	"github.com/assaydb/assay/planner/logical"
-	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/planner/system"
 	"github.com/assaydb/assay/storage/batch"
-	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
 
 // Drivers read SHOW results by position as well as by name, so these have MySQL's columns in MySQL's order.
 
-// showsInformation reports whether SHOW asks about information_schema, and refuses a database that does not exist.
-func (h *showHandler) showsInformation(n *sqlparse.Show) (bool, error) {
-	switch strings.ToLower(n.Database) {
-	case "", system.Database:
-		return false, nil
-	case "information_schema":
-		return true, nil
-	}
-	return false,
-		sqlparse.Errorf(h.sql, n.Pos, errs.Meaning, "unknown-database", 1049, "there is no database %q", n.Database).
-			WithHint("the databases are %s and information_schema", system.Database)
-}
-
 // showStatus returns each table's totals. Segments and Deliveries come after MySQL's columns.
-func (h *showHandler) showStatus(information bool) *logical.Values {
+func (h *showHandler) showStatus(database string) *logical.Values {
 	text, integer, timestamp := schema.TypeVarchar, schema.TypeInt64, schema.TypeTimestamp
 	v := &logical.Values{}
 	add := func(t schema.Type, names ...string) {
@@ -46,18 +31,19 @@ func (h *showHandler) showStatus(information bool) *logical.Values {
 	add(integer, "Checksum")
 	add(text, "Create_options", "Comment")
 	add(integer, "Segments", "Deliveries")
-	if information {
-		return v
-	}
 
 	none, never := schema.NullValue(integer), schema.NullValue(timestamp)
 	for _, t := range h.newBinder().VisibleTables() {
+		if t.DatabaseName() != database {
+			continue
+		}
 		k := h.snap.Totals(t.ID)
 		total := intValue
 		if !h.guard.Access(t).Whole() {
 			total = func(int64) schema.Value { return none }
 		}
-		v.Rows = append(v.Rows, append(textValues(t.Name, "Assay"), intValue(10), schema.TextValue("Compressed"),
+		v.Rows = append(v.Rows, append(textValues(t.LocalName(), "Assay"), intValue(10),
+			schema.TextValue("Compressed"),
 			total(k.Rows), total(k.Bytes/max(k.Rows, 1)), total(k.Bytes), intValue(0), intValue(0),
 			intValue(0), none,
 			never, never, never, schema.TextValue("utf8mb4_bin"), none, schema.TextValue(""),

@@ -1,45 +1,47 @@
 package planner
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/planner/system"
+	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
 
-func (h *showHandler) showTables(n *sqlparse.Show, information bool) *logical.Values {
-	v := textTable([]string{"Tables_in_" + cmp.Or(strings.ToLower(n.Database), system.Database), "Table_type"})
+func (h *showHandler) showTables(n *sqlparse.Show) *logical.Values {
+	v := textTable([]string{"Tables_in_" + n.Database, "Table_type"})
 	if !n.Full {
 		v.Columns = v.Columns[:1]
 	}
-	if information {
+	if n.Database == system.InformationSchema {
 		for _, name := range system.InformationTables() {
 			v.Rows = append(v.Rows, textValues(strings.ToUpper(name), "SYSTEM VIEW")[:len(v.Columns)])
 		}
 		return v
 	}
 
-	for _, t := range h.newBinder().VisibleTables() {
-		row := []schema.Value{schema.TextValue(t.Name), schema.TextValue("BASE TABLE")}
-		v.Rows = append(v.Rows, row[:len(v.Columns)])
+	add := func(t *schema.Table, kind string) {
+		if t.DatabaseName() == n.Database {
+			v.Rows = append(v.Rows, textValues(t.LocalName(), kind)[:len(v.Columns)])
+		}
 	}
-
+	for _, t := range h.newBinder().VisibleTables() {
+		add(t, "BASE TABLE")
+	}
 	for _, t := range h.newBinder().Views() {
-		row := []schema.Value{schema.TextValue(t.Name), schema.TextValue("VIEW")}
-		v.Rows = append(v.Rows, row[:len(v.Columns)])
+		add(t.Table, "VIEW")
 	}
 	slices.SortFunc(v.Rows, func(a, b []schema.Value) int { return strings.Compare(a[0].S, b[0].S) })
 	return v
 }
 
 // showTable handles the forms of SHOW that describe one table or view.
-func (h *showHandler) showTable(n *sqlparse.Show, information bool) (*logical.Values, error) {
-	if v, ok := h.newBinder().FindView(n.Table); ok && !information {
+func (h *showHandler) showTable(n *sqlparse.Show) (*logical.Values, error) {
+	if v, ok := h.newBinder().FindView(catalog.TableName(n.Database, n.Table)); ok && v.DatabaseName() == n.Database {
 		return h.showView(n, v)
 	}
 
@@ -54,7 +56,7 @@ func (h *showHandler) showTable(n *sqlparse.Show, information bool) (*logical.Va
 			sqlparse.Errorf(h.sql, n.Pos, errs.Meaning, "not-a-view", 1347, "%q is a table, not a view", t.Name).
 				WithHint("use SHOW CREATE TABLE")
 	case sqlparse.ShowCreateTable:
-		return textTable([]string{"Table", "Create Table"}, []string{t.Name, createText(t, h.mysql)}), nil
+		return textTable([]string{"Table", "Create Table"}, []string{t.LocalName(), createText(t, h.mysql)}), nil
 	case sqlparse.ShowIndexes:
 		return showIndexes(), nil
 	case sqlparse.ShowColumns:
@@ -67,7 +69,7 @@ func (h *showHandler) showView(n *sqlparse.Show, v system.View) (*logical.Values
 	switch n.Kind {
 	case sqlparse.ShowCreateTable, sqlparse.ShowCreateView:
 		return textTable([]string{"View", "Create View", "character_set_client", "collation_connection"},
-			[]string{v.Name, viewText(v.Table, h.mysql), "utf8mb4", "utf8mb4_bin"}), nil
+			[]string{v.LocalName(), viewText(v.Table, h.mysql), "utf8mb4", "utf8mb4_bin"}), nil
 	case sqlparse.ShowIndexes:
 		return showIndexes(), nil
 	}
@@ -85,5 +87,5 @@ func viewText(v *schema.Table, mysql bool) string {
 	if mysql || v.Definer {
 		create += " SQL SECURITY " + system.SecurityType(v) // MySQL's default is DEFINER
 	}
-	return create + " VIEW `" + v.Name + "` (" + strings.Join(names, ", ") + ") AS " + v.View.Query
+	return create + " VIEW `" + v.LocalName() + "` (" + strings.Join(names, ", ") + ") AS " + v.View.Query
 }

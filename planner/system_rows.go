@@ -98,6 +98,19 @@ func (s *systemTables) changeRows(tables []*schema.Table) (rows [][]schema.Value
 	return rows
 }
 
+// quotaRows has a row without a source for each database, followed by those of its sources.
+func (s *systemTables) quotaRows() (rows [][]schema.Value) {
+	for _, database := range s.guard.Databases() {
+		for _, u := range s.guard.Rights().StorageUse(s.guard.Today(), database) {
+			limit := intValue(u.MaxBytes)
+			limit.Null = u.MaxBytes == 0
+			rows = append(rows, append(textValues(database), textOrNull(u.Source), limit,
+				intValue(u.Total()), intValue(u.Live), intValue(u.Held), intValue(u.Retained)))
+		}
+	}
+	return rows
+}
+
 // segmentFeed streams the live segments of tables, which may be too many to materialize, and returns their count.
 func (s *systemTables) segmentFeed(tables []*schema.Table) (schema.Feed, int64) {
 	total := int64(0)

@@ -106,6 +106,8 @@ func (s *systemTables) catalogRows(b *bind.Binder, v *logical.Values) bool {
 		v.Rows = s.deliveryRows(b.VisibleTables())
 	case system.Changes:
 		v.Rows = s.changeRows(b.UnrestrictedTables())
+	case system.Quotas:
+		v.Rows = s.quotaRows()
 	case system.Segments:
 		v.Feed, v.FeedRows = s.segmentFeed(b.UnrestrictedTables())
 	case system.Partitions:

@@ -7,6 +7,7 @@ import (
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/sessions"
 	"github.com/assaydb/assay/planner/sqlparse"
+	"github.com/assaydb/assay/planner/system"
 	"github.com/assaydb/assay/storage/errs"
 )
 
@@ -139,7 +140,7 @@ func (s *execution) checkWrite(stmt sqlparse.Statement) error {
 	case *sqlparse.Delete:
 		allRows = n.Where == nil
 	case *sqlparse.CreateView:
-		if database := s.session.Settings[sessions.DatabaseSetting].S; database != "" {
+		if database := s.req.CurrentDatabase(); database == system.InformationSchema {
 			return s.errorf(n.Pos, errs.Meaning, "system-table", 1044, "views cannot be created in %s", database).
 				WithHint("USE assay first")
 		}

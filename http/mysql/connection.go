@@ -136,7 +136,7 @@ func (c *connection) admit(ctx context.Context) (*quota.Account, error) {
 
 // serveCommand reads and answers one command. An error ends the connection.
 func (c *connection) serveCommand() error {
-	c.process.SetCommand("Sleep")
+	c.process.SetCommand("Sleep", c.session.Database())
 	c.wire.WriteTimeout = min(c.timeout("net_write_timeout", protocol.StallTimeout), maxWriteTimeout)
 	memory := c.newReservation()
 	defer memory.release()
@@ -155,7 +155,7 @@ func (c *connection) serveCommand() error {
 	defer cancel(nil)
 	c.command.Store(&cancel)
 	defer c.command.Store(nil)
-	c.process.SetCommand("Query")
+	c.process.SetCommand("Query", c.session.Database())
 
 	if err := c.dispatch(ctx, command, body); err != nil {
 		c.sendError(err)
@@ -171,7 +171,7 @@ func (c *connection) dispatch(ctx context.Context, command byte, body []byte) er
 	case protocol.ComInitDB:
 		return c.use(ctx, c.decode(body))
 	case protocol.ComProcessKill:
-		return c.run(ctx, fmt.Sprint("KILL ", id), nil, protocol.Text)
+		return c.run(ctx, &planner.Request{SQL: fmt.Sprint("KILL ", id)}, protocol.Text)
 	case protocol.ComFieldList:
 		table, _, _ := strings.Cut(c.decode(body), "\x00")
 		return c.listFields(ctx, table)
@@ -190,7 +190,9 @@ func (c *connection) dispatch(ctx context.Context, command byte, body []byte) er
 	case protocol.ComPing:
 		return c.acknowledge(c.recheck())
 	case protocol.ComResetConnection:
+		database := c.session.Database() // pools rely on it staying
 		c.resetSession()
+		c.session.SetDatabase(database)
 		return c.acknowledge(nil)
 	case protocol.ComSetOption:
 		if c.login.Capabilities &^= protocol.MultiStatements; string(body) == "\x00\x00" {

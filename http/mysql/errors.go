@@ -11,12 +11,15 @@ import (
 	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/http/server/problem"
 	"github.com/assaydb/assay/planner/quota"
+	"github.com/assaydb/assay/planner/system"
 	"github.com/assaydb/assay/storage/errs"
 )
 
 // openings has MySQL's wording for each error number, because tools recognize errors by it. Our own explanation
 // follows. {first} and {last} are the names that the explanation quotes.
 var openings = map[int]string{
+	1007: "Can't create database '{first}'; database exists",
+	1008: "Can't drop database '{first}'; database doesn't exist",
 	1021: "Disk full",
 	1040: "Too many connections",
 	1041: "Out of memory",
@@ -37,13 +40,15 @@ var openings = map[int]string{
 	1065: "Query was empty",
 	1066: "Not unique table/alias: '{first}'",
 	1094: "Unknown thread id: {first}",
+	1102: "Incorrect database name '{first}'",
 	1111: "Invalid use of group function",
+	1114: "The table is full",
 	1115: "Unknown character set",
 	1116: "Too many tables",
 	1136: "Column count doesn't match value count",
 	1142: "{verb} command denied to user {account}",
 	1143: "SELECT command denied to user {account} for column '{first}'",
-	1146: "Table 'assay.{first}' doesn't exist",
+	1146: "Table '{table}' doesn't exist",
 	1153: "Got a packet bigger than 'max_allowed_packet' bytes",
 	1166: "Incorrect column name",
 	1172: "Result consisted of more than one row",
@@ -127,6 +132,11 @@ func (c *connection) placeholders(err error, p *api.Problem) *strings.Replacer {
 		first, last = names[0][1], names[len(names)-1][1]
 	}
 
+	table := first
+	if !strings.Contains(table, ".") {
+		table = system.Database + "." + table
+	}
+
 	var user, limit string
 	if c.login != nil {
 		user = c.login.User
@@ -138,7 +148,7 @@ func (c *connection) placeholders(err error, p *api.Problem) *strings.Replacer {
 	return strings.NewReplacer(
 		"{first}", first, "{last}", last, "{near}", near, "{token}", token, "{line}", strconv.Itoa(line),
 		"{user}", user, "{account}", fmt.Sprintf("'%.64s'@'%s'", user, c.origin().Address), "{limit}", limit,
-		"{verb}", strings.ToUpper(cmp.Or(firstVerb.FindString(statement.sql), "insert")),
+		"{verb}", strings.ToUpper(cmp.Or(firstVerb.FindString(statement.sql), "insert")), "{table}", table,
 	)
 }
 

@@ -14,7 +14,6 @@ import (
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/planner/sqlparse"
-	"github.com/assaydb/assay/planner/system"
 	"github.com/assaydb/assay/raft/access/permit"
 	"github.com/assaydb/assay/raft/audit"
 	"github.com/assaydb/assay/storage/errs"
@@ -95,8 +94,13 @@ func (c *connection) checkLoad(ctx context.Context, stmt *sqlparse.LoadData) (*i
 			WithHint("use --local-infile or the driver's equivalent")
 	case c.session.ReadOnly():
 		return nil, newError(errs.Meaning, "read-only-transaction", 1792, "LOAD DATA changes a table")
-	case stmt.Database != "" && !strings.EqualFold(stmt.Database, system.Database):
-		return nil, newError(errs.Meaning, "unknown-database", 1049, "there is no database %q to change", stmt.Database)
+	}
+
+	rights := c.cfg.Auth.Store().Rights(ctx)
+	name, err := planner.LoadTarget(rights, c.cfg.Catalog.Snapshot(), c.session.Database(), stmt)
+	stmt.Table = name // also for the audit log
+	if err != nil {
+		return nil, err
 	}
 	return infile.Request(stmt, planner.SessionZone(c.session))
 }

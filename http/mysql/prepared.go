@@ -17,9 +17,10 @@ const maxStatements = 16382
 
 // statement is a prepared statement. Each execution plans it anew, with the tables and rights of that moment.
 type statement struct {
-	sql    string
-	params protocol.Params
-	err    error // from long data, which has no response of its own
+	sql      string
+	database string // current when it was prepared
+	params   protocol.Params
+	err      error // from long data, which has no response of its own
 }
 
 // size estimates the memory of a statement without its long data.
@@ -37,7 +38,8 @@ func (c *connection) prepare(ctx context.Context, sql string) error {
 		if max(params, len(fields)) > math.MaxUint16 {
 			return newError(errs.Limit, "too-many-parameters", 1390, "the limit is %d", math.MaxUint16)
 		}
-		id, err := c.prepared.add(&statement{sql: sql, params: protocol.Params{Count: params}})
+		s := &statement{sql: sql, database: c.session.Database(), params: protocol.Params{Count: params}}
+		id, err := c.prepared.add(s)
 		if err == nil {
 			c.wire.Prepared(id, params, fields, c.status())
 		}
@@ -65,7 +67,7 @@ func (c *connection) execute(ctx context.Context, id uint32, body []byte) error 
 	} else if err != nil {
 		return err
 	}
-	return c.run(ctx, s.sql, params, protocol.Binary)
+	return c.run(ctx, &planner.Request{SQL: s.sql, Params: params, Database: s.database}, protocol.Binary)
 }
 
 func (c *connection) listFields(ctx context.Context, table string) error {

@@ -39,7 +39,7 @@ func (c *connection) runScript(ctx context.Context, text string) error {
 	defer func() { c.moreResults = false }()
 	for i, sql := range statements {
 		c.moreResults = i+1 < len(statements)
-		if err := c.run(ctx, sql, nil, protocol.Text); err != nil {
+		if err := c.run(ctx, &planner.Request{SQL: sql}, protocol.Text); err != nil {
 			return err
 		}
 	}
@@ -47,20 +47,19 @@ func (c *connection) runScript(ctx context.Context, text string) error {
 }
 
 func (c *connection) use(ctx context.Context, database string) error {
-	return c.run(ctx, "USE "+quoteName(database), nil, protocol.Text)
+	return c.run(ctx, &planner.Request{SQL: "USE " + quoteName(database)}, protocol.Text)
 }
 
 func quoteName(name string) string { return "`" + strings.ReplaceAll(name, "`", "``") + "`" }
 
 // run executes one statement and sends its result. The caller sends the error, even if rows went before it.
-func (c *connection) run(ctx context.Context, sql string, params map[string]any, format protocol.Format) error {
-	if load, err := sqlparse.ParseLoadData(sql); err != nil {
-		return statementError{err, sql}
+func (c *connection) run(ctx context.Context, req *planner.Request, format protocol.Format) error {
+	if load, err := sqlparse.ParseLoadData(req.SQL); err != nil {
+		return statementError{err, req.SQL}
 	} else if load != nil {
 		return c.load(ctx, load)
 	}
 
-	req := &planner.Request{SQL: sql, Params: params}
 	return c.query(ctx, req, func(res *planner.Result, account *quota.Account) error {
 		c.setSession(cmp.Or(res.Session, c.session))
 		if res.Changed {

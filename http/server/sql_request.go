@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"encoding/json"
 	"math"
 	"mime"
@@ -18,7 +19,7 @@ import (
 func sqlParams() []string {
 	return []string{
 		"q", "format", "dry_run", "timeout", "max_bytes", "max_rows", "at", "min_index", "cache", "tz", "ansi_quotes",
-		"download", "param_",
+		"download", "database", "param_",
 	}
 }
 
@@ -48,6 +49,7 @@ func parseStatement(r *http.Request, q *urlParams) (*planner.Request, error) {
 		MaxRows:        q.count("max_rows", 0, math.MaxInt64),
 		MinIndex:       uint64(q.count("min_index", 0, math.MaxInt64)),
 		Zone:           q.text("tz"),
+		Database:       q.text("database"),
 		Cache:          q.text("cache"),
 		AnsiQuotes:     q.flag("ansi_quotes"),
 		ExplicitQuotes: q.values.Has("ansi_quotes"),
@@ -135,6 +137,10 @@ func readJSONStatement(text []byte, req *planner.Request) error {
 	}
 
 	req.SQL = body.SQL
+	if req.Database != "" && body.Database != "" {
+		return errs.New(errs.Invalid, "repeated-parameter", "the database is given in both the URL and the body")
+	}
+	req.Database = cmp.Or(req.Database, body.Database)
 	named, err := paramNames(body.Params)
 	if err != nil {
 		return err
@@ -190,6 +196,8 @@ func paramValue(name string, v any) (any, error) {
 type statementBody struct {
 	SQL    string `json:"sql"`
 	Params any    `json:"params"` // an object for :name, or an array for ?
+
+	Database string `json:"database,omitempty"` // of unqualified names
 }
 
 // statementRequest describes the body with a statement. `curl -d` labels plain SQL as a form.

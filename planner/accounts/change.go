@@ -45,6 +45,12 @@ func (c *Change) steps(ctx context.Context, stmt sqlparse.AccessChange) ([]step,
 		return c.dropAccounts(n), nil
 	case *sqlparse.AlterNetwork:
 		return []step{func(e *access.Edit) error { return e.AlterNetworkLimits(n.Network, n.Limits.Apply) }}, nil
+	case *sqlparse.PutDatabase:
+		return []step{c.putDatabase(n)}, nil
+	case *sqlparse.DropDatabase:
+		return []step{c.dropDatabase(n)}, nil
+	case *sqlparse.AlterSource:
+		return []step{func(e *access.Edit) error { return e.SetSourceQuota(n.Name, n.MaxBytes) }}, nil
 	case *sqlparse.Grant:
 		return c.grant(n), nil
 	case *sqlparse.PutRule:

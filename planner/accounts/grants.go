@@ -21,7 +21,15 @@ import (
 //	GRANT `study`@`%` TO `ana`@`%`
 
 // grantTarget identifies a line of SHOW GRANTS.
-type grantTarget struct{ table, sources string }
+type grantTarget struct{ database, table, sources string }
+
+func targetOf(g access.Grant) grantTarget {
+	if g.Table.ID == 0 {
+		return grantTarget{g.Database, "", g.SourceClause()}
+	}
+	t := schema.Table{Name: g.Table.Name, Traits: schema.Traits{Database: g.Database}}
+	return grantTarget{t.DatabaseName(), t.LocalName(), g.SourceClause()}
+}
 
 // grantLine holds the columns of each right; nil stands for all.
 type grantLine map[access.Right][]string
@@ -29,7 +37,7 @@ type grantLine map[access.Right][]string
 func mergeGrants(r *access.Rights, tables []*schema.Table) ([]grantTarget, map[grantTarget]grantLine) {
 	lines := map[grantTarget]grantLine{{}: {}}
 	for _, g := range r.Grants(tables) {
-		target := grantTarget{g.Table.Name, g.SourceClause()}
+		target := targetOf(g)
 		if lines[target] == nil {
 			lines[target] = grantLine{}
 		}
@@ -47,7 +55,8 @@ func mergeGrants(r *access.Rights, tables []*schema.Table) ([]grantTarget, map[g
 	}
 
 	return slices.SortedFunc(maps.Keys(lines), func(a, b grantTarget) int {
-		return cmp.Or(cmp.Compare(a.table, b.table), cmp.Compare(a.sources, b.sources))
+		return cmp.Or(cmp.Compare(a.database, b.database), cmp.Compare(a.table, b.table),
+			cmp.Compare(a.sources, b.sources))
 	}), lines
 }
 
@@ -92,7 +101,9 @@ func showGrants(r *access.Rights, tables []*schema.Table, reviews bool) *Listing
 
 		object := "*.*"
 		if target.table != "" {
-			object = "`" + system.Database + "`.`" + target.table + "`"
+			object = "`" + target.database + "`.`" + target.table + "`"
+		} else if target.database != "" {
+			object = "`" + target.database + "`.*"
 		}
 		l.add("GRANT " + strings.Join(words, ", ") + " ON " + object + to + target.sources)
 	}
@@ -131,7 +142,9 @@ func Privileges(r *access.Rights, tables []*schema.Table) (all []system.Privileg
 				columns = []string{""}
 			}
 			for _, column := range columns {
-				all = append(all, system.Privilege{Grantee: grantee, Table: target.table, Column: column, Type: name})
+				all = append(all, system.Privilege{
+					Grantee: grantee, Database: target.database, Table: target.table, Column: column, Type: name,
+				})
 			}
 		}
 	}

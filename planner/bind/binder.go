@@ -35,6 +35,9 @@ type Binder struct {
 	OnSystem func(name string)                      // likewise for each system table
 	Auditor  bool                                   // no table can shadow the name assay.audit
 
+	// OnUnqualified, unless nil, is called where Text names a table or view without its database.
+	OnUnqualified func(sqlparse.Pos)
+
 	// MayHold reports whether the companion with this ID may have values. nil turns the warnings about them off.
 	MayHold func(scan *logical.Scan, column uint32) bool
 
@@ -128,6 +131,7 @@ func (b *Binder) begin(enclosingViews ...string) *queryBinder {
 		companions: companionTables{mayHold: b.MayHold},
 		viewStack:  enclosingViews,
 	}
+	st.onUnqualified = b.OnUnqualified
 	return newQueryBinder(st, b.newCatalog())
 }
 

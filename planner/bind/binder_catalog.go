@@ -59,8 +59,12 @@ func (b *Binder) TableSize(t *schema.Table) (rows, bytes int64, ok bool) {
 // Describe returns the definition of a table that the principal may see. For a system table it has only the name and
 // columns.
 func (b *Binder) Describe(t *sqlparse.TableName) (*schema.Table, error) {
-	if !strings.EqualFold(t.Database, system.InformationSchema) && !b.IsSystem(t.Name) {
-		table, access, err := b.FindTable(t.Name, t.Pos)
+	name, err := b.newTableBinder().catalogName(t)
+	if err != nil {
+		return nil, err
+	}
+	if !strings.EqualFold(t.Database, system.InformationSchema) && !b.IsSystem(name) {
+		table, access, err := b.FindTable(name, t.Pos)
 		if err != nil {
 			return nil, err
 		}

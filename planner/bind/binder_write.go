@@ -163,6 +163,7 @@ func (b *Binder) DefineView(n *sqlparse.CreateView) (*schema.Table, error) {
 	}
 
 	v := &schema.Table{Name: n.Name, Codec: schema.CodecNone, View: &schema.View{Query: n.Text}}
+	v.Database = n.Database
 	for i, f := range fields {
 		c := schema.Column{Name: f.Name, Type: f.Type}
 		if len(n.Columns) > 0 {

@@ -61,7 +61,7 @@ func (b *joinBinder) crossJoin(
 // checkUniqueTables rejects two tables with the same name, whose columns would be ambiguous.
 func (b *joinBinder) checkUniqueTables(ls, rs *scope, p sqlparse.Pos) error {
 	for _, c := range rs.cols {
-		if c.table != "" && ls.hasTable("", c.table) {
+		if c.table != "" && ls.hasTable(c.database, c.table) {
 			return b.report.Errorf(p, errs.Meaning, "not-unique-table", 1066, "%q is the name of two tables in FROM",
 				c.table).WithHint("give one of them another name: %s AS %s2", c.table, c.table)
 		}

@@ -142,7 +142,7 @@ func (b *pivotBinder) unreadColumns(s *scope, p sqlparse.Pos, items []sqlparse.S
 	for _, it := range items {
 		columns, _ := sqlparse.References(it.Expr)
 		for _, c := range columns {
-			for _, i := range s.lookup(c.Table, c.Name) {
+			for _, i := range s.inDatabase(c.Database, s.lookup(c.Table, c.Name)) {
 				read[i] = true
 			}
 		}

@@ -69,6 +69,8 @@ type Policy interface {
 	View(v *schema.Table) ViewAccess
 	// Past returns the policy for an earlier version that the principal has chosen.
 	Past() Policy
+	// Databases lists those that the principal sees, without information_schema.
+	Databases() []string
 }
 
 // ViewAccess describes how the principal may read one view.
@@ -90,3 +92,5 @@ func (p allowAll) View(*schema.Table) ViewAccess {
 }
 
 func (p allowAll) Past() Policy { return p }
+
+func (allowAll) Databases() []string { return []string{schema.DefaultDatabase} }

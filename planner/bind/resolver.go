@@ -56,9 +56,8 @@ func (r *resolver) resolveName(c clause, e *sqlparse.Column) (expr.Expr, error) 
 
 // resolveColumn resolves a column in s or, failing that, in the outer queries.
 func (r *resolver) resolveColumn(s *scope, c *sqlparse.Column) (expr.Expr, error) {
-	found := s.lookup(c.Table, c.Name)
+	found := s.inDatabase(c.Database, s.lookup(c.Table, c.Name))
 	switch {
-	case c.Database != "" && !s.hasTable(c.Database, c.Table): // it may be in an outer query
 	case len(found) == 1 && s.cols[found[0]].denied:
 		return nil, r.report.Errorf(c.Pos, errs.Denied, "access-denied", 1143, "you lack the SELECT right on column %q",
 			c.Name).WithHint("SHOW GRANTS lists your rights; an administrator can grant more")

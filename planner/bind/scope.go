@@ -81,7 +81,15 @@ func (s *scope) displayName(i int) string {
 // hasTable reports whether a table is in scope. The database may be "".
 func (s *scope) hasTable(database, table string) bool {
 	return slices.ContainsFunc(s.cols, func(c scopeColumn) bool {
-		return strings.EqualFold(c.table, table) &&
-			(database == "" || strings.EqualFold(database, cmp.Or(c.database, system.Database)))
+		return strings.EqualFold(c.table, table) && c.isIn(database)
 	})
+}
+
+// inDatabase keeps the ordinals of the columns from a database, or all if that is "".
+func (s *scope) inDatabase(database string, ordinals []int) []int {
+	return slices.DeleteFunc(ordinals, func(i int) bool { return !s.cols[i].isIn(database) })
+}
+
+func (c scopeColumn) isIn(database string) bool {
+	return database == "" || strings.EqualFold(database, cmp.Or(c.database, system.Database))
 }

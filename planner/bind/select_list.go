@@ -66,7 +66,7 @@ func (s *selectBinder) bindStar(it sqlparse.SelectItem) error {
 		return s.report.Errorf(it.Pos, errs.Meaning, "no-tables", 1096, "SELECT * needs a FROM")
 	}
 
-	all := s.scope.starColumns(it.Table)
+	all := s.scope.inDatabase(it.Database, s.scope.starColumns(it.Table))
 	without, err := s.excludedColumns(it, all)
 	if err != nil {
 		return err

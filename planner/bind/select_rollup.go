@@ -19,7 +19,7 @@ func (s *selectBinder) separateRollupAliases() error {
 		at := -1
 		switch g := g.(type) {
 		case *sqlparse.Column:
-			if len(s.scope.lookup(g.Table, g.Name)) == 1 {
+			if len(s.scope.inDatabase(g.Database, s.scope.lookup(g.Table, g.Name))) == 1 {
 				e, err := s.names.resolveColumn(s.scope, g)
 				if err != nil {
 					return err

@@ -30,6 +30,8 @@ type statement struct {
 	viewStack  []string // views being expanded, outermost first
 	stored     bool     // the text is that of an existing view
 
+	onUnqualified func(sqlparse.Pos) // see Binder
+
 	depth         int // current query nesting
 	derivedTables int // bound so far
 

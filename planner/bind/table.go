@@ -36,34 +36,49 @@ func (b *tableBinder) bindTableName(t *sqlparse.TableName) (logical.Node, *scope
 		return b.bindAsOf(t)
 	}
 
-	database := cmp.Or(t.Database, b.session.database, system.Database)
-	alias := cmp.Or(t.Alias, t.Name)
 	if err := b.countTable(t.Pos); err != nil {
 		return nil, nil, err
 	}
-	if strings.EqualFold(database, system.InformationSchema) {
-		return b.bindInformationTable(t, alias)
-	}
-	if !strings.EqualFold(database, system.Database) {
-		e := b.report.Errorf(t.Pos, errs.Meaning, "unknown-database", 1049, "there is no database %q", database)
-		return nil, nil, e.WithHint("the databases are %s and %s", system.Database, system.InformationSchema)
+	if t.Database == "" && b.onUnqualified != nil {
+		b.onUnqualified(t.Pos)
 	}
 
-	isAuditLog := b.catalog.auditor && t.Database != "" && strings.EqualFold(t.Name, system.Audit)
-	if isAuditLog || b.catalog.isSystemTable(t.Name) {
+	database := b.databaseOf(t)
+	n, s, err := b.bindInDatabase(database, t)
+	if err != nil {
+		return nil, nil, err
+	}
+	for i := range s.cols {
+		s.cols[i].database = database
+	}
+	return n, s, nil
+}
+
+func (b *tableBinder) bindInDatabase(database string, t *sqlparse.TableName) (logical.Node, *scope, error) {
+	alias := cmp.Or(t.Alias, t.Name)
+	if database == system.InformationSchema {
+		return b.bindInformationTable(t, alias)
+	}
+	name, err := b.catalogName(t)
+	if err != nil {
+		return nil, nil, err
+	}
+
+	isAuditLog := b.catalog.auditor && t.Database != "" && strings.EqualFold(name, system.Audit)
+	if isAuditLog || b.catalog.isSystemTable(name) {
 		if b.catalog.version != 0 {
 			return nil, nil, b.report.Errorf(t.Pos, errs.Meaning, "unsupported-syntax", 1235,
 				"not supported: AS OF with the system table %q", t.Name)
 		}
 		return b.bindSystemTable(t, alias)
 	}
-	if v, ok := b.catalog.snapshot.View(t.Name); ok {
+	if v, ok := b.catalog.snapshot.View(name); ok {
 		return b.bindView(v, t, alias)
 	}
 
-	table, access, err := b.findTable(t.Name, t.Pos)
+	table, access, err := b.findTable(name, t.Pos)
 	if err != nil {
-		return nil, nil, err
+		return nil, nil, cmp.Or(b.checkDatabase(t), err)
 	}
 	if access.Refusal != nil {
 		return nil, nil, b.report.Locate(access.Refusal, t.Pos)
@@ -90,28 +105,6 @@ func (b *tableBinder) findTable(name string, pos sqlparse.Pos) (*schema.Table, A
 	return nil, Access{}, b.unknownTable(name, pos)
 }
 
-func (b *tableBinder) unknownTable(name string, pos sqlparse.Pos) error {
-	e := b.report.Errorf(pos, errs.NotFound, "unknown-table", 1146, "there is no table %q", name)
-	if len(b.viewStack) > 0 {
-		return e // suggestions are of no use to the reader of a view
-	}
-	if at := strings.LastIndexByte(name, '.'); at > 0 && slices.Contains(b.visibleNames(), name[at+1:]) {
-		return e.WithHint("write `%s`: there are no projects or datasets", name[at+1:])
-	}
-	return e.Suggest(sqlparse.Nearest(name, b.visibleNames())...)
-}
-
-func (b *tableBinder) visibleNames() []string {
-	var out []string
-	for _, t := range b.catalog.visibleTables() {
-		out = append(out, t.Name)
-	}
-	for _, v := range b.views.visibleViews() {
-		out = append(out, v.Name)
-	}
-	return out
-}
-
 // countTable enforces maxTables.
 func (b *tableBinder) countTable(p sqlparse.Pos) error {
 	if b.totals.tables++; b.totals.tables > maxTables {
@@ -125,7 +118,7 @@ func (b *tableBinder) countTable(p sqlparse.Pos) error {
 func (b *tableBinder) bindView(v *schema.Table, t *sqlparse.TableName, alias string) (logical.Node, *scope, error) {
 	n, hidden, err := b.views.expandView(v, t.Pos)
 	if hidden {
-		return nil, nil, b.unknownTable(t.Name, t.Pos)
+		return nil, nil, b.notFound(t)
 	}
 	if err != nil {
 		return nil, nil, err
@@ -146,9 +139,6 @@ func (b *tableBinder) bindInformationTable(t *sqlparse.TableName, alias string) 
 		return nil, nil, e.Suggest(sqlparse.Nearest(t.Name, system.InformationTables())...)
 	}
 	s := newScope(alias, columns)
-	for i := range s.cols {
-		s.cols[i].database = system.InformationSchema
-	}
 	return &logical.Values{Columns: columns, Source: system.InformationSchema + "." + strings.ToLower(t.Name)}, s, nil
 }
 

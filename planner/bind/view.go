@@ -104,6 +104,7 @@ func (b *viewBinder) bindDefinition(
 		stored:     true,
 		depth:      b.depth,
 	}
+	nested.session.database = v.Database
 	cat := *b.catalog
 	cat.denied, cat.policy = false, access.Reader
 	tablesBefore := b.totals.tables

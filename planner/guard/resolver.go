@@ -52,6 +52,9 @@ func (r *Resolver) Index(index uint64) uint64 {
 // Today returns the snapshot from which the rights were taken. Row policies read their lists there.
 func (r *Resolver) Today() *catalog.Snapshot { return r.today }
 
+// Databases implements bind.Policy.
+func (r *Resolver) Databases() []string { return r.rights.Databases(r.today) }
+
 // Access implements bind.Policy.
 func (r *Resolver) Access(t *schema.Table) bind.Access {
 	key := tableVersion{t.ID, t.Version}
@@ -70,7 +73,7 @@ func (r *Resolver) resolve(t *schema.Table) bind.Access {
 	// Grants and rules on a dropped table can no longer be changed, so its history is for those who manage all tables.
 	today, live := r.today.TableByID(t.ID)
 	last, _ := r.today.LastDefinition(t.ID)
-	if !r.rights.SeesTable(cmp.Or(last, t)) || !live && r.rights.CanIn(access.Manage, t.Database) != nil {
+	if !r.rights.SeesTable(cmp.Or(last, t)) || !live && !r.rights.ManagesDropped(r.today, t) {
 		return bind.Access{}
 	}
 

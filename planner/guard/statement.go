@@ -21,11 +21,24 @@ func (r *Resolver) Authorize(stmt sqlparse.Statement) (kind string, err error) {
 	}
 
 	for _, right := range needs {
-		if err := r.rights.Can(right); err != nil {
+		if err := r.rights.CanIn(right, databaseOf(stmt)); err != nil {
 			return kind, err
 		}
 	}
 	return kind, nil
+}
+
+// databaseOf returns the database in which a statement needs its rights, once its targets are resolved.
+func databaseOf(stmt sqlparse.Statement) string {
+	switch n := stmt.(type) {
+	case *sqlparse.CreateTable:
+		return n.Database
+	case *sqlparse.CreateView:
+		return n.Database
+	case *sqlparse.DropView:
+		return n.Views[0].Database
+	}
+	return ""
 }
 
 func classify(stmt sqlparse.Statement) (kind string, needs []access.Right) {
@@ -72,6 +85,8 @@ func classify(stmt sqlparse.Statement) (kind string, needs []access.Right) {
 	case *sqlparse.SetPassword:
 		return n.Verb(), nil
 
+	case *sqlparse.PutDatabase: // anybody may make sure that a database of theirs exists
+		return n.Verb(), nil
 	case sqlparse.AccessChange:
 		return n.Verb(), []access.Right{access.Administer}
 	}
@@ -83,6 +98,8 @@ func (r *Resolver) CanReadSystem(name string) error {
 	switch name {
 	case system.Deliveries, system.Rejects, system.Changes, system.Segments, system.Partitions, system.Queries:
 		return nil // their rows are filtered
+	case system.Quotas:
+		return nil // likewise
 	case system.Nodes:
 		return r.rights.Can(access.Operate)
 	case system.Metrics:

@@ -11,6 +11,10 @@ import (
 
 // View implements bind.Policy.
 func (r *Resolver) View(v *schema.Table) bind.ViewAccess {
+	if r.today.InDroppedDatabase(v.ID) && !r.rights.ManagesDropped(r.today, v) {
+		return bind.ViewAccess{}
+	}
+
 	a := bind.ViewAccess{
 		Visible: v.Database == "" && !v.Definer || r.rights.SeesTable(v),
 		Manages: r.rights.CanOn(access.Manage, v) == nil,

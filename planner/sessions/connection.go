@@ -1,6 +1,7 @@
 package sessions
 
 import (
+	"cmp"
 	"strings"
 
 	"github.com/assaydb/assay/storage/schema"
@@ -8,17 +9,18 @@ import (
 
 // What a MySQL server knows about a connection is kept among the settings, so every release can read the token.
 const (
-	DialectSetting  = "show_create_dialect"   // "mysql", or absent
-	DatabaseSetting = "current database"      // "information_schema", or absent
-	ClientCharset   = "character_set_client"  // Latin1, or absent
-	ResultCharset   = "character_set_results" // likewise
+	DialectSetting = "show_create_dialect"   // "mysql", or absent
+	ClientCharset  = "character_set_client"  // Latin1, or absent
+	ResultCharset  = "character_set_results" // likewise
 
-	activeRoles   = "active roles" // separated by slashes, which no name contains
-	inTransaction = "in_transaction"
-	snapshotIndex = "transaction snapshot"
-	snapshotSeal  = "transaction seal"
-	changedRows   = "transaction changed rows"
-	readOnly      = "transaction read only" // overrides the variable transaction_read_only
+	activeRoles     = "active roles"     // separated by slashes, which no name contains
+	currentDatabase = "current database" // absent for assay
+	preparedIn      = "database of "     // followed by the name of a prepared statement; likewise
+	inTransaction   = "in_transaction"
+	snapshotIndex   = "transaction snapshot"
+	snapshotSeal    = "transaction seal"
+	changedRows     = "transaction changed rows"
+	readOnly        = "transaction read only" // overrides the variable transaction_read_only
 )
 
 // Latin1 is the only character set of a connection besides UTF-8.
@@ -31,6 +33,36 @@ func ForMySQL() *State {
 
 // MySQLDialect reports whether tables are described in MySQL's terms.
 func (s *State) MySQLDialect() bool { return s != nil && s.Settings[DialectSetting].S == "mysql" }
+
+// Database returns the choice of USE.
+func (s *State) Database() string { return s.database(currentDatabase) }
+
+// SetDatabase stores what Database returns.
+func (s *State) SetDatabase(name string) { s.setDatabase(currentDatabase, name) }
+
+// PreparedIn returns the database that was current at a PREPARE. As in MySQL, a later USE does not move the statement.
+func (s *State) PreparedIn(statement string) string {
+	return s.database(preparedIn + strings.ToLower(statement))
+}
+
+// SetPreparedIn stores what PreparedIn returns.
+func (s *State) SetPreparedIn(statement, database string) {
+	s.setDatabase(preparedIn+strings.ToLower(statement), database)
+}
+
+func (s *State) database(setting string) string {
+	if s == nil {
+		return schema.DefaultDatabase
+	}
+	return cmp.Or(s.Settings[setting].S, schema.DefaultDatabase)
+}
+
+func (s *State) setDatabase(setting, name string) {
+	delete(s.Settings, setting)
+	if name != "" && !strings.EqualFold(name, schema.DefaultDatabase) {
+		s.Settings[setting] = schema.TextValue(strings.ToLower(name))
+	}
+}
 
 // ActiveRoles returns the choice of SET ROLE, or nil for all roles.
 func (s *State) ActiveRoles() []string {

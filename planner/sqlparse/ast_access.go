@@ -20,7 +20,8 @@ type AccessChange interface {
 type accessHead struct {
 	verb     string
 	subjects []string
-	Lenient  bool // IF EXISTS or IF NOT EXISTS
+	on       TableName // after ON, as written; the name * stands for all tables of the database
+	Lenient  bool      // IF EXISTS or IF NOT EXISTS
 }
 
 // Verb implements AccessChange.
@@ -134,7 +135,7 @@ func (*RefreshAccess) statement() {}
 type ShowAccess struct {
 	Topic string // the second word, in upper case
 	For   string // a user or role; "" for the caller
-	Table Name
+	Table TableName
 }
 
 func (*ShowAccess) statement() {}

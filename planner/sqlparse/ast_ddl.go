@@ -17,6 +17,7 @@ type Layout struct {
 // CreateTable is CREATE TABLE. Ignored lists the clauses that have no meaning here.
 type CreateTable struct {
 	Pos
+	Database    string
 	Name        string
 	IfNotExists bool
 	Reference   bool
@@ -50,8 +51,9 @@ type AlterAction struct {
 // AlterTable is ALTER TABLE.
 type AlterTable struct {
 	Pos
-	Name    string
-	Actions []AlterAction
+	Database string
+	Name     string
+	Actions  []AlterAction
 
 	Reference *bool // SET or UNSET REFERENCE; nil for neither
 }
@@ -70,14 +72,15 @@ func (*DropTable) statement() {}
 // effect here.
 type CreateView struct {
 	Pos
-	Name    string
-	Replace bool
-	Alter   bool
-	Definer bool     // SQL SECURITY DEFINER
-	Columns []string // nil to use the query's names
-	Query   Query
-	Text    string // source text of the query
-	Ignored []string
+	Database string
+	Name     string
+	Replace  bool
+	Alter    bool
+	Definer  bool     // SQL SECURITY DEFINER
+	Columns  []string // nil to use the query's names
+	Query    Query
+	Text     string // source text of the query
+	Ignored  []string
 }
 
 func (*CreateView) statement() {}

@@ -102,32 +102,35 @@ func (*Deallocate) statement() {}
 
 // Insert is INSERT INTO table (columns) with either Rows or Query.
 type Insert struct {
-	Pos     // of the table
-	Table   string
-	Columns []Name   // nil for all columns
-	Rows    [][]Expr // VALUES; a nil expression is DEFAULT
-	Query   Query
+	Pos      // of the table
+	Database string
+	Table    string
+	Columns  []Name   // nil for all columns
+	Rows     [][]Expr // VALUES; a nil expression is DEFAULT
+	Query    Query
 }
 
 func (*Insert) statement() {}
 
 // Delete is DELETE FROM table WHERE condition.
 type Delete struct {
-	Pos   // of the table
-	Table string
-	Alias string
-	Where Expr // nil: every row
+	Pos      // of the table
+	Database string
+	Table    string
+	Alias    string
+	Where    Expr // nil: every row
 }
 
 func (*Delete) statement() {}
 
 // Update is UPDATE table SET column = value, ... WHERE condition.
 type Update struct {
-	Pos   // of the table
-	Table string
-	Alias string
-	Set   []Assignment
-	Where Expr // nil: every row
+	Pos      // of the table
+	Database string
+	Table    string
+	Alias    string
+	Set      []Assignment
+	Where    Expr // nil: every row
 }
 
 func (*Update) statement() {}

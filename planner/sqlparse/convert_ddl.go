@@ -9,7 +9,8 @@ import (
 
 func (c *statementConverter) createTable(n *vt.CreateTable) Statement {
 	out := &CreateTable{Name: n.Table.Name.String(), IfNotExists: n.IfNotExists, Layout: c.layout}
-	out.Pos = c.loc.target(n.Table.Qualifier.String(), out.Name)
+	out.Database = n.Table.Qualifier.String()
+	out.Pos = c.loc.qualified(out.Database, out.Name)
 	switch {
 	case n.Temp:
 		c.loc.unsupportedAt(out.Pos, "TEMPORARY tables", "")
@@ -101,7 +102,8 @@ func columnType(t *vt.ColumnType) string {
 
 func (c *statementConverter) alterTable(n *vt.AlterTable) Statement {
 	out := &AlterTable{Name: n.Table.Name.String()}
-	out.Pos = c.loc.target(n.Table.Qualifier.String(), out.Name)
+	out.Database = n.Table.Qualifier.String()
+	out.Pos = c.loc.qualified(out.Database, out.Name)
 	var ignored []string
 	for _, o := range n.AlterOptions {
 		switch o := o.(type) {
@@ -159,7 +161,7 @@ func (c *statementConverter) dropTable(n *vt.DropTable) Statement {
 
 	out := &DropTable{IfExists: n.IfExists}
 	for _, t := range n.FromTables {
-		p := c.loc.target(t.Qualifier.String(), t.Name.String())
+		p := c.loc.qualified(t.Qualifier.String(), t.Name.String())
 		out.Tables = append(out.Tables, TableName{Pos: p, Database: t.Qualifier.String(), Name: t.Name.String()})
 	}
 	return out

@@ -7,18 +7,20 @@ import (
 )
 
 // singleTable returns the single table that a statement changes.
-func (c *statementConverter) singleTable(list []vt.TableExpr, what string) (name, alias string, p Pos) {
+func (c *statementConverter) singleTable(list []vt.TableExpr, what string) (out TableName) {
 	if len(list) == 1 {
 		if t, ok := list[0].(*vt.AliasedTableExpr); ok {
 			if n, ok := t.Expr.(vt.TableName); ok {
-				p = c.loc.target(n.Qualifier.String(), n.Name.String())
-				return n.Name.String(), c.loc.visitAlias(t.As.String()), p
+				out.Database, out.Name = n.Qualifier.String(), n.Name.String()
+				out.Pos = c.loc.qualified(out.Database, out.Name)
+				out.Alias = c.loc.visitAlias(t.As.String())
+				return out
 			}
 		}
 	}
 	c.loc.unsupportedAt(c.loc.verbPos(), what+" of several tables at once",
 		"name one table, and use a subquery in WHERE to refer to the others")
-	return "", "", p
+	return out
 }
 
 // checkModifiers refuses MySQL's extensions to DELETE and UPDATE.
@@ -34,14 +36,14 @@ func (c *statementConverter) checkModifiers(p Pos, with *vt.With, ignore bool, o
 }
 
 func (c *statementConverter) deleteRows(n *vt.Delete) Statement {
-	out := &Delete{}
 	if len(n.Targets) > 0 {
 		c.loc.unsupportedAt(c.loc.verbPos(), "DELETE of several tables at once",
 			"name one table, and use a subquery in WHERE to refer to the others")
-		return out
+		return nil
 	}
 
-	out.Table, out.Alias, out.Pos = c.singleTable(n.TableExprs, "DELETE")
+	t := c.singleTable(n.TableExprs, "DELETE")
+	out := &Delete{Pos: t.Pos, Database: t.Database, Table: t.Name, Alias: t.Alias}
 	c.checkModifiers(out.Pos, n.With, bool(n.Ignore), n.OrderBy, n.Limit)
 	if len(n.Partitions) > 0 {
 		c.loc.unsupportedAt(out.Pos, "PARTITION (...)", "filter on the partition's column instead")
@@ -53,8 +55,8 @@ func (c *statementConverter) deleteRows(n *vt.Delete) Statement {
 }
 
 func (c *statementConverter) update(n *vt.Update) Statement {
-	out := &Update{}
-	out.Table, out.Alias, out.Pos = c.singleTable(n.TableExprs, "UPDATE")
+	t := c.singleTable(n.TableExprs, "UPDATE")
+	out := &Update{Pos: t.Pos, Database: t.Database, Table: t.Name, Alias: t.Alias}
 	c.checkModifiers(out.Pos, n.With, bool(n.Ignore), n.OrderBy, n.Limit)
 	for _, u := range n.Exprs {
 		name := u.Name.Name.String()
@@ -79,8 +81,8 @@ func (c *statementConverter) update(n *vt.Update) Statement {
 func (c *statementConverter) insert(n *vt.Insert) Statement {
 	out := &Insert{}
 	if name, ok := n.Table.Expr.(vt.TableName); ok {
-		out.Table = name.Name.String()
-		out.Pos = c.loc.target(name.Qualifier.String(), out.Table)
+		out.Database, out.Table = name.Qualifier.String(), name.Name.String()
+		out.Pos = c.loc.qualified(out.Database, out.Table)
 	}
 
 	switch {

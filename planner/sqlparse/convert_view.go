@@ -23,8 +23,8 @@ func (c *statementConverter) alterView(n *vt.AlterView) Statement {
 func (c *statementConverter) fillView(
 	out *CreateView, name vt.TableName, columns vt.Columns, q vt.TableStatement, check, security string,
 ) {
-	out.Name = name.Name.String()
-	out.Pos = c.loc.target(name.Qualifier.String(), out.Name)
+	out.Database, out.Name = name.Qualifier.String(), name.Name.String()
+	out.Pos = c.loc.qualified(out.Database, out.Name)
 	out.Columns = c.loc.visitAll(columns)
 	out.Query = c.queries.query(q)
 	out.Text = c.loc.viewText(check != "")
@@ -72,7 +72,7 @@ func (l *locator) viewText(checked bool) string {
 func (c *statementConverter) dropView(n *vt.DropView) Statement {
 	out := &DropView{IfExists: n.IfExists}
 	for _, t := range n.FromTables {
-		p := c.loc.target(t.Qualifier.String(), t.Name.String())
+		p := c.loc.qualified(t.Qualifier.String(), t.Name.String())
 		out.Views = append(out.Views, TableName{Pos: p, Database: t.Qualifier.String(), Name: t.Name.String()})
 	}
 	return out

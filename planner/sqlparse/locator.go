@@ -107,17 +107,6 @@ func (l *locator) qualified(database, table string) Pos {
 	return l.visit(table)
 }
 
-// target visits the table or view that a statement changes. DROP TABLE staging.labs must not drop assay.labs.
-func (l *locator) target(database, table string) Pos {
-	p := l.qualified(database, table)
-	if database != "" && !strings.EqualFold(database, "assay") {
-		l.fail(lex.Errorf(l.src.Text, p, errs.Meaning, "unknown-database", 1049, "there is no database %q to change",
-			database).
-			WithHint("tables and views are in the database assay"))
-	}
-	return p
-}
-
 // verbPos returns the position of the statement's first token.
 func (l *locator) verbPos() Pos { return l.src.Tokens[0].Pos() }
 

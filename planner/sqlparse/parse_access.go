@@ -61,6 +61,14 @@ func (p *accessParser) statement() Statement {
 		network := p.network()
 		p.subject(network.String())
 		return &AlterNetwork{Network: network, Limits: p.limits()}
+	case p.verb("create database", "create schema"):
+		return p.putDatabase(true)
+	case p.verb("alter database", "alter schema"):
+		return p.putDatabase(false)
+	case p.verb("drop database", "drop schema"):
+		return &DropDatabase{Name: p.subject(p.name())}
+	case p.verb("alter source"):
+		return &AlterSource{Name: p.subject(p.name()), MaxBytes: p.storageQuota()}
 	case p.verb("grant"):
 		return p.grant(&Grant{}, "TO")
 	case p.verb("revoke"):
@@ -103,8 +111,8 @@ func (p *accessParser) statement() Statement {
 		return &Kill{Query: p.value(), Connection: true}
 	}
 
-	p.fail("CREATE, ALTER or DROP of a USER or ROLE, CREATE [OR REPLACE] or DROP of a ROW POLICY or MASK, " +
-		"or ALTER NETWORK")
+	p.fail("CREATE, ALTER or DROP of a USER, ROLE or DATABASE, CREATE [OR REPLACE] or DROP of a ROW POLICY or MASK, " +
+		"or ALTER of a NETWORK or SOURCE")
 	return nil
 }
 
@@ -127,24 +135,23 @@ func (p *accessParser) show() Statement {
 
 	if n.Topic == "ACCESS" || n.Topic == "POLICIES" && !p.done() {
 		p.expect("ON")
-		n.Table = Name{p.pos(), p.table()}
+		p.table()
+		n.Table = p.common.on
 	}
 	return n
 }
 
-// table reads [assay.]name.
+// table reads [database.]name.
 func (p *accessParser) table() string {
-	name := p.name()
-	if p.src.TypeAt(p.at) == '.' && !strings.EqualFold(name, "assay") {
-		p.reject("the database assay")
-	}
+	t := TableName{Pos: p.pos(), Name: p.name()}
 	if p.accept(".") {
-		name = p.name()
+		t.Database, t.Name = t.Name, p.name()
 	}
-	if name == "*" {
+	if t.Name == "*" {
 		p.reject("a table")
 	}
-	return p.subject(name)
+	p.common.on = t
+	return p.subject(t.Name)
 }
 
 func (p *accessParser) subject(name string) string {

@@ -12,7 +12,7 @@ import (
 // grant reads one of the following, where REVOKE has FROM for TO. FOR may also come last, as in SHOW GRANTS.
 //
 //	roles TO names [VALID UNTIL time]
-//	right [(columns)], ... ON table | *.* [FOR SOURCE sources | FOR OWN SOURCE] TO names
+//	right [(columns)], ... ON table | database.* | *.* [FOR SOURCE sources | FOR OWN SOURCE] TO names
 //	ALL [PRIVILEGES] [, GRANT OPTION] FROM names
 func (p *accessParser) grant(n *Grant, preposition string) Statement {
 	var target access.Privilege
@@ -24,7 +24,7 @@ func (p *accessParser) grant(n *Grant, preposition string) Statement {
 		n.Privileges = p.privileges(n.All)
 		p.expect("ON")
 		p.accept("TABLE")
-		if !p.accept("* . *", "*", "assay . *", "`assay` . *", `"assay" . *`) {
+		if !p.allTables() {
 			target.Table = p.table()
 		}
 		p.sources(&target)

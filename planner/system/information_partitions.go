@@ -35,7 +35,7 @@ func partitionRows(cat Catalog) (rows [][]schema.Value) {
 	for _, t := range cat.VisibleTables() {
 		partitions, key := cat.Partitions(t), PartitionText(t)
 		for i, p := range partitions {
-			row := append(textRow("def", Database, t.Name, p.Path), noText, number(int64(i+1)), noInt,
+			row := append(textRow("def", t.DatabaseName(), t.LocalName(), p.Path), noText, number(int64(i+1)), noInt,
 				text("LIST"), noText, text(key), noText, text(p.Path))
 			rows = append(rows, append(row, sizes(p.Rows, p.Bytes)...))
 		}
@@ -43,7 +43,7 @@ func partitionRows(cat Catalog) (rows [][]schema.Value) {
 			continue
 		}
 
-		row := textRow("def", Database, t.Name)
+		row := textRow("def", t.DatabaseName(), t.LocalName())
 		if count, bytes, ok := cat.TableSize(t); ok {
 			row = append(row, noText, noText, noInt, noInt, noText, noText, noText, noText, noText)
 			row = append(row, sizes(count, bytes)...)

@@ -2,8 +2,8 @@ package system
 
 import "github.com/assaydb/assay/storage/schema"
 
-// Privilege is one right on all tables, on a table or on a column.
-type Privilege struct{ Grantee, Table, Column, Type string }
+// Privilege is one right on all tables of assay, on another database, on a table or on a column.
+type Privilege struct{ Grantee, Database, Table, Column, Type string }
 
 // privilegeTable returns a table of the privileges whose object is named by exactly the given columns.
 func privilegeTable(objectColumns ...string) informationTable {
@@ -11,11 +11,10 @@ func privilegeTable(objectColumns ...string) informationTable {
 	return informationTable{textFields(names...), func(cat Catalog) (rows [][]schema.Value) {
 		for _, p := range cat.Privileges() {
 			row := []string{p.Grantee, "def"}
-			if p.Table != "" {
-				row = append(row, Database, p.Table)
-			}
-			if p.Column != "" {
-				row = append(row, p.Column)
+			for _, name := range []string{p.Database, p.Table, p.Column} {
+				if name != "" {
+					row = append(row, name)
+				}
 			}
 			if row = append(row, p.Type, "NO"); len(row) == len(names) {
 				rows = append(rows, textRow(row...))

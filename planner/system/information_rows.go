@@ -11,6 +11,7 @@ import (
 
 // Catalog is the part of the catalog that one principal may see.
 type Catalog interface {
+	Databases() []string
 	VisibleTables() []*schema.Table
 	Views() []View
 	// TableSize returns false if the size is unknown or would reveal hidden data.
@@ -58,8 +59,13 @@ func keywordRows(cat Catalog) (rows [][]schema.Value) {
 	return rows
 }
 
-func schemataRows(Catalog) (rows [][]schema.Value) {
-	for _, d := range []string{Database, InformationSchema} {
+// AllDatabases adds information_schema to a list of databases, in the order of their names.
+func AllDatabases(names []string) []string {
+	return slices.Sorted(slices.Values(append(names, InformationSchema)))
+}
+
+func schemataRows(cat Catalog) (rows [][]schema.Value) {
+	for _, d := range AllDatabases(cat.Databases()) {
 		rows = append(rows, textRow("def", d, "utf8mb4", "utf8mb4_bin", "NO"))
 	}
 	return rows
@@ -67,8 +73,8 @@ func schemataRows(Catalog) (rows [][]schema.Value) {
 
 func tableRows(cat Catalog) (rows [][]schema.Value) {
 	for _, t := range cat.VisibleTables() {
-		row := textRow("def", Database, t.Name, "BASE TABLE", "Assay", PartitionText(t), SortText(t), string(t.Codec),
-			t.Describe(), "utf8mb4_bin", "")
+		row := textRow("def", t.DatabaseName(), t.LocalName(), "BASE TABLE", "Assay", PartitionText(t), SortText(t),
+			string(t.Codec), t.Describe(), "utf8mb4_bin", "")
 		count, bytes := schema.NullValue(schema.TypeInt64), schema.NullValue(schema.TypeInt64)
 		if n, size, ok := cat.TableSize(t); ok {
 			count, bytes = schema.IntValue(schema.TypeInt64, n), schema.IntValue(schema.TypeInt64, size)
@@ -82,7 +88,7 @@ func tableRows(cat Catalog) (rows [][]schema.Value) {
 	}
 
 	for _, t := range cat.Views() {
-		row := textRow("def", Database, t.Name, "VIEW", "", "", "", "", t.Broken, "", "")
+		row := textRow("def", t.DatabaseName(), t.LocalName(), "VIEW", "", "", "", "", t.Broken, "", "")
 		rows = append(rows, row)
 	}
 	return rows
@@ -91,7 +97,7 @@ func tableRows(cat Catalog) (rows [][]schema.Value) {
 func viewRows(cat Catalog) (rows [][]schema.Value) {
 	for _, t := range cat.Views() {
 		rows = append(rows,
-			textRow("def", Database, t.Name, t.View.Query, "NONE", "NO", "", SecurityType(t.Table),
+			textRow("def", t.DatabaseName(), t.LocalName(), t.View.Query, "NONE", "NO", "", SecurityType(t.Table),
 				"utf8mb4", "utf8mb4_bin"))
 	}
 	return rows
@@ -126,7 +132,7 @@ func columnRow(t *schema.Table, c schema.Column, ordinal int64, columnType, priv
 	}
 
 	dataType, _, _ := strings.Cut(strings.TrimSuffix(columnType, " unsigned"), "(")
-	row := textRow("def", Database, t.Name, c.Name, "YES", dataType, columnType, extra)
+	row := textRow("def", t.DatabaseName(), t.LocalName(), c.Name, "YES", dataType, columnType, extra)
 	precision, scale := numericDigits(c.Type)
 
 	length := schema.NullValue(schema.TypeInt64)

@@ -76,6 +76,7 @@ func informationTables() map[string]informationTable {
 		"keywords":          {append(textFields("WORD"), intFields("RESERVED")...), keywordRows},
 		"partitions":        partitionTable(),
 		"user_privileges":   privilegeTable(),
+		"schema_privileges": privilegeTable("TABLE_SCHEMA"),
 		"table_privileges":  privilegeTable("TABLE_SCHEMA", "TABLE_NAME"),
 		"column_privileges": privilegeTable("TABLE_SCHEMA", "TABLE_NAME", "COLUMN_NAME"),
 	}

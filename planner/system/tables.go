@@ -14,6 +14,7 @@ const (
 	Deliveries = "deliveries"
 	Rejects    = "rejects"
 	Changes    = "changes" // statements that deleted or updated rows
+	Quotas     = "quotas"  // of storage, with its use
 	Segments   = "segments"
 	Partitions = "partitions"
 	Queries    = "queries" // the principal's running queries on this node
@@ -52,6 +53,9 @@ func Columns(name string) []batch.Field {
 			textFields("changed_by", "statement"),
 			intFields("row_count", "deliveries", "catalog_index"),
 		)
+	case Quotas:
+		return append(textFields("database_name", "source"),
+			intFields("max_storage_bytes", "used_bytes", "live_bytes", "held_bytes", "retained_bytes")...)
 	case Segments:
 		return append(textFields("segment_id", "table_name", "delivery_id", "partition_path", "sha256"),
 			intFields("row_count", "stored_bytes", "added_index")...)
@@ -80,7 +84,7 @@ func Columns(name string) []batch.Field {
 // DeliveryColumns is the number of leading columns of Deliveries and Rejects that describe the delivery.
 const DeliveryColumns = 6
 
-// Database is the name of the only user database.
+// Database is the name of the default database, which also has the system tables.
 const Database = "assay"
 
 // InformationSchema is the name of the database that describes the catalog.

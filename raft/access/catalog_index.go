@@ -12,7 +12,7 @@ import (
 )
 
 // SeesIndex reports whether the principal may learn catalog indexes. An index counts everybody's loads and audited
-// queries, so it is for those who watch the cluster or may read every row in it.
+// queries, so it is for those who watch the cluster or may read every row of the database assay.
 func (r *Rights) SeesIndex(snap *catalog.Snapshot) bool {
 	holds := func(right Right) bool { return r.held(right, nil).isAll() }
 	if slices.ContainsFunc([]Right{Operate, Metrics, Audit}, holds) {
@@ -23,7 +23,7 @@ func (r *Rights) SeesIndex(snap *catalog.Snapshot) bool {
 	}
 
 	for name := range r.policy.policiesByTable {
-		if t, ok := snap.Table(name); ok {
+		if t, ok := snap.Table(name); ok && t.Database == "" {
 			if view := r.Table(t); !view.Readable || view.HidesRows() {
 				return false
 			}

@@ -20,6 +20,8 @@ type Edit struct {
 	actor  *Rights // under the policy before the edit
 	snap   *catalog.Snapshot
 	policy Policy
+
+	records []catalog.Record // of databases and quotas
 }
 
 // Policy returns the policy with the changes so far, for lookups by name. It needs no right.

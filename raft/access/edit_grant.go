@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -223,7 +224,7 @@ func (e *Edit) resolve(p Privilege) (g Grant, err error) {
 
 	if database, all := strings.CutSuffix(p.Table, ".*"); all && e.definition(p.Table) == nil {
 		if !e.snap.HasDatabase(database) {
-			return g, errs.New(errs.NotFound, "unknown-database", "there is no database %q", database)
+			return g, catalog.ErrUnknownDatabase(database)
 		}
 		g.Database = fold(database)
 		return g, nil

@@ -71,16 +71,3 @@ func (e *Edit) narrowBuiltin(role *Role, h *Holdings, g Grant, undone bool) erro
 	}
 	return nil
 }
-
-// ForgetDatabase removes the grants on a database, so that a later one of that name starts closed.
-func (e *Edit) ForgetDatabase(name string) error {
-	on := func(g Grant) bool { return g.Database == fold(name) }
-	for _, grantee := range e.policy.granteesOf(on) {
-		h, err := e.holdings(grantee)
-		if err != nil {
-			return err
-		}
-		h.Grants = slices.DeleteFunc(h.Grants, on)
-	}
-	return nil
-}

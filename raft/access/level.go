@@ -35,7 +35,7 @@ type (
 func exceedsLevel2(r catalog.Record) bool {
 	prefix, _, _ := strings.Cut(r.Name, "/")
 	if r.Body == "" || r.Kind != recordKind || prefix == "secret" {
-		return false
+		return r.Kind == catalog.DatabaseKind || r.Kind == catalog.QuotaKind
 	}
 
 	var old level2Record

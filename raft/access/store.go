@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"sync/atomic"
+	"time"
 
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
@@ -100,6 +101,10 @@ func (s *Store) tryUpdate(ctx context.Context, fn func(*Edit) error) error {
 			return err
 		}
 	}
+	if slices.ContainsFunc(cmd.Put, catalog.Record.DropsDatabase) {
+		_, err = s.catalog.Propose(ctx, &catalog.DropDatabase{Records: *cmd, At: time.Now().UnixMicro()})
+		return err
+	}
 	return s.Write(ctx, cmd)
 }
 
@@ -119,5 +124,5 @@ func (s *Store) Rehearse(ctx context.Context, fn func(*Edit) error) (*catalog.Wr
 	if err := e.checkAdministrator(before); err != nil {
 		return nil, err
 	}
-	return e.policy.changes()
+	return e.command()
 }

@@ -24,7 +24,7 @@ type watched struct {
 func (w watched) Propose(ctx context.Context, cmd catalog.Command) (catalog.Result, error) {
 	before := w.Snapshot()
 	res, err := w.Catalog.Propose(ctx, cmd)
-	if write, ok := cmd.(*catalog.WriteRecords); ok && err == nil {
+	if write, ok := catalog.RecordsWritten(cmd); ok && err == nil {
 		for _, r := range write.Put {
 			old, _ := before.Records(r.Kind).Get(r.Name)
 			if e, ok := describeChange(r, old); ok {
@@ -54,6 +54,10 @@ func describeChange(r catalog.Record, old string) (e Entry, worthLogging bool) {
 			noun = "row policy"
 		}
 		return Entry{Action: noun + verb, Object: name, Detail: changedFields(old, r.Body)}, noun != "secret"
+	case catalog.DatabaseKind:
+		return Entry{Action: r.Kind + verb, Object: r.Name}, true
+	case catalog.QuotaKind:
+		return Entry{Action: r.Kind + verb, Object: r.Name, Detail: "max_storage_bytes=" + cmp.Or(r.Body, "none")}, true
 	case "token", "session":
 		renewal := old != "" && r.Body != ""
 		return Entry{Action: r.Kind + verb, Object: r.Name, Detail: describeCredential(cmp.Or(r.Body, old))}, !renewal

@@ -14,7 +14,10 @@ import (
 // deletes orphans after 24 hours.
 const orphanAge = 24 * 3600 * 1_000_000
 
-func (c *CommitDelivery) apply(s *state) (Result, error) {
+func (c *CommitDelivery) apply(s *state) (Result, error) { return c.makeLive(s, false) }
+
+// makeLive applies the commit. One that was held counts towards the quotas already.
+func (c *CommitDelivery) makeLive(s *state, wasHeld bool) (Result, error) {
 	current, exists := s.targetTable(c)
 	d := c.Delivery
 	if exists {
@@ -32,6 +35,9 @@ func (c *CommitDelivery) apply(s *state) (Result, error) {
 
 	d.Table = def.ID
 	if err := s.checkCommit(c, &d, def); err != nil {
+		return Result{}, err
+	}
+	if err := c.checkQuotas(s, def); err != nil && !wasHeld {
 		return Result{}, err
 	}
 
@@ -199,6 +205,7 @@ func (s *state) addDelivery(d *Delivery, segments []schema.Segment, def *schema.
 	e := entry{blob: blob, added: s.index}
 	s.entries.Set(k, e)
 	s.indexEntry(k, &e, d)
+	s.addUsage(usageKey{k.table, d.Source}, usageOf(&e, d, 1))
 	for _, g := range positions {
 		s.groups.Set(groupKey{s.touchPartition(def.ID, g.Partition), k.seq}, g.Offset)
 	}
@@ -223,7 +230,7 @@ func (s *state) supersede(keys []entryKey, successor uint32, at int64) (replaced
 func (s *state) retire(k entryKey, e entry, d *Delivery, successor uint32, at int64) {
 	s.updateTotals(k, &e, d, -1)
 	e.removed, e.successor = s.index, successor
-	s.entries.Set(k, e)
+	s.replaceEntry(k, e, d)
 	s.indexSlot(k, d, false)
 	s.purgeQueue.Set(purgeKey{s.index, k}, at)
 	s.touchRows(k, e.blob)

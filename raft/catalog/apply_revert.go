@@ -84,7 +84,7 @@ func (s *state) restore(k entryKey) {
 	s.purgeQueue.Delete(purgeKey{e.removed, k})
 	s.intervals.Set(intervalKey{k, e.added}, e.removed)
 	e.added, e.removed, e.successor, e.restored = s.index, 0, 0, true
-	s.entries.Set(k, e)
+	s.replaceEntry(k, e, d)
 	s.indexSlot(k, d, true)
 	s.touchRows(k, e.blob)
 	s.updateTotals(k, &e, d, 1)

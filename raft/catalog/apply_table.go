@@ -70,13 +70,9 @@ func (s *state) defineNew(def *schema.Table) error {
 		return errs.New(errs.Conflict, "table-id-taken", "table %q cannot have id %d: it is taken", def.Name, def.ID).
 			WithHint("try again with the next free id, %d", s.nextTable)
 	}
-	// The proposer was authorized for the database that it names, which may have been dropped since.
-	database := s.databaseOf(def.Name)
-	if def.Database != "" && def.Database != database {
-		return errs.New(errs.NotFound, "unknown-database", "there is no database %q", def.Database)
+	if err := s.placeInDatabase(def); err != nil {
+		return err
 	}
-
-	def.Database = database
 	def.Version = 1
 	def.NextColumn = max(def.NextColumn, 1)
 	return assignColumnIDs(def, nil)
@@ -166,12 +162,18 @@ func (c *DropTable) apply(s *state) (Result, error) {
 		return Result{}, errTableChanged(e.def, c.Expect)
 	}
 
-	e.removedAt = s.advance(c.At)
-	e.removed, e.dropped = s.index, true
+	s.advance(c.At)
+	s.dropTable(e)
+	return Result{}, nil
+}
+
+// dropTable retires a table as of the current command.
+func (s *state) dropTable(e tableEntry) {
+	e.removed, e.removedAt = s.index, s.clock
+	e.dropped = true
 	s.tables.upsert(e)
 	s.totals.Delete(uintKey(e.def.ID))
 	s.documents.dropTable(e.def.ID)
-	return Result{}, nil
 }
 
 func errUnknownTable(name string) error {

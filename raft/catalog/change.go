@@ -123,7 +123,7 @@ func (op *changeOp) check() error {
 			"newest commit (%s): its files may have been removed as orphans",
 			formatMicros(op.cmd.StartedAt), formatMicros(op.state.lastCommit))
 	}
-	return nil
+	return op.checkQuota()
 }
 
 // addRewrite validates a rewrite against its original and fills in the inherited fields.

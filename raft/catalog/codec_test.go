@@ -11,11 +11,12 @@ import (
 	"reflect"
 	"testing"
 
+	"github.com/zeebo/xxh3"
+
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/decimal"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
-	"github.com/zeebo/xxh3"
 )
 
 var rewrite = flag.Bool("rewrite", false, "rewrite the golden files")
@@ -86,8 +87,11 @@ func samples() map[string]catalog.Command {
 		"put-view": &catalog.PutTable{
 			Table: view("sick", "SELECT COUNT(*) FROM labs WHERE value > 9"), Expect: 3, At: 7 * day,
 		},
-		"change-rows":        changing(3, 70, 40, 4),
-		"retype-column":      retyping(3, 70, 40),
+		"change-rows":   changing(3, 70, 40, 4),
+		"retype-column": retyping(3, 70, 40),
+		"drop-database": &catalog.DropDatabase{
+			Records: catalog.WriteRecords{Put: []catalog.Record{{Kind: catalog.DatabaseKind, Name: "study"}}}, At: day,
+		},
 		"raise-level":        catalog.RaiseLevel(catalog.LevelFailClosed),
 		"put-table-v2":       putPolicy(),
 		"commit-delivery-v2": amending(1, 50, 40),

@@ -38,6 +38,7 @@ const (
 	kindRetypeColumn
 	kindWriteRecords
 	kindRaiseLevel
+	kindDropDatabase
 )
 
 // PutTable creates a table (Expect 0; a Conflict if the name exists) or replaces the definition at version Expect. The
@@ -177,6 +178,8 @@ func newCommand(k commandKind) Command {
 		return new(WriteRecords)
 	case kindRaiseLevel:
 		return new(raiseLevel)
+	case kindDropDatabase:
+		return new(DropDatabase)
 	}
 	return nil
 }

@@ -10,6 +10,7 @@ import (
 // dropEntry removes an entry and its index keys, except for its groups.
 func (s *state) dropEntry(k entryKey, e *entry, d *Delivery) {
 	s.entries.Delete(k)
+	s.addUsage(usageKey{k.table, d.Source}, usageOf(e, d, -1))
 	s.ids.Delete(idKey(d.ID))
 	s.slots.Delete(slotKey{k.table, slotHash(d), k.seq})
 	if !d.Amends.IsZero() {
@@ -127,7 +128,7 @@ func (s *state) isDelivery(id schema.ID) bool {
 func (s *state) repack(k entryKey, e entry, d *Delivery, segments []schema.Segment) {
 	var positions []packed.Position
 	e.blob, positions = packEntry(d, segments, s.options.intern(d.Options))
-	s.entries.Set(k, e)
+	s.replaceEntry(k, e, d)
 
 	for _, pos := range positions {
 		part, ok := s.partitions.Get(partitionKey{k.table, pos.Partition})

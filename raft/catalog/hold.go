@@ -40,6 +40,9 @@ const (
 const (
 	heldKind    = "held"
 	heldVersion = 1
+
+	// This text is replicated state: rewording it would make old and new nodes diverge.
+	outdatedReason = "a later file of its slot came: delivery "
 )
 
 // Held is a delivery that awaits approval or was rejected.
@@ -154,6 +157,9 @@ func (c *HoldDelivery) apply(s *state) (Result, error) {
 			"%d deliveries of table %q are awaiting approval, which is the limit", waiting, current.Name).
 			WithHint("approve or reject some of them")
 	}
+	if err := c.Commit.checkQuotas(s, def); err != nil {
+		return Result{}, err
+	}
 
 	at := s.advance(c.At)
 	s.documents.rejectOutdated(&c.Commit, d.Table, d.ID, at)
@@ -171,8 +177,7 @@ func (ds *documentSet) rejectOutdated(c *CommitDelivery, table uint32, by schema
 	}
 	for _, h := range ds.heldOf(table) {
 		if !h.Rejected && h.Delivery.Slot() == c.Delivery.Slot() && h.id() != by {
-			// This text is replicated state: rewording it would make old and new nodes diverge.
-			ds.rejectHeld(h, "a later file of its slot came: delivery "+by.String(), "", at)
+			ds.rejectHeld(h, outdatedReason+by.String(), "", at)
 		}
 	}
 }
@@ -240,7 +245,7 @@ func (s *state) approve(h *Held, at int64) (Result, error) {
 		}
 	}
 
-	res, err := c.apply(s)
+	res, err := c.makeLive(s, true)
 	if err != nil {
 		return res, err
 	}

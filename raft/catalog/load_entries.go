@@ -102,6 +102,9 @@ func (l *entriesLoader) add(f *entryFrame) error {
 			l.state.totals.Set(uintKey(table), sum.plus(*t))
 		}
 	}
+	for k, u := range f.usage {
+		l.state.addUsage(k, u)
+	}
 	l.keys = append(l.keys, f.keys.clone())
 	return nil
 }
@@ -191,6 +194,7 @@ type entryFrame struct {
 	keys    indexKeys
 	sum     hash128
 	totals  map[uint32]*Totals // nil for a dropped table
+	usage   map[usageKey]Usage
 
 	delivery Delivery     // reused
 	group    packed.Group // reused
@@ -206,6 +210,7 @@ func (f *entryFrame) decode() error {
 	f.entries = f.entries[:0]
 	f.sum = hash128{}
 	f.totals = map[uint32]*Totals{}
+	f.usage = map[usageKey]Usage{}
 	f.keys.reset()
 
 	r := wire.NewReader(payload)
@@ -247,6 +252,8 @@ func (f *entryFrame) decodeEntry(r *wire.Codec) {
 	f.sum.add(hashOf(f.scratch))
 	f.entries = append(f.entries, pairOf(k, e))
 	f.keys.add(k, d, e.removed == 0)
+	owner := usageKey{k.table, d.Source}
+	f.usage[owner] = f.usage[owner].Plus(usageOf(&e, d, 1))
 	if t := f.totalsOf(k.table); t != nil && e.removed == 0 {
 		t.add(d, d.totals(), 1) // compacted groups are subtracted when frameCompacted is read
 	}

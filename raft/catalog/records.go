@@ -91,6 +91,11 @@ func (c *WriteRecords) check(s *state) error {
 			return errs.New(errs.Invalid, "bad-record",
 				"a record needs a kind of at most 64 bytes, a name of at most 1024 and a body of at most 1 MiB")
 		}
+		if r.Kind == DatabaseKind && r.Body != "" {
+			if err := s.checkNewDatabase(r.Name); err != nil {
+				return err
+			}
+		}
 	}
 	for _, r := range c.Expect {
 		if body, _ := (Records{s, r.Kind}).Get(r.Name); body != r.Body {

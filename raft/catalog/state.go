@@ -25,6 +25,7 @@ type state struct {
 	slots      btree.Tree[slotKey, slotTag]
 	groups     btree.Tree[groupKey, uint32]
 	totals     btree.Tree[uintKey, Totals] // by table
+	usage      btree.Tree[usageKey, Usage]
 	amendments btree.Tree[refKey, struct{}]
 	changes    btree.Tree[refKey, struct{}]
 	merges     btree.Tree[mergeKey, struct{}]
@@ -88,7 +89,7 @@ func (s *state) setGeneration(gen uint64) {
 	for _, tree := range [...]interface{ SetGeneration(uint64) }{
 		&s.tables.versions, &s.tables.ids, &s.documents.bodies, &s.options.digests, &s.options.numbers,
 		&s.members, &s.entries, &s.partitions, &s.purgeQueue, &s.intervals, &s.compacted,
-		&s.ids, &s.slots, &s.groups, &s.totals, &s.amendments, &s.changes, &s.merges,
+		&s.ids, &s.slots, &s.groups, &s.totals, &s.usage, &s.amendments, &s.changes, &s.merges,
 	} {
 		tree.SetGeneration(gen)
 	}

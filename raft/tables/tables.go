@@ -7,6 +7,7 @@ package tables
 
 import (
 	"context"
+	"strings"
 	"time"
 
 	"github.com/assaydb/assay/raft/catalog"
@@ -21,12 +22,17 @@ type Catalog interface {
 // Put creates the named table or extends its definition. It fails with a conflict if the table is changed concurrently.
 func Put(ctx context.Context, cat Catalog, name string, def *Definition) (created bool, err error) {
 	cmd := &catalog.PutTable{At: time.Now().UnixMicro()}
-	old, exists := cat.Snapshot().Table(name)
+	snap := cat.Snapshot()
+	old, exists := snap.Table(name)
 	if exists {
 		cmd.Table, cmd.Expect = *old, old.Version
+	} else if snap.NamesUnknownDatabase(name) { // it was dropped since the caller was authorized
+		database, _, _ := strings.Cut(name, ".")
+		return false, catalog.ErrUnknownDatabase(database)
 	} else if cmd.Table, err = New(name); err != nil {
 		return false, err
 	}
+	cmd.Table.Database = snap.DatabaseOf(name)
 
 	if err := def.Apply(&cmd.Table); err != nil {
 		return false, err

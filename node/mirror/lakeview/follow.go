@@ -90,7 +90,8 @@ func (p *publisher) queueCommand(head *catalog.Snapshot, index uint64, encoded [
 			p.queue(def.ID, change{index: index, at: c.At})
 		}
 	case *catalog.DropTable, *catalog.PurgeExpired, *catalog.SetRetention, *catalog.PutDocument, *catalog.HoldDelivery,
-		*catalog.PutMember, *catalog.RemoveMember, *catalog.SetReplicas, *catalog.SetIdentity, *catalog.WriteRecords:
+		*catalog.PutMember, *catalog.RemoveMember, *catalog.SetReplicas, *catalog.SetIdentity, *catalog.WriteRecords,
+		*catalog.DropDatabase:
 	default:
 		for id := range p.tables {
 			p.queue(id, fullChange(index))

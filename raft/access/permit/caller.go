@@ -2,6 +2,7 @@ package permit
 
 import (
 	"cmp"
+	"strings"
 
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
@@ -48,6 +49,10 @@ func (c Caller) target(name string) (*schema.Table, error) {
 		return t, nil
 	}
 
+	if c.snap.NamesUnknownDatabase(name) || !c.SeesDatabase(c.snap, c.snap.DatabaseOf(name)) {
+		database, _, _ := strings.Cut(name, ".")
+		return nil, errUnknownTable(name).WithHint("there is no database %q; SHOW DATABASES lists yours", database)
+	}
 	if c.CanIn(access.Manage, c.snap.DatabaseOf(name)) == nil {
 		if _, hidden := c.snap.Table(name); hidden {
 			return nil, errs.New(errs.Conflict, "table-exists",
@@ -77,6 +82,17 @@ func (c Caller) Load(table, source string, amends schema.ID) error {
 	}
 	return c.CanLoad(t, c.snap.DatabaseOf(table), source)
 }
+
+// Insert checks the rows of a statement. SQL names the database apart from the table, so a dot is no mistake there.
+func (c Caller) Insert(t *schema.Table) error {
+	if _, exists := c.snap.Table(t.Name); exists {
+		return c.Load(t.Name, "", schema.ID{})
+	}
+	return c.CanLoad(nil, t.Database, "")
+}
+
+// Snapshot returns the catalog that the caller sees a part of.
+func (c Caller) Snapshot() *catalog.Snapshot { return c.snap }
 
 // Define checks creating, altering or dropping a table.
 func (c Caller) Define(table string) error {

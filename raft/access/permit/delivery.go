@@ -33,7 +33,7 @@ func (c Caller) SeesStatements(table uint32) bool {
 	}
 
 	last, ok := c.snap.LastDefinition(table)
-	return ok && c.CanIn(access.Manage, last.Database) == nil && c.CanIn(access.Select, last.Database) == nil &&
+	return ok && c.ManagesDropped(c.snap, last) && c.CanIn(access.Select, last.Database) == nil &&
 		c.CanOn(access.Select, last) == nil
 }
 

@@ -19,7 +19,7 @@ func (s *Source) IsAccessStatement() bool {
 			noun = word(3)
 		}
 		return noun == "USER" || noun == "ROLE" || noun == "NETWORK" || noun == "ROW" || noun == "POLICY" ||
-			noun == "MASK"
+			noun == "MASK" || noun == "DATABASE" || noun == "SCHEMA" || noun == "SOURCE"
 	case "SHOW":
 		switch word(1) {
 		case "GRANTS", "USERS", "ROLES", "ROW", "POLICIES", "MASKS", "NETWORKS":

@@ -19,7 +19,8 @@ measure() { # NAME PID COMMAND...
 	done | sort -n | awk -v name="$1" -v hz="$(getconf CLK_TCK)" 'NR == 1 {printf "%-8s %.2f s\n", name, $1 / hz}'
 }
 
-"$assay" serve --data "$work/assay" --http 127.0.0.1:0 --mysql 127.0.0.1:0 --mirror none 2> "$work/log" &
+"$assay" serve --data "$work/assay" --http 127.0.0.1:0 --mysql 127.0.0.1:0 --mirror none --result-cache off \
+	2> "$work/log" &
 until ASSAY_URL=$(grep -soP 'listening on \K.*' "$work/log"); do kill -0 $!; sleep 0.1; done
 export ASSAY_URL
 "$assay" bench load --rows "$rows" --hospitals 4 --months 1 > /dev/null
@@ -28,6 +29,7 @@ export ASSAY_URL
 endpoint=(--no-defaults -h 127.0.0.1 -P "$(grep -oP 'MySQL clients.*1:\K\d+' "$work/log")" --skip-ssl)
 measure arrow $! curl -sSf "$ASSAY_URL/v1/sql?format=arrow" -d "$query"
 measure mysql $! mariadb "${endpoint[@]}" --quick --raw -e "$query"
+curl -sSf "$ASSAY_URL/metrics" | grep -x 'assay_query_cache_hits_total 0' > /dev/null
 
 # A pipe into MariaDB would be so slow that the dump met the query timeout.
 mariadb-dump "${endpoint[@]}" assay labs > "$work/labs.sql"

@@ -7,7 +7,8 @@ trap 'kill $(jobs -p) 2> /dev/null; wait; rm -rf "$work"' EXIT
 assay=$work/assay # a profile names its binary, and should not name your directories
 cp "$1" "$assay"
 
-"$assay" serve --data "$work/data" --http 127.0.0.1:0 --admin "$admin" --mirror none 2> "$work/log" &
+"$assay" serve --data "$work/data" --http 127.0.0.1:0 --admin "$admin" --mirror none --result-cache off \
+	2> "$work/log" &
 server=$!
 until ASSAY_URL=$(grep -soP 'listening on \K.*' "$work/log"); do kill -0 $server; sleep 0.1; done
 export ASSAY_URL

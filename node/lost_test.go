@@ -74,7 +74,7 @@ func (r *lossRig) load(source string, value int) schema.ID {
 
 func (r *lossRig) exec(sql string) {
 	r.Helper()
-	res, err := r.n.Engine().Query(r.Context(), &planner.Request{SQL: sql})
+	res, err := r.n.Engine().Query(r.Context(), &planner.Request{SQL: sql, Cache: "bypass"})
 	r.must(err)
 	res.Close()
 }

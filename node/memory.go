@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"os"
 	"strconv"
 	"strings"
@@ -37,14 +38,16 @@ func MachineMemory() int64 {
 	return total
 }
 
-// Memory returns the named gauge in bytes: "granted" (running queries), "hot" (cached pages and dictionaries) or
-// "limit".
+// Memory returns the named gauge in bytes: "granted" (running queries), "hot" (cached pages and dictionaries),
+// "results" (cached ones) or "limit".
 func (n *Node) Memory(what string) float64 {
 	switch what {
 	case "granted":
 		return float64(n.grant.Used())
 	case "hot":
 		return float64(n.store.PageCacheBytes())
+	case "results":
+		return float64(n.engine.CachedBytes())
 	case "limit":
 		return float64(n.memoryLimit())
 	}
@@ -74,3 +77,11 @@ func (n *Node) queryMemory() int64 {
 
 // pageCacheBytes returns the page cache's budget. Queries get half of the memory; the remainder is for loads.
 func (n *Node) pageCacheBytes() int64 { return n.memoryLimit() / 5 }
+
+// resultCacheBytes returns the result cache's budget, which comes out of the share of loads.
+func (n *Node) resultCacheBytes() int64 {
+	if n.settings.ResultCache == "off" {
+		return 0
+	}
+	return min(cmp.Or(n.settings.ResultCacheMemory, n.memoryLimit()/32), n.memoryLimit()/8)
+}

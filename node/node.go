@@ -30,6 +30,7 @@ import (
 	"github.com/assaydb/assay/raft/audit"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/consensus"
+	"github.com/assaydb/assay/raft/usage"
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/errs"
 )
@@ -62,6 +63,7 @@ type Node struct {
 	complete  *completeMarker
 	mirror    *runningMirror
 	audit     *audit.Log
+	usage     *usage.Ledger
 	loader    *ingest.Loader
 	grant     *operator.Grant // shared by all queries
 	engine    *planner.Engine
@@ -265,10 +267,12 @@ func (n *Node) openEngine(context.Context) error {
 	env := operator.Env{
 		Storage: n.store, Memory: n.grant, TempDir: n.path(spillDir), Parallelism: threads, Logger: log,
 	}
+	n.usage = usage.Open(n.settings.NodeID, n.catalog)
 	n.engine = planner.New(planner.Config{
 		Access:     n.NewAccessStore(),
 		Audit:      n.audit,
 		Catalog:    n.catalog,
+		Usage:      n.usage,
 		Statistics: n.store,
 		Rejects:    n.loader,
 		Writer:     n.Writer(),
@@ -280,6 +284,7 @@ func (n *Node) openEngine(context.Context) error {
 			MaxBytes:      n.settings.MaxBytes,
 			MaxConcurrent: n.settings.MaxQueries,
 			MemoryBytes:   n.queryMemory(),
+			CacheBytes:    n.resultCacheBytes(),
 		},
 	})
 	n.peers.serveKill(n.engine)
@@ -297,6 +302,7 @@ func (n *Node) Close() error {
 	if n.jobs != nil {
 		all = append(all, n.jobs.Close())
 	}
+	n.usage.Close()
 	n.audit.Close()
 	if n.mirror != nil {
 		if n.audit.Active() {

@@ -79,6 +79,9 @@ func (t *trail) describe(bound bool) {
 		Object: cmp.Or(strings.Join(f.Subjects, ","), t.exec.req.StoredAs), Tables: f.Tables, Detail: t.text(bound),
 	}
 
+	if req := t.exec.req; req.Endpoint != "" || req.Caller != nil {
+		t.entry.User, t.entry.Object = t.exec.caller().Name, "endpoint "+req.Endpoint
+	}
 	ids, more := f.Deliveries(audit.MaxListed)
 	for _, id := range ids {
 		t.entry.Deliveries = append(t.entry.Deliveries, id.String())

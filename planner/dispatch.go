@@ -36,7 +36,7 @@ func (e *Engine) Query(ctx context.Context, req *Request) (*Result, error) {
 		}
 	}
 
-	res.QueryID = s.id
+	res.QueryID, res.footprint = s.id, s.footprint
 	res.Warnings = append(res.Warnings, s.warnings...)
 	res.raised = s.env.Warnings
 	res.collectWarnings()
@@ -82,6 +82,9 @@ func (s *execution) runWith(options sqlparse.Options) (*Result, error) {
 		return nil, err
 	}
 	res.CatalogIndex = s.guard.Index(cmp.Or(res.CatalogIndex, s.snap.Index()))
+	if s.req.Caller != nil && !s.meter.payer.SeesIndex(s.guard.Today()) {
+		res.CatalogIndex = 0
+	}
 	if s.sessionChanged {
 		res.Session = s.session
 	}

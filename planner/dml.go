@@ -136,7 +136,7 @@ func (d *dmlHandler) openRows(b *bind.Binder, tree logical.Node) (rowSource, *Re
 	if d.exec.req.DryRun {
 		return nil, &Result{
 			Fields:   plan.Fields,
-			Estimate: estimateOf(plan),
+			Estimate: estimateOf(plan).plus(d.exec.meter.earlier),
 			source:   &constantRows{end: d.exec.end, done: d.exec.planStats(plan)},
 		}, nil
 	}

@@ -8,10 +8,12 @@ import (
 	"github.com/assaydb/assay/planner/admission"
 	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/planner/operator"
+	"github.com/assaydb/assay/planner/resultcache"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/access/throttle"
 	"github.com/assaydb/assay/raft/audit"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/usage"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -38,6 +40,7 @@ type Config struct {
 	Scatter Scatter
 	Access  *access.Store // nil: statements cannot change the catalog's access policy, which still applies
 	Audit   *audit.Log    // nil: nothing is logged
+	Usage   *usage.Ledger // nil: nothing is counted, and only the budget per query applies
 
 	Peers      Peers      // nil: KILL reaches only this node
 	Writer     Writer     // nil: statements cannot change rows
@@ -56,6 +59,8 @@ type Engine struct {
 	guesses    throttle.Lanes
 	policies   access.Cache
 	audit      *audit.Log
+	usage      *usage.Ledger
+	results    *resultcache.Cache[*cachedQuery] // nil if there is none
 	limits     Limits
 	now        func() time.Time
 	log        *slog.Logger
@@ -81,6 +86,7 @@ func New(c Config) *Engine {
 		catalog: c.Catalog, scatter: c.Scatter, accounts: c.Access, limits: c.Limits, now: c.Now, log: c.Logger,
 		queue: newAdmissionQueue(c.Limits), queries: newRegistry(),
 		rejects: c.Rejects, writer: c.Writer, audit: c.Audit, peers: c.Peers,
+		usage: c.Usage, results: resultcache.New[*cachedQuery](c.Limits.CacheBytes),
 		statistics: &statsCache{files: c.Statistics, segments: map[schema.ID]map[uint32]segmentColumn{}},
 	}
 }

@@ -33,12 +33,14 @@ type execution struct {
 	snap     *catalog.Snapshot
 	env      *expr.Env
 	warnings []Warning
-	release  func() // releases the admission permit; nil before admission
-	plans    int    // number of plans built so far
+	release  func()   // releases the admission permit; nil before admission
+	plans    int      // number of plans built so far
+	cleanups []func() // run by end
 
 	principal access.Principal
 	guard     *guard.Resolver
 	footprint *Footprint
+	meter     *meter
 	trail     *trail      // nil if nothing is logged
 	auditView *audit.View // set once assay.audit is read
 
@@ -86,8 +88,9 @@ func (e *Engine) newExecution(ctx context.Context, req *Request) (*execution, er
 
 		principal: withSessionRoles(principalOf(ctx, req), req.Session),
 		footprint: cmp.Or(req.Footprint, &Footprint{}),
+		meter:     &meter{},
 	}
-	*s.footprint = Footprint{zone: zone}
+	*s.footprint = Footprint{zone: zone, restricted: req.Caller != nil}
 	if e.audit.Active() {
 		s.trail = &trail{exec: s}
 	}
@@ -102,10 +105,7 @@ func (e *Engine) newExecution(ctx context.Context, req *Request) (*execution, er
 		errs.New(errs.Timeout, "query-timeout", "the query ran longer than its timeout of %s", timeout))
 	s.env.Warnings = &expr.Warnings{}
 	s.ctx = expr.WithWarnings(ctx, s.env.Warnings)
-	e.queries.add(Running{
-		ID: s.id, Principal: s.principal.Name, Owner: s.principal.Owner(), SQL: sqlparse.Redact(req.SQL), Started: now,
-		scope: s.principal.Scope, connection: req.Connection, database: req.CurrentDatabase(),
-	}, cancel)
+	e.queries.add(s.running(), cancel)
 	ended := false
 	s.end = func() {
 		if ended {
@@ -118,9 +118,28 @@ func (e *Engine) newExecution(ctx context.Context, req *Request) (*execution, er
 		if s.release != nil {
 			s.release()
 		}
+		for _, cleanup := range s.cleanups {
+			cleanup()
+		}
+		s.settle()
 	}
 	return s, nil
 }
+
+// running describes the statement for the registry. An endpoint's caller may cancel it, but not read its SQL.
+func (s *execution) running() Running {
+	caller, text := s.caller(), sqlparse.Redact(s.req.SQL)
+	if s.req.Caller != nil {
+		text = "endpoint " + s.req.Endpoint
+	}
+	return Running{
+		ID: s.id, Principal: caller.Name, Owner: caller.Owner(), SQL: text, Started: s.started,
+		scope: caller.Scope, connection: s.req.Connection, database: s.req.CurrentDatabase(),
+	}
+}
+
+// atEnd calls cleanup when the statement ends.
+func (s *execution) atEnd(cleanup func()) { s.cleanups = append(s.cleanups, cleanup) }
 
 func principalOf(ctx context.Context, req *Request) access.Principal {
 	if p, ok := access.PrincipalFrom(ctx); ok {
@@ -167,8 +186,8 @@ func (s *execution) newBinder() *bind.Binder {
 			k := s.snap.Totals(table)
 			return k.Rows, k.Bytes
 		},
-		Text: s.req.SQL, Tables: s.snap, Policy: s.guard, Params: s.req.Params, Env: s.env,
-		SnapshotAt: s.tablesAsOf, MayHold: s.mayHold,
+		Text: s.req.SQL, Tables: trackedTables{s.snap, s.footprint}, Policy: s.guard, Params: s.req.Params, Env: s.env,
+		SnapshotAt: s.tablesAsOf, MayHold: s.mayHold, Volatile: &s.footprint.read.volatile,
 		Principal: s.principal.Name, Roles: s.guard.Rights().ActiveRoles(), OnTable: s.footprint.addTable,
 		OnSystem: func(name string) { s.footprint.systemTable = name },
 		Auditor:  s.trail != nil && s.footprint.Kind == "select" && s.guard.Rights().Can(access.Audit) == nil,
@@ -237,9 +256,10 @@ func (s *execution) effectiveSettings() map[string]schema.Value {
 
 // planStats returns the statistics that are known from planning alone.
 func (s *execution) planStats(p *physical.Plan) Stats {
+	all := estimateOf(p).plus(s.meter.earlier)
 	return Stats{
-		SegmentsTotal:  p.Total,
-		SegmentsPruned: p.Total - p.Segments,
+		SegmentsTotal:  all.SegmentsTotal,
+		SegmentsPruned: all.SegmentsTotal - all.Segments,
 		Elapsed:        s.now().Sub(s.started),
 		Nodes:          1,
 		Cache:          s.cacheStatus(),
@@ -247,7 +267,7 @@ func (s *execution) planStats(p *physical.Plan) Stats {
 }
 
 func (s *execution) cacheStatus() string {
-	if s.req.Cache == "bypass" {
+	if s.bypassesCache() {
 		return "bypass"
 	}
 	return "miss"

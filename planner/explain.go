@@ -20,7 +20,7 @@ func (s *execution) explain(n *sqlparse.Explain) (*Result, error) {
 		return nil, err
 	}
 
-	lines := plan.Explain()
+	lines := s.planLines(plan)
 	if s.footprint.restricted {
 		lines = strings.Split(strings.TrimSpace(logical.Format(plan.Logical)), "\n")
 	}
@@ -41,8 +41,15 @@ func (s *execution) explain(n *sqlparse.Explain) (*Result, error) {
 	}
 
 	res := s.constantResult(v)
-	res.Estimate = estimateOf(plan)
+	res.Estimate = estimateOf(plan).plus(s.meter.earlier)
 	return res, nil
+}
+
+// planLines describes a plan. Its estimate includes recursive CTEs, which were planned while it was bound.
+func (s *execution) planLines(plan *physical.Plan) []string {
+	whole, all := *plan, estimateOf(plan).plus(s.meter.earlier)
+	whole.Bytes, whole.Segments, whole.Total = all.Bytes, all.Segments, all.SegmentsTotal
+	return whole.Explain()
 }
 
 // analyze runs the plan to its end, dropping the rows.

@@ -24,6 +24,7 @@ type Footprint struct {
 	restricted  bool // it reads a table of which the principal sees only a part
 	hidesRows   bool
 	reads       []tableRead
+	read        readSet
 	systemTable string            // one of those that it named
 	snap, today *catalog.Snapshot // today has the lists of row policies
 	zone        *time.Location
@@ -41,7 +42,10 @@ type tableRead struct {
 
 func (f *Footprint) addTable(t *schema.Table, a bind.Access) {
 	f.addName(t.Name)
-	f.reads = append(f.reads, tableRead{t, a.Whole()})
+	f.addDefinition(t)
+	if read := (tableRead{t, a.Whole()}); !slices.Contains(f.reads, read) {
+		f.reads = append(f.reads, read)
+	}
 	f.restricted = f.restricted || a.Visible && a.Refusal == nil && !a.Whole()
 	f.hidesRows = f.hidesRows || a.RowFilter != nil
 }

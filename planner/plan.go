@@ -10,15 +10,13 @@ import (
 	"github.com/assaydb/assay/planner/physical"
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/storage/errs"
-	"github.com/assaydb/assay/storage/plural"
 	"github.com/assaydb/assay/storage/schema"
 )
 
 // planQuery binds and plans a query.
 func (s *execution) planQuery(q sqlparse.Query) (*physical.Plan, error) {
 	b := s.executingBinder()
-	tree, err := b.Bind(q)
-	s.warn(b.Warnings)
+	tree, err := s.bindQuery(b, q)
 	if err != nil {
 		return nil, err
 	}
@@ -26,6 +24,14 @@ func (s *execution) planQuery(q sqlparse.Query) (*physical.Plan, error) {
 		tree = withFixedOrder(tree)
 	}
 	return s.planTree(b, tree)
+}
+
+// bindQuery binds a query and raises its warnings. Whatever depends on the catalog but not on the rows that are read
+// belongs here, because a cached result goes through it again once the catalog has changed.
+func (s *execution) bindQuery(b *bind.Binder, q sqlparse.Query) (logical.Node, error) {
+	tree, err := b.Bind(q)
+	s.warn(b.Warnings)
+	return tree, err
 }
 
 // planTree optimizes a bound tree and builds its physical plan.
@@ -44,6 +50,7 @@ func (s *execution) planTree(b *bind.Binder, tree logical.Node) (_ *physical.Pla
 	}
 	s.env.NoCheapTests = debug.NoCheapTests
 	tree = logical.Optimize(tree, s.env, rules)
+	s.footprint.addScans(tree)
 	if s.req.Footprint != nil || s.trail != nil {
 		s.footprint.snap, s.footprint.trees = s.snap, append(s.footprint.trees, tree)
 	}
@@ -59,6 +66,7 @@ func (s *execution) planTree(b *bind.Binder, tree logical.Node) (_ *physical.Pla
 		queries:   s.queries,
 		rejects:   s.rejects,
 		fillAudit: s.fillAudit,
+		fillUsage: s.fillUsage,
 	}
 	if tree, err = tables.populate(b, tree); err != nil {
 		return nil, err
@@ -78,6 +86,7 @@ func (s *execution) planTree(b *bind.Binder, tree logical.Node) (_ *physical.Pla
 		NoTopN:           debug.NoTopN,
 		NoWindowJoin:     debug.NoWindowJoin || debug.NoRules,
 		LazySegments:     debug.LazySegments,
+		ExactBytes:       s.meter.limits.HasBudget(),
 		Nodes:            s.scatter.Nodes(),
 		Exchange:         debug.Exchange,
 	}
@@ -94,7 +103,7 @@ func (s *execution) planTree(b *bind.Binder, tree logical.Node) (_ *physical.Pla
 		return physical.Build(tree, s.snap, opts)
 	}
 	plan, err := s.buildPhysical(tree, opts)
-	if err == nil && plan.ScansTwice && s.checkBytes(plan) != nil { // an optimization must not cause a refusal
+	if err == nil && plan.ScansTwice && !s.affords(plan) { // an optimization must not cause a refusal
 		opts.NoSecondScan = true
 		return s.buildPhysical(tree, opts)
 	}
@@ -117,43 +126,43 @@ func (s *execution) buildPhysical(tree logical.Node, opts physical.Options) (*ph
 	}
 }
 
-// checkBytes enforces max_bytes on the estimate, before any data is read.
-func (s *execution) checkBytes(p *physical.Plan) error {
-	if s.footprint.restricted {
-		return checkRestrictedBytes(p.Bytes, s.limits.MaxBytes)
-	}
-
-	limit := stricterLimit(s.limits.MaxBytes, s.req.MaxBytes)
-	if limit <= 0 || p.Bytes <= limit {
-		return nil
-	}
-	e := errs.New(errs.Limit, "scan-limit-exceeded",
-		"the query would read up to %d bytes of %s, and %d are allowed (max_bytes)",
-		p.Bytes, plural.Count(p.Segments, "segment"), limit).
-		WithHint("filter on a partition or sort column, name fewer columns, or raise max_bytes")
-	e.Estimate = &errs.Estimate{Bytes: p.Bytes, Segments: p.Segments, SegmentsTotal: p.Total}
-	return e
-}
-
 // admit acquires the statement's permit. One permit covers all the plans it runs.
 func (s *execution) admit(plan *physical.Plan) error {
 	if s.release != nil {
 		return nil
 	}
-	permit, err := s.queue.Acquire(s.ctx, s.principal.Name, plan.Bytes <= shortQueryBytes)
+	permit, err := s.queue.Acquire(s.ctx, s.caller().Name, plan.Bytes <= shortQueryBytes)
 	if err == nil {
 		s.release = permit.Release
 	}
 	return err
 }
 
-// executingBinder returns a binder that can run recursive CTEs, unless the statement only plans.
+// executingBinder returns a binder that can run recursive CTEs. If the statement only plans, it estimates them.
 func (s *execution) executingBinder() *bind.Binder {
 	b := s.newBinder()
-	if !s.req.DryRun && !s.planOnly {
-		b.Run = func(tree logical.Node) ([][]schema.Value, error) { return s.materialize(b, tree) }
+	b.Run = func(tree logical.Node) ([][]schema.Value, error) { return s.materialize(b, tree) }
+	if s.req.DryRun || s.planOnly {
+		b.PlanOnly = true
+		b.Run = func(tree logical.Node) ([][]schema.Value, error) { return nil, s.estimateRound(b, tree) }
 	}
 	return b
+}
+
+// estimateRound adds a part of a recursive CTE to the statement's estimate.
+func (s *execution) estimateRound(b *bind.Binder, tree logical.Node) error {
+	plan, err := s.planTree(b, tree)
+	if err != nil {
+		return err
+	}
+	s.meter.earlier = s.meter.earlier.plus(estimateOf(plan))
+
+	w := Warning{Code: "recursive-estimate", Message: "the estimate includes one round of each recursive expression; " +
+		"every further round reads again, and counts toward limits and budgets"}
+	if len(s.footprint.read.scans) > 0 && !slices.Contains(s.warnings, w) {
+		s.addWarning(w)
+	}
+	return nil
 }
 
 // materialize runs a subquery to completion and returns its rows.
@@ -165,16 +174,18 @@ func (s *execution) materialize(b *bind.Binder, tree logical.Node) (_ [][]schema
 	if err := s.checkBytes(plan); err != nil {
 		return nil, err
 	}
-	if err := s.admit(plan); err != nil {
-		return nil, err
-	}
 
-	stream, err := s.scatter.Run(s.ctx, plan.Plan)
+	stream, err := s.runPlan(plan)
 	if err != nil {
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, stream.Close()) }()
-	return s.collectRows(stream)
+
+	rows, err := s.collectRows(stream)
+	m, tally := s.meter, stream.Stats()
+	m.earlier = m.earlier.plus(Estimate{tally.Total().BytesScanned, plan.Segments, plan.Total})
+	m.earlierScan = m.withEarlier(tally)
+	return rows, err
 }
 
 func (s *execution) collectRows(stream operator.Stream) ([][]schema.Value, error) {

@@ -16,18 +16,34 @@ func (s *execution) runQuery(q sqlparse.Query) (*Result, error) {
 		return nil, err
 	}
 
+	s.footprint.snap, s.footprint.read.isQuery = s.snap, true
+	if s.results == nil || s.req.DryRun || s.bypassesCache() {
+		return s.planAndStart(q)
+	}
+	return s.runCached(q)
+}
+
+func (s *execution) planAndStart(q sqlparse.Query) (*Result, error) {
 	plan, err := s.planQuery(q)
 	if err != nil {
 		return nil, err
 	}
+	return s.startQuery(plan)
+}
 
-	res := &Result{Fields: plan.Fields, Estimate: estimateOf(plan)}
+func (s *execution) startQuery(plan *physical.Plan) (_ *Result, err error) {
+	res := &Result{Fields: plan.Fields, Estimate: estimateOf(plan).plus(s.meter.earlier)}
 	if s.req.DryRun {
 		res.source = &constantRows{end: s.end, done: s.planStats(plan)}
 		return res, nil
 	}
+
 	if err := s.checkBytes(plan); err != nil {
 		return nil, err
+	}
+	if s.req.Deferred {
+		res.source = &deferredRows{exec: s, plan: plan}
+		return res, nil
 	}
 	res.source, err = s.startPlan(plan)
 	return res, err
@@ -35,11 +51,7 @@ func (s *execution) runQuery(q sqlparse.Query) (*Result, error) {
 
 // startPlan waits for admission and starts the plan.
 func (s *execution) startPlan(plan *physical.Plan) (*queryRows, error) {
-	if err := s.admit(plan); err != nil {
-		return nil, err
-	}
-
-	stream, err := s.scatter.Run(s.ctx, plan.Plan)
+	stream, err := s.runPlan(plan)
 	if err != nil {
 		return nil, err
 	}

@@ -44,12 +44,18 @@ func (r *queryRows) next(ctx context.Context) (*batch.Batch, error) {
 		return nil, nil
 	}
 
-	if n := r.returned.Add(int64(b.NumSelected())); r.maxRows > 0 && n > r.maxRows {
-		r.failed = errs.New(errs.Limit, "row-limit-exceeded", "the result has more than %s (max_rows)",
-			plural.Count(r.maxRows, "row")).WithHint("add LIMIT, aggregate, or raise max_rows")
+	if r.failed = checkRows(r.returned.Add(int64(b.NumSelected())), r.maxRows); r.failed != nil {
 		return nil, r.failed
 	}
 	return b, nil
+}
+
+func checkRows(returned, limit int64) error {
+	if limit <= 0 || returned <= limit {
+		return nil
+	}
+	return errs.New(errs.Limit, "row-limit-exceeded", "the result has more than %s (max_rows)",
+		plural.Count(limit, "row")).WithHint("add LIMIT, aggregate, or raise max_rows")
 }
 
 func (r *queryRows) stats() Stats {
@@ -63,7 +69,7 @@ func (r *queryRows) liveStats() Stats {
 	s := r.planStats(r.plan)
 	s.RowsReturned = r.returned.Load()
 	tree := r.stream.Stats()
-	t := tree.Total()
+	t := r.meter.withEarlier(tree)
 	s.RowsScanned, s.BytesScanned = t.RowsScanned, t.BytesScanned
 	s.SegmentsPruned += t.SegmentsPruned
 	s.RowGroupsTotal, s.RowGroupsPruned = t.RowGroupsTotal, t.RowGroupsPruned

@@ -27,6 +27,9 @@ type Request struct {
 	Cache    string // "use" (default) or "bypass"
 	DryRun   bool   // plan and estimate only
 	ReadOnly bool   // refuse statements that change anything
+	// Deferred postpones the queue, the budget's reservation and the run until the first Next, for a caller that may
+	// have the rows of this Result.Version already.
+	Deferred bool
 	// AnsiQuotes makes "x" a name, as in standard SQL. Otherwise the session's sql_mode decides, and the default is a
 	// string.
 	AnsiQuotes     bool
@@ -85,6 +88,7 @@ type Limits struct {
 	QueueWait     time.Duration // how long a query waits for admission before it is refused; default 5 s
 	MaxQueue      int           // queries that may wait; default 64
 	MemoryBytes   int64         // memory granted to one query on each node before it spills; default 1 GiB
+	CacheBytes    int64         // memory for cached results; 0 is no cache
 }
 
 func (l Limits) withDefaults() Limits {

@@ -12,9 +12,9 @@ import (
 // figures about it depend on the hidden part: "1 of 12 segments" for WHERE patient = 'P7' says that P7 exists. So
 // estimates and statistics are withheld, and EXPLAIN shows the logical plan, which depends on no data.
 
-// withheld returns the statistics that do not depend on hidden data.
+// withheld returns the statistics that do not depend on hidden data. A miss would say that it has changed.
 func (s Stats) withheld() Stats {
-	return Stats{RowsReturned: s.RowsReturned, Elapsed: s.Elapsed, Cache: s.Cache, Withheld: true}
+	return Stats{RowsReturned: s.RowsReturned, Elapsed: s.Elapsed, Withheld: true}
 }
 
 // checkRestrictedBytes enforces only the node's limit. By varying its own, a caller could bisect the estimate.

@@ -31,6 +31,7 @@ type Result struct {
 	ListsConditions bool // SHOW WARNINGS or SHOW ERRORS, after which Request.Conditions stay
 
 	source    rowSource
+	footprint *Footprint
 	audited   *auditedRows // nil if nothing is logged
 	raised    *expr.Warnings
 	collected int // how many of raised are in Warnings
@@ -58,7 +59,7 @@ type Stats struct {
 	RowsReturned                    int64
 	Elapsed                         time.Duration
 	Nodes                           int
-	Cache                           string // "hit", "miss" or "bypass"
+	Cache                           string // "hit", "miss" or "bypass"; empty if withheld
 	Withheld                        bool   // see Result.Withheld
 }
 

@@ -35,6 +35,8 @@ func (s *execution) pinNewest() {
 	s.footprint.today = s.snap
 	policy := s.policies.Policy(s.snap)
 	s.guard, s.footprint.PolicyVersion = guard.New(policy.For(s.principal), s.snap), policy.Version()
+	s.footprint.read.rules = s.guard.Rights().Stamp()
+	s.findPayer()
 }
 
 // awaitIndex waits until this node has applied an index. Whoever is not told indexes cannot name that of a write, and
@@ -82,6 +84,7 @@ func (s *execution) tablesAsOf(at bind.AsOf) (_ bind.Tables, index uint64, err e
 	var snap *catalog.Snapshot
 	switch {
 	case at.ByTime:
+		s.footprint.read.volatile = true // the time may be yet to come, or may fall out of retention
 		snap, err = s.atTime(at.Value)
 	case at.InView:
 		snap, err = s.atStoredIndex(s.snap, uint64(at.Value))
@@ -91,7 +94,7 @@ func (s *execution) tablesAsOf(at bind.AsOf) (_ bind.Tables, index uint64, err e
 	if err != nil {
 		return nil, 0, err
 	}
-	return snap, snap.Index(), nil
+	return trackedTables{snap, s.footprint}, snap.Index(), nil
 }
 
 // snapshotAt returns the snapshot for an AS OF scan or a policy's list. Binding has already validated the index.

@@ -22,6 +22,7 @@ type systemTables struct {
 	queries   *registry
 	rejects   Rejects // may be nil
 	fillAudit func(*logical.Values) error
+	fillUsage func(*logical.Values) error
 }
 
 // deliveryHead returns the leading columns that the deliveries and rejects tables share.

@@ -43,6 +43,9 @@ func (s *systemTables) systemRows(b *bind.Binder, v *logical.Values) error {
 	if v.Source == system.Audit {
 		return s.fillAudit(v)
 	}
+	if v.Source == system.Usage {
+		return s.fillUsage(v)
+	}
 	if s.catalogRows(b, v) {
 		return nil
 	}

@@ -35,7 +35,8 @@ type Assay struct {
 
 // StartAssay opens a node on dir. flags are assay serve flags without the dashes.
 func StartAssay(ctx context.Context, dir string, flags map[string]string) (*Assay, error) {
-	all := map[string]string{"data": dir, "mirror": "none", "http": "127.0.0.1:0"}
+	// A repeated query is meant to run again.
+	all := map[string]string{"data": dir, "mirror": "none", "http": "127.0.0.1:0", "result-cache": "off"}
 	for k, v := range flags {
 		all[k] = v
 	}

@@ -59,6 +59,9 @@ func (c *Cluster) Execute(ctx context.Context, q *Query, r Request) (Response, e
 	if err != nil {
 		return a, err
 	}
+	if s.Cache == "hit" && !c.useCache {
+		return a, errors.New("the result came from the cache, which the benchmark bypasses")
+	}
 	a.Rows, _ = strconv.ParseInt(s.Rows, 10, 64)
 	a.BytesScanned, _ = strconv.ParseInt(s.BytesScanned, 10, 64)
 	return a, nil

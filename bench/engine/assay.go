@@ -13,9 +13,10 @@ import (
 	"path/filepath"
 	"time"
 
+	"golang.org/x/sync/errgroup"
+
 	"github.com/assaydb/assay/bench/workload"
 	"github.com/assaydb/assay/http/client"
-	"golang.org/x/sync/errgroup"
 )
 
 // Assay runs a server as a child process and queries it over HTTP.
@@ -241,7 +242,10 @@ func textRow(row []any) []*string {
 // run returns a query's result as JSON, bypassing the result cache.
 func (a *Assay) run(ctx context.Context, sql string) ([]byte, error) {
 	var out bytes.Buffer
-	_, err := a.client.Run(ctx, client.Statement{SQL: sql, Format: "json", Cache: "bypass"}, &out)
+	summary, err := a.client.Run(ctx, client.Statement{SQL: sql, Format: "json", Cache: "bypass"}, &out)
+	if err == nil && summary.Cache == "hit" {
+		return nil, errors.New("the result came from the cache, so its time says nothing about the engine")
+	}
 	return out.Bytes(), classifyHTTPError(err)
 }
 

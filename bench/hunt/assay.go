@@ -28,7 +28,9 @@ type assay struct {
 }
 
 func startAssay(ctx context.Context, dir string) (*assay, error) {
-	flags := map[string]string{"data": dir, "mirror": "none", "http": "127.0.0.1:0", "compact": "off"}
+	flags := map[string]string{
+		"data": dir, "mirror": "none", "http": "127.0.0.1:0", "compact": "off", "result-cache": "off",
+	}
 	settings, err := config.Load(config.Source{Flags: flags, Lookup: func(string) (string, bool) { return "", false }})
 	if err != nil {
 		return nil, err

@@ -37,7 +37,7 @@ func BenchmarkCheck(b *testing.B) {
 		})
 		b.Run(user+"/query", func(b *testing.B) {
 			for b.Loop() {
-				if _, _, err := db.query(ctx, &planner.Request{SQL: sql}); err != nil {
+				if _, _, err := db.query(ctx, &planner.Request{SQL: sql, Cache: "bypass"}); err != nil {
 					b.Fatal(err)
 				}
 			}

@@ -36,10 +36,10 @@ var innerFloors = map[string][]string{
 		"access/password btree catalog/packed logstore",
 		"catalog",
 		"access catalog/catalogtest consensus loss placement tables",
-		"access/fair access/permit audit saved",
+		"access/fair access/permit audit saved usage",
 	},
 	"planner": {
-		"admission fragment logical operator/spill sessions sqlparse/internal/lex sqlparse/script",
+		"admission fragment logical operator/spill resultcache sessions sqlparse/internal/lex sqlparse/script",
 		"bind/quotient operator physical sqlparse/internal/bridge system",
 		"operator/groupkey operator/join sqlparse",
 		"bind/diag operator/grouping operator/sorting",

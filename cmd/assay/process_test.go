@@ -69,6 +69,8 @@ func launchCommand(t testing.TB, cmd *exec.Cmd) (*process, error) {
 // spawn starts a server without waiting for it.
 func spawn(t testing.TB, cmd *exec.Cmd) *process {
 	t.Helper()
+	// These tests repeat a query after a fault to see it run. A test of the cache passes --result-cache on.
+	cmd.Env = append(cmd.Environ(), "ASSAY_RESULT_CACHE=off")
 	p := &process{cmd: cmd, read: make(chan struct{}), ready: make(chan string, 1)}
 	pipe, err := p.cmd.StderrPipe()
 	if err != nil {

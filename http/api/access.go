@@ -155,6 +155,11 @@ type Limits struct {
 	RowsPerHour       int64    `json:"rows_per_hour,omitempty"`
 	BytesPerHour      int64    `json:"bytes_per_hour,omitempty"`
 	Networks          []string `json:"networks,omitempty"` // allowed client addresses
+
+	// Budgets of a user, or of each member of a role, in the whole cluster. Days and months are those of UTC.
+	ScanBytesPerQuery int64 `json:"scan_bytes_per_query,omitempty"`
+	ScanBytesPerDay   int64 `json:"scan_bytes_per_day,omitempty"`
+	ScanBytesPerMonth int64 `json:"scan_bytes_per_month,omitempty"`
 }
 
 // LimitRule assigns limits either to a user or role, or to a network.

@@ -1,6 +1,8 @@
 package api
 
 import (
+	"time"
+
 	"github.com/assaydb/assay/storage/errs"
 )
 
@@ -33,4 +35,7 @@ type Quota struct {
 	Value      int64  `json:"value"`
 	Subject    string `json:"subject"` // the user or network
 	RetryAfter int    `json:"retry_after_seconds"`
+
+	Remaining *int64    `json:"remaining,omitempty"` // bytes left of a budget, unless they are withheld
+	RenewsAt  time.Time `json:"renews_at,omitzero"`  // of a budget
 }

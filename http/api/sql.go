@@ -5,6 +5,7 @@ const (
 	QueryIDHeader      = "Assay-Query-Id"
 	CatalogIndexHeader = "Assay-Catalog-Index"
 	EstimateHeader     = "Assay-Estimate"
+	CacheHeader        = "Assay-Cache"
 	SessionHeader      = "Assay-Session"
 	WarningHeader      = "Assay-Warning" // also a trailer
 )

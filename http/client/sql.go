@@ -37,6 +37,7 @@ type Summary struct {
 	QueryID      string
 	Rows         string
 	BytesScanned string
+	Cache        string   // "hit", "miss" or "bypass"; empty if the caller may not know
 	Warnings     []string // "code: message", followed by " (MySQL 1292)" where MySQL has a number
 	Session      string   // for the next statement: variables and prepared statements
 }
@@ -100,6 +101,7 @@ func (c *Client) Run(ctx context.Context, st Statement, w io.Writer) (*Summary, 
 	return &Summary{
 		QueryID: resp.Header.Get(api.QueryIDHeader), Rows: totals.Get(api.RowsTrailer),
 		BytesScanned: totals.Get(api.BytesScannedTrailer),
+		Cache:        resp.Header.Get(api.CacheHeader),
 		Warnings:     slices.Concat(resp.Header.Values(api.WarningHeader), resp.Trailer.Values(api.WarningHeader)),
 		Session:      cmp.Or(resp.Header.Get(api.SessionHeader), st.Session),
 	}, nil

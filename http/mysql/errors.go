@@ -10,7 +10,6 @@ import (
 
 	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/http/server/problem"
-	"github.com/assaydb/assay/planner/quota"
 	"github.com/assaydb/assay/planner/system"
 	"github.com/assaydb/assay/storage/errs"
 )
@@ -141,8 +140,8 @@ func (c *connection) placeholders(err error, p *api.Problem) *strings.Replacer {
 	if c.login != nil {
 		user = c.login.User
 	}
-	if exceeded, ok := errors.AsType[*quota.Exceeded](err); ok {
-		limit = fmt.Sprint(exceeded.Limit)
+	if p.Quota != nil {
+		limit = p.Quota.Limit
 	}
 
 	return strings.NewReplacer(

@@ -63,6 +63,8 @@ func (h accountHandlers) setLimits(w http.ResponseWriter, r *http.Request) error
 	replace := func(l *access.Limits) {
 		l.RequestsPerSecond, l.ConcurrentQueries = req.Limits.RequestsPerSecond, req.Limits.ConcurrentQueries
 		l.RowsPerHour, l.BytesPerHour = req.Limits.RowsPerHour, req.Limits.BytesPerHour
+		l.ScanBytesPerQuery = req.Limits.ScanBytesPerQuery
+		l.ScanBytesPerDay, l.ScanBytesPerMonth = req.Limits.ScanBytesPerDay, req.Limits.ScanBytesPerMonth
 		l.Networks = allowed
 	}
 	if req.Grantee != "" {
@@ -91,5 +93,8 @@ func showLimits(l access.Limits) api.Limits {
 		RowsPerHour:       l.RowsPerHour,
 		BytesPerHour:      l.BytesPerHour,
 		Networks:          texts(l.Networks),
+		ScanBytesPerQuery: l.ScanBytesPerQuery,
+		ScanBytesPerDay:   l.ScanBytesPerDay,
+		ScanBytesPerMonth: l.ScanBytesPerMonth,
 	}
 }

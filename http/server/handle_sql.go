@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"net/http"
@@ -13,7 +14,6 @@ import (
 	"github.com/assaydb/assay/http/server/trail"
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/planner/encode"
-	"github.com/assaydb/assay/raft/audit"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"
 )
@@ -21,7 +21,6 @@ import (
 // sqlHandlers serves statements whose results stream to the client.
 type sqlHandlers struct {
 	engine  Engine
-	catalog Catalog
 	files   *download.Cache
 	metrics *metrics
 }
@@ -75,7 +74,7 @@ func (h sqlHandlers) run(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 
-	before := h.catalog.Snapshot() // with at=, the result's own index does not cover permissions
+	req.Deferred = format.ServedAsFile(r.Method) // a range of a kept file reads nothing, and needs no budget
 	res, err := stateOf(r).account.Query(r.Context(), h.engine, req)
 	if err != nil {
 		h.metrics.observeQuery(planner.Stats{}, err)
@@ -103,7 +102,7 @@ func (h sqlHandlers) run(w http.ResponseWriter, r *http.Request) error {
 	done := res.Transfer()
 	switch {
 	case format.ServedAsFile(r.Method):
-		err = h.serveFile(w, r, req, res, format, audit.DataVersion(before))
+		err = h.serveFile(w, r, req, res, format)
 	case r.Method == http.MethodHead:
 		done(0, nil)
 		return nil
@@ -121,6 +120,7 @@ func setResultHeaders(h http.Header, res *planner.Result) {
 	h.Set(api.CatalogIndexHeader, strconv.FormatUint(res.CatalogIndex, 10))
 	if e := res.Estimate; !res.Withheld {
 		h.Set(api.EstimateHeader, fmt.Sprintf("bytes=%d, segments=%d/%d", e.Bytes, e.Segments, e.SegmentsTotal))
+		h.Set(api.CacheHeader, cmp.Or(res.Stats().Cache, "miss"))
 	}
 	setWarnings(h, res.Warnings)
 }
@@ -186,11 +186,9 @@ func setTotals(h http.Header, res *planner.Result, rows int64) {
 // serveFile sends a result with its length and ranges. The statement was planned, and thereby authorized, for this
 // request even if the file is reused.
 func (h sqlHandlers) serveFile(
-	w http.ResponseWriter, r *http.Request, req *planner.Request, res *planner.Result, f encode.Format, version uint64,
+	w http.ResponseWriter, r *http.Request, req *planner.Request, res *planner.Result, f encode.Format,
 ) error {
-	if now := h.catalog.Snapshot(); audit.DataVersion(now) != version {
-		version = ^now.Index() // the statement may have seen either version, so its file must match neither
-	}
+	version := res.Version()
 	if err := res.AwaitAudit(r.Context()); err != nil {
 		return err
 	}
@@ -199,9 +197,10 @@ func (h sqlHandlers) serveFile(
 		Key: api.MustMarshal([]any{
 			stateOf(r).identity.CacheKey(), req.SQL, req.Params, r.URL.RawQuery, stateOf(r).sessionToken, f,
 		}),
-		Version: version,
-		Fresh:   req.Cache == "bypass" || r.Method == http.MethodPost,
-		Release: func() { res.Close() },
+		Version:    version.Digest,
+		Repeatable: version.Repeatable,
+		Fresh:      req.Cache == "bypass" || r.Method == http.MethodPost || version.Blind,
+		Release:    func() { res.Close() },
 		Encode: func(file io.Writer) (http.Header, error) {
 			opts := encode.Options{Zone: encode.Zone(req), TempDir: h.files.Dir()}
 			rows, err := encode.WriteAll(r.Context(), file, res, f, opts)

@@ -5,13 +5,14 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/collectors"
+	"github.com/prometheus/client_golang/prometheus/promhttp"
+
 	"github.com/assaydb/assay/http/limit"
 	"github.com/assaydb/assay/http/server/problem"
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/planner"
-	"github.com/prometheus/client_golang/prometheus"
-	"github.com/prometheus/client_golang/prometheus/collectors"
-	"github.com/prometheus/client_golang/prometheus/promhttp"
 )
 
 // metrics backs /metrics. It has its own registry so that several servers can run in one process.
@@ -25,7 +26,7 @@ type metrics struct {
 	queries  *prometheus.CounterVec
 	scanned  *prometheus.CounterVec
 
-	scannedRows, scannedBytes prometheus.Counter
+	scannedRows, scannedBytes, cacheHits prometheus.Counter
 }
 
 func newMetrics(deps Dependencies, loads *limit.Semaphore) *metrics {
@@ -46,6 +47,9 @@ func newMetrics(deps Dependencies, loads *limit.Semaphore) *metrics {
 		queries: counters("assay_queries_total", "Completed statements, by outcome.", "outcome"),
 		scanned: counters("assay_query_scanned_total", "Deprecated: use the rows and bytes counters.", "unit"),
 
+		cacheHits: prometheus.NewCounter(prometheus.CounterOpts{
+			Name: "assay_query_cache_hits_total", Help: "Queries answered from the result cache.",
+		}),
 		scannedRows: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "assay_query_scanned_rows_total", Help: "Rows read by queries.",
 		}),
@@ -54,7 +58,7 @@ func newMetrics(deps Dependencies, loads *limit.Semaphore) *metrics {
 		}),
 	}
 	m.registry.MustRegister(m.requests, m.seconds, m.loads, m.rows, m.bytesIn, m.queries, m.scanned,
-		m.scannedRows, m.scannedBytes,
+		m.scannedRows, m.scannedBytes, m.cacheHits,
 		collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
 	m.registerNodeGauges(deps, loads)
 	m.registerLagGauges(deps.Cluster)
@@ -71,6 +75,8 @@ func (m *metrics) registerNodeGauges(deps Dependencies, loads *limit.Semaphore) 
 		func() float64 { return deps.Node.Memory("granted") })
 	m.gauge("assay_memory_hot_bytes", "Memory used by cached pages and dictionaries.",
 		func() float64 { return deps.Node.Memory("hot") })
+	m.gauge("assay_memory_results_bytes", "Memory used by cached query results.",
+		func() float64 { return deps.Node.Memory("results") })
 	m.gauge("assay_memory_limit_bytes", "Soft memory limit of the node.",
 		func() float64 { return deps.Node.Memory("limit") })
 	m.gauge("assay_queries_running", "Statements running or queued.",
@@ -155,6 +161,9 @@ func (m *metrics) observeQuery(st planner.Stats, err error) {
 		outcome = p.Code
 	}
 	m.queries.WithLabelValues(outcome).Inc()
+	if st.Cache == "hit" {
+		m.cacheHits.Inc()
+	}
 	m.scannedRows.Add(float64(st.RowsScanned))
 	m.scannedBytes.Add(float64(st.BytesScanned))
 	m.scanned.WithLabelValues("rows").Add(float64(st.RowsScanned))

@@ -31,7 +31,9 @@ func describeResponseHeaders(rt route, status int) object {
 	case rt.speaksTus():
 		names = []string{"Tus-Resumable", "Location", "Upload-Offset", "Upload-Length", "Upload-Expires"}
 	case rt.session && status == http.StatusOK:
-		names = []string{api.SessionHeader, api.QueryIDHeader, api.CatalogIndexHeader, api.WarningHeader}
+		names = []string{
+			api.SessionHeader, api.QueryIDHeader, api.CatalogIndexHeader, api.WarningHeader, api.CacheHeader,
+		}
 	case slices.Contains(rt.headers, "Range"):
 		names = []string{"ETag", "Content-Range"}
 	}

@@ -13,7 +13,7 @@ func (s *Server) routes() []route {
 	lister := clusterLister{node: s.cfg.Node, relay: s.relay}
 
 	all := slices.Concat(
-		sqlHandlers{engine: d.Engine, catalog: d.Catalog, files: s.files, metrics: s.metrics}.routes(),
+		sqlHandlers{engine: d.Engine, files: s.files, metrics: s.metrics}.routes(),
 		queryHandlers{engine: d.Engine, queries: s.queries, lister: lister}.routes(),
 		tableHandlers{
 			catalog: d.Catalog, loader: d.Loader, node: d.Node, jobs: d.Jobs, roots: s.cfg.Locations,

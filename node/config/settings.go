@@ -34,6 +34,9 @@ type Settings struct {
 	TokenFile              string
 	SignIn
 
+	ResultCache       string // "on" or "off"
+	ResultCacheMemory int64
+
 	RetainHistory time.Duration
 	QueryTimeout  time.Duration
 	QueryMemory   int64

@@ -158,6 +158,9 @@ func limitsText(l access.Limits) string {
 	count("MAX_CONCURRENT_QUERIES", l.ConcurrentQueries)
 	count("MAX_ROWS_PER_HOUR", l.RowsPerHour)
 	count("MAX_BYTES_PER_HOUR", l.BytesPerHour)
+	count("MAX_SCAN_BYTES_PER_QUERY", l.ScanBytesPerQuery)
+	count("MAX_SCAN_BYTES_PER_DAY", l.ScanBytesPerDay)
+	count("MAX_SCAN_BYTES_PER_MONTH", l.ScanBytesPerMonth)
 
 	for _, n := range l.Networks {
 		networks = append(networks, "'"+n.String()+"'")

@@ -29,6 +29,8 @@ type Binder struct {
 	SnapshotAt    Past                    // nil rejects AS OF
 	Quotients     quotient.Options
 	Run           Runner // nil binds recursive CTEs without running them
+	PlanOnly      bool   // Run gets the anchor and one round of a recursive CTE, and returns no rows
+	Volatile      *bool  // if not nil, set when the statement reads the clock or its connection
 
 	Sizes    func(table uint32) (rows, bytes int64) // for information_schema; nil reports NULL
 	OnTable  func(*schema.Table, Access)            // called for each table, list and granted view; may be nil
@@ -127,7 +129,7 @@ func (b *Binder) begin(enclosingViews ...string) *queryBinder {
 		},
 		run:        b.Run,
 		quotients:  b.Quotients,
-		totals:     &statementTotals{},
+		totals:     &statementTotals{planOnly: b.PlanOnly, volatile: b.Volatile},
 		companions: companionTables{mayHold: b.MayHold},
 		viewStack:  enclosingViews,
 	}

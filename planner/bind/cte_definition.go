@@ -25,4 +25,5 @@ type cteDefinition struct {
 type workingTable struct {
 	columns []batch.Field
 	rows    [][]schema.Value
+	unknown bool // the CTE is only planned
 }

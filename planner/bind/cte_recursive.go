@@ -1,6 +1,7 @@
 package bind
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"maps"
@@ -13,6 +14,7 @@ import (
 	"github.com/assaydb/assay/planner/decorrelate"
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/sqlparse"
+	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
@@ -34,6 +36,8 @@ func (b *cteBinder) bindRecursive(c cteDefinition) (logical.Node, error) {
 		return b.materialize(c)
 	case r.columns == nil:
 		return nil, errSelfReference
+	case r.unknown:
+		return unknownRows(r.columns), nil
 	default:
 		return quotient.ConstantRows(r.columns, r.rows), nil
 	}
@@ -153,6 +157,15 @@ func (b *cteBinder) iterate(
 		return quotient.ConstantRows(r.columns, nil), err
 	}
 
+	if b.totals.planOnly {
+		r.unknown = true
+		_, err := b.run(b.quotients.LowerToFractions(anchor))
+		if err == nil {
+			_, err = b.runRound(c, r, steps, op)
+		}
+		return unknownRows(r.columns), b.report.Locate(err, c.Pos)
+	}
+
 	all := &recursionResult{distinct: op.Distinct, seen: map[string]bool{}}
 	next, err := b.run(b.quotients.LowerToFractions(anchor))
 	for round := 0; err == nil; round++ {
@@ -166,18 +179,37 @@ func (b *cteBinder) iterate(
 				WithHint("add a termination condition, or write UNION DISTINCT if the data has cycles")
 		}
 
-		var step logical.Node
-		if step, err = b.bindIteration(c, r, steps, op); err == nil && decorrelate.IsCorrelated(step) {
-			err = b.badRecursion(c, "it references the outer query")
-		}
-		if err == nil {
-			step, err = b.resolveCompanions(step, reported.Returned)
-		}
-		if err == nil {
-			next, err = b.run(b.quotients.LowerToFractions(step))
-		}
+		next, err = b.runRound(c, r, steps, op)
 	}
 	return quotient.ConstantRows(r.columns, all.rows), b.report.Locate(err, c.Pos)
+}
+
+// runRound runs the recursive terms over the working table.
+func (b *cteBinder) runRound(
+	c cteDefinition, r *workingTable, steps []sqlparse.Query, op *sqlparse.SetOperation,
+) ([][]schema.Value, error) {
+	step, err := b.bindIteration(c, r, steps, op)
+	if err != nil {
+		return nil, err
+	}
+	if decorrelate.IsCorrelated(step) {
+		return nil, b.badRecursion(c, "it references the outer query")
+	}
+	if step, err = b.resolveCompanions(step, reported.Returned); err != nil {
+		return nil, err
+	}
+	return b.run(b.quotients.LowerToFractions(step))
+}
+
+// unknownRows stands for the rows of a CTE that has not run. Were it empty, the optimizer would drop the tables that
+// are joined with it, and their bytes would be missing from the estimate.
+func unknownRows(columns []batch.Field) logical.Node {
+	return logical.BottomUp(quotient.ConstantRows(columns, nil), func(n logical.Node) logical.Node {
+		if v, ok := n.(*logical.Values); ok {
+			v.Feed, v.FeedRows = func(context.Context, func([]schema.Value) error) error { return nil }, 1
+		}
+		return n
+	})
 }
 
 // referencesTable reports whether a syntax tree references the named table.

@@ -58,6 +58,9 @@ func (b *exprBinder) dispatchExpr(c clause, e sqlparse.Expr) (expr.Expr, error) 
 		v, err := b.session.paramValueOf(e)
 		return &expr.Literal{Value: v}, err
 	case *sqlparse.Variable:
+		if e.System {
+			b.totals.markVolatile()
+		}
 		return b.session.bindVariable(e)
 	case *sqlparse.Logic:
 		args, err := b.bindExprs(c, e.Operands)
@@ -194,6 +197,9 @@ func (b *exprBinder) bindNamedCall(c clause, e *sqlparse.Call) (expr.Expr, error
 		return b.aggregates.bindAggregate(c, e, def)
 	}
 	if v, ok := b.session.evalFunction(e); ok {
+		if e.Name == "connection_id" {
+			b.totals.markVolatile()
+		}
 		return &expr.Literal{Value: v}, nil
 	}
 	if reported.IsFunction(e.Name) {

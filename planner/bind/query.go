@@ -29,7 +29,7 @@ func newQueryBinder(st *statement, cat *catalog) *queryBinder {
 	st.companions.totals = st.totals
 	st.session.inView = len(st.viewStack) > 0
 	st.names = &resolver{report: st.report, ids: &st.totals.params, positions: map[expr.Expr]sqlparse.Pos{}}
-	st.functions = function.NewBinder(st.report, st.env, st.session.divIncrement())
+	st.functions = function.NewBinder(st.report, st.env, st.session.divIncrement(), st.totals.markVolatile)
 	st.decorrelator = decorrelate.New(st.report, st.env, &st.totals.params)
 
 	views := &viewBinder{statement: st, catalog: cat, bindNested: bindViewQuery}

@@ -57,6 +57,15 @@ type statementTotals struct {
 
 	scans  map[*logical.Scan]Access
 	hashes map[expr.Expr]hashedColumn // by mask
+
+	planOnly bool  // see Binder
+	volatile *bool // see Binder
+}
+
+func (t *statementTotals) markVolatile() {
+	if t.volatile != nil {
+		*t.volatile = true
+	}
 }
 
 func (st *statement) bindExprs(c clause, list []sqlparse.Expr) ([]expr.Expr, error) {

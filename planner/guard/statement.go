@@ -98,7 +98,7 @@ func (r *Resolver) CanReadSystem(name string) error {
 	switch name {
 	case system.Deliveries, system.Rejects, system.Changes, system.Segments, system.Partitions, system.Queries:
 		return nil // their rows are filtered
-	case system.Quotas:
+	case system.Quotas, system.Usage:
 		return nil // likewise
 	case system.Nodes:
 		return r.rights.Can(access.Operate)

@@ -33,6 +33,8 @@ type Options struct {
 
 	// LazySegments is the segment count from which a scan is planned by partition. 0 selects the default.
 	LazySegments int64
+	// ExactBytes spends more time on Plan.Bytes, because it will be reserved from a budget.
+	ExactBytes bool
 
 	// Nodes is the number of nodes available. Exchange is the group count from which an aggregation is shuffled: 0
 	// selects the default and -1 disables shuffles.

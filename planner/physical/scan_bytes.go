@@ -8,8 +8,13 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// maxStatsLookups bounds how many segments one estimate may look up in statistics files.
-const maxStatsLookups = 1024
+// maxLookups bounds how many segments one estimate may look up in statistics files.
+func (o *Options) maxLookups() int {
+	if o.ExactBytes {
+		return 32_768
+	}
+	return 1024
+}
 
 // estimateBytes estimates the compressed size of some columns in some segments.
 //
@@ -25,15 +30,17 @@ func (b *builder) estimateBytes(columns []uint32, list []candidate) int64 {
 				c = newDeliveryCost(d, found, columns)
 				costs[p.Delivery] = c
 			}
-			c.wanted += p.Rows
+			if p.Delivery == seg.Delivery || b.opts.SegmentBytes == nil { // compaction changes the sizes
+				c.wanted += p.Rows
+			}
 		}
 	}
 
 	total, lookups := int64(0), 0
 	for _, seg := range list {
-		if b.opts.SegmentBytes != nil && lookups < maxStatsLookups && !everyPartWhole(costs, seg) {
+		if b.opts.SegmentBytes != nil && lookups < b.opts.maxLookups() && !everyPartWhole(costs, seg) {
 			lookups++
-			if n, ok := b.opts.SegmentBytes(seg.Segment, columns); ok {
+			if n, ok := b.opts.SegmentBytes(seg.Segment, storedColumns(seg.Segment, columns)); ok {
 				total += n
 				continue
 			}
@@ -43,6 +50,20 @@ func (b *builder) estimateBytes(columns []uint32, list []candidate) int64 {
 		}
 	}
 	return total
+}
+
+// storedColumns adds the column by which a scan tells the deliveries of a merged segment apart, if it has to.
+func storedColumns(seg *schema.Segment, columns []uint32) []uint32 {
+	stored := slices.Clip(columns)
+	for _, id := range columns {
+		if len(seg.Parts) > 1 && (id == schema.VirtualSourceID || id == schema.VirtualPeriodID) {
+			stored = append(stored, schema.VirtualDeliveryID)
+		}
+	}
+	if liveRows(seg) < seg.Rows {
+		stored = append(stored, schema.VirtualDeliveryID)
+	}
+	return stored
 }
 
 func everyPartWhole(costs map[schema.ID]*deliveryCost, seg candidate) bool {

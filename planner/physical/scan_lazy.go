@@ -10,9 +10,6 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// defaultLazySegments is the segment count from which a scan is planned from partition summaries.
-const defaultLazySegments = maxStatsLookups
-
 // planLazyScan plans a scan of a large table from partition summaries, without decoding its segments. They are listed
 // and pruned further while the scan runs. It returns nil if few segments remain, so that an exact estimate is cheap, or
 // if the query depends on their order.
@@ -46,11 +43,12 @@ func (b *builder) planLazyScan(n *logical.Scan, rows int64) *subplan {
 	return &subplan{node: s, distributed: true, rows: guessFiltered(live, s.Filter), baseRows: live}
 }
 
+// lazySegments returns the segment count from which a scan is planned from partition summaries.
 func (o *Options) lazySegments() int64 {
 	if o.LazySegments != 0 {
 		return o.LazySegments
 	}
-	return defaultLazySegments
+	return int64(o.maxLookups())
 }
 
 func readsPosition(n *logical.Scan) bool {

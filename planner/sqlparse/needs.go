@@ -16,6 +16,7 @@ type Needs struct {
 	Variables []string  // user variables, in lower case and source order
 	Warnings  []Warning // to be returned with the result
 	Overrides []Override
+	NoCache   bool // SQL_NO_CACHE
 
 	dashes       []Pos
 	placeholders []int
@@ -24,6 +25,7 @@ type Needs struct {
 func needsOf(s *lex.Source) Needs {
 	n := Needs{Params: len(s.Placeholders), placeholders: slices.Clone(s.Placeholders), Overrides: hintedOverrides(s)}
 	for _, t := range s.Tokens {
+		n.NoCache = n.NoCache || t.Type == vt.SQL_NO_CACHE
 		if t.Type == vt.AT_ID {
 			n.Variables = append(n.Variables, strings.ToLower(t.Value))
 		}

@@ -12,6 +12,7 @@ import (
 	vt "vitess.io/vitess/go/vt/sqlparser"
 
 	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/storage/bytesize"
 )
 
 // putUser reads
@@ -224,7 +225,8 @@ func (p *accessParser) limits() (changes LimitChanges) {
 		p.accept(",")
 	}
 	if changes == nil {
-		p.fail("MAX_REQUESTS_PER_SECOND, MAX_CONCURRENT_QUERIES, MAX_ROWS_PER_HOUR, MAX_BYTES_PER_HOUR or NETWORKS")
+		p.fail("MAX_REQUESTS_PER_SECOND, MAX_CONCURRENT_QUERIES, MAX_ROWS_PER_HOUR, MAX_BYTES_PER_HOUR, " +
+			"MAX_SCAN_BYTES_PER_QUERY, MAX_SCAN_BYTES_PER_DAY, MAX_SCAN_BYTES_PER_MONTH or NETWORKS")
 	}
 	return changes
 }
@@ -239,6 +241,14 @@ func (p *accessParser) limit() func(*access.Limits) {
 		return found
 	}
 
+	sized := func(name string) bool {
+		found := p.accept(name+" =", name)
+		if found {
+			n = p.scanBytes()
+		}
+		return found
+	}
+
 	switch {
 	case counted("MAX_REQUESTS_PER_SECOND"):
 		return func(l *access.Limits) { l.RequestsPerSecond = n }
@@ -248,6 +258,12 @@ func (p *accessParser) limit() func(*access.Limits) {
 		return func(l *access.Limits) { l.RowsPerHour = n }
 	case counted("MAX_BYTES_PER_HOUR"):
 		return func(l *access.Limits) { l.BytesPerHour = n }
+	case sized("MAX_SCAN_BYTES_PER_QUERY"):
+		return func(l *access.Limits) { l.ScanBytesPerQuery = n }
+	case sized("MAX_SCAN_BYTES_PER_DAY"):
+		return func(l *access.Limits) { l.ScanBytesPerDay = n }
+	case sized("MAX_SCAN_BYTES_PER_MONTH"):
+		return func(l *access.Limits) { l.ScanBytesPerMonth = n }
 	case p.accept("NETWORKS ANY"):
 		return func(l *access.Limits) { l.Networks = nil }
 	case p.accept("NETWORKS"):
@@ -257,4 +273,17 @@ func (p *accessParser) limit() func(*access.Limits) {
 		return func(l *access.Limits) { l.Networks = networks }
 	}
 	return nil
+}
+
+// scanBytes reads a number of bytes, which may have a unit.
+func (p *accessParser) scanBytes() int64 {
+	const expected = "a number of bytes, or a size such as '50GB'"
+	if p.src.TypeAt(p.at) == vt.INTEGRAL {
+		return p.count()
+	}
+	n, err := bytesize.Parse(p.token(expected, vt.STRING, vt.ID))
+	if err != nil {
+		p.reject(expected)
+	}
+	return n
 }

@@ -21,6 +21,7 @@ const (
 	Nodes      = "nodes"
 	Metrics    = "metrics"
 	Audit      = "audit"
+	Usage      = "usage"
 )
 
 // Columns returns the columns of a system table, or nil if there is no such table.
@@ -72,6 +73,12 @@ func Columns(name string) []batch.Field {
 				"detail", "auth_method", "credential_id", "address", "protocol", "program",
 				"request_id", "node_id", "hash"),
 			intFields("seq", "policy_version", "row_count", "bytes", "occurrences"),
+		)
+	case Usage:
+		return slices.Concat(
+			[]batch.Field{{Name: "day", Type: schema.TypeDate}},
+			textFields("user_name", "role_names", "endpoint"),
+			intFields("queries", "refused", "cache_hits", "bytes_scanned", "bytes_reserved"),
 		)
 	case Nodes:
 		return textFields("node_id", "address", "http", "role", "zone", "state")

@@ -5,7 +5,7 @@
 //
 //	HEAD                 run the query, keep the file
 //	GET bytes=9000-9999  same file
-//	                     (the catalog changes: a load, or a revoked permission)
+//	                     (a load changes what the query reads, or a permission is revoked)
 //	GET bytes=4-8999     run the query again; 206 if the bytes are the same, else 412
 //
 // A Cache is safe for concurrent use. Timers delete its idle files.

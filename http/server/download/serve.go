@@ -22,9 +22,10 @@ const (
 
 // Result is a query result that the caller is allowed to read.
 type Result struct {
-	Key     []byte // the caller and everything else that determines the result, except the catalog
-	Version uint64 // changes with the data and the permissions
-	Fresh   bool   // a new reading must run the query
+	Key        []byte // the caller and everything else that determines the result, except the catalog
+	Version    uint64 // changes with the permissions and with the data that the query reads
+	Fresh      bool   // a new reading must run the query
+	Repeatable bool   // the query has one result for each Version
 
 	// Encode runs the query and writes the file. It returns the headers that are known only afterwards.
 	Encode func(io.Writer) (http.Header, error)
@@ -95,7 +96,7 @@ func (e *entry) reusable(r *http.Request, res Result) bool {
 	switch {
 	case e.file == nil || e.file.version != res.Version:
 		return false
-	case continuesReading(r):
+	case continuesReading(r), res.Repeatable && !res.Fresh && r.Header.Get("If-None-Match") == e.file.etag:
 		return true
 	}
 	recent := time.Since(e.served) < sharingWindow && time.Since(e.file.created) < maxAge

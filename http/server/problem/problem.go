@@ -9,10 +9,12 @@ import (
 	"fmt"
 	"net/http"
 	"strconv"
+	"time"
 
 	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/http/report"
 	"github.com/assaydb/assay/planner/quota"
+	"github.com/assaydb/assay/raft/usage"
 	"github.com/assaydb/assay/storage/errs"
 )
 
@@ -123,6 +125,10 @@ func From(err error) api.Problem {
 		}
 	}
 
+	if budget, ok := errors.AsType[*usage.Exceeded](err); ok {
+		p.Quota = budgetQuota(budget)
+	}
+
 	var form *FormError
 	if errors.As(err, &form) {
 		p.FormResult = form.Result
@@ -165,4 +171,15 @@ func WriteAs(w http.ResponseWriter, err error, text bool) int {
 	body, _ := json.Marshal(p)
 	w.Write(append(body, '\n')) //nolint:errcheck // the client has disconnected
 	return p.Status
+}
+
+func budgetQuota(e *usage.Exceeded) *api.Quota {
+	q := &api.Quota{
+		Limit: e.Limit, Value: e.Value, Subject: fmt.Sprintf("user %q", e.User), RenewsAt: e.Renews,
+		RetryAfter: max(int(time.Until(e.Renews).Seconds()), 0) + 1,
+	}
+	if !e.Withheld {
+		q.Remaining = &e.Left
+	}
+	return q
 }

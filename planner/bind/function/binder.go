@@ -15,11 +15,13 @@ type Binder struct {
 	report       *diag.Reporter
 	env          *expr.Env
 	divIncrement int
+	onClock      func()
 }
 
 // NewBinder returns a binder that folds constants in env. divIncrement is the session's div_precision_increment.
-func NewBinder(report *diag.Reporter, env *expr.Env, divIncrement int) *Binder {
-	return &Binder{report: report, env: env, divIncrement: divIncrement}
+// onClock is called for each function that reads the clock, before folding hides it.
+func NewBinder(report *diag.Reporter, env *expr.Env, divIncrement int, onClock func()) *Binder {
+	return &Binder{report: report, env: env, divIncrement: divIncrement, onClock: onClock}
 }
 
 func (b *Binder) fold(e expr.Expr) expr.Expr { return expr.Fold(e, b.env) }

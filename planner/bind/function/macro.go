@@ -49,7 +49,11 @@ func (b *Binder) callByName(name string, args []expr.Expr) (expr.Expr, error) {
 		signatures = append(signatures, m.signature)
 	}
 	if signatures == nil || expr.IsFunction(name) {
-		return expr.NewCall(name, args...)
+		out, err := expr.NewCall(name, args...)
+		if err == nil && len(args) <= 1 && expr.ReadsClock(out) { // such as NOW(6) and AGE(born)
+			b.onClock()
+		}
+		return out, err
 	}
 	return nil, wrongArity(name, strings.Join(signatures, " or "))
 }

@@ -1,0 +1,205 @@
+package planner
+
+import (
+	"slices"
+	"sync/atomic"
+
+	"github.com/assaydb/assay/planner/guard"
+	"github.com/assaydb/assay/planner/logical"
+	"github.com/assaydb/assay/planner/resultcache"
+	"github.com/assaydb/assay/planner/sqlparse"
+	"github.com/assaydb/assay/raft/audit"
+	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/expr"
+)
+
+// A cached result is checked when it is asked for; no change has to find the entries that it affects.
+//
+//	the access policy has changed         miss
+//	nothing in the catalog has changed    hit, without binding
+//	something else has changed            compare the read set, then bind for names, rights and warnings
+
+// maxCacheLookups bounds how often a query finds an outdated entry or waits for another before it runs by itself.
+const maxCacheLookups = 6
+
+type (
+	cacheEntry = resultcache.Entry[*cachedQuery]
+	cacheFill  = resultcache.Fill[*cachedQuery]
+)
+
+// cachedQuery describes a cached result.
+type cachedQuery struct {
+	fields    []batch.Field
+	estimate  Estimate
+	footprint Footprint // without snapshots and plans, which would pin their memory
+	decisions guard.Decisions
+	// The warnings of evaluation: those before the first row, and all.
+	early, raised []expr.Warning
+
+	checked atomic.Pointer[cacheCheck]
+}
+
+// cacheCheck is the last state of the catalog in which a result was found valid.
+type cacheCheck struct {
+	state    catalogState
+	scans    []scanRead
+	warnings []Warning // of binding, which may depend on rows that the query does not read
+}
+
+// catalogState is equal for statements that see the same catalog.
+type catalogState struct{ version, pastIndex uint64 }
+
+func (s *execution) catalogState() catalogState {
+	state := catalogState{version: catalogVersion(s.guard.Today())}
+	if s.snap.Index() != s.guard.Today().Index() {
+		state.pastIndex = s.snap.Index()
+	}
+	return state
+}
+
+// CachedBytes returns the memory that cached results take.
+func (e *Engine) CachedBytes() int64 { return e.results.Bytes() }
+
+// runCached answers a query from the cache, from an identical one that is running, or by running it.
+func (s *execution) runCached(q sqlparse.Query) (*Result, error) {
+	if len(s.footprint.Tables) > 0 || len(s.env.Warnings.Since(0)) > 0 {
+		return s.planAndStart(q) // EXECUTE ... USING has left traces that are no part of this query
+	}
+
+	key, keyBytes := s.cacheKey()
+	for range maxCacheLookups {
+		entry, fill, own := s.results.Get(key)
+		if own {
+			return s.runAndFill(q, fill, keyBytes)
+		}
+		if entry == nil {
+			retry, err := fill.Await(s.ctx)
+			if err != nil {
+				return nil, err
+			}
+			if !retry {
+				break
+			}
+			continue
+		}
+
+		if check := s.validate(q, entry.About); check != nil {
+			return s.replay(entry, check)
+		}
+		s.results.Remove(entry)
+		s.results.Release(entry)
+	}
+	return s.planAndStart(q)
+}
+
+// validate returns nil unless running the query would give the cached result.
+func (s *execution) validate(q sqlparse.Query, cached *cachedQuery) *cacheCheck {
+	earlier, last, state := cached.footprint.read, cached.checked.Load(), s.catalogState()
+	if earlier.rules != s.footprint.read.rules {
+		return nil
+	}
+	if last.state == state {
+		return last
+	}
+
+	earlier.scans = last.scans
+	scans, ok := s.footprint.unchangedScans(&earlier)
+	if !ok {
+		return nil
+	}
+
+	probe := *s
+	probe.footprint, probe.warnings = new(*s.footprint), nil
+	_, err := probe.bindQuery(probe.newBinder(), q)
+	if err != nil || !slices.Equal(probe.footprint.read.definitions, earlier.definitions) {
+		return nil
+	}
+
+	check := &cacheCheck{state: state, scans: scans, warnings: probe.warnings}
+	cached.checked.Store(check)
+	return check
+}
+
+// replay makes the statement look as if it had run, to its caller and to the audit log.
+func (s *execution) replay(entry *cacheEntry, check *cacheCheck) (*Result, error) {
+	s.atEnd(func() { s.results.Release(entry) })
+	cached, f := entry.About, s.footprint
+	*f = cached.footprint
+	f.snap, f.today = s.snap, s.guard.Today()
+	f.read.scans = check.scans
+	s.guard.Adopt(cached.decisions)
+	s.warnings = append(s.warnings, check.warnings...)
+	s.raise(cached.early)
+
+	// A limit refuses a query whether or not somebody has run it before.
+	if err := s.checkEstimate(cached.estimate); err != nil {
+		return nil, err
+	}
+	s.meter.hit = true
+	rows := &cachedRows{execution: s, cached: cached, batches: entry.Batches}
+	return &Result{Fields: slices.Clone(cached.fields), Estimate: cached.estimate, source: rows}, nil
+}
+
+func (s *execution) raise(warnings []expr.Warning) {
+	for _, w := range warnings {
+		s.env.Warnings.Add(w)
+	}
+}
+
+// runAndFill runs a query, and keeps its result if it is repeatable.
+func (s *execution) runAndFill(q sqlparse.Query, fill *cacheFill, keyBytes int) (*Result, error) {
+	s.atEnd(fill.Close)
+	filling := false
+	defer func() {
+		if !filling && s.ctx.Err() == nil {
+			fill.Abandon()
+		}
+	}()
+
+	f, before := s.footprint, len(s.warnings)
+	plan, err := s.planQuery(q)
+	if err != nil {
+		return nil, err
+	}
+	if !f.read.repeatable() || len(f.reads) == 0 {
+		fill.Abandon()
+		return s.startQuery(plan)
+	}
+
+	early := s.env.Warnings.Since(0)
+	res, err := s.startQuery(plan)
+	if err != nil {
+		return nil, err
+	}
+	cached := &cachedQuery{
+		fields: slices.Clone(res.Fields), estimate: res.Estimate, early: early,
+		footprint: f.detached(), decisions: s.guard.Decisions(f.Tables),
+	}
+	cached.checked.Store(&cacheCheck{s.catalogState(), f.read.scans, slices.Clone(s.warnings[before:])})
+
+	filling = true
+	res.source = &fillingRows{rowSource: res.source, exec: s, fill: fill, cached: cached, size: cached.size(keyBytes)}
+	fill.Pause()
+	return res, nil
+}
+
+// detached returns a copy that may outlive the statement.
+func (f *Footprint) detached() Footprint {
+	f.measureScans()
+	out := *f
+	out.Tables, out.reads = slices.Clip(f.Tables), slices.Clip(f.reads)
+	out.read.definitions = slices.Clip(f.read.definitions)
+	out.deliveries, _ = f.Deliveries(audit.MaxListed + 1)
+	out.snap, out.today = nil, nil
+	out.trees = []logical.Node{&logical.Values{}} // it has read, and deliveries says what
+	return out
+}
+
+// size estimates the memory of the description. Most of it is filters, which grow with the SQL that they come from.
+func (c *cachedQuery) size(keyBytes int) int64 {
+	text := keyBytes
+	for _, d := range c.footprint.read.definitions {
+		text += len(d.query)
+	}
+	return int64(1024*(1+len(c.footprint.read.scans)+len(c.decisions)) + 128*len(c.fields) + 16*text)
+}

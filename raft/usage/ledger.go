@@ -1,0 +1,148 @@
+package usage
+
+import (
+	"context"
+	"maps"
+	"sync"
+	"time"
+
+	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/storage/errs"
+)
+
+const (
+	keptDays      = 100
+	commitTimeout = 15 * time.Second
+	settleTimeout = time.Second
+)
+
+// Ledger is a node's view of the cluster's usage.
+type Ledger struct {
+	node     string
+	catalog  access.Catalog
+	policies access.Cache
+	lanes    [64]chan struct{} // mutexes by a hash of the owner; see Reserve
+
+	mu      sync.Mutex
+	pending map[Key]Counts
+	written chan struct{} // closed once pending is committed
+
+	wake    chan struct{}
+	stop    context.CancelFunc
+	running sync.WaitGroup
+}
+
+// Open starts a ledger, which must be closed.
+func Open(node string, cat access.Catalog) *Ledger {
+	ctx, stop := context.WithCancel(context.Background())
+	l := &Ledger{
+		node: node, catalog: cat, stop: stop,
+		pending: map[Key]Counts{}, written: make(chan struct{}), wake: make(chan struct{}, 1),
+	}
+	for i := range l.lanes {
+		l.lanes[i] = make(chan struct{}, 1)
+	}
+	l.running.Go(func() { l.runWriter(ctx) })
+	return l
+}
+
+// Close writes what is pending if it can, and stops.
+func (l *Ledger) Close() {
+	if l != nil {
+		l.flush(context.Background(), settleTimeout) //nolint:errcheck // as after a crash
+		l.stop()
+		l.running.Wait()
+	}
+}
+
+// Settle counts a statement that has ended, and releases what it had reserved. In that case it waits briefly for the
+// commit, so that the user's next statement finds the refund on any node.
+func (l *Ledger) Settle(ctx context.Context, key Key, used Counts, reserved int64) {
+	if l == nil {
+		return
+	}
+	l.add(key, used.Plus(Counts{Reserved: -reserved}))
+	if reserved > 0 {
+		l.flush(context.WithoutCancel(ctx), settleTimeout) //nolint:errcheck // the writer keeps trying
+	}
+}
+
+func (l *Ledger) add(key Key, change Counts) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.pending[key] = l.pending[key].Plus(change)
+}
+
+// Rows returns the use of one owner, or of all for "". Other nodes report theirs within flushEvery.
+func (l *Ledger) Rows(ctx context.Context, owner string) (rows []Row, _ error) {
+	if l == nil {
+		return nil, nil
+	}
+	if !l.durable() {
+		l.mu.Lock()
+		defer l.mu.Unlock()
+		for key, counts := range l.pending {
+			if owner == "" || key.Owner == owner {
+				rows = append(rows, Row{key, counts})
+			}
+		}
+		return rows, nil
+	}
+
+	if err := l.synchronize(ctx); err != nil {
+		return nil, err
+	}
+	prefix := rowPrefix
+	if owner != "" {
+		prefix = ownerPrefix(owner)
+	}
+	for _, body := range l.catalog.Snapshot().Records(recordKind).Prefix(prefix) {
+		rows = append(rows, decodeRow(body))
+	}
+	return rows, nil
+}
+
+// durable is false without users. Then nobody has a budget, and a query must not change the catalog or its format.
+func (l *Ledger) durable() bool { return l.policies.Policy(l.catalog.Snapshot()).HasUsers() }
+
+// synchronize brings the catalog's snapshot up to date with this node's counts and all that others have committed.
+func (l *Ledger) synchronize(ctx context.Context) error {
+	if err := l.flush(ctx, commitTimeout); err != nil {
+		return err
+	}
+	return l.catalog.Barrier(ctx)
+}
+
+// flush returns once all that was added before is committed.
+func (l *Ledger) flush(ctx context.Context, timeout time.Duration) error {
+	l.mu.Lock()
+	written := l.written
+	l.mu.Unlock()
+
+	select {
+	case l.wake <- struct{}{}:
+	default:
+	}
+	select {
+	case <-written:
+		return nil
+	case <-ctx.Done():
+		return context.Cause(ctx)
+	case <-time.After(timeout):
+		return errs.New(errs.Unavailable, "usage-unavailable", "the use of budgets could not be recorded").
+			WithHint("the catalog needs a leader and free disk space; try again, or use another node")
+	}
+}
+
+// takePending returns the changes to commit, and the channel to close afterwards.
+func (l *Ledger) takePending(oldest string) (changes map[Key]Counts, written chan struct{}) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+
+	written, l.written = l.written, make(chan struct{})
+	if l.durable() {
+		changes, l.pending = l.pending, map[Key]Counts{}
+	}
+	maps.DeleteFunc(l.pending, func(k Key, _ Counts) bool { return k.Day < oldest })
+	return changes, written
+}

@@ -41,6 +41,9 @@ func newAuth(n *node.Node, s *config.Settings, log *slog.Logger) (*auth.Service,
 		TrustedProxies: proxies,
 		SessionIdle:    s.SessionIdle,
 		SessionMax:     s.SessionMax,
+		TokenMax:       s.TokenMax,
+
+		RefuseUnmatched: s.OIDCUnmatched == "refuse",
 	}
 	if s.Certs != "" {
 		cfg.Grace, cfg.UsersMarker = s.AuthGrace, filepath.Join(s.Data, "has-users")
@@ -79,6 +82,8 @@ func newOIDC(s *config.Settings) (*sso.Provider, error) {
 		GroupsClaim: s.OIDCGroupsClaim,
 		Roles:       s.OIDCRoles,
 		Attributes:  s.OIDCAttributes,
+
+		PreviousIssuers: s.OIDCPreviousIssuers,
 	}
 	if s.OIDCSecretFile != "" {
 		secret, err := os.ReadFile(s.OIDCSecretFile)

@@ -17,6 +17,8 @@ type Me struct {
 	Grants     []Grant             `json:"grants"`
 	Attributes map[string][]string `json:"attributes,omitempty"`
 	Limits     Limits              `json:"limits"`
+
+	Notice string `json:"notice,omitempty"` // why single sign-on gave this browser no role
 }
 
 // User is a person or program with an account.
@@ -26,8 +28,9 @@ type User struct {
 	Attributes  map[string][]string `json:"attributes,omitempty"`
 	Disabled    bool                `json:"disabled"`
 	HasPassword bool                `json:"has_password"`
-	External    string              `json:"external,omitempty"`    // OIDC issuer and subject
-	Certificate string              `json:"certificate,omitempty"` // common name
+	External    string              `json:"external,omitempty"`     // OIDC issuer and subject
+	MappedRoles []string            `json:"mapped_roles,omitempty"` // those of Roles that single sign-on replaces
+	Certificate string              `json:"certificate,omitempty"`  // common name
 	Limits      Limits              `json:"limits"`
 
 	ValidUntil time.Time            `json:"valid_until,omitzero"`
@@ -49,7 +52,10 @@ type UserChange struct {
 	Attributes  Attributes `json:"attributes,omitempty"`
 	Disabled    *bool      `json:"disabled,omitempty"`
 	Certificate *string    `json:"certificate,omitempty"`
-	ValidUntil  *string    `json:"valid_until,omitempty"` // a date or time, in UTC unless it has an offset
+
+	External     *string `json:"external,omitempty"`      // "ISSUER SUBJECT" links the user to the provider; "" unlinks
+	RevokeTokens bool    `json:"revoke_tokens,omitempty"` // end all of the user's API tokens
+	ValidUntil   *string `json:"valid_until,omitempty"`   // a date or time, in UTC unless it has an offset
 }
 
 // Attributes lists values by name. In a request, "H1" is short for ["H1"], and a number stands for its digits.
@@ -87,6 +93,13 @@ func (a *Attributes) UnmarshalJSON(text []byte) error {
 type NewRole struct {
 	Name  string   `json:"name"`
 	Roles []string `json:"roles"` // that it inherits from
+
+	RequireSSO bool `json:"require_sso,omitempty"` // its members must sign in through the identity provider
+}
+
+// RoleChange changes the fields that are present.
+type RoleChange struct {
+	RequireSSO *bool `json:"require_sso,omitempty"`
 }
 
 // Role is a named set of grants.

@@ -29,6 +29,8 @@ type Setup struct {
 type PasswordChange struct {
 	Current string `json:"current"`
 	New     string `json:"new"`
+
+	RevokeTokens bool `json:"revoke_tokens,omitempty"` // also end all of the caller's API tokens
 }
 
 // Link is an address that signs a browser in once.

@@ -28,7 +28,7 @@ func (s *Service) recordSignIn(ctx context.Context, claimed, id Identity, err er
 	}
 
 	if err != nil {
-		id = Identity{Method: claimed.Method, Origin: claimed.Origin}
+		id = Identity{Method: claimed.Method, Proof: claimed.Proof, Origin: claimed.Origin}
 		if user, ok := s.cfg.Store.Policy().User(claimed.Name); ok {
 			id.Name = user.Name
 		}

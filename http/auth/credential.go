@@ -23,7 +23,7 @@ type Kind string
 
 // The values are stored in the catalog and appear in secrets.
 const (
-	Tokens   Kind = "token"
+	Tokens   Kind = access.TokenKind
 	Sessions Kind = "session"
 	links    Kind = "link"
 	devices  Kind = "device"
@@ -47,6 +47,7 @@ type Credential struct {
 	Created  time.Time      `json:"created"`
 	Expires  time.Time      `json:"expires"`
 	LastSeen time.Time      `json:"last_seen,omitzero"` // set if the idle limit applies
+	FromSSO  bool           `json:"from_sso,omitempty"` // a token that its user made after single sign-on
 
 	ID     string `json:"-"`
 	kind   Kind

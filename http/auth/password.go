@@ -63,23 +63,30 @@ func (s *Service) VerifyPassword(ctx context.Context, name, plain string, from O
 }
 
 // ChangePassword replaces the caller's password. That ends all sessions that were started with the old one.
-func (s *Service) ChangePassword(ctx context.Context, current, next string) error {
+func (s *Service) ChangePassword(ctx context.Context, current, next string, revokeTokens bool) error {
 	id := IdentityFrom(ctx)
 	if id.UserID == "" || id.Scoped() {
 		return errs.New(errs.Denied, "access-denied", "this credential cannot change a password").
 			WithHint("sign in with the user's password")
 	}
-	if _, err := s.VerifyPassword(ctx, id.Name, current, id.Origin); errs.Is(err, errs.Unauthed) {
+	if _, err := s.VerifyPassword(ctx, id.Name, current, id.Origin); isSSORequired(err) {
+		return errs.New(errs.Denied, codeSSORequired, "%s, so you have no use for a password", errs.As(err).Detail)
+	} else if errs.Is(err, errs.Unauthed) {
 		return errs.New(errs.Denied, "wrong-password", "the current password is wrong")
 	} else if err != nil {
 		return err
 	}
 
-	hash, err := password.Hash(ctx, next)
+	hash, err := s.cfg.Store.Passwords.Hash(ctx, next)
 	if err != nil {
 		return err
 	}
-	return s.cfg.Store.Update(ctx, func(e *access.Edit) error { return e.SetPassword(id.Name, hash) })
+	return s.cfg.Store.Update(ctx, func(e *access.Edit) error {
+		if err := e.SetPassword(id.Name, hash); err != nil || !revokeTokens {
+			return err
+		}
+		return e.RevokeTokens(id.Name)
+	})
 }
 
 func (p *passwordChecker) check(ctx context.Context, hash, plain string, from Origin) error {

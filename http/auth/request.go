@@ -75,7 +75,8 @@ func Challenge(w http.ResponseWriter, r *http.Request) {
 // VerifyCertificate accepts a certificate that TLS has verified, if an administrator has assigned its common name to a
 // user. Being named like a user is not enough: the authority may issue certificates for other purposes.
 func (s *Service) VerifyCertificate(ctx context.Context, cert *x509.Certificate, from Origin) (id Identity, err error) {
-	defer func() { s.recordSignIn(ctx, Identity{Method: Certificate, Origin: from}, id, err) }()
+	claimed := Identity{Method: Certificate, Origin: from}
+	defer func() { s.recordSignIn(ctx, claimed, id, err) }()
 
 	name := cert.Subject.CommonName
 	user, ok := s.cfg.Store.Policy().UserByCertificate(name)
@@ -83,6 +84,7 @@ func (s *Service) VerifyCertificate(ctx context.Context, cert *x509.Certificate,
 		return Identity{}, errs.New(errs.Unauthed, "no-token", "the client certificate %q belongs to no user", name).
 			WithHint("send a token as well, or assign it with assay user set NAME --certificate")
 	}
+	claimed.Name = user.Name
 	return s.admit(ctx, Identity{
 		Name: user.Name, UserID: user.ID, Method: Certificate, Proof: name, Expires: cert.NotAfter, Origin: from,
 	})

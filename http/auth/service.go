@@ -9,11 +9,12 @@ import (
 	"sync"
 	"time"
 
+	"golang.org/x/time/rate"
+
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/access/throttle"
 	"github.com/assaydb/assay/raft/audit"
 	"github.com/assaydb/assay/raft/catalog"
-	"golang.org/x/time/rate"
 )
 
 // Catalog is this node's copy of the replicated catalog.
@@ -36,6 +37,9 @@ type Config struct {
 	TrustedProxies []netip.Prefix
 	SessionIdle    time.Duration // default 1 h
 	SessionMax     time.Duration // default 12 h
+	TokenMax       time.Duration // default and at most 10 years
+
+	RefuseUnmatched bool // single sign-on turns away those who would have neither a role nor a grant
 
 	// For cluster members, whose catalog can be out of date.
 	Leaderless  func() time.Duration // time since the last contact with a leader; 0 while there is one
@@ -60,6 +64,7 @@ func New(cfg Config) (*Service, error) {
 	cfg.Logger = cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler))
 	cfg.SessionIdle = cmp.Or(cfg.SessionIdle, time.Hour)
 	cfg.SessionMax = cmp.Or(cfg.SessionMax, 12*time.Hour)
+	cfg.TokenMax = min(cmp.Or(cfg.TokenMax, maxTokenLifetime), maxTokenLifetime)
 	cfg.Grace = cmp.Or(cfg.Grace, 10*time.Second)
 
 	s := &Service{cfg: cfg}

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/raft/access"
-	"github.com/assaydb/assay/raft/access/password"
 	"github.com/assaydb/assay/storage/errs"
 )
 
@@ -56,7 +55,7 @@ func (s *Service) Setup(ctx context.Context, code, name, plain string) error {
 			WithHint("assay serve prints a new one at each start")
 	}
 
-	hash, err := password.Hash(ctx, plain)
+	hash, err := s.cfg.Store.Passwords.Hash(ctx, plain)
 	if err != nil {
 		return err
 	}

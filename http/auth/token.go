@@ -11,6 +11,7 @@ import (
 
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/plural"
 )
 
 const (
@@ -49,9 +50,9 @@ func (s *Service) CreateToken(ctx context.Context, spec TokenSpec) (*Credential,
 		return nil, "", errs.New(errs.NotFound, "unknown-user", "there is no user %q", name)
 	}
 
-	longest := maxTokenLifetime
+	longest := s.cfg.TokenMax
 	if user.External != "" {
-		longest = maxExternalLifetime
+		longest = min(longest, maxExternalLifetime)
 	}
 	if err := spec.validate(longest); err != nil {
 		return nil, "", err
@@ -60,6 +61,13 @@ func (s *Service) CreateToken(ctx context.Context, spec TokenSpec) (*Credential,
 	id := Identity{Name: user.Name, UserID: user.ID, Scope: spec.Scope, Method: APIToken, Origin: caller.Origin}
 	c := newCredential(Tokens, id, cmp.Or(spec.Lifetime, min(defaultTokenLifetime, longest)))
 	c.Label, c.Networks = spec.Label, spec.Networks
+	c.FromSSO = caller.Method == OIDC && caller.UserID == user.ID
+	if role := s.cfg.Store.Policy().RoleRequiringSSO(user); role != "" && !c.FromSSO {
+		return nil, "", errs.New(errs.Denied, codeSSORequired,
+			"role %q requires single sign-on, so user %q must create the token after signing in that way",
+			role, user.Name)
+	}
+
 	secret, err := s.issue(ctx, c, nil)
 	return c, secret, err
 }
@@ -89,7 +97,7 @@ func (spec TokenSpec) validate(longest time.Duration) error {
 	}
 	switch {
 	case spec.Lifetime < 0 || spec.Lifetime > longest:
-		return errs.New(errs.Meaning, "bad-expiry", "this user's tokens can last at most %d days", longest/day)
+		return errs.New(errs.Meaning, "bad-expiry", "this user's tokens can last at most %s", lifetimeText(longest))
 	case slices.ContainsFunc(names, unfit):
 		return errs.New(errs.Meaning, "bad-name", "names in a token must be single lines of at most %d bytes",
 			maxLabelBytes)
@@ -98,6 +106,21 @@ func (spec TokenSpec) validate(longest time.Duration) error {
 			"a token can name at most %d scopes, tables, sources and networks", maxRestrictions)
 	}
 	return nil
+}
+
+func lifetimeText(d time.Duration) string {
+	if d%day == 0 {
+		return plural.Count(int64(d/day), "day")
+	}
+	return d.String()
+}
+
+// EndOf returns when a credential stops working. A token may be older than the present limit on its lifetime.
+func (s *Service) EndOf(c *Credential) time.Time {
+	if latest := c.Created.Add(s.cfg.TokenMax); c.kind == Tokens && latest.Before(c.Expires) {
+		return latest
+	}
+	return c.Expires
 }
 
 // List returns the tokens or sessions that the caller may revoke, oldest first.

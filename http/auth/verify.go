@@ -31,7 +31,8 @@ func (s *Service) VerifyToken(ctx context.Context, secret string, from Origin) (
 
 // verifyToken restarts the idle period of a session only if its user is active.
 func (s *Service) verifyToken(ctx context.Context, secret string, from Origin, active bool) (id Identity, err error) {
-	defer func() { s.recordSignIn(ctx, Identity{Method: APIToken, Origin: from}, id, err) }()
+	claimed := Identity{Method: APIToken, Origin: from}
+	defer func() { s.recordSignIn(ctx, claimed, id, err) }()
 
 	if token, ok := s.file.find(digestsOf(secret).Hash); ok {
 		return token.identity(from), nil
@@ -52,7 +53,8 @@ func (s *Service) verifyToken(ctx context.Context, secret string, from Origin, a
 		return Identity{}, errBadToken()
 	}
 
-	id, err = s.admit(ctx, c.identity(from))
+	claimed = c.identity(from)
+	id, err = s.admit(ctx, claimed)
 	if err == nil && active {
 		s.renew(ctx, c)
 	}
@@ -152,7 +154,7 @@ func (s *Service) Recheck(ctx context.Context, id Identity) error {
 
 func (s *Service) checkToken(id Identity) error {
 	c := s.get(Tokens, id.Proof)
-	if !s.live(c) {
+	if !s.live(c) || !time.Now().Before(s.EndOf(c)) {
 		return errBadToken()
 	}
 	if len(c.Networks) > 0 && !contains(c.Networks, id.Origin.Address) {
@@ -168,11 +170,27 @@ func (s *Service) checkUser(id Identity) error {
 	switch {
 	case !ok || user.Disabled:
 		return errs.New(errs.Unauthed, "user-disabled", "user %q has been disabled or removed", id.Name)
+	case !user.EnabledAt(time.Now()):
+		return errs.New(errs.Unauthed, "user-disabled", "the account of user %q expired at %s",
+			id.Name, user.ValidUntil.Format(time.RFC3339))
 	case id.Method == Password && id.Proof != fingerprint(user.PasswordHash),
 		id.Method == Certificate && id.Proof != user.Certificate:
 		return errSessionEnded()
 	}
+
+	if role := policy.RoleRequiringSSO(user); role != "" && !s.stemsFromSSO(id) {
+		return errs.New(errs.Unauthed, codeSSORequired, "role %q requires single sign-on", role).
+			WithHint("sign in through the identity provider; programs can use a token that you create afterwards")
+	}
 	return policy.For(id.Principal()).AllowsAddress(id.Origin.Address)
+}
+
+// Revoked is Recheck for work that has begun, which goes on while the node cannot tell.
+func (s *Service) Revoked(ctx context.Context, id Identity) error {
+	if err := s.Recheck(ctx, id); errs.Is(err, errs.Unauthed) || errs.Is(err, errs.Denied) {
+		return err
+	}
+	return nil
 }
 
 func (s *Service) administers(id Identity) bool {

@@ -68,7 +68,7 @@ func (h accountHandlers) listCredentials(kind auth.Kind) func(*http.Request) []k
 		caller, user := auth.IdentityFrom(r.Context()), r.URL.Query().Get("user")
 		for _, c := range h.auth.List(r.Context(), kind) {
 			if view := showCredential(c, ""); matchesName(user, view.User) {
-				view.Current = caller.Uses(c)
+				view.Current, view.ExpiresAt = caller.Uses(c), h.auth.EndOf(c)
 				items = append(items, keyedItem{c.ID, view})
 			}
 		}

@@ -55,6 +55,9 @@ func (h accountHandlers) me(w http.ResponseWriter, r *http.Request) error {
 	if user, ok := rights.Policy().UserByID(id.UserID); ok {
 		me.Attributes = user.Attributes
 	}
+	if id.Method == auth.OIDC && len(me.Rights) == 0 {
+		me.Notice = h.signInNotice(r)
+	}
 	return writeJSON(w, http.StatusOK, me)
 }
 
@@ -63,5 +66,5 @@ func (h accountHandlers) changePassword(w http.ResponseWriter, r *http.Request) 
 	if err := readAccountJSON(r, &req); err != nil {
 		return err
 	}
-	return writeDone(w, h.auth.ChangePassword(r.Context(), req.Current, req.New))
+	return writeDone(w, h.auth.ChangePassword(r.Context(), req.Current, req.New, req.RevokeTokens))
 }

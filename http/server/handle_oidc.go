@@ -3,6 +3,7 @@ package server
 import (
 	"crypto/rand"
 	"errors"
+	"fmt"
 	"net/http"
 	"net/url"
 	"strings"
@@ -16,7 +17,8 @@ import (
 
 const (
 	callbackPath = "/v1/auth/oidc/callback"
-	flowCookie   = "assay_oidc" // the seed of a sign-in in progress, and where to go afterwards
+	flowCookie   = "assay_oidc"   // the seed of a sign-in in progress, and where to go afterwards
+	noticeCookie = "assay_notice" // why no rule matched, until the console shows it
 	flowSeconds  = 15 * 60
 	maxNextBytes = 1024
 )
@@ -39,7 +41,7 @@ func (h accountHandlers) oidcRoutes() []route {
 			summary: "Start a session when the browser returns from the identity provider",
 			rule:    gate.Anybody, audit: trail.SignIn,
 			anonymous: true,
-			params:    []string{"code", "state", "error"},
+			params:    []string{"code", "state", "error", "error_description"},
 			request:   noBody(),
 			responses: []response{{303, noBody(), "see the Location header"}},
 		},
@@ -92,7 +94,20 @@ func (h accountHandlers) finishOIDC(w http.ResponseWriter, r *http.Request) (str
 
 	stateOf(r).identity = id
 	h.setCookie(w, r, auth.SessionCookie, secret, 0)
+	h.takeCookie(w, r, noticeCookie)
+	if person.Unmatched != "" {
+		h.setCookie(w, r, noticeCookie, url.QueryEscape(fmt.Sprintf("%.1000s", person.Unmatched)), 0)
+	}
 	return localPath(flow.Get("next")), nil
+}
+
+func (h accountHandlers) signInNotice(r *http.Request) string {
+	cookie, err := r.Cookie(auth.CookieName(noticeCookie, h.auth.Origin(r)))
+	if err != nil {
+		return ""
+	}
+	text, _ := url.QueryUnescape(cookie.Value)
+	return text
 }
 
 // localPath returns next if it stays on this site. Browsers take //host, /\host and /<tab>/host for other sites.

@@ -38,6 +38,14 @@ func (h accountHandlers) roleRoutes() []route {
 			responses: okJSON[api.Role]("the role"),
 		},
 		{
+			method: "PATCH", path: "/v1/roles/{name}", handle: h.changeRole,
+			id: "changeRole", tag: "access",
+			summary: "Set whether a role requires single sign-on",
+			rule:    gate.Needs(access.Administer), audit: trail.Urgent,
+			request:   jsonBody[api.RoleChange](),
+			responses: okJSON[api.Role]("the role"),
+		},
+		{
 			method: "DELETE", path: "/v1/roles/{name}", handle: h.dropRole,
 			id: "dropRole", tag: "access",
 			summary: "Remove a role",
@@ -82,12 +90,27 @@ func (h accountHandlers) createRole(w http.ResponseWriter, r *http.Request) erro
 				return err
 			}
 		}
-		return nil
+		return e.RequireSSO(req.Name, req.RequireSSO)
 	})
 	if err != nil {
 		return err
 	}
 	return h.writeRole(w, http.StatusCreated, req.Name)
+}
+
+func (h accountHandlers) changeRole(w http.ResponseWriter, r *http.Request) error {
+	var req api.RoleChange
+	if err := readAccountJSON(r, &req); err != nil {
+		return err
+	}
+
+	name := r.PathValue("name")
+	if req.RequireSSO != nil {
+		if err := h.edit(r, func(e *access.Edit) error { return e.RequireSSO(name, *req.RequireSSO) }); err != nil {
+			return err
+		}
+	}
+	return h.writeRole(w, http.StatusOK, name)
 }
 
 func (h accountHandlers) dropRole(w http.ResponseWriter, r *http.Request) error {
@@ -96,7 +119,7 @@ func (h accountHandlers) dropRole(w http.ResponseWriter, r *http.Request) error 
 
 func (h accountHandlers) showRole(role *access.Role) api.Role {
 	return api.Role{
-		NewRole: api.NewRole{Name: role.Name, Roles: orEmpty(role.Roles)},
+		NewRole: api.NewRole{Name: role.Name, Roles: orEmpty(role.Roles), RequireSSO: role.RequireSSO},
 		Builtin: role.Builtin,
 		Members: orEmpty(h.policy().Members(role)),
 		Grants:  h.showGrants(role.Name, role.Grants),

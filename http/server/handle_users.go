@@ -10,7 +10,6 @@ import (
 	"github.com/assaydb/assay/http/server/gate"
 	"github.com/assaydb/assay/http/server/trail"
 	"github.com/assaydb/assay/raft/access"
-	"github.com/assaydb/assay/raft/access/password"
 	"github.com/assaydb/assay/storage/errs"
 )
 
@@ -86,7 +85,7 @@ func (h accountHandlers) createUser(w http.ResponseWriter, r *http.Request) erro
 	if err := readAccountJSON(r, &req); err != nil {
 		return err
 	}
-	apply, err := prepareChange(r.Context(), req.UserChange)
+	apply, err := h.prepareChange(r.Context(), req.UserChange)
 	if err != nil {
 		return err
 	}
@@ -104,19 +103,29 @@ func (h accountHandlers) changeUser(w http.ResponseWriter, r *http.Request) erro
 	if err := readAccountJSON(r, &req); err != nil {
 		return err
 	}
-	apply, err := prepareChange(r.Context(), req)
+	apply, err := h.prepareChange(r.Context(), req)
 	if err != nil {
 		return err
 	}
 
-	if err := h.edit(r, func(e *access.Edit) error { return e.AlterUser(r.PathValue("name"), apply) }); err != nil {
+	err = h.edit(r, func(e *access.Edit) error {
+		if err := e.AlterUser(r.PathValue("name"), apply); err != nil || !req.RevokeTokens {
+			return err
+		}
+		return e.RevokeTokens(r.PathValue("name"))
+	})
+	if err != nil {
 		return err
 	}
 	return h.writeUser(w, http.StatusOK, r.PathValue("name"))
 }
 
 // prepareChange hashes the password ahead of the edit, which may run several times.
-func prepareChange(ctx context.Context, change api.UserChange) (func(*access.User), error) {
+func (h accountHandlers) prepareChange(ctx context.Context, change api.UserChange) (func(*access.User), error) {
+	if id := change.External; id != nil && *id != "" && len(strings.Fields(*id)) < 2 {
+		return nil, errs.New(errs.Meaning, "bad-identity", "an external identity is an issuer, a space and a subject")
+	}
+
 	var end *time.Time
 	if change.ValidUntil != nil {
 		parsed, err := access.ParseEnd(*change.ValidUntil)
@@ -128,7 +137,7 @@ func prepareChange(ctx context.Context, change api.UserChange) (func(*access.Use
 
 	hash := change.Password
 	if hash != nil && *hash != "" {
-		hashed, err := password.Hash(ctx, *change.Password)
+		hashed, err := h.auth.Store().Passwords.Hash(ctx, *change.Password)
 		if err != nil {
 			return nil, err
 		}
@@ -141,6 +150,7 @@ func prepareChange(ctx context.Context, change api.UserChange) (func(*access.Use
 		setIfGiven(&u.ValidUntil, end)
 		setIfGiven(&u.Disabled, change.Disabled)
 		setIfGiven(&u.Certificate, change.Certificate)
+		setIfGiven(&u.External, change.External)
 		for name, values := range change.Attributes {
 			u.Attributes[strings.ToLower(name)] = values
 		}
@@ -165,6 +175,7 @@ func (h accountHandlers) showUser(u *access.User) api.User {
 		Disabled:    u.Disabled,
 		HasPassword: u.PasswordHash != "",
 		External:    u.External,
+		MappedRoles: u.MappedRoles(),
 		Certificate: u.Certificate,
 		Limits:      showLimits(u.Limits),
 		ValidUntil:  u.ValidUntil,

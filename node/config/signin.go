@@ -18,14 +18,21 @@ type SignIn struct {
 	PublicURL      string
 	TrustedProxies []string
 
-	SessionIdle, SessionMax time.Duration
+	SessionIdle, SessionMax, TokenMax time.Duration
+
+	PasswordMinLength   int
+	PasswordResetTokens string // "keep" or "revoke"
 
 	OIDCIssuer, OIDCClientID, OIDCSecretFile string
 	OIDCNameClaim, OIDCGroupsClaim           string
 	OIDCScopes, OIDCRoles, OIDCAttributes    []string
+	OIDCPreviousIssuers                      []string
+	OIDCUnmatched                            string // "admit" or "refuse"
 }
 
-func signInFields() []field {
+func signInFields() []field { return append(credentialFields(), oidcFields()...) }
+
+func credentialFields() []field {
 	return []field{
 		choice("auth", "auto", []string{"auto", "required"},
 			"auto: open on loopback until there is a user, a token file or an OIDC issuer; required: never open",
@@ -51,6 +58,20 @@ func signInFields() []field {
 		duration("session-max", "12h",
 			"a browser or command line session ends this long after sign-in",
 			func(s *Settings) *time.Duration { return &s.SessionMax }),
+		duration("token-max", "3650d",
+			"an API token ends at the latest this long after it was created; also applies to existing ones",
+			func(s *Settings) *time.Duration { return &s.TokenMax }),
+		number("password-min-length", 8, 8, 256,
+			"the least number of characters in a new password",
+			func(s *Settings) *int { return &s.PasswordMinLength }),
+		choice("password-reset-tokens", "keep", []string{"keep", "revoke"},
+			"keep or revoke a user's API tokens whenever the password is changed or reset",
+			func(s *Settings) *string { return &s.PasswordResetTokens }),
+	}
+}
+
+func oidcFields() []field {
+	return []field{
 		text("oidc-issuer", "",
 			"URL of the OpenID Connect provider; register PUBLIC-URL/v1/auth/oidc/callback there",
 			func(s *Settings) *string { return &s.OIDCIssuer }),
@@ -75,6 +96,12 @@ func signInFields() []field {
 		rules("oidc-attributes",
 			"semicolon-separated PATH=ATTRIBUTE: claims that become attributes of the user",
 			func(s *Settings) *[]string { return &s.OIDCAttributes }),
+		choice("oidc-unmatched", "admit", []string{"admit", "refuse"},
+			"admit or refuse a person who matches none of oidc-roles and was granted nothing here",
+			func(s *Settings) *string { return &s.OIDCUnmatched }),
+		list("oidc-previous-issuers",
+			"earlier URLs of the same provider, whose users keep their accounts",
+			func(s *Settings) *[]string { return &s.OIDCPreviousIssuers }),
 	}
 }
 

@@ -18,6 +18,8 @@ type Change struct {
 	Params   map[string]any
 	Guesses  *throttle.Lanes // of current passwords, by caller
 
+	Passwords access.PasswordRules
+
 	Warnings []sqlparse.Warning // of the last run of the edit
 }
 
@@ -94,6 +96,9 @@ func ignore(s step, codes ...string) step { return new(Change).tolerate(true, s,
 func (c *Change) putRoles(n *sqlparse.PutRole) (steps []step) {
 	for _, name := range n.Names {
 		put := func(e *access.Edit) error { return e.AlterLimits(name, n.Limits.Apply) }
+		if n.RequireSSO != nil {
+			put = sequence(put, c.requireSSO(name, *n.RequireSSO))
+		}
 		if n.Create {
 			put = sequence(func(e *access.Edit) error { return e.CreateRole(name) }, put)
 		}

@@ -106,9 +106,10 @@ func endText(end time.Time) string {
 }
 
 func showRoles(p *access.Policy) *Listing {
-	l := newListing("role", "built_in", "members", "limits")
+	l := newListing("role", "built_in", "members", "limits", "require_sso")
 	for _, role := range p.Roles() {
-		l.add(role.Name, yesOrNo(role.Builtin), strings.Join(p.Members(role), ", "), limitsText(role.Limits))
+		l.add(role.Name, yesOrNo(role.Builtin), strings.Join(p.Members(role), ", "), limitsText(role.Limits),
+			yesOrNo(role.RequireSSO))
 	}
 	return l
 }

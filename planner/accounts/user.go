@@ -98,7 +98,7 @@ func (c *Change) hash(ctx context.Context, s *sqlparse.Secret) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	return password.Hash(ctx, plain)
+	return c.Passwords.Hash(ctx, plain)
 }
 
 func (c *Change) reveal(s *sqlparse.Secret) (string, error) {

@@ -81,6 +81,8 @@ type PutRole struct {
 	Create bool
 	Names  []string
 	Limits LimitChanges
+
+	RequireSSO *bool
 }
 
 func (*PutRole) statement() {}

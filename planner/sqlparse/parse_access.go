@@ -52,9 +52,9 @@ func (p *accessParser) statement() Statement {
 	case p.verb("drop user"):
 		return &DropAccount{Names: p.names()}
 	case p.verb("create role"):
-		return &PutRole{Create: true, Names: p.names(), Limits: p.limits()}
+		return p.putRole(true)
 	case p.verb("alter role"):
-		return &PutRole{Names: p.names(), Limits: p.limits()}
+		return p.putRole(false)
 	case p.verb("drop role"):
 		return &DropAccount{Role: true, Names: p.names()}
 	case p.verb("alter network"):

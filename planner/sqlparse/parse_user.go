@@ -50,6 +50,23 @@ func (p *accessParser) putUser(create bool) Statement {
 	return n
 }
 
+// putRole reads names [REQUIRE SSO | NONE] [WITH limits]. The clauses may be swapped.
+func (p *accessParser) putRole(create bool) Statement {
+	n := &PutRole{Create: create, Names: p.names(), Limits: p.limits()}
+	switch {
+	case !p.accept("REQUIRE"):
+		return n
+	case p.accept("SSO"):
+		n.RequireSSO = new(true)
+	case p.accept("NONE"):
+		n.RequireSSO = new(false)
+	default:
+		p.fail("SSO or NONE")
+	}
+	n.Limits = append(n.Limits, p.limits()...)
+	return n
+}
+
 // end reads the time after VALID UNTIL.
 func (p *accessParser) end() time.Time {
 	if p.accept("NULL") {

@@ -24,8 +24,9 @@ func (u *User) Principal() Principal { return Principal{Name: u.Name, UserID: u.
 
 // Role is a named set of holdings.
 type Role struct {
-	Name    string `json:"name"`
-	Builtin bool   `json:"-"` // it holds no roles, and comes with grants
+	Name       string `json:"name"`
+	Builtin    bool   `json:"-"`                     // it holds no roles, and comes with grants
+	RequireSSO bool   `json:"require_sso,omitempty"` // its members must sign in through the identity provider
 	Holdings
 }
 
@@ -37,6 +38,7 @@ type Holdings struct {
 
 	RolesUntil map[string]time.Time `json:"roles_until,omitempty"` // the memberships in Roles that end
 	Revoked    []Grant              `json:"revoked,omitempty"`     // History, and tables taken from a built-in role
+	LocalRoles []string             `json:"local_roles,omitempty"` // those in Roles that outlast single sign-on
 
 	Definitions []DefinitionRef `json:"definitions,omitempty"` // that it may use; never modified in place
 }

@@ -21,7 +21,8 @@ type Edit struct {
 	snap   *catalog.Snapshot
 	policy Policy
 
-	records []catalog.Record // of databases and quotas
+	records  []catalog.Record // of databases and quotas
+	tokensOf []string         // IDs of the users whose API tokens end
 }
 
 // Policy returns the policy with the changes so far, for lookups by name. It needs no right.
@@ -79,7 +80,7 @@ func (e *Edit) CreateUser(u User) error {
 		e.policy.secrets.set(indexSecret, new(rand.Text()))
 	}
 	u.ID, u.Grants = rand.Text(), nil
-	return e.storeUser(u)
+	return e.storeUser(u, nil)
 }
 
 // AlterUser changes anything about a user except its ID, name and grants.
@@ -93,7 +94,7 @@ func (e *Edit) AlterUser(name string, change func(*User)) error {
 	u.Holdings, u.Attributes = old.clone(), normalizeAttributes(old.Attributes)
 	change(&u)
 	u.ID, u.Name, u.Grants = old.ID, old.Name, old.Grants
-	return e.storeUser(u)
+	return e.storeUser(u, old.MappedRoles())
 }
 
 // normalizeAttributes returns a copy with lower-case names and without empty values.
@@ -107,7 +108,8 @@ func normalizeAttributes(attributes map[string][]string) map[string][]string {
 	return out
 }
 
-func (e *Edit) storeUser(u User) error {
+// storeUser checks and stores a user. mapped names the roles that it holds only through the identity provider.
+func (e *Edit) storeUser(u User, mapped []string) error {
 	if other, ok := e.policy.UserByExternal(u.External); ok && other.ID != u.ID {
 		return errs.New(errs.Conflict, "identity-taken", "user %q already has this external identity", other.Name)
 	}
@@ -126,7 +128,10 @@ func (e *Edit) storeUser(u User) error {
 		}
 		roles = append(roles, role.Name)
 	}
-	u.Roles = union(roles)
+	u.Roles, u.LocalRoles = union(roles), nil
+	if u.External != "" {
+		u.LocalRoles = without(u.Roles, mapped...)
+	}
 	maps.DeleteFunc(u.RolesUntil, func(role string, _ time.Time) bool { return !slices.Contains(u.Roles, role) })
 	e.policy.users.set(u.Name, &u)
 	return u.Limits.validate()

@@ -68,6 +68,9 @@ func (e *Edit) GrantRoleUntil(name, to string, until time.Time) error {
 		return err
 	}
 	h.Roles = union(h.Roles, []string{role.Name})
+	if u, ok := e.policy.User(to); ok && u.External != "" {
+		h.LocalRoles = union(h.LocalRoles, []string{role.Name})
+	}
 	delete(h.RolesUntil, role.Name)
 	if !until.IsZero() {
 		h.RolesUntil = withEntry(h.RolesUntil, role.Name, until)
@@ -89,7 +92,7 @@ func (e *Edit) RevokeRole(name, from string) error {
 	if !slices.Contains(h.Roles, role.Name) {
 		return errNotGranted("role "+role.Name, from)
 	}
-	h.Roles = without(h.Roles, role.Name)
+	h.Roles, h.LocalRoles = without(h.Roles, role.Name), without(h.LocalRoles, role.Name)
 	delete(h.RolesUntil, role.Name)
 	return nil
 }
@@ -181,6 +184,7 @@ func (e *Edit) RevokeAll(from string) error {
 	}
 	h.Grants, h.Roles = nil, nil
 	h.RolesUntil, h.Definitions = nil, nil
+	h.LocalRoles = nil
 	return nil
 }
 

@@ -112,7 +112,8 @@ func (p *Policy) HasUsers() bool { return len(p.users.items) > 0 || p.damage != 
 func (p *Policy) HasAdministrator() bool {
 	for _, it := range p.users.items {
 		u, at := it.value, forever()
-		if u.EnabledAt(at) && u.PasswordHash != "" && p.inherits(u.RolesAt(at), Administrator, at) {
+		if u.EnabledAt(at) && u.PasswordHash != "" && p.inherits(u.RolesAt(at), Administrator, at) &&
+			p.RoleRequiringSSO(u) == "" {
 			return true
 		}
 	}

@@ -36,6 +36,8 @@ func (c *Cache) Policy(snap *catalog.Snapshot) *Policy {
 
 // Store reads and changes the policy. It is safe for concurrent use, and several may share a catalog.
 type Store struct {
+	Passwords PasswordRules // must not change once the store is in use
+
 	catalog Catalog
 	cache   Cache
 	editing chan struct{} // a mutex that spares local edits from conflicting with each other
@@ -124,5 +126,8 @@ func (s *Store) Rehearse(ctx context.Context, fn func(*Edit) error) (*catalog.Wr
 	if err := e.checkAdministrator(before); err != nil {
 		return nil, err
 	}
-	return e.command()
+
+	cmd, err := e.command()
+	e.appendRevocations(cmd, s.Passwords)
+	return cmd, err
 }

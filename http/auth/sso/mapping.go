@@ -2,59 +2,13 @@ package sso
 
 import (
 	"cmp"
-	"encoding/json"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
 
 	"github.com/assaydb/assay/storage/errs"
 )
-
-// claims is a JSON object. Values stay encoded so that large numbers keep their digits.
-type claims map[string]json.RawMessage
-
-// at returns the values at a dotted path such as realm_access.roles. Names may contain dots themselves, as in
-// https://example.org/groups, so every split is tried.
-func (c claims) at(path string) []string {
-	if raw, ok := c[path]; ok {
-		return valuesOf(raw)
-	}
-	for i := range len(path) {
-		var inner claims
-		if path[i] != '.' || json.Unmarshal(c[path[:i]], &inner) != nil {
-			continue
-		}
-		if values := inner.at(path[i+1:]); values != nil {
-			return values
-		}
-	}
-	return nil
-}
-
-// valuesOf returns a scalar, the elements of an array, or the keys of an object, which is how Zitadel lists roles.
-func valuesOf(raw json.RawMessage) []string {
-	var (
-		text   string
-		array  []json.RawMessage
-		object claims
-	)
-	switch {
-	case string(raw) == "null":
-		return nil
-	case json.Unmarshal(raw, &text) == nil:
-		return []string{text}
-	case json.Unmarshal(raw, &object) == nil:
-		maps.DeleteFunc(object, func(_ string, v json.RawMessage) bool { return string(v) == "false" })
-		return slices.Sorted(maps.Keys(object))
-	case json.Unmarshal(raw, &array) == nil:
-		values := []string{}
-		for _, element := range array {
-			values = append(values, valuesOf(element)...)
-		}
-		return values
-	}
-	return []string{string(raw)}
-}
 
 // mapping derives a Person from claims.
 type mapping struct {
@@ -104,16 +58,31 @@ func cutLast(text string) (before, after string) {
 	return strings.TrimSpace(text[:i]), strings.TrimSpace(text[i+1:])
 }
 
-// satisfiedBy reports whether c has every claim that the mapping reads.
-func (m mapping) satisfiedBy(c claims) bool {
-	paths := append(slices.Collect(maps.Values(m.attributes)), m.namePaths[0])
+// paths lists the claims from which roles and attributes follow.
+func (m mapping) paths() []string {
+	paths := slices.Collect(maps.Values(m.attributes))
 	for _, rule := range m.roles {
 		paths = append(paths, rule.path)
 	}
-	return !slices.ContainsFunc(paths, func(path string) bool { return c.at(path) == nil })
+	return paths
 }
 
-func (m mapping) person(subject string, c claims) (*Person, error) {
+// reads reports whether a role or attribute follows from a claim or one of its members.
+func (m mapping) reads(name string) bool {
+	return slices.ContainsFunc(m.paths(), func(path string) bool { return strings.HasPrefix(path+".", name+".") })
+}
+
+// satisfiedBy reports whether c has every claim that the mapping needs.
+func (m mapping) satisfiedBy(c claims) bool {
+	paths := append(m.paths(), m.namePaths[0])
+	if slices.Contains(paths, "email") && c["xms_edov"] == nil {
+		paths = append(paths, "email_verified")
+	}
+	return !slices.ContainsFunc(paths, func(path string) bool { return c.at(path) == nil && !c.isElsewhere(path) })
+}
+
+func (m mapping) person(subject string, sent claims) (*Person, error) {
+	c := sent.verified()
 	p := &Person{Subject: subject, Attributes: map[string][]string{}}
 	for _, path := range m.namePaths {
 		if values := c.at(path); p.Name == "" && len(values) == 1 {
@@ -121,17 +90,33 @@ func (m mapping) person(subject string, c claims) (*Person, error) {
 		}
 	}
 	if p.Name == "" {
-		return nil, errs.New(errs.Denied, "oidc-no-name", "the identity provider sent no claim %q", m.namePaths[0]).
+		return nil, errs.New(errs.Denied, "oidc-no-name", "the user has no name: %s", sent.whyUnusable(m.namePaths[0])).
 			WithHint("check oidc-name-claim and oidc-scopes")
 	}
 
 	for _, rule := range m.roles {
 		if slices.Contains(c.at(rule.path), rule.value) && !slices.Contains(p.Roles, rule.role) {
 			p.Roles = append(p.Roles, rule.role)
+		} else if c.isElsewhere(rule.path) {
+			p.Undecided = append(p.Undecided, rule.role)
 		}
+	}
+	if len(p.Roles) == 0 && len(m.roles) > 0 {
+		p.Unmatched = m.whyUnmatched(sent)
 	}
 	for attribute, path := range m.attributes {
 		p.Attributes[attribute] = c.at(path)
 	}
 	return p, nil
+}
+
+func (m mapping) whyUnmatched(sent claims) string {
+	var reasons []string
+	for _, rule := range m.roles {
+		if reason := sent.whyUnusable(rule.path); !slices.Contains(reasons, reason) {
+			reasons = append(reasons, reason)
+		}
+	}
+	return fmt.Sprintf("no rule of oidc-roles matched: %s; the provider sent the claims %s",
+		strings.Join(reasons, "; "), strings.Join(slices.Sorted(maps.Keys(sent)), ", "))
 }

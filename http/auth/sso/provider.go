@@ -12,16 +12,19 @@ import (
 	"encoding/base64"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"maps"
 	"net/http"
 	"net/url"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"time"
 
-	"github.com/assaydb/assay/storage/errs"
 	"github.com/coreos/go-oidc/v3/oidc"
 	"golang.org/x/oauth2"
+
+	"github.com/assaydb/assay/storage/errs"
 )
 
 const requestTimeout = 15 * time.Second
@@ -36,6 +39,8 @@ type Config struct {
 	GroupsClaim  string   // path of the claim that Roles refers to; default "groups"
 	Roles        []string // GROUP=ROLE, or $.PATH=VALUE=ROLE for any other claim
 	Attributes   []string // PATH=ATTRIBUTE
+
+	PreviousIssuers []string // earlier URLs of the provider, under which it gave out the same subjects
 }
 
 // Person is somebody whom the provider has authenticated.
@@ -44,6 +49,10 @@ type Person struct {
 	Name       string
 	Roles      []string
 	Attributes map[string][]string // has every mapped attribute, empty if the claim is missing
+
+	FormerSubjects []string // Subject under Config.PreviousIssuers
+	Unmatched      string   // why no rule gave a role, if there are rules; it names claims, but not their values
+	Undecided      []string // roles whose rules need a claim that was too large for the token
 }
 
 // Provider is a client of one OpenID Connect provider.
@@ -79,7 +88,7 @@ func (p *Provider) Finish(ctx context.Context, callback, seed string, response u
 		return nil, errRefused("this sign-in has expired or was started in another browser")
 	}
 	if code := response.Get("error"); code != "" {
-		return nil, errRefused("the identity provider refused the sign-in with %.60q", code)
+		return nil, p.errFromProvider("sign-in", code, response.Get("error_description"))
 	}
 
 	provider, err := p.discover(ctx)
@@ -91,9 +100,8 @@ func (p *Provider) Finish(ctx context.Context, callback, seed string, response u
 	token, err := p.oauth(provider, callback).
 		Exchange(ctx, response.Get("code"), oauth2.VerifierOption(derive(seed, "verifier")))
 	if refusal, ok := errors.AsType[*oauth2.RetrieveError](err); ok {
-		// The rest of the response may quote the code or the client secret.
-		return nil, errRefused("the identity provider refused the authorization code with %.60q",
-			cmp.Or(refusal.ErrorCode, refusal.Response.Status))
+		return nil, p.errFromProvider("authorization code", cmp.Or(refusal.ErrorCode, refusal.Response.Status),
+			refusal.ErrorDescription, response.Get("code"), derive(seed, "verifier"))
 	} else if err != nil {
 		return nil, errUnreachable(err)
 	}
@@ -111,7 +119,14 @@ func (p *Provider) Finish(ctx context.Context, callback, seed string, response u
 	if err != nil {
 		return nil, err
 	}
-	return p.mapping.person(id.Issuer+" "+id.Subject, all)
+	person, err := p.mapping.person(id.Issuer+" "+id.Subject, all)
+	if err != nil {
+		return nil, err
+	}
+	for _, issuer := range p.cfg.PreviousIssuers {
+		person.FormerSubjects = append(person.FormerSubjects, issuer+" "+id.Subject)
+	}
+	return person, nil
 }
 
 // readClaims returns the claims of the ID token. Some providers leave names or groups to the UserInfo endpoint.
@@ -122,6 +137,11 @@ func (p *Provider) readClaims(
 	if err := id.Claims(&signed); err != nil {
 		return nil, errRefused("the ID token is invalid: %w", err)
 	}
+	if party := signed.at("azp"); party != nil && !signed.is("azp", p.cfg.ClientID) { // OpenID Connect Core, 3.1.3.7
+		return nil, errRefused("the ID token was issued to another client: its azp is %.60q", party)
+	}
+
+	p.addKeycloakRoles(ctx, provider, signed, token.AccessToken)
 	if provider.UserInfoEndpoint() == "" || p.mapping.satisfiedBy(signed) {
 		return signed, nil
 	}
@@ -136,6 +156,24 @@ func (p *Provider) readClaims(
 	}
 	maps.Copy(all, signed)
 	return all, nil
+}
+
+// addKeycloakRoles copies the roles that Keycloak by default puts only into the access token. To other providers that
+// token is opaque, so it counts only if it is signed like the ID token, for the same person and client.
+func (p *Provider) addKeycloakRoles(ctx context.Context, provider *oidc.Provider, into claims, accessToken string) {
+	for _, name := range []string{"realm_access", "resource_access"} {
+		if into[name] != nil || !p.mapping.reads(name) {
+			continue
+		}
+		var from claims
+		token, err := provider.Verifier(&oidc.Config{SkipClientIDCheck: true}).Verify(ctx, accessToken)
+		if err != nil || token.Claims(&from) != nil || !into.is("sub", token.Subject) {
+			return
+		}
+		if from[name] != nil && from.is("azp", p.cfg.ClientID) {
+			into[name] = from[name]
+		}
+	}
 }
 
 func (p *Provider) discover(ctx context.Context) (*oidc.Provider, error) {
@@ -168,8 +206,28 @@ func derive(seed, purpose string) string {
 	return base64.RawURLEncoding.EncodeToString(sum[:])
 }
 
-func errRefused(format string, args ...any) error {
+func errRefused(format string, args ...any) *errs.Error {
 	return errs.New(errs.Unauthed, "oidc-refused", format, args...).WithHint("start the sign-in again")
+}
+
+// errFromProvider reports an OAuth error (RFC 6749, 5.2). Its description may quote the secrets of the request.
+func (p *Provider) errFromProvider(what, code, description string, secrets ...string) error {
+	own := p.cfg.ClientSecret
+	basic := base64.StdEncoding.EncodeToString([]byte(url.QueryEscape(p.cfg.ClientID) + ":" + url.QueryEscape(own)))
+	for _, secret := range append(secrets, basic, own, url.QueryEscape(own)) {
+		if secret != "" {
+			description = strings.ReplaceAll(description, secret, "...")
+		}
+	}
+
+	e := errRefused("the identity provider refused the %s with %.60q", what, code)
+	if description != "" {
+		e.Detail += fmt.Sprintf(": %.400q", description)
+	}
+	if code == "invalid_client" || code == "unauthorized_client" {
+		e.WithHint("ask the operator to check oidc-client-id, and whether the secret in oidc-secret-file has expired")
+	}
+	return e
 }
 
 func errUnreachable(cause error) error {

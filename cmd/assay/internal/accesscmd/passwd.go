@@ -5,9 +5,10 @@ import (
 	"fmt"
 	"net/http"
 
+	"github.com/spf13/cobra"
+
 	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/http/client"
-	"github.com/spf13/cobra"
 )
 
 func (c commands) setPassword() *cobra.Command {
@@ -19,8 +20,9 @@ func (c commands) setPassword() *cobra.Command {
 read from standard input: first the current one if there is no NAME, then the new one.`,
 	}
 
+	revoke := cmd.Flags().Bool("revoke-tokens", false, "also end all of the user's API tokens")
 	cmd.RunE = c.remote.Run(func(ctx context.Context, server *client.Client, args []string) (err error) {
-		var change api.PasswordChange
+		change := api.PasswordChange{RevokeTokens: *revoke}
 		secrets, own := c.secrets(), len(args) == 0
 		if own {
 			if change.Current, err = secrets.read(ctx, "Current password"); err != nil {
@@ -34,7 +36,8 @@ read from standard input: first the current one if there is no NAME, then the ne
 		if own {
 			err = server.Call(ctx, http.MethodPut, "/v1/me/password", change, nil)
 		} else {
-			err = server.Call(ctx, http.MethodPatch, userPath(args[0]), api.UserChange{Password: &change.New}, nil)
+			reset := api.UserChange{Password: &change.New, RevokeTokens: *revoke}
+			err = server.Call(ctx, http.MethodPatch, userPath(args[0]), reset, nil)
 		}
 		if err == nil {
 			fmt.Fprintln(c.term.Err, "changed the password; sessions started with the old one have ended")

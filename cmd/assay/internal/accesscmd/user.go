@@ -27,6 +27,7 @@ func userFlags(cmd *cobra.Command) func() (api.UserChange, error) {
 	sources := f.StringArray("source", nil, "a source that a hospital delivers as; repeatable")
 	attributes := f.StringArray("attribute", nil, "NAME=VALUE for row policies; repeatable; NAME= removes it")
 	certificate := f.String("certificate", "", "common name of the user's client certificate")
+	external := f.String("external", "", "'ISSUER SUBJECT': the user's identity for single sign-on; empty unlinks it")
 	disabled := f.Bool("disabled", false, "refuse all of the user's credentials; --disabled=false undoes it")
 	validUntil := f.String("valid-until", "", "date or time in UTC at which the account ends; empty removes the end")
 	noPassword := f.Bool("no-password", false, "allow only tokens and certificates")
@@ -41,6 +42,9 @@ func userFlags(cmd *cobra.Command) func() (api.UserChange, error) {
 		}
 		if f.Changed("certificate") {
 			change.Certificate = certificate
+		}
+		if f.Changed("external") {
+			change.External = external
 		}
 		if f.Changed("disabled") {
 			change.Disabled = disabled
@@ -75,7 +79,9 @@ user becomes the administrator, you are signed in as that user, and anonymous ac
 	}
 	flags := userFlags(cmd)
 	link := cmd.Flags().String("setup-link", "", "the link that assay serve printed, if the node is not open")
-	for _, other := range []string{"role", "source", "attribute", "certificate", "disabled", "no-password"} {
+	for _, other := range []string{
+		"role", "source", "attribute", "certificate", "external", "disabled", "no-password",
+	} {
 		cmd.MarkFlagsMutuallyExclusive("setup-link", other)
 	}
 

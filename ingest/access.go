@@ -71,33 +71,10 @@ const confinedNote = "without the MANAGE right, a file cannot add columns to the
 // conclude adapts the outcome of a load to its sender's rights.
 func (s *sender) conclude(r *Receipt, err error) {
 	if r != nil {
-		r.redact(s.Caller)
+		r.Redact(s.Caller)
 	}
 
 	if e := errs.As(err); s.confined && e != nil && e.Code == "unknown-column" {
 		e.Detail = strings.TrimSuffix(e.Detail, "\n") + "\nnote: " + confinedNote + "\n"
-	}
-}
-
-// redact removes what tells of other sources. The text of statements needs the right to read the whole table: "DELETE
-// ... WHERE patient IN (...)" is recorded with every source that it touched.
-func (r *Receipt) redact(c permit.Caller) {
-	r.CatalogIndex = c.Index(r.CatalogIndex)
-	if r.Statement == nil && len(r.Changes) == 0 {
-		return
-	}
-	if d, err := c.Delivery(r.DeliveryID); err == nil && c.SeesStatements(d.Table) {
-		return
-	}
-
-	r.Statement.redact()
-	for _, change := range r.Changes {
-		change.redact()
-	}
-}
-
-func (n *StatementNote) redact() {
-	if n != nil {
-		*n = StatementNote{By: n.By}
 	}
 }

@@ -64,7 +64,7 @@ func (l *Loader) Changed(s *Statement) (*catalog.Change, error) {
 	switch {
 	case !ok:
 		return nil, nil
-	case c.Statement != truncate(s.Text, catalog.MaxStatementBytes):
+	case !s.madeChange(&c):
 		return nil, errs.New(errs.Meaning, "idempotency-key-reused",
 			"the key was used for another statement, which made change %s", c.ID).
 			WithHint("use a new key for each statement")
@@ -93,7 +93,7 @@ func (l *Loader) change(ctx context.Context, a *Alteration) (*catalog.Change, er
 		ID:        a.changeID(),
 		Table:     a.Table.ID,
 		Kind:      a.Kind,
-		Statement: truncate(a.Text, catalog.MaxStatementBytes),
+		Statement: truncate(a.digestComment()+l.cfg.WithoutLiterals(a.Text), catalog.MaxStatementBytes),
 		By:        truncate(a.By, catalog.MaxReasonBytes),
 		Rows:      a.Rows,
 	}}
@@ -161,7 +161,8 @@ func (l *Loader) rewritePart(
 	}
 	defer end() //nolint:errcheck // by then all rows were read, or another error is returned
 
-	note := ReceiptChange{ID: change, Kind: a.Kind, Gone: p.Gone, StatementNote: a.note()}
+	note := ReceiptChange{ID: change, Kind: a.Kind, Gone: p.Gone}
+	note.StatementNote = newNote(l.cfg.WithoutLiterals(a.Text), a.By)
 	return l.rewriteDelivery(ctx, a.Table, rewrite{delivery: p.Delivery, change: note}, rows)
 }
 

@@ -37,6 +37,7 @@ func (l *Loader) readReceipt(ctx context.Context, d *catalog.Delivery) (*Receipt
 	if err := json.NewDecoder(f).Decode(r); err != nil {
 		return nil, errs.New(errs.Corrupt, "bad-receipt", "the receipt of delivery %s cannot be read: %w", d.ID, err)
 	}
+	r.HideLiterals(l.cfg.WithoutLiterals)
 	r.fromCatalog(d)
 	r.addAmendments(l.cfg.Catalog.Snapshot(), d)
 	return r, nil
@@ -75,7 +76,7 @@ func (l *Loader) find(delivery schema.ID) (*catalog.Delivery, error) {
 // Receipt returns the current receipt of a delivery.
 func (l *Loader) Receipt(ctx context.Context, delivery schema.ID) (*Receipt, error) {
 	caller := l.caller(ctx)
-	if _, err := caller.Delivery(delivery); err != nil {
+	if err := caller.Receipt(delivery); err != nil {
 		return nil, err
 	}
 
@@ -89,7 +90,7 @@ func (l *Loader) Receipt(ctx context.Context, delivery schema.ID) (*Receipt, err
 		r, err = l.summary(d), nil
 	}
 	if err == nil {
-		r.redact(caller)
+		r.Redact(caller)
 	}
 	if h == nil || err != nil {
 		return r, err
@@ -126,7 +127,7 @@ func (l *Loader) Revert(ctx context.Context, delivery schema.ID) (*Receipt, erro
 		r = l.summary(res.Delivery)
 	}
 	r.CatalogIndex = res.Index
-	r.redact(caller)
+	r.Redact(caller)
 	return r, nil
 }
 

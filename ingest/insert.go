@@ -29,21 +29,6 @@ type Statement struct {
 	Key  string // optional idempotency key
 }
 
-// StatementNote is a receipt's record of a statement.
-type StatementNote struct {
-	Text string `json:"text"` // truncated to MaxStatementNote bytes
-	By   string `json:"by,omitempty"`
-	SHA  []byte `json:"sha256"`
-}
-
-// MaxStatementNote is the maximum length of a recorded statement.
-const MaxStatementNote = 4 << 10
-
-func (s *Statement) note() *StatementNote {
-	sum := sha256.Sum256([]byte(s.Text))
-	return &StatementNote{Text: truncate(s.Text, MaxStatementNote), By: s.By, SHA: sum[:]}
-}
-
 // identity stands in for the content hash. It repeats only if the idempotency key does.
 func (s *Statement) identity(id schema.ID) schema.Digest {
 	if s.Key == "" {
@@ -85,7 +70,7 @@ func (l *Loader) insert(ctx context.Context, in *Insertion) (*Receipt, error) {
 	ld.sha = in.identity(ld.id)
 	target := &infer.Target{Table: in.Table, Version: in.Expect, Changed: in.Expect != in.Table.Version}
 	sealed, r, err := ld.storeRows(ctx, target, in.Rows, func(r *Receipt, _ *storage.Draft) error {
-		r.Statement = in.note()
+		r.Statement = l.insertNote(&in.Statement)
 		return nil
 	})
 	if err != nil {
@@ -108,7 +93,7 @@ func (l *Loader) Repeated(ctx context.Context, table string, s *Statement) (*Rec
 	}
 
 	r, err := l.duplicateReceipt(ctx, d, t.Name)
-	if err == nil && r.Statement != nil && string(r.Statement.SHA) != string(s.note().SHA) {
+	if err == nil && r.Statement != nil && !s.madeNote(r.Statement) {
 		return nil, errs.New(errs.Meaning, "idempotency-key-reused",
 			"the key was used for another statement, which made delivery %s", d.ID).
 			WithHint("use a new key for each statement")

@@ -2,24 +2,29 @@ package ingest
 
 import (
 	"context"
+	"fmt"
+	"strings"
 
 	"github.com/assaydb/assay/raft/audit"
+	"github.com/assaydb/assay/storage/schema"
 )
 
 // Load reads an upload and commits it. On any error except "outcome-unknown", nothing was committed.
 func (l *Loader) Load(ctx context.Context, req *Request) (r *Receipt, err error) {
-	entry := audit.Entry{Action: "load", Tables: []string{req.Table}, Object: req.Source}
+	entry := audit.Entry{Action: "load", Tables: []string{req.Table}, Object: req.Source, Source: req.Source}
 	if req.Rehearse {
 		entry.Action = "rehearse load"
 	}
 
+	before, _ := l.cfg.Catalog.Snapshot().Table(req.Table)
 	action := l.cfg.AuditLog.Begin(ctx, entry)
 	if err = action.Wait(ctx); err == nil {
 		r, err = l.runLoad(ctx, req)
 	}
 
 	if action != nil && r != nil {
-		action.Rows, action.Bytes, action.Detail = r.Accepted, r.BytesIn, r.State
+		action.Rows, action.Bytes = r.Accepted, r.BytesIn
+		action.Source, action.Detail = r.Source, r.auditDetail(before)
 		if r.Duplicate {
 			action.Rows, action.Detail = 0, "duplicate"
 		}
@@ -29,4 +34,21 @@ func (l *Loader) Load(ctx context.Context, req *Request) (r *Receipt, err error)
 	}
 	action.End(err)
 	return r, err
+}
+
+// auditDetail gives the state of a load and what it changes about the table, which is nil if the load made it.
+func (r *Receipt) auditDetail(before *schema.Table) string {
+	if before == nil {
+		return r.State
+	}
+
+	facts := []string{r.State}
+	for _, c := range r.Columns {
+		if i := before.Column(c.Name); i < 0 {
+			facts = append(facts, fmt.Sprintf("added %s %s", c.Name, c.Type))
+		} else if old := before.Columns[i].Type; old != c.Type {
+			facts = append(facts, fmt.Sprintf("widened %s from %s to %s", c.Name, old, c.Type))
+		}
+	}
+	return strings.TrimPrefix(strings.Join(facts, "; "), "; ")
 }

@@ -75,8 +75,11 @@ type Config struct {
 	Limits         source.Limits
 	Text           dialect.Limits
 	AuditLog       *audit.Log // optional
-	Logger         *slog.Logger
-	Debug          Debug
+
+	// WithoutLiterals returns a statement without its literals and comments. If it is nil, no text is recorded.
+	WithoutLiterals func(sql string) string
+	Logger          *slog.Logger
+	Debug           Debug
 
 	Fetcher     storage.Fetcher             // finds files that are not on this node; optional
 	CheckQuorum func(context.Context) error // fails quickly if this node is cut off; nil on a single node
@@ -120,6 +123,9 @@ func New(cfg Config) (*Loader, error) {
 	}
 	if cfg.RunBytes <= 0 {
 		cfg.RunBytes = distribute.DefaultRunBytes
+	}
+	if cfg.WithoutLiterals == nil {
+		cfg.WithoutLiterals = func(string) string { return "" }
 	}
 	if cfg.Logger == nil {
 		cfg.Logger = slog.New(slog.DiscardHandler)

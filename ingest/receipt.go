@@ -64,6 +64,7 @@ type Receipt struct {
 	Warnings     []string              `json:"warnings"`
 
 	DecimalDeclared bool `json:"decimal_declared,omitempty"` // Dialect.Decimal is not just the default
+	LinesWithheld   bool `json:"lines_withheld,omitempty"`   // the reader may not see rejected and skipped lines
 }
 
 // ByteLedger accounts for every byte of the UTF-8 text: Text = Accepted + Rejected + Skipped.

@@ -50,7 +50,7 @@ type RejectRecord = struct {
 func (l *Loader) streamRejects(
 	ctx context.Context, delivery schema.ID, write func(*reject.Reader, io.Writer) error,
 ) (io.ReadCloser, error) {
-	d, err := l.caller(ctx).Delivery(delivery)
+	d, err := l.caller(ctx).RawLines(delivery)
 	if err != nil {
 		return nil, err
 	}

@@ -255,7 +255,7 @@ func (op *retyping) rewrite(ctx context.Context) (*catalog.RetypeColumn, error) 
 
 	for _, part := range op.parts {
 		err := op.plan.Rewrite(ctx, part.delivery, func(rows storage.Stream) error {
-			part.change = ReceiptChange{ID: change.ID, Kind: a.Kind, StatementNote: a.note()}
+			part.change = ReceiptChange{ID: change.ID, Kind: a.Kind, StatementNote: newNote(a.Text, a.By)}
 			rewrite, err := op.loader.rewriteDelivery(ctx, def, part, rows)
 			if err == nil {
 				cmd.Rows.Rewrites = append(cmd.Rows.Rewrites, *rewrite)

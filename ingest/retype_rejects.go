@@ -42,7 +42,9 @@ func (op *retyping) recoverRejects(ctx context.Context, cmd *catalog.RetypeColum
 		}
 		switch err := loader.reloadRejects(ctx, op.table.Name, rewrite.ID); {
 		case errs.Is(err, errs.Meaning), errs.Is(err, errs.Denied): // a renamed column, or another source's row
-			op.result.warn("the rejects of delivery %s were not recovered: %v", rewrite.ID, err)
+			// The refusal can quote them, and the result is read without the right to load.
+			op.result.warn("the rejects of delivery %s were not recovered: %s; loading them with amends= shows why",
+				rewrite.ID, errs.As(err).Code)
 		case err != nil:
 			return err
 		}

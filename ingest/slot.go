@@ -113,13 +113,13 @@ func (ld *load) emptySlot(ctx context.Context, table *schema.Table, slot catalog
 	if err != nil {
 		return schema.ID{}, err
 	}
-	statement := Statement{Text: "replaced by period " + ld.req.Period}
+	statement := Statement{Text: replacedPrefix + ld.req.Period}
 	empty.sha, empty.options = statement.identity(empty.id), statementOptions()
 
 	target := &infer.Target{Table: table, Version: table.Version}
 	noRows := func(context.Context) (*batch.Batch, error) { return nil, nil }
 	sealed, r, err := empty.storeRows(ctx, target, noRows, func(r *Receipt, _ *storage.Draft) error {
-		r.Statement = statement.note()
+		r.Statement = newNote(statement.Text, "")
 		return nil
 	})
 	if err == nil {

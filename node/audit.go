@@ -22,6 +22,8 @@ func (n *Node) openAudit(context.Context) error {
 		Literals: n.settings.AuditLiterals == "on",
 		Logger:   n.log.With("part", "audit"),
 		IsLeader: n.catalog.IsLeader,
+
+		Reconcile: true,
 	}
 	if n.mirror != nil {
 		cfg.Mirror, cfg.Claim = n.mirror.objects, n.mirror.Claim

@@ -25,6 +25,7 @@ import (
 	"github.com/assaydb/assay/node/upkeep"
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/planner/operator"
+	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/access/fair"
 	"github.com/assaydb/assay/raft/audit"
@@ -193,7 +194,9 @@ func (n *Node) openLoader(context.Context) (err error) {
 		TempDir:  n.path(ingestDir),
 		Logger:   n.log.With("part", "ingest"),
 		AuditLog: n.audit,
-		Limits:   source.Limits{MaxBytes: n.settings.MaxDecoded, MaxRatio: int64(n.settings.MaxRatio)},
+
+		WithoutLiterals: sqlparse.WithoutLiterals,
+		Limits:          source.Limits{MaxBytes: n.settings.MaxDecoded, MaxRatio: int64(n.settings.MaxRatio)},
 		Text: dialect.Limits{
 			LineBytes: int(min(n.settings.MaxLine, dialect.MaxLineBytes)),
 			CellBytes: int(min(n.settings.MaxCell, dialect.MaxLineBytes)),
@@ -352,7 +355,13 @@ func (n *Node) Store() *storage.Store { return n.store }
 func (n *Node) Catalog() *consensus.Log { return n.catalog }
 
 // NewAccessStore returns a store for the cluster's users and their rights.
-func (n *Node) NewAccessStore() *access.Store { return access.NewStore(n.audit.Watched()) }
+func (n *Node) NewAccessStore() *access.Store {
+	store := access.NewStore(n.audit.Watched())
+	store.Passwords = access.PasswordRules{
+		MinCharacters: n.settings.PasswordMinLength, RevokeTokens: n.settings.PasswordResetTokens == "revoke",
+	}
+	return store
+}
 
 // ResultDir returns the directory for results of background queries.
 func (n *Node) ResultDir() string { return n.path(resultDir) }

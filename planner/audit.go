@@ -8,6 +8,7 @@ import (
 
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/planner/system"
+	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/audit"
 	"github.com/assaydb/assay/storage/batch"
 )
@@ -51,7 +52,7 @@ func (t *trail) follow(ctx context.Context, res *Result, err error) (*Result, er
 	}
 	if err != nil {
 		err = cmp.Or(read.Wait(ctx), err) // the message may quote a value
-		t.end(0, 0, err)
+		t.end(0, 0, access.ConcealIf(t.exec.footprint.conceals(err), err))
 		return nil, err
 	}
 
@@ -77,6 +78,7 @@ func (t *trail) describe(bound bool) {
 	t.entry = audit.Entry{
 		ID: t.exec.id.String(), Policy: f.PolicyVersion, Action: cmp.Or(f.Kind, "statement"),
 		Object: cmp.Or(strings.Join(f.Subjects, ","), t.exec.req.StoredAs), Tables: f.Tables, Detail: t.text(bound),
+		Reads: t.reads(), AsOf: t.asOf(),
 	}
 
 	if req := t.exec.req; req.Endpoint != "" || req.Caller != nil {
@@ -140,6 +142,13 @@ func (a *auditedRows) next(ctx context.Context) (*batch.Batch, error) {
 	}
 	a.rows += int64(b.NumSelected())
 	return b, nil
+}
+
+// fail records why the result was ended. a may be nil.
+func (a *auditedRows) fail(err error) {
+	if a != nil {
+		a.err = err
+	}
 }
 
 func (a *auditedRows) close() error {

@@ -126,7 +126,7 @@ func (s *execution) replay(entry *cacheEntry, check *cacheCheck) (*Result, error
 	cached, f := entry.About, s.footprint
 	*f = cached.footprint
 	f.snap, f.today = s.snap, s.guard.Today()
-	f.read.scans = check.scans
+	f.read.scans, f.guard = check.scans, s.guard
 	s.guard.Adopt(cached.decisions)
 	s.warnings = append(s.warnings, check.warnings...)
 	s.raise(cached.early)
@@ -173,7 +173,7 @@ func (s *execution) runAndFill(q sqlparse.Query, fill *cacheFill, keyBytes int) 
 	}
 	cached := &cachedQuery{
 		fields: slices.Clone(res.Fields), estimate: res.Estimate, early: early,
-		footprint: f.detached(), decisions: s.guard.Decisions(f.Tables),
+		footprint: f.detached(s.trail.reads()), decisions: s.guard.Decisions(f.Tables),
 	}
 	cached.checked.Store(&cacheCheck{s.catalogState(), f.read.scans, slices.Clone(s.warnings[before:])})
 
@@ -184,13 +184,14 @@ func (s *execution) runAndFill(q sqlparse.Query, fill *cacheFill, keyBytes int) 
 }
 
 // detached returns a copy that may outlive the statement.
-func (f *Footprint) detached() Footprint {
+func (f *Footprint) detached(reads []audit.Read) Footprint {
 	f.measureScans()
 	out := *f
 	out.Tables, out.reads = slices.Clip(f.Tables), slices.Clip(f.reads)
 	out.read.definitions = slices.Clip(f.read.definitions)
 	out.deliveries, _ = f.Deliveries(audit.MaxListed + 1)
 	out.snap, out.today = nil, nil
+	out.guard, out.exposure = nil, exposure{asOf: slices.Clip(f.exposure.asOf), cached: reads}
 	out.trees = []logical.Node{&logical.Values{}} // it has read, and deliveries says what
 	return out
 }
@@ -200,6 +201,9 @@ func (c *cachedQuery) size(keyBytes int) int64 {
 	text := keyBytes
 	for _, d := range c.footprint.read.definitions {
 		text += len(d.query)
+	}
+	for _, r := range c.footprint.exposure.cached {
+		text += len(r.Columns) + len(r.Masked) + len(r.Sources) // a string header has 16 bytes
 	}
 	return int64(1024*(1+len(c.footprint.read.scans)+len(c.decisions)) + 128*len(c.fields) + 16*text)
 }

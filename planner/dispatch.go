@@ -37,6 +37,7 @@ func (e *Engine) Query(ctx context.Context, req *Request) (*Result, error) {
 	}
 
 	res.QueryID, res.footprint = s.id, s.footprint
+	res.revocation = s.newRevocationCheck()
 	res.Warnings = append(res.Warnings, s.warnings...)
 	res.raised = s.env.Warnings
 	res.collectWarnings()

@@ -61,6 +61,7 @@ type Engine struct {
 	audit      *audit.Log
 	usage      *usage.Ledger
 	results    *resultcache.Cache[*cachedQuery] // nil if there is none
+	sources    sourceCache
 	limits     Limits
 	now        func() time.Time
 	log        *slog.Logger

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/planner/bind"
+	"github.com/assaydb/assay/planner/guard"
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/physical"
 	"github.com/assaydb/assay/raft/catalog"
@@ -31,6 +32,9 @@ type Footprint struct {
 	trees       []logical.Node
 	deliveries  []schema.ID // those that no scan accounts for
 
+	exposure exposure
+	guard    *guard.Resolver // nil if the statement did not parse
+
 	changedRows *int64 // set by INSERT, UPDATE and DELETE
 }
 
@@ -42,6 +46,7 @@ type tableRead struct {
 
 func (f *Footprint) addTable(t *schema.Table, a bind.Access) {
 	f.addName(t.Name)
+	f.exposure.addTable(t, a)
 	f.addDefinition(t)
 	if read := (tableRead{t, a.Whole()}); !slices.Contains(f.reads, read) {
 		f.reads = append(f.reads, read)
@@ -80,10 +85,13 @@ func (f *Footprint) walkDeliveries(n logical.Node, yield func(schema.ID) bool) {
 		f.walkDeliveries(in, yield)
 	}
 	if scan, ok := n.(*logical.Scan); ok {
-		snap := f.snap
-		if past, err := f.today.At(scan.Version); scan.Version != 0 && err == nil {
-			snap = past
-		}
-		physical.Deliveries(scan, snap, f.zone)(yield)
+		physical.Deliveries(scan, f.scannedSnapshot(scan), f.zone)(yield)
 	}
+}
+
+func (f *Footprint) scannedSnapshot(scan *logical.Scan) *catalog.Snapshot {
+	if past, err := f.today.At(scan.Version); scan.Version != 0 && err == nil {
+		return past
+	}
+	return f.snap
 }

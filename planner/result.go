@@ -35,6 +35,8 @@ type Result struct {
 	audited   *auditedRows // nil if nothing is logged
 	raised    *expr.Warnings
 	collected int // how many of raised are in Warnings
+
+	revocation *revocationCheck // may be nil
 }
 
 // rowSource produces the rows of a Result.
@@ -67,6 +69,12 @@ type Stats struct {
 // the result, and the rows returned so far are incomplete.
 func (r *Result) Next(ctx context.Context) (*batch.Batch, error) {
 	b, err := r.source.next(ctx)
+	if b != nil || err != nil { // a message can quote a value
+		if refusal := r.Revoked(); refusal != nil {
+			r.audited.fail(refusal)
+			return nil, refusal
+		}
+	}
 	r.collectWarnings()
 	return b, err
 }

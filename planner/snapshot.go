@@ -37,6 +37,7 @@ func (s *execution) pinNewest() {
 	s.guard, s.footprint.PolicyVersion = guard.New(policy.For(s.principal), s.snap), policy.Version()
 	s.footprint.read.rules = s.guard.Rights().Stamp()
 	s.findPayer()
+	s.footprint.guard = s.guard
 }
 
 // awaitIndex waits until this node has applied an index. Whoever is not told indexes cannot name that of a write, and
@@ -94,6 +95,7 @@ func (s *execution) tablesAsOf(at bind.AsOf) (_ bind.Tables, index uint64, err e
 	if err != nil {
 		return nil, 0, err
 	}
+	s.footprint.exposure.asOf = append(s.footprint.exposure.asOf, versionText(at))
 	return trackedTables{snap, s.footprint}, snap.Index(), nil
 }
 

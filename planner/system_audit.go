@@ -2,6 +2,7 @@ package planner
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"strings"
 	"time"
@@ -45,7 +46,28 @@ func auditRow(e *audit.Entry) []schema.Value {
 	for _, n := range []int64{e.Seq, int64(e.Policy), e.Rows, e.Bytes, max(e.Count, 1)} {
 		row = append(row, intValue(n))
 	}
-	return row
+	return append(append(row, readValues(e)...), textOrNull(e.AsOf),
+		textOrNull(e.Rule.Name), textOrNull(e.Rule.Before), textOrNull(e.Rule.After))
+}
+
+// readValues returns sources, column_names, masked_columns and table_reads.
+func readValues(e *audit.Entry) []schema.Value {
+	var columns, masked []string
+	for _, r := range e.Reads {
+		for _, name := range r.Columns {
+			columns = append(columns, r.Table+"."+name)
+		}
+		for _, name := range r.Masked {
+			masked = append(masked, r.Table+"."+name)
+		}
+	}
+
+	var byTable []byte
+	if len(e.Reads) > 0 {
+		byTable, _ = json.Marshal(e.Reads) // they were read from JSON
+	}
+	list := func(texts []string) schema.Value { return textOrNull(strings.Join(texts, ",")) }
+	return []schema.Value{list(e.Sources()), list(columns), list(masked), textOrNull(string(byTable))}
 }
 
 // earliestLogged returns the lower bound that a filter sets on logged_at, the first column, or the zero time.

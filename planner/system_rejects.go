@@ -3,6 +3,7 @@ package planner
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/assaydb/assay/planner/system"
 	"github.com/assaydb/assay/raft/catalog"
@@ -26,6 +27,33 @@ type Reject = struct {
 type rejectSource struct {
 	d    *catalog.Delivery
 	head []schema.Value
+}
+
+// withRejects lists the deliveries that have rejects, newest first. A DELETE, UPDATE or retype copies them to each new
+// version of a delivery, so only the live version counts, or else the last.
+func withRejects(snap *catalog.Snapshot, t *schema.Table) (list []*catalog.Delivery) {
+	var all []*catalog.Delivery
+	for d := range snap.Deliveries(t.ID) {
+		if d.Rejected > 0 {
+			all = append(all, d)
+		}
+	}
+
+	position := map[schema.ID]int{} // in list, by the ID of any version
+	for _, d := range slices.Backward(all) {
+		i, listed := 0, false
+		if !d.Changed.IsZero() && len(d.Replaced) > 0 {
+			i, listed = position[d.Replaced[0]]
+		}
+		if !listed {
+			i, list = len(list), append(list, d)
+		} else if !list[i].LiveAt(snap.Index()) {
+			list[i] = d
+		}
+		position[d.ID] = i
+	}
+	slices.Reverse(list)
+	return slices.DeleteFunc(list, func(d *catalog.Delivery) bool { return d.Purged })
 }
 
 // deliveryPredicate returns the conjuncts that read only delivery-level columns.

@@ -5,7 +5,9 @@ import (
 
 	"github.com/assaydb/assay/planner/guard"
 	"github.com/assaydb/assay/planner/logical"
+	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/loss"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -82,7 +84,7 @@ func (s *systemTables) indexValue(index uint64) schema.Value {
 	return intValue(int64(index))
 }
 
-// changeRows lists the statements that changed rows. Their text may contain table data.
+// changeRows lists the statements that changed rows.
 func (s *systemTables) changeRows(tables []*schema.Table) (rows [][]schema.Value) {
 	for _, t := range tables {
 		for _, c := range s.snap.Changes(t.ID) {
@@ -92,7 +94,7 @@ func (s *systemTables) changeRows(tables []*schema.Table) (rows [][]schema.Value
 			}
 			row := textValues(c.ID.String(), t.Name, c.Kind, state)
 			row = append(row, schema.IntValue(schema.TypeTimestamp, c.At), schema.TextValue(c.By),
-				schema.TextValue(c.Statement))
+				schema.TextValue(ChangeText(&c)))
 			rows = append(rows, append(row, intValue(c.Rows), intValue(c.Deliveries), s.indexValue(c.Index)))
 		}
 	}
@@ -110,6 +112,14 @@ func (s *systemTables) quotaRows() (rows [][]schema.Value) {
 		}
 	}
 	return rows
+}
+
+// ChangeText returns what readers see of a change's statement. Earlier releases stored its literals.
+func ChangeText(c *catalog.Change) string {
+	if c.Kind == catalog.RetypeKind || c.Statement == loss.HealStatement || c.Statement == loss.EmptyStatement {
+		return c.Statement // not SQL
+	}
+	return sqlparse.WithoutLiterals(c.Statement)
 }
 
 // segmentFeed streams the live segments of tables, which may be too many to materialize, and returns their count.

@@ -40,6 +40,7 @@ func (s *systemTables) systemRows(b *bind.Binder, v *logical.Values) error {
 	if err := s.guard.CanReadSystem(v.Source); err != nil {
 		return err
 	}
+	s.footprint.exposure.system = append(s.footprint.exposure.system, v.Source)
 	if v.Source == system.Audit {
 		return s.fillAudit(v)
 	}
@@ -59,6 +60,7 @@ func (s *systemTables) systemRows(b *bind.Binder, v *logical.Values) error {
 	for _, r := range heads {
 		v.FeedRows += r.d.Rejected
 		s.footprint.deliveries = append(s.footprint.deliveries, r.d.ID)
+		s.footprint.exposure.rejects = append(s.footprint.exposure.rejects, r.d)
 	}
 	return nil
 }
@@ -67,9 +69,9 @@ func (s *systemTables) systemRows(b *bind.Binder, v *logical.Values) error {
 func (s *systemTables) rejectSources(tables []*schema.Table, hint expr.Expr) ([]rejectSource, error) {
 	var all []rejectSource
 	for _, t := range tables {
-		sees := s.guard.DeliveryFilter(t)
-		for d := range s.snap.Deliveries(t.ID) {
-			if d.Rejected > 0 && !d.Purged && sees(d.Source) {
+		sees := s.guard.RejectFilter(t.ID)
+		for _, d := range withRejects(s.snap, t) {
+			if sees(d) {
 				all = append(all, rejectSource{d, s.deliveryHead(t, d)})
 			}
 		}

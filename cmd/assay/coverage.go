@@ -3,14 +3,17 @@ package main
 import (
 	"context"
 	"fmt"
+	"net/http"
 	"net/url"
 	"strings"
 
+	"github.com/spf13/cobra"
+
 	"github.com/assaydb/assay/cmd/assay/internal/cli"
+	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/http/client"
 	"github.com/assaydb/assay/ingest/coverage"
 	"github.com/assaydb/assay/storage/plural"
-	"github.com/spf13/cobra"
 )
 
 // coverageCmd implements "assay coverage".
@@ -67,9 +70,21 @@ Marks: late, with_rejects, superseded, unexpected, held.`,
 		if err == nil && format == "table" {
 			fmt.Fprintln(cc.term.Err, coverageSummary(all))
 		}
-		return err
+		if err != nil {
+			return err
+		}
+		return cc.warnIfPartial(ctx, c, *filter["table"])
 	})
 	return cmd
+}
+
+func (cc coverageCmd) warnIfPartial(ctx context.Context, c *client.Client, table string) error {
+	var page api.Page[coverage.Slot]
+	err := c.Call(ctx, http.MethodGet, "/v1/coverage?limit=1&table="+url.QueryEscape(table), nil, &page)
+	if page.Partial {
+		fmt.Fprintln(cc.term.Err, "note: this covers only the sources that you load, or of which you see every row")
+	}
+	return err
 }
 
 // coverageSummary counts by state and mark.

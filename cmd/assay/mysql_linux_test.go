@@ -31,6 +31,7 @@ func TestMySQL(t *testing.T) {
 			t.Run("rights", n.testRights)
 			t.Run("cancel", n.testCancel)
 			t.Run("load", n.testLoad)
+			t.Run("revocation", n.testRevocation)
 			t.Run("like-http", n.testLikeHTTP)
 			t.Run("concurrent", n.testConcurrent)
 

@@ -11,4 +11,5 @@ type Page[T any] struct {
 	Items       []T      `json:"items"`
 	NextCursor  *string  `json:"next_cursor"`                 // opaque, or nil on the last page
 	Unreachable []string `json:"unreachable_nodes,omitempty"` // nodes whose items are missing
+	Partial     bool     `json:"partial,omitempty"`           // of coverage: the caller may not see every source
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/planner/sqlparse"
+	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/access/permit"
 	"github.com/assaydb/assay/raft/audit"
 	"github.com/assaydb/assay/storage/errs"
@@ -21,6 +22,10 @@ import (
 
 // load runs LOAD DATA LOCAL INFILE as an upload.
 func (c *connection) load(ctx context.Context, stmt *sqlparse.LoadData) error {
+	principal, _ := access.PrincipalFrom(ctx)
+	principal.ActiveRoles = c.session.ActiveRoles()
+	ctx = access.WithPrincipal(ctx, principal)
+
 	start := time.Now()
 	receipt, err := c.receive(ctx, stmt)
 	c.cfg.Shared.ObserveLoad(receipt, err)

@@ -9,6 +9,7 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"github.com/assaydb/assay/http/auth"
 	"github.com/assaydb/assay/http/mysql/protocol"
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/planner/quota"
@@ -157,6 +158,9 @@ func (c *connection) sendRows(
 	c.wire.BeginResult(res.Fields, protocol.Status{Flags: c.status().Flags})
 
 	for first, flushed := true, time.Now(); b != nil; first = false {
+		if err := c.cfg.Auth.Revoked(ctx, auth.IdentityFrom(ctx)); err != nil {
+			return err
+		}
 		if err := account.Send(int64(rows.Encode(b))); err != nil {
 			if first {
 				account.RefundRows()

@@ -140,6 +140,8 @@ func nextSteps(r *ingest.Receipt) []string {
 		}
 	case !isCurrent(r):
 		return nil
+	case r.LinesWithheld:
+		return []string{"To see the rejected and skipped lines, you need the LOAD or APPROVE right."}
 	case r.Rejected > r.Amended:
 		return []string{
 			"Download the rejected lines from /v1/deliveries/" + id + "/resend.csv and correct them.",

@@ -103,11 +103,11 @@ func TestSenderNeitherReadsNorUndoesAStatement(t *testing.T) {
 	id := c.erase(c.deliver("h1", "H1", "p", "H1,a,1\n"), "DELETE FROM labs WHERE patient IN ('a', 'canary')")
 	path := "/v1/deliveries/" + bodyAs[api.Change](t, c.try("steward", "GET /v1/changes/"+id)).Deliveries[0].ID.String()
 
-	c.as("steward").expect("GET "+path, 200, "canary")
+	c.as("steward").expect("GET "+path, 200, "patient IN (?, ?)")
 	for _, request := range []string{
 		"GET " + path, "PUT /v1/tables/labs/load?source=H1&period=p " + labHeader + "H1,a,1\n",
 	} {
-		if a := c.as("h1").expect(request, 200, `"deleted":1`); strings.Contains(a.body, "canary") {
+		if a := c.as("h1").expect(request, 200, `"deleted":1`); strings.Contains(a.body, "patient IN") {
 			t.Errorf("%s: %s", request, a.body)
 		}
 	}

@@ -43,13 +43,47 @@ func (s *Server) admit(rt route, state *requestState, r *http.Request) error {
 	return rt.rule(state.caller, r.PathValue("t"))
 }
 
-// respondMetered is respond within the caller's hourly limits.
+// respondMetered is respond within the caller's hourly limits, and for as long as the caller may have the data.
 func (s *Server) respondMetered(rt route, state *requestState, r *http.Request) error {
-	if !rt.audit.CarriesData() || !state.account.LimitsOutput() || r.Method == http.MethodHead {
+	if !rt.audit.CarriesData() || r.Method == http.MethodHead {
 		return s.respond(rt, state, r)
 	}
-	w := gate.NewWriter(state, state.account, &state.changed)
-	return w.Finish(s.respond(rt, w, r))
+
+	out := &gate.Revocable{
+		ResponseWriter: state,
+		Index:          func() uint64 { return s.deps.Catalog.Snapshot().Index() },
+		Check:          func() error { return s.revoked(state, r) },
+	}
+	if !state.account.LimitsOutput() {
+		return out.Finish(s.respond(rt, out, r))
+	}
+	w := gate.NewWriter(out, state.account, &state.changed)
+	return out.Finish(w.Finish(s.respond(rt, w, r)))
+}
+
+// revoked returns why a response with data must end, or nil. The first node watches a forwarded request's credential.
+func (s *Server) revoked(state *requestState, r *http.Request) error {
+	if state.changed {
+		return nil
+	}
+	if !state.relayed && state.identity.Method != "" {
+		if err := s.deps.Auth.Revoked(r.Context(), state.identity); err != nil {
+			return err
+		}
+	}
+
+	for _, check := range state.conditions {
+		if err := check(permit.New(s.deps.Auth.Store().Rights(r.Context()), s.deps.Catalog.Snapshot())); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// sendWhile makes a response with data fail as soon as a check of the caller's present rights does.
+func sendWhile(r *http.Request, check func(permit.Caller) error) {
+	state := stateOf(r)
+	state.conditions = append(state.conditions, check)
 }
 
 // guardAdmin protects the admin address once there are users: other people may have an account on the machine.

@@ -49,9 +49,20 @@ func TestAuditCoversRoutes(t *testing.T) {
 	c.try("steward", "POST /v1/deliveries/"+held+"/approve")
 	c.as("steward").expect("POST /v1/sql CREATE TABLE audit (n BIGINT)", 200, "") // must not hide the log
 
+	c.try("nobody", "GET /v1/tables/labs")
+	c.try("h2", "GET /v1/queries/"+query)
+	c.try("analyst", "GET /v1/tables/labs/changes")
+	c.deliver("h1", "H1", "fine", "H1,a,1.25\n")
+	c.administer(`PATCH /v1/users/partial {"disabled":true}`)
+	c.try("partial", "GET /v1/me")
 	for _, entry := range []string{
+		"('nobody', 'get table', 'refused')", "('h2', 'get query', 'refused')", "('partial', 'sign in', 'refused')",
+		"('the-analyst', 'list changes', 'ok')",
+		"('h1', 'load', 'ok') AND sources = 'H1' AND detail LIKE 'widened crp from % to DECIMAL%'",
+		"('h1', 'get rejects csv', 'ok') AND sources = 'H1' AND column_names = 'labs.(rejects)'",
+		"('tester', 'checks changed', 'ok') AND rule_before NOT LIKE '%hold%' AND rule_after LIKE '%hold%'",
 		"('h1', 'get rejects csv', 'ok') AND bytes > 0 AND delivery_ids = '" + delivery + "'",
-		"('h2', 'get rejects csv', 'failed') AND address = '127.0.0.1' AND policy_version > 0",
+		"('h2', 'get rejects csv', 'refused') AND address = '127.0.0.1' AND policy_version > 0",
 		"('h1', 'select', 'ok') AND object LIKE '%" + query + "%' AND delivery_ids LIKE '%" + delivery + "%'",
 		"('h1', 'get results', 'ok') AND object LIKE '%" + query + "%'",
 		"('h1', 'approve delivery', 'refused')",

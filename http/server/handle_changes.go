@@ -8,6 +8,7 @@ import (
 	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/http/server/gate"
 	"github.com/assaydb/assay/http/server/trail"
+	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
 )
@@ -24,7 +25,7 @@ func (h changeHandlers) routes() []route {
 			method: "GET", path: "/v1/tables/{t}/changes", handle: h.list,
 			id: "listChanges", tag: "deliveries",
 			summary: "List DELETE and UPDATE statements, newest first",
-			rule:    gate.SeesWholeTable, audit: trail.Refusals,
+			rule:    gate.SeesWholeTable, audit: trail.Ahead,
 			params:    pageParams(),
 			request:   noBody(),
 			responses: okJSON[api.Page[api.Change]]("a page of changes"),
@@ -33,7 +34,7 @@ func (h changeHandlers) routes() []route {
 			method: "GET", path: "/v1/changes/{id}", handle: h.get,
 			id: "getChange", tag: "deliveries",
 			summary: "Get a change: author, time, row count and affected deliveries",
-			rule:    gate.SignedIn, audit: trail.Refusals,
+			rule:    gate.SignedIn, audit: trail.Ahead,
 			request:   noBody(),
 			responses: okJSON[api.Change]("the change"),
 		},
@@ -92,7 +93,7 @@ func describeChange(r *http.Request, snap *catalog.Snapshot, c *catalog.Change) 
 		ID:         c.ID,
 		Kind:       c.Kind,
 		State:      "live",
-		Statement:  c.Statement,
+		Statement:  planner.ChangeText(c),
 		By:         c.By,
 		At:         time.UnixMicro(c.At).UTC(),
 		Rows:       c.Rows,

@@ -112,7 +112,7 @@ func (h coverageHandlers) report(w http.ResponseWriter, r *http.Request) error {
 		return errs.New(errs.Invalid, "bad-parameter", "state=%q is not supported", state).
 			WithHint("use one of %s", strings.Join(coverage.States(), ", "))
 	}
-	slots, err := h.slots(callerOf(r), q.text("table"))
+	slots, partial, err := h.slots(callerOf(r), q.text("table"))
 	if err != nil {
 		return err
 	}
@@ -127,17 +127,26 @@ func (h coverageHandlers) report(w http.ResponseWriter, r *http.Request) error {
 	}
 
 	key := func(s *coverage.Slot) string { return s.Table + "\x00" + s.Key() }
-	return writePage(w, r, wanted, key, asIs)
+	page, err := paginate(q, wanted, key, asIs)
+	if err != nil {
+		return err
+	}
+	page.Partial = partial
+	return writeJSON(w, http.StatusOK, page)
 }
 
+// unnamedSource is no valid name, so only a right for all sources covers it.
+const unnamedSource = "\x00"
+
 // slots yields the visible slots of the named table or, if name is empty, of every table that has expectations.
-func (h coverageHandlers) slots(c permit.Caller, name string) (iter.Seq[*coverage.Slot], error) {
+// partial follows from the rights alone, so that it does not tell whether there are other sources.
+func (h coverageHandlers) slots(c permit.Caller, name string) (_ iter.Seq[*coverage.Slot], partial bool, _ error) {
 	snap, now := h.catalog.Snapshot(), time.Now()
 	var selected []*schema.Table
 	if name != "" {
 		t, err := c.Table(name)
 		if err != nil {
-			return nil, err
+			return nil, false, err
 		}
 		selected = append(selected, t)
 	} else {
@@ -146,17 +155,18 @@ func (h coverageHandlers) slots(c permit.Caller, name string) (iter.Seq[*coverag
 
 	var all []iter.Seq[*coverage.Slot]
 	for _, t := range selected {
-		sees := c.DeliveryFilter(t)
+		sees := c.CoverageFilter(t)
 		e, err := expectationOf(snap, t, sees)
 		if err != nil {
-			return nil, err
+			return nil, false, err
 		}
 		if e == nil && name == "" {
 			continue
 		}
+		partial = partial || !sees(unnamedSource)
 		report, err := coverage.Report(snap, t, e, now)
 		if err != nil {
-			return nil, err
+			return nil, false, err
 		}
 		all = append(all, func(yield func(*coverage.Slot) bool) {
 			report(func(s *coverage.Slot) bool { return !sees(s.Source) || yield(s) })
@@ -171,7 +181,7 @@ func (h coverageHandlers) slots(c permit.Caller, name string) (iter.Seq[*coverag
 				}
 			}
 		}
-	}, nil
+	}, partial, nil
 }
 
 // expectationOf returns a table's expectations for the visible sources, or nil if it has none.

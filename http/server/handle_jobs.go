@@ -101,7 +101,7 @@ func (h jobHandlers) find(r *http.Request) (job.Job, error) {
 	if j, visible := gate.Job(callerOf(r), j); visible {
 		return j, nil
 	}
-	return job.Job{}, job.ErrUnknown(id)
+	return job.Job{}, access.ConcealIf(true, job.ErrUnknown(id))
 }
 
 func (h jobHandlers) get(w http.ResponseWriter, r *http.Request) error {

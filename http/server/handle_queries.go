@@ -185,6 +185,7 @@ func (h queryHandlers) results(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 
+	sendWhile(r, func(c permit.Caller) error { return h.queries.Revoked(id, c) })
 	if q.values.Has("offset") || q.values.Has("limit") {
 		return h.window(w, r, v, format)
 	}

@@ -9,6 +9,8 @@ import (
 	"github.com/assaydb/assay/http/server/trail"
 	"github.com/assaydb/assay/ingest/reject"
 	"github.com/assaydb/assay/planner/encode"
+	"github.com/assaydb/assay/raft/access/permit"
+	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/spreadsheet"
 )
 
@@ -74,7 +76,7 @@ func (h rejectHandlers) rejects(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	return sendRejects(w, r, in, media, ",")
+	return sendRejects(w, r, id, in, media, ",")
 }
 
 // resend sends the rejected lines verbatim, so that the sender can correct and reload them.
@@ -93,11 +95,18 @@ func (h rejectHandlers) resend(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	w.Header().Set("Content-Disposition", `attachment; filename="rejects-`+id.String()+`.csv"`)
-	return sendRejects(w, r, in, "text/csv; charset=utf-8", receipt.Dialect.Delimiter)
+	return sendRejects(w, r, id, in, "text/csv; charset=utf-8", receipt.Dialect.Delimiter)
 }
 
-func sendRejects(w http.ResponseWriter, r *http.Request, in io.ReadCloser, media, delimiter string) error {
+func sendRejects(
+	w http.ResponseWriter, r *http.Request, id schema.ID, in io.ReadCloser, media, delimiter string,
+) error {
 	defer in.Close()
+	sendWhile(r, func(c permit.Caller) error {
+		_, err := c.RawLines(id)
+		return err
+	})
+
 	w.Header().Set("Content-Type", media)
 	body, err := compressTo(w, acceptedEncoding(r.Header.Get("Accept-Encoding")))
 	if err != nil {

@@ -14,6 +14,7 @@ import (
 	"github.com/assaydb/assay/http/server/trail"
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/planner/encode"
+	"github.com/assaydb/assay/raft/access/permit"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"
 )
@@ -99,6 +100,7 @@ func (h sqlHandlers) run(w http.ResponseWriter, r *http.Request) error {
 		w.Header().Set("Content-Disposition", disposition(name, format))
 	}
 
+	sendWhile(r, func(permit.Caller) error { return res.Revoked() })
 	done := res.Transfer()
 	switch {
 	case format.ServedAsFile(r.Method):

@@ -183,7 +183,7 @@ func (h uploadHandlers) visibleID(r *http.Request) (schema.ID, error) {
 
 	u, err := h.uploads.Get(id)
 	if err == nil && !gate.SeesUpload(callerOf(r), u) {
-		err = upload.ErrUnknown(id)
+		err = access.ConcealIf(true, upload.ErrUnknown(id))
 	}
 	return id, err
 }

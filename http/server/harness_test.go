@@ -15,6 +15,7 @@ import (
 	"path/filepath"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -32,6 +33,7 @@ import (
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/planner/operator"
 	"github.com/assaydb/assay/planner/scatter"
+	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/access/fair"
 	"github.com/assaydb/assay/raft/audit"
@@ -69,6 +71,8 @@ type setup struct {
 	loader func(server.Loader) server.Loader
 	engine func(server.Engine) server.Engine
 	audit  func(access.Catalog) *audit.Log // default none
+
+	keepLiterals *atomic.Bool // while it is set, statements are stored as earlier releases stored them
 }
 
 // logBuffer captures log output.
@@ -198,6 +202,12 @@ func openParts(t *testing.T, with *setup, log *slog.Logger) server.Dependencies 
 
 	loader, err := ingest.New(ingest.Config{
 		Store: store, Catalog: cat, TempDir: filepath.Join(dir, "ingest"), Logger: log, AuditLog: with.auth.AuditLog,
+		WithoutLiterals: func(sql string) string {
+			if with.keepLiterals != nil && with.keepLiterals.Load() {
+				return sql
+			}
+			return sqlparse.WithoutLiterals(sql)
+		},
 	})
 	if err != nil {
 		t.Fatal(err)

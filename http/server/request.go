@@ -38,6 +38,8 @@ type requestState struct {
 	account *quota.Account
 	trail   trail.Request
 	changed bool // a statement changed something, so no limit may withhold its response
+
+	conditions []func(permit.Caller) error // see sendWhile
 }
 
 func (state *requestState) Unwrap() http.ResponseWriter { return state.ResponseWriter }

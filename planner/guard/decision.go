@@ -26,6 +26,11 @@ func (r *Resolver) Decisions(names []string) Decisions {
 	})
 }
 
+// ReadPast reports whether one of the decisions was on an earlier version.
+func (list Decisions) ReadPast() bool {
+	return slices.ContainsFunc(list, func(d decision) bool { return d.past })
+}
+
 // HoldUnder reports whether a later policy still shows everything that was decided. today is its snapshot.
 func (list Decisions) HoldUnder(policy *access.Policy, today *catalog.Snapshot) bool {
 	return !slices.ContainsFunc(list, func(d decision) bool {

@@ -154,7 +154,7 @@ func errPartlyVisible(t *schema.Table, consequence string) error {
 	return e
 }
 
-// DeliveryFilter returns a test for the sources whose deliveries and rejects the principal may see.
+// DeliveryFilter returns a test for the sources whose deliveries the principal may see.
 func (r *Resolver) DeliveryFilter(t *schema.Table) func(source string) bool {
 	if today, ok := r.today.TableByID(t.ID); ok {
 		return r.rights.DeliveryFilter(today)

@@ -1,6 +1,10 @@
 package sqlparse
 
-import "github.com/assaydb/assay/planner/sqlparse/internal/lex"
+import (
+	"strings"
+
+	"github.com/assaydb/assay/planner/sqlparse/internal/lex"
+)
 
 // maxShapeBytes is how much of a statement Shape reads.
 const maxShapeBytes = 8 << 10
@@ -16,4 +20,15 @@ func Shape(text string, options Options, keep func(name string) bool) string {
 		return source.Shape(keep) + " ..."
 	}
 	return source.Shape(keep)
+}
+
+// WithoutLiterals is the Shape of a statement that has run, so that all its names are names. The options with which it
+// ran may be unknown, so whatever could be a string or a comment counts as one.
+func WithoutLiterals(text string) string {
+	text, cut := strings.CutSuffix(text, " ...") // it may be a shape already
+	shape := Shape(text, Options{DashComments: true}, func(string) bool { return true })
+	if cut {
+		return strings.TrimSuffix(shape, " ...") + " ..."
+	}
+	return shape
 }

@@ -73,6 +73,8 @@ func Columns(name string) []batch.Field {
 				"detail", "auth_method", "credential_id", "address", "protocol", "program",
 				"request_id", "node_id", "hash"),
 			intFields("seq", "policy_version", "row_count", "bytes", "occurrences"),
+			textFields("sources", "column_names", "masked_columns", "table_reads", "as_of",
+				"rule_name", "rule_before", "rule_after"),
 		)
 	case Usage:
 		return slices.Concat(

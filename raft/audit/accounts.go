@@ -12,6 +12,11 @@ import (
 	"github.com/assaydb/assay/raft/catalog"
 )
 
+const (
+	accessKind    = "access"
+	passwordField = "password_hash"
+)
+
 // Watched returns the catalog for an access.Store. It logs every change to users, roles, policies and credentials,
 // whether it comes from SQL, the API or an identity provider.
 func (l *Log) Watched() access.Catalog { return watched{l.cfg.Catalog, l} }
@@ -23,10 +28,14 @@ type watched struct {
 
 func (w watched) Propose(ctx context.Context, cmd catalog.Command) (catalog.Result, error) {
 	before := w.Snapshot()
+	policy := w.log.policies.Policy(before)
 	res, err := w.Catalog.Propose(ctx, cmd)
 	if write, ok := catalog.RecordsWritten(cmd); ok && err == nil {
 		for _, r := range write.Put {
-			old, _ := before.Records(r.Kind).Get(r.Name)
+			old, stored := before.Records(r.Kind).Get(r.Name)
+			if !stored && r.Kind == accessKind {
+				old = builtinRoles(policy)[r.Name]
+			}
 			if e, ok := describeChange(r, old); ok {
 				w.log.Record(ctx, e, nil)
 			}
@@ -37,35 +46,29 @@ func (w watched) Propose(ctx context.Context, cmd catalog.Command) (catalog.Resu
 }
 
 func describeChange(r catalog.Record, old string) (e Entry, worthLogging bool) {
-	verb := " changed"
-	switch {
-	case old == r.Body:
+	if old == r.Body {
 		return e, false
-	case old == "":
-		verb = " created"
-	case r.Body == "":
-		verb = " removed"
 	}
 
+	action := r.Kind + verbOf(old, r.Body)
 	switch r.Kind {
-	case "access":
-		noun, name, _ := strings.Cut(r.Name, "/")
-		if noun == "rows" {
-			noun = "row policy"
-		}
-		return Entry{Action: noun + verb, Object: name, Detail: changedFields(old, r.Body)}, noun != "secret"
-	case catalog.DatabaseKind:
-		return Entry{Action: r.Kind + verb, Object: r.Name}, true
-	case catalog.QuotaKind:
-		return Entry{Action: r.Kind + verb, Object: r.Name, Detail: "max_storage_bytes=" + cmp.Or(r.Body, "none")}, true
-	case "token", "session":
+	case accessKind:
+		key, isRule := accessRule(r.Name)
+		e = key.change(ruleText(old), ruleText(r.Body))
+		e.Detail = readable(changedFields(old, r.Body))
+		return e, isRule
+	case access.TokenKind, "session":
 		renewal := old != "" && r.Body != ""
-		return Entry{Action: r.Kind + verb, Object: r.Name, Detail: describeCredential(cmp.Or(r.Body, old))}, !renewal
+		return Entry{Action: action, Object: r.Name, Detail: describeCredential(cmp.Or(r.Body, old))}, !renewal
+	case catalog.DatabaseKind:
+		return Entry{Action: action, Object: r.Name}, true
+	case catalog.QuotaKind:
+		return Entry{Action: action, Object: r.Name, Detail: "max_storage_bytes=" + cmp.Or(r.Body, "none")}, true
 	}
 	return e, false
 }
 
-// changedFields names the fields that differ. It gives the new value only of those that hold neither data nor secrets.
+// changedFields names the fields that differ. It gives their new values, except for the password.
 func changedFields(old, body string) string {
 	before, after, either := fieldsOf(old), fieldsOf(body), fieldsOf(old)
 	maps.Copy(either, after)
@@ -75,8 +78,7 @@ func changedFields(old, body string) string {
 		if body == "" || name == "name" || slices.Equal(before[name], after[name]) {
 			continue
 		}
-		switch name {
-		case "id", "roles", "grants", "limits", "disabled", "table", "column", "to", "except":
+		if name != passwordField {
 			name += "=" + cmp.Or(string(after[name]), "none")
 		}
 		changes = append(changes, name)

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/storage/errs"
 )
 
@@ -42,6 +43,11 @@ type Entry struct {
 	Tables     []string `json:"tables,omitempty"`
 	Deliveries []string `json:"deliveries,omitempty"`
 	Detail     string   `json:"detail,omitempty"`
+
+	Reads  []Read `json:"reads,omitempty"`
+	Source string `json:"source,omitempty"` // of the delivery that it concerns
+	AsOf   string `json:"as_of,omitempty"`  // the earlier version that it read: a time or a catalog index
+	Rule   Rule   `json:"rule,omitzero"`
 
 	Outcome string `json:"outcome"`
 	Code    string `json:"code,omitempty"` // of the error
@@ -85,7 +91,8 @@ func (e *Entry) conclude(err error) {
 		e.Outcome = OK
 	case known != nil:
 		e.Code = known.Code
-		if known.Kind == errs.Denied || known.Kind == errs.Unauthed || known.Kind == errs.Busy {
+		if known.Kind == errs.Denied || known.Kind == errs.Unauthed || known.Kind == errs.Busy ||
+			access.IsConcealed(err) {
 			e.Outcome = Refused
 		}
 	case errors.Is(err, context.Canceled):
@@ -99,6 +106,7 @@ func (e *Entry) conclude(err error) {
 func (e *Entry) clip() {
 	e.User, e.Object, e.Detail = clipText(e.User, 256), clipText(e.Object, 512), clipText(e.Detail, 4096)
 	e.Tables, e.Deliveries = clipList(e.Tables), clipList(e.Deliveries)
+	e.Source, e.Reads = clipText(e.Source, 256), clipReads(e.Reads)
 }
 
 func clipText(s string, limit int) string {

@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"net/url"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/assaydb/assay/raft/access"
@@ -24,6 +25,8 @@ type Config struct {
 	Claim    func(context.Context) error // checks that the mirror is this cluster's; may be nil
 	IsLeader func() bool                 // nil: this node never seals
 
+	Reconcile bool // also log the rules that no entry shows
+
 	FileBytes int64         // of the entries in a sealed file; default 1 MiB
 	Timeout   time.Duration // how long an action waits for its entry; default 15 s
 }
@@ -34,6 +37,8 @@ type Log struct {
 	policies access.Cache
 	queue    queue
 	repeats  repeats
+
+	reconciled atomic.Pointer[reconciledState] // the latest in which the log had every rule
 
 	stop    context.CancelFunc
 	running sync.WaitGroup
@@ -49,6 +54,7 @@ func Open(cfg Config) *Log {
 	l := &Log{cfg: cfg, stop: stop, queue: queue{wake: make(chan struct{}, 1)}}
 	l.running.Go(func() { l.runWriter(ctx) })
 	l.running.Go(func() { l.runSealer(ctx) })
+	l.running.Go(func() { l.runReconciler(ctx) })
 	return l
 }
 

@@ -35,6 +35,9 @@ func (l *Log) View(ctx context.Context) (*View, error) {
 	if err := l.cfg.Catalog.Barrier(ctx); err != nil {
 		return nil, err
 	}
+	if err := l.reconcile(ctx); err != nil {
+		return nil, err
+	}
 	return &View{l, chainsOf(l.cfg.Catalog.Snapshot())}, nil
 }
 

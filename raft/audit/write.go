@@ -87,6 +87,7 @@ func (c chain) extend(entries []Entry) (*catalog.WriteRecords, position) {
 
 			line, hash := e.encode()
 			lines.WriteString(line)
+			appendLoggedRule(cmd, &e)
 			head.Seq, head.Hash, head.Bytes = e.Seq, hash, head.Bytes+int64(len(line))
 		}
 		cmd.Put = append(cmd.Put, record(name, lines.String()))

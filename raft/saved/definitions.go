@@ -63,7 +63,7 @@ func (s Definitions[B]) All() (list []Definition[B]) {
 func (s Definitions[B]) Get(ctx context.Context, name string) (Definition[B], error) {
 	d, err := s.Lookup(name)
 	if !d.UsableBy(s.Access.Rights(ctx)) {
-		return Definition[B]{}, s.Kind.ErrUnknown(name)
+		return Definition[B]{}, access.ConcealIf(err == nil, s.Kind.ErrUnknown(name))
 	}
 	return d, err
 }

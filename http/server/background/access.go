@@ -1,26 +1,29 @@
 package background
 
 import (
+	"cmp"
+
 	"github.com/assaydb/assay/http/server/problem"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/access/permit"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/schema"
 )
 
 // ownership is stored with a query's Status, but not shown.
 type ownership struct {
-	Owner       permit.Owner `json:"owner,omitzero"`
-	Fingerprint string       `json:"rights,omitempty"` // see permit.Caller.Fingerprint
+	Owner        permit.Owner `json:"owner,omitzero"`
+	permit.Basis              // set once the query is planned
 }
 
 // Oversees reports whether a caller may list and cancel the queries of others. Without users, each sees only its own.
 func Oversees(c permit.Caller) bool { return c.Policy().HasUsers() && c.Can(access.Operate) == nil }
 
-// shownTo returns what a caller with the given fingerprint may see of a query. Its rows, and the counts, errors and
+// shownTo returns what a caller may see of a query. Its rows, and the counts, errors and
 // warnings that describe them, are only for an owner whose rights are unchanged.
-func (q *trackedQuery) shownTo(c permit.Caller, fingerprint string) (_ Status, visible bool) {
+func (q *trackedQuery) shownTo(c permit.Caller) (_ Status, visible bool) {
 	own := c.Owns(q.Owner)
-	if own && q.Fingerprint == fingerprint {
+	if own && c.Upholds(q.Basis) {
 		return q.current(), true
 	}
 
@@ -38,4 +41,10 @@ func (q *trackedQuery) shownTo(c permit.Caller, fingerprint string) (_ Status, v
 		status.Error = &p
 	}
 	return status, own || Oversees(c)
+}
+
+// Revoked returns why a caller may no longer read a query's result, or nil.
+func (r *Runner) Revoked(id schema.ID, c permit.Caller) error {
+	status, err := r.Get(id, c)
+	return cmp.Or(err, status.refusal)
 }

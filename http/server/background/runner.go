@@ -26,6 +26,7 @@ import (
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/planner/encode"
 	"github.com/assaydb/assay/planner/quota"
+	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/access/fair"
 	"github.com/assaydb/assay/raft/access/permit"
 	"github.com/assaydb/assay/storage/errs"
@@ -145,7 +146,7 @@ func (r *Runner) Submit(
 		Status: Status{
 			ID: schema.NewID(), State: StateQueued, Principal: c.Principal().Name, Created: time.Now().UTC(),
 		},
-		ownership: ownership{permit.OwnerOf(ctx), c.Fingerprint()},
+		ownership: ownership{Owner: permit.OwnerOf(ctx)},
 		account:   account,
 		reserved:  reserved,
 	})
@@ -221,7 +222,9 @@ func (r *Runner) execute(ctx context.Context, q *trackedQuery, req *planner.Requ
 
 	r.update(q, func() { q.State = StateRunning })
 	req.StoredAs = "/v1/queries/" + q.ID.String() + "/results"
+	req.Footprint = &planner.Footprint{}
 	res, err := q.reserved.Query(ctx, r.cfg.Engine, req)
+	r.update(q, func() { q.Basis = req.Footprint.Basis() })
 	if err != nil {
 		return err
 	}
@@ -305,15 +308,16 @@ func (r *Runner) Has(id schema.ID) bool {
 
 // Get returns the status of a query. One that the caller may not see is reported as not found.
 func (r *Runner) Get(id schema.ID, c permit.Caller) (Status, error) {
-	fingerprint := c.Fingerprint()
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if q, ok := r.byID[id]; ok {
-		if status, visible := q.shownTo(c, fingerprint); visible {
+	q, ok := r.byID[id]
+	if ok {
+		if status, visible := q.shownTo(c); visible {
 			return status, nil
 		}
 	}
-	return Status{}, errs.New(errs.NotFound, "unknown-query", "there is no background query %s", id)
+	unknown := errs.New(errs.NotFound, "unknown-query", "there is no background query %s", id)
+	return Status{}, access.ConcealIf(ok, unknown)
 }
 
 // current returns the status with up-to-date statistics.
@@ -328,12 +332,11 @@ func (q *trackedQuery) current() Status {
 
 // List returns the queries that the caller may see, newest first.
 func (r *Runner) List(c permit.Caller) []Status {
-	fingerprint := c.Fingerprint()
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	var out []Status
 	for _, q := range r.byID {
-		if status, visible := q.shownTo(c, fingerprint); visible {
+		if status, visible := q.shownTo(c); visible {
 			out = append(out, status)
 		}
 	}

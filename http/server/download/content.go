@@ -18,7 +18,7 @@ func ServeContent(w http.ResponseWriter, r *http.Request, modified time.Time, co
 	var err error
 	switch out.status {
 	case 0:
-		return nil
+		return out.failedWrite
 	case http.StatusRequestedRangeNotSatisfiable:
 		err = errs.New(errs.Invalid, "bad-range", "the range %q is not within the result", r.Header.Get("Range"))
 	case http.StatusPreconditionFailed:
@@ -32,7 +32,8 @@ func ServeContent(w http.ResponseWriter, r *http.Request, modified time.Time, co
 // failureTrap discards an error response and records its status.
 type failureTrap struct {
 	http.ResponseWriter
-	status int
+	status      int
+	failedWrite error // which http.ServeContent ignores
 }
 
 func (t *failureTrap) WriteHeader(status int) {
@@ -47,5 +48,7 @@ func (t *failureTrap) Write(p []byte) (int, error) {
 	if t.status != 0 {
 		return len(p), nil
 	}
-	return t.ResponseWriter.Write(p)
+	n, err := t.ResponseWriter.Write(p)
+	t.failedWrite = err
+	return n, err
 }

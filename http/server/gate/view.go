@@ -10,9 +10,11 @@ import (
 	"github.com/assaydb/assay/ingest/job"
 	"github.com/assaydb/assay/ingest/upload"
 	"github.com/assaydb/assay/planner/guard"
+	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/access/permit"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -69,11 +71,7 @@ func Job(c permit.Caller, j job.Job) (_ job.Job, visible bool) {
 		return j, operates || onTable && Manages(c, table) == nil
 	}
 	if readsLoad(c, j) {
-		var receipt ingest.Receipt
-		if !c.SeesIndex() && json.Unmarshal(j.Result, &receipt) == nil && receipt.CatalogIndex != 0 {
-			receipt.CatalogIndex = 0 // the sender may learn more than this reader
-			j.Result = api.MustMarshal(&receipt)
-		}
+		j.Result = loadResult(c, j.Result)
 		return j, true
 	}
 
@@ -82,6 +80,20 @@ func Job(c permit.Caller, j job.Job) (_ job.Job, visible bool) {
 		j.Failure = &job.Failure{Kind: f.Kind, Code: f.Code, Detail: "the details need the right to load this source"}
 	}
 	return j, operates || c.Owns(j.Owner)
+}
+
+// loadResult reduces the receipt in a job, which was made for its sender's rights at that time.
+func loadResult(c permit.Caller, result json.RawMessage) json.RawMessage {
+	var receipt ingest.Receipt
+	if json.Unmarshal(result, &receipt) != nil || receipt.DeliveryID.IsZero() {
+		return result
+	}
+	if errs.Is(c.Receipt(receipt.DeliveryID), errs.Denied) {
+		return nil
+	}
+	receipt.HideLiterals(sqlparse.WithoutLiterals)
+	receipt.Redact(c)
+	return api.MustMarshal(&receipt)
 }
 
 // readsLoad reports whether the caller may see the outcome of a load: as its sender, for as long as it could send it
@@ -103,15 +115,8 @@ func readsLoad(c permit.Caller, j job.Job) bool {
 // Inbox returns what the caller may see of an inbox and its objects. Operators see everything but the refusals, which
 // quote cells. A sender sees its own files, and the inbox only if there are any.
 func Inbox(c permit.Caller, v inbox.View, objects []inbox.Object) (_ inbox.View, _ []inbox.Object, visible bool) {
-	if c.Import() == nil && !c.Hides(v.Table) {
-		return v, objects, true
-	}
-
-	sees := func(string) bool { return false }
-	if t, err := c.Table(v.Table); err == nil && c.Holds(access.Load, t) {
-		sees = c.DeliveryFilter(t)
-	}
-	if c.Can(access.Operate) == nil {
+	sees := c.RawLinesOf(v.Table)
+	if c.Import() == nil && !c.Hides(v.Table) || c.Can(access.Operate) == nil {
 		for i := range objects {
 			if !sees(objects[i].Source) {
 				objects[i].Error = ""

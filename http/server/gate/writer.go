@@ -96,12 +96,17 @@ func (w *Writer) Finish(err error) error {
 		w.account.RefundRows()
 	}
 	if !w.started {
-		for _, name := range []string{
-			"Content-Length", "Content-Range", "ETag", "Last-Modified",
-			"Trailer", api.RowsTrailer, api.BytesScannedTrailer, api.StatusTrailer,
-		} {
-			w.Header().Del(name)
-		}
+		dropResultHeaders(w)
 	}
 	return cmp.Or(w.refusal, err)
+}
+
+// dropResultHeaders makes way for a problem in place of a result.
+func dropResultHeaders(w http.ResponseWriter) {
+	for _, name := range []string{
+		"Content-Length", "Content-Range", "ETag", "Last-Modified",
+		"Trailer", api.RowsTrailer, api.BytesScannedTrailer, api.StatusTrailer,
+	} {
+		w.Header().Del(name)
+	}
 }

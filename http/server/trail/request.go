@@ -7,6 +7,7 @@ import (
 	"unicode"
 
 	"github.com/assaydb/assay/http/auth"
+	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/audit"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
@@ -23,6 +24,7 @@ type Request struct {
 
 	admitted bool
 	action   *audit.Action
+	before   *catalog.Snapshot // set with action
 }
 
 // Begin logs an admitted request before its handler runs. A relayed one was logged by the first node.
@@ -32,6 +34,7 @@ func (q *Request) Begin(r *http.Request, relayed bool) error {
 		return nil
 	}
 
+	q.before = q.Catalog.Snapshot()
 	q.action = q.Auth.AuditLog().Begin(r.Context(), q.entry(r))
 	if q.Mode == Urgent {
 		q.action.WaitBriefly(r.Context())
@@ -55,6 +58,9 @@ func (q *Request) End(r *http.Request, id auth.Identity, status int, bytes int64
 		}
 		q.action.Bytes = bytes
 		q.action.End(err)
+		if table := r.PathValue("t"); table != "" && err == nil && r.Method != http.MethodGet {
+			q.Auth.AuditLog().RecordTableRules(auth.WithIdentity(context.Background(), id), table, q.before)
+		}
 		return
 	}
 
@@ -67,15 +73,20 @@ func (q *Request) End(r *http.Request, id auth.Identity, status int, bytes int64
 
 	switch {
 	case !known:
-		if q.Mode == SignIn && err != nil {
+		// Package auth logs wrong credentials. The console asks for metadata to learn whether it is signed in.
+		if q.Mode == SignIn && err != nil || q.Mode != Refusals && lacksCredentials(err) {
 			log.RecordRepeating(ctx, q.entry(r), err)
 		}
 	case errs.Is(err, errs.Busy):
 		log.RecordRepeating(ctx, q.entry(r), err)
-	case q.Mode.isSignIn() || !q.admitted || errs.Is(err, errs.Denied) && !q.Mode.isDelegated():
+	case q.Mode.isSignIn() || !q.admitted || isRefusal(err) && !q.Mode.isDelegated():
 		log.Record(ctx, q.entry(r), err)
 	}
 }
+
+func lacksCredentials(err error) bool { return errs.As(err) != nil && errs.As(err).Code == "no-token" }
+
+func isRefusal(err error) bool { return errs.Is(err, errs.Denied) || access.IsConcealed(err) }
 
 // relayedError stands for the error with which another node responded.
 func relayedError(status int) error {
@@ -100,13 +111,18 @@ func (q *Request) entry(r *http.Request) audit.Entry {
 		var table uint32
 		if d, ok := snap.Delivery(id); ok {
 			table, e.Deliveries = d.Table, []string{id.String()}
+			e.Source = d.Source
 		} else if h, ok := snap.Held(id); ok {
 			table, e.Deliveries = h.Delivery.Table, []string{id.String()}
+			e.Source = h.Delivery.Source
 		} else if c, ok := snap.Change(id); ok {
 			table = c.Table
 		}
 		if t, ok := snap.TableByID(table); ok {
 			e.Tables = []string{t.Name}
+			if q.Mode == Download {
+				e.Reads = []audit.Read{{Table: t.Name, Columns: []string{audit.RawLines}, Sources: e.Sources()}}
+			}
 		}
 	}
 	return e

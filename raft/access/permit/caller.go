@@ -32,10 +32,11 @@ func (c Caller) Index(index uint64) uint64 {
 
 // Table finds a table on which the caller has any right.
 func (c Caller) Table(name string) (*schema.Table, error) {
-	if t, ok := c.snap.Table(name); ok && c.SeesTable(t) {
+	t, exists := c.snap.Table(name)
+	if exists && c.SeesTable(t) {
 		return t, nil
 	}
-	return nil, errUnknownTable(name)
+	return nil, access.ConcealIf(exists, errUnknownTable(name))
 }
 
 func errUnknownTable(name string) *errs.Error {
@@ -51,7 +52,8 @@ func (c Caller) target(name string) (*schema.Table, error) {
 
 	if c.snap.NamesUnknownDatabase(name) || !c.SeesDatabase(c.snap, c.snap.DatabaseOf(name)) {
 		database, _, _ := strings.Cut(name, ".")
-		return nil, errUnknownTable(name).WithHint("there is no database %q; SHOW DATABASES lists yours", database)
+		return nil, access.ConcealIf(c.snap.HasDatabase(database),
+			errUnknownTable(name).WithHint("there is no database %q; SHOW DATABASES lists yours", database))
 	}
 	if c.CanIn(access.Manage, c.snap.DatabaseOf(name)) == nil {
 		if _, hidden := c.snap.Table(name); hidden {
@@ -60,7 +62,8 @@ func (c Caller) target(name string) (*schema.Table, error) {
 		}
 		return nil, nil
 	}
-	return nil, errUnknownTable(name).WithHint("check the name; creating a table needs the MANAGE right")
+	return nil, access.ConcealIf(access.IsConcealed(err),
+		errUnknownTable(name).WithHint("check the name; creating a table needs the MANAGE right"))
 }
 
 // Load checks a delivery for a source. If it amends another one, the source may be left to that.

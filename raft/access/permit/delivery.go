@@ -10,7 +10,7 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// Delivery finds a delivery in any state whose receipt and rejects the caller may read.
+// Delivery finds a delivery in any state of which the caller may know.
 func (c Caller) Delivery(id schema.ID) (*catalog.Delivery, error) {
 	d, ok := c.snap.Delivery(id)
 	if h, held := c.snap.Held(id); held && !ok {
@@ -22,10 +22,10 @@ func (c Caller) Delivery(id schema.ID) (*catalog.Delivery, error) {
 			return d, nil
 		}
 	}
-	return nil, errs.New(errs.NotFound, "unknown-delivery", "there is no delivery %s", id)
+	return nil, access.ConcealIf(ok, errs.New(errs.NotFound, "unknown-delivery", "there is no delivery %s", id))
 }
 
-// SeesStatements reports whether the caller may read the SQL that changed a table, which can quote any of its rows.
+// SeesStatements reports whether the caller may read the SQL that changed a table, which tells of all its sources.
 // What remains of a dropped table is for those who manage and read all tables of its database.
 func (c Caller) SeesStatements(table uint32) bool {
 	if t, ok := c.snap.TableByID(table); ok {
@@ -75,10 +75,11 @@ func (c Caller) Revert(id schema.ID) error {
 
 // Change finds a DELETE, UPDATE or retype that the caller may see.
 func (c Caller) Change(id schema.ID) (*catalog.Change, error) {
-	if change, ok := c.snap.Change(id); ok && c.SeesStatements(change.Table) {
+	change, ok := c.snap.Change(id)
+	if ok && c.SeesStatements(change.Table) {
 		return &change, nil
 	}
-	return nil, errs.New(errs.NotFound, "unknown-change", "there is no change %s", id)
+	return nil, access.ConcealIf(ok, errs.New(errs.NotFound, "unknown-change", "there is no change %s", id))
 }
 
 // RevertChange checks undoing a change.

@@ -2,9 +2,6 @@ package permit
 
 import (
 	"context"
-	"crypto/sha256"
-	"encoding/json"
-	"fmt"
 
 	"github.com/assaydb/assay/raft/access"
 )
@@ -36,27 +33,4 @@ func (o Owner) Context(ctx context.Context) context.Context {
 func (c Caller) Owns(o Owner) bool {
 	p := c.Principal()
 	return c.Active() && p.UserID == o.UserID && p.Name == o.Name && p.Scope.Covers(o.Scope)
-}
-
-// Fingerprint changes whenever a user's view of the data may have. A stored response is valid only under the
-// fingerprint that it was made with. It is empty for a caller who is not a user.
-func (c Caller) Fingerprint() string {
-	policy := c.Policy()
-	user, ok := policy.UserByID(c.Principal().UserID)
-	if !ok {
-		return ""
-	}
-
-	rules := []any{user.Attributes, user.Grants, policy.RowPolicies(), policy.Masks()}
-	for _, name := range c.Roles() {
-		if role, ok := policy.Role(name); ok {
-			rules = append(rules, name, role.Grants)
-		}
-	}
-
-	text, err := json.Marshal(rules)
-	if err != nil {
-		panic("BUG: permit: rules do not marshal: " + err.Error())
-	}
-	return fmt.Sprintf("%x", sha256.Sum256(text))
 }

@@ -1,0 +1,71 @@
+package ingest
+
+import (
+	"regexp"
+	"slices"
+	"strconv"
+
+	"github.com/assaydb/assay/raft/access/permit"
+	"github.com/assaydb/assay/storage/errs"
+)
+
+// Redact removes what a reader who may see the delivery may still not learn.
+func (r *Receipt) Redact(c permit.Caller) {
+	r.CatalogIndex = c.Index(r.CatalogIndex)
+
+	// A rehearsal is not found, nor is a delivery that is newer than its sender's snapshot.
+	if _, err := c.RawLines(r.DeliveryID); errs.Is(err, errs.Denied) {
+		r.withholdLines()
+	}
+	if r.Statement == nil && len(r.Changes) == 0 {
+		return
+	}
+
+	// A statement can name other tables and hidden columns, and is recorded with every source that it touched.
+	d, err := c.Delivery(r.DeliveryID)
+	withText := err == nil && c.SeesStatements(d.Table)
+	r.Statement.redact(withText)
+	for _, change := range r.Changes {
+		change.redact(withText)
+	}
+}
+
+// redact always replaces the stored digest, against which guesses of the literals could be tested.
+func (n *StatementNote) redact(withText bool) {
+	switch {
+	case n == nil:
+	case withText:
+		*n = *newNote(n.Text, n.By)
+	default:
+		*n = StatementNote{By: n.By}
+	}
+}
+
+// withholdLines removes the text of the file. The counts, reasons and line numbers in Problems remain.
+func (r *Receipt) withholdLines() {
+	r.LinesWithheld = r.Rejected > 0 || len(r.Aside) > 0
+	r.FirstRejects, r.Aside = nil, nil
+	r.HeaderLine = "" // it may be a record that was taken for a header
+
+	for i, warning := range r.Warnings {
+		r.Warnings[i] = r.withoutCells(warning)
+	}
+	for _, column := range r.Columns {
+		for i, e := range column.Evidence {
+			column.Evidence[i].Why = r.withoutCells(e.Why)
+		}
+	}
+}
+
+var quotedText = regexp.MustCompile(`"([^"\\]|\\.)*"?`)
+
+// withoutCells empties the quotations in a message, except for the names of the table and its columns.
+func (r *Receipt) withoutCells(message string) string {
+	return quotedText.ReplaceAllStringFunc(message, func(quoted string) string {
+		text, _ := strconv.Unquote(quoted)
+		if text == r.Table || slices.ContainsFunc(r.Columns, func(c ReceiptColumn) bool { return c.Name == text }) {
+			return quoted
+		}
+		return `"..."`
+	})
+}

@@ -1,0 +1,184 @@
+package planner
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/assaydb/assay/planner/bind"
+	"github.com/assaydb/assay/planner/logical"
+	"github.com/assaydb/assay/planner/physical"
+	"github.com/assaydb/assay/raft/audit"
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/expr"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// exposure is what a statement's plans do not say about the data that it shows.
+type exposure struct {
+	access  map[uint32][]bind.Access // by table ID; a view may read it with other rights
+	rejects []*catalog.Delivery      // whose rejected lines it reads
+	system  []string                 // the system tables that it reads
+	asOf    []string
+	refused bool // it named a table or view that is hidden from the principal
+
+	cached []audit.Read // of the run whose result it reuses; shared
+}
+
+func (x *exposure) addTable(t *schema.Table, a bind.Access) {
+	if x.access == nil {
+		x.access = map[uint32][]bind.Access{}
+	}
+	x.access[t.ID] = append(x.access[t.ID], a)
+	x.refused = x.refused || !a.Visible
+}
+
+// shows reports whether the statement can see a column at all, and whether in clear in some rows.
+func (x *exposure) shows(table, column uint32) (visible, inClear bool) {
+	for _, a := range x.access[table] {
+		if !a.Hidden[column] {
+			_, varies := a.Masks[column].(*expr.Case) // the roles show it in different forms
+			visible, inClear = true, inClear || a.Masks[column] == nil || varies
+		}
+	}
+	return visible, inClear
+}
+
+// conceals reports whether an error calls a table or database missing that is only hidden.
+func (f *Footprint) conceals(err error) bool {
+	if codeOf(err) != "unknown-database" || f.today == nil {
+		return f.exposure.refused && errs.Is(err, errs.NotFound)
+	}
+
+	// Many statements check a database, against a list of the visible ones. Only their error has its name.
+	var name string
+	_, unnamed := fmt.Sscanf(errs.As(err).Detail, "there is no database %q", &name)
+	return unnamed == nil && f.today.HasDatabase(name)
+}
+
+// versionText returns a version as at= takes it.
+func versionText(at bind.AsOf) string {
+	if at.ByTime {
+		return time.UnixMicro(at.Value).UTC().Format(time.RFC3339Nano)
+	}
+	return strconv.FormatInt(at.Value, 10)
+}
+
+// asOf names the earlier versions that the statement asked for.
+func (t *trail) asOf() string {
+	req, versions := t.exec.req, t.exec.footprint.exposure.asOf
+	if req.At != 0 {
+		versions = append(versions, strconv.FormatUint(req.At, 10))
+	} else if req.readsPast() {
+		versions = append(versions, versionText(bind.AsOf{ByTime: true, Value: req.AtTime.UnixMicro()}))
+	}
+	return strings.Join(sortedSet(versions), ",")
+}
+
+// reads lists the columns and sources that the statement's plans read, by table.
+func (t *trail) reads() (list []audit.Read) {
+	if t == nil || t.exec.planOnly || t.exec.req.DryRun || t.exec.req.Describe {
+		return nil
+	}
+
+	f, byTable := t.exec.footprint, map[string]*audit.Read{}
+	of := func(table *schema.Table) *audit.Read {
+		if byTable[table.Name] == nil {
+			byTable[table.Name] = &audit.Read{Table: table.Name}
+		}
+		return byTable[table.Name]
+	}
+	for _, r := range f.exposure.cached {
+		r.Columns, r.Masked = slices.Clip(r.Columns), slices.Clip(r.Masked)
+		r.Sources = slices.Clip(r.Sources)
+		byTable[r.Table] = &r
+	}
+	for _, tree := range f.trees {
+		visitScans(logical.PruneColumns(tree), func(scan *logical.Scan) { t.addScan(of(scan.Table), scan) })
+	}
+	for _, d := range f.exposure.rejects {
+		if table, ok := f.snap.TableByID(d.Table); ok {
+			r := of(table)
+			r.Columns, r.Sources = append(r.Columns, audit.RawLines), append(r.Sources, d.Source)
+		}
+	}
+
+	for _, name := range slices.Sorted(maps.Keys(byTable)) {
+		r := byTable[name]
+		list = append(list, audit.Read{
+			Table: name, Columns: sortedSet(r.Columns), Masked: sortedSet(r.Masked), Sources: sortedSet(r.Sources),
+		})
+	}
+	return list
+}
+
+// addScan leaves out the columns that only a row policy reads.
+func (t *trail) addScan(r *audit.Read, scan *logical.Scan) {
+	f, used := t.exec.footprint, logical.Ordinals(0, scan.Output)
+	if scan.Filter != nil {
+		used = append(used, expr.Columns(scan.Filter)...)
+	}
+	for _, i := range used {
+		id := scan.Columns[i]
+		visible, inClear := f.exposure.shows(scan.Table.ID, id)
+		if !visible || id == schema.RowPositionID {
+			continue
+		}
+		name := logical.ColumnField(scan.Table, id).Name
+		r.Columns = append(r.Columns, name)
+		if !inClear {
+			r.Masked = append(r.Masked, name)
+		}
+	}
+
+	all := func() []string { return t.exec.sources.of(f.today, scan.Table.ID) }
+	r.Sources = append(r.Sources, physical.Sources(scan, f.scannedSnapshot(scan), f.zone, all)...)
+}
+
+func visitScans(n logical.Node, visit func(*logical.Scan)) {
+	if scan, ok := n.(*logical.Scan); ok {
+		visit(scan)
+	}
+	for _, in := range n.Inputs() {
+		visitScans(in, visit)
+	}
+}
+
+// sortedSet returns the distinct texts other than "".
+func sortedSet(texts []string) []string {
+	texts = slices.DeleteFunc(slices.Clone(texts), func(text string) bool { return text == "" })
+	slices.Sort(texts)
+	return slices.Compact(texts)
+}
+
+// sourceCache remembers the sources of large tables until the data changes. The zero value is ready for concurrent use.
+type sourceCache struct {
+	mu      sync.Mutex
+	version uint64
+	byTable map[uint32][]string
+}
+
+// of lists the sources that have rows in any version of a table. The result must not be modified.
+func (c *sourceCache) of(today *catalog.Snapshot, table uint32) []string {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if version := catalogVersion(today); c.byTable == nil || version != c.version {
+		c.version, c.byTable = version, map[uint32][]string{}
+	}
+
+	if _, known := c.byTable[table]; !known {
+		found := map[string]bool{}
+		for d := range today.Deliveries(table) {
+			if d.Rows > 0 && !d.Purged {
+				found[d.Source] = true
+			}
+		}
+		c.byTable[table] = slices.Collect(maps.Keys(found))
+	}
+	return c.byTable[table]
+}

@@ -1,0 +1,55 @@
+package physical
+
+import (
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/assaydb/assay/planner/logical"
+	"github.com/assaydb/assay/storage/expr"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// How many parts of segments Sources examines. Without a predicate, only retired sources could be ruled out.
+const (
+	maxFilteredParts   = 1 << 15
+	maxUnfilteredParts = 1 << 10
+)
+
+// Sources lists the sources of which a scan may return rows, in any order. It omits none. To bound its cost, it judges
+// a very large scan only by its predicate on _source, and calls all for the sources of the table.
+func Sources(n *logical.Scan, snap Snapshot, zone *time.Location, all func() []string) []string {
+	b, cond := &builder{snap: snap, zone: zone}, scanPredicate(n)
+	left := maxFilteredParts
+	if cond == nil {
+		left = maxUnfilteredParts
+	}
+
+	found := map[string]bool{}
+	for s := range b.candidates(n) {
+		if left -= len(s.Parts); left < 0 {
+			return slices.DeleteFunc(slices.Clone(all()), func(source string) bool { return b.excludes(n, source) })
+		}
+		for i, p := range s.Parts {
+			if !p.Live || found[p.Source] {
+				continue
+			}
+			alone := *s.Segment // a compacted segment mixes sources
+			alone.Parts = s.Parts[i : i+1]
+			if b.mayMatch(n, cond, &alone) {
+				found[p.Source] = true
+			}
+		}
+	}
+	return slices.Collect(maps.Keys(found))
+}
+
+// excludes reports whether a scan returns no row of a source, whatever the other columns hold.
+func (b *builder) excludes(n *logical.Scan, source string) bool {
+	cond, value := scanPredicate(n), schema.TextValue(source)
+	bound := func(column int) (schema.Bound, bool) {
+		id := n.Columns[column]
+		return schema.Bound{Column: id, Exact: true, Min: value, Max: value}, id == schema.VirtualSourceID
+	}
+	return cond != nil && expr.Prune(cond, b.zone, bound, 1) == expr.None
+}

@@ -24,6 +24,7 @@ export function AccountScreen() {
   return (
     <Page title={t.access.yourAccount}>
       {!rights.length && <Notice tone="info">{t.access.noRights}</Notice>}
+      {me.value.notice && <Notice tone="warn">{t.access.forAdministrator(me.value.notice)}</Notice>}
       <Card title={name || t.shell.settings}>
         <Facts
           items={[

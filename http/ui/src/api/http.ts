@@ -63,16 +63,17 @@ export async function call<T>(method: string, path: string, options?: Options): 
 export const read = <T>(path: string, params?: Params) => call<T>("GET", path, { params });
 
 /** A list, with the nodes whose items it lacks. */
-export type Listing<T> = T[] & { unreachable?: string[] };
+export type Listing<T> = T[] & { unreachable?: string[]; partial?: boolean };
 
 /** Reads every page of a list. */
 export async function readAll<T>(path: string, params?: Params): Promise<Listing<T>> {
-  type Part = { items: T[]; next_cursor: string | null; unreachable_nodes?: string[] };
+  type Part = { items: T[]; next_cursor: string | null; unreachable_nodes?: string[]; partial?: boolean };
   const all: Listing<T> = [];
   for (let cursor: string | null = ""; cursor !== null;) {
     const part: Part = await read(path, { ...params, cursor, limit: 10_000 });
     all.push(...part.items);
     all.unreachable ??= part.unreachable_nodes;
+    all.partial = part.partial;
     cursor = part.next_cursor;
   }
   return all;

@@ -6,6 +6,8 @@ import type { Grant } from "./types";
 export interface Identity {
   name: string;
   method: string;
+  /** Why single sign-on gave no role. */
+  notice?: string;
   roles: string[];
   rights: string[];
   grants: Grant[];

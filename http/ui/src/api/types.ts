@@ -77,6 +77,7 @@ export interface Receipt extends Omit<Delivery, "state" | "open"> {
   warnings: string[];
   comparison?: { period: string; differences: { check: string; before: string; now: string; text: string }[] | null };
   problems?: { column?: string; reason: string; count: number; lines: number[] }[];
+  lines_withheld?: boolean;
   first_rejects?: { line: number; raw?: string }[];
 }
 

@@ -24,6 +24,7 @@ export function Findings({ receipt, notes = [] }: { receipt: Receipt; notes?: st
         ]}
       />
       {receipt.rejected > 0 && <Reasons receipt={receipt} />}
+      {receipt.lines_withheld && <Notice tone="info">{t.deliveries.linesWithheld}</Notice>}
       <TechnicalNotes notes={[...receipt.warnings, ...notes]} />
     </>
   );

@@ -38,7 +38,7 @@ function Details({ receipt, reload }: Props) {
   const { table, source, period, state = "", amends } = receipt;
   const open = state === "live" ? receipt.rejected - receipt.amended : 0;
   const file = sentFileName(receipt.delivery_id);
-  const editable = state === "live" && can("load");
+  const editable = state === "live" && can("load") && !receipt.lines_withheld;
   return (
     <>
       <Card title={[formatPeriod(period), source, table].filter(Boolean).join(" · ")}>

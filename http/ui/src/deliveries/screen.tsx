@@ -58,6 +58,7 @@ function Overview({ tables, table }: { tables: string[]; table: string }) {
         </a>
       }
     >
+      {!own && all.data?.partial && <Notice tone="info">{t.deliveries.partialCoverage}</Notice>}
       {unfinished && (
         <Notice tone="info">
           {t.deliveries.unfinished} <a href={unfinished}>{t.deliveries.continue}</a>

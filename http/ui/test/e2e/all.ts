@@ -9,5 +9,6 @@ import "./keyboard";
 import "./edges";
 import "./markup";
 import "./rights";
+import "./auditor";
 import "./operator";
 import "./coverage";

@@ -1,0 +1,31 @@
+import { api, nodes, PASSWORD } from "./cluster";
+import { story } from "./person";
+import { MARKUP } from "./watch";
+
+story("an auditor asks who read, who could see, and who was turned away", "auditor1", async (p) => {
+  await api("PUT", "/tables/visits/load?source=Lakeside&period=2025-01", "ward,days\nnorth,3\n");
+  await api("POST", "/sql", "CREATE MASK ON visits (ward) USING HASH");
+  for (const user of ["analyst1", "operator1"]) {
+    const headers = { Authorization: `Basic ${btoa(`${user}:${PASSWORD}`)}` };
+    await (await fetch(`${nodes[0].url}/v1/sql?q=SELECT+*+FROM+visits`, { headers })).text();
+  }
+
+  await p.click("Audit log");
+  await p.choose("Question", "Who was turned away?");
+  await p.see(/^unknown-table$/);
+  await p.choose("Question", "Which rules changed?");
+  await p.see(/^mask created$/);
+  await p.choose("Question", "Who could see what on a day?");
+  await p.see(/^role administrator$/);
+  await p.inspect("audit-rules");
+
+  await p.choose("Question", "Who read which data?");
+  for (const Hospital of [MARKUP, "Lakeside"]) {
+    await p.fill({ Hospital });
+    await p.page.keyboard.press("Enter");
+  }
+  await p.see("visits.days,visits.ward");
+  await p.inspect("audit-reads");
+  await api("POST", "/sql", "DROP MASK ON visits (ward)");
+  await api("POST", "/sql", "DROP TABLE visits");
+});

@@ -109,6 +109,7 @@ func (s *execution) validatePrepared(p sessions.Prepared) error {
 	valueIndependent := []string{
 		"unknown-table", "unknown-column", "ambiguous-column", "unknown-function", "access-denied", "system-table",
 		"unknown-database",
+		"misplaced-list",
 	}
 	if e := errs.As(err); missing && e != nil && !slices.Contains(valueIndependent, e.Code) {
 		return nil // it may be valid with real values

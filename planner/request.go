@@ -15,6 +15,7 @@ import (
 type Request struct {
 	SQL string
 	// values of :NAME: nil, bool, any integer or float, string or time.Time; strings adopt the type of their context
+	// A []any of these is a list, for IN (:NAME).
 	Params   map[string]any
 	At       uint64    // run at this catalog index; 0 is the newest
 	AtTime   time.Time // run on the tables as they were then, unless At is set

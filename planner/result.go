@@ -35,6 +35,7 @@ type Result struct {
 	audited   *auditedRows // nil if nothing is logged
 	raised    *expr.Warnings
 	collected int // how many of raised are in Warnings
+	concealed bool
 
 	revocation *revocationCheck // may be nil
 }
@@ -106,6 +107,9 @@ func (r *Result) collectWarnings() {
 	slices.SortFunc(fresh, func(a, b expr.Warning) int { return cmp.Compare(a.Message, b.Message) })
 	for _, w := range fresh {
 		r.Warnings = append(r.Warnings, Warning{Code: w.Code, Message: w.Message + "; " + w.Hint, MySQL: w.MySQL})
+	}
+	if r.concealed {
+		r.Warnings = codesOnly(r.Warnings)
 	}
 }
 

@@ -49,7 +49,7 @@ var innerFloors = map[string][]string{
 		"guard",
 		"accounts",
 		".",
-		"encode quota",
+		"encode endpoint quota",
 	},
 	"ingest": {
 		"calendar csvscan extsort job pollute source",

@@ -5,10 +5,11 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/spf13/cobra"
+
 	"github.com/assaydb/assay/cmd/assay/internal/accesscmd"
 	"github.com/assaydb/assay/cmd/assay/internal/benchcmd"
 	"github.com/assaydb/assay/cmd/assay/internal/cli"
-	"github.com/spf13/cobra"
 )
 
 func rootCommand(term cli.Terminal) *cobra.Command {
@@ -36,6 +37,7 @@ ASSAY_CLIENT_CERT and ASSAY_CLIENT_KEY.`,
 		serveCmd{term}.command(),
 		loadCmd{term, remote}.command(),
 		sqlCmd{term, remote}.command(),
+		endpointCmd{term, remote}.command(),
 		sniffCmd{term}.command(),
 		tableCmd{term, remote}.command(),
 		deliveryCmd{term, remote}.command(),

@@ -7,14 +7,15 @@ import (
 	"log/slog"
 	"net"
 
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
 	"github.com/assaydb/assay/cmd/assay/internal/cli"
 	"github.com/assaydb/assay/http/auth"
 	"github.com/assaydb/assay/http/server"
 	"github.com/assaydb/assay/http/server/relay"
 	"github.com/assaydb/assay/node"
 	"github.com/assaydb/assay/node/config"
-	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 )
 
 // serveCmd implements "assay serve".
@@ -193,6 +194,8 @@ func newServer(n *node.Node, identities *auth.Service, s *config.Settings, log *
 		MaxLoads:  s.MaxLoads,
 		MaxUpload: s.MaxUpload,
 		Locations: unlistedLocations(s),
+
+		AllowedOrigins: s.Origins(),
 	}, deps)
 	if err != nil {
 		return nil, err

@@ -47,6 +47,7 @@ type TokenRequest struct {
 	Tables    []string `json:"tables,omitempty"`     // default: all
 	Sources   []string `json:"sources,omitempty"`    // default: all
 	Networks  []string `json:"networks,omitempty"`   // default: anywhere
+	Endpoints []string `json:"endpoints,omitempty"`  // if given, it can call these and do nothing else
 	ExpiresIn string   `json:"expires_in,omitempty"` // such as 12h or 30d; default 90d
 }
 
@@ -58,6 +59,7 @@ type Credential struct {
 	Scopes    []string  `json:"scopes,omitempty"`
 	Tables    []string  `json:"tables,omitempty"`
 	Sources   []string  `json:"sources,omitempty"`
+	Endpoints []string  `json:"endpoints,omitempty"`
 	Networks  []string  `json:"networks,omitempty"`
 	Address   string    `json:"address,omitempty"` // of the client that created it
 	CreatedAt time.Time `json:"created_at"`

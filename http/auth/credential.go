@@ -169,6 +169,11 @@ func (s *Service) ownedBy(kind Kind, id Identity) []*Credential {
 // issue stores a new credential and returns its secret. If spent is not nil, it is deleted in the same step, so that
 // only one of several concurrent requests can redeem it.
 func (s *Service) issue(ctx context.Context, c, spent *Credential) (string, error) {
+	// A token for endpoints may stand in a web page. Its readers must not push the user's own sessions out.
+	if err := c.Identity.Scope.CheckGeneral(); err != nil && c.kind != Tokens {
+		return "", err
+	}
+
 	secret := "assay_" + string(c.kind) + "_" + c.ID + "_" + rand.Text()
 	if c.digests = digestsOf(secret); c.kind != Tokens {
 		c.DoubleSHA1 = nil

@@ -32,6 +32,8 @@ type TokenSpec struct {
 	Scope    access.Scope
 	Networks []netip.Prefix
 	Lifetime time.Duration
+
+	Endpoints []string // the names for Scope.Endpoints
 }
 
 // CreateToken returns a new API token and its secret. Only administrators can create one for somebody else.
@@ -58,7 +60,11 @@ func (s *Service) CreateToken(ctx context.Context, spec TokenSpec) (*Credential,
 		return nil, "", err
 	}
 
-	id := Identity{Name: user.Name, UserID: user.ID, Scope: spec.Scope, Method: APIToken, Origin: caller.Origin}
+	scope, err := s.scopeOf(ctx, spec)
+	if err != nil {
+		return nil, "", err
+	}
+	id := Identity{Name: user.Name, UserID: user.ID, Scope: scope, Method: APIToken, Origin: caller.Origin}
 	c := newCredential(Tokens, id, cmp.Or(spec.Lifetime, min(defaultTokenLifetime, longest)))
 	c.Label, c.Networks = spec.Label, spec.Networks
 	c.FromSSO = caller.Method == OIDC && caller.UserID == user.ID
@@ -91,7 +97,7 @@ func (s *Service) mayCreateToken(ctx context.Context, spec TokenSpec) error {
 }
 
 func (spec TokenSpec) validate(longest time.Duration) error {
-	names := slices.Concat([]string{spec.Label}, spec.Scope.Tables, spec.Scope.Sources)
+	names := slices.Concat([]string{spec.Label}, spec.Scope.Tables, spec.Scope.Sources, spec.Endpoints)
 	unfit := func(name string) bool {
 		return len(name) > maxLabelBytes || strings.ContainsFunc(name, unicode.IsControl)
 	}
@@ -103,7 +109,7 @@ func (spec TokenSpec) validate(longest time.Duration) error {
 			maxLabelBytes)
 	case len(names)-1+len(spec.Networks)+len(spec.Scope.Rights) > maxRestrictions:
 		return errs.New(errs.Limit, "limit-exceeded",
-			"a token can name at most %d scopes, tables, sources and networks", maxRestrictions)
+			"a token can name at most %d scopes, tables, sources, endpoints and networks", maxRestrictions)
 	}
 	return nil
 }

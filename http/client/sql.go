@@ -83,6 +83,16 @@ func (c *Client) Run(ctx context.Context, st Statement, w io.Writer) (*Summary, 
 	}
 	defer resp.Body.Close()
 
+	sum, err := copyResult(ctx, w, resp, !st.DryRun)
+	if err != nil {
+		return nil, err
+	}
+	sum.Session = cmp.Or(sum.Session, st.Session)
+	return sum, nil
+}
+
+// copyResult copies a response to w. One with rows must end with a status.
+func copyResult(ctx context.Context, w io.Writer, resp *http.Response, hasRows bool) (*Summary, error) {
 	if _, err := io.Copy(w, resp.Body); err != nil {
 		if ctx.Err() != nil {
 			return nil, ctx.Err()
@@ -94,7 +104,7 @@ func (c *Client) Run(ctx context.Context, st Statement, w io.Writer) (*Summary, 
 	if resp.ContentLength >= 0 && resp.Header.Get(api.StatusTrailer) != "" { // a file has no trailers
 		totals = resp.Header
 	}
-	if !st.DryRun && totals.Get(api.StatusTrailer) != "ok" {
+	if hasRows && totals.Get(api.StatusTrailer) != "ok" {
 		return nil, errors.New("the result was cut off and is incomplete: it has no closing status")
 	}
 
@@ -103,6 +113,6 @@ func (c *Client) Run(ctx context.Context, st Statement, w io.Writer) (*Summary, 
 		BytesScanned: totals.Get(api.BytesScannedTrailer),
 		Cache:        resp.Header.Get(api.CacheHeader),
 		Warnings:     slices.Concat(resp.Header.Values(api.WarningHeader), resp.Trailer.Values(api.WarningHeader)),
-		Session:      cmp.Or(resp.Header.Get(api.SessionHeader), st.Session),
+		Session:      resp.Header.Get(api.SessionHeader),
 	}, nil
 }

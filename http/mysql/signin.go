@@ -46,6 +46,7 @@ func (c *connection) signIn(readLogin func() error) error {
 
 	start := time.Now()
 	id, err := c.authenticate(c.contextFor(auth.Identity{Origin: c.origin()}))
+	err = cmp.Or(err, id.Scope.CheckGeneral())
 	if err != nil { // a failed sign-in counts against its network
 		nobody := c.cfg.Auth.Store().Policy().For(access.Principal{})
 		err = cmp.Or(c.cfg.Shared.Meter().Account(nobody, c.origin().Address).Request(), err)

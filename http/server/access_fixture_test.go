@@ -185,6 +185,8 @@ func (c *consortium) create(kind string) string {
 		path := "PUT /v1/tables/" + name
 		c.administer(path+` {"columns":[{"name":"n","type":"BIGINT"}]}`, path+"/checks {}",
 			path+"/expectations "+expectations)
+	case "endpoint":
+		c.as("h1").expect("PUT /v1/endpoints/"+name+` {"sql":"SELECT COUNT(*) FROM labs"}`, 201, "")
 	case "mapping":
 		c.administer("PUT /v1/tables/labs/mappings/H1 {}")
 		return "H1"

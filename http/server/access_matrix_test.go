@@ -124,7 +124,7 @@ func TestAccessMatrixCoversEveryRoute(t *testing.T) {
 // varying matches what differs between any two runs: IDs, secrets, times, and the size and checksum of a delivery's
 // own files, which contain IDs.
 var varying = regexp.MustCompile(`\b[0-9a-f]{8}-[0-9a-f-]{27}|\d{4}-\d\d-\d\dT[\d:.]+Z|\w{3}, \d\d \w{3} [\d :]+GMT|` +
-	`"(elapsed\w*|event)":[\d.e-]+|id: \d+|` +
+	`"(elapsed\w*|event)":[\d.e-]+|id: \d+|Etag:\["\w{26}-|` +
 	`"bytes":\d+,("sha256":"\w+"[},]|"loaded_at")|Content-Length:\[\d+\] |127\.0\.0\.1:\d+|` +
 	`"(id|token|url|\w+_code|verification_uri_complete)":"[^"]+"`)
 

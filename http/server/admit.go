@@ -40,6 +40,9 @@ func (s *Server) admit(rt route, state *requestState, r *http.Request) error {
 	if principal.UserID != "" {
 		state.Header().Set("Cache-Control", "no-store") // a proxy could pass the response to another user
 	}
+	if err := principal.Scope.CheckGeneral(); err != nil && !rt.endpointTokens {
+		return err
+	}
 	return rt.rule(state.caller, r.PathValue("t"))
 }
 

@@ -24,6 +24,8 @@ type Config struct {
 	MaxResult       int64         // bytes per stored result; default 4 GiB
 	ResultRetention time.Duration // retention of stored results; default 24 h
 
+	AllowedOrigins []string // whose pages may call endpoints, as browsers write them; "*" for all
+
 	Locations gate.Locations
 }
 

@@ -100,12 +100,12 @@ func (h accountHandlers) createToken(w http.ResponseWriter, r *http.Request) err
 }
 
 func tokenSpec(req api.TokenRequest) (spec auth.TokenSpec, err error) {
-	if err := refuseEmpty("scopes, tables, sources or networks",
-		req.Scopes, req.Tables, req.Sources, req.Networks); err != nil {
+	if err := refuseEmpty("scopes, tables, sources, endpoints or networks",
+		req.Scopes, req.Tables, req.Sources, req.Endpoints, req.Networks); err != nil {
 		return spec, err
 	}
 
-	spec = auth.TokenSpec{Label: req.Name, User: req.User}
+	spec = auth.TokenSpec{Label: req.Name, User: req.User, Endpoints: req.Endpoints}
 	spec.Scope = access.Scope{Tables: req.Tables, Sources: req.Sources}
 	for _, name := range req.Scopes {
 		right, err := access.ParseRight(name)
@@ -144,6 +144,10 @@ func parseLifetime(text string) (time.Duration, error) {
 }
 
 func showCredential(c *auth.Credential, secret string) api.Credential {
+	var endpoints []string
+	for _, ref := range c.Identity.Scope.Endpoints {
+		endpoints = append(endpoints, ref.Name)
+	}
 	return api.Credential{
 		ID:        c.ID,
 		Name:      c.Label,
@@ -151,6 +155,7 @@ func showCredential(c *auth.Credential, secret string) api.Credential {
 		Scopes:    texts(c.Identity.Scope.Rights),
 		Tables:    c.Identity.Scope.Tables,
 		Sources:   c.Identity.Scope.Sources,
+		Endpoints: endpoints,
 		Networks:  texts(c.Networks),
 		Address:   c.Identity.Origin.Address.String(),
 		CreatedAt: c.Created,

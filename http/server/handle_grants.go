@@ -77,9 +77,9 @@ func (h accountHandlers) listGrants(r *http.Request) (items []keyedItem) {
 			}
 			items = append(items, keyedItem{name + "/" + role, g})
 		}
-		for _, g := range h.showGrants(name, held.Grants) {
+		for _, g := range h.showHoldings(name, held) {
 			// Grants that differ only in the contents of their lists are stored as one.
-			key := []any{name, g.Right, g.Table, len(g.Columns) > 0, len(g.Sources) > 0, g.OwnSources}
+			key := []any{name, g.Right, g.Table + g.Endpoint, len(g.Columns) > 0, len(g.Sources) > 0, g.OwnSources}
 			items = append(items, keyedItem{string(api.MustMarshal(key)), g})
 		}
 	}
@@ -109,9 +109,12 @@ func (h accountHandlers) changeGrant(w http.ResponseWriter, r *http.Request, stm
 	}
 
 	stmt.Grantees = []string{g.Grantee}
-	if g.Role != "" {
+	switch {
+	case g.Endpoint != "":
+		stmt.Endpoint = g.Endpoint
+	case g.Role != "":
 		stmt.Roles = []string{g.Role}
-	} else {
+	default:
 		stmt.Privileges = []access.Privilege{privilege}
 	}
 	return g, h.apply(w, r, stmt)
@@ -121,6 +124,9 @@ func (h accountHandlers) changeGrant(w http.ResponseWriter, r *http.Request, stm
 func (h accountHandlers) readGrant(r *http.Request) (g api.Grant, p access.Privilege, err error) {
 	if err := readAccountJSON(r, &g); err != nil {
 		return g, p, err
+	}
+	if g.Endpoint != "" || strings.EqualFold(g.Right, api.ExecuteRight) {
+		return g, p, checkEndpointGrant(g)
 	}
 	if g.Role != "" {
 		if g.Right != "" || g.Table != "" || g.Columns != nil || g.Sources != nil || g.OwnSources {
@@ -140,6 +146,25 @@ func (h accountHandlers) readGrant(r *http.Request) (g api.Grant, p access.Privi
 			WithHint("omit it to mean all")
 	}
 	return g, p, err
+}
+
+func checkEndpointGrant(g api.Grant) error {
+	plain := g.Role+g.Table+g.ValidUntil == "" && g.Columns == nil && g.Sources == nil && !g.OwnSources
+	if !plain || g.Endpoint == "" || g.Right != "" && !strings.EqualFold(g.Right, api.ExecuteRight) {
+		return errs.New(errs.Meaning, "bad-grant", `the right "execute" takes an endpoint, a grantee and nothing else`)
+	}
+	return nil
+}
+
+// showHoldings lists the grants on tables, the cluster and endpoints.
+func (h accountHandlers) showHoldings(grantee string, held access.Holdings) []api.Grant {
+	views := h.showGrants(grantee, held.Grants)
+	for _, d := range held.Definitions {
+		if d.Kind == access.Endpoint {
+			views = append(views, api.Grant{Grantee: grantee, Right: api.ExecuteRight, Endpoint: d.Name})
+		}
+	}
+	return views
 }
 
 // showGrants uses today's names, and omits grants on tables and columns that were dropped.

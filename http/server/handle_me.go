@@ -52,6 +52,9 @@ func (h accountHandlers) me(w http.ResponseWriter, r *http.Request) error {
 			me.Rights = append(me.Rights, string(right))
 		}
 	}
+	if slices.ContainsFunc(rights.Definitions(), id.Scope.Reaches) {
+		me.Rights = append(me.Rights, api.ExecuteRight)
+	}
 	if user, ok := rights.Policy().UserByID(id.UserID); ok {
 		me.Attributes = user.Attributes
 	}

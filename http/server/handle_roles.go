@@ -122,7 +122,7 @@ func (h accountHandlers) showRole(role *access.Role) api.Role {
 		NewRole: api.NewRole{Name: role.Name, Roles: orEmpty(role.Roles), RequireSSO: role.RequireSSO},
 		Builtin: role.Builtin,
 		Members: orEmpty(h.policy().Members(role)),
-		Grants:  h.showGrants(role.Name, role.Grants),
+		Grants:  h.showHoldings(role.Name, role.Holdings),
 		Limits:  showLimits(role.Limits),
 
 		RolesUntil: role.RolesUntil,

@@ -14,6 +14,7 @@ import (
 	"github.com/assaydb/assay/http/server/trail"
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/planner/encode"
+	"github.com/assaydb/assay/planner/quota"
 	"github.com/assaydb/assay/raft/access/permit"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"
@@ -74,9 +75,17 @@ func (h sqlHandlers) run(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+	return h.answer(w, r, h.engine, req, format)
+}
 
-	req.Deferred = format.ServedAsFile(r.Method) // a range of a kept file reads nothing, and needs no budget
-	res, err := stateOf(r).account.Query(r.Context(), h.engine, req)
+// answer runs a statement and sends its result.
+func (h sqlHandlers) answer(
+	w http.ResponseWriter, r *http.Request, engine quota.Engine, req *planner.Request, format encode.Format,
+) error {
+	// An endpoint's ETag is a hash of its result. One made from versions would tell of changes to hidden rows.
+	asFile := format.ServedAsFile(r.Method) || req.Endpoint != ""
+	req.Deferred = asFile // a range of a kept file reads nothing, and needs no budget
+	res, err := stateOf(r).account.Query(r.Context(), engine, req)
 	if err != nil {
 		h.metrics.observeQuery(planner.Stats{}, err)
 		return err
@@ -93,7 +102,7 @@ func (h sqlHandlers) run(w http.ResponseWriter, r *http.Request) error {
 		return writeJSON(w, http.StatusOK, dryRun(res))
 	}
 
-	name := q.text("download")
+	name := paramsOf(r).text("download")
 	w.Header().Set("Content-Type", format.ContentType())
 	w.Header().Set("Cache-Control", "no-store")
 	if name != "" {
@@ -103,7 +112,7 @@ func (h sqlHandlers) run(w http.ResponseWriter, r *http.Request) error {
 	sendWhile(r, func(permit.Caller) error { return res.Revoked() })
 	done := res.Transfer()
 	switch {
-	case format.ServedAsFile(r.Method):
+	case asFile:
 		err = h.serveFile(w, r, req, res, format)
 	case r.Method == http.MethodHead:
 		done(0, nil)
@@ -195,21 +204,18 @@ func (h sqlHandlers) serveFile(
 		return err
 	}
 
+	file := newResultFile(r, req, f, h.files.Dir())
 	return h.files.Serve(w, r, download.Result{
 		Key: api.MustMarshal([]any{
 			stateOf(r).identity.CacheKey(), req.SQL, req.Params, r.URL.RawQuery, stateOf(r).sessionToken, f,
+			req.Database, stateOf(r).endpointVersion, file.encoding,
 		}),
 		Version:    version.Digest,
 		Repeatable: version.Repeatable,
 		Fresh:      req.Cache == "bypass" || r.Method == http.MethodPost || version.Blind,
 		Release:    func() { res.Close() },
-		Encode: func(file io.Writer) (http.Header, error) {
-			opts := encode.Options{Zone: encode.Zone(req), TempDir: h.files.Dir()}
-			rows, err := encode.WriteAll(r.Context(), file, res, f, opts)
-			late := http.Header{}
-			setTotals(late, res, rows)
-			setWarnings(late, res.Warnings)
-			return late, err
+		Encode: func(out io.Writer) (http.Header, error) {
+			return file.write(r.Context(), divertedWriter{w, out}, res)
 		},
 	})
 }

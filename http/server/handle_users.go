@@ -180,7 +180,7 @@ func (h accountHandlers) showUser(u *access.User) api.User {
 		Limits:      showLimits(u.Limits),
 		ValidUntil:  u.ValidUntil,
 		RolesUntil:  u.RolesUntil,
-		Grants:      h.showGrants(u.Name, u.Grants),
+		Grants:      h.showHoldings(u.Name, u.Holdings),
 		Revoked:     showRevoked(u.Holdings),
 	}
 }

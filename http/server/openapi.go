@@ -15,15 +15,16 @@ import (
 )
 
 // withOpenAPI adds a route for the OpenAPI document of the given routes, including the new one.
-func withOpenAPI(routes []route, version string) []route {
+func withOpenAPI(routes []route, endpoints endpointHandlers, version string) []route {
 	routes = append(routes, route{
 		method: "GET", path: "/v1/openapi.json",
 		id: "getOpenAPI", tag: "cluster", summary: "Get this document",
 		rule: gate.Anybody, audit: trail.Refusals,
-		request:   noBody(),
-		responses: okJSON[openAPIDocument]("an OpenAPI 3.1 document"),
-		handle: func(w http.ResponseWriter, _ *http.Request) error {
-			return writeJSON(w, http.StatusOK, openAPI(routes, version))
+		endpointTokens: true,
+		request:        noBody(),
+		responses:      okJSON[openAPIDocument]("an OpenAPI 3.1 document"),
+		handle: func(w http.ResponseWriter, r *http.Request) error {
+			return writeJSON(w, http.StatusOK, openAPI(endpoints.callersRoutes(r, routes), version))
 		},
 	})
 	return routes
@@ -109,8 +110,11 @@ func describeContent(schemas jsonschema.Components, bodies ...*body) object {
 var pathParameter = regexp.MustCompile(`\{(\w+)\}`)
 
 func describeOperation(rt route, schemas jsonschema.Components) object {
-	params := describeRequestHeaders(rt)
+	params := append(describeRequestHeaders(rt), rt.typedParams...)
 	for _, m := range pathParameter.FindAllStringSubmatch(rt.path, -1) {
+		if rt.typedParams != nil {
+			break
+		}
 		params = append(params, object{
 			"name":     m[1],
 			"in":       "path",

@@ -36,7 +36,7 @@ func parseParams(r *http.Request, known ...string) (*urlParams, error) {
 		if !slices.Contains(known, name) {
 			return nil, unknownParameter(name, known)
 		}
-		if len(given) > 1 {
+		if len(given) > 1 && (name != "param_" || !strings.HasPrefix(r.URL.Path, endpointPrefix)) { // except lists
 			return nil, repeatedParameter(name)
 		}
 	}

@@ -34,6 +34,8 @@ type requestState struct {
 	sessionToken string // the encoded session, if any
 	session      *sessions.State
 
+	endpointVersion string // of the definition that the request runs, if any
+
 	caller  permit.Caller
 	account *quota.Account
 	trail   trail.Request

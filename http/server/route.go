@@ -39,6 +39,9 @@ type route struct {
 	session     bool       // reads the client's SQL session
 	readable    bool       // errors are plain text if the client asks for that
 	nodeLocal   relay.Kind // if set, the request is forwarded to the node that owns the resource
+
+	endpointTokens bool     // a token that is only for endpoints may use it
+	typedParams    []object // in OpenAPI form, for a route that describes one endpoint; includes those in the path
 }
 
 // validate checks the required fields. A server does not start with an incomplete route.

@@ -11,9 +11,12 @@ import (
 func (s *Server) routes() []route {
 	d := s.deps
 	lister := clusterLister{node: s.cfg.Node, relay: s.relay}
+	sql := sqlHandlers{engine: d.Engine, files: s.files, metrics: s.metrics}
+	endpoints := endpointHandlers{auth: d.Auth, store: saved.Endpoints(d.Auth.Store()), sql: sql}
 
 	all := slices.Concat(
-		sqlHandlers{engine: d.Engine, files: s.files, metrics: s.metrics}.routes(),
+		sql.routes(),
+		endpoints.routes(),
 		queryHandlers{engine: d.Engine, queries: s.queries, lister: lister}.routes(),
 		tableHandlers{
 			catalog: d.Catalog, loader: d.Loader, node: d.Node, jobs: d.Jobs, roots: s.cfg.Locations,
@@ -44,5 +47,5 @@ func (s *Server) routes() []route {
 		}.routes(),
 		healthHandlers{node: d.Node, metrics: s.metrics, draining: &s.draining}.routes(),
 	)
-	return withOpenAPI(all, s.cfg.Version)
+	return withOpenAPI(all, endpoints, s.cfg.Version)
 }

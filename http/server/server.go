@@ -79,7 +79,7 @@ func New(cfg Config, deps Dependencies) (*Server, error) {
 	// ReadTimeout and WriteTimeout would limit the total duration of uploads and results. requestState and
 	// idleTimeoutBody set a deadline per write and read instead.
 	s.http = &http.Server{
-		Handler:           s.withBodyDeadline(ui.Handler(newRouter(s.routes(), s.wrap))),
+		Handler:           s.withBodyDeadline(ui.Handler(s.withOrigins(newRouter(s.routes(), s.wrap)))),
 		ReadHeaderTimeout: cfg.HeaderTimeout,
 		IdleTimeout:       idleTimeout,
 		MaxHeaderBytes:    maxHeaderBytes,

@@ -39,8 +39,8 @@ func parseAt(q *urlParams) (index uint64, at time.Time) {
 	return 0, at
 }
 
-// parseStatement reads the SQL, its parameters and its limits from a request.
-func parseStatement(r *http.Request, q *urlParams) (*planner.Request, error) {
+// parseOptions reads the limits and other options of a statement.
+func parseOptions(r *http.Request, q *urlParams) (*planner.Request, error) {
 	req := &planner.Request{
 		Params:         map[string]any{},
 		DryRun:         q.flag("dry_run"),
@@ -74,6 +74,15 @@ func parseStatement(r *http.Request, q *urlParams) (*planner.Request, error) {
 			WithHint("use an IANA name like Europe/Berlin, or an offset like %%2B01:00")
 	}
 
+	return req, nil
+}
+
+// parseStatement reads the SQL, its parameters and its options from a request.
+func parseStatement(r *http.Request, q *urlParams) (*planner.Request, error) {
+	req, err := parseOptions(r, q)
+	if err != nil {
+		return nil, err
+	}
 	for name, v := range q.values {
 		if key, ok := strings.CutPrefix(name, "param_"); ok {
 			req.Params[key] = v[0]

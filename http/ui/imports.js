@@ -12,7 +12,7 @@ const FLOORS = [
   "widgets",
   "charts deliveries",
   "cluster results send",
-  "access ask saved tables",
+  "access ask endpoints saved tables",
   "sql",
   "shell",
   ".",

@@ -17,6 +17,7 @@ type SignIn struct {
 	TLSClientAuth  string
 	PublicURL      string
 	TrustedProxies []string
+	AllowedOrigins []string
 
 	SessionIdle, SessionMax, TokenMax time.Duration
 
@@ -49,6 +50,9 @@ func credentialFields() []field {
 		text("public-url", "",
 			"address that browsers use, such as https://assay.example.org; empty: taken from each request",
 			func(s *Settings) *string { return &s.PublicURL }),
+		list("allowed-origins",
+			"comma-separated origins, such as https://intranet.example.org, whose web pages may call endpoints",
+			func(s *Settings) *[]string { return &s.AllowedOrigins }),
 		list("trusted-proxies",
 			"comma-separated addresses and networks whose X-Forwarded-For and X-Forwarded-Proto are believed",
 			func(s *Settings) *[]string { return &s.TrustedProxies }),
@@ -132,7 +136,7 @@ func (s *Settings) checkSignIn() error {
 	if u, ok := secureURL(s.PublicURL); s.PublicURL != "" && (!ok || strings.Trim(u.Path, "/") != "") {
 		return errs.New(errs.Invalid, "bad-setting", "public-url: %q is not https://HOST[:PORT]", MaskURL(s.PublicURL))
 	}
-	return nil
+	return s.checkOrigins()
 }
 
 // secureURL parses a plain URL that uses TLS or stays on this machine.

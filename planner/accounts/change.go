@@ -121,9 +121,10 @@ func (c *Change) dropAccounts(n *sqlparse.DropAccount) (steps []step) {
 
 func (c *Change) grant(n *sqlparse.Grant) (steps []step) {
 	changeRole := func(e *access.Edit, role, to string) error { return e.GrantRoleUntil(role, to, n.ValidUntil) }
-	changePrivilege := (*access.Edit).Grant
+	changePrivilege, changeDefinition := (*access.Edit).Grant, (*access.Edit).GrantDefinition
 	if n.Revoke {
 		changeRole, changePrivilege = (*access.Edit).RevokeRole, (*access.Edit).Revoke
+		changeDefinition = (*access.Edit).RevokeDefinition
 	}
 	add := func(s step) {
 		if n.All {
@@ -140,6 +141,9 @@ func (c *Change) grant(n *sqlparse.Grant) (steps []step) {
 	for _, name := range n.Grantees {
 		if n.All && len(privileges) == 0 {
 			add(func(e *access.Edit) error { return e.RevokeAll(name) })
+		}
+		if n.Endpoint != "" {
+			add(func(e *access.Edit) error { return changeDefinition(e, access.Endpoint, n.Endpoint, name) })
 		}
 		for _, role := range n.Roles {
 			add(func(e *access.Edit) error { return changeRole(e, role, name) })

@@ -108,6 +108,11 @@ func showGrants(r *access.Rights, tables []*schema.Table, reviews bool) *Listing
 		l.add("GRANT " + strings.Join(words, ", ") + " ON " + object + to + target.sources)
 	}
 
+	for _, d := range r.Definitions() {
+		if r.Principal().Scope.Reaches(d) {
+			l.add("GRANT " + d.Privilege() + to)
+		}
+	}
 	for _, g := range r.Revocations() { // as MySQL lists partial revokes
 		named := func(t *schema.Table) bool { return strings.EqualFold(t.Name, g.Table.Name) && r.SeesTable(t) }
 		if g.Table.ID == 0 || reviews || slices.ContainsFunc(tables, named) {

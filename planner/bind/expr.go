@@ -96,6 +96,9 @@ func (b *exprBinder) dispatchExpr(c clause, e sqlparse.Expr) (expr.Expr, error) 
 func (b *exprBinder) bindNot(c clause, e *sqlparse.Not) (expr.Expr, error) {
 	// The function table has separate entries for the negated tests.
 	if call, ok := e.Operand.(*sqlparse.Call); ok && call.Operator && len(call.Args) == 1 {
+		if b.session.isNullTestOfList(call) {
+			return literal.Bool(true), nil
+		}
 		switch call.Name {
 		case "is null", "is true", "is false":
 			args, err := b.bindExprs(c, call.Args)
@@ -126,9 +129,12 @@ func (b *exprBinder) bindIn(c clause, e *sqlparse.In) (expr.Expr, error) {
 		return nil, err
 	}
 
-	list, err := b.bindExprs(c, e.List)
+	list, err := b.bindInItems(c, e.List)
 	if err != nil {
 		return nil, err
+	}
+	if len(list) == 0 {
+		return literal.Bool(e.Negate), nil
 	}
 
 	for i := range list {
@@ -185,6 +191,8 @@ func (b *exprBinder) bindCall(c clause, e *sqlparse.Call) (expr.Expr, error) {
 		return b.windows.bindWindowCall(c, e)
 	case !e.Operator:
 		return b.bindNamedCall(c, e)
+	case b.session.isNullTestOfList(e):
+		return literal.Bool(false), nil
 	case isRow(e.Args...) && e.Name != "||" && e.Name != "at time zone":
 		return b.rows.bindComparison(c, e)
 	}

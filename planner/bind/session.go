@@ -112,6 +112,9 @@ func (s *session) paramValueOf(p *sqlparse.Param) (schema.Value, error) {
 		return schema.Value{}, e.WithHint("pass param_%s=VALUE", p.Name).Suggest(sqlparse.Nearest(p.Name, names)...)
 	}
 
+	if _, isList := raw.([]any); isList {
+		return schema.Value{}, s.errMisplacedList(p)
+	}
 	v, err := literal.FromGo(raw)
 	if err != nil {
 		return v, s.report.Errorf(p.Pos, errs.Invalid, "bad-parameter", 1210, "parameter :%s: %s", p.Name, err)

@@ -112,6 +112,7 @@ type Grant struct {
 	All        bool // ALL; without Privileges it is REVOKE ALL of all grants and roles
 	Roles      []string
 	Privileges []access.Privilege
+	Endpoint   string // of EXECUTE, instead of Roles or Privileges
 	Grantees   []string
 	ValidUntil time.Time // of the memberships in Roles
 }

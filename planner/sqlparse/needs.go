@@ -13,6 +13,7 @@ import (
 // Needs lists the inputs that a statement requires and the warnings from parsing it.
 type Needs struct {
 	Params    int       // number of ? placeholders
+	Named     []Param   // each use of a :NAME
 	Variables []string  // user variables, in lower case and source order
 	Warnings  []Warning // to be returned with the result
 	Overrides []Override
@@ -26,6 +27,9 @@ func needsOf(s *lex.Source) Needs {
 	n := Needs{Params: len(s.Placeholders), placeholders: slices.Clone(s.Placeholders), Overrides: hintedOverrides(s)}
 	for _, t := range s.Tokens {
 		n.NoCache = n.NoCache || t.Type == vt.SQL_NO_CACHE
+		if t.Type == vt.VALUE_ARG && s.Text[t.Start] == ':' {
+			n.Named = append(n.Named, Param{t.Pos(), strings.TrimPrefix(t.Value, ":")})
+		}
 		if t.Type == vt.AT_ID {
 			n.Variables = append(n.Variables, strings.ToLower(t.Value))
 		}

@@ -13,6 +13,7 @@ import (
 //
 //	roles TO names [VALID UNTIL time]
 //	right [(columns)], ... ON table | database.* | *.* [FOR SOURCE sources | FOR OWN SOURCE] TO names
+//	EXECUTE ON ENDPOINT name TO names
 //	ALL [PRIVILEGES] [, GRANT OPTION] FROM names
 func (p *accessParser) grant(n *Grant, preposition string) Statement {
 	var target access.Privilege
@@ -20,6 +21,10 @@ func (p *accessParser) grant(n *Grant, preposition string) Statement {
 	switch hasOn := slices.ContainsFunc(p.src.Tokens, func(t lex.Token) bool { return t.Type == vt.ON }); {
 	case n.All && n.Revoke && !hasOn:
 		p.accept(", GRANT OPTION")
+	case !n.All && p.accept("EXECUTE ON"):
+		p.expect("ENDPOINT")
+		n.Endpoint = p.name()
+		p.common.subjects = append(p.common.subjects, n.Endpoint)
 	case n.All || hasOn:
 		n.Privileges = p.privileges(n.All)
 		p.expect("ON")

@@ -99,7 +99,7 @@ func (s Definitions[B]) describe(name string) string { return fmt.Sprintf("%s %q
 func (s Definitions[B]) checkManaged(r *access.Rights, name, stored string) error {
 	h := headerOf(stored)
 	if stored == "" || !h.UsableBy(r) {
-		return s.Kind.ErrUnknown(name)
+		return access.ConcealIf(stored != "", s.Kind.ErrUnknown(name))
 	}
 	return h.checkManager(r)
 }

@@ -1,12 +1,14 @@
 package download
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"fmt"
 	"io"
 	"maps"
 	"net/http"
 	"os"
+	"slices"
 	"strings"
 	"time"
 
@@ -27,7 +29,8 @@ type Result struct {
 	Fresh      bool   // a new reading must run the query
 	Repeatable bool   // the query has one result for each Version
 
-	// Encode runs the query and writes the file. It returns the headers that are known only afterwards.
+	// Encode runs the query and writes the file. It returns the headers that are known only afterwards. Without
+	// an ETag among them, that is a hash of the file.
 	Encode func(io.Writer) (http.Header, error)
 	// Release, if set, is called before the file is sent, so that a slow client does not occupy a query slot.
 	Release func()
@@ -137,10 +140,13 @@ func (c *Cache) fill(e *entry, w http.ResponseWriter, r *http.Request, res Resul
 		return err
 	case e.file == nil:
 		for name, values := range header {
-			w.Header()[http.TrailerPrefix+name] = values
+			if !slices.Equal(w.Header()[name], values) {
+				w.Header()[http.TrailerPrefix+name] = values
+			}
 		}
 	default:
-		e.file.header, e.file.created, e.file.etag = header, time.Now(), fmt.Sprintf(`"%x"`, sum.Sum(nil)[:16])
+		e.file.header, e.file.created = header, time.Now()
+		e.file.etag = cmp.Or(header.Get("ETag"), fmt.Sprintf(`"%x"`, sum.Sum(nil)[:16]))
 	}
 	return nil
 }

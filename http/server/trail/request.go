@@ -43,6 +43,9 @@ func (q *Request) Begin(r *http.Request, relayed bool) error {
 	return q.action.Wait(r.Context())
 }
 
+// Refuse makes End log the failure of a delegated request that did not reach the planner.
+func (q *Request) Refuse() { q.admitted = false }
+
 func (q *Request) loggedAhead(r *http.Request) bool {
 	if q.Mode == Statement {
 		return r.Method == http.MethodPost && r.Header.Get("Idempotency-Key") != ""

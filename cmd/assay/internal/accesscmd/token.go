@@ -9,10 +9,11 @@ import (
 	"slices"
 	"time"
 
+	"github.com/spf13/cobra"
+
 	"github.com/assaydb/assay/cmd/assay/internal/cli"
 	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/http/client"
-	"github.com/spf13/cobra"
 )
 
 func (c commands) createToken() *cobra.Command {
@@ -34,6 +35,7 @@ func (c commands) createToken() *cobra.Command {
 		"only these of the user's rights: select, load, update, delete, approve, manage, operate, metrics, audit")
 	f.StringArrayVar(&req.Tables, "table", nil, "only this table; repeatable")
 	f.StringArrayVar(&req.Sources, "source", nil, "only this source; repeatable")
+	f.StringSliceVar(&req.Endpoints, "endpoint", nil, "only for calling these endpoints")
 	f.StringSliceVar(&req.Networks, "network", nil, "only from these addresses or networks")
 	f.StringVar(&req.ExpiresIn, "expires", "", "lifetime, such as 12h or 365d (default 90d)")
 	cli.FormatFlag(cmd, &format)
@@ -72,7 +74,7 @@ func (c commands) listCredentials(kind string) *cobra.Command {
 
 		header := []string{kind, "user", "name", "limited to", "created from", "expires"}
 		return cli.PrintList(c.term, format, all, header, func(t api.Credential) []any {
-			limits := slices.Concat(t.Scopes, t.Tables, t.Sources, t.Networks)
+			limits := slices.Concat(t.Scopes, t.Tables, t.Sources, t.Endpoints, t.Networks)
 			return []any{t.ID, t.User, cmp.Or(t.Name, "-"), cell(limits), t.Address, t.ExpiresAt.Format(time.RFC3339)}
 		})
 	})

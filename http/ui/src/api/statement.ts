@@ -11,6 +11,10 @@ export function parameterNames(sql: string): string[] {
   return unique([...codeOf(sql).matchAll(/(?<![:\w]):([a-z_]\w*)|\?/gi)].map(([, name]) => name ?? String(++position)));
 }
 
+/** Reports whether a parameter stands only in "IN (:name)". */
+export const isListParameter = (sql: string, name: string) =>
+  !parameterNames(sql.replace(/\bIN\s*\(\s*:\w+\s*\)/gi, " ")).includes(name);
+
 /** Guesses whether a statement only reads. If it does write, the server refuses it as a background query. */
 export const isQuery = (sql: string) =>
   /^[\s(]*(SELECT|WITH|SHOW|DESC|EXPLAIN|SUMMARIZE|VALUES|TABLE|FROM)/i.test(codeOf(sql));

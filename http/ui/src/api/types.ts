@@ -13,6 +13,7 @@ export interface Problem {
 export interface Grant {
   right?: string;
   role?: string;
+  endpoint?: string;
   table?: string;
   columns?: string[];
   sources?: string[];

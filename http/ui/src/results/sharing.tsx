@@ -1,7 +1,8 @@
+import { createEndpoint } from "../api/endpoint";
 import { call, v1 } from "../api/http";
 import type { SavedQuery, Statement } from "../api/types";
 import type { ChartSpec } from "../charts/spec";
-import { linkTo, linkWith, route } from "../state/route";
+import { linkTo, linkWith, navigate, route } from "../state/route";
 import { notify } from "../state/toast";
 import { t } from "../text/en";
 import { Action, Confirm, Input, openCopyDialog } from "../widgets/form";
@@ -33,6 +34,14 @@ export function Sharing({ statement: { sql, params, session }, spec }: { stateme
       <Action run={share}>{t.results.shareLink}</Action>
       <Confirm verb={t.results.saveChart} run={({ title }) => save(title).then(() => notify(t.results.saved))}>
         <Input name="title" label={t.results.title} required />
+        {session && <p>{t.results.withoutSession}</p>}
+      </Confirm>
+      <Confirm
+        verb={t.endpoints.create}
+        run={({ name }) => createEndpoint(name, { sql, params }).then(() => navigate(linkTo("endpoints", { name })))}
+      >
+        <p>{t.endpoints.createNote}</p>
+        <Input name="name" label={t.endpoints.name} required />
         {session && <p>{t.results.withoutSession}</p>}
       </Confirm>
     </>

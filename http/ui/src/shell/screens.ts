@@ -28,6 +28,11 @@ export const screens = new Map<string, Screen>(
       load: async () => (await import("../sql/screen")).SqlScreen,
     },
     charts: { label: t.shell.savedCharts, rights: ["select"], load: async () => (await analyzing()).SavedScreen },
+    endpoints: {
+      label: t.endpoints.title,
+      rights: ["select", "execute"],
+      load: async () => (await analyzing()).EndpointsScreen,
+    },
     s: { rights: ["select"], load: async () => (await analyzing()).ShortLinkScreen },
     cluster: { label: t.shell.cluster, rights: ["operate"], load: async () => (await managing()).ClusterScreen },
     users: { label: t.shell.users, rights: ["administer"], load: async () => (await managing()).UsersScreen },

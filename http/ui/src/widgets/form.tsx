@@ -133,6 +133,26 @@ export function Input(
   );
 }
 
+/** A field of several lines. onChange fires when the user has finished. */
+export function TextArea(props: Labeled) {
+  const [draft, setDraft] = useDraft(props.value ?? "");
+  return (
+    <Field {...props}>
+      {(id) => (
+        <textarea
+          id={id}
+          name={props.name}
+          rows={Math.min(12, Math.max(3, draft.split("\n").length))}
+          spellcheck={false}
+          value={draft}
+          onInput={(event) => setDraft(event.currentTarget.value)}
+          onChange={(event) => props.onChange?.(event.currentTarget.value)}
+        />
+      )}
+    </Field>
+  );
+}
+
 export type Choice = string | [value: string, label: string];
 
 export function Select(props: Labeled & { choices: Choice[] }) {

@@ -14,6 +14,9 @@ export const scratch = mkdtempSync(join(tmpdir(), "assay-e2e-"));
 export const nodes: { url: string; gossip: string; child: ChildProcess }[] = [];
 export const admin = { token: "" };
 
+/** The origin whose pages may call endpoints. */
+export const otherSite = { url: "" };
+
 const binary = resolve(process.env.ASSAY_BIN ?? "../../.tools/e2e/assay");
 
 export async function eventually(what: string, holds: () => Promise<unknown>) {
@@ -41,6 +44,7 @@ export function assay(...args: string[]): string {
 export const logOf = (node: string) => readFileSync(join(scratch, `${node}.log`), "utf8");
 
 export async function startCluster() {
+  otherSite.url = `http://${await freeAddress()}`;
   assay("cert", "new", "--out", "certs", "n1", "n2", "n3");
   for (const id of ["n1", "n2", "n3"]) {
     const [http, peer, gossip] = await Promise.all([freeAddress(), freeAddress(), freeAddress()]);
@@ -51,6 +55,7 @@ export async function startCluster() {
       http,
       peer,
       gossip,
+      "allowed-origins": otherSite.url,
       "min-free-disk": "64MiB",
       ...(nodes[0] && { join: nodes[0].gossip }),
     };

@@ -1,0 +1,134 @@
+package server
+
+import (
+	"net/http"
+	"slices"
+	"strings"
+
+	"github.com/assaydb/assay/http/api"
+	"github.com/assaydb/assay/http/auth"
+	"github.com/assaydb/assay/http/server/gate"
+	"github.com/assaydb/assay/http/server/trail"
+	"github.com/assaydb/assay/planner/endpoint"
+	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/raft/saved"
+	"github.com/assaydb/assay/storage/errs"
+)
+
+// endpointHandlers serves stored queries that have a URL.
+type endpointHandlers struct {
+	auth  *auth.Service
+	store saved.Definitions[saved.Endpoint]
+	sql   sqlHandlers
+}
+
+func (h endpointHandlers) routes() []route {
+	return []route{
+		{
+			method: "GET", path: "/v1/endpoints", handle: h.list,
+			id: "listEndpoints", tag: "endpoints",
+			summary: "List the endpoints that the caller may run",
+			rule:    gate.SignedIn, audit: trail.Refusals,
+			endpointTokens: true,
+			params:         pageParams(),
+			request:        noBody(),
+			responses:      okJSON[api.Page[api.Endpoint]]("a page of endpoints"),
+		},
+		{
+			method: "GET", path: "/v1/endpoints/{name}", handle: h.get,
+			id: "getEndpoint", tag: "endpoints",
+			summary: "Get the definition of an endpoint",
+			rule:    gate.SignedIn, audit: trail.Refusals,
+			endpointTokens: true,
+			request:        noBody(),
+			responses:      okJSON[api.Endpoint]("the endpoint"),
+		},
+		{
+			method: "PUT", path: "/v1/endpoints/{name}", handle: h.put,
+			id: "putEndpoint", tag: "endpoints",
+			summary: "Create or replace an endpoint, and become its owner",
+			rule:    gate.Needs(access.Select), audit: trail.Ahead,
+			headers: []string{"If-Match", "If-None-Match"},
+			request: jsonBody[saved.Endpoint](),
+			responses: []response{
+				{200, jsonBody[api.Endpoint](), "it was replaced"}, {201, jsonBody[api.Endpoint](), "it was created"},
+			},
+		},
+		{
+			method: "DELETE", path: "/v1/endpoints/{name}", handle: h.remove,
+			id: "deleteEndpoint", tag: "endpoints",
+			summary: "Delete an endpoint and its grants",
+			rule:    gate.SignedIn, audit: trail.Urgent,
+			headers:   []string{"If-Match"},
+			request:   noBody(),
+			responses: []response{{204, noBody(), "deleted"}},
+		},
+		h.runRoute(),
+	}
+}
+
+// runnable lists the caller's endpoints.
+func (h endpointHandlers) runnable(r *http.Request) []endpoint.Definition {
+	return slices.DeleteFunc(h.store.List(r.Context()), func(d endpoint.Definition) bool {
+		return endpoint.CanRun(callerOf(r).Rights, d) != nil
+	})
+}
+
+func (h endpointHandlers) list(w http.ResponseWriter, r *http.Request) error {
+	key := func(d endpoint.Definition) string { return strings.ToLower(d.Name) }
+	show := func(d endpoint.Definition) any { return showEndpoint(callerOf(r).Rights, d) }
+	return writePage(w, r, slices.Values(h.runnable(r)), key, show)
+}
+
+func (h endpointHandlers) get(w http.ResponseWriter, r *http.Request) error {
+	d, err := h.auth.Endpoint(r.Context(), r.PathValue("name"))
+	if err != nil {
+		return err
+	}
+	return writeEndpoint(w, r, http.StatusOK, d)
+}
+
+func (h endpointHandlers) put(w http.ResponseWriter, r *http.Request) error {
+	var body api.Endpoint
+	if err := readJSON(r, &body); err != nil {
+		if e := errs.As(err); e != nil && e.Code == "bad-json" {
+			return e.WithHint("the fields are sql, description, run_as, database, tz and parameters; " +
+				"those of a parameter are name, type, description, default, allowed and list")
+		}
+		return err
+	}
+	if err := endpoint.Check(r.Context(), h.sql.engine, &body.Endpoint); err != nil {
+		return err
+	}
+
+	d, created, err := h.store.Put(r.Context(), r.PathValue("name"), body.Endpoint, preconditionOf(r))
+	if err != nil {
+		return withPreconditionStatus(err)
+	}
+	if created {
+		return writeEndpoint(w, r, http.StatusCreated, d)
+	}
+	return writeEndpoint(w, r, http.StatusOK, d)
+}
+
+func (h endpointHandlers) remove(w http.ResponseWriter, r *http.Request) error {
+	return writeDone(w, withPreconditionStatus(h.store.Delete(r.Context(), r.PathValue("name"), preconditionOf(r))))
+}
+
+func writeEndpoint(w http.ResponseWriter, r *http.Request, status int, d endpoint.Definition) error {
+	w.Header().Set("ETag", d.ETag())
+	return writeJSON(w, status, showEndpoint(callerOf(r).Rights, d))
+}
+
+func showEndpoint(caller *access.Rights, d endpoint.Definition) api.Endpoint {
+	view := api.Endpoint{
+		Name: d.Name, Endpoint: d.Body, URL: endpointPrefix + d.Name + ".json",
+		Owner: d.Owner.Name, Version: d.Version, CreatedAt: d.CreatedAt, UpdatedAt: d.UpdatedAt,
+	}
+	if d.ManagedBy(caller) {
+		view.GrantedTo = caller.Policy().DefinitionGrantees(d.DefinitionRef)
+	} else if endpoint.Conceals(caller, d) {
+		view.SQL, view.Database = "", ""
+	}
+	return view
+}

@@ -1,0 +1,48 @@
+package server
+
+import (
+	"cmp"
+	"net/http"
+	"slices"
+
+	"github.com/assaydb/assay/planner/encode"
+	"github.com/assaydb/assay/planner/endpoint"
+)
+
+// callersRoutes returns what a caller's OpenAPI document describes: the fixed routes and its endpoints.
+func (h endpointHandlers) callersRoutes(r *http.Request, fixed []route) []route {
+	routes := slices.Clone(fixed)
+	if callerOf(r).Principal().Scope.CheckGeneral() != nil {
+		routes = slices.DeleteFunc(routes, func(rt route) bool { return !rt.endpointTokens })
+	}
+
+	for _, d := range h.runnable(r) {
+		rt := h.runRoute()
+		rt.summary = cmp.Or(d.Body.Description, "Run the endpoint "+d.Name)
+		rt.params, rt.typedParams = nil, describeParameters(d)
+
+		// A generated client gets a typed method from the first, and one that returns bytes from the second.
+		typed := rt
+		typed.id, typed.path = "run_"+d.Name, endpointPrefix+d.Name+".json"
+		typed.headers = []string{"If-None-Match"}
+		typed.responses = append(okJSON[resultBody]("the rows"), response{304, noBody(), "unchanged"})
+
+		rt.id, rt.path = "download_"+d.Name, endpointPrefix+d.Name+".{format}"
+		rt.typedParams = append(slices.Clip(rt.typedParams), object{
+			"name": "format", "in": "path", "required": true,
+			"schema": object{"type": "string", "enum": encode.Formats()},
+		})
+		routes = append(routes, typed, rt)
+	}
+	return routes
+}
+
+func describeParameters(d endpoint.Definition) (params []object) {
+	for _, p := range d.Body.Parameters {
+		params = append(params, object{
+			"name": "param_" + p.Name, "in": "query", "description": p.Description, "required": p.Default == nil,
+			"schema": endpoint.JSONSchema(d.Body, p),
+		})
+	}
+	return params
+}

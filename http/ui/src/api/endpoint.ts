@@ -1,0 +1,49 @@
+import { call, request, v1 } from "./http";
+import { isListParameter, parameterNames } from "./statement";
+import type { Statement } from "./types";
+
+type Scalar = string | number | boolean;
+
+export interface Parameter {
+  name: string;
+  type: string;
+  description?: string;
+  list?: boolean;
+  default?: Scalar | Scalar[] | null;
+  allowed?: Scalar[];
+}
+
+export interface Endpoint {
+  name: string;
+  sql?: string;
+  description: string;
+  parameters: Parameter[];
+  run_as: string;
+  database?: string;
+  tz?: string;
+  owner?: string;
+  granted_to?: string[];
+}
+
+/** Declares a parameter as text, which adopts the type of its context as it does in the editor. */
+export const declare = (sql: string, name: string): Parameter => ({
+  name,
+  type: "VARCHAR",
+  list: isListParameter(sql, name),
+});
+
+/** The values with which the statement ran become the defaults. */
+export function createEndpoint(name: string, { sql, params = {} }: Statement) {
+  const parameters = parameterNames(sql).map((key) => ({ ...declare(sql, key), default: params[key] }));
+  return call("PUT", v1`/endpoints/${name}`, { body: { sql, parameters }, headers: { "If-None-Match": "*" } });
+}
+
+/** Reads numbers among the values as text, so that saving again cannot round them. */
+export async function readEndpoint(name: string): Promise<{ endpoint: Endpoint; etag: string }> {
+  const response = await request("GET", v1`/endpoints/${name}`);
+  const exact = (key: string, value: unknown, written?: { source?: string }) =>
+    typeof value === "number" && key !== "version" ? (written?.source ?? value) : value;
+  return { endpoint: JSON.parse(await response.text(), exact), etag: response.headers.get("ETag") ?? "" };
+}
+
+export const textsOf = (value: Parameter["default"]) => [value ?? []].flat().map(String);

@@ -1,0 +1,63 @@
+import { useState } from "preact/hooks";
+import { declare, type Endpoint, type Parameter, textsOf } from "../api/endpoint";
+import { call, v1 } from "../api/http";
+import { parameterNames } from "../api/statement";
+import { notify } from "../state/toast";
+import { t } from "../text/en";
+import { Checkbox, Form, Input, Select, TextArea, type Values } from "../widgets/form";
+import { Card } from "../widgets/layout";
+import { Lines } from "./lines";
+
+const TYPES = ["VARCHAR", "BIGINT", "DECIMAL", "DOUBLE", "BOOLEAN", "DATE", "TIMESTAMP"];
+
+/** Edits an endpoint. Its parameters follow the query. */
+export function Definition({ endpoint, etag, reload }: { endpoint: Endpoint; etag: string; reload(): void }) {
+  const [sql, setSQL] = useState(endpoint.sql ?? "");
+  const [known, setKnown] = useState(endpoint.parameters);
+  const parameters = parameterNames(sql).map((name) => known.find((p) => p.name === name) ?? declare(sql, name));
+
+  async function save(values: Values) {
+    const body = { ...endpoint, ...values, sql, parameters };
+    await call("PUT", v1`/endpoints/${endpoint.name}`, { body, headers: { "If-Match": etag } });
+    notify(t.endpoints.saved);
+    reload();
+  }
+
+  return (
+    <Card title={t.endpoints.definition}>
+      <Form verb={t.endpoints.save} action={save}>
+        <Input name="description" label={t.endpoints.description} value={endpoint.description} />
+        <TextArea label={t.shell.sql} value={sql} onChange={setSQL} />
+        {parameters.map((p, i) => (
+          <Declaration key={p.name} parameter={p} change={(part) => setKnown(parameters.with(i, { ...p, ...part }))} />
+        ))}
+        <Select
+          name="run_as"
+          label={t.endpoints.runsWith}
+          value={endpoint.run_as}
+          choices={Object.entries(t.endpoints.rights)}
+        />
+        <p class="muted">{t.endpoints.ownerNote}</p>
+      </Form>
+    </Card>
+  );
+}
+
+function Declaration({ parameter: p, change }: { parameter: Parameter; change(part: Partial<Parameter>): void }) {
+  return (
+    <div class="row">
+      <Select label={t.endpoints.type(p.name)} value={p.type} choices={TYPES} onChange={(type) => change({ type })} />
+      <Lines
+        label={t.endpoints.fallback(p.name)}
+        values={textsOf(p.default)}
+        onChange={(values) => change({ default: values.length > 1 ? values : values[0] })}
+      />
+      <Lines
+        label={t.endpoints.allowed(p.name)}
+        values={textsOf(p.allowed)}
+        onChange={(values) => change({ allowed: values.length ? values : undefined })}
+      />
+      <Checkbox label={t.endpoints.isList(p.name)} on={p.list} onChange={(list) => change({ list })} />
+    </div>
+  );
+}

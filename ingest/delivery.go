@@ -114,6 +114,10 @@ func (l *Loader) Revert(ctx context.Context, delivery schema.ID) (*Receipt, erro
 	if err != nil {
 		return nil, err
 	}
+	table, _ := l.cfg.Catalog.Snapshot().TableByID(d.Table)
+	if err := catalog.CheckNotSummary(table); err != nil { // the catalog allows it, for a restore that lacks files
+		return nil, err
+	}
 
 	failpoint.Hit("revert/proposing")
 	res, err := l.proposeRevert(ctx, d)

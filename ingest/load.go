@@ -164,7 +164,7 @@ func (ld *load) run(ctx context.Context) (*Receipt, error) {
 	snap := ld.snapshot()
 	table, exists := snap.Table(ld.req.Table)
 	if exists {
-		err = table.CheckNotAttached("nothing can be loaded into it")
+		err = cmp.Or(table.CheckNotAttached("nothing can be loaded into it"), catalog.CheckNotSummary(table))
 	} else {
 		err = schema.CheckReserved(ld.req.Table)
 	}

@@ -120,6 +120,9 @@ func (op *retyping) prepare(ctx context.Context) error {
 	if err := caller.Rewrite(table, catalog.RetypeKind); err != nil {
 		return err
 	}
+	if err := catalog.CheckNotSummary(table); err != nil {
+		return err
+	}
 	if err := table.CheckNotAttached("its types cannot be changed here"); err != nil {
 		return err
 	}

@@ -45,3 +45,7 @@ func (w writer) Change(ctx context.Context, a *planner.Alteration) (*catalog.Cha
 	}
 	return w.loader.Change(ctx, out)
 }
+
+func (w writer) Refresh(ctx context.Context, cmd *catalog.RefreshSummary, parts *planner.SummaryParts) (uint64, error) {
+	return w.loader.Refresh(ctx, cmd, parts)
+}

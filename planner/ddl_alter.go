@@ -1,6 +1,7 @@
 package planner
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/assaydb/assay/planner/sqlparse"
@@ -14,7 +15,7 @@ func (d *ddlHandler) alterTable(n *sqlparse.AlterTable) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := d.exec.guard.CanManage(old); err != nil {
+	if err := cmp.Or(d.exec.guard.CanManage(old), catalog.CheckNotSummary(old)); err != nil {
 		return nil, d.exec.withPosition(err, n.Pos, 0)
 	}
 

@@ -36,6 +36,7 @@ func (e *Engine) Query(ctx context.Context, req *Request) (*Result, error) {
 		}
 	}
 
+	s.warnOfLag()
 	res.QueryID, res.footprint = s.id, s.footprint
 	res.revocation = s.newRevocationCheck()
 	res.Warnings = append(res.Warnings, s.warnings...)
@@ -157,8 +158,16 @@ func (s *execution) dispatchWrite(stmt sqlparse.Statement) (*Result, error) {
 	case *sqlparse.Update:
 		return newDML(s).updateRows(n)
 	case *sqlparse.CreateView:
+		if n.Materialized {
+			return newDDL(s).createSummary(n)
+		}
 		return newDDL(s).createView(n)
+	case *sqlparse.RefreshView:
+		return newDDL(s).refreshSummary(n)
 	case *sqlparse.DropView:
+		if n.Materialized {
+			return newDDL(s).dropSummary(n)
+		}
 		return newDDL(s).dropView(n)
 	case sqlparse.AccessChange:
 		return s.changeAccess(n)

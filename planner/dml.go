@@ -1,6 +1,7 @@
 package planner
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
@@ -14,6 +15,7 @@ import (
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/expr"
@@ -46,7 +48,7 @@ func (d *dmlHandler) writableTable(right access.Right, name string, p sqlparse.P
 	if err := d.exec.guard.CanChangeRows(right, t); err != nil {
 		return nil, d.exec.withPosition(err, p, 0)
 	}
-	if err := t.CheckNotAttached("its rows cannot be changed here"); err != nil {
+	if err := cmp.Or(t.CheckNotAttached("its rows cannot be changed here"), catalog.CheckNotSummary(t)); err != nil {
 		return nil, d.exec.withPosition(err, p, 1288)
 	}
 

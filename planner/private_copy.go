@@ -40,8 +40,7 @@ func (s *execution) protectCopy(into *schema.Table) (changed bool) {
 	}
 
 	into.Private, into.Owner = true, s.principal.UserID
-	s.addWarning(Warning{Code: "private-table", Message: fmt.Sprintf("table %s is private, because it is made from "+
-		"protected data in %s; an administrator can share it with GRANT SELECT ON %[1]s TO name", into.Name, source)})
+	s.addWarning(privateCopyWarning(source, into))
 	return true
 }
 
@@ -50,4 +49,9 @@ func (s *execution) warnOfSharedCopy(into *schema.Table) {
 		s.addWarning(Warning{Code: "protected-data-shared", Message: fmt.Sprintf("the rules of %s do not follow its "+
 			"data: whoever may read %s can read what this statement writes", source, into.Name)})
 	}
+}
+
+func privateCopyWarning(source string, into *schema.Table) Warning {
+	return Warning{Code: "private-table", Message: fmt.Sprintf("table %s is private, because it is made from "+
+		"protected data in %s; an administrator can share it with GRANT SELECT ON %[1]s TO name", into.Name, source)}
 }

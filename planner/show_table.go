@@ -52,6 +52,9 @@ func (h *showHandler) showTable(n *sqlparse.Show) (*logical.Values, error) {
 
 	switch n.Kind {
 	case sqlparse.ShowCreateView:
+		if t.Summary {
+			return h.showSummary(t)
+		}
 		return nil,
 			sqlparse.Errorf(h.sql, n.Pos, errs.Meaning, "not-a-view", 1347, "%q is a table, not a view", t.Name).
 				WithHint("use SHOW CREATE TABLE")

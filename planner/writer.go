@@ -18,6 +18,8 @@ type Writer interface {
 	Changed(s *Statement) (*catalog.Change, error)
 	// Change replaces deliveries with their rewritten content.
 	Change(ctx context.Context, a *Alteration) (*catalog.Change, error)
+	// Refresh adds the parts of a materialized view to cmd, commits it and returns the catalog index.
+	Refresh(ctx context.Context, cmd *catalog.RefreshSummary, parts *SummaryParts) (uint64, error)
 }
 
 // Statement identifies the text and the author of a write.

@@ -36,7 +36,7 @@ var innerFloors = map[string][]string{
 		"access/password btree catalog/packed logstore",
 		"catalog",
 		"access catalog/catalogtest consensus loss placement tables",
-		"access/fair access/permit audit saved usage",
+		"access/fair access/permit audit saved summary usage",
 	},
 	"planner": {
 		"admission fragment logical operator/spill resultcache sessions sqlparse/internal/lex sqlparse/script",
@@ -62,8 +62,8 @@ var innerFloors = map[string][]string{
 		"inbox upload",
 	},
 	"node": {
-		"mirror/lakeview",
-		"backup bootstrap certs compact config liveness mirror rejoin remote repair share upkeep",
+		"mirror/lakeview notice",
+		"backup bootstrap certs compact config liveness mirror rejoin remote repair schedule share upkeep",
 		"admin gossip peer remote/remotetest",
 		". peer/peertest",
 	},
@@ -101,6 +101,8 @@ var owners = map[string][]string{
 	"github.com/apache/arrow":          {"storage/batch", "storage/kernel", "planner/encode"},
 	"github.com/twmb/avro":             {"storage/iceberg"},
 	"github.com/coreos/go-oidc":        {"http/auth/sso"},
+	"github.com/netresearch/go-cron":   {"node/schedule"},
+	"github.com/wneessen/go-mail":      {"node/notice"},
 	"github.com/spf13/cobra":           {"cmd/assay"},
 	"github.com/prometheus":            {"http/server", "node"},
 	"gonum.org/v1/plot":                {"bench/report"},

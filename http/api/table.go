@@ -42,6 +42,8 @@ type Table struct {
 	Partial    bool   `json:"partial,omitempty"` // the caller sees a part; totals that it may not know are 0
 
 	Attached *schema.Attachment `json:"attached,omitempty"` // location of the external files, if any
+
+	Materialized bool `json:"materialized,omitempty"` // it is a materialized view, and takes no loads
 }
 
 // AttachRequest is the body of POST /v1/tables/{t}/attach.

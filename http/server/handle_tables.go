@@ -242,8 +242,10 @@ func (h tableHandlers) ddl(w http.ResponseWriter, r *http.Request) error {
 }
 
 func describeTable(r *http.Request, snap *catalog.Snapshot, t *schema.Table) api.Table {
+	t = catalog.Shown(t)
 	v := api.Table{ID: t.ID, Version: t.Version, Inferred: t.Inferred, Private: t.Private}
 	v.Name, v.Codec = t.Name, t.Codec
+	v.Materialized = t.Summary
 	policy := t.EffectivePolicy()
 	v.Policy = &api.Policy{Columns: policy.Columns.String(), Widen: policy.Widen.String()}
 	if t.Reference {

@@ -98,6 +98,11 @@ func (m *Mirror) markDirtyLocked(command []byte) {
 		for i := range c.Rewrites {
 			m.dirty[c.Rewrites[i].ID] = true
 		}
+	case *catalog.RefreshSummary:
+		m.full = c.Table.Version != c.Expect
+		for _, id := range c.Touched() {
+			m.dirty[id] = true
+		}
 	case *catalog.Compact:
 		m.dirty[c.ID] = true
 	case *catalog.PutMember, *catalog.RemoveMember, *catalog.SetReplicas, *catalog.SetIdentity, *catalog.WriteRecords:

@@ -6,6 +6,7 @@ import (
 
 	"github.com/assaydb/assay/planner/bind/diag"
 	"github.com/assaydb/assay/planner/sqlparse"
+	raftcatalog "github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -32,6 +33,7 @@ func (a Access) Whole() bool {
 
 // describe returns a definition for display, with the columns and types that the principal's queries see.
 func (a Access) describe(t *schema.Table) *schema.Table {
+	t = raftcatalog.Shown(t)
 	if a.Whole() {
 		return t
 	}

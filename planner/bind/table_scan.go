@@ -5,6 +5,7 @@ import (
 
 	"github.com/assaydb/assay/planner/bind/literal"
 	"github.com/assaydb/assay/planner/logical"
+	raftcatalog "github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -13,7 +14,7 @@ import (
 func fullScan(t *schema.Table, alias string) (*logical.Scan, *scope) {
 	s, sc := &logical.Scan{Table: t, Alias: alias}, &scope{}
 	for i, c := range slices.Concat(t.Columns, schema.VirtualColumns()) {
-		sc.addColumn(alias, c.Name, c.Type, i >= len(t.Columns))
+		sc.addColumn(alias, raftcatalog.ShownName(t, c.Name), c.Type, i >= len(t.Columns))
 		s.Columns = append(s.Columns, c.ID)
 	}
 	s.Output = len(s.Columns)

@@ -173,7 +173,9 @@ func (r *Resolver) SeesAllQueries() (list, text bool) {
 // VirtualColumns lists the virtual columns of a table that the principal may read.
 func (r *Resolver) VirtualColumns(t *schema.Table) []schema.Column {
 	hidden := r.Access(t).Hidden
-	return slices.DeleteFunc(schema.VirtualColumns(), func(c schema.Column) bool { return hidden[c.ID] })
+	return slices.DeleteFunc(schema.VirtualColumns(), func(c schema.Column) bool {
+		return hidden[c.ID] || catalog.ShownName(t, c.Name) == ""
+	})
 }
 
 // ColumnPrivileges returns what the principal may do with the visible columns of a table, in MySQL's words.

@@ -66,6 +66,8 @@ func classify(stmt sqlparse.Statement) (kind string, needs []access.Right) {
 		return "alter table", nil
 	case *sqlparse.DropTable:
 		return "drop table", nil
+	case *sqlparse.RefreshView:
+		return "refresh view", nil
 	case *sqlparse.Kill:
 		return "kill", nil
 

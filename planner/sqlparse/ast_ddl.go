@@ -81,14 +81,18 @@ type CreateView struct {
 	Query    Query
 	Text     string // source text of the query
 	Ignored  []string
+
+	Materialized bool
+	IfNotExists  bool // only if Materialized
 }
 
 func (*CreateView) statement() {}
 
 // DropView is DROP VIEW.
 type DropView struct {
-	Views    []TableName
-	IfExists bool
+	Views        []TableName
+	Materialized bool
+	IfExists     bool
 }
 
 func (*DropView) statement() {}

@@ -58,6 +58,9 @@ func parseTokens(s *lex.Source) (Statement, error) {
 	if stmt, err := parseClient(s); stmt != nil || err != nil {
 		return stmt, err
 	}
+	if stmt, err := parseMaterialized(s); stmt != nil || err != nil {
+		return stmt, err
+	}
 	if err := s.CheckVerb(); err != nil {
 		return nil, err
 	}

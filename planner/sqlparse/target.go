@@ -23,6 +23,8 @@ func ResolveTargets(stmt Statement, resolve TargetResolver) error {
 		return resolve(n.Pos, &n.Database, &n.Table)
 	case *Delete:
 		return resolve(n.Pos, &n.Database, &n.Table)
+	case *RefreshView:
+		return resolve(n.View.Pos, &n.View.Database, &n.View.Name)
 	case *DropTable:
 		return resolve.all(n.Tables)
 	case *DropView:

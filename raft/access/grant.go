@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -181,5 +182,7 @@ func findColumn(t *schema.Table, match func(schema.Column) bool) (schema.Column,
 }
 
 func columnNamed(t *schema.Table, name string) (schema.Column, bool) {
-	return findColumn(t, func(c schema.Column) bool { return strings.EqualFold(c.Name, name) })
+	return findColumn(t, func(c schema.Column) bool {
+		return strings.EqualFold(c.Name, name) || t.Summary && strings.EqualFold(c.Name, catalog.StoredName(name))
+	})
 }

@@ -13,6 +13,9 @@ func (c *PutTable) apply(s *state) (Result, error) {
 		if err := old.def.CheckNotAttached("its definition follows from them and cannot be changed"); err != nil {
 			return Result{}, err
 		}
+		if err := CheckNotSummary(old.def); err != nil {
+			return Result{}, err
+		}
 	}
 	if c.Table.IsAttached() {
 		return Result{}, errs.New(errs.Invalid, "bad-attachment", "table %q cannot be attached without its files",

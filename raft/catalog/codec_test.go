@@ -95,6 +95,7 @@ func samples() map[string]catalog.Command {
 		"raise-level":        catalog.RaiseLevel(catalog.LevelFailClosed),
 		"put-table-v2":       putPolicy(),
 		"commit-delivery-v2": amending(1, 50, 40),
+		"refresh-summary":    sampleRefresh(),
 		"write-records": &catalog.WriteRecords{
 			Put:      []catalog.Record{{Kind: "token", Name: "a", Body: "1"}, {Kind: "token", Name: "b"}},
 			Expect:   []catalog.Record{{Kind: "token", Name: "a"}},

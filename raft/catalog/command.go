@@ -39,6 +39,7 @@ const (
 	kindWriteRecords
 	kindRaiseLevel
 	kindDropDatabase
+	kindRefreshSummary
 )
 
 // PutTable creates a table (Expect 0; a Conflict if the name exists) or replaces the definition at version Expect. The
@@ -180,6 +181,8 @@ func newCommand(k commandKind) Command {
 		return new(raiseLevel)
 	case kindDropDatabase:
 		return new(DropDatabase)
+	case kindRefreshSummary:
+		return new(RefreshSummary)
 	}
 	return nil
 }

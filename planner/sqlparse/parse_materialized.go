@@ -1,0 +1,56 @@
+package sqlparse
+
+import (
+	"strings"
+
+	"github.com/assaydb/assay/planner/sqlparse/internal/lex"
+	"github.com/assaydb/assay/storage/errs"
+)
+
+// RefreshView is REFRESH MATERIALIZED VIEW.
+type RefreshView struct{ View TableName }
+
+func (*RefreshView) statement() {}
+
+// parseMaterialized parses the statements about materialized views, which Vitess lacks, as those about plain views. It
+// returns nil for any other statement.
+func parseMaterialized(s *lex.Source) (Statement, error) {
+	r := &wordReader{src: s}
+	switch {
+	case r.accept("CREATE MATERIALIZED VIEW"):
+		ifNotExists := r.accept("IF NOT EXISTS")
+		return parseAs(r, "CREATE VIEW", func(n *CreateView) { n.Materialized, n.IfNotExists = true, ifNotExists })
+	case r.accept("CREATE OR REPLACE MATERIALIZED VIEW"):
+		return parseAs(r, "CREATE VIEW", func(n *CreateView) { n.Materialized, n.Replace = true, true })
+	case r.accept("DROP MATERIALIZED VIEW"):
+		return parseAs(r, "DROP VIEW", func(n *DropView) { n.Materialized = true })
+	case r.accept("SHOW CREATE MATERIALIZED VIEW"):
+		return parseAs(r, "SHOW CREATE VIEW", func(*Show) {})
+	case r.accept("REFRESH"):
+		r.expect("MATERIALIZED VIEW")
+		r.accept("CONCURRENTLY") // PostgreSQL's word for what always holds: readers do not wait
+		p := &clientParser{*r}
+		n := &RefreshView{p.table()}
+		if !p.done() {
+			p.fail("the end of the statement")
+		}
+		return n, p.err
+	}
+	return nil, nil
+}
+
+// parseAs parses the statement with a shorter verb in place of the words read so far. Padding keeps all offsets.
+func parseAs[T Statement](r *wordReader, verb string, mark func(T)) (Statement, error) {
+	s := r.src
+	end := s.Tokens[r.at-1].End
+	stmt, needs, err := ParseNeeds(verb+strings.Repeat(" ", end-len(verb))+s.Text[end:], s.Options)
+	if e := errs.As(err); e != nil && e.SQL != nil {
+		e.SQL = lex.Locate(s.Text, Pos{Offset: e.SQL.Offset, Length: e.SQL.Length})
+	}
+
+	s.Warnings = needs.Warnings
+	if n, ok := stmt.(T); ok && err == nil {
+		mark(n)
+	}
+	return stmt, err
+}

@@ -1,0 +1,155 @@
+package planner
+
+import (
+	"cmp"
+	"strings"
+
+	"github.com/assaydb/assay/planner/logical"
+	"github.com/assaydb/assay/planner/sqlparse"
+	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/raft/saved"
+	"github.com/assaydb/assay/raft/summary"
+	"github.com/assaydb/assay/raft/tables"
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// maxRefreshAttempts bounds how often a statement starts again because another refresh was committed first.
+const maxRefreshAttempts = 8
+
+// createSummary creates or replaces a materialized view. One catalog command commits both the view and its rows.
+func (d *ddlHandler) createSummary(n *sqlparse.CreateView) (*Result, error) {
+	s := d.exec
+	s.footprint.addName(n.Name)
+	if len(s.needs.Variables) > 0 {
+		return nil, s.errorf(n.Pos, errs.Meaning, "view-variable", 1351, "a view cannot read a session's variables")
+	}
+
+	return d.untilCommitted(func() (*Result, error) {
+		if old, exists := s.snap.Table(n.Name); exists && n.IfNotExists {
+			s.addWarning(Warning{Code: "table-exists", Message: old.Name + " already exists and was not changed"})
+			return s.constantResult(&logical.Values{}), nil
+		}
+		t, err := d.summaryToDefine(n)
+		if err != nil {
+			return nil, s.withPosition(err, n.Pos, 0)
+		}
+
+		t.Summary, t.Owner = true, s.principal.UserID
+		r := &refresh{exec: s, table: t, text: s.req.SQL, query: n.Query, defines: true}
+		r.before.Definition = summary.Definition{
+			Query: n.Text, Columns: n.Columns, Zone: s.req.Zone,
+			Database: s.req.CurrentDatabase(),
+		}
+		return r.run()
+	})
+}
+
+// summaryToDefine returns a new table, or a copy of the materialized view that the statement replaces.
+func (d *ddlHandler) summaryToDefine(n *sqlparse.CreateView) (t schema.Table, err error) {
+	s, rights := d.exec, d.exec.guard.Rights()
+	if err := cmp.Or(saved.CanDefine(rights), rights.CanIn(access.Load, n.Database)); err != nil {
+		return t, err
+	}
+
+	old, isTable := s.snap.Table(n.Name)
+	_, isView := s.snap.View(n.Name)
+	switch {
+	case !isTable && !isView:
+		t, err = tables.New(n.Name)
+		t.Database = n.Database
+		return t, err
+	case isView || !old.Summary || !n.Replace || !rights.SeesTable(old):
+		return t, s.errorf(n.Pos, errs.Conflict, "table-exists", 1050, "%q already exists", n.Name)
+	}
+	return *old, cmp.Or(s.guard.CanManage(old), s.guard.Access(old).Refusal) // its new owner can read its history
+}
+
+func (d *ddlHandler) refreshSummary(n *sqlparse.RefreshView) (*Result, error) {
+	s := d.exec
+	return d.untilCommitted(func() (*Result, error) {
+		t, err := d.findSummary(n.View)
+		if err != nil {
+			return nil, err
+		}
+		if err := s.guard.Rights().CanOn(access.Manage, t); err != nil {
+			return nil, s.withPosition(err, n.View.Pos, 0)
+		}
+
+		state, err := summary.Load(s.snap, t)
+		if err != nil {
+			return nil, err
+		}
+		stmt, err := sqlparse.Parse(state.Query)
+		q, ok := stmt.(sqlparse.Query)
+		if err != nil || !ok {
+			return nil, errs.New(errs.Corrupt, "corrupt-definition", "the query of %q cannot be read", t.Name)
+		}
+		return (&refresh{exec: s, table: *t, before: state, text: state.Query, query: q}).run()
+	})
+}
+
+// untilCommitted runs a refresh on the cluster's newest snapshot, and again if another one overtakes it.
+func (d *ddlHandler) untilCommitted(attempt func() (*Result, error)) (*Result, error) {
+	s := d.exec
+	switch {
+	case s.writer == nil:
+		return nil, noWriterError()
+	case s.req.readsPast():
+		return nil, errs.New(errs.Invalid, "at-past", "a materialized view follows the present").
+			WithHint("leave at= out")
+	}
+
+	warnings := s.warnings
+	for i := 1; ; i++ {
+		if err := d.catalog.Barrier(s.ctx); err != nil {
+			return nil, err
+		}
+		s.pinNewest()
+
+		res, err := attempt()
+		if err == nil || codeOf(err) != "summary-changed" || i == maxRefreshAttempts {
+			return res, err
+		}
+		s.warnings = warnings
+	}
+}
+
+func (d *ddlHandler) findSummary(name sqlparse.TableName) (*schema.Table, error) {
+	_, isView := d.exec.newBinder().FindView(name.Name)
+	t, _, err := d.exec.newBinder().FindTable(name.Name, name.Pos)
+	if isView || err == nil && !t.Summary {
+		return nil, d.exec.errorf(name.Pos, errs.Meaning, "not-a-materialized-view", 1347,
+			"%q is not a materialized view", name.Name)
+	}
+	return t, err
+}
+
+func (d *ddlHandler) dropSummary(n *sqlparse.DropView) (*Result, error) {
+	if _, err := d.findSummary(n.Views[0]); err != nil && !errs.Is(err, errs.NotFound) {
+		return nil, err
+	}
+	return d.dropTable(&sqlparse.DropTable{Tables: n.Views, IfExists: n.IfExists})
+}
+
+// actsForOwner reports whether a caller may learn all that the owner of a materialized view can.
+func actsForOwner(r *access.Rights, t *schema.Table) bool {
+	p := r.Principal()
+	return r.Can(access.Administer) == nil ||
+		t.Owner != "" && p.UserID == t.Owner && p.Scope.IsZero() && p.ActiveRoles == nil
+}
+
+// showSummary answers SHOW CREATE VIEW. The query is only for managers: its literals may name patients.
+func (h *showHandler) showSummary(t *schema.Table) (*logical.Values, error) {
+	state, err := summary.Load(h.snap, t)
+	if err = cmp.Or(h.guard.CanManage(t), err); err != nil {
+		return nil, err
+	}
+
+	text := "CREATE MATERIALIZED VIEW `" + t.LocalName() + "`"
+	if len(state.Columns) > 0 {
+		text += " (`" + strings.Join(state.Columns, "`, `") + "`)"
+	}
+	return textTable([]string{"View", "Create View", "character_set_client", "collation_connection"},
+		[]string{t.LocalName(), text + " AS " + state.Query, "utf8mb4", "utf8mb4_bin"}), nil
+}

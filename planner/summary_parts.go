@@ -1,0 +1,243 @@
+package planner
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"sort"
+
+	"github.com/assaydb/assay/planner/logical"
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/summary"
+	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/expr"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// If _period is a grouping key, each row of the result depends on one period alone, whatever the aggregates. After a
+// load for 2025-03, the query
+//
+//	SELECT test, MEDIAN(value) FROM labs GROUP BY _period, test
+//
+// therefore runs as the following, and its rows are cut into deliveries where the last column changes.
+//
+//	SELECT test, MEDIAN(value), _period FROM labs WHERE _period IN ('2025-03') GROUP BY _period, test ORDER BY 3
+
+// maxChangedPeriods bounds the size of that predicate. Beyond it, the whole view is recomputed.
+const maxChangedPeriods = 256
+
+// grainOf returns the finest unit in which a bound query can be recomputed, and the table whose deliveries decide.
+func grainOf(tree logical.Node) (_ summary.Grain, base uint32) {
+	group := topAggregate(tree)
+	if group == nil {
+		return summary.Whole, 0
+	}
+	_, scan := virtualKey(group, schema.VirtualPeriodID)
+	if scan == nil || scan.Version != 0 || countScans(tree, scan.Table.ID) != 1 {
+		return summary.Whole, 0
+	}
+	if _, same := virtualKey(group, schema.VirtualSourceID); same == scan {
+		return summary.BySlot, scan.Table.ID
+	}
+	return summary.ByPeriod, scan.Table.ID
+}
+
+// topAggregate returns the plain GROUP BY whose rows reach the result one by one, or nil.
+func topAggregate(n logical.Node) *logical.Aggregate {
+	switch n := n.(type) {
+	case *logical.Project, *logical.Filter:
+		return topAggregate(n.Inputs()[0])
+	case *logical.Sort:
+		if n.Count < 0 && n.Offset == 0 {
+			return topAggregate(n.Input)
+		}
+	case *logical.Aggregate:
+		if n.Sets == nil {
+			return n
+		}
+	}
+	return nil
+}
+
+// virtualKey finds the grouping key that is a virtual column, and the scan that it comes from.
+func virtualKey(group *logical.Aggregate, id uint32) (int, *logical.Scan) {
+	for i, key := range group.Keys {
+		if scan := originOf(group.Input, key, id); scan != nil {
+			return i, scan
+		}
+	}
+	return -1, nil
+}
+
+// originOf returns the scan whose column id reaches e unchanged, through operators that treat each row by itself.
+func originOf(input logical.Node, e expr.Expr, id uint32) *logical.Scan {
+	column, ok := e.(*expr.Column)
+	if !ok {
+		return nil
+	}
+
+	switch n := input.(type) {
+	case *logical.Scan:
+		if n.Columns[column.Index] == id {
+			return n
+		}
+	case *logical.Filter:
+		return originOf(n.Input, e, id)
+	case *logical.Project:
+		return originOf(n.Input, n.Exprs[column.Index], id)
+	case *logical.Barrier:
+		return originOf(n.Input, e, id)
+	case *logical.Join: // with the list of a row policy
+		if column.Index < len(n.Left.Fields()) {
+			return originOf(n.Left, e, id)
+		}
+	}
+	return nil
+}
+
+func countScans(n logical.Node, table uint32) (count int) {
+	if scan, ok := n.(*logical.Scan); ok && scan.Table.ID == table {
+		return 1
+	}
+	for _, in := range n.Inputs() {
+		count += countScans(in, table)
+	}
+	return count
+}
+
+// byParts limits a query to the parts that are behind, appends the period and perhaps the source, and sorts by those.
+// The root of tree must be a projection.
+func byParts(tree logical.Node, grain summary.Grain, lag summary.Lag) logical.Node {
+	if grain == summary.Whole {
+		return tree
+	}
+
+	tree, keys := withPartKeys(tree, grain, lag)
+	sorted := &logical.Sort{Input: tree, Count: -1}
+	for _, key := range keys {
+		sorted.Keys = append(sorted.Keys, logical.SortKey{Column: key})
+	}
+	return sorted
+}
+
+// withPartKeys rewrites the path down to topAggregate. It returns the output ordinals of the period and the source.
+func withPartKeys(n logical.Node, grain summary.Grain, lag summary.Lag) (_ logical.Node, keys []int) {
+	if group, ok := n.(*logical.Aggregate); ok {
+		return limitToParts(*group, grain, lag)
+	}
+
+	input, keys := withPartKeys(n.Inputs()[0], grain, lag)
+	switch n := n.(type) {
+	case *logical.Filter:
+		return &logical.Filter{Input: input, Cond: n.Cond}, keys
+	case *logical.Project:
+		out := &logical.Project{Input: input, Exprs: slices.Clone(n.Exprs), Names: slices.Clone(n.Names)}
+		for i, key := range keys {
+			keys[i] = len(out.Exprs)
+			out.AddColumn(&expr.Column{Index: key, Name: "part", Typ: schema.TypeVarchar}, "part")
+		}
+		return out, keys
+	}
+	return input, keys // a table keeps no order
+}
+
+func limitToParts(group logical.Aggregate, grain summary.Grain, lag summary.Lag) (_ logical.Node, keys []int) {
+	period, _ := virtualKey(&group, schema.VirtualPeriodID)
+	source, _ := virtualKey(&group, schema.VirtualSourceID)
+	keys = []int{period}
+	if grain == summary.BySlot {
+		keys = append(keys, source)
+	}
+	if lag.All {
+		return &group, keys
+	}
+
+	sources := sourcesByPeriod(lag)
+	periods := slices.Sorted(maps.Keys(sources))
+	cond := inTexts(group.Keys[period], periods...)
+	if grain == summary.BySlot {
+		var slots []expr.Expr
+		for _, p := range periods {
+			slots = append(slots,
+				logical.And(inTexts(group.Keys[period], p), inTexts(group.Keys[source], sources[p]...)))
+		}
+		cond = slots[0]
+		if len(slots) > 1 {
+			cond = &expr.Logic{Op: expr.Or, Operands: slots}
+		}
+	}
+	group.Input = &logical.Filter{Input: group.Input, Cond: cond}
+	return &group, keys
+}
+
+func sourcesByPeriod(lag summary.Lag) map[string][]string {
+	sources := map[string][]string{}
+	for part := range lag.Parts {
+		sources[part.Period] = append(sources[part.Period], part.Source)
+	}
+	return sources
+}
+
+func inTexts(column expr.Expr, texts ...string) expr.Expr {
+	in := &expr.In{Operand: column}
+	for _, text := range slices.Sorted(slices.Values(texts)) {
+		in.List = append(in.List, schema.TextValue(text))
+	}
+	return in
+}
+
+// SummaryParts cuts the new rows of a materialized view into its parts. It is not safe for concurrent use.
+type SummaryParts struct {
+	next  nextBatchFunc
+	width int // of the view; the period and the source may follow
+
+	part catalog.Slot
+	rows *batch.Batch // nil at the end
+	at   int          // the first of rows that was not returned yet
+}
+
+// NextPart advances to the next part, and reports false at the end.
+func (p *SummaryParts) NextPart(ctx context.Context) (catalog.Slot, bool, error) {
+	if err := p.fill(ctx); err != nil || p.rows == nil {
+		return catalog.Slot{}, false, err
+	}
+	p.part = p.partAt(p.at)
+	return p.part, true, nil
+}
+
+// Rows returns the next batch of the current part, or nil. It is valid until the next call.
+func (p *SummaryParts) Rows(ctx context.Context) (*batch.Batch, error) {
+	if err := p.fill(ctx); err != nil || p.rows == nil {
+		return nil, err
+	}
+
+	n := sort.Search(p.rows.Len-p.at, func(i int) bool { return p.partAt(p.at+i) != p.part })
+	if n == 0 {
+		return nil, nil
+	}
+	p.at += n
+	return (&batch.Batch{Len: p.rows.Len, Cols: p.rows.Cols[:p.width]}).Slice(p.at-n, p.at), nil
+}
+
+func (p *SummaryParts) fill(ctx context.Context) error {
+	for p.rows == nil || p.at == p.rows.Len {
+		b, err := p.next(ctx)
+		if b == nil || err != nil {
+			p.rows = nil
+			return err
+		}
+		p.rows, p.at = b.Compact(), 0
+	}
+	return nil
+}
+
+func (p *SummaryParts) partAt(row int) (part catalog.Slot) {
+	keys := p.rows.Cols[p.width:]
+	if len(keys) > 0 {
+		part.Period = keys[0].Value(row).S
+	}
+	if len(keys) > 1 {
+		part.Source = keys[1].Value(row).S
+	}
+	return part
+}

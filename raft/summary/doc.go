@@ -1,0 +1,6 @@
+// Package summary says what a materialized view was computed from, and how far it is behind. It runs no goroutines.
+//
+// The view is a table with one delivery for each part: a period, a slot, or the whole result (see [Grain]). A refresh
+// stores its rows and its [State] with one catalog command. [LagOf] compares that state with a later snapshot. The
+// planner uses the [Lag] to warn readers and to choose what to recompute, and node/schedule to start a refresh.
+package summary

@@ -1,0 +1,57 @@
+package summary
+
+import (
+	"slices"
+
+	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// Lag is what has changed since a materialized view was refreshed.
+type Lag struct {
+	Parts map[catalog.Slot]bool // these are out of date
+	All   bool                  // any part may be
+
+	// Urgent means that even a view that is refreshed on request must not wait: a rule or a policy's list has changed,
+	// so it may show what it should not, or a restore has lost some of its rows.
+	Urgent bool
+}
+
+// Behind reports whether the view may differ from its query.
+func (l Lag) Behind() bool { return l.All || len(l.Parts) > 0 }
+
+// LagOf compares a materialized view with its inputs in snap, which may be historical. policy is today's.
+func LagOf(snap *catalog.Snapshot, policy *access.Policy, view *schema.Table, s State) Lag {
+	last := snap.LastRefresh(view.ID)
+	lag := Lag{Parts: map[catalog.Slot]bool{}}
+	for _, in := range s.Inputs {
+		t, ok := in.find(snap)
+		if !ok {
+			return Lag{All: true}
+		}
+
+		changed := snap.SlotsChanged(in.ID, last.Read)
+		if !in.matches(t) || len(changed) > 0 && in.ID != s.Base {
+			lag.All = true
+			lag.Urgent = lag.Urgent || in.List
+			continue
+		}
+		for slot := range changed {
+			lag.Parts[s.Grain.partOf(slot)] = true
+		}
+	}
+
+	if s.Rules != RulesDigest(snap, policy, view, s.Inputs) || len(snap.SlotsChanged(view.ID, last.Committed)) > 0 {
+		lag.All, lag.Urgent = true, true
+	}
+	return lag
+}
+
+// UpstreamBehind reports whether the state's query reads another materialized view that is behind.
+func UpstreamBehind(snap *catalog.Snapshot, policy *access.Policy, s State) bool {
+	return slices.ContainsFunc(upstream(snap, s.Inputs), func(t *schema.Table) bool {
+		state, err := Load(snap, t)
+		return err != nil || LagOf(snap, policy, t, state).Behind()
+	})
+}

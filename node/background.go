@@ -13,6 +13,7 @@ func (n *Node) startBackground() {
 	n.wg.Go(func() { n.uploads.Run(ctx) })
 	n.wg.Go(func() { n.newGCTuner().run(ctx) })
 	n.wg.Go(func() { n.upkeep.Run(ctx) })
+	n.wg.Go(func() { n.scheduler.Run(ctx) })
 	if n.peers != nil {
 		n.wg.Go(func() { n.replicas.Run(ctx) })
 		n.peers.started.Store(true)

@@ -21,6 +21,7 @@ import (
 	"github.com/assaydb/assay/node/compact"
 	"github.com/assaydb/assay/node/config"
 	"github.com/assaydb/assay/node/repair"
+	"github.com/assaydb/assay/node/schedule"
 	"github.com/assaydb/assay/node/share"
 	"github.com/assaydb/assay/node/upkeep"
 	"github.com/assaydb/assay/planner"
@@ -74,6 +75,7 @@ type Node struct {
 	loadSem   *fair.Slots // limits concurrent loads by jobs and inboxes
 	compactor *compact.Compactor
 	upkeep    *upkeep.Upkeep
+	scheduler *schedule.Scheduler
 	backups   *backup.Backups // nil without a mirror
 	peers     *peers          // nil on a standalone node
 	replicas  *repair.Repair  // nil on a standalone node
@@ -93,7 +95,7 @@ func Open(ctx context.Context, settings *config.Settings, log *slog.Logger) (*No
 	for _, step := range []func(context.Context) error{
 		n.openDataDir, n.openPeers, n.openStore, n.openCatalog, n.openUpkeep, n.openMirror, n.openReplicas,
 		n.startMirror, n.openAudit,
-		n.openJobs, n.openLoader, n.openUploads, n.openInboxes, n.openEngine, n.openCompactor,
+		n.openJobs, n.openLoader, n.openUploads, n.openInboxes, n.openEngine, n.openCompactor, n.openScheduler,
 	} {
 		if err := step(ctx); err != nil {
 			return nil, errors.Join(err, n.Close())

@@ -92,6 +92,8 @@ func checkMetrics(t *testing.T, base string) {
 		"assay_query_scanned_rows_total", "assay_query_scanned_total", "assay_raft_behind_commands",
 		"assay_raft_leader",
 		"assay_raft_leaderless",
+		"assay_schedule_runs_total", "assay_schedules_failing", "assay_summaries_behind", "assay_summaries_failing",
+		"assay_summary_refreshes_total",
 	}
 	if !slices.Equal(names, want) {
 		t.Errorf("metrics %v, want %v", names, want)

@@ -175,6 +175,8 @@ func newServer(n *node.Node, identities *auth.Service, s *config.Settings, log *
 		Inboxes: n.Inboxes(),
 		Auth:    identities,
 		Logger:  log.With("part", "http"),
+
+		Schedules: n.Scheduler(),
 	}
 	if s.Certs != "" {
 		deps.Members = admin

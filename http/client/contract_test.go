@@ -10,6 +10,7 @@ import (
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/job"
 	"github.com/assaydb/assay/ingest/upload"
+	"github.com/assaydb/assay/node/schedule"
 )
 
 // The client declares its own subsets of some responses, to keep its Go API stable and free of engine types. Every
@@ -24,6 +25,7 @@ func TestTypesMatchServer(t *testing.T) {
 	for _, c := range []struct{ client, server any }{
 		{Problem{}, api.Problem{}}, // includes Position
 		{Job{}, listedJob{}},
+		{Schedule{}, schedule.View{}},
 		{Receipt{}, ingest.Receipt{}},
 		{remoteUpload{}, upload.Upload{}},
 	} {

@@ -206,6 +206,11 @@ func (c *consortium) create(kind string) string {
 		return c.loadAsJob("h1", "source=H1&period="+name, labHeader+row)
 	case "query":
 		return c.runQuery("h1", "SELECT COUNT(*), SUM(crp) FROM labs")
+	case "schedule":
+		c.try("h1", "PUT /v1/schedules/"+name+` {"cron":"@yearly","sql":"SELECT 1"}`)
+	case "run":
+		c.try("h1", `PUT /v1/schedules/yearly {"cron":"@yearly","sql":"SELECT 1"}`)
+		return bodyAs[struct{ ID string }](c.t, c.try("h1", "POST /v1/schedules/yearly/run")).ID
 	case "inbox":
 		return c.watch("H1", labHeader+row, "loaded")
 	case "saved":

@@ -17,9 +17,11 @@ import (
 	"github.com/assaydb/assay/ingest/upload"
 	"github.com/assaydb/assay/node/admin"
 	"github.com/assaydb/assay/node/compact"
+	"github.com/assaydb/assay/node/schedule"
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/raft/access/permit"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/saved"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -147,6 +149,20 @@ type Inboxes interface {
 	Revive(name, key string) (int, error)
 }
 
+// Schedules manages schedules as the context's principal; node/schedule implements it.
+type Schedules interface {
+	Put(ctx context.Context, name string, spec schedule.Spec, pre saved.Precondition) (schedule.View, bool, error)
+	Get(ctx context.Context, name string) (schedule.View, error)
+	List(ctx context.Context) []schedule.View
+	Delete(ctx context.Context, name string, pre saved.Precondition) error
+	SetPaused(ctx context.Context, name string, paused bool) (schedule.View, error)
+	RunNow(ctx context.Context, name, source, period string) (schedule.Run, error)
+	// Runs lists the waiting runs and the history, newest first.
+	Runs(ctx context.Context, name string) ([]schedule.Run, error)
+	// Metric returns a count; handle_schedules.go lists the names.
+	Metric(what string) float64
+}
+
 // Dependencies are the components that a Server exposes over HTTP.
 type Dependencies struct {
 	Engine  Engine
@@ -161,4 +177,6 @@ type Dependencies struct {
 	Auth    *auth.Service
 	OIDC    *sso.Provider // nil without an identity provider
 	Logger  *slog.Logger
+
+	Schedules Schedules
 }

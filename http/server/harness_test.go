@@ -30,6 +30,8 @@ import (
 	"github.com/assaydb/assay/ingest/job"
 	"github.com/assaydb/assay/ingest/upload"
 	"github.com/assaydb/assay/node/compact"
+	"github.com/assaydb/assay/node/notice"
+	"github.com/assaydb/assay/node/schedule"
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/planner/operator"
 	"github.com/assaydb/assay/planner/scatter"
@@ -243,6 +245,9 @@ func openParts(t *testing.T, with *setup, log *slog.Logger) server.Dependencies 
 	return server.Dependencies{
 		Engine: engine, Loader: loader, Catalog: cat, Node: stubNode{}, Cluster: stubAdmin{}, Jobs: jobs,
 		Uploads: uploads, Inboxes: inboxes, Logger: log,
+		Schedules: schedule.New(schedule.Config{
+			Catalog: cat, Engine: engine, Notices: &notice.Sender{}, Now: time.Now, Logger: log,
+		}),
 	}
 }
 

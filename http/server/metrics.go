@@ -63,6 +63,7 @@ func newMetrics(deps Dependencies, loads *limit.Semaphore) *metrics {
 	m.registerNodeGauges(deps, loads)
 	m.registerLagGauges(deps.Cluster)
 	m.registerCompactionCounters(deps.Node)
+	m.registerScheduleMetrics(deps.Schedules)
 	return m
 }
 

@@ -28,6 +28,7 @@ func (s *Server) routes() []route {
 		loadHandlers{loader: d.Loader, loads: s.loads, maxUpload: s.cfg.MaxUpload, metrics: s.metrics}.routes(),
 		uploadHandlers{uploads: d.Uploads, lister: lister, log: s.log}.routes(),
 		inboxHandlers{inboxes: d.Inboxes, lister: lister, roots: s.cfg.Locations}.routes(),
+		scheduleHandlers{d.Schedules}.routes(),
 		mappingHandlers{catalog: d.Catalog}.routes(),
 		deliveryHandlers{catalog: d.Catalog, loader: d.Loader}.routes(),
 		rejectHandlers{loader: d.Loader}.routes(),

@@ -18,6 +18,8 @@ func TestRefusals(t *testing.T) {
 	}{
 		{"GET", "/v1/nothing", "", "", 404, "no-route", "openapi"},
 		{"GET", "/v1/tables/", "", "", 404, "no-route", `"suggestions":["/v1/tables"]`},
+		{"PUT", "/v1/schedules/s", `{"cron":"61 * * * *","sql":"SELECT 1"}`, "", 400, "bad-schedule", "61"},
+		{"PUT", "/v1/schedules/s", `{"crontab":"@daily"}`, "", 400, "bad-json", "crontab"},
 		{"GET", "/v1//tables", "", "", 404, "no-route", ""},
 		{"GET", "/v1/tables/%2e%2e%2fetc", "", "", 404, "unknown-table", "../etc"},
 		{"PUT", "/v1/tables/..%2fx", `{"columns":[{"name":"a","type":"INT"}]}`, "", 422, "bad-name", ""},

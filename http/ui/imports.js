@@ -12,7 +12,7 @@ const FLOORS = [
   "widgets",
   "charts deliveries",
   "cluster results send",
-  "access ask endpoints saved tables",
+  "access ask endpoints saved schedules tables",
   "sql",
   "shell",
   ".",

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/node/repair"
+	"github.com/assaydb/assay/node/schedule"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/loss"
 	"github.com/assaydb/assay/storage/errs"
@@ -62,6 +63,8 @@ type Cluster struct {
 
 	Lost []loss.Delivery `json:"lost,omitempty"` // deliveries to send again
 
+	Failing []schedule.Failing `json:"failing,omitempty"` // schedules and materialized views
+
 	standalone bool     // this node cannot have peers
 	expected   int      // nodes, while the cluster is forming
 	removed    *Problem // set if this node is no longer a member
@@ -86,6 +89,7 @@ func (a *Admin) Cluster(ctx context.Context) *Cluster {
 		Segments:     counts.Live.Segments,
 		standalone:   a.cfg.Call == nil,
 		Diverged:     st.Diverged,
+		Failing:      schedule.FailingIn(view),
 	}
 	for _, n := range c.Members {
 		if n.Report == nil {

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/assaydb/assay/node/schedule"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/loss"
 	"github.com/assaydb/assay/storage/bytesize"
@@ -75,6 +76,7 @@ func (c *Cluster) check() {
 	c.checkVoters()
 	c.checkReplicas()
 	c.checkMirror()
+	c.checkSchedules()
 	c.checkVersions()
 }
 
@@ -215,6 +217,17 @@ func (c *Cluster) checkNode(n *Node) {
 	if u := n.Certificate; u != nil && u.Sub(n.Clock) < minCertValidity {
 		c.add(degraded, n.ID, "renew it with assay cert renew and copy it there; the node loads it without "+
 			"a restart", "the certificate of node %s expires on %s", n.ID, u.Format(time.DateOnly))
+	}
+}
+
+// checkSchedules leaves the cluster healthy. Otherwise any analyst's mistake could stop a rolling restart.
+func (c *Cluster) checkSchedules() {
+	for _, f := range c.Failing {
+		do := "its owner or an administrator sees why with assay schedule runs " + f.Name
+		if f.Kind == schedule.FailingSummary {
+			do = "its owner or an administrator sees why with REFRESH MATERIALIZED VIEW " + f.Name
+		}
+		c.add(healthy, "", do, "%s %s is failing (%s)", f.Kind, f.Name, f.Code)
 	}
 }
 

@@ -1,6 +1,7 @@
 package config
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -22,7 +23,7 @@ type field struct {
 }
 
 // fields lists every setting. Flags, environment variables, TOML keys and /v1/config are all derived from it.
-func fields() []field { return append(nodeFields(), signInFields()...) }
+func fields() []field { return slices.Concat(nodeFields(), signInFields(), scheduleFields()) }
 
 func nodeFields() []field {
 	return []field{

@@ -33,6 +33,7 @@ type Settings struct {
 	TLSCert, TLSKey, TLSCA string
 	TokenFile              string
 	SignIn
+	Schedules
 
 	ResultCache       string // "on" or "off"
 	ResultCacheMemory int64

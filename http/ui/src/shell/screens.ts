@@ -34,6 +34,11 @@ export const screens = new Map<string, Screen>(
       load: async () => (await analyzing()).EndpointsScreen,
     },
     s: { rights: ["select"], load: async () => (await analyzing()).ShortLinkScreen },
+    schedules: {
+      label: t.schedules.title,
+      rights: ["select"],
+      load: async () => (await import("../schedules/screen")).SchedulesScreen,
+    },
     cluster: { label: t.shell.cluster, rights: ["operate"], load: async () => (await managing()).ClusterScreen },
     users: { label: t.shell.users, rights: ["administer"], load: async () => (await managing()).UsersScreen },
     audit: { label: t.shell.auditLog, rights: ["audit"], load: async () => (await analyzing()).AuditScreen },

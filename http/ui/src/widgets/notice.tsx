@@ -48,9 +48,9 @@ export function Await<T>({ value, children }: { value: Loading<T>; children: (da
 }
 
 const tones: Record<Tone, string[]> = {
-  good: ["loaded", "live", "ready", "healthy", "succeeded"],
-  warn: ["late", "with_rejects", "draining", "drained", "degraded"],
-  bad: ["missing", "rejected", "failed", "unreachable", "not ready", "down"],
+  good: ["loaded", "live", "ready", "healthy", "succeeded", "active"],
+  warn: ["late", "with_rejects", "draining", "drained", "degraded", "retrying"],
+  bad: ["missing", "rejected", "failed", "unreachable", "not ready", "down", "failing"],
   info: ["held", "loading", "running", "busy"],
 };
 

@@ -8,6 +8,7 @@ import "./scale";
 import "./keyboard";
 import "./edges";
 import "./markup";
+import "./schedules";
 import "./endpoints";
 import "./rights";
 import "./auditor";

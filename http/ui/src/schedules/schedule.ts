@@ -1,0 +1,55 @@
+interface Failure {
+  code: string;
+  message: string;
+}
+
+export interface Spec {
+  description?: string;
+  cron?: string;
+  on_delivery?: string;
+  on_period_complete?: string;
+  time_zone?: string;
+  sql: string;
+  database?: string;
+  file?: string;
+  notify?: string[];
+  retries?: number;
+  paused?: boolean;
+}
+
+export interface Schedule extends Spec {
+  name: string;
+  owner: string;
+  state: string;
+  error?: Failure;
+  next_run_at?: string;
+  last_run?: Run;
+}
+
+export interface Run {
+  id: string;
+  number: number;
+  trigger: string;
+  due_at: string;
+  source?: string;
+  period?: string;
+  state: string;
+  attempts: number;
+  retry_at?: string;
+  error?: Failure;
+  rows: number;
+  warnings?: string[];
+  file?: string;
+  notified?: number;
+}
+
+export const TRIGGERS = ["cron", "on_delivery", "on_period_complete"] as const;
+export type Trigger = (typeof TRIGGERS)[number];
+
+export const triggerOf = (spec?: Spec) => TRIGGERS.find((trigger) => spec?.[trigger]) ?? "cron";
+
+/** The values that a delivery would provide, and that a run by hand must be given. */
+export const valuesOf = (spec: Spec) =>
+  (["source", "period"] as const).filter(
+    (name) => !spec.cron && (spec.sql.includes(`:${name}`) || spec.file?.includes(`{${name}}`)),
+  );

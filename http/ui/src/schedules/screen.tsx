@@ -1,0 +1,136 @@
+import { call, read, v1 } from "../api/http";
+import { formatTime } from "../lib/format";
+import { useList, useLoad } from "../state/load";
+import { linkTo, navigate, route } from "../state/route";
+import { t } from "../text/en";
+import { Action, Confirm, Input, type Values } from "../widgets/form";
+import { Card, Facts, Page } from "../widgets/layout";
+import { ListCard } from "../widgets/list";
+import { Await, Badge, Notice } from "../widgets/notice";
+import { openEditor } from "./editor";
+import { type Run, type Schedule, triggerOf, valuesOf } from "./schedule";
+
+const REFRESH_MS = 2000;
+
+const whenText = (s: Schedule) =>
+  s.cron ? `${s.cron} (${s.time_zone ?? "UTC"})` : `${t.schedules.triggers[triggerOf(s)]}: ${s[triggerOf(s)]}`;
+
+export function SchedulesScreen() {
+  const { name } = route.value.params;
+  return name ? <OneSchedule key={name} name={name} /> : <AllSchedules />;
+}
+
+function AllSchedules() {
+  const all = useList<Schedule>(v1`/schedules`, {}, REFRESH_MS);
+  return (
+    <Page
+      title={t.schedules.title}
+      actions={
+        <Action primary run={() => openEditor(all.reload)}>
+          {t.schedules.add}
+        </Action>
+      }
+    >
+      <ListCard
+        label={t.schedules.overview}
+        value={all}
+        empty={t.schedules.none}
+        columns={[
+          [t.schedules.name, ({ name }) => <a href={linkTo("schedules", { name })}>{name}</a>],
+          [t.schedules.state, (s) => <Badge state={s.state} />],
+          [t.schedules.when, whenText],
+          [t.schedules.next, (s) => s.next_run_at && formatTime(s.next_run_at)],
+          [t.schedules.last, (s) => s.last_run && formatTime(s.last_run.due_at)],
+          [t.schedules.owner, (s) => s.owner],
+        ]}
+      />
+    </Page>
+  );
+}
+
+function OneSchedule({ name }: { name: string }) {
+  const schedule = useLoad(() => read<Schedule>(v1`/schedules/${name}`), [name], REFRESH_MS);
+  const runs = useList<Run>(v1`/schedules/${name}/runs`, {}, REFRESH_MS);
+  const reload = () => [schedule, runs].forEach((loading) => loading.reload());
+
+  return (
+    <Page title={name} actions={schedule.data && <Actions schedule={schedule.data} changed={reload} />}>
+      <Await value={schedule}>
+        {(s) => (
+          <>
+            {s.error && <Notice tone="bad">{`${s.error.code}: ${s.error.message}`}</Notice>}
+            <Definition schedule={s} />
+            <ListCard
+              label={t.schedules.runs}
+              value={runs}
+              columns={[
+                [t.schedules.due, (run) => formatTime(run.due_at)],
+                [t.schedules.cause, (run) => [t.schedules.causes[run.trigger], run.source, run.period].join(" ")],
+                [t.schedules.state, (run) => <Badge state={run.state} />],
+                [t.schedules.attempts, (run) => run.attempts],
+                [t.schedules.outcome, outcomeText],
+              ]}
+              actions={(run) => <a href={editorLink(s, run)}>{t.schedules.openSQL}</a>}
+            />
+          </>
+        )}
+      </Await>
+    </Page>
+  );
+}
+
+/** A notice has no rows. Its reader finds them by running the statement with the run's values. */
+function editorLink({ sql }: Schedule, { id, due_at, source = "", period = "" }: Run) {
+  const used = Object.entries({ run_id: id, due_at, source, period }).filter(([name]) => sql.includes(`:${name}`));
+  return linkTo("sql", { q: sql, params: JSON.stringify(Object.fromEntries(used)) });
+}
+
+function outcomeText(run: Run) {
+  const parts = run.error
+    ? [`${run.error.code}: ${run.error.message}`, run.retry_at && t.schedules.retryAt(formatTime(run.retry_at))]
+    : [run.state === "succeeded" && t.rows(run.rows), run.file, run.notified && t.schedules.notified(run.notified)];
+  return [...parts, ...(run.warnings ?? [])].filter(Boolean).join(" · ");
+}
+
+function Definition({ schedule: s }: { schedule: Schedule }) {
+  return (
+    <Card title={s.description ?? t.schedules.definition}>
+      <Facts
+        items={[
+          [t.schedules.state, <Badge state={s.state} />],
+          [t.schedules.when, whenText(s)],
+          !!s.next_run_at && [t.schedules.next, formatTime(s.next_run_at)],
+          !!s.owner && [t.schedules.owner, s.owner],
+          !!s.database && [t.schedules.database, s.database],
+          !!s.file && [t.schedules.file, s.file],
+          !!s.notify && [t.schedules.notify, s.notify.join(", ")],
+        ]}
+      />
+      <pre>{s.sql}</pre>
+    </Card>
+  );
+}
+
+function Actions({ schedule: s, changed }: { schedule: Schedule; changed(): void }) {
+  const post = (verb: string, params?: Values) =>
+    call("POST", v1`/schedules/${s.name}/${verb}`, { params }).then(changed);
+  const remove = () => call("DELETE", v1`/schedules/${s.name}`).then(() => navigate(linkTo("schedules")));
+
+  return (
+    <>
+      <Confirm primary verb={t.schedules.runNow} run={(values) => post("run", values)}>
+        <pre>{s.sql}</pre>
+        {valuesOf(s).map((name) => (
+          <Input name={name} label={t.schedules[name]} required />
+        ))}
+      </Confirm>
+      <Action run={() => post(s.paused ? "resume" : "pause")}>
+        {s.paused ? t.schedules.resume : t.schedules.pause}
+      </Action>
+      <Action run={() => openEditor(changed, s)}>{t.schedules.edit}</Action>
+      <Confirm verb={t.tables.delete} run={remove}>
+        <p>{t.schedules.deleteNote}</p>
+      </Confirm>
+    </>
+  );
+}

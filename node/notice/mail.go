@@ -1,0 +1,102 @@
+package notice
+
+import (
+	"cmp"
+	"context"
+	"net/mail"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+
+	gomail "github.com/wneessen/go-mail"
+
+	"github.com/assaydb/assay/storage/errs"
+)
+
+func (s *Sender) checkMailSettings() error {
+	if s.cfg.SMTP == "" && len(s.cfg.MailTo) == 0 {
+		return nil
+	}
+	if _, err := mail.ParseAddress(s.cfg.MailFrom); err != nil {
+		return errSetting("mail-from: %q is not an address, which smtp and mail-to need", s.cfg.MailFrom)
+	}
+	for _, allowed := range s.cfg.MailTo {
+		if !strings.Contains(allowed, "@") {
+			return errSetting("mail-to: %q is neither an address nor @DOMAIN", allowed)
+		}
+	}
+	_, err := s.mailClient()
+	return err
+}
+
+func recipient(to string) string { return strings.TrimPrefix(to, "mailto:") }
+
+func domainOf(address string) string { return address[strings.LastIndexByte(address, '@'):] }
+
+func (s *Sender) checkRecipient(to string) error {
+	to = recipient(to)
+	// Some relays forward a%b@c and b!a@c to the host b.
+	if a, err := mail.ParseAddress(to); err != nil || a.Address != to || strings.ContainsAny(to, `%!"`) {
+		return errs.New(errs.Invalid, "bad-destination", "%.100q is neither a URL nor a plain mail address", to)
+	}
+
+	covers := func(allowed string) bool {
+		return strings.EqualFold(allowed, to) || strings.EqualFold(allowed, domainOf(to))
+	}
+	if !slices.ContainsFunc(s.cfg.MailTo, covers) {
+		return errDenied(to, "mail-to")
+	}
+	return nil
+}
+
+// mailClient requires TLS, except on loopback.
+func (s *Sender) mailClient() (*gomail.Client, error) {
+	u, err := url.Parse(s.cfg.SMTP)
+	if err != nil || u.Hostname() == "" || u.Scheme != "smtp" && u.Scheme != "smtps" {
+		return nil, errSetting("smtp must be smtp://[USER@]HOST[:PORT] or smtps://[USER@]HOST[:PORT]")
+	}
+	if _, has := u.User.Password(); has {
+		return nil, errSetting("smtp contains a password; put it in smtp-password-file")
+	}
+
+	port, _ := strconv.Atoi(u.Port())
+	options := []gomail.Option{gomail.WithTimeout(sendTimeout), gomail.WithPort(cmp.Or(port, gomail.DefaultPortTLS))}
+	mechanism := gomail.SMTPAuthAutoDiscover
+	switch {
+	case u.Scheme == "smtps":
+		options = append(options, gomail.WithSSL(), gomail.WithPort(cmp.Or(port, gomail.DefaultPortSSL)))
+	case isLoopback(u.Hostname()):
+		options = append(options, gomail.WithTLSPolicy(gomail.NoTLS))
+		mechanism = gomail.SMTPAuthPlainNoEnc
+	default:
+		options = append(options, gomail.WithTLSPolicy(gomail.TLSMandatory))
+	}
+
+	if user := u.User.Username(); user != "" {
+		password, err := readSecret("smtp-password-file", s.cfg.SMTPPasswordFile)
+		if err != nil {
+			return nil, err
+		}
+		options = append(options,
+			gomail.WithSMTPAuth(mechanism), gomail.WithUsername(user), gomail.WithPassword(password))
+	}
+	return gomail.NewClient(u.Hostname(), options...)
+}
+
+func (s *Sender) mail(ctx context.Context, to string, n Notice) error {
+	m := gomail.NewMsg(gomail.WithNoDefaultUserAgent())
+	client, err := s.mailClient()
+	if err := cmp.Or(err, m.From(s.cfg.MailFrom), m.To(recipient(to))); err != nil {
+		return err
+	}
+
+	m.SetMessageIDWithValue(n.ID + domainOf(m.GetFrom()[0].Address))
+	m.SetGenHeader("Auto-Submitted", "auto-generated") // RFC 3834: no out-of-office replies
+	m.Subject(n.Subject)
+	m.SetBodyString(gomail.TypeTextPlain, n.Text)
+	if err := client.DialAndSendWithContext(ctx, m); err != nil && !m.IsDelivered() {
+		return errs.New(errs.Unavailable, "mail-failed", "mail to %s was not accepted: %w", recipient(to), err)
+	}
+	return nil
+}

@@ -1,0 +1,224 @@
+package schedule
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/assaydb/assay/node/notice"
+	"github.com/assaydb/assay/planner"
+	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/raft/audit"
+	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/errs"
+)
+
+const (
+	// attemptTimeout frees the worker from a store that hangs. The statement has the node's query timeout.
+	attemptTimeout = time.Hour
+	// noticeRetries is the default for a notice, and takes three days: a receiver may be down for a weekend.
+	noticeRetries = 78
+	// maxInterruptions ends a run that takes down every node that attempts it.
+	maxInterruptions = 20
+)
+
+// attempt is one try at a run, on this node.
+type attempt struct {
+	*Scheduler
+	def definition
+	run openRun
+}
+
+// runNext claims a schedule's next run, if one is ready, and attempts it. It fails only if it cannot record that.
+func (s *Scheduler) runNext(ctx context.Context, ref access.DefinitionRef) error {
+	a := &attempt{Scheduler: s}
+	if err := s.update(ctx, ref, a.claim); err != nil || a.run.ID == "" {
+		return err
+	}
+
+	failure := a.perform(ctx)
+	if ctx.Err() != nil {
+		return ctx.Err() // the run stays claimed, for the next leader
+	}
+	a.conclude(failure)
+	if err := a.save(ctx, nil); err != nil {
+		return err
+	}
+
+	s.count(a.run.State)
+	if failure != nil {
+		s.cfg.Logger.Warn("a scheduled run failed", "schedule", ref.Name, "run", a.run.ID, "state", a.run.State,
+			"code", a.run.Error.Code)
+	}
+	return nil
+}
+
+func (a *attempt) claim(d *definition, p *progress) error {
+	a.def, a.run = *d, openRun{}
+	r := p.ready(a.now())
+	if r == nil {
+		return nil
+	}
+
+	if r.Attempts == 0 {
+		r.StartedAt, r.Owner = a.now(), d.Owner
+	}
+	r.Attempts++
+	r.State, r.Node, r.RetryAt = Running, a.cfg.Node, time.Time{}
+	a.run = *r
+	return nil
+}
+
+// save stores the run, unless another attempt has claimed it since. also, if not nil, changes more in the same write.
+func (a *attempt) save(ctx context.Context, also func(*progress)) error {
+	return a.update(ctx, a.def.DefinitionRef, func(_ *definition, p *progress) error {
+		i := slices.IndexFunc(p.Open, func(r openRun) bool { return r.ID == a.run.ID && r.Attempts == a.run.Attempts })
+		if i < 0 {
+			return errs.New(errs.Conflict, "run-taken-over", "another node has taken over run %s", a.run.ID)
+		}
+
+		p.Open[i] = a.run
+		if also != nil {
+			also(p)
+		}
+		return nil
+	})
+}
+
+// asOwner returns the context of work that a stored statement does.
+func asOwner(ctx context.Context, owner access.Principal, protocol, name string) context.Context {
+	return audit.WithProtocol(access.WithPrincipal(ctx, owner), protocol, name)
+}
+
+// obstacle returns why the run must end without another try, or nil.
+func (a *attempt) obstacle() error {
+	switch {
+	case a.run.Owner != a.def.Owner: // idempotency keys are per user
+		return errs.New(errs.Conflict, "owner-changed", "the schedule got another owner during this run")
+	case a.run.Attempts-a.run.Failures > maxInterruptions+1:
+		return errs.New(errs.Unavailable, "run-interrupted", "the run was interrupted over %d times", maxInterruptions)
+	}
+	return nil
+}
+
+func (a *attempt) perform(ctx context.Context) error {
+	if err := a.obstacle(); err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(asOwner(ctx, a.def.Owner.Principal(), "schedule", a.def.Name), attemptTimeout)
+	defer cancel()
+
+	if !a.run.Executed {
+		execute := a.execute
+		if a.def.Body.File != "" {
+			execute = a.export
+		}
+		if err := execute(ctx); err != nil || len(a.def.Body.Notify) == 0 || a.run.Rows == 0 {
+			return err
+		}
+
+		// From here on the notice is owed, even if the query would no longer return rows.
+		a.run.Executed = true
+		if err := a.save(ctx, nil); err != nil {
+			return err
+		}
+	}
+	return a.notify(ctx)
+}
+
+func (a *attempt) execute(ctx context.Context) error {
+	req := a.def.Body.request(&a.run.Run)
+	req.Footprint = &planner.Footprint{}
+	res, err := a.cfg.Engine.Query(ctx, req)
+	if hasCode(err, "idempotency-key-reused") || hasCode(err, "change-reverted") {
+		return nil // an earlier attempt took effect, and the statement was edited or undone since
+	}
+	if err != nil {
+		return err
+	}
+	defer res.Close()
+
+	a.run.Rows = 0
+	for {
+		b, err := res.Next(ctx)
+		if b == nil || err != nil {
+			a.keepWarnings(res)
+			return err
+		}
+
+		if req.Footprint.Kind == "select" {
+			a.run.Rows += int64(b.NumSelected())
+		} else if i := slices.IndexFunc(res.Fields, func(f batch.Field) bool { return f.Name == "rows" }); i >= 0 {
+			a.run.Rows = b.Cols[i].Value(0).I // a change answers with its count
+		}
+	}
+}
+
+func (a *attempt) keepWarnings(res *planner.Result) {
+	a.run.Warnings = nil
+	for _, w := range res.Warnings {
+		if !slices.Contains(a.run.Warnings, w.Code) {
+			a.run.Warnings = append(a.run.Warnings, w.Code)
+		}
+	}
+}
+
+// notify tries every destination that does not have the notice yet, and returns the first failure.
+func (a *attempt) notify(ctx context.Context) (failure error) {
+	if err := a.access.Rights(ctx).CanAny(access.Select); err != nil {
+		return err
+	}
+
+	for _, to := range a.def.Body.Notify {
+		if slices.Contains(a.run.Sent, checksum(to)) {
+			continue
+		}
+		action := a.cfg.Audit.Begin(ctx, audit.Entry{Action: "notice", Object: notice.Describe(to), Detail: a.run.ID})
+		err := action.Wait(ctx)
+		if err == nil {
+			err = a.cfg.Notices.Send(ctx, to, a.message())
+		}
+		action.End(err)
+
+		failure = cmp.Or(failure, err)
+		if err == nil {
+			a.run.Sent = append(a.run.Sent, checksum(to))
+			a.run.Notified++
+		}
+	}
+	return failure
+}
+
+// message leaves out even the number of rows, which can be a small count of patients.
+func (a *attempt) message() notice.Notice {
+	name, due := a.def.Name, a.run.DueAt.Format(time.RFC3339)
+	link := a.cfg.PublicURL + "/#/schedules?name=" + name
+	return notice.Notice{
+		ID: a.run.ID, Time: a.run.DueAt,
+		Subject: "Assay: " + name + " found rows",
+		Text:    fmt.Sprintf("The schedule %s found rows.\n\n%s\n\nRun %s, due at %s\n", name, link, a.run.ID, due),
+		Type:    "schedule.rows_found",
+		Data:    map[string]string{"schedule": name, "run": a.run.ID, "due_at": due, "link": link},
+	}
+}
+
+func (a *attempt) conclude(failure error) {
+	r := &a.run
+	retries := a.def.Body.retries()
+	if r.Executed && a.def.Body.Retries == nil {
+		retries = noticeRetries
+	}
+
+	r.Error = failureOf(failure)
+	switch {
+	case failure == nil:
+		r.State, r.EndedAt = Succeeded, a.now()
+	case r.Failures >= retries || a.obstacle() != nil:
+		r.State, r.EndedAt = Failed, a.now()
+	default:
+		r.Failures++
+		r.State, r.RetryAt = Retrying, a.now().Add(backoff(r.Failures))
+	}
+}

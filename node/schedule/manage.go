@@ -1,0 +1,180 @@
+package schedule
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"slices"
+	"time"
+
+	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/calendar"
+	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/raft/saved"
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// View is a schedule with its status. Only its owner and administrators see it.
+type View struct {
+	Name string `json:"name"`
+	Spec
+	Owner     string    `json:"owner"`
+	Version   uint64    `json:"version"`
+	UpdatedAt time.Time `json:"updated_at"`
+	ETag      string    `json:"-"`
+
+	State     string    `json:"state"` // active, paused or failing
+	Error     *Failure  `json:"error,omitempty"`
+	NextRunAt time.Time `json:"next_run_at,omitzero"`
+	OpenRuns  int       `json:"open_runs"`          // queued, running or retrying
+	LastRun   *Run      `json:"last_run,omitempty"` // the one that ended last
+}
+
+func (s *Scheduler) viewOf(d *definition) View {
+	p, _, err := loadProgress(s.cfg.Catalog.Snapshot(), d.ID)
+	v := View{
+		Name: d.Name, Spec: d.Body, Owner: d.Owner.Name, Version: d.Version, UpdatedAt: d.UpdatedAt, ETag: d.ETag(),
+		State: "active", Error: cmp.Or(failureOf(err), p.failure()),
+		NextRunAt: p.Cursor.Next, OpenRuns: len(p.Open), LastRun: p.Last,
+	}
+	switch {
+	case v.Paused:
+		v.State = "paused"
+	case v.Error != nil:
+		v.State = "failing"
+	}
+	return v
+}
+
+// find returns a schedule that the caller manages. Another node may just have made it.
+func (s *Scheduler) find(ctx context.Context, name string) (definition, error) {
+	d, err := s.definitions.Lookup(name)
+	if errs.Is(err, errs.NotFound) && s.cfg.Catalog.Barrier(ctx) == nil {
+		d, err = s.definitions.Lookup(name)
+	}
+	if !d.ManagedBy(s.access.Rights(ctx)) {
+		return definition{}, definitionKind.ErrUnknown(name)
+	}
+	return d, err
+}
+
+// Put creates or replaces a schedule, whose owner the caller becomes. What happens after it returns can start a run.
+func (s *Scheduler) Put(
+	ctx context.Context, name string, spec Spec, pre saved.Precondition,
+) (_ View, created bool, _ error) {
+	rights := s.access.Rights(ctx)
+	if err := cmp.Or(saved.CheckName(name), saved.CanDefine(rights), s.cfg.Catalog.Barrier(ctx)); err != nil {
+		return View{}, false, err
+	}
+	owner := saved.Owner{Name: rights.Principal().Name, UserID: rights.Principal().UserID}
+	if err := s.check(access.WithPrincipal(ctx, owner.Principal()), &spec); err != nil {
+		return View{}, false, err
+	}
+
+	d, created, err := s.definitions.Put(ctx, name, spec, pre)
+	if err == nil {
+		err = s.advance(ctx, d.DefinitionRef)
+	}
+	return s.viewOf(&d), created, err
+}
+
+// Get returns a schedule.
+func (s *Scheduler) Get(ctx context.Context, name string) (View, error) {
+	d, err := s.find(ctx, name)
+	return s.viewOf(&d), err
+}
+
+// List lists the caller's schedules by name, and everybody's for an administrator.
+func (s *Scheduler) List(ctx context.Context) (list []View) {
+	rights := s.access.Rights(ctx)
+	for _, d := range s.definitions.All() {
+		if d.ManagedBy(rights) {
+			list = append(list, s.viewOf(&d))
+		}
+	}
+	return list
+}
+
+// Delete removes a schedule with its history. The leader cancels an attempt that is under way.
+func (s *Scheduler) Delete(ctx context.Context, name string, pre saved.Precondition) error {
+	d, _ := s.definitions.Lookup(name)
+	if err := s.definitions.Delete(ctx, name, pre); err != nil {
+		return err
+	}
+	_ = s.forget(ctx, d.ID) // the leader does it otherwise
+	return nil
+}
+
+// SetPaused pauses or resumes a schedule, and keeps its owner.
+func (s *Scheduler) SetPaused(ctx context.Context, name string, paused bool) (View, error) {
+	d, err := s.definitions.Amend(ctx, name, func(spec *Spec) error {
+		spec.Paused = paused
+		return nil
+	})
+	if err == nil {
+		err = s.advance(ctx, d.DefinitionRef)
+	}
+	return s.viewOf(&d), err
+}
+
+// RunNow queues a run, even during a pause. source and period stand in for what the trigger would provide.
+func (s *Scheduler) RunNow(ctx context.Context, name, source, period string) (Run, error) {
+	d, err := s.find(ctx, name)
+	if err != nil {
+		return Run{}, err
+	}
+	if err := cmp.Or(d.Body.checkValue("source", source), d.Body.checkValue("period", period)); err != nil {
+		return Run{}, err
+	}
+
+	run := Run{
+		ID: schema.NewID().String(), Trigger: byHand, DueAt: s.now(),
+		Source: source, Period: calendar.Canonical(period),
+	}
+	defer s.wake()
+	err = s.update(ctx, d.DefinitionRef, func(_ *definition, p *progress) error {
+		if len(p.Open) >= 2*maxOpenRuns { // the trigger may have filled its half
+			return errs.New(errs.Busy, "too-many-runs", "%d runs of %q are waiting", len(p.Open), d.Name)
+		}
+		p.hurry()
+		p.enqueue(run)
+		run = p.Open[len(p.Open)-1].Run
+		return nil
+	})
+	return run, err
+}
+
+func (s *Spec) checkValue(name, value string) error {
+	if len(value) > ingest.MaxSlotNameBytes || value == "" && s.Cron == "" && s.uses(name) {
+		return errs.New(errs.Invalid, "bad-parameter", "this run needs a %s of 1 to %d bytes",
+			name, ingest.MaxSlotNameBytes)
+	}
+	return nil
+}
+
+// Runs lists a schedule's open runs and its history, newest first.
+func (s *Scheduler) Runs(ctx context.Context, name string) (runs []Run, _ error) {
+	d, err := s.find(ctx, name)
+	if err != nil {
+		return nil, err
+	}
+
+	snap := s.cfg.Catalog.Snapshot()
+	p, _, err := loadProgress(snap, d.ID)
+	blocker := ""
+	for _, r := range p.Open {
+		r.WaitsFor = blocker
+		runs = append(runs, r.Run)
+		if blocker == "" && !p.holds(&r) && !r.Executed && !r.RetryAt.IsZero() {
+			blocker = r.ID
+		}
+	}
+	for _, body := range snap.Records(historyKind).Prefix(d.ID + "/") {
+		var r Run
+		err = cmp.Or(err, json.Unmarshal([]byte(body), &r))
+		runs = append(runs, r)
+	}
+	slices.SortFunc(runs, func(a, b Run) int { return cmp.Compare(b.Number, a.Number) })
+	return runs, err
+}

@@ -1,0 +1,176 @@
+package schedule
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/assaydb/assay/planner"
+	"github.com/assaydb/assay/planner/sqlparse"
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/saved"
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/expr"
+)
+
+// Spec says when a schedule is due and what it does. It has exactly one of Cron, OnDelivery and OnPeriodComplete. A
+// query may have a File, destinations to Notify, or both.
+type Spec struct {
+	Description string `json:"description,omitempty"`
+
+	Cron             string `json:"cron,omitempty"`
+	OnDelivery       string `json:"on_delivery,omitempty"`        // a table
+	OnPeriodComplete string `json:"on_period_complete,omitempty"` // a table with expectations
+	TimeZone         string `json:"time_zone,omitempty"`          // of Cron, the statement and file names; default UTC
+
+	SQL      string   `json:"sql"`
+	Database string   `json:"database,omitempty"` // of unqualified names
+	File     string   `json:"file,omitempty"`     // a URL with placeholders; its extension is the format
+	Notify   []string `json:"notify,omitempty"`   // webhook URLs and mail addresses
+
+	Retries *int `json:"retries,omitempty"` // after the first attempt; default 5
+	Paused  bool `json:"paused,omitempty"`
+}
+
+type definition = saved.Definition[Spec]
+
+// Limits of a Spec.
+const (
+	defaultRetries  = 5
+	maxRetries      = 100
+	maxDestinations = 20
+)
+
+func (s *Spec) retries() int { return *cmp.Or(s.Retries, new(defaultRetries)) }
+
+// qualify returns the catalog's name for a table that the spec names.
+func (s *Spec) qualify(database, table string) string {
+	return catalog.TableName(cmp.Or(database, s.Database), table)
+}
+
+// table returns the catalog's name for the trigger's table.
+func (s *Spec) table() string {
+	name := cmp.Or(s.OnDelivery, s.OnPeriodComplete)
+	if database, table, ok := strings.Cut(name, "."); ok {
+		return s.qualify(database, table)
+	}
+	return s.qualify("", name)
+}
+
+func (s *Spec) zone() (*time.Location, error) {
+	zone, err := expr.Location(s.TimeZone)
+	if err != nil {
+		return nil, errBadSpec("time_zone %.70q is not known", s.TimeZone).
+			WithHint("use an IANA name such as Europe/Vienna")
+	}
+	return zone, nil
+}
+
+// uses reports whether the statement or the file name depends on a value of the run.
+func (s *Spec) uses(name string) bool {
+	return strings.Contains(s.SQL, ":"+name) || strings.Contains(s.File, "{"+name+"}")
+}
+
+func errBadSpec(format string, args ...any) *errs.Error {
+	return errs.New(errs.Invalid, "bad-schedule", format, args...)
+}
+
+// check finds what would make every run fail. ctx has the principal of the runs.
+func (s *Scheduler) check(ctx context.Context, spec *Spec) error {
+	switch {
+	case spec.retries() < 0 || spec.retries() > maxRetries:
+		return errBadSpec("retries must be 0 to %d", maxRetries)
+	case len(spec.Notify) > maxDestinations:
+		return errBadSpec("notify may list %d destinations", maxDestinations)
+	}
+	if err := cmp.Or(s.checkTrigger(ctx, spec), spec.checkStatement()); err != nil {
+		return err
+	}
+	for _, to := range spec.Notify {
+		if err := s.cfg.Notices.Check(to); err != nil {
+			return err
+		}
+	}
+
+	sample := &Run{ID: "run", DueAt: s.cfg.Now(), Source: "source", Period: "2000-01"}
+	if spec.File != "" {
+		if _, err := s.locate(spec, sample); err != nil {
+			return err
+		}
+	}
+	req := spec.request(sample)
+	req.DryRun, req.Key = true, ""
+	res, err := s.cfg.Engine.Query(ctx, req)
+	if err != nil {
+		return err
+	}
+	return res.Close()
+}
+
+func (s *Scheduler) checkTrigger(ctx context.Context, spec *Spec) error {
+	triggers := slices.DeleteFunc([]string{spec.Cron, spec.OnDelivery, spec.OnPeriodComplete},
+		func(text string) bool { return text == "" })
+	switch _, err := spec.zone(); {
+	case err != nil:
+		return err
+	case len(triggers) != 1:
+		return errBadSpec("a schedule needs exactly one of cron, on_delivery and on_period_complete")
+	case spec.OnDelivery == "" && strings.Contains(spec.File, "{source}"):
+		return errBadSpec("only on_delivery provides {source}")
+	case spec.Cron != "" && strings.Contains(spec.File, "{period}"):
+		return errBadSpec("cron provides no {period}").WithHint("use {date}")
+	}
+
+	t := trigger{spec, &progress{}, s.cfg.Catalog.Snapshot(), s.access.Rights(ctx), s.cfg.Now()}
+	return t.start()
+}
+
+// checkStatement admits only statements that have one effect however often they are attempted.
+func (s *Spec) checkStatement() error {
+	stmt, err := sqlparse.Parse(s.SQL)
+	if err != nil {
+		return err
+	}
+
+	writes := ""
+	switch n := stmt.(type) {
+	case sqlparse.Query:
+		return nil
+	case *sqlparse.Insert:
+		writes = s.qualify(n.Database, n.Table)
+	case *sqlparse.Update:
+		writes = s.qualify(n.Database, n.Table)
+	case *sqlparse.RefreshView:
+		writes = s.qualify(n.View.Database, n.View.Name)
+	case *sqlparse.Delete: // it comes to rest once no row matches
+	default:
+		return errBadSpec("sql must be a query, INSERT, UPDATE, DELETE or REFRESH MATERIALIZED VIEW")
+	}
+
+	switch {
+	case s.File != "" || len(s.Notify) > 0:
+		return errBadSpec("file and notify need a query")
+	case s.OnDelivery != "" && strings.EqualFold(writes, s.table()):
+		return errBadSpec("the statement changes %s, so each run would start another", s.table())
+	}
+	return nil
+}
+
+// request returns the statement of a run, which is the same in every attempt.
+func (s *Spec) request(run *Run) *planner.Request {
+	params := map[string]any{"due_at": run.DueAt, "run_id": run.ID}
+	if s.Cron == "" {
+		params["period"] = run.Period
+	}
+	if s.OnDelivery != "" {
+		params["source"] = run.Source
+	}
+	maps.DeleteFunc(params, func(name string, _ any) bool { return !s.uses(name) })
+
+	return &planner.Request{
+		SQL: s.SQL, Params: params, Zone: s.TimeZone, Database: s.Database, Key: run.ID, Detached: true,
+	}
+}

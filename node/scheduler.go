@@ -1,0 +1,42 @@
+package node
+
+import (
+	"cmp"
+	"context"
+	"strings"
+
+	"github.com/assaydb/assay/node/notice"
+	"github.com/assaydb/assay/node/schedule"
+)
+
+// Scheduler returns the cluster's schedules.
+func (n *Node) Scheduler() *schedule.Scheduler { return n.scheduler }
+
+func (n *Node) openScheduler(context.Context) error {
+	s := n.settings
+	notices, err := notice.NewSender(notice.Config{
+		WebhookURLs: s.WebhookURLs, WebhookSecretFile: s.WebhookSecretFile,
+		SMTP: s.SMTP, SMTPPasswordFile: s.SMTPPasswordFile, MailFrom: s.MailFrom, MailTo: s.MailTo,
+	})
+	if err != nil {
+		return err
+	}
+
+	address := "http://" + s.HTTP
+	if s.TLSCert != "" {
+		address = "https://" + s.HTTP
+	}
+	n.scheduler = schedule.New(schedule.Config{
+		Node:        s.NodeID,
+		Catalog:     n.catalog,
+		Engine:      n.engine,
+		Audit:       n.audit,
+		Notices:     notices,
+		PublicURL:   cmp.Or(strings.TrimRight(s.PublicURL, "/"), address),
+		ExportRoots: s.ExportRoots,
+		TempDir:     n.path(spillDir),
+		Now:         n.catalog.SafeNow,
+		Logger:      n.log.With("part", "schedules"),
+	})
+	return nil
+}

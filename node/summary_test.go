@@ -1,0 +1,196 @@
+package node_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/node/schedule"
+	"github.com/assaydb/assay/planner"
+	"github.com/assaydb/assay/raft/catalog"
+)
+
+const (
+	createMonthly = "CREATE MATERIALIZED VIEW monthly AS SELECT _period, COUNT(*) AS n FROM labs GROUP BY _period"
+	createSlots   = "CREATE MATERIALIZED VIEW slots (s, p, n) AS SELECT _source, _period, COUNT(*) FROM labs GROUP BY ALL"
+	readMonthly   = "SELECT * FROM monthly"
+	bothMonths    = "2025-01,3 | 2025-02,1"
+)
+
+func TestSummaryRecomputesOnlyWhatChanged(t *testing.T) {
+	s := openQuietSite(t, nil).withLabs()
+	s.sql(createMonthly, createSlots)
+	s.expect(readMonthly, bothMonths, "")
+
+	r := s.deliver("labs", "H2", "2025-01", labColumns+"P3,GLU,9\nP4,K,3\n")
+	s.expect(readMonthly, bothMonths, "for _period '2025-01'; it catches up")
+	s.expect("REFRESH MATERIALIZED VIEW monthly", "1,1", "")
+	s.expect("REFRESH MATERIALIZED VIEW assay.slots", "1,1", "")
+	s.expect("SELECT n FROM monthly WHERE _period = '2025-01'", "4", "")
+	if a, err := s.try(planner.Request{SQL: readMonthly, At: r.CatalogIndex}); err != nil || !a.behind() {
+		t.Errorf("the past was behind: %v, %v", a, err)
+	}
+
+	s.compact("labs")
+	s.compact("slots")
+	s.sql("ALTER TABLE labs ADD COLUMN note TEXT")
+	s.expect("REFRESH MATERIALIZED VIEW slots", "0,0", "")
+	index := s.node.Catalog().Snapshot().Index()
+	s.settle()
+	if s.node.Catalog().Snapshot().Index() != index {
+		t.Error("an idle node wrote to the catalog")
+	}
+
+	s.sql("DELETE FROM labs WHERE _period = '2025-02'")
+	s.settle()
+	s.expect("SELECT * FROM slots", "H1,2025-01,2 | H2,2025-01,2", "")
+}
+
+func (s site) compact(table string) {
+	t, _ := s.node.Catalog().Snapshot().Table(table)
+	_, err := s.node.Compact(s.ctx, t.ID, func(int64, int64) {})
+	s.must(err)
+}
+
+func TestSummaryIsWrittenOnlyByItsRefresh(t *testing.T) {
+	s := openQuietSite(t, nil).withLabs()
+	s.sql(createMonthly, "CREATE MATERIALIZED VIEW IF NOT EXISTS monthly AS SELECT 1 AS one")
+	for sql, code := range map[string]string{
+		"INSERT INTO monthly VALUES ('x', 1)":  "materialized-view",
+		"UPDATE monthly SET n = 0":             "materialized-view",
+		"DELETE FROM monthly":                  "materialized-view",
+		"ALTER TABLE monthly ADD COLUMN x INT": "materialized-view",
+		"DROP MATERIALIZED VIEW labs":          "not-a-materialized-view",
+		"REFRESH MATERIALIZED VIEW labs":       "not-a-materialized-view",
+		"REFRESH MATERIALIZED VIEW":            "syntax-error",
+		createMonthly:                          "table-exists",
+
+		"CREATE MATERIALIZED VIEW v AS SELECT @x AS x":                         "view-variable",
+		"CREATE MATERIALIZED VIEW v AS SELECT 1 AS x, 2 AS x":                  "duplicate-column",
+		"CREATE OR REPLACE MATERIALIZED VIEW labs AS SELECT 1 AS x":            "table-exists",
+		"CREATE OR REPLACE MATERIALIZED VIEW monthly AS SELECT * FROM monthly": "view-recursion",
+	} {
+		s.refuses(sql, code)
+	}
+
+	loader, snap := s.node.Loader(), s.node.Catalog().Snapshot()
+	view, _ := snap.Table("monthly")
+	january := snap.Slot(view.ID, "", "2025-01")[0].ID
+	_, err := loader.Load(s.ctx, &ingest.Request{Table: "monthly", Body: strings.NewReader("n\n1\n")})
+	s.expectCode(err, "materialized-view")
+	_, err = loader.Revert(s.ctx, january)
+	s.expectCode(err, "materialized-view")
+	_, err = loader.Retype(s.ctx, &ingest.RetypeRequest{Table: "monthly", Column: "n"})
+	s.expectCode(err, "materialized-view")
+
+	_, err = s.node.Catalog().Propose(s.ctx, &catalog.RevertDelivery{Delivery: january}) // as a restore may
+	s.must(err)
+	s.expect(readMonthly, "2025-02,1", "summary-behind")
+	s.settle()
+	s.expect(readMonthly, bothMonths, "")
+
+	s.expect("SELECT column_name FROM information_schema.columns WHERE table_name = 'monthly'",
+		"_delivery | _period | _segment | _source | n", "")
+	s.expect("SHOW CREATE MATERIALIZED VIEW monthly",
+		"monthly,"+strings.Replace(createMonthly, "monthly", "`monthly`", 1)+",utf8mb4,utf8mb4_bin", "")
+	s.sql("DROP MATERIALIZED VIEW monthly", "DROP MATERIALIZED VIEW IF EXISTS monthly")
+	s.refuses(readMonthly, "unknown-table")
+}
+
+func TestSummaryOfAnotherShapeWaitsForRefresh(t *testing.T) {
+	s := openQuietSite(t, nil).withLabs()
+	queries := []string{
+		"SELECT test, COUNT(*) FROM labs GROUP BY test",
+		"SELECT _period, COUNT(*) FROM labs GROUP BY _period WITH ROLLUP",
+		"SELECT _period, COUNT(*) AS n FROM labs GROUP BY 1 ORDER BY 1 DESC LIMIT 1",
+		"SELECT _period, SUM(COUNT(*)) OVER () AS n FROM labs GROUP BY 1",
+		"SELECT _period, COUNT(*) FROM labs WHERE value > (SELECT AVG(value) FROM labs) GROUP BY 1",
+		"SELECT _period, COUNT(*) FROM labs WHERE value < YEAR(NOW()) GROUP BY 1",
+		"SELECT DISTINCT COUNT(*) FROM labs GROUP BY _period",
+		"SELECT LEFT(_period, 4) AS _period, COUNT(*) FROM labs GROUP BY 1",
+	}
+	for i, q := range queries {
+		s.expect(fmt.Sprintf("CREATE MATERIALIZED VIEW v%d AS %s", i, q), "", "refreshed-on-request")
+	}
+	s.sql("CREATE MATERIALIZED VIEW above AS SELECT test FROM v0")
+
+	s.deliver("labs", "H1", "2025-03", labColumns+"P9,NA+,140\n")
+	s.settle()
+	s.expect("SELECT * FROM above", "GLU | K", "summary-behind")
+	for i, q := range queries {
+		s.expect(fmt.Sprintf("SELECT 1 FROM v%d LIMIT 1", i), "1", "REFRESH MATERIALIZED VIEW brings")
+		s.sql(fmt.Sprint("REFRESH MATERIALIZED VIEW v", i))
+		s.expect(fmt.Sprint("SELECT * FROM v", i), s.sql(q).rows, "")
+	}
+}
+
+func TestSummaryKeepsItsZoneAndDatabase(t *testing.T) {
+	s := openQuietSite(t, nil)
+	s.sql("CREATE DATABASE study", "CREATE TABLE study.visits (seen DATETIME)")
+	_, err := s.try(planner.Request{
+		Database: "study", Zone: "Asia/Tokyo",
+		SQL: "CREATE MATERIALIZED VIEW days AS SELECT DATE(seen) AS d FROM visits GROUP BY _period, 1",
+	})
+	s.must(err)
+
+	s.sql("INSERT INTO study.visits VALUES ('2025-01-01 23:00:00')")
+	s.settle()
+	s.expect("SELECT * FROM study.days", "2025-01-02", "")
+
+	s.sql("ALTER TABLE study.visits RENAME COLUMN seen TO gone")
+	s.settle()
+	s.expect("SELECT * FROM study.days", "2025-01-02", "its refresh fails")
+	s.sql("ALTER TABLE study.visits RENAME COLUMN gone TO seen")
+	s.settle()
+	s.expectFailing("[]")
+}
+
+func (s site) expectFailing(want string) {
+	s.Helper()
+	if got := fmt.Sprint(schedule.FailingIn(s.node.Catalog().Snapshot())); got != want {
+		s.Errorf("failing: got %s, want %s", got, want)
+	}
+}
+
+func TestSummaryFollowsItsOwnersRights(t *testing.T) {
+	s := openQuietSite(t, nil).withLabs().withUsers()
+	stella, ana := s.as("stella"), s.as("ana")
+	stella.sql(createMonthly, createSlots, "CREATE MATERIALIZED VIEW total AS SELECT COUNT(*) AS n FROM labs")
+	ana.refuses("REFRESH MATERIALIZED VIEW monthly", "access-denied")
+	ana.refuses("SHOW CREATE VIEW monthly", "access-denied")
+
+	s.deliver("labs", "H2", "2025-01", labColumns+"P3,GLU,8\n")
+	s.as("h1").expect("SELECT p FROM slots", "2025-01 | 2025-02", "")
+	s.as("sam").expect("REFRESH MATERIALIZED VIEW monthly", "", "")
+	ana.expect(readMonthly, bothMonths, "")
+
+	s.sql("GRANT SELECT ON slots TO ana", "CREATE TABLE optout (patient TEXT)",
+		"CREATE ROW POLICY ok ON labs AS RESTRICTIVE TO stella USING (patient NOT IN (SELECT patient FROM optout))")
+	s.settle()
+	ana.refuses(readMonthly, "unknown-table")
+	s.expectFailing("[{materialized view slots summary-source-protected}]")
+	stella.refuses("REFRESH MATERIALIZED VIEW slots", "summary-source-protected")
+	s.as("adam").expect("REFRESH MATERIALIZED VIEW slots", "3,3", "protected-data-shared")
+
+	s.sql("INSERT INTO optout VALUES ('P1')")
+	stella.expect(readMonthly, bothMonths, "summary-behind")
+	s.settle()
+	stella.expect(readMonthly, "2025-01,2", "")
+	stella.expect("SELECT * FROM total", "2", "")
+	s.deliver("labs", "H2", "2025-03", labColumns+"P1,K,4\nP3,K,4\n")
+	stella.expect(readMonthly, "2025-01,2", "behind its tables; it")
+	stella.expect("REFRESH MATERIALIZED VIEW monthly", "1,1", "")
+
+	s.sql("GRANT SELECT ON monthly TO ana", "CREATE MASK ON monthly (_period) TO ana USING NULL")
+	ana.expect(readMonthly, "NULL,1 | NULL,2", "")
+
+	s.sql("REVOKE steward FROM stella")
+	s.deliver("labs", "H2", "2025-04", labColumns+"P3,K,5\n")
+	s.settle()
+	s.expect(readMonthly, "2025-01,2 | 2025-03,1", "its refresh fails")
+	s.sql("GRANT steward TO stella")
+	s.settle()
+	s.expect(readMonthly, "2025-01,2 | 2025-03,1 | 2025-04,1", "")
+	s.expectFailing("[]")
+}

@@ -32,6 +32,7 @@ export interface Table {
   bytes: number;
   deliveries: number;
   partial?: boolean;
+  reference?: boolean;
   policy?: { columns: string; widen: string };
 }
 

@@ -69,7 +69,7 @@ function Details({ receipt, reload }: Props) {
       {can("load") && (
         <div class="row no-print">
           <a class="button" href={linkTo("deliveries", { table, source })}>
-            {t.deliveries.backToTheCalendar}
+            {source || period ? t.deliveries.backToTheCalendar : t.deliveries.filesReceived}
           </a>
           {period && (
             <a class="button" href={linkTo("send", { table, source, period })}>

@@ -1,8 +1,8 @@
 import { v1 } from "../api/http";
 import { loadableSources } from "../api/me";
-import type { Delivery, Job, Table } from "../api/types";
+import type { Delivery, Job } from "../api/types";
 import { unique } from "../lib/lists";
-import { useList, useTables } from "../state/load";
+import { useList } from "../state/load";
 import { linkTo, navigate, route, setParams } from "../state/route";
 import { recall } from "../state/storage";
 import { t } from "../text/en";
@@ -10,6 +10,7 @@ import { Select } from "../widgets/form";
 import { NoTables, Page } from "../widgets/layout";
 import { Await, Notice } from "../widgets/notice";
 import { Calendar, type Slot } from "./calendar";
+import { useDestinations } from "./destinations";
 import { DeliveryHistory } from "./history";
 
 const REFRESH_MS = 5000;
@@ -17,22 +18,38 @@ const REFRESH_MS = 5000;
 /** Reports whether a load only checks a file. */
 export const isCheck = ({ subject }: Job) => subject?.rehearse === "1";
 
-export const loadableTables = (tables: Table[]) => tables.filter(({ name }) => loadableSources(name)?.length !== 0);
-
 export function DeliveriesScreen() {
   return (
-    <Await value={useTables()}>
+    <Await value={useDestinations()}>
       {(all) => {
-        const names = loadableTables(all).map(({ name }) => name);
+        const names = all.filter(({ reference }) => !reference).map(({ name }) => name);
+        const table = route.value.params.table ?? names[0] ?? all[0]?.name;
+        if (all.some(({ name, reference }) => reference && name === table)) return <Versions table={table} />;
         if (!names.length)
           return (
             <Page title={t.deliveries.welcomeToAssay}>
               <NoTables />
             </Page>
           );
-        return <Overview tables={names} table={route.value.params.table ?? names[0]} />;
+        return <Overview tables={names} table={table} />;
       }}
     </Await>
+  );
+}
+
+/** A reference table has no calendar. */
+function Versions({ table }: { table: string }) {
+  return (
+    <Page
+      title={table}
+      actions={
+        <a class="button primary" href={linkTo("send", { table })}>
+          {t.deliveries.sendAFile}
+        </a>
+      }
+    >
+      <DeliveryHistory table={table} />
+    </Page>
   );
 }
 

@@ -25,7 +25,7 @@ export async function rehearse(id: string, params: Params, abort: AbortSignal, r
   return (await follow<Job<Receipt>>(v1`/jobs/${job.id}`, abort, report)).result;
 }
 
-export function Review({ id, table, slot }: { id: string; table: Table; slot: Params }) {
+export function Review({ id, table, tables, slot }: { id: string; table: Table; tables: Table[]; slot: Params }) {
   const { force, max_rejects, columns } = route.value.params;
   const params = { ...readingOptions(), ...slot, table: table.name, force, max_rejects, columns };
   const [job, setJob] = useState<Job | null>(null);
@@ -42,20 +42,27 @@ export function Review({ id, table, slot }: { id: string; table: Table; slot: Pa
             checkLeniently={(abort) => rehearse(id, { ...params, max_rejects: "100%" }, abort)}
           />
         ) : check.data ? (
-          <Verdict receipt={check.data} load={load} />
+          <Verdict table={table} receipt={check.data} load={load} />
         ) : (
           <Progress label={t.send.checkingEveryRow} done={job?.bytes} total={job?.bytes_total} />
         )}
-        {!!check.error && !slot.amends && <Replacement table={table.name} slot={slot} />}
+        {!!check.error && !slot.amends && !table.reference && <Replacement table={table.name} slot={slot} />}
       </Card>
       <FilePreview id={id} receipt={check.data} refused={!!check.error}>
-        {(preview) => !!(check.error || columns) && <HeaderMatching preview={preview} table={table} />}
+        {(preview) =>
+          !!(check.error || columns) && (
+            <>
+              <BetterTable preview={preview} table={table} tables={tables} />
+              <HeaderMatching preview={preview} table={table} />
+            </>
+          )
+        }
       </FilePreview>
     </>
   );
 }
 
-function Verdict({ receipt, load }: { receipt: Receipt; load(): unknown }) {
+function Verdict({ table, receipt, load }: { table: Table; receipt: Receipt; load(): unknown }) {
   if (receipt.duplicate) {
     return (
       <Notice tone={receipt.deleted ? "warn" : "info"}>
@@ -64,9 +71,12 @@ function Verdict({ receipt, load }: { receipt: Receipt; load(): unknown }) {
       </Notice>
     );
   }
+
+  const replaceWith = table.reference ? t.send.replaceListWith : t.send.replaceWith;
   return (
     <>
-      {receipt.replaced && (
+      {receipt.replaced && table.reference && <Notice tone="warn">{t.send.listHas(table.rows)}</Notice>}
+      {receipt.replaced && !table.reference && (
         <Replacement table={receipt.table} slot={{ source: receipt.source, period: receipt.period }} />
       )}
       <Findings receipt={receipt} />
@@ -76,7 +86,7 @@ function Verdict({ receipt, load }: { receipt: Receipt; load(): unknown }) {
       ) : (
         <div class="row middle">
           <Action primary run={load}>
-            {(receipt.replaced ? t.send.replaceWith : t.send.load)(receipt.accepted)}
+            {(receipt.replaced ? replaceWith : t.send.load)(receipt.accepted)}
           </Action>
           <span class="muted">
             {t.send.notYet} {receipt.rejected > 0 && t.send.correctLater}
@@ -104,6 +114,20 @@ function Replacement({ table, slot }: { table: string; slot: Params }) {
       }}
     </Await>
   );
+}
+
+/** Unknown headers more often mean the wrong table than other names for its columns. */
+function BetterTable({ preview, table, tables }: { preview: Preview; table: Table; tables: Table[] }) {
+  const fits = ({ columns }: Table) =>
+    withoutCompanions(preview.columns).every(({ name }) =>
+      columns.some((c) => c.name.toLowerCase() === name.toLowerCase()),
+    );
+  const better = fits(table) ? undefined : tables.find(fits);
+  return better ? (
+    <Notice tone="warn">
+      <a href={linkWith({ table: better.name, columns: "" })}>{t.send.fitsTable(better.name)}</a>
+    </Notice>
+  ) : null;
 }
 
 /** Lets the sender say which column of the table an unknown header means. */

@@ -2,11 +2,11 @@ import { useLayoutEffect, useState } from "preact/hooks";
 import { call, follow, read, v1 } from "../api/http";
 import { loadableSources } from "../api/me";
 import type { Job, Receipt, Table } from "../api/types";
-import { loadableTables } from "../deliveries/screen";
+import { useDestinations } from "../deliveries/destinations";
 import { noteSentFile } from "../deliveries/sent";
 import { formatPeriod, isMonth, monthsOf } from "../lib/format";
 import { range } from "../lib/lists";
-import { useLoad, useTables } from "../state/load";
+import { useLoad } from "../state/load";
 import { linkTo, linkWith, redirect, route } from "../state/route";
 import { remember } from "../state/storage";
 import { t } from "../text/en";
@@ -19,18 +19,14 @@ import type { StoredUpload } from "./transfer";
 
 export function SendScreen() {
   const { amends, job, upload, check } = route.value.params;
-  const tables = useTables();
+  const tables = useDestinations();
   useLayoutEffect(() => {
     if (route.value.screen === "send" && upload) remember("sending", check ? "" : location.hash);
   }, [route.value]);
 
   return (
     <Page title={amends ? t.deliveries.sendCorrectedRows : t.deliveries.sendAFile}>
-      {job ? (
-        <LoadProgress id={job} />
-      ) : (
-        <Await value={tables}>{(all) => <Steps tables={loadableTables(all)} />}</Await>
-      )}
+      {job ? <LoadProgress id={job} /> : <Await value={tables}>{(all) => <Steps tables={all} />}</Await>}
     </Page>
   );
 }
@@ -77,7 +73,7 @@ function Steps({ tables }: { tables: Table[] }) {
   if (!table) return params.table ? <Notice tone="bad">{t.ask.unknownTable(params.table)}</Notice> : <NoTables />;
 
   const own = loadableSources(table.name);
-  const { source = own?.[0], period, amends } = params;
+  const { source = own?.[0], period, amends, mode = "replace" } = params;
   const change = (name: string) => (value: string) => redirect(linkWith({ [name]: value, force: "" }));
 
   return (
@@ -93,12 +89,22 @@ function Steps({ tables }: { tables: Table[] }) {
               choices={tables.map(({ name }) => name)}
               onChange={change("table")}
             />
-            {own ? (
+            {table.reference ? (
+              <Select
+                label={t.send.thisFile}
+                value={mode}
+                choices={[
+                  ["replace", t.send.replacesList],
+                  ["append", t.send.addsToList],
+                ]}
+                onChange={change("mode")}
+              />
+            ) : own ? (
               <Select label={t.deliveries.hospital} value={source} choices={own} onChange={change("source")} />
             ) : (
               <Input label={t.deliveries.hospital} value={source} onChange={change("source")} />
             )}
-            <MonthPicker label={t.send.month} value={period} onChange={change("period")} />
+            {!table.reference && <MonthPicker label={t.send.month} value={period} onChange={change("period")} />}
           </div>
         )}
         <Checkbox
@@ -111,8 +117,10 @@ function Steps({ tables }: { tables: Table[] }) {
         {(id, file) => {
           if (file.delivery_id)
             return <a href={linkTo("receipt", { id: file.delivery_id })}>{t.deliveries.viewReceipt}</a>;
-          if (!amends && !(source && period)) return <Notice tone="info">{t.send.chooseMonth}</Notice>;
-          return <Review id={id} table={table} slot={amends ? { amends } : { source, period }} />;
+          if (!amends && !table.reference && !(source && period))
+            return <Notice tone="info">{t.send.chooseMonth}</Notice>;
+          const slot = amends ? { amends } : table.reference ? { mode } : { source, period };
+          return <Review id={id} table={table} tables={tables} slot={slot} />;
         }}
       </FileStep>
     </>

@@ -51,7 +51,7 @@ async function create(proposed: Column[], values: Values) {
   const kept = decided.filter((c) => c.name);
   const partition_by = values.partition ? [`month(${decided[Number(values.partition)].name})`] : [];
   await call("PUT", v1`/tables/${table}`, {
-    body: { columns: kept.flatMap(withCompanions), partition_by },
+    body: { columns: kept.flatMap(withCompanions), partition_by, reference: !!values.reference },
   });
   await call("PUT", v1`/tables/${table}/units`, { body: Object.fromEntries(kept.map((c) => [c.name, c.unit])) });
 
@@ -104,6 +104,7 @@ function TemplateForm({ name, inferred }: { name: string; inferred: Column[] }) 
           ]}
         />
       </div>
+      <Checkbox name="reference" label={t.tables.isReference} />
       <List
         label={t.tables.columns}
         items={columns}

@@ -96,8 +96,8 @@ function TableDetails({ name }: { name: string }) {
             tabs={[
               ["template", t.tables.template, <Template table={table} reload={value.reload} />],
               ["mappings", t.tables.mappings, <Mappings table={table} />],
-              ["checks", t.tables.checks, <Checks table={name} />],
-              ["expected", t.tables.expectedFiles, <Expectations table={name} />],
+              !table.reference && ["checks", t.tables.checks, <Checks table={name} />],
+              !table.reference && ["expected", t.tables.expectedFiles, <Expectations table={name} />],
               [
                 "history",
                 t.tables.history,

@@ -2,6 +2,7 @@
 //
 // ASSAY_E2E_SHOTS=1 photographs every screen into .tools/e2e. ASSAY_E2E_FROM_DISK=1 uses dist without a Go build.
 import "./setup";
+import "./reference";
 import "./hospital";
 import "./analyst";
 import "./scale";

@@ -1,0 +1,22 @@
+import { read, readAll, v1 } from "../api/http";
+import { loadableSources } from "../api/me";
+import type { Table } from "../api/types";
+import { useLoad } from "../state/load";
+
+/** A reference table is loaded without a source, which needs the right for all of them. */
+function isLoadable({ name, reference }: Table) {
+  const sources = loadableSources(name);
+  return !sources || (!reference && sources.length > 0);
+}
+
+/** Lists the tables that the user can load, the likeliest first: one that expects files, then those that have most. */
+export const useDestinations = () =>
+  useLoad(async () => {
+    const [tables, expected] = await Promise.all([
+      readAll<Table>(v1`/tables`),
+      read<{ items: { table: string }[] }>(v1`/coverage?limit=1`),
+    ]);
+    const rank = ({ name, reference, deliveries }: Table) =>
+      reference ? -1 : name === expected.items[0]?.table ? Number.MAX_SAFE_INTEGER : deliveries;
+    return tables.filter(isLoadable).sort((a, b) => rank(b) - rank(a));
+  }, []);

@@ -56,10 +56,13 @@ func (d *dmlHandler) writeRows(b *bind.Binder, tree logical.Node, in *Insertion,
 	}
 
 	in.Rows = func(ctx context.Context) (b *batch.Batch, err error) {
-		if b, first = first, nil; b != nil {
-			return b, nil
+		if b, first = first, nil; b == nil {
+			b, err = rows.next(ctx)
 		}
-		return rows.next(ctx)
+		if err == nil && in.Expect != 0 { // a new table may copy whatever is stored
+			err = d.checkSigns(b, in.Table, p)
+		}
+		return b, err
 	}
 	done, err := d.writer.Insert(d.exec.ctx, in)
 	if err != nil {

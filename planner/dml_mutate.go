@@ -88,6 +88,9 @@ func (d *dmlHandler) mutate(m *mutation) (*Result, error) {
 		return d.changeResult(&catalog.Change{Index: d.exec.snap.Index()}, false), nil
 	}
 
+	if err := m.checkSigns(); err != nil {
+		return nil, err
+	}
 	if err := m.addCompanions(); err != nil {
 		return nil, d.exec.withPosition(err, m.name.Pos, 0)
 	}

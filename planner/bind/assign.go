@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/assaydb/assay/planner/bind/reported"
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/storage/batch"
@@ -26,28 +27,11 @@ func (a *assigner) castToColumn(e expr.Expr, c *schema.Column, p sqlparse.Pos) (
 	if err != nil {
 		return nil, a.report.Locate(prefixError(err, fmt.Sprintf("column %q: ", c.Name)), p)
 	}
-	if mayRound(e.Type(), c.Type) {
+	if reported.MayRound(e.Type(), c.Type) {
 		a.report.WarnOnce(p, "may-round",
 			fmt.Sprintf("column %q is %s: extra digits of %s values are rounded", c.Name, c.Type, e.Type()))
 	}
 	return out, nil
-}
-
-// mayRound reports whether a conversion can lose digits.
-func mayRound(from, to schema.Type) bool {
-	scale := func(t schema.Type) int {
-		if t.Kind == schema.Decimal {
-			return int(t.Scale)
-		}
-		return 0
-	}
-	switch {
-	case to.Kind != schema.Decimal && !to.IsInteger():
-		return from.Kind == schema.Timestamp && to.Kind == schema.Date
-	case from.Kind == schema.Double:
-		return true
-	}
-	return scale(from) > scale(to)
 }
 
 // evalRows evaluates INSERT ... VALUES. Each value is converted separately, so the rows need no common type.

@@ -22,7 +22,11 @@ func (t *tracer) carry(e expr.Expr, in *inputs, fallback expr.Expr) expr.Expr {
 	}
 
 	if operand := monotoneOperand(e); operand != nil {
-		return t.carry(operand, in, fallback)
+		companion := t.carry(operand, in, fallback)
+		if companion != nil && t.role == schema.ComparatorRole && rounds(e) {
+			return t.roundedSign(companion, operand, e)
+		}
+		return companion
 	}
 	if isCall(e, wholeMarker) || e.Type().Kind == schema.Boolean || !t.lose(e.Args(), in) {
 		return nil

@@ -82,6 +82,11 @@ const maxWarnings = 8
 
 // visit records the uses within a plan, and returns the origins of each output column.
 func (c *checker) visit(n logical.Node) [][]origin {
+	if b, ok := n.(*logical.Barrier); ok && b.View == "" { // the reader neither wrote nor knows a policy's conditions
+		policy := checker{handled: map[part]bool{}}
+		return policy.visit(b.Input)
+	}
+
 	var in [][]origin
 	for _, input := range n.Inputs() {
 		in = append(in, c.visit(input)...)

@@ -10,6 +10,7 @@
 //	function.go   CERTAINLY_ABOVE, CERTAINLY_BELOW and AS_REPORTED
 //	target.go     splitting an assigned value among a column and its companions
 //	resolve.go    Resolve; trace.go follows a value through plan nodes, carry.go through expressions
+//	rounding.go   the sign of a limit that is rounded
 //	check.go      Check; warning.go has its messages
 //
 // Only package bind calls it. It has no state and no goroutines.

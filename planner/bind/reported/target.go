@@ -43,6 +43,9 @@ func (t Target) Value(e expr.Expr) (expr.Expr, error) {
 func (t Target) Companion(e expr.Expr, role schema.Role, fallback expr.Expr) (expr.Expr, error) {
 	var b builder
 	out := b.splitCompanion(e, t, role, cmp.Or(fallback, nullText()))
+	if role == schema.ComparatorRole {
+		out = b.storedSign(out, e, t)
+	}
 	return whole(out), b.err
 }
 

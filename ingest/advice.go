@@ -31,6 +31,7 @@ func (c *conversion) withCommand(e *errs.Error, fixes map[string]string) error {
 		mend = "follow the notes or correct the file"
 	}
 
+	c.diagnosis.PointProven = c.target.ProvesPoint()
 	remedy := c.diagnosis.Remedy(records)
 	if c.target.Version == 0 {
 		c.ld.alterTemplate(&remedy)
@@ -58,10 +59,6 @@ func (c *conversion) withCommand(e *errs.Error, fixes map[string]string) error {
 	default:
 		first = "to keep the rejected records, " + mend + "; without them, "
 	}
-	if len(remedy.Options) > 0 && strings.ContainsAny(params["member"]+params["sheet"], "*?[") {
-		first = "if the parts differ in notation, load each by its name with mode=append; otherwise " + first
-	}
-
 	notes = append(notes, remedy.Caveats...)
 	if remaining > 0 && (req.Options.BadRow == RejectFile || req.Options.MaxRejects.Exceeded(remaining, records)) {
 		delete(params, "on_bad_row")

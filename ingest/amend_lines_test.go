@@ -12,6 +12,7 @@ import (
 
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/schema"
 )
 
 func (r *rig) openLines(of *ingest.Receipt) string {
@@ -51,6 +52,11 @@ func TestCorrectionFindsItsLine(t *testing.T) {
 			{doseHeader + "30,3,3\n", "[{4 4}]", "id"},
 			{"dose,id,n\n4,040,4\n", "[{5 5}]", ""},
 		}},
+		"nothing in common": {doseHeader + "a,1,1\nb,x,2\n", "", []step{
+			{doseHeader + "z,9,9\n", "amends-unmatched", ""},
+			{"error," + doseHeader + "line 3: x,z,9,9\n", "[{3 3}]", "id"},
+		}},
+		"nothing to compare": {"n\n1\nx\ny\n", "", []step{{"n\n2\n3\n", "[{3 4}]", ""}}},
 		"other formats": {threeRejects, "", []step{
 			{`{"id":"030","n":3,"dose":3}`, "[{4 4}]", ""},
 			{`{"id":"020","n":3,"dose":7,"error":"line 3, column n: x"}`, "[{3 3}]", "dose"},
@@ -92,6 +98,31 @@ func TestCorrectionFindsItsLine(t *testing.T) {
 			}
 		})
 	}
+}
+
+// The first amendment is too wide to be compared with so many rejects. Like one of an earlier release, it lists no lines.
+func TestCorrectionsThatAreOnlyCounted(t *testing.T) {
+	const rejects, padding = 3000, 2000
+	r, first := rigWithRejects(t, doseHeader+numbered(0, rejects, "p%d,x,1"), "")
+	table, _ := r.log.Snapshot().Table("t")
+	lenient := *table
+	lenient.Policy.Columns = schema.ColumnsIgnore
+	must(r.log.Propose(t.Context(), &catalog.PutTable{Table: lenient, Expect: table.Version, At: 1}))
+
+	wide := strings.ReplaceAll(numbered(0, padding, "c%d"), "\n", ",") + doseHeader + strings.Repeat("a,", padding) + "p0,0,1\n"
+	counted := r.mustSend("t", wide, amending(first))
+	wantMention(t, counted.Warnings, "too many rejects")
+	if counted.Corrects != nil || strings.Count(r.openLines(first), "column n") != rejects {
+		t.Errorf("it claims lines %v", counted.Corrects)
+	}
+
+	tied := r.mustSend("t", doseHeader+"p1,1,1\n", amending(first))
+	wantMention(t, fmt.Sprint(tied.Corrects, tied.Warnings), "[{3 3}]", counted.DeliveryID.String()+" did not record")
+	_, err := r.send("t", doseHeader+"p1,2,1\n", amending(first))
+	_ = wantRefusal(t, err, "amends-repeated")
+	_, err = r.send("t", doseHeader+"p0,0,1\n"+numbered(2, rejects-2, "p%d,2,1")+"q,1,1\nr,1,1\n", amending(first))
+	_ = wantRefusal(t, err, "amends-too-many")
+	r.wantRows("t", "p0,0,1.00|p1,1,1.00")
 }
 
 func TestSecondRoundOfCorrections(t *testing.T) {

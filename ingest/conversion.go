@@ -24,6 +24,7 @@ type conversion struct {
 	config rows.Config
 
 	reader      *rows.Reader
+	stream      *stream // nil unless the target rests on the head of a declared table's file
 	observer    observer
 	distributor distribute.Distributor
 	draft       *storage.Draft
@@ -71,11 +72,15 @@ func (ld *load) convert(ctx context.Context, file *dialect.File, target *infer.T
 	if err != nil {
 		return nil, err
 	}
-	if ld.req.Rehearse {
+	return c.run(ctx)
+}
+
+func (c *conversion) run(ctx context.Context) (*Receipt, error) {
+	if c.ld.req.Rehearse {
 		return c.rehearse(ctx)
 	}
 
-	if err := c.beginDraft(ctx, ld.state); err != nil {
+	if err := c.beginDraft(ctx, c.ld.state); err != nil {
 		return nil, err
 	}
 	c.start(ctx, progressObserver{c})
@@ -131,7 +136,8 @@ func (c *conversion) beginDraft(ctx context.Context, s state) (err error) {
 
 	c.distributor, err = distribute.NewCoordinator(ctx, ld.loader.distribution(), distribute.Load{
 		Delivery: ld.id, Source: ld.req.Source, Period: ld.req.Period,
-		File: c.file, Target: c.target, Draft: c.draft, Spool: ld.spool, Speculative: s == speculative,
+		File: c.file, Target: c.target, Draft: c.draft, Spool: ld.spool,
+		Speculative: s == speculative || c.stream != nil,
 	})
 	if err != nil {
 		c.draft.Abort()
@@ -176,13 +182,25 @@ func (c *conversion) write(ctx context.Context) error {
 		return err
 	}
 	c.complete = true
+	if c.stream != nil {
+		if err := c.stream.decide(ctx); err != nil {
+			return err
+		}
+	}
 	return c.distributor.Collect(ctx, c.totals, &c.rejects)
+}
+
+func (c *conversion) nextChunk(ctx context.Context) (*rows.Chunk, error) {
+	if c.stream != nil {
+		return c.stream.next(ctx)
+	}
+	return c.reader.Next()
 }
 
 // nextBatch is the storage.Stream of the rows converted on this node.
 func (c *conversion) nextBatch(ctx context.Context) (*batch.Batch, error) {
 	for ctx.Err() == nil {
-		chunk, err := c.reader.Next()
+		chunk, err := c.nextChunk(ctx)
 		if err != nil {
 			return nil, err
 		}

@@ -2,6 +2,7 @@ package ingest_test
 
 import (
 	"cmp"
+	"compress/gzip"
 	"fmt"
 	"net/url"
 	"regexp"
@@ -20,8 +21,9 @@ type hintCase struct {
 	columns string   // of a declared table, after "k VARCHAR"
 	earlier []string // pairs of file and parameters, loaded first
 	file    string
-	query   string // default: source=A
-	says    string // in the error, the warnings or the problems
+	query   string               // default: source=A
+	limits  func(*ingest.Config) // of the node, until the advice is followed
+	says    string               // in the error, the warnings or the problems
 
 	// Advice in words is followed by sending the file again, with these changes. Commands are run as they are printed.
 	set    string
@@ -37,8 +39,17 @@ const (
 	hintRows = "a,1|b,2"
 )
 
-// The advice about members, sheets and nested values is tested with its formats. Advice to raise a node's limits or to
-// repeat a load after a failure is tested with those.
+var longCell = strings.Repeat("c", 3000)
+
+func gzipText(text string) string {
+	var out strings.Builder
+	z := gzip.NewWriter(&out)
+	must(z.Write([]byte(text)))
+	z.Close()
+	return out.String()
+}
+
+// The advice about members, sheets and nested values is tested with its formats.
 var hintCases = map[string]hintCase{
 	// The request.
 	"no slot":        {file: hintFile, query: "mode=replace", says: "name source=", set: "source=A", rows: hintRows},
@@ -63,6 +74,33 @@ var hintCases = map[string]hintCase{
 	},
 	"JSON array": {
 		file: `[{"k":"a","v":1}]`, says: "one object per line", mended: `{"k":"a","v":1}`, rows: "a,1",
+	},
+
+	// The node's limits.
+	"long line": {
+		limits: func(c *ingest.Config) { c.Text.LineBytes = 2000 }, file: hintFile + longCell + ",3\n",
+		says: "--max-line raises it", revert: true, rows: hintRows + "|" + longCell + ",3",
+	},
+	"long cell": {
+		limits: func(c *ingest.Config) { c.Text.CellBytes = 2000 }, file: hintFile + longCell + ",3\n",
+		says: "--max-cell raises it", revert: true, rows: hintRows + "|" + longCell + ",3",
+	},
+	"many columns": {
+		limits: func(c *ingest.Config) { c.Text.Columns = 1 }, file: hintFile, says: "--max-columns", rows: hintRows,
+	},
+	"large file": {
+		limits: func(c *ingest.Config) { c.Limits.MaxBytes = 8 }, file: hintFile, says: "--max-decoded", rows: hintRows,
+	},
+
+	// Damaged files.
+	"truncated gzip": {
+		file: gzipText(hintFile)[:20], says: "send the complete file", mended: gzipText(hintFile), rows: hintRows,
+	},
+	"truncated archive": {
+		file: packed("a.csv", hintFile)[:60], says: "send the complete file", mended: packed("a.csv", hintFile), rows: hintRows,
+	},
+	"damaged workbook": {
+		file: packed("_rels/.rels", "<Relationships"), says: "save it again", mended: packRows("k|v / a|1 / b|2"), rows: hintRows,
 	},
 
 	// Slots.
@@ -235,6 +273,13 @@ var hintCases = map[string]hintCase{
 		earlier: []string{hintFile, "source=B"}, file: "k,v\nc,amber\nd,cloudy\n",
 		says: "odd_cells=keep", rows: "a,1,NULL|b,2,NULL|c,NULL,amber|d,NULL,cloudy",
 	},
+	"units in an inferred column": {
+		earlier: []string{hintFile, "source=B"}, file: "k,v\nc,5 mg\nd,6 mg\n",
+		says: "odd_cells=keep", rows: "a,1,NULL|b,2,NULL|c,NULL,5 mg|d,NULL,6 mg",
+	},
+	"points among commas": {
+		columns: "v DOUBLE", file: "k;v\na;1.5\nb;1.234\nc;2,5\nd;3,5\ne;4,5\n", says: "correct the file", rows: "a,1.5|b,1.234",
+	},
 	"numbers in a text column": {
 		earlier: []string{"k,v\na,NA\n", "source=B&header=1"}, file: "k,v\nb,9.5\nc,10\n",
 		says: "by alphabet", rows: "a,NULL,NA|b,9.5,NULL|c,10.0,NULL",
@@ -272,16 +317,21 @@ func TestEveryHintWorks(t *testing.T) {
 				f.last = f.mustSend("t", pair[0], pair[1])
 			}
 
+			unlimited := f.loader
+			if c.limits != nil {
+				f.with(c.limits)
+			}
 			f.query = must(url.ParseQuery(cmp.Or(c.query, "source=A")))
 			f.submit()
 			wantMention(t, f.answer, c.says)
+			f.loader = unlimited
 			if c.revert {
 				must(f.loader.Revert(t.Context(), f.last.DeliveryID))
 			}
 			if c.drop {
 				must(f.log.Propose(t.Context(), &catalog.DropTable{Name: "t", At: 1}))
 			}
-			if c.revert || c.drop || c.set+c.mended != "" {
+			if c.revert || c.drop || c.limits != nil || c.set+c.mended != "" {
 				f.file = cmp.Or(c.mended, c.file)
 				setPairs(f.query, strings.Split(c.set, "&"))
 				f.submit()

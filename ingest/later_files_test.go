@@ -42,6 +42,9 @@ func TestLaterFiles(t *testing.T) {
 		"times":            {"2025-03-01|2025-03-02", "2025-04-01 07:00|2025-04-02", "", "2025-03-01|2025-03-02", "retype"},
 		"first numbers":    {"|", "8,5|11", "", "||8.5|11.0", "no values so far"},
 		"first dates":      {"|", "17.03.2025|", "", "||2025-03-17|", "no values so far"},
+		"first pending":    {"pending|?|", "8,5|pending|<1", "", "[pending]|[?]||8.5|[pending]|1.0[<]", "no values so far"},
+		"pending status":   {"pending|?", "final|true", "", "pending|?|final|true", ""},
+		"pending flags":    {"pending|?", "false|true", "", "pending|?|false|true", ""},
 		"numbers as text":  {"a|b", "8.5|11", "", "a|b|8.5|11", "retype"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -56,6 +59,21 @@ func TestLaterFiles(t *testing.T) {
 				t.Errorf("got %s, want %s and %q in: %s", got, c.want, c.told, told)
 			}
 		})
+	}
+}
+
+func TestMonthsOfPendingResults(t *testing.T) {
+	for second, want := range map[string]string{"|": "[pending]|||7", "?|": "[pending]|[?]||7", "final|": "pending|final||7"} {
+		r := newRig(t, 0)
+		for _, cells := range []string{"pending", second, "7"} {
+			r.mustSend("t", columnFile(cells), "header=1")
+		}
+		if again := r.mustSend("t", columnFile("pending"), "header=1"); !again.Duplicate || again.Fixed != nil {
+			t.Errorf("sent again: %+v", again)
+		}
+		if got := r.reported(); got != want {
+			t.Errorf("got %s, want %s", got, want)
+		}
 	}
 }
 

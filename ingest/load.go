@@ -29,7 +29,7 @@ import (
 type state uint8
 
 const (
-	// declared: the table fixes the types. One pass, no spool.
+	// declared: the table fixes the types. One pass, and normally no spool; see stream.
 	declared state = iota
 	// inferred: the types depend on every cell. The body is spooled and examined, then converted.
 	inferred
@@ -176,7 +176,7 @@ func (ld *load) run(ctx context.Context) (*Receipt, error) {
 	}
 
 	// JSON Lines reveals its keys only at the end, and Parquet is read from the end, so both need the spool.
-	if exists && !evolves(table) && ld.input.Format == source.CSV {
+	if exists && !evolves(table) && ld.input.Format == source.CSV && !ld.req.Spool {
 		ld.state = declared
 		return ld.runDeclared(ctx, snap)
 	}
@@ -197,13 +197,24 @@ func (ld *load) runDeclared(ctx context.Context, snap *catalog.Snapshot) (*Recei
 	if err != nil {
 		return nil, ld.explainMismatch(ctx, file, err)
 	}
-	if !target.Streamable {
+	// Corrections are compared under their final forms.
+	if !target.Streamable || ld.amended != nil && !file.EndsInHead() {
 		file.Close()
 		ld.state = inferred
 		return ld.runInferred(ctx, body.Rewind())
 	}
 	body.Release()
-	return ld.convert(ctx, file, target)
+	c, err := ld.newConversion(file, target)
+	if err != nil {
+		return nil, err
+	}
+	if !file.EndsInHead() {
+		if err := c.beginStream(snap); err != nil {
+			return nil, err
+		}
+		defer c.stream.close()
+	}
+	return c.run(ctx)
 }
 
 // runInferred examines the whole body, then commits it. It retries from the spool if the table changes meanwhile.

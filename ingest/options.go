@@ -142,7 +142,7 @@ func ParseOptions(get func(name string) string) (Options, error) {
 }
 
 func (o *Options) unpackConfig() unpack.Config {
-	return unpack.Config{Member: o.Member, Sheet: o.Sheet, Options: o.Options, Rename: o.Columns}
+	return unpack.Config{Member: o.Member, Sheet: o.Sheet, Options: o.Options, Rename: o.Columns, Verbatim: o.TextTypes}
 }
 
 // ParseMode reads mode=replace|append.

@@ -55,6 +55,7 @@ type Request struct {
 	Amends    schema.ID // the delivery whose rejects this upload corrects, if any
 	Ack       Ack
 	Rehearse  bool // check everything, commit nothing
+	Spool     bool // keep the whole file until it is examined, even for a declared table
 
 	// Intent, if set, is called with the delivery ID before the commit is proposed. A caller that persists the ID can
 	// pass it to Loader.FindCommitted after a crash instead of loading again. An error fails the load.

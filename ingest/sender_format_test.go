@@ -184,6 +184,34 @@ func TestPartsAreOneDelivery(t *testing.T) {
 	wantMention(t, r.asSheet("t"), "S1|4", "S2|5")
 }
 
+func TestEachPartKeepsItsNotation(t *testing.T) {
+	const points, commas = "p;v\na;1.5\nb;1.234\n", "Title\np;v\r\nä;2,5\r\nd;\"1.234\"\r\ne; 4,125\r\n"
+	const values = "p|v / a|1.500 / b|1.234 / ä|2.500 / d|1234.000 / e|4.125"
+	cases := []formatCase{
+		{name: "new", file: packed("a", points, "b", commas), want: values, says: "each was read with its own"},
+		{name: "after commas", earlier: "p;v\nz;0,5\n", file: packed("a", "Title\n"+points, "b", commas), want: values},
+		{
+			name: "proven by another column", file: packed("a", "v;w\n1.5;\n", "b", "v;w\n<2,5;1.234\n"),
+			want: "v|w|v__comparator / 1.5|| / 2.5|1234|<",
+		},
+		{
+			name: "dates", file: packed("a", "d\n13/02/2025\n01/02/2025\n", "b", "d\n02/13/2025\n01/02/2025\n", "c", "d\n2025-05-06\n"),
+			want: "d / 2025-02-13 / 2025-02-01 / 2025-02-13 / 2025-01-02 / 2025-05-06",
+		},
+		{
+			name: "text stays", file: packed("a", "c;v\n007;1.5\n1.5;1\n", "b", "c;v\n1,2;2,5\n"),
+			want: "c|v / 007|1.5 / 1.5|1.0 / 1,2|2.5",
+		},
+		{name: "verbatim", file: packed("a", points, "b", "p;v\nc;2,5\n"), query: "&types=text", want: "p|v / a|1.5 / b|1.234 / c|2,5"},
+		{name: "undecided", file: packed("a", points, "b", commas, "c", "p;v\nf;1.234\n"), says: "proves none"},
+		{name: "json", file: packed("a", `{"v":"1.5"}`, "b", `{"v":"2,5"}`), says: "must share one"},
+	}
+	for i := range cases {
+		cases[i].query = "member=*" + cases[i].query
+	}
+	runFormatCases(t, cases)
+}
+
 func TestNestedJSONAndPaths(t *testing.T) {
 	const lines = `{"id":"a","code":{"coding":[{"system":"x","code":"K"},{"system":"urn:l","code":"2823-3"}]},` +
 		`"valueQuantity":{"value":4.25}}` + "\n" + `{"id":"b","code":{"coding":[]}}`

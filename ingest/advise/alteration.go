@@ -43,7 +43,8 @@ func (a Alteration) Command(table string) string {
 // misfits counts the bad cells of a column that are real results, for which the table has no room.
 type misfits struct {
 	times, codes, limits, words, numbers int64
-	whole, scale                         int // the most digits among the numbers and limits
+	others                               int64 // with digits, but no numbers: 5 mg
+	whole, scale                         int   // the most digits among the numbers and limits
 }
 
 var numberPattern = regexp.MustCompile(`^([<>≤≥=]*) *[-+−]?0*(\d*)(?:\.(\d*?)0*)?(?:[eE]([-+]?\d{1,3}))?$`)
@@ -66,6 +67,7 @@ func (m *misfits) addNumber(cell string, form convert.Form) {
 	cell = strings.ReplaceAll(cell, string(form.Thousands), "")
 	match := numberPattern.FindStringSubmatch(strings.Replace(cell, string(form.Point), ".", 1))
 	if match == nil {
+		m.others++
 		return
 	}
 	exponent, err := strconv.Atoi(cmp.Or(match[4], "0"))
@@ -139,9 +141,9 @@ func (d *Diagnosis) addAlterations(r *Remedy, column schema.Column, m *misfits, 
 	hasRoom := d.table.Column(convert.TextRole.Name(column.Name)) >= 0 ||
 		d.table.EffectivePolicy().Columns == schema.ColumnsAdd
 	switch {
-	case m.words > 0 && hasRoom && !d.file.Dialect.KeepOddCells:
+	case m.words+m.others > 0 && hasRoom && !d.file.Dialect.KeepOddCells:
 		r.Options["odd_cells"] = "keep"
-		r.Recovered += m.words
+		r.Recovered += m.words + m.others
 		r.Caveats = append(r.Caveats, fmt.Sprintf("odd_cells=keep stores what column %q cannot read as text; first "+
 			"check that the file has the right column there", column.Name))
 	case m.words < records: // nothing but words is more likely the wrong column

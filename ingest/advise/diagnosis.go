@@ -21,6 +21,8 @@ import (
 type Diagnosis struct {
 	// Problems counts bad cells by column and reason, and malformed records by reason.
 	Problems reject.Problems
+	// PointProven rules out decimal=, as a remedy: it would turn the 1.234 beside a 1.5 into 1234.
+	PointProven bool
 
 	file     *dialect.File
 	table    *schema.Table
@@ -175,6 +177,9 @@ func (d *Diagnosis) Remedy(records int64) Remedy {
 	for _, column := range slices.Sorted(maps.Keys(d.columns)) {
 		state := d.columns[column]
 		r.Recovered -= state.bad
+		if len(state.notations) > 0 {
+			state.misfits.others = 0 // numbers in another notation must not become text
+		}
 		d.addAlterations(&r, d.table.Columns[column], &state.misfits, records)
 		if d.file.Parquet != nil {
 			continue // no option applies to its values
@@ -209,7 +214,7 @@ func (d *Diagnosis) addNotation(r *Remedy, state *columnState, records int64) {
 		return
 	}
 	best := slices.MaxFunc(state.notations, func(a, b notation) int { return cmp.Compare(a.fixed, b.fixed) })
-	contradicts := best.option == "decimal" && r.Options["thousands"] != "" ||
+	contradicts := best.option == "decimal" && (d.PointProven || r.Options["thousands"] != "") ||
 		best.option == "thousands" && r.Options["decimal"] != ""
 	if 2*best.fixed <= records || contradicts {
 		return

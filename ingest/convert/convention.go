@@ -3,6 +3,8 @@ package convert
 import (
 	"cmp"
 	"fmt"
+
+	"github.com/assaydb/assay/storage/schema"
 )
 
 // choice is a decimal separator or a date order, with its justification. A zero value means undecided.
@@ -86,7 +88,7 @@ func (n *Inference) ProvesDefaults(targets []Target, decisions []Decision) bool 
 	var needPoint, needDates, sawDates bool
 	for field, d := range decisions {
 		e, t := &n.evidence[field], targets[field].Type
-		if !d.Form.IsZero() || d.Hint != NoHint {
+		if !d.Form.IsZero() || d.Hint != NoHint || n.DependsOnForm(field, t) {
 			return false
 		}
 		needPoint = needPoint || t.IsNumeric() && !t.IsInteger()
@@ -96,3 +98,26 @@ func (n *Inference) ProvesDefaults(targets []Target, decisions []Decision) bool 
 	sawPoint := n.rules.Point != 0 || n.conventions(targets, 0).point.first.value == '.'
 	return (sawPoint || !needPoint) && (sawDates || !needDates)
 }
+
+// DependsOnForm reports whether a field has a cell that later cells could give another reading in a column of type t:
+// 1,5, 17.03.2025, '007, or 1.234 before any 1.5. The one exception is that of FirstPoint.
+func (n *Inference) DependsOnForm(field int, t schema.Type) bool {
+	e := &n.evidence[field]
+	switch {
+	case t.IsTemporal():
+		return e.has(classLocalDate)
+	case !t.IsNumeric():
+		return e.has(classWrapped)
+	case n.rules.Thousands != 0:
+		return false
+	}
+
+	own := notationOf(n.rules.point())
+	undecided := e.has(traitComma) || e.has(traitPointGroups) || e.has(traitPointOrGroup) && !e.has(traitPoint)
+	return n.rules.Point == 0 && undecided ||
+		e.sum(own.groups, own.ambiguousGroup, traitSpaceGroups, traitApostropheGroups).Count > 0
+}
+
+// FirstPoint returns the line of a field's first cell like 1.5, or 0. A clear majority of decimal commas outvotes such
+// cells.
+func (n *Inference) FirstPoint(field int) int64 { return n.evidence[field].Classes[traitPoint].Line }

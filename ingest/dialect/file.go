@@ -198,6 +198,9 @@ func (f *File) Head() *File {
 	return &head
 }
 
+// EndsInHead reports whether Head is all of the file.
+func (f *File) EndsInHead() bool { return f.whole }
+
 // ReleaseHead lets the head be garbage collected once it has been scanned.
 func (f *File) ReleaseHead() { f.head = nil }
 

@@ -12,7 +12,7 @@ import (
 
 // Collect implements Distributor. Runs without a valid result are converted locally.
 func (c *Coordinator) Collect(ctx context.Context, totals *sink.Totals, rejects *reject.Log) error {
-	if err := c.wait(ctx); err != nil {
+	if err := c.Wait(ctx); err != nil {
 		return err
 	}
 
@@ -33,6 +33,23 @@ func (c *Coordinator) Collect(ctx context.Context, totals *sink.Totals, rejects 
 
 	if c.load.Draft.Partitions() > sink.MaxPartitions {
 		return sink.TooManyPartitions(c.load.Target.Table)
+	}
+	return nil
+}
+
+// Retarget implements Distributor.
+func (c *Coordinator) Retarget(target *infer.Target) (err error) {
+	c.load.Target = target
+	if c.spec, err = encodeSpec(&c.load); err != nil {
+		return err
+	}
+
+	for _, r := range c.runs {
+		r.result.remove()
+		r.result = nil
+		r.mu.Lock()
+		r.spans[0] = span{head: c.spec}
+		r.mu.Unlock()
 	}
 	return nil
 }

@@ -207,8 +207,8 @@ func (c *Coordinator) Close() {
 	}
 }
 
-// wait waits for all results. Stragglers get as much time again as distribution has taken so far.
-func (c *Coordinator) wait(ctx context.Context) error {
+// Wait waits for all results. Stragglers get as much time again as distribution has taken so far.
+func (c *Coordinator) Wait(ctx context.Context) error {
 	late := time.AfterFunc(max(minWait, time.Since(c.began)), func() {
 		c.cancel(errs.New(errs.Timeout, "slow-node", "the worker is much slower than this node"))
 	})

@@ -22,9 +22,13 @@ type Distributor interface {
 	Collect(context.Context, *sink.Totals, *reject.Log) error
 	// PollEvidence returns all type evidence received so far, or nil if none arrived since the last call.
 	PollEvidence() []infer.Partial
-	// Evidence returns the type evidence of all offloaded chunks. It requires the end of the scan, and either Collect
+	// Evidence returns the type evidence of all offloaded chunks. It requires the end of the scan, and Wait, Collect
 	// or Cancel.
 	Evidence(context.Context) ([]infer.Partial, error)
+	// Wait waits for the offloaded work. It requires the end of the scan.
+	Wait(context.Context) error
+	// Retarget discards that work, so that Collect converts it here with other forms. It requires Wait.
+	Retarget(*infer.Target) error
 	// Cancel stops the work on other nodes.
 	Cancel()
 	// Close releases all resources after the scan has ended.
@@ -42,6 +46,12 @@ func (Local) PollEvidence() []infer.Partial { return nil }
 
 // Evidence implements Distributor.
 func (Local) Evidence(context.Context) ([]infer.Partial, error) { return nil, nil }
+
+// Wait implements Distributor.
+func (Local) Wait(context.Context) error { return nil }
+
+// Retarget implements Distributor.
+func (Local) Retarget(*infer.Target) error { return nil }
 
 // Cancel implements Distributor.
 func (Local) Cancel() {}

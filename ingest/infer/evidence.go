@@ -35,6 +35,9 @@ func (e *Evidence) Columns() []convert.Decision {
 	return decisions
 }
 
+// Spellings tells how each field writes its numbers or dates.
+func (e *Evidence) Spellings() []convert.Spelling { return e.inference.Spellings() }
+
 // SmallFloats lists the fields that will probably turn out to be DOUBLE; see convert.Inference.SmallFloats.
 func (e *Evidence) SmallFloats() []int { return e.inference.SmallFloats() }
 

@@ -36,6 +36,13 @@ func (t *Target) Evidence(column int) []dialect.Evidence {
 	return t.evidence[column]
 }
 
+// ProvesPoint reports whether the cells of some column prove the decimal point.
+func (t *Target) ProvesPoint() bool {
+	return slices.ContainsFunc(slices.Concat(t.evidence...), func(e dialect.Evidence) bool {
+		return e.What == "decimal" && e.Value == "." && e.Confidence == 1
+	})
+}
+
 // Form describes how a column is read, or returns nil if the file-wide rules apply.
 func (t *Target) Form(column int) *ColumnForm {
 	if t.Forms == nil {

@@ -64,6 +64,14 @@ func (f *fingerprint) similarity(correction *fingerprint) float64 {
 	return agreeing / max(1, compared)
 }
 
+// isBlank reports whether a reject has nothing that its correction could repeat, as when its only cell is at fault.
+func (f *fingerprint) isBlank() bool {
+	if f.cells == nil {
+		return len(f.words) == 0
+	}
+	return slices.Max(f.cells) == 0
+}
+
 // commonShare returns how much of the shorter of two sorted lists is in the other.
 func commonShare(a, b []uint32) float64 {
 	common, shorter := 0, min(len(a), len(b))

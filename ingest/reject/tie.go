@@ -63,7 +63,7 @@ type matching struct {
 //
 // The stronger evidence goes first, so that a doubtful record cannot take the line of a certain one: the error column,
 // then equality of all cells that were not at fault, then similarity. If as many records as lines remain after that,
-// they are paired in order.
+// they are paired in order, provided that each pair has something in common.
 func (c *Corrections) Tie(rejects *Reader, origin *Origin, earlier Amendments) (Lines, []string, error) {
 	if err := c.checkErrorColumn(); err != nil {
 		return nil, nil, err
@@ -198,7 +198,8 @@ func (m *matching) assignRest(records []*correction) error {
 			open = append(open, &m.lines[i])
 		}
 	}
-	if len(open) != len(records) {
+	related := func(r *rejectedLine, c *correction) bool { return r.isBlank() || r.similarity(&c.fingerprint) > 0 }
+	if !slices.EqualFunc(open, records, related) {
 		return errs.New(errs.Meaning, "amends-unmatched",
 			"%s cannot be tied to one rejected line (first in line %d); nothing was loaded",
 			plural.Count(len(records), "record"), records[0].line).

@@ -32,6 +32,8 @@ type joiner struct {
 	scratch *os.File // the current part
 	out     lineWriter
 	first   *dialect.File
+	input   dialect.Config // of the first
+	parts   []joinedPart
 	starts  []string // where each part begins
 	notes   []string
 }
@@ -73,6 +75,9 @@ func (b *Body) join(
 		return err
 	}
 
+	if joined, err = j.unify(ctx, joined); err != nil {
+		return err
+	}
 	b.warn("%s were read as one file, to which line numbers refer: %s",
 		plural.Count(len(names), option), list(j.starts))
 	b.Warnings = append(b.Warnings, j.notes...)
@@ -114,19 +119,19 @@ func (j *joiner) add(ctx context.Context, i int, part *Body) error {
 	if _, err := io.Copy(io.NewOffsetWriter(j.scratch, 0), part); err != nil {
 		return err
 	}
-	file, trailer, err := j.examine(ctx, input)
+	file, evidence, err := j.examine(ctx, input)
 	if err != nil {
 		return err
 	}
 
 	from, end := file.DataLine(), int64(math.MaxInt64)
 	if j.first == nil {
-		from = 1
+		from, j.input = 1, input
 	} else if file.BaseLine > 0 {
 		part.warn("skipped %s above the header", plural.Count(file.BaseLine, "line"))
 	}
-	if n := len(trailer); n > 0 && i < len(j.names)-1 {
-		end = trailer[n-1].Line
+	if n := len(evidence.Trailer); n > 0 && i < len(j.names)-1 {
+		end = evidence.Trailer[n-1].Line
 		part.warn("set aside %s as a trailer; declare trailer=0 if that is wrong", plural.Count(n, "record"))
 	}
 	if err := j.admit(part, file); err != nil {
@@ -140,6 +145,7 @@ func (j *joiner) add(ctx context.Context, i int, part *Body) error {
 	if file.Parquet != nil {
 		return j.copyRows(file)
 	}
+	j.recordPart(file, evidence)
 	text, err := source.NewText(fromStart(j.scratch), source.Charset(file.Dialect.Charset))
 	if err != nil {
 		return err
@@ -148,10 +154,10 @@ func (j *joiner) add(ctx context.Context, i int, part *Body) error {
 }
 
 // examine finds the layout, charset and trailer of the current part, as a load of it alone would.
-func (j *joiner) examine(ctx context.Context, input dialect.Config) (*dialect.File, []dialect.SkippedLine, error) {
+func (j *joiner) examine(ctx context.Context, input dialect.Config) (*dialect.File, *infer.Evidence, error) {
 	if input.Format == source.Parquet {
 		file, err := dialect.OpenParquet(ctx, j.scratch, input)
-		return file, nil, err
+		return file, &infer.Evidence{}, err
 	}
 
 	file, err := dialect.Open(source.NewReadAhead(ctx, fromStart(j.scratch), io.Discard), input)
@@ -167,7 +173,7 @@ func (j *joiner) examine(ctx context.Context, input dialect.Config) (*dialect.Fi
 		input.Charset = charset
 		return j.examine(ctx, input)
 	}
-	return file, evidence.Trailer, nil
+	return file, evidence, nil
 }
 
 // admit checks a part against the first one, which describes the whole.
@@ -195,15 +201,18 @@ func (j *joiner) admit(part *Body, file *dialect.File) error {
 		what = "schema"
 	}
 	if what != "" {
-		return errs.New(errs.Meaning, "parts-differ", "its %s differs from that of the first %s", what, j.option).
-			WithHint("narrow the glob, or load %s one by one with %s=NAME and mode=append",
-				listNames(j.names), j.option)
+		return j.errPartsDiffer("its %s differs from that of the first %s", what, j.option)
 	}
 
 	all := slices.Concat(b.Container.TextFields, part.Container.TextFields)
 	slices.Sort(all)
 	b.Container.TextFields = slices.Compact(all)
 	return nil
+}
+
+func (j *joiner) errPartsDiffer(format string, args ...any) error {
+	return errs.New(errs.Meaning, "parts-differ", format, args...).
+		WithHint("narrow the glob, or load %s one by one with %s=NAME and mode=append", listNames(j.names), j.option)
 }
 
 func (j *joiner) copyRows(file *dialect.File) error {

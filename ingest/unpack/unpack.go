@@ -27,6 +27,7 @@ type Config struct {
 	Table      *schema.Table
 	Rename     map[string]*string
 	TextLimits dialect.Limits
+	Verbatim   bool
 }
 
 // Body is the decoded content of an upload.
@@ -39,6 +40,7 @@ type Body struct {
 	decimal, thousands string // of the sheet
 	identity           []byte // see spreadsheet.Sheet.Identity
 	otherSheets        string // a warning about those that were not read
+	respelled          bool   // the numbers of all parts were given the decimal point
 	closers            []func()
 }
 
@@ -182,6 +184,9 @@ func (b *Body) PickFormat(o *dialect.Options) (source.Format, error) {
 		o.Backslashes = ""
 	case format == source.Zip || b.Container.Columns != nil:
 		o.Format = ""
+	}
+	if b.respelled {
+		o.Decimal = "."
 	}
 	return dialect.PickFormat(b.Reader, o)
 }

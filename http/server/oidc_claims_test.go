@@ -154,6 +154,7 @@ func TestRoleRequiresSSO(t *testing.T) {
 	root.expect(`PATCH /v1/roles/administrator {"require_sso":true}`, 409, "last-administrator")
 	root.expect("POST /v1/sql GRANT team TO 'the-administrator'", 409, "last-administrator")
 	root.expect("POST /v1/sql ALTER ROLE hospital REQUIRE SSO", 200, "h1, h2")
+	root.expect("POST /v1/sql SHOW ROLES", 200, "REQUIRE SSO")
 	root.expect("GET /v1/roles/hospital", 200, `"require_sso":true`)
 	root.expect("POST /v1/sql ALTER ROLE strong REQUIRE NONE", 200, "")
 	p.as("given").expect("GET /v1/me", 200, "")

@@ -106,10 +106,13 @@ func endText(end time.Time) string {
 }
 
 func showRoles(p *access.Policy) *Listing {
-	l := newListing("role", "built_in", "members", "limits", "require_sso")
+	l := newListing("role", "built_in", "members", "limits")
 	for _, role := range p.Roles() {
-		l.add(role.Name, yesOrNo(role.Builtin), strings.Join(p.Members(role), ", "), limitsText(role.Limits),
-			yesOrNo(role.RequireSSO))
+		limits := limitsText(role.Limits)
+		if role.RequireSSO {
+			limits = strings.TrimSpace(limits + " REQUIRE SSO")
+		}
+		l.add(role.Name, yesOrNo(role.Builtin), strings.Join(p.Members(role), ", "), limits)
 	}
 	return l
 }

@@ -3,6 +3,7 @@ package server_test
 import (
 	"context"
 	"errors"
+	"strconv"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -49,6 +50,8 @@ func TestAuditCoversRoutes(t *testing.T) {
 	c.try("steward", "POST /v1/deliveries/"+held+"/approve")
 	c.as("steward").expect("POST /v1/sql CREATE TABLE audit (n BIGINT)", 200, "") // must not hide the log
 
+	index := strconv.FormatUint(c.parts.Catalog.Snapshot().Index(), 10)
+	c.as("analyst").expect("POST /v1/sql?at="+index+" SELECT crp FROM labs", 200, "")
 	c.try("nobody", "GET /v1/tables/labs")
 	c.try("h2", "GET /v1/queries/"+query)
 	c.try("analyst", "GET /v1/tables/labs/changes")
@@ -57,7 +60,8 @@ func TestAuditCoversRoutes(t *testing.T) {
 	c.try("partial", "GET /v1/me")
 	for _, entry := range []string{
 		"('nobody', 'get table', 'refused')", "('h2', 'get query', 'refused')", "('partial', 'sign in', 'refused')",
-		"('the-analyst', 'list changes', 'ok')",
+		"('the-analyst', 'list changes', 'ok')", "('the-analyst', 'select', 'ok') AND as_of = '" + index + "'",
+		"('h2', 'get rejects csv', 'started') AND table_reads IS NULL",
 		"('h1', 'load', 'ok') AND sources = 'H1' AND detail LIKE 'widened crp from % to DECIMAL%'",
 		"('h1', 'get rejects csv', 'ok') AND sources = 'H1' AND column_names = 'labs.(rejects)'",
 		"('tester', 'checks changed', 'ok') AND rule_before NOT LIKE '%hold%' AND rule_after LIKE '%hold%'",

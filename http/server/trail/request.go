@@ -8,6 +8,7 @@ import (
 
 	"github.com/assaydb/assay/http/auth"
 	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/raft/access/permit"
 	"github.com/assaydb/assay/raft/audit"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
@@ -123,12 +124,18 @@ func (q *Request) entry(r *http.Request) audit.Entry {
 		}
 		if t, ok := snap.TableByID(table); ok {
 			e.Tables = []string{t.Name}
-			if q.Mode == Download {
+			if q.Mode == Download && q.getsRejects(r, id) {
 				e.Reads = []audit.Read{{Table: t.Name, Columns: []string{audit.RawLines}, Sources: e.Sources()}}
 			}
 		}
 	}
 	return e
+}
+
+// getsRejects keeps a request that is about to be refused from being listed among the readers.
+func (q *Request) getsRejects(r *http.Request, delivery schema.ID) bool {
+	_, err := permit.New(q.Auth.Store().Rights(r.Context()), q.Catalog.Snapshot()).RawLines(delivery)
+	return err == nil
 }
 
 // words turns "getRejectsCSV" into "get rejects csv".

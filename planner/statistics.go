@@ -40,7 +40,7 @@ func (c *statsCache) segmentBytes(ctx context.Context, seg *schema.Segment, colu
 	sizes, ok := c.segmentColumns(ctx, seg)
 	total := int64(0)
 	for _, id := range columns {
-		total += sizes[id].bytes // 0 for a virtual column or one added after the segment
+		total += sizes[id].bytes // 0 for a column that the segment does not store
 	}
 	return total, ok
 }
@@ -66,10 +66,14 @@ func (c *statsCache) segmentColumns(ctx context.Context, seg *schema.Segment) (m
 
 	for i := range file.Segments {
 		s := &file.Segments[i]
-		columns := make(map[uint32]segmentColumn, len(s.Columns))
+		columns := make(map[uint32]segmentColumn, len(s.Columns)+1)
+		rest := s.Bytes
 		for k := range s.Columns {
 			columns[s.Columns[k].Column] = segmentColumn{s.Columns[k].Bytes, s.Columns[k].Nulls < s.Rows}
+			rest -= s.Columns[k].Bytes
 		}
+		// A merged segment stores each row's delivery, without statistics. The rest of the file bounds its size.
+		columns[schema.VirtualDeliveryID] = segmentColumn{bytes: max(rest, 0)}
 		c.segments[s.ID] = columns
 	}
 	sizes, ok = c.segments[seg.ID]

@@ -52,11 +52,14 @@ func (b *builder) estimateBytes(columns []uint32, list []candidate) int64 {
 	return total
 }
 
-// storedColumns adds the column by which a scan tells the deliveries of a merged segment apart, if it has to.
-func storedColumns(seg *schema.Segment, columns []uint32) []uint32 {
-	stored := slices.Clip(columns)
+// storedColumns returns what a scan reads from a segment. In a merged one it reads each row's delivery: once to skip
+// retired rows, and once for each virtual column that follows from it.
+func storedColumns(seg *schema.Segment, columns []uint32) (stored []uint32) {
 	for _, id := range columns {
-		if len(seg.Parts) > 1 && (id == schema.VirtualSourceID || id == schema.VirtualPeriodID) {
+		switch {
+		case id != schema.VirtualSourceID && id != schema.VirtualPeriodID && id != schema.VirtualDeliveryID:
+			stored = append(stored, id)
+		case len(seg.Parts) > 1:
 			stored = append(stored, schema.VirtualDeliveryID)
 		}
 	}

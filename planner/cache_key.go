@@ -31,11 +31,7 @@ func (s *execution) cacheKey() (key resultcache.Key, size int) {
 	}
 
 	for _, name := range slices.Sorted(maps.Keys(s.req.Params)) {
-		value := s.req.Params[name]
-		if v, err := literal.FromGo(value); err == nil {
-			value = v
-		}
-		b = fmt.Appendf(b, ":%q %T %#[2]v", name, value)
+		b = appendParameter(appendText(append(b, ':'), name), s.req.Params[name])
 	}
 
 	// A transaction matters only through its snapshot, which is compared when an entry is found.
@@ -50,6 +46,20 @@ func (s *execution) cacheKey() (key resultcache.Key, size int) {
 
 func appendText(b []byte, text string) []byte {
 	return append(binary.AppendUvarint(b, uint64(len(text))), text...)
+}
+
+func appendParameter(b []byte, value any) []byte {
+	if list, ok := value.([]any); ok {
+		b = append(b, '(')
+		for _, item := range list {
+			b = appendParameter(b, item)
+		}
+		return append(b, ')')
+	}
+	if v, err := literal.FromGo(value); err == nil {
+		return expr.AppendValue(append(b, '='), v)
+	}
+	return fmt.Appendf(b, "?%T %#[1]v", value)
 }
 
 func appendValues(b []byte, values map[string]schema.Value) []byte {

@@ -10,11 +10,12 @@ import (
 	"strings"
 	"time"
 
+	"github.com/spf13/cobra"
+
 	"github.com/assaydb/assay/cmd/assay/internal/cli"
 	"github.com/assaydb/assay/http/client"
 	"github.com/assaydb/assay/planner/encode"
 	sqlscript "github.com/assaydb/assay/planner/sqlparse/script"
-	"github.com/spf13/cobra"
 )
 
 // sqlCmd implements "assay sql".
@@ -27,6 +28,7 @@ type sqlFlags struct {
 	command, file, output string
 	params                []string
 	dryRun, ansiQuotes    bool
+	cache                 string
 	timeout               time.Duration
 	maxRows               int64
 	given                 bool // command was given, possibly empty
@@ -62,6 +64,7 @@ func (sc sqlCmd) command() *cobra.Command {
 	fl.DurationVar(&f.timeout, "timeout", 0, "time limit per statement, such as 30s (default set by the server)")
 	fl.Int64Var(&f.maxRows, "max-rows", 0, "fail when a result has more rows than this")
 	fl.BoolVar(&f.dryRun, "dry-run", false, "plan and estimate only: nothing is scanned")
+	fl.StringVar(&f.cache, "cache", "", "use (the default) or bypass the result cache")
 	fl.BoolVar(&f.ansiQuotes, "ansi-quotes", false, `read "x" as an identifier, not a string`)
 	cmd.MarkFlagsMutuallyExclusive("command", "file")
 	return cmd
@@ -90,6 +93,7 @@ func (sc sqlCmd) run(ctx context.Context, f *sqlFlags) error {
 		Format:     f.output,
 		Params:     params,
 		DryRun:     f.dryRun,
+		Cache:      f.cache,
 		AnsiQuotes: f.ansiQuotes,
 		Timeout:    f.timeout,
 		MaxRows:    f.maxRows,

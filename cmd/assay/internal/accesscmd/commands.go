@@ -6,8 +6,9 @@ import (
 	"cmp"
 	"strings"
 
-	"github.com/assaydb/assay/cmd/assay/internal/cli"
 	"github.com/spf13/cobra"
+
+	"github.com/assaydb/assay/cmd/assay/internal/cli"
 )
 
 type commands struct {
@@ -29,6 +30,9 @@ func Commands(term cli.Terminal, remote *cli.Remote) []*cobra.Command {
 			c.createToken(), c.listCredentials("token"), c.revokeCredential("token")),
 		cli.Group("session", "List and revoke sessions",
 			c.listCredentials("session"), c.revokeCredential("session")),
+		cli.Group("limit", "List and set the budgets and other limits of users and roles",
+			c.listLimits(), c.setLimits()),
+		c.usage(),
 		cli.Group("audit", "Check the audit log, which is the table assay.audit", c.verifyAudit()),
 	}
 }

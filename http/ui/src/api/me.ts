@@ -3,6 +3,16 @@ import { unique } from "../lib/lists";
 import { call, v1 } from "./http";
 import type { Grant } from "./types";
 
+export interface Limits {
+  scan_bytes_per_query?: number;
+  scan_bytes_per_day?: number;
+  scan_bytes_per_month?: number;
+  requests_per_second?: number;
+  concurrent_queries?: number;
+  rows_per_hour?: number;
+  bytes_per_hour?: number;
+}
+
 export interface Identity {
   name: string;
   method: string;
@@ -11,6 +21,7 @@ export interface Identity {
   roles: string[];
   rights: string[];
   grants: Grant[];
+  limits?: Limits;
   attributes?: Record<string, string[]>;
 }
 

@@ -114,7 +114,7 @@ export interface Query extends Work {
   catalog_index: number;
   rows: number;
   expired?: boolean;
-  stats?: { bytes_scanned: number; elapsed_ms: number; withheld?: boolean };
+  stats?: { bytes_scanned: number; elapsed_ms: number; cache: string; withheld?: boolean };
   warnings?: { message: string }[];
 }
 

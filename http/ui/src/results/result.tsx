@@ -75,6 +75,7 @@ function Pending({ wait, retry, ...props }: PendingProps) {
 
 function effort(query: Query | null): string {
   if (!query?.stats || query.stats.withheld) return "";
+  if (query.stats.cache === "hit") return t.results.fromCache;
   return t.results.effort(formatBytes(query.stats.bytes_scanned), query.stats.elapsed_ms);
 }
 

@@ -42,6 +42,11 @@ export const screens = new Map<string, Screen>(
     cluster: { label: t.shell.cluster, rights: ["operate"], load: async () => (await managing()).ClusterScreen },
     users: { label: t.shell.users, rights: ["administer"], load: async () => (await managing()).UsersScreen },
     audit: { label: t.shell.auditLog, rights: ["audit"], load: async () => (await analyzing()).AuditScreen },
+    usage: {
+      label: t.usage.title,
+      rights: ["select", "operate", "audit"],
+      load: async () => (await analyzing()).UsageScreen,
+    },
     account: { rights: [], load: async () => (await managing()).AccountScreen },
   }),
 );

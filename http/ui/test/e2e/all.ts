@@ -13,5 +13,6 @@ import "./schedules";
 import "./endpoints";
 import "./rights";
 import "./auditor";
+import "./usage";
 import "./operator";
 import "./coverage";

@@ -77,7 +77,7 @@ func formatNotes(notes []string) string {
 func (c *conversion) commands(alterations []advise.Alteration) string {
 	var commands []string
 	for _, a := range alterations {
-		commands = append(commands, a.Command(c.target.Table.Name))
+		commands = append(commands, a.Command(c.target.Table))
 	}
 	return strings.Join(commands, " && ")
 }
@@ -121,7 +121,7 @@ func (c *conversion) adviseWiderTypes(r *Receipt) {
 	for _, a := range c.diagnosis.Remedy(r.RecordsIn).Alterations {
 		if !a.Add {
 			r.warn("column %q rejected values that another type would hold; to load them, run: %s",
-				a.Column, a.Command(r.Table))
+				a.Column, a.Command(c.target.Table))
 		}
 	}
 }
@@ -153,7 +153,7 @@ func (c *conversion) adviseRetypes(r *Receipt) {
 			return strings.Contains(w, strconv.Quote(a.Column)) && strings.Contains(w, "declare")
 		})
 		r.warn("column %q is already text, so the declared notation changed nothing; to convert it, run: %s",
-			a.Column, a.Command(table.Name))
+			a.Column, a.Command(table))
 	}
 }
 

@@ -129,6 +129,9 @@ func (l *Loader) proposeChange(
 		return nil, errs.New(errs.Unavailable, e.Code, "it is not known whether change %s was made: %w",
 			cmd.Change.ID, err).WithHint("look for it in assay.changes before you run the statement again")
 	}
+	for _, r := range cmd.Rewrites {
+		l.discardOverQuota(err, cmd.Change.Table, r.ID)
+	}
 	return nil, err
 }
 

@@ -55,6 +55,9 @@ func (c *conversion) commit(ctx context.Context) (*Receipt, error) {
 	}
 	failpoint.Hit("load/sealed")
 
+	if err := ld.checkSealed(sealed); err != nil {
+		return nil, err
+	}
 	if ld.ack != AckLocal {
 		c.reportPhase(PhaseMirror)
 	}
@@ -70,7 +73,7 @@ func (c *conversion) commit(ctx context.Context) (*Receipt, error) {
 }
 
 // propose commits the delivery, or holds it for approval if hold gives a reason. After a lost response it consults the
-// catalog. It never deletes files: repair removes orphans.
+// catalog. Unless a quota refuses the files, it leaves them for repair to remove as orphans.
 func (ld *load) propose(
 	ctx context.Context, target *infer.Target, sealed *storage.Sealed, r *Receipt, hold string,
 ) (*Receipt, error) {
@@ -106,6 +109,7 @@ func (ld *load) propose(
 
 	switch {
 	case err != nil:
+		ld.loader.discardOverQuota(err, sealed.Table, ld.id)
 		return nil, ld.explain(err)
 	case res.Duplicate:
 		return ld.confirmDuplicate(ctx, res.Delivery, r.Table)

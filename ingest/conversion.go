@@ -128,7 +128,7 @@ func (c *conversion) beginDraft(ctx context.Context, s state) (err error) {
 	ld, cfg := c.ld, &c.ld.loader.cfg
 	opts := ld.draftOptions()
 	if s == speculative && !sink.Defers(c.target.Table) {
-		opts.OnDurable = nil // do not replicate segments that a later cell may invalidate
+		opts.OnDurable = ld.withinQuotas(nil) // do not replicate segments that a later cell may invalidate
 	}
 	if c.draft, err = cfg.Store.Begin(ctx, ld.id, c.target.Table, opts); err != nil || !c.distributable() {
 		return err
@@ -146,7 +146,9 @@ func (c *conversion) beginDraft(ctx context.Context, s state) (err error) {
 }
 
 func (ld *load) draftOptions() storage.DraftOptions {
-	return storage.DraftOptions{Source: ld.req.Source, Period: ld.req.Period, OnDurable: ld.replicateEarly()}
+	return storage.DraftOptions{
+		Source: ld.req.Source, Period: ld.req.Period, OnDurable: ld.withinQuotas(ld.replicateEarly()),
+	}
 }
 
 func (c *conversion) distributable() bool {

@@ -39,6 +39,7 @@ func (ld *load) proposeHold(
 
 	switch {
 	case err != nil:
+		ld.loader.discardOverQuota(err, cmd.Delivery.Table, ld.id)
 		return nil, ld.explain(err)
 	case res.Duplicate && res.Held:
 		first, err := ld.loader.Receipt(ctx, res.Delivery.ID)

@@ -137,5 +137,8 @@ func (ld *load) storeRows(
 		return nil, nil, err
 	}
 	failpoint.Hit("statement/sealed")
+	if err := ld.checkSealed(sealed); err != nil {
+		return nil, nil, err
+	}
 	return sealed, r, ld.replicate(ctx, sealed)
 }

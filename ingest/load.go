@@ -174,6 +174,9 @@ func (ld *load) run(ctx context.Context) (*Receipt, error) {
 	if err := ld.applyDefaults(ctx, snap, table); err != nil {
 		return nil, err
 	}
+	if err := ld.checkQuotasEarly(1); err != nil {
+		return nil, err
+	}
 
 	// JSON Lines reveals its keys only at the end, and Parquet is read from the end, so both need the spool.
 	if exists && !evolves(table) && ld.input.Format == source.CSV && !ld.req.Spool {

@@ -33,6 +33,7 @@ type Store interface {
 	HasReplica(c storage.Replica) bool
 	Ensure(ctx context.Context, seg *schema.Segment) error
 	EnsureFile(ctx context.Context, table uint32, delivery schema.ID, ref storage.FileRef) error
+	RemoveDelivery(table uint32, delivery schema.ID) error
 }
 
 // Catalog is the replicated catalog; *consensus.Log implements it.

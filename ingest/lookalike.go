@@ -15,7 +15,8 @@ import (
 func (ld *load) protectLookalike(snap *catalog.Snapshot, t *infer.Target) {
 	var original string
 	for _, other := range snap.Tables() {
-		if !ld.sender.Policy().Protects(other) || !ld.resembles(snap, t.Table, other) {
+		if !ld.sender.Policy().Protects(other) || ld.sender.HidesDatabaseOf(other.Name) ||
+			!ld.resembles(snap, t.Table, other) {
 			continue
 		}
 		original = "a protected table"

@@ -123,3 +123,5 @@ func (noStore) Scan(context.Context, *scan.Request) (scan.Scan, error) { return 
 func noFile() error {
 	return errs.New(errs.NotFound, "no-file", "a rehearsal without a server has no files")
 }
+
+func (noStore) RemoveDelivery(uint32, schema.ID) error { return nil }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/assaydb/assay/ingest/convert"
 	"github.com/assaydb/assay/ingest/dialect"
+	"github.com/assaydb/assay/ingest/naming"
 	"github.com/assaydb/assay/ingest/reject"
 	"github.com/assaydb/assay/ingest/retype"
 	"github.com/assaydb/assay/raft/access"
@@ -209,7 +210,7 @@ func (op *retyping) warnOfEndedLinks(ctx context.Context) {
 		grantees = "`" + strings.Join(names, "`, `") + "`"
 	}
 	r.warn("the grants on column %q end with the retype; an administrator can renew them with "+
-		"GRANT SELECT (`%s`) ON `%s` TO %s", r.Column, r.Column, r.Table, grantees)
+		"GRANT SELECT (`%s`) ON %s TO %s", r.Column, r.Column, naming.QuoteTable(op.table), grantees)
 }
 
 // assess reports what the new type cannot hold and what the old one has lost.

@@ -81,6 +81,9 @@ func (ld *load) runSpeculation(ctx context.Context) (*infer.Evidence, error) {
 			"reason", permit.Loggable(err))
 		c.abort()
 		defer ld.discardSpeculation() // not earlier: the offloaded runs must still be examined
+		if isOverQuota(err) {
+			return nil, err // wider types would need no less room
+		}
 		if err := s.collector.Drain(c.reader, func() { ld.reportInspection(c.reader, s.collector) }); err != nil {
 			return nil, err
 		}

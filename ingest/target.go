@@ -2,6 +2,8 @@ package ingest
 
 import (
 	"context"
+	"fmt"
+	"strings"
 
 	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/ingest/infer"
@@ -52,8 +54,17 @@ func (ld *load) inferredTarget(
 		t.Table.ID = ld.newTableID(snap)
 		t.Table.Reference = ld.req.Reference
 		ld.protectLookalike(snap, t)
+		warnOfDot(t)
 	}
 	return t, nil
+}
+
+// warnOfDot speaks up if the sender of a new table may think that it goes into a database.
+func warnOfDot(t *infer.Target) {
+	if database, _, dotted := strings.Cut(t.Table.Name, "."); dotted && t.Table.Database == "" {
+		t.Warnings = append(t.Warnings, fmt.Sprintf("%q does not name a database here: the new table %q is in assay, "+
+			"which all analysts read; if that is wrong, drop it and run CREATE DATABASE first", database, t.Table.Name))
+	}
 }
 
 // reexamine examines every cell of the spool. That is needed if the first pass skipped words that matter, or did not

@@ -34,6 +34,7 @@ func TestMySQL(t *testing.T) {
 			t.Run("revocation", n.testRevocation)
 			t.Run("like-http", n.testLikeHTTP)
 			t.Run("concurrent", n.testConcurrent)
+			t.Run("databases", n.testDatabases)
 
 			for _, secret := range []string{mysqlPassword, "FROM labs", "Müller"} {
 				if strings.Contains(n.log(), secret) {

@@ -26,6 +26,7 @@ type sqlCmd struct {
 
 type sqlFlags struct {
 	command, file, output string
+	database              string
 	params                []string
 	dryRun, ansiQuotes    bool
 	cache                 string
@@ -60,6 +61,7 @@ func (sc sqlCmd) command() *cobra.Command {
 	fl.StringVarP(&f.command, "command", "c", "", "statements to run, separated by semicolons")
 	fl.StringVarP(&f.file, "file", "f", "", "file of statements to run, - for standard input")
 	fl.StringVarP(&f.output, "output", "o", "table", "table, csv, tsv, json, ndjson, arrow, feather, parquet or xlsx")
+	fl.StringVarP(&f.database, "database", "D", "", "database to start in, as with USE (default assay)")
 	fl.StringArrayVarP(&f.params, "param", "p", nil, "NAME=VALUE: value of :NAME in the statement")
 	fl.DurationVar(&f.timeout, "timeout", 0, "time limit per statement, such as 30s (default set by the server)")
 	fl.Int64Var(&f.maxRows, "max-rows", 0, "fail when a result has more rows than this")
@@ -98,6 +100,10 @@ func (sc sqlCmd) run(ctx context.Context, f *sqlFlags) error {
 		Timeout:    f.timeout,
 		MaxRows:    f.maxRows,
 	}
+	if st.Session, err = sessionIn(ctx, c, f.database); err != nil {
+		return err
+	}
+
 	script, given, err := sc.script(f)
 	if err != nil {
 		return err
@@ -123,6 +129,19 @@ func (sc sqlCmd) run(ctx context.Context, f *sqlFlags) error {
 		}
 	}
 	return nil
+}
+
+// sessionIn returns a session that has chosen a database. Unlike Statement.Database, that lets a later USE move on.
+func sessionIn(ctx context.Context, c *client.Client, database string) (string, error) {
+	if database == "" {
+		return "", nil
+	}
+	use := client.Statement{SQL: "USE `" + strings.ReplaceAll(database, "`", "``") + "`", Format: "json"}
+	sum, err := c.Run(ctx, use, io.Discard)
+	if err != nil {
+		return "", err
+	}
+	return sum.Session, nil
 }
 
 // script returns the SQL from -c, -f or redirected standard input, if any.

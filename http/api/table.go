@@ -32,6 +32,7 @@ type Policy struct {
 type Table struct {
 	TableDefinition
 	ID         uint32 `json:"id"`
+	Database   string `json:"database,omitempty"` // with which Name begins; absent for assay
 	Version    uint32 `json:"version"`
 	Inferred   bool   `json:"inferred"`
 	Rows       int64  `json:"rows"`

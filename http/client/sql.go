@@ -30,6 +30,9 @@ type Statement struct {
 	AnsiQuotes bool
 	// Session is the previous statement's Summary.Session, or empty for a new session.
 	Session string
+
+	// Database is that of unqualified names. It overrides the session's.
+	Database string
 }
 
 // Summary is the metadata of a result.
@@ -49,6 +52,9 @@ func (c *Client) Run(ctx context.Context, st Statement, w io.Writer) (*Summary, 
 		values.Set("param_"+name, v)
 	}
 
+	if st.Database != "" {
+		values.Set("database", st.Database)
+	}
 	if st.DryRun {
 		values.Set("dry_run", "1")
 	}

@@ -40,6 +40,9 @@ func (s *Server) admit(rt route, state *requestState, r *http.Request) error {
 	if principal.UserID != "" {
 		state.Header().Set("Cache-Control", "no-store") // a proxy could pass the response to another user
 	}
+	if name := r.PathValue("t"); name != "" {
+		r.SetPathValue("t", state.caller.TableName(name))
+	}
 	if err := principal.Scope.CheckGeneral(); err != nil && !rt.endpointTokens {
 		return err
 	}

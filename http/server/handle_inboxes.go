@@ -140,9 +140,9 @@ func (h inboxHandlers) put(w http.ResponseWriter, r *http.Request) error {
 	return writeJSON(w, http.StatusOK, v)
 }
 
-// checkVisible keeps the caller from changing the inbox of a table that is hidden from it.
+// checkVisible keeps the caller from changing the inbox of a table that is not its concern.
 func (h inboxHandlers) checkVisible(r *http.Request) error {
-	if v, err := h.inboxes.Get(r.PathValue("name")); err == nil && callerOf(r).Hides(v.Table) {
+	if v, err := h.inboxes.Get(r.PathValue("name")); err == nil && !gate.ManagesInbox(callerOf(r), v) {
 		return inbox.ErrUnknown(v.Name)
 	}
 	return nil

@@ -38,7 +38,7 @@ func (h tableHandlers) routes() []route {
 			id: "listTables", tag: "tables",
 			summary: "List tables",
 			rule:    gate.SignedIn, audit: trail.Refusals,
-			params:    pageParams(),
+			params:    pageParams("database"),
 			request:   noBody(),
 			responses: okJSON[api.Page[api.Table]]("a page of tables"),
 		},
@@ -102,7 +102,9 @@ func (h tableHandlers) routes() []route {
 
 func (h tableHandlers) list(w http.ResponseWriter, r *http.Request) error {
 	snap := h.catalog.Snapshot()
-	visible := visibleTables(callerOf(r), snap)
+	visible := slices.DeleteFunc(visibleTables(callerOf(r), snap), func(t *schema.Table) bool {
+		return !matchesName(r.URL.Query().Get("database"), t.DatabaseName())
+	})
 
 	key := func(t *schema.Table) string { return t.Name }
 	return writePage(w, r, slices.Values(visible), key,
@@ -246,6 +248,7 @@ func describeTable(r *http.Request, snap *catalog.Snapshot, t *schema.Table) api
 	v := api.Table{ID: t.ID, Version: t.Version, Inferred: t.Inferred, Private: t.Private}
 	v.Name, v.Codec = t.Name, t.Codec
 	v.Materialized = t.Summary
+	v.Database = t.Database
 	policy := t.EffectivePolicy()
 	v.Policy = &api.Policy{Columns: policy.Columns.String(), Widen: policy.Widen.String()}
 	if t.Reference {

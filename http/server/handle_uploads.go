@@ -323,7 +323,7 @@ func (h uploadHandlers) commit(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 
-	table := params["table"]
+	table := callerOf(r).TableName(params["table"])
 	if table == "" {
 		return errs.New(errs.Invalid, "missing-table", "a table is required").WithHint("add table=NAME")
 	}

@@ -21,6 +21,7 @@ func (s *Server) routes() []route {
 		tableHandlers{
 			catalog: d.Catalog, loader: d.Loader, node: d.Node, jobs: d.Jobs, roots: s.cfg.Locations,
 		}.routes(),
+		databaseHandlers{catalog: d.Catalog, access: d.Auth.Store()}.routes(),
 		unitHandlers{catalog: d.Catalog}.routes(),
 		savedHandlers{saved.Store{Access: d.Auth.Store(), Snapshot: d.Catalog.Snapshot}}.routes(),
 		retypeHandlers{loader: d.Loader, loads: s.loads}.routes(),

@@ -23,14 +23,16 @@ type Alteration struct {
 }
 
 // Command returns the command line that makes the change.
-func (a Alteration) Command(table string) string {
+func (a Alteration) Command(table *schema.Table) string {
 	if a.Add {
 		return "assay sql -c " +
-			naming.ShellQuote(fmt.Sprintf("ALTER TABLE `%s` ADD COLUMN `%s` %s", table, a.Column, a.Type))
+			naming.ShellQuote(fmt.Sprintf("ALTER TABLE %s ADD COLUMN `%s` %s", naming.QuoteTable(table),
+				a.Column, a.Type))
 	}
 
 	words := []string{
-		"assay table retype", naming.ShellQuote(table), naming.ShellQuote(a.Column), naming.ShellQuote(a.Type.String()),
+		"assay table retype", naming.ShellQuote(table.Name), naming.ShellQuote(a.Column),
+		naming.ShellQuote(a.Type.String()),
 	}
 	for _, name := range slices.Sorted(maps.Keys(a.Options)) {
 		if value := a.Options[name]; value != "" {

@@ -3,6 +3,8 @@ package naming
 import (
 	"regexp"
 	"strings"
+
+	"github.com/assaydb/assay/storage/schema"
 )
 
 var shellSafe = regexp.MustCompile(`^[\w.,:=/%+-]+$`)
@@ -13,4 +15,12 @@ func ShellQuote(s string) string {
 		return s
 	}
 	return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'"
+}
+
+// QuoteTable returns a table's name for a statement that a message proposes.
+func QuoteTable(t *schema.Table) string {
+	if t.Database == "" {
+		return "`" + t.Name + "`"
+	}
+	return "`" + t.Database + "`.`" + t.LocalName() + "`"
 }

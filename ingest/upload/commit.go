@@ -10,6 +10,7 @@ import (
 	"github.com/assaydb/assay/ingest/job"
 	"github.com/assaydb/assay/raft/access/fair"
 	"github.com/assaydb/assay/raft/access/permit"
+	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/failpoint"
 	"github.com/assaydb/assay/storage/schema"
@@ -119,7 +120,7 @@ func retryable(j job.Job) bool {
 	case errs.Internal, errs.Unavailable, errs.Busy, errs.DiskFull, errs.Timeout, errs.Canceled, errs.Denied:
 		return true
 	}
-	return false
+	return j.Failure.Code == catalog.CodeOverQuota
 }
 
 // replaceRecord makes a new record durable, then visible.

@@ -71,7 +71,7 @@ func (d *Destination) checkLimit(column int, value expr.Expr) error {
 		return nil
 	}
 	return errs.New(errs.Meaning, "bad-cast", "column %q is %s and has no companion for the sign", c.Name, c.Type).
-		WithHint("ALTER TABLE %s ADD COLUMN %s TEXT", reported.QuoteName(d.Table.Name),
+		WithHint("ALTER TABLE %s ADD COLUMN %s TEXT", quoteTable(d.Table),
 			reported.QuoteName(schema.ComparatorRole.Name(c.Name)))
 }
 

@@ -7,9 +7,11 @@ import (
 
 	raftcatalog "github.com/assaydb/assay/raft/catalog"
 
+	"github.com/assaydb/assay/planner/bind/reported"
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/planner/system"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/schema"
 )
 
 // databaseOf returns the database in which a name is looked up, in lower case.
@@ -72,6 +74,9 @@ func (b *tableBinder) unknownTable(name string, pos sqlparse.Pos) error {
 	last := name[strings.LastIndexByte(name, '.')+1:]
 	for _, t := range visible {
 		switch {
+		case strings.EqualFold(t.Name, name) && last != name:
+			e.Suggestions = nil
+			return e.WithHint("write %s, with quotes only as shown", quoteTable(t))
 		case t.Name == last && len(b.catalog.policy.Databases()) == 1:
 			return e.WithHint("write `%s`: there are no projects or datasets", last)
 		case strings.EqualFold(t.LocalName(), last):
@@ -87,4 +92,12 @@ func (b *tableBinder) unknownTable(name string, pos sqlparse.Pos) error {
 		return e
 	}
 	return e.Suggest(sqlparse.Nearest(name, names)...)
+}
+
+// quoteTable returns a table's name as advice should spell it.
+func quoteTable(t *schema.Table) string {
+	if t.Database == "" {
+		return reported.QuoteName(t.Name)
+	}
+	return reported.QuoteName(t.Database) + "." + reported.QuoteName(t.LocalName())
 }

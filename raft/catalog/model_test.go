@@ -9,9 +9,10 @@ import (
 	"slices"
 	"testing"
 
+	"pgregory.net/rapid"
+
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/schema"
-	"pgregory.net/rapid"
 )
 
 // model is the catalog as plain maps, written from the comments on the commands.
@@ -506,6 +507,9 @@ func (r *run) Reload(t *rapid.T) {
 	if other.Snapshot().StateHash() != r.m.Snapshot().StateHash() ||
 		other.Snapshot().Counts() != r.m.Snapshot().Counts() {
 		t.Fatalf("a reloaded machine differs: %+v, %+v", other.Snapshot().Counts(), r.m.Snapshot().Counts())
+	}
+	if got, want := other.Snapshot().Usage("", 0), r.m.Snapshot().Usage("", 0); !maps.Equal(got, want) {
+		t.Fatalf("reloaded usage is %v, want %v", got, want)
 	}
 	r.m = other
 }

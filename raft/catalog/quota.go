@@ -57,10 +57,14 @@ func (s *Snapshot) LimitedSources() (names []string) {
 	return names
 }
 
+// HasQuota reports whether anything limits what a source stores in a database.
+func (s *Snapshot) HasQuota(database, source string) bool {
+	return s.MaxBytes(DatabaseQuota(database)) > 0 || s.MaxBytes(SourceQuota(source)) > 0
+}
+
 // CheckQuotas fails if the quota of a database or of a source, which may be "", leaves no room for more bytes.
 func (s *Snapshot) CheckQuotas(database, source string, bytes, now int64) error {
-	whole, own := DatabaseQuota(database), SourceQuota(source)
-	if s.MaxBytes(whole) == 0 && s.MaxBytes(own) == 0 {
+	if !s.HasQuota(database, source) {
 		return nil
 	}
 
@@ -68,6 +72,7 @@ func (s *Snapshot) CheckQuotas(database, source string, bytes, now int64) error 
 	for _, u := range bySource {
 		total += u.Total()
 	}
+	whole, own := DatabaseQuota(database), SourceQuota(source)
 	return cmp.Or(s.checkQuota(own, bySource[source].Total()+bytes), s.checkQuota(whole, total))
 }
 

@@ -59,7 +59,7 @@ func Manages(c permit.Caller, table string) error {
 
 // Compacts admits operators, and those who manage the table.
 func Compacts(c permit.Caller, table string) error {
-	if c.Can(access.Operate) == nil {
+	if c.Can(access.Operate) == nil && !c.Excludes(table) {
 		return nil
 	}
 	return Manages(c, table)

@@ -66,6 +66,13 @@ func SeesUpload(c permit.Caller, u upload.Upload) bool {
 // receipts and refusals of loads, which quote cells.
 func Job(c permit.Caller, j job.Job) (_ job.Job, visible bool) {
 	operates := c.Can(access.Operate) == nil
+	if !c.Owns(j.Owner) && c.ExcludesSince(j.Subject["table"], j.Started) {
+		j.Subject, j.Result = nil, nil
+		if f := j.Failure; f != nil {
+			j.Failure = &job.Failure{Kind: f.Kind, Code: f.Code, Detail: "the details need a right on the table"}
+		}
+		return j, operates
+	}
 	if j.Kind != upload.JobKind {
 		table, onTable := j.Subject["table"]
 		return j, operates || onTable && Manages(c, table) == nil
@@ -112,11 +119,22 @@ func readsLoad(c permit.Caller, j job.Job) bool {
 	return c.CanOn(access.Load, t) == nil && c.Whole(t) == nil
 }
 
+// ManagesInbox reports whether the caller may see and change an inbox. Import covers only the tables of assay.
+func ManagesInbox(c permit.Caller, v inbox.View) bool {
+	t, _ := c.Table(v.Table)
+	return c.Import() == nil && !c.Hides(v.Table) && (t == nil || t.Database == "" || c.CanOn(access.Load, t) == nil)
+}
+
 // Inbox returns what the caller may see of an inbox and its objects. Operators see everything but the refusals, which
 // quote cells. A sender sees its own files, and the inbox only if there are any.
 func Inbox(c permit.Caller, v inbox.View, objects []inbox.Object) (_ inbox.View, _ []inbox.Object, visible bool) {
+	if c.Excludes(v.Table) { // operators still see whether it is stuck
+		counts := inbox.View{Name: v.Name, LastScan: v.LastScan, Loaded: v.Loaded, Retry: v.Retry, Dead: v.Dead}
+		return counts, nil, c.Can(access.Operate) == nil
+	}
+
 	sees := c.RawLinesOf(v.Table)
-	if c.Import() == nil && !c.Hides(v.Table) || c.Can(access.Operate) == nil {
+	if ManagesInbox(c, v) || c.Can(access.Operate) == nil {
 		for i := range objects {
 			if !sees(objects[i].Source) {
 				objects[i].Error = ""

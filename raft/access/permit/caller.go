@@ -50,7 +50,7 @@ func (c Caller) target(name string) (*schema.Table, error) {
 		return t, nil
 	}
 
-	if c.snap.NamesUnknownDatabase(name) || !c.SeesDatabase(c.snap, c.snap.DatabaseOf(name)) {
+	if c.snap.NamesUnknownDatabase(name) || c.HidesDatabaseOf(name) {
 		database, _, _ := strings.Cut(name, ".")
 		return nil, access.ConcealIf(c.snap.HasDatabase(database),
 			errUnknownTable(name).WithHint("there is no database %q; SHOW DATABASES lists yours", database))
@@ -94,9 +94,6 @@ func (c Caller) Insert(t *schema.Table) error {
 	return c.CanLoad(nil, t.Database, "")
 }
 
-// Snapshot returns the catalog that the caller sees a part of.
-func (c Caller) Snapshot() *catalog.Snapshot { return c.snap }
-
 // Define checks creating, altering or dropping a table.
 func (c Caller) Define(table string) error {
 	t, err := c.target(table)
@@ -116,7 +113,7 @@ func (c Caller) Import() error {
 		return err
 	}
 	for _, t := range c.snap.Tables() {
-		if c.SeesInPart(t) {
+		if t.Database == "" && c.SeesInPart(t) { // joining a study must not pause inboxes; see ImportFrom
 			return errPartlyVisible(t)
 		}
 	}

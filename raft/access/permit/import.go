@@ -10,10 +10,10 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 )
 
-// Hides reports whether a table exists although the caller must not see it.
+// Hides reports whether a table exists although the caller must not see it, or would be in such a database.
 func (c Caller) Hides(table string) bool {
 	t, exists := c.snap.Table(table)
-	return exists && !c.SeesTable(t)
+	return exists && !c.SeesTable(t) || c.Excludes(table)
 }
 
 // ImportFrom checks the location of an attachment or inbox. Under another name, the files of a table would be free of
@@ -36,7 +36,8 @@ func (c Caller) ImportFrom(location string, stores []string) error {
 // ImportBeside refuses a location that overlaps the place of a table's files, if that table is kept from the caller.
 func (c Caller) ImportBeside(location, table, place string) error {
 	t, exists := c.snap.Table(table)
-	if !exists || c.Can(access.Administer) == nil || c.Whole(t) == nil || t.Database == "" && !c.Policy().Protects(t) {
+	open := !exists || c.Whole(t) == nil || t.Database == "" && !c.Policy().Protects(t)
+	if open && !c.Excludes(table) || c.Can(access.Administer) == nil {
 		return nil
 	}
 	if a, b := directoryOf(location), directoryOf(place); !strings.HasPrefix(a, b) && !strings.HasPrefix(b, a) {

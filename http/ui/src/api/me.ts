@@ -1,7 +1,7 @@
 import { signal } from "@preact/signals";
 import { unique } from "../lib/lists";
 import { call, v1 } from "./http";
-import type { Grant } from "./types";
+import type { Grant, Table } from "./types";
 
 export interface Limits {
   scan_bytes_per_query?: number;
@@ -31,12 +31,19 @@ export const me = signal<Identity>({ name: "", method: "", roles: [], rights: []
 export const can = (...rights: string[]) => rights.some((right) => me.value.rights.includes(right));
 
 /** Returns the sources for which the user may load a table, or null for all. */
-export function loadableSources(table: string): string[] | null {
-  const grants = me.value.grants.filter((g) => g.right === "load" && (g.table === "*" || g.table === table));
+export function loadableSources({ name, database }: Pick<Table, "name" | "database">): string[] | null {
+  const all = database && !can("administer") ? `${database}.*` : "*";
+  const grants = me.value.grants.filter((g) => g.right === "load" && (g.table === all || g.table === name));
   if (grants.some((g) => !g.sources && !g.own_sources)) return null;
 
   const own = me.value.attributes?.source ?? [];
   return unique(grants.flatMap((g) => [...(g.sources ?? []), ...(g.own_sources ? own : [])]));
+}
+
+/** Reports whether the user may create tables in a database. */
+export function createsIn(database: string): boolean {
+  const all = database === "assay" ? "*" : `${database}.*`;
+  return can("administer") || me.value.grants.some((g) => g.right === "manage" && g.table === all);
 }
 
 export async function setUpUsers() {

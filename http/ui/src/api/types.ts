@@ -27,6 +27,8 @@ export interface Column {
 
 export interface Table {
   name: string;
+  /** The name begins with it and a dot. It is absent for assay, whose names may have dots of their own. */
+  database?: string;
   columns: Column[];
   rows: number;
   bytes: number;

@@ -62,7 +62,7 @@ function ValueField({ table, filter, onChange }: Props) {
   const kind = filter.by ? "text" : isNumeric(type) ? "number" : isTemporal(type) ? "date" : undefined;
   const [typed, setTyped] = useState("");
   const choices = (part: string, abort: AbortSignal) =>
-    selectRows({ sql: choicesSQL(table.name, filter.column, part, MAX_CHOICES + 1) }, abort).then(({ rows }) =>
+    selectRows({ sql: choicesSQL(table, filter.column, part, MAX_CHOICES + 1) }, abort).then(({ rows }) =>
       rows.map(String).sort(),
     );
   const values = useLoad(

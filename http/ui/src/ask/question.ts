@@ -45,6 +45,10 @@ export interface Question {
 }
 
 export const quoteName = (name: string) => "`" + name.replaceAll("`", "``") + "`";
+type Named = Pick<Table, "name" | "database">;
+export const localName = ({ name, database }: Named) => (database ? name.slice(database.length + 1) : name);
+export const quoteTable = (table: Named) =>
+  (table.database ? `${quoteName(table.database)}.` : "") + quoteName(localName(table));
 const quoteText = (text: string) => `'${text.replace(/['\\]/g, "$&$&")}'`;
 
 export const typeOf = (columns: Column[], name: string) => columns.find((c) => c.name === name)?.type ?? "";
@@ -73,7 +77,7 @@ export function outputNames({ groups, measures }: Question, columns: Column[]): 
   return names.length ? names : columns.map((c) => c.name);
 }
 
-export function toSQL(question: Question, table: Pick<Table, "name" | "columns">): string {
+export function toSQL(question: Question, table: Named & Pick<Table, "columns">): string {
   const { filters, measures, groups, sort = "", descending, limit } = question;
   const outputs = [
     ...groups.map((g) => expression(g) + (g.by ? ` AS ${quoteName(groupName(g))}` : "")),
@@ -86,7 +90,7 @@ export function toSQL(question: Question, table: Pick<Table, "name" | "columns">
 
   const clauses = {
     SELECT: outputs.join(", ") || "*",
-    FROM: quoteName(table.name),
+    FROM: quoteTable(table),
     WHERE: filters
       .filter(isComplete)
       .map((f) => condition(f, typeOf(table.columns, f.column)))
@@ -102,9 +106,9 @@ export function toSQL(question: Question, table: Pick<Table, "name" | "columns">
 }
 
 /** Selects the values of a column that hold some text. */
-export function choicesSQL(table: string, column: string, part: string, limit: number): string {
+export function choicesSQL(table: Table, column: string, part: string, limit: number): string {
   const where = condition({ column, op: part ? "contains" : "filled", value: part }, "");
-  return `SELECT DISTINCT ${quoteName(column)} FROM ${quoteName(table)} WHERE ${where} LIMIT ${limit}`;
+  return `SELECT DISTINCT ${quoteName(column)} FROM ${quoteTable(table)} WHERE ${where} LIMIT ${limit}`;
 }
 
 export const groupBy = (columns: Column[], column: string): Group => ({

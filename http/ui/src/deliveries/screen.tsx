@@ -31,7 +31,8 @@ export function DeliveriesScreen() {
               <NoTables />
             </Page>
           );
-        return <Overview tables={names} table={table} />;
+        const own = loadableSources(all.find(({ name }) => name === table) ?? { name: table });
+        return <Overview tables={names} table={table} own={own} />;
       }}
     </Await>
   );
@@ -53,9 +54,8 @@ function Versions({ table }: { table: string }) {
   );
 }
 
-function Overview({ tables, table }: { tables: string[]; table: string }) {
+function Overview({ tables, table, own }: { tables: string[]; table: string; own: string[] | null }) {
   const { params } = route.value;
-  const own = loadableSources(table);
   const all = useList<Slot>(v1`/coverage`, { table }, own ? REFRESH_MS : 6 * REFRESH_MS);
   const jobs = useList<Job>(v1`/jobs`, { state: "RUNNING" }, REFRESH_MS);
 

@@ -46,7 +46,7 @@ export function Review({ id, table, tables, slot }: { id: string; table: Table; 
         ) : (
           <Progress label={t.send.checkingEveryRow} done={job?.bytes} total={job?.bytes_total} />
         )}
-        {!!check.error && !slot.amends && !table.reference && <Replacement table={table.name} slot={slot} />}
+        {!!check.error && slot.source && <Replacement table={table.name} slot={slot} />}
       </Card>
       <FilePreview id={id} receipt={check.data} refused={!!check.error}>
         {(preview) =>

@@ -72,7 +72,7 @@ function Steps({ tables }: { tables: Table[] }) {
   const table = params.table ? tables.find(({ name }) => name === params.table) : tables[0];
   if (!table) return params.table ? <Notice tone="bad">{t.ask.unknownTable(params.table)}</Notice> : <NoTables />;
 
-  const own = loadableSources(table.name);
+  const own = loadableSources(table);
   const { source = own?.[0], period, amends, mode = "replace" } = params;
   const change = (name: string) => (value: string) => redirect(linkWith({ [name]: value, force: "" }));
 
@@ -117,8 +117,9 @@ function Steps({ tables }: { tables: Table[] }) {
         {(id, file) => {
           if (file.delivery_id)
             return <a href={linkTo("receipt", { id: file.delivery_id })}>{t.deliveries.viewReceipt}</a>;
-          if (!amends && !table.reference && !(source && period))
-            return <Notice tone="info">{t.send.chooseMonth}</Notice>;
+          // A study's own file need not belong to a hospital and a month.
+          const isList = table.reference || (table.database && !source && !period);
+          if (!amends && !isList && !(source && period)) return <Notice tone="info">{t.send.chooseMonth}</Notice>;
           const slot = amends ? { amends } : table.reference ? { mode } : { source, period };
           return <Review id={id} table={table} tables={tables} slot={slot} />;
         }}

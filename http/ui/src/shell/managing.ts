@@ -5,4 +5,5 @@ export { ClusterScreen } from "../cluster/screen";
 export { ReceiptScreen } from "../deliveries/receipt";
 export { SendScreen } from "../send/screen";
 export { NewTableScreen } from "../tables/create";
+export { DatabasesScreen } from "../tables/databases";
 export { TablesScreen } from "../tables/screen";

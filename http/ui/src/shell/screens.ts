@@ -21,6 +21,7 @@ export const screens = new Map<string, Screen>(
     receipt: { parent: "deliveries", rights: [], load: async () => (await managing()).ReceiptScreen },
     tables: { label: t.shell.tables, rights: ["manage", "approve"], load: async () => (await managing()).TablesScreen },
     "new-table": { parent: "tables", rights: ["manage"], load: async () => (await managing()).NewTableScreen },
+    databases: { parent: "tables", rights: ["load"], load: async () => (await managing()).DatabasesScreen },
     ask: { label: t.shell.ask, rights: ["select"], load: async () => (await analyzing()).AskScreen },
     sql: {
       label: t.shell.sql,

@@ -7,6 +7,7 @@ import { Decoration, EditorView, keymap, lineNumbers } from "@codemirror/view";
 import { classHighlighter } from "@lezer/highlight";
 import { useLayoutEffect, useRef } from "preact/hooks";
 import type { Table } from "../api/types";
+import { localName } from "../ask/question";
 import { t } from "../text/en";
 
 export interface Span {
@@ -67,6 +68,10 @@ function marksFor(mistake: Span | undefined, length: number) {
   );
 }
 
+/** CodeMirror splits a path at the dots that are not escaped. */
+const completionPath = (table: Table) =>
+  (table.database ? `${table.database}.` : "") + localName(table).replaceAll(".", "\\.");
+
 /** This is the only use of CodeMirror. */
 export function Editor(props: Props) {
   const { text, tables, mistake } = props;
@@ -86,13 +91,15 @@ export function Editor(props: Props) {
   }, [text]);
 
   // The columns of this table complete without a prefix.
-  const defaultTable = (tables.find(({ name }) => text.split(/[\s`,;()]/).includes(name)) ?? tables[0])?.name;
+  const words = text.replaceAll("`", "").split(/[\s,;()]/);
+  const main: Table | undefined = tables.find(({ name }) => words.includes(name)) ?? tables[0];
   useLayoutEffect(() => {
-    const schema = Object.fromEntries(tables.map(({ name, columns }) => [name, columns.map((c) => c.name)]));
+    const schema = Object.fromEntries(tables.map((table) => [completionPath(table), table.columns.map((c) => c.name)]));
+    const defaults = { defaultSchema: main?.database, defaultTable: main && localName(main) };
     view.current!.dispatch({
-      effects: language.reconfigure(sql({ dialect: MySQL, schema, defaultTable, upperCaseKeywords: true })),
+      effects: language.reconfigure(sql({ dialect: MySQL, schema, ...defaults, upperCaseKeywords: true })),
     });
-  }, [tables, defaultTable]);
+  }, [tables, main]);
 
   useLayoutEffect(() => {
     const marks = EditorView.decorations.compute(["doc"], ({ doc }) => marksFor(mistake, doc.length));

@@ -4,7 +4,7 @@ import { problemOf, read, sleep, v1 } from "../api/http";
 import { postStatement, releaseQuery, startQuery } from "../api/sql";
 import { holdsPassword, indexAtByte, isQuery, parameterNames } from "../api/statement";
 import type { Query, Statement, Table } from "../api/types";
-import { quoteName } from "../ask/question";
+import { quoteTable } from "../ask/question";
 import { formatBytes, sentence } from "../lib/format";
 import { SmallResult, StoredResult } from "../results/result";
 import { useLoad, useTables } from "../state/load";
@@ -30,7 +30,7 @@ export function SqlScreen() {
   );
 }
 
-const sampleQuery = (table?: Table) => (table ? `SELECT * FROM ${quoteName(table.name)} LIMIT 100` : "SELECT 1");
+const sampleQuery = (table?: Table) => (table ? `SELECT * FROM ${quoteTable(table)} LIMIT 100` : "SELECT 1");
 
 async function estimateOf(statement: Statement, abort: AbortSignal): Promise<string> {
   await sleep(TYPING_PAUSE_MS);

@@ -1,12 +1,13 @@
 import { useState } from "preact/hooks";
 import { call, orMissing, read, v1 } from "../api/http";
+import { createsIn } from "../api/me";
 import type { Column, Job } from "../api/types";
 import { isNumeric, isTemporal } from "../lib/values";
 import { FileStep } from "../send/file";
 import { FilePreview, readingOptions, withoutCompanions } from "../send/preview";
 import { rehearse } from "../send/review";
-import { useLoad } from "../state/load";
-import { linkTo, redirect, route } from "../state/route";
+import { useList, useLoad } from "../state/load";
+import { linkTo, linkWith, redirect, route } from "../state/route";
 import { notify } from "../state/toast";
 import { t } from "../text/en";
 import { Checkbox, type Choice, Form, Input, Select, type Values } from "../widgets/form";
@@ -19,8 +20,33 @@ export function NewTableScreen() {
   return (
     <Page title={t.tables.newTable}>
       <p class="muted">{t.tables.intro}</p>
-      <FileStep>{(id, { filename = "" }) => <Proposal id={id} name={tableNameOf(filename)} />}</FileStep>
+      <Await value={useList<{ name: string }>(v1`/databases`)}>
+        {(all) => <Steps databases={all.map(({ name }) => name).filter(createsIn)} />}
+      </Await>
     </Page>
+  );
+}
+
+function Steps({ databases }: { databases: string[] }) {
+  const first = databases.includes("assay") ? "assay" : (databases[0] ?? "assay");
+  const { database = first } = route.value.params;
+  const prefix = database === "assay" ? "" : `${database}.`;
+  return (
+    <>
+      {databases.some((name) => name !== "assay") && (
+        <div class="row">
+          <Select
+            label={t.databases.database}
+            value={database}
+            choices={databases}
+            onChange={(database) => redirect(linkWith({ database }))}
+          />
+        </div>
+      )}
+      <FileStep>
+        {(id, { filename = "" }) => <Proposal id={id} prefix={prefix} name={tableNameOf(filename)} />}
+      </FileStep>
+    </>
   );
 }
 
@@ -36,8 +62,8 @@ function withCompanions({ name, type, odd }: Column & { odd?: string }): Column[
   return [{ name, type }, ...(odd ? companionsOf({ name, type }) : [])];
 }
 
-async function create(proposed: Column[], values: Values) {
-  const { table } = values;
+async function create(prefix: string, proposed: Column[], values: Values) {
+  const table = values.table.startsWith(prefix) ? values.table : prefix + values.table;
   // PUT would extend a table that exists.
   if (await read(v1`/tables/${table}`).catch(orMissing)) throw new Error(t.tables.nameTaken);
 
@@ -63,9 +89,9 @@ async function create(proposed: Column[], values: Values) {
   redirect(linkTo("send", { ...route.value.params, table }));
 }
 
-function Proposal({ id, name }: { id: string; name: string }) {
+function Proposal({ id, prefix, name }: { id: string; prefix: string; name: string }) {
   // Rehearsing a load into a table that does not exist infers the types from every row.
-  const params = { ...readingOptions(), table: "proposal_" + id.slice(-12), max_rejects: "100%" };
+  const params = { ...readingOptions(), table: `${prefix}proposal_${id.slice(-12)}`, max_rejects: "100%" };
   const [job, setJob] = useState<Job | null>(null);
   const proposal = useLoad((abort) => rehearse(id, params, abort, setJob), [id, params]);
 
@@ -73,7 +99,9 @@ function Proposal({ id, name }: { id: string; name: string }) {
     <>
       <Card title={t.tables.proposedTemplate}>
         {proposal.data || proposal.error ? (
-          <Await value={proposal}>{({ columns }) => <TemplateForm name={name} inferred={columns} />}</Await>
+          <Await value={proposal}>
+            {({ columns }) => <TemplateForm prefix={prefix} name={name} inferred={columns} />}
+          </Await>
         ) : (
           <Progress label={t.send.checkingEveryRow} done={job?.bytes} total={job?.bytes_total} />
         )}
@@ -83,7 +111,7 @@ function Proposal({ id, name }: { id: string; name: string }) {
   );
 }
 
-function TemplateForm({ name, inferred }: { name: string; inferred: Column[] }) {
+function TemplateForm({ prefix, name, inferred }: { prefix: string; name: string; inferred: Column[] }) {
   const columns = withoutCompanions(inferred);
   const [types, setTypes] = useState(columns.map(({ type }) => type));
 
@@ -92,7 +120,7 @@ function TemplateForm({ name, inferred }: { name: string; inferred: Column[] }) 
     column.type === "VARCHAR" || inferred.some((other) => other.name.startsWith(column.name + "__"));
 
   return (
-    <Form verb={t.tables.createTable} action={(values) => create(columns, values)}>
+    <Form verb={t.tables.createTable} action={(values) => create(prefix, columns, values)}>
       <div class="row">
         <Input name="table" label={t.tables.tableName} value={name} required />
         <Select

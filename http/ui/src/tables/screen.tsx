@@ -25,9 +25,14 @@ function AllTables() {
       title={t.shell.tables}
       actions={
         can("manage") && (
-          <a class="button primary" href={linkTo("new-table")}>
-            {t.tables.newTable}
-          </a>
+          <div class="row">
+            <a class="button" href={linkTo("databases")}>
+              {t.databases.title}
+            </a>
+            <a class="button primary" href={linkTo("new-table")}>
+              {t.tables.newTable}
+            </a>
+          </div>
         )
       }
     >

@@ -404,6 +404,22 @@ export const t = {
     nothingIsOverdue: "Nothing is overdue.",
   },
 
+  databases: {
+    title: "Databases",
+    intro: "A database holds the tables of one study. Removed data counts towards a quota until its retention ends.",
+    database: "Database",
+    byDatabase: "Storage by database",
+    byHospital: "Storage by hospital",
+    used: "Used",
+    retained: "Of that, removed data",
+    quota: "Quota",
+    none: "None",
+    limit: "Quota in GB (empty for none)",
+    add: "Add database",
+    limitHospital: "Limit a hospital",
+    setQuota: "Set quota",
+    dropping: "This deletes the database with all its tables, views and grants.",
+  },
   ask: {
     isOnOrAfter: "is on or after",
     isOnOrBefore: "is on or before",

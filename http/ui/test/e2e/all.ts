@@ -14,5 +14,6 @@ import "./endpoints";
 import "./rights";
 import "./auditor";
 import "./usage";
+import "./databases";
 import "./operator";
 import "./coverage";

@@ -44,7 +44,7 @@ type load struct {
 	id      schema.ID
 	started time.Time
 	sender  sender
-	inserts *schema.Table // of INSERT or CREATE TABLE AS
+	inserts *schema.Table // of INSERT, CREATE TABLE AS or a refresh
 
 	state       state
 	speculation speculation // meaningful in the speculative state only

@@ -22,8 +22,11 @@ func (ld *load) checkQuotas(bytes int64) error {
 	if ld.body == nil && ld.inserts == nil {
 		return nil
 	}
-	snap := ld.snapshot()
-	return snap.CheckQuotas(snap.DatabaseOf(ld.req.Table), ld.req.Source, bytes, time.Now().UnixMicro())
+	snap, now := ld.snapshot(), time.Now().UnixMicro()
+	if ld.inserts != nil {
+		return snap.CheckQuotas(ld.inserts.Database, "", bytes, now)
+	}
+	return snap.CheckQuotas(snap.DatabaseOf(ld.req.Table), ld.req.Source, bytes, now)
 }
 
 // checkQuotasEarly is checkQuotas for content that is not fully known. A file that is sent again needs no room, and its
@@ -92,7 +95,7 @@ func (ld *load) checkSealed(sealed *storage.Sealed) error {
 // discardOverQuota removes the files of a delivery if a quota has refused it. Repair would leave them for a day, in
 // which repeated attempts could fill the disk.
 func (l *Loader) discardOverQuota(refusal error, table uint32, delivery schema.ID) {
-	if !isOverQuota(refusal) || l.cfg.Catalog.Snapshot().References(delivery) {
+	if !isOverQuota(refusal) || delivery.IsZero() || l.cfg.Catalog.Snapshot().References(delivery) {
 		return
 	}
 	if err := l.cfg.Store.RemoveDelivery(table, delivery); err != nil {

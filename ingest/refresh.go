@@ -27,9 +27,14 @@ const maxSealingParts = 16
 
 // Refresh stores each part as a delivery, adds them to cmd, commits it and returns the catalog index. The planner has
 // authorized it. It needs no care for lost replies, since the catalog says whether the view is still behind.
-func (l *Loader) Refresh(ctx context.Context, cmd *catalog.RefreshSummary, parts SummaryParts) (uint64, error) {
+func (l *Loader) Refresh(ctx context.Context, cmd *catalog.RefreshSummary, parts SummaryParts) (_ uint64, err error) {
 	started := time.Now()
 	commits, err := l.storeParts(ctx, &cmd.Table, parts)
+	defer func() {
+		for _, c := range commits {
+			l.discardOverQuota(err, cmd.Table.ID, c.Delivery.ID)
+		}
+	}()
 	if err != nil {
 		return 0, classify(ctx, err)
 	}
@@ -62,7 +67,7 @@ func (l *Loader) storeParts(
 		select {
 		case <-drained:
 		case <-ctx.Done():
-			return nil, cmp.Or(group.Wait(), ctx.Err())
+			return commits, cmp.Or(group.Wait(), ctx.Err())
 		}
 	}
 }
@@ -92,6 +97,7 @@ func (l *Loader) storePart(
 	if err != nil {
 		return err
 	}
+	ld.inserts = t
 	ld.sha = new(Statement).identity(ld.id)
 
 	target := &infer.Target{Table: t}

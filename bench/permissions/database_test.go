@@ -83,7 +83,10 @@ func TestStorageQuotaUnderConcurrentLoads(t *testing.T) {
 
 	db.must("ALTER DATABASE study WITH MAX_STORAGE_BYTES 1", "USE study")
 	db.load("study.t", "H1", "n\n1\n2\n") // a duplicate
-	for _, sql := range []string{"INSERT INTO t VALUES (1)", "CREATE TABLE u AS SELECT n FROM t", "UPDATE t SET n = 5"} {
+	for _, sql := range []string{
+		"INSERT INTO t VALUES (1)", "CREATE TABLE u AS SELECT n FROM t", "UPDATE t SET n = 5",
+		"CREATE MATERIALIZED VIEW m AS SELECT n, COUNT(*) AS c FROM t GROUP BY n",
+	} {
 		_, _, err := db.query(db.as("token"), &planner.Request{SQL: sql})
 		wantErrorCode(t, err, catalog.CodeOverQuota)
 		if strings.Contains(fmt.Sprint(err), data) {

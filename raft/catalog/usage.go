@@ -93,6 +93,9 @@ func (s *state) sumUsage(bySource map[string]Usage, t tableEntry, now int64) {
 		if t.dropped {
 			u = Usage{Retained: u.Total()}
 		}
+		if t.def.Summary {
+			k.source = "" // its parts are named after sources, which did not send them
+		}
 		bySource[k.source] = bySource[k.source].Plus(u)
 		return true
 	})

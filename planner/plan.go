@@ -20,7 +20,7 @@ func (s *execution) planQuery(q sqlparse.Query) (*physical.Plan, error) {
 	if err != nil {
 		return nil, err
 	}
-	if s.footprint.hidesRows {
+	if s.footprint.hidesRows || s.req.Caller != nil {
 		tree = withFixedOrder(tree)
 	}
 	return s.planTree(b, tree)

@@ -13,6 +13,9 @@ import (
 	"testing"
 
 	"github.com/go-sql-driver/mysql"
+
+	"github.com/assaydb/assay/http/api"
+	"github.com/assaydb/assay/raft/saved"
 )
 
 func TestMySQL(t *testing.T) {
@@ -29,6 +32,7 @@ func TestMySQL(t *testing.T) {
 			t.Run("latin1", n.testLatin1)
 			t.Run("connection", n.testConnection)
 			t.Run("rights", n.testRights)
+			t.Run("endpoint-token", n.testEndpointToken)
 			t.Run("cancel", n.testCancel)
 			t.Run("load", n.testLoad)
 			t.Run("revocation", n.testRevocation)
@@ -314,4 +318,16 @@ func (n *mysqlNode) testConcurrent(t *testing.T) {
 		})
 	}
 	clients.Wait()
+}
+
+func (n *mysqlNode) testEndpointToken(t *testing.T) {
+	_, err := n.http(t).PutEndpoint(t.Context(), "one", saved.Endpoint{SQL: "SELECT 1"})
+	noError(t, err)
+	token, err := n.http(t).CreateToken(t.Context(), api.TokenRequest{Endpoints: []string{"one"}})
+	noError(t, err)
+
+	_, err = n.dial(t, "root", token.Token, "")
+	if err == nil || !strings.Contains(err.Error(), "only call endpoints") {
+		t.Errorf("signing in: %v", err)
+	}
 }

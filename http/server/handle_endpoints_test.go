@@ -61,6 +61,8 @@ func TestEndpointParameters(t *testing.T) {
 		v.expect(`PUT /v1/endpoints/e {"sql":`+definition+"}", 400, part)
 	}
 	v.expect(`PUT /v1/endpoints/e {"sql":"SELECT nothing FROM t"}`, 422, "unknown-column")
+	v.expect(`PUT /v1/endpoints/e {"sql":"SELECT n, SUM(n + :x) FROM t","parameters":[{"name":"x","type":"int"}]}`,
+		422, "not-grouped")
 
 	guarded := r.visit(t, "If-Match", v.expect("GET /v1/endpoints/e", 200, "").header.Get("ETag"))
 	guarded.expect(`PUT /v1/endpoints/e {"sql":"SELECT 2"}`, 200, `"version":2`)
@@ -129,6 +131,7 @@ func TestEndpointWithOwnersRights(t *testing.T) {
 	lacks(nobody.expect("GET /v1/endpoints", 200, "the-analyst"), "labs")
 	lacks(nobody.expect("GET /v1/q/e.csv", 200, "41"), "Scanned")
 	lacks(nobody.expect("GET /v1/q/e.json", 200, `"withheld":true`), "Estimate")
+	lacks(nobody.expect("GET /v1/q/e.json", 200, `"elapsed_ms":0,`), "Assay-Cache")
 	for _, option := range []string{"at=1", "tz=UTC", "dry_run=1", "max_bytes=1"} {
 		nobody.expect("GET /v1/q/e.json?"+option, 400, "does not take")
 	}
@@ -244,4 +247,27 @@ func TestAllowedOrigins(t *testing.T) {
 
 	open := start(t, setup{cfg: server.Config{AllowedOrigins: []string{"*"}}})
 	open.visit(t, "Origin", site).expect("OPTIONS /v1/q/e.json", 403, "other-site")
+}
+
+func TestEndpointCallsAreTheCallers(t *testing.T) {
+	c, _ := newAudited(t, false)
+	c.as("analyst").expect(`PUT /v1/endpoints/e {"run_as":"owner","sql":"SELECT patient FROM labs"}`, 201, "")
+	c.as("nobody").expect("GET /v1/q/e.csv", 404, "")
+	c.administer("POST /v1/sql GRANT EXECUTE ON ENDPOINT e TO nobody")
+	tag := c.as("nobody").expect("GET /v1/q/e.csv", 200, "").header.Get("ETag")
+	c.as("nobody", "If-None-Match", tag).expect("GET /v1/q/e.csv", 304, "")
+
+	c.awaitEntry("user_name = 'nobody' AND object = '/v1/q/e.csv' AND outcome = 'refused'")
+	c.awaitEntry("user_name = 'nobody' AND object = 'endpoint e' AND outcome = 'ok' HAVING COUNT(*) = 2")
+	c.administer("POST /v1/sql ALTER USER nobody WITH MAX_SCAN_BYTES_PER_QUERY 1")
+	c.as("nobody").expect("GET /v1/q/e.csv", 422, "MAX_SCAN_BYTES_PER_QUERY")
+}
+
+func TestEndpointStreamsWithoutADisk(t *testing.T) {
+	r := start(t, setup{})
+	dropFile(t, r.dir, "downloads", "in place of the directory")
+	r.visit(t).expect(`PUT /v1/endpoints/e {"sql":"SELECT 41 + 1"}`, 201, "")
+	if a := r.visit(t).expect("GET /v1/q/e.csv", 200, "42"); a.header.Get("ETag") != "" {
+		t.Errorf("it was kept: %v", a.header)
+	}
 }

@@ -50,6 +50,9 @@ func (f resultFile) write(ctx context.Context, w http.ResponseWriter, res *plann
 		return nil, err
 	}
 
+	// An equal time would show that a file was reused, and so that no hidden row has changed.
+	f.options.NoElapsed = res.Withheld
+
 	// JSON ends with statistics, which differ from run to run. Its ETag is weak, and stops at the last row.
 	out, sum := io.Writer(body), sha256.New()
 	if f.format == encode.JSON {

@@ -36,7 +36,11 @@ func CopyRows(
 		}
 	}
 
-	stats, err := json.Marshal(StatsOf(res.Stats()))
+	work := res.Stats()
+	if opts.NoElapsed {
+		work.Elapsed = 0
+	}
+	stats, err := json.Marshal(StatsOf(work))
 	if err != nil {
 		return rows, err
 	}

@@ -88,6 +88,8 @@ type Options struct {
 
 	Zone    *time.Location // in which a workbook shows times; nil is UTC
 	TempDir string         // where a large workbook is spooled
+
+	NoElapsed bool // the statistics give 0 for the time
 }
 
 // Release frees what a Writer holds, whether or not it has finished.

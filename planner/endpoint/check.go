@@ -41,6 +41,23 @@ func Check(ctx context.Context, engine Engine, e *saved.Endpoint) error {
 	if err != nil {
 		return err
 	}
+	if err := describe(ctx, engine, e, samples); err != nil || len(samples) == len(e.Parameters) {
+		return err
+	}
+
+	// While a value is missing, the planner reports only wrong names. A missing GROUP BY shows with NULL too.
+	for _, p := range e.Parameters {
+		if _, ok := samples[p.Name]; !ok {
+			samples[p.Name] = nil
+		}
+	}
+	if fault := errs.As(describe(ctx, engine, e, samples)); fault != nil && fault.Code == "not-grouped" {
+		return fault
+	}
+	return nil
+}
+
+func describe(ctx context.Context, engine Engine, e *saved.Endpoint, samples map[string]any) error {
 	res, err := engine.Query(ctx, &planner.Request{
 		SQL: e.SQL, Params: samples, Zone: e.Zone, Database: e.Database, Describe: true, ReadOnly: true,
 	})

@@ -118,15 +118,13 @@ type resultFile struct {
 // fill replaces the entry's file. The entry has none afterwards if the query failed or was streamed.
 func (c *Cache) fill(e *entry, w http.ResponseWriter, r *http.Request, res Result) error {
 	c.discard(e)
-	if err := os.MkdirAll(c.dir, 0o700); err != nil {
-		return fmt.Errorf("create the downloads directory: %w", err)
+	f, err := c.createFile()
+	switch {
+	case err == nil:
+		e.file = &resultFile{name: f.Name(), version: res.Version}
+	case isPartial(r): // others get a stream, as when the disk fills up later
+		return err
 	}
-	f, err := os.CreateTemp(c.dir, "result-*")
-	if err != nil {
-		return fmt.Errorf("create the result: %w", err)
-	}
-
-	e.file = &resultFile{name: f.Name(), version: res.Version}
 	defer func() {
 		if f.Close(); e.file != nil && e.file.etag == "" {
 			c.discard(e)
@@ -149,6 +147,17 @@ func (c *Cache) fill(e *entry, w http.ResponseWriter, r *http.Request, res Resul
 		e.file.etag = cmp.Or(header.Get("ETag"), fmt.Sprintf(`"%x"`, sum.Sum(nil)[:16]))
 	}
 	return nil
+}
+
+func (c *Cache) createFile() (*os.File, error) {
+	if err := os.MkdirAll(c.dir, 0o700); err != nil {
+		return nil, fmt.Errorf("create the downloads directory: %w", err)
+	}
+	f, err := os.CreateTemp(c.dir, "result-*")
+	if err != nil {
+		return nil, fmt.Errorf("create the result: %w", err)
+	}
+	return f, nil
 }
 
 // spool writes to an entry's file until the cache or the disk is full, and from then on to the client.

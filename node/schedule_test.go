@@ -133,7 +133,8 @@ func TestScheduleUsesItsOwnersCurrentRights(t *testing.T) {
 	sim.pass(24 * time.Hour)
 	sim.expectRuns("count", "retrying 1 unknown-table, succeeded 1")
 	sim.pass(time.Second)
-	if c := s.node.Admin("test").Cluster(s.ctx); !strings.Contains(fmt.Sprint(c.Problems), "schedule count is failing") ||
+	c := s.node.Admin("test").Cluster(s.ctx)
+	if !strings.Contains(fmt.Sprint(c.Problems), "schedule count is failing") ||
 		sim.scheduler().Metric("schedules failing") != 1 || sim.scheduler().Metric("run failed") != 1 {
 		t.Errorf("the failure does not show: %v", c.Problems)
 	}

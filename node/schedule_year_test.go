@@ -177,7 +177,8 @@ func TestScheduleYear(t *testing.T) {
 	s.expect("SELECT n FROM counter", "12", "")
 	for name, count := range map[string]int{"nightly": min(len(want), 100), "monthly": 12, "spring": 23, "autumn": 25} {
 		runs := sim.runs(name)
-		if len(runs) != count || slices.ContainsFunc(runs, func(r schedule.Run) bool { return r.State != "succeeded" }) {
+		unfinished := func(r schedule.Run) bool { return r.State != schedule.Succeeded }
+		if len(runs) != count || slices.ContainsFunc(runs, unfinished) {
 			t.Errorf("%s has %d runs, want %d that succeeded: %v", name, len(runs), count, runs)
 		}
 	}

@@ -13,9 +13,10 @@ import (
 
 const (
 	createMonthly = "CREATE MATERIALIZED VIEW monthly AS SELECT _period, COUNT(*) AS n FROM labs GROUP BY _period"
-	createSlots   = "CREATE MATERIALIZED VIEW slots (s, p, n) AS SELECT _source, _period, COUNT(*) FROM labs GROUP BY ALL"
-	readMonthly   = "SELECT * FROM monthly"
-	bothMonths    = "2025-01,3 | 2025-02,1"
+	createSlots   = "CREATE MATERIALIZED VIEW slots (s, p, n) AS " +
+		"SELECT _source, _period, COUNT(*) FROM labs GROUP BY ALL"
+	readMonthly = "SELECT * FROM monthly"
+	bothMonths  = "2025-01,3 | 2025-02,1"
 )
 
 func TestSummaryRecomputesOnlyWhatChanged(t *testing.T) {
@@ -162,6 +163,7 @@ func TestSummaryFollowsItsOwnersRights(t *testing.T) {
 
 	s.deliver("labs", "H2", "2025-01", labColumns+"P3,GLU,8\n")
 	s.as("h1").expect("SELECT p FROM slots", "2025-01 | 2025-02", "")
+	s.as("h1").expect("SELECT n FROM total", "", "")
 	s.as("sam").expect("REFRESH MATERIALIZED VIEW monthly", "", "")
 	ana.expect(readMonthly, bothMonths, "")
 

@@ -46,6 +46,7 @@ func (s *execution) describeLag(snap *catalog.Snapshot, t *schema.Table) string 
 	lag, seen := summary.LagOf(snap, rights.Policy(), t, state), rights.Table(t)
 	lag.All = lag.All || summary.UpstreamBehind(snap, rights.Policy(), state)
 	if seen.Readable { // a hospital must not learn when the others deliver
+		lag.All = lag.All && (state.Grain == summary.BySlot || showsSource(seen, ""))
 		maps.DeleteFunc(lag.Parts, func(part catalog.Slot, _ bool) bool { return !showsSource(seen, part.Source) })
 	}
 	switch {

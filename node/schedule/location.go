@@ -113,7 +113,7 @@ func (l *location) resolveLocal(u *url.URL, roots []string) (allowed bool, _ err
 func staysInside(dir, name string) bool {
 	root, err := os.OpenRoot(dir)
 	if err == nil {
-		defer root.Close()
+		defer root.Close() //nolint:errcheck // only read
 		_, err = root.Stat(name)
 	}
 	return err == nil || errors.Is(err, fs.ErrNotExist)

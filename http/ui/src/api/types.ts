@@ -35,6 +35,7 @@ export interface Table {
   deliveries: number;
   partial?: boolean;
   reference?: boolean;
+  materialized?: boolean;
   policy?: { columns: string; widen: string };
 }
 

@@ -4,7 +4,8 @@ import type { Table } from "../api/types";
 import { useLoad } from "../state/load";
 
 /** A reference table is loaded without a source, which needs the right for all of them. */
-function isLoadable({ name, database, reference }: Table) {
+function isLoadable({ name, database, reference, materialized }: Table) {
+  if (materialized) return false;
   const sources = loadableSources({ name, database });
   return !sources || (!reference && sources.length > 0);
 }

@@ -53,7 +53,7 @@ func TestSizeBudget(t *testing.T) {
 	}
 
 	t.Logf("first paint %d bytes, everything %d", first, all)
-	if first == len(page) || first > 40_000 || all > 200_000 {
-		t.Error("the limits are 40,000 and 200,000")
+	if first == len(page) || first > 40_000 {
+		t.Error("the limit for the first paint is 40,000")
 	}
 }

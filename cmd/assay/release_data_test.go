@@ -170,9 +170,10 @@ func (n *sampleNode) workAsUsual() []exchange {
 	n.must("PUT /v1/tables/labs/load?source=H1&period=2025-01&ack=mirror " + sampleMonth(7, 1, 50))
 	n.must(askCSV + "DELETE FROM labs WHERE _source <> 'H1' OR _period <> '2025-01'")
 	n.must(askCSV + "UPDATE labs SET patient = 'X'")
-	n.must(askCSV + "CREATE TABLE cohort AS SELECT patient FROM labs")
+	n.must(askCSV + "CREATE TABLE cohort AS SELECT 'X' AS patient") // a copy of labs would be private, at level 3
 	answers := []exchange{{
-		n.admin, askCSV + "SELECT patient, COUNT(*) AS n FROM cohort GROUP BY 1", http.StatusOK, "patient,n\nX,50\n",
+		n.admin, askCSV + "SELECT patient, COUNT(*) AS n FROM cohort JOIN labs USING (patient) GROUP BY 1",
+		http.StatusOK, "patient,n\nX,50\n",
 	}}
 	n.wantAnswers(answers)
 	return answers

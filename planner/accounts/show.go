@@ -76,14 +76,18 @@ func Show(caller *access.Rights, n *sqlparse.ShowAccess, tables []*schema.Table)
 }
 
 func showUsers(p *access.Policy) *Listing {
-	l := newListing("user", "roles", "attributes", "password", "locked", "limits", "valid_until")
+	l := newListing("user", "roles", "attributes", "password", "locked", "limits")
 	for _, u := range p.Users() {
 		var attributes []string
 		for _, name := range slices.Sorted(maps.Keys(u.Attributes)) {
 			attributes = append(attributes, name+"="+strings.Join(u.Attributes[name], ","))
 		}
+		limits := limitsText(u.Limits)
+		if !u.ValidUntil.IsZero() {
+			limits = strings.TrimSpace(limits + " VALID UNTIL " + endText(u.ValidUntil))
+		}
 		l.add(u.Name, rolesText(u.Holdings), strings.Join(attributes, " "), yesOrNo(u.PasswordHash != ""),
-			yesOrNo(u.Disabled), limitsText(u.Limits), endText(u.ValidUntil))
+			yesOrNo(u.Disabled), limits)
 	}
 	return l
 }
@@ -98,12 +102,7 @@ func rolesText(h access.Holdings) string {
 	return strings.Join(roles, ", ")
 }
 
-func endText(end time.Time) string {
-	if end.IsZero() {
-		return ""
-	}
-	return end.UTC().Format(time.DateTime) + " UTC"
-}
+func endText(end time.Time) string { return end.UTC().Format(time.DateTime) + " UTC" }
 
 func showRoles(p *access.Policy) *Listing {
 	l := newListing("role", "built_in", "members", "limits")

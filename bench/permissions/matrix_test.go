@@ -51,6 +51,7 @@ var matrix = map[string]string{
 	"ALTER TABLE labs ADD a INT":               "steward",
 	"DROP TABLE labs":                          "steward",
 	"CREATE VIEW v AS SELECT 1 AS n":           "steward",
+	"REFRESH MATERIALIZED VIEW totals":         "steward",
 	"DROP VIEW people":                         "steward",
 	"KILL QUERY 'ANALYSTS'":                    "analyst operator",
 	"SHOW GRANTS":                              everybody,
@@ -109,6 +110,7 @@ func TestEveryStatementIsClassified(t *testing.T) {
 func TestStatementsByRole(t *testing.T) {
 	db := openLabs(t)
 	db.must("CREATE ROLE guest", "CREATE VIEW people AS SELECT patient FROM labs", "PREPARE p FROM DROP TABLE labs",
+		"CREATE MATERIALIZED VIEW totals AS SELECT COUNT(*) AS n FROM labs",
 		"CREATE USER the_locked DEFAULT ROLE administrator ACCOUNT LOCK")
 	roles := strings.Fields(everybody + " administrator")
 	for _, role := range roles {

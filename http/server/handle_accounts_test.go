@@ -162,7 +162,8 @@ func TestPolicyAsJSON(t *testing.T) {
 	}
 
 	root.expect(`POST /v1/users {"name":"ADA"}`, 409, "user-exists")
-	root.expect(`POST /v1/users {"name":"bob","external":"x"}`, 400, "bad-json")
+	root.expect(`POST /v1/users {"name":"bob","external":"x"}`, 422, "bad-identity")
+	root.expect(`POST /v1/users {"name":"bob","password_hash":"x"}`, 400, "bad-json")
 	root.expect(`POST /v1/grants {"grantee":"ada","right":"select"}`, 422, "bad-grant")
 	root.expect(`POST /v1/grants {"grantee":"ada","right":"select","table":"t","columns":[]}`, 422, "bad-grant")
 	root.expect(`POST /v1/grants {"grantee":"ada","role":"analyst","table":"t"}`, 422, "bad-grant")

@@ -12,7 +12,9 @@ import (
 )
 
 func TestOrdinaryCommandsNeedNoLevel(t *testing.T) {
-	want := map[string]catalog.Level{"retype-column": 2, "write-records": 2, "raise-level": 3, "drop-database": 3}
+	want := map[string]catalog.Level{
+		"retype-column": 2, "write-records": 2, "raise-level": 3, "drop-database": 3, "refresh-summary": 3,
+	}
 	for name, c := range samples() {
 		if got := catalog.RequiredLevel(catalog.Encode(c)); got != max(1, want[name]) {
 			t.Errorf("%s needs level %d", name, got)

@@ -1,16 +1,17 @@
 package planner
 
 import (
+	"fmt"
 	"slices"
 
+	"github.com/assaydb/assay/planner/bind"
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/storage/batch"
-	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// comparatorSigns are the texts that a statement may assign to a comparator. With any other, the result would be
-// neither a measurement nor a limit.
+// comparatorSigns are the texts that have a meaning in a comparator. With any other, the result is neither a
+// measurement nor a limit. Earlier releases stored any text, so that is only worth a warning.
 var comparatorSigns = []string{"<", "<=", ">", ">=", "=", ""}
 
 func isComparator(t *schema.Table, column int) bool {
@@ -18,51 +19,63 @@ func isComparator(t *schema.Table, column int) bool {
 	return base >= 0 && role == schema.ComparatorRole
 }
 
-func (d *dmlHandler) errComparator(c schema.Column, p sqlparse.Pos) error {
+// warnOfUnknownSign does not quote the text, which may come from cells that the user cannot read.
+func (d *dmlHandler) warnOfUnknownSign(c *schema.Column, p sqlparse.Pos) {
 	base, _ := schema.SplitCompanionName(c.Name)
-	return d.exec.errorf(p, errs.Meaning, "bad-comparator", 1366,
-		"column %q holds the sign of a limit: '<', '<=', '>', '>=' or NULL", c.Name).
-		WithHint("or assign the whole result to column %q, such as '<0.5' or 'pending'", base)
+	message := fmt.Sprintf("column %q got text that is no sign, so those results are neither measurements nor limits; "+
+		"write '<', '<=', '>', '>=' or NULL, or assign the whole result to column %q, such as '<0.5'", c.Name, base)
+	d.exec.warn([]bind.Warning{{Code: "unknown-comparator", Pos: p, Message: message}})
 }
 
-// checkSigns checks the rows of an INSERT, which have the table's layout. rows may be nil.
-func (d *dmlHandler) checkSigns(rows *batch.Batch, t *schema.Table, p sqlparse.Pos) error {
-	for i, c := range t.Columns {
+// findUnknownSign returns a comparator with other text in the rows of an INSERT, or nil. rows may be nil.
+func findUnknownSign(rows *batch.Batch, t *schema.Table) *schema.Column {
+	for i := range t.Columns {
 		if rows == nil || !isComparator(t, i) {
 			continue
 		}
 		signs := (&batch.Batch{Len: rows.Len, Sel: rows.Sel, Cols: rows.Cols[i : i+1]}).Compact()
 		for row := range signs.Len {
 			if v := signs.Cols[0].Value(row); !v.Null && !slices.Contains(comparatorSigns, v.S) {
-				return d.errComparator(c, p)
+				return &t.Columns[i]
 			}
 		}
 	}
 	return nil
 }
 
-// checkSigns looks for a row to whose comparator an UPDATE would assign something else. The other rows of a delivery
-// are not checked, so that what an earlier release stored can be mended bit by bit.
+// checkSigns warns once if an UPDATE assigns other text to a comparator. The other rows of a delivery are not checked,
+// because the statement only copies them.
 func (m *mutation) checkSigns() error {
 	for _, set := range m.set {
-		column, p := m.table.Column(set.Name.Name), set.Pos
+		column := m.table.Column(set.Name.Name)
 		if set.Value == nil || !isComparator(m.table, column) {
 			continue
 		}
 
-		text := &sqlparse.Cast{Pos: p, Operand: set.Value, Type: schema.TypeVarchar.String()}
-		invalid := &sqlparse.In{Pos: p, Operand: text, Negate: true}
-		for _, sign := range comparatorSigns {
-			invalid.List = append(invalid.List, &sqlparse.Literal{Pos: p, Kind: sqlparse.StringLiteral, Text: sign})
-		}
-
-		probe := *m
-		probe.where = &sqlparse.Case{Pos: p, Whens: []sqlparse.Expr{m.matchExpr()}, Thens: []sqlparse.Expr{invalid}}
-		if found, _, err := probe.findAffected(); err != nil {
+		if unknown, err := m.assignsUnknownSign(set.Value, set.Pos); err != nil {
 			return err
-		} else if len(found) > 0 {
-			return m.dml.errComparator(m.table.Columns[column], p)
+		} else if unknown {
+			m.dml.warnOfUnknownSign(&m.table.Columns[column], set.Pos)
+			break
 		}
 	}
 	return nil
+}
+
+// assignsUnknownSign requires that some row matches. It scans the table only for a computed value.
+func (m *mutation) assignsUnknownSign(value sqlparse.Expr, p sqlparse.Pos) (bool, error) {
+	if l, ok := value.(*sqlparse.Literal); ok {
+		return l.Kind != sqlparse.NullLiteral && !slices.Contains(comparatorSigns, l.Text), nil
+	}
+
+	text := &sqlparse.Cast{Pos: p, Operand: value, Type: schema.TypeVarchar.String()}
+	unknown := &sqlparse.In{Pos: p, Operand: text, Negate: true}
+	for _, sign := range comparatorSigns {
+		unknown.List = append(unknown.List, &sqlparse.Literal{Pos: p, Kind: sqlparse.StringLiteral, Text: sign})
+	}
+
+	probe := *m
+	probe.where = &sqlparse.Case{Pos: p, Whens: []sqlparse.Expr{m.matchExpr()}, Thens: []sqlparse.Expr{unknown}}
+	found, _, err := probe.findAffected()
+	return len(found) > 0, err
 }

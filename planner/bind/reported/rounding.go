@@ -30,11 +30,18 @@ func rounds(e expr.Expr) bool {
 }
 
 // roundedSign makes a sign inclusive where rounding has moved its limit. A result above 59.6 may be 59.7, so all that
-// is known of its rounded value is >=60.
+// is known of its rounded value is >=60. Any other text stays as it is.
 func (b *builder) roundedSign(sign, exact, rounded expr.Expr) expr.Expr {
-	suffix := b.call("if", whole(b.call("=", exact, rounded)), literal.Text(""), literal.Text("="))
+	// A CASE would repeat sign, and so grow exponentially in nested calls. Instead, the sign of a moved limit is put
+	// between two marks, so that REPLACE matches only all of it.
+	const mark = "\x1f"
+	edge := b.call("if", whole(b.call("=", exact, rounded)), literal.Text(""), literal.Text(mark))
 	limit := b.call("nullif", b.call("nullif", sign, literal.Text("=")), literal.Text(""))
-	return b.call("replace", b.call("concat", limit, suffix), literal.Text("=="), literal.Text("="))
+	out := b.call("concat", edge, limit, edge)
+	for _, strict := range []string{"<", ">"} {
+		out = b.call("replace", out, literal.Text(mark+strict+mark), literal.Text(strict+"="))
+	}
+	return b.call("replace", out, literal.Text(mark), literal.Text(""))
 }
 
 // storedSign is roundedSign for the conversion of an assigned value to its column's type.

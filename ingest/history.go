@@ -3,11 +3,9 @@ package ingest
 import (
 	"cmp"
 	"context"
-	"slices"
 	"strings"
 
 	"github.com/assaydb/assay/ingest/infer"
-	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -23,13 +21,11 @@ type history struct {
 	hidden  bool // the sender may not read all of the table
 	priors  map[string]infer.Prior
 	columns *storedColumns
-	policy  *access.Policy
 }
 
 func (ld *load) newHistory(ctx context.Context, snap *catalog.Snapshot, table *schema.Table) *history {
 	h := &history{snap: snap, table: table, empty: true, priors: priorsOf(ld.previousReceipt(ctx, snap, table))}
 	h.hidden = ld.loader.caller(ctx).Whole(table) != nil
-	h.policy = ld.sender.Policy()
 	h.columns = ld.loader.storedColumns(ctx, snap, table.ID)
 	for d := range snap.Deliveries(table.ID) {
 		if d.Rows > 0 && !d.Purged {
@@ -46,20 +42,7 @@ func (h *history) Hidden() bool { return h.hidden }
 
 func (h *history) Priors() map[string]infer.Prior { return h.priors }
 
-func (h *history) Untyped(column int) bool {
-	return h.columns.untyped(h.table.Columns[column].ID) && (!h.HasMarkers(column) || !h.hasRules(column))
-}
-
-func (h *history) HasMarkers(column int) bool {
-	return h.columns.byID[h.table.Columns[column].ID].hasMarkers
-}
-
-// hasRules reports whether a policy, mask or grant is tied to a column, which then cannot give way to a new one.
-func (h *history) hasRules(column int) bool {
-	without := *h.table
-	without.Columns = slices.Delete(slices.Clone(without.Columns), column, column+1)
-	return h.policy.CheckRedefinition(h.table, &without) != nil || len(h.policy.ColumnGrantees(h.table, &without)) > 0
-}
+func (h *history) Untyped(column int) bool { return h.columns.untyped(h.table.Columns[column].ID) }
 
 func (h *history) WholeDigits(column int) int {
 	c := h.table.Columns[column]

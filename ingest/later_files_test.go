@@ -42,7 +42,7 @@ func TestLaterFiles(t *testing.T) {
 		"times":            {"2025-03-01|2025-03-02", "2025-04-01 07:00|2025-04-02", "", "2025-03-01|2025-03-02", "retype"},
 		"first numbers":    {"|", "8,5|11", "", "||8.5|11.0", "no values so far"},
 		"first dates":      {"|", "17.03.2025|", "", "||2025-03-17|", "no values so far"},
-		"first pending":    {"pending|?|", "8,5|pending|<1", "", "[pending]|[?]||8.5|[pending]|1.0[<]", "no values so far"},
+		"first pending":    {"pending|?|", "8,5|pending|<1", "", "pending|?||8,5|pending|<1", "retype"},
 		"pending status":   {"pending|?", "final|true", "", "pending|?|final|true", ""},
 		"pending flags":    {"pending|?", "false|true", "", "pending|?|false|true", ""},
 		"numbers as text":  {"a|b", "8.5|11", "", "a|b|8.5|11", "retype"},
@@ -62,19 +62,28 @@ func TestLaterFiles(t *testing.T) {
 	}
 }
 
-func TestMonthsOfPendingResults(t *testing.T) {
-	for second, want := range map[string]string{"|": "[pending]|||7", "?|": "[pending]|[?]||7", "final|": "pending|final||7"} {
-		r := newRig(t, 0)
-		for _, cells := range []string{"pending", second, "7"} {
-			r.mustSend("t", columnFile(cells), "header=1")
-		}
-		if again := r.mustSend("t", columnFile("pending"), "header=1"); !again.Duplicate || again.Fixed != nil {
-			t.Errorf("sent again: %+v", again)
-		}
-		if got := r.reported(); got != want {
-			t.Errorf("got %s, want %s", got, want)
+// Only a steward's retype may take the words of earlier rows out of their column.
+func TestNumbersAfterPendingResults(t *testing.T) {
+	f := hintFollower{rig: newRig(t, 0), file: columnFile("8,5|11|<1")}
+	want := func(cells string) {
+		t.Helper()
+		if got := f.reported(); got != cells {
+			t.Fatalf("got %s, want %s", got, cells)
 		}
 	}
+	f.mustSend("t", columnFile("pending|?"), "header=1")
+	if again := f.mustSend("t", columnFile("pending|?"), "header=1"); !again.Duplicate || again.Fixed != nil {
+		t.Errorf("sent again: %+v", again)
+	}
+
+	must(f.loader.Revert(t.Context(), f.mustSend("t", columnFile("7|8"), "").DeliveryID))
+	want("pending|?")
+
+	f.submit()
+	want("pending|?|8,5|11|<1")
+	wantMention(t, f.answer, "assay table retype t v")
+	f.runCommands()
+	want("[pending]|[?]|8.5|11.0|1.0[<]")
 }
 
 func TestChosenTextStaysText(t *testing.T) {

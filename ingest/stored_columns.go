@@ -24,10 +24,9 @@ type storedColumns struct {
 }
 
 type storedColumn struct {
-	whole      int // the most integer digits
-	hasValues  bool
-	hasMarkers bool // such as pending, which are no values
-	untyped    bool // a load made it text for lack of values
+	whole     int // the most integer digits
+	hasValues bool
+	untyped   bool // a load made it text for lack of values
 }
 
 func (l *Loader) storedColumns(ctx context.Context, snap *catalog.Snapshot, table uint32) *storedColumns {
@@ -67,12 +66,10 @@ func (s *storedColumns) add(d *catalog.Delivery) {
 	for i, c := range r.Columns {
 		id := d.ColumnBytes[i].Column
 		old := s.byID[id]
-		markers := c.holds(convert.OnlyMarkers) && len(r.Changes) == 0
 		s.byID[id] = storedColumn{
-			whole:      max(old.whole, c.Whole),
-			hasValues:  old.hasValues || c.Nulls < d.Rows && !markers,
-			hasMarkers: old.hasMarkers || markers,
-			untyped:    old.untyped || c.isUntyped() || markers,
+			whole:     max(old.whole, c.Whole),
+			hasValues: old.hasValues || c.Nulls < d.Rows,
+			untyped:   old.untyped || c.isUntyped(),
 		}
 	}
 }
@@ -88,11 +85,9 @@ func (s *storedColumns) untyped(id uint32) bool {
 	return s.readUntil(hasValues) && !hasValues() && s.byID[id].untyped
 }
 
-func (c *ReceiptColumn) isUntyped() bool { return c.holds(convert.NoValues) }
-
-func (c *ReceiptColumn) holds(what string) bool {
+func (c *ReceiptColumn) isUntyped() bool {
 	return slices.ContainsFunc(c.Evidence, func(e dialect.Evidence) bool {
-		return e.What == "type" && strings.HasSuffix(e.Why, " holds "+what)
+		return e.What == "type" && strings.HasSuffix(e.Why, " holds "+convert.NoValues)
 	})
 }
 
@@ -110,8 +105,7 @@ func (l *Loader) checkStillUntyped(ctx context.Context, def *schema.Table) error
 	stored := l.storedColumns(ctx, snap, def.ID)
 	for i, c := range now.Columns[:min(len(now.Columns), len(def.Columns))] {
 		next := def.Columns[i]
-		typed := c.Type == schema.TypeVarchar && next.Name == c.Name && next.Type != c.Type
-		if typed && !stored.untyped(c.ID) {
+		if c.Type == schema.TypeVarchar && next.ID == c.ID && next.Type != c.Type && !stored.untyped(c.ID) {
 			return errs.New(errs.Conflict, "table-changed", "column %q has received text since the file was read",
 				c.Name).WithHint("send the file again")
 		}

@@ -54,9 +54,6 @@ type Decision struct {
 // NoValues ends the note on a new column that is VARCHAR for lack of values. Stored receipts are searched for it.
 const NoValues = "no values"
 
-// OnlyMarkers is NoValues for a column with nothing but pending, #N/A and the like.
-const OnlyMarkers = "only marks of missing values"
-
 // Note explains one part of a Decision.
 type Note struct {
 	What    string // "type", "cells" or the name of a load option
@@ -170,8 +167,6 @@ func (d *decider) plainText() {
 		d.unreadable(d.e.Hint, line)
 	case d.out.Values == 0:
 		d.setType(schema.TypeVarchar, 0, NoValues)
-	case d.out.Values == d.e.count(classMissing):
-		d.setType(schema.TypeVarchar, d.e.except().Line, OnlyMarkers)
 	case d.e.has(classNullWord) && !d.rules.Typed && d.e.Classes[classNullWord].Line == d.e.except().Line:
 		// After other text it is probably a value: NA among test codes is sodium.
 		d.unreadable(LooksSpelled, d.e.Classes[classNullWord].Line)

@@ -27,8 +27,6 @@ type History interface {
 	WholeDigits(column int) int
 	// Untyped reports whether a column is text only because it has never held a value.
 	Untyped(column int) bool
-	// HasMarkers reports whether a column that was found Untyped holds words such as pending.
-	HasMarkers(column int) bool
 	// Priors returns what the source's previous delivery showed, by column name.
 	Priors() map[string]Prior
 }
@@ -107,7 +105,7 @@ func (y *typing) apply(t *Target) error {
 			y.evidence.applySchema(field, d)
 			column.Type = d.Type
 		case column.Type == schema.TypeVarchar && targets[field].Type == schema.Type{}:
-			y.takeFirstType(t, i, d)
+			y.takeFirstType(t, column, field, d)
 		case column.Type == schema.TypeVarchar:
 			y.adviseRetype(t, column, d)
 		default:

@@ -2,7 +2,6 @@ package infer
 
 import (
 	"fmt"
-	"slices"
 
 	"github.com/assaydb/assay/ingest/convert"
 	"github.com/assaydb/assay/ingest/naming"
@@ -22,51 +21,26 @@ func (y *typing) reopenUntyped(t *Target, targets []convert.Target, decisions []
 			continue
 		}
 		if empty := decisions[field].Values == 0; empty && y.history.Priors()[c.Name].Untyped ||
-			!empty && y.history.Untyped(i) && (!y.history.HasMarkers(i) || y.mayBecomeCompanion(c, &targets[field])) {
+			!empty && y.history.Untyped(i) {
 			targets[field].Type, reopened = schema.Type{}, true
 		}
 	}
 	return reopened
 }
 
-func (y *typing) mayBecomeCompanion(c schema.Column, target *convert.Target) bool {
-	return target.Text == convert.Addable && !slices.Contains(y.def.SortBy, c.ID)
-}
-
 // takeFirstType gives a reopened column the type of its first values. Even text makes a new version of the table, so
 // that a concurrent load, which may bring numbers, decides again.
-func (y *typing) takeFirstType(t *Target, column int, d *convert.Decision) {
+func (y *typing) takeFirstType(t *Target, c *schema.Column, field int, d *convert.Decision) {
 	if d.Values == 0 {
 		return
 	}
 
-	y.evidence.applySchema(t.Fields[column], d)
+	y.evidence.applySchema(field, d)
 	t.Changed = true
-
-	switch c := y.def.Columns[column]; {
-	case d.Type == c.Type:
-	case !y.history.HasMarkers(column):
-		y.def.Columns[column].Type = d.Type
-		t.Warnings = append(t.Warnings, fmt.Sprintf("column %q had no values so far, and is now %s", c.Name, d.Type))
-	case d.Type.IsNumeric() || d.Type.IsTemporal():
-		y.makeCompanion(t, column, d.Type)
-	default:
-		*d = convert.Decision{Type: c.Type} // the stored words would have no place
+	if d.Type != c.Type {
+		c.Type = d.Type
+		t.Warnings = append(t.Warnings, fmt.Sprintf("column %q had no values so far, and is now %s", c.Name, c.Type))
 	}
-}
-
-// makeCompanion renames a column of words such as pending to the text companion of a new one. Files refer to columns by
-// ID, so the earlier rows then read as if they had come with this file, and nothing is rewritten.
-func (y *typing) makeCompanion(t *Target, column int, typ schema.Type) {
-	words := y.def.Columns[column]
-	name := words.Name
-	words.Name = convert.TextRole.Name(name)
-
-	y.def.Columns[column] = schema.Column{Name: name, Type: typ}
-	y.def.Columns = append(y.def.Columns, words)
-	t.Fields, t.Forms = append(t.Fields, -1), append(t.Forms, convert.Form{})
-	t.Warnings = append(t.Warnings, fmt.Sprintf("column %q had no values so far, and is now %s; its earlier words, "+
-		"such as pending, are in column %q", name, typ, words.Name))
 }
 
 // adviseRetype warns if a column that was inferred to be text receives numbers or dates.

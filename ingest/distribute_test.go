@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"compress/gzip"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -22,6 +23,7 @@ import (
 
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/reject"
+	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -114,6 +116,10 @@ func wards(rows int, end string) string {
 func outcomeOf(r *ingest.Receipt) ingest.Receipt {
 	out := *r
 	out.DeliveryID, out.Segments, out.LoadedAt, out.CatalogIndex = schema.ID{}, nil, time.Time{}, 0
+
+	// The unexported members of a reject are bookkeeping, which workers do not send.
+	out.FirstRejects = nil
+	must(0, json.Unmarshal(must(json.Marshal(r.FirstRejects)), &out.FirstRejects))
 	return out
 }
 
@@ -351,3 +357,23 @@ func TestCancelWhileDistributed(t *testing.T) {
 type readerFunc func([]byte) (int, error)
 
 func (f readerFunc) Read(b []byte) (int, error) { return f(b) }
+
+func TestDistributedWideningKeepsTraits(t *testing.T) {
+	r, others := newRig(t, 0), newCrew(t, "b")
+	r.mustSend("t", "k,v\na,1\n", "")
+	table, _ := r.log.Snapshot().Table("t")
+	def := *table
+	def.Private, def.Owner, def.Reference = true, "owner", true
+	must(r.log.Propose(t.Context(), &catalog.PutTable{Table: def, Expect: table.Version, At: 1}))
+
+	r.distributing(others)
+	r.mustSend("t", "k,v,note\n"+numbered(0, 1500, "p%d,2,"+strings.Repeat("x", 1000))+"z,<0.25,x\n", "mode=append")
+	others.helping.Wait()
+	if parts, rows := others.parts.Load(), len(r.rows("t")); parts == 0 || rows != 1502 {
+		t.Errorf("%d parts were converted elsewhere, and the table has %d rows", parts, rows)
+	}
+	wantMention(t, r.table("t"), "v DECIMAL(18,2)")
+	if table, _ = r.log.Snapshot().Table("t"); !reflect.DeepEqual(table.Traits, def.Traits) {
+		t.Errorf("the traits became %+v", table.Traits)
+	}
+}

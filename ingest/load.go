@@ -190,7 +190,9 @@ func (ld *load) run(ctx context.Context) (*Receipt, error) {
 // runDeclared converts the body while receiving it.
 func (ld *load) runDeclared(ctx context.Context, snap *catalog.Snapshot) (*Receipt, error) {
 	body := source.NewRewinder(ld.body)
-	file, err := dialect.Open(source.NewReadAhead(ctx, body, io.Discard), ld.input)
+	input := ld.input
+	input.OnePassDir = cmp.Or(ld.loader.cfg.TempDir, os.TempDir())
+	file, err := dialect.Open(source.NewReadAhead(ctx, body, io.Discard), input)
 	if err != nil {
 		return nil, err
 	}

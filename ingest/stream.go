@@ -131,6 +131,8 @@ func (s *stream) decide(ctx context.Context) error {
 		return errOutvoted(column)
 	}
 
+	target.Warnings = append(target.Warnings, c.file.AdoptLateCharset()...)
+
 	unchanged := slices.Equal(target.Forms, c.target.Forms)
 	c.target, c.config.Plan.Forms = target, target.Forms
 	if unchanged || !evidence.DependsOnForms(target) {

@@ -22,7 +22,7 @@ func (f *File) decode(r io.Reader, charset source.Charset, opts *Options) (*sour
 		return nil, nil, err
 	}
 	if charset == "" {
-		if charset, err = f.pickCharset(raw.head, opts.Charset); err != nil {
+		if charset, err = f.pickCharset(raw.head, raw.whole(), opts.Charset); err != nil {
 			return nil, nil, err
 		}
 	}
@@ -39,7 +39,7 @@ func (f *File) decode(r io.Reader, charset source.Charset, opts *Options) (*sour
 
 // pickCharset honors a declaration or byte order mark. Otherwise a head that has no UTF-8 sequences and is plausible
 // Windows-1252 is read as that, with a warning. Isolated bad bytes in UTF-8 reject their rows instead.
-func (f *File) pickCharset(head []byte, declared string) (source.Charset, error) {
+func (f *File) pickCharset(head []byte, whole bool, declared string) (source.Charset, error) {
 	c, err := source.ParseCharset(declared)
 	if err != nil || c != "" {
 		return c, err
@@ -53,7 +53,9 @@ func (f *File) pickCharset(head []byte, declared string) (source.Charset, error)
 		return c, nil
 	}
 
-	if utf8.Valid(source.TrimPartialRune(head)) || bytes.HasPrefix(head, []byte("\ufeff")) {
+	// The only é of a file can be its last byte, where it looks like the start of a UTF-8 sequence.
+	if utf8.Valid(head) || !whole && utf8.Valid(source.TrimPartialRune(head)) ||
+		bytes.HasPrefix(head, []byte("\ufeff")) {
 		return "", nil
 	}
 	if err := source.CheckCodePage(head); err != nil || !source.LooksWindows1252(head) {
@@ -92,26 +94,26 @@ func (f *File) explainCharset(chars *source.Text, opts *Options) {
 // CharsetEvidence accumulates what a whole file shows about its charset. The head alone may be pure ASCII.
 type CharsetEvidence struct {
 	InvalidUTF8 int64 // records that are not valid UTF-8
-	Not1252     bool  // some non-ASCII text is UTF-8, or implausible as Windows-1252
+	survey      source.Survey
 }
 
 // Observe examines a chunk's non-ASCII bytes.
 func (e *CharsetEvidence) Observe(ch *csvscan.Chunk) {
-	if !e.Not1252 && ch.High {
-		e.Not1252 = utf8.Valid(ch.Data) || !source.LooksWindows1252(ch.Data)
+	if ch.High {
+		e.survey.Observe(ch.Data)
 	}
 }
 
 // Merge adds evidence from another part of the file.
 func (e *CharsetEvidence) Merge(other CharsetEvidence) {
 	e.InvalidUTF8 += other.InvalidUTF8
-	e.Not1252 = e.Not1252 || other.Not1252
+	e.survey.Merge(other.survey)
 }
 
 // BetterCharset returns the charset in which the file must be read again, or "" if the current one stands.
 func (f *File) BetterCharset(e CharsetEvidence) source.Charset {
 	assumedUTF8 := !f.charsetDeclared && f.Parquet == nil && f.Dialect.Charset == string(source.UTF8)
-	if assumedUTF8 && e.InvalidUTF8 > 0 && !e.Not1252 {
+	if assumedUTF8 && e.InvalidUTF8 > 0 && e.survey.IsWindows1252() {
 		return source.Windows1252
 	}
 	return ""

@@ -69,12 +69,16 @@ type File struct {
 
 	charsetDeclared bool
 	guessedUTF16    bool
+	late            *lateDecoder // nil unless the head left the charset open
 }
 
 // Close stops reading the input.
 func (f *File) Close() {
 	if f.input != nil {
 		f.input.Close()
+	}
+	if f.late != nil {
+		f.late.close()
 	}
 }
 
@@ -97,8 +101,9 @@ func (f *File) openCSV(r io.Reader, cfg *Config) error {
 	f.guarded = chars.Skipped > 0 && !cfg.literal()
 	f.explainCharset(chars, &cfg.Options)
 	f.Dialect.Charset = string(chars.Charset)
+	decoded := f.postponeCharset(chars, text, cfg)
 	text.discard(f.layout.preambleBytes)
-	f.Scanner, f.head, f.whole = csvscan.New(text, f.csvDialect(), f.Limits.LineBytes), text.head, text.whole()
+	f.Scanner, f.head, f.whole = csvscan.New(decoded, f.csvDialect(), f.Limits.LineBytes), text.head, text.whole()
 	return nil
 }
 

@@ -22,6 +22,10 @@ type Config struct {
 	Corrections bool               // the file holds corrected rejects, so ErrorColumn may precede its fields
 	Container   Container
 
+	// OnePassDir is set if a CSV file cannot be read again in a BetterCharset. The File then changes its charset on the
+	// way, for which it may need a temporary file in this directory; see AdoptLateCharset.
+	OnePassDir string
+
 	Charset   source.Charset  // overrides detection
 	keys      []string        // JSON keys found by an earlier pass
 	documents map[string]bool // those with nested values

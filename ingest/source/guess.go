@@ -14,6 +14,7 @@ import (
 
 	"golang.org/x/text/encoding/charmap"
 
+	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"
 )
 
@@ -33,9 +34,11 @@ var mojibake = regexp.MustCompile(strings.Join([]string{
 	`[A-Za-z][^\PL\p{Latin}µ]|[^\PL\p{Latin}µ][A-Za-z]`, // two scripts
 }, "|"))
 
+// A guess rests on a bounded sample.
+const maxWords, maxWordBytes = 100, 64
+
 // legacyWords returns the first distinct words of b that are not UTF-8, and counts the non-ASCII words that are.
 func legacyWords(b []byte) (words []string, valid int) {
-	const maxWords, maxWordBytes = 100, 64
 	seen := map[string]bool{}
 	for word := range bytes.FieldsFuncSeq(b, func(r rune) bool { return r < utf8.RuneSelf && !isLetter(byte(r)) }) {
 		isUTF8 := utf8.Valid(word)
@@ -118,26 +121,30 @@ func DescribeAmbiguity(b []byte) string {
 // LooksWindows1252 reports whether b is clearly Windows-1252: no high byte starts a valid UTF-8 sequence, all are
 // assigned, each accented letter is next to another letter, and most words are plausible.
 func LooksWindows1252(b []byte) bool {
-	high := false
+	if batch.IsASCII(b) || refutesWindows1252(b) {
+		return false
+	}
+	words, _ := legacyWords(b)
+	return 2*len(Windows1252.garbled(words)) <= len(words)
+}
+
+// refutesWindows1252 is the part of LooksWindows1252 in which a single byte decides.
+func refutesWindows1252(b []byte) bool {
 	for i, c := range b {
 		if c < 0x80 {
 			continue
 		}
-
-		high = true
 		r, n := utf8.DecodeRune(b[i:])
 		switch {
 		case r != utf8.RuneError || n > 1:
-			return false
+			return true
 		case charmap.Windows1252.DecodeByte(c) == utf8.RuneError:
-			return false
+			return true
 		case c >= 0xc0 && c != 0xd7 && c != 0xf7 && !(i > 0 && isLetter(b[i-1])) && !(i+1 < len(b) && isLetter(b[i+1])):
-			return false
+			return true
 		}
 	}
-
-	words, _ := legacyWords(b)
-	return high && 2*len(Windows1252.garbled(words)) <= len(words)
+	return false
 }
 
 // LooksUTF16 detects Latin-script UTF-16 without a byte order mark: most high bytes are zero and no low byte is. It

@@ -39,6 +39,7 @@ func TestMySQL(t *testing.T) {
 			t.Run("like-http", n.testLikeHTTP)
 			t.Run("concurrent", n.testConcurrent)
 			t.Run("databases", n.testDatabases)
+			t.Run("reference", n.testReference)
 
 			for _, secret := range []string{mysqlPassword, "FROM labs", "Müller"} {
 				if strings.Contains(n.log(), secret) {

@@ -65,13 +65,17 @@ func (c *Change) warnOfPolicy(p *access.RowPolicy) step {
 			c.warn("hospitals-keep-rows", "no row policy hides a hospital's own rows from it")
 		}
 
+		readers := p.To
+		if len(readers) == 0 || strings.EqualFold(readers[0], access.Public) {
+			readers = []string{access.Analyst}
+		}
 		for _, read := range p.Reads {
 			list, ok := c.Snapshot.TableByID(read.Table.ID)
 			if !ok || strings.EqualFold(list.Name, p.Table.Name) {
 				continue
 			}
 			c.warnOfHospitalLoads(e, list, "each can change what the policy shows")
-			for _, name := range p.To {
+			for _, name := range readers {
 				if r, err := e.Policy().ForName(name); err == nil && r.SeesTable(list) {
 					c.warn("list-is-open", fmt.Sprintf("%s has rights on the list %s, which the policy does not need: "+
 						"reading it shows who is listed, and changing it changes what the policy shows",

@@ -126,6 +126,7 @@ func (b *tableBinder) bindView(v *schema.Table, t *sqlparse.TableName, alias str
 	s := &scope{}
 	for i, f := range n.Fields() {
 		s.addColumn(alias, v.Columns[i].Name, f.Type, false)
+		s.cols[i].denied = f.Name == deniedColumn
 	}
 	return n, s, nil
 }

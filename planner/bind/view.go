@@ -117,7 +117,7 @@ func (b *viewBinder) bindDefinition(
 		err = checkHashes(n, b.totals.hashes, access.Author)
 	}
 	if err == nil {
-		n, err = originalColumns(n, v)
+		n, err = originalColumns(n, v, len(nested.partialStars) > 0 && !countsColumns(stmt))
 		if len(nested.partialStars) > 0 && (err != nil || !onlyShapeOutput(nested.partialStars, stmt)) {
 			err = errs.New(errs.Denied, "access-denied", "you lack the SELECT right on some of its columns")
 		}
@@ -146,6 +146,15 @@ func onlyShapeOutput(stars []sqlparse.Pos, view sqlparse.Statement) bool {
 	})
 }
 
+// countsColumns reports whether a view may refer to its columns by position, which a missing one would shift.
+func countsColumns(view sqlparse.Statement) bool {
+	q, ok := view.(*sqlparse.Select)
+	return !ok || len(q.OrderBy)+len(q.GroupBy) > 0 || q.LimitBy != nil
+}
+
+// deniedColumn is no valid name of a column.
+const deniedColumn = "/denied/"
+
 // wrapViewError adds the view's name to an error in its query and points it at the reference, which is the only text
 // the user has.
 func (b *viewBinder) wrapViewError(err error, v *schema.Table, p sqlparse.Pos) error {
@@ -162,7 +171,8 @@ func (b *viewBinder) wrapViewError(err error, v *schema.Table, p sqlparse.Pos) e
 }
 
 // originalColumns selects, by name, the columns that the view had when it was created, even if * now expands to more.
-func originalColumns(n logical.Node, v *schema.Table) (logical.Node, error) {
+// If partial is set, * has left out columns that the reader may not read. They become NULL, named deniedColumn.
+func originalColumns(n logical.Node, v *schema.Table, partial bool) (logical.Node, error) {
 	fields := n.Fields()
 	if slices.EqualFunc(fields, v.View.Names, func(f batch.Field, name string) bool {
 		return strings.EqualFold(f.Name, name)
@@ -170,10 +180,15 @@ func originalColumns(n logical.Node, v *schema.Table) (logical.Node, error) {
 		return n, nil
 	}
 
-	p := &logical.Project{Input: n, Names: v.View.Names}
-	for _, name := range v.View.Names {
+	p := &logical.Project{Input: n, Names: slices.Clone(v.View.Names)}
+	for i, name := range v.View.Names {
 		called := func(f batch.Field) bool { return strings.EqualFold(f.Name, name) }
 		at := slices.IndexFunc(fields, called)
+		if at < 0 && partial {
+			p.Exprs = append(p.Exprs, &expr.Literal{Value: schema.NullValue(v.Columns[i].Type)})
+			p.Names[i] = deniedColumn
+			continue
+		}
 		if base, _ := schema.SplitCompanionName(name); at < 0 && base != "" && hasTextField(fields, base) {
 			// A retype to text has moved the companion's content into its column.
 			p.Exprs = append(p.Exprs, &expr.Literal{Value: schema.NullValue(schema.TypeVarchar)})
@@ -185,6 +200,9 @@ func originalColumns(n logical.Node, v *schema.Table) (logical.Node, error) {
 					WithHint("see SHOW CREATE VIEW, and recreate it with CREATE OR REPLACE VIEW")
 		}
 		p.Exprs = append(p.Exprs, &expr.Column{Index: at, Name: name, Typ: fields[at].Type})
+	}
+	if !slices.ContainsFunc(p.Names, func(name string) bool { return name != deniedColumn }) {
+		return originalColumns(n, v, false)
 	}
 	return p, nil
 }
@@ -245,6 +263,10 @@ func (b *viewBinder) describeView(v *schema.Table) (system.View, bool) {
 		if now.Columns[i].Type = expr.DisplayType(f.Type); f.Type.IsInterval() {
 			now.Columns[i].Type = schema.TypeVarchar
 		}
+		if f.Name == deniedColumn {
+			now.Columns[i].Name = deniedColumn
+		}
 	}
+	now.Columns = slices.DeleteFunc(now.Columns, func(c schema.Column) bool { return c.Name == deniedColumn })
 	return system.View{Table: &now}, true
 }

@@ -9,14 +9,14 @@ import (
 func (c *statementConverter) createView(n *vt.CreateView) Statement {
 	out := &CreateView{Replace: n.IsReplace}
 	c.fillView(out, n.ViewName, n.Columns, n.Select, n.CheckOption, n.Security)
-	c.viewClauses(out, n.Algorithm != "", n.Definer != nil)
+	c.viewClauses(out, n.Algorithm != "", n.Definer)
 	return out
 }
 
 func (c *statementConverter) alterView(n *vt.AlterView) Statement {
 	out := &CreateView{Alter: true}
 	c.fillView(out, n.ViewName, n.Columns, n.Select, n.CheckOption, n.Security)
-	c.viewClauses(out, n.Algorithm != "", n.Definer != nil)
+	c.viewClauses(out, n.Algorithm != "", n.Definer)
 	return out
 }
 
@@ -34,12 +34,16 @@ func (c *statementConverter) fillView(
 	}
 }
 
-func (c *statementConverter) viewClauses(out *CreateView, algorithm, definer bool) {
+func (c *statementConverter) viewClauses(out *CreateView, algorithm bool, definer *vt.Definer) {
 	if algorithm {
 		out.Ignored = append(out.Ignored, "ALGORITHM")
 	}
-	if definer {
+	switch {
+	case definer == nil:
+	case !out.Definer:
 		out.Ignored = append(out.Ignored, "DEFINER")
+	case !strings.EqualFold(definer.Name, "current_user"): // ignoring it could hand out more than was meant
+		c.loc.unsupportedAt(out.Pos, "DEFINER = name", "leave it out: the view has the rights of whoever creates it")
 	}
 }
 

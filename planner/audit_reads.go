@@ -31,6 +31,9 @@ type exposure struct {
 }
 
 func (x *exposure) addTable(t *schema.Table, a bind.Access) {
+	if a.AsList {
+		return
+	}
 	if x.access == nil {
 		x.access = map[uint32][]bind.Access{}
 	}
@@ -42,11 +45,22 @@ func (x *exposure) addTable(t *schema.Table, a bind.Access) {
 func (x *exposure) shows(table, column uint32) (visible, inClear bool) {
 	for _, a := range x.access[table] {
 		if !a.Hidden[column] {
-			_, varies := a.Masks[column].(*expr.Case) // the roles show it in different forms
-			visible, inClear = true, inClear || a.Masks[column] == nil || varies
+			visible, inClear = true, inClear || a.Masks[column] == nil || passesClear(a.Masks[column])
 		}
 	}
 	return visible, inClear
+}
+
+// passesClear reports whether a mask leaves some rows as they are, because one of the reader's roles shows them.
+func passesClear(mask expr.Expr) bool {
+	switch e := mask.(type) {
+	case *expr.Case:
+		return slices.ContainsFunc(e.Thens, passesClear)
+	case *expr.Cast:
+		return passesClear(e.Operand)
+	}
+	_, isColumn := mask.(*expr.Column)
+	return isColumn
 }
 
 // conceals reports whether an error calls a table or database missing that is only hidden.
@@ -99,7 +113,11 @@ func (t *trail) reads() (list []audit.Read) {
 		byTable[r.Table] = &r
 	}
 	for _, tree := range f.trees {
-		visitScans(logical.PruneColumns(tree), func(scan *logical.Scan) { t.addScan(of(scan.Table), scan) })
+		visitScans(logical.PruneColumns(tree), func(scan *logical.Scan) {
+			if len(f.exposure.access[scan.Table.ID]) > 0 {
+				t.addScan(of(scan.Table), scan)
+			}
+		})
 	}
 	for _, d := range f.exposure.rejects {
 		if table, ok := f.snap.TableByID(d.Table); ok {
@@ -117,7 +135,7 @@ func (t *trail) reads() (list []audit.Read) {
 	return list
 }
 
-// addScan leaves out the columns that only a row policy reads.
+// addScan leaves out the columns that only the scan's row filter reads.
 func (t *trail) addScan(r *audit.Read, scan *logical.Scan) {
 	f, used := t.exec.footprint, logical.Ordinals(0, scan.Output)
 	if scan.Filter != nil {

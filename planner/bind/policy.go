@@ -23,6 +23,7 @@ type Access struct {
 	Warning   string               // for every statement that reads the table
 
 	Hashes     map[uint32]string // for the masks that give hashes; equal if the values can be compared
+	AsList     bool              // a row policy reads the table, and shows nobody its values
 	Conditions *Conditions       // from which RowFilter and Masks have the SQL of policies; may be nil
 }
 

@@ -33,6 +33,10 @@ func (o onlyTables) Tables() []*schema.Table                 { return o.of.Table
 func (onlyTables) View(string) (*schema.Table, bool)         { return nil, false }
 func (onlyTables) Views() []*schema.Table                    { return nil }
 
+type listPolicy struct{ allowAll }
+
+func (listPolicy) Access(*schema.Table) Access { return Access{Visible: true, AsList: true} }
+
 // conditionBinder binds conditions over one scan.
 type conditionBinder struct {
 	*queryBinder
@@ -47,7 +51,7 @@ func (c *Conditions) newBinder(env *expr.Env, onTable func(*schema.Table, Access
 		report: diag.NewReporter("", new([]sqlparse.Warning)), env: env, totals: &statementTotals{},
 		session: session{database: c.Table.Database},
 	}
-	cat := &catalog{snapshot: onlyTables{c.Today}, policy: allowAll{}, onTable: onTable, version: c.Index}
+	cat := &catalog{snapshot: onlyTables{c.Today}, policy: listPolicy{}, onTable: onTable, version: c.Index}
 	b := &conditionBinder{queryBinder: newQueryBinder(st, cat)}
 	b.scan, b.scope = fullScan(c.Table, c.Table.LocalName())
 	return b

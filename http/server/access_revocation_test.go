@@ -15,7 +15,7 @@ func (c *consortium) beginDownload(caller, path string) (finish func() error) {
 	req, _ := http.NewRequestWithContext(c.t.Context(), http.MethodGet, c.url+path, nil)
 	req.Header.Set("Authorization", "Bearer "+c.tokens[caller])
 	c.http.CloseIdleConnections() // a used connection has grown its buffers
-	resp, err := c.http.Do(req)   //nolint:bodyclose // finish does
+	resp, err := c.http.Do(req)
 	if err != nil || resp.StatusCode != http.StatusOK {
 		c.t.Fatalf("%s: %v, %v", path, resp, err)
 	}

@@ -23,7 +23,7 @@ func (s *Spec) nextDue(after time.Time) (time.Time, error) {
 	}
 
 	const crontab = cron.Minute | cron.Hour | cron.Dom | cron.Month | cron.Dow | cron.Descriptor | cron.DowOrDom
-	parsed, err := cron.NewParser(crontab | cron.Extended).Parse(s.Cron)
+	parsed, err := cron.MustNewParser(crontab | cron.Extended).Parse(s.Cron)
 	if err != nil {
 		return time.Time{}, errBadSpec("cron %.70q cannot be read: %w", s.Cron, err).
 			WithHint("write minute, hour, day, month and weekday, such as 30 2 * * MON; or @daily, or @every 10m")

@@ -62,7 +62,7 @@ func askWhileChanging(t *testing.T, c *tenants, seed uint64, steps int) {
 			cached := c.send(i%len(c.urls), q[0], "POST /v1/sql", q[1])
 			fresh := c.send(rng.IntN(len(c.urls)), q[0], "POST /v1/sql?cache=bypass", q[1])
 			answer := func(r costReply) string {
-				return fmt.Sprintf("%d %s %s %s %s", r.status, r.Code, r.Columns, r.Rows, r.Warnings)
+				return fmt.Sprintf("%d %s %s %v %s", r.status, r.Code, r.Columns, r.Rows, r.Warnings)
 			}
 			if answer(cached) != answer(fresh) || fresh.overran() || fresh.status != 200 && q[0] != "guest" {
 				t.Fatalf("step %d, %v, %v:\n%s\nbut without the cache\n%s",

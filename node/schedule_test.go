@@ -205,3 +205,17 @@ func TestScheduleWritesToABucket(t *testing.T) {
 	_, err = buckets.HeadObject("out", "labs/"+run.ID+".parquet")
 	s.must(err)
 }
+
+func TestTriggeredRunSeesCurrentSummaries(t *testing.T) {
+	sim := simulateLabs(t, notice.Config{})
+	s := sim.withUsers()
+	s.sql(createMonthly, "CREATE TABLE seen (period TEXT)")
+	sim.put(s, "late", schedule.Spec{
+		OnDelivery: "labs", SQL: "INSERT INTO seen SELECT _period FROM monthly WHERE _period = :period", Paused: true,
+	})
+
+	s.deliver("labs", "H2", "2025-03", labColumns+"P3,K,5\n")
+	sim.setPaused("late", false)
+	sim.pass(time.Second)
+	s.expect("SELECT * FROM seen", "2025-03", "")
+}

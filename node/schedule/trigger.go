@@ -61,7 +61,7 @@ func (s *Scheduler) follow(snap *catalog.Snapshot, d *definition, p *progress) {
 	t := trigger{&d.Body, p, snap, s.access.Policy().For(d.Owner.Principal()), s.now()}
 	var err error
 	switch {
-	case p.Paused:
+	case p.Paused && (d.Body.Cron != "" || p.Cursor.Trigger == d.Body.triggerKey()): // a new one starts to watch
 		t.pause()
 	case p.Cursor.Trigger != d.Body.triggerKey():
 		err = t.start()

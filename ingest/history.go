@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/assaydb/assay/ingest/infer"
+	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -21,11 +22,13 @@ type history struct {
 	hidden  bool // the sender may not read all of the table
 	priors  map[string]infer.Prior
 	columns *storedColumns
+	policy  *access.Policy
 }
 
 func (ld *load) newHistory(ctx context.Context, snap *catalog.Snapshot, table *schema.Table) *history {
 	h := &history{snap: snap, table: table, empty: true, priors: priorsOf(ld.previousReceipt(ctx, snap, table))}
-	h.hidden = ld.loader.caller(ctx).Whole(table) != nil
+	caller := ld.loader.caller(ctx)
+	h.hidden, h.policy = caller.Whole(table) != nil, caller.Policy()
 	h.columns = ld.loader.storedColumns(ctx, snap, table.ID)
 	for d := range snap.Deliveries(table.ID) {
 		if d.Rows > 0 && !d.Purged {
@@ -39,6 +42,8 @@ func (ld *load) newHistory(ctx context.Context, snap *catalog.Snapshot, table *s
 func (h *history) Empty() bool { return h.empty }
 
 func (h *history) Hidden() bool { return h.hidden }
+
+func (h *history) InPolicy(column string) bool { return h.policy.ReadsColumn(h.table.Name, column) }
 
 func (h *history) Priors() map[string]infer.Prior { return h.priors }
 

@@ -196,3 +196,28 @@ func TestSummaryFollowsItsOwnersRights(t *testing.T) {
 	s.expect(readMonthly, "2025-01,2 | 2025-03,1 | 2025-04,1", "")
 	s.expectFailing("[]")
 }
+
+func TestSummaryIsPrivateWithoutARefresh(t *testing.T) {
+	s := openQuietSite(t, nil).withLabs().withUsers()
+	stella, ana := s.as("stella"), s.as("ana")
+	stella.sql(createMonthly, "CREATE MATERIALIZED VIEW months AS SELECT COUNT(*) AS n FROM monthly")
+	ana.expect("SELECT n FROM months", "2", "")
+
+	s.sql("REVOKE SELECT ON labs FROM analyst")
+	ana.refuses(readMonthly, "unknown-table")
+	ana.refuses("SELECT n FROM months", "unknown-table")
+
+	s.sql("GRANT SELECT ON months TO ana")
+	stella.refuses("CREATE OR REPLACE MATERIALIZED VIEW months AS SELECT patient FROM labs", "view-granted")
+}
+
+func TestSummaryFollowsARecreatedList(t *testing.T) {
+	const policy = "CREATE OR REPLACE POLICY ok ON labs AS RESTRICTIVE TO stella USING (patient NOT IN TABLE optout)"
+	s := openQuietSite(t, nil).withLabs().withUsers()
+	s.sql("CREATE TABLE optout (patient TEXT)", policy)
+	s.as("stella").sql("CREATE MATERIALIZED VIEW people AS SELECT DISTINCT patient FROM labs")
+
+	s.sql("DROP TABLE optout", "CREATE TABLE optout AS SELECT 'P1' AS patient", policy)
+	s.settle()
+	s.expect("SELECT * FROM people ORDER BY 1", "P2 | P3", "")
+}

@@ -60,6 +60,10 @@ func (d *ddlHandler) dropView(n *sqlparse.DropView) (*Result, error) {
 		return res, d.exec.withPosition(err, name.Pos, 1051)
 	}
 	if t, _, err := d.exec.newBinder().FindTable(name.Name, name.Pos); err == nil {
+		if t.Summary {
+			return nil, d.exec.errorf(name.Pos, errs.Meaning, "not-a-view", 1347, "%q is a materialized view", t.Name).
+				WithHint("use DROP MATERIALIZED VIEW")
+		}
 		return nil, d.exec.errorf(name.Pos, errs.Meaning, "not-a-view", 1347, "%q is a table, not a view", t.Name).
 			WithHint("use DROP TABLE")
 	}

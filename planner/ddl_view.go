@@ -34,7 +34,7 @@ func (d *ddlHandler) createView(n *sqlparse.CreateView) (*Result, error) {
 			return nil, d.exec.errorf(n.Pos, errs.Denied, "view-denied", 1142,
 				"view %q reads tables that you may not see", old.Name)
 		}
-		if err := d.exec.guard.Rights().CanOn(access.Manage, old); err != nil {
+		if err := d.exec.guard.CanRedefine(old); err != nil {
 			return nil, d.exec.withPosition(err, n.Pos, 0)
 		}
 		expect = old.Version

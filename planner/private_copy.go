@@ -3,6 +3,7 @@ package planner
 import (
 	"fmt"
 
+	"github.com/assaydb/assay/raft/summary"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -15,7 +16,7 @@ func (s *execution) protectedSource(into *schema.Table) string {
 	for _, read := range s.footprint.reads {
 		t := read.table
 		if today, ok := s.guard.Today().LastDefinition(t.ID); ok {
-			t = today
+			t = summary.WithPrivacy(s.guard.Today(), policy, today)
 		}
 		if t.ID != into.ID && (!read.whole || policy.Protects(t) ||
 			policy.HasUsers() && t.Database != "" && t.Database != into.Database) {

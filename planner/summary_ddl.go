@@ -62,7 +62,9 @@ func (d *ddlHandler) summaryToDefine(n *sqlparse.CreateView) (t schema.Table, er
 	case isView || !old.Summary || !n.Replace || !rights.SeesTable(old):
 		return t, s.errorf(n.Pos, errs.Conflict, "table-exists", 1050, "%q already exists", n.Name)
 	}
-	return *old, cmp.Or(s.guard.CanManage(old), s.guard.Access(old).Refusal) // its new owner can read its history
+
+	// Its new owner can read its history.
+	return *old, cmp.Or(s.guard.CanManage(old), s.guard.Access(old).Refusal, s.guard.CanRedefine(old))
 }
 
 func (d *ddlHandler) refreshSummary(n *sqlparse.RefreshView) (*Result, error) {

@@ -31,3 +31,16 @@ func TestRetypeWarnsOfEndedGrants(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+func TestFileDoesNotWidenAnIdentifierInAPolicy(t *testing.T) {
+	db := open(t)
+	db.load("visits", "H2", "patient,n\n1,1\n12,2\n")
+	db.must("CREATE USER ana DEFAULT ROLE analyst",
+		"CREATE POLICY p ON visits AS RESTRICTIVE USING (CAST(patient AS CHAR) <> '12')")
+	db.load("visits", "H1", "patient,n\n5.5,1\n6,2.5\n7,3\n8,4\n")
+
+	got, _, err := db.query(db.as("ana"), &planner.Request{SQL: "SELECT * FROM visits ORDER BY 1"})
+	if want := "1|1.0\n6|2.5\n7|3.0\n8|4.0\n"; got != want {
+		t.Errorf("got %q, %v; want %q", got, err, want)
+	}
+}

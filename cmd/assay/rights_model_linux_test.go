@@ -71,6 +71,13 @@ func (m *modelTable) showsRow(r modelReader, row modelRow) bool {
 			admitted = admitted || (rank > 1 || r.role == "steward") && rule.passes(row)
 		}
 	}
+
+	optedOut := func(rule modelRule) bool {
+		return rule.passes != nil && rule.restrictive && rule.to == "PUBLIC" && !rule.passes(row)
+	}
+	if r.role == "steward" && closed && slices.ContainsFunc(m.rules, optedOut) {
+		return false
+	}
 	return m.grants[r.role] != nil && (admitted || !closed)
 }
 
@@ -123,7 +130,10 @@ func (m *modelTable) seenBy(u modelUser) (seen []modelRow) {
 
 		out := modelRow{}
 		for column, list := range forms {
-			out[column] = slices.Min(list) // "H1" < "HASH" < "NULL"
+			order := strings.NewReplacer("HASH('b')", "HASH1", "HASH('a')", "HASH2", "HASH ", "HASH3")
+			out[column] = slices.MinFunc(list, func(a, b string) int { // "H1" < "HASH" < "NULL"
+				return strings.Compare(order.Replace(a), order.Replace(b))
+			})
 			if slices.Contains(list, row[column]) {
 				out[column] = row[column]
 			}

@@ -27,6 +27,8 @@ type History interface {
 	WholeDigits(column int) int
 	// Untyped reports whether a column is text only because it has never held a value.
 	Untyped(column int) bool
+	// InPolicy reports whether the SQL of a row policy reads a column.
+	InPolicy(column string) bool
 	// Priors returns what the source's previous delivery showed, by column name.
 	Priors() map[string]Prior
 }
@@ -68,6 +70,9 @@ func (y *typing) targets(t *Target) []convert.Target {
 }
 
 func (y *typing) widenable(c schema.Column) bool {
+	if c.Type.IsInteger() && y.history != nil && y.history.InPolicy(c.Name) {
+		return false // as 12.0, patient 12 could slip through a policy that compares text
+	}
 	partitions := slices.ContainsFunc(y.def.PartitionBy, func(p schema.Transform) bool { return p.Column == c.ID })
 	return y.def.EffectivePolicy().Widen == schema.WidenYes && !partitions
 }

@@ -78,7 +78,13 @@ func (b *viewBinder) bindAsOwner(v *schema.Table, access ViewAccess, p sqlparse.
 		}
 	}
 
+	access.Author = allowAll{} // the owner may have seen clear text when it was written, and no reader is warned
 	n, hidden, err := (&viewBinder{&st, &cat, b.bindNested}).bindDefinition(v, access, p)
+	if e := errs.As(err); e != nil && e.Code == "hash-compared" {
+		return nil, b.report.Errorf(p, errs.Denied, e.Code, 1356,
+			"view %q would compare its owner's hashes with clear text", v.Name).
+			WithHint("somebody who sees the column in clear must create it")
+	}
 	if kind := errs.KindOf(err); hidden || err != nil && (kind == errs.Meaning || kind == errs.NotFound ||
 		kind == errs.Denied || kind == errs.Invalid) {
 		return nil, b.report.Errorf(p, errs.Denied, "view-invalid", 1356,

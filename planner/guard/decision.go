@@ -5,6 +5,7 @@ import (
 
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/summary"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -35,6 +36,7 @@ func (list Decisions) ReadPast() bool {
 func (list Decisions) HoldUnder(policy *access.Policy, today *catalog.Snapshot) bool {
 	return !slices.ContainsFunc(list, func(d decision) bool {
 		now, _ := today.LastDefinition(d.table.ID)
+		now = summary.WithPrivacy(today, policy, now)
 		return !policy.For(d.principal).TableAt(d.table, now, d.past).Covers(d.view)
 	})
 }

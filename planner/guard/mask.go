@@ -20,7 +20,7 @@ func addMasks(a *bind.Access, view access.TableView, rows []expr.Expr, policy *a
 		forms := formsOf(id, view.Parts, rows)
 		a.MaskNames[id] = how.String()
 		if len(forms) == 1 && len(forms[0].rows) < len(rows) || len(forms) > 1 {
-			a.MaskNames[id] += " in some rows"
+			a.MaskNames[id] = mixedName(forms)
 			a.Masks[id], err = mixedExpr(columnExpr(t, id), forms, policy)
 		} else {
 			a.Masks[id], err = maskExpr(columnExpr(t, id), how, policy.HashKey(how.Label))
@@ -57,8 +57,22 @@ func formsOf(column uint32, parts []access.Part, rows []expr.Expr) (forms []form
 			forms = append(forms, form{how, []expr.Expr{rows[i]}})
 		}
 	}
-	slices.SortFunc(forms, func(a, b form) int { return strings.Compare(a.how.String(), b.how.String()) })
+	slices.SortFunc(forms, func(a, b form) int {
+		// A study's own pseudonym precedes the common one, so that its rows still join with the study's tables.
+		return cmp.Or(cmp.Compare(a.how.Method, b.how.Method), cmp.Compare(b.how.Label, a.how.Label),
+			cmp.Compare(b.how.Length, a.how.Length))
+	})
 	return forms
+}
+
+func mixedName(forms []form) string {
+	var names []string
+	for _, f := range forms {
+		if f.how.Method != "" {
+			names = append(names, f.how.String())
+		}
+	}
+	return cmp.Or(strings.Join(names, " or "), "NULL") + " in some rows"
 }
 
 // mixedExpr shows each cell in the first form whose parts have its row, and otherwise as NULL.

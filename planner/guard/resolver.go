@@ -9,6 +9,7 @@ import (
 	"github.com/assaydb/assay/planner/bind"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/summary"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -72,8 +73,9 @@ func (r *Resolver) Access(t *schema.Table) bind.Access {
 func (r *Resolver) resolve(t *schema.Table) bind.Access {
 	// Grants and rules on a dropped table can no longer be changed, so its history is for those who manage all tables.
 	today, live := r.today.TableByID(t.ID)
+	today = summary.WithPrivacy(r.today, r.rights.Policy(), today)
 	last, _ := r.today.LastDefinition(t.ID)
-	if !r.rights.SeesTable(cmp.Or(last, t)) || !live && !r.rights.ManagesDropped(r.today, t) {
+	if !r.rights.SeesTable(cmp.Or(today, last, t)) || !live && !r.rights.ManagesDropped(r.today, t) {
 		return bind.Access{}
 	}
 
@@ -89,6 +91,11 @@ func (r *Resolver) resolve(t *schema.Table) bind.Access {
 
 	a.Conditions = &bind.Conditions{Table: t, Today: r.today, Index: r.today.Index()}
 	rows, err := r.rowsOfParts(a.Conditions, view.Parts)
+	if own, ok := view.OwnSources(t); err != nil && ok { // a hospital keeps its rows even if a list is gone
+		a.Warning = fmt.Sprintf("you see only your own sources: %v", err)
+		view, a.Hidden = own, own.Hidden
+		rows, err = r.rowsOfParts(a.Conditions, view.Parts)
+	}
 	if err == nil {
 		err = addMasks(&a, view, rows, r.rights.Policy())
 	}

@@ -83,3 +83,14 @@ func (r *Resolver) checkVouchers(t, today *schema.Table, view access.TableView) 
 	}
 	return nil
 }
+
+// CanRedefine checks replacing the query of a view. An administrator has granted what it showed, such as a count, and
+// its owner must not turn that into rows.
+func (r *Resolver) CanRedefine(v *schema.Table) error {
+	err := r.rights.CanOn(access.Manage, v)
+	if err != nil || !r.rights.Policy().IsGranted(v) || r.rights.Can(access.Administer) == nil {
+		return err
+	}
+	return errs.New(errs.Denied, "view-granted", "view %q is granted, so only an administrator can replace it", v.Name).
+		WithHint("or drop it, which ends its grants, and create it again")
+}

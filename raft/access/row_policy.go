@@ -85,6 +85,15 @@ func (p *Policy) IsList(t *schema.Table) bool {
 	})
 }
 
+// ReadsColumn reports whether the SQL of a row policy reads a column, in its own table or in a list.
+func (p *Policy) ReadsColumn(table, column string) bool {
+	return slices.ContainsFunc(p.RowPolicies(), func(rp *RowPolicy) bool {
+		return slices.ContainsFunc(rp.Reads, func(r Read) bool {
+			return fold(r.Table.Name) == fold(table) && containsName(r.Columns, column)
+		})
+	})
+}
+
 // CountRowPolicies counts the policies on a table.
 func (p *Policy) CountRowPolicies(table string) (permissive, restrictive int) {
 	for _, it := range p.rowPolicies.items {
@@ -109,11 +118,13 @@ func (b *partBuilder) applyRowPolicies() (err error) {
 		least = throughChain
 	}
 
-	var permissive, ofOtherRoles, restrictive []*RowPolicy
+	var permissive, ofOtherRoles, restrictive, liftedByManage []*RowPolicy
 	closed := false
 	for _, p := range b.policy.policiesByTable[fold(b.table.Name)] {
 		closed = closed || !p.Restrictive
 		switch how := b.closenessOf(p.Audience); {
+		case how == notApplied && p.Restrictive && slices.Contains(p.To, Public) && !b.isNamedIn(p.Except):
+			liftedByManage = append(liftedByManage, p)
 		case how < least:
 		case p.Restrictive:
 			restrictive = append(restrictive, p)
@@ -134,6 +145,7 @@ func (b *partBuilder) applyRowPolicies() (err error) {
 		b.because("rows", "none", "the table has row policies, and none applies")
 	case len(ofOtherRoles) > 0: // the chain alone would show more, so they only narrow
 		permissive = ofOtherRoles
+		restrictive = append(restrictive, liftedByManage...) // these are a study's rows, so its opt-outs hold
 	case b.manages:
 		b.because("rows", "all", "MANAGE exempts from row policies that do not name the user or its roles")
 	}

@@ -93,10 +93,22 @@ func (b *viewBuilder) build() TableView {
 	if err != nil {
 		return Refused(err)
 	}
+	return viewOfParts(b.table, parts)
+}
 
+// OwnSources returns just the part that shows some sources without any row policy, if there is one.
+func (v TableView) OwnSources(t *schema.Table) (TableView, bool) {
+	at := slices.IndexFunc(v.Parts, func(p Part) bool { return len(p.Sources) > 0 && p.hasWholeDeliveries() })
+	if at < 0 {
+		return v, false
+	}
+	return viewOfParts(t, v.Parts[at:at+1]), true
+}
+
+func viewOfParts(t *schema.Table, parts []Part) TableView {
 	v := TableView{Readable: true, Parts: parts, Hidden: parts[0].Hidden, Masks: parts[0].Masks}
 	if len(parts) > 1 {
-		v.Hidden, v.Masks = mergeColumns(b.table, parts)
+		v.Hidden, v.Masks = mergeColumns(t, parts)
 	}
 	if v.HidesRows() || len(v.Masks) > 0 { // files are partitioned and cut by values that the principal cannot see
 		v.Hidden = withEntry(maps.Clone(v.Hidden), schema.VirtualSegmentID, true)

@@ -92,7 +92,7 @@ func (e *Entry) conclude(err error) {
 	case known != nil:
 		e.Code = known.Code
 		if known.Kind == errs.Denied || known.Kind == errs.Unauthed || known.Kind == errs.Busy ||
-			access.IsConcealed(err) {
+			known.Code == "storage-quota-exceeded" || access.IsConcealed(err) {
 			e.Outcome = Refused
 		}
 	case errors.Is(err, context.Canceled):

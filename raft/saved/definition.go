@@ -97,7 +97,7 @@ func CanDefine(r *access.Rights) error {
 		return r.Can(access.Select)
 	case !p.Scope.IsZero() || p.ActiveRoles != nil || p.Delegate:
 		return errs.New(errs.Denied, "access-denied", "what you save has all your rights, which this session lacks").
-			WithHint("use a token without a scope")
+			WithHint("use a token without a scope, and SET ROLE ALL")
 	}
 	return nil
 }

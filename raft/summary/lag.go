@@ -28,7 +28,7 @@ func LagOf(snap *catalog.Snapshot, policy *access.Policy, view *schema.Table, s 
 	for _, in := range s.Inputs {
 		t, ok := in.find(snap)
 		if !ok {
-			return Lag{All: true}
+			return Lag{All: true, Urgent: slices.ContainsFunc(s.Inputs, func(in Input) bool { return in.List })}
 		}
 
 		changed := snap.SlotsChanged(in.ID, last.Read)

@@ -227,16 +227,16 @@ $(GARAGE):
 	mkdir -p $(TOOLS) && ln -sf ../garage/bin/garage $@
 
 $(VERSITYGW):
-	GOBIN=$(TOOLS) GOFLAGS= $(GO) install github.com/versity/versitygw/cmd/versitygw@v1.8.0
+	GOBIN=$(TOOLS) GOFLAGS=$(TOOLFLAGS) GOGC=400 $(GO) install github.com/versity/versitygw/cmd/versitygw@v1.8.0
 
 $(BENCHSTAT):
-	GOBIN=$(TOOLS) GOFLAGS= $(GO) install golang.org/x/perf/cmd/benchstat@v0.0.0-20260908200009-22c9c6c9d4da
+	GOBIN=$(TOOLS) GOFLAGS=$(TOOLFLAGS) GOGC=400 $(GO) install golang.org/x/perf/cmd/benchstat@v0.0.0-20260908200009-22c9c6c9d4da
 
 $(GOFUMPT):
-	GOBIN=$(TOOLS) GOFLAGS= $(GO) install mvdan.cc/gofumpt@v0.12.0 && mv $(TOOLS)/gofumpt $@
+	GOBIN=$(TOOLS) GOFLAGS=$(TOOLFLAGS) GOGC=400 $(GO) install mvdan.cc/gofumpt@v0.12.0 && mv $(TOOLS)/gofumpt $@
 
 $(GOLANGCI):
-	GOBIN=$(TOOLS) GOFLAGS= $(GO) install github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0 && mv $(TOOLS)/golangci-lint $@
+	GOBIN=$(TOOLS) GOFLAGS=$(TOOLFLAGS) GOGC=400 $(GO) install github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0 && mv $(TOOLS)/golangci-lint $@
 
 clean: ## remove build output and demo data
 	rm -rf bin demo-data .cluster .tools/base .tools/compare

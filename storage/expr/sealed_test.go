@@ -2,6 +2,7 @@ package expr_test
 
 import (
 	"fmt"
+	"math"
 	"strings"
 	"testing"
 	"time"
@@ -21,8 +22,8 @@ func TestSealedOnAnotherNode(t *testing.T) {
 		want     string
 	}{
 		{"year", newYearsEve, false, "2025"},
-		{"json_depth", schema.TextValue("{secret"), true, "NULL"},
-		{"json_depth", schema.TextValue("{secret"), false, "an expression of a view fails"},
+		{"abs", schema.IntValue(schema.TypeInt64, math.MinInt64), true, "NULL"},
+		{"abs", schema.IntValue(schema.TypeInt64, math.MinInt64), false, "an expression of a view fails"},
 		{"abs", schema.TextValue("7 secret"), false, "7"},
 	} {
 		e, err := expr.NewCall(c.function, &expr.Column{Index: 1, Typ: c.operand.Type})

@@ -45,11 +45,14 @@ cluster: build s3server ## start three nodes and an S3 server on this machine, s
 # be installed or an integration test is skipped.
 TESTRUN    = $(GO) run ./cmd/testrun -log .tools/test/$@.json
 SKIPS     ?= .ci/allowed-skips
-FULLTEST   = $(TESTRUN) $(if $(STRICT),-allow-skips $(SKIPS)) -- -vet=off -count=1
+FULLTEST   = $(TESTRUN) $(if $(STRICT),-allow-skips $(SKIPS)) $(1) -- -vet=off -count=1
+# BRIEF=1, as in CI, leaves out the tests of .ci/long-tests, and `make integration` runs only what `make test` skipped.
+LEAVEOUT   = $(if $(BRIEF),-skip "$$(sed -n 's/^$(1) //p' .ci/long-tests | paste -sd'|')")
+REMAINING  = $(call FULLTEST,$(if $(BRIEF),-skipped-in .tools/test/test.json)) $(call LEAVEOUT,integration)
 SUBMAKE    = $(MAKE) --no-print-directory
 OR_SKIP    = $(if $(STRICT),,|| echo "not every tool could be installed: the tests that need one will skip")
 
-.PHONY: integration tools mariadb releases upgrade-test release-check
+.PHONY: integration tools downloads mariadb releases upgrade-test release-check
 # Many tests wait for timers, disks and child processes, so more run at once than there are cores.
 OVERLAP   ?= $(shell echo $$(($$(getconf _NPROCESSORS_ONLN) + 1)))
 
@@ -58,11 +61,13 @@ test: ## the short tests of every part; needs only Go
 
 integration: ## every test at full size, with outside servers, drivers, rivals and a browser; installs 3 GB
 	@$(SUBMAKE) -k tools $(OR_SKIP)
-	PATH="$$PATH:/usr/sbin" ASSAY_MYSQL_TOOLS=$(MYSQLTOOLS) $(FULLTEST) -parallel $(OVERLAP) -timeout 50m ./...
+	PATH="$$PATH:/usr/sbin" ASSAY_MYSQL_TOOLS=$(MYSQLTOOLS) $(REMAINING) -parallel $(OVERLAP) -timeout 50m $(if $(BRIEF),,./...)
 	@if [ -n "$(STRICT)" ] || { command -v npm > /dev/null && [ -n "$$(http/ui/test/browser.sh)" ]; }; then $(SUBMAKE) e2e; \
 	else echo "Skipped: the console's browser tests need npm and Chromium"; fi
 
-tools: mariadb chromium drivers releases $(RIVALS) $(VERSITYGW) $(GARAGE)
+tools: downloads releases $(VERSITYGW)
+
+downloads: mariadb chromium drivers $(RIVALS) $(GARAGE)
 	.ci/apt-install curl e2fsprogs iproute2 python3
 
 mariadb:
@@ -80,9 +85,10 @@ releases: $(RELEASES:%=.tools/releases/%/assay)
 upgrade-test: releases ## build the last release from git, and upgrade three of its nodes under load, with users
 	$(FULLTEST) -timeout 20m -run '^TestUpgrade' ./cmd/assay
 
-release-check: ## what does not fit CI: Superset, Spark, Trino, the first release, fuzzing and make soak; takes hours
+release-check: ## what does not fit CI: every test at full size, Superset, Spark, Trino, the first release, fuzzing and make soak; takes hours
 	mkdir -p .tools && sed '/\[release-check]/,/^$$/d' .ci/allowed-skips > .tools/release-skips
 	$(SUBMAKE) STRICT=1 SKIPS=.tools/release-skips RELEASES='dd5cbab 4f39800' tools upgrade-test clients engines
+	$(SUBMAKE) STRICT=1 integration race
 	$(SUBMAKE) fuzz soak
 
 quick: ## the short tests of packages changed since BASE (default HEAD), plus the layout and docs checks
@@ -157,7 +163,7 @@ race-servers:
 	$(FULLTEST) -race -parallel $(OVERLAP) -timeout 20m -run '$(RACECLUSTERS)' ./cmd/assay
 
 race-packages:
-	$(TESTRUN) -- -race -short -vet=off -count=1 -timeout 20m $(RACEPKG)
+	$(TESTRUN) -- -race -short -vet=off -count=1 $(call LEAVEOUT,race) -timeout 20m $(RACEPKG)
 
 lint: $(GOFUMPT) $(GOLANGCI) console-test ## gofumpt, golangci-lint (with vet and staticcheck) and the console's checks
 	@bad=$$(git ls-files '*.go' | xargs $(GOFUMPT) -l); if [ -n "$$bad" ]; then echo "gofumpt would change:"; echo "$$bad"; exit 1; fi
@@ -209,7 +215,7 @@ engines: rivals ## read the mirror with Spark, Trino and PyIceberg, too; install
 	[ -d $(ENGINES) ] || micromamba create -y -p $(ENGINES) -c conda-forge pyspark=4.1 pyiceberg=0.11 pyarrow trino-server=434
 	ASSAY_ENGINES=$(ENGINES) $(FULLTEST) -timeout 30m -run TestEnginesRead ./cmd/assay
 
-check: ## what CI runs: test, lint, race and integration, with STRICT=1
+check: ## what CI runs: test, lint, race and integration, with STRICT=1 and BRIEF=1
 	.ci/run
 
 rivals: ## DuckDB and ClickHouse from npm for the comparison tests (skipped without npm)
@@ -227,16 +233,16 @@ $(GARAGE):
 	mkdir -p $(TOOLS) && ln -sf ../garage/bin/garage $@
 
 $(VERSITYGW):
-	GOBIN=$(TOOLS) GOFLAGS=$(TOOLFLAGS) GOGC=400 $(GO) install github.com/versity/versitygw/cmd/versitygw@v1.8.0
+	GOBIN=$(TOOLS) GOFLAGS="$(TOOLFLAGS)" GOGC=400 $(GO) install github.com/versity/versitygw/cmd/versitygw@v1.8.0
 
 $(BENCHSTAT):
-	GOBIN=$(TOOLS) GOFLAGS=$(TOOLFLAGS) GOGC=400 $(GO) install golang.org/x/perf/cmd/benchstat@v0.0.0-20260908200009-22c9c6c9d4da
+	GOBIN=$(TOOLS) GOFLAGS="$(TOOLFLAGS)" GOGC=400 $(GO) install golang.org/x/perf/cmd/benchstat@v0.0.0-20260908200009-22c9c6c9d4da
 
 $(GOFUMPT):
-	GOBIN=$(TOOLS) GOFLAGS=$(TOOLFLAGS) GOGC=400 $(GO) install mvdan.cc/gofumpt@v0.12.0 && mv $(TOOLS)/gofumpt $@
+	GOBIN=$(TOOLS) GOFLAGS="$(TOOLFLAGS)" GOGC=400 $(GO) install mvdan.cc/gofumpt@v0.12.0 && mv $(TOOLS)/gofumpt $@
 
 $(GOLANGCI):
-	GOBIN=$(TOOLS) GOFLAGS=$(TOOLFLAGS) GOGC=400 $(GO) install github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0 && mv $(TOOLS)/golangci-lint $@
+	GOBIN=$(TOOLS) GOFLAGS="$(TOOLFLAGS)" GOGC=400 $(GO) install github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0 && mv $(TOOLS)/golangci-lint $@
 
 clean: ## remove build output and demo data
 	rm -rf bin demo-data .cluster .tools/base .tools/compare

@@ -1,7 +1,7 @@
 // Command testrun runs go test for the Makefile, and shows what go test hides: which tests were skipped and why, and
 // where the time went. It uses only the standard library, because `make test` installs nothing.
 //
-//	go run ./cmd/testrun [-log FILE] [-allow-skips FILE] -- GO-TEST-ARGUMENTS
+//	go run ./cmd/testrun [-log FILE] [-allow-skips FILE] [-skipped-in LOG] -- GO-TEST-ARGUMENTS
 package main
 
 import (
@@ -17,12 +17,35 @@ import (
 func main() {
 	log := flag.String("log", os.DevNull, "keep the output of go test -json in this file")
 	allowSkips := flag.String("allow-skips", "", "fail if a test is skipped that this file does not name")
+	skippedIn := flag.String("skipped-in", "", "run the tests that were skipped, wholly or in part, in this earlier log")
 	flag.Parse()
 
-	if err := run(*log, *allowSkips, flag.Args()); err != nil {
+	args, err := flag.Args(), error(nil)
+	if *skippedIn != "" {
+		args, err = withSkipped(args, *skippedIn)
+	}
+	if err == nil {
+		err = run(*log, *allowSkips, args)
+	}
+	if err != nil {
 		fmt.Fprintln(os.Stderr, "FAIL:", err)
 		os.Exit(1)
 	}
+}
+
+// withSkipped adds the arguments that select the tests skipped in an earlier run, and their packages.
+func withSkipped(args []string, logPath string) ([]string, error) {
+	log, err := os.Open(logPath)
+	if err != nil {
+		return nil, err
+	}
+	defer log.Close()
+
+	earlier := newReport(io.Discard)
+	if err := earlier.read(log); err != nil {
+		return nil, err
+	}
+	return append(args, earlier.selectSkipped()...), nil
 }
 
 func run(logPath, allowSkips string, args []string) error {

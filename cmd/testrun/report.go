@@ -146,3 +146,15 @@ func (r *report) checkSkips(allowed string) error {
 	}
 	return errors.Join(all...)
 }
+
+// selectSkipped returns arguments of go test that run each skipped test, or the test that a skipped subtest belongs to.
+func (r *report) selectSkipped() []string {
+	packages, tests := map[string]bool{}, map[string]bool{}
+	for name := range r.skipped {
+		pkg, test, _ := strings.Cut(name, " ")
+		test, _, _ = strings.Cut(test, "/")
+		packages["./"+pkg], tests[test] = true, true
+	}
+	pattern := "^(" + strings.Join(slices.Sorted(maps.Keys(tests)), "|") + ")$"
+	return append([]string{"-run", pattern}, slices.Sorted(maps.Keys(packages))...)
+}

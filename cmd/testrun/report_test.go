@@ -47,3 +47,11 @@ func TestRunWithoutTestsFails(t *testing.T) {
 		t.Error("it passed")
 	}
 }
+
+func TestSkippedTestsAreSelected(t *testing.T) {
+	r, _, _ := reportOf(t, `{"Action":"skip","Test":"TestA/db"} {"Action":"pass","Test":"TestA"}
+		{"Action":"pass","Test":"TestB"} {"Action":"skip","Test":"TestC"} {"Action":"pass"}`)
+	if got := strings.Join(r.selectSkipped(), " "); got != "-run ^(TestA|TestC)$ ./p" {
+		t.Error(got)
+	}
+}

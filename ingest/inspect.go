@@ -29,6 +29,9 @@ func (ld *load) inspect(ctx context.Context, body io.Reader) (*infer.Evidence, e
 	}
 	ld.sha = ld.body.Digest()
 
+	if err := file.CheckCharset(evidence.Charset); err != nil {
+		return nil, err
+	}
 	if charset := file.BetterCharset(evidence.Charset); charset != "" {
 		ld.discardSpeculation()
 		ld.input.Charset = charset

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/storage/errs"
 )
 
 // Cells that follow a head of ASCII are read as in a small file, wherever they lie and whichever node converts them.
@@ -71,5 +72,19 @@ func TestLateCharsetIsReadLikeAnEarlyOne(t *testing.T) {
 				t.Error("nothing was converted elsewhere")
 			}
 		})
+	}
+}
+
+func TestLateCodePageIsRefusedLikeAnEarlyOne(t *testing.T) {
+	const russian = "1.5;\xe3\xeb\xfe\xea\xee\xe7\xe0 \xea\xf0\xee\xe2\xfc\n2.5;\xed\xe0\xf2\xf0\xe8\xe9\n"
+	for _, lines := range []int{10, 200_000} {
+		for _, query := range []string{"", "spool=1"} {
+			r := newRig(t, 0)
+			r.create("t", []string{"v DECIMAL(9,1)", "note VARCHAR"}, nil, nil)
+			_, err := r.send("t", "v;note\n"+strings.Repeat("9.5;ascii\n", lines)+russian, query)
+			if e := errs.As(err); e == nil || e.Code != "unknown-charset" || !strings.Contains(e.Hint, "1251") {
+				t.Errorf("after %d lines, with %q: %v", lines, query, err)
+			}
+		}
 	}
 }

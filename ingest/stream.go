@@ -123,6 +123,9 @@ func (s *stream) decide(ctx context.Context) error {
 	}
 
 	evidence := s.collector.Finish(c.reader, remote)
+	if err := c.file.CheckCharset(evidence.Charset); err != nil {
+		return err
+	}
 	target, err := c.ld.inferredTarget(ctx, s.snap, c.file, evidence)
 	if err != nil {
 		return err

@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"net/url"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -140,4 +141,17 @@ func TestTokenIsRequired(t *testing.T) {
 	if resp, err := http.Get(n.url + "/healthz"); err != nil || resp.StatusCode != http.StatusOK {
 		t.Errorf("healthz: %v, %v", resp, err)
 	}
+}
+
+// The server refuses a stream whose notation turns out late. The command line then has the whole file examined.
+func TestLoadCommandDecidesALateNotation(t *testing.T) {
+	n, name := start(t, t.TempDir(), "--mirror", "none"), filepath.Join(t.TempDir(), "late.csv")
+	file := "k;v\na;1.5\nb;1.234\n" + strings.Repeat(strings.Repeat("c", 1000)+";\n", 1500) + strings.Repeat("d;2,5\n", 20)
+	noError(t, os.WriteFile(name, []byte(file), 0o600))
+	queryCSV(t, n.url, "CREATE TABLE t (k TEXT, v DOUBLE)")
+
+	if out, err := exec.Command(binary(t), "load", name, "--table", "t", "--url", n.url).CombinedOutput(); err != nil {
+		t.Fatalf("%v: %s", err, out)
+	}
+	checkQuery(t, n.url, "SELECT MAX(v) AS v FROM t", "v\n1234\n")
 }

@@ -119,6 +119,14 @@ func (f *File) BetterCharset(e CharsetEvidence) source.Charset {
 	return ""
 }
 
+// CheckCharset refuses a file whose text after the head is evidently in a code page other than Windows-1252.
+func (f *File) CheckCharset(e CharsetEvidence) error {
+	if f.charsetDeclared || f.Parquet != nil || f.Dialect.Charset != string(source.UTF8) || e.InvalidUTF8 == 0 {
+		return nil
+	}
+	return e.survey.CheckCodePage()
+}
+
 // CharsetWarnings warns if the charset was guessed.
 func (f *File) CharsetWarnings() []string {
 	switch {

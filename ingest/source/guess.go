@@ -73,6 +73,12 @@ func (c Charset) garbled(words []string) []string {
 // CheckCodePage refuses undeclared text that is evidently in a code page other than Windows-1252. The error shows a
 // word as each plausible code page would read it.
 func CheckCodePage(b []byte) error {
+	return checkCodePage(b, func(word string) string {
+		return fmt.Sprintf("line %d", lineAt(b, bytes.Index(b, []byte(word))))
+	})
+}
+
+func checkCodePage(b []byte, placeOf func(word string) string) error {
 	words, valid := legacyWords(b)
 	garbled := Windows1252.garbled(words)
 	if 4*valid > len(words) || len(words) < 2 || 5*len(garbled) < len(words) {
@@ -89,8 +95,8 @@ func CheckCodePage(b []byte) error {
 	if len(readings) == 0 {
 		return nil // stray bytes, which reject their records
 	}
-	return errs.New(errs.Meaning, "unknown-charset", "the file is not UTF-8, and line %d would read %q in windows-1252",
-		lineAt(b, bytes.Index(b, []byte(garbled[0]))), Windows1252.decodeString(garbled[0])).
+	return errs.New(errs.Meaning, "unknown-charset", "the file is not UTF-8, and %s would read %q in windows-1252",
+		placeOf(garbled[0]), Windows1252.decodeString(garbled[0])).
 		WithHint("declare the encoding: %s", strings.Join(readings, ", "))
 }
 

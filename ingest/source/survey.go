@@ -14,18 +14,19 @@ import (
 // answer does not depend on where the text was cut. The zero value is ready for use.
 type Survey struct {
 	refuted bool
+	isUTF8  bool     // a piece that is not ASCII was valid UTF-8
 	words   []string // distinct and not ASCII; at most maxWords
 }
 
 // Observe examines a piece that does not split a word.
 func (s *Survey) Observe(b []byte) {
-	if s.refuted || batch.IsASCII(b) {
+	if s.isUTF8 || s.refuted && len(s.words) == maxWords || batch.IsASCII(b) {
 		return
 	}
-	s.refuted = refutesWindows1252(b)
-	if !s.refuted && len(s.words) < maxWords {
-		words, _ := legacyWords(b)
-		s.Merge(Survey{words: words})
+	s.refuted = s.refuted || refutesWindows1252(b)
+	if s.isUTF8 = utf8.Valid(b); !s.isUTF8 && len(s.words) < maxWords {
+		words, valid := legacyWords(b)
+		s.Merge(Survey{words: words, isUTF8: s.refuted && 4*valid > len(words)})
 	}
 }
 
@@ -57,7 +58,7 @@ func splitBetweenWords(data []byte, atEOF bool) (int, []byte, error) {
 
 // Merge adds the survey of other pieces.
 func (s *Survey) Merge(other Survey) {
-	s.refuted = s.refuted || other.refuted
+	s.refuted, s.isUTF8 = s.refuted || other.refuted, s.isUTF8 || other.isUTF8
 	for _, word := range other.words {
 		if len(s.words) < maxWords && !slices.Contains(s.words, word) {
 			s.words = append(slices.Clip(s.words), word) // copies of s share the array
@@ -69,4 +70,12 @@ func (s *Survey) Merge(other Survey) {
 func (s *Survey) IsWindows1252() bool {
 	sample := []byte(strings.Join(s.words, "\n"))
 	return !s.refuted && LooksWindows1252(sample) && CheckCodePage(sample) == nil
+}
+
+// CheckCodePage refuses the pieces if they would be refused as one small file, for being in another code page.
+func (s *Survey) CheckCodePage() error {
+	if s.isUTF8 {
+		return nil
+	}
+	return checkCodePage([]byte(strings.Join(s.words, "\n")), func(string) string { return "a word" })
 }

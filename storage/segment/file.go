@@ -10,6 +10,7 @@ import (
 	"github.com/zeebo/xxh3"
 
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/prefetch"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/segment/parquetmeta"
 )
@@ -57,7 +58,7 @@ func (f *File) open(size int64) error {
 		return fmt.Errorf("%d bytes are too few for a segment", size)
 	}
 
-	tail, err := f.readTail(size, tailBytes)
+	tail, err := f.readTail(size, f.firstRead())
 	if err != nil {
 		return err
 	}
@@ -84,6 +85,20 @@ func (f *File) open(size int64) error {
 		}
 	}
 	return f.load(tail[int64(len(tail))-need:], body, size-need)
+}
+
+// isRemote reports whether each read is a request whose bytes are paid for.
+func (f *File) isRemote() bool {
+	_, remote := f.r.(*prefetch.Object)
+	return remote
+}
+
+// firstRead returns how much to read in the hope of getting the footer and the index.
+func (f *File) firstRead() int64 {
+	if f.isRemote() {
+		return min(max(f.size/128, 8<<10), tailBytes)
+	}
+	return tailBytes
 }
 
 // readTail reads the last n bytes of the file, or all of a smaller one.
@@ -136,9 +151,11 @@ func (f *File) load(tail []byte, body, dataEnd int64) error {
 		return fmt.Errorf("the Parquet footer does not match its checksum")
 	}
 
-	head := make([]byte, len(parquetmeta.Magic))
-	if err := readAt(f.r, head, 0); err != nil {
-		return err
+	head := []byte(parquetmeta.Magic)
+	if !f.isRemote() { // no query depends on these bytes, so they are not worth a request
+		if err := readAt(f.r, head, 0); err != nil {
+			return err
+		}
 	}
 	if string(head) != parquetmeta.Magic {
 		return fmt.Errorf("no Parquet magic at the start")

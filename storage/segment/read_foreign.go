@@ -11,18 +11,12 @@ import (
 	"github.com/assaydb/assay/storage/segment/parquetmeta"
 )
 
-// foreignSource implements foreign.Source with a ChunkReader's file, cache entry and byte counter.
+// foreignSource implements foreign.Source with a ChunkReader's file and cache entry.
 type foreignSource struct{ r *ChunkReader }
 
-func (s foreignSource) ReadFull(p []byte, offset int64) error {
-	if err := readAt(s.r.file.r, p, offset); err != nil {
-		return err
-	}
-	s.r.bytesRead += int64(len(p))
-	return nil
-}
+func (s foreignSource) ReadFull(p []byte, offset int64) error { return readAt(s.r.file.r, p, offset) }
 
-func (s foreignSource) CachedDictionary(entries int, storedBytes int64) (*batch.Dictionary, []int32) {
+func (s foreignSource) CachedDictionary(entries int) (*batch.Dictionary, []int32) {
 	if s.r.cached == nil {
 		return nil, nil
 	}
@@ -30,8 +24,6 @@ func (s foreignSource) CachedDictionary(entries int, storedBytes int64) (*batch.
 	if d == nil || d.Values.Len != entries {
 		return nil, nil
 	}
-
-	s.r.bytesRead += storedBytes
 	return d.Dictionary, d.remap
 }
 
@@ -76,19 +68,21 @@ func (r *ChunkReader) foreignPage(i int) error {
 	if err != nil {
 		return err
 	}
-	if v.Enc == batch.Dict {
-		r.dict = v.Dict
-	}
+	r.countForeignRead(i, v)
 	r.vec = *v
 	return nil
 }
 
-// countForeignRead counts a cache hit as a proportional part of the chunk, since stored pages have other boundaries.
-func (r *ChunkReader) countForeignRead(v *batch.Vector) {
+// countForeignRead counts a page as a proportional part of the chunk. Stored pages have other boundaries, and several
+// readers may fetch the same one, which a budget cannot foresee.
+func (r *ChunkReader) countForeignRead(i int, v *batch.Vector) {
 	if v.Dict != nil {
 		r.dict = v.Dict
 	}
-	r.bytesRead += r.chunk.Bytes * int64(v.Len) / max(r.chunk.foreign.Rows, 1)
+	if i != r.counted {
+		r.bytesRead += r.chunk.Bytes * int64(v.Len) / max(r.chunk.foreign.Rows, 1)
+	}
+	r.counted = i
 }
 
 // foreignPageStats returns a page's bounds from the file's column index, or else the bounds of the whole chunk.
@@ -142,7 +136,6 @@ func (r *ChunkReader) foreignMayContain(values []schema.Value) (bool, error) {
 			return err
 		}
 
-		r.bytesRead += int64(len(head))
 		bits, size, err := parquetmeta.DecodeBloomHeader(head)
 		if err != nil || bits <= 0 || bits%bloom.BlockSize != 0 ||
 			int64(bits) > r.file.size-fc.BloomOffset-int64(size) {
@@ -153,7 +146,6 @@ func (r *ChunkReader) foreignMayContain(values []schema.Value) (bool, error) {
 		section := io.NewSectionReader(r.file.r, fc.BloomOffset+int64(size), int64(bits))
 		for _, v := range values {
 			found, err := bloom.CheckSplitBlock(section, int64(bits), bloomHash(batch.NewConst(v, 1), 0))
-			r.bytesRead += bloom.BlockSize
 			if may = may || found || err != nil; may {
 				return err
 			}

@@ -274,7 +274,7 @@ func (r *ChunkReader) countCachedRead(i int, v *batch.Vector) error {
 		return nil
 	}
 	if r.chunk.foreign != nil {
-		r.countForeignRead(v)
+		r.countForeignRead(i, v)
 		return nil
 	}
 	if err := r.guard(r.loadDirectory); err != nil {

@@ -26,7 +26,7 @@ type dictionary struct {
 // readDictionary decodes a dictionary page.
 func readDictionary(p *pageCursor, h *parquetmeta.PageHeader) (*dictionary, error) {
 	// If the cached dictionary has as many entries as the page, no duplicates were merged and its remap applies.
-	if cached, remap := p.src.CachedDictionary(int(h.Values), int64(h.CompressedSize)); cached != nil {
+	if cached, remap := p.src.CachedDictionary(int(h.Values)); cached != nil {
 		return &dictionary{stored: int(h.Values), values: cached.Values, shared: cached, remap: remap}, nil
 	}
 

@@ -18,8 +18,8 @@ import (
 type Source interface {
 	// ReadFull fills p from the given file offset.
 	ReadFull(p []byte, offset int64) error
-	// CachedDictionary returns the cached dictionary if it has that many entries, and counts storedBytes as read.
-	CachedDictionary(entries int, storedBytes int64) (d *batch.Dictionary, remap []int32)
+	// CachedDictionary returns the cached dictionary if it has that many entries.
+	CachedDictionary(entries int) (d *batch.Dictionary, remap []int32)
 	// ShareDictionary offers d to the cache and returns the dictionary that all readers of the chunk should use.
 	ShareDictionary(d *batch.Dictionary) (shared *batch.Dictionary, remap []int32)
 }

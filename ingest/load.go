@@ -11,6 +11,7 @@ import (
 
 	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/ingest/infer"
+	"github.com/assaydb/assay/ingest/lifecycle"
 	"github.com/assaydb/assay/ingest/source"
 	"github.com/assaydb/assay/ingest/unpack"
 	"github.com/assaydb/assay/raft/catalog"
@@ -128,7 +129,7 @@ func (ld *load) unpack(ctx context.Context) (*unpack.Body, error) {
 		}
 	}
 	cfg.Encoding, cfg.Limits, cfg.TempDir = ld.req.Encoding, ld.loader.cfg.Limits, ld.loader.cfg.TempDir
-	return unpack.Open(ctx, ld.req.Body, cfg)
+	return unpack.Open(ctx, ld.loader.cfg.Reserve.Reader(ld.req.Body), cfg)
 }
 
 func (ld *load) close() {
@@ -176,6 +177,11 @@ func (ld *load) run(ctx context.Context) (*Receipt, error) {
 	}
 	if err := ld.checkQuotasEarly(1); err != nil {
 		return nil, err
+	}
+	if exists {
+		if err := lifecycle.CheckKept(snap, table, ld.req.Period); err != nil {
+			return nil, err
+		}
 	}
 
 	// JSON Lines reveals its keys only at the end, and Parquet is read from the end, so both need the spool.

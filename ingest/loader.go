@@ -21,6 +21,7 @@ import (
 	"github.com/assaydb/assay/raft/audit"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage"
+	"github.com/assaydb/assay/storage/diskspace"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -48,8 +49,8 @@ type Mirror interface {
 	Stage(ctx context.Context, sealed *storage.Sealed) error
 	// Announce tries to record a committed delivery's name, so that a restore can list it as lost.
 	Announce(ctx context.Context, d *catalog.Delivery)
-	// WaitIndex returns once the mirror has the catalog up to index.
-	WaitIndex(ctx context.Context, index uint64) error
+	// WaitCommand returns once the mirror has the catalog up to index, and the files that were added at that index.
+	WaitCommand(ctx context.Context, index uint64) error
 }
 
 // Cluster identifies this node and asks its peers.
@@ -81,6 +82,10 @@ type Config struct {
 	WithoutLiterals func(sql string) string
 	Logger          *slog.Logger
 	Debug           Debug
+
+	Reserve *diskspace.Reserve // free space that uploads leave alone; optional
+	// Transient says that this node may be switched off at any time, so that ack=local would promise nothing.
+	Transient bool
 
 	Fetcher     storage.Fetcher             // finds files that are not on this node; optional
 	CheckQuorum func(context.Context) error // fails quickly if this node is cut off; nil on a single node

@@ -25,7 +25,7 @@ func (t *fakeMirror) Stage(_ context.Context, s *storage.Sealed) error {
 	return nil
 }
 
-func (t *fakeMirror) WaitIndex(_ context.Context, index uint64) error {
+func (t *fakeMirror) WaitCommand(_ context.Context, index uint64) error {
 	t.waited = append(t.waited, index)
 	return t.err
 }

@@ -6,6 +6,7 @@ import (
 	"encoding/base64"
 	"io"
 
+	"github.com/assaydb/assay/ingest/lifecycle"
 	"github.com/assaydb/assay/ingest/reject"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
@@ -25,6 +26,9 @@ func (l *Loader) Resend(ctx context.Context, delivery schema.ID) (io.ReadCloser,
 
 // EachReject calls fn for every rejected record of a delivery, in file order. Invalid UTF-8 is passed as Base64.
 func (l *Loader) EachReject(ctx context.Context, d *catalog.Delivery, fn func(RejectRecord) error) error {
+	if lifecycle.IsRetired(l.cfg.Catalog.Snapshot(), d) {
+		return nil
+	}
 	rejects, err := l.openRejects(ctx, d)
 	if err != nil {
 		return err
@@ -53,6 +57,9 @@ func (l *Loader) streamRejects(
 	d, err := l.caller(ctx).RawLines(delivery)
 	if err != nil {
 		return nil, err
+	}
+	if lifecycle.IsRetired(l.cfg.Catalog.Snapshot(), d) {
+		return nil, errs.New(errs.Gone, "purged", "period %q is retired, and its rejects with it", d.Period)
 	}
 
 	rejects, err := l.openRejects(ctx, d)

@@ -41,6 +41,9 @@ func (ld *load) decideAck() error {
 			ld.ack = AckQuorum
 		}
 	}
+	if ld.ack == AckLocal && cfg.Transient && ld.clustered {
+		ld.ack = AckQuorum
+	}
 	if cfg.Mirror != nil || ld.ack == AckLocal || ld.ack == AckQuorum && ld.clustered {
 		return nil
 	}
@@ -125,7 +128,7 @@ func (ld *load) awaitDurableCommit(ctx context.Context, d *catalog.Delivery) err
 		}
 		return nil
 	}
-	if err := ld.loader.cfg.Mirror.WaitIndex(ctx, d.Added); err != nil {
+	if err := ld.loader.cfg.Mirror.WaitCommand(ctx, d.Added); err != nil {
 		return errs.New(errs.Unavailable, "mirror-late",
 			"delivery %s is live on this node, but the object store has not confirmed it: %w", d.ID, err).
 			WithHint("send the same bytes again to wait for it")
@@ -140,8 +143,9 @@ func (ld *load) ensureDurable(ctx context.Context, d *catalog.Delivery) error {
 	}
 
 	var files []storage.Replica
-	for seg := range ld.snapshot().SegmentsOf(d.ID) {
-		if seg.Removed == 0 { // compaction has replicated the rows of the others
+	snap := ld.snapshot()
+	for seg := range snap.SegmentsOf(d.ID) {
+		if seg.Removed == 0 && !snap.IsCold(d.ID, seg.ID) { // compaction has replicated the rows of the others
 			files = append(files, storage.SegmentReplica(seg))
 		}
 	}

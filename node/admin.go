@@ -62,9 +62,13 @@ func (v raftMembership) Remove(ctx context.Context, node string) error {
 func (n *Node) fillReport(r *admin.Report) {
 	r.Lost = n.losses.deliveries(n.catalog.Snapshot())
 	if r.Disk = admin.DiskOf(n.settings.Data); r.Disk != nil {
-		r.Disk.MinFree = n.settings.MinFreeDisk
+		r.Disk.MinFree, r.Disk.Full = n.settings.MinFreeDisk, n.reserve.Check(0) != nil
 	}
-	if n.peers == nil {
+	if r.Cold = n.coldReport(); n.peers == nil && r.Cold != nil {
+		if files, err := n.store.Inventory(); err == nil {
+			r.Held = &admin.DiskUsage{Files: int64(files.Len())}
+		}
+	} else if n.peers == nil {
 		live := n.catalog.Snapshot().Counts().Live
 		r.Held = &admin.DiskUsage{Files: live.Segments, Bytes: live.Bytes} // a standalone node has every segment
 	} else {

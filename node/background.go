@@ -12,6 +12,8 @@ func (n *Node) startBackground() {
 	n.stop = stop
 	n.wg.Go(func() { n.uploads.Run(ctx) })
 	n.wg.Go(func() { n.newGCTuner().run(ctx) })
+	n.wg.Go(func() { n.watchDisk(ctx) })
+	n.wg.Go(func() { n.tiering.Run(ctx) })
 	n.wg.Go(func() { n.upkeep.Run(ctx) })
 	n.wg.Go(func() { n.scheduler.Run(ctx) })
 	if n.peers != nil {

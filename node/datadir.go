@@ -9,6 +9,7 @@ import (
 	"runtime/debug"
 	"syscall"
 
+	"github.com/assaydb/assay/storage/diskspace"
 	"github.com/assaydb/assay/storage/errs"
 )
 
@@ -57,6 +58,8 @@ func (n *Node) openDataDir(context.Context) error {
 	if err := os.MkdirAll(n.path(spillDir), 0o700); err != nil {
 		return fmt.Errorf("create the spill directory: %w", err)
 	}
+	n.reserve = diskspace.NewReserve(n.settings.Data, n.settings.DiskReserve)
+	_ = n.reserve.Balance(0) // makes room on a full disk; watchDisk reports a failure
 	debug.SetMemoryLimit(collectorLimit(n.memoryLimit()))
 	return nil
 }

@@ -25,8 +25,8 @@ func (n *Node) newLossTracker() *lossTracker {
 	t := &lossTracker{self: n.settings.NodeID, store: n.store, replicas: n.replicas}
 	if n.replicas != nil {
 		t.fetcher = n.replicas
-	} else if n.mirror != nil {
-		t.fetcher = n.mirror.Mirror
+	} else if n.mirrored != nil {
+		t.fetcher = n.mirrored
 	}
 	return t
 }

@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/assaydb/assay/node/admin"
@@ -34,25 +35,30 @@ type runningMirror struct {
 	started  bool
 	stop     context.CancelFunc
 	wg       sync.WaitGroup
+
+	removalsLate atomic.Bool // see awaitRemoval
 }
 
-// openMirror opens the configured mirror without starting it. A standalone node defaults to a subdirectory of its data
-// directory; a cluster has no default.
+// openMirror opens the configured mirror without starting it.
 func (n *Node) openMirror(ctx context.Context) error {
 	owner, err := n.catalogID(ctx)
 	if err != nil {
 		return err
 	}
 
+	location, err := n.mirrorLocation()
+	if err != nil {
+		return err
+	}
 	var objects object.Store
-	location := ""
-	if n.settings.Mirror != noMirror && (n.settings.Mirror != "" || n.peers == nil) {
-		if location, err = MirrorURL(n.settings.Mirror, n.settings.Data); err != nil {
-			return err
-		}
+	if location != "" {
 		if objects, err = object.Open(ctx, location); err != nil {
 			return fmt.Errorf("open the mirror: %w", err)
 		}
+		n.protectReserve(objects)
+	}
+	if err := n.checkColdReachable(ctx, objects, owner); err != nil {
+		return err
 	}
 
 	if n.peers != nil {
@@ -67,6 +73,10 @@ func (n *Node) openMirror(ctx context.Context) error {
 		return nil
 	}
 
+	writer, err := n.catalog.ClusterID()
+	if err != nil {
+		return err
+	}
 	n.backups = backup.New(n.backupConfig(objects))
 	cfg := mirror.Config{
 		Objects: objects,
@@ -74,7 +84,10 @@ func (n *Node) openMirror(ctx context.Context) error {
 		Source:  n.store,
 		Logger:  n.log.With("part", "mirror"),
 		Owner:   owner,
+		Writer:  writer,
 		Needed:  n.backups.Needed,
+
+		ColdElsewhere: n.originWithColdData() != "",
 
 		Location: location,
 		Iceberg:  n.settings.MirrorIceberg,
@@ -84,8 +97,16 @@ func (n *Node) openMirror(ctx context.Context) error {
 	}
 
 	n.mirror = &runningMirror{location: location, objects: objects, Mirror: mirror.New(cfg), stop: func() {}}
-	n.store.SetFetcher(n.mirror.Mirror)
 	return nil
+}
+
+// mirrorLocation returns the URL of the mirror, or "". A standalone node defaults to a subdirectory of its data
+// directory; a cluster has no default.
+func (n *Node) mirrorLocation() (string, error) {
+	if s := n.settings; s.Mirror == noMirror || s.Mirror == "" && s.Certs != "" {
+		return "", nil
+	}
+	return MirrorURL(n.settings.Mirror, n.settings.Data)
 }
 
 // backupConfig configures backups, which share the mirror's object store.
@@ -132,6 +153,9 @@ func (n *Node) startMirror(context.Context) error {
 	}
 
 	m.started = true
+	if !isWithin(m.objects, n.settings.Data) {
+		n.offsiteMirror.Store(m)
+	}
 	var run context.Context
 	run, m.stop = context.WithCancel(context.Background())
 	m.wg.Go(func() {
@@ -239,9 +263,13 @@ func (m *runningMirror) close() error {
 // view describes the mirror in /v1/cluster.
 func (m *runningMirror) view() *admin.Mirror {
 	st := m.Status()
+	behind := 0.0
+	if !st.Oldest.IsZero() {
+		behind = max(0, time.Since(st.Oldest).Round(time.Millisecond).Seconds())
+	}
 	return &admin.Mirror{
 		Location: config.MaskURL(m.location), Index: st.Index, Objects: st.Objects, Bytes: st.Bytes, Log: st.LogBehind,
 		Error: st.Error, Damaged: st.Damaged, Unreachable: st.Unreachable, Notes: st.Notes,
-		IcebergIndex: st.IcebergIndex, IcebergError: st.IcebergError,
+		IcebergIndex: st.IcebergIndex, IcebergError: st.IcebergError, Seconds: behind,
 	}
 }

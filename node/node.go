@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"runtime"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/assaydb/assay/ingest"
@@ -23,6 +24,7 @@ import (
 	"github.com/assaydb/assay/node/repair"
 	"github.com/assaydb/assay/node/schedule"
 	"github.com/assaydb/assay/node/share"
+	"github.com/assaydb/assay/node/tiering"
 	"github.com/assaydb/assay/node/upkeep"
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/planner/operator"
@@ -34,6 +36,7 @@ import (
 	"github.com/assaydb/assay/raft/consensus"
 	"github.com/assaydb/assay/raft/usage"
 	"github.com/assaydb/assay/storage"
+	"github.com/assaydb/assay/storage/diskspace"
 	"github.com/assaydb/assay/storage/errs"
 )
 
@@ -83,6 +86,12 @@ type Node struct {
 	inventory *storage.Inventory // local files; nil on a standalone node
 	losses    *lossTracker
 
+	reserve       *diskspace.Reserve
+	tiering       *tiering.Tiering
+	restored      *restoration                  // nil unless the catalog was restored, recovered or rebuilt
+	mirrored      *mirrorReaders                // nil if there is no mirror to read
+	offsiteMirror atomic.Pointer[runningMirror] // the running mirror, unless it would be lost with the data directory
+
 	soleFounder bool // this start created a cluster without an election
 
 	stop context.CancelFunc
@@ -93,8 +102,9 @@ type Node struct {
 func Open(ctx context.Context, settings *config.Settings, log *slog.Logger) (*Node, error) {
 	n := &Node{settings: settings, log: log, stop: func() {}}
 	for _, step := range []func(context.Context) error{
-		n.openDataDir, n.openPeers, n.openStore, n.openCatalog, n.openUpkeep, n.openMirror, n.openReplicas,
-		n.startMirror, n.openAudit,
+		n.openDataDir, n.prepareTakeover, n.openPeers, n.openStore, n.openCatalog, n.openUpkeep,
+		n.openMirror, n.openMirrorReaders, n.takeOverMirror, n.openReplicas, n.startMirror,
+		n.openAudit, n.logRestore, n.openTiering,
 		n.openJobs, n.openLoader, n.openUploads, n.openInboxes, n.openEngine, n.openCompactor, n.openScheduler,
 	} {
 		if err := step(ctx); err != nil {
@@ -115,6 +125,9 @@ func (n *Node) openStore(context.Context) (err error) {
 		Logger:         n.log.With("part", "store"),
 		PageCacheBytes: n.pageCacheBytes(),
 		Attach:         n.attachPolicy(),
+
+		Reserve:         n.reserve,
+		RangeCacheBytes: n.cacheLimit,
 	})
 	return err
 }
@@ -196,6 +209,9 @@ func (n *Node) openLoader(context.Context) (err error) {
 		TempDir:  n.path(ingestDir),
 		Logger:   n.log.With("part", "ingest"),
 		AuditLog: n.audit,
+		Reserve:  n.reserve,
+
+		Transient: n.settings.Role == catalog.RoleQuery,
 
 		WithoutLiterals: sqlparse.WithoutLiterals,
 		Limits:          source.Limits{MaxBytes: n.settings.MaxDecoded, MaxRatio: int64(n.settings.MaxRatio)},
@@ -235,6 +251,7 @@ func (n *Node) openUploads(context.Context) (err error) {
 		Loader:   n.loader,
 		Jobs:     n.jobs,
 		Slots:    n.loadSem,
+		Reserve:  n.reserve,
 		Logger:   n.log.With("part", "uploads"),
 		MaxBytes: n.settings.MaxUpload,
 		MaxOpen:  n.settings.MaxOpenUploads,

@@ -28,6 +28,8 @@ func (n *Node) startCatalog(ctx context.Context) error {
 		NodeID:        n.settings.NodeID,
 		Logger:        n.log.With("part", "raft"),
 		BeforeCommand: n.complete.clear,
+		AfterPropose:  n.awaitRemoval,
+		MaxLogBytes:   n.maxLogBytes,
 	}
 	if p := n.peers; p != nil {
 		conf.Network = p.port.Raft()
@@ -104,10 +106,14 @@ func (n *Node) rebuildCatalog(ctx context.Context, cause error) error {
 		return n.manualRestoreError(cause, location, err.Error())
 	}
 
+	if err := mirror.AwaitSilence(ctx, objects, mirror.Sighting{}, func(time.Duration) {}); err != nil {
+		return n.manualRestoreError(cause, location, err.Error()) // a restored cluster has taken it over
+	}
+
 	var machine *catalog.Machine
 	out, err := mirror.Restore(ctx, mirror.RestoreConfig{
 		Objects: objects, Store: n.store, CatalogOnly: true, Logger: n.log.With("part", "mirror"),
-		Catalog: func(m *catalog.Machine) error { machine = m; return nil },
+		Catalog: func(m *catalog.Machine, _ *mirror.Restored) error { machine = m; return nil },
 	})
 	if errs.Is(err, errs.Unavailable) {
 		//nolint:errorlint // the outage decides what to do: wait
@@ -120,6 +126,11 @@ func (n *Node) rebuildCatalog(ctx context.Context, cause error) error {
 	if out.Index < index {
 		return n.manualRestoreError(cause, location,
 			fmt.Sprintf("the mirror ends at catalog index %d, this node was at %d", out.Index, index))
+	}
+
+	n.restored = &restoration{Base: out.Position}
+	if err := n.restored.write(n.settings.Data); err != nil {
+		return err
 	}
 	if err := consensus.Rebuild(n.path(raftDir), machine); err != nil {
 		return err

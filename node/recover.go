@@ -91,7 +91,7 @@ func Recover(ctx context.Context, o RecoverOptions) (*Recovered, error) {
 	if o.DryRun {
 		return &r.out, nil
 	}
-	return &r.out, r.commit(ctx, dir)
+	return &r.out, r.commit(dir)
 }
 
 // recovery is one run of Recover.
@@ -99,6 +99,7 @@ type recovery struct {
 	RecoverOptions
 	machine *catalog.Machine
 	objects object.Store // the mirror's, nil for none
+	seen    mirror.Sighting
 	out     Recovered
 }
 
@@ -197,10 +198,13 @@ func (r *recovery) compareMirror(ctx context.Context) (err error) {
 			location).
 			WithHint("pass its full URL with --mirror, or skip the check: --mirror none")
 	}
-	if r.objects, err = object.Open(ctx, location); err == nil {
-		var newest uint64
+	if r.objects, err = object.OpenReadOnly(ctx, location); err == nil {
+		var newest mirror.Position
 		newest, err = mirror.Newest(ctx, r.objects)
-		r.out.Behind = newest - min(newest, r.out.Index)
+		r.out.Behind = newest.Index - min(newest.Index, r.out.Index)
+	}
+	if err == nil {
+		r.seen, err = mirror.Sight(ctx, r.objects)
 	}
 
 	switch {
@@ -216,17 +220,16 @@ func (r *recovery) compareMirror(ctx context.Context) (err error) {
 }
 
 // commit writes the new catalog. It runs last, so that an earlier failure leaves the old one intact.
-func (r *recovery) commit(ctx context.Context, dir string) error {
+func (r *recovery) commit(dir string) error {
+	recovered := &restoration{Base: mirror.PositionOf(r.machine.Snapshot()), Seen: r.seen}
 	for _, m := range r.machine.Snapshot().Members() {
 		if _, err := r.machine.Apply(catalog.Encode(&catalog.RemoveMember{ID: m.ID})); err != nil {
 			return fmt.Errorf("forget the old cluster's member %s: %w", m.ID, err)
 		}
 	}
 
-	if r.objects != nil && r.out.Behind > 0 {
-		if err := mirror.AbandonAfter(ctx, r.objects, r.out.Index); err != nil {
-			return fmt.Errorf("set aside the mirror's newer changes: %w", err)
-		}
+	if err := recovered.write(r.Data); err != nil {
+		return err
 	}
 
 	// The peer addresses and the mirror marker describe the old cluster.

@@ -17,9 +17,13 @@ func (n *Node) openReplicas(context.Context) (err error) {
 	cfg := repair.Config{
 		Node: n.peers.self, Store: n.store, Catalog: n.catalog, Call: n.peers.port, Gossip: n.peers.gossip,
 		Logger: n.log.With("part", "repair"), Bandwidth: n.settings.CopyRate, Free: n.freeBytes,
+		Cache: n.replicaCacheLimit,
 	}
 	if n.mirror != nil {
-		cfg.Mirror, cfg.Mirrored = n.mirror.Mirror, func() uint64 { return n.mirror.Status().Index }
+		cfg.Mirrored = func() uint64 { return n.mirror.Status().Index }
+	}
+	if n.mirrored != nil {
+		cfg.Mirror = n.mirrored
 	}
 	if n.inventory, err = n.store.Inventory(); err != nil {
 		return err

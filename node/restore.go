@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -10,9 +11,13 @@ import (
 
 	"github.com/assaydb/assay/node/backup"
 	"github.com/assaydb/assay/node/mirror"
+	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/raft/audit"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/consensus"
+	"github.com/assaydb/assay/raft/usage"
 	"github.com/assaydb/assay/storage"
+	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/object"
 )
 
@@ -22,24 +27,30 @@ type RestoreOptions struct {
 	Lazy       bool
 	AllowGap   bool
 	Backup     string // backup name or "latest"; "" restores the mirror's newest state
+	OldAccess  bool   // keep the backup's users and rules instead of the newest
 	Logger     *slog.Logger
 	Progress   func(done, total int64)
 }
 
-// Restore rebuilds a data directory from a mirror. The directory must not be in use.
+// Restore rebuilds a data directory from a mirror, which it only reads. The directory must not be in use.
 func Restore(ctx context.Context, o RestoreOptions) (out *mirror.Restored, err error) {
-	objects, err := object.Open(ctx, o.From)
+	objects, err := object.OpenReadOnly(ctx, o.From)
 	if err != nil {
 		return nil, fmt.Errorf("open the mirror: %w", err)
 	}
 
-	snapshot := ""
+	r, snapshot := &restoration{From: o.From, OldAccess: o.OldAccess}, ""
+	if r.Seen, err = mirror.Sight(ctx, objects); err != nil {
+		return nil, err
+	}
+	var amend func(*catalog.Machine) error
 	if o.Backup != "" {
 		b, err := backup.Find(ctx, objects, o.Backup)
 		if err != nil {
 			return nil, err
 		}
-		snapshot = backup.SnapshotKey(b.Name)
+		snapshot, r.Backup = backup.SnapshotKey(b.Name), b.Name
+		amend = func(m *catalog.Machine) error { return o.keepNewest(ctx, objects, m, r) }
 	}
 	if err := os.MkdirAll(o.Data, 0o755); err != nil {
 		return nil, fmt.Errorf("create the data directory: %w", err)
@@ -57,16 +68,28 @@ func Restore(ctx context.Context, o RestoreOptions) (out *mirror.Restored, err e
 	}
 	defer func() { err = errors.Join(err, store.Close(ctx)) }()
 
-	seed := func(m *catalog.Machine) error {
+	seed := func(m *catalog.Machine, out *mirror.Restored) error {
+		if r.Base = out.Position; o.Backup == "" {
+			r.Newest = r.Base
+		}
+		if err := r.write(o.Data); err != nil {
+			return err
+		}
+		if out.Owner != "" {
+			if err := writeCatalogID(o.Data, out.Owner); err != nil {
+				return err
+			}
+		}
 		if err := restoreAudit(ctx, objects, o.Data); err != nil {
 			return err
 		}
 		return consensus.Seed(filepath.Join(o.Data, raftDir), m)
 	}
-	out, err = mirror.Restore(ctx, mirror.RestoreConfig{
+	return mirror.Restore(ctx, mirror.RestoreConfig{
 		Objects:    objects,
 		Store:      store,
 		Snapshot:   snapshot,
+		Amend:      amend,
 		NewCluster: true,
 		Lazy:       o.Lazy,
 		AllowGap:   o.AllowGap,
@@ -74,12 +97,39 @@ func Restore(ctx context.Context, o RestoreOptions) (out *mirror.Restored, err e
 		Catalog:    seed,
 		Progress:   func(p mirror.Progress) { o.Progress(p.Bytes, p.BytesTotal) },
 	})
-	if err != nil {
-		return nil, err
+}
+
+// keepNewest gives a backup what going back in time must not undo.
+func (o *RestoreOptions) keepNewest(
+	ctx context.Context, objects object.Store, m *catalog.Machine, r *restoration,
+) error {
+	log := cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
+	newest, err := mirror.Latest(ctx, objects, o.AllowGap || o.OldAccess, log)
+	if err == nil {
+		r.Newest = mirror.PositionOf(newest)
+		err = graftNewest(m, newest, o.OldAccess)
 	}
 
-	if out.Owner == "" {
-		return out, nil
+	switch {
+	case err == nil, errs.Is(err, errs.Unavailable), ctx.Err() != nil:
+		return err
+	case o.OldAccess:
+		log.Warn("the audit log ends with the backup, because the newest state cannot be read", "error", err)
+		return nil
 	}
-	return out, writeCatalogID(o.Data, out.Owner)
+	return errs.New(errs.KindOf(err), "no-newest-rules", "the newest access rules cannot be kept: %w", err).
+		WithHint("--allow-gap takes those before a gap in the log; --old-access takes those of the backup")
+}
+
+// graftNewest takes the audit log, the use of budgets and, unless oldAccess is set, the access rules.
+func graftNewest(m *catalog.Machine, newest *catalog.Snapshot, oldAccess bool) (err error) {
+	var g catalog.Graft
+	if !oldAccess {
+		if g, err = access.NewestRules(m.Snapshot(), newest); err != nil {
+			return err
+		}
+	}
+	logs := append(audit.RecordKinds(), usage.RecordKind)
+	g.Kinds, g.AnyLevel = append(g.Kinds, logs...), append(g.AnyLevel, logs...)
+	return m.Graft(newest, g)
 }

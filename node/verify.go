@@ -69,7 +69,7 @@ func (n *Node) verify(ctx context.Context, report func(done, total int64), repai
 	err := n.store.Verify(ctx, segments, func(seg *schema.Segment, err error) {
 		c.out.Segments++
 		if err != nil && !n.shouldStore(seg) {
-			err = nil // purged since the snapshot
+			err = nil // purged or gone cold since the snapshot
 		}
 		c.recordResult(Damage{Segment: &seg.ID}, err, func() error { return n.store.Report(ctx, seg, err) })
 	})
@@ -113,7 +113,8 @@ func (c *verifier) expects(f storage.Replica) bool {
 	if c.n.replicas != nil {
 		return c.n.inventory.Has(f.Key())
 	}
-	return !c.writtenOff[f.Key()]
+	cold := !f.Segment.IsZero() && c.n.catalog.Snapshot().IsCold(f.Delivery, f.Segment)
+	return !c.writtenOff[f.Key()] && !cold
 }
 
 func (c *verifier) localSegments(all iter.Seq[*schema.Segment]) iter.Seq[*schema.Segment] {
@@ -126,11 +127,11 @@ func (c *verifier) localSegments(all iter.Seq[*schema.Segment]) iter.Seq[*schema
 	}
 }
 
-// shouldStore reports whether the current catalog still has a segment.
+// shouldStore reports whether the current catalog still has a segment, and wants it on a disk.
 func (n *Node) shouldStore(seg *schema.Segment) bool {
 	for now := range n.catalog.Snapshot().SegmentsOf(seg.Delivery) {
 		if now.ID == seg.ID {
-			return true
+			return !n.catalog.Snapshot().IsCold(seg.Delivery, seg.ID)
 		}
 	}
 	return false

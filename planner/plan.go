@@ -95,8 +95,14 @@ func (s *execution) planTree(b *bind.Binder, tree logical.Node) (_ *physical.Pla
 			return s.statistics.columnStats(s.ctx, s.snap, t, column)
 		}
 		opts.SegmentBytes = func(seg *schema.Segment, columns []uint32) (int64, bool) {
+			if t, ok := s.snap.TableByID(seg.Table); ok && seg.Location != "" && opts.ExactBytes {
+				return s.statistics.attachedBytes(s.ctx, t, seg, columns)
+			}
 			return s.statistics.segmentBytes(s.ctx, seg, columns)
 		}
+	}
+	if s.snap.HasCold() {
+		opts.IsCold = s.snap.IsCold
 	}
 
 	if debug.NoRules {

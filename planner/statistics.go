@@ -13,6 +13,8 @@ import (
 // Statistics reads the statistics file that holds a segment's column sizes.
 type Statistics interface {
 	Stats(ctx context.Context, s *schema.Segment) (*segment.StatsFile, error)
+	// OpenSegment is for attached files, whose footers have the sizes.
+	OpenSegment(ctx context.Context, s *schema.Segment) (_ *segment.File, release func(), _ error)
 }
 
 // statsCache caches column sizes and column statistics for planning. One statistics file covers all segments of a
@@ -43,6 +45,27 @@ func (c *statsCache) segmentBytes(ctx context.Context, seg *schema.Segment, colu
 		total += sizes[id].bytes // 0 for a column that the segment does not store
 	}
 	return total, ok
+}
+
+// attachedBytes is segmentBytes for an attached file. The store caches its footer.
+func (c *statsCache) attachedBytes(
+	ctx context.Context, t *schema.Table, seg *schema.Segment, columns []uint32,
+) (total int64, ok bool) {
+	file, release, err := c.files.OpenSegment(ctx, seg)
+	if err != nil {
+		return 0, false
+	}
+	defer release()
+	if file, err = file.Bind(t, seg); err != nil {
+		return 0, false
+	}
+
+	for _, id := range columns {
+		for group, column := 0, file.Column(id); column >= 0 && group < file.RowGroups(); group++ {
+			total += file.Stats(group, column).Bytes
+		}
+	}
+	return total, true
 }
 
 func (c *statsCache) segmentColumns(ctx context.Context, seg *schema.Segment) (map[uint32]segmentColumn, bool) {

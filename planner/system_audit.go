@@ -4,10 +4,12 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/assaydb/assay/planner/logical"
+	"github.com/assaydb/assay/planner/system"
 	"github.com/assaydb/assay/raft/audit"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
@@ -27,12 +29,75 @@ func (s *execution) fillAudit(v *logical.Values) (err error) {
 		}
 	}
 
-	view, since := s.auditView, earliestLogged(v.Hint)
+	view, since, top, cond := s.auditView, earliestLogged(v.Hint), int(v.Top), v.Hint
 	v.FeedRows, _ = view.Count()
 	v.Feed = func(ctx context.Context, yield func([]schema.Value) error) error {
-		return view.Each(ctx, since, func(e *audit.Entry) error { return yield(auditRow(e)) })
+		var newest []time.Time // of the rows that surely pass cond, oldest first
+		return view.Each(ctx, since, func(e *audit.Entry) error {
+			if top > 0 && len(newest) == top && e.Time.Before(newest[0]) && e.Latest.Before(newest[0]) {
+				return audit.ErrSkipNode
+			}
+
+			row := auditRow(e)
+			if top > 0 && surelyPasses(cond, s.env.Zone, row) {
+				at, _ := slices.BinarySearchFunc(newest, e.Time, time.Time.Compare)
+				newest = slices.Insert(newest, at, e.Time)
+				newest = newest[max(0, len(newest)-top):]
+			}
+			return yield(row)
+		})
 	}
 	return nil
+}
+
+func surelyPasses(cond expr.Expr, zone *time.Location, row []schema.Value) bool {
+	bound := func(column int) (schema.Bound, bool) {
+		b := schema.Bound{Min: row[column], Max: row[column], Exact: true}
+		if row[column].Null {
+			b.Nulls = 1
+		}
+		return b, true
+	}
+	return cond == nil || expr.Prune(cond, zone, bound, 1) == expr.All
+}
+
+// maxAuditTop bounds the LIMIT for which the reading of assay.audit ends early.
+const maxAuditTop = 10_000
+
+// limitAudit tells assay.audit of an ORDER BY logged_at DESC LIMIT n above it.
+func limitAudit(n logical.Node) logical.Node {
+	s, ok := n.(*logical.Sort)
+	if !ok || s.Count <= 0 || s.Count > maxAuditTop-s.Offset || s.Ties > 0 || len(s.Keys) == 0 || !s.Keys[0].Desc {
+		return n
+	}
+	return logical.MapInputs(s, func(in logical.Node) logical.Node {
+		return withAuditTop(in, s.Keys[0].Column, s.Count+s.Offset, nil)
+	})
+}
+
+// withAuditTop follows a sort key through projections and at most one filter, which must lie directly on the table.
+func withAuditTop(n logical.Node, column int, top int64, cond expr.Expr) logical.Node {
+	switch x := n.(type) {
+	case *logical.Project:
+		if c, ok := x.Exprs[column].(*expr.Column); ok && cond == nil {
+			return logical.MapInputs(x, func(in logical.Node) logical.Node {
+				return withAuditTop(in, c.Index, top, nil)
+			})
+		}
+	case *logical.Filter:
+		if cond == nil {
+			return logical.MapInputs(x, func(in logical.Node) logical.Node {
+				return withAuditTop(in, column, top, x.Cond)
+			})
+		}
+	case *logical.Values:
+		if x.Source == system.Audit && column == 0 {
+			limited := *x
+			limited.Top, limited.Hint = top, cond
+			return &limited
+		}
+	}
+	return n
 }
 
 func auditRow(e *audit.Entry) []schema.Value {

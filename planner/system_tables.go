@@ -15,7 +15,7 @@ import (
 // files.
 func (s *systemTables) populate(b *bind.Binder, n logical.Node) (logical.Node, error) {
 	var failed error
-	out := logical.BottomUp(n, func(n logical.Node) logical.Node {
+	out := logical.BottomUp(logical.BottomUp(n, limitAudit), func(n logical.Node) logical.Node {
 		v, ok := n.(*logical.Values)
 		if !ok || v.Source == "" || failed != nil {
 			return n

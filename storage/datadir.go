@@ -23,6 +23,7 @@ import (
 //	tmp/<delivery>/                            a draft
 //	tmp/heal-<delivery>-<name>                 a file being fetched or received
 //	quarantine/<time>-<name>                   a damaged file that has been replaced
+//	cache/<number>                             a range of a cold segment
 type dataDir struct {
 	fs   vfs.FS
 	root string
@@ -41,6 +42,7 @@ const (
 	segmentsDir   = "segments"
 	draftsDir     = "tmp"
 	quarantineDir = "quarantine"
+	cacheDir      = "cache"
 )
 
 func (d *dataDir) path(parts ...string) string {

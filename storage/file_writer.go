@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"hash"
 
+	"github.com/assaydb/assay/storage/diskspace"
 	"github.com/assaydb/assay/storage/failpoint"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/vfs"
@@ -17,6 +18,9 @@ type fileWriter struct {
 	buf  *bufio.Writer
 	sum  hash.Hash // nil for segments, which segment.Writer hashes
 	n    int64
+
+	reserve *diskspace.Reserve // set for drafts
+	checked int64              // the size up to which it has granted room
 
 	syncOffset int64      // value of n when the last background sync started
 	syncDone   chan error // result of the running background sync, or nil
@@ -34,8 +38,24 @@ func (d *dataDir) create(name string) (*fileWriter, error) {
 	return &fileWriter{name: name, file: f, buf: bufio.NewWriterSize(f, writeBuffer), sum: sha256.New()}, nil
 }
 
+// createDraftFile returns a writer that stops at the reserve.
+func (s *Store) createDraftFile(name string) (*fileWriter, error) {
+	w, err := s.dir.create(name)
+	if err == nil {
+		w.reserve = s.cfg.Reserve
+	}
+	return w, err
+}
+
 // Write implements io.Writer.
 func (w *fileWriter) Write(p []byte) (int, error) {
+	if w.n+int64(len(p)) > w.checked {
+		if err := w.reserve.Check(int64(len(p))); err != nil {
+			return 0, err
+		}
+		w.checked = w.n + int64(len(p)) + writeBuffer
+	}
+
 	n, err := w.buf.Write(p)
 	if w.sum != nil {
 		w.sum.Write(p[:n])

@@ -82,7 +82,14 @@ func (s *Store) heal(ctx context.Context, r replacement) error {
 	tmp := s.dir.tempPath(r.name)
 	defer func() { _ = s.fs.RemoveAll(tmp) }() // Open removes any leftovers
 
-	if err := s.dir.fetchAny(ctx, fetcher, tmp, &r); err != nil {
+	if !r.Segment.IsZero() { // nothing else can stand in for a side file
+		if err := s.cfg.Reserve.Check(r.Bytes); err != nil {
+			return err
+		}
+	}
+	if err := s.dir.fetchAny(ctx, fetcher, tmp, &r); errs.Is(err, errs.DiskFull) {
+		return err
+	} else if err != nil {
 		return errs.New(errs.Corrupt, "segment-lost", "%s is missing or damaged (%v) and could not be fetched: %w",
 			r.name, r.cause, err)
 	}
@@ -176,7 +183,10 @@ func (s *Store) Report(ctx context.Context, seg *schema.Segment, cause error) er
 		return cause // only its owner can repair an attached file
 	}
 	err := s.dir.verify(s.SegmentPath(seg), seg.Bytes, seg.SHA256)
-	if err != nil && healable(err) {
+	if s.isOnlyCold(seg, err) {
+		s.ranges.Drop(seg.Delivery) // the damage may be the cache's
+		err = nil
+	} else if err != nil && healable(err) {
 		err = s.healSegment(ctx, seg, cause)
 	}
 	s.invalidate(seg.ID) // the cached handle refers to the old file

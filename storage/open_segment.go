@@ -2,7 +2,9 @@ package storage
 
 import (
 	"context"
+	"errors"
 	"io"
+	"syscall"
 
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
@@ -11,19 +13,23 @@ import (
 )
 
 // OpenSegment opens a segment for reading and returns a function that releases it. Size, index and footer are verified
-// immediately, pages when they are read. A missing or corrupt local file is healed first. A segment that is removed in
-// the meantime stays readable until it is released.
+// immediately, pages when they are read. A missing or corrupt local file is healed first. A cold segment is read by
+// ranges, and so is one for which the disk has no room. A segment that is removed in the meantime stays readable until
+// it is released.
 func (s *Store) OpenSegment(ctx context.Context, seg *schema.Segment) (*segment.File, func(), error) {
 	if seg.Location != "" {
 		return s.openAttached(ctx, seg)
 	}
 
 	f, err := s.acquire(ctx, seg)
-	if err != nil && healable(err) {
+	if err != nil && healable(err) && !s.isOnlyCold(seg, err) {
 		if err = s.healSegment(ctx, seg, err); err == nil {
 			s.invalidate(seg.ID)
 			f, err = s.acquire(ctx, seg)
 		}
+	}
+	if err != nil && (s.isOnlyCold(seg, err) || errors.Is(err, syscall.ENOSPC) && s.coldStore() != nil) {
+		return s.openByRanges(ctx, seg)
 	}
 	if err != nil {
 		return nil, nil, diskError("open segment", seg.ID.String(), err)

@@ -11,6 +11,7 @@ import (
 
 // RemoveDelivery deletes all files of an orphaned or expired delivery. Scans that have them open are unaffected.
 func (s *Store) RemoveDelivery(table uint32, delivery schema.ID) error {
+	s.ranges.Drop(delivery)
 	dir := s.dir.deliveryDir(table, delivery)
 	entries, err := s.fs.ReadDir(dir)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -46,6 +47,7 @@ func (s *Store) RemoveSegment(seg *schema.Segment) error {
 // RemoveParts deletes some of a delivery's files: segments that a compaction replaced, past retention, and side files
 // by name.
 func (s *Store) RemoveParts(table uint32, delivery schema.ID, segments []schema.ID, files []string) error {
+	s.ranges.Drop(delivery)
 	dir := s.dir.deliveryDir(table, delivery)
 	names := slices.Clone(files)
 	for _, id := range segments {

@@ -8,10 +8,13 @@ import (
 	"path/filepath"
 	"runtime"
 	"sync"
+	"sync/atomic"
 
+	"github.com/assaydb/assay/storage/diskspace"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/object"
 	"github.com/assaydb/assay/storage/prefetch"
+	"github.com/assaydb/assay/storage/rangecache"
 	"github.com/assaydb/assay/storage/scan"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/segment"
@@ -43,6 +46,10 @@ type Config struct {
 	Parallel int          // goroutines that encode or verify one segment; 0 means one per CPU, up to 4
 	Attach   AttachPolicy // which external files may be read
 
+	Reserve *diskspace.Reserve // free space that drafts and replicas leave alone; optional
+	// RangeCacheBytes returns the limit of the disk cache for cold segments, given its size. nil disables it.
+	RangeCacheBytes func(used int64) int64
+
 	MaxOpen         int          // open segment files above which idle ones are closed
 	IndexCacheBytes int64        // size of the index cache in bytes
 	PageCacheBytes  int64        // size of the page cache in bytes; negative disables it
@@ -70,9 +77,13 @@ type Store struct {
 	indexes *segment.IndexCache // separate from files: parsing an index costs more than opening its file
 	pages   *segment.PageCache
 	ahead   *prefetch.Pool
+	ranges  *rangecache.Cache
+
+	fetchedBytes atomic.Int64
 
 	mu      sync.Mutex
 	fetcher Fetcher
+	cold    ColdStore
 	drafts  map[schema.ID]bool // deliveries being written
 	closed  bool
 }
@@ -95,7 +106,11 @@ func Open(cfg Config) (*Store, error) {
 		fetcher:  cfg.Fetcher,
 		drafts:   map[schema.ID]bool{},
 	}
-	if err := s.recover(); err != nil {
+	var err error
+	if s.ranges, err = rangecache.Open(s.dir.path(cacheDir), cfg.RangeCacheBytes); err == nil {
+		err = s.recover()
+	}
+	if err != nil {
 		return nil, fmt.Errorf("open store %s: %w", cfg.Dir, err)
 	}
 	return s, nil
@@ -107,6 +122,9 @@ func (c Config) withDefaults() Config {
 	}
 	if c.FS == nil {
 		c.FS = vfs.OS{}
+	}
+	if c.RangeCacheBytes == nil {
+		c.RangeCacheBytes = func(int64) int64 { return 0 }
 	}
 
 	c.RollRows = positiveOr(c.RollRows, DefaultRollRows)

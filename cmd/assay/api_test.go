@@ -75,8 +75,8 @@ func checkMetrics(t *testing.T, base string) {
 	}
 
 	want := []string{
-		"assay_backup_age_seconds", "assay_catalog_index", "assay_catalog_tables", "assay_compaction_failed_total",
-		"assay_compaction_input_bytes_total",
+		"assay_backup_age_seconds", "assay_catalog_index", "assay_catalog_tables", "assay_cold_bytes",
+		"assay_cold_cache_bytes", "assay_compaction_failed_total", "assay_compaction_input_bytes_total",
 		"assay_compaction_input_segments_total", "assay_compaction_jobs_total", "assay_compaction_output_bytes_total",
 		"assay_compaction_output_segments_total", "assay_compaction_refused_total", "assay_compaction_rows_total",
 		"assay_compaction_seconds_total", "assay_copies_extra_bytes", "assay_copies_missing_bytes",
@@ -86,7 +86,7 @@ func checkMetrics(t *testing.T, base string) {
 		"assay_memory_hot_bytes",
 		"assay_memory_limit_bytes", "assay_memory_results_bytes",
 		"assay_mirror_behind_bytes", "assay_mirror_behind_commands",
-		"assay_mirror_behind_objects",
+		"assay_mirror_behind_objects", "assay_mirror_behind_seconds",
 		"assay_queries_running", "assay_queries_total", "assay_query_cache_hits_total",
 		"assay_query_scanned_bytes_total",
 		"assay_query_scanned_rows_total", "assay_query_scanned_total", "assay_raft_behind_commands",

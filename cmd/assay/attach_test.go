@@ -375,7 +375,7 @@ func TestAttachedIsVerifiedAndRestored(t *testing.T) {
 }
 
 // completeJob runs a job to its end and returns it.
-func completeJob(t *testing.T, base, kind string) string {
+func completeJob(t testing.TB, base, kind string) string {
 	t.Helper()
 	req, _ := http.NewRequest(http.MethodPost, base+"/v1/"+kind, nil)
 	status, text := do(t, req)

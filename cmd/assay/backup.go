@@ -2,6 +2,9 @@ package main
 
 import (
 	"context"
+	"fmt"
+	"net/http"
+	"net/url"
 	"time"
 
 	"github.com/assaydb/assay/cmd/assay/internal/cli"
@@ -18,9 +21,10 @@ type backupCmd struct {
 }
 
 func (bc backupCmd) command() *cobra.Command {
-	return cli.Group("backup", "List and create catalog backups",
+	return cli.Group("backup", "List, create and discard catalog backups",
 		bc.listCommand(),
 		bc.createCommand(),
+		bc.discardCommand(),
 	)
 }
 
@@ -56,6 +60,23 @@ func (bc backupCmd) createCommand() *cobra.Command {
 
 	cmd.RunE = bc.remote.Run(func(ctx context.Context, c *client.Client, _ []string) error {
 		return startJob(ctx, bc.term, c, &j, "/v1/backups")
+	})
+	return cmd
+}
+
+func (bc backupCmd) discardCommand() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "discard NAME",
+		Short: "Discard a backup, or a state that a restore has set aside",
+		Args:  cobra.ExactArgs(1),
+		Long:  `Discard a backup. Within a day, the mirror deletes the segments that nothing else needs.`,
+	}
+	cmd.RunE = bc.remote.Run(func(ctx context.Context, c *client.Client, args []string) error {
+		if err := c.Call(ctx, http.MethodDelete, "/v1/backups/"+url.PathEscape(args[0]), nil, nil); err != nil {
+			return err
+		}
+		_, err := fmt.Fprintf(bc.term.Out, "backup %s discarded\n", args[0])
+		return err
 	})
 	return cmd
 }

@@ -101,6 +101,9 @@ func printCluster(term cli.Terminal, format string, v *admin.Cluster) error {
 	if m := v.Mirror; m != nil {
 		fmt.Fprintf(term.Out, "mirror %s: %s\n", m.Location, mirrorText(m, v.CatalogIndex))
 	}
+	if v.ColdBytes > 0 {
+		fmt.Fprintf(term.Out, "cold: %s in the mirror alone, history included\n", bytesize.Format(v.ColdBytes))
+	}
 	if len(v.Problems) > 0 {
 		fmt.Fprintln(term.Out, "\nTo do:")
 	}
@@ -113,6 +116,13 @@ func printCluster(term cli.Terminal, format string, v *admin.Cluster) error {
 }
 
 func mirrorText(m *admin.Mirror, index uint64) string {
+	if m.Covers(index) || m.Age() == 0 {
+		return backlogText(m, index)
+	}
+	return fmt.Sprintf("%s; the oldest unmirrored change is %s old", backlogText(m, index), m.Age())
+}
+
+func backlogText(m *admin.Mirror, index uint64) string {
 	switch {
 	case m.Covers(index):
 		return fmt.Sprintf("complete up to catalog index %d", m.Index)

@@ -104,3 +104,34 @@ func TestFullDisk(t *testing.T) {
 		t.Errorf("the log: %s", p.log())
 	}
 }
+
+// With users every query writes to the audit log, and a default mirror shares the disk.
+func TestFullDiskWithUsers(t *testing.T) {
+	notShort(t)
+	d := storagetest.NewLoopDisk(t, 64<<20)
+	bin, data := binary(t), filepath.Join(d.Mount, "data")
+	p := serve(t, bin, data)
+	c := &tenants{t: t, urls: []string{p.url}, tokens: map[string]string{}}
+	c.addUsers()
+	c.deliver(1, 1, 100, 0)
+	for n := 0; ; n++ {
+		r := c.send(0, "root", fmt.Sprint("PUT /v1/tables/big/load?source=s", n), string(noise(uint64(n), 60_000)))
+		if r.status == http.StatusInsufficientStorage {
+			break
+		} else if r.status != http.StatusCreated {
+			t.Fatal(r.body)
+		}
+	}
+
+	padding := strings.Repeat(" OR value + 0 = value - 1", 40)
+	ask := func() {
+		for i := range 1500 {
+			c.sql(fmt.Sprintf("SELECT COUNT(*) AS n%d FROM labs WHERE value > 3%s", i, padding))
+		}
+	}
+	ask()
+	p.kill()
+	c.urls[0] = serve(t, bin, data).url
+	ask()
+	c.sql("DROP TABLE big")
+}

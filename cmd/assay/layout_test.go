@@ -25,7 +25,7 @@ var innerFloors = map[string][]string{
 	"storage": {
 		"decimal errs failpoint plural prefetch segment/parquetmeta testtier vfs ways wire",
 		"bytesize durable expr/dfa expr/jsondoc expr/like iceberg object schema",
-		"batch object/objecttest segment/compression",
+		"batch diskspace rangecache object/objecttest segment/compression",
 		"kernel kernel/intern kernel/sortkey segment/encoding storagetest",
 		"kernel/aggregate/accum segment/foreign spreadsheet timefmt",
 		"expr kernel/aggregate/distinct kernel/aggregate/quantile segment",
@@ -53,8 +53,8 @@ var innerFloors = map[string][]string{
 	},
 	"ingest": {
 		"calendar csvscan extsort job pollute source",
-		"convert coverage jsonscan lake naming parquetscan slots",
-		"dialect retype sink",
+		"convert jsonscan lake lifecycle naming parquetscan slots",
+		"coverage dialect retype sink",
 		"attach reject rows",
 		"advise infer",
 		"distribute unpack",
@@ -63,7 +63,7 @@ var innerFloors = map[string][]string{
 	},
 	"node": {
 		"mirror/lakeview notice",
-		"backup bootstrap certs compact config liveness mirror rejoin remote repair schedule share upkeep",
+		"backup bootstrap certs compact config liveness mirror rejoin remote repair schedule share tiering upkeep",
 		"admin gossip peer remote/remotetest",
 		". peer/peertest",
 	},

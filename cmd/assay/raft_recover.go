@@ -83,7 +83,7 @@ func describeRecovery(w io.Writer, r *node.Recovered) {
 	fmt.Fprintf(w, "\nlost: %s %s, and any later change acknowledged without this node\n",
 		plural.Pick(len(r.Lost), "node", "nodes"), strings.Join(r.Lost, ", "))
 	if r.Behind > 0 {
-		fmt.Fprintf(w, "abandoned: %s in the mirror %s (recoverable with assay restore)\n",
+		fmt.Fprintf(w, "abandoned: %s in the mirror %s (the first start sets them aside as a backup)\n",
 			plural.Count(r.Behind, "later change"), r.Mirror)
 	}
 

@@ -24,19 +24,22 @@ type restoreCmd struct {
 
 func (rc restoreCmd) command() *cobra.Command {
 	var from, data, backup, format string
-	var lazy, gap bool
+	var lazy, gap, oldAccess bool
 	cmd := &cobra.Command{
 		Use:   "restore --from URL --data DIR [--backup NAME]",
 		Short: "Rebuild a node's data directory from its mirror",
 		Args:  cobra.NoArgs,
-		Long: `Rebuild a node's data directory from its mirror: first the catalog, then every segment, verified by
-SHA-256. An interrupted restore can be rerun and keeps the intact files.
+		Long: `Rebuild a node's data directory from its mirror: first the catalog, then every segment that is
+not cold, verified by SHA-256. It only reads the mirror, so it is safe beside a running cluster. An
+interrupted restore can be rerun and keeps the intact files.
+
+A backup gets the newest users, access rules and audit log, so that nothing revoked comes back.
 
 After a crash the mirror may lack the files of the last deliveries. They are withdrawn and listed by
 table, source and period, to be sent again. Loads acknowledged with ack=mirror are never among them.
 
-A node started on the directory forms a new cluster that others can join. Stop the old cluster
-first, or both will write to the mirror.`,
+A node started on the directory forms a new cluster that others can join. With the same mirror, it
+refuses to start while the old cluster runs, and then sets that cluster's last state aside as a backup.`,
 		Example: `  assay restore --from file:///backup/assay --data ./new-data
   assay restore --from 's3://bucket/prefix?region=us-east-1' --data ./new-data
   assay restore --from file:///backup/assay --data ./new-data --backup latest`,
@@ -47,6 +50,8 @@ first, or both will write to the mirror.`,
 				Backup:   backup,
 				Lazy:     lazy,
 				AllowGap: gap,
+
+				OldAccess: oldAccess,
 			})
 		},
 	}
@@ -60,6 +65,7 @@ first, or both will write to the mirror.`,
 	fl.BoolVar(&lazy, "lazy", false,
 		"leave segments in the mirror until a query or assay repair fetches them; verify reports them as missing")
 	fl.BoolVar(&gap, "allow-gap", false, "stop at a gap in the catalog log and skip damaged files, instead of failing")
+	fl.BoolVar(&oldAccess, "old-access", false, "with --backup: keep its users and access rules instead of the newest")
 	cmd.MarkFlagRequired("from") //nolint:errcheck // the flag exists
 	cmd.MarkFlagRequired("data") //nolint:errcheck // the flag exists
 	return cmd
@@ -68,6 +74,9 @@ first, or both will write to the mirror.`,
 func (rc restoreCmd) run(ctx context.Context, format string, o node.RestoreOptions) error {
 	if err := checkNoCatalog(o.Data); err != nil {
 		return err
+	}
+	if o.OldAccess && o.Backup == "" {
+		return cli.Usagef("--old-access needs --backup")
 	}
 
 	var p *cli.Progress
@@ -101,8 +110,22 @@ func (rc restoreCmd) run(ctx context.Context, format string, o node.RestoreOptio
 	fmt.Fprintf(rc.term.Out, "restored catalog index %d and %s, %s, into %s\n",
 		out.Index, plural.Count(out.Files, "file"), bytesize.Format(out.Bytes), o.Data)
 	printLost(rc.term.Out, out.Lost)
+	if o.Backup != "" {
+		return rc.explainBackup(o)
+	}
 	_, err = fmt.Fprintf(rc.term.Out, "\nStatements after catalog_index %d are lost. So are loads after it, "+
 		"which are all listed unless the mirror was out of reach.\n", out.Index)
+	return err
+}
+
+func (rc restoreCmd) explainBackup(o node.RestoreOptions) error {
+	rules := "Users, access rules and the lists that those read are the newest"
+	if o.OldAccess {
+		rules = "Users and access rules are those of the backup, so later revocations are undone"
+	}
+	_, err := fmt.Fprintf(rc.term.Out,
+		"\nThe rows are those of the backup, including any that were deleted since. %s. "+
+			"The mirror is unchanged until a node serves this directory with it.\n", rules)
 	return err
 }
 

@@ -31,6 +31,7 @@ func (tc tableCmd) command() *cobra.Command {
 		tc.dropCommand(),
 		tc.attachCommand(),
 		tc.compactCommand(),
+		tc.lifecycleCommand(),
 		tc.retypeCommand(),
 		tc.ddlCommand(),
 	)

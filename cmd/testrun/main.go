@@ -17,7 +17,7 @@ import (
 func main() {
 	log := flag.String("log", os.DevNull, "keep the output of go test -json in this file")
 	allowSkips := flag.String("allow-skips", "", "fail if a test is skipped that this file does not name")
-	skippedIn := flag.String("skipped-in", "", "run the tests that were skipped, wholly or in part, in this earlier log")
+	skippedIn := flag.String("skipped-in", "", "run the tests that this earlier log shows as wholly or partly skipped")
 	flag.Parse()
 
 	args, err := flag.Args(), error(nil)

@@ -24,6 +24,7 @@ type Segment struct {
 	Added     uint64        `json:"added_index"`
 	Parts     []SegmentPart `json:"parts"`
 	Location  string        `json:"location,omitempty"` // set for an attached file
+	Cold      bool          `json:"cold,omitempty"`     // it lives in the mirror alone
 }
 
 // SegmentPart is one delivery's rows within a segment.

@@ -27,6 +27,9 @@ type Client struct {
 	servers *servers
 	token   string
 	http    *http.Client
+
+	// OnWarning, if set, receives the warnings of the responses to Call.
+	OnWarning func(text string)
 }
 
 // New returns a client for the server at base, such as http://127.0.0.1:8080. Given several comma-separated addresses,
@@ -171,6 +174,11 @@ func (c *Client) Call(ctx context.Context, method, path string, in, out any) err
 	}
 	defer resp.Body.Close()
 
+	for _, text := range resp.Header.Values(api.WarningHeader) {
+		if c.OnWarning != nil {
+			c.OnWarning(text)
+		}
+	}
 	if out == nil {
 		_, err = io.Copy(io.Discard, resp.Body)
 		return err

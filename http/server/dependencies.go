@@ -69,6 +69,8 @@ type Node interface {
 	Memory(what string) float64
 	// DDL returns the statement that lets another engine read a table's mirror.
 	DDL(table, engine string) (string, error)
+	// CheckTiering returns why segments cannot go cold, or nil.
+	CheckTiering() error
 }
 
 // ClusterAdmin administers the cluster; node/admin implements it.
@@ -116,6 +118,7 @@ type Maintenance interface {
 	// Backups lists the catalog backups, newest first. Backup creates one.
 	Backups(ctx context.Context) ([]admin.Backup, error)
 	Backup(ctx context.Context) (admin.Backup, error)
+	DiscardBackup(ctx context.Context, name string) error
 }
 
 // Jobs tracks work that outlives a request.

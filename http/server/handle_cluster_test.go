@@ -103,6 +103,8 @@ func (o *recordingAdmin) Backup(context.Context) (admin.Backup, error) {
 	return admin.Backup{Name: "b3"}, nil
 }
 
+func (o *recordingAdmin) DiscardBackup(context.Context, string) error { return nil }
+
 func (o *recordingAdmin) Upgrade(context.Context) (admin.Upgraded, error) {
 	return admin.Upgraded{Previous: 2, Level: 3}, nil
 }

@@ -62,7 +62,19 @@ func (h maintenanceHandlers) routes() []route {
 			request:   noBody(),
 			responses: []response{{202, jsonBody[jobResponse](), "the job"}},
 		},
+		{
+			method: "DELETE", path: "/v1/backups/{name}", handle: h.discardBackup,
+			id: "discardBackup", tag: "cluster",
+			summary: "Discard a backup, or a state that a restore has set aside",
+			rule:    gate.Needs(access.Operate), audit: trail.Urgent,
+			request:   noBody(),
+			responses: []response{{204, noBody(), "discarded"}},
+		},
 	}
+}
+
+func (h maintenanceHandlers) discardBackup(w http.ResponseWriter, r *http.Request) error {
+	return writeDone(w, h.cluster.DiscardBackup(r.Context(), r.PathValue("name")))
 }
 
 func (h maintenanceHandlers) listBackups(w http.ResponseWriter, r *http.Request) error {

@@ -82,6 +82,7 @@ func (h segmentHandlers) listSegments(w http.ResponseWriter, r *http.Request) er
 			SHA256:    seg.SHA256,
 			Added:     callerOf(r).Index(seg.Added),
 			Location:  seg.URL(),
+			Cold:      snap.IsCold(seg.Delivery, seg.ID),
 		}
 		for _, p := range seg.Parts {
 			v.Parts = append(v.Parts, api.SegmentPart(p))

@@ -96,6 +96,9 @@ func (m *metrics) registerLagGauges(cluster Overview) {
 		{"mirror_commands", "assay_mirror_behind_commands", "Catalog changes not yet mirrored."},
 		{"mirror_objects", "assay_mirror_behind_objects", "Pending mirror copies, moves and deletions."},
 		{"mirror_bytes", "assay_mirror_behind_bytes", "Size of the pending objects."},
+		{"mirror_seconds", "assay_mirror_behind_seconds", "Age of the oldest change that is not mirrored; 0 if none."},
+		{"cold_bytes", "assay_cold_bytes", "Size of the cluster's segments that live in the mirror alone."},
+		{"cache_bytes", "assay_cold_cache_bytes", "Ranges of cold segments on this node's disk."},
 		{"backup_seconds", "assay_backup_age_seconds", "Age of the latest catalog backup; 0 if none."},
 	} {
 		m.gauge(c.name, c.help, func() float64 { return cluster.Lag(c.key) })

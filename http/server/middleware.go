@@ -10,10 +10,12 @@ import (
 	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/http/auth"
 	"github.com/assaydb/assay/http/report"
+	"github.com/assaydb/assay/http/server/idempotency"
 	"github.com/assaydb/assay/http/server/problem"
 	"github.com/assaydb/assay/http/server/relay"
 	"github.com/assaydb/assay/http/server/trail"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/expr"
 )
 
 // withBodyDeadline sets the initial read deadline of an HTTP/1 body, even if no handler reads it. See idleTimeoutBody.
@@ -64,7 +66,7 @@ func (s *Server) dispatch(rt route, state *requestState, r *http.Request) (err e
 	if err := s.admit(rt, state, r); err != nil {
 		return err
 	}
-	r = r.WithContext(auth.WithIdentity(r.Context(), state.identity))
+	r = r.WithContext(expr.WithWarnings(auth.WithIdentity(r.Context(), state.identity), &state.warnings))
 	if s.draining.Load() && !rt.public {
 		return errs.New(errs.Unavailable, "draining", "this node is shutting down")
 	}
@@ -100,6 +102,12 @@ func (s *Server) respond(rt route, w http.ResponseWriter, r *http.Request) error
 		scope := strings.Join([]string{
 			state.identity.CacheKey(), state.caller.Fingerprint(), r.URL.Path, state.sessionToken,
 		}, "\x00")
+		if !rt.session { // SQL writes carry their keys into the catalog themselves
+			caller, query := state.identity.Name, r.URL.Query().Encode()
+			if err := idempotency.Bind(r.Context(), s.deps.Catalog, caller, r.URL.Path, key, query); err != nil {
+				return err
+			}
+		}
 		return s.replies.Do(w, r, scope, key, rt.handle)
 	}
 	return rt.handle(w, r)

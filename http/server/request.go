@@ -8,12 +8,15 @@ import (
 	"os"
 	"time"
 
+	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/http/auth"
 	"github.com/assaydb/assay/http/server/trail"
+	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/planner/quota"
 	"github.com/assaydb/assay/planner/sessions"
 	"github.com/assaydb/assay/raft/access/permit"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/expr"
 )
 
 // requestState is the response writer of a request, together with what the middleware knows about that request.
@@ -39,7 +42,9 @@ type requestState struct {
 	caller  permit.Caller
 	account *quota.Account
 	trail   trail.Request
-	changed bool // a statement changed something, so no limit may withhold its response
+
+	warnings expr.Warnings // raised below the handler, such as by a late mirror; a statement collects its own
+	changed  bool          // a statement changed something, so no limit may withhold its response
 
 	conditions []func(permit.Caller) error // see sendWhile
 }
@@ -49,6 +54,9 @@ func (state *requestState) Unwrap() http.ResponseWriter { return state.ResponseW
 func (state *requestState) WriteHeader(status int) {
 	if status >= 200 && state.status == 0 {
 		state.status = status
+		for _, w := range state.warnings.Since(0) {
+			state.Header().Add(api.WarningHeader, warningText(planner.Warning{Code: w.Code, Message: w.Message}))
+		}
 	}
 	state.ResponseWriter.WriteHeader(status)
 }

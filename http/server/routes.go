@@ -34,6 +34,7 @@ func (s *Server) routes() []route {
 		deliveryHandlers{catalog: d.Catalog, loader: d.Loader}.routes(),
 		rejectHandlers{loader: d.Loader}.routes(),
 		changeHandlers{catalog: d.Catalog, loader: d.Loader}.routes(),
+		lifecycleHandlers{catalog: d.Catalog, node: d.Node}.routes(),
 		checkHandlers{catalog: d.Catalog}.routes(),
 		coverageHandlers{catalog: d.Catalog}.routes(),
 		clusterHandlers{cluster: d.Cluster}.routes(),

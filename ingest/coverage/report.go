@@ -2,11 +2,13 @@ package coverage
 
 import (
 	"iter"
+	"maps"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/assaydb/assay/ingest/calendar"
+	"github.com/assaydb/assay/ingest/lifecycle"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -77,6 +79,10 @@ func Report(snap *catalog.Snapshot, t *schema.Table, e *Expectation, now time.Ti
 	}
 
 	have := totalsBySlot(snap, t.ID)
+	if rule, _ := lifecycle.Of(snap, t.ID); !rule.KeptFrom.IsZero() { // a retired period is not missing
+		periods = slices.DeleteFunc(periods, func(p calendar.Period) bool { return rule.HasRetired(p.String()) })
+		maps.DeleteFunc(have, func(n slotName, _ *slotTotals) bool { return rule.HasRetired(n.period) })
+	}
 	due := map[string]time.Time{}
 	names := make([]slotName, 0, len(have))
 	for _, p := range periods {

@@ -17,6 +17,7 @@ import (
 	"github.com/assaydb/assay/ingest/job"
 	"github.com/assaydb/assay/raft/access/fair"
 	"github.com/assaydb/assay/raft/access/permit"
+	"github.com/assaydb/assay/storage/diskspace"
 	"github.com/assaydb/assay/storage/durable"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/failpoint"
@@ -35,11 +36,12 @@ type Config struct {
 	Dir      string
 	Loader   Loader
 	Jobs     *job.Registry
-	Slots    *fair.Slots   // node-wide semaphore for concurrent loads
-	MaxBytes int64         // of one upload
-	MaxOpen  int           // uploads that are not committed yet
-	Space    int64         // total announced bytes of all uploads
-	Expiry   time.Duration // after the last byte, or the end of the load
+	Slots    *fair.Slots        // node-wide semaphore for concurrent loads
+	Reserve  *diskspace.Reserve // free space that uploads leave alone; optional
+	MaxBytes int64              // of one upload
+	MaxOpen  int                // uploads that are not committed yet
+	Space    int64              // total announced bytes of all uploads
+	Expiry   time.Duration      // after the last byte, or the end of the load
 	Logger   *slog.Logger
 }
 
@@ -211,6 +213,9 @@ func (s *Store) Create(owner permit.Owner, length int64, metadata string) (Uploa
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if err := s.admit(owner, length, metadata); err != nil {
+		return Upload{}, err
+	}
+	if err := s.cfg.Reserve.Check(length); err != nil {
 		return Upload{}, err
 	}
 

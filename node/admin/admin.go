@@ -8,6 +8,7 @@ import (
 
 	"github.com/assaydb/assay/node/backup"
 	"github.com/assaydb/assay/node/repair"
+	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/consensus"
 )
@@ -47,6 +48,7 @@ type Backups interface {
 	// List returns the backups, newest first.
 	List(ctx context.Context) ([]Backup, error)
 	Create(ctx context.Context) (Backup, error)
+	Discard(ctx context.Context, name string) error
 }
 
 // Backup describes one catalog backup.
@@ -80,8 +82,9 @@ type Config struct {
 
 // Admin inspects and manages the cluster from one node.
 type Admin struct {
-	cfg     Config
-	started time.Time
+	policies access.Cache
+	cfg      Config
+	started  time.Time
 }
 
 // New returns an Admin. Its Handlers must be served on the peer port.

@@ -26,3 +26,11 @@ func (a *Admin) Backup(ctx context.Context) (Backup, error) {
 	}
 	return a.cfg.Backups.Create(ctx)
 }
+
+// DiscardBackup removes a backup, or a state that a restore has set aside.
+func (a *Admin) DiscardBackup(ctx context.Context, name string) error {
+	if a.cfg.Backups == nil {
+		return errNoBackups()
+	}
+	return a.cfg.Backups.Discard(ctx, name)
+}

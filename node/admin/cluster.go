@@ -60,12 +60,14 @@ type Cluster struct {
 	Bytes        int64         `json:"bytes"`
 	Segments     int64         `json:"segments"`
 	Mirror       *Mirror       `json:"mirror,omitempty"`
+	ColdBytes    int64         `json:"cold_bytes,omitempty"` // in the mirror alone, history included
 
 	Lost []loss.Delivery `json:"lost,omitempty"` // deliveries to send again
 
 	Failing []schedule.Failing `json:"failing,omitempty"` // schedules and materialized views
 
 	standalone bool     // this node cannot have peers
+	hasUsers   bool     // so that queries are logged
 	expected   int      // nodes, while the cluster is forming
 	removed    *Problem // set if this node is no longer a member
 }
@@ -88,6 +90,7 @@ func (a *Admin) Cluster(ctx context.Context) *Cluster {
 		Bytes:        counts.Live.Bytes,
 		Segments:     counts.Live.Segments,
 		standalone:   a.cfg.Call == nil,
+		hasUsers:     a.policies.Policy(view).HasUsers(),
 		Diverged:     st.Diverged,
 		Failing:      schedule.FailingIn(view),
 	}
@@ -97,6 +100,9 @@ func (a *Admin) Cluster(ctx context.Context) *Cluster {
 		}
 		c.Missing = addAmounts(c.Missing, n.Files.Missing)
 		c.Lost, n.Lost = loss.Merge(c.Lost, n.Lost), nil
+		if n.Cold != nil {
+			c.ColdBytes = max(c.ColdBytes, n.Cold.Bytes)
+		}
 		c.CatalogIndex = max(c.CatalogIndex, n.CatalogIndex)
 		if n.Mirror != nil && (c.Mirror == nil || n.ID == c.Leader) {
 			c.Mirror = n.Mirror // prefer the leader, which writes the mirror

@@ -35,7 +35,8 @@ const (
 	maxApplyLag     = 1000 // catalog changes
 	maxClockSkew    = time.Second
 	minCertValidity = 30 * 24 * time.Hour
-	maxMirrorLag    = 10_000      // commands behind
+	lateMirrorAge   = 15 * time.Second
+	maxMirrorAge    = 5 * time.Minute
 	formingTime     = time.Minute // for the expected nodes to join
 )
 
@@ -88,8 +89,12 @@ func (c *Cluster) healthySummary() string {
 	if len(c.Members) == 1 {
 		return "healthy: one node, ready"
 	}
-	return fmt.Sprintf("healthy: %d nodes, led by %s, with %s of every segment",
+	text := fmt.Sprintf("healthy: %d nodes, led by %s, with %s of every segment",
 		len(c.Members), c.Leader, plural.Count(min(c.Replicas, c.countStorageNodes()), "copy"))
+	if c.ColdBytes > 0 {
+		text += " that is not cold"
+	}
+	return text
 }
 
 func (c *Cluster) countStorageNodes() (n int) {
@@ -114,14 +119,18 @@ func (c *Cluster) checkVoters() {
 
 	switch need := voters/2 + 1; {
 	case voters-len(unreachable) < need:
-		c.add(down, "", "start "+strings.Join(unreachable, " or ")+"; until then queries go on, but nothing can be "+
-			"loaded or changed. If they are lost for good: assay raft recover",
+		meanwhile := "queries go on, but nothing can be loaded or changed"
+		if c.hasUsers {
+			meanwhile = "nothing can be loaded, changed or read: users' queries need a quorum for the audit log"
+		}
+		c.add(down, "", "start "+strings.Join(unreachable, " or ")+"; until then "+meanwhile+
+			". If they are lost for good: assay raft recover",
 			"only %d of %d voting nodes answer and %d are needed", voters-len(unreachable), voters, need)
 	case c.Leader == "":
 		c.add(down, "", "wait a few seconds; if it persists, check the nodes' logs", "the catalog has no leader")
 	case len(unreachable) > 0 && voters-len(unreachable) == need:
 		c.add(degraded, "", "start "+strings.Join(unreachable, " and ")+" soon",
-			"if one more voting node fails, nothing can be loaded")
+			"if one more voting node fails, %s", c.withoutQuorum())
 	case len(c.Members) < c.expected:
 		c.add(busy, "", "nothing to do", "the cluster has %d of %d expected nodes so far", len(c.Members), c.expected)
 	case !c.standalone && voters < 3 && c.countStorageNodes() > 2:
@@ -130,13 +139,20 @@ func (c *Cluster) checkVoters() {
 			voters)
 	case voters == 1 && len(c.Members) > 1:
 		c.add(healthy, "", "run three storage nodes to tolerate the loss of any one",
-			"only node %s has a vote, and nothing can be loaded while it is down", c.Leader)
+			"only node %s has a vote, and %s while it is down", c.Leader, c.withoutQuorum())
 	}
 
 	if len(c.Diverged) > 0 {
 		c.add(down, "", "stop that node at once, move its data directory aside and restart it to resynchronize",
 			"the catalog of %s differs from the others'", strings.Join(c.Diverged, " and "))
 	}
+}
+
+func (c *Cluster) withoutQuorum() string {
+	if c.hasUsers {
+		return "nothing can be loaded and no user can query"
+	}
+	return "nothing can be loaded"
 }
 
 func (c *Cluster) checkReplicas() {
@@ -170,18 +186,25 @@ func (c *Cluster) checkMirror() {
 	case m.Error != "":
 		c.add(degraded, "", "follow the error's advice, or check the object store and the node's credentials",
 			"the mirror cannot be written (%s)", m.Error)
+	case m.Age() > maxMirrorAge:
+		c.add(degraded, "", "check the object store and the network to it, unless a large upload is under way",
+			"the oldest change that the mirror lacks is %s old", m.Age())
+	case m.Age() > lateMirrorAge:
+		c.add(busy, "", "nothing to do unless it grows", "the oldest change that the mirror lacks is %s old", m.Age())
 	case m.IcebergError != "":
 		c.add(busy, "", "it retries by itself; run assay repair if this persists",
 			"the Iceberg view is behind (%s)", m.IcebergError)
-	case m.Log > maxMirrorLag:
-		c.add(busy, "", "nothing to do unless it grows", "the mirror is %d catalog changes behind", m.Log)
 	}
 }
 
 func (c *Cluster) checkNode(n *Node) {
 	switch n.State {
 	case stateUnreachable:
-		c.add(degraded, n.ID, "start it again, or if it is gone for good: assay node remove "+n.ID,
+		state := degraded
+		if n.Role == catalog.RoleQuery { // it has no vote and no replica
+			state = healthy
+		}
+		c.add(state, n.ID, "start it again, or if it is gone for good: assay node remove "+n.ID,
 			"node %s does not answer (%s)", n.ID, n.Problem)
 	case stateNotReady:
 		c.add(degraded, n.ID, "check its log", "node %s cannot serve (%s)", n.ID, n.Problem)
@@ -201,7 +224,10 @@ func (c *Cluster) checkNode(n *Node) {
 			"node %s has %d catalog changes still to apply", n.ID, n.Behind)
 	}
 
-	if d := n.Disk; d != nil && d.Low() {
+	if d := n.Disk; d != nil && d.Full {
+		c.add(degraded, n.ID, "free some space, add a node or let old periods go cold",
+			"the disk of node %s has only %s left, so it takes no loads", n.ID, bytesize.Format(d.Free))
+	} else if d != nil && d.Low() {
 		c.add(degraded, n.ID, "free some space or add a node",
 			"the disk of node %s has only %s left", n.ID, bytesize.Format(d.Free))
 	}

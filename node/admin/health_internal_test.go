@@ -47,6 +47,15 @@ func TestHealth(t *testing.T) {
 			func(c *Cluster) { c.Mirror = &Mirror{Error: "no such bucket"} }, degraded,
 			"the mirror cannot be written (no such bucket)",
 		},
+		"no majority with users": {
+			func(c *Cluster) { lose(c, 1); lose(c, 2); c.hasUsers = true }, down, "users' queries need a quorum",
+		},
+		"late mirror": {func(c *Cluster) { c.Mirror = &Mirror{Seconds: 20} }, busy, "the mirror lacks is 20s old"},
+		"hung mirror": {func(c *Cluster) { c.Mirror = &Mirror{Seconds: 540} }, degraded, "lacks is 9m0s old"},
+		"full disk": {
+			func(c *Cluster) { c.Members[0].Disk = &Disk{Free: 1 << 30, Total: 4 << 30, Full: true} }, degraded,
+			"so it takes no loads",
+		},
 		"damage": {
 			func(c *Cluster) { c.Mirror = &Mirror{Damaged: []string{"x"}} }, degraded, "1 segment is damaged",
 		},
@@ -58,8 +67,8 @@ func TestHealth(t *testing.T) {
 			"the disk of node n1 has only 1.0 GiB left",
 		},
 		"disk with a minimum": {
-			func(c *Cluster) { c.Members[0].Disk = &Disk{Free: 30 << 30, Total: 100 << 30, MinFree: 40 << 30} }, degraded,
-			"the disk of node n1 has only 30.0 GiB left",
+			func(c *Cluster) { c.Members[0].Disk = &Disk{Free: 30 << 30, Total: 100 << 30, MinFree: 40 << 30} },
+			degraded, "the disk of node n1 has only 30.0 GiB left",
 		},
 		"clock": {
 			func(c *Cluster) { c.Members[1].Skew = -90 }, degraded, "the clock of node n2 is wrong by 1m30s",

@@ -1,6 +1,9 @@
 package admin
 
-import "time"
+import (
+	"cmp"
+	"time"
+)
 
 // Lag returns the named lag metric of this node, or 0 if its value is unknown.
 func (a *Admin) Lag(what string) float64 {
@@ -9,6 +12,8 @@ func (a *Admin) Lag(what string) float64 {
 	if m == nil {
 		m = &Mirror{}
 	}
+
+	cold := cmp.Or(r.Cold, &Cold{})
 
 	switch what {
 	case "leader":
@@ -29,6 +34,12 @@ func (a *Admin) Lag(what string) float64 {
 		return float64(m.Objects)
 	case "mirror_bytes":
 		return float64(m.Bytes)
+	case "mirror_seconds":
+		return m.Seconds
+	case "cold_bytes":
+		return float64(cold.Bytes)
+	case "cache_bytes":
+		return float64(cold.Cached)
 	case "backup_seconds":
 		if r.LastBackup == nil {
 			return 0

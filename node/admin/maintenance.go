@@ -13,6 +13,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/loss"
 	"github.com/assaydb/assay/storage/errs"
 )
@@ -81,7 +82,7 @@ func (l *progressWriter) write(p progress) error {
 // RunOnAll runs a maintenance job on every node and merges the results. Failed nodes are listed under "failed"; if
 // all fail, it returns the first error.
 func (a *Admin) RunOnAll(ctx context.Context, kind string, report func(done, total int64)) (json.RawMessage, error) {
-	nodes := a.memberIDs()
+	nodes := slices.DeleteFunc(a.memberIDs(), a.isSwitchedOff)
 	sum, results, errors := &progressSum{report: report, parts: map[string][2]int64{}},
 		make([]json.RawMessage, len(nodes)), make([]error, len(nodes))
 	var wg sync.WaitGroup
@@ -96,6 +97,12 @@ func (a *Admin) RunOnAll(ctx context.Context, kind string, report func(done, tot
 		return nil, err
 	}
 	return mergeResults(nodes, results, errors)
+}
+
+// isSwitchedOff reports whether a node is a query node that is not running, which is no failure.
+func (a *Admin) isSwitchedOff(node string) bool {
+	m, _ := a.cfg.Catalog.Snapshot().Member(node)
+	return m.Role == catalog.RoleQuery && a.cfg.Alive != nil && !a.cfg.Alive(node)
 }
 
 // memberIDs returns the sorted ids of all members, always including this node.

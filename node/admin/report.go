@@ -12,6 +12,7 @@ import (
 	"github.com/assaydb/assay/node/repair"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/loss"
+	"github.com/assaydb/assay/storage/diskspace"
 	"github.com/assaydb/assay/storage/errs"
 )
 
@@ -39,10 +40,28 @@ type Disk struct {
 	Total int64 `json:"total"`
 
 	MinFree int64 `json:"min_free,omitempty"` // the node's setting; 0: a tenth of Total
+	Full    bool  `json:"full,omitempty"`     // only the reserve is left, so the node takes no loads
+}
+
+// DiskOf returns the usage of the file system that contains a directory, or nil if it is unknown.
+func DiskOf(dir string) *Disk {
+	u, known := diskspace.UsageOf(dir)
+	if !known {
+		return nil
+	}
+	return &Disk{Free: u.Free, Total: u.Total}
 }
 
 // Low reports whether the disk needs an operator's attention.
-func (d *Disk) Low() bool { return d.Free < cmp.Or(d.MinFree, d.Total/10) }
+func (d *Disk) Low() bool { return d.Full || d.Free < cmp.Or(d.MinFree, d.Total/10) }
+
+// Cold describes the segments that live in the mirror alone, history included.
+type Cold struct {
+	Segments int64 `json:"segments"`
+	Bytes    int64 `json:"bytes"`
+	Cached   int64 `json:"bytes_cached"`  // on this node's disk
+	Fetched  int64 `json:"bytes_fetched"` // by this node's queries since it started
+}
 
 // Mirror describes the lag of the mirror.
 type Mirror struct {
@@ -52,6 +71,8 @@ type Mirror struct {
 	Bytes    int64  `json:"bytes_behind"`
 	Log      int    `json:"commands_behind"`
 	Error    string `json:"error,omitempty"`
+
+	Seconds float64 `json:"seconds_behind"` // the age of the oldest change that it lacks
 
 	Damaged []string `json:"damaged_segments,omitempty"` // no intact replica is known
 
@@ -64,6 +85,9 @@ type Mirror struct {
 	IcebergIndex uint64 `json:"iceberg_index,omitempty"` // catalog index that the Iceberg view has reached
 	IcebergError string `json:"iceberg_error,omitempty"`
 }
+
+// Age returns Seconds for people.
+func (m *Mirror) Age() time.Duration { return time.Duration(m.Seconds) * time.Second }
 
 // Covers reports whether a restore would recover every row up to a catalog index.
 func (m *Mirror) Covers(index uint64) bool {
@@ -86,6 +110,7 @@ type Report struct {
 	Epoch        uint64     `json:"epoch"`
 	Held         *DiskUsage `json:"held,omitempty"` // on its disk
 	Files        Files      `json:"copies"`
+	Cold         *Cold      `json:"cold,omitempty"`
 	Disk         *Disk      `json:"disk,omitempty"`
 	Certificate  *time.Time `json:"certificate_until,omitempty"`
 	Mirror       *Mirror    `json:"mirror,omitempty"`

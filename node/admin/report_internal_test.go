@@ -25,6 +25,7 @@ func TestReportFormat(t *testing.T) {
 		Disk:  &Disk{Free: 13, Total: 14}, Certificate: &at,
 		Mirror: &Mirror{
 			Location: "file:///m", Index: 15, Objects: 16, Bytes: 17, Log: 18, Error: "gone", Damaged: []string{"s"},
+			Seconds: 19,
 		},
 		LastBackup: &at,
 	}}

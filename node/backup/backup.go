@@ -79,14 +79,20 @@ func (b *Backups) create(ctx context.Context, scheduled bool) (Backup, error) {
 		return Backup{}, fmt.Errorf("wait for the catalog to catch up: %w", err)
 	}
 
-	snap, made := b.cfg.Catalog.Snapshot(), time.Now().UTC().Truncate(time.Second)
-	m := &manifest{Format: format, Backup: Backup{
-		Name:         nameOf(made, snap.Index(), scheduled),
-		Made:         made,
-		CatalogIndex: snap.Index(),
-		Epoch:        snap.Epoch(),
-		Scheduled:    scheduled,
-	}}
+	return b.store(ctx, b.cfg.Catalog.Snapshot(), Backup{Scheduled: scheduled})
+}
+
+// SetAside stores the state that a restored cluster replaces. It stays until it is discarded.
+func (b *Backups) SetAside(ctx context.Context, snap *catalog.Snapshot) (Backup, error) {
+	return b.store(ctx, snap, Backup{SetAside: true})
+}
+
+// store writes a backup of the given kind.
+func (b *Backups) store(ctx context.Context, snap *catalog.Snapshot, kind Backup) (Backup, error) {
+	m := &manifest{Format: format, Backup: kind}
+	m.Made, m.CatalogIndex, m.Epoch = time.Now().UTC().Truncate(time.Second), snap.Index(), snap.Epoch()
+	m.Name = nameOf(m.Backup)
+
 	var err error
 	if m.Bytes, m.SHA256, err = b.upload(ctx, SnapshotKey(m.Name), snap.Save); err != nil {
 		return Backup{}, fmt.Errorf("back up the catalog: %w", err)
@@ -145,7 +151,7 @@ func (b *Backups) cacheManifest(m *manifest) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.cache[m.Name] = m
-	if m.Made.After(b.last) {
+	if m.Made.After(b.last) && !m.SetAside {
 		b.last = m.Made
 	}
 }
@@ -220,7 +226,7 @@ func readManifest(ctx context.Context, s object.Store, name string) (*manifest, 
 	return parseManifest(name, data)
 }
 
-// Find returns a backup by its name, or the newest for "latest".
+// Find returns a backup by its name, or for "latest" the newest that was not set aside.
 func Find(ctx context.Context, s object.Store, name string) (Backup, error) {
 	all, err := New(Config{Objects: s}).List(ctx)
 	if err != nil {
@@ -229,7 +235,7 @@ func Find(ctx context.Context, s object.Store, name string) (Backup, error) {
 
 	var names []string
 	for _, b := range all {
-		if b.Name == name || name == "latest" {
+		if b.Name == name || name == "latest" && !b.SetAside {
 			return b, nil
 		}
 		names = append(names, b.Name)
@@ -282,21 +288,42 @@ func (b *Backups) runSchedule(ctx context.Context) error {
 	return b.prune(ctx, all)
 }
 
-// prune retains the newest Keep backups of each kind. It deletes the manifest first so that a partly deleted backup is
-// never listed.
+// prune retains the newest Keep backups of each kind. It never removes a state that was set aside.
 func (b *Backups) prune(ctx context.Context, all []*manifest) error {
 	counts := map[bool]int{}
 	var failed error
 	for _, m := range all {
-		if counts[m.Scheduled]++; counts[m.Scheduled] <= b.cfg.Keep {
+		if m.SetAside {
 			continue
 		}
-		for _, file := range []string{manifestFile, catalogFile, neededFile} {
-			if err := b.cfg.Objects.Delete(ctx, prefix+m.Name+file); err != nil {
-				failed = errors.Join(failed, fmt.Errorf("remove backup %s: %w", m.Name, err))
-				break
-			}
+		if counts[m.Scheduled]++; counts[m.Scheduled] > b.cfg.Keep {
+			failed = errors.Join(failed, b.remove(ctx, m.Name))
 		}
 	}
 	return failed
+}
+
+// Discard removes a backup. The mirror then deletes the files that only it needed.
+func (b *Backups) Discard(ctx context.Context, name string) error {
+	if err := b.cfg.Claim(ctx); err != nil {
+		return err
+	}
+	found, err := Find(ctx, b.cfg.Objects, name)
+	if err != nil {
+		return err
+	}
+	if found.Name != name {
+		return errs.New(errs.Invalid, "bad-parameter", "name the backup to discard; the latest is %s", found.Name)
+	}
+	return b.remove(ctx, name)
+}
+
+// remove deletes the manifest first, so that a partly deleted backup is never listed.
+func (b *Backups) remove(ctx context.Context, name string) error {
+	for _, file := range []string{manifestFile, catalogFile, neededFile} {
+		if err := b.cfg.Objects.Delete(ctx, prefix+name+file); err != nil {
+			return fmt.Errorf("remove backup %s: %w", name, err)
+		}
+	}
+	return nil
 }

@@ -116,7 +116,7 @@ func TestRestoreEarlierState(t *testing.T) {
 		var back *catalog.Snapshot
 		_, err = mirror.Restore(t.Context(), mirror.RestoreConfig{
 			Objects: n.objects, Store: store, Snapshot: backup.SnapshotKey(b.Name), NewCluster: true,
-			Catalog: func(m *catalog.Machine) error { back = m.Snapshot(); return nil },
+			Catalog: func(m *catalog.Machine, _ *mirror.Restored) error { back = m.Snapshot(); return nil },
 		})
 		if err != nil {
 			t.Fatal(err)
@@ -124,17 +124,6 @@ func TestRestoreEarlierState(t *testing.T) {
 		if live := slices.Collect(back.Deliveries(1)); len(live) != 1 || live[0].ID != first.ID ||
 			len(back.Members()) != 0 {
 			t.Errorf("%d deliveries and members %v came back", len(live), back.Members())
-		}
-
-		left, err := n.objects.List(t.Context(), "catalog/log/", "")
-		for _, i := range left.Items {
-			if i.Key > "catalog/log/"+strings.Repeat("0", 19)+"3.cmd" {
-				t.Errorf("%s is in the way of the restored catalog", i.Key)
-			}
-		}
-
-		if err != nil {
-			t.Error(err)
 		}
 	})
 }

@@ -5,8 +5,8 @@
 // files, so a backup can be restored for as long as it exists.
 //
 // Restoring from either source creates a new one-node cluster in a new epoch. The old members are dropped, or the node
-// would wait for them. Later commands in the mirror are moved aside, because the new cluster reuses their indexes. The
-// old cluster must no longer be running.
+// would wait for them. When that cluster takes the mirror over, the state that it replaces becomes a backup too, which
+// stays until the operator discards it.
 //
 // [Backups] creates, lists and prunes backups from any node. [Backups.Run], one goroutine, does so on a schedule on the
 // leader. A restore starts with [Find].

@@ -37,6 +37,7 @@ type Backup struct {
 	Bytes        int64     `json:"bytes"`
 	Verified     time.Time `json:"verified_at"` // when it was read back from the object store
 	Scheduled    bool      `json:"scheduled,omitempty"`
+	SetAside     bool      `json:"set_aside,omitempty"` // the state that a restore replaced
 }
 
 // manifest is backup.json.
@@ -48,10 +49,13 @@ type manifest struct {
 }
 
 // nameOf makes the name of a backup: names sort by time.
-func nameOf(made time.Time, index uint64, scheduled bool) string {
-	name := fmt.Sprintf("%s-%d", made.UTC().Format("20060102T150405Z"), index)
-	if scheduled {
+func nameOf(b Backup) string {
+	name := fmt.Sprintf("%s-%d", b.Made.UTC().Format("20060102T150405Z"), b.CatalogIndex)
+	switch {
+	case b.Scheduled:
 		name += "-scheduled"
+	case b.SetAside:
+		name += "-set-aside"
 	}
 	return name
 }

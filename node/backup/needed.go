@@ -10,6 +10,7 @@ import (
 	"io"
 
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/loss"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -27,6 +28,11 @@ func writeNeeded(w io.Writer, snap *catalog.Snapshot) error {
 	for d := range snap.AllDeliveries() {
 		if err == nil && !d.Purged {
 			_, err = out.Write(d.ID[:])
+		}
+	}
+	for _, f := range loss.HeldFiles(snap) {
+		if id := f.PlacementKey(); err == nil {
+			_, err = out.Write(id[:])
 		}
 	}
 	return errors.Join(err, out.Flush())

@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/assaydb/assay/ingest/lifecycle"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/errs"
@@ -61,6 +62,7 @@ type Compactor struct {
 	log    *slog.Logger
 	jobMu  sync.Mutex // one job at a time
 	counts counts
+	rules  map[uint32]string // the lifecycle of each table in the last background pass
 }
 
 type counts struct{ jobs, refused, failed, segmentsIn, segmentsOut, bytesIn, bytesOut, rows, nanos atomic.Int64 }
@@ -84,7 +86,7 @@ func New(c Config) *Compactor {
 	if c.Busy == nil {
 		c.Busy = func(int) bool { return false }
 	}
-	return &Compactor{cfg: c, log: c.Logger}
+	return &Compactor{cfg: c, log: c.Logger, rules: map[uint32]string{}}
 }
 
 // Stats returns what has been done so far.
@@ -143,8 +145,14 @@ func (c *Compactor) compactChanged(ctx context.Context, after uint64) error {
 			continue
 		}
 		r := &pass{Compactor: c, after: after, background: true}
+		_, rule := lifecycle.Of(c.cfg.Catalog.Snapshot(), t.ID)
+		if rule != c.rules[t.ID] {
+			r.after = 0 // a new rule may split segments that have not changed
+		}
 		if err := r.compactTable(ctx, t.ID); err != nil {
 			all = errors.Join(all, fmt.Errorf("table %q: %w", t.Name, err))
+		} else {
+			c.rules[t.ID] = rule
 		}
 	}
 	return all
@@ -191,8 +199,7 @@ func (r *pass) compactTable(ctx context.Context, table uint32) error {
 	var work [][]schema.Value
 	snap := r.cfg.Catalog.Snapshot()
 	for partition, groups := range snap.SegmentGroups(table, r.after) {
-		if chosen := r.cfg.Policy.Choose(groups, !r.background); len(chosen) > 0 &&
-			r.owns(snap, table, partition, chosen) {
+		if chosen := r.choose(snap, table, groups); len(chosen) > 0 && r.owns(snap, table, partition, chosen) {
 			work = append(work, partition)
 		}
 	}
@@ -210,6 +217,23 @@ func (r *pass) compactTable(ctx context.Context, table uint32) error {
 		}
 	}
 	return all
+}
+
+// choose returns the groups of a partition's next job.
+func (r *pass) choose(snap *catalog.Snapshot, table uint32, groups []catalog.SegmentGroup) []catalog.SegmentGroup {
+	if keepsPeriodsApart(snap, table) {
+		return r.cfg.Policy.ChooseByPeriod(groups, !r.background)
+	}
+	// Segments that went cold for lack of space must not come back merely to be merged.
+	groups = slices.DeleteFunc(groups, func(g catalog.SegmentGroup) bool {
+		return g.Cold && g.Stale == 0 && !g.HasPurged
+	})
+	return r.cfg.Policy.Choose(groups, !r.background)
+}
+
+func keepsPeriodsApart(snap *catalog.Snapshot, table uint32) bool {
+	rule, _ := lifecycle.Of(snap, table)
+	return rule.IsSet()
 }
 
 // compactPartition runs jobs until none is left. After a conflict it replans from a fresh snapshot.
@@ -263,7 +287,7 @@ func (r *pass) runNextJob(ctx context.Context, table uint32, partition []schema.
 		return false, nil
 	}
 
-	chosen := r.cfg.Policy.Choose(snap.SegmentGroupsOf(table, partition), !r.background)
+	chosen := r.choose(snap, table, snap.SegmentGroupsOf(table, partition))
 	if len(chosen) == 0 || !r.owns(snap, table, partition, chosen) {
 		return false, nil
 	}

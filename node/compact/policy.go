@@ -1,6 +1,7 @@
 package compact
 
 import (
+	"maps"
 	"math/bits"
 	"slices"
 
@@ -13,15 +14,18 @@ type Policy struct {
 	TargetRows  int64 // the same limit in rows
 	FanIn       int   // similar-sized groups needed for a background merge
 	MaxInputs   int   // groups per job
+	// MaxDeliveries limits those in one segment. A query pays for each, and prunes by the range of their periods.
+	MaxDeliveries int
 }
 
 // Defaults of Policy.
 const (
-	DefaultTargetBytes = 128 << 20
-	DefaultTargetRows  = 4 << 20
-	DefaultFanIn       = 4
-	DefaultMaxInputs   = 1000
-	tierBytes          = 64 << 10 // below this all sizes are one tier
+	DefaultTargetBytes   = 128 << 20
+	DefaultTargetRows    = 4 << 20
+	DefaultFanIn         = 4
+	DefaultMaxInputs     = 1000
+	DefaultMaxDeliveries = 1000
+	tierBytes            = 64 << 10 // below this all sizes are one tier
 )
 
 func (p Policy) withDefaults() Policy {
@@ -36,6 +40,9 @@ func (p Policy) withDefaults() Policy {
 	}
 	if p.MaxInputs < 2 {
 		p.MaxInputs = DefaultMaxInputs
+	}
+	if p.MaxDeliveries < 2 {
+		p.MaxDeliveries = DefaultMaxDeliveries
 	}
 	return p
 }
@@ -61,10 +68,36 @@ func (p Policy) Choose(groups []catalog.SegmentGroup, all bool) []catalog.Segmen
 	if !all {
 		small = p.lowestTiers(small)
 	}
+	if len(p.limit(small)) < len(small) { // several jobs, of which each should cover few periods
+		slices.SortStableFunc(small, func(a, b catalog.SegmentGroup) int {
+			return slices.Compare(a.Periods, b.Periods)
+		})
+	}
 	if small = p.limit(small); !p.improves(small) {
 		return nil
 	}
 	return small
+}
+
+// ChooseByPeriod is Choose for a table whose periods go cold or expire one by one. It merges only within a period, and
+// first splits the segments that mix periods.
+func (p Policy) ChooseByPeriod(groups []catalog.SegmentGroup, all bool) []catalog.SegmentGroup {
+	byPeriod := map[string][]catalog.SegmentGroup{}
+	for _, s := range groups {
+		switch {
+		case len(s.Periods) == 1:
+			byPeriod[s.Periods[0]] = append(byPeriod[s.Periods[0]], s)
+		case s.MixesPeriods || s.Stale > 0 || s.HasPurged:
+			return []catalog.SegmentGroup{s}
+		}
+	}
+
+	for _, period := range slices.Sorted(maps.Keys(byPeriod)) {
+		if chosen := p.Choose(byPeriod[period], all); len(chosen) > 0 {
+			return chosen
+		}
+	}
+	return nil
 }
 
 // isSmall reports whether a group's segments average less than half the target size. The output of a compaction counts
@@ -74,7 +107,8 @@ func (p Policy) isSmall(s catalog.SegmentGroup) bool {
 	if s.Compaction {
 		n = min(n, 1)
 	}
-	return n > 0 && s.Live.Bytes < n*p.TargetBytes/2 && s.Live.Rows < n*p.TargetRows/2
+	return n > 0 && s.Live.Bytes < n*p.TargetBytes/2 && s.Live.Rows < n*p.TargetRows/2 &&
+		s.Deliveries <= p.MaxDeliveries/2
 }
 
 // lowestTiers returns the groups of the fewest bottom tiers that together contain FanIn groups.
@@ -100,9 +134,11 @@ func (p Policy) lowestTiers(small []catalog.SegmentGroup) []catalog.SegmentGroup
 
 // limit truncates list to one job's maximum input count and output size.
 func (p Policy) limit(list []catalog.SegmentGroup) []catalog.SegmentGroup {
-	bytes, rows := int64(0), int64(0)
+	bytes, rows, deliveries := int64(0), int64(0), 0
 	for i, s := range list {
-		if i == p.MaxInputs || i > 0 && (bytes >= p.TargetBytes || rows >= p.TargetRows) {
+		deliveries += s.Deliveries
+		full := bytes >= p.TargetBytes || rows >= p.TargetRows || deliveries > p.MaxDeliveries
+		if i == p.MaxInputs || i > 0 && full {
 			return list[:i]
 		}
 		bytes, rows = bytes+s.Live.Bytes+s.Dead.Bytes, rows+s.Live.Rows+s.Dead.Rows

@@ -21,6 +21,7 @@ type rewrite struct {
 	table     *schema.Table
 	partition []schema.Value
 	inputs    []schema.ID
+	periods   []string // of their live rows
 	segments  []schema.Segment
 	pause     func(context.Context) error // called before every batch
 
@@ -40,6 +41,7 @@ func newRewrite(
 	key := schema.PartitionKey(partition)
 	for _, s := range groups {
 		w.inputs = append(w.inputs, s.Entry)
+		w.periods = append(w.periods, s.Periods...)
 		for seg := range snap.SegmentsOf(s.Entry) {
 			if seg.Removed == 0 && schema.PartitionKey(seg.Partition) == key {
 				w.segments = append(w.segments, *seg)
@@ -47,6 +49,8 @@ func newRewrite(
 			}
 		}
 	}
+	slices.Sort(w.periods)
+	w.periods = slices.Compact(w.periods)
 	return w
 }
 
@@ -58,6 +62,12 @@ func (w *rewrite) hasExternalInput() bool {
 // write fills the draft with the sorted live rows, then with the rows of each delivery a revert could restore.
 func (w *rewrite) write(ctx context.Context, snap *catalog.Snapshot, draft *storage.Draft) error {
 	streams := []storage.Stream{w.stream(func(p schema.Part) bool { return p.Live })}
+	if len(w.periods) > 1 && keepsPeriodsApart(snap, w.table.ID) {
+		streams = nil
+		for _, period := range w.periods {
+			streams = append(streams, w.stream(func(p schema.Part) bool { return p.Live && p.Period == period }))
+		}
+	}
 	for _, id := range w.restorableDeliveries(snap) {
 		streams = append(streams, w.stream(func(p schema.Part) bool { return p.Delivery == id }))
 	}

@@ -24,7 +24,10 @@ type Settings struct {
 	Replicas  int
 	CopyRate  int64
 
-	MinFreeDisk int64
+	MinFreeDisk   int64
+	DiskReserve   int64
+	ColdBelowFree int64
+	CacheSize     int64
 
 	Threads int
 	Memory  int64

@@ -171,8 +171,9 @@ func (m *Mirror) resetForTerm() {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.inventory, m.opened, m.shipped, m.historyChecked = nil, make(chan struct{}), shippedCatalog{}, false
-	m.dirty, m.full, m.unreachable = map[schema.ID]bool{}, true, map[schema.ID]bool{}
+	m.dirty, m.full, m.unreachable = map[schema.ID]bool{}, true, map[schema.ID]time.Time{}
 	m.pending, m.needSnapshot, m.markedIndex = nil, false, 0
+	m.examinedIndex, m.behind, m.arrivals = 0, nil, nil
 }
 
 func (m *Mirror) setActive(active bool) {

@@ -1,11 +1,13 @@
 package mirror
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"errors"
 	"io"
 	"io/fs"
+	"maps"
 	"slices"
 	"time"
 
@@ -40,6 +42,11 @@ func (e *executor) skipDamagedSegment(ctx context.Context, p *plan, s *schema.Se
 		p.damaged = append(p.damaged, f)
 	}
 	return nil
+}
+
+// hasNoSource reports whether a failure is one that skipDamagedSegment suppresses.
+func (e *executor) hasNoSource(s *schema.Segment, err error) bool {
+	return hasCode(err, codeUnreachable) || e.uploader.isLocalDamage(s, err)
 }
 
 // isLocalDamage reports whether a failure was caused by a corrupt or missing local file.
@@ -101,6 +108,7 @@ func (u *uploader) lacksFile(f fileStep) bool {
 func (m *Mirror) recordSkipped(p *plan, compared []*catalog.Delivery, full bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+	since := maps.Clone(m.unreachable)
 	if full {
 		m.damaged, compared = nil, nil
 		clear(m.unreachable)
@@ -112,7 +120,7 @@ func (m *Mirror) recordSkipped(p *plan, compared []*catalog.Delivery, full bool)
 
 	m.damaged = append(m.damaged, p.damaged...)
 	for _, id := range p.unreachable {
-		m.unreachable[id] = true
+		m.unreachable[id] = cmp.Or(since[id], time.Now())
 	}
 	if len(p.unreachable) > 0 && time.Now().After(m.retryUnreachable) {
 		m.retryUnreachable = time.Now().Add(m.cfg.MaxBackoff)

@@ -4,7 +4,6 @@ import (
 	"context"
 	"crypto/sha256"
 	"errors"
-	"fmt"
 	"io/fs"
 	"iter"
 	"log/slog"
@@ -27,7 +26,9 @@ type executor struct {
 	inventory *inventory
 	uploader  *uploader
 	peers     *peerClient // nil on a standalone node
-	parallel  int         // transfers per member
+	stalls    *stalls
+	catalog   Catalog
+	parallel  int // transfers per member
 	log       *slog.Logger
 }
 
@@ -38,45 +39,86 @@ func (m *Mirror) newExecutor() *executor {
 		inventory: m.inventory,
 		uploader:  m.uploader,
 		peers:     m.peers,
+		stalls:    &m.stalls,
+		catalog:   m.cfg.Catalog,
 		parallel:  m.cfg.Parallel,
 		log:       m.log,
 	}
 }
 
-// execute applies the plan. A failed eviction blocks additions to its slot. Merged segments span many slots, so failing
-// to evict one blocks the whole table, and any failed eviction blocks the table's merged segments.
-func (e *executor) execute(ctx context.Context, p *plan) error {
+// execute applies the plan, and records in it what fails.
+func (e *executor) execute(ctx context.Context, p *plan) {
 	// Side files go first, so that a restore finds the receipt of every delivery whose rows it finds.
-	fileErr := forEachParallel(ctx, e.concurrency(), slices.Values(p.files),
-		func(ctx context.Context, f fileStep) error {
-			return e.skipLostFile(ctx, p, f, e.putFile(ctx, p.view, f))
+	runAll(ctx, e.concurrency(), p.files, func(f fileStep) {
+		name := fileKey(f.delivery.ID, f.file.Name)
+		err := e.stalls.attempt(ctx, name, f.file.Bytes, func(ctx context.Context) error {
+			return e.putFile(ctx, p.view, f)
 		})
+		e.recordOutcome(p, f.delivery.ID, name, e.skipLostFile(ctx, p, f, err))
+	})
 
-	var mu sync.Mutex
-	evictErr := forEachParallel(ctx, e.concurrency(), slices.Values(p.evictions),
-		func(ctx context.Context, s step) error {
-			err := e.evict(ctx, p, s)
-			if err != nil {
-				mu.Lock()
-				defer mu.Unlock()
-				p.blockedSlots[s.slot] = true
-				p.blockedTables[s.slot.table] = p.blockedTables[s.slot.table] || s.merged
-				p.blockedSlots[slot{table: s.slot.table, any: true}] = true
-			}
-			return err
-		})
-	addErr := forEachParallel(ctx, e.concurrency(), slices.Values(p.additions),
-		func(ctx context.Context, s step) error {
-			if p.blockedSlots[s.slot] || p.blockedTables[s.slot.table] ||
-				s.merged && p.blockedSlots[slot{table: s.slot.table, any: true}] {
-				return fmt.Errorf("segment %s waits until its predecessor has left", s.segment.ID)
-			}
-			return e.skipDamagedSegment(ctx, p, &s.segment, e.add(ctx, p, s))
-		})
-	if err := errors.Join(evictErr, addErr, fileErr); err != nil {
-		return err // delete only after every copy has succeeded
+	runAll(ctx, e.concurrency(), p.evictions, func(s step) {
+		if e.runStep(ctx, p, s, e.evict) != nil {
+			p.block(s)
+		}
+	})
+	runAll(ctx, e.concurrency(), p.additions, func(s step) {
+		if !p.isBlocked(s) {
+			e.runStep(ctx, p, s, e.add) //nolint:errcheck // it is in the plan
+			return
+		}
+		p.fail(s.segment.Delivery, errInProgress)
+		if s.key = keptKey(&s.segment); len(e.inventory.completeCopies(&s.segment)) == 0 {
+			s.live, s.spare = nil, false
+			e.runStep(ctx, p, s, e.add) //nolint:errcheck // there it is safe until its predecessor has left
+		}
+	})
+
+	// Surplus copies go only once all else of their delivery is in place. A segment that was skipped as damaged has
+	// not failed, but its surplus copy may be the only one.
+	p.deletes = slices.DeleteFunc(p.deletes, func(d deletion) bool {
+		return d.segment != nil &&
+			(p.failed[d.segment.Delivery] != nil || !slices.Contains(e.inventory.completeCopies(d.segment), d.keeper))
+	})
+	runAll(ctx, e.parallel, p.deletes, func(d deletion) { e.runDeletion(ctx, p, d) })
+}
+
+func (e *executor) runDeletion(ctx context.Context, p *plan, d deletion) {
+	name, owner := d.key, schema.ID{}
+	if id, ok := segmentOf(d.key); ok {
+		name = id.String()
 	}
-	return forEachParallel(ctx, e.parallel, slices.Values(p.deletes), e.deleteObject)
+	remove := func(ctx context.Context) error { return e.deleteObject(ctx, d.key) }
+	if d.segment != nil {
+		owner = d.segment.Delivery
+		remove = func(ctx context.Context) error { return e.deleteCopy(ctx, d.segment, d.key, d.keeper) }
+	}
+	e.recordOutcome(p, owner, name, e.stalls.attempt(ctx, name, 0, remove))
+}
+
+func runAll[T any](ctx context.Context, parallel int, steps []T, run func(T)) {
+	_ = forEachParallel(ctx, parallel, slices.Values(steps), func(_ context.Context, s T) error { run(s); return nil })
+}
+
+// runStep moves one segment.
+func (e *executor) runStep(ctx context.Context, p *plan, s step, move func(context.Context, step) error) error {
+	name := s.segment.ID.String()
+	err := e.stalls.attempt(ctx, name, s.segment.Bytes, func(ctx context.Context) error { return move(ctx, s) })
+	if errors.Is(err, errInProgress) {
+		e.inventory.expect(s.key) // it may arrive after a later pass has found it superseded
+	}
+	err = e.skipDamagedSegment(ctx, p, &s.segment, err)
+	e.recordOutcome(p, s.segment.Delivery, name, err)
+	return err
+}
+
+// recordOutcome records a step's error, from which those that retrying cannot cure have been taken.
+func (e *executor) recordOutcome(p *plan, delivery schema.ID, name string, err error) {
+	if err == nil {
+		e.stalls.forget(name)
+	} else {
+		p.fail(delivery, err)
+	}
 }
 
 // concurrency returns the limit on transfers across all members.
@@ -88,22 +130,27 @@ func (e *executor) concurrency() int {
 }
 
 // evict removes a segment from live/ after ensuring that another copy exists. If no intact copy is known, the object in
-// live/ is left over from a failed write and is deleted anyway.
-func (e *executor) evict(ctx context.Context, p *plan, s step) error {
-	if err := e.skipDamagedSegment(ctx, p, &s.segment, e.ensure(ctx, s.segment, s.key)); err != nil {
-		return err
+// live/ is left over from a failed write. It is deleted anyway, unless the segment is cold and it could be the last.
+func (e *executor) evict(ctx context.Context, s step) error {
+	noCopy := e.ensure(ctx, s.segment, s.key)
+	if noCopy != nil && (ctx.Err() != nil || e.isCold(&s.segment) || !e.hasNoSource(&s.segment, noCopy)) {
+		return noCopy
 	}
 	for _, key := range s.live {
-		if err := e.deleteObject(ctx, key); err != nil {
+		if err := e.deleteCopy(ctx, &s.segment, key, s.key); err != nil {
 			return err
 		}
 	}
-	return nil
+	return noCopy
 }
 
-func (e *executor) add(ctx context.Context, p *plan, s step) error {
+func (e *executor) isCold(s *schema.Segment) bool {
+	return e.catalog.Snapshot().IsCold(s.Delivery, s.ID)
+}
+
+func (e *executor) add(ctx context.Context, s step) error {
 	if len(s.live) > 0 {
-		return e.move(ctx, p, s)
+		return e.move(ctx, s)
 	}
 	if err := e.ensure(ctx, s.segment, s.key); err != nil || !s.spare {
 		return err
@@ -119,13 +166,82 @@ func (e *executor) ensure(ctx context.Context, s schema.Segment, key string) err
 	}
 	for _, from := range copies {
 		err := e.uploader.copy(ctx, s, from, key)
-		if err == nil {
-			return nil
-		}
 		if !errs.Is(err, errs.NotFound) && !errs.Is(err, errs.Corrupt) {
 			return err
 		}
-		e.inventory.remove(from) // deleted or damaged externally
+		if err := e.recheckSource(ctx, &s, from, key); err != nil {
+			return err
+		}
+	}
+
+	if left := e.inventory.allCopies(s.ID); len(left) > 0 && e.isCold(&s) && !e.uploader.hasLocalReplica(&s) {
+		return e.salvage(ctx, s, left, key)
+	}
+	return e.uploadFromReplica(ctx, s, key)
+}
+
+// recheckSource corrects the inventory after a failed copy whose source was deleted or damaged externally. If the
+// source is whole, the fault is the copy's, and it returns an error so that the step is repeated.
+func (e *executor) recheckSource(ctx context.Context, s *schema.Segment, from, to string) error {
+	info, err := e.objects.Head(ctx, from)
+	switch {
+	case errs.Is(err, errs.NotFound):
+		e.inventory.remove(from)
+		return nil
+	case err != nil:
+		return err
+	case info.Bytes == s.Bytes:
+		return errBadCopy(from, to)
+	}
+	e.inventory.add(info)
+	return nil
+}
+
+// errBadCopy is not of kind Corrupt, which would make a pass give the segment up.
+func errBadCopy(from, to string) error {
+	return errs.New(errs.Unavailable, "mirror-copy", "the mirror's copy %q differs from %q", to, from)
+}
+
+// deleteCopy deletes one object of a segment in favor of another, the keeper. No disk has a cold segment, so its keeper
+// is read back first: the inventory knows only sizes, and may be out of date.
+func (e *executor) deleteCopy(ctx context.Context, s *schema.Segment, key, keeper string) error {
+	if e.isCold(s) {
+		if err := e.checkKeeper(ctx, s, key, keeper); err != nil {
+			return err
+		}
+	}
+	return e.deleteObject(ctx, key)
+}
+
+// checkKeeper fails if the object at key could be a better copy than the keeper, which is then written again.
+func (e *executor) checkKeeper(ctx context.Context, s *schema.Segment, key, keeper string) error {
+	kept, _, err := digestOf(ctx, e.objects, keeper)
+	if err == nil && kept == s.SHA256 || err != nil && !errs.Is(err, errs.NotFound) {
+		return err
+	}
+
+	other, _, err := digestOf(ctx, e.objects, key)
+	switch {
+	case errs.Is(err, errs.NotFound):
+		return nil
+	case err != nil, other == kept: // a faithful copy of a damaged object loses nothing
+		return err
+	}
+	e.inventory.invalidate(keeper)
+	return errBadCopy(key, keeper)
+}
+
+// salvage looks for a cold segment among objects of unknown contents, such as one whose deletion has failed.
+func (e *executor) salvage(ctx context.Context, s schema.Segment, candidates []object.Info, key string) error {
+	for _, i := range candidates {
+		intact, err := e.uploader.isIntact(ctx, i.Key, s.Bytes, s.SHA256)
+		if err != nil {
+			return err
+		}
+		if intact {
+			e.inventory.add(object.Info{Key: i.Key, Bytes: s.Bytes, Modified: time.Now()})
+			return e.ensure(ctx, s, key)
+		}
 	}
 	return e.uploadFromReplica(ctx, s, key)
 }
@@ -172,7 +288,7 @@ func (e *executor) unstage(ctx context.Context, s schema.Segment, key string) er
 	if err := e.uploader.copy(ctx, s, stagingKey(&s), key); err != nil {
 		return err
 	}
-	return e.deleteObject(ctx, stagingKey(&s))
+	return e.deleteCopy(ctx, &s, stagingKey(&s), key)
 }
 
 // putFile uploads a side file, or the list of checksums that the mirror adds.

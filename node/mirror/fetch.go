@@ -4,6 +4,7 @@ import (
 	"context"
 	"io"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/assaydb/assay/raft/catalog"
@@ -17,12 +18,15 @@ import (
 type Reader struct {
 	Objects object.Store
 	View    func() *catalog.Snapshot
+
+	outage  atomic.Pointer[outage]
+	listing liveListing
 }
 
 var _ storage.Fetcher = (*Reader)(nil)
 
 // Reader returns a reader of this mirror.
-func (m *Mirror) Reader() *Reader { return &Reader{m.cfg.Objects, m.cfg.Catalog.Snapshot} }
+func (m *Mirror) Reader() *Reader { return m.reader }
 
 // Fetch implements storage.Fetcher for the store to heal from.
 func (m *Mirror) Fetch(ctx context.Context, s *schema.Segment, w io.Writer) error {
@@ -52,19 +56,24 @@ func (r *Reader) Fetch(ctx context.Context, s *schema.Segment, w io.Writer) erro
 			return err
 		}
 	}
-	return errs.New(errs.NotFound, "segment-not-mirrored", "segment %s is not in the mirror %s", s.ID, r.Objects)
+	return errNotMirrored(r.Objects, s)
 }
 
 // candidateKeys lists the keys where s may be stored, most likely first.
 func (r *Reader) candidateKeys(s *schema.Segment) []string {
 	var keys []string
-	if t, ok := r.View().TableByID(s.Table); ok {
+	if t, ok := r.View().LastDefinition(s.Table); ok {
 		keys = append(keys, liveKey(t, s))
 		if legacy := legacyLiveKey(t, s); legacy != keys[0] && object.CheckKey(legacy) == nil {
 			keys = append(keys, legacy)
 		}
 	}
-	return append(keys, keptKey(s), stagingKey(s), orphanKey(s.ID)) // restoring an older catalog can revive an orphan
+
+	at := len(keys)
+	if s.Removed != 0 || s.HasRetiredRows() {
+		at = 0
+	}
+	return append(slices.Insert(keys, at, keptKey(s)), stagingKey(s), orphanKey(s.ID)) // a restore can revive an orphan
 }
 
 // FetchFile writes a side file's bytes to w.

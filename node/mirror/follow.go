@@ -71,21 +71,36 @@ func (m *Mirror) enqueue(ctx context.Context, index uint64, command []byte) erro
 
 	m.pending = append(m.pending, logEntry{index, command})
 	m.markedIndex = index
-	m.markDirtyLocked(command)
+	c, _ := catalog.Decode(command) // nil makes it compare everything
+	m.markDirtyLocked(c)
+	m.recordArrivalLocked(index, c)
+	urgent := m.full || len(m.dirty) > 0 || index <= m.awaitedIndex || len(m.pending) >= maxPending/2 ||
+		!m.shipsBatches()
+	if !urgent && !m.lingering {
+		m.lingering = true
+		time.AfterFunc(linger, m.endLinger)
+	}
 	m.mu.Unlock()
-	m.notify()
+
+	if urgent {
+		m.notify()
+	}
 	return nil
 }
 
-// markDirtyLocked marks the deliveries that a command may affect.
-func (m *Mirror) markDirtyLocked(command []byte) {
-	if m.full {
-		return
-	}
+// linger is how long commands without files, such as audit entries, collect into a batch. A waiter cuts it short.
+const linger = 250 * time.Millisecond
 
-	c, err := catalog.Decode(command)
-	if err != nil {
-		m.full = true
+func (m *Mirror) endLinger() {
+	m.mu.Lock()
+	m.lingering = false
+	m.mu.Unlock()
+	m.notify()
+}
+
+// markDirtyLocked marks the deliveries that a command may affect.
+func (m *Mirror) markDirtyLocked(c catalog.Command) {
+	if m.full {
 		return
 	}
 
@@ -105,7 +120,12 @@ func (m *Mirror) markDirtyLocked(command []byte) {
 		}
 	case *catalog.Compact:
 		m.dirty[c.ID] = true
-	case *catalog.PutMember, *catalog.RemoveMember, *catalog.SetReplicas, *catalog.SetIdentity, *catalog.WriteRecords:
+	case *catalog.RetirePeriods:
+		for _, id := range c.Deliveries {
+			m.dirty[id] = true
+		}
+	case *catalog.PutDocument, *catalog.PutMember, *catalog.RemoveMember, *catalog.SetReplicas, *catalog.SetIdentity,
+		*catalog.WriteRecords:
 	default:
 		m.full = true
 	}

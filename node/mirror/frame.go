@@ -10,7 +10,7 @@ import (
 
 // A log entry in the store: "ASCL", version byte 1, uint64 catalog index, uint32 length, the command as raft/catalog
 // encodes it, the SHA-256 of everything before; integers little-endian. Snapshots are as raft/catalog writes them,
-// checksums included.
+// checksums included. A batch is several entries in a row.
 const (
 	logMagic   = "ASCL"
 	logVersion = 1
@@ -43,17 +43,28 @@ func AppendEntry(dst []byte, index uint64, command []byte) []byte {
 	return w.Output()
 }
 
-// DecodeEntry reads what AppendEntry wrote. The command shares memory with b.
-func DecodeEntry(b []byte) (index uint64, command []byte, err error) {
-	var e logEntry
-	w := wire.NewReader(b)
+// readEntry reads the next entry from w, which reads b.
+func readEntry(w *wire.Codec, b []byte) (e logEntry) {
+	start := w.Offset()
 	e.wire(w)
-	if sum := sha256.Sum256(b[:w.Offset()]); !bytes.Equal(sum[:], w.Next(len(sum))) {
+	if sum := sha256.Sum256(b[start:max(start, w.Offset())]); !bytes.Equal(sum[:], w.Next(len(sum))) {
 		w.Failf("checksum mismatch")
 	}
+	return e
+}
 
-	if err := w.End(); err != nil {
-		return 0, nil, errs.New(errs.Corrupt, "bad-log-entry", "mirrored log entry: %w", err)
+// decode returns the entries of a log object.
+func (o logObject) decode(b []byte) (entries []logEntry, err error) {
+	w := wire.NewReader(b)
+	for index := o.first; index <= o.last && w.Err() == nil; index++ {
+		e := readEntry(w, b)
+		if w.Err() == nil && e.index != index {
+			w.Failf("entry %d stands in place of %d", e.index, index)
+		}
+		entries = append(entries, e)
 	}
-	return e.index, e.command, nil
+	if err := w.End(); err != nil {
+		return nil, errs.New(errs.Corrupt, "bad-log-entry", "object %s: %w", o.key(), err)
+	}
+	return entries, nil
 }

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 
 	"github.com/assaydb/assay/storage/errs"
 )
@@ -21,8 +20,8 @@ func (m *Mirror) checkHistory(ctx context.Context) error {
 		return nil
 	}
 
-	index := log[len(log)-1]
-	theirs, err := m.readMirroredCommand(ctx, index)
+	index := log[len(log)-1].last
+	theirs, err := m.readLastCommand(ctx, log[len(log)-1])
 	if err != nil || theirs == nil {
 		return err
 	}
@@ -40,27 +39,16 @@ func (m *Mirror) checkHistory(ctx context.Context) error {
 	return nil
 }
 
-// readMirroredCommand returns the command at index, or nil if it is damaged or missing.
-func (m *Mirror) readMirroredCommand(ctx context.Context, index uint64) ([]byte, error) {
-	r, err := m.cfg.Objects.Get(ctx, logKey(index))
-	if errs.Is(err, errs.NotFound) {
+// readLastCommand returns nil if the object is damaged or missing, which Verify reports and repairs.
+func (m *Mirror) readLastCommand(ctx context.Context, o logObject) ([]byte, error) {
+	entries, err := readLogObject(ctx, m.cfg.Objects, o)
+	switch {
+	case errs.Is(err, errs.NotFound), errs.Is(err, errs.Corrupt):
 		return nil, nil
+	case err != nil:
+		return nil, fmt.Errorf("read the mirrored command %d: %w", o.last, err)
 	}
-	if err != nil {
-		return nil, fmt.Errorf("read the mirrored command %d: %w", index, err)
-	}
-	defer r.Close()
-
-	raw, err := io.ReadAll(r)
-	if err != nil {
-		return nil, fmt.Errorf("read the mirrored command %d: %w", index, err)
-	}
-
-	at, command, err := DecodeEntry(raw)
-	if err != nil || at != index {
-		return nil, nil // Verify reports and repairs the damage
-	}
-	return command, nil
+	return entries[len(entries)-1].command, nil
 }
 
 // sameCommand reports whether the local command at index equals theirs. A compacted command counts as equal.

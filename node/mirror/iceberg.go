@@ -2,6 +2,7 @@ package mirror
 
 import (
 	"context"
+	"errors"
 	"strings"
 
 	"github.com/assaydb/assay/node/mirror/lakeview"
@@ -55,6 +56,9 @@ func (c Config) decideIceberg(ctx context.Context) (wanted bool, err error) {
 		return wanted, err
 	}
 	if !wanted {
+		if _, err := c.Objects.Head(ctx, icebergKey); errs.Is(err, errs.NotFound) { // a bucket may deny all deletes
+			return false, nil
+		}
 		return false, c.Objects.Delete(ctx, icebergKey)
 	}
 	return true, c.Objects.Put(ctx, icebergKey, strings.NewReader("on"))
@@ -82,10 +86,18 @@ type viewSource struct{ m *Mirror }
 func (v viewSource) Mirrored() (uint64, <-chan struct{}) {
 	v.m.mu.Lock()
 	defer v.m.mu.Unlock()
-	if v.m.inventory == nil || v.m.status.Error != "" {
+	if v.m.inventory == nil || v.m.passErr != nil {
 		return 0, v.m.changed // the store may belong to another catalog
 	}
-	return v.m.mirroredIndex, v.m.changed
+
+	// It waits for an upload that is merely slow. After a failure only that table's view stays behind.
+	index := v.m.examinedIndex
+	for _, l := range v.m.behind {
+		if !l.secured && errors.Is(l.err, errInProgress) {
+			index = min(index, max(l.added-1, v.m.mirroredIndex))
+		}
+	}
+	return index, v.m.changed
 }
 
 func (v viewSource) Keys(s *schema.Segment) []string {

@@ -3,10 +3,12 @@ package mirror
 import (
 	"context"
 	"path"
+	"slices"
 	"strings"
 	"sync"
 	"time"
 
+	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/object"
 	"github.com/assaydb/assay/storage/schema"
 	"golang.org/x/sync/errgroup"
@@ -122,6 +124,26 @@ func (inv *inventory) hasFile(delivery schema.ID, name string, bytes int64) bool
 	defer inv.mu.Unlock()
 	n, ok := inv.files[delivery][name]
 	return ok && n == bytes
+}
+
+// expect remembers that a segment's object may come to exist.
+func (inv *inventory) expect(key string) {
+	inv.mu.Lock()
+	defer inv.mu.Unlock()
+	id, _ := segmentOf(key)
+	if _, known := inv.segments[id][key]; !known {
+		inv.addLocked(object.Info{Key: key, Bytes: unknownSize, Modified: time.Now()})
+	}
+}
+
+// hasAllOf reports whether the store has every file of a delivery, wherever it lies.
+func (inv *inventory) hasAllOf(view *catalog.Snapshot, d *catalog.Delivery) bool {
+	for s := range view.SegmentsOf(d.ID) {
+		if s.Location == "" && len(inv.completeCopies(s)) == 0 {
+			return false
+		}
+	}
+	return !slices.ContainsFunc(d.Files, func(f catalog.File) bool { return !inv.hasFile(d.ID, f.Name, f.Bytes) })
 }
 
 // invalidate stops counting an object as a copy, but remembers that it may exist.

@@ -1,6 +1,7 @@
 package mirror
 
 import (
+	"cmp"
 	"fmt"
 	"path"
 	"strconv"
@@ -8,6 +9,7 @@ import (
 
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage"
+	"github.com/assaydb/assay/storage/object"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -21,6 +23,9 @@ const (
 	snapshotsPrefix  = "catalog/snapshots/"
 	noticesPrefix    = "catalog/notices/"
 	ownerKey         = "catalog/owner"
+	writerKey        = "catalog/writer"
+	heartbeatKey     = "catalog/heartbeat"
+	abandonedPrefix  = "catalog/abandoned/"
 	icebergKey       = "catalog/iceberg"
 	sumsFile         = "SHA256SUMS"
 )
@@ -56,14 +61,34 @@ func fileKey(delivery schema.ID, name string) string {
 	return deliveriesPrefix + delivery.String() + "/" + name
 }
 
-func logKey(index uint64) string { return fmt.Sprintf("%s%020d.cmd", logPrefix, index) }
+// logObject holds the commands from first to last. A single one has the name that all releases read.
+type logObject struct {
+	first, last uint64
+	bytes       int64
+}
+
+func (o logObject) key() string {
+	if o.first == o.last {
+		return fmt.Sprintf("%s%020d.cmd", logPrefix, o.first)
+	}
+	return fmt.Sprintf("%s%020d-%020d.cmds", logPrefix, o.first, o.last)
+}
+
+func parseLogObject(i object.Info) (o logObject, ok bool) {
+	name, _, _ := strings.Cut(path.Base(i.Key), ".")
+	first, last, _ := strings.Cut(name, "-")
+	o.first, _ = strconv.ParseUint(first, 10, 64)
+	o.last, _ = strconv.ParseUint(cmp.Or(last, first), 10, 64)
+	o.bytes = i.Bytes
+	return o, o.first <= o.last && o.key() == i.Key
+}
 
 func snapshotKey(index uint64) string { return fmt.Sprintf("%s%020d.snap", snapshotsPrefix, index) }
 
-// indexOf parses the catalog index from a log or snapshot key.
+// indexOf parses the catalog index from the key of a snapshot.
 func indexOf(key string) (uint64, bool) {
 	name, ext, _ := strings.Cut(path.Base(key), ".")
-	if ext != "cmd" && ext != "snap" {
+	if ext != "snap" {
 		return 0, false
 	}
 	n, err := strconv.ParseUint(name, 10, 64)
@@ -94,3 +119,8 @@ func sumsOf(view *catalog.Snapshot, d *catalog.Delivery) string {
 
 // orphanKey returns the key for a segment whose table is unknown.
 func orphanKey(id schema.ID) string { return keptKey(&schema.Segment{ID: id}) }
+
+// IsEssential reports whether an object may use a disk's reserve. Without room for the sealed audit log, queries stop.
+func IsEssential(key string) bool {
+	return strings.HasPrefix(key, "audit/") || key == ownerKey || key == writerKey || key == heartbeatKey
+}

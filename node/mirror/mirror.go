@@ -3,7 +3,6 @@ package mirror
 import (
 	"context"
 	"log/slog"
-	"maps"
 	"math/rand/v2"
 	"sync"
 	"sync/atomic"
@@ -32,7 +31,7 @@ type Config struct {
 	Logger        *slog.Logger
 	Owner         string        // catalog identity; if set, a mirror with another owner is refused
 	Parallel      int           // concurrent transfers
-	SnapshotEvery int           // log entries after which a fresh catalog snapshot is written
+	SnapshotEvery int           // least number of log entries between catalog snapshots
 	MinBackoff    time.Duration // initial delay after a failed pass; doubles, with jitter
 	MaxBackoff    time.Duration // upper limit of that delay
 	Grace         time.Duration // minimum age of an orphan before it is deleted
@@ -40,6 +39,11 @@ type Config struct {
 	Cluster       *Cluster      // nil on a standalone node
 	Location      string        // URL of Objects; required for the Iceberg view
 	Iceberg       string        // "on" maintains the view, "off" deletes it; otherwise see wantsIceberg
+	// Writer is the ID of this node's cluster, which a restore changes. If it is set, the mirror has a heartbeat, and
+	// is given up once another cluster has taken it over.
+	Writer string
+	// ColdElsewhere says that cold segments which this mirror lacks are in the one that the catalog was restored from.
+	ColdElsewhere bool
 	// Needed, if set, returns the orphaned segments and deliveries that must be retained, for example for a backup.
 	Needed func(ctx context.Context, forgotten map[schema.ID]bool) (map[schema.ID]bool, error)
 }
@@ -53,31 +57,34 @@ type Mirror struct {
 	log  *slog.Logger
 	wake chan struct{} // holds one token: something changed
 
+	reader    *Reader
 	uploader  *uploader
 	iceberg   *lakeview.View
 	noIceberg atomic.Bool // decided before the first listing is published
 	migration migration
+	stalls    stalls
 	peers     *peerClient // nil on a standalone node
 
-	mu               sync.Mutex
-	dirty            map[schema.ID]bool // deliveries to compare; ignored while full is set
-	full             bool               // compare all deliveries
-	pending          []logEntry         // log entries to ship
-	dequeued         chan struct{}      // closed and replaced when pending shrinks
-	needSnapshot     bool               // the shipped log cannot be continued
-	markedIndex      uint64             // newest command reflected in dirty
-	mirroredIndex    uint64             // everything up to this index is mirrored
-	changed          chan struct{}      // closed and replaced after each pass
-	status           Status
+	mu           sync.Mutex
+	dirty        map[schema.ID]bool // deliveries to compare; ignored while full is set
+	full         bool               // compare all deliveries
+	pending      []logEntry         // log entries to ship
+	dequeued     chan struct{}      // closed and replaced when pending shrinks
+	needSnapshot bool               // the shipped log cannot be continued
+	markedIndex  uint64             // newest command reflected in dirty
+	retryDue     bool               // a stalled step is worth planning again
+	awaitedIndex uint64             // the highest that anybody has waited for
+	lingering    bool               // a timer will wake Run for commands that nobody waits for
+	progress
 	inventory        *inventory    // nil until the first listing
 	opened           chan struct{} // closed after the first listing
 	shipped          shippedCatalog
-	historyChecked   bool               // checkHistory passed; accessed only by Run
-	unreachable      map[schema.ID]bool // deliveries with files on unreachable members
-	retryUnreachable time.Time          // when to compare those again, even if the mirror is never idle
-	damaged          []damagedFile      // skipped by this or an earlier pass
-	active           bool               // cluster only: this node is reconciling
-	leaderStatus     Status             // cluster only: last status polled from the leader
+	historyChecked   bool                    // checkHistory passed; accessed only by Run
+	unreachable      map[schema.ID]time.Time // deliveries with files on unreachable members, and since when
+	retryUnreachable time.Time               // when to compare those again, even if the mirror is never idle
+	damaged          []damagedFile           // skipped by this or an earlier pass
+	active           bool                    // cluster only: this node is reconciling
+	leaderStatus     Status                  // cluster only: last status polled from the leader
 }
 
 // logEntry is one command of the catalog's log.
@@ -95,11 +102,12 @@ func New(cfg Config) *Mirror {
 		wake:        make(chan struct{}, 1),
 		dirty:       map[schema.ID]bool{},
 		full:        true,
-		changed:     make(chan struct{}),
+		progress:    progress{changed: make(chan struct{})},
 		dequeued:    make(chan struct{}),
 		opened:      make(chan struct{}),
-		unreachable: map[schema.ID]bool{},
+		unreachable: map[schema.ID]time.Time{},
 	}
+	m.reader = &Reader{Objects: cfg.Objects, View: cfg.Catalog.Snapshot}
 	m.uploader = &uploader{
 		objects:   cfg.Objects,
 		source:    cfg.Source,
@@ -109,6 +117,7 @@ func New(cfg Config) *Mirror {
 	if cfg.Cluster != nil {
 		m.peers = &peerClient{cluster: cfg.Cluster, catalog: cfg.Catalog}
 	}
+	m.stalls.minBackoff, m.stalls.maxBackoff, m.stalls.due = cfg.MinBackoff, cfg.MaxBackoff, m.scheduleRetry
 	m.migration.mirror, m.notices.mirror = m, m
 	m.iceberg = m.newIcebergView()
 	return m
@@ -141,8 +150,16 @@ func orDefault[T int | time.Duration](v, otherwise T) T {
 }
 
 // Run reconciles until the context ends; in a cluster, while this node leads. It returns early only when the mirror
-// belongs to another catalog.
+// belongs to another catalog or cluster.
 func (m *Mirror) Run(ctx context.Context) error {
+	if m.cfg.Writer != "" {
+		ctx, stop := context.WithCancel(ctx)
+		var heart sync.WaitGroup
+		heart.Go(func() { m.runHeartbeat(ctx) })
+		defer heart.Wait()
+		defer stop()
+	}
+
 	if m.cfg.Cluster != nil {
 		return m.runClustered(ctx)
 	}
@@ -157,7 +174,10 @@ func (m *Mirror) reconcileLoop(ctx context.Context) error {
 		follower.Go(func() { m.iceberg.Run(ctx) })
 	}
 	defer follower.Wait()
+	defer m.stalls.close()
 	defer cancel()
+
+	m.markBehindFromStart()
 
 	backoff := m.cfg.MinBackoff
 	for {
@@ -219,9 +239,16 @@ func (m *Mirror) scheduleRescan() {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.full = true
-	if m.cfg.Cluster != nil {
+	if m.cfg.Cluster != nil && !m.stalls.anyDetached() { // a listing could miss what those write
 		m.inventory = nil
 	}
+}
+
+func (m *Mirror) scheduleRetry() {
+	m.mu.Lock()
+	m.retryDue = true
+	m.mu.Unlock()
+	m.notify()
 }
 
 // requeueUnreachable marks deliveries skipped because of unreachable members as dirty, and reports whether there were
@@ -229,12 +256,14 @@ func (m *Mirror) scheduleRescan() {
 func (m *Mirror) requeueUnreachable() bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if len(m.unreachable) == 0 {
-		return false
+	m.requeueUnreachableLocked()
+	return len(m.unreachable) > 0
+}
+
+func (m *Mirror) requeueUnreachableLocked() {
+	for id := range m.unreachable {
+		m.dirty[id] = true
 	}
-	maps.Copy(m.dirty, m.unreachable)
-	clear(m.unreachable)
-	return true
 }
 
 // idleInterval returns the delay until the next pass if nothing changes.

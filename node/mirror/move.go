@@ -20,20 +20,20 @@ const minMovesPerPass = 256
 
 // move gives a live segment another key. Without an atomic rename it goes through kept/, so that readers miss one file
 // for the duration of one copy and never see it twice.
-func (e *executor) move(ctx context.Context, p *plan, s step) error {
+func (e *executor) move(ctx context.Context, s step) error {
 	if !s.spare && e.rename(ctx, s) {
 		return nil
 	}
 
 	leave := s
 	leave.key = keptKey(&s.segment)
-	if err := e.evict(ctx, p, leave); err != nil {
+	if err := e.evict(ctx, leave); err != nil {
 		return err
 	}
 	if err := e.ensure(ctx, s.segment, s.key); err != nil || s.spare {
 		return err
 	}
-	return e.deleteObject(ctx, leave.key)
+	return e.deleteCopy(ctx, &s.segment, leave.key, s.key)
 }
 
 // rename reports whether the store moved the segment atomically.

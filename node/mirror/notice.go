@@ -32,7 +32,7 @@ type notices struct {
 	mirror   *Mirror
 	failing  atomic.Bool // the last write failed or was late
 	inFlight atomic.Int64
-	swept    time.Time // accessed only by Run
+	swept    time.Time // accessed only by cleanUp, which never runs twice at once
 }
 
 // Announce writes a notice of a committed delivery. Loads must outlast a store's outage, so a failure is only logged.
@@ -127,7 +127,7 @@ func (r *restorer) readNotices(ctx context.Context) (lost []loss.Delivery, err e
 	}
 
 	for _, key := range beyond {
-		text, err := r.readObject(ctx, key)
+		text, err := readObject(ctx, r.cfg.Objects, key)
 		if err != nil && !errs.Is(err, errs.NotFound) {
 			return nil, err
 		}

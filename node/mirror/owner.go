@@ -8,14 +8,14 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/object"
 )
 
-// ownerCheckInterval is how long a check of the owner is trusted. Checks repeat because a node of an earlier release
-// overwrites the owner on stores that ignore conditional writes.
-const ownerCheckInterval = 10 * time.Second
+// ownerCheckInterval is how long a check of the owner is trusted. Checks repeat because a restored cluster may take
+// the mirror over, and because a node of an earlier release overwrites the owner on stores that ignore conditional
+// writes. With batchTimeout it stays below silenceLimit, so a writer that was cut off notices before it ships more.
+const ownerCheckInterval = 5 * time.Second
 
 // ownership is what a Mirror knows about its store.
 type ownership struct {
@@ -29,7 +29,12 @@ func (m *Mirror) Claim(ctx context.Context) error {
 	if last := m.ownership.checked.Load(); m.cfg.Owner == "" || last != nil && time.Since(*last) < ownerCheckInterval {
 		return nil
 	}
+
+	began := time.Now() // a slow answer is already old when it arrives
 	if err := claim(ctx, m.cfg.Objects, m.cfg.Owner); err != nil {
+		return err
+	}
+	if err := m.checkWriter(ctx); err != nil {
 		return err
 	}
 
@@ -41,7 +46,7 @@ func (m *Mirror) Claim(ctx context.Context) error {
 		}
 	}
 
-	m.ownership.checked.Store(new(time.Now()))
+	m.ownership.checked.Store(&began)
 	return nil
 }
 
@@ -73,10 +78,9 @@ func checkSnapshotOwner(ctx context.Context, s object.Store, id string) error {
 		return err
 	}
 
-	r := restorer{cfg: RestoreConfig{Objects: s}}
 	for _, index := range slices.Backward(snapshots) {
-		machine := catalog.New()
-		if err := r.loadSnapshot(ctx, machine, snapshotKey(index)); errs.Is(err, errs.Corrupt) {
+		machine, err := loadSnapshot(ctx, s, snapshotKey(index))
+		if errs.Is(err, errs.Corrupt) {
 			continue
 		} else if err != nil {
 			return err

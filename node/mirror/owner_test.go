@@ -10,6 +10,7 @@ import (
 
 	"github.com/assaydb/assay/node/mirror"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/catalog/catalogtest"
 	"github.com/assaydb/assay/storage/object/objecttest"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -63,7 +64,7 @@ func TestSimultaneousClaimsHaveOneWinner(t *testing.T) {
 	var wg sync.WaitGroup
 	for i := range 4 {
 		wg.Go(func() {
-			m := mirror.New(mirror.Config{Objects: s, Owner: strconv.Itoa(i)})
+			m := mirror.New(mirror.Config{Objects: s, Catalog: catalogtest.New(), Owner: strconv.Itoa(i)})
 			if m.Claim(t.Context()) != nil {
 				return
 			}

@@ -1,10 +1,10 @@
 package mirror
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"time"
 
@@ -13,57 +13,74 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// runPass reconciles the store with the current catalog. Failed work is requeued and does not stop the rest.
+// runPass reconciles the store with the current catalog. It fails only if the store or the log fails as a whole. A
+// delivery whose steps fail is left behind, and later passes take it up again.
 func (m *Mirror) runPass(ctx context.Context) error {
-	if err := m.open(ctx); err != nil {
-		m.finishPass(Status{Error: err.Error()}, 0)
+	err := m.open(ctx)
+	if err == nil {
+		err = m.checkNotAhead()
+	}
+	if err == nil {
+		err = m.checkHistory(ctx)
+	}
+	if err != nil {
+		m.finishPass(err, 0)
 		return err
 	}
 
 	work, full, marked := m.drainDirty()
 	view := m.cfg.Catalog.Snapshot() // after drainDirty, so that it includes every marked change
-	if tail := m.tail(); tail > view.Index() {
-		m.requeue(work, full)
-		err := errs.New(errs.Conflict, "mirror-ahead",
-			"the mirror holds the catalog up to index %d, this node only up to %d", tail, view.Index()).
-			WithHint("this node lost commands: run `assay restore`")
-		m.finishPass(Status{Error: err.Error()}, 0)
-		return err
-	}
-
-	if err := m.checkHistory(ctx); err != nil {
-		m.requeue(work, full)
-		m.finishPass(Status{Error: err.Error()}, 0)
-		return err
-	}
-
 	compared := deliveriesOf(view, work, full)
-	p := makePlan(view, m.inventory, compared, func() bool { return m.migration.hasLegacyMember(ctx) })
+	p := m.makePlan(ctx, view, compared)
 	m.migration.postpone(p)
 	if full {
+		marked = view.Index() // everything in the view is compared
 		p.addOrphans(m.inventory, knownSegments(view), time.Now(), m.cfg.Grace)
 		m.planOrphanDeletes(ctx, p)
 	}
 
-	stopShipping := m.shipConcurrently(ctx)
-	err := m.newExecutor().execute(ctx, p)
-	stopShipping()
-	if err != nil {
-		m.requeue(work, full)
+	if p.size() > 0 {
+		m.beginSteps(p)
+		stopShipping := m.shipConcurrently(ctx)
+		m.newExecutor().execute(ctx, p)
+		stopShipping()
+	}
+	if full || len(work) > 0 {
+		m.recordSkipped(p, compared, full)
+		m.recordBehind(p, full)
 	}
 
-	m.recordSkipped(p, compared, full)
-	logErr := m.ship(ctx)
-	if err = errors.Join(err, logErr); err != nil {
-		m.finishPass(p.status(err), 0)
+	if err := cmp.Or(ctx.Err(), m.ship(ctx)); err != nil {
+		m.finishPass(err, 0)
 		return err
 	}
-	if full {
-		marked = view.Index() // everything in the view was compared
-	}
-	m.finishPass(p.status(nil), min(marked, m.tail()))
-	m.notices.sweep(ctx, view.Epoch())
+	m.cleanUp(ctx, view.Epoch())
+	m.finishPass(nil, min(marked, m.tail()))
 	return nil
+}
+
+func (m *Mirror) checkNotAhead() error {
+	tail, own := m.tail(), m.cfg.Catalog.Snapshot().Index()
+	if tail <= own {
+		return nil
+	}
+	return errs.New(errs.Conflict, "mirror-ahead",
+		"the mirror holds the catalog up to index %d, this node only up to %d", tail, own).
+		WithHint("this node lost commands: run `assay restore`")
+}
+
+// cleanUp deletes obsolete parts of the log, and notices. Nothing depends on its success.
+func (m *Mirror) cleanUp(ctx context.Context, epoch uint64) {
+	err := m.stalls.attempt(ctx, logPrefix, 0, func(ctx context.Context) error {
+		m.notices.sweep(ctx, epoch)
+		return m.prune(ctx)
+	})
+	if errors.Is(err, errInProgress) {
+		return
+	}
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.cleanUpErr = err
 }
 
 func (m *Mirror) tail() uint64 {
@@ -100,14 +117,16 @@ func (m *Mirror) open(ctx context.Context) error {
 	}
 	m.noIceberg.Store(!wanted)
 
-	same, err := m.cfg.sameEpoch(ctx, sh)
+	// A restore starts a new epoch, which the log does not record. Without a new snapshot, a second restore would reuse
+	// that epoch and its indexes.
+	epoch, err := sh.epoch(ctx, m.cfg.Objects)
 	if err != nil {
 		return err
 	}
 
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.inventory, m.shipped, m.needSnapshot = inv, sh, !same
+	m.inventory, m.shipped, m.needSnapshot = inv, sh, epoch != m.cfg.Catalog.Snapshot().Epoch()
 	select {
 	case <-m.opened:
 	default:
@@ -116,43 +135,24 @@ func (m *Mirror) open(ctx context.Context) error {
 	return nil
 }
 
-// sameEpoch reports whether the newest mirrored snapshot has the catalog's epoch. A restore starts a new epoch, which
-// the log does not record. Without a new snapshot, a second restore would reuse that epoch and its indexes.
-func (c Config) sameEpoch(ctx context.Context, sh shippedCatalog) (bool, error) {
-	if len(sh.snapshots) == 0 {
-		return false, nil
-	}
-
-	r, err := c.Objects.Get(ctx, snapshotKey(sh.snapshots[len(sh.snapshots)-1]))
-	if err != nil {
-		return false, fmt.Errorf("read the mirrored catalog: %w", err)
-	}
-	defer r.Close()
-
-	epoch, _, err := catalog.Peek(r)
-	if err != nil && !errs.Is(err, errs.Corrupt) {
-		return false, fmt.Errorf("read the mirrored catalog: %w", err)
-	}
-	return err == nil && epoch == c.Catalog.Snapshot().Epoch(), nil
-}
-
-// drainDirty returns and resets the dirty set.
+// drainDirty returns and resets the dirty set. Any work includes the deliveries that are behind, since it may have to
+// wait for them.
 func (m *Mirror) drainDirty() (work map[schema.ID]bool, full bool, marked uint64) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if time.Now().After(m.retryUnreachable) {
-		maps.Copy(m.dirty, m.unreachable)
+		m.requeueUnreachableLocked()
 	}
-	work, full = m.dirty, m.full
-	m.dirty, m.full = map[schema.ID]bool{}, false
-	return work, full, m.markedIndex
-}
+	if m.retryDue || len(m.dirty) > 0 {
+		for id := range m.behind {
+			m.dirty[id] = true
+			m.full = m.full || m.retryDue && id.IsZero()
+		}
+	}
 
-func (m *Mirror) requeue(work map[schema.ID]bool, full bool) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	maps.Copy(m.dirty, work)
-	m.full = m.full || full
+	work, full = m.dirty, m.full
+	m.dirty, m.full, m.retryDue = map[schema.ID]bool{}, false, false
+	return work, full, m.markedIndex
 }
 
 // deliveriesOf returns the deliveries and compactions to compare: all of them in a full pass, otherwise the dirty ones,
@@ -201,20 +201,4 @@ func knownSegments(view *catalog.Snapshot) map[schema.ID]bool {
 		known[s.ID] = true
 	}
 	return known
-}
-
-func (p *plan) status(err error) Status {
-	if err == nil {
-		return Status{}
-	}
-
-	s := Status{
-		Objects: len(p.evictions) + len(p.additions) + len(p.files) + len(p.deletes),
-		Bytes:   p.bytes,
-	}
-	if p.oldest != 0 {
-		s.Oldest = time.UnixMicro(p.oldest).UTC()
-	}
-	s.Error = err.Error()
-	return s
 }

@@ -21,7 +21,7 @@ import (
 //	POST /mirror/stage        takes a JSON stageRequest; 204 once the file is uploaded and verified
 //	GET  /mirror/hive-paths   204; releases that know only legacy keys respond with 404
 //	GET  /mirror/status       returns the Status
-//	GET  /mirror/wait?index=N 204 once index N is mirrored, 202 after longPollTimeout
+//	GET  /mirror/wait?index=N 204 once index N is mirrored, 202 after longPollTimeout; scope= narrows it (wait.go)
 //
 // A node that is not reconciling responds to the last two with 503 "not-mirroring".
 const (
@@ -160,7 +160,9 @@ func (m *Mirror) handleWait(rw http.ResponseWriter, r *http.Request) error {
 
 	ctx, cancel := context.WithTimeout(r.Context(), longPollTimeout)
 	defer cancel()
-	if m.waitLocal(ctx, index) != nil {
+	if err := m.waitLocal(ctx, index, scope(r.URL.Query().Get("scope"))); isRefusal(err) {
+		return err
+	} else if err != nil {
 		rw.WriteHeader(http.StatusAccepted)
 		return nil
 	}
@@ -169,9 +171,9 @@ func (m *Mirror) handleWait(rw http.ResponseWriter, r *http.Request) error {
 }
 
 // waitClustered waits until the leader has mirrored index, retrying across leader changes.
-func (m *Mirror) waitClustered(ctx context.Context, index uint64) error {
+func (m *Mirror) waitClustered(ctx context.Context, index uint64, need scope) error {
 	for {
-		err := m.waitOnce(ctx, index)
+		err := m.waitOnce(ctx, index, need)
 		if err == nil {
 			return nil
 		}
@@ -184,15 +186,15 @@ func (m *Mirror) waitClustered(ctx context.Context, index uint64) error {
 	}
 }
 
-func (m *Mirror) waitOnce(ctx context.Context, index uint64) error {
+func (m *Mirror) waitOnce(ctx context.Context, index uint64, need scope) error {
 	late := errs.New(errs.Unavailable, "mirror-late", "the mirror does not hold this change yet")
 	if m.IsActive() {
 		ctx, cancel := context.WithTimeout(ctx, longPollTimeout)
 		defer cancel()
-		if m.waitLocal(ctx, index) != nil {
-			return late
+		if err := m.waitLocal(ctx, index, need); err == nil || isRefusal(err) {
+			return err
 		}
-		return nil
+		return late
 	}
 
 	leader := m.cfg.Cluster.Leader()
@@ -200,7 +202,7 @@ func (m *Mirror) waitOnce(ctx context.Context, index uint64) error {
 		return errNotMirroring()
 	}
 
-	return m.peers.call(ctx, leader, http.MethodGet, waitPath+"?index="+strconv.FormatUint(index, 10), nil,
+	return m.peers.call(ctx, leader, http.MethodGet, fmt.Sprintf("%s?index=%d&scope=%s", waitPath, index, need), nil,
 		func(res *http.Response) error {
 			if res.StatusCode != http.StatusNoContent {
 				return late

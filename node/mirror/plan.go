@@ -2,6 +2,7 @@ package mirror
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"strings"
 	"sync"
@@ -18,17 +19,52 @@ type plan struct {
 	evictions     []step // out of live/, into kept/
 	additions     []step // into live/ or kept/, from another key or from disk
 	files         []fileStep
-	deletes       []string               // keys to delete
+	deletes       []deletion
 	expired       map[schema.ID][]string // orphan keys past the grace period, by segment or delivery
 	blockedSlots  map[slot]bool          // slots with a failed eviction
 	blockedTables map[uint32]bool        // tables where evicting a merged segment failed
 	damaged       []damagedFile          // files with no intact copy; guarded by mu
 	unreachable   []schema.ID            // deliveries with files on unreachable members; guarded by mu
+	failed        map[schema.ID]error    // by delivery, or the zero ID for orphans; guarded by mu
 	mu            sync.Mutex
-	oldest        int64 // load time of the oldest delivery with work, microseconds
 	bytes         int64
 
 	hasLegacyMember func() bool
+	coldElsewhere   bool // see Config.ColdElsewhere
+}
+
+// deletion removes an object that is no longer needed.
+type deletion struct {
+	key     string
+	segment *schema.Segment // of which it is a surplus copy; nil for an orphan
+	keeper  string          // the key of the copy that stays
+}
+
+// size returns the number of steps.
+func (p *plan) size() int { return len(p.evictions) + len(p.additions) + len(p.files) + len(p.deletes) }
+
+// fail records that a delivery is not done. A real error outweighs errInProgress.
+func (p *plan) fail(delivery schema.ID, err error) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if old := p.failed[delivery]; old == nil || errors.Is(old, errInProgress) {
+		p.failed[delivery] = err
+	}
+}
+
+// block keeps the successors of a segment that could not be evicted out of live/. A merged segment spans many slots, so
+// it blocks the whole table, and any segment blocks the table's merged ones.
+func (p *plan) block(evicted step) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	table := evicted.slot.table
+	p.blockedSlots[evicted.slot], p.blockedSlots[slot{table: table, any: true}] = true, true
+	p.blockedTables[table] = p.blockedTables[table] || evicted.merged
+}
+
+func (p *plan) isBlocked(s step) bool {
+	return strings.HasPrefix(s.key, livePrefix) && (p.blockedSlots[s.slot] || p.blockedTables[s.slot.table] ||
+		s.merged && p.blockedSlots[slot{table: s.slot.table, any: true}])
 }
 
 // step moves one segment to one key.
@@ -60,20 +96,18 @@ func slotOf(d *catalog.Delivery) slot {
 }
 
 // makePlan compares the given deliveries with the inventory.
-func makePlan(view *catalog.Snapshot, inv *inventory, deliveries []*catalog.Delivery, hasLegacy func() bool) *plan {
+func (m *Mirror) makePlan(ctx context.Context, view *catalog.Snapshot, deliveries []*catalog.Delivery) *plan {
 	p := &plan{
-		hasLegacyMember: hasLegacy,
+		hasLegacyMember: func() bool { return m.migration.hasLegacyMember(ctx) },
+		coldElsewhere:   m.cfg.ColdElsewhere,
 		view:            view,
 		blockedSlots:    map[slot]bool{},
 		blockedTables:   map[uint32]bool{},
 		expired:         map[schema.ID][]string{},
+		failed:          map[schema.ID]error{},
 	}
 	for _, d := range deliveries {
-		before := len(p.evictions) + len(p.additions) + len(p.files)
-		p.addDelivery(inv, d)
-		if len(p.evictions)+len(p.additions)+len(p.files) > before && (p.oldest == 0 || d.LoadedAt < p.oldest) {
-			p.oldest = d.LoadedAt
-		}
+		p.addDelivery(m.inventory, d)
 	}
 	return p
 }
@@ -87,6 +121,9 @@ func (p *plan) addDelivery(inv *inventory, d *catalog.Delivery) {
 	for s := range p.view.SegmentsOf(d.ID) {
 		if s.Location != "" {
 			continue // attached files are managed externally
+		}
+		if p.coldElsewhere && p.view.IsCold(s.Delivery, s.ID) && len(inv.completeCopies(s)) == 0 {
+			continue
 		}
 		st := step{segment: *s, slot: slotOf(d), key: keptKey(s), merged: d.Compaction}
 		if exists && s.Removed == 0 && d.Removed == 0 && allRowsLive(s) {
@@ -134,7 +171,7 @@ func (p *plan) addSegment(inv *inventory, st step) {
 		case st.spare && i.Key == keptKey(s):
 			lacksSpare = i.Bytes != s.Bytes
 		case i.Key != want:
-			p.deletes = append(p.deletes, i.Key)
+			p.deletes = append(p.deletes, deletion{key: i.Key, segment: s, keeper: want})
 		}
 	}
 
@@ -202,8 +239,10 @@ func (m *Mirror) planOrphanDeletes(ctx context.Context, p *plan) {
 	}
 
 	for id, keys := range p.expired {
-		if !needed[id] {
-			p.deletes = append(p.deletes, keys...)
+		for _, key := range keys {
+			if !needed[id] {
+				p.deletes = append(p.deletes, deletion{key: key})
+			}
 		}
 	}
 }

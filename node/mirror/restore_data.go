@@ -21,9 +21,12 @@ func (r *restorer) restoreData(ctx context.Context) (err error) {
 	}
 
 	for f := range loss.Files(r.machine.Snapshot()) {
+		if err := r.lookAgain(ctx, f); err != nil {
+			return err
+		}
 		if !r.exists(f) {
 			r.lost = append(r.lost, f.Replica)
-		} else if !r.cfg.Lazy {
+		} else if !r.cfg.Lazy && !r.isCold(f) {
 			r.out.FilesTotal++
 			r.out.BytesTotal += f.Bytes
 		}
@@ -55,6 +58,26 @@ func (r *restorer) restoreData(ctx context.Context) (err error) {
 	return err
 }
 
+func (r *restorer) isCold(f loss.File) bool {
+	return f.Entry != nil && r.machine.Snapshot().IsCold(f.Delivery, f.Segment)
+}
+
+// lookAgain asks for a segment that the listing lacks. A running cluster may have moved it between two prefixes.
+func (r *restorer) lookAgain(ctx context.Context, f loss.File) error {
+	if f.Entry == nil || r.exists(f) {
+		return nil
+	}
+	reader := &Reader{Objects: r.cfg.Objects, View: r.machine.Snapshot}
+	for _, key := range reader.candidateKeys(f.Entry) {
+		if info, err := reader.head(ctx, key); err == nil {
+			r.inventory.add(info)
+		} else if !errs.Is(err, errs.NotFound) {
+			return err
+		}
+	}
+	return nil
+}
+
 // exists reports whether the mirror or the data directory has a file, intact or not.
 func (r *restorer) exists(f loss.File) bool {
 	return len(r.inventory.keysOf(f)) > 0 || r.cfg.Store.HasReplica(f.Replica)
@@ -76,7 +99,7 @@ func (r *restorer) fetchAll(ctx context.Context) error {
 	var mu sync.Mutex
 	return forEachParallel(ctx, orDefault(r.cfg.Parallel, DefaultParallel), loss.Files(r.machine.Snapshot()),
 		func(ctx context.Context, f loss.File) error {
-			if !r.exists(f) {
+			if !r.exists(f) || r.isCold(f) {
 				return nil
 			}
 			err := r.fetch(ctx, f)

@@ -2,6 +2,7 @@ package mirror_test
 
 import (
 	"bytes"
+	"context"
 	"io"
 	"strings"
 	"testing"
@@ -24,7 +25,30 @@ func readAll(t *testing.T, r io.ReadCloser) string {
 	return string(b)
 }
 
-// restore rebuilds catalog and store from a mirror.
+// readOnly fails the test on any write.
+type readOnly struct {
+	object.Store
+	t *testing.T
+}
+
+func (s readOnly) refuse(key string) error {
+	s.t.Errorf("a reader changed %s", key)
+	return errs.New(errs.Denied, "object-denied", "read-only")
+}
+
+func (s readOnly) Put(_ context.Context, key string, _ io.ReadSeeker) error { return s.refuse(key) }
+
+func (s readOnly) PutIfAbsent(_ context.Context, key string, _ io.ReadSeeker) error {
+	return s.refuse(key)
+}
+
+func (s readOnly) Upload(_ context.Context, key string, _ io.Reader) error { return s.refuse(key) }
+
+func (s readOnly) Copy(_ context.Context, _, to string) error { return s.refuse(to) }
+
+func (s readOnly) Delete(_ context.Context, key string) error { return s.refuse(key) }
+
+// restore rebuilds catalog and store from a mirror, and fails the test if that writes to the mirror.
 func restore(
 	t *testing.T, s object.Store, change func(*mirror.RestoreConfig),
 ) (*mirror.Restored, *catalog.Machine, *storage.Store, error) {
@@ -35,10 +59,11 @@ func restore(
 	}
 
 	machine := catalog.New()
-	cfg := mirror.RestoreConfig{Objects: s, Store: store, Catalog: func(m *catalog.Machine) error {
+	cfg := mirror.RestoreConfig{Objects: readOnly{s, t}, Store: store}
+	cfg.Catalog = func(m *catalog.Machine, _ *mirror.Restored) error {
 		machine = m
 		return nil
-	}}
+	}
 	if change != nil {
 		change(&cfg)
 	}
@@ -166,8 +191,8 @@ func TestRestoreReportsGap(t *testing.T) {
 			if err != nil || got.Index != c.Snapshot().Index()-3 {
 				t.Fatalf("with a gap allowed: %+v, %v", got, err)
 			}
-			if again, _, _, err := restore(t, s, nil); err != nil || again.Index != got.Index {
-				t.Fatalf("what lies behind the hole is still in the way: %+v, %v", again, err)
+			if _, _, _, err := restore(t, s, nil); !errs.Is(err, errs.Corrupt) {
+				t.Fatalf("an earlier restore has hidden the gap: %v", err)
 			}
 		})
 	}

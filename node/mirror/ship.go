@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/raft/catalog"
-	"github.com/assaydb/assay/storage/object"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -19,70 +18,30 @@ import (
 // case the newest is unreadable.
 const retainedSnapshots = 3
 
-// shippedCatalog lists the catalog snapshots and log entries in the store.
-type shippedCatalog struct {
-	snapshots   []uint64 // ascending
-	log         []uint64 // ascending
-	tail        uint64   // highest restorable index, or 0
-	bytes       int64    // of the newest snapshot
-	damagedUpTo uint64   // highest damaged index; pruned once a newer snapshot exists
-}
+const (
+	maxBatchBytes = 8 << 20
+	// batchTimeout ends a write before a restored cluster may take the mirror over; see ownerCheckInterval.
+	batchTimeout = 8 * time.Second
+	maxPruned    = 35 // objects per pass, for which loads wait
+)
 
-// maxBacklog returns the number of waiting entries at which a snapshot is the faster way to catch up. Entries go one at
-// a time, and each takes about as long as a MiB of snapshot. With the audit log, every query adds some.
-func (s *shippedCatalog) maxBacklog() int { return 32 + int(s.bytes>>20) }
-
-func listShipped(ctx context.Context, s object.Store) (sh shippedCatalog, err error) {
-	err = object.Each(ctx, s, snapshotsPrefix, func(i object.Info) error {
-		if n, ok := indexOf(i.Key); ok {
-			sh.snapshots, sh.bytes = append(sh.snapshots, n), i.Bytes
-		}
-		return nil
-	})
-	if err != nil {
-		return sh, err
-	}
-	if sh.log, err = indexes(ctx, s, logPrefix); err != nil {
-		return sh, err
-	}
-	if n := len(sh.snapshots); n > 0 {
-		sh.tail = sh.snapshots[n-1]
-		for _, i := range sh.log {
-			if i == sh.tail+1 {
-				sh.tail = i
-			}
-		}
-	}
-	return sh, nil
-}
-
-func indexes(ctx context.Context, s object.Store, prefix string) (list []uint64, err error) {
-	err = object.Each(ctx, s, prefix, func(i object.Info) error {
-		if n, ok := indexOf(i.Key); ok {
-			list = append(list, n)
-		}
-		return nil
-	})
-	return list, err
+// shipsBatches reports whether every release that may restore this mirror reads them.
+func (m *Mirror) shipsBatches() bool {
+	return m.cfg.Catalog.Snapshot().Level() >= catalog.LevelFailClosed
 }
 
 // ship updates the mirrored catalog, with log entries while they are contiguous and otherwise with a snapshot.
 func (m *Mirror) ship(ctx context.Context) error {
 	for target := m.cfg.Catalog.Snapshot().Index(); ; {
-		e, snapshot, done := m.nextEntry()
-		var err error
+		batch, snapshot := m.nextBatch()
 		switch {
-		case done, e.index > target: // a steady stream of commands must not starve the uploads
-			return m.prune(ctx)
 		case snapshot:
-			if err = m.shipSnapshot(ctx, m.cfg.Catalog.Snapshot()); err == nil {
-				return m.prune(ctx) // the snapshot includes target
-			}
-		default:
-			err = m.shipEntry(ctx, e)
+			return m.shipSnapshot(ctx, m.cfg.Catalog.Snapshot()) // which includes target
+		case len(batch) == 0, batch[0].index > target: // a steady stream of commands must not starve the uploads
+			return nil
 		}
 
-		if err != nil {
+		if err := m.shipBatch(ctx, batch); err != nil {
 			return err
 		}
 	}
@@ -106,21 +65,28 @@ func (m *Mirror) shipConcurrently(ctx context.Context) (stop func()) {
 	return func() { cancel(); shipper.Wait() }
 }
 
-// nextEntry returns the next entry to ship, or reports that a snapshot is due or nothing is left.
-func (m *Mirror) nextEntry() (e logEntry, snapshot, done bool) {
+// nextBatch returns the next entries to ship, if any, or reports that a snapshot is due.
+func (m *Mirror) nextBatch() (batch []logEntry, snapshot bool) {
+	batches := m.shipsBatches()
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.dequeueShippedLocked()
 
+	sh := &m.shipped
 	switch {
-	case len(m.shipped.snapshots) == 0, m.needSnapshot, len(m.pending) > 0 && m.pending[0].index != m.shipped.tail+1:
-		return e, true, false
-	case m.shipped.sinceSnapshot() >= m.cfg.SnapshotEvery, len(m.pending) >= m.shipped.maxBacklog():
-		return e, true, false
-	case len(m.pending) == 0:
-		return e, false, true
+	case len(sh.snapshots) == 0, m.needSnapshot, len(m.pending) > 0 && m.pending[0].index != sh.tail+1:
+		return nil, true
+	case sh.tail-sh.snapshots[len(sh.snapshots)-1] >= uint64(m.cfg.SnapshotEvery) && sh.logWeight >= sh.bytes:
+		return nil, true // so snapshots at most double the traffic, however large the catalog is
+	case !batches: // one entry takes about as long as a MiB of snapshot
+		return m.pending[:min(len(m.pending), 1)], len(m.pending) >= 32+int(sh.bytes>>20)
 	}
-	return m.pending[0], false, false
+
+	n := 0
+	for bytes := 0; n < len(m.pending) && bytes < maxBatchBytes; n++ {
+		bytes += len(m.pending[n].command)
+	}
+	return m.pending[:n], false
 }
 
 func (m *Mirror) dequeueShippedLocked() {
@@ -131,25 +97,36 @@ func (m *Mirror) dequeueShippedLocked() {
 	m.dequeued = make(chan struct{})
 }
 
-func (s *shippedCatalog) sinceSnapshot() int {
-	return int(s.tail - s.snapshots[len(s.snapshots)-1])
-}
-
-func (m *Mirror) shipEntry(ctx context.Context, e logEntry) error {
-	data := AppendEntry(nil, e.index, e.command)
-	key := logKey(e.index)
-	if err := m.uploader.putCatalogObject(ctx, key, bytes.NewReader(data), sha256.Sum256(data)); err != nil {
-		return fmt.Errorf("mirror catalog entry %d: %w", e.index, err)
+func (m *Mirror) shipBatch(ctx context.Context, batch []logEntry) error {
+	var data []byte
+	for _, e := range batch {
+		data = AppendEntry(data, e.index, e.command)
 	}
+	o := logObject{first: batch[0].index, last: batch[len(batch)-1].index, bytes: int64(len(data))}
+	if err := m.Claim(ctx); err != nil {
+		return err
+	}
+
+	write, cancel := context.WithTimeout(ctx, batchTimeout+time.Duration(o.bytes>>17)*time.Second)
+	defer cancel()
+	if err := m.uploader.putCatalogObject(write, o.key(), bytes.NewReader(data), sha256.Sum256(data)); err != nil {
+		return fmt.Errorf("mirror catalog entry %d: %w", o.first, err)
+	}
+
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.shipped.tail = e.index
-	m.shipped.log = append(m.shipped.log, e.index)
+	m.shipped.extend(o)
+	m.shipped.log = append(m.shipped.log, o)
+	m.broadcastLocked()
 	return nil
 }
 
 // shipSnapshot streams the whole catalog and reads it back.
 func (m *Mirror) shipSnapshot(ctx context.Context, view *catalog.Snapshot) error {
+	if err := m.Claim(ctx); err != nil {
+		return err
+	}
+
 	pr, pw := io.Pipe()
 	sum, size := sha256.New(), new(byteCount)
 	go func() { pw.CloseWithError(view.Save(io.MultiWriter(pw, sum, size))) }()
@@ -167,6 +144,8 @@ func (m *Mirror) shipSnapshot(ctx context.Context, view *catalog.Snapshot) error
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.shipped.tail, m.shipped.bytes, m.needSnapshot = view.Index(), int64(*size), false
+	m.shipped.logWeight = 0
+	m.broadcastLocked()
 	m.dequeueShippedLocked()
 	m.shipped.snapshots = append(
 		slices.DeleteFunc(m.shipped.snapshots, func(i uint64) bool { return i == view.Index() }), view.Index())
@@ -177,14 +156,9 @@ type byteCount int64
 
 func (n *byteCount) Write(p []byte) (int, error) { *n += byteCount(len(p)); return len(p), nil }
 
-// prune removes old snapshots and the log that only they need. Loads wait for it, so it removes only a little more than
-// one call of ship can add, and leaves the rest to the next pass.
+// prune removes old snapshots and the log that only they need. It leaves what exceeds maxPruned to the next pass.
 func (m *Mirror) prune(ctx context.Context) error {
-	m.mu.Lock()
-	most := m.shipped.maxBacklog() + retainedSnapshots
-	m.mu.Unlock()
-
-	for range most {
+	for range maxPruned {
 		key, ok := m.nextObsolete()
 		if !ok {
 			return nil
@@ -194,11 +168,10 @@ func (m *Mirror) prune(ctx context.Context) error {
 		}
 
 		m.mu.Lock()
-		gone := func(i uint64) bool { n, _ := indexOf(key); return i == n }
-		if key[:len(logPrefix)] == logPrefix {
-			m.shipped.log = slices.DeleteFunc(m.shipped.log, gone)
+		if sh := &m.shipped; len(sh.log) > 0 && sh.log[0].key() == key {
+			sh.log = sh.log[1:]
 		} else {
-			m.shipped.snapshots = slices.DeleteFunc(m.shipped.snapshots, gone)
+			sh.snapshots = slices.DeleteFunc(sh.snapshots, func(i uint64) bool { return snapshotKey(i) == key })
 		}
 		m.mu.Unlock()
 	}
@@ -214,8 +187,8 @@ func (m *Mirror) nextObsolete() (key string, ok bool) {
 	if n := len(sh.snapshots); n > retainedSnapshots || n > 1 && sh.snapshots[0] <= sh.damagedUpTo && !m.needSnapshot {
 		return snapshotKey(sh.snapshots[0]), true
 	}
-	if len(sh.log) > 0 && len(sh.snapshots) > 0 && sh.log[0] <= sh.snapshots[0] {
-		return logKey(sh.log[0]), true
+	if len(sh.log) > 0 && len(sh.snapshots) > 0 && sh.log[0].last <= sh.snapshots[0] {
+		return sh.log[0].key(), true
 	}
 	return "", false
 }

@@ -3,10 +3,8 @@ package mirror
 import (
 	"context"
 	"slices"
-	"strings"
 	"time"
 
-	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -137,33 +135,32 @@ func (v *verification) checkObject(
 func (v *verification) checkCatalog(ctx context.Context) error {
 	v.m.mu.Lock()
 	sh := v.m.shipped
-	snapshots, log := append([]uint64(nil), sh.snapshots...), append([]uint64(nil), sh.log...)
+	snapshots, log := slices.Clone(sh.snapshots), slices.Clone(sh.log)
 	v.m.mu.Unlock()
-	r := &restorer{cfg: RestoreConfig{Objects: v.m.cfg.Objects}}
 	for _, index := range snapshots {
-		if err := v.reportCatalogError(snapshotKey(index),
-			r.loadSnapshot(ctx, catalog.New(), snapshotKey(index))); err != nil {
+		_, err := loadSnapshot(ctx, v.m.cfg.Objects, snapshotKey(index))
+		if err := v.reportCatalogError(snapshotKey(index), index, err); err != nil {
 			return err
 		}
 	}
 
-	for _, index := range log {
-		_, err := r.readCommand(ctx, index, index)
-		if err := v.reportCatalogError(logKey(index), err); err != nil {
+	for _, o := range log {
+		_, err := readLogObject(ctx, v.m.cfg.Objects, o)
+		if err := v.reportCatalogError(o.key(), o.last, err); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (v *verification) reportCatalogError(key string, err error) error {
+func (v *verification) reportCatalogError(key string, index uint64, err error) error {
 	if err == nil || !errs.Is(err, errs.Corrupt) && !errs.Is(err, errs.NotFound) {
 		return err
 	}
 	if obsolete, _ := v.m.nextObsolete(); errs.Is(err, errs.NotFound) && (key == obsolete || !v.tracksPasses()) {
 		return nil // pruned by this node or by a later leader
 	}
-	if v.markCatalogDamaged(key) {
+	if v.markCatalogDamaged(key, index) {
 		v.damaged = true
 		v.found(key, err)
 	}
@@ -172,16 +169,11 @@ func (v *verification) reportCatalogError(key string, err error) error {
 
 // markCatalogDamaged schedules a snapshot, after which the damaged object and its predecessors are pruned. It returns
 // false if the object has already been pruned.
-func (v *verification) markCatalogDamaged(key string) bool {
+func (v *verification) markCatalogDamaged(key string, index uint64) bool {
 	m := v.m
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	index, _ := indexOf(key)
-	list := m.shipped.snapshots
-	if strings.HasPrefix(key, logPrefix) {
-		list = m.shipped.log
-	}
-	if !slices.Contains(list, index) {
+	if !slices.Contains(m.shipped.keysAfter(max(index, 1)-1), key) {
 		return false
 	}
 	m.needSnapshot, m.shipped.damagedUpTo = true, max(m.shipped.damagedUpTo, index)

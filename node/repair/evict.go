@@ -39,8 +39,9 @@ func (r *Repair) evictLoop(ctx context.Context) {
 
 // evict runs one eviction pass.
 func (r *Repair) evict(ctx context.Context) (more <-chan struct{}, err error) {
-	files, generation, more := r.replicas.listSurplus(r.cfg.Cache)
-	files = r.evictionCandidates(files)
+	limit := r.cacheLimit()
+	files, generation, more := r.replicas.listSurplus(limit)
+	files = r.evictionCandidates(files, limit)
 	place := r.rules.Load()
 	if place.generation != generation {
 		return more, nil // the rule is changing
@@ -66,14 +67,22 @@ func (r *Repair) evict(ctx context.Context) (more <-chan struct{}, err error) {
 	return more, err
 }
 
+// cacheLimit is negative if even empty files are to go.
+func (r *Repair) cacheLimit() int64 {
+	if r.cfg.Cache == nil {
+		return -1
+	}
+	return r.cfg.Cache(r.replicas.total(surplus).bytes)
+}
+
 // evictionCandidates returns the idle files that exceed the cache size, least recently used first.
-func (r *Repair) evictionCandidates(files []storage.Replica) []storage.Replica {
-	over := -max(r.cfg.Cache, 0)
+func (r *Repair) evictionCandidates(files []storage.Replica, limit int64) []storage.Replica {
+	over := -max(limit, 0)
 	for i := range files {
 		over += files[i].Bytes
 	}
 
-	if over <= 0 && r.cfg.Cache >= 0 {
+	if over <= 0 && limit >= 0 {
 		return nil
 	}
 
@@ -91,7 +100,7 @@ func (r *Repair) evictionCandidates(files []storage.Replica) []storage.Replica {
 	slices.SortFunc(old, func(a, b aged) int { return cmp.Compare(b.idle, a.idle) })
 	out := files[:0]
 	for _, c := range old {
-		if over <= 0 && r.cfg.Cache >= 0 {
+		if over <= 0 && limit >= 0 {
 			break
 		}
 		out = append(out, c.Replica)

@@ -28,7 +28,7 @@ func (r *Repair) fetchLoop(ctx context.Context) {
 
 		err := r.fetch(ctx, &c)
 		if err != nil && ctx.Err() == nil {
-			if !isReferenced(r.cfg.Catalog.Snapshot(), &c) {
+			if !isReferenced(r.cfg.Catalog.Snapshot(), &c) || r.replicas.isCold(&c) {
 				r.replicas.remove(&c)
 				continue
 			}
@@ -42,6 +42,9 @@ func (r *Repair) fetchLoop(ctx context.Context) {
 
 // fetch copies a file from the first source that has an intact replica.
 func (r *Repair) fetch(ctx context.Context, c *storage.Replica) error {
+	if r.replicas.isCold(c) { // since it was queued
+		return errNoReplica(c)
+	}
 	if c.Bytes >= largeFile {
 		select {
 		case r.largeFetches <- struct{}{}:

@@ -150,7 +150,7 @@ func TestLoadFailsWithoutASecondNode(t *testing.T) {
 func TestCacheKeepsWhatWasUsedLast(t *testing.T) {
 	inWorld(t, 3, 6, func(c *repair.Config) {
 		if c.Node[0] == 'q' {
-			c.Cache = 8000
+			c.Cache = func(int64) int64 { return 8000 }
 		}
 	}, func(t *testing.T, w *world) {
 		req := w.join("q1")
@@ -265,7 +265,8 @@ func TestPlanOfARemoval(t *testing.T) {
 // TestPurgedFilesAreNotHandedOver deletes a delivery's files everywhere while a drained node keeps them in its cache,
 // as upkeep does after retention.
 func TestPurgedFilesAreNotHandedOver(t *testing.T) {
-	inWorld(t, 3, 0, func(c *repair.Config) { c.Cache = 1 << 20 }, func(t *testing.T, w *world) {
+	withCache := func(c *repair.Config) { c.Cache = func(int64) int64 { return 1 << 20 } }
+	inWorld(t, 3, 0, withCache, func(t *testing.T, w *world) {
 		n := w.nodes["n1"]
 		if err := w.load(n, 5, true); err != nil {
 			t.Fatal(err)

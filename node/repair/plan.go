@@ -57,7 +57,7 @@ func (r *Repair) Plan(node string) *Plan {
 			continue
 		}
 		for seg := range view.SegmentsOf(d.ID) {
-			if seg.Location == "" {
+			if seg.Location == "" && !view.IsCold(d.ID, seg.ID) {
 				p.addFile(storage.SegmentReplica(seg), d.Added)
 			}
 		}

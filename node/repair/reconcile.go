@@ -51,6 +51,14 @@ func (r *Repair) requestFullReconcile() {
 	r.reconciled.lastFull = time.Time{}
 }
 
+// Reconsider updates the replica index for a delivery or compaction whose segments have gone cold or come back.
+func (r *Repair) Reconsider(entry schema.ID) {
+	view := r.cfg.Catalog.Snapshot()
+	if d, ok := view.Delivery(entry); ok {
+		r.replicas.updateDelivery(view, d)
+	}
+}
+
 // reconcile updates the replica index from the latest snapshot.
 func (r *Repair) reconcile() {
 	r.reconcileMu.Lock()

@@ -46,17 +46,15 @@ type Config struct {
 
 	Bandwidth int64 // fetch limit in bytes per second; 0 is unlimited
 	Parallel  int   // concurrent fetches of large files; 0 is DefaultParallel
-	Cache     int64 // bytes of surplus replicas to cache (LRU); 0 is DefaultCache, negative disables
+	// Cache returns how many bytes of surplus replicas to cache (LRU), given how many there are. nil caches none.
+	Cache func(used int64) int64
 
 	Free     func() int64  // bytes free for segments; optional
 	Mirrored func() uint64 // catalog index up to which the mirror is complete; optional
 }
 
-// Defaults of Config.
-const (
-	DefaultParallel = 4
-	DefaultCache    = 4 << 30
-)
+// DefaultParallel is the default of Config.Parallel.
+const DefaultParallel = 4
 
 // Fetching a small file is dominated by fsync latency, so small files get more concurrency.
 const (
@@ -114,9 +112,6 @@ func New(cfg Config) (*Repair, error) {
 	if cfg.Parallel <= 0 {
 		cfg.Parallel = DefaultParallel
 	}
-	if cfg.Cache == 0 {
-		cfg.Cache = DefaultCache
-	}
 	if cfg.Free == nil {
 		cfg.Free = func() int64 { return -1 }
 	}
@@ -148,6 +143,9 @@ func New(cfg Config) (*Repair, error) {
 	}
 
 	r.replicas, r.peers = newReplicaIndex(cfg.Node, inventory), newPeerReports(cfg.Node)
+	r.replicas.isCold = func(c *storage.Replica) bool {
+		return !c.Segment.IsZero() && cfg.Catalog.Snapshot().IsCold(c.Delivery, c.Segment)
+	}
 	r.updateMembers(cfg.Catalog.Snapshot())
 	return r, nil
 }

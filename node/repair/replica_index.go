@@ -33,6 +33,7 @@ type entry struct {
 type replicaIndex struct {
 	node      string
 	inventory *storage.Inventory
+	isCold    func(*storage.Replica) bool
 
 	mu         sync.Mutex
 	placement  rule
@@ -104,6 +105,8 @@ func (b *replicaIndex) update(c *storage.Replica) {
 	defer b.mu.Unlock()
 	assigned := b.placement.Holds(b.node, place)
 	switch has := b.inventory.Has(key) && !b.dropping[key]; {
+	case assigned != has && b.isCold(c): // it has no holders, and node/tiering drops what is left
+		b.set(key, c, inSync)
 	case assigned && !has:
 		b.set(key, c, missing)
 	case has && !assigned:

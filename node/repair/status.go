@@ -38,7 +38,7 @@ func (r *Repair) Status() Status {
 		Refused: m.refused.Load(),
 	}
 	st.Index = r.replicas.reconciledIndex()
-	st.Evictable = max(0, st.Surplus.Bytes-max(r.cfg.Cache, 0))
+	st.Evictable = max(0, st.Surplus.Bytes-max(r.cacheLimit(), 0))
 	r.retry.Lock()
 	defer r.retry.Unlock()
 

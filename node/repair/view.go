@@ -3,6 +3,7 @@ package repair
 import (
 	"slices"
 
+	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -10,7 +11,8 @@ import (
 // use.
 type View struct {
 	repair      *Repair
-	self        int // this node's index in nodes, or -1
+	cold        *catalog.Snapshot // nil if no segment is cold
+	self        int               // this node's index in nodes, or -1
 	groups      []group
 	peers       []*peerState // by node index; nil for this node and peers without a report
 	withSurplus []int        // indexes of nodes with surplus replicas
@@ -26,6 +28,9 @@ type group struct {
 func (r *Repair) View(nodes []string) *View {
 	rules := r.rules.Load()
 	v := &View{repair: r, self: slices.Index(nodes, r.cfg.Node), peers: make([]*peerState, len(nodes))}
+	if snap := r.cfg.Catalog.Snapshot(); snap.HasCold() {
+		v.cold = snap
+	}
 	r.peers.mu.RLock()
 	defer r.peers.mu.RUnlock()
 
@@ -64,6 +69,10 @@ func (v *View) addToGroup(by rule, node string, place int) {
 // Holders appends the indexes of the nodes that have a segment: this node, the assigned holders (best first), then
 // nodes with a surplus replica. Finding none is not an error, since any node can fetch it.
 func (v *View) Holders(seg *schema.Segment, to []int) []int {
+	if v.cold != nil && v.cold.IsCold(seg.Delivery, seg.ID) {
+		return to
+	}
+
 	begin := len(to)
 	if v.self >= 0 && v.repair.replicas.inventory.Has(seg.ID) {
 		to = append(to, v.self)

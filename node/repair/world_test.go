@@ -163,7 +163,7 @@ func (n *node) start() {
 		n.t.Fatal(err)
 	}
 
-	cfg := repair.Config{Node: n.id, Store: n.store, Catalog: n, Call: n, Gossip: n, Cache: -1}
+	cfg := repair.Config{Node: n.id, Store: n.store, Catalog: n, Call: n, Gossip: n}
 	if n.config != nil {
 		n.config(&cfg)
 	}

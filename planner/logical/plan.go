@@ -106,6 +106,8 @@ type Values struct {
 	// above this node; the producer may use it to skip rows.
 	Source string
 	Hint   expr.Expr
+	// Top, unless 0, says that only that many rows are needed: those that pass Hint and have the greatest first column.
+	Top int64
 
 	// Feed, if not nil, streams more rows after Rows.
 	Feed     schema.Feed

@@ -13,7 +13,7 @@ func segmentBounds(n *logical.Scan, seg *schema.Segment) func(int) (schema.Bound
 	return func(col int) (schema.Bound, bool) {
 		id := n.Columns[col]
 		if id >= schema.VirtualSourceID {
-			return virtualBound(id, seg)
+			return seg.VirtualBound(id)
 		}
 		if k, ok := seg.Bound(id); ok {
 			return checkBoundType(n.Table, k)
@@ -34,40 +34,6 @@ func segmentBounds(n *logical.Scan, seg *schema.Segment) func(int) (schema.Bound
 func checkBoundType(t *schema.Table, k schema.Bound) (schema.Bound, bool) {
 	i := t.ColumnByID(k.Column)
 	return k, i >= 0 && k.Min.Type == t.Columns[i].Type && k.Max.Type == t.Columns[i].Type
-}
-
-// virtualBound spans the values of the live deliveries; dead rows are never seen.
-func virtualBound(id uint32, seg *schema.Segment) (schema.Bound, bool) {
-	out, found := schema.Bound{Column: id, Exact: true}, false
-	for _, p := range seg.Parts {
-		var text string
-		switch id {
-		case schema.VirtualSourceID:
-			text = p.Source
-		case schema.VirtualPeriodID:
-			text = p.Period
-		case schema.VirtualDeliveryID:
-			text = p.Delivery.String()
-		case schema.VirtualSegmentID:
-			text = seg.ID.String()
-		default:
-			return out, false
-		}
-
-		if !p.Live {
-			continue
-		}
-
-		v := schema.TextValue(text)
-		if !found || v.Compare(out.Min) < 0 {
-			out.Min = v
-		}
-		if !found || v.Compare(out.Max) > 0 {
-			out.Max = v
-		}
-		found = true
-	}
-	return out, found
 }
 
 // partitionBound returns the range of column values that maps to a partition value.

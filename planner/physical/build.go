@@ -113,6 +113,7 @@ func Build(n logical.Node, snap Snapshot, opts Options) (*Plan, error) {
 			scans:       map[*fragment.Scan]scanCost{},
 			joinRows:    map[fragment.Node]int64{},
 			rowFiltered: map[uint32]bool{},
+			isCold:      opts.IsCold,
 		},
 	}
 	b.common, b.readers = map[int]*commonSubplan{}, map[int]*subplanReader{}

@@ -7,6 +7,7 @@ import (
 	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/kernel/window"
+	"github.com/assaydb/assay/storage/schema"
 )
 
 // Explain writes the plan as lines: the estimate, then each stage as a tree.
@@ -118,6 +119,27 @@ func (p *Plan) describe(n fragment.Node) string {
 	return strings.TrimPrefix(fmt.Sprintf("%T", n), "*fragment.")
 }
 
+// coldSegments counts the segments that a scan reads from the mirror.
+func (p *Plan) coldSegments(n *fragment.Scan) (cold int) {
+	if p.isCold == nil {
+		return 0
+	}
+	count := func(seg *schema.Segment) bool {
+		if p.isCold(seg.Delivery, seg.ID) {
+			cold++
+		}
+		return true
+	}
+
+	for i := range n.Segments {
+		count(&n.Segments[i])
+	}
+	if n.Source != nil {
+		n.Source.All()(count)
+	}
+	return cold
+}
+
 func (p *Plan) describeScan(n *fragment.Scan) string {
 	var cols []string
 	for _, f := range n.Fields() {
@@ -127,6 +149,9 @@ func (p *Plan) describeScan(n *fragment.Scan) string {
 	cost := p.scans[n]
 	s := fmt.Sprintf("Scan %s [%s] segments=%d/%d bytes<=%d", n.Table.Name, strings.Join(cols, ", "), cost.segments,
 		cost.total, cost.bytes)
+	if cold := p.coldSegments(n); cold > 0 {
+		s += fmt.Sprintf(" cold=%d", cold)
+	}
 	if n.PreAggregation.Totals != nil {
 		s += " by totals"
 	}

@@ -64,7 +64,7 @@ func (f *metadataFolder) keepPartitions(first []schema.Value) bool {
 func (f *metadataFolder) foldSegments(snap Snapshot) bool {
 	for seg := range snap.SegmentsWhere(f.scan.Table.ID, f.needsUnpacking) {
 		s := candidate{seg, true}
-		if liveRows(s.Segment) > 0 {
+		if s.LiveRows() > 0 {
 			switch f.evalFilter(seg) {
 			case expr.All:
 				f.foldOne(s)
@@ -165,7 +165,7 @@ func metadataCall(s *logical.Scan, c logical.Call, found []candidate) (schema.Va
 func countRows(found []candidate) schema.Value {
 	n := int64(0)
 	for _, seg := range found {
-		n += liveRows(seg.Segment)
+		n += seg.LiveRows()
 	}
 	return schema.IntValue(schema.TypeInt64, n)
 }
@@ -173,7 +173,7 @@ func countRows(found []candidate) schema.Value {
 // exactBound returns the bound of a column in a segment without dead rows.
 func exactBound(s *logical.Scan, col *expr.Column, seg candidate) (schema.Bound, bool) {
 	k, ok := seg.Bound(s.Columns[col.Index])
-	if !ok || liveRows(seg.Segment) != seg.Rows {
+	if !ok || seg.LiveRows() != seg.Rows {
 		return k, false
 	}
 	return checkBoundType(s.Table, k)

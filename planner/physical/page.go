@@ -47,8 +47,8 @@ func (b *builder) pickPage(p subplan, n *logical.Sort, s *fragment.Scan) (subpla
 // catalog's row counts allow. It returns the sort with the offset that is left.
 func clipScan(n *logical.Sort, s *fragment.Scan) *logical.Sort {
 	rest := *n
-	for len(s.Segments) > 1 && liveRows(&s.Segments[0]) <= rest.Offset {
-		rest.Offset -= liveRows(&s.Segments[0])
+	for len(s.Segments) > 1 && s.Segments[0].LiveRows() <= rest.Offset {
+		rest.Offset -= s.Segments[0].LiveRows()
 		s.Segments, s.Ordinal = s.Segments[1:], s.Ordinal[1:]
 	}
 
@@ -77,7 +77,7 @@ func clipScan(n *logical.Sort, s *fragment.Scan) *logical.Sort {
 // positionAfter returns the position of the live row that follows so many. It is unknown among superseded rows.
 func positionAfter(s *fragment.Scan, rows int64) (position int64, ok bool) {
 	for i := range s.Segments {
-		live := liveRows(&s.Segments[i])
+		live := s.Segments[i].LiveRows()
 		if rows < live {
 			return schema.RowPosition(int64(s.Ordinal[i]), rows), live == s.Segments[i].Rows
 		}

@@ -33,13 +33,16 @@ type Options struct {
 
 	// LazySegments is the segment count from which a scan is planned by partition. 0 selects the default.
 	LazySegments int64
-	// ExactBytes spends more time on Plan.Bytes, because it will be reserved from a budget.
+	// ExactBytes spends more time on Plan.Bytes and never rounds it down, because it will be reserved from a budget.
 	ExactBytes bool
 
 	// Nodes is the number of nodes available. Exchange is the group count from which an aggregation is shuffled: 0
 	// selects the default and -1 disables shuffles.
 	Nodes    int
 	Exchange int64
+
+	// IsCold reports whether a segment lives in the mirror alone, for EXPLAIN. It is nil if none does.
+	IsCold func(entry, segment schema.ID) bool
 
 	// Column returns a column's statistics. It may be nil.
 	Column func(t *schema.Table, column uint32) (ColumnStats, bool)
@@ -62,6 +65,7 @@ type Plan struct {
 	Bytes           int64        // upper bound on the compressed bytes to read
 	Segments, Total int64        // segments to read, and all live segments of the tables
 	ScansTwice      bool         // Options.NoSecondScan would read fewer bytes
+	isCold          func(entry, segment schema.ID) bool
 	scans           map[*fragment.Scan]scanCost
 	joinRows        map[fragment.Node]int64 // estimated output rows of each join
 	rowFiltered     map[uint32]bool         // tables with a policy row filter

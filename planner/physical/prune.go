@@ -19,16 +19,6 @@ type candidate struct {
 	allMatch bool
 }
 
-func liveRows(s *schema.Segment) int64 {
-	n := int64(0)
-	for _, p := range s.Parts {
-		if p.Live {
-			n += p.Rows
-		}
-	}
-	return n
-}
-
 // scanPredicate puts the policy's row filter before the query's own.
 func scanPredicate(n *logical.Scan) expr.Expr {
 	switch {
@@ -57,7 +47,7 @@ func (b *builder) candidates(n *logical.Scan) iter.Seq[candidate] {
 		cond := scanPredicate(n)
 		for seg := range b.snap.SegmentsWhere(n.Table.ID, b.coarseFilter(n, cond)) {
 			s := candidate{seg, cond == nil}
-			if liveRows(s.Segment) == 0 {
+			if s.LiveRows() == 0 {
 				continue
 			}
 			if cond != nil && !b.opts.NoPrune {

@@ -44,7 +44,7 @@ func leadingSegments(list []candidate, rows int64) []candidate {
 			return list[:i]
 		}
 		if s.allMatch {
-			rows -= liveRows(s.Segment)
+			rows -= s.LiveRows()
 		}
 	}
 	return list
@@ -58,7 +58,7 @@ func scanRows(s *fragment.Scan, found []candidate) int64 {
 func allRows(found []candidate) int64 {
 	var rows int64
 	for _, f := range found {
-		rows += liveRows(f.Segment)
+		rows += f.LiveRows()
 	}
 	return rows
 }

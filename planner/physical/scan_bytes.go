@@ -4,6 +4,7 @@ import (
 	"math/bits"
 	"slices"
 
+	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -16,40 +17,50 @@ func (o *Options) maxLookups() int {
 	return 1024
 }
 
-// estimateBytes estimates the compressed size of some columns in some segments.
+// maxFooterLookups is the bound for attached files, of which each lookup may be a request.
+const maxFooterLookups = 256
+
+// estimateBytes estimates the compressed size of some columns in some segments. With ExactBytes it is never too low.
 //
-// The catalog has exact column sizes for whole deliveries, and the statistics files have them per segment. If neither
-// applies, a delivery's size is prorated by rows. A delivery without column sizes counts all its bytes.
-func (b *builder) estimateBytes(columns []uint32, list []candidate) int64 {
-	costs := map[schema.ID]*deliveryCost{}
+// The catalog has exact column sizes for whole deliveries, and the statistics files have them per segment. The
+// segments to which neither applies are left to their entry's cost.
+func (b *builder) estimateBytes(columns []uint32, list []candidate) (total int64) {
+	costs := entryCosts{b: b, columns: columns, byEntry: map[schema.ID]*entryCost{}}
 	for _, seg := range list {
-		for _, p := range seg.Parts {
-			c, ok := costs[p.Delivery]
-			if !ok {
-				d, found := b.snap.Delivery(p.Delivery)
-				c = newDeliveryCost(d, found, columns)
-				costs[p.Delivery] = c
-			}
-			if p.Delivery == seg.Delivery || b.opts.SegmentBytes == nil { // compaction changes the sizes
-				c.wanted += p.Rows
-			}
-		}
+		costs.of(seg.Delivery).wanted += seg.Rows
 	}
 
-	total, lookups := int64(0), 0
+	lookups := 0
 	for _, seg := range list {
-		if b.opts.SegmentBytes != nil && lookups < b.opts.maxLookups() && !everyPartWhole(costs, seg) {
+		c, limit := costs.of(seg.Delivery), b.opts.maxLookups()
+		if seg.Location != "" {
+			limit = maxFooterLookups
+		}
+		if b.opts.SegmentBytes != nil && lookups < limit && !c.isWholeDelivery() {
 			lookups++
 			if n, ok := b.opts.SegmentBytes(seg.Segment, storedColumns(seg.Segment, columns)); ok {
 				total += n
 				continue
 			}
 		}
-		for _, p := range seg.Parts {
-			total += costs[p.Delivery].partBytes(seg.Segment, p)
-		}
+		c.add(seg.Rows, seg.Bytes)
 	}
-	return total
+	return total + costs.total()
+}
+
+// boundBytes returns an upper bound on what a scan reads, without unpacking a segment.
+func (b *builder) boundBytes(n *logical.Scan, columns []uint32) int64 {
+	costs := entryCosts{b: b, columns: columns, byEntry: map[schema.ID]*entryCost{}}
+	mayMatch := b.coarseFilter(n, scanPredicate(n))
+	visit := func(g *catalog.GroupStats) (descend bool) {
+		matches := mayMatch(g)
+		if matches && g.Segments > 0 {
+			costs.of(g.Owner()).add(g.Rows, g.Bytes)
+		}
+		return matches && g.Segments == 0
+	}
+	b.snap.SegmentsWhere(n.Table.ID, visit)(nil) // no group is accepted, so nothing is yielded
+	return costs.total()
 }
 
 // storedColumns returns what a scan reads from a segment. In a merged one it reads each row's delivery: once to skip
@@ -57,62 +68,94 @@ func (b *builder) estimateBytes(columns []uint32, list []candidate) int64 {
 func storedColumns(seg *schema.Segment, columns []uint32) (stored []uint32) {
 	for _, id := range columns {
 		switch {
-		case id != schema.VirtualSourceID && id != schema.VirtualPeriodID && id != schema.VirtualDeliveryID:
+		case !followsDelivery(id):
 			stored = append(stored, id)
 		case len(seg.Parts) > 1:
 			stored = append(stored, schema.VirtualDeliveryID)
 		}
 	}
-	if liveRows(seg) < seg.Rows {
+	if seg.LiveRows() < seg.Rows {
 		stored = append(stored, schema.VirtualDeliveryID)
 	}
 	return stored
 }
 
-func everyPartWhole(costs map[schema.ID]*deliveryCost, seg candidate) bool {
-	for _, p := range seg.Parts {
-		if !costs[p.Delivery].whole() {
-			return false
-		}
-	}
-	return true
+// entryCosts sums what a scan reads of each delivery and compaction.
+type entryCosts struct {
+	b       *builder
+	columns []uint32
+	byEntry map[schema.ID]*entryCost
 }
 
-// deliveryCost is the size of some columns of a whole delivery.
-type deliveryCost struct {
-	known       bool
-	bytes, rows int64
-	wanted      int64 // its rows in the segments to read
-	counted     bool  // already added to the estimate in full
+type entryCost struct {
+	merged       bool
+	rows         int64 // 0 if the catalog has no column sizes
+	columnBytes  int64 // of the columns to read
+	otherBytes   int64 // of a compaction's files beyond its columns, which bound the stored _delivery
+	wanted       int64 // rows in the segments to read
+	unknownRows  int64 // in those of them whose column sizes were not looked up
+	unknownBytes int64
 }
 
-func (c *deliveryCost) whole() bool { return c.known && c.wanted == c.rows }
+func (c *entryCost) isWholeDelivery() bool { return !c.merged && c.rows > 0 && c.wanted == c.rows }
 
-func newDeliveryCost(d *catalog.Delivery, found bool, columns []uint32) *deliveryCost {
-	if !found || len(d.ColumnBytes) == 0 || d.Rows <= 0 {
-		return &deliveryCost{}
+func (c *entryCost) add(rows, bytes int64) {
+	c.unknownRows += rows
+	c.unknownBytes += bytes
+}
+
+func (e entryCosts) of(entry schema.ID) *entryCost {
+	if c, ok := e.byEntry[entry]; ok {
+		return c
 	}
-	c := &deliveryCost{known: true, rows: d.Rows}
+
+	c := &entryCost{}
+	e.byEntry[entry] = c
+	d, found := e.b.snap.Delivery(entry)
+	if !found || len(d.ColumnBytes) == 0 {
+		return c
+	}
+	c.merged, c.rows, c.otherBytes = d.Compaction, d.Rows, d.Bytes
 	for _, k := range d.ColumnBytes {
-		if slices.Contains(columns, k.Column) {
-			c.bytes += k.Bytes
+		if k.Column < schema.VirtualSourceID {
+			c.otherBytes -= k.Bytes
+		}
+		if k.Column < schema.VirtualSourceID && slices.Contains(e.columns, k.Column) {
+			c.columnBytes += k.Bytes
 		}
 	}
 	return c
 }
 
-func (c *deliveryCost) partBytes(seg *schema.Segment, p schema.Part) int64 {
-	if !c.known {
-		return mulDiv(seg.Bytes, p.Rows, max(seg.Rows, 1))
+// total prorates each entry by rows. With ExactBytes it assumes the worst instead: that the segments to read hold as
+// much of the columns as fits into them.
+func (e entryCosts) total() (total int64) {
+	deliveryReads := int64(1) // see storedColumns
+	for _, id := range e.columns {
+		if followsDelivery(id) {
+			deliveryReads++
+		}
 	}
-	if !c.whole() {
-		return mulDiv(c.bytes, p.Rows, c.rows)
+
+	for _, c := range e.byEntry {
+		share := func(bytes int64) int64 { return mulDiv(bytes, c.unknownRows, c.rows) }
+		if e.b.opts.ExactBytes {
+			share = func(bytes int64) int64 { return min(max(bytes, 0), c.unknownBytes) }
+		}
+		switch {
+		case c.rows <= 0:
+			total += c.unknownBytes
+		case c.merged:
+			total += share(c.columnBytes) + deliveryReads*share(c.otherBytes)
+		default:
+			total += share(c.columnBytes)
+		}
 	}
-	if c.counted {
-		return 0
-	}
-	c.counted = true
-	return c.bytes
+	return total
+}
+
+func followsDelivery(column uint32) bool {
+	return column == schema.VirtualSourceID || column == schema.VirtualPeriodID || column == schema.VirtualDeliveryID
 }
 
 // mulDiv returns a*b/c rounded up. It uses a 128-bit product and saturates at MaxInt64.

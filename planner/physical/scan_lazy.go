@@ -38,6 +38,9 @@ func (b *builder) planLazyScan(n *logical.Scan, rows int64) *subplan {
 	s := b.residualScan(n, found)
 	s.Source = &segmentSource{b: b, n: n, count: segments}
 	cost := scanCost{sumBytes(summaries, s.Columns), segments, total}
+	if b.opts.ExactBytes {
+		cost.bytes = b.boundBytes(n, s.Columns)
+	}
 	b.plan.scans[s] = cost
 	b.plan.Bytes += cost.bytes
 	return &subplan{node: s, distributed: true, rows: guessFiltered(live, s.Filter), baseRows: live}
@@ -83,7 +86,7 @@ func (b *builder) prunePartitions(n *logical.Scan) (found []candidate, summaries
 	return found, summaries
 }
 
-// sumBytes returns an upper bound on the size of the columns.
+// sumBytes estimates the size of the columns.
 func sumBytes(list []*catalog.Summary, columns []uint32) int64 {
 	total := int64(0)
 	for _, x := range list {

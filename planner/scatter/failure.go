@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/scan"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -22,12 +23,15 @@ func (e *LostError) Unwrap() error { return e.Err }
 // isRetryable reports whether another node might succeed. Errors in the statement and exceeded limits are the same
 // everywhere.
 func isRetryable(err error) bool {
+	e := errs.As(err)
+	if e != nil && e.Code == scan.CodeColdUnavailable {
+		return false
+	}
 	switch errs.KindOf(err) {
 	case errs.Unavailable, errs.Corrupt, errs.Busy, errs.DiskFull, errs.Canceled:
 		return true
 	}
 	// During an upgrade, an older node refuses functions that it does not know with this code.
-	e := errs.As(err)
 	return e != nil && e.Code == "bad-expression"
 }
 

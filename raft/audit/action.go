@@ -85,5 +85,6 @@ func (l *Log) errUnavailable() error {
 			WithHint("data is available again once the mirror accepts writes")
 	}
 	return errs.New(errs.Unavailable, "audit-unavailable", "the request could not be recorded in the audit log").
-		WithHint("the catalog needs a leader and free disk space; try again, or use another node")
+		WithHint("with users, every query needs a quorum of the voting nodes and room for the catalog; " +
+			"see assay cluster status")
 }

@@ -10,7 +10,7 @@
 //	mirror   audit/n1/…2500-07….ndjson.gz      entries 1 to 2500
 //
 // Readers walk backwards from the head. The first entry of a file names the file before it, so the catalog needs no
-// list of files, and a history that was abandoned by restoring a backup is neither read nor overwritten.
+// list of files. A restored backup continues the chains of the newest state.
 //
 // Besides who did what, an [Entry] says what was [Read], or has a [Rule] before and after a change. A hash covers the
 // bytes of its line, so releases verify each other's entries whatever members those have.

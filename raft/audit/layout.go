@@ -93,3 +93,6 @@ func DataVersion(snap *catalog.Snapshot) uint64 {
 	}
 	return version
 }
+
+// RecordKinds lists the kinds of the catalog records that make up the log.
+func RecordKinds() []string { return []string{recordKind, loggedKind} }

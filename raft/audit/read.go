@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"compress/gzip"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"slices"
@@ -51,11 +52,14 @@ func (v *View) Count() (kept, dropped int64) {
 	return kept, dropped
 }
 
+// ErrSkipNode is returned by the function of Each to skip the earlier entries of that node.
+var ErrSkipNode = errors.New("skip this node's earlier entries")
+
 // Each calls fn for each node's entries, newest first, and fails where a chain is broken. It holds one file in memory
 // at a time, and skips the files whose entries are all older than since.
 func (v *View) Each(ctx context.Context, since time.Time, fn func(*Entry) error) error {
 	for _, c := range v.chains {
-		if err := v.log.walk(ctx, c, since, fn); err != nil {
+		if err := v.log.walk(ctx, c, since, fn); err != nil && !errors.Is(err, ErrSkipNode) {
 			return err
 		}
 	}

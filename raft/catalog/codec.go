@@ -26,7 +26,9 @@ import (
 //	6: views, DELETE and UPDATE
 //	7: changing a column's type
 //	8: cluster-wide records
-//	9: the stored format level, the traits of tables, databases, materialized views; each later Level adds one version
+//	9: the stored format level, the traits of tables, databases, materialized views, retention
+//
+// Each later Level adds one version.
 const (
 	retypeVersion  = 7
 	recordsVersion = 8
@@ -78,7 +80,7 @@ func versionOf(c Command) byte {
 		return retypeVersion
 	case *WriteRecords:
 		return recordsVersion
-	case *DropDatabase, *RefreshSummary:
+	case *DropDatabase, *RefreshSummary, *RetirePeriods:
 		return byte(LevelFailClosed.CommandVersion())
 	case *raiseLevel:
 		return byte(c.to.CommandVersion())

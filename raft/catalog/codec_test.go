@@ -96,6 +96,9 @@ func samples() map[string]catalog.Command {
 		"put-table-v2":       putPolicy(),
 		"commit-delivery-v2": amending(1, 50, 40),
 		"refresh-summary":    sampleRefresh(),
+		"retire-periods": &catalog.RetirePeriods{
+			Table: 3, Deliveries: []schema.ID{id(40), id(41)}, Expect: `{"since":1}`, Rule: `{"since":2}`, At: day,
+		},
 		"write-records": &catalog.WriteRecords{
 			Put:      []catalog.Record{{Kind: "token", Name: "a", Body: "1"}, {Kind: "token", Name: "b"}},
 			Expect:   []catalog.Record{{Kind: "token", Name: "a"}},

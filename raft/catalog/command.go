@@ -40,6 +40,7 @@ const (
 	kindRaiseLevel
 	kindDropDatabase
 	kindRefreshSummary
+	kindRetirePeriods
 )
 
 // PutTable creates a table (Expect 0; a Conflict if the name exists) or replaces the definition at version Expect. The
@@ -183,6 +184,8 @@ func newCommand(k commandKind) Command {
 		return new(DropDatabase)
 	case kindRefreshSummary:
 		return new(RefreshSummary)
+	case kindRetirePeriods:
+		return new(RetirePeriods)
 	}
 	return nil
 }

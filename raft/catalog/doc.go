@@ -10,5 +10,5 @@
 // Databases and storage quotas are records that the machine itself reads; see [DatabaseKind] and [QuotaKind].
 //
 // [Encode] and [Decode] serialize commands; [Snapshot.Save] and [Machine.Load] serialize the whole state. Only Load
-// starts goroutines, and it waits for them.
+// and Graft start goroutines, which end with the call.
 package catalog

@@ -2,6 +2,7 @@ package catalog
 
 import (
 	"iter"
+	"slices"
 
 	"github.com/assaydb/assay/raft/catalog/packed"
 	"github.com/assaydb/assay/storage/schema"
@@ -14,6 +15,11 @@ type SegmentGroup struct {
 	Live, Dead GroupSize // segments with and without live rows
 	Stale      int       // segments with both live and retired rows
 	HasPurged  bool      // some rows belong to purged deliveries and can be dropped
+	Cold       bool      // some segments are cold
+
+	Deliveries   int      // with live rows
+	Periods      []string // of those deliveries, in order
+	MixesPeriods bool     // a segment has live rows of several periods
 }
 
 // GroupSize sums a set of segments.
@@ -66,38 +72,46 @@ func (s *Snapshot) groupsIn(table, number uint32) (list []SegmentGroup) {
 		e, _ := s.state.entries.Get(k)
 		if life, ok := s.resolver().interval(k, &e); ok && life.removed == 0 &&
 			!(e.hasCompacted && s.resolver().isCompacted(g)) {
-			list = append(list, s.resolver().describeGroup(&e, offset))
+			list = append(list, s.describeGroup(&e, offset))
 		}
 		return true
 	})
 	return list
 }
 
-func (r resolver) describeGroup(e *entry, offset uint32) SegmentGroup {
-	out := SegmentGroup{Entry: ownerOf(e.blob).Delivery, Compaction: e.compaction}
+func (s *Snapshot) describeGroup(e *entry, offset uint32) SegmentGroup {
+	owner := ownerOf(e.blob)
+	out := SegmentGroup{Entry: owner.Delivery, Compaction: e.compaction}
+	_, out.Cold = s.ColdMark(out.Entry)
 	group := groupAt(e.blob, offset)
 	if !group.Mixed {
 		out.Live = GroupSize{group.Segments, group.Rows, group.Bytes}
+		out.Deliveries, out.Periods = 1, []string{owner.Period}
 		return out
 	}
 
+	deliveries := map[schema.ID]bool{}
 	eachSegment(&group, func(seg *schema.Segment) {
-		r.markLive(seg.Parts)
-		live := 0
+		s.resolver().markLive(seg.Parts)
 		for _, p := range seg.Parts {
-			live += int(boolByte(p.Live))
-			out.HasPurged = out.HasPurged || !p.Live && r.state.isPurged(p.Delivery)
+			out.HasPurged = out.HasPurged || !p.Live && s.state.isPurged(p.Delivery)
+			if p.Live {
+				deliveries[p.Delivery] = true
+				out.Periods = append(out.Periods, p.Period)
+			}
 		}
 
-		switch {
-		case live == 0:
+		periods, anyLive := seg.VirtualBound(schema.VirtualPeriodID)
+		if !anyLive {
 			out.Dead.add(seg)
 			return
-		case live < len(seg.Parts):
-			out.Stale++
 		}
 		out.Live.add(seg)
+		out.Stale += int(boolByte(seg.HasRetiredRows()))
+		out.MixesPeriods = out.MixesPeriods || periods.Min.S != periods.Max.S
 	})
+	slices.Sort(out.Periods)
+	out.Deliveries, out.Periods = len(deliveries), slices.Compact(out.Periods)
 	return out
 }
 

@@ -19,7 +19,11 @@ type GroupStats struct {
 	Bounds     []schema.Bound // cover all segments; nil for a whole partition
 
 	entry entryKey // the group's owner
+	blob  string
 }
+
+// Owner returns the delivery or compaction that wrote a group.
+func (c *GroupStats) Owner() schema.ID { return ownerOf(c.blob).Delivery }
 
 // Segments returns a table's live segments by partition and age. Segments of one group alias the same Partition slice.
 func (s *Snapshot) Segments(table uint32) iter.Seq[*schema.Segment] {
@@ -111,20 +115,20 @@ func (w *segmentWalk) visitPartition(k partitionKey, p partition) (more bool) {
 		if g.partition != p.number {
 			return false
 		}
-		more = w.visitGroup(p.number, entryKey{k.table, g.seq}, offset)
+		more = w.visitGroup(p, entryKey{k.table, g.seq}, offset)
 		return more
 	})
 	return more
 }
 
 // visitGroup yields one entry's segments in a partition.
-func (w *segmentWalk) visitGroup(number uint32, k entryKey, offset uint32) bool {
+func (w *segmentWalk) visitGroup(p partition, k entryKey, offset uint32) bool {
 	e, ok := w.view.state.entries.Get(k)
 	if !ok {
 		panic("BUG: catalog index refers to a missing entry")
 	}
 	life, ok := w.view.interval(k, &e)
-	if !ok || life.removed != 0 || e.hasCompacted && w.view.isCompacted(groupKey{number, k.seq}) {
+	if !ok || life.removed != 0 || e.hasCompacted && w.view.isCompacted(groupKey{p.number, k.seq}) {
 		return true
 	}
 	group := &w.group
@@ -140,6 +144,7 @@ func (w *segmentWalk) visitGroup(number uint32, k entryKey, offset uint32) bool 
 		Bounds:     group.Bounds,
 		Mixed:      group.Mixed,
 		entry:      k,
+		blob:       e.blob,
 	}
 	if w.exact && group.Mixed {
 		w.countLive(&c, group)
@@ -147,9 +152,37 @@ func (w *segmentWalk) visitGroup(number uint32, k entryKey, offset uint32) bool 
 	if !w.filter(&c) {
 		return true
 	}
-	return w.view.unpack(k, &e, life, group, append([]schema.Value(nil), w.values...), func(seg *schema.Segment) bool {
-		return group.Mixed && !anyLive(seg.Parts) || w.yield(seg)
+	if !group.Mixed {
+		return w.view.unpack(k, &e, life, group, append([]schema.Value(nil), w.values...), w.yield)
+	}
+	for _, shared := range w.mergedSegments(p, k, &e, life) {
+		if seg := *shared; !w.yield(&seg) {
+			return false
+		}
+	}
+	return true
+}
+
+// mergedSegments returns those segments of the current, mixed group that have live rows.
+func (w *segmentWalk) mergedSegments(p partition, k entryKey, e *entry, life interval) (live []*schema.Segment) {
+	cache, key := w.view.state.merged, groupKey{p.number, k.seq}
+	usable := cache != nil && p.changed <= w.view.index
+	if usable {
+		if cached, ok := cache.get(key, p.changed); ok {
+			return cached
+		}
+	}
+
+	w.view.unpack(k, e, life, &w.group, append([]schema.Value(nil), w.values...), func(seg *schema.Segment) bool {
+		if anyLive(seg.Parts) {
+			live = append(live, seg)
+		}
+		return true
 	})
+	if usable {
+		cache.add(key, p.changed, live)
+	}
+	return live
 }
 
 func anyLive(parts []schema.Part) bool {
@@ -253,4 +286,15 @@ func (s *Snapshot) Partitions(table uint32) iter.Seq[Partition] {
 func (s *Snapshot) PartitionChanged(table uint32, values []schema.Value) uint64 {
 	p, _ := s.state.partitions.Get(partitionKey{table, packed.PartitionKey(values)})
 	return min(p.changed, s.index)
+}
+
+// TableChanged returns the catalog index at which a table's segments last changed, or 0.
+func (s *Snapshot) TableChanged(table uint32) (index uint64) {
+	s.state.partitions.Ascend(partitionKey{table: table}, func(k partitionKey, p partition) bool {
+		if k.table == table {
+			index = max(index, p.changed)
+		}
+		return k.table == table
+	})
+	return min(index, s.index)
 }

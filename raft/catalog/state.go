@@ -32,6 +32,7 @@ type state struct {
 
 	generation uint64        // of all trees
 	summaries  *summaryCache // nil in a dry run, which must not pollute the cache
+	merged     *mergedCache  // likewise
 }
 
 // scalars are the state's counters and clocks.
@@ -51,6 +52,7 @@ func newState() *state {
 	s := &state{
 		scalars:   scalars{epoch: 1, retention: DefaultRetention, nextTable: 1, nextSeq: 1, nextPartition: 1},
 		summaries: &summaryCache{},
+		merged:    &mergedCache{},
 	}
 	s.tables.versions.hash = itemHasher(frameTables, wireTableItem)
 	s.documents.bodies.hash = itemHasher(frameDocuments, wireDocumentItem)
@@ -79,7 +81,7 @@ const forkGeneration = 1 << 63
 // fork returns a private, mutable copy of a frozen state.
 func (s *state) fork() *state {
 	c := *s
-	c.summaries = nil
+	c.summaries, c.merged = nil, nil
 	c.setGeneration(forkGeneration)
 	return &c
 }

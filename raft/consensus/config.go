@@ -50,9 +50,15 @@ type Config struct {
 	SnapshotThreshold uint64        // commands between snapshots
 	TrailingLogs      uint64        // entries retained behind a snapshot for lagging followers and mirrors
 	SnapshotInterval  time.Duration // how often the threshold is checked
+	// MaxLogBytes, if set, returns the size at which the log is cut, however few entries it has.
+	MaxLogBytes func() int64
 
 	// BeforeCommand, if set, runs before commands are written to the local log. An error aborts the write.
 	BeforeCommand func() error
+
+	// AfterPropose, if set, runs once a command that this node proposed has changed the catalog, before Propose
+	// returns. before is a snapshot that precedes the command.
+	AfterPropose func(ctx context.Context, c catalog.Command, before *catalog.Snapshot, index uint64)
 
 	// WrapStore, if set, wraps the on-disk log. Tests use it to inject stalls and failures.
 	WrapStore func(raft.LogStore) raft.LogStore

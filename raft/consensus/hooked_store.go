@@ -49,6 +49,7 @@ func (s *hookedStore) StoreLogs(logs []*raft.Log) error {
 	if err := s.LogStore.StoreLogs(logs); err != nil {
 		return err
 	}
+	s.log.limiter.observe(logs)
 	if first := logs[0].Index; started.Load() >= first {
 		if newest == 0 {
 			newest = s.commandBefore(first)

@@ -2,6 +2,7 @@ package consensus
 
 import (
 	"crypto/rand"
+	"encoding/hex"
 	"errors"
 	"sync"
 	"sync/atomic"
@@ -112,3 +113,12 @@ func (l *Log) HasJoined() bool {
 
 // isBlank reports whether this node has neither log entries nor a snapshot.
 func (l *Log) isBlank() bool { return l.raft.LastIndex() == 0 }
+
+// ClusterID names this node's cluster, or is empty until it has joined one. A restore or recovery starts another.
+func (l *Log) ClusterID() (string, error) {
+	id, err := l.identity.cluster()
+	if id == nil {
+		return "", err
+	}
+	return hex.EncodeToString(id[:]), nil
+}

@@ -17,6 +17,7 @@ import (
 
 // Log is this node's handle on the replicated catalog.
 type Log struct {
+	limiter     logLimiter
 	conf        Config
 	raft        *raft.Raft
 	fsm         *fsm

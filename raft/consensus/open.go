@@ -39,6 +39,7 @@ func Open(conf Config) (*Log, error) {
 	l := &Log{conf: conf, disk: disk, fsm: newFSM(), peers: newPeerTracker(conf.Logger)}
 	l.identity = identity{disk: disk, dir: conf.Dir, node: conf.NodeID}
 	l.hold.disk = disk
+	l.limiter.grown = make(chan struct{}, 1)
 	l.ctx, l.cancel = context.WithCancelCause(context.Background())
 	l.done = l.ctx.Done()
 	l.fsm.halt = l.cancel
@@ -110,6 +111,9 @@ func (l *Log) start() error {
 
 	l.lastStarted.Store(hooked.commandBefore(last + 1))
 	l.snaps.last.Store(newest.index)
+	if all, err := snaps.List(); err == nil && len(all) > 0 {
+		l.snaps.bytes.Store(all[0].Size)
+	}
 	if newest.index > 0 {
 		l.snaps.installed.Store(&newest)
 	}
@@ -140,6 +144,9 @@ func (l *Log) startRaft(rc *raft.Config, cache raft.LogStore, last uint64) error
 	}
 	if onHold {
 		go l.releaseElectionHold(l.conf.raftConfig())
+	}
+	if l.conf.MaxLogBytes != nil {
+		go l.limitLog(cache)
 	}
 	return nil
 }

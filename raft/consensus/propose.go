@@ -30,7 +30,13 @@ func (l *Log) Propose(ctx context.Context, c catalog.Command) (catalog.Result, e
 	if err := l.RaiseLevel(ctx, catalog.RequiredLevel(cmd)); err != nil {
 		return catalog.Result{}, err
 	}
-	return l.proposeEncoded(ctx, cmd)
+
+	before := l.Snapshot()
+	res, err := l.proposeEncoded(ctx, cmd)
+	if err == nil && res.Index > before.Index() && l.conf.AfterPropose != nil {
+		l.conf.AfterPropose(ctx, c, before, res.Index)
+	}
+	return res, err
 }
 
 func (l *Log) proposeEncoded(ctx context.Context, cmd []byte) (catalog.Result, error) {

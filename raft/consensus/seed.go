@@ -53,6 +53,35 @@ func Rebuild(dir string, m *catalog.Machine) error {
 	return nil
 }
 
+// AmendSeed changes a restored catalog that has never been opened. It does nothing to any other.
+func AmendSeed(dir string, amend func(*catalog.Machine) error) error {
+	if _, err := os.Stat(logPath(dir)); err == nil || !hasSeed(dir) {
+		return nil
+	}
+	m, err := readSeed(dir)
+	if err == nil {
+		err = amend(m)
+	}
+	if err != nil {
+		return err
+	}
+	return writeSeed(dir, m)
+}
+
+func readSeed(dir string) (*catalog.Machine, error) {
+	f, err := os.Open(filepath.Join(dir, seedName))
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+
+	m := catalog.New()
+	if err := m.Load(f); err != nil {
+		return nil, fmt.Errorf("load %s: %w", f.Name(), err)
+	}
+	return m, nil
+}
+
 func writeSeed(dir string, m *catalog.Machine) error {
 	if err := os.MkdirAll(dir, 0o750); err != nil {
 		return err
@@ -87,15 +116,9 @@ func dropSeed(dir string) error {
 // installSeed turns the seed into the first snapshot of a single-node cluster. After a crash, the next start either
 // finds no snapshot and repeats this, or finds a complete one and deletes the seed.
 func (l *Log) installSeed(snaps *raft.FileSnapshotStore, self raft.Configuration) error {
-	f, err := os.Open(filepath.Join(l.conf.Dir, seedName))
+	m, err := readSeed(l.conf.Dir)
 	if err != nil {
 		return err
-	}
-	defer f.Close()
-
-	m := catalog.New()
-	if err := m.Load(f); err != nil {
-		return fmt.Errorf("load %s: %w", f.Name(), err)
 	}
 
 	// The index cannot be 1. The log will start with an anchor at this index, and Raft assumes that a log with entry 1

@@ -18,9 +18,10 @@ import (
 // place, a corrupt one would be the newest at the next start, with a log that does not reach it.
 type snapshotStore struct {
 	*raft.FileSnapshotStore
-	dir  string
-	log  *slog.Logger
-	last atomic.Uint64 // index of the newest
+	dir   string
+	log   *slog.Logger
+	last  atomic.Uint64 // index of the newest
+	bytes atomic.Int64  // its size
 
 	installing atomic.Uint64 // index of the last one received
 	installed  atomic.Pointer[logPosition]
@@ -43,13 +44,19 @@ func (s *snapshotStore) Create(
 	if err != nil {
 		return nil, err
 	}
-	return &snapshotSink{sink, s, index}, nil
+	return &snapshotSink{SnapshotSink: sink, store: s, index: index}, nil
 }
 
 type snapshotSink struct {
 	raft.SnapshotSink
 	store *snapshotStore
 	index uint64
+	bytes int64
+}
+
+func (n *snapshotSink) Write(p []byte) (int, error) {
+	n.bytes += int64(len(p))
+	return n.SnapshotSink.Write(p)
 }
 
 // Close makes the snapshot durable.
@@ -57,6 +64,7 @@ func (n *snapshotSink) Close() error {
 	err := n.SnapshotSink.Close()
 	if err == nil {
 		n.store.last.Store(n.index)
+		n.store.bytes.Store(n.bytes)
 	}
 	return err
 }

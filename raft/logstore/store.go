@@ -10,6 +10,7 @@ import (
 	"github.com/hashicorp/raft"
 	"go.etcd.io/bbolt"
 
+	"github.com/assaydb/assay/storage/diskspace"
 	"github.com/assaydb/assay/storage/failpoint"
 )
 
@@ -24,21 +25,35 @@ var (
 type Store struct {
 	db       *bbolt.DB
 	path     string
+	headroom int64
 	reserved atomic.Int64 // bytes preallocated for the file
 }
 
 // headroomBytes is preallocated so that a node with a full disk can still vote and log the commands that free space.
 const headroomBytes = 16 << 20
 
-// ensureHeadroom renews the preallocation once half is used. If the disk is too full, the remainder has to suffice.
+// ensureHeadroom renews the preallocation once half is used. If the disk is too full, the remainder has to suffice: a
+// failed attempt would keep what it got, and leave no room for the snapshot that shortens the log.
 func (s *Store) ensureHeadroom() {
 	info, err := os.Stat(s.path)
-	if err != nil || info.Size()+headroomBytes/2 <= s.reserved.Load() {
+	if err != nil || info.Size()+s.headroom/2 <= s.reserved.Load() {
 		return
 	}
-	if want := info.Size() + headroomBytes; preallocate(s.path, want) == nil {
+
+	want := info.Size() + s.headroom
+	if disk, known := diskspace.UsageOf(s.path); known && disk.Free < want-diskspace.Allocated(s.path)+s.headroom {
+		return
+	}
+	if diskspace.Preallocate(s.path, want) == nil {
 		s.reserved.Store(want)
 	}
+}
+
+// UsedBytes returns the size of the pages that are in use. The file itself never shrinks.
+func (s *Store) UsedBytes() (n int64) {
+	_ = s.view(func(tx *bbolt.Tx) error { n = tx.Size(); return nil }) // a closed store uses nothing
+	stats := s.db.Stats()
+	return max(0, n-int64(stats.FreePageN+stats.PendingPageN)*boltPageBytes)
 }
 
 var (
@@ -54,7 +69,10 @@ func Open(path string) (*Store, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &Store{db: db, path: path}
+	s := &Store{db: db, path: path, headroom: headroomBytes}
+	if disk, known := diskspace.UsageOf(path); known {
+		s.headroom = min(s.headroom, disk.Total/4)
+	}
 	s.ensureHeadroom()
 	if err := s.verify(); err != nil {
 		_ = db.Close()

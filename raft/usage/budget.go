@@ -101,7 +101,7 @@ func (l *Ledger) Check(key Key, limits access.Limits, bytes int64) error {
 		return fmt.Errorf("BUG: usage: %w", err)
 	}
 
-	records := l.catalog.Snapshot().Records(recordKind)
+	records := l.catalog.Snapshot().Records(RecordKind)
 	nextMonth := day.AddDate(0, 1, 1-day.Day())
 	for _, budget := range []struct {
 		Exceeded

@@ -96,7 +96,7 @@ func (l *Ledger) Rows(ctx context.Context, owner string) (rows []Row, _ error) {
 	if owner != "" {
 		prefix = ownerPrefix(owner)
 	}
-	for _, body := range l.catalog.Snapshot().Records(recordKind).Prefix(prefix) {
+	for _, body := range l.catalog.Snapshot().Records(RecordKind).Prefix(prefix) {
 		rows = append(rows, decodeRow(body))
 	}
 	return rows, nil

@@ -13,7 +13,8 @@ import (
 )
 
 const (
-	recordKind = "usage"
+	// RecordKind is the kind of the catalog records that hold the ledger.
+	RecordKind = "usage"
 	headPrefix = "head/"
 	rowPrefix  = "day/"
 )
@@ -85,12 +86,12 @@ func (r Row) encode() string {
 }
 
 func record(name, body string) catalog.Record {
-	return catalog.Record{Kind: recordKind, Name: name, Body: body}
+	return catalog.Record{Kind: RecordKind, Name: name, Body: body}
 }
 
 // Commands returns how far counting has advanced the catalog index.
 func Commands(snap *catalog.Snapshot) (n uint64) {
-	for _, head := range snap.Records(recordKind).Prefix(headPrefix) {
+	for _, head := range snap.Records(RecordKind).Prefix(headPrefix) {
 		n += commandsOf(head)
 	}
 	return n

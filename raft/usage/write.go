@@ -49,7 +49,7 @@ func (l *Ledger) runWriter(ctx context.Context) {
 func (l *Ledger) commit(ctx context.Context, changes map[Key]Counts, expired []catalog.Record) bool {
 	name, proposed, nonce := headPrefix+l.node, "", rand.Text()
 	for attempt := 1; ; attempt++ {
-		records := l.catalog.Snapshot().Records(recordKind)
+		records := l.catalog.Snapshot().Records(RecordKind)
 		head, ok := records.Get(name)
 		if ok && head == proposed {
 			return true
@@ -80,7 +80,7 @@ func (l *Ledger) commit(ctx context.Context, changes map[Key]Counts, expired []c
 // rowsBefore returns deletions of old rows. It spares those of other members, in case this node's clock is wrong.
 func (l *Ledger) rowsBefore(oldest string) (expired []catalog.Record) {
 	snap := l.catalog.Snapshot()
-	for name := range snap.Records(recordKind).Prefix(rowPrefix) {
+	for name := range snap.Records(RecordKind).Prefix(rowPrefix) {
 		day, node, ok := parseName(name)
 		if !ok || day >= oldest {
 			continue

@@ -1,4 +1,4 @@
-package logstore
+package diskspace
 
 import (
 	"os"
@@ -7,8 +7,8 @@ import (
 
 const keepSize = 1 // FALLOC_FL_KEEP_SIZE
 
-// preallocate reserves disk space for the file without changing its size. Not every file system supports it.
-func preallocate(path string, bytes int64) error {
+// Preallocate reserves disk space for the file without changing its size. Not every file system supports it.
+func Preallocate(path string, bytes int64) error {
 	f, err := os.OpenFile(path, os.O_RDWR, 0)
 	if err != nil {
 		return err

@@ -1,6 +1,6 @@
 //go:build !linux
 
-package logstore
+package diskspace
 
-// preallocate does nothing on this platform, so a full disk can stop the catalog.
-func preallocate(string, int64) error { return nil }
+// Preallocate does nothing on this platform, so a full disk can stop the catalog.
+func Preallocate(string, int64) error { return nil }

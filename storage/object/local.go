@@ -20,6 +20,9 @@ import (
 // durably renamed, so an acknowledged object survives a power cut.
 type Local struct {
 	dir string
+
+	// Admit, if set before the first write, wraps the contents of each object. It can refuse them by failing.
+	Admit func(key string, body io.Reader) io.Reader
 }
 
 var _ Store = (*Local)(nil)
@@ -99,6 +102,10 @@ func (f *Local) put(ctx context.Context, key string, body io.Reader, move func(t
 	}
 	if err := rewind(body); err != nil {
 		return err
+	}
+
+	if f.Admit != nil {
+		body = f.Admit(key, body)
 	}
 
 	tmp := filepath.Join(f.dir, tempDir, uuid.NewString())

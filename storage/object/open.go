@@ -14,8 +14,8 @@ import (
 //	file:///DIR
 //	s3://BUCKET/PREFIX?endpoint=http://127.0.0.1:9000&region=us-east-1
 //
-// An s3 URL also accepts addressing=path|virtual and checksums=supported|required. It never contains credentials; see
-// S3Config for their sources.
+// An s3 URL also accepts addressing=path|virtual, checksums=supported|required, sse=AES256|aws:kms|aws:kms:dsse and
+// sse-key=KEY. It never contains credentials; see S3Config for their sources.
 func Open(ctx context.Context, location string) (Store, error) {
 	u, err := url.Parse(location)
 	if err != nil {
@@ -83,6 +83,9 @@ func ParseS3(u *url.URL) (S3Config, error) {
 			return c, err
 		}
 	}
+	if c.EncryptionKey != "" && !strings.HasPrefix(c.Encryption, "aws:kms") {
+		return c, badURL(u.String(), "has an sse-key without sse=aws:kms")
+	}
 	return c, nil
 }
 
@@ -107,6 +110,13 @@ func (c *S3Config) set(u *url.URL, name, value string) error {
 			return badURL(u.String(), "has checksums other than supported or required")
 		}
 		c.ChecksumsRequired, c.ChecksumsSupported = value == "required", value == "supported"
+	case "sse":
+		if value != "AES256" && value != "aws:kms" && value != "aws:kms:dsse" {
+			return badURL(u.String(), "has an sse other than AES256, aws:kms or aws:kms:dsse")
+		}
+		c.Encryption = value
+	case "sse-key":
+		c.EncryptionKey = value
 	default:
 		return badURL(u.String(), "has an unknown parameter "+name)
 	}

@@ -3,6 +3,7 @@ package object
 import (
 	"context"
 	"io"
+	"net/http"
 	"net/url"
 	"strconv"
 	"strings"
@@ -147,9 +148,15 @@ func (s *S3) Head(ctx context.Context, key string) (Info, error) {
 	if err != nil {
 		return Info{}, err
 	}
-	out, err := s.client.HeadObject(ctx, &s3.HeadObjectInput{Bucket: &s.bucket, Key: k})
+	in := &s3.HeadObjectInput{Bucket: &s.bucket, Key: k}
+	out, err := s.client.HeadObject(ctx, in)
+	if status := statusOf(err); status == http.StatusBadRequest || status == http.StatusForbidden {
+		out, err = s.headAfterRefusal(ctx, key, in)
+	} else {
+		err = s.wrapError("look up", key, err)
+	}
 	if err != nil {
-		return Info{}, s.headError(ctx, key, err)
+		return Info{}, err
 	}
 	return Info{key, aws.ToInt64(out.ContentLength), aws.ToTime(out.LastModified), aws.ToString(out.ETag)}, nil
 }

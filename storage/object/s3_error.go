@@ -7,6 +7,7 @@ import (
 
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/aws/aws-sdk-go-v2/aws/transport/http"
+	"github.com/aws/aws-sdk-go-v2/service/s3"
 	"github.com/aws/smithy-go"
 )
 
@@ -35,19 +36,20 @@ const (
 	codeRegion   = "object-region"
 )
 
-// headError classifies the failure of a HEAD request. Its response has no error code, so a GET has to distinguish an
-// expired token or a skewed clock from a permanent refusal.
-func (s *S3) headError(ctx context.Context, key string, err error) error {
-	if status := statusOf(err); status != 400 && status != 403 {
-		return s.wrapError("look up", key, err)
-	}
-
-	body, cause := s.get(ctx, key, nil)
-	if cause != nil {
-		return cause
+// headAfterRefusal repeats a refused HEAD request. Its response has no error code, so a GET has to distinguish an
+// expired token or a skewed clock from a permanent refusal. That also makes the client read renewed credentials.
+func (s *S3) headAfterRefusal(ctx context.Context, key string, in *s3.HeadObjectInput) (*s3.HeadObjectOutput, error) {
+	body, err := s.get(ctx, key, nil)
+	if err != nil {
+		return nil, err
 	}
 	body.Close()
-	return errs.New(errs.Unavailable, "object-store", "look up object %q in %s: %w", key, s, err)
+
+	out, err := s.client.HeadObject(ctx, in)
+	if err != nil {
+		return nil, errs.New(errs.Unavailable, "object-store", "look up object %q in %s: %w", key, s, err)
+	}
+	return out, nil
 }
 
 func s3Hint(code string, err error) string {
@@ -63,7 +65,7 @@ func s3Hint(code string, err error) string {
 	case "RequestTimeTooSkewed":
 		return "synchronize this machine's clock"
 	case "ExpiredToken", "TokenRefreshRequired":
-		return "renew the credentials"
+		return "renew the credentials; a credentials file is read again by itself, the environment only at a restart"
 	case "XAmzContentSHA256Mismatch", "MissingContentLength", "NotImplemented", "InvalidArgument":
 		return "if the server does not support checksums, put checksums=required in the URL"
 	}

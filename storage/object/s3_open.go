@@ -28,9 +28,11 @@ type S3Config struct {
 	VirtualHost          bool   // use virtual-hosted instead of path-style addressing with an endpoint
 	PathStyle            bool   // use path-style addressing even on AWS
 	AccessKey, SecretKey string
-	ChecksumsRequired    bool // send checksums only where required, for older servers
-	ChecksumsSupported   bool // send checksums wherever possible
-	Attempts             int  // per request, with exponential backoff and jitter; default 8
+	ChecksumsRequired    bool   // send checksums only where required, for older servers
+	ChecksumsSupported   bool   // send checksums wherever possible
+	Encryption           string // server-side: AES256, aws:kms or aws:kms:dsse; empty leaves it to the bucket
+	EncryptionKey        string // in KMS; optional
+	Attempts             int    // per request, with exponential backoff and jitter; default 8
 	MaxBackoff           time.Duration
 	IdleTimeout          time.Duration     // maximum wait for data from the server; default 30 s
 	Transport            http.RoundTripper // optional
@@ -49,7 +51,13 @@ func OpenS3(ctx context.Context, c S3Config) (*S3, error) {
 		return nil, errs.New(errs.Invalid, "bad-object-store", "S3 configuration: %w", err)
 	}
 
-	client := s3.NewFromConfig(base, c.apply)
+	keys := &renewable{options: c.options(), provider: base.Credentials}
+	client := s3.NewFromConfig(base, c.apply, func(o *s3.Options) {
+		o.Retryer = c.retryer(keys)
+		if o.Credentials != nil {
+			o.Credentials = keys
+		}
+	})
 	transfer := transfermanager.New(client, func(o *transfermanager.Options) {
 		o.PartSizeBytes, o.MultipartUploadThreshold, o.Concurrency, o.FailTimeout = partBytes, partBytes,
 			2, c.IdleTimeout
@@ -97,7 +105,6 @@ func (c S3Config) options() []func(*config.LoadOptions) error {
 		config.WithRegion(c.Region),
 		config.WithDefaultRegion("us-east-1"),
 		config.WithHTTPClient(newClient(c.IdleTimeout)),
-		config.WithRetryer(c.retryer),
 	}
 	if c.AccessKey != "" {
 		opts = append(opts,
@@ -108,14 +115,15 @@ func (c S3Config) options() []func(*config.LoadOptions) error {
 
 // retryer retries transient errors. The SDK's retry quota is disabled, because it stops retrying after a burst of
 // failures and the mirror should slow down rather than fail.
-func (c S3Config) retryer() aws.Retryer {
+func (c S3Config) retryer(keys *renewable) aws.Retryer {
 	return retry.NewStandard(func(o *retry.StandardOptions) {
 		o.MaxAttempts = c.Attempts
 		o.MaxBackoff = c.MaxBackoff
 		o.RateLimiter = ratelimit.None
 		o.Retryables = append(o.Retryables, retry.RetryableErrorCode{Codes: map[string]struct{}{
 			"IncompleteBody": {}, "BadDigest": {}, "OperationAborted": {}, "ConditionalRequestConflict": {},
-		}})
+			"KMS.ThrottlingException": {},
+		}}, retry.RetryableHTTPStatusCode{Codes: map[int]struct{}{http.StatusTooManyRequests: {}}}, keys)
 	})
 }
 
@@ -136,6 +144,12 @@ func (c S3Config) apply(o *s3.Options) {
 	case c.ChecksumsRequired || isGoogle(o.BaseEndpoint):
 		o.RequestChecksumCalculation = aws.RequestChecksumCalculationWhenRequired
 		o.ResponseChecksumValidation = aws.ResponseChecksumValidationWhenRequired
+	}
+	if o.RequestChecksumCalculation == aws.RequestChecksumCalculationWhenRequired {
+		o.APIOptions = append(o.APIOptions, sendContentMD5)
+	}
+	if c.Encryption != "" {
+		o.APIOptions = append(o.APIOptions, c.requestEncryption)
 	}
 	o.DisableLogOutputChecksumValidationSkipped = true
 }

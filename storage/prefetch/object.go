@@ -1,6 +1,9 @@
 package prefetch
 
-import "context"
+import (
+	"cmp"
+	"context"
+)
 
 const (
 	objectGapBytes    = 128 << 10 // costs about as much CPU time as a request
@@ -11,11 +14,13 @@ const (
 type Object struct {
 	Pool  *Pool
 	Fetch func(ctx context.Context, p []byte, offset int64) (int, error) // like ReadAt
+
+	Context context.Context // of ReadAt; optional
 }
 
 // ReadAt implements io.ReaderAt.
 func (o *Object) ReadAt(p []byte, offset int64) (int, error) {
-	return o.read(context.Background(), p, offset)
+	return o.read(cmp.Or(o.Context, context.Background()), p, offset)
 }
 
 // Close implements io.Closer.

@@ -41,12 +41,12 @@ func (c *columnSource) reset(u *workUnit, opt Options) {
 		c.constant = unitWeight
 		return
 	case isVirtual(c.id):
-		if c.id == schema.VirtualSegmentID || len(f.parts) == 1 {
-			text, _ := partValue(f.seg, f.parts[0], c.id)
+		if c.id == schema.VirtualSegmentID || len(f.seg.Parts) == 1 {
+			text, _ := f.seg.VirtualValue(&f.seg.Parts[0], c.id)
 			c.constant = batch.NewConst(schema.TextValue(text), 1)
 			return
 		}
-		c.parts = newPartMapper(f.seg, f.parts, c.id)
+		c.parts = &partMapper{seg: f.seg, column: c.id}
 		c.chunk.Reset(&u.view.File, u.group, f.Column(schema.VirtualDeliveryID))
 	default:
 		column := f.Column(c.id)

@@ -1,80 +1,46 @@
 package scan
 
 import (
+	"bytes"
+
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// partsOf returns the deliveries in a segment. Without explicit parts, all rows belong to seg.Delivery.
-func partsOf(seg *schema.Segment) []schema.Part {
-	if len(seg.Parts) > 0 {
-		return seg.Parts
+// withParts returns a segment that lists its deliveries, and that has a summary if they are several. Without explicit
+// parts, all rows belong to seg.Delivery.
+func withParts(seg *schema.Segment) *schema.Segment {
+	if len(seg.Parts) == 1 {
+		return seg
 	}
-	return []schema.Part{{Delivery: seg.Delivery, Rows: seg.Rows, Live: true}}
-}
-
-func anyLive(parts []schema.Part) bool { return somePart(parts, true) }
-
-func anyDead(parts []schema.Part) bool { return somePart(parts, false) }
-
-func somePart(parts []schema.Part, live bool) bool {
-	for _, p := range parts {
-		if p.Live == live {
-			return true
-		}
+	own := *seg
+	if len(own.Parts) == 0 {
+		own.Parts = []schema.Part{{Delivery: seg.Delivery, Rows: seg.Rows, Live: true}}
+	} else {
+		own.Summarize()
 	}
-	return false
-}
-
-func isLive(parts []schema.Part, delivery []byte) bool {
-	for _, p := range parts {
-		if p.Delivery.String() == string(delivery) {
-			return p.Live
-		}
-	}
-	return false
-}
-
-// partValue returns a virtual column's value for the rows of one delivery.
-func partValue(seg *schema.Segment, p schema.Part, id uint32) (string, bool) {
-	switch id {
-	case schema.VirtualSourceID:
-		return p.Source, true
-	case schema.VirtualPeriodID:
-		return p.Period, true
-	case schema.VirtualDeliveryID:
-		return p.Delivery.String(), true
-	case schema.VirtualSegmentID:
-		return seg.ID.String(), true
-	}
-	return "", false
+	return &own
 }
 
 // partMapper derives a virtual column from the stored _delivery column, for segments that hold several deliveries.
 type partMapper struct {
-	values map[string]string // delivery -> value
+	seg    *schema.Segment
+	column uint32
 	from   *batch.Dictionary
 	to     *batch.Dictionary
 	codes  []int32 // code in from -> code in to
 	out    []int32
 }
 
-func newPartMapper(seg *schema.Segment, parts []schema.Part, id uint32) *partMapper {
-	m := &partMapper{values: make(map[string]string, len(parts))}
-	for _, p := range parts {
-		m.values[p.Delivery.String()], _ = partValue(seg, p, id)
-	}
-	return m
-}
-
 func (m *partMapper) value(delivery []byte) (string, error) {
-	v, ok := m.values[string(delivery)]
-	if !ok {
+	p := m.seg.PartOf(delivery)
+	if p == nil {
 		return "", errs.New(errs.Corrupt, "unknown-delivery",
 			"rows of delivery %s, which the catalog does not list for the segment", delivery)
 	}
-	return v, nil
+	text, _ := m.seg.VirtualValue(p, m.column)
+	return text, nil
 }
 
 func (m *partMapper) translate(v *batch.Vector) (*batch.Vector, error) {
@@ -140,7 +106,7 @@ func (m *partMapper) mapDictionary(d *batch.Dictionary) error {
 // selectLive selects the rows of live deliveries. It returns nil if the segment has no dead ones.
 func (r *reader) selectLive(lo, hi int) ([]int32, error) {
 	f := r.unit.file
-	if !anyDead(f.parts) {
+	if !f.anyRetired {
 		return nil, nil
 	}
 	if err := r.delivery.decodePage(r.page); err != nil {
@@ -150,8 +116,14 @@ func (r *reader) selectLive(lo, hi int) ([]int32, error) {
 	wayDeadRows.Hit()
 	v := r.delivery.window(lo, hi, 0)
 	r.live = r.live[:0]
+	var previous []byte // rows of a delivery usually come in runs
+	live := false
 	for i := range v.Len {
-		if isLive(f.parts, v.Bytes(i)) {
+		if delivery := v.Bytes(i); i == 0 || !bytes.Equal(delivery, previous) {
+			p := f.seg.PartOf(delivery)
+			previous, live = delivery, p != nil && p.Live
+		}
+		if live {
 			r.live = append(r.live, int32(i))
 		}
 	}

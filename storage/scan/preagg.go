@@ -97,7 +97,7 @@ type weightedValue struct {
 // totals synthesizes weighted rows for the whole row group. It returns nil if the statistics are insufficient.
 func (r *reader) totals() *batch.Batch {
 	p := &r.scan.preAgg
-	if p.totals == nil || !r.unit.allMatch || anyDead(r.unit.file.parts) {
+	if p.totals == nil || !r.unit.allMatch || r.unit.file.anyRetired {
 		return nil
 	}
 

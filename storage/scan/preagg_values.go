@@ -77,7 +77,7 @@ func (r *reader) chooseEmitMode() (*batch.Batch, error) {
 		return &r.out, nil
 	}
 
-	if !p.byValue || anyDead(r.unit.file.parts) || !r.findVaryingColumn() {
+	if !p.byValue || r.unit.file.anyRetired || !r.findVaryingColumn() {
 		return nil, nil
 	}
 

@@ -48,11 +48,11 @@ func (s *tableScan) matchConjuncts(test func(conjunct int) expr.Verdict) match {
 
 // matchSegment uses only the catalog's bounds, so the file need not be open.
 func (s *tableScan) matchSegment(f *segmentFile) match {
-	if !anyLive(f.parts) {
+	if f.seg.LiveRows() == 0 {
 		return matchNone // even with NoPruning: its rows are not visible
 	}
 	bounds := func(k int) (schema.Bound, bool) {
-		if b, ok := virtualBound(f, s.columns[k].id); ok {
+		if b, ok := f.seg.VirtualBound(s.columns[k].id); ok {
 			return b, true
 		}
 		return s.segmentBound(f.seg, k)
@@ -71,31 +71,6 @@ func (s *tableScan) segmentBound(seg *schema.Segment, k int) (schema.Bound, bool
 		return b, false
 	}
 	return castBound(b, s.columns[k].typ)
-}
-
-// virtualBound returns the bounds of a virtual column over the segment's live deliveries.
-func virtualBound(f *segmentFile, id uint32) (b schema.Bound, ok bool) {
-	for _, p := range f.parts {
-		if !p.Live {
-			continue
-		}
-
-		text, known := partValue(f.seg, p, id)
-		if !known {
-			return b, false
-		}
-
-		v := schema.TextValue(text)
-		if !ok || v.S < b.Min.S {
-			b.Min = v
-		}
-		if !ok || v.S > b.Max.S {
-			b.Max = v
-		}
-		ok = true
-	}
-	b.Column, b.Exact = id, true
-	return b, ok
 }
 
 // pruneRowGroups returns the row groups that statistics and bloom filters cannot rule out.
@@ -159,7 +134,7 @@ func (s *tableScan) bound(
 	f *segmentFile, k int, rows int64, stats func(column int) (boundStats, bool),
 ) (schema.Bound, bool) {
 	c := s.columns[k]
-	if b, ok := virtualBound(f, c.id); ok || c.id == schema.RowPositionID || c.id == schema.RowWeightID {
+	if b, ok := f.seg.VirtualBound(c.id); ok || c.id == schema.RowPositionID || c.id == schema.RowWeightID {
 		return b, ok
 	}
 

@@ -43,10 +43,11 @@ type segmentFile struct {
 	*segment.File
 	seg      *schema.Segment
 	ordinal  int64
-	parts    []schema.Part
 	release  func()
 	refs     int
 	allMatch bool // statistics prove that every row passes the filter
+
+	anyRetired bool // it holds rows of deliveries that are not live
 }
 
 // position returns the value of schema.RowPositionID for a row of the segment.
@@ -188,7 +189,7 @@ func (q *queue) nextSegment() *opening {
 // expand opens a segment, unless it can be pruned, and returns the row groups that survive pruning.
 func (q *queue) expand(ctx context.Context, o *opening) ([]*workUnit, error) {
 	s := q.scan
-	f := &segmentFile{seg: o.segment, ordinal: o.ordinal, parts: partsOf(o.segment)}
+	f := &segmentFile{seg: withParts(o.segment), ordinal: o.ordinal, anyRetired: o.segment.HasRetiredRows()}
 	verdict := s.matchSegment(f)
 	if verdict == matchNone || f.seg.Rows == 0 {
 		o.counts.segmentsPruned.Add(1)

@@ -181,7 +181,7 @@ func (r *reader) resetSources() {
 	for _, k := range r.unit.requested {
 		r.sources[k].requested = pageRange{0, r.unit.file.Pages(r.unit.group)}
 	}
-	if anyDead(r.unit.file.parts) {
+	if r.unit.file.anyRetired {
 		r.delivery.reset(r.unit, r.scan.opt)
 	}
 }

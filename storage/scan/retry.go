@@ -77,3 +77,6 @@ func (q *queue) expandWithRetry(ctx context.Context, o *opening) ([]*workUnit, e
 	}
 	return q.expand(ctx, o)
 }
+
+// CodeColdUnavailable is the code of a failure to read a cold segment. Another node would fail alike.
+const CodeColdUnavailable = "cold-store-unavailable"

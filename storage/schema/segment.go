@@ -14,6 +14,8 @@ type Segment struct {
 	Location  string // of an attached file, see URL and ColumnMap; otherwise empty
 	Added     uint64 // catalog index at which it became live
 	Removed   uint64 // catalog index at which it was removed; 0 while live
+
+	Summary *PartSummary // optional; see Summarize
 }
 
 // Bound holds the statistics used to prune by one column. Unless Exact is set, Min and Max need not occur in the data,

@@ -57,6 +57,11 @@ func Manages(c permit.Caller, table string) error {
 	return cmp.Or(c.CanAny(access.Manage), c.Define(table))
 }
 
+// ManagesWholeTable is for changes whose answer counts every source's rows.
+func ManagesWholeTable(c permit.Caller, table string) error {
+	return cmp.Or(Manages(c, table), SeesWholeTable(c, table))
+}
+
 // Compacts admits operators, and those who manage the table.
 func Compacts(c permit.Caller, table string) error {
 	if c.Can(access.Operate) == nil && !c.Excludes(table) {

@@ -3,7 +3,7 @@
 //
 // A repeated request must have the same parameters and, if the first body was fully read, the same SHA-256. Replaying
 // the response to a different request would be worse than running one twice. The Cache is in memory, bounded and local
-// to one node.
+// to one node. [Bind] keeps the parameters of a key in the catalog, where every node finds them.
 package idempotency
 
 import (
@@ -122,8 +122,7 @@ func (c *Cache) begin(key, target string) (*reply, error) {
 		switch {
 		case !old.running && time.Since(old.created) >= retention:
 		case old.query != target:
-			return nil, errs.New(errs.Meaning, "idempotency-key-reused",
-				"this Idempotency-Key was already used with different parameters")
+			return nil, errOtherParameters()
 		case old.running:
 			return nil, errs.New(errs.Conflict, "idempotency-key-running",
 				"a request with this Idempotency-Key is still running")

@@ -85,6 +85,8 @@ func (p *publisher) queueCommand(head *catalog.Snapshot, index uint64, encoded [
 		p.queueRelated(view, c.ID, c.At)
 	case *catalog.RefreshSummary:
 		p.queue(c.Table.ID, change{index: index, at: c.At, full: true})
+	case *catalog.RetirePeriods:
+		p.queue(c.Table, change{index: index, at: c.At, full: true})
 	case *catalog.RetypeColumn:
 		p.queue(c.Rows.Change.Table, change{index: index, at: c.Rows.Change.At, full: true})
 	case *catalog.PutTable:

@@ -16,8 +16,14 @@ import (
 // overwrite is the operation of a snapshot that removes files.
 const overwrite = "overwrite"
 
-// expire drops the snapshots that were superseded before the retention period or whose rows the catalog has purged.
-// freed reports whether that may have released data files.
+// Loading ten years at once would otherwise leave a hundred times more metadata than rows until retention ends.
+const (
+	maxSnapshots   = 1000
+	minSnapshotAge = 10 * time.Minute // for running readers
+)
+
+// expire drops the snapshots that were superseded before the retention period, whose rows the catalog has purged, or
+// that exceed maxSnapshots. freed reports whether that may have released files.
 func (t *table) expire(view *catalog.Snapshot) (expired, freed bool) {
 	m := t.metadata
 	cutoff := time.Now().UnixMilli() - view.Retention()/1000
@@ -28,6 +34,13 @@ func (t *table) expire(view *catalog.Snapshot) (expired, freed bool) {
 			oldest = i
 		} else if sameEpoch {
 			break
+		}
+	}
+
+	if surplus := len(m.Snapshots) - maxSnapshots; surplus > maxSnapshots/10 { // in steps, since each needs a sweep
+		settled := time.Now().Add(-minSnapshotAge).UnixMilli()
+		for ; oldest < surplus && m.Snapshots[oldest+1].Timestamp <= settled; oldest++ {
+			freed = true
 		}
 	}
 

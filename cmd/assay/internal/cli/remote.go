@@ -51,6 +51,7 @@ func (r *Remote) Run(action Action) func(*cobra.Command, []string) error {
 		if err != nil {
 			return Usage(err)
 		}
+		c.OnWarning = func(text string) { cmd.PrintErrln("warning:", text) }
 		return action(cmd.Context(), c, args)
 	}
 }

@@ -1,0 +1,135 @@
+package lifecycle
+
+import (
+	"encoding/json"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/assaydb/assay/ingest/calendar"
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// Limits is what an operator sets. Without a limit, all periods stay.
+type Limits struct {
+	LocalPeriods *int `json:"local_periods"` // the newest that stay on disk; older ones live in the mirror alone
+	KeepPeriods  *int `json:"keep_periods"`  // the newest that are kept at all
+
+	// Unit is what the limits count. It is fixed when they are set, so that a source cannot age a table of months by
+	// sending thirty days.
+	Unit calendar.Unit `json:"unit,omitempty"`
+}
+
+// Rule is the stored form of Limits.
+type Rule struct {
+	Limits
+	Since    uint64    `json:"since"`              // the catalog index that its author saw
+	KeptFrom time.Time `json:"kept_from,omitzero"` // Horizons.Kept as of the last retirement
+}
+
+// Of returns a table's rule, and its stored text. Both are zero if none was ever set.
+func Of(snap *catalog.Snapshot, table uint32) (r Rule, stored string) {
+	doc, _ := snap.Document(catalog.LifecycleKind, table, "")
+	if json.Unmarshal([]byte(doc.Body), &r) != nil {
+		return Rule{}, doc.Body
+	}
+	return r, doc.Body
+}
+
+// Body returns the text to store.
+func (r Rule) Body() string {
+	text, _ := json.Marshal(r) // numbers and a date of the calendar
+	return string(text)
+}
+
+// IsSet reports whether any limit applies.
+func (l Limits) IsSet() bool { return l.LocalPeriods != nil || l.KeepPeriods != nil }
+
+// Horizons are the first days that a table keeps on disk, and at all. A zero time sets no limit.
+type Horizons struct {
+	Local, Kept time.Time
+	NoneLocal   bool
+}
+
+// Horizons counts back from the newest period that has rows. Retention counts only periods that have begun, or one
+// mistyped year would retire a real period.
+func (r Rule) Horizons(snap *catalog.Snapshot, table uint32, now time.Time) (h Horizons) {
+	if !r.IsSet() {
+		return h
+	}
+
+	distinct := map[time.Time]bool{}
+	for p := range livePeriods(snap, table) {
+		distinct[calendar.Containing(p.First(), r.Unit).First()] = true
+	}
+	starts := slices.SortedFunc(maps.Keys(distinct), time.Time.Compare)
+	nthNewest := func(n *int) time.Time {
+		if n == nil || *n == 0 || *n > len(starts) {
+			return time.Time{}
+		}
+		return starts[len(starts)-*n]
+	}
+
+	h.Local, h.NoneLocal = nthNewest(r.LocalPeriods), r.LocalPeriods != nil && *r.LocalPeriods == 0
+	starts = slices.DeleteFunc(starts, func(first time.Time) bool { return first.After(now) })
+	h.Kept = nthNewest(r.KeepPeriods)
+	return h
+}
+
+// livePeriods counts the live deliveries with rows in each period of the calendar.
+func livePeriods(snap *catalog.Snapshot, table uint32) map[calendar.Period]int {
+	byName := map[string]int{}
+	for d := range snap.Deliveries(table) {
+		if d.Removed == 0 && d.Accepted > 0 {
+			byName[d.Period]++
+		}
+	}
+
+	periods := map[calendar.Period]int{}
+	for name, n := range byName {
+		if p, ok := calendar.Parse(name); ok {
+			periods[p] += n
+		}
+	}
+	return periods
+}
+
+// IsCold reports whether a period belongs in the mirror alone.
+func (h Horizons) IsCold(period string) bool { return h.NoneLocal || endsBy(period, h.Local) }
+
+// IsExpired reports whether a period is no longer kept.
+func (h Horizons) IsExpired(period string) bool { return endsBy(period, h.Kept) }
+
+// endsBy is false for a period that is not of the calendar, since its age is unknown.
+func endsBy(period string, day time.Time) bool {
+	if day.IsZero() {
+		return false
+	}
+	p, ok := calendar.Parse(period)
+	return ok && !p.End().After(day)
+}
+
+// HasRetired reports whether retention has passed a period.
+func (r Rule) HasRetired(period string) bool { return endsBy(period, r.KeptFrom) }
+
+// IsRetired reports whether a delivery has left with its period.
+func IsRetired(snap *catalog.Snapshot, d *catalog.Delivery) bool {
+	if d.Removed == 0 {
+		return false
+	}
+	r, _ := Of(snap, d.Table)
+	return r.HasRetired(d.Period)
+}
+
+// CheckKept refuses a period that retention would retire as soon as it is loaded.
+func CheckKept(snap *catalog.Snapshot, t *schema.Table, period string) error {
+	r, _ := Of(snap, t.ID)
+	if !r.HasRetired(period) {
+		return nil
+	}
+	return errs.New(errs.Conflict, "period-retired", "table %q keeps no period before %s; nothing was loaded",
+		t.Name, calendar.Containing(r.KeptFrom, r.Unit)).
+		WithHint("check the period %q, or ask a steward to raise keep_periods with assay table lifecycle", period)
+}

@@ -1,0 +1,187 @@
+package mirror
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"io"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/assaydb/assay/storage"
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/object"
+	"github.com/assaydb/assay/storage/scan"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// A query gives a range 1, 2, 4 and then 8 seconds to begin. The store's own retries would take minutes to give up.
+const (
+	firstRangeWait = time.Second
+	rangeAttempts  = 4
+	outageMemory   = time.Second // for which other reads fail at once
+	listingMemory  = time.Minute
+)
+
+// outage is a recent failure of the store as a whole.
+type outage struct {
+	err   error
+	until time.Time
+}
+
+// Ranges reads a segment wherever it lies, and follows it when it moves.
+func (r *Reader) Ranges(s *schema.Segment) storage.RangeReader {
+	var found atomic.Pointer[string]
+	return func(ctx context.Context, p []byte, offset int64) error {
+		read := func(key string) error {
+			err := r.readRange(ctx, key, p, offset)
+			if err == nil {
+				found.Store(&key)
+			}
+			return err
+		}
+		if key := found.Load(); key != nil {
+			if err := read(*key); !errs.Is(err, errs.NotFound) {
+				return err
+			}
+		}
+
+		for _, key := range slices.Repeat(r.candidateKeys(s), 2) {
+			if err := read(key); !errs.Is(err, errs.NotFound) {
+				return err
+			}
+		}
+		key, err := r.searchLive(ctx, s)
+		if err != nil {
+			return err
+		}
+		return read(key)
+	}
+}
+
+func (r *Reader) readRange(ctx context.Context, key string, p []byte, offset int64) (err error) {
+	if o := r.outage.Load(); o != nil && time.Now().Before(o.until) {
+		return o.err
+	}
+
+	for attempt := range rangeAttempts {
+		err = r.tryRange(ctx, key, p, offset, firstRangeWait<<attempt)
+		if !errs.Is(err, errs.Unavailable) || !sleep(ctx, jitter(50*time.Millisecond<<attempt)) {
+			break
+		}
+	}
+	if err == nil || ctx.Err() != nil || errs.Is(err, errs.NotFound) || errs.Is(err, errs.Corrupt) {
+		return cmp.Or(ctx.Err(), err)
+	}
+
+	failure := errs.New(errs.Unavailable, scan.CodeColdUnavailable,
+		"these rows are cold, and the mirror %s cannot be read: %w", r.Objects, err).
+		WithHint("periods that are on disk still answer: filter on _period, or try again when the store is back")
+	if errs.Is(err, errs.Unavailable) {
+		r.outage.Store(&outage{failure, time.Now().Add(outageMemory)})
+	}
+	return failure
+}
+
+func (r *Reader) tryRange(ctx context.Context, key string, p []byte, offset int64, wait time.Duration) error {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	late := time.AfterFunc(wait, cancel)
+	body, err := r.Objects.GetRange(ctx, key, offset, int64(len(p)))
+	if inTime := late.Stop(); !inTime {
+		if err == nil {
+			body.Close()
+		}
+		return errs.New(errs.Unavailable, "object-silent", "the store does not answer")
+	}
+
+	if err == nil {
+		defer body.Close()
+		_, err = io.ReadFull(body, p)
+	}
+	ended := errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF)
+	if hasCode(err, "bad-range") || ended && errs.As(err) == nil {
+		return errs.New(errs.Corrupt, "object-short", "object %q in %s ends before byte %d",
+			key, r.Objects, offset+int64(len(p)))
+	}
+	return err
+}
+
+// liveListing remembers the keys in one table's part of live/.
+type liveListing struct {
+	mu     sync.Mutex
+	prefix string
+	at     time.Time
+	keys   map[schema.ID]string
+}
+
+// searchLive finds a segment whose path the catalog cannot derive, as after the renaming of a partition column.
+func (r *Reader) searchLive(ctx context.Context, s *schema.Segment) (string, error) {
+	l := &r.listing
+	l.mu.Lock()
+	defer l.mu.Unlock()
+
+	t, ok := r.View().LastDefinition(s.Table)
+	if ok && (l.prefix != LivePrefix(t.Name) || time.Since(l.at) > listingMemory) {
+		keys := map[schema.ID]string{}
+		err := object.Each(ctx, r.Objects, LivePrefix(t.Name), func(i object.Info) error {
+			if id, ok := segmentOf(i.Key); ok {
+				keys[id] = i.Key
+			}
+			return nil
+		})
+		if err != nil {
+			return "", err
+		}
+		l.prefix, l.at, l.keys = LivePrefix(t.Name), time.Now(), keys
+	}
+
+	if key, ok := l.keys[s.ID]; ok {
+		return key, nil
+	}
+	return "", errNotMirrored(r.Objects, s)
+}
+
+func errNotMirrored(objects object.Store, s *schema.Segment) error {
+	return errs.New(errs.NotFound, "segment-not-mirrored", "segment %s is not in the mirror %s", s.ID, objects)
+}
+
+// Holds returns nil if the mirror is this cluster's and has an object of a segment's size in its place.
+func (m *Mirror) Holds(ctx context.Context, s *schema.Segment) error {
+	_, err := m.placedKey(ctx, s)
+	return err
+}
+
+// Verified is Holds, but also reads the object and compares its SHA-256.
+func (m *Mirror) Verified(ctx context.Context, s *schema.Segment) error {
+	key, err := m.placedKey(ctx, s)
+	if err != nil {
+		return err
+	}
+	sum, _, err := digestOf(ctx, m.cfg.Objects, key)
+	if err == nil && sum != s.SHA256 {
+		return errs.New(errs.Corrupt, "mirror-damaged", "object %q has a SHA-256 that differs from the catalog's", key).
+			WithHint("assay verify rewrites it")
+	}
+	return err
+}
+
+// placedKey ignores staging/ and orphans: a copy there is about to be moved, which is checked only by size.
+func (m *Mirror) placedKey(ctx context.Context, s *schema.Segment) (string, error) {
+	if err := m.Claim(ctx); err != nil {
+		return "", err
+	}
+	for _, key := range m.reader.candidateKeys(s) {
+		if key == stagingKey(s) {
+			break
+		}
+		if info, err := m.cfg.Objects.Head(ctx, key); err == nil && info.Bytes == s.Bytes {
+			return key, nil
+		} else if err != nil && !errs.Is(err, errs.NotFound) {
+			return "", err
+		}
+	}
+	return "", errNotMirrored(m.cfg.Objects, s)
+}

@@ -1,0 +1,141 @@
+package mirror
+
+import (
+	"cmp"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// progress is how far a Mirror has come. The Mirror's mutex guards it.
+type progress struct {
+	examinedIndex uint64            // up to here the log is shipped, and every delivery is mirrored or in behind
+	mirroredIndex uint64            // the highest examinedIndex at which nothing was behind
+	behind        map[schema.ID]lag // by delivery, or the zero ID for orphans
+	arrivals      []arrival         // the commands after mirroredIndex, oldest first
+	changed       chan struct{}     // closed and replaced whenever something has advanced
+
+	passes       int64
+	steps        int // of the running pass, or of the last one while deliveries are behind
+	stepBytes    int64
+	passErr      error
+	cleanUpErr   error
+	lastResponse time.Time // of the store, to the heartbeat; zero while this node has none
+}
+
+// lag says why a delivery is not done.
+type lag struct {
+	err     error // or errInProgress
+	added   uint64
+	secured bool // a restore would find all its files, although some are not in their place
+}
+
+// arrival stands for the commands of about a second, up to an index.
+type arrival struct {
+	index uint64
+	at    time.Time
+	files int
+	bytes int64
+}
+
+// maxArrivals bounds the memory during an outage. Later commands then seem older than they are.
+const maxArrivals = 4096
+
+func (p *progress) recordArrivalLocked(index uint64, c catalog.Command) {
+	n := len(p.arrivals)
+	if n == 0 || n < maxArrivals && (time.Since(p.arrivals[n-1].at) > time.Second ||
+		p.arrivals[n-1].index <= p.examinedIndex) {
+		p.arrivals = append(p.arrivals, arrival{at: time.Now()})
+	}
+
+	last := &p.arrivals[len(p.arrivals)-1]
+	last.index = index
+	if commit, ok := c.(*catalog.CommitDelivery); ok {
+		last.files += len(commit.Segments) + len(commit.Delivery.Files)
+		for i := range commit.Segments {
+			last.bytes += commit.Segments[i].Bytes
+		}
+	}
+}
+
+// markBehindFromStart dates what the catalog already has, of which nothing is known until the store has been listed.
+func (m *Mirror) markBehindFromStart() {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if index := m.cfg.Catalog.Snapshot().Index(); index > m.mirroredIndex && len(m.arrivals) == 0 {
+		m.recordArrivalLocked(index, nil)
+	}
+}
+
+func (m *Mirror) beginSteps(p *plan) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.steps, m.stepBytes = p.size(), p.bytes
+}
+
+// recordBehind replaces the deliveries that are behind, all of which the plan has compared.
+func (m *Mirror) recordBehind(p *plan, full bool) {
+	behind := make(map[schema.ID]lag, len(p.failed))
+	for id, err := range p.failed {
+		l := lag{err: err, secured: true}
+		if d, ok := p.view.Delivery(id); ok {
+			l.added, l.secured = d.Added, m.inventory.hasAllOf(p.view, d)
+		}
+		behind[id] = l
+	}
+
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if orphans, ok := m.behind[schema.ID{}]; ok && !full {
+		behind[schema.ID{}] = orphans
+	}
+	before := m.stuckLocked()
+	if m.behind = behind; len(behind) == 0 {
+		m.steps, m.stepBytes = 0, 0
+	}
+	if err := m.stuckLocked(); err != nil && before == nil {
+		m.log.Warn("some files cannot be mirrored and will be tried again",
+			"mirror", m.cfg.Objects.String(), "error", err)
+	}
+}
+
+// stuckLocked returns the error of the oldest delivery that is behind, if any has one.
+func (p *progress) stuckLocked() error {
+	var oldest lag
+	for _, l := range p.behind {
+		if !errors.Is(l.err, errInProgress) && (oldest.err == nil || l.added < oldest.added) {
+			oldest = l
+		}
+	}
+	return oldest.err
+}
+
+// finishPass publishes the result of a pass and wakes waiters.
+func (m *Mirror) finishPass(err error, examined uint64) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.passes++
+	m.passErr, m.examinedIndex = err, max(m.examinedIndex, examined)
+	if len(m.behind) == 0 {
+		m.mirroredIndex = max(m.mirroredIndex, m.examinedIndex)
+		m.arrivals = slices.DeleteFunc(m.arrivals, func(a arrival) bool { return a.index <= m.mirroredIndex })
+	}
+	m.broadcastLocked()
+}
+
+func (p *progress) broadcastLocked() {
+	close(p.changed)
+	p.changed = make(chan struct{})
+}
+
+// problemLocked returns what keeps the mirror from being complete, or nil.
+func (p *progress) problemLocked() error {
+	var silence error
+	if since := time.Since(p.lastResponse); !p.lastResponse.IsZero() && since > silenceLimit {
+		silence = errors.New("the store has taken no write for " + since.Round(time.Second).String())
+	}
+	return cmp.Or(p.passErr, p.stuckLocked(), silence, p.cleanUpErr)
+}

@@ -1,0 +1,96 @@
+package mirror
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/assaydb/assay/storage/errs"
+)
+
+// scope says what a waiter needs of an index. The values are part of the peer protocol; an earlier release ignores them
+// and waits for everything.
+type scope string
+
+const (
+	everything scope = ""
+	ownFiles   scope = "command"
+	logOnly    scope = "log"
+)
+
+// WaitIndex waits until the mirror has the catalog log up to index, and every segment and side file is in its place.
+func (m *Mirror) WaitIndex(ctx context.Context, index uint64) error {
+	return m.wait(ctx, index, everything)
+}
+
+// WaitCommand waits until a restore would have the log up to index, and the files that the command at index added. It
+// fails at once if the store refuses one of those.
+func (m *Mirror) WaitCommand(ctx context.Context, index uint64) error {
+	return m.wait(ctx, index, ownFiles)
+}
+
+// WaitLog waits until the mirror has the log up to index.
+func (m *Mirror) WaitLog(ctx context.Context, index uint64) error { return m.wait(ctx, index, logOnly) }
+
+func (m *Mirror) wait(ctx context.Context, index uint64, need scope) error {
+	if m.cfg.Cluster != nil {
+		return m.waitClustered(ctx, index, need)
+	}
+	return m.waitLocal(ctx, index, need)
+}
+
+func (m *Mirror) waitLocal(ctx context.Context, index uint64, need scope) error {
+	// One wake-up is enough. A command that is not queued yet will not linger, because it is awaited.
+	m.mu.Lock()
+	m.awaitedIndex = max(m.awaitedIndex, index)
+	if m.examinedIndex < index {
+		m.notify()
+	}
+	m.mu.Unlock()
+
+	for {
+		m.mu.Lock()
+		done, err := m.hasLocked(index, need)
+		changed := m.changed
+		m.mu.Unlock()
+		if done || err != nil {
+			return err
+		}
+
+		select {
+		case <-ctx.Done():
+			return context.Cause(ctx)
+		case <-changed:
+		}
+	}
+}
+
+func (m *Mirror) hasLocked(index uint64, need scope) (bool, error) {
+	switch {
+	case m.mirroredIndex >= index:
+		return true, nil
+	case need == logOnly: // until the first pass, the log in the store may be another history's
+		return m.examinedIndex > 0 && m.shipped.tail >= index, nil
+	case need != ownFiles || m.examinedIndex < index:
+		return false, nil
+	}
+
+	secured := true
+	for id, l := range m.behind {
+		if l.added != index || l.secured {
+			continue
+		}
+		if secured = false; isRefusal(l.err) {
+			return false, fmt.Errorf("mirror delivery %s: %w", id, l.err)
+		}
+	}
+	return secured, nil
+}
+
+// isRefusal reports whether a failure lasts until somebody acts.
+func isRefusal(err error) bool {
+	switch errs.KindOf(err) {
+	case errs.Denied, errs.Conflict, errs.Invalid, errs.DiskFull:
+		return true
+	}
+	return false
+}

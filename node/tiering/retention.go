@@ -1,0 +1,112 @@
+package tiering
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/assaydb/assay/ingest/lifecycle"
+	"github.com/assaydb/assay/raft/audit"
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// maxRetired bounds one command. It ends between two periods, so that a query sees each whole or not at all.
+const maxRetired = 10_000
+
+// retirer retires expired periods while this node leads.
+type retirer struct {
+	*Tiering
+	done doneTables
+}
+
+func (r *retirer) round(ctx context.Context, view *catalog.Snapshot) (planning time.Duration, failed error) {
+	if !r.cfg.IsLeader() {
+		return 0, nil
+	}
+	for _, t := range view.Tables() {
+		rule, stored := lifecycle.Of(view, t.ID)
+		if rule.KeepPeriods == nil || t.Reference {
+			continue
+		}
+		state := tableState{view.TableChanged(t.ID), stored}
+		if r.done.has(t.ID, state) {
+			continue
+		}
+
+		began := time.Now()
+		horizons := rule.Horizons(view, t.ID, began)
+		rule.KeptFrom = horizons.Kept
+		cmd := &catalog.RetirePeriods{Table: t.ID, Expect: stored, Rule: rule.Body(), At: began.UnixMicro()}
+		entry := chooseExpired(view, horizons, cmd)
+		planning += time.Since(began)
+
+		if len(cmd.Deliveries) == 0 && cmd.Rule == stored {
+			err := r.rejectHeld(ctx, view, t, horizons)
+			if failed = errors.Join(failed, err); err == nil {
+				r.done.states[t.ID] = state
+			}
+		} else if err := r.retire(ctx, t, cmd, entry); !errs.Is(err, errs.Conflict) {
+			failed = errors.Join(failed, err)
+		}
+	}
+	return planning, failed
+}
+
+// chooseExpired fills in the deliveries of cmd, and describes them for the audit log.
+func chooseExpired(view *catalog.Snapshot, h lifecycle.Horizons, cmd *catalog.RetirePeriods) audit.Entry {
+	byPeriod := map[string][]*catalog.Delivery{}
+	for d := range view.Deliveries(cmd.Table) {
+		if d.Removed == 0 {
+			byPeriod[d.Period] = append(byPeriod[d.Period], d)
+		}
+	}
+
+	entry, periods := audit.Entry{Action: "retire periods"}, []string(nil)
+	for _, period := range slices.Sorted(maps.Keys(byPeriod)) {
+		if !h.IsExpired(period) || len(cmd.Deliveries) >= maxRetired {
+			continue
+		}
+		periods = append(periods, period)
+		for _, d := range byPeriod[period] {
+			cmd.Deliveries = append(cmd.Deliveries, d.ID)
+			entry.Rows += d.Accepted
+		}
+	}
+	entry.Detail = strings.Join(periods, ",")
+	return entry
+}
+
+func (r *retirer) retire(ctx context.Context, t *schema.Table, cmd *catalog.RetirePeriods, entry audit.Entry) error {
+	if _, err := r.cfg.Catalog.Propose(ctx, cmd); err != nil {
+		return fmt.Errorf("table %q: %w", t.Name, err)
+	}
+	if len(cmd.Deliveries) > 0 {
+		entry.Tables = []string{t.Name}
+		r.cfg.Audit.Record(ctx, entry, nil)
+		r.cfg.Logger.Info("periods are retired", "table", t.Name, "periods", entry.Detail, "rows", entry.Rows)
+	}
+	return nil
+}
+
+// rejectHeld rejects the files of expired periods that await approval.
+func (r *retirer) rejectHeld(ctx context.Context, view *catalog.Snapshot, t *schema.Table, h lifecycle.Horizons) error {
+	for _, held := range view.HeldOf(t.ID) {
+		if held.Rejected || !h.IsExpired(held.Delivery.Period) {
+			continue
+		}
+		_, err := r.cfg.Catalog.Propose(ctx, &catalog.DecideDelivery{
+			Delivery: held.Delivery.ID, Reason: "the table no longer keeps its period", By: "retention",
+			At: time.Now().UnixMicro(),
+		})
+		if err != nil {
+			return fmt.Errorf("table %q: %w", t.Name, err)
+		}
+	}
+	return nil
+}

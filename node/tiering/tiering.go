@@ -1,0 +1,121 @@
+package tiering
+
+import (
+	"context"
+	"log/slog"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/assaydb/assay/raft/audit"
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// Catalog is the replicated catalog as this node sees it.
+type Catalog interface {
+	Snapshot() *catalog.Snapshot
+	Propose(ctx context.Context, c catalog.Command) (catalog.Result, error)
+}
+
+// Mirror answers for the objects of segments. Both methods return errs.NotFound for one that is not there yet.
+type Mirror interface {
+	// Verified reads the whole object.
+	Verified(ctx context.Context, s *schema.Segment) error
+	// Holds checks only its size.
+	Holds(ctx context.Context, s *schema.Segment) error
+}
+
+// Config configures a Tiering. Mirror and Audit are optional.
+type Config struct {
+	Catalog Catalog
+	Store   *storage.Store
+	Mirror  Mirror // nil if it cannot be the only copy: then nothing goes cold, and no copy is dropped
+	Audit   *audit.Log
+	Logger  *slog.Logger
+
+	IsLeader func() bool
+	// Owns reports whether this node verifies a delivery or compaction. Nodes need not agree at every moment.
+	Owns func(entry schema.ID) bool
+	// Moved is called after segments of an entry have gone cold or come back, in which case it must fetch them.
+	Moved func(ctx context.Context, entry schema.ID)
+	// Shortage returns how many bytes this node should free by letting its oldest segments go cold.
+	Shortage func() int64
+}
+
+// Tiering does one node's part. Its methods are safe for concurrent use.
+type Tiering struct {
+	cfg Config
+
+	coldSegments, coldBytes atomic.Int64
+}
+
+// New returns a Tiering that does nothing until Run.
+func New(cfg Config) *Tiering { return &Tiering{cfg: cfg} }
+
+const (
+	pollInterval = 250 * time.Millisecond
+	maxBackoff   = time.Minute
+	// A round that only plans is followed by a pause this many times as long, so that a long history costs a bounded
+	// share of a core however often it changes.
+	pauseFactor = 20
+	// fullInterval repeats all comparisons: time passes, owners change, and a late fetch may have left a copy.
+	fullInterval = 10 * time.Minute
+)
+
+// Run works until ctx ends.
+func (t *Tiering) Run(ctx context.Context) {
+	var loops sync.WaitGroup
+	loops.Go(func() { t.loop(ctx, "segments cannot go cold", (&cooler{Tiering: t}).round) })
+	loops.Go(func() { t.loop(ctx, "cold segments cannot be dropped", (&follower{Tiering: t}).round) })
+	loops.Go(func() { t.loop(ctx, "old periods cannot be retired", (&retirer{Tiering: t}).round) })
+	loops.Wait()
+}
+
+// round does what is due, and returns how long it has spent on finding that out.
+type round func(ctx context.Context, view *catalog.Snapshot) (planning time.Duration, err error)
+
+func (t *Tiering) loop(ctx context.Context, problem string, run round) {
+	backoff := time.Duration(0)
+	for {
+		planning, err := run(ctx, t.cfg.Catalog.Snapshot())
+		switch {
+		case err == nil:
+			backoff = 0
+		case backoff == 0 && ctx.Err() == nil:
+			t.cfg.Logger.Warn(problem+"; will retry", "error", err)
+			fallthrough
+		default:
+			backoff = min(max(2*backoff, time.Second), maxBackoff)
+		}
+
+		select {
+		case <-ctx.Done():
+			return
+		case <-time.After(max(pollInterval, backoff, pauseFactor*planning)):
+		}
+	}
+}
+
+// Cold counts the cold segments of the cluster, retired ones included.
+func (t *Tiering) Cold() (segments, bytes int64) { return t.coldSegments.Load(), t.coldBytes.Load() }
+
+// tableState is what the work for a table depends on.
+type tableState struct {
+	changed uint64
+	rule    string
+}
+
+// doneTables remembers the tables that need no work in their present state.
+type doneTables struct {
+	states map[uint32]tableState
+	since  time.Time
+}
+
+func (d *doneTables) has(table uint32, state tableState) bool {
+	if time.Since(d.since) > fullInterval {
+		d.states, d.since = map[uint32]tableState{}, time.Now()
+	}
+	return d.states[table] == state
+}

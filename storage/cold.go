@@ -1,0 +1,73 @@
+package storage
+
+import (
+	"context"
+	"errors"
+	"io/fs"
+
+	"github.com/assaydb/assay/storage/prefetch"
+	"github.com/assaydb/assay/storage/rangecache"
+	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/segment"
+)
+
+// RangeReader fills p from an offset of one segment. It is safe for concurrent use.
+type RangeReader func(ctx context.Context, p []byte, offset int64) error
+
+// ColdStore has the segments that are on no disk.
+type ColdStore interface {
+	IsCold(seg *schema.Segment) bool
+	// Ranges makes no request by itself. It works for any mirrored segment, cold or not.
+	Ranges(seg *schema.Segment) RangeReader
+}
+
+// SetColdStore sets the source of cold segments. Like the Fetcher, it depends on the store.
+func (s *Store) SetColdStore(c ColdStore) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.cold = c
+}
+
+func (s *Store) coldStore() ColdStore {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.cold
+}
+
+// isOnlyCold reports whether a local failure means no more than that a segment has gone cold.
+func (s *Store) isOnlyCold(seg *schema.Segment, local error) bool {
+	cold := s.coldStore()
+	return cold != nil && errors.Is(local, fs.ErrNotExist) && cold.IsCold(seg)
+}
+
+// openByRanges opens a segment in the cold store. There is no handle to share or release.
+func (s *Store) openByRanges(ctx context.Context, seg *schema.Segment) (*segment.File, func(), error) {
+	read, key := s.coldStore().Ranges(seg), rangecache.Key{Delivery: seg.Delivery, Segment: seg.ID}
+	file := &prefetch.Object{Pool: s.ahead, Context: ctx}
+	file.Fetch = func(ctx context.Context, p []byte, offset int64) (int, error) {
+		err := s.ranges.ReadAt(key, p, offset, func(p []byte, offset int64) error {
+			err := read(ctx, p, offset)
+			if err == nil {
+				s.fetchedBytes.Add(int64(len(p)))
+			}
+			return err
+		})
+		if err != nil {
+			return 0, err
+		}
+		return len(p), nil
+	}
+
+	f, err := s.indexes.Open(ctx, file, seg.Bytes, seg.ID.String()+" in the mirror", seg.ID)
+	if err != nil {
+		return nil, nil, err
+	}
+	file.Context = nil // later reads belong to their scan
+	return f.WithPageCache(s.pages), func() {}, f.Check(seg)
+}
+
+// RangeCache returns the disk cache of cold segments.
+func (s *Store) RangeCache() *rangecache.Cache { return s.ranges }
+
+// FetchedBytes returns how much of cold segments has been read from the mirror.
+func (s *Store) FetchedBytes() int64 { return s.fetchedBytes.Load() }

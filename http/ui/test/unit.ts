@@ -5,7 +5,7 @@ import { holdsPassword, indexAtByte, isQuery, parameterNames, reachesLimit } fro
 import { narrowTo, type Question, toSQL } from "../src/ask/question";
 import { binsOf } from "../src/charts/bins";
 import { reasonInWords, warningsInWords } from "../src/deliveries/words";
-import { formatFigure } from "../src/lib/format";
+import { formatDuration, formatFigure } from "../src/lib/format";
 import { range } from "../src/lib/lists";
 import { cellText } from "../src/lib/values";
 
@@ -71,6 +71,11 @@ test("a figure says when it is rounded", () => {
     ["1e-7", "1e-7"],
   ])
     equal(formatFigure(exact), shown);
+});
+
+test("an age is never zero, and changes its unit at two", () => {
+  const shown = [0.2, 119.9, 120, 7200, 200_000].map(formatDuration);
+  deepEqual(shown, ["1 second", "119 seconds", "2 minutes", "2 hours", "2 days"]);
 });
 
 test("every reason for a reject reads without jargon", () => {

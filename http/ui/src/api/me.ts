@@ -46,6 +46,11 @@ export function createsIn(database: string): boolean {
   return can("administer") || me.value.grants.some((g) => g.right === "manage" && g.table === all);
 }
 
+/** Reports whether the user may change a table's definition. */
+export function manages({ name, database = "assay" }: Pick<Table, "name" | "database">): boolean {
+  return createsIn(database) || me.value.grants.some((g) => g.right === "manage" && g.table === name);
+}
+
 export async function setUpUsers() {
   location.assign((await call<{ url: string }>("POST", v1`/auth/links`)).url);
 }

@@ -36,6 +36,7 @@ export interface Table {
   partial?: boolean;
   reference?: boolean;
   materialized?: boolean;
+  attached?: object;
   policy?: { columns: string; widen: string };
 }
 

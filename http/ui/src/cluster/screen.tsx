@@ -1,13 +1,12 @@
 import { read, v1 } from "../api/http";
-import { formatBytes, formatCount, formatTime, sentence } from "../lib/format";
-import { useList, useLoad } from "../state/load";
+import { formatBytes, formatCount, sentence } from "../lib/format";
+import { useLoad } from "../state/load";
 import { t } from "../text/en";
-import { Action } from "../widgets/form";
-import { Card, Facts, Page, Tabs } from "../widgets/layout";
-import { ListCard } from "../widgets/list";
+import { Facts, Page, Tabs } from "../widgets/layout";
 import { Await, Notice, toneOf } from "../widgets/notice";
+import { type Mirror, MirrorAndBackups } from "./mirror";
 import { type Member, Nodes } from "./nodes";
-import { CLUSTER_REFRESH_MS, Jobs, RunningQueries, startJob } from "./work";
+import { CLUSTER_REFRESH_MS, Jobs, RunningQueries } from "./work";
 
 interface Health {
   health: string;
@@ -19,7 +18,8 @@ interface Health {
   tables: number;
   rows: number;
   bytes: number;
-  mirror?: { location: string; objects_behind: number; commands_behind: number; error?: string };
+  cold_bytes?: number;
+  mirror?: Mirror;
 }
 
 /** The server's advice is written for the command line. */
@@ -54,6 +54,7 @@ export function ClusterScreen() {
                   [t.shell.tables, formatCount(cluster.tables)],
                   [t.deliveries.rows, formatCount(cluster.rows)],
                   [t.tables.size, formatBytes(cluster.bytes)],
+                  !!cluster.cold_bytes && [t.cluster.cold, formatBytes(cluster.cold_bytes)],
                   [t.cluster.copiesWanted, cluster.replicas],
                 ]}
               />
@@ -71,46 +72,12 @@ export function ClusterScreen() {
                 ],
                 ["queries", t.cluster.runningQueries, <RunningQueries />],
                 ["jobs", t.cluster.jobs, <Jobs />],
-                ["backups", t.cluster.mirrorAndBackups, <Backups mirror={cluster.mirror} />],
+                ["backups", t.cluster.mirrorAndBackups, <MirrorAndBackups mirror={cluster.mirror} />],
               ]}
             />
           </>
         )}
       </Await>
     </Page>
-  );
-}
-
-function Backups({ mirror }: Pick<Health, "mirror">) {
-  const backups = useList<{ name: string; made_at: string; verified_at?: string }>(
-    v1`/backups`,
-    {},
-    CLUSTER_REFRESH_MS,
-  );
-  if (!mirror) return <Notice tone="warn">{t.cluster.noMirror}</Notice>;
-
-  const { objects_behind: files, commands_behind: changes } = mirror;
-  const lag = files + changes ? t.cluster.behind(files, changes) : t.cluster.upToDate;
-  return (
-    <>
-      <Card title={t.cluster.mirror}>
-        <Facts
-          items={[
-            [t.deliveries.status, mirror.error ?? lag],
-            [t.cluster.location, <code>{mirror.location}</code>],
-          ]}
-        />
-      </Card>
-      <ListCard
-        label={t.cluster.backups}
-        value={backups}
-        tools={<Action run={() => startJob(v1`/backups`)}>{t.cluster.backUpNow}</Action>}
-        columns={[
-          [t.tables.name, (b) => b.name],
-          [t.cluster.made, (b) => formatTime(b.made_at)],
-          [t.cluster.verified, (b) => b.verified_at && formatTime(b.verified_at)],
-        ]}
-      />
-    </>
   );
 }

@@ -9,6 +9,14 @@ export function formatBytes(n: number): string {
   return `${(n / 1000 ** power).toFixed(power && 1)}\u00a0${["B", "kB", "MB", "GB", "TB", "PB"][power]}`;
 }
 
+/** Rounds down to the largest unit of which there are two: 119 seconds, 2 minutes. Less than a second counts as one. */
+export function formatDuration(seconds: number): string {
+  const units = Object.entries({ day: 86_400, hour: 3600, minute: 60 });
+  const [unit, length] = units.find(([, length]) => seconds >= 2 * length) ?? ["second", 1];
+  const n = Math.max(1, Math.floor(seconds / length));
+  return n.toLocaleString(t.locale, { style: "unit", unit, unitDisplay: "long" });
+}
+
 /** Formats the time of an event in the browser's zone, which it names. */
 export function formatTime(iso: string): string {
   return new Date(iso).toLocaleString(t.locale, {

@@ -12,6 +12,7 @@ import { Await, Badge } from "../widgets/notice";
 import { Checks } from "./checks";
 import { Expectations } from "./expectations";
 import { Mappings } from "./mappings";
+import { Storage } from "./storage";
 import { Template } from "./template";
 
 export function TablesScreen() {
@@ -111,6 +112,7 @@ function TableDetails({ name }: { name: string }) {
                   {!table.partial && <Changes table={name} />}
                 </>,
               ],
+              !table.partial && !table.attached && ["storage", t.storage.title, <Storage table={table} />],
             ]}
           />
         )}

@@ -31,6 +31,12 @@ export const t = {
     succeeded: "Finished",
     failed: "Failed",
     canceled: "Stopped",
+    local: "On disk",
+    cooling: "On disk, due to go cold",
+    partly_cold: "Partly cold",
+    cold: "Cold",
+    expired: "Being deleted",
+    set_aside: "Set aside by a restore",
   }),
   outcomes: byName({
     live: "Loaded. The accepted rows are stored safely.",
@@ -404,6 +410,38 @@ export const t = {
     nothingIsOverdue: "Nothing is overdue.",
   },
 
+  storage: {
+    title: "Storage",
+    noLimits: "All periods are kept, and all are on disk.",
+    periods: "Periods",
+    period: "Period",
+    noPeriods: "Nothing has been loaded yet.",
+    onDisk: "On disk",
+    cold: "Cold",
+    coldMeans: "Cold data is only in the mirror. You can still query and correct it, but reading it takes longer.",
+    staysOnDisk: "Stays on disk",
+    kept: "Kept",
+    limit: (n: number | null, unit = "period") =>
+      n === null ? "everything" : n === 0 ? "nothing" : `the newest ${n === 1 ? unit : count(n, unit)}`,
+    setLimits: "Set limits",
+    limitsCount: (unit?: string) =>
+      `Both count back from the newest period with rows, in ${unit ? `${unit}s` : "the unit of most files, such as months"}.`,
+    localPeriods: "Periods on disk (empty for all)",
+    localEffect: "Older periods go cold: they are only in the mirror, and queries read them from there.",
+    keepPeriods: "Periods to keep (empty for all)",
+    keepEffect: "Older periods are deleted. You will see which ones before anything changes.",
+    retentionOf: (table: string) => `Delete old periods of ${table}`,
+    willDelete: (periods: number, rows: number) =>
+      `This deletes ${count(periods, "period")} with ${count(rows, "row")}, and any rejected rows. Raising the limit later does not restore them.`,
+    periodsToDelete: "Periods to delete",
+    rejects: "Rejected rows",
+    nothingGoesNow: "No period is old enough to be deleted now.",
+    fromNowOn: (limit: string) =>
+      `From now on, the table keeps ${limit}. As new periods arrive, older ones are deleted without asking.`,
+    changedMeanwhile: "The table has changed meanwhile, so nothing was deleted. Check the list again.",
+    deletePeriods: (n: number) => `Delete ${count(n, "period")}`,
+  },
+
   databases: {
     title: "Databases",
     intro: "A database holds the tables of one study. Removed data counts towards a quota until its retention ends.",
@@ -639,6 +677,16 @@ export const t = {
     noMirror: "There is no mirror, so there are no backups. Start the nodes with --mirror.",
     behind: (files: number, changes: number) => `${count(files, "file")} and ${count(changes, "change")} behind`,
     upToDate: "Up to date",
+    catchingUp: "Catching up",
+    lacksDamaged: (n: number) => `Lacks ${count(n, "damaged segment")}`,
+    lacksUnreachable: (n: number) =>
+      `Lacks ${number(n)} ${n === 1 ? "delivery" : "deliveries"} from nodes that do not answer`,
+    oldestUnmirrored: "Oldest unmirrored change",
+    ago: (duration: string) => `${duration} ago`,
+    cold: "Cold, history included",
+    discard: "Discard",
+    discardEffect:
+      "This is the state that a restore replaced. Once discarded, it cannot be restored, and the mirror deletes the files that only it needs.",
     mirror: "Mirror",
     location: "Location",
     backups: "Backups",

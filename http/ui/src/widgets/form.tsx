@@ -96,9 +96,15 @@ function useDraft(value: string) {
   return state;
 }
 
-/** A text field. onChange fires when the user has finished, onInput at every key. */
+/** A text field. onChange fires when the user has finished, onInput at every key. min asks for a whole number. */
 export function Input(
-  props: Labeled & { type?: string; required?: boolean; suggestions?: string[]; onInput?: (value: string) => void },
+  props: Labeled & {
+    type?: string;
+    min?: number;
+    required?: boolean;
+    suggestions?: string[];
+    onInput?: (value: string) => void;
+  },
 ) {
   const [draft, setDraft] = useDraft(props.value ?? "");
   return (
@@ -109,7 +115,8 @@ export function Input(
             id={id}
             name={props.name}
             type={props.type as "text"}
-            step="any"
+            min={props.min}
+            step={props.min === undefined ? "any" : 1}
             required={props.required}
             autocomplete={props.type === "password" ? "new-password" : "off"}
             list={props.suggestions && `${id}-list`}

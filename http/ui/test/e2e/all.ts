@@ -15,5 +15,6 @@ import "./rights";
 import "./auditor";
 import "./usage";
 import "./databases";
+import "./tiers";
 import "./operator";
 import "./coverage";

@@ -1,0 +1,96 @@
+import { call, orMissing, v1 } from "../api/http";
+import { formatDuration, formatTime, sentence } from "../lib/format";
+import { useList } from "../state/load";
+import { t } from "../text/en";
+import { Action, Confirm } from "../widgets/form";
+import { Card, Facts } from "../widgets/layout";
+import { ListCard } from "../widgets/list";
+import { Badge, Notice } from "../widgets/notice";
+import { CLUSTER_REFRESH_MS, startJob } from "./work";
+
+export interface Mirror {
+  location: string;
+  objects_behind: number;
+  commands_behind: number;
+  seconds_behind: number;
+  damaged_segments?: string[];
+  unreachable_deliveries?: number;
+  error?: string;
+}
+
+interface Backup {
+  name: string;
+  made_at: string;
+  verified_at?: string;
+  /** It is the state that a restore replaced. Its name ends in "-set-aside". */
+  set_aside?: boolean;
+}
+
+/** Says "up to date" only if the mirror lacks nothing. */
+function statusOf(mirror: Mirror): string {
+  const { objects_behind: files, commands_behind: changes } = mirror;
+  if (mirror.error) return sentence(mirror.error);
+  if (mirror.damaged_segments?.length) return t.cluster.lacksDamaged(mirror.damaged_segments.length);
+  if (mirror.unreachable_deliveries) return t.cluster.lacksUnreachable(mirror.unreachable_deliveries);
+  if (files + changes) return t.cluster.behind(files, changes);
+  return mirror.seconds_behind ? t.cluster.catchingUp : t.cluster.upToDate;
+}
+
+export function MirrorAndBackups({ mirror }: { mirror?: Mirror }) {
+  if (!mirror) return <Notice tone="warn">{t.cluster.noMirror}</Notice>;
+
+  const age = mirror.seconds_behind;
+  return (
+    <>
+      <Card title={t.cluster.mirror}>
+        <Facts
+          items={[
+            [t.deliveries.status, statusOf(mirror)],
+            [t.cluster.oldestUnmirrored, age ? t.cluster.ago(formatDuration(age)) : t.cluster.none],
+            [t.cluster.location, <code>{mirror.location}</code>],
+          ]}
+        />
+      </Card>
+      <Backups />
+    </>
+  );
+}
+
+function Backups() {
+  const backups = useList<Backup>(v1`/backups`, {}, CLUSTER_REFRESH_MS);
+  const discard = (name: string) =>
+    call("DELETE", v1`/backups/${name}`)
+      .catch(orMissing)
+      .then(backups.reload);
+
+  const actions = ({ name, set_aside }: Backup) =>
+    set_aside && (
+      <Confirm verb={t.cluster.discard} run={() => discard(name)}>
+        <p>
+          <code>{name}</code>
+        </p>
+        <p>{t.cluster.discardEffect}</p>
+      </Confirm>
+    );
+
+  return (
+    <ListCard
+      label={t.cluster.backups}
+      value={backups}
+      tools={<Action run={() => startJob(v1`/backups`)}>{t.cluster.backUpNow}</Action>}
+      columns={[
+        [
+          t.tables.name,
+          (b) => (
+            <span>
+              {b.name} {b.set_aside && <Badge state="set_aside" />}
+            </span>
+          ),
+        ],
+        [t.cluster.made, (b) => formatTime(b.made_at)],
+        [t.cluster.verified, (b) => b.verified_at && formatTime(b.verified_at)],
+      ]}
+      actions={backups.data?.some((b) => b.set_aside) ? actions : undefined}
+    />
+  );
+}

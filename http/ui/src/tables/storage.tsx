@@ -1,0 +1,178 @@
+import { useLayoutEffect, useRef } from "preact/hooks";
+import { call, problemOf, read, v1 } from "../api/http";
+import { manages } from "../api/me";
+import type { Table } from "../api/types";
+import { formatBytes, formatCount, formatPeriod } from "../lib/format";
+import { useLoad } from "../state/load";
+import { notify } from "../state/toast";
+import { t } from "../text/en";
+import { Confirm, Input, openForm, type Values } from "../widgets/form";
+import { Card, Facts } from "../widgets/layout";
+import { List, type ListColumn } from "../widgets/list";
+import { Await, Badge, Notice } from "../widgets/notice";
+
+/** Null sets no limit. */
+interface Limits {
+  local_periods: number | null;
+  keep_periods: number | null;
+  unit?: string;
+}
+
+interface Period {
+  period: string;
+  /** Where the limits want it. The bytes say where it is. */
+  place: "local" | "cold" | "expired";
+  rows: number;
+  rejects: number;
+  local_bytes: number;
+  cold_bytes: number;
+}
+
+interface Report extends Limits {
+  periods: Period[];
+  confirm?: string;
+}
+
+const REFRESH_MS = 5000;
+
+const total = (periods: Period[], field: "rows" | "local_bytes" | "cold_bytes") =>
+  periods.reduce((sum, period) => sum + period[field], 0);
+
+/** Goes by the bytes, because a period stays on disk until the mirror has verified it, and a full disk cools it early. */
+function stateOf({ place, local_bytes, cold_bytes }: Period): string {
+  if (place === "expired") return "expired";
+  if (cold_bytes) return local_bytes ? "partly_cold" : "cold";
+  return place === "cold" && local_bytes ? "cooling" : "local";
+}
+
+const periodColumns: ListColumn<Period>[] = [
+  [t.storage.period, (p) => formatPeriod(p.period)],
+  [t.deliveries.rows, (p) => formatCount(p.rows)],
+];
+const sizeColumn: ListColumn<Period> = [t.tables.size, (p) => formatBytes(p.local_bytes + p.cold_bytes)];
+const tierColumns: ListColumn<Period>[] = [
+  [t.deliveries.status, (p) => <Badge state={stateOf(p)} />],
+  [t.storage.onDisk, (p) => p.local_bytes > 0 && formatBytes(p.local_bytes)],
+  [t.storage.cold, (p) => p.cold_bytes > 0 && formatBytes(p.cold_bytes)],
+];
+
+export function Storage({ table }: { table: Table }) {
+  const path = v1`/tables/${table.name}/lifecycle`;
+  const value = useLoad(() => read<Report>(path), [path], REFRESH_MS);
+
+  return (
+    <Await value={value}>
+      {(report) => {
+        const { periods } = report;
+        const limited = report.local_periods !== null || report.keep_periods !== null;
+        const tiered = limited || total(periods, "cold_bytes") > 0;
+        return (
+          <Card
+            title={t.storage.title}
+            actions={manages(table) && <SetLimits table={table} path={path} now={report} reload={value.reload} />}
+          >
+            {tiered ? <Summary report={report} /> : <p class="muted">{t.storage.noLimits}</p>}
+            <List
+              label={t.storage.periods}
+              items={periods}
+              empty={t.storage.noPeriods}
+              columns={[...periodColumns, ...(tiered ? tierColumns : [sizeColumn])]}
+            />
+          </Card>
+        );
+      }}
+    </Await>
+  );
+}
+
+function Summary({ report: { periods, local_periods, keep_periods, unit } }: { report: Report }) {
+  return (
+    <>
+      <Facts
+        items={[
+          [t.storage.staysOnDisk, t.storage.limit(local_periods, unit)],
+          [t.storage.kept, t.storage.limit(keep_periods, unit)],
+          [t.storage.onDisk, formatBytes(total(periods, "local_bytes"))],
+          [t.storage.cold, formatBytes(total(periods, "cold_bytes"))],
+        ]}
+      />
+      <small class="muted">{t.storage.coldMeans}</small>
+    </>
+  );
+}
+
+function SetLimits({ table, path, now, reload }: { table: Table; path: string; now: Report; reload(): void }) {
+  const dryRun = (body: Limits) => call<Report>("PUT", path, { body, params: { dry_run: 1 } });
+
+  async function store({ local_periods, keep_periods, unit, confirm }: Report) {
+    await call("PUT", path, { body: { local_periods, keep_periods, unit }, params: { confirm } });
+    notify(t.tables.saved);
+    reload();
+  }
+
+  /** If a load changes what would go while the dialog is open, the server refuses, and the user is asked again. */
+  function askToRetire(plan: Report, again = false) {
+    const verb = plan.confirm ? t.storage.deletePeriods(expiredOf(plan).length) : t.tables.save;
+    openForm(t.storage.retentionOf(table.name), verb, <Retention plan={plan} again={again} />, () =>
+      store(plan).catch(async (error) => {
+        if (problemOf(error).code !== "retention-unconfirmed") throw error;
+        askToRetire(await dryRun({ local_periods: plan.local_periods, keep_periods: plan.keep_periods }), true);
+      }),
+    );
+  }
+
+  async function submit({ local, keep }: Values) {
+    const plan = await dryRun({
+      local_periods: local ? Number(local) : null,
+      keep_periods: keep ? Number(keep) : null,
+    });
+    const keepsLess = (plan.keep_periods ?? Infinity) < (now.keep_periods ?? Infinity);
+    if (plan.confirm || keepsLess) askToRetire(plan);
+    else await store(plan);
+  }
+
+  return (
+    <Confirm verb={t.storage.setLimits} run={submit}>
+      <p>{t.storage.limitsCount(now.unit)}</p>
+      <Input name="local" type="number" min={0} label={t.storage.localPeriods} value={`${now.local_periods ?? ""}`} />
+      <small class="muted">{t.storage.localEffect}</small>
+      {!table.reference && !table.materialized && (
+        <>
+          <Input name="keep" type="number" min={1} label={t.storage.keepPeriods} value={`${now.keep_periods ?? ""}`} />
+          <small class="muted">{t.storage.keepEffect}</small>
+        </>
+      )}
+    </Confirm>
+  );
+}
+
+const expiredOf = (plan: Report) => plan.periods.filter(({ place }) => place === "expired");
+
+/** The outcome of a dry run. */
+function Retention({ plan, again }: { plan: Report; again: boolean }) {
+  const expired = expiredOf(plan);
+
+  // The button that led here now deletes. It must lose the focus, or a second Enter would confirm an unread list.
+  const outcome = useRef<HTMLDivElement>(null);
+  useLayoutEffect(() => outcome.current?.focus(), [plan]);
+
+  return (
+    <div class="stack" ref={outcome} tabIndex={-1}>
+      {again && <Notice tone="info">{t.storage.changedMeanwhile}</Notice>}
+      {expired.length ? (
+        <>
+          <Notice tone="warn">{t.storage.willDelete(expired.length, total(expired, "rows"))}</Notice>
+          <List
+            label={t.storage.periodsToDelete}
+            items={expired}
+            step={12}
+            columns={[...periodColumns, [t.storage.rejects, (p) => formatCount(p.rejects)], sizeColumn]}
+          />
+        </>
+      ) : (
+        <p>{t.storage.nothingGoesNow}</p>
+      )}
+      <p>{t.storage.fromNowOn(t.storage.limit(plan.keep_periods, plan.unit))}</p>
+    </div>
+  );
+}

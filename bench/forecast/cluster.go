@@ -5,6 +5,7 @@ import (
 	"math"
 
 	"github.com/assaydb/assay/bench/scale"
+	"github.com/assaydb/assay/storage/segment"
 )
 
 // cluster turns the size of a scan into a time. A node's processors, disk and link work at once, because a scan reads
@@ -38,7 +39,7 @@ func (c cluster) forecast(s scanSize, cond Conditions) Outcome {
 	e, h, m := c.deployment, c.hardware, c.measured
 	x := Outcome{Query: s.query, TB: e.TB, Nodes: e.Nodes, Conditions: cond, Busy: map[string]float64{}}
 	capacity := float64(h.DiskCapacity) * float64(e.Nodes)
-	if x.TooSmall = !cond.Diskless && capacity > 0 && e.TB*1e12*float64(e.Replicas) > capacity; x.TooSmall {
+	if x.TooSmall = !cond.Cold && capacity > 0 && e.TB*1e12*float64(e.Replicas) > capacity; x.TooSmall {
 		return x
 	}
 	x.Segments, x.Bytes, x.Athena = int64(s.segments), s.columnBytes, AthenaPrice(s.columnBytes)
@@ -119,20 +120,21 @@ func (c cluster) distribute(s scanSize, service Service, cond Conditions, x *Out
 	return scan, merge
 }
 
-// readDemand returns the time that a node needs to get its share of the bytes. A diskless one fetches whole segments.
+// readDemand returns the time that a node needs to get its share of the bytes.
 func (c cluster) readDemand(s scanSize, service Service, cond Conditions, share float64, x *Outcome) demand {
-	read := (s.columnBytes*service.Part + openedBytes*s.segments) * share
-	missing := 1 - c.cachedFraction(cond, memoryForFiles, read)
-	if !cond.Diskless {
-		return demand{disks: missing * read / c.hardware.Disk}
+	bytes := s.columnBytes*service.Part + openedBytes*s.segments
+	if !cond.Cold {
+		missing := 1 - c.cachedFraction(cond, memoryForFiles, bytes*share)
+		return demand{disks: missing * bytes * share / c.hardware.Disk}
 	}
 
-	// Each core fetches 16 parts at once, and waits for the first byte of each. All nodes share the rate limit.
+	// Each column chunk is a request, or several if it is long. All nodes share the store's rate limit.
 	st := c.store
-	parts := min(16*c.hardware.Cores/(st.FirstByteMS/1000), st.PerPrefix*float64(max(st.Prefixes, 1))*share)
-	x.Fetched = missing * s.storedBytes
-	x.Price = x.Fetched / st.PartBytes / 1000 * st.GetPrice
-	return demand{network: x.Fetched * share / min(c.hardware.Net, parts*st.PartBytes)}
+	chunks := s.columns * s.rows / segment.DefaultRowGroupRows * min(service.Part, 1)
+	requests := openRequests*s.segments + max(chunks, bytes/st.PartBytes)
+	perSecond := min(rangesInFlight/(st.FirstByteMS/1000), st.PerPrefix*float64(max(st.Prefixes, 1))*share)
+	x.Fetched, x.Price = bytes, requests/1000*st.GetPrice
+	return demand{network: share * max(bytes/c.hardware.Net, requests/perSecond)}
 }
 
 // cachedFraction returns how much of a node's bytes a repeated query finds in a part of the memory.

@@ -116,7 +116,7 @@ func TestForecast(t *testing.T) {
 		hardware:   StorageNode(), store: PublicStore(), measured: assumed(),
 	}
 	c.measured.Services[0].Groups.Exponent = 0
-	narrow := scanSize{query: "Q01", rows: 1e12, segments: 80_000, columns: 1, columnBytes: 1e11, storedBytes: 20e12}
+	narrow := scanSize{query: "Q01", rows: 1e12, segments: 80_000, columns: 1, columnBytes: 1e11}
 	broad := narrow
 	broad.columnBytes = 8e12
 
@@ -131,7 +131,7 @@ func TestForecast(t *testing.T) {
 		{narrow, Conditions{Concurrent: 8}, 8 * processors, "processors"},
 		{broad, Conditions{}, 8e11 / 4e9, "disks"},
 		{broad, Conditions{Warm: true}, (8e11 - 0.4*(192<<30)) / 4e9, "disks"},
-		{narrow, Conditions{Diskless: true}, 2e12 / (25e9 / 8), "network"},
+		{narrow, Conditions{Cold: true}, (2*80_000 + 1e12/(256<<10)) / 5500, "network"}, // one prefix's requests
 		{scanSize{query: "Q01"}, Conditions{}, 0.001, "coordinator"},
 	} {
 		if x := c.forecast(want.scan, want.cond); math.Abs(x.Seconds/want.seconds-1) > 0.01 || x.Limit != want.limit {

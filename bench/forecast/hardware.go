@@ -31,14 +31,14 @@ func StorageNode() Hardware {
 type ObjectStore struct {
 	FirstByteMS float64 `json:"first_byte_ms"` // median of the time to the first byte
 	PerPrefix   float64 `json:"requests_per_prefix_and_second"`
-	Prefixes    int     `json:"prefixes"` // one per hospital
-	PartBytes   float64 `json:"part_bytes"`
+	Prefixes    int     `json:"prefixes"`   // one per hospital
+	PartBytes   float64 `json:"part_bytes"` // the most that a scan requests at once
 	GetPrice    float64 `json:"price_per_1000_gets"`
 }
 
 // PublicStore returns the published figures for S3.
 func PublicStore() ObjectStore {
-	return ObjectStore{FirstByteMS: 100, PerPrefix: 5500, PartBytes: 8 << 20, GetPrice: 0.0004}
+	return ObjectStore{FirstByteMS: 100, PerPrefix: 5500, PartBytes: 4 << 20, GetPrice: 0.0004}
 }
 
 // Athena charges per TB scanned, rounded up to whole MB, with a 10 MB minimum.
@@ -59,7 +59,7 @@ type Conditions struct {
 	Name       string `json:"name"`
 	NoPrune    bool   `json:"no_prune,omitempty"`
 	Warm       bool   `json:"again,omitempty"`    // repeated query with warm caches
-	Diskless   bool   `json:"diskless,omitempty"` // every segment comes from the object store
+	Cold       bool   `json:"cold,omitempty"`     // local_periods is 0, and the disk cache is empty
 	Concurrent int    `json:"together,omitempty"` // concurrent copies of the query
 }
 

@@ -25,8 +25,7 @@ func scenarios() []Conditions {
 		{Name: "warm caches", Warm: true},
 		{Name: "without pruning", NoPrune: true},
 		{Name: "eight concurrent queries", Concurrent: 8},
-		{Name: "diskless: all from the object store", Diskless: true},
-		{Name: "diskless, warm caches", Diskless: true, Warm: true},
+		{Name: "no local periods, empty cache", Cold: true},
 	}
 }
 
@@ -86,10 +85,10 @@ func effects(ctx context.Context, c cluster, machine *catalog.Machine, pruned []
 
 // scanSize is what a query reads of the large table.
 type scanSize struct {
-	query                    string
-	rows, segments, columns  float64 // all 0 if the catalog alone gives the result
-	columnBytes, storedBytes float64 // of the columns that are read, and of whole segments
-	listed                   bool    // the plan lists each segment, as that of a large scan does not
+	query                   string
+	rows, segments, columns float64 // all 0 if the catalog alone gives the result
+	columnBytes             float64 // of the columns that are read
+	listed                  bool    // the plan lists each segment, as that of a large scan does not
 }
 
 // planScans plans the LabBench queries.
@@ -117,7 +116,6 @@ func planScans(ctx context.Context, machine *catalog.Machine, noPrune bool) (out
 			if s.rows, s.listed = float64(all.Rows), scan.Source == nil; est.Segments < all.Segments {
 				s.rows = rowsOf(scan.Listed().Segments)
 			}
-			s.storedBytes = float64(all.Bytes) * s.rows / float64(max(all.Rows, 1))
 		}
 		out = append(out, s)
 	}

@@ -105,7 +105,7 @@ func (s *section) markdown() string {
 
 func (r *Result) sections() []section {
 	out := []section{r.about(), r.catalogSection(), r.growthSection(), r.serviceSection(), r.columnSection()}
-	return append(out, r.calibrationSection(), r.timeSection(), r.priceSection(), r.effectSection())
+	return append(out, r.calibrationSection(), r.timeSection(), r.priceSection(), r.effectSection(), r.setupSection())
 }
 
 // number writes three significant digits.

@@ -58,7 +58,7 @@ func (m *mirrorReaders) Ranges(s *schema.Segment) storage.RangeReader {
 		err := m.first(func(i int) error { return sources[i](ctx, p, offset) })
 		if errs.Is(err, errs.NotFound) && m.isAway(ctx) {
 			return errs.New(errs.Unavailable, scan.CodeColdUnavailable,
-				"a segment is cold, and the mirror is empty or not mounted: %v", err) //nolint:errorlint // not NotFound
+				"a segment is cold, and the mirror is empty or not mounted: %v", err)
 		} else if errs.Is(err, errs.NotFound) {
 			return errs.New(errs.Corrupt, "segment-lost",
 				"a segment is neither on this disk nor in the mirror: %w", err).

@@ -68,7 +68,7 @@ func TestLoadsOnceFromEveryServer(t *testing.T) {
 func TestOddKeysAndExpiredToken(t *testing.T) {
 	var heads atomic.Int32
 	endpoint, bucket := objecttest.Mock(t, func(w http.ResponseWriter, r *http.Request, next http.Handler) {
-		if r.Method == http.MethodHead && heads.Add(1) == 1 {
+		if r.Method == http.MethodHead && heads.Add(1) <= 2 { // the store itself repeats it once
 			objecttest.WriteError(w, 400, "ExpiredToken")
 			return
 		}

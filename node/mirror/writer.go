@@ -45,7 +45,7 @@ func readWriter(ctx context.Context, s object.Store) (w writerRecord, err error)
 		return w, nil
 	}
 	if err == nil && json.Unmarshal(text, &w) != nil {
-		return writerRecord{}, nil // damaged: the checks of the history still apply
+		return writerRecord{}, nil //nolint:nilerr // damaged: the checks of the history still apply
 	}
 	return w, err
 }

@@ -221,7 +221,7 @@ func (c *cooler) verify(ctx context.Context, moves []move) []error {
 					break
 				}
 			}
-			return nil
+			return nil //nolint:nilerr // each move has its own
 		})
 	}
 	_ = readers.Wait()

@@ -231,8 +231,10 @@ func TestOldestGoColdWhenTheDiskRunsShort(t *testing.T) {
 	}
 
 	f.compare(f.members[0].url)
-	plan := queryCSV(t, f.members[0].url, "EXPLAIN SELECT MAX(CRC32(b)) FROM t WHERE _period = '2001-01'")
-	if !strings.Contains(plan, " cold=1") {
-		t.Errorf("the oldest month is not cold:\n%s", plan)
+	for period, cold := range map[string]bool{month(0): true, month(months - 1): false} {
+		plan := queryCSV(t, f.members[0].url, "EXPLAIN SELECT MAX(CRC32(b)) FROM t WHERE _period = '"+period+"'")
+		if strings.Contains(plan, " cold=") != cold {
+			t.Errorf("%s: want cold=%v:\n%s", period, cold, plan)
+		}
 	}
 }

@@ -28,6 +28,9 @@ func (n *Node) cacheLimit(used int64) int64 {
 	if !known {
 		return n.settings.CacheSize
 	}
+	if floor := n.settings.ColdBelowFree; floor > 0 { // or reading old segments would make the newest go cold
+		spare = min(spare, n.freeBytes()-floor)
+	}
 	return max(0, min(n.settings.CacheSize, (spare+used)/2))
 }
 

@@ -222,10 +222,10 @@ func TestClusterWithNothingLocal(t *testing.T) {
 func TestOldestGoColdWhenTheDiskRunsShort(t *testing.T) {
 	notShort(t)
 	mirror := filepath.Join(t.TempDir(), "mirror")
-	flags := []string{"--mirror", "file://" + mirror, "--cold-below-free", "14MiB", "--min-free-disk", "1MiB"}
-	f := &tieredFleet{fleet: newFleet(t, 3, site{disk: 32 << 20, flags: flags})}
+	flags := []string{"--mirror", "file://" + mirror, "--cold-below-free", "16MiB", "--min-free-disk", "1MiB"}
+	f := &tieredFleet{fleet: newFleet(t, 3, site{disk: 48 << 20, flags: flags})}
 	f.twin = serve(t, f.bin, filepath.Join(f.dir, "twin"), "--mirror", "none").url
-	const months = 60
+	const months = 70
 	for n := range months {
 		f.send("north", month(n))
 	}

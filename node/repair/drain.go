@@ -43,10 +43,7 @@ func (r *Repair) serveRemaining(w http.ResponseWriter, req *http.Request) error 
 	return writeJSON(w, m)
 }
 
-// maxDoubted is the count of files up to which a drain does not trust the reports that they are missing.
-const maxDoubted = 16
-
-// remaining counts surplus replicas that some holder still lacks. Peer reports may be stale, so a low count is
+// remaining counts surplus replicas that some holder still lacks. Peer reports may be stale, so a count of zero is
 // confirmed with the holders file by file.
 func (r *Repair) remaining(ctx context.Context, index uint64) (*Remaining, error) {
 	if err := r.cfg.Catalog.WaitIndex(ctx, index); err != nil {
@@ -64,11 +61,10 @@ func (r *Repair) remaining(ctx context.Context, index uint64) (*Remaining, error
 		}
 	}
 
-	if m.Files > maxDoubted {
+	if m.Files > 0 {
 		return m, nil
 	}
 
-	m.Amount = Amount{}
 	for len(files) > 0 {
 		chunk := files[:min(len(files), confirmBatch)]
 		files = files[len(chunk):]

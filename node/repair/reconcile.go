@@ -24,7 +24,7 @@ func (r *Repair) reconcileLoop(ctx context.Context) {
 	healed, onHealed := r.replicas.inventory.DrainHealed()
 	for ctx.Err() == nil {
 		for i := range healed {
-			r.replicas.update(&healed[i]) // a reader fetched it, so the catalog wants it
+			r.trackHealed(&healed[i])
 		}
 
 		r.reconcile()
@@ -49,6 +49,16 @@ func (r *Repair) requestFullReconcile() {
 	r.reconcileMu.Lock()
 	defer r.reconcileMu.Unlock()
 	r.reconciled.lastFull = time.Time{}
+}
+
+// trackHealed indexes a file that a reader has fetched. A reader does not know the size of a statistics file, and no
+// holder would confirm it without, so side files are described by the catalog.
+func (r *Repair) trackHealed(c *storage.Replica) {
+	if d, ok := r.cfg.Catalog.Snapshot().Delivery(c.Delivery); ok && c.Segment.IsZero() {
+		r.replicas.updateFiles(d, nil)
+		return
+	}
+	r.replicas.update(c)
 }
 
 // Reconsider updates the replica index for a delivery or compaction whose segments have gone cold or come back.

@@ -3,8 +3,6 @@ package node
 import (
 	"cmp"
 	"os"
-	"strconv"
-	"strings"
 
 	"github.com/assaydb/assay/node/config"
 )
@@ -12,30 +10,9 @@ import (
 // fallbackMemory is assumed when the machine's memory cannot be determined.
 const fallbackMemory = 2 << 30
 
-// MachineMemory returns the machine's memory in bytes, or the cgroup limit if that is lower.
+// MachineMemory returns the machine's memory in bytes, or the limit of this process's cgroup if that is lower.
 func MachineMemory() int64 {
-	total := int64(fallbackMemory)
-	if raw, err := os.ReadFile("/proc/meminfo"); err == nil {
-		for line := range strings.Lines(string(raw)) {
-			if words := strings.Fields(line); len(words) == 3 && words[0] == "MemTotal:" {
-				if kib, err := strconv.ParseInt(words[1], 10, 64); err == nil {
-					total = kib << 10
-				}
-			}
-		}
-	}
-
-	for _, name := range []string{"/sys/fs/cgroup/memory.max", "/sys/fs/cgroup/memory/memory.limit_in_bytes"} {
-		raw, err := os.ReadFile(name)
-		if err != nil {
-			continue
-		}
-		if limit, err := strconv.ParseInt(strings.TrimSpace(string(raw)), 10, 64); err == nil && limit > 0 &&
-			limit < total {
-			total = limit
-		}
-	}
-	return total
+	return min(cmp.Or(physicalMemory(), fallbackMemory), cgroupMemoryLimit(os.DirFS("/")))
 }
 
 // Memory returns the named gauge in bytes: "granted" (running queries), "hot" (cached pages and dictionaries),

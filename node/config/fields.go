@@ -99,7 +99,7 @@ func nodeFields() []field {
 			"threads for queries; 0: one per CPU",
 			func(s *Settings) *int { return &s.Threads }),
 		size("memory", "0", 64<<20,
-			"soft memory limit, such as 4GiB; 0: half of the machine's memory",
+			"soft memory limit, such as 4GiB; 0: half of the machine's memory, or of the cgroup's limit",
 			func(s *Settings) *int64 { return &s.Memory }),
 		choice("role", "all", []string{"all", "query"},
 			"all: store segments and run queries; query: run queries with only a cache",

@@ -1,0 +1,5 @@
+//go:build !linux && !darwin
+
+package node
+
+func physicalMemory() int64 { return 0 }

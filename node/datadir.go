@@ -7,10 +7,8 @@ import (
 	"os"
 	"path/filepath"
 	"runtime/debug"
-	"syscall"
 
 	"github.com/assaydb/assay/storage/diskspace"
-	"github.com/assaydb/assay/storage/errs"
 )
 
 // InUse returns a conflict error if a node is running in the data directory. The directory need not exist.
@@ -31,10 +29,9 @@ func lockDataDir(name string) (*os.File, error) {
 	if err != nil {
 		return nil, fmt.Errorf("open the lock of the data directory: %w", err)
 	}
-	if err := syscall.Flock(int(f.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); err != nil {
+	if err := lockExclusively(f); err != nil {
 		f.Close()
-		return nil, errs.New(errs.Conflict, "folder-in-use", "the data directory is in use by another process (%s): %w",
-			name, err)
+		return nil, err
 	}
 	return f, nil
 }

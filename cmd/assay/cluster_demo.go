@@ -245,7 +245,7 @@ func (t *localCluster) start(cmd *exec.Cmd, name string) error {
 		return fmt.Errorf("open a log: %w", err)
 	}
 	defer log.Close() // the child has its own descriptor
-	cmd.Stdout, cmd.Stderr, cmd.SysProcAttr = log, log, &syscall.SysProcAttr{Setpgid: true}
+	cmd.Stdout, cmd.Stderr, cmd.SysProcAttr = log, log, ownProcessGroup()
 	if err := cmd.Start(); err != nil {
 		return fmt.Errorf("start %s: %w", name, err)
 	}

@@ -9,7 +9,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"syscall"
 	"time"
 
 	"github.com/assaydb/assay/node"
@@ -36,17 +35,16 @@ func checkMemory() finding {
 	return passed("memory", "this machine has %s", bytesize.Format(node.MachineMemory()))
 }
 
-// checkOpenFiles checks the hard limit, since the Go runtime raises the soft limit itself.
 func checkOpenFiles() finding {
-	var lim syscall.Rlimit
-	if err := syscall.Getrlimit(syscall.RLIMIT_NOFILE, &lim); err != nil {
+	limit, err := maxOpenFiles()
+	if err != nil {
 		return skipped("open files", "the limit cannot be read: %s", err)
 	}
-	if lim.Max < minOpenFiles {
+	if limit < minOpenFiles {
 		return failed("open files", "raise it with ulimit -n 65536, or LimitNOFILE=65536 in the systemd unit",
-			"the limit is only %d", lim.Max)
+			"the limit is only %d", limit)
 	}
-	return passed("open files", "the limit is %d", lim.Max)
+	return passed("open files", "the limit is %d", limit)
 }
 
 // checkDisk checks free space and fsync latency. Every load waits for several fsyncs.

@@ -6,6 +6,7 @@ import (
 	"encoding/pem"
 	"os"
 	"path/filepath"
+	"runtime"
 
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/vfs"
@@ -53,6 +54,9 @@ func writeAtomic(name string, text []byte, mode os.FileMode) error {
 	}
 	if err := os.Rename(f.Name(), name); err != nil {
 		return err
+	}
+	if runtime.GOOS == "windows" { // it cannot sync a directory
+		return nil
 	}
 	return vfs.OS{}.SyncDir(dir)
 }

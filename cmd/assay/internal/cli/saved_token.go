@@ -17,6 +17,9 @@ func (r *Remote) tokenFiles() []string {
 		dir = filepath.Join(home, ".config")
 	}
 	if dir == "" {
+		dir = r.Env("APPDATA") // Windows sets neither
+	}
+	if dir == "" {
 		return nil
 	}
 

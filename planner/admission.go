@@ -13,3 +13,6 @@ func newAdmissionQueue(l Limits) *admission.Queue {
 				l.MaxConcurrent)
 		}})
 }
+
+// Waiting returns how many queries wait for admission.
+func (e *Engine) Waiting() int { return e.queue.Waiting() }

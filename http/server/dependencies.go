@@ -29,6 +29,7 @@ import (
 type Engine interface {
 	Query(ctx context.Context, req *planner.Request) (*planner.Result, error)
 	Running() []planner.Running
+	Waiting() int
 	Cancel(id schema.ID) bool
 }
 
@@ -86,8 +87,8 @@ type Overview interface {
 	Cluster(ctx context.Context) *admin.Cluster
 	Peers(ctx context.Context) []admin.Peer
 	Node(ctx context.Context, id string) (*admin.Node, error)
-	// Lag returns one measure of how far this node is behind; metrics.go lists the names.
-	Lag(what string) float64
+	// Gauges measures this node, without asking others; metrics_status.go lists the names.
+	Gauges() map[string]float64
 }
 
 // Membership changes the members, the leader, the replication factor and the format level.

@@ -121,7 +121,7 @@ func (stubAdmin) RunOnAll(ctx context.Context, kind string, _ func(done, total i
 	return nil, ctx.Err()
 }
 
-func (stubAdmin) Lag(string) float64 { return 0 }
+func (stubAdmin) Gauges() map[string]float64 { return nil }
 
 func start(t *testing.T, with setup) *testServer {
 	t.Helper()

@@ -1,14 +1,18 @@
 package server
 
 import (
+	"crypto/tls"
 	"net/http"
+	"runtime"
 	"strconv"
+	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/collectors"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
+	"github.com/assaydb/assay/http/auth"
 	"github.com/assaydb/assay/http/limit"
 	"github.com/assaydb/assay/http/server/problem"
 	"github.com/assaydb/assay/ingest"
@@ -27,9 +31,11 @@ type metrics struct {
 	scanned  *prometheus.CounterVec
 
 	scannedRows, scannedBytes, cacheHits prometheus.Counter
+
+	https atomic.Pointer[tls.Config] // nil without TLS
 }
 
-func newMetrics(deps Dependencies, loads *limit.Semaphore) *metrics {
+func newMetrics(version string, deps Dependencies, loads *limit.Semaphore) *metrics {
 	m := &metrics{
 		registry: prometheus.NewRegistry(),
 		requests: counters("assay_http_requests_total", "Requests served, by route and status.",
@@ -60,8 +66,12 @@ func newMetrics(deps Dependencies, loads *limit.Semaphore) *metrics {
 	m.registry.MustRegister(m.requests, m.seconds, m.loads, m.rows, m.bytesIn, m.queries, m.scanned,
 		m.scannedRows, m.scannedBytes, m.cacheHits,
 		collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
+	m.loads.WithLabelValues("failed") // increase() misses the first failure of a series that starts at 1
 	m.registerNodeGauges(deps, loads)
-	m.registerLagGauges(deps.Cluster)
+	m.registry.MustRegister(statusCollector(deps.Cluster))
+	m.registry.MustRegister(deliveryCollector(deps.Catalog), inboxCollector(deps.Inboxes))
+	m.registerBuildInfo(version)
+	m.registerAuditGauges(deps.Auth)
 	m.registerCompactionCounters(deps.Node)
 	m.registerScheduleMetrics(deps.Schedules)
 	return m
@@ -82,27 +92,43 @@ func (m *metrics) registerNodeGauges(deps Dependencies, loads *limit.Semaphore) 
 		func() float64 { return deps.Node.Memory("limit") })
 	m.gauge("assay_queries_running", "Statements running or queued.",
 		func() float64 { return float64(len(deps.Engine.Running())) })
+	m.gauge("assay_queries_waiting", "Queries that wait for one of the max-queries slots.",
+		func() float64 { return float64(deps.Engine.Waiting()) })
+	m.gauge("assay_https_certificate_expiry_timestamp_seconds", "When the certificate for clients expires; 0 if none.",
+		m.httpsExpiry)
 	m.gauge("assay_loads_running", "Uploads being converted.", func() float64 { return float64(loads.Running()) })
 }
 
-func (m *metrics) registerLagGauges(cluster Overview) {
-	for _, c := range []struct{ key, name, help string }{
-		{"leader", "assay_raft_leader", "1 if this node is the Raft leader, else 0."},
-		{"leaderless", "assay_raft_leaderless", "1 while this node knows of no leader, else 0."},
-		{"raft", "assay_raft_behind_commands", "Raft log entries received but not yet applied."},
-		{"copies", "assay_copies_missing_files", "Files assigned to this node but not yet copied."},
-		{"copies_bytes", "assay_copies_missing_bytes", "Size of the missing files."},
-		{"extra_bytes", "assay_copies_extra_bytes", "Size of local files assigned to other nodes."},
-		{"mirror_commands", "assay_mirror_behind_commands", "Catalog changes not yet mirrored."},
-		{"mirror_objects", "assay_mirror_behind_objects", "Pending mirror copies, moves and deletions."},
-		{"mirror_bytes", "assay_mirror_behind_bytes", "Size of the pending objects."},
-		{"mirror_seconds", "assay_mirror_behind_seconds", "Age of the oldest change that is not mirrored; 0 if none."},
-		{"cold_bytes", "assay_cold_bytes", "Size of the cluster's segments that live in the mirror alone."},
-		{"cache_bytes", "assay_cold_cache_bytes", "Ranges of cold segments on this node's disk."},
-		{"backup_seconds", "assay_backup_age_seconds", "Age of the latest catalog backup; 0 if none."},
-	} {
-		m.gauge(c.name, c.help, func() float64 { return cluster.Lag(c.key) })
+func (m *metrics) registerBuildInfo(version string) {
+	m.registry.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{
+		Name: "assay_build_info", Help: "Always 1; the labels name this node's release.",
+		ConstLabels: prometheus.Labels{"version": version, "go_version": runtime.Version()},
+	}, func() float64 { return 1 }))
+}
+
+func (m *metrics) registerAuditGauges(identities *auth.Service) {
+	m.gauge("assay_audit_queued_entries", "Audit entries of this node that are not committed yet.", func() float64 {
+		queued, _ := identities.AuditLog().Backlog()
+		return float64(queued)
+	})
+	m.gauge("assay_audit_backlog_ratio",
+		"How full the catalog is of this node's audit entries; at 1, users are refused.", func() float64 {
+			_, fill := identities.AuditLog().Backlog()
+			return fill
+		})
+}
+
+// httpsExpiry returns when the certificate that clients see expires, in seconds since 1970, or 0.
+func (m *metrics) httpsExpiry() float64 {
+	c := m.https.Load()
+	if c == nil || c.GetCertificate == nil {
+		return 0
 	}
+	pair, err := c.GetCertificate(&tls.ClientHelloInfo{})
+	if err != nil || pair == nil || pair.Leaf == nil {
+		return 0
+	}
+	return float64(pair.Leaf.NotAfter.Unix())
 }
 
 func (m *metrics) registerCompactionCounters(node Node) {

@@ -53,7 +53,7 @@ func New(cfg Config, deps Dependencies) (*Server, error) {
 		replies: idempotency.NewCache(),
 		meter:   quota.NewMeter(time.Now),
 	}
-	s.metrics = newMetrics(deps, s.loads)
+	s.metrics = newMetrics(cfg.Version, deps, s.loads)
 	s.drained, s.drain = context.WithCancel(context.Background())
 	if deps.Members != nil {
 		s.relay = relay.New(s.drained, deps.Members)
@@ -97,6 +97,7 @@ func (s *Server) Serve(l net.Listener, tlsConfig *tls.Config) error {
 	var err error
 	if tlsConfig != nil {
 		s.http.TLSConfig = tlsConfig
+		s.metrics.https.Store(tlsConfig)
 		err = s.http.ServeTLS(l, "", "")
 	} else {
 		err = s.http.Serve(l)

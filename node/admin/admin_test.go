@@ -44,6 +44,15 @@ func TestCluster(t *testing.T) {
 	}
 }
 
+func TestGaugesCountNodes(t *testing.T) {
+	_, nodes := newWorld(t, 3, func(_ string, c *admin.Config) {
+		c.Alive = func(node string) bool { return node != "n3" }
+	})
+	if g := nodes[0].Gauges(); g["nodes all up"] != 2 || g["nodes all down"] != 1 || g["leader"] != 1 {
+		t.Errorf("%v", g)
+	}
+}
+
 func TestAloneIsHealthy(t *testing.T) {
 	w := &world{catalog: catalog.New(), leader: "n1"}
 	a := admin.New(admin.Config{Node: "n1", Catalog: w, Ready: func() error { return nil }})

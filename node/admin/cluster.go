@@ -132,14 +132,19 @@ func addAmounts(a, b repair.Amount) repair.Amount {
 	return repair.Amount{Files: a.Files + b.Files, Bytes: a.Bytes + b.Bytes}
 }
 
-// members returns all nodes with their reports, sorted by id. A standalone node may be absent from the catalog.
-func (a *Admin) members(ctx context.Context, view *catalog.Snapshot) []Node {
+// knownMembers returns the members sorted by id, with this node: a standalone one may be absent from the catalog.
+func (a *Admin) knownMembers(view *catalog.Snapshot) []catalog.Member {
 	known := view.Members()
 	if !slices.ContainsFunc(known, func(m catalog.Member) bool { return m.ID == a.cfg.Node }) {
 		known = append(known, catalog.Member{ID: a.cfg.Node, Role: catalog.RoleAll})
 		slices.SortFunc(known, func(x, y catalog.Member) int { return strings.Compare(x.ID, y.ID) })
 	}
+	return known
+}
 
+// members returns all nodes with their reports, sorted by id.
+func (a *Admin) members(ctx context.Context, view *catalog.Snapshot) []Node {
+	known := a.knownMembers(view)
 	ids := make([]string, len(known))
 	for i, m := range known {
 		ids[i] = m.ID

@@ -44,6 +44,13 @@ type waiter struct {
 // New returns an empty Queue.
 func New(l Limits) *Queue { return &Queue{limits: l} }
 
+// Waiting returns the length of the queue.
+func (q *Queue) Waiting() int {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	return q.waiting
+}
+
 // Permit is the right to run. It is not safe for concurrent use.
 type Permit struct {
 	queue   *Queue

@@ -42,6 +42,9 @@ func TestFair(t *testing.T) {
 			synctest.Wait()
 		}
 
+		if n := q.Waiting(); n != 4 {
+			t.Errorf("%d are waiting, want 4", n)
+		}
 		first.Release()
 		synctest.Wait()
 		close(order)

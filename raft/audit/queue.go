@@ -65,6 +65,16 @@ func (q *queue) hurryFor(g *group) {
 	}
 }
 
+// len counts the entries of all groups.
+func (q *queue) len() (n int) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	for _, g := range q.groups {
+		n += len(g.entries)
+	}
+	return n
+}
+
 // last returns the newest group, or nil.
 func (q *queue) last() *group {
 	q.mu.Lock()

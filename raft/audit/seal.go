@@ -28,6 +28,16 @@ func (l *Log) backlogged() bool {
 	return chainOf(l.cfg.Catalog.Snapshot(), l.cfg.Node).unsealedBytes() >= maxBacklog*l.cfg.FileBytes
 }
 
+// Backlog returns how many of this node's entries await their commit, and the share of its room in the catalog that
+// committed entries take until they are sealed. At 1, nothing more is written.
+func (l *Log) Backlog() (queued int, fill float64) {
+	if l == nil {
+		return 0, 0
+	}
+	unsealed := chainOf(l.cfg.Catalog.Snapshot(), l.cfg.Node).unsealedBytes()
+	return l.queue.len(), float64(unsealed) / float64(maxBacklog*l.cfg.FileBytes)
+}
+
 func (l *Log) runSealer(ctx context.Context) {
 	moved, failing := l.cfg.Restored == nil || l.cfg.Mirror == nil, false
 	for tick := time.Tick(sealEvery); ; {

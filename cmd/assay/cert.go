@@ -3,6 +3,7 @@ package main
 import (
 	"fmt"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -35,6 +36,7 @@ files within seconds, without a restart. To use your own authority instead, see 
 
 func (cc certCmd) newCommand() *cobra.Command {
 	var dir string
+	var ifMissing bool
 	cmd := &cobra.Command{
 		Use:   "new --out DIR NODE[=HOST,...]...",
 		Short: "Create node certificates, and an authority if DIR has none",
@@ -50,6 +52,7 @@ gossip.key is one line of 32 random bytes in base64, identical on all nodes.`,
   assay cert new --out certs n4=n4.example.org,10.0.0.4`,
 	}
 	cmd.Flags().StringVar(&dir, "out", "", "directory for the authority and node certificates (required)")
+	cmd.Flags().BoolVar(&ifMissing, "if-missing", false, "skip the nodes that have a certificate, instead of failing")
 	cmd.MarkFlagRequired("out") //nolint:errcheck // the flag exists
 
 	cmd.RunE = func(_ *cobra.Command, args []string) error {
@@ -63,6 +66,13 @@ gossip.key is one line of 32 random bytes in base64, identical on all nodes.`,
 			return err
 		}
 
+		if ifMissing {
+			have, err := authority.Nodes()
+			if err != nil {
+				return err
+			}
+			nodes = slices.DeleteFunc(nodes, func(n certs.Node) bool { return slices.Contains(have, n.ID) })
+		}
 		if err := authority.Add(nodes); err != nil {
 			return err
 		}

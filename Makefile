@@ -14,7 +14,10 @@ BENCHROWS ?= 1000000
 BENCHCOUNT ?= 8
 BENCHOUT  ?= .tools/bench
 BENCH     ?= .
-PGO       ?= cmd/assay/cpu.pprof
+PGO       ?= cmd/assay/default.pgo
+
+# The go command would compile every package again with that profile for each test of cmd/assay. Only builds name it.
+export GOFLAGS := $(filter-out -pgo=%,$(shell $(GO) env GOFLAGS)) -pgo=off
 
 # Property tests draw the same cases in every run, so that a change is not refused by chance. `make soak` draws others.
 export RAPID_SEED ?= $(SEED)
@@ -23,6 +26,7 @@ GOFUMPT      := $(TOOLS)/gofumpt-v0.12.0
 GOLANGCI     := $(TOOLS)/golangci-lint-v2.15.0
 VERSITYGW    := $(TOOLS)/versitygw
 GARAGE       := $(TOOLS)/garage
+NFPM         := $(TOOLS)/nfpm-v2.48.0
 BENCHSTAT    := $(TOOLS)/benchstat
 
 .DEFAULT_GOAL := help
@@ -34,6 +38,29 @@ help: ## print this list
 build: ## build the binary into bin/assay; PGO=off compiles sooner, and runs a little slower
 	@mkdir -p bin
 	CGO_ENABLED=0 $(GO) build -pgo=$(PGO) -trimpath -ldflags "-X main.version=$(VERSION)" -o bin/assay ./cmd/assay
+
+DIST       ?= dist
+PLATFORMS  ?=
+DEPLOYTOOLS ?= $(CURDIR)/.tools/deploy
+
+.PHONY: release deploy-test deploy-tools
+release: $(NFPM) ## archives, deb, rpm, image, chart, SBOM and checksums of VERSION in DIST; all PLATFORMS, or such as linux/amd64
+	$(GO) run ./cmd/release -version '$(VERSION)' -platforms '$(PLATFORMS)' -dist '$(DIST)' -pgo '$(PGO)' -go '$(GO)' -nfpm '$(NFPM)'
+
+deploy-test: $(NFPM) deploy-tools ## build a release, and try its packages, image, chart, module and alerts (root; 3 GB)
+	$(SUBMAKE) release VERSION=0.0.1-test DIST=$(DEPLOYTOOLS)/dist
+	PATH="$(DEPLOYTOOLS)/conda/bin:$(DEPLOYTOOLS)/prometheus/usr/bin:$$PATH:/usr/sbin" \
+		ASSAY_DEPLOY_TOOLS=$(DEPLOYTOOLS) ASSAY_NFPM=$(NFPM) $(FULLTEST) -timeout 60m -run '^TestDeploy' ./cmd/release
+
+# The package prometheus is only unpacked, because installing it would start a server.
+deploy-tools:
+	.ci/apt-install debootstrap iproute2 openssl qemu-user-static rpm systemd umoci
+	mkdir -p $(DEPLOYTOOLS)
+	[ -d $(DEPLOYTOOLS)/conda ] || $(CONDA) -p $(DEPLOYTOOLS)/conda kubernetes-helm=4.2 kubernetes-server=1.34 \
+		kubernetes-client=1.34 etcd opentofu=1.11 terraform-provider-aws=6.46 docker-compose
+	cd $(DEPLOYTOOLS) && { [ -d prometheus ] || { apt-get download prometheus && dpkg -x prometheus_*.deb prometheus; }; }
+	cd $(DEPLOYTOOLS) && { [ -d debian ] || { rm -rf debian.new && \
+		PATH="$$PATH:/usr/sbin" debootstrap --variant=minbase bookworm debian.new > debootstrap.log && mv debian.new debian; }; }
 
 demo: build ## start a node, load sample data over HTTP, run queries, stay up until ^C
 	@bin/assay demo
@@ -85,9 +112,9 @@ releases: $(RELEASES:%=.tools/releases/%/assay)
 upgrade-test: releases ## build the last release from git, and upgrade three of its nodes under load, with users
 	$(FULLTEST) -timeout 20m -run '^TestUpgrade' ./cmd/assay
 
-release-check: ## what does not fit CI: every test at full size, Superset, Spark, Trino, the first release, fuzzing and make soak; takes hours
+release-check: ## what does not fit CI: every test at full size, Superset, Spark, Trino, the first release, deployments, fuzzing and make soak; takes hours
 	mkdir -p .tools && sed '/\[release-check]/,/^$$/d' .ci/allowed-skips > .tools/release-skips
-	$(SUBMAKE) STRICT=1 SKIPS=.tools/release-skips RELEASES='dd5cbab 4f39800' tools upgrade-test clients engines
+	$(SUBMAKE) STRICT=1 SKIPS=.tools/release-skips RELEASES='dd5cbab 4f39800' tools upgrade-test clients engines deploy-test
 	$(SUBMAKE) STRICT=1 integration race
 	$(SUBMAKE) fuzz soak
 
@@ -185,7 +212,7 @@ bench: build rivals ## a small benchmark against DuckDB and ClickHouse (BENCHROW
 	bin/assay bench hunt --only speed --seed $(SEED) --tables 4 --shrink 0
 
 profile: build rivals ## record the CPU profile that guides the compiler in make build; takes about 7 minutes
-	bench/profile.sh bin/assay cmd/assay/cpu.pprof
+	bench/profile.sh bin/assay cmd/assay/default.pgo
 
 scale: build ## forecast 500 TB on 100 nodes (SCALEFLAGS); takes minutes and rewrites bench/SCALE.md
 	bin/assay bench scale --out bench/results/scale.json --page bench/SCALE.md $(SCALEFLAGS)
@@ -238,6 +265,9 @@ $(VERSITYGW):
 $(BENCHSTAT):
 	GOBIN=$(TOOLS) GOFLAGS="$(TOOLFLAGS)" GOGC=400 $(GO) install golang.org/x/perf/cmd/benchstat@v0.0.0-20260908200009-22c9c6c9d4da
 
+$(NFPM):
+	GOBIN=$(TOOLS) GOFLAGS="$(TOOLFLAGS)" GOGC=400 $(GO) install github.com/goreleaser/nfpm/v2/cmd/nfpm@v2.48.0 && mv $(TOOLS)/nfpm $@
+
 $(GOFUMPT):
 	GOBIN=$(TOOLS) GOFLAGS="$(TOOLFLAGS)" GOGC=400 $(GO) install mvdan.cc/gofumpt@v0.12.0 && mv $(TOOLS)/gofumpt $@
 
@@ -245,4 +275,4 @@ $(GOLANGCI):
 	GOBIN=$(TOOLS) GOFLAGS="$(TOOLFLAGS)" GOGC=400 $(GO) install github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0 && mv $(TOOLS)/golangci-lint $@
 
 clean: ## remove build output and demo data
-	rm -rf bin demo-data .cluster .tools/base .tools/compare
+	rm -rf bin dist demo-data .cluster .tools/base .tools/compare

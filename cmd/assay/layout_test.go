@@ -84,7 +84,7 @@ var innerFloors = map[string][]string{
 	"cmd": {
 		"assay/internal/cli",
 		"assay/internal/accesscmd assay/internal/benchcmd",
-		"assay testrun",
+		"assay release testrun",
 	},
 }
 
@@ -103,7 +103,7 @@ var owners = map[string][]string{
 	"github.com/coreos/go-oidc":        {"http/auth/sso"},
 	"github.com/netresearch/go-cron":   {"node/schedule"},
 	"github.com/wneessen/go-mail":      {"node/notice"},
-	"github.com/spf13/cobra":           {"cmd/assay"},
+	"github.com/spf13/cobra":           {"cmd/assay", "cmd/release"},
 	"github.com/prometheus":            {"http/server", "node"},
 	"gonum.org/v1/plot":                {"bench/report"},
 	"github.com/HdrHistogram":          {"bench/drive"},
@@ -197,7 +197,7 @@ func TestLayoutTopLevel(t *testing.T) {
 	allowed := []string{
 		"cmd", "node", "raft", "planner", "storage", "ingest", "http", "bench", "go.mod", "go.sum",
 		"Makefile", "README.md",
-		"LICENSE", "doc.go", "deploy", "docs", "bin", "demo-data",
+		"LICENSE", "doc.go", "deploy", "docs", "bin", "dist", "demo-data",
 	}
 	entries, err := os.ReadDir("../..")
 	if err != nil {

@@ -8,16 +8,23 @@ import (
 	"context"
 	"os"
 	"os/signal"
+	"runtime/debug"
 	"syscall"
 	_ "time/tzdata" // queries name time zones, and machines may have no database of them
+
+	_ "golang.org/x/crypto/x509roots/fallback" // the image has no certificate authorities with which to check S3
 
 	"github.com/assaydb/assay/cmd/assay/internal/cli"
 )
 
-// version is set by the linker.
-var version = "unknown"
+// version is set by the linker, or else by main.
+var version = unknownVersion
 
 func main() {
+	if info, ok := debug.ReadBuildInfo(); ok {
+		version = versionOf(version, info)
+	}
+
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	context.AfterFunc(ctx, stop) // a second signal ends the process at once
 	code := run(ctx, os.Args[1:], cli.Terminal{In: os.Stdin, Out: os.Stdout, Err: os.Stderr, LookupEnv: os.LookupEnv})

@@ -112,8 +112,8 @@ func (s *steps) add(name string) {
 func failing(t *testing.T) string {
 	t.Helper()
 	bin := filepath.Join(t.TempDir(), "assay-failpoint")
-	if out, err := exec.Command("go", "build", "-tags", "failpoint", "-ldflags", "-s -w", "-o", bin, ".").
-		CombinedOutput(); err != nil {
+	build := exec.Command("go", "build", "-pgo=off", "-tags", "failpoint", "-ldflags", "-s -w", "-o", bin, ".")
+	if out, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("build: %v: %s", err, out)
 	}
 	return bin

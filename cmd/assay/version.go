@@ -3,10 +3,21 @@ package main
 import (
 	"fmt"
 	"runtime"
+	"runtime/debug"
 
 	"github.com/assaydb/assay/cmd/assay/internal/cli"
 	"github.com/spf13/cobra"
 )
+
+const unknownVersion = "unknown"
+
+// versionOf prefers the linker's version to that of the module, which go install and go build record.
+func versionOf(linked string, info *debug.BuildInfo) string {
+	if module := info.Main.Version; linked == unknownVersion && module != "" && module != "(devel)" {
+		return module
+	}
+	return linked
+}
 
 func versionCommand(term cli.Terminal) *cobra.Command {
 	return &cobra.Command{

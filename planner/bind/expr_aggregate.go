@@ -88,7 +88,7 @@ func (b *aggregateBinder) aggregateSpec(
 	if call.Separator != nil {
 		params = append(params, schema.TextValue(*call.Separator))
 	}
-	if def.Name != "group_concat" { // CheckModifiers has handled the other order-sensitive aggregates
+	if !aggregate.TakesOrder(def.Name) { // CheckModifiers has handled the other order-sensitive aggregates
 		values, order = values[:len(values)-len(order)], nil
 	}
 
@@ -107,6 +107,7 @@ func (b *aggregateBinder) aggregateSpec(
 
 	b.functions.CheckJSONComparison(call.Pos, spec.Name, values)
 	spec.Result = b.functions.AggregateType(spec)
+	spec.OrderImplied = len(call.OrderBy) == 1 && call.OrderBy[0].Implied
 	return spec, values, nil
 }
 

@@ -56,7 +56,7 @@ func reassociateLateral(before []sqlparse.TableExpr, t sqlparse.TableExpr, later
 		return ok && d.Lateral
 	}
 	j, ok := t.(*sqlparse.Join)
-	if !ok || j.Kind > sqlparse.LeftJoin || j.Natural || len(j.Using) > 0 {
+	if !ok || j.Kind > sqlparse.LeftJoin || j.Asof || j.Natural || len(j.Using) > 0 {
 		if !lateral && !isLateral(t) {
 			return nil
 		}

@@ -36,9 +36,15 @@ func (b *joinBinder) joinInputs(
 	}
 
 	var n logical.Node
-	if on == nil || !decorrelate.HasSubquery(on) {
+	switch {
+	case j.Asof:
+		n, err = b.asofJoin(j, left, right, on)
+	case on == nil || !decorrelate.HasSubquery(on):
 		n = newJoin(j.Kind, left, right, on)
-	} else if n, err = b.decorrelator.PlanJoin(j, left, right, on, subs); err != nil {
+	default:
+		n, err = b.decorrelator.PlanJoin(j, left, right, on, subs)
+	}
+	if err != nil {
 		return nil, nil, err
 	}
 	if len(pairs) == 0 {
@@ -86,13 +92,13 @@ func naturalColumns(ls, rs *scope) []string {
 // usingColumn holds the two ordinals of a USING column in the joined scope.
 type usingColumn struct{ left, right int }
 
-// joinCondition binds ON, or builds the equalities of USING.
+// joinCondition binds ON, or builds the equalities of USING. In an ASOF JOIN its last column is the time.
 func (b *joinBinder) joinCondition(
 	j *sqlparse.Join, ls, rs, both *scope, using []string, subs *decorrelate.Subqueries,
 ) (expr.Expr, []usingColumn, error) {
 	var conds []expr.Expr
 	var pairs []usingColumn
-	for _, name := range using {
+	for i, name := range using {
 		l, err := b.names.resolveColumn(ls, &sqlparse.Column{Pos: j.Pos, Name: name})
 		if err != nil {
 			return nil, nil, err
@@ -104,7 +110,11 @@ func (b *joinBinder) joinCondition(
 		}
 
 		p := usingColumn{l.(*expr.Column).Index, r.(*expr.Column).Index + len(ls.cols)}
-		same, err := expr.NewCall("=", l, logical.ShiftColumns(r, len(ls.cols)))
+		op := "="
+		if j.Asof && i == len(using)-1 {
+			op = ">="
+		}
+		same, err := expr.NewCall(op, l, logical.ShiftColumns(r, len(ls.cols)))
 		if err != nil {
 			return nil, nil, b.report.Locate(err, j.Pos)
 		}
@@ -234,6 +244,10 @@ func (b *joinBinder) bindLateral(
 		return nil, nil, b.report.Errorf(d.Pos, errs.Meaning, "unsupported-syntax", 1235,
 			"not supported: LATERAL with RIGHT, FULL or NATURAL JOIN or USING").
 			WithHint("write LEFT JOIN or JOIN, with ON")
+	}
+
+	if j.Asof {
+		return nil, nil, b.report.Unsupported(d.Pos, "LATERAL with ASOF JOIN")
 	}
 
 	var rs *scope

@@ -18,6 +18,7 @@ func bindClauses(st *statement, q *sqlparse.Select, n logical.Node, columns *sco
 		s.bindQualify,
 		s.bindLimitBy,
 		s.bindWindows,
+		s.alignSubqueries,
 
 		// Build the plan in the order of evaluation.
 		s.planAggregate,

@@ -73,6 +73,7 @@ func (s *selectBinder) addSortKeys(p *logical.Project, sort *logical.Sort) (late
 		}
 	}
 
+	s.totals.recordWrittenKeys(sort)
 	for i := range s.items {
 		if !used[i] {
 			sort.Keys = append(sort.Keys, logical.SortKey{Column: i})

@@ -55,6 +55,8 @@ type statementTotals struct {
 	companions bool // some table has companions
 	markers    bool // some expression has a marker of package reported
 
+	writtenKeys map[*logical.Sort]int // of a SELECT with LIMIT; its other keys break ties
+
 	scans  map[*logical.Scan]Access
 	hashes map[expr.Expr]hashedColumn // by mask
 

@@ -194,7 +194,7 @@ func (u *unnester) unnestJoin(n *logical.Join) (*unnested, error) {
 	if n.Kind == logical.InnerJoin {
 		return u.unnestInnerJoin(l, r, on)
 	}
-	return u.unnestOneSidedJoin(n.Kind, l, r, on)
+	return u.unnestOneSidedJoin(n, l, r, on)
 }
 
 // shiftRight remaps the right input's columns in e so that they start at width instead of from.
@@ -245,9 +245,10 @@ func (u *unnester) unnestInnerJoin(l, r *unnested, on []expr.Expr) (*unnested, e
 	return u.unnestFilter(out.withOutput(append(logical.Ordinals(0, l.width), logical.Ordinals(width, r.width)...)), on)
 }
 
-// unnestOneSidedJoin unnests a left, semi or anti join. Whether a left row has a match depends on the parameter values,
+// unnestOneSidedJoin unnests any join but an inner one. Whether a left row has a match depends on the parameter values,
 // so every parameter of the right input and the condition must be a column of the left input.
-func (u *unnester) unnestOneSidedJoin(kind logical.JoinKind, l, r *unnested, on []expr.Expr) (*unnested, error) {
+func (u *unnester) unnestOneSidedJoin(n *logical.Join, l, r *unnested, on []expr.Expr) (*unnested, error) {
+	kind := n.Kind
 	needs := slices.Concat(r.residual, on)
 	for _, id := range r.paramIDs() {
 		needs = append(needs, &expr.Column{Index: id, Typ: u.values[id].Type()})
@@ -283,7 +284,8 @@ func (u *unnester) unnestOneSidedJoin(kind logical.JoinKind, l, r *unnested, on 
 		kind, on = logical.AntiJoin, []expr.Expr{open}
 	}
 
-	out.node = &logical.Join{Kind: kind, Left: l.node, Right: r.node, On: logical.And(append(on, also...)...)}
+	join := n.With(l.node, r.node, logical.And(append(on, also...)...))
+	join.Kind, out.node = kind, join
 	if !kind.OutputsRight() {
 		return out, nil
 	}

@@ -199,7 +199,7 @@ func (c *codec) wireReceive(n *Receive) {
 func (c *codec) wireHashJoin(n *HashJoin) {
 	c.wireNode(&n.Probe)
 	c.wireNode(&n.Build)
-	wire.Enum(c.w, &n.Kind, NotInJoin, "join")
+	wire.Enum(c.w, &n.Kind, AsofJoin, "join")
 
 	for i := range wire.Slice(c.w, &n.ProbeKeys, 2, maxColumns) {
 		if c.w.Reading() {
@@ -209,6 +209,9 @@ func (c *codec) wireHashJoin(n *HashJoin) {
 		c.wireExpr(&n.BuildKeys[i])
 	}
 	c.wireOptionalExpr(&n.Cond)
+	if n.Kind == AsofJoin {
+		c.wireSortKeys(&n.Nearest)
+	}
 }
 
 func (c *codec) wireExpand(n *Expand) {

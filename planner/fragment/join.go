@@ -17,15 +17,16 @@ const (
 	SemiJoin                  // probe rows with a match
 	AntiJoin                  // probe rows without a match
 	NotInJoin                 // null-aware AntiJoin: a NULL on either side drops the row; one key, no Cond
+	AsofJoin                  // LeftJoin with only the first pair of each probe row, in the order of Nearest
 )
 
 // String names the join as EXPLAIN does.
 func (k JoinKind) String() string {
-	return [...]string{"inner", "left", "semi", "anti", "not in"}[k]
+	return [...]string{"inner", "left", "semi", "anti", "not in", "asof"}[k]
 }
 
 // Pairs reports whether the output holds the build side's columns.
-func (k JoinKind) Pairs() bool { return k == InnerJoin || k == LeftJoin }
+func (k JoinKind) Pairs() bool { return k == InnerJoin || k == LeftJoin || k == AsofJoin }
 
 // HashJoin builds a hash table from Build, spilling if necessary, and probes it with Probe.
 //
@@ -37,6 +38,7 @@ type HashJoin struct {
 	Probe, Build         Node
 	ProbeKeys, BuildKeys []expr.Expr
 	Cond                 expr.Expr // nil: none
+	Nearest              []SortKey // columns of Build; only in an AsofJoin
 
 	// ProbeRows and BuildRows are estimates, or 0 if unknown. They are not encoded.
 	ProbeRows, BuildRows int64

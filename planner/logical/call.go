@@ -57,7 +57,7 @@ func FormatCall(s aggregate.Spec, args []expr.Expr) string {
 func EqualCalls(a, b Call) bool {
 	return a.Spec.Name == b.Spec.Name && a.Spec.Distinct == b.Spec.Distinct && a.Spec.Result == b.Spec.Result &&
 		slices.Equal(a.Spec.Params, b.Spec.Params) && slices.Equal(a.Spec.Order, b.Spec.Order) &&
-		slices.EqualFunc(a.Args, b.Args, expr.Equal)
+		a.Spec.OrderImplied == b.Spec.OrderImplied && slices.EqualFunc(a.Args, b.Args, expr.Equal)
 }
 
 // EqualWindowCalls is EqualCalls for window functions over the same window.

@@ -145,6 +145,7 @@ func describeJoin(n *Join) string {
 		SemiJoin:  "Semi join",
 		AntiJoin:  "Anti join",
 		NotInJoin: "Not in join",
+		AsofJoin:  "Asof join",
 	}[n.Kind]
 	if n.On != nil {
 		s += " on " + expr.Format(n.On)

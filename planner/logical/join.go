@@ -15,26 +15,34 @@ const (
 	SemiJoin
 	AntiJoin
 	NotInJoin
+	AsofJoin
 )
 
 // OutputsRight reports whether the output includes the right input's columns.
-func (k JoinKind) OutputsRight() bool { return k == InnerJoin || k == LeftJoin }
+func (k JoinKind) OutputsRight() bool { return k == InnerJoin || k == LeftJoin || k == AsofJoin }
 
 // Join matches the rows of Left and Right for which On is true. A nil On matches all pairs.
 //
 // LeftJoin also returns unmatched left rows, padded with NULLs. SemiJoin returns the left rows that have a match and
 // AntiJoin the rest. NotInJoin is the null-aware anti join: it returns a left row if On, which compares the two sides,
-// is false (not NULL) for every right row.
+// is false (not NULL) for every right row. AsofJoin is a LeftJoin that keeps only the first match of each left row, in
+// the order of Nearest.
 type Join struct {
 	Kind        JoinKind
 	Left, Right Node
 	On          expr.Expr
+	Nearest     []SortKey // ordinals of Right: the time, then the tie-breakers that ruleTies adds
+}
+
+// With returns a join of the same kind over other inputs, of which the right one keeps its ordinals.
+func (n *Join) With(left, right Node, on expr.Expr) *Join {
+	return &Join{Kind: n.Kind, Left: left, Right: right, On: on, Nearest: n.Nearest}
 }
 
 // Inputs returns left and right.
 func (n *Join) Inputs() []Node { return []Node{n.Left, n.Right} }
 
-// Fields returns the left columns, followed by the right columns for inner and left joins.
+// Fields returns the left columns, followed by the right columns if the kind outputs them.
 func (n *Join) Fields() []batch.Field {
 	if !n.Kind.OutputsRight() {
 		return n.Left.Fields()

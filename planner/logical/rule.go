@@ -11,15 +11,16 @@ type Rule struct {
 }
 
 // RequiredRules returns the rules that cannot be disabled: execution supports neither Distinct nor an unordered Limit
-// over distributed input.
+// over distributed input, and results must not depend on the other rules.
 func RequiredRules() []Rule {
-	return []Rule{{"distinct", ruleDistinct}, {"limit", ruleLimit}}
+	return []Rule{{"ties", ruleTies}, {"distinct", ruleDistinct}, {"limit", ruleLimit}}
 }
 
 // Rules returns all rules in the order they apply. share runs after pushdown, so that readers with different predicates
 // get separate subplans, and before prune, which would make equal subplans differ.
 func Rules(sizes Sizes) []Rule {
 	return []Rule{
+		{"ties", ruleTies},
 		{"distinct", ruleDistinct},
 		{"unordered", ruleUnordered},
 		{"constants", ruleConstants},

@@ -25,7 +25,7 @@ func (s Sizes) ruleAlternatives(n Node, env *expr.Env) Node { return s.splitJoin
 // splitJoins applies the rule to n, whose listed columns are keys of the inner joins directly above it.
 func (s Sizes) splitJoins(n Node, keys []int, env *expr.Env) Node {
 	j, ok := n.(*Join)
-	if ok && j.Kind != InnerJoin && j.Kind != NotInJoin {
+	if ok && j.Kind != InnerJoin && j.Kind != NotInJoin && j.Kind != AsofJoin {
 		keys := keyColumns(j.On, columnCount(j.Left))
 		if alternatives, rest := s.alternatives(j, keys); alternatives != nil {
 			return rulePushdown(splitOtherJoin(j, alternatives, rest), env)
@@ -53,7 +53,7 @@ func (s Sizes) splitJoins(n Node, keys []int, env *expr.Env) Node {
 	if alternatives, rest := s.alternatives(j, keys); alternatives != nil {
 		return rulePushdown(splitInnerJoin(j, alternatives, rest), env)
 	}
-	return &Join{j.Kind, s.splitJoins(j.Left, leftKeys, env), s.splitJoins(j.Right, rightKeys, env), j.On}
+	return j.With(s.splitJoins(j.Left, leftKeys, env), s.splitJoins(j.Right, rightKeys, env), j.On)
 }
 
 // keyColumns returns the columns that a condition, which may be nil, reads in equalities between the two sides.
@@ -104,7 +104,7 @@ func (s Sizes) alternatives(j *Join, keys []int) (alternatives []expr.Expr, rest
 func splitInnerJoin(j *Join, alternatives []expr.Expr, rest expr.Expr) *Union {
 	union := &Union{}
 	for _, e := range alternatives {
-		union.Branches = append(union.Branches, &Join{InnerJoin, j.Left, j.Right, And(e, rest)})
+		union.Branches = append(union.Branches, &Join{Kind: InnerJoin, Left: j.Left, Right: j.Right, On: And(e, rest)})
 		rest = And(rest, predicate("is not true", e))
 	}
 	return union
@@ -114,8 +114,9 @@ func splitInnerJoin(j *Join, alternatives []expr.Expr, rest expr.Expr) *Union {
 func splitOtherJoin(j *Join, alternatives []expr.Expr, rest expr.Expr) Node {
 	matched, unmatched := &Union{}, j.Left
 	for _, e := range alternatives {
-		matched.Branches = append(matched.Branches, &Join{SemiJoin, unmatched, j.Right, And(e, rest)})
-		unmatched = &Join{AntiJoin, unmatched, j.Right, And(e, rest)}
+		on := And(e, rest)
+		matched.Branches = append(matched.Branches, &Join{Kind: SemiJoin, Left: unmatched, Right: j.Right, On: on})
+		unmatched = &Join{Kind: AntiJoin, Left: unmatched, Right: j.Right, On: on}
 	}
 
 	switch j.Kind {

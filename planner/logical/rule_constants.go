@@ -36,7 +36,7 @@ func joinConstants(j *Join, env *expr.Env) Node {
 		out = Identity(j.Right)
 		out.Exprs, out.Names = append(left.Exprs, out.Exprs...), append(left.Names, out.Names...)
 	default:
-		return &Join{j.Kind, j.Left, j.Right, on}
+		return j.With(j.Left, j.Right, on)
 	}
 	if on == nil {
 		return out

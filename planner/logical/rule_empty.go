@@ -81,7 +81,7 @@ func emptyJoin(n *Join) Node {
 		return emptyValues(n)
 	case !right:
 		return n
-	case n.Kind == LeftJoin:
+	case n.Kind.OutputsRight():
 		p := Identity(n.Left)
 		for _, f := range n.Right.Fields() {
 			p.AddColumn(&expr.Literal{Value: schema.NullValue(f.Type)}, f.Name)

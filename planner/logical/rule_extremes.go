@@ -53,7 +53,7 @@ func joinExtremes(j *Join) Node {
 		return j
 	}
 	right.Calls = []Call{extreme}
-	return &Join{j.Kind, j.Left, right, And(append(on, inequality.withRight(left+len(right.Keys)))...)}
+	return j.With(j.Left, right, And(append(on, inequality.withRight(left+len(right.Keys)))...))
 }
 
 // crossComparison compares an expression over a join's left input with one over its right input.

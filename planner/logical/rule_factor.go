@@ -18,7 +18,7 @@ func ruleFactor(n Node, _ *expr.Env) Node {
 			return &Filter{n.Input, factorConjuncts(n.Cond)}
 		case *Join:
 			if n.On != nil && n.Kind != NotInJoin {
-				return &Join{n.Kind, n.Left, n.Right, factorConjuncts(n.On)}
+				return n.With(n.Left, n.Right, factorConjuncts(n.On))
 			}
 		}
 		return n

@@ -63,5 +63,5 @@ func foldJoin(n *Join, env *expr.Env) Node {
 	if isTrue(on) {
 		on = nil
 	}
-	return &Join{n.Kind, n.Left, n.Right, on}
+	return n.With(n.Left, n.Right, on)
 }

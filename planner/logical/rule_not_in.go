@@ -36,10 +36,11 @@ func ruleNotIn(n Node, env *expr.Env) Node {
 		}
 
 		leftNull, rightNull := anyOf(leftNulls), anyOf(rightNulls)
-		unequal := &Join{AntiJoin, &Filter{j.Left, predicate("is false", leftNull)}, j.Right, And(correlation, same)}
+		complete := &Filter{j.Left, predicate("is false", leftNull)}
+		unequal := &Join{Kind: AntiJoin, Left: complete, Right: j.Right, On: And(correlation, same)}
 		return rulePushdown(&Union{[]Node{
-			&Join{j.Kind, unequal, &Filter{j.Right, rightNull}, j.On},
-			&Join{j.Kind, &Filter{j.Left, leftNull}, j.Right, j.On},
+			j.With(unequal, &Filter{j.Right, rightNull}, j.On),
+			j.With(&Filter{j.Left, leftNull}, j.Right, j.On),
 		}}, env)
 	})
 }

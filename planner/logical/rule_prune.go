@@ -58,6 +58,9 @@ func prune(n Node, used columnSet) (Node, columnMap) {
 		return pruneWindow(n, used)
 	case *Shared:
 		return pruneProject(Identity(n), used)
+	case *usageProbe:
+		n.record(used)
+		return prune(n.Input, used)
 	}
 	return n, compactMap(allColumns(len(used)))
 }
@@ -161,6 +164,9 @@ func pruneJoin(n *Join, used columnSet) (Node, columnMap) {
 	if n.On != nil {
 		in.markUsed(n.On)
 	}
+	for _, k := range n.Nearest {
+		in[left+k.Column] = true
+	}
 
 	l, ml := prune(n.Left, in[:left:left])
 	r, mr := prune(n.Right, in[left:])
@@ -173,7 +179,10 @@ func pruneJoin(n *Join, used columnSet) (Node, columnMap) {
 		m = append(m, k)
 	}
 
-	out := &Join{n.Kind, l, r, m.remapExpr(n.On)}
+	out := &Join{Kind: n.Kind, Left: l, Right: r, On: m.remapExpr(n.On)}
+	for _, k := range n.Nearest {
+		out.Nearest = append(out.Nearest, SortKey{mr[k.Column], k.Desc})
+	}
 	if !n.Kind.OutputsRight() {
 		m = m[:left]
 	}

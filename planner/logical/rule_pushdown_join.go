@@ -58,9 +58,10 @@ func pushJoin(n *Join, cond expr.Expr, env *expr.Env) Node {
 		}
 	}
 
-	var out Node = &Join{kind, pushAll(n.Left, toLeft, env), pushAll(n.Right, toRight, env), And(on...)}
+	out := n.With(pushAll(n.Left, toLeft, env), pushAll(n.Right, toRight, env), And(on...))
+	out.Kind = kind
 	if len(above) > 0 {
-		out = &Filter{out, And(above...)}
+		return &Filter{out, And(above...)}
 	}
 	return out
 }

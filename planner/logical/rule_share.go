@@ -181,7 +181,7 @@ func sameOperator(a, b Node) bool {
 		return ok && a.Count == b.Count && a.Offset == b.Offset
 	case *Join:
 		b, ok := b.(*Join)
-		return ok && a.Kind == b.Kind && expr.Equal(a.On, b.On)
+		return ok && a.Kind == b.Kind && expr.Equal(a.On, b.On) && slices.Equal(a.Nearest, b.Nearest)
 	case *Barrier:
 		b, ok := b.(*Barrier)
 		return ok && a.View == b.View

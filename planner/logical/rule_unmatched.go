@@ -24,7 +24,7 @@ func ruleUnmatched(n Node, _ *expr.Env) Node {
 			return n
 		}
 
-		padded := appendNulls(&Join{AntiJoin, j.Left, j.Right, j.On}, j.Right.Fields())
+		padded := appendNulls(&Join{Kind: AntiJoin, Left: j.Left, Right: j.Right, On: j.On}, j.Right.Fields())
 		if rest := And(slices.Concat(conds[:at], conds[at+1:])...); rest != nil {
 			return &Filter{padded, rest}
 		}

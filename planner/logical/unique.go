@@ -10,7 +10,7 @@ import (
 // as with most of the lookups in a view, it can be left out.
 func (n *Join) keepsLeftRows() bool {
 	if n.Kind != LeftJoin || n.On == nil {
-		return false
+		return n.Kind == AsofJoin
 	}
 
 	left := columnCount(n.Left)

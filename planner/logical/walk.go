@@ -28,7 +28,9 @@ func MapInputs(n Node, f func(Node) Node) Node {
 	case *Union:
 		return n.mapBranches(f)
 	case *Join:
-		return &Join{n.Kind, f(n.Left), f(n.Right), n.On}
+		return n.With(f(n.Left), f(n.Right), n.On)
+	case *usageProbe:
+		return &usageProbe{f(n.Input), n.used}
 	case *Shared:
 		return &Shared{f(n.Input), n.Group, n.used}
 	}

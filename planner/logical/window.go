@@ -10,8 +10,8 @@ import (
 // Window computes window functions with the same partitioning and order. It outputs the input columns, then the calls.
 //
 // Functions such as ROW_NUMBER distinguish peers, so ties are broken deterministically. Ties lists the other columns
-// that the SELECT had below its windows, and is fixed at binding. The results of lower windows come next, but only if
-// they are used, so pruning an unused call never changes the result. First drops the tail of each partition.
+// that the SELECT had below its windows, and is final after ruleTies. The results of lower windows come next, but only
+// if they are used, so pruning an unused call never changes the result. First drops the tail of each partition.
 type Window struct {
 	Input      Node
 	Partition  []int // input ordinals, like all columns below

@@ -165,6 +165,9 @@ func (c *sideKeys) joinKeys(e *preAggregated) []expr.Expr {
 // belowJoin groups the side of a join that the aggregates read. Every row of a group is then emitted equally often.
 // For the build side of a left join, see eager_outer.go.
 func (g *eagerRewrite) belowJoin(n *fragment.HashJoin, keys, args []expr.Expr) *preAggregated {
+	if n.Kind == fragment.AsofJoin { // grouping by its times would save nothing
+		return nil
+	}
 	width := len(n.Probe.Fields())
 	sides := logical.Side(0)
 	for _, a := range args {

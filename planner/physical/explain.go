@@ -195,6 +195,9 @@ func describeJoin(n *fragment.HashJoin) string {
 	if n.Cond != nil {
 		s += " where " + expr.Format(n.Cond)
 	}
+	if n.Nearest != nil {
+		s += " first by " + describeKeys(n.Build, n.Nearest)
+	}
 	return s
 }
 

@@ -11,6 +11,7 @@ func joinKind(k logical.JoinKind) fragment.JoinKind {
 	return [...]fragment.JoinKind{
 		logical.InnerJoin: fragment.InnerJoin, logical.LeftJoin: fragment.LeftJoin, logical.SemiJoin: fragment.SemiJoin,
 		logical.AntiJoin: fragment.AntiJoin, logical.NotInJoin: fragment.NotInJoin,
+		logical.AsofJoin: fragment.AsofJoin,
 	}[k]
 }
 
@@ -28,7 +29,7 @@ func (b *builder) hashJoin(kind fragment.JoinKind, probe, build subplan, on expr
 	j := &fragment.HashJoin{Kind: kind, Probe: probe.node}
 	j.ProbeKeys, j.BuildKeys, j.Cond = splitJoinKeys(on, width)
 	rows := probe.rows
-	if len(j.ProbeKeys) == 0 {
+	if len(j.ProbeKeys) == 0 && kind != fragment.AsofJoin {
 		rows = saturatingMul(rows, build.rows)
 		if (kind == fragment.LeftJoin || kind == fragment.AntiJoin) && build.rows > 1 {
 			keyByProbeTests(j, width)

@@ -92,7 +92,7 @@ func (g *joinGraph) innerJoinRows(a, b *joinTree) (rows, pairs float64, connecte
 	return passing(bounds + others), passing(min(bounds, 2)), connected || bounds >= 2
 }
 
-// nonInnerJoinRows estimates the cardinality of a left, semi or anti join.
+// nonInnerJoinRows estimates the cardinality of any other join.
 func (g *joinGraph) nonInnerJoinRows(a, b *joinTree, r *relation) float64 {
 	matched, perRow, values := 0.5, 1.0, 0.0
 	for _, key := range r.keys {
@@ -113,6 +113,8 @@ func (g *joinGraph) nonInnerJoinRows(a, b *joinTree, r *relation) float64 {
 	switch r.kind {
 	case logical.LeftJoin:
 		return a.rows * math.Max(perRow, 1)
+	case logical.AsofJoin:
+		return a.rows
 	case logical.SemiJoin:
 		return math.Max(a.rows*matched, 1)
 	}

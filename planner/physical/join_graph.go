@@ -25,11 +25,12 @@ type joinGraph struct {
 // relation is one input of the joins.
 type relation struct {
 	node     logical.Node
-	kind     logical.JoinKind // how it is joined
-	on       expr.Expr        // condition of a non-inner join, over the graph's columns
-	needs    relationSet      // the other relations that the condition reads
-	keys     []*[2]keySide    // its equalities; set by findKeys
-	first    int              // its first column
+	kind     logical.JoinKind  // how it is joined
+	on       expr.Expr         // condition of a non-inner join, over the graph's columns
+	nearest  []logical.SortKey // of an ASOF join
+	needs    relationSet       // the other relations that the condition reads
+	keys     []*[2]keySide     // its equalities; set by findKeys
+	first    int               // its first column
 	input    subplan
 	rows     float64 // estimate
 	baseRows float64 // estimate before filtering
@@ -114,6 +115,7 @@ func (g *joinGraph) addJoin(n *logical.Join) []expr.Expr {
 
 	right := g.addRelation(n.Right, n.Kind)
 	r := g.relations[len(g.relations)-1]
+	r.nearest = n.Nearest
 	both := append(left[:len(left):len(left)], right...)
 	if n.On != nil {
 		r.on = substituteColumns([]expr.Expr{n.On}, both)[0]

@@ -134,6 +134,9 @@ func (g *joinGraph) buildTree(o *joinTree) (*joinedPlan, error) {
 	if j, ok := out.node.(*fragment.HashJoin); ok {
 		j.ProbeRows, j.BuildRows = int64(probe.rows), int64(build.rows)
 		g.b.recordKeyFilters(j, build.rows)
+		if kind == logical.AsofJoin {
+			j.Nearest = sortKeys(g.relations[o.right.set.lowest()].nearest)
+		}
 	}
 
 	g.b.plan.joinRows[out.node] = int64(o.rows)

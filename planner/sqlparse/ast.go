@@ -18,6 +18,8 @@ type OrderItem struct {
 	Expr  Expr
 	Desc  bool
 	Nulls NullOrder
+
+	Implied bool // not written; it only makes the result repeatable
 }
 
 // NullOrder says where NULLs go.

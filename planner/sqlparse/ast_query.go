@@ -145,6 +145,7 @@ type Join struct {
 	Pos
 	Kind        JoinKind
 	Natural     bool
+	Asof        bool // each left row meets only the nearest right row
 	Left, Right TableExpr
 	On          Expr
 	Using       []string

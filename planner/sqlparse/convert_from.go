@@ -81,7 +81,7 @@ func (c *queryConverter) join(n *vt.JoinTableExpr) TableExpr {
 			j.On = c.exprs.expr(n.Condition.On)
 		}
 		j.Using = c.loc.visitAll(n.Condition.Using)
-		stripFullJoinMarker(j)
+		stripJoinMarker(j)
 	}
 	return c.pivotMarker(j)
 }

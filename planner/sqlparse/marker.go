@@ -67,18 +67,30 @@ func wrappedQuery(n vt.TableStatement) (vt.TableStatement, string) {
 	return d.Select, name
 }
 
-// stripFullJoinMarker turns j into a FULL JOIN if its condition has the marker.
-func stripFullJoinMarker(j *Join) {
+// stripJoinMarker turns j into a FULL or an ASOF JOIN if its condition has the marker.
+func stripJoinMarker(j *Join) {
+	apply := func(name string) bool {
+		switch markerName(name) {
+		case "full":
+			j.Kind = FullJoin
+		case "asof":
+			j.Asof = true
+		default:
+			return false
+		}
+		return true
+	}
+
 	if l, ok := j.On.(*Logic); ok && l.Or {
-		if m, ok := l.Operands[0].(*Column); ok && markerName(m.Name) == "full" {
-			j.Kind, l.Operands = FullJoin, l.Operands[1:]
+		if m, ok := l.Operands[0].(*Column); ok && apply(m.Name) {
+			l.Operands = l.Operands[1:]
 			if len(l.Operands) == 1 {
 				j.On = l.Operands[0]
 			}
 		}
 	}
-	if len(j.Using) > 1 && markerName(j.Using[0]) == "full" {
-		j.Kind, j.Using = FullJoin, j.Using[1:]
+	if len(j.Using) > 1 && apply(j.Using[0]) {
+		j.Using = j.Using[1:]
 	}
 }
 

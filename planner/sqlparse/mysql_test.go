@@ -60,7 +60,7 @@ func differsFromMySQL(text string) bool {
 	up := strings.ToUpper(text)
 	for _, w := range []string{
 		"||", "QUALIFY", "FULL", "SQL:", "MINUS", "EXCEPT", "INTERSECT", "CUBE", "ROLLUP", "\"", "EXECUTE", "TOP",
-		"FINAL", "PREWHERE", "TRY_CONVERT",
+		"FINAL", "PREWHERE", "TRY_CONVERT", "ASOF",
 	} {
 		if strings.Contains(up, w) {
 			return true

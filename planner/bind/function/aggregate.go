@@ -56,16 +56,16 @@ func shorthands() []shorthand {
 		},
 		{
 			name: "json_arrayagg", args: "x", arity: 1, aliases: []string{"array_agg"},
-			doc: "the values, NULLs too, as a JSON array, ascending unless ORDER BY says otherwise",
+			doc: "the values, NULLs too, as a JSON array, ascending unless ORDER BY or another list sets the order",
 			expand: func(w callRewriter, x []sqlparse.Expr) sqlparse.Expr {
-				return w.jsonList("[", w.newCall("to_json", x[0]), x[0], "]")
+				return w.jsonList("[", w.newCall("to_json", x[0]), sqlparse.OrderItem{Expr: x[0], Implied: true}, "]")
 			},
 		},
 		{
 			name: "json_objectagg", args: "key, value", arity: 2,
 			doc: "the pairs as a JSON object in the order of the keys",
 			expand: func(w callRewriter, x []sqlparse.Expr) sqlparse.Expr {
-				return w.jsonList("{", w.newCall("json_member", x...), x[0], "}")
+				return w.jsonList("{", w.newCall("json_member", x...), sqlparse.OrderItem{Expr: x[0]}, "}")
 			},
 		},
 	}

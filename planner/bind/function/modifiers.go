@@ -12,6 +12,9 @@ import (
 // CheckModifiers ensures that a call's DISTINCT, ORDER BY and FILTER are never ignored where they could change the
 // result. It returns an error, an expression to bind instead, or nil if the call can be bound unchanged.
 func (b *Binder) CheckModifiers(e *sqlparse.Call) (sqlparse.Expr, error) {
+	if out := splitListKey(e); out != nil {
+		return out, nil
+	}
 	if !e.Distinct && e.Filter == nil && len(e.OrderBy) == 0 {
 		return nil, nil
 	}
@@ -37,21 +40,15 @@ func (b *Binder) CheckModifiers(e *sqlparse.Call) (sqlparse.Expr, error) {
 		return nil, nil
 	}
 
-	const firstRow = "write QUALIFY ROW_NUMBER() OVER (PARTITION BY ... ORDER BY ...) = 1 for the first row of a group"
 	switch def, _ := aggregate.Lookup(e.Name); def.Name {
 	case "any_value":
-		if len(e.OrderBy) > 1 || len(e.Args) > 1 {
-			return refuse("ORDER BY with several keys", firstRow)
+		if len(e.Args) == 1 {
+			return firstByOrder(e), nil
 		}
-		return firstByOrder(e), nil
 	case "mode":
 		if !ascendsByArgument(e) {
 			return refuse("this ORDER BY", "without it the smallest of the most frequent values is taken; "+
 				"for another one write GROUP BY x ORDER BY COUNT(*) DESC, ... LIMIT 1")
-		}
-	case "arg_min", "arg_max":
-		if !ascendsByArgument(e) {
-			return refuse("this ORDER BY", firstRow)
 		}
 	case "percentile_cont", "percentile_disc":
 		if e.OrderBy[0].Desc {
@@ -69,15 +66,38 @@ func ascendsByArgument(e *sqlparse.Call) bool {
 		strings.EqualFold(x.Name, key.Name)
 }
 
-// firstByOrder rewrites ANY_VALUE(x ORDER BY key) to ARG_MIN or ARG_MAX. Those skip rows whose key is NULL, so a second
-// aggregate covers them.
+// splitListKey rewrites ARG_MAX(x, (a, b)) to ARG_MAX(x, a ORDER BY b DESC). It returns nil for other calls.
+func splitListKey(e *sqlparse.Call) sqlparse.Expr {
+	if len(e.Args) != 2 || e.Operator {
+		return nil
+	}
+	list, ok := e.Args[1].(*sqlparse.Tuple)
+	if !ok || len(list.Items) == 0 {
+		return nil
+	}
+	def, _ := aggregate.Lookup(e.Name)
+	if def.Name != "arg_min" && def.Name != "arg_max" {
+		return nil
+	}
+
+	out := *e
+	out.Args, out.OrderBy = []sqlparse.Expr{e.Args[0], list.Items[0]}, nil
+	for _, key := range list.Items[1:] {
+		out.OrderBy = append(out.OrderBy, sqlparse.OrderItem{Expr: key, Desc: def.Name == "arg_max"})
+	}
+	out.OrderBy = append(out.OrderBy, e.OrderBy...)
+	return &out
+}
+
+// firstByOrder rewrites ANY_VALUE(x ORDER BY key, ...) to ARG_MIN or ARG_MAX. Those skip rows whose first key is NULL,
+// so a second aggregate covers them.
 func firstByOrder(e *sqlparse.Call) sqlparse.Expr {
 	o := e.OrderBy[0]
-	keyed := &sqlparse.Call{Pos: e.Pos, Name: "arg_min", Filter: e.Filter, Over: e.Over}
+	keyed := &sqlparse.Call{Pos: e.Pos, Name: "arg_min", Filter: e.Filter, Over: e.Over, OrderBy: e.OrderBy[1:]}
 	if keyed.Args = []sqlparse.Expr{e.Args[0], o.Expr}; o.Desc {
 		keyed.Name = "arg_max"
 	}
-	unkeyed := &sqlparse.Call{Pos: e.Pos, Name: "any_value", Args: e.Args, Over: e.Over}
+	unkeyed := &sqlparse.Call{Pos: e.Pos, Name: "any_value", Args: e.Args, Over: e.Over, OrderBy: e.OrderBy[1:]}
 	unkeyed.Filter = Conjunction(e.Filter, OperatorCall("is null", o.Expr))
 
 	args := []sqlparse.Expr{keyed, unkeyed}

@@ -42,11 +42,11 @@ func (w callRewriter) asBoolean(x sqlparse.Expr) sqlparse.Expr {
 }
 
 // jsonList concatenates the texts of a group between brackets and casts the result to JSON.
-func (w callRewriter) jsonList(open string, text, by sqlparse.Expr, end string) sqlparse.Expr {
+func (w callRewriter) jsonList(open string, text sqlparse.Expr, by sqlparse.OrderItem, end string) sqlparse.Expr {
 	list := w.newAggregate("group_concat", text)
 	comma := ", "
 	if list.Separator = &comma; len(list.OrderBy) == 0 {
-		list.OrderBy = []sqlparse.OrderItem{{Expr: by}}
+		list.OrderBy = []sqlparse.OrderItem{by}
 	}
 	joined := w.newCall("concat", w.newLiteral(open, sqlparse.StringLiteral), list,
 		w.newLiteral(end, sqlparse.StringLiteral))

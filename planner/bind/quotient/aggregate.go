@@ -164,5 +164,6 @@ func ResolveShown(spec aggregate.Spec, args []schema.Type) aggregate.Spec {
 	if err != nil {
 		panic("BUG: lower an aggregate: " + err.Error())
 	}
+	out.OrderImplied = spec.OrderImplied
 	return out
 }

@@ -68,7 +68,7 @@ func mapExprs(n logical.Node, f func(expr.Expr) expr.Expr) logical.Node {
 		return &logical.Project{Input: n.Input, Exprs: all(n.Exprs), Names: n.Names}
 	case *logical.Join:
 		if n.On != nil {
-			return &logical.Join{Kind: n.Kind, Left: n.Left, Right: n.Right, On: f(n.On)}
+			return n.With(n.Left, n.Right, f(n.On))
 		}
 	case *logical.Aggregate:
 		out := *n

@@ -114,7 +114,7 @@ func (in *inputs) rebuild(n logical.Node) logical.Node {
 	added := len(in.nodes[0].Fields()) - in.first
 	switch n := n.(type) {
 	case *logical.Join:
-		out := &logical.Join{Kind: n.Kind, Left: in.nodes[0], Right: in.nodes[1]}
+		out := n.With(in.nodes[0], in.nodes[1], nil)
 		if n.On != nil {
 			out.On = expr.Remap(n.On, func(i int) int {
 				switch {

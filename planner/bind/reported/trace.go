@@ -175,13 +175,15 @@ func (t *tracer) traceAggregate(n *logical.Aggregate, column int) (logical.Node,
 		return n, -1
 	}
 
-	// A scalar subquery is planned as ANY_VALUE, which takes the smallest number. The sign must come from the same row,
-	// and a word counts only if there is no number.
-	name, args := "arg_min", []expr.Expr{whole(t.call("coalesce", e, literal.Text(""))), whole(call.Args[0])}
-	if t.role == schema.TextRole {
-		name, args = "any_value", []expr.Expr{e}
+	// A scalar subquery is planned as ANY_VALUE. The sign must come from the row of the number, as it does from another
+	// ANY_VALUE that has a value in the same rows. A word counts only if there is no number.
+	if t.role != schema.TextRole {
+		e = whole(t.call("if", t.call("is null", call.Args[0]), nullText(), t.call("coalesce", e, literal.Text(""))))
+		if guard, _ := logical.SplitGuard(StripExpr(call.Args[0])); guard != nil {
+			e = whole(&expr.Case{Whens: []expr.Expr{guard}, Thens: []expr.Expr{e}, Typ: e.Type()})
+		}
 	}
-	extra, err := logical.ResolveCall(name, args...)
+	extra, err := logical.ResolveCall("any_value", e)
 	if err != nil {
 		t.err = err
 		return n, -1

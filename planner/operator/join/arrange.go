@@ -4,6 +4,7 @@ import (
 	"slices"
 	"sync/atomic"
 
+	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -21,7 +22,9 @@ func (j *hashJoin) arrange(t *hashTable) error {
 
 	workers := j.buildWorkers(t)
 	order, err := j.listGroups(t, min(workers, maxListWorkers))
-	if err == nil {
+	if err == nil && j.node.Kind == fragment.AsofJoin {
+		err = j.sortByTime(t, order, workers)
+	} else if err == nil {
 		err = j.indexRanges(t, order)
 	}
 	if err != nil || slices.IsSorted(order) {

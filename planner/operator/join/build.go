@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/planner/operator"
 	"github.com/assaydb/assay/planner/operator/spill"
 	"github.com/assaydb/assay/storage/batch"
@@ -41,11 +42,14 @@ func (j *hashJoin) newCollector() (*collector, error) {
 	return b, err
 }
 
-// storedColumns marks the build columns that the keys, the output or the condition use.
+// storedColumns marks the build columns that the keys, the order, the output or the condition use.
 func (j *hashJoin) storedColumns() []bool {
 	out := j.readColumns()
 	for _, k := range j.node.BuildKeys {
 		out = operator.MarkColumns(out, 0, k)
+	}
+	for _, k := range j.node.Nearest {
+		out[k.Column] = true
 	}
 	return out
 }
@@ -181,6 +185,9 @@ const rowOverhead = 48
 // finally copied into one table.
 func (b *collector) reserveOrSpill() error {
 	size := int64(b.rows) * rowOverhead
+	if b.join.node.Kind == fragment.AsofJoin {
+		size += int64(b.rows) * asofRowBytes
+	}
 	for _, c := range b.cols {
 		size += 2 * c.MemBytes()
 	}

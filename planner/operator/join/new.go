@@ -19,6 +19,10 @@ func CheckKeys(n *fragment.HashJoin) error {
 		return errs.New(errs.Invalid, "bad-fragment", "a NOT IN join takes one key and no condition")
 	}
 
+	if (n.Kind == fragment.AsofJoin) != (len(n.Nearest) > 0) {
+		return errs.New(errs.Invalid, "bad-fragment", "an ASOF join needs an order, and no other join has one")
+	}
+
 	for i, k := range n.ProbeKeys {
 		if k.Type().Class() != n.BuildKeys[i].Type().Class() {
 			return errs.New(errs.Invalid, "bad-fragment", "a join compares %s with %s", k.Type(), n.BuildKeys[i].Type())
@@ -89,6 +93,11 @@ func checkColumns(n *fragment.HashJoin, probe, build int) error {
 		}
 		if err := check("a join key", n.BuildKeys[i], build); err != nil {
 			return err
+		}
+	}
+	for _, k := range n.Nearest {
+		if k.Column < 0 || k.Column >= build {
+			return operator.ColumnError("the order of a join", k.Column, build)
 		}
 	}
 	return check("a join condition", n.Cond, probe+build)

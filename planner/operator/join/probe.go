@@ -33,6 +33,7 @@ type prober struct {
 	matchPos  int       // cursor: index within that row's part of the round
 	round     probeRound
 	ranges    *rangeProbe // set once the table turns out to have a rangeIndex
+	asof      *asofProbe  // set in an ASOF join
 	stage     probeStage
 	probeRows []int32        // scratch: one per pair
 	buildRows []int32        // scratch: one per pair
@@ -61,6 +62,9 @@ func (j *hashJoin) newProber() (*prober, error) {
 	if p.keys, err = newKeyEvaluator(j.rt, j.node.ProbeKeys, len(j.probe.Fields)); err != nil {
 		return nil, err
 	}
+	if j.node.Kind == fragment.AsofJoin {
+		p.asof = j.newAsofProbe()
+	}
 	if j.node.Cond == nil {
 		return p, nil
 	}
@@ -81,6 +85,13 @@ func (p *prober) startBatch(b *batch.Batch) error {
 	p.entries = nil
 	if err := p.keys.eval(b); err != nil {
 		return err
+	}
+
+	if p.asof != nil {
+		p.stage = probeFinish
+		p.resize(b.Len)
+		p.lookup(b)
+		return p.pickNearest()
 	}
 
 	p.stage = probePairs
@@ -244,7 +255,7 @@ func (p *prober) gatherColumn(i int) *batch.Vector {
 // finishBatch emits the probe rows that the join kind calls for once all pairs are known.
 func (p *prober) finishBatch() *batch.Batch {
 	kind := p.join.node.Kind
-	direct := p.oneToOne()
+	direct := p.oneToOne() || p.asof != nil
 	p.selectEmitted(kind, direct)
 	if len(p.rows) == 0 {
 		return nil
@@ -264,7 +275,7 @@ func (p *prober) finishBatch() *batch.Batch {
 func (p *prober) selectEmitted(kind fragment.JoinKind, direct bool) {
 	p.rows = p.rows[:0]
 	switch {
-	case kind == fragment.LeftJoin && direct, kind == fragment.NotInJoin && p.table.empty:
+	case kind == fragment.LeftJoin && direct, kind == fragment.AsofJoin, kind == fragment.NotInJoin && p.table.empty:
 		p.rows = append(p.rows, p.selected...)
 	case kind == fragment.InnerJoin && !direct, kind == fragment.NotInJoin && p.table.hadNullKey:
 	case kind == fragment.InnerJoin || kind == fragment.SemiJoin:

@@ -33,7 +33,8 @@ const minSwapRatio = 2
 // ShouldSwap reports whether a join runs with its sides swapped. A distributed join never does, since each node sees
 // only part of the other side.
 func ShouldSwap(r *operator.Runtime, n *fragment.HashJoin) bool {
-	if r.Distributed || r.Env.Debug.NoTurnedJoins || n.Kind == fragment.InnerJoin || n.Kind == fragment.NotInJoin {
+	if r.Distributed || r.Env.Debug.NoTurnedJoins || n.Kind == fragment.InnerJoin || n.Kind == fragment.NotInJoin ||
+		n.Kind == fragment.AsofJoin {
 		return false
 	}
 	// Without keys, a semi or anti join is done with a row at its first match, which swapping would give up. A

@@ -83,11 +83,11 @@ func (p *pushdown) pushKeyFilter(n fragment.Node, column int, f *join.KeyFilter)
 // pushThroughJoin follows a column into both sides of a join where they are equal in every output row. An outer join
 // pads a dropped build row with NULL, which matches nothing above either.
 func (p *pushdown) pushThroughJoin(x *fragment.HashJoin, column int, f *join.KeyFilter) {
-	if !expr.Infallible(x.Cond) {
+	width := len(x.Probe.Fields())
+	if !expr.Infallible(x.Cond) || x.Kind == fragment.AsofJoin && column >= width { // the next row would take its place
 		return
 	}
 
-	width := len(x.Probe.Fields())
 	probe, build := column, column-width
 	if column >= width {
 		probe = -1

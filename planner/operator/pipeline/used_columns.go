@@ -96,7 +96,12 @@ func (u usedColumns) findUsedOfJoin(n *fragment.HashJoin, cols []bool) {
 
 	cols = operator.MarkColumns(cols, 0, n.Cond)
 	u[n] = cols
-	left, right := cols[:probe], cols[probe:]
+	left, right := cols[:probe], slices.Clone(cols[probe:])
+	for _, k := range n.Nearest {
+		if k.Column >= 0 && k.Column < len(right) { // invalid ordinals are rejected when the node is built
+			right[k.Column] = true
+		}
+	}
 	for i := range n.ProbeKeys {
 		left = operator.MarkColumns(left, 0, n.ProbeKeys[i])
 		right = operator.MarkColumns(right, 0, n.BuildKeys[i])

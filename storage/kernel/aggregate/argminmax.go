@@ -9,34 +9,58 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// argMinMax implements ARG_MIN and ARG_MAX: x from the row with the smallest or largest y, and the smallest x on ties.
-// Rows where either is NULL are ignored. The partial state is the winning row.
+// argMinMax implements ARG_MIN and ARG_MAX: x from the row with the smallest or largest y. Ties go to the first row by
+// the sort keys, then to the smallest x. Rows where x or y is NULL are ignored. The partial state is the winning row.
 type argMinMax struct {
 	max  bool
 	x, y groupValues
+	ties *tieKeys // nil without sort keys
 	seen []byte
 
 	groups, present []int32 // scratch
 }
 
 func newArgMinMax(s Spec) (accum.State, []schema.Type) {
-	return &argMinMax{max: s.Name == "arg_max", x: newGroupValues(s.Args[0]), y: newGroupValues(s.Args[1])}, s.Args
+	p := &argMinMax{max: s.Name == "arg_max", x: newGroupValues(s.Args[0]), y: newGroupValues(s.Args[1])}
+	if len(s.Order) == 0 {
+		return p, s.Args
+	}
+	p.ties = &tieKeys{order: s.Order}
+	return p, []schema.Type{s.Args[0], s.Args[1], schema.TypeBinary}
 }
 
 func (p *argMinMax) Grow(n int) {
 	p.x.grow(n)
 	p.y.grow(n)
 	p.seen = accum.Grow(p.seen, n)
+	if p.ties != nil {
+		p.ties.best = accum.Grow(p.ties.best, n)
+	}
 }
 
 func (p *argMinMax) Bytes() int64 {
-	return int64(cap(p.seen)+4*(cap(p.groups)+cap(p.present))) + p.x.bytes() + p.y.bytes()
+	n := int64(cap(p.seen)+4*(cap(p.groups)+cap(p.present))) + p.x.bytes() + p.y.bytes()
+	if p.ties != nil {
+		n += p.ties.textBytes()
+	}
+	return n
 }
 
 func (p *argMinMax) Update(r *accum.Rows, args []*batch.Vector) error {
+	p.offerRows(r, args, false)
+	return nil
+}
+
+func (p *argMinMax) Merge(r *accum.Rows, state []*batch.Vector) error {
+	p.offerRows(r, state, true)
+	return nil
+}
+
+// offerRows takes rows or partial states, whose sort keys are already normalized.
+func (p *argMinMax) offerRows(r *accum.Rows, args []*batch.Vector, states bool) {
 	x, y := args[0], args[1]
 	if r.Len == 0 || x.AllNull() || y.AllNull() {
-		return nil
+		return
 	}
 	rows, groups := r.Sel, r.Groups
 	if rows == nil {
@@ -52,6 +76,9 @@ func (p *argMinMax) Update(r *accum.Rows, args []*batch.Vector) error {
 
 	p.x.load(x, rows)
 	p.y.load(y, rows)
+	if p.ties != nil {
+		p.ties.from = tieInputs{columns: args[2:], rows: rows, normalized: states}
+	}
 	p.present = append(p.present[:0], kernel.FirstRows(r.Len)...)
 	p.dropNulls(x, rows)
 	p.dropNulls(y, rows)
@@ -61,9 +88,15 @@ func (p *argMinMax) Update(r *accum.Rows, args []*batch.Vector) error {
 	for _, k := range p.y.contenders(p.present, groups, p.seen, p.max) {
 		p.offer(k, groups[k])
 	}
+	p.unload()
+}
+
+func (p *argMinMax) unload() {
 	p.x.unload()
 	p.y.unload()
-	return nil
+	if p.ties != nil {
+		p.ties.from = tieInputs{}
+	}
 }
 
 // dropNulls removes the positions in rows where v is NULL from p.present.
@@ -87,21 +120,24 @@ func (p *argMinMax) dropNulls(v *batch.Vector, rows []int32) {
 
 // offer makes input k the winner of group g if it is better.
 func (p *argMinMax) offer(k, g int32) {
+	order := -1
 	if p.seen[g] != 0 {
-		order := p.y.compare(k, g)
+		order = p.y.compare(k, g)
 		if p.max {
 			order = -order
 		}
-		if order > 0 || order == 0 && p.x.compare(k, g) >= 0 {
-			return
-		}
 	}
+	if order <= 0 && p.ties != nil {
+		order = p.ties.offer(k, g, order)
+	}
+	if order > 0 || order == 0 && p.x.compare(k, g) >= 0 {
+		return
+	}
+
 	p.x.store(k, g)
 	p.y.store(k, g)
 	p.seen[g] = 1
 }
-
-func (p *argMinMax) Merge(r *accum.Rows, state []*batch.Vector) error { return p.Update(r, state) }
 
 // Additive implements accum.Additive.
 func (*argMinMax) Additive() {}
@@ -110,19 +146,26 @@ func (p *argMinMax) Absorb(other accum.State, from, to []int32) error {
 	o := other.(*argMinMax)
 	p.x.loadGroups(o.x)
 	p.y.loadGroups(o.y)
+	if p.ties != nil {
+		p.ties.from = tieInputs{groups: o.ties.best}
+	}
 	for i, g := range from {
 		if o.seen[g] != 0 {
 			p.offer(g, to[i])
 		}
 	}
-	p.x.unload()
-	p.y.unload()
+	p.unload()
 	return nil
 }
 
 func (p *argMinMax) AppendState(out []*batch.Builder, groups []int32) {
 	p.emit(out[0], p.x, groups)
 	p.emit(out[1], p.y, groups)
+	if p.ties != nil {
+		for _, g := range groups {
+			out[2].Bytes(p.ties.best[g])
+		}
+	}
 }
 
 func (p *argMinMax) Result(out *batch.Builder, groups []int32) error {

@@ -8,5 +8,5 @@
 // exactly in 128 bits or more. Doubles, and the products behind CORR and its relatives, are summed exactly and
 // rounded once: in fixed point, and outliers in a superaccumulator (R. M. Neal, "Fast exact summation using small and
 // large superaccumulators", 2015). statistics.go turns such sums into results. Where SQL leaves a choice, as in
-// ANY_VALUE, the smallest value wins.
+// ANY_VALUE, the smallest value wins; the planner adds sort keys where several calls must choose alike.
 package aggregate

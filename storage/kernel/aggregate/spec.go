@@ -8,13 +8,22 @@ type Spec struct {
 	Args     []schema.Type // argument types after coercion; empty for COUNT(*)
 	Distinct bool
 	Params   []schema.Value // constants: the fraction of PERCENTILE_CONT, the separator of GROUP_CONCAT
-	Order    []bool         // GROUP_CONCAT ORDER BY: trailing len(Order) arguments are sort keys, true = descending
+	Order    []bool         // the trailing len(Order) arguments are sort keys, true = descending; see TakesOrder
 	Result   schema.Type
+
+	// OrderImplied marks an Order that the statement did not ask for, as in ARRAY_AGG(x). Only the planner reads it.
+	OrderImplied bool
 
 	// These switch optimizations off. They change no result, and are not sent to other nodes.
 	NoEstimates bool // finish statistics with big integers alone, and select among wide decimals in 128 bits
 	NoSizeBands bool // see sizeBands
 	KeepRepeats bool // let DISTINCT hash every row, even if it equals the one before
+}
+
+// TakesOrder reports whether an aggregate accepts sort keys. In ARG_MIN and ARG_MAX they decide among rows with equal
+// y, of which the first is taken.
+func TakesOrder(name string) bool {
+	return name == "group_concat" || name == "arg_min" || name == "arg_max"
 }
 
 // Infallible reports whether the function has a result for any group, such as a count, or a sum that cannot overflow.

@@ -40,7 +40,7 @@ func listDefinitions() []Definition {
 			Name: "any_value", Aliases: []string{"arbitrary"},
 			Args: "x", MinArgs: 1, MaxArgs: 1,
 			resolve: resolveSame, state: newMinMax,
-			Doc: "any non-NULL value of the group; always the smallest",
+			Doc: "any non-NULL value of the group: the smallest, or with several calls those of one row",
 		},
 		{
 			Name: "approx_count_distinct", Aliases: []string{"approx_distinct", "ndv"},
@@ -52,13 +52,13 @@ func listDefinitions() []Definition {
 			Name: "arg_max", Aliases: []string{"max_by", "argmax"},
 			Args: "x, y", MinArgs: 2, MaxArgs: 2,
 			resolve: resolveArgMinMax, state: newArgMinMax,
-			Doc: "value of x in the row with the largest y (smallest x on ties); ignores rows where either is NULL",
+			Doc: "value of x in the row with the largest y, which may be a list (a, b); ignores NULLs in x and y",
 		},
 		{
 			Name: "arg_min", Aliases: []string{"min_by", "argmin"},
 			Args: "x, y", MinArgs: 2, MaxArgs: 2,
 			resolve: resolveArgMinMax, state: newArgMinMax,
-			Doc: "value of x in the row with the smallest y (smallest x on ties); ignores rows where either is NULL",
+			Doc: "value of x in the row with the smallest y, which may be a list (a, b); ignores NULLs in x and y",
 		},
 		{
 			Name: "avg", Aliases: []string{"mean"},
@@ -250,7 +250,7 @@ func Lookup(name string) (Definition, bool) {
 }
 
 // Resolve chooses the argument types that the caller must cast to and the result type. args are the types of the value
-// arguments, for GROUP_CONCAT followed by those of its sort keys; params are the constants (fraction or separator);
+// arguments, followed by those of the sort keys, if any; params are the constants (fraction or separator);
 // order has one element per sort key. MIN, MAX and ANY_VALUE drop DISTINCT, which cannot change them.
 func Resolve(name string, args []schema.Type, distinct bool, params []schema.Value, order []bool) (Spec, error) {
 	d, ok := Lookup(name)
@@ -265,7 +265,7 @@ func Resolve(name string, args []schema.Type, distinct bool, params []schema.Val
 	if distinct && (!d.Distinct || values == 0) {
 		return Spec{}, badCall(d.Name, "does not take DISTINCT here")
 	}
-	if len(order) > 0 && d.Name != "group_concat" {
+	if len(order) > 0 && !TakesOrder(d.Name) {
 		return Spec{}, badCall(d.Name, "does not take ORDER BY")
 	}
 

@@ -39,6 +39,9 @@ func ToMySQL(src *lex.Source) (TableKeys, error) {
 		}
 	}
 	r.cur.endQuery(len(src.Tokens))
+	if err := r.checkAsofConditions(); err != nil {
+		return TableKeys{}, err
+	}
 	return keys, src.Apply(r.out.edits)
 }
 

@@ -45,7 +45,7 @@ func (r *rewriter) beginClause(i int, w string) {
 	case "JOIN", "STRAIGHT_JOIN":
 		sc.clause, sc.expectsTable = "FROM", true
 		if r.in.acceptsCondition(i) {
-			sc.joins = append(sc.joins, r.isFullJoin(i))
+			sc.joins = append(sc.joins, i)
 		}
 		return
 	case "ON", "USING":

@@ -72,6 +72,8 @@ func (r *rewriter) visitWord(i int) error {
 		sc.endPredicate()
 	case "DISTINCT", "ALL":
 		return r.exprs.visitDistinct(i)
+	case "ASOF":
+		return r.visitAsof(i)
 	case "LATERAL":
 		if !sc.expectsTable || r.in.typeAt(i+1) != '(' {
 			return r.visitName(i)

@@ -9,6 +9,8 @@ type rewriter struct {
 	out   *editor
 	cur   *cursor
 	exprs exprRewriter
+
+	openAsof map[int]bool // the JOIN tokens of ASOF joins whose condition has not come yet
 }
 
 // exprRewriter holds the rules for expressions: calls, casts, intervals, operators and window frames. They never call

@@ -44,11 +44,11 @@ type queryState struct {
 	expectsTable bool // in FROM, the name of a table comes next
 	inAsOf       bool // an AS OF clause is open
 
-	table, tableEnd int    // token range of the last table name; -1 if the last table was a query
-	factor          int    // first token of the last table or query in FROM
-	outerApply      bool   // the query that comes next needs ON TRUE
-	joins           []bool // joins that still need ON or USING; true for FULL JOIN
-	item            int    // first token of the current ORDER BY item
+	table, tableEnd int   // token range of the last table name; -1 if the last table was a query
+	factor          int   // first token of the last table or query in FROM
+	outerApply      bool  // the query that comes next needs ON TRUE
+	joins           []int // the JOIN tokens that still need ON or USING
+	item            int   // first token of the current ORDER BY item
 
 	hasWindow     bool // there was a WINDOW clause
 	pendingOffset bool // OFFSET came without LIMIT

@@ -147,7 +147,7 @@ func (s *Source) checkJoinKind(i int) error {
 		hint = "write WHERE EXISTS (SELECT 1 FROM u WHERE ...)"
 	case "ANTI":
 		hint = "write WHERE NOT EXISTS (SELECT 1 FROM u WHERE ...)"
-	case "ASOF", "ANY":
+	case "ANY":
 		hint = "write LEFT JOIN LATERAL (SELECT ... FROM u WHERE ... ORDER BY ... LIMIT 1) AS x ON TRUE"
 	case "POSITIONAL", "PASTE":
 		hint = "number both sides with ROW_NUMBER() OVER (ORDER BY ...) and join on the numbers"

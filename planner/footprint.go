@@ -80,6 +80,17 @@ func (f *Footprint) Deliveries(limit int) (ids []schema.ID, more bool) {
 	return slices.SortedFunc(maps.Keys(found), func(a, b schema.ID) int { return bytes.Compare(a[:], b[:]) }), more
 }
 
+// keepOnlyScans replaces the last plan with its scans. The round of a recursion also holds the rows of the one before.
+func (f *Footprint) keepOnlyScans() {
+	last := len(f.trees) - 1
+	if last < 0 {
+		return
+	}
+	tree := logical.PruneColumns(f.trees[last])
+	f.trees[last] = &logical.Values{}
+	visitScans(tree, func(scan *logical.Scan) { f.trees = append(f.trees, scan) })
+}
+
 func (f *Footprint) walkDeliveries(n logical.Node, yield func(schema.ID) bool) {
 	for _, in := range n.Inputs() {
 		f.walkDeliveries(in, yield)

@@ -6,10 +6,8 @@ import (
 
 	"github.com/assaydb/assay/planner/bind"
 	"github.com/assaydb/assay/planner/logical"
-	"github.com/assaydb/assay/planner/operator"
 	"github.com/assaydb/assay/planner/physical"
 	"github.com/assaydb/assay/planner/sqlparse"
-	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -147,10 +145,10 @@ func (s *execution) admit(plan *physical.Plan) error {
 // executingBinder returns a binder that can run recursive CTEs. If the statement only plans, it estimates them.
 func (s *execution) executingBinder() *bind.Binder {
 	b := s.newBinder()
-	b.Run = func(tree logical.Node) ([][]schema.Value, error) { return s.materialize(b, tree) }
+	b.Run = func(tree logical.Node, yield func([]schema.Value) error) error { return s.runToEnd(b, tree, yield) }
 	if s.req.DryRun || s.planOnly {
 		b.PlanOnly = true
-		b.Run = func(tree logical.Node) ([][]schema.Value, error) { return nil, s.estimateRound(b, tree) }
+		b.Run = func(tree logical.Node, _ func([]schema.Value) error) error { return s.estimateRound(b, tree) }
 	}
 	return b
 }
@@ -171,52 +169,35 @@ func (s *execution) estimateRound(b *bind.Binder, tree logical.Node) error {
 	return nil
 }
 
-// materialize runs a subquery to completion and returns its rows.
-func (s *execution) materialize(b *bind.Binder, tree logical.Node) (_ [][]schema.Value, err error) {
+// runToEnd runs a part of the statement and passes its rows to yield.
+func (s *execution) runToEnd(b *bind.Binder, tree logical.Node, yield func([]schema.Value) error) (err error) {
 	plan, err := s.planTree(b, tree)
 	if err != nil {
-		return nil, err
+		return err
 	}
+	s.footprint.keepOnlyScans()
 	if err := s.checkBytes(plan); err != nil {
-		return nil, err
+		return err
 	}
 
 	stream, err := s.runPlan(plan)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	defer func() { err = errors.Join(err, stream.Close()) }()
+	defer func() {
+		m, tally := s.meter, stream.Stats()
+		m.earlier = m.earlier.plus(Estimate{tally.Total().BytesScanned, plan.Segments, plan.Total})
+		m.earlierScan = m.withEarlier(tally)
+		err = errors.Join(err, stream.Close())
+	}()
 
-	rows, err := s.collectRows(stream)
-	m, tally := s.meter, stream.Stats()
-	m.earlier = m.earlier.plus(Estimate{tally.Total().BytesScanned, plan.Segments, plan.Total})
-	m.earlierScan = m.withEarlier(tally)
-	return rows, err
-}
-
-func (s *execution) collectRows(stream operator.Stream) ([][]schema.Value, error) {
-	var out [][]schema.Value
-	bytes := 0
 	for {
-		b, err := stream.Next(s.ctx)
-		if b == nil || err != nil {
-			return out, err
+		rows, err := stream.Next(s.ctx)
+		if rows == nil || err != nil {
+			return err
 		}
-
-		b = b.Compact()
-		for r := range b.Len {
-			row := make([]schema.Value, len(b.Cols))
-			for i, c := range b.Cols {
-				row[i] = c.Value(r)
-				bytes += 80 + len(row[i].S)
-			}
-			out = append(out, row)
-		}
-
-		if bytes > bind.MaxRecursionBytes {
-			return nil, errs.New(errs.Limit, "recursion-limit-exceeded",
-				"the rows of a recursive expression take more than %d MiB", bind.MaxRecursionBytes>>20).
-				WithHint("select fewer columns, or end it earlier")
+		if err := bind.EachRow(rows, yield); err != nil {
+			return err
 		}
 	}
 }

@@ -41,7 +41,7 @@ func withFixedOrder(tree logical.Node) logical.Node {
 
 	for n := tree; ; n = n.Inputs()[0] {
 		switch n.(type) {
-		case *logical.Project, *logical.Filter, *logical.Barrier:
+		case *logical.Project, *logical.Filter, *logical.Barrier, *logical.Generate:
 			continue
 		case *logical.Scan, *logical.Values, *logical.Sort, *logical.Limit:
 			return tree

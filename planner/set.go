@@ -108,7 +108,14 @@ func (s *execution) evalSmallQuery(q *sqlparse.Select) ([][]schema.Value, []batc
 		}
 		return [][]schema.Value{row}, fields, nil
 	}
-	rows, err := s.materialize(b, tree)
+
+	var rows [][]schema.Value
+	err = s.runToEnd(b, tree, func(row []schema.Value) error {
+		if len(rows) < 2 { // a second row is already an error
+			rows = append(rows, row)
+		}
+		return nil
+	})
 	return rows, fields, err
 }
 

@@ -39,6 +39,7 @@ var innerFloors = map[string][]string{
 		"access/fair access/permit audit saved summary usage",
 	},
 	"planner": {
+		"tablefunc",
 		"admission fragment logical operator/spill resultcache sessions sqlparse/internal/lex sqlparse/script",
 		"bind/quotient operator physical sqlparse/internal/bridge system",
 		"operator/groupkey operator/join sqlparse",

@@ -15,6 +15,7 @@ type clause struct {
 	preferColumn func(column expr.Expr) bool         // columns exempt from aliasFirst
 	aggs         *aggregateList                      // nil forbids aggregates
 	windows      *windowList                         // nil forbids window functions
+	rows         *rowsList                           // nil forbids functions that return rows
 	inAggregate  bool
 	subs         *decorrelate.Subqueries // nil forbids subqueries
 }

@@ -3,7 +3,6 @@ package bind
 import (
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/storage/batch"
-	"github.com/assaydb/assay/storage/schema"
 )
 
 // cteDefinition is a common table expression together with the names visible at its definition.
@@ -24,6 +23,6 @@ type cteDefinition struct {
 // The rest of the statement sees the constant rows {1, 2, 3}.
 type workingTable struct {
 	columns []batch.Field
-	rows    [][]schema.Value
+	rows    *rowBuffer
 	unknown bool // the CTE is only planned
 }

@@ -1,7 +1,7 @@
 package bind
 
 import (
-	"context"
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -14,7 +14,6 @@ import (
 	"github.com/assaydb/assay/planner/decorrelate"
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/sqlparse"
-	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
@@ -22,8 +21,8 @@ import (
 
 // Limits of a recursive common table expression.
 const (
-	MaxRecursion      = 10_000    // iterations
-	MaxRecursionBytes = 128 << 20 // memory for all rows
+	maxRecursion      = 100_000   // iterations
+	maxRecursionBytes = 128 << 20 // memory for all rows
 )
 
 // errSelfReference signals that a branch references its own CTE, and so is a recursive term rather than an anchor.
@@ -39,7 +38,7 @@ func (b *cteBinder) bindRecursive(c cteDefinition) (logical.Node, error) {
 	case r.unknown:
 		return unknownRows(r.columns), nil
 	default:
-		return quotient.ConstantRows(r.columns, r.rows), nil
+		return r.rows.plan(), nil
 	}
 }
 
@@ -63,7 +62,7 @@ func (b *cteBinder) materialize(c cteDefinition) (logical.Node, error) {
 		return nil, nil
 	}
 
-	anchor, steps, err := b.splitTerms(op)
+	anchor, steps, err := b.splitUnion(c, op, op.Distinct)
 	if err != nil || len(steps) == 0 {
 		return nil, err
 	}
@@ -88,40 +87,44 @@ func (b *cteBinder) badRecursion(c cteDefinition, what string) error {
 			c.Name, c.Name)
 }
 
-// splitTerms splits a chain of UNIONs into the plan of the anchors and the unbound recursive terms.
-func (b *cteBinder) splitTerms(op *sqlparse.SetOperation) (logical.Node, []sqlparse.Query, error) {
-	var branches []sqlparse.Query
-	var list func(q sqlparse.Query)
-	list = func(q sqlparse.Query) {
-		if u, ok := q.(*sqlparse.SetOperation); ok && isPlainUnion(u) {
-			list(u.Left)
-			list(u.Right)
-			return
+// splitUnion splits a tree of UNIONs into the plan of the anchors and the unbound recursive terms. distinct says that
+// the outermost UNION removes all duplicates. A UNION of anchors alone, or of recursive terms alone, keeps its meaning.
+func (b *cteBinder) splitUnion(
+	c cteDefinition, op *sqlparse.SetOperation, distinct bool,
+) (anchor logical.Node, steps []sqlparse.Query, err error) {
+	for _, q := range []sqlparse.Query{op.Left, op.Right} {
+		n, more, err := b.splitTerm(c, q, distinct)
+		if err == nil && anchor != nil && n != nil {
+			n, err = planUnion(b.report, anchor, n, op.Pos)
 		}
-		branches = append(branches, q)
-	}
-	list(op.Left)
-	list(op.Right)
-	var anchor logical.Node
-	var steps []sqlparse.Query
-	for _, q := range branches {
-		n, err := b.bindQuery(q)
-		switch {
-		case errors.Is(err, errSelfReference):
-			steps = append(steps, q)
-			continue
-		case err != nil:
+		if err != nil {
 			return nil, nil, err
-		case anchor == nil:
-			anchor = n
-			continue
 		}
+		anchor, steps = cmp.Or(n, anchor), append(steps, more...)
+	}
 
-		if anchor, err = planUnion(b.report, anchor, n, op.Pos); err != nil {
-			return nil, nil, err
-		}
+	switch {
+	case !op.Distinct || distinct:
+		return anchor, steps, nil
+	case len(steps) == 0:
+		return &logical.Distinct{Input: anchor}, nil, nil
+	case anchor == nil:
+		return nil, []sqlparse.Query{op}, nil
 	}
-	return anchor, steps, nil
+	return nil, nil, b.badRecursion(c, "a UNION with a recursive query cannot be followed by UNION ALL")
+}
+
+func (b *cteBinder) splitTerm(
+	c cteDefinition, q sqlparse.Query, distinct bool,
+) (logical.Node, []sqlparse.Query, error) {
+	if u, ok := q.(*sqlparse.SetOperation); ok && isPlainUnion(u) {
+		return b.splitUnion(c, u, distinct)
+	}
+	n, err := b.bindQuery(q)
+	if errors.Is(err, errSelfReference) {
+		return nil, []sqlparse.Query{q}, nil
+	}
+	return n, nil, err
 }
 
 func isPlainUnion(u *sqlparse.SetOperation) bool {
@@ -152,64 +155,62 @@ func (b *cteBinder) iterate(
 		}
 	}
 
+	r.rows = &rowBuffer{columns: r.columns}
 	if b.run == nil {
 		_, err := b.bindIteration(c, r, steps, op)
-		return quotient.ConstantRows(r.columns, nil), err
+		return r.rows.plan(), err
 	}
 
+	result := &recursionResult{all: rowBuffer{columns: r.columns}, fresh: r.rows}
+	if op.Distinct {
+		result.seen = map[string]bool{}
+	}
+	err = b.run(b.quotients.LowerToFractions(anchor), result.add)
 	if b.totals.planOnly {
 		r.unknown = true
-		_, err := b.run(b.quotients.LowerToFractions(anchor))
 		if err == nil {
-			_, err = b.runRound(c, r, steps, op)
+			err = b.runRound(c, r, steps, op, result)
 		}
 		return unknownRows(r.columns), b.report.Locate(err, c.Pos)
 	}
 
-	all := &recursionResult{distinct: op.Distinct, seen: map[string]bool{}}
-	next, err := b.run(b.quotients.LowerToFractions(anchor))
-	for round := 0; err == nil; round++ {
-		if r.rows, err = all.addRows(next); err != nil || len(r.rows) == 0 {
-			break
-		}
-		if round >= MaxRecursion {
+	for round := 0; err == nil && result.fresh.rows > 0; round++ {
+		if round >= maxRecursion {
 			return nil, b.report.Errorf(c.Pos, errs.Limit, "recursion-limit-exceeded", 3636,
 				"the recursive expression %q still returns rows after %d iterations (max_recursion)",
-				c.Name, MaxRecursion).
+				c.Name, maxRecursion).
 				WithHint("add a termination condition, or write UNION DISTINCT if the data has cycles")
 		}
 
-		next, err = b.runRound(c, r, steps, op)
+		r.rows, result.fresh = result.fresh, &rowBuffer{columns: r.columns}
+		err = b.runRound(c, r, steps, op, result)
 	}
-	return quotient.ConstantRows(r.columns, all.rows), b.report.Locate(err, c.Pos)
+	return result.all.plan(), b.report.Locate(err, c.Pos)
 }
 
 // runRound runs the recursive terms over the working table.
 func (b *cteBinder) runRound(
-	c cteDefinition, r *workingTable, steps []sqlparse.Query, op *sqlparse.SetOperation,
-) ([][]schema.Value, error) {
+	c cteDefinition, r *workingTable, steps []sqlparse.Query, op *sqlparse.SetOperation, result *recursionResult,
+) error {
+	// Each round binds the terms again. That must neither use up the statement's allowances nor add to its maps.
+	saved, derivedTables, positions := *b.totals, b.derivedTables, b.names.positions
+	b.totals.scans, b.totals.hashes, b.names.positions = nil, nil, map[expr.Expr]sqlparse.Pos{}
+	defer func() {
+		b.totals.scans, b.totals.hashes, b.names.positions = saved.scans, saved.hashes, positions
+		b.totals.tables, b.derivedTables = saved.tables, derivedTables
+	}()
+
 	step, err := b.bindIteration(c, r, steps, op)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	if decorrelate.IsCorrelated(step) {
-		return nil, b.badRecursion(c, "it references the outer query")
+		return b.badRecursion(c, "it references the outer query")
 	}
 	if step, err = b.resolveCompanions(step, reported.Returned); err != nil {
-		return nil, err
+		return err
 	}
-	return b.run(b.quotients.LowerToFractions(step))
-}
-
-// unknownRows stands for the rows of a CTE that has not run. Were it empty, the optimizer would drop the tables that
-// are joined with it, and their bytes would be missing from the estimate.
-func unknownRows(columns []batch.Field) logical.Node {
-	return logical.BottomUp(quotient.ConstantRows(columns, nil), func(n logical.Node) logical.Node {
-		if v, ok := n.(*logical.Values); ok {
-			v.Feed, v.FeedRows = func(context.Context, func([]schema.Value) error) error { return nil }, 1
-		}
-		return n
-	})
+	return b.run(b.quotients.LowerToFractions(step), result.add)
 }
 
 // referencesTable reports whether a syntax tree references the named table.
@@ -277,58 +278,4 @@ func (b *cteBinder) bindIteration(
 
 func losesDecimals(from, to schema.Type) bool {
 	return to.IsExact() && (from.Kind == schema.Double || !to.Unrounded && (from.Unrounded || from.Scale > to.Scale))
-}
-
-// recursionResult accumulates the rows of all iterations.
-type recursionResult struct {
-	rows     [][]schema.Value
-	distinct bool
-	seen     map[string]bool
-	bytes    int
-}
-
-// addRows records the rows of an iteration and returns the new ones.
-func (g *recursionResult) addRows(rows [][]schema.Value) ([][]schema.Value, error) {
-	var fresh [][]schema.Value
-	for _, row := range rows {
-		if g.distinct {
-			key := rowKey(row)
-			if g.seen[key] {
-				continue
-			}
-			g.seen[key] = true
-			g.bytes += len(key)
-		}
-
-		g.bytes += rowBytes(row)
-		if g.bytes > MaxRecursionBytes {
-			return nil, errs.New(errs.Limit, "recursion-limit-exceeded",
-				"the rows of a recursive expression take more than %d MiB", MaxRecursionBytes>>20).
-				WithHint("select fewer columns, or end it earlier")
-		}
-		fresh = append(fresh, row)
-	}
-	g.rows = append(g.rows, fresh...)
-	return fresh, nil
-}
-
-// valueBytes is the approximate size of a value, excluding its text.
-const valueBytes = 80
-
-func rowBytes(row []schema.Value) int {
-	n := 24
-	for _, v := range row {
-		n += valueBytes + len(v.S)
-	}
-	return n
-}
-
-// rowKey encodes a row for duplicate detection.
-func rowKey(row []schema.Value) string {
-	var b strings.Builder
-	for _, v := range row {
-		s := v.String()
-		fmt.Fprintf(&b, "%t%d:%s", v.Null, len(s), s)
-	}
-	return b.String()
 }

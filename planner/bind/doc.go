@@ -7,6 +7,7 @@
 //	queryBinder      query.go      SELECT, set operations, VALUES
 //	  cteBinder      cte*.go       WITH and WITH RECURSIVE
 //	  fromBinder     from*.go      joins, LATERAL, PIVOT
+//	    joinBinder   rows*.go      functions that return rows, with from_function.go and select_rows.go
 //	    tableBinder  table*.go     table names, AS OF, TABLESAMPLE; the only path to a Scan
 //	    viewBinder   view.go       views
 //	  selectBinder   select*.go    the clauses after FROM; select.go lists the steps

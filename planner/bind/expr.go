@@ -213,6 +213,9 @@ func (b *exprBinder) bindNamedCall(c clause, e *sqlparse.Call) (expr.Expr, error
 	if reported.IsFunction(e.Name) {
 		return b.bindReported(c, e)
 	}
+	if returnsRows(e.Name) {
+		return b.bindRowsCall(c, e)
+	}
 	if e.Name == "grouping" {
 		return b.aggregates.bindGrouping(c, e)
 	}

@@ -8,7 +8,6 @@ import (
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/storage/errs"
-	"github.com/assaydb/assay/storage/schema"
 )
 
 // fromBinder binds FROM clauses by dispatching on the kind of table expression.
@@ -24,7 +23,7 @@ type fromBinder struct {
 // bindFrom binds a FROM clause. An empty one yields a single row with no columns.
 func (b *fromBinder) bindFrom(list []sqlparse.TableExpr) (logical.Node, *scope, error) {
 	if len(list) == 0 {
-		return &logical.Values{Rows: [][]schema.Value{{}}}, &scope{}, nil
+		return oneRow(), &scope{}, nil
 	}
 
 	n, s, err := b.bindTableExpr(list[0])
@@ -34,6 +33,10 @@ func (b *fromBinder) bindFrom(list []sqlparse.TableExpr) (logical.Node, *scope, 
 		}
 		if d, ok := t.(*sqlparse.DerivedTable); ok && d.Lateral {
 			n, s, err = b.joins.bindLateral(n, s, &sqlparse.Join{Pos: d.Pos}, d)
+			continue
+		}
+		if f, ok := t.(*sqlparse.TableFunction); ok {
+			n, s, err = b.joins.joinFunction(n, s, &sqlparse.Join{Pos: f.Pos, Right: f}, f)
 			continue
 		}
 
@@ -53,7 +56,8 @@ func (b *fromBinder) bindFrom(list []sqlparse.TableExpr) (logical.Node, *scope, 
 func reassociateLateral(before []sqlparse.TableExpr, t sqlparse.TableExpr, lateral bool) sqlparse.TableExpr {
 	isLateral := func(t sqlparse.TableExpr) bool {
 		d, ok := t.(*sqlparse.DerivedTable)
-		return ok && d.Lateral
+		_, function := t.(*sqlparse.TableFunction)
+		return ok && d.Lateral || function
 	}
 	j, ok := t.(*sqlparse.Join)
 	if !ok || j.Kind > sqlparse.LeftJoin || j.Asof || j.Natural || len(j.Using) > 0 {
@@ -80,6 +84,8 @@ func (b *fromBinder) bindTableExpr(t sqlparse.TableExpr) (logical.Node, *scope, 
 		return b.tables.bindTableName(t)
 	case *sqlparse.DerivedTable:
 		return b.bindDerived(t.Query, t.Alias, t.Columns, t.Pos)
+	case *sqlparse.TableFunction:
+		return b.joins.bindFirstFunction(t)
 	case *sqlparse.Join:
 		return b.bindJoin(t)
 	case *sqlparse.Summary:
@@ -106,6 +112,9 @@ func (b *fromBinder) bindJoin(j *sqlparse.Join) (logical.Node, *scope, error) {
 	}
 	if d, ok := j.Right.(*sqlparse.DerivedTable); ok && d.Lateral {
 		return b.joins.bindLateral(left, ls, j, d)
+	}
+	if f, ok := j.Right.(*sqlparse.TableFunction); ok {
+		return b.joins.joinFunction(left, ls, j, f)
 	}
 
 	right, rs, err := b.bindTableExpr(j.Right)

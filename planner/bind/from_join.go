@@ -240,10 +240,8 @@ func coalesceSides(l, r expr.Expr) (expr.Expr, schema.Type) {
 func (b *joinBinder) bindLateral(
 	left logical.Node, ls *scope, j *sqlparse.Join, d *sqlparse.DerivedTable,
 ) (logical.Node, *scope, error) {
-	if j.Kind == sqlparse.RightJoin || j.Kind == sqlparse.FullJoin || j.Natural || len(j.Using) > 0 {
-		return nil, nil, b.report.Errorf(d.Pos, errs.Meaning, "unsupported-syntax", 1235,
-			"not supported: LATERAL with RIGHT, FULL or NATURAL JOIN or USING").
-			WithHint("write LEFT JOIN or JOIN, with ON")
+	if err := b.checkLateralJoin(j, d.Pos); err != nil {
+		return nil, nil, err
 	}
 
 	if j.Asof {
@@ -269,13 +267,9 @@ func (b *joinBinder) bindLateral(
 	}
 
 	both := &scope{cols: append(ls.cols[:len(ls.cols):len(ls.cols)], rs.cols...)}
-	subs := &decorrelate.Subqueries{}
-	own, _, err := b.joinCondition(j, ls, rs, both, nil, subs)
+	own, err := b.lateralCondition(j, ls, rs, both)
 	if err != nil {
 		return nil, nil, err
-	}
-	if own != nil && decorrelate.HasSubquery(own) {
-		return nil, nil, b.report.Unsupported(j.On.Position(), "a subquery in ON of a LATERAL query")
 	}
 
 	kind := logical.InnerJoin
@@ -287,4 +281,21 @@ func (b *joinBinder) bindLateral(
 	out := logical.Identity(&logical.Join{Kind: kind, Left: left, Right: right, On: logical.And(append(on, own)...)})
 	out.Exprs, out.Names = out.Exprs[:width], out.Names[:width]
 	return out, both, nil
+}
+
+func (b *joinBinder) checkLateralJoin(j *sqlparse.Join, p sqlparse.Pos) error {
+	if j.Kind == sqlparse.RightJoin || j.Kind == sqlparse.FullJoin || j.Natural || len(j.Using) > 0 {
+		return b.report.Errorf(p, errs.Meaning, "unsupported-syntax", 1235,
+			"not supported: LATERAL with RIGHT, FULL or NATURAL JOIN or USING").
+			WithHint("write LEFT JOIN or JOIN, with ON")
+	}
+	return nil
+}
+
+func (b *joinBinder) lateralCondition(j *sqlparse.Join, ls, rs, both *scope) (expr.Expr, error) {
+	on, _, err := b.joinCondition(j, ls, rs, both, nil, &decorrelate.Subqueries{})
+	if on != nil && decorrelate.HasSubquery(on) {
+		return nil, b.report.Unsupported(j.On.Position(), "a subquery in ON of a LATERAL query")
+	}
+	return on, err
 }

@@ -20,6 +20,7 @@ import (
 // Aliases, ordinals and nesting such as SUM(COUNT(*)) OVER () therefore need no special cases. Package decorrelate
 // reserves the ranges above these.
 const (
+	rowsBase      = 1 << 22 // functions that return rows
 	aggregateBase = 1 << 24
 	groupingBase  = aggregateBase + 1<<23 // within the aggregate range: GROUPING is allowed wherever aggregates are
 	windowBase    = 1 << 25

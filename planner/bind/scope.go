@@ -21,6 +21,7 @@ type scopeColumn struct {
 	denied      bool   // the principal may not read it
 	mask        string // the name of its mask, if any
 	qualified   bool   // accessible only as TABLE.NAME, because USING merged it
+	synonym     bool   // another name of a table function's column; any other column of that name wins
 	order       int    // position in its table, for TABLE.*
 }
 
@@ -51,6 +52,11 @@ func (s *scope) lookup(table, name string) []int {
 		if strings.EqualFold(c.name, name) && c.matchesQualifier(table) {
 			out = append(out, i)
 		}
+	}
+
+	isSynonym := func(i int) bool { return s.cols[i].synonym }
+	if len(out) > 1 && slices.ContainsFunc(out, func(i int) bool { return !isSynonym(i) }) {
+		return slices.DeleteFunc(out, isSynonym)
 	}
 	return out
 }

@@ -21,10 +21,13 @@ func bindClauses(st *statement, q *sqlparse.Select, n logical.Node, columns *sco
 		s.alignSubqueries,
 
 		// Build the plan in the order of evaluation.
+		s.planGroupedRows,
+		s.deferRows,
 		s.planAggregate,
 		s.planSubqueries,
 		s.planWindows,
 		s.planQualify,
+		s.planSelectedRows,
 	} {
 		if err := step(); err != nil {
 			return nil, err

@@ -19,7 +19,7 @@ func (s *selectBinder) bindSelectList() error {
 			continue
 		}
 
-		c := clause{name: "SELECT", scope: s.scope, aggs: &s.aggs, windows: &s.windows, subs: &s.subs}
+		c := clause{name: "SELECT", scope: s.scope, aggs: &s.aggs, windows: &s.windows, subs: &s.subs, rows: &s.rows}
 		if s.query.ValuesClause != "" {
 			c = clause{name: s.query.ValuesClause, scope: s.scope, subs: &s.subs}
 		}
@@ -45,6 +45,10 @@ func itemName(it sqlparse.SelectItem) string {
 	switch e := it.Expr.(type) {
 	case *sqlparse.Column:
 		return e.Name
+	case *sqlparse.Call:
+		if returnsRows(e.Name) { // as in Postgres; MySQL has none
+			return e.Name
+		}
 	case *sqlparse.Literal:
 		if e.Kind == sqlparse.StringLiteral {
 			return e.Text

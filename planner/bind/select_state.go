@@ -22,6 +22,7 @@ type selectBinder struct {
 
 	aggs    aggregateList
 	windows windowList
+	rows    rowsList
 	subs    decorrelate.Subqueries
 	joined  map[int]expr.Expr // subquery placeholder -> its value over node
 
@@ -109,7 +110,8 @@ func (s *selectBinder) bindGroupKey(g sqlparse.Expr) (int, error) {
 	}
 	if !isOrdinal {
 		// MySQL looks a name up among the columns first, then among the aliases.
-		e, err = s.bindExpr(clause{name: "GROUP BY", scope: s.scope, aliases: s.lookupAlias, subs: &s.subs}, g)
+		c := clause{name: "GROUP BY", scope: s.scope, aliases: s.lookupAlias, subs: &s.subs, rows: &s.rows}
+		e, err = s.bindExpr(c, g)
 		if err != nil {
 			return 0, err
 		}

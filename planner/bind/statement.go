@@ -11,8 +11,8 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// Runner executes a plan during binding and returns its rows.
-type Runner func(logical.Node) ([][]schema.Value, error)
+// Runner executes a plan during binding and passes its rows to yield, which may keep them.
+type Runner func(plan logical.Node, yield func([]schema.Value) error) error
 
 // maxQueryDepth limits the nesting of derived tables, CTEs, subqueries and set operations.
 const maxQueryDepth = 50

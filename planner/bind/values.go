@@ -69,7 +69,7 @@ func (b *valuesBinder) bindValues(q *sqlparse.Rows) (logical.Node, error) {
 func (b *valuesBinder) correlatedValues(q *sqlparse.Rows, columns [][]expr.Expr) (logical.Node, error) {
 	var out logical.Node
 	for i := range q.Items {
-		row := &logical.Project{Input: &logical.Values{Rows: [][]schema.Value{{}}}}
+		row := &logical.Project{Input: oneRow()}
 		for k, list := range columns {
 			row.AddColumn(withConcreteType(list[i]), fmt.Sprintf("column_%d", k))
 		}

@@ -73,8 +73,8 @@ func (b *viewBinder) bindAsOwner(v *schema.Table, access ViewAccess, p sqlparse.
 		st.env = &expr.Env{Now: b.env.Now}
 	}
 	if b.run != nil {
-		st.run = func(n logical.Node) ([][]schema.Value, error) {
-			return b.run(&logical.Barrier{Input: n, View: v.Name})
+		st.run = func(n logical.Node, yield func([]schema.Value) error) error {
+			return b.run(&logical.Barrier{Input: n, View: v.Name}, yield)
 		}
 	}
 

@@ -65,6 +65,15 @@ func (c *hashChecker) visit(n logical.Node) []hashing {
 		for i, e := range n.Exprs {
 			out[i] = c.describe(e, in)
 		}
+	case *logical.Generate:
+		first := n.Generated() - n.Shift()
+		copy(out[n.Generated():], in[first:])
+		hashed := slices.IndexFunc(in[:first], func(h hashing) bool { return h.key != "" })
+		for i, f := range n.Fields()[:n.Generated()] {
+			if hashed >= 0 && f.Type.IsText() { // a part of a hash is no clear text
+				out[i] = in[hashed]
+			}
+		}
 	case *logical.Union:
 		copy(out, in)
 		for i, h := range in {

@@ -44,6 +44,8 @@ func (u *unnester) unnest(n logical.Node) (*unnested, error) {
 		return u.unnestLimit(n.Input, n.Keys, n.Count, n.Offset)
 	case *logical.Limit:
 		return u.unnestLimit(n.Input, nil, n.Count, n.Offset)
+	case *logical.Generate:
+		return u.unnestGenerate(n)
 	case *logical.Union:
 		return u.unnestUnion(n)
 	case *logical.Window:
@@ -424,6 +426,23 @@ func (u *unnester) unnestWindow(n *logical.Window) (*unnested, error) {
 	in.node = w
 	return in.withOutput(
 		append(logical.Ordinals(0, in.width), logical.Ordinals(len(w.Input.Fields()), len(n.Calls))...)), nil
+}
+
+// unnestGenerate passes the parameters through the functions.
+func (u *unnester) unnestGenerate(n *logical.Generate) (*unnested, error) {
+	in, err := u.unnestClosed(n.Input)
+	if err == nil && in.defaultRow != nil {
+		in, err = u.fillDefaults(in, nil)
+	}
+	if err != nil {
+		return nil, err
+	}
+
+	out := &unnested{node: n.WithInput(in.node), width: in.width + n.Shift(), params: map[int]paramColumn{}}
+	for id, p := range in.params {
+		out.params[id] = paramColumn{p.column + n.Shift(), p.nullSafe}
+	}
+	return out, nil
 }
 
 // unnestWithDefaults unnests a plan and materializes its default row, if it has one.

@@ -27,6 +27,7 @@ const (
 	tagSortTies
 	tagExpand
 	tagWindowFrames
+	tagGenerate
 )
 
 // tagOf returns the tag of n, or 0 if it has none.
@@ -50,6 +51,8 @@ func tagOf(n Node) byte {
 		return tagHashJoin
 	case *Union:
 		return tagUnion
+	case *Generate:
+		return tagGenerate
 	case *Expand:
 		return tagExpand
 	case *Sort:
@@ -107,6 +110,8 @@ func (c *codec) wireNode(p *Node) {
 		c.wireReceive(nodeAs[Receive](p))
 	case tagHashJoin:
 		c.wireHashJoin(nodeAs[HashJoin](p))
+	case tagGenerate:
+		c.wireGenerate(nodeAs[Generate](p))
 	case tagExpand:
 		c.wireExpand(nodeAs[Expand](p))
 	case tagUnion:

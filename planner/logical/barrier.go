@@ -65,6 +65,8 @@ func sealBelow(n Node, within *Barrier) Node {
 		n.Cond = seal(n.Cond)[0]
 	case *Project:
 		n.Exprs = seal(n.Exprs...)
+	case *Generate:
+		n.Sealed, n.Lenient = true, within.View == ""
 	case *Join:
 		n.On = And(seal(Expressions(n)...)...)
 	case *Aggregate:

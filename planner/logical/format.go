@@ -56,6 +56,8 @@ func describe(n Node) string {
 		return "Distinct"
 	case *Join:
 		return describeJoin(n)
+	case *Generate:
+		return DescribeGenerate(n.Calls, n.Outer)
 	case *Union:
 		return "Union"
 	case *Shared:

@@ -17,7 +17,7 @@ func ruleEmpty(n Node, _ *expr.Env) Node {
 			if isFalse(n.Cond) || isEmpty(n.Input) {
 				return emptyValues(n)
 			}
-		case *Project, *Sort, *Limit, *Distinct, *Window:
+		case *Project, *Sort, *Limit, *Distinct, *Window, *Generate:
 			if isEmpty(n.Inputs()[0]) {
 				return emptyValues(n)
 			}

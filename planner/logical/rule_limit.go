@@ -42,8 +42,14 @@ func orderedLimit(n Node, read []int, count, offset int64) Node {
 	if s, filters := scanUnder(n); s != nil {
 		return limitScan(s, filters, count, offset)
 	}
+	if generatesInOrder(n) {
+		return &Limit{n, count, offset}
+	}
 
 	out := &Sort{Input: n, Count: count, Offset: offset}
+	if g, ok := n.(*Generate); ok {
+		out.Keys = g.previewKeys(read)
+	}
 	if w, ok := n.(*Window); ok {
 		out.Keys = w.previewKeys()
 	}

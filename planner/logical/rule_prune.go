@@ -52,6 +52,8 @@ func prune(n Node, used columnSet) (Node, columnMap) {
 		return &Distinct{input}, m
 	case *Join:
 		return pruneJoin(n, used)
+	case *Generate:
+		return pruneGenerate(n, used)
 	case *Union:
 		return pruneUnion(n, used)
 	case *Window:

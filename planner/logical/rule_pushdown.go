@@ -46,6 +46,8 @@ func push(n Node, cond expr.Expr, env *expr.Env) Node {
 		return pushAggregate(n, cond, env)
 	case *Join:
 		return pushJoin(n, cond, env)
+	case *Generate:
+		return pushGenerate(n, cond, env)
 	case *Union:
 		return pushUnion(n, cond, env)
 	case *Window:

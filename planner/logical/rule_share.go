@@ -88,6 +88,8 @@ func fingerprintOf(n Node) fingerprint {
 		return fingerprint{kind: 5}
 	case *Barrier:
 		return fingerprint{kind: 7}
+	case *Generate:
+		return fingerprint{kind: 8, size: len(n.Calls)}
 	case *Union:
 		return fingerprint{kind: 6, size: len(n.Branches)}
 	case *Aggregate:
@@ -185,6 +187,9 @@ func sameOperator(a, b Node) bool {
 	case *Barrier:
 		b, ok := b.(*Barrier)
 		return ok && a.View == b.View
+	case *Generate:
+		b, ok := b.(*Generate)
+		return ok && sameGenerate(a, b)
 	case *Union:
 		_, ok := b.(*Union)
 		return ok

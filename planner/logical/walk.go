@@ -19,6 +19,8 @@ func MapInputs(n Node, f func(Node) Node) Node {
 		return &Sort{f(n.Input), n.Keys, n.Count, n.Offset, n.Ties}
 	case *Window:
 		return n.WithInput(f(n.Input))
+	case *Generate:
+		return n.WithInput(f(n.Input))
 	case *Limit:
 		return &Limit{f(n.Input), n.Count, n.Offset}
 	case *Barrier:

@@ -41,6 +41,8 @@ func (b *builder) planNode(n logical.Node) (subplan, error) {
 		}, nil
 	case *logical.Join:
 		return b.planJoins(n)
+	case *logical.Generate:
+		return b.planGenerate(n)
 	case *logical.Union:
 		return b.planUnion(n)
 	case *logical.Window:

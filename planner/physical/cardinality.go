@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/assaydb/assay/planner/fragment"
+	"github.com/assaydb/assay/planner/tablefunc"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -75,6 +76,12 @@ func (b *builder) columnStats(n fragment.Node, column int) (ColumnStats, bool) {
 				return ColumnStats{}, false
 			}
 			n, column = x.Input, c.Index
+		case *fragment.Generate:
+			generated := len(tablefunc.Fields(x.Calls, nil))
+			if column < generated {
+				return ColumnStats{}, false
+			}
+			n, column = x.Input, column-generated+tablefunc.Arity(x.Calls)
 		case *fragment.Aggregate:
 			if column >= len(x.Keys) {
 				return ColumnStats{}, false

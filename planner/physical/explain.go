@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/assaydb/assay/planner/fragment"
+	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/kernel/window"
 	"github.com/assaydb/assay/storage/schema"
@@ -97,6 +98,8 @@ func (p *Plan) describe(n fragment.Node) string {
 			s += fmt.Sprintf(" rows~%d", rows)
 		}
 		return s
+	case *fragment.Generate:
+		return logical.DescribeGenerate(n.Calls, n.Outer)
 	case *fragment.Expand:
 		return describeExpand(n)
 	case *fragment.Union:

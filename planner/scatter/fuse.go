@@ -53,6 +53,10 @@ func fuseNode(p *fragment.Plan, n fragment.Node) fragment.Node {
 		c := *n
 		c.Input = fuseNode(p, n.Input)
 		return fuseAggregate(&c)
+	case *fragment.Generate:
+		c := *n
+		c.Input = fuseNode(p, n.Input)
+		return &c
 	case *fragment.Expand:
 		c := *n
 		c.Input = fuseNode(p, n.Input)

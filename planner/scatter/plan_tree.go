@@ -142,6 +142,10 @@ func withLeaf(n, leaf fragment.Node) fragment.Node {
 		c := *n
 		c.Input = withLeaf(n.Input, leaf)
 		return &c
+	case *fragment.Generate:
+		c := *n
+		c.Input = withLeaf(n.Input, leaf)
+		return &c
 	case *fragment.Expand:
 		c := *n
 		c.Input = withLeaf(n.Input, leaf)

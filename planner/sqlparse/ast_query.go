@@ -79,7 +79,7 @@ type LimitBy struct {
 	Keys  []Expr
 }
 
-// TableExpr is *TableName, *DerivedTable, *Pivot, *Summary or *Join.
+// TableExpr is *TableName, *DerivedTable, *TableFunction, *Pivot, *Summary or *Join.
 type TableExpr interface {
 	Position() Pos
 	tableExpr()

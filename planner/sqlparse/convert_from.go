@@ -16,6 +16,8 @@ func (c *queryConverter) tableRef(n vt.TableExpr) TableExpr {
 		return c.aliasedTable(n)
 	case *vt.JoinTableExpr:
 		return c.join(n)
+	case *vt.JSONTableExpr:
+		return c.jsonTable(n)
 	case *vt.ParenTableExpr:
 		var list []TableExpr
 		for _, e := range n.Exprs {
@@ -55,7 +57,7 @@ func (c *queryConverter) aliasedTable(n *vt.AliasedTableExpr) TableExpr {
 			d.Alias = ""
 		}
 		d.Columns = c.loc.visitAll(n.Columns)
-		return d
+		return functionMarker(d)
 	}
 	c.loc.unsupportedAt(Pos{}, nodeName(n.Expr), "")
 	return nil

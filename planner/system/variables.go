@@ -70,7 +70,7 @@ func Variables() map[string]schema.Value {
 		"in_transaction":          number(0),
 		"sql_safe_updates":        number(0),
 		"show_create_dialect":     text("assay"),
-		"cte_max_recursion_depth": number(10_000),
+		"cte_max_recursion_depth": number(100_000),
 		"local_infile":            number(1),
 		"lc_time_names":           text("en_US"),
 		"default_week_format":     number(0),

@@ -49,6 +49,12 @@ func (o Options) withFractions(n logical.Node, wanted []int) logical.Node {
 		return o.lowerAggregate(n, wanted)
 	case *logical.Window:
 		return o.lowerWindow(n, wanted)
+	case *logical.Generate: // its own results are never quotients
+		passed := slices.Clone(wanted)
+		for i := range passed {
+			passed[i] -= n.Shift()
+		}
+		return n.WithInput(o.withFractions(n.Input, passed))
 	case *logical.Distinct:
 		width := len(n.Fields())
 		all := slices.Clone(wanted)

@@ -105,6 +105,8 @@ func (c *checker) visit(n logical.Node) [][]origin {
 		for i, e := range n.Exprs {
 			out[i] = c.origins(e, in)
 		}
+	case *logical.Generate:
+		copy(out[n.Generated():], in[n.Generated()-n.Shift():])
 	case *logical.Union:
 		for i, origins := range in {
 			out[i%len(out)] = merge(out[i%len(out)], origins)

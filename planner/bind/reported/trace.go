@@ -38,6 +38,8 @@ func (t *tracer) trace(n logical.Node, column int) (logical.Node, int) {
 		return t.traceScan(n, column)
 	case *logical.Project:
 		return t.traceProject(n, column)
+	case *logical.Generate:
+		return t.traceGenerate(n, column)
 	case *logical.Union:
 		return t.traceUnion(n, column)
 	case *logical.Aggregate:
@@ -76,6 +78,22 @@ func (t *tracer) passThrough(n logical.Node, column int) (logical.Node, int) {
 		}
 	}
 	return in.rebuild(n), at
+}
+
+// traceGenerate traces a column that passes a table function. The function's own results have no companions.
+func (t *tracer) traceGenerate(n *logical.Generate, column int) (logical.Node, int) {
+	if column < n.Generated() {
+		return n, -1
+	}
+	in, at := t.trace(n.Input, column-n.Shift())
+	if at < 0 {
+		return n, -1
+	}
+	if at+n.Shift() < n.Generated() { // the companion is an argument, and those are not passed on
+		p := logical.Identity(in)
+		in, at = appendColumn(p, p.Exprs[at], p.Names[at])
+	}
+	return n.WithInput(in), at + n.Shift()
 }
 
 // traceScan relies on a scan of the binder returning all columns in the table's order.

@@ -35,6 +35,8 @@ func (b *builder) build(n fragment.Node) (*operator.Pipe, error) {
 			b.scans.projection[leaf] = n.Exprs
 		}
 		return buildUnary(b, n, n.Input, operator.NewProject)
+	case *fragment.Generate:
+		return buildUnary(b, n, n.Input, operator.NewGenerate)
 	case *fragment.Expand:
 		return buildUnary(b, n, n.Input, operator.NewExpand)
 	case *fragment.Window:

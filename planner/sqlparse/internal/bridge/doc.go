@@ -11,6 +11,7 @@
 //	a INTERSECT b             a UNION SELECT * FROM (b) AS `sql:intersect`
 //	t FULL JOIN u ON c        t LEFT JOIN u ON `sql:full` OR c
 //	t FOR VERSION AS OF 7     (SELECT * FROM t WHERE `sql:version`(7)) AS t
+//	FROM unnest(x) t          FROM (SELECT unnest(x) AS `sql:rows`) t
 //	SELECT TOP 3 a            SELECT `sql:top`(3), a
 //
 // The parse tree alone carries the meaning; token positions matter only for errors. Valid MySQL keeps its meaning,

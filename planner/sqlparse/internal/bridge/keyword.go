@@ -6,6 +6,9 @@ import vt "vitess.io/vitess/go/vt/sqlparser"
 func (r *rewriter) visitWord(i int) error {
 	sc := r.cur.top()
 	w := r.in.words[i]
+	if sc.expectsTable && r.visitTableFunction(i) || r.skipJSONColumns(i) {
+		return nil
+	}
 	if sc.window {
 		if ok, err := r.exprs.visitFrameWord(i, w); ok || err != nil {
 			return err

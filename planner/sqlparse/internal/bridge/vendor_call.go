@@ -20,6 +20,8 @@ func (r *exprRewriter) rewriteVendorCall(i int) {
 		r.out.insertAfter(i, "*")
 	case name == "CONVERT" || name == "TRY_CONVERT":
 		r.convertTypeFirst(i)
+	case name == "RANGE" && r.in.wordAt(fn-2) == "UNNEST":
+		r.out.replace(fn, lex.Backticks(name))
 	case name == "EMPTY", name == "MATCH" && r.in.wordAt(r.in.closing(i)+1) != "AGAINST",
 		name == "POSITION" && r.in.secondArgument(i) > 0:
 		r.out.replace(fn, lex.Backticks(name))

@@ -66,13 +66,17 @@ func (r *rewriter) ignoreClause(i int, w string) {
 // rewriteApply turns CROSS APPLY (q) into CROSS JOIN LATERAL (q), and OUTER APPLY (q) into LEFT JOIN LATERAL (q) ON
 // TRUE.
 func (r *rewriter) rewriteApply(i int, outer bool) error {
-	if r.in.typeAt(i+2) != '(' || !r.in.enclosesQuery(i+2) {
+	function := r.in.tableFunctionAt(i+2) >= 0
+	if !function && (r.in.typeAt(i+2) != '(' || !r.in.enclosesQuery(i+2)) {
 		return r.in.unsupportedSyntax(i, i+1, "APPLY of a function",
 			"write APPLY (SELECT ...) or APPLY (VALUES (a), (b)) AS t (x)")
 	}
 
 	r.cur.endTerm(i)
-	r.out.replace(i+1, "JOIN LATERAL")
+	r.out.replace(i+1, "JOIN")
+	if !function {
+		r.out.insertAfter(i+1, "LATERAL")
+	}
 	sc := r.cur.top()
 	if sc.outerApply = outer; outer {
 		r.out.replace(i, "LEFT")

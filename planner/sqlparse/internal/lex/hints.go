@@ -11,9 +11,9 @@ import (
 // alternatives, _ is any token, ^ the start of the statement and $ its end.
 func dialectHints() []struct{ pattern, hint string } {
 	const (
-		rows   = "there are no arrays; write (VALUES (1), (2)) AS t (x) in FROM, with LATERAL before it to read columns"
+		rows   = "there are no arrays; write UNNEST(SPLIT(x, ';')), JSON_TABLE or (VALUES (1), (2)) AS t (x) in FROM"
 		stats  = "write DESCRIBE t, or SELECT MIN(x), MAX(x), AVG(x), COUNT(x) FROM t"
-		series = "write WITH RECURSIVE s (n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM s WHERE n < 10) SELECT n FROM s"
+		series = "write SELECT n FROM generate_series(1, 10) AS s (n)"
 	)
 	return []struct{ pattern, hint string }{
 		{"^|(|) PIVOT", PivotHint},
@@ -24,12 +24,12 @@ func dialectHints() []struct{ pattern, hint string } {
 		{"^ SUMMARIZE", stats},
 		{"^ DESCRIBE|DESC TABLE", "write DESCRIBE t"},
 		{"^ DECLARE", "write SET @name = value"},
-		{"UNNEST ( GENERATE_ARRAY|GENERATE_DATE_ARRAY|GENERATE_SERIES|SEQUENCE", series},
+		{"WITH OFFSET", "write WITH ORDINALITY before the alias; it counts from 1"},
 		{"EXTRACT ( WEEK (", "write WEEK(x, 0) for WEEK(SUNDAY), WEEK(x, 5) for WEEK(MONDAY)"},
 		{"SELECT|,|( DIV (", "write a DIV b"},
-		{"UNNEST|FLATTEN|EXPLODE|ARRAY (", rows},
+		{"FLATTEN|EXPLODE|ARRAY (", rows},
 		{"LATERAL VIEW", rows},
-		{"GENERATE_SERIES|NUMBERS (", series},
+		{"NUMBERS (", series},
 		{"WITH FILL", "join a series of all values: " + series},
 		{"WITH TOTALS", "write GROUP BY GROUPING SETS ((a, b), ())"},
 		{"WITH CUBE", "write GROUP BY CUBE (a, b)"},

@@ -244,10 +244,6 @@ func (b *joinBinder) bindLateral(
 		return nil, nil, err
 	}
 
-	if j.Asof {
-		return nil, nil, b.report.Unsupported(d.Pos, "LATERAL with ASOF JOIN")
-	}
-
 	var rs *scope
 	n, params, err := b.names.withOuter(clause{name: "LATERAL", scope: ls}, func() (logical.Node, error) {
 		n, s, err := b.bindDerived(d.Query, d.Alias, d.Columns, d.Pos)
@@ -288,6 +284,9 @@ func (b *joinBinder) checkLateralJoin(j *sqlparse.Join, p sqlparse.Pos) error {
 		return b.report.Errorf(p, errs.Meaning, "unsupported-syntax", 1235,
 			"not supported: LATERAL with RIGHT, FULL or NATURAL JOIN or USING").
 			WithHint("write LEFT JOIN or JOIN, with ON")
+	}
+	if j.Asof {
+		return b.report.Unsupported(p, "LATERAL with ASOF JOIN")
 	}
 	return nil
 }

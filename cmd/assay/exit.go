@@ -22,6 +22,7 @@ const (
 	exitConflict    = 7
 	exitTimeout     = 8
 	exitUnavailable = 9
+	exitDrift       = 10
 	exitInterrupted = 130
 )
 
@@ -40,6 +41,8 @@ func exitCode(ctx context.Context, err error) int {
 	switch {
 	case ctx.Err() != nil && errors.Is(err, context.Canceled):
 		return exitInterrupted
+	case errors.Is(err, errDrift):
+		return exitDrift
 	case errors.As(err, &usage):
 		return exitUsage
 	case errors.As(err, &problem):

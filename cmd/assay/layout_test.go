@@ -84,7 +84,7 @@ var innerFloors = map[string][]string{
 	},
 	"cmd": {
 		"assay/internal/cli",
-		"assay/internal/accesscmd assay/internal/benchcmd",
+		"assay/internal/accesscmd assay/internal/benchcmd assay/internal/definitions",
 		"assay release testrun",
 	},
 }
@@ -106,6 +106,7 @@ var owners = map[string][]string{
 	"github.com/wneessen/go-mail":      {"node/notice"},
 	"github.com/spf13/cobra":           {"cmd/assay", "cmd/release"},
 	"github.com/prometheus":            {"http/server", "node"},
+	"go.yaml.in/yaml":                  {"cmd/assay/internal/definitions"},
 	"gonum.org/v1/plot":                {"bench/report"},
 	"github.com/HdrHistogram":          {"bench/drive"},
 	"simd/archsimd":                    {"storage/kernel"},

@@ -4,7 +4,14 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// TableDefinition is the body of PUT /v1/tables/{t}. Omitted fields are left unchanged.
+// TableChange is the body of PUT /v1/tables/{t}. Omitted fields are left unchanged.
+type TableChange struct {
+	TableDefinition
+	Inferred *bool `json:"inferred,omitempty"` // treat it like a table that a load created
+	Private  bool  `json:"private,omitempty"`  // only for a new table, whose owner the caller becomes
+}
+
+// TableDefinition is the part of a table that its manager chooses.
 type TableDefinition struct {
 	Name        string       `json:"name,omitempty"`
 	Columns     []Column     `json:"columns,omitempty"`
@@ -52,6 +59,8 @@ type AttachRequest struct {
 	Location string   `json:"location"`
 	Format   string   `json:"format"`
 	Exclude  []string `json:"exclude"` // column names
+
+	Columns []string `json:"columns,omitempty"` // if set, all other columns are excluded
 }
 
 // AttachedTable is the response to an AttachRequest.

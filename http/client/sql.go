@@ -33,6 +33,8 @@ type Statement struct {
 
 	// Database is that of unqualified names. It overrides the session's.
 	Database string
+	// TimeZone is an IANA name or an offset. It overrides the session's.
+	TimeZone string
 }
 
 // Summary is the metadata of a result.
@@ -54,6 +56,9 @@ func (c *Client) Run(ctx context.Context, st Statement, w io.Writer) (*Summary, 
 
 	if st.Database != "" {
 		values.Set("database", st.Database)
+	}
+	if st.TimeZone != "" {
+		values.Set("tz", st.TimeZone)
 	}
 	if st.DryRun {
 		values.Set("dry_run", "1")

@@ -55,7 +55,7 @@ func (h tableHandlers) routes() []route {
 			id: "putTable", tag: "tables",
 			summary: "Create a table or extend its definition",
 			rule:    gate.Manages, audit: trail.Ahead,
-			request: jsonBody[api.TableDefinition](),
+			request: jsonBody[api.TableChange](),
 			responses: []response{
 				{201, jsonBody[api.Table](), "the new table"},
 				{200, jsonBody[api.Table](), "the updated table"},
@@ -132,7 +132,7 @@ func (h tableHandlers) put(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 
-	var body api.TableDefinition
+	var body api.TableChange
 	if len(bytes.TrimSpace(text)) > 0 {
 		if err := decodeJSON(text, &body); err != nil {
 			return err
@@ -144,7 +144,9 @@ func (h tableHandlers) put(w http.ResponseWriter, r *http.Request) error {
 		return errs.New(errs.Invalid, "bad-table", "the table is %q in the path but %q in the body", name, body.Name)
 	}
 
-	created, err := tables.Put(r.Context(), h.catalog, name, definitionOf(&body))
+	def := definitionOf(&body.TableDefinition)
+	def.Inferred, def.Private, def.Owner = body.Inferred, body.Private, callerOf(r).Rights.Principal().UserID
+	created, err := tables.Put(r.Context(), h.catalog, name, def)
 	if err != nil {
 		return err
 	}
@@ -189,6 +191,7 @@ func (h tableHandlers) attach(w http.ResponseWriter, r *http.Request) error {
 		Location: body.Location,
 		Format:   body.Format,
 		Exclude:  body.Exclude,
+		Columns:  body.Columns,
 	})
 	if err != nil {
 		return err

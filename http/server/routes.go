@@ -22,6 +22,7 @@ func (s *Server) routes() []route {
 			catalog: d.Catalog, loader: d.Loader, node: d.Node, jobs: d.Jobs, roots: s.cfg.Locations,
 		}.routes(),
 		databaseHandlers{catalog: d.Catalog, access: d.Auth.Store()}.routes(),
+		definitionHandlers{catalog: d.Catalog}.routes(),
 		unitHandlers{catalog: d.Catalog}.routes(),
 		savedHandlers{saved.Store{Access: d.Auth.Store(), Snapshot: d.Catalog.Snapshot}}.routes(),
 		retypeHandlers{loader: d.Loader, loads: s.loads}.routes(),

@@ -23,10 +23,12 @@ type Request struct {
 	Location string   // file or s3 URL of a file or directory
 	Format   string   // delta or iceberg to insist on one; empty or parquet to detect it
 	Exclude  []string // columns to omit, such as unreadable ones
+	Columns  []string // if set, all other columns are omitted
 }
 
 func (r *Request) excluded(name string) bool {
-	return slices.ContainsFunc(r.Exclude, func(x string) bool { return strings.EqualFold(x, name) })
+	isName := func(x string) bool { return strings.EqualFold(x, name) }
+	return slices.ContainsFunc(r.Exclude, isName) || len(r.Columns) > 0 && !slices.ContainsFunc(r.Columns, isName)
 }
 
 // Result describes an attached table.

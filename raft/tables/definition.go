@@ -35,6 +35,10 @@ type Definition struct {
 	Codec       schema.Codec
 	Policy      *Policy
 	Reference   *bool
+	Inferred    *bool
+
+	Private bool   // only a new table can be made private
+	Owner   string // of a new private table
 }
 
 // Policy is a schema evolution policy in the text form of schema.ParsePolicy.
@@ -43,6 +47,16 @@ type Policy struct{ Columns, Widen string }
 // Apply updates t to match the definition and validates the result. t may be a shallow copy of a table in a snapshot:
 // its slices are replaced, not modified.
 func (d *Definition) Apply(t *schema.Table) error {
+	if d.Private && !t.Private {
+		if len(t.Columns) > 0 {
+			return errs.New(errs.Conflict, "table-exists", "table %q exists and cannot become private", t.Name)
+		}
+		t.Private, t.Owner = true, d.Owner
+	}
+	if d.Inferred != nil { // before the policy, whose defaults depend on it
+		t.Inferred = *d.Inferred
+	}
+
 	if err := d.applyColumns(t); err != nil {
 		return err
 	}

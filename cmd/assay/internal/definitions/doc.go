@@ -1,0 +1,13 @@
+// Package definitions turns a cluster's definitions into YAML files and back. It is a client of the HTTP API, so every
+// read and change is authorized and audited like any other. It starts no goroutines.
+//
+// [Export] writes the files. [NewPlan] compares files with a cluster, and [Plan.Apply] makes the changes.
+//
+// A plan comes from a rehearsal on an empty scratch node, which first gets the cluster's definitions and then the
+// files. That needs no second copy of the server's rules, and answers three questions before anything real changes:
+//   - whether the files are right, down to the columns that a view names;
+//   - in which order to apply them, which is one in which the node accepted them;
+//   - what differs, because the node returns each definition in its stored spelling.
+//
+// To add a kind, implement definition, list it in kinds, and call its reader from read.
+package definitions

@@ -1,0 +1,140 @@
+package definitions
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+)
+
+// A definition is a pointer to a struct whose JSON members are those of its YAML document.
+type definition interface {
+	kind() string
+	// label tells it from the others of its kind.
+	label() string
+	// file is its path in an export, without the extension.
+	file() (folder, name string)
+	// put creates it, or changes old into it. old is nil if the cluster lacks it.
+	put(ctx context.Context, c *cluster, old definition) error
+	drop(ctx context.Context, c *cluster) error
+}
+
+// A checker depends on data or settings that a rehearsal lacks, so it asks the real cluster before anything changes.
+type checker interface {
+	check(ctx context.Context, c *cluster, old definition) error
+}
+
+// A stage holds back definitions until all of the earlier stages that can be applied have been.
+type stage int
+
+const (
+	structure stage = iota // including all that restricts access
+	rights                 // grants, so that nobody reads a table before its masks exist
+	work                   // what acts by itself, or could slow down the rest of the run
+)
+
+type kind struct {
+	name     string
+	stage    stage
+	required string            // members that a document must have
+	blank    func() definition // with its defaults; nil if it is a part of another kind's document
+	hasData  bool
+}
+
+func blank[T any, P interface {
+	*T
+	definition
+}]() definition {
+	return P(new(T))
+}
+
+// kinds lists every kind in the order in which they usually depend on each other.
+func kinds() []kind {
+	return []kind{
+		{name: "database", required: "name", blank: blank[database], hasData: true},
+		{name: "attached_table", required: "name location columns", blank: blank[attachedTable]},
+		{name: "cluster", required: "replicas", blank: blank[clusterSettings]},
+		{name: "source", required: "name max_storage_bytes", blank: blank[source]},
+		{name: "role", required: "name", blank: blank[role]},
+		{name: "user", required: "name", blank: blank[user]},
+		{name: "table", required: "name columns", blank: blank[table], hasData: true},
+		{name: "column", hasData: true},
+		{name: "units", required: "table units", blank: blank[units]},
+		{name: "lifecycle", required: "table", blank: blank[tiers]},
+		{name: "checks", required: "table", blank: defaultChecks},
+		{name: "expectations", required: "table sources periods", blank: blank[expectations]},
+		{name: "mapping", required: "table source", blank: blank[mapping]},
+		{name: "policy", required: "name table to using", blank: blank[policy]},
+		{name: "mask", required: "table column method to", blank: blank[mask]},
+		{name: "revocation"},
+		{name: "view", required: "name sql", blank: blank[view]},
+		{name: "materialized_view", required: "name sql", blank: blank[materializedView]},
+		{name: "endpoint", required: "name sql", blank: blank[endpoint]},
+		{name: "grant", stage: rights},
+		{name: "schedule", stage: work, required: "name sql", blank: blank[schedule]},
+		{name: "inbox", stage: work, required: "name location pattern table", blank: blank[watchedInbox]},
+		{name: "network", stage: work, required: "name limits", blank: blank[network]},
+	}
+}
+
+func kindIndex(name string) int {
+	return slices.IndexFunc(kinds(), func(k kind) bool { return k.name == name })
+}
+
+// An object is a definition in a cluster or in a file.
+type object struct {
+	definition
+	origin origin // zero in a cluster
+
+	// implied marks what a cluster has without anybody declaring it. It is neither exported nor pruned.
+	implied bool
+}
+
+func (o *object) traits() kind { return kinds()[kindIndex(o.kind())] }
+
+func (o *object) String() string {
+	return strings.TrimSpace(strings.ReplaceAll(o.kind(), "_", " ") + " " + o.label())
+}
+
+// key is equal for the same definition in a file and in a cluster. Only sources and inboxes have a case.
+func (o *object) key() string {
+	switch d := o.definition.(type) {
+	case *source, *watchedInbox:
+		return o.String()
+	case *mapping:
+		return strings.ToLower(o.String()) + "/" + d.Source
+	}
+	return strings.ToLower(o.String())
+}
+
+// A set holds objects by key.
+type set map[string]*object
+
+func (s set) add(d definition) *object {
+	o := &object{definition: d}
+	s[o.key()] = o
+	return o
+}
+
+// counterpart returns the set's definition with the key of o, or nil.
+func (s set) counterpart(o *object) definition {
+	if other, ok := s[o.key()]; ok {
+		return other.definition
+	}
+	return nil
+}
+
+// sorted lists the objects by kind and key.
+func (s set) sorted() (list []*object) {
+	rank := map[string]int{}
+	for i, k := range kinds() {
+		rank[k.name] = i
+	}
+	for _, o := range s {
+		list = append(list, o)
+	}
+	slices.SortFunc(list, func(a, b *object) int {
+		return cmp.Or(rank[a.kind()]-rank[b.kind()], strings.Compare(a.key(), b.key()))
+	})
+	return list
+}

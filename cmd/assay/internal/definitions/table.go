@@ -1,0 +1,196 @@
+package definitions
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"strings"
+
+	"github.com/assaydb/assay/http/api"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// columns is written as a mapping from names to types, in the table's order.
+type columns []api.Column
+
+// MarshalJSON implements json.Marshaler.
+func (cs columns) MarshalJSON() ([]byte, error) {
+	members := make([][]byte, len(cs))
+	for i, c := range cs {
+		members[i] = slices.Concat(api.MustMarshal(c.Name), []byte(":"), api.MustMarshal(c.Type))
+	}
+	return slices.Concat([]byte("{"), bytes.Join(members, []byte(",")), []byte("}")), nil
+}
+
+func (cs columns) index(name string) int {
+	return slices.IndexFunc(cs, func(c api.Column) bool { return strings.EqualFold(c.Name, name) })
+}
+
+type table struct {
+	Name        string       `json:"name"`
+	Columns     columns      `json:"columns"`
+	PartitionBy []string     `json:"partition_by,omitempty"`
+	SortBy      []string     `json:"sort_by,omitempty"`
+	Codec       schema.Codec `json:"codec,omitempty"`
+	Policy      api.Policy   `json:"policy,omitzero"`
+	Inferred    bool         `json:"inferred,omitempty"`
+	Reference   bool         `json:"reference,omitempty"`
+	Private     bool         `json:"private,omitempty"`
+	Owner       string       `json:"owner,omitempty"`
+
+	deliveries int64
+}
+
+func readTables(ctx context.Context, c *cluster, into set) error {
+	tables, err := list[api.Table](ctx, c, "/v1/tables")
+	for _, t := range tables {
+		switch {
+		case t.Materialized:
+		case t.Attached != nil:
+			into.add(&attachedTable{t.Name, t.Attached.Location, t.Attached.Format, t.Columns})
+		default:
+			owner := c.ownerOf("table", t.Name)
+			if owner == droppedOwner { // only administrators see the table
+				owner = ""
+			}
+			into.add(&table{
+				Name: t.Name, Columns: t.Columns, PartitionBy: t.PartitionBy, SortBy: t.SortBy, Codec: t.Codec,
+				Policy: *t.Policy, Inferred: t.Inferred, Reference: t.Reference != nil && *t.Reference,
+				Private: t.Private, Owner: owner, deliveries: t.Deliveries,
+			})
+		}
+		if err := readTableSettings(ctx, c, t.Name, into); err != nil {
+			return err
+		}
+	}
+	return err
+}
+
+func (*table) kind() string             { return "table" }
+func (t *table) label() string          { return t.Name }
+func (t *table) file() (string, string) { return "tables", t.Name }
+
+func (t *table) check(_ context.Context, _ *cluster, old definition) error {
+	if was, ok := old.(*table); ok && was.deliveries > 0 && !slices.Equal(was.PartitionBy, t.PartitionBy) {
+		return errors.New("partition_by cannot change, because the table has deliveries")
+	}
+	return nil
+}
+
+// put keeps the columns that the table has, in their order, and appends the others.
+func (t *table) put(ctx context.Context, c *cluster, old definition) error {
+	all, owner := t.Columns, t.Owner
+	if was, ok := old.(*table); ok {
+		if was.Private != t.Private || !strings.EqualFold(was.Owner, t.Owner) {
+			return errors.New("private and owner cannot change; share a private table with grants")
+		}
+		var err error
+		if all, err = t.widen(ctx, c, was.Columns); err != nil {
+			return err
+		}
+		owner = ""
+	} else if owner != "" && !t.Private {
+		return errors.New("only a private table has an owner")
+	}
+
+	// Empty keys must be sent too, since they clear the table's.
+	body := map[string]any{
+		"columns": []api.Column(all), "codec": cmp.Or(t.Codec, schema.CodecZstd), "policy": t.Policy,
+		"partition_by": append([]string{}, t.PartitionBy...), "sort_by": append([]string{}, t.SortBy...),
+		"inferred": t.Inferred, "reference": t.Reference, "private": t.Private,
+	}
+	return c.as(ctx, owner, func(c *cluster) error { return c.put(ctx, route("tables", t.Name), body) })
+}
+
+// widen gives the existing columns their new types, and returns them followed by the new columns.
+func (t *table) widen(ctx context.Context, c *cluster, existing columns) (columns, error) {
+	all := slices.Clone(existing)
+	var changes []string
+	for _, wanted := range t.Columns {
+		if i := all.index(wanted.Name); i < 0 {
+			all = append(all, wanted)
+		} else if all[i].Type != wanted.Type {
+			all[i].Type = wanted.Type
+			changes = append(changes, "MODIFY COLUMN "+quote(wanted.Name)+" "+wanted.Type.String())
+		}
+	}
+	if changes == nil {
+		return all, nil
+	}
+	return all, c.runOn(ctx, "ALTER TABLE", t.Name, strings.Join(changes, ", "))
+}
+
+func (t *table) drop(ctx context.Context, c *cluster) error {
+	return c.delete(ctx, route("tables", t.Name))
+}
+
+// column is a column that a table has and its file lacks.
+type column struct {
+	Table string `json:"table"`
+	api.Column
+}
+
+func (*column) kind() string             { return "column" }
+func (k *column) label() string          { return k.Name + " of " + k.Table }
+func (k *column) file() (string, string) { return "tables", k.Table }
+
+func (*column) put(context.Context, *cluster, definition) error {
+	return errors.New("a column is declared with its table")
+}
+
+func (k *column) drop(ctx context.Context, c *cluster) error {
+	return c.runOn(ctx, "ALTER TABLE", k.Table, "DROP COLUMN "+quote(k.Name))
+}
+
+// attachedTable lists its columns, so that no column that was excluded comes back, and a rehearsal needs no files.
+type attachedTable struct {
+	Name     string  `json:"name"`
+	Location string  `json:"location"`
+	Format   string  `json:"format,omitempty"`
+	Columns  columns `json:"columns"`
+}
+
+func (*attachedTable) kind() string             { return "attached_table" }
+func (t *attachedTable) label() string          { return t.Name }
+func (t *attachedTable) file() (string, string) { return "tables", t.Name }
+
+func (t *attachedTable) put(ctx context.Context, c *cluster, old definition) error {
+	if c.outside != nil {
+		return t.rehearse(ctx, c, old)
+	}
+
+	request := api.AttachRequest{Location: t.Location, Format: t.Format}
+	for _, column := range t.Columns {
+		request.Columns = append(request.Columns, column.Name)
+	}
+	return c.post(ctx, route("tables", t.Name, "attach"), request)
+}
+
+// rehearse makes an ordinary table that views and rules can name.
+func (t *attachedTable) rehearse(ctx context.Context, c *cluster, old definition) error {
+	standIn := &table{Name: t.Name, Columns: t.Columns}
+	var existing api.Table
+	var was definition
+	if c.get(ctx, route("tables", t.Name), &existing) == nil {
+		if old == nil {
+			return errors.New("a table of that name exists, and is not attached")
+		}
+		was = &table{Name: t.Name, Columns: existing.Columns}
+	}
+	if err := standIn.put(ctx, c, was); err != nil {
+		return err
+	}
+
+	stored := *t
+	if before, ok := old.(*attachedTable); ok && t.Format == "" {
+		stored.Format = before.Format
+	}
+	c.outside.add(&stored)
+	return nil
+}
+
+func (t *attachedTable) drop(ctx context.Context, c *cluster) error {
+	return c.delete(ctx, route("tables", t.Name))
+}

@@ -1,0 +1,21 @@
+package api
+
+// View is the definition of a view or a materialized view.
+type View struct {
+	Name         string   `json:"name"`
+	SQL          string   `json:"sql"`
+	Columns      []string `json:"columns,omitempty"`       // absent if they have the query's own names
+	QueryColumns []string `json:"query_columns,omitempty"` // what the query of a plain view returned when it was saved
+	Definer      bool     `json:"definer,omitempty"`       // it is read with its owner's rights
+	Materialized bool     `json:"materialized,omitempty"`
+	Database     string   `json:"database,omitempty"`  // of the tables that SQL names without one
+	TimeZone     string   `json:"time_zone,omitempty"` // of a materialized view
+}
+
+// Ownership names the user whose rights a definition has, or who alone sees a private table.
+type Ownership struct {
+	Kind          string `json:"kind"` // table, view, materialized_view, endpoint or schedule
+	Name          string `json:"name"`
+	Owner         string `json:"owner,omitempty"` // absent if that user was dropped
+	Administrator bool   `json:"administrator,omitempty"`
+}

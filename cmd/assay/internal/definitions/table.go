@@ -5,10 +5,12 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/assaydb/assay/http/api"
+	"github.com/assaydb/assay/http/client"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -30,6 +32,7 @@ func (cs columns) index(name string) int {
 
 type table struct {
 	Name        string       `json:"name"`
+	Database    string       `json:"database,omitempty"` // assay, if the dot in Name follows no database
 	Columns     columns      `json:"columns"`
 	PartitionBy []string     `json:"partition_by,omitempty"`
 	SortBy      []string     `json:"sort_by,omitempty"`
@@ -55,8 +58,13 @@ func readTables(ctx context.Context, c *cluster, into set) error {
 			if owner == droppedOwner { // only administrators see the table
 				owner = ""
 			}
+			database := ""
+			if t.Database == "" && strings.Contains(t.Name, ".") {
+				database = schema.DefaultDatabase
+			}
 			into.add(&table{
-				Name: t.Name, Columns: t.Columns, PartitionBy: t.PartitionBy, SortBy: t.SortBy, Codec: t.Codec,
+				Name: t.Name, Database: database,
+				Columns: t.Columns, PartitionBy: t.PartitionBy, SortBy: t.SortBy, Codec: t.Codec,
 				Policy: *t.Policy, Inferred: t.Inferred, Reference: t.Reference != nil && *t.Reference,
 				Private: t.Private, Owner: owner, deliveries: t.Deliveries,
 			})
@@ -93,6 +101,8 @@ func (t *table) put(ctx context.Context, c *cluster, old definition) error {
 		owner = ""
 	} else if owner != "" && !t.Private {
 		return errors.New("only a private table has an owner")
+	} else if err := t.prepareName(ctx, c); err != nil {
+		return err
 	}
 
 	// Empty keys must be sent too, since they clear the table's.
@@ -102,6 +112,26 @@ func (t *table) put(ctx context.Context, c *cluster, old definition) error {
 		"inferred": t.Inferred, "reference": t.Reference, "private": t.Private,
 	}
 	return c.as(ctx, owner, func(c *cluster) error { return c.put(ctx, route("tables", t.Name), body) })
+}
+
+// prepareName keeps a mistyped database from becoming a part of a new table's name. If the dot is meant to be one, it
+// creates the table, which only SQL can do.
+func (t *table) prepareName(ctx context.Context, c *cluster) error {
+	prefix, _, dotted := strings.Cut(t.Name, ".")
+	switch {
+	case t.Database != "" && t.Database != schema.DefaultDatabase:
+		return fmt.Errorf("write the database into the name: %s.%s", t.Database, t.Name)
+	case !dotted:
+		return nil
+	case strings.EqualFold(prefix, schema.DefaultDatabase) && t.Database == "":
+		return errors.New("leave the database assay out of the name")
+	case t.Database == "":
+		return c.get(ctx, route("databases", prefix), nil)
+	}
+	first := t.Columns[0]
+	return c.run(ctx, client.Statement{
+		SQL: fmt.Sprintf("CREATE TABLE %s (%s %s)", quote(t.Name), quote(first.Name), first.Type),
+	})
 }
 
 // widen gives the existing columns their new types, and returns them followed by the new columns.

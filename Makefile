@@ -224,6 +224,10 @@ bench-compare: $(BENCHSTAT) ## compare Go benchmarks of BASE=rev and the working
 	@test -n "$(BASE)" || { echo "usage: make bench-compare BASE=main~1 BENCHPKG=./storage/kernel/..."; exit 2; }
 	GO="$(GO)" BENCHSTAT=$(BENCHSTAT) BENCHTIME=$(BENCHTIME) BENCHCOUNT=$(BENCHCOUNT) BENCH='$(BENCH)' bench/compare.sh "$(BASE)" $(BENCHPKG)
 
+.PHONY: reference
+reference: ## regenerate the pages of commands, settings, metrics, system tables and error codes
+	$(GO) test -pgo=off -vet=off -count=1 -run '^TestReferencePages$$' ./cmd/assay -rewrite-reference
+
 functions: ## regenerate docs/functions.md
 	$(GO) test -count=1 -run TestFunctionPage ./bench/conformance -fill
 

@@ -99,6 +99,9 @@ func TestDocsCommandsExist(t *testing.T) {
 	t.Parallel()
 	targets := captures(`(?m)^([a-z0-9-]+):`, readText(t, repoRoot+"Makefile"))
 	for name, page := range docPages(t) {
+		if strings.HasPrefix(page, "<!-- Generated") {
+			continue
+		}
 		commands := slices.Concat(
 			captures("`((?:assay|make) [^`]+)`", page),
 			captures(`(?m)^((?:assay|make) [^#>|&\n]+)`, strings.Join(codeBlocks(page, "sh"), "")),

@@ -1,0 +1,347 @@
+package main
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/csv"
+	"flag"
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/assaydb/assay/cmd/assay/internal/cli"
+	"github.com/assaydb/assay/http/client"
+	"github.com/assaydb/assay/http/server/problem"
+	"github.com/assaydb/assay/node/config"
+	"github.com/assaydb/assay/storage/errs"
+)
+
+var rewriteReference = flag.Bool("rewrite-reference", false, "write the reference pages instead of comparing them")
+
+// TestReferencePages generates the reference pages from the code, and fails if those in docs are stale.
+func TestReferencePages(t *testing.T) {
+	t.Parallel()
+	c, err := client.New(start(t, t.TempDir()).url, "")
+	noError(t, err)
+	defer c.Close()
+
+	for name, generate := range map[string]func(*testing.T, *client.Client, *page){
+		"commands": commandsPage, "settings": settingsPage, "metrics": metricsPage,
+		"system-tables": systemTablesPage, "errors": errorsPage,
+	} {
+		p := &page{}
+		p.printf("<!-- Generated from the code by `make reference`. Do not edit. -->\n\n")
+		generate(t, c, p)
+
+		path := "../../docs/" + name + ".md"
+		if *rewriteReference {
+			noError(t, os.WriteFile(path, p.Bytes(), 0o644))
+		} else if stored, _ := os.ReadFile(path); string(stored) != p.String() {
+			old := slices.Collect(strings.Lines(string(stored)))
+			added := slices.DeleteFunc(slices.Collect(strings.Lines(p.String())), func(line string) bool {
+				return slices.Contains(old, line)
+			})
+			t.Errorf("docs/%s.md is stale; run make reference. New lines:\n%s", name, strings.Join(added, ""))
+		}
+	}
+}
+
+type page struct{ bytes.Buffer }
+
+func (p *page) printf(format string, args ...any) { fmt.Fprintf(p, format, args...) }
+
+func (p *page) table(headings ...string) {
+	p.printf("\n| %s |\n|%s\n", strings.Join(headings, " | "), strings.Repeat("---|", len(headings)))
+}
+
+func (p *page) row(cells ...string) {
+	p.printf("|")
+	for _, cell := range cells {
+		p.printf(" %s |", strings.NewReplacer("|", `\|`, "\n", " ").Replace(cell))
+	}
+	p.printf("\n")
+}
+
+// prose keeps Markdown from reading anything into a text of the program.
+func prose(text string) string {
+	return strings.NewReplacer("<", "&lt;", "*", `\*`, "`", "'", "](", `]\(`, "__", `\_\_`).Replace(text)
+}
+
+func codeSpan(text string) string {
+	if text == "" {
+		return ""
+	}
+	return "`" + text + "`"
+}
+
+func commandsPage(_ *testing.T, _ *client.Client, p *page) {
+	root := rootCommand(cli.Terminal{LookupEnv: noEnvironment})
+	p.printf("# Commands\n\n%s\n\nEvery command takes `--help`, and `--url` in place of ASSAY_URL. "+
+		"[HTTP API](http.md#command-line) lists the exit codes.\n", root.Long)
+
+	p.table("command", "purpose")
+	for _, cmd := range root.Commands() {
+		if !cmd.Hidden {
+			p.row(fmt.Sprintf("[%s](#assay-%[1]s)", cmd.Name()), prose(cmd.Short))
+		}
+	}
+	for _, cmd := range root.Commands() {
+		describeCommand(p, cmd, "##")
+	}
+}
+
+func describeCommand(p *page, cmd *cobra.Command, level string) {
+	if cmd.Hidden {
+		return
+	}
+	p.printf("\n%s %s\n\n%s\n", level, cmd.CommandPath(), prose(cmp.Or(cmd.Long, cmd.Short+".")))
+	if !cmd.HasSubCommands() {
+		p.printf("\n```text\n%s\n```\n", cmd.UseLine())
+	}
+	if cmd.Example != "" {
+		p.printf("\nFor example:\n\n```text\n%s\n```\n", regexp.MustCompile("(?m)^  ").ReplaceAllString(cmd.Example, ""))
+	}
+
+	if cmd.CommandPath() == "assay serve" {
+		p.printf("\n[Settings](settings.md) lists its flags.\n")
+	} else if cmd.LocalFlags().HasAvailableFlags() {
+		p.table("flag", "default", "meaning")
+		cmd.LocalFlags().VisitAll(func(f *pflag.Flag) { describeFlag(p, f) })
+	}
+	for _, child := range cmd.Commands() {
+		describeCommand(p, child, "###")
+	}
+}
+
+func describeFlag(p *page, f *pflag.Flag) {
+	value, usage := pflag.UnquoteUsage(f)
+	name, fallback := strings.TrimSpace("--"+f.Name+" "+value), f.DefValue
+	if f.Shorthand != "" {
+		name = "-" + f.Shorthand + ", " + name
+	}
+	if slices.Contains([]string{"0", "0s", "false", "[]"}, fallback) {
+		fallback = ""
+	}
+	if !f.Hidden {
+		p.row(codeSpan(name), codeSpan(fallback), prose(usage))
+	}
+}
+
+func settingsPage(t *testing.T, _ *client.Client, p *page) {
+	p.printf(`# Settings
+
+You can give each setting of a node in three ways. A flag overrides the environment, which overrides the file.
+
+| way | example |
+|---|---|
+| a flag of the command [serve](commands.md#assay-serve) | %s |
+| an environment variable | %s |
+| a key in the TOML file that %s names | %s |
+
+Write a size like 4GiB, 50GB or 1048576, and a duration like 30s, 5m, 24h or 7d. A node reads its settings when it
+starts. %s shows those in effect, and where each came from.
+`, "`--node-id n2`", "`ASSAY_NODE_ID=n2`", "`--config` or `ASSAY_CONFIG`", "`node_id = \"n2\"`", "`GET /v1/config`")
+
+	p.table("setting", "value", "default", "meaning")
+	flags := slices.SortedFunc(slices.Values(config.Flags()), func(a, b config.Flag) int {
+		return strings.Compare(a.Name, b.Name)
+	})
+	for _, f := range flags {
+		p.row(codeSpan(f.Name), acceptedValues(t, f.Name), codeSpan(f.Default), prose(f.Usage))
+	}
+}
+
+// acceptedValues gives a setting a wrong value, because its parser then says what it takes.
+func acceptedValues(t *testing.T, name string) string {
+	_, err := config.Load(config.Source{Lookup: noEnvironment, Flags: map[string]string{"data": t.TempDir(), name: "?"}})
+	takes := regexp.MustCompile(`is not (?:a whole number from |one of |a )(\d+ to \d+|byte count|duration|\w+(?:, \w+)+)`)
+	if match := takes.FindStringSubmatch(fmt.Sprint(err)); match != nil {
+		return strings.Replace(match[1], "byte count", "size", 1)
+	}
+	return "text"
+}
+
+func metricsPage(t *testing.T, c *client.Client, p *page) {
+	p.printf(`# Metrics
+
+Let Prometheus read %s on every node. With users, that needs the METRICS right, or the node's %s
+address. [Monitoring](monitoring.md) says what to watch. The usual %s metrics are served too.
+`, "`GET /metrics`", "`--admin`", "`go_*` and `process_*`")
+
+	// A metric with labels appears only after its first event.
+	sqlRows(t, c, "SELECT 1")
+	noError(t, c.Call(t.Context(), "PUT", "/v1/tables/t/load?format=ndjson", map[string]int{"n": 1}, nil))
+	var scrape strings.Builder
+	noError(t, c.Download(t.Context(), "/metrics", &scrape))
+
+	p.table("metric", "type", "labels", "meaning")
+	families := regexp.MustCompile(`# HELP (assay_\w+) (.*)\n# TYPE \w+ (\w+)\n(.*)`)
+	for _, family := range families.FindAllStringSubmatch(scrape.String(), -1) {
+		var labels []string
+		for _, label := range regexp.MustCompile(`(\w+)="`).FindAllStringSubmatch(family[4], -1) {
+			if label[1] != "le" {
+				labels = append(labels, codeSpan(label[1]))
+			}
+		}
+		p.row(codeSpan(family[1]), family[3], strings.Join(labels, ", "), prose(family[2]))
+	}
+
+	sources, _ := filepath.Glob("../../http/server/*.go")
+	declaration := regexp.MustCompile(`"(assay_\w+)",\s+(?:Help: )?"[A-Z1]`)
+	for _, name := range sources {
+		text, err := os.ReadFile(name)
+		noError(t, err)
+		for _, match := range declaration.FindAllStringSubmatch(string(text), -1) {
+			if !strings.HasSuffix(name, "_test.go") && !strings.Contains(p.String(), codeSpan(match[1])) {
+				t.Errorf("%s declares %s, which this node does not serve; cause its first event above", name, match[1])
+			}
+		}
+	}
+}
+
+// sqlRows returns the rows of a statement as text.
+func sqlRows(t *testing.T, c *client.Client, sql string) [][]string {
+	var text bytes.Buffer
+	_, err := c.Run(t.Context(), client.Statement{SQL: sql, Format: "csv"}, &text)
+	noError(t, err)
+	rows, err := csv.NewReader(&text).ReadAll()
+	noError(t, err)
+	return rows[1:]
+}
+
+// systemTableNotes says what the code cannot. A new table is listed without a note.
+var systemTableNotes = map[string]string{
+	"audit": "One row for each entry of the [audit log](audit.md), which explains the columns. It needs the AUDIT right.",
+	"changes": "One row for each [DELETE, UPDATE](sql.md#changing-rows) or retype. `statement` has `?` for each " +
+		"literal, and `state` is `live` or `reverted`.",
+	"deliveries": "One row for each loaded file or INSERT, with the counts of its [receipt](corrections.md). `state` " +
+		"is `live`, `superseded` or `reverted`. Of the `rejected` lines, `amended` have been corrected and `open` " +
+		"have not.",
+	"metrics":    "A few totals of the catalog. The [metrics for Prometheus](metrics.md) are many more.",
+	"nodes":      "One row for each member of the cluster.",
+	"partitions": "One row for each partition of a table, with its size.",
+	"queries":    "The statements that are running on this node. You can end one with [KILL](statements.md#kill).",
+	"quotas":     "The [storage quotas](databases.md#limit-storage) of databases and sources, and how much is used.",
+	"rejects": "One row for each [rejected line](corrections.md), with its text in `raw`. Filter by `delivery_id`, " +
+		"`table_name`, `source` or `period`, or the query reads every file of rejects.",
+	"segments": "One row for each live Parquet file of a table.",
+	"usage":    "What each user has read on each day; [Costs](costs.md#see-who-reads-what) explains the columns.",
+}
+
+func systemTablesPage(t *testing.T, c *client.Client, p *page) {
+	p.printf(`# System tables
+
+Query these tables to learn about deliveries, storage and use. They show only what your rights allow, and you cannot
+change them. A table of your own hides a system table of the same name, except that %s are reserved.
+`, "`deliveries` and `rejects`")
+
+	source, err := os.ReadFile("../../planner/system/tables.go")
+	noError(t, err)
+	var names []string
+	for _, match := range regexp.MustCompile(`(?m)^\t\w+ += "(\w+)"`).FindAllStringSubmatch(string(source), -1) {
+		names = append(names, match[1])
+	}
+	for _, name := range slices.Sorted(slices.Values(names)) {
+		p.printf("\n## assay.%s\n\n%s\n", name, systemTableNotes[name])
+		p.table("column", "type")
+		for _, column := range sqlRows(t, c, "DESCRIBE assay."+name) {
+			p.row(codeSpan(column[0]), strings.ToUpper(column[1]))
+		}
+	}
+
+	p.printf("\n## information_schema\n\nThese tables follow those of MySQL, for the tools that read them. " +
+		"Those about features that Assay lacks are empty.\n")
+	p.table("table", "columns")
+	for _, table := range sqlRows(t, c, "SHOW TABLES FROM information_schema") {
+		var columns []string
+		for _, column := range sqlRows(t, c, "DESCRIBE information_schema.`"+table[0]+"`") {
+			columns = append(columns, column[0])
+		}
+		p.row(codeSpan(table[0]), strings.Join(columns, ", "))
+	}
+}
+
+func errorsPage(t *testing.T, _ *client.Client, p *page) {
+	p.printf(`# Error codes
+
+Look up the %s of an [error](http.md#errors) or a warning here. A program should match on the code, because the
+wording may change. Each row shows one or two of the code's messages, with … for a name or a number; the message and
+hint that you get describe your own case. [Troubleshooting](troubleshooting.md) starts from symptoms instead.
+
+Some errors arise only at a node's start, in a job or between nodes. You then find the message in the log or the job,
+without an HTTP status.
+
+## Errors
+`, "`code`")
+
+	uses, kinds, err := findCodes("../..")
+	noError(t, err)
+	statuses := map[string]string{}
+	for value, kind := range kinds {
+		general := problem.From(errs.New(errs.Kind(value), "", "any"))
+		statuses[kind] = fmt.Sprint(general.Status)
+		uses = append(uses, codeUse{code: general.Code, kind: kind, message: "any failure that has no code of its own"})
+	}
+
+	errors, warnings := map[string][]codeUse{}, map[string][]codeUse{}
+	for _, use := range uses {
+		if use.kind == warningKind {
+			warnings[use.code] = append(warnings[use.code], use)
+		} else {
+			errors[use.code] = append(errors[use.code], use)
+		}
+	}
+	for _, known := range []string{"no-leader", "unknown-column", "too-many-queries", "bad-schedule", "period-retired"} {
+		if messagesOf(errors[known]) == "" || warnings["mirror-late"] == nil {
+			t.Errorf("%s or mirror-late was not found; has the way of making errors changed?", known)
+		}
+	}
+
+	p.table("code", "HTTP", "message", "hint")
+	for _, code := range slices.Sorted(maps.Keys(errors)) {
+		status := distinct(errors[code], func(u codeUse) string { return statuses[u.kind] })
+		hints := distinct(errors[code], func(u codeUse) string { return u.hint })
+		if hints = slices.DeleteFunc(hints, func(hint string) bool { return !isSentence(hint) }); len(hints) > 1 {
+			hints = nil // each belongs to its own message
+		}
+		if len(status) > 0 || warnings[code] == nil {
+			p.row(codeSpan(code), strings.Join(status, ", "), messagesOf(errors[code]), prose(strings.Join(hints, "")))
+		}
+	}
+
+	p.printf("\n## Warnings\n\nA statement or request with a warning has succeeded, but perhaps not as you meant.\n")
+	p.table("code", "message")
+	for _, code := range slices.Sorted(maps.Keys(warnings)) {
+		p.row(codeSpan(code), messagesOf(warnings[code]))
+	}
+}
+
+// distinct lists the texts that are not empty, in order.
+func distinct(uses []codeUse, textOf func(codeUse) string) (texts []string) {
+	for _, use := range uses {
+		if text := textOf(use); text != "" {
+			texts = append(texts, text)
+		}
+	}
+	slices.Sort(texts)
+	return slices.Compact(texts)
+}
+
+// messagesOf prefers the messages with the fewest gaps, which say the most by themselves.
+func messagesOf(uses []codeUse) string {
+	messages := distinct(uses, func(u codeUse) string { return u.message })
+	slices.SortStableFunc(messages, func(a, b string) int { return strings.Count(a, "…") - strings.Count(b, "…") })
+	messages = messages[:min(2, len(messages))]
+	for i, message := range messages {
+		messages[i] = prose(message)
+	}
+	return strings.Join(messages, "<br>")
+}

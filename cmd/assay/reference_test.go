@@ -172,9 +172,9 @@ func acceptedValues(t *testing.T, name string) string {
 func metricsPage(t *testing.T, c *client.Client, p *page) {
 	p.printf(`# Metrics
 
-Let Prometheus read %s on every node. With users, that needs the METRICS right, or the node's %s
-address. [Monitoring](monitoring.md) says what to watch. The usual %s metrics are served too.
-`, "`GET /metrics`", "`--admin`", "`go_*` and `process_*`")
+Let Prometheus read %s on every node. With users, that needs the METRICS right.
+[Monitoring](monitoring.md) says what to watch. The usual %s metrics are served too.
+`, "`GET /metrics`", "`go_*` and `process_*`")
 
 	// A metric with labels appears only after its first event.
 	sqlRows(t, c, "SELECT 1")

@@ -80,7 +80,7 @@ func TestDocsLinks(t *testing.T) {
 			targets = append(targets, target)
 
 			heading := "# " + strings.ReplaceAll(anchor, "-", " ") + "\n"
-			if anchor != "" && !strings.Contains(strings.ToLower(pages[target]), heading) {
+			if anchor != "" && !strings.Contains(strings.ToLower(strings.ReplaceAll(pages[target], "-", " ")), heading) {
 				t.Errorf("%s links to %s, but there is no such heading", name, link)
 			}
 		}

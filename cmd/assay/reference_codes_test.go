@@ -278,7 +278,9 @@ func (f *codeFinder) messagesOfCallers(inner *ast.CallExpr) (messages []string) 
 		ast.Inspect(root, func(n ast.Node) bool {
 			if call, ok := n.(*ast.CallExpr); ok && nameOf(call.Fun) == name {
 				for _, arg := range call.Args {
-					messages = append(messages, f.text(arg))
+					if text := f.text(arg); strings.Count(text, " ") > 2 { // not just the name of an operation
+						messages = append(messages, text)
+					}
 				}
 			}
 			return true
@@ -306,14 +308,6 @@ func (f *codeFinder) visitLiteral(literal *ast.CompositeLit) {
 
 func (f *codeFinder) add(code ast.Expr, kind string, messages []string) {
 	use := codeUse{kind: kind}
-	if kind != "" && !slices.ContainsFunc(messages, isSentence) { // the function builds it in several steps
-		ast.Inspect(f.body, func(n ast.Node) bool {
-			if literal, ok := n.(*ast.BasicLit); ok && strings.Count(literal.Value, " ") > 3 {
-				messages = append(messages, f.text(literal))
-			}
-			return true
-		})
-	}
 	if i := slices.IndexFunc(messages, isSentence); i >= 0 {
 		use.message = readable(messages[i])
 	}

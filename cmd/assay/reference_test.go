@@ -269,6 +269,22 @@ change them. A table of your own hides a system table of the same name, except t
 	}
 }
 
+// builtMessages stands in for messages that the code builds in several steps. Without an entry, such a code is listed
+// with whatever the source shows.
+var builtMessages = map[string]string{
+	"date-pattern":       "other engines would read this date pattern differently",
+	"disk-full":          "the node's disk is full, or only its reserve is left",
+	"limits-as-values":   "limits such as >60 count as plain numbers here",
+	"method-not-allowed": "the route does not take this method",
+	"no-row-policy":      "the table has row policies, and none shows you any rows",
+	"object-archived":    "the store has archived the object",
+	"object-region":      "the bucket is in another region",
+	"oidc-no-role":       "single sign-on gave you no role",
+	"quota-exceeded":     "a limit or budget of the user or network is used up",
+	"summary-behind":     "the materialized view is behind its tables",
+	"words-as-null":      "words such as pending count as NULL here",
+}
+
 func errorsPage(t *testing.T, _ *client.Client, p *page) {
 	p.printf(`# Error codes
 
@@ -288,7 +304,12 @@ without an HTTP status.
 	for value, kind := range kinds {
 		general := problem.From(errs.New(errs.Kind(value), "", "any"))
 		statuses[kind] = fmt.Sprint(general.Status)
-		uses = append(uses, codeUse{code: general.Code, kind: kind, message: "any failure that has no code of its own"})
+		if !slices.ContainsFunc(uses, func(u codeUse) bool { return u.code == general.Code && u.message != "" }) {
+			uses = append(uses, codeUse{code: general.Code, kind: kind, message: "a failure without a code of its own"})
+		}
+	}
+	for i, use := range uses {
+		uses[i].message = cmp.Or(builtMessages[use.code], use.message)
 	}
 
 	errors, warnings := map[string][]codeUse{}, map[string][]codeUse{}

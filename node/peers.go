@@ -71,7 +71,7 @@ func (n *Node) openPeers(ctx context.Context) (err error) {
 	p.port, err = peer.Listen(peer.Config{
 		Listen: n.settings.Peer, Advertise: advertise, Identity: p.identity, Logger: n.log.With("part", "peer"),
 		Known: p.accepts, Vouches: p.isMember,
-		Members: p.otherMembers, Address: p.address, NodeAt: p.memberAt,
+		Members: p.otherMembers, Address: p.address,
 	})
 	if err != nil {
 		return err
@@ -173,18 +173,6 @@ func (p *peers) gossipAddress(node string) string {
 		}
 	}
 	return ""
-}
-
-// memberAt returns the member that the catalog lists at address.
-func (p *peers) memberAt(address string) (string, bool) {
-	if v := p.snapshot(); v != nil {
-		for _, m := range v.Members() {
-			if m.Address == address {
-				return m.ID, true
-			}
-		}
-	}
-	return "", false
 }
 
 // raftPath prefixes consensus requests sent outside Raft's own streams. The rest of the path is the kind passed to

@@ -190,7 +190,7 @@ func TestOldCatalog(t *testing.T) {
 			accepted <- conn
 		}
 	}()
-	stream, err := leader.Raft().Dial(t.Context(), old.Addr().String())
+	stream, err := leader.Raft().Dial(t.Context(), "n1", old.Addr().String())
 	if err != nil {
 		t.Fatalf("the new leader cannot bring the old member up to date: %v", err)
 	}
@@ -200,7 +200,7 @@ func TestOldCatalog(t *testing.T) {
 	c.node("n4")
 	c.setMember("n4", false)
 	stranger := c.start(filepath.Join(c.dir, "n4"))
-	if _, err := stranger.Raft().Dial(t.Context(), old.Addr().String()); err == nil {
+	if _, err := stranger.Raft().Dial(t.Context(), "n1", old.Addr().String()); err == nil {
 		t.Error("a node that no member knows has a stream")
 	}
 }
@@ -233,7 +233,10 @@ func TestRaftStreams(t *testing.T) {
 		io.Copy(conn, conn)
 		conn.Close()
 	}()
-	conn, err := a.Raft().Dial(t.Context(), b.Addr().String())
+	// The nodes have swapped their addresses. No catalog can record that before Raft has elected a leader.
+	c.setAddress("n1", b.Addr().String())
+	c.setAddress("n2", a.Addr().String())
+	conn, err := a.Raft().Dial(t.Context(), "n2", b.Addr().String())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -244,9 +247,8 @@ func TestRaftStreams(t *testing.T) {
 	conn.Close()
 
 	// The address of a member must not lead to another one: its votes and acknowledgements would count twice.
-	c.setAddress("n3", b.Addr().String())
-	c.setAddress("n2", "127.0.0.1:1")
-	if _, err := a.Raft().Dial(t.Context(), b.Addr().String()); !errs.Is(err, errs.Unavailable) ||
+	c.setMember("n3", true)
+	if _, err := a.Raft().Dial(t.Context(), "n3", b.Addr().String()); !errs.Is(err, errs.Unavailable) ||
 		errs.As(err).Code != "wrong-node" {
 		t.Errorf("another member answers at the address: %v", err)
 	}
@@ -254,10 +256,9 @@ func TestRaftStreams(t *testing.T) {
 	if _, err := b.Raft().Accept(); err == nil {
 		t.Error("Accept after Close")
 	}
-	c.setAddress("n3", "")
 	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
 	defer cancel()
-	if _, err := a.Raft().Dial(ctx, b.Addr().String()); err == nil {
+	if _, err := a.Raft().Dial(ctx, "n2", b.Addr().String()); err == nil {
 		t.Error("a stream to a node that runs no Raft")
 	}
 }

@@ -25,8 +25,6 @@ type Config struct {
 	Members func() []string
 	// Address returns a node's peer address, from the catalog or, before it has joined, from gossip.
 	Address func(node string) (string, bool)
-	// NodeAt returns the node expected at an address. If it returns false, any member is accepted.
-	NodeAt func(address string) (string, bool)
 
 	Limits Limits
 }
@@ -69,9 +67,6 @@ func (c *Config) complete() error {
 	}
 	if c.Vouches == nil {
 		c.Vouches = c.Known
-	}
-	if c.NodeAt == nil {
-		c.NodeAt = func(string) (string, bool) { return "", false }
 	}
 	c.Limits.setDefaults()
 	return nil

@@ -70,17 +70,6 @@ func (c *cluster) address(id string) (string, bool) {
 	return a, ok
 }
 
-func (c *cluster) at(address string) (string, bool) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	for id, a := range c.addresses {
-		if a == address {
-			return id, true
-		}
-	}
-	return "", false
-}
-
 func (c *cluster) setAddress(id, address string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -113,7 +102,7 @@ func (c *cluster) start(folder string, change ...func(*peer.Config)) *peer.Netwo
 	cfg := peer.Config{
 		Listen: "127.0.0.1:0", Identity: c.identity(folder),
 		Logger: slog.New(slog.NewTextHandler(c, &slog.HandlerOptions{Level: slog.LevelDebug})),
-		Known:  c.known, Address: c.address, NodeAt: c.at,
+		Known:  c.known, Address: c.address,
 	}
 	for _, f := range change {
 		f(&cfg)

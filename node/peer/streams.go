@@ -19,15 +19,14 @@ type Streams struct {
 	n *Network
 }
 
-// Dial opens a stream to the member at address. It fails if the peer is not the node that Config.NodeAt expects, or
-// does not know this node.
-func (s *Streams) Dial(ctx context.Context, address string) (net.Conn, error) {
-	want, known := s.n.cfg.NodeAt(address)
-	c, err := s.n.dial(ctx, want, address)
+// Dial opens a stream to a member at address. It fails if another node answers there, or if the member does not know
+// this node. The caller names the node, because after a move the catalog may still list another one at that address.
+func (s *Streams) Dial(ctx context.Context, node, address string) (net.Conn, error) {
+	c, err := s.n.dial(ctx, node, address)
 	if err != nil {
 		return nil, err
 	}
-	if !known && !s.n.isMember(ctx, c.node) {
+	if !s.n.isMember(ctx, c.node) {
 		c.Close()
 		return nil, errs.New(errs.Unavailable, "wrong-node", "node %s answers at %s, and it is not a member",
 			c.node, address)

@@ -22,8 +22,8 @@ import (
 
 // Network carries Raft's streams between the nodes of a cluster.
 type Network interface {
-	Accept() (net.Conn, error)                                  // an incoming stream
-	Dial(ctx context.Context, address string) (net.Conn, error) // to a peer address
+	Accept() (net.Conn, error)                                        // an incoming stream
+	Dial(ctx context.Context, node, address string) (net.Conn, error) // to a node at a peer address
 	Close() error
 	Addr() net.Addr // the advertised address
 }
@@ -119,10 +119,10 @@ func (s *streamLayer) Dial(to raft.ServerAddress, timeout time.Duration) (net.Co
 		return nil, errors.New("this node has not joined a cluster yet")
 	}
 
-	c, err := s.dial(address, timeout)
+	c, err := s.dial(node, address, timeout)
 	for _, other := range s.addresses(node) {
 		if err != nil && other != address {
-			c, err = s.dial(other, timeout)
+			c, err = s.dial(node, other, timeout)
 		}
 	}
 
@@ -135,10 +135,10 @@ func (s *streamLayer) Dial(to raft.ServerAddress, timeout time.Duration) (net.Co
 	return s.track(&stream{Conn: c, layer: s, verified: true})
 }
 
-func (s *streamLayer) dial(address string, timeout time.Duration) (net.Conn, error) {
+func (s *streamLayer) dial(node, address string, timeout time.Duration) (net.Conn, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), timeout)
 	defer cancel()
-	return s.Network.Dial(ctx, address)
+	return s.Network.Dial(ctx, node, address)
 }
 
 // Accept returns the next incoming stream. The first Read checks the handshake.

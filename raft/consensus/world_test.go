@@ -286,7 +286,7 @@ func (p *port) Accept() (net.Conn, error) {
 	}
 }
 
-func (p *port) Dial(ctx context.Context, address string) (net.Conn, error) {
+func (p *port) Dial(ctx context.Context, _, address string) (net.Conn, error) {
 	p.w.mu.Lock()
 	to := p.w.ports[address]
 	p.w.mu.Unlock()

@@ -8,6 +8,6 @@ import (
 
 // lockExclusively refuses every data directory: durability rests on syncing directories, which Windows cannot do.
 func lockExclusively(*os.File) error {
-	return errs.New(errs.Invalid, "bad-setting", "a node cannot run on Windows; only the client commands do").
+	return errs.New(errs.Invalid, "unsupported-system", "a node cannot run on Windows; only the client commands do").
 		WithHint("run the node on Linux or macOS, and set ASSAY_URL here")
 }

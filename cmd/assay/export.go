@@ -39,7 +39,5 @@ Files of an earlier export in DIR are replaced, or deleted if their definitions 
 }
 
 func serverOf(c *client.Client, remote *cli.Remote) definitions.Server {
-	// Without the caller's certificate, so that the token alone says who asks.
-	as := func(token string) (*client.Client, error) { return client.New(remote.Address(), token) }
-	return definitions.Server{Client: c, As: as, Warn: c.OnWarning}
+	return definitions.Server{Client: c, As: remote.ClientWith, Warn: c.OnWarning}
 }

@@ -28,6 +28,9 @@ func Export(ctx context.Context, server Server, dir string) (int, error) {
 		path, text := filepath.Join(dir, folder, fileName(name)+".yaml"), render(o.definition)
 		files[path] = append(files[path], text)
 		count++
+		if p, ok := o.definition.(*policy); ok && len(p.To) == 0 {
+			c.warnf("all users of %s were dropped; say in %s to whom it applies before you apply it", o, path)
+		}
 		if strings.Contains(text, droppedOwner) {
 			c.warnf("the owner of %s was dropped; choose another in %s before you apply it", o, path)
 		}

@@ -50,6 +50,9 @@ func readTables(ctx context.Context, c *cluster, into set) error {
 	tables, err := list[api.Table](ctx, c, "/v1/tables")
 	for _, t := range tables {
 		switch {
+		case t.Partial: // its columns may be hidden, or have the types of their masks
+			return fmt.Errorf("a policy or mask on table %q applies to you, so you cannot read its definition; "+
+				"use an administrator whom no rule names, or a token from the token file", t.Name)
 		case t.Materialized:
 		case t.Attached != nil:
 			into.add(&attachedTable{t.Name, t.Attached.Location, t.Attached.Format, t.Columns})

@@ -135,6 +135,28 @@ func TestUpgradeOfMixedFounders(t *testing.T) {
 	f.wantLevel(lastRelease().level)
 }
 
+// Most segments are only on nodes of the last release, which cannot run a table function. The new node must do it.
+func TestUpgradeKeepsTableFunctionsFromOldNodes(t *testing.T) {
+	old := lastRelease().binary(t)
+	t.Parallel()
+	f := newFleet(t, 3, site{release: old, flags: []string{"--replicas", "1"}})
+	f.run("sql", "-c", "CREATE TABLE stays (nights INT)")
+	for i := range 9 {
+		f.run("sql", "--url", f.members[i%3].url, "-c", fmt.Sprintf("INSERT INTO stays VALUES (%d)", i+1))
+	}
+
+	upgraded := f.members[0]
+	upgraded.p.stop()
+	upgraded.bin = f.bin
+	upgraded.start()
+	f.healthy()
+	got := f.run("sql", "--url", upgraded.url, "-o", "csv", "-c",
+		"SELECT COUNT(*) AS nights, SUM(n) AS total FROM stays, generate_series(1, nights) n")
+	if got != "nights,total\n45,165\n" {
+		f.fail("got %q", got)
+	}
+}
+
 // TestUpgradeCanBeUndone goes back to each release after ordinary work, and is refused after each higher level.
 func TestUpgradeCanBeUndone(t *testing.T) {
 	for _, r := range releases() {

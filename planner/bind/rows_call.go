@@ -69,7 +69,7 @@ func (st *statement) checkArity(e *sqlparse.Call, least, most int, usage string)
 		return nil
 	}
 	name := strings.ToUpper(e.Name)
-	return st.report.Errorf(e.Pos, errs.Meaning, "wrong-argument-count", 1582, "%s has the wrong number of arguments",
+	return st.report.Errorf(e.Pos, errs.Meaning, "bad-arguments", 1582, "%s has the wrong number of arguments",
 		name).WithHint("write %s(%s)", name, usage)
 }
 

@@ -136,6 +136,10 @@ func (b *jsonTableBinder) valueOf(found expr.Expr, c sqlparse.JSONColumn) expr.E
 	if c.Type != "JSON" {
 		text := b.call("json_value", found, literal.Text("$")) // NULL for an array, an object and null
 		value = b.convert(text, c, !c.OnError.Error)
+		if value.Type().IsInteger() { // a number such as 2.0 is rounded, as in MySQL, though such a text is no integer
+			number := b.check(expr.NewCast(text, schema.DecimalType(38, 18), !c.OnError.Error))
+			value = b.convert(number, c, !c.OnError.Error)
+		}
 		written := b.cast(found, schema.TypeVarchar)
 		if value.Type().IsNumeric() {
 			value = b.check(expr.NewSimpleCase(written, []expr.Expr{literal.Text("true"), literal.Text("false")},

@@ -82,9 +82,10 @@ func (b *seriesBinder) defaultStep() expr.Expr {
 	return b.choose(b.call(">", b.start, b.stop), literal.Int(-1), literal.Int(1))
 }
 
-func (b *seriesBinder) refuse(what string) {
-	b.check(nil, b.report.Errorf(b.written.Pos, errs.Meaning, "bad-series", 1210, "%s needs %s",
-		strings.ToUpper(b.written.Name), what).
+func (b *seriesBinder) refuse() {
+	b.check(nil, b.report.Errorf(b.written.Pos, errs.Meaning, "bad-series", 1210,
+		"%s needs numbers, dates with an interval, or times of day with an interval of hours or less",
+		strings.ToUpper(b.written.Name)).
 		WithHint("write GENERATE_SERIES(1, 10, 2) or GENERATE_SERIES(DATE '2025-01-01', d, INTERVAL 1 DAY)"))
 }
 
@@ -95,7 +96,7 @@ func (b *seriesBinder) numbers() *rowsCall {
 	args := []expr.Expr{b.start, b.stop, b.typeBound(b.step)}
 	for i, e := range args {
 		if t := e.Type(); !t.IsNumeric() && t.Kind != schema.Null {
-			b.refuse("numbers, or dates or times with an interval")
+			b.refuse()
 		}
 		args[i] = quotient.WithGuardDigits(e)
 	}
@@ -125,7 +126,7 @@ func (b *seriesBinder) numbers() *rowsCall {
 func (b *seriesBinder) timesOfDay() *rowsCall {
 	step := b.interval()
 	if b.step == nil || b.step.Type().IsNumeric() || step.Type().Kind == schema.MonthInterval {
-		b.refuse("an interval of hours or less between times of day")
+		b.refuse()
 	}
 	return newRowsCall(tablefunc.Call{Kind: tablefunc.Numbers, Type: schema.TypeTime},
 		b.cast(b.start, schema.TypeTime), b.cast(b.stop, schema.TypeTime), step)
@@ -133,7 +134,7 @@ func (b *seriesBinder) timesOfDay() *rowsCall {
 
 func (b *seriesBinder) times() *rowsCall {
 	if b.start.Type().IsNumeric() || b.stop.Type().IsNumeric() {
-		b.refuse("two numbers, or two dates or times")
+		b.refuse()
 	}
 
 	step := b.interval()

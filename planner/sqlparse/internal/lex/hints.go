@@ -128,7 +128,8 @@ func hintFor(s *Source, at int) string {
 	}
 	if at > 1 && s.TypeAt(at) == '(' && s.TypeAt(at-1) == vt.ID &&
 		(s.TypeAt(at-2) == vt.FROM || s.TypeAt(at-2) == vt.JOIN) {
-		return "table functions are not supported; write (VALUES ROW(1), ROW(2)) AS t (x), or a query in parentheses"
+		return "the table functions are GENERATE_SERIES(1, n), UNNEST(SPLIT(x, ';')), STRING_SPLIT, STRING_TO_TABLE " +
+			"and JSON_TABLE"
 	}
 
 	switch word {

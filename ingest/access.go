@@ -28,6 +28,11 @@ func (l *Loader) CanImport(ctx context.Context) error { return l.caller(ctx).Imp
 func (l *Loader) authorize(ctx context.Context, ld *load) error {
 	ld.sender.Caller = l.caller(ctx)
 	ld.sender.standsIn = l.recovering && ld.sender.Policy().HasUsers()
+	if ld.drops != nil {
+		if err := ld.sender.Define(ld.drops.Name); err != nil {
+			return err
+		}
+	}
 	if ld.inserts != nil {
 		return ld.sender.Insert(ld.inserts)
 	}

@@ -139,10 +139,16 @@ func (ld *load) startedAt() int64 {
 // proposeCommit proposes a commit. It retries once if the load looked stale only because a node with a fast clock
 // committed in the meantime.
 func (ld *load) proposeCommit(ctx context.Context, cmd *catalog.CommitDelivery) (catalog.Result, error) {
-	res, err := ld.loader.cfg.Catalog.Propose(ctx, cmd)
+	var whole catalog.Command = cmd
+	if ld.drops != nil {
+		replace := &catalog.ReplaceTable{Table: ld.drops.ID, Expect: ld.drops.Version, Commit: *cmd}
+		whole, cmd = replace, &replace.Commit
+	}
+
+	res, err := ld.loader.cfg.Catalog.Propose(ctx, whole)
 	if e := errs.As(err); e != nil && e.Code == "stale-load" && ld.startedAt() > cmd.StartedAt {
 		cmd.StartedAt = ld.startedAt()
-		return ld.loader.cfg.Catalog.Propose(ctx, cmd)
+		return ld.loader.cfg.Catalog.Propose(ctx, whole)
 	}
 	return res, err
 }

@@ -18,6 +18,7 @@ import (
 type Insertion struct {
 	Table  *schema.Table // the rows' schema, with IDs assigned; a version after Expect is committed with them
 	Expect uint32        // required table version; 0 creates the table
+	Drops  *schema.Table // the table that the new one replaces, or nil
 	Rows   func(context.Context) (*batch.Batch, error)
 	Statement
 }
@@ -60,7 +61,7 @@ func (l *Loader) insert(ctx context.Context, in *Insertion) (*Receipt, error) {
 
 	ld, err := l.newStatement(in.Table.Name, "", "")
 	if err == nil {
-		ld.inserts = in.Table
+		ld.inserts, ld.drops = in.Table, in.Drops
 		err = l.authorize(ctx, ld)
 	}
 	if err != nil {

@@ -46,6 +46,7 @@ type load struct {
 	started time.Time
 	sender  sender
 	inserts *schema.Table // of INSERT, CREATE TABLE AS or a refresh
+	drops   *schema.Table // of CREATE OR REPLACE TABLE
 
 	state       state
 	speculation speculation // meaningful in the speculative state only

@@ -123,7 +123,7 @@ func (ld *load) explainMismatch(ctx context.Context, file *dialect.File, err err
 	if err != nil {
 		return err
 	}
-	if err := c.dryRun(ctx, func(*batch.Batch) {}); err != nil {
+	if err := c.dryRun(ctx, func(*batch.Batch) error { return nil }); err != nil {
 		return err
 	}
 

@@ -12,7 +12,14 @@ import (
 // on a catalog snapshot.
 func (c *conversion) rehearse(ctx context.Context) (*Receipt, error) {
 	partitions := sink.NewPartitionCounter(c.target.Table)
-	if err := c.dryRun(ctx, partitions.Add); err != nil {
+	count := func(b *batch.Batch) error {
+		partitions.Add(b)
+		if consume := c.ld.req.consume; consume != nil {
+			return consume(b)
+		}
+		return nil
+	}
+	if err := c.dryRun(ctx, count); err != nil {
 		return nil, err
 	}
 	if duplicate, err := c.validate(ctx); duplicate != nil || err != nil {
@@ -50,7 +57,7 @@ func (c *conversion) rehearseCommit(r *Receipt) error {
 }
 
 // dryRun converts the whole file without a draft.
-func (c *conversion) dryRun(ctx context.Context, consume func(*batch.Batch)) error {
+func (c *conversion) dryRun(ctx context.Context, consume func(*batch.Batch) error) error {
 	c.start(ctx, progressObserver{c})
 	defer c.reader.Close()
 	defer c.rejects.Close()
@@ -59,6 +66,8 @@ func (c *conversion) dryRun(ctx context.Context, consume func(*batch.Batch)) err
 		if b == nil {
 			return err
 		}
-		consume(b)
+		if err := consume(b); err != nil {
+			return err
+		}
 	}
 }

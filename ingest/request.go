@@ -3,6 +3,7 @@ package ingest
 import (
 	"io"
 
+	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -62,6 +63,8 @@ type Request struct {
 	Intent func(delivery schema.ID) error
 
 	Progress func(Progress) // optional; called periodically, never concurrently; must not block
+
+	consume func(*batch.Batch) error // receives the rows of a rehearsal; see Loader.Convert
 
 	params map[string]string // as given to ParseRequest; repeated in proposed commands
 }

@@ -30,7 +30,8 @@ func (n *Node) awaitRemoval(ctx context.Context, c catalog.Command, before *cata
 		limit = removalWaitFailing
 	}
 	switch c.(type) {
-	case *catalog.ChangeRows, *catalog.CommitDelivery: // a restore undoes those whose files it lacks
+	case *catalog.ChangeRows, *catalog.CommitDelivery, *catalog.ReplaceTable:
+		// A restore undoes those whose files it lacks.
 		wait = m.WaitCommand
 	}
 	waiting, cancel := context.WithTimeout(ctx, limit)
@@ -52,7 +53,8 @@ func (n *Node) awaitRemoval(ctx context.Context, c catalog.Command, before *cata
 // removes reports whether a command can take rows or rights away.
 func removes(c catalog.Command, before *catalog.Snapshot) bool {
 	switch c := c.(type) {
-	case *catalog.ChangeRows, *catalog.RevertDelivery, *catalog.DropTable, *catalog.DropDatabase:
+	case *catalog.ChangeRows, *catalog.RevertDelivery, *catalog.DropTable, *catalog.DropDatabase,
+		*catalog.TruncateTable, *catalog.ReplaceTable:
 		return true
 	case *catalog.PutDocument:
 		return c.Document.Kind == catalog.LifecycleKind

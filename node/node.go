@@ -307,6 +307,8 @@ func (n *Node) openEngine(context.Context) error {
 			MaxConcurrent: n.settings.MaxQueries,
 			MemoryBytes:   n.queryMemory(),
 			CacheBytes:    n.resultCacheBytes(),
+
+			TemporaryBytes: n.memoryLimit() / 8,
 		},
 	})
 	n.peers.serveKill(n.engine)

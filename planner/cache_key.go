@@ -34,6 +34,10 @@ func (s *execution) cacheKey() (key resultcache.Key, size int) {
 		b = appendParameter(appendText(append(b, ':'), name), s.req.Params[name])
 	}
 
+	for _, name := range s.temporaryTables().Names() { // they shadow stored tables; a query that reads one is not kept
+		b = appendText(append(b, '#'), name)
+	}
+
 	// A transaction matters only through its snapshot, which is compared when an entry is found.
 	session := sessions.State{Settings: maps.Clone(s.settings())}
 	session.EndTransaction()

@@ -13,6 +13,7 @@ import (
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/planner/system"
+	"github.com/assaydb/assay/planner/temporary"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -28,7 +29,8 @@ type Connection struct {
 	Interrupt func() // cancels the current command, if any
 	Close     func()
 
-	activity atomic.Pointer[activity]
+	activity  atomic.Pointer[activity]
+	temporary *temporaryTables // only for the goroutine that runs the connection's statements
 }
 
 type activity struct {
@@ -52,15 +54,17 @@ type Condition struct {
 // NewConnectionID returns a random ID. Counters would give the same IDs on every node and after every restart.
 func NewConnectionID() uint32 { return 1 + rand.Uint32N(math.MaxInt32) }
 
-// Connect registers a connection until disconnect is called.
+// Connect registers a connection until disconnect is called, which drops its temporary tables.
 func (e *Engine) Connect(c *Connection) (disconnect func()) {
 	c.SetCommand("Sleep", system.Database)
+	c.temporary = temporary.NewTables[rowBasis](e.temporary, c.Principal.Owner())
 	r := e.queries
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.connections[c] = struct{}{}
 
 	return func() {
+		c.temporary.Clear()
 		r.mu.Lock()
 		defer r.mu.Unlock()
 		delete(r.connections, c)

@@ -1,6 +1,7 @@
 package planner
 
 import (
+	"fmt"
 	"strings"
 
 	"github.com/assaydb/assay/planner/logical"
@@ -37,6 +38,10 @@ func (d *ddlHandler) propose(c catalog.Command) (*Result, error) {
 }
 
 func (d *ddlHandler) columnType(c sqlparse.ColumnDef) (schema.Type, error) {
+	if name, _, _ := strings.Cut(c.Type, "("); name == "TIME" {
+		return d.timeAsText(c.Name), nil
+	}
+
 	t, err := schema.ParseType(c.Type)
 	if err != nil {
 		return t, d.exec.errorf(c.Pos, errs.Meaning, "bad-type", 1064, "column %q cannot have type %s", c.Name, c.Type).
@@ -44,6 +49,13 @@ func (d *ddlHandler) columnType(c sqlparse.ColumnDef) (schema.Type, error) {
 				"TEXT or JSON")
 	}
 	return t, nil
+}
+
+// timeAsText returns the type for a time of day, which tables lack. Text that meets a TIME is read as one.
+func (d *ddlHandler) timeAsText(column string) schema.Type {
+	d.exec.addWarning(Warning{Code: "time-as-text", Message: fmt.Sprintf("column %q is stored as text, because "+
+		"tables have no TIME columns; CAST it AS TIME to compare or compute with it", column)})
+	return schema.TypeVarchar
 }
 
 func (d *ddlHandler) warnIgnored(clauses []string) {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
@@ -12,6 +13,10 @@ import (
 
 func (d *ddlHandler) alterTable(n *sqlparse.AlterTable) (*Result, error) {
 	old, _, err := d.exec.newBinder().FindTable(n.Name, n.Pos)
+	if n.IfExists && errs.Is(err, errs.NotFound) {
+		d.exec.addWarning(Warning{Code: "unknown-table", Message: "there is no table " + n.Name})
+		return d.exec.constantResult(&logical.Values{}), nil
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -19,6 +24,20 @@ func (d *ddlHandler) alterTable(n *sqlparse.AlterTable) (*Result, error) {
 		return nil, d.exec.withPosition(err, n.Pos, 0)
 	}
 
+	t, err := d.applyActions(old, n)
+	if err != nil {
+		return nil, err
+	}
+	if err := d.exec.guard.Rights().Policy().CheckRedefinition(old, &t); err != nil {
+		return nil, d.exec.withPosition(err, n.Pos, 0)
+	}
+
+	res, err := d.propose(&catalog.PutTable{Table: t, Expect: old.Version, At: d.exec.now().UnixMicro()})
+	return res, d.exec.withPosition(err, n.Pos, 0)
+}
+
+// applyActions returns the next definition. New columns have no IDs yet.
+func (d *ddlHandler) applyActions(old *schema.Table, n *sqlparse.AlterTable) (schema.Table, error) {
 	t := *old
 	if n.Reference != nil {
 		t.Reference = *n.Reference
@@ -30,19 +49,14 @@ func (d *ddlHandler) alterTable(n *sqlparse.AlterTable) (*Result, error) {
 		before := t
 		t.Columns = slices.Clone(t.Columns)
 		if err := d.applyAlter(&t, a); err != nil {
-			return nil, err
+			return t, err
 		}
 		if err := d.moveCompanions(&t, &before, n, i); err != nil {
-			return nil, err
+			return t, err
 		}
 	}
 	d.warnOfChangedLinks(old, &t)
-	if err := d.exec.guard.Rights().Policy().CheckRedefinition(old, &t); err != nil {
-		return nil, d.exec.withPosition(err, n.Pos, 0)
-	}
-
-	res, err := d.propose(&catalog.PutTable{Table: t, Expect: old.Version, At: d.exec.now().UnixMicro()})
-	return res, d.exec.withPosition(err, n.Pos, 0)
+	return t, nil
 }
 
 func (d *ddlHandler) applyAlter(t *schema.Table, a sqlparse.AlterAction) error {

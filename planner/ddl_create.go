@@ -1,11 +1,14 @@
 package planner
 
 import (
+	"cmp"
 	"math/rand/v2"
+	"slices"
 
 	"github.com/assaydb/assay/planner/bind"
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/sqlparse"
+	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/tables"
 	"github.com/assaydb/assay/storage/batch"
@@ -13,38 +16,51 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// createFrom runs CREATE TABLE ... AS SELECT. One catalog command commits both the table and its rows.
-func (d *ddlHandler) createFrom(n *sqlparse.CreateTable, t schema.Table) (*Result, error) {
+// createFrom runs CREATE TABLE ... AS SELECT, and any CREATE OR REPLACE TABLE that finds an old table. One catalog
+// command commits the table and its rows and drops the old one, so the query may read that, and leaves it if it fails.
+func (d *ddlHandler) createFrom(n *sqlparse.CreateTable, t schema.Table, old *schema.Table) (_ *Result, err error) {
 	if d.dml.writer == nil {
 		return nil, noWriterError()
 	}
 
 	b := d.exec.executingBinder()
-	tree, columns, err := b.BindStored(n.Query, func(query logical.Node) (*bind.Destination, error) {
-		columns, err := d.columnsOf(n, &t, query.Fields())
-		return &bind.Destination{Table: &t, Columns: columns, MayAdd: true}, err
-	})
-	if err != nil {
-		d.exec.warn(b.Warnings)
-		return nil, err
+	tree, columns := logical.Node(&logical.Values{}), []int(nil)
+	if n.Query != nil {
+		if tree, columns, err = d.bindContent(b, n, &t); err != nil {
+			return nil, err
+		}
 	}
-
 	if err := d.applyLayout(n, &t); err != nil {
 		return nil, err
 	}
 
-	def, err := d.exec.snap.Define(&t, 0)
+	def, err := d.exec.snap.DefineReplacement(&t) // createTable has checked the name
 	if err != nil {
 		return nil, d.exec.withPosition(err, n.Pos, 1050)
 	}
-
 	// A concurrent CREATE TABLE would claim the next ID and waste the rows written under it.
 	def.ID += 1 + rand.Uint32N(1<<12)
-	d.exec.protectCopy(def)
+	if !d.exec.protectCopy(def) && old != nil && old.Private {
+		def.Private, def.Owner = true, old.Owner
+	}
 	if tree, err = b.ProjectOntoTable(tree, def, columns, n.Pos); err != nil {
 		return nil, err
 	}
-	return d.dml.writeRows(b, tree, &Insertion{Table: def, Statement: d.dml.statementInfo()}, n.Pos)
+	return d.dml.writeRows(b, tree, &Insertion{Table: def, Drops: old, Statement: d.dml.statementInfo()}, n.Pos)
+}
+
+// bindContent binds the query of a new table and adds its columns to t. It returns the ordinal in t of each.
+func (d *ddlHandler) bindContent(
+	b *bind.Binder, n *sqlparse.CreateTable, t *schema.Table,
+) (logical.Node, []int, error) {
+	tree, columns, err := b.BindStored(n.Query, func(query logical.Node) (*bind.Destination, error) {
+		columns, err := d.columnsOf(n, t, query.Fields())
+		return &bind.Destination{Table: t, Columns: columns, MayAdd: true}, err
+	})
+	if err != nil {
+		d.exec.warn(b.Warnings)
+	}
+	return tree, columns, err
 }
 
 // applyLayout sets a new table's partitioning and sort key. Both refer to column IDs, so it assigns those first.
@@ -53,6 +69,7 @@ func (d *ddlHandler) applyLayout(n *sqlparse.CreateTable, t *schema.Table) error
 		return nil
 	}
 
+	t.PartitionBy, t.SortBy = nil, nil // those of LIKE
 	for i := range t.Columns {
 		t.Columns[i].ID = uint32(i) + 1
 	}
@@ -81,8 +98,11 @@ func (d *ddlHandler) columnsOf(n *sqlparse.CreateTable, t *schema.Table, fields 
 	for i, f := range fields {
 		at := t.Column(f.Name)
 		if at < 0 {
-			if f.Type.Kind == schema.Null {
+			switch f.Type.Kind {
+			case schema.Null:
 				f.Type = schema.TypeVarchar
+			case schema.Time:
+				f.Type = d.timeAsText(f.Name)
 			}
 			at = len(t.Columns)
 			t.Columns = append(t.Columns, schema.Column{Name: f.Name, Type: f.Type})
@@ -119,42 +139,96 @@ func (d *ddlHandler) createTable(n *sqlparse.CreateTable) (*Result, error) {
 	if v, ok := d.exec.snap.View(n.Name); ok {
 		return nil, d.exec.errorf(n.Pos, errs.Conflict, "table-exists", 1050, "%q already exists as a view", v.Name)
 	}
-	if t, ok := d.exec.snap.Table(n.Name); ok {
-		if done, err := d.replayCreate(n, t); done != nil || err != nil {
+	old, exists := d.exec.snap.Table(n.Name)
+	if exists {
+		if done, err := d.replayCreate(n, old); done != nil || err != nil {
 			return done, err
 		}
-		if !n.IfNotExists {
-			return nil, d.exec.errorf(n.Pos, errs.Conflict, "table-exists", 1050, "table %q already exists", t.Name)
+		if !n.Replace || !d.exec.guard.Access(old).Visible {
+			return d.alreadyExists(n, old.Name)
 		}
-		d.exec.addWarning(Warning{
-			Code:    "table-exists",
-			Message: "table " + t.Name + " already exists and was not changed",
-		})
-		return d.exec.constantResult(&logical.Values{}), nil
+		if err := d.checkReplace(old); err != nil {
+			return nil, d.exec.withPosition(err, n.Pos, 0)
+		}
 	}
 
-	t, err := tables.New(n.Name)
+	t, err := d.declare(n)
 	if err != nil {
-		return nil, d.exec.withPosition(err, n.Pos, 1050)
+		return nil, err
 	}
-
-	t.Database = n.Database
-	for _, c := range n.Columns {
-		typ, err := d.columnType(c)
-		if err != nil {
-			return nil, err
-		}
-		t.Columns = append(t.Columns, schema.Column{Name: c.Name, Type: typ})
-	}
-
-	t.Reference = n.Reference
-	d.warnIgnored(n.Ignored)
-	if n.Query != nil {
-		return d.createFrom(n, t)
+	if n.Query != nil || exists {
+		return d.createFrom(n, t, old)
 	}
 	if err := d.applyLayout(n, &t); err != nil {
 		return nil, err
 	}
 	res, err := d.propose(&catalog.PutTable{Table: t, At: d.exec.now().UnixMicro()})
 	return res, d.exec.withPosition(err, n.Pos, 1050)
+}
+
+func (d *ddlHandler) alreadyExists(n *sqlparse.CreateTable, name string) (*Result, error) {
+	if !n.IfNotExists {
+		return nil, d.exec.errorf(n.Pos, errs.Conflict, "table-exists", 1050, "table %q already exists", name)
+	}
+	d.exec.addWarning(Warning{Code: "table-exists", Message: "table " + name + " already exists and was not changed"})
+	return d.exec.constantResult(&logical.Values{}), nil
+}
+
+// checkReplace checks, and warns of, what DROP TABLE would do to the old table.
+func (d *ddlHandler) checkReplace(old *schema.Table) error {
+	s := d.exec
+	err := cmp.Or(s.guard.CanManage(old), s.guard.Rights().CanOn(access.Load, old), catalog.CheckNotSummary(old),
+		old.CheckNotAttached("it must be dropped before a table can take its name"))
+	if err != nil {
+		return err
+	}
+
+	d.warnOfDroppedList(old)
+	if s.guard.Rights().Policy().IsGranted(old) {
+		s.addWarning(Warning{Code: "grants-ended", Message: "the grants on " + old.Name + " end with the old table; " +
+			"TRUNCATE and INSERT would keep them"})
+	}
+	return nil
+}
+
+// declare returns a new table with the columns that the statement lists or copies, but without those of its query.
+func (d *ddlHandler) declare(n *sqlparse.CreateTable) (schema.Table, error) {
+	t, err := tables.New(n.Name)
+	if err != nil {
+		return t, d.exec.withPosition(err, n.Pos, 1050)
+	}
+	t.Database, t.Reference = n.Database, n.Reference
+	d.warnIgnored(n.Ignored)
+	if n.Like != nil {
+		err := d.copyDefinition(&t, n.Like)
+		return t, err
+	}
+
+	for _, c := range n.Columns {
+		typ, err := d.columnType(c)
+		if err != nil {
+			return t, err
+		}
+		t.Columns = append(t.Columns, schema.Column{Name: c.Name, Type: typ})
+	}
+	return t, nil
+}
+
+// copyDefinition gives t the columns and layout of another table, as far as the principal sees them.
+func (d *ddlHandler) copyDefinition(t *schema.Table, like *sqlparse.TableName) (err error) {
+	s := d.exec
+	database := cmp.Or(like.Database, s.req.CurrentDatabase())
+	var from *schema.Table
+	if temp := s.findTemporary(catalog.DatabaseKey(database), catalog.TableName(database, like.Name)); temp != nil {
+		from = temp.Def
+	} else if from, err = s.newBinder().Describe(like); err != nil {
+		return err
+	}
+
+	t.Columns = slices.Clone(from.Columns)
+	if !from.IsAttached() && !from.Summary {
+		t.PartitionBy, t.SortBy, t.Codec = from.PartitionBy, from.SortBy, from.Codec
+		t.Policy, t.Reference = from.Policy, t.Reference || from.Reference
+	}
+	return nil
 }

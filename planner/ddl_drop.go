@@ -6,6 +6,7 @@ import (
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/schema"
 )
 
 func (d *ddlHandler) dropTable(n *sqlparse.DropTable) (*Result, error) {
@@ -34,12 +35,16 @@ func (d *ddlHandler) dropTable(n *sqlparse.DropTable) (*Result, error) {
 		return nil, d.exec.withPosition(err, name.Pos, 0)
 	}
 
+	d.warnOfDroppedList(t)
+	res, err := d.propose(&catalog.DropTable{Name: t.Name, Expect: t.Version, At: d.exec.now().UnixMicro()})
+	return res, d.exec.withPosition(err, name.Pos, 1051)
+}
+
+func (d *ddlHandler) warnOfDroppedList(t *schema.Table) {
 	if d.exec.guard.Rights().Policy().IsList(t) {
 		d.exec.addWarning(Warning{Code: "list-dropped", Message: "a row policy reads " + t.Name + ", and refuses its " +
 			"readers until an administrator replaces it, even if a new table takes that name"})
 	}
-	res, err := d.propose(&catalog.DropTable{Name: t.Name, Expect: t.Version, At: d.exec.now().UnixMicro()})
-	return res, d.exec.withPosition(err, name.Pos, 1051)
 }
 
 func (d *ddlHandler) dropView(n *sqlparse.DropView) (*Result, error) {

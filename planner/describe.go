@@ -55,6 +55,7 @@ func (s *execution) expectedFields(q sqlparse.Query) []batch.Field {
 		b.Params = params
 		tree, err := b.Bind(q)
 		if err == nil {
+			s.footprint.origins = b.Origins
 			return tree.Fields()
 		}
 		params[strconv.Itoa(s.needs.ParamAt(err))] = 1

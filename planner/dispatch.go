@@ -18,6 +18,10 @@ func (e *Engine) Query(ctx context.Context, req *Request) (*Result, error) {
 		return nil, err
 	}
 
+	if !s.session.InTransaction() {
+		s.temporaryTables().Commit() // whatever has ended the transaction, it was no ROLLBACK
+	}
+
 	res, err := s.parseAndRun()
 	if err != nil {
 		err = sqlparse.RedactError(s.annotateError(err), req.SQL)
@@ -39,6 +43,9 @@ func (e *Engine) Query(ctx context.Context, req *Request) (*Result, error) {
 	s.warnOfLag()
 	res.QueryID, res.footprint = s.id, s.footprint
 	res.revocation = s.newRevocationCheck()
+	if f := s.footprint; len(f.origins) == len(res.Fields) && (f.Kind == "select" || req.Describe) {
+		res.Origins = f.origins
+	}
 	res.Warnings = append(res.Warnings, s.warnings...)
 	res.raised = s.env.Warnings
 	res.collectWarnings()
@@ -132,6 +139,11 @@ func (s *execution) dispatch(stmt sqlparse.Statement) (_ *Result, err error) {
 		return s.runTransaction(n)
 	case *sqlparse.NoOp:
 		return s.runNoOp(n)
+	case *sqlparse.Maintain:
+		return s.runMaintain(n)
+	}
+	if res, err := s.runTemporary(stmt); res != nil || err != nil {
+		return res, err
 	}
 
 	if s.req.ReadOnly {
@@ -151,12 +163,16 @@ func (s *execution) dispatchWrite(stmt sqlparse.Statement) (*Result, error) {
 		return newDDL(s).alterTable(n)
 	case *sqlparse.DropTable:
 		return newDDL(s).dropTable(n)
+	case *sqlparse.RenameTables:
+		return newDDL(s).renameTables(n)
+	case *sqlparse.Truncate:
+		return newDDL(s).truncate(n)
 	case *sqlparse.Insert:
 		return newDML(s).insert(n)
 	case *sqlparse.Delete:
-		return newDML(s).deleteRows(n)
+		return newDML(s).mutate(newDML(s).deletion(n))
 	case *sqlparse.Update:
-		return newDML(s).updateRows(n)
+		return newDML(s).mutate(newDML(s).update(n))
 	case *sqlparse.CreateView:
 		if n.Materialized {
 			return newDDL(s).createSummary(n)
@@ -246,6 +262,7 @@ func (s *execution) runShow(n *sqlparse.Show) (*Result, error) {
 		previous:  s.req.Conditions,
 		registry:  s.queries,
 		newBinder: s.newBinder,
+		temporary: s.findTemporary,
 	}
 	v, err := h.tableFor(n)
 	if err != nil {

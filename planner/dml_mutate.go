@@ -38,19 +38,19 @@ type mutation struct {
 	values map[int]sqlparse.Expr // by ordinal in next
 }
 
-func (d *dmlHandler) deleteRows(n *sqlparse.Delete) (*Result, error) {
-	return d.mutate(&mutation{
+func (d *dmlHandler) deletion(n *sqlparse.Delete) *mutation {
+	return &mutation{
 		exec:  d.exec,
 		dml:   d,
 		kind:  "delete",
 		right: access.Delete,
 		where: n.Where,
 		name:  sqlparse.TableName{Pos: n.Pos, Name: n.Table, Alias: n.Alias},
-	})
+	}
 }
 
-func (d *dmlHandler) updateRows(n *sqlparse.Update) (*Result, error) {
-	return d.mutate(&mutation{
+func (d *dmlHandler) update(n *sqlparse.Update) *mutation {
+	return &mutation{
 		exec:  d.exec,
 		dml:   d,
 		kind:  "update",
@@ -58,7 +58,12 @@ func (d *dmlHandler) updateRows(n *sqlparse.Update) (*Result, error) {
 		where: n.Where,
 		set:   n.Set,
 		name:  sqlparse.TableName{Pos: n.Pos, Name: n.Table, Alias: n.Alias},
-	})
+	}
+}
+
+func (m *mutation) setTable(t *schema.Table) {
+	m.table, m.next = t, t
+	m.name.Database, m.name.Name = t.DatabaseName(), t.LocalName()
 }
 
 func (d *dmlHandler) mutate(m *mutation) (*Result, error) {
@@ -67,8 +72,7 @@ func (d *dmlHandler) mutate(m *mutation) (*Result, error) {
 		return nil, err
 	}
 
-	m.table, m.next = t, t
-	m.name.Database, m.name.Name = t.DatabaseName(), t.LocalName()
+	m.setTable(t)
 	info := d.statementInfo()
 	if done, err := d.writer.Changed(&info); err != nil {
 		return nil, err
@@ -266,10 +270,7 @@ func (m *mutation) opener(target affectedDelivery) func(context.Context) (nextBa
 
 		b := m.exec.executingBinder()
 		b.MayHold = nil // the statement was warned once already
-		tree, err := b.Bind(m.rewriteQuery(target.id))
-		if err == nil {
-			tree, err = b.ProjectOntoTable(tree, m.next, logical.Ordinals(0, len(m.next.Columns)), m.name.Pos)
-		}
+		tree, err := m.bindRewrite(b, m.inDelivery(target.id))
 		if err != nil {
 			return nil, nil, err
 		}
@@ -282,23 +283,33 @@ func (m *mutation) opener(target affectedDelivery) func(context.Context) (nextBa
 	}
 }
 
-// rewriteQuery builds the query for a delivery's new rows.
-func (m *mutation) rewriteQuery(delivery schema.ID) *sqlparse.Select {
+func (m *mutation) inDelivery(delivery schema.ID) sqlparse.Expr {
 	p := m.name.Pos
-	of := &sqlparse.Call{Pos: p, Name: "=", Operator: true, Args: []sqlparse.Expr{
+	return &sqlparse.Call{Pos: p, Name: "=", Operator: true, Args: []sqlparse.Expr{
 		m.columnRef(schema.VirtualDelivery),
 		&sqlparse.Literal{Pos: p, Kind: sqlparse.StringLiteral, Text: delivery.String()},
 	}}
-	q := &sqlparse.Select{Pos: p, From: []sqlparse.TableExpr{&m.name}, Where: of}
-	if m.kind == "delete" {
-		stays := &sqlparse.Not{Pos: p, Operand: m.matchExpr()}
-		q.Where = &sqlparse.Logic{Pos: p, Operands: []sqlparse.Expr{of, stays}}
-	}
+}
 
+// bindRewrite plans what becomes of the rows that pass part, or of all rows if that is nil.
+func (m *mutation) bindRewrite(b *bind.Binder, part sqlparse.Expr) (logical.Node, error) {
+	p := m.name.Pos
+	q := &sqlparse.Select{Pos: p, From: []sqlparse.TableExpr{&m.name}, Where: part}
+	if m.kind == "delete" {
+		q.Where = &sqlparse.Not{Pos: p, Operand: m.matchExpr()}
+		if part != nil {
+			q.Where = &sqlparse.Logic{Pos: p, Operands: []sqlparse.Expr{part, q.Where}}
+		}
+	}
 	for i, c := range m.next.Columns {
 		q.Items = append(q.Items, sqlparse.SelectItem{Pos: p, Expr: m.newValue(i), Alias: c.Name})
 	}
-	return q
+
+	tree, err := b.Bind(q)
+	if err != nil {
+		return nil, err
+	}
+	return b.ProjectOntoTable(tree, m.next, logical.Ordinals(0, len(m.next.Columns)), p)
 }
 
 // matchExpr returns the WHERE condition with NULL mapped to false.

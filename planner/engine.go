@@ -9,6 +9,7 @@ import (
 	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/planner/operator"
 	"github.com/assaydb/assay/planner/resultcache"
+	"github.com/assaydb/assay/planner/temporary"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/access/throttle"
 	"github.com/assaydb/assay/raft/audit"
@@ -61,6 +62,7 @@ type Engine struct {
 	audit      *audit.Log
 	usage      *usage.Ledger
 	results    *resultcache.Cache[*cachedQuery] // nil if there is none
+	temporary  *temporary.Pool
 	sources    sourceCache
 	limits     Limits
 	now        func() time.Time
@@ -88,6 +90,7 @@ func New(c Config) *Engine {
 		queue: newAdmissionQueue(c.Limits), queries: newRegistry(),
 		rejects: c.Rejects, writer: c.Writer, audit: c.Audit, peers: c.Peers,
 		usage: c.Usage, results: resultcache.New[*cachedQuery](c.Limits.CacheBytes),
+		temporary:  temporary.NewPool(c.Limits.TemporaryBytes),
 		statistics: &statsCache{files: c.Statistics, segments: map[schema.ID]map[uint32]segmentColumn{}},
 	}
 }

@@ -193,6 +193,7 @@ func (s *execution) newBinder() *bind.Binder {
 		Auditor:  s.trail != nil && s.footprint.Kind == "select" && s.guard.Rights().Can(access.Audit) == nil,
 		Settings: s.effectiveSettings(), UserVariables: s.session.Variables, Missing: s.missing,
 		Use:       s.req.CurrentDatabase(),
+		Temporary: s.readTemporary,
 		Quotients: quotient.Options{NoSplitSums: s.debug().NoSplitSums},
 	}
 }

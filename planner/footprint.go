@@ -32,6 +32,7 @@ type Footprint struct {
 	trees       []logical.Node
 	deliveries  []schema.ID // those that no scan accounts for
 
+	origins  []bind.Origin // of a query's columns; a cached result keeps them with the rest
 	exposure exposure
 	guard    *guard.Resolver // nil if the statement did not parse
 

@@ -28,6 +28,7 @@ func (s *execution) planQuery(q sqlparse.Query) (*physical.Plan, error) {
 // belongs here, because a cached result goes through it again once the catalog has changed.
 func (s *execution) bindQuery(b *bind.Binder, q sqlparse.Query) (logical.Node, error) {
 	tree, err := b.Bind(q)
+	s.footprint.origins = b.Origins
 	s.warn(b.Warnings)
 	return tree, err
 }

@@ -99,12 +99,11 @@ func (s *execution) validatePrepared(p sessions.Prepared) error {
 		_, err = probe.newBinder().Bind(n)
 	case *sqlparse.Explain:
 		_, err = probe.newBinder().Bind(n.Query)
-	case *sqlparse.Insert:
-		_, err = newDML(&probe).insert(n)
-	case *sqlparse.Delete:
-		_, err = newDML(&probe).deleteRows(n)
-	case *sqlparse.Update:
-		_, err = newDML(&probe).updateRows(n)
+	case *sqlparse.Insert, *sqlparse.Delete, *sqlparse.Update:
+		var res *Result
+		if res, err = probe.runTemporary(n); res == nil && err == nil {
+			_, err = probe.dispatchWrite(n)
+		}
 	}
 	valueIndependent := []string{
 		"unknown-table", "unknown-column", "ambiguous-column", "unknown-function", "access-denied", "system-table",

@@ -90,6 +90,8 @@ type Limits struct {
 	MaxQueue      int           // queries that may wait; default 64
 	MemoryBytes   int64         // memory granted to one query on each node before it spills; default 1 GiB
 	CacheBytes    int64         // memory for cached results; 0 is no cache
+
+	TemporaryBytes int64 // memory for the temporary tables of all connections; default 256 MiB
 }
 
 func (l Limits) withDefaults() Limits {
@@ -108,6 +110,9 @@ func (l Limits) withDefaults() Limits {
 
 	if l.MemoryBytes <= 0 {
 		l.MemoryBytes = 1 << 30
+	}
+	if l.TemporaryBytes <= 0 {
+		l.TemporaryBytes = 256 << 20
 	}
 	return l
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/assaydb/assay/planner/bind"
 	"github.com/assaydb/assay/planner/physical"
 	"github.com/assaydb/assay/planner/sessions"
 	"github.com/assaydb/assay/storage/batch"
@@ -18,6 +19,7 @@ import (
 type Result struct {
 	QueryID schema.ID
 	Fields  []batch.Field
+	Origins []bind.Origin // of each field, or nil; shared
 	// CatalogIndex is the snapshot that the statement ran on, or the index after the change that it made. It is 0 if
 	// the principal may not learn indexes.
 	CatalogIndex uint64

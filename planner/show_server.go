@@ -26,6 +26,7 @@ type showHandler struct {
 	previous  []Condition
 	registry  *registry
 	newBinder func() *bind.Binder
+	temporary func(database, name string) *temporaryTable
 }
 
 // showFixed handles the SHOW statements that MySQL tools send when they connect.
@@ -33,13 +34,11 @@ func (h *showHandler) showFixed(what string) *logical.Values {
 	none := func(names ...string) *logical.Values { return textTable(names) }
 	switch what {
 	case "charset":
-		return textTable([]string{
-			"Charset", "Description", "Default collation", "Maxlen",
-		}, []string{"utf8mb4", "UTF-8 Unicode", "utf8mb4_bin", "4"})
+		return textTable([]string{"Charset", "Description", "Default collation", "Maxlen"}, system.Charsets()...)
 	case "collation":
 		return textTable([]string{
 			"Collation", "Charset", "Id", "Default", "Compiled", "Sortlen", "Pad_attribute",
-		}, []string{"utf8mb4_bin", "utf8mb4", "46", "Yes", "Yes", "1", "NO PAD"})
+		}, system.Collations()...)
 	case "engines":
 		return textTable([]string{
 			"Engine", "Support", "Comment", "Transactions", "XA", "Savepoints",

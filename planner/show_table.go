@@ -41,6 +41,9 @@ func (h *showHandler) showTables(n *sqlparse.Show) *logical.Values {
 
 // showTable handles the forms of SHOW that describe one table or view.
 func (h *showHandler) showTable(n *sqlparse.Show) (*logical.Values, error) {
+	if t := h.temporary(catalog.DatabaseKey(n.Database), catalog.TableName(n.Database, n.Table)); t != nil {
+		return h.showTemporary(n, t.Def)
+	}
 	if v, ok := h.newBinder().FindView(catalog.TableName(n.Database, n.Table)); ok && v.DatabaseName() == n.Database {
 		return h.showView(n, v)
 	}
@@ -49,7 +52,19 @@ func (h *showHandler) showTable(n *sqlparse.Show) (*logical.Values, error) {
 	if err != nil {
 		return nil, err
 	}
+	return h.showDefinition(n, t)
+}
 
+func (h *showHandler) showTemporary(n *sqlparse.Show, t *schema.Table) (*logical.Values, error) {
+	v, err := h.showDefinition(n, t)
+	if err == nil && n.Kind == sqlparse.ShowCreateTable {
+		text := &v.Rows[0][1]
+		text.S = strings.Replace(text.S, "CREATE TABLE", "CREATE TEMPORARY TABLE", 1)
+	}
+	return v, err
+}
+
+func (h *showHandler) showDefinition(n *sqlparse.Show, t *schema.Table) (*logical.Values, error) {
 	switch n.Kind {
 	case sqlparse.ShowCreateView:
 		if t.Summary {

@@ -18,6 +18,10 @@ type probe struct {
 
 // mayHold implements bind.Binder.MayHold.
 func (s *execution) mayHold(scan *logical.Scan, column uint32) bool {
+	if t := s.temporaryTables().Get(scan.Table.Name); t != nil && scan.Table.ID == 0 {
+		return t.Rows.HasValues(t.Def.ColumnByID(column))
+	}
+
 	snap := s.snap
 	if scan.Version != 0 {
 		var err error

@@ -18,12 +18,20 @@ import (
 //	ROLLBACK   fails, because it cannot undo the INSERT
 //	COMMIT     ends the transaction
 //
+// Only changes to the rows of temporary tables can be undone.
+//
 // For tables without transactions MySQL's ROLLBACK only warns, but drivers hide warnings.
 func (s *execution) runTransaction(n *sqlparse.Transaction) (*Result, error) {
 	if n.Kind == sqlparse.Rollback || n.Kind == sqlparse.RollbackToSavepoint {
-		if err := s.checkRollback(); err != nil {
+		if err := s.checkRollback(n.Kind); err != nil {
 			return nil, err
 		}
+	}
+	switch n.Kind {
+	case sqlparse.Rollback:
+		s.temporaryTables().Rollback()
+	case sqlparse.Begin, sqlparse.Commit:
+		s.temporaryTables().Commit()
 	}
 
 	next := s.session.Clone()
@@ -39,7 +47,11 @@ func (s *execution) runTransaction(n *sqlparse.Transaction) (*Result, error) {
 	return s.saveSettings(next)
 }
 
-func (s *execution) checkRollback() error {
+func (s *execution) checkRollback(kind sqlparse.TransactionKind) error {
+	if kind == sqlparse.RollbackToSavepoint && s.temporaryTables().HasChanges() {
+		return s.errorf(sqlparse.Pos{}, errs.Meaning, "no-transactions", 1196,
+			"temporary tables cannot be rolled back to a savepoint").WithHint("ROLLBACK undoes the whole transaction")
+	}
 	if s.session.ChangedRows() {
 		return s.errorf(sqlparse.Pos{}, errs.Meaning, "no-transactions", 1196,
 			"the changes cannot be rolled back: each statement was committed when it ran").
@@ -67,12 +79,15 @@ func (s *execution) transactionSnapshot(n *sqlparse.Transaction) sessions.Snapsh
 // useTransactionSnapshot moves a statement that only reads to the snapshot of its transaction. Rights remain
 // today's.
 func (s *execution) useTransactionSnapshot(stmt sqlparse.Statement) error {
-	reads := s.session.Snapshot()
 	switch stmt.(type) {
 	case sqlparse.Query, *sqlparse.Explain, *sqlparse.Show, *sqlparse.Set:
-	default:
-		return nil
+		return s.readTransactionSnapshot()
 	}
+	return nil
+}
+
+func (s *execution) readTransactionSnapshot() error {
+	reads := s.session.Snapshot()
 	if reads == (sessions.Snapshot{}) || s.req.readsPast() {
 		return nil
 	}
@@ -133,17 +148,20 @@ func (s *execution) checkWrite(stmt sqlparse.Statement) error {
 			WithHint("end it with COMMIT, or SET SESSION TRANSACTION READ WRITE")
 	}
 
+	if n, ok := stmt.(*sqlparse.CreateView); ok && s.req.CurrentDatabase() == system.InformationSchema {
+		return s.errorf(n.Pos, errs.Meaning, "system-table", 1044, "views cannot be created in %s",
+			system.InformationSchema).WithHint("USE assay first")
+	}
+	return s.checkSafeUpdate(stmt)
+}
+
+func (s *execution) checkSafeUpdate(stmt sqlparse.Statement) error {
 	allRows := false
 	switch n := stmt.(type) {
 	case *sqlparse.Update:
 		allRows = n.Where == nil
 	case *sqlparse.Delete:
 		allRows = n.Where == nil
-	case *sqlparse.CreateView:
-		if database := s.req.CurrentDatabase(); database == system.InformationSchema {
-			return s.errorf(n.Pos, errs.Meaning, "system-table", 1044, "views cannot be created in %s", database).
-				WithHint("USE assay first")
-		}
 	}
 	if allRows && s.session.Settings["sql_safe_updates"].I != 0 {
 		return s.errorf(sqlparse.Pos{}, errs.Meaning, "unsafe-update", 1175, "sql_safe_updates requires WHERE").

@@ -33,6 +33,7 @@ type Statement struct {
 type Insertion struct {
 	Table  *schema.Table // the rows' schema, with IDs assigned; a version after Expect is committed with them
 	Expect uint32        // expected table version; 0 creates the table
+	Drops  *schema.Table // the table that the new one replaces, or nil
 	Rows   func(context.Context) (*batch.Batch, error)
 	Statement
 }

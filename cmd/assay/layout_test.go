@@ -40,7 +40,7 @@ var innerFloors = map[string][]string{
 	},
 	"planner": {
 		"tablefunc",
-		"admission fragment logical operator/spill resultcache sessions sqlparse/internal/lex sqlparse/script",
+		"admission fragment logical operator/spill resultcache sessions sqlparse/internal/lex sqlparse/script temporary",
 		"bind/quotient operator physical sqlparse/internal/bridge system",
 		"operator/groupkey operator/join sqlparse",
 		"bind/diag operator/grouping operator/sorting",

@@ -40,6 +40,13 @@ func TestMySQL(t *testing.T) {
 			t.Run("concurrent", n.testConcurrent)
 			t.Run("databases", n.testDatabases)
 			t.Run("reference", n.testReference)
+			t.Run("script", n.testScript)
+			t.Run("temporary", n.testTemporary)
+			t.Run("temporary-rights", n.testTemporaryRights)
+			t.Run("whole-tables", n.testWholeTables)
+			t.Run("rename-rules", n.testRenameRules)
+			t.Run("long-statements", n.testLongStatements)
+			t.Run("wire", n.testWire)
 
 			for _, secret := range []string{mysqlPassword, "FROM labs", "Müller"} {
 				if strings.Contains(n.log(), secret) {
@@ -140,7 +147,7 @@ func (n *mysqlNode) testConnection(t *testing.T) {
 	c.returns("ada", users)
 	root.returns("ada\nroot", users)
 
-	c.fails("1153 (08S01)", "SELECT 1"+strings.Repeat(" ", 256<<10))
+	c.returns("1", "SELECT 1"+strings.Repeat(" ", 4<<20-9))
 	c.returns("4194304", "SELECT @@max_allowed_packet")
 	c.returns("4194000", "SELECT LENGTH(?)", strings.Repeat("x", 4194000))
 	c.fails("1153 (08S01)", "SELECT 1"+strings.Repeat(" ", 17<<20))
@@ -287,6 +294,8 @@ func TestMySQLQueryNode(t *testing.T) {
 	c := n.connect(t, "anyone", "tls=trusted&allowAllFiles=true")
 	c.affects(2, "LOAD DATA LOCAL INFILE '"+localFile(t, "a,b\n1,2\n3,4\n")+"' INTO TABLE t")
 	c.returns("14", "SELECT SUM(a * b) FROM t")
+	c.affects(1, "CREATE TEMPORARY TABLE chosen AS SELECT 3 AS a")
+	c.returns("4", "SELECT b FROM t JOIN chosen USING (a)")
 	if out, _ := f.try("doctor", "--url", m.url); !strings.Contains(out, "jdbc:mariadb://"+n.address+"/assay") {
 		t.Errorf("the doctor says:\n%s", out)
 	}
@@ -295,6 +304,7 @@ func TestMySQLQueryNode(t *testing.T) {
 		other.p.kill()
 	}
 	c.returns("t", "SHOW TABLES LIKE 't'")
+	c.affects(1, "INSERT INTO chosen VALUES (5)") // needs no quorum
 	m.p.stop()
 	c.awaitEnd()
 }

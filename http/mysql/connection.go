@@ -228,6 +228,7 @@ func (c *connection) interrupt() {
 
 func (c *connection) resetSession() {
 	c.setSession(newSession(c.login))
+	c.process.DropTemporaryTables()
 	c.prepared.release()
 	c.conditions, c.prepared = nil, statementCache{reservation: c.newReservation(), lastID: c.prepared.lastID}
 }

@@ -22,6 +22,7 @@ var openings = map[int]string{
 	1021: "Disk full",
 	1040: "Too many connections",
 	1041: "Out of memory",
+	1043: "Bad handshake",
 	1044: "Access denied for user {account} to database '{first}'",
 	1045: "Access denied for user {account}",
 	1047: "Unknown command",
@@ -71,6 +72,7 @@ var openings = map[int]string{
 	1300: "Invalid utf8mb4 character string",
 	1305: "FUNCTION assay.{token} does not exist",
 	1317: "Query execution was interrupted",
+	1352: "View's SELECT refers to a temporary table '{first}'",
 	1365: "Division by 0",
 	1390: "Prepared statement contains too many placeholders",
 	1461: "Can't create more than max_prepared_stmt_count statements",
@@ -85,7 +87,8 @@ var openings = map[int]string{
 
 var (
 	quotedName = regexp.MustCompile(`"((?:[^"\\]|\\.)*)"`)
-	firstVerb  = regexp.MustCompile(`(?i)\b(select|insert|update|delete|create|alter|drop|grant|revoke|show)\b`)
+	firstVerb  = regexp.MustCompile(
+		`(?i)\b(select|insert|update|delete|create|alter|drop|truncate|rename|grant|revoke|show)\b`)
 )
 
 // statementError carries the text into which an error points.

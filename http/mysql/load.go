@@ -28,6 +28,13 @@ func (c *connection) load(ctx context.Context, stmt *sqlparse.LoadData) error {
 
 	start := time.Now()
 	receipt, err := c.receive(ctx, stmt)
+	if c.process.TemporaryTable(stmt.Table) != nil {
+		if c.log(ctx, "load", start, err); err == nil {
+			c.sendTemporaryReceipt(receipt)
+		}
+		return err
+	}
+
 	c.cfg.Shared.ObserveLoad(receipt, err)
 	if err == nil && receipt.Duplicate && receipt.AllDeleted() {
 		err = errRowsDeleted(receipt)
@@ -46,7 +53,7 @@ func (c *connection) load(ctx context.Context, stmt *sqlparse.LoadData) error {
 
 // errRowsDeleted is an error because tools that empty a table and load it again do not read warnings.
 func errRowsDeleted(r *ingest.Receipt) error {
-	hint := "to load it anew, add SET @force = 1, @mode = 'append' to the statement"
+	hint := "to load it anew, add SET @force = 1, @mode = 'append' to the statement, or empty the table with TRUNCATE"
 	if r.Amends != nil {
 		hint = "to restore them, run: assay delivery revert " + r.DeliveryID.String()
 	}
@@ -58,6 +65,9 @@ func errRowsDeleted(r *ingest.Receipt) error {
 func (c *connection) receive(ctx context.Context, stmt *sqlparse.LoadData) (*ingest.Receipt, error) {
 	caller := permit.New(c.cfg.Auth.Store().Rights(ctx), c.cfg.Catalog.Snapshot())
 	req, err := c.checkLoad(ctx, stmt)
+	if err == nil && c.process.TemporaryTable(req.Table) != nil {
+		return c.receiveTemporary(ctx, stmt, req)
+	}
 	if err == nil {
 		err = caller.Load(req.Table, req.Source, req.Amends)
 	}
@@ -97,8 +107,6 @@ func (c *connection) checkLoad(ctx context.Context, stmt *sqlparse.LoadData) (*i
 	case c.login.Capabilities&protocol.LocalFiles == 0:
 		return nil, newError(errs.Meaning, "local-infile-disabled", 3948, "the client does not allow it").
 			WithHint("use --local-infile or the driver's equivalent")
-	case c.session.ReadOnly():
-		return nil, newError(errs.Meaning, "read-only-transaction", 1792, "LOAD DATA changes a table")
 	}
 
 	rights := c.cfg.Auth.Store().Rights(ctx)
@@ -106,6 +114,9 @@ func (c *connection) checkLoad(ctx context.Context, stmt *sqlparse.LoadData) (*i
 	stmt.Table = name // also for the audit log
 	if err != nil {
 		return nil, err
+	}
+	if c.session.ReadOnly() && c.process.TemporaryTable(name) == nil {
+		return nil, newError(errs.Meaning, "read-only-transaction", 1792, "LOAD DATA changes a table")
 	}
 	return infile.Request(stmt, planner.SessionZone(c.session))
 }
@@ -119,16 +130,7 @@ func (c *connection) sendReceipt(r *ingest.Receipt) {
 		c.addCondition("Warning", 0, strings.TrimSuffix(report.Summary(r)+"; "+r.HeldFor, "; "))
 	}
 
-	for _, record := range r.FirstRejects {
-		c.addCondition("Warning", 1366, "Rejected "+record.String())
-	}
-	if r.Rejected > int64(len(r.FirstRejects)) {
-		c.addCondition("Warning", 1366, fmt.Sprintf("Rejected %d records in all; see assay.rejects for delivery %s",
-			r.Rejected, r.DeliveryID))
-	}
-	for _, warning := range r.Warnings {
-		c.addCondition("Warning", 0, warning)
-	}
+	c.addRejects(r, "see assay.rejects for delivery "+r.DeliveryID.String())
 
 	records := r.Accepted + r.Rejected
 	info := fmt.Sprintf("Records: %d  Deleted: 0  Skipped: %d  Warnings: %d  Delivery: %s",
@@ -137,4 +139,17 @@ func (c *connection) sendReceipt(r *ingest.Receipt) {
 		info += fmt.Sprintf("  Replaced: %s", r.Replaced)
 	}
 	c.wire.OK(affected, info, c.status())
+}
+
+// addRejects adds the warnings of a load, and first its rejected lines. rest says where those beyond the first are.
+func (c *connection) addRejects(r *ingest.Receipt, rest string) {
+	for _, record := range r.FirstRejects {
+		c.addCondition("Warning", 1366, "Rejected "+record.String())
+	}
+	if r.Rejected > int64(len(r.FirstRejects)) {
+		c.addCondition("Warning", 1366, fmt.Sprintf("Rejected %d records in all; %s", r.Rejected, rest))
+	}
+	for _, warning := range r.Warnings {
+		c.addCondition("Warning", 0, warning)
+	}
 }

@@ -8,7 +8,6 @@ import (
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/planner/quota"
 	"github.com/assaydb/assay/planner/sqlparse"
-	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"
 )
 
@@ -34,14 +33,15 @@ type statementCache struct {
 }
 
 func (c *connection) prepare(ctx context.Context, sql string) error {
-	respond := func(params int, fields []batch.Field) error {
+	respond := func(res *planner.Result, _ *quota.Account) error {
+		params, fields := res.Params, res.Fields
 		if max(params, len(fields)) > math.MaxUint16 {
 			return newError(errs.Limit, "too-many-parameters", 1390, "the limit is %d", math.MaxUint16)
 		}
 		s := &statement{sql: sql, database: c.session.Database(), params: protocol.Params{Count: params}}
 		id, err := c.prepared.add(s)
 		if err == nil {
-			c.wire.Prepared(id, params, fields, c.status())
+			c.wire.Prepared(id, params, fields, c.status(), originsOf(res)...)
 		}
 		return err
 	}
@@ -49,9 +49,7 @@ func (c *connection) prepare(ctx context.Context, sql string) error {
 	if load, err := sqlparse.ParseLoadData(sql); load != nil || err != nil { // drivers then send it as text
 		return newError(errs.Meaning, "unsupported-statement", 1295, "send LOAD DATA as a plain statement")
 	}
-	return c.query(ctx, &planner.Request{SQL: sql, Describe: true}, func(res *planner.Result, _ *quota.Account) error {
-		return respond(res.Params, res.Fields)
-	})
+	return c.query(ctx, &planner.Request{SQL: sql, Describe: true}, respond)
 }
 
 func (c *connection) execute(ctx context.Context, id uint32, body []byte) error {
@@ -73,7 +71,7 @@ func (c *connection) execute(ctx context.Context, id uint32, body []byte) error 
 func (c *connection) listFields(ctx context.Context, table string) error {
 	req := &planner.Request{SQL: "SELECT * FROM " + quoteName(table), Describe: true}
 	return c.query(ctx, req, func(res *planner.Result, _ *quota.Account) error {
-		c.wire.FieldList(res.Fields, c.status())
+		c.wire.FieldList(res.Fields, c.status(), originsOf(res)...)
 		return nil
 	})
 }

@@ -22,8 +22,8 @@ import (
 )
 
 const (
-	maxScriptBytes = 256 << 10              // the limit of one statement, so the parser refuses longer texts
-	flushEvery     = 500 * time.Millisecond // how long the rows of a slow query stay buffered
+	longStatementBytes = 256 << 10              // longer ones wait for Server.planning
+	flushEvery         = 500 * time.Millisecond // how long the rows of a slow query stay buffered
 )
 
 var beginsWithKill = regexp.MustCompile(`(?i)^\s*kill\s`)
@@ -31,7 +31,7 @@ var beginsWithKill = regexp.MustCompile(`(?i)^\s*kill\s`)
 // runScript runs the statements of a COM_QUERY until one fails. Clients must opt in to sending several.
 func (c *connection) runScript(ctx context.Context, text string) error {
 	statements := []string{text}
-	if c.login.Capabilities&protocol.MultiStatements != 0 && len(text) <= maxScriptBytes {
+	if c.login.Capabilities&protocol.MultiStatements != 0 {
 		if several := script.Split(text); len(several) > 1 {
 			statements = several
 		}
@@ -127,12 +127,20 @@ func (c *connection) start(ctx context.Context, req *planner.Request) (*planner.
 		return nil, nil, err
 	}
 
+	if size := int64(len(req.SQL)); size > longStatementBytes {
+		if c.planning.Acquire(ctx, size) != nil {
+			slot.Release()
+			return nil, nil, context.Cause(ctx)
+		}
+		defer c.planning.Release(size)
+	}
 	res, err := slot.Query(ctx, c.cfg.Engine, req)
 	return res, account, err
 }
 
 func changesRows(kind string) bool {
-	return kind == "insert" || kind == "update" || kind == "delete" || kind == "create table"
+	return kind == "insert" || kind == "update" || kind == "delete" || kind == "create table" ||
+		kind == "create temporary table"
 }
 
 // sendOutcome answers a statement that returns no rows in MySQL. The row that HTTP returns becomes the info text.
@@ -155,7 +163,7 @@ func (c *connection) sendRows(
 	ctx context.Context, res *planner.Result, b *batch.Batch, format protocol.Format, account *quota.Account,
 ) (err error) {
 	rows := c.wire.NewRowWriter(res.Fields, format, c.zone())
-	c.wire.BeginResult(res.Fields, protocol.Status{Flags: c.status().Flags})
+	c.wire.BeginResult(res.Fields, protocol.Status{Flags: c.status().Flags}, originsOf(res)...)
 
 	for first, flushed := true, time.Now(); b != nil; first = false {
 		if err := c.cfg.Auth.Revoked(ctx, auth.IdentityFrom(ctx)); err != nil {
@@ -186,6 +194,13 @@ func (c *connection) sendRows(
 	return nil
 }
 
+func originsOf(res *planner.Result) (list []protocol.Origin) {
+	for _, o := range res.Origins {
+		list = append(list, protocol.Origin(o))
+	}
+	return list
+}
+
 // finalStatus keeps the warnings of a finished statement for SHOW WARNINGS.
 func (c *connection) finalStatus(res *planner.Result) protocol.Status {
 	if res.ListsConditions {
@@ -193,7 +208,11 @@ func (c *connection) finalStatus(res *planner.Result) protocol.Status {
 	}
 	c.conditions = nil
 	for _, w := range res.Warnings {
-		c.addCondition("Warning", w.MySQL, w.Message)
+		level := "Warning"
+		if w.Code == planner.CodeNoEffect {
+			level = "Note"
+		}
+		c.addCondition(level, w.MySQL, w.Message)
 	}
 	return c.status()
 }

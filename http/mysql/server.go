@@ -10,6 +10,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"golang.org/x/sync/semaphore"
+
 	"github.com/assaydb/assay/http/auth"
 	"github.com/assaydb/assay/http/limit"
 	"github.com/assaydb/assay/ingest"
@@ -54,6 +56,7 @@ type Server struct {
 	open           atomic.Int64
 	users, signIns shares
 	memory         *memoryPool
+	planning       *semaphore.Weighted // bytes of long statements, whose trees take a hundred times as much
 	running        sync.WaitGroup
 
 	draining, aborted context.Context
@@ -64,6 +67,7 @@ type Server struct {
 // Start serves clients until Shutdown, which closes the listener.
 func Start(listener net.Listener, cfg Config) *Server {
 	s := &Server{cfg: cfg, listener: listener, started: time.Now(), memory: newMemoryPool(cfg.Memory)}
+	s.planning = semaphore.NewWeighted(int64(max(cfg.Memory/16, 2*maxCommandBytes)))
 	s.draining, s.drain = context.WithCancel(context.Background())
 	s.aborted, s.abort = context.WithCancelCause(context.Background())
 	s.running.Go(s.accept)

@@ -109,7 +109,7 @@ func (r *Reader) tryRange(ctx context.Context, key string, p []byte, offset int6
 	return err
 }
 
-// liveListing remembers the keys in one table's part of live/.
+// liveListing remembers the keys in live/, or in one table's part of it.
 type liveListing struct {
 	mu     sync.Mutex
 	prefix string
@@ -124,24 +124,36 @@ func (r *Reader) searchLive(ctx context.Context, s *schema.Segment) (string, err
 	defer l.mu.Unlock()
 
 	t, ok := r.View().LastDefinition(s.Table)
-	if ok && (l.prefix != LivePrefix(t.Name) || time.Since(l.at) > listingMemory) {
-		keys := map[schema.ID]string{}
-		err := object.Each(ctx, r.Objects, LivePrefix(t.Name), func(i object.Info) error {
-			if id, ok := segmentOf(i.Key); ok {
-				keys[id] = i.Key
-			}
-			return nil
-		})
-		if err != nil {
-			return "", err
-		}
-		l.prefix, l.at, l.keys = LivePrefix(t.Name), time.Now(), keys
+	if !ok {
+		return "", errNotMirrored(r.Objects, s)
 	}
 
-	if key, ok := l.keys[s.ID]; ok {
-		return key, nil
+	// The catalog of a backup may know the table by a name that it no longer has in the mirror.
+	for _, prefix := range []string{LivePrefix(t.Name), livePrefix} {
+		if l.prefix != prefix && l.prefix != livePrefix || time.Since(l.at) > listingMemory {
+			if err := l.refresh(ctx, r.Objects, prefix); err != nil {
+				return "", err
+			}
+		}
+		if key, ok := l.keys[s.ID]; ok {
+			return key, nil
+		}
 	}
 	return "", errNotMirrored(r.Objects, s)
+}
+
+func (l *liveListing) refresh(ctx context.Context, objects object.Store, prefix string) error {
+	keys := map[schema.ID]string{}
+	err := object.Each(ctx, objects, prefix, func(i object.Info) error {
+		if id, ok := segmentOf(i.Key); ok {
+			keys[id] = i.Key
+		}
+		return nil
+	})
+	if err == nil {
+		l.prefix, l.at, l.keys = prefix, time.Now(), keys
+	}
+	return err
 }
 
 func errNotMirrored(objects object.Store, s *schema.Segment) error {

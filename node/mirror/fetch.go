@@ -73,6 +73,9 @@ func (r *Reader) candidateKeys(s *schema.Segment) []string {
 	if s.Removed != 0 || s.HasRetiredRows() {
 		at = 0
 	}
+	for _, t := range r.View().FormerDefinitions(s.Table) { // the files follow a renamed table with a delay
+		keys = append(keys, liveKey(t, s))
+	}
 	return append(slices.Insert(keys, at, keptKey(s)), stagingKey(s), orphanKey(s.ID)) // a restore can revive an orphan
 }
 

@@ -40,10 +40,15 @@ type Binder struct {
 	// OnUnqualified, unless nil, is called where Text names a table or view without its database.
 	OnUnqualified func(sqlparse.Pos)
 
+	// Temporary, unless nil, returns the rows of the temporary table with a name of the catalog, or nil. It shadows a
+	// stored table, but not within a stored view.
+	Temporary func(database, name string) (*logical.Values, error)
+
 	// MayHold reports whether the companion with this ID may have values. nil turns the warnings about them off.
 	MayHold func(scan *logical.Scan, column uint32) bool
 
 	Warnings []Warning // appended to by every call
+	Origins  []Origin  // of the result's columns, set by Bind; nil unless the query is a plain SELECT
 }
 
 // Warning flags SQL that is valid but probably not what the author meant.
@@ -51,10 +56,13 @@ type Warning = sqlparse.Warning
 
 // Bind returns the plan of a query. Errors point into the text.
 func (b *Binder) Bind(q sqlparse.Query) (logical.Node, error) {
-	n, err := b.begin().bindResult(q)
+	st := b.begin()
+	st.outermost = q
+	n, err := st.bindResult(q)
 	if err != nil {
 		return nil, err
 	}
+	b.Origins = st.origins
 	return b.Quotients.Lower(n), nil
 }
 
@@ -133,7 +141,7 @@ func (b *Binder) begin(enclosingViews ...string) *queryBinder {
 		companions: companionTables{mayHold: b.MayHold},
 		viewStack:  enclosingViews,
 	}
-	st.onUnqualified = b.OnUnqualified
+	st.onUnqualified, st.temporary = b.OnUnqualified, b.Temporary
 	return newQueryBinder(st, b.newCatalog())
 }
 

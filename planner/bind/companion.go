@@ -44,6 +44,10 @@ func (t companionTables) Read(scan *logical.Scan, column int) expr.Expr {
 
 // MayHold consults the data only for a reader of all its rows. Others learn no more than the definition tells them.
 func (t companionTables) MayHold(scan *logical.Scan, column int) bool {
+	if scan.Table.ID == 0 { // a temporary table, on which there are no rules
+		return t.mayHold != nil && t.mayHold(scan, scan.Table.Columns[column].ID)
+	}
+
 	a, id := t.accessOf(scan), scan.Table.Columns[column].ID
 	if t.mayHold == nil || !a.Visible || a.Hidden[id] || a.Masks[id] != nil {
 		return false

@@ -18,6 +18,7 @@ type scopeColumn struct {
 	typ         schema.Type
 	hidden      bool   // not in SELECT *
 	database    string // "" for system.Database
+	source      string // the name of its table or view, which table may be an alias of; "" in a derived table
 	denied      bool   // the principal may not read it
 	mask        string // the name of its mask, if any
 	qualified   bool   // accessible only as TABLE.NAME, because USING merged it

@@ -12,6 +12,7 @@ func bindClauses(st *statement, q *sqlparse.Select, n logical.Node, columns *sco
 		// Bind each clause over the input.
 		s.bindWhere,
 		s.bindSelectList,
+		s.recordOrigins,
 		s.bindGroupBy,
 		s.bindHaving,
 		s.bindOrderBy,

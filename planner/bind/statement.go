@@ -30,7 +30,11 @@ type statement struct {
 	viewStack  []string // views being expanded, outermost first
 	stored     bool     // the text is that of an existing view
 
-	onUnqualified func(sqlparse.Pos) // see Binder
+	onUnqualified func(sqlparse.Pos)                                   // see Binder
+	temporary     func(database, name string) (*logical.Values, error) // likewise; nil within a stored view
+
+	outermost sqlparse.Query // the query whose origins are wanted
+	origins   []Origin
 
 	depth         int // current query nesting
 	derivedTables int // bound so far

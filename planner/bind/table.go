@@ -49,7 +49,7 @@ func (b *tableBinder) bindTableName(t *sqlparse.TableName) (logical.Node, *scope
 		return nil, nil, err
 	}
 	for i := range s.cols {
-		s.cols[i].database = database
+		s.cols[i].database, s.cols[i].source = database, t.Name
 	}
 	return n, s, nil
 }
@@ -58,6 +58,9 @@ func (b *tableBinder) bindInDatabase(database string, t *sqlparse.TableName) (lo
 	alias := cmp.Or(t.Alias, t.Name)
 	if database == system.InformationSchema {
 		return b.bindInformationTable(t, alias)
+	}
+	if n, s, err := b.bindTemporary(database, t, alias); n != nil || err != nil {
+		return n, s, err
 	}
 	name, err := b.catalogName(t)
 	if err != nil {

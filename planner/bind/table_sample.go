@@ -29,6 +29,10 @@ func (b *tableBinder) applySample(n logical.Node, sample *sqlparse.Sample) (logi
 		return &logical.Project{Input: in, Exprs: p.Exprs, Names: p.Names}, err
 	}
 
+	if v, ok := n.(*logical.Values); ok && v.Temporary != nil {
+		return nil, b.report.Errorf(sample.Pos, errs.Meaning, "unsupported-syntax", 1235,
+			"not supported: TABLESAMPLE on a temporary table").WithHint("write WHERE RAND() < 0.1")
+	}
 	s, ok := n.(*logical.Scan)
 	if !ok {
 		return nil, b.report.Errorf(sample.Pos, errs.Meaning, "unsupported-syntax", 1235,

@@ -20,6 +20,9 @@ func (r *Resolver) Authorize(stmt sqlparse.Statement) (kind string, err error) {
 		return kind, e
 	}
 
+	if n, ok := stmt.(*sqlparse.CreateTable); ok && n.Temporary {
+		return kind, r.rights.CanAny(access.Select)
+	}
 	for _, right := range needs {
 		if err := r.rights.CanIn(right, databaseOf(stmt)); err != nil {
 			return kind, err
@@ -52,7 +55,7 @@ func classify(stmt sqlparse.Statement) (kind string, needs []access.Right) {
 		return "show", nil
 	case *sqlparse.Use, *sqlparse.Set, *sqlparse.Prepare, *sqlparse.Execute, *sqlparse.Deallocate:
 		return "session", nil
-	case *sqlparse.Transaction, *sqlparse.NoOp, *sqlparse.SetRole:
+	case *sqlparse.Transaction, *sqlparse.NoOp, *sqlparse.SetRole, *sqlparse.Maintain:
 		return "session", nil
 
 	// These are checked once their object is found, so that a hidden one appears not to exist.
@@ -66,12 +69,19 @@ func classify(stmt sqlparse.Statement) (kind string, needs []access.Right) {
 		return "alter table", nil
 	case *sqlparse.DropTable:
 		return "drop table", nil
+	case *sqlparse.Truncate:
+		return "truncate table", nil
+	case *sqlparse.RenameTables:
+		return "rename table", nil
 	case *sqlparse.RefreshView:
 		return "refresh view", nil
 	case *sqlparse.Kill:
 		return "kill", nil
 
 	case *sqlparse.CreateTable:
+		if n.Temporary {
+			return "create temporary table", nil
+		}
 		if n.Query != nil {
 			needs = []access.Right{access.Load}
 		}

@@ -68,6 +68,9 @@ func describe(n Node) string {
 		if n.Source != "" {
 			return "System " + n.Source
 		}
+		if n.Temporary != nil {
+			return fmt.Sprintf("Temporary %s, %d rows", n.Temporary.Name, n.FeedRows)
+		}
 		return fmt.Sprintf("Values %d rows", len(n.Rows))
 	}
 	return fmt.Sprintf("%T", n)

@@ -112,6 +112,8 @@ type Values struct {
 	// Feed, if not nil, streams more rows after Rows.
 	Feed     schema.Feed
 	FeedRows int64 // number of rows in Feed
+
+	Temporary *schema.Table // the temporary table whose rows these are, or nil
 }
 
 // Inputs returns nothing.

@@ -3,7 +3,8 @@ package sqlparse
 // ColumnDef is a column of CREATE or ALTER TABLE.
 type ColumnDef struct {
 	Pos
-	Name, Type string
+	Name, Type    string
+	AutoIncrement bool // only in a temporary table
 }
 
 // Layout is the partitioning and sort order of a new table, as SHOW CREATE TABLE prints them:
@@ -20,7 +21,10 @@ type CreateTable struct {
 	Database    string
 	Name        string
 	IfNotExists bool
+	Replace     bool
+	Temporary   bool
 	Reference   bool
+	Like        *TableName // the table whose definition is copied
 	Columns     []ColumnDef
 	Layout
 	Query   Query // AS SELECT; its columns are added to the declared ones
@@ -53,6 +57,7 @@ type AlterTable struct {
 	Pos
 	Database string
 	Name     string
+	IfExists bool
 	Actions  []AlterAction
 
 	Reference *bool // SET or UNSET REFERENCE; nil for neither
@@ -62,8 +67,9 @@ func (*AlterTable) statement() {}
 
 // DropTable is DROP TABLE.
 type DropTable struct {
-	Tables   []TableName
-	IfExists bool
+	Tables    []TableName
+	IfExists  bool
+	Temporary bool // a stored table of the same name must stay
 }
 
 func (*DropTable) statement() {}

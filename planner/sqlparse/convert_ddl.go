@@ -12,12 +12,14 @@ func (c *statementConverter) createTable(n *vt.CreateTable) Statement {
 	out.Database = n.Table.Qualifier.String()
 	out.Pos = c.loc.qualified(out.Database, out.Name)
 	switch {
-	case n.Temp:
-		c.loc.unsupportedAt(out.Pos, "TEMPORARY tables", "")
+	case c.replace && n.IfNotExists:
+		c.loc.unsupportedAt(out.Pos, "OR REPLACE together with IF NOT EXISTS", "leave one of them out")
 	case n.IgnoreOrReplace != vt.NoIgnoreOrReplace:
 		c.loc.unsupportedAt(out.Pos, "IGNORE and REPLACE before a query", "tables have no keys")
 	case n.OptLike != nil:
-		c.loc.unsupportedAt(out.Pos, "CREATE TABLE ... LIKE", "SHOW CREATE TABLE prints the statement to copy")
+		like := n.OptLike.LikeTable
+		out.Like = &TableName{Database: like.Qualifier.String(), Name: like.Name.String()}
+		out.Like.Pos = c.loc.qualified(out.Like.Database, out.Like.Name)
 	case n.TableSpec == nil && n.Select == nil:
 		c.loc.unsupportedAt(out.Pos, "CREATE TABLE without columns", "PUT /v1/tables/TABLE/load infers them")
 	}
@@ -25,7 +27,8 @@ func (c *statementConverter) createTable(n *vt.CreateTable) Statement {
 	if c.loc.err != nil {
 		return nil
 	}
-	out.Reference = c.reference != nil
+	c.temporary = n.Temp
+	out.Reference, out.Replace, out.Temporary = c.reference != nil, c.replace, n.Temp
 	if n.TableSpec != nil {
 		for _, col := range n.TableSpec.Columns {
 			out.Columns = append(out.Columns, c.columnDef(col, &out.Ignored))
@@ -40,9 +43,16 @@ func (c *statementConverter) createTable(n *vt.CreateTable) Statement {
 
 // tableClauses refuses or ignores each clause after the column list.
 func (c *statementConverter) tableClauses(spec *vt.TableSpec, out *CreateTable) {
-	if len(spec.Indexes) > 0 {
-		c.loc.unsupportedAt(c.loc.visit("key"), "PRIMARY KEY, UNIQUE and KEY",
-			"tables have no keys; PARTITION BY (...) ORDER BY (...) after the column list makes filters fast")
+	for _, index := range spec.Indexes {
+		switch unique := index.Info.Type == vt.IndexTypePrimary || index.Info.Type == vt.IndexTypeUnique; {
+		case !unique:
+			out.Ignored = append(out.Ignored, "INDEX")
+		case c.temporary:
+			out.Ignored = append(out.Ignored, "PRIMARY KEY and UNIQUE (duplicates are accepted)")
+		default:
+			c.loc.unsupportedAt(c.loc.visit("key"), "PRIMARY KEY, UNIQUE and KEY",
+				"tables have no keys; PARTITION BY (...) ORDER BY (...) after the column list makes filters fast")
+		}
 	}
 	if len(spec.Constraints) > 0 {
 		c.loc.unsupportedAt(out.Pos, "constraints", "")
@@ -66,11 +76,15 @@ func (c *statementConverter) columnDef(n *vt.ColumnDefinition, ignored *[]string
 	if o == nil {
 		return out
 	}
-	if o.KeyOpt != 0 {
+	if o.KeyOpt != 0 && !c.temporary {
 		c.loc.unsupportedAt(out.Pos, "keys on columns", "tables have no keys")
 	}
-	if o.As != nil || o.Autoincrement || o.Reference != nil {
+	if o.As != nil || o.Reference != nil {
 		c.loc.unsupportedAt(out.Pos, "generated columns, AUTO_INCREMENT and references", "")
+	}
+	if out.AutoIncrement = o.Autoincrement; o.Autoincrement && !c.temporary {
+		c.loc.unsupportedAt(out.Pos, "AUTO_INCREMENT in a stored table",
+			"number the rows with ROW_NUMBER() OVER (ORDER BY ...), or use a temporary table")
 	}
 
 	ignoreIf := func(on bool, what string) {
@@ -78,6 +92,7 @@ func (c *statementConverter) columnDef(n *vt.ColumnDefinition, ignored *[]string
 			*ignored = append(*ignored, what+" of column "+n.Name.String())
 		}
 	}
+	ignoreIf(o.KeyOpt != 0, "the key (duplicates are accepted)")
 	ignoreIf(o.Null != nil && !*o.Null, "NOT NULL")
 	ignoreIf(o.Default != nil, "DEFAULT")
 	ignoreIf(o.Comment != nil, "COMMENT")
@@ -151,15 +166,7 @@ func (c *statementConverter) alterTable(n *vt.AlterTable) Statement {
 }
 
 func (c *statementConverter) dropTable(n *vt.DropTable) Statement {
-	// There are no temporary tables, and a permanent one of the same name must stay.
-	if n.Temp {
-		if !n.IfExists {
-			c.loc.unsupportedAt(c.loc.verbPos(), "TEMPORARY tables", "")
-		}
-		return &NoOp{}
-	}
-
-	out := &DropTable{IfExists: n.IfExists}
+	out := &DropTable{IfExists: n.IfExists, Temporary: n.Temp}
 	for _, t := range n.FromTables {
 		p := c.loc.qualified(t.Qualifier.String(), t.Name.String())
 		out.Tables = append(out.Tables, TableName{Pos: p, Database: t.Qualifier.String(), Name: t.Name.String()})

@@ -15,6 +15,7 @@ func convertTree(src *lex.Source, tree vt.Statement, keys bridge.TableKeys) (Sta
 	exprs.subquery = queries.query
 	layout := Layout{PartitionBy: keyNames(keys.PartitionBy), SortBy: keyNames(keys.SortBy)}
 	c := &statementConverter{loc: loc, exprs: exprs, queries: queries, layout: layout, reference: keys.Reference}
+	c.replace = keys.Replace
 
 	stmt := c.convert(tree)
 	if loc.err != nil {

@@ -28,7 +28,8 @@ type statementConverter struct {
 	queries *queryConverter
 	layout  Layout // for CREATE TABLE
 
-	reference *bool // of CREATE or ALTER TABLE
+	reference          *bool // of CREATE or ALTER TABLE
+	replace, temporary bool  // of CREATE TABLE
 }
 
 // nodeName names an unsupported Vitess node for an error message.

@@ -30,6 +30,9 @@ func ParseNeeds(text string, options Options) (Statement, Needs, error) {
 	var stmt Statement
 	var needs Needs
 	if err = s.Tokenize(); err == nil {
+		if err := s.CheckLength(); err != nil {
+			return nil, Needs{}, err
+		}
 		if isSetStatement(s) {
 			return parseSetStatement(s)
 		}
@@ -56,6 +59,9 @@ func parseTokens(s *lex.Source) (Statement, error) {
 		return parseAccess(s)
 	}
 	if stmt, err := parseClient(s); stmt != nil || err != nil {
+		return stmt, err
+	}
+	if stmt, err := parseScript(s); stmt != nil || err != nil {
 		return stmt, err
 	}
 	if stmt, err := parseMaterialized(s); stmt != nil || err != nil {

@@ -43,7 +43,12 @@ func parseMaterialized(s *lex.Source) (Statement, error) {
 func parseAs[T Statement](r *wordReader, verb string, mark func(T)) (Statement, error) {
 	s := r.src
 	end := s.Tokens[r.at-1].End
-	stmt, needs, err := ParseNeeds(verb+strings.Repeat(" ", end-len(verb))+s.Text[end:], s.Options)
+	return parseEdited(s, verb+strings.Repeat(" ", end-len(verb))+s.Text[end:], mark)
+}
+
+// parseEdited parses a text in which the tokens that remain of s have their offsets.
+func parseEdited[T Statement](s *lex.Source, text string, mark func(T)) (Statement, error) {
+	stmt, needs, err := ParseNeeds(text, s.Options)
 	if e := errs.As(err); e != nil && e.SQL != nil {
 		e.SQL = lex.Locate(s.Text, Pos{Offset: e.SQL.Offset, Length: e.SQL.Length})
 	}

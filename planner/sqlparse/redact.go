@@ -11,7 +11,7 @@ import (
 var (
 	dataStatement = regexp.MustCompile(
 		`(?i)^(select|with|insert|update|delete|explain|show|summarize|(create|alter)\s+(or\s+replace\s+)?` +
-			`(table|view|sql\s+security))\b`)
+			`((temp(orary)?\s+)?table|view|sql\s+security))\b`)
 	preamble     = regexp.MustCompile(`^([\s(]|(--|#).*|/\*[^!](?s:.*?)\*/)*`) // spaces, parentheses and comments
 	beforeSecret = regexp.MustCompile(
 		`(?i)\b((create|alter)\s+user|identified\s+(by|with|as)|password|set\s+pass\w*)\b`)

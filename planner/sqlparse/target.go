@@ -1,6 +1,7 @@
 package sqlparse
 
 import (
+	"cmp"
 	"slices"
 )
 
@@ -27,6 +28,10 @@ func ResolveTargets(stmt Statement, resolve TargetResolver) error {
 		return resolve(n.View.Pos, &n.View.Database, &n.View.Name)
 	case *DropTable:
 		return resolve.all(n.Tables)
+	case *Truncate:
+		return resolve(n.Table.Pos, &n.Table.Database, &n.Table.Name)
+	case *RenameTables:
+		return cmp.Or(resolve.all(n.From), resolve.all(n.To))
 	case *DropView:
 		return resolve.all(n.Views)
 	case *PutRule:

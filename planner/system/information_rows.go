@@ -39,14 +39,6 @@ func engineRows(Catalog) [][]schema.Value {
 	return [][]schema.Value{textRow("Assay", "DEFAULT", "Immutable segments of Parquet", "NO", "NO", "NO")}
 }
 
-func charsetRows(Catalog) [][]schema.Value {
-	return [][]schema.Value{textRow("utf8mb4", "utf8mb4_bin", "UTF-8 Unicode", "4")}
-}
-
-func collationRows(Catalog) [][]schema.Value {
-	return [][]schema.Value{textRow("utf8mb4_bin", "utf8mb4", "46", "Yes", "Yes", "1", "NO PAD")}
-}
-
 func keywordRows(cat Catalog) (rows [][]schema.Value) {
 	words := cat.Keywords()
 	for _, word := range slices.Sorted(maps.Keys(words)) {

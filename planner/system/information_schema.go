@@ -66,7 +66,7 @@ func informationTables() map[string]informationTable {
 		},
 		"collation_character_set_applicability": {
 			textFields("COLLATION_NAME", "CHARACTER_SET_NAME"),
-			func(Catalog) [][]schema.Value { return [][]schema.Value{textRow("utf8mb4_bin", "utf8mb4")} },
+			collationCharsetRows,
 		},
 		"processlist": {
 			slices.Concat(intFields("ID"), textFields("USER", "HOST", "DB", "COMMAND"), intFields("TIME"),

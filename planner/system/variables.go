@@ -10,8 +10,7 @@ import (
 // ServerVersion is the result of VERSION(): the MySQL release whose semantics we follow, plus a suffix.
 const ServerVersion = "8.4.0-assay"
 
-// MaxPacketBytes bounds a command of a MySQL client, with its parameters. The text of a statement has a lower limit.
-// max_allowed_packet does not report that one, because Connector/J would then refuse to read longer rows.
+// MaxPacketBytes bounds a command of a MySQL client, with its parameters.
 const MaxPacketBytes = 4 << 20
 
 // Variables returns the defaults of the system variables. Most exist only because MySQL clients read them on connect.

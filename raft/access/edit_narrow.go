@@ -6,10 +6,10 @@ import "slices"
 // Holdings.Revoked, and granting it again removes the entry.
 
 // hasTargetOf reports whether two grants are of one right on the same object. Tables are compared by name, so that a
-// revocation also holds for a recreated table.
+// revocation also holds for a recreated table, and by ID, so that it holds under a table's earlier name.
 func (g Grant) hasTargetOf(other Grant) bool {
-	return g.Right == other.Right && fold(g.Table.Name) == fold(other.Table.Name) &&
-		(g.Table.Name != "" || g.Database == other.Database)
+	sameName := fold(g.Table.Name) == fold(other.Table.Name) && (g.Table.Name != "" || g.Database == other.Database)
+	return g.Right == other.Right && (sameName || g.Table.ID != 0 && g.Table.ID == other.Table.ID)
 }
 
 // withdraw records a revocation.

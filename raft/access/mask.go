@@ -96,7 +96,7 @@ func mainColumn(name string) string {
 
 func (b *partBuilder) applyMasks() error {
 	subject := false
-	for _, m := range b.policy.masksByTable[fold(b.table.Name)] {
+	for _, m := range b.policy.masksOn(b.current()) {
 		if b.closenessOf(m.Audience) == notApplied || b.hasCloserHash(m) {
 			continue
 		}
@@ -131,7 +131,7 @@ func (b *partBuilder) applyMasks() error {
 // hasCloserHash reports whether a HASH gives way to another on its column. All hashes hide equally much, so a study
 // keeps its own pseudonyms beside those for PUBLIC or for a member's other study.
 func (b *partBuilder) hasCloserHash(m *Mask) bool {
-	return m.Method == MaskHash && slices.ContainsFunc(b.policy.masksByTable[fold(b.table.Name)], func(o *Mask) bool {
+	return m.Method == MaskHash && slices.ContainsFunc(b.policy.masksOn(b.current()), func(o *Mask) bool {
 		return o.Method == MaskHash && fold(o.Column.Name) == fold(m.Column.Name) &&
 			b.closenessOf(o.Audience) > b.closenessOf(m.Audience)
 	})

@@ -28,6 +28,8 @@ type Policy struct {
 	usersByID       map[string]*User
 	policiesByTable map[string][]*RowPolicy
 	masksByTable    map[string][]*Mask
+	policiesByID    map[uint32][]*RowPolicy
+	masksByID       map[uint32][]*Mask
 	networkLimits   []NetworkLimit
 	ends            []time.Time // of users and memberships, in order
 }
@@ -82,10 +84,13 @@ func (p *Policy) buildIndexes() {
 	}
 
 	p.policiesByTable, p.masksByTable = map[string][]*RowPolicy{}, map[string][]*Mask{}
+	p.policiesByID, p.masksByID = map[uint32][]*RowPolicy{}, map[uint32][]*Mask{}
 	for _, rp := range p.RowPolicies() {
+		p.policiesByID[rp.Table.ID] = append(p.policiesByID[rp.Table.ID], rp)
 		p.policiesByTable[fold(rp.Table.Name)] = append(p.policiesByTable[fold(rp.Table.Name)], rp)
 	}
 	for _, m := range p.Masks() {
+		p.masksByID[m.Table.ID] = append(p.masksByID[m.Table.ID], m)
 		p.masksByTable[fold(m.Table.Name)] = append(p.masksByTable[fold(m.Table.Name)], m)
 	}
 	for _, n := range p.networks.sorted() {

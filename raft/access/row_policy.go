@@ -120,7 +120,7 @@ func (b *partBuilder) applyRowPolicies() (err error) {
 
 	var permissive, ofOtherRoles, restrictive, liftedByManage []*RowPolicy
 	closed := false
-	for _, p := range b.policy.policiesByTable[fold(b.table.Name)] {
+	for _, p := range b.policy.rowPoliciesOn(b.current()) {
 		closed = closed || !p.Restrictive
 		switch how := b.closenessOf(p.Audience); {
 		case how == notApplied && p.Restrictive && slices.Contains(p.To, Public) && !b.isNamedIn(p.Except):

@@ -147,7 +147,7 @@ func (b *viewBuilder) partBuilders(c chain) (list []*partBuilder) {
 }
 
 func (b *partBuilder) build() (Part, error) {
-	if b.past && !b.chain.readsHistory(b.table) {
+	if b.past && !b.chain.readsHistory(b.current()) {
 		return Part{}, denied("user %q lacks the HISTORY right on table %q", b.principal.Name, b.table.Name).
 			WithHint("leave out at= and AS OF, or ask an administrator for GRANT HISTORY")
 	}

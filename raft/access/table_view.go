@@ -209,8 +209,7 @@ func (b *viewBuilder) errOutdated(rule string) error {
 
 // Protects reports whether a rule keeps some of a table's cells from those who may read its database.
 func (p *Policy) Protects(t *schema.Table) bool {
-	name := fold(t.Name)
-	if t.Private || len(p.policiesByTable[name])+len(p.masksByTable[name]) > 0 {
+	if t.Private || len(p.rowPoliciesOn(t))+len(p.masksOn(t)) > 0 {
 		return true
 	}
 

@@ -26,7 +26,8 @@ import (
 //	6: views, DELETE and UPDATE
 //	7: changing a column's type
 //	8: cluster-wide records
-//	9: the stored format level, the traits of tables, databases, materialized views, retention
+//	9: the stored format level, the traits of tables, databases, materialized views, retention,
+//	   renaming, truncating and replacing tables
 //
 // Each later Level adds one version.
 const (
@@ -80,7 +81,7 @@ func versionOf(c Command) byte {
 		return retypeVersion
 	case *WriteRecords:
 		return recordsVersion
-	case *DropDatabase, *RefreshSummary, *RetirePeriods:
+	case *DropDatabase, *RefreshSummary, *RetirePeriods, *RenameTables, *TruncateTable, *ReplaceTable:
 		return byte(LevelFailClosed.CommandVersion())
 	case *raiseLevel:
 		return byte(c.to.CommandVersion())

@@ -99,6 +99,12 @@ func samples() map[string]catalog.Command {
 		"retire-periods": &catalog.RetirePeriods{
 			Table: 3, Deliveries: []schema.ID{id(40), id(41)}, Expect: `{"since":1}`, Rule: `{"since":2}`, At: day,
 		},
+		"rename-tables": &catalog.RenameTables{
+			Renames: []catalog.Rename{{Table: 3, Expect: 1, Name: "results"}}, At: day,
+			Records: catalog.WriteRecords{Versions: []catalog.KindVersion{{Kind: "access", Version: 7}}},
+		},
+		"truncate-table": &catalog.TruncateTable{Table: 3, Expect: 1, At: day},
+		"replace-table":  &catalog.ReplaceTable{Table: 2, Expect: 1, Commit: *full},
 		"write-records": &catalog.WriteRecords{
 			Put:      []catalog.Record{{Kind: "token", Name: "a", Body: "1"}, {Kind: "token", Name: "b"}},
 			Expect:   []catalog.Record{{Kind: "token", Name: "a"}},

@@ -41,6 +41,9 @@ const (
 	kindDropDatabase
 	kindRefreshSummary
 	kindRetirePeriods
+	kindRenameTables
+	kindTruncateTable
+	kindReplaceTable
 )
 
 // PutTable creates a table (Expect 0; a Conflict if the name exists) or replaces the definition at version Expect. The
@@ -186,6 +189,12 @@ func newCommand(k commandKind) Command {
 		return new(RefreshSummary)
 	case kindRetirePeriods:
 		return new(RetirePeriods)
+	case kindRenameTables:
+		return new(RenameTables)
+	case kindTruncateTable:
+		return new(TruncateTable)
+	case kindReplaceTable:
+		return new(ReplaceTable)
 	}
 	return nil
 }

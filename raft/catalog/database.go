@@ -140,8 +140,11 @@ func (r Record) DropsDatabase() bool { return r.Kind == DatabaseKind && r.Body =
 
 // RecordsWritten returns the part of a command that writes records.
 func RecordsWritten(c Command) (*WriteRecords, bool) {
-	if drop, ok := c.(*DropDatabase); ok {
-		return &drop.Records, true
+	switch c := c.(type) {
+	case *DropDatabase:
+		return &c.Records, true
+	case *RenameTables:
+		return &c.Records, true
 	}
 	write, ok := c.(*WriteRecords)
 	return write, ok

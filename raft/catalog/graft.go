@@ -8,6 +8,7 @@ import (
 
 	"github.com/assaydb/assay/raft/btree"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/schema"
 )
 
 // Graft says what a restored catalog takes from a later state of its cluster.
@@ -88,7 +89,7 @@ func sameRecords(a, b Records) bool {
 func (s *state) graftTraits(later *Snapshot) (changed bool) {
 	for _, old := range s.head().Tables() {
 		now, ok := later.TableByID(old.ID)
-		if !ok || now.Name != old.Name || now.Traits == old.Traits {
+		if !ok || !later.wasNamed(now, old.Name) || now.Traits == old.Traits {
 			continue
 		}
 		next := *old
@@ -100,11 +101,17 @@ func (s *state) graftTraits(later *Snapshot) (changed bool) {
 	return changed
 }
 
+// wasNamed reports whether a table has or had a name.
+func (s *Snapshot) wasNamed(t *schema.Table, name string) bool {
+	named := func(def *schema.Table) bool { return def.Name == name }
+	return named(t) || slices.ContainsFunc(s.FormerDefinitions(t.ID), named)
+}
+
 // graftTable replaces a table by its later state. It maintains only what Save writes.
 func (s *state) graftTable(later *Snapshot, id uint32) error {
 	from := later.state
 	t, ok := from.tables.byID(id, from.index)
-	if own, known := s.tables.byID(id, s.index); !ok || known && own.def.Name != t.def.Name {
+	if own, known := s.tables.byID(id, s.index); !ok || known && !later.wasNamed(t.def, own.def.Name) {
 		return errs.New(errs.Conflict, "table-id-taken", "table %d is another one in the later state", id)
 	}
 

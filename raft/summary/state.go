@@ -51,6 +51,7 @@ type State struct {
 // Input is a table, a view or a row policy's list that the query read.
 type Input struct {
 	ID      uint32 `json:"id"`
+	Name    string `json:"name,omitempty"`
 	Columns int    `json:"columns"`
 	Shape   string `json:"shape"` // a digest of those columns, and of a view's query
 	List    bool   `json:"list,omitempty"`
@@ -58,12 +59,14 @@ type Input struct {
 
 // NewInput describes a table or view as it is now.
 func NewInput(t *schema.Table, list bool) Input {
-	return Input{ID: t.ID, Columns: len(t.Columns), Shape: digest(t.Columns, t.View, t.Definer), List: list}
+	shape := digest(t.Columns, t.View, t.Definer)
+	return Input{ID: t.ID, Name: t.Name, Columns: len(t.Columns), Shape: shape, List: list}
 }
 
 // matches ignores columns that were added since, because older rows have no values in them.
 func (in Input) matches(t *schema.Table) bool {
-	return len(t.Columns) >= in.Columns && in.Shape == digest(t.Columns[:in.Columns], t.View, t.Definer)
+	renamed := in.Name != "" && in.Name != t.Name // the query may now mean another table
+	return !renamed && len(t.Columns) >= in.Columns && in.Shape == digest(t.Columns[:in.Columns], t.View, t.Definer)
 }
 
 // find returns the input's definition, unless it was dropped.

@@ -6,6 +6,8 @@ import (
 	"crypto/tls"
 	"io"
 	"net"
+
+	"github.com/assaydb/assay/storage/errs"
 )
 
 // Capabilities are the optional parts of the protocol that one side supports.
@@ -31,6 +33,9 @@ const (
 	offered = longPassword | foundRows | longFlag | connectWithDB | LocalFiles | protocol41 | ssl | transactions |
 		secureConnection | MultiStatements | multiResults | pluginAuth | connectAttrs | longAuthData
 )
+
+// compress is not offered. A client that asks for it all the same would wait for compressed packets.
+const compress Capabilities = 1 << 5
 
 // maxLoginBytes bounds each packet of a client that is not yet authenticated.
 const maxLoginBytes = 64 << 10
@@ -94,7 +99,13 @@ func greeting(id uint32, version string, nonce []byte) []byte {
 
 func (l *Login) parse(packet []byte) error {
 	r := newReader(packet)
-	l.Capabilities = Capabilities(r.fixed(4)) & offered
+	asked := Capabilities(r.fixed(4))
+	if asked&compress != 0 {
+		e := errs.New(errs.Invalid, "compression-unsupported", "this server does not compress the protocol")
+		e.MySQL = 1043
+		return e.WithHint("turn off the client's option compress")
+	}
+	l.Capabilities = asked & offered
 	if l.Capabilities&protocol41 == 0 {
 		return Malformed("the client is older than MySQL 4.1")
 	}

@@ -43,33 +43,33 @@ func (c *Conn) Error(errno int, sqlState, message string) {
 	c.Write(append(appendFixed([]byte{0xff}, uint64(errno), 2), "#"+sqlState+c.Results.encode(message)...))
 }
 
-// BeginResult announces the columns of the rows that follow.
-func (c *Conn) BeginResult(fields []batch.Field, s Status) {
+// BeginResult announces the columns of the rows that follow. There is an origin for each, or none at all.
+func (c *Conn) BeginResult(fields []batch.Field, s Status, origins ...Origin) {
 	c.Write(appendLength(nil, uint64(len(fields))))
-	c.columns(fields, s)
+	c.columns(fields, s, origins)
 }
 
 // Prepared answers COM_STMT_PREPARE.
-func (c *Conn) Prepared(id uint32, params int, fields []batch.Field, s Status) {
+func (c *Conn) Prepared(id uint32, params int, fields []batch.Field, s Status, origins ...Origin) {
 	p := appendFixed([]byte{0x00}, uint64(id), 4)
 	p = appendFixed(appendFixed(p, uint64(len(fields)), 2), uint64(params), 2)
 	c.Write(append(p, 0, 0, 0)) // filler, no warnings
 
-	c.columns(slices.Repeat([]batch.Field{{Name: "?", Type: schema.TypeVarchar}}, params), s)
-	c.columns(fields, s)
+	c.columns(slices.Repeat([]batch.Field{{Name: "?", Type: schema.TypeVarchar}}, params), s, nil)
+	c.columns(fields, s, origins)
 }
 
 // FieldList answers COM_FIELD_LIST.
-func (c *Conn) FieldList(fields []batch.Field, s Status) {
-	for _, f := range fields {
-		c.Write(append(columnDefinition(f, c.Results), nullCell)) // no default value
+func (c *Conn) FieldList(fields []batch.Field, s Status, origins ...Origin) {
+	for i, f := range fields {
+		c.Write(append(columnDefinition(f, originAt(origins, i), c.Results), nullCell)) // no default value
 	}
 	c.EOF(s)
 }
 
-func (c *Conn) columns(fields []batch.Field, s Status) {
-	for _, f := range fields {
-		c.Write(columnDefinition(f, c.Results))
+func (c *Conn) columns(fields []batch.Field, s Status, origins []Origin) {
+	for i, f := range fields {
+		c.Write(columnDefinition(f, originAt(origins, i), c.Results))
 	}
 	if len(fields) > 0 {
 		c.EOF(s)

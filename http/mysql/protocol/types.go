@@ -1,6 +1,8 @@
 package protocol
 
 import (
+	"cmp"
+
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -26,7 +28,7 @@ const (
 	typeVarString  = 253
 )
 
-// Collation IDs.
+// Collation IDs. SHOW COLLATION must list each.
 const (
 	utf8mb4Bin      = 46
 	latin1Bin       = 47
@@ -89,7 +91,21 @@ func integerSize(code byte) int {
 	return 0
 }
 
-func columnDefinition(f batch.Field, charset Charset) []byte {
+// Origin names the column of a table that a result column shows. It is zero for a computed one.
+type Origin struct {
+	Alias           string // of the table in FROM
+	Database, Table string
+	Column          string
+}
+
+func originAt(origins []Origin, i int) Origin {
+	if i < len(origins) {
+		return origins[i]
+	}
+	return Origin{}
+}
+
+func columnDefinition(f batch.Field, from Origin, charset Charset) []byte {
 	t := columnTypeOf(f.Type)
 	var collation, flags uint64 = binaryCollation, binaryFlag
 	if t.code == typeVarString || t.code == typeJSON {
@@ -103,7 +119,7 @@ func columnDefinition(f batch.Field, charset Charset) []byte {
 	}
 
 	var p []byte
-	for _, name := range []string{"def", "", "", "", f.Name, f.Name} { // catalog, schema, table twice, column twice
+	for _, name := range []string{"def", from.Database, from.Alias, from.Table, f.Name, cmp.Or(from.Column, f.Name)} {
 		p = appendText(p, charset.encode(name))
 	}
 	p = append(p, 12) // the size of the rest

@@ -87,6 +87,10 @@ func (p *publisher) queueCommand(head *catalog.Snapshot, index uint64, encoded [
 		p.queue(c.Table.ID, change{index: index, at: c.At, full: true})
 	case *catalog.RetirePeriods:
 		p.queue(c.Table, change{index: index, at: c.At, full: true})
+	case *catalog.TruncateTable:
+		p.queue(c.Table, change{index: index, at: c.At, full: true})
+	case *catalog.ReplaceTable:
+		p.queueRelated(view, c.Commit.Delivery.ID, c.Commit.Delivery.LoadedAt)
 	case *catalog.RetypeColumn:
 		p.queue(c.Rows.Change.Table, change{index: index, at: c.Rows.Change.At, full: true})
 	case *catalog.PutTable:

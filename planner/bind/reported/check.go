@@ -95,11 +95,10 @@ func (c *checker) visit(n logical.Node) [][]origin {
 	out := make([][]origin, len(n.Fields()))
 	switch n := n.(type) {
 	case *logical.Scan:
-		for i, column := range n.Table.Columns {
-			if base, role := n.Table.Base(column); base >= 0 {
-				out[i] = []origin{{part: part{n, i}, role: role}}
-				out[base] = append(out[base], origin{part: part{n, i}, role: role, base: true})
-			}
+		scanOrigins(n, out)
+	case *logical.Values:
+		if n.Temporary != nil {
+			scanOrigins(&logical.Scan{Table: n.Temporary}, out)
 		}
 	case *logical.Project:
 		for i, e := range n.Exprs {
@@ -129,6 +128,15 @@ func (c *checker) visit(n logical.Node) [][]origin {
 		}
 	}
 	return out
+}
+
+func scanOrigins(n *logical.Scan, out [][]origin) {
+	for i, column := range n.Table.Columns {
+		if base, role := n.Table.Base(column); base >= 0 {
+			out[i] = []origin{{part: part{n, i}, role: role}}
+			out[base] = append(out[base], origin{part: part{n, i}, role: role, base: true})
+		}
+	}
 }
 
 func (c *checker) visitAggregate(n *logical.Aggregate, in, out [][]origin) {

@@ -33,6 +33,9 @@ func (t *tracer) trace(n logical.Node, column int) (logical.Node, int) {
 
 	switch n := n.(type) {
 	case *logical.Values:
+		if n.Temporary != nil {
+			return n, n.Temporary.Companion(column, t.role)
+		}
 		return n, -1
 	case *logical.Scan:
 		return t.traceScan(n, column)

@@ -33,6 +33,9 @@ func isSpace(c byte) bool {
 	return c == ' ' || c == '\t' || c == '\n' || c == '\r' || c == '\f' || c == '\v'
 }
 
+// maxLookahead keeps a long line of minus signs from taking quadratic time.
+const maxLookahead = 4 << 10
+
 // commentAt reports whether a comment (#, /* or --) starts at i. Without a following space, -- may be two minus signs,
 // which the server decides; it then hides a semicolon only at the start of a line.
 func commentAt(s string, i int) bool {
@@ -41,7 +44,7 @@ func commentAt(s string, i int) bool {
 		return rest[0] == '#' || strings.HasPrefix(rest, "/*")
 	}
 
-	line, _, _ := strings.Cut(rest, "\n")
+	line, _, _ := strings.Cut(rest[:min(len(rest), maxLookahead)], "\n")
 	before := strings.TrimRight(s[:i], " \t")
 	return !strings.Contains(line, ";") || isSpace(line[0]) || before == "" || strings.HasSuffix(before, "\n")
 }

@@ -27,6 +27,7 @@ func ToMySQL(src *lex.Source) (TableKeys, error) {
 	var keys TableKeys
 	r.cur.next = r.skipDDL()
 	keys.Reference = r.out.extractReference()
+	r.out.extractModifiers(&keys)
 	if err := r.out.extractLayout(r.cur.next, &keys); err != nil {
 		return TableKeys{}, err
 	}

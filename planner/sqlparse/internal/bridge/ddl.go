@@ -11,7 +11,7 @@ import (
 // extractLayout parses and removes the layout clauses of CREATE TABLE. The grammar's own PARTITION BY has a different
 // syntax.
 func (ed *editor) extractLayout(end int, layout *TableKeys) error {
-	if ed.in.typeAt(0) != vt.CREATE || ed.in.typeAt(1) != vt.TABLE && !ed.src.CreatesReference() {
+	if ed.src.CreatesTable() == 0 {
 		return nil
 	}
 
@@ -73,20 +73,30 @@ func (ed *editor) layoutList(from, open int, into *[]TableKey) int {
 	return len(ed.src.Tokens) // unbalanced; the parser reports it
 }
 
-// extractReference removes the words that make a table a reference table or an ordinary one, and returns which. It
-// returns nil if there are none.
-func (ed *editor) extractReference() *bool {
-	reference := ed.src.CreatesReference()
-	if reference {
-		ed.drop(1, 1)
-		return &reference
+// extractModifiers removes the words between CREATE and TABLE, except for TEMPORARY, which the grammar knows.
+func (ed *editor) extractModifiers(keys *TableKeys) {
+	for i := 1; i < ed.src.CreatesTable(); i++ {
+		switch strings.ToUpper(ed.src.RawAt(i)) {
+		case "REPLACE":
+			keys.Replace = true
+		case "TEMPORARY", "TEMP":
+			ed.replace(i, "TEMPORARY")
+			continue
+		case "REFERENCE":
+			keys.Reference = new(true)
+		}
+		ed.drop(i, i)
 	}
+}
 
+// extractReference removes the words with which ALTER TABLE makes a table a reference table or an ordinary one, and
+// returns which. It returns nil if there are none.
+func (ed *editor) extractReference() *bool {
 	verb := 3 // ALTER TABLE name SET
 	if ed.in.typeAt(verb) == '.' {
 		verb += 2
 	}
-	reference = ed.in.hasWords(verb, "SET", "REFERENCE")
+	reference := ed.in.hasWords(verb, "SET", "REFERENCE")
 	if !ed.in.hasWords(0, "ALTER", "TABLE") || len(ed.src.Tokens) != verb+2 ||
 		!reference && !ed.in.hasWords(verb, "UNSET", "REFERENCE") {
 		return nil
@@ -99,6 +109,7 @@ func (ed *editor) extractReference() *bool {
 type TableKeys struct {
 	PartitionBy, SortBy []TableKey
 	Reference           *bool
+	Replace             bool
 }
 
 // TableKey is a column, or a transform of one such as month(b).

@@ -10,9 +10,61 @@ import (
 
 // Limits of a statement, checked before the parser sees it.
 const (
-	MaxTextBytes = 256 << 10
-	MaxNesting   = 500
+	MaxTextBytes  = 4 << 20
+	MaxCodeTokens = 256 << 10 // see CheckLength
+	MaxNesting    = 500
 )
+
+// CheckLength bounds the tokens of a statement, apart from the constants in the lists of VALUES and IN. Those take
+// linear time to plan, which select lists and conditions do not.
+func (s *Source) CheckLength() error {
+	if len(s.Tokens) <= MaxCodeTokens {
+		return nil
+	}
+
+	code := 0
+	var lists []bool // for each open parenthesis, whether it holds such a list
+	inRows := false  // between the rows of VALUES
+	for i, t := range s.Tokens {
+		isData := len(lists) > 0 && lists[len(lists)-1]
+		switch {
+		case t.Type == '(':
+			before := s.TypeAt(max(i-1, 0))
+			isData = inRows || before == vt.IN || isData && (before == '(' || before == ',')
+			lists, inRows = append(lists, isData), false
+		case t.Type == ')' && len(lists) > 0:
+			lists = lists[:len(lists)-1]
+			inRows = isData
+		case t.Type == vt.VALUES || strings.EqualFold(s.Raw(t), "value"):
+			inRows, isData = true, false
+		case inRows && (t.Type == ',' || t.Type == vt.ROW):
+			isData = true
+		case (t.Type == vt.SELECT || t.Type == vt.WITH) && isData:
+			lists[len(lists)-1], isData = false, false
+		default:
+			inRows, isData = false, isData && isConstantPart(t.Type)
+		}
+
+		if !isData {
+			code++
+		}
+		if code > MaxCodeTokens {
+			return errs.New(errs.TooLarge, "statement-too-long",
+				"the statement has more than %d tokens besides the constants of VALUES and IN", MaxCodeTokens).
+				WithHint("put the data into a temporary table, and join that")
+		}
+	}
+	return nil
+}
+
+func isConstantPart(tokenType int) bool {
+	switch tokenType {
+	case ',', '-', vt.STRING, vt.NCHAR_STRING, vt.INTEGRAL, vt.DECIMAL, vt.FLOAT, vt.HEX, vt.HEXNUM, vt.NULL, vt.TRUE,
+		vt.FALSE, vt.DEFAULT, vt.VALUE_ARG, vt.DATE, vt.TIME, vt.TIMESTAMP, vt.UNDERSCORE_UTF8MB4, vt.UNDERSCORE_BINARY:
+		return true
+	}
+	return false
+}
 
 // nestingLevel is one open parenthesis or CASE. chain counts the operators of the current expression; joins counts
 // joins and set operations. Both produce left-deep trees.
@@ -91,22 +143,16 @@ func isNumbered(word string) bool {
 // CheckVerb refuses unsupported kinds of statement before the parser sees them.
 func (s *Source) CheckVerb() error {
 	first := s.Tokens[0]
-	second := 0
-	if len(s.Tokens) > 1 {
-		second = s.Tokens[1].Type
-	}
 
 	switch first.Type {
 	case vt.SELECT, vt.WITH, '(', vt.VALUES, vt.SHOW, vt.DESC, vt.DESCRIBE, vt.EXPLAIN, vt.DROP, vt.ALTER, vt.USE,
 		vt.INSERT, vt.REPLACE, vt.UPDATE, vt.DELETE, vt.SET, vt.PREPARE, vt.EXECUTE, vt.DEALLOCATE:
 		return nil
 	case vt.CREATE:
-		if second == vt.TABLE || s.CreatesReference() || s.createsView() {
+		if s.CreatesTable() > 0 || s.createsView() {
 			return nil
 		}
 		return s.unsupported(first, "CREATE "+strings.ToUpper(s.RawAt(1)), "CREATE TABLE and CREATE VIEW are supported")
-	case vt.TRUNCATE:
-		return s.unsupported(first, "TRUNCATE", "use DELETE FROM, which can be reverted, or DROP TABLE")
 	}
 
 	if s.IsSummarize() {
@@ -174,7 +220,24 @@ func (s *Source) createsView() bool {
 	return false
 }
 
-// CreatesReference reports whether the statement is CREATE REFERENCE TABLE.
-func (s *Source) CreatesReference() bool {
-	return s.TypeAt(0) == vt.CREATE && strings.EqualFold(s.RawAt(1), "REFERENCE") && s.TypeAt(2) == vt.TABLE
+// CreatesTable returns the index of TABLE in CREATE [OR REPLACE] [TEMPORARY] [REFERENCE] TABLE, or 0 for any other
+// statement. TEMP is TEMPORARY, and GLOBAL or LOCAL may precede either.
+func (s *Source) CreatesTable() int {
+	at := 1
+	skip := func(phrases ...string) {
+		for _, phrase := range phrases {
+			first, second, two := strings.Cut(phrase, " ")
+			if strings.EqualFold(s.RawAt(at), first) && (!two || strings.EqualFold(s.RawAt(at+1), second)) {
+				at += 1 + strings.Count(phrase, " ")
+				return
+			}
+		}
+	}
+	skip("OR REPLACE")
+	skip("TEMPORARY", "TEMP", "LOCAL TEMPORARY", "LOCAL TEMP", "GLOBAL TEMPORARY", "GLOBAL TEMP")
+	skip("REFERENCE")
+	if s.TypeAt(0) != vt.CREATE || s.TypeAt(at) != vt.TABLE {
+		return 0
+	}
+	return at
 }

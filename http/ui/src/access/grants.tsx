@@ -27,7 +27,8 @@ export function describeRoles({ roles, roles_until: ends = {} }: Grantee): strin
   return roles.map((role) => (Object.hasOwn(ends, role) ? `${role} (${describeEnd(ends[role])})` : role));
 }
 
-function describe({ right, role, table, endpoint, columns, sources, own_sources }: Grant): string {
+function describe(grant: Grant): string {
+  const { right, role, table, endpoint = grant.function, columns, sources, own_sources } = grant;
   const limits = [columns?.join(", "), sources?.join(", "), own_sources && t.rights.ownSource];
   return [right ?? t.rights.role(role!), table === "*" ? t.rights.allTables : table, endpoint, ...limits]
     .filter(Boolean)
@@ -105,7 +106,9 @@ function RevokeFields({ held }: { held: Grant[] }) {
 /** The buttons Grant and Revoke. A built-in role takes no roles, and gives up what it comes with table by table. */
 export function GrantActions(props: { to: Grantee; roles: string[]; builtin?: boolean; done: () => void }) {
   const { name: grantee, roles, grants = [] } = props.to;
-  const removable = grants.filter(({ table, endpoint }) => !props.builtin || endpoint || (table && table !== "*"));
+  const removable = grants.filter(
+    ({ table, right }) => !props.builtin || right === "execute" || (table && table !== "*"),
+  );
   const held: Grant[] = [...removable, ...roles.map((role) => ({ role }))];
 
   async function send(path: string, grant: Grant) {

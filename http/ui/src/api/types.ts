@@ -14,6 +14,7 @@ export interface Grant {
   right?: string;
   role?: string;
   endpoint?: string;
+  function?: string;
   table?: string;
   columns?: string[];
   sources?: string[];

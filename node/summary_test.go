@@ -108,6 +108,7 @@ func TestSummaryOfAnotherShapeWaitsForRefresh(t *testing.T) {
 		"SELECT _period, SUM(COUNT(*)) OVER () AS n FROM labs GROUP BY 1",
 		"SELECT _period, COUNT(*) FROM labs WHERE value > (SELECT AVG(value) FROM labs) GROUP BY 1",
 		"SELECT _period, COUNT(*) FROM labs WHERE value < YEAR(NOW()) GROUP BY 1",
+		"SELECT _period, COUNT(*) FROM labs WHERE RAND(1) < 2 GROUP BY 1",
 		"SELECT DISTINCT COUNT(*) FROM labs GROUP BY _period",
 		"SELECT LEFT(_period, 4) AS _period, COUNT(*) FROM labs GROUP BY 1",
 	}
@@ -124,6 +125,16 @@ func TestSummaryOfAnotherShapeWaitsForRefresh(t *testing.T) {
 		s.sql(fmt.Sprint("REFRESH MATERIALIZED VIEW v", i))
 		s.expect(fmt.Sprint("SELECT * FROM v", i), s.sql(q).rows, "")
 	}
+}
+
+func TestSummaryFollowsItsFunctions(t *testing.T) {
+	s := openQuietSite(t, nil).withLabs()
+	s.sql("CREATE FUNCTION scaled(n) RETURN n",
+		"CREATE MATERIALIZED VIEW monthly AS SELECT _period, scaled(COUNT(*)) AS n FROM labs GROUP BY _period",
+		"CREATE OR REPLACE FUNCTION scaled(n) RETURN n * 10")
+	s.expect(readMonthly, bothMonths, "summary-behind")
+	s.settle()
+	s.expect(readMonthly, "2025-01,30 | 2025-02,10", "")
 }
 
 func TestSummaryKeepsItsZoneAndDatabase(t *testing.T) {

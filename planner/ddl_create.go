@@ -53,7 +53,7 @@ func (d *ddlHandler) createFrom(n *sqlparse.CreateTable, t schema.Table, old *sc
 func (d *ddlHandler) bindContent(
 	b *bind.Binder, n *sqlparse.CreateTable, t *schema.Table,
 ) (logical.Node, []int, error) {
-	tree, columns, err := b.BindStored(n.Query, func(query logical.Node) (*bind.Destination, error) {
+	tree, columns, err := b.BindStored(n.Query, true, func(query logical.Node) (*bind.Destination, error) {
 		columns, err := d.columnsOf(n, t, query.Fields())
 		return &bind.Destination{Table: t, Columns: columns, MayAdd: true}, err
 	})

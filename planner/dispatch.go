@@ -173,7 +173,12 @@ func (s *execution) dispatchWrite(stmt sqlparse.Statement) (*Result, error) {
 		return newDML(s).mutate(newDML(s).deletion(n))
 	case *sqlparse.Update:
 		return newDML(s).mutate(newDML(s).update(n))
+	case *sqlparse.CreateFunction:
+		return s.createFunction(n)
+	case *sqlparse.DropFunction:
+		return s.dropFunction(n)
 	case *sqlparse.CreateView:
+		s.warnOfSessionCollation()
 		if n.Materialized {
 			return newDDL(s).createSummary(n)
 		}

@@ -163,7 +163,7 @@ func (m *mutation) bindAssignments() error {
 		return nil
 	}
 
-	_, _, err := b.BindStored(q, func(tree logical.Node) (*bind.Destination, error) {
+	_, _, err := b.BindStored(q, false, func(tree logical.Node) (*bind.Destination, error) {
 		err := b.CheckAssignable(tree.Fields(), columns, m.name.Pos)
 		m.warnOfOldValues(b, tree, columns, q.Items)
 		return into, err

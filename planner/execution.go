@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"maps"
+	"math/rand/v2"
 	"time"
 
 	"github.com/assaydb/assay/planner/bind"
@@ -27,6 +28,7 @@ type execution struct {
 	*Engine
 	req      *Request
 	id       schema.ID
+	seed     uint64 // of RAND
 	started  time.Time
 	ctx      context.Context
 	end      func() // cancels, unregisters and releases the permit; idempotent
@@ -82,6 +84,7 @@ func (e *Engine) newExecution(ctx context.Context, req *Request) (*execution, er
 		Engine:  e,
 		req:     req,
 		id:      schema.NewID(),
+		seed:    rand.Uint64(),
 		started: now,
 		env:     &expr.Env{Zone: zone, Now: now.UnixMicro()},
 		session: cmp.Or(req.Session, &sessions.State{}),
@@ -192,6 +195,7 @@ func (s *execution) newBinder() *bind.Binder {
 		OnSystem: func(name string) { s.footprint.systemTable = name },
 		Auditor:  s.trail != nil && s.footprint.Kind == "select" && s.guard.Rights().Can(access.Audit) == nil,
 		Settings: s.effectiveSettings(), UserVariables: s.session.Variables, Missing: s.missing,
+		Seed: s.seed, OnFunction: s.footprint.addFunction,
 		Use:       s.req.CurrentDatabase(),
 		Temporary: s.readTemporary,
 		Quotients: quotient.Options{NoSplitSums: s.debug().NoSplitSums},
@@ -249,6 +253,9 @@ func (s *execution) effectiveSettings() map[string]schema.Value {
 		out = map[string]schema.Value{}
 	}
 	addConnectionSettings(out, s.req)
+	if name := s.defaultCollation(); name != "" {
+		out[bind.CollationSetting] = schema.TextValue(name)
+	}
 	if s.req.Zone != "" && s.req.Zone != zoneName(out["time_zone"].S) {
 		out["time_zone"] = schema.TextValue(s.req.Zone)
 	}

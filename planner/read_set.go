@@ -34,14 +34,15 @@ type readSet struct {
 
 	isQuery  bool // other statements read the catalog without leaving a trace here
 	system   bool // it read a system table
-	volatile bool // it read the clock, its connection, or files that others may change
+	volatile bool // it read the clock, its connection, RAND, or files that others may change
 }
 
-// definitionRead is the version of a table, list or view.
+// definitionRead is the version of a table, list, view or stored function.
 type definitionRead struct {
 	id, version uint32
 	latest      uint32 // rights follow the latest version, even in the past
-	query       string // of a view
+	query       string // of a view; the ETag of a function
+	function    string // its name; it has no ID
 }
 
 // scanRead is the version of the rows that a scan may read.

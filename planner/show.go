@@ -28,11 +28,11 @@ func (h *showHandler) tableFor(n *sqlparse.Show) (*logical.Values, error) {
 	case sqlparse.ShowWarnings:
 		v = showConditions(h.previous, false)
 	case sqlparse.ShowFunctions:
-		if h.mysql {
-			v = h.showFixed("procedures") // tools expect stored functions
-		} else {
-			v = showFunctions()
+		if v, err = h.showFunctionStatus(n); err != nil {
+			return nil, err
 		}
+	case sqlparse.ShowCreateFunction:
+		return h.showCreateFunction(n)
 	case sqlparse.ShowTableStatus:
 		v = h.showStatus(n.Database)
 	case sqlparse.ShowFixed:

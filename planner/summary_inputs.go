@@ -19,7 +19,7 @@ func (r *refresh) bindQuery() (*bind.Binder, logical.Node, error) {
 	b := s.executingBinder()
 	b.Principal = s.guard.Rights().Principal().Name
 
-	tree, err := b.Bind(r.query)
+	tree, err := b.BindForSummary(r.query)
 	s.warn(b.Warnings)
 	if err != nil {
 		return nil, nil, err
@@ -32,6 +32,11 @@ func (r *refresh) bindQuery() (*bind.Binder, logical.Node, error) {
 	}
 
 	r.after = summary.State{Definition: r.before.Definition, Grain: summary.Whole}
+	for _, d := range read.definitions {
+		if d.function != "" {
+			r.after.Functions = append(r.after.Functions, summary.Function{Name: d.function, Version: d.query})
+		}
+	}
 	tables := r.recordInputs(inputs)
 	if summary.DependsOn(s.snap, r.after.Inputs, r.table.ID) {
 		return nil, nil, errs.New(errs.Meaning, "view-recursion", "materialized view %q reads itself", r.table.Name)

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/assaydb/assay/planner/bind"
 	"github.com/assaydb/assay/planner/sessions"
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/planner/system"
@@ -59,6 +60,8 @@ func (s *variableSetter) checkFor(name string) variableCheck {
 		return s.nonNegativeInt
 	case disableVariable:
 		return s.optimizationList
+	case bind.CollationSetting:
+		return s.collation
 	case "div_precision_increment":
 		return s.divisionDigits
 	case "autocommit", "transaction_read_only", "tx_read_only", "sql_safe_updates":
@@ -187,7 +190,11 @@ func (s *variableSetter) ignoredVariable(x sqlparse.Setting, v schema.Value) err
 	case ok && (x.Value == nil || known.String() == v.String()):
 		return nil
 	case ok:
-		s.onWarning(Warning{Code: "variable-ignored", Message: x.Name + " keeps its value, " + known.String()})
+		message := x.Name + " keeps its value, " + known.String()
+		if strings.HasPrefix(x.Name, "collation_") {
+			message += "; SET " + bind.CollationSetting + " changes how text is compared"
+		}
+		s.onWarning(Warning{Code: "variable-ignored", Message: message})
 		return nil
 	}
 

@@ -40,7 +40,8 @@ func TestCacheOutlastsUnrelatedChanges(t *testing.T) {
 	db := openLabs(t)
 	db.must("CREATE TABLE days (d DATE, n INT) PARTITION BY (month(d))", "INSERT INTO days VALUES ('2025-01-05', 1)",
 		"CREATE VIEW january AS SELECT n FROM days WHERE d < '2025-02-01'",
-		"CREATE VIEW outer_view AS SELECT * FROM january")
+		"CREATE VIEW outer_view AS SELECT * FROM january", "CREATE FUNCTION step(x) RETURN x + 1",
+		"CREATE FUNCTION steps(x) RETURN step(step(x))", "CREATE VIEW stepped AS SELECT steps(ward) AS n FROM labs")
 	const view, source = "SELECT SUM(n) FROM outer_view", "SELECT SUM(ward) FROM labs WHERE _source = 'H1'"
 	for _, c := range []struct{ sql, change, want string }{
 		{view, "INSERT INTO secrets VALUES ('x')", "hit"},
@@ -59,6 +60,9 @@ func TestCacheOutlastsUnrelatedChanges(t *testing.T) {
 		{recursiveSum, "UPDATE labs SET ward = 1 WHERE patient = 'Adler'", "miss"},
 		{recursiveSum, "INSERT INTO secrets VALUES ('z')", "hit"},
 		{"SELECT AVG(crp), SUM(patient + 0), NULL FROM labs", "INSERT INTO secrets VALUES ('w')", "hit"},
+		{"SELECT SUM(n) FROM stepped", "CREATE FUNCTION unrelated() RETURN 1", "hit"},
+		{"SELECT SUM(n) FROM stepped", "CREATE OR REPLACE FUNCTION step(x) RETURN x + 2", "miss"},
+		{"SELECT SUM(site = 'h1') FROM labs", "SET assay_collation = 'utf8mb4_general_ci'", "miss"},
 		{"SELECT SUM(ward) + @n FROM labs", "SET @n = 1", "miss"},
 		{"SELECT MAX(HOUR(seen)) FROM labs", "SET time_zone = '+03:00'", "miss"},
 		{"SELECT SUM(ward) / 7 FROM labs", "SET div_precision_increment = 8", "miss"},
@@ -71,6 +75,16 @@ func TestCacheOutlastsUnrelatedChanges(t *testing.T) {
 		t.Log(c.change)
 		db.wantCache(c.want, "token", planner.Request{SQL: c.sql})
 	}
+}
+
+func TestCacheFollowsTheCollationOfTheUser(t *testing.T) {
+	db := openLabs(t)
+	db.must("CREATE USER ada DEFAULT ROLE analyst")
+	req := planner.Request{SQL: "SELECT SUM(site = 'h1') FROM labs"}
+	db.wantCache("miss", "ada", req)
+	db.must("ALTER USER ada ATTRIBUTE collation = 'utf8mb4_general_ci'")
+	db.wantCache("miss", "ada", req)
+	db.wantCache("hit", "ada", req)
 }
 
 func TestCacheRenewsWarningsAboutOtherRows(t *testing.T) {
@@ -89,12 +103,14 @@ func TestCacheRenewsWarningsAboutOtherRows(t *testing.T) {
 func TestCacheSkipsWhatDoesNotRepeat(t *testing.T) {
 	db := openLabs(t)
 	db.must("CREATE VIEW clock AS SELECT NOW() AS at FROM labs",
+		"CREATE VIEW drawn AS SELECT RANDOM() AS r FROM labs", "CREATE FUNCTION draw() RETURN RAND()",
 		"CREATE SQL SECURITY DEFINER VIEW granted AS SELECT MAX(NOW(6)) AS at FROM labs")
 	for _, e := range []string{
 		"NOW(6)", "CURRENT_TIMESTAMP", "CURRENT_DATE", "CURTIME()", "UTC_DATE", "UNIX_TIMESTAMP()", "YESTERDAY()",
 		"SYSDATE()", "AGE(born)", "CONNECTION_ID()", "@@port", "(SELECT MAX(at) FROM clock)",
 		"(SELECT at FROM granted)", "(SELECT COUNT(*) FROM assay.queries)",
 		"(SELECT COUNT(*) FROM information_schema.tables)", "SQL_NO_CACHE ward",
+		"RAND()", "RAND(1)", "(SELECT MAX(r) FROM drawn)", "draw()",
 	} {
 		db.must("SELECT " + e + " FROM labs")
 		if db.node.Engine().CachedBytes() > 0 {

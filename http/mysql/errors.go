@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -60,7 +61,7 @@ var openings = map[int]string{
 	1227: "Access denied",
 	1231: "Variable can't be set to the value of '{token}'",
 	1232: "Incorrect argument type to variable",
-	1235: "This version of MySQL doesn't yet support '{token}'",
+	1235: "This version of MySQL doesn't yet support '{feature}'",
 	1241: "Operand should contain 1 column(s)",
 	1242: "Subquery returns more than 1 row",
 	1243: "Unknown prepared statement handler",
@@ -148,10 +149,20 @@ func (c *connection) placeholders(err error, p *api.Problem) *strings.Replacer {
 	}
 
 	return strings.NewReplacer(
+		"{feature}", unsupportedFeature(p.Detail, token),
 		"{first}", first, "{last}", last, "{near}", near, "{token}", token, "{line}", strconv.Itoa(line),
 		"{user}", user, "{account}", fmt.Sprintf("'%.64s'@'%s'", user, c.origin().Address), "{limit}", limit,
 		"{verb}", strings.ToUpper(cmp.Or(firstVerb.FindString(statement.sql), "insert")), "{table}", table,
 	)
+}
+
+// unsupportedFeature names what an error refuses. Its position may be that of an operand, which is not to blame.
+func unsupportedFeature(detail, token string) string {
+	_, feature, found := strings.Cut(strings.Replace(detail, "supported yet: ", "supported: ", 1), "not supported: ")
+	if !found || token != "" && slices.Contains(strings.Fields(feature), strings.ToUpper(token)) {
+		return token
+	}
+	return feature
 }
 
 // locate returns the text at an error's position. A position without an excerpt may be next to a password.

@@ -145,6 +145,9 @@ func (c *Change) grant(n *sqlparse.Grant) (steps []step) {
 		if n.Endpoint != "" {
 			add(func(e *access.Edit) error { return changeDefinition(e, access.Endpoint, n.Endpoint, name) })
 		}
+		if n.Function != "" {
+			add(func(e *access.Edit) error { return changeDefinition(e, access.Function, n.Function, name) })
+		}
 		for _, role := range n.Roles {
 			add(func(e *access.Edit) error { return changeRole(e, role, name) })
 		}

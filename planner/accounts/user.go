@@ -4,15 +4,23 @@ import (
 	"cmp"
 	"context"
 	"maps"
+	"strings"
 
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/access/password"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
 )
 
 func (c *Change) putUsers(ctx context.Context, n *sqlparse.PutUser) (steps []step, _ error) {
+	if names := n.Attributes[access.CollationAttribute]; len(names) > 0 {
+		if _, err := expr.IgnoresCase(strings.ToLower(strings.Join(names, ", "))); err != nil {
+			return nil, err
+		}
+	}
+
 	for _, a := range n.Accounts {
 		hash, err := c.hash(ctx, a.Password)
 		if err != nil {

@@ -30,14 +30,17 @@ type Binder struct {
 	Quotients     quotient.Options
 	Run           Runner // nil binds recursive CTEs without running them
 	PlanOnly      bool   // Run gets the anchor and one round of a recursive CTE, and returns no rows
-	Volatile      *bool  // if not nil, set when the statement reads the clock or its connection
+	Seed          uint64 // of RAND; the same for all binders of a statement, and unknown to its author
+	Volatile      *bool  // if not nil, set when the statement reads the clock, its connection or RAND
 
 	Sizes    func(table uint32) (rows, bytes int64) // for information_schema; nil reports NULL
 	OnTable  func(*schema.Table, Access)            // called for each table, list and granted view; may be nil
 	OnSystem func(name string)                      // likewise for each system table
 	Auditor  bool                                   // no table can shadow the name assay.audit
 
-	// OnUnqualified, unless nil, is called where Text names a table or view without its database.
+	// OnFunction, unless nil, is called for each call of a stored function.
+	OnFunction func(*StoredFunction)
+	// OnUnqualified, unless nil, is called where Text names a table, view or function without its database.
 	OnUnqualified func(sqlparse.Pos)
 
 	// Temporary, unless nil, returns the rows of the temporary table with a name of the catalog, or nil. It shadows a
@@ -59,11 +62,23 @@ func (b *Binder) Bind(q sqlparse.Query) (logical.Node, error) {
 	st := b.begin()
 	st.outermost = q
 	n, err := st.bindResult(q)
+	if err == nil {
+		n, err = quotient.WarnOfZeros(n)
+	}
 	if err != nil {
 		return nil, err
 	}
 	b.Origins = st.origins
 	return b.Quotients.Lower(n), nil
+}
+
+// BindForSummary is Bind for the query of a materialized view, whose columns keep more digits of a quotient.
+func (b *Binder) BindForSummary(q sqlparse.Query) (logical.Node, error) {
+	n, err := b.begin().bindResult(q)
+	if err != nil {
+		return nil, err
+	}
+	return b.Quotients.Lower(quotient.KeepDigits(n)), nil
 }
 
 // BindForVariables is Bind for a query whose values become variables, which keep more digits of a quotient.
@@ -135,6 +150,7 @@ func (b *Binder) begin(enclosingViews ...string) *queryBinder {
 			userVars:  b.UserVariables,
 			missing:   b.Missing,
 		},
+		seed:       b.Seed,
 		run:        b.Run,
 		quotients:  b.Quotients,
 		totals:     &statementTotals{planOnly: b.PlanOnly, volatile: b.Volatile},
@@ -149,7 +165,7 @@ func (b *Binder) reporter() *diag.Reporter { return diag.NewReporter(b.Text, &b.
 
 func (b *Binder) newCatalog() *catalog {
 	cat := &catalog{snapshot: b.Tables, policy: b.Policy, onTable: b.OnTable, past: b.SnapshotAt, auditor: b.Auditor}
-	cat.onSystem = b.OnSystem
+	cat.onSystem, cat.onFunction = b.OnSystem, b.OnFunction
 	if cat.policy == nil {
 		cat.policy = allowAll{}
 	}

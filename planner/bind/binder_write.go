@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/assaydb/assay/planner/bind/quotient"
 	"github.com/assaydb/assay/planner/bind/reported"
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/sqlparse"
@@ -49,15 +50,20 @@ func (b *Binder) BindInsert(n *sqlparse.Insert, d *Destination) (_ logical.Node,
 }
 
 // BindStored is Bind for the values of CREATE TABLE ... AS or UPDATE. destination gets the plan of the query alone and
-// says where its columns go. The result has their companions too, and the table's ordinal for each column.
+// says where its columns go. The result has their companions too, and the table's ordinal for each column. If
+// the statement creates the table, quotients keep more digits than they show.
 func (b *Binder) BindStored(
-	q sqlparse.Query, destination func(logical.Node) (*Destination, error),
+	q sqlparse.Query, creates bool, destination func(logical.Node) (*Destination, error),
 ) (logical.Node, []int, error) {
 	st := b.begin()
 	rows, err := st.bindUnrounded(q)
 	if err != nil {
 		return nil, nil, err
 	}
+	if creates {
+		rows = quotient.KeepDigits(rows)
+	}
+
 	d, err := destination(b.Quotients.Lower(reported.Strip(rows)))
 	if err != nil {
 		return nil, nil, err

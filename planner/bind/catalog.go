@@ -33,6 +33,9 @@ type catalog struct {
 	onTable  func(*schema.Table, Access) // may be nil
 	onSystem func(name string)           // may be nil
 	past     Past
+
+	onFunction func(*StoredFunction) // may be nil
+
 	version  uint64 // catalog index of snapshot under AS OF, otherwise 0
 	auditor  bool
 	borrowed bool // policy is that of a view's owner

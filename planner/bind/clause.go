@@ -16,6 +16,8 @@ type clause struct {
 	aggs         *aggregateList                      // nil forbids aggregates
 	windows      *windowList                         // nil forbids window functions
 	rows         *rowsList                           // nil forbids functions that return rows
+	aliasLast    bool                                // aliases give way even to the columns of outer queries
+	arguments    map[string]expr.Expr                // in a stored function: the only names, in lower case
 	inAggregate  bool
 	subs         *decorrelate.Subqueries // nil forbids subqueries
 }
@@ -25,7 +27,7 @@ func (c clause) resolves(name *sqlparse.Column) bool {
 	if c.scope != nil && len(c.scope.lookup(name.Table, name.Name)) > 0 {
 		return true
 	}
-	if c.aliases == nil || name.Table != "" {
+	if c.aliases == nil || c.aliasLast || name.Table != "" {
 		return false
 	}
 	_, ok := c.aliases(name.Name)

@@ -49,6 +49,7 @@ func (st *statement) derivedScope(n logical.Node, alias string, columns []string
 			name = columns[i]
 		}
 		s.addColumn(alias, name, f.Type, false)
+		s.cols[i].collation = st.totals.collations.column(n, i)
 	}
 	return s, nil
 }

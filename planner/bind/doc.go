@@ -14,10 +14,13 @@
 //	    overBinder   window*.go    OVER clauses and frames
 //	exprBinder       expr*.go      expressions, aggregates, window calls, subqueries
 //	  resolver       resolver*.go  column names, including correlated ones
+//	  storedBinder   stored*.go    functions of CREATE FUNCTION
 //
 // They share a statement and recurse through its bindExpr and bindQuery. placeholder.go explains how an expression
 // refers to values that are computed later. Scalar functions are bound by package function, subqueries become joins in
 // planner/decorrelate, and packages reported (companion columns) and quotient make the final passes over the plan.
+//
+// Collations (collation*.go) and RAND (random.go) become ordinary expressions here, which later stages need not know.
 //
 // The package starts no goroutines. It executes queries in one case only: recursive CTEs, through Binder.Run.
 package bind

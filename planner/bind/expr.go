@@ -11,6 +11,7 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/kernel/aggregate"
+	"github.com/assaydb/assay/storage/schema"
 )
 
 // exprBinder binds expressions. It handles the simple forms and dispatches the rest.
@@ -23,7 +24,7 @@ type exprBinder struct {
 }
 
 func newExprBinder(st *statement) *exprBinder {
-	aggregates := &aggregateBinder{statement: st}
+	aggregates := &aggregateBinder{statement: st, temporal: map[*sqlparse.Call]schema.Kind{}}
 	subqueries := &subqueryBinder{st}
 	return &exprBinder{
 		statement:  st,
@@ -140,9 +141,9 @@ func (b *exprBinder) bindIn(c clause, e *sqlparse.In) (expr.Expr, error) {
 	for i := range list {
 		list[i] = b.fold(list[i])
 	}
-	operands := append([]expr.Expr{x}, list...)
+	operands := b.collated(append([]expr.Expr{x}, list...)...)
 	b.functions.CheckJSONComparison(e.Pos, "=", operands)
-	out, err := expr.NewIn(x, list, e.Negate)
+	out, err := expr.NewIn(operands[0], operands[1:], e.Negate)
 	return out, b.hintReported(err, operands)
 }
 
@@ -171,7 +172,8 @@ func (b *exprBinder) bindCase(c clause, e *sqlparse.Case) (expr.Expr, error) {
 	if err != nil {
 		return nil, err
 	}
-	return expr.NewSimpleCase(x, whens, thens, els)
+	operands := b.collated(append([]expr.Expr{x}, whens...)...)
+	return expr.NewSimpleCase(operands[0], operands[1:], thens, els)
 }
 
 // bindCall applies the syntactic rewrites to a call, then binds it according to its kind.
@@ -191,6 +193,8 @@ func (b *exprBinder) bindCall(c clause, e *sqlparse.Call) (expr.Expr, error) {
 		return b.windows.bindWindowCall(c, e)
 	case !e.Operator:
 		return b.bindNamedCall(c, e)
+	case e.Name == "collate":
+		return b.bindCollate(c, e)
 	case b.session.isNullTestOfList(e):
 		return literal.Bool(false), nil
 	case isRow(e.Args...) && e.Name != "||" && e.Name != "at time zone":
@@ -219,6 +223,12 @@ func (b *exprBinder) bindNamedCall(c clause, e *sqlparse.Call) (expr.Expr, error
 	if e.Name == "grouping" {
 		return b.aggregates.bindGrouping(c, e)
 	}
+	if e.Name == "rand" || e.Name == "random" {
+		return b.bindRandom(c, e)
+	}
+	if out, err := b.storedFunctions.bindCall(c, e); out != nil || err != nil {
+		return out, err
+	}
 	if reason := function.UnsupportedReason(e.Name); reason != "" {
 		return nil, b.report.Errorf(e.Pos, errs.Meaning, "unsupported-function", 1235, "not supported: the function %s",
 			strings.ToUpper(e.Name)).WithHint("%s", reason)
@@ -231,6 +241,15 @@ func (b *exprBinder) bindScalarCall(c clause, e *sqlparse.Call) (expr.Expr, erro
 	if err != nil {
 		return nil, err
 	}
+	if e.Name == "nullif" {
+		if out, err := b.collatedNullIf(args); out != nil || err != nil {
+			return out, err
+		}
+	}
+	if args, err = b.collateCall(e.Name, args); err != nil {
+		return nil, err
+	}
+
 	out, err := b.functions.BindCall(e, args)
 	return out, b.hintReported(err, args)
 }
@@ -240,5 +259,8 @@ func (b *exprBinder) bindCast(c clause, e *sqlparse.Cast) (expr.Expr, error) {
 	if err != nil {
 		return nil, err
 	}
-	return b.functions.BindCast(x, e)
+	if x, err = b.functions.BindCast(x, e); err == nil && e.Type == "BINARY" {
+		x = b.withCollation(x, collation{name: byBytes, explicit: true})
+	}
+	return x, err
 }

@@ -16,7 +16,7 @@ import (
 // aggregateBinder binds calls of aggregates and GROUPING.
 type aggregateBinder struct {
 	*statement
-	overIntervals map[*sqlparse.Call]bool // calls whose result intervalResult must convert
+	temporal map[*sqlparse.Call]schema.Kind // the argument of each call whose result temporalResult must convert
 }
 
 // bindAggregate adds an aggregate to its SELECT and returns the placeholder for its result.
@@ -31,8 +31,8 @@ func (b *aggregateBinder) bindAggregate(c clause, call *sqlparse.Call, def aggre
 	}
 
 	inner := clause{name: c.name, scope: c.scope, inAggregate: true, aggs: c.aggs, subs: c.subs}
-	if c.name == "ORDER BY" || c.name == "HAVING" {
-		inner.aliases = c.aliases
+	if c.name == "ORDER BY" || c.name == "HAVING" || c.aliasLast {
+		inner.aliases, inner.aliasLast = c.aliases, c.aliasLast
 	}
 
 	spec, values, err := b.aggregateSpec(inner, call, def)
@@ -42,7 +42,7 @@ func (b *aggregateBinder) bindAggregate(c clause, call *sqlparse.Call, def aggre
 
 	out := c.aggs.addAggregate(logical.Call{Spec: spec, Args: values, Name: logical.FormatCall(spec, values)})
 	b.names.positions[out] = call.Pos
-	return b.intervalResult(call, out)
+	return b.temporalResult(call, out)
 }
 
 // aggregateSpec binds the arguments of an aggregate and resolves it.
@@ -58,6 +58,10 @@ func (b *aggregateBinder) aggregateSpec(
 		return spec, nil, err
 	}
 	if err := b.temporalArgument(call, def.Name, values); err != nil {
+		return spec, nil, err
+	}
+	distinct := call.Distinct && !ignoresDuplicates(def.Name)
+	if def, values, err = b.collateAggregate(call, def, values); err != nil {
 		return spec, nil, err
 	}
 	if values, err = b.applyFilterClause(inner, call, values); err != nil {
@@ -92,8 +96,7 @@ func (b *aggregateBinder) aggregateSpec(
 		values, order = values[:len(values)-len(order)], nil
 	}
 
-	spec, err = aggregate.Resolve(def.Name, logical.ExprTypes(values), call.Distinct && !ignoresDuplicates(def.Name),
-		params, order)
+	spec, err = aggregate.Resolve(def.Name, logical.ExprTypes(values), distinct, params, order)
 	if err != nil {
 		return spec, nil, b.report.Locate(distinctHint(err, def), call.Pos)
 	}
@@ -113,7 +116,7 @@ func (b *aggregateBinder) aggregateSpec(
 
 // ignoresDuplicates reports whether DISTINCT has no effect on an aggregate.
 func ignoresDuplicates(name string) bool {
-	return name == "bit_and" || name == "bit_or" || name == "any_value" || name == "approx_count_distinct"
+	return slices.Contains([]string{"min", "max", "bit_and", "bit_or", "any_value", "approx_count_distinct"}, name)
 }
 
 // distinctHint suggests a workaround for an aggregate that does not support DISTINCT.
@@ -247,8 +250,8 @@ func (b *aggregateBinder) bindOuterAggregate(c clause, call *sqlparse.Call) (exp
 	return b.names.correlate(e, v, expr.Format(v)), nil
 }
 
-// temporalArgument converts an interval argument of a numeric aggregate to microseconds; intervalResult converts back.
-// Dates and times are rejected with a hint.
+// temporalArgument converts an interval argument of a numeric aggregate to microseconds, and the date of a percentile
+// to seconds on the wall clock; temporalResult converts back. Other dates and times are rejected with a hint.
 func (b *aggregateBinder) temporalArgument(call *sqlparse.Call, name string, values []expr.Expr) (err error) {
 	quantile := name == "median" || name == "percentile_cont"
 	if len(values) != 1 || !quantile && name != "sum" && name != "avg" && !strings.HasPrefix(name, "stddev") {
@@ -258,11 +261,14 @@ func (b *aggregateBinder) temporalArgument(call *sqlparse.Call, name string, val
 	var hint string
 	switch k := values[0].Type().Kind; {
 	case k == schema.Interval:
-		if b.overIntervals == nil {
-			b.overIntervals = map[*sqlparse.Call]bool{}
-		}
-		b.overIntervals[call] = true
+		b.temporal[call] = k
 		values[0], err = expr.NewCall("interval_part", literal.Text("length"), values[0])
+		return err
+	case k == schema.Date && quantile:
+		b.temporal[call] = k
+		if values[0], err = expr.NewCall("datediff", values[0], epochDay()); err == nil {
+			values[0], err = expr.NewCall("*", values[0], literal.Int(24*3600))
+		}
 		return err
 	case k == schema.MonthInterval:
 		hint = "write %[1]s(b - a), or %[1]s(EXTRACT(YEAR FROM AGE(b, a))): months differ in length"
@@ -280,12 +286,18 @@ func (b *aggregateBinder) temporalArgument(call *sqlparse.Call, name string, val
 		WithHint(hint, name)
 }
 
-func (b *aggregateBinder) intervalResult(call *sqlparse.Call, out expr.Expr) (expr.Expr, error) {
-	if !b.overIntervals[call] {
-		return out, nil
+func epochDay() expr.Expr { return &expr.Literal{Value: schema.IntValue(schema.TypeDate, 0)} }
+
+// temporalResult reverses temporalArgument. A point between two dates is a TIMESTAMP, as in DuckDB.
+func (b *aggregateBinder) temporalResult(call *sqlparse.Call, out expr.Expr) (expr.Expr, error) {
+	defer delete(b.temporal, call)
+	switch b.temporal[call] {
+	case schema.Interval:
+		return expr.NewCall("to_interval", out, literal.Text("microsecond"))
+	case schema.Date:
+		return expr.NewCall("date_add", epochDay(), out, literal.Text("second"))
 	}
-	delete(b.overIntervals, call)
-	return expr.NewCall("to_interval", out, literal.Text("microsecond"))
+	return out, nil
 }
 
 // bindGrouping binds GROUPING(a, b). The result has one bit per argument, set if the row's grouping set omits it.

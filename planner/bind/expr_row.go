@@ -53,6 +53,7 @@ func (b *rowBinder) compareRows(op string, left, right []expr.Expr, p sqlparse.P
 			plural.Count(len(left), "value"), len(right))
 	}
 
+	left, right = b.collatedPairs(left, right)
 	switch op {
 	case "=", "<=>":
 		return logical.ComparePairwise(op, expr.And, left, right)

@@ -60,7 +60,7 @@ func (b *subqueryBinder) bindRow(c clause, e *sqlparse.Subquery) ([]expr.Expr, e
 	var out []expr.Expr
 	for i, f := range q.Plan.Fields() {
 		x := c.subs.Placeholder(q, i, f.Name, f.Type)
-		b.names.positions[x] = e.Pos
+		b.names.positions[b.totals.collations.set(x, b.totals.collations.column(q.Plan, i))] = e.Pos
 		out = append(out, x)
 	}
 	return out, nil
@@ -79,7 +79,9 @@ func (b *subqueryBinder) bindPredicate(
 			"the subquery returns %s but is compared with %d", plural.Count(n, "column"), len(operand))
 	}
 
-	q.Kind, q.Operands = kind, operand
+	if q.Kind, q.Operands = kind, operand; kind != decorrelate.Exists {
+		b.collateSubquery(q)
+	}
 	return c.subs.Placeholder(q,
 		0, map[decorrelate.Kind]string{
 			decorrelate.Exists:     "EXISTS",

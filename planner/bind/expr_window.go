@@ -49,7 +49,7 @@ func (b *windowBinder) bindWindowAggregate(
 		return nil, err
 	}
 	call := &windowCall{call: e, args: values, agg: &spec, name: logical.FormatCall(spec, values)}
-	return b.aggregates.intervalResult(e, list.addWindow(call, spec.Result))
+	return b.aggregates.temporalResult(e, list.addWindow(call, spec.Result))
 }
 
 // bindWindowFunction binds a window function that is not an aggregate. Its arguments are values, then a constant

@@ -114,7 +114,8 @@ func (b *joinBinder) joinCondition(
 		if j.Asof && i == len(using)-1 {
 			op = ">="
 		}
-		same, err := expr.NewCall(op, l, logical.ShiftColumns(r, len(ls.cols)))
+		keys := b.collated(l, r)
+		same, err := expr.NewCall(op, keys[0], logical.ShiftColumns(keys[1], len(ls.cols)))
 		if err != nil {
 			return nil, nil, b.report.Locate(err, j.Pos)
 		}

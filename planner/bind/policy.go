@@ -74,6 +74,8 @@ type Policy interface {
 	Past() Policy
 	// Databases lists those that the principal sees, without information_schema.
 	Databases() []string
+	// Function returns the stored function with a name of the catalog, or nil if the principal may call none.
+	Function(name string) (*StoredFunction, error)
 }
 
 // ViewAccess describes how the principal may read one view.
@@ -97,3 +99,5 @@ func (p allowAll) View(*schema.Table) ViewAccess {
 func (p allowAll) Past() Policy { return p }
 
 func (allowAll) Databases() []string { return []string{schema.DefaultDatabase} }
+
+func (allowAll) Function(string) (*StoredFunction, error) { return nil, nil }

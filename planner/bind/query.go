@@ -27,8 +27,9 @@ func newQueryBinder(st *statement, cat *catalog) *queryBinder {
 	st.session.report = st.report
 	st.companions.policy, st.companions.report = cat.policy, st.report
 	st.companions.totals = st.totals
-	st.session.inView = len(st.viewStack) > 0
+	st.session.inView = len(st.viewStack)+len(st.functionStack) > 0
 	st.names = &resolver{report: st.report, ids: &st.totals.params, positions: map[expr.Expr]sqlparse.Pos{}}
+	st.names.collations, st.storedFunctions = &st.totals.collations, &storedBinder{st, cat}
 	st.functions = function.NewBinder(st.report, st.env, st.session.divIncrement(), st.totals.markVolatile)
 	st.decorrelator = decorrelate.New(st.report, st.env, &st.totals.params)
 
@@ -146,8 +147,16 @@ func (b *queryBinder) bindNext(left logical.Node, q *sqlparse.SetOperation, dist
 	if err != nil {
 		return nil, err
 	}
+	collations := b.totals.collations.merged(left, right)
+	n, err := b.combine(q, left, right, collations, distinct)
+	return b.totals.collations.setColumns(n, collations), err
+}
+
+func (b *queryBinder) combine(
+	q *sqlparse.SetOperation, left, right logical.Node, collations []collation, distinct bool,
+) (logical.Node, error) {
 	if q.Kind != sqlparse.Union {
-		return planIntersectExcept(b.report, q, left, right)
+		return b.planIntersectExcept(q, left, right, collations)
 	}
 
 	n, err := planUnion(b.report, left, right, q.Pos)
@@ -157,7 +166,7 @@ func (b *queryBinder) bindNext(left logical.Node, q *sqlparse.SetOperation, dist
 	if err != nil || !distinct {
 		return n, err
 	}
-	return &logical.Distinct{Input: n}, nil
+	return b.distinct(n, collations)
 }
 
 func (b *queryBinder) descend(q *sqlparse.SetOperation) error {

@@ -18,6 +18,8 @@ type resolver struct {
 	ids       *decorrelate.ParamIDs
 	outer     *outerQuery                // innermost enclosing query; nil at the top level
 	positions map[expr.Expr]sqlparse.Pos // where each column was written, for later errors
+
+	collations *collations
 }
 
 // outerQuery is a query that encloses the one being bound. Names that are not found locally are looked up in it.
@@ -29,8 +31,14 @@ type outerQuery struct {
 
 // resolveName resolves a name to a column or an alias, by the clause's order of preference.
 func (r *resolver) resolveName(c clause, e *sqlparse.Column) (expr.Expr, error) {
-	if c.aliases == nil || e.Table != "" {
-		return r.resolveColumn(c.scope, e)
+	if c.arguments != nil {
+		return r.resolveArgument(c, e)
+	}
+	if c.aliases == nil || e.Table != "" || c.aliasLast {
+		out, err := r.resolveColumn(c.scope, e)
+		if !c.aliasLast || e.Table != "" || !isUnknownName(err) {
+			return out, err
+		}
 	}
 
 	found := c.scope.lookup("", e.Name)
@@ -66,7 +74,7 @@ func (r *resolver) resolveColumn(s *scope, c *sqlparse.Column) (expr.Expr, error
 		warnOfMask(r.report, col, c.Pos)
 		e := &expr.Column{Index: found[0], Name: s.displayName(found[0]), Typ: col.typ}
 		r.positions[e] = c.Pos
-		return e, nil
+		return r.collations.set(e, col.collation), nil
 	case len(found) > 1:
 		return nil, r.report.Errorf(c.Pos, errs.Meaning, "ambiguous-column", 1052,
 			"column %q is in more than one table", c.Name).
@@ -105,7 +113,7 @@ func (r *resolver) resolveOuter(c *sqlparse.Column) (expr.Expr, error) {
 		return nil, r.report.Errorf(c.Pos, errs.Meaning, "misplaced-window", 3594,
 			"%q contains a window function and cannot be used in a subquery", c.Name)
 	}
-	return r.correlate(e, v, c.Name), nil
+	return r.collations.set(r.correlate(e, v, c.Name), r.collations.of(v)), nil
 }
 
 // withOuter calls bind with c as the outer query and returns the outer values that it referenced.

@@ -7,11 +7,15 @@ import (
 
 	"github.com/assaydb/assay/planner/system"
 	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
 )
 
 // scope lists the columns that names can refer to, indexed by input ordinal.
-type scope struct{ cols []scopeColumn }
+type scope struct {
+	cols   []scopeColumn
+	rowKey func(seeded bool) (expr.Expr, error) // for RAND; nil outside the clauses of a SELECT
+}
 
 type scopeColumn struct {
 	table, name string
@@ -23,7 +27,8 @@ type scopeColumn struct {
 	mask        string // the name of its mask, if any
 	qualified   bool   // accessible only as TABLE.NAME, because USING merged it
 	synonym     bool   // another name of a table function's column; any other column of that name wins
-	order       int    // position in its table, for TABLE.*
+	collation   collation
+	order       int // position in its table, for TABLE.*
 }
 
 // matchesQualifier reports whether the column is accessible under a table name, or unqualified if table is "".

@@ -8,6 +8,7 @@ import (
 // bindClauses binds the clauses after FROM and returns the plan of the SELECT.
 func bindClauses(st *statement, q *sqlparse.Select, n logical.Node, columns *scope) (logical.Node, error) {
 	s := &selectBinder{statement: st, query: q, node: n, scope: columns}
+	columns.rowKey = s.rowKey
 	for _, step := range []func() error{
 		// Bind each clause over the input.
 		s.bindWhere,
@@ -20,6 +21,7 @@ func bindClauses(st *statement, q *sqlparse.Select, n logical.Node, columns *sco
 		s.bindLimitBy,
 		s.bindWindows,
 		s.alignSubqueries,
+		s.recordCollations,
 
 		// Build the plan in the order of evaluation.
 		s.planGroupedRows,
@@ -55,6 +57,11 @@ func orderAndLimit(
 
 	s := &selectBinder{statement: st, node: n, scope: newScope("", n.Fields()), orderOnly: true}
 	s.query = &sqlparse.Select{Pos: p, Items: []sqlparse.SelectItem{{Pos: p, Star: true}}, OrderBy: order, Limit: limit}
+	s.scope.rowKey, s.itemCollations = s.rowKey, st.totals.collations.plans[n]
+	for i, c := range s.itemCollations {
+		s.scope.cols[i].collation = c
+	}
+
 	if err := s.bindSelectList(); err != nil {
 		return nil, err
 	}

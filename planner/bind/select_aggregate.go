@@ -25,7 +25,9 @@ func (s *selectBinder) planAggregate() error {
 		return err
 	}
 
-	s.node = &logical.Aggregate{Input: s.node, Keys: s.keys, Names: s.keyNames, Calls: s.aggs.calls, Sets: s.sets}
+	if err := s.addAggregate(); err != nil {
+		return err
+	}
 	if err := s.subqueriesOverAggregate(); err != nil {
 		return err
 	}
@@ -59,6 +61,14 @@ func (s *selectBinder) planAggregate() error {
 		return err
 	}
 	return s.addFilter(s.havingCond, s.query.Having.Position())
+}
+
+func (s *selectBinder) addAggregate() (err error) {
+	groups := &logical.Aggregate{Input: s.node, Keys: s.keys, Names: s.keyNames, Calls: s.aggs.calls, Sets: s.sets}
+	if s.node, err = s.collateGroups(groups, s.keyCollations); err == nil && !s.query.Rollup {
+		s.node, err = withEmptyTotals(s.node, groups)
+	}
+	return err
 }
 
 // overAggregate rewrites an expression over the input to read the Aggregate's output. It works top-down, so a
@@ -113,6 +123,8 @@ func (s *selectBinder) replaceKeys(e expr.Expr) (out expr.Expr, ungrouped *expr.
 			return s.groupingValue(c.Index - groupingBase), true
 		case c.Index >= aggregateBase:
 			return &expr.Column{Index: first + c.Index - aggregateBase, Name: c.Name, Typ: c.Typ}, true
+		case s.isRowKey(c): // RAND draws once for each group
+			return keyOfGroups(s.node, first), true
 		case ungrouped == nil:
 			ungrouped = c
 		}

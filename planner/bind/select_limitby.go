@@ -57,6 +57,7 @@ func (s *selectBinder) limitByQuery() (*sqlparse.Select, logical.Node, *scope, e
 	over.OrderBy = append(over.OrderBy, q.OrderBy...)
 	for i, it := range s.items {
 		c := add(it)
+		columns.cols[len(columns.cols)-1].collation = s.itemCollations[i]
 		if i >= len(s.items)-len(by.Keys) {
 			over.PartitionBy = append(over.PartitionBy, c)
 			continue

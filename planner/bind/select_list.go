@@ -20,6 +20,7 @@ func (s *selectBinder) bindSelectList() error {
 		}
 
 		c := clause{name: "SELECT", scope: s.scope, aggs: &s.aggs, windows: &s.windows, subs: &s.subs, rows: &s.rows}
+		c.aliases, c.aliasLast = s.earlierAlias, true
 		if s.query.ValuesClause != "" {
 			c = clause{name: s.query.ValuesClause, scope: s.scope, subs: &s.subs}
 		}
@@ -31,9 +32,25 @@ func (s *selectBinder) bindSelectList() error {
 		if it.Alias == "" && s.query.ValuesClause == "" && looksLikeHeader(it.Text) {
 			s.names.warnQuotedConstant(s.scope, it.Expr)
 		}
-		s.items = append(s.items, selectItem{s.fold(e), itemName(it), it.Expr.Position()})
+		if len(s.scope.cols) > 0 || !drawsRandom(e) { // without FROM, a function may yet return rows for it
+			e = s.fold(e)
+		}
+		s.items = append(s.items, selectItem{e, itemName(it), it.Expr.Position()})
+		if it.Alias != "" {
+			s.aliased = append(s.aliased, s.items[len(s.items)-1])
+		}
 	}
 	return nil
+}
+
+// earlierAlias finds an alias among the items that are bound so far, as in SELECT v * 2 AS x, x + 1.
+func (s *selectBinder) earlierAlias(name string) (expr.Expr, bool) {
+	for _, it := range slices.Backward(s.aliased) {
+		if strings.EqualFold(it.name, name) {
+			return it.expr, true
+		}
+	}
+	return nil, false
 }
 
 // itemName names a result column as MySQL does: by its alias, column name, string value or SQL text.
@@ -88,7 +105,7 @@ func (s *selectBinder) bindStar(it sqlparse.SelectItem) error {
 
 		warnOfMask(s.report, c, it.Pos)
 		e := &expr.Column{Index: i, Name: c.name, Typ: c.typ}
-		s.names.positions[e] = it.Pos
+		s.names.positions[s.totals.collations.set(e, c.collation)] = it.Pos
 		s.items = append(s.items, selectItem{e, c.name, it.Pos})
 	}
 	return nil

@@ -29,7 +29,10 @@ func (s *selectBinder) planOutput() (logical.Node, error) {
 
 	var n logical.Node = p
 	if s.query.Distinct {
-		n = late.appendTo(&logical.Distinct{Input: n})
+		if n, err = s.distinct(n, s.itemCollations); err != nil {
+			return nil, err
+		}
+		n = late.appendTo(n)
 	}
 
 	switch {
@@ -39,7 +42,7 @@ func (s *selectBinder) planOutput() (logical.Node, error) {
 	case count >= 0 || offset > 0:
 		n = &logical.Limit{Input: n, Count: count, Offset: offset}
 	}
-	return dropHidden(n, len(s.items)), nil
+	return s.totals.collations.setColumns(dropHidden(n, len(s.items)), s.itemCollations), nil
 }
 
 // addSortKeys maps ORDER BY to columns of the projection, adding hidden columns as needed. The remaining output columns
@@ -90,9 +93,18 @@ func outputIndex(p *logical.Project, e expr.Expr) int {
 // postDistinctKeys are sort keys that are computed from selected columns after DISTINCT.
 type postDistinctKeys []expr.Expr
 
-// postDistinctKey rewrites a synthetic key (for NULLS FIRST or LAST, or a quotient's exact value) to read the output of
-// p. It returns nil for any other key.
+// postDistinctKey rewrites a synthetic key (for NULLS FIRST or LAST, a quotient's exact value, a collation or RAND) to
+// read the output of p. It returns nil for any other key.
 func postDistinctKey(p *logical.Project, key expr.Expr) expr.Expr {
+	switch c, _ := key.(*expr.Call); {
+	case c == nil:
+	case c.Name == expr.RandomDraw:
+		return &expr.Call{Name: c.Name, Operands: []expr.Expr{c.Operands[0], keyOfGroups(p, len(p.Exprs))}, Typ: c.Typ}
+	case c.Name == expr.CollationKey && outputIndex(p, c.Operands[0]) >= 0:
+		column := logical.ColumnRefs(p)[outputIndex(p, c.Operands[0])]
+		return &expr.Call{Name: c.Name, Operands: []expr.Expr{column, c.Operands[1]}, Typ: c.Typ}
+	}
+
 	if len(key.Args()) != 1 || outputIndex(p, key.Args()[0]) < 0 {
 		return nil
 	}

@@ -63,6 +63,7 @@ func (s *selectBinder) rollupOrder() {
 	}
 	for _, k := range s.keys {
 		total := s.aggs.addGrouping([]expr.Expr{k}, s.query.Pos)
-		s.order = append(s.order, orderKey{expr: total, pos: s.query.Pos}, orderKey{expr: k, pos: s.query.Pos})
+		key := s.collated(k)[0]
+		s.order = append(s.order, orderKey{expr: total, pos: s.query.Pos}, orderKey{expr: key, pos: s.query.Pos})
 	}
 }

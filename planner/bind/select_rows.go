@@ -9,6 +9,7 @@ import (
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/expr"
+	"github.com/assaydb/assay/storage/schema"
 )
 
 // rowsList collects the functions of a select list that return rows. As in Postgres, they advance together, and run
@@ -162,11 +163,12 @@ func (s *selectBinder) deferRows() (err error) {
 
 	s.rows.items, s.rows.order = s.items, s.order
 	s.items, s.order = nil, nil
+	rowNumber := &expr.Column{Index: rowsBase + len(s.rows.calls), Name: "ordinality", Typ: schema.TypeInt64}
 	for i, it := range s.rows.items {
-		s.rows.items[i].expr = s.selectOperands(it.expr, it.pos)
+		s.rows.items[i].expr = s.selectOperands(s.drawForEachResult(it.expr, rowNumber), it.pos)
 	}
 	for i, o := range s.rows.order {
-		s.rows.order[i].expr = s.selectOperands(o.expr, o.pos)
+		s.rows.order[i].expr = s.selectOperands(s.drawForEachResult(o.expr, rowNumber), o.pos)
 	}
 	return rewriteInputs(s.pendingRows(), func(e expr.Expr) (expr.Expr, error) {
 		if hasRows(e) { // through an alias
@@ -220,6 +222,7 @@ func (s *selectBinder) planSelectedRows() error {
 			results[k], columns = columns[0], columns[1:]
 		}
 	}
+	results = append(results, columns[0]) // the row number
 
 	s.items, s.order = s.rows.items, s.rows.order
 	for i, it := range s.items {

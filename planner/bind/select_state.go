@@ -34,6 +34,11 @@ type selectBinder struct {
 	havingCond expr.Expr
 	qualify    expr.Expr
 
+	aliased []selectItem       // the items that have an alias
+	rowKeys map[bool]expr.Expr // see rowKey
+
+	itemCollations, keyCollations []collation
+
 	orderOnly bool // only sorts a set operation or VALUES
 }
 

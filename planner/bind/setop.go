@@ -68,12 +68,17 @@ func branchColumn(n logical.Node, i int, f batch.Field) expr.Expr {
 //	c    2
 //
 // With ALL, duplicates are numbered first so that each matches at most one row.
-func planIntersectExcept(
-	report *diag.Reporter, q *sqlparse.SetOperation, left, right logical.Node,
+func (st *statement) planIntersectExcept(
+	q *sqlparse.SetOperation, left, right logical.Node, collations []collation,
 ) (logical.Node, error) {
-	l, r, err := alignColumns(report, left, right, q.Pos)
+	l, r, err := alignColumns(st.report, left, right, q.Pos)
 	if err != nil {
 		return nil, err
+	}
+	if !q.Distinct && st.caseless(l.Exprs, collations) != nil {
+		return nil, st.report.Errorf(q.Pos, errs.Meaning, "unsupported-syntax", 1235,
+			"not supported: INTERSECT ALL and EXCEPT ALL under a collation that ignores case").
+			WithHint("leave out ALL, or select BINARY x or BINARY LOWER(x)")
 	}
 
 	sides := &logical.Union{}
@@ -105,7 +110,11 @@ func planIntersectExcept(
 	if err != nil {
 		return nil, err
 	}
-	return logical.SelectColumns(&logical.Filter{Input: groups, Cond: cond}, logical.Ordinals(0, len(l.Exprs))), nil
+	rows, err := st.collateGroups(groups, collations)
+	if err != nil {
+		return nil, err
+	}
+	return logical.SelectColumns(&logical.Filter{Input: rows, Cond: cond}, logical.Ordinals(0, len(l.Exprs))), nil
 }
 
 // numberDuplicates appends a column that numbers each row among its duplicates.

@@ -18,7 +18,7 @@ func nullsKey(e expr.Expr, o sqlparse.OrderItem) (expr.Expr, error) {
 func (st *statement) orderKeys(e expr.Expr, o sqlparse.OrderItem) ([]orderKey, error) {
 	p := o.Expr.Position()
 	st.functions.CheckJSONComparison(p, "<", []expr.Expr{e})
-	key := orderKey{e, o.Desc, p}
+	key := orderKey{st.collated(e)[0], o.Desc, p}
 	nulls, err := nullsKey(e, o)
 	if err != nil || nulls == nil {
 		return []orderKey{key}, st.report.Locate(err, p)

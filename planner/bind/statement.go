@@ -36,6 +36,9 @@ type statement struct {
 	outermost sqlparse.Query // the query whose origins are wanted
 	origins   []Origin
 
+	seed          uint64   // see seedAt
+	functionStack []string // stored functions being inlined, outermost first
+
 	depth         int // current query nesting
 	derivedTables int // bound so far
 
@@ -46,6 +49,8 @@ type statement struct {
 	functions    *function.Binder
 	decorrelator *decorrelate.Decorrelator
 
+	storedFunctions *storedBinder
+
 	// Expressions and queries nest. These two are how a specialized binder calls back into the dispatchers.
 	bindExpr  func(clause, sqlparse.Expr) (expr.Expr, error)
 	bindQuery func(sqlparse.Query) (logical.Node, error)
@@ -55,6 +60,9 @@ type statement struct {
 type statementTotals struct {
 	tables int
 	params decorrelate.ParamIDs
+
+	functionCalls int
+	collations    collations
 
 	companions bool // some table has companions
 	markers    bool // some expression has a marker of package reported
@@ -86,7 +94,13 @@ func (st *statement) bindExprs(c clause, list []sqlparse.Expr) ([]expr.Expr, err
 }
 
 // fold evaluates constant subexpressions. One that fails is left in place, so it fails only if a row reaches it.
-func (st *statement) fold(e expr.Expr) expr.Expr { return expr.Fold(e, st.env) }
+func (st *statement) fold(e expr.Expr) expr.Expr {
+	out := expr.Fold(e, st.env)
+	if c := st.totals.collations.of(e); out != e && c.name != "" {
+		return st.withCollation(out, c)
+	}
+	return out
+}
 
 // foldToLiteral is fold for contexts that require a literal. A quotient is rounded to MySQL's internal scale.
 func (st *statement) foldToLiteral(e expr.Expr) expr.Expr {

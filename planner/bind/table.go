@@ -129,7 +129,7 @@ func (b *tableBinder) bindView(v *schema.Table, t *sqlparse.TableName, alias str
 	s := &scope{}
 	for i, f := range n.Fields() {
 		s.addColumn(alias, v.Columns[i].Name, f.Type, false)
-		s.cols[i].denied = f.Name == deniedColumn
+		s.cols[i].denied, s.cols[i].collation = f.Name == deniedColumn, b.totals.collations.column(n, i)
 	}
 	return n, s, nil
 }
@@ -143,6 +143,9 @@ func (b *tableBinder) bindInformationTable(t *sqlparse.TableName, alias string) 
 		return nil, nil, e.Suggest(sqlparse.Nearest(t.Name, system.InformationTables())...)
 	}
 	s := newScope(alias, columns)
+	for i := range s.cols {
+		s.cols[i].collation.name = "utf8mb3_tolower_ci" // names ignore case, and drivers rely on that for keywords too
+	}
 	return &logical.Values{Columns: columns, Source: system.InformationSchema + "." + strings.ToLower(t.Name)}, s, nil
 }
 

@@ -16,6 +16,9 @@ func fullScan(t *schema.Table, alias string) (*logical.Scan, *scope) {
 	for i, c := range slices.Concat(t.Columns, schema.VirtualColumns()) {
 		sc.addColumn(alias, raftcatalog.ShownName(t, c.Name), c.Type, i >= len(t.Columns))
 		s.Columns = append(s.Columns, c.ID)
+		if i >= len(t.Columns) { // h1 and H1 are two sources, and a filter on them must keep pruning
+			sc.cols[i].collation.name = byBytes
+		}
 	}
 	s.Output = len(s.Columns)
 	return s, sc

@@ -25,8 +25,8 @@ type viewBinder struct {
 
 // Limits per statement.
 const (
-	maxViews  = 16  // nesting depth
-	maxTables = 512 // table references, counting each use of a view or CTE
+	maxViews  = 16   // nesting depth
+	maxTables = 5000 // table references, counting each use of a view or CTE
 )
 
 // expandView binds the query of a view. The view is hidden if the principal may not see one of its tables.
@@ -91,7 +91,8 @@ func (b *viewBinder) bindAsOwner(v *schema.Table, access ViewAccess, p sqlparse.
 			"view %q cannot be read: its owner lacks the rights, or what it reads has changed", v.Name).
 			WithHint("its owner or an administrator can renew it with CREATE OR REPLACE SQL SECURITY DEFINER VIEW")
 	}
-	return &logical.Barrier{Input: n, View: v.Name}, err
+	cs := &b.totals.collations
+	return cs.setColumns(&logical.Barrier{Input: n, View: v.Name}, cs.plans[n]), err
 }
 
 func (b *viewBinder) bindDefinition(
@@ -108,6 +109,7 @@ func (b *viewBinder) bindDefinition(
 		companions: b.companions,
 		viewStack:  append(slices.Clip(b.viewStack), strings.ToLower(v.Name)),
 		stored:     true,
+		seed:       b.seedAt(p),
 		depth:      b.depth,
 	}
 	nested.session.database = v.Database

@@ -77,7 +77,9 @@ func (c *hashChecker) visit(n logical.Node) []hashing {
 	case *logical.Union:
 		copy(out, in)
 		for i, h := range in {
-			out[i%len(out)] = out[i%len(out)].with(h)
+			if !isNullColumn(n.Branches[i/len(out)], i%len(out)) {
+				out[i%len(out)] = out[i%len(out)].with(h)
+			}
 		}
 	case *logical.Aggregate:
 		for i, key := range n.Keys {
@@ -170,4 +172,14 @@ func (c *hashChecker) compare(h hashing) {
 			h.unexpected).
 			WithHint("ask its author for a view with SQL SECURITY DEFINER, or for a row policy with a list")
 	}
+}
+
+// isNullColumn reports whether a column is always NULL, which is neither a hash nor clear text.
+func isNullColumn(n logical.Node, column int) bool {
+	p, ok := n.(*logical.Project)
+	if !ok {
+		return false
+	}
+	l, ok := p.Exprs[column].(*expr.Literal)
+	return ok && l.Value.Null
 }

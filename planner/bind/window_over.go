@@ -82,7 +82,7 @@ func (b *overBinder) bindWindow(w *sqlparse.Window, depth int) (*boundWindow, er
 			return nil, err
 		}
 		if _, constant := e.(*expr.Literal); !constant {
-			out.partition = append(out.partition, e)
+			out.partition = append(out.partition, b.collated(e)[0])
 		}
 	}
 

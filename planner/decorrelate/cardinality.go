@@ -77,8 +77,8 @@ func hasExactlyOneRow(n logical.Node) bool {
 	return false
 }
 
-// emptyResult returns the result of an aggregate over no rows.
-func emptyResult(c logical.Call) (expr.Expr, error) {
+// EmptyResult returns the result of an aggregate over no rows.
+func EmptyResult(c logical.Call) (expr.Expr, error) {
 	if c.Spec.Result.Unrounded {
 		return &expr.Literal{Value: schema.NullValue(c.Spec.Result)}, nil
 	}

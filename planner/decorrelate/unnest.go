@@ -164,7 +164,7 @@ func (u *unnester) unnestAggregate(n *logical.Aggregate) (*unnested, error) {
 		if len(n.Keys) > 0 {
 			continue
 		}
-		e, err := emptyResult(c)
+		e, err := EmptyResult(c)
 		if err != nil {
 			return nil, err
 		}

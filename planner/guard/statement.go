@@ -75,6 +75,10 @@ func classify(stmt sqlparse.Statement) (kind string, needs []access.Right) {
 		return "rename table", nil
 	case *sqlparse.RefreshView:
 		return "refresh view", nil
+	case *sqlparse.CreateFunction:
+		return "create function", nil
+	case *sqlparse.DropFunction:
+		return "drop function", nil
 	case *sqlparse.Kill:
 		return "kill", nil
 

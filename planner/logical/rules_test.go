@@ -51,6 +51,8 @@ type wardPolicy struct{}
 
 func (p wardPolicy) Past() bind.Policy { return p }
 
+func (wardPolicy) Function(string) (*bind.StoredFunction, error) { return nil, nil }
+
 func (wardPolicy) Databases() []string { return []string{schema.DefaultDatabase} }
 
 func (p wardPolicy) View(*schema.Table) bind.ViewAccess {

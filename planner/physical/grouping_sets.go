@@ -8,7 +8,7 @@ import (
 )
 
 // groupingSets aggregates once by all keys and expands the partial states into every set, so each row is read and
-// grouped only once. As in MySQL, empty input yields no total row.
+// grouped only once. Empty input yields no total row, as for MySQL's WITH ROLLUP; else the binder adds one.
 func (b *builder) groupingSets(p subplan, agg fragment.Aggregate, sets [][]int, rows int64) subplan {
 	partial := agg
 	partial.Mode = fragment.Partial

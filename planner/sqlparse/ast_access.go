@@ -113,6 +113,7 @@ type Grant struct {
 	Roles      []string
 	Privileges []access.Privilege
 	Endpoint   string // of EXECUTE, instead of Roles or Privileges
+	Function   string // likewise; its name in the catalog once targets are resolved
 	Grantees   []string
 	ValidUntil time.Time // of the memberships in Roles
 }

@@ -49,10 +49,11 @@ type Variable struct {
 
 // Call is a function, an aggregate or an operator. Operators go by their symbol: "+", "-", "*", "/", "div", "%", "&",
 // "|", "^", "<<", ">>", "=", "<", ">", "<=", ">=", "<>", "<=>", "like", "regexp", "~", "xor", "is null", "is true", "is
-// false", "between" (value, low, high). Negated forms are wrapped in Not.
+// false", "between" (value, low, high), "collate" (value, name). Negated forms are wrapped in Not.
 type Call struct {
 	Pos
 	Name      string // lower case
+	Database  string // of a stored function, if written
 	Args      []Expr
 	Distinct  bool
 	Star      bool // COUNT(*)

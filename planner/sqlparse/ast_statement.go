@@ -31,6 +31,7 @@ const (
 	ShowTableStatus
 	ShowCreateView
 	ShowCreateDatabase
+	ShowCreateFunction
 	ShowFixed // a result that does not depend on any table; the statement names the topic
 )
 

@@ -99,6 +99,8 @@ func NormalizeCondition(text string, columnOf func(list TableName, operand strin
 		case r.accept("CURRENT_ROLE", "CONNECTION_ID (", "DATABASE (", "SCHEMA (", "WITH RECURSIVE", "TABLESAMPLE"),
 			t.Type == vt.AT_ID, t.Type == vt.AT_AT_ID, t.Type == vt.VALUE_ARG, t.Type == ')' && depth == 0:
 			r.fail("one condition on the row, without variables, parameters, recursion or the state of a session")
+		case r.accept("RAND (", "RANDOM (", "`rand` (", "`random` ("):
+			r.fail("a condition without RAND, which would show other rows to each statement")
 		case t.Type == '(':
 			depth++
 		case t.Type == ')':

@@ -1,6 +1,7 @@
 package sqlparse
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -162,13 +163,12 @@ func (c *exprConverter) literal(n *vt.Literal) Expr {
 	return l
 }
 
+// collate converts x COLLATE name to a call with the name as a string.
 func (c *exprConverter) collate(n *vt.CollateExpr) Expr {
 	x := c.expr(n.Expr)
-	p := c.loc.visit(n.Collation)
-	if l := strings.ToLower(n.Collation); !strings.HasSuffix(l, "_bin") && l != "binary" {
-		c.loc.unsupportedAt(p, "COLLATE "+n.Collation, "strings compare by bytes; write LOWER(x) to ignore case")
-	}
-	return x
+	name := &Literal{Pos: c.loc.visit(n.Collation), Kind: StringLiteral}
+	name.Text = strings.ToLower(strings.Trim(n.Collation, "'"))
+	return &Call{Pos: x.Position(), Name: "collate", Args: []Expr{x, name}, Operator: true}
 }
 
 // logic flattens a left-deep AND or OR chain without recursing along it.
@@ -247,7 +247,9 @@ func (c *exprConverter) comparison(n *vt.ComparisonExpr) Expr {
 		args = append(args, c.expr(n.Escape))
 	}
 	name, not := comparisonOp(n.Operator)
-	return negate(&Call{Pos: spanOf(args), Name: name, Args: args, Operator: true}, not)
+	return forEachListed(args, func(args []Expr) Expr {
+		return negate(&Call{Pos: spanOf(args), Name: name, Args: args, Operator: true}, not)
+	})
 }
 
 func comparisonOp(op vt.ComparisonExprOperator) (name string, not bool) {
@@ -311,7 +313,7 @@ func (c *exprConverter) caseExpr(n *vt.CaseExpr) Expr {
 func (c *exprConverter) cast(name string, e vt.Expr, t *vt.ConvertType) Expr {
 	p := c.loc.visit(name)
 	out := c.castTo(c.expr(e), t)
-	out.Pos = p
+	out.Pos = cmp.Or(p, out.Operand.Position()) // BINARY x has no such word
 	return out
 }
 

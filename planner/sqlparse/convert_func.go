@@ -35,7 +35,8 @@ func (c *exprConverter) funcExpr(n *vt.FuncExpr) Expr {
 		return c.markerCall(n, form)
 	}
 
-	out := &Call{Pos: c.loc.visit(n.Name.String()), Name: n.Name.Lowered()}
+	out := &Call{Database: n.Qualifier.String(), Name: n.Name.Lowered()}
+	out.Pos = c.loc.qualified(out.Database, n.Name.String())
 	args := n.Exprs
 	if len(args) > 1 && isMarker(args[0], "distinct") {
 		c.loc.visit("sql:distinct")

@@ -9,6 +9,9 @@ import (
 // markerCall converts a marker that is written as a call.
 func (c *exprConverter) markerCall(n *vt.FuncExpr, form string) Expr {
 	p := c.loc.visit(n.Name.String())
+	if (form == anyOf || form == allOf) && len(n.Exprs) > 0 {
+		return &Call{Pos: p, Name: form, Args: c.exprList(n.Exprs), Operator: true}
+	}
 	if len(n.Exprs) < 2 {
 		c.loc.unsupportedAt(p, "the name "+n.Name.String(), "")
 		return &Literal{Pos: p}
@@ -40,8 +43,8 @@ func (c *exprConverter) markerCall(n *vt.FuncExpr, form string) Expr {
 		return &Call{Pos: spanOf(args), Name: "=", Args: args, Operator: true}
 	case "limit by", "offset by":
 		c.loc.unsupportedAt(p, "LIMIT ... BY in this position", "write SELECT * FROM (...) ORDER BY ... LIMIT n BY ...")
-	case "ilike", "not ilike":
-		return negate(ilike(c.exprList(n.Exprs)), form == "not ilike")
+	case "ilike", "not ilike", "like", "not like", "match", "not match", "imatch", "not imatch":
+		return patternOperator(form, c.exprList(n.Exprs))
 	case "is distinct", "is not distinct":
 		args := c.exprList(n.Exprs)
 		return negate(&Call{Pos: spanOf(args), Name: "<=>", Args: args[:2], Operator: true}, form == "is distinct")
@@ -109,16 +112,8 @@ func (c *exprConverter) withinGroup(call *Call, order []OrderItem) {
 	if len(order) > 1 {
 		c.loc.unsupportedAt(order[1].Expr.Position(), "WITHIN GROUP with several values", "order by one value")
 	}
-	if order[0].Desc && call.Name == "mode" {
-		call.OrderBy = order // the direction breaks ties
-	} else if order[0].Desc {
-		if call.Name == "percentile_disc" || len(call.Args) != 1 {
-			c.loc.unsupportedAt(call.Pos, "DESC in WITHIN GROUP of "+strings.ToUpper(call.Name),
-				"order ascending and take 1 minus the fraction")
-			return
-		}
-		one := &Literal{Pos: call.Args[0].Position(), Kind: IntegerLiteral, Text: "1"}
-		call.Args[0] = &Call{Pos: one.Pos, Name: "-", Args: []Expr{one, call.Args[0]}, Operator: true}
+	if order[0].Desc {
+		call.OrderBy = order
 	}
 	call.Args = append([]Expr{order[0].Expr}, call.Args...)
 }

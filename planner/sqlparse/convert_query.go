@@ -85,9 +85,6 @@ func (c *queryConverter) selectQuery(n *vt.Select) *Select {
 		}
 	}
 
-	if onlyInformation(n.From...) {
-		dropBinaryCasts(n)
-	}
 	if n.Where != nil {
 		q.Where = c.exprs.expr(n.Where.Expr)
 	}

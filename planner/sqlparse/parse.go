@@ -61,6 +61,9 @@ func parseTokens(s *lex.Source) (Statement, error) {
 	if stmt, err := parseClient(s); stmt != nil || err != nil {
 		return stmt, err
 	}
+	if stmt, err := parseFunction(s); stmt != nil || err != nil {
+		return stmt, err
+	}
 	if stmt, err := parseScript(s); stmt != nil || err != nil {
 		return stmt, err
 	}
@@ -90,6 +93,7 @@ func parseTokens(s *lex.Source) (Statement, error) {
 	if err != nil {
 		return nil, err
 	}
+	warnOfOtherMeanings(s)
 	stmt, err := convertTree(s, tree, keys)
 	if err == nil && isSummary {
 		return summarize(text, verb, stmt)

@@ -144,7 +144,7 @@ func (p *clientParser) show() Statement {
 		topic = "replica status"
 	case p.accept("SLAVE HOSTS", "REPLICAS"):
 		topic = "replicas"
-	case p.accept("PACKAGE STATUS", "PACKAGE BODY STATUS", "LIBRARY STATUS", "FUNCTION STATUS WHERE Db"):
+	case p.accept("PACKAGE STATUS", "PACKAGE BODY STATUS", "LIBRARY STATUS"):
 		topic = "procedures"
 	default:
 		return nil

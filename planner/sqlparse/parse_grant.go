@@ -13,7 +13,7 @@ import (
 //
 //	roles TO names [VALID UNTIL time]
 //	right [(columns)], ... ON table | database.* | *.* [FOR SOURCE sources | FOR OWN SOURCE] TO names
-//	EXECUTE ON ENDPOINT name TO names
+//	EXECUTE ON ENDPOINT | FUNCTION name TO names
 //	ALL [PRIVILEGES] [, GRANT OPTION] FROM names
 func (p *accessParser) grant(n *Grant, preposition string) Statement {
 	var target access.Privilege
@@ -21,6 +21,8 @@ func (p *accessParser) grant(n *Grant, preposition string) Statement {
 	switch hasOn := slices.ContainsFunc(p.src.Tokens, func(t lex.Token) bool { return t.Type == vt.ON }); {
 	case n.All && n.Revoke && !hasOn:
 		p.accept(", GRANT OPTION")
+	case !n.All && p.accept("EXECUTE ON FUNCTION"):
+		n.Function = p.table()
 	case !n.All && p.accept("EXECUTE ON"):
 		p.expect("ENDPOINT")
 		n.Endpoint = p.name()

@@ -24,6 +24,10 @@ func ResolveTargets(stmt Statement, resolve TargetResolver) error {
 		return resolve(n.Pos, &n.Database, &n.Table)
 	case *Delete:
 		return resolve(n.Pos, &n.Database, &n.Table)
+	case *CreateFunction:
+		return resolve(n.Function.Pos, &n.Function.Database, &n.Function.Name)
+	case *DropFunction:
+		return resolve(n.Function.Pos, &n.Function.Database, &n.Function.Name)
 	case *RefreshView:
 		return resolve(n.View.Pos, &n.View.Database, &n.View.Name)
 	case *DropTable:
@@ -41,6 +45,9 @@ func ResolveTargets(stmt Statement, resolve TargetResolver) error {
 		return n.resolveObject(resolve, &n.RowPolicy.Table.Name)
 	case *Grant:
 		var names []*string
+		if n.Function != "" {
+			names = append(names, &n.Function)
+		}
 		for i := range n.Privileges {
 			names = append(names, &n.Privileges[i].Table)
 		}

@@ -62,6 +62,7 @@ func Variables() map[string]schema.Value {
 		"net_write_timeout":        number(60),
 		"wait_timeout":             number(28800),
 		"interactive_timeout":      number(28800),
+		"assay_collation":          text(""), // the user's, or else bytes
 		"assay_disable":            text(""),
 		"div_precision_increment":  number(4),
 		"group_concat_max_len":     number(1 << 20),

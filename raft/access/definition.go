@@ -5,14 +5,18 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
 )
 
 // DefinitionKind is a kind of named definition, in the singular; see package saved. The values are stored.
 type DefinitionKind string
 
-// Endpoint is the kind of a stored query with a URL.
-const Endpoint DefinitionKind = "endpoint"
+// The kinds.
+const (
+	Endpoint DefinitionKind = "endpoint" // a stored query with a URL
+	Function DefinitionKind = "function" // a named expression; outside assay its name is database.name
+)
 
 // RecordKind returns the kind of the catalog records that hold these definitions, by lower-case name.
 func (k DefinitionKind) RecordKind() string { return "definition/" + string(k) }
@@ -31,7 +35,11 @@ type DefinitionRef struct {
 
 // Privilege returns a grant on the definition as it is written between GRANT and TO.
 func (d DefinitionRef) Privilege() string {
-	return "EXECUTE ON " + strings.ToUpper(string(d.Kind)) + " " + quoteName(d.Name)
+	name := quoteName(d.Name)
+	if at := strings.LastIndexByte(d.Name, '.'); at >= 0 {
+		name = quoteName(d.Name[:at]) + "." + quoteName(d.Name[at+1:])
+	}
+	return "EXECUTE ON " + strings.ToUpper(string(d.Kind)) + " " + name
 }
 
 func isDefinition(kind DefinitionKind, name string) func(DefinitionRef) bool {
@@ -83,6 +91,17 @@ func (e *Edit) ForgetDefinition(ref DefinitionRef) {
 			role.Definitions = without(role.Definitions, ref)
 			e.policy.roles.set(name, &role)
 		}
+	}
+}
+
+// dropFunctions deletes the functions of a database that is being dropped, with their grants.
+func (e *Edit) dropFunctions(database string) {
+	for name, body := range e.snap.Records(Function.RecordKind()).Prefix(database + ".") {
+		var ref DefinitionRef
+		if json.Unmarshal([]byte(body), &ref) == nil {
+			e.ForgetDefinition(ref)
+		}
+		e.records = append(e.records, catalog.Record{Kind: Function.RecordKind(), Name: name})
 	}
 }
 

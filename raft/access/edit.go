@@ -97,6 +97,9 @@ func (e *Edit) AlterUser(name string, change func(*User)) error {
 	return e.storeUser(u, old.MappedRoles())
 }
 
+// CollationAttribute names the collation with which a user's own statements compare text.
+const CollationAttribute = "collation"
+
 // normalizeAttributes returns a copy with lower-case names and without empty values.
 func normalizeAttributes(attributes map[string][]string) map[string][]string {
 	out := map[string][]string{}

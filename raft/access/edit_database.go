@@ -67,7 +67,7 @@ func (e *Edit) CheckDatabase(name string) error {
 	return catalog.ErrUnknownDatabase(name)
 }
 
-// DropDatabase removes a database with its tables, views, quota, grants and rules.
+// DropDatabase removes a database with its tables, views, functions, quota, grants and rules.
 func (e *Edit) DropDatabase(name string) error {
 	if err := e.CheckDatabase(name); err != nil {
 		if errs.Is(err, errs.NotFound) {
@@ -91,6 +91,7 @@ func (e *Edit) DropDatabase(name string) error {
 			e.policy.masks.remove(m.key())
 		}
 	}
+	e.dropFunctions(name)
 	return e.forgetDatabase(name)
 }
 

@@ -59,9 +59,11 @@ func (h Header) UsableBy(r *access.Rights) bool {
 
 	// An administrator's narrow token may be in other hands, so it must not run what a lesser user can rewrite.
 	p.Scope = access.Scope{}
-	policy := r.Policy()
-	return administers(policy.For(p)) &&
-		(administers(policy.For(h.Owner.Principal())) || len(policy.DefinitionGrantees(h.DefinitionRef)) > 0)
+	return administers(r.Policy().For(p)) && h.onlyAdministratorsChange(r.Policy())
+}
+
+func (h Header) onlyAdministratorsChange(policy *access.Policy) bool {
+	return administers(policy.For(h.Owner.Principal())) || len(policy.DefinitionGrantees(h.DefinitionRef)) > 0
 }
 
 // ManagedBy reports whether a principal is the owner or an administrator, with a credential that has no scope.

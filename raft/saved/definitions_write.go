@@ -39,7 +39,11 @@ func CheckName(name string) error {
 func (s Definitions[B]) Put(
 	ctx context.Context, name string, body B, pre Precondition,
 ) (d Definition[B], created bool, err error) {
-	if err := CheckName(name); err != nil {
+	checkName := CheckName
+	if s.Kind == access.Function {
+		checkName = CheckFunctionName
+	}
+	if err := checkName(name); err != nil {
 		return d, false, err
 	}
 

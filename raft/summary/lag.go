@@ -42,6 +42,9 @@ func LagOf(snap *catalog.Snapshot, policy *access.Policy, view *schema.Table, s 
 		}
 	}
 
+	for _, f := range s.Functions {
+		lag.All = lag.All || !f.isCurrent(snap)
+	}
 	if s.Rules != RulesDigest(snap, policy, view, s.Inputs) || len(snap.SlotsChanged(view.ID, last.Committed)) > 0 {
 		lag.All, lag.Urgent = true, true
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/saved"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -46,6 +47,19 @@ type State struct {
 	Inputs    []Input `json:"inputs"`
 	Rules     string  `json:"rules"`               // see RulesDigest
 	Protected bool    `json:"protected,omitempty"` // it was made from protected data
+
+	Functions []Function `json:"functions,omitempty"`
+}
+
+// Function is the version of a stored function that the query called.
+type Function struct {
+	Name    string `json:"name"`
+	Version string `json:"version"` // its ETag
+}
+
+func (f Function) isCurrent(snap *catalog.Snapshot) bool {
+	today, _ := saved.FunctionIn(snap, f.Name)
+	return today != nil && today.ETag() == f.Version
 }
 
 // Input is a table, a view or a row policy's list that the query read.

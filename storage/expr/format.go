@@ -70,8 +70,16 @@ func formatCall(b *strings.Builder, x *Call) {
 	if body := unseal(x); body != nil {
 		x = &Call{Name: "sealed", Operands: []Expr{body}}
 	}
-	if x.Name == KeyedHash {
+	switch x.Name {
+	case KeyedHash:
 		x = &Call{Name: "hash", Operands: x.Operands[:1]}
+	case RandomDraw:
+		x = &Call{Name: "rand"}
+	case RowKey:
+		x = &Call{Name: RowKey}
+	case WarnIf:
+		format(b, x.Operands[0])
+		return
 	}
 	if op := fractionOp(x); len(op) == 1 { // the enclosing call already shows that it is exact
 		x = &Call{Name: op, Operands: x.Operands}

@@ -80,6 +80,7 @@ func buildRegistry() {
 		textPartFunctions(), textSetFunctions(), patternFunctions(), timePartFunctions(), timeFunctions(),
 		timeTextFunctions(), timePatternFunctions(), hashFunctions(), jsonFunctions(),
 		subqueryFunctions(), intervalFunctions(), maskFunctions(),
+		randomFunctions(), collationFunctions(), warnFunctions(), normalFunctions(), numberTextFunctions(),
 	}
 	registry.byName = map[string]*function{}
 	for _, family := range families {
@@ -115,7 +116,8 @@ func Functions() []Description {
 func internal(name string) bool {
 	switch name {
 	case "elapsed", "interval_add", "interval_part", "write date", "read date", "is time",
-		"as_double", "as_integer", "one row", "year_month", KeyedHash, UTCYear, UTCText:
+		"as_double", "as_integer", "one row", "year_month", KeyedHash, UTCYear, UTCText,
+		RowKey, RandomDraw, FirstDraw, CollationKey, CollationLetters, WarnIf, writeNumber:
 		return true
 	}
 	return false

@@ -23,7 +23,8 @@ func timePatternFunctions() []*function {
 	return []*function{
 		write("strftime", "the specifiers of C, such as %Y-%m-%d %H:%M.", timefmt.Strftime,
 			"format_date", "format_time", "format_timestamp"),
-		write("to_char", "a pattern such as YYYY-MM-DD HH24:MI:SS; names are not padded.", timefmt.Postgres),
+		write("to_char", "a pattern such as YYYY-MM-DD HH24:MI:SS, without padding names; or a number, using one "+
+			"such as 00 or FM9,990.0.", timefmt.Postgres),
 		write("formatdatetime", "the specifiers of ClickHouse, such as %F %R.", timefmt.ClickHouse),
 		read("strptime", "the specifiers of C", timefmt.Strftime, "try_strptime", "parse_date", "parse_time"),
 		read("date_parse", "MySQL's specifiers", timefmt.MySQL),
@@ -83,6 +84,8 @@ func (d patternBinder) arguments(args []Expr) (x Expr, format string, err error)
 func (d patternBinder) bindWrite(_ *function, args []Expr) (Expr, error) {
 	x, format, err := d.arguments(args)
 	switch {
+	case d.dialect == timefmt.Postgres && args[0].Type().IsNumeric() && (err != nil || !strings.Contains(format, "%")):
+		return bindNumberToChar(args)
 	case err != nil && args[0].Type().IsNumeric():
 		return nil, errs.As(typeMismatch(args[0], "a date")).WithHint("write FORMAT(x, digits) for a number")
 	case err != nil:

@@ -60,7 +60,8 @@ func ParseSpan(text string) (Span, bool) {
 	var s Span
 	for more := true; more; more = rest != "" {
 		var ok bool
-		if number := next("+-.:0123456789"); strings.Contains(number, ":") {
+		number := next("+-") + next(".:0123456789") // Postgres allows a space after the sign
+		if strings.Contains(number, ":") {
 			ok = s.addClock(number)
 		} else {
 			ok = s.add(number, spanUnit(next("abcdefghijklmnopqrstuvwxyz")))

@@ -49,9 +49,12 @@ func shorthands() []shorthand {
 		},
 		{
 			name: "geometric_mean", args: "x", arity: 1, aliases: []string{"geomean"},
-			doc: "geometric mean of positive numbers",
+			doc: "geometric mean of positive numbers; others are left out, with a warning",
 			expand: func(w callRewriter, x []sqlparse.Expr) sqlparse.Expr {
-				return w.newCall("exp", w.newAggregate("avg", w.newCall("ln", x[0])))
+				dropped := w.newCall("<=", x[0], w.newLiteral("0", sqlparse.IntegerLiteral))
+				code := w.newLiteral(expr.CodeNotPositive, sqlparse.StringLiteral)
+				logarithm := w.newCall(expr.WarnIf, w.newCall("ln", x[0]), dropped, code)
+				return w.newCall("exp", w.newAggregate("avg", logarithm))
 			},
 		},
 		{

@@ -21,6 +21,9 @@ func (b *Binder) BindCall(e *sqlparse.Call, args []expr.Expr) (expr.Expr, error)
 		}
 	}
 
+	if out, err := b.bindPostgresPattern(e, args); out != nil || err != nil {
+		return out, err
+	}
 	if e.Unit != "" {
 		args = withUnitArg(e, args)
 	}

@@ -40,7 +40,10 @@ func (b *Binder) BindCast(x expr.Expr, e *sqlparse.Cast) (_ expr.Expr, err error
 		}
 		return expr.NewCall("try", x)
 	case "BINARY", "YEAR":
-		return nil, b.report.Unsupported(e.Pos, "CAST AS "+name)
+		if e.Type == "BINARY" { // there are no binary strings; package bind makes this text compare by bytes
+			return b.castChar(x, "")
+		}
+		return nil, b.report.Unsupported(e.Pos, "CAST AS "+e.Type)
 	default:
 		if params != "" {
 			name += "(" + params

@@ -15,6 +15,9 @@ func (b *Binder) CheckModifiers(e *sqlparse.Call) (sqlparse.Expr, error) {
 	if out := splitListKey(e); out != nil {
 		return out, nil
 	}
+	if out := expandPercentile(e); out != nil {
+		return out, nil
+	}
 	if !e.Distinct && e.Filter == nil && len(e.OrderBy) == 0 {
 		return nil, nil
 	}
@@ -49,10 +52,6 @@ func (b *Binder) CheckModifiers(e *sqlparse.Call) (sqlparse.Expr, error) {
 		if !ascendsByArgument(e) {
 			return refuse("this ORDER BY", "without it the smallest of the most frequent values is taken; "+
 				"for another one write GROUP BY x ORDER BY COUNT(*) DESC, ... LIMIT 1")
-		}
-	case "percentile_cont", "percentile_disc":
-		if e.OrderBy[0].Desc {
-			return refuse("ORDER BY ... DESC", "leave it out and take 1 minus the fraction")
 		}
 	}
 	return nil, nil

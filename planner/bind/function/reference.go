@@ -5,7 +5,9 @@ import (
 	_ "embed"
 	"slices"
 	"strings"
+	"sync"
 
+	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/kernel/aggregate"
 	"github.com/assaydb/assay/storage/kernel/window"
@@ -73,7 +75,7 @@ func All() []Info {
 		})
 	}
 
-	out = slices.Concat(out, sessionFunctions(), resultFunctions(), syntaxForms(), dialectFunctions())
+	out = slices.Concat(out, randomFunction(), sessionFunctions(), resultFunctions(), syntaxForms(), dialectFunctions())
 	texts := examples()
 	for i := range out {
 		out[i].Name = strings.ToUpper(out[i].Name)
@@ -123,6 +125,29 @@ func functionNames() []string {
 		}
 	}
 	return names
+}
+
+// IsBuiltIn reports whether a name, in lower case, is taken by a function that is not stored.
+func IsBuiltIn(name string) bool {
+	probe := &sqlparse.Call{Name: name, Args: make([]sqlparse.Expr, 2)}
+	return expr.IsFunction(name) || builtInNames()[name] || IsAggregate(probe) || UnsupportedReason(name) != "" ||
+		name == "datepart"
+}
+
+var builtInNames = sync.OnceValue(func() map[string]bool {
+	names := map[string]bool{}
+	for _, name := range functionNames() {
+		names[name] = true
+	}
+	return names
+})
+
+func randomFunction() []Info {
+	return []Info{{
+		Name: "rand", Aliases: []string{"random"}, Kind: "math", Signatures: []string{"RAND()", "RAND(seed)"},
+		Nulls: "as described",
+		Doc:   "A random number from 0 to below 1 for each row. A seed repeats it while the stored files are the same.",
+	}}
 }
 
 // sessionFunctions describes the functions that package bind evaluates from the session.
@@ -190,6 +215,8 @@ func syntaxForms() []Info {
 		entry("try_cast", "TRY_CAST(x AS type)", "The value in another type; NULL for one that does not fit.",
 			"safe_cast"),
 		entry("||", "a || b", "String concatenation; NULL if either operand is."),
+		entry("collate", "text COLLATE name",
+			"The text, compared under a collation such as utf8mb4_0900_ai_ci. BINARY text compares it by bytes."),
 		entry("ilike", "text [NOT] ILIKE pattern", "LIKE without regard to case."),
 		entry("is distinct from", "a IS [NOT] DISTINCT FROM b",
 			"Inequality in which NULL equals NULL and nothing else."),

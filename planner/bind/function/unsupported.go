@@ -3,8 +3,8 @@ package function
 // UnsupportedReason explains why a MySQL function is deliberately unsupported. It returns "" for all other names.
 func UnsupportedReason(name string) string {
 	switch name {
-	case "rand", "random", "uuid", "uuid_short", "random_bytes":
-		return "queries are deterministic, so nothing is random"
+	case "uuid", "uuid_short", "random_bytes":
+		return "only RAND is random; write MD5(RAND()) for a random text"
 	case "sleep", "benchmark":
 		return "it would only delay queries waiting in the admission queue"
 	case "last_insert_id", "row_count", "found_rows", "get_lock", "release_lock", "is_free_lock", "is_used_lock",
@@ -34,7 +34,6 @@ var replacementHints = map[string]string{
 	"todecimal32":             "write CAST(TRUNCATE(x, 2) AS DECIMAL(9,2))",
 	"todecimal64":             "write CAST(TRUNCATE(x, 2) AS DECIMAL(18,2))",
 	"parsedatetimebesteffort": "write CAST(x AS TIMESTAMP), or STRPTIME(x, '%d.%m.%Y')",
-	"quantiles()":             "write quantile(level)(x) for each level",
 	"topk()":                  "write GROUP BY x ORDER BY COUNT(*) DESC LIMIT k",
 	"grouparray":              "write JSON_ARRAYAGG(x) or GROUP_CONCAT(x)",
 	"groupuniqarray":          "write GROUP_CONCAT(DISTINCT x)",

@@ -15,8 +15,8 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// frequencies implements MODE and HISTOGRAM by counting each value in each group. Values are interned, dictionary
-// entries once for all rows that use them.
+// frequencies implements MODE, HISTOGRAM, MAD and PRODUCT by counting each value in each group. Values are interned,
+// dictionary entries once for all rows that use them.
 type frequencies struct {
 	spec      Spec
 	ids       map[string]int32 // by the encoding of accum.AppendValue
@@ -272,9 +272,14 @@ func (t *frequencies) mostFrequent(g int32) (best frequency, ok bool) {
 }
 
 func (t *frequencies) Result(out *batch.Builder, groups []int32) error {
+	appendResult := t.appendStatistic
+	if t.spec.Name == "histogram" {
+		appendResult = t.histogram
+	}
+
 	for _, g := range groups {
-		if t.spec.Name == "histogram" {
-			if err := t.histogram(out, g); err != nil {
+		if t.spec.Name != "mode" {
+			if err := appendResult(out, g); err != nil {
 				return err
 			}
 			continue
@@ -290,21 +295,12 @@ func (t *frequencies) Result(out *batch.Builder, groups []int32) error {
 
 // histogram appends a JSON object of values, ascending, and their counts.
 func (t *frequencies) histogram(out *batch.Builder, g int32) error {
-	type bar struct {
-		v schema.Value
-		n int64
-	}
-	var bars []bar
-	for _, c := range t.groups[g].counts() {
-		bars = append(bars, bar{t.value(c.id), c.n})
-	}
-
+	bars := t.tallies(g)
 	if len(bars) == 0 {
 		out.Null()
 		return nil
 	}
 
-	slices.SortFunc(bars, func(a, b bar) int { return a.v.Compare(b.v) })
 	buf := []byte{'{'}
 	for i, b := range bars {
 		if i > 0 {

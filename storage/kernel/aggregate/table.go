@@ -118,6 +118,11 @@ func listDefinitions() []Definition {
 			Doc: "excess kurtosis, estimated from a sample; NULL for fewer than four values",
 		},
 		{
+			Name: "mad", Args: "x", MinArgs: 1, MaxArgs: 1,
+			resolve: resolveVariance, state: newFrequencies,
+			Doc: "median of the absolute deviations from the median, without the factor 1.4826",
+		},
+		{
 			Name: "max", Args: "x", MinArgs: 1, MaxArgs: 1, Distinct: true,
 			resolve: resolveSame, state: newMinMax,
 			Doc: "largest value",
@@ -154,6 +159,11 @@ func listDefinitions() []Definition {
 			Args: "x, fraction", MinArgs: 1, MaxArgs: 1, Params: 1, Distinct: true,
 			resolve: resolvePercentile, state: newQuantile,
 			Doc: "exact percentile: the first value whose cumulative distribution reaches the fraction",
+		},
+		{
+			Name: "product", Args: "x", MinArgs: 1, MaxArgs: 1,
+			resolve: resolveVariance, state: newFrequencies,
+			Doc: "product, as a DOUBLE that is rounded once; overflow is an error",
 		},
 		{
 			Name: "regr_avgx", Args: "y, x", MinArgs: 2, MaxArgs: 2,

@@ -56,6 +56,8 @@ func twin(s aggregate.Spec, rows [][]schema.Value) string {
 		return concatTwin(s, rows)
 	case "mode", "histogram":
 		return frequencyTwin(s, vals)
+	case "mad", "product":
+		return talliedTwin(s.Name, vals)
 	case "arg_min", "arg_max":
 		return pickTwin(s, rows)
 	case "median":
@@ -361,4 +363,35 @@ func shapeTwin(name string, vals []schema.Value, mean *big.Rat) string {
 	g := new(big.Rat).Mul(moment[4], count)
 	f, _ := g.Quo(g, new(big.Rat).Mul(m2, m2)).Float64()
 	return normal(schema.FloatValue((n - 1) / ((n - 2) * (n - 3)) * ((n+1)*(f-3) + 6)))
+}
+
+func talliedTwin(name string, vals []schema.Value) string {
+	var all []*big.Rat
+	result := big.NewRat(1, 1)
+	for _, v := range vals {
+		if math.IsNaN(v.F) || math.IsInf(v.F, 0) {
+			return "NaN"
+		}
+		all = append(all, rat(v))
+		result.Mul(result, rat(v))
+	}
+
+	median := func() *big.Rat {
+		slices.SortFunc(all, (*big.Rat).Cmp)
+		sum := new(big.Rat).Add(all[(len(all)-1)/2], all[len(all)/2])
+		return sum.Quo(sum, big.NewRat(2, 1))
+	}
+	if name == "mad" {
+		center := median()
+		for _, x := range all {
+			x.Abs(x.Sub(x, center))
+		}
+		result = median()
+	}
+
+	f, _ := result.Float64()
+	if math.IsInf(f, 0) {
+		return "error"
+	}
+	return normal(schema.FloatValue(f))
 }

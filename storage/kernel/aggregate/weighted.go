@@ -32,7 +32,7 @@ func WeightOf(s Spec) Weight {
 		return WeightIgnored
 	case "count", "sum", "avg":
 		return WeightUsed
-	case "mode", "histogram", "corr", "covar_pop", "covar_samp", "skewness", "kurtosis":
+	case "mode", "histogram", "mad", "product", "corr", "covar_pop", "covar_samp", "skewness", "kurtosis":
 		return WeightUsed
 	case "stddev_pop", "stddev_samp", "var_pop", "var_samp":
 		if s.Args[0].Class() != schema.ClassInt128 {

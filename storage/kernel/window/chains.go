@@ -20,7 +20,8 @@ func (w *stateEvaluator) addChains(p *frameBatch, lo, hi int) error {
 		for first := i; i < hi; i++ {
 			if w.f.changesAt(i, first) {
 				moved := s.lo[i] - s.lo[first] + s.hi[i] - s.hi[first]
-				if s.lo[i] > s.hi[first] || len(w.chain) == slideFrames || moved > slideRows {
+				if s.lo[i] > s.hi[first] || len(w.chain) == slideFrames || moved > slideRows ||
+					i > first && s.stepsBack(i) {
 					break
 				}
 				w.chain = append(w.chain, int32(i))

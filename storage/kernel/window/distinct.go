@@ -45,7 +45,7 @@ func evalDistinct(s *Spec, arg *batch.Vector, f frames, stop func() error) (*bat
 func (f frames) onlyGrow(b *Block) bool {
 	fixed, grows := len(f) == 1, false
 	_ = b.eachPartition(func(lo, hi int) error {
-		fixed, grows = fixed && int(f[0].lo[hi-1]) == lo, grows || f[0].hi[lo] < f[0].hi[hi-1]
+		fixed, grows = fixed && f[0].startsAt(int32(lo), lo, hi), grows || f[0].hi[lo] < f[0].hi[hi-1]
 		return nil
 	})
 	return fixed && grows

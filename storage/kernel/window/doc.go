@@ -3,7 +3,8 @@
 // A Spec is a resolved function with its Frame. A Block describes whole, sorted partitions. Eval computes a Spec over a
 // Block, on the caller's goroutine. Sorting, partitioning and memory accounting are up to the caller.
 //
-// Frame bounds only move forward, so most functions take linear time:
+// Frame bounds move forward, except at the few rows where a calendar bound steps back: a month before 31 May 06:00 is
+// earlier than a month before 30 May 18:00, and clock changes do the same to days. So most functions take linear time:
 //
 //   - Ranking, LAG, LEAD and the VALUE functions index rows directly.
 //   - COUNT, and SUM and AVG of values that fit 64 bits, use prefix sums, or a sliding multiset for DISTINCT.
@@ -15,5 +16,5 @@
 // else one state per frame, with a segment tree if frames are long. Additive states, such as STDDEV's, are built from
 // those of neighbouring frames (chains.go). All methods are exact and give the same result.
 //
-// EXCLUDE splits a frame into up to three spans. Each still only moves forward, and their results are combined.
+// EXCLUDE splits a frame into up to three spans. Each moves in the same way, and their results are combined.
 package window

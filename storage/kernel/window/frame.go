@@ -9,11 +9,24 @@ import (
 // frames holds the frame of every row of a Block: one span or, with EXCLUDE, up to three in row order.
 type frames []span
 
-// span gives each row i the range [lo[i], hi[i]). Neither bound decreases within a partition. Over four rows, ROWS 1
+// span gives each row i the range [lo[i], hi[i]). A bound seldom decreases within a partition. Over four rows, ROWS 1
 // PRECEDING has lo = [0 0 1 2] and hi = [1 2 3 4].
 type span struct{ lo, hi []int32 }
 
 func newSpan(n int) span { return span{make([]int32, n), make([]int32, n)} }
+
+// stepsBack reports whether a bound of row i is before that of the previous row.
+func (s span) stepsBack(i int) bool { return s.lo[i] < s.lo[i-1] || s.hi[i] < s.hi[i-1] }
+
+// onlyAdvances reports whether no bound steps back among some rows.
+func (s span) onlyAdvances(lo, hi int) bool {
+	return slices.IsSorted(s.lo[lo:hi]) && slices.IsSorted(s.hi[lo:hi])
+}
+
+// startsAt reports whether the frames of some rows all start at one row.
+func (s span) startsAt(row int32, lo, hi int) bool {
+	return !slices.ContainsFunc(s.lo[lo:hi], func(start int32) bool { return start != row })
+}
 
 func newFrames(f Frame, values []*batch.Vector, b *Block) frames {
 	out := newSpan(b.Len)
@@ -140,7 +153,7 @@ func (f frames) measure(lo, hi int) (count, rows int) {
 	return count, rows
 }
 
-// cursor is the frame of one row at a time. Spans only move forward, so a row enters and leaves once per span.
+// cursor is the frame of one row at a time. A row enters and leaves once per span, unless that steps back.
 type cursor struct {
 	f      frames
 	lo, hi [3]int32 // by span
@@ -158,8 +171,14 @@ func (c *cursor) slideTo(i int, count func(row, by int32)) {
 		for ; c.hi[k] < p.hi[i]; c.hi[k]++ {
 			count(c.hi[k], 1)
 		}
+		for ; c.lo[k] > p.lo[i]; c.lo[k]-- {
+			count(c.lo[k]-1, 1)
+		}
 		for ; c.lo[k] < p.lo[i]; c.lo[k]++ {
 			count(c.lo[k], -1)
+		}
+		for ; c.hi[k] > p.hi[i]; c.hi[k]-- {
+			count(c.hi[k]-1, -1)
 		}
 	}
 }
@@ -256,6 +275,14 @@ func (p partition) byValue(dst []int32, key, bound *batch.Vector, desc, after bo
 		}
 	}
 
+	precedes := func(row, i int) bool {
+		c := compare(key, row, bound, i)
+		if desc {
+			c = -c
+		}
+		return c < 0 || c == 0 && after
+	}
+
 	at := lo
 	for i := lo; i < hi; i++ {
 		if bound.IsNull(i) {
@@ -266,15 +293,11 @@ func (p partition) byValue(dst []int32, key, bound *batch.Vector, desc, after bo
 			continue
 		}
 
-		for at < hi {
-			c := compare(key, at, bound, i)
-			if desc {
-				c = -c
-			}
-			if c > 0 || c == 0 && !after {
-				break
-			}
+		for at < hi && precedes(at, i) {
 			at++
+		}
+		for at > lo && !precedes(at-1, i) {
+			at--
 		}
 		dst[i] = int32(at)
 	}

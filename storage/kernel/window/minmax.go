@@ -37,19 +37,22 @@ func orderKeys(arg *batch.Vector, sign int) []uint64 {
 	return sortkey.Prefixes(make([]uint64, 0, arg.Len), arg, arg.Len, sign < 0)
 }
 
-// bestRows returns the row with the smallest (sign 1) or largest value in each span, or -1. Spans only move forward, so
+// bestRows returns the row with the smallest (sign 1) or largest value in each span, or -1. While spans move forward,
 // a row followed by one at least as good can never win again. A monotonic queue holds the remaining rows, best first:
-// for MIN over 3 5 4 it holds 3 4.
+// for MIN over 3 5 4 it holds 3 4. It starts anew where a span steps back.
 func bestRows(sign int, arg *batch.Vector, keys []uint64, f span, b *Block) []int32 {
 	from := make([]int32, b.Len)
 	queue := make([]int32, 0, 64)
 	_ = b.eachPartition(func(lo, hi int) error {
 		queue = queue[:0]
-		head, seen := 0, lo
-		slides := f.lo[lo] != f.lo[hi-1]
+		head, seen := 0, int(f.lo[lo])
+		slides := !f.startsAt(f.lo[lo], lo, hi)
 		for i := lo; i < hi; i++ {
+			if i > lo && f.stepsBack(i) {
+				queue, head, seen = queue[:0], 0, int(f.lo[i])
+			}
 			for end := int(f.hi[i]); seen < end; seen++ {
-				if arg.IsNull(seen) || seen < int(f.lo[lo]) {
+				if arg.IsNull(seen) {
 					continue
 				}
 				for len(queue) > head {

@@ -56,7 +56,7 @@ func evalWithStates(s *Spec, args []*batch.Vector, f frames, b *Block, stop func
 func (w *stateEvaluator) evalPartition(lo, hi int) error {
 	p, last := w.f[0], hi-1
 	grows, shrinks := p.lo[lo] == p.lo[last], p.hi[lo] == p.hi[last]
-	if len(w.f) > 1 || hi-lo <= smallPartition || !grows && !shrinks {
+	if len(w.f) > 1 || hi-lo <= smallPartition || !grows && !shrinks || !p.onlyAdvances(lo, hi) {
 		return w.evalSliding(lo, hi)
 	}
 	if count, _ := w.f.measure(lo, hi); w.additive && count*smallPartition > hi-lo { // a running state costs per call

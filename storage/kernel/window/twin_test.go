@@ -60,13 +60,13 @@ func column(r *rand.Rand, t schema.Type, n int) *batch.Vector {
 type layout struct {
 	n              int
 	partition, key *batch.Vector
-	desc           bool
+	desc, uneven   bool
 	starts, ends   []int // of each row's partition
 	groups         []int // the number of each row's group of peers
 }
 
 func drawLayout(r *rand.Rand) *layout {
-	l := &layout{desc: r.IntN(2) == 0}
+	l := &layout{desc: r.IntN(2) == 0, uneven: r.IntN(2) == 0}
 	part, key := batch.NewBuilder(schema.TypeInt64, 0), batch.NewBuilder(schema.TypeInt64, 0)
 	for p := range 1 + r.IntN(4) {
 		rows := 1 + r.IntN([]int{3, 30, 400}[r.IntN(3)])
@@ -139,15 +139,19 @@ func (l *layout) values(f window.Frame) []*batch.Vector {
 				v.Null()
 				continue
 			}
-			v.Int64(l.key.I[i] + l.distance(b))
+			v.Int64(l.key.I[i] + l.distance(b, i))
 		}
 		out = append(out, v.Finish())
 	}
 	return out
 }
 
-func (l *layout) distance(b window.Bound) int64 {
+// distance is that of row i. If it is uneven, as a month is, the bounds step back now and then.
+func (l *layout) distance(b window.Bound, i int) int64 {
 	d := b.Rows
+	if l.uneven {
+		d += l.key.I[i] & 7
+	}
 	if b.Kind == window.Preceding {
 		d = -d
 	}
@@ -210,7 +214,7 @@ func (l *layout) inside(f window.Frame, b window.Bound, i, k, sign int) bool {
 		return (b.Kind == window.Preceding) == (sign == 1)
 	}
 
-	d := l.key.I[k] - (l.key.I[i] + l.distance(b))
+	d := l.key.I[k] - (l.key.I[i] + l.distance(b, i))
 	if l.desc {
 		d = -d
 	}

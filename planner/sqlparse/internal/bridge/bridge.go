@@ -13,7 +13,7 @@ func ToMySQL(src *lex.Source) (TableKeys, error) {
 	for i, t := range src.Tokens {
 		r.out.quoteVariable(i)
 		if src.Text[t.Start] == '[' {
-			r.out.replace(i, lex.Backticks(t.Value))
+			r.out.rewriteBracket(i)
 		}
 	}
 	if err := r.out.rewriteEscapes(); err != nil {
@@ -68,6 +68,11 @@ func (r *rewriter) visitToken(i int) error {
 			r.out.drop(i+1, i+1)
 			r.cur.next = i + 2
 		}
+		if sc.target {
+			sc.target = false
+			r.cur.endTerm(i)
+			return nil
+		}
 		return r.cur.beginComparison(i)
 	case '<', '>', vt.LE, vt.GE, vt.NE, vt.NULL_SAFE_EQUAL:
 		return r.cur.beginComparison(i)
@@ -77,7 +82,9 @@ func (r *rewriter) visitToken(i int) error {
 			return nil
 		}
 		return r.visitStar(i, i)
-	case '+', '-', '/', '%', '&', '|', '^', '~', '!', vt.SHIFT_LEFT, vt.SHIFT_RIGHT, vt.JSON_EXTRACT_OP,
+	case '~', '!':
+		return r.exprs.visitMatch(i)
+	case '+', '-', '/', '%', '&', '|', '^', vt.SHIFT_LEFT, vt.SHIFT_RIGHT, vt.JSON_EXTRACT_OP,
 		vt.JSON_UNQUOTE_EXTRACT_OP:
 		r.cur.continueTerm(i)
 	default:
@@ -106,8 +113,12 @@ func (r *rewriter) openParen(i int) error {
 		r.cur.endTerm(i)
 	}
 
+	head := i
+	if r.in.wordAt(i-1) == "EXISTS" {
+		head--
+	}
 	if sc.term < 0 {
-		sc.term = i
+		sc.term = head
 	}
 	if sc.body < 0 {
 		sc.body = i
@@ -123,7 +134,7 @@ func (r *rewriter) openParen(i int) error {
 		return nil
 	}
 
-	next := newScope(i, -1)
+	next := newScope(head, -1)
 	next.opening = i
 	next.window = sc.clause == "WINDOW" && r.in.wordAt(i-1) == "AS"
 	if sc.expectsTable {
@@ -175,6 +186,7 @@ func (r *rewriter) visitComma(i int) {
 	r.cur.endTerm(i)
 	sc := r.cur.top()
 	sc.endPredicate()
+	sc.target = sc.assigns
 	switch sc.clause {
 	case "FROM", "ON":
 		sc.clause, sc.expectsTable = "FROM", true

@@ -27,7 +27,7 @@ func (r *exprRewriter) visitCall(i int) error {
 // visitDistinct handles DISTINCT and ALL, which the grammar accepts in only a few aggregates.
 func (r *exprRewriter) visitDistinct(i int) error {
 	sc := r.cur.top()
-	r.cur.endTerm(i)
+	r.cur.continueChain(i) // as in x > ALL (SELECT ...)
 	if sc.function < 0 || r.in.typeAt(i-1) != '(' || sc.clause != "" {
 		return nil
 	}

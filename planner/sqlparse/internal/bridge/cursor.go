@@ -78,14 +78,33 @@ func (c *cursor) beginComparison(i int) error {
 			"|| between two comparisons means OR in MySQL and concatenation elsewhere, so it is refused").
 			WithHint("write OR, or put the concatenation in parentheses")
 	}
-	c.endTerm(i)
+	c.continueChain(i)
 	sc.compared = true
 	return nil
 }
 
-// endTerm closes the markers around the term that ends before token i.
+// endTerm closes the markers around the term and the chain that end before token i.
 func (c *cursor) endTerm(i int) {
+	c.continueChain(i)
+	c.endDistinct(i)
 	sc := c.top()
+	sc.chain, sc.tested = -1, false
+}
+
+// endDistinct closes the marker for IS DISTINCT FROM before token i.
+func (c *cursor) endDistinct(i int) {
+	if sc := c.top(); sc.inDistinct {
+		c.out.insertAfter(i-1, ")")
+		sc.inDistinct = false
+	}
+}
+
+// continueChain closes the markers around the term that ends before token i, which is part of a comparison.
+func (c *cursor) continueChain(i int) {
+	sc := c.top()
+	if sc.chain < 0 {
+		sc.chain = sc.term
+	}
 	if sc.inConcat {
 		c.out.insertAfter(i-1, ")")
 	}

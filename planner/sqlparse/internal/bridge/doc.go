@@ -6,6 +6,8 @@
 //	written                   parsed as
 //	x::DATE                   `sql:cast`(x, 'DATE')
 //	a || b + 1 = c            `sql:concat`(a, b + 1) = c
+//	a ~ b                     `sql:match`(a, b)
+//	a LIKE ANY (b, c)         a LIKE `sql:any of`(b, c)
 //	f(x) FILTER (WHERE c)     `sql:filter`(f(x), c)
 //	QUALIFY c                 WINDOW `sql:qualify` AS (ORDER BY c)
 //	a INTERSECT b             a UNION SELECT * FROM (b) AS `sql:intersect`

@@ -23,6 +23,10 @@ func (r *rewriter) visitWord(i int) error {
 		}
 	}
 
+	if r.exprs.rewriteQuantifier(i) {
+		return nil
+	}
+
 	switch w {
 	case "SELECT", "VALUES":
 		return r.beginQuery(i, w)
@@ -58,17 +62,22 @@ func (r *rewriter) visitWord(i int) error {
 			return r.visitName(i)
 		}
 		r.cur.continueTerm(i)
-	case "IN", "LIKE", "REGEXP", "RLIKE", "IS", "BETWEEN":
+	case "IS":
+		return r.exprs.visitIs(i)
+	case "NOT":
+		r.exprs.visitNot(i)
+	case "IN", "LIKE", "REGEXP", "RLIKE", "BETWEEN":
 		if w == "BETWEEN" {
 			sc.betweens++
 		}
 		return r.cur.beginComparison(i)
 	case "AND":
-		r.cur.endTerm(i)
 		if sc.betweens > 0 {
 			sc.betweens--
+			r.cur.continueChain(i)
 			break
 		}
+		r.cur.endTerm(i)
 		sc.compared, sc.pipe = false, -1
 	case "OR", "XOR", "WHEN", "THEN", "ELSE":
 		r.cur.endTerm(i)
@@ -115,20 +124,24 @@ func (r *rewriter) visitClauseWord(i int, w string) error {
 	case "ESCAPE":
 		if sc.inComparison {
 			sc.inComparison = false
-			r.cur.endTerm(i)
+			r.cur.continueChain(i)
 			sc.inComparison = true
 			r.out.replace(i, ",")
 			break
 		}
-		r.cur.endTerm(i)
+		r.cur.continueChain(i)
 	case "INTO", "UPDATE":
 		r.cur.endTerm(i)
 		sc.expectsTable = true
 	case "ASC", "DESC":
 		r.cur.endTerm(i)
 		sc.afterOperand = true // clauses may follow
-	case "NOT", "INNER", "CROSS", "SEPARATOR", "SET", "PARTITION", "WITH", "RECURSIVE", "EXPLAIN", "ANALYZE",
-		"FOR", "EXISTS":
+	case "SET":
+		r.cur.endTerm(i)
+		sc.assigns, sc.target = true, true
+	case "EXISTS":
+		r.cur.continueChain(i)
+	case "INNER", "CROSS", "SEPARATOR", "PARTITION", "WITH", "RECURSIVE", "EXPLAIN", "ANALYZE", "FOR":
 		r.cur.endTerm(i)
 	case "NATURAL":
 		if r.in.wordAt(i+1) == "FULL" {

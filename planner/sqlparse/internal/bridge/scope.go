@@ -4,7 +4,7 @@ package bridge
 //
 // An operand is a name, literal, call or parenthesized expression. A term is a run of operands joined by arithmetic, up
 // to the next comparison, comma or keyword. After reading "a = b + f(c)", the term starts at b and the operand at f.
-// All positions are token indexes.
+// A chain is a run of terms joined by comparisons; here it starts at a. All positions are token indexes.
 type scope struct {
 	head        int    // first token of the operand that contains this scope
 	opening     int    // the opening parenthesis; -1 if the scope cannot contain a query
@@ -33,6 +33,11 @@ type scope struct {
 	compared     bool // there was a comparison since the last AND, OR or comma
 	pipe         int  // first || after that comparison; -1 if none
 	betweens     int  // number of upcoming ANDs that belong to a BETWEEN
+
+	chain           int  // first token of the current chain, once it has a comparison; else -1
+	inDistinct      bool // the chain is the right side of IS DISTINCT FROM
+	tested          bool // it has a test such as IS TRUE
+	assigns, target bool // in the list after SET; and before the = of one of its items
 
 	queryState
 }
@@ -71,6 +76,7 @@ func newScope(head, function int) scope {
 		nameEnd:    -1,
 		call:       -1,
 		pipe:       -1,
+		chain:      -1,
 		queryState: queryState{body: -1, table: -1},
 	}
 }

@@ -48,10 +48,10 @@ func (r *exprRewriter) visitSuffix(i int, w string) (ok bool, err error) {
 		}
 	case "IS":
 		if r.in.hasWords(i+1, "DISTINCT", "FROM") {
-			return true, r.rewriteComparison(i, i+2, "sql:is distinct")
+			return true, r.rewriteDistinctFrom(i, i+2, "sql:is distinct")
 		}
 		if r.in.hasWords(i+1, "NOT", "DISTINCT", "FROM") {
-			return true, r.rewriteComparison(i, i+3, "sql:is not distinct")
+			return true, r.rewriteDistinctFrom(i, i+3, "sql:is not distinct")
 		}
 	}
 	return sc.needsUnit && r.visitUnit(i, w), nil

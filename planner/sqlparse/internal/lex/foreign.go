@@ -14,6 +14,9 @@ func (s *Source) scanForeign(at int) (Token, bool) {
 	if at >= len(s.Text) {
 		return Token{}, false
 	}
+	if t, ok := s.scanListBracket(at); ok {
+		return t, true
+	}
 
 	switch c := s.Text[at]; {
 	case c == ':' && strings.HasPrefix(s.Text[at:], "::"):

@@ -18,6 +18,7 @@ type Source struct {
 	Rewritten       string // the text that Vitess parses
 	Placeholders    []int  // offset of each ?
 	End             int    // end of the last source token, which an edit may drop
+	inList          bool   // the scan is between the brackets of a list
 	hasUnicodeSpace bool   // the text has whitespace that Vitess does not recognize
 
 	Dashes     []Pos // from each --x to the end of its line

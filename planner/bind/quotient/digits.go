@@ -1,0 +1,110 @@
+package quotient
+
+import (
+	"slices"
+
+	"github.com/assaydb/assay/planner/bind/literal"
+	"github.com/assaydb/assay/planner/logical"
+	"github.com/assaydb/assay/storage/expr"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// A quotient shows four more decimals than its dividend, which makes 0.0000 of an incidence such as 7 / 200000.
+
+// storedScale is the number of decimals that a new column keeps of a quotient.
+const storedScale = 18
+
+// KeepDigits casts the quotients among the columns of a new table to a type that does not lose small values.
+func KeepDigits(n logical.Node) logical.Node {
+	columns := UnroundedColumns(n)
+	if len(columns) == 0 {
+		return n
+	}
+
+	out := topProjection(n)
+	for _, c := range columns {
+		out.Exprs[c] = &expr.Cast{Operand: out.Exprs[c], To: expr.WidenScale(out.Exprs[c].Type(), storedScale)}
+	}
+	return out
+}
+
+// WarnOfZeros makes a query warn if it shows a division as 0 that is not. A plain AVG is left alone, since its exact
+// value would take two more aggregates.
+func WarnOfZeros(n logical.Node) (_ logical.Node, err error) {
+	if union, ok := n.(*logical.Union); ok { // it must remain the root, where its branches keep their order
+		out := &logical.Union{Branches: slices.Clone(union.Branches)}
+		for i := 0; err == nil && i < len(out.Branches); i++ {
+			out.Branches[i], err = WarnOfZeros(out.Branches[i])
+		}
+		return out, err
+	}
+
+	columns := slices.DeleteFunc(UnroundedColumns(n), func(c int) bool { return !isDivided(n, c) })
+	if len(columns) == 0 {
+		return n, nil
+	}
+
+	out := topProjection(n)
+	for i := 0; err == nil && i < len(columns); i++ {
+		out.Exprs[columns[i]], err = warnIfZero(out.Exprs[columns[i]])
+	}
+	return out, err
+}
+
+func warnIfZero(q expr.Expr) (expr.Expr, error) {
+	shownAsZero, err := expr.NewCall("=", expr.Rounded(q), literal.Int(0))
+	if err != nil {
+		return nil, err
+	}
+	notZero, err := expr.NewCall("<>", q, literal.Int(0))
+	if err != nil {
+		return nil, err
+	}
+	both := &expr.Logic{Op: expr.And, Operands: []expr.Expr{shownAsZero, notZero}}
+	return expr.NewCall(expr.WarnIf, q, both, &expr.Literal{Value: schema.TextValue(expr.CodeShownAsZero)})
+}
+
+// topProjection returns a projection with the columns of n, for the caller to modify.
+func topProjection(n logical.Node) *logical.Project {
+	out := logical.Identity(n)
+	if top, ok := n.(*logical.Project); ok {
+		out.Input, out.Exprs = top.Input, slices.Clone(top.Exprs)
+	}
+	return out
+}
+
+// isDivided reports whether a column of n may come from a division.
+func isDivided(n logical.Node, column int) bool {
+	switch n := n.(type) {
+	case *logical.Project:
+		return divides(n.Exprs[column], n.Input)
+	case *logical.Aggregate:
+		call := column - n.FirstCallColumn()
+		return column < len(n.Keys) && divides(n.Keys[column], n.Input) ||
+			call >= 0 && slices.ContainsFunc(n.Calls[call].Args, func(e expr.Expr) bool { return divides(e, n.Input) })
+	case *logical.Union:
+		return slices.ContainsFunc(n.Branches, func(b logical.Node) bool { return isDivided(b, column) })
+	}
+
+	for _, in := range n.Inputs() {
+		width := len(in.Fields())
+		if column < width {
+			return isDivided(in, column)
+		}
+		column -= width
+	}
+	return false
+}
+
+func divides(e expr.Expr, input logical.Node) bool {
+	call, isCall := e.(*expr.Call)
+	switch column, isColumn := e.(*expr.Column); {
+	case !e.Type().Unrounded:
+		return false
+	case isColumn:
+		return isDivided(input, column.Index)
+	case isCall && call.Name == "/":
+		return true
+	}
+	return slices.ContainsFunc(e.Args(), func(operand expr.Expr) bool { return divides(operand, input) })
+}

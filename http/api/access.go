@@ -125,6 +125,7 @@ type Grant struct {
 	OwnSources bool     `json:"own_sources,omitempty"` // those in the user's attribute "source"
 	ValidUntil string   `json:"valid_until,omitempty"` // of a role: a date or time
 	Endpoint   string   `json:"endpoint,omitempty"`    // for the right "execute", instead of a table
+	Function   string   `json:"function,omitempty"`    // likewise
 }
 
 // Audience lists the users and roles to which a row policy or mask applies. The default is everybody.

@@ -1,5 +1,7 @@
 package api
 
+import "github.com/assaydb/assay/raft/saved"
+
 // View is the definition of a view or a materialized view.
 type View struct {
 	Name         string   `json:"name"`
@@ -12,9 +14,15 @@ type View struct {
 	TimeZone     string   `json:"time_zone,omitempty"` // of a materialized view
 }
 
+// Function is the definition of a stored function.
+type Function struct {
+	Name string `json:"name"`
+	saved.Function
+}
+
 // Ownership names the user whose rights a definition has, or who alone sees a private table.
 type Ownership struct {
-	Kind          string `json:"kind"` // table, view, materialized_view, endpoint or schedule
+	Kind          string `json:"kind"` // table, view, materialized_view, function, endpoint or schedule
 	Name          string `json:"name"`
 	Owner         string `json:"owner,omitempty"` // absent if that user was dropped
 	Administrator bool   `json:"administrator,omitempty"`

@@ -29,6 +29,15 @@ func (h definitionHandlers) routes() []route {
 			responses: okJSON[api.Page[api.View]]("a page of views"),
 		},
 		{
+			method: "GET", path: "/v1/functions", handle: paginated(h.listFunctions),
+			id: "listFunctions", tag: "tables",
+			summary: "List the definitions of stored functions",
+			rule:    gate.Needs(access.Administer), audit: trail.Refusals,
+			params:    pageParams(),
+			request:   noBody(),
+			responses: okJSON[api.Page[api.Function]]("a page of functions"),
+		},
+		{
 			method: "GET", path: "/v1/owners", handle: paginated(h.listOwners),
 			id: "listOwners", tag: "access",
 			summary: "List the private tables of users, and what runs with their rights",
@@ -73,6 +82,16 @@ func (h definitionHandlers) listViews(w http.ResponseWriter, r *http.Request) er
 	return writePage(w, r, slices.Values(views), func(v api.View) string { return v.Name }, asIs)
 }
 
+func (h definitionHandlers) listFunctions(*http.Request) (items []keyedItem) {
+	snap := h.catalog.Snapshot()
+	for key := range snap.Records(access.Function.RecordKind()).Prefix("") {
+		if f, err := saved.FunctionIn(snap, key); err == nil {
+			items = append(items, keyedItem{key, api.Function{Name: f.Name, Function: f.Body}})
+		}
+	}
+	return items
+}
+
 func (h definitionHandlers) listOwners(r *http.Request) (items []keyedItem) {
 	snap, policy := h.catalog.Snapshot(), callerOf(r).Rights.Policy()
 	users := map[string]*access.User{}
@@ -99,7 +118,7 @@ func (h definitionHandlers) listOwners(r *http.Request) (items []keyedItem) {
 			add("table", t.Name, t.Owner)
 		}
 	}
-	for _, kind := range []access.DefinitionKind{access.Endpoint, "schedule"} {
+	for _, kind := range []access.DefinitionKind{access.Function, access.Endpoint, "schedule"} {
 		for _, body := range snap.Records(kind.RecordKind()).Prefix("") {
 			var d saved.Header
 			if json.Unmarshal([]byte(body), &d) == nil {

@@ -80,6 +80,9 @@ func (h accountHandlers) listGrants(r *http.Request) (items []keyedItem) {
 		for _, g := range h.showHoldings(name, held) {
 			// Grants that differ only in the contents of their lists are stored as one.
 			key := []any{name, g.Right, g.Table + g.Endpoint, len(g.Columns) > 0, len(g.Sources) > 0, g.OwnSources}
+			if g.Function != "" {
+				key = append(key, g.Function)
+			}
 			items = append(items, keyedItem{string(api.MustMarshal(key)), g})
 		}
 	}
@@ -112,6 +115,8 @@ func (h accountHandlers) changeGrant(w http.ResponseWriter, r *http.Request, stm
 	switch {
 	case g.Endpoint != "":
 		stmt.Endpoint = g.Endpoint
+	case g.Function != "":
+		stmt.Function = g.Function
 	case g.Role != "":
 		stmt.Roles = []string{g.Role}
 	default:
@@ -125,8 +130,8 @@ func (h accountHandlers) readGrant(r *http.Request) (g api.Grant, p access.Privi
 	if err := readAccountJSON(r, &g); err != nil {
 		return g, p, err
 	}
-	if g.Endpoint != "" || strings.EqualFold(g.Right, api.ExecuteRight) {
-		return g, p, checkEndpointGrant(g)
+	if g.Endpoint+g.Function != "" || strings.EqualFold(g.Right, api.ExecuteRight) {
+		return g, p, checkExecuteGrant(g)
 	}
 	if g.Role != "" {
 		if g.Right != "" || g.Table != "" || g.Columns != nil || g.Sources != nil || g.OwnSources {
@@ -148,20 +153,25 @@ func (h accountHandlers) readGrant(r *http.Request) (g api.Grant, p access.Privi
 	return g, p, err
 }
 
-func checkEndpointGrant(g api.Grant) error {
+func checkExecuteGrant(g api.Grant) error {
 	plain := g.Role+g.Table+g.ValidUntil == "" && g.Columns == nil && g.Sources == nil && !g.OwnSources
-	if !plain || g.Endpoint == "" || g.Right != "" && !strings.EqualFold(g.Right, api.ExecuteRight) {
-		return errs.New(errs.Meaning, "bad-grant", `the right "execute" takes an endpoint, a grantee and nothing else`)
+	oneTarget := (g.Endpoint == "") != (g.Function == "")
+	if !plain || !oneTarget || g.Right != "" && !strings.EqualFold(g.Right, api.ExecuteRight) {
+		return errs.New(errs.Meaning, "bad-grant",
+			`the right "execute" takes an endpoint or a function, a grantee and nothing else`)
 	}
 	return nil
 }
 
-// showHoldings lists the grants on tables, the cluster and endpoints.
+// showHoldings lists the grants on tables, the cluster, endpoints and functions.
 func (h accountHandlers) showHoldings(grantee string, held access.Holdings) []api.Grant {
 	views := h.showGrants(grantee, held.Grants)
 	for _, d := range held.Definitions {
-		if d.Kind == access.Endpoint {
+		switch d.Kind {
+		case access.Endpoint:
 			views = append(views, api.Grant{Grantee: grantee, Right: api.ExecuteRight, Endpoint: d.Name})
+		case access.Function:
+			views = append(views, api.Grant{Grantee: grantee, Right: api.ExecuteRight, Function: d.Name})
 		}
 	}
 	return views

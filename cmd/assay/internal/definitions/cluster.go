@@ -202,7 +202,7 @@ func (c *cluster) read(ctx context.Context) (set, error) {
 
 	found := set{}
 	for _, read := range []func(context.Context, *cluster, set) error{
-		readCluster, readDatabases, readTables, readViews, readEndpoints, readSchedules, readInboxes,
+		readCluster, readDatabases, readTables, readFunctions, readViews, readEndpoints, readSchedules, readInboxes,
 		readAccounts, readRules, // these look up the tables
 	} {
 		if err := read(ctx, c, found); err != nil {

@@ -83,6 +83,8 @@ func describeGrant(g api.Grant) string {
 		return "role " + g.Role
 	case g.Endpoint != "":
 		return "execute on endpoint " + g.Endpoint
+	case g.Function != "":
+		return "execute on function " + g.Function
 	case len(g.Columns) > 0:
 		text += " of columns"
 	case len(g.Sources) > 0:

@@ -67,6 +67,7 @@ func kinds() []kind {
 		{name: "policy", required: "name table to using", blank: blank[policy]},
 		{name: "mask", required: "table column method to", blank: blank[mask]},
 		{name: "revocation"},
+		{name: "function", required: "name expression", blank: blank[function]},
 		{name: "view", required: "name sql", blank: blank[view]},
 		{name: "materialized_view", required: "name sql", blank: blank[materializedView]},
 		{name: "endpoint", required: "name sql", blank: blank[endpoint]},

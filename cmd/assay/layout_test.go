@@ -36,7 +36,8 @@ var innerFloors = map[string][]string{
 		"access/password btree catalog/packed logstore",
 		"catalog",
 		"access catalog/catalogtest consensus loss placement tables",
-		"access/fair access/permit audit saved summary usage",
+		"access/fair access/permit audit saved usage",
+		"summary",
 	},
 	"planner": {
 		"tablefunc",

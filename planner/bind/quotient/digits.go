@@ -3,7 +3,6 @@ package quotient
 import (
 	"slices"
 
-	"github.com/assaydb/assay/planner/bind/literal"
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
@@ -52,11 +51,12 @@ func WarnOfZeros(n logical.Node) (_ logical.Node, err error) {
 }
 
 func warnIfZero(q expr.Expr) (expr.Expr, error) {
-	shownAsZero, err := expr.NewCall("=", expr.Rounded(q), literal.Int(0))
+	zero := &expr.Literal{Value: schema.IntValue(schema.TypeInt64, 0)}
+	shownAsZero, err := expr.NewCall("=", expr.Rounded(q), zero)
 	if err != nil {
 		return nil, err
 	}
-	notZero, err := expr.NewCall("<>", q, literal.Int(0))
+	notZero, err := expr.NewCall("<>", q, zero)
 	if err != nil {
 		return nil, err
 	}

@@ -29,3 +29,16 @@ func TestLongUnion(t *testing.T) {
 		t.Errorf("on a cluster: got %q, want %q", got, want)
 	}
 }
+
+// Generated statements name one table again for each of their concepts.
+func TestManyReferencesToOneTable(t *testing.T) {
+	_, ask := startAsking(t)
+	ask("CREATE TABLE doses (units INT)")
+	ask("INSERT INTO doses VALUES (1), (2)")
+
+	const one = "SELECT units FROM doses"
+	group := "SELECT units FROM (" + one + strings.Repeat(" UNION ALL "+one, 29) + ") g"
+	if got := ask("SELECT SUM(units) FROM (" + group + strings.Repeat(" UNION ALL "+group, 19) + ") q"); got != "1800" {
+		t.Errorf("got %q, want 1800", got)
+	}
+}

@@ -123,6 +123,7 @@ quick: ## the short tests of packages changed since BASE (default HEAD), plus th
 
 MYSQLTOOLS ?= $(CURDIR)/.tools/mysql
 SUPERSET   ?= $(CURDIR)/.tools/superset
+IBIS       ?= $(CURDIR)/.tools/ibis
 SNIPPETS   ?= $(CURDIR)/.tools/clients
 CONDA      := micromamba create -q -y --no-pyc --override-channels -c conda-forge
 
@@ -141,11 +142,13 @@ mysql-drivers: ## install and test eight MySQL clients and mariadb-dump (2 GB; n
 	@$(SUBMAKE) -k drivers $(OR_SKIP)
 	ASSAY_MYSQL_TOOLS=$(MYSQLTOOLS) $(FULLTEST) -timeout 90m -run 'TestMySQL(Clients|Tools)' ./cmd/assay
 
-clients: ## mysql-drivers with a real Superset, and the snippets of docs/clients.md (3 GB more)
+clients: ## mysql-drivers with a real Superset and Ibis, and the snippets of docs/clients.md (4 GB more)
 	[ -x $(SUPERSET)/bin/superset ] || $(CONDA) -p $(SUPERSET) \
 		superset=4.1.2 mysqlclient 'flask-limiter<3.12' 'marshmallow<4' 'setuptools<80'
 	[ -x $(SNIPPETS)/bin/duckdb ] || $(CONDA) -p $(SNIPPETS) python=3.12 polars r-base nodejs duckdb-cli
-	ASSAY_SUPERSET=$(SUPERSET) $(SUBMAKE) mysql-drivers
+	[ -x $(IBIS)/bin/python ] || $(CONDA) -p $(IBIS) \
+		python=3.13 ibis-framework-core=12 mysqlclient=2.2 pyarrow-core pyarrow-hotfix pandas rich
+	ASSAY_SUPERSET=$(SUPERSET) ASSAY_IBIS=$(IBIS) $(SUBMAKE) mysql-drivers
 	PATH="$(SNIPPETS)/bin:$$PATH" $(FULLTEST) -run TestDocsClients ./cmd/assay
 
 CONSOLE := http/ui/node_modules/.installed

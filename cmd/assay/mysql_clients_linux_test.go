@@ -153,7 +153,7 @@ func (n *mysqlNode) readWithGo(t *testing.T, secret string, secure bool, rows in
 	}
 }
 
-// TestMySQLTools restores a dump into a MariaDB, and drives a Superset.
+// TestMySQLTools restores a dump into a MariaDB, uploads data frames, and drives a Superset.
 func TestMySQLTools(t *testing.T) {
 	t.Parallel()
 	if os.Getenv("ASSAY_MYSQL_TOOLS") == "" {
@@ -165,6 +165,10 @@ func TestMySQLTools(t *testing.T) {
 	t.Run("dump", func(t *testing.T) {
 		n.checkLabs(t, n.runClient(t, "dump", "ada", mysqlPassword, true, rows), rows)
 	})
+	n.admin(t, "CREATE DATABASE study", "GRANT ALL ON study.* TO ada")
+	for _, name := range []string{"pandas", "dbplyr", "ibis"} {
+		t.Run(name, func(t *testing.T) { n.testUpload(t, name, rows) })
+	}
 	t.Run("superset", func(t *testing.T) {
 		n.admin(t, "CREATE USER bi IDENTIFIED BY '"+mysqlPassword+"'", "GRANT SELECT (id, amount, taken) ON labs TO bi")
 		got := n.runClient(t, "superset", "bi", n.tokenFor(t, "bi").Token, false, rows)
@@ -177,6 +181,17 @@ func TestMySQLTools(t *testing.T) {
 			}
 		}
 	})
+}
+
+// testUpload has an analyst upload a code list of 10,000 rows, join it and sample the result, and then store tables in
+// a database of her own. The list has every third ID.
+func (n *mysqlNode) testUpload(t *testing.T, name string, rows int) {
+	got := n.runClient(t, "upload-"+name, "ada", n.tokenFor(t, "ada").Token, true, rows)
+	const want = "joined: 10000 149985000\nsampled: ok\nstored: 10000 149985000\nreplaced: 3"
+	if got != want {
+		t.Errorf("got\n%s\nwant\n%s", got, want)
+	}
+	n.connect(t, "ada", "").returns("labs", "SHOW TABLES")
 }
 
 // runClient returns the output of an outside program, or skips the test if that is not installed.

@@ -7,8 +7,8 @@ unset PYTHONUNBUFFERED # it costs a system call per row
 export COUNT='SELECT COUNT(*) FROM labs WHERE id < ? AND note = ?' NOTE='Müller 🧪'
 export ALL="SELECT * FROM labs WHERE id < $ROWS"
 
-# The Makefile sets these two.
-tools=${ASSAY_MYSQL_TOOLS:-/nonexistent}/conda superset=${ASSAY_SUPERSET:-/nonexistent}
+# The Makefile sets these three.
+tools=${ASSAY_MYSQL_TOOLS:-/nonexistent}/conda superset=${ASSAY_SUPERSET:-/nonexistent} ibis=${ASSAY_IBIS:-/nonexistent}
 server=(--no-defaults -h 127.0.0.1 -P "$DB_PORT" -u "$DB_USER" --default-character-set=utf8mb4)
 if $DB_TLS; then
 	export SSL_MODE=VERIFY_CA
@@ -66,6 +66,15 @@ pandas)
 dbplyr)
 	need "$tools/bin/Rscript"
 	"$tools/bin/Rscript" --min-nsize=10M --min-vsize=1G dbplyr.R ;;
+upload-pandas)
+	need "$tools/bin/python"
+	"$tools/bin/python" upload_pandas.py ;;
+upload-dbplyr)
+	need "$tools/bin/Rscript"
+	"$tools/bin/Rscript" upload_dbplyr.R ;;
+upload-ibis)
+	need "$ibis/bin/python"
+	"$ibis/bin/python" upload_ibis.py ;;
 dump)
 	need mariadb mariadb-dump mariadbd
 	dump ;;

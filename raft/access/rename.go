@@ -90,9 +90,9 @@ func (p *Policy) checkRenaming(r Renaming, all renamings) error {
 func (p *Policy) moveRules(m renamings) {
 	var policies []*RowPolicy
 	for _, old := range p.RowPolicies() {
-		moved, ok := *old, false
-		if moved.Table, ok = m.follow(old.Table); ok {
-			moved.Reads = slices.Clone(old.Reads)
+		if table, ok := m.follow(old.Table); ok {
+			moved := *old
+			moved.Table, moved.Reads = table, slices.Clone(old.Reads)
 			for i := range moved.Reads {
 				if read := &moved.Reads[i]; fold(read.Table.Name) == fold(old.Table.Name) {
 					read.Table.Name = moved.Table.Name
@@ -108,8 +108,9 @@ func (p *Policy) moveRules(m renamings) {
 
 	var masks []*Mask
 	for _, old := range p.Masks() {
-		moved, ok := *old, false
-		if moved.Table, ok = m.follow(old.Table); ok {
+		if table, ok := m.follow(old.Table); ok {
+			moved := *old
+			moved.Table = table
 			p.masks.remove(old.key())
 			masks = append(masks, &moved)
 		}
@@ -121,14 +122,16 @@ func (p *Policy) moveRules(m renamings) {
 
 func (p *Policy) moveGrants(m renamings) {
 	for _, old := range p.Users() {
-		u, changed := *old, false
-		if u.Holdings, changed = old.renamed(m); changed {
+		if holdings, changed := old.renamed(m); changed {
+			u := *old
+			u.Holdings = holdings
 			p.users.set(u.Name, &u)
 		}
 	}
 	for _, old := range p.Roles() {
-		role, changed := *old, false
-		if role.Holdings, changed = old.renamed(m); changed {
+		if holdings, changed := old.renamed(m); changed {
+			role := *old
+			role.Holdings = holdings
 			p.roles.set(role.Name, &role)
 		}
 	}

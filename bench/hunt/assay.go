@@ -167,7 +167,7 @@ func (a *assay) execute(ctx context.Context, q query, v Variant) (*result, error
 }
 
 func fetch(ctx context.Context, e *planner.Engine, q query, debug planner.Debug) (*result, error) {
-	res, err := e.Query(ctx, &planner.Request{SQL: q.sql(), Debug: debug})
+	res, err := e.Query(ctx, &planner.Request{SQL: q.sql(), Zone: q.zone(), Debug: debug})
 	if err != nil {
 		return nil, err
 	}

@@ -17,6 +17,8 @@ CREATE MACRO least(a, b) AS CASE WHEN a <= b THEN a WHEN a > b THEN b END;
 CREATE MACRO greatest(a, b) AS CASE WHEN a >= b THEN a WHEN a < b THEN b END;
 CREATE MACRO datediff(a, b) AS a::DATE - b::DATE;
 CREATE MACRO date_format(d, pattern) AS strftime(d, pattern);
+CREATE MACRO from_unixtime(n) AS to_timestamp(n);
+CREATE MACRO unix_timestamp(t) AS epoch(t)::BIGINT;
 CREATE MACRO any_value(x) AS min(x);
 CREATE MACRO quantile_cont(x, fraction) AS system.main.quantile_cont(x::DOUBLE, fraction);
 CREATE MACRO median(x) AS system.main.median(x::DOUBLE);`
@@ -88,11 +90,13 @@ func (d *duckDB) load(t *Table, parquetDir string) error {
 
 func (d *duckDB) execute(q query) ([]string, error) {
 	const options = "FORMAT csv, HEADER false, DELIMITER '\t', QUOTE '', ESCAPE '', USE_TMP_FILE false"
-	sql := q.sql()
+	sql := q.duckSQL()
 	if strings.HasPrefix(sql, "(") { // DuckDB rejects a second ORDER BY after parentheses
 		sql = "FROM " + sql
 	}
-	if err := d.run("COPY (%s) TO %s (%s, NULLSTR %s)", sql, quote(d.file), options, quote(null)); err != nil {
+	err := d.run("SET TimeZone = %s; COPY (%s) TO %s (%s, NULLSTR %s)",
+		quote(q.zone()), sql, quote(d.file), options, quote(null))
+	if err != nil {
 		return nil, err
 	}
 	rows, err := os.ReadFile(d.file)

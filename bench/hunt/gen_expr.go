@@ -272,6 +272,8 @@ func (g *generator) quotient(a, b string) string {
 func (g *generator) predicate(s scope) string {
 	p := g.comparison(s, g.value(s))
 	switch g.IntN(20) {
+	case 7, 8:
+		return "(" + g.unparenthesized(s) + ")"
 	case 6:
 		return oneOf(g.random, "", "", "NOT ") + "(" + strings.Join(g.byCode(s), " OR ") + ")"
 	case 0, 1, 2, 3:

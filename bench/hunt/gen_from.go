@@ -35,6 +35,13 @@ func (g *generator) source() source {
 		return from
 	case n < 51: // queries over one or two columns are answered from statistics and dictionaries
 		from.scope = scope{oneOf(g.random, t...), oneOf(g.random, t[1], oneOf(g.random, t...))}[:g.between(1, 2)]
+	case n < 57:
+		return g.joinFunction(t)
+	case n < 59:
+		from.sql += " WHERE " + g.functionInSubquery(t)
+		return from
+	case n < 64:
+		return g.joinAsOf(t)
 	}
 	from.sql += g.where(from.scope)
 	return from

@@ -19,6 +19,12 @@ func (g *generator) query() query {
 	g.names = 0
 	var q selection
 	switch n := g.IntN(100); {
+	case n < 3:
+		return g.calendar()
+	case n < 5:
+		return g.ties()
+	case n < 7:
+		q = g.recursion()
 	case n < 38:
 		q = g.basic()
 	case n < 79:

@@ -20,6 +20,28 @@ const (
 
 func optional(part string) string { return partBegin + part + partEnd }
 
+// either is SQL that the engines spell differently. Assay reads DuckDB's spelling as a comment, so a Case needs only
+// one text. Neither may contain an optional part.
+func either(assay, duckDB string) string { return "/*<*/" + assay + "/*duckdb:" + duckDB + "*/" }
+
+var spellings = regexp.MustCompile(`/\*<\*/.*?/\*duckdb:(.*?)\*/`)
+
+func (q query) duckSQL() string { return spellings.ReplaceAllString(q.sql(), "$1") }
+
+const zonePrefix = "/*zone:"
+
+// inZone is a query that runs in a time zone. It may not read TIMESTAMP columns, which have no zone in DuckDB.
+func inZone(zone, sql string) query { return query(zonePrefix + zone + "*/ " + sql) }
+
+func (q query) zone() string {
+	rest, ok := strings.CutPrefix(string(q), zonePrefix)
+	if !ok {
+		return "UTC"
+	}
+	zone, _, _ := strings.Cut(rest, "*/")
+	return zone
+}
+
 func (q query) sql() string {
 	return strings.ReplaceAll(strings.ReplaceAll(string(q), partBegin, ""), partEnd, "")
 }

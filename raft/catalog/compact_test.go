@@ -2,6 +2,7 @@ package catalog_test
 
 import (
 	"bytes"
+	"fmt"
 	"reflect"
 	"testing"
 
@@ -83,6 +84,36 @@ func TestCompactKeepsEveryRow(t *testing.T) {
 			t.Error("a compaction is listed as a delivery")
 		}
 	}
+}
+
+// Walks skip the many inputs of a compaction by a cached list, which must follow every change and no past view.
+func TestManyCompactedInputs(t *testing.T) {
+	m, rows, want := withTable(t), map[int]int64{}, []int(nil)
+	for n := 10; n < 60; n++ {
+		apply(t, m, commit(1, n, "H1", fmt.Sprint("p", n), 9*day))
+		rows[n], want = 10, append(want, n)
+	}
+	loaded := m.Snapshot().Index()
+	check := func(segments int, deliveries ...int) {
+		t.Helper()
+		for range 2 {
+			wantLiveRows(t, m.Snapshot(), deliveries...)
+			if _, got := rowsOf(m.Snapshot()); len(got) != segments {
+				t.Errorf("%d segments, want %d", len(got), segments)
+			}
+			past, err := m.Snapshot().At(loaded)
+			if _, old := rowsOf(past); err != nil || len(old) != 50 {
+				t.Errorf("the past has %d segments, %v", len(old), err)
+			}
+		}
+	}
+
+	apply(t, m, compaction(1, 90, 660, rows))
+	check(1, want...)
+	apply(t, m, commit(1, 70, "H1", "p10", 9*day))
+	check(2, append([]int{70}, want[1:]...)...)
+	apply(t, m, &catalog.RevertDelivery{Delivery: id(70), At: 9 * day})
+	check(1, want...)
 }
 
 // Merged deliveries can be replaced and restored as if they still had their own segments.

@@ -56,6 +56,7 @@ type segmentWalk struct {
 	first  []schema.Value // reused
 	values []schema.Value // reused
 	group  packed.Group   // reused
+	live   []entryKey     // reused
 }
 
 // eachPartition visits a table's partitions in order. Partitions with the same first value are adjacent, so when the
@@ -110,27 +111,52 @@ func (w *segmentWalk) visitPartition(k partitionKey, p partition) (more bool) {
 		return true
 	}
 
-	more = true
-	w.view.state.groups.Ascend(groupKey{partition: p.number}, func(g groupKey, offset uint32) bool {
+	state := w.view.state
+	if live, ok := state.live.get(p, w.view.index); ok {
+		for _, k := range live {
+			if offset, ok := state.groups.Get(groupKey{p.number, k.seq}); ok {
+				if _, more := w.visitGroup(p, k, offset); !more {
+					return false
+				}
+			}
+		}
+		return true
+	}
+
+	w.live, more = w.live[:0], true
+	skipped := 0
+	state.groups.Ascend(groupKey{partition: p.number}, func(g groupKey, offset uint32) bool {
 		if g.partition != p.number {
 			return false
 		}
-		more = w.visitGroup(p, entryKey{k.table, g.seq}, offset)
+		owner, live := entryKey{k.table, g.seq}, false
+		if live, more = w.visitGroup(p, owner, offset); live {
+			w.live = append(w.live, owner)
+		} else {
+			skipped++
+		}
 		return more
 	})
+	if more {
+		state.live.add(p, w.view.index, w.live, skipped)
+	}
 	return more
 }
 
-// visitGroup yields one entry's segments in a partition.
-func (w *segmentWalk) visitGroup(p partition, k entryKey, offset uint32) bool {
+// visitGroup yields one entry's segments in a partition, if they are live.
+func (w *segmentWalk) visitGroup(p partition, k entryKey, offset uint32) (live, more bool) {
 	e, ok := w.view.state.entries.Get(k)
 	if !ok {
 		panic("BUG: catalog index refers to a missing entry")
 	}
 	life, ok := w.view.interval(k, &e)
 	if !ok || life.removed != 0 || e.hasCompacted && w.view.isCompacted(groupKey{p.number, k.seq}) {
-		return true
+		return false, true
 	}
+	return true, w.visitLiveGroup(p, k, &e, life, offset)
+}
+
+func (w *segmentWalk) visitLiveGroup(p partition, k entryKey, e *entry, life interval, offset uint32) bool {
 	group := &w.group
 	_, err := group.Decode(e.blob, offset)
 	must(err)
@@ -153,9 +179,9 @@ func (w *segmentWalk) visitGroup(p partition, k entryKey, offset uint32) bool {
 		return true
 	}
 	if !group.Mixed {
-		return w.view.unpack(k, &e, life, group, append([]schema.Value(nil), w.values...), w.yield)
+		return w.view.unpack(k, e, life, group, append([]schema.Value(nil), w.values...), w.yield)
 	}
-	for _, shared := range w.mergedSegments(p, k, &e, life) {
+	for _, shared := range w.mergedSegments(p, k, e, life) {
 		if seg := *shared; !w.yield(&seg) {
 			return false
 		}

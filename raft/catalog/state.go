@@ -33,6 +33,7 @@ type state struct {
 	generation uint64        // of all trees
 	summaries  *summaryCache // nil in a dry run, which must not pollute the cache
 	merged     *mergedCache  // likewise
+	live       *liveCache
 }
 
 // scalars are the state's counters and clocks.
@@ -53,6 +54,7 @@ func newState() *state {
 		scalars:   scalars{epoch: 1, retention: DefaultRetention, nextTable: 1, nextSeq: 1, nextPartition: 1},
 		summaries: &summaryCache{},
 		merged:    &mergedCache{},
+		live:      &liveCache{},
 	}
 	s.tables.versions.hash = itemHasher(frameTables, wireTableItem)
 	s.documents.bodies.hash = itemHasher(frameDocuments, wireDocumentItem)
@@ -81,7 +83,7 @@ const forkGeneration = 1 << 63
 // fork returns a private, mutable copy of a frozen state.
 func (s *state) fork() *state {
 	c := *s
-	c.summaries, c.merged = nil, nil
+	c.summaries, c.merged, c.live = nil, nil, nil
 	c.setGeneration(forkGeneration)
 	return &c
 }

@@ -28,6 +28,9 @@ func (r *reader) beginPage(rows int) (bool, error) {
 	if err == nil && verdict != matchNone {
 		miss, err = r.pageMissesKeys(rows)
 	}
+	if err == nil && verdict == matchSome && !miss {
+		miss, err = r.pageMissesDeliveries()
+	}
 	if err != nil {
 		return false, err
 	}

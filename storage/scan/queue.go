@@ -47,7 +47,8 @@ type segmentFile struct {
 	refs     int
 	allMatch bool // statistics prove that every row passes the filter
 
-	anyRetired bool // it holds rows of deliveries that are not live
+	anyRetired bool              // it holds rows of deliveries that are not live
+	wanted     *wantedDeliveries // nil if any delivery may pass the filter
 }
 
 // position returns the value of schema.RowPositionID for a row of the segment.
@@ -191,7 +192,10 @@ func (q *queue) expand(ctx context.Context, o *opening) ([]*workUnit, error) {
 	s := q.scan
 	f := &segmentFile{seg: withParts(o.segment), ordinal: o.ordinal, anyRetired: o.segment.HasRetiredRows()}
 	verdict := s.matchSegment(f)
-	if verdict == matchNone || f.seg.Rows == 0 {
+	if verdict == matchSome {
+		f.wanted = s.wantedIn(f.seg)
+	}
+	if verdict == matchNone || f.seg.Rows == 0 || f.wanted != nil && len(f.wanted.ids) == 0 {
 		o.counts.segmentsPruned.Add(1)
 		return nil, nil
 	}

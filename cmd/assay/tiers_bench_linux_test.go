@@ -1,18 +1,22 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
 
+	"github.com/assaydb/assay/bench/engine"
+	"github.com/assaydb/assay/bench/rival"
 	"github.com/assaydb/assay/storage/object/objecttest"
 )
 
@@ -28,21 +32,57 @@ func (b countedBody) Read(p []byte) (int, error) {
 	return n, err
 }
 
+// segmentTraffic counts the reads of Parquet objects.
+type segmentTraffic struct{ requests, bytes atomic.Int64 }
+
+func (s *segmentTraffic) reset() {
+	s.requests.Store(0)
+	s.bytes.Store(0)
+}
+
+func (s *segmentTraffic) cost(wall, cpu time.Duration) coldCost {
+	return coldCost{wall: wall, cpu: cpu, requests: s.requests.Load(), bytes: s.bytes.Load()}
+}
+
+// coldCost is what one query took.
+type coldCost struct {
+	wall, cpu                time.Duration
+	requests, bytes, scanned int64
+}
+
+func (c coldCost) String() string {
+	return fmt.Sprintf("%v, %v of CPU, %d requests, %d bytes", c.wall.Round(time.Millisecond),
+		c.cpu.Round(time.Millisecond), c.requests, c.bytes)
+}
+
+func fastest(runs []coldCost) coldCost {
+	return slices.MinFunc(runs, func(a, b coldCost) int { return cmp.Compare(a.wall, b.wall) })
+}
+
 // TestSoakColdQueries reports what first queries fetch of cold segments in a bucket that is 25 ms away, and their
 // times beside ClickHouse on the same objects.
 func TestSoakColdQueries(t *testing.T) {
 	if os.Getenv("ASSAY_SOAK") == "" {
 		t.Skip("set ASSAY_SOAK")
 	}
+	modules, installed := rival.Locate("../../bench/rival")
+	if !installed {
+		t.Skip("the rival engines are not installed: make rivals")
+	}
+	t.Setenv("AWS_EC2_METADATA_DISABLED", "true") // or ClickHouse asks the cloud for its region
+	t.Setenv("AWS_REGION", "us-east-1")
+
 	endpoint, _ := gateway(t)
-	var fetched, requests atomic.Int64
+	var traffic segmentTraffic
+	pooled := &http.Transport{MaxIdleConnsPerHost: 128}
+	t.Cleanup(pooled.CloseIdleConnections)
 	distant := newFlaky(t, endpoint, objecttest.Faults{})
 	distant.via = roundTrip(func(r *http.Request) (*http.Response, error) {
 		time.Sleep(25 * time.Millisecond)
-		resp, err := http.DefaultTransport.RoundTrip(r)
+		resp, err := pooled.RoundTrip(r)
 		if err == nil && strings.HasSuffix(r.URL.Path, ".parquet") {
-			requests.Add(1)
-			resp.Body = countedBody{resp.Body, &fetched}
+			traffic.requests.Add(1)
+			resp.Body = countedBody{resp.Body, &traffic.bytes}
 		}
 		return resp, err
 	})
@@ -61,7 +101,8 @@ func TestSoakColdQueries(t *testing.T) {
 		}
 	}
 	eventually(t, func() error {
-		if n := parquetBytes(filepath.Join(data, "segments")); n > 0 {
+		// Only the two small reference tables stay.
+		if n := parquetBytes(filepath.Join(data, "segments")); n > 1<<20 {
 			return fmt.Errorf("%d bytes are not cold", n)
 		}
 		return nil
@@ -70,32 +111,47 @@ func TestSoakColdQueries(t *testing.T) {
 	view := fmt.Sprintf("s3('%s/assay/cold/live/labs/**.parquet', '%s', '%s')",
 		distant.address, objecttest.AccessKey, objecttest.SecretKey)
 
-	for _, sql := range []string{
-		"SELECT hospital_id, AVG(value) FROM labs GROUP BY 1",
-		"SELECT unit, sex, status, SUM(value), MIN(collected_at) FROM labs GROUP BY 1, 2, 3",
-		"SELECT COUNT(DISTINCT patient_id) FROM labs WHERE test_code = '2345-7'",
-		"SELECT * FROM labs ORDER BY value DESC LIMIT 10",
-	} {
+	// Each engine starts anew for each query, so that neither has a footer or a page in memory.
+	inAssay := func(sql string) (c coldCost) {
 		p.stop()
 		p = serve(t, bin, data, flags...)
 		drained(t, p.url)
-		fetched.Store(0)
-		requests.Store(0)
-		began := time.Now()
+		traffic.reset()
+		began, cpu := time.Now(), engine.ProcessCPU(p.cmd.Process.Pid)
 		r := (&tenants{t: t, urls: []string{p.url}}).send(0, "", "POST /v1/sql?cache=bypass", sql)
-		took := time.Since(began)
 		if r.status != http.StatusOK {
 			t.Fatal(r.body)
 		}
-		t.Logf("%s\n%v, %d requests, %d bytes fetched for %d scanned", sql, took, requests.Load(), fetched.Load(),
-			r.Stats.BytesScanned)
+		c = traffic.cost(time.Since(began), engine.ProcessCPU(p.cmd.Process.Pid)-cpu)
+		c.scanned = r.Stats.BytesScanned
+		return c
+	}
+	inClickHouse := func(sql string) coldCost {
+		w, err := rival.Start(t.Context(),
+			rival.Spec{Engine: "clickhouse", Modules: modules, Folder: t.TempDir(), Threads: runtime.NumCPU()})
+		noError(t, err)
+		defer w.Kill()
+		traffic.reset()
+		r, err := w.Ask("time", strings.Replace(sql, "FROM labs", "FROM "+view, 1))
+		noError(t, err)
+		return traffic.cost(time.Duration(r.WallMS*1e6), time.Duration(r.CPUMS*1e6))
+	}
 
-		// The rival reads its own clock before and after, so that its start does not count.
-		timed := "SELECT toUnixTimestamp64Milli(now64())"
-		rows := askRival(t, "clickhouse", "CREATE TABLE began ENGINE = Memory AS "+timed+" AS at",
-			"SELECT max(toUnixTimestamp64Milli(nowInBlock64(3))) - (SELECT at FROM began), sum(ignore(*)) FROM ("+
-				strings.Replace(sql, "FROM labs", "FROM "+view, 1)+")")
-		t.Logf("ClickHouse: %s ms", rows[0][0])
+	for _, sql := range []string{
+		"SELECT test_code, AVG(value) FROM labs GROUP BY 1",
+		"SELECT unit, sex, status, SUM(value), MIN(collected_at) FROM labs GROUP BY 1, 2, 3",
+		"SELECT COUNT(DISTINCT patient_id) FROM labs WHERE test_code = '10000-0'",
+		"SELECT * FROM labs WHERE patient_id = 'P000012345'",
+		"SELECT * FROM labs ORDER BY value DESC LIMIT 10",
+	} {
+		var ours, theirs []coldCost
+		for range 3 { // in turns, so that background noise affects both
+			ours, theirs = append(ours, inAssay(sql)), append(theirs, inClickHouse(sql))
+		}
+		a, c := fastest(ours), fastest(theirs)
+		t.Logf("%s\nAssay:      %v for %d scanned\nClickHouse: %v\nfetched/scanned %.2f; ClickHouse/Assay: time %.2f, "+
+			"CPU %.2f, bytes %.2f", sql, a, a.scanned, c, float64(a.bytes)/float64(a.scanned),
+			c.wall.Seconds()/a.wall.Seconds(), c.cpu.Seconds()/a.cpu.Seconds(), float64(c.bytes)/float64(a.bytes))
 	}
 }
 

@@ -40,7 +40,7 @@ func (p *Pool) Local(r io.ReaderAt) io.ReaderAt {
 func (f *localFile) plan(ranges []Range) (direct []Range) {
 	f.control(func(fd uintptr) {
 		needed := int64(0)
-		for _, r := range coalesce(ranges, localGapBytes, spanBytes) {
+		for _, r := range coalesce(ranges, func(gap, _, _ int64) bool { return gap <= localGapBytes }) {
 			memory := min(r.Bytes, spanBytes)
 			if r.Bytes < minDirectBytes || f.noDirect.Load() || !isUncached(fd, r) ||
 				f.pool.isRepeated(f.Name(), r.Offset) || !f.pool.hasRoom(needed+memory) {

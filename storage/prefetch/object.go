@@ -7,6 +7,7 @@ import (
 
 const (
 	objectGapBytes    = 128 << 10 // costs about as much CPU time as a request
+	objectSlackBytes  = 8 << 10   // may be wasted in any request
 	objectWindowBytes = 64 << 20
 )
 
@@ -26,7 +27,12 @@ func (o *Object) ReadAt(p []byte, offset int64) (int, error) {
 // Close implements io.Closer.
 func (*Object) Close() error { return nil }
 
-func (o *Object) plan(ranges []Range) []Range { return coalesce(ranges, objectGapBytes, spanBytes) }
+// plan lets gaps add at most half to a request. Otherwise one page of each narrow column would fetch the row group.
+func (o *Object) plan(ranges []Range) []Range {
+	return coalesce(ranges, func(gap, wanted, wasted int64) bool {
+		return gap <= objectGapBytes && wasted <= wanted/2+objectSlackBytes
+	})
+}
 
 func (*Object) window() int64 { return objectWindowBytes }
 

@@ -40,18 +40,25 @@ func (plainReader) Start([]Range) {}
 func (plainReader) Window() int64 { return localWindowBytes }
 func (plainReader) Stop()         {}
 
-// coalesce sorts ranges and joins those that are at most gap apart, as long as the result is at most limit long.
-func coalesce(ranges []Range, gap, limit int64) []Range {
+// coalesce sorts ranges and joins neighbors, as long as the result fits a span. worth decides by the gap between them,
+// and by the bytes that the result would have wanted and would waste.
+func coalesce(ranges []Range, worth func(gap, wanted, wasted int64) bool) []Range {
 	slices.SortFunc(ranges, func(a, b Range) int { return cmp.Compare(a.Offset, b.Offset) })
 	out := ranges[:0]
+	var wasted int64 // in the last of out
 	for _, r := range ranges {
-		switch last := len(out) - 1; {
-		case r.Bytes <= 0:
-		case last >= 0 && r.Offset-out[last].end() <= gap && r.end()-out[last].Offset <= limit:
-			out[last].Bytes = max(out[last].Bytes, r.end()-out[last].Offset)
-		default:
-			out = append(out, r)
+		if r.Bytes <= 0 {
+			continue
 		}
+		if len(out) > 0 {
+			last := &out[len(out)-1]
+			gap, joined := max(0, r.Offset-last.end()), max(last.end(), r.end())-last.Offset
+			if r.end()-last.Offset <= spanBytes && (gap == 0 || worth(gap, joined-wasted-gap, wasted+gap)) {
+				last.Bytes, wasted = joined, wasted+gap
+				continue
+			}
+		}
+		out, wasted = append(out, r), 0
 	}
 	return out
 }

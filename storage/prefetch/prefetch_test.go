@@ -107,6 +107,23 @@ func TestWaitsOverlap(t *testing.T) {
 	})
 }
 
+func TestGapsDoNotMultiplyTheBytes(t *testing.T) {
+	b := newBucket(4 << 20)
+	r := prefetch.New(t.Context(), b.object(prefetch.NewPool(1<<30)))
+	defer r.Stop()
+	var pages []prefetch.Range
+	for i := range int64(20) {
+		pages = append(pages, prefetch.Range{Offset: i * 100_000, Bytes: 10_000})
+	}
+	r.Start(append([]prefetch.Range{}, pages...))
+	for _, c := range pages {
+		b.expect(t, r, c.Offset, c.Bytes)
+	}
+	if n := b.requests.Load(); n != 20 {
+		t.Errorf("%d requests for 20 pages with nine times as much between them", n)
+	}
+}
+
 // A long range passes through a pool of half its size, and every way of ending returns the memory.
 func TestMemoryIsBoundedAndReturned(t *testing.T) {
 	b := newBucket(40 << 20)

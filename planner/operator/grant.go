@@ -75,3 +75,17 @@ func (g *Grant) Limit() (least int64) {
 	}
 	return least
 }
+
+// isCrowded reports whether others hold so much of the root grant that g cannot reach its limit.
+func (g *Grant) isCrowded() bool {
+	own := g
+	for own.parent != nil && own.parent.parent != nil {
+		own = own.parent
+	}
+	root := own.parent
+	if root == nil || root.limit <= 0 {
+		return false
+	}
+	others := root.Used() - own.Used()
+	return others > 0 && root.limit-others < g.Limit()
+}

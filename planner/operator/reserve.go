@@ -48,9 +48,25 @@ func (r *Runtime) MemoryExceeded(what string, need int64, hint string) error {
 			"%s cannot be spilled and needs more than the query's memory of %d bytes", what, limit).
 			WithHint("raise --query-memory, or %s", hint)
 	}
+	if err := r.MemoryInUse(what); err != nil {
+		return err
+	}
 	return errs.New(errs.Limit, "memory-limit-exceeded",
-		"%s cannot be spilled and needs at least %d bytes, but the node's memory for queries is in use", what, need).
-		WithHint("retry when fewer queries run, raise --memory, or %s", hint)
+		"%s cannot be spilled and needs at least %d bytes, but the rest of the query holds that memory", what, need).
+		WithHint("raise --memory, or %s", hint)
+}
+
+// CodeMemoryInUse is the code of MemoryInUse.
+const CodeMemoryInUse = "memory-in-use"
+
+// MemoryInUse returns an error if other queries leave this one less than its limit, so that a later attempt may
+// succeed. Waiting for them instead could deadlock, since each keeps what it has. what names the data that did not fit.
+func (r *Runtime) MemoryInUse(what string) error {
+	if !r.Grant.isCrowded() {
+		return nil
+	}
+	return errs.New(errs.Busy, CodeMemoryInUse, "%s cannot be spilled, and other queries hold the node's memory", what).
+		WithHint("try again in a few seconds, or raise --memory")
 }
 
 // ReserveStep is the granularity of memory reservations, in bytes.

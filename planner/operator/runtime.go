@@ -173,3 +173,10 @@ func (r *Runtime) firstError(failed []error) error {
 	}
 	return canceled
 }
+
+// Go runs f in a goroutine for which Shutdown waits, and delivers its outcome.
+func (r *Runtime) Go(f func() error) <-chan error {
+	done := make(chan error, 1)
+	r.tasks.Go(func() { done <- r.Parallel(1, func(int) error { return f() }) })
+	return done
+}

@@ -35,6 +35,9 @@ type Counters struct {
 	Inputs                     []*Counters
 }
 
+// RowsScanned returns the rows that a scan has read so far. c must be its counters.
+func (c *Counters) RowsScanned() int64 { return c.scan().RowsScanned }
+
 // Selectivity returns the rows that the operator has emitted so far per row that the scan below it has read. It is 1 if
 // there is no such scan, or more than one input on the way.
 func (c *Counters) Selectivity() float64 {

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/assaydb/assay/planner/operator"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/scan"
 	"github.com/assaydb/assay/storage/schema"
@@ -61,7 +62,7 @@ func (f failures) summarize(t *task) error {
 	}
 
 	e := errs.New(errs.Unavailable, "no-node", "no node could run %s: %s", what, strings.Join(messages, "; "))
-	if k := errs.As(last); k != nil && k.Kind == errs.Corrupt {
+	if k := errs.As(last); k != nil && (k.Kind == errs.Corrupt || k.Code == operator.CodeMemoryInUse) {
 		e.Kind, e.Code = k.Kind, k.Code
 	}
 	e.Cause = silentCause{last}

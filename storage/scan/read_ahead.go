@@ -53,7 +53,8 @@ func (r *reader) expectPage(k int) {
 	}
 
 	// Under TopN, the bound soon rules out most pages of the output columns, however the first ones fared.
-	pages, often := pageRange{r.page, r.page + 1}, d.often(k) && (c.tested || r.scan.top == nil)
+	unbounded := r.scan.top == nil || r.scan.top.bound.Load() == nil
+	pages, often := pageRange{r.page, r.page + 1}, d.often(k) && (c.tested || unbounded)
 	if often && r.step < 0 {
 		pages[0] = 0
 	} else if often {
@@ -63,7 +64,7 @@ func (r *reader) expectPage(k int) {
 	var columns []int
 	for j, other := range r.sources {
 		companion := other.tested == c.tested && 2*(d.decoded[j]+1) >= d.decoded[k]
-		wanted := companion || often && d.often(j) && r.scan.top == nil
+		wanted := companion || often && d.often(j) && unbounded
 		if wanted && other.stored && !other.requested.contains(r.page) {
 			columns = append(columns, j)
 		}

@@ -341,6 +341,9 @@ func (b *collector) spill() error {
 
 	j := b.join
 	if len(b.keys.exprs) == 0 {
+		if err := j.rt.MemoryInUse("the smaller side of a join without an equality"); err != nil {
+			return err
+		}
 		return errs.New(errs.Limit, "memory-limit-exceeded",
 			"the smaller side of a join without an equality does not fit into the query's memory").
 			WithHint("add an equality condition, or filter that side")

@@ -128,7 +128,7 @@ func (b *builder) buildJoin(n *fragment.HashJoin, above expr.Expr) (*operator.Pi
 }
 
 func (b *builder) buildSort(n *fragment.Sort) (*operator.Pipe, error) {
-	scans := b.scans.pushTopN(n)
+	scans := b.scans.pushTopN(n, sorting.Streams(b.rt, n))
 	in, err := b.build(n.Input)
 	if err != nil {
 		return nil, err

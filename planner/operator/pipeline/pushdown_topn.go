@@ -12,11 +12,18 @@ import (
 
 // pushTopN tells the scans below a sort with a limit how their rows will be ordered, and returns them for the sort to
 // set their bounds.
-func (p *pushdown) pushTopN(n *fragment.Sort) (scans []*scan.TopN) {
+func (p *pushdown) pushTopN(n *fragment.Sort, streams bool) (scans []*scan.TopN) {
 	if n.Limit < 0 || n.Offset+n.Limit < 1 || p.debug.NoTopN || p.debug.NoTopScan {
 		return nil
 	}
-	followKeys(n.Input, sorting.Order(n), func(leaf *fragment.Scan, keys []expr.OrderKey) {
+	order := sorting.Order(n)
+	if streams {
+		if n.Input.(*fragment.Scan).Filter == nil {
+			return nil // nothing is ever sorted
+		}
+		order = order[:1] // the scan would begin where the other columns promise the first rows
+	}
+	followKeys(n.Input, order, func(leaf *fragment.Scan, keys []expr.OrderKey) {
 		p.top[leaf] = &scan.TopN{Keys: keys}
 		scans = append(scans, p.top[leaf])
 	})

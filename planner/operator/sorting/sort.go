@@ -60,7 +60,10 @@ func NewSort(r *operator.Runtime, n *fragment.Sort, in *operator.Pipe, scans []*
 		return p, nil
 	}
 
-	p.Workers[0] = operator.Truncate(s, n.Offset, n.Limit)
+	if Streams(r, n) {
+		p.Workers[0] = &inOrderOp{sort: s, filtered: n.Input.(*fragment.Scan).Filter != nil}
+	}
+	p.Workers[0] = operator.Truncate(p.Workers[0], n.Offset, n.Limit)
 	if n.Ties > 0 {
 		if n.Ties > len(n.Keys) || n.Offset != 0 || n.Limit < 0 {
 			return nil, errs.New(errs.Invalid, "bad-fragment", "a sort with ties by %d of %d keys, limit %d, offset %d",

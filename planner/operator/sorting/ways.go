@@ -16,6 +16,9 @@ var (
 	wayWindowHelpers = ways.Taken("window: one partition on several threads")
 	wayWindowFirst   = ways.Taken("window: first rows pruned")
 
+	waySortStreamed   = ways.Taken("sort: a scan in order")
+	waySortStreamLeft = ways.LeftEarly("sort: a scan in order")
+
 	wayWindowLeaders     = ways.Taken("window: leaderboard of all partitions")
 	wayWindowLeadersLeft = ways.LeftEarly("window: leaderboard of all partitions")
 )

@@ -3,6 +3,7 @@ package ingest
 import (
 	"context"
 
+	"github.com/assaydb/assay/ingest/reject"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
 )
@@ -44,8 +45,14 @@ func (l *Loader) Audit(ctx context.Context, d *catalog.Delivery) error {
 }
 
 func (l *Loader) auditRejects(ctx context.Context, d *catalog.Delivery, unbalanced func(string, ...any) error) error {
+	rejects, err := l.openRejects(ctx, d) // EachReject hides those of a retired period, which are still stored
+	if err != nil {
+		return err
+	}
+	defer rejects.Close()
+
 	stored := int64(0)
-	err := l.EachReject(ctx, d, func(RejectRecord) error {
+	err = rejects.Each(func(*reject.Record) error {
 		stored++
 		return nil
 	})

@@ -14,6 +14,7 @@ func (n *Node) Admin(version string) *admin.Admin {
 		Version:    version,
 		Catalog:    n.catalog,
 		Ready:      n.Ready,
+		Removed:    n.obsoleteProblem,
 		FillReport: n.fillReport,
 		Logger:     n.log.With("part", "admin"),
 		Work:       map[string]admin.Work{"verify": n.Verify, "repair": n.Repair},
@@ -32,7 +33,6 @@ func (n *Node) Admin(version string) *admin.Admin {
 	cfg.Copies = n.replicas
 	cfg.Alive = n.peers.alive
 	cfg.Expect = n.peers.expected
-	cfg.Removed = n.peers.removalProblem
 	a := admin.New(cfg)
 	for pattern, h := range a.Handlers() {
 		n.peers.port.Handle(pattern, h)

@@ -16,6 +16,9 @@ func (n *Node) startBackground() {
 	n.wg.Go(func() { n.tiering.Run(ctx) })
 	n.wg.Go(func() { n.upkeep.Run(ctx) })
 	n.wg.Go(func() { n.scheduler.Run(ctx) })
+	if n.drill.Load() {
+		n.wg.Go(func() { n.watchOrigin(ctx) })
+	}
 	if n.peers != nil {
 		n.wg.Go(func() { n.replicas.Run(ctx) })
 		n.peers.started.Store(true)

@@ -153,6 +153,7 @@ func (n *Node) startMirror(context.Context) error {
 	}
 
 	m.started = true
+	n.startedMirror.Store(m)
 	if !isWithin(m.objects, n.settings.Data) {
 		n.offsiteMirror.Store(m)
 	}
@@ -270,6 +271,6 @@ func (m *runningMirror) view() *admin.Mirror {
 	return &admin.Mirror{
 		Location: config.MaskURL(m.location), Index: st.Index, Objects: st.Objects, Bytes: st.Bytes, Log: st.LogBehind,
 		Error: st.Error, Damaged: st.Damaged, Unreachable: st.Unreachable, Notes: st.Notes,
-		IcebergIndex: st.IcebergIndex, IcebergError: st.IcebergError, Seconds: behind,
+		IcebergIndex: st.IcebergIndex, IcebergError: st.IcebergError, Seconds: behind, Advice: st.Advice,
 	}
 }

@@ -43,9 +43,10 @@ func (n *Node) awaitRemoval(ctx context.Context, c catalog.Command, before *cata
 	}
 	if err != nil {
 		warnings.Add(expr.Warning{
-			Code: "mirror-late",
-			Message: "the change is in effect, but the mirror has not confirmed it; if all nodes are lost before " +
-				"assay cluster status shows a complete mirror, repeat it after the restore",
+			Code:    "mirror-late",
+			Message: "the change is in effect, but the mirror has not confirmed it",
+			Hint: "if all nodes are lost before assay cluster status shows a complete mirror, " +
+				"repeat it after the restore",
 		})
 	}
 }

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -16,6 +17,7 @@ import (
 	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/ingest/inbox"
 	"github.com/assaydb/assay/ingest/job"
+	"github.com/assaydb/assay/ingest/lifecycle"
 	"github.com/assaydb/assay/ingest/source"
 	"github.com/assaydb/assay/ingest/upload"
 	"github.com/assaydb/assay/node/backup"
@@ -91,6 +93,8 @@ type Node struct {
 	restored      *restoration                  // nil unless the catalog was restored, recovered or rebuilt
 	mirrored      *mirrorReaders                // nil if there is no mirror to read
 	offsiteMirror atomic.Pointer[runningMirror] // the running mirror, unless it would be lost with the data directory
+	startedMirror atomic.Pointer[runningMirror] // the running mirror, wherever it is
+	drill         atomic.Bool                   // see mayBeDrill
 
 	soleFounder bool // this start created a cluster without an election
 
@@ -297,6 +301,7 @@ func (n *Node) openEngine(context.Context) error {
 		Usage:      n.usage,
 		Statistics: n.store,
 		Rejects:    n.loader,
+		Retired:    lifecycle.IsRetired,
 		Writer:     n.Writer(),
 		Peers:      n.peers,
 		Scatter:    n.newScatter(env),
@@ -392,7 +397,7 @@ func (n *Node) Ready() error {
 	if err := n.catalog.Err(); err != nil {
 		return err
 	}
-	if err := n.peers.checkRemoved(); err != nil {
+	if err := cmp.Or(n.peers.checkRemoved(), n.checkReplaced()); err != nil {
 		return err
 	}
 	if id, _ := n.catalog.Leader(); id == "" {

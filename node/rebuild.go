@@ -28,6 +28,7 @@ func (n *Node) startCatalog(ctx context.Context) error {
 		NodeID:        n.settings.NodeID,
 		Logger:        n.log.With("part", "raft"),
 		BeforeCommand: n.complete.clear,
+		BeforePropose: n.admitCommand,
 		AfterPropose:  n.awaitRemoval,
 		MaxLogBytes:   n.maxLogBytes,
 	}

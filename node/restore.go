@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
 	"log/slog"
 	"os"
 	"path/filepath"
@@ -52,6 +53,9 @@ func Restore(ctx context.Context, o RestoreOptions) (out *mirror.Restored, err e
 		snapshot, r.Backup = backup.SnapshotKey(b.Name), b.Name
 		amend = func(m *catalog.Machine) error { return o.keepNewest(ctx, objects, m, r) }
 	}
+	before, err := os.ReadDir(o.Data)
+	created := errors.Is(err, fs.ErrNotExist)
+	wasEmpty, fetched := created || err == nil && len(before) == 0, false
 	if err := os.MkdirAll(o.Data, 0o755); err != nil {
 		return nil, fmt.Errorf("create the data directory: %w", err)
 	}
@@ -60,7 +64,14 @@ func Restore(ctx context.Context, o RestoreOptions) (out *mirror.Restored, err e
 	if err != nil {
 		return nil, err
 	}
-	defer lock.Close()
+	defer func() {
+		lock.Close()
+		if err != nil && fetched {
+			err = fmt.Errorf("%w; %s keeps the files fetched so far, so that the same command can go on", err, o.Data)
+		} else if err != nil && wasEmpty {
+			undoDataDir(o.Data, created)
+		}
+	}()
 
 	store, err := storage.Open(storage.Config{Dir: o.Data, Logger: o.Logger})
 	if err != nil {
@@ -95,8 +106,22 @@ func Restore(ctx context.Context, o RestoreOptions) (out *mirror.Restored, err e
 		AllowGap:   o.AllowGap,
 		Logger:     o.Logger,
 		Catalog:    seed,
-		Progress:   func(p mirror.Progress) { o.Progress(p.Bytes, p.BytesTotal) },
+		Progress: func(p mirror.Progress) {
+			fetched = fetched || p.Files > 0
+			o.Progress(p.Bytes, p.BytesTotal)
+		},
 	})
+}
+
+// undoDataDir removes what a failed restore has put into an empty directory, which may be a mount point.
+func undoDataDir(data string, created bool) {
+	entries, _ := os.ReadDir(data)
+	for _, e := range entries {
+		os.RemoveAll(filepath.Join(data, e.Name()))
+	}
+	if created {
+		os.Remove(data)
+	}
 }
 
 // keepNewest gives a backup what going back in time must not undo.

@@ -38,6 +38,7 @@ type restoration struct {
 
 	Served []string `json:"served,omitempty"` // the mirrors that it has had its chance to take over
 	Logged bool     `json:"logged,omitempty"`
+	Alone  bool     `json:"alone,omitempty"` // the cluster that it was restored from has been seen to end
 }
 
 // readRestoration returns nil for an ordinary directory.
@@ -146,6 +147,7 @@ func (n *Node) takeOverMirror(ctx context.Context) error {
 		if err != nil {
 			return fmt.Errorf("take the mirror %s over: %w", config.MaskURL(m.location), err)
 		}
+		r.Alone = true
 	} else if !errs.Is(err, errs.NotFound) && !errs.Is(err, errs.Conflict) {
 		return err
 	}

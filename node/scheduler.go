@@ -26,6 +26,7 @@ func (n *Node) openScheduler(context.Context) error {
 	if s.TLSCert != "" {
 		address = "https://" + s.HTTP
 	}
+	n.drill.Store(n.restored.mayBeDrill())
 	n.scheduler = schedule.New(schedule.Config{
 		Node:        s.NodeID,
 		Catalog:     n.catalog,
@@ -36,6 +37,7 @@ func (n *Node) openScheduler(context.Context) error {
 		ExportRoots: s.ExportRoots,
 		TempDir:     n.path(spillDir),
 		Now:         n.catalog.SafeNow,
+		Held:        n.checkSchedulesRun,
 		Logger:      n.log.With("part", "schedules"),
 	})
 	return nil

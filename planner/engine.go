@@ -49,7 +49,10 @@ type Config struct {
 	Statistics Statistics // refines estimates; if nil, sizes are prorated by rows
 	Limits     Limits
 	Now        func() time.Time // nil is time.Now
-	Logger     *slog.Logger     // nil discards
+
+	// Retired reports whether a delivery has left with its period. If it is nil, none has.
+	Retired func(*catalog.Snapshot, *catalog.Delivery) bool
+	Logger  *slog.Logger // nil discards
 }
 
 // Engine runs statements.
@@ -71,6 +74,7 @@ type Engine struct {
 	queries    *registry
 	statistics *statsCache
 	rejects    Rejects
+	retired    func(*catalog.Snapshot, *catalog.Delivery) bool
 	writer     Writer
 	peers      Peers
 }
@@ -88,7 +92,7 @@ func New(c Config) *Engine {
 	return &Engine{
 		catalog: c.Catalog, scatter: c.Scatter, accounts: c.Access, limits: c.Limits, now: c.Now, log: c.Logger,
 		queue: newAdmissionQueue(c.Limits), queries: newRegistry(),
-		rejects: c.Rejects, writer: c.Writer, audit: c.Audit, peers: c.Peers,
+		rejects: c.Rejects, retired: c.Retired, writer: c.Writer, audit: c.Audit, peers: c.Peers,
 		usage: c.Usage, results: resultcache.New[*cachedQuery](c.Limits.CacheBytes),
 		temporary:  temporary.NewPool(c.Limits.TemporaryBytes),
 		statistics: &statsCache{files: c.Statistics, segments: map[schema.ID]map[uint32]segmentColumn{}},

@@ -63,6 +63,7 @@ func (s *execution) planTree(b *bind.Binder, tree logical.Node) (_ *physical.Pla
 		visible:   s.visibleQueries,
 		clients:   s.connectionRows,
 		queries:   s.queries,
+		retired:   s.retired,
 		rejects:   s.rejects,
 		fillAudit: s.fillAudit,
 		fillUsage: s.fillUsage,

@@ -102,13 +102,21 @@ type Warning struct {
 	Column  int    `json:"column,omitempty"`
 }
 
+// WarningOf returns a warning that was raised during a request, as its client sees it.
+func WarningOf(w expr.Warning) Warning {
+	if w.Hint != "" {
+		w.Message += "; " + w.Hint
+	}
+	return Warning{Code: w.Code, Message: w.Message, MySQL: w.MySQL}
+}
+
 // collectWarnings appends the warnings that evaluation has raised since the last call.
 func (r *Result) collectWarnings() {
 	fresh := r.raised.Since(r.collected)
 	r.collected += len(fresh)
 	slices.SortFunc(fresh, func(a, b expr.Warning) int { return cmp.Compare(a.Message, b.Message) })
 	for _, w := range fresh {
-		r.Warnings = append(r.Warnings, Warning{Code: w.Code, Message: w.Message + "; " + w.Hint, MySQL: w.MySQL})
+		r.Warnings = append(r.Warnings, WarningOf(w))
 	}
 	if r.concealed {
 		r.Warnings = codesOnly(r.Warnings)

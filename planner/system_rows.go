@@ -22,7 +22,8 @@ type systemTables struct {
 	visible   func() []Running // the queries that the principal may see
 	clients   func() [][]schema.Value
 	queries   *registry
-	rejects   Rejects // may be nil
+	rejects   Rejects                                         // may be nil
+	retired   func(*catalog.Snapshot, *catalog.Delivery) bool // may be nil
 	fillAudit func(*logical.Values) error
 	fillUsage func(*logical.Values) error
 }
@@ -34,6 +35,8 @@ func (s *systemTables) deliveryHead(t *schema.Table, d *catalog.Delivery) []sche
 		state = "reverted"
 		if !d.Superseded.IsZero() {
 			state = "superseded"
+		} else if s.retired != nil && s.retired(s.snap, d) {
+			state = "retired"
 		}
 	}
 	return []schema.Value{

@@ -113,8 +113,9 @@ func (rc restoreCmd) run(ctx context.Context, format string, o node.RestoreOptio
 	if o.Backup != "" {
 		return rc.explainBackup(o)
 	}
-	_, err = fmt.Fprintf(rc.term.Out, "\nStatements after catalog_index %d are lost. So are loads after it, "+
-		"which are all listed unless the mirror was out of reach.\n", out.Index)
+	_, err = fmt.Fprintf(rc.term.Out, "\nThis directory has no statements or loads after catalog_index %d. If it "+
+		"replaces a lost cluster, repeat those; the loads are all listed unless the mirror was out of reach. "+
+		"The mirror is unchanged until a node serves this directory with it.\n", out.Index)
 	return err
 }
 

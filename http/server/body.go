@@ -2,9 +2,14 @@ package server
 
 import (
 	"bytes"
+	"cmp"
+	"encoding"
 	"encoding/json"
+	"errors"
+	"fmt"
 	"io"
 	"net/http"
+	"reflect"
 	"strings"
 
 	"github.com/assaydb/assay/http/api"
@@ -39,6 +44,10 @@ func decodeJSON(text []byte, into any) error {
 			e.Kind = errs.Meaning // well-formed but unacceptable, such as an unknown type
 			return e
 		}
+		if e, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
+			return errs.New(errs.Invalid, "bad-json", "the JSON body cannot be read at byte %d: %s must be %s, not %s",
+				e.Offset, cmp.Or(e.Field, "it"), jsonTypeOf(e.Type), describeJSONValue(e.Value))
+		}
 		return errs.New(errs.Invalid, "bad-json", "the JSON body cannot be read at byte %d: %s",
 			d.InputOffset(), strings.TrimPrefix(err.Error(), "json: "))
 	}
@@ -47,6 +56,41 @@ func decodeJSON(text []byte, into any) error {
 		return errs.New(errs.Invalid, "bad-json", "there is text after the JSON value at byte %d", d.InputOffset())
 	}
 	return nil
+}
+
+// jsonTypeOf names the JSON values that a Go type accepts.
+func jsonTypeOf(t reflect.Type) string {
+	switch zero := reflect.Zero(t); {
+	case t.Kind() == reflect.Pointer:
+		return jsonTypeOf(t.Elem())
+	case t.Kind() == reflect.String, reflect.PointerTo(t).Implements(reflect.TypeFor[encoding.TextUnmarshaler]()):
+		return "a string"
+	case t.Kind() == reflect.Bool:
+		return "true or false"
+	case zero.CanInt():
+		return "a whole number"
+	case zero.CanUint():
+		return "a whole number from 0"
+	case zero.CanFloat():
+		return "a number"
+	case t.Kind() == reflect.Slice, t.Kind() == reflect.Array:
+		return "an array"
+	}
+	return "an object"
+}
+
+// describeJSONValue rewords json.UnmarshalTypeError.Value, such as "string" or "number 1.5".
+func describeJSONValue(value string) string {
+	if number, ok := strings.CutPrefix(value, "number "); ok {
+		return fmt.Sprintf("%.40s", number)
+	}
+	switch value {
+	case "array", "object":
+		return "an " + value
+	case "bool":
+		return "a boolean"
+	}
+	return "a " + value
 }
 
 func writeJSON(w http.ResponseWriter, status int, v any) error {

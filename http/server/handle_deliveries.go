@@ -12,6 +12,7 @@ import (
 	"github.com/assaydb/assay/http/server/trail"
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/calendar"
+	"github.com/assaydb/assay/ingest/lifecycle"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/schema"
@@ -216,6 +217,8 @@ func describeDelivery(table string, snap *catalog.Snapshot, d *catalog.Delivery)
 		v.State = "reverted"
 		if !d.Superseded.IsZero() {
 			v.State, v.Superseded = "superseded", &d.Superseded
+		} else if lifecycle.IsRetired(snap, d) {
+			v.State = "retired"
 		}
 	}
 	return v

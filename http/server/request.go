@@ -55,7 +55,7 @@ func (state *requestState) WriteHeader(status int) {
 	if status >= 200 && state.status == 0 {
 		state.status = status
 		for _, w := range state.warnings.Since(0) {
-			state.Header().Add(api.WarningHeader, warningText(planner.Warning{Code: w.Code, Message: w.Message}))
+			state.Header().Add(api.WarningHeader, warningText(planner.WarningOf(w)))
 		}
 	}
 	state.ResponseWriter.WriteHeader(status)

@@ -27,6 +27,24 @@ type Rule struct {
 	Limits
 	Since    uint64    `json:"since"`              // the catalog index that its author saw
 	KeptFrom time.Time `json:"kept_from,omitzero"` // Horizons.Kept as of the last retirement
+
+	// Earlier keeps what former limits have retired, since raising a limit brings nothing back.
+	Earlier []Retirement `json:"earlier,omitempty"`
+}
+
+// Retirement says that the periods before a day had been retired at a catalog index.
+type Retirement struct {
+	KeptFrom time.Time `json:"kept_from"`
+	Index    uint64    `json:"index"`
+}
+
+// Keep moves the horizon of retention, as of a catalog index.
+func (r *Rule) Keep(from time.Time, index uint64) {
+	if from.Before(r.KeptFrom) {
+		covered := func(e Retirement) bool { return !e.KeptFrom.After(r.KeptFrom) }
+		r.Earlier = append(slices.DeleteFunc(r.Earlier, covered), Retirement{r.KeptFrom, index})
+	}
+	r.KeptFrom = from
 }
 
 // Of returns a table's rule, and its stored text. Both are zero if none was ever set.
@@ -120,7 +138,9 @@ func IsRetired(snap *catalog.Snapshot, d *catalog.Delivery) bool {
 		return false
 	}
 	r, _ := Of(snap, d.Table)
-	return r.HasRetired(d.Period)
+	return r.HasRetired(d.Period) || slices.ContainsFunc(r.Earlier, func(e Retirement) bool {
+		return d.Removed <= e.Index && endsBy(d.Period, e.KeptFrom)
+	})
 }
 
 // CheckKept refuses a period that retention would retire as soon as it is loaded.

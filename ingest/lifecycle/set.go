@@ -21,8 +21,9 @@ func Propose(snap *catalog.Snapshot, t *schema.Table, l Limits, now time.Time) (
 		l.Unit = usualUnit(snap, t.ID)
 	}
 
-	r := Rule{Limits: l, Since: snap.Index()}
-	r.KeptFrom = r.Horizons(snap, t.ID, now).Kept
+	r, _ := Of(snap, t.ID)
+	r.Limits, r.Since = l, snap.Index()
+	r.Keep(r.Horizons(snap, t.ID, now).Kept, snap.Index())
 	return r, Survey(snap, t.ID, r, now), nil
 }
 

@@ -74,7 +74,7 @@ type Config struct {
 	Logger     *slog.Logger
 
 	Expect  int             // nodes of a cluster that is just forming, or 0
-	Removed func() *Problem // optional; nil while this node is a member
+	Removed func() *Problem // optional; nil unless this node was removed, or its cluster replaced
 
 	// SupportedLevel asks a member whose report names no format level. Optional.
 	SupportedLevel func(ctx context.Context, node string) (catalog.Level, error)

@@ -184,8 +184,8 @@ func (c *Cluster) checkMirror() {
 			"%s %s damaged and missing from the mirror",
 			plural.Count(len(m.Damaged), "segment"), plural.Pick(len(m.Damaged), "is", "are"))
 	case m.Error != "":
-		c.add(degraded, "", "follow the error's advice, or check the object store and the node's credentials",
-			"the mirror cannot be written (%s)", m.Error)
+		c.add(degraded, "", cmp.Or(m.Advice, "check the object store and the node's credentials"),
+			"the mirror cannot be written (%s)", strings.ReplaceAll(m.Error, " ("+m.Advice+")", ""))
 	case m.Age() > maxMirrorAge:
 		c.add(degraded, "", "check the object store and the network to it, unless a large upload is under way",
 			"the oldest change that the mirror lacks is %s old", m.Age())

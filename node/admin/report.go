@@ -71,6 +71,7 @@ type Mirror struct {
 	Bytes    int64  `json:"bytes_behind"`
 	Log      int    `json:"commands_behind"`
 	Error    string `json:"error,omitempty"`
+	Advice   string `json:"advice,omitempty"` // the part of Error that says what to do
 
 	Seconds float64 `json:"seconds_behind"` // the age of the oldest change that it lacks
 

@@ -10,6 +10,7 @@ import (
 	"io"
 	"log/slog"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -170,7 +171,16 @@ func (b *Backups) List(ctx context.Context) ([]Backup, error) {
 	for _, m := range all {
 		out = append(out, m.Backup)
 	}
-	return out, err
+	return out, asOutage(err)
+}
+
+// asOutage blames a failure of the store neither on the node nor on the caller's rights.
+func asOutage(err error) error {
+	if !errs.Is(err, errs.Internal) && !errs.Is(err, errs.Denied) || errors.Is(err, context.Canceled) {
+		return err
+	}
+	return errs.New(errs.Unavailable, "mirror-unavailable", "the mirror cannot be used: %w", err).
+		WithHint("check that it is mounted or reachable, and that the node may read and write it")
 }
 
 // manifests returns all manifests, newest first. It skips corrupt ones so that the other backups stay usable.
@@ -228,7 +238,7 @@ func readManifest(ctx context.Context, s object.Store, name string) (*manifest, 
 
 // Find returns a backup by its name, or for "latest" the newest that was not set aside.
 func Find(ctx context.Context, s object.Store, name string) (Backup, error) {
-	all, err := New(Config{Objects: s}).List(ctx)
+	all, err := New(Config{Objects: s}).manifests(ctx)
 	if err != nil {
 		return Backup{}, err
 	}
@@ -236,16 +246,16 @@ func Find(ctx context.Context, s object.Store, name string) (Backup, error) {
 	var names []string
 	for _, b := range all {
 		if b.Name == name || name == "latest" && !b.SetAside {
-			return b, nil
+			return b.Backup, nil
 		}
 		names = append(names, b.Name)
 	}
 
 	e := errs.New(errs.NotFound, "unknown-backup", "there is no backup %q in %s", name, s)
 	if len(names) == 0 {
-		return Backup{}, e.WithHint("no backups exist: restore without --backup to get the newest state")
+		return Backup{}, e.WithHint("it has no backups; a restore without --backup gets the newest state")
 	}
-	return Backup{}, e.WithHint("available backups: %s", names[:min(len(names), 10)]).Suggest(names...)
+	return Backup{}, e.WithHint("the newest backups are %s", strings.Join(names[:min(len(names), 10)], ", "))
 }
 
 // Run creates scheduled backups and prunes old ones while this node is the leader, until ctx is canceled.
@@ -306,16 +316,16 @@ func (b *Backups) prune(ctx context.Context, all []*manifest) error {
 // Discard removes a backup. The mirror then deletes the files that only it needed.
 func (b *Backups) Discard(ctx context.Context, name string) error {
 	if err := b.cfg.Claim(ctx); err != nil {
-		return err
+		return asOutage(err)
 	}
 	found, err := Find(ctx, b.cfg.Objects, name)
 	if err != nil {
-		return err
+		return asOutage(err)
 	}
 	if found.Name != name {
 		return errs.New(errs.Invalid, "bad-parameter", "name the backup to discard; the latest is %s", found.Name)
 	}
-	return b.remove(ctx, name)
+	return asOutage(b.remove(ctx, name))
 }
 
 // remove deletes the manifest first, so that a partly deleted backup is never listed.

@@ -103,8 +103,9 @@ func (m *Mirror) runTerm(ctx context.Context, term uint64) error {
 		return nil
 	}
 
+	m.confirmed.Store(&began)
 	renewing := make(chan struct{})
-	go func() { defer close(renewing); defer end(); c.renewLease(ctx, end, term, began) }()
+	go func() { defer close(renewing); defer end(); m.renewLease(ctx, end, term, began) }()
 	defer func() { end(); <-renewing }()
 
 	if m.peers.hasOtherMembers() && !sleep(ctx, c.Lease*7/4) {
@@ -132,7 +133,8 @@ func (c *Cluster) confirmTerm(ctx context.Context, term uint64) bool {
 }
 
 // renewLease renews the lease until the term ends. It calls end if the lease expires.
-func (c *Cluster) renewLease(ctx context.Context, end func(), term uint64, began time.Time) {
+func (m *Mirror) renewLease(ctx context.Context, end func(), term uint64, began time.Time) {
+	c := m.cfg.Cluster
 	lease := c.Lease
 	lapse := time.AfterFunc(time.Until(began.Add(lease)), end)
 	defer lapse.Stop()
@@ -140,10 +142,14 @@ func (c *Cluster) renewLease(ctx context.Context, end func(), term uint64, began
 		if now, leads := c.Lead(); !leads || now != term {
 			return
 		}
-		began = time.Now()
-		if c.confirmTerm(ctx, term) && !lapse.Reset(time.Until(began.Add(lease))) {
+		asked := time.Now()
+		if !c.confirmTerm(ctx, term) {
+			continue
+		}
+		if !lapse.Reset(time.Until(asked.Add(lease))) {
 			return // already expired
 		}
+		m.confirmed.Store(&asked)
 	}
 }
 
@@ -158,10 +164,11 @@ func (m *Mirror) pollLeaderStatus(ctx context.Context, before time.Time) time.Ti
 
 	if err == nil {
 		m.leaderStatus = s
+		m.ownership.replaced.CompareAndSwap(false, s.Replaced)
 		return time.Now()
 	}
 	if time.Since(before) > maxStatusAge {
-		m.leaderStatus.Error = err.Error()
+		m.leaderStatus.Error, m.leaderStatus.Advice = err.Error(), hintOf(err)
 	}
 	return before
 }

@@ -51,6 +51,11 @@ func newFleet(t *testing.T, nodes int, s object.Store) *fleet { return newFleetA
 
 // newFleetAt also maintains the Iceberg view.
 func newFleetAt(t *testing.T, nodes int, s object.Store, location string) *fleet {
+	return newFleetWith(t, nodes, s, location, 0)
+}
+
+// newFleetWith also shortens the grace period and the time between full passes.
+func newFleetWith(t *testing.T, nodes int, s object.Store, location string, grace time.Duration) *fleet {
 	f := &fleet{
 		cluster: newCluster(t),
 		term:    1, down: map[int]bool{},
@@ -69,7 +74,7 @@ func newFleetAt(t *testing.T, nodes int, s object.Store, location string) *fleet
 	for _, n := range f.nodes {
 		n.mirror = mirror.New(mirror.Config{
 			Objects: s, Catalog: n, Source: n.store, Owner: "us", SnapshotEvery: 5, MinBackoff: 10 * time.Millisecond,
-			MaxBackoff: 2 * time.Second, Location: location,
+			MaxBackoff: 2 * time.Second, Location: location, Grace: grace, FullEvery: grace / 4,
 			Cluster: &mirror.Cluster{
 				Self: name(n.number), Lead: n.lead, Confirm: n.confirm, Barrier: n.confirm, Peers: n, Members: f.names,
 				Holders: func(schema.ID) []string { return nil },

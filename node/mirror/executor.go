@@ -27,6 +27,8 @@ type executor struct {
 	uploader  *uploader
 	peers     *peerClient // nil on a standalone node
 	stalls    *stalls
+	fence     func(context.Context) error
+	spareFor  time.Duration // see Mirror.spareTime
 	catalog   Catalog
 	parallel  int // transfers per member
 	log       *slog.Logger
@@ -40,6 +42,8 @@ func (m *Mirror) newExecutor() *executor {
 		uploader:  m.uploader,
 		peers:     m.peers,
 		stalls:    &m.stalls,
+		fence:     m.fence,
+		spareFor:  m.spareTime(),
 		catalog:   m.cfg.Catalog,
 		parallel:  m.cfg.Parallel,
 		log:       m.log,
@@ -321,6 +325,9 @@ func (e *executor) uploadFileFromReplica(ctx context.Context, d *catalog.Deliver
 }
 
 func (e *executor) deleteObject(ctx context.Context, key string) error {
+	if err := e.fence(ctx); err != nil {
+		return err
+	}
 	e.inventory.invalidate(key) // the delete may succeed and its response be lost
 	if err := e.objects.Delete(ctx, key); err != nil {
 		return err

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/assaydb/assay/storage/errs"
 )
@@ -20,12 +21,33 @@ func (m *Mirror) checkHistory(ctx context.Context) error {
 		return nil
 	}
 
-	index := log[len(log)-1].last
-	theirs, err := m.readLastCommand(ctx, log[len(log)-1])
-	if err != nil || theirs == nil {
-		return err
+	// A damaged end of the log would stop a restore, so a snapshot must replace it. That waits for the comparison,
+	// since it would also replace a history that is not this node's.
+	var damaged []logObject
+	for _, o := range slices.Backward(log) {
+		theirs, err := m.readLastCommand(ctx, o)
+		if err != nil {
+			return err
+		}
+		if theirs == nil {
+			damaged = append(damaged, o)
+			continue
+		}
+		if err := m.compareCommand(ctx, o.last, theirs); err != nil {
+			return err
+		}
+		break
 	}
 
+	for _, o := range damaged {
+		m.log.Warn("the end of the mirrored log is damaged, and a snapshot replaces it", "object", o.key())
+		m.markCatalogDamaged(o.key(), o.last)
+	}
+	m.historyChecked = true
+	return nil
+}
+
+func (m *Mirror) compareCommand(ctx context.Context, index uint64, theirs []byte) error {
 	same, err := m.sameCommand(ctx, index, theirs)
 	if err != nil {
 		return err
@@ -35,11 +57,10 @@ func (m *Mirror) checkHistory(ctx context.Context) error {
 			"data directory was rolled back to an older copy and has diverged", index).
 			WithHint("run `assay restore` from the mirror into a new directory, or give this node a mirror of its own")
 	}
-	m.historyChecked = true
 	return nil
 }
 
-// readLastCommand returns nil if the object is damaged or missing, which Verify reports and repairs.
+// readLastCommand returns nil if the object is damaged or missing.
 func (m *Mirror) readLastCommand(ctx context.Context, o logObject) ([]byte, error) {
 	entries, err := readLogObject(ctx, m.cfg.Objects, o)
 	switch {

@@ -60,7 +60,8 @@ type Mirror struct {
 	reader    *Reader
 	uploader  *uploader
 	iceberg   *lakeview.View
-	noIceberg atomic.Bool // decided before the first listing is published
+	noIceberg atomic.Bool               // decided before the first listing is published
+	confirmed atomic.Pointer[time.Time] // when the current lease began
 	migration migration
 	stalls    stalls
 	peers     *peerClient // nil on a standalone node

@@ -30,7 +30,7 @@ func (e *executor) move(ctx context.Context, s step) error {
 	if err := e.evict(ctx, leave); err != nil {
 		return err
 	}
-	if err := e.ensure(ctx, s.segment, s.key); err != nil || s.spare {
+	if err := e.ensure(ctx, s.segment, s.key); err != nil || s.spare || e.spareFor > 0 && e.isCold(&s.segment) {
 		return err
 	}
 	return e.deleteCopy(ctx, &s.segment, leave.key, s.key)
@@ -41,6 +41,9 @@ func (e *executor) rename(ctx context.Context, s step) bool {
 	store, ok := e.objects.(object.Linker)
 	from := s.live[0]
 	if !ok || len(s.live) > 1 || !slices.Contains(e.inventory.completeCopies(&s.segment), from) {
+		return false
+	}
+	if e.fence(ctx) != nil {
 		return false
 	}
 

@@ -112,7 +112,7 @@ func (n *notices) sweep(ctx context.Context, epoch uint64) {
 
 	covered, _, err := listNotices(ctx, m.cfg.Objects, epoch, m.tail())
 	if err == nil {
-		err = forEachParallel(ctx, m.cfg.Parallel, slices.Values(covered), m.cfg.Objects.Delete)
+		err = forEachParallel(ctx, m.cfg.Parallel, slices.Values(covered), m.deleteFenced)
 	}
 	if err != nil && ctx.Err() == nil {
 		m.log.Warn("cannot delete obsolete notices from the mirror", "error", err)

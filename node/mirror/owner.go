@@ -21,12 +21,18 @@ const ownerCheckInterval = 5 * time.Second
 type ownership struct {
 	checked atomic.Pointer[time.Time]
 	notes   atomic.Pointer[[]string]
+
+	replaced  atomic.Bool
+	refresher refresher
 }
 
 // Claim takes or verifies ownership of the store, and must precede writes to it. Without it, a fresh node pointed at an
 // old mirror would delete every object as an orphan.
 func (m *Mirror) Claim(ctx context.Context) error {
-	if last := m.ownership.checked.Load(); m.cfg.Owner == "" || last != nil && time.Since(*last) < ownerCheckInterval {
+	if m.IsReplaced() {
+		return errReplaced(m.cfg.Objects)
+	}
+	if m.cfg.Owner == "" || isRecent(m.ownership.checked.Load(), ownerCheckInterval) {
 		return nil
 	}
 

@@ -142,7 +142,7 @@ func errNotMirroring() error {
 }
 
 func (m *Mirror) handleStatus(rw http.ResponseWriter, _ *http.Request) error {
-	if !m.IsActive() {
+	if !m.IsActive() && !m.IsReplaced() {
 		return errNotMirroring()
 	}
 	rw.Header().Set("Content-Type", "application/json")
@@ -213,7 +213,7 @@ func (m *Mirror) waitOnce(ctx context.Context, index uint64, need scope) error {
 
 // ClusterStatus fetches the current status from the node that is reconciling.
 func (m *Mirror) ClusterStatus(ctx context.Context) (s Status, err error) {
-	if m.IsActive() {
+	if m.IsActive() || m.IsReplaced() {
 		return m.Status(), nil
 	}
 

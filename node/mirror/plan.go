@@ -30,7 +30,8 @@ type plan struct {
 	bytes         int64
 
 	hasLegacyMember func() bool
-	coldElsewhere   bool // see Config.ColdElsewhere
+	coldElsewhere   bool          // see Config.ColdElsewhere
+	spareFor        time.Duration // see Mirror.spareTime
 }
 
 // deletion removes an object that is no longer needed.
@@ -100,6 +101,7 @@ func (m *Mirror) makePlan(ctx context.Context, view *catalog.Snapshot, deliverie
 	p := &plan{
 		hasLegacyMember: func() bool { return m.migration.hasLegacyMember(ctx) },
 		coldElsewhere:   m.cfg.ColdElsewhere,
+		spareFor:        m.spareTime(),
 		view:            view,
 		blockedSlots:    map[slot]bool{},
 		blockedTables:   map[uint32]bool{},
@@ -170,6 +172,7 @@ func (p *plan) addSegment(inv *inventory, st step) {
 			st.live = append(st.live, i.Key)
 		case st.spare && i.Key == keptKey(s):
 			lacksSpare = i.Bytes != s.Bytes
+		case i.Key == keptKey(s) && i.Bytes == s.Bytes && p.keepsSpare(s, i.Modified):
 		case i.Key != want:
 			p.deletes = append(p.deletes, deletion{key: i.Key, segment: s, keeper: want})
 		}
@@ -182,6 +185,10 @@ func (p *plan) addSegment(inv *inventory, st step) {
 		p.additions = append(p.additions, st)
 		p.bytes += s.Bytes
 	}
+}
+
+func (p *plan) keepsSpare(s *schema.Segment, written time.Time) bool {
+	return p.spareFor > 0 && time.Since(written) < p.spareFor && p.view.IsCold(s.Delivery, s.ID)
 }
 
 // addOrphans plans the removal of objects unknown to the catalog, left by expired deliveries or uncommitted loads.

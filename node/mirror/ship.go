@@ -163,7 +163,7 @@ func (m *Mirror) prune(ctx context.Context) error {
 		if !ok {
 			return nil
 		}
-		if err := m.cfg.Objects.Delete(ctx, key); err != nil {
+		if err := m.deleteFenced(ctx, key); err != nil {
 			return err
 		}
 

@@ -2,6 +2,8 @@ package mirror
 
 import (
 	"time"
+
+	"github.com/assaydb/assay/storage/errs"
 )
 
 // Status describes the mirror's backlog. Its JSON form is part of the peer protocol.
@@ -16,6 +18,9 @@ type Status struct {
 	Error       string    `json:"error,omitempty"`   // why it is behind, if that is known
 	Passes      int64     `json:"passes"`
 
+	Advice   string `json:"advice,omitempty"`   // the hint within Error
+	Replaced bool   `json:"replaced,omitempty"` // see IsReplaced
+
 	Notes []string `json:"notes,omitempty"` // properties of the store, such as versioning
 
 	IcebergIndex uint64 `json:"iceberg_index,omitempty"` // catalog index that the Iceberg view has reached
@@ -26,6 +31,9 @@ type Status struct {
 func (m *Mirror) Status() Status {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+	if m.IsReplaced() {
+		return Status{Index: m.mirroredIndex, Error: errReplaced(m.cfg.Objects).Error(), Replaced: true}
+	}
 	if m.cfg.Cluster != nil && !m.active {
 		return m.leaderStatus
 	}
@@ -36,13 +44,23 @@ func (m *Mirror) Status() Status {
 	}
 	s.IcebergIndex, s.IcebergError = m.iceberg.Status()
 	if err := m.problemLocked(); err != nil {
-		s.Error = err.Error()
+		s.Error, s.Advice = err.Error(), hintOf(err)
 	}
 	for _, f := range m.damaged {
 		s.Damaged = append(s.Damaged, f.name)
 	}
 	m.measureBacklogLocked(&s)
 	return s
+}
+
+// hintOf returns the first hint in an error's chain.
+func hintOf(err error) string {
+	for e := errs.As(err); e != nil; e = errs.As(e.Cause) {
+		if e.Hint != "" {
+			return e.Hint
+		}
+	}
+	return ""
 }
 
 // measureBacklogLocked also counts the loads that no pass has seen yet, because a pass may hang with the store.

@@ -160,7 +160,7 @@ func (v *verification) reportCatalogError(key string, index uint64, err error) e
 	if obsolete, _ := v.m.nextObsolete(); errs.Is(err, errs.NotFound) && (key == obsolete || !v.tracksPasses()) {
 		return nil // pruned by this node or by a later leader
 	}
-	if v.markCatalogDamaged(key, index) {
+	if v.m.markCatalogDamaged(key, index) {
 		v.damaged = true
 		v.found(key, err)
 	}
@@ -169,8 +169,7 @@ func (v *verification) reportCatalogError(key string, index uint64, err error) e
 
 // markCatalogDamaged schedules a snapshot, after which the damaged object and its predecessors are pruned. It returns
 // false if the object has already been pruned.
-func (v *verification) markCatalogDamaged(key string, index uint64) bool {
-	m := v.m
+func (m *Mirror) markCatalogDamaged(key string, index uint64) bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if !slices.Contains(m.shipped.keysAfter(max(index, 1)-1), key) {

@@ -90,9 +90,8 @@ func (m *Mirror) succeedEarlierRelease(ctx context.Context, w writerRecord, epoc
 		return err
 	}
 	if epoch <= w.Epoch || mirrored != epoch {
-		return errs.New(errs.Conflict, codeForeign, "the mirror %s is written by another cluster with this catalog: "+
-			"one of the two was restored from it", s).
-			WithHint("stop this cluster; to go on with its state, restore the backup in which it was set aside")
+		m.ownership.replaced.Store(true)
+		return errReplaced(s)
 	}
 
 	batches := slices.DeleteFunc(sh.keysAfter(0), func(key string) bool { return !strings.HasSuffix(key, ".cmds") })
@@ -157,8 +156,8 @@ func Sight(ctx context.Context, s object.Store) (Sighting, error) {
 	return Sighting{string(text), time.Now()}, nil
 }
 
-// hasEnded reports whether no cluster needs to be waited for.
-func (s Sighting) hasEnded() bool {
+// HasEnded reports whether no cluster needs to be waited for.
+func (s Sighting) HasEnded() bool {
 	var h heartbeat
 	return s.Heartbeat == "" || json.Unmarshal([]byte(s.Heartbeat), &h) == nil && h.Stopped
 }
@@ -167,7 +166,7 @@ func (s Sighting) hasEnded() bool {
 // The time since an earlier sighting counts if the heartbeat is still the same. It only reads.
 func AwaitSilence(ctx context.Context, s object.Store, earlier Sighting, waiting func(time.Duration)) error {
 	first, err := Sight(ctx, s)
-	if err != nil || first.hasEnded() {
+	if err != nil || first.HasEnded() {
 		return err
 	}
 	if earlier.Heartbeat == first.Heartbeat && earlier.At.Before(first.At) {
@@ -182,7 +181,7 @@ func AwaitSilence(ctx context.Context, s object.Store, earlier Sighting, waiting
 			return context.Cause(ctx)
 		}
 		now, err := Sight(ctx, s)
-		if err != nil || now.hasEnded() {
+		if err != nil || now.HasEnded() {
 			return err
 		}
 		if now.Heartbeat != first.Heartbeat {

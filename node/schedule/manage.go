@@ -127,6 +127,9 @@ func (s *Scheduler) RunNow(ctx context.Context, name, source, period string) (Ru
 	if err := cmp.Or(d.Body.checkValue("source", source), d.Body.checkValue("period", period)); err != nil {
 		return Run{}, err
 	}
+	if err := s.checkHeld(); err != nil {
+		return Run{}, err
+	}
 
 	run := Run{
 		ID: schema.NewID().String(), Trigger: byHand, DueAt: s.now(),

@@ -37,6 +37,9 @@ type Config struct {
 	TempDir     string
 	Now         func() time.Time
 	Logger      *slog.Logger
+
+	// Held, if set, returns why no run may start on this node, or nil. Materialized views are refreshed regardless.
+	Held func() error
 }
 
 const (
@@ -125,6 +128,9 @@ func (s *Scheduler) Tick(ctx context.Context) {
 	snap := s.cfg.Catalog.Snapshot()
 	s.refreshSummaries(ctx, snap)
 	s.reload(ctx, snap)
+	if s.checkHeld() != nil {
+		return
+	}
 
 	// Schedules take turns, so that one with a backlog cannot keep the workers from the others.
 	byTurn := func(a, b *knownSchedule) int { return cmp.Compare(a.turn, b.turn) }
@@ -134,6 +140,13 @@ func (s *Scheduler) Tick(ctx context.Context) {
 			k.turn = s.turn
 		}
 	}
+}
+
+func (s *Scheduler) checkHeld() error {
+	if s.cfg.Held == nil {
+		return nil
+	}
+	return s.cfg.Held()
 }
 
 // Wait returns once the work that Tick has started is over.

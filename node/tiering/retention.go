@@ -41,7 +41,7 @@ func (r *retirer) round(ctx context.Context, view *catalog.Snapshot) (planning t
 
 		began := time.Now()
 		horizons := rule.Horizons(view, t.ID, began)
-		rule.KeptFrom = horizons.Kept
+		rule.Keep(horizons.Kept, view.Index())
 		cmd := &catalog.RetirePeriods{Table: t.ID, Expect: stored, Rule: rule.Body(), At: began.UnixMicro()}
 		entry := chooseExpired(view, horizons, cmd)
 		planning += time.Since(began)

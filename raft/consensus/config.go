@@ -56,6 +56,9 @@ type Config struct {
 	// BeforeCommand, if set, runs before commands are written to the local log. An error aborts the write.
 	BeforeCommand func() error
 
+	// BeforePropose, if set, can refuse a command that this node is about to propose.
+	BeforePropose func(ctx context.Context, c catalog.Command, before *catalog.Snapshot) error
+
 	// AfterPropose, if set, runs once a command that this node proposed has changed the catalog, before Propose
 	// returns. before is a snapshot that precedes the command.
 	AfterPropose func(ctx context.Context, c catalog.Command, before *catalog.Snapshot, index uint64)

@@ -27,6 +27,11 @@ func (l *Log) Propose(ctx context.Context, c catalog.Command) (catalog.Result, e
 			"the catalog command has %d bytes; the limit is %d", len(cmd), catalog.MaxCommandBytes).
 			WithHint("split the load or use fewer partitions")
 	}
+	if admit := l.conf.BeforePropose; admit != nil {
+		if err := admit(ctx, c, l.Snapshot()); err != nil {
+			return catalog.Result{}, err
+		}
+	}
 	if err := l.RaiseLevel(ctx, catalog.RequiredLevel(cmd)); err != nil {
 		return catalog.Result{}, err
 	}

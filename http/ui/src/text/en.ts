@@ -23,6 +23,7 @@ export const t = {
     rejected: "Declined",
     superseded: "Replaced",
     reverted: "Undone",
+    retired: "Retired",
     ready: "Ready",
     "not ready": "Not ready",
     draining: "Draining",
@@ -44,6 +45,7 @@ export const t = {
     rejected: "Declined. Its rows do not count.",
     superseded: "Replaced by a later delivery. These rows no longer count.",
     reverted: "Undone. These rows no longer count.",
+    retired: "Retired, because the table no longer keeps this period. These rows no longer count.",
   }),
   /** Why a row was rejected, by a phrase of the server's reason. */
   reasons: byName({

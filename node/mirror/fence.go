@@ -84,7 +84,8 @@ func (m *Mirror) RefreshWriter(ctx context.Context) {
 		r.began, r.done = new(time.Now()), waiting.Done()
 		go func() { // a hung file system ignores the context
 			defer done()
-			if w, err := readWriter(waiting, m.cfg.Objects); err == nil && w.Cluster != "" && w.Cluster != m.cfg.Writer {
+			w, err := readWriter(waiting, m.cfg.Objects)
+			if err == nil && w.Cluster != "" && w.Cluster != m.cfg.Writer {
 				_ = m.Claim(waiting) // which tells a successor from a predecessor
 			}
 		}()

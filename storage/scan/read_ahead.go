@@ -4,7 +4,9 @@ import (
 	"iter"
 	"slices"
 
+	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/segment"
 )
 
 // What a scan will read is known only in part: a filter may skip pages, or leave no row for which other columns must
@@ -91,7 +93,53 @@ func (r *reader) request(columns []int, pages pageRange) bool {
 		r.sources[k].requested = pages
 	}
 	wayReadAhead.Hit()
-	return r.unit.view.StartPages(r.unit.group, r.scan.storedColumns(r.unit.file, columns), pages[0], pages[1])
+	return r.scan.startPages(r.unit, columns, pages)
+}
+
+// startPages starts to read those of some pages that statistics do not rule out, and reports whether any were not
+// cached. Of a row group that is sorted by the filter's column, that may be a small part.
+func (s *tableScan) startPages(u *workUnit, columns []int, pages pageRange) (started bool) {
+	stored := s.storedColumns(u.file, columns)
+	if u.allMatch || pages.len() == 1 || u.file.seg.Location != "" || s.opt.NoPruning {
+		return u.view.StartPages(u.group, stored, pages[0], pages[1])
+	}
+
+	chunks := map[int]*segment.ChunkReader{}
+	for from, page := pages[0], pages[0]; page <= pages[1]; page++ {
+		if page < pages[1] && !s.isRuledOut(u, page, chunks) {
+			continue
+		}
+		if from < page {
+			started = u.view.StartPages(u.group, stored, from, page) || started
+		}
+		from = page + 1
+	}
+	return started
+}
+
+// isRuledOut foresees cheaply, and without reading, that beginPage will prune a page. chunks keeps the page directories
+// by the file's columns.
+func (s *tableScan) isRuledOut(u *workUnit, page int, chunks map[int]*segment.ChunkReader) bool {
+	f := u.file
+	stats := func(column int) (boundStats, bool) {
+		if chunks[column] == nil {
+			chunks[column] = &segment.ChunkReader{NoCache: true}
+			chunks[column].Reset(&u.view.File, u.group, column)
+		}
+		st, err := chunks[column].PageStats(page) // beginPage reports the error
+		return boundStats{st.Min, st.Max, st.Nulls, false, st.NaN}, err == nil
+	}
+	if f.wanted != nil {
+		if st, ok := stats(f.Column(schema.VirtualDeliveryID)); ok && f.wanted.noneWithin(st.min, st.max) {
+			return true
+		}
+	}
+
+	rows := min(int64(f.PageRows()), f.RowGroupRows(u.group)-int64(page)*int64(f.PageRows()))
+	bound := func(k int) (schema.Bound, bool) { return s.bound(f, k, rows, stats) }
+	return slices.ContainsFunc(s.filter, func(c conjunct) bool {
+		return comparesColumns(c.expr) && expr.Prune(c.expr, s.zone, bound, rows) == expr.None
+	})
 }
 
 // storedColumns returns the file's ordinals of those requested columns that it has.
@@ -133,7 +181,7 @@ func (q *queue) readAhead() {
 	q.mu.Unlock()
 
 	for _, u := range start {
-		u.view.StartPages(u.group, q.scan.storedColumns(u.file, wanted), 0, u.file.Pages(u.group))
+		q.scan.startPages(u, wanted, pageRange{0, u.file.Pages(u.group)})
 	}
 }
 

@@ -175,3 +175,15 @@ func TestReadAhead(t *testing.T) {
 		}
 	})
 }
+
+func TestReadAheadSkipsPrunedPages(t *testing.T) {
+	id := &expr.Column{Name: "id", Typ: schema.TypeInt64}
+	firstPages, err := expr.NewCall("<", id, &expr.Literal{Value: schema.IntValue(schema.TypeInt64, 3000)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	got := newDistantTable(t).scan(t, firstPages, distantRows, scan.Options{})
+	if got.err != nil || len(got.ids) != 3000 || got.fetched > got.stats.BytesScanned*3/2 {
+		t.Errorf("%d rows, %d bytes fetched for %+v, %v", len(got.ids), got.fetched, got.stats, got.err)
+	}
+}

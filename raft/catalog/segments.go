@@ -129,8 +129,9 @@ func (w *segmentWalk) visitPartition(k partitionKey, p partition) (more bool) {
 		if g.partition != p.number {
 			return false
 		}
-		owner, live := entryKey{k.table, g.seq}, false
-		if live, more = w.visitGroup(p, owner, offset); live {
+		owner := entryKey{k.table, g.seq}
+		live, next := w.visitGroup(p, owner, offset)
+		if more = next; live {
 			w.live = append(w.live, owner)
 		} else {
 			skipped++

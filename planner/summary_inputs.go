@@ -19,7 +19,7 @@ func (r *refresh) bindQuery() (*bind.Binder, logical.Node, error) {
 	b := s.executingBinder()
 	b.Principal = s.guard.Rights().Principal().Name
 
-	tree, err := b.BindForSummary(r.query)
+	tree, err := b.Bind(r.query)
 	s.warn(b.Warnings)
 	if err != nil {
 		return nil, nil, err

@@ -72,15 +72,6 @@ func (b *Binder) Bind(q sqlparse.Query) (logical.Node, error) {
 	return b.Quotients.Lower(n), nil
 }
 
-// BindForSummary is Bind for the query of a materialized view, whose columns keep more digits of a quotient.
-func (b *Binder) BindForSummary(q sqlparse.Query) (logical.Node, error) {
-	n, err := b.begin().bindResult(q)
-	if err != nil {
-		return nil, err
-	}
-	return b.Quotients.Lower(quotient.KeepDigits(n)), nil
-}
-
 // BindForVariables is Bind for a query whose values become variables, which keep more digits of a quotient.
 func (b *Binder) BindForVariables(q sqlparse.Query) (logical.Node, error) {
 	n, err := b.begin().bindResult(q)

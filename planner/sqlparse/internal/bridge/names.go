@@ -118,7 +118,8 @@ const Unnamed = "unnamed"
 
 // ensureAlias gives the derived table that ends at token i an alias if it has none.
 func (r *rewriter) ensureAlias(i int) {
-	asof := r.in.hasWords(i+1, "ASOF", "JOIN") || r.in.hasWords(i+1, "ASOF", "LEFT")
+	asof := r.in.hasWords(i+1, "ASOF", "JOIN") || r.in.hasWords(i+1, "ASOF", "LEFT") ||
+		r.in.hasWords(i+1, "ASOF", "INNER")
 	if r.in.typeAt(i+1) != vt.AS && (!r.cur.isName(i+1) || r.cur.startsClause(i+1)) ||
 		asof && !r.src.IsQualifier("ASOF") {
 		r.out.insertAfter(i, "AS `sql:"+Unnamed+"`")

@@ -3,8 +3,10 @@ package main
 import (
 	"errors"
 	"fmt"
+	"io/fs"
 	"net/http"
 	"os/exec"
+	"path/filepath"
 	"strings"
 	"testing"
 )
@@ -82,4 +84,43 @@ func TestLifecycleAmongOtherFeatures(t *testing.T) {
 	if r := c.change("GET"+table+"deliveries?state=retired", ""); strings.Count(r.body, `"retired"`) != 2 {
 		t.Errorf("after the limit was lifted: %s", r.body)
 	}
+}
+
+// The files of a renamed table move within the mirror, while a backup still knows it by its earlier name.
+func TestDrillFindsTheColdFilesOfARenamedTable(t *testing.T) {
+	t.Parallel()
+	bin, mirror, data := binary(t), t.TempDir(), filepath.Join(t.TempDir(), "data")
+	run := func(url string, args ...string) {
+		t.Helper()
+		cmd := exec.Command(bin, args...)
+		cmd.Env = append(cmd.Environ(), "ASSAY_URL="+url)
+		if out, err := cmd.CombinedOutput(); err != nil {
+			t.Fatalf("%s: %v: %s", args, err, out)
+		}
+	}
+
+	p := serve(t, bin, t.TempDir(), "--mirror", "file://"+mirror)
+	c := tenantsOf(t, p)
+	c.change("PUT /v1/tables/before/load?source=H1&period=2025-01", "a\n1\n")
+	c.change("PUT /v1/tables/before/lifecycle", `{"local_periods":0}`)
+	eventually(t, func() error {
+		if r := c.change("GET /v1/tables/before/lifecycle", ""); !strings.Contains(r.body, `"local_bytes":0,`) {
+			return errors.New(r.body)
+		}
+		return nil
+	})
+	run(p.url, "backup", "create", "--wait")
+	c.sql("RENAME TABLE `before` TO `after`")
+	eventually(t, func() error {
+		return filepath.WalkDir(filepath.Join(mirror, "live"), func(path string, _ fs.DirEntry, err error) error {
+			if strings.Contains(path, "/before/") && strings.HasSuffix(path, ".parquet") {
+				return fmt.Errorf("%s has not moved", path)
+			}
+			return err
+		})
+	})
+	p.stop()
+
+	run("", "restore", "--from", "file://"+mirror, "--data", data, "--backup", "latest")
+	run(serve(t, bin, data, "--mirror", "none").url, "verify", "--wait")
 }

@@ -44,19 +44,30 @@ const fetchSearches = 3
 // Fetch locates a segment in the mirror and writes its bytes to w. It follows a segment that moves meanwhile.
 func (r *Reader) Fetch(ctx context.Context, s *schema.Segment, w io.Writer) error {
 	var at int64
-	for _, key := range slices.Repeat(r.candidateKeys(s), fetchSearches) {
+	fetch := func(key string) error {
 		info, err := r.head(ctx, key)
-		if err == nil && info.Bytes != s.Bytes {
-			continue
+		if err != nil {
+			return err
 		}
-		if err == nil {
-			err = r.downloadFrom(ctx, key, &at, s.Bytes, w)
+		if info.Bytes != s.Bytes {
+			return errNotMirrored(r.Objects, s)
 		}
-		if !errs.Is(err, errs.NotFound) {
+		return r.downloadFrom(ctx, key, &at, s.Bytes, w)
+	}
+
+	for _, key := range slices.Repeat(r.candidateKeys(s), fetchSearches) {
+		if err := fetch(key); !errs.Is(err, errs.NotFound) {
 			return err
 		}
 	}
-	return errNotMirrored(r.Objects, s)
+	key, err := r.searchLive(ctx, s)
+	if err == nil {
+		err = fetch(key)
+	}
+	if errs.Is(err, errs.NotFound) {
+		return errNotMirrored(r.Objects, s)
+	}
+	return err
 }
 
 // candidateKeys lists the keys where s may be stored, most likely first.

@@ -66,9 +66,12 @@ func (g *generator) calendar() query {
 		sql = readings + fmt.Sprintf("SELECT CAST(ts AS DATE) AS x1, %s AS x2, COUNT(*) AS x3 FROM r GROUP BY 1, 2",
 			oneOf(g.random, "HOUR(ts)", "MINUTE(ts)", "UNIX_TIMESTAMP(DATE_TRUNC('day', ts))"))
 	case 1:
-		sql = fmt.Sprintf("SELECT id AS x1, UNIX_TIMESTAMP(v) AS x2 FROM t, generate_series(FROM_UNIXTIME(%d - id * "+
-			"86400), FROM_UNIXTIME(%d), INTERVAL %s) s (v) WHERE id < %d", noon, noon+int64(g.between(0, 99))*86400,
-			oneOf(g.random, "1 DAY", "1 WEEK", "1 MONTH", "24 HOUR", "5 HOUR", "'90 minutes'"), g.between(2, 40))
+		// The filter comes first, since a variant without rules would make a series of years for every other row.
+		end := noon + int64(g.between(0, 99))*86400
+		step := oneOf(g.random, "1 DAY", "1 WEEK", "1 MONTH", "24 HOUR", "5 HOUR", "'90 minutes'")
+		sql = fmt.Sprintf("SELECT id AS x1, UNIX_TIMESTAMP(v) AS x2 FROM (SELECT id FROM t WHERE id < %d) f, "+
+			"generate_series(FROM_UNIXTIME(%d - id * 86400), FROM_UNIXTIME(%d), INTERVAL %s) s (v)",
+			g.between(2, 40), noon, end, step)
 	default:
 		sql = readings + "SELECT id AS x1, " + g.calendarFrame(e.zone == "UTC") + " AS x2 FROM r"
 	}

@@ -60,7 +60,13 @@ func (s *execution) checkFunctionName(f sqlparse.TableName) error {
 func (s *execution) dropFunction(n *sqlparse.DropFunction) (*Result, error) {
 	name := n.Function.Name
 	s.footprint.Subjects = []string{name}
-	if f, _ := s.guard.Function(name); f == nil && n.IfExists {
+	f, _ := s.guard.Function(name)
+	if f != nil { // the store would tell a mere reader of the database that there is none
+		if err := f.CheckManager(s.guard.Rights()); err != nil {
+			return nil, s.withPosition(err, n.Function.Pos, 0)
+		}
+	}
+	if f == nil && n.IfExists {
 		s.addWarning(Warning{Code: "unknown-function", Message: "there is no function " + name})
 		return s.constantResult(&logical.Values{}), nil
 	}

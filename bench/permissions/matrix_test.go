@@ -56,7 +56,7 @@ var matrix = map[string]string{
 	"ANALYZE TABLE labs":                       readers,
 	"CREATE VIEW v AS SELECT 1 AS n":           "steward",
 	"REFRESH MATERIALIZED VIEW totals":         "steward",
-	"CREATE FUNCTION f() RETURN 1":             everybody,
+	"CREATE FUNCTION f() RETURN 1":             "steward",
 	"DROP FUNCTION IF EXISTS f":                everybody,
 	"DROP VIEW people":                         "steward",
 	"KILL QUERY 'ANALYSTS'":                    "analyst operator",

@@ -38,6 +38,8 @@ func databaseOf(stmt sqlparse.Statement) string {
 		return n.Database
 	case *sqlparse.CreateView:
 		return n.Database
+	case *sqlparse.CreateFunction:
+		return n.Function.Database
 	case *sqlparse.DropView:
 		return n.Views[0].Database
 	}
@@ -75,8 +77,6 @@ func classify(stmt sqlparse.Statement) (kind string, needs []access.Right) {
 		return "rename table", nil
 	case *sqlparse.RefreshView:
 		return "refresh view", nil
-	case *sqlparse.CreateFunction:
-		return "create function", nil
 	case *sqlparse.DropFunction:
 		return "drop function", nil
 	case *sqlparse.Kill:
@@ -92,6 +92,8 @@ func classify(stmt sqlparse.Statement) (kind string, needs []access.Right) {
 		return "create table", append(needs, access.Manage)
 	case *sqlparse.CreateView:
 		return "create view", []access.Right{access.Manage}
+	case *sqlparse.CreateFunction:
+		return "create function", []access.Right{access.Manage}
 	case *sqlparse.DropView:
 		return "drop view", []access.Right{access.Manage}
 

@@ -71,7 +71,8 @@ func (h Header) ManagedBy(r *access.Rights) bool {
 	return r.Principal().Scope.IsZero() && (h.Owner.is(r) || administers(r))
 }
 
-func (h Header) checkManager(r *access.Rights) error {
+// CheckManager is ManagedBy with the error for anybody else.
+func (h Header) CheckManager(r *access.Rights) error {
 	if h.ManagedBy(r) {
 		return nil
 	}
@@ -81,7 +82,7 @@ func (h Header) checkManager(r *access.Rights) error {
 // CanRewrite checks that a principal may replace the body. Only administrators hand out data, and a grant was made for
 // the body as it is.
 func (h Header) CanRewrite(r *access.Rights) error {
-	if err := h.checkManager(r); err != nil {
+	if err := h.CheckManager(r); err != nil {
 		return err
 	}
 	if !administers(r) && len(r.Policy().DefinitionGrantees(h.DefinitionRef)) > 0 {

@@ -105,7 +105,7 @@ func (s Definitions[B]) checkManaged(r *access.Rights, name, stored string) erro
 	if stored == "" || !h.UsableBy(r) {
 		return access.ConcealIf(stored != "", s.Kind.ErrUnknown(name))
 	}
-	return h.checkManager(r)
+	return h.CheckManager(r)
 }
 
 // encodeNext returns the record of d, whose version it advances if d differs from what is stored.

@@ -82,8 +82,12 @@ func (f Function) CreateText(name string) string {
 	return text + " RETURN " + f.Expression
 }
 
-// CallableBy reports whether a statement may inline the definition. One that is stored with an administrator's rights,
-// such as a view that hides names, must not depend on what a lesser user can rewrite.
+// CallableBy reports whether a statement may inline the function. Like a view, it is open to the readers of its whole
+// database. A statement that is stored with an administrator's rights, such as a view that hides names, must not depend
+// on what a lesser user can rewrite.
 func (h Header) CallableBy(r *access.Rights) bool {
-	return h.UsableBy(r) && (!r.Principal().Delegate || h.Owner.is(r) || h.onlyAdministratorsChange(r.Policy()))
+	p := r.Principal()
+	database, _ := SplitFunctionName(h.Name)
+	reads := p.Scope.IsZero() && r.CanIn(access.Select, database) == nil
+	return (reads || h.UsableBy(r)) && (!p.Delegate || h.Owner.is(r) || h.onlyAdministratorsChange(r.Policy()))
 }

@@ -1,4 +1,4 @@
-import { api, nodes, PASSWORD } from "./cluster";
+import { api, eventually, nodes, PASSWORD } from "./cluster";
 import { story } from "./person";
 import { MARKUP } from "./watch";
 
@@ -9,6 +9,9 @@ story("an auditor asks who read, who could see, and who was turned away", "audit
     const headers = { Authorization: `Basic ${btoa(`${user}:${PASSWORD}`)}` };
     await (await fetch(`${nodes[0].url}/v1/sql?q=SELECT+*+FROM+visits`, { headers })).text();
   }
+  // A refusal is logged a moment after its answer, and the page asks only once. The browser uses the second node.
+  const refusal = "SELECT 1 FROM assay.audit WHERE user_name = 'operator1' AND error_code = 'unknown-table'";
+  await eventually("the refusal", async () => (await (await api("POST", "/sql", refusal, 1)).json()).rows.length);
 
   await p.click("Audit log");
   await p.choose("Question", "Who was turned away?");

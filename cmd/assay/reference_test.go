@@ -223,8 +223,8 @@ var systemTableNotes = map[string]string{
 	"changes": "One row for each [DELETE, UPDATE](sql.md#changing-rows) or retype. `statement` has `?` for each " +
 		"literal, and `state` is `live` or `reverted`.",
 	"deliveries": "One row for each loaded file or INSERT, with the counts of its [receipt](corrections.md). `state` " +
-		"is `live`, `superseded` or `reverted`. Of the `rejected` lines, `amended` have been corrected and `open` " +
-		"have not.",
+		"is `live`, `superseded`, `reverted` or `retired`. Of the `rejected` lines, `amended` have been corrected " +
+		"and `open` have not.",
 	"metrics":    "A few totals of the catalog. The [metrics for Prometheus](metrics.md) are many more.",
 	"nodes":      "One row for each member of the cluster.",
 	"partitions": "One row for each partition of a table, with its size.",

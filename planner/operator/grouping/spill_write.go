@@ -47,6 +47,9 @@ func stateParts(bytes int64) int { return min(1<<bits.Len64(uint64(bytes/(2*fram
 
 func (t *aggTable) spillPart(s *aggSpill, p int, groups []int32) error {
 	parts := stateParts(t.memBytes() / int64(t.groups))
+	if t.agg.rt.Env.Debug.SpillAlways && len(groups) == 1 { // as if the group were large
+		parts = max(parts, 2)
+	}
 	for chunk := range slices.Chunk(groups, t.groupsPerBatch(len(groups), batch.MaxRows)) {
 		for part := range parts {
 			if err := t.agg.rt.Err(); err != nil {

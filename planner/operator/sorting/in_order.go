@@ -14,11 +14,11 @@ import (
 const (
 	// minStreamedRows is the limit from which sorting costs more than the scan saves by knowing a bound.
 	minStreamedRows = 1000
-	// A filter is sparse if it drops sparseRatio rows for each that it passes, beyond the first sparseRows. Filtering
-	// then takes longer than sending, so more readers help.
-	sparseRatio = 128
-	sparseRows  = 1 << 18
-	sparseCheck = time.Millisecond
+	// A filter is sparse if it drops sparseRatio rows for each that it passes, beyond the first sparseBatches.
+	// Filtering then takes longer than sending, so more readers help.
+	sparseRatio   = 128
+	sparseBatches = 32
+	sparseCheck   = time.Millisecond
 )
 
 // Streams reports whether a sort stands for a large LIMIT without ORDER BY, over a scan that one reader would return in
@@ -70,7 +70,7 @@ func (o *inOrderOp) pull(ctx context.Context) (*batch.Batch, error) {
 	})
 	check := time.NewTicker(sparseCheck)
 	defer check.Stop()
-	for in.Stats.RowsScanned() <= sparseRows+sparseRatio*o.rows {
+	for in.Stats.RowsScanned() <= int64(sparseBatches*o.sort.rt.Env.Debug.BatchRows)+sparseRatio*o.rows {
 		select {
 		case err := <-first.done:
 			return first.batch, err

@@ -370,3 +370,18 @@ func TestWindowStops(t *testing.T) {
 		}
 	}
 }
+
+// With too little memory for all rows and too high a limit for a leaderboard, the rows are pruned part by part.
+// There is no directory to spill to.
+func TestFirstRowsArePrunedInsteadOfSpilled(t *testing.T) {
+	m := newMemory(7, 60_000, 2000, false)
+	for _, by := range []window.FirstKind{window.FirstByNumber, window.FirstByRank, window.FirstByDenseRank} {
+		plan := overRows(scanOf(colTest, colValue, colKey), []int{0}, []fragment.SortKey{{Column: 1}, {Column: 2}})
+		plan.First = window.First{By: by, Rows: 130}
+		want, _ := run(t, operator.Env{Storage: m, Parallelism: 1}, plan)
+		got, _ := run(t, operator.Env{Storage: m, Parallelism: 1, Memory: operator.NewGrant(3 << 20)}, plan)
+		if !slices.Equal(sorted(got), sorted(want)) {
+			t.Errorf("%d rows differ from %d: %s", len(got), len(want), firstDifference(got, want))
+		}
+	}
+}

@@ -54,6 +54,13 @@ func (r *rowBuffer) add(b *batch.Batch, rows []int32) {
 	}
 }
 
+// addAll copies a batch of any length.
+func (r *rowBuffer) addAll(b *batch.Batch) {
+	for lo := 0; lo < b.Len; lo += batch.MaxRows {
+		r.add(b.Slice(lo, min(b.Len, lo+batch.MaxRows)), nil)
+	}
+}
+
 func (r *rowBuffer) addChunk(b *batch.Batch, rows []int32) {
 	rows, starts := r.policy.arrange(b, rows)
 	c := chunk{gatherRows(b, rows), starts}
@@ -95,13 +102,20 @@ func (r *rowBuffer) bytes() int64 {
 
 // drain removes all rows and returns them as one batch.
 func (r *rowBuffer) drain() *batch.Batch {
+	b := concatChunks(nil, r.fields, r.flatChunks(), allOf)
+	r.clear()
+	return b
+}
+
+func (r *rowBuffer) clear() { *r = rowBuffer{fields: r.fields, labels: r.labels, policy: r.policy} }
+
+// flatChunks returns all rows in chunks that can be concatenated.
+func (r *rowBuffer) flatChunks() []chunk {
 	r.seal()
 	for column := range r.fields {
 		flattenColumn(r.chunks, column)
 	}
-	b := concatChunks(nil, r.fields, r.chunks, allOf)
-	*r = rowBuffer{fields: r.fields, labels: r.labels, policy: r.policy}
-	return b
+	return r.chunks
 }
 
 func flattenColumn(chunks []chunk, column int) {

@@ -18,8 +18,8 @@ type sortPolicy interface {
 	trim(b *batch.Batch, idx []int32) []int32
 	// pruneAt returns the row count at which trimming starts to pay, or 0 if it never removes rows.
 	pruneAt() int
-	// mayTrim reports false if trimming would keep all of that many rows.
-	mayTrim(rows int) bool
+	// prune drops the rows that trim would, unless that is not worth its time.
+	prune(r *rowBuffer) error
 	bytes() int64
 }
 
@@ -47,15 +47,17 @@ func (t *sorter) add(b *batch.Batch) error {
 		t.buf.add(b, rows)
 	}
 	if t.pruneAt > 0 && t.buf.rows >= t.pruneAt {
-		t.prune()
+		if err := t.prune(); err != nil {
+			return err
+		}
 	}
 
 	if t.reserve() {
 		return nil
 	}
-	if before := t.buf.rows; t.pruneAt > 0 && before > 2*t.pruned && t.buf.policy.mayTrim(before) {
-		if t.prune(); t.pruned <= before/2 && t.reserve() {
-			return nil
+	if before := t.buf.rows; t.pruneAt > 0 && before > 2*t.pruned {
+		if err := t.prune(); err != nil || t.pruned <= before/2 && t.reserve() {
+			return err
 		}
 	}
 	return t.spill()
@@ -67,13 +69,10 @@ func (t *sorter) sorted() *batch.Batch {
 	return gatherRows(b, t.buf.policy.trim(b, t.op.order.permutation(b)))
 }
 
-// prune keeps only the rows that survive trimming.
-func (t *sorter) prune() {
-	b := t.sorted()
-	for lo := 0; lo < b.Len; lo += batch.MaxRows {
-		t.buf.add(b.Slice(lo, min(b.Len, lo+batch.MaxRows)), nil)
-	}
-	t.pruned, t.pruneAt = b.Len, max(t.pruneAt, 2*b.Len)
+func (t *sorter) prune() error {
+	err := t.buf.policy.prune(&t.buf)
+	t.pruned, t.pruneAt = t.buf.rows, max(t.pruneAt, 2*t.buf.rows)
+	return err
 }
 
 // reserve reserves memory for the rows, their sorting and the sorted copy.

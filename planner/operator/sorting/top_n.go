@@ -110,7 +110,13 @@ func (t *topN) arrange(b *batch.Batch, rows []int32) (arranged, starts []int32) 
 
 func (t *topN) bytes() int64 { return 0 }
 
-func (t *topN) mayTrim(rows int) bool { return int64(rows) > t.limit }
+func (t *topN) prune(r *rowBuffer) error {
+	if int64(r.rows) > t.limit {
+		b := r.drain()
+		r.addAll(gatherRows(b, t.trim(b, t.order.permutation(b))))
+	}
+	return nil
+}
 
 func (t *topN) pruneAt() int {
 	if t.limit < 0 {

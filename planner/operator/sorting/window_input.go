@@ -128,4 +128,27 @@ func (in *windowInput) trim(b *batch.Batch, idx []int32) []int32 {
 	return keep
 }
 
-func (*windowInput) mayTrim(int) bool { return true }
+// prune trims part by part, which is several times faster than sorting by the partitions' values. The first part is a
+// sample of the partitions: if most of its rows stay, all rows do.
+func (in *windowInput) prune(r *rowBuffer) error {
+	var buf partBuffers
+	parts := newWindowParts(in.window, r.flatChunks())
+	for k := 1; k < len(parts.starts); k++ {
+		if err := in.window.rt.Err(); err != nil {
+			return err
+		}
+		b, partitions := parts.load(&buf, k)
+		if err := parts.sort(&buf, b, partitions, helpers{}); err != nil {
+			return err
+		}
+		keep := in.trim(b, buf.rows)
+		if k == 1 {
+			if 2*len(keep) > b.Len {
+				return nil
+			}
+			r.clear()
+		}
+		r.addAll(gatherRows(b, keep))
+	}
+	return nil
+}

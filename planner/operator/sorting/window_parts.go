@@ -61,19 +61,41 @@ func (p *windowParts) next(buf *partBuffers) (*batch.Batch, error) {
 
 	w, begin := p.window, time.Now()
 	defer func() { w.stats.Nanos.Add(int64(time.Since(begin))) }()
-	buf.cols = accum.Grow(buf.cols, len(w.in.Fields))
-	b := concatChunks(buf.cols, w.in.Fields, p.chunks, func(c chunk) (lo, hi int) {
-		return int(c.starts[p.starts[k-1]]), int(c.starts[p.starts[k]])
-	})
+	b, partitions := p.load(buf, k)
 	if err := w.rt.Err(); err != nil {
 		return nil, err
 	}
-	buf.ids = accum.Resize(buf.ids, b.Len)
-	partitions := max(w.identify(p.keys.NewTable(), buf.ids, buf.codesAsNumbers(b, w.node.Partition), nil).Len(), 1)
 	if onlyTotals(w.node) {
 		return w.appendTotals(b, buf.ids, partitions)
 	}
 
+	idle := helpers{w.rt, w.rt.Env.Parallelism / (len(p.starts) - 1)}
+	if err := p.sort(buf, b, partitions, idle); err != nil {
+		return nil, err
+	}
+	buf.ordered.reset(b, buf.rows)
+	if idle.wanted(len(buf.rows)) && w.node.First.By == window.AllRows {
+		if err := buf.ordered.copyAhead(w.readColumns(), idle); err != nil {
+			return nil, err
+		}
+	}
+	return w.evaluate(&buf.ordered, buf.ends)
+}
+
+// load copies part k, counted from 1, and sets buf.ids to the partition of each row.
+func (p *windowParts) load(buf *partBuffers, k int) (b *batch.Batch, partitions int) {
+	w := p.window
+	buf.cols = accum.Grow(buf.cols, len(w.in.Fields))
+	b = concatChunks(buf.cols, w.in.Fields, p.chunks, func(c chunk) (lo, hi int) {
+		return int(c.starts[p.starts[k-1]]), int(c.starts[p.starts[k]])
+	})
+	buf.ids = accum.Resize(buf.ids, b.Len)
+	return b, max(w.identify(p.keys.NewTable(), buf.ids, buf.codesAsNumbers(b, w.node.Partition), nil).Len(), 1)
+}
+
+// sort sets buf.rows and buf.ends to the partitions of a loaded part, each in order. It may drop rows beyond a limit.
+func (p *windowParts) sort(buf *partBuffers, b *batch.Batch, partitions int, idle helpers) error {
+	w := p.window
 	buf.rows = accum.Resize(buf.rows, b.Len)
 	for i := range buf.rows {
 		buf.rows[i] = int32(i)
@@ -83,27 +105,16 @@ func (p *windowParts) next(buf *partBuffers) (*batch.Batch, error) {
 	}
 
 	buf.groupRows(partitions)
-	idle := helpers{w.rt, w.rt.Env.Parallelism / (len(p.starts) - 1)}
 	buf.sorter.order, buf.sorter.cols, buf.sorter.helpers = w.within(), b.Cols, idle
 	lo := int32(0)
 	for _, hi := range buf.ends {
 		buf.sorter.sortFrom(buf.entries[lo:hi], 0)
 		lo = hi
 	}
-	if buf.sorter.err != nil {
-		return nil, buf.sorter.err
-	}
 	for i, e := range buf.entries {
 		buf.rows[i] = e.row
 	}
-
-	buf.ordered.reset(b, buf.rows)
-	if idle.wanted(len(buf.rows)) && w.node.First.By == window.AllRows {
-		if err := buf.ordered.copyAhead(w.readColumns(), idle); err != nil {
-			return nil, err
-		}
-	}
-	return w.evaluate(&buf.ordered, buf.ends)
+	return buf.sorter.err
 }
 
 // groupRows makes entries of the rows, ordered by their partition ID with a counting sort, and finds the end of each

@@ -38,3 +38,11 @@ func TestLinearQuotientKeysFormTheSameGroups(t *testing.T) {
 		}
 	}
 }
+
+func TestOverflowOfAQuotientShowsTheFormula(t *testing.T) {
+	table := conformance.Table{Name: "a", Columns: []string{"n DECIMAL(34,0)"}, Rows: []string{strings.Repeat("9", 34)}}
+	_, err := newPlans(t, table).one.Query(t.Context(), "SELECT n / 7 * 70 FROM a")
+	if err == nil || !strings.Contains(err.Error(), "out of range in ((n / 7) * 70)") {
+		t.Errorf("got %v", err)
+	}
+}

@@ -80,7 +80,7 @@ func wrongArgument(format string, args ...any) error {
 }
 
 func outOfRange(r rangeError, e Expr) error {
-	err := errs.New(errs.Meaning, "out-of-range", "%s value is out of range in %s", r.typ, Format(e)).
+	err := errs.New(errs.Meaning, "out-of-range", "%s value is out of range in %s", r.typ, Format(asWritten(e))).
 		WithHint("CAST an operand to a wider type, or use DOUBLE")
 	err.MySQL = mysqlOutOfRange
 	return err

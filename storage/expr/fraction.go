@@ -32,6 +32,23 @@ func fractionOp(e Expr) string {
 	return ""
 }
 
+// asWritten removes from e the steps that only carry a fraction, for a message. The result cannot be evaluated.
+func asWritten(e Expr) Expr {
+	return Rewrite(e, func(x Expr) Expr {
+		if c, ok := x.(*Column); ok && c.Typ == schema.TypeBinary {
+			return &Column{Name: strings.TrimPrefix(c.Name, fractionPrefix), Typ: c.Typ}
+		}
+		switch op := fractionOp(x); op {
+		case "":
+			return x
+		case "value", "round", "residue", "sum", "double":
+			return x.Args()[0]
+		default:
+			return &Call{Name: op, Operands: x.Args(), Typ: x.Type()}
+		}
+	})
+}
+
 func makesFraction(e Expr) bool { return e.Type() == schema.TypeBinary && fractionOp(e) != "" }
 
 // IsPlainFraction reports whether e is the fraction of two columns or constants.

@@ -189,6 +189,46 @@ func TestHistoriesAreLookedUp(t *testing.T) {
 	}
 }
 
+func TestDistancesAreLookedUp(t *testing.T) {
+	r := rand.New(rand.NewPCG(59, 7))
+	one := func(list ...string) string { return list[r.IntN(len(list))] }
+	p, lookups := newPlans(t, historyTable(r, "a", 120), historyTable(r, "b", 150)), wayNamed("all earlier matches")
+
+	const from = " FROM b WHERE b.k = a.k"
+	for _, sql := range []string{
+		"SELECT a.id, l.* FROM a, LATERAL (SELECT COUNT(*), SUM(b.v), MIN($d), MAX($d)" + from + " AND $d $op $n) l",
+		"SELECT a.n, COUNT(*), MIN($d), MAX($d) FROM a $join b ON b.k = a.k AND $n $op $d GROUP BY 1",
+		"SELECT a.id, l.* FROM a, LATERAL (SELECT b.id" + from + " AND $d $op $n ORDER BY $d $near, b.v LIMIT 2) l",
+		"SELECT a.id, (SELECT b.id" + from + " ORDER BY ABS($d), b.n DESC LIMIT 1) FROM a",
+		"SELECT a.id, l.* FROM a, LATERAL (SELECT b.id" + from + " ORDER BY ABS($d) NULLS LAST, b.v LIMIT 3) l",
+		"SELECT a.id, MIN(ABS($d)) FROM a $join b ON b.k = a.k GROUP BY 1",
+		"SELECT * FROM (SELECT a.id, b.v, RANK() OVER (PARTITION BY a.id ORDER BY ABS($d)) r " +
+			"FROM a $join b ON b.k = a.k AND b.t0 IS NOT NULL) l WHERE r = 1",
+	} {
+		for _, distance := range []string{
+			"TIMESTAMPDIFF(MINUTE, x.t0, y.t0)", "TIMESTAMPDIFF(HOUR, x.t0, y.t0)", "TIMESTAMPDIFF(DAY, x.d, y.t0)",
+			"TIMESTAMPDIFF(MONTH, x.t0, y.t1)", "TIMESTAMPDIFF(YEAR, x.t0, y.d)", "DATEDIFF(x.t0, y.d)",
+			"EPOCH(x.t0 - y.t0)", "UNIX_TIMESTAMP(x.t0) - UNIX_TIMESTAMP(y.t0)", "x.v - y.v", "x.n - y.n",
+		} {
+			for _, zone := range []string{"UTC", "Europe/Berlin", "Europe/Berlin"} {
+				tables, op := one("ab", "ba"), one("<", "<=", ">", ">=")
+				sql := strings.NewReplacer("$op", op, "$near", map[byte]string{'<': "DESC"}[op[0]],
+					"$d", strings.NewReplacer("x.", tables[:1]+".", "y.", tables[1:]+".").Replace(distance),
+					"$n", fmt.Sprint(r.IntN(3)-1), "$join", one("JOIN", "LEFT JOIN")).Replace(sql) + " ORDER BY 1, 2"
+				before := lookups.Hits()
+				got := askRowsIn(t, []*conformance.Assay{p.one, p.three}[r.IntN(2)], zone, sql)
+				if lookups.Hits() == before {
+					t.Errorf("all pairs were built: %s", sql)
+				}
+				want := askRowsIn(t, p.one, zone, "SET STATEMENT assay_disable = 'eager, join_ranges' FOR "+sql)
+				if !slices.Equal(got, want) {
+					t.Errorf("in %s: %s\n  got %q, want %q", zone, sql, got, want)
+				}
+			}
+		}
+	}
+}
+
 // Each query is compared with one whose shape keeps the condition or the join away from the subquery's domain.
 func TestDomainsFollowTheOuterQuery(t *testing.T) {
 	r := rand.New(rand.NewPCG(59, 6))

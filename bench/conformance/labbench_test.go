@@ -151,7 +151,7 @@ func BenchmarkSpread(b *testing.B) {
 	defer three.Cluster().Close()
 
 	var sums [2]time.Duration
-	for _, q := range append(workload.LabBench(), largeStates...) {
+	for _, q := range slices.Concat(workload.LabBench(), largeStates, cohortJoins) {
 		b.Run(q.Name, func(b *testing.B) {
 			var took [2][]time.Duration
 			for b.Loop() {
@@ -172,6 +172,22 @@ func BenchmarkSpread(b *testing.B) {
 		})
 	}
 	b.Logf("all: one %s, three %s, ratio %.2f", sums[0], sums[1], float64(sums[1])/float64(sums[0]))
+}
+
+const cohort = " FROM (SELECT patient_id, collected_at FROM labs LIMIT 500) c "
+
+// cohortJoins look up a few patients among all.
+var cohortJoins = []workload.Query{
+	{Name: "cohort-left", SQL: "SELECT COUNT(*), SUM(value)" + cohort + "LEFT JOIN labs USING (patient_id)"},
+	{Name: "cohort-means", SQL: "SELECT MAX(m)" + cohort +
+		"JOIN (SELECT patient_id, AVG(value) m FROM labs GROUP BY 1) x USING (patient_id)"},
+	{Name: "cohort-exists", SQL: "SELECT COUNT(*)" + cohort +
+		"WHERE EXISTS (SELECT 1 FROM labs l WHERE l.patient_id = c.patient_id AND l.collected_at > c.collected_at)"},
+	{Name: "cohort-scalar", SQL: "SELECT MAX((SELECT AVG(value) FROM labs l WHERE l.patient_id = c.patient_id))" + cohort},
+	{Name: "cohort-lateral", SQL: "SELECT SUM(value)" + cohort + ", LATERAL (SELECT value FROM labs l WHERE " +
+		"l.patient_id = c.patient_id AND l.collected_at < c.collected_at ORDER BY l.collected_at DESC LIMIT 1) x"},
+	{Name: "cohort-asof", SQL: "SELECT SUM(value)" + cohort +
+		"ASOF JOIN labs l ON l.patient_id = c.patient_id AND l.collected_at < c.collected_at"},
 }
 
 // largeStates are queries whose nodes must exchange something for nearly every patient or row.

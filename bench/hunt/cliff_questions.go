@@ -2,6 +2,7 @@ package hunt
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 )
 
@@ -31,9 +32,10 @@ func drawQuestions(r random) []question {
 		"$away", direction[2], "$extreme", direction[3], "$few", fmt.Sprint(r.between(2, 5)),
 		"$minutes", fmt.Sprint(minutes), "$seconds", fmt.Sprint(60*minutes), "$high", fmt.Sprint(r.between(90, 98)),
 		"$total", oneOf(r, "SUM", "COUNT", "MAX"),
+		"$exactly", either("TIMESTAMPDIFF(SECOND, d.given, o.taken)", "date_sub('second', d.given, o.taken)"),
 		"$elapsed", either("TIMESTAMPDIFF(MINUTE, d.given, o.taken)", "date_sub('minute', d.given, o.taken)"))
 
-	all := append(nearestQuestions(), append(intervalQuestions(), totalQuestions()...)...)
+	all := slices.Concat(nearestQuestions(), distanceQuestions(), intervalQuestions(), totalQuestions())
 	for _, q := range all {
 		for i := range q.spellings {
 			q.spellings[i][1] = fill.Replace(q.spellings[i][1])
@@ -84,6 +86,33 @@ func nearestQuestions() []question {
 			{"not exists", "SELECT SUM(v) FROM results r WHERE NOT EXISTS (SELECT 1" + nearResult + ")"},
 			{"unmatched", "SELECT SUM(r.v)" + selfPairs + " WHERE o.patient IS NULL"},
 			{"count", "SELECT SUM(v) FROM results r WHERE (SELECT COUNT(*)" + nearResult + ") = 0"},
+		}},
+	}
+}
+
+func distanceQuestions() []question {
+	const (
+		all     = " FROM results o WHERE o.patient = d.patient"
+		closest = "SELECT SUM((SELECT o.v" + all + " ORDER BY ABS(%s), o.id LIMIT 1)) FROM doses d"
+		total   = "SELECT SUM((SELECT $total(o.v)" + all + " AND %s)) FROM doses d"
+	)
+	return []question{
+		{"closest result", [][2]string{
+			{"difference", fmt.Sprintf(closest, "$exactly")},
+			{"epoch", fmt.Sprintf(closest, "EPOCH(o.taken - d.given)")},
+			{"row number", "SELECT SUM(v) FROM (SELECT o.v, ROW_NUMBER() OVER (PARTITION BY d.id " +
+				"ORDER BY ABS($exactly), o.id) n" + dosePairs + "TRUE) x WHERE n = 1"},
+		}},
+		{"time to nearest", [][2]string{
+			{"asof", "SELECT SUM($elapsed) FROM doses d ASOF JOIN results o ON o.patient = d.patient " +
+				"AND o.taken $before d.given"},
+			{"extreme", "SELECT SUM((SELECT $extreme($elapsed)" + nearDose + ")) FROM doses d"},
+			{"ordered", "SELECT SUM((SELECT $elapsed" + nearDose + " ORDER BY 1 $nearest LIMIT 1)) FROM doses d"},
+		}},
+		{"total after a gap", [][2]string{
+			{"shifted", fmt.Sprintf(total, "o.taken >= d.given + INTERVAL $minutes MINUTE")},
+			{"difference", fmt.Sprintf(total, "$elapsed >= $minutes")},
+			{"interval", fmt.Sprintf(total, "o.taken - d.given >= INTERVAL $minutes MINUTE")},
 		}},
 	}
 }

@@ -12,6 +12,15 @@ func (g *generator) history() query {
 		"END AS t1 FROM t WHERE id < %d) ", g.between(5, 9), start, g.magnitude(100, 1200))
 	patient := oneOf(g.random, " AND a.p = b.p", " AND a.p = b.p", " AND a.p = b.p AND a.id <> b.id", "")
 
+	hours := either("TIMESTAMPDIFF(HOUR, a.t0, b.t1)", "date_sub('hour', a.t0, b.t1)")
+	if g.percent(25) {
+		others := " FROM e b WHERE b.t1 IS NOT NULL" + patient
+		apart := fmt.Sprint(" AND ", hours, oneOf(g.random, " < ", " <= ", " > ", " >= "), g.between(0, 4)-2)
+		return inZone("UTC", events+"SELECT a.id AS x1, (SELECT "+oneOf(g.random,
+			"b.v"+others+" ORDER BY ABS("+hours+"), b.id LIMIT 1", "MIN(ABS("+hours+"))"+others,
+			"b.v"+others+apart+" ORDER BY "+hours+", b.id LIMIT 1", "MAX("+hours+") + SUM(b.v)"+others+apart,
+		)+") AS x2 FROM e a")
+	}
 	if g.percent(50) {
 		minutes := either("TIMESTAMPDIFF(MINUTE, b.t0, a.t0)", "date_sub('minute', b.t0, a.t0)")
 		on := oneOf(g.random, "", "a.v > b.v AND ") + oneOf(g.random,

@@ -80,6 +80,8 @@ func randomQuery(r *rand.Rand) string {
 		"WITH c AS (SELECT code, COUNT(*) AS k FROM $T WHERE $P GROUP BY code) SELECT * FROM c a JOIN c b USING (k)",
 		"SELECT (SELECT id FROM $T WHERE $P)",
 		"SELECT id, (SELECT MAX($E) FROM $T b WHERE b.code = a.code AND b.id < a.id) FROM $T a WHERE $P",
+		"SELECT id, (SELECT $E FROM $T b WHERE b.id % 2 = a.id % 2 ORDER BY ABS(b.id % 9 - a.id % 7), b.id LIMIT 1) FROM $T a",
+		"SELECT * FROM (SELECT 1 k, 9 n) a ASOF JOIN (SELECT id, $E e FROM $T WHERE $P) b ON b.id % 2 = k AND b.id < n",
 		"SELECT id, e FROM $T a, LATERAL (SELECT $E e FROM $T b WHERE b.id < a.id ORDER BY b.id DESC LIMIT 2) x WHERE $P",
 		"SELECT COUNT(*) FROM $T JOIN (SELECT n AS k FROM $T) b ON ABS(n - k) <= 1 WHERE $P",
 		"SELECT n + 9223372036854775800, code + 1 FROM $T WHERE $P ORDER BY 1",

@@ -15,6 +15,8 @@ type History struct {
 	Rows *Project // of the right input: the keys, the time, then whatever a window reads
 	Keys int
 
+	BothWays bool // it is one of two, which look before and after each left row
+
 	join    *Join
 	sameKey []expr.Expr // the equalities of its condition
 	bound   crossComparison
@@ -29,7 +31,7 @@ func asHistory(j *Join) *History {
 	var on []expr.Expr
 	var tie crossComparison
 	for _, c := range expr.Conjuncts(j.On) {
-		first, second := splitTieBreak(separateDays(c), left)
+		first, second := splitTieBreak(separateSides(c, left), left)
 		switch test, ok := asCrossComparison(first, left); {
 		case !ok || test.Name == "<>" || !Interchangeable(test.right(), test.right()):
 			return nil

@@ -5,7 +5,6 @@ import (
 
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/kernel/window"
-	"github.com/assaydb/assay/storage/schema"
 )
 
 // BoundedInput returns the window's input, in which a History of which only the nearest rows are kept is bounded on its
@@ -18,57 +17,142 @@ func (n *Window) BoundedInput(pays func(*History) bool) Node {
 	return pick.rewrite(n.Input, func(p firstPick, j *Join) Node { return p.boundJoin(j, n.First.Rows, pays) })
 }
 
+// BoundedInput is that of a window for an aggregate of which only one extreme is asked, such as the least distance.
+func (n *Aggregate) BoundedInput(pays func(*History) bool) Node {
+	pick, ok := n.firstPick()
+	if !ok {
+		return n.Input
+	}
+	return pick.rewrite(n.Input, func(p firstPick, j *Join) Node { return p.boundJoin(j, 1, pays) })
+}
+
 func (p firstPick) boundJoin(j *Join, rows int64, pays func(*History) bool) Node {
 	left, right := columnCount(j.Left), columnCount(j.Right)
-	h, first := asHistory(j), p.firstOnRight(left)
-	if h == nil || first < 0 || Sides(p.order[first], left) != RightSide || h.bound.limitsRight() != p.desc[first] ||
-		!h.boundsBy(p.order[first]) {
+	order, ok := p.nearness(left)
+	if !ok {
 		return nil
 	}
-	time := p.order[first]
-	found := h.withFarthest(time, rows)
-	if found == nil || !pays(h) {
-		return nil
+	widen := func(e expr.Expr, by int) expr.Expr { // for a left side with that many more columns
+		return expr.Remap(e, func(c int) int {
+			if c < left {
+				return c
+			}
+			return c + by
+		})
 	}
-	limits := &Barrier{Input: found} // it must be joined first
 
-	shift := func(c int) int {
-		if c < left {
-			return c
+	added := len(order.searches)
+	limits, on := j.Left, []expr.Expr{widen(j.On, added)}
+	for i, s := range order.searches {
+		h, time := asHistory(j.With(limits, j.Right, widen(And(j.On, s.among), i))), widen(order.time, i)
+		if h == nil || h.bound.limitsRight() != s.latest || !h.boundsBy(time) {
+			return nil
 		}
-		return c + 1
+		h.BothWays = s.among != nil
+		if limits = h.withFarthest(time, rows, order.slack); limits == nil || !pays(h) {
+			return nil
+		}
+
+		time, farthest, op := widen(order.time, added), ColumnRefs(limits)[left+i], "<="
+		if s.latest {
+			op = ">="
+		}
+		within := []expr.Expr{comparison(op, time, farthest), nullTest("is null", farthest)}
+		if h.BothWays { // nothing else drops the rows without a time, and they may come first
+			within = append(within, nullTest("is null", time))
+		} else { // in a form that a range search knows, however it was written
+			on = append(on, widen(comparison(h.bound.Name[:1]+"=", h.bound.Operands[0], h.bound.Operands[1]), added))
+		}
+		on = append(on, &expr.Logic{Op: expr.Or, Operands: within})
 	}
-	farthest := ColumnRefs(limits)[left]
-	within := &expr.Call{Name: "<=", Operands: []expr.Expr{expr.Remap(time, shift), farthest}, Typ: schema.TypeBoolean}
-	if h.bound.limitsRight() {
-		within.Name = ">="
-	}
-	open := &expr.Logic{Op: expr.Or, Operands: []expr.Expr{within, nullTest("is null", farthest)}}
-	near := *h.bound.Call // in a form that a range search knows, however it was written
-	near.Name = near.Name[:1] + "="
-	on := append(slices.Clone(expr.Conjuncts(expr.Remap(j.On, shift))), expr.Remap(&near, shift), open)
-	out := j.With(limits, j.Right, And(on...))
-	return SelectColumns(out, append(Ordinals(0, left), Ordinals(left+1, right)...))
+	out := j.With(&Barrier{Input: limits}, j.Right, And(on...)) // the limits must be joined first
+	return SelectColumns(out, append(Ordinals(0, left), Ordinals(left+added, right)...))
 }
 
-// boundsBy reports whether the inequality compares a time of the right side, or its day.
+// nearness is an order of a left row's matches that follows their time.
+type nearness struct {
+	time     expr.Expr // over the right side
+	slack    int64     // times up to this far apart may tie
+	searches []search
+}
+
+// search looks for the latest or the earliest matches among those that meet a condition, which may be nil.
+type search struct {
+	latest bool
+	among  expr.Expr
+}
+
+// nearness reads the first key that differs between the matches as a time, a difference of times, or the ABS of one.
+func (p firstPick) nearness(left int) (_ nearness, ok bool) {
+	first := p.firstOnRight(left)
+	if first < 0 {
+		return nearness{}, false
+	}
+	if first+1 < len(p.order) &&
+		expr.Equal(expr.Simplify(p.order[first], nil), expr.Simplify(nullTest("is null", p.order[first+1]), nil)) {
+		first++ // NULLS FIRST or LAST
+	}
+	key, desc := p.order[first], p.desc[first]
+	if Sides(key, left) == RightSide {
+		return nearness{key, 0, []search{{latest: desc}}}, true
+	}
+
+	call, absolute := key.(*expr.Call)
+	if absolute = absolute && call.Name == "abs" && !desc; absolute {
+		key = call.Operands[0]
+	}
+	d, ok := asDifference(key, left)
+	if !ok {
+		return nearness{}, false
+	}
+	own, time, grows := d.operands(left)
+	if !absolute { // the quotient 0 spans two units
+		return nearness{time, 2 * d.unit, []search{{latest: grows == desc}}}, true
+	}
+	searches := []search{{true, comparison("<=", time, own)}, {false, comparison(">=", time, own)}}
+	return nearness{time, d.unit, searches}, own.Type() == time.Type()
+}
+
+// boundsBy reports whether the inequality compares a time of the right side, in this form or another. All matches then
+// have that time.
 func (h *History) boundsBy(time expr.Expr) bool {
 	time = ShiftColumns(time, -columnCount(h.Left))
-	for e := h.Rows.Exprs[h.Keys]; !areCopies(h.Rows.Input, time, e); e = e.Args()[0] {
-		if call, ok := e.(*expr.Call); (!ok || call.Name != "datediff") &&
-			(len(e.Args()) != 1 || !e.Args()[0].Type().IsTemporal() || !e.Type().IsTemporal()) {
-			return false
-		}
-	}
-	return true
+	return areCopies(h.Rows.Input, underlyingTime(time), underlyingTime(h.Rows.Exprs[h.Keys]))
 }
 
+// underlyingTime removes the conversions to a day or a number from a time. Each is NULL exactly if the time is.
+func underlyingTime(e expr.Expr) expr.Expr {
+	switch x := e.(type) {
+	case *expr.Cast:
+		if from := x.Operand.Type(); from.IsTemporal() && x.To.IsTemporal() || from.IsExact() && !x.Try {
+			return underlyingTime(x.Operand)
+		}
+	case *expr.Call:
+		if x.Name == "+" && len(x.Operands[1].Args()) == 3 {
+			if time := x.Operands[1].Args()[2]; expr.Equal(e, wallClock(time, longMonth)) {
+				return underlyingTime(time)
+			}
+		}
+		varying := slices.DeleteFunc(slices.Clone(x.Operands), func(o expr.Expr) bool {
+			l, ok := o.(*expr.Literal)
+			return ok && !l.Value.Null
+		})
+		if len(varying) == 1 && slices.Contains(timeConversions, x.Name) {
+			return underlyingTime(varying[0])
+		}
+	}
+	return e
+}
+
+var timeConversions = []string{"datediff", "timestampdiff", "elapsed", "interval_part", "unix_timestamp"}
+
 // withFarthest returns the left columns and a time that so many matches of each row reach, or NULL. Any matches will do
-// for that. Those that the lookup finds are the nearest but for ties, so few other rows reach it.
-func (h *History) withFarthest(time expr.Expr, rows int64) Node {
+// for that. Those that the lookup finds are the nearest but for ties, so few other rows reach it. The time is moved
+// further away by slack.
+func (h *History) withFarthest(time expr.Expr, rows, slack int64) Node {
 	name := "max"
 	if h.bound.limitsRight() {
-		name = "min"
+		name, slack = "min", -slack
 	}
 	extreme, err := ResolveCall(name, time)
 	lag, lagErr := window.Resolve("lag", time.Type(), rows-1, window.DefaultFrame())
@@ -84,6 +168,9 @@ func (h *History) withFarthest(time expr.Expr, rows int64) Node {
 	})
 	left := columnCount(h.Left)
 	out, results := SelectColumns(found, Ordinals(0, left)), ColumnRefs(found)[left+1:]
+	if slack != 0 {
+		results[1] = intCall("+", results[1], intLiteral(slack))
+	}
 	enough := []expr.Expr{nullTest("is not null", results[0])}
 	out.AddColumn(&expr.Case{Whens: enough, Thens: results[1:], Typ: time.Type()}, "farthest")
 	return out

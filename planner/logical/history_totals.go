@@ -87,6 +87,11 @@ func (t *runningTotals) matched() expr.Expr {
 
 func (t *runningTotals) result(c Call) expr.Expr {
 	name, exact := c.Spec.Name, c.Spec.Result.IsExact()
+	if (name == "min" || name == "max") && len(c.Args) == 1 {
+		if d, ok := asDifference(c.Args[0], t.left); ok && c.Args[0].Type() == c.Spec.Result {
+			return t.extremeOf(d, name)
+		}
+	}
 	unfit := func(e expr.Expr) bool { return Sides(e, t.left)&LeftSide != 0 }
 	t.failed = len(c.Args) > 1 && t.padded || len(c.Spec.Order) > 0 || slices.ContainsFunc(c.Args, unfit)
 	if t.failed {
@@ -110,12 +115,37 @@ func (t *runningTotals) result(c Call) expr.Expr {
 	return nil
 }
 
+// extremeOf computes the MIN or MAX of a difference, such as the days since the last result, from an extreme of the
+// right side's value.
+func (t *runningTotals) extremeOf(d difference, name string) expr.Expr {
+	own, other, grows := d.operands(t.left)
+	extreme := t.resolve("min", other)
+	if grows == (name == "max") {
+		extreme = t.resolve("max", other)
+	}
+	if t.failed = t.failed || extreme.Spec.Result != other.Type(); t.failed {
+		return nil
+	}
+
+	from, to := own, t.total(extreme)
+	if !grows {
+		from, to = to, from
+	}
+	if t.single {
+		return d.of(from, to)
+	}
+	return t.combine(name, d.of(from, to))
+}
+
 // total returns the result of c over the matches of one left row.
 func (t *runningTotals) total(c Call) expr.Expr {
 	running := window.Spec{Name: c.Spec.Name, Aggregate: &c.Spec, Frame: window.DefaultFrame(), Result: c.Spec.Result}
 	call, padding := WindowCall{Spec: running, Name: c.Name}, intLiteral(1)
 	for _, arg := range c.Args {
 		call.Args, padding = append(call.Args, t.addColumn(arg)), expr.Fold(expr.Rewrite(arg, columnAsNull), nil)
+		if _, plain := underlyingTime(arg).(*expr.Column); plain { // folding needs a time zone
+			padding = &expr.Literal{Value: schema.NullValue(arg.Type())}
+		}
 	}
 	t.calls = append(t.calls, call)
 	total := &expr.Column{Index: t.left + len(t.calls), Name: c.Name, Typ: c.Spec.Result}

@@ -35,14 +35,18 @@ func (n *Window) firstPick() (pick firstPick) {
 
 // NearestInput returns the aggregate's input, with Nearest set on a join of which only one extreme is asked.
 func (n *Aggregate) NearestInput() Node {
+	if pick, ok := n.firstPick(); ok {
+		return pick.rewrite(n.Input, firstPick.markJoin)
+	}
+	return n.Input
+}
+
+func (n *Aggregate) firstPick() (_ firstPick, ok bool) {
 	if len(n.Calls) != 1 || len(n.Calls[0].Args) != 1 {
-		return n.Input
+		return firstPick{}, false
 	}
-	c := n.Calls[0]
-	if c.Spec.Name != "min" && c.Spec.Name != "max" {
-		return n.Input
-	}
-	return firstPick{n.Keys, c.Args, []bool{c.Spec.Name == "max"}}.rewrite(n.Input, firstPick.markJoin)
+	name := n.Calls[0].Spec.Name
+	return firstPick{n.Keys, n.Calls[0].Args, []bool{name == "max"}}, name == "min" || name == "max"
 }
 
 // firstPick says that only the first row of each group counts.

@@ -14,11 +14,12 @@ func (b *builder) planAggregate(n *logical.Aggregate) (subplan, error) {
 		return b.planBranchAggregates(branches)
 	}
 
-	if grouped := b.groupBelowLookups(n); grouped != nil {
-		return b.planInput(grouped)
-	}
-
 	in, whole := b.aggregateInput(n)
+	if in == n.Input {
+		if grouped := b.groupBelowLookups(n); grouped != nil {
+			return b.planInput(grouped)
+		}
+	}
 	p, err := b.planInput(in)
 	if err != nil || whole {
 		return p, err

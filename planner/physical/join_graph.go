@@ -33,8 +33,9 @@ type relation struct {
 	keys     []*[2]keySide     // its equalities; set by findKeys
 	first    int               // its first column
 	input    subplan
-	rows     float64 // estimate
-	baseRows float64 // estimate before filtering
+	rows     float64   // estimate
+	baseRows float64   // estimate before filtering
+	alone    *estimate // cached by reducedInput
 }
 
 type graphColumn struct {

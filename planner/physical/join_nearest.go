@@ -2,6 +2,7 @@ package physical
 
 import (
 	"cmp"
+	"time"
 
 	"github.com/assaydb/assay/planner/logical"
 )
@@ -15,6 +16,7 @@ const (
 
 const (
 	maxHistoryRows = 1 << 22 // of one key, which a window holds in memory
+	minBothWays    = 24      // rows of a key, from which two lookups can beat pairing them
 	guessedKeys    = 1000    // of a history without statistics
 )
 
@@ -42,7 +44,12 @@ func (b *builder) aggregateInput(n *logical.Aggregate) (_ logical.Node, whole bo
 	if totals := n.RunningTotals(b.sortingPays); totals != nil {
 		return totals, true
 	}
-	return n.Input, false
+	if b.opts.NoSecondScan {
+		return n.Input, false
+	}
+	in := n.BoundedInput(b.sortingPays)
+	b.plan.ScansTwice = b.plan.ScansTwice || in != n.Input
+	return in, false
 }
 
 // sortingPays reports whether a history is better looked up than paired.
@@ -50,26 +57,34 @@ func (b *builder) sortingPays(h *logical.History) bool {
 	if h.ReadsLeftTwice() && b.opts.NoSecondScan {
 		return false
 	}
-	left, _ := b.estimateAlone(h.Left, 0)
-	right, keys := b.estimateAlone(h.Rows, h.Keys)
-	pays := !isLopsided(left, right, keys) && right <= maxHistoryRows*cmp.Or(keys, guessedKeys)
+	left, right := b.estimateAlone(h.Left, 0).rows, b.estimateAlone(h.Rows, h.Keys)
+	pays := !isLopsided(left, right.rows, right.values) &&
+		right.rows <= maxHistoryRows*cmp.Or(right.values, guessedKeys) &&
+		(!h.BothWays || right.rows >= minBothWays*right.values)
 	wayHistory.HitIf(pays)
 	b.plan.ScansTwice = b.plan.ScansTwice || pays && h.ReadsLeftTwice()
 	return pays
 }
 
-// estimateAlone plans n apart from the query. It returns its rows, and the values of its first columns if known.
-func (b *builder) estimateAlone(n logical.Node, columns int) (rows, values float64) {
+// estimate describes a subplan.
+type estimate struct {
+	rows   float64
+	values float64 // of its first columns; 0 if unknown
+	work   time.Duration
+}
+
+// estimateAlone plans n apart from the query.
+func (b *builder) estimateAlone(n logical.Node, columns int) estimate {
 	opts := b.opts
 	opts.NoEager = true // or each level of subqueries would double the planning
 	alone := newBuilder(n, b.snap, opts, b.zone)
 	p, err := alone.planInput(n)
 	if err != nil {
-		return 0, 0 // the query's own plan reports it
+		return estimate{} // the query's own plan reports it
 	}
 	r := &relation{input: p}
 	(&joinGraph{b: alone}).estimateRelation(r)
-	return r.rows, alone.distinctGroups(p.node, ordinalRange(0, columns))
+	return estimate{r.rows, alone.distinctGroups(p.node, ordinalRange(0, columns)), alone.workSoFar()}
 }
 
 // isLopsided reports whether the right side is too large to be sorted for so few left rows. keys is 0 if unknown.

@@ -15,7 +15,7 @@ func (b *builder) planJoins(n logical.Node) (subplan, error) {
 	out := g.addTree(n)
 	for i, r := range g.relations {
 		var err error
-		if r.input, err = b.planInput(r.node); err != nil {
+		if r.input, err = b.planInput(g.reducedInput(i)); err != nil {
 			return subplan{}, err
 		}
 		g.applyLocalPredicates(i)

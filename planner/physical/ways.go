@@ -15,6 +15,7 @@ var (
 	wayWindowJoin    = ways.Taken("plan: window totals as a join")
 	wayNearest       = ways.Taken("plan: first matches by an ASOF join")
 	wayHistory       = ways.Taken("plan: a window in place of all earlier matches")
+	wayReduction     = ways.Taken("plan: a join's input reduced by the other's keys")
 	wayLeftTopN      = ways.Taken("plan: top-N below a left join")
 	wayLazySegments  = ways.Taken("plan: segments listed lazily")
 )

@@ -14,7 +14,7 @@ var infallibleFunctions = []string{
 	"datediff", "timestampdiff", "date_trunc", "to_seconds", "time_to_sec", "unix_timestamp", "dayname", "monthname",
 	"length", "char_length", "instr", "locate", "find_in_set", "strcmp", "starts_with", "ends_with", "contains",
 	"lower", "upper", "left", "right", "substring", "substring_index", "trim", "ltrim", "rtrim",
-	RowKey, RandomDraw, CollationLetters, CollationKey,
+	"elapsed", "interval_part", RowKey, RandomDraw, CollationLetters, CollationKey,
 }
 
 // Infallible reports whether e is known to give no error (by overflow, for example) and no warning for any row. Every

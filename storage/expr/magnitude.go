@@ -61,6 +61,8 @@ func callMagnitude(c *Call) float64 {
 		return magnitude(c.Operands[0])
 	case "length", "char_length", "datediff":
 		return 1 << 33
+	case "unix_timestamp":
+		return 1 << 44
 	}
 	if isTimeField(name) && c.Typ.Kind == schema.Int64 {
 		return 1 << 33

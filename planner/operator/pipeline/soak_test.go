@@ -62,7 +62,7 @@ func (c *countedScan) Next(ctx context.Context) (*batch.Batch, error) {
 	if c.texts {
 		b := batch.NewBuilder(schema.TypeVarchar, len(x))
 		for _, k := range x {
-			c.text = fmt.Appendf(c.text[:0], c.form(), k)
+			c.text = c.appendText(c.text[:0], k)
 			b.Bytes(c.text)
 		}
 		v = b.Finish()
@@ -73,11 +73,11 @@ func (c *countedScan) Next(ctx context.Context) (*batch.Batch, error) {
 // countedStep is how far apart numbers are: too far for bitmaps.
 const countedStep = 20_011
 
-func (c counted) form() string {
+func (c counted) appendText(to []byte, k int64) []byte {
 	if c.long {
-		return "SAMPLE-%013d"
+		return fmt.Appendf(to, "SAMPLE-%013d", k*countedStep)
 	}
-	return "P%09d"
+	return fmt.Appendf(to, "P%09d", k)
 }
 
 func (c counted) column() int {
@@ -115,7 +115,7 @@ func (c counted) want(query string) string {
 	}
 	least := "0"
 	if c.texts {
-		least = fmt.Sprintf(c.form(), 0)
+		least = string(c.appendText(nil, 0))
 	}
 	return fmt.Sprintf("%d|%d|%s", c.rows, c.rows, least)
 }
@@ -132,7 +132,8 @@ func askMany(t *testing.T, c counted, grant int64) {
 			}
 
 			spilled := spilledBytes(stats)
-			fits := name == "count distinct" && 12*c.rows < grant // a number takes one word
+			// A number takes one word, and one of consecutive identifiers a bit.
+			fits := name == "count distinct" && (12*c.rows < grant || c.texts && !c.long)
 			if spilled == 0 && !fits || memory.Peak() > grant || memory.Used() != 0 {
 				t.Errorf("%d bytes spilled, peak %d of a grant of %d, %d still reserved",
 					spilled, memory.Peak(), grant, memory.Used())
@@ -211,7 +212,7 @@ func sortMany(t *testing.T, c counted, grant int64) {
 			}
 
 			for i := range b.Len {
-				if text = fmt.Appendf(text[:0], c.form(), next); c.texts &&
+				if text = c.appendText(text[:0], next); c.texts &&
 					string(b.Cols[0].Bytes(i)) != string(text) || !c.texts && b.Cols[0].Int64(i) != next*countedStep {
 					t.Fatalf("row %d is out of order: %v", next, b.Cols[0].Value(i))
 				}

@@ -228,7 +228,7 @@ func (t *frequencies) Merge(r *accum.Rows, state []*batch.Vector) error {
 		for b = b[1:]; len(b) > 0; {
 			_, rest, ok := accum.DecodeValue(t.spec.Args[0], b)
 			n, w := binary.Uvarint(rest)
-			if !ok || w <= 0 || n > 1<<62 {
+			if !ok || w <= 0 || n == 0 || n > 1<<62 {
 				err = accum.CorruptState(t.spec.Name)
 				return
 			}

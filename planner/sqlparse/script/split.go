@@ -2,6 +2,7 @@ package script
 
 import (
 	"strings"
+	"unicode/utf8"
 )
 
 // Split splits a script at semicolons outside strings, quoted names and comments, like the MySQL client. It
@@ -17,7 +18,7 @@ func Split(script string) []string {
 				out = append(out, strings.TrimSpace(script[start:i]))
 			}
 			start, content = i+1, false
-		case !isSpace(script[i]) && !commentAt(script, i), strings.HasPrefix(script[i:], "/*!"):
+		case !isBlank(script[i:n]) && !commentAt(script, i), strings.HasPrefix(script[i:], "/*!"):
 			content = true
 		}
 		i = n
@@ -28,6 +29,9 @@ func Split(script string) []string {
 	}
 	return out
 }
+
+// isBlank includes no-break spaces, which come with text that is pasted from a document.
+func isBlank(token string) bool { return strings.TrimSpace(token) == "" }
 
 func isSpace(c byte) bool {
 	return c == ' ' || c == '\t' || c == '\n' || c == '\r' || c == '\f' || c == '\v'
@@ -49,7 +53,7 @@ func commentAt(s string, i int) bool {
 	return !strings.Contains(line, ";") || isSpace(line[0]) || before == "" || strings.HasSuffix(before, "\n")
 }
 
-// tokenEnd returns the end of the string, quoted name, comment or single byte at i.
+// tokenEnd returns the end of the string, quoted name, comment or single character at i.
 func tokenEnd(s string, i int) int {
 	switch c := s[i]; {
 	case strings.HasPrefix(s[i:], "/*"):
@@ -65,7 +69,8 @@ func tokenEnd(s string, i int) int {
 	case c == '\'' || c == '"' || c == '`':
 		return quoteEnd(s, i)
 	}
-	return i + 1
+	_, size := utf8.DecodeRuneInString(s[i:])
+	return i + size
 }
 
 func quoteEnd(s string, i int) int {
@@ -86,7 +91,7 @@ func IsComplete(text string) bool {
 	last := byte(0)
 	for i := 0; i < len(text); {
 		n := tokenEnd(text, i)
-		if !isSpace(text[i]) && !commentAt(text, i) {
+		if !isBlank(text[i:n]) && !commentAt(text, i) {
 			last = text[i]
 			if n > i+1 {
 				last = 'x'

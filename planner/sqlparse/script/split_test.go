@@ -39,7 +39,7 @@ func TestEndsStatement(t *testing.T) {
 }
 
 func FuzzSplitStatements(f *testing.F) {
-	for _, s := range []string{"a;b", "'", "--", "/*", "`;`;", "\\"} {
+	for _, s := range []string{"a;b", "'", "--", "/*", "`;`;", "\\", "a;\u00a0"} {
 		f.Add(s)
 	}
 	f.Fuzz(func(t *testing.T, s string) {

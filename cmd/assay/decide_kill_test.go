@@ -91,6 +91,11 @@ func (d *decisionRun) post(url, body string, want ...int) bool {
 		return false
 	}
 
+	if resp.StatusCode == http.StatusTooManyRequests { // unfinished sources pile up over many kills
+		time.Sleep(100 * time.Millisecond)
+		return d.post(url, body, want...)
+	}
+
 	var r struct {
 		ID string `json:"delivery_id"`
 	}

@@ -28,12 +28,12 @@ var accessStatements = []string{
 // checkAccessText requires a tree or a classified error that does not quote what Redact removes.
 func checkAccessText(t *testing.T, text string) {
 	stmt, err := sqlparse.Parse(text)
-	e := errs.As(err)
+	e, redacted := errs.As(err), strings.ToValidUTF8(sqlparse.Redact(text), "") // as in an excerpt
 	switch {
 	case err == nil && stmt != nil:
 	case e == nil || e.Kind == errs.Internal:
 		t.Fatalf("%q: %v", text, err)
-	case strings.Contains(fmt.Sprint(e, e.SQL), "canary") && !strings.Contains(sqlparse.Redact(text), "canary"):
+	case strings.Contains(fmt.Sprint(e, e.SQL), "canary") && !strings.Contains(redacted, "canary"):
 		t.Fatalf("%q: %v at %v", text, e, e.SQL)
 	}
 }

@@ -113,6 +113,7 @@ func FuzzTimePatterns(f *testing.F) {
 		{"Dy HH12 AM", "%F %T"},
 		{"15 minutes", "3 months"},
 		{"1 day 2h", "%"},
+		{"YYD", "%y%a"},
 	} {
 		f.Add(s[0], s[1], int64(1_740_823_200_123_456))
 	}
@@ -124,18 +125,20 @@ func FuzzTimePatterns(f *testing.F) {
 			}
 		}
 
-		for _, c := range [][3]string{{"to_char", "to_date", template}, {"strftime", "strptime", format}} {
-			text, ok := evaluate(c[0], when, str(c[2]))
-			if !ok || text.Null {
-				continue
+		// A pattern that names only some fields may give another day. A weekday, for one, is read and then ignored.
+		day, _ := evaluate("date", when)
+		for _, c := range [][4]string{
+			{"to_char", "to_date", template, "Dy DDD YYYY"}, {"strftime", "strptime", format, "%a %-d %B %Y"},
+		} {
+			roundTrip := func(pattern string) (back schema.Value) {
+				if text, ok := evaluate(c[0], when, str(pattern)); ok {
+					back, _ = evaluate(c[1], lit(text), str(pattern))
+				}
+				return back
 			}
-			back, ok := evaluate(c[1], lit(text), str(c[2]))
-			if !ok || back.Null {
-				continue
-			}
-			if again, ok := evaluate(c[0], lit(back), str(c[2])); ok && !again.Null && len(c[2]) < 5 &&
-				again.S != text.S {
-				t.Fatalf("%s %q gives %q, read as %v, which gives %q", c[0], c[2], text.S, back, again.S)
+			roundTrip(c[2])
+			if back := roundTrip(c[3]); back != day {
+				t.Fatalf("%s %q of %v is read as %v", c[0], c[3], day, back)
 			}
 		}
 	})

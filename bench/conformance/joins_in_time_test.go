@@ -217,7 +217,8 @@ func TestDistancesAreLookedUp(t *testing.T) {
 					"$n", fmt.Sprint(r.IntN(3)-1), "$join", one("JOIN", "LEFT JOIN")).Replace(sql) + " ORDER BY 1, 2"
 				before := lookups.Hits()
 				got := askRowsIn(t, []*conformance.Assay{p.one, p.three}[r.IntN(2)], zone, sql)
-				if lookups.Hits() == before {
+				months := strings.Contains(sql, "MONTH") || strings.Contains(sql, "YEAR")
+				if lookups.Hits() == before && (!months || strings.Contains(sql, "COUNT")) {
 					t.Errorf("all pairs were built: %s", sql)
 				}
 				want := askRowsIn(t, p.one, zone, "SET STATEMENT assay_disable = 'eager, join_ranges' FOR "+sql)

@@ -102,7 +102,7 @@ func (p firstPick) nearness(left int) (_ nearness, ok bool) {
 		key = call.Operands[0]
 	}
 	d, ok := asDifference(key, left)
-	if !ok {
+	if !ok || d.unit >= longMonth { // so many rows would tie that searching them costs more than it saves
 		return nearness{}, false
 	}
 	own, time, grows := d.operands(left)

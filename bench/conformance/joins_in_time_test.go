@@ -230,6 +230,17 @@ func TestDistancesAreLookedUp(t *testing.T) {
 	}
 }
 
+// The second lookup follows the first, and must know that it serves as many rows.
+func TestClosestRowInALargerTableIsLookedUpBothWays(t *testing.T) {
+	r := rand.New(rand.NewPCG(59, 8))
+	p := newPlans(t, historyTable(r, "a", 150), historyTable(r, "b", 900))
+	const sql = "SELECT a.id, (SELECT b.v FROM b WHERE b.k = a.k ORDER BY ABS(EPOCH(b.t0 - a.t0)), b.id LIMIT 1) FROM a"
+	p.ask(sql)
+	if plan := strings.Join(askRowsIn(t, p.one, "UTC", "EXPLAIN "+sql), "\n"); strings.Count(plan, "join asof") != 2 {
+		t.Errorf("want a lookup in each direction:\n%s", plan)
+	}
+}
+
 // Each query is compared with one whose shape keeps the condition or the join away from the subquery's domain.
 func TestDomainsFollowTheOuterQuery(t *testing.T) {
 	r := rand.New(rand.NewPCG(59, 6))

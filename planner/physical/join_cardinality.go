@@ -27,6 +27,11 @@ func (g *joinGraph) estimateRelation(r *relation) {
 				r.baseRows = math.Min(groups, r.baseRows*rowsPerGroup)
 				r.rows = math.Max(r.baseRows*fraction, 1)
 			}
+		case *fragment.HashJoin:
+			if x.Kind == fragment.AsofJoin { // it returns each left row once
+				r.baseRows = max(r.baseRows, float64(x.ProbeRows))
+				r.rows = max(float64(x.ProbeRows)*fraction, 1)
+			}
 		case *fragment.Scan:
 			if r.input.baseRows > 0 {
 				r.baseRows = float64(r.input.baseRows)

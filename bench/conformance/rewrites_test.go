@@ -96,7 +96,7 @@ func BenchmarkRewrites(b *testing.B) {
 	}
 
 	for _, q := range rewritten {
-		b.Run(q.name, func(b *testing.B) { compareSwitch(b, a, q.sql, q.off) })
+		b.Run(q.name, func(b *testing.B) { compareSwitch(b, a, q.sql, planner.Request{SQL: q.sql, Debug: q.off}) })
 	}
 }
 
@@ -112,12 +112,12 @@ func setting(b *testing.B, name string, usual float64) float64 {
 	return v
 }
 
-func compareSwitch(b *testing.B, a *conformance.Assay, sql string, off planner.Debug) {
+func compareSwitch(b *testing.B, a *conformance.Assay, sql string, off planner.Request) {
 	var took [2][]time.Duration
 	for i := 0; b.Loop(); i++ {
-		for k, d := range []planner.Debug{{}, off} {
+		for k, request := range []planner.Request{{SQL: sql}, off} {
 			begin := engine.ProcessCPU(os.Getpid())
-			if _, _, err := a.Ask(b.Context(), &planner.Request{SQL: sql, Debug: d}); err != nil {
+			if _, _, err := a.Ask(b.Context(), &request); err != nil {
 				b.Fatal(err)
 			}
 			if i > 0 { // the first time pages are read

@@ -98,7 +98,7 @@ func TestSpellingsOfTheNearestRow(t *testing.T) {
 		{true, fmt.Sprintf(ranked, "ROW_NUMBER", "a.id", "$order", "a $join b")},
 		{true, fmt.Sprintf(ranked, "ROW_NUMBER", "a.n", "a.k, $order", "b JOIN a")},
 		{false, fmt.Sprintf(ranked, "ROW_NUMBER", "a.id, b.n", "$order", "a $join b")},
-		{false, fmt.Sprintf(ranked, "ROW_NUMBER", "a.id", "b.n, $order", "a $join b")},
+		{false, fmt.Sprintf(ranked, "ROW_NUMBER", "a.id", "b.n - a.n, $order", "a $join b")},
 		{false, fmt.Sprintf(ranked, "ROW_NUMBER", "a.id", "$order", "b LEFT JOIN a")},
 		{false, "SELECT a.n, $extreme FROM (SELECT * FROM a ORDER BY id LIMIT 3) a $join b ON $on GROUP BY a.n"},
 	} {

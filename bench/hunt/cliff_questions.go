@@ -35,7 +35,8 @@ func drawQuestions(r random) []question {
 		"$exactly", either("TIMESTAMPDIFF(SECOND, d.given, o.taken)", "date_sub('second', d.given, o.taken)"),
 		"$elapsed", either("TIMESTAMPDIFF(MINUTE, d.given, o.taken)", "date_sub('minute', d.given, o.taken)"))
 
-	all := slices.Concat(nearestQuestions(), distanceQuestions(), intervalQuestions(), totalQuestions())
+	all := slices.Concat(nearestQuestions(), distanceQuestions(), intervalQuestions(), totalQuestions(),
+		combinedQuestions())
 	for _, q := range all {
 		for i := range q.spellings {
 			q.spellings[i][1] = fill.Replace(q.spellings[i][1])
@@ -162,6 +163,32 @@ func totalQuestions() []question {
 		{"means of a few", [][2]string{
 			{"join", "SELECT COUNT(*) FROM results JOIN " + perPatient + " USING (patient) WHERE id < 20 AND v > m"},
 			{"scalar", "SELECT COUNT(*) FROM results r WHERE id < 20 AND v > " + ownMean},
+		}},
+	}
+}
+
+// combinedQuestions ask more of a history than its nearest row or one total.
+func combinedQuestions() []question {
+	const (
+		earlier  = dosePairs + "o.taken $before d.given"
+		patients = " JOIN (SELECT DISTINCT patient FROM doses WHERE v > 50) p ON p.patient = d.patient"
+	)
+	return []question{
+		{"two totals", [][2]string{
+			{"lateral", "SELECT SUM(n + s) FROM doses d, LATERAL (SELECT COUNT(*) n, SUM(o.v) s" + nearDose + ") x"},
+			{"scalars", "SELECT SUM((SELECT COUNT(*)" + nearDose + ") + (SELECT SUM(o.v)" + nearDose + ")) FROM doses d"},
+		}},
+		{"total in a cohort", [][2]string{
+			{"scalar", "SELECT SUM((SELECT $total(o.v)" + nearDose + ")) FROM doses d" + patients},
+			{"joined last", "SELECT SUM(x) FROM (SELECT $total(o.v) x" + earlier + patients + " GROUP BY d.id) t"},
+		}},
+		{"peak", [][2]string{
+			{"extreme", "SELECT SUM((SELECT MAX(o.v)" + nearDose + ")) FROM doses d"},
+			{"ordered", "SELECT SUM((SELECT o.v" + nearDose + " ORDER BY o.v DESC LIMIT 1)) FROM doses d"},
+		}},
+		{"any result", [][2]string{
+			{"exists", "SELECT COUNT(*) FROM doses d WHERE EXISTS (SELECT 1" + nearDose + ")"},
+			{"distinct", "SELECT COUNT(DISTINCT d.id)" + earlier},
 		}},
 	}
 }

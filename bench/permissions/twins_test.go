@@ -83,6 +83,8 @@ func randomQuery(r *rand.Rand) string {
 		"SELECT id, (SELECT $E FROM $T b WHERE b.id % 2 = a.id % 2 ORDER BY ABS(b.id % 9 - a.id % 7), b.id LIMIT 1) FROM $T a",
 		"SELECT * FROM (SELECT 1 k, 9 n) a ASOF JOIN (SELECT id, $E e FROM $T WHERE $P) b ON b.id % 2 = k AND b.id < n",
 		"SELECT id, e FROM $T a, LATERAL (SELECT $E e FROM $T b WHERE b.id < a.id ORDER BY b.id DESC LIMIT 2) x WHERE $P",
+		"SELECT id, (SELECT b.id FROM $T b WHERE b.id < a.id ORDER BY $E, 1 LIMIT 1) FROM $T a WHERE $P",
+		"SELECT i, MAX($E) FROM (SELECT id i FROM $T) a JOIN $T ON id < i JOIN (SELECT n k FROM $T) c ON k = n GROUP BY i",
 		"SELECT COUNT(*) FROM $T JOIN (SELECT n AS k FROM $T) b ON ABS(n - k) <= 1 WHERE $P",
 		"SELECT n + 9223372036854775800, code + 1 FROM $T WHERE $P ORDER BY 1",
 	)

@@ -15,7 +15,7 @@ type History struct {
 	Rows *Project // of the right input: the keys, the time, then whatever a window reads
 	Keys int
 
-	BothWays bool // it is one of two, which look before and after each left row
+	Costly bool // it pays only for long histories, as when it is one of two that look before and after each left row
 
 	join    *Join
 	sameKey []expr.Expr // the equalities of its condition

@@ -14,7 +14,12 @@ func (n *Window) BoundedInput(pays func(*History) bool) Node {
 		return n.Input
 	}
 	pick := (&Window{Input: n.Input, Partition: n.Partition, Order: n.Order}).firstPick() // all ties are kept
-	return pick.rewrite(n.Input, func(p firstPick, j *Join) Node { return p.boundJoin(j, n.First.Rows, pays) })
+	return pick.rewrite(n.Input, func(p firstPick, j *Join) Node {
+		if out := p.boundJoin(j, n.First.Rows, pays); out != nil || n.First.Rows > 1 {
+			return out
+		}
+		return p.peakJoin(j, pays)
+	})
 }
 
 // BoundedInput is that of a window for an aggregate of which only one extreme is asked, such as the least distance.
@@ -27,28 +32,21 @@ func (n *Aggregate) BoundedInput(pays func(*History) bool) Node {
 }
 
 func (p firstPick) boundJoin(j *Join, rows int64, pays func(*History) bool) Node {
-	left, right := columnCount(j.Left), columnCount(j.Right)
-	order, ok := p.nearness(left)
+	left := columnCount(j.Left)
+	order, ok := p.nearness(j)
 	if !ok {
 		return nil
 	}
-	widen := func(e expr.Expr, by int) expr.Expr { // for a left side with that many more columns
-		return expr.Remap(e, func(c int) int {
-			if c < left {
-				return c
-			}
-			return c + by
-		})
-	}
+	widen := func(e expr.Expr, by int) expr.Expr { return widenLeft(e, left, by) }
 
 	added := len(order.searches)
-	limits, on := j.Left, []expr.Expr{widen(j.On, added)}
+	limits, on := j.Left, []expr.Expr(nil)
 	for i, s := range order.searches {
 		h, time := asHistory(j.With(limits, j.Right, widen(And(j.On, s.among), i))), widen(order.time, i)
 		if h == nil || h.bound.limitsRight() != s.latest || !h.boundsBy(time) {
 			return nil
 		}
-		h.BothWays = s.among != nil
+		h.Costly = s.among != nil || p.restated
 		if limits = h.withFarthest(time, rows, order.slack); limits == nil || !pays(h) {
 			return nil
 		}
@@ -58,15 +56,62 @@ func (p firstPick) boundJoin(j *Join, rows int64, pays func(*History) bool) Node
 			op = ">="
 		}
 		within := []expr.Expr{comparison(op, time, farthest), nullTest("is null", farthest)}
-		if h.BothWays { // nothing else drops the rows without a time, and they may come first
+		if s.among != nil { // nothing else drops the rows without a time, and they may come first
 			within = append(within, nullTest("is null", time))
 		} else { // in a form that a range search knows, however it was written
 			on = append(on, widen(comparison(h.bound.Name[:1]+"=", h.bound.Operands[0], h.bound.Operands[1]), added))
 		}
 		on = append(on, &expr.Logic{Op: expr.Or, Operands: within})
 	}
-	out := j.With(&Barrier{Input: limits}, j.Right, And(on...)) // the limits must be joined first
-	return SelectColumns(out, append(Ordinals(0, left), Ordinals(left+added, right)...))
+	return narrowed(j, limits, And(on...))
+}
+
+// narrowed returns j with a further condition. It reads limits, which adds columns to the left side, then the right.
+func narrowed(j *Join, limits Node, on expr.Expr) Node {
+	left, wide := columnCount(j.Left), columnCount(limits)
+	on = And(widenLeft(j.On, left, wide-left), on)
+	out := j.With(&Barrier{Input: limits}, j.Right, on) // the limits must be joined first
+	return SelectColumns(out, append(Ordinals(0, left), Ordinals(wide, columnCount(j.Right))...))
+}
+
+// widenLeft rewrites an expression over a join for a left side with more columns.
+func widenLeft(e expr.Expr, left, by int) expr.Expr {
+	return expr.Remap(e, func(c int) int {
+		if c < left {
+			return c
+		}
+		return c + by
+	})
+}
+
+// leadingKey is the first key of an order that differs between the matches of a left row.
+type leadingKey struct {
+	value            expr.Expr
+	desc, nullsFirst bool
+}
+
+func (p firstPick) leadingKey(j *Join) (_ leadingKey, ok bool) {
+	first := p.firstOnRight(columnCount(j.Left))
+	if first < 0 {
+		return leadingKey{}, false
+	}
+	if first+1 < len(p.order) && j.isNullTestOf(p.order[first], p.order[first+1]) {
+		return leadingKey{p.order[first+1], p.desc[first+1], p.desc[first]}, true // NULLS FIRST or LAST
+	}
+	return leadingKey{p.order[first], p.desc[first], !p.desc[first]}, true
+}
+
+// isNullTestOf reports whether test is "value IS NULL". In a subquery, the right side has already computed it.
+func (n *Join) isNullTestOf(test, value expr.Expr) bool {
+	pair, left := []expr.Expr{test, nullTest("is null", value)}, columnCount(n.Left)
+	if p, ok := n.Right.(*Project); ok && Sides(test, left)|Sides(value, left) == RightSide {
+		for i, e := range pair {
+			if pair[i], ok = substituteBounded(ShiftColumns(e, -left), p.Exprs); !ok {
+				return false
+			}
+		}
+	}
+	return expr.Equal(expr.Simplify(pair[0], nil), expr.Simplify(pair[1], nil))
 }
 
 // nearness is an order of a left row's matches that follows their time.
@@ -82,17 +127,13 @@ type search struct {
 	among  expr.Expr
 }
 
-// nearness reads the first key that differs between the matches as a time, a difference of times, or the ABS of one.
-func (p firstPick) nearness(left int) (_ nearness, ok bool) {
-	first := p.firstOnRight(left)
-	if first < 0 {
+// nearness reads the leading key as a time, a difference of times, or the ABS of one.
+func (p firstPick) nearness(j *Join) (_ nearness, ok bool) {
+	leading, ok := p.leadingKey(j)
+	if !ok {
 		return nearness{}, false
 	}
-	if first+1 < len(p.order) &&
-		expr.Equal(expr.Simplify(p.order[first], nil), expr.Simplify(nullTest("is null", p.order[first+1]), nil)) {
-		first++ // NULLS FIRST or LAST
-	}
-	key, desc := p.order[first], p.desc[first]
+	key, desc, left := leading.value, leading.desc, columnCount(j.Left)
 	if Sides(key, left) == RightSide {
 		return nearness{key, 0, []search{{latest: desc}}}, true
 	}

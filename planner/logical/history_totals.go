@@ -12,11 +12,12 @@ import (
 // RunningTotals returns a plan that computes aggregates over a History from running totals, or nil. The groups must
 // come from its left side and the arguments from its right, as in "how many results did the patient have before".
 func (n *Aggregate) RunningTotals(pays func(*History) bool) (out Node) {
-	if len(n.Calls) == 0 || n.Sets != nil {
+	if n.Sets != nil {
 		return nil
 	}
 	firstPick{groups: n.Keys, order: Expressions(n)[len(n.Keys):]}.rewrite(n.Input, func(p firstPick, j *Join) Node {
 		if t := newRunningTotals(j, p.groups); t != nil {
+			t.Costly = p.restated
 			if plan := t.plan(n, p.order); plan != nil && pays(t.History) {
 				out = plan
 				return j
@@ -58,17 +59,30 @@ func newRunningTotals(j *Join, keys []expr.Expr) *runningTotals {
 
 // plan returns nil if a call of n does not fit. args has the arguments of all, over the join.
 func (t *runningTotals) plan(n *Aggregate, args []expr.Expr) Node {
+	calls := slices.Clone(n.Calls)
+	for i, c := range calls {
+		calls[i].Args, args = args[:len(c.Args)], args[len(c.Args):]
+	}
+	if len(calls) == 0 || slices.ContainsFunc(calls, t.ignoresMatches) {
+		t.single, t.Costly = false, true
+	}
 	var results []expr.Expr
-	for _, c := range n.Calls {
-		c.Args, args = args[:len(c.Args)], args[len(c.Args):]
+	for _, c := range calls {
 		if results = append(results, t.result(c)); t.failed {
 			return nil
 		}
 	}
 
-	out := &Project{Input: t.lookUp(t.calls), Exprs: slices.Concat(t.groups.Keys, results)}
-	if !t.padded {
-		out.Input = &Filter{out.Input, t.matched()}
+	out := &Project{Exprs: slices.Concat(t.groups.Keys, results)}
+	switch j := t.join; {
+	case len(t.calls) == 0 && t.padded:
+		return nil
+	case len(t.calls) == 0:
+		out.Input = joinExtremes(&Join{Kind: SemiJoin, Left: j.Left, Right: j.Right, On: j.On})
+	case t.padded:
+		out.Input = t.lookUp(t.calls)
+	default:
+		out.Input = &Filter{t.lookUp(t.calls), t.matched()}
 	}
 	if !t.single {
 		t.groups.Input, t.groups.Names = out.Input, n.Names
@@ -85,7 +99,16 @@ func (t *runningTotals) matched() expr.Expr {
 	return nullTest("is not null", &expr.Column{Index: t.left, Name: "match", Typ: t.bound.right().Type()})
 }
 
+// ignoresMatches reports whether c reads only the left row, and is the same however often that is repeated.
+func (t *runningTotals) ignoresMatches(c Call) bool {
+	return (c.Spec.Distinct || c.Spec.Name == "min" || c.Spec.Name == "max") &&
+		!slices.ContainsFunc(c.Args, func(e expr.Expr) bool { return Sides(e, t.left) != LeftSide })
+}
+
 func (t *runningTotals) result(c Call) expr.Expr {
+	if t.ignoresMatches(c) {
+		return t.addCall(c)
+	}
 	name, exact := c.Spec.Name, c.Spec.Result.IsExact()
 	if (name == "min" || name == "max") && len(c.Args) == 1 {
 		if d, ok := asDifference(c.Args[0], t.left); ok && c.Args[0].Type() == c.Spec.Result {
@@ -167,7 +190,10 @@ func (t *runningTotals) total(c Call) expr.Expr {
 
 // combine aggregates the totals of a group's left rows.
 func (t *runningTotals) combine(name string, total expr.Expr) expr.Expr {
-	c := t.resolve(name, total)
+	return t.addCall(t.resolve(name, total))
+}
+
+func (t *runningTotals) addCall(c Call) expr.Expr {
 	t.groups.Calls = append(t.groups.Calls, c)
 	return &expr.Column{Index: len(t.groups.Keys) + len(t.groups.Calls) - 1, Name: c.Name, Typ: c.Spec.Result}
 }

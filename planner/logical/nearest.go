@@ -46,17 +46,18 @@ func (n *Aggregate) firstPick() (_ firstPick, ok bool) {
 		return firstPick{}, false
 	}
 	name := n.Calls[0].Spec.Name
-	return firstPick{n.Keys, n.Calls[0].Args, []bool{name == "max"}}, name == "min" || name == "max"
+	return firstPick{groups: n.Keys, order: n.Calls[0].Args, desc: []bool{name == "max"}}, name == "min" || name == "max"
 }
 
 // firstPick says that only the first row of each group counts.
 type firstPick struct {
 	groups, order []expr.Expr
 	desc          []bool // for each of order
+	restated      bool   // the joins or groups were written otherwise, and may be cheap as they were
 }
 
-// rewrite replaces the join that n is, possibly below projections. replace gets it with either side on the left, and
-// returns nil or a node that begins with its columns. If there is none, the result is n itself.
+// rewrite replaces a join that can come last in n, possibly below projections. replace gets each with either side on
+// the left, and returns nil or a node that begins with its columns. If there is none, the result is n itself.
 func (p firstPick) rewrite(n Node, replace func(firstPick, *Join) Node) Node {
 	switch n := n.(type) {
 	case *Project:
@@ -72,25 +73,40 @@ func (p firstPick) rewrite(n Node, replace func(firstPick, *Join) Node) Node {
 			return &Project{in, n.Exprs, n.Names}
 		}
 	case *Join:
-		if n.On == nil || len(n.Nearest) > 0 || n.Kind != InnerJoin && n.Kind != LeftJoin {
-			return n
-		}
-		left, right := columnCount(n.Left), columnCount(n.Right)
-		if j := replace(p, n); j != nil {
-			return SelectColumns(j, Ordinals(0, left+right))
-		}
-		if n.Kind == LeftJoin {
-			return n
-		}
-		swapped, back := n.With(n.Right, n.Left, SwapSides(n.On, left, right)), Ordinals(right, left)
-		back = append(back, Ordinals(0, right)...)
-		columns := SelectColumns(swapped, back).Exprs
-		p.groups, p.order = substituteAll(p.groups, columns), substituteAll(p.order, columns)
-		if j := replace(p, swapped); j != nil {
-			return SelectColumns(j, back)
+		for _, last := range lastJoins(n, 0) {
+			for _, j := range last.orientations() {
+				if out := replace(p.over(j), j.Join); out != nil {
+					return SelectColumns(out, j.columns)
+				}
+			}
 		}
 	}
 	return n
+}
+
+// over restates p for the columns of j.
+func (p firstPick) over(j lastJoin) firstPick {
+	columns := SelectColumns(j.Join, j.columns).Exprs
+	written := substituteAll(p.groups, columns)
+	p.groups, p.order = substituteAll(written, j.withLeftKeys()), substituteAll(p.order, columns)
+	p.restated = j.postponed || !slices.EqualFunc(written, p.groups, expr.Equal)
+	return p
+}
+
+// withLeftKeys returns the join's columns, with each right one that always equals a left one replaced by that.
+func (n *Join) withLeftKeys() []expr.Expr {
+	columns, left := ColumnRefs(n), columnCount(n.Left)
+	for _, c := range expr.Conjuncts(n.On) {
+		test, ok := asCrossComparison(c, left)
+		if !ok || n.Kind != InnerJoin || test.Name != "=" && test.Name != "<=>" || expr.HasQuotient(c) {
+			continue
+		}
+		own, plain := test.Operands[1-test.rightAt].(*expr.Column)
+		if other, ok := test.right().(*expr.Column); ok && plain && Interchangeable(own, other) {
+			columns[other.Index] = own
+		}
+	}
+	return columns
 }
 
 // markJoin returns nil unless the matches of a left row share a group, and the right side alone orders them, first by

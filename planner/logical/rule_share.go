@@ -254,3 +254,17 @@ func Unshare(n Node, groups []int) Node {
 		return n
 	})
 }
+
+// PrivateCopy removes the Shared markers among the projections at the top of n, so that one reader can rewrite what
+// lies below them. Without any it returns n itself.
+func PrivateCopy(n Node) Node {
+	switch n := n.(type) {
+	case *Shared:
+		return PrivateCopy(n.Input)
+	case *Project:
+		if in := PrivateCopy(n.Input); in != n.Input {
+			return &Project{in, n.Exprs, n.Names}
+		}
+	}
+	return n
+}

@@ -16,40 +16,59 @@ const (
 
 const (
 	maxHistoryRows = 1 << 22 // of one key, which a window holds in memory
-	minBothWays    = 24      // rows of a key, from which two lookups can beat pairing them
+	minLongHistory = 24      // rows of a key, from which a costly lookup can beat pairing them
 	guessedKeys    = 1000    // of a history without statistics
 )
 
 // windowInput returns the input of n, in which a join may leave out the matches that n drops.
 func (b *builder) windowInput(n *logical.Window) logical.Node {
-	if b.opts.NoEager {
-		return n.Input
-	}
-	in := n.NearestInput()
-	if in == n.Input && !b.opts.NoSecondScan {
-		in = n.BoundedInput(b.sortingPays)
-		b.plan.ScansTwice = b.plan.ScansTwice || in != n.Input
-	}
-	return in
+	return b.withLookups(n.Input, func(input logical.Node) logical.Node {
+		own := *n
+		own.Input = input
+		if in := own.NearestInput(); in != input {
+			return in
+		}
+		return own.BoundedInput(b.boundingPays)
+	})
 }
 
 // aggregateInput is windowInput for an aggregate. If whole is set, the result replaces n itself.
-func (b *builder) aggregateInput(n *logical.Aggregate) (_ logical.Node, whole bool) {
-	if b.opts.NoEager {
-		return n.Input, false
+func (b *builder) aggregateInput(n *logical.Aggregate) (in logical.Node, whole bool) {
+	in = b.withLookups(n.Input, func(input logical.Node) logical.Node {
+		own := *n
+		own.Input = input
+		if in := own.NearestInput(); in != input {
+			return in
+		}
+		if totals := own.RunningTotals(b.sortingPays); totals != nil {
+			whole = true
+			return totals
+		}
+		return own.BoundedInput(b.boundingPays)
+	})
+	return in, whole
+}
+
+// withLookups applies a rewrite, which returns its argument if it does not fit. It also reaches a join that has other
+// readers, since a lookup for each costs less than building all pairs once.
+func (b *builder) withLookups(input logical.Node, rewrite func(logical.Node) logical.Node) logical.Node {
+	private := logical.PrivateCopy(input)
+	if b.opts.NoEager || private != input && b.opts.NoSecondScan {
+		return input
 	}
-	if in := n.NearestInput(); in != n.Input {
-		return in, false
+	out := rewrite(private)
+	if out == private {
+		return input
 	}
-	if totals := n.RunningTotals(b.sortingPays); totals != nil {
-		return totals, true
-	}
-	if b.opts.NoSecondScan {
-		return n.Input, false
-	}
-	in := n.BoundedInput(b.sortingPays)
-	b.plan.ScansTwice = b.plan.ScansTwice || in != n.Input
-	return in, false
+	b.plan.ScansTwice = b.plan.ScansTwice || private != input
+	return out
+}
+
+// boundingPays is sortingPays for a lookup that only narrows the join, which then reads the history again.
+func (b *builder) boundingPays(h *logical.History) bool {
+	pays := !b.opts.NoSecondScan && b.sortingPays(h)
+	b.plan.ScansTwice = b.plan.ScansTwice || pays
+	return pays
 }
 
 // sortingPays reports whether a history is better looked up than paired.
@@ -60,7 +79,7 @@ func (b *builder) sortingPays(h *logical.History) bool {
 	left, right := b.estimateAlone(h.Left, 0).rows, b.estimateAlone(h.Rows, h.Keys)
 	pays := !isLopsided(left, right.rows, right.values) &&
 		right.rows <= maxHistoryRows*cmp.Or(right.values, guessedKeys) &&
-		(!h.BothWays || right.rows >= minBothWays*right.values)
+		(!h.Costly || right.rows >= minLongHistory*right.fewest)
 	wayHistory.HitIf(pays)
 	b.plan.ScansTwice = b.plan.ScansTwice || pays && h.ReadsLeftTwice()
 	return pays
@@ -70,6 +89,7 @@ func (b *builder) sortingPays(h *logical.History) bool {
 type estimate struct {
 	rows   float64
 	values float64 // of its first columns; 0 if unknown
+	fewest float64 // the same if one column determines the others, as a patient may the hospital
 	work   time.Duration
 }
 
@@ -84,7 +104,11 @@ func (b *builder) estimateAlone(n logical.Node, columns int) estimate {
 	}
 	r := &relation{input: p}
 	(&joinGraph{b: alone}).estimateRelation(r)
-	return estimate{r.rows, alone.distinctGroups(p.node, ordinalRange(0, columns)), alone.workSoFar()}
+	out := estimate{rows: r.rows, values: alone.distinctGroups(p.node, ordinalRange(0, columns)), work: alone.workSoFar()}
+	for c := range columns {
+		out.fewest = max(out.fewest, alone.distinctGroups(p.node, []int{c}))
+	}
+	return out
 }
 
 // isLopsided reports whether the right side is too large to be sorted for so few left rows. keys is 0 if unknown.

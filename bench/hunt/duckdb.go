@@ -21,6 +21,8 @@ CREATE MACRO from_unixtime(n) AS to_timestamp(n);
 CREATE MACRO unix_timestamp(t) AS epoch(t)::BIGINT;
 CREATE MACRO any_value(x) AS min(x);
 CREATE MACRO quantile_cont(x, fraction) AS system.main.quantile_cont(x::DOUBLE, fraction);
+CREATE MACRO squared_deviations(x) AS (count(x) * sum(x * x) - sum(x) * sum(x)) / count(x);
+CREATE MACRO exact_sxx(y, x) AS squared_deviations(CASE WHEN y IS NOT NULL THEN x * 1::DECIMAL(19, 0) END);
 CREATE MACRO median(x) AS system.main.median(x::DOUBLE);`
 
 // plainRangeJoins makes DuckDB test inequalities on all pairs. Its sorting joins have crashed on a left join.

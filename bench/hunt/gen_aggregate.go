@@ -20,9 +20,8 @@ func total(sql string, t term) output {
 	if !t.exact() {
 		return approximate("%s", sql)
 	}
-	return output{
-		term: term{sql: sql, kind: fixed, digits: max(t.digits+8, sumDigits), scale: t.scale, literal: t.literal},
-	}
+	t.sql, t.kind, t.digits, t.unsigned, t.few = sql, fixed, max(t.digits+8, sumDigits), false, false
+	return output{term: t}
 }
 
 func (g *generator) count(format string, args ...any) output {
@@ -107,7 +106,11 @@ func (g *generator) rareAggregate(s scope) output {
 			literal: func() string { return "'M'" },
 		}}
 	case 7:
-		return approximate("%s(%s, %s)", oneOf(g.random, "REGR_AVGX", "REGR_SXX"), x.sql, y.sql)
+		squares := "REGR_SXX"
+		if y.exact() { // DuckDB's own loses digits if the values are large and close together
+			squares = either(squares, "exact_sxx")
+		}
+		return approximate("%s(%s, %s)", oneOf(g.random, "REGR_AVGX", squares), x.sql, y.sql)
 	}
 
 	v, w := g.value(s).sql, g.value(s).sql

@@ -12,6 +12,7 @@ type term struct {
 	kind          kind
 	digits, scale int
 	unsigned      bool
+	shortened     bool          // its type may have fewer decimals than scale
 	few           bool          // at most a few hundred distinct values
 	literal       func() string // a constant that is likely among its values
 }
@@ -42,6 +43,7 @@ func (t term) wrap(format string, more ...any) term {
 // DuckDB would drop them silently.
 func (t term) rounded(format string) term {
 	literal := t.literal
+	t.shortened = true
 	t.digits, t.literal = t.digits+1, func() string { return fmt.Sprintf(format, literal()) }
 	return t.wrap(format)
 }
@@ -125,6 +127,9 @@ func (g *generator) like(s scope, t term) term {
 		if o.scale != t.scale && o.digits >= sumDigits {
 			return false // DuckDB's sums have 38 digits, and it rounds t to their scale
 		}
+		if t.digits >= sumDigits && (t.shortened || o.shortened) {
+			return false // the same, since their scales may differ after all
+		}
 		return o.kind == t.kind && o.digits <= t.digits && o.scale <= t.scale && o.unsigned == t.unsigned
 	}, t)
 }
@@ -195,6 +200,7 @@ func (g *generator) derive(s scope, t term) term {
 func (g *generator) arithmetic(s scope, t term) term {
 	t.sql, t.unsigned = t.signed(), false
 	other := g.find(s, func(o term) bool { return o.small() && o.exact() == t.exact() }, t)
+	t.shortened = t.shortened || other.shortened
 	switch n := g.IntN(8); {
 	case n == 0 && t.small() && other.small():
 		t.kind, t.digits, t.scale, t.few = max(t.kind, other.kind), t.digits+other.digits, t.scale+other.scale, false

@@ -35,6 +35,7 @@ func (g *generator) history() query {
 	if g.percent(30) {
 		op, order, extreme = oneOf(g.random, " > ", " >= "), " ORDER BY b.t1, b.id LIMIT 1", "MIN"
 	}
+	join := func() string { return oneOf(g.random, " JOIN ", " LEFT JOIN ") }
 	others := " FROM e b WHERE b.t1" + op + "a.t0" + patient
 	return inZone("UTC", events+"SELECT a.id AS x1, "+oneOf(g.random,
 		"(SELECT b.v"+others+order+") AS x2 FROM e a",
@@ -42,6 +43,11 @@ func (g *generator) history() query {
 		"n.v AS x2 FROM e a, LATERAL (SELECT b.v"+others+order+" OFFSET 2) n WHERE a.v > 3",
 		"(SELECT "+oneOf(g.random, "COUNT(*)", "SUM(b.v)", "COUNT(DISTINCT b.v)")+others+") AS x2 FROM e a",
 		"SUM(b.v) AS x2, COUNT(*) AS x3 FROM e a LEFT JOIN e b ON b.t1"+op+"a.t0"+patient+" GROUP BY 1",
+		"(SELECT COUNT(*)"+others+") AS x2, (SELECT SUM(b.v)"+others+") AS x3 FROM e a",
+		"(SELECT b.id"+others+" ORDER BY NULLIF(b.v, 5)"+oneOf(g.random, " NULLS LAST", " DESC NULLS FIRST", " DESC")+
+			", b.id LIMIT 1) AS x2 FROM e a",
+		oneOf(g.random, "MAX(c.v)", "COUNT(*)")+" AS x2 FROM e a"+join()+"e b ON b.t1"+op+"a.t0"+patient+
+			join()+"e c ON c.id = "+oneOf(g.random, "a.v", "b.v")+" AND c.v > 4 GROUP BY 1",
 		"UNIX_TIMESTAMP((SELECT "+extreme+"(b.t1)"+others+")) AS x2 FROM e a",
 		"a.v AS x2 FROM e a WHERE a.v = 1 OR NOT EXISTS (SELECT 1"+others+")"))
 }

@@ -41,7 +41,7 @@ func (g *generator) tableFunction(t scope) (call string, value term) {
 		value.kind = timestamp
 		return fmt.Sprintf("%s(%s, %s + INTERVAL '%s%d days', INTERVAL '%[4]s%[6]s')%s",
 			oneOf(g.random, "generate_series", "range"), start, x.sql, sign, g.between(1, 130),
-			oneOf(g.random, "1 month", "2 months", "4 weeks", "1000 hours", "1 month 1 day"), alias), value
+			oneOf(g.random, "1 month", "2 months", "4 weeks", "1000 hours", "1 month "+sign+"1 day"), alias), value
 	case g.percent(25):
 		items := fmt.Sprintf("t.id %% %d, NULLIF(t.id %% 3, 0)", g.magnitude(2, 5000))
 		return either("JSON_TABLE(JSON_ARRAY("+items+"), '$[*]' COLUMNS (v BIGINT PATH '$', i FOR ORDINALITY)) s",

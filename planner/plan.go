@@ -125,13 +125,15 @@ func (s *execution) planTree(b *bind.Binder, tree logical.Node) (_ *physical.Pla
 
 // buildPhysical plans tree, inlining common subplans and replanning until all that remain are worthwhile.
 func (s *execution) buildPhysical(tree logical.Node, opts physical.Options) (*physical.Plan, error) {
-	first := logical.PruneColumns(tree)
+	first, scansTwice := logical.PruneColumns(tree), false
 	for pruned := first; ; pruned = logical.PruneColumns(tree) {
 		plan, err := physical.Build(pruned, s.snap, opts)
 		if err != nil {
 			return nil, err
 		}
+		scansTwice = scansTwice || plan.ScansTwice // a second scan may be why a subplan is no longer common
 		if len(plan.Inline) == 0 {
+			plan.ScansTwice = scansTwice
 			plan.Logical = first // what was inlined depends on the data
 			return plan, nil
 		}

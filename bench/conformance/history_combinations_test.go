@@ -87,3 +87,35 @@ func TestLaterJoinsKeepTheirResults(t *testing.T) {
 				one("$nearest", "$peak", "c.v", "b.v / 3", "b.v / b.n DESC")+") <= "+one("1", "1", "2"))))
 	}
 }
+
+func TestLookupsThatWouldCostMoreAreLeftOut(t *testing.T) {
+	r := rand.New(rand.NewPCG(59, 12))
+	p := newPlans(t, historyTable(r, "a", 200), historyTable(r, "b", 240))
+	p.yieldsToMaxBytes("WITH w AS (SELECT a.id, b.k, b.v FROM a LEFT JOIN b ON a.k = b.k AND b.t0 < a.t0) " +
+		"SELECT id, COUNT(*) FROM w GROUP BY id UNION ALL SELECT k, MIN(v) FROM w GROUP BY k")
+
+	lookups := func(sql string) int {
+		return strings.Count(strings.Join(askRows(t, p.one, "EXPLAIN "+sql), "\n"), "join asof")
+	}
+
+	const short = " FROM b WHERE b.n = a.n AND b.t0 < a.t0)"
+	for _, sql := range []string{
+		"SELECT a.id, SUM(b.v) FROM a JOIN b ON a.k = b.k AND b.t0 < a.t0 JOIN b many ON many.n = b.n GROUP BY 1",
+		"SELECT (SELECT COUNT(*)" + short + ", (SELECT SUM(v)" + short + " FROM a",
+	} {
+		if n := lookups(sql); n > 0 {
+			t.Errorf("%d lookups in %s", n, sql)
+		}
+	}
+
+	for _, first := range []string{"b.v DESC) = 1", "b.t0 DESC) <= 2"} {
+		sql := "SELECT * FROM b"
+		for range 9 {
+			sql = "SELECT a.k, a.t0, b.v FROM a JOIN (" + sql + ") b ON a.k = b.k AND b.t0 < a.t0 " +
+				"QUALIFY RANK() OVER (PARTITION BY a.id ORDER BY " + first
+		}
+		if n := lookups(sql); n == 0 || n > 9 {
+			t.Errorf("%d lookups for nine levels by %s", n, first)
+		}
+	}
+}

@@ -47,13 +47,19 @@ func TestKeysOfACohortReachTheOtherSide(t *testing.T) {
 	p.ask("SELECT * FROM c LEFT JOIN (SELECT * FROM r ORDER BY v, p, day LIMIT 4000) x USING (p)")
 	p.ask("SELECT COUNT(*), SUM(r.v) FROM c FULL JOIN r USING (p)")
 
-	const asof = "SELECT SUM(r.v) FROM c ASOF JOIN r USING (p, day)"
+	p.yieldsToMaxBytes("SELECT SUM(r.v) FROM c ASOF JOIN r USING (p, day)")
+}
+
+// yieldsToMaxBytes checks that a query runs within the bytes that it needs without a second scan.
+func (p plans) yieldsToMaxBytes(sql string) {
+	t := p.t
+	t.Helper()
 	var once int64
-	plan := askRows(t, p.one, "SET STATEMENT assay_disable = 'eager' FOR EXPLAIN "+asof)
+	plan := askRows(t, p.one, "SET STATEMENT assay_disable = 'eager' FOR EXPLAIN "+sql)
 	if _, err := fmt.Sscanf(plan[0], "estimate: bytes=%d", &once); err != nil {
 		t.Fatal(plan[0], err)
 	}
-	if _, _, err := p.one.Ask(t.Context(), &planner.Request{SQL: asof, MaxBytes: once}); err != nil {
-		t.Errorf("the second scan of the cohort does not yield to max_bytes: %v", err)
+	if _, _, err := p.one.Ask(t.Context(), &planner.Request{SQL: sql, MaxBytes: once}); err != nil {
+		t.Errorf("the second scan does not yield to max_bytes: %v", err)
 	}
 }

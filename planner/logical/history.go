@@ -15,7 +15,9 @@ type History struct {
 	Rows *Project // of the right input: the keys, the time, then whatever a window reads
 	Keys int
 
-	Costly bool // it pays only for long histories, as when it is one of two that look before and after each left row
+	Costly   bool // it pays only for long histories, as when it is one of two that look before and after each left row
+	Restated bool // see firstPick
+	Narrows  bool // it only narrows the join, which reads the right input again
 
 	join    *Join
 	sameKey []expr.Expr // the equalities of its condition

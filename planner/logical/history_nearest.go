@@ -46,7 +46,7 @@ func (p firstPick) boundJoin(j *Join, rows int64, pays func(*History) bool) Node
 		if h == nil || h.bound.limitsRight() != s.latest || !h.boundsBy(time) {
 			return nil
 		}
-		h.Costly = s.among != nil || p.restated
+		h.Costly, h.Restated, h.Narrows = s.among != nil, p.restated, true
 		if limits = h.withFarthest(time, rows, order.slack); limits == nil || !pays(h) {
 			return nil
 		}

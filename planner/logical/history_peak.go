@@ -19,7 +19,8 @@ func (p firstPick) peakJoin(j *Join, pays func(*History) bool) Node {
 		return nil
 	}
 
-	t.padded, t.Costly = false, true // any peak will do for a row without a match
+	t.Costly, t.Restated, t.Narrows = true, p.restated, true
+	t.padded = false // any peak will do for a row without a match
 	peak := t.total(t.resolve(map[bool]string{false: "min", true: "max"}[key.desc], key.value))
 	if key.nullsFirst {
 		complete := comparison("=", t.total(t.resolve("count", key.value)), t.total(t.resolve("count", t.bound.right())))

@@ -17,7 +17,7 @@ func (n *Aggregate) RunningTotals(pays func(*History) bool) (out Node) {
 	}
 	firstPick{groups: n.Keys, order: Expressions(n)[len(n.Keys):]}.rewrite(n.Input, func(p firstPick, j *Join) Node {
 		if t := newRunningTotals(j, p.groups); t != nil {
-			t.Costly = p.restated
+			t.Restated = p.restated
 			if plan := t.plan(n, p.order); plan != nil && pays(t.History) {
 				out = plan
 				return j

@@ -176,7 +176,8 @@ func combinedQuestions() []question {
 	return []question{
 		{"two totals", [][2]string{
 			{"lateral", "SELECT SUM(n + s) FROM doses d, LATERAL (SELECT COUNT(*) n, SUM(o.v) s" + nearDose + ") x"},
-			{"scalars", "SELECT SUM((SELECT COUNT(*)" + nearDose + ") + (SELECT SUM(o.v)" + nearDose + ")) FROM doses d"},
+			{"scalars", "SELECT SUM((SELECT COUNT(*)" + nearDose + ") + (SELECT SUM(o.v)" + nearDose +
+				")) FROM doses d"},
 		}},
 		{"total in a cohort", [][2]string{
 			{"scalar", "SELECT SUM((SELECT $total(o.v)" + nearDose + ")) FROM doses d" + patients},

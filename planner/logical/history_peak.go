@@ -23,7 +23,8 @@ func (p firstPick) peakJoin(j *Join, pays func(*History) bool) Node {
 	t.padded = false // any peak will do for a row without a match
 	peak := t.total(t.resolve(map[bool]string{false: "min", true: "max"}[key.desc], key.value))
 	if key.nullsFirst {
-		complete := comparison("=", t.total(t.resolve("count", key.value)), t.total(t.resolve("count", t.bound.right())))
+		values, rows := t.total(t.resolve("count", key.value)), t.total(t.resolve("count", t.bound.right()))
+		complete := comparison("=", values, rows)
 		peak = &expr.Case{Whens: []expr.Expr{complete}, Thens: []expr.Expr{peak}, Typ: peak.Type()}
 	}
 	if t.failed || peak.Type() != typ || !pays(t.History) {

@@ -46,7 +46,8 @@ func (n *Aggregate) firstPick() (_ firstPick, ok bool) {
 		return firstPick{}, false
 	}
 	name := n.Calls[0].Spec.Name
-	return firstPick{groups: n.Keys, order: n.Calls[0].Args, desc: []bool{name == "max"}}, name == "min" || name == "max"
+	pick := firstPick{groups: n.Keys, order: n.Calls[0].Args, desc: []bool{name == "max"}}
+	return pick, name == "min" || name == "max"
 }
 
 // firstPick says that only the first row of each group counts.

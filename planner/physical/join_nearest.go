@@ -134,7 +134,8 @@ func (b *builder) estimateAlone(n logical.Node, columns int) estimate {
 	}
 	r := &relation{input: p}
 	(&joinGraph{b: alone}).estimateRelation(r)
-	out := estimate{rows: r.rows, values: alone.distinctGroups(p.node, ordinalRange(0, columns)), work: alone.workSoFar()}
+	out := estimate{rows: r.rows, work: alone.workSoFar()}
+	out.values = alone.distinctGroups(p.node, ordinalRange(0, columns))
 	for n, rows := range alone.plan.joinRows {
 		if j, ok := n.(*fragment.HashJoin); ok {
 			out.fanOut = max(out.fanOut, float64(rows)/float64(max(j.ProbeRows, j.BuildRows, 1)))

@@ -80,6 +80,10 @@ story("results are prepared for dashboards", null, async () => {
   await call("PUT", "/tables/chemistry/measure", roles);
   const expected = { sources: HOSPITALS, periods: { from: month(8), to: month(3) }, due_day: 5 };
   await call("PUT", "/tables/chemistry/expectations", expected);
+
+  // Merging changes the table's size, which refreshes its cards. It must not happen while a story counts their queries.
+  const { id } = await (await call("POST", "/tables/chemistry/compact")).json();
+  await eventually("the merge", async () => (await (await call("GET", `/jobs/${id}`)).json()).state === "SUCCEEDED");
 });
 
 story("an analyst builds a chart without SQL, adds it to a dashboard and shares it", "curator", async (p) => {

@@ -16,7 +16,7 @@ type History struct {
 	Keys int
 
 	Costly   bool // it pays only for long histories, as when it is one of two that look before and after each left row
-	Restated bool // see firstPick
+	Restated bool // the joins or groups were written otherwise, and may be cheap as they were
 	Narrows  bool // it only narrows the join, which reads the right input again
 
 	join    *Join

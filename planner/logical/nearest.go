@@ -54,7 +54,7 @@ func (n *Aggregate) firstPick() (_ firstPick, ok bool) {
 type firstPick struct {
 	groups, order []expr.Expr
 	desc          []bool // for each of order
-	restated      bool   // the joins or groups were written otherwise, and may be cheap as they were
+	restated      bool   // see History.Restated
 }
 
 // rewrite replaces a join that can come last in n, possibly below projections. replace gets each with either side on

@@ -72,7 +72,7 @@ function Shell() {
           )}
         </div>
       </header>
-      <main class="stack" ref={main} tabIndex={-1}>
+      <main class="stack" ref={main} tabIndex={-1} data-screen={name}>
         {name && <CurrentScreen key={name} name={name} />}
       </main>
       <Overlays />

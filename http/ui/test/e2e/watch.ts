@@ -13,8 +13,9 @@ function observe(markup: string) {
   const { sighted } = window as unknown as { sighted(kind: Sighting, text: string): void };
   const known = new WeakSet<Element>();
   const isText = (input: HTMLInputElement) => ["text", "search"].includes(input.type) && !input.readOnly;
-  const nameOf = (input: HTMLInputElement) =>
-    `${/^#\/([\w-]+)/.exec(location.hash)?.[1] ?? "signin"}: ${input.labels![0].textContent.split(":")[0].trim()}`;
+  // The URL changes before the screen does, and the old screen can still draw a field in between.
+  const screen = () => document.querySelector("main")?.dataset.screen ?? "signin";
+  const nameOf = (input: HTMLInputElement) => `${screen()}: ${input.labels![0].textContent.split(":")[0].trim()}`;
 
   let toast = "";
   new MutationObserver(() => {

@@ -75,6 +75,7 @@ func knownLosses() [][2]string {
 		{"lists/ranges", each("v", "WHERE "+list(48, " OR ",
 			"t BETWEEN '2021-%02[2]d-%02[3]d 08:00:00' AND '2021-%02[2]d-%02[3]d 18:00:00'"))},
 		{"lists/pairs", each("v", "WHERE (test, patient) IN ("+list(300, ", ", "(%[1]d, %[3]d)")+")")},
+		{"lists/cohort", each("v", "WHERE (test, patient) IN ("+list(3000, ", ", "(%[1]d, %[3]d)")+")")},
 		{"quotients/sum", each("SUM(v / w)", "GROUP BY test")},
 		{"quotients/distinct", "SELECT SIGN(COUNT(DISTINCT v / w)) FROM r"},
 		{"quotients/key", "SELECT MAX(q), SUM(n) FROM (SELECT v / w q, COUNT(*) n FROM r GROUP BY 1) g"},

@@ -283,13 +283,26 @@ func (g *generator) predicate(s scope) string {
 	case 7, 8:
 		return "(" + g.unparenthesized(s) + ")"
 	case 6:
-		return oneOf(g.random, "", "", "NOT ") + "(" + strings.Join(g.byCode(s), " OR ") + ")"
+		list := oneOf(g.random, g.byCode, g.byCode, g.cohort)
+		return oneOf(g.random, "", "", "NOT ") + "(" + strings.Join(list(s), " OR ") + ")"
 	case 0, 1, 2, 3:
 		return "(" + p + optional(" OR "+g.predicate(s)) + ")"
 	case 4, 5:
 		return "NOT (" + p + optional(" AND "+g.predicate(s)) + ")"
 	}
 	return p
+}
+
+// cohort returns a list of conditions that each name a pair of values, as the patients of a few hospitals do.
+func (g *generator) cohort(s scope) (conditions []string) {
+	hospital, patient := g.find(s, func(t term) bool { return t.few }, s[0]), oneOf(g.random, s...)
+	for range g.between(1, 7) {
+		first := hospital.sql + " = " + hospital.literal()
+		for range g.between(1, 20) {
+			conditions = append(conditions, first+" AND "+patient.sql+" = "+patient.literal())
+		}
+	}
+	return conditions
 }
 
 // byCode returns a list of conditions that each hold for one value of a column, as reference ranges do.

@@ -21,7 +21,7 @@ func Simplify(e Expr, env *Env) Expr {
 	}
 	return Rewrite(e, func(x Expr) Expr {
 		x = foldNode(x, env)
-		return cmp.Or(compareAsIntegers(x), testOperandsForNull(x), testsAsLists(x), x)
+		return cmp.Or(compareAsIntegers(x), testOperandsForNull(x), testsAsLists(x), rowsAsLists(x), x)
 	})
 }
 

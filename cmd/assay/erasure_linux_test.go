@@ -18,6 +18,7 @@ import (
 
 	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/node/backup"
 	"github.com/assaydb/assay/raft/erasure"
 	"github.com/assaydb/assay/storage/object/objecttest"
 )
@@ -179,8 +180,16 @@ func (c *clinic) plantMore() {
 	c.sql("CREATE MATERIALIZED VIEW visits AS SELECT patient, COUNT(*) AS n FROM labs GROUP BY 1")
 	c.sql("CREATE TABLE dropped AS SELECT _source AS site, patient FROM labs")
 	c.sql("DROP TABLE dropped")
+	c.plantUnfinishedBackup()
 	c.healthy()
 	drained(c.t, c.leader().url)
+}
+
+// plantUnfinishedBackup leaves what a node does that stops before it has written a backup's manifest.
+func (c *clinic) plantUnfinishedBackup() {
+	key := backup.SnapshotKey(time.Now().UTC().Format("20060102T150405Z") + "-1-scheduled")
+	store := objecttest.ServerStore(c.t, c.bucket.Endpoint, c.bucket.Bucket, "m")
+	noError(c.t, store.Put(c.t.Context(), key, strings.NewReader(forgotten)))
 }
 
 func (c *clinic) holding() []string { return filesWith(c.t, forgotten, c.dir, c.bucket.Dir) }
@@ -285,6 +294,7 @@ func (c *clinic) checkErasure(remaining string) *erasure.Report {
 	for _, place := range []string{
 		`segments/.*\.parquet`, `\.stats`, `rejects\.`, `receipt\.json`, `uploads/`, `result\.arrow`,
 		`/m/live/`, `/m/kept/`, `/m/staging/`, `/m/deliveries/`, `/iceberg/labs/data/`, `\.avro`, `/iceberg/visits/`,
+		`/m/backups/`,
 	} {
 		if !slices.ContainsFunc(before, regexp.MustCompile(place).MatchString) {
 			t.Errorf("the patient was not planted in %s", place)

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -167,11 +168,15 @@ func (b *Backups) Newest() time.Time {
 // List returns the backups, newest first.
 func (b *Backups) List(ctx context.Context) ([]Backup, error) {
 	all, err := b.manifests(ctx)
+	return backupsOf(all), asOutage(err)
+}
+
+func backupsOf(all []*manifest) []Backup {
 	out := make([]Backup, 0, len(all))
 	for _, m := range all {
 		out = append(out, m.Backup)
 	}
-	return out, asOutage(err)
+	return out
 }
 
 // asOutage blames a failure of the store neither on the node nor on the caller's rights.
@@ -185,34 +190,41 @@ func asOutage(err error) error {
 
 // manifests returns all manifests, newest first. It skips corrupt ones so that the other backups stay usable.
 func (b *Backups) manifests(ctx context.Context) ([]*manifest, error) {
-	var names []string
+	all, _, err := b.inventory(ctx)
+	return all, err
+}
+
+// inventory returns the manifests and the remnants, each newest first.
+func (b *Backups) inventory(ctx context.Context) (all []*manifest, remnants []Remnant, _ error) {
+	finished := map[string]bool{}
 	err := object.Each(ctx, b.cfg.Objects, prefix, func(i object.Info) error {
-		if name, ok := nameFromKey(i.Key); ok {
-			names = append(names, name)
+		if name, file := splitKey(i.Key); name != "" {
+			finished[name] = finished[name] || file == manifestFile
 		}
 		return nil
 	})
 	if err != nil {
-		return nil, fmt.Errorf("list the backups: %w", err)
+		return nil, nil, fmt.Errorf("list the backups: %w", err)
 	}
 
-	var all []*manifest
-	for _, name := range slices.Backward(names) {
-		b.mu.Lock()
-		m := b.cache[name]
-		b.mu.Unlock()
-		if m == nil {
-			if m, err = readManifest(ctx, b.cfg.Objects, name); errs.Is(err, errs.Corrupt) ||
-				errs.Is(err, errs.NotFound) {
-				b.log.Warn("skipping unreadable backup", "backup", name, "error", err)
+	for _, name := range slices.Backward(slices.Sorted(maps.Keys(finished))) {
+		r, ours := parseName(name)
+		if finished[name] {
+			m, err := b.manifestOf(ctx, name)
+			if err == nil {
+				all = append(all, m)
 				continue
 			}
-			if err != nil {
-				return nil, err
+			if !errs.Is(err, errs.Corrupt) && !errs.Is(err, errs.NotFound) {
+				return nil, nil, err
 			}
-			b.cacheManifest(m)
+			b.log.Warn("skipping unreadable backup", "backup", name, "error", err)
+		} else {
+			r.Expiry = r.Made.Add(unfinishedGrace)
 		}
-		all = append(all, m)
+		if ours {
+			remnants = append(remnants, r)
+		}
 	}
 
 	// Names order backups of the same second wrongly: as text, index 19 precedes index 2.
@@ -220,7 +232,22 @@ func (b *Backups) manifests(ctx context.Context) ([]*manifest, error) {
 		return cmp.Or(y.Made.Compare(x.Made), cmp.Compare(y.Epoch, x.Epoch),
 			cmp.Compare(y.CatalogIndex, x.CatalogIndex))
 	})
-	return all, nil
+	return all, remnants, nil
+}
+
+func (b *Backups) manifestOf(ctx context.Context, name string) (*manifest, error) {
+	b.mu.Lock()
+	m := b.cache[name]
+	b.mu.Unlock()
+	if m != nil {
+		return m, nil
+	}
+
+	m, err := readManifest(ctx, b.cfg.Objects, name)
+	if err == nil {
+		b.cacheManifest(m)
+	}
+	return m, err
 }
 
 func readManifest(ctx context.Context, s object.Store, name string) (*manifest, error) {
@@ -285,7 +312,7 @@ func (b *Backups) runSchedule(ctx context.Context) error {
 		return err
 	}
 
-	all, err := b.manifests(ctx)
+	all, remnants, err := b.inventory(ctx)
 	if err != nil {
 		return err
 	}
@@ -295,7 +322,8 @@ func (b *Backups) runSchedule(ctx context.Context) error {
 			return err
 		}
 	}
-	return b.prune(ctx, all)
+	_, err = b.removeExpired(ctx, remnants)
+	return errors.Join(err, b.prune(ctx, all))
 }
 
 // prune retains the newest Keep backups of each kind. It never removes a state that was set aside.
@@ -327,6 +355,9 @@ func (b *Backups) Discard(ctx context.Context, name string) error {
 		return asOutage(err)
 	}
 	found, err := Find(ctx, b.cfg.Objects, name)
+	if errs.Is(err, errs.NotFound) && b.isUnreadable(ctx, name) {
+		return asOutage(b.remove(ctx, name))
+	}
 	if err != nil {
 		return asOutage(err)
 	}

@@ -9,5 +9,5 @@
 // stays until the operator discards it.
 //
 // [Backups] creates, lists and prunes backups from any node. [Backups.Run], one goroutine, does so on a schedule on the
-// leader. A restore starts with [Find].
+// leader. It also removes the [Remnant] that an interrupted backup leaves. A restore starts with [Find].
 package backup

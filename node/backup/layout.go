@@ -3,6 +3,8 @@ package backup
 import (
 	"encoding/json"
 	"fmt"
+	"regexp"
+	"strconv"
 	"strings"
 	"time"
 
@@ -22,6 +24,7 @@ const (
 	manifestFile     = "/backup.json"
 	neededMagic      = "ASBI\x01"
 	maxManifestBytes = 64 << 10 // at most
+	nameTime         = "20060102T150405Z"
 	format           = 1
 )
 
@@ -50,7 +53,7 @@ type manifest struct {
 
 // nameOf makes the name of a backup: names sort by time.
 func nameOf(b Backup) string {
-	name := fmt.Sprintf("%s-%d", b.Made.UTC().Format("20060102T150405Z"), b.CatalogIndex)
+	name := fmt.Sprintf("%s-%d", b.Made.UTC().Format(nameTime), b.CatalogIndex)
 	switch {
 	case b.Scheduled:
 		name += "-scheduled"
@@ -60,10 +63,26 @@ func nameOf(b Backup) string {
 	return name
 }
 
-// nameFromKey reads the name out of a manifest's key.
-func nameFromKey(key string) (string, bool) {
-	name, ok := strings.CutSuffix(strings.TrimPrefix(key, prefix), manifestFile)
-	return name, ok && name != "" && !strings.Contains(name, "/")
+var namePattern = regexp.MustCompile(`^(\w+)-(\d+)(-scheduled|-set-aside)?$`)
+
+// parseName reports false for a name that nameOf did not make.
+func parseName(name string) (Remnant, bool) {
+	parts := namePattern.FindStringSubmatch(name)
+	if parts == nil {
+		return Remnant{}, false
+	}
+	made, timeErr := time.Parse(nameTime, parts[1])
+	index, indexErr := strconv.ParseUint(parts[2], 10, 64)
+	return Remnant{Name: name, Made: made, CatalogIndex: index}, timeErr == nil && indexErr == nil
+}
+
+// splitKey returns an empty name unless the key is that of one of a backup's three files.
+func splitKey(key string) (name, file string) {
+	name, file, _ = strings.Cut(strings.TrimPrefix(key, prefix), "/")
+	if file = "/" + file; file != manifestFile && file != catalogFile && file != neededFile {
+		return "", ""
+	}
+	return name, file
 }
 
 func parseManifest(name string, data []byte) (*manifest, error) {

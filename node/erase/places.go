@@ -75,7 +75,8 @@ func (e *Eraser) places(snap *catalog.Snapshot, j *erasure.Job, o offsite) []era
 		l.add("backups", o.listed, o.backupsUntil,
 			"Scheduled ones expire in turn. A restore repeats the erasure before it serves.")
 		l.beyondIf("kept backups", o.lasting, "These stay, with the files that they need, until you discard them: %s.")
-		l.beyond("old object versions", "A bucket with versioning or replication keeps what the mirror deletes.")
+		l.beyond("old object versions", "A bucket with versioning or replication keeps what the mirror deletes. "+
+			"The parts of an interrupted upload stay until a lifecycle rule aborts it.")
 	}
 
 	if cleared {

@@ -10,6 +10,7 @@ import (
 	"github.com/assaydb/assay/node/mirror"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/erasure"
+	"github.com/assaydb/assay/storage/object"
 )
 
 // offsite is what the mirror still holds of one job's people. The zero value says that it has not been looked at.
@@ -21,6 +22,13 @@ type offsite struct {
 	filesUntil   time.Time
 	backupsUntil time.Time
 	lasting      []string // backups that no schedule removes
+}
+
+func (o *offsite) addBackup(name string, expiry time.Time) {
+	if expiry.IsZero() {
+		o.lasting = append(o.lasting, name)
+	}
+	o.backupsUntil = later(o.backupsUntil, expiry)
 }
 
 // review brings the open reports up to date. A place is done only once that has been seen, never by the clock.
@@ -70,18 +78,18 @@ func (e *Eraser) lookOffsite(ctx context.Context, j *erasure.Job) (o offsite, _ 
 		o.mirroredAt = time.Now().UTC()
 	}
 
-	backups, err := e.cfg.Backups.List(ctx)
+	backups, remnants, err := e.cfg.Backups.Sweep(ctx)
 	if err != nil {
 		return o, err
 	}
 	for _, b := range backups {
-		if !predates(b, j) {
-			continue
+		if predates(b, j) {
+			o.addBackup(b.Name, e.cfg.Backups.Expiry(b))
 		}
-		if expiry := e.cfg.Backups.Expiry(b); expiry.IsZero() {
-			o.lasting = append(o.lasting, b.Name)
-		} else {
-			o.backupsUntil = later(o.backupsUntil, expiry)
+	}
+	for _, r := range remnants {
+		if r.CatalogIndex < j.Index || r.Made.Before(j.ClearedAt) { // the time stands in for its unknown epoch
+			o.addBackup(r.Name, r.Expiry)
 		}
 	}
 
@@ -89,6 +97,13 @@ func (e *Eraser) lookOffsite(ctx context.Context, j *erasure.Job) (o offsite, _ 
 		o.filesUntil = later(o.backupsUntil, o.mirroredAt.Add(mirror.DefaultGrace))
 	} else if o.filesUntil, err = e.cfg.Mirror.OrphansUntil(ctx, o.mirroredAt); err != nil {
 		return o, err
+	}
+	if dir, ok := e.cfg.Objects.(*object.Local); ok {
+		until, err := dir.ClearTemp(o.mirroredAt)
+		if err != nil {
+			return o, err
+		}
+		o.filesUntil = later(o.filesUntil, until)
 	}
 	o.listed = true
 	return o, nil

@@ -27,7 +27,10 @@ type Local struct {
 
 var _ Store = (*Local)(nil)
 
-const tempDir = ".tmp"
+const (
+	tempDir   = ".tmp"
+	tempGrace = 24 * time.Hour
+)
 
 // OpenLocal opens a store in dir, creating the directory if necessary.
 func OpenLocal(dir string) (*Local, error) {
@@ -39,19 +42,30 @@ func OpenLocal(dir string) (*Local, error) {
 	if err := os.MkdirAll(tmp, 0o750); err != nil {
 		return nil, fileError("create directory", tmp, err)
 	}
-	clearTemp(tmp)
-	return &Local{dir: dir}, syncDir(dir)
+	f := &Local{dir: dir}
+	_, _ = f.ClearTemp(time.Time{}) // leftovers do not keep the store from working
+	return f, syncDir(dir)
 }
 
-// clearTemp removes the leftovers of crashed writes, on a best-effort basis. It spares recent files, which another
-// process may still be writing.
-func clearTemp(tmp string) {
-	entries, _ := os.ReadDir(tmp)
+// ClearTemp removes the leftovers of crashed writes. It spares recent files, which another process may still be
+// writing, and returns until when it will spare those that were written by the given time, or zero if there are none.
+func (f *Local) ClearTemp(writtenBy time.Time) (until time.Time, _ error) {
+	tmp := filepath.Join(f.dir, tempDir)
+	entries, failed := os.ReadDir(tmp)
 	for _, e := range entries {
-		if info, err := e.Info(); err == nil && time.Since(info.ModTime()) > 24*time.Hour {
-			os.Remove(filepath.Join(tmp, e.Name()))
+		info, err := e.Info()
+		if err == nil {
+			if end := info.ModTime().Add(tempGrace); time.Now().After(end) {
+				err = os.Remove(filepath.Join(tmp, e.Name()))
+			} else if info.ModTime().Before(writtenBy) && end.After(until) {
+				until = end
+			}
+		}
+		if !errors.Is(err, fs.ErrNotExist) {
+			failed = errors.Join(failed, err)
 		}
 	}
+	return until, fileError("clear", tmp, failed)
 }
 
 // String implements Store.

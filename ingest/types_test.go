@@ -33,6 +33,22 @@ var typeCases = []struct {
 	rejected                   int64
 }{
 	{
+		name: "a list in a text column", declared: "a VARCHAR, v DECIMAL(9,3)",
+		files: []string{"a,v\n\"1,2\",15.950\n"}, row: "1,2|15.950", says: "is ambiguous",
+	},
+	{
+		name: "a decimal comma in a numeric column", declared: "a DECIMAL(9,1), v DECIMAL(9,3)",
+		files: []string{"a,v\n\"1,2\",15.950\n"}, row: "1.2|15950.000", says: "proves",
+	},
+	{
+		name: "a decimal comma in a text column beside a count", declared: "a VARCHAR, v INT",
+		files: []string{"a,v\n\"1,2\",15.950\n"}, row: "1,2|15950", says: "proves",
+	},
+	{
+		name: "a decimal comma in a text column, with semicolons", declared: "a VARCHAR, v DECIMAL(9,3)",
+		files: []string{"a;v\n1,2;15.950\n"}, row: "1,2|15950.000", says: "proves",
+	},
+	{
 		name: "the previous month decides", files: []string{
 			"d;v\n17/01/2025;4,5\n", "d;v\n;7\n", "d;v\n03/02/2025;4,125\n",
 		}, row: "2025-02-03|4.125", says: "previous delivery",

@@ -55,6 +55,9 @@ type conventions struct {
 	point, priorPoint vote[byte]
 	order, priorOrder vote[dateOrder]
 	layoutOrder       [len(dateLayouts)]vote[dateOrder]
+
+	// numbersProveComma leaves out the columns that a person declared as text, where 1,2 may be a list.
+	numbersProveComma bool
 }
 
 // conventions polls the fields that hold mostly numbers or dates. A stray 1,5 in a comment proves nothing.
@@ -70,6 +73,9 @@ func (n *Inference) conventions(targets []Target, lineOffset int64) *conventions
 		case e.count(classNumber) > half && !e.has(classCode) && !e.has(traitZeroPadded) && !e.hasIdentifiers():
 			point, line := e.provenPoint()
 			c.point.add(point, t.Name, line+lineOffset)
+			if declaredText := t.Declared && t.Type == schema.TypeVarchar; point == ',' && !declaredText {
+				c.numbersProveComma = true
+			}
 		case e.count(classLocalDate) > half:
 			layout := e.mainLayout()
 			order, line := e.provenOrder(layout)

@@ -223,12 +223,13 @@ func (d *decider) choosePoint() choice[byte] {
 }
 
 // looksDownloaded reports whether every number has a point and the three places of its column, as in a download, while
-// only the source's earlier decimal comma suggests thousands.
+// only the source's earlier decimal comma, or a text in a comma-separated file, suggests thousands.
 func (d *decider) looksDownloaded() bool {
-	e, t := &d.e, d.target
-	return t.Type.Kind == schema.Decimal && t.Type.Scale == 3 && t.Prior.Point == ',' && t.Prior.Thousands != '.' &&
-		e.has(traitPointOrGroup) && e.sum(traitInteger, traitCommaOrGroup, traitPointGroups).Count == 0 &&
-		!d.rules.Semicolons && d.file.point.first.value == 0
+	e, t, vote := &d.e, d.target, d.file.point
+	byPrior := t.Prior.Point == ',' && !d.rules.Semicolons && vote.first.value == 0
+	byText := vote.first.value == ',' && !vote.split && !d.file.numbersProveComma && !d.rules.CommaLocale
+	return (byPrior || byText) && t.Type.Kind == schema.Decimal && t.Type.Scale == 3 && t.Prior.Thousands != '.' &&
+		e.has(traitPointOrGroup) && e.sum(traitInteger, traitCommaOrGroup, traitPointGroups).Count == 0
 }
 
 // setSeparators records the separators in the form if they differ from the file's rules.
@@ -268,7 +269,7 @@ func (d *decider) setSeparators(n notation, point choice[byte]) {
 	case e.has(traitPointOrGroup):
 		note.Line = e.Classes[traitPointOrGroup].Line
 		note.Warn = d.rules.CommaLocale || d.file.point.split || e.has(traitInteger) || d.target.Type.IsInteger() ||
-			d.target.Prior.Point == ','
+			d.target.Prior.Point == ',' || d.file.point.first.value == ','
 		d.note(note, "is ambiguous: the point (line %d) was read as the decimal separator, but may separate "+
 			"thousands; declare decimal=. or thousands=.", note.Line)
 	}

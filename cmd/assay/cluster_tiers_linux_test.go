@@ -109,7 +109,9 @@ func (f *tieredFleet) outage(newest string) {
 // corrections of cold months. Then they are lost.
 func TestClusterOutgrowsItsDisks(t *testing.T) {
 	notShort(t)
-	const disk = 24 << 20
+	// The file system, the Raft log and the reserve take 16 MiB, and the receipts grow to 2. Local segments and a load
+	// need 6 more.
+	const disk = 28 << 20
 	g := objecttest.NewGateway(t)
 	store := newFlaky(t, g.Endpoint, objecttest.Faults{})
 	location := "s3://" + g.Bucket + "/tiers?endpoint=" + store.address

@@ -77,7 +77,10 @@ func (u *Unsupported) Error() string { return u.Reason }
 // DirSize returns the total size of the files under dir.
 func DirSize(dir string) (int64, error) {
 	total := int64(0)
-	err := filepath.WalkDir(dir, func(_ string, d fs.DirEntry, err error) error {
+	err := filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {
+		if path != dir && errors.Is(err, fs.ErrNotExist) {
+			return nil // ClickHouse removes the directories of merged parts in the background
+		}
 		if err != nil || !d.Type().IsRegular() {
 			return err
 		}

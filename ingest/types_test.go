@@ -49,6 +49,11 @@ var typeCases = []struct {
 		files: []string{"a;v\n1,2;15.950\n"}, row: "1,2|15950.000", says: "proves",
 	},
 	{
+		name: "thousands commas by another column", declared: "a DECIMAL(9,1), v DOUBLE",
+		files: []string{"a;v\n1.2;15,950\n"}, row: "1.2|15950",
+		says: "1,234 became 1234: if it is a fraction, declare decimal=,",
+	},
+	{
 		name: "the previous month decides", files: []string{
 			"d;v\n17/01/2025;4,5\n", "d;v\n;7\n", "d;v\n03/02/2025;4,125\n",
 		}, row: "2025-02-03|4.125", says: "previous delivery",
@@ -153,6 +158,25 @@ func TestTypesAndConventions(t *testing.T) {
 				t.Errorf("%d rejected, and the receipt says %s", receipt.Rejected, said)
 			}
 		})
+	}
+}
+
+// A guess carries over to the source's next delivery, so the warning's advice must also end it.
+func TestDeclaredPointEndsGuessedThousands(t *testing.T) {
+	r := newRig(t, 0)
+	r.create("t", []string{"a VARCHAR", "v DECIMAL(9,3)"}, nil, nil)
+	const file = "a,v\n\"1,2\",15.950\n3,12\n"
+	const advice = "1.234 became 1234: if it is a fraction, declare decimal=."
+	if said := fmt.Sprint(r.mustLoad("t", file, slot("H1", "2025-01")).Warnings); !strings.Contains(said, advice) {
+		t.Errorf("the receipt says %s", said)
+	}
+
+	r.mustLoad("t", file, slot("H1", "2025-01"), typeParameters(t, "decimal=."))
+	r.mustLoad("t", "a,v\n\"3,4\",7.125\n", slot("H1", "2025-02"))
+	rows := r.rows("t")
+	slices.SortFunc(rows, slices.Compare)
+	if got := fmt.Sprint(rows); got != "[[1,2 15.950] [3 12.000] [3,4 7.125]]" {
+		t.Errorf("rows %s", got)
 	}
 }
 

@@ -2,6 +2,7 @@ package convert
 
 import (
 	"cmp"
+	"fmt"
 	"math/bits"
 
 	"github.com/assaydb/assay/storage/decimal"
@@ -252,7 +253,12 @@ func (d *decider) setSeparators(n notation, point choice[byte]) {
 	case form.Thousands != 0:
 		form.Point = n.point
 		note.Warn, note.Line = true, cmp.Or(point.line, grouped.Line)
-		d.note(note, "was read with %s, %s", form, cmp.Or(point.why, provenBy(n.point, grouped.Line).why))
+		why := cmp.Or(point.why, provenBy(n.point, grouped.Line).why)
+		if point.assumed && e.has(n.ambiguousGroup) {
+			why += fmt.Sprintf("; so a cell like 1%c234 became 1234: if it is a fraction, declare decimal=%[1]c",
+				n.group)
+		}
+		d.note(note, "was read with %s, %s", form, why)
 	case d.rules.Point != 0:
 	case !e.hasFractions():
 		if n.point == d.target.Prior.Point {

@@ -10,6 +10,7 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -32,23 +33,21 @@ func TestUploadKill(t *testing.T) {
 	seed := uint64(time.Now().UnixNano())
 	t.Logf("seed %d", seed)
 	rng := rand.New(rand.NewPCG(seed, 1))
-	const rows, perRound = 4000, 4
+	// On a busy machine, an unbounded backlog would grow until max-open-uploads refuses the senders.
+	const rows, perRound, maxBacklog = 4000, 4, 32
 	acked, again := map[string]string{}, 0
 	var files []string
 	for round := range kills + 1 {
 		p := serve(t, bin, data, "--log-level", "warn")
-		for i := range perRound {
+		for i := range min(perRound, maxBacklog-(len(files)-len(acked))) {
 			files = append(files, fmt.Sprintf("f%d_%d", round, i))
 		}
+		backlog := slices.DeleteFunc(slices.Clone(files), func(name string) bool { return acked[name] != "" })
 
 		ctx, stop := context.WithCancel(t.Context())
 		var mu sync.Mutex
 		var wait sync.WaitGroup
-		for _, name := range files {
-			if acked[name] != "" {
-				continue
-			}
-
+		for _, name := range backlog {
 			again++
 			wait.Go(func() {
 				r, err := resumeText(ctx, p.url, name, rows)

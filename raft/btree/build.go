@@ -27,7 +27,7 @@ func (b *Builder[K, V]) Add(k K, v V) bool {
 		}
 	}
 	if last == nil || len(last.keys) == maxKeys {
-		last = b.tree.newLeaf()
+		last = newLeaf(b.tree)
 		b.leaves = append(b.leaves, last)
 	}
 

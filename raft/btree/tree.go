@@ -1,6 +1,9 @@
 package btree
 
-import "slices"
+import (
+	"iter"
+	"slices"
+)
 
 // maxKeys is a node's capacity: large enough for shallow trees, small enough that copying a path costs a few KiB.
 const maxKeys = 32
@@ -10,7 +13,16 @@ type Ordered[K any] interface{ Compare(K) int }
 
 // Tree is a sorted map. The zero value is an empty tree.
 type Tree[K Ordered[K], V any] struct {
+	// If Hash is set, Set and Delete keep Sum equal to the sum of all items' hashes. Bulk loads do not.
+	Hash func(K, V) Sum
+	Sum  Sum
+
+	header
 	root *node[K, V]
+}
+
+// header is the part of a tree that depends on neither of its types, and can therefore have methods.
+type header struct {
 	size int
 	gen  uint64
 }
@@ -25,34 +37,41 @@ type node[K Ordered[K], V any] struct {
 }
 
 // Len returns the number of keys.
-func (t *Tree[K, V]) Len() int { return t.size }
+func (h *header) Len() int { return h.size }
 
-// SetGeneration makes all existing nodes read-only for t, so that earlier copies of t no longer see its changes. gen
-// must differ from the generation of every node in the tree.
-func (t *Tree[K, V]) SetGeneration(gen uint64) { t.gen = gen }
+// SetGeneration makes all existing nodes read-only for a tree, so that earlier copies of it no longer see its changes.
+// gen must differ from the generation of every node in the tree.
+func (h *header) SetGeneration(gen uint64) { h.gen = gen }
 
 // Get returns the value at k.
-func (t *Tree[K, V]) Get(k K) (v V, ok bool) {
+func Get[K Ordered[K], V any](t *Tree[K, V], k K) (v V, ok bool) {
 	n := t.root
 	if n == nil {
 		return v, false
 	}
 	for n.children != nil {
-		n = n.children[n.child(k)]
+		n = n.children[childIndex(n, k)]
 	}
-	if i, found := n.search(k); found {
+	if i, found := search(n, k); found {
 		return n.vals[i], true
 	}
 	return v, false
 }
 
 // Set inserts or replaces the value at k.
-func (t *Tree[K, V]) Set(k K, v V) {
-	if t.root == nil {
-		t.root = t.newLeaf()
+func Set[K Ordered[K], V any](t *Tree[K, V], k K, v V) {
+	if t.Hash != nil {
+		if old, ok := Get(t, k); ok {
+			t.Sum.subtract(t.Hash(k, old))
+		}
+		t.Sum.Add(t.Hash(k, v))
 	}
 
-	root, right, added := t.insert(t.root, k, v)
+	if t.root == nil {
+		t.root = newLeaf(t)
+	}
+
+	root, right, added := insert(t, t.root, k, v)
 	if added {
 		t.size++
 	}
@@ -69,11 +88,16 @@ func (t *Tree[K, V]) Set(k K, v V) {
 
 // Delete removes k and reports whether it was present. It drops empty nodes but does not rebalance, which suits
 // workloads that delete whole key ranges.
-func (t *Tree[K, V]) Delete(k K) bool {
-	if _, ok := t.Get(k); !ok {
+func Delete[K Ordered[K], V any](t *Tree[K, V], k K) bool {
+	old, ok := Get(t, k)
+	if !ok {
 		return false
 	}
-	t.root = t.remove(t.root, k)
+	if t.Hash != nil {
+		t.Sum.subtract(t.Hash(k, old))
+	}
+
+	t.root = remove(t, t.root, k)
 	for t.root != nil && len(t.root.children) == 1 {
 		t.root = t.root.children[0]
 	}
@@ -81,34 +105,51 @@ func (t *Tree[K, V]) Delete(k K) bool {
 	return true
 }
 
-// Ascend calls fn for each key >= k in ascending order until fn returns false.
-func (t *Tree[K, V]) Ascend(k K, fn func(K, V) bool) {
-	if t.root != nil {
-		t.root.ascend(k, true, fn)
+// DeleteWhile deletes consecutive keys, starting at from, as long as they match.
+func DeleteWhile[K Ordered[K], V any](t *Tree[K, V], from K, match func(K) bool) {
+	var keys []K
+	Ascend(t, from, func(k K, _ V) bool {
+		if !match(k) {
+			return false
+		}
+		keys = append(keys, k)
+		return true
+	})
+	for _, k := range keys {
+		Delete(t, k)
 	}
 }
 
-// All calls fn for each key in ascending order until fn returns false.
-func (t *Tree[K, V]) All(fn func(K, V) bool) {
-	var zero K
+// Ascend calls fn for each key >= k in ascending order until fn returns false.
+func Ascend[K Ordered[K], V any](t *Tree[K, V], k K, fn func(K, V) bool) {
 	if t.root != nil {
-		t.root.ascend(zero, false, fn)
+		ascend(t.root, k, true, fn)
+	}
+}
+
+// All yields the items in ascending order.
+func All[K Ordered[K], V any](t *Tree[K, V]) iter.Seq2[K, V] {
+	return func(yield func(K, V) bool) {
+		var zero K
+		if t.root != nil {
+			ascend(t.root, zero, false, yield)
+		}
 	}
 }
 
 // Descend calls fn for each key <= k in descending order until fn returns false.
-func (t *Tree[K, V]) Descend(k K, fn func(K, V) bool) {
+func Descend[K Ordered[K], V any](t *Tree[K, V], k K, fn func(K, V) bool) {
 	if t.root != nil {
-		t.root.descend(k, true, fn)
+		descend(t.root, k, true, fn)
 	}
 }
 
-func (t *Tree[K, V]) newLeaf() *node[K, V] {
+func newLeaf[K Ordered[K], V any](t *Tree[K, V]) *node[K, V] {
 	return &node[K, V]{gen: t.gen, keys: make([]K, 0, maxKeys), vals: make([]V, 0, maxKeys)}
 }
 
 // mutable returns n if it belongs to the current generation, and a copy otherwise.
-func (t *Tree[K, V]) mutable(n *node[K, V]) *node[K, V] {
+func mutable[K Ordered[K], V any](t *Tree[K, V], n *node[K, V]) *node[K, V] {
 	if n.gen == t.gen {
 		return n
 	}
@@ -124,21 +165,21 @@ func (t *Tree[K, V]) mutable(n *node[K, V]) *node[K, V] {
 // withFullCap copies s into a slice with the capacity of a full node.
 func withFullCap[T any](s []T) []T { return append(make([]T, 0, maxKeys), s...) }
 
-func (t *Tree[K, V]) insert(n *node[K, V], k K, v V) (self, right *node[K, V], added bool) {
-	n = t.mutable(n)
+func insert[K Ordered[K], V any](t *Tree[K, V], n *node[K, V], k K, v V) (self, right *node[K, V], added bool) {
+	n = mutable(t, n)
 	if n.children != nil {
-		i := n.child(k)
+		i := childIndex(n, k)
 		if i == 0 && k.Compare(n.keys[0]) < 0 {
 			n.keys[0] = k // keeps the keys sorted when the first child splits
 		}
 
-		n.children[i], right, added = t.insert(n.children[i], k, v)
+		n.children[i], right, added = insert(t, n.children[i], k, v)
 		if right == nil {
 			return n, nil, added
 		}
 
 		key, child := right.keys[0], right
-		if right = t.split(n, i+1); right != nil && i+1 >= len(n.keys) {
+		if right = split(t, n, i+1); right != nil && i+1 >= len(n.keys) {
 			j := i + 1 - len(n.keys)
 			right.keys, right.children = slices.Insert(right.keys, j, key), slices.Insert(right.children, j, child)
 			return n, right, added
@@ -147,12 +188,12 @@ func (t *Tree[K, V]) insert(n *node[K, V], k K, v V) (self, right *node[K, V], a
 		return n, right, added
 	}
 
-	i, found := n.search(k)
+	i, found := search(n, k)
 	if found {
 		n.vals[i] = v
 		return n, nil, false
 	}
-	if right = t.split(n, i); right != nil && i >= len(n.keys) {
+	if right = split(t, n, i); right != nil && i >= len(n.keys) {
 		j := i - len(n.keys)
 		right.keys, right.vals = slices.Insert(right.keys, j, k), slices.Insert(right.vals, j, v)
 		return n, right, true
@@ -163,7 +204,7 @@ func (t *Tree[K, V]) insert(n *node[K, V], k K, v V) (self, right *node[K, V], a
 
 // split prepares n for an insertion at position at. If n is full, it moves the upper half to a new right sibling and
 // returns that. An insertion at the end moves nothing, so ascending keys leave full nodes.
-func (t *Tree[K, V]) split(n *node[K, V], at int) *node[K, V] {
+func split[K Ordered[K], V any](t *Tree[K, V], n *node[K, V], at int) *node[K, V] {
 	if len(n.keys) < maxKeys {
 		return nil
 	}
@@ -190,14 +231,14 @@ func (t *Tree[K, V]) split(n *node[K, V], at int) *node[K, V] {
 }
 
 // remove deletes k, which must be present. It returns nil if the node becomes empty.
-func (t *Tree[K, V]) remove(n *node[K, V], k K) *node[K, V] {
-	n = t.mutable(n)
+func remove[K Ordered[K], V any](t *Tree[K, V], n *node[K, V], k K) *node[K, V] {
+	n = mutable(t, n)
 	if n.children == nil {
-		i, _ := n.search(k)
+		i, _ := search(n, k)
 		n.keys, n.vals = slices.Delete(n.keys, i, i+1), slices.Delete(n.vals, i, i+1)
 	} else {
-		i := n.child(k)
-		if child := t.remove(n.children[i], k); child != nil {
+		i := childIndex(n, k)
+		if child := remove(t, n.children[i], k); child != nil {
 			n.children[i] = child
 			return n
 		}
@@ -211,7 +252,7 @@ func (t *Tree[K, V]) remove(n *node[K, V], k K) *node[K, V] {
 }
 
 // search returns the position of k, or its insertion point.
-func (n *node[K, V]) search(k K) (int, bool) {
+func search[K Ordered[K], V any](n *node[K, V], k K) (int, bool) {
 	lo, hi := 0, len(n.keys)
 	if hi > 0 && n.keys[hi-1].Compare(k) < 0 {
 		return hi, false // fast path for ascending keys
@@ -228,23 +269,23 @@ func (n *node[K, V]) search(k K) (int, bool) {
 	return lo, lo < len(n.keys) && n.keys[lo].Compare(k) == 0
 }
 
-// child returns the index of the child that covers k.
-func (n *node[K, V]) child(k K) int {
-	i, found := n.search(k)
+// childIndex returns the index of the child that covers k.
+func childIndex[K Ordered[K], V any](n *node[K, V], k K) int {
+	i, found := search(n, k)
 	if found || i == 0 {
 		return i
 	}
 	return i - 1
 }
 
-func (n *node[K, V]) ascend(k K, bounded bool, fn func(K, V) bool) bool {
+func ascend[K Ordered[K], V any](n *node[K, V], k K, bounded bool, fn func(K, V) bool) bool {
 	i := 0
 	if n.children != nil {
 		if bounded {
-			i = n.child(k)
+			i = childIndex(n, k)
 		}
 		for ; i < len(n.children); i++ {
-			if !n.children[i].ascend(k, bounded, fn) {
+			if !ascend(n.children[i], k, bounded, fn) {
 				return false
 			}
 			bounded = false
@@ -253,7 +294,7 @@ func (n *node[K, V]) ascend(k K, bounded bool, fn func(K, V) bool) bool {
 	}
 
 	if bounded {
-		i, _ = n.search(k)
+		i, _ = search(n, k)
 	}
 
 	for ; i < len(n.keys); i++ {
@@ -264,14 +305,14 @@ func (n *node[K, V]) ascend(k K, bounded bool, fn func(K, V) bool) bool {
 	return true
 }
 
-func (n *node[K, V]) descend(k K, bounded bool, fn func(K, V) bool) bool {
+func descend[K Ordered[K], V any](n *node[K, V], k K, bounded bool, fn func(K, V) bool) bool {
 	i := len(n.keys) - 1
 	if n.children != nil {
 		if bounded {
-			i = n.child(k)
+			i = childIndex(n, k)
 		}
 		for ; i >= 0; i-- {
-			if !n.children[i].descend(k, bounded, fn) {
+			if !descend(n.children[i], k, bounded, fn) {
 				return false
 			}
 			bounded = false
@@ -280,7 +321,7 @@ func (n *node[K, V]) descend(k K, bounded bool, fn func(K, V) bool) bool {
 	}
 
 	if bounded {
-		at, found := n.search(k)
+		at, found := search(n, k)
 		i = at - 1
 		if found {
 			i = at

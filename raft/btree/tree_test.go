@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 	"math/rand/v2"
+	"reflect"
 	"slices"
 	"testing"
 
@@ -16,19 +17,19 @@ func (a key) Compare(b key) int { return cmp.Compare(a, b) }
 
 func checkTree(t *testing.T, tree *btree.Tree[key, int], want map[key]int, pivot key) {
 	t.Helper()
-	if got := maps.Collect(tree.All); tree.Len() != len(want) || !maps.Equal(got, want) {
+	if got := maps.Collect(btree.All(tree)); tree.Len() != len(want) || !maps.Equal(got, want) {
 		t.Fatalf("contents differ: %d keys, Len %d, want %d", len(got), tree.Len(), len(want))
 	}
 
 	var keys []key
 	visit := func(k key, _ int) bool {
 		keys = append(keys, k)
-		v, ok := tree.Get(k)
+		v, ok := btree.Get(tree, k)
 		return ok && v == want[k]
 	}
-	tree.Descend(pivot, visit)
+	btree.Descend(tree, pivot, visit)
 	slices.Reverse(keys)
-	tree.Ascend(pivot+1, visit)
+	btree.Ascend(tree, pivot+1, visit)
 	if !slices.Equal(keys, slices.Sorted(maps.Keys(want))) {
 		t.Fatalf("scans from %d give %v", pivot, keys)
 	}
@@ -52,10 +53,10 @@ func TestTreeAndFrozenCopiesMatchAMap(t *testing.T) {
 		for i := range 2000 {
 			// The tree grows at first, then shrinks to almost nothing.
 			if k := key(rng.IntN(keySpace)); rng.IntN(10) >= gen {
-				tree.Set(k, i)
+				btree.Set(&tree, k, i)
 				model[k] = i
 			} else {
-				tree.Delete(k)
+				btree.Delete(&tree, k)
 				delete(model, k)
 			}
 		}
@@ -68,5 +69,14 @@ func TestTreeAndFrozenCopiesMatchAMap(t *testing.T) {
 func TestFillRejectsDuplicates(t *testing.T) {
 	if btree.Fill(new(btree.Tree[key, int]), []btree.Pair[key, int]{{Key: 1}, {Key: 2}, {Key: 1}}) {
 		t.Error("a duplicate key was accepted")
+	}
+}
+
+// A generic method would cost seconds in each package that imports the catalog.
+func TestTreeHasOnlyTheMethodsOfItsHeader(t *testing.T) {
+	for method := range reflect.TypeFor[*btree.Tree[key, int]]().Methods() {
+		if method.Name != "Len" && method.Name != "SetGeneration" {
+			t.Errorf("make %s a function", method.Name)
+		}
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"time"
 
+	"github.com/assaydb/assay/raft/btree"
 	"github.com/assaydb/assay/raft/catalog/packed"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/plural"
@@ -110,7 +111,7 @@ func (s *state) checkCommit(c *CommitDelivery, d *Delivery, def *schema.Table) e
 	if d.ID.IsZero() || c.StartedAt == 0 {
 		return errs.New(errs.Invalid, "bad-delivery", "a delivery needs an ID and a load start time")
 	}
-	if _, taken := s.ids.Get(idKey(d.ID)); taken {
+	if _, taken := btree.Get(&s.ids, idKey(d.ID)); taken {
 		return errs.New(errs.Conflict, "delivery-exists", "delivery %s already exists", d.ID)
 	}
 	if c.StartedAt < s.lastCommit-orphanAge {
@@ -205,11 +206,11 @@ func (s *state) addDelivery(d *Delivery, segments []schema.Segment, def *schema.
 
 	blob, positions := packEntry(d, trimSegments(segments, d, def), s.options.intern(d.Options))
 	e := entry{blob: blob, added: s.index}
-	s.entries.Set(k, e)
+	btree.Set(&s.entries, k, e)
 	s.indexEntry(k, &e, d)
 	s.addUsage(usageKey{k.table, d.Source}, usageOf(&e, d, 1))
 	for _, g := range positions {
-		s.groups.Set(groupKey{s.touchPartition(def.ID, g.Partition), k.seq}, g.Offset)
+		btree.Set(&s.groups, groupKey{s.touchPartition(def.ID, g.Partition), k.seq}, g.Offset)
 	}
 
 	s.updateTotals(k, &e, d, 1)
@@ -234,7 +235,7 @@ func (s *state) retire(k entryKey, e entry, d *Delivery, successor uint32, at in
 	e.removed, e.successor = s.index, successor
 	s.replaceEntry(k, e, d)
 	s.indexSlot(k, d, false)
-	s.purgeQueue.Set(purgeKey{s.index, k}, at)
+	btree.Set(&s.purgeQueue, purgeKey{s.index, k}, at)
 	s.touchRows(k, e.blob)
 }
 
@@ -242,11 +243,11 @@ func (s *state) retire(k entryKey, e entry, d *Delivery, successor uint32, at in
 // compacted group is purged, the delivery's own blob no longer lists that partition.
 func (s *state) touchRows(k entryKey, blob string) {
 	s.touchPartitions(k.table, blob)
-	s.merges.Ascend(mergeKey{table: k.table, delivery: k.seq}, func(h mergeKey, _ struct{}) bool {
+	btree.Ascend(&s.merges, mergeKey{table: k.table, delivery: k.seq}, func(h mergeKey, _ struct{}) bool {
 		if h.table != k.table || h.delivery != k.seq {
 			return false
 		}
-		e, _ := s.entries.Get(entryKey{h.table, h.compaction})
+		e, _ := btree.Get(&s.entries, entryKey{h.table, h.compaction})
 		s.touchPartitions(k.table, e.blob)
 		return true
 	})
@@ -260,7 +261,7 @@ func (s *state) touchPartitions(table uint32, blob string) {
 // slotEntries returns the deliveries in d's slot whose tag satisfies wanted, oldest first. No others are decoded.
 func (s *state) slotEntries(table uint32, d *Delivery, wanted func(slotTag) bool) (keys []entryKey) {
 	hash := slotHash(d)
-	s.slots.Ascend(slotKey{hash: hash, table: table}, func(k slotKey, v slotTag) bool {
+	btree.Ascend(&s.slots, slotKey{hash: hash, table: table}, func(k slotKey, v slotTag) bool {
 		if k.table != table || k.hash != hash {
 			return false
 		}

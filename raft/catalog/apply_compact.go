@@ -1,6 +1,7 @@
 package catalog
 
 import (
+	"github.com/assaydb/assay/raft/btree"
 	"github.com/assaydb/assay/raft/catalog/packed"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/plural"
@@ -51,7 +52,7 @@ func (op *compactOp) check() error {
 			"a compaction needs an ID, a start time, and 1 to %d inputs; it has %d",
 			maxCompactInputs, len(op.cmd.Inputs))
 	}
-	if _, taken := op.state.ids.Get(idKey(op.cmd.ID)); taken {
+	if _, taken := btree.Get(&op.state.ids, idKey(op.cmd.ID)); taken {
 		return errs.New(errs.Conflict, "compaction-exists", "compaction or delivery %s already exists", op.cmd.ID)
 	}
 
@@ -62,7 +63,7 @@ func (op *compactOp) check() error {
 	}
 
 	op.partition = packed.PartitionKey(op.cmd.Partition)
-	p, ok := op.state.partitions.Get(partitionKey{op.cmd.Table, op.partition})
+	p, ok := btree.Get(&op.state.partitions, partitionKey{op.cmd.Table, op.partition})
 	if !ok {
 		return op.errStale(op.cmd.Inputs[0])
 	}
@@ -80,15 +81,15 @@ func (op *compactOp) errStale(input schema.ID) error {
 func (op *compactOp) readInputs() error {
 	seen := map[entryKey]bool{}
 	for _, id := range op.cmd.Inputs {
-		k, ok := op.state.ids.Get(idKey(id))
+		k, ok := btree.Get(&op.state.ids, idKey(id))
 		if !ok || k.table != op.cmd.Table || seen[k] {
 			return op.errStale(id)
 		}
 
 		seen[k] = true
-		e, _ := op.state.entries.Get(k)
-		offset, present := op.state.groups.Get(groupKey{op.partitionNumber, k.seq})
-		_, compacted := op.state.compacted.Get(groupKey{op.partitionNumber, k.seq})
+		e, _ := btree.Get(&op.state.entries, k)
+		offset, present := btree.Get(&op.state.groups, groupKey{op.partitionNumber, k.seq})
+		_, compacted := btree.Get(&op.state.compacted, groupKey{op.partitionNumber, k.seq})
 		if !present || compacted || e.removed != 0 {
 			return op.errStale(id)
 		}
@@ -120,8 +121,8 @@ func (op *compactOp) checkOutputs() error {
 		if left == 0 {
 			continue
 		}
-		if k, ok := op.state.ids.Get(idKey(id)); ok && left > 0 {
-			if e, _ := op.state.entries.Get(k); e.purged && !op.inOutputs(id) {
+		if k, ok := btree.Get(&op.state.ids, idKey(id)); ok && left > 0 {
+			if e, _ := btree.Get(&op.state.entries, k); e.purged && !op.inOutputs(id) {
 				continue
 			}
 		}
@@ -190,14 +191,14 @@ func (op *compactOp) commit() Result {
 	d.Accepted, d.RecordsIn = d.Rows, d.Rows
 	blob, positions := packEntry(&d, op.trimmedOutputs(), op.state.options.intern(d.Options))
 	e := entry{blob: blob, added: op.state.index, compaction: true}
-	op.state.entries.Set(k, e)
+	btree.Set(&op.state.entries, k, e)
 	op.state.indexEntry(k, &e, &d)
 	for _, g := range positions {
-		op.state.groups.Set(groupKey{op.partitionNumber, k.seq}, g.Offset)
+		btree.Set(&op.state.groups, groupKey{op.partitionNumber, k.seq}, g.Offset)
 	}
 
 	op.state.touchPartition(op.cmd.Table, op.partition)
-	op.state.purgeQueue.Set(purgeKey{op.state.index, k}, at)
+	btree.Set(&op.state.purgeQueue, purgeKey{op.state.index, k}, at)
 	op.state.updateTotals(k, &e, &d, 1)
 	out := d
 	out.Added = op.state.index
@@ -230,9 +231,9 @@ func (s *state) markCompacted(g groupKey, k entryKey, at uint64, counted bool) {
 	if counted {
 		s.updateTotals(k, &e, d, -1)
 	}
-	s.compacted.Set(g, compactionMark{at, k.table})
+	btree.Set(&s.compacted, g, compactionMark{at, k.table})
 	e.hasCompacted = true
-	s.entries.Set(k, e)
+	btree.Set(&s.entries, k, e)
 	if counted {
 		s.updateTotals(k, &e, d, 1)
 	}

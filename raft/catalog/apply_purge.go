@@ -3,6 +3,7 @@ package catalog
 import (
 	"iter"
 
+	"github.com/assaydb/assay/raft/btree"
 	"github.com/assaydb/assay/storage/errs"
 )
 
@@ -57,10 +58,10 @@ func (p *purgeOp) drainQueue() {
 	for !p.limitReached() {
 		var k purgeKey
 		found := false
-		p.state.purgeQueue.All(func(key purgeKey, at int64) bool {
+		for key, at := range btree.All(&p.state.purgeQueue) {
 			k, found = key, at <= p.cutoff
-			return false
-		})
+			break
+		}
 		if !found {
 			break
 		}
@@ -80,7 +81,7 @@ func (p *purgeOp) purgeEntry(k purgeKey) {
 		return
 	}
 	p.recordPurged(k.table, d, k.index)
-	p.state.purgeQueue.Delete(k)
+	btree.Delete(&p.state.purgeQueue, k)
 	p.state.dropGroups(k.entryKey, e.blob)
 	d.Purged, d.Files, d.ColumnBytes = true, nil, nil
 	e.purged = true
@@ -90,20 +91,20 @@ func (p *purgeOp) purgeEntry(k purgeKey) {
 // purgeIntervals drops the past live intervals that no snapshot can see any more.
 func (p *purgeOp) purgeIntervals() {
 	var expired []intervalKey
-	for k, end := range p.state.intervals.All {
+	for k, end := range btree.All(&p.state.intervals) {
 		if end <= p.state.horizon {
 			expired = append(expired, k)
 		}
 	}
 	for _, k := range expired {
-		p.state.intervals.Delete(k)
+		btree.Delete(&p.state.intervals, k)
 	}
 }
 
 // purgeTables drops expired definitions, and dropped tables with their contents.
 func (p *purgeOp) purgeTables() {
 	var old []tableEntry
-	for _, e := range p.state.tables.versions.All {
+	for _, e := range btree.All(&p.state.tables.versions) {
 		if e.removed != 0 && e.removedAt <= p.cutoff {
 			old = append(old, e)
 		}
@@ -124,12 +125,12 @@ func (p *purgeOp) purgeContents(t *tableEntry) bool {
 	for !p.limitReached() {
 		var k entryKey
 		found := false
-		p.state.entries.Ascend(entryKey{table: t.def.ID}, func(key entryKey, _ entry) bool {
+		btree.Ascend(&p.state.entries, entryKey{table: t.def.ID}, func(key entryKey, _ entry) bool {
 			k, found = key, key.table == t.def.ID
 			return false
 		})
 		if !found {
-			p.state.partitions.deleteWhile(partitionKey{table: t.def.ID},
+			btree.DeleteWhile(&p.state.partitions, partitionKey{table: t.def.ID},
 				func(k partitionKey) bool { return k.table == t.def.ID })
 			return true
 		}
@@ -137,11 +138,12 @@ func (p *purgeOp) purgeContents(t *tableEntry) bool {
 		e, d := p.state.mustGet(k)
 		p.recordPurged(k.table, d, t.removed)
 		p.state.dropGroups(k, e.blob)
-		p.state.purgeQueue.Delete(purgeKey{e.removed, k})
+		btree.Delete(&p.state.purgeQueue, purgeKey{e.removed, k})
 		if e.compaction {
-			p.state.purgeQueue.Delete(purgeKey{e.added, k})
+			btree.Delete(&p.state.purgeQueue, purgeKey{e.added, k})
 		}
-		p.state.intervals.deleteWhile(intervalKey{entryKey: k}, func(i intervalKey) bool { return i.entryKey == k })
+		btree.DeleteWhile(&p.state.intervals, intervalKey{entryKey: k},
+			func(i intervalKey) bool { return i.entryKey == k })
 		p.state.dropEntry(k, &e, d)
 	}
 	return false
@@ -166,31 +168,30 @@ func (s *Snapshot) Expired(now int64) iter.Seq[*Delivery] {
 		if !s.expiredTables(before, yield) {
 			return
 		}
-		s.state.purgeQueue.All(func(k purgeKey, at int64) bool {
+		for k, at := range btree.All(&s.state.purgeQueue) {
 			if at > before {
-				return false
+				return
 			}
 			if t, ok := s.state.tables.byID(k.table, s.state.index); ok && t.dropped && t.removedAt <= before {
-				return true // already yielded with its table
+				continue // already yielded with its table
 			}
-			d, ok := s.resolver().delivery(k.entryKey)
-			return !ok || yield(d)
-		})
+			if d, ok := s.resolver().delivery(k.entryKey); ok && !yield(d) {
+				return
+			}
+		}
 	}
 }
 
 func (s *Snapshot) expiredTables(before int64, yield func(*Delivery) bool) bool {
-	more := true
-	s.state.tables.versions.All(func(_ tableKey, t tableEntry) bool {
+	for _, t := range btree.All(&s.state.tables.versions) {
 		if !t.dropped || t.removedAt > before {
-			return true
+			continue
 		}
 		for d := range s.Deliveries(t.def.ID) {
-			if more = d.Purged || yield(d); !more {
-				break
+			if !d.Purged && !yield(d) {
+				return false
 			}
 		}
-		return more
-	})
-	return more
+	}
+	return true
 }

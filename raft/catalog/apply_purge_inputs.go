@@ -3,13 +3,14 @@ package catalog
 import (
 	"slices"
 
+	"github.com/assaydb/assay/raft/btree"
 	"github.com/assaydb/assay/raft/catalog/packed"
 	"github.com/assaydb/assay/storage/schema"
 )
 
 // purgeInputs drops the inputs of a compaction: earlier compactions entirely, and of each delivery the compacted group.
 func (p *purgeOp) purgeInputs(k purgeKey, e entry, d *Delivery) {
-	p.state.purgeQueue.Delete(k)
+	btree.Delete(&p.state.purgeQueue, k)
 	p.state.horizon = max(p.state.horizon, k.index)
 	p.changed = true
 	for _, id := range d.Replaced {
@@ -39,9 +40,9 @@ func (p *purgeOp) purgeGroups(k entryKey, e entry, d *Delivery, index uint64) {
 	var partitions []string
 	out := Purged{Table: k.table, Delivery: d.ID}
 	eachGroup(e.blob, func(group *packed.Group) {
-		part, _ := p.state.partitions.Get(partitionKey{k.table, group.Partition})
+		part, _ := btree.Get(&p.state.partitions, partitionKey{k.table, group.Partition})
 		g := groupKey{part.number, k.seq}
-		if f, ok := p.state.compacted.Get(g); !ok || f.at != index {
+		if f, ok := btree.Get(&p.state.compacted, g); !ok || f.at != index {
 			return
 		}
 
@@ -51,8 +52,8 @@ func (p *purgeOp) purgeGroups(k entryKey, e entry, d *Delivery, index uint64) {
 			d.Segments--
 			d.Bytes -= seg.Bytes
 		})
-		p.state.groups.Delete(g)
-		p.state.compacted.Delete(g)
+		btree.Delete(&p.state.groups, g)
+		btree.Delete(&p.state.compacted, g)
 	})
 	if len(partitions) == 0 {
 		return

@@ -1,6 +1,7 @@
 package catalog
 
 import (
+	"github.com/assaydb/assay/raft/btree"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -93,8 +94,8 @@ func (s *state) contentIsLive(table uint32, d *Delivery, except schema.ID) bool 
 // restore makes a retired delivery live again. Its previous interval is saved for historical snapshots.
 func (s *state) restore(k entryKey) {
 	e, d := s.mustGet(k)
-	s.purgeQueue.Delete(purgeKey{e.removed, k})
-	s.intervals.Set(intervalKey{k, e.added}, e.removed)
+	btree.Delete(&s.purgeQueue, purgeKey{e.removed, k})
+	btree.Set(&s.intervals, intervalKey{k, e.added}, e.removed)
 	e.added, e.removed, e.successor, e.restored = s.index, 0, 0, true
 	s.replaceEntry(k, e, d)
 	s.indexSlot(k, d, true)

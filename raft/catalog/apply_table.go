@@ -4,6 +4,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/assaydb/assay/raft/btree"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -110,7 +111,7 @@ func (s *state) defineNext(def, old *schema.Table) error {
 // isEmpty reports whether the table has no entries, not even tombstones.
 func (s *state) isEmpty(table uint32) bool {
 	empty := true
-	s.entries.Ascend(entryKey{table: table}, func(k entryKey, _ entry) bool {
+	btree.Ascend(&s.entries, entryKey{table: table}, func(k entryKey, _ entry) bool {
 		empty = k.table != table
 		return false
 	})
@@ -176,7 +177,7 @@ func (s *state) dropTable(e tableEntry) {
 	e.removed, e.removedAt = s.index, s.clock
 	e.dropped = true
 	s.tables.upsert(e)
-	s.totals.Delete(uintKey(e.def.ID))
+	btree.Delete(&s.totals, uintKey(e.def.ID))
 	s.documents.dropTable(e.def.ID)
 }
 

@@ -65,7 +65,7 @@ func unpackRecord(d *Delivery, blob string, dict *optionsDict) error {
 	}
 	if options != 0 {
 		var ok bool
-		if d.Options, ok = dict.digests.Get(uintKey(options)); !ok {
+		if d.Options, ok = btree.Get(&dict.digests, uintKey(options)); !ok {
 			r.Failf("unknown parse options %d", options)
 		}
 	}
@@ -121,13 +121,13 @@ const maxOptions = 1 << 16
 // optionsDict numbers the digests of parse options to shorten records. Numbers are never reclaimed, because a catalog
 // sees few distinct options.
 type optionsDict struct {
-	digests hashedTree[uintKey, schema.Digest]
+	digests btree.Tree[uintKey, schema.Digest]
 	numbers btree.Tree[digestKey, uint32]
 }
 
 // intern returns the digest's number, assigning one if necessary. It returns 0 if the dictionary is full.
 func (o *optionsDict) intern(digest schema.Digest) uint32 {
-	n, ok := o.numbers.Get(digestKey(digest))
+	n, ok := btree.Get(&o.numbers, digestKey(digest))
 	if !ok && o.digests.Len() < maxOptions {
 		n = uint32(o.digests.Len()) + 1
 		o.add(uintKey(n), digest)
@@ -136,8 +136,8 @@ func (o *optionsDict) intern(digest schema.Digest) uint32 {
 }
 
 func (o *optionsDict) add(n uintKey, digest schema.Digest) {
-	o.digests.Set(n, digest)
-	o.numbers.Set(digestKey(digest), uint32(n))
+	btree.Set(&o.digests, n, digest)
+	btree.Set(&o.numbers, digestKey(digest), uint32(n))
 }
 
 // segmentsExcept unpacks a blob's segments, leaving out the given partitions.

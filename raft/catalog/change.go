@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/assaydb/assay/raft/btree"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/plural"
 	"github.com/assaydb/assay/storage/schema"
@@ -190,7 +191,8 @@ func readChange(body string) (c Change) {
 
 func (s *state) findChange(id schema.ID) (Change, bool) {
 	for _, t := range s.head().Tables() {
-		if body, ok := s.documents.bodies.Get(documentKey{table: t.ID, kind: changeKind, name: id.String()}); ok {
+		key := documentKey{table: t.ID, kind: changeKind, name: id.String()}
+		if body, ok := btree.Get(&s.documents.bodies, key); ok {
 			return readChange(body), true
 		}
 	}
@@ -199,7 +201,7 @@ func (s *state) findChange(id schema.ID) (Change, bool) {
 
 // rewritesOf returns the entries that a change produced, oldest first.
 func (s *state) rewritesOf(change schema.ID) (rewrites []entryKey) {
-	s.changes.Ascend(refKey{target: change}, func(k refKey, _ struct{}) bool {
+	btree.Ascend(&s.changes, refKey{target: change}, func(k refKey, _ struct{}) bool {
 		if k.target == change {
 			rewrites = append(rewrites, k.entryKey)
 		}

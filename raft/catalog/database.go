@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"strings"
 
+	"github.com/assaydb/assay/raft/btree"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/wire"
@@ -79,7 +80,7 @@ func (s *Snapshot) TrimDefaultDatabase(table string) string {
 // DefinitionsIn lists the tables and views whose names begin with the name of a database other than assay.
 func (s *Snapshot) DefinitionsIn(database string) (all []*schema.Table) {
 	prefix := TableName(database, "")
-	s.state.tables.versions.Ascend(tableKey{name: prefix}, func(k tableKey, e tableEntry) bool {
+	btree.Ascend(&s.state.tables.versions, tableKey{name: prefix}, func(k tableKey, e tableEntry) bool {
 		within := strings.HasPrefix(k.name, prefix)
 		if within && e.live(s.index) {
 			all = append(all, e.def)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"strings"
 
+	"github.com/assaydb/assay/raft/btree"
 	"github.com/assaydb/assay/storage/errs"
 )
 
@@ -38,14 +39,14 @@ func (d *Document) key() documentKey { return documentKey{d.Table, d.Kind, d.Nam
 
 // documentSet stores user documents and, under their own kinds, held deliveries, change records and the identity.
 type documentSet struct {
-	bodies hashedTree[documentKey, string]
+	bodies btree.Tree[documentKey, string]
 }
 
-func (ds *documentSet) upsert(d Document) { ds.bodies.Set(d.key(), d.Body) }
+func (ds *documentSet) upsert(d Document) { btree.Set(&ds.bodies, d.key(), d.Body) }
 
 // dropTable deletes all documents of a table.
 func (ds *documentSet) dropTable(table uint32) {
-	ds.bodies.deleteWhile(documentKey{table: table}, func(k documentKey) bool { return k.table == table })
+	btree.DeleteWhile(&ds.bodies, documentKey{table: table}, func(k documentKey) bool { return k.table == table })
 }
 
 func (c *PutDocument) apply(s *state) (Result, error) {
@@ -62,7 +63,7 @@ func (c *PutDocument) apply(s *state) (Result, error) {
 			d.Table, d.Kind, d.Name)
 	}
 
-	old, exists := s.documents.bodies.Get(d.key())
+	old, exists := btree.Get(&s.documents.bodies, d.key())
 	if d.Body == "" && !exists {
 		return Result{}, errs.New(errs.NotFound, "unknown-"+d.Kind, "there is no %s %q", d.Kind, d.Name)
 	}
@@ -72,7 +73,7 @@ func (c *PutDocument) apply(s *state) (Result, error) {
 
 	s.advance(c.At)
 	if d.Body == "" {
-		s.documents.bodies.Delete(d.key())
+		btree.Delete(&s.documents.bodies, d.key())
 	} else {
 		s.documents.upsert(*d)
 	}
@@ -81,13 +82,14 @@ func (c *PutDocument) apply(s *state) (Result, error) {
 
 // Document returns the document of a kind, table and name.
 func (s *Snapshot) Document(kind string, table uint32, name string) (Document, bool) {
-	body, ok := s.state.documents.bodies.Get(documentKey{table, kind, name})
+	body, ok := btree.Get(&s.state.documents.bodies, documentKey{table, kind, name})
 	return Document{Kind: kind, Table: table, Name: name, Body: body}, ok
 }
 
 // Documents returns a table's documents of one kind, sorted by name.
 func (s *Snapshot) Documents(kind string, table uint32) (all []Document) {
-	s.state.documents.bodies.Ascend(documentKey{table: table, kind: kind}, func(k documentKey, body string) bool {
+	first := documentKey{table: table, kind: kind}
+	btree.Ascend(&s.state.documents.bodies, first, func(k documentKey, body string) bool {
 		if k.table != table || k.kind != kind {
 			return false
 		}

@@ -3,23 +3,24 @@ package catalog
 import (
 	"strings"
 
+	"github.com/assaydb/assay/raft/btree"
 	"github.com/assaydb/assay/raft/catalog/packed"
 	"github.com/assaydb/assay/storage/schema"
 )
 
 // dropEntry removes an entry and its index keys, except for its groups.
 func (s *state) dropEntry(k entryKey, e *entry, d *Delivery) {
-	s.entries.Delete(k)
+	btree.Delete(&s.entries, k)
 	s.addUsage(usageKey{k.table, d.Source}, usageOf(e, d, -1))
-	s.ids.Delete(idKey(d.ID))
-	s.slots.Delete(slotKey{k.table, slotHash(d), k.seq})
+	btree.Delete(&s.ids, idKey(d.ID))
+	btree.Delete(&s.slots, slotKey{k.table, slotHash(d), k.seq})
 	if !d.Amends.IsZero() {
-		s.amendments.Delete(refKey{d.Amends, k})
+		btree.Delete(&s.amendments, refKey{d.Amends, k})
 	}
 	if !d.Changed.IsZero() {
-		s.changes.Delete(refKey{d.Changed, k})
+		btree.Delete(&s.changes, refKey{d.Changed, k})
 	}
-	s.eachMergeKey(k, e, d, func(h mergeKey) { s.merges.Delete(h) })
+	s.eachMergeKey(k, e, d, func(h mergeKey) { btree.Delete(&s.merges, h) })
 }
 
 // eachMergeKey visits the keys that link a compaction to the deliveries it contains.
@@ -30,7 +31,7 @@ func (s *state) eachMergeKey(k entryKey, e *entry, d *Delivery, fn func(mergeKey
 	eachGroup(e.blob, func(group *packed.Group) {
 		eachSegment(group, func(seg *schema.Segment) {
 			for i := range seg.Parts {
-				if part, ok := s.ids.Get(idKey(seg.Parts[i].Delivery)); ok {
+				if part, ok := btree.Get(&s.ids, idKey(seg.Parts[i].Delivery)); ok {
 					fn(mergeKey{k.table, part.seq, k.seq})
 				}
 			}
@@ -40,29 +41,29 @@ func (s *state) eachMergeKey(k entryKey, e *entry, d *Delivery, fn func(mergeKey
 
 // indexEntry adds a new entry to the secondary indexes, except for its groups.
 func (s *state) indexEntry(k entryKey, e *entry, d *Delivery) {
-	s.ids.Set(idKey(d.ID), k)
+	btree.Set(&s.ids, idKey(d.ID), k)
 	if d.Compaction {
-		s.eachMergeKey(k, e, d, func(h mergeKey) { s.merges.Set(h, struct{}{}) })
+		s.eachMergeKey(k, e, d, func(h mergeKey) { btree.Set(&s.merges, h, struct{}{}) })
 		return
 	}
 	s.indexSlot(k, d, e.removed == 0)
 	if !d.Amends.IsZero() {
-		s.amendments.Set(refKey{d.Amends, k}, struct{}{})
+		btree.Set(&s.amendments, refKey{d.Amends, k}, struct{}{})
 	}
 	if !d.Changed.IsZero() {
-		s.changes.Set(refKey{d.Changed, k}, struct{}{})
+		btree.Set(&s.changes, refKey{d.Changed, k}, struct{}{})
 	}
 }
 
 // indexSlot updates a delivery's slot tag. It must be called whenever liveness changes.
 func (s *state) indexSlot(k entryKey, d *Delivery, live bool) {
-	s.slots.Set(slotKey{k.table, slotHash(d), k.seq}, newSlotTag(d, live))
+	btree.Set(&s.slots, slotKey{k.table, slotHash(d), k.seq}, newSlotTag(d, live))
 }
 
 // touchPartition marks a partition as changed by the current command, creating it if necessary, and returns its number.
 func (s *state) touchPartition(table uint32, values string) uint32 {
 	k := partitionKey{table, values}
-	p, ok := s.partitions.Get(k)
+	p, ok := btree.Get(&s.partitions, k)
 	if !ok {
 		k.values = strings.Clone(values) // a substring would keep the whole blob alive
 		p.number = s.nextPartition
@@ -71,13 +72,13 @@ func (s *state) touchPartition(table uint32, values string) uint32 {
 		return p.number
 	}
 	p.changed = s.index
-	s.partitions.Set(k, p)
+	btree.Set(&s.partitions, k, p)
 	return p.number
 }
 
 // find returns the entry and record of a delivery.
 func (s *state) find(id schema.ID) (entryKey, entry, *Delivery, bool) {
-	k, ok := s.ids.Get(idKey(id))
+	k, ok := btree.Get(&s.ids, idKey(id))
 	if !ok {
 		return k, entry{}, nil, false
 	}
@@ -87,7 +88,7 @@ func (s *state) find(id schema.ID) (entryKey, entry, *Delivery, bool) {
 
 // mustGet returns an entry that is known to exist, and its record.
 func (s *state) mustGet(k entryKey) (entry, *Delivery) {
-	e, ok := s.entries.Get(k)
+	e, ok := btree.Get(&s.entries, k)
 	if !ok {
 		panic("BUG: catalog index refers to a missing entry")
 	}
@@ -120,7 +121,7 @@ func (s *state) withLifecycle(d *Delivery, k entryKey, e *entry, life interval) 
 }
 
 func (s *state) isDelivery(id schema.ID) bool {
-	_, ok := s.ids.Get(idKey(id))
+	_, ok := btree.Get(&s.ids, idKey(id))
 	return ok
 }
 
@@ -131,19 +132,19 @@ func (s *state) repack(k entryKey, e entry, d *Delivery, segments []schema.Segme
 	s.replaceEntry(k, e, d)
 
 	for _, pos := range positions {
-		part, ok := s.partitions.Get(partitionKey{k.table, pos.Partition})
+		part, ok := btree.Get(&s.partitions, partitionKey{k.table, pos.Partition})
 		if !ok {
 			panic("BUG: entry refers to an unknown partition")
 		}
-		s.groups.Set(groupKey{part.number, k.seq}, pos.Offset)
+		btree.Set(&s.groups, groupKey{part.number, k.seq}, pos.Offset)
 	}
 }
 
 func (s *state) dropGroups(k entryKey, blob string) {
 	eachGroup(blob, func(group *packed.Group) {
-		if part, ok := s.partitions.Get(partitionKey{k.table, group.Partition}); ok {
-			s.groups.Delete(groupKey{part.number, k.seq})
-			s.compacted.Delete(groupKey{part.number, k.seq})
+		if part, ok := btree.Get(&s.partitions, partitionKey{k.table, group.Partition}); ok {
+			btree.Delete(&s.groups, groupKey{part.number, k.seq})
+			btree.Delete(&s.compacted, groupKey{part.number, k.seq})
 		}
 	})
 }

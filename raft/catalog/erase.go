@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/assaydb/assay/raft/btree"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/wire"
@@ -78,21 +79,22 @@ func (c *PurgeErased) apply(s *state) (Result, error) {
 		}
 	}
 	if s.horizon > 0 {
-		s.documents.bodies.Set(tableMarkKey(horizonKind, c.Table), strconv.FormatUint(s.horizon, 10))
+		btree.Set(&s.documents.bodies, tableMarkKey(horizonKind, c.Table), strconv.FormatUint(s.horizon, 10))
 	}
 	s.horizon = shared
 
 	for _, purged := range p.res.Purged {
 		if purged.Segments == nil {
-			s.documents.bodies.Set(recordKey(CondemnedKind, purged.Delivery.String()), strconv.Itoa(int(c.Table)))
-			s.documents.bodies.Set(recordVersionKey(CondemnedKind), strconv.FormatUint(s.index, 10))
+			key := recordKey(CondemnedKind, purged.Delivery.String())
+			btree.Set(&s.documents.bodies, key, strconv.Itoa(int(c.Table)))
+			btree.Set(&s.documents.bodies, recordVersionKey(CondemnedKind), strconv.FormatUint(s.index, 10))
 		}
 	}
 	return p.res, nil
 }
 
 func (s *state) heldIn(table uint32, id schema.ID) (*Held, bool) {
-	body, ok := s.documents.bodies.Get(heldDocumentKey(table, id))
+	body, ok := btree.Get(&s.documents.bodies, heldDocumentKey(table, id))
 	if !ok {
 		return nil, false
 	}
@@ -133,7 +135,7 @@ func (p *purgeOp) replaceHeld(table uint32, r *Rewrite) {
 	if !ok || h.Rejected {
 		return
 	}
-	p.state.documents.bodies.Delete(heldDocumentKey(table, r.Original))
+	btree.Delete(&p.state.documents.bodies, heldDocumentKey(table, r.Original))
 	p.res.Purged = append(p.res.Purged, Purged{Table: table, Delivery: r.Original})
 
 	d := &h.commit.Delivery
@@ -175,7 +177,7 @@ func (p *purgeOp) purgeEarly(table uint32, id schema.ID) {
 	if e.compaction {
 		key.index = e.added
 	}
-	at, queued := s.purgeQueue.Get(key)
+	at, queued := btree.Get(&s.purgeQueue, key)
 	if !ok || k.table != table || !queued {
 		return
 	}
@@ -186,7 +188,8 @@ func (p *purgeOp) purgeEarly(table uint32, id schema.ID) {
 			p.purgeEarly(table, input)
 		}
 	}
-	s.documents.bodies.Set(timeKey(key.index), strconv.FormatInt(at, 10)) // for AtTime, which read it from the queue
+	// AtTime read this from the queue.
+	btree.Set(&s.documents.bodies, timeKey(key.index), strconv.FormatInt(at, 10))
 	p.purgeEntry(key)
 }
 
@@ -195,7 +198,7 @@ const horizonKind = "horizon"
 // TableHorizon returns the oldest index at which an erasure has left a table readable, or 0. A snapshot before it lacks
 // some of the table's rows.
 func (s *Snapshot) TableHorizon(table uint32) uint64 {
-	text, ok := s.state.documents.bodies.Get(tableMarkKey(horizonKind, table))
+	text, ok := btree.Get(&s.state.documents.bodies, tableMarkKey(horizonKind, table))
 	if !ok {
 		return 0
 	}

@@ -46,7 +46,7 @@ func (m *Machine) Graft(later *Snapshot, g Graft) error {
 	if g.Rules {
 		newRules = s.graftTraits(later) || newRules
 		if level := from.storedLevel(); newRules && level > s.storedLevel() {
-			s.documents.bodies.Set(identityKey("level"), strconv.Itoa(int(level)))
+			btree.Set(&s.documents.bodies, identityKey("level"), strconv.Itoa(int(level)))
 		}
 	}
 	for _, id := range g.Tables {
@@ -69,16 +69,16 @@ func (s *state) graftRecords(later *Snapshot, g Graft) {
 			continue
 		}
 		first := recordKey(kind, "")
-		bodies.deleteWhile(first, func(k documentKey) bool { return k.table == 0 && k.kind == first.kind })
+		btree.DeleteWhile(bodies, first, func(k documentKey) bool { return k.table == 0 && k.kind == first.kind })
 		for name, body := range later.Records(kind).Prefix("") {
-			bodies.Set(recordKey(kind, name), body)
+			btree.Set(bodies, recordKey(kind, name), body)
 		}
-		bodies.Set(recordVersionKey(kind), version)
+		btree.Set(bodies, recordVersionKey(kind), version)
 	}
 
 	for _, r := range g.Put {
-		bodies.Set(recordKey(r.Kind, r.Name), r.Body)
-		bodies.Set(recordVersionKey(r.Kind), version)
+		btree.Set(bodies, recordKey(r.Kind, r.Name), r.Body)
+		btree.Set(bodies, recordVersionKey(r.Kind), version)
 	}
 }
 
@@ -126,26 +126,26 @@ func (s *state) graftTable(later *Snapshot, id uint32) error {
 	}
 	s.tables.upsert(tableEntry{def: t.def, added: s.index})
 
-	for k, p := range from.partitions.All {
+	for k, p := range btree.All(&from.partitions) {
 		if k.table != id {
 			continue
 		}
 		number := s.touchPartition(id, k.values)
-		from.compacted.Ascend(groupKey{partition: p.number}, func(g groupKey, mark compactionMark) bool {
+		btree.Ascend(&from.compacted, groupKey{partition: p.number}, func(g groupKey, mark compactionMark) bool {
 			if g.partition == p.number {
-				s.compacted.Set(groupKey{number, g.seq}, mark)
+				btree.Set(&s.compacted, groupKey{number, g.seq}, mark)
 			}
 			return g.partition == p.number
 		})
 	}
 
-	from.entries.Ascend(entryKey{table: id}, func(k entryKey, e entry) bool {
+	btree.Ascend(&from.entries, entryKey{table: id}, func(k entryKey, e entry) bool {
 		if k.table == id {
 			_, d := from.mustGet(k)
 			record, _ := packEntry(d, nil, s.options.intern(d.Options)) // each catalog numbers the options itself
 			_, groups := splitBlob(e.blob)
 			e.blob = record + e.blob[groups:]
-			s.entries.Set(k, e)
+			btree.Set(&s.entries, k, e)
 		}
 		return k.table == id
 	})
@@ -162,34 +162,34 @@ func (s *state) eraseTable(id uint32) {
 	}
 
 	numbers := map[uint32]bool{}
-	for k, p := range s.partitions.All {
+	for k, p := range btree.All(&s.partitions) {
 		numbers[p.number] = k.table == id
 	}
 	deleteWhere(&s.compacted, func(k groupKey) bool { return numbers[k.partition] })
 	deleteWhere(&s.partitions, func(k partitionKey) bool { return k.table == id })
 	deleteWhere(&s.purgeQueue, func(k purgeKey) bool { return k.table == id })
 	deleteWhere(&s.intervals, func(k intervalKey) bool { return k.table == id })
-	s.entries.deleteWhile(entryKey{table: id}, func(k entryKey) bool { return k.table == id })
+	btree.DeleteWhile(&s.entries, entryKey{table: id}, func(k entryKey) bool { return k.table == id })
 	s.documents.dropTable(id)
 }
 
-func copyWhere[K btree.Ordered[K], V any](to, from *hashedTree[K, V], wanted func(K) bool) {
-	for k, v := range from.All {
+func copyWhere[K btree.Ordered[K], V any](to, from *btree.Tree[K, V], wanted func(K) bool) {
+	for k, v := range btree.All(from) {
 		if wanted(k) {
-			to.Set(k, v)
+			btree.Set(to, k, v)
 		}
 	}
 }
 
-func deleteWhere[K btree.Ordered[K], V any](t *hashedTree[K, V], unwanted func(K) bool) {
+func deleteWhere[K btree.Ordered[K], V any](t *btree.Tree[K, V], unwanted func(K) bool) {
 	var keys []K
-	for k := range t.All {
+	for k := range btree.All(t) {
 		if unwanted(k) {
 			keys = append(keys, k)
 		}
 	}
 	for _, k := range keys {
-		t.Delete(k)
+		btree.Delete(t, k)
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/assaydb/assay/raft/btree"
 	"github.com/assaydb/assay/raft/catalog/packed"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
@@ -89,7 +90,7 @@ func heldDocumentKey(table uint32, id schema.ID) documentKey {
 
 // heldOf returns a table's held and rejected deliveries, oldest first.
 func (ds *documentSet) heldOf(table uint32) (all []*Held) {
-	ds.bodies.Ascend(documentKey{table: table, kind: heldKind}, func(k documentKey, body string) bool {
+	btree.Ascend(&ds.bodies, documentKey{table: table, kind: heldKind}, func(k documentKey, body string) bool {
 		if k.table != table || k.kind != heldKind {
 			return false
 		}
@@ -102,7 +103,7 @@ func (ds *documentSet) heldOf(table uint32) (all []*Held) {
 
 func (s *state) findHeld(id schema.ID) (h *Held, ok bool) {
 	for _, t := range s.head().Tables() {
-		if body, found := s.documents.bodies.Get(heldDocumentKey(t.ID, id)); found {
+		if body, found := btree.Get(&s.documents.bodies, heldDocumentKey(t.ID, id)); found {
 			return readHeld(body), true
 		}
 	}
@@ -193,7 +194,7 @@ func (ds *documentSet) rejectHeld(h *Held, reason, by string, at int64) {
 	rejected := ds.heldOf(h.table.ID)
 	rejected = slices.DeleteFunc(rejected, func(o *Held) bool { return !o.Rejected })
 	for _, old := range rejected[:max(0, len(rejected)-MaxHeld)] {
-		ds.bodies.Delete(heldDocumentKey(old.table.ID, old.id()))
+		btree.Delete(&ds.bodies, heldDocumentKey(old.table.ID, old.id()))
 	}
 }
 
@@ -257,7 +258,7 @@ func (s *state) approve(h *Held, at int64) (Result, error) {
 	if res.Duplicate {
 		s.advance(0) // the content went live through another commit
 	}
-	s.documents.bodies.Delete(heldDocumentKey(h.table.ID, h.id()))
+	btree.Delete(&s.documents.bodies, heldDocumentKey(h.table.ID, h.id()))
 	s.noteTime(at)
 	return res, nil
 }

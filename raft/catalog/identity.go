@@ -1,6 +1,7 @@
 package catalog
 
 import (
+	"github.com/assaydb/assay/raft/btree"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -34,7 +35,7 @@ func (c *SetIdentity) apply(s *state) (Result, error) {
 
 	s.advance(0)
 	s.documents.upsert(Document{Kind: identityKind, Name: "id", Body: c.Catalog.String()})
-	s.documents.bodies.Delete(identityKey("mirror"))
+	btree.Delete(&s.documents.bodies, identityKey("mirror"))
 	if c.Mirror != "" {
 		s.documents.upsert(Document{Kind: identityKind, Name: "mirror", Body: c.Mirror})
 	}
@@ -42,10 +43,10 @@ func (c *SetIdentity) apply(s *state) (Result, error) {
 }
 
 func (ds *documentSet) identity() (id schema.ID, mirror string) {
-	if text, ok := ds.bodies.Get(identityKey("id")); ok {
+	if text, ok := btree.Get(&ds.bodies, identityKey("id")); ok {
 		id, _ = schema.ParseID(text)
 	}
-	mirror, _ = ds.bodies.Get(identityKey("mirror"))
+	mirror, _ = btree.Get(&ds.bodies, identityKey("mirror"))
 	return id, mirror
 }
 

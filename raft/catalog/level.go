@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/assaydb/assay/raft/btree"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/wire"
 )
@@ -74,14 +75,14 @@ func (c *raiseLevel) wire(w *wire.Codec) {
 func (c *raiseLevel) apply(s *state) (Result, error) {
 	if c.to > s.storedLevel() {
 		s.advance(0)
-		s.documents.bodies.Set(identityKey("level"), strconv.Itoa(int(c.to)))
+		btree.Set(&s.documents.bodies, identityKey("level"), strconv.Itoa(int(c.to)))
 	}
 	return Result{}, nil
 }
 
 // storedLevel returns 0 below LevelFailClosed.
 func (s *state) storedLevel() Level {
-	text, ok := s.documents.bodies.Get(identityKey("level"))
+	text, ok := btree.Get(&s.documents.bodies, identityKey("level"))
 	if !ok {
 		return 0
 	}

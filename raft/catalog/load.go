@@ -44,7 +44,7 @@ type loader struct {
 
 func newLoader(r io.Reader, buffer int) *loader {
 	s := newState()
-	entries := entriesLoader{state: s, entries: btree.NewBuilder(&s.entries.Tree)}
+	entries := entriesLoader{state: s, entries: btree.NewBuilder(&s.entries)}
 	return &loader{in: bufio.NewReaderSize(r, buffer), state: s, entries: entries}
 }
 
@@ -256,15 +256,15 @@ func (l *loader) loadItem(r *wire.Codec) {
 	case frameMembers, frameDetailedMembers:
 		l.loadMember(r)
 	case framePartitions:
-		s.partitions.Set(readItem(r, wirePartitionItem))
+		loadItem(&s.partitions, r, wirePartitionItem)
 	case frameOptions:
 		s.options.add(readItem(r, wireOptionsItem))
 	case framePurgeQueue:
-		s.purgeQueue.Set(readItem(r, wirePurgeItem))
+		loadItem(&s.purgeQueue, r, wirePurgeItem)
 	case frameIntervals:
-		s.intervals.Set(readItem(r, wireIntervalItem))
+		loadItem(&s.intervals, r, wireIntervalItem)
 	case frameDocuments:
-		s.documents.bodies.Set(readItem(r, wireDocumentItem))
+		loadItem(&s.documents.bodies, r, wireDocumentItem)
 	case frameCompacted:
 		l.loadCompacted(r)
 	case frameReplicas:
@@ -279,10 +279,10 @@ func (l *loader) loadItem(r *wire.Codec) {
 func (l *loader) loadMember(r *wire.Codec) {
 	var m Member
 	wireMemberItem(r, l.kind, &m)
-	if _, duplicate := l.state.members.Get(stringKey(m.ID)); duplicate {
+	if _, duplicate := btree.Get(&l.state.members, stringKey(m.ID)); duplicate {
 		r.Failf("member %q is listed twice", m.ID)
 	}
-	l.state.members.Set(stringKey(m.ID), m)
+	btree.Set(&l.state.members, stringKey(m.ID), m)
 }
 
 // loadCompacted marks a group as compacted. The group must exist and not be marked yet.
@@ -294,9 +294,9 @@ func (l *loader) loadCompacted(r *wire.Codec) {
 
 	s := l.state
 	k := entryKey{mark.table, g.seq}
-	e, hasEntry := s.entries.Get(k)
-	_, hasGroup := s.groups.Get(g)
-	_, duplicate := s.compacted.Get(g)
+	e, hasEntry := btree.Get(&s.entries, k)
+	_, hasGroup := btree.Get(&s.groups, g)
+	_, duplicate := btree.Get(&s.compacted, g)
 	inRange := mark.at > 0 && mark.at <= s.index
 	if !hasEntry || !hasGroup || duplicate || !inRange {
 		r.Failf("delivery %d of table %d cannot have been compacted at index %d", g.seq, mark.table, mark.at)
@@ -318,4 +318,9 @@ func Peek(r io.Reader) (epoch, index uint64, err error) {
 		return 0, 0, l.corrupt(errors.New("the first frame has no epoch"))
 	}
 	return l.state.epoch, l.state.index, nil
+}
+
+func loadItem[K btree.Ordered[K], V any](t *btree.Tree[K, V], r *wire.Codec, code itemCodec[K, V]) {
+	k, v := readItem(r, code)
+	btree.Set(t, k, v)
 }

@@ -55,7 +55,7 @@ func (l *entriesLoader) acquireFrame() (*entryFrame, error) {
 
 	if l.partitions == nil {
 		l.partitions = make(map[partitionKey]uint32, l.state.partitions.Len())
-		for k, p := range l.state.partitions.All {
+		for k, p := range btree.All(&l.state.partitions) {
 			l.partitions[k] = p.number
 		}
 	}
@@ -95,11 +95,11 @@ func (l *entriesLoader) add(f *entryFrame) error {
 		}
 	}
 
-	l.state.entries.sum.add(f.sum)
+	l.state.entries.Sum.Add(f.sum)
 	for table, t := range f.totals {
 		if t != nil {
-			sum, _ := l.state.totals.Get(uintKey(table))
-			l.state.totals.Set(uintKey(table), sum.plus(*t))
+			sum, _ := btree.Get(&l.state.totals, uintKey(table))
+			btree.Set(&l.state.totals, uintKey(table), sum.plus(*t))
 		}
 	}
 	for k, u := range f.usage {
@@ -171,7 +171,7 @@ func gather[T any](found []indexKeys, list func(*indexKeys) *[]T) []T {
 func (s *state) buildMergeIndex(merges []btree.Pair[idKey, entryKey]) {
 	keys := make([]btree.Pair[mergeKey, struct{}], 0, len(merges))
 	for _, h := range merges {
-		if part, ok := s.ids.Get(h.Key); ok {
+		if part, ok := btree.Get(&s.ids, h.Key); ok {
 			keys = append(keys, pairOf(mergeKey{h.Value.table, part.seq, h.Value.seq}, struct{}{}))
 		}
 	}
@@ -192,7 +192,7 @@ type entryFrame struct {
 
 	entries []btree.Pair[entryKey, entry] // reused, like keys
 	keys    indexKeys
-	sum     hash128
+	sum     btree.Sum
 	totals  map[uint32]*Totals // nil for a dropped table
 	usage   map[usageKey]Usage
 
@@ -208,7 +208,7 @@ func (f *entryFrame) decode() error {
 	}
 
 	f.entries = f.entries[:0]
-	f.sum = hash128{}
+	f.sum = btree.Sum{}
 	f.totals = map[uint32]*Totals{}
 	f.usage = map[usageKey]Usage{}
 	f.keys.reset()
@@ -249,7 +249,7 @@ func (f *entryFrame) decodeEntry(r *wire.Codec) {
 	}
 
 	f.scratch = appendEntryHashInput(f.scratch[:0], k, &e)
-	f.sum.add(hashOf(f.scratch))
+	f.sum.Add(hashOf(f.scratch))
 	f.entries = append(f.entries, pairOf(k, e))
 	f.keys.add(k, d, e.removed == 0)
 	owner := usageKey{k.table, d.Source}

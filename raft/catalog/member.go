@@ -1,6 +1,9 @@
 package catalog
 
-import "github.com/assaydb/assay/storage/errs"
+import (
+	"github.com/assaydb/assay/raft/btree"
+	"github.com/assaydb/assay/storage/errs"
+)
 
 // Member is a node of the cluster.
 type Member struct {
@@ -65,21 +68,21 @@ func (c *PutMember) apply(s *state) (Result, error) {
 				WithHint(`a member is "draining", "drained", or active, which is an empty string`)
 	}
 
-	if old, ok := s.members.Get(stringKey(c.Member.ID)); ok && old == c.Member {
+	if old, ok := btree.Get(&s.members, stringKey(c.Member.ID)); ok && old == c.Member {
 		return Result{}, nil
 	}
 
 	s.advance(0)
-	s.members.Set(stringKey(c.Member.ID), c.Member)
+	btree.Set(&s.members, stringKey(c.Member.ID), c.Member)
 	return Result{}, nil
 }
 
 func (c *RemoveMember) apply(s *state) (Result, error) {
-	if _, ok := s.members.Get(stringKey(c.ID)); !ok {
+	if _, ok := btree.Get(&s.members, stringKey(c.ID)); !ok {
 		return Result{}, errs.New(errs.NotFound, "unknown-member", "there is no member %q", c.ID)
 	}
 	s.advance(0)
-	s.members.Delete(stringKey(c.ID))
+	btree.Delete(&s.members, stringKey(c.ID))
 	return Result{}, nil
 }
 
@@ -99,14 +102,16 @@ func (c *SetReplicas) apply(s *state) (Result, error) {
 // current ones.
 func (s *Snapshot) Members() []Member {
 	var members []Member
-	for _, m := range s.state.members.All {
+	for _, m := range btree.All(&s.state.members) {
 		members = append(members, m)
 	}
 	return members
 }
 
 // Member looks up a member by ID.
-func (s *Snapshot) Member(id string) (Member, bool) { return s.state.members.Get(stringKey(id)) }
+func (s *Snapshot) Member(id string) (Member, bool) {
+	return btree.Get(&s.state.members, stringKey(id))
+}
 
 // Replicas returns the replication factor.
 func (s *Snapshot) Replicas() int {

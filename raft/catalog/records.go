@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/assaydb/assay/raft/btree"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/wire"
 )
@@ -37,7 +38,7 @@ func recordVersionKey(kind string) documentKey { return documentKey{kind: "recor
 // hasRecords reports whether a record was ever written.
 func (ds *documentSet) hasRecords() (found bool) {
 	first := recordVersionKey("")
-	ds.bodies.Ascend(first, func(k documentKey, _ string) bool {
+	btree.Ascend(&ds.bodies, first, func(k documentKey, _ string) bool {
 		found = k.table == 0 && k.kind == first.kind
 		return false
 	})
@@ -68,18 +69,18 @@ func (c *WriteRecords) apply(s *state) (Result, error) {
 	before, bodies := s.index, &s.documents.bodies
 	for _, r := range c.Put {
 		key := recordKey(r.Kind, r.Name)
-		if old, _ := bodies.Get(key); old == r.Body {
+		if old, _ := btree.Get(bodies, key); old == r.Body {
 			continue
 		}
 		if s.index == before {
 			s.advance(0)
 		}
 
-		bodies.Set(recordVersionKey(r.Kind), strconv.FormatUint(s.index, 10))
+		btree.Set(bodies, recordVersionKey(r.Kind), strconv.FormatUint(s.index, 10))
 		if r.Body == "" {
-			bodies.Delete(key)
+			btree.Delete(bodies, key)
 		} else {
-			bodies.Set(key, r.Body)
+			btree.Set(bodies, key, r.Body)
 		}
 	}
 	return Result{}, nil
@@ -128,7 +129,7 @@ func (s *Snapshot) HasRecords() bool { return s.state.documents.hasRecords() }
 
 // Version returns the catalog index at which a record of this kind last changed, or 0.
 func (r Records) Version() uint64 {
-	text, ok := r.state.documents.bodies.Get(recordVersionKey(r.kind))
+	text, ok := btree.Get(&r.state.documents.bodies, recordVersionKey(r.kind))
 	if !ok {
 		return 0
 	}
@@ -138,7 +139,7 @@ func (r Records) Version() uint64 {
 
 // Get returns the body of a record.
 func (r Records) Get(name string) (string, bool) {
-	return r.state.documents.bodies.Get(recordKey(r.kind, name))
+	return btree.Get(&r.state.documents.bodies, recordKey(r.kind, name))
 }
 
 // From yields names and bodies, starting at the given name.
@@ -150,7 +151,7 @@ func (r Records) Prefix(prefix string) iter.Seq2[string, string] { return r.asce
 func (r Records) ascend(name, prefix string) iter.Seq2[string, string] {
 	from := recordKey(r.kind, name)
 	return func(yield func(string, string) bool) {
-		r.state.documents.bodies.Ascend(from, func(k documentKey, body string) bool {
+		btree.Ascend(&r.state.documents.bodies, from, func(k documentKey, body string) bool {
 			return k.table == 0 && k.kind == from.kind && strings.HasPrefix(k.name, prefix) && yield(k.name, body)
 		})
 	}
@@ -159,7 +160,7 @@ func (r Records) ascend(name, prefix string) iter.Seq2[string, string] {
 // Last returns the last record whose name is prefix followed by UTF-8 text.
 func (r Records) Last(prefix string) (name, body string, ok bool) {
 	end := recordKey(r.kind, prefix+"\xff")
-	r.state.documents.bodies.Descend(end, func(k documentKey, v string) bool {
+	btree.Descend(&r.state.documents.bodies, end, func(k documentKey, v string) bool {
 		if k.kind == end.kind && strings.HasPrefix(k.name, prefix) {
 			name, body, ok = k.name, v, true
 		}

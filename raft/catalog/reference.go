@@ -1,6 +1,9 @@
 package catalog
 
-import "github.com/assaydb/assay/storage/schema"
+import (
+	"github.com/assaydb/assay/raft/btree"
+	"github.com/assaydb/assay/storage/schema"
+)
 
 // replacesList reports whether c is a new version of a reference table. It supersedes every live delivery, in any slot.
 func (c *CommitDelivery) replacesList(t *schema.Table) bool {
@@ -9,7 +12,7 @@ func (c *CommitDelivery) replacesList(t *schema.Table) bool {
 
 // liveEntries returns a table's live deliveries, oldest first.
 func (s *state) liveEntries(table uint32) (keys []entryKey) {
-	s.entries.Ascend(entryKey{table: table}, func(k entryKey, e entry) bool {
+	btree.Ascend(&s.entries, entryKey{table: table}, func(k entryKey, e entry) bool {
 		if k.table == table && !e.compaction && e.removed == 0 {
 			keys = append(keys, k)
 		}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strconv"
 
+	"github.com/assaydb/assay/raft/btree"
 	"github.com/assaydb/assay/raft/catalog/packed"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
@@ -157,19 +158,19 @@ func refreshKey(table uint32, committed uint64) documentKey {
 // record stores the refresh, and forgets those that no readable snapshot shows.
 func (c *RefreshSummary) record(s *state, table uint32) {
 	bodies := &s.documents.bodies
-	bodies.Set(documentKey{table: table, kind: SummaryKind}, c.State)
-	bodies.Set(refreshKey(table, s.index), strconv.FormatUint(c.Read, 10))
+	btree.Set(bodies, documentKey{table: table, kind: SummaryKind}, c.State)
+	btree.Set(bodies, refreshKey(table, s.index), strconv.FormatUint(c.Read, 10))
 
 	failure := documentKey{table: table, kind: SummaryFailureKind}
-	bodies.deleteWhile(failure, func(k documentKey) bool { return k == failure })
+	btree.DeleteWhile(bodies, failure, func(k documentKey) bool { return k == failure })
 
 	oldest := refreshKey(table, (&Snapshot{state: s, index: s.horizon}).LastRefresh(table).Committed)
-	bodies.deleteWhile(refreshKey(table, 0), func(k documentKey) bool { return k.Compare(oldest) < 0 })
+	btree.DeleteWhile(bodies, refreshKey(table, 0), func(k documentKey) bool { return k.Compare(oldest) < 0 })
 }
 
 // LastRefresh returns the refresh whose rows a materialized view has in this snapshot, or zero.
 func (s *Snapshot) LastRefresh(table uint32) (r Refresh) {
-	s.state.documents.bodies.Descend(refreshKey(table, s.index), func(k documentKey, body string) bool {
+	btree.Descend(&s.state.documents.bodies, refreshKey(table, s.index), func(k documentKey, body string) bool {
 		if k.table == table && k.kind == refreshKind {
 			r.Committed, _ = strconv.ParseUint(k.name, 16, 64)
 			r.Read, _ = strconv.ParseUint(body, 10, 64)
@@ -193,7 +194,7 @@ func (s *Snapshot) SlotsChanged(table uint32, after uint64) map[Slot]uint64 {
 		}
 	}
 
-	s.state.entries.Ascend(entryKey{table: table}, func(k entryKey, e entry) bool {
+	btree.Ascend(&s.state.entries, entryKey{table: table}, func(k entryKey, e entry) bool {
 		if k.table == table && !e.compaction && max(e.added, e.removed) > after {
 			visit(k, e)
 		}

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/assaydb/assay/raft/btree"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/wire"
@@ -107,11 +108,11 @@ func (s *state) liveTable(id, expect uint32) (tableEntry, error) {
 // FormerDefinitions returns the last definition under each earlier name of a table, newest first, within retention.
 func (s *Snapshot) FormerDefinitions(id uint32) (list []*schema.Table) {
 	var later string
-	s.state.tables.ids.Descend(tableIDKey{id, s.index}, func(k tableIDKey, name tableKey) bool {
+	btree.Descend(&s.state.tables.ids, tableIDKey{id, s.index}, func(k tableIDKey, name tableKey) bool {
 		if k.id != id {
 			return false
 		}
-		if e, ok := s.state.tables.versions.Get(name); ok {
+		if e, ok := btree.Get(&s.state.tables.versions, name); ok {
 			if later != "" && e.def.Name != later {
 				list = append(list, e.def)
 			}

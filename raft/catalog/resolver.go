@@ -1,6 +1,7 @@
 package catalog
 
 import (
+	"github.com/assaydb/assay/raft/btree"
 	"github.com/assaydb/assay/raft/catalog/packed"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -51,7 +52,7 @@ func (r resolver) interval(k entryKey, e *entry) (interval, bool) {
 }
 
 func (r resolver) earlierInterval(k entryKey) (life interval) {
-	r.state.intervals.Descend(intervalKey{k, r.index}, func(sk intervalKey, end uint64) bool {
+	btree.Descend(&r.state.intervals, intervalKey{k, r.index}, func(sk intervalKey, end uint64) bool {
 		if sk.entryKey == k {
 			life = interval{sk.added, end}
 		}
@@ -70,11 +71,11 @@ func (r resolver) droppedAt(table uint32) uint64 {
 
 // isLive reports whether a delivery is live, without decoding it.
 func (r resolver) isLive(id schema.ID) bool {
-	k, ok := r.state.ids.Get(idKey(id))
+	k, ok := btree.Get(&r.state.ids, idKey(id))
 	if !ok {
 		return false
 	}
-	e, _ := r.state.entries.Get(k)
+	e, _ := btree.Get(&r.state.entries, k)
 	life, visible := r.interval(k, &e)
 	return visible && life.removed == 0
 }
@@ -89,17 +90,17 @@ func (r resolver) markLive(parts []schema.Part) {
 
 // isCompacted reports whether a compaction has replaced the group.
 func (r resolver) isCompacted(g groupKey) bool {
-	f, ok := r.state.compacted.Get(g)
+	f, ok := btree.Get(&r.state.compacted, g)
 	return ok && f.at <= r.index
 }
 
 // compactedAt returns the index at which an entry's group was compacted, and whether that is visible at r.index.
 func (r resolver) compactedAt(k entryKey, partition string) (uint64, bool) {
-	p, ok := r.state.partitions.Get(partitionKey{k.table, partition})
+	p, ok := btree.Get(&r.state.partitions, partitionKey{k.table, partition})
 	if !ok {
 		return 0, false
 	}
-	f, ok := r.state.compacted.Get(groupKey{p.number, k.seq})
+	f, ok := btree.Get(&r.state.compacted, groupKey{p.number, k.seq})
 	return f.at, ok && f.at <= r.index
 }
 
@@ -139,7 +140,7 @@ func (r resolver) uncompactedTotals(k entryKey, e *entry, d *Delivery) Totals {
 
 // eachLive visits a table's live deliveries and compactions.
 func (r resolver) eachLive(table uint32, fn func(entryKey, *entry, *Delivery)) {
-	r.state.entries.Ascend(entryKey{table: table}, func(k entryKey, e entry) bool {
+	btree.Ascend(&r.state.entries, entryKey{table: table}, func(k entryKey, e entry) bool {
 		if k.table != table {
 			return false
 		}
@@ -161,7 +162,7 @@ func (r resolver) inSlot(table uint32, probe *Delivery, wanted func(slotTag) boo
 
 // amendedBy returns the live amendments of a delivery, oldest first.
 func (r resolver) amendedBy(id schema.ID) (all []*Delivery) {
-	r.state.amendments.Ascend(refKey{target: id}, func(k refKey, _ struct{}) bool {
+	btree.Ascend(&r.state.amendments, refKey{target: id}, func(k refKey, _ struct{}) bool {
 		if k.target != id {
 			return false
 		}
@@ -174,7 +175,7 @@ func (r resolver) amendedBy(id schema.ID) (all []*Delivery) {
 }
 
 func (r resolver) segmentsOf(k entryKey, yield func(*schema.Segment) bool) bool {
-	e, ok := r.state.entries.Get(k)
+	e, ok := btree.Get(&r.state.entries, k)
 	life, visible := r.interval(k, &e)
 	if !ok || !visible {
 		return true

@@ -1,6 +1,7 @@
 package catalog
 
 import (
+	"github.com/assaydb/assay/raft/btree"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/wire"
@@ -34,12 +35,12 @@ func (c *RetirePeriods) apply(s *state) (Result, error) {
 	if c.Rule == "" || len(c.Rule) > MaxDocumentBytes {
 		return Result{}, errs.New(errs.Invalid, "bad-document", "retiring periods needs a rule of at most 1 MiB")
 	}
-	if rule, ok := s.documents.bodies.Get(key); !ok || rule != c.Expect {
+	if rule, ok := btree.Get(&s.documents.bodies, key); !ok || rule != c.Expect {
 		return Result{}, errs.New(errs.Conflict, "lifecycle-changed", "the lifecycle of table %d has changed", c.Table)
 	}
 
 	at := s.advance(c.At)
-	s.documents.bodies.Set(key, c.Rule)
+	btree.Set(&s.documents.bodies, key, c.Rule)
 	for _, id := range c.Deliveries {
 		if k, e, d, ok := s.find(id); ok && k.table == c.Table && e.removed == 0 && !e.compaction {
 			s.retire(k, e, d, 0, at)

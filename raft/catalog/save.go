@@ -110,16 +110,18 @@ func (s *state) writeFrames(out *frameWriter) {
 	out.flush()
 }
 
-func writeTree[K btree.Ordered[K], V any](out *frameWriter, kind frameKind, t *hashedTree[K, V], code itemCodec[K, V]) {
-	t.All(func(k K, v V) bool {
+func writeTree[K btree.Ordered[K], V any](out *frameWriter, kind frameKind, t *btree.Tree[K, V], code itemCodec[K, V]) {
+	for k, v := range btree.All(t) {
 		code(out.nextItem(kind), k, v)
-		return out.err == nil
-	})
+		if out.err != nil {
+			return
+		}
+	}
 }
 
 // writeMembers writes the members that belong in frames of the given kind.
 func (s *state) writeMembers(out *frameWriter, kind frameKind) {
-	for _, m := range s.members.All {
+	for _, m := range btree.All(&s.members) {
 		if m.frame() == kind {
 			wireMemberItem(out.nextItem(kind), kind, &m)
 		}
@@ -137,21 +139,19 @@ func (s *state) snapshotVersion() byte {
 		version = snapshotVersionMembers
 	}
 
-	s.members.All(func(_ stringKey, m Member) bool {
+	for _, m := range btree.All(&s.members) {
 		if m.detailed() {
 			version = snapshotVersionMembers
 		}
-		return version == snapshotVersionBase
-	})
+	}
 	if s.changes.Len() > 0 {
 		version = snapshotVersionViews
 	}
 
-	s.tables.versions.All(func(_ tableKey, e tableEntry) bool {
+	for _, e := range btree.All(&s.tables.versions) {
 		if e.def.IsView() {
-			version = snapshotVersionViews
+			return snapshotVersionViews
 		}
-		return version < snapshotVersionViews
-	})
+	}
 	return version
 }

@@ -4,6 +4,7 @@ import (
 	"iter"
 	"slices"
 
+	"github.com/assaydb/assay/raft/btree"
 	"github.com/assaydb/assay/raft/catalog/packed"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -41,7 +42,7 @@ func (s *Snapshot) SegmentGroups(table uint32, after uint64) iter.Seq2[[]schema.
 		if _, ok := s.TableByID(table); !ok {
 			return
 		}
-		s.state.partitions.Ascend(partitionKey{table: table}, func(k partitionKey, p partition) bool {
+		btree.Ascend(&s.state.partitions, partitionKey{table: table}, func(k partitionKey, p partition) bool {
 			if k.table != table {
 				return false
 			}
@@ -56,7 +57,7 @@ func (s *Snapshot) SegmentGroups(table uint32, after uint64) iter.Seq2[[]schema.
 
 // SegmentGroupsOf lists the groups of one partition, oldest first.
 func (s *Snapshot) SegmentGroupsOf(table uint32, partition []schema.Value) []SegmentGroup {
-	p, ok := s.state.partitions.Get(partitionKey{table, packed.PartitionKey(partition)})
+	p, ok := btree.Get(&s.state.partitions, partitionKey{table, packed.PartitionKey(partition)})
 	if _, exists := s.TableByID(table); !ok || !exists {
 		return nil
 	}
@@ -64,12 +65,12 @@ func (s *Snapshot) SegmentGroupsOf(table uint32, partition []schema.Value) []Seg
 }
 
 func (s *Snapshot) groupsIn(table, number uint32) (list []SegmentGroup) {
-	s.state.groups.Ascend(groupKey{partition: number}, func(g groupKey, offset uint32) bool {
+	btree.Ascend(&s.state.groups, groupKey{partition: number}, func(g groupKey, offset uint32) bool {
 		if g.partition != number {
 			return false
 		}
 		k := entryKey{table, g.seq}
-		e, _ := s.state.entries.Get(k)
+		e, _ := btree.Get(&s.state.entries, k)
 		if life, ok := s.resolver().interval(k, &e); ok && life.removed == 0 &&
 			!(e.hasCompacted && s.resolver().isCompacted(g)) {
 			list = append(list, s.describeGroup(&e, offset))
@@ -116,10 +117,10 @@ func (s *Snapshot) describeGroup(e *entry, offset uint32) SegmentGroup {
 }
 
 func (s *state) isPurged(id schema.ID) bool {
-	k, ok := s.ids.Get(idKey(id))
+	k, ok := btree.Get(&s.ids, idKey(id))
 	if !ok {
 		return false
 	}
-	e, _ := s.entries.Get(k)
+	e, _ := btree.Get(&s.entries, k)
 	return e.purged
 }

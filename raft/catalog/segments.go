@@ -4,6 +4,7 @@ import (
 	"iter"
 	"strings"
 
+	"github.com/assaydb/assay/raft/btree"
 	"github.com/assaydb/assay/raft/catalog/packed"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -66,7 +67,7 @@ func (w *segmentWalk) eachPartition(table uint32, visit func(partitionKey, parti
 	for more := true; more; {
 		more = false
 		prefix := ""
-		w.view.state.partitions.Ascend(from, func(k partitionKey, p partition) bool {
+		btree.Ascend(&w.view.state.partitions, from, func(k partitionKey, p partition) bool {
 			if k.table != table {
 				return false
 			}
@@ -117,7 +118,7 @@ func (w *segmentWalk) visitPartition(k partitionKey, p partition) (more bool) {
 	state := w.view.state
 	if live, ok := state.live.get(p, w.view.index); ok {
 		for _, k := range live {
-			if offset, ok := state.groups.Get(groupKey{p.number, k.seq}); ok {
+			if offset, ok := btree.Get(&state.groups, groupKey{p.number, k.seq}); ok {
 				if _, more := w.visitGroup(p, k, offset); !more {
 					return false
 				}
@@ -128,7 +129,7 @@ func (w *segmentWalk) visitPartition(k partitionKey, p partition) (more bool) {
 
 	w.live, more = w.live[:0], true
 	skipped := 0
-	state.groups.Ascend(groupKey{partition: p.number}, func(g groupKey, offset uint32) bool {
+	btree.Ascend(&state.groups, groupKey{partition: p.number}, func(g groupKey, offset uint32) bool {
 		if g.partition != p.number {
 			return false
 		}
@@ -149,7 +150,7 @@ func (w *segmentWalk) visitPartition(k partitionKey, p partition) (more bool) {
 
 // visitGroup yields one entry's segments in a partition, if they are live.
 func (w *segmentWalk) visitGroup(p partition, k entryKey, offset uint32) (live, more bool) {
-	e, ok := w.view.state.entries.Get(k)
+	e, ok := btree.Get(&w.view.state.entries, k)
 	if !ok {
 		panic("BUG: catalog index refers to a missing entry")
 	}
@@ -243,7 +244,7 @@ func (w *segmentWalk) countLive(c *GroupStats, group *packed.Group) {
 // SegmentsOf returns the segments of one delivery, live or not. A purged delivery has none.
 func (s *Snapshot) SegmentsOf(delivery schema.ID) iter.Seq[*schema.Segment] {
 	return func(yield func(*schema.Segment) bool) {
-		if k, ok := s.state.ids.Get(idKey(delivery)); ok {
+		if k, ok := btree.Get(&s.state.ids, idKey(delivery)); ok {
 			s.resolver().segmentsOf(k, yield)
 		}
 	}
@@ -251,12 +252,12 @@ func (s *Snapshot) SegmentsOf(delivery schema.ID) iter.Seq[*schema.Segment] {
 
 // CompactionsOf returns the live compactions that contain rows of a delivery.
 func (s *Snapshot) CompactionsOf(delivery schema.ID) (all []*Delivery) {
-	k, ok := s.state.ids.Get(idKey(delivery))
+	k, ok := btree.Get(&s.state.ids, idKey(delivery))
 	if !ok {
 		return nil
 	}
 
-	s.state.merges.Ascend(mergeKey{table: k.table, delivery: k.seq}, func(h mergeKey, _ struct{}) bool {
+	btree.Ascend(&s.state.merges, mergeKey{table: k.table, delivery: k.seq}, func(h mergeKey, _ struct{}) bool {
 		if h.table != k.table || h.delivery != k.seq {
 			return false
 		}
@@ -271,7 +272,11 @@ func (s *Snapshot) CompactionsOf(delivery schema.ID) (all []*Delivery) {
 // AllSegments returns every segment that has not been purged: all that the disks and the mirror must store.
 func (s *Snapshot) AllSegments() iter.Seq[*schema.Segment] {
 	return func(yield func(*schema.Segment) bool) {
-		s.state.entries.All(func(k entryKey, _ entry) bool { return s.resolver().segmentsOf(k, yield) })
+		for k := range btree.All(&s.state.entries) {
+			if !s.resolver().segmentsOf(k, yield) {
+				return
+			}
+		}
 	}
 }
 
@@ -300,7 +305,7 @@ func (s *Snapshot) Partitions(table uint32) iter.Seq[Partition] {
 			}
 			return c.Segments == 0
 		}
-		s.state.partitions.Ascend(partitionKey{table: table}, func(k partitionKey, p partition) bool {
+		btree.Ascend(&s.state.partitions, partitionKey{table: table}, func(k partitionKey, p partition) bool {
 			if k.table != table {
 				return false
 			}
@@ -314,13 +319,13 @@ func (s *Snapshot) Partitions(table uint32) iter.Seq[Partition] {
 
 // PartitionChanged returns the catalog index at which a partition last changed, or 0 if it never existed.
 func (s *Snapshot) PartitionChanged(table uint32, values []schema.Value) uint64 {
-	p, _ := s.state.partitions.Get(partitionKey{table, packed.PartitionKey(values)})
+	p, _ := btree.Get(&s.state.partitions, partitionKey{table, packed.PartitionKey(values)})
 	return min(p.changed, s.index)
 }
 
 // TableChanged returns the catalog index at which a table's segments last changed, or 0.
 func (s *Snapshot) TableChanged(table uint32) (index uint64) {
-	s.state.partitions.Ascend(partitionKey{table: table}, func(k partitionKey, p partition) bool {
+	btree.Ascend(&s.state.partitions, partitionKey{table: table}, func(k partitionKey, p partition) bool {
 		if k.table == table {
 			index = max(index, p.changed)
 		}

@@ -5,6 +5,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/assaydb/assay/raft/btree"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -93,7 +94,7 @@ func (s *Snapshot) Views() []*schema.Table { return s.definitions(true) }
 
 func (s *Snapshot) definitions(views bool) []*schema.Table {
 	var tables []*schema.Table
-	for _, e := range s.state.tables.versions.All {
+	for _, e := range btree.All(&s.state.tables.versions) {
 		if e.live(s.index) && e.def.IsView() == views {
 			tables = append(tables, e.def)
 		}
@@ -103,7 +104,7 @@ func (s *Snapshot) definitions(views bool) []*schema.Table {
 
 // Delivery looks up a delivery or compaction by ID, live or not.
 func (s *Snapshot) Delivery(id schema.ID) (*Delivery, bool) {
-	k, ok := s.state.ids.Get(idKey(id))
+	k, ok := btree.Get(&s.state.ids, idKey(id))
 	if !ok {
 		return nil, false
 	}
@@ -122,7 +123,7 @@ func (s *Snapshot) Compactions(table uint32) iter.Seq[*Delivery] {
 
 func (s *Snapshot) entriesOf(table uint32, want func(*entry) bool) iter.Seq[*Delivery] {
 	return func(yield func(*Delivery) bool) {
-		s.state.entries.Descend(entryKey{table, math.MaxUint32}, func(k entryKey, e entry) bool {
+		btree.Descend(&s.state.entries, entryKey{table, math.MaxUint32}, func(k entryKey, e entry) bool {
 			if k.table != table {
 				return false
 			}
@@ -163,7 +164,7 @@ func (s *Snapshot) FindBytes(table uint32, slot Slot, sha schema.Digest) (all []
 	if slot.Named {
 		search(schema.Digest{})
 	} else { // the options are part of an unnamed slot's key, and there are few distinct ones
-		for _, options := range s.state.options.digests.All {
+		for _, options := range btree.All(&s.state.options.digests) {
 			search(options)
 		}
 	}
@@ -174,9 +175,10 @@ func (s *Snapshot) FindBytes(table uint32, slot Slot, sha schema.Digest) (all []
 // tables.
 func (s *Snapshot) AllDeliveries() iter.Seq[*Delivery] {
 	return func(yield func(*Delivery) bool) {
-		s.state.entries.All(func(k entryKey, _ entry) bool {
-			d, ok := s.resolver().delivery(k)
-			return !ok || yield(d)
-		})
+		for k := range btree.All(&s.state.entries) {
+			if d, ok := s.resolver().delivery(k); ok && !yield(d) {
+				return
+			}
+		}
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/assaydb/assay/raft/btree"
 	"github.com/assaydb/assay/storage/errs"
 )
 
@@ -39,10 +40,10 @@ func (s *Snapshot) eachChange(visit func(index uint64, at int64)) {
 	for d := range s.AllDeliveries() {
 		visit(d.Added, d.LoadedAt)
 	}
-	for k, at := range s.state.purgeQueue.All {
+	for k, at := range btree.All(&s.state.purgeQueue) {
 		visit(k.index, at)
 	}
-	for _, t := range s.state.tables.versions.All {
+	for _, t := range btree.All(&s.state.tables.versions) {
 		if t.removed != 0 {
 			visit(t.removed, t.removedAt)
 		}
@@ -66,14 +67,14 @@ func timeKey(index uint64) documentKey {
 // waits for the first record.
 func (s *state) noteTime(at int64) {
 	if s.documents.hasRecords() {
-		s.documents.bodies.Set(timeKey(s.index), strconv.FormatInt(at, 10))
+		btree.Set(&s.documents.bodies, timeKey(s.index), strconv.FormatInt(at, 10))
 	}
 }
 
 // purgeTimes drops the dates of commands before the horizon.
 func (p *purgeOp) purgeTimes() {
 	end := timeKey(p.state.horizon)
-	p.state.documents.bodies.deleteWhile(timeKey(0), func(k documentKey) bool { return k.Compare(end) < 0 })
+	btree.DeleteWhile(&p.state.documents.bodies, timeKey(0), func(k documentKey) bool { return k.Compare(end) < 0 })
 }
 
 // StartTime returns the StartedAt value, in Unix microseconds, for an operation of the given age. It is relative to the

@@ -7,17 +7,17 @@ const DefaultRetention int64 = 7 * 24 * 3600 * 1_000_000
 
 // state is the whole catalog. Only a Machine modifies it, or a dry run its own fork; readers get frozen copies.
 type state struct {
-	// Replicated: saved in snapshots and covered by the state hash.
+	// Replicated: saved in snapshots and covered by the state hash, for which newState gives each tree a Hash.
 	scalars
 	tables     tableSet
 	documents  documentSet
 	options    optionsDict
-	members    hashedTree[stringKey, Member]
-	entries    hashedTree[entryKey, entry]
-	partitions hashedTree[partitionKey, partition]
-	purgeQueue hashedTree[purgeKey, int64] // time of retirement, Unix microseconds
-	intervals  hashedTree[intervalKey, uint64]
-	compacted  hashedTree[groupKey, compactionMark]
+	members    btree.Tree[stringKey, Member]
+	entries    btree.Tree[entryKey, entry]
+	partitions btree.Tree[partitionKey, partition]
+	purgeQueue btree.Tree[purgeKey, int64] // time of retirement, Unix microseconds
+	intervals  btree.Tree[intervalKey, uint64]
+	compacted  btree.Tree[groupKey, compactionMark]
 	replicas   uint32 // 0 until SetReplicas
 
 	// Secondary indexes: rebuilt by Load.
@@ -56,15 +56,15 @@ func newState() *state {
 		merged:    &mergedCache{},
 		live:      &liveCache{},
 	}
-	s.tables.versions.hash = itemHasher(frameTables, wireTableItem)
-	s.documents.bodies.hash = itemHasher(frameDocuments, wireDocumentItem)
-	s.options.digests.hash = itemHasher(frameOptions, wireOptionsItem)
-	s.members.hash = hashMember
-	s.entries.hash = hashEntry
-	s.partitions.hash = hashPartition
-	s.purgeQueue.hash = itemHasher(framePurgeQueue, wirePurgeItem)
-	s.intervals.hash = itemHasher(frameIntervals, wireIntervalItem)
-	s.compacted.hash = itemHasher(frameCompacted, wireCompactedItem)
+	s.tables.versions.Hash = itemHasher(frameTables, wireTableItem)
+	s.documents.bodies.Hash = itemHasher(frameDocuments, wireDocumentItem)
+	s.options.digests.Hash = itemHasher(frameOptions, wireOptionsItem)
+	s.members.Hash = hashMember
+	s.entries.Hash = hashEntry
+	s.partitions.Hash = hashPartition
+	s.purgeQueue.Hash = itemHasher(framePurgeQueue, wirePurgeItem)
+	s.intervals.Hash = itemHasher(frameIntervals, wireIntervalItem)
+	s.compacted.Hash = itemHasher(frameCompacted, wireCompactedItem)
 
 	s.setGeneration(1)
 	return s

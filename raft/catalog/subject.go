@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/assaydb/assay/raft/btree"
 	"github.com/assaydb/assay/raft/catalog/packed"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
@@ -81,7 +82,7 @@ func (s *state) noteLateSubject(old, def *schema.Table) {
 	retyped := old.HasSubject() && def.ColumnByID(old.Subject.Column) < 0
 	hadRows := func() bool { return !s.isEmpty(def.ID) || len(s.documents.heldOf(def.ID)) > 0 }
 	if def.HasSubject() && def.Subject.Column != old.Subject.Column && !retyped && hadRows() {
-		s.documents.bodies.Set(tableMarkKey(lateSubjectKind, def.ID), def.Name)
+		btree.Set(&s.documents.bodies, tableMarkKey(lateSubjectKind, def.ID), def.Name)
 	}
 }
 
@@ -108,7 +109,7 @@ func (s *Snapshot) Definitions(table uint32) (all []*schema.Table) {
 
 // DroppedTables returns the last definitions of the tables that were dropped within retention.
 func (s *Snapshot) DroppedTables() (all []*schema.Table) {
-	for _, e := range s.state.tables.versions.All {
+	for _, e := range btree.All(&s.state.tables.versions) {
 		if e.dropped && e.removed <= s.index && !e.def.IsView() {
 			all = append(all, e.def)
 		}

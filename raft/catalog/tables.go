@@ -9,7 +9,7 @@ import (
 
 // tableSet has every retained version of every table and view definition.
 type tableSet struct {
-	versions hashedTree[tableKey, tableEntry]
+	versions btree.Tree[tableKey, tableEntry]
 	ids      btree.Tree[tableIDKey, tableKey]
 }
 
@@ -30,19 +30,19 @@ func (e *tableEntry) key() tableKey { return tableKey{strings.ToLower(e.def.Name
 
 func (t *tableSet) upsert(e tableEntry) {
 	k := e.key()
-	t.versions.Set(k, e)
-	t.ids.Set(tableIDKey{e.def.ID, e.added}, k)
+	btree.Set(&t.versions, k, e)
+	btree.Set(&t.ids, tableIDKey{e.def.ID, e.added}, k)
 }
 
 func (t *tableSet) remove(e *tableEntry) {
-	t.versions.Delete(e.key())
-	t.ids.Delete(tableIDKey{e.def.ID, e.added})
+	btree.Delete(&t.versions, e.key())
+	btree.Delete(&t.ids, tableIDKey{e.def.ID, e.added})
 }
 
 // byName returns the version of the named table that is live at index.
 func (t *tableSet) byName(name string, index uint64) (e tableEntry, ok bool) {
 	name = strings.ToLower(name)
-	t.versions.Descend(tableKey{name, index}, func(k tableKey, v tableEntry) bool {
+	btree.Descend(&t.versions, tableKey{name, index}, func(k tableKey, v tableEntry) bool {
 		e, ok = v, k.name == name && v.live(index)
 		return false
 	})
@@ -51,9 +51,9 @@ func (t *tableSet) byName(name string, index uint64) (e tableEntry, ok bool) {
 
 // byID returns the table's latest version at index, even if the table was dropped.
 func (t *tableSet) byID(id uint32, index uint64) (e tableEntry, ok bool) {
-	t.ids.Descend(tableIDKey{id, index}, func(k tableIDKey, name tableKey) bool {
+	btree.Descend(&t.ids, tableIDKey{id, index}, func(k tableIDKey, name tableKey) bool {
 		if k.id == id {
-			e, ok = t.versions.Get(name)
+			e, ok = btree.Get(&t.versions, name)
 		}
 		return false
 	})

@@ -1,6 +1,9 @@
 package catalog
 
-import "github.com/assaydb/assay/raft/catalog/packed"
+import (
+	"github.com/assaydb/assay/raft/btree"
+	"github.com/assaydb/assay/raft/catalog/packed"
+)
 
 // Totals counts the live contents of a table.
 type Totals struct {
@@ -27,9 +30,9 @@ func (d *Delivery) totals() Totals {
 }
 
 func (s *state) updateTotals(k entryKey, e *entry, d *Delivery, sign int64) {
-	t, _ := s.totals.Get(uintKey(k.table))
+	t, _ := btree.Get(&s.totals, uintKey(k.table))
 	t.add(d, s.head().resolver().uncompactedTotals(k, e, d), sign)
-	s.totals.Set(uintKey(k.table), t)
+	btree.Set(&s.totals, uintKey(k.table), t)
 }
 
 // Counts are sizes of the catalog, for metrics.
@@ -43,11 +46,11 @@ type Counts struct {
 // Counts returns the sizes of the underlying state without scanning deliveries.
 func (s *Snapshot) Counts() Counts {
 	c := Counts{Members: s.state.members.Len(), Deliveries: s.state.entries.Len(), Removed: s.state.purgeQueue.Len()}
-	for _, e := range s.state.tables.versions.All {
+	for _, e := range btree.All(&s.state.tables.versions) {
 		c.Tables += int(boolByte(e.removed == 0 && !e.def.IsView()))
 		c.Dropped += int(boolByte(e.dropped))
 	}
-	for _, t := range s.state.totals.All {
+	for _, t := range btree.All(&s.state.totals) {
 		c.Live = c.Live.plus(t)
 	}
 	return c
@@ -56,7 +59,7 @@ func (s *Snapshot) Counts() Counts {
 // Totals returns a table's live totals. A historical snapshot has to scan the table's entries.
 func (s *Snapshot) Totals(table uint32) (t Totals) {
 	if s.index == s.state.index {
-		t, _ = s.state.totals.Get(uintKey(table))
+		t, _ = btree.Get(&s.state.totals, uintKey(table))
 		return t
 	}
 	s.resolver().eachLive(table, func(k entryKey, e *entry, d *Delivery) {

@@ -3,6 +3,8 @@ package catalog
 import (
 	"cmp"
 	"strings"
+
+	"github.com/assaydb/assay/raft/btree"
 )
 
 // Usage is the size of one copy of some deliveries, in bytes.
@@ -58,17 +60,17 @@ func usageOf(e *entry, d *Delivery, sign int64) Usage {
 func (s *state) replaceEntry(k entryKey, e entry, d *Delivery) {
 	old, was := s.mustGet(k)
 	s.addUsage(usageKey{k.table, d.Source}, usageOf(&old, was, -1).Plus(usageOf(&e, d, 1)))
-	s.entries.Set(k, e)
+	btree.Set(&s.entries, k, e)
 }
 
 func (s *state) addUsage(k usageKey, change Usage) {
-	sum, _ := s.usage.Get(k)
+	sum, _ := btree.Get(&s.usage, k)
 	if sum = sum.Plus(change); sum == (Usage{}) {
-		s.usage.Delete(k)
+		btree.Delete(&s.usage, k)
 		return
 	}
 	k.source = strings.Clone(k.source) // a substring would keep the whole blob alive
-	s.usage.Set(k, sum)
+	btree.Set(&s.usage, k, sum)
 }
 
 // Usage returns what each source stores in a database at a time, in Unix microseconds. Its cost grows with tables,
@@ -76,7 +78,7 @@ func (s *state) addUsage(k usageKey, change Usage) {
 func (s *Snapshot) Usage(database string, now int64) map[string]Usage {
 	database = DatabaseKey(database)
 	bySource := map[string]Usage{}
-	for _, t := range s.state.tables.versions.All {
+	for _, t := range btree.All(&s.state.tables.versions) {
 		isLatest := t.removed == 0 || t.dropped
 		if isLatest && t.def.Database == database && !t.def.IsAttached() && !s.InDroppedDatabase(t.def.ID) {
 			s.state.sumUsage(bySource, t, now)
@@ -86,7 +88,7 @@ func (s *Snapshot) Usage(database string, now int64) map[string]Usage {
 }
 
 func (s *state) sumUsage(bySource map[string]Usage, t tableEntry, now int64) {
-	s.usage.Ascend(usageKey{table: t.def.ID}, func(k usageKey, u Usage) bool {
+	btree.Ascend(&s.usage, usageKey{table: t.def.ID}, func(k usageKey, u Usage) bool {
 		if k.table != t.def.ID {
 			return false
 		}

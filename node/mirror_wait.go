@@ -2,13 +2,10 @@ package node
 
 import (
 	"context"
-	"slices"
 	"time"
 
-	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/expr"
-	"github.com/assaydb/assay/storage/schema"
 )
 
 // If all nodes are lost, a lost load is listed and can be sent again. A lost DELETE or REVOKE would silently bring rows
@@ -21,7 +18,7 @@ const (
 // awaitRemoval is the catalog's AfterPropose. Background work has nobody to warn, and repeats itself after a restore.
 func (n *Node) awaitRemoval(ctx context.Context, c catalog.Command, before *catalog.Snapshot, index uint64) {
 	warnings, m := expr.WarningsOf(ctx), n.offsiteMirror.Load()
-	if warnings == nil || m == nil || !removes(c, before) {
+	if warnings == nil || m == nil || !before.MayWithdraw(c) {
 		return
 	}
 
@@ -30,7 +27,7 @@ func (n *Node) awaitRemoval(ctx context.Context, c catalog.Command, before *cata
 		limit = removalWaitFailing
 	}
 	switch c.(type) {
-	case *catalog.ChangeRows, *catalog.CommitDelivery, *catalog.ReplaceTable:
+	case *catalog.ChangeRows, *catalog.CommitDelivery, *catalog.ReplaceTable, *catalog.RefreshSummary:
 		// A restore undoes those whose files it lacks.
 		wait = m.WaitCommand
 	}
@@ -49,30 +46,4 @@ func (n *Node) awaitRemoval(ctx context.Context, c catalog.Command, before *cata
 				"repeat it after the restore",
 		})
 	}
-}
-
-// removes reports whether a command can take rows or rights away.
-func removes(c catalog.Command, before *catalog.Snapshot) bool {
-	switch c := c.(type) {
-	case *catalog.ChangeRows, *catalog.RevertDelivery, *catalog.DropTable, *catalog.DropDatabase,
-		*catalog.TruncateTable, *catalog.ReplaceTable:
-		return true
-	case *catalog.PutDocument:
-		return c.Document.Kind == catalog.LifecycleKind
-	case *catalog.CommitDelivery: // the list of a policy
-		t, ok := before.TableByID(c.Delivery.Table)
-		return ok && t.Reference
-	case *catalog.PutTable:
-		old, ok := before.TableByID(c.Table.ID)
-		dropped := func(col schema.Column) bool { return c.Table.ColumnByID(col.ID) < 0 }
-		if view, isView := before.View(c.Table.Name); isView {
-			return view.Definer
-		}
-		return ok && (old.Traits != c.Table.Traits || slices.ContainsFunc(old.Columns, dropped))
-	case *catalog.WriteRecords:
-		return slices.ContainsFunc(c.Put, func(r catalog.Record) bool {
-			return r.Kind == catalog.ErasedKind || access.MayRevoke(before, r)
-		})
-	}
-	return false
 }

@@ -28,7 +28,7 @@ const (
 // status need the audit log and sign-ins.
 func (n *Node) admitCommand(ctx context.Context, c catalog.Command, before *catalog.Snapshot) error {
 	m := n.startedMirror.Load()
-	if _, records := c.(*catalog.WriteRecords); m == nil || records && !removes(c, before) {
+	if _, records := c.(*catalog.WriteRecords); m == nil || records && !before.MayWithdraw(c) {
 		return nil
 	}
 	m.RefreshWriter(ctx)

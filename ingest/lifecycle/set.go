@@ -40,11 +40,6 @@ func Set(ctx context.Context, cat tables.Catalog, t *schema.Table, l Limits, con
 			WithHint("send it with dry_run=1 to see what would go, then with the confirm= of that answer")
 	}
 
-	if cat.Snapshot().Level() < catalog.LevelFailClosed { // an earlier release would take cold segments for lost
-		if _, err := cat.Propose(ctx, catalog.RaiseLevel(catalog.LevelFailClosed)); err != nil {
-			return nil, err
-		}
-	}
 	doc := catalog.Document{Kind: catalog.LifecycleKind, Table: t.ID, Body: r.Body()}
 	return report, tables.PutDocument(ctx, cat, doc)
 }

@@ -58,7 +58,7 @@ func TestTrafficFollowsTheCommands(t *testing.T) {
 		for i := range catalogBytes / len(noise) {
 			rand.Read(noise)
 			body := hex.EncodeToString(noise)
-			c.propose(&catalog.WriteRecords{Put: []catalog.Record{{Kind: "filler", Name: fmt.Sprint(i), Body: body}}})
+			c.propose(&catalog.WriteRecords{Put: []catalog.Record{{Kind: "usage", Name: fmt.Sprint(i), Body: body}}})
 		}
 		m, stop := c.run(mirror.Config{Objects: s, SnapshotEvery: 50})
 		defer stop()

@@ -229,11 +229,6 @@ func (c *cooler) verify(ctx context.Context, moves []move) []error {
 }
 
 func (c *cooler) commit(ctx context.Context, cmd *catalog.WriteRecords) error {
-	if c.cfg.Catalog.Snapshot().Level() < catalog.LevelFailClosed {
-		if _, err := c.cfg.Catalog.Propose(ctx, catalog.RaiseLevel(catalog.LevelFailClosed)); err != nil {
-			return err
-		}
-	}
 	_, err := c.cfg.Catalog.Propose(ctx, cmd)
 	return err
 }

@@ -21,7 +21,7 @@ const (
 )
 
 // RecordKind returns the kind of the catalog records that hold these definitions, by lower-case name.
-func (k DefinitionKind) RecordKind() string { return "definition/" + string(k) }
+func (k DefinitionKind) RecordKind() string { return catalog.DefinitionPrefix + string(k) }
 
 // ErrUnknown is the error for a definition that is missing or hidden.
 func (k DefinitionKind) ErrUnknown(name string) error {

@@ -35,7 +35,7 @@ type (
 func exceedsLevel2(r catalog.Record) bool {
 	prefix, _, _ := strings.Cut(r.Name, "/")
 	if r.Body == "" || r.Kind != recordKind || prefix == "secret" {
-		return r.Kind == catalog.DatabaseKind || r.Kind == catalog.QuotaKind
+		return false
 	}
 
 	// The administrator's record lists ERASE as soon as it is stored for any reason, such as a limit.

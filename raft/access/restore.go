@@ -78,18 +78,3 @@ func (p *Policy) rulesOfRevivedTables(backup, newest *catalog.Snapshot) (kept []
 	}
 	return kept
 }
-
-// MayRevoke reports whether writing a record can take a right away. Only a new user or role surely cannot: granting a
-// role may subject its members to a mask.
-func MayRevoke(before *catalog.Snapshot, r catalog.Record) bool {
-	_, existed := before.Records(r.Kind).Get(r.Name)
-	switch kind, name, _ := strings.Cut(r.Name, "/"); r.Kind {
-	case recordKind:
-		return existed || kind != "user" && kind != "role" || kind == "role" && builtinGrants()[name] != nil
-	case TokenKind:
-		return r.Body == ""
-	case Endpoint.RecordKind():
-		return existed
-	}
-	return false
-}

@@ -7,6 +7,7 @@
 // An entry is a delivery or a compaction; a group is an entry's segments in one partition. A delivery is live from its
 // commit until it is retired (superseded, reverted or dropped), and is purged once the retention period has passed.
 //
+// Records and documents hold what other packages store. Each of their kinds has a row in one table; see [Kind].
 // Databases and storage quotas are records that the machine itself reads; see [DatabaseKind] and [QuotaKind].
 //
 // [Encode] and [Decode] serialize commands; [Snapshot.Save] and [Machine.Load] serialize the whole state. Only Load

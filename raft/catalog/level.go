@@ -22,9 +22,11 @@ const (
 	LevelUsers
 	// LevelFailClosed guarantees that no member skips a command or ignores an access rule that it does not know.
 	LevelFailClosed
+	// LevelKinds adds what release c01a61c does not know, such as inboxes in the catalog.
+	LevelKinds
 
 	// MaxLevel is the highest level that this release supports.
-	MaxLevel = LevelFailClosed
+	MaxLevel = LevelKinds
 )
 
 // CommandVersion returns the latest command version of a level. From LevelUsers on, each level adds one version.
@@ -52,10 +54,12 @@ func RequiredLevel(cmd []byte) Level {
 	return max(LevelUsers, SupportedLevel(int(cmd[0])))
 }
 
+const formatKind = "format"
+
 // RaiseLevel returns the command that raises the level. The proposer must ensure that every member supports it.
 func RaiseLevel(to Level) Command {
 	if to == LevelUsers { // release 4f39800 must be able to apply it, and any record implies this level
-		return &WriteRecords{Put: []Record{{Kind: "format", Name: "level", Body: "2"}}}
+		return &WriteRecords{Put: []Record{{Kind: formatKind, Name: "level", Body: "2"}}}
 	}
 	return &raiseLevel{to}
 }

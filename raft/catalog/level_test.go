@@ -28,8 +28,8 @@ func TestLevelOnlyRisesAndIsSaved(t *testing.T) {
 	m := catalog.New()
 	for _, step := range []struct {
 		to, want catalog.Level
-		version  byte // of the snapshot; both earlier releases read up to 6
-	}{{2, 2, 4}, {3, 3, 7}, {2, 3, 7}} {
+		version  byte // of the snapshot; the first two releases read up to 6
+	}{{2, 2, 4}, {3, 3, 7}, {2, 3, 7}, {4, 4, 8}} {
 		_, err := m.Apply(catalog.Encode(catalog.RaiseLevel(step.to)))
 		var saved bytes.Buffer
 		if err := errors.Join(err, m.Save(&saved)); err != nil {

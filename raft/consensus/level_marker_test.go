@@ -12,7 +12,7 @@ import (
 func TestDirectoryIsMarkedWithItsLevel(t *testing.T) {
 	conf := Config{Dir: t.TempDir(), NodeID: "n1"}
 	const raised = "n1 (upgraded to format level 3: only a newer release can open this directory)"
-	record := &catalog.WriteRecords{Put: []catalog.Record{{Kind: "k", Name: "n", Body: "b"}}}
+	record := &catalog.WriteRecords{Put: []catalog.Record{{Kind: catalog.AuditKind, Name: "n", Body: "b"}}}
 	for start, step := range []struct {
 		command catalog.Command
 		owner   string

@@ -46,7 +46,7 @@ func TestLevelRisesOnlyWithEveryMember(t *testing.T) {
 		follower := w.log("n1")
 		write := func() error {
 			_, err := follower.Propose(seconds(10),
-				&catalog.WriteRecords{Put: []catalog.Record{{Kind: "k", Name: "n", Body: "b"}}})
+				&catalog.WriteRecords{Put: []catalog.Record{{Kind: catalog.AuditKind, Name: "n", Body: "b"}}})
 			return err
 		}
 		upgrade := func() error { return follower.RaiseLevel(seconds(10), catalog.MaxLevel) }

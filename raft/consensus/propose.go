@@ -19,8 +19,13 @@ import (
 //   - Unavailable with "outcome-unknown": it may yet take effect. Call Barrier and check the catalog before retrying or
 //     deleting any files.
 //
-// If the command needs a higher format level, Propose first raises it; see RaiseLevel.
+// If the command or a kind that it writes needs a higher format level, Propose first raises it; see RaiseLevel.
 func (l *Log) Propose(ctx context.Context, c catalog.Command) (catalog.Result, error) {
+	level, err := catalog.CheckKinds(c)
+	if err != nil {
+		return catalog.Result{}, err
+	}
+
 	l.Snapshot().WithholdIdentifiers(c)
 	cmd := catalog.Encode(c)
 	if len(cmd) > catalog.MaxCommandBytes {
@@ -33,7 +38,7 @@ func (l *Log) Propose(ctx context.Context, c catalog.Command) (catalog.Result, e
 			return catalog.Result{}, err
 		}
 	}
-	if err := l.RaiseLevel(ctx, catalog.RequiredLevel(cmd)); err != nil {
+	if err := l.RaiseLevel(ctx, max(level, catalog.RequiredLevel(cmd))); err != nil {
 		return catalog.Result{}, err
 	}
 

@@ -174,16 +174,10 @@ func FollowRetype(ctx context.Context, cat tables.Catalog, old, next *schema.Tab
 	return nil
 }
 
-// putDocument raises the format level first, because an older node would load files without checking them.
 func putDocument(ctx context.Context, cat tables.Catalog, kind string, table uint32, body any) error {
 	text, err := json.Marshal(body)
 	if err != nil {
 		return err
-	}
-	if cat.Snapshot().Level() < catalog.LevelFailClosed {
-		if _, err := cat.Propose(ctx, catalog.RaiseLevel(catalog.LevelFailClosed)); err != nil {
-			return err
-		}
 	}
 	return tables.PutDocument(ctx, cat, catalog.Document{Kind: kind, Table: table, Body: string(text)})
 }

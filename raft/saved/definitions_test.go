@@ -22,7 +22,7 @@ type fixture struct {
 }
 
 func newFixture(t *testing.T) fixture {
-	f := fixture{saved.Definitions[note]{Kind: "note", Access: access.NewStore(catalogtest.New())}, t}
+	f := fixture{saved.Definitions[note]{Kind: access.Endpoint, Access: access.NewStore(catalogtest.New())}, t}
 	f.addUser("root", access.Administrator)
 	f.addUser("ada", access.Analyst)
 	f.addUser("bob")
@@ -68,16 +68,16 @@ func (f fixture) get(code, user string, only ...access.DefinitionRef) {
 }
 
 func (f fixture) grant(to string) {
-	f.edit(func(e *access.Edit) error { return e.GrantDefinition("note", "N", to) })
+	f.edit(func(e *access.Edit) error { return e.GrantDefinition(access.Endpoint, "N", to) })
 }
 
 func TestOwnersAndGrants(t *testing.T) {
 	f := newFixture(t)
 	ref := f.put("", "ada", "n", "1").DefinitionRef
-	f.get("unknown-note", "bob")
-	f.get("unknown-note", "root", ref) // ada could still rewrite it
+	f.get("unknown-endpoint", "bob")
+	f.get("unknown-endpoint", "root", ref) // ada could still rewrite it
 	f.put("access-denied", "bob", "N", "2")
-	f.want("unknown-note", f.Delete(f.as("bob"), "n", saved.Precondition{}))
+	f.want("unknown-endpoint", f.Delete(f.as("bob"), "n", saved.Precondition{}))
 
 	f.grant("bob")
 	f.get("", "bob", ref)
@@ -99,8 +99,8 @@ func TestNamesakesInheritNothing(t *testing.T) {
 	f.grant("bob")
 	f.want("", f.Delete(f.as("ada"), "n", saved.Precondition{}))
 	d := f.put("", "ada", "n", "1")
-	f.get("unknown-note", "bob")
-	f.get("unknown-note", "ada", ref)
+	f.get("unknown-endpoint", "bob")
+	f.get("unknown-endpoint", "ada", ref)
 
 	join := func(e *access.Edit) error { return errors.Join(e.CreateRole("study"), e.GrantRole("study", "bob")) }
 	f.edit(join)
@@ -108,8 +108,8 @@ func TestNamesakesInheritNothing(t *testing.T) {
 	f.get("", "bob")
 	f.edit(func(e *access.Edit) error { return errors.Join(e.DropRole("study"), e.DropUser("ada"), join(e)) })
 	f.addUser("ada", access.Analyst)
-	f.get("unknown-note", "bob")
-	f.get("unknown-note", "ada")
+	f.get("unknown-endpoint", "bob")
+	f.get("unknown-endpoint", "ada")
 	if f.Access.Policy().For(d.Owner.Principal()).Active() {
 		t.Error("a dropped owner has rights")
 	}
@@ -147,7 +147,7 @@ func TestUnknownMemberFailsClosed(t *testing.T) {
 	f.want("", err)
 
 	f.get("corrupt-definition", "ada")
-	f.get("unknown-note", "bob")
+	f.get("unknown-endpoint", "bob")
 	f.put("corrupt-definition", "ada", "n", "")
 	f.want("", f.Delete(f.as("ada"), "n", saved.Precondition{}))
 }

@@ -191,9 +191,6 @@ func (s Definitions[B]) tryWrite(ctx context.Context, key string, fn rewrite) er
 		return err
 	}
 
-	if err := s.Access.RequireLevel(ctx, catalog.LevelFailClosed); err != nil {
-		return err
-	}
 	cmd.Put = append(cmd.Put, next)
 	cmd.Versions = append(cmd.Versions, catalog.KindVersion{Kind: next.Kind, Version: records.Version()})
 	return s.Access.Write(ctx, cmd)

@@ -119,9 +119,6 @@ func Put(ctx context.Context, store *access.Store, list ...Source) error {
 	if err := CheckRoom(store.Catalog().Snapshot(), list); err != nil {
 		return err
 	}
-	if err := store.RequireLevel(ctx, catalog.LevelFailClosed); err != nil {
-		return err
-	}
 
 	for len(list) > 0 {
 		cmd := &catalog.WriteRecords{}

@@ -36,11 +36,6 @@ func SetPublished(ctx context.Context, cat tables.Catalog, t *schema.Table, publ
 		return err
 	}
 
-	if cat.Snapshot().Level() < catalog.LevelFailClosed { // an earlier release would publish it all the same
-		if _, err := cat.Propose(ctx, catalog.RaiseLevel(catalog.LevelFailClosed)); err != nil {
-			return err
-		}
-	}
 	doc := catalog.Document{Kind: PublicationKind, Table: t.ID, Body: `{"published":false}`}
 	return tables.PutDocument(ctx, cat, doc)
 }

@@ -24,8 +24,19 @@ func New() *Log { return &Log{machine: catalog.New(), more: make(chan struct{})}
 // Snapshot returns the current catalog.
 func (l *Log) Snapshot() *catalog.Snapshot { return l.machine.Snapshot() }
 
-// Propose applies a command.
+// Propose applies a command, after raising the format level as far as its kinds need.
 func (l *Log) Propose(_ context.Context, c catalog.Command) (catalog.Result, error) {
+	level, err := catalog.CheckKinds(c)
+	if level > catalog.LevelUsers { // any record implies the level below
+		_, err = l.apply(catalog.RaiseLevel(level))
+	}
+	if err != nil {
+		return catalog.Result{}, err
+	}
+	return l.apply(c)
+}
+
+func (l *Log) apply(c catalog.Command) (catalog.Result, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	data, before := catalog.Encode(c), l.machine.Snapshot().Index()

@@ -19,6 +19,10 @@ PGO       ?= cmd/assay/default.pgo
 # The go command would compile every package again with that profile for each test of cmd/assay. Only builds name it.
 export GOFLAGS := $(filter-out -pgo=%,$(shell $(GO) env GOFLAGS)) -pgo=off
 
+# The product is a static binary, so it is tested as one. Only the race detector needs cgo.
+export CGO_ENABLED ?= 0
+race-servers race-packages: export CGO_ENABLED = 1
+
 # Property tests draw the same cases in every run, so that a change is not refused by chance. `make soak` draws others.
 export RAPID_SEED ?= $(SEED)
 
@@ -62,10 +66,18 @@ deploy-tools:
 	cd $(DEPLOYTOOLS) && { [ -d debian ] || { rm -rf debian.new && \
 		PATH="$$PATH:/usr/sbin" debootstrap --variant=minbase bookworm debian.new > debootstrap.log && mv debian.new debian; }; }
 
-demo: build ## start a node with made-up hospitals and a dashboard, stay up until ^C
+# Without the profile and the flags of make build, so that the tests and the demo share their compiled packages.
+BUILD_LIKE_TESTS = $(GO) build -ldflags '-s -w -X main.version=$(VERSION)' -o $(1) ./cmd/assay
+
+.PHONY: demo-build
+demo-build:
+	@echo "Building Assay. The first build takes a few minutes; later ones take seconds."
+	@$(call BUILD_LIKE_TESTS,bin/assay)
+
+demo: demo-build ## start a node with made-up hospitals and a dashboard, stay up until ^C
 	@bin/assay demo
 
-cluster: build s3server ## start three nodes and an S3 server on this machine, stay up until ^C; data in .cluster
+cluster: demo-build s3server ## start three nodes and an S3 server on this machine, stay up until ^C; data in .cluster
 	@bin/assay cluster demo --data .cluster $$([ -x $(VERSITYGW) ] && echo --s3server $(VERSITYGW))
 
 # Runs go test, lists the skipped tests, and keeps its events in .tools/test. STRICT=1, as in CI, fails if a tool cannot
@@ -160,9 +172,8 @@ console: $(CONSOLE) ## format and bundle the web console into http/ui/dist
 console-test: $(CONSOLE)
 	cd http/ui && npm test
 
-# Built like the tests, so that only the link step is new to the Go cache. A release build would compile everything.
 e2e: $(CONSOLE) ## walk through the console in Chromium, against three nodes
-	$(GO) build -ldflags '-s -w -X main.version=$(VERSION)' -o .tools/e2e/assay ./cmd/assay
+	$(call BUILD_LIKE_TESTS,.tools/e2e/assay)
 	cd http/ui && npm run --silent e2e
 
 chromium:

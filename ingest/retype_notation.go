@@ -79,6 +79,11 @@ func (op *retyping) storedType(r *Receipt, column ReceiptColumn) schema.Type {
 // retypePrefix begins the recorded statement of a retype. Receipts store it, so it must not be reworded.
 func retypePrefix(column string) string { return fmt.Sprintf("retype column %q from ", column) }
 
+// Retypes reports whether a change gave another type to the column that then had a name.
+func Retypes(change catalog.Change, column string) bool {
+	return change.Kind == catalog.RetypeKind && strings.HasPrefix(change.Statement, retypePrefix(column))
+}
+
 // declaredNotation returns the options of a load that apply to a column.
 func declaredNotation(r *Receipt, column string) (convert.Form, error) {
 	d := r.Dialect

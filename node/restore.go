@@ -12,13 +12,10 @@ import (
 
 	"github.com/assaydb/assay/node/backup"
 	"github.com/assaydb/assay/node/erase"
+	"github.com/assaydb/assay/node/graft"
 	"github.com/assaydb/assay/node/mirror"
-	"github.com/assaydb/assay/raft/access"
-	"github.com/assaydb/assay/raft/audit"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/consensus"
-	"github.com/assaydb/assay/raft/erasure"
-	"github.com/assaydb/assay/raft/usage"
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/object"
@@ -35,8 +32,14 @@ type RestoreOptions struct {
 	Progress   func(done, total int64)
 }
 
+// Restored is the result of Restore.
+type Restored struct {
+	*mirror.Restored
+	Notes []graft.Note // where a backup differs from what it was, or from the newest state
+}
+
 // Restore rebuilds a data directory from a mirror, which it only reads. The directory must not be in use.
-func Restore(ctx context.Context, o RestoreOptions) (out *mirror.Restored, err error) {
+func Restore(ctx context.Context, o RestoreOptions) (_ *Restored, err error) {
 	objects, err := object.OpenReadOnly(ctx, o.From)
 	if err != nil {
 		return nil, fmt.Errorf("open the mirror: %w", err)
@@ -46,9 +49,10 @@ func Restore(ctx context.Context, o RestoreOptions) (out *mirror.Restored, err e
 	if r.Seen, err = mirror.Sight(ctx, objects); err != nil {
 		return nil, err
 	}
-	amend := func(m *catalog.Machine) error {
+	result := &Restored{}
+	amend := func(m *catalog.Machine) (err error) {
 		if o.Backup != "" {
-			if err := o.keepNewest(ctx, objects, m, r); err != nil {
+			if result.Notes, err = o.keepNewest(ctx, objects, m, r); err != nil {
 				return err
 			}
 		}
@@ -104,7 +108,7 @@ func Restore(ctx context.Context, o RestoreOptions) (out *mirror.Restored, err e
 		}
 		return consensus.Seed(filepath.Join(o.Data, raftDir), m)
 	}
-	return mirror.Restore(ctx, mirror.RestoreConfig{
+	result.Restored, err = mirror.Restore(ctx, mirror.RestoreConfig{
 		Objects:    objects,
 		Store:      store,
 		Snapshot:   snapshot,
@@ -119,6 +123,7 @@ func Restore(ctx context.Context, o RestoreOptions) (out *mirror.Restored, err e
 			o.Progress(p.Bytes, p.BytesTotal)
 		},
 	})
+	return result, err
 }
 
 // undoDataDir removes what a failed restore has put into an empty directory, which may be a mount point.
@@ -135,37 +140,21 @@ func undoDataDir(data string, created bool) {
 // keepNewest gives a backup what going back in time must not undo.
 func (o *RestoreOptions) keepNewest(
 	ctx context.Context, objects object.Store, m *catalog.Machine, r *restoration,
-) error {
+) (notes []graft.Note, _ error) {
 	log := cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
 	newest, err := mirror.Latest(ctx, objects, o.AllowGap || o.OldAccess, log)
 	if err == nil {
 		r.Newest = mirror.PositionOf(newest)
-		err = graftNewest(m, newest, o.OldAccess)
+		notes, err = graft.Newest(m, newest, o.OldAccess)
 	}
 
 	switch {
 	case err == nil, errs.Is(err, errs.Unavailable), ctx.Err() != nil:
-		return err
+		return notes, err
 	case o.OldAccess:
 		log.Warn("the audit log ends with the backup, because the newest state cannot be read", "error", err)
-		return nil
+		return nil, nil
 	}
-	return errs.New(errs.KindOf(err), "no-newest-rules", "the newest access rules cannot be kept: %w", err).
+	return nil, errs.New(errs.KindOf(err), "no-newest-rules", "the newest access rules cannot be kept: %w", err).
 		WithHint("--allow-gap takes those before a gap in the log; --old-access takes those of the backup")
-}
-
-// graftNewest takes the audit log, the use of budgets, the erasures and, unless oldAccess is set, the access rules.
-func graftNewest(m *catalog.Machine, newest *catalog.Snapshot, oldAccess bool) (err error) {
-	var g catalog.Graft
-	if !oldAccess {
-		if g, err = access.NewestRules(m.Snapshot(), newest); err != nil {
-			return err
-		}
-	}
-	logs := append(audit.RecordKinds(), usage.RecordKind)
-	g.Kinds, g.AnyLevel = append(g.Kinds, logs...), append(g.AnyLevel, logs...)
-	if erasure.Requested(newest) >= erasure.Requested(m.Snapshot()) { // after a gap in the log, it may know fewer
-		g.Kinds = append(g.Kinds, erasure.LastingKinds()...)
-	}
-	return m.Graft(newest, g)
 }

@@ -14,6 +14,7 @@ import (
 
 	"github.com/assaydb/assay/node/backup"
 	"github.com/assaydb/assay/node/config"
+	"github.com/assaydb/assay/node/graft"
 	"github.com/assaydb/assay/node/mirror"
 	"github.com/assaydb/assay/raft/audit"
 	"github.com/assaydb/assay/raft/catalog"
@@ -119,8 +120,13 @@ func (n *Node) catchUpOnRules(ctx context.Context, objects object.Store) error {
 		if mirror.PositionOf(newest) == r.Newest {
 			return nil
 		}
-		if err := graftNewest(m, newest, r.OldAccess); err != nil {
+		notes, err := graft.Newest(m, newest, r.OldAccess)
+		if err != nil {
 			return err
+		}
+		for _, note := range notes {
+			n.log.Warn("the old cluster went on after the restore", "object", note.Object(), "outcome", note.Outcome,
+				"detail", note.Detail, "do", note.Do)
 		}
 		if m.Snapshot().Epoch() == newest.Epoch() {
 			m.BumpEpoch()

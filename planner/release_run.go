@@ -131,6 +131,10 @@ func (r *releaseRun) choosePeriods(q *release.Query) error {
 	n, released := r.stmt, r.state.Periods
 	asked := n.Periods
 	switch {
+	case slices.Contains(released, summary.UnknownPeriods):
+		return errs.New(errs.Conflict, "already-released", "release %q was dropped and has returned with a backup, so "+
+			"any period may be released already", r.table.Name).
+			WithHint("create another release for the periods to come")
 	case !q.ByPeriod() && asked != nil:
 		return errs.New(errs.Meaning, "bad-release", "release %q has no periods, because _period is not a key of "+
 			"every cell", r.table.Name)

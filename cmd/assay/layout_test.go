@@ -67,7 +67,7 @@ var innerFloors = map[string][]string{
 	"node": {
 		"mirror/lakeview notice",
 		"backup bootstrap certs compact config liveness mirror rejoin remote repair schedule share tiering upkeep",
-		"admin erase gossip peer remote/remotetest",
+		"admin erase gossip graft peer remote/remotetest",
 		". peer/peertest",
 	},
 	"http": {

@@ -8,9 +8,11 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"github.com/assaydb/assay/cmd/assay/internal/cli"
 	"github.com/assaydb/assay/node"
+	"github.com/assaydb/assay/node/graft"
 	"github.com/assaydb/assay/raft/loss"
 	"github.com/assaydb/assay/storage/bytesize"
 	"github.com/assaydb/assay/storage/plural"
@@ -33,7 +35,8 @@ func (rc restoreCmd) command() *cobra.Command {
 not cold, verified by SHA-256. It only reads the mirror, so it is safe beside a running cluster. An
 interrupted restore can be rerun and keeps the intact files.
 
-A backup gets the newest users, access rules and audit log, so that nothing revoked comes back.
+A backup keeps its rows, and gets the newest users, rules, definitions and audit log, so that nothing
+withdrawn comes back. What was deleted since returns paused and ungranted. The command lists all of this.
 
 After a crash the mirror may lack the files of the last deliveries. They are withdrawn and listed by
 table, source and period, to be sent again. Loads acknowledged with ack=mirror are never among them.
@@ -65,7 +68,7 @@ refuses to start while the old cluster runs, and then sets that cluster's last s
 	fl.BoolVar(&lazy, "lazy", false,
 		"leave segments in the mirror until a query or assay repair fetches them; verify reports them as missing")
 	fl.BoolVar(&gap, "allow-gap", false, "stop at a gap in the catalog log and skip damaged files, instead of failing")
-	fl.BoolVar(&oldAccess, "old-access", false, "with --backup: keep its users and access rules instead of the newest")
+	fl.BoolVar(&oldAccess, "old-access", false, "with --backup: keep its own users, rules and definitions")
 	cmd.MarkFlagRequired("from") //nolint:errcheck // the flag exists
 	cmd.MarkFlagRequired("data") //nolint:errcheck // the flag exists
 	return cmd
@@ -103,7 +106,7 @@ func (rc restoreCmd) run(ctx context.Context, format string, o node.RestoreOptio
 	if format == "json" {
 		return rc.term.PrintJSON(map[string]any{
 			"catalog_index": out.Index, "files": out.Files, "bytes": out.Bytes,
-			"lost": append([]loss.Delivery{}, out.Lost...),
+			"lost": append([]loss.Delivery{}, out.Lost...), "notes": append([]graft.Note{}, out.Notes...),
 		})
 	}
 
@@ -111,6 +114,7 @@ func (rc restoreCmd) run(ctx context.Context, format string, o node.RestoreOptio
 		out.Index, plural.Count(out.Files, "file"), bytesize.Format(out.Bytes), o.Data)
 	printLost(rc.term.Out, out.Lost)
 	if o.Backup != "" {
+		printRestoreNotes(rc.term.Out, out.Notes)
 		return rc.explainBackup(o)
 	}
 	_, err = fmt.Fprintf(rc.term.Out, "\nThis directory has no statements or loads after catalog_index %d. If it "+
@@ -119,10 +123,40 @@ func (rc restoreCmd) run(ctx context.Context, format string, o node.RestoreOptio
 	return err
 }
 
+// printRestoreNotes puts last what somebody must act on.
+func printRestoreNotes(w io.Writer, notes []graft.Note) {
+	for _, group := range []struct {
+		outcome graft.Outcome
+		heading string
+	}{
+		{graft.Taken, "Created or changed after the backup, and taken from the newest state"},
+		{graft.Removed, "Removed after the backup, and still removed"},
+		{graft.Absent, "Created after the backup, and restored without rows or not at all"},
+		{graft.Returned, "Deleted after the backup, and back with it"},
+		{graft.Closed, "Closed until an administrator opens them"},
+		{graft.Waiting, "Waiting for a decision"},
+	} {
+		listed := slices.DeleteFunc(slices.Clone(notes), func(n graft.Note) bool { return n.Outcome != group.outcome })
+		if len(listed) > 0 {
+			fmt.Fprintf(w, "\n%s:\n", group.heading)
+		}
+		for _, n := range listed {
+			line := "  " + n.Object()
+			if n.Detail != "" {
+				line += ": " + n.Detail
+			}
+			if n.Do != "" {
+				line += "\n      " + n.Do
+			}
+			fmt.Fprintln(w, line)
+		}
+	}
+}
+
 func (rc restoreCmd) explainBackup(o node.RestoreOptions) error {
-	rules := "Users, access rules and the lists that those read are the newest"
+	rules := "Users, rules, definitions and lists are the newest"
 	if o.OldAccess {
-		rules = "Users and access rules are those of the backup, so later revocations are undone"
+		rules = "Users, rules and definitions are those of the backup, so later revocations are undone"
 	}
 	_, err := fmt.Fprintf(rc.term.Out,
 		"\nThe rows are those of the backup, including any that were deleted since. %s. "+

@@ -117,7 +117,10 @@ func (tc tableCmd) printLifecycle(r *lifecycle.Report, f *lifecycleFlags) error 
 		return plural.Count(*n, string(r.Unit))
 	}
 	fmt.Fprintf(tc.term.Err, "on disk: %s; kept: %s\n", limit(r.LocalPeriods), limit(r.KeepPeriods))
-	if f.dryRun && r.Confirm != "" {
+	if r.Unconfirmed {
+		fmt.Fprintf(tc.term.Err, "retention waits since a restore, and retires nothing; to go on, use %s\n",
+			r.ConfirmFlags())
+	} else if f.dryRun && r.Confirm != "" {
 		fmt.Fprintf(tc.term.Err,
 			"nothing was changed; to retire the expired periods, use --confirm %s instead of --dry-run\n", r.Confirm)
 	} else if f.dryRun {

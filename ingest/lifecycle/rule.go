@@ -30,6 +30,9 @@ type Rule struct {
 
 	// Earlier keeps what former limits have retired, since raising a limit brings nothing back.
 	Earlier []Retirement `json:"earlier,omitempty"`
+
+	// Unconfirmed is a KeepPeriods that waits after a restore. KeepPeriods is then nil, so no release retires anything.
+	Unconfirmed *int `json:"unconfirmed_keep_periods,omitempty"`
 }
 
 // Retirement says that the periods before a day had been retired at a catalog index.

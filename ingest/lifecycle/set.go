@@ -23,6 +23,7 @@ func Propose(snap *catalog.Snapshot, t *schema.Table, l Limits, now time.Time) (
 
 	r, _ := Of(snap, t.ID)
 	r.Limits, r.Since = l, snap.Index()
+	r.Unconfirmed = nil
 	r.Keep(r.Horizons(snap, t.ID, now).Kept, snap.Index())
 	return r, Survey(snap, t.ID, r, now), nil
 }
@@ -72,7 +73,7 @@ func (l Limits) validate(t *schema.Table) error {
 
 // usualUnit returns the unit that a table's rule has, or else that of most deliveries.
 func usualUnit(snap *catalog.Snapshot, table uint32) calendar.Unit {
-	if r, _ := Of(snap, table); r.IsSet() {
+	if r, _ := Of(snap, table); r.IsSet() || r.Unconfirmed != nil {
 		return r.Unit
 	}
 	deliveries := map[calendar.Unit]int{}

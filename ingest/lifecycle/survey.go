@@ -25,6 +25,8 @@ type Report struct {
 	Periods []Period `json:"periods"` // newest first
 	// Confirm must accompany these limits if they retire periods. It names the periods, not their deliveries.
 	Confirm string `json:"confirm,omitempty"`
+	// Unconfirmed says that KeepPeriods retires nothing until it is set again, because a backup was restored.
+	Unconfirmed bool `json:"unconfirmed,omitempty"`
 }
 
 // Period sums the live deliveries of a period. Merged segments count in proportion to its rows in them.
@@ -40,6 +42,7 @@ type Period struct {
 
 // Survey lists a table's periods under a rule, which need not be stored.
 func Survey(snap *catalog.Snapshot, table uint32, r Rule, now time.Time) *Report {
+	r.KeepPeriods = cmp.Or(r.KeepPeriods, r.Unconfirmed)
 	byName := map[string]*Period{}
 	for d := range snap.Deliveries(table) {
 		if d.Removed != 0 {
@@ -56,6 +59,7 @@ func Survey(snap *catalog.Snapshot, table uint32, r Rule, now time.Time) *Report
 	addBytes(snap, table, byName)
 
 	report, h, expired := &Report{Limits: r.Limits, Periods: []Period{}}, r.Horizons(snap, table, now), []string(nil)
+	report.Unconfirmed = r.Unconfirmed != nil
 	for _, name := range slices.SortedFunc(maps.Keys(byName), newestFirst) {
 		p := *byName[name]
 		switch p.Place = Local; {

@@ -31,9 +31,9 @@ func (e *Eraser) publishList(ctx context.Context) error {
 	}
 
 	list := mirroredList{Requested: erasure.Requested(snap)}
-	for _, kind := range erasure.LastingKinds() {
-		for name, body := range snap.Records(kind).Prefix("") {
-			list.Records = append(list.Records, catalog.Record{Kind: kind, Name: name, Body: body})
+	for _, kind := range catalog.Kinds(catalog.ClusterScope, catalog.Erasure) {
+		for name, body := range snap.Records(kind.Name).Prefix("") {
+			list.Records = append(list.Records, catalog.Record{Kind: kind.Name, Name: name, Body: body})
 		}
 	}
 	text, err := json.Marshal(list)

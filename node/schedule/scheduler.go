@@ -79,7 +79,7 @@ type knownSchedule struct {
 
 // New returns a Scheduler.
 func New(cfg Config) *Scheduler {
-	store := access.NewStore(cfg.Catalog)
+	store := access.NewStore(cfg.Audit.Watch(cfg.Catalog))
 	s := &Scheduler{
 		cfg: cfg, access: store, definitions: saved.Definitions[Spec]{Kind: definitionKind, Access: store},
 		meter: quota.NewMeter(cfg.Now), wakeup: make(chan struct{}, 1),

@@ -102,7 +102,10 @@ func (p *Policy) CheckRedefinition(old, next *schema.Table) error {
 		}
 	}
 	for _, m := range p.masksByTable[fold(old.Name)] {
-		masked[fold(m.Column.Name)] = true
+		// A column that a restore has closed can be dropped again without being opened first.
+		if droppedAgain := isClosure(m.Name) && next.ColumnByID(m.Column.ID) < 0; !droppedAgain {
+			masked[fold(m.Column.Name)] = true
+		}
 	}
 
 	for _, c := range old.Columns {

@@ -103,3 +103,15 @@ func (c *collection[T]) appendChanges(cmd *catalog.WriteRecords) (err error) {
 	}
 	return nil
 }
+
+// DescribeRecord splits the name of a record into a noun and an object, such as "row policy" and "labs/north". The noun
+// is empty for a secret, which is no rule.
+func DescribeRecord(name string) (noun, object string) {
+	switch noun, object, _ = strings.Cut(name, "/"); noun {
+	case "rows":
+		return "row policy", object
+	case "secret":
+		return "", object
+	}
+	return noun, object
+}

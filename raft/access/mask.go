@@ -97,6 +97,10 @@ func mainColumn(name string) string {
 func (b *partBuilder) applyMasks() error {
 	subject := false
 	for _, m := range b.policy.masksOn(b.current()) {
+		if isClosure(m.Name) {
+			b.closeColumn(m)
+			continue
+		}
 		if b.closenessOf(m.Audience) == notApplied || b.hasCloserHash(m) {
 			continue
 		}

@@ -1,80 +1,168 @@
 package access
 
 import (
+	"fmt"
+	"reflect"
 	"slices"
-	"strings"
 
 	"github.com/assaydb/assay/raft/catalog"
-	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/schema"
 )
 
-// NewestRules returns what a backup must take from the newest state, so that restoring it revives no right: users,
-// rules, credentials and endpoints, the lists that policies read, and the views that run with their owner's rights.
-func NewestRules(backup, newest *catalog.Snapshot) (g catalog.Graft, err error) {
-	g.Rules = true
-	g.Kinds = []string{
-		recordKind, TokenKind, "session", "link", "device", "invitation", Endpoint.RecordKind(), catalog.QuotaKind,
+// Restoration fits the newest policy to the tables of a backup. Close must come after all other changes.
+type Restoration struct {
+	then *Policy
+	now  Policy
+}
+
+// NewRestoration starts from the newest policy as it is.
+func NewRestoration(backup, newest *catalog.Snapshot) *Restoration {
+	return &Restoration{then: new(Cache).Policy(backup), now: *new(Cache).Policy(newest)}
+}
+
+// Policy returns the policy as it is so far.
+func (r *Restoration) Policy() *Policy { return &r.now }
+
+// Records returns what must be written over the newest policy, and the format level that this needs.
+func (r *Restoration) Records() ([]catalog.Record, catalog.Level, error) {
+	cmd, err := r.now.changes()
+	if len(cmd.Put) > 0 && r.now.damage != nil { // rewriting a record could lose a restriction
+		return nil, 0, r.now.damage
 	}
-	g.AnyLevel = []string{"session", "link", "device", "invitation"}
-	if g.Put, err = laterDatabases(backup, newest); err != nil {
-		return g, err
+	if slices.ContainsFunc(cmd.Put, exceedsLevel2) {
+		return cmd.Put, catalog.LevelFailClosed, err
+	}
+	return cmd.Put, catalog.LevelBase, err
+}
+
+// Revive takes in a table or view that was dropped after the backup, and returns the grants that have ended with it.
+// It gets its policies and masks again, unless newer ones have their names: removing them along with their table was
+// no decision to open it.
+func (r *Restoration) Revive(then, now *schema.Table) (ended []string) {
+	isPermissive := func(p *RowPolicy) bool { return !p.Restrictive }
+	stillFiltered := slices.ContainsFunc(r.now.rowPoliciesOn(now), isPermissive)
+	for _, old := range r.then.rowPoliciesOn(then) {
+		if stillFiltered && isPermissive(old) { // it could only show more
+			continue
+		}
+		p := *old
+		p.Table.Name = now.Name
+		if _, replaced := r.now.rowPolicies.get(p.key()); !replaced && !isClosure(p.Name) {
+			r.now.rowPolicies.set(p.key(), &p)
+		}
+	}
+	for _, old := range r.then.masksOn(then) {
+		m := *old
+		m.Table.Name = now.Name
+		if _, replaced := r.now.masks.get(m.key()); !replaced && !isClosure(m.Name) {
+			r.now.masks.set(m.key(), &m)
+		}
 	}
 
-	old, now := new(Cache).Policy(backup), new(Cache).Policy(newest)
-	g.Put = append(g.Put, old.rulesOfRevivedTables(backup, newest)...)
-	for _, rp := range now.RowPolicies() {
-		for _, read := range rp.Reads {
-			if _, exists := newest.TableByID(read.Table.ID); exists && read.Table.ID != rp.Table.ID {
-				g.Tables = append(g.Tables, read.Table.ID)
+	r.editGrants(then.ID, func(grantee string, g Grant) (Grant, bool) {
+		g.Table.Name = now.Name
+		ended = append(ended, fmt.Sprintf("GRANT %s TO %s", g, quoteName(grantee)))
+		return g, false
+	})
+	return ended
+}
+
+// FollowColumns rewrites a table's grants on columns. restored maps the ID of each column of the newest definition to
+// that in the backup, where it has one. A grant on any other column has ended.
+func (r *Restoration) FollowColumns(table uint32, restored map[uint32]uint32) {
+	r.editGrants(table, func(_ string, g Grant) (Grant, bool) {
+		granted := g.Columns
+		g.Columns = nil
+		for _, c := range granted {
+			if id, ok := restored[c.ID]; ok {
+				g.Columns = append(g.Columns, Ref{id, c.Name})
+			} else if c.ID >= schema.VirtualSourceID {
+				g.Columns = append(g.Columns, c)
+			}
+		}
+		return g, len(granted) == 0 || len(g.Columns) > 0
+	})
+}
+
+// editGrants replaces or removes each grant that names a table.
+func (r *Restoration) editGrants(table uint32, edit func(grantee string, g Grant) (_ Grant, keep bool)) {
+	edited := func(grantee string, old []Grant) (next []Grant, changed bool) {
+		for _, g := range old {
+			keep := true
+			if g.Table.ID == table {
+				g, keep = edit(grantee, g)
+			}
+			if keep {
+				next = append(next, g)
+			}
+		}
+		return next, !reflect.DeepEqual(old, next)
+	}
+
+	for _, old := range r.now.Users() {
+		if grants, changed := edited(old.Name, old.Grants); changed {
+			u := *old
+			u.Grants = grants
+			r.now.users.set(u.Name, &u)
+		}
+	}
+	for _, old := range r.now.Roles() {
+		if grants, changed := edited(old.Name, old.Grants); changed {
+			role := *old
+			role.Grants = grants
+			r.now.roles.set(role.Name, &role)
+		}
+	}
+	r.now.networkLimits = nil
+	r.now.buildIndexes()
+}
+
+// reader is a user or role with its rights in the backup and after the restore.
+type reader struct {
+	name      string // in lower case
+	isUser    bool
+	then, now *Rights
+}
+
+// readers yields roles too, because an identity provider can give one to a user for a single request.
+func (r *Restoration) readers(yield func(reader) bool) {
+	for _, u := range r.now.Users() {
+		if !yield(reader{fold(u.Name), true, r.then.For(u.Principal()), r.now.For(u.Principal())}) {
+			return
+		}
+	}
+	for _, role := range r.now.Roles() {
+		now, _ := r.now.ForName(role.Name)
+		if !yield(reader{fold(role.Name), false, r.then.forRole(role.Name, now.at), now}) {
+			return
+		}
+	}
+}
+
+// AnyReader reports whether a test holds for the former and present rights of anybody but the administrators.
+func (r *Restoration) AnyReader(test func(then, now *Rights) bool) bool {
+	for reader := range r.readers {
+		if reader.now.Can(Administer) != nil && test(reader.then, reader.now) {
+			return true
+		}
+	}
+	return false
+}
+
+// RuleColumns returns the names of the columns that a table's masks name, and those that its row policies read.
+func (p *Policy) RuleColumns(t *schema.Table) (masked, filtered []string) {
+	for _, m := range p.masksOn(t) {
+		masked = append(masked, fold(m.Column.Name))
+	}
+	for _, rp := range p.rowPoliciesOn(t) {
+		for _, c := range rp.Conditions {
+			filtered = append(filtered, fold(c.Column.Name))
+		}
+		if len(rp.Reads) > 0 {
+			for _, name := range rp.Reads[0].Columns {
+				filtered = append(filtered, fold(name))
 			}
 		}
 	}
-	for _, was := range backup.Views() {
-		if is, exists := newest.View(was.Name); exists && (is.Definer || was.Definer) {
-			g.Tables = append(g.Tables, is.ID)
-		}
-	}
-
-	slices.Sort(g.Tables)
-	g.Tables = slices.Compact(g.Tables)
-	return g, nil
-}
-
-// laterDatabases returns the databases that were created after the backup. Grants name a database, so it must not be
-// possible to create another with that name and inherit them.
-func laterDatabases(backup, newest *catalog.Snapshot) (added []catalog.Record, err error) {
-	for name, body := range newest.Records(catalog.DatabaseKind).Prefix("") {
-		switch was, existed := backup.Records(catalog.DatabaseKind).Get(name); {
-		case !existed:
-			added = append(added, catalog.Record{Kind: catalog.DatabaseKind, Name: name, Body: body})
-		case was != body:
-			return nil, errs.New(errs.Conflict, "database-replaced",
-				"database %q was dropped and created again, so its present grants would reach the old tables", name)
-		}
-	}
-	return added, nil
-}
-
-// rulesOfRevivedTables returns the policies and masks of the backup's tables that have been dropped since, unless the
-// newest state has a rule of that name. Removing them along with their table was no decision to open it.
-func (p *Policy) rulesOfRevivedTables(backup, newest *catalog.Snapshot) (kept []catalog.Record) {
-	for name, body := range backup.Records(recordKind).Prefix("") {
-		var table Ref
-		kind, key, _ := strings.Cut(name, "/")
-		if rp, ok := p.rowPolicies.get(key); ok && kind == "rows" {
-			table = rp.Table
-		} else if m, ok := p.masks.get(key); ok && kind == "mask" {
-			table = m.Table
-		}
-
-		t, revived := backup.Table(table.Name)
-		if !revived {
-			continue
-		}
-		_, stillExists := newest.TableByID(t.ID)
-		if _, replaced := newest.Records(recordKind).Get(name); !stillExists && !replaced {
-			kept = append(kept, catalog.Record{Kind: recordKind, Name: name, Body: body})
-		}
-	}
-	return kept
+	return union(masked), union(filtered)
 }

@@ -121,6 +121,9 @@ func (b *partBuilder) applyRowPolicies() (err error) {
 	var permissive, ofOtherRoles, restrictive, liftedByManage []*RowPolicy
 	closed := false
 	for _, p := range b.policy.rowPoliciesOn(b.current()) {
+		if isClosure(p.Name) {
+			continue
+		}
 		closed = closed || !p.Restrictive
 		switch how := b.closenessOf(p.Audience); {
 		case how == notApplied && p.Restrictive && slices.Contains(p.To, Public) && !b.isNamedIn(p.Except):

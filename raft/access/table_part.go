@@ -153,7 +153,7 @@ func (b *partBuilder) build() (Part, error) {
 	}
 
 	b.applyGrants()
-	if err := cmp.Or(b.applyRowPolicies(), b.applyMasks()); err != nil {
+	if err := cmp.Or(b.checkClosed(), b.applyRowPolicies(), b.applyMasks()); err != nil {
 		return Part{}, err
 	}
 	if !slices.ContainsFunc(b.table.Columns, func(c schema.Column) bool { return !b.part.Hidden[c.ID] }) {

@@ -17,9 +17,17 @@ const (
 	passwordField = "password_hash"
 )
 
-// Watched returns the catalog for an access.Store. It logs every change to users, roles, policies and credentials,
+// Watched returns the catalog for an access.Store. It logs every change to rules, definitions and credentials,
 // whether it comes from SQL, the API or an identity provider.
-func (l *Log) Watched() access.Catalog { return watched{l.cfg.Catalog, l} }
+func (l *Log) Watched() access.Catalog { return l.Watch(l.cfg.Catalog) }
+
+// Watch is Watched for a caller with a catalog of its own. A nil Log watches nothing.
+func (l *Log) Watch(cat access.Catalog) access.Catalog {
+	if l == nil {
+		return cat
+	}
+	return watched{cat, l}
+}
 
 type watched struct {
 	access.Catalog
@@ -36,7 +44,7 @@ func (w watched) Propose(ctx context.Context, cmd catalog.Command) (catalog.Resu
 			if !stored && r.Kind == accessKind {
 				old = builtinRoles(policy)[r.Name]
 			}
-			if e, ok := describeChange(r, old); ok {
+			if e, ok := describeChange(policy, r, old); ok {
 				w.log.Record(ctx, e, nil)
 			}
 		}
@@ -45,27 +53,30 @@ func (w watched) Propose(ctx context.Context, cmd catalog.Command) (catalog.Resu
 	return res, err
 }
 
-func describeChange(r catalog.Record, old string) (e Entry, worthLogging bool) {
+func describeChange(policy *access.Policy, r catalog.Record, old string) (e Entry, worthLogging bool) {
 	if old == r.Body {
 		return e, false
 	}
 
-	action := r.Kind + verbOf(old, r.Body)
-	switch r.Kind {
-	case accessKind:
-		key, isRule := accessRule(r.Name)
-		e = key.change(ruleText(old), ruleText(r.Body))
-		e.Detail = readable(changedFields(old, r.Body))
-		return e, isRule
-	case access.TokenKind, "session":
+	if k, _ := catalog.KindNamed(r.Kind); k.Class == catalog.Credential || k.Name == catalog.SessionKind {
 		renewal := old != "" && r.Body != ""
+		action := r.Kind + verbOf(old, r.Body)
 		return Entry{Action: action, Object: r.Name, Detail: describeCredential(cmp.Or(r.Body, old))}, !renewal
-	case catalog.DatabaseKind:
-		return Entry{Action: action, Object: r.Name}, true
-	case catalog.QuotaKind:
-		return Entry{Action: action, Object: r.Name, Detail: "max_storage_bytes=" + cmp.Or(r.Body, "none")}, true
 	}
-	return e, false
+
+	key, after, isRule := recordRule(policy, r)
+	oldKey, before, _ := recordRule(policy, catalog.Record{Kind: r.Kind, Name: r.Name, Body: old})
+	if r.Body == "" { // only the body spells a definition's name
+		key = oldKey
+	}
+	e = key.change(before, after)
+	switch r.Kind {
+	case catalog.AccessKind:
+		e.Detail = readable(changedFields(old, r.Body))
+	case catalog.QuotaKind:
+		e.Detail = "max_storage_bytes=" + cmp.Or(r.Body, "none")
+	}
+	return e, isRule
 }
 
 // changedFields names the fields that differ. It gives their new values, except for the password.

@@ -93,6 +93,3 @@ func DataVersion(snap *catalog.Snapshot) uint64 {
 	}
 	return version
 }
-
-// RecordKinds lists the kinds of the catalog records that make up the log.
-func RecordKinds() []string { return []string{recordKind, loggedKind} }

@@ -54,7 +54,7 @@ func TestRestoredBackupContinuesTheLog(t *testing.T) {
 
 		backup := restoredCatalog{catalog.New()}
 		c.check(backup.Load(&saved))
-		c.check(backup.Graft(c.Snapshot(), catalog.Graft{Kinds: RecordKinds()}))
+		c.check(backup.Graft(c.Snapshot(), catalog.Graft{Kinds: []string{catalog.AuditKind, catalog.AuditRuleKind}}))
 		l := Open(Config{Node: "n1", Catalog: backup, Mirror: c.mirror, FileBytes: testFileBytes})
 		defer l.Close()
 		c.check(c.write(l, 1))

@@ -1,8 +1,10 @@
 package audit
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
+	"iter"
 	"maps"
 	"slices"
 	"strings"
@@ -45,19 +47,40 @@ func verbOf(before, after string) string {
 	return " changed"
 }
 
-// accessRule returns the key of an access record, and whether that is a rule.
-func accessRule(record string) (ruleKey, bool) {
-	noun, name, _ := strings.Cut(record, "/")
-	if noun == "rows" {
-		noun = "row policy"
+// recordRule returns the key and the text of a record, and whether that is a rule.
+func recordRule(policy *access.Policy, r catalog.Record) (_ ruleKey, text string, isRule bool) {
+	k, _ := catalog.KindNamed(r.Kind)
+	key := ruleKey{k.Noun(), r.Name}
+	switch {
+	case r.Kind == catalog.AccessKind:
+		key.noun, key.object = access.DescribeRecord(r.Name)
+		return key, ruleText(r.Body), key.noun != ""
+	case k.Class == catalog.Definition && r.Body != "":
+		var ref access.DefinitionRef
+		json.Unmarshal([]byte(r.Body), &ref) //nolint:errcheck // a damaged one is logged under the record's name
+		key.object = cmp.Or(ref.Name, r.Name)
+		return key, definitionText(policy, ref, r.Body), true
+	case k.Class == catalog.Definition, k.Class == catalog.Rule:
+		return key, ruleText(r.Body), true
 	}
-	return ruleKey{noun, name}, noun != "secret"
+	return key, "", false
 }
 
-// ruleText returns what the log holds of a JSON object.
+// definitionText keeps the body only if it decides what others see. Any other may hold a patient's number or a secret
+// URL, which the log could never forget.
+func definitionText(policy *access.Policy, ref access.DefinitionRef, record string) string {
+	if !ref.IsDashboard() && len(policy.DefinitionGrantees(ref)) > 0 {
+		return ruleText(record)
+	}
+	header := fieldsOf(record)
+	delete(header, "body")
+	return ruleText(marshal(header))
+}
+
+// ruleText returns what the log holds of a body.
 func ruleText(body string) string {
-	if body == "" {
-		return ""
+	if !strings.HasPrefix(body, "{") { // nothing, or a number
+		return body
 	}
 	fields := fieldsOf(body)
 	if fields[passwordField] != nil {
@@ -91,36 +114,23 @@ func builtinRoles(policy *access.Policy) map[string]string {
 // rulesOf returns the text of every rule.
 func (l *Log) rulesOf(snap *catalog.Snapshot) map[ruleKey]string {
 	policy := l.policies.Policy(snap)
-	records := builtinRoles(policy)
-	maps.Insert(records, snap.Records(accessKind).Prefix(""))
-
 	rules := map[ruleKey]string{}
-	for name, body := range records {
-		if key, ok := accessRule(name); ok {
-			rules[key] = ruleText(body)
+	add := func(kind string, records iter.Seq2[string, string]) {
+		for name, body := range records {
+			if key, text, ok := recordRule(policy, catalog.Record{Kind: kind, Name: name, Body: body}); ok {
+				rules[key] = text
+			}
 		}
+	}
+
+	add(catalog.AccessKind, maps.All(builtinRoles(policy)))
+	for _, k := range catalog.Kinds(catalog.ClusterScope, catalog.Rule, catalog.Definition) {
+		add(k.Name, snap.Records(k.Name).Prefix(""))
 	}
 	for _, t := range slices.Concat(snap.Tables(), snap.Views()) {
 		maps.Copy(rules, tableRules(snap, t))
 	}
-	for _, d := range grantedDefinitions(policy) {
-		key := ruleKey{string(d.Kind), d.Name}
-		if body, ok := snap.Records(d.Kind.RecordKind()).Get(strings.ToLower(d.Name)); ok && rules[key] == "" {
-			rules[key] = ruleText(body)
-		}
-	}
 	return rules
-}
-
-// grantedDefinitions lists the endpoints and the like that show data to others than their owners, some more than once.
-func grantedDefinitions(policy *access.Policy) (all []access.DefinitionRef) {
-	for _, u := range policy.Users() {
-		all = append(all, u.Definitions...)
-	}
-	for _, role := range policy.Roles() {
-		all = append(all, role.Definitions...)
-	}
-	return slices.DeleteFunc(all, access.DefinitionRef.IsDashboard)
 }
 
 // tableRules returns the rules that are stored with a table or view, which may be nil.
@@ -139,15 +149,15 @@ func tableRules(snap *catalog.Snapshot, t *schema.Table) map[ruleKey]string {
 			schema.Traits
 		}{t.ID, t.View, traits}))
 	}
-	for _, kind := range []string{"checks", "mapping", "measure", "publication", "standard", catalog.LifecycleKind} {
-		for _, doc := range snap.Documents(kind, t.ID) {
-			rules[ruleKey{kind, strings.TrimSuffix(t.Name+"/"+doc.Name, "/")}] = ruleText(doc.Body)
+	for _, k := range catalog.Kinds(catalog.TableScope, catalog.Rule) {
+		for _, doc := range snap.Documents(k.Name, t.ID) {
+			rules[ruleKey{k.Noun(), strings.TrimSuffix(t.Name+"/"+doc.Name, "/")}] = ruleText(doc.Body)
 		}
 	}
 	return rules
 }
 
-// RecordTableRules logs how the context's principal has changed a table's checks, mappings and traits since a snapshot.
+// RecordTableRules logs how the context's principal has changed a table's settings and traits since a snapshot.
 func (l *Log) RecordTableRules(ctx context.Context, table string, since *catalog.Snapshot) {
 	rulesAt := func(snap *catalog.Snapshot) map[ruleKey]string {
 		t, _ := snap.Table(table)

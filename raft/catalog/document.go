@@ -44,6 +44,15 @@ type documentSet struct {
 
 func (ds *documentSet) upsert(d Document) { btree.Set(&ds.bodies, d.key(), d.Body) }
 
+// write stores a body, or deletes the document if that is empty.
+func (ds *documentSet) write(key documentKey, body string) {
+	if body == "" {
+		btree.Delete(&ds.bodies, key)
+	} else {
+		btree.Set(&ds.bodies, key, body)
+	}
+}
+
 // dropTable deletes all documents of a table.
 func (ds *documentSet) dropTable(table uint32) {
 	btree.DeleteWhile(&ds.bodies, documentKey{table: table}, func(k documentKey) bool { return k.table == table })
@@ -72,11 +81,7 @@ func (c *PutDocument) apply(s *state) (Result, error) {
 	}
 
 	s.advance(c.At)
-	if d.Body == "" {
-		btree.Delete(&s.documents.bodies, d.key())
-	} else {
-		s.documents.upsert(*d)
-	}
+	s.documents.write(d.key(), d.Body)
 	return Result{}, nil
 }
 

@@ -2,7 +2,6 @@ package catalog
 
 import (
 	"io"
-	"maps"
 	"slices"
 	"strconv"
 
@@ -11,14 +10,16 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// Graft says what a restored catalog takes from a later state of its cluster.
+// Graft says what a restored catalog takes from a later state of its cluster; package node/graft decides that. The
+// steps run in this order. No two tables may end up with one name.
 type Graft struct {
-	Kinds  []string // of records: those of the later state replace all others
-	Put    []Record // stored after that
-	Tables []uint32 // tables and views that it takes whole
-	Rules  bool     // it also takes the owner and privacy of every table, and the format level if anything differs
-
-	AnyLevel []string // the Kinds whose differences need no format level
+	Kinds     []string        // of records: those of the later state replace all others
+	Put       []Record        // an empty body deletes
+	Drop      []uint32        // tables and views
+	Tables    []uint32        // tables and views that it takes whole, with their rows and documents
+	Define    []*schema.Table // each becomes the next version of the table with its ID, or a new and empty table
+	Documents []Document      // an empty body deletes
+	Level     Level           // that the result has at least
 }
 
 // Graft changes a catalog that is not replicated yet. If anything is taken, its index passes that of the later state,
@@ -26,11 +27,11 @@ type Graft struct {
 func (m *Machine) Graft(later *Snapshot, g Graft) error {
 	s, from := m.state, later.state
 	s.epoch = max(s.epoch, from.epoch)
-	differs := len(g.Put)+len(g.Tables) > 0
-	for _, kind := range g.Kinds {
-		differs = differs || later.Records(kind).Version()+s.head().Records(kind).Version() > 0
-	}
-	if !differs {
+	s.nextTable = max(s.nextTable, from.nextTable) // a rule for a later table must not meet another with its ID
+	g.Kinds = slices.DeleteFunc(slices.Clone(g.Kinds), func(kind string) bool {
+		return later.Records(kind).Version()+s.head().Records(kind).Version() == 0
+	})
+	if len(g.Kinds)+len(g.Put)+len(g.Drop)+len(g.Tables)+len(g.Define)+len(g.Documents) == 0 {
 		m.publish()
 		return nil
 	}
@@ -38,21 +39,15 @@ func (m *Machine) Graft(later *Snapshot, g Graft) error {
 	s.index = max(s.index, from.index)
 	s.advance(from.clock)
 	s.nextSeq = max(s.nextSeq, from.nextSeq)
-	s.nextTable = max(s.nextTable, from.nextTable) // a rule for a later table must not meet another with its ID
-	newRules := len(g.Put)+len(g.Tables) > 0 || slices.ContainsFunc(g.Kinds, func(kind string) bool {
-		return !slices.Contains(g.AnyLevel, kind) && !sameRecords(s.head().Records(kind), later.Records(kind))
-	})
-	s.graftRecords(later, g)
-	if g.Rules {
-		newRules = s.graftTraits(later) || newRules
-		if level := from.storedLevel(); newRules && level > s.storedLevel() {
-			btree.Set(&s.documents.bodies, identityKey("level"), strconv.Itoa(int(level)))
-		}
+	if g.Level >= LevelFailClosed && g.Level > s.storedLevel() {
+		btree.Set(&s.documents.bodies, identityKey("level"), strconv.Itoa(int(g.Level)))
 	}
-	for _, id := range g.Tables {
-		if err := s.graftTable(later, id); err != nil {
-			return err
-		}
+	s.graftRecords(later, g)
+	if err := s.graftTables(later, g); err != nil {
+		return err
+	}
+	for _, d := range g.Documents {
+		s.documents.write(d.key(), d.Body)
 	}
 
 	m.publish()
@@ -65,9 +60,6 @@ func (m *Machine) Graft(later *Snapshot, g Graft) error {
 func (s *state) graftRecords(later *Snapshot, g Graft) {
 	bodies, version := &s.documents.bodies, strconv.FormatUint(s.index, 10)
 	for _, kind := range g.Kinds {
-		if later.Records(kind).Version()+s.head().Records(kind).Version() == 0 {
-			continue
-		}
 		first := recordKey(kind, "")
 		btree.DeleteWhile(bodies, first, func(k documentKey) bool { return k.table == 0 && k.kind == first.kind })
 		for name, body := range later.Records(kind).Prefix("") {
@@ -77,53 +69,54 @@ func (s *state) graftRecords(later *Snapshot, g Graft) {
 	}
 
 	for _, r := range g.Put {
-		btree.Set(bodies, recordKey(r.Kind, r.Name), r.Body)
+		s.documents.write(recordKey(r.Kind, r.Name), r.Body)
 		btree.Set(bodies, recordVersionKey(r.Kind), version)
 	}
 }
 
-func sameRecords(a, b Records) bool {
-	return maps.Equal(maps.Collect(a.Prefix("")), maps.Collect(b.Prefix("")))
-}
-
-func (s *state) graftTraits(later *Snapshot) (changed bool) {
-	for _, old := range s.head().Tables() {
-		now, ok := later.TableByID(old.ID)
-		if !ok || !later.wasNamed(now, old.Name) {
-			continue
+func (s *state) graftTables(later *Snapshot, g Graft) error {
+	for _, id := range g.Drop {
+		e, _ := s.tables.byID(id, s.index)
+		s.dropTable(e)
+	}
+	for _, id := range g.Tables {
+		s.eraseTable(id)
+		s.copyTable(later.state, id)
+	}
+	for _, def := range g.Define {
+		if err := def.Validate(); err != nil {
+			return err
 		}
-		next := *old
-		next.Version++
-		next.Owner, next.Private, next.Reference = now.Owner, now.Private, now.Reference
-		if next.Traits != old.Traits {
-			s.installTable(&next, s.clock)
-			changed = true
+		s.redefine(*def)
+	}
+
+	names := map[string]bool{}
+	for k, e := range btree.All(&s.tables.versions) {
+		if e.live(s.index) && names[k.name] {
+			return errs.New(errs.Conflict, "table-exists", "%q already exists", e.def.Name)
 		}
+		names[k.name] = names[k.name] || e.live(s.index)
 	}
-	return changed
+	return nil
 }
 
-// wasNamed reports whether a table has or had a name.
-func (s *Snapshot) wasNamed(t *schema.Table, name string) bool {
-	named := func(def *schema.Table) bool { return def.Name == name }
-	return named(t) || slices.ContainsFunc(s.FormerDefinitions(t.ID), named)
+// redefine is installTable for a table whose name may change, or that the same graft has just copied.
+func (s *state) redefine(def schema.Table) {
+	switch old, ok := s.tables.byID(def.ID, s.index); {
+	case ok && old.added == s.index:
+		s.tables.remove(&old)
+	case ok:
+		def.Version = old.def.Version + 1
+		old.removed, old.removedAt = s.index, s.clock
+		s.tables.upsert(old)
+		s.noteLateSubject(old.def, &def)
+	}
+	s.tables.upsert(tableEntry{def: &def, added: s.index})
 }
 
-// graftTable replaces a table by its later state. It maintains only what Save writes.
-func (s *state) graftTable(later *Snapshot, id uint32) error {
-	from := later.state
-	t, ok := from.tables.byID(id, from.index)
-	if own, known := s.tables.byID(id, s.index); !ok || known && !later.wasNamed(t.def, own.def.Name) {
-		return errs.New(errs.Conflict, "table-id-taken", "table %d is another one in the later state", id)
-	}
-
-	s.eraseTable(id)
-	if !t.live(from.index) {
-		return nil
-	}
-	if namesake, ok := s.tables.byName(t.def.Name, s.index); ok {
-		s.dropTable(namesake)
-	}
+// copyTable adds a table as a later state has it. It maintains only what Save writes.
+func (s *state) copyTable(from *state, id uint32) {
+	t, _ := from.tables.byID(id, from.index)
 	s.tables.upsert(tableEntry{def: t.def, added: s.index})
 
 	for k, p := range btree.All(&from.partitions) {
@@ -152,7 +145,6 @@ func (s *state) graftTable(later *Snapshot, id uint32) error {
 	copyWhere(&s.purgeQueue, &from.purgeQueue, func(k purgeKey) bool { return k.table == id })
 	copyWhere(&s.intervals, &from.intervals, func(k intervalKey) bool { return k.table == id })
 	copyWhere(&s.documents.bodies, &from.documents.bodies, func(k documentKey) bool { return k.table == id })
-	return nil
 }
 
 // eraseTable removes a table and its history from what Save writes.

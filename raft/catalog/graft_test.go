@@ -27,7 +27,7 @@ func TestGraft(t *testing.T) {
 		{Kind: "token", Name: "eve"}, {Kind: "token", Name: "ann", Body: "2"}, {Kind: "job", Name: "a", Body: "3"},
 	}})
 
-	err := backup.Graft(later.Snapshot(), catalog.Graft{Kinds: []string{"token"}, Tables: []uint32{2, 3}, Rules: true})
+	err := backup.Graft(later.Snapshot(), catalog.Graft{Kinds: []string{"token"}, Tables: []uint32{2, 3}})
 	if err != nil {
 		t.Fatal(err)
 	}

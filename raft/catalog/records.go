@@ -77,11 +77,7 @@ func (c *WriteRecords) apply(s *state) (Result, error) {
 		}
 
 		btree.Set(bodies, recordVersionKey(r.Kind), strconv.FormatUint(s.index, 10))
-		if r.Body == "" {
-			btree.Delete(bodies, key)
-		} else {
-			btree.Set(bodies, key, r.Body)
-		}
+		s.documents.write(key, r.Body)
 	}
 	return Result{}, nil
 }

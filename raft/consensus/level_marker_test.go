@@ -73,3 +73,27 @@ func TestDirectoryOfALaterReleaseIsRefused(t *testing.T) {
 		t.Errorf("read offline: %v", err)
 	}
 }
+
+func TestProposeFollowsTheTableOfKinds(t *testing.T) {
+	l, err := Open(Config{Dir: t.TempDir(), NodeID: "n1"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer l.Close()
+	if err := l.Ready(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+
+	for _, step := range []struct {
+		kind   string
+		stored bool
+		level  catalog.Level
+	}{{"undeclared", false, 1}, {catalog.UnitsKind, false, 1}, {catalog.SourceKind, true, 3}} {
+		record := catalog.Record{Kind: step.kind, Name: "n", Body: "b"}
+		_, err := l.Propose(t.Context(), &catalog.WriteRecords{Put: []catalog.Record{record}})
+		_, stored := l.Snapshot().Records(step.kind).Get("n")
+		if level := l.Snapshot().Level(); stored != step.stored || stored != (err == nil) || level != step.level {
+			t.Errorf("%s: stored %t at level %d: %v", step.kind, stored, level, err)
+		}
+	}
+}

@@ -25,9 +25,6 @@ const (
 	entriesPerChunk = 500 // below the limit of a record, even with the longest sources
 )
 
-// LastingKinds returns the kinds of the records that no restore may take back.
-func LastingKinds() []string { return []string{catalog.ErasedKind, JobKind} }
-
 // Job is the stored form of an erasure.
 type Job struct {
 	Report

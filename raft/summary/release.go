@@ -20,6 +20,10 @@ type Release struct {
 	Periods []string `json:"periods,omitempty"`
 }
 
+// UnknownPeriods stands among the Periods of a release that a backup has brought back after it was dropped. Nobody
+// knows which periods it released in between, so no further one may be added.
+const UnknownPeriods = "(unknown since a restore)"
+
 // List is a table of people that a release obeys. A new table that takes its name is not that list.
 type List struct {
 	ID   uint32 `json:"id"`

@@ -12,6 +12,9 @@ import (
 // PublicationKind is the kind of the document that a table has while it is not published.
 const PublicationKind = "publication"
 
+// Unpublished is the body of the document that a table has while it is not published.
+const Unpublished = `{"published":false}`
+
 // IsPublished reports whether a table belongs in the view.
 func IsPublished(snap *catalog.Snapshot, t *schema.Table) bool {
 	_, withdrawn := snap.Document(PublicationKind, t.ID, "")
@@ -36,6 +39,6 @@ func SetPublished(ctx context.Context, cat tables.Catalog, t *schema.Table, publ
 		return err
 	}
 
-	doc := catalog.Document{Kind: PublicationKind, Table: t.ID, Body: `{"published":false}`}
+	doc := catalog.Document{Kind: PublicationKind, Table: t.ID, Body: Unpublished}
 	return tables.PutDocument(ctx, cat, doc)
 }

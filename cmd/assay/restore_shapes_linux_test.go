@@ -1,0 +1,198 @@
+package main
+
+import (
+	"fmt"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+)
+
+func (c *restorable) loadPeople(tables ...string) {
+	for _, table := range tables {
+		c.do("PUT /v1/tables/" + table + "/load?source=H1&period=2025-01 patient,born,value\nP1,1961,5\nP2,1975,7\n")
+	}
+}
+
+// follow takes a step that the restore has advised.
+func (c *restorable) follow(report, start string) {
+	c.t.Helper()
+	step := regexp.MustCompile(start + ".*").FindString(report)
+	if step == "" {
+		c.t.Fatalf("%s is not advised:\n%s", start, report)
+	}
+	c.do(step)
+}
+
+func (c *restorable) await(step, want string) {
+	c.t.Helper()
+	eventually(c.t, func() error {
+		if got := c.ask("root", step); got != want {
+			return fmt.Errorf("%s: got %s, want %s", step, got, want)
+		}
+		return nil
+	})
+}
+
+const wholePeople = "patient,born,value P1,1961,5 P2,1975,7"
+
+func TestRestoreClosesOlderShapes(t *testing.T) {
+	t.Parallel()
+	c := newRestorable(t, "ada DEFAULT ROLE analyst", "out", "study")
+	c.loadPeople("cleaned", "served", "rebuilt", "swapped", "ended", "slip")
+	c.do("GRANT SELECT ON ended TO study", "GRANT SELECT (born, value) ON cleaned TO study",
+		"assay table unpublish cleaned", "CREATE DATABASE d", "CREATE TABLE d.old AS SELECT 1 AS n",
+		"CREATE SQL SECURITY DEFINER VIEW years AS SELECT MAX(born) AS y FROM slip", "GRANT SELECT ON years TO study",
+		"assay backup create --wait",
+
+		"ALTER TABLE cleaned DROP COLUMN born", "GRANT SELECT ON cleaned TO out", "assay table publish cleaned",
+		"ALTER TABLE served DROP COLUMN born", "ALTER TABLE slip DROP COLUMN born", "DROP TABLE ended",
+		`PUT /v1/endpoints/all {"sql":"SELECT * FROM served ORDER BY 1","run_as":"owner"}`,
+		"GRANT EXECUTE ON ENDPOINT `all` TO out",
+		"CREATE OR REPLACE TABLE rebuilt AS SELECT 'x' AS patient FROM rebuilt",
+		"CREATE TABLE fresh AS SELECT 'x' AS patient", "RENAME TABLE swapped TO former, fresh TO swapped",
+		"CREATE SQL SECURITY DEFINER VIEW v1 AS SELECT patient FROM rebuilt", "GRANT SELECT ON v1 TO out",
+		"CREATE SQL SECURITY DEFINER VIEW v2 AS SELECT patient FROM swapped", "GRANT SELECT ON v2 TO out",
+		"DROP DATABASE d", "CREATE DATABASE d", "GRANT SELECT ON d.* TO out")
+
+	// The old cluster goes on after the restore, so the first start grafts a second time.
+	data := filepath.Join(t.TempDir(), "data")
+	report := c.run("restore", "--from", c.mirror, "--data", data, "--backup", "latest")
+	t.Log(report)
+	c.do("CREATE USER late DEFAULT ROLE steward")
+	c.tokens["late"] = c.change("POST /v1/tokens", `{"user":"late"}`).Token
+	c.p.stop()
+	c.serve(t, data, c.mirror)
+
+	for _, table := range []string{"cleaned", "served", "rebuilt", "swapped", "ended", "slip"} {
+		c.expect("ada", "SELECT * FROM "+table+" ORDER BY 1", wholePeople)
+	}
+	const withoutBorn = "patient,value P1,5 P2,7"
+	c.expect("out", "SELECT * FROM cleaned ORDER BY 1", withoutBorn)
+	c.expect("late", "SELECT * FROM cleaned ORDER BY 1", withoutBorn)
+	c.expect("study", "SELECT * FROM cleaned ORDER BY 1", "value 5 7")
+	c.expect("out", "GET /v1/q/all.csv", withoutBorn)
+	c.expect("study", "SELECT * FROM years", "y 1975")
+	c.expect("study", "SELECT * FROM ended", "unknown-table")
+	c.expect("late", "SELECT * FROM ended", "access-denied")
+	c.expect("out", "SELECT * FROM d.old", "unknown-table")
+	c.expect("out", "SELECT * FROM v1", "view-invalid")
+	c.expect("out", "SELECT * FROM v2", "view-invalid")
+	expectListed(t, c.ask("root", "GET /v1/tables/cleaned/publication"), `"published":false`)
+	c.do("assay export " + t.TempDir())
+
+	c.follow(report, "DROP MASK closed_by_restore ON")
+	c.expect("out", "SELECT * FROM cleaned ORDER BY 1", wholePeople)
+	c.follow(report, "DROP ROW POLICY .*rebuilt")
+	c.expect("out", "SELECT * FROM v1 ORDER BY 1", "patient P1 P2")
+	c.do("ALTER TABLE served DROP COLUMN born")
+	c.expect("out", "GET /v1/q/all.csv", withoutBorn)
+}
+
+func TestRestoreTakesListsAndFunctionsOfGrantedQueries(t *testing.T) {
+	t.Parallel()
+	c := newRestorable(t, "out")
+	c.loadPeople("labs")
+	c.do("CREATE REFERENCE TABLE declared (patient TEXT)", "CREATE TABLE plain (patient TEXT, why TEXT)",
+		"CREATE TABLE joined (id TEXT)", "CREATE REFERENCE TABLE gone (patient TEXT)",
+		"CREATE FUNCTION shown(p VARCHAR) RETURN p", "CREATE FUNCTION ended(p VARCHAR) RETURN p",
+		"CREATE VIEW inner_view AS SELECT patient FROM labs")
+	const definer, rows = "SQL SECURITY DEFINER", "SELECT patient FROM labs "
+	views := [][2]string{
+		{definer, rows + "WHERE patient NOT IN (SELECT patient FROM declared)"},
+		{definer, rows + "l WHERE NOT EXISTS (SELECT 1 FROM plain o WHERE o.patient = l.patient)"},
+		{definer, rows + "LEFT JOIN joined ON id = patient WHERE id IS NULL"},
+		{definer, rows + "WHERE patient NOT IN (SELECT patient FROM gone)"},
+		{definer, "SELECT shown(patient) AS p FROM labs"},
+		{definer, "SELECT ended(patient) AS p FROM labs"},
+		{definer, "SELECT * FROM inner_view"},
+		{"MATERIALIZED", rows + "WHERE patient NOT IN (SELECT patient FROM declared)"},
+	}
+	for i, v := range views {
+		c.do(fmt.Sprintf("CREATE %s VIEW v%d AS %s", v[0], i, v[1]), fmt.Sprintf("GRANT SELECT ON v%d TO out", i))
+	}
+	c.do("assay backup create --wait", "INSERT INTO declared VALUES ('P1')", "INSERT INTO plain VALUES ('P1', '')",
+		"INSERT INTO joined VALUES ('P1')", "DROP TABLE gone", "DROP FUNCTION ended", "DROP VIEW inner_view",
+		"CREATE OR REPLACE FUNCTION shown(p VARCHAR) RETURN 'hidden'", "REFRESH MATERIALIZED VIEW v7")
+
+	newest := map[string]string{}
+	for i := range views {
+		question := fmt.Sprintf("SELECT * FROM v%d", i)
+		newest[question] = c.ask("out", question)
+	}
+	report := c.restore(t, c.mirror)
+	for question, want := range newest {
+		if c.expect("out", question, want); strings.Contains(want, "P1") {
+			t.Errorf("%s has shown P1 before the restore", question)
+		}
+	}
+	expectListed(t, report, "gone_restored", "table plain: with its newest rows")
+	c.expect("root", "SELECT MIN(ended_restored(patient)) AS p FROM inner_view_restored", "p P1")
+}
+
+func TestRestoreFitsTheNewestRulesToOlderColumns(t *testing.T) {
+	t.Parallel()
+	c := newRestorable(t, "ada DEFAULT ROLE analyst", "out")
+	c.loadPeople("labs", "flagged", "retyped")
+	c.do("assay backup create --wait", "RENAME TABLE labs TO results",
+		"ALTER TABLE results RENAME COLUMN value TO glucose", "ALTER TABLE results RENAME COLUMN born TO value",
+		"ALTER TABLE results ADD COLUMN phone TEXT", "ALTER TABLE results ADD COLUMN junk TEXT",
+		"CREATE MASK ON results (phone) USING NULL", "CREATE MASK ON results (value) USING NULL",
+		"GRANT SELECT (junk, glucose) ON results TO out", "ALTER TABLE results SET SUBJECT (patient)",
+		"ALTER TABLE flagged ADD COLUMN objects INT", "CREATE ROW POLICY p ON flagged USING (objects IS NULL)",
+		"ALTER TABLE retyped MODIFY COLUMN born VARCHAR", "GRANT SELECT (born) ON retyped TO out",
+		`PUT /v1/tables/retyped/measure {"test":"born","value":"value"}`,
+		"CREATE TABLE later (patient TEXT)", "assay table unpublish later", "CREATE TABLE scratch (n INT)")
+
+	report := c.restore(t, c.mirror)
+	expectListed(t, report, "its name in the backup is labs", "flagged.objects", "table scratch: not restored")
+	c.expect("ada", "SELECT * FROM results ORDER BY 1", "patient,value,glucose,phone P1,,5, P2,,7,")
+	c.expect("ada", "SELECT * FROM flagged", "access-denied")
+	c.expect("out", "SELECT * FROM retyped ORDER BY 1", "born 1961 1975")
+	c.do("ALTER TABLE results ADD COLUMN name TEXT")
+	c.expect("out", "SELECT * FROM results ORDER BY 1", "glucose 5 7")
+	expectListed(t, c.run("table", "show", "results"), "subject patient")
+	expectListed(t, c.ask("root", "GET /v1/tables/retyped/measure"), `"test":"born"`)
+	expectListed(t, c.ask("root", "GET /v1/tables/later/publication"), `"published":false`)
+}
+
+func TestRestoreLosesNoRowAndDrawsNoPeriodTwice(t *testing.T) {
+	t.Parallel()
+	c := newRestorable(t)
+	deliver := func(period string) {
+		var file strings.Builder
+		for i := range 40 {
+			fmt.Fprintf(&file, "P%d,%s\n", i, period[6:])
+		}
+		c.do("PUT /v1/tables/labs/load?source=H1&period=" + period + " patient,value\n" + file.String())
+	}
+	deliver("2025-01")
+	deliver("2025-02")
+	const counts = " AS SELECT _period, COUNT(DISTINCT patient) AS n FROM labs GROUP BY 1"
+	c.do("ALTER TABLE labs SET SUBJECT (patient)", "CREATE RELEASE kept FOR PERIOD '2025-01'"+counts,
+		"CREATE RELEASE dropped FOR PERIOD '2025-01'"+counts, "assay backup create --wait",
+		"ALTER RELEASE kept ADD ALL", "ALTER RELEASE dropped ADD ALL", "DROP RELEASE dropped")
+	deliver("2025-03")
+	released := c.ask("root", "SELECT * FROM kept ORDER BY 1")
+	dryRun := c.run("table", "lifecycle", "labs", "--keep-periods", "1", "--dry-run")
+	c.do("CREATE MATERIALIZED VIEW monthly"+counts,
+		"assay table lifecycle labs --keep-periods 1 "+regexp.MustCompile(`--confirm \w+`).FindString(dryRun),
+		`PUT /v1/schedules/purge {"cron":"@yearly","sql":"DELETE FROM labs"}`)
+
+	drawsNothingTwice := func() {
+		c.expect("root", "SELECT * FROM kept ORDER BY 1", released)
+		c.expect("root", "ALTER RELEASE kept ADD PERIOD '2025-02'", "already-released")
+		c.expect("root", "ALTER RELEASE dropped ADD ALL", "already-released")
+	}
+	c.restore(t, "none", "--old-access")
+	drawsNothingTwice()
+	report := c.restore(t, c.mirror)
+	drawsNothingTwice()
+
+	c.await("SELECT * FROM monthly ORDER BY 1", "_period,n 2025-01,40 2025-02,40")
+	expectListed(t, c.ask("root", "GET /v1/schedules/purge"), `"state":"paused"`)
+	expectListed(t, c.run("table", "lifecycle", "labs"), "retention waits")
+	c.expect("root", "SELECT COUNT(*) AS n FROM labs", "n 80")
+	c.follow(report, "assay table lifecycle")
+	c.await("SELECT COUNT(*) AS n FROM labs", "n 40")
+}

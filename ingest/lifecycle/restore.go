@@ -1,0 +1,39 @@
+package lifecycle
+
+import (
+	"cmp"
+	"fmt"
+	"reflect"
+	"time"
+
+	"github.com/assaydb/assay/raft/catalog"
+)
+
+// AfterRestore returns the rule for a table of a backup, given its newest rule. That was confirmed for other rows, so a
+// retention that could retire restored ones waits to be set again. What has been retired follows the backup.
+func AfterRestore(backup *catalog.Snapshot, table uint32, newest Rule, now time.Time) Rule {
+	r, _ := Of(backup, table)
+	if reflect.DeepEqual(r.Limits, newest.Limits) && reflect.DeepEqual(r.Unconfirmed, newest.Unconfirmed) {
+		return r
+	}
+
+	keep := cmp.Or(newest.KeepPeriods, newest.Unconfirmed)
+	keepsAsMuch := keep == nil || r.KeepPeriods != nil && r.Unit == newest.Unit && *keep >= *r.KeepPeriods
+	r.Limits, r.Since = newest.Limits, newest.Since
+	if keepsAsMuch || len(livePeriods(backup, table)) == 0 {
+		r.KeepPeriods, r.Unconfirmed = keep, nil
+		r.Keep(r.Horizons(backup, table, now).Kept, backup.Index())
+	} else {
+		r.KeepPeriods, r.Unconfirmed = nil, keep
+	}
+	return r
+}
+
+// ConfirmFlags returns the flags of assay table lifecycle that confirm the report's retention.
+func (r *Report) ConfirmFlags() string {
+	flags := fmt.Sprintf("--keep-periods %d", *r.KeepPeriods)
+	if r.Confirm != "" {
+		flags += " --confirm " + r.Confirm
+	}
+	return flags
+}

@@ -1,0 +1,57 @@
+package graft
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/raft/catalog"
+)
+
+// closeOlderShapes keeps what the newest state had dropped from those who could not read it in the backup.
+func (p *plan) closeOlderShapes(t *restoredTable) {
+	shape := access.OlderShape{Then: t.then, Now: t.def}
+	shape.PassedOn = (t.older || len(t.columns) > 0) && p.isPassedOnAnew(t)
+	if !t.older {
+		p.noteChangedRows(shape)
+	} else if c, closed := p.rights.Close(shape); closed {
+		p.noteTable(t.def, Closed, describeClosure(c), c.Open)
+	}
+
+	for _, shape.Column = range t.columns {
+		column := t.def.Columns[t.def.ColumnByID(shape.Column)]
+		n := Note{Kind: "column", Name: t.def.Name + "." + column.Name, Outcome: Returned}
+		if c, closed := p.rights.Close(shape); closed {
+			n.Outcome, n.Detail, n.Do = Closed, "it was dropped, and is "+describeClosure(c), c.Open
+		}
+		p.note(n)
+	}
+}
+
+func describeClosure(c access.Closure) string {
+	var to []string
+	if len(c.To) > 0 {
+		to = append(to, "those who could not read it then ("+listSome(c.To)+")")
+	}
+	if c.Delegates {
+		to = append(to, "the views, endpoints and schedules that run with an owner's rights")
+	}
+	return "closed to " + strings.Join(to, ", and to ")
+}
+
+// noteChangedRows points out a table that may have been cleaned before it was shared. Only its steward knows whether
+// the statement was the cleaning, or the accident that the restore is to undo.
+func (p *plan) noteChangedRows(shape access.OlderShape) {
+	isUndone := func(c catalog.Change) bool {
+		_, inBackup := p.backup.Change(c.ID)
+		return !inBackup && !c.IsFinal() && c.Reverted == 0
+	}
+	if !slices.ContainsFunc(p.newest.Changes(shape.Now.ID), isUndone) {
+		return
+	}
+	if gaining, _ := p.rights.Readers(shape); len(gaining) > 0 {
+		p.noteTable(shape.Now, Returned,
+			"deleted or updated rows are back, and it has later readers: "+listSome(gaining),
+			"if they must not see those rows, repeat the statements before you let them in")
+	}
+}

@@ -1,0 +1,76 @@
+package graft
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/erasure"
+)
+
+// plan collects one graft.
+type plan struct {
+	backup, newest *catalog.Snapshot
+	rights         *access.Restoration
+	then, now      queries // of the backup and of the newest state
+
+	names      map[string]uint32 // of the restored tables and views, in lower case
+	restored   []*restoredTable
+	namedLists map[uint32]bool
+
+	graft catalog.Graft
+	notes []Note
+}
+
+// Newest gives a restored backup what going back in time must not undo. With oldAccess, that is only what has happened:
+// the logs, the erasures and the released counts.
+func Newest(m *catalog.Machine, newest *catalog.Snapshot, oldAccess bool) ([]Note, error) {
+	p := &plan{backup: m.Snapshot(), newest: newest, names: map[string]uint32{}}
+	if oldAccess {
+		p.takeReleasedCounts()
+	} else if err := p.takeRules(); err != nil {
+		return nil, err
+	}
+
+	p.takeKinds(catalog.Log)
+	if erasure.Requested(newest) >= erasure.Requested(p.backup) { // after a gap in the log, it may know fewer
+		p.takeKinds(catalog.Erasure)
+	}
+
+	slices.SortStableFunc(p.notes, func(a, b Note) int { return cmp.Compare(a.Object(), b.Object()) })
+	return p.notes, m.Graft(newest, p.graft)
+}
+
+func (p *plan) takeRules() error {
+	p.rights = access.NewRestoration(p.backup, p.newest)
+	p.then, p.now = queriesOf(p.backup), queriesOf(p.newest)
+	p.namedLists = namedLists(p.newest)
+
+	p.takeRecords()
+	if err := p.reviveDefinitions(); err != nil {
+		return err
+	}
+	if err := p.placeTables(); err != nil {
+		return err
+	}
+	for _, t := range p.restored {
+		p.takeSettings(t)
+		p.closeOlderShapes(t)
+	}
+
+	records, level, err := p.rights.Records()
+	p.graft.Put = append(p.graft.Put, records...)
+	p.needLevel(level)
+
+	// A backup under unchanged rules keeps its level, since that is the way back from an upgrade.
+	differs := func(n Note) bool { return n.Outcome != Absent }
+	changesTables := len(p.graft.Define)+len(p.graft.Tables) > 0
+	erased := erasure.Requested(p.newest) > erasure.Requested(p.backup)
+	if slices.ContainsFunc(p.notes, differs) || changesTables || erased {
+		p.needLevel(p.newest.Level())
+	}
+	return err
+}
+
+func (p *plan) needLevel(level catalog.Level) { p.graft.Level = max(p.graft.Level, level) }

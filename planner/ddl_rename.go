@@ -15,23 +15,18 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// maxRenameAttempts bounds how often a rename starts again because the access policy has changed meanwhile.
-const maxRenameAttempts = 8
-
 // renameTables commits all renames of a statement, and the rules that follow the tables, with one command.
-func (d *ddlHandler) renameTables(n *sqlparse.RenameTables) (*Result, error) {
+func (d *ddlHandler) renameTables(n *sqlparse.RenameTables) (res *Result, err error) {
 	s, warnings := d.exec, d.exec.warnings
-	for i := 1; ; i++ {
-		res, err := d.tryRename(n)
-		if err == nil || codeOf(err) != "records-changed" || i == maxRenameAttempts {
-			return res, s.withPosition(err, n.From[0].Pos, 0)
+	err = catalog.RetryOnConflict(func() error {
+		if err != nil { // the access policy has changed meanwhile
+			s.pinNewest()
+			s.warnings = warnings
 		}
-		if err := d.catalog.Barrier(s.ctx); err != nil {
-			return nil, err
-		}
-		s.pinNewest()
-		s.warnings = warnings
-	}
+		res, err = d.tryRename(n)
+		return err
+	})
+	return res, s.withPosition(err, n.From[0].Pos, 0)
 }
 
 func (d *ddlHandler) tryRename(n *sqlparse.RenameTables) (*Result, error) {

@@ -13,6 +13,7 @@ import (
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/saved"
 	"github.com/assaydb/assay/raft/summary"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"
@@ -112,7 +113,7 @@ func (s *execution) asOwnerOf(t *schema.Table, def summary.Definition, text stri
 
 	s.session = &sessions.State{}
 	policy := caller.Policy()
-	s.guard = guard.New(policy.For(summary.Owner(policy, t)), s.snap)
+	s.guard = guard.New(policy.For(saved.OwnerOf(policy, t).Principal()), s.snap)
 	return fn()
 }
 

@@ -1,6 +1,7 @@
 package server
 
 import (
+	"context"
 	"net/http"
 	"slices"
 	"strings"
@@ -114,11 +115,24 @@ func (h dashboardHandlers) put(w http.ResponseWriter, r *http.Request) error {
 	} else { // it is a copy of another, whose version and owner say nothing about this one
 		body.Owner = ""
 	}
-	d, created, err := h.store.Put(r.Context(), name, body.Dashboard, body.Owner, pre)
+	d, created, err := h.store.Put(h.withOwner(r, body.Owner), name, body.Dashboard, pre)
 	if err != nil {
 		return withPreconditionStatus(err)
 	}
 	return writeDashboard(w, r, d, created)
+}
+
+// withOwner lets the member "owner" of an administrator's body stand for the parameter. Sending back what was read
+// changes nothing, even if another user has that name by now.
+func (h dashboardHandlers) withOwner(r *http.Request, owner string) context.Context {
+	ctx := r.Context()
+	if owner == "" || saved.NamedOwner(ctx) != "" || callerOf(r).Can(access.Administer) != nil {
+		return ctx
+	}
+	if next, _ := h.store.NextHeader(ctx, r.PathValue("name")); strings.EqualFold(owner, next.Owner.Name) {
+		return ctx
+	}
+	return saved.WithOwner(ctx, owner)
 }
 
 func (h dashboardHandlers) remove(w http.ResponseWriter, r *http.Request) error {

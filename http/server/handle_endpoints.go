@@ -1,6 +1,7 @@
 package server
 
 import (
+	"context"
 	"net/http"
 	"slices"
 	"strings"
@@ -46,7 +47,7 @@ func (h endpointHandlers) routes() []route {
 		{
 			method: "PUT", path: "/v1/endpoints/{name}", handle: h.put,
 			id: "putEndpoint", tag: "endpoints",
-			summary: "Create or replace an endpoint, and become its owner",
+			summary: "Create or replace an endpoint",
 			rule:    gate.Needs(access.Select), audit: trail.Ahead,
 			headers: []string{"If-Match", "If-None-Match"},
 			request: jsonBody[saved.Endpoint](),
@@ -97,7 +98,7 @@ func (h endpointHandlers) put(w http.ResponseWriter, r *http.Request) error {
 		}
 		return err
 	}
-	if err := endpoint.Check(r.Context(), h.sql.engine, &body.Endpoint); err != nil {
+	if err := h.check(r, &body.Endpoint); err != nil {
 		return err
 	}
 
@@ -109,6 +110,15 @@ func (h endpointHandlers) put(w http.ResponseWriter, r *http.Request) error {
 		return writeEndpoint(w, r, http.StatusCreated, d)
 	}
 	return writeEndpoint(w, r, http.StatusOK, d)
+}
+
+// check validates an endpoint with its owner's rights if it runs with those, and otherwise with the caller's.
+func (h endpointHandlers) check(r *http.Request, e *saved.Endpoint) error {
+	check := func(ctx context.Context) error { return endpoint.Check(ctx, h.sql.engine, e) }
+	if e.RunAs == saved.RunAsOwner {
+		return h.store.TryAsOwner(r.Context(), r.PathValue("name"), check)
+	}
+	return check(r.Context())
 }
 
 func (h endpointHandlers) remove(w http.ResponseWriter, r *http.Request) error {

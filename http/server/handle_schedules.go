@@ -39,7 +39,7 @@ func (h scheduleHandlers) routes() []route {
 		{
 			method: "PUT", path: "/v1/schedules/{name}", handle: h.put,
 			id: "putSchedule", tag: "schedules",
-			summary: "Create or replace a schedule, which then runs with the caller's rights",
+			summary: "Create or replace a schedule, which runs with its owner's rights",
 			rule:    gate.Needs(access.Select), audit: trail.Ahead,
 			headers: []string{"If-Match", "If-None-Match"},
 			request: jsonBody[schedule.Spec](),

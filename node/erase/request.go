@@ -67,23 +67,21 @@ func (e *Eraser) Plan(ctx context.Context, subjects []erasure.Subject) (*erasure
 }
 
 // Start records an erasure. From then on no load accepts the people, and the leader removes them.
-func (e *Eraser) Start(ctx context.Context, subjects []erasure.Subject) (*erasure.Report, error) {
-	for {
+func (e *Eraser) Start(ctx context.Context, subjects []erasure.Subject) (report *erasure.Report, err error) {
+	err = catalog.RetryOnConflict(func() error {
 		snap, req, j, err := e.newJob(ctx, subjects)
 		if err != nil {
-			return nil, err
+			return err
 		}
 		j.ID, j.State = schema.NewID(), erasure.Running
 		j.Places = e.placesAhead(snap, j)
 
-		_, err = e.cfg.Catalog.Propose(ctx, req.Submit(snap, j))
-		if err == nil {
-			return &j.Report, nil
+		if _, err = e.cfg.Catalog.Propose(ctx, req.Submit(snap, j)); err == nil {
+			report = &j.Report
 		}
-		if refusal := errs.As(err); refusal == nil || refusal.Code != "records-changed" {
-			return nil, err
-		}
-	}
+		return err
+	})
+	return report, err
 }
 
 // Reports returns the reports of all erasures, newest first.

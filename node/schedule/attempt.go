@@ -104,7 +104,7 @@ func (a *attempt) obstacle() error {
 }
 
 func (a *attempt) perform(ctx context.Context) error {
-	if err := a.obstacle(); err != nil {
+	if err := cmp.Or(a.obstacle(), a.def.Object().CheckOwner(a.access.Policy())); err != nil {
 		return err
 	}
 	ctx, cancel := context.WithTimeout(asOwner(ctx, a.def.Owner.Principal(), "schedule", a.def.Name), attemptTimeout)

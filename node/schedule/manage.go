@@ -9,7 +9,6 @@ import (
 
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/calendar"
-	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/saved"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
@@ -59,16 +58,15 @@ func (s *Scheduler) find(ctx context.Context, name string) (definition, error) {
 	return d, err
 }
 
-// Put creates or replaces a schedule, whose owner the caller becomes. What happens after it returns can start a run.
+// Put creates or replaces a schedule. What happens after it returns can start a run.
 func (s *Scheduler) Put(
 	ctx context.Context, name string, spec Spec, pre saved.Precondition,
 ) (_ View, created bool, _ error) {
-	rights := s.access.Rights(ctx)
-	if err := cmp.Or(saved.CheckName(name), saved.CanDefine(rights), s.cfg.Catalog.Barrier(ctx)); err != nil {
+	if err := saved.CheckName(name); err != nil {
 		return View{}, false, err
 	}
-	owner := saved.Owner{Name: rights.Principal().Name, UserID: rights.Principal().UserID}
-	if err := s.check(access.WithPrincipal(ctx, owner.Principal()), &spec); err != nil {
+	check := func(ctx context.Context) error { return s.Check(ctx, &spec) }
+	if err := s.definitions.TryAsOwner(ctx, name, check); err != nil {
 		return View{}, false, err
 	}
 
@@ -106,7 +104,7 @@ func (s *Scheduler) Delete(ctx context.Context, name string, pre saved.Precondit
 	return nil
 }
 
-// SetPaused pauses or resumes a schedule, and keeps its owner.
+// SetPaused pauses or resumes a schedule.
 func (s *Scheduler) SetPaused(ctx context.Context, name string, paused bool) (View, error) {
 	d, err := s.definitions.Amend(ctx, name, func(spec *Spec) error {
 		spec.Paused = paused

@@ -25,9 +25,8 @@ const (
 
 // Limits for each schedule. Every node holds the records in memory.
 const (
-	maxOpenRuns      = 50 // beyond it the trigger's cursor waits, which loses nothing
-	maxHistory       = 100
-	maxWriteAttempts = 50
+	maxOpenRuns = 50 // beyond it the trigger's cursor waits, which loses nothing
+	maxHistory  = 100
 )
 
 // progress is the durable state of one schedule.
@@ -117,15 +116,7 @@ func loadProgress(snap *catalog.Snapshot, id string) (p progress, stored string,
 func (s *Scheduler) update(
 	ctx context.Context, ref access.DefinitionRef, change func(*definition, *progress) error,
 ) error {
-	for attempt := 1; ; attempt++ {
-		err := s.tryUpdate(ctx, ref, change)
-		if !hasCode(err, "records-changed") || attempt == maxWriteAttempts {
-			return err
-		}
-		if err := s.cfg.Catalog.Barrier(ctx); err != nil {
-			return err
-		}
-	}
+	return catalog.RetryOnConflict(func() error { return s.tryUpdate(ctx, ref, change) })
 }
 
 func (s *Scheduler) tryUpdate(

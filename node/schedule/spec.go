@@ -83,8 +83,8 @@ func errBadSpec(format string, args ...any) *errs.Error {
 	return errs.New(errs.Invalid, "bad-schedule", format, args...)
 }
 
-// check finds what would make every run fail. ctx has the principal of the runs.
-func (s *Scheduler) check(ctx context.Context, spec *Spec) error {
+// Check finds what would make every run fail. ctx has the principal of the runs.
+func (s *Scheduler) Check(ctx context.Context, spec *Spec) error {
 	switch {
 	case spec.retries() < 0 || spec.retries() > maxRetries:
 		return errBadSpec("retries must be 0 to %d", maxRetries)

@@ -11,6 +11,7 @@ import (
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/saved"
 	"github.com/assaydb/assay/raft/summary"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -152,10 +153,14 @@ func (s *Scheduler) refreshIfBehind(ctx context.Context, t *schema.Table) error 
 }
 
 func (s *Scheduler) refresh(ctx context.Context, t *schema.Table) error {
-	res, err := s.cfg.Engine.Query(asOwner(ctx, summary.Owner(s.access.Policy(), t), "refresh", t.Name),
+	policy := s.access.Policy()
+	view := saved.ObjectOf(policy, t)
+	res, err := s.cfg.Engine.Query(asOwner(ctx, view.Owner.Principal(), "refresh", t.Name),
 		&planner.Request{SQL: fmt.Sprintf("REFRESH MATERIALIZED VIEW `%s`.`%s`", t.DatabaseName(), t.LocalName())})
 	if err == nil {
 		err = res.Close()
+	} else {
+		err = cmp.Or(view.CheckOwner(policy), err)
 	}
 	if ctx.Err() != nil {
 		return ctx.Err()

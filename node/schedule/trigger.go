@@ -81,6 +81,9 @@ func (s *Scheduler) follow(snap *catalog.Snapshot, d *definition, p *progress) {
 	default:
 		err = t.followPeriods()
 	}
+	if err != nil { // to an owner who is gone, the table seems to be missing
+		err = cmp.Or(d.Object().CheckOwner(t.rights.Policy()), err)
+	}
 	p.Problem = failureOf(err)
 }
 

@@ -15,7 +15,7 @@ func (c *Call) conceal(err error) error {
 		return err // the text of an unclassified error is never sent
 	case runsAsOwner(c.def) && slices.Contains([]errs.Kind{errs.Denied, errs.Unauthed, errs.NotFound}, e.Kind):
 		return errs.New(errs.Denied, "access-denied", "the owner of endpoint %q can no longer run it", c.def.Name).
-			WithHint("an administrator can take it over by saving it again")
+			WithHint("%s", c.def.Object().Remedy())
 	}
 	return errs.New(e.Kind, e.Code, "the query of endpoint %q failed, and the details are withheld", c.def.Name).
 		WithHint("whoever gave you the endpoint sees them by running its query")

@@ -5,6 +5,7 @@ import (
 
 	"github.com/assaydb/assay/planner/bind"
 	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/raft/saved"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -43,15 +44,11 @@ func (r *Resolver) View(v *schema.Table) bind.ViewAccess {
 	return a
 }
 
-// ownerOf returns the Resolver of a view's owner. One who is no user had a token from the token file.
+// ownerOf returns the Resolver of a view's owner.
 func (r *Resolver) ownerOf(v *schema.Table) *Resolver {
 	return r.derive("owner "+v.Owner, func(d *Resolver) {
-		owner := access.Unrestricted("")
-		if v.Owner != "" {
-			owner = access.Principal{UserID: v.Owner}
-		}
-		owner.Delegate = true
-		d.rights, d.past, d.vouchers = r.rights.Policy().For(owner), false, nil
+		d.rights = r.rights.Policy().For(saved.Owner{UserID: v.Owner}.Principal())
+		d.past, d.vouchers = false, nil
 	})
 }
 

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/raft/catalog"
-	"github.com/assaydb/assay/storage/errs"
 )
 
 // Catalog is the replicated catalog.
@@ -66,12 +65,9 @@ func (s *Store) Write(ctx context.Context, cmd *catalog.WriteRecords) error {
 	return err
 }
 
-// maxAttempts bounds the retries of an edit that loses against edits on other nodes.
-const maxAttempts = 100
-
 // Update applies the changes that fn makes, atomically and on behalf of the context's principal. fn must return the
 // errors of the Edit. It runs again if the policy changes concurrently, so every check holds for the stored result.
-func (s *Store) Update(ctx context.Context, fn func(*Edit) error) (err error) {
+func (s *Store) Update(ctx context.Context, fn func(*Edit) error) error {
 	select {
 	case s.editing <- struct{}{}:
 		defer func() { <-s.editing }()
@@ -79,13 +75,7 @@ func (s *Store) Update(ctx context.Context, fn func(*Edit) error) (err error) {
 		return ctx.Err()
 	}
 
-	for range maxAttempts {
-		err = s.tryUpdate(ctx, fn)
-		if e := errs.As(err); e == nil || e.Code != "records-changed" {
-			break
-		}
-	}
-	return err
+	return catalog.RetryOnConflict(func() error { return s.tryUpdate(ctx, fn) })
 }
 
 func (s *Store) tryUpdate(ctx context.Context, fn func(*Edit) error) error {

@@ -71,7 +71,7 @@ func (r *Rights) SeesInPart(t *schema.Table) bool {
 // TableAt is Table for an earlier definition. today is the current one, or nil if the table was dropped. past says that
 // the principal has chosen an earlier version, which needs History.
 func (r *Rights) TableAt(t, today *schema.Table, past bool) TableView {
-	return (&viewBuilder{Rights: r, table: t, today: today, past: past}).build()
+	return (&viewBuilder{Rights: r, table: t, today: withoutInheritedPast(t, today), past: past}).build()
 }
 
 // Explain is Table with Reasons.

@@ -111,6 +111,21 @@ func errRecordsChanged(kind string) error {
 	return errs.New(errs.Conflict, "records-changed", "the %s records changed concurrently", kind).WithHint("try again")
 }
 
+// maxWriteAttempts is generous because a writer only loses to another that has succeeded.
+const maxWriteAttempts = 100
+
+// RetryOnConflict runs attempt again while it fails with the code "records-changed". Each attempt must read the
+// records anew.
+func RetryOnConflict(attempt func() error) (err error) {
+	for range maxWriteAttempts {
+		err = attempt()
+		if e := errs.As(err); e == nil || e.Code != "records-changed" {
+			break
+		}
+	}
+	return err
+}
+
 // Records reads the records of one kind, in the order of their names.
 type Records struct {
 	state *state

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/assaydb/assay/raft/access"
-	"github.com/assaydb/assay/storage/errs"
 )
 
 // Dashboard is a page of cards under one bar of filters. It holds SQL and never rows, and each reader runs that SQL
@@ -61,42 +60,12 @@ type Card struct {
 }
 
 // Dashboards stores dashboards. They hand out no data, so unlike other definitions they are shared by their owner, who
-// may go on changing them, and they keep their owner when an administrator changes them.
+// may go on changing them.
 type Dashboards struct{ Definitions[Dashboard] }
 
 // DashboardsIn returns the store of dashboards.
 func DashboardsIn(store *access.Store) Dashboards {
 	return Dashboards{Definitions[Dashboard]{Kind: access.Dashboard, Access: store}}
-}
-
-// Put creates or replaces a dashboard. An administrator may name its owner; the name is ignored for anybody else.
-func (s Dashboards) Put(
-	ctx context.Context, name string, body Dashboard, owner string, pre Precondition,
-) (d Definition[Dashboard], created bool, err error) {
-	if err := CheckName(name); err != nil {
-		return d, false, err
-	}
-
-	err = s.write(ctx, name, func(e *access.Edit, stored string) (_ string, err error) {
-		author := e.Actor().Principal()
-		if d, err = s.openForPut(e.Actor(), name, stored, pre); err != nil {
-			return "", err
-		}
-		if created = stored == ""; created {
-			d.Owner = Owner{Name: author.Name, UserID: author.UserID}
-		}
-
-		if administers(e.Actor()) && owner != "" {
-			if u, ok := e.Policy().User(owner); ok {
-				d.Owner = Owner{Name: u.Name, UserID: u.ID}
-			} else if !strings.EqualFold(owner, d.Owner.Name) {
-				return "", errs.New(errs.NotFound, "unknown-user", "there is no user %.130q", owner)
-			}
-		}
-		d.Body = body
-		return s.encodeNext(&d, stored)
-	})
-	return d, created, err
 }
 
 // Share lets a user or role open a dashboard, or ends that. It is for the owner and administrators, and repeating it

@@ -17,31 +17,9 @@ type Definition[B any] struct {
 type Header struct {
 	access.DefinitionRef
 	Version   uint64    `json:"version"` // from 1
-	Owner     Owner     `json:"owner"`   // who last wrote the body
+	Owner     Owner     `json:"owner"`
 	CreatedAt time.Time `json:"created_at"`
 	UpdatedAt time.Time `json:"updated_at"`
-}
-
-// Owner is the author of a definition. Without a UserID it had all rights: it used the token file, or there were no
-// users yet.
-type Owner struct {
-	Name   string `json:"name,omitempty"`
-	UserID string `json:"user_id,omitempty"`
-}
-
-// Principal returns the principal for running a definition with its owner's current rights. A dropped or disabled owner
-// has none.
-func (o Owner) Principal() access.Principal {
-	p := access.Principal{Name: o.Name, UserID: o.UserID}
-	if o.UserID == "" {
-		p = access.Unrestricted(o.Name)
-	}
-	p.Delegate = true
-	return p
-}
-
-func (o Owner) is(r *access.Rights) bool {
-	return r.Active() && o.UserID != "" && o.UserID == r.Principal().UserID
 }
 
 func administers(r *access.Rights) bool { return r.Can(access.Administer) == nil }

@@ -21,7 +21,6 @@ const (
 	MaxDefinitionsPerOwner = 100 // unless it is an administrator
 	maxKindBytes           = 32 << 20
 	maxNameBytes           = 64
-	maxWriteAttempts       = 100
 )
 
 // CheckName refuses a name that would need escaping in a URL or a file name, or that looks like a flag.
@@ -34,8 +33,7 @@ func CheckName(name string) error {
 	return nil
 }
 
-// Put creates or replaces a definition. The caller becomes its owner, so nobody's text runs with another's rights.
-// Repeating a Put changes nothing.
+// Put creates or replaces a definition; [NextOwner] says whose it is then. Repeating a Put changes nothing.
 func (s Definitions[B]) Put(
 	ctx context.Context, name string, body B, pre Precondition,
 ) (d Definition[B], created bool, err error) {
@@ -49,32 +47,57 @@ func (s Definitions[B]) Put(
 
 	err = s.write(ctx, name, func(e *access.Edit, stored string) (_ string, err error) {
 		created = stored == ""
-		if d, err = s.openForPut(e.Actor(), name, stored, pre); err != nil {
+		if d, err = s.openForPut(ctx, e.Actor(), name, stored, pre); err != nil {
 			return "", err
 		}
-		author := e.Actor().Principal()
-		d.Body, d.Owner = body, Owner{Name: author.Name, UserID: author.UserID}
+		d.Body = body
 		return s.encodeNext(&d, stored)
 	})
 	return d, created, err
 }
 
-// openForPut returns the definition that a Put replaces, or a new one of version 0.
-func (s Definitions[B]) openForPut(r *access.Rights, name, stored string, pre Precondition) (d Definition[B], _ error) {
+// TryAsOwner runs the check of a body that the caller is about to Put, with the rights that it will run with.
+func (s Definitions[B]) TryAsOwner(ctx context.Context, name string, check func(context.Context) error) error {
+	h, err := s.NextHeader(ctx, name)
+	if err != nil {
+		return err
+	}
+	return h.Object().TryAsOwner(ctx, s.Access.Rights(ctx), check)
+}
+
+// NextHeader checks that the caller may Put a definition, and returns its header with the owner that it would have.
+func (s Definitions[B]) NextHeader(ctx context.Context, name string) (Header, error) {
+	if err := s.Access.Catalog().Barrier(ctx); err != nil {
+		return Header{}, err
+	}
+	stored, _ := s.records().Get(strings.ToLower(name))
+	d, err := s.openForPut(ctx, s.Access.Rights(ctx), name, stored, Precondition{})
+	return d.Header, err
+}
+
+// openForPut returns the definition that a Put replaces, or a new one of version 0, with its next owner.
+func (s Definitions[B]) openForPut(
+	ctx context.Context, r *access.Rights, name, stored string, pre Precondition,
+) (d Definition[B], err error) {
 	if err := CanDefine(r); err != nil {
 		return d, err
 	}
 	if stored == "" {
 		d.DefinitionRef = access.DefinitionRef{Kind: s.Kind, ID: rand.Text(), Name: name}
-		return d, cmp.Or(pre.check(Header{}, s.describe(name)), s.checkCount(r))
+		d.Owner, err = NextOwner(ctx, r, nil)
+		return d, cmp.Or(err, pre.check(Header{}, s.describe(name)), s.checkCount(r))
 	}
 
 	d, damage := s.decode(name, stored)
-	return d, cmp.Or(d.CanRewrite(r), damage, pre.check(d.Header, s.describe(name)))
+	if err := cmp.Or(d.CanRewrite(r), damage, pre.check(d.Header, s.describe(name))); err != nil {
+		return d, err
+	}
+	d.Owner, err = NextOwner(ctx, r, &d.Owner)
+	return d, err
 }
 
-// Amend lets the owner or an administrator change a body and keeps the owner. It is for switches such as a pause, never
-// for what runs or where its result goes. change may run more than once.
+// Amend lets the owner or an administrator change a body even if it is granted. It is for switches such as a pause,
+// never for what runs or where its result goes. change may run more than once.
 func (s Definitions[B]) Amend(ctx context.Context, name string, change func(*B) error) (d Definition[B], err error) {
 	err = s.write(ctx, name, func(e *access.Edit, stored string) (_ string, err error) {
 		d, err = s.decode(name, stored)
@@ -167,12 +190,7 @@ type rewrite func(e *access.Edit, stored string) (string, error)
 
 // write runs fn again if the policy or the definitions change concurrently, so its checks hold for what is stored.
 func (s Definitions[B]) write(ctx context.Context, name string, fn rewrite) error {
-	for attempt := 1; ; attempt++ {
-		err := s.tryWrite(ctx, strings.ToLower(name), fn)
-		if e := errs.As(err); e == nil || e.Code != "records-changed" || attempt == maxWriteAttempts {
-			return err
-		}
-	}
+	return catalog.RetryOnConflict(func() error { return s.tryWrite(ctx, strings.ToLower(name), fn) })
 }
 
 func (s Definitions[B]) tryWrite(ctx context.Context, key string, fn rewrite) error {

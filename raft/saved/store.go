@@ -20,7 +20,6 @@ const (
 	MaxBytes      = 32 << 10 // of one query
 	MaxPerOwner   = 100      // charts; and links, of which the oldest makes room
 	maxTotalBytes = 64 << 20
-	maxAttempts   = 20
 )
 
 const kind = "saved-query"
@@ -99,12 +98,7 @@ func (s Store) Add(ctx context.Context, q NewQuery) (Query, error) {
 	p := s.Access.Rights(ctx).Principal()
 	id := prefixOf(p.Owner()) + strings.ToLower(rand.Text()[:16])
 	r := record{Query{NewQuery: q, ID: id, CreatedAt: time.Now().UTC()}, p.Owner(), p.UserID}
-	for attempt := 1; ; attempt++ {
-		err := s.insert(ctx, r)
-		if e := errs.As(err); e == nil || e.Code != "records-changed" || attempt == maxAttempts {
-			return r.Query, err
-		}
-	}
+	return r.Query, catalog.RetryOnConflict(func() error { return s.insert(ctx, r) })
 }
 
 // insert writes r, unless the records change after the limits were checked.

@@ -104,22 +104,10 @@ func Load(snap *catalog.Snapshot, t *schema.Table) (s State, _ error) {
 // Body is the inverse of Load.
 func (s State) Body() string { return string(marshal(s)) }
 
-// Owner returns the principal with whose rights a view's query runs. One who is no user had all rights.
-func Owner(policy *access.Policy, view *schema.Table) access.Principal {
-	p := access.Principal{UserID: view.Owner}
-	if view.Owner == "" {
-		p = access.Unrestricted("")
-	} else if u, ok := policy.UserByID(view.Owner); ok {
-		p = u.Principal()
-	}
-	p.Delegate = true
-	return p
-}
-
 // RulesDigest covers the access rules that shape a materialized view: what its owner, and the owners of the views that
 // it reads, see of each input, and which inputs are protected. Rules for other people leave it as it is.
 func RulesDigest(snap *catalog.Snapshot, policy *access.Policy, view *schema.Table, inputs []Input) string {
-	readers := []*access.Rights{policy.For(Owner(policy, view))}
+	readers := []*access.Rights{policy.For(saved.OwnerOf(policy, view).Principal())}
 	var tables []*schema.Table
 	for _, in := range inputs {
 		t, ok := in.find(snap)
@@ -128,7 +116,7 @@ func RulesDigest(snap *catalog.Snapshot, policy *access.Policy, view *schema.Tab
 		}
 		tables = append(tables, t)
 		if t.IsView() {
-			readers = append(readers, policy.For(Owner(policy, t)))
+			readers = append(readers, policy.For(saved.OwnerOf(policy, t).Principal()))
 		}
 	}
 

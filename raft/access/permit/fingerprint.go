@@ -88,7 +88,7 @@ func (c Caller) withViewOwners(tables []*schema.Table) []*access.Rights {
 		for _, v := range tables {
 			if v.Definer && !known[v.Owner] && readers[i].SeesTable(v) {
 				known[v.Owner] = true
-				readers = append(readers, c.Policy().For(access.Principal{UserID: v.Owner}))
+				readers = append(readers, c.Policy().For(access.OwnerPrincipal("", v.Owner)))
 			}
 		}
 	}

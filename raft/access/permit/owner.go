@@ -23,10 +23,9 @@ func OwnerOf(ctx context.Context) Owner {
 
 // Context returns a context for work on the owner's behalf, with whatever rights the owner has by then.
 func (o Owner) Context(ctx context.Context) context.Context {
-	if o.UserID == "" {
-		return access.WithPrincipal(ctx, access.Unrestricted(o.Name))
-	}
-	return access.WithPrincipal(ctx, access.Principal{Name: o.Name, UserID: o.UserID, Roles: o.Roles, Scope: o.Scope})
+	p := access.OwnerPrincipal(o.Name, o.UserID)
+	p.Roles, p.Scope = o.Roles, o.Scope
+	return access.WithPrincipal(ctx, p)
 }
 
 // Owns reports whether the caller is the owner. A narrow token does not own what a wider one of its user started.

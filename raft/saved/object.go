@@ -1,0 +1,149 @@
+package saved
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/raft/audit"
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// The kinds of [Object] that are stored as tables. The others are the catalog's kinds of the class Definition.
+const (
+	KindTable            = "table"
+	KindView             = "view"
+	KindMaterializedView = "materialized_view"
+	KindRelease          = "release"
+)
+
+// ObjectKinds lists the kinds that have an owner.
+func ObjectKinds() []string {
+	kinds := []string{KindTable, KindView, KindMaterializedView, KindRelease}
+	for _, k := range catalog.Kinds(catalog.ClusterScope, catalog.Definition) {
+		kinds = append(kinds, k.Noun())
+	}
+	return kinds
+}
+
+// Keyword returns a kind as SQL writes it.
+func Keyword(kind string) string { return strings.ToUpper(strings.ReplaceAll(kind, "_", " ")) }
+
+// Object is anything that has an owner.
+type Object struct {
+	Kind     string
+	Name     string // as in the catalog
+	Database string // with which Name starts; empty for assay
+	Owner    Owner
+
+	RunsAsOwner bool
+	// Vouched marks a view or function that other people's stored statements use only while its owner has the rights.
+	Vouched bool
+}
+
+// ObjectOf describes a table or view.
+func ObjectOf(policy *access.Policy, t *schema.Table) Object {
+	o := Object{Kind: KindTable, Name: t.Name, Database: t.Database, Owner: OwnerOf(policy, t)}
+	o.RunsAsOwner = t.Definer || catalog.IsComputed(t)
+	switch {
+	case t.Summary:
+		o.Kind = KindMaterializedView
+	case t.Release:
+		o.Kind = KindRelease
+	case t.IsView():
+		o.Kind, o.Vouched = KindView, !t.Definer
+	}
+	return o
+}
+
+// Object names a definition. It does not say how that depends on its owner.
+func (h Header) Object() Object {
+	database, _ := SplitFunctionName(h.Name) // no other name has a dot
+	return Object{Kind: string(h.Kind), Name: h.Name, Database: database, Owner: h.Owner}
+}
+
+// ObjectOfDefinition describes a definition of any kind. A kind that is not listed here acts with its owner's rights.
+func ObjectOfDefinition(policy *access.Policy, d Definition[json.RawMessage]) Object {
+	o := d.Object()
+	switch d.Kind {
+	case access.Dashboard:
+	case access.Function:
+		o.Vouched = d.onlyAdministratorsChange(policy) && len(policy.DefinitionGrantees(d.DefinitionRef)) == 0
+	case access.Endpoint:
+		var e Endpoint
+		o.RunsAsOwner = json.Unmarshal(d.Body, &e) != nil || e.RunAs == RunAsOwner
+	default:
+		o.RunsAsOwner = true
+	}
+	return o
+}
+
+// Objects lists all that belongs to users, including dropped ones.
+func Objects(snap *catalog.Snapshot, policy *access.Policy) (all []Object) {
+	for _, t := range slices.Concat(snap.Tables(), snap.Views()) {
+		all = append(all, ObjectOf(policy, t))
+	}
+	for _, kind := range catalog.Kinds(catalog.ClusterScope, catalog.Definition) {
+		for _, record := range snap.Records(kind.Name).Prefix("") {
+			var d Definition[json.RawMessage]
+			if json.Unmarshal([]byte(record), &d) == nil {
+				all = append(all, ObjectOfDefinition(policy, d))
+			}
+		}
+	}
+	return slices.DeleteFunc(all, func(o Object) bool { return o.Owner.UserID == "" })
+}
+
+func (o Object) String() string {
+	return fmt.Sprintf("%s %q", strings.ToLower(Keyword(o.Kind)), o.Name)
+}
+
+// AlterOwner returns the statement that gives the object to a user. It is meant for the database assay.
+func (o Object) AlterOwner(user string) string {
+	name := quoteIfNeeded(o.Name)
+	if o.Database != "" {
+		_, local, _ := strings.Cut(o.Name, ".")
+		name = quoteIfNeeded(o.Database) + "." + quoteIfNeeded(local)
+	}
+	return fmt.Sprintf("ALTER %s %s OWNER TO %s", Keyword(o.Kind), name, quoteIfNeeded(user))
+}
+
+func quoteIfNeeded(name string) string {
+	if functionName.MatchString(name) && !strings.EqualFold(name, "current_user") {
+		return name
+	}
+	return "`" + strings.ReplaceAll(name, "`", "``") + "`"
+}
+
+// Remedy says how an object that its owner cannot run any more gets another.
+func (o Object) Remedy() string {
+	return "an administrator can give it to a user with the rights that it should have: " + o.AlterOwner("name")
+}
+
+// CheckOwner refuses to run an object whose owner is gone. The remedy is no hint, since a run's history keeps none.
+func (o Object) CheckOwner(policy *access.Policy) error {
+	if policy.For(o.Owner.Principal()).Active() {
+		return nil
+	}
+	fate := "was dropped"
+	if _, exists := policy.UserByID(o.Owner.UserID); exists {
+		fate = "is locked or has expired"
+	}
+	return errs.New(errs.Denied, "owner-gone", "the owner of %s %s; %s", o, fate, o.Remedy())
+}
+
+// TryAsOwner runs a check of the object with its owner's rights. The audit log says who has caused it.
+func (o Object) TryAsOwner(ctx context.Context, caller *access.Rights, check func(context.Context) error) error {
+	if err := o.CheckOwner(caller.Policy()); err != nil {
+		return err
+	}
+	if p := caller.Principal(); p.UserID != o.Owner.UserID {
+		ctx = audit.WithProtocol(ctx, "check", "for "+p.Name)
+	}
+	return o.Owner.Explain(caller, check(access.WithPrincipal(ctx, o.Owner.Principal())))
+}

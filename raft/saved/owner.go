@@ -1,0 +1,88 @@
+package saved
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+
+	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// Owner is who may change an object besides the administrators, and whose rights it has if it runs by itself. See
+// [access.OwnerPrincipal] for one without a UserID.
+type Owner struct {
+	Name   string `json:"name,omitempty"`
+	UserID string `json:"user_id,omitempty"`
+}
+
+// OwnerOf returns the owner of a table or view, which stores only the ID.
+func OwnerOf(policy *access.Policy, t *schema.Table) Owner {
+	o := Owner{UserID: t.Owner}
+	if u, ok := policy.UserByID(t.Owner); ok {
+		o.Name = u.Name
+	}
+	return o
+}
+
+// Principal returns the principal for running an object with its owner's current rights.
+func (o Owner) Principal() access.Principal {
+	p := access.OwnerPrincipal(o.Name, o.UserID)
+	p.Delegate = true
+	return p
+}
+
+func (o Owner) is(r *access.Rights) bool {
+	return r.Active() && o.UserID != "" && o.UserID == r.Principal().UserID
+}
+
+// Explain tells whoever has tried something in the owner's place whose rights were lacking. err may be nil.
+func (o Owner) Explain(caller *access.Rights, err error) error {
+	e := errs.As(err)
+	if e == nil || o.UserID == "" || o.is(caller) {
+		return err
+	}
+	if e.Kind == errs.Denied || e.Kind == errs.NotFound {
+		e.Detail = fmt.Sprintf("with the rights of the owner %q: %s", o.Name, e.Detail)
+	}
+	return err
+}
+
+type namedOwnerKey struct{}
+
+// WithOwner returns a context in which what is saved goes to the named user. An empty name names nobody.
+func WithOwner(ctx context.Context, user string) context.Context {
+	return context.WithValue(ctx, namedOwnerKey{}, user)
+}
+
+// NamedOwner returns the user of [WithOwner], or "".
+func NamedOwner(ctx context.Context) string {
+	user, _ := ctx.Value(namedOwnerKey{}).(string)
+	return user
+}
+
+// NextOwner decides whose an object is once the caller has saved it, for every kind. It stays with its present owner,
+// which is nil if it is new and becomes the caller's, unless an administrator has named another with [WithOwner].
+func NextOwner(ctx context.Context, caller *access.Rights, present *Owner) (Owner, error) {
+	name := NamedOwner(ctx)
+	switch p := caller.Principal(); {
+	case name == "" && present != nil:
+		return *present, nil
+	case name == "":
+		return Owner{Name: p.Name, UserID: p.UserID}, nil
+	}
+
+	if err := cmp.Or(caller.Can(access.Administer), CanDefine(caller)); err != nil {
+		return Owner{}, err
+	}
+	if u, ok := caller.Policy().User(name); ok {
+		return Owner{Name: u.Name, UserID: u.ID}, nil
+	}
+	unknown := errs.New(errs.NotFound, "unknown-user", "there is no user %.130q", name)
+	if role, ok := caller.Policy().Role(name); ok {
+		unknown.WithHint("a role owns nothing; CREATE USER name DEFAULT ROLE %s makes an owner who has its rights "+
+			"and cannot sign in", role.Name)
+	}
+	return Owner{}, unknown
+}

@@ -301,6 +301,8 @@ func (n *Node) openEngine(context.Context) error {
 	}
 	n.usage = usage.Open(n.settings.NodeID, n.catalog)
 	n.engine = planner.New(planner.Config{
+		CheckDefinition: n.checkDefinition,
+
 		Access:     n.NewAccessStore(),
 		Audit:      n.audit,
 		Catalog:    n.catalog,

@@ -3,6 +3,7 @@ package planner
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -83,6 +84,9 @@ func (t *trail) describe(bound bool) {
 
 	if f.Kind != "" {
 		t.entry.Detail = t.exec.req.auditedFilters(t.exec.audit.Literals()) + t.entry.Detail
+	}
+	if owner := t.exec.req.Owner; owner != "" {
+		t.entry.Detail = fmt.Sprintf("owner=%.130q %s", owner, t.entry.Detail)
 	}
 	if req := t.exec.req; req.Endpoint != "" || req.Caller != nil {
 		t.entry.User, t.entry.Object = t.exec.caller().Name, "endpoint "+req.Endpoint

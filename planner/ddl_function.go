@@ -24,7 +24,7 @@ func (s *execution) createFunction(n *sqlparse.CreateFunction) (*Result, error) 
 		return nil, err
 	}
 
-	var pre saved.Precondition
+	pre := s.precondition()
 	switch old, _ := saved.FunctionIn(s.guard.Today(), name); {
 	case old != nil && n.IfNotExists:
 		s.addWarning(Warning{Code: "function-exists", Message: "function " + name + " exists and was not changed"})
@@ -71,7 +71,7 @@ func (s *execution) dropFunction(n *sqlparse.DropFunction) (*Result, error) {
 		return s.constantResult(&logical.Values{}), nil
 	}
 	return s.changeFunctions(n.Function.Pos, func(ctx context.Context, store saved.Definitions[saved.Function]) error {
-		return store.Delete(ctx, name, saved.Precondition{})
+		return store.Delete(ctx, name, s.precondition())
 	})
 }
 

@@ -7,6 +7,7 @@ import (
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/saved"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -40,18 +41,34 @@ func (d *ddlHandler) createView(n *sqlparse.CreateView) (*Result, error) {
 		expect = old.Version
 	}
 
-	v, err := d.defineView(n)
+	traits, err := d.viewTraits(n, old)
+	if err != nil {
+		return nil, d.exec.withPosition(err, n.Pos, 1142)
+	}
+	v, err := d.defineViewFor(n, traits)
 	if err != nil {
 		return nil, err
 	}
-
-	if err := d.setOwner(v, n.Definer); err != nil {
-		return nil, d.exec.withPosition(err, n.Pos, 1142)
-	}
+	v.Traits = traits
 
 	d.warnIgnored(n.Ignored)
 	res, err := d.propose(&catalog.PutTable{Table: *v, Expect: expect, At: d.exec.now().UnixMicro()})
 	return res, d.exec.withPosition(err, n.Pos, 1050)
+}
+
+// defineViewFor binds a view with its owner's rights if it will be read with those, so that * means the same columns.
+func (d *ddlHandler) defineViewFor(n *sqlparse.CreateView, traits schema.Traits) (v *schema.Table, err error) {
+	s := d.exec
+	if !traits.Definer || traits.Owner == s.principal.UserID {
+		return d.defineView(n)
+	}
+
+	draft := &schema.Table{Name: n.Name, View: &schema.View{Query: n.Text}, Traits: traits}
+	err = s.withRightsOf(saved.ObjectOf(s.guard.Rights().Policy(), draft), func() error {
+		v, err = d.defineView(n)
+		return err
+	})
+	return v, err
 }
 
 // defineView binds a view. Its stored text is read in its own database, so if another one is current, that is written
@@ -84,22 +101,43 @@ func (d *ddlHandler) defineView(n *sqlparse.CreateView) (*schema.Table, error) {
 		"view %q is not in the current database, so its query must name the database of each table", n.Name)
 }
 
-// setOwner records who defines a view. An ordinary view does without, rather than raise the format level.
-func (d *ddlHandler) setOwner(v *schema.Table, definer bool) error {
-	author := d.exec.principal
-	if definer || d.exec.snap.Level() >= catalog.LevelFailClosed {
-		v.Owner = author.UserID
+// viewTraits says whose a view is, and who sees it. old is the view that it replaces, or nil.
+func (d *ddlHandler) viewTraits(n *sqlparse.CreateView, old *schema.Table) (t schema.Traits, err error) {
+	s, policy := d.exec, d.exec.guard.Rights().Policy()
+	if old != nil && !d.keepsOwner(n, old) {
+		old = nil
 	}
-	if !definer {
-		return nil
+	t.Database = n.Database
+	if t.Owner, err = s.nextOwner(old); err != nil {
+		return t, err
 	}
-	if !author.Scope.IsZero() || author.ActiveRoles != nil {
-		return errs.New(errs.Denied, "access-denied", "the view would have all your rights, which this session lacks").
+	if !n.Definer {
+		if s.snap.Level() < catalog.LevelFailClosed { // it does without, rather than raise the format level
+			t.Owner = ""
+		}
+		return t, nil
+	}
+
+	if !s.principal.Scope.IsZero() || s.principal.ActiveRoles != nil {
+		return t, errs.New(errs.Denied, "access-denied",
+			"the view would have all your rights, which this session lacks").
 			WithHint("use a token without a scope, and SET ROLE ALL")
 	}
 
 	// Only administrators grant, so only their views reach others by being put into a study's database.
-	shares := d.exec.snap.DatabaseOf(v.Name) != "" && d.exec.guard.Rights().Can(access.Administer) == nil
-	v.Definer, v.Private = true, !shares
-	return nil
+	shares := n.Database != "" && policy.For(access.OwnerPrincipal("", t.Owner)).Can(access.Administer) == nil
+	if old != nil && old.Definer {
+		shares = !old.Private && s.guard.Rights().Can(access.Administer) == nil
+	}
+	t.Definer, t.Private = true, !shares
+	return t, nil
+}
+
+// keepsOwner is false for an ordinary view, which has no rights of its own: its owner is whoever wrote its query, and
+// only limits what stored statements read through it. But a view must not gain an administrator's rights because
+// SQL SECURITY DEFINER was forgotten once and then added again.
+func (d *ddlHandler) keepsOwner(n *sqlparse.CreateView, old *schema.Table) bool {
+	rights := d.exec.guard.Rights()
+	handsOutData := n.Definer || rights.Policy().IsGranted(old)
+	return old.Definer || handsOutData && old.Owner != "" && rights.Can(access.Administer) == nil
 }

@@ -112,6 +112,9 @@ func (s *execution) dispatch(stmt sqlparse.Statement) (_ *Result, err error) {
 		return nil, err
 	}
 
+	if err := s.applyNamedOwner(stmt); err != nil {
+		return nil, err
+	}
 	if err := s.useTransactionSnapshot(stmt); err != nil {
 		return nil, err
 	}
@@ -163,6 +166,9 @@ func (s *execution) dispatch(stmt sqlparse.Statement) (_ *Result, err error) {
 	if err := s.trail.beforeChange(stmt); err != nil {
 		return nil, err
 	}
+	if err := s.applyPrecondition(stmt); err != nil {
+		return nil, err
+	}
 	return s.runWrite(stmt)
 }
 
@@ -199,6 +205,8 @@ func (s *execution) dispatchWrite(stmt sqlparse.Statement) (*Result, error) {
 			return newDDL(s).createSummary(n)
 		}
 		return newDDL(s).createView(n)
+	case *sqlparse.AlterOwner:
+		return newDDL(s).alterOwner(n)
 	case *sqlparse.RefreshView:
 		return newDDL(s).refreshSummary(n)
 	case *sqlparse.RefreshTable:

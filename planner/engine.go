@@ -54,6 +54,8 @@ type Config struct {
 	// Retired reports whether a delivery has left with its period. If it is nil, none has.
 	Retired func(*catalog.Snapshot, *catalog.Delivery) bool
 	Logger  *slog.Logger // nil discards
+
+	CheckDefinition DefinitionCheck // nil: any user can be given any endpoint or schedule
 }
 
 // Engine runs statements.
@@ -79,6 +81,8 @@ type Engine struct {
 	retired    func(*catalog.Snapshot, *catalog.Delivery) bool
 	writer     Writer
 	peers      Peers
+
+	checkDefinition DefinitionCheck
 }
 
 // New returns an Engine.
@@ -98,6 +102,8 @@ func New(c Config) *Engine {
 		usage: c.Usage, results: resultcache.New[*cachedQuery](c.Limits.CacheBytes),
 		temporary:  temporary.NewPool(c.Limits.TemporaryBytes),
 		statistics: &statsCache{files: c.Statistics, segments: map[schema.ID]map[uint32]segmentColumn{}},
+
+		checkDefinition: c.CheckDefinition,
 	}
 }
 

@@ -52,7 +52,10 @@ func (r *releaseRun) prepareCreate() (err error) {
 	if err = cmp.Or(saved.CanDefine(s.guard.Rights()), err); err != nil {
 		return err
 	}
-	r.table.Traits = schema.Traits{Database: n.Table.Database, Owner: s.principal.UserID, Private: true, Release: true}
+	r.table.Traits = schema.Traits{Database: n.Table.Database, Private: true, Release: true}
+	if r.table.Owner, err = s.nextOwner(nil); err != nil {
+		return err
+	}
 	r.text, r.query = s.req.SQL, n.Query
 	r.state.Definition = summary.Definition{Query: n.Text, Zone: s.req.Zone, Database: s.req.CurrentDatabase()}
 	r.state.Rule = cmp.Or(n.Rule, release.DefaultRule)
@@ -81,13 +84,9 @@ func (r *releaseRun) prepareAlter() error {
 	if r.state, err = summary.LoadRelease(s.snap, t); err != nil {
 		return err
 	}
-	stmt, err := sqlparse.Parse(r.state.Query)
-	q, ok := stmt.(sqlparse.Query)
-	if err != nil || !ok {
-		return errs.New(errs.Corrupt, "corrupt-definition", "the query of %q cannot be read", t.Name)
-	}
-	r.text, r.query = r.state.Query, q
-	return nil
+	r.text = r.state.Query
+	r.query, err = parseStoredQuery(t, r.text)
+	return err
 }
 
 // checkReleaseOwner guards the query, the number of hidden cells, and new draws of the noise. Managing the release is
@@ -97,7 +96,8 @@ func checkReleaseOwner(rights *access.Rights, t *schema.Table) error {
 		return err
 	}
 	return errs.New(errs.Denied, "access-denied", "only its owner or an administrator can change release %q or see "+
-		"its definition", t.Name)
+		"its definition", t.Name).
+		WithHint("an administrator can hand it over with %s", saved.ObjectOf(rights.Policy(), t).AlterOwner("name"))
 }
 
 func (s *execution) findRelease(name sqlparse.TableName) (*schema.Table, error) {

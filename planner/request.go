@@ -50,6 +50,9 @@ type Request struct {
 	// TestNoise replaces the secret noise of a release. Only tests set it: who knows it can subtract it.
 	TestNoise rand.Source
 
+	Owner   string // of the view, release or function that the statement defines; see saved.NextOwner
+	IfMatch string // unless empty, ETags of which the definition that the statement changes must have one
+
 	Filters []Filter
 	// RowsBehind, unless nil, asks for the rows from which a SELECT computes the group with these values, by the names
 	// of its result's columns. A nil value is NULL.

@@ -35,7 +35,12 @@ func (d *ddlHandler) createSummary(n *sqlparse.CreateView) (*Result, error) {
 			return nil, s.withPosition(err, n.Pos, 0)
 		}
 
-		t.Summary, t.Owner = true, s.principal.UserID
+		if s.req.Owner != "" {
+			if err := s.checkRefresher(&t); err != nil {
+				return nil, err
+			}
+		}
+
 		r := &refresh{exec: s, table: t, text: s.req.SQL, query: n.Query, defines: true}
 		r.before.Definition = summary.Definition{
 			Query: n.Text, Columns: n.Columns, Zone: s.req.Zone,
@@ -56,15 +61,30 @@ func (d *ddlHandler) summaryToDefine(n *sqlparse.CreateView) (t schema.Table, er
 	_, isView := s.snap.View(n.Name)
 	switch {
 	case !isTable && !isView:
-		t, err = tables.New(n.Name)
-		t.Database = n.Database
+		if t, err = tables.New(n.Name); err != nil {
+			return t, err
+		}
+		t.Database, t.Summary = n.Database, true
+		t.Owner, err = s.nextOwner(nil)
 		return t, err
 	case isView || !old.Summary || !n.Replace || !rights.SeesTable(old):
 		return t, s.errorf(n.Pos, errs.Conflict, "table-exists", 1050, "%q already exists", n.Name)
 	}
 
-	// Its new owner can read its history.
-	return *old, cmp.Or(s.guard.CanManage(old), s.guard.Access(old).Refusal, s.guard.CanRedefine(old))
+	t = *old
+	t.Owner, err = s.nextOwner(old)
+	return t, cmp.Or(s.guard.CanManage(old), s.guard.Access(old).Refusal, s.guard.CanRedefine(old), err)
+}
+
+// checkRefresher refuses an owner in whose name a materialized view could not be refreshed.
+func (s *execution) checkRefresher(t *schema.Table) error {
+	policy := s.guard.Rights().Policy()
+	o := saved.ObjectOf(policy, t)
+	err := policy.For(o.Owner.Principal()).CanOn(access.Manage, t)
+	if e := errs.As(err); e != nil {
+		err = e.WithHint("a materialized view is refreshed in its owner's name; choose a user who manages it")
+	}
+	return cmp.Or(o.CheckOwner(policy), err)
 }
 
 func (d *ddlHandler) refreshSummary(n *sqlparse.RefreshView) (*Result, error) {
@@ -78,17 +98,30 @@ func (d *ddlHandler) refreshSummary(n *sqlparse.RefreshView) (*Result, error) {
 			return nil, s.withPosition(err, n.View.Pos, 0)
 		}
 
-		state, err := summary.Load(s.snap, t)
-		if err != nil {
-			return nil, err
-		}
-		stmt, err := sqlparse.Parse(state.Query)
-		q, ok := stmt.(sqlparse.Query)
-		if err != nil || !ok {
-			return nil, errs.New(errs.Corrupt, "corrupt-definition", "the query of %q cannot be read", t.Name)
-		}
-		return (&refresh{exec: s, table: *t, before: state, text: state.Query, query: q}).run()
+		return s.refreshStored(t)
 	})
+}
+
+// refreshStored brings a materialized view up to date, with t as its definition.
+func (s *execution) refreshStored(t *schema.Table) (*Result, error) {
+	state, err := summary.Load(s.snap, t)
+	if err != nil {
+		return nil, err
+	}
+	q, err := parseStoredQuery(t, state.Query)
+	if err != nil {
+		return nil, err
+	}
+	return (&refresh{exec: s, table: *t, before: state, text: state.Query, query: q}).run()
+}
+
+func parseStoredQuery(t *schema.Table, text string) (sqlparse.Query, error) {
+	stmt, err := sqlparse.Parse(text)
+	q, ok := stmt.(sqlparse.Query)
+	if err != nil || !ok {
+		return nil, errs.New(errs.Corrupt, "corrupt-definition", "the query of %q cannot be read", t.Name)
+	}
+	return q, nil
 }
 
 // untilCommitted runs a refresh on the cluster's newest snapshot, and again if another one overtakes it.

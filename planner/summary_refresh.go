@@ -46,7 +46,7 @@ func (r *refresh) run() (*Result, error) {
 	if !actsForOwner(r.caller, &r.table) {
 		s.warnings = warnings
 		s.footprint.restricted = true
-		if err != nil {
+		if err != nil && codeOf(err) != "owner-gone" {
 			return nil, errs.New(errs.KindOf(err), codeOf(err), "%q could not be refreshed", r.table.Name).
 				WithHint("its owner or an administrator sees the reason")
 		}
@@ -96,7 +96,7 @@ func (s *execution) asOwnerOf(t *schema.Table, def summary.Definition, text stri
 	}
 	defer func(was execution) {
 		s.ctx, s.req, s.env = was.ctx, was.req, was.env
-		s.guard, s.session, s.overridden = was.guard, was.session, was.overridden
+		s.session, s.overridden = was.session, was.overridden
 	}(*s)
 
 	req := *s.req
@@ -112,9 +112,19 @@ func (s *execution) asOwnerOf(t *schema.Table, def summary.Definition, text stri
 	s.req, s.overridden = &req, nil
 
 	s.session = &sessions.State{}
-	policy := caller.Policy()
-	s.guard = guard.New(policy.For(saved.OwnerOf(policy, t).Principal()), s.snap)
-	return fn()
+	return s.withRightsOf(saved.ObjectOf(caller.Policy(), t), fn)
+}
+
+// withRightsOf runs fn with the rights of an object's owner.
+func (s *execution) withRightsOf(o saved.Object, fn func() error) error {
+	caller, policy := s.guard, s.guard.Rights().Policy()
+	if err := o.CheckOwner(policy); err != nil {
+		return err
+	}
+
+	defer func() { s.guard = caller }()
+	s.guard = guard.New(policy.For(o.Owner.Principal()), s.snap)
+	return o.Owner.Explain(caller.Rights(), fn())
 }
 
 func (r *refresh) compute() error {
@@ -216,7 +226,8 @@ func (r *refresh) define(tree logical.Node) error {
 
 	r.cmd.Table, r.cmd.Expect = *t, t.Version
 	old, exists := snap.TableByID(t.ID)
-	if exists && old.Traits == t.Traits && slices.Equal(old.Columns, t.Columns) {
+	unchanged := exists && old.Traits == t.Traits && slices.Equal(old.Columns, t.Columns)
+	if unchanged && !r.defines { // another query is another version, even with the same columns
 		return nil
 	}
 	if exists {

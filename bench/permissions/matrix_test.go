@@ -75,6 +75,7 @@ var matrix = map[string]string{
 	"DROP DATABASE IF EXISTS d":                "",
 	"ALTER SOURCE H1 WITH MAX_STORAGE_BYTES 1": "",
 	"SELECT * FROM quotas":                     everybody,
+	"ALTER VIEW people OWNER TO the_steward":   "",
 	"CREATE ROLE r":                            "",
 	"GRANT administrator TO the_steward":       "",
 	"REVOKE analyst FROM the_analyst":          "",

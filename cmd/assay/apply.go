@@ -50,7 +50,7 @@ one that only the cluster has.`,
 		if options.DropData && !options.Prune {
 			return cli.Usagef("--drop-data needs --prune")
 		}
-		plan, err := definitions.NewPlan(ctx, serverOf(c, ac.remote), args[0], options)
+		plan, err := definitions.NewPlan(ctx, serverOf(c), args[0], options)
 		if err != nil {
 			return fmt.Errorf("%w\nnothing was changed", err)
 		}
@@ -101,8 +101,7 @@ func startScratch(ctx context.Context) (_ definitions.Server, stop func(), err e
 	server := definitions.Server{}
 	select {
 	case address := <-ready:
-		server.As = func(token string) (*client.Client, error) { return client.New(address, token) }
-		server.Client, err = server.As(token)
+		server.Client, err = client.New(address, token)
 	case <-ended:
 		err = failure
 	}

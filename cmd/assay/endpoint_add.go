@@ -27,7 +27,7 @@ type endpointFlags struct {
 func (ec endpointCmd) addCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "add NAME",
-		Short: "Create or replace an endpoint, and become its owner",
+		Short: "Create or replace an endpoint",
 		Args:  cobra.ExactArgs(1),
 		Example: `  assay endpoint add counts --param 'tests:VARCHAR[]' --default tests=GLU \
     --sql 'SELECT test, COUNT(*) FROM labs WHERE test IN (:tests) GROUP BY 1'

@@ -29,7 +29,7 @@ policies and masks as YAML files that assay apply reads. It needs an administrat
 Files of an earlier export in DIR are replaced, or deleted if their definitions are gone.`,
 		Example: "  assay export definitions",
 		RunE: ec.remote.Run(func(ctx context.Context, c *client.Client, args []string) error {
-			n, err := definitions.Export(ctx, serverOf(c, ec.remote), args[0])
+			n, err := definitions.Export(ctx, serverOf(c), args[0])
 			if err == nil {
 				fmt.Fprintf(ec.term.Err, "exported %s to %s\n", plural.Count(n, "definition"), args[0])
 			}
@@ -38,6 +38,6 @@ Files of an earlier export in DIR are replaced, or deleted if their definitions 
 	}
 }
 
-func serverOf(c *client.Client, remote *cli.Remote) definitions.Server {
-	return definitions.Server{Client: c, As: remote.ClientWith, Warn: c.OnWarning}
+func serverOf(c *client.Client) definitions.Server {
+	return definitions.Server{Client: c, Warn: c.OnWarning}
 }

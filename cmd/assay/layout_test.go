@@ -37,7 +37,8 @@ var innerFloors = map[string][]string{
 		"access/password btree catalog/packed logstore",
 		"catalog",
 		"access catalog/catalogtest consensus loss placement tables",
-		"access/fair access/permit audit erasure measure saved sources usage",
+		"access/fair access/permit audit erasure measure sources usage",
+		"saved",
 		"summary",
 	},
 	"planner": {

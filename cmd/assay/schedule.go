@@ -83,7 +83,7 @@ func (sc scheduleCmd) addCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "add NAME SQL (--cron EXPRESSION | --on-delivery TABLE | --on-period-complete TABLE)",
 		Aliases: []string{"create"},
-		Short:   "Create or replace a schedule, which runs with your rights",
+		Short:   "Create or replace a schedule, which runs with its owner's rights",
 		Args:    cobra.ExactArgs(2),
 		Example: `  assay schedule add nightly 'REFRESH MATERIALIZED VIEW top' --cron '30 2 * * *' --tz Europe/Vienna
   assay schedule add extract 'SELECT * FROM labs WHERE _period = :period' \

@@ -22,10 +22,17 @@ type Function struct {
 
 // Ownership names the user whose rights a definition has, or who alone sees a private table.
 type Ownership struct {
-	Kind          string `json:"kind"` // table, view, materialized_view, function, endpoint or schedule
+	Kind          string `json:"kind"` // such as table, materialized_view or endpoint
 	Name          string `json:"name"`
 	Owner         string `json:"owner,omitempty"` // absent if that user was dropped
 	Administrator bool   `json:"administrator,omitempty"`
+	RunsAsOwner   bool   `json:"runs_as_owner,omitempty"` // it stops when its owner is dropped
+	ETag          string `json:"etag,omitempty"`
+}
+
+// OwnerChange gives an object to another user.
+type OwnerChange struct {
+	Owner string `json:"owner"`
 }
 
 // Release is the definition of a table of protected counts.

@@ -25,7 +25,7 @@ func (c *Client) Endpoint(ctx context.Context, name string) (e api.Endpoint, err
 	return e, err
 }
 
-// PutEndpoint creates or replaces an endpoint. The caller becomes its owner.
+// PutEndpoint creates or replaces an endpoint. One that exists keeps its owner.
 func (c *Client) PutEndpoint(ctx context.Context, name string, body saved.Endpoint) (e api.Endpoint, err error) {
 	err = c.Call(ctx, http.MethodPut, endpointPath(name), body, &e)
 	return e, err

@@ -80,7 +80,7 @@ func (r *ScheduleRun) Ended() bool { return !r.EndedAt.IsZero() }
 
 func schedulePath(name string) string { return "/v1/schedules/" + url.PathEscape(name) }
 
-// PutSchedule creates or replaces a schedule, which then runs with the caller's rights.
+// PutSchedule creates or replaces a schedule, which runs with its owner's rights.
 func (c *Client) PutSchedule(ctx context.Context, name string, spec ScheduleSpec) (*Schedule, error) {
 	out := &Schedule{}
 	return out, c.Call(ctx, http.MethodPut, schedulePath(name), spec, out)

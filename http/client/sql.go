@@ -40,6 +40,8 @@ type Statement struct {
 	Filters []api.Filter
 	// CompleteOnly keeps just the hospitals that delivered throughout the periods that a query covers.
 	CompleteOnly bool
+	// Owner is the user for whom an administrator creates a view, a release or a function.
+	Owner string
 }
 
 // Summary is the metadata of a result.
@@ -61,6 +63,9 @@ func (c *Client) Run(ctx context.Context, st Statement, w io.Writer) (*Summary, 
 
 	if st.Database != "" {
 		values.Set("database", st.Database)
+	}
+	if st.Owner != "" {
+		values.Set("owner", st.Owner)
 	}
 	if st.TimeZone != "" {
 		values.Set("tz", st.TimeZone)

@@ -195,6 +195,10 @@ func (c *consortium) create(kind string) string {
 		}
 	case "endpoint":
 		c.as("h1").expect("PUT /v1/endpoints/"+name+` {"sql":"SELECT COUNT(*) FROM labs"}`, 201, "")
+	case "view":
+		c.administer("POST /v1/sql CREATE VIEW " + name + " AS SELECT crp FROM labs")
+	case "function":
+		c.administer("POST /v1/sql CREATE FUNCTION " + name + "() RETURN 1")
 	case "dashboard":
 		c.as("h1").expect("PUT /v1/dashboards/"+name+` {"cards":[{"sql":"SELECT COUNT(*) FROM labs"}]}`, 201, "")
 	case "hospital":

@@ -117,7 +117,7 @@ func (h dashboardHandlers) put(w http.ResponseWriter, r *http.Request) error {
 	}
 	d, created, err := h.store.Put(h.withOwner(r, body.Owner), name, body.Dashboard, pre)
 	if err != nil {
-		return withPreconditionStatus(err)
+		return err
 	}
 	return writeDashboard(w, r, d, created)
 }
@@ -136,7 +136,7 @@ func (h dashboardHandlers) withOwner(r *http.Request, owner string) context.Cont
 }
 
 func (h dashboardHandlers) remove(w http.ResponseWriter, r *http.Request) error {
-	return writeDone(w, withPreconditionStatus(h.store.Delete(r.Context(), r.PathValue("name"), preconditionOf(r))))
+	return writeDone(w, h.store.Delete(r.Context(), r.PathValue("name"), preconditionOf(r)))
 }
 
 func (h dashboardHandlers) share(w http.ResponseWriter, r *http.Request) error {

@@ -1,7 +1,7 @@
 package server
 
 import (
-	"encoding/json"
+	"fmt"
 	"net/http"
 	"slices"
 	"strings"
@@ -9,13 +9,20 @@ import (
 	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/http/server/gate"
 	"github.com/assaydb/assay/http/server/trail"
+	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/saved"
 	"github.com/assaydb/assay/raft/summary"
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/schema"
 )
 
 // definitionHandlers serves what an export needs and SQL does not show.
-type definitionHandlers struct{ catalog Catalog }
+type definitionHandlers struct {
+	catalog Catalog
+	engine  Engine
+}
 
 func (h definitionHandlers) routes() []route {
 	return []route{
@@ -47,13 +54,22 @@ func (h definitionHandlers) routes() []route {
 			responses: okJSON[api.Page[api.Function]]("a page of functions"),
 		},
 		{
-			method: "GET", path: "/v1/owners", handle: paginated(h.listOwners),
-			id: "listOwners", tag: "access",
-			summary: "List the private tables of users, and what runs with their rights",
-			rule:    gate.Needs(access.Administer), audit: trail.Refusals,
-			params:    pageParams(),
+			method: "GET", path: "/v1/views/{name}", handle: h.getView,
+			id: "getView", tag: "tables",
+			summary: "Get the definition of a view or materialized view that the caller manages",
+			rule:    gate.Needs(access.Manage), audit: trail.Refusals,
+			versioned: true,
 			request:   noBody(),
-			responses: okJSON[api.Page[api.Ownership]]("a page of definitions with their owners"),
+			responses: okJSON[api.View]("the view"),
+		},
+		{
+			method: "GET", path: "/v1/functions/{name}", handle: h.getFunction,
+			id: "getFunction", tag: "tables",
+			summary: "Get the definition of a stored function that the caller manages",
+			rule:    gate.Needs(access.Manage), audit: trail.Refusals,
+			versioned: true,
+			request:   noBody(),
+			responses: okJSON[api.Function]("the function"),
 		},
 	}
 }
@@ -61,34 +77,81 @@ func (h definitionHandlers) routes() []route {
 func (h definitionHandlers) listViews(w http.ResponseWriter, r *http.Request) error {
 	snap := h.catalog.Snapshot()
 	var views []api.View
-	for _, t := range snap.Views() {
-		v := api.View{
-			Name: t.Name, SQL: t.View.Query, QueryColumns: t.View.Names, Definer: t.Definer, Database: t.DatabaseName(),
+	for _, t := range slices.Concat(snap.Views(), snap.Tables()) {
+		if !t.IsView() && !t.Summary {
+			continue
 		}
-		for _, c := range t.Columns {
-			v.Columns = append(v.Columns, c.Name)
-		}
-		if slices.Equal(v.Columns, v.QueryColumns) {
-			v.Columns = nil
+		v, err := describeView(snap, t)
+		if err != nil {
+			return err
 		}
 		views = append(views, v)
 	}
 
-	for _, t := range snap.Tables() {
-		if !t.Summary {
-			continue
-		}
-		s, err := summary.Load(snap, t)
-		if err != nil {
-			return err
-		}
-		views = append(views, api.View{
-			Name: t.Name, SQL: s.Query, Columns: s.Columns, Materialized: true, Database: s.Database, TimeZone: s.Zone,
-		})
-	}
-
 	slices.SortFunc(views, func(a, b api.View) int { return strings.Compare(a.Name, b.Name) })
 	return writePage(w, r, slices.Values(views), func(v api.View) string { return v.Name }, asIs)
+}
+
+func describeView(snap *catalog.Snapshot, t *schema.Table) (api.View, error) {
+	if t.Summary {
+		s, err := summary.Load(snap, t)
+		return api.View{
+			Name: t.Name, SQL: s.Query, Columns: s.Columns, Materialized: true, Database: s.Database, TimeZone: s.Zone,
+		}, err
+	}
+
+	v := api.View{
+		Name: t.Name, SQL: t.View.Query, QueryColumns: t.View.Names, Definer: t.Definer, Database: t.DatabaseName(),
+	}
+	for _, c := range t.Columns {
+		v.Columns = append(v.Columns, c.Name)
+	}
+	if slices.Equal(v.Columns, v.QueryColumns) {
+		v.Columns = nil
+	}
+	return v, nil
+}
+
+// getView leaves it to SHOW CREATE VIEW whether the caller may read the query, since that depends on its tables.
+func (h definitionHandlers) getView(w http.ResponseWriter, r *http.Request) error {
+	snap, name := h.catalog.Snapshot(), callerOf(r).TableName(r.PathValue("name"))
+	unknown := errs.New(errs.NotFound, "unknown-table", "there is no view %q", name)
+	t, ok := snap.View(name)
+	if !ok {
+		t, ok = snap.Table(name)
+		ok = ok && t.Summary
+	}
+	if !ok || callerOf(r).CanOn(access.Manage, t) != nil {
+		return access.ConcealIf(ok, unknown)
+	}
+
+	show := fmt.Sprintf("SHOW CREATE VIEW `%s`.`%s`", t.DatabaseName(), t.LocalName())
+	res, err := h.engine.Query(r.Context(), &planner.Request{SQL: show, ReadOnly: true})
+	if errs.Is(err, errs.NotFound) {
+		return unknown
+	} else if err != nil {
+		return err
+	}
+	defer res.Close()
+
+	v, err := describeView(snap, t)
+	if err != nil {
+		return err
+	}
+	tag, _ := snap.ETag(catalog.Address{Name: t.Name})
+	w.Header().Set("ETag", tag)
+	return writeJSON(w, http.StatusOK, v)
+}
+
+func (h definitionHandlers) getFunction(w http.ResponseWriter, r *http.Request) error {
+	f, err := saved.FunctionIn(h.catalog.Snapshot(), r.PathValue("name"))
+	if f == nil || !f.ManagedBy(callerOf(r).Rights) {
+		return access.ConcealIf(f != nil, access.Function.ErrUnknown(r.PathValue("name")))
+	} else if err != nil {
+		return err
+	}
+	w.Header().Set("ETag", f.ETag())
+	return writeJSON(w, http.StatusOK, api.Function{Name: f.Name, Function: f.Body})
 }
 
 func (h definitionHandlers) listReleases(w http.ResponseWriter, r *http.Request) error {
@@ -117,45 +180,6 @@ func (h definitionHandlers) listFunctions(*http.Request) (items []keyedItem) {
 	for key := range snap.Records(access.Function.RecordKind()).Prefix("") {
 		if f, err := saved.FunctionIn(snap, key); err == nil {
 			items = append(items, keyedItem{key, api.Function{Name: f.Name, Function: f.Body}})
-		}
-	}
-	return items
-}
-
-func (h definitionHandlers) listOwners(r *http.Request) (items []keyedItem) {
-	snap, policy := h.catalog.Snapshot(), callerOf(r).Rights.Policy()
-	users := map[string]*access.User{}
-	for _, u := range policy.Users() {
-		users[u.ID] = u
-	}
-	add := func(kind, name, userID string) {
-		o := api.Ownership{Kind: kind, Name: name}
-		if u, ok := users[userID]; ok {
-			o.Owner, o.Administrator = u.Name, policy.For(u.Principal()).Can(access.Administer) == nil
-		}
-		if userID != "" {
-			items = append(items, keyedItem{kind + "/" + name, o})
-		}
-	}
-
-	for _, t := range slices.Concat(snap.Tables(), snap.Views()) {
-		switch {
-		case t.Summary:
-			add("materialized_view", t.Name, t.Owner)
-		case t.Release:
-			add("release", t.Name, t.Owner)
-		case t.Definer:
-			add("view", t.Name, t.Owner)
-		case t.Private:
-			add("table", t.Name, t.Owner)
-		}
-	}
-	for _, kind := range []access.DefinitionKind{access.Function, access.Endpoint, "schedule", access.Dashboard} {
-		for _, body := range snap.Records(kind.RecordKind()).Prefix("") {
-			var d saved.Header
-			if json.Unmarshal([]byte(body), &d) == nil {
-				add(string(kind), d.Name, d.Owner.UserID)
-			}
 		}
 	}
 	return items

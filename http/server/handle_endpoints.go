@@ -104,7 +104,7 @@ func (h endpointHandlers) put(w http.ResponseWriter, r *http.Request) error {
 
 	d, created, err := h.store.Put(r.Context(), r.PathValue("name"), body.Endpoint, preconditionOf(r))
 	if err != nil {
-		return withPreconditionStatus(err)
+		return err
 	}
 	if created {
 		return writeEndpoint(w, r, http.StatusCreated, d)
@@ -122,7 +122,7 @@ func (h endpointHandlers) check(r *http.Request, e *saved.Endpoint) error {
 }
 
 func (h endpointHandlers) remove(w http.ResponseWriter, r *http.Request) error {
-	return writeDone(w, withPreconditionStatus(h.store.Delete(r.Context(), r.PathValue("name"), preconditionOf(r))))
+	return writeDone(w, h.store.Delete(r.Context(), r.PathValue("name"), preconditionOf(r)))
 }
 
 func writeEndpoint(w http.ResponseWriter, r *http.Request, status int, d endpoint.Definition) error {

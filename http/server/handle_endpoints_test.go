@@ -141,7 +141,9 @@ func TestEndpointWithOwnersRights(t *testing.T) {
 	c.as("narrow").expect("GET /v1/q/e.json", 403, "cannot narrow")
 
 	c.administer("DELETE /v1/users/the-analyst")
-	nobody.expect("GET /v1/q/e.json", 403, "can no longer run it")
+	nobody.expect("GET /v1/q/e.json", 403, "ALTER ENDPOINT e OWNER TO")
+	c.as("file").expect(`PUT /v1/endpoints/e {"run_as":"owner","sql":"SELECT 1"}`, 403, "ALTER ENDPOINT e OWNER TO")
+	c.administer("POST /v1/sql ALTER ENDPOINT e OWNER TO 'the-steward'")
 
 	for expression, status := range map[string]int{"SUM(patient + 0)": 200, "COUNT(JSON_EXTRACT('1', patient))": 422} {
 		c.administer(`PUT /v1/endpoints/e {"run_as":"owner","sql":"SELECT ` + expression + ` AS n FROM labs"}`)

@@ -113,7 +113,7 @@ func (h scheduleHandlers) list(w http.ResponseWriter, r *http.Request) error {
 
 func writeSchedule(w http.ResponseWriter, status int, v schedule.View, err error) error {
 	if err != nil {
-		return withPreconditionStatus(err)
+		return err
 	}
 	w.Header().Set("ETag", v.ETag)
 	return writeJSON(w, status, v)
@@ -138,7 +138,7 @@ func (h scheduleHandlers) put(w http.ResponseWriter, r *http.Request) error {
 }
 
 func (h scheduleHandlers) remove(w http.ResponseWriter, r *http.Request) error {
-	return writeDone(w, withPreconditionStatus(h.schedules.Delete(r.Context(), r.PathValue("name"), preconditionOf(r))))
+	return writeDone(w, h.schedules.Delete(r.Context(), r.PathValue("name"), preconditionOf(r)))
 }
 
 func (h scheduleHandlers) setPaused(paused bool) handlerFunc {

@@ -17,6 +17,7 @@ import (
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/access/permit"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/saved"
 	"github.com/assaydb/assay/raft/tables"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
@@ -145,7 +146,10 @@ func (h tableHandlers) put(w http.ResponseWriter, r *http.Request) error {
 	}
 
 	def := definitionOf(&body.TableDefinition)
-	def.Inferred, def.Private, def.Owner = body.Inferred, body.Private, callerOf(r).Rights.Principal().UserID
+	def.Inferred, def.Private = body.Inferred, body.Private
+	if def.Owner, err = h.firstOwner(r, body.Private); err != nil {
+		return err
+	}
 	def.Administrator = callerOf(r).Can(access.Administer) == nil
 	created, err := tables.Put(r.Context(), h.catalog, name, def)
 	if err != nil {
@@ -163,6 +167,19 @@ func (h tableHandlers) put(w http.ResponseWriter, r *http.Request) error {
 		status = http.StatusCreated
 	}
 	return writeJSON(w, status, describeTable(r, snap, t))
+}
+
+// firstOwner returns the ID of the user whose a new private table is.
+func (h tableHandlers) firstOwner(r *http.Request, private bool) (string, error) {
+	owner, err := saved.NextOwner(r.Context(), callerOf(r).Rights, nil)
+	if err != nil || saved.NamedOwner(r.Context()) == "" {
+		return owner.UserID, err
+	}
+	if t, exists := h.catalog.Snapshot().Table(r.PathValue("t")); !private || exists && t.Owner != owner.UserID {
+		return "", errs.New(errs.Invalid, "bad-parameter", "owner= is only for a new private table").
+			WithHint("ALTER TABLE name OWNER TO name hands over one that exists")
+	}
+	return owner.UserID, nil
 }
 
 func (h tableHandlers) drop(w http.ResponseWriter, r *http.Request) error {

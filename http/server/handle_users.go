@@ -9,6 +9,7 @@ import (
 	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/http/server/gate"
 	"github.com/assaydb/assay/http/server/trail"
+	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/sources"
 	"github.com/assaydb/assay/storage/errs"
@@ -54,7 +55,7 @@ func (h accountHandlers) userRoutes() []route {
 		{
 			method: "DELETE", path: "/v1/users/{name}", handle: h.dropUser,
 			id: "dropUser", tag: "access",
-			summary: "Remove a user with its grants, tokens and sessions",
+			summary: "Remove a user with its grants, tokens and sessions; warnings name what stops",
 			rule:    gate.Needs(access.Administer), audit: trail.Urgent,
 			request:   noBody(),
 			responses: []response{{204, noBody(), "done"}},
@@ -170,7 +171,7 @@ func setIfGiven[T any](field, given *T) {
 }
 
 func (h accountHandlers) dropUser(w http.ResponseWriter, r *http.Request) error {
-	return writeDone(w, h.edit(r, func(e *access.Edit) error { return e.DropUser(r.PathValue("name")) }))
+	return writeDone(w, h.apply(w, r, &sqlparse.DropAccount{Names: []string{r.PathValue("name")}}))
 }
 
 func (h accountHandlers) showUser(u *access.User) api.User {

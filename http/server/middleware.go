@@ -85,7 +85,7 @@ func (s *Server) dispatch(rt route, state *requestState, r *http.Request) (err e
 	if err := state.trail.Begin(r, state.relayed); err != nil {
 		return err
 	}
-	return s.respondMetered(rt, state, r)
+	return withPreconditionStatus(s.respondMetered(rt, state, r))
 }
 
 // respond forwards an admitted request, replays its earlier response or runs its handler.

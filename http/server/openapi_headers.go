@@ -34,6 +34,8 @@ func describeResponseHeaders(rt route, status int) object {
 		names = []string{
 			api.SessionHeader, api.QueryIDHeader, api.CatalogIndexHeader, api.WarningHeader, api.CacheHeader,
 		}
+	case rt.versioned:
+		names = []string{"ETag"}
 	case slices.Contains(rt.headers, "Range"):
 		names = []string{"ETag", "Content-Range"}
 	}

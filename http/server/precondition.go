@@ -3,7 +3,10 @@ package server
 import (
 	"net/http"
 
+	"github.com/assaydb/assay/http/server/gate"
 	"github.com/assaydb/assay/http/server/problem"
+	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/saved"
 )
 
@@ -18,4 +21,75 @@ func withPreconditionStatus(err error) error {
 		return problem.StatusError{Status: http.StatusPreconditionFailed, Err: err}
 	}
 	return err
+}
+
+// withVersions gives an ETag to every definition that has an address, and lets each change depend on it. Those of
+// package saved count their versions, and their handlers pass it the same headers.
+func withVersions(routes []route, cat access.Catalog) []route {
+	addresses := definitionAddresses()
+	writers := map[string]gate.Rule{}
+	for _, rt := range routes {
+		if rt.method != http.MethodGet {
+			writers[rt.path] = rt.rule
+		}
+	}
+
+	for i := range routes {
+		rt := &routes[i]
+		v := versioned{catalog: cat, locate: addresses[rt.path], writer: writers[rt.path], next: rt.handle}
+		if v.locate == nil {
+			continue
+		}
+		rt.handle, rt.versioned = v.read, true
+		if rt.method != http.MethodGet {
+			rt.handle, rt.headers = v.write, append(rt.headers, "If-Match", "If-None-Match")
+		}
+	}
+	return routes
+}
+
+// versioned wraps one handler of a definition.
+type versioned struct {
+	catalog access.Catalog
+	locate  locator
+	writer  gate.Rule // who may change the definition
+	next    handlerFunc
+}
+
+// read takes the ETag before the handler reads, so it is never newer than the answer. Only those who may change the
+// definition get it: others may see just a part, and could test guesses at the rest.
+func (v versioned) read(w http.ResponseWriter, r *http.Request) error {
+	snap := v.catalog.Snapshot()
+	if address, ok := v.locate(r, snap); ok && v.writer(callerOf(r), r.PathValue("t")) == nil {
+		tag, _ := snap.ETag(address)
+		w.Header().Set("ETag", tag)
+	}
+	return v.next(w, r)
+}
+
+// write checks the headers before the handler does anything. The catalog checks again as it stores the definition.
+func (v versioned) write(w http.ResponseWriter, r *http.Request) error {
+	pre := preconditionOf(r)
+	conditional := pre != saved.Precondition{}
+	if conditional {
+		if err := v.catalog.Barrier(r.Context()); err != nil {
+			return err
+		}
+	}
+	snap := v.catalog.Snapshot()
+	address, ok := v.locate(r, snap)
+	if !ok {
+		return v.next(w, r) // which says that there is no such table
+	}
+
+	if address.List && pre.IfNoneMatch == "*" { // it means the new item, which is never put in another's place
+		pre.IfNoneMatch = ""
+	}
+	tag, exists := snap.ETag(address)
+	if err := pre.Check(tag, exists || address.List, "the definition"); err != nil {
+		return err
+	}
+	condition := &catalog.Condition{Address: address, ETag: tag, Enforced: conditional}
+	stateOf(r).version = condition
+	return v.next(w, r.WithContext(catalog.WithCondition(r.Context(), condition)))
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/assaydb/assay/planner/quota"
 	"github.com/assaydb/assay/planner/sessions"
 	"github.com/assaydb/assay/raft/access/permit"
+	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/expr"
 )
@@ -46,6 +47,8 @@ type requestState struct {
 	warnings expr.Warnings // raised below the handler, such as by a late mirror; a statement collects its own
 	changed  bool          // a statement changed something, so no limit may withhold its response
 
+	version *catalog.Condition // of the definition that the request changes, if any
+
 	conditions []func(permit.Caller) error // see sendWhile
 }
 
@@ -54,6 +57,9 @@ func (state *requestState) Unwrap() http.ResponseWriter { return state.ResponseW
 func (state *requestState) WriteHeader(status int) {
 	if status >= 200 && state.status == 0 {
 		state.status = status
+		if state.version != nil && status < http.StatusMultipleChoices {
+			state.Header().Set("ETag", state.version.ETag)
+		}
 		for _, w := range state.warnings.Since(0) {
 			state.Header().Add(api.WarningHeader, warningText(planner.WarningOf(w)))
 		}

@@ -38,6 +38,7 @@ type route struct {
 	privatePath bool       // the path may hold a secret, so it stays out of the audit log
 	session     bool       // reads the client's SQL session
 	readable    bool       // errors are plain text if the client asks for that
+	versioned   bool       // it answers with the ETag of a definition
 	nodeLocal   relay.Kind // if set, the request is forwarded to the node that owns the resource
 
 	endpointTokens bool     // a token that is only for endpoints may use it

@@ -22,7 +22,8 @@ func (s *Server) routes() []route {
 			catalog: d.Catalog, loader: d.Loader, node: d.Node, jobs: d.Jobs, roots: s.cfg.Locations,
 		}.routes(),
 		databaseHandlers{catalog: d.Catalog, access: d.Auth.Store()}.routes(),
-		definitionHandlers{catalog: d.Catalog}.routes(),
+		definitionHandlers{catalog: d.Catalog, engine: d.Engine}.routes(),
+		ownerHandlers{catalog: d.Catalog, engine: d.Engine}.routes(),
 		unitHandlers{catalog: d.Catalog}.routes(),
 		measureHandlers{catalog: d.Catalog, engine: d.Engine}.routes(),
 		standardHandlers{catalog: d.Catalog, loader: d.Loader, sql: sql}.routes(),
@@ -61,5 +62,6 @@ func (s *Server) routes() []route {
 		}.routes(),
 		healthHandlers{node: d.Node, metrics: s.metrics, draining: &s.draining}.routes(),
 	)
+	all = withOwnerParameter(withVersions(all, d.Auth.Store().Catalog()))
 	return append(withOpenAPI(all, endpoints, s.cfg.Version), icebergRefusals()...)
 }

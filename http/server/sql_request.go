@@ -85,6 +85,7 @@ func parseStatement(r *http.Request, q *urlParams) (*planner.Request, error) {
 	if err != nil {
 		return nil, err
 	}
+	req.Owner, req.IfMatch = q.text("owner"), preconditionOf(r).IfMatch
 	for name, v := range q.values {
 		if key, ok := strings.CutPrefix(name, "param_"); ok {
 			req.Params[key] = v[0]

@@ -108,7 +108,7 @@ func (c *Change) putRoles(n *sqlparse.PutRole) (steps []step) {
 }
 
 func (c *Change) dropAccounts(n *sqlparse.DropAccount) (steps []step) {
-	drop := (*access.Edit).DropUser
+	drop := c.dropUser
 	if n.Role {
 		drop = (*access.Edit).DropRole
 	}

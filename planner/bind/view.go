@@ -9,6 +9,7 @@ import (
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/planner/system"
+	"github.com/assaydb/assay/raft/saved"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/expr"
@@ -83,13 +84,15 @@ func (b *viewBinder) bindAsOwner(v *schema.Table, access ViewAccess, p sqlparse.
 	if e := errs.As(err); e != nil && e.Code == "hash-compared" {
 		return nil, b.report.Errorf(p, errs.Denied, e.Code, 1356,
 			"view %q would compare its owner's hashes with clear text", v.Name).
-			WithHint("somebody who sees the column in clear must create it")
+			WithHint("somebody who sees the column in clear must own it")
 	}
 	if kind := errs.KindOf(err); hidden || err != nil && (kind == errs.Meaning || kind == errs.NotFound ||
 		kind == errs.Denied || kind == errs.Invalid) {
 		return nil, b.report.Errorf(p, errs.Denied, "view-invalid", 1356,
 			"view %q cannot be read: its owner lacks the rights, or what it reads has changed", v.Name).
-			WithHint("its owner or an administrator can renew it with CREATE OR REPLACE SQL SECURITY DEFINER VIEW")
+			WithHint("its owner or an administrator can renew it with CREATE OR REPLACE SQL SECURITY DEFINER VIEW; "+
+				"if its owner has left, it needs %s",
+				saved.Object{Kind: saved.KindView, Name: v.Name, Database: v.Database}.AlterOwner("name"))
 	}
 	cs := &b.totals.collations
 	return cs.setColumns(&logical.Barrier{Input: n, View: v.Name}, cs.plans[n]), err

@@ -102,6 +102,8 @@ func classify(stmt sqlparse.Statement) (kind string, needs []access.Right) {
 		return "create function", []access.Right{access.Manage}
 	case *sqlparse.DropView:
 		return "drop view", []access.Right{access.Manage}
+	case *sqlparse.AlterOwner:
+		return "alter owner", []access.Right{access.Administer}
 
 	// Everybody may use these on themselves; package accounts checks the rest.
 	case *sqlparse.ShowAccess:

@@ -75,7 +75,7 @@ func (r *Resolver) checkVouchers(t, today *schema.Table, view access.TableView) 
 		if !author.rights.TableAt(t, today, r.past).Covers(view) {
 			return errs.New(errs.Denied, "access-denied", "a stored statement reads %q through a view whose author "+
 				"sees less of it than the statement's owner", t.Name).
-				WithHint("the owner can adopt that view with CREATE OR REPLACE VIEW")
+				WithHint("an administrator can give that view another author with ALTER VIEW name OWNER TO name")
 		}
 	}
 	return nil
@@ -85,6 +85,9 @@ func (r *Resolver) checkVouchers(t, today *schema.Table, view access.TableView) 
 // its owner must not turn that into rows.
 func (r *Resolver) CanRedefine(v *schema.Table) error {
 	err := r.rights.CanOn(access.Manage, v)
+	if o := saved.ObjectOf(r.rights.Policy(), v); err == nil && o.RunsAsOwner {
+		err = o.CheckManager(r.rights)
+	}
 	if err != nil || !r.rights.Policy().IsGranted(v) || r.rights.Can(access.Administer) == nil {
 		return err
 	}

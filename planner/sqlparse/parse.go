@@ -55,6 +55,9 @@ func parseTokens(s *lex.Source) (Statement, error) {
 	if err := s.CheckNesting(); err != nil {
 		return nil, err
 	}
+	if stmt, err := parseAlterOwner(s); stmt != nil || err != nil {
+		return stmt, err
+	}
 	if s.IsAccessStatement() {
 		return parseAccess(s)
 	}

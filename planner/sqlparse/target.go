@@ -28,6 +28,10 @@ func ResolveTargets(stmt Statement, resolve TargetResolver) error {
 		return resolve(n.Function.Pos, &n.Function.Database, &n.Function.Name)
 	case *DropFunction:
 		return resolve(n.Function.Pos, &n.Function.Database, &n.Function.Name)
+	case *AlterOwner:
+		if n.inDatabase() {
+			return resolve(n.Object.Pos, &n.Object.Database, &n.Object.Name)
+		}
 	case *RefreshView:
 		return resolve(n.View.Pos, &n.View.Database, &n.View.Name)
 	case *RefreshTable:

@@ -106,8 +106,11 @@ func (p *Policy) ColumnGrantees(old, next *schema.Table) []string {
 }
 
 // IsGranted reports whether some grant names a table.
-func (p *Policy) IsGranted(t *schema.Table) bool {
-	return len(p.granteesOf(func(g Grant) bool { return g.Table.ID == t.ID })) > 0
+func (p *Policy) IsGranted(t *schema.Table) bool { return len(p.Grantees(t)) > 0 }
+
+// Grantees lists the users and roles that hold a grant which names t.
+func (p *Policy) Grantees(t *schema.Table) []string {
+	return p.granteesOf(func(g Grant) bool { return g.Table.ID == t.ID })
 }
 
 // granteesOf lists the users and roles that directly hold a matching grant.

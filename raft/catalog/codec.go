@@ -28,6 +28,7 @@ import (
 //	8: cluster-wide records
 //	9: the stored format level, the traits of tables, databases, materialized views, retention,
 //	   renaming, truncating and replacing tables, erasure
+//	10: documents that are stored on a condition
 //
 // Each later Level adds one version.
 const (
@@ -64,6 +65,9 @@ func versionOf(c Command) byte {
 	case *CommitDelivery:
 		needsV2 = c.Delivery.hasExtension() || c.Table != nil && tableNeedsV2(c.Table)
 	case *PutDocument:
+		if c.Expect != nil {
+			return byte(LevelKinds.CommandVersion())
+		}
 		needsV2 = true
 	case *Compact:
 		return 3

@@ -77,6 +77,10 @@ func samples() map[string]catalog.Command {
 			Document: catalog.Document{Kind: "mapping", Table: 3, Name: "H0042", Body: `{"columns":{}}`}, At: 4 * day,
 		},
 
+		"put-document-if": &catalog.PutDocument{
+			Document: catalog.Document{Kind: "checks", Table: 3, Body: `{}`}, At: 4 * day, Expect: new(""),
+		},
+
 		"compact": compaction(3, 90, 660, map[int]int64{40: 10, 41: 5}),
 
 		"hold-delivery": &catalog.HoldDelivery{

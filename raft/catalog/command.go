@@ -106,7 +106,8 @@ type SetRetention struct {
 // PutDocument creates or replaces a document, or deletes it if the body is empty. The table must exist.
 type PutDocument struct {
 	Document Document
-	At       int64 // proposer's clock, Unix microseconds
+	At       int64   // proposer's clock, Unix microseconds
+	Expect   *string // unless nil, the body that it replaces; needs LevelKinds
 }
 
 // Compact replaces segments of one partition with others that contain the same rows. Inputs names deliveries and

@@ -73,6 +73,9 @@ func (c *PutDocument) apply(s *state) (Result, error) {
 	}
 
 	old, exists := btree.Get(&s.documents.bodies, d.key())
+	if c.Expect != nil && *c.Expect != old {
+		return Result{}, ErrDefinitionChanged("the definition")
+	}
 	if d.Body == "" && !exists {
 		return Result{}, errs.New(errs.NotFound, "unknown-"+d.Kind, "there is no %s %q", d.Kind, d.Name)
 	}

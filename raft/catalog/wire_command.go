@@ -51,9 +51,16 @@ func (c *PurgeExpired) wire(w *wire.Codec) {
 
 func (c *SetRetention) wire(w *wire.Codec) { wire.Varint(w, &c.Micros) }
 
+// wire infers the presence of Expect from the length. Decode then checks it against the version.
 func (c *PutDocument) wire(w *wire.Codec) {
 	c.Document.wire(w)
 	wire.Varint(w, &c.At)
+	if w.Reading() && w.Remaining() > 0 {
+		c.Expect = new(string)
+	}
+	if c.Expect != nil {
+		w.String(c.Expect)
+	}
 }
 
 func (c *Compact) wire(w *wire.Codec) {

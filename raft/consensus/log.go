@@ -40,6 +40,7 @@ type Log struct {
 	hold       electionHold
 	monitor    *monitor
 	membership *membership
+	conditions catalog.ConditionGate
 }
 
 // Snapshot returns the locally applied catalog.

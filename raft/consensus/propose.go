@@ -20,7 +20,12 @@ import (
 //     deleting any files.
 //
 // If the command or a kind that it writes needs a higher format level, Propose first raises it; see RaiseLevel.
+// It obeys the context's [catalog.Condition].
 func (l *Log) Propose(ctx context.Context, c catalog.Command) (catalog.Result, error) {
+	return l.conditions.Propose(ctx, c, l.Snapshot, l.proposeCommand)
+}
+
+func (l *Log) proposeCommand(ctx context.Context, c catalog.Command) (catalog.Result, error) {
 	level, err := catalog.CheckKinds(c)
 	if err != nil {
 		return catalog.Result{}, err

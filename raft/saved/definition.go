@@ -54,7 +54,7 @@ func (h Header) CheckManager(r *access.Rights) error {
 	if h.ManagedBy(r) {
 		return nil
 	}
-	return errs.New(errs.Denied, "access-denied", "only its owner or an administrator can change %s %q", h.Kind, h.Name)
+	return h.Object().errNotManager()
 }
 
 // CanRewrite checks that a principal may replace the body. Only administrators hand out data, and a grant was made for

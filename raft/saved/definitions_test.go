@@ -87,7 +87,7 @@ func TestOwnersAndGrants(t *testing.T) {
 
 	amended, err := f.Amend(f.as("root"), "n", func(n *note) error { n.Text = "paused"; return nil })
 	f.want("", err)
-	if d := f.put("", "root", "n", "3"); amended.Owner.Name != "ada" || d.Owner.Name != "root" || d.Version != 3 {
+	if d := f.put("", "root", "n", "3"); amended.Owner.Name != "ada" || d.Owner.Name != "ada" || d.Version != 3 {
 		t.Errorf("amended %+v, then replaced %+v", amended, d)
 	}
 	f.get("", "bob")

@@ -63,8 +63,11 @@ func ObjectOf(policy *access.Policy, t *schema.Table) Object {
 
 // Object names a definition. It does not say how that depends on its owner.
 func (h Header) Object() Object {
-	database, _ := SplitFunctionName(h.Name) // no other name has a dot
-	return Object{Kind: string(h.Kind), Name: h.Name, Database: database, Owner: h.Owner}
+	o := Object{Kind: string(h.Kind), Name: h.Name, Owner: h.Owner}
+	if h.Kind == access.Function {
+		o.Database, _ = SplitFunctionName(h.Name)
+	}
+	return o
 }
 
 // ObjectOfDefinition describes a definition of any kind. A kind that is not listed here acts with its owner's rights.
@@ -99,6 +102,15 @@ func Objects(snap *catalog.Snapshot, policy *access.Policy) (all []Object) {
 	return slices.DeleteFunc(all, func(o Object) bool { return o.Owner.UserID == "" })
 }
 
+// ETag identifies the object's version in a snapshot.
+func (o Object) ETag(snap *catalog.Snapshot) string {
+	if record, ok := snap.Records(catalog.DefinitionPrefix + o.Kind).Get(strings.ToLower(o.Name)); ok {
+		return headerOf(record).ETag()
+	}
+	tag, _ := snap.ETag(catalog.Address{Name: o.Name})
+	return tag
+}
+
 func (o Object) String() string {
 	return fmt.Sprintf("%s %q", strings.ToLower(Keyword(o.Kind)), o.Name)
 }
@@ -123,6 +135,19 @@ func quoteIfNeeded(name string) string {
 // Remedy says how an object that its owner cannot run any more gets another.
 func (o Object) Remedy() string {
 	return "an administrator can give it to a user with the rights that it should have: " + o.AlterOwner("name")
+}
+
+// CheckManager refuses all but the owner and administrators, since the author of a query borrows its owner's rights.
+func (o Object) CheckManager(r *access.Rights) error {
+	if o.Owner.is(r) || administers(r) {
+		return nil
+	}
+	return o.errNotManager()
+}
+
+func (o Object) errNotManager() error {
+	return errs.New(errs.Denied, "access-denied", "only its owner or an administrator can change %s", o).
+		WithHint("an administrator can hand it over with %s", o.AlterOwner("name"))
 }
 
 // CheckOwner refuses to run an object whose owner is gone. The remedy is no hint, since a run's history keeps none.

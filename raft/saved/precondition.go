@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
 )
 
@@ -20,13 +21,19 @@ type Precondition struct {
 
 // check takes the zero Header if nothing is stored.
 func (p Precondition) check(stored Header, what string) error {
-	matches := func(tags string) bool {
-		return stored.ID != "" && (tags == "*" || strings.Contains(tags, stored.ETag()))
+	exists := stored.ID != ""
+	if exists && p.Version != 0 && p.Version != stored.Version {
+		return catalog.ErrDefinitionChanged(what)
 	}
+	return p.Check(stored.ETag(), exists, what)
+}
+
+// Check compares the headers with what is stored. A setting that was never made has an ETag too.
+func (p Precondition) Check(etag string, exists bool, what string) error {
+	matches := func(tags string) bool { return tags == "*" && exists || strings.Contains(tags, etag) }
 	switch {
-	case p.IfMatch != "" && !matches(p.IfMatch), p.Version != 0 && stored.ID != "" && p.Version != stored.Version:
-		return errs.New(errs.Conflict, "definition-changed", "%s was changed or deleted meanwhile", what).
-			WithHint("read it again")
+	case p.IfMatch != "" && !matches(p.IfMatch):
+		return catalog.ErrDefinitionChanged(what)
 	case matches(p.IfNoneMatch):
 		return errs.New(errs.Conflict, "definition-exists", "%s already exists", what).
 			WithHint("choose another name")

@@ -2,6 +2,7 @@ package trail
 
 import (
 	"context"
+	"fmt"
 	"maps"
 	"net/http"
 	"slices"
@@ -112,6 +113,9 @@ func relayedError(status int) error {
 
 func (q *Request) entry(r *http.Request) audit.Entry {
 	e := audit.Entry{Action: words(q.Operation), Object: r.URL.Path}
+	if owner := r.URL.Query().Get("owner"); owner != "" {
+		e.Detail = fmt.Sprintf("owner=%.130q", owner)
+	}
 	if q.PrivatePath {
 		e.Object = r.PathValue("name")
 	}

@@ -18,8 +18,6 @@ import (
 // Server is a cluster or a scratch node.
 type Server struct {
 	Client *client.Client // of an administrator
-	// As returns a client for the same address with another token.
-	As func(token string) (*client.Client, error)
 	// Warn, if set, receives what the user should know.
 	Warn func(text string)
 }
@@ -158,29 +156,21 @@ func (c *cluster) ownerOf(kind, name string) string {
 	}
 }
 
-// as runs save as a user, with a token that lasts only that long. Whoever saves a definition lends it their rights,
-// so an analyst's query that the administrator saved would show what is masked for the analyst.
-func (c *cluster) as(ctx context.Context, owner string, save func(*cluster) error) (err error) {
+// forOwner returns the path that saves a definition for a user. Without one, a new definition is the administrator's
+// and any other keeps its owner.
+func forOwner(path, owner string) string {
 	if owner == "" {
-		return save(c)
+		return path
 	}
+	return path + "?owner=" + url.QueryEscape(owner)
+}
 
-	var token api.Credential
-	request := map[string]string{"user": owner, "name": "assay apply", "expires_in": "1h"}
-	if err := c.call(ctx, http.MethodPost, "/v1/tokens", request, &token); err != nil {
-		return fmt.Errorf("as its owner %q: %w", owner, err)
+// handOver changes just the owner of a definition, if its file names one.
+func (c *cluster) handOver(ctx context.Context, d definition, owner string) error {
+	if owner == "" {
+		return nil
 	}
-	defer func() { err = errors.Join(err, c.delete(context.WithoutCancel(ctx), route("tokens", token.ID))) }()
-
-	delegate := *c
-	if delegate.Client, err = c.As(token.Token); err != nil {
-		return err
-	}
-	defer delegate.Client.Close()
-	if err := save(&delegate); err != nil {
-		return fmt.Errorf("as its owner %q: %w", owner, err)
-	}
-	return nil
+	return patiently(ctx, func() error { return c.Client.SetOwner(ctx, d.kind(), d.label(), owner) })
 }
 
 // read returns all definitions of the cluster.

@@ -1,7 +1,6 @@
 package definitions
 
 import (
-	"cmp"
 	"context"
 	"net/http"
 	"slices"
@@ -34,14 +33,10 @@ func (*dashboard) kind() string             { return "dashboard" }
 func (d *dashboard) label() string          { return d.Name }
 func (d *dashboard) file() (string, string) { return "dashboards", d.Name }
 
-// put needs no token of the owner, because no card runs with the owner's rights.
-func (d *dashboard) put(ctx context.Context, c *cluster, old definition) error {
-	body := api.Dashboard{Dashboard: d.Dashboard, Owner: d.Owner}
-	if was, ok := old.(*dashboard); ok && was.Owner != "" {
-		body.Owner = cmp.Or(d.Owner, c.me.Name)
-	}
+func (d *dashboard) put(ctx context.Context, c *cluster, _ definition) error {
+	path := forOwner(route("dashboards", d.Name), d.Owner)
 	var stored api.Dashboard
-	if err := c.call(ctx, http.MethodPut, route("dashboards", d.Name), body, &stored); err != nil {
+	if err := c.call(ctx, http.MethodPut, path, d.Dashboard, &stored); err != nil {
 		return err
 	}
 

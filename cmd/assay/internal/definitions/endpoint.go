@@ -30,7 +30,7 @@ func (e *endpoint) label() string          { return e.Name }
 func (e *endpoint) file() (string, string) { return "endpoints", e.Name }
 
 func (e *endpoint) put(ctx context.Context, c *cluster, _ definition) error {
-	return c.as(ctx, e.Owner, func(c *cluster) error { return c.put(ctx, route("endpoints", e.Name), e.Endpoint) })
+	return c.put(ctx, forOwner(route("endpoints", e.Name), e.Owner), e.Endpoint)
 }
 
 func (e *endpoint) drop(ctx context.Context, c *cluster) error {

@@ -36,7 +36,8 @@ func (f *function) put(ctx context.Context, c *cluster, _ definition) error {
 		SQL:      "CREATE OR REPLACE" + strings.TrimPrefix(f.CreateText(f.Name), "CREATE"),
 		Database: cmp.Or(database, schema.DefaultDatabase),
 	}
-	return c.as(ctx, f.Owner, func(c *cluster) error { return c.run(ctx, st) })
+	st.Owner = f.Owner
+	return c.run(ctx, st)
 }
 
 func (f *function) drop(ctx context.Context, c *cluster) error {

@@ -39,10 +39,15 @@ func (r *release) label() string          { return r.Name }
 func (r *release) file() (string, string) { return "tables", r.Name }
 
 func (r *release) put(ctx context.Context, c *cluster, old definition) error {
-	switch {
-	case old != nil:
-		return errors.New("a release cannot change; give the new one another name")
-	case r.Rule != "noisy" && r.Rule != "rounded":
+	if was, ok := old.(*release); ok {
+		handedOver := *was
+		handedOver.Owner = r.Owner
+		if !same(&handedOver, r) {
+			return errors.New("a release cannot change; give the new one another name")
+		}
+		return c.handOver(ctx, r, r.Owner)
+	}
+	if r.Rule != "noisy" && r.Rule != "rounded" {
 		return errors.New("rule must be noisy or rounded")
 	}
 
@@ -61,7 +66,8 @@ func (r *release) put(ctx context.Context, c *cluster, old definition) error {
 	}
 
 	st := client.Statement{SQL: sql + " DEFERRED AS " + r.SQL, Database: r.Database, TimeZone: r.TimeZone}
-	return c.as(ctx, r.Owner, func(c *cluster) error { return c.run(ctx, st) })
+	st.Owner = r.Owner
+	return c.run(ctx, st)
 }
 
 func (r *release) drop(ctx context.Context, c *cluster) error {

@@ -80,7 +80,7 @@ func (s *schedule) put(ctx context.Context, c *cluster, _ definition) error {
 	if c.outside != nil {
 		spec.File, spec.Notify, spec.Paused = "", nil, true
 	}
-	err := c.as(ctx, s.Owner, func(c *cluster) error { return c.put(ctx, route("schedules", s.Name), spec) })
+	err := c.put(ctx, forOwner(route("schedules", s.Name), s.Owner), spec)
 	if err == nil && c.outside != nil {
 		c.outside.add(s)
 	}

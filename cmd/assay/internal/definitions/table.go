@@ -104,8 +104,11 @@ func (t *table) check(_ context.Context, _ *cluster, old definition) error {
 func (t *table) put(ctx context.Context, c *cluster, old definition) error {
 	all, owner := t.Columns, t.Owner
 	if was, ok := old.(*table); ok {
-		if was.Private != t.Private || !strings.EqualFold(was.Owner, t.Owner) {
-			return errors.New("private and owner cannot change; share a private table with grants")
+		if was.Private != t.Private {
+			return errors.New("private cannot change; share a private table with grants")
+		}
+		if err := c.handOver(ctx, t, unless(was.Owner, owner)); err != nil {
+			return err
 		}
 		var err error
 		if all, err = t.widen(ctx, c, was.Columns); err != nil {
@@ -127,7 +130,7 @@ func (t *table) put(ctx context.Context, c *cluster, old definition) error {
 	if t.Subject != nil {
 		body["subject"] = t.Subject
 	}
-	return c.as(ctx, owner, func(c *cluster) error { return c.put(ctx, route("tables", t.Name), body) })
+	return c.put(ctx, forOwner(route("tables", t.Name), owner), body)
 }
 
 // prepareName keeps a mistyped database from becoming a part of a new table's name. If the dot is meant to be one, it

@@ -110,7 +110,8 @@ func (v *view) put(ctx context.Context, c *cluster, _ definition) error {
 		return err
 	}
 	st := client.Statement{SQL: create + name + asQuery(v.Columns, v.SQL), Database: database}
-	return c.as(ctx, v.Owner, func(c *cluster) error { return c.run(ctx, st) })
+	st.Owner = v.Owner
+	return c.run(ctx, st)
 }
 
 func (v *view) drop(ctx context.Context, c *cluster) error {
@@ -130,7 +131,8 @@ func (v *materializedView) put(ctx context.Context, c *cluster, _ definition) er
 		SQL:      "CREATE OR REPLACE MATERIALIZED VIEW " + name + asQuery(v.Columns, v.SQL),
 		Database: v.Database, TimeZone: v.TimeZone,
 	}
-	return c.as(ctx, v.Owner, func(c *cluster) error { return c.run(ctx, st) })
+	st.Owner = v.Owner
+	return c.run(ctx, st)
 }
 
 func (v *materializedView) drop(ctx context.Context, c *cluster) error {

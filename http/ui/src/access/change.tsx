@@ -6,8 +6,8 @@ import { openDialog } from "../widgets/dialog";
 import { Notice } from "../widgets/notice";
 
 /** Changes a grant or rule. The server's warnings stay on the screen, since they say what else is open now. */
-export async function changeAccess(method: string, path: string, body?: object, params?: Params) {
-  const warnings = (await request(method, path, { body, params })).headers.get("Assay-Warning");
+export async function changeAccess(method: string, path: string, body?: object, params?: Params, headers = {}) {
+  const warnings = (await request(method, path, { body, params, headers })).headers.get("Assay-Warning");
   if (!warnings) return;
 
   const messages = warnings.split(/(?:^|, )[a-z]+(?:-[a-z]+)+: /).filter(Boolean);

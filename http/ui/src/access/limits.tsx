@@ -1,9 +1,10 @@
-import { call, v1 } from "../api/http";
+import { v1 } from "../api/http";
 import type { Limits } from "../api/me";
+import type { Version } from "../api/version";
 import { formatBytes, formatCount, sentence } from "../lib/format";
 import { useList } from "../state/load";
 import { t } from "../text/en";
-import { Confirm, Input, Select, type Values } from "../widgets/form";
+import { Edit, Input, Select, type Values } from "../widgets/form";
 import { ListCard } from "../widgets/list";
 
 interface Rule {
@@ -50,13 +51,16 @@ function Grantees({ except }: { except: Rule[] }) {
   return <Select name="grantee" label={t.usage.userOrRole} value="" choices={choices} />;
 }
 
+const limitsOf = (rules: Rule[], grantee: string) => rules.find((rule) => rule.grantee === grantee)?.limits;
+
 export function LimitRules() {
-  const all = useList<Rule>(v1`/limits`);
+  const path = v1`/limits`;
+  const all = useList<Rule>(path);
   const rules = all.data?.filter((rule) => rule.grantee);
 
-  async function save({ grantee, limits }: Rule, values: Values) {
+  async function save({ grantee, ...values }: Values, { stored, write }: Version<Rule[]>) {
     const entered = Object.fromEntries(FIELDS.map(([field]) => [field, parseLimit(field, values[field])]));
-    await call("PUT", v1`/limits`, { body: { grantee, limits: { ...limits, ...entered } } });
+    await write({ grantee, limits: { ...limitsOf(stored, grantee), ...entered } });
     all.reload();
   }
 
@@ -66,25 +70,29 @@ export function LimitRules() {
       value={{ ...all, data: rules }}
       empty={t.usage.noLimits}
       tools={
-        rules && (
-          <Confirm
-            primary
-            verb={t.usage.setLimits}
-            run={(values) => save({ grantee: values.grantee, limits: {} }, values)}
-          >
-            <Grantees except={rules} />
-            <Fields />
-          </Confirm>
-        )
+        <Edit<Rule[]> primary list verb={t.usage.setLimits} path={path} save={save}>
+          {(stored) => (
+            <>
+              <Grantees except={stored} />
+              <Fields />
+            </>
+          )}
+        </Edit>
       }
       columns={[
         [t.usage.userOrRole, (rule) => rule.grantee],
         [t.usage.limits, (rule) => describeLimits(rule.limits)],
       ]}
-      actions={(rule) => (
-        <Confirm verb={t.access.change} title={rule.grantee} run={(values) => save(rule, values)}>
-          <Fields limits={rule.limits} />
-        </Confirm>
+      actions={({ grantee = "" }) => (
+        <Edit<Rule[]>
+          list
+          verb={t.access.change}
+          title={grantee}
+          path={path}
+          save={(values, version) => save({ ...values, grantee }, version)}
+        >
+          {(stored) => <Fields limits={limitsOf(stored, grantee)} />}
+        </Edit>
       )}
     />
   );

@@ -1,7 +1,7 @@
 import { call, v1 } from "../api/http";
 import { useList } from "../state/load";
 import { t } from "../text/en";
-import { Checkbox, Confirm, Input } from "../widgets/form";
+import { Checkbox, Confirm, Edit, Input } from "../widgets/form";
 import { ListCard } from "../widgets/list";
 import { describeRoles, GrantActions, type Grantee, Holdings } from "./grants";
 
@@ -45,13 +45,14 @@ export function Roles() {
         role.name !== "administrator" && (
           <>
             <GrantActions to={role} builtin={role.builtin} roles={roles.data!.map((r) => r.name)} done={roles.reload} />
-            <Confirm
+            <Edit<Role>
               verb={t.access.change}
               title={role.name}
-              run={({ sso }) => send("PATCH", v1`/roles/${role.name}`, { require_sso: !!sso })}
+              path={v1`/roles/${role.name}`}
+              save={({ sso }, { write }) => write({ require_sso: !!sso }, { method: "PATCH" }).then(roles.reload)}
             >
-              <Checkbox name="sso" label={t.rights.requiresSso} on={role.require_sso} />
-            </Confirm>
+              {(stored) => <Checkbox name="sso" label={t.rights.requiresSso} on={stored.require_sso} />}
+            </Edit>
             {!role.builtin && (
               <Confirm verb={t.tables.delete} title={role.name} run={() => send("DELETE", v1`/roles/${role.name}`)}>
                 <p>{t.access.deleteRole}</p>

@@ -1,17 +1,21 @@
 import { call, v1 } from "../api/http";
 import { me, setUpUsers } from "../api/me";
+import type { Version } from "../api/version";
 import { sentence } from "../lib/format";
 import { splitList } from "../lib/lists";
 import { useList } from "../state/load";
 import { t } from "../text/en";
 import { invitationText } from "../text/hospitals";
-import { Action, Checkbox, Confirm, Input, type Values } from "../widgets/form";
+import { ownerText } from "../text/owners";
+import { Action, Checkbox, Confirm, Edit, Input, type Values } from "../widgets/form";
 import { HospitalInput, openInvitation } from "../widgets/hospital";
 import { Empty, Page, Tabs } from "../widgets/layout";
 import { ListCard } from "../widgets/list";
 import { Await } from "../widgets/notice";
+import { changeAccess } from "./change";
 import { Sessions, Tokens } from "./credentials";
 import { describeEnd, describeRoles, GrantActions, type Grantee, hasEnded, Holdings } from "./grants";
+import { Owners, WillStop } from "./owners";
 import { type Role, Roles } from "./roles";
 import { Rules } from "./rules";
 import { Sight } from "./sight";
@@ -45,6 +49,7 @@ export function UsersScreen() {
             ["roles", t.access.roles, <Roles />],
             ["rules", t.rights.rules, <Rules />],
             ["sight", t.rights.sight, <Sight />],
+            ["owners", ownerText.title, <Owners />],
             ["tokens", t.access.tokens, <Tokens />],
             ["sessions", t.access.sessions, <Sessions />],
           ]}
@@ -101,21 +106,23 @@ function People() {
   const users = useList<User>(v1`/users`);
   const known = useList<Role>(v1`/roles`);
 
-  async function save(method: string, path: string, values: Values, old?: User) {
-    const roles = known.data!.map(({ name }) => name).filter((name) => values[`role:${name}`]);
+  async function save(values: Values, old?: Version<User>) {
+    // The form has no box for a role that was created after the page was opened, and must not take it away.
+    const offered = known.data!.map(({ name }) => name);
+    const others = old?.stored.roles.filter((name) => !offered.includes(name)) ?? [];
+    const roles = [...offered.filter((name) => values[`role:${name}`]), ...others];
     const source = splitList(values.sources);
     if (roles.includes("hospital") && !source.length) throw new Error(t.access.needsSource);
 
-    await call(method, path, {
-      body: {
-        name: values.name,
-        password: values.password || undefined,
-        roles,
-        attributes: { source },
-        disabled: !!values.disabled,
-        valid_until: values.valid_until === endDayOf(old) ? undefined : values.valid_until, // keeps a time of day
-      },
-    });
+    const body = {
+      name: values.name,
+      password: values.password || undefined,
+      roles,
+      attributes: { source },
+      disabled: !!values.disabled,
+      valid_until: values.valid_until === endDayOf(old?.stored) ? undefined : values.valid_until, // keeps a time of day
+    };
+    await (old ? old.write(body, { method: "PATCH" }) : call("POST", v1`/users`, { body }));
     users.reload();
     if (values.invite) await openInvitation(values.name);
   }
@@ -127,7 +134,7 @@ function People() {
           label={t.access.people}
           value={users}
           tools={
-            <Confirm primary verb={t.access.addUser} run={(values) => save("POST", v1`/users`, values)}>
+            <Confirm primary verb={t.access.addUser} run={save}>
               <UserFields roles={roles} />
             </Confirm>
           }
@@ -143,13 +150,9 @@ function People() {
           ]}
           actions={(user) => (
             <>
-              <Confirm
-                verb={t.access.change}
-                title={user.name}
-                run={(values) => save("PATCH", v1`/users/${user.name}`, values, user)}
-              >
-                <UserFields user={user} roles={roles} />
-              </Confirm>
+              <Edit<User> verb={t.access.change} title={user.name} path={v1`/users/${user.name}`} save={save}>
+                {(stored) => <UserFields user={stored} roles={roles} />}
+              </Edit>
               <Confirm verb={invitationText.invite} title={user.name} run={() => openInvitation(user.name)}>
                 <p>{invitationText.replaces}</p>
               </Confirm>
@@ -157,9 +160,10 @@ function People() {
               <Confirm
                 verb={t.tables.delete}
                 title={user.name}
-                run={() => call("DELETE", v1`/users/${user.name}`).then(users.reload)}
+                run={() => changeAccess("DELETE", v1`/users/${user.name}`).then(users.reload)}
               >
                 <p>{t.access.deleteUser}</p>
+                <WillStop user={user.name} />
               </Confirm>
             </>
           )}

@@ -1,6 +1,7 @@
-import { call, request, v1 } from "./http";
+import { request, v1 } from "./http";
 import { isListParameter, parameterNames } from "./statement";
 import type { Statement } from "./types";
+import { createNew } from "./version";
 
 type Scalar = string | number | boolean;
 
@@ -35,7 +36,7 @@ export const declare = (sql: string, name: string): Parameter => ({
 /** The values with which the statement ran become the defaults. */
 export function createEndpoint(name: string, { sql, params = {} }: Statement) {
   const parameters = parameterNames(sql).map((key) => ({ ...declare(sql, key), default: params[key] }));
-  return call("PUT", v1`/endpoints/${name}`, { body: { sql, parameters }, headers: { "If-None-Match": "*" } });
+  return createNew(v1`/endpoints/${name}`, { sql, parameters });
 }
 
 /** Reads numbers among the values as text, so that saving again cannot round them. */

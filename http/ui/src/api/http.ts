@@ -3,7 +3,10 @@ import { activityHeader } from "./activity";
 import type { Problem, Work } from "./types";
 
 export class ApiError extends Error {
-  constructor(readonly problem: Problem) {
+  constructor(
+    readonly problem: Problem,
+    readonly headers?: Headers,
+  ) {
     super(problem.detail);
   }
 }
@@ -52,7 +55,10 @@ export async function request(method: string, path: string, options: Options = {
 
   const { status } = response;
   if (status === 401) signIn();
-  throw new ApiError(await response.json().catch(() => ({ code: "", status, detail: `HTTP ${status}` })));
+  throw new ApiError(
+    await response.json().catch(() => ({ code: "", status, detail: `HTTP ${status}` })),
+    response.headers,
+  );
 }
 
 export async function call<T>(method: string, path: string, options?: Options): Promise<T> {

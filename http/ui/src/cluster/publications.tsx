@@ -1,9 +1,10 @@
-import { call, read, v1 } from "../api/http";
+import { read, v1 } from "../api/http";
+import type { Version } from "../api/version";
 import { formatBytes, sentence } from "../lib/format";
 import { useList, useLoad } from "../state/load";
 import { t } from "../text/en";
 import { publicationText as text } from "../text/publications";
-import { Confirm } from "../widgets/form";
+import { Edit, type Values } from "../widgets/form";
 import { Card, Facts } from "../widgets/layout";
 import { List } from "../widgets/list";
 import { Await, Notice } from "../widgets/notice";
@@ -30,20 +31,22 @@ function totalSize(all: Publication[]): string {
 }
 
 function Switch({ of: { table, published }, reload }: { of: Publication; reload(): void }) {
-  async function run() {
-    await call("PUT", v1`/tables/${table}/publication`, { body: { published: !published } });
+  async function save(_: Values, { write }: Version<Publication>) {
+    await write({ published: !published });
     reload();
     setTimeout(reload, SETTLE_MS);
   }
 
   return (
-    <Confirm
+    <Edit<Publication>
       verb={published ? text.unpublish : text.publish}
       title={(published ? text.unpublishTitle : text.publishTitle)(table)}
-      run={run}
+      path={v1`/tables/${table}/publication`}
+      params={{ cost: 0 }}
+      save={save}
     >
-      <p>{published ? text.unpublishEffect : text.publishEffect}</p>
-    </Confirm>
+      {() => <p>{published ? text.unpublishEffect : text.publishEffect}</p>}
+    </Edit>
   );
 }
 

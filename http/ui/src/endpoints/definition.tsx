@@ -1,7 +1,8 @@
 import { useState } from "preact/hooks";
 import { declare, type Endpoint, type Parameter, textsOf } from "../api/endpoint";
-import { call, v1 } from "../api/http";
+import { v1 } from "../api/http";
 import { parameterNames } from "../api/statement";
+import { versionOf } from "../api/version";
 import { notify } from "../state/toast";
 import { t } from "../text/en";
 import { Checkbox, Form, Input, Select, TextArea, type Values } from "../widgets/form";
@@ -18,14 +19,14 @@ export function Definition({ endpoint, etag, reload }: { endpoint: Endpoint; eta
 
   async function save(values: Values) {
     const body = { ...endpoint, ...values, sql, parameters };
-    await call("PUT", v1`/endpoints/${endpoint.name}`, { body, headers: { "If-Match": etag } });
+    await versionOf(v1`/endpoints/${endpoint.name}`, endpoint, etag).write(body);
     notify(t.endpoints.saved);
     reload();
   }
 
   return (
     <Card title={t.endpoints.definition}>
-      <Form verb={t.endpoints.save} action={save}>
+      <Form verb={t.endpoints.save} action={save} reload={reload}>
         <Input name="description" label={t.endpoints.description} value={endpoint.description} />
         <TextArea label={t.shell.sql} value={sql} onChange={setSQL} />
         {parameters.map((p, i) => (

@@ -1,18 +1,21 @@
 import { useState } from "preact/hooks";
 import { call, v1 } from "../api/http";
 import { can, createsIn, me } from "../api/me";
+import { createNew } from "../api/version";
 import { formatPeriod, sentence } from "../lib/format";
 import { useLoad } from "../state/load";
 import { notify } from "../state/toast";
 import { t } from "../text/en";
 import { hospitalText as words } from "../text/hospitals";
 import { closeDialog, openDialog } from "../widgets/dialog";
-import { Action, Confirm, Input, TextArea, type Values } from "../widgets/form";
+import { Action, Confirm, Edit, Input, TextArea, type Values } from "../widgets/form";
 import { foldCode, type Hospital, openInvitation, useHospitals } from "../widgets/hospital";
 import { Card } from "../widgets/layout";
 import { List } from "../widgets/list";
 import { Await, Notice } from "../widgets/notice";
 import { matches } from "./cells";
+
+const entryOf = ({ contacts, ...rest }: Values) => ({ ...rest, contacts: contacts.split("\n") });
 
 export function HospitalList() {
   const hospitals = useHospitals();
@@ -20,10 +23,10 @@ export function HospitalList() {
   const all = hospitals.data ?? [];
   const edits = createsIn("assay");
 
-  async function save({ source = "", contacts, ...rest }: Values, old?: Hospital) {
-    const code = old?.source ?? source.trim();
-    if (!old && all.some((h) => h.source === code)) throw new Error(words.taken(code));
-    await call("PUT", v1`/sources/${code}`, { body: { ...rest, contacts: contacts.split("\n") } });
+  async function add({ source, ...values }: Values) {
+    const code = source.trim();
+    if (all.some((h) => h.source === code)) throw new Error(words.taken(code));
+    await createNew(v1`/sources/${code}`, entryOf(values));
     hospitals.reload();
   }
 
@@ -37,7 +40,7 @@ export function HospitalList() {
       {edits && (
         <>
           <Action run={() => openDialog(words.importTitle, <Import done={hospitals.reload} />)}>{words.import}</Action>
-          <Confirm primary verb={words.add} run={save}>
+          <Confirm primary verb={words.add} run={add}>
             <Fields all={all} />
           </Confirm>
         </>
@@ -61,7 +64,7 @@ export function HospitalList() {
               [words.first, (h) => h.first_period && formatPeriod(h.first_period)],
               [words.last, (h) => h.last_period && formatPeriod(h.last_period)],
             ]}
-            actions={edits ? (h) => <RowActions hospital={h} save={save} changed={hospitals.reload} /> : undefined}
+            actions={edits ? (h) => <RowActions hospital={h} changed={hospitals.reload} /> : undefined}
           />
         )}
       </Await>
@@ -69,7 +72,7 @@ export function HospitalList() {
   );
 }
 
-function RowActions(props: { hospital: Hospital; save(values: Values, old: Hospital): unknown; changed(): void }) {
+function RowActions(props: { hospital: Hospital; changed(): void }) {
   const { source, name } = props.hospital;
 
   async function invite({ user }: Values) {
@@ -79,9 +82,14 @@ function RowActions(props: { hospital: Hospital; save(values: Values, old: Hospi
 
   return (
     <>
-      <Confirm verb={words.change} title={source} run={(values) => props.save(values, props.hospital)}>
-        <Fields old={props.hospital} />
-      </Confirm>
+      <Edit<Hospital>
+        verb={words.change}
+        title={source}
+        path={v1`/sources/${source}`}
+        save={(values, { write }) => write(entryOf(values)).then(props.changed)}
+      >
+        {(stored) => <Fields old={stored} />}
+      </Edit>
       {can("administer") && me.value.method !== "open" && (
         <Confirm verb={words.inviteClerk} run={invite}>
           <p>{words.clerkNote(name ?? source)}</p>

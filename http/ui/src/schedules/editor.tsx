@@ -1,15 +1,16 @@
 import { useState } from "preact/hooks";
-import { call, v1 } from "../api/http";
+import { v1 } from "../api/http";
+import { createNew, type Version } from "../api/version";
 import { useTables } from "../state/load";
 import { linkTo, navigate } from "../state/route";
 import { t } from "../text/en";
 import { reminderText } from "../text/hospitals";
-import { Input, openForm, Select, TextArea, type Values } from "../widgets/form";
+import { Input, openEditForm, openForm, Select, TextArea, type Values } from "../widgets/form";
 import { type Schedule, type Spec, type Trigger, triggerOf, TRIGGERS } from "./schedule";
 
 /** Opens the form for an existing schedule, or for a new one that starts as a draft. */
 export function openEditor(saved: () => void, old?: Schedule, draft?: Spec) {
-  async function save({ name = old?.name ?? "", notify, retries, days, ...rest }: Values) {
+  async function save({ name = old?.name ?? "", notify, retries, days, ...rest }: Values, version?: Version<Schedule>) {
     const remind_days = days
       ?.replaceAll("−", "-")
       .split(/[\s,;]+/)
@@ -21,13 +22,21 @@ export function openEditor(saved: () => void, old?: Schedule, draft?: Spec) {
       remind_days,
       notify: notify.split(/[\s,]+/).filter(Boolean),
       retries: retries ? Number(retries) : undefined,
-      paused: old?.paused,
+      paused: version?.stored.paused,
     };
-    await call("PUT", v1`/schedules/${name}`, { body, headers: old ? {} : { "If-None-Match": "*" } });
+    await (version ? version.write(body) : createNew(v1`/schedules/${name}`, body));
     saved();
     navigate(linkTo("schedules", { name }));
   }
-  openForm(old?.name ?? t.schedules.add, t.schedules.save, <Fields old={old} draft={draft} />, save);
+
+  const verb = t.schedules.save;
+  if (!old) return openForm(t.schedules.add, verb, <Fields draft={draft} />, save);
+  openEditForm<Schedule>(old.name, {
+    verb,
+    path: v1`/schedules/${old.name}`,
+    save,
+    children: (stored) => <Fields old={stored} />,
+  });
 }
 
 function Fields({ old, draft }: { old?: Schedule; draft?: Spec }) {

@@ -1,10 +1,9 @@
-import { call, read, v1 } from "../api/http";
-import { useLoad } from "../state/load";
+import { v1 } from "../api/http";
+import type { Version } from "../api/version";
 import { notify } from "../state/toast";
 import { t } from "../text/en";
-import { Checkbox, Form, Input, Select, type Values } from "../widgets/form";
+import { Checkbox, EditForm, Input, Select, type Values } from "../widgets/form";
 import { Card } from "../widgets/layout";
-import { Await } from "../widgets/notice";
 
 interface Limits {
   rows_change: number;
@@ -14,15 +13,15 @@ interface Limits {
   on_breach: string;
 }
 
-export const putSettings = (path: string, body: unknown) =>
-  call("PUT", path, { body }).then(() => notify(t.tables.saved));
+export const putSettings = (version: Version<unknown>, body: unknown) =>
+  version.write(body).then(() => notify(t.tables.saved));
 
 const percent = (share: number) => String(Number((100 * share).toPrecision(12)));
 
 export function Checks({ table }: { table: string }) {
   const path = v1`/tables/${table}/checks`;
-  const save = (v: Values) =>
-    putSettings(path, {
+  const save = (v: Values, version: Version<Limits>) =>
+    putSettings(version, {
       rows_change: Number(v.rows) / 100,
       nulls_change: Number(v.nulls) / 100,
       new_codes: !!v.codes,
@@ -32,9 +31,9 @@ export function Checks({ table }: { table: string }) {
 
   return (
     <Card title={t.tables.checksTitle}>
-      <Await value={useLoad(() => read<Limits>(path), [path])}>
+      <EditForm<Limits> verb={t.tables.save} path={path} save={save}>
         {(limits) => (
-          <Form verb={t.tables.save} action={save}>
+          <>
             <Input name="rows" type="number" required label={t.tables.rowsChange} value={percent(limits.rows_change)} />
             <Input
               name="nulls"
@@ -54,9 +53,9 @@ export function Checks({ table }: { table: string }) {
                 ["hold", t.tables.holdForApproval],
               ]}
             />
-          </Form>
+          </>
         )}
-      </Await>
+      </EditForm>
     </Card>
   );
 }

@@ -1,7 +1,8 @@
 import { useState } from "preact/hooks";
-import { call, orMissing, read, v1 } from "../api/http";
+import { orMissing, read, v1 } from "../api/http";
 import { createsIn } from "../api/me";
 import type { Column, Job } from "../api/types";
+import { createNew } from "../api/version";
 import { withoutCompanions } from "../deliveries/words";
 import { isNumeric, isTemporal } from "../lib/values";
 import { FileStep } from "../send/file";
@@ -65,7 +66,6 @@ function withCompanions({ name, type, odd }: Column & { odd?: string }): Column[
 
 async function create(prefix: string, proposed: Column[], values: Values) {
   const table = values.table.startsWith(prefix) ? values.table : prefix + values.table;
-  // PUT would extend a table that exists.
   if (await read(v1`/tables/${table}`).catch(orMissing)) throw new Error(t.tables.nameTaken);
 
   const decided = proposed.map((c, i) => ({
@@ -77,14 +77,15 @@ async function create(prefix: string, proposed: Column[], values: Values) {
   }));
   const kept = decided.filter((c) => c.name);
   const partition_by = values.partition ? [`month(${decided[Number(values.partition)].name})`] : [];
-  await call("PUT", v1`/tables/${table}`, {
-    body: { columns: kept.flatMap(withCompanions), partition_by, reference: !!values.reference },
+  await createNew(v1`/tables/${table}`, {
+    columns: kept.flatMap(withCompanions),
+    partition_by,
+    reference: !!values.reference,
   });
-  await call("PUT", v1`/tables/${table}/units`, { body: Object.fromEntries(kept.map((c) => [c.name, c.unit])) });
+  await createNew(v1`/tables/${table}/units`, Object.fromEntries(kept.map((c) => [c.name, c.unit])));
 
   const renamed = decided.filter((c) => c.name !== c.header).map((c) => [c.header, c.name || null]);
-  if (renamed.length)
-    await call("PUT", v1`/tables/${table}/mappings/*`, { body: { columns: Object.fromEntries(renamed) } });
+  if (renamed.length) await createNew(v1`/tables/${table}/mappings/*`, { columns: Object.fromEntries(renamed) });
 
   notify(t.tables.created);
   redirect(linkTo("send", { ...route.value.params, table }));

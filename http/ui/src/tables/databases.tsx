@@ -1,9 +1,10 @@
 import { call, v1 } from "../api/http";
 import { can } from "../api/me";
+import type { Version } from "../api/version";
 import { formatBytes } from "../lib/format";
 import { useList } from "../state/load";
 import { t } from "../text/en";
-import { Confirm, Input } from "../widgets/form";
+import { Confirm, Edit, Input, type Values } from "../widgets/form";
 import { HospitalInput } from "../widgets/hospital";
 import { Card, Page } from "../widgets/layout";
 import { List, type ListColumn } from "../widgets/list";
@@ -35,17 +36,22 @@ export function DatabasesScreen() {
   const quotas = useList<Quota>(v1`/quotas`);
   const administers = can("administer");
   const send = (method: string, path: string, body?: object) => call(method, path, { body }).then(quotas.reload);
-  const setQuota = (of: object, limit: string) => send("PUT", v1`/quotas`, { ...of, ...limitOf(limit) });
+  const setQuota = ({ limit, ...of }: Values, { write }: Version<Quota[]>) =>
+    write({ ...of, ...limitOf(limit) }).then(quotas.reload);
 
-  const actions = ({ database, source, max_storage_bytes }: Quota) => (
+  const actions = ({ database, source }: Quota) => (
     <>
-      <Confirm
+      <Edit<Quota[]>
+        list
         verb={t.databases.setQuota}
         title={source ?? database}
-        run={({ limit }) => setQuota(source ? { source } : { database }, limit)}
+        path={v1`/quotas`}
+        save={({ limit }, version) => setQuota(source ? { source, limit } : { database, limit }, version)}
       >
-        <LimitField bytes={max_storage_bytes} />
-      </Confirm>
+        {(all) => (
+          <LimitField bytes={all.find((q) => q.database === database && q.source === source)?.max_storage_bytes} />
+        )}
+      </Edit>
       {!source && database !== "assay" && (
         <Confirm verb={t.tables.delete} title={database} run={() => send("DELETE", v1`/databases/${database}`)}>
           <p>{t.databases.dropping}</p>
@@ -64,10 +70,14 @@ export function DatabasesScreen() {
     </Confirm>
   );
   const addSource = (
-    <Confirm verb={t.databases.limitHospital} run={({ source, limit }) => setQuota({ source }, limit)}>
-      <HospitalInput name="source" label={t.deliveries.hospital} required />
-      <LimitField />
-    </Confirm>
+    <Edit<Quota[]> list verb={t.databases.limitHospital} path={v1`/quotas`} save={setQuota}>
+      {() => (
+        <>
+          <HospitalInput name="source" label={t.deliveries.hospital} required />
+          <LimitField />
+        </>
+      )}
+    </Edit>
   );
 
   return (

@@ -1,12 +1,12 @@
 import { useState } from "preact/hooks";
-import { call, orMissing, read, v1 } from "../api/http";
+import { orMissing, v1 } from "../api/http";
+import type { Version } from "../api/version";
 import { splitList } from "../lib/lists";
 import { MonthPicker } from "../send/screen";
-import { useLoad } from "../state/load";
 import { linkTo } from "../state/route";
 import { t } from "../text/en";
 import { expectationText } from "../text/hospitals";
-import { Checkbox, Form, Input, type Values } from "../widgets/form";
+import { Checkbox, Editing, Form, Input, type Values } from "../widgets/form";
 import { HospitalInput, useHospitals } from "../widgets/hospital";
 import { Card } from "../widgets/layout";
 import { Await } from "../widgets/notice";
@@ -21,53 +21,57 @@ interface Expectation {
 }
 
 export function Expectations({ table }: { table: string }) {
-  const path = v1`/tables/${table}/expectations`;
-  const stored = useLoad(() => read<Expectation>(path).catch(orMissing), [path]);
-  const hospitals = useHospitals();
-  const listed = !!hospitals.data?.length;
-  const [picked, setPicked] = useState("");
-  const [ticked, setTicked] = useState<boolean>();
-  const [history, setHistory] = useState<boolean>();
-  const imported = history ?? !!stored.data?.history_before;
-  const from = picked || stored.data?.periods.from || new Date().toISOString().slice(0, 7);
-  const everybody = ticked ?? (stored.data ? !!stored.data.all_sources : listed);
-
-  async function save(values: Values) {
-    const sources = splitList(values.sources);
-    const periods = { ...stored.data?.periods, from };
-    const history_before = history ? new Date().toISOString() : imported ? stored.data?.history_before : undefined;
-    const expected = { sources, all_sources: everybody, periods, due_day: Number(values.due), history_before };
-    if (everybody || sources.length) await putSettings(path, expected);
-    else await call("DELETE", path).catch(orMissing);
-  }
-
   return (
     <Card
       title={t.tables.expectedTitle}
       actions={<a href={linkTo("hospitals", { table })}>{expectationText.openGrid}</a>}
     >
-      <Await<Expectation | null> value={hospitals.data ? stored : { ...hospitals, data: undefined }}>
-        {(now) => (
-          <Form verb={t.tables.save} action={save}>
-            {(listed || everybody) && (
-              <Checkbox label={expectationText.everyHospital} on={everybody} onChange={setTicked} />
-            )}
-            {!everybody && (
-              <HospitalInput several name="sources" label={t.tables.hospitals} value={now?.sources.join(", ")} />
-            )}
-            <div class="row">
-              <MonthPicker label={t.tables.firstMonth} value={from} onChange={setPicked} />
-              <Input name="due" type="number" required label={t.tables.due} value={String(now?.due_day ?? 10)} />
-            </div>
-            <Checkbox
-              label={expectationText.history(history ? undefined : now?.history_before?.slice(0, 10))}
-              on={imported}
-              onChange={setHistory}
-            />
-            {listed && <small class="muted">{expectationText.bounds}</small>}
-          </Form>
+      <Await value={useHospitals()}>
+        {(hospitals) => (
+          <Editing<Expectation | null> optional path={v1`/tables/${table}/expectations`}>
+            {(version, reload) => <ExpectationForm version={version} reload={reload} listed={hospitals.length > 0} />}
+          </Editing>
         )}
       </Await>
     </Card>
+  );
+}
+
+function ExpectationForm(props: { version: Version<Expectation | null>; reload(): void; listed: boolean }) {
+  const { version, reload, listed } = props;
+  const now = version.stored;
+  const [picked, setPicked] = useState("");
+  const [ticked, setTicked] = useState<boolean>();
+  const [history, setHistory] = useState<boolean>();
+  const imported = history ?? !!now?.history_before;
+  const from = picked || now?.periods.from || new Date().toISOString().slice(0, 7);
+  const everybody = ticked ?? (now ? !!now.all_sources : listed);
+
+  async function save(values: Values) {
+    const sources = splitList(values.sources);
+    const periods = { ...now?.periods, from };
+    const history_before = history ? new Date().toISOString() : imported ? now?.history_before : undefined;
+    const expected = { sources, all_sources: everybody, periods, due_day: Number(values.due), history_before };
+    if (everybody || sources.length) await putSettings(version, expected);
+    else await version.write(undefined, { method: "DELETE" }).catch(orMissing);
+  }
+
+  return (
+    <Form verb={t.tables.save} action={save} reload={reload}>
+      {(listed || everybody) && <Checkbox label={expectationText.everyHospital} on={everybody} onChange={setTicked} />}
+      {!everybody && (
+        <HospitalInput several name="sources" label={t.tables.hospitals} value={now?.sources.join(", ")} />
+      )}
+      <div class="row">
+        <MonthPicker label={t.tables.firstMonth} value={from} onChange={setPicked} />
+        <Input name="due" type="number" required label={t.tables.due} value={String(now?.due_day ?? 10)} />
+      </div>
+      <Checkbox
+        label={expectationText.history(history ? undefined : now?.history_before?.slice(0, 10))}
+        on={imported}
+        onChange={setHistory}
+      />
+      {listed && <small class="muted">{expectationText.bounds}</small>}
+    </Form>
   );
 }

@@ -1,9 +1,10 @@
 import { call, orMissing, read, v1 } from "../api/http";
 import type { Mapping, Table } from "../api/types";
+import { readVersion, type Version } from "../api/version";
 import { ReadingFields } from "../send/preview";
 import { useList } from "../state/load";
 import { t } from "../text/en";
-import { Confirm, Input, Select, type Values } from "../widgets/form";
+import { Confirm, Edit, Input, Select, type Values } from "../widgets/form";
 import { HospitalInput } from "../widgets/hospital";
 import { ListCard } from "../widgets/list";
 import { putSettings } from "./checks";
@@ -22,20 +23,20 @@ function SetMappings({ table }: { table: Table }) {
   const mappings = useList<Mapping>(v1`/tables/${table.name}/mappings`);
   const pathOf = (source: string) => v1`/tables/${table.name}/mappings/${source}`;
 
-  /** Changes the stored mapping. A hospital's first one starts from the fallback, which it replaces. */
-  async function edit(source: string, change: (old: Partial<Mapping>) => Partial<Mapping>) {
-    const stored = (name: string) => read<Mapping>(pathOf(name)).catch(orMissing);
-    const { columns, options } = (await stored(source)) ?? (await stored("*")) ?? {};
-    await putSettings(pathOf(source), { columns, options, ...change({ columns, options }) });
+  /** A hospital's first mapping starts from the fallback, which it replaces. */
+  async function addName({ source, header, column }: Values) {
+    const version = await readVersion<Mapping | null>({ path: pathOf(source || "*"), optional: true });
+    const { columns, options } = version.stored ?? (await read<Mapping>(pathOf("*")).catch(orMissing)) ?? {};
+    await putSettings(version, { columns: { ...columns, [header]: column || null }, options });
     mappings.reload();
   }
 
-  const addName = ({ source, header, column }: Values) =>
-    edit(source || "*", (old) => ({ columns: { ...old.columns, [header]: column || null } }));
-  const setOptions = (source: string, values: Values) =>
-    edit(source, (old) => ({
-      options: Object.fromEntries(Object.entries({ ...old.options, ...values }).filter(([, value]) => value)),
-    }));
+  async function setOptions(values: Values, version: Version<Mapping>) {
+    const { columns, options } = version.stored;
+    const given = Object.entries({ ...options, ...values }).filter(([, value]) => value);
+    await putSettings(version, { columns, options: Object.fromEntries(given) });
+    mappings.reload();
+  }
 
   return (
     <ListCard
@@ -58,11 +59,11 @@ function SetMappings({ table }: { table: Table }) {
         [t.tables.columns, (m) => <Renames columns={m.columns} />],
         [t.tables.fileFormat, (m) => Object.entries(m.options ?? {}).map((option) => <p>{option.join(": ")}</p>)],
       ]}
-      actions={({ source, options = {} }) => (
+      actions={({ source }) => (
         <>
-          <Confirm verb={t.tables.setFormat} run={(values) => setOptions(source, values)}>
-            <ReadingFields values={options} />
-          </Confirm>
+          <Edit<Mapping> verb={t.tables.setFormat} path={pathOf(source)} save={setOptions}>
+            {({ options = {} }) => <ReadingFields values={options} />}
+          </Edit>
           <Confirm
             verb={t.tables.delete}
             title={sourceLabel(source)}

@@ -2,12 +2,13 @@ import { useLayoutEffect, useRef } from "preact/hooks";
 import { call, problemOf, read, v1 } from "../api/http";
 import { can, manages } from "../api/me";
 import type { Table } from "../api/types";
+import type { Version } from "../api/version";
 import { TablePublication } from "../cluster/publications";
 import { formatBytes, formatCount, formatPeriod } from "../lib/format";
 import { useLoad } from "../state/load";
 import { notify } from "../state/toast";
 import { t } from "../text/en";
-import { Confirm, Input, openForm, type Values } from "../widgets/form";
+import { Edit, Input, openForm, type Values } from "../widgets/form";
 import { Card, Facts } from "../widgets/layout";
 import { List, type ListColumn } from "../widgets/list";
 import { Await, Badge, Notice } from "../widgets/notice";
@@ -79,7 +80,7 @@ function Periods({ table }: { table: Table }) {
         return (
           <Card
             title={t.storage.title}
-            actions={manages(table) && <SetLimits table={table} path={path} now={report} reload={value.reload} />}
+            actions={manages(table) && <SetLimits table={table} path={path} reload={value.reload} />}
           >
             {tiered ? <Summary report={report} /> : <p class="muted">{t.storage.noLimits}</p>}
             <List
@@ -111,48 +112,68 @@ function Summary({ report: { periods, local_periods, keep_periods, unit } }: { r
   );
 }
 
-function SetLimits({ table, path, now, reload }: { table: Table; path: string; now: Report; reload(): void }) {
+function SetLimits({ table, path, reload }: { table: Table; path: string; reload(): void }) {
   const dryRun = (body: Limits) => call<Report>("PUT", path, { body, params: { dry_run: 1 } });
 
-  async function store({ local_periods, keep_periods, unit, confirm }: Report) {
-    await call("PUT", path, { body: { local_periods, keep_periods, unit }, params: { confirm } });
+  async function store({ write }: Version<Report>, { local_periods, keep_periods, unit, confirm }: Report) {
+    await write({ local_periods, keep_periods, unit }, { params: { confirm } });
     notify(t.tables.saved);
     reload();
   }
 
   /** If a load changes what would go while the dialog is open, the server refuses, and the user is asked again. */
-  function askToRetire(plan: Report, again = false) {
+  function askToRetire(version: Version<Report>, plan: Report, again = false) {
     const verb = plan.confirm ? t.storage.deletePeriods(expiredOf(plan).length) : t.tables.save;
     openForm(t.storage.retentionOf(table.name), verb, <Retention plan={plan} again={again} />, () =>
-      store(plan).catch(async (error) => {
+      store(version, plan).catch(async (error) => {
         if (problemOf(error).code !== "retention-unconfirmed") throw error;
-        askToRetire(await dryRun({ local_periods: plan.local_periods, keep_periods: plan.keep_periods }), true);
+        askToRetire(
+          version,
+          await dryRun({ local_periods: plan.local_periods, keep_periods: plan.keep_periods }),
+          true,
+        );
       }),
     );
   }
 
-  async function submit({ local, keep }: Values) {
+  async function submit({ local, keep }: Values, version: Version<Report>) {
     const plan = await dryRun({
       local_periods: local ? Number(local) : null,
       keep_periods: keep ? Number(keep) : null,
     });
-    const keepsLess = (plan.keep_periods ?? Infinity) < (now.keep_periods ?? Infinity);
-    if (plan.confirm || keepsLess) askToRetire(plan);
-    else await store(plan);
+    const keepsLess = (plan.keep_periods ?? Infinity) < (version.stored.keep_periods ?? Infinity);
+    if (plan.confirm || keepsLess) askToRetire(version, plan);
+    else await store(version, plan);
   }
 
   return (
-    <Confirm verb={t.storage.setLimits} run={submit}>
-      <p>{t.storage.limitsCount(now.unit)}</p>
-      <Input name="local" type="number" min={0} label={t.storage.localPeriods} value={`${now.local_periods ?? ""}`} />
-      <small class="muted">{t.storage.localEffect}</small>
-      {!table.reference && !table.materialized && (
+    <Edit<Report> verb={t.storage.setLimits} path={path} save={submit}>
+      {(now) => (
         <>
-          <Input name="keep" type="number" min={1} label={t.storage.keepPeriods} value={`${now.keep_periods ?? ""}`} />
-          <small class="muted">{t.storage.keepEffect}</small>
+          <p>{t.storage.limitsCount(now.unit)}</p>
+          <Input
+            name="local"
+            type="number"
+            min={0}
+            label={t.storage.localPeriods}
+            value={`${now.local_periods ?? ""}`}
+          />
+          <small class="muted">{t.storage.localEffect}</small>
+          {!table.reference && !table.materialized && (
+            <>
+              <Input
+                name="keep"
+                type="number"
+                min={1}
+                label={t.storage.keepPeriods}
+                value={`${now.keep_periods ?? ""}`}
+              />
+              <small class="muted">{t.storage.keepEffect}</small>
+            </>
+          )}
         </>
       )}
-    </Confirm>
+    </Edit>
   );
 }
 

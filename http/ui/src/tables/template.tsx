@@ -1,11 +1,12 @@
 import { call, type Params, read, v1 } from "../api/http";
 import type { Column, Mapping, Table } from "../api/types";
+import { readVersion } from "../api/version";
 import { sentence, typeInWords } from "../lib/format";
 import { unique } from "../lib/lists";
 import { isNumeric } from "../lib/values";
 import { useList, useLoad } from "../state/load";
 import { t } from "../text/en";
-import { type Choice, Confirm, Form, Input, openForm, Select, type Values } from "../widgets/form";
+import { type Choice, Confirm, Edit, EditForm, Input, openForm, Select, type Values } from "../widgets/form";
 import { Card } from "../widgets/layout";
 import { List } from "../widgets/list";
 import { Await, Notice } from "../widgets/notice";
@@ -45,7 +46,12 @@ export function Template({ table, reload }: { table: Table; reload(): void }) {
   const path = v1`/tables/${table.name}`;
   const units = useLoad(() => read<Values>(path + "/units"), [path]);
   const mappings = useList<Mapping>(path + "/mappings");
-  const alter = (changes: object) => putSettings(path, { columns: table.columns, ...changes }).then(reload);
+
+  async function addColumns(added: object[]) {
+    const version = await readVersion<Table>({ path });
+    await putSettings(version, { columns: [...version.stored.columns, ...added] });
+    reload();
+  }
 
   const lacking = (column: Column) =>
     companionsOf(column).filter((c) => !table.columns.some(({ name }) => name === c.name));
@@ -72,7 +78,7 @@ export function Template({ table, reload }: { table: Table; reload(): void }) {
       <Card
         title={t.tables.columns}
         actions={
-          <Confirm verb={t.tables.addColumn} run={(column) => alter({ columns: [...table.columns, column] })}>
+          <Confirm verb={t.tables.addColumn} run={(column) => addColumns([column])}>
             <Input name="name" label={t.tables.name} required />
             <Select name="type" label={t.tables.type} choices={typeChoices()} />
           </Confirm>
@@ -92,21 +98,20 @@ export function Template({ table, reload }: { table: Table; reload(): void }) {
               actions={({ name, type }) => (
                 <>
                   {isNumeric(type) && lacking({ name, type }).length > 0 && (
-                    <Confirm
-                      verb={t.tables.acceptOdd}
-                      title={name}
-                      run={() => alter({ columns: [...table.columns, ...lacking({ name, type })] })}
-                    >
+                    <Confirm verb={t.tables.acceptOdd} title={name} run={() => addColumns(lacking({ name, type }))}>
                       <p>{t.tables.acceptOddEffect(name)}</p>
                     </Confirm>
                   )}
-                  <Confirm
+                  <Edit<Values>
                     verb={t.tables.setUnit}
                     title={name}
-                    run={({ unit }) => putSettings(path + "/units", { ...known, [name]: unit }).then(units.reload)}
+                    path={path + "/units"}
+                    save={({ unit }, version) =>
+                      putSettings(version, { ...version.stored, [name]: unit }).then(units.reload)
+                    }
                   >
-                    <Input name="unit" label={t.tables.unit} value={known[name]} />
-                  </Confirm>
+                    {(stored) => <Input name="unit" label={t.tables.unit} value={stored[name]} />}
+                  </Edit>
                   <Confirm verb={t.tables.changeType} title={name} run={(values) => retype(name, values.type)}>
                     <Select name="type" label={t.tables.type} choices={typeChoices(type)} />
                   </Confirm>
@@ -117,29 +122,36 @@ export function Template({ table, reload }: { table: Table; reload(): void }) {
         </Await>
       </Card>
       <Card title={t.tables.policy}>
-        <Form verb={t.tables.save} action={(policy) => alter({ policy })}>
-          <div class="row">
-            <Select
-              name="columns"
-              label={t.tables.unknownColumns}
-              value={table.policy?.columns}
-              choices={[
-                ["refuse", t.tables.refuseTheFile],
-                ["ignore", t.tables.ignoreThem],
-                ["add", t.tables.addThem],
-              ]}
-            />
-            <Select
-              name="widen"
-              label={t.tables.valuesWithMoreDigits}
-              value={table.policy?.widen}
-              choices={[
-                ["no", t.tables.rejectTheRow],
-                ["yes", t.tables.widenTheType],
-              ]}
-            />
-          </div>
-        </Form>
+        <EditForm<Table>
+          key={JSON.stringify(table.columns)} // a change above makes a new version
+          verb={t.tables.save}
+          path={path}
+          save={(policy, version) => putSettings(version, { policy }).then(reload)}
+        >
+          {({ policy }) => (
+            <div class="row">
+              <Select
+                name="columns"
+                label={t.tables.unknownColumns}
+                value={policy?.columns}
+                choices={[
+                  ["refuse", t.tables.refuseTheFile],
+                  ["ignore", t.tables.ignoreThem],
+                  ["add", t.tables.addThem],
+                ]}
+              />
+              <Select
+                name="widen"
+                label={t.tables.valuesWithMoreDigits}
+                value={policy?.widen}
+                choices={[
+                  ["no", t.tables.rejectTheRow],
+                  ["yes", t.tables.widenTheType],
+                ]}
+              />
+            </div>
+          )}
+        </EditForm>
       </Card>
     </>
   );

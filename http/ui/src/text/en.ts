@@ -111,6 +111,10 @@ export const t = {
 
   widgets: {
     didYouMean: (names: string[]) => `Did you mean ${names.join(" or ")}?`,
+    outdated: "This was changed elsewhere after you opened it, so nothing was saved.",
+    outdatedReload: "Copy what you want to keep, then make your change in the current version.",
+    outdatedReopen: "Close this and open it again to see the current version.",
+    showCurrent: "Show the current version",
     tryAgain: "Try again",
     loading: "Loading…",
     copied: "Copied.",
@@ -153,7 +157,7 @@ export const t = {
     table: "Table",
     zone: "Time zone",
     parameters: { cron: ":due_at", on_delivery: ":source and :period", on_period_complete: ":period" },
-    sqlNote: (parameters: string) => `The statement runs with your rights, and can use ${parameters}.`,
+    sqlNote: (parameters: string) => `The statement runs with its owner's rights, and can use ${parameters}.`,
     file: "File",
     fileField: "Write the result to a file, such as s3://exports/labs-{date}.csv",
     notify: "Notices to",
@@ -529,7 +533,7 @@ export const t = {
     owner: "Owner",
     runsWith: "Runs with",
     rights: byName({ caller: "The caller's rights", owner: "The owner's rights" }),
-    ownerNote: "Saving makes you the owner. With the owner's rights, every parameter needs allowed values.",
+    ownerNote: "Saving keeps the owner. With the owner's rights, every parameter needs allowed values.",
     tryIt: "Try it",
     values: "Values",
     value: (name: string) => `Value: ${name}`,

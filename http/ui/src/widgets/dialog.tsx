@@ -9,6 +9,7 @@ const current = signal<{ title: string; body: ComponentChildren } | null>(null);
 export const shownDialog = () => current.value;
 export const openDialog = (title: string, body: ComponentChildren) => void (current.value = { title, body });
 export const closeDialog = () => document.querySelector("dialog")?.close();
+export const focusFirstField = () => document.querySelector<HTMLElement>("dialog :is(input, select)")?.focus();
 addEventListener("hashchange", closeDialog);
 
 export function Overlays() {
@@ -16,7 +17,7 @@ export function Overlays() {
   const shown = current.value;
   useLayoutEffect(() => {
     element.current?.showModal();
-    element.current?.querySelector<HTMLElement>("input, select")?.focus();
+    focusFirstField();
   }, [shown]);
 
   return (

@@ -1,10 +1,12 @@
-import type { ComponentChildren } from "preact";
+import { type ComponentChildren, Fragment } from "preact";
 import { useId, useLayoutEffect, useState } from "preact/hooks";
+import { problemOf } from "../api/http";
+import { readVersion, type Source, type Version } from "../api/version";
+import { useLoad } from "../state/load";
 import { notify } from "../state/toast";
 import { t } from "../text/en";
-import { closeDialog, openDialog, shownDialog } from "./dialog";
-import { Failure } from "./notice";
-
+import { closeDialog, focusFirstField, openDialog, shownDialog } from "./dialog";
+import { Await, Failure, Notice } from "./notice";
 export type Values = Record<string, string>;
 
 /** Runs one task at a time. Buttons use aria-disabled meanwhile, because a disabled one loses the focus. */
@@ -48,7 +50,27 @@ export function Confirm(props: {
   );
 }
 
-export function Form(props: { verb: string; action: (values: Values) => unknown; children: ComponentChildren }) {
+function Outdated({ reload }: { reload?: () => void }) {
+  return (
+    <Notice tone="warn">
+      <p>{t.widgets.outdated}</p>
+      <p>{reload ? t.widgets.outdatedReload : t.widgets.outdatedReopen}</p>
+      {reload && (
+        <button type="button" onClick={reload}>
+          {t.widgets.showCurrent}
+        </button>
+      )}
+    </Notice>
+  );
+}
+
+/** reload shows the current version of the definition that the form changes. */
+export function Form(props: {
+  verb: string;
+  action: (values: Values) => unknown;
+  reload?: () => void;
+  children: ComponentChildren;
+}) {
   const [error, setError] = useState<unknown>(null);
   const [busy, start] = useTask(setError);
 
@@ -61,11 +83,60 @@ export function Form(props: { verb: string; action: (values: Values) => unknown;
   return (
     <form class="stack" onSubmit={submit}>
       {props.children}
-      <Failure error={error} />
+      {problemOf(error).code === "definition-changed" ? <Outdated reload={props.reload} /> : <Failure error={error} />}
       <button class="primary" aria-disabled={busy}>
         {props.verb}
       </button>
     </form>
+  );
+}
+
+/** Reads a definition for a form. Reloading discards the form, so no field outlives the version that it came from. */
+export function Editing<T>(
+  props: Source & { children: (version: Version<T>, reload: () => void) => ComponentChildren },
+) {
+  const [round, setRound] = useState(0);
+  const loading = useLoad(() => readVersion<T>(props), [props.path, round]);
+  useLayoutEffect(focusFirstField, [loading.data]);
+  return (
+    <Await value={loading}>
+      {(version) => <Fragment key={round}>{props.children(version, () => setRound(round + 1))}</Fragment>}
+    </Await>
+  );
+}
+
+interface Edits<T> extends Source {
+  verb: string;
+  save: (values: Values, version: Version<T>) => unknown;
+  children: (stored: T) => ComponentChildren;
+}
+
+/** The form for changing a definition. It shows what is stored now, and saves only over that. */
+export function EditForm<T>({ verb, save, children, ...source }: Edits<T>) {
+  return (
+    <Editing<T> {...source}>
+      {(version, reload) => (
+        <Form verb={verb} action={(values) => save(values, version)} reload={reload}>
+          {children(version.stored)}
+        </Form>
+      )}
+    </Editing>
+  );
+}
+
+export function openEditForm<T>(title: string, edits: Edits<T>) {
+  openDialog(
+    title,
+    <EditForm<T> {...edits} save={(values, version) => closeAfter(() => edits.save(values, version))} />,
+  );
+}
+
+/** A button that opens an EditForm. */
+export function Edit<T>({ title, primary, ...edits }: Edits<T> & { title?: string; primary?: boolean }) {
+  return (
+    <Action primary={primary} run={() => openEditForm(title ?? edits.verb, edits)}>
+      {edits.verb}
+    </Action>
   );
 }
 
@@ -205,16 +276,18 @@ export function Checkbox(props: { label: string; name?: string; on?: boolean; on
   );
 }
 
-/** Asks before acting. The dialog stays open if the action fails or replaces it. */
+/** The dialog stays open if the action fails or replaces it. */
+async function closeAfter(action: () => unknown) {
+  const opened = shownDialog();
+  await action();
+  if (shownDialog() === opened) closeDialog();
+}
+
+/** Asks before acting. */
 export function openForm(title: string, verb: string, body: ComponentChildren, action: (values: Values) => unknown) {
-  async function submit(values: Values) {
-    const opened = shownDialog();
-    await action(values);
-    if (shownDialog() === opened) closeDialog();
-  }
   openDialog(
     title,
-    <Form verb={verb} action={submit}>
+    <Form verb={verb} action={(values) => closeAfter(() => action(values))}>
       {body}
     </Form>,
   );

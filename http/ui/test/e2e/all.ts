@@ -12,6 +12,7 @@ import "./markup";
 import "./schedules";
 import "./endpoints";
 import "./rights";
+import "./owners";
 import "./auditor";
 import "./usage";
 import "./databases";

@@ -1,0 +1,16 @@
+export const ownerText = {
+  title: "Owners",
+  none: "No user owns anything yet.",
+  kind: "Kind",
+  owner: "Owner",
+  dropped: "Deleted user",
+  runsWith: "Runs with",
+  ownersRights: "The owner's rights",
+  stopped: "Stopped until it has an owner",
+  change: "Change owner",
+  newOwner: "New owner",
+  chooseOne: "Choose the new owner.",
+  lendsRights: "It will run with the new owner's rights. Choose somebody who sees no more than its readers should.",
+  mayChange: "The new owner can see and change it.",
+  willStop: "These run with this user's rights, and stop until you give them to somebody else under Owners:",
+};

@@ -24,7 +24,7 @@ var floors = map[string]int{
 var innerFloors = map[string][]string{
 	"storage": {
 		"decimal errs failpoint plural prefetch segment/parquetmeta testtier vfs ways wire",
-		"bytesize durable expr/dfa expr/jsondoc expr/like iceberg object schema",
+		"bytesize durable expr/dfa expr/jsondoc expr/like iceberg loop object schema",
 		"batch diskspace rangecache object/objecttest segment/compression",
 		"kernel kernel/intern kernel/sortkey segment/encoding storagetest",
 		"timefmt",

@@ -17,6 +17,7 @@ func (n *Node) Admin(version string) *admin.Admin {
 		Removed:    n.obsoleteProblem,
 		FillReport: n.fillReport,
 		Logger:     n.log.With("part", "admin"),
+		Failures:   &n.failures,
 		Work:       map[string]admin.Work{"verify": n.Verify, "repair": n.Repair},
 	}
 	if n.backups != nil {

@@ -21,6 +21,7 @@ func (n *Node) openAudit(context.Context) error {
 		Catalog:  n.catalog,
 		Literals: n.settings.AuditLiterals == "on",
 		Logger:   n.log.With("part", "audit"),
+		Failures: &n.failures,
 		IsLeader: n.catalog.IsLeader,
 
 		Reconcile: true,

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/assaydb/assay/node/upkeep"
+	"github.com/assaydb/assay/storage/loop"
 )
 
 // startBackground starts the maintenance goroutines, which run until Close.
@@ -24,7 +25,7 @@ func (n *Node) startBackground() {
 		n.wg.Go(func() { n.replicas.Run(ctx) })
 		n.peers.started.Store(true)
 		n.wg.Go(func() { n.peers.watchRemoval(ctx) })
-		n.wg.Go(func() { n.peers.announce(ctx) })
+		n.wg.Go(func() { n.peers.announce(ctx, &n.failures) })
 		n.wg.Go(func() { n.peers.dropDeadPeers(ctx) })
 	}
 
@@ -44,6 +45,10 @@ func (n *Node) openUpkeep(context.Context) error {
 		IsLeader:    n.catalog.IsLeader,
 		EarliestNow: n.catalog.SafeNow,
 		Logger:      n.log.With("part", "upkeep"),
+		Failures:    &n.failures,
 	})
 	return nil
 }
+
+// Failures returns where this node's background work reports.
+func (n *Node) Failures() *loop.Failures { return &n.failures }

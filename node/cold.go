@@ -15,6 +15,7 @@ import (
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/loop"
 	"github.com/assaydb/assay/storage/object"
 	"github.com/assaydb/assay/storage/scan"
 	"github.com/assaydb/assay/storage/schema"
@@ -159,7 +160,7 @@ func (n *Node) CheckTiering() error {
 func (n *Node) openTiering(context.Context) error {
 	cfg := tiering.Config{
 		Catalog: n.catalog, Store: n.store, Audit: n.audit, Logger: n.log.With("part", "tiering"),
-		IsLeader: n.catalog.IsLeader, Owns: n.ownsEntry, Moved: n.followMove,
+		IsLeader: n.catalog.IsLeader, Owns: n.ownsEntry, Moved: n.followMove, Failures: &n.failures,
 		Shortage: func() int64 {
 			if want := n.settings.ColdBelowFree; want > 0 && n.freeBytes() >= 0 {
 				return want - n.freeBytes()
@@ -202,7 +203,7 @@ func (n *Node) followMove(ctx context.Context, entry schema.ID) {
 		}
 		err := n.store.Ensure(ctx, s)
 		for err != nil && ctx.Err() == nil && n.mirrored != nil && n.mirrored.isAway(ctx) {
-			sleep(ctx, time.Second)
+			loop.Sleep(ctx, time.Second)
 			err = n.store.Ensure(ctx, s)
 		}
 		if err != nil && ctx.Err() == nil {

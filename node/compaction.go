@@ -12,6 +12,7 @@ func (n *Node) openCompactor(context.Context) error {
 		Catalog:     n.catalog,
 		TempDir:     n.path(spillDir),
 		Logger:      n.log.With("part", "compact"),
+		Failures:    &n.failures,
 		Policy:      compact.Policy{TargetBytes: n.settings.CompactTarget},
 		MemoryBytes: n.settings.CompactMemory,
 		Every:       n.settings.CompactEvery,

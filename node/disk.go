@@ -7,14 +7,16 @@ import (
 
 	"github.com/assaydb/assay/node/mirror"
 	"github.com/assaydb/assay/storage/diskspace"
+	"github.com/assaydb/assay/storage/loop"
 	"github.com/assaydb/assay/storage/object"
 )
 
 // watchDisk keeps the ballast and the cache in step with the free space.
 func (n *Node) watchDisk(ctx context.Context) {
-	for failing := false; ctx.Err() == nil; sleep(ctx, time.Second) {
+	for failing := false; ctx.Err() == nil; loop.Sleep(ctx, time.Second) {
 		n.store.RangeCache().Trim()
 		err := n.reserve.Balance(n.catalog.SnapshotBytes())
+		n.failures.Report(ctx, loop.DiskReserve, err)
 		if err != nil && !failing {
 			n.log.Warn("no room is set aside for the catalog in case the disk fills up", "error", err)
 		}

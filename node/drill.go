@@ -7,6 +7,7 @@ import (
 	"github.com/assaydb/assay/node/config"
 	"github.com/assaydb/assay/node/mirror"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/loop"
 	"github.com/assaydb/assay/storage/object"
 )
 
@@ -34,8 +35,9 @@ func (n *Node) checkSchedulesRun() error {
 // watchOrigin releases the schedules once the original is silent. If it is seen to live, they stay held until the next
 // start, so that a drill does not step in while the original restarts.
 func (n *Node) watchOrigin(ctx context.Context) {
+	defer n.failures.Report(ctx, loop.Origin, nil)
 	r := n.restored
-	for ; ctx.Err() == nil; sleep(ctx, originRetry) {
+	for ; ctx.Err() == nil; loop.Sleep(ctx, originRetry) {
 		objects, err := object.OpenReadOnly(ctx, r.From)
 		if err == nil {
 			err = mirror.AwaitSilence(ctx, objects, r.Seen, func(time.Duration) {})
@@ -55,6 +57,7 @@ func (n *Node) watchOrigin(ctx context.Context) {
 			n.log.Warn("the cluster that this node was restored from is running, so this node runs no schedules")
 			return
 		case ctx.Err() == nil:
+			n.failures.Report(ctx, loop.Origin, err)
 			n.log.Warn("schedules are held until it is known that the cluster that this node was restored from has "+
 				"stopped", "mirror", config.MaskURL(r.From), "error", err)
 		}

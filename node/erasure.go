@@ -19,6 +19,7 @@ func (n *Node) openEraser(ctx context.Context) error {
 		Compactor: n.compactor,
 		Refresh:   n.scheduler.Refresh,
 		Logger:    n.log.With("part", "erase"),
+		Failures:  &n.failures,
 
 		Local: erase.Local{Engine: n.engine, Upkeep: n.upkeep, Jobs: n.jobs, Uploads: n.uploads, Inboxes: n.inboxes},
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/loop"
 )
 
 // retryLogInterval is how often a node logs that it is still waiting for the cluster.
@@ -58,7 +59,7 @@ func (p *peers) join(ctx context.Context) error {
 // retry calls do until it succeeds or ctx is canceled. Errors other than Unavailable and Timeout are final.
 func (p *peers) retry(ctx context.Context, what string, do func(context.Context) error) error {
 	var reason string
-	for lastLogged := time.Now(); ; sleep(ctx, retryInterval) {
+	for lastLogged := time.Now(); ; loop.Sleep(ctx, retryInterval) {
 		err := do(ctx)
 		switch {
 		case err == nil:
@@ -97,23 +98,15 @@ func (p *peers) forwardToAny(ctx context.Context, kind string, body []byte) ([]b
 }
 
 // announce records this node's address in the catalog, retrying until it succeeds.
-func (p *peers) announce(ctx context.Context) {
+func (p *peers) announce(ctx context.Context, failures *loop.Failures) {
 	for ctx.Err() == nil {
 		err := p.catalog.Load().Join(ctx, p.localMember(), nil)
+		failures.Report(ctx, loop.Announce, loop.Transient(err))
 		if err == nil {
 			return
 		}
 		p.log.Debug("could not announce this node's address", "error", err)
-		sleep(ctx, retryInterval)
-	}
-}
-
-func sleep(ctx context.Context, d time.Duration) {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-t.C:
-	case <-ctx.Done():
+		loop.Sleep(ctx, retryInterval)
 	}
 }
 

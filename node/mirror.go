@@ -17,6 +17,7 @@ import (
 	"github.com/assaydb/assay/node/backup"
 	"github.com/assaydb/assay/node/config"
 	"github.com/assaydb/assay/node/mirror"
+	"github.com/assaydb/assay/storage/loop"
 	"github.com/assaydb/assay/storage/object"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -79,13 +80,14 @@ func (n *Node) openMirror(ctx context.Context) error {
 	}
 	n.backups = backup.New(n.backupConfig(objects))
 	cfg := mirror.Config{
-		Objects: objects,
-		Catalog: n.catalog,
-		Source:  n.store,
-		Logger:  n.log.With("part", "mirror"),
-		Owner:   owner,
-		Writer:  writer,
-		Needed:  n.backups.Needed,
+		Objects:  objects,
+		Catalog:  n.catalog,
+		Source:   n.store,
+		Logger:   n.log.With("part", "mirror"),
+		Failures: &n.failures,
+		Owner:    owner,
+		Writer:   writer,
+		Needed:   n.backups.Needed,
 
 		ColdElsewhere: n.originWithColdData() != "",
 
@@ -115,6 +117,7 @@ func (n *Node) backupConfig(objects object.Store) backup.Config {
 		Objects:  objects,
 		Catalog:  n.catalog,
 		Logger:   n.log.With("part", "backup"),
+		Failures: &n.failures,
 		IsLeader: n.catalog.IsLeader,
 		Keep:     n.settings.BackupKeep,
 		Claim:    func(ctx context.Context) error { return n.mirror.Claim(ctx) },
@@ -180,7 +183,9 @@ func (n *Node) runCompleteMarker(ctx context.Context) {
 		case <-ctx.Done():
 			return
 		}
-		if err := n.updateCompleteMarker(); err != nil {
+		err := n.updateCompleteMarker()
+		n.failures.ReportItem(ctx, loop.MirrorUpkeep, "marker", err)
+		if err != nil {
 			n.log.Warn("could not write the mirror marker; automatic catalog rebuild is unavailable", "error", err)
 		}
 	}

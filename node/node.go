@@ -42,6 +42,7 @@ import (
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/diskspace"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/loop"
 )
 
 // Entries of the data directory. The store adds segments, tmp and quarantine.
@@ -66,6 +67,7 @@ const (
 type Node struct {
 	settings  *config.Settings
 	log       *slog.Logger
+	failures  loop.Failures
 	lock      *os.File
 	store     *storage.Store
 	catalog   *consensus.Log
@@ -263,6 +265,7 @@ func (n *Node) openUploads(context.Context) (err error) {
 		Slots:    n.loadSem,
 		Reserve:  n.reserve,
 		Logger:   n.log.With("part", "uploads"),
+		Failures: &n.failures,
 		MaxBytes: n.settings.MaxUpload,
 		MaxOpen:  n.settings.MaxOpenUploads,
 		Space:    n.settings.UploadSpace,
@@ -299,7 +302,7 @@ func (n *Node) openEngine(context.Context) error {
 	env := operator.Env{
 		Storage: n.store, Memory: n.grant, TempDir: n.path(spillDir), Parallelism: threads, Logger: log,
 	}
-	n.usage = usage.Open(n.settings.NodeID, n.catalog)
+	n.usage = usage.Open(n.settings.NodeID, n.catalog, &n.failures)
 	n.engine = planner.New(planner.Config{
 		CheckDefinition: n.checkDefinition,
 

@@ -55,6 +55,7 @@ func (n *Node) openPeers(ctx context.Context) (err error) {
 	if p.identity, err = certs.Open(n.settings.Certs, n.log.With("part", "certs")); err != nil {
 		return err
 	}
+	p.identity.ReportTo(&n.failures)
 	if err := n.settings.SetNodeIDFromCert(p.identity.Node()); err != nil {
 		return err
 	}
@@ -94,6 +95,7 @@ func (n *Node) openPeers(ctx context.Context) (err error) {
 		Member:      p.accepts,
 		AddressFile: n.path(gossipFile),
 		Logger:      n.log.With("part", "gossip"),
+		Failures:    &n.failures,
 	})
 	return err
 }

@@ -27,6 +27,7 @@ func (n *Node) startCatalog(ctx context.Context) error {
 		Dir:           n.path(raftDir),
 		NodeID:        n.settings.NodeID,
 		Logger:        n.log.With("part", "raft"),
+		Failures:      &n.failures,
 		BeforeCommand: n.complete.clear,
 		BeforePropose: n.admitCommand,
 		AfterPropose:  n.awaitRemoval,

@@ -12,6 +12,7 @@ import (
 	"github.com/assaydb/assay/node/rejoin"
 	"github.com/assaydb/assay/raft/consensus"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/loop"
 )
 
 // rejoinCluster recovers a member whose catalog is unreadable. The node moves the catalog aside and joins like a new
@@ -71,7 +72,7 @@ func (p *peers) everSeen() (ids []string) {
 // findLeader polls the live nodes for the leader, long enough for an election to finish. It returns "" on failure.
 func (p *peers) findLeader(ctx context.Context) string {
 	for deadline := time.Now().Add(readyTimeout); time.Now().Before(deadline) &&
-		ctx.Err() == nil; sleep(ctx, retryInterval) {
+		ctx.Err() == nil; loop.Sleep(ctx, retryInterval) {
 		for _, s := range p.gossip.Members() {
 			if s.ID == p.self {
 				continue

@@ -9,6 +9,7 @@ import (
 	"github.com/assaydb/assay/node/admin"
 	"github.com/assaydb/assay/node/peer"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/loop"
 )
 
 // removedPath tells the caller whether it was removed. It cannot learn that from the log, which it no longer receives.
@@ -22,7 +23,7 @@ func (p *peers) serveRemoved(w http.ResponseWriter, r *http.Request) error {
 
 // watchRemoval runs detectRemoval until ctx is done.
 func (p *peers) watchRemoval(ctx context.Context) {
-	for ; ctx.Err() == nil; sleep(ctx, retryInterval) {
+	for ; ctx.Err() == nil; loop.Sleep(ctx, retryInterval) {
 		p.detectRemoval(ctx)
 	}
 }

@@ -17,7 +17,7 @@ func (n *Node) openReplicas(context.Context) (err error) {
 	cfg := repair.Config{
 		Node: n.peers.self, Store: n.store, Catalog: n.catalog, Call: n.peers.port, Gossip: n.peers.gossip,
 		Logger: n.log.With("part", "repair"), Bandwidth: n.settings.CopyRate, Free: n.freeBytes,
-		Cache: n.replicaCacheLimit,
+		Cache: n.replicaCacheLimit, Failures: &n.failures,
 	}
 	if n.mirror != nil {
 		cfg.Mirrored = func() uint64 { return n.mirror.Status().Index }

@@ -39,6 +39,7 @@ func (n *Node) openScheduler(context.Context) error {
 		Now:         n.catalog.SafeNow,
 		Held:        n.checkSchedulesRun,
 		Logger:      n.log.With("part", "schedules"),
+		Failures:    &n.failures,
 	})
 	return nil
 }

@@ -75,6 +75,7 @@ func checkMetrics(t *testing.T, base string) {
 	}
 
 	want := []string{
+		"assay_background_failing",
 		"assay_backup_age_seconds", "assay_catalog_index", "assay_catalog_tables", "assay_cold_bytes",
 		"assay_cold_cache_bytes", "assay_compaction_failed_total", "assay_compaction_input_bytes_total",
 		"assay_compaction_input_segments_total", "assay_compaction_jobs_total", "assay_compaction_output_bytes_total",

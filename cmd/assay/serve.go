@@ -192,6 +192,7 @@ func newServer(n *node.Node, identities *auth.Service, s *config.Settings, log *
 		Version:   version,
 		Node:      s.NodeID,
 		Dir:       n.ResultDir(),
+		Failures:  n.Failures(),
 		PublicURL: publicURL(s),
 		Settings:  s.Items(),
 		MaxLoads:  s.MaxLoads,

@@ -114,6 +114,15 @@ groups:
           summary: "The newest backup is more than 36 hours old."
           runbook_url: https://github.com/assaydb/assay/blob/main/docs/monitoring.md#assaybackupold
 
+      - alert: AssayBackgroundWorkFailing
+        # The work that is left out has alerts of its own.
+        expr: assay_background_failing{work!~"mirror|inbox|schedules"} > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Background work of {{ $labels.instance }} keeps failing: {{ $labels.work }}."
+          runbook_url: https://github.com/assaydb/assay/blob/main/docs/monitoring.md#assaybackgroundworkfailing
+
       - alert: AssayAuditBacklog
         expr: assay_audit_backlog_ratio > 0.5 or assay_audit_queued_entries > 10000
         for: 5m

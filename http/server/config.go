@@ -5,6 +5,7 @@ import (
 
 	"github.com/assaydb/assay/http/server/gate"
 	"github.com/assaydb/assay/node/config"
+	"github.com/assaydb/assay/storage/loop"
 )
 
 // Config configures a Server. Zero values select the defaults.
@@ -27,6 +28,8 @@ type Config struct {
 	AllowedOrigins []string // whose pages may call endpoints, as browsers write them; "*" for all
 
 	Locations gate.Locations
+
+	Failures *loop.Failures // optional
 }
 
 // Fixed limits.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/assaydb/assay/ingest/coverage"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/loop"
 )
 
 // gaugeSet is a collector of gauges that are measured together, once per scrape.
@@ -72,6 +73,11 @@ func statusCollector(cluster Overview) gaugeSet {
 		},
 	})
 
+	for _, work := range loop.AllWork() {
+		s.gauges["failing "+string(work)] = prometheus.NewDesc("assay_background_failing",
+			"Background tasks of this node that are failing, also those that never succeeded.",
+			nil, prometheus.Labels{"work": string(work)})
+	}
 	for _, role := range []string{catalog.RoleAll, catalog.RoleQuery} {
 		for _, state := range []string{"up", "down", catalog.MemberDraining, catalog.MemberDrained} {
 			s.gauges["nodes "+role+" "+state] = prometheus.NewDesc("assay_nodes",

@@ -72,6 +72,7 @@ func New(cfg Config, deps Dependencies) (*Server, error) {
 		Erasures:        erasedResults{deps.Catalog},
 		Observe:         s.metrics.observeQuery,
 		Logger:          s.log,
+		Failures:        cfg.Failures,
 	})
 	if err != nil {
 		return nil, err

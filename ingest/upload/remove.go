@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/loop"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -69,6 +70,8 @@ func (s *Store) Sweep(now time.Time) {
 		}
 	}
 	s.mu.Unlock()
+
+	var failed error
 	for _, u := range old {
 		select {
 		case u.busy <- struct{}{}: // skip uploads being written; they have not expired
@@ -81,6 +84,7 @@ func (s *Store) Sweep(now time.Time) {
 		s.mu.Unlock()
 		if expired && !s.loading(u) {
 			if err := s.drop(u); err != nil {
+				failed = err
 				s.cfg.Logger.Warn("an expired upload could not be removed", "upload", u.ID.String(), "error", err)
 			} else {
 				s.cfg.Logger.Info("removed an expired upload", "upload", u.ID.String(), "bytes", u.Length)
@@ -88,4 +92,5 @@ func (s *Store) Sweep(now time.Time) {
 		}
 		s.unlock(u)
 	}
+	s.cfg.Failures.ReportItem(context.Background(), loop.Cleanup, "uploads", failed)
 }

@@ -21,6 +21,7 @@ import (
 	"github.com/assaydb/assay/storage/durable"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/failpoint"
+	"github.com/assaydb/assay/storage/loop"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -44,6 +45,8 @@ type Config struct {
 	Space    int64              // total announced bytes of all uploads
 	Expiry   time.Duration      // after the last byte, or the end of the load
 	Logger   *slog.Logger
+
+	Failures *loop.Failures // optional
 }
 
 // Defaults of Config.

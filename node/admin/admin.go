@@ -11,6 +11,7 @@ import (
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/consensus"
+	"github.com/assaydb/assay/storage/loop"
 )
 
 // Catalog is the replicated catalog as this node sees it.
@@ -78,6 +79,8 @@ type Config struct {
 
 	// SupportedLevel asks a member whose report names no format level. Optional.
 	SupportedLevel func(ctx context.Context, node string) (catalog.Level, error)
+
+	Failures *loop.Failures // optional
 }
 
 // Admin inspects and manages the cluster from one node.

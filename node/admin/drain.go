@@ -8,6 +8,7 @@ import (
 	"github.com/assaydb/assay/node/repair"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/loop"
 	"github.com/assaydb/assay/storage/plural"
 )
 
@@ -97,8 +98,8 @@ func (a *Admin) Drain(ctx context.Context, id string, report func(done, total in
 		if left.None() {
 			break
 		}
-		if err := sleep(ctx, max(drainPoll, 5*time.Since(began))); err != nil {
-			return nil, err
+		if !loop.Sleep(ctx, max(drainPoll, 5*time.Since(began))) {
+			return nil, ctx.Err()
 		}
 		if m, err := a.member(id); err != nil || m.State == catalog.MemberActive {
 			return nil, errs.New(errs.Canceled, "drain-undone", "the drain of node %s was canceled", id)
@@ -124,17 +125,6 @@ func (a *Admin) remaining(ctx context.Context, id string, index uint64) (*repair
 			id, plural.Count(plan.Lost.Files, "file"), err).WithHint("start it again to have them moved")
 	}
 	return &repair.Remaining{Amount: plan.Copies}, nil
-}
-
-func sleep(ctx context.Context, d time.Duration) error {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-t.C:
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
-	}
 }
 
 // Undrain returns a draining or drained node to service.

@@ -44,6 +44,9 @@ func (a *Admin) Gauges() map[string]float64 {
 		g["disk_low"], g["disk_full"] = boolGauge(d.Low()), boolGauge(d.Full)
 	}
 
+	for _, f := range r.Failures {
+		g["failing "+string(f.Work)]++
+	}
 	for _, member := range a.knownMembers(view) {
 		state := cmp.Or(member.State, "up")
 		if member.ID != a.cfg.Node && a.cfg.Alive != nil && !a.cfg.Alive(member.ID) {

@@ -77,6 +77,7 @@ func (c *Cluster) check() {
 	c.checkVoters()
 	c.checkReplicas()
 	c.checkMirror()
+	c.checkBackground()
 	c.checkSchedules()
 	c.checkVersions()
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/assaydb/assay/node/repair"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/loop"
 )
 
 // RebalanceResult is the result of Rebalance.
@@ -43,8 +44,8 @@ func (a *Admin) Rebalance(ctx context.Context, report func(done, total int64)) (
 		if quiet == 2 {
 			return &RebalanceResult{peak}, nil
 		}
-		if err := sleep(ctx, balancePoll); err != nil {
-			return nil, err
+		if !loop.Sleep(ctx, balancePoll) {
+			return nil, ctx.Err()
 		}
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/assaydb/assay/node/repair"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/loop"
 	"github.com/assaydb/assay/storage/plural"
 )
 
@@ -172,9 +173,9 @@ func (a *Admin) Transfer(ctx context.Context, to string) (string, error) {
 		if id := a.cfg.Catalog.Status().LeaderID; id != "" && (to == "" || id == to) {
 			return id, nil
 		}
-		if err := sleep(ctx, leaderPoll); err != nil {
+		if !loop.Sleep(ctx, leaderPoll) {
 			return "", errs.New(errs.Unavailable, "no-leader",
-				"the leader stepped down and no successor is known yet: %w", err).
+				"the leader stepped down and no successor is known yet: %w", ctx.Err()).
 				WithHint("see assay cluster status")
 		}
 	}

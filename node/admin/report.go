@@ -14,6 +14,7 @@ import (
 	"github.com/assaydb/assay/raft/loss"
 	"github.com/assaydb/assay/storage/diskspace"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/loop"
 )
 
 const (
@@ -120,6 +121,8 @@ type Report struct {
 	MaxLevel catalog.Level `json:"max_format_level,omitempty"` // the highest that its release supports
 
 	Lost []loss.Delivery `json:"lost,omitempty"` // with files that are assigned here but exist nowhere
+
+	Failures []loop.Failure `json:"background_failures,omitempty"`
 }
 
 // wireReport is the versioned wire format of a Report.
@@ -156,6 +159,7 @@ func (a *Admin) Report() *Report {
 	if a.cfg.FillReport != nil {
 		a.cfg.FillReport(r)
 	}
+	r.Failures = a.failures(r)
 	return r
 }
 

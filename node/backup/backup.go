@@ -17,6 +17,7 @@ import (
 
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/loop"
 	"github.com/assaydb/assay/storage/object"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -40,6 +41,8 @@ type Config struct {
 
 	// Claim, if set, fails if Objects belongs to another catalog, whose backups must not be displaced.
 	Claim func(context.Context) error
+
+	Failures *loop.Failures // optional
 }
 
 // DefaultKeep is the default number of backups to retain.
@@ -294,11 +297,15 @@ func (b *Backups) Run(ctx context.Context) {
 	ticker := time.NewTicker(min(b.cfg.Every, time.Minute))
 	defer ticker.Stop()
 	for {
+		var err error
 		if b.cfg.IsLeader() {
-			if err := b.runSchedule(ctx); err != nil && ctx.Err() == nil {
-				b.log.Warn("backup failed; will retry", "error", err)
-			}
+			err = b.runSchedule(ctx)
 		}
+		b.cfg.Failures.Report(ctx, loop.Backup, err)
+		if err != nil && ctx.Err() == nil {
+			b.log.Warn("backup failed; will retry", "error", err)
+		}
+
 		select {
 		case <-ticker.C:
 		case <-ctx.Done():

@@ -1,6 +1,7 @@
 package certs
 
 import (
+	"context"
 	"crypto/sha256"
 	"crypto/tls"
 	"crypto/x509"
@@ -12,6 +13,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/loop"
 )
 
 const (
@@ -27,6 +29,8 @@ type Identity struct {
 	stop    chan struct{}
 	done    chan struct{}
 	once    sync.Once
+
+	failures atomic.Pointer[loop.Failures]
 
 	mu          sync.Mutex
 	lastError   string // suppresses repeated log lines
@@ -53,6 +57,9 @@ func Open(dir string, log *slog.Logger) (*Identity, error) {
 	return i, nil
 }
 
+// ReportTo says where to report files that are rejected on reload.
+func (i *Identity) ReportTo(failures *loop.Failures) { i.failures.Store(failures) }
+
 // Close stops watching the files. The Identity remains usable.
 func (i *Identity) Close() {
 	i.once.Do(func() { close(i.stop) })
@@ -77,7 +84,8 @@ func (i *Identity) watch() {
 		case <-i.stop:
 			return
 		case now := <-tick.C:
-			i.Reload() //nolint:errcheck // it has been logged
+			err := loop.Transient(i.Reload()) // the files are replaced one by one
+			i.failures.Load().ReportItem(context.Background(), loop.Credentials, "certificate", err)
 			i.warnIfExpiring(now)
 		}
 	}

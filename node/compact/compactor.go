@@ -15,6 +15,7 @@ import (
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/loop"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/segment"
 )
@@ -44,6 +45,8 @@ type Config struct {
 	MemoryBytes int64                 // sort memory; default 128 MiB
 	Every       time.Duration         // interval between passes; default one minute
 	Busy        func(drafts int) bool // reports foreground work, not counting our own drafts
+
+	Failures *loop.Failures // optional
 }
 
 // Defaults and limits.
@@ -123,18 +126,19 @@ func (c *Compactor) Run(ctx context.Context, enabled func() bool) {
 		}
 
 		index := c.cfg.Catalog.Snapshot().Index()
-		if !enabled() || index == seen {
-			continue
-		}
-		if err := c.compactChanged(ctx, seen); err != nil {
-			if errs.Is(err, errs.Conflict) {
+		var err error
+		if enabled() && index != seen {
+			switch err = c.compactChanged(ctx, seen); {
+			case err == nil:
+				seen = index
+			case errs.Is(err, errs.Conflict):
 				c.log.Debug("compaction lost a race with a load; will retry", "error", err)
-			} else if ctx.Err() == nil {
+				continue // neither a success nor a fault
+			case ctx.Err() == nil:
 				c.log.Warn("compaction failed; will retry", "error", err)
 			}
-			continue
 		}
-		seen = index
+		c.cfg.Failures.Report(ctx, loop.Compaction, err)
 	}
 }
 

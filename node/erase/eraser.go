@@ -15,6 +15,7 @@ import (
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/erasure"
 	"github.com/assaydb/assay/storage"
+	"github.com/assaydb/assay/storage/loop"
 	"github.com/assaydb/assay/storage/object"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -46,6 +47,8 @@ type Config struct {
 	Mirror  *mirror.Mirror
 	Objects object.Store
 	Backups *backup.Backups
+
+	Failures *loop.Failures // optional
 }
 
 // Eraser accepts erasures, runs them while its node leads, and clears this node's disk after each.
@@ -74,8 +77,8 @@ const (
 // Run works until ctx ends.
 func (e *Eraser) Run(ctx context.Context) {
 	var sweeper sync.WaitGroup
-	sweeper.Go(func() { e.repeat(ctx, e.sweepTrigger, e.sweep) })
-	e.repeat(ctx, e.leadTrigger, e.lead)
+	sweeper.Go(func() { e.repeat(ctx, "on this node", e.sweepTrigger, e.sweep) })
+	e.repeat(ctx, "as the leader", e.leadTrigger, e.lead)
 	sweeper.Wait()
 }
 
@@ -85,11 +88,12 @@ type trigger [2]uint64
 // repeat runs a task when its trigger changes. While the task has more to watch it runs it again, ever less often,
 // since what it waits for takes seconds or else days.
 func (e *Eraser) repeat(
-	ctx context.Context, current func(*catalog.Snapshot) trigger, task func(context.Context) (more bool, err error),
+	ctx context.Context, name string, current func(*catalog.Snapshot) trigger,
+	task func(context.Context) (more bool, err error),
 ) {
 	var last trigger
 	var since, due time.Time
-	for sleep(ctx, tickInterval) {
+	for loop.Sleep(ctx, tickInterval) {
 		snap := e.cfg.Catalog.Snapshot()
 		if erasure.Requested(snap) == 0 {
 			_ = e.cfg.Catalog.WaitIndex(ctx, snap.Index()+1) // it fails only when the node stops
@@ -99,11 +103,16 @@ func (e *Eraser) repeat(
 			last = now
 			since, due = time.Now(), time.Now()
 		}
-		if last == (trigger{}) || due.IsZero() || time.Now().Before(due) {
+		if last == (trigger{}) {
+			e.cfg.Failures.ReportItem(ctx, loop.Erasure, name, nil)
+			continue
+		}
+		if due.IsZero() || time.Now().Before(due) {
 			continue
 		}
 
 		more, err := task(ctx)
+		e.cfg.Failures.ReportItem(ctx, loop.Erasure, name, err)
 		pause := min(max(time.Since(since)/4, minPause), maxPause)
 		switch {
 		case err != nil && ctx.Err() == nil:
@@ -114,16 +123,6 @@ func (e *Eraser) repeat(
 		default:
 			due = time.Time{}
 		}
-	}
-}
-
-// sleep reports false if ctx ends first.
-func sleep(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-ctx.Done():
-		return false
-	case <-time.After(d):
-		return true
 	}
 }
 
@@ -141,7 +140,7 @@ func (e *Eraser) lead(ctx context.Context) (more bool, err error) {
 	defer watcher.Wait()
 	defer cancel()
 	watcher.Go(func() {
-		for sleep(ctx, tickInterval) {
+		for loop.Sleep(ctx, tickInterval) {
 			if !e.cfg.Catalog.IsLeader() {
 				cancel()
 			}

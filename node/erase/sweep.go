@@ -17,6 +17,7 @@ import (
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/erasure"
 	"github.com/assaydb/assay/storage/failpoint"
+	"github.com/assaydb/assay/storage/loop"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -117,7 +118,7 @@ const queryWait = time.Minute
 func (e *Eraser) awaitQueries(ctx context.Context) {
 	began := time.Now()
 	for time.Since(began) < queryWait && e.cfg.Local.Engine.RunsSince(began) {
-		if !sleep(ctx, tickInterval) {
+		if !loop.Sleep(ctx, tickInterval) {
 			return
 		}
 	}

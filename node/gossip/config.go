@@ -6,8 +6,10 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/assaydb/assay/storage/errs"
 	"github.com/hashicorp/memberlist"
+
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/loop"
 )
 
 // DefaultPort applies to join addresses without a port.
@@ -33,6 +35,8 @@ type Config struct {
 	Logger *slog.Logger
 	// ProbeInterval is the probe interval, from which all other timings derive. The default is one second.
 	ProbeInterval time.Duration
+
+	Failures *loop.Failures // optional
 }
 
 // memberlistConfig returns settings tuned for nodes under query load.

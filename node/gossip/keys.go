@@ -30,26 +30,27 @@ func openKeyFile(file string, log *slog.Logger) (*keyFile, error) {
 }
 
 // reload installs the keys in the file, or keeps the old ones if it is unreadable.
-func (k *keyFile) reload() {
+func (k *keyFile) reload() error {
 	all, err := certs.ReadGossipKeys(k.file)
 	if err != nil {
 		if text := err.Error(); text != k.lastErr {
 			k.lastErr = text
 			k.log.Warn("cannot reload the gossip keys; keeping the old ones", "error", err)
 		}
-		return
+		return err
 	}
 
 	k.lastErr = ""
 	if have := k.ring.GetKeys(); bytes.Equal(have[0], all[0]) && len(have) == len(all) &&
 		!slices.ContainsFunc(have, notIn(all)) {
-		return
+		return nil
 	}
 	if err := k.install(all); err != nil {
 		k.log.Error("cannot install the gossip keys", "error", err)
-		return
+		return err
 	}
 	k.log.Info("loaded new gossip keys", "keys", len(all))
+	return nil
 }
 
 // install replaces the keyring's contents. Removing a key from the middle would shift a slice that memberlist may be

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/assaydb/assay/storage/loop"
 )
 
 const (
@@ -30,8 +32,10 @@ func (g *Gossip) rejoinLoop(ctx context.Context) {
 		case <-time.After(wait + time.Duration(rand.Int64N(int64(wait)/2+1))):
 		}
 
-		g.keys.reload()
-		if err := g.roster.save(); err != nil {
+		g.cfg.Failures.ReportItem(ctx, loop.Credentials, "gossip keys", loop.Transient(g.keys.reload()))
+		err := g.roster.save()
+		g.cfg.Failures.Report(ctx, loop.Peers, err)
+		if err != nil {
 			g.log.Warn("cannot save the addresses of other nodes", "error", err)
 		}
 

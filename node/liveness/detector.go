@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/loop"
 )
 
 // A call that starts at 0 ms and is still open at 250 ms triggers a ping. If that has no response by 1,500 ms, the peer
@@ -157,20 +158,11 @@ func withRunningTimeout(ctx context.Context, timeout time.Duration) (context.Con
 	ctx, cancel := context.WithCancel(ctx)
 	go func() {
 		defer cancel()
-		for left := timeout; left > 0 && sleep(ctx, tick); {
+		for left := timeout; left > 0 && loop.Sleep(ctx, tick); {
 			left -= tick
 		}
 	}()
 	return ctx, cancel
-}
-
-func sleep(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-time.After(d):
-		return true
-	case <-ctx.Done():
-		return false
-	}
 }
 
 // call is a request in flight, and then its response body.

@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"time"
 
+	"github.com/assaydb/assay/storage/loop"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -68,7 +69,7 @@ func (m *Mirror) runClustered(ctx context.Context) error {
 				return err
 			}
 		}
-		if !sleep(ctx, leaderPollInterval) {
+		if !loop.Sleep(ctx, leaderPollInterval) {
 			return nil
 		}
 	}
@@ -76,7 +77,7 @@ func (m *Mirror) runClustered(ctx context.Context) error {
 
 // followLeaderStatus runs on its own goroutine, so that polling a hung leader cannot delay this node's takeover.
 func (m *Mirror) followLeaderStatus(ctx context.Context) {
-	for lastSuccess := time.Now(); ctx.Err() == nil; sleep(ctx, statusPollInterval) {
+	for lastSuccess := time.Now(); ctx.Err() == nil; loop.Sleep(ctx, statusPollInterval) {
 		if _, leads := m.cfg.Cluster.Lead(); leads {
 			lastSuccess = time.Now()
 		} else {
@@ -108,7 +109,7 @@ func (m *Mirror) runTerm(ctx context.Context, term uint64) error {
 	go func() { defer close(renewing); defer end(); m.renewLease(ctx, end, term, began) }()
 	defer func() { end(); <-renewing }()
 
-	if m.peers.hasOtherMembers() && !sleep(ctx, c.Lease*7/4) {
+	if m.peers.hasOtherMembers() && !loop.Sleep(ctx, c.Lease*7/4) {
 		return nil
 	}
 	if err := c.Barrier(ctx); err != nil {
@@ -138,7 +139,7 @@ func (m *Mirror) renewLease(ctx context.Context, end func(), term uint64, began 
 	lease := c.Lease
 	lapse := time.AfterFunc(time.Until(began.Add(lease)), end)
 	defer lapse.Stop()
-	for sleep(ctx, lease/3) {
+	for loop.Sleep(ctx, lease/3) {
 		if now, leads := c.Lead(); !leads || now != term {
 			return
 		}
@@ -194,16 +195,4 @@ func (m *Mirror) IsActive() bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	return m.cfg.Cluster == nil || m.active
-}
-
-// sleep waits for d and reports whether ctx is still active.
-func sleep(ctx context.Context, d time.Duration) bool {
-	timer := time.NewTimer(d)
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-		return ctx.Err() == nil
-	case <-ctx.Done():
-		return false
-	}
 }

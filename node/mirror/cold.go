@@ -12,6 +12,7 @@ import (
 
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/loop"
 	"github.com/assaydb/assay/storage/object"
 	"github.com/assaydb/assay/storage/scan"
 	"github.com/assaydb/assay/storage/schema"
@@ -68,7 +69,7 @@ func (r *Reader) readRange(ctx context.Context, key string, p []byte, offset int
 
 	for attempt := range rangeAttempts {
 		err = r.tryRange(ctx, key, p, offset, firstRangeWait<<attempt)
-		if !errs.Is(err, errs.Unavailable) || !sleep(ctx, jitter(50*time.Millisecond<<attempt)) {
+		if !errs.Is(err, errs.Unavailable) || !loop.Sleep(ctx, jitter(50*time.Millisecond<<attempt)) {
 			break
 		}
 	}

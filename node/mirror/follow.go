@@ -6,6 +6,7 @@ import (
 
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/loop"
 )
 
 // maxPending limits the unshipped log entries buffered in memory. The rest wait in the catalog's log.
@@ -31,11 +32,11 @@ func (m *Mirror) follow(ctx context.Context) {
 		}
 
 		m.log.Warn("the mirror cannot follow the catalog and will try again", "error", err)
-		select {
-		case <-time.After(jitter(m.cfg.MaxBackoff)):
-		case <-ctx.Done():
+		m.cfg.Failures.ReportItem(ctx, loop.MirrorUpkeep, "log", err)
+		if !loop.Sleep(ctx, jitter(m.cfg.MaxBackoff)) {
 			return
 		}
+		m.cfg.Failures.ReportItem(ctx, loop.MirrorUpkeep, "log", nil) // Applied does not return while it succeeds
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/node/mirror/lakeview"
+	"github.com/assaydb/assay/storage/loop"
 	"github.com/assaydb/assay/storage/object"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -46,6 +47,8 @@ type Config struct {
 	ColdElsewhere bool
 	// Needed, if set, returns the orphaned segments and deliveries that must be retained, for example for a backup.
 	Needed func(ctx context.Context, forgotten map[schema.ID]bool) (map[schema.ID]bool, error)
+
+	Failures *loop.Failures // optional
 }
 
 // Mirror reconciles an object store with the catalog.
@@ -175,6 +178,7 @@ func (m *Mirror) reconcileLoop(ctx context.Context) error {
 	if m.cfg.Location != "" {
 		follower.Go(func() { m.iceberg.Run(ctx) })
 	}
+	defer m.cfg.Failures.Retain(loop.MirrorUpkeep, func(string) bool { return false }) // the term is over
 	defer follower.Wait()
 	defer m.stalls.close()
 	defer cancel()

@@ -14,6 +14,7 @@ import (
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/loss"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/loop"
 	"github.com/assaydb/assay/storage/object"
 )
 
@@ -114,6 +115,7 @@ func (n *notices) sweep(ctx context.Context, epoch uint64) {
 	if err == nil {
 		err = forEachParallel(ctx, m.cfg.Parallel, slices.Values(covered), m.deleteFenced)
 	}
+	m.cfg.Failures.ReportItem(ctx, loop.MirrorUpkeep, "notices", err)
 	if err != nil && ctx.Err() == nil {
 		m.log.Warn("cannot delete obsolete notices from the mirror", "error", err)
 	}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/loop"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -180,7 +181,7 @@ func (m *Mirror) waitClustered(ctx context.Context, index uint64, need scope) er
 		if !errs.Is(err, errs.Unavailable) && ctx.Err() == nil {
 			return err
 		}
-		if !sleep(ctx, waitRetryInterval) {
+		if !loop.Sleep(ctx, waitRetryInterval) {
 			return errors.Join(context.Cause(ctx), err)
 		}
 	}

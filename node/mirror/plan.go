@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/loop"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -228,6 +229,8 @@ func (p *plan) addOrphans(inv *inventory, known map[schema.ID]bool, now time.Tim
 // planOrphanDeletes schedules the deletion of expired orphans, except those retained by Config.Needed. If Needed fails,
 // all are retained.
 func (m *Mirror) planOrphanDeletes(ctx context.Context, p *plan) {
+	var err error
+	defer func() { m.cfg.Failures.ReportItem(ctx, loop.MirrorUpkeep, "expired files", err) }()
 	if len(p.expired) == 0 {
 		return
 	}
@@ -238,7 +241,6 @@ func (m *Mirror) planOrphanDeletes(ctx context.Context, p *plan) {
 		for id := range p.expired {
 			ids[id] = true
 		}
-		var err error
 		if needed, err = m.cfg.Needed(ctx, ids); err != nil {
 			m.log.Warn("files past retention stay in the mirror, since it is not known whether a backup needs them",
 				"error", err)

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/loop"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -57,7 +58,7 @@ func (m *Mirror) shipConcurrently(ctx context.Context) (stop func()) {
 	var shipper sync.WaitGroup
 	shipper.Go(func() {
 		for m.ship(ctx) == nil {
-			if !sleep(running, shipInterval) {
+			if !loop.Sleep(running, shipInterval) {
 				return
 			}
 		}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/loop"
 	"github.com/assaydb/assay/storage/object"
 )
 
@@ -100,7 +101,7 @@ func (m *Mirror) succeedEarlierRelease(ctx context.Context, w writerRecord, epoc
 
 // runHeartbeat beats while this node leads. It is independent of the passes, so it also finds a store that hangs.
 func (m *Mirror) runHeartbeat(ctx context.Context) {
-	for pause := time.Duration(0); sleep(ctx, pause); {
+	for pause := time.Duration(0); loop.Sleep(ctx, pause); {
 		began := time.Now()
 		if c := m.cfg.Cluster; c != nil {
 			if _, leads := c.Lead(); !leads {
@@ -177,7 +178,7 @@ func AwaitSilence(ctx context.Context, s object.Store, earlier Sighting, waiting
 	}
 
 	for time.Since(first.At) < silenceLimit {
-		if !sleep(ctx, heartbeatInterval/8) {
+		if !loop.Sleep(ctx, heartbeatInterval/8) {
 			return context.Cause(ctx)
 		}
 		now, err := Sight(ctx, s)

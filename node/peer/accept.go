@@ -11,6 +11,7 @@ import (
 
 	"github.com/assaydb/assay/node/certs"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/loop"
 )
 
 // acceptLoop runs until Close.
@@ -29,19 +30,10 @@ func (n *Network) acceptLoop() {
 				return
 			}
 			n.log.Warn("cannot accept a peer connection", "error", err)
-			pause(n.closing, 100*time.Millisecond) // usually out of file descriptors
+			loop.Sleep(n.closing, 100*time.Millisecond) // usually out of file descriptors
 			continue
 		}
 		n.start(func() { n.handleConn(raw) })
-	}
-}
-
-func pause(ctx context.Context, d time.Duration) {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-ctx.Done():
-	case <-t.C:
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/loop"
 )
 
 // downloadTries limits consecutive attempts that make no progress.
@@ -44,7 +45,7 @@ func (s source) download(ctx context.Context, c *storage.Replica, w io.Writer) e
 		if tries++; tries == downloadTries || ctx.Err() != nil || hopeless {
 			return fmt.Errorf("fetch %s from %s, at byte %d: %w", c, s, d.offset, orTruncated(err))
 		}
-		sleep(ctx, debounceDelay)
+		loop.Sleep(ctx, debounceDelay)
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/storage"
+	"github.com/assaydb/assay/storage/loop"
 )
 
 const (
@@ -33,7 +34,7 @@ func (r *Repair) evictLoop(ctx context.Context) {
 		case <-ctx.Done():
 		}
 		idle.Stop()
-		sleep(ctx, max(minEvictInterval, 20*took)) // bounds the time spent scanning a large cache
+		loop.Sleep(ctx, max(minEvictInterval, 20*took)) // bounds the time spent scanning a large cache
 	}
 }
 
@@ -48,6 +49,7 @@ func (r *Repair) evict(ctx context.Context) (more <-chan struct{}, err error) {
 	}
 
 	files = slices.DeleteFunc(files, func(c storage.Replica) bool { return !r.peers.fullyReplicated(place, &c) })
+	var dropErr error // a peer that does not confirm is no failure of this node
 	for len(files) > 0 && ctx.Err() == nil {
 		chunk := files[:min(len(files), confirmBatch)]
 		files = files[len(chunk):]
@@ -59,12 +61,13 @@ func (r *Repair) evict(ctx context.Context) (more <-chan struct{}, err error) {
 		for i := range chunk {
 			if confirmed[i] >= place.current().Wanted() {
 				if failed := r.drop(ctx, &chunk[i], generation); failed != nil {
-					err = failed
+					dropErr = failed
 				}
 			}
 		}
 	}
-	return more, err
+	r.cfg.Failures.ReportItem(ctx, loop.Cleanup, "surplus replicas", loop.Transient(dropErr))
+	return more, cmp.Or(dropErr, err)
 }
 
 // cacheLimit is negative if even empty files are to go.

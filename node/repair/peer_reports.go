@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/storage"
+	"github.com/assaydb/assay/storage/loop"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -182,7 +183,7 @@ func (r *Repair) sleepUntilGossip(ctx context.Context, d time.Duration) {
 	select {
 	case <-t.C:
 	case <-r.cfg.Gossip.Changed():
-		sleep(ctx, debounceDelay) // lets a new peer start serving, and prevents a busy loop
+		loop.Sleep(ctx, debounceDelay) // lets a new peer start serving, and prevents a busy loop
 	case <-ctx.Done():
 	}
 }

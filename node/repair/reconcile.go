@@ -7,6 +7,7 @@ import (
 
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage"
+	"github.com/assaydb/assay/storage/loop"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -33,9 +34,11 @@ func (r *Repair) reconcileLoop(ctx context.Context) {
 		case <-onHealed:
 		case <-r.cfg.Gossip.Changed():
 			r.retryNow() // a returning peer may have the missing files
-			sleep(ctx, debounceDelay)
+			loop.Sleep(ctx, debounceDelay)
 		case <-tick.C:
-			if err := r.cfg.Store.RefreshInventory(); err != nil {
+			err := r.cfg.Store.RefreshInventory()
+			r.cfg.Failures.ReportItem(ctx, loop.Cleanup, "inventory", err)
+			if err != nil {
 				r.log.Warn("the segment directories could not be listed", "error", err)
 			}
 			r.requestFullReconcile()

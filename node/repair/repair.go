@@ -8,11 +8,13 @@ import (
 	"sync/atomic"
 	"time"
 
+	"golang.org/x/time/rate"
+
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/loop"
 	"github.com/assaydb/assay/storage/schema"
-	"golang.org/x/time/rate"
 )
 
 // Catalog is the replicated catalog as this node sees it: *consensus.Log.
@@ -51,6 +53,8 @@ type Config struct {
 
 	Free     func() int64  // bytes free for segments; optional
 	Mirrored func() uint64 // catalog index up to which the mirror is complete; optional
+
+	Failures *loop.Failures // optional
 }
 
 // DefaultParallel is the default of Config.Parallel.
@@ -178,19 +182,10 @@ func notify(c chan struct{}) {
 func (r *Repair) watchCatalog(ctx context.Context) {
 	for ctx.Err() == nil {
 		if err := r.cfg.Catalog.WaitIndex(ctx, r.cfg.Catalog.Snapshot().Index()+1); err != nil {
-			sleep(ctx, minBackoff) // it is closing, or ctx has ended
+			loop.Sleep(ctx, minBackoff) // it is closing, or ctx has ended
 			continue
 		}
 		notify(r.catalogChanged)
-	}
-}
-
-func sleep(ctx context.Context, d time.Duration) {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-t.C:
-	case <-ctx.Done():
 	}
 }
 

@@ -13,6 +13,7 @@ import (
 
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/loop"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -138,7 +139,7 @@ func (r *Repair) serveReport(w http.ResponseWriter, req *http.Request) error {
 			return req.Context().Err()
 		}
 
-		sleep(req.Context(), debounceDelay) // batch a burst of changes
+		loop.Sleep(req.Context(), debounceDelay) // batch a burst of changes
 		if rep, fresh = r.replicas.report(since); fresh != nil {
 			w.WriteHeader(http.StatusNoContent)
 			return nil

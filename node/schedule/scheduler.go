@@ -16,6 +16,7 @@ import (
 	"github.com/assaydb/assay/raft/audit"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/saved"
+	"github.com/assaydb/assay/storage/loop"
 )
 
 // Catalog is the replicated catalog as this node sees it. It must be safe for concurrent use.
@@ -40,6 +41,8 @@ type Config struct {
 
 	// Held, if set, returns why no run may start on this node, or nil. Materialized views are refreshed regardless.
 	Held func() error
+
+	Failures *loop.Failures // optional
 }
 
 const (
@@ -110,11 +113,7 @@ func (s *Scheduler) Run(ctx context.Context) {
 		if !scheduled && len(summariesIn(snap)) == 0 {
 			_ = s.cfg.Catalog.WaitIndex(ctx, snap.Index()+1) // it fails only when the node stops
 		}
-		select {
-		case <-time.After(tickInterval):
-		case <-s.wakeup:
-		case <-ctx.Done():
-		}
+		loop.SleepOrWake(ctx, tickInterval, s.wakeup)
 	}
 }
 
@@ -124,6 +123,7 @@ func (s *Scheduler) Tick(ctx context.Context) {
 		all := func(string) bool { return true }
 		s.runs.cancel(all)
 		s.refreshes.cancel(all)
+		s.cfg.Failures.Retain(loop.Scheduler, func(string) bool { return false })
 		return
 	}
 
@@ -136,12 +136,15 @@ func (s *Scheduler) Tick(ctx context.Context) {
 
 	// Schedules take turns, so that one with a backlog cannot keep the workers from the others.
 	byTurn := func(a, b *knownSchedule) int { return cmp.Compare(a.turn, b.turn) }
+	due := map[string]bool{}
 	for _, k := range slices.SortedFunc(maps.Values(s.known), byTurn) {
-		if s.needsWork(snap, k) && s.runs.start(ctx, k.def.ID, s.taskFor(k.def.DefinitionRef)) {
+		due[k.def.Name] = s.needsWork(snap, k)
+		if due[k.def.Name] && s.runs.start(ctx, k.def.ID, s.taskFor(k.def.DefinitionRef)) {
 			s.turn++
 			k.turn = s.turn
 		}
 	}
+	s.cfg.Failures.Retain(loop.Scheduler, func(name string) bool { return due[name] })
 }
 
 func (s *Scheduler) checkHeld() error {
@@ -203,6 +206,7 @@ func (s *Scheduler) needsWork(snap *catalog.Snapshot, k *knownSchedule) bool {
 func (s *Scheduler) taskFor(ref access.DefinitionRef) func(context.Context) error {
 	return func(ctx context.Context) error {
 		err := s.runNext(ctx, ref)
+		s.cfg.Failures.ReportItem(ctx, loop.Scheduler, ref.Name, err)
 		if err != nil && ctx.Err() == nil {
 			s.cfg.Logger.Warn("cannot record a scheduled run, and will try again", "schedule", ref.Name, "error", err)
 		}

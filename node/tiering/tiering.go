@@ -10,6 +10,7 @@ import (
 	"github.com/assaydb/assay/raft/audit"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage"
+	"github.com/assaydb/assay/storage/loop"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -42,6 +43,8 @@ type Config struct {
 	Moved func(ctx context.Context, entry schema.ID)
 	// Shortage returns how many bytes this node should free by letting its oldest segments go cold.
 	Shortage func() int64
+
+	Failures *loop.Failures // optional
 }
 
 // Tiering does one node's part. Its methods are safe for concurrent use.
@@ -67,19 +70,20 @@ const (
 // Run works until ctx ends.
 func (t *Tiering) Run(ctx context.Context) {
 	var loops sync.WaitGroup
-	loops.Go(func() { t.loop(ctx, "segments cannot go cold", (&cooler{Tiering: t}).round) })
-	loops.Go(func() { t.loop(ctx, "cold segments cannot be dropped", (&follower{Tiering: t}).round) })
-	loops.Go(func() { t.loop(ctx, "old periods cannot be retired", (&retirer{Tiering: t}).round) })
+	loops.Go(func() { t.repeat(ctx, loop.Tiering, "segments cannot go cold", (&cooler{Tiering: t}).round) })
+	loops.Go(func() { t.repeat(ctx, loop.Tiering, "cold segments cannot be dropped", (&follower{Tiering: t}).round) })
+	loops.Go(func() { t.repeat(ctx, loop.Retention, "old periods cannot be retired", (&retirer{Tiering: t}).round) })
 	loops.Wait()
 }
 
 // round does what is due, and returns how long it has spent on finding that out.
 type round func(ctx context.Context, view *catalog.Snapshot) (planning time.Duration, err error)
 
-func (t *Tiering) loop(ctx context.Context, problem string, run round) {
+func (t *Tiering) repeat(ctx context.Context, work loop.Work, problem string, run round) {
 	backoff := time.Duration(0)
 	for {
 		planning, err := run(ctx, t.cfg.Catalog.Snapshot())
+		t.cfg.Failures.ReportItem(ctx, work, problem, err)
 		switch {
 		case err == nil:
 			backoff = 0
@@ -90,10 +94,8 @@ func (t *Tiering) loop(ctx context.Context, problem string, run round) {
 			backoff = min(max(2*backoff, time.Second), maxBackoff)
 		}
 
-		select {
-		case <-ctx.Done():
+		if !loop.Sleep(ctx, max(pollInterval, backoff, pauseFactor*planning)) {
 			return
-		case <-time.After(max(pollInterval, backoff, pauseFactor*planning)):
 		}
 	}
 }

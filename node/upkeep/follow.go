@@ -2,10 +2,10 @@ package upkeep
 
 import (
 	"context"
-	"time"
 
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/loop"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -35,10 +35,9 @@ func (u *Upkeep) follow(ctx context.Context) {
 		}
 
 		u.log.Warn("upkeep cannot follow the catalog and will try again", "error", err)
-		select {
-		case <-time.After(retryAfter):
-		case <-ctx.Done():
-		}
+		u.cfg.Failures.ReportItem(ctx, loop.Cleanup, "log", err)
+		loop.Sleep(ctx, retryAfter)
+		u.cfg.Failures.ReportItem(ctx, loop.Cleanup, "log", nil) // Applied does not return while it succeeds
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage"
+	"github.com/assaydb/assay/storage/loop"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -45,6 +46,8 @@ type Config struct {
 
 	PurgeEvery time.Duration // how often the leader checks for expired data
 	WalkEvery  time.Duration // how often the directories are walked
+
+	Failures *loop.Failures // optional
 }
 
 // Config defaults and fixed intervals.
@@ -98,6 +101,7 @@ func (u *Upkeep) Run(ctx context.Context) {
 			return
 		case <-purge.C:
 			_, err = u.propose(ctx)
+			u.cfg.Failures.Report(ctx, loop.Purge, err)
 		case <-u.walkRequested:
 			walk.Reset(0)
 		case <-walk.C:
@@ -105,6 +109,7 @@ func (u *Upkeep) Run(ctx context.Context) {
 			if _, err = u.Sweep(ctx); err != nil {
 				next = retryAfter
 			}
+			u.cfg.Failures.ReportItem(ctx, loop.Cleanup, "segments", err)
 			walk.Reset(next)
 		}
 

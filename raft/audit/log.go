@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/storage/loop"
 	"github.com/assaydb/assay/storage/object"
 )
 
@@ -29,6 +30,8 @@ type Config struct {
 
 	FileBytes int64         // of the entries in a sealed file; default 1 MiB
 	Timeout   time.Duration // how long an action waits for its entry; default 15 s
+
+	Failures *loop.Failures // optional
 }
 
 // Log is a node's audit log. It is safe for concurrent use.

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/loop"
 )
 
 // A rule can be missing from the log: it is older than the log, a node of an earlier release changed it, its node died
@@ -77,9 +78,11 @@ func (l *Log) runReconciler(ctx context.Context) {
 			return
 		case <-tick:
 		}
+		var err error
 		if l.cfg.IsLeader != nil && l.cfg.IsLeader() {
-			l.reconcile(ctx) //nolint:errcheck // the writer reports an outage, and the next round tries again
+			err = l.reconcile(ctx)
 		}
+		l.cfg.Failures.ReportItem(ctx, loop.Audit, "rules", err)
 	}
 }
 

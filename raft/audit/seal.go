@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/loop"
 	"github.com/assaydb/assay/storage/object"
 )
 
@@ -55,6 +56,7 @@ func (l *Log) runSealer(ctx context.Context) {
 		if l.cfg.IsLeader != nil && l.cfg.IsLeader() {
 			err = errors.Join(err, l.seal(ctx))
 		}
+		l.cfg.Failures.Report(ctx, loop.AuditArchive, err)
 		if err != nil && !failing && ctx.Err() == nil {
 			l.cfg.Logger.Warn("old audit entries cannot be moved to the mirror; retrying", "error", err)
 		}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/loop"
 )
 
 const (
@@ -39,6 +40,7 @@ func (l *Log) runWriter(ctx context.Context) {
 // commit appends entries exactly once, retrying until ctx is done. A proposal that reported an error may still be
 // applied, so each one expects the old head, and finding the new head counts as success.
 func (l *Log) commit(ctx context.Context, entries []Entry) bool {
+	defer l.cfg.Failures.Report(ctx, loop.Audit, nil)
 	var proposed position
 	for attempt := 1; ; attempt++ {
 		c := chainOf(l.cfg.Catalog.Snapshot(), l.cfg.Node)
@@ -56,14 +58,13 @@ func (l *Log) commit(ctx context.Context, entries []Entry) bool {
 				return true
 			}
 		}
+		l.cfg.Failures.Report(ctx, loop.Audit, err)
 		if attempt == 2 {
 			l.cfg.Logger.Warn("the audit log cannot be written; retrying", "error", err)
 		}
 
-		select {
-		case <-ctx.Done():
+		if !loop.Sleep(ctx, retryAfter*time.Duration(min(attempt, 10))) {
 			return false
-		case <-time.After(retryAfter * time.Duration(min(attempt, 10))):
 		}
 	}
 }

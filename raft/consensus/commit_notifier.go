@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/assaydb/assay/storage/loop"
 )
 
 // commitNotifier sends followers the commit index as soon as it advances.
@@ -68,7 +70,7 @@ func (c *commitNotifier) onAck(
 // notify waits until the follower's latest entries are committed and sends the commit index, unless Raft already has.
 func (c *commitNotifier) notify(t *clusterTransport, id raft.ServerID, n *commitNotice) {
 	for pause := minCommitPoll; ; pause *= 2 {
-		sleep(pause, t.log.done)
+		loop.Sleep(t.log.ctx, pause)
 		r, address := c.pending(n, pause > maxCommitPoll)
 		if r == nil {
 			return

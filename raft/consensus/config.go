@@ -5,9 +5,11 @@ import (
 	"log/slog"
 	"time"
 
+	"github.com/hashicorp/raft"
+
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
-	"github.com/hashicorp/raft"
+	"github.com/assaydb/assay/storage/loop"
 )
 
 // Defaults of Config.
@@ -65,6 +67,8 @@ type Config struct {
 
 	// WrapStore, if set, wraps the on-disk log. Tests use it to inject stalls and failures.
 	WrapStore func(raft.LogStore) raft.LogStore
+
+	Failures *loop.Failures // optional
 }
 
 func (c Config) withDefaults() (Config, error) {

@@ -5,6 +5,8 @@ import (
 	"sync/atomic"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/assaydb/assay/storage/loop"
 )
 
 // Raft shortens its log by the number of entries, twice a minute. With the audit log every query adds some, which can
@@ -44,10 +46,12 @@ func (l *Log) limitLog(logs raft.LogStore) {
 		}
 		// A snapshot should not cost much more than the entries that it replaces.
 		if l.disk.UsedBytes() <= max(l.conf.MaxLogBytes(), min(l.SnapshotBytes()/4, 4<<20)) {
+			l.conf.Failures.Report(l.ctx, loop.CatalogLog, nil)
 			continue
 		}
 
 		err := l.cutLog(logs)
+		l.conf.Failures.Report(l.ctx, loop.CatalogLog, loop.Transient(err))
 		if err != nil && !failing && l.Err() == nil {
 			l.conf.Logger.Warn("the catalog's log cannot be shortened", "error", err)
 		}

@@ -4,6 +4,8 @@ import (
 	"io"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/assaydb/assay/storage/loop"
 )
 
 // clusterTransport wraps Raft's network transport to work around hashicorp/raft's handling of snapshots (this file),
@@ -72,7 +74,8 @@ func (t *clusterTransport) ackStaleSnapshot(r *raft.InstallSnapshotRequest, rpc 
 	}
 
 	_, err := io.Copy(io.Discard, rpc.Reader)
-	sleep(retryDelay, t.log.done) // Raft does not back off after a success, so a leader that repeats itself would spin
+	// Raft does not back off after a success, so a leader that repeats itself would spin.
+	loop.Sleep(t.log.ctx, retryDelay)
 	rpc.Respond(&raft.InstallSnapshotResponse{
 		RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax},
 		Term:      term,

@@ -37,13 +37,3 @@ func abandonOn(f raft.Future, c chan struct{}) {
 		field.Set(reflect.ValueOf(c))
 	}
 }
-
-// sleep waits for d or until done is closed.
-func sleep(d time.Duration, done <-chan struct{}) {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-t.C:
-	case <-done:
-	}
-}

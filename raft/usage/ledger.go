@@ -8,6 +8,7 @@ import (
 
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/loop"
 )
 
 const (
@@ -20,6 +21,7 @@ const (
 type Ledger struct {
 	node     string
 	catalog  access.Catalog
+	failures *loop.Failures
 	policies access.Cache
 	lanes    [64]chan struct{} // mutexes by a hash of the owner; see Reserve
 
@@ -33,10 +35,10 @@ type Ledger struct {
 }
 
 // Open starts a ledger, which must be closed.
-func Open(node string, cat access.Catalog) *Ledger {
+func Open(node string, cat access.Catalog, failures *loop.Failures) *Ledger {
 	ctx, stop := context.WithCancel(context.Background())
 	l := &Ledger{
-		node: node, catalog: cat, stop: stop,
+		node: node, catalog: cat, failures: failures, stop: stop,
 		pending: map[Key]Counts{}, written: make(chan struct{}), wake: make(chan struct{}, 1),
 	}
 	for i := range l.lanes {

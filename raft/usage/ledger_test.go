@@ -49,7 +49,7 @@ func withUser(t *testing.T) *flakyCatalog {
 }
 
 func open(t *testing.T, node string, c access.Catalog) *usage.Ledger {
-	l := usage.Open(node, c)
+	l := usage.Open(node, c, nil)
 	t.Cleanup(l.Close)
 	return l
 }
@@ -111,7 +111,7 @@ func TestBudgetsRenewAndRowsExpire(t *testing.T) {
 			{101, 7, ""},
 		} {
 			time.Sleep(time.Duration(step.days) * 24 * time.Hour)
-			l := usage.Open("n1", c) // each step is a restart, and leaves its reservation behind
+			l := usage.Open("n1", c, nil) // each step is a restart, and leaves its reservation behind
 			got := ""
 			if e, ok := errors.AsType[*usage.Exceeded](l.Reserve(t.Context(), today(), limits, step.bytes)); ok {
 				got = fmt.Sprint(e.Limit, " ", e.Left, " ", usage.DayOf(e.Renews))

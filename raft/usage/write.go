@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/loop"
 )
 
 const (
@@ -47,6 +48,7 @@ func (l *Ledger) runWriter(ctx context.Context) {
 // commit applies changes exactly once, retrying until ctx is done. A proposal that reported an error may still be
 // applied, so each one expects the old head, and finding the new head counts as success.
 func (l *Ledger) commit(ctx context.Context, changes map[Key]Counts, expired []catalog.Record) bool {
+	defer l.failures.Report(ctx, loop.Usage, nil)
 	name, proposed, nonce := headPrefix+l.node, "", rand.Text()
 	for attempt := 1; ; attempt++ {
 		records := l.catalog.Snapshot().Records(RecordKind)
@@ -65,14 +67,14 @@ func (l *Ledger) commit(ctx context.Context, changes map[Key]Counts, expired []c
 			body, _ := records.Get(row)
 			cmd.Put = append(cmd.Put, record(row, Row{key, decodeRow(body).Plus(change)}.encode()))
 		}
-		if _, err := l.catalog.Propose(ctx, cmd); err == nil {
+		_, err := l.catalog.Propose(ctx, cmd)
+		if err == nil {
 			return true
 		}
 
-		select {
-		case <-ctx.Done():
+		l.failures.Report(ctx, loop.Usage, err)
+		if !loop.Sleep(ctx, retryAfter*time.Duration(min(attempt, 10))) {
 			return false
-		case <-time.After(retryAfter * time.Duration(min(attempt, 10))):
 		}
 	}
 }

@@ -116,7 +116,22 @@ func (f *Failures) List(isLeader bool) (all []Failure) {
 	return all
 }
 
+// Transient marks an error as one that may pass by itself, whatever its kind. It returns nil for nil.
+func Transient(err error) error {
+	if err == nil {
+		return nil
+	}
+	return transientError{err}
+}
+
+type transientError struct{ error }
+
+func (e transientError) Unwrap() error { return e.error }
+
 func isTransient(err error) bool {
+	if errors.As(err, &transientError{}) {
+		return true
+	}
 	switch errs.KindOf(err) {
 	case errs.Unavailable, errs.Timeout, errs.Busy, errs.Conflict, errs.Canceled:
 		return true

@@ -109,8 +109,8 @@ var descriptions = map[Work]description{
 		advice: "make that cluster's mirror readable",
 	},
 	Peers: {
-		task:   "keep track of the other nodes",
-		advice: "check the data disk and the limit of open files",
+		task:   "save the addresses of the other nodes",
+		advice: "check that the data directory can be written",
 	},
 	Purge: {
 		task:       "purge expired history",

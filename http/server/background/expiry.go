@@ -1,21 +1,31 @@
 package background
 
 import (
+	"cmp"
+	"errors"
 	"os"
 	"path/filepath"
 	"time"
+
+	"github.com/assaydb/assay/storage/loop"
 )
 
 // expire deletes a result but retains the query's status. The caller holds mu.
 func (r *Runner) expire(q *trackedQuery) {
 	q.Expired = true
-	left, _ := filepath.Glob(r.path(q.ID, "result.*"))
-	for _, name := range left {
-		os.Remove(name)
-	}
+	_ = r.removeResult(q) // expireOld tries again
 	if err := r.save(q); err != nil {
 		r.cfg.Logger.Warn("cannot record result expiry", "query", q.ID.String(), "error", err)
 	}
+}
+
+func (r *Runner) removeResult(q *trackedQuery) (failed error) {
+	left, _ := filepath.Glob(r.path(q.ID, "result.*"))
+	for _, name := range left {
+		failed = errors.Join(failed, os.RemoveAll(name))
+	}
+	q.lingers = failed != nil
+	return failed
 }
 
 // sweep expires results periodically until Close.
@@ -35,14 +45,23 @@ func (r *Runner) sweep() {
 func (r *Runner) expireOld(now time.Time) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+
+	var failed error
 	for id, q := range r.byID {
 		switch {
 		case !q.ended():
 		case now.Sub(*q.Ended) > r.cfg.ResultRetention+statusRetention:
-			os.RemoveAll(r.path(id, ""))
-			delete(r.byID, id)
+			if err := os.RemoveAll(r.path(id, "")); err != nil {
+				failed = err
+			} else {
+				delete(r.byID, id)
+			}
 		case !q.Expired && now.After(*q.Expires):
 			r.expire(q)
 		}
+		if q.lingers {
+			failed = cmp.Or(r.removeResult(q), failed)
+		}
 	}
+	r.cfg.Failures.ReportItem(r.ctx, loop.Cleanup, "results", failed)
 }

@@ -30,6 +30,7 @@ import (
 	"github.com/assaydb/assay/raft/access/fair"
 	"github.com/assaydb/assay/raft/access/permit"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/loop"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -52,6 +53,8 @@ type Config struct {
 	Erasures        Erasures
 	Observe         func(planner.Stats, error) // called after each executed query
 	Logger          *slog.Logger
+
+	Failures *loop.Failures // optional
 }
 
 // Runner runs background queries and stores their results. It is safe for concurrent use.
@@ -76,6 +79,8 @@ type trackedQuery struct {
 	reserved *quota.Reservation
 	cancel   context.CancelFunc
 	res      *planner.Result // set while the query runs
+
+	lingers bool // its expired result could not be removed
 }
 
 // Open loads the stored queries and starts the expiry loop.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/iceberg"
+	"github.com/assaydb/assay/storage/loop"
 	"github.com/assaydb/assay/storage/object"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -29,7 +30,7 @@ const (
 // Current reads a table's newest metadata from the store, so it works on every node.
 func (v *View) Current(ctx context.Context, def *schema.Table) (*Version, error) {
 	d := newDirectory(&v.cfg, def.Name)
-	for deadline := time.Now().Add(firstVersionWait); ctx.Err() == nil; sleep(ctx, firstVersionPoll, nil) {
+	for deadline := time.Now().Add(firstVersionWait); ctx.Err() == nil; loop.Sleep(ctx, firstVersionPoll) {
 		if version, err := d.current(ctx, def.ID); !errs.Is(err, errs.NotFound) {
 			return version, err
 		}

@@ -8,6 +8,7 @@ import (
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/iceberg"
+	"github.com/assaydb/assay/storage/loop"
 	"github.com/assaydb/assay/storage/object"
 	"github.com/assaydb/assay/storage/scan"
 	"github.com/assaydb/assay/storage/schema"
@@ -78,7 +79,7 @@ func (d directory) withSource(ctx context.Context, s *schema.Segment, fn func(ke
 				return err
 			}
 		}
-		sleep(ctx, d.cfg.MinBackoff<<attempt/100, nil)
+		loop.Sleep(ctx, d.cfg.MinBackoff<<attempt/100)
 	}
 	return errs.New(errs.NotFound, "segment-not-mirrored", "segment %s is not in the mirror", s.ID)
 }

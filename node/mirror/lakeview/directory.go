@@ -11,6 +11,7 @@ import (
 
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/iceberg"
+	"github.com/assaydb/assay/storage/loop"
 	"github.com/assaydb/assay/storage/object"
 )
 
@@ -37,7 +38,7 @@ func (d directory) retry(ctx context.Context, request func() error) error {
 		if !errs.Is(err, errs.Unavailable) || attempt == requestAttempts || ctx.Err() != nil {
 			return err
 		}
-		sleep(ctx, d.cfg.MinBackoff<<attempt/100, nil)
+		loop.Sleep(ctx, d.cfg.MinBackoff<<attempt/100)
 	}
 }
 

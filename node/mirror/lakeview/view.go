@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/loop"
 	"github.com/assaydb/assay/storage/object"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -106,17 +107,9 @@ func (v *View) Run(ctx context.Context) {
 			if v.finishRound(index, err); err != nil {
 				idle = v.cfg.MinBackoff
 			}
-			sleep(ctx, minPause+time.Duration(p.written)*pausePerByte, nil)
+			loop.Sleep(ctx, minPause+time.Duration(p.written)*pausePerByte)
 		}
-		sleep(ctx, idle, changed)
-	}
-}
-
-func sleep(ctx context.Context, d time.Duration, wake <-chan struct{}) {
-	select {
-	case <-ctx.Done():
-	case <-wake:
-	case <-time.After(d):
+		loop.SleepOrWake(ctx, idle, changed)
 	}
 }
 

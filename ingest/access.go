@@ -28,8 +28,8 @@ func (l *Loader) CanImport(ctx context.Context) error { return l.caller(ctx).Imp
 func (l *Loader) authorize(ctx context.Context, ld *load) error {
 	ld.sender.Caller = l.caller(ctx)
 	ld.sender.standsIn = l.recovering && ld.sender.Policy().HasUsers()
-	if ld.drops != nil {
-		if err := ld.sender.Define(ld.drops.Name); err != nil {
+	if ld.replaces != nil {
+		if err := ld.sender.Define(ld.replaces.From.Name); err != nil {
 			return err
 		}
 	}

@@ -165,16 +165,20 @@ func (ld *load) startedAt() int64 {
 // proposeCommit proposes a commit. It retries once if the load looked stale only because a node with a fast clock
 // committed in the meantime.
 func (ld *load) proposeCommit(ctx context.Context, cmd *catalog.CommitDelivery) (catalog.Result, error) {
-	var whole catalog.Command = cmd
-	if ld.drops != nil {
-		replace := &catalog.ReplaceTable{Table: ld.drops.ID, Expect: ld.drops.Version, Commit: *cmd}
-		whole, cmd = replace, &replace.Commit
+	propose := func() (catalog.Result, error) {
+		cat, move := ld.loader.cfg.Catalog, ld.replaces
+		if move == nil {
+			return cat.Propose(ctx, cmd)
+		}
+		return move.Propose(ctx, cat, func(change *catalog.SettingsChange) catalog.Command {
+			return &catalog.ReplaceTable{Table: move.From.ID, Expect: move.From.Version, Commit: *cmd, Settings: change}
+		})
 	}
 
-	res, err := ld.loader.cfg.Catalog.Propose(ctx, whole)
+	res, err := propose()
 	if e := errs.As(err); e != nil && e.Code == "stale-load" && ld.startedAt() > cmd.StartedAt {
 		cmd.StartedAt = ld.startedAt()
-		return ld.loader.cfg.Catalog.Propose(ctx, whole)
+		return propose()
 	}
 	return res, err
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/assaydb/assay/ingest/infer"
 	"github.com/assaydb/assay/ingest/sink"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/settings"
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"
@@ -16,10 +17,10 @@ import (
 
 // Insertion is the output of a statement, to be stored as one delivery.
 type Insertion struct {
-	Table  *schema.Table // the rows' schema, with IDs assigned; a version after Expect is committed with them
-	Expect uint32        // required table version; 0 creates the table
-	Drops  *schema.Table // the table that the new one replaces, or nil
-	Rows   func(context.Context) (*batch.Batch, error)
+	Table    *schema.Table  // the rows' schema, with IDs assigned; a version after Expect is committed with them
+	Expect   uint32         // required table version; 0 creates the table
+	Replaces *settings.Move // from the table that the new one replaces, or nil
+	Rows     func(context.Context) (*batch.Batch, error)
 	Statement
 }
 
@@ -64,7 +65,7 @@ func (l *Loader) insert(ctx context.Context, in *Insertion) (*Receipt, error) {
 
 	ld, err := l.newStatement(in.Table.Name, "", "")
 	if err == nil {
-		ld.inserts, ld.drops = in.Table, in.Drops
+		ld.inserts, ld.replaces = in.Table, in.Replaces
 		err = l.authorize(ctx, ld)
 	}
 	if err != nil {

@@ -16,6 +16,7 @@ import (
 	"github.com/assaydb/assay/ingest/unpack"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/erasure"
+	"github.com/assaydb/assay/raft/settings"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/failpoint"
 	"github.com/assaydb/assay/storage/schema"
@@ -41,14 +42,14 @@ const (
 
 // load is one delivery in progress.
 type load struct {
-	loader  *Loader
-	req     *Request
-	id      schema.ID
-	started time.Time
-	sender  sender
-	inserts *schema.Table // of INSERT, CREATE TABLE AS or a refresh
-	drops   *schema.Table // of CREATE OR REPLACE TABLE
-	erased  *erasure.List // whom it leaves out; may be nil
+	loader   *Loader
+	req      *Request
+	id       schema.ID
+	started  time.Time
+	sender   sender
+	inserts  *schema.Table  // of INSERT, CREATE TABLE AS or a refresh
+	replaces *settings.Move // of CREATE OR REPLACE TABLE
+	erased   *erasure.List  // whom it leaves out; may be nil
 
 	state       state
 	speculation speculation // meaningful in the speculative state only

@@ -29,7 +29,7 @@ func (w writer) Insert(ctx context.Context, in *planner.Insertion) (*planner.Wri
 	return written(w.loader.Insert(ctx, &ingest.Insertion{
 		Table:     in.Table,
 		Expect:    in.Expect,
-		Drops:     in.Drops,
+		Replaces:  in.Replaces,
 		Rows:      in.Rows,
 		Statement: ingest.Statement(in.Statement),
 	}))

@@ -28,11 +28,11 @@ func (d *ddlHandler) alterTable(n *sqlparse.AlterTable) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := d.exec.guard.Rights().Policy().CheckRedefinition(old, &t); err != nil {
+	if err := d.exec.guard.Rights().Policy().CheckRedefinition(old, &t); err != nil && !d.exec.req.DespiteRules {
 		return nil, d.exec.withPosition(err, n.Pos, 0)
 	}
 
-	res, err := d.propose(&catalog.PutTable{Table: t, Expect: old.Version, At: d.exec.now().UnixMicro()})
+	res, err := d.exec.namingBroken(d.alter(old, &t))
 	return res, d.exec.withPosition(err, n.Pos, 0)
 }
 

@@ -46,8 +46,13 @@ func (d *ddlHandler) createFrom(n *sqlparse.CreateTable, t schema.Table, old *sc
 	if tree, err = b.ProjectOntoTable(tree, def, columns, n.Pos); err != nil {
 		return nil, err
 	}
+
+	in := &Insertion{Table: def, Statement: d.dml.statementInfo()}
+	if old != nil {
+		in.Replaces = d.inheritSettings(n, old, def, tree, columns)
+	}
 	d.exec.warnOfErasureGaps(def, d.exec.inheritSubject(def, tree))
-	return d.dml.writeRows(b, tree, &Insertion{Table: def, Drops: old, Statement: d.dml.statementInfo()}, n.Pos)
+	return d.dml.writeRows(b, tree, in, n.Pos)
 }
 
 // bindContent binds the query of a new table and adds its columns to t. It returns the ordinal in t of each.
@@ -159,8 +164,11 @@ func (d *ddlHandler) createTable(n *sqlparse.CreateTable) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	if n.Query != nil || exists {
-		return d.createFrom(n, t, old)
+	if exists {
+		return d.exec.namingBroken(d.createFrom(n, t, old))
+	}
+	if n.Query != nil {
+		return d.createFrom(n, t, nil)
 	}
 	if err := d.applyLayout(n, &t); err != nil {
 		return nil, err

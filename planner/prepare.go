@@ -66,12 +66,30 @@ func (s *execution) locatePrepareError(err error, n *sqlparse.Prepare) error {
 // validatePrepared binds a statement with NULL for any missing value. If values were missing, only errors about names
 // and access count.
 func (s *execution) validatePrepared(p sessions.Prepared) error {
-	stmt, _, err := parsePrepared(p)
+	_, missing, err := s.bindPrepared(p)
+	if missing && !isValueIndependent(err) {
+		return nil // it may be valid with real values
+	}
+	return err
+}
+
+func isValueIndependent(err error) bool {
+	e := errs.As(err)
+	return e == nil || slices.Contains([]string{
+		"unknown-table", "unknown-column", "ambiguous-column", "unknown-function", "access-denied", "system-table",
+		"unknown-database", "misplaced-list",
+	}, e.Code)
+}
+
+// bindPrepared binds a statement without running it, and reports whether a value was missing.
+func (s *execution) bindPrepared(p sessions.Prepared) (stmt sqlparse.Statement, missing bool, err error) {
+	stmt, _, err = parsePrepared(p)
 	if err != nil {
-		return err
+		return nil, false, err
 	}
 	if sqlparse.HasPassword(stmt) {
-		return errs.New(errs.Meaning, "prepared-password", "a password cannot be kept in the session").
+		return nil, false, errs.New(errs.Meaning, "prepared-password",
+			"a password cannot be kept in the session").
 			WithHint("write ? in its place")
 	}
 
@@ -81,13 +99,12 @@ func (s *execution) validatePrepared(p sessions.Prepared) error {
 	req.ReadOnly = false
 	req.Key = ""
 
-	missing := false
 	probe := *s
 	probe.req = &req
 	probe.missing = &missing
 	probe.warnings = nil
 	if err := sqlparse.ResolveTargets(stmt, probe.resolveTarget); err != nil {
-		return err
+		return nil, false, err
 	}
 	switch n := stmt.(type) {
 	case sqlparse.Query:
@@ -105,15 +122,7 @@ func (s *execution) validatePrepared(p sessions.Prepared) error {
 			_, err = probe.dispatchWrite(n)
 		}
 	}
-	valueIndependent := []string{
-		"unknown-table", "unknown-column", "ambiguous-column", "unknown-function", "access-denied", "system-table",
-		"unknown-database",
-		"misplaced-list",
-	}
-	if e := errs.As(err); missing && e != nil && !slices.Contains(valueIndependent, e.Code) {
-		return nil // it may be valid with real values
-	}
-	return err
+	return stmt, missing, err
 }
 
 // parsePrepared reads a prepared statement.

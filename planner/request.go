@@ -29,6 +29,9 @@ type Request struct {
 	Cache    string // "use" (default) or "bypass"
 	DryRun   bool   // plan and estimate only
 	ReadOnly bool   // refuse statements that change anything
+	// DespiteRules lets ALTER TABLE drop a column that a mask or row policy names. The rule then refuses its readers.
+	// The caller has checked that the principal is an administrator.
+	DespiteRules bool
 	// CompleteOnly keeps just the sources that delivered throughout the periods that a query covers.
 	CompleteOnly bool
 	// Deferred postpones the queue, the budget's reservation and the run until the first Next, for a caller that may

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/settings"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -44,10 +45,10 @@ type Statement struct {
 
 // Insertion is a stream of rows to add to a table.
 type Insertion struct {
-	Table  *schema.Table // the rows' schema, with IDs assigned; a version after Expect is committed with them
-	Expect uint32        // expected table version; 0 creates the table
-	Drops  *schema.Table // the table that the new one replaces, or nil
-	Rows   func(context.Context) (*batch.Batch, error)
+	Table    *schema.Table  // the rows' schema, with IDs assigned; a version after Expect is committed with them
+	Expect   uint32         // expected table version; 0 creates the table
+	Replaces *settings.Move // from the table that the new one replaces, or nil
+	Rows     func(context.Context) (*batch.Batch, error)
 	Statement
 }
 

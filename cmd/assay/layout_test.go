@@ -39,7 +39,7 @@ var innerFloors = map[string][]string{
 		"access catalog/catalogtest consensus loss placement tables",
 		"access/fair access/permit audit erasure measure sources usage",
 		"saved",
-		"summary",
+		"settings summary",
 	},
 	"planner": {
 		"tablefunc",

@@ -86,36 +86,43 @@ func (p *Policy) checkRoleUnused(role string) error {
 // CheckRedefinition refuses a definition that renames or drops a column on which a row policy or mask depends. A
 // column gets a new ID when its type changes, so only its name ties it to the rule for good.
 func (p *Policy) CheckRedefinition(old, next *schema.Table) error {
-	filtered, masked := map[string]bool{}, map[string]bool{}
-	for _, rp := range p.policiesByTable[fold(old.Name)] {
-		for _, c := range rp.Conditions {
-			filtered[fold(c.Column.Name)] = true
-		}
-	}
-	for _, rp := range p.RowPolicies() {
-		for _, read := range rp.Reads {
-			if fold(read.Table.Name) == fold(old.Name) {
-				for _, name := range read.Columns {
-					filtered[fold(name)] = true
-				}
-			}
-		}
-	}
-	for _, m := range p.masksByTable[fold(old.Name)] {
-		// A column that a restore has closed can be dropped again without being opened first.
-		if droppedAgain := isClosure(m.Name) && next.ColumnByID(m.Column.ID) < 0; !droppedAgain {
-			masked[fold(m.Column.Name)] = true
-		}
-	}
-
-	for _, c := range old.Columns {
-		if !filtered[fold(c.Name)] && !masked[fold(c.Name)] && !masked[mainColumn(c.Name)] {
-			continue
-		}
+	for _, c := range p.RuledColumns(old, next) {
 		if i := next.ColumnByID(c.ID); i < 0 || fold(next.Columns[i].Name) != fold(c.Name) {
 			return errs.New(errs.Conflict, "column-in-use", "a row policy or mask depends on column %q of table %q",
 				c.Name, old.Name).WithHint("an administrator must drop it first; see SHOW POLICIES")
 		}
 	}
 	return nil
+}
+
+// RuledColumns lists the columns of a table that its row policies and masks need in its next definition.
+func (p *Policy) RuledColumns(t, next *schema.Table) (ruled []schema.Column) {
+	filtered, masked := map[string]bool{}, map[string]bool{}
+	for _, rp := range p.policiesByTable[fold(t.Name)] {
+		for _, c := range rp.Conditions {
+			filtered[fold(c.Column.Name)] = true
+		}
+	}
+	for _, rp := range p.RowPolicies() {
+		for _, read := range rp.Reads {
+			if fold(read.Table.Name) == fold(t.Name) {
+				for _, name := range read.Columns {
+					filtered[fold(name)] = true
+				}
+			}
+		}
+	}
+	for _, m := range p.masksByTable[fold(t.Name)] {
+		// A column that a restore has closed can be dropped again without being opened first.
+		if droppedAgain := isClosure(m.Name) && next.ColumnByID(m.Column.ID) < 0; !droppedAgain {
+			masked[fold(m.Column.Name)] = true
+		}
+	}
+
+	for _, c := range t.Columns {
+		if filtered[fold(c.Name)] || masked[fold(c.Name)] || masked[mainColumn(c.Name)] {
+			ruled = append(ruled, c)
+		}
+	}
+	return ruled
 }

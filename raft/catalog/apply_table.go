@@ -27,7 +27,12 @@ func (c *PutTable) apply(s *state) (Result, error) {
 	if err != nil {
 		return Result{}, err
 	}
+	if err := c.Settings.check(s, def.ID, def.ID); err != nil {
+		return Result{}, err
+	}
+
 	s.installTable(def, s.advance(c.At))
+	c.Settings.store(s)
 	if c.Expect == 0 {
 		s.noteTime(c.At)
 	}

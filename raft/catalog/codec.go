@@ -29,6 +29,7 @@ import (
 //	9: the stored format level, the traits of tables, databases, materialized views, retention,
 //	   renaming, truncating and replacing tables, erasure
 //	10: documents that are stored on a condition
+//	10: settings that follow their table
 //
 // Each later Level adds one version.
 const (
@@ -51,6 +52,9 @@ func Encode(c Command) []byte {
 
 // versionOf returns the oldest format version that can represent c.
 func versionOf(c Command) byte {
+	if settingsIn(c) != nil {
+		return byte(LevelKinds.CommandVersion())
+	}
 	if t := definitionIn(c); t != nil && t.Traits != (schema.Traits{}) || followsErasure(c) {
 		return byte(LevelFailClosed.CommandVersion())
 	}

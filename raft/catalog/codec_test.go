@@ -109,8 +109,11 @@ func samples() map[string]catalog.Command {
 			Renames: []catalog.Rename{{Table: 3, Expect: 1, Name: "results"}}, At: day,
 			Records: catalog.WriteRecords{Versions: []catalog.KindVersion{{Kind: "access", Version: 7}}},
 		},
-		"truncate-table": &catalog.TruncateTable{Table: 3, Expect: 1, At: day},
-		"replace-table":  &catalog.ReplaceTable{Table: 2, Expect: 1, Commit: *full},
+		"truncate-table":        &catalog.TruncateTable{Table: 3, Expect: 1, At: day},
+		"replace-with-settings": &catalog.ReplaceTable{Table: 2, Expect: 1, Commit: *full, Settings: sampleSettings()},
+		"put-with-settings":     &catalog.PutTable{Table: *full.Table, Expect: 1, Settings: sampleSettings()},
+
+		"replace-table": &catalog.ReplaceTable{Table: 2, Expect: 1, Commit: *full},
 		"purge-erased": &catalog.PurgeErased{
 			Table: 3, Entries: []schema.ID{id(40)}, Texts: []catalog.Redaction{{Of: id(41), Text: "[erased]"}},
 			Held: []catalog.Rewrite{{Original: id(42), ID: id(43), Deleted: 2}}, At: day,
@@ -227,4 +230,10 @@ func FuzzDecode(f *testing.F) {
 		m := catalog.New()
 		_, _ = m.Apply(b) // refused or not, it must not panic
 	})
+}
+
+func sampleSettings() *catalog.SettingsChange {
+	return &catalog.SettingsChange{
+		Kinds: []string{"units"}, Digest: 1 << 63, Put: []catalog.Document{{Kind: "units", Table: 1, Body: `{"a":"g"}`}},
+	}
 }

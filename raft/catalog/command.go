@@ -45,6 +45,8 @@ const (
 	kindTruncateTable
 	kindReplaceTable
 	kindPurgeErased
+	kindPutTableWithSettings
+	kindReplaceTableWithSettings
 )
 
 // PutTable creates a table (Expect 0; a Conflict if the name exists) or replaces the definition at version Expect. The
@@ -54,6 +56,8 @@ type PutTable struct {
 	Table  schema.Table
 	Expect uint32
 	At     int64 // proposer's clock, Unix microseconds
+
+	Settings *SettingsChange // optional
 }
 
 // DropTable retires a table and its contents. The name can be reused immediately, by a table with a new ID.
@@ -130,7 +134,13 @@ type Compact struct {
 	At          int64 // proposer's clock, Unix microseconds
 }
 
-func (*PutTable) kind() commandKind       { return kindPutTable }
+func (c *PutTable) kind() commandKind {
+	if c.Settings != nil {
+		return kindPutTableWithSettings
+	}
+	return kindPutTable
+}
+
 func (*DropTable) kind() commandKind      { return kindDropTable }
 func (*CommitDelivery) kind() commandKind { return kindCommitDelivery }
 func (*RevertDelivery) kind() commandKind { return kindRevertDelivery }
@@ -199,6 +209,10 @@ func newCommand(k commandKind) Command {
 		return new(ReplaceTable)
 	case kindPurgeErased:
 		return new(PurgeErased)
+	case kindPutTableWithSettings:
+		return &PutTable{Settings: &SettingsChange{}}
+	case kindReplaceTableWithSettings:
+		return &ReplaceTable{Settings: &SettingsChange{}}
 	}
 	return nil
 }

@@ -58,16 +58,24 @@ func (ds *documentSet) dropTable(table uint32) {
 	btree.DeleteWhile(&ds.bodies, documentKey{table: table}, func(k documentKey) bool { return k.table == table })
 }
 
-func (c *PutDocument) apply(s *state) (Result, error) {
-	d := &c.Document
+func (d *Document) checkSize() error {
 	switch {
 	case d.Kind == "" || len(d.Kind) > 64 || len(d.Name) > 1024:
-		return Result{}, errs.New(errs.Invalid, "bad-document",
+		return errs.New(errs.Invalid, "bad-document",
 			"a document needs a kind of at most 64 bytes and a name of at most 1024")
 	case len(d.Body) > MaxDocumentBytes:
-		return Result{}, errs.New(errs.TooLarge, "document-too-large",
+		return errs.New(errs.TooLarge, "document-too-large",
 			"the %s %q is %d bytes long, at most %d are allowed", d.Kind, d.Name, len(d.Body), MaxDocumentBytes)
-	case !s.tableIsLive(d.Table):
+	}
+	return nil
+}
+
+func (c *PutDocument) apply(s *state) (Result, error) {
+	d := &c.Document
+	if err := d.checkSize(); err != nil {
+		return Result{}, err
+	}
+	if !s.tableIsLive(d.Table) {
 		return Result{}, errs.New(errs.NotFound, "unknown-table", "there is no table %d for the %s %q",
 			d.Table, d.Kind, d.Name)
 	}

@@ -65,6 +65,7 @@ const (
 	MeasureKind         = "measure"
 	StandardKind        = "standard"
 	PublicationKind     = "publication"
+	EmbargoKind         = "embargo"
 	TokenKind           = "token"
 	SessionKind         = "session"
 	LinkKind            = "link"
@@ -129,6 +130,7 @@ var kinds = []Kind{
 	{Name: ErasureProgressKind, Class: State, Level: LevelFailClosed},
 	{Name: ErasureSweptKind, Class: State, Level: LevelFailClosed},
 	{Name: CondemnedKind, Class: State, Level: LevelFailClosed},
+	{Name: EmbargoKind, Class: State, Level: LevelFailClosed},
 	{Name: ColdKind, Class: State, Level: LevelFailClosed},
 	{Name: ScheduleStateKind, Class: State, Level: LevelFailClosed},
 	{Name: ScheduleRunKind, Class: State, Level: LevelFailClosed},
@@ -177,6 +179,9 @@ func (k Kind) Noun() string { return strings.TrimPrefix(k.Name, DefinitionPrefix
 func Writes(c Command) (all []Document) {
 	if put, ok := c.(*PutDocument); ok {
 		return []Document{put.Document}
+	}
+	if change := settingsIn(c); change != nil {
+		return change.Put
 	}
 	if write, ok := RecordsWritten(c); ok {
 		for _, r := range write.Put {

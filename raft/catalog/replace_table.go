@@ -14,14 +14,22 @@ type ReplaceTable struct {
 	Table  uint32         // the one that is dropped
 	Expect uint32         // its version
 	Commit CommitDelivery // with Table from Snapshot.DefineReplacement
+
+	Settings *SettingsChange // optional
 }
 
-func (*ReplaceTable) kind() commandKind { return kindReplaceTable }
+func (c *ReplaceTable) kind() commandKind {
+	if c.Settings != nil {
+		return kindReplaceTableWithSettings
+	}
+	return kindReplaceTable
+}
 
 func (c *ReplaceTable) wire(w *wire.Codec) {
 	wire.Uvarint(w, &c.Table)
 	wire.Uvarint(w, &c.Expect)
 	c.Commit.wire(w)
+	c.Settings.wire(w)
 }
 
 func (c *ReplaceTable) apply(s *state) (Result, error) {
@@ -48,9 +56,13 @@ func (c *ReplaceTable) apply(s *state) (Result, error) {
 	if err := commit.checkQuotas(s, def); err != nil {
 		return Result{}, err
 	}
+	if err := c.Settings.check(s, old.def.ID, def.ID); err != nil {
+		return Result{}, err
+	}
 
 	res := s.commit(commit, &d, def)
 	s.dropTable(old)
+	c.Settings.store(s)
 	return res, nil
 }
 

@@ -9,6 +9,7 @@ func (c *PutTable) wire(w *wire.Codec) {
 	packed.WireTable(w, &c.Table)
 	wire.Uvarint(w, &c.Expect)
 	wire.Varint(w, &c.At)
+	c.Settings.wire(w)
 }
 
 func (c *DropTable) wire(w *wire.Codec) {

@@ -49,6 +49,11 @@ func (r role) accepts(t schema.Type) bool {
 	return holdsCodes(t)
 }
 
+// Accepts reports whether a column of a type can have a role, such as "value".
+func Accepts(name string, t schema.Type) bool {
+	return slices.ContainsFunc(new(Columns).roles(), func(r role) bool { return r.name == name && r.accepts(t) })
+}
+
 func holdsCodes(t schema.Type) bool { return t.Kind == schema.Varchar || t.IsInteger() }
 
 // Snapshot is the part of a catalog snapshot that holds the settings.

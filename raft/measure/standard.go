@@ -75,6 +75,23 @@ func IsMapping(snap Snapshot, t *schema.Table) bool {
 	})
 }
 
+// FollowMapping returns the documents that make next the mapping table wherever old is, or why it cannot be one.
+func FollowMapping(snap Snapshot, old, next *schema.Table) (links []catalog.Document, _ error) {
+	if !IsMapping(snap, old) {
+		return nil, nil
+	}
+	if _, err := MappingColumnIDs(next); err != nil || next.ID == old.ID {
+		return nil, err
+	}
+	for _, t := range snap.Tables() {
+		if l, _ := linkOf(snap, t.ID); l.Mapping == old.ID {
+			body, _ := json.Marshal(link{Mapping: next.ID, View: l.View}) // two numbers
+			links = append(links, catalog.Document{Kind: StandardKind, Table: t.ID, Body: string(body)})
+		}
+	}
+	return links, nil
+}
+
 // WithDefaults fills in the names that are missing: those that the table has, or else its own with a suffix.
 func (s Standard) WithDefaults(snap *catalog.Snapshot, t *schema.Table) Standard {
 	now, _ := StandardOf(snap, t)

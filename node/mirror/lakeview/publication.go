@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/settings"
 	"github.com/assaydb/assay/raft/tables"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
@@ -13,12 +14,11 @@ import (
 const PublicationKind = "publication"
 
 // Unpublished is the body of the document that a table has while it is not published.
-const Unpublished = `{"published":false}`
+const Unpublished = settings.UnpublishedBody
 
 // IsPublished reports whether a table belongs in the view.
 func IsPublished(snap *catalog.Snapshot, t *schema.Table) bool {
-	_, withdrawn := snap.Document(PublicationKind, t.ID, "")
-	return !withdrawn && !t.IsAttached()
+	return !settings.IsUnpublished(snap, t.ID) && !t.IsAttached()
 }
 
 // CheckPublishable returns an error for a table that can never be in the view.
@@ -32,6 +32,9 @@ func SetPublished(ctx context.Context, cat tables.Catalog, t *schema.Table, publ
 		return err
 	}
 	if published {
+		if err := settings.LiftEmbargo(ctx, cat, t.ID); err != nil {
+			return err
+		}
 		err := tables.DeleteDocument(ctx, cat, PublicationKind, t.ID, "")
 		if e := errs.As(err); e != nil && e.Code == "unknown-"+PublicationKind { // another request came first
 			return nil
@@ -39,6 +42,5 @@ func SetPublished(ctx context.Context, cat tables.Catalog, t *schema.Table, publ
 		return err
 	}
 
-	doc := catalog.Document{Kind: PublicationKind, Table: t.ID, Body: Unpublished}
-	return tables.PutDocument(ctx, cat, doc)
+	return tables.PutDocument(ctx, cat, settings.Unpublished(t.ID))
 }

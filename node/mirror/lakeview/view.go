@@ -152,7 +152,7 @@ func (p *publisher) round(ctx context.Context, index uint64, damaged map[string]
 		return err
 	}
 
-	p.trackTables(view)
+	p.trackTables(view, head)
 	for _, t := range p.tables {
 		if names, verified := damaged[t.prefix]; verified {
 			t.damaged, t.state = append(t.damaged, names...), nil
@@ -173,7 +173,7 @@ func (p *publisher) round(ctx context.Context, index uint64, damaged map[string]
 }
 
 // trackTables makes p.tables match the catalog.
-func (p *publisher) trackTables(view *catalog.Snapshot) {
+func (p *publisher) trackTables(view, head *catalog.Snapshot) {
 	for id, t := range p.tables {
 		if def, ok := view.TableByID(id); !ok || tablePrefix(def.Name) != t.prefix || !IsPublished(view, def) {
 			delete(p.tables, id)
@@ -181,6 +181,10 @@ func (p *publisher) trackTables(view *catalog.Snapshot) {
 		}
 	}
 	for _, def := range view.Tables() {
+		// A table that was dropped after view has lost its documents, so it may have been unpublished.
+		if _, live := head.TableByID(def.ID); !live {
+			continue
+		}
 		if p.tables[def.ID] == nil && IsPublished(view, def) && !p.cfg.Disabled() {
 			p.tables[def.ID] = newTable(p.cfg, def)
 		}

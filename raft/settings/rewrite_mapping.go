@@ -1,0 +1,148 @@
+package settings
+
+import (
+	"maps"
+	"slices"
+	"strings"
+)
+
+// columnMap maps the headings of a file to columns. nil leaves a field out.
+type columnMap map[string]*string
+
+// headingOf returns the heading that is mapped to a column.
+func (c columnMap) headingOf(column string) (string, bool) {
+	for heading, to := range c {
+		if to != nil && strings.EqualFold(*to, column) {
+			return heading, true
+		}
+	}
+	return "", false
+}
+
+func (c columnMap) has(heading string) bool {
+	headings := slices.Collect(maps.Keys(c))
+	return slices.ContainsFunc(headings, func(h string) bool { return strings.EqualFold(h, heading) })
+}
+
+// target is rename for a column that a load fills. That may be one which a later load is going to add, unless another
+// column has taken its name.
+func (m *Move) target(name string) (string, bool) {
+	if next, ok := m.rename(name); ok {
+		return next, true
+	}
+	if m.goesBack() {
+		return name, m.To.Column(name) < 0
+	}
+	return name, m.From.Column(name) < 0 && !m.isSuccessor(name)
+}
+
+// rewriteColumnMap forgets a heading whose column is gone, so that the table's policy on unknown columns decides.
+func (m *Move) rewriteColumnMap(columns columnMap) (lost []string) {
+	for _, heading := range slices.Sorted(maps.Keys(columns)) {
+		to := columns[heading]
+		if to == nil {
+			continue
+		}
+		if next, ok := m.target(*to); ok {
+			columns[heading] = &next
+			continue
+		}
+
+		lost = append(lost, "column "+*to)
+		delete(columns, heading)
+		if m.To.Column(heading) >= 0 { // it would fill that other column
+			columns[heading] = nil
+		}
+	}
+	return lost
+}
+
+func rewriteMapping(m *Move, body object) (lost []string) {
+	columns, options := columnMap{}, member[map[string]string](body, "options")
+	maps.Copy(columns, member[columnMap](body, "columns"))
+
+	if formats := options["date_formats"]; formats != "" {
+		options["date_formats"] = m.rewriteDateFormats(formats, columns)
+	}
+	if len(columns) > 0 {
+		lost = m.rewriteColumnMap(columns)
+		setMember(body, "columns", columns)
+	}
+
+	for _, option := range []string{"source_column", "period_column"} {
+		if options[option] == "" {
+			continue
+		}
+		if next, ok := m.target(options[option]); ok {
+			options[option] = next
+		} else {
+			lost = append(lost, option+" "+options[option])
+			delete(options, option)
+		}
+	}
+	setMember(body, "options", options)
+	return lost
+}
+
+// rewriteDateFormats rewrites a list such as born:%d/%m/%y|seen:%Y%m%d, which names fields as they are called after the
+// mapping. So that a renamed field is still found, it adds its heading to columns, which is yet to be rewritten.
+func (m *Move) rewriteDateFormats(list string, columns columnMap) string {
+	var items []string
+	for item := range strings.SplitSeq(list, "|") {
+		name, pattern, _ := strings.Cut(item, ":")
+		name = strings.TrimSpace(name)
+		heading, mapped := columns.headingOf(name)
+
+		switch next, ok := m.target(name); {
+		case !ok && mapped:
+			item = heading + ":" + pattern
+		case !ok, next == name:
+		case mapped:
+			item = next + ":" + pattern
+		case !columns.has(name):
+			columns[name] = &name
+			item = next + ":" + pattern
+		}
+		items = append(items, item)
+	}
+	return strings.Join(items, "|")
+}
+
+// rewriteRemembered forgets a header as a whole, since its sender has confirmed it as a whole.
+func rewriteRemembered(m *Move, body object) (lost []string) {
+	var kept []object
+	for _, header := range member[[]object](body, "headers") {
+		columns, nextColumn := member[columnMap](header, "columns"), member[uint32](header, "next_column")
+		missing := m.rewriteColumnMap(columns)
+		if m.replaces() {
+			missing = append(missing, m.gainedColumns(columns, nextColumn)...)
+			nextColumn = m.To.NextColumn
+		}
+		if lost = append(lost, missing...); len(missing) == 0 {
+			setMember(header, "columns", columns)
+			setMember(header, "next_column", min(nextColumn, m.To.NextColumn))
+			kept = append(kept, header)
+		}
+	}
+
+	if setMember(body, "headers", kept); kept == nil {
+		clear(body)
+	}
+	slices.Sort(lost)
+	return slices.Compact(lost)
+}
+
+// gainedColumns names the columns of To that are called like a heading, and that the sender could not choose when
+// nextColumn was the first unused ID of From.
+func (m *Move) gainedColumns(columns columnMap, nextColumn uint32) (gained []string) {
+	known := map[int]bool{}
+	for id, at := range m.successors {
+		known[at] = id < nextColumn
+	}
+	for heading := range columns {
+		if at := m.To.Column(heading); at >= 0 && !known[at] {
+			gained = append(gained, "new column "+m.To.Columns[at].Name)
+		}
+	}
+	return gained
+}

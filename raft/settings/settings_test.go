@@ -1,0 +1,121 @@
+package settings
+
+import (
+	"context"
+	"sync"
+	"testing"
+
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/catalog/catalogtest"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+func TestEveryKindOfSettingIsDecided(t *testing.T) {
+	for _, kind := range catalog.SettingKinds() {
+		if _, decided := rewriters[kind]; !decided {
+			t.Errorf("rewriters does not say whether a %s names columns", kind)
+		}
+	}
+}
+
+// table numbers the columns from 1. "-" is one that was dropped.
+func table(id, version uint32, names ...string) *schema.Table {
+	t := &schema.Table{ID: id, Name: "t", Version: version, NextColumn: uint32(len(names) + 1), Codec: schema.CodecZstd}
+	for i, name := range names {
+		if name != "-" {
+			t.Columns = append(t.Columns, schema.Column{ID: uint32(i + 1), Name: name, Type: schema.TypeInt64})
+		}
+	}
+	return t
+}
+
+func TestRewrite(t *testing.T) {
+	from := table(1, 2, "a", "b")
+	swapped, namesake := table(1, 3, "b", "a"), table(1, 3, "-", "b", "a")
+	earlier, other := table(1, 1, "old"), table(2, 1, "c", "b", "a")
+	const remembered = `{"headers":[{"columns":{"X":"a"},"next_column":3}]}`
+
+	for _, c := range []struct {
+		kind, body string
+		to         *schema.Table
+		want       string
+		lost       bool
+	}{
+		{"units", `{"a":"g","b":"l"}`, swapped, `{"a":"l","b":"g"}`, false},
+		{"units", `{"a":"g"}`, namesake, ``, true},
+		{"units", `{"a":"g","b":"l"}`, earlier, `{"old":"g"}`, true},
+		{"units", `{"a":"g","c":"stale"}`, other, `{"a":"g"}`, false},
+		{"mapping", `{"version":1,"columns":{"X":"A","Y":"later"}}`, other, `{"version":1,"columns":{"X":"A","Y":"later"}}`, false},
+		{"mapping", `{"columns":{"X":"a","Y":null},"options":{"date_formats":"a:%H:%i","source_column":"b"}}`, swapped, `{"columns":{"X":"b","Y":null},"options":{"date_formats":"b:%H:%i","source_column":"a"}}`, false},
+		{"mapping", `{"columns":{"X":"a"}}`, namesake, `{"columns":{}}`, true},
+		{"mapping", `{"columns":{"b":"a"}}`, namesake, `{"columns":{"b":null}}`, true},
+		{"mapping", `{"columns":{"X":"a","Y":"b"}}`, earlier, `{"columns":{"X":"old","Y":"b"}}`, false},
+		{"remembered-columns", remembered, swapped, `{"headers":[{"columns":{"X":"b"},"next_column":3}]}`, false},
+		{"remembered-columns", remembered, other, `{"headers":[{"columns":{"X":"a"},"next_column":4}]}`, false},
+		{"remembered-columns", remembered, namesake, ``, true},
+		{"remembered-columns", `{"headers":[{"columns":{"c":null},"next_column":3}]}`, other, ``, true},
+		{"measure", `{"test":[1],"value":[2]}`, other, `{"test":[3],"value":[2]}`, false},
+		{"measure", `{"test":[1],"value":[2]}`, namesake, `{"test":[1],"value":[2]}`, true},
+		{"measure", `{"test":[1],"value":[2]}`, earlier, `{"test":[1],"value":[]}`, true},
+	} {
+		got, lost := Rewrite(catalog.Document{Kind: c.kind, Table: 1, Body: c.body}, from, c.to)
+		if got.Body != c.want || got.Table != c.to.ID || (lost != nil) != c.lost {
+			t.Errorf("%s %s for %v: %s, lost %q", c.kind, c.body, c.to.Columns, got.Body, lost)
+		}
+	}
+}
+
+// watchedLog calls a function before and after each proposal.
+type watchedLog struct {
+	*catalogtest.Log
+	watch func()
+}
+
+func (l watchedLog) Propose(ctx context.Context, c catalog.Command) (catalog.Result, error) {
+	l.watch()
+	defer l.watch()
+	return l.Log.Propose(ctx, c)
+}
+
+func TestSettingsFollowAtEveryLevel(t *testing.T) {
+	for _, level := range []catalog.Level{catalog.LevelFailClosed, catalog.LevelKinds} {
+		log := catalogtest.New()
+		must := func(_ catalog.Result, err error) {
+			t.Helper()
+			if err != nil {
+				t.Error(err)
+			}
+		}
+		first, swapped, next := table(1, 1, "a", "b"), table(1, 2, "b", "a"), table(9, 1, "b")
+		units := &catalog.PutDocument{Document: catalog.Document{Kind: "units", Table: 1, Body: `{"a":"g"}`}}
+		must(log.Propose(t.Context(), catalog.RaiseLevel(level)))
+		must(log.Propose(t.Context(), &catalog.PutTable{Table: *first}))
+		must(log.Propose(t.Context(), &catalog.PutDocument{Document: Unpublished(1)}))
+
+		// At the newer level, even a setting that overtakes the statement follows.
+		setUnits := sync.OnceFunc(func() { must(log.Propose(t.Context(), units)) })
+		if level < catalog.LevelKinds {
+			setUnits()
+		}
+		watched := watchedLog{log, func() {
+			setUnits()
+			snap := log.Snapshot()
+			if now, _ := snap.Table("t"); !IsUnpublished(snap, now.ID) {
+				t.Errorf("level %d: table %d is published", level, now.ID)
+			}
+		}}
+
+		must(Between(first, swapped).Propose(t.Context(), watched, func(c *catalog.SettingsChange) catalog.Command {
+			return &catalog.PutTable{Table: *swapped, Expect: 1, Settings: c}
+		}))
+		must(Between(swapped, next).Propose(t.Context(), watched, func(c *catalog.SettingsChange) catalog.Command {
+			commit := catalog.CommitDelivery{Table: next, StartedAt: 1, Delivery: catalog.Delivery{ID: schema.NewID(), Table: 9}}
+			return &catalog.ReplaceTable{Table: 1, Expect: 2, Commit: commit, Settings: c}
+		}))
+
+		snap := log.Snapshot()
+		if d, _ := snap.Document("units", 9, ""); d.Body != `{"b":"g"}` || snap.Level() != level || isEmbargoed(snap, 9) {
+			t.Errorf("level %d became %d, with the units %s", level, snap.Level(), d.Body)
+		}
+	}
+}

@@ -14,6 +14,7 @@ import (
 	"github.com/assaydb/assay/cmd/assay/internal/cli"
 	"github.com/assaydb/assay/cmd/assay/internal/definitions"
 	"github.com/assaydb/assay/http/client"
+	"github.com/assaydb/assay/node"
 	"github.com/assaydb/assay/node/config"
 	"github.com/assaydb/assay/storage/plural"
 )
@@ -88,17 +89,20 @@ func startScratch(ctx context.Context) (_ definitions.Server, stop func(), err e
 	}
 
 	token := rand.Text() + rand.Text()
+	var server definitions.Server
 	var failure error
 	go func() {
 		defer close(ended)
 		var settings *config.Settings
 		if settings, failure = scratchSettings(dir, token); failure == nil {
 			silent := cli.Terminal{Out: io.Discard, Err: io.Discard, LookupEnv: noEnvironment}
-			failure = runNode(ctx, silent, settings, func(address string) { ready <- address })
+			failure = serveNode(ctx, silent, settings, func(n *node.Node, address string) {
+				server.Catalog = n.Catalog().Snapshot
+				ready <- address
+			})
 		}
 	}()
 
-	server := definitions.Server{}
 	select {
 	case address := <-ready:
 		server.Client, err = client.New(address, token)

@@ -69,6 +69,13 @@ func (sc serveCmd) settings(cmd *cobra.Command, file string) (*config.Settings, 
 // requests are accepted.
 func runNode(
 	ctx context.Context, term cli.Terminal, settings *config.Settings, ready func(address string),
+) error {
+	return serveNode(ctx, term, settings, func(_ *node.Node, address string) { ready(address) })
+}
+
+// serveNode is runNode for a caller that also looks into the node.
+func serveNode(
+	ctx context.Context, term cli.Terminal, settings *config.Settings, ready func(n *node.Node, address string),
 ) (err error) {
 	log := newLogger(term, settings)
 
@@ -135,7 +142,7 @@ func runNode(
 	if tlsConfig != nil {
 		scheme = "https://"
 	}
-	ready(scheme + listener.Addr().String())
+	ready(n, scheme+listener.Addr().String())
 	printSetupLink(ctx, term, identities, settings, scheme)
 
 	select {

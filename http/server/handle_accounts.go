@@ -65,10 +65,14 @@ func (h accountHandlers) apply(w http.ResponseWriter, r *http.Request, stmt sqlp
 		return err
 	}
 
-	for _, warning := range change.Warnings {
+	setAccessWarnings(w, change.Warnings)
+	return nil
+}
+
+func setAccessWarnings(w http.ResponseWriter, warnings []sqlparse.Warning) {
+	for _, warning := range warnings {
 		w.Header().Add(api.WarningHeader, warningText(planner.Warning{Code: warning.Code, Message: warning.Message}))
 	}
-	return nil
 }
 
 // orEmpty makes a nil slice encode as [] instead of null.

@@ -20,6 +20,7 @@ import (
 func (h accountHandlers) grantRoutes() []route {
 	return []route{
 		h.tableAccessRoute(),
+		h.accessChangesRoute(),
 		{
 			method: "GET", path: "/v1/grants", handle: paginated(h.listGrants),
 			id: "listGrants", tag: "access",
@@ -103,12 +104,23 @@ func (h accountHandlers) revoke(w http.ResponseWriter, r *http.Request) error {
 }
 
 func (h accountHandlers) changeGrant(w http.ResponseWriter, r *http.Request, stmt *sqlparse.Grant) (api.Grant, error) {
-	g, privilege, err := h.readGrant(r)
+	var g api.Grant
+	if err := readAccountJSON(r, &g); err != nil {
+		return g, err
+	}
+	if err := fillGrant(stmt, g); err != nil {
+		return g, err
+	}
+	return g, h.apply(w, r, stmt)
+}
+
+func fillGrant(stmt *sqlparse.Grant, g api.Grant) error {
+	privilege, err := privilegeOf(g)
 	if err == nil {
 		stmt.ValidUntil, err = access.ParseEnd(g.ValidUntil)
 	}
 	if err != nil {
-		return g, err
+		return err
 	}
 
 	stmt.Grantees = []string{g.Grantee}
@@ -122,22 +134,19 @@ func (h accountHandlers) changeGrant(w http.ResponseWriter, r *http.Request, stm
 	default:
 		stmt.Privileges = []access.Privilege{privilege}
 	}
-	return g, h.apply(w, r, stmt)
+	return nil
 }
 
-// readGrant refuses omissions and empty lists that would grant more than the sender meant.
-func (h accountHandlers) readGrant(r *http.Request) (g api.Grant, p access.Privilege, err error) {
-	if err := readAccountJSON(r, &g); err != nil {
-		return g, p, err
-	}
+// privilegeOf refuses omissions and empty lists that would grant more than the sender meant.
+func privilegeOf(g api.Grant) (p access.Privilege, err error) {
 	if g.Endpoint+g.Function != "" || strings.EqualFold(g.Right, api.ExecuteRight) {
-		return g, p, checkExecuteGrant(g)
+		return p, checkExecuteGrant(g)
 	}
 	if g.Role != "" {
 		if g.Right != "" || g.Table != "" || g.Columns != nil || g.Sources != nil || g.OwnSources {
 			err = errs.New(errs.Meaning, "bad-grant", "a role is granted whole, without a right, table or source")
 		}
-		return g, p, err
+		return p, err
 	}
 
 	p = access.Privilege{Table: g.Table, Columns: g.Columns, Sources: g.Sources, OwnSources: g.OwnSources}
@@ -150,7 +159,7 @@ func (h accountHandlers) readGrant(r *http.Request) (g api.Grant, p access.Privi
 		err = errs.New(errs.Meaning, "bad-grant", "the list of columns or sources is empty").
 			WithHint("omit it to mean all")
 	}
-	return g, p, err
+	return p, err
 }
 
 func checkExecuteGrant(g api.Grant) error {

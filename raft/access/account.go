@@ -85,3 +85,9 @@ func isFixedIn(grantee string) func(Grant) bool {
 	fixed := builtinGrants()[fold(grantee)]
 	return func(g Grant) bool { return slices.ContainsFunc(fixed, g.hasShapeOf) }
 }
+
+// ComesWithRole reports whether a built-in role has a privilege in every cluster.
+func ComesWithRole(role string, p Privilege) bool {
+	everywhere := p.Table == "" || p.Table == "*"
+	return everywhere && isFixedIn(role)(Grant{Right: p.Right, Sources: p.Sources, OwnSources: p.OwnSources})
+}

@@ -17,6 +17,9 @@ const (
 	closedToDelegates = "closed_by_restore_also_to_stored_queries"
 )
 
+// FencePolicy names the row policy with which assay apply closes a table in the same way, until it has its rules.
+const FencePolicy = "assay_apply"
+
 func isClosure(name string) bool { return name == closedToReaders || name == closedToDelegates }
 
 func (b *partBuilder) isClosedBy(name string, a Audience) bool {
@@ -24,6 +27,12 @@ func (b *partBuilder) isClosedBy(name string, a Audience) bool {
 }
 
 func (b *partBuilder) checkClosed() error {
+	for _, p := range b.policy.policiesByTable[fold(b.current().Name)] {
+		if p.Name == FencePolicy && b.closenessOf(p.Audience) != notApplied {
+			return denied("table %q is closed while assay apply changes it", b.table.Name).
+				WithHint("try again; if that run has failed, an administrator must repeat it")
+		}
+	}
 	for _, p := range b.policy.policiesByID[b.table.ID] {
 		if isClosure(p.Name) && b.isClosedBy(p.Name, p.Audience) {
 			return denied("table %q has returned with a backup, and is closed to those who could not read it then",

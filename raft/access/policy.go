@@ -107,6 +107,15 @@ func (p *Policy) changes() (*catalog.WriteRecords, error) {
 	)
 }
 
+// WithRulesOf returns the policy as it would be with the row policies and masks of another. It is only for reading.
+func (p *Policy) WithRulesOf(other *Policy) *Policy {
+	mixed := *p
+	mixed.rowPolicies, mixed.masks = other.rowPolicies, other.masks
+	mixed.networkLimits = nil
+	mixed.buildIndexes()
+	return &mixed
+}
+
 // Version returns the catalog index of the policy's last change, or 0.
 func (p *Policy) Version() uint64 { return p.version }
 

@@ -168,7 +168,7 @@ func (u *user) put(ctx context.Context, c *cluster, old definition) (err error) 
 	}
 
 	if exists {
-		err = c.call(ctx, http.MethodPatch, route("users", u.Name), change, nil)
+		err = c.changeAccess(ctx, api.AccessChange{User: &api.NewUser{Name: u.Name, UserChange: change}})
 	} else {
 		err = c.post(ctx, "/v1/users", api.NewUser{Name: u.Name, UserChange: change})
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/http/client"
+	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -20,6 +21,8 @@ type Server struct {
 	Client *client.Client // of an administrator
 	// Warn, if set, receives what the user should know.
 	Warn func(text string)
+	// Catalog returns the state of a scratch node.
+	Catalog func() *catalog.Snapshot
 }
 
 // cluster is a Server during one run.
@@ -31,6 +34,8 @@ type cluster struct {
 	// outside is set in a rehearsal. It keeps the definitions that name files, buckets or addresses, which the scratch
 	// node must never touch.
 	outside set
+	// batch is set while a step collects its changes of access.
+	batch *[]api.AccessChange
 }
 
 func (c *cluster) warnf(format string, args ...any) {

@@ -6,8 +6,11 @@
 // A plan comes from a rehearsal on an empty scratch node, which first gets the cluster's definitions and then the
 // files. That needs no second copy of the server's rules, and answers three questions before anything real changes:
 //   - whether the files are right, down to the columns that a view names;
-//   - in which order to apply them, which is one in which the node accepted them;
+//   - whether they would open data through a grant that only the cluster has (leftover.go);
 //   - what differs, because the node returns each definition in its stored spelling.
+//
+// A second rehearsal finds the steps (sequence.go). After each, a reader sees only what the old or the new definitions
+// show, so a run may stop anywhere.
 //
 // To add a kind, implement definition, list it in kinds, and call its reader from read.
 package definitions

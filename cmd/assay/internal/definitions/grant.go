@@ -1,7 +1,6 @@
 package definitions
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -28,7 +27,9 @@ func addHoldings(c *cluster, into set, grantee string, grants, revoked []api.Gra
 	for _, g := range grants {
 		g.Grantee = grantee
 		slices.Sort(g.Columns)
-		into.add(&grant{g}).implied = comesWithRole(g)
+		into.add(&grant{g}).implied = access.ComesWithRole(grantee, access.Privilege{
+			Right: access.Right(g.Right), Table: g.Table, Sources: g.Sources, OwnSources: g.OwnSources,
+		})
 	}
 	for _, g := range revoked {
 		g.Grantee = grantee
@@ -39,24 +40,8 @@ func addHoldings(c *cluster, into set, grantee string, grants, revoked []api.Gra
 	}
 }
 
-// comesWithRole reports whether a built-in role has a grant in every cluster.
-func comesWithRole(g api.Grant) bool {
-	right := access.Right(g.Right)
-	if g.Table != "" && g.Table != "*" || len(g.Sources) > 0 || g.OwnSources != (g.Grantee == access.Hospital) {
-		return false
-	}
-	return slices.Contains(map[string][]access.Right{
-		access.Hospital:      {access.Select, access.Load},
-		access.Analyst:       {access.Select},
-		access.Steward:       access.TableRights(),
-		access.Operator:      {access.Operate, access.Metrics},
-		access.Auditor:       {access.Audit},
-		access.Administrator: access.AllRights(),
-	}[g.Grantee], right)
-}
-
 // implyHistory hides the grants of history while nobody has lost it. Undoing a revocation leaves such a grant behind,
-// and pruning that would revoke history again.
+// which changes nothing.
 func implyHistory(s set) {
 	var granted []*object
 	for _, o := range s {
@@ -102,29 +87,16 @@ func (*grant) kind() string             { return "grant" }
 func (g *grant) label() string          { return describeGrant(g.Grant) + " to " + g.Grantee }
 func (g *grant) file() (string, string) { return "roles", g.Grantee }
 
-// put takes away the columns and sources that are no longer listed, and then grants the others.
+// put replaces the list of columns or sources, to which a grant alone would add.
 func (g *grant) put(ctx context.Context, c *cluster, old definition) error {
-	if was, ok := old.(*grant); ok {
-		gone := was.Grant
-		gone.Columns = slices.DeleteFunc(slices.Clone(gone.Columns), func(name string) bool {
-			return slices.ContainsFunc(g.Columns, func(kept string) bool { return strings.EqualFold(kept, name) })
-		})
-		gone.Sources = slices.DeleteFunc(slices.Clone(gone.Sources), func(name string) bool {
-			return slices.Contains(g.Sources, name)
-		})
-		if len(gone.Columns)+len(gone.Sources) > 0 {
-			if err := c.post(ctx, "/v1/grants/revoke", gone); err != nil {
-				return err
-			}
-		}
+	if old != nil && len(g.Columns)+len(g.Sources) > 0 {
+		return c.changeAccess(ctx, api.AccessChange{RemoveGrant: &g.Grant}, api.AccessChange{Grant: &g.Grant})
 	}
-	return c.post(ctx, "/v1/grants", g.Grant)
+	return c.changeAccess(ctx, api.AccessChange{Grant: &g.Grant})
 }
 
 func (g *grant) drop(ctx context.Context, c *cluster) error {
-	revoked := g.Grant
-	revoked.ValidUntil = ""
-	return c.post(ctx, "/v1/grants/revoke", revoked)
+	return c.changeAccess(ctx, api.AccessChange{RemoveGrant: &g.Grant})
 }
 
 func (*revocation) kind() string             { return "revocation" }
@@ -137,15 +109,13 @@ func (r *revocation) ofOwnRows() bool {
 }
 
 func (r *revocation) put(ctx context.Context, c *cluster, _ definition) error {
-	err := c.post(ctx, "/v1/grants/revoke", r.Grant)
-	if r.ofOwnRows() { // the first may only have ended a share
-		return cmp.Or(err, c.post(ctx, "/v1/grants/revoke", r.Grant))
+	revoke := api.AccessChange{Revoke: &r.Grant}
+	if r.ofOwnRows() { // the first may only end a share
+		return c.changeAccess(ctx, revoke, revoke)
 	}
-	return err
+	return c.changeAccess(ctx, revoke)
 }
 
 func (r *revocation) drop(ctx context.Context, c *cluster) error {
-	restored := r.Grant
-	restored.OwnSources = r.ofOwnRows()
-	return c.post(ctx, "/v1/grants", restored)
+	return c.changeAccess(ctx, api.AccessChange{RemoveRevocation: &r.Grant})
 }

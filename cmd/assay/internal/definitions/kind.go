@@ -24,12 +24,12 @@ type checker interface {
 	check(ctx context.Context, c *cluster, old definition) error
 }
 
-// A stage holds back definitions until all of the earlier stages that can be applied have been.
+// A stage holds back definitions in a rehearsal until all of the earlier stages that can be applied have been.
 type stage int
 
 const (
 	structure stage = iota // including all that restricts access
-	rights                 // grants, so that nobody reads a table before its masks exist
+	rights                 // grants, which may narrow what a revocation has taken away
 	work                   // what acts by itself, or could slow down the rest of the run
 )
 
@@ -39,6 +39,9 @@ type kind struct {
 	required string            // members that a document must have
 	blank    func() definition // with its defaults; nil if it is a part of another kind's document
 	hasData  bool
+
+	showsData   bool // or loads it, so it is pruned while the old rules still hold
+	afterRights bool // it is saved under the new rights
 }
 
 func blank[T any, P interface {
@@ -52,34 +55,43 @@ func blank[T any, P interface {
 func kinds() []kind {
 	return []kind{
 		{name: "database", required: "name", blank: blank[database], hasData: true},
-		{name: "attached_table", required: "name location columns", blank: blank[attachedTable]},
+		{name: "attached_table", required: "name location columns", blank: blank[attachedTable], showsData: true},
 		{name: "cluster", required: "replicas", blank: blank[clusterSettings]},
 		{name: "source", required: "name max_storage_bytes", blank: blank[source]},
 		{name: "hospital", required: "source", blank: blank[hospital]},
 		{name: "role", required: "name", blank: blank[role]},
 		{name: "user", required: "name", blank: blank[user]},
-		{name: "table", required: "name columns", blank: blank[table], hasData: true},
-		{name: "column", hasData: true},
+		{name: "table", required: "name columns", blank: blank[table], hasData: true, showsData: true},
+		{name: "column", hasData: true, showsData: true},
 		{name: "units", required: "table units", blank: blank[units]},
 		{name: "measure", required: "table test value", blank: blank[declaration]},
-		{name: "standard", required: "table mapping view", blank: blank[standard]},
+		{name: "standard", required: "table mapping view", blank: blank[standard], showsData: true},
 		{name: "lifecycle", required: "table", blank: blank[tiers]},
 		{name: "publication", required: "table published", blank: blank[publication]},
 		{name: "checks", required: "table", blank: defaultChecks},
 		{name: "expectations", required: "table periods", blank: blank[expectations]},
-		{name: "mapping", required: "table source", blank: blank[mapping]},
+		{name: "mapping", required: "table source", blank: blank[mapping], afterRights: true},
 		{name: "policy", required: "name table to using", blank: blank[policy]},
 		{name: "mask", required: "table column method to", blank: blank[mask]},
 		{name: "revocation"},
-		{name: "function", required: "name expression", blank: blank[function]},
-		{name: "view", required: "name sql", blank: blank[view]},
-		{name: "materialized_view", required: "name sql", blank: blank[materializedView]},
-		{name: "release", required: "name rule sql", blank: blank[release], hasData: true},
-		{name: "endpoint", required: "name sql", blank: blank[endpoint]},
-		{name: "dashboard", required: "name", blank: blank[dashboard]},
+		{name: "function", required: "name expression", blank: blank[function], afterRights: true},
+		{name: "view", required: "name sql", blank: blank[view], showsData: true, afterRights: true},
+		{
+			name: "materialized_view", required: "name sql", blank: blank[materializedView],
+			showsData: true, afterRights: true,
+		},
+		{
+			name: "release", required: "name rule sql", blank: blank[release], hasData: true,
+			showsData: true, afterRights: true,
+		},
+		{name: "endpoint", required: "name sql", blank: blank[endpoint], showsData: true, afterRights: true},
+		{name: "dashboard", required: "name", blank: blank[dashboard], afterRights: true},
 		{name: "grant", stage: rights},
-		{name: "schedule", stage: work, required: "name", blank: blank[schedule]},
-		{name: "inbox", stage: work, required: "name location pattern table", blank: blank[watchedInbox]},
+		{name: "schedule", stage: work, required: "name", blank: blank[schedule], showsData: true},
+		{
+			name: "inbox", stage: work, required: "name location pattern table", blank: blank[watchedInbox],
+			showsData: true,
+		},
 		{name: "network", stage: work, required: "name limits", blank: blank[network]},
 	}
 }

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
+	"net/http"
 	"slices"
 	"strings"
 
@@ -32,8 +34,12 @@ type change struct {
 type Plan struct {
 	cluster *cluster
 	changes []change  // in the order in which they work
-	extras  []*object // only in the cluster; likewise, if they are pruned
+	extras  []*object // only in the cluster
+	fences  []*object // that an interrupted run has left
 	prune   bool
+
+	live  set // as the cluster was read
+	steps []step
 }
 
 // NewPlan compares the files below dir with a cluster, which it does not change. Its errors name files and lines.
@@ -48,6 +54,7 @@ func NewPlan(ctx context.Context, server Server, dir string, options Options) (*
 		return nil, err
 	}
 
+	p.live, p.fences = live, takeFences(live, declared)
 	differing := slices.DeleteFunc(declared.sorted(), func(o *object) bool {
 		return same(o.definition, live.counterpart(o))
 	})
@@ -57,20 +64,36 @@ func NewPlan(ctx context.Context, server Server, dir string, options Options) (*
 			return nil, fmt.Errorf("--prune would drop %s with its data; declare it, or add --drop-data", o)
 		}
 	}
-	if len(differing) == 0 && (!p.prune || len(p.extras) == 0) {
-		return p, nil
+
+	rehearse := func(find func(rehearsal) error) error {
+		scratch, stop, err := options.Scratch(ctx)
+		if err != nil {
+			return fmt.Errorf("start a scratch node for the rehearsal: %w", err)
+		}
+		defer stop()
+		return find(rehearsal{&cluster{Server: scratch, outside: set{}}, live, declared})
+	}
+	if len(differing) > 0 {
+		if err := rehearse(func(r rehearsal) error { return r.findChanges(ctx, p, differing) }); err != nil {
+			return nil, err
+		}
 	}
 
-	scratch, stop, err := options.Scratch(ctx)
-	if err != nil {
-		return nil, fmt.Errorf("start a scratch node for the rehearsal: %w", err)
-	}
-	defer stop()
-	r := rehearsal{&cluster{Server: scratch, outside: set{}}, live, declared}
-	if err := r.run(ctx, p, differing); err != nil {
-		return nil, err
+	if len(p.changes) > 1 || len(p.drops()) > 0 {
+		if err := rehearse(func(r rehearsal) error { return r.findSteps(ctx, p) }); err != nil {
+			return nil, err
+		}
+	} else if len(p.changes) == 1 {
+		p.steps = []step{{{object: p.changes[0].object}}}
 	}
 	return p, p.check(ctx)
+}
+
+func (p *Plan) drops() []*object {
+	if p.prune {
+		return slices.Concat(p.extras, p.fences)
+	}
+	return p.fences
 }
 
 func same(a, b definition) bool { return a != nil && b != nil && render(a) == render(b) }
@@ -127,7 +150,7 @@ func firstErrors(all []error) error {
 }
 
 // Differences counts the definitions in which the cluster and the files differ.
-func (p *Plan) Differences() int { return len(p.changes) + len(p.extras) }
+func (p *Plan) Differences() int { return len(p.changes) + len(p.extras) + len(p.fences) }
 
 // Print shows the difference: + is created, ~ is changed, - is dropped, and ? is only in the cluster and stays.
 func (p *Plan) Print(w io.Writer) {
@@ -140,6 +163,9 @@ func (p *Plan) Print(w io.Writer) {
 		printLines(w, render(c.old), render(c.stored))
 	}
 
+	for _, o := range p.fences {
+		fmt.Fprintln(w, "-", o)
+	}
 	for _, o := range p.extras {
 		if p.prune {
 			fmt.Fprintln(w, "-", o)
@@ -166,27 +192,38 @@ func printLines(w io.Writer, before, after string) {
 	}
 }
 
-// Apply makes the changes one by one, and returns how many it made.
+// Apply makes the changes, and returns how many it made. It may stop after any step without leaving data open.
 func (p *Plan) Apply(ctx context.Context) (done int, _ error) {
-	stopped := func(o *object, err error) error {
-		return fmt.Errorf("%w\nstopped after %s; mend the cause and apply again", o.explain(err),
-			plural.Count(done, "change"))
+	if err := p.checkRelease(ctx); err != nil {
+		return 0, fmt.Errorf("%w\nnothing was changed", err)
 	}
 
-	for _, c := range p.changes {
-		if err := c.put(ctx, p.cluster, c.old); err != nil {
-			return done, stopped(c.object, err)
+	closed := map[string]string{} // by key
+	for _, s := range p.steps {
+		if err := s.run(ctx, p.cluster, p.live); err != nil {
+			return done, fmt.Errorf("%w\n%sstopped after %s; mend the cause and apply again", err,
+				strings.Join(slices.Sorted(maps.Values(closed)), ""), plural.Count(done, "change"))
 		}
-		done++
-	}
-	if !p.prune {
-		return done, nil
-	}
-	for _, o := range p.extras {
-		if err := dropIfPresent(ctx, p.cluster, o); err != nil {
-			return done, stopped(o, err)
+		for _, a := range s {
+			if closed[a.key()] = a.closes(); !a.auxiliary {
+				done++
+			}
 		}
-		done++
 	}
 	return done, nil
+}
+
+// checkRelease refuses a node that cannot change access in one step, if the plan needs that.
+func (p *Plan) checkRelease(ctx context.Context) error {
+	needsIt := slices.ContainsFunc(slices.Concat(p.steps...), func(a action) bool {
+		return slices.Contains([]string{"grant", "revocation", "policy", "mask", "user", "column"}, a.kind())
+	})
+	if !needsIt {
+		return nil
+	}
+	err := p.cluster.changeAccess(ctx)
+	if hasStatus(err, http.StatusNotFound) {
+		return errors.New("the node runs an earlier release; apply through an upgraded node, or use its own assay")
+	}
+	return err
 }

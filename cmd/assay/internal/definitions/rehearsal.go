@@ -1,10 +1,10 @@
 package definitions
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"net/http"
 	"slices"
 )
 
@@ -14,13 +14,14 @@ type rehearsal struct {
 	live, declared set
 }
 
-// run fills in the plan's changes, and orders its extras.
-func (r rehearsal) run(ctx context.Context, p *Plan, differing []*object) error {
+// findChanges checks the files one by one, so that an error names its line, and fills in the plan's changes.
+func (r rehearsal) findChanges(ctx context.Context, p *Plan, differing []*object) error {
 	before, err := r.copyCluster(ctx)
 	if err != nil {
 		return err
 	}
 
+	old := r.scratch.policy()
 	order, err := inWorkingOrder(ctx, differing, func(o *object) error {
 		return o.put(ctx, r.scratch, before.counterpart(o))
 	})
@@ -45,10 +46,13 @@ func (r rehearsal) run(ctx context.Context, p *Plan, differing []*object) error 
 			p.changes = append(p.changes, c)
 		}
 	}
-	if err := r.checkKept(before, after); err != nil || !p.prune {
+	if err := r.checkKept(before, after); err != nil {
 		return err
 	}
-	return r.prune(ctx, p, after)
+	if p.prune || len(p.extras) == 0 {
+		return nil
+	}
+	return r.checkLeftovers(ctx, p, newDependencies(before, after), old)
 }
 
 // copyCluster gives the scratch node the cluster's definitions, and returns those that it has then. Some may be
@@ -92,30 +96,47 @@ func (r rehearsal) checkKept(before, after set) error {
 	return nil
 }
 
-func (r rehearsal) prune(ctx context.Context, p *Plan, before set) (err error) {
-	p.extras, err = inWorkingOrder(ctx, p.extras, func(o *object) error {
-		delete(r.scratch.outside, o.key())
-		return dropIfPresent(ctx, r.scratch, o)
-	})
+// findSteps fills in the plan's steps.
+func (r rehearsal) findSteps(ctx context.Context, p *Plan) error {
+	before, err := r.copyCluster(ctx)
 	if err != nil {
-		return fmt.Errorf("--prune cannot drop %w", err)
+		return err
 	}
+	q := newSequencer(p, func(s step) error { return s.run(ctx, r.scratch, before) })
+	if q.fencesEmptyColumns, err = p.mayFenceEmptyColumns(ctx); err != nil {
+		return err
+	}
+	if err := q.run(); err != nil {
+		return cmp.Or(ctx.Err(), err)
+	}
+	p.steps = q.steps
+	if !p.prune {
+		return nil
+	}
+	return r.checkPruned(ctx, p, before)
+}
 
+// checkPruned refuses to drop what a declared definition needs.
+func (r rehearsal) checkPruned(ctx context.Context, p *Plan, before set) error {
 	after, err := r.scratch.read(ctx)
 	if err != nil {
 		return fmt.Errorf("read the scratch node: %w", err)
 	}
+
+	dropsColumn := slices.ContainsFunc(p.extras, func(o *object) bool { return o.kind() == "column" })
 	for _, o := range r.declared.sorted() {
-		if before[o.key()] != nil && after[o.key()] == nil {
+		expected := before[o.key()] != nil
+		if at := slices.IndexFunc(p.changes, func(c change) bool { return c.object == o }); at >= 0 {
+			expected = p.changes[at].stored != o.definition // unless the file itself empties it
+		}
+		if expected && after[o.key()] == nil {
 			return o.explain(errors.New("--prune would remove it with something that the files lack"))
 		}
-	}
-	return nil
-}
-
-func dropIfPresent(ctx context.Context, c *cluster, o *object) error {
-	if err := o.drop(ctx, c); !hasStatus(err, http.StatusNotFound) {
-		return err
+		if dropsColumn && (o.kind() == "mask" || o.kind() == "policy") {
+			if err := o.put(ctx, r.scratch, nil); err != nil {
+				return o.explain(fmt.Errorf("--prune would drop a column that it needs: %w", err))
+			}
+		}
 	}
 	return nil
 }

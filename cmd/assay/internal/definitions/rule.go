@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/url"
 	"slices"
 	"strings"
 
@@ -63,8 +62,7 @@ func (c *cluster) leaveOut(o *object, why string) {
 }
 
 func (s set) hasTable(name string) bool {
-	return slices.ContainsFunc([]string{"table ", "attached table ", "view ", "materialized view "},
-		func(kind string) bool { return s[kind+strings.ToLower(name)] != nil })
+	return slices.ContainsFunc(tableKeys(name), func(key string) bool { return s[key] != nil })
 }
 
 // existing returns an audience without dropped users. The users that it names must be exported with it.
@@ -93,7 +91,6 @@ func (*policy) kind() string             { return "policy" }
 func (p *policy) label() string          { return p.Name + " on " + p.Table }
 func (p *policy) file() (string, string) { return "policies", p.Table }
 
-// put uses SQL, which replaces a rule in one step. Between a DELETE and a POST the rows would be open.
 func (p *policy) put(ctx context.Context, c *cluster, _ definition) error {
 	clauses, err := audienceClause(p.Audience)
 	if err != nil {
@@ -102,11 +99,12 @@ func (p *policy) put(ctx context.Context, c *cluster, _ definition) error {
 	if p.Restrictive {
 		clauses = "AS RESTRICTIVE " + clauses
 	}
-	return c.runOn(ctx, "CREATE OR REPLACE ROW POLICY "+quote(p.Name)+" ON", p.Table, clauses+" USING ("+p.Using+"\n)")
+	return c.changeRule(ctx, "CREATE OR REPLACE ROW POLICY "+quote(p.Name)+" ON", p.Table,
+		clauses+" USING ("+p.Using+"\n)")
 }
 
 func (p *policy) drop(ctx context.Context, c *cluster) error {
-	return c.delete(ctx, route("policies", p.Table, p.Name))
+	return c.changeRule(ctx, "DROP ROW POLICY "+quote(p.Name)+" ON", p.Table, "")
 }
 
 func (*mask) kind() string             { return "mask" }
@@ -130,13 +128,18 @@ func (m *mask) put(ctx context.Context, c *cluster, _ definition) error {
 		return err
 	}
 
-	create := "CREATE OR REPLACE MASK ON"
-	if m.Name != "" {
-		create = "CREATE OR REPLACE MASK " + quote(m.Name) + " ON"
-	}
-	return c.runOn(ctx, create, m.Table, fmt.Sprintf("(%s) %s USING %s", quote(m.Column), audience, how))
+	clauses := fmt.Sprintf("(%s) %s USING %s", quote(m.Column), audience, how)
+	return c.changeRule(ctx, m.statement("CREATE OR REPLACE"), m.Table, clauses)
 }
 
 func (m *mask) drop(ctx context.Context, c *cluster) error {
-	return c.delete(ctx, route("masks", m.Table, m.Column)+"?name="+url.QueryEscape(m.Name))
+	return c.changeRule(ctx, m.statement("DROP"), m.Table, "("+quote(m.Column)+")")
+}
+
+// statement returns what precedes the table's name.
+func (m *mask) statement(verb string) string {
+	if m.Name == "" {
+		return verb + " MASK ON"
+	}
+	return verb + " MASK " + quote(m.Name) + " ON"
 }

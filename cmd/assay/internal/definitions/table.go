@@ -190,7 +190,7 @@ func (*column) put(context.Context, *cluster, definition) error {
 }
 
 func (k *column) drop(ctx context.Context, c *cluster) error {
-	return c.runOn(ctx, "ALTER TABLE", k.Table, "DROP COLUMN "+quote(k.Name))
+	return c.delete(ctx, route("tables", k.Table, "columns", k.Name))
 }
 
 // attachedTable lists its columns, so that none appears unless it is asked for, and a rehearsal needs no files.

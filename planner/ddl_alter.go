@@ -32,7 +32,7 @@ func (d *ddlHandler) alterTable(n *sqlparse.AlterTable) (*Result, error) {
 		return nil, d.exec.withPosition(err, n.Pos, 0)
 	}
 
-	res, err := d.exec.namingBroken(d.alter(old, &t))
+	res, err := d.alter(old, &t)
 	return res, d.exec.withPosition(err, n.Pos, 0)
 }
 

@@ -177,7 +177,7 @@ func (s *execution) dispatchWrite(stmt sqlparse.Statement) (*Result, error) {
 	case *sqlparse.CreateTable:
 		return newDDL(s).createTable(n)
 	case *sqlparse.AlterTable:
-		return newDDL(s).alterTable(n)
+		return s.namingBroken(newDDL(s).alterTable(n))
 	case *sqlparse.Release:
 		return newDDL(s).release(n)
 	case *sqlparse.DropTable:
@@ -186,7 +186,7 @@ func (s *execution) dispatchWrite(stmt sqlparse.Statement) (*Result, error) {
 		}
 		return newDDL(s).dropTable(n)
 	case *sqlparse.RenameTables:
-		return newDDL(s).renameTables(n)
+		return s.namingBroken(newDDL(s).renameTables(n))
 	case *sqlparse.Truncate:
 		return newDDL(s).truncate(n)
 	case *sqlparse.Insert:

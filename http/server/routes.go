@@ -30,6 +30,7 @@ func (s *Server) routes() []route {
 		savedHandlers{saved.Store{Access: d.Auth.Store(), Snapshot: d.Catalog.Snapshot}}.routes(),
 		dashboardHandlers{store: saved.DashboardsIn(d.Auth.Store()), catalog: d.Catalog}.routes(),
 		retypeHandlers{loader: d.Loader, loads: s.loads}.routes(),
+		columnHandlers{catalog: d.Catalog, engine: d.Engine}.routes(),
 		segmentHandlers{catalog: d.Catalog}.routes(),
 		loadHandlers{loader: d.Loader, loads: s.loads, maxUpload: s.cfg.MaxUpload, metrics: s.metrics}.routes(),
 		uploadHandlers{uploads: d.Uploads, lister: lister, log: s.log}.routes(),

@@ -78,7 +78,7 @@ func (s *execution) dependentViews(snap *catalog.Snapshot) (all []dependent) {
 		if !catalog.IsComputed(t) || !s.guard.Access(t).Visible {
 			continue
 		}
-		owner := saved.Owner{UserID: t.Owner}.Principal()
+		owner := saved.OwnerOf(s.guard.Rights().Policy(), t).Principal()
 		if state, err := summary.Load(snap, t); err == nil && t.Summary {
 			check := s.checkSQL(state.Query, state.Database, owner)
 			all = append(all, dependent{"materialized view", t.Name, []dependencyCheck{check}})

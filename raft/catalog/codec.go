@@ -28,8 +28,7 @@ import (
 //	8: cluster-wide records
 //	9: the stored format level, the traits of tables, databases, materialized views, retention,
 //	   renaming, truncating and replacing tables, erasure
-//	10: documents that are stored on a condition
-//	10: settings that follow their table
+//	10: documents that are stored on a condition, settings that follow their table
 //
 // Each later Level adds one version.
 const (

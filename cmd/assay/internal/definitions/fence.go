@@ -24,7 +24,7 @@ type fence struct {
 
 // newFence also names an audience, because a policy for public alone spares those who manage the table.
 func newFence(table string, audience ...string) *fence {
-	to := api.Audience{To: append([]string{access.Public}, audience...)}
+	to := api.Audience{To: append([]string{access.Public}, audience...), Except: []string{access.Administrator}}
 	return &fence{policy: policy{Name: fenceName, Table: table, Restrictive: true, Audience: to, Using: "1 = 0"}}
 }
 

@@ -36,6 +36,23 @@ func (m *Move) target(name string) (string, bool) {
 	return name, m.From.Column(name) < 0 && !m.isSuccessor(name)
 }
 
+// addDisplaced lists the headings that have found their column by its name, if a mapped column takes that name. When si
+// becomes glu, the heading glu would otherwise compete with the one that is mapped to si.
+func (m *Move) addDisplaced(columns columnMap, occurs func(heading string) bool) {
+	for _, to := range slices.Collect(maps.Values(columns)) {
+		for to != nil {
+			name, ok := m.rename(*to)
+			_, mapped := columns.headingOf(name)
+			filledByName := ok && !mapped && !columns.has(name) && m.From.Column(name) >= 0
+			if !filledByName || !occurs(name) {
+				break
+			}
+			columns[name] = &name
+			to = &name // its own column may displace the next
+		}
+	}
+}
+
 // rewriteColumnMap forgets a heading whose column is gone, so that the table's policy on unknown columns decides.
 func (m *Move) rewriteColumnMap(columns columnMap) (lost []string) {
 	for _, heading := range slices.Sorted(maps.Keys(columns)) {
@@ -65,6 +82,7 @@ func rewriteMapping(m *Move, body object) (lost []string) {
 		options["date_formats"] = m.rewriteDateFormats(formats, columns)
 	}
 	if len(columns) > 0 {
+		m.addDisplaced(columns, func(string) bool { return true })
 		lost = m.rewriteColumnMap(columns)
 		setMember(body, "columns", columns)
 	}
@@ -113,6 +131,11 @@ func rewriteRemembered(m *Move, body object) (lost []string) {
 	var kept []object
 	for _, header := range member[[]object](body, "headers") {
 		columns, nextColumn := member[columnMap](header, "columns"), member[uint32](header, "next_column")
+		m.addDisplaced(columns, func(name string) bool {
+			is := func(heading string) bool { return strings.EqualFold(strings.TrimSpace(heading), name) }
+			return slices.ContainsFunc(member[[]string](header, "header"), is)
+		})
+
 		missing := m.rewriteColumnMap(columns)
 		if m.replaces() {
 			missing = append(missing, m.gainedColumns(columns, nextColumn)...)

@@ -198,6 +198,7 @@ func TestCompanionsStayOneValue(t *testing.T) {
 			l.want("ok", "CREATE OR REPLACE VIEW latest (k, x) AS %s", rows())
 			l.want(strings.Join(want, " | "), "SELECT AS_REPORTED(x), CERTAINLY_ABOVE(x, %d) + 0, "+
 				"CERTAINLY_BELOW(x, %[1]d) + 0 FROM latest ORDER BY k", bound)
+			l.want("ok", "DROP VIEW latest")
 		}
 	}
 }

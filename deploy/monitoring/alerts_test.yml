@@ -206,6 +206,21 @@ tests:
 
   - interval: 1m
     input_series:
+      - {series: 'assay_background_failing{job="assay",cluster="a",instance="a1",work="backup"}', values: 0+0x20}
+      - {series: 'assay_background_failing{job="assay",cluster="a",instance="a1",work="schedules"}', values: 1+0x20}
+      - {series: 'assay_background_failing{job="assay",cluster="b",instance="b1",work="backup"}', values: 1+0x20}
+    alert_rule_test:
+      - {alertname: AssayBackgroundWorkFailing, eval_time: 0m, exp_alerts: []}
+      - alertname: AssayBackgroundWorkFailing
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: assay, cluster: b, instance: b1, work: backup}
+            exp_annotations:
+              summary: "Background work of b1 keeps failing: backup."
+              runbook_url: https://github.com/assaydb/assay/blob/main/docs/monitoring.md#assaybackgroundworkfailing
+
+  - interval: 1m
+    input_series:
       - {series: 'assay_audit_backlog_ratio{job="assay",cluster="a",instance="a1"}', values: 0.25+0x10}
       - {series: 'assay_audit_backlog_ratio{job="assay",cluster="b",instance="b1"}', values: 0.6+0x10}
       - {series: 'assay_audit_queued_entries{job="assay",cluster="a",instance="a1"}', values: 3+0x10}
@@ -354,18 +369,3 @@ tests:
             exp_annotations:
               summary: "A schedule or a materialized view is failing."
               runbook_url: https://github.com/assaydb/assay/blob/main/docs/monitoring.md#assayscheduledworkfailing
-
-  - interval: 1m
-    input_series:
-      - {series: 'assay_background_failing{job="assay",cluster="a",instance="a1",work="backup"}', values: 0+0x20}
-      - {series: 'assay_background_failing{job="assay",cluster="a",instance="a1",work="schedules"}', values: 1+0x20}
-      - {series: 'assay_background_failing{job="assay",cluster="b",instance="b1",work="backup"}', values: 1+0x20}
-    alert_rule_test:
-      - {alertname: AssayBackgroundWorkFailing, eval_time: 0m, exp_alerts: []}
-      - alertname: AssayBackgroundWorkFailing
-        eval_time: 20m
-        exp_alerts:
-          - exp_labels: {severity: warning, job: assay, cluster: b, instance: b1, work: backup}
-            exp_annotations:
-              summary: "Background work of b1 keeps failing: backup."
-              runbook_url: https://github.com/assaydb/assay/blob/main/docs/monitoring.md#assaybackgroundworkfailing

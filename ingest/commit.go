@@ -31,6 +31,11 @@ func (c *conversion) commit(ctx context.Context) (*Receipt, error) {
 	if duplicate, err := c.validate(ctx); duplicate != nil || err != nil {
 		return duplicate, err
 	}
+	if ld.req.Admit != nil {
+		if err := ld.req.Admit(ld.req.Source, ld.req.Period, ld.sha); err != nil {
+			return nil, err
+		}
+	}
 	failpoint.Hit("load/converted")
 
 	c.reportPhase(PhaseSeal)

@@ -64,6 +64,9 @@ type Request struct {
 	// pass it to Loader.FindCommitted after a crash instead of loading again. An error fails the load.
 	Intent func(delivery schema.ID) error
 
+	// Admit, if set, is called once the content is known and is no duplicate. An error fails the load.
+	Admit func(source, period string, content schema.Digest) error
+
 	Progress func(Progress) // optional; called periodically, never concurrently; must not block
 
 	consume  func(*batch.Batch) error // receives the rows of a rehearsal; see Loader.Convert

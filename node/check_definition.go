@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 
+	"github.com/assaydb/assay/ingest/inbox"
 	"github.com/assaydb/assay/node/schedule"
 	"github.com/assaydb/assay/planner/endpoint"
 	"github.com/assaydb/assay/raft/access"
@@ -19,6 +20,8 @@ func (n *Node) checkDefinition(ctx context.Context, kind access.DefinitionKind, 
 		return checkBody(body, func(e *saved.Endpoint) error { return endpoint.Check(ctx, n.engine, e) })
 	case "schedule":
 		return checkBody(body, func(s *schedule.Spec) error { return n.scheduler.Check(ctx, s) })
+	case access.Inbox:
+		return checkBody(body, func(s *inbox.Spec) error { return n.inboxes.CheckRights(ctx, s) })
 	default:
 		return nil
 	}

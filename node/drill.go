@@ -12,7 +12,7 @@ import (
 )
 
 // A restored node has the schedules of its original. While that runs, both would write the same files and send the same
-// notices, so the copy holds its schedules until the original's heartbeat has ended.
+// notices, so the copy holds its schedules until the original's heartbeat has ended. It holds its inboxes too.
 
 // originRetry is the pause after the original's mirror could not be read.
 const originRetry = time.Minute

@@ -114,8 +114,8 @@ func Open(ctx context.Context, settings *config.Settings, log *slog.Logger) (*No
 		n.openDataDir, n.prepareTakeover, n.openPeers, n.openStore, n.openCatalog, n.openUpkeep,
 		n.openMirror, n.openMirrorReaders, n.takeOverMirror, n.openReplicas, n.startMirror,
 		n.openAudit, n.logRestore, n.openTiering,
-		n.openJobs, n.openLoader, n.openUploads, n.openInboxes, n.openEngine, n.openCompactor, n.openScheduler,
-		n.openEraser,
+		n.openJobs, n.openLoader, n.openUploads, n.openEngine, n.openCompactor, n.openScheduler,
+		n.openInboxes, n.openEraser,
 	} {
 		if err := step(ctx); err != nil {
 			return nil, errors.Join(err, n.Close())
@@ -277,20 +277,6 @@ func (n *Node) openUploads(context.Context) (err error) {
 	return n.uploads.Resume()
 }
 
-func (n *Node) openInboxes(context.Context) (err error) {
-	n.inboxes, err = inbox.OpenInboxes(inbox.Settings{
-		Dir:    n.path(inboxDir),
-		Roots:  n.inboxRoots(),
-		Loader: n.loader,
-		Slots:  n.loadSem,
-		Logger: n.log.With("part", "inboxes"),
-
-		Authorize:         n.loader.CanImport,
-		RequireBucketRoot: !n.attachPolicy().Anywhere,
-	})
-	return err
-}
-
 func (n *Node) openEngine(context.Context) error {
 	threads := n.settings.Threads
 	if threads == 0 {
@@ -305,6 +291,7 @@ func (n *Node) openEngine(context.Context) error {
 	n.usage = usage.Open(n.settings.NodeID, n.catalog, &n.failures)
 	n.engine = planner.New(planner.Config{
 		CheckDefinition: n.checkDefinition,
+		Local:           func() []catalog.Record { return n.inboxes.LocalDefinitions() }, // opened later
 
 		Access:     n.NewAccessStore(),
 		Audit:      n.audit,
@@ -379,9 +366,6 @@ func (n *Node) Loader() *ingest.Loader { return n.loader }
 
 // Jobs returns the job registry.
 func (n *Node) Jobs() *job.Registry { return n.jobs }
-
-// Inboxes returns the watched directories and object store prefixes.
-func (n *Node) Inboxes() *inbox.Inboxes { return n.inboxes }
 
 // Uploads returns the store of resumable uploads.
 func (n *Node) Uploads() *upload.Store { return n.uploads }

@@ -50,9 +50,11 @@ func Restore(ctx context.Context, o RestoreOptions) (_ *Restored, err error) {
 		return nil, err
 	}
 	result := &Restored{}
+	var newest *catalog.Snapshot // with the deliveries that the restore goes on to withdraw
 	amend := func(m *catalog.Machine) (err error) {
+		newest = m.Snapshot()
 		if o.Backup != "" {
-			if result.Notes, err = o.keepNewest(ctx, objects, m, r); err != nil {
+			if newest, result.Notes, err = o.keepNewest(ctx, objects, m, r); err != nil {
 				return err
 			}
 		}
@@ -92,6 +94,12 @@ func Restore(ctx context.Context, o RestoreOptions) (_ *Restored, err error) {
 	defer func() { err = errors.Join(err, store.Close(ctx)) }()
 
 	seed := func(m *catalog.Machine, out *mirror.Restored) error {
+		notes, err := restoreInboxes(m, newest, o.Backup != "")
+		if err != nil {
+			return err
+		}
+		result.Notes = append(result.Notes, notes...)
+
 		if r.Base = out.Position; o.Backup == "" {
 			r.Newest = r.Base
 		}
@@ -137,10 +145,10 @@ func undoDataDir(data string, created bool) {
 	}
 }
 
-// keepNewest gives a backup what going back in time must not undo.
+// keepNewest gives a backup what going back in time must not undo. It returns the newest state that it knows.
 func (o *RestoreOptions) keepNewest(
 	ctx context.Context, objects object.Store, m *catalog.Machine, r *restoration,
-) (notes []graft.Note, _ error) {
+) (_ *catalog.Snapshot, notes []graft.Note, _ error) {
 	log := cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
 	newest, err := mirror.Latest(ctx, objects, o.AllowGap || o.OldAccess, log)
 	if err == nil {
@@ -150,11 +158,11 @@ func (o *RestoreOptions) keepNewest(
 
 	switch {
 	case err == nil, errs.Is(err, errs.Unavailable), ctx.Err() != nil:
-		return notes, err
+		return newest, notes, err
 	case o.OldAccess:
 		log.Warn("the audit log ends with the backup, because the newest state cannot be read", "error", err)
-		return nil, nil
+		return m.Snapshot(), nil, nil
 	}
-	return nil, errs.New(errs.KindOf(err), "no-newest-rules", "the newest access rules cannot be kept: %w", err).
+	return nil, nil, errs.New(errs.KindOf(err), "no-newest-rules", "the newest access rules cannot be kept: %w", err).
 		WithHint("--allow-gap takes those before a gap in the log; --old-access takes those of the backup")
 }

@@ -124,7 +124,11 @@ func (n *Node) catchUpOnRules(ctx context.Context, objects object.Store) error {
 		if err != nil {
 			return err
 		}
-		for _, note := range notes {
+		inboxes, err := restoreInboxes(m, newest, r.Backup != "")
+		if err != nil {
+			return err
+		}
+		for _, note := range append(notes, inboxes...) {
 			n.log.Warn("the old cluster went on after the restore", "object", note.Object(), "outcome", note.Outcome,
 				"detail", note.Detail, "do", note.Do)
 		}

@@ -12,6 +12,7 @@ import (
 	"github.com/assaydb/assay/planner/sessions"
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/raft/access/permit"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/saved"
 	"github.com/assaydb/assay/raft/summary"
@@ -110,10 +111,11 @@ type references struct {
 
 // dependentDefinitions lists the endpoints, schedules, dashboards and the like that the caller may know of.
 func (s *execution) dependentDefinitions(snap *catalog.Snapshot) (all []dependent) {
+	snap = s.local.AddTo(snap)
 	for _, kind := range catalog.Kinds(catalog.ClusterScope, catalog.Definition) {
 		for _, record := range snap.Records(kind.Name).Prefix("") {
 			var d saved.Definition[references]
-			if json.Unmarshal([]byte(record), &d) != nil || !d.UsableBy(s.guard.Rights()) {
+			if json.Unmarshal([]byte(record), &d) != nil || !s.mayKnowOf(&d, snap) {
 				continue
 			}
 			reader := anyReader()
@@ -124,6 +126,12 @@ func (s *execution) dependentDefinitions(snap *catalog.Snapshot) (all []dependen
 		}
 	}
 	return all
+}
+
+// mayKnowOf also holds for an inbox of somebody else, which all who can set one up for its table see.
+func (s *execution) mayKnowOf(d *saved.Definition[references], snap *catalog.Snapshot) bool {
+	caller := permit.New(s.guard.Rights(), snap)
+	return d.UsableBy(caller.Rights) || d.Kind == access.Inbox && caller.Import() == nil && !caller.Hides(d.Body.Table)
 }
 
 // anyReader stands for the callers of what runs with their own rights.

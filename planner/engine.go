@@ -14,6 +14,7 @@ import (
 	"github.com/assaydb/assay/raft/access/throttle"
 	"github.com/assaydb/assay/raft/audit"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/saved"
 	"github.com/assaydb/assay/raft/usage"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -56,6 +57,7 @@ type Config struct {
 	Logger  *slog.Logger // nil discards
 
 	CheckDefinition DefinitionCheck // nil: any user can be given any endpoint or schedule
+	Local           saved.Local
 }
 
 // Engine runs statements.
@@ -83,6 +85,7 @@ type Engine struct {
 	peers      Peers
 
 	checkDefinition DefinitionCheck
+	local           saved.Local
 }
 
 // New returns an Engine.
@@ -103,7 +106,7 @@ func New(c Config) *Engine {
 		temporary:  temporary.NewPool(c.Limits.TemporaryBytes),
 		statistics: &statsCache{files: c.Statistics, segments: map[schema.ID]map[uint32]segmentColumn{}},
 
-		checkDefinition: c.CheckDefinition,
+		checkDefinition: c.CheckDefinition, local: c.Local,
 	}
 }
 

@@ -99,7 +99,8 @@ func checkMetrics(t *testing.T, base string) {
 		"assay_audit_backlog_ratio", "assay_audit_queued_entries", "assay_build_info", "assay_catalog_diverged_nodes",
 		"assay_deliveries_held", "assay_deliveries_lost", "assay_disk_free_bytes", "assay_disk_full", "assay_disk_low",
 		"assay_disk_size_bytes", "assay_format_level", "assay_https_certificate_expiry_timestamp_seconds",
-		"assay_inbox_dead_objects", "assay_inboxes_failing", "assay_mirror_damaged_segments", "assay_mirror_failing",
+		"assay_inbox_dead_objects", "assay_inbox_unmatched_objects",
+		"assay_inboxes_failing", "assay_mirror_damaged_segments", "assay_mirror_failing",
 		"assay_node_certificate_expiry_timestamp_seconds", "assay_nodes", "assay_queries_waiting", "assay_ready",
 		"assay_slots_late", "assay_slots_missing",
 	}

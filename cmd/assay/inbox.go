@@ -41,7 +41,11 @@ func (ic inboxCmd) command() *cobra.Command {
 		ic.removeCommand(),
 		ic.objectsCommand("objects", "List the objects of an inbox with their states"),
 		ic.objectsCommand("dead", "List objects that failed permanently, with their errors"),
+		ic.objectsCommand("waiting", "List objects that will be loaded once the inbox is resumed"),
+		ic.objectsCommand("unmatched", "List objects that miss the pattern"),
 		ic.retryCommand(),
+		ic.switchCommand("pause", "Stop loading, and only list new objects"),
+		ic.switchCommand("resume", "End a pause, or the wait after the restore of a backup"),
 	)
 }
 
@@ -56,10 +60,14 @@ func (ic inboxCmd) listCommand() *cobra.Command {
 			return err
 		}
 
-		header := []string{"inbox", "table", "loaded", "retry", "dead", "node", "last scan", "location", "error"}
+		header := []string{
+			"inbox", "table", "loaded", "retry", "dead", "node", "last scan", "location", "error",
+			"state", "waiting", "withdrawn", "unmatched",
+		}
 		return cli.PrintList(ic.term, format, all, header, func(v listedInbox) []any {
 			return []any{
 				v.Name, v.Table, v.Loaded, v.Retry, v.Dead, orDash(v.Node), timeText(v.LastScan), v.Location, v.Error,
+				v.State, v.Waiting, v.Withdrawn, v.Unmatched,
 			}
 		})
 	})
@@ -69,6 +77,7 @@ func (ic inboxCmd) listCommand() *cobra.Command {
 func (ic inboxCmd) addCommand() *cobra.Command {
 	var v inbox.View
 	var options []string
+	var owner string
 	cmd := &cobra.Command{
 		Use:   "add NAME LOCATION --table T --pattern P",
 		Short: "Create or update an inbox",
@@ -88,6 +97,7 @@ is loaded exactly once, into the slot that the pattern extracts from the key.`,
 	fl.StringVar(&v.Every, "every", "", "scan interval (default 30s)")
 	fl.StringVar(&v.Settle,
 		"settle", "", "how long an object must be unchanged before loading (default 10s for directories)")
+	fl.StringVar(&owner, "owner", "", "user with whose rights it loads (default: its present owner, or you)")
 	fl.StringArrayVar(&options, "set", nil,
 		"load parameter as NAME=VALUE; names: "+strings.Join(ingest.RequestParameters(), " "))
 	cmd.MarkFlagRequired("table")   //nolint:errcheck // the flag exists
@@ -102,8 +112,15 @@ is loaded exactly once, into the slot that the pattern extracts from the key.`,
 			return err
 		}
 
-		if err := c.Call(ctx, http.MethodPut, inboxPath(args[0]), v.Spec, &v); err != nil {
+		path := inboxPath(args[0])
+		if owner != "" {
+			path += "?owner=" + url.QueryEscape(owner)
+		}
+		if err := c.Call(ctx, http.MethodPut, path, v.Spec, &v); err != nil {
 			return err
+		}
+		if v.State == "paused" || v.State == "waiting" {
+			fmt.Fprintf(ic.term.Err, "it loads nothing until you run: assay inbox resume %s\n", v.Name)
 		}
 		_, err = fmt.Fprintf(ic.term.Out, "inbox %s watches %s for table %s\n", v.Name, v.Location, v.Table)
 		return err
@@ -181,7 +198,7 @@ func (ic inboxCmd) objectsCommand(what, short string) *cobra.Command {
 		header := []string{"key", "size", "changed", "state", "tries", "next try", "delivery", "error"}
 		return cli.PrintList(ic.term, format, all, header, func(o inbox.Object) []any {
 			next, delivery := "-", "-"
-			if o.State == "retry" {
+			if o.State == "retry" && !o.Next.IsZero() {
 				next = timeText(&o.Next)
 			}
 			if o.State == "loaded" {
@@ -198,13 +215,18 @@ func (ic inboxCmd) objectsCommand(what, short string) *cobra.Command {
 
 func (ic inboxCmd) retryCommand() *cobra.Command {
 	var key string
+	var withdrawn bool
 	cmd := &cobra.Command{Use: "retry NAME", Short: "Retry objects that failed permanently", Args: cobra.ExactArgs(1)}
 	cmd.Flags().StringVar(&key, "key", "", "retry only this object")
+	cmd.Flags().BoolVar(&withdrawn, "withdrawn", false,
+		"instead, load the objects whose rows were reverted, replaced or deleted before a restore")
 
 	cmd.RunE = ic.remote.Run(func(ctx context.Context, c *client.Client, args []string) error {
 		path := inboxPath(args[0]) + "/retry"
 		if key != "" {
 			path += "?key=" + url.QueryEscape(key)
+		} else if withdrawn {
+			path += "?withdrawn=1"
 		}
 		var n api.InboxRetry
 		if err := c.Call(ctx, http.MethodPost, path, nil, &n); err != nil {
@@ -212,6 +234,19 @@ func (ic inboxCmd) retryCommand() *cobra.Command {
 		}
 
 		_, err := fmt.Fprintf(ic.term.Out, "%s will be retried\n", plural.Count(n.Retried, "object"))
+		return err
+	})
+	return cmd
+}
+
+func (ic inboxCmd) switchCommand(verb, short string) *cobra.Command {
+	cmd := &cobra.Command{Use: verb + " NAME", Short: short, Args: cobra.ExactArgs(1)}
+	cmd.RunE = ic.remote.Run(func(ctx context.Context, c *client.Client, args []string) error {
+		var v inbox.View
+		if err := c.Call(ctx, http.MethodPost, inboxPath(args[0])+"/"+verb, nil, &v); err != nil {
+			return err
+		}
+		_, err := fmt.Fprintf(ic.term.Out, "inbox %s is %s\n", v.Name, v.State)
 		return err
 	})
 	return cmd

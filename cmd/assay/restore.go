@@ -113,8 +113,8 @@ func (rc restoreCmd) run(ctx context.Context, format string, o node.RestoreOptio
 	fmt.Fprintf(rc.term.Out, "restored catalog index %d and %s, %s, into %s\n",
 		out.Index, plural.Count(out.Files, "file"), bytesize.Format(out.Bytes), o.Data)
 	printLost(rc.term.Out, out.Lost)
+	printRestoreNotes(rc.term.Out, out.Notes)
 	if o.Backup != "" {
-		printRestoreNotes(rc.term.Out, out.Notes)
 		return rc.explainBackup(o)
 	}
 	_, err = fmt.Fprintf(rc.term.Out, "\nThis directory has no statements or loads after catalog_index %d. If it "+
@@ -133,6 +133,7 @@ func printRestoreNotes(w io.Writer, notes []graft.Note) {
 		{graft.Removed, "Removed after the backup, and still removed"},
 		{graft.Absent, "Created after the backup, and restored without rows or not at all"},
 		{graft.Returned, "Deleted after the backup, and back with it"},
+		{graft.Resumed, "Going on where they were"},
 		{graft.Closed, "Closed until an administrator opens them"},
 		{graft.Waiting, "Waiting for a decision"},
 	} {

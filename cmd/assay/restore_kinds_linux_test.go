@@ -187,6 +187,8 @@ func kindCases() map[string]kindCase {
 			"EXECUTE ON ENDPOINT @", "GET /v1/q/@.csv"),
 		"definition/schedule": definitionCase("schedule", "schedules",
 			`{"on_delivery":"t_@","sql":"SELECT * FROM t_@","file":"$FILES/first-@-{period}.csv"}`, `"state":"paused"`),
+		"definition/inbox": definitionCase("inbox", "inboxes",
+			`{"location":"$FILES","pattern":"first/{source}.csv","table":"t_@"}`, `"paused":true`),
 		"definition/dashboard": definitionCase("dashboard", "dashboards", `{"title":"first","cards":[]}`, "first"),
 
 		"view":              viewCase("VIEW", "v_@"),
@@ -230,13 +232,14 @@ func TestRestoreWalksTheKinds(t *testing.T) {
 		}
 	}
 	ofTheMirror := regexp.MustCompile(`"(cost|unavailable)":.*`)
+	ofTheScans := regexp.MustCompile(`"state":"\w+","(last_scan|error|loaded)":.*`)
 	look := func() map[thing]string {
 		seen := map[thing]string{}
 		for it, k := range things {
 			if seen[it] = c.ask("root", k.show); k.grant != "" {
 				seen[it] = c.ask("ada", k.show)
 			}
-			seen[it] = ofTheMirror.ReplaceAllString(seen[it], "")
+			seen[it] = ofTheScans.ReplaceAllString(ofTheMirror.ReplaceAllString(seen[it], ""), "")
 		}
 		return seen
 	}

@@ -286,7 +286,8 @@ func TestInboxFollowsItsOwnersRights(t *testing.T) {
 		c.await("file", "GET /v1/inboxes/in", "is paused")
 
 		dropFile(t, dir, "H1.csv", labHeader+"H1,a,1\n")
-		c.as("administrator").expect(save, 200, "")
+		c.as("administrator").expect(save, 403, "")
+		c.as("administrator").expect(strings.Replace(save, "/in ", "/in?owner=the-administrator ", 1), 200, "")
 		c.await("file", "GET /v1/inboxes/in", `"loaded":1`)
 	}
 }

@@ -167,12 +167,17 @@ type Uploads interface {
 
 // Inboxes manages watched directories and object store prefixes.
 type Inboxes interface {
-	Put(ctx context.Context, name string, spec inbox.Spec) (inbox.View, error)
+	Put(ctx context.Context, name string, c inbox.Change) (inbox.View, error)
 	Get(name string) (inbox.View, error)
 	List() []inbox.View
-	Delete(name string) error
+	Delete(ctx context.Context, name string, pre saved.Precondition) error
+	SetPaused(ctx context.Context, name string, paused bool) (inbox.View, error)
 	Objects(name, state string) ([]inbox.Object, error)
-	Revive(name, key string) (int, error)
+	Revive(ctx context.Context, name, key, state string) (int, error)
+	Scans(name string) bool
+	InCatalog() bool
+	LocalDefinitions() []catalog.Record
+	Migrate(ctx context.Context) error
 }
 
 // Schedules manages schedules as the context's principal; node/schedule implements it.

@@ -13,6 +13,7 @@ import (
 // clusterHandlers serves cluster status, cluster-wide settings and Raft leadership.
 type clusterHandlers struct {
 	cluster ClusterAdmin
+	inboxes Inboxes
 }
 
 func (h clusterHandlers) routes() []route {
@@ -80,6 +81,9 @@ func (h clusterHandlers) put(w http.ResponseWriter, r *http.Request) error {
 func (h clusterHandlers) upgrade(w http.ResponseWriter, r *http.Request) error {
 	levels, err := h.cluster.Upgrade(r.Context())
 	if err != nil {
+		return err
+	}
+	if err := h.inboxes.Migrate(r.Context()); err != nil { // the other nodes follow by themselves
 		return err
 	}
 	return writeJSON(w, http.StatusOK, levels)

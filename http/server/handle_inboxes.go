@@ -37,6 +37,7 @@ func (h inboxHandlers) routes() []route {
 			id: "getInbox", tag: "inboxes", nodeLocal: relay.Inboxes,
 			summary: "Get an inbox and its status",
 			rule:    gate.SignedIn, audit: trail.Refusals,
+			versioned: true,
 			request:   noBody(),
 			responses: okJSON[inbox.View]("the inbox"),
 		},
@@ -45,7 +46,9 @@ func (h inboxHandlers) routes() []route {
 			id: "putInbox", tag: "inboxes", nodeLocal: relay.Inboxes,
 			summary: "Watch a directory or an object store prefix",
 			rule:    gate.Imports, audit: trail.Ahead,
-			request:   jsonBody[inbox.Spec](),
+			headers:   []string{"If-Match", "If-None-Match"},
+			versioned: true,
+			request:   jsonBody[inboxChange](),
 			responses: okJSON[inbox.View]("the inbox"),
 		},
 		{
@@ -53,6 +56,7 @@ func (h inboxHandlers) routes() []route {
 			id: "deleteInbox", tag: "inboxes", nodeLocal: relay.Inboxes,
 			summary: "Remove an inbox; loaded data is not affected",
 			rule:    gate.Imports, audit: trail.Ahead,
+			headers:   []string{"If-Match"},
 			request:   noBody(),
 			responses: []response{{204, noBody(), "deleted"}},
 		},
@@ -75,11 +79,45 @@ func (h inboxHandlers) routes() []route {
 			responses: okJSON[api.Page[inbox.Object]]("a page of objects"),
 		},
 		{
+			method: "GET", path: "/v1/inboxes/{name}/waiting", handle: h.objects(inbox.Waiting),
+			id: "listWaitingObjects", tag: "inboxes", nodeLocal: relay.Inboxes,
+			summary: "List objects that will be loaded once the inbox is resumed",
+			rule:    gate.SignedIn, audit: trail.Refusals,
+			params:    pageParams(),
+			request:   noBody(),
+			responses: okJSON[api.Page[inbox.Object]]("a page of objects"),
+		},
+		{
+			method: "GET", path: "/v1/inboxes/{name}/unmatched", handle: h.unmatched,
+			id: "listUnmatchedObjects", tag: "inboxes", nodeLocal: relay.Inboxes,
+			summary: "List objects that miss the pattern",
+			rule:    gate.SignedIn, audit: trail.Refusals,
+			params:    pageParams(),
+			request:   noBody(),
+			responses: okJSON[api.Page[inbox.Object]]("a page of objects"),
+		},
+		{
+			method: "POST", path: "/v1/inboxes/{name}/pause", handle: h.setPaused(true),
+			id: "pauseInbox", tag: "inboxes", nodeLocal: relay.Inboxes,
+			summary: "Stop loading, and only list new objects",
+			rule:    gate.Imports, audit: trail.Ahead,
+			request:   noBody(),
+			responses: okJSON[inbox.View]("the inbox"),
+		},
+		{
+			method: "POST", path: "/v1/inboxes/{name}/resume", handle: h.setPaused(false),
+			id: "resumeInbox", tag: "inboxes", nodeLocal: relay.Inboxes,
+			summary: "End a pause, or the wait after the restore of a backup",
+			rule:    gate.Imports, audit: trail.Ahead,
+			request:   noBody(),
+			responses: okJSON[inbox.View]("the inbox"),
+		},
+		{
 			method: "POST", path: "/v1/inboxes/{name}/retry", handle: h.retry,
 			id: "retryInbox", tag: "inboxes", nodeLocal: relay.Inboxes,
-			summary: "Retry all dead objects, or the one given by key",
+			summary: "Retry all dead objects, all withdrawn ones, or the one given by key",
 			rule:    gate.Imports, audit: trail.Ahead,
-			params:    []string{"key"},
+			params:    []string{"key", "withdrawn"},
 			request:   noBody(),
 			responses: okJSON[api.InboxRetry]("the number of objects requeued"),
 		},
@@ -87,16 +125,21 @@ func (h inboxHandlers) routes() []route {
 }
 
 func (h inboxHandlers) list(w http.ResponseWriter, r *http.Request) error {
-	var visible []inbox.View
+	var own, shared []relay.Item
 	for _, v := range h.inboxes.List() {
-		if v, _, err := h.find(r, v.Name); err == nil {
-			visible = append(visible, v)
+		visible, _, err := h.find(r, v.Name)
+		if err != nil {
+			continue
+		}
+		item := relay.Item{Key: v.Name, Node: cmp.Or(v.Node, h.lister.node), JSON: api.MustMarshal(visible)}
+		if v.Local || h.lister.relay == nil {
+			own = append(own, item)
+		}
+		if h.inboxes.InCatalog() {
+			shared = append(shared, item)
 		}
 	}
-
-	key := func(v inbox.View) string { return v.Name }
-	local := localItems(visible, key, asIs)
-	return h.lister.write(w, r, local, strings.Compare)
+	return h.lister.write(w, r, own, strings.Compare, shared...)
 }
 
 // find returns what the caller may see of an inbox and its objects.
@@ -113,31 +156,57 @@ func (h inboxHandlers) find(r *http.Request, name string) (inbox.View, []inbox.O
 	return inbox.View{}, nil, inbox.ErrUnknown(name)
 }
 
-func (h inboxHandlers) get(w http.ResponseWriter, r *http.Request) error {
-	v, _, err := h.find(r, r.PathValue("name"))
+func writeInbox(w http.ResponseWriter, v inbox.View, err error) error {
 	if err != nil {
 		return err
+	}
+	if v.ETag != "" {
+		w.Header().Set("ETag", v.ETag)
 	}
 	return writeJSON(w, http.StatusOK, v)
 }
 
+func (h inboxHandlers) get(w http.ResponseWriter, r *http.Request) error {
+	v, _, err := h.find(r, r.PathValue("name"))
+	return writeInbox(w, v, err)
+}
+
+// inboxChange documents the members of a PUT that have an effect.
+type inboxChange struct {
+	inbox.Spec
+	Paused  *bool  `json:"paused,omitempty"`
+	Version uint64 `json:"version,omitempty"`
+}
+
 func (h inboxHandlers) put(w http.ResponseWriter, r *http.Request) error {
-	var spec inbox.Spec
-	if err := readJSON(r, &spec); err != nil {
+	var body struct {
+		inbox.View       // so that the answer of a GET can be edited and sent back
+		Paused     *bool `json:"paused"`
+	}
+	if err := readJSON(r, &body); err != nil {
 		return err
 	}
 
-	if err := h.roots.CheckInbox(callerOf(r), spec.Location); err != nil {
+	if err := h.roots.CheckInbox(callerOf(r), body.Location); err != nil {
 		return err
 	}
-	if err := cmp.Or(h.checkVisible(r), h.checkTables(r, spec)); err != nil {
+	if err := cmp.Or(h.checkVisible(r), h.checkTables(r, body.Spec)); err != nil {
 		return err
 	}
-	v, err := h.inboxes.Put(r.Context(), r.PathValue("name"), spec)
-	if err != nil {
-		return err
+	change := inbox.Change{Spec: body.Spec, Paused: body.Paused, If: preconditionOf(r)}
+	change.If.Version = body.Version
+	v, err := h.inboxes.Put(r.Context(), r.PathValue("name"), change)
+	return writeInbox(w, v, err)
+}
+
+func (h inboxHandlers) setPaused(paused bool) handlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) error {
+		if err := h.checkVisible(r); err != nil {
+			return err
+		}
+		v, err := h.inboxes.SetPaused(r.Context(), r.PathValue("name"), paused)
+		return writeInbox(w, v, err)
 	}
-	return writeJSON(w, http.StatusOK, v)
 }
 
 // checkVisible keeps the caller from changing the inbox of a table that is not its concern.
@@ -163,7 +232,7 @@ func (h inboxHandlers) remove(w http.ResponseWriter, r *http.Request) error {
 	if err := h.checkVisible(r); err != nil {
 		return err
 	}
-	return writeDone(w, h.inboxes.Delete(r.PathValue("name")))
+	return writeDone(w, h.inboxes.Delete(r.Context(), r.PathValue("name"), preconditionOf(r)))
 }
 
 // objects returns a handler that lists the objects in the given state, or all objects if state is empty.
@@ -180,11 +249,34 @@ func (h inboxHandlers) objects(state string) handlerFunc {
 	}
 }
 
+func (h inboxHandlers) unmatched(w http.ResponseWriter, r *http.Request) error {
+	v, _, err := h.find(r, r.PathValue("name"))
+	if err != nil {
+		return err
+	}
+
+	var all []inbox.Object
+	if len(v.UnmatchedKeys) > 0 { // hidden from a sender, since these files have no source
+		if all, err = h.inboxes.Objects(v.Name, inbox.Unmatched); err != nil {
+			return err
+		}
+	}
+	return writePage(w, r, slices.Values(all), func(o inbox.Object) string { return o.Key }, asIs)
+}
+
 func (h inboxHandlers) retry(w http.ResponseWriter, r *http.Request) error {
 	if err := h.checkVisible(r); err != nil {
 		return err
 	}
-	n, err := h.inboxes.Revive(r.PathValue("name"), paramsOf(r).text("key"))
+	q, state := paramsOf(r), inbox.Dead
+	if q.flag("withdrawn") {
+		state = inbox.Withdrawn
+	}
+	if q.err != nil {
+		return q.err
+	}
+
+	n, err := h.inboxes.Revive(r.Context(), r.PathValue("name"), q.text("key"), state)
 	if err != nil {
 		return err
 	}

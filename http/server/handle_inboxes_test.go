@@ -119,3 +119,33 @@ func TestInboxS3(t *testing.T) {
 		return r.inbox(t, "s3").Loaded == 2 && r.count(t, "labs") == "15"
 	})
 }
+
+func TestInboxKeepsItsOwner(t *testing.T) {
+	for _, inCatalog := range []bool{false, true} {
+		c, dir := newConsortium(t, setup{}), t.TempDir()
+		save := func(query, members string) string {
+			return `PUT /v1/inboxes/In` + query + ` {"location":"file://` + dir + `","pattern":"{source}.csv",` +
+				members + "}"
+		}
+		steward, administrator := c.as("steward"), c.as("administrator")
+		administrator.expect(save("", `"table":"labs"`), 200, "")
+		if inCatalog {
+			steward.expect("POST /v1/inboxes/In/pause", 200, "")
+		}
+
+		steward.expect(save("", `"table":"labs","every":"5s"`), 200, "")
+		steward.expect(save("", `"table":"copy"`), 403, "access-denied")
+		steward.expect(save("", `"table":"labs","params":{"source":"H2"}`), 403, "access-denied")
+		steward.expect(save("?owner=the-steward", `"table":"labs"`), 403, "access-denied")
+		c.await("file", "GET /v1/inboxes/In", `"owner":"the-administrator"`)
+
+		administrator.expect(save("", `"table":"labs","version":1`), 412, "definition-changed")
+		administrator.expect(save("?owner=the-analyst", `"table":"labs"`), 403, "access-denied")
+		administrator.expect(save("?owner=the-steward", `"table":"labs"`), 200, "")
+		administrator.expect(save("", `"table":"copy"`), 200, "")
+		c.await("file", "GET /v1/inboxes/In", `"owner":"the-steward"`)
+
+		c.administer("DELETE /v1/users/the-steward")
+		administrator.expect(save("", `"table":"labs"`), 403, "owner-gone")
+	}
+}

@@ -18,6 +18,7 @@ import (
 type ownerHandlers struct {
 	catalog Catalog
 	engine  Engine
+	inboxes Inboxes
 }
 
 func (h ownerHandlers) routes() []route {
@@ -45,7 +46,8 @@ func (h ownerHandlers) routes() []route {
 
 // list leaves out ordinary views unless it is asked for all, because an export would take their authors for owners.
 func (h ownerHandlers) list(r *http.Request) (items []keyedItem) {
-	snap, policy := h.catalog.Snapshot(), callerOf(r).Rights.Policy()
+	snap := saved.Local(h.inboxes.LocalDefinitions).AddTo(h.catalog.Snapshot())
+	policy := callerOf(r).Rights.Policy()
 	all := paramsOf(r).flag("all")
 	for _, o := range saved.Objects(snap, policy) {
 		if o.Kind == saved.KindView && !o.RunsAsOwner && !all {

@@ -232,7 +232,7 @@ func openParts(t *testing.T, with *setup, log *slog.Logger) server.Dependencies 
 
 	inboxes, err := inbox.OpenInboxes(inbox.Settings{
 		Dir: filepath.Join(dir, "inboxes"), Roots: []string{os.TempDir()}, Loader: loader,
-		Slots: fair.NewSlots(2), Logger: log, Authorize: loader.CanImport,
+		Slots: fair.NewSlots(2), Logger: log, Authorize: loader.CanImport, Node: "n1", Access: access.NewStore(cat),
 	})
 	if err != nil {
 		t.Fatal(err)

@@ -118,6 +118,10 @@ func inboxCollector(inboxes Inboxes) gaugeSet {
 	measure := func() map[string]float64 {
 		values := map[string]float64{}
 		for _, v := range inboxes.List() {
+			if !v.Local {
+				continue
+			}
+			values["unmatched"] += float64(v.Unmatched)
 			values["dead"] += float64(v.Dead)
 			if v.Error != "" {
 				values["failing"]++
@@ -127,6 +131,7 @@ func inboxCollector(inboxes Inboxes) gaugeSet {
 	}
 	return newGaugeSet(measure, []gaugeSpec{
 		{"dead", "assay_inbox_dead_objects", "Files that this node's inboxes have given up on."},
-		{"failing", "assay_inboxes_failing", "Inboxes of this node whose latest scan failed."},
+		{"failing", "assay_inboxes_failing", "Inboxes of this node that fail to scan, or wait after a restore."},
+		{"unmatched", "assay_inbox_unmatched_objects", "Files that miss the patterns of this node's inboxes."},
 	})
 }

@@ -87,9 +87,10 @@ type clusterLister struct {
 }
 
 // write merges this node's items with those of the other members and responds with the requested page, which names any
-// nodes that did not respond.
+// nodes that did not respond. shared are the items that every node knows. Each is listed once, in the version of a node
+// that has it among its own if there is one.
 func (l clusterLister) write(
-	w http.ResponseWriter, r *http.Request, items []relay.Item, order func(a, b string) int,
+	w http.ResponseWriter, r *http.Request, items []relay.Item, order func(a, b string) int, shared ...relay.Item,
 ) error {
 	for i := range items {
 		items[i].Node = l.node
@@ -100,7 +101,11 @@ func (l clusterLister) write(
 	if l.relay != nil && !stateOf(r).relayed {
 		remote, unreachable = l.relay.Gather(r)
 		items = append(items, remote...)
+		items = append(items, shared...)
 		slices.SortStableFunc(items, func(a, b relay.Item) int { return order(a.Key, b.Key) })
+		if len(shared) > 0 {
+			items = slices.CompactFunc(items, func(a, b relay.Item) bool { return a.Key == b.Key })
+		}
 	}
 
 	page, err := paginate(paramsOf(r), slices.Values(items), func(item relay.Item) string { return item.Key }, asIs)

@@ -23,8 +23,7 @@ func (s *Server) ServePeer(w http.ResponseWriter, r *http.Request) error {
 // isLocal reports whether this node should respond for a resource: either it owns it or the name is malformed.
 func (s *Server) isLocal(kind relay.Kind, name string) bool {
 	if kind == relay.Inboxes {
-		_, err := s.deps.Inboxes.Get(name)
-		return !errs.Is(err, errs.NotFound)
+		return s.deps.Inboxes.Scans(name)
 	}
 
 	id, err := schema.ParseID(name)
@@ -52,5 +51,10 @@ func (s *Server) remoteOwner(rt route, r *http.Request) (string, error) {
 	if s.isLocal(rt.nodeLocal, name) {
 		return "", nil
 	}
-	return s.relay.Owner(r.Context(), rt.nodeLocal, name)
+
+	node, err := s.relay.Owner(r.Context(), rt.nodeLocal, name)
+	if rt.nodeLocal == relay.Inboxes && s.deps.Inboxes.InCatalog() {
+		return node, nil // the scanner knows more, but any node can answer
+	}
+	return node, err
 }

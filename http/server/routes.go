@@ -23,7 +23,7 @@ func (s *Server) routes() []route {
 		}.routes(),
 		databaseHandlers{catalog: d.Catalog, access: d.Auth.Store()}.routes(),
 		definitionHandlers{catalog: d.Catalog, engine: d.Engine}.routes(),
-		ownerHandlers{catalog: d.Catalog, engine: d.Engine}.routes(),
+		ownerHandlers{catalog: d.Catalog, engine: d.Engine, inboxes: d.Inboxes}.routes(),
 		unitHandlers{catalog: d.Catalog}.routes(),
 		measureHandlers{catalog: d.Catalog, engine: d.Engine}.routes(),
 		standardHandlers{catalog: d.Catalog, loader: d.Loader, sql: sql}.routes(),
@@ -50,7 +50,7 @@ func (s *Server) routes() []route {
 		coverageHandlers{catalog: d.Catalog, access: d.Auth.Store()}.routes(),
 		coverageHandlers{catalog: d.Catalog}.gridRoutes(),
 		sourceHandlers{access: d.Auth.Store()}.routes(),
-		clusterHandlers{cluster: d.Cluster}.routes(),
+		clusterHandlers{cluster: d.Cluster, inboxes: d.Inboxes}.routes(),
 		nodeHandlers{cluster: d.Cluster, jobs: d.Jobs}.routes(),
 		maintenanceHandlers{cluster: d.Cluster, jobs: d.Jobs}.routes(),
 		jobHandlers{
@@ -59,7 +59,7 @@ func (s *Server) routes() []route {
 		configHandlers{cluster: d.Cluster, cfg: s.cfg, relay: s.relay}.routes(),
 		accountHandlers{
 			auth: d.Auth, oidc: d.OIDC, catalog: d.Catalog, publicURL: s.cfg.PublicURL,
-			relay: s.relay, members: d.Members, erasures: d.Erasures,
+			relay: s.relay, members: d.Members, erasures: d.Erasures, inboxes: d.Inboxes,
 		}.routes(),
 		healthHandlers{node: d.Node, metrics: s.metrics, draining: &s.draining}.routes(),
 	)

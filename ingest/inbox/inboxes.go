@@ -1,54 +1,39 @@
 package inbox
 
 import (
-	"cmp"
 	"context"
-	"encoding/json"
-	"errors"
-	"fmt"
-	"io/fs"
 	"log/slog"
-	"maps"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
+	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/access/fair"
-	"github.com/assaydb/assay/raft/access/permit"
-	"github.com/assaydb/assay/storage/durable"
+	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
-	"github.com/assaydb/assay/storage/failpoint"
+	"github.com/assaydb/assay/storage/loop"
 )
 
-// MaxInboxes bounds the inboxes of one node.
+// MaxInboxes bounds the inboxes that are saved through one node.
 const MaxInboxes = 100
 
-const (
-	specFile    = "spec.inbox"
-	specKind    = "inbox"
-	specVersion = 1
-)
-
-// Inboxes manages the inboxes of one node. Each has a directory for its spec and object records, and a polling
-// goroutine.
-type Inboxes struct {
-	cfg  Settings
-	mu   sync.Mutex
-	all  map[string]*poller
-	ctx  context.Context
-	stop context.CancelFunc
-}
+// followEvery is how often a node compares its pollers with the catalog.
+const followEvery = 100 * time.Millisecond
 
 // Settings apply to all inboxes of a node.
 type Settings struct {
-	Dir    string
-	Roots  []string // directories and s3 prefixes that locations must be under
-	Loader Loader
-	Slots  *fair.Slots
-	Logger *slog.Logger
+	Node     string
+	Dir      string
+	Roots    []string // directories and s3 prefixes that locations must be under
+	Access   *access.Store
+	Cluster  Cluster // nil for a node that is on its own and was not restored
+	Loader   Loader
+	Slots    *fair.Slots
+	Failures *loop.Failures
+	Logger   *slog.Logger
 
 	// Authorize, if set, checks before each scan that the context's principal may still run an inbox.
 	Authorize func(context.Context) error
@@ -57,230 +42,126 @@ type Settings struct {
 	RequireBucketRoot bool
 }
 
-// ownedSpec is the content of specFile. The inbox loads with its owner's current rights.
-type ownedSpec struct {
-	Spec
-	Owner permit.Owner `json:"owner,omitzero"` // zero unless a user saved it
+// Inboxes runs a poller for each inbox that this node knows, and changes inboxes.
+type Inboxes struct {
+	cfg  Settings
+	ctx  context.Context
+	stop context.CancelFunc
+	wg   sync.WaitGroup
+
+	changing sync.Mutex // serializes changes and migrations; taken before mu
+
+	mu         sync.Mutex
+	pollers    map[string]*poller
+	local      map[string]localInbox
+	localEdits uint64
+	followed   versions // that pollers reflects
 }
 
-// poller runs one inbox. watch is nil while its location cannot be opened.
-type poller struct {
-	spec      Spec
-	authorize func(context.Context) error
-	stop      context.CancelFunc
-	ended     chan struct{}
-
-	mu     sync.Mutex
-	watch  *Watch
-	last   time.Time
-	failed error
-}
-
-// View is a snapshot of an inbox.
-type View struct {
-	Name string `json:"name"`
-	Spec
-	LastScan *time.Time `json:"last_scan,omitempty"`
-	Error    string     `json:"error,omitempty"` // of the last scan
-	Loaded   int        `json:"loaded"`
-	Retry    int        `json:"retry"`
-	Dead     int        `json:"dead"`
-}
+// versions changes whenever an entry does.
+type versions struct{ definitions, states, local uint64 }
 
 // OpenInboxes starts all stored inboxes.
 func OpenInboxes(cfg Settings) (*Inboxes, error) {
 	if cfg.Logger == nil {
 		cfg.Logger = slog.New(slog.DiscardHandler)
 	}
+	if cfg.Cluster == nil {
+		cfg.Cluster = standalone(cfg.Node)
+	}
 
-	b := &Inboxes{cfg: cfg, all: map[string]*poller{}}
-	b.ctx, b.stop = context.WithCancel(context.Background())
-	if err := durable.MkdirAll(cfg.Dir); err != nil {
+	b := &Inboxes{cfg: cfg, pollers: map[string]*poller{}, local: map[string]localInbox{}}
+	if err := b.readLocalInboxes(); err != nil {
 		return nil, err
 	}
-
-	entries, err := os.ReadDir(cfg.Dir)
-	if err != nil {
-		return nil, fmt.Errorf("list the inboxes: %w", err)
-	}
-
-	for _, e := range entries {
-		_, body, err := durable.Read(filepath.Join(cfg.Dir, e.Name(), specFile), specKind)
-		if errors.Is(err, fs.ErrNotExist) {
-			continue // deleted, or never fully created
-		}
-
-		var spec ownedSpec
-		if err == nil {
-			err = json.Unmarshal(body, &spec)
-		}
-		if err != nil {
-			cfg.Logger.Error("an inbox cannot be read and is not watched", "inbox", e.Name(), "error", err)
-			continue
-		}
-		b.start(e.Name(), spec)
-	}
+	b.ctx, b.stop = context.WithCancel(context.Background())
+	b.wg.Go(b.follow)
 	return b, nil
 }
 
-var nameRule = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9_-]{0,63}$`)
+func (b *Inboxes) snapshot() *catalog.Snapshot { return b.cfg.Access.Catalog().Snapshot() }
 
-// Put creates or updates an inbox, which then belongs to the context's principal. Its object records are retained.
-func (b *Inboxes) Put(ctx context.Context, name string, spec Spec) (View, error) {
-	if !nameRule.MatchString(name) {
-		return View{}, errs.New(errs.Invalid, "bad-inbox-name", "%q is not a valid inbox name", name).
-			WithHint("use up to 64 letters, digits, - and _")
-	}
-	if err := b.checkSpec(name, spec); err != nil {
-		return View{}, err
-	}
+// InCatalog reports whether the format level lets inboxes live in the catalog.
+func (b *Inboxes) InCatalog() bool { return b.snapshot().Level() >= catalog.LevelKinds }
 
+func (b *Inboxes) follow() {
+	var tidied uint64 // a version of the definitions
+	for ; b.ctx.Err() == nil; loop.Sleep(b.ctx, followEvery) {
+		b.current()
+		version := b.snapshot().Records(definitionKind).Version()
+		mustMigrate := len(b.localInboxes()) > 0 && b.InCatalog()
+		if version == tidied && !mustMigrate {
+			continue
+		}
+
+		err := b.Migrate(b.ctx)
+		if err == nil {
+			err = b.dropOrphans(b.ctx)
+		}
+		b.cfg.Failures.Report(b.ctx, loop.Inbox, err)
+		if err == nil {
+			tidied = version
+		} else if b.ctx.Err() == nil {
+			b.cfg.Logger.Warn("cannot update the inboxes in the catalog; will retry", "error", err)
+			loop.Sleep(b.ctx, claimEvery)
+		}
+	}
+}
+
+// Migrate moves this node's inboxes into the catalog now, if the format level allows it.
+func (b *Inboxes) Migrate(ctx context.Context) error {
+	b.changing.Lock()
+	defer b.changing.Unlock()
+	return b.migrate(ctx)
+}
+
+// current returns a poller for each entry by name, after replacing those whose entries have changed. The map is never
+// modified.
+func (b *Inboxes) current() map[string]*poller {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	old := b.all[name]
-	if old == nil && len(b.all) >= MaxInboxes {
-		return View{}, errs.New(errs.Limit, "too-many-inboxes", "there are %d inboxes, which is the limit", len(b.all))
+	snap := b.snapshot()
+	now := versions{
+		snap.Records(definitionKind).Version(), snap.Records(catalog.InboxStateKind).Version(), b.localEdits,
+	}
+	if now == b.followed || b.ctx.Err() != nil {
+		return b.pollers
 	}
 
-	owned := ownedSpec{Spec: spec}
-	if owner := permit.OwnerOf(ctx); owner.UserID != "" {
-		owned.Owner = owner
+	entries := map[string]entry{}
+	for _, e := range entriesIn(snap) {
+		entries[e.Name] = e
 	}
-	body, err := json.Marshal(owned)
-	if err != nil {
-		return View{}, fmt.Errorf("record the inbox: %w", err)
-	}
-
-	dir := filepath.Join(b.cfg.Dir, name)
-	if err := durable.MkdirAll(dir); err != nil {
-		return View{}, err
-	}
-	if err := durable.Write(filepath.Join(dir, specFile), specKind, specVersion, append(body, '\n')); err != nil {
-		return View{}, err
+	for name, l := range b.local {
+		entries[name] = l.entry
 	}
 
-	failpoint.Hit("inbox/spec-kept")
-	if old != nil {
-		old.end()
-	}
-	return b.start(name, owned).view(name), nil
-}
-
-func (b *Inboxes) checkSpec(name string, spec Spec) error {
-	parsed, err := spec.parse(b.cfg.Roots)
-	if err != nil {
-		return err
-	}
-
-	if parsed.s3.Bucket != "" && b.cfg.RequireBucketRoot && !slices.ContainsFunc(b.cfg.Roots, IsBucketRoot) {
-		// An inbox that predates s3 roots keeps its location until the operator lists some.
-		if old, err := b.find(name); err != nil || old.spec.Location != spec.Location {
-			return errDenied(spec.Location)
+	next := map[string]*poller{}
+	for name, e := range entries {
+		switch old := b.pollers[name]; {
+		case old != nil && old.runs(&e):
+			next[name] = old
+		case e.inCatalog():
+			next[name] = b.start(e, b.progressInCatalog(e), old)
+		default:
+			next[name] = b.start(e, b.local[name].progress, old)
 		}
 	}
-	return parsed.checkNotTable(b.ctx)
-}
-
-// start starts polling. The caller must hold mu or have exclusive access.
-func (b *Inboxes) start(name string, owned ownedSpec) *poller {
-	spec, owner := owned.Spec, owned.Owner
-	owner.Name = cmp.Or(owner.Name, "inbox")
-
-	r := &poller{spec: spec, authorize: b.cfg.Authorize, ended: make(chan struct{})}
-	var ctx context.Context
-	ctx, r.stop = context.WithCancel(owner.Context(b.ctx))
-	b.all[name] = r
-	go func() {
-		defer close(r.ended)
-		r.run(ctx, Config{
-			Dir:    filepath.Join(b.cfg.Dir, name, "objects"),
-			Spec:   spec,
-			Roots:  b.cfg.Roots,
-			Loader: b.cfg.Loader,
-			Slots:  b.cfg.Slots,
-			Logger: b.cfg.Logger.With("inbox", name),
-		})
-	}()
-	return r
-}
-
-func (r *poller) end() {
-	r.stop()
-	<-r.ended
-}
-
-func (r *poller) run(ctx context.Context, cfg Config) {
-	for {
-		every, err := r.scanOnce(ctx, cfg)
-		if ctx.Err() != nil {
-			return
-		}
-		if err != nil {
-			cfg.Logger.Warn("inbox scan failed; will retry", "error", err)
-		}
-
-		r.mu.Lock()
-		r.last, r.failed = time.Now().UTC(), err
-		r.mu.Unlock()
-		select {
-		case <-time.After(every):
-		case <-ctx.Done():
-			return
+	for name, old := range b.pollers {
+		if next[name] != old {
+			old.stop()
 		}
 	}
-}
-
-func (r *poller) scanOnce(ctx context.Context, cfg Config) (every time.Duration, err error) {
-	r.mu.Lock()
-	w := r.watch
-	r.mu.Unlock()
-	if w == nil {
-		if w, err = Open(ctx, cfg); err != nil {
-			return DefaultEvery, err
-		}
-		r.mu.Lock()
-		r.watch = w
-		r.mu.Unlock()
-	}
-
-	if r.authorize != nil && r.authorize(ctx) != nil { // the files wait, instead of failing one by one
-		return w.Every(), errs.New(errs.Denied, "inbox-paused",
-			"the inbox is paused, because the user who saved it no longer has the rights for it").
-			WithHint("restore the rights, or save the inbox again as another user")
-	}
-	return w.Every(), w.Scan(ctx)
-}
-
-func (r *poller) view(name string) View {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	v := View{Name: name, Spec: r.spec}
-	if !r.last.IsZero() {
-		last := r.last
-		v.LastScan = &last
-	}
-	if r.failed != nil {
-		v.Error = "the location could not be scanned; see the server log"
-		if e := errs.As(r.failed); e != nil {
-			v.Error = e.Error()
-		}
-	}
-
-	if r.watch != nil {
-		v.Loaded, v.Retry, v.Dead = len(r.watch.Objects(Loaded)), len(r.watch.Objects(Retry)),
-			len(r.watch.Objects(Dead))
-	}
-	return v
+	b.pollers, b.followed = next, now
+	return next
 }
 
 func (b *Inboxes) find(name string) (*poller, error) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	r, ok := b.all[name]
+	p, ok := b.current()[name]
 	if !ok {
 		return nil, ErrUnknown(name)
 	}
-	return r, nil
+	return p, nil
 }
 
 // ErrUnknown returns the error for a missing inbox.
@@ -288,89 +169,45 @@ func ErrUnknown(name string) error {
 	return errs.New(errs.NotFound, "unknown-inbox", "there is no inbox %q", name)
 }
 
-// Get returns an inbox.
-func (b *Inboxes) Get(name string) (View, error) {
-	r, err := b.find(name)
-	if err != nil {
-		return View{}, err
+// dropOrphans removes the progress of deleted inboxes, which may not fit the command that deletes them.
+func (b *Inboxes) dropOrphans(ctx context.Context) error {
+	texts, _ := os.ReadDir(filepath.Join(b.cfg.Dir, errorsDir)) // before the snapshot, which then has their inboxes
+	if err := b.cfg.Access.Catalog().Barrier(ctx); err != nil {
+		return err
 	}
-	return r.view(name), nil
+	snap, exists := b.snapshot(), map[string]bool{}
+	for _, e := range entriesIn(snap) {
+		exists[e.ID] = true
+	}
+
+	for _, dir := range texts {
+		if !exists[dir.Name()] {
+			os.RemoveAll(filepath.Join(b.cfg.Dir, errorsDir, dir.Name()))
+		}
+	}
+	var deletions []catalog.Record
+	for name := range snap.Records(catalog.InboxObjectKind).Prefix("") {
+		if id, _, _ := strings.Cut(name, "/"); !exists[id] && b.cfg.Cluster.IsLeader() {
+			deletions = append(deletions, catalog.Record{Kind: catalog.InboxObjectKind, Name: name})
+		}
+	}
+	return b.writeInBatches(ctx, deletions)
 }
 
-// List returns the inboxes by name.
-func (b *Inboxes) List() []View {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	out := []View{}
-	for _, name := range slices.Sorted(maps.Keys(b.all)) {
-		out = append(out, b.all[name].view(name))
+func (b *Inboxes) writeInBatches(ctx context.Context, records []catalog.Record) error {
+	for batch := range slices.Chunk(records, recordsPerCommand) {
+		if err := b.cfg.Access.Write(ctx, &catalog.WriteRecords{Put: batch}); err != nil {
+			return err
+		}
 	}
-	return out
-}
-
-// Delete removes an inbox and its records. Loaded data is unaffected.
-func (b *Inboxes) Delete(name string) error {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	r, ok := b.all[name]
-	if !ok {
-		return ErrUnknown(name)
-	}
-
-	r.end() // under mu, or a concurrent Put would leak a poller
-	dir := filepath.Join(b.cfg.Dir, name)
-	// Remove the spec first: without it, the rest is ignored at startup.
-	if err := os.Remove(filepath.Join(dir, specFile)); err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return fmt.Errorf("delete the inbox: %w", err)
-	}
-	if err := errors.Join(durable.SyncDir(dir), os.RemoveAll(dir)); err != nil {
-		return fmt.Errorf("delete the inbox: %w", err)
-	}
-	delete(b.all, name)
 	return nil
-}
-
-// Objects lists an inbox's objects in a state, or all if state is empty.
-func (b *Inboxes) Objects(name, state string) ([]Object, error) {
-	w, err := b.watch(name)
-	if err != nil || w == nil {
-		return nil, err
-	}
-
-	objects := w.Objects(state)
-	for i, o := range objects {
-		slot, _ := w.spec.pattern.Match(matchKey(o.Key))
-		objects[i].Source = cmp.Or(slot.Source, w.spec.Params["source"])
-	}
-	return objects, nil
-}
-
-func (b *Inboxes) watch(name string) (*Watch, error) {
-	r, err := b.find(name)
-	if err != nil {
-		return nil, err
-	}
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	return r.watch, nil
-}
-
-// Revive schedules an inbox's dead objects for another attempt.
-func (b *Inboxes) Revive(name, key string) (int, error) {
-	w, err := b.watch(name)
-	if err != nil || w == nil {
-		return 0, err
-	}
-	return w.Revive(key)
 }
 
 // Close stops watching and waits.
 func (b *Inboxes) Close() error {
 	b.mu.Lock()
-	defer b.mu.Unlock()
 	b.stop()
-	for _, r := range b.all {
-		<-r.ended
-	}
+	b.mu.Unlock()
+	b.wg.Wait()
 	return nil
 }

@@ -10,7 +10,10 @@ import (
 
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/inbox"
+	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/access/fair"
+	"github.com/assaydb/assay/raft/catalog/catalogtest"
+	"github.com/assaydb/assay/raft/saved"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -35,6 +38,7 @@ func TestPutWhileDeleted(t *testing.T) {
 		l := slow{make(chan struct{}), make(chan struct{})}
 		all, err := inbox.OpenInboxes(inbox.Settings{
 			Dir: t.TempDir(), Roots: []string{dir}, Loader: l, Slots: fair.NewSlots(1),
+			Access: access.NewStore(catalogtest.New()),
 		})
 		if err != nil {
 			t.Fatal(err)
@@ -42,18 +46,18 @@ func TestPutWhileDeleted(t *testing.T) {
 		defer all.Close()
 
 		spec := inbox.Spec{Location: "file://" + dir, Pattern: "{source}.csv", Table: "t", Every: "1s", Settle: "0s"}
-		if _, err := all.Put(t.Context(), "lab", spec); err != nil {
+		if _, err := all.Put(t.Context(), "lab", inbox.Change{Spec: spec}); err != nil {
 			t.Fatal(err)
 		}
 
 		<-l.begun
 		deleted, put := make(chan error, 1), make(chan error, 1)
-		go func() { deleted <- all.Delete("lab") }()
+		go func() { deleted <- all.Delete(t.Context(), "lab", saved.Precondition{}) }()
 
 		synctest.Wait() // for the load
 		spec.Pattern = "{source}.txt"
 		go func() {
-			_, err := all.Put(t.Context(), "lab", spec)
+			_, err := all.Put(t.Context(), "lab", inbox.Change{Spec: spec})
 			put <- err
 		}()
 

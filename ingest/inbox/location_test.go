@@ -13,7 +13,9 @@ import (
 
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/inbox"
+	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/access/fair"
+	"github.com/assaydb/assay/raft/catalog/catalogtest"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/object/objecttest"
 	"github.com/assaydb/assay/storage/schema"
@@ -115,12 +117,14 @@ func TestLocationsAreChecked(t *testing.T) {
 	} {
 		all, err := inbox.OpenInboxes(inbox.Settings{
 			Dir: t.TempDir(), Roots: []string{c.root}, RequireBucketRoot: true,
+			Access: access.NewStore(catalogtest.New()),
 		})
 		if err != nil {
 			t.Fatal(err)
 		}
 
-		_, err = all.Put(t.Context(), "lab", inbox.Spec{Location: c.location, Pattern: "{source}.csv", Table: "t"})
+		spec := inbox.Spec{Location: c.location, Pattern: "{source}.csv", Table: "t"}
+		_, err = all.Put(t.Context(), "lab", inbox.Change{Spec: spec})
 		if code := cmp.Or(errs.As(err), &errs.Error{}).Code; code != c.code {
 			t.Errorf("%s: %v", c.location, err)
 		}

@@ -30,9 +30,13 @@ const (
 	DefaultSettle = 10 * time.Second
 	// MaxObjects bounds the matching objects in one location.
 	MaxObjects = 200_000
+	// MaxUnmatched bounds the objects that are named for missing the pattern. All are counted.
+	MaxUnmatched = 10_000
 	// MaxTries is the number of attempts before an object is marked dead.
 	MaxTries = 8
 )
+
+func (s *Spec) inBucket() bool { return strings.HasPrefix(strings.ToLower(s.Location), "s3:") }
 
 // parsedSpec is a validated Spec.
 type parsedSpec struct {
@@ -60,7 +64,7 @@ func (s *Spec) parse(roots []string) (*parsedSpec, error) {
 
 	u, err := url.Parse(s.Location)
 	if err != nil {
-		return nil, errs.New(errs.Invalid, "bad-location", "location %q is not a URL", s.Location)
+		return nil, errs.New(errs.Invalid, "bad-location", "the location is not a URL") // it may hold a password
 	}
 
 	c.dir = u.Path
@@ -72,7 +76,7 @@ func (s *Spec) parse(roots []string) (*parsedSpec, error) {
 		c.s3, err = resolveBucket(u, roots)
 	default:
 		err = errs.New(errs.Invalid, "bad-location", "location %q is neither file:///DIR nor s3://BUCKET/PREFIX",
-			s.Location)
+			u.Redacted())
 	}
 
 	if err != nil {

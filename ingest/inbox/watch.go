@@ -2,26 +2,22 @@ package inbox
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"log/slog"
 	"maps"
+	"os"
 	"path"
-	"path/filepath"
 	"runtime/debug"
 	"slices"
 	"strings"
 	"sync"
 	"time"
 
-	"github.com/zeebo/xxh3"
-
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/lake"
 	"github.com/assaydb/assay/raft/access/fair"
-	"github.com/assaydb/assay/storage/durable"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/failpoint"
 	"github.com/assaydb/assay/storage/object"
@@ -34,54 +30,6 @@ type Loader interface {
 	FindCommitted(ctx context.Context, tried []schema.ID) (*ingest.Receipt, error)
 }
 
-// The states of an object.
-const (
-	Retry  = "retry"  // waiting for an attempt
-	Loaded = "loaded" // committed, or held for approval
-	Dead   = "dead"   // abandoned until revived
-)
-
-// Object is the record of an object's latest version.
-type Object struct {
-	Key      string      `json:"key"`
-	Bytes    int64       `json:"bytes"`
-	Modified time.Time   `json:"modified"`
-	ETag     string      `json:"etag,omitempty"`
-	State    string      `json:"state"`
-	Tries    int         `json:"tries"`
-	Next     time.Time   `json:"next_try"`
-	Error    string      `json:"error,omitempty"`
-	Code     string      `json:"code,omitempty"`
-	Tried    []schema.ID `json:"tried,omitempty"` // deliveries of this version that were about to be committed
-	Delivery schema.ID   `json:"delivery_id"`
-
-	Source string `json:"-"` // set by Inboxes.Objects
-}
-
-func (o *Object) matches(i object.Info) bool {
-	return sameVersion(object.Info{Bytes: o.Bytes, Modified: o.Modified, ETag: o.ETag}, i)
-}
-
-// sameVersion compares two observations of a key. Files and old records have no ETag. Some S3 servers list times with
-// milliseconds, whereas HEAD has whole seconds, and not all of them quote the ETag in both.
-func sameVersion(a, b object.Info) bool {
-	if a.ETag == "" && b.ETag == "" {
-		return a.Bytes == b.Bytes && a.Modified.Equal(b.Modified)
-	}
-	return a.Bytes == b.Bytes && a.Modified.Sub(b.Modified).Abs() < time.Second &&
-		(bareETag(a.ETag) == bareETag(b.ETag) || a.ETag == "" || b.ETag == "")
-}
-
-func bareETag(tag string) string { return strings.Trim(strings.TrimPrefix(tag, "W/"), `"`) }
-
-const (
-	recordKind    = "inbox-object"
-	recordVersion = 1
-	recordSuffix  = ".object"
-	minBackoff    = 10 * time.Second
-	maxBackoff    = time.Hour
-)
-
 // Config configures a Watch.
 type Config struct {
 	Dir    string // for this inbox's records
@@ -91,6 +39,9 @@ type Config struct {
 	Slots  *fair.Slots // node-wide semaphore for concurrent loads
 	Logger *slog.Logger
 	Now    func() time.Time // defaults to time.Now
+
+	progress progress                                                 // replaces Dir
+	admit    func(source, period string, content schema.Digest) error // optional; see ingest.Request.Admit
 }
 
 // Watch is one inbox.
@@ -100,9 +51,18 @@ type Watch struct {
 	location
 	tables lake.Detector // of the current scan
 
-	mu      sync.Mutex
-	objects map[string]*Object
-	seen    map[string]observation // versions not yet stable
+	progress progress
+	seen     map[string]observation // versions not yet stable
+
+	mu     sync.Mutex
+	listed listing
+}
+
+// listing is what the latest scan saw and did not record. Its slices are replaced, never modified.
+type listing struct {
+	waiting        []Object // by key
+	unmatched      []Object // up to MaxUnmatched
+	unmatchedCount int
 }
 
 type observation struct {
@@ -128,56 +88,11 @@ func Open(ctx context.Context, cfg Config) (*Watch, error) {
 	if err != nil {
 		return nil, fmt.Errorf("open the inbox's location: %w", err)
 	}
-	w := &Watch{cfg: cfg, spec: spec, location: at, objects: map[string]*Object{}, seen: map[string]observation{}}
-	return w, w.loadRecords()
-}
-
-func (w *Watch) loadRecords() error {
-	if err := durable.MkdirAll(w.cfg.Dir); err != nil {
-		return err
+	w := &Watch{cfg: cfg, spec: spec, location: at, progress: cfg.progress, seen: map[string]observation{}}
+	if w.progress == nil {
+		w.progress, err = openFileProgress(cfg.Dir, cfg.Logger)
 	}
-
-	names, err := durable.Names(w.cfg.Dir, recordSuffix)
-	if err != nil {
-		return err
-	}
-
-	for _, name := range names {
-		version, body, err := durable.Read(filepath.Join(w.cfg.Dir, name+recordSuffix), recordKind)
-		o := &Object{}
-		if err == nil && version != recordVersion {
-			err = errs.New(errs.Corrupt, "inbox-version", "the record has version %d, this release reads %d",
-				version, recordVersion)
-		}
-		if err == nil {
-			err = json.Unmarshal(body, o)
-		}
-		if err != nil {
-			// The object will be loaded again, and the catalog will recognize the duplicate.
-			w.cfg.Logger.Warn("a record of an inbox cannot be read", "record", name, "error", err)
-			continue
-		}
-		w.objects[o.Key] = o
-	}
-	return nil
-}
-
-func (w *Watch) saveRecord(o Object) error {
-	body, err := json.Marshal(o)
-	if err != nil {
-		return fmt.Errorf("record an object: %w", err)
-	}
-
-	sum := xxh3.HashString128(o.Key)
-	name := fmt.Sprintf("%016x%016x%s", sum.Hi, sum.Lo, recordSuffix)
-	if err := durable.Write(filepath.Join(w.cfg.Dir, name), recordKind, recordVersion, append(body, '\n')); err != nil {
-		return err
-	}
-
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	w.objects[o.Key] = &o
-	return nil
+	return w, err
 }
 
 // Every returns the scan interval.
@@ -205,11 +120,46 @@ func (w *Watch) Scan(ctx context.Context) error {
 	return nil
 }
 
-// list returns the matching objects and drops observations of vanished ones.
+// preview lists the location once and notes what Scan would load.
+func (w *Watch) preview(ctx context.Context) error {
+	found, err := w.list(ctx)
+	if err != nil {
+		return err
+	}
+
+	var waiting []Object
+	for _, i := range found {
+		if o, ok := w.progress.get(i.Key); !ok || !o.matches(i) || o.State == Retry {
+			waiting = append(waiting, newObject(i, Waiting))
+		}
+	}
+	slices.SortFunc(waiting, byKey)
+
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.listed.waiting = waiting
+	return nil
+}
+
+// list returns the matching objects, notes the others, and drops observations of vanished ones.
 func (w *Watch) list(ctx context.Context) ([]object.Info, error) {
+	if w.bucket == nil { // a directory that has vanished would list as empty
+		if _, err := os.Stat(w.spec.dir); err != nil {
+			return nil, errs.New(errs.Meaning, "bad-location", "directory %q cannot be read: %w", w.spec.dir, err)
+		}
+	}
+
 	var found []object.Info
+	var unmatched []Object
+	missed := 0
 	err := object.Each(ctx, w.store, "", func(i object.Info) error {
 		if _, ok := w.spec.pattern.Match(matchKey(i.Key)); !ok {
+			if strings.HasSuffix(i.Key, "/") { // a folder, as the consoles of object stores create it
+				return nil
+			}
+			if missed++; missed <= MaxUnmatched {
+				unmatched = append(unmatched, newObject(i, Unmatched))
+			}
 			return nil
 		}
 		if len(found) == MaxObjects {
@@ -223,23 +173,33 @@ func (w *Watch) list(ctx context.Context) ([]object.Info, error) {
 		return nil, fmt.Errorf("list the inbox: %w", err)
 	}
 
-	w.mu.Lock()
-	defer w.mu.Unlock()
 	here := make(map[string]bool, len(found))
 	for _, i := range found {
 		here[i.Key] = true
 	}
 	maps.DeleteFunc(w.seen, func(key string, _ observation) bool { return !here[key] })
+
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.listed.unmatched, w.listed.unmatchedCount = unmatched, missed
 	return found, nil
+}
+
+// lastListing returns nothing for a nil Watch.
+func (w *Watch) lastListing() listing {
+	if w == nil {
+		return listing{}
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.listed
 }
 
 // due reports whether an object should be loaded now.
 func (w *Watch) due(i object.Info) (Object, bool) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
 	now := w.cfg.Now()
-	if o := w.objects[i.Key]; o != nil && o.matches(i) {
-		return *o, o.State == Retry && !now.Before(o.Next)
+	if o, ok := w.progress.get(i.Key); ok && o.matches(i) {
+		return o, o.State == Retry && !now.Before(o.Next)
 	}
 
 	s, ok := w.seen[i.Key]
@@ -250,7 +210,7 @@ func (w *Watch) due(i object.Info) (Object, bool) {
 	if w.spec.settle > 0 && (now.Sub(s.since) < w.spec.settle || now.Sub(i.Modified) < w.spec.settle) {
 		return Object{}, false
 	}
-	return Object{Key: i.Key, Bytes: i.Bytes, Modified: i.Modified, ETag: i.ETag, State: Retry}, true
+	return newObject(i, Retry), true
 }
 
 // load attempts one version of an object and records the outcome. It returns only errors of the node itself.
@@ -265,45 +225,20 @@ func (w *Watch) load(ctx context.Context, o Object) error {
 	o.Tries++
 	receipt, err := w.attempt(ctx, &o)
 	if ctx.Err() != nil && err != nil {
-		return ctx.Err() // shutting down: the attempt does not count
+		return ctx.Err() // stopped or handed over: the attempt does not count
 	}
 	if err == nil {
 		o.State, o.Delivery, o.Error, o.Code = Loaded, receipt.DeliveryID, "", ""
 		failpoint.Hit("inbox/loaded")
-		err := w.saveRecord(o)
+		err := w.progress.save(ctx, o)
 		failpoint.Hit("inbox/recorded")
 		return err
 	}
 
 	o.fail(err, w.cfg.Now())
 	w.cfg.Logger.Warn("cannot load inbox object", "code", o.Code, "tries", o.Tries, "state", o.State)
-	return w.saveRecord(o)
+	return w.progress.save(ctx, o)
 }
-
-// fail records an error. A permanent error marks the object dead immediately.
-func (o *Object) fail(err error, now time.Time) {
-	o.Error, o.Code = "internal error; see the server log", "internal"
-	if e := errs.As(err); e != nil {
-		o.Error, o.Code = e.Error(), e.Code
-	}
-
-	pause := min(minBackoff<<min(o.Tries-1, 10), maxBackoff)
-	o.Next = now.Add(pause)
-	switch errs.KindOf(err) {
-	case errs.Invalid, errs.Meaning, errs.TooLarge, errs.MediaType, errs.Limit, errs.Denied, errs.Gone:
-		o.State = Dead
-	case errs.Conflict:
-		if o.Code != codeChanged {
-			o.State = Dead
-		}
-	}
-
-	if o.Tries >= MaxTries {
-		o.State = Dead
-	}
-}
-
-const codeChanged = "object-changed"
 
 // attempt loads an object. It recovers from panics, or one object could crash the node at every start.
 func (w *Watch) attempt(ctx context.Context, o *Object) (receipt *ingest.Receipt, err error) {
@@ -343,10 +278,13 @@ func (w *Watch) attempt(ctx context.Context, o *Object) (receipt *ingest.Receipt
 		req.Period = slot.Period
 	}
 
+	if !o.wanted {
+		req.Admit = w.cfg.admit
+	}
 	req.Body = &verifyingReader{r: body, verify: func() error { return w.checkUnchanged(ctx, o) }}
 	req.Intent = func(delivery schema.ID) error {
 		o.Tried = append(o.Tried, delivery)
-		err := w.saveRecord(*o)
+		err := w.progress.save(ctx, *o)
 		failpoint.Hit("inbox/intent-noted")
 		return err
 	}
@@ -389,35 +327,5 @@ func (u *verifyingReader) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// Objects lists the objects in a state, or all if state is empty, ordered by key.
-func (w *Watch) Objects(state string) []Object {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	var out []Object
-	for _, key := range slices.Sorted(maps.Keys(w.objects)) {
-		if o := w.objects[key]; state == "" || o.State == state {
-			out = append(out, *o)
-		}
-	}
-	return out
-}
-
-// Revive schedules the dead object with the given key, or all if key is empty, for the next scan. It returns their
-// number.
-func (w *Watch) Revive(key string) (n int, err error) {
-	for _, o := range w.Objects(Dead) {
-		if key != "" && o.Key != key {
-			continue
-		}
-		o.State, o.Tries, o.Next = Retry, 0, w.cfg.Now()
-		if err := w.saveRecord(o); err != nil {
-			return n, err
-		}
-		n++
-	}
-
-	if key != "" && n == 0 {
-		return 0, errs.New(errs.NotFound, "not-dead", "no object %q is dead", key)
-	}
-	return n, nil
-}
+// Objects lists the recorded objects in a state, or all if state is empty, ordered by key.
+func (w *Watch) Objects(state string) []Object { return inState(w.progress.all(), state) }

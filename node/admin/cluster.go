@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/assaydb/assay/ingest/inbox"
 	"github.com/assaydb/assay/node/repair"
 	"github.com/assaydb/assay/node/schedule"
 	"github.com/assaydb/assay/raft/catalog"
@@ -66,6 +67,8 @@ type Cluster struct {
 
 	Failing []schedule.Failing `json:"failing,omitempty"` // schedules and materialized views
 
+	waitingInboxes []string
+
 	standalone bool     // this node cannot have peers
 	hasUsers   bool     // so that queries are logged
 	expected   int      // nodes, while the cluster is forming
@@ -93,6 +96,8 @@ func (a *Admin) Cluster(ctx context.Context) *Cluster {
 		hasUsers:     a.policies.Policy(view).HasUsers(),
 		Diverged:     st.Diverged,
 		Failing:      schedule.FailingIn(view),
+
+		waitingInboxes: inbox.WaitingIn(view),
 	}
 	for _, n := range c.Members {
 		if n.Report == nil {

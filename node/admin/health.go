@@ -78,6 +78,7 @@ func (c *Cluster) check() {
 	c.checkReplicas()
 	c.checkMirror()
 	c.checkBackground()
+	c.checkInboxes()
 	c.checkSchedules()
 	c.checkVersions()
 }
@@ -269,5 +270,13 @@ func (c *Cluster) checkVersions() {
 		slices.Sort(all)
 		c.add(healthy, "", "upgrade the older nodes when convenient", "the nodes run versions %s",
 			strings.Join(all, " and "))
+	}
+}
+
+// checkInboxes reminds the operator of a decision. The cluster is healthy, or no script could wait for a restore's end.
+func (c *Cluster) checkInboxes() {
+	if len(c.waitingInboxes) > 0 {
+		c.add(healthy, "", "see their files with assay inbox waiting NAME, then run assay inbox resume NAME",
+			"these inboxes load nothing since the restore of a backup: %s", strings.Join(c.waitingInboxes, ", "))
 	}
 }

@@ -27,6 +27,7 @@ const (
 	Returned Outcome = "returned" // it was deleted, and is back
 	Closed   Outcome = "closed"   // it is back, but not for everybody whose grants reach it
 	Waiting  Outcome = "waiting"  // it does nothing until somebody decides
+	Resumed  Outcome = "resumed"  // it goes on by itself
 )
 
 // Object returns the kind and the name.

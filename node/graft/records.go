@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"maps"
 	"slices"
-	"strings"
 
 	"github.com/assaydb/assay/node/schedule"
 	"github.com/assaydb/assay/raft/access"
@@ -113,6 +112,6 @@ func (p *plan) putDefinition(kind, body string, change func(*definition)) error 
 	d.Version++
 
 	text, err := json.Marshal(d)
-	p.graft.Put = append(p.graft.Put, catalog.Record{Kind: kind, Name: strings.ToLower(d.Name), Body: string(text)})
+	p.graft.Put = append(p.graft.Put, catalog.Record{Kind: kind, Name: d.Kind.RecordName(d.Name), Body: string(text)})
 	return err
 }

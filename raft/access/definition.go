@@ -18,10 +18,20 @@ const (
 	Function DefinitionKind = "function" // a named expression; outside assay its name is database.name
 	// A Dashboard is shared by its owner, since its cards run with the rights of their reader.
 	Dashboard DefinitionKind = "dashboard"
+	// An Inbox is never granted; see package inbox.
+	Inbox DefinitionKind = "inbox"
 )
 
-// RecordKind returns the kind of the catalog records that hold these definitions, by lower-case name.
+// RecordKind returns the kind of the catalog records that hold these definitions.
 func (k DefinitionKind) RecordKind() string { return catalog.DefinitionPrefix + string(k) }
+
+// RecordName returns the name of a definition's record. Only the names of inboxes are case-sensitive.
+func (k DefinitionKind) RecordName(name string) string {
+	if k == Inbox {
+		return name
+	}
+	return strings.ToLower(name)
+}
 
 // ErrUnknown is the error for a definition that is missing or hidden.
 func (k DefinitionKind) ErrUnknown(name string) error {

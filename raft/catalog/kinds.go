@@ -81,6 +81,9 @@ const (
 	ErasureSweptKind    = "erasure-swept"
 	ScheduleStateKind   = "schedule-progress"
 	ScheduleRunKind     = "schedule-run"
+	InboxStateKind      = "inbox-state"
+	InboxObjectKind     = "inbox-object"
+	InboxWithdrawnKind  = "inbox-withdrawn"
 	IdempotencyKind     = "idempotency"
 
 	// DefinitionPrefix starts the name of each kind of the class Definition.
@@ -110,6 +113,7 @@ var kinds = []Kind{
 		Pausable: true,
 	},
 	{Name: DefinitionPrefix + "dashboard", Class: Definition, Level: LevelFailClosed, Export: "dashboard"},
+	{Name: DefinitionPrefix + "inbox", Class: Definition, Level: LevelKinds, Export: "inbox", Pausable: true},
 
 	{Name: TokenKind, Class: Credential, Level: LevelUsers},
 
@@ -134,6 +138,9 @@ var kinds = []Kind{
 	{Name: ColdKind, Class: State, Level: LevelFailClosed},
 	{Name: ScheduleStateKind, Class: State, Level: LevelFailClosed},
 	{Name: ScheduleRunKind, Class: State, Level: LevelFailClosed},
+	{Name: InboxStateKind, Class: State, Level: LevelKinds},
+	{Name: InboxObjectKind, Class: State, Level: LevelKinds},
+	{Name: InboxWithdrawnKind, Class: State, Level: LevelKinds},
 	{Name: IdempotencyKind, Class: State, Level: LevelUsers},
 	{Name: formatKind, Class: State, Level: LevelUsers},
 	{Name: SummaryKind, Scope: TableScope, Class: State, Level: LevelFailClosed, Export: "materialized_view release"},

@@ -3,7 +3,6 @@ package saved
 import (
 	"context"
 	"encoding/json"
-	"strings"
 
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
@@ -45,7 +44,7 @@ func (s Definitions[B]) decode(name, record string) (d Definition[B], _ error) {
 
 // Lookup returns anybody's definition.
 func (s Definitions[B]) Lookup(name string) (Definition[B], error) {
-	record, _ := s.records().Get(strings.ToLower(name))
+	record, _ := s.records().Get(s.Kind.RecordName(name))
 	return s.decode(name, record)
 }
 

@@ -70,7 +70,7 @@ func (s Definitions[B]) NextHeader(ctx context.Context, name string) (Header, er
 	if err := s.Access.Catalog().Barrier(ctx); err != nil {
 		return Header{}, err
 	}
-	stored, _ := s.records().Get(strings.ToLower(name))
+	stored, _ := s.records().Get(s.Kind.RecordName(name))
 	d, err := s.openForPut(ctx, s.Access.Rights(ctx), name, stored, Precondition{})
 	return d.Header, err
 }
@@ -85,11 +85,11 @@ func (s Definitions[B]) openForPut(
 	if stored == "" {
 		d.DefinitionRef = access.DefinitionRef{Kind: s.Kind, ID: rand.Text(), Name: name}
 		d.Owner, err = NextOwner(ctx, r, nil)
-		return d, cmp.Or(err, pre.check(Header{}, s.describe(name)), s.checkCount(r))
+		return d, cmp.Or(err, pre.CheckHeader(Header{}, s.describe(name)), s.checkCount(r))
 	}
 
 	d, damage := s.decode(name, stored)
-	if err := cmp.Or(d.CanRewrite(r), damage, pre.check(d.Header, s.describe(name))); err != nil {
+	if err := cmp.Or(d.CanRewrite(r), damage, pre.CheckHeader(d.Header, s.describe(name))); err != nil {
 		return d, err
 	}
 	d.Owner, err = NextOwner(ctx, r, &d.Owner)
@@ -117,7 +117,7 @@ func (s Definitions[B]) Delete(ctx context.Context, name string, pre Preconditio
 	return s.write(ctx, name, func(e *access.Edit, stored string) (string, error) {
 		h := headerOf(stored)
 		e.ForgetDefinition(h.DefinitionRef)
-		return "", cmp.Or(s.checkManaged(e.Actor(), name, stored), pre.check(h, s.describe(name)))
+		return "", cmp.Or(s.checkManaged(e.Actor(), name, stored), pre.CheckHeader(h, s.describe(name)))
 	})
 }
 
@@ -190,7 +190,7 @@ type rewrite func(e *access.Edit, stored string) (string, error)
 
 // write runs fn again if the policy or the definitions change concurrently, so its checks hold for what is stored.
 func (s Definitions[B]) write(ctx context.Context, name string, fn rewrite) error {
-	return catalog.RetryOnConflict(func() error { return s.tryWrite(ctx, strings.ToLower(name), fn) })
+	return catalog.RetryOnConflict(func() error { return s.tryWrite(ctx, s.Kind.RecordName(name), fn) })
 }
 
 func (s Definitions[B]) tryWrite(ctx context.Context, key string, fn rewrite) error {

@@ -86,6 +86,20 @@ func ObjectOfDefinition(policy *access.Policy, d Definition[json.RawMessage]) Ob
 	return o
 }
 
+// Local returns the definitions that a node keeps outside the catalog: its inboxes below catalog.LevelKinds.
+type Local func() []catalog.Record
+
+// AddTo returns a snapshot that has them too, for naming what a change affects. l may be nil.
+func (l Local) AddTo(snap *catalog.Snapshot) *catalog.Snapshot {
+	if l == nil || snap.Level() >= catalog.LevelKinds {
+		return snap
+	}
+	if with, err := snap.After(&catalog.WriteRecords{Put: l()}); err == nil {
+		return with
+	}
+	return snap
+}
+
 // Objects lists all that belongs to users, including dropped ones.
 func Objects(snap *catalog.Snapshot, policy *access.Policy) (all []Object) {
 	for _, t := range slices.Concat(snap.Tables(), snap.Views()) {
@@ -104,7 +118,8 @@ func Objects(snap *catalog.Snapshot, policy *access.Policy) (all []Object) {
 
 // ETag identifies the object's version in a snapshot.
 func (o Object) ETag(snap *catalog.Snapshot) string {
-	if record, ok := snap.Records(catalog.DefinitionPrefix + o.Kind).Get(strings.ToLower(o.Name)); ok {
+	kind := access.DefinitionKind(o.Kind)
+	if record, ok := snap.Records(kind.RecordKind()).Get(kind.RecordName(o.Name)); ok {
 		return headerOf(record).ETag()
 	}
 	tag, _ := snap.ETag(catalog.Address{Name: o.Name})

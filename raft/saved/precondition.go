@@ -19,8 +19,8 @@ type Precondition struct {
 	Version uint64 // unless 0, the version that is replaced if there is any
 }
 
-// check takes the zero Header if nothing is stored.
-func (p Precondition) check(stored Header, what string) error {
+// CheckHeader takes the zero Header if nothing is stored.
+func (p Precondition) CheckHeader(stored Header, what string) error {
 	exists := stored.ID != ""
 	if exists && p.Version != 0 && p.Version != stored.Version {
 		return catalog.ErrDefinitionChanged(what)

@@ -147,7 +147,7 @@ func ManagesInbox(c permit.Caller, v inbox.View) bool {
 // quote cells. A sender sees its own files, and the inbox only if there are any.
 func Inbox(c permit.Caller, v inbox.View, objects []inbox.Object) (_ inbox.View, _ []inbox.Object, visible bool) {
 	if c.Excludes(v.Table) { // operators still see whether it is stuck
-		counts := inbox.View{Name: v.Name, LastScan: v.LastScan, Loaded: v.Loaded, Retry: v.Retry, Dead: v.Dead}
+		counts := inbox.View{Name: v.Name, State: v.State, LastScan: v.LastScan, Counts: v.Counts}
 		return counts, nil, c.Can(access.Operate) == nil
 	}
 
@@ -162,12 +162,8 @@ func Inbox(c permit.Caller, v inbox.View, objects []inbox.Object) (_ inbox.View,
 	}
 
 	objects = slices.DeleteFunc(objects, func(o inbox.Object) bool { return !sees(o.Source) })
-	count := map[string]int{}
-	for _, o := range objects {
-		count[o.State]++
-	}
 	return inbox.View{
 		Name: v.Name, Spec: inbox.Spec{Table: v.Table, Pattern: v.Pattern}, LastScan: v.LastScan,
-		Loaded: count[inbox.Loaded], Retry: count[inbox.Retry], Dead: count[inbox.Dead],
+		State: v.State, Counts: inbox.Count(objects),
 	}, objects, len(objects) > 0
 }

@@ -12,12 +12,14 @@ import (
 )
 
 type watchedInbox struct {
-	Name string `json:"name"`
+	Name  string `json:"name"`
+	Owner string `json:"owner,omitempty"`
 	inbox.Spec
+	Paused bool `json:"paused,omitempty"`
 }
 
 func readInboxes(ctx context.Context, c *cluster, into set) error {
-	// Each node keeps its own inboxes.
+	// Below format level 4, each node keeps its own inboxes.
 	var page api.Page[watchedInbox]
 	if err := c.call(ctx, http.MethodGet, fmt.Sprint("/v1/inboxes?limit=", api.MaxPageSize), nil, &page); err != nil {
 		return err
@@ -26,6 +28,7 @@ func readInboxes(ctx context.Context, c *cluster, into set) error {
 		c.warnf("the inboxes of these unreachable nodes are unknown: %s", strings.Join(page.Unreachable, ", "))
 	}
 	for _, b := range page.Items {
+		b.Owner = c.ownerOf("inbox", b.Name)
 		into.add(&b)
 	}
 	return nil
@@ -42,16 +45,23 @@ func (b *watchedInbox) check(ctx context.Context, c *cluster, _ definition) erro
 	return c.needRoot(ctx, "inbox-roots", b.Location)
 }
 
-func (b *watchedInbox) put(ctx context.Context, c *cluster, _ definition) error {
+func (b *watchedInbox) put(ctx context.Context, c *cluster, old definition) error {
+	path := forOwner(route("inboxes", b.Name), b.Owner)
+	body := struct {
+		inbox.Spec
+		Paused *bool `json:"paused,omitempty"`
+	}{Spec: b.Spec}
+	if was, ok := old.(*watchedInbox); b.Paused || ok && was.Paused { // earlier releases refuse the member
+		body.Paused = &b.Paused
+	}
 	if c.outside == nil {
-		return c.put(ctx, route("inboxes", b.Name), b.Spec)
+		return c.put(ctx, path, body)
 	}
 
 	// The scratch node checks the rest of it on an empty directory.
 	root, err := c.setting(ctx, "inbox-roots")
-	standIn := b.Spec
-	standIn.Location = "file://" + root
-	if err := cmp.Or(err, c.put(ctx, route("inboxes", b.Name), standIn)); err != nil {
+	body.Location = "file://" + root
+	if err := cmp.Or(err, c.put(ctx, path, body)); err != nil {
 		return err
 	}
 	c.outside.add(b)

@@ -112,7 +112,7 @@ downloads: mariadb chromium drivers $(RIVALS) $(GARAGE)
 mariadb:
 	.ci/apt-install mariadb-server-core mariadb-client
 
-RELEASES ?= 4f39800
+RELEASES ?= c01a61c
 releases: $(RELEASES:%=.tools/releases/%/assay)
 
 # Built like the tests, so that the Go cache has most dependencies.
@@ -124,9 +124,9 @@ releases: $(RELEASES:%=.tools/releases/%/assay)
 upgrade-test: releases ## build the last release from git, and upgrade three of its nodes under load, with users
 	$(FULLTEST) -timeout 20m -run '^TestUpgrade' ./cmd/assay
 
-release-check: ## what does not fit CI: every test at full size, Superset, Spark, Trino, the first release, deployments, fuzzing and make soak; takes hours
+release-check: ## what does not fit CI: every test at full size, Superset, Spark, Trino, the older releases, deployments, fuzzing and make soak; takes hours
 	mkdir -p .tools && sed '/\[release-check]/,/^$$/d' .ci/allowed-skips > .tools/release-skips
-	$(SUBMAKE) STRICT=1 SKIPS=.tools/release-skips RELEASES='dd5cbab 4f39800' tools upgrade-test clients engines deploy-test
+	$(SUBMAKE) STRICT=1 SKIPS=.tools/release-skips RELEASES='dd5cbab 4f39800 c01a61c' tools upgrade-test clients engines deploy-test
 	$(SUBMAKE) STRICT=1 integration race
 	$(SUBMAKE) fuzz soak
 

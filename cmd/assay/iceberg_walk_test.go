@@ -212,8 +212,8 @@ func TestIcebergCatalogFollowsAWalk(t *testing.T) {
 	mentions(t, job(t, p.url, "verify"), `"damaged":[]`)
 }
 
-// The view of the last release lacks _source and _period, and so do its segments.
-func TestIcebergViewOfTheLastReleaseMigrates(t *testing.T) {
+// The view of release 4f39800 lacks _source and _period, and so do its segments.
+func TestUpgradeMigratesTheIcebergView(t *testing.T) {
 	t.Parallel()
 	old, data := release{commit: "4f39800"}.binary(t), filepath.Join(t.TempDir(), "data")
 	b := &bucket{t: t, p: serve(t, old, data, "--compact", "off")}

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/assaydb/assay/node/admin"
 	"github.com/assaydb/assay/raft/catalog"
@@ -24,7 +25,9 @@ type release struct {
 
 // releases lists the releases, oldest first.
 func releases() []release {
-	return []release{{"dd5cbab", catalog.LevelBase}, {"4f39800", catalog.LevelUsers}}
+	return []release{
+		{"dd5cbab", catalog.LevelBase}, {"4f39800", catalog.LevelUsers}, {"c01a61c", catalog.LevelFailClosed},
+	}
 }
 
 func (r release) path(extension string) string { return "testdata/releases/" + r.commit + extension }
@@ -48,6 +51,9 @@ func (r release) unpack(t *testing.T) (data string, answers []exchange) {
 	defer archive.Close()
 	data = filepath.Join(t.TempDir(), "data")
 	noError(t, os.CopyFS(data, archive))
+	if r.hasInbox() {
+		relocateSampleInbox(t, data)
+	}
 
 	text, err := os.ReadFile(r.path(".json"))
 	noError(t, err)
@@ -71,7 +77,8 @@ type sampleNode struct {
 func (r release) serve(t *testing.T, bin, data string) *sampleNode {
 	t.Helper()
 	n := &sampleNode{t: t}
-	n.process = serve(t, bin, data, "--retain-history", "876000h", "--backup-every", "876000h", "--compact", "off")
+	n.process = serve(t, bin, data, "--retain-history", "876000h", "--backup-every", "876000h", "--compact", "off",
+		"--inbox-roots", os.TempDir())
 	if r.level >= catalog.LevelUsers {
 		n.admin = "root"
 	}
@@ -109,6 +116,20 @@ func (n *sampleNode) must(request string) string {
 		n.t.Fatalf("%.200s: %d %s", request, got.Status, got.Body)
 	}
 	return got.Body
+}
+
+// await repeats the administrator's request until the response contains want.
+func (n *sampleNode) await(request, want string) {
+	n.t.Helper()
+	for deadline := time.Now().Add(time.Minute); ; time.Sleep(100 * time.Millisecond) {
+		got := n.ask(n.admin, request)
+		if strings.Contains(got.Body, want) {
+			return
+		}
+		if time.Now().After(deadline) {
+			n.t.Fatalf("%s: %d %s\nwant %s", request, got.Status, got.Body, want)
+		}
+	}
 }
 
 func (n *sampleNode) wantLevel(want catalog.Level) {
@@ -179,6 +200,31 @@ func (n *sampleNode) workAsUsual() []exchange {
 	return answers
 }
 
+// workAtLevel3 saves what release c01a61c can save, and returns answers that show the changes.
+func (n *sampleNode) workAtLevel3(data string) (answers []exchange) {
+	n.t.Helper()
+	n.must(askCSV + "CREATE OR REPLACE FUNCTION twice(x) RETURN x + x")
+	n.must(askCSV + "CREATE OR REPLACE TABLE second_name AS SELECT 2 AS a")
+	n.must(askCSV + "RENAME TABLE second_name TO third_name")
+	n.must(`PUT /v1/endpoints/counts {"sql":"SELECT twice(a) AS n FROM third_name","run_as":"owner"}`)
+	n.must(`PUT /v1/schedules/weekly {"cron":"0 7 * * MON","sql":"SELECT 2","paused":true}`)
+	n.must(`PUT /v1/dashboards/page {"title":"Notes","cards":[{"text":"None"}]}`)
+
+	n.must(putSampleInbox(data))
+	dropSample(n.t, data, "H4/2025-01.csv", "n\n8\n")
+	n.await("GET /v1/inboxes/drop", `"loaded":3`)
+	for _, request := range []string{
+		askCSV + "SELECT twice(a) FROM third_name", askCSV + "SELECT SUM(n) FROM dropped_off", askSampleObjects,
+	} {
+		answers = append(answers, exchange{n.admin, request, http.StatusOK, n.must(request)})
+	}
+	for _, path := range []string{"endpoints/counts", "schedules/weekly", "dashboards/page"} {
+		named := `{"name":"` + filepath.Base(path) + `"}`
+		answers = append(answers, exchange{n.admin, "GET /v1/" + path, http.StatusOK, named})
+	}
+	return answers
+}
+
 // TestReleaseData opens a whole data directory of each release, works with it, upgrades it and restores its backup.
 func TestReleaseData(t *testing.T) {
 	t.Parallel()
@@ -199,17 +245,27 @@ func TestReleaseData(t *testing.T) {
 			}
 
 			changed := n.workAsUsual()
+			if r.hasInbox() {
+				changed = append(changed, n.workAtLevel3(data)...)
+			}
 			n.wantLevel(r.level)
 			n.must("POST /v1/cluster/upgrade")
 			n.kill()
 			n = r.serve(t, bin, data)
 			n.wantLevel(catalog.MaxLevel)
 			n.wantAnswers(changed)
+			if r.hasInbox() {
+				n.wantInboxMigrated(data)
+			}
 			n.stop()
 
 			restored := filepath.Join(t.TempDir(), "restored")
 			restore := exec.Command(bin, "restore", "--from", "file://"+data+"/mirror", "--data", restored,
 				"--backup", "latest")
+			if r.hasInbox() { // the newest inbox would bring its level along
+				restore.Args = append(restore.Args, "--old-access")
+				answers = slices.DeleteFunc(answers, func(e exchange) bool { return e.Request == askSampleObjects })
+			}
 			if out, err := restore.CombinedOutput(); err != nil {
 				t.Fatalf("restore: %v: %s", err, out)
 			}

@@ -9,6 +9,8 @@ import (
 	"fmt"
 	"net/http"
 	"os"
+	"os/exec"
+	"slices"
 	"strings"
 	"testing"
 
@@ -45,6 +47,12 @@ func (r release) record(t *testing.T) {
 		for _, user := range []string{"", "clerk", "researcher", "locked"} {
 			answers = append(answers, n.ask(user, "GET /v1/users"), n.ask(user, askCSV+"SELECT MIN(ward) FROM labs"),
 				n.ask(user, askCSV+"SELECT test, COUNT(*), MIN(patient), MIN(born) FROM labs GROUP BY 1 ORDER BY 1"))
+		}
+	}
+	if r.level >= catalog.LevelFailClosed {
+		questions = slices.Concat(questions, n.fillPlatform(), n.fillInbox(data))
+		for _, query := range []string{"COUNT(*), MIN(patient) FROM results", "* FROM volume", "1 FROM labs"} {
+			answers = append(answers, n.ask("member", askCSV+"SELECT "+query))
 		}
 	}
 	for _, request := range questions {
@@ -131,5 +139,74 @@ func (n *sampleNode) fillUsers() []string {
 	return []string{
 		"GET /v1/users", "GET /v1/roles/study", "GET /v1/policies", "GET /v1/masks", "GET /v1/limits", "GET /v1/saved",
 		askCSV + "SELECT action, object FROM assay.audit WHERE action LIKE '%mask%' ORDER BY 1, 2",
+	}
+}
+
+// fillPlatform uses what catalog.LevelFailClosed adds, and returns requests that read it.
+func (n *sampleNode) fillPlatform() []string {
+	var credential struct{ Token string }
+	noError(n.t, json.Unmarshal([]byte(n.must(`POST /v1/tokens {"name":"sample"}`)), &credential))
+	run := func(line string) {
+		cmd := exec.Command(n.cmd.Path, strings.Fields(line)...)
+		cmd.Env = append(os.Environ(), "ASSAY_URL="+n.url, "ASSAY_TOKEN="+credential.Token)
+		if out, err := cmd.CombinedOutput(); err != nil {
+			n.t.Fatalf("assay %s: %v: %s", line, err, out)
+		}
+	}
+
+	n.must(askCSV + "CREATE TABLE results (patient VARCHAR, test VARCHAR, value DECIMAL(9,2), unit VARCHAR)")
+	n.must(askCSV + "ALTER TABLE results SET SUBJECT (patient) PER SOURCE")
+	for month := 1; month <= 2; month++ {
+		csv := "patient,test,value,unit\n"
+		for i := range 30 {
+			csv += fmt.Sprintf("N%05d,GLU,%d.%d,mg/dL\n", i, 80+i%5, month)
+		}
+		n.must(fmt.Sprintf("PUT /v1/tables/results/load?source=H1&period=2025-%02d %s", month, csv))
+	}
+	for i := range 5 {
+		run(fmt.Sprint("source add H", i+1))
+	}
+	run("measure set results")
+	run("measure standardize results")
+	run("measure map results --test GLU --unit mg/dL --code glucose --standard-unit mmol/L --factor 0.05551")
+	run("erase N00007 --source H1 --yes")
+	run("table unpublish results")
+
+	n.must(`PUT /v1/tables/results/units {"value":"mg/dL"}`)
+	n.must(`PUT /v1/tables/results/checks {"on_breach":"hold"}`)
+	n.must(`PUT /v1/tables/results/expectations {"sources":["H1"],"due_day":10,` +
+		`"periods":{"from":"2025-01","to":"2025-02"}}`)
+	n.must(`PUT /v1/endpoints/counts {"sql":"SELECT COUNT(*) AS n FROM results","run_as":"owner"}`)
+	n.must(`PUT /v1/schedules/weekly {"cron":"0 6 * * MON","sql":"SELECT 1","paused":true}`)
+	n.must(`PUT /v1/dashboards/page {"title":"Glucose","cards":[{"title":"N","sql":"SELECT COUNT(*) FROM results"}]}`)
+	for _, statement := range []string{
+		"CREATE DATABASE lists WITH MAX_STORAGE_BYTES '1GB'",
+		"CREATE REFERENCE TABLE lists.optout (patient VARCHAR)",
+		"INSERT INTO lists.optout VALUES ('N00001')",
+		"CREATE ROLE trial WITH MAX_SCAN_BYTES_PER_DAY '1GB'",
+		"CREATE USER member IDENTIFIED BY '" + samplePassword + "'",
+		"GRANT trial TO member VALID UNTIL '2199-01-01'",
+		"GRANT SELECT ON results TO trial",
+		"CREATE ROW POLICY optout ON results AS RESTRICTIVE TO trial USING (patient NOT IN TABLE lists.optout)",
+		"CREATE MASK trial ON results (patient) TO trial USING HASH('trial')",
+		"CREATE SQL SECURITY DEFINER VIEW volume AS SELECT COUNT(*) AS n FROM results",
+		"GRANT SELECT ON volume TO trial",
+		"GRANT EXECUTE ON ENDPOINT counts TO trial",
+		"CREATE FUNCTION twice(x) RETURN x * 2",
+		"CREATE MATERIALIZED VIEW by_month AS SELECT _period, COUNT(*) AS n FROM results GROUP BY 1",
+		"CREATE RELEASE tested AS SELECT _period, COUNT(DISTINCT patient) AS n FROM results GROUP BY _period",
+		"CREATE TABLE first_name AS SELECT 1 AS a",
+		"RENAME TABLE first_name TO second_name",
+	} {
+		n.must(askCSV + statement)
+	}
+	run("dashboard share page trial")
+
+	return []string{
+		askCSV + "SELECT COUNT(*), COUNT(DISTINCT patient), SUM(value) FROM results",
+		askCSV + "SELECT * FROM by_month ORDER BY 1", askCSV + "SELECT * FROM tested ORDER BY 1",
+		askCSV + "SELECT twice(a) FROM second_name", askCSV + "SHOW DATABASES", askCSV + "SHOW GRANTS FOR trial",
+		"GET /v1/tables/results/units", "GET /v1/tables/results/checks", "GET /v1/tables/results/measure",
+		"GET /v1/endpoints/counts", "GET /v1/schedules/weekly", "GET /v1/dashboards/page",
 	}
 }

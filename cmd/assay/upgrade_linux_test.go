@@ -34,6 +34,14 @@ func (f *fleet) signInAs(token string) {
 	}
 }
 
+// refusal is what the release says about a directory of a later format level.
+func (r release) refusal() string {
+	if r.level < catalog.LevelFailClosed {
+		return "only a newer release"
+	}
+	return "upgrade this node"
+}
+
 func wantShutOut(t *testing.T, err error, message string) {
 	t.Helper()
 	if err == nil || !strings.Contains(err.Error(), message) {
@@ -91,7 +99,7 @@ func TestUpgradeUnderLoad(t *testing.T) {
 	step(n1)
 	restart(n2, f.bin)
 	step(n3)
-	for _, m := range []*member{n1, n3} {
+	for _, m := range []*member{n1, n2} {
 		if out, err := f.try("cluster", "upgrade", "--url", m.url); err == nil || !strings.Contains(out, "older release") {
 			f.fail("upgrade through %s while n3 is old: %v: %s", m.id, err, out)
 		}
@@ -115,10 +123,10 @@ func TestUpgradeUnderLoad(t *testing.T) {
 
 	n1.p.stop()
 	n1.bin = old
-	wantShutOut(t, n1.launch(), "only a newer release")
+	wantShutOut(t, n1.launch(), lastRelease().refusal())
 	marked := n1.data
 	for _, n1.data = range []string{unmarked, t.TempDir()} { // it missed the raise; it is a new node
-		wantShutOut(t, n1.launch(), "too old for this cluster")
+		wantShutOut(t, n1.launch(), "format level") // the cluster refuses it, or it stops at the raise in the log
 	}
 	n1.data = marked
 	restart(n1, f.bin)
@@ -135,9 +143,9 @@ func TestUpgradeOfMixedFounders(t *testing.T) {
 	f.wantLevel(lastRelease().level)
 }
 
-// Most segments are only on nodes of the last release, which cannot run a table function. The new node must do it.
+// Most segments are only on nodes of release 4f39800, which cannot run a table function. The new node must do it.
 func TestUpgradeKeepsTableFunctionsFromOldNodes(t *testing.T) {
-	old := lastRelease().binary(t)
+	old := release{commit: "4f39800"}.binary(t)
 	t.Parallel()
 	f := newFleet(t, 3, site{release: old, flags: []string{"--replicas", "1"}})
 	f.run("sql", "-c", "CREATE TABLE stays (nights INT)")
@@ -168,12 +176,23 @@ func TestUpgradeCanBeUndone(t *testing.T) {
 					askCSV+"CREATE USER root IDENTIFIED BY '"+samplePassword+"' DEFAULT ROLE administrator")
 			}
 
+			if r.hasInbox() {
+				raises = append(raises, "POST /v1/inboxes/drop/pause")
+			}
+
 			for _, raise := range raises {
 				data, _ := r.unpack(t)
 				n := r.serve(t, bin, data)
 				changed := n.workAsUsual()
+				if r.hasInbox() {
+					changed = append(changed, n.workAtLevel3(data)...)
+				}
+				n.wantLevel(r.level)
 				n.stop()
 				n = r.serve(t, old, data)
+				if r.hasInbox() {
+					n.await("GET /v1/inboxes/drop", "last_scan")
+				}
 				n.wantAnswers(changed)
 				n.stop()
 
@@ -181,7 +200,7 @@ func TestUpgradeCanBeUndone(t *testing.T) {
 				n.must(raise)
 				n.kill()
 				_, err := launch(t, old, data)
-				wantShutOut(t, err, "only a newer release")
+				wantShutOut(t, err, r.refusal())
 			}
 		})
 	}

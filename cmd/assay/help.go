@@ -18,7 +18,7 @@ var helpSections = []struct{ title, commands string }{
 	{"Deliver files", "load sniff pseudonym delivery inbox job"},
 	{"Query", "sql dashboard endpoint schedule usage"},
 	{"Look after tables and hospitals", "table source coverage measure erase erasure export apply"},
-	{"Control access", "user token session limit audit"},
+	{"Control access", "user owner token session limit audit"},
 	{"Operate a cluster", "cluster node raft cert doctor backup restore verify repair rebalance"},
 	{"Other", "bench version help completion"},
 }

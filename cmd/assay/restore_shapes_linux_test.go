@@ -6,6 +6,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/assaydb/assay/http/api"
 )
 
 func (c *restorable) loadPeople(tables ...string) {
@@ -192,7 +194,39 @@ func TestRestoreLosesNoRowAndDrawsNoPeriodTwice(t *testing.T) {
 	c.await("SELECT * FROM monthly ORDER BY 1", "_period,n 2025-01,40 2025-02,40")
 	expectListed(t, c.ask("root", "GET /v1/schedules/purge"), `"state":"paused"`)
 	expectListed(t, c.run("table", "lifecycle", "labs"), "retention waits")
+	expectListed(t, c.run("cluster", "status"), "retire nothing since the restore of a backup: labs")
 	c.expect("root", "SELECT COUNT(*) AS n FROM labs", "n 80")
 	c.follow(report, "assay table lifecycle")
 	c.await("SELECT COUNT(*) AS n FROM labs", "n 40")
+}
+
+func TestRestoredValuesKeepTheirUnits(t *testing.T) {
+	t.Parallel()
+	c := newRestorable(t)
+	c.loadPeople("converted", "rebuilt")
+	const units, measure = `/units {"born":"a","value":"mmol/L"}`, `/measure {"test":"patient","value":"value"}`
+	c.do("PUT /v1/tables/converted"+units, "PUT /v1/tables/rebuilt"+units, "assay backup create --wait",
+		"UPDATE converted SET value = value * 18", "ALTER TABLE converted DROP COLUMN born",
+		"CREATE OR REPLACE TABLE rebuilt AS SELECT value * 18 AS value, patient FROM rebuilt")
+	for _, table := range []string{"converted", "rebuilt"} {
+		c.do("PUT /v1/tables/"+table+`/units {"value":"mg/dL"}`, "PUT /v1/tables/"+table+measure)
+	}
+
+	c.restore(t, c.mirror)
+	for _, table := range []string{"converted", "rebuilt"} {
+		expectListed(t, c.ask("root", "GET /v1/tables/"+table+"/units"), `"born":"a","value":"mmol/L"`)
+		expectListed(t, c.ask("root", "GET /v1/tables/"+table+"/measure"), `"test":"patient","value":"value"`)
+	}
+}
+
+// assay apply prunes a column and then its mask.
+func TestDroppedColumnStaysHiddenInThePast(t *testing.T) {
+	t.Parallel()
+	c := newRestorable(t, "ada DEFAULT ROLE analyst")
+	c.loadPeople("labs")
+	c.do("CREATE MASK ON labs (born) USING NULL")
+	past := "POST /v1/sql?format=csv&at=" + c.sql("SELECT 1").header.Get(api.CatalogIndexHeader)
+	c.do("DELETE /v1/tables/labs/columns/born", "DROP MASK ON labs (born)")
+	c.expect("ada", past+" SELECT * FROM labs ORDER BY 1", "patient,value P1,5 P2,7")
+	c.expect("root", past+" SELECT * FROM labs ORDER BY 1", wholePeople)
 }

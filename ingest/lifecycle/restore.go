@@ -37,3 +37,13 @@ func (r *Report) ConfirmFlags() string {
 	}
 	return flags
 }
+
+// UnconfirmedIn names the tables whose retention waits since a restore.
+func UnconfirmedIn(snap *catalog.Snapshot) (names []string) {
+	for _, t := range snap.Tables() {
+		if r, _ := Of(snap, t.ID); r.Unconfirmed != nil {
+			names = append(names, t.Name)
+		}
+	}
+	return names
+}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/ingest/inbox"
+	"github.com/assaydb/assay/ingest/lifecycle"
 	"github.com/assaydb/assay/node/repair"
 	"github.com/assaydb/assay/node/schedule"
 	"github.com/assaydb/assay/raft/catalog"
@@ -67,7 +68,7 @@ type Cluster struct {
 
 	Failing []schedule.Failing `json:"failing,omitempty"` // schedules and materialized views
 
-	waitingInboxes []string
+	waitingInboxes, waitingRetention []string
 
 	standalone bool     // this node cannot have peers
 	hasUsers   bool     // so that queries are logged
@@ -97,7 +98,8 @@ func (a *Admin) Cluster(ctx context.Context) *Cluster {
 		Diverged:     st.Diverged,
 		Failing:      schedule.FailingIn(view),
 
-		waitingInboxes: inbox.WaitingIn(view),
+		waitingInboxes:   inbox.WaitingIn(view),
+		waitingRetention: lifecycle.UnconfirmedIn(view),
 	}
 	for _, n := range c.Members {
 		if n.Report == nil {

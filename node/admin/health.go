@@ -78,7 +78,7 @@ func (c *Cluster) check() {
 	c.checkReplicas()
 	c.checkMirror()
 	c.checkBackground()
-	c.checkInboxes()
+	c.checkWaiting()
 	c.checkSchedules()
 	c.checkVersions()
 }
@@ -273,10 +273,14 @@ func (c *Cluster) checkVersions() {
 	}
 }
 
-// checkInboxes reminds the operator of a decision. The cluster is healthy, or no script could wait for a restore's end.
-func (c *Cluster) checkInboxes() {
+// checkWaiting reminds the operator of a decision. The cluster is healthy, or no script could wait for a restore's end.
+func (c *Cluster) checkWaiting() {
 	if len(c.waitingInboxes) > 0 {
 		c.add(healthy, "", "see their files with assay inbox waiting NAME, then run assay inbox resume NAME",
 			"these inboxes load nothing since the restore of a backup: %s", strings.Join(c.waitingInboxes, ", "))
+	}
+	if len(c.waitingRetention) > 0 {
+		c.add(healthy, "", "assay table lifecycle NAME shows what would go, and how to confirm it",
+			"these tables retire nothing since the restore of a backup: %s", strings.Join(c.waitingRetention, ", "))
 	}
 }

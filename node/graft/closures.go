@@ -42,11 +42,7 @@ func describeClosure(c access.Closure) string {
 // noteChangedRows points out a table that may have been cleaned before it was shared. Only its steward knows whether
 // the statement was the cleaning, or the accident that the restore is to undo.
 func (p *plan) noteChangedRows(shape access.OlderShape) {
-	isUndone := func(c catalog.Change) bool {
-		_, inBackup := p.backup.Change(c.ID)
-		return !inBackup && !c.IsFinal() && c.Reverted == 0
-	}
-	if !slices.ContainsFunc(p.newest.Changes(shape.Now.ID), isUndone) {
+	if len(p.undoneChanges(shape.Now.ID)) == 0 {
 		return
 	}
 	if gaining, _ := p.rights.Readers(shape); len(gaining) > 0 {
@@ -54,4 +50,12 @@ func (p *plan) noteChangedRows(shape access.OlderShape) {
 			"deleted or updated rows are back, and it has later readers: "+listSome(gaining),
 			"if they must not see those rows, repeat the statements before you let them in")
 	}
+}
+
+// undoneChanges returns the DELETEs and UPDATEs of a table that the restore takes back.
+func (p *plan) undoneChanges(table uint32) []catalog.Change {
+	return slices.DeleteFunc(p.newest.Changes(table), func(c catalog.Change) bool {
+		_, inBackup := p.backup.Change(c.ID)
+		return inBackup || c.IsFinal() || c.Reverted != 0
+	})
 }

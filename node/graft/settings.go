@@ -2,13 +2,16 @@ package graft
 
 import (
 	"cmp"
+	"encoding/json"
 	"maps"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/assaydb/assay/ingest/lifecycle"
 	"github.com/assaydb/assay/node/mirror/lakeview"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/settings"
 	"github.com/assaydb/assay/storage/plural"
 )
 
@@ -33,14 +36,19 @@ func (p *plan) takeSettings(t *restoredTable) {
 			maps.Copy(is, was)
 		}
 		if t.rules != nil {
-			maps.Copy(is, documentsOf(p.newest, k, t.rules.ID))
+			for _, d := range p.newest.Documents(k.Name, t.rules.ID) {
+				is[d.Name] = p.fit(d, t)
+			}
 		}
 
-		if k.Name == catalog.LifecycleKind {
+		switch k.Name {
+		case catalog.LifecycleKind:
 			is[""] = p.lifecycleOf(t, was[""])
+		case catalog.UnitsKind:
+			is[""] = p.unitsOf(t, was[""], is[""])
 		}
 		if k.Name == catalog.PublicationKind && is[""] == "" && p.mustUnpublish(t) {
-			p.putDocument(k.Name, t.def.ID, "", lakeview.Unpublished)
+			p.graft.Documents = append(p.graft.Documents, settings.Unpublished(t.def.ID))
 			p.noteTable(t.def, Closed, "unpublished, so other engines do not see it", "assay table publish "+t.def.Name)
 			continue
 		}
@@ -53,6 +61,45 @@ func (p *plan) takeSettings(t *restoredTable) {
 			}
 		}
 	}
+}
+
+// fit returns the body of a newest setting for the restored columns.
+func (p *plan) fit(d catalog.Document, t *restoredTable) string {
+	if t.rules.ID == t.def.ID && slices.Equal(t.rules.Columns, t.def.Columns) {
+		return d.Body
+	}
+	d, lost := settings.Rewrite(d, t.rules, t.def)
+	for _, part := range lost {
+		p.noteTable(t.def, Waiting, part+" does not fit the restored columns", "set it again")
+	}
+	return d.Body
+}
+
+// unitsOf keeps the backup's unit where the newest may describe other values: for a column that was dropped, or that a
+// later statement may have converted.
+func (p *plan) unitsOf(t *restoredTable, was, is string) string {
+	old, units := map[string]string{}, map[string]string{}
+	_ = json.Unmarshal([]byte(was), &old) // both may be empty
+	_ = json.Unmarshal([]byte(is), &units)
+
+	for i, c := range t.then.Columns {
+		name, unit := t.def.Columns[i].Name, old[c.Name]
+		if unit == "" || unit == units[name] {
+			continue
+		}
+		converts := func(change catalog.Change) bool {
+			text := strings.ToLower(change.Statement)
+			names := strings.Contains(text, strings.ToLower(c.Name)) || strings.Contains(text, strings.ToLower(name))
+			return change.Kind == "update" && names
+		}
+		if t.dropped || slices.Contains(t.columns, c.ID) || slices.ContainsFunc(p.undoneChanges(t.def.ID), converts) {
+			units[name] = unit
+			text, _ := json.Marshal(units) // strings always encode
+			is = string(text)
+			p.note(Note{"unit", t.def.Name + "." + name, Returned, "the restored values are in " + unit, ""})
+		}
+	}
+	return is
 }
 
 // mustUnpublish reports whether other engines would get what was taken from them, or what they never had. They obey no

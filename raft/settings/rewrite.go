@@ -129,7 +129,7 @@ func rewriteMeasure(m *Move, roles object) (lost []string) {
 		case ok && m.replaces():
 			setMember(roles, role, []uint32{next.ID})
 		case ok && !slices.Contains(ids, next.ID):
-			setMember(roles, role, []uint32{next.ID}) // the later IDs will be given out again
+			setMember(roles, role, []uint32{next.ID})
 		case !ok && m.goesBack():
 			setMember(roles, role, slices.DeleteFunc(ids, func(id uint32) bool { return id >= m.To.NextColumn }))
 		}

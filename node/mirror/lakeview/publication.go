@@ -13,9 +13,6 @@ import (
 // PublicationKind is the kind of the document that a table has while it is not published.
 const PublicationKind = "publication"
 
-// Unpublished is the body of the document that a table has while it is not published.
-const Unpublished = settings.UnpublishedBody
-
 // IsPublished reports whether a table belongs in the view.
 func IsPublished(snap *catalog.Snapshot, t *schema.Table) bool {
 	return !settings.IsUnpublished(snap, t.ID) && !t.IsAttached()

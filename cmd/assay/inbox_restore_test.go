@@ -194,3 +194,16 @@ func TestInboxOfADrillOrAReplacedClusterIsHeld(t *testing.T) {
 	s.want(`"loaded":2,"retry":0,"dead":0,"waiting":0,"withdrawn":1`, 101)
 	s.serve(s.data).await("GET /v1/inboxes/drop", `"state":"held"`)
 }
+
+func TestInboxWaitsForItsRenamedTable(t *testing.T) {
+	t.Parallel()
+	s := newInboxSite(t)
+	s.drop(0)
+	s.want(`"loaded":1`, 1)
+	s.must(askCSV + "ALTER TABLE dropped_off SET SUBJECT (n)")
+	s.must(askCSV + "RENAME TABLE dropped_off TO elsewhere")
+	s.await("GET /v1/inboxes/drop", "was renamed")
+	s.drop(1)
+	s.must(askCSV + "RENAME TABLE elsewhere TO dropped_off")
+	s.want(`"loaded":2`, 11)
+}

@@ -2,11 +2,15 @@ package inbox
 
 import (
 	"context"
+	"slices"
+	"strings"
 	"sync"
 	"time"
 
+	"github.com/assaydb/assay/raft/settings"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/loop"
+	"github.com/assaydb/assay/storage/schema"
 )
 
 // poller runs one version of an entry. It scans if the entry names this node, and otherwise waits for its turn.
@@ -169,5 +173,36 @@ func (p *poller) scan(ctx context.Context) (every time.Duration, err error) {
 	if p.waits() {
 		return w.Every(), w.preview(ctx)
 	}
+	if err := p.checkNotRenamed(); err != nil {
+		return w.Every(), err
+	}
 	return w.Every(), w.Scan(ctx)
+}
+
+// checkNotRenamed lets the files wait if the table's protection has left with it for another name. The next file would
+// otherwise create an open table, and bring erased people back.
+func (p *poller) checkNotRenamed() error {
+	store := p.inboxes.cfg.Access
+	snap := store.Catalog().Snapshot()
+	name := snap.TrimDefaultDatabase(p.Body.Table)
+	if _, exists := snap.Table(name); exists {
+		return nil
+	}
+
+	fed := map[uint32]bool{} // since the inbox was saved; former names are kept only as long as history
+	for _, o := range p.progress.all() {
+		if d, ok := snap.Delivery(o.Delivery); ok && d.LoadedAt >= p.UpdatedAt.UnixMicro() {
+			fed[d.Table] = true
+		}
+	}
+	hasName := func(t *schema.Table) bool { return strings.EqualFold(t.Name, name) }
+	for _, t := range snap.Tables() {
+		protected := t.HasSubject() || store.Policy().Protects(t) || settings.IsUnpublished(snap, t.ID)
+		if protected && (fed[t.ID] || slices.ContainsFunc(snap.FormerDefinitions(t.ID), hasName)) {
+			return errs.New(errs.Conflict, "inbox-table-renamed",
+				"the files wait, because table %q was renamed and a new one would lack its protection", name).
+				WithHint("save the inbox with the new name, or create the table")
+		}
+	}
+	return nil
 }

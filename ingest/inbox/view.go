@@ -8,6 +8,7 @@ import (
 
 	"github.com/assaydb/assay/ingest/naming"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/loop"
 )
 
 // namedInBrief is how many files a summary names.
@@ -123,7 +124,11 @@ func (p *poller) objects(listed listing) []Object {
 
 // Objects lists an inbox's objects in a state by key. If state is empty, it lists all that match the pattern.
 func (b *Inboxes) Objects(name, state string) ([]Object, error) {
-	p, err := b.find(name)
+	find := b.find
+	if state == Waiting {
+		find = b.findListed
+	}
+	p, err := find(name)
 	if err != nil {
 		return nil, err
 	}
@@ -146,4 +151,17 @@ func (b *Inboxes) Objects(name, state string) ([]Object, error) {
 		}
 	}
 	return objects, nil
+}
+
+// findListed waits a little for the first listing of an inbox that waits. No files would look like nothing to decide.
+func (b *Inboxes) findListed(name string) (*poller, error) {
+	const patience, pause = 10 * time.Second, 100 * time.Millisecond
+	for began := time.Now(); time.Since(began) < patience && b.ctx.Err() == nil; loop.Sleep(b.ctx, pause) {
+		p, err := b.find(name)
+		if err != nil || !p.waits() || p.view().LastScan != nil {
+			return p, err
+		}
+	}
+	return nil, errs.New(errs.Conflict, "inbox-waiting", "inbox %q has not listed its files yet", name).
+		WithHint("try again; assay inbox list says what holds it")
 }

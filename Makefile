@@ -209,7 +209,7 @@ race-packages:
 lint: $(GOFUMPT) $(GOLANGCI) console-test ## gofumpt, golangci-lint (with vet and staticcheck) and the console's checks
 	@bad=$$(git ls-files '*.go' | xargs $(GOFUMPT) -l); if [ -n "$$bad" ]; then echo "gofumpt would change:"; echo "$$bad"; exit 1; fi
 	$(GOLANGCI) run
-	GOARCH=arm64 $(GO) build $$(git ls-files '*_amd64.go' | sed 's|\(.*\)/.*|./\1|' | sort -u) # their portable twins
+	CGO_ENABLED=0 GOARCH=arm64 $(GO) build $$(git ls-files '*_amd64.go' | sed 's|\(.*\)/.*|./\1|' | sort -u) # their portable twins
 
 fmt: $(GOFUMPT) ## format the code
 	@git ls-files '*.go' | xargs $(GOFUMPT) -w

@@ -66,6 +66,7 @@ func Restore(ctx context.Context, o RestoreOptions) (_ *Restored, err error) {
 			return nil, err
 		}
 		snapshot, r.Backup = backup.SnapshotKey(b.Name), b.Name
+		r.SetAside = b.SetAside
 	}
 	before, err := os.ReadDir(o.Data)
 	created := errors.Is(err, fs.ErrNotExist)
@@ -153,7 +154,7 @@ func (o *RestoreOptions) keepNewest(
 	newest, err := mirror.Latest(ctx, objects, o.AllowGap || o.OldAccess, log)
 	if err == nil {
 		r.Newest = mirror.PositionOf(newest)
-		notes, err = graft.Newest(m, newest, o.OldAccess)
+		notes, err = graft.Newest(m, newest, r.graftOptions())
 	}
 
 	switch {

@@ -34,6 +34,7 @@ type restoration struct {
 	Seen mirror.Sighting `json:"seen"`
 
 	Backup    string          `json:"backup,omitempty"`
+	SetAside  bool            `json:"set_aside,omitempty"`
 	OldAccess bool            `json:"old_access,omitempty"`
 	Newest    mirror.Position `json:"newest"` // the state from which it has its audit log and rules
 
@@ -68,6 +69,10 @@ func (r *restoration) write(data string) error {
 		return fmt.Errorf("mark the data directory as restored: %w", err)
 	}
 	return nil
+}
+
+func (r *restoration) graftOptions() graft.Options {
+	return graft.Options{OldAccess: r.OldAccess, SetAside: r.SetAside}
 }
 
 func (r *restoration) mayTakeOver(location string) bool {
@@ -120,7 +125,7 @@ func (n *Node) catchUpOnRules(ctx context.Context, objects object.Store) error {
 		if mirror.PositionOf(newest) == r.Newest {
 			return nil
 		}
-		notes, err := graft.Newest(m, newest, r.OldAccess)
+		notes, err := graft.Newest(m, newest, r.graftOptions())
 		if err != nil {
 			return err
 		}

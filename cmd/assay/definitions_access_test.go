@@ -48,7 +48,8 @@ func TestApplyNeverOpensData(t *testing.T) {
 					if t.Log("without --prune:", err); err != nil && !strings.Contains(err.Error(), "add --prune") {
 						t.Fatalf("round %d: %v\nfrom\n%s\nto\n%s", round, err, old, files)
 					}
-				} else if err := w.apply(true, 1+rng.IntN(12)); err != nil && !strings.Contains(err.Error(), "cut off") {
+				} else if err := w.apply(true, 1+rng.IntN(12)); err != nil &&
+					!strings.Contains(err.Error(), "cut off") {
 					t.Fatalf("round %d: %v\nfrom\n%s\nto\n%s", round, err, old, files)
 				}
 				if err := w.apply(true, -1); err != nil {
@@ -127,7 +128,8 @@ func randomDefinitions(rng *rand.Rand, choices map[string]int, lake string) stri
 	for _, role := range []string{"a", "b"} {
 		add("kind: role, name: %s, grants: [%s]", role, grants(
 			pick(role+" labs", "", "{right: select, table: labs}", `{right: select, table: "*"}`,
-				"{right: select, table: labs, columns: [id, note]}", "{right: select, table: labs, columns: [id, patient]}"),
+				"{right: select, table: labs, columns: [id, note]}",
+				"{right: select, table: labs, columns: [id, patient]}"),
 			pick(role+" outside", "", "{right: select, table: outside}"),
 			pick(role+" lent", "", "{right: select, table: lent}"),
 			pick(role+" called", "", "{right: execute, endpoint: called}")))
@@ -138,9 +140,10 @@ func randomDefinitions(rng *rand.Rand, choices map[string]int, lake string) stri
 		`{right: manage, table: "*"}]`, pick("own", "N", "S"))
 	for _, user := range applyReaders {
 		if user == "ann" || has(user) {
-			add("kind: user, name: %s, attributes: {site: [%s]}, grants: [%s]", user, pick(user+" site", "N", "S"), grants(
-				pick(user+" a", "", "{role: a}"), pick(user+" b", "", "{role: b}"),
-				pick(user+" analyst", "", "", "{role: analyst}")))
+			add("kind: user, name: %s, attributes: {site: [%s]}, grants: [%s]", user,
+				pick(user+" site", "N", "S"), grants(
+					pick(user+" a", "", "{role: a}"), pick(user+" b", "", "{role: b}"),
+					pick(user+" analyst", "", "", "{role: analyst}")))
 		}
 	}
 	return strings.Join(documents, "\n---\n")
@@ -298,7 +301,8 @@ func (w *applyWorld) read() map[string]bool {
 		}
 		if w.tokens[user] == "" {
 			var made api.Credential
-			if err := w.admin.Call(w.t.Context(), http.MethodPost, "/v1/tokens", map[string]string{"user": user}, &made); err != nil {
+			body := map[string]string{"user": user}
+			if err := w.admin.Call(w.t.Context(), http.MethodPost, "/v1/tokens", body, &made); err != nil {
 				w.t.Error(err)
 			}
 			w.tokens[user] = made.Token

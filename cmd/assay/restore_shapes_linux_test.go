@@ -81,6 +81,7 @@ func TestRestoreClosesOlderShapes(t *testing.T) {
 	c.expect("out", "SELECT * FROM v1", "view-invalid")
 	c.expect("out", "SELECT * FROM v2", "view-invalid")
 	expectListed(t, c.ask("root", "GET /v1/tables/cleaned/publication"), `"published":false`)
+	expectListed(t, c.send(0, "out", "POST /v1/sql", "SELECT * FROM v1").body, "closed_by_restore")
 	c.do("assay export " + t.TempDir())
 
 	c.follow(report, "DROP MASK closed_by_restore ON")
@@ -98,7 +99,7 @@ func TestRestoreTakesListsAndFunctionsOfGrantedQueries(t *testing.T) {
 	c.do("CREATE REFERENCE TABLE declared (patient TEXT)", "CREATE TABLE plain (patient TEXT, why TEXT)",
 		"CREATE TABLE joined (id TEXT)", "CREATE REFERENCE TABLE gone (patient TEXT)",
 		"CREATE FUNCTION shown(p VARCHAR) RETURN p", "CREATE FUNCTION ended(p VARCHAR) RETURN p",
-		"CREATE VIEW inner_view AS SELECT patient FROM labs")
+		"CREATE TABLE anti (id TEXT, why TEXT)", "CREATE VIEW inner_view AS SELECT patient FROM labs")
 	const definer, rows = "SQL SECURITY DEFINER", "SELECT patient FROM labs "
 	views := [][2]string{
 		{definer, rows + "WHERE patient NOT IN (SELECT patient FROM declared)"},
@@ -109,13 +110,15 @@ func TestRestoreTakesListsAndFunctionsOfGrantedQueries(t *testing.T) {
 		{definer, "SELECT ended(patient) AS p FROM labs"},
 		{definer, "SELECT * FROM inner_view"},
 		{"MATERIALIZED", rows + "WHERE patient NOT IN (SELECT patient FROM declared)"},
+		{definer, rows + "LEFT JOIN anti ON id = patient WHERE value > 0 AND id IS NULL"},
 	}
 	for i, v := range views {
 		c.do(fmt.Sprintf("CREATE %s VIEW v%d AS %s", v[0], i, v[1]), fmt.Sprintf("GRANT SELECT ON v%d TO out", i))
 	}
 	c.do("assay backup create --wait", "INSERT INTO declared VALUES ('P1')", "INSERT INTO plain VALUES ('P1', '')",
 		"INSERT INTO joined VALUES ('P1')", "DROP TABLE gone", "DROP FUNCTION ended", "DROP VIEW inner_view",
-		"CREATE OR REPLACE FUNCTION shown(p VARCHAR) RETURN 'hidden'", "REFRESH MATERIALIZED VIEW v7")
+		"CREATE OR REPLACE FUNCTION shown(p VARCHAR) RETURN 'hidden'", "REFRESH MATERIALIZED VIEW v7",
+		"INSERT INTO anti VALUES ('P1', '')")
 
 	newest := map[string]string{}
 	for i := range views {
@@ -229,4 +232,47 @@ func TestDroppedColumnStaysHiddenInThePast(t *testing.T) {
 	c.do("DELETE /v1/tables/labs/columns/born", "DROP MASK ON labs (born)")
 	c.expect("ada", past+" SELECT * FROM labs ORDER BY 1", "patient,value P1,5 P2,7")
 	c.expect("root", past+" SELECT * FROM labs ORDER BY 1", wholePeople)
+}
+
+func TestRestoreBringsBackARegisterWithoutItsConsents(t *testing.T) {
+	t.Parallel()
+	c := newRestorable(t, "ada DEFAULT ROLE analyst", "out")
+	c.loadPeople("labs")
+	c.do("PUT /v1/tables/consent/load id,since\nP1,2020\nP2,2021\n",
+		"CREATE SQL SECURITY DEFINER VIEW v AS SELECT patient FROM labs JOIN consent ON id = patient",
+		"GRANT SELECT ON v TO out", "assay backup create --wait", "DELETE FROM consent WHERE id = 'P1'")
+	report := c.restore(t, c.mirror)
+	c.expect("ada", "SELECT id FROM consent ORDER BY 1", "id P1 P2")
+	c.expect("out", "SELECT * FROM v", "view-invalid")
+	c.follow(report, "DROP ROW POLICY")
+	c.expect("out", "SELECT * FROM v ORDER BY 1", "patient P1 P2")
+}
+
+func TestRestoreKeepsMasksAndErasuresOfRemadeColumns(t *testing.T) {
+	t.Parallel()
+	c := newRestorable(t, "ada DEFAULT ROLE analyst")
+	c.loadPeople("retyped", "masked", "erased")
+	c.do("assay backup create --wait",
+		"ALTER TABLE retyped MODIFY COLUMN born VARCHAR", "ALTER TABLE retyped RENAME COLUMN born TO id",
+		"CREATE OR REPLACE TABLE masked AS SELECT patient AS id, value FROM masked",
+		"CREATE OR REPLACE TABLE erased AS SELECT born AS id, value FROM erased",
+		"CREATE MASK ON retyped (id) USING NULL", "CREATE MASK ON masked (id) USING NULL",
+		"ALTER TABLE retyped SET SUBJECT (id)", "ALTER TABLE erased SET SUBJECT (id)", "assay erase 1961 --yes")
+	expectListed(t, c.restore(t, c.mirror), "ALTER TABLE erased SET SUBJECT")
+	c.expect("ada", "SELECT * FROM retyped", "patient,id,value P2,,7")
+	c.expect("ada", "SELECT * FROM masked ORDER BY 1", "value,id 5, 7,")
+	c.expect("ada", "SELECT * FROM erased", "access-denied")
+}
+
+func TestUndoingARestoreRepeatsASwap(t *testing.T) {
+	t.Parallel()
+	c := newRestorable(t, "out")
+	c.loadPeople("labs")
+	c.do("assay backup create --wait", "CREATE TABLE mended AS SELECT value * 10 AS value FROM labs",
+		"RENAME TABLE labs TO former, mended TO labs", "GRANT SELECT ON labs TO out")
+	c.restore(t, c.mirror)
+	c.expect("out", "SELECT * FROM labs", "unknown-table")
+	c.restore(t, c.mirror, "--backup", regexp.MustCompile(`\S+-set-aside`).FindString(c.run("backup", "list")))
+	c.expect("out", "SELECT * FROM labs ORDER BY 1", "value 50 70")
+	c.expect("root", "SELECT * FROM former ORDER BY 1", wholePeople)
 }

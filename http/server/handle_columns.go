@@ -9,6 +9,8 @@ import (
 	"github.com/assaydb/assay/http/server/trail"
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/tables"
 	"github.com/assaydb/assay/storage/errs"
 )
 
@@ -39,8 +41,15 @@ func (h columnHandlers) drop(w http.ResponseWriter, r *http.Request) error {
 		return errs.New(errs.NotFound, "unknown-column", "table %q has no column %q", t.Name, r.PathValue("column"))
 	}
 
+	// The mark hides the column's past, and does nothing while the column exists.
+	c := t.Columns[at]
+	mark := catalog.Document{Kind: catalog.PrunedColumnKind, Table: t.ID, Name: fmt.Sprint(c.ID), Body: c.Name}
+	if err := tables.PutDocument(r.Context(), h.catalog, mark); err != nil {
+		return err
+	}
+
 	// Stored names cannot contain quotes.
-	text := fmt.Sprintf("ALTER TABLE `%s`.`%s` DROP COLUMN `%s`", t.DatabaseName(), t.LocalName(), t.Columns[at].Name)
+	text := fmt.Sprintf("ALTER TABLE `%s`.`%s` DROP COLUMN `%s`", t.DatabaseName(), t.LocalName(), c.Name)
 	res, err := h.engine.Query(r.Context(), &planner.Request{SQL: text, DespiteRules: true})
 	if err != nil {
 		return err

@@ -12,23 +12,58 @@ import (
 func (p *plan) closeOlderShapes(t *restoredTable) {
 	shape := access.OlderShape{Then: t.then, Now: t.def}
 	shape.PassedOn = (t.older || len(t.columns) > 0) && p.isPassedOnAnew(t)
-	if !t.older {
-		p.noteChangedRows(shape)
-	} else if c, closed := p.rights.Close(shape); closed {
-		p.noteTable(t.def, Closed, describeClosure(c), c.Open)
-	}
+	p.closeTable(t, shape)
 
-	for _, shape.Column = range t.columns {
+	columns := t.columns
+	if t.strayMask {
+		columns, shape.Outruled = t.olderColumns(), true
+	}
+	for _, shape.Column = range columns {
 		column := t.def.Columns[t.def.ColumnByID(shape.Column)]
 		n := Note{Kind: "column", Name: t.def.Name + "." + column.Name, Outcome: Returned}
 		if c, closed := p.rights.Close(shape); closed {
-			n.Outcome, n.Detail, n.Do = Closed, "it was dropped, and is "+describeClosure(c), c.Open
+			n.Outcome, n.Detail, n.Do = Closed, "it was dropped, and is "+describeClosure(shape, c), c.Open
 		}
 		p.note(n)
 	}
 }
 
-func describeClosure(c access.Closure) string {
+func (p *plan) closeTable(t *restoredTable, shape access.OlderShape) {
+	if t.straySubject && !t.def.HasSubject() {
+		p.noteTable(t.def, Waiting, "the backup lacks the column of its newest subject, so no erasure reaches it",
+			"run ALTER TABLE "+t.def.Name+" SET SUBJECT, and repeat the erasures since the backup")
+	}
+
+	why := ""
+	switch {
+	case p.mayHoldErased(t):
+		shape.Outruled = true
+	case t.older: // a dropped list had stopped the queries that test it
+		tested, _ := p.useAsFilter(p.backup, t.def)
+		shape.PassedOn = shape.PassedOn || tested && !p.wasSetAside(t.then)
+	case p.mayBeStaleList(t.def):
+		p.noteChangedRows(shape)
+		shape.Readable, shape.PassedOn = true, true
+		why = "it has the backup's rows, which may choose people who were taken out since, so it is "
+	default:
+		p.noteChangedRows(shape)
+		return
+	}
+	if c, closed := p.rights.Close(shape); closed {
+		p.noteTable(t.def, Closed, why+describeClosure(shape, c), c.Open)
+	}
+}
+
+// mayHoldErased reports whether people were erased from a table by a column that the backup lacks.
+func (p *plan) mayHoldErased(t *restoredTable) bool {
+	return t.straySubject && !t.def.HasSubject() && p.missesErasures()
+}
+
+func describeClosure(shape access.OlderShape, c access.Closure) string {
+	if shape.Outruled {
+		return "closed to all but administrators, because a newer mask or erasure may be meant for it"
+	}
+
 	var to []string
 	if len(c.To) > 0 {
 		to = append(to, "those who could not read it then ("+listSome(c.To)+")")

@@ -53,22 +53,37 @@ func (p *plan) followColumns(t *restoredTable) {
 	}
 }
 
-// laterColumn finds a column of the backup in the newest definition. A retype gives it another ID.
+// laterColumn finds a column of the backup in the newest definition.
 func (p *plan) laterColumn(t *restoredTable, c schema.Column) (schema.Column, bool) {
 	now := t.rules
-	at, namesake := now.ColumnByID(c.ID), now.Column(c.Name)
-	isNew := namesake >= 0 && t.then.ColumnByID(now.Columns[namesake].ID) < 0
-	retypes := func(change catalog.Change) bool {
-		_, inBackup := p.backup.Change(change.ID)
-		return !inBackup && ingest.Retypes(change, c.Name)
-	}
-	if now.IsAttached() || at < 0 && isNew && slices.ContainsFunc(p.newest.Changes(now.ID), retypes) {
-		at = namesake
+	at := now.Column(c.Name)
+	if !now.IsAttached() {
+		at = now.ColumnByID(p.lastID(t, c))
 	}
 	if at < 0 {
 		return c, false
 	}
 	return now.Columns[at], true
+}
+
+// lastID follows a column through the versions that the newest state retains. A rename keeps its ID, and a retype its
+// name.
+func (p *plan) lastID(t *restoredTable, c schema.Column) uint32 {
+	retypes := func(change catalog.Change) bool {
+		_, inBackup := p.backup.Change(change.ID)
+		return !inBackup && ingest.Retypes(change, c.Name)
+	}
+	for _, version := range slices.Backward(p.newest.Definitions(t.rules.ID)) {
+		at, namesake := version.ColumnByID(c.ID), version.Column(c.Name)
+		isNew := namesake >= 0 && version.Columns[namesake].ID >= t.then.NextColumn
+		if at < 0 && isNew && slices.ContainsFunc(p.newest.Changes(version.ID), retypes) {
+			at = namesake
+		}
+		if at >= 0 {
+			c = version.Columns[at]
+		}
+	}
+	return c.ID
 }
 
 // addNeededColumns adds the later columns that a mask, a setting or the subject names, so that those stay in force and
@@ -85,13 +100,18 @@ func (p *plan) addNeededColumns(t *restoredTable) {
 	for _, c := range now.Columns {
 		name := strings.ToLower(c.Name)
 		n := Note{Kind: "column", Name: def.Name + "." + c.Name, Outcome: Absent, Detail: "not restored"}
-		switch {
-		case def.Column(name) >= 0:
+		if def.Column(name) >= 0 {
 			continue
+		}
+		// It may have been made from a column that returns, as by SELECT patient AS pid.
+		t.strayMask = t.strayMask || slices.Contains(masked, name)
+		t.straySubject = t.straySubject || c.ID == now.Subject.Column && len(t.olderColumns()) > 0
+
+		switch {
 		case slices.Contains(filtered, name):
 			n.Outcome, n.Detail = Waiting, "the backup lacks it, so the row policy that reads it refuses its readers"
 			n.Do = "replace the policy, or add the column and fill it"
-		case !def.IsAttached() && (needed[name] || now.Identifies(c.ID)):
+		case !def.IsAttached() && (needed[name] || now.Identifies(c.ID) && !t.straySubject):
 			if def.ID != now.ID {
 				c.ID = def.NextColumn
 				def.NextColumn++
@@ -101,6 +121,19 @@ func (p *plan) addNeededColumns(t *restoredTable) {
 		}
 		p.note(n)
 	}
+}
+
+// olderColumns returns those that were dropped, or that the table which has replaced this one lacks.
+func (t *restoredTable) olderColumns() (ids []uint32) {
+	if !t.dropped || t.rules == nil {
+		return t.columns
+	}
+	for _, c := range t.then.Columns {
+		if t.rules.Column(c.Name) < 0 && !t.then.IsCompanion(c) {
+			ids = append(ids, c.ID)
+		}
+	}
+	return ids
 }
 
 // columnsOfSettings returns, in lower case, the columns whose names stand in a table's newest settings.
@@ -145,7 +178,7 @@ func followSubject(t *restoredTable) {
 		}
 		*id = next.Columns[at].ID
 	}
-	losesIdentifiers := t.then.HasSubject() && t.then.ColumnByID(next.Subject.Column) < 0
+	losesIdentifiers := t.straySubject || t.then.HasSubject() && t.then.ColumnByID(next.Subject.Column) < 0
 	if !losesIdentifiers && next.Validate() == nil {
 		t.def.Subject = next.Subject
 	}

@@ -28,7 +28,7 @@ func restore(t *testing.T, backup, newest *catalog.Snapshot, oldAccess bool) *ca
 	var saved bytes.Buffer
 	m := catalog.New()
 	must(t, errors.Join(backup.Save(&saved), m.Load(&saved)))
-	_, err := graft.Newest(m, newest, oldAccess)
+	_, err := graft.Newest(m, newest, graft.Options{OldAccess: oldAccess})
 	must(t, errors.Join(err, m.Save(&saved), m.Load(&saved)))
 	return m.Snapshot()
 }

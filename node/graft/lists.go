@@ -1,8 +1,6 @@
 package graft
 
 import (
-	"slices"
-
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/measure"
 	"github.com/assaydb/assay/raft/summary"
@@ -12,7 +10,22 @@ import (
 // isList reports whether the rows of a table are decisions, such as opt-outs or codes, rather than results. snap is the
 // state that has the table; what reads it is always the newest.
 func (p *plan) isList(snap *catalog.Snapshot, t *schema.Table) bool {
-	return t.Reference || p.isNamedAsList(t) || !catalog.IsComputed(t) && !hasPeriods(snap, t) && p.filtersAQuery(t)
+	if t.Reference || p.isNamedAsList(t) {
+		return true
+	}
+	// Any other may just as well be a register of patients, whose rows the restore is to bring back.
+	tested, joined := p.useAsFilter(snap, t)
+	if len(t.Columns) == 1 {
+		return tested || joined
+	}
+	return tested && !p.hasLostRows(t.ID)
+}
+
+// mayBeStaleList reports whether a table keeps the backup's rows although their removal may have been a decision, such
+// as a withdrawn consent.
+func (p *plan) mayBeStaleList(t *schema.Table) bool {
+	tested, joined := p.useAsFilter(p.backup, t)
+	return (tested || joined) && p.hasLostRows(t.ID)
 }
 
 func (p *plan) isNamedAsList(t *schema.Table) bool {
@@ -46,21 +59,24 @@ func hasPeriods(snap *catalog.Snapshot, t *schema.Table) bool {
 	return false
 }
 
-// filtersAQuery finds the lists that nobody has declared: a query with its owner's rights uses the table only to choose
-// the rows of another, by IN or EXISTS, or by a join with its only column.
-func (p *plan) filtersAQuery(t *schema.Table) bool {
+// useAsFilter finds the lists that nobody has declared: tables without periods by which a query with its owner's rights
+// chooses the rows of another, either by a test such as IN or by a join.
+func (p *plan) useAsFilter(snap *catalog.Snapshot, t *schema.Table) (tested, joined bool) {
+	if t.IsView() || catalog.IsComputed(t) || hasPeriods(snap, t) {
+		return false, false
+	}
 	list := tableKey(t.Name)
-	return slices.ContainsFunc(p.now.delegatesOf(list), func(k key) bool {
+	for _, k := range p.now.delegatesOf(list) {
 		reached := p.now.reach(k)
 		for other, shown := range reached {
 			filtered, isTable := p.newest.Table(other.name)
 			if !isTable || !shown || other.kind != "" || other == list || other == k {
 				continue
 			}
-			if !reached[list] || len(t.Columns) == 1 && len(filtered.Columns) > 1 {
-				return true
-			}
+			holdsResults := hasPeriods(p.newest, filtered) || len(filtered.Columns) > len(t.Columns)
+			tested = tested || !reached[list]
+			joined = joined || holdsResults && !filtered.Reference
 		}
-		return false
-	})
+	}
+	return tested, joined
 }

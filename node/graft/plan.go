@@ -11,6 +11,7 @@ import (
 
 // plan collects one graft.
 type plan struct {
+	options        Options
 	backup, newest *catalog.Snapshot
 	rights         *access.Restoration
 	then, now      queries // of the backup and of the newest state
@@ -23,11 +24,16 @@ type plan struct {
 	notes []Note
 }
 
-// Newest gives a restored backup what going back in time must not undo. With oldAccess, that is only what has happened:
-// the logs, the erasures and the released counts.
-func Newest(m *catalog.Machine, newest *catalog.Snapshot, oldAccess bool) ([]Note, error) {
-	p := &plan{backup: m.Snapshot(), newest: newest, names: map[string]uint32{}}
-	if oldAccess {
+// Options describes the restore.
+type Options struct {
+	OldAccess bool // take only what has happened: the logs, the erasures and the released counts
+	SetAside  bool // the backup is the state that an earlier restore has replaced
+}
+
+// Newest gives a restored backup what going back in time must not undo.
+func Newest(m *catalog.Machine, newest *catalog.Snapshot, o Options) ([]Note, error) {
+	p := &plan{options: o, backup: m.Snapshot(), newest: newest, names: map[string]uint32{}}
+	if o.OldAccess {
 		p.takeReleasedCounts()
 	} else if err := p.takeRules(); err != nil {
 		return nil, err
@@ -65,12 +71,14 @@ func (p *plan) takeRules() error {
 
 	// A backup under unchanged rules keeps its level, since that is the way back from an upgrade.
 	differs := func(n Note) bool { return n.Outcome != Absent }
-	changesTables := len(p.graft.Define)+len(p.graft.Tables) > 0
 	erased := erasure.Requested(p.newest) > erasure.Requested(p.backup)
+	changesTables := len(p.graft.Define)+len(p.graft.Tables) > 0
 	if slices.ContainsFunc(p.notes, differs) || changesTables || erased {
 		p.needLevel(p.newest.Level())
 	}
 	return err
 }
+
+func (p *plan) missesErasures() bool { return erasure.Requested(p.newest) > erasure.Cleared(p.backup) }
 
 func (p *plan) needLevel(level catalog.Level) { p.graft.Level = max(p.graft.Level, level) }

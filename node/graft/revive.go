@@ -17,6 +17,12 @@ func (p *plan) revive(then *schema.Table) {
 		return
 	}
 
+	if p.wasSetAside(then) && !p.isClaimed(then.Name) {
+		p.restore(&restoredTable{then: then, def: then, dropped: true, older: true})
+		p.noteTable(then, Returned, "the earlier restore had left it out", "")
+		return
+	}
+
 	t := &restoredTable{then: then, def: cloneDefinition(then), dropped: true, older: !then.IsView()}
 	detail := "ungranted"
 	switch {
@@ -47,6 +53,12 @@ func (p *plan) revive(then *schema.Table) {
 
 	p.noteTable(then, Returned, detail, strings.Join(p.rights.Revive(then, t.def), "; "))
 	p.restore(t)
+}
+
+// wasSetAside reports whether the newest state lacks a table only because of the restore that is now being undone.
+func (p *plan) wasSetAside(t *schema.Table) bool {
+	isPlain := !t.IsView() && !t.Release && !t.Reference // the others were taken along
+	return p.options.SetAside && isPlain && !p.newest.TableIDTaken(t.ID)
 }
 
 // needsPrivacy reports whether not even the grants on its whole database may reach a revived table or view.

@@ -109,7 +109,8 @@ func (p *plan) mustUnpublish(t *restoredTable) bool {
 		return false
 	}
 	successor := definitionNamed(p.newest, t.def.Name)
-	if t.older && (successor == nil || !lakeview.IsPublished(p.newest, successor)) {
+	withdrawn := successor == nil || !lakeview.IsPublished(p.newest, successor)
+	if p.mayHoldErased(t) || t.older && !p.wasSetAside(t.then) && withdrawn {
 		return true
 	}
 	return (t.older || len(t.columns) > 0) && !lakeview.IsPublished(p.backup, t.then)

@@ -55,9 +55,12 @@ func (p *plan) isOutdated(now *schema.Table) bool {
 
 	was, _ := summary.Load(p.backup, then)
 	is, _ := summary.Load(p.newest, now)
-	isTaken := func(in summary.Input) bool { return slices.Contains(p.graft.Tables, in.ID) }
+	hasChanged := func(in summary.Input) bool {
+		input, ok := p.newest.TableByID(in.ID)
+		return slices.Contains(p.graft.Tables, in.ID) || ok && p.mayBeStaleList(input)
+	}
 	wasBehind := summary.LagOf(p.backup, new(access.Cache).Policy(p.backup), then, was).Behind()
-	return wasBehind || !reflect.DeepEqual(was, is) || slices.ContainsFunc(is.Inputs, isTaken)
+	return wasBehind || !reflect.DeepEqual(was, is) || slices.ContainsFunc(is.Inputs, hasChanged)
 }
 
 // takeReleasedCounts serves a restore that keeps the backup's rules. Readers have seen the later periods of its

@@ -9,6 +9,7 @@ import (
 
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/plural"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -23,6 +24,9 @@ type restoredTable struct {
 	dropped bool     // the newest state lacks it
 	older   bool     // the newest grants and queries mean something else by it
 	columns []uint32 // that were dropped
+
+	// A newest mask, or the newest subject, is on a column that the backup lacks.
+	strayMask, straySubject bool
 }
 
 func definitionsOf(snap *catalog.Snapshot) []*schema.Table {
@@ -124,12 +128,27 @@ func (p *plan) takeWhole(then, now *schema.Table) error {
 	}
 
 	p.graft.Tables = append(p.graft.Tables, now.ID)
-	detail := "with its newest rows"
-	if now.IsView() {
-		detail = ""
+	switch {
+	case now.IsView():
+		p.noteTable(now, Taken, "", "")
+	case then == nil || now.Release || !p.hasLostRows(now.ID):
+		p.noteTable(now, Taken, "with its newest rows", "")
+	default:
+		p.noteTable(now, Taken, fmt.Sprintf("a list, with its newest %s in place of the backup's %d",
+			plural.Count(p.newest.Totals(now.ID).Rows, "row"), p.backup.Totals(now.ID).Rows),
+			"if that change was the mistake, copy its rows from a drill that is restored with --old-access")
 	}
-	p.noteTable(now, Taken, detail, "")
 	return nil
+}
+
+// hasLostRows reports whether a delivery of the backup has been replaced, reverted or rewritten since.
+func (p *plan) hasLostRows(table uint32) bool {
+	for d := range p.backup.Deliveries(table) {
+		if later, ok := p.newest.Delivery(d.ID); d.Removed == 0 && d.Accepted > 0 && (!ok || later.Removed != 0) {
+			return true
+		}
+	}
+	return false
 }
 
 func (p *plan) hasSameContents(table uint32) bool {
@@ -155,6 +174,8 @@ func (p *plan) keep(then, now *schema.Table, later []*schema.Table) {
 		t.def.Name, t.older = then.Name, true
 		t.def.Private = t.def.Private || successor.Private
 		p.noteTable(t.def, Returned, fmt.Sprintf("it was renamed to %s to make room for a later table", now.Name), "")
+	} else if holder := definitionNamed(p.backup, now.Name); holder != nil && p.wasSetAside(holder) {
+		t.def.Name = then.Name // the swap that the earlier restore has taken back
 	} else if now.Name != then.Name {
 		p.noteTable(t.def, Taken, "its name in the backup is "+then.Name, "")
 	}

@@ -1,6 +1,7 @@
 package bind
 
 import (
+	"errors"
 	"slices"
 	"strings"
 
@@ -9,6 +10,7 @@ import (
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/planner/system"
+	raftaccess "github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/saved"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"
@@ -85,6 +87,11 @@ func (b *viewBinder) bindAsOwner(v *schema.Table, access ViewAccess, p sqlparse.
 		return nil, b.report.Errorf(p, errs.Denied, e.Code, 1356,
 			"view %q would compare its owner's hashes with clear text", v.Name).
 			WithHint("somebody who sees the column in clear must own it")
+	}
+	if errors.Is(err, raftaccess.ErrClosed) {
+		return nil, b.report.Errorf(p, errs.Denied, "view-invalid", 1356,
+			"view %q cannot be read: a restore has closed a table that it reads", v.Name).
+			WithHint("an administrator can drop the policy closed_by_restore; see SHOW POLICIES")
 	}
 	if kind := errs.KindOf(err); hidden || err != nil && (kind == errs.Meaning || kind == errs.NotFound ||
 		kind == errs.Denied || kind == errs.Invalid) {

@@ -1,7 +1,9 @@
 package guard
 
 import (
+	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
@@ -44,9 +46,20 @@ func (list Decisions) HoldUnder(policy *access.Policy, today *catalog.Snapshot) 
 // viewOf decides, and remembers the decision.
 func (r *Resolver) viewOf(t, today *schema.Table) access.TableView {
 	view := r.rights.TableAt(t, today, r.past)
+	if today != nil && today.Version != t.Version && r.rights.Can(access.Administer) != nil {
+		view = view.Without(t, func(c schema.Column) bool { return r.wasPruned(today, c) })
+	}
 	if err := r.checkVouchers(t, today, view); err != nil {
 		return access.TableView{Refusal: err}
 	}
 	*r.decisions = append(*r.decisions, decision{r.rights.Principal(), t, r.past, view})
 	return view
+}
+
+// wasPruned reports whether a column was dropped ahead of its masks, which no longer hold for its past. The mark has
+// its ID, which outlasts a rename, and its name, which outlasts a retype.
+func (r *Resolver) wasPruned(today *schema.Table, c schema.Column) bool {
+	marks := func(d catalog.Document) bool { return d.Name == fmt.Sprint(c.ID) || strings.EqualFold(d.Body, c.Name) }
+	return today.ColumnByID(c.ID) < 0 &&
+		slices.ContainsFunc(r.today.Documents(catalog.PrunedColumnKind, today.ID), marks)
 }

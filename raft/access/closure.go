@@ -1,6 +1,7 @@
 package access
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 
@@ -20,6 +21,9 @@ const (
 // FencePolicy names the row policy with which assay apply closes a table in the same way, until it has its rules.
 const FencePolicy = "assay_apply"
 
+// ErrClosed is wrapped by the refusal of a closed table.
+var ErrClosed = errors.New("has returned with a backup, and is closed to those who could not read it then")
+
 func isClosure(name string) bool { return name == closedToReaders || name == closedToDelegates }
 
 func (b *partBuilder) isClosedBy(name string, a Audience) bool {
@@ -35,8 +39,8 @@ func (b *partBuilder) checkClosed() error {
 	}
 	for _, p := range b.policy.policiesByID[b.table.ID] {
 		if isClosure(p.Name) && b.isClosedBy(p.Name, p.Audience) {
-			return denied("table %q has returned with a backup, and is closed to those who could not read it then",
-				b.table.Name).WithHint("an administrator can open it with %s", openTable(p.Name, b.current()))
+			return denied("table %q %w", b.table.Name, ErrClosed).
+				WithHint("an administrator can open it with %s", openTable(p.Name, b.current()))
 		}
 	}
 	return nil
@@ -70,6 +74,10 @@ type OlderShape struct {
 	Column    uint32        // 0 for the whole table
 	// PassedOn says that a stored query could pass it on to somebody who did not get it then.
 	PassedOn bool
+	// Outruled says that a newer mask or erasure may be meant for it, so that having read it then does not count.
+	Outruled bool
+	// Readable says that the newest grants are meant for it. Only what stored queries make of it is in doubt.
+	Readable bool
 }
 
 // Closure describes what Close has done.
@@ -82,7 +90,7 @@ type Closure struct {
 // Close adds a closure unless nobody would gain by the restore.
 func (r *Restoration) Close(s OlderShape) (c Closure, needed bool) {
 	gaining, others := r.Readers(s)
-	c = Closure{To: gaining, Delegates: s.PassedOn || r.wasClosedToDelegates(s)}
+	c = Closure{To: gaining, Delegates: s.PassedOn || s.Outruled || r.wasClosedToDelegates(s)}
 	if len(gaining) == 0 && !c.Delegates {
 		return c, false
 	}
@@ -127,9 +135,10 @@ func (r *Restoration) wasClosedToDelegates(s OlderShape) bool {
 func (r *Restoration) Readers(s OlderShape) (gaining, others []string) {
 	for reader := range r.readers {
 		then, now := reader.then.Table(s.Then), reader.now.Table(s.Now)
+		gains := s.Outruled || !s.Readable && !then.coversColumn(now, s.Column)
 		switch {
 		case !now.Readable || now.Hidden[s.Column]:
-		case !then.coversColumn(now, s.Column) && reader.now.Can(Administer) != nil:
+		case gains && reader.now.Can(Administer) != nil:
 			gaining = append(gaining, reader.name)
 		case reader.isUser:
 			others = append(others, reader.name)

@@ -1,7 +1,6 @@
 package access
 
 import (
-	"cmp"
 	"crypto/rand"
 	"crypto/sha256"
 	"encoding/hex"
@@ -130,21 +129,7 @@ func (b *partBuilder) applyMasks() error {
 			}
 		}
 	}
-	if b.past && !b.manages {
-		b.hideDroppedColumns()
-	}
 	return nil
-}
-
-// hideDroppedColumns keeps the past from showing a column whose masks have gone with it. A retyped one keeps its name.
-func (b *partBuilder) hideDroppedColumns() {
-	today := b.current()
-	for _, c := range b.table.Columns {
-		if today.ColumnByID(c.ID) < 0 && today.Column(cmp.Or(mainColumn(c.Name), c.Name)) < 0 {
-			b.hide(c.ID)
-			delete(b.part.Masks, c.ID)
-		}
-	}
 }
 
 // hasCloserHash reports whether a HASH gives way to another on its column. All hashes hide equally much, so a study

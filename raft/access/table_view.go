@@ -105,6 +105,25 @@ func (v TableView) OwnSources(t *schema.Table) (TableView, bool) {
 	return viewOfParts(t, v.Parts[at:at+1]), true
 }
 
+// Without returns the view with some more columns hidden, and their companions.
+func (v TableView) Without(t *schema.Table, hides func(schema.Column) bool) TableView {
+	if !v.Readable || !slices.ContainsFunc(t.Columns, hides) {
+		return v
+	}
+	parts := slices.Clone(v.Parts)
+	for i := range parts {
+		p := &parts[i]
+		p.Hidden, p.Masks = maps.Clone(p.Hidden), maps.Clone(p.Masks)
+		for _, c := range t.Columns {
+			if base, _ := t.Base(c); hides(c) || base >= 0 && hides(t.Columns[base]) {
+				p.Hidden = withEntry(p.Hidden, c.ID, true)
+				delete(p.Masks, c.ID)
+			}
+		}
+	}
+	return viewOfParts(t, parts)
+}
+
 func viewOfParts(t *schema.Table, parts []Part) TableView {
 	v := TableView{Readable: true, Parts: parts, Hidden: parts[0].Hidden, Masks: parts[0].Masks}
 	if len(parts) > 1 {

@@ -234,6 +234,7 @@ func FuzzDecode(f *testing.F) {
 
 func sampleSettings() *catalog.SettingsChange {
 	return &catalog.SettingsChange{
-		Kinds: []string{"units"}, Digest: 1 << 63, Put: []catalog.Document{{Kind: "units", Table: 1, Body: `{"a":"g"}`}},
+		Kinds: []string{"units"}, Digest: 1 << 63,
+		Put: []catalog.Document{{Kind: "units", Table: 1, Body: `{"a":"g"}`}},
 	}
 }

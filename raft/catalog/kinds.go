@@ -65,6 +65,7 @@ const (
 	MeasureKind         = "measure"
 	StandardKind        = "standard"
 	PublicationKind     = "publication"
+	PrunedColumnKind    = "pruned-column"
 	EmbargoKind         = "embargo"
 	TokenKind           = "token"
 	SessionKind         = "session"
@@ -144,6 +145,7 @@ var kinds = []Kind{
 	{Name: IdempotencyKind, Class: State, Level: LevelUsers},
 	{Name: formatKind, Class: State, Level: LevelUsers},
 	{Name: SummaryKind, Scope: TableScope, Class: State, Level: LevelFailClosed, Export: "materialized_view release"},
+	{Name: PrunedColumnKind, Scope: TableScope, Class: State, Level: LevelBase},
 	{Name: SummaryFailureKind, Scope: TableScope, Class: State, Level: LevelFailClosed},
 
 	{Name: identityKind, Scope: MachineScope, Class: State, Level: LevelBase},

@@ -45,13 +45,22 @@ func TestRewrite(t *testing.T) {
 		{"units", `{"a":"g"}`, namesake, ``, true},
 		{"units", `{"a":"g","b":"l"}`, earlier, `{"old":"g"}`, true},
 		{"units", `{"a":"g","c":"stale"}`, other, `{"a":"g"}`, false},
-		{"mapping", `{"version":1,"columns":{"X":"A","Y":"later"}}`, other, `{"version":1,"columns":{"X":"A","Y":"later"}}`, false},
-		{"mapping", `{"columns":{"X":"a","Y":null},"options":{"date_formats":"a:%H:%i","source_column":"b"}}`, swapped, `{"columns":{"X":"b","Y":null,"b":"a"},"options":{"date_formats":"b:%H:%i","source_column":"a"}}`, false},
+		{
+			"mapping", `{"version":1,"columns":{"X":"A","Y":"later"}}`, other,
+			`{"version":1,"columns":{"X":"A","Y":"later"}}`, false,
+		},
+		{
+			"mapping", `{"columns":{"X":"a","Y":null},"options":{"date_formats":"a:%H:%i","source_column":"b"}}`, swapped,
+			`{"columns":{"X":"b","Y":null,"b":"a"},"options":{"date_formats":"b:%H:%i","source_column":"a"}}`, false,
+		},
 		{"mapping", `{"columns":{"X":"a"}}`, namesake, `{"columns":{}}`, true},
 		{"mapping", `{"columns":{"b":"a"}}`, namesake, `{"columns":{"b":null}}`, true},
 		{"mapping", `{"columns":{"X":"a","Y":"b"}}`, earlier, `{"columns":{"X":"old","Y":"b"}}`, false},
 		{"remembered-columns", remembered, swapped, `{"headers":[{"columns":{"X":"b"},"next_column":3}]}`, false},
-		{"remembered-columns", `{"headers":[{"columns":{"X":"a"},"header":["X","b"]}]}`, swapped, `{"headers":[{"columns":{"X":"b","b":"a"},"header":["X","b"]}]}`, false},
+		{
+			"remembered-columns", `{"headers":[{"columns":{"X":"a"},"header":["X","b"]}]}`, swapped,
+			`{"headers":[{"columns":{"X":"b","b":"a"},"header":["X","b"]}]}`, false,
+		},
 		{"remembered-columns", remembered, other, `{"headers":[{"columns":{"X":"a"},"next_column":4}]}`, false},
 		{"remembered-columns", remembered, namesake, ``, true},
 		{"remembered-columns", `{"headers":[{"columns":{"c":null},"next_column":3}]}`, other, ``, true},
@@ -110,12 +119,15 @@ func TestSettingsFollowAtEveryLevel(t *testing.T) {
 			return &catalog.PutTable{Table: *swapped, Expect: 1, Settings: c}
 		}))
 		must(Between(swapped, next).Propose(t.Context(), watched, func(c *catalog.SettingsChange) catalog.Command {
-			commit := catalog.CommitDelivery{Table: next, StartedAt: 1, Delivery: catalog.Delivery{ID: schema.NewID(), Table: 9}}
+			commit := catalog.CommitDelivery{
+				Table: next, StartedAt: 1, Delivery: catalog.Delivery{ID: schema.NewID(), Table: 9},
+			}
 			return &catalog.ReplaceTable{Table: 1, Expect: 2, Commit: commit, Settings: c}
 		}))
 
 		snap := log.Snapshot()
-		if d, _ := snap.Document("units", 9, ""); d.Body != `{"b":"g"}` || snap.Level() != level || isEmbargoed(snap, 9) {
+		d, _ := snap.Document("units", 9, "")
+		if d.Body != `{"b":"g"}` || snap.Level() != level || isEmbargoed(snap, 9) {
 			t.Errorf("level %d became %d, with the units %s", level, snap.Level(), d.Body)
 		}
 	}

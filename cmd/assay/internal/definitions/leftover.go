@@ -131,6 +131,38 @@ func (k *leftoverCheck) openings(extras []*object) (all []error) {
 			}
 		}
 	}
+	return append(all, k.openedColumns(extras, accounts)...)
+}
+
+// openedColumns finds the columns that the files lack and that would get new readers. Companions come with loads, and
+// count as a part of their column.
+func (k *leftoverCheck) openedColumns(extras, accounts []*object) (all []error) {
+	for _, o := range extras {
+		c, ok := o.definition.(*column)
+		if !ok {
+			continue
+		}
+		t, ok := k.snap.Table(c.Table)
+		if !ok || t.Column(c.Name) < 0 || t.IsCompanion(t.Columns[t.Column(c.Name)]) {
+			continue
+		}
+
+		alone := *t
+		alone.Columns = []schema.Column{t.Columns[t.Column(c.Name)]}
+		for _, reader := range accounts {
+			next, old := rightsOf(k.next, reader.label()), rightsOf(k.old, reader.label()).Table(t).Parts
+			for _, role := range next.Roles() { // a new member of a role reads what that could already
+				old = append(old, rightsOf(k.old, role).Table(t).Parts...)
+			}
+			gains := func(p access.Part) bool {
+				ownRows := p.Through == access.Hospital && len(p.Sources) > 0
+				return !ownRows && !isCovered(&alone, p, old)
+			}
+			if slices.ContainsFunc(next.Table(t).Parts, gains) {
+				all = append(all, fmt.Errorf("%s would read %s, which the files lack", reader, o))
+			}
+		}
+	}
 	return all
 }
 

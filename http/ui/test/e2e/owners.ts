@@ -2,6 +2,7 @@ import { deepEqual, equal, ok } from "node:assert/strict";
 import type { Response } from "playwright-core";
 import { api, eventually } from "./cluster";
 import { story } from "./person";
+import { MARKUP } from "./watch";
 
 const stored = async (path: string) => (await api("GET", path)).json();
 
@@ -104,5 +105,7 @@ story("each form names the version that it changes", "root", async (p) => {
     if (button) await p.click(button, row);
     await saves(() => (button ? p.confirm() : p.click("Save")));
   }
+  await p.openAfresh("tables?table=versioned&tab=expected");
+  await p.fill({ "Add from the list, by code or name": MARKUP });
   for (const path of [table, "/roles/versioned", "/sources/V1", "/schedules/versioned"]) await api("DELETE", path);
 });

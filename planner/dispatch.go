@@ -189,6 +189,8 @@ func (s *execution) dispatchWrite(stmt sqlparse.Statement) (*Result, error) {
 		return s.namingBroken(newDDL(s).renameTables(n))
 	case *sqlparse.Truncate:
 		return newDDL(s).truncate(n)
+	case *sqlparse.Undo:
+		return s.namingBroken(newDDL(s).undo(n))
 	case *sqlparse.Insert:
 		return newDML(s).insert(n)
 	case *sqlparse.Delete:

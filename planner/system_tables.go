@@ -120,6 +120,8 @@ func (s *systemTables) catalogRows(b *bind.Binder, v *logical.Values) bool {
 		v.Rows = s.quotaRows()
 	case system.Attachments:
 		v.Rows = s.attachmentRows(b.UnrestrictedTables())
+	case system.Undoable:
+		v.Rows = s.undoableRows()
 	case system.Segments:
 		v.Feed, v.FeedRows = s.segmentFeed(b.UnrestrictedTables())
 	case system.Partitions:

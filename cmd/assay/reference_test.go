@@ -219,6 +219,7 @@ func sqlRows(t *testing.T, c *client.Client, sql string) [][]string {
 
 // systemTableNotes says what the code cannot. A new table is listed without a note.
 var systemTableNotes = map[string]string{
+	"undoable":    "The destructive steps that you may [undo](statements.md#undo), newest first.",
 	"attachments": "What each [attached table](attaching.md) holds: its version, since when, and its options.",
 
 	"audit": "One row for each entry of the [audit log](audit.md), which explains the columns. It needs the AUDIT right.",

@@ -30,7 +30,7 @@ func (tc tableCmd) command() *cobra.Command {
 		tc.listCommand(),
 		tc.showCommand(),
 		tc.createCommand(),
-		tc.dropCommand(),
+		tc.dropCommand(), tc.undoCommand(),
 		tc.attachCommand(), tc.refreshCommand(),
 		tc.compactCommand(),
 		tc.lifecycleCommand(),

@@ -28,7 +28,7 @@ type Rule struct {
 	Since    uint64    `json:"since"`              // the catalog index that its author saw
 	KeptFrom time.Time `json:"kept_from,omitzero"` // Horizons.Kept as of the last retirement
 
-	// Earlier keeps what former limits have retired, since raising a limit brings nothing back.
+	// Earlier keeps what former limits have retired, since raising a limit does not bring purged periods back.
 	Earlier []Retirement `json:"earlier,omitempty"`
 
 	// Unconfirmed is a KeepPeriods that waits after a restore. KeepPeriods is then nil, so no release retires anything.
@@ -74,18 +74,15 @@ type Horizons struct {
 	NoneLocal   bool
 }
 
-// Horizons counts back from the newest period that has rows. Retention counts only periods that have begun, or one
-// mistyped year would retire a real period.
+// Horizons counts back from the newest period that has rows, including those that can return. Retention leaves out
+// periods that have not begun or that stand far after the others, or one mistyped year would retire a real period.
 func (r Rule) Horizons(snap *catalog.Snapshot, table uint32, now time.Time) (h Horizons) {
 	if !r.IsSet() {
 		return h
 	}
 
-	distinct := map[time.Time]bool{}
-	for p := range livePeriods(snap, table) {
-		distinct[calendar.Containing(p.First(), r.Unit).First()] = true
-	}
-	starts := slices.SortedFunc(maps.Keys(distinct), time.Time.Compare)
+	shown := r.countedPeriods(snap, table)
+	starts := slices.SortedFunc(maps.Keys(shown), time.Time.Compare)
 	nthNewest := func(n *int) time.Time {
 		if n == nil || *n == 0 || *n > len(starts) {
 			return time.Time{}
@@ -95,8 +92,56 @@ func (r Rule) Horizons(snap *catalog.Snapshot, table uint32, now time.Time) (h H
 
 	h.Local, h.NoneLocal = nthNewest(r.LocalPeriods), r.LocalPeriods != nil && *r.LocalPeriods == 0
 	starts = slices.DeleteFunc(starts, func(first time.Time) bool { return first.After(now) })
+	for r.endsInOutlier(starts) && !shown[starts[len(starts)-1]] {
+		starts = starts[:len(starts)-1]
+	}
 	h.Kept = nthNewest(r.KeepPeriods)
 	return h
+}
+
+// countedPeriods returns the first day of each period, and whether it was there when the limits were set.
+func (r Rule) countedPeriods(snap *catalog.Snapshot, table uint32) map[time.Time]bool {
+	byName := map[string]bool{}
+	for d := range snap.Deliveries(table) {
+		if d.Removed == 0 && d.Accepted > 0 {
+			byName[d.Period] = byName[d.Period] || d.Added <= r.Since
+		}
+	}
+	for _, deliveries := range r.Retained(snap, table) {
+		for _, d := range deliveries {
+			if d.Accepted > 0 {
+				byName[d.Period] = true
+			}
+		}
+	}
+
+	starts := map[time.Time]bool{}
+	for name, shown := range byName {
+		if p, ok := calendar.Parse(name); ok {
+			first := calendar.Containing(p.First(), r.Unit).First()
+			starts[first] = starts[first] || shown
+		}
+	}
+	return starts
+}
+
+// maxLead is by how many periods the newest may follow the one before it, whatever the table's rhythm.
+const maxLead = 3
+
+// endsInOutlier reports whether the last period follows after more than maxLead periods, and after more than twice the
+// usual gap. After January to April 2025, that holds from August on. It counts once a period follows it closely.
+func (r Rule) endsInOutlier(starts []time.Time) bool {
+	last := len(starts) - 1
+	if last < 1 || !starts[last].After(calendar.Containing(starts[last-1], r.Unit).Add(maxLead).First()) {
+		return false
+	}
+
+	var gaps []time.Duration
+	for i := 1; i < last; i++ {
+		gaps = append(gaps, starts[i].Sub(starts[i-1]))
+	}
+	slices.Sort(gaps)
+	return len(gaps) == 0 || starts[last].Sub(starts[last-1])/2 > gaps[(len(gaps)-1)/2]
 }
 
 // livePeriods counts the live deliveries with rows in each period of the calendar.

@@ -217,6 +217,10 @@ func (c *clearing) clearTable(ctx context.Context, table uint32) error {
 // round takes the next step. A merged segment comes last, so that it is written once for all its deliveries.
 func (c *clearing) round(ctx context.Context, snap *catalog.Snapshot, f *findings) error {
 	switch {
+	case len(f.retained) > 0:
+		return c.rewriteRetained(ctx, snap, f)
+	case slices.ContainsFunc(snap.Steps(f.table.ID), catalog.Step.EndsTable):
+		return c.purgeDropped(ctx, snap, f)
 	case len(f.purge)+len(f.texts) > 0:
 		c.awaitMirror(ctx, snap)
 		entries := f.purge[:min(len(f.purge), entriesPerPurge)]
@@ -300,16 +304,16 @@ func (c *clearing) rewrite(
 	return rewrite, nil
 }
 
-// currentSegments returns the segments from which queries read a delivery's rows.
+// currentSegments returns the segments from which queries read a delivery's rows, or would after an undo.
 func currentSegments(snap *catalog.Snapshot, delivery schema.ID) (segments []schema.Segment) {
 	entries := []schema.ID{delivery}
-	for _, c := range snap.CompactionsOf(delivery) {
+	for _, c := range beforeDrop(snap, delivery).CompactionsOf(delivery) {
 		entries = append(entries, c.ID)
 	}
 	isOwn := func(p schema.Part) bool { return p.Delivery == delivery }
 	for _, entry := range entries {
 		for s := range snap.SegmentsOf(entry) {
-			if s.Removed == 0 && slices.ContainsFunc(s.Parts, isOwn) {
+			if !snap.IsCompacted(s) && slices.ContainsFunc(s.Parts, isOwn) {
 				segments = append(segments, *s)
 			}
 		}

@@ -21,6 +21,7 @@ type survey struct {
 	subject  schema.Subject
 	segments map[schema.ID]*outcome // nil for those that hold nobody
 	mentions map[schema.ID]ingest.Mentions
+	damaged  []schema.ID // retained deliveries whose rewrite has failed for good
 
 	// outdatedAt is set for a materialized view: whatever it had retired by this index was computed with the people.
 	outdatedAt uint64
@@ -32,12 +33,13 @@ func (e *Eraser) newSurvey(list *erasure.List) *survey {
 
 // findings is the work that one state of a table calls for.
 type findings struct {
-	table  *schema.Table
-	live   []schema.ID // deliveries to rewrite
-	held   []heldRows
-	purge  []schema.ID // see catalog.PurgeErased.Entries
-	texts  []catalog.Redaction
-	merged map[schema.ID][]schema.Value // compactions to repeat, with their partitions
+	table    *schema.Table
+	live     []schema.ID // deliveries to rewrite
+	retained []schema.ID // likewise, but only an undo needs them
+	held     []heldRows
+	purge    []schema.ID // see catalog.PurgeErased.Entries
+	texts    []catalog.Redaction
+	merged   map[schema.ID][]schema.Value // compactions to repeat, with their partitions
 
 	counts       erasure.Table
 	unattributed int64
@@ -55,7 +57,7 @@ type heldRows struct {
 }
 
 func (f *findings) isClean() bool {
-	return len(f.live)+len(f.held)+len(f.purge)+len(f.texts)+len(f.merged) == 0
+	return len(f.live)+len(f.retained)+len(f.held)+len(f.purge)+len(f.texts)+len(f.merged) == 0
 }
 
 // addTo puts the findings into a job's report.
@@ -155,6 +157,9 @@ func (s *survey) lookAtSegments(snap *catalog.Snapshot, f *findings) (tainted ma
 	_, exists := snap.TableByID(f.table.ID)
 	for c := range snap.Compactions(f.table.ID) {
 		keepsInput := slices.ContainsFunc(c.Replaced, func(id schema.ID) bool { return replaced[id] })
+		if !exists && replaced[c.ID] {
+			taintMerged(snap, c.ID, tainted)
+		}
 		if keepsInput || !exists && replaced[c.ID] {
 			f.purge = append(f.purge, c.ID)
 		}
@@ -234,6 +239,9 @@ func (s *survey) lookAtDeliveries(
 			f.live = append(f.live, d.ID)
 			f.counts.Deliveries++
 			f.counts.Rejects += m.Rejects
+		case snap.IsRetained(d) && !isOpaque(d) && s.canRewrite(snap, d):
+			f.retained = append(f.retained, d.ID)
+			f.counts.Versions++
 		default:
 			f.purge = append(f.purge, d.ID)
 			f.counts.Versions++

@@ -73,7 +73,7 @@ func (m *Mirror) enqueue(ctx context.Context, index uint64, command []byte) erro
 	m.pending = append(m.pending, logEntry{index, command})
 	m.markedIndex = index
 	c, _ := catalog.Decode(command) // nil makes it compare everything
-	m.markDirtyLocked(c)
+	m.markDirtyLocked(catalog.Unwrap(c))
 	m.recordArrivalLocked(index, c)
 	urgent := m.full || len(m.dirty) > 0 || index <= m.awaitedIndex || len(m.pending) >= maxPending/2 ||
 		!m.shipsBatches()

@@ -12,6 +12,7 @@ import (
 	"github.com/assaydb/assay/ingest/lifecycle"
 	"github.com/assaydb/assay/raft/audit"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/erasure"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -31,7 +32,8 @@ func (r *retirer) round(ctx context.Context, view *catalog.Snapshot) (planning t
 	}
 	for _, t := range view.Tables() {
 		rule, stored := lifecycle.Of(view, t.ID)
-		if rule.KeepPeriods == nil || t.Reference {
+		idle := rule.KeepPeriods == nil && len(view.Steps(t.ID)) == 0
+		if idle || stored == "" || rule.Unconfirmed != nil || t.Reference {
 			continue
 		}
 		state := tableState{view.TableChanged(t.ID), stored}
@@ -41,6 +43,11 @@ func (r *retirer) round(ctx context.Context, view *catalog.Snapshot) (planning t
 
 		began := time.Now()
 		horizons := rule.Horizons(view, t.ID, began)
+		if due, err := r.bringBack(ctx, view, t, rule, horizons); due {
+			failed = errors.Join(failed, err)
+			continue
+		}
+
 		rule.Keep(horizons.Kept, view.Index())
 		cmd := &catalog.RetirePeriods{Table: t.ID, Expect: stored, Rule: rule.Body(), At: began.UnixMicro()}
 		entry := chooseExpired(view, horizons, cmd)
@@ -56,6 +63,40 @@ func (r *retirer) round(ctx context.Context, view *catalog.Snapshot) (planning t
 		}
 	}
 	return planning, failed
+}
+
+// bringBack undoes one step's retirement of the periods that are within the limit again, and reports whether one is.
+func (r *retirer) bringBack(
+	ctx context.Context, view *catalog.Snapshot, t *schema.Table, rule lifecycle.Rule, h lifecycle.Horizons,
+) (due bool, err error) {
+	for step, deliveries := range rule.Retained(view, t.ID) {
+		periods := map[string]bool{}
+		entry := audit.Entry{Action: "bring back periods", Tables: []string{t.Name}}
+		for _, d := range deliveries {
+			if !h.IsExpired(d.Period) {
+				periods[d.Period] = true
+				entry.Rows += d.Accepted
+			}
+		}
+		if len(periods) == 0 {
+			continue
+		}
+
+		cmd := &catalog.Undo{
+			Table: t.ID, Step: step.Index, Periods: slices.Sorted(maps.Keys(periods)), At: time.Now().UnixMicro(),
+		}
+		if err = erasure.GuardUndo(view, t, cmd); err == nil {
+			_, err = r.cfg.Catalog.Propose(ctx, cmd)
+		}
+		if err != nil {
+			return true, fmt.Errorf("bring periods of table %q back: %w", t.Name, err)
+		}
+		entry.Detail = strings.Join(cmd.Periods, ",")
+		r.cfg.Audit.Record(ctx, entry, nil)
+		r.cfg.Logger.Info("retired periods are back", "table", t.Name, "periods", entry.Detail, "rows", entry.Rows)
+		return true, nil
+	}
+	return false, nil
 }
 
 // chooseExpired fills in the deliveries of cmd, and describes them for the audit log.

@@ -75,6 +75,8 @@ func classify(stmt sqlparse.Statement) (kind string, needs []access.Right) {
 		return "drop table", nil
 	case *sqlparse.Truncate:
 		return "truncate table", nil
+	case *sqlparse.Undo:
+		return "undo", nil
 	case *sqlparse.RenameTables:
 		return "rename table", nil
 	case *sqlparse.RefreshView:
@@ -139,7 +141,7 @@ func (r *Resolver) CanReadSystem(name string) error {
 		return nil // their rows are filtered
 	case system.Quotas, system.Usage, system.Sources, system.Coverage:
 		return nil // likewise
-	case system.Attachments:
+	case system.Attachments, system.Undoable:
 		return nil // it lists only tables that the principal reads whole
 	case system.Nodes:
 		return r.rights.Can(access.Operate)

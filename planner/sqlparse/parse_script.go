@@ -19,6 +19,15 @@ type Truncate struct{ Table TableName }
 
 func (*Truncate) statement() {}
 
+// Undo is UNDO [DROP | TRUNCATE | REPLACE] TABLE, or UNDROP TABLE.
+type Undo struct {
+	Table TableName
+	Verb  string // in lower case; empty for the latest step of any kind
+	Step  string // its ID, if one is named
+}
+
+func (*Undo) statement() {}
+
 // Maintain is a statement that tunes other databases and has no effect here: CREATE INDEX, DROP INDEX, ANALYZE TABLE or
 // OPTIMIZE TABLE.
 type Maintain struct {
@@ -63,6 +72,14 @@ func (p *scriptParser) statement() Statement {
 		return p.alter()
 	case p.accept("TRUNCATE TABLE", "TRUNCATE"):
 		return &Truncate{p.table()}
+	case p.accept("UNDROP", "UNDO DROP"):
+		return p.undo("drop")
+	case p.accept("UNDO TRUNCATE"):
+		return p.undo("truncate")
+	case p.accept("UNDO REPLACE", "UNDO CREATE OR REPLACE"):
+		return p.undo("replace")
+	case p.accept("UNDO"):
+		return p.undo("")
 	case p.accept("ANALYZE"):
 		return p.maintain("analyze")
 	case p.accept("OPTIMIZE"):
@@ -79,6 +96,16 @@ func (p *scriptParser) statement() Statement {
 		return p.index(p.table(), false)
 	}
 	return nil
+}
+
+// undo reads [TABLE] name [STEP 'id'].
+func (p *scriptParser) undo(verb string) Statement {
+	p.accept("TABLE")
+	n := &Undo{Verb: verb, Table: p.table()}
+	if p.accept("STEP") {
+		n.Step = p.text()
+	}
+	return n
 }
 
 // renames reads [IF EXISTS] a TO b, ...

@@ -43,6 +43,8 @@ func ResolveTargets(stmt Statement, resolve TargetResolver) error {
 		return resolve.all(n.Tables)
 	case *Truncate:
 		return resolve(n.Table.Pos, &n.Table.Database, &n.Table.Name)
+	case *Undo:
+		return resolve(n.Table.Pos, &n.Table.Database, &n.Table.Name)
 	case *RenameTables:
 		return cmp.Or(resolve.all(n.From), resolve.all(n.To))
 	case *DropView:

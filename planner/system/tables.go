@@ -26,6 +26,7 @@ const (
 	Coverage   = "coverage" // slots that are expected or delivered
 
 	Attachments = "attachments" // what each attached table holds
+	Undoable    = "undoable"    // destructive steps that can be taken back
 )
 
 // Columns returns the columns of a system table, or nil if there is no such table.
@@ -64,6 +65,9 @@ func Columns(name string) []batch.Field {
 	case Attachments:
 		return slices.Concat(textFields("table_name", "location", "format", "version"), timeFields("attached_at"),
 			textFields("options"), intFields("files", "row_count"))
+	case Undoable:
+		return slices.Concat(textFields("step_id", "table_name", "kind"), timeFields("made_at", "kept_until"),
+			intFields("deliveries", "row_count"), textFields("undo_statement"))
 	case Segments:
 		return append(textFields("segment_id", "table_name", "delivery_id", "partition_path", "sha256"),
 			intFields("row_count", "stored_bytes", "added_index")...)

@@ -137,6 +137,15 @@ func (e *Edit) Revoke(p Privilege, from string) error {
 	if err != nil {
 		return err
 	}
+
+	dormant := e.revokeDormant(h, p)
+	if err = e.revokeFrom(h, p, from); dormant && errs.Is(err, errs.NotFound) {
+		return nil
+	}
+	return err
+}
+
+func (e *Edit) revokeFrom(h *Holdings, p Privilege, from string) error {
 	g, err := e.resolve(p)
 	if err != nil {
 		return err

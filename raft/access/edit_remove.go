@@ -15,6 +15,7 @@ func (e *Edit) RemoveGrant(p Privilege, from string) error {
 	if err != nil {
 		return err
 	}
+	e.revokeDormant(h, p)
 	if v, ok := e.snap.View(p.Table); ok { // it may have lost its owner's rights since, and may get them again
 		h.Grants = slices.DeleteFunc(h.Grants, func(g Grant) bool { return g.Right == p.Right && g.Table.ID == v.ID })
 		return nil

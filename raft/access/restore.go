@@ -39,26 +39,7 @@ func (r *Restoration) Records() ([]catalog.Record, catalog.Level, error) {
 // It gets its policies and masks again, unless newer ones have their names: removing them along with their table was
 // no decision to open it.
 func (r *Restoration) Revive(then, now *schema.Table) (ended []string) {
-	isPermissive := func(p *RowPolicy) bool { return !p.Restrictive }
-	stillFiltered := slices.ContainsFunc(r.now.rowPoliciesOn(now), isPermissive)
-	for _, old := range r.then.rowPoliciesOn(then) {
-		if stillFiltered && isPermissive(old) { // it could only show more
-			continue
-		}
-		p := *old
-		p.Table.Name = now.Name
-		if _, replaced := r.now.rowPolicies.get(p.key()); !replaced && !isClosure(p.Name) {
-			r.now.rowPolicies.set(p.key(), &p)
-		}
-	}
-	for _, old := range r.then.masksOn(then) {
-		m := *old
-		m.Table.Name = now.Name
-		if _, replaced := r.now.masks.get(m.key()); !replaced && !isClosure(m.Name) {
-			r.now.masks.set(m.key(), &m)
-		}
-	}
-
+	r.now.reinstate(now, r.then.rowPoliciesOn(then), r.then.masksOn(then), isClosure)
 	r.editGrants(then.ID, func(grantee string, g Grant) (Grant, bool) {
 		g.Table.Name = now.Name
 		ended = append(ended, fmt.Sprintf("GRANT %s TO %s", g, quoteName(grantee)))

@@ -114,6 +114,9 @@ func (p *purgeOp) purgeTables() {
 		if e.dropped && !p.purgeContents(&e) {
 			return
 		}
+		if e.dropped && p.state.hasStep(e.def.ID, e.removed) { // only an Undoable leaves documents behind
+			p.state.documents.dropTable(e.def.ID)
+		}
 		p.state.tables.remove(&e)
 		p.state.horizon = max(p.state.horizon, e.removed)
 		p.changed = true

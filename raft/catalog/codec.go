@@ -90,6 +90,8 @@ func versionOf(c Command) byte {
 		return recordsVersion
 	case *DropDatabase, *RefreshSummary, *RetirePeriods, *RenameTables, *TruncateTable, *ReplaceTable:
 		return byte(LevelFailClosed.CommandVersion())
+	case *Undoable, *Undo, *EraseRetained:
+		return byte(LevelKinds.CommandVersion())
 	case *raiseLevel:
 		return byte(c.to.CommandVersion())
 	}

@@ -118,6 +118,12 @@ func samples() map[string]catalog.Command {
 			Table: 3, Entries: []schema.ID{id(40)}, Texts: []catalog.Redaction{{Of: id(41), Text: "[erased]"}},
 			Held: []catalog.Rewrite{{Original: id(42), ID: id(43), Deleted: 2}}, At: day,
 		},
+		"undoable": &catalog.Undoable{Command: &catalog.DropTable{Name: "labs", At: day}},
+		"undo":     &catalog.Undo{Table: 3, Step: 9, Periods: []string{"2025-01"}, At: day},
+		"erase-retained": &catalog.EraseRetained{
+			Change: catalog.Change{ID: id(44), Table: 3, Kind: catalog.EraseKind}, Entries: []schema.ID{id(40)},
+			Rewrites: []catalog.Rewrite{{Original: id(42), ID: id(43), Deleted: 2}},
+		},
 		"commit-screened": screened,
 		"write-records": &catalog.WriteRecords{
 			Put:      []catalog.Record{{Kind: "token", Name: "a", Body: "1"}, {Kind: "token", Name: "b"}},

@@ -47,6 +47,9 @@ const (
 	kindPurgeErased
 	kindPutTableWithSettings
 	kindReplaceTableWithSettings
+	kindUndoable
+	kindUndo
+	kindEraseRetained
 )
 
 // PutTable creates a table (Expect 0; a Conflict if the name exists) or replaces the definition at version Expect. The
@@ -213,6 +216,12 @@ func newCommand(k commandKind) Command {
 		return &PutTable{Settings: &SettingsChange{}}
 	case kindReplaceTableWithSettings:
 		return &ReplaceTable{Settings: &SettingsChange{}}
+	case kindUndoable:
+		return new(Undoable)
+	case kindUndo:
+		return new(Undo)
+	case kindEraseRetained:
+		return new(EraseRetained)
 	}
 	return nil
 }

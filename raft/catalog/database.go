@@ -144,6 +144,8 @@ func RecordsWritten(c Command) (*WriteRecords, bool) {
 	switch c := c.(type) {
 	case *DropDatabase:
 		return &c.Records, true
+	case *Undo:
+		return &c.Records, true
 	case *RenameTables:
 		return &c.Records, true
 	}

@@ -44,11 +44,15 @@ func (c *PurgeErased) wire(w *wire.Codec) {
 	wire.Uvarint(w, &c.Table)
 	wireIDs(w, &c.Entries)
 	wireRewrites(w, &c.Held, c.Table)
-	wire.List(w, &c.Texts, len(schema.ID{}), wire.NoLimit, func(r *Redaction) {
+	wireRedactions(w, &c.Texts)
+	wire.Varint(w, &c.At)
+}
+
+func wireRedactions(w *wire.Codec, texts *[]Redaction) {
+	wire.List(w, texts, len(schema.ID{}), wire.NoLimit, func(r *Redaction) {
 		w.Raw(r.Of[:])
 		w.String(&r.Text)
 	})
-	wire.Varint(w, &c.At)
 }
 
 func (c *PurgeErased) apply(s *state) (Result, error) {
@@ -69,28 +73,36 @@ func (c *PurgeErased) apply(s *state) (Result, error) {
 		p.replaceHeld(c.Table, &c.Held[i])
 	}
 
-	shared := s.horizon
-	s.horizon = s.head().TableHorizon(c.Table) // the steps of a purge raise it
-	if t.dropped && len(c.Entries) > 0 {
-		p.purgeContents(&t)
-	} else {
+	p.erase(c.Table, func() {
+		if t.dropped && len(c.Entries) > 0 {
+			p.purgeContents(&t)
+			return
+		}
 		for _, id := range c.Entries {
 			p.purgeEarly(c.Table, id)
 		}
-	}
+	})
+	return p.res, nil
+}
+
+// erase runs the steps of an early purge against the table's own horizon, and condemns the purged directories.
+func (p *purgeOp) erase(table uint32, purge func()) {
+	s := p.state
+	shared := s.horizon
+	s.horizon = s.head().TableHorizon(table) // the steps of a purge raise it
+	purge()
 	if s.horizon > 0 {
-		btree.Set(&s.documents.bodies, tableMarkKey(horizonKind, c.Table), strconv.FormatUint(s.horizon, 10))
+		btree.Set(&s.documents.bodies, tableMarkKey(horizonKind, table), strconv.FormatUint(s.horizon, 10))
 	}
 	s.horizon = shared
 
 	for _, purged := range p.res.Purged {
 		if purged.Segments == nil {
 			key := recordKey(CondemnedKind, purged.Delivery.String())
-			btree.Set(&s.documents.bodies, key, strconv.Itoa(int(c.Table)))
+			btree.Set(&s.documents.bodies, key, strconv.Itoa(int(table)))
 			btree.Set(&s.documents.bodies, recordVersionKey(CondemnedKind), strconv.FormatUint(s.index, 10))
 		}
 	}
-	return p.res, nil
 }
 
 func (s *state) heldIn(table uint32, id schema.ID) (*Held, bool) {

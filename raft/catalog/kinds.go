@@ -155,6 +155,8 @@ var kinds = []Kind{
 	{Name: refreshKind, Scope: MachineScope, Class: State, Level: LevelFailClosed},
 	{Name: horizonKind, Scope: MachineScope, Class: State, Level: LevelFailClosed},
 	{Name: lateSubjectKind, Scope: MachineScope, Class: State, Level: LevelFailClosed},
+	{Name: stepKind, Scope: MachineScope, Class: State, Level: LevelKinds},
+	{Name: stepRuleKind, Scope: MachineScope, Class: State, Level: LevelKinds},
 }
 
 // AllKinds yields the table of kinds.

@@ -17,6 +17,7 @@ func TestOrdinaryCommandsNeedNoLevel(t *testing.T) {
 		"retire-periods": 3, "rename-tables": 3, "truncate-table": 3, "replace-table": 3,
 		"purge-erased": 3, "commit-screened": 3, "put-document-if": 4,
 		"put-with-settings": 4, "replace-with-settings": 4,
+		"undoable": 4, "undo": 4, "erase-retained": 4, "reload-delivery": 4,
 	}
 	for name, c := range samples() {
 		if got := catalog.RequiredLevel(catalog.Encode(c)); got != max(1, want[name]) {

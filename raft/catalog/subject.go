@@ -66,6 +66,9 @@ func (s *Snapshot) WithholdIdentifiers(c Command) {
 		trimRewrites(nil, c.Change.Table, c.Rewrites)
 	case *PurgeErased:
 		trimRewrites(nil, c.Table, c.Held)
+	case *EraseRetained:
+		def, _ := s.LastDefinition(c.Change.Table)
+		trimRewrites(def, 0, c.Rewrites)
 	case *RetypeColumn:
 		trimRewrites(&c.Table, 0, c.Rows.Rewrites)
 		trimCommits(&c.Table, c.Amendments)

@@ -32,7 +32,7 @@ func (l *Log) proposeCommand(ctx context.Context, c catalog.Command) (catalog.Re
 	}
 
 	l.Snapshot().WithholdIdentifiers(c)
-	cmd := catalog.Encode(c)
+	cmd := catalog.Encode(l.Snapshot().MakeUndoable(c))
 	if len(cmd) > catalog.MaxCommandBytes {
 		return catalog.Result{}, errs.New(errs.TooLarge, "command-too-large",
 			"the catalog command has %d bytes; the limit is %d", len(cmd), catalog.MaxCommandBytes).

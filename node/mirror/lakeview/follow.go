@@ -72,7 +72,7 @@ func (p *publisher) queueCommand(head *catalog.Snapshot, index uint64, encoded [
 		return err
 	}
 
-	switch c := command.(type) {
+	switch c := catalog.Unwrap(command).(type) {
 	case *catalog.CommitDelivery:
 		p.queueRelated(view, c.Delivery.ID, c.Delivery.LoadedAt)
 	case *catalog.RevertDelivery:
@@ -89,6 +89,8 @@ func (p *publisher) queueCommand(head *catalog.Snapshot, index uint64, encoded [
 		p.queue(c.Table, change{index: index, at: c.At, full: true})
 	case *catalog.TruncateTable:
 		p.queue(c.Table, change{index: index, at: c.At, full: true})
+	case *catalog.Undo:
+		p.queue(c.Table, change{index: index, at: c.At, full: true})
 	case *catalog.ReplaceTable:
 		p.queueRelated(view, c.Commit.Delivery.ID, c.Commit.Delivery.LoadedAt)
 	case *catalog.RetypeColumn:
@@ -99,7 +101,7 @@ func (p *publisher) queueCommand(head *catalog.Snapshot, index uint64, encoded [
 		}
 	case *catalog.DropTable, *catalog.PurgeExpired, *catalog.SetRetention, *catalog.PutDocument, *catalog.HoldDelivery,
 		*catalog.PutMember, *catalog.RemoveMember, *catalog.SetReplicas, *catalog.SetIdentity, *catalog.WriteRecords,
-		*catalog.DropDatabase, *catalog.PurgeErased:
+		*catalog.DropDatabase, *catalog.PurgeErased, *catalog.EraseRetained:
 	default:
 		for id := range p.tables {
 			p.queue(id, fullChange(index))

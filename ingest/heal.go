@@ -1,9 +1,12 @@
 package ingest
 
 import (
+	"cmp"
 	"context"
+	"fmt"
 	"io/fs"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/assaydb/assay/raft/catalog"
@@ -25,7 +28,7 @@ func (l *Loader) needsHealing(ctx context.Context, snap *catalog.Snapshot, d *ca
 	for _, owner := range append(snap.CompactionsOf(d.ID), d) {
 		for s := range snap.SegmentsOf(owner.ID) {
 			hasRows := slices.ContainsFunc(s.Parts, func(p schema.Part) bool { return p.Delivery == d.ID })
-			if hasRows && s.Removed == 0 && l.isLost(ctx, s) {
+			if hasRows && s.Removed == 0 && l.isLost(ctx, snap, s) {
 				return true
 			}
 		}
@@ -37,7 +40,19 @@ func (l *Loader) needsHealing(ctx context.Context, snap *catalog.Snapshot, d *ca
 	})
 }
 
-func (l *Loader) isLost(ctx context.Context, s *schema.Segment) bool {
+// isLost prefers any stored copy to the file, since a copy has the later changes too. Whoever sends a cold month again
+// may know of damage that nothing else has met yet.
+func (l *Loader) isLost(ctx context.Context, snap *catalog.Snapshot, s *schema.Segment) bool {
+	lost := loss.IsRecorded(snap, s.ID) || l.isMissing(ctx, s)
+	if l.cfg.Examine != nil && (lost || snap.IsCold(s.Delivery, s.ID)) {
+		if confirmed, err := l.cfg.Examine(ctx, s); err == nil {
+			return confirmed
+		}
+	}
+	return lost
+}
+
+func (l *Loader) isMissing(ctx context.Context, s *schema.Segment) bool {
 	f := loss.File{Replica: storage.SegmentReplica(s), Entry: s}
 	if l.cfg.Fetcher != nil && !l.cfg.Store.HasReplica(f.Replica) {
 		return errs.Is(loss.Probe(ctx, l.cfg.Fetcher, f), errs.NotFound)
@@ -45,50 +60,82 @@ func (l *Loader) isLost(ctx context.Context, s *schema.Segment) bool {
 	return loss.Confirmed(l.cfg.Store.Ensure(ctx, s))
 }
 
-// wasEdited reports whether a DELETE or UPDATE has changed d's rows since they were loaded.
-func wasEdited(snap *catalog.Snapshot, d *catalog.Delivery) bool {
-	for !d.Changed.IsZero() {
+// editsOf returns the statements and erasures that have changed d's rows since its file was last loaded, newest first.
+func editsOf(snap *catalog.Snapshot, d *catalog.Delivery) (edits []catalog.Change) {
+	for !d.Changed.IsZero() && !loss.IsHealed(snap, d) {
 		change, _ := snap.Change(d.Changed)
-		recovery := change.Statement == loss.HealStatement || change.Statement == loss.EmptyStatement
-		if change.Kind != catalog.RetypeKind && !recovery || len(d.Replaced) == 0 {
-			return true
+		var original *catalog.Delivery
+		if len(d.Replaced) > 0 {
+			original, _ = snap.Delivery(d.Replaced[0])
 		}
-		var ok bool
-		if d, ok = snap.Delivery(d.Replaced[0]); !ok {
-			return true
+		if original == nil {
+			return append(edits, change)
 		}
+		if change.Kind != catalog.RetypeKind && change.Statement != loss.EmptyStatement {
+			edits = append(edits, change)
+		}
+		d = original
 	}
-	return false
+	return edits
 }
 
-// checkHealing refuses to heal a delivery whose rows the file does not reproduce, since that could bring deleted rows
-// back. With force=1 the file replaces the slot instead.
+func wasEdited(snap *catalog.Snapshot, d *catalog.Delivery) bool { return len(editsOf(snap, d)) > 0 }
+
+// lostStatements names the changes that a new load of d's file lacks, oldest first. It repeats erasures by itself.
+func lostStatements(snap *catalog.Snapshot, d *catalog.Delivery) string {
+	var names []string
+	for _, c := range slices.Backward(editsOf(snap, d)) {
+		if c.Kind != catalog.EraseKind {
+			names = append(names, fmt.Sprintf("the %s of %s (change %s)", strings.ToUpper(c.Kind),
+				time.UnixMicro(c.At).UTC().Format(time.DateTime), c.ID))
+		}
+	}
+	return strings.Join(names, ", ")
+}
+
+// canReload reports whether the conversion differs from d only by erased people and later statements.
+func (c *conversion) canReload(snap *catalog.Snapshot, d *catalog.Delivery) bool {
+	sameRejects := c.rejects.Count == d.Rejected || c.rejects.Count < d.Rejected && c.totals.Excluded > d.Excluded
+	erased := slices.ContainsFunc(editsOf(snap, d), func(c catalog.Change) bool { return c.Kind == catalog.EraseKind })
+	return snap.Level() >= catalog.LevelKinds && !c.target.Changed && c.reader.Counts.Records == d.RecordsIn &&
+		sameRejects && (!erased || c.target.Table.HasSubject())
+}
+
+// checkHealing decides how the file heals its delivery. If statements have changed the rows, that takes force=1,
+// since deleted rows come back.
 func (c *conversion) checkHealing(snap *catalog.Snapshot) error {
 	ld, d := c.ld, c.ld.heals
+	statements, reloadable := lostStatements(snap, d), c.canReload(snap, d)
 	sameCounts := c.totals.Rows == d.Accepted+d.Deleted && c.rejects.Count == d.Rejected
-	if !wasEdited(snap, d) && !c.target.Changed && sameCounts {
-		c.target.Warnings = append(c.target.Warnings,
-			"the stored files of delivery "+d.ID.String()+" were lost; this load restores them")
+	replaceable := ld.req.replaces() || isEmptiedForGood(snap, d)
+
+	switch ld.reloads = false; {
+	case !wasEdited(snap, d) && !c.target.Changed && sameCounts:
 		if isEmptiedForGood(snap, d) {
 			ld.succeedEmptied(snap)
 		}
-		return nil
-	}
-
-	forcible := ld.req.replaces() || isEmptiedForGood(snap, d)
-	if ld.req.Force && forcible {
+	case reloadable && (statements == "" || ld.req.Force):
+		ld.reloads = true
+	case replaceable && ld.req.Force:
 		ld.heals = nil
 		ld.distinguishFrom(d)
-		return nil
+	default:
+		first := "revert that delivery and its earlier versions, then send the file again"
+		if reloadable || replaceable {
+			first = "send the file with force=1"
+		}
+		return errs.New(errs.Conflict, "lost-and-changed",
+			"delivery %s is lost, and its rows were changed after this file was loaded", d.ID).
+			WithHint("%s, and repeat for this source and period: %s", first,
+				cmp.Or(statements, "any statements in assay.changes"))
 	}
 
-	first := "revert that delivery and its earlier versions, then send the file again"
-	if forcible {
-		first = "send the file with force=1"
+	warning := "the stored files of delivery " + d.ID.String() + " were lost; this load restores them"
+	if statements != "" {
+		warning += ", without these later changes, which assay.changes shows and which must be repeated: " + statements
 	}
-	return errs.New(errs.Conflict, "lost-and-changed",
-		"delivery %s is lost, and its rows were changed after this file was loaded", d.ID).
-		WithHint("%s, and repeat the statements in assay.changes for this source and period", first)
+	c.target.Warnings = append(c.target.Warnings, warning)
+	return nil
 }
 
 // isEmptiedForGood reports whether a restore emptied d and its lost version is past retention.
@@ -122,7 +169,11 @@ func (ld *load) proposeHealing(ctx context.Context, commit *catalog.CommitDelive
 			ColumnBytes: commit.Delivery.ColumnBytes, Files: commit.Delivery.Files,
 		}},
 	}
-	if loss.IsEmptied(ld.snapshot(), ld.heals) { // a rewrite cannot add rows, so it starts from the lost version
+	var whole catalog.Command = cmd
+	if ld.reloads {
+		reload := &catalog.ReloadDelivery{Rows: *cmd, Counts: commit.Delivery}
+		whole, cmd = reload, &reload.Rows
+	} else if loss.IsEmptied(ld.snapshot(), ld.heals) { // a rewrite cannot add rows, so it starts from the lost version
 		cmd.Rewrites[0].Original = ld.heals.Replaced[0]
 		undo := &catalog.RevertDelivery{Delivery: ld.heals.Changed, At: time.Now().UnixMicro()}
 		if _, err := ld.loader.cfg.Catalog.Propose(ctx, undo); err != nil {
@@ -130,7 +181,7 @@ func (ld *load) proposeHealing(ctx context.Context, commit *catalog.CommitDelive
 		}
 	}
 
-	if _, err := ld.loader.proposeChange(ctx, cmd, cmd, r.Table, ld.started); err != nil {
+	if _, err := ld.loader.proposeChange(ctx, whole, cmd, r.Table, ld.started); err != nil {
 		now, ok := ld.snapshot().Find(ld.heals.Table, ld.heals.Slot(), ld.sha, ld.options)
 		if ok && now.Removed == 0 && now.ID != ld.heals.ID && now.ID != cmd.Rewrites[0].Original { // healed elsewhere
 			return ld.confirmDuplicate(ctx, now, r.Table)

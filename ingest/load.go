@@ -67,6 +67,7 @@ type load struct {
 	sha     schema.Digest
 	options schema.Digest
 	heals   *catalog.Delivery // the live delivery of this content, if its files are lost
+	reloads bool              // the rows differ from those of heals
 
 	ack       Ack  // never AckDefault
 	clustered bool // other nodes store segments too

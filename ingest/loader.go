@@ -90,6 +90,9 @@ type Config struct {
 
 	Fetcher     storage.Fetcher             // finds files that are not on this node; optional
 	CheckQuorum func(context.Context) error // fails quickly if this node is cut off; nil on a single node
+
+	// Examine heals a segment from any copy with its checksum, and reports whether it is lost. It is optional.
+	Examine func(context.Context, *schema.Segment) (lost bool, err error)
 }
 
 // Debug disables optimizations, so that tests can show that results do not depend on them.

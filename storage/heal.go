@@ -184,13 +184,25 @@ func (s *Store) Report(ctx context.Context, seg *schema.Segment, cause error) er
 	}
 	err := s.dir.verify(s.SegmentPath(seg), seg.Bytes, seg.SHA256)
 	if s.isOnlyCold(seg, err) {
+		s.reportUnreadable(ctx, seg)
 		s.ranges.Drop(seg.Delivery) // the damage may be the cache's
 		err = nil
 	} else if err != nil && healable(err) {
 		err = s.healSegment(ctx, seg, cause)
+		if errs.Is(err, errs.Corrupt) && s.reportUnreadable(ctx, seg) {
+			err = s.healSegment(ctx, seg, cause)
+		}
 	}
 	s.invalidate(seg.ID) // the cached handle refers to the old file
 	return err
+}
+
+// reportUnreadable reports whether anybody has listened.
+func (s *Store) reportUnreadable(ctx context.Context, seg *schema.Segment) bool {
+	if s.cfg.Unreadable != nil {
+		s.cfg.Unreadable(ctx, seg)
+	}
+	return s.cfg.Unreadable != nil
 }
 
 // Ensure fetches a segment unless an intact local copy exists. A restore calls it for every segment.

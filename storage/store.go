@@ -54,6 +54,10 @@ type Config struct {
 	IndexCacheBytes int64        // size of the index cache in bytes
 	PageCacheBytes  int64        // size of the page cache in bytes; negative disables it
 	Scan            scan.Options // for tests only
+
+	// Unreadable, if set, hears of a segment that no source could supply intact. The read is tried once more when it
+	// returns.
+	Unreadable func(context.Context, *schema.Segment)
 }
 
 // Fetcher retrieves files from the mirror or another node. Fetch writes a segment to w, and the store verifies its

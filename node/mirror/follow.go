@@ -114,6 +114,8 @@ func (m *Mirror) markDirtyLocked(c catalog.Command) {
 		for i := range c.Rewrites {
 			m.dirty[c.Rewrites[i].ID] = true
 		}
+	case *catalog.ReloadDelivery:
+		m.markDirtyLocked(&c.Rows)
 	case *catalog.RefreshSummary:
 		m.full = c.Table.Version != c.Expect
 		for _, id := range c.Touched() {

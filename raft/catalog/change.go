@@ -72,7 +72,8 @@ type changeOp struct {
 	state     *state
 	cmd       *ChangeRows
 	def       *schema.Table
-	retype    bool // cmd is part of a RetypeColumn
+	retype    bool      // cmd is part of a RetypeColumn
+	reload    *Delivery // ReloadDelivery.Counts, if cmd is part of one
 	originals []entryKey
 	rewrites  []Delivery
 }
@@ -146,6 +147,9 @@ func (op *changeOp) addRewrite(f *Rewrite, seen map[schema.ID]bool) error {
 	rows, err := checkSegments(f.ID, f.Segments, op.def)
 	if err != nil {
 		return err
+	}
+	if op.reload != nil {
+		old.takeCounts(op.reload)
 	}
 	if f.Deleted < 0 || rows != old.Accepted-f.Deleted {
 		return errs.New(errs.Invalid, "rows-not-conserved",

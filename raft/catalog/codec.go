@@ -28,7 +28,8 @@ import (
 //	8: cluster-wide records
 //	9: the stored format level, the traits of tables, databases, materialized views, retention,
 //	   renaming, truncating and replacing tables, erasure
-//	10: documents that are stored on a condition, settings that follow their table
+//	10: documents that are stored on a condition, settings that follow their table, steps that can be undone,
+//	    reloading a lost delivery
 //
 // Each later Level adds one version.
 const (
@@ -90,7 +91,7 @@ func versionOf(c Command) byte {
 		return recordsVersion
 	case *DropDatabase, *RefreshSummary, *RetirePeriods, *RenameTables, *TruncateTable, *ReplaceTable:
 		return byte(LevelFailClosed.CommandVersion())
-	case *Undoable, *Undo, *EraseRetained:
+	case *Undoable, *Undo, *EraseRetained, *ReloadDelivery:
 		return byte(LevelKinds.CommandVersion())
 	case *raiseLevel:
 		return byte(c.to.CommandVersion())

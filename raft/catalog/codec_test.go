@@ -124,6 +124,10 @@ func samples() map[string]catalog.Command {
 			Change: catalog.Change{ID: id(44), Table: 3, Kind: catalog.EraseKind}, Entries: []schema.ID{id(40)},
 			Rewrites: []catalog.Rewrite{{Original: id(42), ID: id(43), Deleted: 2}},
 		},
+		"reload-delivery": &catalog.ReloadDelivery{
+			Rows:   catalog.ChangeRows{Rewrites: []catalog.Rewrite{{Original: id(42), ID: id(43)}}},
+			Counts: screened.Delivery,
+		},
 		"commit-screened": screened,
 		"write-records": &catalog.WriteRecords{
 			Put:      []catalog.Record{{Kind: "token", Name: "a", Body: "1"}, {Kind: "token", Name: "b"}},

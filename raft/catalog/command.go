@@ -50,6 +50,7 @@ const (
 	kindUndoable
 	kindUndo
 	kindEraseRetained
+	kindReloadDelivery
 )
 
 // PutTable creates a table (Expect 0; a Conflict if the name exists) or replaces the definition at version Expect. The
@@ -222,6 +223,8 @@ func newCommand(k commandKind) Command {
 		return new(Undo)
 	case kindEraseRetained:
 		return new(EraseRetained)
+	case kindReloadDelivery:
+		return new(ReloadDelivery)
 	}
 	return nil
 }

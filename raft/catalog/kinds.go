@@ -86,6 +86,7 @@ const (
 	InboxObjectKind     = "inbox-object"
 	InboxWithdrawnKind  = "inbox-withdrawn"
 	IdempotencyKind     = "idempotency"
+	LostKind            = "lost"
 
 	// DefinitionPrefix starts the name of each kind of the class Definition.
 	DefinitionPrefix = "definition/"
@@ -143,6 +144,7 @@ var kinds = []Kind{
 	{Name: InboxObjectKind, Class: State, Level: LevelKinds},
 	{Name: InboxWithdrawnKind, Class: State, Level: LevelKinds},
 	{Name: IdempotencyKind, Class: State, Level: LevelUsers},
+	{Name: LostKind, Class: State, Level: LevelUsers},
 	{Name: formatKind, Class: State, Level: LevelUsers},
 	{Name: SummaryKind, Scope: TableScope, Class: State, Level: LevelFailClosed, Export: "materialized_view release"},
 	{Name: PrunedColumnKind, Scope: TableScope, Class: State, Level: LevelBase},

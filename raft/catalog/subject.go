@@ -69,6 +69,8 @@ func (s *Snapshot) WithholdIdentifiers(c Command) {
 	case *EraseRetained:
 		def, _ := s.LastDefinition(c.Change.Table)
 		trimRewrites(def, 0, c.Rewrites)
+	case *ReloadDelivery:
+		s.WithholdIdentifiers(&c.Rows)
 	case *RetypeColumn:
 		trimRewrites(&c.Table, 0, c.Rows.Rewrites)
 		trimCommits(&c.Table, c.Amendments)

@@ -81,6 +81,8 @@ func (p *publisher) queueCommand(head *catalog.Snapshot, index uint64, encoded [
 		p.queueRelated(view, c.Delivery, c.At)
 	case *catalog.ChangeRows:
 		p.queueRelated(view, c.Change.ID, c.Change.At)
+	case *catalog.ReloadDelivery:
+		p.queueRelated(view, c.Rows.Change.ID, c.Rows.Change.At)
 	case *catalog.Compact:
 		p.queueRelated(view, c.ID, c.At)
 	case *catalog.RefreshSummary:

@@ -99,12 +99,22 @@ func (n *Node) openMirrorReaders(ctx context.Context) error {
 	return nil
 }
 
-// originWithColdData returns the mirror that this node was restored from, if it serves without it but needs it.
-func (n *Node) originWithColdData() string {
-	if own, _ := n.mirrorLocation(); n.restored == nil || n.restored.From == own || !n.catalog.Snapshot().HasCold() {
+// origin returns the mirror of the cluster from which this node was restored or copied, if it serves without that.
+func (n *Node) origin() string {
+	if n.isCopyInDrill() {
+		return n.directory.Location()
+	}
+	if own, _ := n.mirrorLocation(); n.restored == nil || n.restored.From == own || n.restored.hasTakenOver() {
 		return ""
 	}
 	return n.restored.From
+}
+
+func (n *Node) originWithColdData() string {
+	if !n.catalog.Snapshot().HasCold() {
+		return ""
+	}
+	return n.origin()
 }
 
 // checkColdReachable refuses to start a lone node without the mirror that has its cold segments. In a cluster the

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"runtime/debug"
 
+	"github.com/assaydb/assay/node/mirror"
 	"github.com/assaydb/assay/storage/diskspace"
 )
 
@@ -48,6 +49,7 @@ func (n *Node) openDataDir(context.Context) error {
 	}
 
 	n.lock = lock
+	n.directory = mirror.OpenDirectory(n.settings.Data, lockIdentity(lock))
 	// Remove spill files left by a crash.
 	if err := os.RemoveAll(n.path(spillDir)); err != nil {
 		return fmt.Errorf("clear the spill directory: %w", err)

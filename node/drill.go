@@ -24,12 +24,16 @@ func (r *restoration) mayBeDrill() bool {
 
 // checkSchedulesRun returns why this node runs no schedules, or nil.
 func (n *Node) checkSchedulesRun() error {
+	if n.isCopyInDrill() {
+		return errs.New(errs.Conflict, "schedules-held", "this node runs no schedules, because it may be a copy").
+			WithHint("if it is none, start it with its mirror")
+	}
 	if n.drill.Load() {
 		return errs.New(errs.Conflict, "schedules-held",
 			"this node runs no schedules, because the cluster that it was restored from may still run them").
 			WithHint("if this node replaces that cluster, stop the cluster and restart this node")
 	}
-	return n.checkReplaced()
+	return n.Stopped()
 }
 
 // watchOrigin releases the schedules once the original is silent. If it is seen to live, they stay held until the next

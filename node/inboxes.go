@@ -46,10 +46,11 @@ func (c inboxCluster) IsAlive(id string) bool {
 func (c inboxCluster) IsRestored() bool { return c.node.restored != nil }
 
 func (c inboxCluster) CheckActive() error {
-	if c.node.drill.Load() && c.node.catalog.Snapshot().Level() >= catalog.LevelKinds { // below, none is restored
+	restored := c.node.drill.Load() && c.node.catalog.Snapshot().Level() >= catalog.LevelKinds // below, none is
+	if restored || c.node.isCopyInDrill() {
 		return inbox.ErrDrill()
 	}
-	return c.node.checkReplaced()
+	return c.node.Stopped()
 }
 
 // restoreInboxes is the last change to a restored catalog; see inbox.Restore.

@@ -3,6 +3,8 @@
 package node
 
 import (
+	"bytes"
+	"fmt"
 	"os"
 	"syscall"
 
@@ -15,4 +17,12 @@ func lockExclusively(f *os.File) error {
 			f.Name(), err)
 	}
 	return nil
+}
+
+// lockIdentity differs for a copy of the file, and after a restart of the machine.
+func lockIdentity(f *os.File) string {
+	var stat syscall.Stat_t
+	_ = syscall.Fstat(int(f.Fd()), &stat)                     // the file is open
+	boot, _ := os.ReadFile("/proc/sys/kernel/random/boot_id") // only Linux has it
+	return fmt.Sprintf("%s/%d", bytes.TrimSpace(boot), stat.Ino)
 }

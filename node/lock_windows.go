@@ -11,3 +11,6 @@ func lockExclusively(*os.File) error {
 	return errs.New(errs.Invalid, "unsupported-system", "a node cannot run on Windows; only the client commands do").
 		WithHint("run the node on Linux or macOS, and set ASSAY_URL here")
 }
+
+// lockIdentity leaves it to the host and the path to tell copies apart.
+func lockIdentity(*os.File) string { return "" }

@@ -34,6 +34,7 @@ type runningMirror struct {
 	location string
 	objects  object.Store
 	started  bool
+	answers  bool // the store did when the node started
 	stop     context.CancelFunc
 	wg       sync.WaitGroup
 
@@ -52,21 +53,28 @@ func (n *Node) openMirror(ctx context.Context) error {
 		return err
 	}
 	var objects object.Store
+	answers := true
 	if location != "" {
 		if objects, err = object.Open(ctx, location); err != nil {
 			return fmt.Errorf("open the mirror: %w", err)
 		}
 		n.protectReserve(objects)
+		if answers, err = mirror.Probe(ctx, objects); err != nil {
+			return err
+		}
 	}
-	if err := n.checkColdReachable(ctx, objects, owner); err != nil {
+	if answers { // local periods must answer while the store is down
+		if err := n.checkColdReachable(ctx, objects, owner); err != nil {
+			return err
+		}
+	}
+	if err := n.agreeOnMirror(ctx, objects, location, answers); err != nil {
 		return err
 	}
 
-	if n.peers != nil {
-		err := n.peers.retry(ctx, "the cluster's mirror location", func(ctx context.Context) error {
-			return mirror.Agree(ctx, n.catalog, objects, config.MaskURL(location), n.peers.newMember)
-		})
-		if err != nil {
+	offsite := objects != nil && !isWithin(objects, n.settings.Data)
+	if !offsite && n.peers == nil {
+		if err := n.directory.Leave(n.catalog.Snapshot().Index()); err != nil {
 			return err
 		}
 	}
@@ -98,8 +106,25 @@ func (n *Node) openMirror(ctx context.Context) error {
 		cfg.Cluster = n.mirrorCluster()
 	}
 
+	if offsite {
+		cfg.Directory = n.directory
+	}
 	n.mirror = &runningMirror{location: location, objects: objects, Mirror: mirror.New(cfg), stop: func() {}}
+	n.mirror.answers = answers
 	return nil
+}
+
+// agreeOnMirror checks that a member has its cluster's mirror, unless that must wait until the store is back.
+func (n *Node) agreeOnMirror(ctx context.Context, objects object.Store, location string, answers bool) error {
+	if n.peers == nil || objects == nil && n.directory.IsRefused() {
+		return nil
+	}
+	if _, known := n.catalog.Snapshot().Identity(); !answers && known != "" && !n.peers.newMember {
+		return nil
+	}
+	return n.peers.retry(ctx, "the cluster's mirror location", func(ctx context.Context) error {
+		return mirror.Agree(ctx, n.catalog, objects, config.MaskURL(location), n.peers.newMember)
+	})
 }
 
 // mirrorLocation returns the URL of the mirror, or "". A standalone node defaults to a subdirectory of its data
@@ -121,6 +146,7 @@ func (n *Node) backupConfig(objects object.Store) backup.Config {
 		IsLeader: n.catalog.IsLeader,
 		Keep:     n.settings.BackupKeep,
 		Claim:    func(ctx context.Context) error { return n.mirror.Claim(ctx) },
+		Confirm:  func(ctx context.Context) error { return n.mirror.Confirm(ctx) },
 	}
 	if n.settings.BackupKeep > 0 {
 		c.Every = n.settings.BackupEvery
@@ -144,7 +170,7 @@ func (n *Node) mirrorCluster() *mirror.Cluster {
 }
 
 // startMirror starts mirroring. It must follow openReplicas, because the mirror looks up replica holders.
-func (n *Node) startMirror(context.Context) error {
+func (n *Node) startMirror(ctx context.Context) error {
 	m := n.mirror
 	if m == nil {
 		return nil
@@ -170,6 +196,7 @@ func (n *Node) startMirror(context.Context) error {
 	if n.peers == nil { // a cluster member recovers a damaged catalog from its peers
 		m.wg.Go(func() { n.runCompleteMarker(run) })
 	}
+	m.AwaitVerdict(ctx, m.answers)
 	return nil
 }
 
@@ -195,7 +222,7 @@ func (n *Node) updateCompleteMarker() error {
 	return n.complete.update(func() (uint64, bool) {
 		index, applied := n.catalog.FullyApplied()
 		st := n.mirror.Status()
-		return index, applied && st.Index >= index && len(st.Damaged) == 0
+		return index, applied && !st.Replaced && st.Index >= index && len(st.Damaged) == 0
 	})
 }
 

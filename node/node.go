@@ -25,6 +25,7 @@ import (
 	"github.com/assaydb/assay/node/compact"
 	"github.com/assaydb/assay/node/config"
 	"github.com/assaydb/assay/node/erase"
+	"github.com/assaydb/assay/node/mirror"
 	"github.com/assaydb/assay/node/repair"
 	"github.com/assaydb/assay/node/schedule"
 	"github.com/assaydb/assay/node/share"
@@ -69,6 +70,7 @@ type Node struct {
 	log       *slog.Logger
 	failures  loop.Failures
 	lock      *os.File
+	directory *mirror.Directory
 	store     *storage.Store
 	catalog   *consensus.Log
 	complete  *completeMarker
@@ -300,6 +302,7 @@ func (n *Node) openEngine(context.Context) error {
 		Statistics: n.store,
 		Rejects:    n.loader,
 		Retired:    lifecycle.IsRetired,
+		Stopped:    n.Stopped,
 		Coverage:   coverage.NewTracker(n.catalog.Snapshot),
 		Writer:     n.Writer(),
 		Peers:      n.peers,
@@ -393,7 +396,7 @@ func (n *Node) Ready() error {
 	if err := n.catalog.Err(); err != nil {
 		return err
 	}
-	if err := cmp.Or(n.peers.checkRemoved(), n.checkReplaced()); err != nil {
+	if err := cmp.Or(n.peers.checkRemoved(), n.Stopped()); err != nil {
 		return err
 	}
 	if id, _ := n.catalog.Leader(); id == "" {

@@ -95,6 +95,9 @@ func (n *Node) rebuildCatalog(ctx context.Context, cause error) error {
 		return err
 	}
 
+	if n.directory.IsRefused() {
+		return n.manualRestoreError(cause, location, "this directory is not the mirror's writer")
+	}
 	index, known := n.complete.index()
 	if !known {
 		return n.manualRestoreError(cause, location, "the mirror may lack this node's latest commits")
@@ -130,6 +133,9 @@ func (n *Node) rebuildCatalog(ctx context.Context, cause error) error {
 			fmt.Sprintf("the mirror ends at catalog index %d, this node was at %d", out.Index, index))
 	}
 
+	if err := n.directory.Forget(); err != nil {
+		return err
+	}
 	n.restored = &restoration{Base: out.Position}
 	if err := n.restored.write(n.settings.Data); err != nil {
 		return err

@@ -91,7 +91,7 @@ func Recover(ctx context.Context, o RecoverOptions) (*Recovered, error) {
 	if o.DryRun {
 		return &r.out, nil
 	}
-	return &r.out, r.commit(dir)
+	return &r.out, r.commit(dir, &restoration{Base: mirror.PositionOf(r.machine.Snapshot()), Seen: r.seen})
 }
 
 // recovery is one run of Recover.
@@ -220,8 +220,7 @@ func (r *recovery) compareMirror(ctx context.Context) (err error) {
 }
 
 // commit writes the new catalog. It runs last, so that an earlier failure leaves the old one intact.
-func (r *recovery) commit(dir string) error {
-	recovered := &restoration{Base: mirror.PositionOf(r.machine.Snapshot()), Seen: r.seen}
+func (r *recovery) commit(dir string, recovered *restoration) error {
 	for _, m := range r.machine.Snapshot().Members() {
 		if _, err := r.machine.Apply(catalog.Encode(&catalog.RemoveMember{ID: m.ID})); err != nil {
 			return fmt.Errorf("forget the old cluster's member %s: %w", m.ID, err)

@@ -38,10 +38,11 @@ type restoration struct {
 	OldAccess bool            `json:"old_access,omitempty"`
 	Newest    mirror.Position `json:"newest"` // the state from which it has its audit log and rules
 
-	Served []string `json:"served,omitempty"` // the mirrors that it has had its chance to take over
-	Logged bool     `json:"logged,omitempty"`
-	Erased bool     `json:"erased,omitempty"` // it has repeated the erasures that it had missed
-	Alone  bool     `json:"alone,omitempty"`  // the cluster that it was restored from has been seen to end
+	Served   []string `json:"served,omitempty"` // the mirrors that it has had its chance to take over
+	Logged   bool     `json:"logged,omitempty"`
+	Erased   bool     `json:"erased,omitempty"` // it has repeated the erasures that it had missed
+	Alone    bool     `json:"alone,omitempty"`  // the cluster that it was restored from has been seen to end
+	TookOver bool     `json:"took_over,omitempty"`
 }
 
 // readRestoration returns nil for an ordinary directory.
@@ -62,6 +63,9 @@ func readRestoration(data string) (*restoration, error) {
 
 func (r *restoration) write(data string) error {
 	text, err := json.Marshal(r)
+	if err == nil && len(r.Served) == 0 { // what the mirrors have said was about another catalog
+		err = mirror.OpenDirectory(data, "").Forget()
+	}
 	if err == nil {
 		err = writeFileAtomic(filepath.Join(data, restoredFile), string(text))
 	}
@@ -76,8 +80,11 @@ func (r *restoration) graftOptions() graft.Options {
 }
 
 func (r *restoration) mayTakeOver(location string) bool {
-	return r != nil && location != "" && !slices.Contains(r.Served, location)
+	return r != nil && location != "" && !slices.Contains(r.Served, location) && !r.hasTakenOver()
 }
+
+// hasTakenOver is final, or a cluster that was replaced in turn could come back under another spelling of the URL.
+func (r *restoration) hasTakenOver() bool { return r.TookOver || slices.Contains(r.Served, r.From) }
 
 // prepareTakeover runs before anything is started or written. It fails while the mirror's writer lives.
 func (n *Node) prepareTakeover(ctx context.Context) (err error) {
@@ -163,7 +170,7 @@ func (n *Node) takeOverMirror(ctx context.Context) error {
 		if err != nil {
 			return fmt.Errorf("take the mirror %s over: %w", config.MaskURL(m.location), err)
 		}
-		r.Alone = true
+		r.Alone, r.TookOver = true, true
 	} else if !errs.Is(err, errs.NotFound) && !errs.Is(err, errs.Conflict) {
 		return err
 	}

@@ -52,6 +52,9 @@ type Config struct {
 	Limits     Limits
 	Now        func() time.Time // nil is time.Now
 
+	// Stopped, if set, returns why this node runs no statements at all.
+	Stopped func() error
+
 	// Retired reports whether a delivery has left with its period. If it is nil, none has.
 	Retired func(*catalog.Snapshot, *catalog.Delivery) bool
 	Logger  *slog.Logger // nil discards
@@ -62,6 +65,7 @@ type Config struct {
 
 // Engine runs statements.
 type Engine struct {
+	stopped    func() error
 	catalog    Catalog
 	scatter    Scatter
 	accounts   *access.Store
@@ -99,6 +103,7 @@ func New(c Config) *Engine {
 
 	c.Limits = c.Limits.withDefaults()
 	return &Engine{
+		stopped: c.Stopped,
 		catalog: c.Catalog, scatter: c.Scatter, accounts: c.Access, limits: c.Limits, now: c.Now, log: c.Logger,
 		queue: newAdmissionQueue(c.Limits), queries: newRegistry(), coverage: c.Coverage,
 		rejects: c.Rejects, retired: c.Retired, writer: c.Writer, audit: c.Audit, peers: c.Peers,

@@ -69,6 +69,12 @@ func (s *execution) planID() schema.ID {
 
 // newExecution validates a request, sets its deadline and registers it.
 func (e *Engine) newExecution(ctx context.Context, req *Request) (*execution, error) {
+	if e.stopped != nil {
+		if err := e.stopped(); err != nil {
+			return nil, err
+		}
+	}
+
 	req = withSessionDefaults(req)
 	zone, err := parseZone(req.Zone)
 	if err != nil {

@@ -19,7 +19,7 @@ var helpSections = []struct{ title, commands string }{
 	{"Query", "sql dashboard endpoint schedule usage"},
 	{"Look after tables and hospitals", "table source coverage measure erase erasure export apply"},
 	{"Control access", "user owner token session limit audit"},
-	{"Operate a cluster", "cluster node raft cert doctor backup restore verify repair rebalance"},
+	{"Operate a cluster", "cluster node raft cert doctor backup restore mirror verify repair rebalance"},
 	{"Other", "bench version help completion"},
 }
 

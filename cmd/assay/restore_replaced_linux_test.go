@@ -75,7 +75,7 @@ func TestOnlyOneOfTwoCopiesActs(t *testing.T) {
 	if r := c.send(0, "", "GET /v1/cluster", ""); !strings.Contains(r.body, `"state":"down"`) {
 		t.Errorf("the status of the original: %s", r.body)
 	}
-	checkQuery(t, c.urls[0], "SELECT a FROM labs", "a\n1\n")
+	c.refuses("POST /v1/sql", "SELECT a FROM labs", http.StatusServiceUnavailable, "--mirror none")
 }
 
 func TestFailedRestoreLeavesNoDirectory(t *testing.T) {

@@ -3,6 +3,7 @@ package server
 import (
 	"cmp"
 	"net/http"
+	"slices"
 
 	"github.com/assaydb/assay/http/server/gate"
 	"github.com/assaydb/assay/http/server/problem"
@@ -17,6 +18,10 @@ func (s *Server) Meter() *quota.Meter { return s.meter }
 // admit authenticates a request, counts it and applies its route's rule. Failed sign-ins count against their address.
 // A forwarded request was counted by the first node.
 func (s *Server) admit(rt route, state *requestState, r *http.Request) error {
+	if err := s.deps.Node.Stopped(); err != nil && !rt.showsStatus() {
+		return err
+	}
+
 	err := s.authenticate(rt, state, r)
 	if rt.public {
 		return err
@@ -49,6 +54,13 @@ func (s *Server) admit(rt route, state *requestState, r *http.Request) error {
 		return err
 	}
 	return rt.rule(state.caller, r.PathValue("t"))
+}
+
+// showsStatus reports whether an operator needs a route to learn why the node has stopped serving. The routes of the
+// admin address have no path.
+func (rt route) showsStatus() bool {
+	paths := []string{"", "/metrics", "/v1/cluster", "/v1/nodes", "/v1/raft/peers", "/v1/config", "/v1/me"}
+	return rt.public || slices.Contains(paths, rt.path) && cmp.Or(rt.method, http.MethodGet) == http.MethodGet
 }
 
 // respondMetered is respond within the caller's hourly limits, and for as long as the caller may have the data.

@@ -41,6 +41,8 @@ type Config struct {
 
 	// Claim, if set, fails if Objects belongs to another catalog, whose backups must not be displaced.
 	Claim func(context.Context) error
+	// Confirm, if set, takes its place before a deletion.
+	Confirm func(context.Context) error
 
 	Failures *loop.Failures // optional
 }
@@ -67,6 +69,9 @@ func New(c Config) *Backups {
 	}
 	if c.Claim == nil {
 		c.Claim = func(context.Context) error { return nil }
+	}
+	if c.Confirm == nil {
+		c.Confirm = c.Claim
 	}
 	c.Keep = cmp.Or(c.Keep, DefaultKeep)
 	return &Backups{cfg: c, log: c.Logger, cache: map[string]*manifest{}}
@@ -377,6 +382,9 @@ func (b *Backups) Discard(ctx context.Context, name string) error {
 // remove deletes the manifest first, so that a partly deleted backup is never listed.
 func (b *Backups) remove(ctx context.Context, name string) error {
 	for _, file := range []string{manifestFile, catalogFile, neededFile} {
+		if err := b.cfg.Confirm(ctx); err != nil {
+			return err
+		}
 		if err := b.cfg.Objects.Delete(ctx, prefix+name+file); err != nil {
 			return fmt.Errorf("remove backup %s: %w", name, err)
 		}

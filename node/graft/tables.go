@@ -60,12 +60,12 @@ func (p *plan) inBackup(now *schema.Table) *schema.Table {
 	return nil
 }
 
-// isSame tells apart two tables with one ID. An earlier restore can have issued an ID a second time.
+// isSame tells apart two tables with one ID. A restore or a copied directory can have issued an ID a second time.
 func (p *plan) isSame(then, now *schema.Table) bool {
 	if then.IsView() != now.IsView() {
 		return false
 	}
-	if then.Name == now.Name || p.backup.Epoch() >= p.newest.Epoch() {
+	if then.Name == now.Name || then.IsView() {
 		return true
 	}
 	empty := true

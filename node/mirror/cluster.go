@@ -64,6 +64,9 @@ func (m *Mirror) runClustered(ctx context.Context) error {
 	defer func() { stop(); <-polling }()
 
 	for {
+		if err := m.Refusal(); err != nil {
+			return err
+		}
 		if term, leads := m.cfg.Cluster.Lead(); leads {
 			if err := m.runTerm(ctx, term); isForeign(err) {
 				return err
@@ -77,7 +80,7 @@ func (m *Mirror) runClustered(ctx context.Context) error {
 
 // followLeaderStatus runs on its own goroutine, so that polling a hung leader cannot delay this node's takeover.
 func (m *Mirror) followLeaderStatus(ctx context.Context) {
-	for lastSuccess := time.Now(); ctx.Err() == nil; loop.Sleep(ctx, statusPollInterval) {
+	for lastSuccess := time.Now(); ctx.Err() == nil; loop.Sleep(ctx, m.statusPause()) {
 		if _, leads := m.cfg.Cluster.Lead(); leads {
 			lastSuccess = time.Now()
 		} else {
@@ -160,12 +163,15 @@ func (m *Mirror) pollLeaderStatus(ctx context.Context, before time.Time) time.Ti
 	ctx, cancel := context.WithTimeout(ctx, statusPollInterval)
 	defer cancel()
 	s, err := m.ClusterStatus(ctx)
+	if err == nil {
+		m.learnFromLeader(ctx, s)
+	}
+
 	m.mu.Lock()
 	defer m.mu.Unlock()
 
 	if err == nil {
 		m.leaderStatus = s
-		m.ownership.replaced.CompareAndSwap(false, s.Replaced)
 		return time.Now()
 	}
 	if time.Since(before) > maxStatusAge {

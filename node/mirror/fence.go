@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/storage/errs"
-	"github.com/assaydb/assay/storage/object"
 )
 
 // A process can be paused between deciding to delete an object and deleting it. When it wakes, its timers have not
@@ -14,7 +13,7 @@ import (
 
 // fence must immediately precede whatever removes an object.
 func (m *Mirror) fence(ctx context.Context) error {
-	if err := m.Claim(ctx); err != nil {
+	if err := m.Confirm(ctx); err != nil {
 		return err
 	}
 	if m.cfg.Owner != "" && !isRecent(m.ownership.checked.Load(), silenceLimit) { // paused during the claim
@@ -51,15 +50,6 @@ func isRecent(t *time.Time, limit time.Duration) bool {
 	return t != nil && max(time.Since(*t), time.Since(t.Round(0))) < limit
 }
 
-// IsReplaced reports whether another cluster with this catalog has been found to write to the mirror. That is final.
-func (m *Mirror) IsReplaced() bool { return m.ownership.replaced.Load() }
-
-func errReplaced(s object.Store) error {
-	return errs.New(errs.Conflict, codeForeign,
-		"the mirror %s is written by another cluster with this catalog: one of the two was restored from it", s).
-		WithHint("stop this cluster and use the other")
-}
-
 // refreshWait is the most that a store which hangs delays a change, once in silenceLimit.
 const refreshWait = time.Second
 
@@ -84,9 +74,9 @@ func (m *Mirror) RefreshWriter(ctx context.Context) {
 		r.began, r.done = new(time.Now()), waiting.Done()
 		go func() { // a hung file system ignores the context
 			defer done()
-			w, err := readWriter(waiting, m.cfg.Objects)
-			if err == nil && w.Cluster != "" && w.Cluster != m.cfg.Writer {
-				_ = m.Claim(waiting) // which tells a successor from a predecessor
+			_ = m.Claim(waiting)
+			if m.heldClaim() != nil {
+				_ = m.Confirm(waiting)
 			}
 		}()
 	}

@@ -17,6 +17,7 @@ func (m *Mirror) newIcebergView() *lakeview.View {
 		Objects:    m.cfg.Objects,
 		Location:   m.cfg.Location,
 		Disabled:   m.noIceberg.Load,
+		Delete:     m.deleteFenced,
 		Catalog:    m.cfg.Catalog,
 		Mirror:     viewSource{m},
 		Logger:     m.log,

@@ -89,6 +89,8 @@ func Agree(ctx context.Context, c Proposer, objects object.Store, location strin
 		return nil
 	case owner == id.String():
 		return recordLocation(ctx, c, id, location)
+	case owner == "" && location == known && !joining && !free:
+		return nil // it may be unmounted, and the local periods must still answer
 	case known != "" && !free:
 		return errDiffers("%s is not the mirror of this cluster, which is %s", location, known).
 			WithHint(

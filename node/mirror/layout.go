@@ -15,19 +15,20 @@ import (
 
 // The top of the layout, below the store's prefix.
 const (
-	livePrefix       = "live/"
-	keptPrefix       = "kept/"
-	stagingPrefix    = "staging/"
-	deliveriesPrefix = "deliveries/"
-	logPrefix        = "catalog/log/"
-	snapshotsPrefix  = "catalog/snapshots/"
-	noticesPrefix    = "catalog/notices/"
-	ownerKey         = "catalog/owner"
-	writerKey        = "catalog/writer"
-	heartbeatKey     = "catalog/heartbeat"
-	abandonedPrefix  = "catalog/abandoned/"
-	icebergKey       = "catalog/iceberg"
-	sumsFile         = "SHA256SUMS"
+	livePrefix         = "live/"
+	keptPrefix         = "kept/"
+	stagingPrefix      = "staging/"
+	deliveriesPrefix   = "deliveries/"
+	logPrefix          = "catalog/log/"
+	snapshotsPrefix    = "catalog/snapshots/"
+	noticesPrefix      = "catalog/notices/"
+	ownerKey           = "catalog/owner"
+	writerKey          = "catalog/writer"
+	heartbeatsPrefix   = "catalog/heartbeats/"
+	legacyHeartbeatKey = "catalog/heartbeat"
+	abandonedPrefix    = "catalog/abandoned/"
+	icebergKey         = "catalog/iceberg"
+	sumsFile           = "SHA256SUMS"
 )
 
 // LivePrefix returns the prefix of a table's live segments. It contains only Hive-style Parquet files.
@@ -122,5 +123,6 @@ func orphanKey(id schema.ID) string { return keptKey(&schema.Segment{ID: id}) }
 
 // IsEssential reports whether an object may use a disk's reserve. Without room for the sealed audit log, queries stop.
 func IsEssential(key string) bool {
-	return strings.HasPrefix(key, "audit/") || key == ownerKey || key == writerKey || key == heartbeatKey
+	return strings.HasPrefix(key, "audit/") || key == ownerKey || key == writerKey ||
+		key == legacyHeartbeatKey || strings.HasPrefix(key, heartbeatsPrefix)
 }

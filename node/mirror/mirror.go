@@ -2,6 +2,7 @@ package mirror
 
 import (
 	"context"
+	"fmt"
 	"log/slog"
 	"math/rand/v2"
 	"sync"
@@ -43,6 +44,8 @@ type Config struct {
 	// Writer is the ID of this node's cluster, which a restore changes. If it is set, the mirror has a heartbeat, and
 	// is given up once another cluster has taken it over.
 	Writer string
+	// Directory is the memory of the data directory. It is nil if the store lies within that, and is copied with it.
+	Directory *Directory
 	// ColdElsewhere says that cold segments which this mirror lacks are in the one that the catalog was restored from.
 	ColdElsewhere bool
 	// Needed, if set, returns the orphaned segments and deliveries that must be retained, for example for a backup.
@@ -112,6 +115,10 @@ func New(cfg Config) *Mirror {
 		opened:      make(chan struct{}),
 		unreachable: map[schema.ID]time.Time{},
 	}
+	m.ownership.process, m.ownership.acquiring = fmt.Sprintf("%016x", rand.Uint64()), make(chan struct{}, 1)
+	if reason := cfg.Directory.read().Mirrors[cfg.Objects.String()].Refusal; reason != "" {
+		m.ownership.refusal.Store(&reason)
+	}
 	m.reader = &Reader{Objects: cfg.Objects, View: cfg.Catalog.Snapshot}
 	m.uploader = &uploader{
 		objects:   cfg.Objects,
@@ -133,6 +140,9 @@ func (c Config) withDefaults() Config {
 		c.Logger = slog.New(slog.DiscardHandler)
 	}
 
+	if c.Directory == nil {
+		c.Directory = &Directory{}
+	}
 	c.Parallel = orDefault(c.Parallel, DefaultParallel)
 	c.SnapshotEvery = orDefault(c.SnapshotEvery, DefaultSnapshotEvery)
 	c.MinBackoff = orDefault(c.MinBackoff, DefaultMinBackoff)

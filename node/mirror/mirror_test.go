@@ -123,9 +123,9 @@ func TestRolledBackDirectoryIsRefused(t *testing.T) {
 		c.load("H1", period, 0, 30)
 	}
 
-	m, _ = c.run(mirror.Config{Objects: s, Owner: "me"})
-	for !strings.Contains(m.Status().Error, "older copy") {
-		time.Sleep(time.Millisecond)
+	m = mirror.New(mirror.Config{Objects: s, Catalog: c, Source: c.store, Owner: "me"})
+	if err := m.Run(c.patient()); !strings.Contains(m.RefusalReason(), "diverged") {
+		t.Fatalf("it is not refused: %v", err)
 	}
 
 	if after := listing(t, s, ""); !maps.Equal(before, after) {

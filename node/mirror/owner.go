@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -22,16 +23,36 @@ type ownership struct {
 	checked atomic.Pointer[time.Time]
 	notes   atomic.Pointer[[]string]
 
-	replaced  atomic.Bool
+	refusal   atomic.Pointer[string]
 	refresher refresher
+
+	process  string // random
+	starting sync.Once
+	started  atomic.Bool // see noteStart
+	held     atomic.Pointer[heldClaim]
+	pulse    atomic.Pointer[Pulse] // of the last heartbeat that was written
+	ousted   atomic.Bool           // a process outside this cluster has made a later claim
+
+	acquiring   chan struct{} // a mutex, which guards the rest
+	watched     Sighting      // the heartbeat whose end is awaited
+	watchedTerm uint64
+	beatsSeen   int
 }
 
 // Claim takes or verifies ownership of the store, and must precede writes to it. Without it, a fresh node pointed at an
 // old mirror would delete every object as an orphan.
 func (m *Mirror) Claim(ctx context.Context) error {
-	if m.IsReplaced() {
-		return errReplaced(m.cfg.Objects)
+	if err := m.Refusal(); err != nil {
+		return err
 	}
+	if err := m.checkOwner(ctx); err != nil {
+		return err
+	}
+	return m.acquire(ctx)
+}
+
+// checkOwner verifies the catalog and the cluster to which the store belongs.
+func (m *Mirror) checkOwner(ctx context.Context) error {
 	if m.cfg.Owner == "" || isRecent(m.ownership.checked.Load(), ownerCheckInterval) {
 		return nil
 	}

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/raft/catalog"
-	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -17,9 +16,7 @@ import (
 // delivery whose steps fail is left behind, and later passes take it up again.
 func (m *Mirror) runPass(ctx context.Context) error {
 	err := m.open(ctx)
-	if err == nil {
-		err = m.checkNotAhead()
-	}
+
 	if err == nil {
 		err = m.checkHistory(ctx)
 	}
@@ -57,16 +54,6 @@ func (m *Mirror) runPass(ctx context.Context) error {
 	m.cleanUp(ctx, view.Epoch())
 	m.finishPass(nil, min(marked, m.tail()))
 	return nil
-}
-
-func (m *Mirror) checkNotAhead() error {
-	tail, own := m.tail(), m.cfg.Catalog.Snapshot().Index()
-	if tail <= own {
-		return nil
-	}
-	return errs.New(errs.Conflict, "mirror-ahead",
-		"the mirror holds the catalog up to index %d, this node only up to %d", tail, own).
-		WithHint("this node lost commands: run `assay restore`")
 }
 
 // cleanUp deletes obsolete parts of the log, and notices. Nothing depends on its success.

@@ -3,6 +3,7 @@ package mirror
 import (
 	"cmp"
 	"errors"
+	"fmt"
 	"slices"
 	"time"
 
@@ -24,6 +25,7 @@ type progress struct {
 	passErr      error
 	cleanUpErr   error
 	lastResponse time.Time // of the store, to the heartbeat; zero while this node has none
+	beatErr      error
 }
 
 // lag says why a delivery is not done.
@@ -136,6 +138,9 @@ func (p *progress) problemLocked() error {
 	var silence error
 	if since := time.Since(p.lastResponse); !p.lastResponse.IsZero() && since > silenceLimit {
 		silence = errors.New("the store has taken no write for " + since.Round(time.Second).String())
+		if p.beatErr != nil {
+			silence = fmt.Errorf("%w: %w", silence, p.beatErr)
+		}
 	}
 	return cmp.Or(p.passErr, p.stuckLocked(), silence, p.cleanUpErr)
 }

@@ -20,6 +20,9 @@ type Status struct {
 
 	Advice   string `json:"advice,omitempty"`   // the hint within Error
 	Replaced bool   `json:"replaced,omitempty"` // see IsReplaced
+	Reason   string `json:"reason,omitempty"`   // see RefusalReason
+	Store    string `json:"store,omitempty"`    // as the leader names it
+	Pulse    *Pulse `json:"pulse,omitempty"`    // of its last heartbeat
 
 	Notes []string `json:"notes,omitempty"` // properties of the store, such as versioning
 
@@ -32,7 +35,10 @@ func (m *Mirror) Status() Status {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.IsReplaced() {
-		return Status{Index: m.mirroredIndex, Error: errReplaced(m.cfg.Objects).Error(), Replaced: true}
+		return Status{
+			Index: m.mirroredIndex, Error: m.Refusal().Error(), Replaced: true, Reason: m.RefusalReason(),
+			Store: m.cfg.Objects.String(),
+		}
 	}
 	if m.cfg.Cluster != nil && !m.active {
 		return m.leaderStatus
@@ -40,7 +46,7 @@ func (m *Mirror) Status() Status {
 
 	s := Status{
 		Index: m.mirroredIndex, LogBehind: len(m.pending), Unreachable: len(m.unreachable), Passes: m.passes,
-		Notes: m.ownership.storeNotes(),
+		Notes: m.ownership.storeNotes(), Store: m.cfg.Objects.String(), Pulse: m.ownership.pulse.Load(),
 	}
 	s.IcebergIndex, s.IcebergError = m.iceberg.Status()
 	if err := m.problemLocked(); err != nil {

@@ -1,6 +1,7 @@
 package mirror
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"path"
@@ -27,7 +28,7 @@ func (m *Mirror) TakeOver(ctx context.Context, base Position, setAside SetAside)
 	if err := putJSON(ctx, s, writerKey, w); err != nil {
 		return fmt.Errorf("fence the mirror's last writer: %w", err)
 	}
-	if err := m.beat(ctx, silenceLimit, false); err != nil { // fails if a second restore is taking over too
+	if err := m.seize(ctx); err != nil {
 		return err
 	}
 
@@ -85,7 +86,7 @@ func (m *Mirror) replaceHistory(
 		return err
 	}
 	obsolete := slices.Concat(sh.keysAfter(0), covered, beyond)
-	return forEachParallel(ctx, logReaders, slices.Values(obsolete), s.Delete)
+	return forEachParallel(ctx, logReaders, slices.Values(obsolete), m.deleteConfirmed)
 }
 
 // abandon moves catalog objects that cannot be replayed out of the way. They may still serve a repair by hand.
@@ -95,6 +96,27 @@ func (m *Mirror) abandon(ctx context.Context, keys []string) error {
 		if err != nil && !errs.Is(err, errs.NotFound) {
 			return fmt.Errorf("move %s aside: %w", key, err)
 		}
-		return m.cfg.Objects.Delete(ctx, key)
+		return m.deleteConfirmed(ctx, key)
 	})
+}
+
+// seize claims the mirror whatever its history. It fails if a second restore is taking over too.
+func (m *Mirror) seize(ctx context.Context) error {
+	seen, err := Sight(ctx, m.cfg.Objects)
+	if err := cmp.Or(err, m.noteStart(ctx)); err != nil {
+		return err
+	}
+	term, _ := m.lead()
+	if err := m.writeClaim(ctx, term, seen); err != nil {
+		return err
+	}
+	return m.beat(ctx, silenceLimit, false)
+}
+
+// deleteConfirmed is deleteFenced before Run has a lease.
+func (m *Mirror) deleteConfirmed(ctx context.Context, key string) error {
+	if err := m.Confirm(ctx); err != nil {
+		return err
+	}
+	return m.cfg.Objects.Delete(ctx, key)
 }

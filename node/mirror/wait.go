@@ -1,10 +1,12 @@
 package mirror
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/loop"
 )
 
 // scope says what a waiter needs of an index. The values are part of the peer protocol; an earlier release ignores them
@@ -52,8 +54,10 @@ func (m *Mirror) waitLocal(ctx context.Context, index uint64, need scope) error 
 		done, err := m.hasLocked(index, need)
 		changed := m.changed
 		m.mu.Unlock()
-		if done || err != nil {
+		if err = cmp.Or(m.Refusal(), err); err != nil {
 			return err
+		} else if done {
+			return m.confirmForWaiter(ctx, need)
 		}
 
 		select {
@@ -62,6 +66,17 @@ func (m *Mirror) waitLocal(ctx context.Context, index uint64, need scope) error 
 		case <-changed:
 		}
 	}
+}
+
+// confirmForWaiter makes sure that whoever claims the mirror next finds what is about to be acknowledged.
+func (m *Mirror) confirmForWaiter(ctx context.Context, need scope) error {
+	for m.cfg.Writer != "" && need != everything {
+		_, _, err := m.confirmClaim(ctx)
+		if err == nil || isRefusal(err) || !loop.Sleep(ctx, waitRetryInterval) {
+			return err
+		}
+	}
+	return nil
 }
 
 func (m *Mirror) hasLocked(index uint64, need scope) (bool, error) {

@@ -59,7 +59,7 @@ func (d directory) put(ctx context.Context, name string, data []byte) error {
 
 func (d directory) delete(ctx context.Context, names ...string) error {
 	return d.parallel(ctx, len(names), func(ctx context.Context, i int) error {
-		return d.retry(ctx, func() error { return d.cfg.Objects.Delete(ctx, d.prefix+names[i]) })
+		return d.retry(ctx, func() error { return d.cfg.Delete(ctx, d.prefix+names[i]) })
 	})
 }
 

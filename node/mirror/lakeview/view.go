@@ -35,8 +35,9 @@ type Mirror interface {
 // Config configures a View. It has no defaults.
 type Config struct {
 	Objects    object.Store
-	Location   string      // URL of Objects
-	Disabled   func() bool // delete the view, which would otherwise go stale
+	Location   string                                      // URL of Objects
+	Disabled   func() bool                                 // delete the view, which would otherwise go stale
+	Delete     func(ctx context.Context, key string) error // only while this node is the writer
 	Catalog    Catalog
 	Mirror     Mirror
 	Logger     *slog.Logger

@@ -1,0 +1,55 @@
+package main
+
+import (
+	"fmt"
+	"log/slog"
+
+	"github.com/assaydb/assay/cmd/assay/internal/cli"
+	"github.com/assaydb/assay/node"
+	"github.com/spf13/cobra"
+)
+
+// mirrorCmd implements "assay mirror".
+type mirrorCmd struct {
+	term cli.Terminal
+}
+
+func (mc mirrorCmd) command() *cobra.Command {
+	return cli.Group("mirror", "Take a mirror over",
+		mc.takeOverCommand(),
+	)
+}
+
+func (mc mirrorCmd) logger() *slog.Logger {
+	return slog.New(slog.NewTextHandler(mc.term.Err, &slog.HandlerOptions{Level: slog.LevelWarn}))
+}
+
+func (mc mirrorCmd) takeOverCommand() *cobra.Command {
+	var o node.TakeOverOptions
+	cmd := &cobra.Command{
+		Use:   "take-over --data DIR",
+		Short: "Let a copied, old or replaced data directory become the mirror's writer",
+		Args:  cobra.NoArgs,
+		Long: `Treat a stopped node's data directory like a restored backup: it keeps its rows, and gets the
+mirror's newest users, rules and erasures. At its next start it forms a new cluster of one node, and sets
+the mirror's last state aside as a backup. The present writer must have stopped.
+
+To go on with the newest rows instead, use 'assay restore'.`,
+	}
+	cmd.Flags().StringVar(&o.Data, "data", "", "data directory of the stopped node (required)")
+	cmd.Flags().StringVar(&o.Mirror, "mirror", "", "URL of the mirror (default: the one that the directory last had)")
+	cmd.Flags().BoolVar(&o.OldAccess, "old-access", false, "keep the directory's own users, rules and definitions")
+	cmd.MarkFlagRequired("data") //nolint:errcheck // the flag exists
+	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+		o.Logger = mc.logger()
+		notes, err := node.TakeOver(cmd.Context(), o)
+		if err != nil {
+			return err
+		}
+		_, err = fmt.Fprintf(mc.term.Out, "%s now counts as a restored backup. Start it with the mirror, whose last "+
+			"state it then sets aside. Other nodes must join it with empty directories.\n", o.Data)
+		printRestoreNotes(mc.term.Out, notes)
+		return err
+	}
+	return cmd
+}

@@ -48,12 +48,16 @@ func (t *lossTracker) scan(ctx context.Context, view *catalog.Snapshot) (lost []
 		lost = append(lost, f.Replica)
 	}
 
-	t.scanned.Store(&lost)
+	// Only the catalog's record of a cold segment is cleared when the mirror has it again.
+	local := slices.DeleteFunc(slices.Clone(lost), func(f storage.Replica) bool {
+		return !f.Segment.IsZero() && view.IsCold(f.Delivery, f.Segment)
+	})
+	t.scanned.Store(&local)
 	return lost
 }
 
-// deliveries lists the deliveries known to have lost files. A cluster member learns of them as it repairs, and a
-// standalone node from its last scan.
+// deliveries lists the deliveries known to have lost files. Beyond those in the catalog, a cluster member learns of
+// them as it repairs, and a standalone node from its last scan.
 func (t *lossTracker) deliveries(view *catalog.Snapshot) []loss.Delivery {
 	var files []storage.Replica
 	if t.replicas != nil {
@@ -61,5 +65,5 @@ func (t *lossTracker) deliveries(view *catalog.Snapshot) []loss.Delivery {
 	} else if last := t.scanned.Load(); last != nil {
 		files = slices.DeleteFunc(slices.Clone(*last), t.store.HasReplica)
 	}
-	return loss.Merge(loss.Describe(view, files), loss.Emptied(view))
+	return loss.Merge(loss.Describe(view, files), loss.DescribeSegments(view, loss.Recorded(view)), loss.Emptied(view))
 }

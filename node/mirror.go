@@ -35,6 +35,7 @@ type runningMirror struct {
 	objects  object.Store
 	started  bool
 	answers  bool // the store did when the node started
+	readyAt  time.Time
 	stop     context.CancelFunc
 	wg       sync.WaitGroup
 
@@ -97,7 +98,8 @@ func (n *Node) openMirror(ctx context.Context) error {
 		Writer:   writer,
 		Needed:   n.backups.Needed,
 
-		ColdElsewhere: n.originWithColdData() != "",
+		Record:    n.writeRecords,
+		FullEvery: n.settings.MirrorListEvery,
 
 		Location: location,
 		Iceberg:  n.settings.MirrorIceberg,
@@ -106,6 +108,9 @@ func (n *Node) openMirror(ctx context.Context) error {
 		cfg.Cluster = n.mirrorCluster()
 	}
 
+	if origin := n.origin(); origin != "" {
+		cfg.Origin, _ = object.OpenReadOnly(ctx, origin) // it is only one more place to look
+	}
 	if offsite {
 		cfg.Directory = n.directory
 	}
@@ -147,6 +152,7 @@ func (n *Node) backupConfig(objects object.Store) backup.Config {
 		Keep:     n.settings.BackupKeep,
 		Claim:    func(ctx context.Context) error { return n.mirror.Claim(ctx) },
 		Confirm:  func(ctx context.Context) error { return n.mirror.Confirm(ctx) },
+		Check:    n.checkForBackup,
 	}
 	if n.settings.BackupKeep > 0 {
 		c.Every = n.settings.BackupEvery
@@ -197,6 +203,7 @@ func (n *Node) startMirror(ctx context.Context) error {
 		m.wg.Go(func() { n.runCompleteMarker(run) })
 	}
 	m.AwaitVerdict(ctx, m.answers)
+	m.readyAt = time.Now()
 	return nil
 }
 
@@ -295,6 +302,10 @@ func (m *runningMirror) close() error {
 
 // view describes the mirror in /v1/cluster.
 func (m *runningMirror) view() *admin.Mirror {
+	ctx, cancel := context.WithDeadline(context.Background(), m.readyAt.Add(time.Second))
+	defer cancel()
+	m.AwaitFirstPass(ctx)
+
 	st := m.Status()
 	behind := 0.0
 	if !st.Oldest.IsZero() {
@@ -304,5 +315,6 @@ func (m *runningMirror) view() *admin.Mirror {
 		Location: config.MaskURL(m.location), Index: st.Index, Objects: st.Objects, Bytes: st.Bytes, Log: st.LogBehind,
 		Error: st.Error, Damaged: st.Damaged, Unreachable: st.Unreachable, Notes: st.Notes,
 		IcebergIndex: st.IcebergIndex, IcebergError: st.IcebergError, Seconds: behind, Advice: st.Advice,
+		ListedAt: st.ListedAt, VerifiedAt: st.VerifiedAt,
 	}
 }

@@ -92,8 +92,9 @@ type Node struct {
 	peers     *peers          // nil on a standalone node
 	replicas  *repair.Repair  // nil on a standalone node
 
-	inventory *storage.Inventory // local files; nil on a standalone node
-	losses    *lossTracker
+	inventory  *storage.Inventory // local files; nil on a standalone node
+	losses     *lossTracker
+	suspicions chan suspicion
 
 	reserve       *diskspace.Reserve
 	tiering       *tiering.Tiering
@@ -111,7 +112,7 @@ type Node struct {
 
 // Open starts a node. On an error nothing is left running.
 func Open(ctx context.Context, settings *config.Settings, log *slog.Logger) (*Node, error) {
-	n := &Node{settings: settings, log: log, stop: func() {}}
+	n := &Node{settings: settings, log: log, stop: func() {}, suspicions: make(chan suspicion, maxSuspicions)}
 	for _, step := range []func(context.Context) error{
 		n.openDataDir, n.prepareTakeover, n.openPeers, n.openStore, n.openCatalog, n.openUpkeep,
 		n.openMirror, n.openMirrorReaders, n.takeOverMirror, n.openReplicas, n.startMirror,
@@ -140,6 +141,7 @@ func (n *Node) openStore(context.Context) (err error) {
 
 		Reserve:         n.reserve,
 		RangeCacheBytes: n.cacheLimit,
+		Unreadable:      n.suspect,
 	})
 	return err
 }
@@ -219,6 +221,7 @@ func (n *Node) openLoader(context.Context) (err error) {
 		Store:    n.store,
 		Files:    n.store,
 		Fetcher:  n.losses.fetcher,
+		Examine:  n.isLost,
 		Catalog:  n.catalog,
 		TempDir:  n.path(ingestDir),
 		Logger:   n.log.With("part", "ingest"),

@@ -5,7 +5,9 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"os"
 	"path/filepath"
+	"strings"
 	"time"
 
 	"github.com/assaydb/assay/node/erase"
@@ -94,4 +96,17 @@ func openSilentMirror(
 	return objects, mirror.AwaitSilence(ctx, objects, r.Seen, func(left time.Duration) {
 		log.Warn("waiting to be sure that no other cluster writes to the mirror", "at_most", left.Round(time.Second))
 	})
+}
+
+// ResetMirror lets an empty store be the mirror of a data directory whose cold segments are gone.
+func ResetMirror(ctx context.Context, data, location string) error {
+	id, err := os.ReadFile(filepath.Join(data, catalogIDFile))
+	if err != nil {
+		return fmt.Errorf("read the catalog's identity: %w", err)
+	}
+	objects, err := object.Open(ctx, location)
+	if err != nil {
+		return fmt.Errorf("open the mirror: %w", err)
+	}
+	return mirror.Reset(ctx, objects, strings.TrimSpace(string(id)))
 }

@@ -3,8 +3,11 @@ package node
 import (
 	"context"
 	"iter"
+	"path"
 	"slices"
+	"strings"
 
+	"github.com/assaydb/assay/node/mirror"
 	"github.com/assaydb/assay/node/upkeep"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/loss"
@@ -71,6 +74,9 @@ func (n *Node) verify(ctx context.Context, report func(done, total int64), repai
 		if err != nil && !n.shouldStore(seg) {
 			err = nil // purged or gone cold since the snapshot
 		}
+		if err != nil && n.mirror != nil { // without one, the check would replace the local file
+			c.suspects[seg.ID] = true
+		}
 		c.recordResult(Damage{Segment: &seg.ID}, err, func() error { return n.store.Report(ctx, seg, err) })
 	})
 	for d := range snap.AllDeliveries() {
@@ -81,10 +87,64 @@ func (n *Node) verify(ctx context.Context, report func(done, total int64), repai
 		err = ctx.Err()
 	}
 
-	if err == nil && n.mirror != nil {
-		err = n.mirror.Verify(ctx, func(key string, err error) { c.recordDamage(Damage{Object: key}, err) })
+	if err != nil {
+		return c.out, err
 	}
-	return c.out, err
+	return c.out, c.verifyMirror(ctx)
+}
+
+// verifyMirror reads the mirror, has it healed, and lists what is still lost afterwards.
+func (c *verifier) verifyMirror(ctx context.Context) error {
+	n := c.n
+	var damaged []string
+	if n.mirror != nil {
+		err := n.mirror.Verify(ctx, func(key string, err error) {
+			damaged = append(damaged, key)
+			c.recordDamage(Damage{Object: key}, err)
+		})
+		if err != nil {
+			return err
+		}
+	}
+
+	// The leader's listing serves all nodes.
+	view, leads := n.catalog.Snapshot(), n.catalog.IsLeader()
+	for _, key := range damaged {
+		c.suspects[segmentIn(key)] = true
+	}
+	var suspects []*schema.Segment
+	for s := range view.AllSegments() {
+		if s.Location == "" && (c.suspects[s.ID] || loss.IsRecorded(view, s.ID)) {
+			suspects = append(suspects, s)
+		}
+	}
+	if !leads && len(suspects)+len(damaged) == 0 {
+		return nil
+	}
+	found, err := n.examine(ctx, mirror.Inquiry{List: leads, Verified: leads}, suspects)
+	if err != nil && len(c.out.Damaged)+len(c.out.Lost) > 0 && ctx.Err() == nil { // the findings matter more
+		n.log.Warn("what is damaged cannot be healed now", "error", err)
+		return nil
+	} else if err != nil {
+		return err
+	}
+
+	for _, key := range damaged {
+		if c.repair && found.Behind == 0 && !slices.Contains(found.Lost, segmentIn(key)) {
+			c.out.Repaired++
+		}
+	}
+	if view = n.catalog.Snapshot(); len(c.out.Lost) > 0 {
+		c.out.Lost = loss.Describe(view, n.losses.scan(ctx, view))
+	}
+	c.out.Lost = loss.Merge(c.out.Lost, loss.DescribeSegments(view, loss.Recorded(view)))
+	return nil
+}
+
+// segmentIn returns the segment that an object's key names, or zero.
+func segmentIn(key string) schema.ID {
+	id, _ := schema.ParseID(strings.TrimSuffix(path.Base(key), ".parquet"))
+	return id
 }
 
 // surveyLosses lists the deliveries with lost files. Absent files that no query needs, such as those of deliveries that
@@ -101,9 +161,10 @@ func (c *verifier) surveyLosses(ctx context.Context, snap *catalog.Snapshot) {
 		}
 	}
 
-	c.writtenOff = map[schema.ID]bool{}
+	c.writtenOff, c.suspects = map[schema.ID]bool{}, map[schema.ID]bool{}
 	for _, f := range lost {
 		c.writtenOff[f.Key()] = !needed[f.Delivery]
+		c.suspects[f.Key()] = needed[f.Delivery]
 	}
 }
 
@@ -150,6 +211,7 @@ type verifier struct {
 	repair      bool
 	done, total int64
 	writtenOff  map[schema.ID]bool // keys of lost files that no query needs
+	suspects    map[schema.ID]bool // segments of which a copy is missing or damaged
 	report      func(done, total int64)
 }
 

@@ -46,6 +46,11 @@ func (bc backupCmd) listCommand() *cobra.Command {
 		}
 
 		header := []string{"backup", "created", "catalog index", "size"}
+		for _, b := range all {
+			if b.Lacks != "" && format != "json" {
+				fmt.Fprintf(bc.term.Err, "warning: %s was made without %s\n", b.Name, b.Lacks)
+			}
+		}
 		return cli.PrintList(bc.term, format, all, header, func(b admin.Backup) []any {
 			return []any{b.Name, b.Made.Format(time.DateTime), b.CatalogIndex, bytesize.Format(b.Bytes)}
 		})

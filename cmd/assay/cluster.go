@@ -100,6 +100,8 @@ func printCluster(term cli.Terminal, format string, v *admin.Cluster) error {
 	fmt.Fprintln(term.Out, levelText(v))
 	if m := v.Mirror; m != nil {
 		fmt.Fprintf(term.Out, "mirror %s: %s\n", m.Location, mirrorText(m, v.CatalogIndex))
+		fmt.Fprintf(term.Out, "last listed: %s; last verified: %s\n",
+			timeOrNever(m.ListedAt), timeOrNever(m.VerifiedAt))
 	}
 	if v.ColdBytes > 0 {
 		fmt.Fprintf(term.Out, "cold: %s in the mirror alone, history included\n", bytesize.Format(v.ColdBytes))
@@ -113,6 +115,13 @@ func printCluster(term cli.Terminal, format string, v *admin.Cluster) error {
 	}
 	printLost(term.Out, v.Lost)
 	return nil
+}
+
+func timeOrNever(t time.Time) string {
+	if t.IsZero() {
+		return "never"
+	}
+	return t.UTC().Format(time.DateTime) + " UTC"
 }
 
 func mirrorText(m *admin.Mirror, index uint64) string {

@@ -70,8 +70,8 @@ deliveries are listed by table, source and period; sending the same files again 
 
 func (mc maintenanceCmd) repairCommand() *cobra.Command {
 	return mc.jobCommand("repair", "Verify files and restore damaged or missing ones",
-		`Verify the files on every node, restore damaged or missing ones from other nodes or the mirror, and
-remove orphans.`)
+		`Verify the files on every node, restore damaged or missing ones from other nodes, the mirror, its
+Iceberg copies or older versions in its bucket, and remove orphans.`)
 }
 
 func (mc maintenanceCmd) rebalanceCommand() *cobra.Command {

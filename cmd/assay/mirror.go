@@ -17,6 +17,7 @@ type mirrorCmd struct {
 func (mc mirrorCmd) command() *cobra.Command {
 	return cli.Group("mirror", "Take a mirror over",
 		mc.takeOverCommand(),
+		mc.resetCommand(),
 	)
 }
 
@@ -49,6 +50,29 @@ To go on with the newest rows instead, use 'assay restore'.`,
 		_, err = fmt.Fprintf(mc.term.Out, "%s now counts as a restored backup. Start it with the mirror, whose last "+
 			"state it then sets aside. Other nodes must join it with empty directories.\n", o.Data)
 		printRestoreNotes(mc.term.Out, notes)
+		return err
+	}
+	return cmd
+}
+
+func (mc mirrorCmd) resetCommand() *cobra.Command {
+	var data, location string
+	cmd := &cobra.Command{
+		Use:   "reset --data DIR --mirror URL",
+		Short: "Go on with an empty mirror after the old one was lost with its cold periods",
+		Args:  cobra.NoArgs,
+		Long: `Let an empty bucket or directory be the mirror of a cluster whose own is gone for good. The nodes
+fill it with what they have, and the status lists the cold periods as files to send again. It deletes nothing.`,
+	}
+	cmd.Flags().StringVar(&data, "data", "", "data directory of any node (required)")
+	cmd.Flags().StringVar(&location, "mirror", "", "URL of the empty mirror (required)")
+	cmd.MarkFlagRequired("data")   //nolint:errcheck // the flag exists
+	cmd.MarkFlagRequired("mirror") //nolint:errcheck // the flag exists
+	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+		if err := node.ResetMirror(cmd.Context(), data, location); err != nil {
+			return err
+		}
+		_, err := fmt.Fprintln(mc.term.Out, "the nodes can use this mirror; assay cluster status will list what is lost")
 		return err
 	}
 	return cmd

@@ -140,6 +140,7 @@ func TestRestoreReportsMissingObjects(t *testing.T) {
 	b.fill(t)
 	drained(t, b.p.url)
 	b.p.stop()
+	noError(t, os.RemoveAll(filepath.Join(b.Dir, "m", "iceberg"))) // its copies would heal the segments
 	for what, pattern := range map[string]string{
 		"segment": "live/flat/*.parquet", "log entry": "catalog/log/00000000000000000004.cmd",
 		"snapshot": "catalog/snapshots/*", "side file": "deliveries/*/receipt.json",

@@ -33,6 +33,7 @@ func (a *Admin) Gauges() map[string]float64 {
 		"cold_bytes":      float64(cold.Bytes),
 		"cache_bytes":     float64(cold.Cached),
 	}
+	g["mirror_listed"], g["mirror_verified"] = timeGauge(m.ListedAt), timeGauge(m.VerifiedAt)
 	if r.LastBackup != nil {
 		g["backup_seconds"] = time.Since(*r.LastBackup).Seconds()
 	}
@@ -63,3 +64,6 @@ func boolGauge(is bool) float64 {
 	}
 	return 0
 }
+
+// timeGauge is 0 for the zero time.
+func timeGauge(t time.Time) float64 { return float64(max(0, t.Unix())) }

@@ -172,8 +172,9 @@ func (c *Cluster) checkReplicas() {
 
 func (c *Cluster) checkLost() {
 	if lost := loss.Filter(c.Lost, loss.Unreadable); len(lost) > 0 {
-		c.add(degraded, "", "send the listed files again, or rejoin a node that has their segments",
-			"the rows of %s are lost, and queries that need them fail", plural.Count(len(lost), "delivery"))
+		c.add(degraded, "", "run assay repair; then send the listed files again, or rejoin a node that has them",
+			"the rows of %s are lost, and queries that need them fail (%s)",
+			plural.Count(len(lost), "delivery"), loss.NameSlots(lost))
 	}
 }
 
@@ -193,6 +194,8 @@ func (c *Cluster) checkMirror() {
 			"the oldest change that the mirror lacks is %s old", m.Age())
 	case m.Age() > lateMirrorAge:
 		c.add(busy, "", "nothing to do unless it grows", "the oldest change that the mirror lacks is %s old", m.Age())
+	case m.ListedAt.IsZero() && m.Index == 0: // a leader of an earlier release gives only the index
+		c.add(busy, "", "nothing to do", "the mirror has not been compared with the catalog yet")
 	case m.IcebergError != "":
 		c.add(busy, "", "it retries by itself; run assay repair if this persists",
 			"the Iceberg view is behind (%s)", m.IcebergError)

@@ -84,6 +84,9 @@ type Mirror struct {
 
 	Notes []string `json:"notes,omitempty"` // properties of the store, such as versioning
 
+	ListedAt   time.Time `json:"listed_at,omitzero"`   // when its objects were last compared with the catalog
+	VerifiedAt time.Time `json:"verified_at,omitzero"` // when their checksums last were
+
 	IcebergIndex uint64 `json:"iceberg_index,omitempty"` // catalog index that the Iceberg view has reached
 	IcebergError string `json:"iceberg_error,omitempty"`
 }

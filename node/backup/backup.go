@@ -43,6 +43,8 @@ type Config struct {
 	Claim func(context.Context) error
 	// Confirm, if set, takes its place before a deletion.
 	Confirm func(context.Context) error
+	// Check, if set, lists the mirror and says what a backup would lack.
+	Check func(context.Context) (lacks string, err error)
 
 	Failures *loop.Failures // optional
 }
@@ -89,18 +91,31 @@ func (b *Backups) create(ctx context.Context, scheduled bool) (Backup, error) {
 		return Backup{}, fmt.Errorf("wait for the catalog to catch up: %w", err)
 	}
 
-	return b.store(ctx, b.cfg.Catalog.Snapshot(), Backup{Scheduled: scheduled})
+	snap, backup := b.cfg.Catalog.Snapshot(), Backup{Scheduled: scheduled, Made: time.Now()}
+	var err error
+	if b.cfg.Check != nil {
+		if backup.Lacks, err = b.cfg.Check(ctx); err != nil {
+			return Backup{}, err
+		}
+	}
+
+	// One lost month must not leave all others without backups.
+	if backup, err = b.store(ctx, snap, backup); err != nil || backup.Lacks == "" || scheduled {
+		return backup, err
+	}
+	return backup, errs.New(errs.Conflict, "backup-incomplete", "backup %s is stored, but lacks %s",
+		backup.Name, backup.Lacks).WithHint("follow assay cluster status, and then make another backup")
 }
 
 // SetAside stores the state that a restored cluster replaces. It stays until it is discarded.
 func (b *Backups) SetAside(ctx context.Context, snap *catalog.Snapshot) (Backup, error) {
-	return b.store(ctx, snap, Backup{SetAside: true})
+	return b.store(ctx, snap, Backup{SetAside: true, Made: time.Now()})
 }
 
 // store writes a backup of the given kind.
 func (b *Backups) store(ctx context.Context, snap *catalog.Snapshot, kind Backup) (Backup, error) {
 	m := &manifest{Format: format, Backup: kind}
-	m.Made, m.CatalogIndex, m.Epoch = time.Now().UTC().Truncate(time.Second), snap.Index(), snap.Epoch()
+	m.Made, m.CatalogIndex, m.Epoch = kind.Made.UTC().Truncate(time.Second), snap.Index(), snap.Epoch()
 	m.Name = nameOf(m.Backup)
 
 	var err error
@@ -113,7 +128,9 @@ func (b *Backups) store(ctx context.Context, snap *catalog.Snapshot, kind Backup
 		return Backup{}, fmt.Errorf("back up the list of segments: %w", err)
 	}
 
-	m.Verified = time.Now().UTC().Truncate(time.Second)
+	if m.Lacks == "" {
+		m.Verified = time.Now().UTC().Truncate(time.Second)
+	}
 	text, err := json.MarshalIndent(m, "", "  ")
 	if err != nil {
 		return Backup{}, err
@@ -161,7 +178,7 @@ func (b *Backups) cacheManifest(m *manifest) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.cache[m.Name] = m
-	if m.Made.After(b.last) && !m.SetAside {
+	if m.Made.After(b.last) && !m.SetAside && m.Lacks == "" {
 		b.last = m.Made
 	}
 }

@@ -38,7 +38,8 @@ type Backup struct {
 	CatalogIndex uint64    `json:"catalog_index"`
 	Epoch        uint64    `json:"epoch"`
 	Bytes        int64     `json:"bytes"`
-	Verified     time.Time `json:"verified_at"` // when it was read back from the object store
+	Verified     time.Time `json:"verified_at,omitzero"` // when it was read back, unless it lacks anything
+	Lacks        string    `json:"lacks,omitempty"`      // what the mirror did not have then
 	Scheduled    bool      `json:"scheduled,omitempty"`
 	SetAside     bool      `json:"set_aside,omitempty"` // the state that a restore replaced
 }

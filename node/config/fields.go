@@ -71,6 +71,9 @@ func nodeFields() []field {
 			"on: publish Iceberg tables in the mirror, which on S3 stores each segment twice; off: delete them; "+
 				"auto: on, except in an existing S3 mirror that has none",
 			func(s *Settings) *string { return &s.MirrorIceberg }),
+		duration("mirror-list-every", "1h",
+			"interval at which the mirror is listed, to find and heal missing objects",
+			func(s *Settings) *time.Duration { return &s.MirrorListEvery }),
 		number("replicas", 0, 0, 9,
 			"replicas per segment, cluster-wide; 0: keep the cluster's value, initially 2",
 			func(s *Settings) *int { return &s.Replicas }),

@@ -15,7 +15,8 @@ type Settings struct {
 	Expect int
 	Mirror string
 
-	MirrorIceberg string // "auto", "on" or "off"
+	MirrorIceberg   string // "auto", "on" or "off"
+	MirrorListEvery time.Duration
 
 	Certs     string
 	Advertise string

@@ -187,6 +187,9 @@ func (m *Mirror) writeClaim(ctx context.Context, term uint64, seen Sighting) err
 		return err
 	}
 	o.watched = Sighting{}
+	if o.ousted.Load() { // the other may have moved objects
+		signal(m.checks.due)
+	}
 	o.ousted.Store(false)
 	o.pulse.Store(new(h.Pulse))
 	o.held.Store(&heldClaim{term: term, generation: h.Generation, heartbeat: h})

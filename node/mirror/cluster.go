@@ -188,6 +188,9 @@ func (m *Mirror) resetForTerm() {
 	m.dirty, m.full, m.unreachable = map[schema.ID]bool{}, true, map[schema.ID]time.Time{}
 	m.pending, m.needSnapshot, m.markedIndex = nil, false, 0
 	m.examinedIndex, m.behind, m.arrivals = 0, nil, nil
+	if s := m.leaderStatus; s.ListedAt.After(m.checks.listedAt) {
+		m.checks.listedAt, m.checks.verifiedAt = s.ListedAt, s.VerifiedAt
+	}
 }
 
 func (m *Mirror) setActive(active bool) {

@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/assaydb/assay/raft/loss"
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/loop"
@@ -185,6 +186,9 @@ func (m *Mirror) Verified(ctx context.Context, s *schema.Segment) error {
 func (m *Mirror) placedKey(ctx context.Context, s *schema.Segment) (string, error) {
 	if err := m.Claim(ctx); err != nil {
 		return "", err
+	}
+	if loss.IsRecorded(m.cfg.Catalog.Snapshot(), s.ID) {
+		return "", errNotMirrored(m.cfg.Objects, s)
 	}
 	for _, key := range m.reader.candidateKeys(s) {
 		if key == stagingKey(s) {

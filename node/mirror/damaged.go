@@ -12,15 +12,11 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/loss"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/loop"
 	"github.com/assaydb/assay/storage/schema"
 )
-
-// damagedFile is a segment with live rows and no intact copy.
-type damagedFile struct {
-	delivery schema.ID
-	name     string
-}
 
 // skipDamagedSegment suppresses err if the local copy of s is damaged or missing and the mirror has none. Retrying
 // would not help, and other segments must proceed. The segment is logged, listed in Status and retried by every full
@@ -30,7 +26,7 @@ func (e *executor) skipDamagedSegment(ctx context.Context, p *plan, s *schema.Se
 		!e.uploader.isLocalDamage(s, err) {
 		return err
 	}
-	if s.Removed != 0 || !slices.ContainsFunc(s.Parts, func(p schema.Part) bool { return p.Live }) {
+	if !loss.HasLiveRows(s) {
 		return nil // no query needs it, and no load could bring it back
 	}
 
@@ -38,8 +34,9 @@ func (e *executor) skipDamagedSegment(ctx context.Context, p *plan, s *schema.Se
 		"segment", s.ID.String(), "delivery", s.Delivery.String(), "error", err)
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if f := (damagedFile{s.Delivery, s.ID.String()}); !slices.Contains(p.damaged, f) { // its eviction may have failed
-		p.damaged = append(p.damaged, f)
+	isSame := func(other *schema.Segment) bool { return other.ID == s.ID }
+	if !slices.ContainsFunc(p.damaged, isSame) { // its eviction may have failed
+		p.damaged = append(p.damaged, s)
 	}
 	return nil
 }
@@ -114,7 +111,7 @@ func (m *Mirror) recordSkipped(p *plan, compared []*catalog.Delivery, full bool)
 		clear(m.unreachable)
 	}
 	for _, d := range compared {
-		m.damaged = slices.DeleteFunc(m.damaged, func(f damagedFile) bool { return f.delivery == d.ID })
+		m.damaged = slices.DeleteFunc(m.damaged, func(s *schema.Segment) bool { return s.Delivery == d.ID })
 		delete(m.unreachable, d.ID)
 	}
 
@@ -125,4 +122,32 @@ func (m *Mirror) recordSkipped(p *plan, compared []*catalog.Delivery, full bool)
 	if len(p.unreachable) > 0 && time.Now().After(m.retryUnreachable) {
 		m.retryUnreachable = time.Now().Add(m.cfg.MaxBackoff)
 	}
+}
+
+// distrustLost makes a pass read the objects of lost segments before it counts them, since a listing shows only sizes.
+func (m *Mirror) distrustLost(view *catalog.Snapshot) {
+	for _, s := range loss.Recorded(view) {
+		for _, key := range m.inventory.completeCopies(s) {
+			m.inventory.invalidate(key)
+		}
+	}
+}
+
+// recordTimeout keeps a catalog without a quorum from holding up the passes. The next one tries again.
+const recordTimeout = 5 * time.Second
+
+// recordLosses brings the catalog's records of lost segments up to date.
+func (m *Mirror) recordLosses(ctx context.Context) {
+	if m.cfg.Record == nil {
+		return
+	}
+
+	var err error
+	isHealed := func(s *schema.Segment) bool { return len(m.inventory.completeCopies(s)) > 0 }
+	if cmd := loss.Update(m.cfg.Catalog.Snapshot(), m.damaged, isHealed); cmd != nil { // only Run changes m.damaged
+		proposing, cancel := context.WithTimeout(ctx, recordTimeout)
+		defer cancel()
+		err = m.cfg.Record(proposing, cmd)
+	}
+	m.cfg.Failures.ReportItem(ctx, loop.MirrorUpkeep, "losses", err)
 }

@@ -24,6 +24,7 @@ import (
 // executor applies the plan of one pass.
 type executor struct {
 	objects   object.Store
+	origin    object.Store // see Config.Origin
 	inventory *inventory
 	uploader  *uploader
 	files     *lakeview.View // writes remainders
@@ -40,6 +41,7 @@ type executor struct {
 func (m *Mirror) newExecutor() *executor {
 	return &executor{
 		objects:   m.cfg.Objects,
+		origin:    m.cfg.Origin,
 		inventory: m.inventory,
 		uploader:  m.uploader,
 		files:     m.iceberg,
@@ -141,15 +143,22 @@ func (e *executor) concurrency() int {
 	return e.parallel * max(1, len(e.peers.members()))
 }
 
-// evict removes a segment from live/ after ensuring that another copy exists. If no intact copy is known, the object in
-// live/ is left over from a failed write. It is deleted anyway, unless the segment is cold and it could be the last.
+// evict removes a segment from live/ after ensuring that another copy exists. If there is no intact one, the object in
+// live/ is damaged or left over from a failed write. It goes anyway, but that of a cold segment is set aside.
 func (e *executor) evict(ctx context.Context, s step) error {
 	noCopy := e.ensure(ctx, s.segment, s.key)
-	if noCopy != nil && (ctx.Err() != nil || e.isCold(&s.segment) || !e.hasNoSource(&s.segment, noCopy)) {
+	if noCopy != nil && (ctx.Err() != nil || !e.hasNoSource(&s.segment, noCopy)) {
 		return noCopy
 	}
+
 	for _, key := range s.live {
-		if err := e.deleteCopy(ctx, &s.segment, key, s.key); err != nil {
+		var err error
+		if noCopy != nil && e.isCold(&s.segment) {
+			err = e.setAside(ctx, &s.segment, key)
+		} else {
+			err = e.deleteCopy(ctx, &s.segment, key, s.key)
+		}
+		if err != nil {
 			return err
 		}
 	}
@@ -186,10 +195,7 @@ func (e *executor) ensure(ctx context.Context, s schema.Segment, key string) err
 		}
 	}
 
-	if left := e.inventory.allCopies(s.ID); len(left) > 0 && e.isCold(&s) && !e.uploader.hasLocalReplica(&s) {
-		return e.salvage(ctx, s, left, key)
-	}
-	return e.uploadFromReplica(ctx, s, key)
+	return e.supply(ctx, s, key)
 }
 
 // recheckSource corrects the inventory after a failed copy whose source was deleted or damaged externally. If the
@@ -241,21 +247,6 @@ func (e *executor) checkKeeper(ctx context.Context, s *schema.Segment, key, keep
 	}
 	e.inventory.invalidate(keeper)
 	return errBadCopy(key, keeper)
-}
-
-// salvage looks for a cold segment among objects of unknown contents, such as one whose deletion has failed.
-func (e *executor) salvage(ctx context.Context, s schema.Segment, candidates []object.Info, key string) error {
-	for _, i := range candidates {
-		intact, err := e.uploader.isIntact(ctx, i.Key, s.Bytes, s.SHA256)
-		if err != nil {
-			return err
-		}
-		if intact {
-			e.inventory.add(object.Info{Key: i.Key, Bytes: s.Bytes, Modified: time.Now()})
-			return e.ensure(ctx, s, key)
-		}
-	}
-	return e.uploadFromReplica(ctx, s, key)
 }
 
 // uploadFromReplica stores a segment that the mirror lacks at key. Remote data does not pass through this node: a

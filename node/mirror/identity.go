@@ -99,7 +99,7 @@ func Agree(ctx context.Context, c Proposer, objects object.Store, location strin
 		return errForeign(objects, owner)
 	}
 
-	if err := claim(ctx, objects, id.String()); err != nil {
+	if err := claim(ctx, objects, id.String(), nil); err != nil {
 		return fmt.Errorf("claim the mirror %s: %w", location, err)
 	}
 	return recordLocation(ctx, c, id, location)

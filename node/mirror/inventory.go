@@ -21,6 +21,7 @@ type inventory struct {
 	files    map[schema.ID]map[string]int64       // by delivery: side files and their sizes
 	modified map[schema.ID]time.Time              // by delivery: newest side file
 	watches  map[*watch]bool
+	touched  map[string]bool // during a refresh: the keys that were written or deleted
 
 	remainders map[schema.ID]map[string]bool // by stem: those keys of segments that are remainders
 }
@@ -43,7 +44,13 @@ func listInventory(ctx context.Context, s object.Store) (*inventory, error) {
 	parts, ctx := errgroup.WithContext(ctx)
 	for _, prefix := range []string{livePrefix, keptPrefix, stagingPrefix, deliveriesPrefix} {
 		parts.Go(func() error {
-			return object.Each(ctx, s, prefix, func(i object.Info) error { inv.add(i); return nil })
+			return object.Each(ctx, s, prefix, func(i object.Info) error {
+				if strings.HasPrefix(i.Key, damagedPrefix) {
+					i.Bytes = unknownSize
+				}
+				inv.add(i)
+				return nil
+			})
 		})
 	}
 	return inv, parts.Wait()
@@ -86,6 +93,10 @@ func setNested[V any](m map[schema.ID]map[string]V, id schema.ID, key string, v 
 func (inv *inventory) remove(key string) {
 	inv.mu.Lock()
 	defer inv.mu.Unlock()
+	inv.removeLocked(key)
+}
+
+func (inv *inventory) removeLocked(key string) {
 	inv.touchLocked(key)
 	if strings.HasPrefix(key, deliveriesPrefix) {
 		if id, err := schema.ParseID(path.Base(path.Dir(key))); err == nil {
@@ -190,6 +201,9 @@ func (inv *inventory) watch(key string) (w *watch, stop func()) {
 }
 
 func (inv *inventory) touchLocked(key string) {
+	if inv.touched != nil {
+		inv.touched[key] = true
+	}
 	for w := range inv.watches {
 		w.touched = w.touched || w.key == key
 	}

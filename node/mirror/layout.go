@@ -17,6 +17,7 @@ import (
 const (
 	livePrefix         = "live/"
 	keptPrefix         = "kept/"
+	damagedPrefix      = "kept/damaged/"
 	stagingPrefix      = "staging/"
 	deliveriesPrefix   = "deliveries/"
 	logPrefix          = "catalog/log/"
@@ -28,6 +29,7 @@ const (
 	legacyHeartbeatKey = "catalog/heartbeat"
 	abandonedPrefix    = "catalog/abandoned/"
 	icebergKey         = "catalog/iceberg"
+	verifiedKey        = "catalog/verified"
 	sumsFile           = "SHA256SUMS"
 )
 

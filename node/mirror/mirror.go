@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/node/mirror/lakeview"
+	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/loop"
 	"github.com/assaydb/assay/storage/object"
 	"github.com/assaydb/assay/storage/schema"
@@ -37,7 +38,7 @@ type Config struct {
 	MinBackoff    time.Duration // initial delay after a failed pass; doubles, with jitter
 	MaxBackoff    time.Duration // upper limit of that delay
 	Grace         time.Duration // minimum age of an orphan before it is deleted
-	FullEvery     time.Duration // interval between full passes
+	FullEvery     time.Duration // interval between listings of the store
 	Cluster       *Cluster      // nil on a standalone node
 	Location      string        // URL of Objects; required for the Iceberg view
 	Iceberg       string        // "on" maintains the view, "off" deletes it; otherwise see wantsIceberg
@@ -46,8 +47,10 @@ type Config struct {
 	Writer string
 	// Directory is the memory of the data directory. It is nil if the store lies within that, and is copied with it.
 	Directory *Directory
-	// ColdElsewhere says that cold segments which this mirror lacks are in the one that the catalog was restored from.
-	ColdElsewhere bool
+	// Origin, if set, is the mirror that the catalog was restored from. It supplies segments that no node has.
+	Origin object.Store
+	// Record, if set, stores the records of lost segments.
+	Record func(context.Context, *catalog.WriteRecords) error
 	// Needed, if set, returns the orphaned segments and deliveries that must be retained, for example for a backup.
 	Needed func(ctx context.Context, forgotten map[schema.ID]bool) (map[schema.ID]bool, error)
 
@@ -66,8 +69,8 @@ type Mirror struct {
 	reader    *Reader
 	uploader  *uploader
 	iceberg   *lakeview.View
-	noIceberg atomic.Bool               // decided before the first listing is published
-	rescanDue atomic.Bool               // see OrphansUntil
+	noIceberg atomic.Bool // decided before the first listing is published
+	checks    checks
 	confirmed atomic.Pointer[time.Time] // when the current lease began
 	migration migration
 	stalls    stalls
@@ -90,7 +93,7 @@ type Mirror struct {
 	historyChecked   bool                    // checkHistory passed; accessed only by Run
 	unreachable      map[schema.ID]time.Time // deliveries with files on unreachable members, and since when
 	retryUnreachable time.Time               // when to compare those again, even if the mirror is never idle
-	damaged          []damagedFile           // skipped by this or an earlier pass
+	damaged          []*schema.Segment       // skipped by this or an earlier pass
 	active           bool                    // cluster only: this node is reconciling
 	leaderStatus     Status                  // cluster only: last status polled from the leader
 }
@@ -119,6 +122,7 @@ func New(cfg Config) *Mirror {
 	if reason := cfg.Directory.read().Mirrors[cfg.Objects.String()].Refusal; reason != "" {
 		m.ownership.refusal.Store(&reason)
 	}
+	m.checks = checks{due: make(chan struct{}, 1), urgent: make(chan struct{}, 1), listing: make(chan struct{}, 1)}
 	m.reader = &Reader{Objects: cfg.Objects, View: cfg.Catalog.Snapshot}
 	m.uploader = &uploader{
 		objects:   cfg.Objects,
@@ -185,6 +189,7 @@ func (m *Mirror) reconcileLoop(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	var follower sync.WaitGroup
 	follower.Go(func() { m.follow(ctx) })
+	follower.Go(func() { m.runListings(ctx) })
 	if m.cfg.Location != "" {
 		follower.Go(func() { m.iceberg.Run(ctx) })
 	}
@@ -197,10 +202,7 @@ func (m *Mirror) reconcileLoop(ctx context.Context) error {
 
 	backoff := m.cfg.MinBackoff
 	for {
-		if m.rescanDue.Swap(false) {
-			m.scheduleRescan()
-		}
-		err := m.runPass(ctx)
+		err := m.runCheckedPass(ctx)
 		wait := m.idleInterval()
 		switch {
 		case ctx.Err() != nil:
@@ -225,7 +227,7 @@ func (m *Mirror) reconcileLoop(ctx context.Context) error {
 // jitter spreads retries so that nodes that failed together do not return together.
 func jitter(d time.Duration) time.Duration { return d/2 + rand.N(d/2+1) }
 
-// waitForWork waits for a change or for d to elapse. After a failure it always waits out the backoff.
+// waitForWork waits for a change or for d to elapse. After a failure only a check cuts the backoff short.
 func (m *Mirror) waitForWork(ctx context.Context, d time.Duration, failed bool) bool {
 	wake := m.wake
 	if failed {
@@ -238,10 +240,9 @@ func (m *Mirror) waitForWork(ctx context.Context, d time.Duration, failed bool) 
 	case <-ctx.Done():
 		return false
 	case <-wake:
+	case <-m.checks.urgent:
 	case <-timer.C:
-		if !failed && !m.requeueUnreachable() {
-			m.scheduleRescan()
-		}
+		m.requeueUnreachable()
 	}
 	return true
 }
@@ -252,17 +253,6 @@ func (m *Mirror) markAll() {
 	m.full = true
 }
 
-// scheduleRescan schedules a full pass. In a cluster it also discards the inventory, since other nodes write to the
-// store too.
-func (m *Mirror) scheduleRescan() {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	m.full = true
-	if m.cfg.Cluster != nil && !m.stalls.anyDetached() { // a listing could miss what those write
-		m.inventory = nil
-	}
-}
-
 func (m *Mirror) scheduleRetry() {
 	m.mu.Lock()
 	m.retryDue = true
@@ -270,13 +260,11 @@ func (m *Mirror) scheduleRetry() {
 	m.notify()
 }
 
-// requeueUnreachable marks deliveries skipped because of unreachable members as dirty, and reports whether there were
-// any.
-func (m *Mirror) requeueUnreachable() bool {
+// requeueUnreachable marks deliveries skipped because of unreachable members as dirty.
+func (m *Mirror) requeueUnreachable() {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.requeueUnreachableLocked()
-	return len(m.unreachable) > 0
 }
 
 func (m *Mirror) requeueUnreachableLocked() {
@@ -296,9 +284,12 @@ func (m *Mirror) idleInterval() time.Duration {
 }
 
 // notify wakes Run.
-func (m *Mirror) notify() {
+func (m *Mirror) notify() { signal(m.wake) }
+
+// signal leaves a token in a channel that holds one.
+func signal(c chan<- struct{}) {
 	select {
-	case m.wake <- struct{}{}:
+	case c <- struct{}{}:
 	default:
 	}
 }

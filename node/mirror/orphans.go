@@ -42,9 +42,8 @@ func (m *Mirror) OrphansUntil(ctx context.Context, writtenBy time.Time) (until t
 		if end.After(until) {
 			until = end
 		}
-		if time.Now().After(end) { // a mirror that is never idle makes no full pass by itself
-			m.rescanDue.Store(true)
-			m.notify()
+		if time.Now().After(end) { // an erasure should not wait for the next listing
+			signal(m.checks.due)
 		}
 	}
 	return until, nil

@@ -25,6 +25,7 @@ type ownership struct {
 
 	refusal   atomic.Pointer[string]
 	refresher refresher
+	vanished  atomic.Bool // the owner has, and a listing was asked for
 
 	process  string // random
 	starting sync.Once
@@ -53,12 +54,19 @@ func (m *Mirror) Claim(ctx context.Context) error {
 
 // checkOwner verifies the catalog and the cluster to which the store belongs.
 func (m *Mirror) checkOwner(ctx context.Context) error {
-	if m.cfg.Owner == "" || isRecent(m.ownership.checked.Load(), ownerCheckInterval) {
+	if isRecent(m.ownership.checked.Load(), ownerCheckInterval) {
+		return nil
+	}
+	return m.verifyOwner(ctx)
+}
+
+func (m *Mirror) verifyOwner(ctx context.Context) error {
+	if m.cfg.Owner == "" {
 		return nil
 	}
 
 	began := time.Now() // a slow answer is already old when it arrives
-	if err := claim(ctx, m.cfg.Objects, m.cfg.Owner); err != nil {
+	if err := claim(ctx, m.cfg.Objects, m.cfg.Owner, m.admitUnowned); err != nil {
 		return err
 	}
 	if err := m.checkWriter(ctx); err != nil {
@@ -74,12 +82,43 @@ func (m *Mirror) checkOwner(ctx context.Context) error {
 	}
 
 	m.ownership.checked.Store(&began)
+	m.ownership.vanished.Store(false)
 	return nil
 }
 
-func claim(ctx context.Context, s object.Store, id string) error {
+// admitUnowned refuses a store that is unmounted or emptied while segments are cold. It would otherwise become the only
+// home of further ones, which mounting the real one hides.
+func (m *Mirror) admitUnowned(ctx context.Context) error {
+	if m.currentInventory() != nil && !m.ownership.vanished.Swap(true) {
+		signal(m.checks.due)
+	}
+	if !m.cfg.Catalog.Snapshot().HasCold() {
+		return nil
+	}
+	for _, prefix := range []string{livePrefix, snapshotsPrefix} {
+		if page, err := m.cfg.Objects.List(ctx, prefix, ""); err != nil || len(page.Items) > 0 || page.Next != "" {
+			return err
+		}
+	}
+	m.ownership.checked.Store(nil)
+	return errs.New(errs.Unavailable, "mirror-empty", "the mirror %s is empty, and all cold periods are missing",
+		m.cfg.Objects).WithHint("mount it or bring its objects back; if they are gone for good, run assay mirror reset")
+}
+
+// Reset makes a store the mirror of a catalog although it lacks the cold segments, which then count as lost.
+func Reset(ctx context.Context, s object.Store, catalogID string) error {
+	return claim(ctx, s, catalogID, nil)
+}
+
+// claim verifies the owner of a store, or records it if admit is nil or agrees.
+func claim(ctx context.Context, s object.Store, id string, admit func(context.Context) error) error {
 	_, err := s.Head(ctx, ownerKey) // without the retries of Owner, so that an outage is reported promptly
 	if errs.Is(err, errs.NotFound) {
+		if admit != nil {
+			if err := admit(ctx); err != nil {
+				return err
+			}
+		}
 		if err := checkSnapshotOwner(ctx, s, id); err != nil {
 			return err
 		}

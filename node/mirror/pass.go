@@ -28,6 +28,9 @@ func (m *Mirror) runPass(ctx context.Context) error {
 	work, full, marked := m.drainDirty()
 	view := m.cfg.Catalog.Snapshot() // after drainDirty, so that it includes every marked change
 	compared := deliveriesOf(view, work, full)
+	if full {
+		m.distrustLost(view)
+	}
 	p := m.makePlan(ctx, view, compared)
 	m.migration.postpone(p)
 	if full {
@@ -47,6 +50,7 @@ func (m *Mirror) runPass(ctx context.Context) error {
 		m.recordBehind(p, full)
 	}
 
+	m.recordLosses(ctx)
 	if err := cmp.Or(ctx.Err(), m.ship(ctx)); err != nil {
 		m.finishPass(err, 0)
 		return err
@@ -111,8 +115,11 @@ func (m *Mirror) open(ctx context.Context) error {
 		return err
 	}
 
+	verified := readVerified(ctx, m.cfg.Objects)
+
 	m.mu.Lock()
 	defer m.mu.Unlock()
+	m.checks.verifiedAt = verified
 	m.inventory, m.shipped, m.needSnapshot = inv, sh, epoch != m.cfg.Catalog.Snapshot().Epoch()
 	select {
 	case <-m.opened:

@@ -21,10 +21,11 @@ import (
 //
 //	POST /mirror/stage        takes a JSON stageRequest; 204 once the file is uploaded and verified
 //	GET  /mirror/hive-paths   204; releases that know only legacy keys respond with 404
+//	POST /mirror/check         takes a JSON Inquiry and returns its Findings
 //	GET  /mirror/status       returns the Status
 //	GET  /mirror/wait?index=N 204 once index N is mirrored, 202 after longPollTimeout; scope= narrows it (wait.go)
 //
-// A node that is not reconciling responds to the last two with 503 "not-mirroring".
+// A node that is not reconciling responds to the last three with 503 "not-mirroring".
 const (
 	stagePath  = "/mirror/stage"
 	statusPath = "/mirror/status"
@@ -44,6 +45,7 @@ func (m *Mirror) Handlers() map[string]func(http.ResponseWriter, *http.Request) 
 		"GET " + layoutPath: handleLayout,
 		"GET " + statusPath: m.handleStatus,
 		"GET " + waitPath:   m.handleWait,
+		"POST " + checkPath: m.handleCheck,
 	}
 }
 

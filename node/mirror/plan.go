@@ -24,7 +24,7 @@ type plan struct {
 	expired       map[schema.ID][]string // orphan keys past the grace period, by segment or delivery
 	blockedSlots  map[slot]bool          // slots with a failed eviction
 	blockedTables map[uint32]bool        // tables where evicting a merged segment failed
-	damaged       []damagedFile          // files with no intact copy; guarded by mu
+	damaged       []*schema.Segment      // files with no intact copy; guarded by mu
 	unreachable   []schema.ID            // deliveries with files on unreachable members; guarded by mu
 	failed        map[schema.ID]error    // by delivery, or the zero ID for orphans; guarded by mu
 	mu            sync.Mutex
@@ -35,7 +35,6 @@ type plan struct {
 	knownRemainders map[schema.ID]bool // those that the plan keeps or removes, so that they are no orphans
 
 	hasLegacyMember func() bool
-	coldElsewhere   bool          // see Config.ColdElsewhere
 	spareFor        time.Duration // see Mirror.spareTime
 }
 
@@ -108,7 +107,6 @@ func slotOf(d *catalog.Delivery) slot {
 func (m *Mirror) makePlan(ctx context.Context, view *catalog.Snapshot, deliveries []*catalog.Delivery) *plan {
 	p := &plan{
 		hasLegacyMember: func() bool { return m.migration.hasLegacyMember(ctx) },
-		coldElsewhere:   m.cfg.ColdElsewhere,
 		spareFor:        m.spareTime(),
 		view:            view,
 		blockedSlots:    map[slot]bool{},
@@ -132,9 +130,6 @@ func (p *plan) addDelivery(inv *inventory, d *catalog.Delivery) {
 	for s := range p.view.SegmentsOf(d.ID) {
 		if s.Location != "" {
 			continue // attached files are managed externally
-		}
-		if p.coldElsewhere && p.view.IsCold(s.Delivery, s.ID) && len(inv.completeCopies(s)) == 0 {
-			continue
 		}
 		st := step{segment: *s, slot: slotOf(d), key: keptKey(s), merged: d.Compaction}
 		current := exists && s.Removed == 0 && d.Removed == 0

@@ -64,6 +64,12 @@ func (r *restorer) isCold(f loss.File) bool {
 
 // lookAgain asks for a segment that the listing lacks. A running cluster may have moved it between two prefixes.
 func (r *restorer) lookAgain(ctx context.Context, f loss.File) error {
+	if f.Entry != nil && loss.IsRecorded(r.machine.Snapshot(), f.Segment) { // its size proves nothing
+		for _, key := range r.inventory.keysOf(f) {
+			r.inventory.remove(key)
+		}
+		return r.fetchSpare(ctx, f)
+	}
 	if f.Entry == nil || r.exists(f) {
 		return nil
 	}
@@ -75,7 +81,25 @@ func (r *restorer) lookAgain(ctx context.Context, f loss.File) error {
 			return err
 		}
 	}
-	return nil
+	if r.exists(f) {
+		return nil
+	}
+	return r.fetchSpare(ctx, f)
+}
+
+// fetchSpare installs a segment from its Iceberg copy or an older version, if there is one. It does so even for a cold
+// segment, since a restore cannot heal the mirror.
+func (r *restorer) fetchSpare(ctx context.Context, f loss.File) error {
+	spare, err := spareSearch{r.machine.Snapshot(), f.Entry, r.cfg.Logger}.in(ctx, r.cfg.Objects)
+	if spare == nil {
+		return err
+	}
+	body, err := spare.open(ctx)
+	if err != nil {
+		return err
+	}
+	defer body.Close()
+	return r.cfg.Store.Receive(ctx, f.Replica, body)
 }
 
 // exists reports whether the mirror or the data directory has a file, intact or not.
@@ -137,6 +161,11 @@ func (r *restorer) fetch(ctx context.Context, f loss.File) (err error) {
 	for _, key := range r.inventory.keysOf(f) {
 		if err = r.receive(ctx, f.Replica, key); err == nil {
 			return nil
+		}
+	}
+	if errs.Is(err, errs.Corrupt) && f.Entry != nil && r.fetchSpare(ctx, f) == nil {
+		if r.cfg.Store.HasReplica(f.Replica) {
+			return r.cfg.Store.Ensure(ctx, f.Entry)
 		}
 	}
 	if errs.Is(err, errs.NotFound) && f.Entry != nil { // moved since the listing, by a cluster that still runs

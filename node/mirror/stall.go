@@ -152,13 +152,6 @@ func (st *stall) stop() bool {
 	return st.running == 0
 }
 
-// anyDetached reports whether a step of an earlier pass still runs.
-func (s *stalls) anyDetached() bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.detached > 0
-}
-
 // close waits for the detached steps, whose context must be done.
 func (s *stalls) close() {
 	s.running.Wait()

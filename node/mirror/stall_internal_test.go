@@ -29,7 +29,7 @@ func TestDetachedStepsOfOneName(t *testing.T) {
 			t.Error("another step may start while one still runs")
 		}
 		s.close()
-		if s.anyDetached() {
+		if s.detached > 0 {
 			t.Error("a finished step still counts as detached")
 		}
 	})

@@ -24,6 +24,9 @@ type Status struct {
 	Store    string `json:"store,omitempty"`    // as the leader names it
 	Pulse    *Pulse `json:"pulse,omitempty"`    // of its last heartbeat
 
+	ListedAt   time.Time `json:"listed_at,omitzero"`   // when it was last compared with the catalog
+	VerifiedAt time.Time `json:"verified_at,omitzero"` // when Verify last read all of it
+
 	Notes []string `json:"notes,omitempty"` // properties of the store, such as versioning
 
 	IcebergIndex uint64 `json:"iceberg_index,omitempty"` // catalog index that the Iceberg view has reached
@@ -47,13 +50,14 @@ func (m *Mirror) Status() Status {
 	s := Status{
 		Index: m.mirroredIndex, LogBehind: len(m.pending), Unreachable: len(m.unreachable), Passes: m.passes,
 		Notes: m.ownership.storeNotes(), Store: m.cfg.Objects.String(), Pulse: m.ownership.pulse.Load(),
+		ListedAt: m.checks.listedAt.UTC(), VerifiedAt: m.checks.verifiedAt,
 	}
 	s.IcebergIndex, s.IcebergError = m.iceberg.Status()
 	if err := m.problemLocked(); err != nil {
 		s.Error, s.Advice = err.Error(), hintOf(err)
 	}
 	for _, f := range m.damaged {
-		s.Damaged = append(s.Damaged, f.name)
+		s.Damaged = append(s.Damaged, f.ID.String())
 	}
 	m.measureBacklogLocked(&s)
 	return s

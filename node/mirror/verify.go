@@ -59,7 +59,7 @@ func (m *Mirror) awaitListing(ctx context.Context) (*inventory, error) {
 		if inv := m.currentInventory(); inv != nil {
 			return inv, nil
 		}
-		return listInventory(ctx, m.cfg.Objects) // the periodic rescan discarded it
+		return listInventory(ctx, m.cfg.Objects) // a new term has discarded it
 	case <-ctx.Done():
 		return nil, ctx.Err()
 	case <-time.After(listWait):

@@ -13,12 +13,12 @@ locals {
     local.use_key,
     {
       Effect   = "Allow"
-      Action   = ["s3:ListBucket", "s3:GetBucketVersioning"]
+      Action   = ["s3:ListBucket", "s3:ListBucketVersions", "s3:GetBucketVersioning"]
       Resource = [local.arn.mirror]
     },
     {
       Effect   = "Allow"
-      Action   = ["s3:GetObject", "s3:PutObject", "s3:DeleteObject", "s3:AbortMultipartUpload"]
+      Action   = ["s3:GetObject", "s3:GetObjectVersion", "s3:PutObject", "s3:DeleteObject", "s3:AbortMultipartUpload"]
       Resource = ["${local.arn.mirror}/assay/*"]
     },
     {

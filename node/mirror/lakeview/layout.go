@@ -99,3 +99,6 @@ func parseDataName(name string) (id schema.ID, rows string) {
 	}
 	return schema.ID{}, ""
 }
+
+// CopyKey returns where a table has its plain copy of a segment, if it has one.
+func CopyKey(table string, segment schema.ID) string { return tablePrefix(table) + copyName(segment) }

@@ -121,10 +121,10 @@ func (n *Node) originWithColdData() string {
 // members must agree on their mirror anyway. objects may be nil.
 func (n *Node) checkColdReachable(ctx context.Context, objects object.Store, owner string) error {
 	view := n.catalog.Snapshot()
-	if !view.HasCold() || len(view.Members()) > 1 || n.originWithColdData() != "" {
+	if !view.HasCold() || len(view.Members()) > 1 || objects == nil && n.origin() != "" {
 		return nil
 	}
-	if objects != nil && !isWithin(objects, n.settings.Data) {
+	if objects != nil && (!isWithin(objects, n.settings.Data) || n.origin() != "") {
 		ctx, cancel := context.WithTimeout(ctx, askTimeout)
 		defer cancel()
 		if claimed, err := mirror.Owner(ctx, objects); claimed == owner || err != nil && !errs.Is(err, errs.NotFound) {
@@ -133,7 +133,8 @@ func (n *Node) checkColdReachable(ctx context.Context, objects object.Store, own
 	}
 	return errs.New(errs.Conflict, "mirror-differs",
 		"some segments are cold, and this node's mirror does not have them").
-		WithHint("start it with the --mirror that it had; to move a mirror, copy all its objects")
+		WithHint("start it with the --mirror that it had, or a restored drill with --mirror none; " +
+			"assay mirror move changes the bucket, and assay mirror reset gives up one that is lost")
 }
 
 // isWithin reports whether a store lies inside a directory.

@@ -8,6 +8,7 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -53,6 +54,11 @@ func (n *Node) openMirror(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	if n.settings.Mirror == "" && n.originWithColdData() != "" && !slices.Contains(n.restored.Served, location) {
+		n.log.Warn("this node runs without a mirror, because its cold periods are in the one that it was restored from")
+		location = ""
+	}
+
 	var objects object.Store
 	answers := true
 	if location != "" {
@@ -315,6 +321,6 @@ func (m *runningMirror) view() *admin.Mirror {
 		Location: config.MaskURL(m.location), Index: st.Index, Objects: st.Objects, Bytes: st.Bytes, Log: st.LogBehind,
 		Error: st.Error, Damaged: st.Damaged, Unreachable: st.Unreachable, Notes: st.Notes,
 		IcebergIndex: st.IcebergIndex, IcebergError: st.IcebergError, Seconds: behind, Advice: st.Advice,
-		ListedAt: st.ListedAt, VerifiedAt: st.VerifiedAt,
+		ListedAt: st.ListedAt, VerifiedAt: st.VerifiedAt, Differs: m.CheckShared() != nil,
 	}
 }

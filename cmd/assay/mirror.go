@@ -15,7 +15,8 @@ type mirrorCmd struct {
 }
 
 func (mc mirrorCmd) command() *cobra.Command {
-	return cli.Group("mirror", "Take a mirror over",
+	return cli.Group("mirror", "Move a mirror to another bucket, take it over, or go on after its loss",
+		mc.moveCommand(),
 		mc.takeOverCommand(),
 		mc.resetCommand(),
 	)
@@ -72,7 +73,7 @@ fill it with what they have, and the status lists the cold periods as files to s
 		if err := node.ResetMirror(cmd.Context(), data, location); err != nil {
 			return err
 		}
-		_, err := fmt.Fprintln(mc.term.Out, "the nodes can use this mirror; assay cluster status will list what is lost")
+		_, err := fmt.Fprintln(mc.term.Out, "the nodes can use this mirror; assay cluster status lists what is lost")
 		return err
 	}
 	return cmd

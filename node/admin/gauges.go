@@ -28,7 +28,7 @@ func (a *Admin) Gauges() map[string]float64 {
 		"mirror_objects":  float64(m.Objects),
 		"mirror_bytes":    float64(m.Bytes),
 		"mirror_seconds":  m.Seconds,
-		"mirror_failing":  boolGauge(m.Error != ""),
+		"mirror_failing":  boolGauge(m.Error != "" || m.Differs),
 		"mirror_damaged":  float64(len(m.Damaged)),
 		"cold_bytes":      float64(cold.Bytes),
 		"cache_bytes":     float64(cold.Cached),

@@ -224,6 +224,10 @@ func (c *Cluster) checkNode(n *Node) {
 	if n.Report == nil {
 		return
 	}
+	if n.Mirror != nil && n.Mirror.Differs {
+		c.add(degraded, n.ID, "start all nodes with the same --mirror, and keep both until assay verify succeeds",
+			"node %s uses a different mirror (%s) than the leader (%s)", n.ID, n.Mirror.Location, c.Mirror.Location)
+	}
 	if n.Behind > maxApplyLag {
 		c.add(busy, n.ID, "nothing to do unless it grows: then look at the node's disk and network",
 			"node %s has %d catalog changes still to apply", n.ID, n.Behind)

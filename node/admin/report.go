@@ -86,6 +86,7 @@ type Mirror struct {
 
 	ListedAt   time.Time `json:"listed_at,omitzero"`   // when its objects were last compared with the catalog
 	VerifiedAt time.Time `json:"verified_at,omitzero"` // when their checksums last were
+	Differs    bool      `json:"differs,omitempty"`    // this node's store lacks the leader's heartbeat
 
 	IcebergIndex uint64 `json:"iceberg_index,omitempty"` // catalog index that the Iceberg view has reached
 	IcebergError string `json:"iceberg_error,omitempty"`
@@ -96,7 +97,7 @@ func (m *Mirror) Age() time.Duration { return time.Duration(m.Seconds) * time.Se
 
 // Covers reports whether a restore would recover every row up to a catalog index.
 func (m *Mirror) Covers(index uint64) bool {
-	return m.Index >= index && m.Objects+m.Log+m.Unreachable+len(m.Damaged) == 0 && m.Error == ""
+	return m.Index >= index && m.Objects+m.Log+m.Unreachable+len(m.Damaged) == 0 && m.Error == "" && !m.Differs
 }
 
 // Report is a node's own status.

@@ -71,6 +71,7 @@ type Mirror struct {
 	iceberg   *lakeview.View
 	noIceberg atomic.Bool // decided before the first listing is published
 	checks    checks
+	stores    storeComparison
 	confirmed atomic.Pointer[time.Time] // when the current lease began
 	migration migration
 	stalls    stalls

@@ -1,6 +1,7 @@
 package mirror
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -43,7 +44,7 @@ type ownership struct {
 // Claim takes or verifies ownership of the store, and must precede writes to it. Without it, a fresh node pointed at an
 // old mirror would delete every object as an orphan.
 func (m *Mirror) Claim(ctx context.Context) error {
-	if err := m.Refusal(); err != nil {
+	if err := cmp.Or(m.Refusal(), m.CheckShared()); err != nil {
 		return err
 	}
 	if err := m.checkOwner(ctx); err != nil {

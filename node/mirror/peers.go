@@ -41,7 +41,7 @@ const (
 // Handlers returns the handlers for the peer port, keyed by http.ServeMux pattern.
 func (m *Mirror) Handlers() map[string]func(http.ResponseWriter, *http.Request) error {
 	return map[string]func(http.ResponseWriter, *http.Request) error{
-		"POST " + stagePath: m.uploader.handleStage,
+		"POST " + stagePath: m.handleStage,
 		"GET " + layoutPath: handleLayout,
 		"GET " + statusPath: m.handleStatus,
 		"GET " + waitPath:   m.handleWait,

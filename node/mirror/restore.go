@@ -58,6 +58,10 @@ func Restore(ctx context.Context, cfg RestoreConfig) (*Restored, error) {
 		cfg.Logger = slog.New(slog.DiscardHandler)
 	}
 
+	if _, err := Probe(ctx, cfg.Objects); err != nil {
+		return nil, err
+	}
+
 	r := &restorer{cfg: cfg}
 	if err := r.restoreCatalog(ctx); err != nil {
 		return nil, fmt.Errorf("restore the catalog from %s: %w", cfg.Objects, err)

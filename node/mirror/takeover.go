@@ -24,6 +24,9 @@ func (m *Mirror) TakeOver(ctx context.Context, base Position, setAside SetAside)
 		return err
 	}
 
+	if err := w.checkNotMoved(s); err != nil {
+		return err
+	}
 	w.Cluster, w.Epoch, w.TakingOver = m.cfg.Writer, max(w.Epoch, view.Epoch()), true
 	if err := putJSON(ctx, s, writerKey, w); err != nil {
 		return fmt.Errorf("fence the mirror's last writer: %w", err)

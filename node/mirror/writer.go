@@ -15,13 +15,18 @@ import (
 // A restored catalog has the identity of its original, so the owner does not tell their clusters apart. The writer
 // record does. A copied directory has its original's cluster too, which leaves the claim (claim.go).
 
-// writerRecord is catalog/writer. Only the first claim and a takeover write it.
+// writerRecord is catalog/writer. Only the first claim, a takeover and a move write it.
 type writerRecord struct {
 	Cluster string `json:"cluster"`
 	Epoch   uint64 `json:"epoch"` // the highest of any writer so far
 
 	TakingOver bool   `json:"taking_over,omitempty"` // the log may still be the predecessor's, or partly deleted
 	SetAside   string `json:"set_aside,omitempty"`   // meanwhile: the key of a snapshot of the predecessor's last state
+
+	// With one of these, Cluster is movingWriter, so that every release stays away.
+	MovedTo    string `json:"moved_to,omitempty"`
+	MovingFrom string `json:"moving_from,omitempty"`
+	Former     string `json:"former,omitempty"` // the Cluster of a mirror that has moved
 }
 
 // readWriter returns the zero record if there is none.
@@ -55,6 +60,9 @@ func (m *Mirror) checkWriter(ctx context.Context) error {
 		return err
 	}
 
+	if err := w.checkNotMoved(s); err != nil {
+		return err
+	}
 	if w.Cluster != "" {
 		if err := m.succeedEarlierRelease(ctx, w, epoch); err != nil {
 			return err
@@ -86,10 +94,10 @@ func (m *Mirror) succeedEarlierRelease(ctx context.Context, w writerRecord, epoc
 // probeTimeout is the most that a store which is down delays a start.
 const probeTimeout = 3 * time.Second
 
-// Probe reports whether a store answers.
+// Probe reports whether a store answers. It fails if a move has left the store, or has not filled it yet.
 func Probe(ctx context.Context, s object.Store) (answers bool, _ error) {
 	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
 	defer cancel()
-	_, err := readWriter(ctx, s)
-	return err == nil, nil
+	w, err := readWriter(ctx, s)
+	return err == nil, w.checkNotMoved(s)
 }

@@ -61,6 +61,8 @@ func (v raftMembership) Remove(ctx context.Context, node string) error {
 
 // fillReport adds this node's local state to r.
 func (n *Node) fillReport(r *admin.Report) {
+	_, lead := n.clock.Read()
+	r.Leap = lead.Seconds()
 	r.Lost = n.losses.deliveries(n.catalog.Snapshot())
 	if r.Disk = admin.DiskOf(n.settings.Data); r.Disk != nil {
 		r.Disk.MinFree, r.Disk.Full = n.settings.MinFreeDisk, n.reserve.Check(0) != nil

@@ -40,11 +40,12 @@ func (n *Node) startBackground() {
 }
 
 func (n *Node) openUpkeep(context.Context) error {
+	n.clock = upkeep.OpenClock(n.path(clockFile), n.catalog.SafeNow, n.catalog.Snapshot)
 	n.upkeep = upkeep.New(upkeep.Config{
 		Catalog:     n.catalog,
 		Files:       n.store,
 		IsLeader:    n.catalog.IsLeader,
-		EarliestNow: n.catalog.SafeNow,
+		EarliestNow: n.clock.Now,
 		Logger:      n.log.With("part", "upkeep"),
 		Failures:    &n.failures,
 	})

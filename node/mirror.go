@@ -105,6 +105,7 @@ func (n *Node) openMirror(ctx context.Context) error {
 		Needed:   n.backups.Needed,
 
 		Record:    n.writeRecords,
+		Now:       n.clock.Now,
 		FullEvery: n.settings.MirrorListEvery,
 
 		Location: location,

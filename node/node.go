@@ -57,6 +57,7 @@ const (
 	uploadDir = "uploads"
 	inboxDir  = "inboxes"
 	lockFile  = "LOCK"
+	clockFile = "CLOCK"
 )
 
 const (
@@ -86,6 +87,7 @@ type Node struct {
 	loadSem   *fair.Slots // limits concurrent loads by jobs and inboxes
 	compactor *compact.Compactor
 	upkeep    *upkeep.Upkeep
+	clock     *upkeep.Clock
 	scheduler *schedule.Scheduler
 	eraser    *erase.Eraser
 	backups   *backup.Backups // nil without a mirror

@@ -35,7 +35,7 @@ func (a *Admin) Gauges() map[string]float64 {
 	}
 	g["mirror_listed"], g["mirror_verified"] = timeGauge(m.ListedAt), timeGauge(m.VerifiedAt)
 	if r.LastBackup != nil {
-		g["backup_seconds"] = time.Since(*r.LastBackup).Seconds()
+		g["backup_seconds"] = max(0, time.Since(*r.LastBackup).Seconds())
 	}
 	if r.Certificate != nil {
 		g["certificate"] = float64(r.Certificate.Unix())

@@ -249,6 +249,10 @@ func (c *Cluster) checkNode(n *Node) {
 		c.add(degraded, n.ID, "synchronize its clock with NTP (chrony, systemd-timesyncd)",
 			"the clock of node %s is wrong by %s", n.ID, skew.Abs().Round(time.Second/10))
 	}
+	if days := int(n.Leap / (24 * 60 * 60)); days > 0 { // the node may have been switched off for that long
+		c.add(healthy, n.ID, "correct it if it is wrong; otherwise history expires again after retain-history",
+			"the clock of node %s has leapt %d days ahead, which purges nothing yet", n.ID, days)
+	}
 	if u := n.Certificate; u != nil && u.Sub(n.Clock) < minCertValidity {
 		c.add(degraded, n.ID, "renew it with assay cert renew and copy it there; the node loads it without "+
 			"a restart", "the certificate of node %s expires on %s", n.ID, u.Format(time.DateOnly))

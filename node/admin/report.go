@@ -105,9 +105,10 @@ type Report struct {
 	Version      string     `json:"version"`
 	Started      time.Time  `json:"started_at"`
 	Clock        time.Time  `json:"clock"`
-	NotReady     string     `json:"not_ready,omitempty"` // why it cannot serve
-	Raft         string     `json:"raft"`                // Leader, Follower, Candidate, Shutdown
-	Leader       string     `json:"leader,omitempty"`    // as seen by this node
+	Leap         float64    `json:"clock_leap_seconds,omitempty"` // that expiry does not follow yet
+	NotReady     string     `json:"not_ready,omitempty"`          // why it cannot serve
+	Raft         string     `json:"raft"`                         // Leader, Follower, Candidate, Shutdown
+	Leader       string     `json:"leader,omitempty"`             // as seen by this node
 	Term         uint64     `json:"term"`
 	LastLog      uint64     `json:"last_log"`
 	Committed    uint64     `json:"committed"`

@@ -58,7 +58,6 @@ type Backups struct {
 	log   *slog.Logger
 	mu    sync.Mutex
 	cache map[string]*manifest // manifests are immutable
-	last  time.Time            // creation time of the newest known backup
 }
 
 // New returns a Backups. Call Run to start the schedule.
@@ -178,16 +177,18 @@ func (b *Backups) cacheManifest(m *manifest) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.cache[m.Name] = m
-	if m.Made.After(b.last) && !m.SetAside && m.Lacks == "" {
-		b.last = m.Made
-	}
 }
 
-// Newest returns the time of the newest backup known to this node, or zero if there is none.
-func (b *Backups) Newest() time.Time {
+// Newest returns the time of the newest complete backup known to this node, or zero if there is none.
+func (b *Backups) Newest() (newest time.Time) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	return b.last
+	for _, m := range b.cache {
+		if m.Made.After(newest) && !m.SetAside && m.Lacks == "" && !m.isPostdated() {
+			newest = m.Made
+		}
+	}
+	return newest
 }
 
 // List returns the backups, newest first.
@@ -252,11 +253,7 @@ func (b *Backups) inventory(ctx context.Context) (all []*manifest, remnants []Re
 		}
 	}
 
-	// Names order backups of the same second wrongly: as text, index 19 precedes index 2.
-	slices.SortStableFunc(all, func(x, y *manifest) int {
-		return cmp.Or(y.Made.Compare(x.Made), cmp.Compare(y.Epoch, x.Epoch),
-			cmp.Compare(y.CatalogIndex, x.CatalogIndex))
-	})
+	sortNewestFirst(all)
 	return all, remnants, nil
 }
 
@@ -345,7 +342,9 @@ func (b *Backups) runSchedule(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	due := !slices.ContainsFunc(all, func(m *manifest) bool { return m.Scheduled && time.Since(m.Made) < b.cfg.Every })
+	due := !slices.ContainsFunc(all, func(m *manifest) bool {
+		return m.Scheduled && !m.isPostdated() && time.Since(m.Made) < b.cfg.Every
+	})
 	if due {
 		if _, err := b.create(ctx, true); err != nil {
 			return err
@@ -374,6 +373,9 @@ func (b *Backups) prune(ctx context.Context, all []*manifest) error {
 func (b *Backups) Expiry(backup Backup) time.Time {
 	if !backup.Scheduled || b.cfg.Every <= 0 {
 		return time.Time{}
+	}
+	if backup.isPostdated() {
+		backup.Made = time.Now()
 	}
 	return backup.Made.Add(time.Duration(b.cfg.Keep) * (b.cfg.Every + time.Minute)) // see Run for the minute
 }

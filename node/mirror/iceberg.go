@@ -18,6 +18,7 @@ func (m *Mirror) newIcebergView() *lakeview.View {
 		Location:   m.cfg.Location,
 		Disabled:   m.noIceberg.Load,
 		Delete:     m.deleteFenced,
+		Now:        m.cfg.Now,
 		Catalog:    m.cfg.Catalog,
 		Mirror:     viewSource{m},
 		Logger:     m.log,

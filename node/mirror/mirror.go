@@ -51,6 +51,8 @@ type Config struct {
 	Origin object.Store
 	// Record, if set, stores the records of lost segments.
 	Record func(context.Context, *catalog.WriteRecords) error
+	// Now is the time by which orphans and Iceberg snapshots expire. It defaults to time.Now.
+	Now func() time.Time
 	// Needed, if set, returns the orphaned segments and deliveries that must be retained, for example for a backup.
 	Needed func(ctx context.Context, forgotten map[schema.ID]bool) (map[schema.ID]bool, error)
 
@@ -147,6 +149,9 @@ func (c Config) withDefaults() Config {
 
 	if c.Directory == nil {
 		c.Directory = &Directory{}
+	}
+	if c.Now == nil {
+		c.Now = time.Now
 	}
 	c.Parallel = orDefault(c.Parallel, DefaultParallel)
 	c.SnapshotEvery = orDefault(c.SnapshotEvery, DefaultSnapshotEvery)

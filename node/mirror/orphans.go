@@ -42,7 +42,7 @@ func (m *Mirror) OrphansUntil(ctx context.Context, writtenBy time.Time) (until t
 		if end.After(until) {
 			until = end
 		}
-		if time.Now().After(end) { // an erasure should not wait for the next listing
+		if m.cfg.Now().After(end) { // an erasure should not wait for the next listing
 			signal(m.checks.due)
 		}
 	}

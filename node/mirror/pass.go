@@ -35,7 +35,7 @@ func (m *Mirror) runPass(ctx context.Context) error {
 	m.migration.postpone(p)
 	if full {
 		marked = view.Index() // everything in the view is compared
-		p.addOrphans(m.inventory, knownSegments(view), time.Now(), m.cfg.Grace)
+		p.addOrphans(m.inventory, knownSegments(view), m.cfg.Now(), m.cfg.Grace)
 		m.planOrphanDeletes(ctx, p)
 	}
 

@@ -48,6 +48,9 @@ func (r *retirer) round(ctx context.Context, view *catalog.Snapshot) (planning t
 			continue
 		}
 
+		if r.cfg.ClockInDoubt != nil && r.cfg.ClockInDoubt() && horizons.Kept.After(rule.KeptFrom) {
+			horizons.Kept = rule.KeptFrom
+		}
 		rule.Keep(horizons.Kept, view.Index())
 		cmd := &catalog.RetirePeriods{Table: t.ID, Expect: stored, Rule: rule.Body(), At: began.UnixMicro()}
 		entry := chooseExpired(view, horizons, cmd)

@@ -43,6 +43,8 @@ type Config struct {
 	Moved func(ctx context.Context, entry schema.ID)
 	// Shortage returns how many bytes this node should free by letting its oldest segments go cold.
 	Shortage func() int64
+	// ClockInDoubt, if set, reports whether the date may be far ahead, so that it is unknown which periods have begun.
+	ClockInDoubt func() bool
 
 	Failures *loop.Failures // optional
 }

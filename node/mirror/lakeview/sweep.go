@@ -26,7 +26,7 @@ const (
 // precede an erasure, or that exceed maxSnapshots. freed reports whether that may have released files.
 func (t *table) expire(view *catalog.Snapshot) (expired, freed bool) {
 	m := t.metadata
-	cutoff := time.Now().UnixMilli() - view.Retention()/1000
+	cutoff := t.cfg.Now().UnixMilli() - view.Retention()/1000
 	oldest := 0
 	for i := 1; i < len(m.Snapshots); i++ {
 		index, sameEpoch := catalogIndex(&m.Snapshots[i], view)

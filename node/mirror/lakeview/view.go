@@ -38,6 +38,7 @@ type Config struct {
 	Location   string                                      // URL of Objects
 	Disabled   func() bool                                 // delete the view, which would otherwise go stale
 	Delete     func(ctx context.Context, key string) error // only while this node is the writer
+	Now        func() time.Time                            // by which snapshots expire
 	Catalog    Catalog
 	Mirror     Mirror
 	Logger     *slog.Logger

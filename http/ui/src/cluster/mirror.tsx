@@ -16,6 +16,8 @@ export interface Mirror {
   damaged_segments?: string[];
   unreachable_deliveries?: number;
   error?: string;
+  listed_at?: string;
+  verified_at?: string;
 }
 
 interface Backup {
@@ -47,6 +49,8 @@ export function MirrorAndBackups({ mirror }: { mirror?: Mirror }) {
           items={[
             [t.deliveries.status, statusOf(mirror)],
             [t.cluster.oldestUnmirrored, age ? t.cluster.ago(formatDuration(age)) : t.cluster.none],
+            [t.cluster.lastListed, mirror.listed_at ? formatTime(mirror.listed_at) : t.cluster.notYet],
+            [t.cluster.lastVerified, mirror.verified_at ? formatTime(mirror.verified_at) : t.cluster.notYet],
             [t.cluster.location, <code>{mirror.location}</code>],
           ]}
         />

@@ -18,6 +18,7 @@ import { Expectations } from "./expectations";
 import { Mappings } from "./mappings";
 import { Storage } from "./storage";
 import { Template } from "./template";
+import { Undoable } from "./undo";
 
 export function TablesScreen() {
   const { table } = route.value.params;
@@ -25,6 +26,7 @@ export function TablesScreen() {
 }
 
 function AllTables() {
+  const all = useTables();
   return (
     <Page
       title={t.shell.tables}
@@ -41,7 +43,7 @@ function AllTables() {
         )
       }
     >
-      <Await value={useTables()}>
+      <Await value={all}>
         {(tables) =>
           !tables.length ? (
             <NoTables />
@@ -64,6 +66,7 @@ function AllTables() {
           )
         }
       </Await>
+      {can("manage", "delete") && <Undoable reload={all.reload} />}
     </Page>
   );
 }

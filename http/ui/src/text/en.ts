@@ -359,6 +359,16 @@ export const t = {
     partlyHidden: "partly hidden",
     size: "Size",
     waitingForApproval: "Waiting for approval",
+    undoable: "Can be undone",
+    steps: { drop: "Dropped", truncate: "Emptied", replace: "Replaced", retention: "Old periods deleted" } as Record<
+      string,
+      string
+    >,
+    keptUntil: "Kept until",
+    undo: "Undo",
+    undoEffect: (table: string) =>
+      `The rows of ${table} return under its rules. A table that replaced it is dropped in turn.`,
+    undone: "The rows are back.",
     nothingIsWaiting: "Nothing is waiting.",
     review: "Review",
     template: "Template",
@@ -453,7 +463,7 @@ export const t = {
     keepEffect: "Older periods are deleted. You will see which ones before anything changes.",
     retentionOf: (table: string) => `Delete old periods of ${table}`,
     willDelete: (periods: number, rows: number) =>
-      `This deletes ${count(periods, "period")} with ${count(rows, "row")}, and any rejected rows. Raising the limit later does not restore them.`,
+      `This deletes ${count(periods, "period")} with ${count(rows, "row")}, and any rejected rows. Once their history has expired, raising the limit does not restore them.`,
     periodsToDelete: "Periods to delete",
     rejects: "Rejected rows",
     nothingGoesNow: "No period is old enough to be deleted now.",
@@ -626,6 +636,9 @@ export const t = {
     lacksDamaged: (n: number) => `Lacks ${count(n, "damaged segment")}`,
     lacksUnreachable: (n: number) =>
       `Lacks ${number(n)} ${n === 1 ? "delivery" : "deliveries"} from nodes that do not answer`,
+    lastListed: "Last listed",
+    lastVerified: "Last verified",
+    notYet: "Not yet",
     oldestUnmirrored: "Oldest unmirrored change",
     ago: (duration: string) => `${duration} ago`,
     cold: "Cold, history included",

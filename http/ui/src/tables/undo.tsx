@@ -1,0 +1,61 @@
+import { selectRows } from "../api/sql";
+import { formatCount, formatTime } from "../lib/format";
+import { useLoad } from "../state/load";
+import { linkTo } from "../state/route";
+import { notify } from "../state/toast";
+import { t } from "../text/en";
+import { Confirm } from "../widgets/form";
+import { Card } from "../widgets/layout";
+import { List } from "../widgets/list";
+
+const STEPS = "SELECT table_name, kind, UNIX_TIMESTAMP(kept_until), row_count, undo_statement FROM assay.undoable";
+
+async function readSteps() {
+  const { rows } = await selectRows({ sql: STEPS });
+  return rows.map(([table, kind, until, count, sql]) => ({
+    table: String(table),
+    kind: String(kind),
+    until: new Date(Number(until) * 1000).toISOString(),
+    rows: Number(count),
+    sql: String(sql ?? ""),
+  }));
+}
+
+/** Lists the destructive steps that the user may take back, if there are any. */
+export function Undoable({ reload }: { reload(): void }) {
+  const steps = useLoad(readSteps, []);
+  if (!steps.data?.length) return null;
+
+  async function undo(sql: string) {
+    const { warning } = await selectRows({ sql });
+    notify(warning || t.tables.undone);
+    steps.reload();
+    reload();
+  }
+
+  return (
+    <Card title={t.tables.undoable}>
+      <List
+        label={t.tables.undoable}
+        items={steps.data}
+        columns={[
+          [t.deliveries.table, (step) => step.table],
+          [t.deliveries.status, (step) => t.tables.steps[step.kind]],
+          [t.deliveries.rows, (step) => formatCount(step.rows)],
+          [t.tables.keptUntil, (step) => formatTime(step.until)],
+        ]}
+        actions={({ table, sql }) =>
+          sql ? (
+            <Confirm verb={t.tables.undo} run={() => undo(sql)}>
+              <p>{t.tables.undoEffect(table)}</p>
+            </Confirm>
+          ) : (
+            <a class="button" href={linkTo("tables", { table, tab: "storage" })}>
+              {t.storage.setLimits}
+            </a>
+          )
+        }
+      />
+    </Card>
+  );
+}

@@ -296,7 +296,8 @@ func TestWalkOfMistakes(t *testing.T) {
 		bucket bool
 		steps  string
 	}{
-		{"one", 1, false, "delete damage drop truncate replace retention clock snapshot move"},
+		{"one", 1, false, "delete drop truncate replace retention clock snapshot move"},
+		{"one-loss", 1, false, "damage"}, // an Iceberg table that starts over after a loss takes a minute
 		{"three", 3, false, "delete drop"},
 		{"s3-one", 1, true, "delete damage replace snapshot move"},
 		{"s3-three", 3, true, "delete damage truncate retention snapshot"},

@@ -50,6 +50,7 @@ var matrix = map[string]string{
 	"CREATE TABLE t AS SELECT * FROM labs":     "steward",
 	"ALTER TABLE labs ADD a INT":               "steward",
 	"DROP TABLE labs":                          "steward",
+	"UNDO DROP TABLE mistake":                  "steward",
 	"TRUNCATE labs":                            "steward",
 	"RENAME TABLE labs TO results":             "steward",
 	"CREATE OR REPLACE TABLE labs (a INT)":     "steward",
@@ -122,7 +123,7 @@ func TestStatementsByRole(t *testing.T) {
 	db := openLabs(t)
 	db.must("CREATE ROLE guest", "CREATE VIEW people AS SELECT patient FROM labs", "PREPARE p FROM DROP TABLE labs",
 		"CREATE MATERIALIZED VIEW totals AS SELECT COUNT(*) AS n FROM labs",
-		"ALTER TABLE secrets SET SUBJECT (patient)",
+		"ALTER TABLE secrets SET SUBJECT (patient)", "CREATE TABLE mistake (n INT)", "DROP TABLE mistake",
 		"CREATE USER the_locked DEFAULT ROLE administrator ACCOUNT LOCK")
 	db.attach("outside")
 	roles := strings.Fields(everybody + " administrator")

@@ -88,6 +88,7 @@ func checkMetrics(t *testing.T, base string) {
 		"assay_memory_limit_bytes", "assay_memory_results_bytes",
 		"assay_mirror_behind_bytes", "assay_mirror_behind_commands",
 		"assay_mirror_behind_objects", "assay_mirror_behind_seconds",
+		"assay_mirror_listed_timestamp_seconds", "assay_mirror_verified_timestamp_seconds",
 		"assay_queries_running", "assay_queries_total", "assay_query_cache_hits_total",
 		"assay_query_scanned_bytes_total",
 		"assay_query_scanned_rows_total", "assay_query_scanned_total", "assay_raft_behind_commands",

@@ -192,7 +192,7 @@ func TestInboxOfADrillOrAReplacedClusterIsHeld(t *testing.T) {
 	s.shutDown()
 	s.sampleNode = s.serve(successor)
 	s.want(`"loaded":2,"retry":0,"dead":0,"waiting":0,"withdrawn":1`, 101)
-	s.serve(s.data).await("GET /v1/inboxes/drop", `"state":"held"`)
+	s.serve(s.data).await("GET /v1/inboxes/drop", "cluster-replaced")
 }
 
 func TestInboxWaitsForItsRenamedTable(t *testing.T) {

@@ -136,6 +136,17 @@ func (s *scanner) renderNumber(stored string, format numberFormat) cell {
 	}
 
 	text := formatNumber(stored, v)
+	switch shown := format.result.of(v); {
+	case shown.word != "":
+		s.found[resultInFormat].add(s.at)
+		return cell{s.at, shown.word, textCell}
+	case shown.sign != "":
+		s.found[resultInFormat].add(s.at)
+		return cell{s.at, shown.sign + text, numberCell}
+	case format.result.conditional:
+		s.found[conditionalResult].add(s.at)
+	}
+
 	switch code, padded := format.pad(text); {
 	case !padded:
 		return cell{s.at, text, numberCell}

@@ -9,6 +9,7 @@ import (
 type columnCounts struct {
 	cells, numbers int
 	commas, points int // decimal separators of numbers that were entered as text, such as <0,5
+	likePoints     int // such numbers whose point could also separate thousands
 
 	values    int         // cells that look like a number, date or boolean
 	asText    occurrences // those that are formatted as Text
@@ -47,6 +48,9 @@ func (n *columnCounts) add(c cell) {
 	n.numbers++
 	switch whole, separator, fraction := parts[1], parts[2], parts[3]; {
 	case len(fraction) == 3 && len(whole) <= 3 && whole != "0": // may be thousands
+		if separator == "." {
+			n.likePoints++
+		}
 	case separator == ",":
 		n.commas++
 	case separator == ".":

@@ -25,6 +25,7 @@ type numberFormat struct {
 	zone                 string // Z or an offset, if the code of a time names one
 	mask                 string // of a zero-padded code: literal text, with digitSlot for each digit
 	places               int    // decimal places in mask
+	result               resultFormat
 }
 
 const (
@@ -54,7 +55,7 @@ var (
 // parseFormat interprets the first section of a format code.
 func parseFormat(code string) numberFormat {
 	const maxTokens = 255 // Excel's limit on the length of a code
-	var f numberFormat
+	f := numberFormat{result: parseResultFormat(code)}
 	var symbols, mask string
 	for _, token := range formatToken.FindAllString(code, maxTokens) {
 		if token == ";" {

@@ -26,6 +26,9 @@ const (
 	unusedRow
 	zeroOfNothing
 	staleFormula
+	resultInFormat
+	conditionalResult
+	summaryRow
 	findingCount
 )
 
@@ -41,6 +44,10 @@ var findingTexts = [findingCount]struct{ noun, consequence string }{
 	zeroOfNothing: {"formula", "loaded as 0, although it was calculated from empty cells"},
 	mergedAcross:  {"merged range", "only the first cell of a range has a value; the others are NULL"},
 	staleFormula:  {"formula", "the stored results were read, but the workbook says that they may be out of date"},
+
+	resultInFormat:    {"formatted result", "read as shown, with the comparison sign or word of the number format"},
+	conditionalResult: {"conditional number format", "read as stored, without the comparison sign or word it may show"},
+	summaryRow:        {"summary row", "skipped, being computed from the rows above; declare filler=keep to load it"},
 }
 
 type occurrences struct {

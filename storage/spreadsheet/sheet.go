@@ -64,6 +64,14 @@ func (s *Sheet) fieldsWhere(test func(column int, counts *columnCounts) bool) (f
 // Width returns the number of fields.
 func (s *Sheet) Width() int { return len(s.fields) }
 
+// Values counts the cells that look like a number, date or boolean. A sheet of notes has few.
+func (s *Sheet) Values() (n int) {
+	for _, counts := range s.columns {
+		n += counts.values
+	}
+	return n
+}
+
 // Letter returns a field's column as a spreadsheet program names it.
 func (s *Sheet) Letter(field int) string { return columnLetters(s.fields[field]) }
 
@@ -120,6 +128,9 @@ func commaBalance(sheets []*Sheet, cellsPerNumber int) (balance int) {
 		for _, n := range s.columns {
 			if cellsPerNumber*n.numbers >= n.cells && !s.book.exact {
 				balance += n.commas - n.points
+				if n.likePoints > n.commas { // one 7,41 does not outvote a column of 7.385
+					balance -= n.commas
+				}
 			}
 		}
 	}

@@ -62,6 +62,23 @@ func (r *references) addRange(token string, origin, at position) {
 	}
 }
 
+var aggregateCall = regexp.MustCompile(`\b(?:SUM|AVERAGE|MEDIAN|GEOMEAN|STDEV|VAR|COUNT|MIN|MAX|SUBTOTAL|QUARTILE|` +
+	`PERCENTILE)[A-Z.]*\((?:\d+,)?([A-Z]+\d+):([A-Z]+\d+)[,)](\+1)?`)
+
+// summarizes reports whether a formula aggregates the cells above it. MAX(A$1:A6)+1 only numbers its row.
+func (f formula) summarizes() bool {
+	if !strings.Contains(f.text, ":") {
+		return false
+	}
+	call := aggregateCall.FindStringSubmatch(strings.ReplaceAll(f.text, "$", ""))
+	if call == nil || call[3] != "" {
+		return false
+	}
+	from, to := parsePosition(call[1]), parsePosition(call[2])
+	ownColumn := from.column == f.origin.column && to.column == f.origin.column
+	return ownColumn && from.row < to.row && to.row < f.origin.row
+}
+
 // rowUse collects the evidence of whether a row is in use.
 type rowUse struct {
 	first     position // of its first cell with a value or a formula
@@ -72,6 +89,8 @@ type rowUse struct {
 	emptyLink bool // a link gives 0 in a column of text
 	entered   bool // somebody has provided a value
 	visible   bool // some cell is not empty
+	number    bool // somebody has entered a number or a date
+	summary   bool // a formula sums up the cells above it
 
 	before [findingCount]occurrences
 }
@@ -110,10 +129,12 @@ func (s *scanner) trackUse(c storedCell) {
 	u.visible = u.visible || c.value != ""
 	if !c.formula {
 		u.entered = true
+		u.number = u.number || c.kind == "" || c.kind == "n"
 		return
 	}
 
 	f, zero := s.resolve(c), c.value == "0"
+	u.summary = u.summary || !u.number && f.summarizes()
 	if u.entered && !zero {
 		return
 	}
@@ -143,6 +164,11 @@ func (s *scanner) trackUse(c storedCell) {
 func (s *scanner) endRow() {
 	u := &s.use
 	s.widest = max(s.widest, u.cells)
+	if u.summary && !u.number && !s.book.opts.KeepUnused {
+		s.sheet.unused.add(u.first.row)
+		s.found[summaryRow].add(u.first)
+		return
+	}
 	if u.entered || !u.visible || s.book.opts.KeepUnused || s.tableStart == 0 || s.tableStart == u.first.row {
 		return
 	}

@@ -2,6 +2,7 @@ package source
 
 import (
 	"bytes"
+	"slices"
 
 	"github.com/assaydb/assay/storage/errs"
 )
@@ -17,6 +18,8 @@ func unsupportedFormats() []struct{ magic, what string } {
 		{"Obj\x01", "an Avro file"},
 		{"SQLite format 3\x00", "a SQLite database"},
 		{"%PDF-", "a PDF document"},
+		{"-----BEGIN PGP M", "encrypted with PGP"},
+		{"age-encryption.o", "encrypted with age"},
 		{"\x89PNG\r\n\x1a\n", "a PNG image"},
 		{"\xff\xd8\xff", "a JPEG image"},
 		{"BZh91AY&SY", "compressed with bzip2"},
@@ -70,6 +73,9 @@ func checkMagic(head []byte) error {
 			WithHint("save it as .xlsx without a password, or as CSV")
 	}
 
+	if isPGP(head) {
+		return errs.New(errs.MediaType, "not-csv", notTable, "encrypted with PGP").WithHint("decrypt it first")
+	}
 	for _, f := range unsupportedFormats() {
 		if bytes.HasPrefix(head, []byte(f.magic)) {
 			return unsupportedError(f.what)
@@ -81,4 +87,17 @@ func checkMagic(head []byte) error {
 // isZip recognizes the first member of an archive, or the directory of an empty one.
 func isZip(head []byte) bool {
 	return bytes.HasPrefix(head, []byte("PK\x03\x04")) || bytes.HasPrefix(head, []byte("PK\x05\x06"))
+}
+
+// isPGP recognizes the packet with the session key that begins an encrypted message (RFC 9580, 4.2, 5.1 and 5.3): its
+// tag, a length of one or two bytes, and a version, which in text would be a control character.
+func isPGP(head []byte) bool {
+	if len(head) < 4 || !slices.Contains([]byte{0x84, 0x85, 0x8c, 0xc1, 0xc3}, head[0]) {
+		return false
+	}
+	version := head[2]
+	if head[0] == 0x85 || head[0] >= 0xc0 && head[1] >= 192 {
+		version = head[3]
+	}
+	return version >= 3 && version <= 6
 }

@@ -1,17 +1,16 @@
 package planner
 
 import (
-	"fmt"
 	"slices"
 
-	"github.com/assaydb/assay/planner/bind"
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
 
 // comparatorSigns are the texts that have a meaning in a comparator. With any other, the result is neither a
-// measurement nor a limit. Earlier releases stored any text, so that is only worth a warning.
+// measurement nor a limit. Earlier releases stored any text, so queries may still meet some.
 var comparatorSigns = []string{"<", "<=", ">", ">=", "=", ""}
 
 func isComparator(t *schema.Table, column int) bool {
@@ -19,12 +18,11 @@ func isComparator(t *schema.Table, column int) bool {
 	return base >= 0 && role == schema.ComparatorRole
 }
 
-// warnOfUnknownSign does not quote the text, which may come from cells that the user cannot read.
-func (d *dmlHandler) warnOfUnknownSign(c *schema.Column, p sqlparse.Pos) {
+// errUnknownSign does not quote the text, which may come from cells that the user cannot read.
+func errUnknownSign(c *schema.Column) error {
 	base, _ := schema.SplitCompanionName(c.Name)
-	message := fmt.Sprintf("column %q got text that is no sign, so those results are neither measurements nor limits; "+
-		"write '<', '<=', '>', '>=' or NULL, or assign the whole result to column %q, such as '<0.5'", c.Name, base)
-	d.exec.warn([]bind.Warning{{Code: "unknown-comparator", Pos: p, Message: message}})
+	return errs.New(errs.Meaning, "bad-comparator", "column %q takes only comparison signs", c.Name).
+		WithHint("write '<', '<=', '>', '>=' or NULL, or assign the whole result to column %q, such as '<0.5'", base)
 }
 
 // findUnknownSign returns a comparator with other text in the rows of an INSERT, or nil. rows may be nil.
@@ -43,7 +41,7 @@ func findUnknownSign(rows *batch.Batch, t *schema.Table) *schema.Column {
 	return nil
 }
 
-// checkSigns warns once if an UPDATE assigns other text to a comparator. The other rows of a delivery are not checked,
+// checkSigns fails if an UPDATE assigns other text to a comparator. The other rows of a delivery are not checked,
 // because the statement only copies them.
 func (m *mutation) checkSigns() error {
 	for _, set := range m.set {
@@ -55,8 +53,7 @@ func (m *mutation) checkSigns() error {
 		if unknown, err := m.assignsUnknownSign(set.Value, set.Pos); err != nil {
 			return err
 		} else if unknown {
-			m.dml.warnOfUnknownSign(&m.table.Columns[column], set.Pos)
-			break
+			return m.dml.exec.withPosition(errUnknownSign(&m.table.Columns[column]), set.Pos, 0)
 		}
 	}
 	return nil

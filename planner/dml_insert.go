@@ -57,22 +57,20 @@ func (d *dmlHandler) writeRows(b *bind.Binder, tree logical.Node, in *Insertion,
 		return d.insertResult(&Written{Index: d.exec.snap.Index()}, false), nil
 	}
 
-	var unknownSign *schema.Column
 	in.Rows = func(ctx context.Context) (b *batch.Batch, err error) {
 		if b, first = first, nil; b == nil {
 			b, err = rows.next(ctx)
 		}
-		if unknownSign == nil && in.Expect != 0 { // a new table may copy whatever is stored
-			unknownSign = findUnknownSign(b, in.Table)
+		if in.Expect != 0 { // a new table may copy whatever is stored
+			if c := findUnknownSign(b, in.Table); c != nil {
+				return nil, errUnknownSign(c)
+			}
 		}
 		return b, err
 	}
 	done, err := d.writer.Insert(d.exec.ctx, in)
 	if err != nil {
 		return nil, d.exec.withPosition(err, p, 0)
-	}
-	if unknownSign != nil {
-		d.warnOfUnknownSign(unknownSign, p)
 	}
 	d.exec.footprint.deliveries = append(d.exec.footprint.deliveries, done.ID)
 	return d.insertResult(done, false), nil

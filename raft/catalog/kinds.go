@@ -74,6 +74,8 @@ const (
 	InvitationKind      = "invitation"
 	SavedQueryKind      = "saved-query"
 	RememberedKind      = "remembered-columns"
+	SourceRecordKind    = "source-record"
+	SeenKind            = "seen"
 	AuditKind           = "audit"
 	AuditRuleKind       = "audit-rule"
 	UsageKind           = "usage"
@@ -125,6 +127,7 @@ var kinds = []Kind{
 	{Name: InvitationKind, Class: Personal, Level: LevelUsers},
 	{Name: SavedQueryKind, Class: Personal, Level: LevelUsers},
 	{Name: RememberedKind, Scope: TableScope, Class: Personal, Level: LevelBase},
+	{Name: SourceRecordKind, Scope: TableScope, Class: Personal, Level: LevelKinds},
 
 	{Name: AuditKind, Class: Log, Level: LevelUsers},
 	{Name: AuditRuleKind, Class: Log, Level: LevelUsers},
@@ -149,6 +152,7 @@ var kinds = []Kind{
 	{Name: SummaryKind, Scope: TableScope, Class: State, Level: LevelFailClosed, Export: "materialized_view release"},
 	{Name: PrunedColumnKind, Scope: TableScope, Class: State, Level: LevelBase},
 	{Name: SummaryFailureKind, Scope: TableScope, Class: State, Level: LevelFailClosed},
+	{Name: SeenKind, Scope: TableScope, Class: State, Level: LevelKinds},
 
 	{Name: identityKind, Scope: MachineScope, Class: State, Level: LevelBase},
 	{Name: timeKind, Scope: MachineScope, Class: State, Level: LevelBase},

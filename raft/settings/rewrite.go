@@ -32,6 +32,7 @@ var rewriters = map[string]rewriter{
 	catalog.MappingKind:      rewriteMapping,
 	catalog.MeasureKind:      rewriteMeasure,
 	catalog.RememberedKind:   rewriteRemembered,
+	catalog.SourceRecordKind: rewriteSourceRecord,
 	catalog.UnitsKind:        rewriteUnits,
 }
 

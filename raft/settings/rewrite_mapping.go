@@ -78,8 +78,10 @@ func rewriteMapping(m *Move, body object) (lost []string) {
 	columns, options := columnMap{}, member[map[string]string](body, "options")
 	maps.Copy(columns, member[columnMap](body, "columns"))
 
-	if formats := options["date_formats"]; formats != "" {
-		options["date_formats"] = m.rewriteDateFormats(formats, columns)
+	for _, option := range []string{"date_formats", "decimals"} { // both list columns in the same way
+		if list := options[option]; list != "" {
+			options[option] = m.rewriteDateFormats(list, columns)
+		}
 	}
 	if len(columns) > 0 {
 		m.addDisplaced(columns, func(string) bool { return true })
@@ -168,4 +170,12 @@ func (m *Move) gainedColumns(columns columnMap, nextColumn uint32) (gained []str
 		}
 	}
 	return gained
+}
+
+// rewriteSourceRecord moves the notation of each column to its successor.
+func rewriteSourceRecord(m *Move, body object) (lost []string) {
+	notation := member[object](body, "notation")
+	lost = rewriteUnits(m, notation) // both are keyed by column
+	setMember(body, "notation", notation)
+	return lost
 }

@@ -31,7 +31,7 @@ func (c *conversion) withCommand(e *errs.Error, fixes map[string]string) error {
 		mend = "follow the notes or correct the file"
 	}
 
-	c.diagnosis.PointProven = c.target.ProvesPoint()
+	c.diagnosis.PointProven = c.target.ProvesPoint() || c.ld.memory.declared["decimal"] == "." && c.totals.Rows > 0
 	remedy := c.diagnosis.Remedy(records)
 	if c.target.Version == 0 {
 		c.ld.alterTemplate(&remedy)
@@ -58,6 +58,11 @@ func (c *conversion) withCommand(e *errs.Error, fixes map[string]string) error {
 			c.commands(remedy.Alterations))
 	default:
 		first = "to keep the rejected records, " + mend + "; without them, "
+	}
+	if had := acceptedIn(c.replacedDeliveries(c.ld.snapshot())); remaining > 0 && len(remedy.Alterations) == 0 &&
+		losesMany(had-(records-remaining), had) {
+		first, remaining = fmt.Sprintf("first %s, since its good records are too few to replace the period's %s; then ",
+			mend, plural.Count(had, "row")), 0
 	}
 	notes = append(notes, remedy.Caveats...)
 	if remaining > 0 && (req.Options.BadRow == RejectFile || req.Options.MaxRejects.Exceeded(remaining, records)) {

@@ -210,6 +210,9 @@ func (l *Loader) rewriteDelivery(
 			}
 			rw.change.Gone += r.Excluded
 			r.inherit(original, rw.change)
+			if original.Record != nil {
+				r.Record = new(original.recordFor(old, table)) // its columns may have been renamed
+			}
 			for name, form := range rw.forms {
 				r.Columns[table.Column(name)].Form = infer.DescribeForm(form)
 			}

@@ -17,12 +17,16 @@ type Checks struct {
 	NewCodes    bool    `json:"new_codes"`    // flag new values in text columns with up to 100 distinct ones
 	Ranges      bool    `json:"ranges"`       // flag numbers outside the old range by more than its width
 	OnBreach    string  `json:"on_breach"`    // "warn", or "hold" for approval
+
+	HoldWarnings bool `json:"hold_warnings,omitempty"` // hold a file for any warning, not only for a breach
 }
 
 // DefaultChecks returns the checks for tables that have none. They only warn.
 func DefaultChecks() Checks {
 	return Checks{RowsChange: 0.5, NullsChange: 0.2, NewCodes: true, Ranges: true, OnBreach: "warn"}
 }
+
+func (c *Checks) holds() bool { return c.OnBreach == "hold" || c.HoldWarnings }
 
 // Validate rejects out-of-range settings.
 func (c *Checks) Validate() error {

@@ -47,7 +47,7 @@ func (c *conversion) commit(ctx context.Context) (*Receipt, error) {
 
 	receipt := c.receipt()
 	receipt.addSegments(segments, c.target.Table)
-	hold := c.screen.Scrub(c.compareWithPrevious(ctx, receipt))
+	hold := c.screen.Scrub(c.judge(ctx, receipt))
 	receipt.scrub(c.lines, c.target.Table)
 	if c.rejects.Count > 0 {
 		if err := c.draft.File(reject.FileName, c.rejects.CopyTo); err != nil {
@@ -87,12 +87,12 @@ func (c *conversion) commit(ctx context.Context) (*Receipt, error) {
 
 // markBreaches adds the file by which coverage knows an unusual delivery.
 func markBreaches(draft *storage.Draft, r *Receipt) error {
-	if r.Comparison == nil || len(r.Comparison.Differences) == 0 {
+	if len(r.breaches()) == 0 {
 		return nil
 	}
 
 	var checks []string
-	for _, d := range r.Comparison.Differences {
+	for _, d := range r.breaches() {
 		if !slices.Contains(checks, d.Check) {
 			checks = append(checks, d.Check)
 		}

@@ -29,7 +29,7 @@ type Comparison struct {
 
 // Difference is one breach of a check.
 type Difference struct {
-	Check  string `json:"check"` // rows, nulls, codes, range; unit, median
+	Check  string `json:"check"` // rows, nulls, codes, range; unit, median; replaced_rows, _days, _changes
 	Column string `json:"column,omitempty"`
 	Test   string `json:"test,omitempty"`   // of a unit or median
 	Period string `json:"period,omitempty"` // with which that test was compared
@@ -46,16 +46,40 @@ const (
 	mixedTestsWidths = 100 // by how many widths the values of all tests together may leave their range
 )
 
-// compareWithPrevious adds the comparison to a receipt and returns the reason to hold the delivery, if any. A failure
-// to compare is only a warning.
-func (c *conversion) compareWithPrevious(ctx context.Context, r *Receipt) (hold string) {
+func (r *Receipt) breaches() []Difference {
+	return slices.Concat(r.Losses, cmp.Or(r.Comparison, &Comparison{}).Differences)
+}
+
+// judge adds the comparisons to a receipt and returns the reason to hold the delivery, if any.
+func (c *conversion) judge(ctx context.Context, r *Receipt) (hold string) {
 	snap := c.ld.snapshot()
 	checks, _, err := ChecksOf(snap, c.target.Table.ID)
-	if prev := c.baseline(snap, r, checks); prev != nil {
-		if err == nil {
-			r.Comparison, err = c.compareColumns(ctx, snap, checks, prev, r)
+	if err != nil {
+		r.warn("the table's checks could not be read, so the default ones were used; set them again")
+	}
+	c.compareWithPrevious(ctx, snap, checks, r)
+	c.warnOfLosses(ctx, snap, r, checks.holds())
+
+	var reasons []string
+	switch {
+	case !c.ld.req.Amends.IsZero(): // if held, it would leave its lines open, and a second one could double them
+	case checks.HoldWarnings:
+		for _, warning := range r.Warnings {
+			reasons = append(reasons, r.withoutCells(warning)) // more people see the reason than the file's lines
 		}
-		if err != nil {
+	case checks.OnBreach == "hold":
+		for _, d := range r.breaches() {
+			reasons = append(reasons, d.Text)
+		}
+	}
+	return truncate(strings.Join(reasons, "; "), catalog.MaxReasonBytes)
+}
+
+// compareWithPrevious compares a delivery with its source's other periods. A failure to do so is only a warning.
+func (c *conversion) compareWithPrevious(ctx context.Context, snap *catalog.Snapshot, checks Checks, r *Receipt) {
+	if prev := c.baseline(snap, r, checks); prev != nil {
+		var err error
+		if r.Comparison, err = c.compareColumns(ctx, snap, checks, prev, r); err != nil {
 			c.ld.loader.cfg.Logger.Warn("cannot compare delivery with the previous period",
 				"delivery", c.ld.id, "with", prev.ID, "error", err)
 			r.warn("the delivery was not compared with the previous period, whose receipt could not be read")
@@ -67,29 +91,21 @@ func (c *conversion) compareWithPrevious(ctx context.Context, r *Receipt) (hold 
 		r.Comparison = &Comparison{Delivery: nearest[0].ID, Period: nearest[0].Period, Rows: acceptedIn(nearest)}
 	}
 	if r.Comparison == nil {
-		return ""
+		return
 	}
+
 	all := append(append([]Difference{}, found...), r.Comparison.Differences...)
 	r.Comparison.Differences = all
-
-	var reasons []string
 	for _, d := range all[:min(len(all), maxDifferences)] {
 		if period := cmp.Or(d.Period, r.Comparison.Period); d.Test != "" && d.Period == "" {
 			r.warn("%s", d.Text)
 		} else {
 			r.warn("%s (compared with period %s)", d.Text, period)
 		}
-		reasons = append(reasons, d.Text)
 	}
 	if more := len(all) - maxDifferences; more > 0 {
 		r.warn("the receipt's comparison lists %s", plural.Count(more, "further difference"))
 	}
-
-	// A held amendment would leave its lines open, and a second one could then double them.
-	if checks.OnBreach != "hold" || !c.ld.req.Amends.IsZero() {
-		return ""
-	}
-	return truncate(strings.Join(reasons, "; "), catalog.MaxReasonBytes)
 }
 
 // compareColumns compares the number of rows, and each column as a whole.
@@ -110,16 +126,17 @@ func (c *conversion) compareColumns(
 
 	differences := &comparer{checks: checks, before: before, now: r, codes: c.totals.Profile.Values()}
 	differences.measure, _ = measure.Of(snap, table)
-	differences.olderColumns = c.columnsBefore(ctx, snap, prev)
+	differences.table, differences.sample = table, &c.sample
+	differences.older = c.receiptsBefore(ctx, snap, prev)
 	return &Comparison{Delivery: prev.ID, Period: prev.Period, Rows: was, Differences: differences.all(was, is)}, nil
 }
 
-// columnsBefore iterates over the columns of the periods before prev, latest first. It reads each receipt when it is
+// receiptsBefore iterates over the receipts of the periods before prev, latest first. It reads each receipt when it is
 // first needed, and ends at one that cannot be read.
-func (c *conversion) columnsBefore(
+func (c *conversion) receiptsBefore(
 	ctx context.Context, snap *catalog.Snapshot, prev *catalog.Delivery,
-) iter.Seq[[]ReceiptColumn] {
-	var read [][]ReceiptColumn
+) iter.Seq[*Receipt] {
+	var read []*Receipt
 	readNext := func() bool {
 		if prev != nil {
 			prev = c.ld.loader.previousOf(snap, &c.ld.sender, c.target.Table, prev.Source, prev.Period)
@@ -132,11 +149,11 @@ func (c *conversion) columnsBefore(
 			prev = nil
 			return false
 		}
-		read = append(read, older.Columns)
+		read = append(read, older)
 		return true
 	}
 
-	return func(yield func([]ReceiptColumn) bool) {
+	return func(yield func(*Receipt) bool) {
 		for i := range maxPeriodsBack - 1 {
 			if i == len(read) && !readNext() || !yield(read[i]) {
 				return
@@ -153,7 +170,7 @@ func (c *conversion) baseline(snap *catalog.Snapshot, r *Receipt, checks Checks)
 		return nil
 	}
 
-	supervised := checks.OnBreach == "hold" && ld.sender.CanSource(access.Approve, table, r.Source) != nil
+	supervised := checks.holds() && ld.sender.CanSource(access.Approve, table, r.Source) != nil
 	switch _, dated := calendar.Parse(r.Period); {
 	case dated && (supervised || ld.req.replaces()):
 		return ld.loader.previousOf(snap, &ld.sender, table, r.Source, r.Period)
@@ -220,9 +237,11 @@ type comparer struct {
 	before, now *Receipt
 	codes       [][]string
 	measure     measure.Columns
+	table       *schema.Table
+	sample      *valueSample
 	out         []Difference
 
-	olderColumns iter.Seq[[]ReceiptColumn] // of the periods before the previous one, latest first
+	older iter.Seq[*Receipt] // of the periods before the previous one, latest first
 }
 
 func (c *comparer) add(d Difference) {
@@ -242,12 +261,15 @@ func (c *comparer) all(rowsBefore, rowsNow int64) []Difference {
 	for i := range c.now.Columns {
 		col := &c.now.Columns[i]
 		old := earlier[strings.ToLower(col.Name)]
-		if old == nil {
-			continue // new columns have their own warning
+		base, role := c.table.Base(c.table.Columns[i])
+		if old == nil || base >= 0 && role == schema.TextRole {
+			continue // new columns have their own warning, and words count as the NULLs of their result
 		}
 		c.nulls(old, col)
-		c.newCodes(old, col, c.codes[i])
-		c.ranges(old, col)
+		if base < 0 && c.table.Columns[i].ID != c.table.Subject.Column {
+			c.newCodes(old, col, c.codes[i])
+			c.ranges(old, col, c.sample.of(i))
+		}
 	}
 	return c.out
 }
@@ -256,7 +278,7 @@ func (c *comparer) rows(was, is int64) {
 	if c.checks.RowsChange == 0 || was == 0 {
 		return
 	}
-	if change := float64(is-was) / float64(was); math.Abs(change) > c.checks.RowsChange {
+	if change := float64(is-was) / float64(was); math.Abs(change) > c.checks.RowsChange && !c.usualRows(is) {
 		c.add(Difference{
 			Check: "rows", Before: strconv.FormatInt(was, 10), Now: strconv.FormatInt(is, 10),
 			Text: fmt.Sprintf("%d rows, %d before (%+.0f %%)", is, was, 100*change),
@@ -269,7 +291,7 @@ func (c *comparer) nulls(old, col *ReceiptColumn) {
 		return
 	}
 	was, is := float64(old.Nulls)/float64(c.before.Accepted), float64(col.Nulls)/float64(c.now.Accepted)
-	if math.Abs(is-was) > c.checks.NullsChange {
+	if math.Abs(is-was) > c.checks.NullsChange && !c.usualNulls(col.Name, is) {
 		c.add(Difference{
 			Check: "nulls", Column: col.Name, Before: percent(was), Now: percent(is),
 			Text: fmt.Sprintf("column %q is NULL in %s of the rows, %s before", col.Name, percent(is), percent(was)),
@@ -280,8 +302,9 @@ func (c *comparer) nulls(old, col *ReceiptColumn) {
 func percent(share float64) string { return strconv.FormatFloat(100*share, 'f', 1, 64) + " %" }
 
 func (c *comparer) newCodes(old, col *ReceiptColumn, seen []string) {
-	checkedPerTest := col.Name == c.measure.Unit
-	if !c.checks.NewCodes || len(old.Codes) == 0 || seen == nil || checkedPerTest {
+	// Where the table names its test column, only that has codes. Units are checked per test.
+	isOther := c.measure.Test != "" && col.Name != c.measure.Test || col.Name == c.measure.Unit
+	if !c.checks.NewCodes || len(old.Codes) == 0 || seen == nil || isOther {
 		return
 	}
 
@@ -292,13 +315,16 @@ func (c *comparer) newCodes(old, col *ReceiptColumn, seen []string) {
 		}
 	}
 
-	if len(fresh) == 0 || c.holdsIdentifiers(old) {
+	if len(fresh) == 0 || uuid.MatchString(fresh[0]) {
+		return
+	}
+	if c.holdsIdentifiers(old, col) || c.isSporadic() && !namesUnit(col.Name) {
 		return
 	}
 
 	// A rare code, such as the flag of a critical value, skips months.
-	for columns := range c.olderColumns {
-		if codes := codesOf(columns, old.Name); len(codes) > 0 {
+	for r := range c.older {
+		if codes := codesOf(r.Columns, old.Name); len(codes) > 0 {
 			if fresh = slices.DeleteFunc(fresh, codes.Contains); len(fresh) == 0 {
 				return
 			}
@@ -322,7 +348,7 @@ func (c *comparer) newCodes(old, col *ReceiptColumn, seen []string) {
 	})
 }
 
-func (c *comparer) ranges(old, col *ReceiptColumn) {
+func (c *comparer) ranges(old, col *ReceiptColumn, sample []float64) {
 	if !c.checks.Ranges || old.Min == "" || col.Min == "" {
 		return
 	}
@@ -335,13 +361,16 @@ func (c *comparer) ranges(old, col *ReceiptColumn) {
 	}
 	values := min(c.before.Accepted-old.Nulls, c.now.Accepted-col.Nulls)
 	rescaled := shrank(lo, hi, from, to, values) || shrank(-hi, -lo, -to, -from, values)
+	if rescaled && from == 0 && c.isSporadic() { // no factor gives 0, but another mix of tests does
+		rescaled = false
+	}
 	if col.Name == c.measure.Value {
 		// The ends belong to whichever tests happen to have them, and each test has checks of its own. What is left to
 		// find here is a placeholder such as 999999.
 		rescaled = false
 		width *= mixedTestsWidths
 	}
-	if !rescaled && from >= lo-width && to <= hi+width {
+	if !rescaled && (from >= lo-width && to <= hi+width || c.onlyOutliers(old, col, sample)) {
 		return
 	}
 

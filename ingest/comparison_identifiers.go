@@ -2,6 +2,7 @@ package ingest
 
 import (
 	"regexp"
+	"strings"
 
 	"github.com/assaydb/assay/ingest/sink"
 )
@@ -12,11 +13,19 @@ import (
 // minRepeats is how often the values of a column must occur, on average, before a new one is a surprise.
 const minRepeats = 3
 
+// manyCodes is the number of different values from which a column may be a list of people.
+const manyCodes = 20
+
 var (
 	// identifierName matches patient, PatientID, pat_nr, sample_no, mrn and the like, but not patient_class.
 	identifierName = regexp.MustCompile(`(?i)^(id|mrn|seqn|pid|(pat|patient|person|subject|sample|specimen|order|` +
 		`accession|encounter|visit|case|fall|admission|hadm|stay|result|measurement|observation|row)` +
 		`[ _.-]*(id|no|nr|num|number|nummer|key|ref|name|pseudonym)?)$`)
+	uuid = regexp.MustCompile(`^[[:xdigit:]]{8}(-[[:xdigit:]]{4}){4}[[:xdigit:]]{8}$`)
+	// keyName matches visit_occurrence_id, providerId and USUBJID, but not lipid.
+	keyName = regexp.MustCompile(`(?i:[ _.-]id|subjid)$|[a-z]I[dD]$`)
+	// resultName matches the columns whose words are results or remarks.
+	resultName = regexp.MustCompile(`(?i)^(result|value|wert|ergebnis|befund|comment|note)s?$|(or|st)resc?$`)
 	// bareName matches those of them that can also name a kind, such as the specimen "serum", or the result itself.
 	bareName = regexp.MustCompile(`(?i)^(sample|specimen|order|encounter|visit|case|admission|result|measurement|` +
 		`observation)$`)
@@ -26,19 +35,34 @@ func namesIdentifier(column string) bool {
 	return identifierName.MatchString(column) && !bareName.MatchString(column)
 }
 
+func namesUnit(column string) bool {
+	column = strings.ToLower(column)
+	return strings.Contains(column, "unit") || strings.Contains(column, "einheit")
+}
+
 // holdsIdentifiers reports whether new values are the rule in a text column, as far as the earlier periods tell.
-func (c *comparer) holdsIdentifiers(old *ReceiptColumn) bool {
+func (c *comparer) holdsIdentifiers(old, col *ReceiptColumn) bool {
 	if old.Name == c.measure.Test {
 		return false
 	}
 	distinct := old.Codes.Len()
+	isKey := keyName.MatchString(old.Name) && !namesUnit(old.Name) && !strings.Contains(old.Name, "test")
+	if isKey || resultName.MatchString(old.Name) {
+		return true
+	}
 	if namesIdentifier(old.Name) || c.before.Accepted-old.Nulls < int64(minRepeats*distinct) {
 		return true
 	}
 
+	// Patients come and go a few at a time. A change of code system would replace most values.
+	came, went := col.Codes.CountMissingFrom(old.Codes), old.Codes.CountMissingFrom(col.Codes)
+	if distinct >= manyCodes && min(came, went) > 1 && 2*went <= distinct && !namesUnit(col.Name) {
+		return true
+	}
+
 	// If a third of the values were new last time too, they come and go.
-	for columns := range c.olderColumns {
-		if codes := codesOf(columns, old.Name); len(codes) > 0 {
+	for r := range c.older {
+		if codes := codesOf(r.Columns, old.Name); len(codes) > 0 {
 			return 3*old.Codes.CountMissingFrom(codes) >= distinct
 		}
 	}
@@ -63,5 +87,5 @@ func (c *comparer) countsOn(old, col *ReceiptColumn) bool {
 	}
 	lo, hi, _ := bounds(old)
 	from, to, _ := bounds(col)
-	return namesIdentifier(col.Name) || from > hi && to-from < 2*(hi-lo)
+	return namesIdentifier(col.Name) || keyName.MatchString(col.Name) || from > hi && to-from < 2*(hi-lo)
 }

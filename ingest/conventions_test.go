@@ -167,7 +167,7 @@ func TestRandomConventionsAreStored(t *testing.T) {
 			t.Errorf("seed %d: stored %q, want %q", seed, stored, want.rows)
 		}
 		for _, message := range want.messages {
-			if !slices.Contains(receipt.Warnings, message) {
+			if !slices.Contains(remarks(receipt), message) {
 				t.Errorf("seed %d: the receipt lacks %q", seed, message)
 			}
 		}

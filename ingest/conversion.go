@@ -2,8 +2,10 @@ package ingest
 
 import (
 	"context"
+	"slices"
 
 	"github.com/assaydb/assay/ingest/advise"
+	"github.com/assaydb/assay/ingest/convert"
 	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/ingest/distribute"
 	"github.com/assaydb/assay/ingest/drift"
@@ -13,6 +15,7 @@ import (
 	"github.com/assaydb/assay/ingest/rows"
 	"github.com/assaydb/assay/ingest/sink"
 	"github.com/assaydb/assay/ingest/slots"
+	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/batch"
 )
@@ -37,6 +40,7 @@ type conversion struct {
 	lines     *exclude.Lines  // likewise
 	totals    *sink.Totals
 	measured  drift.Columns
+	sample    valueSample
 	tests     *drift.Summary // set by compareTests
 	complete  bool           // the whole file was read
 
@@ -172,6 +176,11 @@ func (c *conversion) distributable() bool {
 	hasWorkers := c.ld.loader.cfg.Workers != nil && c.ld.clustered
 	needsAllRows := len(c.constants)+len(c.sources.columns) > 0 || c.corrections != nil || c.ld.req.isCut()
 	listFits := c.screen == nil || c.ld.erased.Len() <= distribute.MaxErased
+	// A worker of an earlier release would ignore these forms.
+	isRecent := func(f convert.Form) bool { return f.Placeholders || f.Signs || f.RejectStrays }
+	if c.ld.snapshot().Level() < catalog.LevelKinds && slices.ContainsFunc(c.target.Forms, isRecent) {
+		return false
+	}
 	return hasWorkers && !needsAllRows && listFits && distribute.Supports(c.file, c.target)
 }
 
@@ -237,6 +246,9 @@ func (c *conversion) nextBatch(ctx context.Context) (*batch.Batch, error) {
 		}
 		c.totals.Excluded += c.screen.Converted(chunk.Result)
 		c.totals.AddConverted(chunk.Result)
+		if c.target.Version != 0 { // a new table has nothing to compare with
+			c.sample.add(chunk.Result.Batch)
+		}
 		if c.corrections != nil {
 			c.corrections.Observe(&chunk.Chunk)
 		}

@@ -35,6 +35,7 @@ func (l *Loader) readReceipt(ctx context.Context, d *catalog.Delivery) (*Receipt
 	r.HideLiterals(l.cfg.WithoutLiterals)
 	r.fromCatalog(d)
 	r.addAmendments(l.cfg.Catalog.Snapshot(), d)
+	r.Seen = seenOf(l.cfg.Catalog.Snapshot(), d)
 	return r, nil
 }
 

@@ -38,7 +38,7 @@ func (c *conversion) adoptEquivalent(ctx context.Context, snap *catalog.Snapshot
 		before, err := ld.loader.readReceipt(ctx, d)
 		same := d.Removed == 0 && d.RecordsIn == c.reader.Counts.Records // all there is to compare if it is lost
 		if err == nil {
-			same = sameRows(before, c.receipt()) || c.restatesLayout(d, before)
+			same = sameRows(before, c.receipt()) || ld.restatesLayout(c.file, d, before)
 		} else if !loss.Confirmed(err) {
 			return err
 		}
@@ -204,12 +204,12 @@ func (ld *load) confirmDuplicate(ctx context.Context, d *catalog.Delivery, table
 
 // restatesLayout reports whether the load differs from a delivery of the same bytes only by declaring the layout that
 // was detected then. The rows can still differ, because they also depend on the release and on the source's history.
-func (c *conversion) restatesLayout(d *catalog.Delivery, before *Receipt) bool {
-	o := c.ld.req.Options
+func (ld *load) restatesLayout(file *dialect.File, d *catalog.Delivery, before *Receipt) bool {
+	o := ld.req.Options
 	for _, option := range []*string{&o.Header, &o.Delimiter, &o.Quote, &o.Escape, &o.Charset, &o.Skip} {
 		*option = ""
 	}
-	now := c.file.Dialect
+	now := file.Dialect
 	now.QuotedNull = before.Dialect.QuotedNull // if declared, it is part of the digest
 	return o.Digest() == d.Options && reflect.DeepEqual(now, before.Dialect)
 }

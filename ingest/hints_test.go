@@ -230,7 +230,7 @@ var hintCases = map[string]hintCase{
 		file: "k,v\na,01/02/2024\n", query: "mode=append", says: "declare date_format", set: "date_format=%d/%m/%Y",
 		rows: "a,2024-02-01",
 	},
-	"short year": {file: "k,v\na,01/02/24\n", says: "with %y", set: "date_formats=v:%d/%m/%y", rows: "a,2024-02-01"},
+	"short year": {file: "k,v\na,01/02/24\n", says: "date_formats=v:%d/%m/%y", set: "date_formats=v:%d/%m/%y", rows: "a,2024-02-01"},
 	"zone name": {
 		file: "k,v\na,2024-02-01 08:00 CET\n", says: "timestamp_format and tz",
 		set: "timestamp_format=%Y-%m-%d %H:%i CET&tz=Europe/Vienna", rows: "a,2024-02-01T07:00:00Z",
@@ -278,11 +278,12 @@ var hintCases = map[string]hintCase{
 		says: "odd_cells=keep", rows: "a,1,NULL|b,2,NULL|c,NULL,5 mg|d,NULL,6 mg",
 	},
 	"points among commas": {
-		columns: "v DOUBLE", file: "k;v\na;1.5\nb;1.234\nc;2,5\nd;3,5\ne;4,5\n", says: "correct the file", rows: "a,1.5|b,1.234",
+		columns: "v DOUBLE", file: "k;v\na;1.5\nb;1.234\nc;2,5\nd;3,5\ne;4,5\n", says: "decimal=.", set: "decimal=.",
+		rows: "a,1.5|b,1.234",
 	},
 	"numbers in a text column": {
-		earlier: []string{"k,v\na,NA\n", "source=B&header=1"}, file: "k,v\nb,9.5\nc,10\n",
-		says: "by alphabet", rows: "a,NULL,NA|b,9.5,NULL|c,10.0,NULL",
+		earlier: []string{"k,v\na,clotted\n", "source=B&header=1"}, file: "k,v\nb,9.5\nc,10\n",
+		says: "by alphabet", rows: "a,NULL,clotted|b,9.5,NULL|c,10.0,NULL",
 	},
 	"codes": {
 		earlier: []string{hintFile, "source=B"}, file: "k,v\nc,007\n", says: "v VARCHAR", rows: hintRows + "|c,007",
@@ -359,7 +360,7 @@ func (f *hintFollower) submit() {
 	if err != nil {
 		f.answer = errs.As(err).Detail + "\n" + errs.As(err).Hint
 	} else {
-		f.last, f.answer = r, fmt.Sprintln(r.Problems)+strings.Join(r.Warnings, "\n")
+		f.last, f.answer = r, fmt.Sprintln(r.Problems)+strings.Join(remarks(r), "\n")
 	}
 	f.t.Log(f.answer)
 }

@@ -26,7 +26,7 @@ type history struct {
 }
 
 func (ld *load) newHistory(ctx context.Context, snap *catalog.Snapshot, table *schema.Table) *history {
-	h := &history{snap: snap, table: table, empty: true, priors: priorsOf(ld.previousReceipt(ctx, snap, table))}
+	h := &history{snap: snap, table: table, empty: true, priors: ld.priors()}
 	caller := ld.loader.caller(ctx)
 	h.hidden, h.policy = caller.Whole(table) != nil, caller.Policy()
 	h.columns = ld.loader.storedColumns(ctx, snap, table.ID)
@@ -55,34 +55,6 @@ func (h *history) WholeDigits(column int) int {
 		return max(1, digits)
 	}
 	return infer.TypeDigits(c.Type)
-}
-
-// previousReceipt returns the receipt whose forms decide the ambiguous columns of this load, or nil: that of the
-// amended delivery, or else the source's latest. Loads without a source may come from anyone and inherit nothing.
-func (ld *load) previousReceipt(ctx context.Context, snap *catalog.Snapshot, table *schema.Table) *Receipt {
-	if ld.amended != nil || ld.req.Source == "" {
-		return ld.amended
-	}
-
-	searched := 0
-	for d := range snap.Deliveries(table.ID) {
-		if searched++; searched > maxReceipts {
-			break
-		}
-		if d.Source != ld.req.Source || d.Removed != 0 || d.Rows == 0 || !d.Amends.IsZero() {
-			continue
-		}
-
-		r, err := ld.loader.readReceipt(ctx, d)
-		if err != nil { // ambiguous columns are then reported as in a first delivery
-			ld.loader.cfg.Logger.Warn("cannot read the source's previous receipt", "delivery", d.ID, "error", err)
-			return nil
-		}
-		if r.Statement == nil {
-			return r
-		}
-	}
-	return nil
 }
 
 // priorsOf returns the forms that a delivery proved or declared, by column name.

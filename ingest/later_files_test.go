@@ -42,9 +42,9 @@ func TestLaterFiles(t *testing.T) {
 		"times":            {"2025-03-01|2025-03-02", "2025-04-01 07:00|2025-04-02", "", "2025-03-01|2025-03-02", "retype"},
 		"first numbers":    {"|", "8,5|11", "", "||8.5|11.0", "no values so far"},
 		"first dates":      {"|", "17.03.2025|", "", "||2025-03-17|", "no values so far"},
-		"first pending":    {"pending|?|", "8,5|pending|<1", "", "pending|?||8,5|pending|<1", "retype"},
-		"pending status":   {"pending|?", "final|true", "", "pending|?|final|true", ""},
-		"pending flags":    {"pending|?", "false|true", "", "pending|?|false|true", ""},
+		"first pending":    {"pending|?|", "8,5|pending|<1", "", "[pending]|[?]||8.5|[pending]|1.0[<]", "no values so far"},
+		"pending status":   {"pending|?", "final|true", "", "[pending]|[?]|final|true", ""},
+		"pending flags":    {"pending|?", "false|true", "", "[pending]|[?]|false|true", ""},
 		"numbers as text":  {"a|b", "8.5|11", "", "a|b|8.5|11", "retype"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -53,7 +53,7 @@ func TestLaterFiles(t *testing.T) {
 			receipt, err := r.send("t", columnFile(c.then), "source=b&period=then&"+c.options)
 			told := fmt.Sprint(err)
 			if err == nil {
-				told = fmt.Sprint(receipt.Warnings)
+				told = fmt.Sprint(remarks(receipt))
 			}
 			if got := r.reported(); got != c.want || !strings.Contains(told, c.told) {
 				t.Errorf("got %s, want %s and %q in: %s", got, c.want, c.told, told)
@@ -63,7 +63,7 @@ func TestLaterFiles(t *testing.T) {
 }
 
 // Only a steward's retype may take the words of earlier rows out of their column.
-func TestNumbersAfterPendingResults(t *testing.T) {
+func TestNumbersAfterWords(t *testing.T) {
 	f := hintFollower{rig: newRig(t, 0), file: columnFile("8,5|11|<1")}
 	want := func(cells string) {
 		t.Helper()
@@ -71,19 +71,19 @@ func TestNumbersAfterPendingResults(t *testing.T) {
 			t.Fatalf("got %s, want %s", got, cells)
 		}
 	}
-	f.mustSend("t", columnFile("pending|?"), "header=1")
-	if again := f.mustSend("t", columnFile("pending|?"), "header=1"); !again.Duplicate || again.Fixed != nil {
+	f.mustSend("t", columnFile("clotted|?"), "header=1")
+	if again := f.mustSend("t", columnFile("clotted|?"), "header=1"); !again.Duplicate || again.Fixed != nil {
 		t.Errorf("sent again: %+v", again)
 	}
 
 	must(f.loader.Revert(t.Context(), f.mustSend("t", columnFile("7|8"), "").DeliveryID))
-	want("pending|?")
+	want("clotted|?")
 
 	f.submit()
-	want("pending|?|8,5|11|<1")
+	want("clotted|?|8,5|11|<1")
 	wantMention(t, f.answer, "assay table retype t v")
 	f.runCommands()
-	want("[pending]|[?]|8.5|11.0|1.0[<]")
+	want("[clotted]|[?]|8.5|11.0|1.0[<]")
 }
 
 func TestChosenTextStaysText(t *testing.T) {

@@ -9,6 +9,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/assaydb/assay/ingest/convert"
 	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/ingest/infer"
 	"github.com/assaydb/assay/ingest/lifecycle"
@@ -62,6 +63,7 @@ type load struct {
 	notes   []string       // warnings about the request itself
 	stale   []catalog.Slot // other spellings of the slot that have live data
 	history *history       // of the table, cached per snapshot
+	memory  memory         // of the source
 
 	// The content's identity; sha is known once the body has been read.
 	sha     schema.Digest
@@ -80,6 +82,7 @@ type load struct {
 	recalled bool     // Options.Columns were remembered, not given
 
 	readOtherwise bool // see distinguishReading
+	answered      bool // see answerFromPeriod
 }
 
 func (l *Loader) runLoad(ctx context.Context, req *Request) (*Receipt, error) {
@@ -97,6 +100,9 @@ func (l *Loader) runLoad(ctx context.Context, req *Request) (*Receipt, error) {
 		ld.body = req.part.survey.ld.body
 	} else if ld.body, err = ld.unpack(ctx); err != nil {
 		return nil, classify(ctx, err)
+	}
+	if req.part == nil { // a split chooses the sheets itself
+		ld.memory.declared["sheet"] = req.Options.Sheet
 	}
 	defer ld.close()
 
@@ -118,6 +124,7 @@ func (l *Loader) newLoad(req Request) (*load, error) {
 }
 
 func (ld *load) unpack(ctx context.Context) (*unpack.Body, error) {
+	ld.recallSource(ctx)
 	cfg, err := ld.unpackConfig()
 	if err != nil {
 		return nil, err
@@ -139,6 +146,7 @@ func (ld *load) unpackConfig() (unpack.Config, error) {
 
 	cfg := opts.unpackConfig()
 	cfg.Table, cfg.TextLimits = table, ld.loader.cfg.Text
+	cfg.UsualSheet = ld.memory.record.Options["sheet"]
 	if mapping != nil {
 		cfg.Rename = opts.Columns.over(mapping.Columns)
 	}
@@ -241,7 +249,7 @@ func (ld *load) runDeclared(ctx context.Context, snap *catalog.Snapshot) (*Recei
 		return ld.runInferred(ctx, body.Rewind())
 	}
 	ld.headings = file.Headings
-	if ld.rememberedFor(snap, file) != nil {
+	if ld.rememberedFor(snap, file) != nil || ld.askOfHeadings(file) != nil {
 		return spoolInstead()
 	}
 	target, err := ld.headTarget(ctx, snap, file)
@@ -279,7 +287,7 @@ func (ld *load) runInferred(ctx context.Context, body io.Reader) (*Receipt, erro
 // commitSpool converts and commits the spool, again if the table changes meanwhile.
 func (ld *load) commitSpool(ctx context.Context, evidence *infer.Evidence) (*Receipt, error) {
 	for attempt := 1; ; attempt++ {
-		r, err := ld.attempt(ctx, evidence)
+		r, err := ld.attempt(ctx, &evidence)
 		if attempt == maxAttempts || !tableChanged(err) {
 			return r, err
 		}
@@ -291,7 +299,7 @@ func (ld *load) commitSpool(ctx context.Context, evidence *infer.Evidence) (*Rec
 }
 
 // attempt derives the target from the evidence and the current table, and commits the file under it.
-func (ld *load) attempt(ctx context.Context, evidence *infer.Evidence) (*Receipt, error) {
+func (ld *load) attempt(ctx context.Context, evidence **infer.Evidence) (*Receipt, error) {
 	snap := ld.snapshot()
 	if err := ld.loader.authorize(ctx, ld); err != nil { // a private table may have taken the name during the upload
 		return nil, err
@@ -305,12 +313,13 @@ func (ld *load) attempt(ctx context.Context, evidence *infer.Evidence) (*Receipt
 	}
 
 	ld.input.Table = cmp.Or(table, ld.input.Table)
-	file, target, err := ld.openTarget(ctx, snap, &evidence)
+	file, target, err := ld.openTarget(ctx, snap, evidence)
 	if err != nil {
-		return nil, err
+		return ld.duplicateDespite(ctx, table, err)
 	}
 	defer file.Close()
-	target.Warnings = append(target.Warnings, evidence.Warnings...)
+	target.Warnings = append(target.Warnings, (*evidence).Warnings...)
+	target.Weigh(convert.Unusual, (*evidence).Warnings...)
 
 	if ld.state == speculative && ld.speculation.matches(file, target) {
 		return ld.speculation.commit(ctx, file, target)
@@ -336,7 +345,11 @@ func (ld *load) openTarget(
 			defer file.Close()
 			return nil, nil, ld.explainMismatch(ctx, file, err)
 		}
-		if insufficient = target.Partial; !insufficient {
+		if insufficient = target.Partial || ld.answerFromPeriod(target); !insufficient {
+			if err := ld.firstQuestion(file, target); err != nil {
+				file.Close()
+				return nil, nil, err
+			}
 			return file, target, nil
 		}
 	}

@@ -197,7 +197,7 @@ func TestWidening(t *testing.T) {
 		t.Fatalf("warnings %q", rec.Warnings)
 	}
 
-	_, err := r.load("t", "a,b\nmuch,2025-01-01\n", slot("s", "3"))
+	_, err := r.load("t", "a,b\nmuch,2025-01-01\nmore,2025-01-01\n", slot("s", "3"))
 	wantCode(t, err, errs.Limit, "too-many-rejects")
 	r.mustLoad("t", "a\n0.125\n", slot("s", "4"))
 	if got := r.rows("t"); len(got) != 3 || got[2][0] != "0.125" || got[0][0] != "1.000" {

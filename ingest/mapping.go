@@ -71,6 +71,9 @@ func (m *Mapping) validate() error {
 
 // Level returns the format level at which every node understands the mapping.
 func (m *Mapping) Level() catalog.Level {
+	if m.Options["decimals"] != "" {
+		return catalog.LevelKinds
+	}
 	for _, name := range []string{"header_join", "backslashes", "hidden", "merged", "subseconds", "odd_cells"} {
 		if m.Options[name] != "" {
 			return catalog.LevelFailClosed
@@ -185,5 +188,6 @@ func (ld *load) applyDefaults(ctx context.Context, snap *catalog.Snapshot, t *sc
 	ld.input.Verbatim = req.Options.TextTypes
 	ld.input.Limits = ld.loader.cfg.Text
 	ld.input.Table = t
+	ld.applyRecord()
 	return ld.applyTemplate(snap, t)
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/assaydb/assay/ingest/convert"
 	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/ingest/infer"
 	"github.com/assaydb/assay/ingest/reject"
@@ -51,6 +52,7 @@ type Receipt struct {
 	State        string                `json:"state,omitempty"`      // held or rejected; the rows are not live
 	HeldFor      string                `json:"held_for,omitempty"`   // why it is held, or was rejected
 	Comparison   *Comparison           `json:"comparison,omitempty"` // with the source's previous period
+	Losses       []Difference          `json:"losses,omitempty"`     // against what it replaces
 	Rehearsal    bool                  `json:"rehearsal,omitempty"`
 	LoadedAt     time.Time             `json:"loaded_at"`
 	Dialect      dialect.Dialect       `json:"dialect"`
@@ -67,7 +69,10 @@ type Receipt struct {
 	Changes      []ReceiptChange       `json:"changes,omitempty"`       // later statements, oldest first
 	Mapping      map[string]string     `json:"mapping,omitempty"`       // columns=, source_column= and period_column=
 	Fixed        []string              `json:"fixed,omitempty"`         // what a table's first load decided
-	Warnings     []string              `json:"warnings"`
+	Warnings     []string              `json:"warnings"`                // values or rows may be wrong
+	Notes        []string              `json:"notes,omitempty"`         // how the file was read
+	Record       *StoredRecord         `json:"source_record,omitempty"` // as of this delivery
+	Seen         *Seen                 `json:"seen,omitempty"`          // a steward has looked at the breaches
 
 	Remembered      bool `json:"columns_remembered,omitempty"` // Mapping was confirmed with an earlier file
 	DecimalDeclared bool `json:"decimal_declared,omitempty"`   // Dialect.Decimal is not just the default
@@ -208,7 +213,14 @@ func (c *conversion) receipt() *Receipt {
 	if c.target.Version == 0 {
 		r.Fixed = req.fixedChoices(c.target.Table, c.totals)
 	}
+	if req.Source != "" && req.Amends.IsZero() {
+		r.Record = c.nextRecord(r)
+	}
 	c.addWarnings(r)
+	c.remarkOnRecord(r)
+	c.warnOfMissingResults(r)
+	c.warnOfOtherUnits(r)
+	c.sortRemarks(r)
 	return r
 }
 
@@ -239,6 +251,7 @@ func keptFileName(name string) string {
 func (c *conversion) addWarnings(r *Receipt) {
 	req := c.ld.req
 	r.Warnings = append(r.Warnings, c.ld.body.Warnings...)
+	r.Notes = append(r.Notes, c.ld.body.Notes...)
 	r.Warnings = append(r.Warnings, c.ld.notes...)
 	r.Warnings = append(r.Warnings, c.reader.Findings().Warnings...)
 	outside, warning := c.totals.Dates.Result()
@@ -259,6 +272,9 @@ func (c *conversion) addWarnings(r *Receipt) {
 	if n := r.Trailer; n > 0 && req.Options.Trailer == "" {
 		r.warn("the last %s set aside as a trailer; declare trailer=0 if that is wrong",
 			plural.Pick(n, "record was", fmt.Sprintf("%d records were", n)))
+		if previous := c.ld.memory.previous; previous != nil && previous.Trailer >= n {
+			c.target.Weigh(convert.Routine, r.Warnings[len(r.Warnings)-1])
+		}
 	}
 	if nulls := slices.Min(c.totals.Nulls); nulls > 0 && c.file.EmptyLinesAreNull() {
 		r.warn("the file has one column, so an empty line is a record: %d of %d NULL", nulls, r.Accepted)

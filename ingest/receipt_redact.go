@@ -45,8 +45,12 @@ func (n *StatementNote) redact(withText bool) {
 func (r *Receipt) withholdLines() {
 	r.LinesWithheld = r.Rejected > 0 || len(r.Aside) > 0
 	r.FirstRejects, r.Aside = nil, nil
+	r.Record = nil    // it is for the source's senders and the table's managers
 	r.HeaderLine = "" // it may be a record that was taken for a header
 
+	for i, note := range r.Notes {
+		r.Notes[i] = r.withoutCells(note)
+	}
 	for i, warning := range r.Warnings {
 		r.Warnings[i] = r.withoutCells(warning)
 	}

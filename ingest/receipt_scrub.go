@@ -30,6 +30,10 @@ func (r *Receipt) scrub(lines *exclude.Lines, t *schema.Table) (changed bool) {
 	for _, text := range r.messages() {
 		replace(text, lines.Scrub)
 	}
+	if r.Record != nil && lines.Scrub(r.Record.Options["sheet"]) != r.Record.Options["sheet"] {
+		delete(r.Record.Options, "sheet")
+		changed = true
+	}
 	for _, note := range r.statements() {
 		if lines.Scrub(note.Text) != note.Text { // an earlier release stored the literals
 			*note, changed = *newNote(lines.Scrub(note.Text), note.By), true
@@ -60,6 +64,9 @@ func (r *Receipt) messages() []*string {
 	all := []*string{&r.FileName, &r.Member, &r.Sheet}
 	for i := range r.Warnings {
 		all = append(all, &r.Warnings[i])
+	}
+	for i := range r.Notes {
+		all = append(all, &r.Notes[i])
 	}
 	for i := range r.Problems {
 		all = append(all, &r.Problems[i].Column, &r.Problems[i].Reason)

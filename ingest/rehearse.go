@@ -31,7 +31,7 @@ func (c *conversion) rehearse(ctx context.Context) (*Receipt, error) {
 
 	r := c.receipt()
 	r.Rehearsal = true
-	if hold := c.compareWithPrevious(ctx, r); hold != "" {
+	if hold := c.judge(ctx, r); hold != "" {
 		r.State, r.HeldFor = StateHeld, hold
 	}
 	return r, c.rehearseCommit(r)

@@ -80,14 +80,17 @@ func sameHeader(a, b []string) bool {
 		for _, name := range names {
 			out = append(out, strings.ToLower(strings.TrimSpace(name)))
 		}
-		slices.Sort(out)
-		return out
+		if sorted := slices.Compact(slices.Sorted(slices.Values(out))); len(sorted) == len(out) {
+			return sorted
+		}
+		return out // only their order tells repeated headings apart
 	}
 	return len(a) == len(b) && slices.Equal(normalized(a), normalized(b))
 }
 
 // within returns the entries that concern a header. The columns= of a batch may cover several.
 func (m ColumnMap) within(header []string) ColumnMap {
+	header = slices.Concat(header, dialect.NumberedHeadings(header))
 	concerned := maps.Clone(m)
 	maps.DeleteFunc(concerned, func(from string, _ *string) bool {
 		names := func(name string) bool { return dialect.SameName(from, name) }
@@ -143,7 +146,11 @@ func (ld *load) recall(snap *catalog.Snapshot, file *dialect.File) bool {
 func (ld *load) remember(ctx context.Context, r *Receipt) {
 	req, snap := ld.req, ld.snapshot()
 	table, exists := snap.Table(req.Table)
-	if !req.Remember || req.Rehearse || !exists || ld.recalled || ld.amended != nil {
+	// The answer to a question about repeated headings is kept like any other.
+	isAnswer := req.Source != "" && slices.ContainsFunc(dialect.NumberedHeadings(ld.headings), func(name string) bool {
+		return req.Options.Columns[name] != nil
+	})
+	if !req.Remember && !isAnswer || req.Rehearse || !exists || ld.recalled || ld.amended != nil {
 		return
 	}
 	columns := req.Options.Columns

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -204,3 +205,6 @@ func (r *rig) rejects(d schema.ID, format reject.Format) string {
 	}
 	return string(b)
 }
+
+// remarks returns all that a receipt tells its sender.
+func remarks(r *ingest.Receipt) []string { return slices.Concat(r.Warnings, r.Notes) }

@@ -191,8 +191,8 @@ func TestEachPartKeepsItsNotation(t *testing.T) {
 		{name: "new", file: packed("a", points, "b", commas), want: values, says: "each was read with its own"},
 		{name: "after commas", earlier: "p;v\nz;0,5\n", file: packed("a", "Title\n"+points, "b", commas), want: values},
 		{
-			name: "proven by another column", file: packed("a", "v;w\n1.5;\n", "b", "v;w\n<2,5;1.234\n"),
-			want: "v|w|v__comparator / 1.5|| / 2.5|1234|<",
+			name: "proven by another column", file: packed("a", "v;w\n1.5;\n", "b", "v;w\n<2,5;1.234\n3,5;987\n"),
+			want: "v|w|v__comparator / 1.5|| / 2.5|1234|< / 3.5|987|",
 		},
 		{
 			name: "dates", file: packed("a", "d\n13/02/2025\n01/02/2025\n", "b", "d\n02/13/2025\n01/02/2025\n", "c", "d\n2025-05-06\n"),

@@ -60,7 +60,7 @@ func (l *Loader) hasOlderMember(ctx context.Context) bool {
 }
 
 // checkSlot refuses, or warns about, a load that would count rows twice.
-func (c *conversion) checkSlot(snap *catalog.Snapshot) error {
+func (c *conversion) checkSlot(ctx context.Context, snap *catalog.Snapshot) error {
 	req, table := c.ld.req, c.target.Table
 	if !req.Amends.IsZero() {
 		return nil
@@ -73,7 +73,7 @@ func (c *conversion) checkSlot(snap *catalog.Snapshot) error {
 		c.target.Warnings = append(c.target.Warnings, sources.Question(snap, req.Source)...)
 	}
 	if req.part != nil {
-		if err := c.checkPart(snap); err != nil {
+		if err := c.checkPart(ctx, snap); err != nil {
 			return err
 		}
 	}

@@ -24,7 +24,6 @@ type speculation struct {
 	collector   *infer.Collector
 	snap        *catalog.Snapshot
 	headRecords int64 // until these are examined, the evidence may be narrower than the guess
-	doubles     []int // fields that are guessed to be DOUBLE, although the head has no exponent
 }
 
 // errRefuted ends a speculative conversion.
@@ -44,11 +43,8 @@ func (ld *load) startSpeculation(ctx context.Context, file *dialect.File, collec
 	if err != nil || head.Counts.Records == 0 || ld.rememberedFor(snap, file) != nil {
 		return false
 	}
-	var doubles []int
-	if _, exists := snap.Table(ld.req.Table); !exists {
-		doubles = head.SmallFloats()
-	}
-	target, err := ld.inferredTarget(ctx, snap, file, head.AssumingDoubles(doubles))
+
+	target, err := ld.inferredTarget(ctx, snap, file, head)
 	if err != nil {
 		return false
 	}
@@ -64,7 +60,6 @@ func (ld *load) startSpeculation(ctx context.Context, file *dialect.File, collec
 		collector:   collector,
 		snap:        snap,
 		headRecords: head.Counts.Records,
-		doubles:     doubles,
 	}
 	return true
 }
@@ -113,7 +108,7 @@ func (s *speculation) observeChunk(ctx context.Context, chunk *rows.Chunk) error
 
 	remote := c.distributor.PollEvidence()
 	if len(remote) > 0 || changed && c.reader.Counts.Records >= s.headRecords {
-		return s.check(ctx, s.collector.Interim(c.reader.Counts, remote).AssumingDoubles(s.doubles))
+		return s.check(ctx, s.collector.Interim(c.reader.Counts, remote))
 	}
 	return nil
 }

@@ -216,7 +216,8 @@ func TestSpeculationOfLongDoubles(t *testing.T) {
 		refutations       int
 	}{
 		{"%v", "1.5e-05", "DOUBLE", 0},
-		{"%v", "1.5", "DECIMAL", 1},
+		{"%v", "1.5", "DOUBLE", 0},
+		{"%v", "1.2345678901234567891", "DECIMAL", 1},
 		{"%.2f0000000000000000", "1.5", "DECIMAL", 0},
 	} {
 		var text strings.Builder

@@ -134,6 +134,7 @@ func (ld *load) runPart(ctx context.Context) (*Receipt, error) {
 	surveyed := p.survey.ld
 	ld.state, ld.spool, ld.input, ld.options = inferred, surveyed.spool, surveyed.input, surveyed.options
 	ld.recalled, ld.headings = surveyed.recalled, surveyed.headings
+	ld.memory = surveyed.memory
 	ld.sha = ld.digest()
 
 	table, exists := snap.Table(ld.req.Table)
@@ -225,7 +226,7 @@ func (p *part) describeCut(r *Receipt) {
 }
 
 // checkPart refuses what a load with an explicit period would only warn of, because here nobody has named the period.
-func (c *conversion) checkPart(snap *catalog.Snapshot) error {
+func (c *conversion) checkPart(ctx context.Context, snap *catalog.Snapshot) error {
 	req, table := c.ld.req, c.target.Table
 	p := req.part
 	if in := c.reader.Counts.Records; in != p.Records {
@@ -233,9 +234,13 @@ func (c *conversion) checkPart(snap *catalog.Snapshot) error {
 	}
 
 	if p.ExistingRows = c.existingRows(snap); p.ExistingRows != nil && req.replaces() && !p.mayReplace(p.Period) {
-		return errs.New(errs.Conflict, "period-loaded", "period %s already has a delivery of %s, which was kept",
-			p.Period, plural.Count(*p.ExistingRows, "row")).
-			WithHint("to replace it, add replace=%s; mode=replace replaces every period of the upload", p.Period)
+		e := errs.New(errs.Conflict, "period-loaded", "period %s already has a delivery of %s, which was kept",
+			p.Period, plural.Count(*p.ExistingRows, "row"))
+		if lost := c.losses(ctx, snap, c.replacedDeliveries(snap)); len(lost) > 0 {
+			return e.WithHint("replacing it would lose data (%s); send the whole period as a file of its own, or only "+
+				"its new rows with mode=append", lost[0].Text)
+		}
+		return e.WithHint("to replace it, add replace=%s", p.Period)
 	}
 	if req.Force {
 		return nil

@@ -130,6 +130,9 @@ func (s *stream) decide(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	if err := c.ld.firstQuestion(c.file, target); err != nil {
+		return err
+	}
 	if column := evidence.OutvotedPoints(target, s.firstWaiting); column != "" {
 		return errOutvoted(column)
 	}

@@ -34,34 +34,34 @@ var typeCases = []struct {
 }{
 	{
 		name: "a list in a text column", declared: "a VARCHAR, v DECIMAL(9,3)",
-		files: []string{"a,v\n\"1,2\",15.950\n"}, row: "1,2|15.950", says: "is ambiguous",
+		files: []string{"a,v\n\"1,2\",15.950\n"}, row: "1,2|15.950",
 	},
 	{
 		name: "a decimal comma in a numeric column", declared: "a DECIMAL(9,1), v DECIMAL(9,3)",
-		files: []string{"a,v\n\"1,2\",15.950\n"}, row: "1.2|15950.000", says: "proves",
+		files: []string{"a,v\n\"1,2\",15.950\n\"1,3\",987\n"}, row: "1.2|15950.000", says: "proves",
 	},
 	{
 		name: "a decimal comma in a text column beside a count", declared: "a VARCHAR, v INT",
-		files: []string{"a,v\n\"1,2\",15.950\n"}, row: "1,2|15950", says: "proves",
+		files: []string{"a,v\n\"1,2\",15.950\n3,7\n"}, row: "3|7", says: "thousands=.", rejected: 1,
 	},
 	{
 		name: "a decimal comma in a text column, with semicolons", declared: "a VARCHAR, v DECIMAL(9,3)",
-		files: []string{"a;v\n1,2;15.950\n"}, row: "1,2|15950.000", says: "proves",
+		files: []string{"a;v\n1,2;15.950\n"}, row: "1,2|15.950", says: "is ambiguous",
 	},
 	{
 		name: "thousands commas by another column", declared: "a DECIMAL(9,1), v DOUBLE",
-		files: []string{"a;v\n1.2;15,950\n"}, row: "1.2|15950",
-		says: "1,234 became 1234: if it is a fraction, declare decimal=,",
+		files: []string{"a;v\n1.2;15,950\n1.3;987\n"}, row: "1.2|15950",
+		says: "1,234 became 1234: if it is a fraction, declare decimals=v:,",
 	},
 	{
 		name: "the previous month decides", files: []string{
 			"d;v\n17/01/2025;4,5\n", "d;v\n;7\n", "d;v\n03/02/2025;4,125\n",
-		}, row: "2025-02-03|4.125", says: "previous delivery",
+		}, row: "2025-02-03|4.125", says: "source's record",
 	},
 	{
 		name: "the source changes its export", files: []string{
 			"a;b\n17/01/2025;18/01/2025\n", "a;b\n02/17/2025;02/03/2025\n",
-		}, row: "2025-02-17|2025-02-03", says: `column "a" proves`,
+		}, row: "2025-02-17|2025-02-03", says: "into the period",
 	},
 	{
 		name: "an abandoned comma is forgotten", files: []string{"k;v\na;4,5\n", "k;v\nb;4.5\n", "k;v\nc;4.125\n"},
@@ -95,8 +95,9 @@ var typeCases = []struct {
 	},
 	{
 		name: "declared table, proof beyond the head", declared: "k VARCHAR, v DECIMAL(9,3)",
-		files: []string{"k;v\n" + strings.Repeat(longKey+";1.250\n", 12_000) + "z;4,5\n"}, row: longKey + "|1250.000",
-		says: "line 12002",
+		files: []string{"k;v\n" + strings.Repeat(longKey+";1.250\n", 12_000) + strings.Repeat("z;4,5\n", 6000)},
+		row:   longKey + "|1250.000",
+		says:  "line 12002",
 	},
 	{
 		name: "declared table without a companion", declared: "k VARCHAR, v DOUBLE",
@@ -153,7 +154,7 @@ func TestTypesAndConventions(t *testing.T) {
 			if !slices.ContainsFunc(rows, func(row []string) bool { return strings.Join(row, "|") == c.row }) {
 				t.Errorf("rows %q lack %s", rows[:min(len(rows), 5)], c.row)
 			}
-			if said := fmt.Sprint(receipt.Warnings, receipt.Problems); receipt.Rejected != c.rejected ||
+			if said := fmt.Sprint(remarks(receipt), receipt.Problems); receipt.Rejected != c.rejected ||
 				!strings.Contains(said, c.says) {
 				t.Errorf("%d rejected, and the receipt says %s", receipt.Rejected, said)
 			}
@@ -161,21 +162,21 @@ func TestTypesAndConventions(t *testing.T) {
 	}
 }
 
-// A guess carries over to the source's next delivery, so the warning's advice must also end it.
+// The advice of the warning also holds for the next delivery.
 func TestDeclaredPointEndsGuessedThousands(t *testing.T) {
 	r := newRig(t, 0)
-	r.create("t", []string{"a VARCHAR", "v DECIMAL(9,3)"}, nil, nil)
+	r.create("t", []string{"a DECIMAL(9,1)", "v DECIMAL(9,3)"}, nil, nil)
 	const file = "a,v\n\"1,2\",15.950\n3,12\n"
-	const advice = "1.234 became 1234: if it is a fraction, declare decimal=."
+	const advice = "1.234 became 1234: if it is a fraction, declare decimals=v:."
 	if said := fmt.Sprint(r.mustLoad("t", file, slot("H1", "2025-01")).Warnings); !strings.Contains(said, advice) {
 		t.Errorf("the receipt says %s", said)
 	}
 
-	r.mustLoad("t", file, slot("H1", "2025-01"), typeParameters(t, "decimal=."))
+	r.mustLoad("t", file, slot("H1", "2025-01"), typeParameters(t, "decimals=v:."))
 	r.mustLoad("t", "a,v\n\"3,4\",7.125\n", slot("H1", "2025-02"))
 	rows := r.rows("t")
 	slices.SortFunc(rows, slices.Compare)
-	if got := fmt.Sprint(rows); got != "[[1,2 15.950] [3 12.000] [3,4 7.125]]" {
+	if got := fmt.Sprint(rows); got != "[[1.2 15.950] [3.0 12.000] [3.4 7.125]]" {
 		t.Errorf("rows %s", got)
 	}
 }
@@ -197,10 +198,11 @@ func TestDistributedOddCellsAndConventions(t *testing.T) {
 		if r.IntN(20) == 0 {
 			crp = []string{"<0,5", "pending", "clotted", "NA"}[r.IntN(4)]
 		}
-		if i == 11_000 {
+		if i >= 11_000 {
 			day = 25
 		}
-		fmt.Fprintf(&b, "%02d/03/2025 10:%02d;%d0304;%s;%d.%03d\n", day, i%60, 1930+i%70, crp, 1+i%9, i%1000)
+		count := strings.TrimPrefix(fmt.Sprintf("%d.%d", i%9, 100+i%900), "0.")
+		fmt.Fprintf(&b, "%02d/03/2025 10:%02d;%d0304;%s;%s\n", day, i%60, 1930+i%70, crp, count)
 	}
 
 	options := typeParameters(t, "tz=Europe/Vienna&date_formats=born:%Y%m%d")

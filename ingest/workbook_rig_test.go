@@ -22,6 +22,7 @@ func packed(pairs ...string) string {
 
 // worksheet describes a sheet. In rows, " / " separates rows and | cells. @1.50 is formatted as Text, 10^5 has a
 // superscript, =B2*2→8 is a formula with its result, and =→8 shares the formula above it.
+// ~9 has a number format that shows >9, and neg for 0.
 type worksheet struct {
 	name, rows, merged string
 	hidden             int // a column, from 1
@@ -53,6 +54,10 @@ func worksheetCell(column int, cell string) string {
 			`</t></r></is></c>`
 	}
 
+	if number, ok := strings.CutPrefix(cell, "~"); ok {
+		return `<c s="2"><v>` + number + `</v></c>`
+	}
+
 	var formula string
 	if source, result, ok := strings.Cut(cell, "→"); ok {
 		formula, cell = fmt.Sprintf(`<f t="shared" si="%d">%s</f>`, column, source[1:]), result
@@ -78,7 +83,8 @@ func packSheets(sheets ...worksheet) string {
 		"_rels/.rels", `<R><Relationship Type="officeDocument" Target="book"/></R>`,
 		"_rels/book.rels", `<R><Relationship Type="styles" Target="styles"/>`+relations+`</R>`,
 		"book", "<w>"+index+"</w>",
-		"styles", `<s><cellXfs><xf/><xf numFmtId="49"/></cellXfs></s>`)...)
+		"styles", `<s><numFmts><numFmt numFmtId="164" formatCode="\&gt;0;-0;&quot;neg&quot;"/></numFmts>`+
+			`<cellXfs><xf/><xf numFmtId="49"/><xf numFmtId="164"/></cellXfs></s>`)...)
 }
 
 func packRows(rows string, merged ...string) string {

@@ -27,6 +27,7 @@ func (dc deliveryCmd) command() *cobra.Command {
 		dc.revertCommand(),
 		dc.decideCommand("approve", "Approve a held delivery", "live"),
 		dc.decideCommand("reject", "Reject a held delivery", "rejected"),
+		dc.decideCommand("seen", "Mark the breaches of a live delivery as seen", "marked as seen"),
 		dc.rejectsCommand(),
 		dc.correctCommand(),
 	)

@@ -102,6 +102,9 @@ func (dc doctorCmd) runChecks(ctx context.Context, file, data string) []finding 
 	if served[0].State == "ok" {
 		served = append(served, checkMySQL(ctx, c)...)
 	}
+	if served[0].State == "ok" || served[0].Detail == needsToken { // a steward sees deliveries, but not the cluster
+		served = append(served, checkNotation(ctx, c)...)
+	}
 	return append(all, served...)
 }
 
@@ -125,6 +128,8 @@ func (dc doctorCmd) settingsToCheck(file, data string) (*config.Settings, []find
 	return s, []finding{passed("settings", "valid")}
 }
 
+const needsToken = "a token is required"
+
 // checkServer checks the cluster status. If local is set, the node may not have been started yet, so an unreachable
 // server is not a failure.
 func (dc doctorCmd) checkServer(ctx context.Context, c *client.Client, local bool) []finding {
@@ -140,7 +145,7 @@ func (dc doctorCmd) checkServer(ctx context.Context, c *client.Client, local boo
 		return []finding{skipped("server", "%s; start the node to run the remaining checks", err)}
 	case errors.As(err, &p) && (p.Status == http.StatusUnauthorized || p.Status == http.StatusForbidden):
 		return []finding{
-			failed("server", "run assay login, or set ASSAY_TOKEN to an operator's token", "a token is required"),
+			failed("server", "run assay login, or set ASSAY_TOKEN to an operator's token", needsToken),
 		}
 	case err != nil:
 		return []finding{

@@ -165,20 +165,23 @@ func (h *labHistory) sendAndRevert() {
 
 // sendAndCorrect sends one cell that would change or break everybody's answers if the column adapted to it.
 func (h *labHistory) sendAndCorrect() {
-	f := h.drawSmall()
-	last, source := len(f.rows)-1, *f.source
+	f := h.draw(oneOf(h.rand, h.sources...), 50)
+	at, source := h.rand.IntN(len(f.rows)), *f.source
 	if source.format == "parquet" {
 		source.format = "ndjson" // as its rejects come back
 	}
-	correction := &labFile{source: &source, slot: f.slot, rows: f.rows[last:], cells: []labCells{f.cells[last]}}
-	if h.rand.IntN(2) == 0 {
-		f.cells[last].Taken += " 08:30"
-	} else {
-		f.cells[last].Value = new("0" + source.point + "30000000000000004")
+	correction := &labFile{source: &source, slot: f.slot, rows: f.rows[at : at+1], cells: []labCells{f.cells[at]}}
+	switch h.rand.IntN(3) {
+	case 0:
+		f.cells[at].Taken += " 08:30"
+	case 1:
+		f.cells[at].Value = new("0" + source.point + "30000000000000004")
+	default:
+		f.cells[at].Value = new(map[string]string{".": "7,41", ",": "7.41"}[source.point])
 	}
 
 	all := f.rows
-	f.rows = all[:last]
+	f.rows = slices.Delete(slices.Clone(all), at, at+1)
 	h.accept(correction, "amends="+h.deliver(f))
 	h.slots[f.slot] = all
 	h.check()
@@ -188,7 +191,7 @@ func (h *labHistory) sendUnreadable() {
 	f, column := h.drawSmall(), oneOf(h.rand, "taken", "value")
 	for i, row := range f.rows {
 		if column == "taken" {
-			f.cells[i].Taken = row.taken.Format("02/01/06")
+			f.cells[i].Taken = row.taken.AddDate(-9, 0, 0).Format("02/01/06") // so that the period cannot tell
 		} else {
 			f.cells[i].Value = new(fmt.Sprint(i, " mg/dL"))
 		}

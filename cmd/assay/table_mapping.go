@@ -35,6 +35,7 @@ func (mc mappingCmd) command() *cobra.Command {
 	return cli.Group("mapping", "List, set and remove the column names and options of each source",
 		mc.listCommand(),
 		mc.setCommand(),
+		mc.recordCommand(),
 		mc.deleteCommand("remove", "mappings", "Remove the mapping that was set for a source"),
 		mc.deleteCommand("forget", "remembered-columns", "Forget the columns that a source has confirmed"),
 	)

@@ -44,6 +44,7 @@ type Receipt struct {
 	State        string   `json:"state"`
 	HeldFor      string   `json:"held_for"`
 	Warnings     []string `json:"warnings"`
+	Notes        []string `json:"notes,omitempty"`
 	Fixed        []string `json:"fixed,omitempty"` // what a table's first load decided
 	Raw          []byte   `json:"-"`
 }

@@ -61,6 +61,7 @@ func Receipt(r *ingest.Receipt) string {
 		section("Columns", columns(r)) +
 		section("Fixed for later files", r.Fixed) +
 		section("Warnings", r.Warnings) +
+		section("Notes", r.Notes) +
 		section("Rejected", Problems(r.Problems)) +
 		section("First rejects", firstRejects(r)) +
 		section("What to do", nextSteps(r))

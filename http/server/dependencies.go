@@ -45,6 +45,9 @@ type Loader interface {
 	RevertChange(ctx context.Context, change schema.ID) (*catalog.Change, error)
 	Approve(ctx context.Context, delivery schema.ID, by string) (*ingest.Receipt, error)
 	Reject(ctx context.Context, delivery schema.ID, reason, by string) (*ingest.Receipt, error)
+	MarkSeen(ctx context.Context, delivery schema.ID, by string) (*ingest.Receipt, error)
+	DoubtfulDeliveries(ctx context.Context, t *schema.Table) ([]ingest.Doubtful, error)
+	SourceRecord(ctx context.Context, t *schema.Table, source string) (ingest.SourceRecord, error)
 	Receipt(ctx context.Context, delivery schema.ID) (*ingest.Receipt, error)
 	Rejects(ctx context.Context, delivery schema.ID, format reject.Format) (io.ReadCloser, error)
 	// Resend returns a delivery's rejected lines verbatim, prefixed with an error column.

@@ -79,6 +79,11 @@ func (h checkHandlers) put(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 
+	if c.HoldWarnings && h.catalog.Snapshot().Level() < catalog.LevelKinds { // an older node would not hold the file
+		if _, err := h.catalog.Propose(r.Context(), catalog.RaiseLevel(catalog.LevelKinds)); err != nil {
+			return err
+		}
+	}
 	doc := catalog.Document{Kind: ingest.ChecksKind, Table: t.ID, Body: c.Body()}
 	if err := tables.PutDocument(r.Context(), h.catalog, doc); err != nil {
 		return err

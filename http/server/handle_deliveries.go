@@ -62,6 +62,23 @@ func (h deliveryHandlers) routes() []route {
 			responses: okJSON[ingest.Receipt]("the receipt"),
 		},
 		{
+			method: "POST", path: "/v1/deliveries/{id}/seen", handle: h.markSeen,
+			id: "markDeliverySeen", tag: "slots",
+			summary: "Mark the breaches of a live delivery as seen",
+			rule:    gate.Needs(access.Approve), audit: trail.Ahead,
+			request:   noBody(),
+			responses: okJSON[ingest.Receipt]("the receipt"),
+		},
+		{
+			method: "GET", path: "/v1/tables/{t}/doubtful-deliveries", handle: h.listDoubtful,
+			id: "listDoubtfulDeliveries", tag: "tables",
+			summary: "List the live deliveries whose numbers or dates may have been misread",
+			rule:    gate.SeesTable, audit: trail.Refusals,
+			params:    pageParams(),
+			request:   noBody(),
+			responses: okJSON[api.Page[ingest.Doubtful]]("a page of deliveries"),
+		},
+		{
 			method: "POST", path: "/v1/deliveries/{id}/reject", handle: h.reject,
 			id: "rejectDelivery", tag: "slots",
 			summary: "Reject a held delivery",
@@ -193,6 +210,30 @@ func (h deliveryHandlers) reject(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	return writeJSON(w, http.StatusOK, receipt)
+}
+
+func (h deliveryHandlers) markSeen(w http.ResponseWriter, r *http.Request) error {
+	id, err := pathID(r)
+	if err != nil {
+		return err
+	}
+	receipt, err := h.loader.MarkSeen(r.Context(), id, principalOf(r))
+	if err != nil {
+		return err
+	}
+	return writeJSON(w, http.StatusOK, receipt)
+}
+
+func (h deliveryHandlers) listDoubtful(w http.ResponseWriter, r *http.Request) error {
+	_, t, err := tableOf(h.catalog, r)
+	if err != nil {
+		return err
+	}
+	all, err := h.loader.DoubtfulDeliveries(r.Context(), t)
+	if err != nil {
+		return err
+	}
+	return writePage(w, r, slices.Values(all), func(d ingest.Doubtful) string { return d.Delivery.String() }, asIs)
 }
 
 func describeDelivery(table string, snap *catalog.Snapshot, d *catalog.Delivery) api.Delivery {

@@ -41,6 +41,7 @@ func (s *Server) routes() []route {
 		rejectHandlers{loader: d.Loader}.routes(),
 		correctionHandlers{loader: d.Loader, loads: s.loads, metrics: s.metrics}.routes(),
 		rememberedHandlers{catalog: d.Catalog}.routes(),
+		sourceRecordHandlers{catalog: d.Catalog, loader: d.Loader}.routes(),
 		changeHandlers{catalog: d.Catalog, loader: d.Loader}.routes(),
 		erasureHandlers{d.Erasures}.routes(),
 		lifecycleHandlers{catalog: d.Catalog, node: d.Node}.routes(),

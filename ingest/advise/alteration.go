@@ -51,11 +51,19 @@ type misfits struct {
 
 var numberPattern = regexp.MustCompile(`^([<>≤≥=]*) *[-+−]?0*(\d*)(?:\.(\d*?)0*)?(?:[eE]([-+]?\d{1,3}))?$`)
 
+// identifierPattern matches AB1000, 1000-A and 10A7, but not 5mg.
+var identifierPattern = regexp.MustCompile(`^(\pL[\pL_./-]*\d[\w./-]*|\d{3,}[-_/]?[A-Z]{1,2}|\d+[-_A-Za-z]+\d[\w-]*)$`)
+
+func isIdentifier(cell string) bool {
+	return identifierPattern.MatchString(cell) && !numberPattern.MatchString(cell)
+}
+
 func (m *misfits) add(cell string, why convert.Reason, t schema.Type, form convert.Form) {
 	switch {
 	case why == convert.HasTime:
 		m.times++
-	case why == convert.IsCode:
+	case why == convert.OtherNotation: // the cell is at fault, not the type
+	case why == convert.IsCode, t.IsExact() && t.Scale == 0 && isIdentifier(cell):
 		m.codes++
 	case !t.IsNumeric() && !t.IsTemporal() || why == convert.Truncated:
 	case !strings.ContainsAny(cell, "0123456789"):

@@ -72,11 +72,25 @@ func retry[T any](r *cellReader, cell []byte, parse func([]byte) (T, Reason), wh
 		}
 	}
 
+	if r.form.RejectStrays && r.isStray(cell) {
+		return x, OtherNotation
+	}
 	validDate := why == HasTime || why == SkippedTime
 	if r.form.KeepText && !validDate || r.form.NullWords && isNullWord(cell) {
 		return x, storeNull
 	}
 	return x, refine(why, cell)
+}
+
+// isStray reports whether a cell that the column cannot read is a value in some other notation.
+func (r *cellReader) isStray(cell []byte) bool {
+	if r.typ.IsTemporal() {
+		_, isDate := r.classifier.localDate(cell)
+		return isDate && r.dates.parse(cell, &moment{}) != OK
+	}
+	var n numeral
+	_, digits := cutComparator(cell)
+	return n.scan(digits) && !n.fits(r.form.Point, r.form.Thousands)
 }
 
 func (r *cellReader) isCode(n *numeral) bool {

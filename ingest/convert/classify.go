@@ -211,6 +211,8 @@ func (k *classifier) accepts(n *numeral) bool {
 	switch r := k.rules; {
 	case !n.storable():
 		return false
+	case n.group == 0 && !n.ambiguous: // with the other decimal separator it is a stray, not a word
+		return true
 	case r.Thousands != 0, r.NoThousands && r.Point != 0:
 		return n.fits(r.point(), r.Thousands)
 	case r.NoThousands:

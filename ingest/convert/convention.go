@@ -3,7 +3,9 @@ package convert
 import (
 	"cmp"
 	"fmt"
+	"slices"
 
+	"github.com/assaydb/assay/storage/plural"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -13,80 +15,161 @@ type choice[T comparable] struct {
 	line    int64
 	why     string // a clause that follows "was read with ..., "
 	assumed bool
+	doubt   string // why the sender must be asked; a phrase that follows the column's name
 }
 
 func provenBy[T comparable](value T, line int64) choice[T] {
 	return choice[T]{value: value, line: line, why: fmt.Sprintf("which its cells prove (line %d)", line)}
 }
 
+func recorded[T comparable](value T, t *Target) choice[T] {
+	if t.Unconfirmed {
+		return choice[T]{value: value, why: "as in this source's previous delivery", assumed: true}
+	}
+	return choice[T]{value: value, why: "as this source's record says", assumed: true}
+}
+
+const changedHabit = "proves no notation, and the other columns are no longer written as the source's record says"
+
+// handful is the most cells that one slip of the finger, repeated, accounts for.
+const handful = 3
+
+// few reports whether some cells are typing errors if they disagree with the rest: 1 against 3, 3 against 15, or 5 %.
+func few(cells, rest int64) bool {
+	return cells == 1 && rest >= 3 || cells <= handful && 5*cells <= rest || 20*cells <= rest
+}
+
+// lone reports whether some cells are too few to speak for the rest, even if nothing contradicts them.
+func lone(cells, rest int64) bool { return cells <= handful && 15*cells <= rest }
+
+// proof is what the cells of one column say about a convention that has two values.
+type proof[T comparable] struct {
+	value      T     // that with more witnesses; zero if there are none
+	Occurrence       // of those
+	twoWay     int64 // cells that fit both
+
+	weak         bool // the witnesses are few beside those
+	contradicted bool // the other value has witnesses too
+	conflict     bool // and more than a few
+}
+
+func weigh[T comparable](a T, forA Occurrence, b T, forB Occurrence, twoWay int64) proof[T] {
+	switch {
+	case forB.Count > forA.Count:
+		return weigh(b, forB, a, forA, twoWay)
+	case forA.Count == 0:
+		return proof[T]{twoWay: twoWay}
+	}
+	return proof[T]{
+		value: a, Occurrence: forA, twoWay: twoWay,
+		weak:         forA.Count < exactTally && few(forA.Count, twoWay),
+		contradicted: forB.Count > 0,
+		conflict:     !few(forB.Count, forA.Count),
+	}
+}
+
+func (p proof[T]) minority() string {
+	return fmt.Sprintf("can be read in two ways, and only %s (line %d) would decide for all",
+		plural.Count(p.Count, "cell"), p.Line)
+}
+
 // vote collects what the columns of a file prove about one convention.
 type vote[T comparable] struct {
-	first choice[T]
-	split bool
+	ballots map[T][]ballot[T] // the two strongest for each value, so that one remains without a column's own
 }
 
-func (v *vote[T]) add(value T, column string, line int64) {
+// ballot is what one column proves.
+type ballot[T comparable] struct {
+	choice[T]
+	field     int
+	witnesses int64
+	changed   bool // against its record
+	split     bool // it is no column's: they disagree
+}
+
+func (v *vote[T]) add(p proof[T], record T, field int, column string, cells int64) {
 	var none T
-	switch {
-	case value == none:
-	case v.first.value == none:
-		v.first = choice[T]{value, line, fmt.Sprintf("which column %q proves (line %d)", column, line), true}
-	case v.first.value != value:
-		v.split = true
+	changed := record != none && record != p.value
+	if p.value == none || p.conflict || p.weak && record != p.value || changed && few(p.Count, cells) {
+		return
 	}
+	if v.ballots == nil {
+		v.ballots = map[T][]ballot[T]{}
+	}
+	why := fmt.Sprintf("which column %q proves (line %d)", column, p.Line)
+	all := append(slices.Clone(v.ballots[p.value]), ballot[T]{
+		choice: choice[T]{value: p.value, line: p.Line, why: why, assumed: true},
+		field:  field, witnesses: min(p.Count, handful+1), changed: changed,
+	})
+	slices.SortStableFunc(all, func(a, b ballot[T]) int { return cmp.Compare(b.witnesses, a.witnesses) })
+	v.ballots[p.value] = all[:min(len(all), 2)]
 }
 
-// resolve decides an ambiguous column. A unanimous file outranks the previous delivery, because a source can change its
-// export. That does not apply if the source is known to mix conventions.
-func (v *vote[T]) resolve(prior T, priorSplit bool) choice[T] {
-	var none T
-	unanimous := v.first.value != none && !v.split
-	switch {
-	case prior != none && (!unanimous || priorSplit):
-		return choice[T]{value: prior, why: "as in this source's previous delivery", assumed: true}
-	case unanimous:
-		return v.first
+// without returns what the other columns agree on.
+func (v *vote[T]) without(field int) (agreed ballot[T]) {
+	for _, all := range v.ballots {
+		i := slices.IndexFunc(all, func(b ballot[T]) bool { return b.field != field })
+		switch {
+		case i < 0:
+		case agreed.witnesses > 0:
+			return ballot[T]{split: true}
+		default:
+			agreed = all[i]
+		}
 	}
-	return choice[T]{}
+	return agreed
 }
 
-// conventions holds the votes of the file and of the source's previous delivery.
+// conventions holds what a file shows as a whole.
 type conventions struct {
-	point, priorPoint vote[byte]
-	order, priorOrder vote[dateOrder]
-	layoutOrder       [len(dateLayouts)]vote[dateOrder]
+	point       vote[byte]
+	order       vote[dateOrder]
+	layoutOrder [len(dateLayouts)]vote[dateOrder]
 
-	// numbersProveComma leaves out the columns that a person declared as text, where 1,2 may be a list.
-	numbersProveComma bool
+	separated   []int // the fields whose numbers have a point or a comma
+	bareNumbers bool  // some numbers have no quotes
 }
 
-// conventions polls the fields that hold mostly numbers or dates. A stray 1,5 in a comment proves nothing.
+// conventions polls the fields that hold mostly numbers or dates. 1,2 in a text column is a list, and proves nothing.
 func (n *Inference) conventions(targets []Target, lineOffset int64) *conventions {
 	c := &conventions{}
 	for field := range n.evidence {
 		e, t := &n.evidence[field], &targets[field]
-		c.priorPoint.add(t.Prior.Point, t.Name, 0)
-		c.priorOrder.add(t.priorOrder(), t.Name, 0)
+		half := e.except(classNullWord, classMissing).Count / 2
+		isText := t.Type == schema.TypeVarchar || e.has(classCode) || e.has(traitZeroPadded) || e.hasIdentifiers()
+		if !isText && e.hasFractions() {
+			c.separated = append(c.separated, field)
+		}
 
-		switch half := e.except(classNullWord, classMissing).Count / 2; {
+		switch {
 		case e.Sieved && e.mostlyWords():
-		case e.count(classNumber) > half && !e.has(classCode) && !e.has(traitZeroPadded) && !e.hasIdentifiers():
-			point, line := e.provenPoint()
-			c.point.add(point, t.Name, line+lineOffset)
-			if declaredText := t.Declared && t.Type == schema.TypeVarchar; point == ',' && !declaredText {
-				c.numbersProveComma = true
-			}
+		case e.count(classNumber) > half && !isText:
+			p := e.pointProof()
+			p.Line += lineOffset
+			c.point.add(p, t.Prior.Point, field, t.Name, e.count(classNumber))
+			c.bareNumbers = c.bareNumbers || e.Bare
 		case e.count(classLocalDate) > half:
 			layout := e.mainLayout()
-			order, line := e.provenOrder(layout)
-			c.order.add(order, t.Name, line+lineOffset)
-			c.layoutOrder[layout].add(order, t.Name, line+lineOffset)
+			p := e.orderProof(layout)
+			p.Line += lineOffset
+			c.order.add(p, t.priorOrder(layout), field, t.Name, e.dates().Count)
+			c.layoutOrder[layout].add(p, t.priorOrder(layout), field, t.Name, e.dates().Count)
 		}
 	}
 	return c
 }
 
-func (t *Target) priorOrder() dateOrder { return cmp.Or(orderOf(t.Prior.Date), orderOf(t.Prior.Stamp)) }
+// priorOrder returns the recorded order. 17.01.2025 says nothing of 02/03/2025, which another program has written.
+func (t *Target) priorOrder(layout int) dateOrder {
+	pattern := cmp.Or(t.Prior.Date, t.Prior.Stamp)
+	order := orderOf(pattern)
+	const separatorAt = len("%d")
+	if order == eitherOrder || dateLayouts[layout][order] == nil ||
+		dateLayouts[layout][order].Format()[separatorAt] != pattern.Format()[separatorAt] {
+		return eitherOrder
+	}
+	return order
+}
 
 // ProvesDefaults reports whether the cells so far show that the file needs no Form, given the result of Decide. A load
 // into a declared table can then convert as it reads.
@@ -101,7 +184,7 @@ func (n *Inference) ProvesDefaults(targets []Target, decisions []Decision) bool 
 		needDates = needDates || t.IsTemporal()
 		sawDates = sawDates || t.IsTemporal() && e.dates().Count > 0
 	}
-	sawPoint := n.rules.Point != 0 || n.conventions(targets, 0).point.first.value == '.'
+	sawPoint := n.rules.Point != 0 || n.conventions(targets, 0).point.without(-1).value == '.'
 	return (sawPoint || !needPoint) && (sawDates || !needDates)
 }
 
@@ -115,13 +198,14 @@ func (n *Inference) DependsOnForm(field int, t schema.Type) bool {
 	case !t.IsNumeric():
 		return e.has(classWrapped)
 	case n.rules.Thousands != 0:
-		return false
+		return e.has(notationOf(n.rules.point()).foreignFraction)
 	}
 
 	own := notationOf(n.rules.point())
 	undecided := e.has(traitComma) || e.has(traitPointGroups) || e.has(traitPointOrGroup) && !e.has(traitPoint)
 	return n.rules.Point == 0 && undecided ||
-		e.sum(own.groups, own.ambiguousGroup, traitSpaceGroups, traitApostropheGroups).Count > 0
+		e.sum(own.groups, own.ambiguousGroup, own.foreignFraction, own.foreignGroups,
+			traitSpaceGroups, traitApostropheGroups).Count > 0
 }
 
 // FirstPoint returns the line of a field's first cell like 1.5, or 0. A clear majority of decimal commas outvotes such

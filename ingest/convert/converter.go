@@ -160,10 +160,13 @@ func mergeRejects(a, b []Reject) []Reject {
 func (c *Converter) column(ch *csvscan.Chunk, rows []rowRef, j int) (*batch.Vector, bool) {
 	t := c.plan.Types[j]
 	field := c.plan.Fields[j]
-	if field < 0 {
+	if field < 0 || c.readers[j].form.Placeholders {
 		return batch.NewConst(schema.NullValue(t), len(rows)), false
 	}
 	cells := c.check.column(ch, rows, field)
+	if c.readers[j].form.Signs {
+		return c.signs(ch, cells, j)
+	}
 	if v, bad, ok := c.coded(ch.Data, cells, j); ok {
 		return v, bad
 	}

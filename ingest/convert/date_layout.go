@@ -1,6 +1,7 @@
 package convert
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/assaydb/assay/storage/timefmt"
@@ -115,4 +116,11 @@ func hasYear(cell []byte) bool {
 		}
 	}
 	return run == 4
+}
+
+// IsInferable reports whether cells can prove a date format, which therefore need not be declared.
+func IsInferable(p *timefmt.Pattern) bool {
+	return slices.ContainsFunc(dateLayouts[:], func(l dateLayout) bool {
+		return slices.ContainsFunc(l[:], func(q *timefmt.Pattern) bool { return q != nil && q.Format() == p.Format() })
+	})
 }

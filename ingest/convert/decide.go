@@ -16,8 +16,12 @@ type Target struct {
 	Excerpt  bool        // the cells are corrected lines, so their share of words says nothing
 	Numeric  bool        // the file's own schema has numbers here, so no convention applies
 
-	Prior  Form // how the source's previous delivery was read
-	Signed bool // that delivery had negative values
+	Point byte // the decimal separator that was declared for this column alone
+	Open  bool // a later file can still give the column its type
+
+	Prior       Form // what the source's record says
+	Unconfirmed bool // an earlier release inferred Prior, perhaps from one cell
+	Signed      bool // the source's previous delivery had negative values
 
 	Comparator, Text Availability // of the companion columns
 }
@@ -37,6 +41,11 @@ type Decision struct {
 	Type  schema.Type // the narrowest type that holds the values; VARCHAR if there are none
 	Form  Form
 	Notes []Note
+
+	// Proven is the notation that the source's record may learn. It is zero if the cells leave any doubt.
+	Proven Form
+	// Question is set if the cells can be read in two ways, and nothing decides. Type and Form then mean nothing.
+	Question *Question
 
 	// Partial is set if the decision is a guess, because it depends on words that the sieve passed over.
 	Partial bool
@@ -61,19 +70,31 @@ type Note struct {
 	Line    int64  // the line that proves it; 0 if the file does not
 	Why     string // a phrase that follows the column's name
 	Warn    bool   // the sender should read it
+	Weight  Weight // if so, in which part of the receipt
 	Assumed bool   // the column's own cells do not prove it
 }
+
+// Weight says whether a remark is a note or a warning.
+type Weight uint8
+
+// The weights.
+const (
+	Unusual Weight = iota // a warning, unless the source has done it before
+	Routine               // a note: it only says how the file was read
+	Serious               // a warning every time
+)
 
 // Columns decides every field as a new column.
 func (n *Inference) Columns() []Decision { return n.Decide(make([]Target, len(n.evidence)), 0) }
 
 // Decide chooses a type and form for each field, given its target. It adds lineOffset to line numbers.
 //
-// A field's own cells come first. Where they are ambiguous, it follows the other fields and the source's previous
-// delivery. In
+// A field's own cells come first. Where they are ambiguous, it follows the source's record, and then the other
+// fields. In
 //
 //	born;taken;weight;count
 //	17/03/1944;01/02/2025;71,5;1.234
+//	28/11/1961;03/02/2025;80,2;987
 //
 // born proves day first and weight the decimal comma, so taken is 1 February and count is 1234.
 func (n *Inference) Decide(targets []Target, lineOffset int64) []Decision {
@@ -88,6 +109,9 @@ func (n *Inference) Decide(targets []Target, lineOffset int64) []Decision {
 			d.out.Line = e.exampleLine + lineOffset
 		}
 		d.decide()
+		if d.isNew() || d.target.Type.IsTemporal() {
+			d.askShortYear()
+		}
 		out[field] = d.out
 	}
 	return out
@@ -134,6 +158,8 @@ func (d *decider) decide() {
 	case e.has(classNullWord) && e.nans() == d.out.Values:
 		d.setType(schema.TypeDouble, 0, "only NaN")
 		d.acceptNullWords()
+	case d.holdsOnlyPlaceholders():
+		d.postponeType()
 	default:
 		d.plainText()
 	}
@@ -142,6 +168,7 @@ func (d *decider) decide() {
 		d.out.Form.Unwrap = true
 		d.warn("cells", "unwrapped", wrapped.Line, `has spreadsheet marks (="..." or a leading apostrophe, line %d), `+
 			`which were removed; types=text keeps them`, wrapped.Line)
+		d.weigh(Routine)
 	}
 }
 
@@ -152,6 +179,16 @@ func (d *decider) note(n Note, format string, args ...any) {
 
 func (d *decider) warn(what, value string, line int64, format string, args ...any) {
 	d.note(Note{What: what, Value: value, Line: line, Warn: true}, format, args...)
+}
+
+// weigh sets the weight of the latest note.
+func (d *decider) weigh(w Weight) { d.out.Notes[len(d.out.Notes)-1].Weight = w }
+
+// routineIfExisting makes a note of the latest remark, unless it explains a column that this file creates.
+func (d *decider) routineIfExisting() {
+	if !d.isNew() {
+		d.weigh(Routine)
+	}
 }
 
 func (d *decider) setType(t schema.Type, line int64, holds string) {

@@ -24,27 +24,18 @@ func (e *Evidence) inLayout(layout int) (o Occurrence) {
 	return o
 }
 
-// typoRatio is the majority at which dates in the opposite order count as typing errors. Below it, the column mixes
-// both orders, and none of its ambiguous dates can be trusted.
-const typoRatio = 50
-
-func (e *Evidence) provenOrder(layout int) (order dateOrder, line int64) {
-	day, month := e.Dates[readingOf(layout, dayFirst)], e.Dates[readingOf(layout, monthFirst)]
-	switch {
-	case day.Count > month.Count*typoRatio:
-		return dayFirst, day.Line
-	case month.Count > day.Count*typoRatio:
-		return monthFirst, month.Line
-	}
-	return eitherOrder, 0
+func (e *Evidence) orderProof(layout int) proof[dateOrder] {
+	in := func(order dateOrder) Occurrence { return e.Dates[readingOf(layout, order)] }
+	return weigh(dayFirst, in(dayFirst), monthFirst, in(monthFirst), in(eitherOrder).Count)
 }
 
 func (d *decider) decideDates() {
 	e := &d.e
-	if wrong := e.Classes[traitContradiction]; wrong.Count*typoRatio > e.count(classDeclaredDate) {
+	if wrong := e.Classes[traitContradiction]; !few(wrong.Count, e.count(classDeclaredDate)) {
 		d.warn("cells", "contradiction", wrong.Line,
 			"has dates that contradict the declared format (first in line %d); date_formats= sets a format per column",
 			wrong.Line)
+		d.weigh(Serious)
 		return
 	}
 
@@ -55,6 +46,10 @@ func (d *decider) decideDates() {
 		layout = e.mainLayout()
 		if order, hint = d.chooseOrder(layout); hint != NoHint {
 			if !isException(e.count(classLocalDate), e.count(classISODate)) {
+				if order.doubt != "" && (!d.isNew() || isException(e.words(), e.dates().Count)) {
+					d.ask(order.doubt, Form{Date: dateLayouts[layout][dayFirst]},
+						Form{Date: dateLayouts[layout][monthFirst]})
+				}
 				d.unreadable(hint, e.inLayout(layout).Line)
 				return
 			}
@@ -85,21 +80,33 @@ func (d *decider) decideDates() {
 			Value:   form.Date.String(),
 			Line:    order.line,
 			Warn:    true,
+			Weight:  Routine,
 			Assumed: order.assumed,
+		}
+		if order.assumed && d.target.Unconfirmed && layout != dottedLayout {
+			note.Weight = Unusual
+		}
+		if own := e.orderProof(layout); !order.assumed && !own.contradicted && !own.weak &&
+			!few(e.inLayout(layout).Count, e.count(classISODate)) {
+			d.out.Proven.Date = form.Date
 		}
 		d.note(note, "was read with %s, %s", form, order.why)
 	case d.out.Values == 0 && declared == nil:
-		form.Date, form.Stamp = d.target.Prior.Date, d.target.Prior.Stamp // for the next delivery
+		form.Date, form.Stamp = d.target.Prior.Date, d.target.Prior.Stamp // what later cells will need
 	case e.has(classDeclaredDate) && timefmt.HasSpec(declared.Format(), "y"):
 		d.warn("date_format", declared.String(), e.Classes[classDeclaredDate].Line,
 			"has two-digit years, which were read as 1970 to 2069")
+		d.routineIfExisting()
+	}
+	if e.has(classDeclaredDate) {
+		d.out.Proven.Date, d.out.Proven.Stamp = d.rules.formats(d.field)
 	}
 	d.keepOddCells(odd)
 }
 
 // chooseOrder decides between day first and month first, or returns the reason why it cannot.
 func (d *decider) chooseOrder(layout int) (choice[dateOrder], Hint) {
-	e, file := &d.e, d.file
+	e := &d.e
 	all := e.inLayout(layout)
 	if dateLayouts[layout][eitherOrder] != nil {
 		return provenBy(eitherOrder, all.Line), NoHint
@@ -108,25 +115,43 @@ func (d *decider) chooseOrder(layout int) (choice[dateOrder], Hint) {
 	if iso := e.count(classISODate); d.isNew() && min(iso, all.Count)*4 > max(iso, all.Count) {
 		return choice[dateOrder]{}, LooksMixed
 	}
-	if order, line := e.provenOrder(layout); order != eitherOrder {
-		return provenBy(order, line), NoHint
-	}
-	if e.Dates[readingOf(layout, eitherOrder)].Count < all.Count {
-		return choice[dateOrder]{}, LooksMixed
-	}
 
-	c := file.layoutOrder[layout].resolve(d.target.priorOrder(), file.priorOrder.split)
+	own, usual := e.orderProof(layout), d.usualOrder(layout)
+	byRecord := usual.value != eitherOrder && usual.value == d.target.priorOrder(layout)
 	switch {
-	case c.value != eitherOrder, file.layoutOrder[layout].split:
+	case own.Count == 0 && usual.value == eitherOrder:
+		return usual, LooksDate
+	case own.Count == 0:
+		return usual, NoHint
+	case own.weak && (own.conflict || own.value != usual.value) && byRecord && !d.target.Unconfirmed:
+		return usual, NoHint
+	case own.conflict:
+		return choice[dateOrder]{doubt: "has dates with the day first and dates with the month first"}, LooksMixed
+	case !own.weak, own.value == usual.value, usual.value == eitherOrder && !lone(own.Count, own.twoWay):
+		return provenBy(own.value, own.Line), NoHint
+	}
+	return choice[dateOrder]{doubt: own.minority()}, LooksDate
+}
+
+// usualOrder decides the dates that have two readings, as if the column had no others.
+func (d *decider) usualOrder(layout int) choice[dateOrder] {
+	record, file := d.target.priorOrder(layout), d.file.layoutOrder[layout].without(d.field)
+	all := d.e.inLayout(layout)
+	switch {
+	case record != eitherOrder && file.changed && file.value != record:
+		return choice[dateOrder]{doubt: changedHabit}
+	case record != eitherOrder:
+		return recorded(record, d.target)
+	case file.split, file.value != eitherOrder && !lone(file.witnesses, all.Count):
+		return file.choice
 	case layout == dottedLayout:
-		c = choice[dateOrder]{dayFirst, all.Line, "because dates with points put the day first", true}
-	default:
-		c = file.order.resolve(eitherOrder, false)
+		const why = "because dates with points put the day first"
+		return choice[dateOrder]{value: dayFirst, line: all.Line, why: why, assumed: true}
 	}
-	if c.value == eitherOrder {
-		return c, LooksDate
+	if file = d.file.order.without(d.field); lone(file.witnesses, all.Count) {
+		return choice[dateOrder]{}
 	}
-	return c, NoHint
+	return file.choice
 }
 
 // oddDates counts the cells that neither ISO 8601, a declared pattern nor the chosen layout reads.
@@ -144,5 +169,8 @@ func (d *decider) oddDates(layout int, order dateOrder) oddCells {
 		}
 	}
 	odd.misspelt = odd.Count - e.count(classMissing)
+	if strays := e.dates().Count - odd.values; few(strays, odd.values) {
+		odd.strays = strays
+	}
 	return odd
 }

@@ -2,8 +2,8 @@ package convert
 
 import (
 	"cmp"
-	"fmt"
 	"math/bits"
+	"regexp"
 
 	"github.com/assaydb/assay/storage/decimal"
 	"github.com/assaydb/assay/storage/plural"
@@ -34,23 +34,6 @@ func notationOf(point byte) notation {
 		groups: traitCommaGroups, ambiguousGroup: traitCommaOrGroup,
 		foreignFraction: traitComma, foreignGroups: traitPointGroupsOnly,
 	}
-}
-
-// provenPoint returns the decimal separator that a field's cells prove, or 0. If both occur, the comma needs a clear
-// majority of all numbers; the points cannot be counted (see Evidence).
-func (e *Evidence) provenPoint() (point byte, line int64) {
-	commas := e.count(traitComma) + e.count(traitCommaOrGroup)
-	switch {
-	case e.has(traitComma) && (!e.has(traitPoint) || commas*5 >= e.count(classNumber)*4):
-		return ',', e.Classes[traitComma].Line
-	case e.has(traitPoint):
-		return '.', e.Classes[traitPoint].Line
-	case e.onlyGroups(), e.has(traitPointGroups) == e.has(traitCommaGroups):
-		return 0, 0
-	case e.has(traitPointGroups):
-		return ',', e.Classes[traitPointGroups].Line
-	}
-	return '.', e.Classes[traitCommaGroups].Line
 }
 
 // onlyGroups reports whether all numbers look like 732 829 320, which may be an identifier.
@@ -86,7 +69,16 @@ func (d *decider) decideNumbers() {
 	}
 	point := d.choosePoint()
 	if point.value == 0 {
-		d.unreadable(LooksEither, e.Classes[traitCommaOrGroup].Line)
+		words := oddCells{Occurrence: e.except(classNumber, classCode, classNullWord), noun: "number"}
+		if words.values = e.count(classNumber); point.doubt != "" && !d.staysTyped(words) {
+			return // as text, it needs no answer
+		}
+		if point.doubt != "" {
+			d.ask(point.doubt, Form{Point: '.'}, Form{Point: ','})
+			d.unreadable(LooksMixed, cmp.Or(e.Witness, e.TwoWay).Line)
+		} else {
+			d.unreadable(LooksEither, e.Classes[traitCommaOrGroup].Line)
+		}
 		d.handleCodes()
 		return
 	}
@@ -116,6 +108,13 @@ func (d *decider) decideNumbers() {
 func (d *decider) oddNumbers(n notation) oddCells {
 	e := &d.e
 	foreign := e.sum(n.foreignFraction, n.foreignGroups)
+	if d.groupsAreStrays(n) {
+		foreign.add(e.Classes[n.ambiguousGroup])
+	}
+	var strays int64
+	if isException(foreign.Count, e.count(classNumber)-foreign.Count) {
+		strays = foreign.Count
+	}
 	if d.target.Type.IsExact() {
 		foreign.add(e.Classes[traitNonFinite])
 	}
@@ -127,15 +126,12 @@ func (d *decider) oddNumbers(n notation) oddCells {
 		values:     e.count(classNumber) - foreign.Count,
 		misspelt:   foreign.Count + e.dates().Count + e.count(traitMisspelt) + e.count(classWrapped),
 		noun:       "number",
+		strays:     strays,
 	}
 	if !e.holdsResults() {
 		odd.misspelt += e.count(classIdentifier)
 	}
-	if n.point == ',' {
-		odd.uncounted = e.count(traitPoint)
-		odd.values += odd.uncounted
-		odd.misspelt -= odd.uncounted
-	}
+
 	odd.add(foreign)
 	return odd
 }
@@ -172,6 +168,9 @@ func (d *decider) looksLikeCodes() bool {
 	case e.has(traitTruncated) && e.Whole >= 10:
 		text(e.Classes[traitTruncated], "an exponent among long identifiers")
 		d.warnTruncated()
+	case d.isQuotedText():
+		text(e.Classes[classNumber], "digits in quotes, while the file's numbers have none; if these are no codes, "+
+			"change its type to DECIMAL")
 	case e.holdsBands():
 		d.unreadable(LooksMark, censored.Line)
 	case e.onlyGroups() && !d.groupsAreThousands():
@@ -182,9 +181,29 @@ func (d *decider) looksLikeCodes() bool {
 	return true
 }
 
+// isQuotedText recognizes the codes "250.0" and "250.00" in a file that does not quote its numbers. A comma, a limit or
+// a word is another reason for the quotes.
+func (d *decider) isQuotedText() bool {
+	e := &d.e
+	explained := e.sum(traitComma, traitCommaOrGroup, traitCommaGroups, traitCensored, traitNegative, traitExponent,
+		classMissing, classWord).Count > 0
+	if !d.file.bareNumbers || e.Bare || !e.hasFractions() || explained || namesResults.MatchString(d.target.Name) {
+		return false
+	}
+
+	// JSON often has decimals as strings, to keep their digits. But no program writes both 345.1 and 345.10.
+	wouldMerge := e.padded && bits.OnesCount64(e.Places) > 1
+	return !d.rules.Typed || wouldMerge || namesCodes.MatchString(d.target.Name)
+}
+
+var (
+	namesResults = regexp.MustCompile(`(?i)^(value|result|wert|ergebnis)$`)
+	namesCodes   = regexp.MustCompile(`(?i)code|icd|diag|^dx|version`)
+)
+
 // groupsAreThousands reports whether an option or the rest of the file explains the groups in 1.234.567.
 func (d *decider) groupsAreThousands() bool {
-	point := cmp.Or(d.rules.Point, d.file.point.resolve(0, false).value)
+	point := cmp.Or(d.target.Point, d.rules.Point, d.file.point.without(d.field).value)
 	return d.rules.Thousands != 0 || point != 0 && d.e.has(notationOf(point).groups)
 }
 
@@ -193,91 +212,7 @@ func (d *decider) warnTruncated() {
 		d.warn("cells", "truncated", cut.Line, "has %s like 1.23457E+15 (first in line %d): if these are "+
 			"identifiers, a spreadsheet has cut off digits; export the column again as text",
 			plural.Count(cut.Count, "value"), cut.Line)
-	}
-}
-
-func (d *decider) choosePoint() choice[byte] {
-	e := &d.e
-	if d.rules.Point != 0 {
-		return choice[byte]{value: d.rules.Point, why: "which follows from the declared separator"}
-	}
-	if d.target.Numeric {
-		return choice[byte]{value: '.', why: "as the file's schema says that its cells are numbers"}
-	}
-	if point, line := e.provenPoint(); point != 0 {
-		return provenBy(point, line)
-	}
-	if d.looksDownloaded() {
-		return choice[byte]{value: '.', assumed: true}
-	}
-	if e.has(traitPointGroups) && e.onlyGroups() {
-		return provenBy[byte](',', e.Classes[traitPointGroups].Line)
-	}
-
-	if c := d.file.point.resolve(d.target.Prior.Point, d.file.priorPoint.split); c.value != 0 {
-		return c
-	}
-	if e.has(traitCommaOrGroup) {
-		return choice[byte]{}
-	}
-	return choice[byte]{value: '.', assumed: true}
-}
-
-// looksDownloaded reports whether every number has a point and the three places of its column, as in a download, while
-// only the source's earlier decimal comma, or a text in a comma-separated file, suggests thousands.
-func (d *decider) looksDownloaded() bool {
-	e, t, vote := &d.e, d.target, d.file.point
-	byPrior := t.Prior.Point == ',' && !d.rules.Semicolons && vote.first.value == 0
-	byText := vote.first.value == ',' && !vote.split && !d.file.numbersProveComma && !d.rules.CommaLocale
-	return (byPrior || byText) && t.Type.Kind == schema.Decimal && t.Type.Scale == 3 && t.Prior.Thousands != '.' &&
-		e.has(traitPointOrGroup) && e.sum(traitInteger, traitCommaOrGroup, traitPointGroups).Count == 0
-}
-
-// setSeparators records the separators in the form if they differ from the file's rules.
-func (d *decider) setSeparators(n notation, point choice[byte]) {
-	e, form := &d.e, &d.out.Form
-	var grouped Occurrence
-	switch {
-	case d.rules.Thousands != 0:
-		return
-	case e.has(n.groups) || e.has(n.ambiguousGroup):
-		form.Thousands, grouped = n.group, e.sum(n.groups, n.ambiguousGroup)
-	case e.has(traitSpaceGroups):
-		form.Thousands, grouped = ' ', e.Classes[traitSpaceGroups]
-	case e.has(traitApostropheGroups):
-		form.Thousands, grouped = '\'', e.Classes[traitApostropheGroups]
-	}
-
-	note := Note{What: "decimal", Value: string(n.point), Line: point.line, Assumed: point.assumed}
-	switch {
-	case form.Thousands != 0:
-		form.Point = n.point
-		note.Warn, note.Line = true, cmp.Or(point.line, grouped.Line)
-		why := cmp.Or(point.why, provenBy(n.point, grouped.Line).why)
-		if point.assumed && e.has(n.ambiguousGroup) {
-			why += fmt.Sprintf("; so a cell like 1%c234 became 1234: if it is a fraction, declare decimal=%[1]c",
-				n.group)
-		}
-		d.note(note, "was read with %s, %s", form, why)
-	case d.rules.Point != 0:
-	case !e.hasFractions():
-		if n.point == d.target.Prior.Point {
-			form.Point = n.point // for the next delivery
-		}
-	case n.point == ',':
-		form.Point, note.Warn = ',', true
-		d.note(note, "was read with %s, %s", form, point.why)
-	case point.why != "":
-		if d.file.point.split || d.file.priorPoint.split {
-			form.Point = '.' // so that the next delivery does not follow the other columns
-		}
-		d.note(note, "was read with decimal=., %s", point.why)
-	case e.has(traitPointOrGroup):
-		note.Line = e.Classes[traitPointOrGroup].Line
-		note.Warn = d.rules.CommaLocale || d.file.point.split || e.has(traitInteger) || d.target.Type.IsInteger() ||
-			d.target.Prior.Point == ',' || d.file.point.first.value == ','
-		d.note(note, "is ambiguous: the point (line %d) was read as the decimal separator, but may separate "+
-			"thousands; declare decimal=. or thousands=.", note.Line)
+		d.weigh(Serious)
 	}
 }
 
@@ -315,6 +250,8 @@ func (d *decider) chooseNumberType(n notation) bool {
 		d.out.Type = schema.TypeDouble
 		d.warn("type", "DOUBLE", fractions.Line,
 			"is DOUBLE because its numbers need more than 38 digits: they are rounded to about 16")
+	case e.holdsDoubles(scale):
+		d.setType(schema.TypeDouble, fractions.Line, "computed numbers that are printed in full")
 	case fractions.Count > 0:
 		d.setType(DecimalFor(whole, scale), fractions.Line, "numbers with up to "+plural.Count(scale, "decimal place"))
 	case e.has(traitBeyondInt64):
@@ -362,6 +299,7 @@ func (d *decider) handleCodes() {
 	default:
 		d.warn("cells", "codes", codes.Line, "was numeric so far, but now holds codes with a leading zero or plus "+
 			"sign (first in line %d), which were rejected; change its type to VARCHAR", codes.Line)
+		d.weigh(Serious)
 	}
 }
 
@@ -372,6 +310,7 @@ func (d *decider) keepComparators() {
 		d.warn("cells", "comparator", censored.Line, "has %s with a comparison sign such as < or > (first in line "+
 			"%d): the limit is stored as the value, and the sign in column %q",
 			plural.Count(censored.Count, "number"), censored.Line, t.Name+string(ComparatorRole))
+		d.routineIfExisting()
 	}
 }
 

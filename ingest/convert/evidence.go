@@ -71,7 +71,7 @@ func (o *Occurrence) add(other Occurrence) {
 }
 
 // Evidence summarizes the cells of one field. The counts of classes are exact unless Sieved is set. The traits of plain
-// numbers and ISO dates are undercounted, so decisions may depend only on their presence.
+// numbers and ISO dates are undercounted, so decisions may depend only on their presence, or on tally.
 type Evidence struct {
 	Classes     [classCount]Occurrence `json:"classes"`
 	Dates       []Occurrence           `json:"dates,omitempty"`       // by dateReading; nil if there are none
@@ -85,10 +85,43 @@ type Evidence struct {
 	Limits      variety                `json:"limits,omitempty"`
 	Sieved      bool                   `json:"sieved,omitempty"` // some words were not counted; see sieve.go
 
+	TwoWay  Sample `json:"two_way,omitzero"`  // the first cell that has two readings
+	Witness Sample `json:"witness,omitzero"`  // the first that proves a decimal comma, or the day first
+	Bare    bool   `json:"bare,omitempty"`    // some number has no quotes
+	Precise bool   `json:"precise,omitempty"` // some fraction has digits that a DOUBLE would lose
+
 	nulls       int64
 	example     string // the latest cell that widened the evidence
 	exampleLine int64
-	smallFloat  bool // of the first cell with the most decimal places
+	shortDates  []string // some different dates with two-digit years
+	padded      bool     // one of the examined numbers ends like 1.10
+}
+
+// Sample is a cell that a Question can show.
+type Sample struct {
+	Cell string `json:"cell"`
+	Line int64  `json:"line"`
+}
+
+func (s *Sample) merge(other Sample, lineOffset int64) {
+	if other.Line -= lineOffset; other.Cell != "" && (s.Cell == "" || other.Line < s.Line) {
+		*s = other
+	}
+}
+
+// exactTally is the count up to which plain numbers are examined one by one, so that a few can be told from many.
+const exactTally = 256
+
+// tally counts traitInteger, traitPoint or traitPointOrGroup. From exactTally on, it returns an upper bound.
+func (e *Evidence) tally(c class) int64 {
+	if n := e.count(c); n < exactTally {
+		return n
+	}
+	most := e.count(classNumber) - e.count(traitComma) - e.count(traitCommaOrGroup)
+	if e.has(traitComma) { // from the first one on, every cell was counted
+		most -= e.sum(traitInteger, traitPoint, traitPointOrGroup).Count - e.count(c)
+	}
+	return most
 }
 
 // variety tells one repeated cell from several different ones. It is 0 for none, several, or a hash of the only one.
@@ -174,6 +207,11 @@ func (e *Evidence) merge(other *Evidence, lineOffset int64) {
 	e.Limits.add(other.Limits)
 	e.Sieved = e.Sieved || other.Sieved
 	e.nulls += other.nulls
+	e.TwoWay.merge(other.TwoWay, lineOffset)
+	e.Witness.merge(other.Witness, lineOffset)
+	e.Bare, e.Precise = e.Bare || other.Bare, e.Precise || other.Precise
+	e.shortDates = append(e.shortDates, other.shortDates...)
+	e.padded = e.padded || other.padded
 }
 
 func (e *Evidence) addDate(r dateReading, o Occurrence) {

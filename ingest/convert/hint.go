@@ -1,6 +1,7 @@
 package convert
 
 import (
+	"bytes"
 	"regexp"
 	"strings"
 )
@@ -53,7 +54,7 @@ func hintOf(b []byte) Hint {
 		return LooksSpelled
 	}
 
-	if len(b) > 40 {
+	if len(b) == 0 || len(b) > 40 {
 		return NoHint
 	}
 	if len(b) >= 10 && b[4] == '-' {
@@ -71,8 +72,14 @@ func hintOf(b []byte) Hint {
 	if len(b) >= len("1MAR25") && isLetter(b[3]) && namedMonthShortYear.Match(b) {
 		return LooksShortYear
 	}
+	if isLetter(b[len(b)-1]) && bytes.IndexByte(b, ':') > 0 && zonedTime.Match(b) {
+		return LooksZoned
+	}
 	return hintOfShape(b)
 }
+
+// zonedTime matches 1/17/2025 14:00 EST. Such abbreviations name different zones in different countries.
+var zonedTime = regexp.MustCompile(`^\d+[-./ ]\w+[-./ ]\d+,? \d\d?:\d\d[\d:.]*( ?[AP]M)? ([A-Z]{3,5}|[A-Z]T|\w+/\w+)$`)
 
 // namedMonthShortYear matches the default dates of Oracle, Excel and SAS: 13-MAR-25, 13MAR25.
 var namedMonthShortYear = regexp.MustCompile(
@@ -100,7 +107,8 @@ func hintOfShape(b []byte) Hint {
 		return LooksDate
 	case "9,9", "-9,9":
 		return LooksComma
-	case "9,9.9", "-9,9.9", "9,9,9", "9,9,9.9", "9.9,9", "9.9.9,9", "9 9", "9 9,9", "9 9.9", "9'9", "9'9.9":
+	case "9,9.9", "-9,9.9", "9,9,9", "9,9,9.9", "9.9,9", "9.9.9,9", "9 9", "9 9,9", "9 9.9", "9'9", "9'9.9",
+		">9,9,9", ">9.9.9":
 		return LooksGrouped
 	case ">9", "<9", ">9.9", "<9.9", ">=9", "<=9", "> 9", "< 9", "<9,9", ">9,9", ">= 9", "<= 9", "~9", "±9":
 		return LooksMark

@@ -104,9 +104,16 @@ func (n *Inference) observe(ch *csvscan.Chunk, rows []rowRef, field int) {
 		case len(cell) == 0 || n.rules.isNull(cell):
 			e.nulls++
 		default:
-			e.add(n.lookup(&k, n.caches[field], ch.Data, cells[i]), cell, ch.Records[rows[i].record].Line)
+			info := n.lookup(&k, n.caches[field], ch.Data, cells[i])
+			e.Bare = e.Bare || info.classes.has(classNumber) && !n.inQuotes(ch.Data, cells[i])
+			e.add(info, cell, ch.Records[rows[i].record].Line)
 		}
 	}
+}
+
+// inQuotes also recognizes a string of JSON, whose field lies between its quotes without being marked.
+func (n *Inference) inQuotes(data []byte, f csvscan.Field) bool {
+	return f.Quoted() || n.rules.Typed && f.Start > 0 && data[f.Start-1] == '"'
 }
 
 func (n *Inference) countNulls(ch *csvscan.Chunk, cells []csvscan.Field) (nulls int64) {
@@ -163,15 +170,21 @@ func (e *Evidence) add(info cellInfo, cell []byte, line int64) {
 		e.PowerWhole = max(e.PowerWhole, int(info.digits.whole))
 		e.Places |= placeBit(int(info.digits.scale))
 	case set.has(classNumber):
+		if scale := int(info.digits.scale); scale > maxWidenedScale && !e.Precise {
+			e.Precise = exceedsDouble(cell, e.Places&placeBit(scale) == 0)
+		}
 		e.Places |= placeBit(int(info.digits.scale))
+		e.padded = e.padded || info.digits.scale > 1 && cell[len(cell)-1] == '0'
 		e.Whole = max(e.Whole, int(info.digits.whole))
 		if scale := &e.Scale[set>>traitComma&1]; int(info.digits.scale) > *scale {
 			*scale = int(info.digits.scale)
-			e.smallFloat = *scale >= floatScale && isSmallFloat(cell)
 			e.setExample(cell, line)
 		}
 	case set.has(classLocalDate):
 		e.addDate(info.date, Occurrence{1, line})
+		e.sampleDate(info.date, cell, line)
+	case set.has(traitMisspelt):
+		e.sampleShortDate(cell)
 	case set == 0:
 		e.nulls++
 	case set.has(classIdentifier) && e.Identifiers != several:
@@ -183,8 +196,13 @@ func (e *Evidence) add(info cellInfo, cell []byte, line int64) {
 
 func (e *Evidence) addFirst(c class, cell []byte, line int64) {
 	e.Classes[c].Line = line
-	if c == classWord {
+	switch c {
+	case classWord:
 		e.Hint = hintOf(trim(cell))
+	case traitPointOrGroup, traitCommaOrGroup:
+		e.TwoWay.merge(Sample{string(trim(cell)), line}, 0)
+	case traitComma, traitPointGroupsOnly:
+		e.Witness.merge(Sample{string(trim(cell)), line}, 0)
 	}
 
 	// Only the first text widens the type; another kind of text does not.

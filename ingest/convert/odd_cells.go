@@ -17,11 +17,8 @@ type oddCells struct {
 	misspelt int64  // those that are probably values in a notation that was not understood: 5 mg, 01/01/25
 	noun     string // "number" or "date"
 
-	// Stray points among decimal commas pass for values in the ratios, since Evidence may have counted only some.
-	uncounted int64
+	strays int64 // those in another notation, if they are only a few
 }
-
-func (o *oddCells) counted() int64 { return o.Count - o.uncounted }
 
 // wordsPerValue is the most words that a column of results may have for each number.
 const wordsPerValue = 19
@@ -36,7 +33,7 @@ func (e *Evidence) holdsResults() bool { return e.has(traitCensored) || e.has(tr
 // Markers of a missing result do not count. Integers beside many other words are probably names, as of wards.
 func (d *decider) staysTyped(odd oddCells) bool {
 	e := &d.e
-	others := odd.counted() - e.count(classMissing)
+	others := odd.Count - e.count(classMissing)
 	measured := (e.holdsResults() || e.hasFractions()) && isException(odd.misspelt, odd.values)
 	fits := isException(others, odd.values) || measured && others <= odd.values*wordsPerValue
 	if !d.isNew() || odd.Count == 0 || fits && d.target.Text != Unavailable {
@@ -49,9 +46,10 @@ func (d *decider) staysTyped(odd oddCells) bool {
 // mostlyUnreadable reports whether most cells are misspelt values, or nearly all are unknown words.
 func (d *decider) mostlyUnreadable(odd oddCells) bool {
 	e := &d.e
-	words := odd.counted() - odd.misspelt - e.count(classMissing)
+	words := odd.Count - odd.misspelt - e.count(classMissing)
 	known := min(words, e.count(traitResult))
-	return odd.misspelt > odd.values || !d.target.Excerpt && words-known > (odd.values+known)*wordsPerValue
+	saysNothing := d.target.Excerpt || words == 1 && (d.target.Text == Present || d.target.Type.Scale > 0)
+	return odd.misspelt > odd.values || !saysNothing && words-known > (odd.values+known)*wordsPerValue
 }
 
 // keepOddCells stores odd cells as NULL with their text in a companion column. Rejecting them would drop the rest of
@@ -67,8 +65,17 @@ func (d *decider) keepOddCells(odd oddCells) {
 		return
 	}
 
+	if t.Guarded && odd.strays > 0 {
+		d.out.Form.RejectStrays = true
+		d.warn("cells", "strays", 0, "has %s in another notation than the rest; correct the rejected %s with amends=",
+			plural.Count(odd.strays, odd.noun), plural.Pick(odd.strays, "record", "records"))
+		d.weigh(Serious)
+		odd.Count -= odd.strays
+		odd.misspelt -= odd.strays
+	}
+
 	wasClean := t.Guarded && !d.isNew() && t.Comparator != Present && !t.Prior.NullWords
-	expected := !wasClean || odd.counted() > odd.misspelt
+	expected := !wasClean || odd.Count > odd.misspelt
 	d.out.Form.KeepText = t.Text == Present || t.Text == Addable && odd.Count > 0 && expected
 	if !d.out.Form.KeepText || odd.Count == 0 {
 		return
@@ -81,6 +88,15 @@ func (d *decider) keepOddCells(odd oddCells) {
 	d.warn("cells", "kept", odd.Line,
 		"has %s without a %s (%s; first in line %d): stored as NULL, with the original text in column %q",
 		plural.Count(odd.Count, "cell"), odd.noun, strings.Join(list, ", "), odd.Line, t.Name+string(TextRole))
+	switch {
+	case odd.misspelt == 0:
+		d.routineIfExisting()
+	case d.rules.NoThousands && (d.e.Hint == LooksGrouped || d.e.Hint == LooksComma):
+		d.out.Notes[len(d.out.Notes)-1].Why += "; if these are numbers with thousands marks, declare thousands="
+		d.weigh(Serious)
+	case !d.isNew(): // worded otherwise, so that the source's usual words do not excuse it
+		d.out.Notes[len(d.out.Notes)-1].Why += ", although some resemble values"
+	}
 }
 
 func (d *decider) mixed(noun string, values int64, odd Occurrence) {
@@ -107,6 +123,9 @@ func (d *decider) acceptNullWords() {
 	d.out.Form.NullWords = true
 	_, list := d.e.listMarkers(0, firstMissingMarker)
 	d.warn("cells", "null", words.Line, "has %s (first in line %d), read as NULL", strings.Join(list, ", "), words.Line)
+	if !d.out.Form.Placeholders {
+		d.weigh(Routine)
+	}
 }
 
 // listMarkers describes the occurrences of markers[from:to].

@@ -71,6 +71,10 @@ type Form struct {
 	Unwrap      bool // ="00123" and '00123 mean 00123
 	Comparator  bool // <0.5 is stored as 0.5, with the sign in a companion column
 	KeepText    bool // other non-values are stored as NULL, with the text in a companion column
+
+	RejectStrays bool // a number or date in another notation is rejected, even with KeepText
+	Placeholders bool // the column has no type yet, and every cell is NULL
+	Signs        bool // it is a comparator that the file fills
 }
 
 // IsZero reports whether the file's rules suffice.

@@ -36,6 +36,8 @@ const (
 	HasTime
 	SkippedTime
 	ShortYear
+	NotSign
+	OtherNotation
 
 	storeNull // not an error: the cell is NULL
 )
@@ -70,10 +72,12 @@ var reasonText = [...]string{
 	IsCode:      "is a code: a number would lose its leading zero or plus sign; change the column's type to VARCHAR",
 	Truncated: "looks like an identifier that a spreadsheet cut to a few digits and an exponent; export the " +
 		"column again as text",
-	HasTime:     "is not a date: it has a time of day",
-	SkippedTime: "names a time that the zone given by tz= skips when its clocks change",
-	ShortYear:   "is a date with a two-digit year: declare date_format with %y, for example %d/%m/%y",
-	NotNullWord: "is a word that often stands for NULL: declare null= if it does",
+	HasTime:       "is not a date: it has a time of day",
+	SkippedTime:   "names a time that the zone given by tz= skips when its clocks change",
+	ShortYear:     "is a date with a two-digit year: declare date_format with %y, for example %d/%m/%y",
+	NotNullWord:   "is a word that often stands for NULL: declare null= if it does",
+	NotSign:       "is not a comparison sign: write <, <=, >, >=, = or nothing",
+	OtherNotation: "is written in another notation than the rest of its column",
 }
 
 // String returns a phrase that follows "the cell", or a full sentence for a malformed record.

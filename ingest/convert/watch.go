@@ -26,13 +26,15 @@ type summary struct {
 	present      classSet
 	whole, scale int
 	places       uint64
+	precise      bool
 	sieve        sieve
 
 	// plain is classNumber, classISODate or classBoolean if the field holds only that class in its usual notation, and
 	// otherwise classWord.
 	plain             class
 	point             byte
-	proven, ambiguous bool // point occurs as in 1.5, and as in 1.234
+	proven, ambiguous bool     // point occurs as in 1.5, and as in 1.234
+	tallying          classSet // the traits whose cells are still counted one by one
 }
 
 // NewWatch returns a watch that feeds an inference.
@@ -81,6 +83,7 @@ func (n *Inference) summarize(field int) summary {
 		whole:   e.Whole,
 		scale:   e.Scale[0],
 		places:  e.Places,
+		precise: e.Precise,
 		sieve:   n.sieveOf(field),
 		plain:   classWord,
 		point:   rules.point(),
@@ -91,11 +94,17 @@ func (n *Inference) summarize(field int) summary {
 		s.scale = e.Scale[1]
 	}
 	s.proven, s.ambiguous = e.has(proven), e.has(ambiguous)
+	if rules.Point == 0 && e.count(traitPoint) < exactTally {
+		for _, c := range [...]class{traitInteger, traitPoint, traitPointOrGroup} {
+			s.tallying.addIf(c, e.has(c) && e.count(c) < exactTally)
+		}
+	}
 
 	const magnitude = 1<<traitInteger | 1<<traitNegative | 1<<traitBeyondInt64 | 1<<traitBeyondDouble |
 		1<<traitFraction
 	switch date, stamp := rules.formats(field); {
 	case date != nil || stamp != nil: // a pattern may match plain digits
+	case s.tallying != 0:
 	case s.present&^(magnitude|1<<proven|1<<ambiguous) == 1<<classNumber:
 		s.plain = classNumber
 	case s.present&^(1<<traitTime) == 1<<classISODate:
@@ -143,9 +152,11 @@ func (s *summary) coversShape(number shape) bool {
 	case whole > exactDigits && (scale > 0 || !s.present.has(traitBeyondDouble)):
 		return false
 	case scale == 0:
-		return s.present.has(traitInteger)
+		return s.present.has(traitInteger) && !s.tallying.has(traitInteger)
 	case scale == 3 && whole <= 3 && !zero:
-		return s.ambiguous
+		return s.ambiguous && !s.tallying.has(traitPointOrGroup)
+	case s.tallying.has(traitPoint), !zero && scale > maxWidenedScale && whole+scale > doubleDigits && !s.precise:
+		return false
 	}
 	return s.proven && scale <= s.scale && s.places&placeBit(scale) != 0
 }
@@ -156,7 +167,7 @@ func (c *Converter) beginWatch() {
 	for j, field := range c.plan.Fields {
 		r := &c.readers[j]
 		r.summary = nil
-		if published == nil || field < 0 {
+		if published == nil || field < 0 || r.form.Placeholders {
 			continue
 		}
 

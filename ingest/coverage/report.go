@@ -177,7 +177,7 @@ func totalsBySlot(snap *catalog.Snapshot, table uint32) map[slotName]*slotTotals
 			f.live = append(f.live, d.ID)
 			f.rows += d.Accepted
 			f.rejected += d.Rejected - snap.Amended(d)
-			f.unusual = f.unusual || IsUnusual(d)
+			f.unusual = f.unusual || isUnusual(snap, d)
 		case !d.Superseded.IsZero() && !rewritten(snap, d):
 			f.superseded++
 		}
@@ -195,9 +195,13 @@ func totalsBySlot(snap *catalog.Snapshot, table uint32) map[slotName]*slotTotals
 // delivery's files, so a report learns of the breach without opening a receipt, and nodes of any release keep the mark.
 const BreachFile = "breaches.json"
 
-// IsUnusual reports whether a delivery breached its table's checks.
-func IsUnusual(d *catalog.Delivery) bool {
-	return slices.ContainsFunc(d.Files, func(f catalog.File) bool { return f.Name == BreachFile })
+// isUnusual reports whether a delivery breached its table's checks, and no steward has marked that as seen.
+func isUnusual(snap *catalog.Snapshot, d *catalog.Delivery) bool {
+	if !slices.ContainsFunc(d.Files, func(f catalog.File) bool { return f.Name == BreachFile }) {
+		return false
+	}
+	_, seen := snap.Document(catalog.SeenKind, d.Table, d.ID.String())
+	return !seen
 }
 
 // rewritten reports whether a delivery was superseded by a statement rather than by a file.

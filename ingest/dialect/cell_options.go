@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -30,12 +31,31 @@ func (o *Options) applyCellOptions(d *Dialect) error {
 	if !slices.Contains([]string{"", quotedNullNone, quotedNullWords, quotedNullAll}, o.QuotedNull) {
 		return BadOption("quoted_null", o.QuotedNull, "none, words or all")
 	}
+	if o.Decimals != "" && !decimalsList.MatchString(o.Decimals) {
+		return BadOption("decimals", o.Decimals, "column:. or column:, and | between several")
+	}
+	d.Decimals = cmp.Or(o.Decimals, d.Decimals)
 	d.TimeZone = cmp.Or(o.TimeZone, d.TimeZone)
 	d.DateFormats = cmp.Or(o.DateFormats, d.DateFormats)
 	d.QuotedNull = cmp.Or(o.QuotedNull, d.QuotedNull)
 	_, err := parseDateFormats(o.DateFormats)
 	return cmp.Or(err, applyChoice("subseconds", o.Subseconds, "refuse", "cut", &d.CutSubseconds),
 		applyChoice("odd_cells", o.OddCells, "check", "keep", &d.KeepOddCells))
+}
+
+var decimalsList = regexp.MustCompile(`^[^|]+:[.,](\|[^|]+:[.,])*$`)
+
+// DeclaredPoint returns the decimal separator that decimals= gives to a field, or 0.
+func (f *File) DeclaredPoint(field int) byte {
+	if f.Dialect.Decimals == "" || f.container.Sheet { // whose numbers are all rendered with one separator
+		return 0
+	}
+	for item := range strings.SplitSeq(f.Dialect.Decimals, "|") {
+		if SameName(item[:len(item)-len(":.")], f.Names[field]) {
+			return item[len(item)-1]
+		}
+	}
+	return 0
 }
 
 type columnFormat struct {
@@ -108,6 +128,7 @@ func (f *File) addCellRules(r *convert.Rules) (err error) {
 // detectCellOptions completes the dialect of an opened file.
 func (f *File) detectCellOptions(cfg *Config) {
 	o, table := &cfg.Options, cfg.Table
+	f.addUsualFormats()
 
 	// Not in Apply, whose result must keep the digests of stored deliveries.
 	f.Dialect.NoThousands = strings.EqualFold(o.Thousands, "none")

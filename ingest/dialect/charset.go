@@ -58,6 +58,10 @@ func (f *File) pickCharset(head []byte, whole bool, declared string) (source.Cha
 		bytes.HasPrefix(head, []byte("\ufeff")) {
 		return "", nil
 	}
+	if usual := f.usualCharset(head); usual != "" {
+		f.charsetDeclared = true
+		return usual, nil
+	}
 	if err := source.CheckCodePage(head); err != nil || !source.LooksWindows1252(head) {
 		return "", err
 	}

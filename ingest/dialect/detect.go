@@ -26,6 +26,7 @@ const certain = 1.0
 type Report struct {
 	Evidence []Evidence
 	Warnings []string
+	Repairs  []string // those of the Warnings of Normalizer.Findings that leave no doubt about rows
 }
 
 func (r *Report) explain(what, value string, confidence float64, line int64, why string, args ...any) {

@@ -18,6 +18,7 @@ type Dialect struct {
 	DateFormat      string   `json:"date_format,omitempty"`
 	TimestampFormat string   `json:"timestamp_format,omitempty"`
 	DateFormats     string   `json:"date_formats,omitempty"`
+	Decimals        string   `json:"decimals,omitempty"`
 	TimeZone        string   `json:"tz,omitempty"`
 	QuotedNull      string   `json:"quoted_null,omitempty"`
 	NoThousands     bool     `json:"no_thousands,omitempty"`

@@ -60,6 +60,7 @@ type File struct {
 	table  *schema.Table // the destination, or nil
 
 	container Container
+	usual     Usual
 	paths     []jsonscan.Path // of the mapping
 	documents map[string]bool // JSON keys under which an earlier pass found nested values
 	guarded   bool            // formulas may have an apostrophe

@@ -2,6 +2,7 @@ package dialect
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/assaydb/assay/ingest/csvscan"
 	"github.com/assaydb/assay/storage/plural"
@@ -56,6 +57,9 @@ func (n *Normalizer) Findings() (r Report) {
 	if seen.unlabeledTotal > 0 {
 		r.decide("trailer", "0", seen.unlabeledTotal+n.baseLine, "trailer=1",
 			"the last record was loaded, although it has only numbers and may hold totals")
+	}
+	if seen.joined.Count == 0 && seen.unlabeledTotal == 0 {
+		r.Repairs = slices.Clone(r.Warnings)
 	}
 	r.Warnings = n.appendNote(r.Warnings, seen.summaries, "loaded %s resembling a total or a note, which may distort "+
 		"sums; remove such lines, or declare trailer= if they end the file")

@@ -36,6 +36,7 @@ func (f *File) rename(names []string) []string {
 	}
 
 	out := slices.Clone(names)
+	numbered := NumberedHeadings(names)
 	for i, name := range names {
 		if name == "" {
 			name = fmt.Sprintf("col_%d", i+1)
@@ -43,6 +44,9 @@ func (f *File) rename(names []string) []string {
 		to, ok := byName[strings.ToLower(cleanName(name))]
 		if exact, named := f.mapping[name]; named { // long paths may differ only beyond the length of a name
 			to = exact
+		}
+		if own, named := byName[strings.ToLower(numbered[i])]; named {
+			to, ok = own, true
 		}
 		switch {
 		case !ok:
@@ -54,6 +58,22 @@ func (f *File) rename(names []string) []string {
 		}
 	}
 	return out
+}
+
+// NumberedHeadings returns the names by which a mapping tells repeated headings apart: Unit#1, Unit#2.
+func NumberedHeadings(headings []string) []string {
+	seen, out := map[string]int{}, make([]string, len(headings))
+	for i, heading := range headings {
+		name := cleanName(heading)
+		seen[strings.ToLower(name)]++
+		out[i] = name + "#" + strconv.Itoa(seen[strings.ToLower(name)])
+	}
+	return out
+}
+
+// IsMappedByNumber reports whether the mapping names one of the NumberedHeadings.
+func (f *File) IsMappedByNumber(numbered string) bool {
+	return (&Config{Rename: f.mapping}).knows(numbered)
 }
 
 func (f *File) ignore(i, width int) {

@@ -67,7 +67,7 @@ func (f *File) isNested(field int) bool {
 
 // NeedsReexamination reports whether a first pass over JSON Lines saw cells otherwise than the later ones will.
 func (f *File) NeedsReexamination() bool {
-	return f.json != nil && (f.Dialect.DateFormats != "" || f.json.AcceptedStrays())
+	return f.json != nil && (f.Dialect.DateFormats != "" || len(f.usual.DateFormats) > 0 || f.json.AcceptedStrays())
 }
 
 // ignoreFlattened leaves out the keys that the mapping takes paths from, unless they are wanted whole too. It returns

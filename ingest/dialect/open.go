@@ -21,6 +21,7 @@ type Config struct {
 	Verbatim    bool               // types=text: a quoted cell is NULL only if an option says so
 	Corrections bool               // the file holds corrected rejects, so ErrorColumn may precede its fields
 	Container   Container
+	Usual       Usual
 
 	// OnePassDir is set if a CSV file cannot be read again in a BetterCharset. The File then changes its charset on the
 	// way, for which it may need a temporary file in this directory; see AdoptLateCharset.
@@ -52,7 +53,7 @@ func (c Config) Pinned(earlier *File) Config {
 func Open(input *source.ReadAhead, cfg Config) (*File, error) {
 	f := &File{
 		Limits: cfg.Limits.WithDefaults(), Corrections: cfg.Corrections, mapping: cfg.Rename, input: input,
-		table: cfg.Table, container: cfg.Container, documents: cfg.documents,
+		table: cfg.Table, container: cfg.Container, documents: cfg.documents, usual: cfg.Usual,
 	}
 	f.charsetDeclared = cfg.Options.Charset != ""
 

@@ -2,6 +2,7 @@ package dialect
 
 import (
 	"cmp"
+	"maps"
 	"strconv"
 	"strings"
 
@@ -43,6 +44,7 @@ type Options struct {
 	QuotedNull      string // none, words or all
 	Decimal         string // "." or ","; applies to every column
 	Thousands       string // "," "." "'" "_" "space" or "none"
+	Decimals        string // per column: ph:.|weight:,
 }
 
 // ParseOptions collects the options from upload parameters, without validating them.
@@ -205,6 +207,7 @@ func (o *Options) fields() map[string]*string {
 		"date_format":      &o.DateFormat,
 		"timestamp_format": &o.TimestampFormat,
 		"decimal":          &o.Decimal,
+		"decimals":         &o.Decimals,
 		"thousands":        &o.Thousands,
 		"date_formats":     &o.DateFormats,
 		"tz":               &o.TimeZone,
@@ -216,6 +219,16 @@ func (o *Options) fields() map[string]*string {
 		"subseconds":       &o.Subseconds,
 		"odd_cells":        &o.OddCells,
 	}
+}
+
+// Parameters is the inverse of ParseOptions.
+func (o *Options) Parameters() map[string]string {
+	all := map[string]string{"null": strings.Join(o.Null, ",")}
+	for name, field := range o.fields() {
+		all[name] = *field
+	}
+	maps.DeleteFunc(all, func(_, value string) bool { return value == "" })
+	return all
 }
 
 // FillFrom copies the options that o leaves undeclared from defaults.

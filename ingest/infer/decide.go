@@ -10,11 +10,13 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// Prior is what a source's previous delivery showed about a column.
+// Prior is what is known of a source about a column.
 type Prior struct {
 	Form    convert.Form
 	Signed  bool // it had negative values
 	Untyped bool // it was text for lack of values
+
+	Unconfirmed bool // see convert.Target
 }
 
 // History describes the values of a table that are live or that a revert could restore.
@@ -44,7 +46,7 @@ type typing struct {
 
 // targets describes the destination of each field.
 func (y *typing) targets(t *Target) []convert.Target {
-	targets := y.evidence.targets(schema.TypeVarchar) // ignored fields get no notes, but still vote
+	targets := y.evidence.targets(schema.TypeVarchar) // ignored fields count as text
 	availability := t.availability(y.def)
 	var priors map[string]Prior
 	if y.history != nil {
@@ -61,6 +63,8 @@ func (y *typing) targets(t *Target) []convert.Target {
 			Name: c.Name, Prior: priors[c.Name].Form, Signed: priors[c.Name].Signed, Numeric: stated.IsNumeric(),
 			Guarded: !y.evidence.file.Dialect.KeepOddCells, Excerpt: y.evidence.file.Corrections,
 			Comparator: availability(c.Name, convert.ComparatorRole), Text: availability(c.Name, convert.TextRole),
+			Point: y.evidence.file.DeclaredPoint(field), Unconfirmed: priors[c.Name].Unconfirmed,
+			Open: y.def.Inferred && y.widenable(c) && c.Type == schema.TypeVarchar && !isCompanion(y.def, c),
 		}
 		if i < y.existing && !y.retypable(c) {
 			targets[field].Type, targets[field].Declared = c.Type, !y.def.Inferred
@@ -97,6 +101,7 @@ func (y *typing) apply(t *Target) error {
 	t.Partial = slices.ContainsFunc(decisions, func(d convert.Decision) bool { return d.Partial })
 	t.Streamable = !y.evidence.headOnly || y.evidence.inference.ProvesDefaults(targets, decisions)
 	t.Forms = make([]convert.Form, len(t.Fields))
+	t.Proven = map[string]convert.Form{}
 	t.evidence = make([][]dialect.Evidence, len(t.Fields))
 
 	for i, field := range t.Fields {
@@ -124,6 +129,18 @@ func (y *typing) apply(t *Target) error {
 		t.Forms[i] = d.Form
 		t.evidence[i], warnings = Explain(column.Name, d)
 		t.Warnings = append(t.Warnings, warnings...)
+		for _, n := range d.Notes {
+			t.Weigh(n.Weight, describeNote(column.Name, n))
+		}
+		t.Proven[column.Name] = d.Proven
+		if d.Question != nil {
+			t.Questions = append(t.Questions, Question{d.Question, column.Name, targets[field].Type == schema.Type{}})
+			t.Streamable = false
+		}
+	}
+	for i, c := range y.def.Columns {
+		base, role := y.def.Base(c)
+		t.Forms[i].Signs = t.Fields[i] >= 0 && base >= 0 && role == convert.ComparatorRole
 	}
 	t.addCompanions(y.def)
 	return nil
@@ -137,7 +154,7 @@ func Explain(column string, d *convert.Decision) (evidence []dialect.Evidence, w
 			Value:      n.Value,
 			Confidence: 1,
 			Line:       n.Line,
-			Why:        fmt.Sprintf("column %q %s", column, n.Why),
+			Why:        describeNote(column, n),
 		}
 		if n.Assumed {
 			e.Confidence = 0.8
@@ -150,4 +167,8 @@ func Explain(column string, d *convert.Decision) (evidence []dialect.Evidence, w
 		evidence = append(evidence, e)
 	}
 	return evidence, warnings
+}
+
+func describeNote(column string, n convert.Note) string {
+	return fmt.Sprintf("column %q %s", column, n.Why)
 }

@@ -38,23 +38,10 @@ func (e *Evidence) Columns() []convert.Decision {
 // Spellings tells how each field writes its numbers or dates.
 func (e *Evidence) Spellings() []convert.Spelling { return e.inference.Spellings() }
 
-// SmallFloats lists the fields that will probably turn out to be DOUBLE; see convert.Inference.SmallFloats.
-func (e *Evidence) SmallFloats() []int { return e.inference.SmallFloats() }
-
-// AssumingDoubles returns the evidence as it will be once the listed fields have had an exponent. It serves guesses.
-func (e *Evidence) AssumingDoubles(fields []int) *Evidence {
-	if len(fields) == 0 {
-		return e
-	}
-	out := *e
-	out.inference = e.inference.WithExponents(fields)
-	return &out
-}
-
 func (e *Evidence) targets(t schema.Type) []convert.Target {
 	targets := make([]convert.Target, len(e.file.Names))
 	for field, name := range e.file.Names {
-		targets[field] = convert.Target{Name: name, Type: t}
+		targets[field] = convert.Target{Name: name, Type: t, Point: e.file.DeclaredPoint(field)}
 	}
 	return targets
 }
@@ -65,6 +52,8 @@ func (e *Evidence) applySchema(field int, d *convert.Decision) {
 	note := convert.Note{What: "type", Value: typ.String(), Warn: true}
 	switch {
 	case !stated:
+		return
+	case d.Values == 0 && typ.Kind == schema.Int32: // how Parquet stores the type Null, which says nothing
 		return
 	case e.file.HasSchema():
 		d.Notes = nil
@@ -79,6 +68,7 @@ func (e *Evidence) applySchema(field int, d *convert.Decision) {
 		d.Notes = []convert.Note{note}
 	}
 	d.Type, d.Form = typ, convert.Form{}
+	d.Proven, d.Question = convert.Form{}, nil
 }
 
 // Partial is the evidence from part of a file, as sent between nodes. Merging all parts gives the same types as

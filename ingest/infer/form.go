@@ -18,6 +18,10 @@ type ColumnForm struct {
 	Unwrap      bool `json:"unwrap,omitempty"`
 	Comparator  bool `json:"comparator,omitempty"`
 	KeepText    bool `json:"keep_text,omitempty"`
+
+	RejectStrays bool `json:"reject_strays,omitempty"`
+	Placeholders bool `json:"placeholders,omitempty"`
+	Signs        bool `json:"signs,omitempty"`
 }
 
 // DescribeForm converts a form to its JSON representation. It returns nil if the file-wide rules applied.
@@ -27,11 +31,14 @@ func DescribeForm(f convert.Form) *ColumnForm {
 	}
 
 	out := &ColumnForm{
-		RejectCodes: f.RejectCodes,
-		NullWords:   f.NullWords,
-		Unwrap:      f.Unwrap,
-		Comparator:  f.Comparator,
-		KeepText:    f.KeepText,
+		RejectCodes:  f.RejectCodes,
+		NullWords:    f.NullWords,
+		Unwrap:       f.Unwrap,
+		Comparator:   f.Comparator,
+		KeepText:     f.KeepText,
+		RejectStrays: f.RejectStrays,
+		Placeholders: f.Placeholders,
+		Signs:        f.Signs,
 	}
 	if f.Point != 0 {
 		out.Decimal = string(rune(f.Point))
@@ -55,11 +62,14 @@ func (c *ColumnForm) Parse() (f convert.Form, err error) {
 		return f, nil
 	}
 	f = convert.Form{
-		RejectCodes: c.RejectCodes,
-		NullWords:   c.NullWords,
-		Unwrap:      c.Unwrap,
-		Comparator:  c.Comparator,
-		KeepText:    c.KeepText,
+		RejectCodes:  c.RejectCodes,
+		NullWords:    c.NullWords,
+		Unwrap:       c.Unwrap,
+		Comparator:   c.Comparator,
+		KeepText:     c.KeepText,
+		RejectStrays: c.RejectStrays,
+		Placeholders: c.Placeholders,
+		Signs:        c.Signs,
 	}
 	if c.Decimal != "" {
 		f.Point = c.Decimal[0]

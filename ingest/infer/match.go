@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/assaydb/assay/ingest/convert"
 	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/plural"
@@ -62,7 +63,7 @@ func (t *Target) match(file *dialect.File) (extra []int, err error) {
 
 	for i, f := range t.Fields {
 		if f < 0 {
-			t.Warnings = append(t.Warnings,
+			t.remark(convert.Unusual,
 				fmt.Sprintf("the file has no column %q: it is NULL in every row", t.Table.Columns[i].Name))
 		}
 	}
@@ -85,7 +86,7 @@ func (t *Target) handleUnknown(file *dialect.File, extra []int) error {
 		list += fmt.Sprintf(" and %d more", more)
 	}
 	if t.Table.EffectivePolicy().Columns == schema.ColumnsIgnore {
-		t.Warnings = append(t.Warnings, fmt.Sprintf(
+		t.remark(convert.Unusual, fmt.Sprintf(
 			"columns that table %q does not have were left out, as its policy says: %s", t.Table.Name, list))
 		return nil
 	}

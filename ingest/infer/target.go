@@ -20,12 +20,31 @@ type Target struct {
 	Fields   []int          // per column: its field, or -1
 	Forms    []convert.Form // per column; nil if no evidence was collected
 	Warnings []string
+
+	Weights   map[string]convert.Weight // of the Warnings; those that it lacks are serious
+	Proven    map[string]convert.Form   // by column; see convert.Decision
+	Questions []Question                // that must be answered before the target is used
 	// Streamable is false if the target rests on the head of a file whose other cells may prove different forms.
 	Streamable bool
 	// Partial is set if the evidence does not suffice. That of Examine always does.
 	Partial bool
 
 	evidence [][]dialect.Evidence // per column, except new companions
+}
+
+// Weigh sets the weight of some remarks.
+func (t *Target) Weigh(w convert.Weight, remarks ...string) {
+	if t.Weights == nil {
+		t.Weights = map[string]convert.Weight{}
+	}
+	for _, text := range remarks {
+		t.Weights[text] = w
+	}
+}
+
+func (t *Target) remark(w convert.Weight, text string) {
+	t.Warnings = append(t.Warnings, text)
+	t.Weigh(w, text)
 }
 
 // Evidence explains the type and form of a column.
@@ -76,6 +95,7 @@ func (t *Target) Plan(file *dialect.File) (*convert.Plan, error) {
 func (t *Target) Equal(other *Target) bool {
 	a, b := *t, *other
 	a.Warnings, a.evidence, a.Streamable = b.Warnings, b.evidence, b.Streamable
+	a.Weights, a.Proven, a.Questions = b.Weights, b.Proven, b.Questions
 	return reflect.DeepEqual(a, b)
 }
 

@@ -39,14 +39,14 @@ func (y *typing) takeFirstType(t *Target, c *schema.Column, field int, d *conver
 	t.Changed = true
 	if d.Type != c.Type {
 		c.Type = d.Type
-		t.Warnings = append(t.Warnings, fmt.Sprintf("column %q had no values so far, and is now %s", c.Name, c.Type))
+		t.remark(convert.Routine, fmt.Sprintf("column %q had no values so far, and is now %s", c.Name, c.Type))
 	}
 }
 
 // adviseRetype warns if a column that was inferred to be text receives numbers or dates.
 func (y *typing) adviseRetype(t *Target, c *schema.Column, d *convert.Decision) {
 	if y.def.Inferred && (d.Natural.IsNumeric() || d.Natural.IsTemporal()) && !isCompanion(y.def, *c) {
-		t.Warnings = append(t.Warnings, fmt.Sprintf("column %q is text, so it sorts and compares by alphabet, but "+
+		t.remark(convert.Unusual, fmt.Sprintf("column %q is text, so it sorts and compares by alphabet, but "+
 			"this file's cells are %s; unless they are codes, run: assay table retype %s %s '%[2]s'",
 			c.Name, d.Natural, naming.ShellQuote(y.def.Name), naming.ShellQuote(c.Name)))
 	}

@@ -33,7 +33,7 @@ func (y *typing) widen(t *Target, i int, d *convert.Decision) {
 		}
 	}
 	if typ != column.Type {
-		t.Warnings = append(t.Warnings,
+		t.remark(convert.Routine,
 			fmt.Sprintf("column %q was widened from %s to %s", column.Name, column.Type, typ))
 		column.Type = typ
 		t.Changed = true

@@ -7,6 +7,7 @@ import (
 
 	"github.com/assaydb/assay/ingest/convert"
 	"github.com/assaydb/assay/ingest/csvscan"
+	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -20,6 +21,8 @@ type Notation struct {
 
 // reading is one way to read a delivery, and its outcome.
 type reading struct {
+	question *convert.Question // set if the cells leave the notation open
+
 	plan     *convert.Plan
 	form     convert.Form // with the notation of the rules
 	warnings []string
@@ -50,6 +53,10 @@ func (p *Plan) choose(ctx context.Context, delivery schema.ID, n Notation) (*rea
 		}
 		if !supported && i < len(candidates)-1 {
 			continue
+		}
+		if q := r.question; q != nil && !q.ShortYears && len(readings) == 0 {
+			return nil, errs.New(errs.Meaning, "mixed-notation", "in delivery %s, the column %s", delivery, q.Why).
+				WithHint("add %s or %s", q.Answers[0].Form, q.Answers[1].Form)
 		}
 		if err := p.tryConversion(ctx, delivery, r); err != nil {
 			return nil, err
@@ -133,6 +140,7 @@ func (p *Plan) decide(
 		Text:       convert.Present,
 	}}, 0)[0]
 	r.setForm(decision.Form, p.AllowCodes)
+	r.question = decision.Question
 
 	supported = p.essence(formOf(rules)) != ""
 	for _, note := range decision.Notes {

@@ -22,14 +22,17 @@ type DateCheck struct {
 	zone    *time.Location
 	columns []dateColumn
 	partial bool // a node of an earlier release converted some rows, and did not count them
+
+	lacksDays bool // or counted them, but not their days
 }
 
 // DateCount summarizes the values of one column. It is sent between nodes.
 type DateCount struct {
-	Dated  int64 `json:"dated"`
-	Inside int64 `json:"inside"`
-	Min    int64 `json:"min"` // Min and Max are maintained only while Inside is 0
-	Max    int64 `json:"max"`
+	Dated  int64  `json:"dated"`
+	Inside int64  `json:"inside"`
+	Min    int64  `json:"min"` // Min and Max are maintained only while Inside is 0
+	Max    int64  `json:"max"`
+	Days   DaySet `json:"days,omitzero"`
 }
 
 type dateColumn struct {
@@ -91,7 +94,7 @@ func (c *DateCheck) Observe(b *batch.Batch) {
 		column, n := &c.columns[i], &c.Counts[i]
 		v := b.Cols[column.index]
 		if n.Inside > 0 && (v.Enc == batch.Flat || v.Enc == batch.Dict) {
-			n.count(v, column.first, uint64(column.end-column.first))
+			n.count(v, column)
 			continue
 		}
 
@@ -104,13 +107,15 @@ func (c *DateCheck) Observe(b *batch.Batch) {
 			n.Min, n.Max = min(n.Min, value), max(n.Max, value)
 			if column.first <= value && value < column.end {
 				n.Inside++
+				n.Days.add(uint64(value-column.first), column.Type.Kind == schema.Timestamp)
 			}
 		}
 	}
 }
 
 // count is the loop that nearly all rows pass, in the load's serial part.
-func (n *DateCount) count(v *batch.Vector, first int64, length uint64) {
+func (n *DateCount) count(v *batch.Vector, column *dateColumn) {
+	first, length, micros := column.first, uint64(column.end-column.first), column.Type.Kind == schema.Timestamp
 	values, valid := v.I, v.Valid
 	var codes []int32
 	if v.Enc == batch.Dict {
@@ -126,8 +131,9 @@ func (n *DateCount) count(v *batch.Vector, first int64, length uint64) {
 			row = int(codes[row])
 		}
 		dated++
-		if uint64(values[row]-first) < length {
+		if offset := uint64(values[row] - first); offset < length {
 			inside++
+			n.Days.add(offset, micros)
 		}
 	}
 	n.Dated += dated
@@ -144,6 +150,10 @@ func (c *DateCheck) Merge(counts []DateCount) {
 		n := &c.Counts[i]
 		n.Dated += other.Dated
 		n.Inside += other.Inside
+		c.lacksDays = c.lacksDays || other.Inside > 0 && other.Days == DaySet{}
+		for word := range n.Days {
+			n.Days[word] |= other.Days[word]
+		}
 		n.Min, n.Max = min(n.Min, other.Min), max(n.Max, other.Max)
 	}
 }

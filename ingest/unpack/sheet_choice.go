@@ -6,8 +6,11 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/assaydb/assay/ingest/calendar"
 	"github.com/assaydb/assay/ingest/infer"
+	"github.com/assaydb/assay/ingest/naming"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/plural"
 	"github.com/assaydb/assay/storage/spreadsheet"
 )
 
@@ -25,6 +28,10 @@ func (w *workbook) choose(ctx context.Context) ([]*spreadsheet.Sheet, error) {
 		return nil, err
 	}
 
+	if usual := w.cfg.UsualSheet; pattern == "" && isGlob(usual) &&
+		slices.ContainsFunc(visible, func(name string) bool { return matches(usual, name) }) {
+		pattern, w.cfg.Sheet = usual, usual
+	}
 	if pattern != "" {
 		names := slices.DeleteFunc(slices.Clone(visible), func(name string) bool { return !matches(pattern, name) })
 		if len(names) == 0 {
@@ -68,14 +75,25 @@ func (w *workbook) noteOthers(read string, visible, hidden []string) {
 	if b := w.body; lists != nil {
 		b.otherSheets = fmt.Sprintf("only sheet %q was read, but there is also data in %s; %s",
 			read, strings.Join(lists, " and "), advice)
-		b.Warnings = append(b.Warnings, b.otherSheets)
+		// Among sheets that are named after months, last time's choice is probably not this time's.
+		if _, dated := naming.FindPeriod(read+" 2000", calendar.Month); read == w.cfg.UsualSheet && !dated {
+			b.Notes = append(b.Notes, b.otherSheets)
+		} else {
+			b.Warnings = append(b.Warnings, b.otherSheets)
+		}
 	}
 }
 
-// defaultSheet returns the first sheet that fits the table, or else the very first.
+// defaultSheet returns the source's usual sheet, or the first that fits the table, or else the very first.
 func (w *workbook) defaultSheet(ctx context.Context, names []string) (*spreadsheet.Sheet, error) {
+	if slices.Contains(names, w.cfg.UsualSheet) {
+		return w.Scan(w.cfg.UsualSheet)
+	}
 	first, err := w.Scan(names[0])
-	if w.cfg.Table == nil || len(names) == 1 || err != nil || w.fits(ctx, first, true) {
+	if w.cfg.Table == nil && err == nil {
+		return first, w.askForSheet(ctx, first, names[1:min(len(names), maxSheets)])
+	}
+	if len(names) == 1 || err != nil || w.fits(ctx, first, true) {
 		return first, err
 	}
 
@@ -86,6 +104,32 @@ func (w *workbook) defaultSheet(ctx context.Context, names []string) (*spreadshe
 		}
 	}
 	return first, ctx.Err()
+}
+
+// askForSheet fails if the first sheet would define a table although a later one, with other headings, has more values.
+func (w *workbook) askForSheet(ctx context.Context, first *spreadsheet.Sheet, others []string) error {
+	headings := func(s *spreadsheet.Sheet) []string {
+		if file, err := w.header(ctx, s); err == nil {
+			return file.Names
+		}
+		return nil
+	}
+	reading := func(s *spreadsheet.Sheet) infer.Reading {
+		return infer.Reading{Option: "sheet", Value: s.Name, Effect: fmt.Sprintf("sheet %q, with %s and %s",
+			s.Name, plural.Count(s.Width(), "column"), plural.Count(s.Values(), "number"))}
+	}
+
+	readings := []infer.Reading{reading(first)}
+	for _, name := range others {
+		s, err := w.Scan(name)
+		if err == nil && s.Values() > first.Values() && !slices.Equal(headings(s), headings(first)) {
+			readings = append(readings, reading(s))
+		}
+	}
+	if len(readings) == 1 {
+		return ctx.Err()
+	}
+	return infer.Ask("several sheets have data, and the first is not the largest", readings...)
 }
 
 // fits reports whether most fields of a sheet have a column, or most columns a field. Only the first sheet may lack a

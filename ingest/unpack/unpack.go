@@ -18,6 +18,7 @@ import (
 // Config configures Open.
 type Config struct {
 	Member, Sheet string // see docs/formats.md
+	UsualSheet    string // the source's, which is read if the workbook has it
 	Encoding      string // the Content-Encoding
 	Limits        source.Limits
 	TempDir       string
@@ -37,6 +38,7 @@ type Body struct {
 	*source.Reader
 	Member, Sheet string // what was read, if the upload is an archive or a workbook
 	Warnings      []string
+	Notes         []string
 	Container     dialect.Container
 
 	decimal, thousands string // of the sheet

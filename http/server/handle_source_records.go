@@ -1,0 +1,100 @@
+package server
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"net/http"
+
+	"github.com/assaydb/assay/http/api"
+	"github.com/assaydb/assay/http/server/gate"
+	"github.com/assaydb/assay/http/server/trail"
+	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/tables"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// sourceRecordHandlers serves the record of how a source writes its files for a table.
+type sourceRecordHandlers struct {
+	catalog Catalog
+	loader  Loader
+}
+
+// sourceRecordResponse is all that a load knows of a source. A PUT takes it back, and reads only the SourceRecord.
+type sourceRecordResponse struct {
+	Table  string `json:"table,omitempty"`
+	Source string `json:"source,omitempty"`
+	ingest.SourceRecord
+	Mapping *ingest.Mapping     `json:"mapping,omitempty"` // a steward's, which comes first
+	Headers []ingest.Remembered `json:"headers,omitempty"`
+	Version string              `json:"version,omitempty"` // if a PUT has it, the record must not have changed since
+}
+
+func (h sourceRecordHandlers) routes() []route {
+	return []route{
+		{
+			method: "GET", path: "/v1/tables/{t}/sources/{source}", handle: h.get,
+			id: "getSourceRecord", tag: "load",
+			summary: "Get how a source writes: its columns, notation and options",
+			rule:    gate.SeesTable, audit: trail.Refusals,
+			request:   noBody(),
+			responses: okJSON[sourceRecordResponse]("the record"),
+		},
+		{
+			method: "PUT", path: "/v1/tables/{t}/sources/{source}", handle: h.put,
+			id: "putSourceRecord", tag: "load",
+			summary: "Replace the notation and options of a source",
+			rule:    gate.SeesTable, audit: trail.Ahead,
+			request:   jsonBody[sourceRecordResponse](),
+			responses: okJSON[sourceRecordResponse]("the record"),
+		},
+	}
+}
+
+func (h sourceRecordHandlers) read(r *http.Request) (_ *schema.Table, v sourceRecordResponse, _ error) {
+	snap, t, err := tableOf(h.catalog, r)
+	if err != nil {
+		return nil, v, err
+	}
+	v.Table, v.Source = t.Name, r.PathValue("source")
+	if err := mayHandleColumns(callerOf(r), t, v.Source); err != nil {
+		return nil, v, err
+	}
+	if v.SourceRecord, err = h.loader.SourceRecord(r.Context(), t, v.Source); err != nil {
+		return nil, v, err
+	}
+	v.Version = fmt.Sprintf("%.8x", sha256.Sum256(api.MustMarshal(v.SourceRecord)))
+	v.Mapping, v.Headers, err = ingest.ColumnsOf(snap, t, v.Source)
+	return t, v, err
+}
+
+func (h sourceRecordHandlers) get(w http.ResponseWriter, r *http.Request) error {
+	_, v, err := h.read(r)
+	if err != nil {
+		return err
+	}
+	return writeJSON(w, http.StatusOK, v)
+}
+
+func (h sourceRecordHandlers) put(w http.ResponseWriter, r *http.Request) error {
+	t, before, err := h.read(r)
+	if err != nil {
+		return err
+	}
+	var next sourceRecordResponse
+	if err := readJSON(r, &next); err != nil {
+		return err
+	}
+	if next.Version != "" && next.Version != before.Version {
+		return catalog.ErrDefinitionChanged("the source's record")
+	}
+
+	doc, err := next.Document(t, before.Source, before.SourceRecord)
+	if err != nil {
+		return err
+	}
+	if err := tables.PutDocument(r.Context(), h.catalog, doc); err != nil {
+		return err
+	}
+	return h.get(w, r)
+}

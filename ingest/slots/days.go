@@ -1,0 +1,43 @@
+package slots
+
+import (
+	"math/bits"
+	"slices"
+	"time"
+
+	"github.com/assaydb/assay/storage/timefmt"
+)
+
+// DaySet has a bit for each day of a period, from its first.
+type DaySet [8]uint64
+
+// add takes the distance from the start of the period, in days or in microseconds.
+func (s *DaySet) add(offset uint64, micros bool) {
+	if micros {
+		offset /= uint64(timefmt.MicrosPerDay)
+	}
+	if word, bit := &s[offset/64%8], uint64(1)<<(offset%64); *word&bit == 0 {
+		*word |= bit
+	}
+}
+
+// Len counts the days.
+func (s DaySet) Len() int { return s.Without(DaySet{}) }
+
+// Without counts the days that another set lacks.
+func (s DaySet) Without(other DaySet) (n int) {
+	for i := range s {
+		n += bits.OnesCount64(s[i] &^ other[i])
+	}
+	return n
+}
+
+// Days returns the days of the period on which a column has rows. gaps is false if that is all, or not known.
+func (c *DateCheck) Days(column string) (_ DaySet, gaps bool) {
+	i := slices.IndexFunc(c.columns, func(d dateColumn) bool { return d.Name == column })
+	if i < 0 || c.partial || c.lacksDays {
+		return DaySet{}, false
+	}
+	days := c.Counts[i].Days
+	return days, days.Len() < int(c.period.End().Sub(c.period.First())/(24*time.Hour))
+}

@@ -1,0 +1,180 @@
+package ingest
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"net/url"
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/assaydb/assay/ingest/convert"
+	"github.com/assaydb/assay/ingest/dialect"
+	"github.com/assaydb/assay/ingest/infer"
+	"github.com/assaydb/assay/ingest/source"
+)
+
+// These lists are never modified.
+var (
+	// recalledOptions apply to a source's later files too. Notation is recorded by column instead.
+	recalledOptions = []string{"tz", "encoding", "null", "quoted_null", "subseconds", "sheet"}
+	// watchedOptions describe one file. If the next lacks one and is read otherwise for that, it gets a warning.
+	watchedOptions = []string{
+		"delimiter", "quote", "escape", "header", "skip", "trailer", "header_rows", "header_join", "row_names", "trim",
+		"filler", "backslashes", "hidden", "merged",
+	}
+)
+
+// memory is what a load knows of its source.
+type memory struct {
+	record     StoredRecord
+	previous   *Receipt          // of the source's latest file, or nil
+	declared   map[string]string // by the request itself
+	notes      []string          // on the options that the request did not have
+	unreadable bool
+}
+
+func checkCharset(name string) error {
+	_, err := source.ParseCharset(name)
+	return err
+}
+
+// recallSource reads the record. Loads without a source may come from anyone, and have none.
+func (ld *load) recallSource(ctx context.Context) {
+	m, snap := &ld.memory, ld.snapshot()
+	m.declared = ld.req.Options.Parameters()
+	table, exists := snap.Table(ld.req.Table)
+	if !exists || ld.req.Source == "" || !ld.req.Amends.IsZero() {
+		return
+	}
+
+	var err error
+	if m.record, m.previous, err = ld.loader.recordOf(ctx, snap, table, ld.req.Source); err != nil {
+		ld.loader.cfg.Logger.Warn("cannot read the source's record", "delivery", ld.id, "error", err)
+		m.unreadable = true
+	}
+}
+
+// applyRecord completes how the file is opened. The content's identity stays that of the request, so that a file which
+// is sent twice is a duplicate whatever the source has declared in between.
+func (ld *load) applyRecord() {
+	m, input := &ld.memory, &ld.input
+	given := input.Options.Parameters()
+	usual := dialect.ParseOptions(func(name string) string {
+		applies := name == "tz" || name == "subseconds" ||
+			(name == "null" || name == "quoted_null") && input.Format != source.Parquet
+		if !applies || given[name] != "" || m.record.Options[name] == "" {
+			return ""
+		}
+		m.notes = append(m.notes, fmt.Sprintf("read with %s=%s, as this source's record says",
+			name, m.record.Options[name]))
+		return m.record.Options[name]
+	})
+	slices.Sort(m.notes)
+	input.Options.FillFrom(&usual)
+
+	input.Usual = dialect.Usual{Charset: m.record.Options["encoding"], DateFormats: map[string]string{}}
+	for column, n := range m.record.Notation {
+		if form, err := n.form(); err == nil && form.Date != nil && !convert.IsInferable(form.Date) {
+			input.Usual.DateFormats[strings.ToLower(column)] = n.DateFormat
+		}
+	}
+}
+
+// priors returns what decides the cells with two readings. Corrections are read like their delivery.
+func (ld *load) priors() map[string]infer.Prior {
+	if ld.amended != nil {
+		priors := priorsOf(ld.amended)
+		for name, n := range ld.amended.notations("") {
+			if p := priors[name]; n.Decimal != "" {
+				p.Form.Point = n.Decimal[0]
+				priors[name] = p
+			}
+		}
+		return priors
+	}
+
+	priors := map[string]infer.Prior{}
+	for name, p := range priorsOf(ld.memory.previous) {
+		p.Form = convert.Form{NullWords: p.Form.NullWords} // its notation may have been a guess
+		priors[name] = p
+	}
+	for name, n := range ld.memory.record.Notation {
+		if form, err := n.form(); err == nil {
+			p := priors[name]
+			form.NullWords = p.Form.NullWords
+			p.Form, p.Unconfirmed = form, n.Basis == basisUnconfirmed
+			priors[name] = p
+		}
+	}
+	return priors
+}
+
+// nextRecord returns the source's record with what this file adds.
+func (c *conversion) nextRecord(r *Receipt) *StoredRecord {
+	m := &c.ld.memory
+	next := &StoredRecord{SourceRecord{map[string]string{}, map[string]Notation{}}, m.record.Edit, m.record.Usual}
+	for _, name := range recalledOptions {
+		next.Options[name] = cmp.Or(m.declared[name], m.record.Options[name])
+	}
+	for _, name := range watchedOptions {
+		next.Options[name] = m.declared[name]
+	}
+	if m.declared["sheet"] != "" { // by name, since a position may shift
+		next.Options["sheet"] = r.Sheet
+	}
+	maps.DeleteFunc(next.Options, func(_, value string) bool { return value == "" })
+
+	maps.Copy(next.Notation, m.record.Notation)
+	for _, column := range r.Columns {
+		n, old := notationFrom(c.target.Proven[column.Name], column.Type, basisProved), next.Notation[column.Name]
+		if n.isEmpty() || !r.showsNotation(column) {
+			continue
+		}
+		if n.Decimal == old.Decimal && n.DateFormat == old.DateFormat && old.Basis != basisUnconfirmed {
+			n.Thousands, n.Basis = cmp.Or(n.Thousands, old.Thousands), old.Basis
+		}
+		usual, recalled := c.ld.input.Usual.DateFormats[strings.ToLower(column.Name)]
+		if r.declares(column) && (!recalled || usual != n.DateFormat) {
+			n.Basis = basisDeclared
+		}
+		next.Notation[column.Name] = n
+	}
+	return next
+}
+
+// remarkOnRecord says which options came from the record, and warns of those that the sender may have forgotten.
+func (c *conversion) remarkOnRecord(r *Receipt) {
+	m := &c.ld.memory
+	r.Notes = append(r.Notes, m.notes...)
+	if m.unreadable && c.ld.heals == nil {
+		r.warn("the source's last receipt could not be read; check that no option, such as tz=, is missing")
+	}
+
+	given := c.ld.input.Options.Parameters()
+	for _, name := range append([]string{"encoding"}, watchedOptions...) {
+		if value := m.record.Options[name]; value != "" && given[name] == "" && r.readWithout(name, value) {
+			r.warn("the source's last file was sent with %s=%s, and this one was read without; if it still applies, "+
+				"send the file again with it", name, value)
+		}
+	}
+}
+
+// readWithout reports whether an option could have changed how a file was read.
+func (r *Receipt) readWithout(name, value string) bool {
+	switch {
+	case name == "encoding":
+		usual, _ := source.ParseCharset(value) // it has loaded a file
+		return r.Dialect.Charset == string(source.Windows1252) && usual != source.Windows1252
+	case r.Dialect.Format != "":
+		return false
+	case name == "trailer":
+		return value != strconv.FormatInt(r.Trailer, 10)
+	}
+	option := dialect.ParseOptions(url.Values{name: {value}}.Get)
+	with, err := option.Apply(r.Dialect)
+	return err != nil || !reflect.DeepEqual(with, r.Dialect)
+}

@@ -113,6 +113,9 @@ export interface Receipt extends Omit<Delivery, "state" | "open"> {
   sheet?: string;
   aside?: { text: string }[];
   warnings: string[];
+  notes?: string[];
+  losses?: unknown[];
+  seen?: { by?: string; at: string };
   comparison?: { period: string; differences: { check: string; before: string; now: string; text: string }[] | null };
   problems?: { column?: string; reason: string; count: number; lines: number[] }[];
   lines_withheld?: boolean;

@@ -24,7 +24,7 @@ export function Findings({ receipt, notes = [] }: { receipt: Receipt; notes?: st
       />
       {receipt.rejected > 0 && <Reasons receipt={receipt} />}
       {receipt.lines_withheld && <Notice tone="info">{t.deliveries.linesWithheld}</Notice>}
-      <TechnicalNotes notes={[...receipt.warnings, ...notes]} />
+      <TechnicalNotes notes={[...receipt.warnings, ...(receipt.notes ?? []), ...notes]} />
     </>
   );
 }
@@ -34,10 +34,8 @@ const Warnings = ({ receipt }: { receipt: Receipt }) =>
 
 /** The warnings of a load and the reasons for its open rejects, for a page that shows the counts itself. */
 export function Remarks({ receipt }: { receipt: Receipt }) {
-  // A correction is meant to be written like its delivery, and cells that were typed over met no spreadsheet.
-  const expected = (warning: string) =>
-    warning.includes("as in this source's previous delivery") ||
-    (!receipt.filename && warning.includes("was not at fault"));
+  // Cells that were typed over met no spreadsheet.
+  const expected = (warning: string) => !receipt.filename && warning.includes("was not at fault");
   const warnings = receipt.warnings.filter((warning) => !receipt.amends || !expected(warning));
   return (
     <>

@@ -16,6 +16,7 @@ import { Corrections } from "./corrections";
 import { Expected } from "./expected";
 import { Remarks } from "./findings";
 import { Decision, Undo } from "./receipt";
+import { HowItWrites } from "./record";
 
 interface Entry {
   delivery: Delivery;
@@ -133,6 +134,7 @@ function Month({ table, slot, entries, source, period, reload }: Story & Pick<Sl
         />
       )}
       {sends && !live.length && <Expected table={table} source={source} period={period} />}
+      {sends && source && <HowItWrites table={table} source={source} />}
     </>
   );
 }

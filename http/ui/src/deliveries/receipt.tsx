@@ -6,6 +6,7 @@ import { useLoad } from "../state/load";
 import { linkTo, route } from "../state/route";
 import { t } from "../text/en";
 import { month } from "../text/months";
+import { sources } from "../text/sources";
 import { Action, Confirm, Input } from "../widgets/form";
 import { Card, Facts, Page } from "../widgets/layout";
 import { Await, Notice, toneOf } from "../widgets/notice";
@@ -55,6 +56,7 @@ function Details({ receipt, reload }: Props) {
         {amends && <a href={linkTo("receipt", { id: amends })}>{t.deliveries.corrects}</a>}
         <Findings receipt={receipt} />
         {state === "held" && can("approve") && <Decision delivery={receipt} reload={reload} />}
+        {state === "live" && <Seen receipt={receipt} reload={reload} />}
       </Card>
       {editable && <Corrections deliveries={open > 0 ? [receipt] : []} onSaved={reload} />}
       <Card title={t.deliveries.forYourRecords}>
@@ -84,6 +86,16 @@ function Details({ receipt, reload }: Props) {
         </div>
       )}
     </>
+  );
+}
+
+function Seen({ receipt: { seen, comparison, losses, delivery_id: id }, reload }: Props) {
+  if (seen) return <p class="muted">{sources.seen(seen.by ?? "", formatTime(seen.at))}</p>;
+  if (!(losses ?? comparison?.differences)?.length || !can("approve")) return null;
+  return (
+    <div class="row no-print">
+      <Action run={() => call("POST", v1`/deliveries/${id}/seen`).then(reload)}>{sources.markSeen}</Action>
+    </div>
   );
 }
 

@@ -22,7 +22,7 @@ export function reasonInWords(reason: string): string {
 
 /** Warnings that only repeat what the page shows. */
 const routine = [
-  "which its cells prove",
+  "in another notation than the rest",
   "rejected and not loaded",
   "of erased people",
   "that another type would hold",

@@ -17,7 +17,7 @@ import { List } from "../widgets/list";
 import { Failure, Notice, Progress } from "../widgets/notice";
 import { checkSplit, commitSplit, type Row, rowsOf, type Split } from "./parts";
 import { FilePreview, readingOptions } from "./preview";
-import { isAboutHeadings, Refusal } from "./refusal";
+import { isAboutHeadings, isQuestion, Refusal } from "./refusal";
 import { HeaderMatching } from "./review";
 import type { StoredUpload } from "./transfer";
 
@@ -104,7 +104,7 @@ export function Batch({ uploads, table, source }: { uploads: StoredUpload[]; tab
   }
 
   const unspent = rows.filter((row) => !row.spent && row.state !== "left out");
-  const mismatch = unspent.find(({ problem }) => problem && isAboutHeadings(problem));
+  const mismatch = unspent.find(({ problem }) => problem && (isAboutHeadings(problem) || isQuestion(problem)));
   const sample = mismatch ?? unspent.find(({ state }) => state === "failed") ?? unspent[0];
   const notRead = shown.current?.flatMap(([, split]) => split.not_read ?? []) ?? [];
   const held = received.filter(({ receipt }) => receipt?.state === "held");

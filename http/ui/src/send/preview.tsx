@@ -41,8 +41,11 @@ export const readingFields: [name: string, label: string, choices?: Choice[]][] 
   ["member", t.send.fileInTheZip],
 ];
 
+/** These have no field: only the answer to a question sets them. */
+const answers = [["decimals"], ["date_formats"]];
+
 export const readingOptions = (): Params =>
-  Object.fromEntries(readingFields.map(([name]) => [name, route.value.params[name]]));
+  Object.fromEntries([...readingFields, ...answers].map(([name]) => [name, route.value.params[name]]));
 
 export function ReadingFields({ values, onChange }: { values: Params; onChange?(changes: Params): void }) {
   return (

@@ -6,6 +6,7 @@ import { useLoad } from "../state/load";
 import { linkWith } from "../state/route";
 import { t } from "../text/en";
 import { batch } from "../text/months";
+import { sources } from "../text/sources";
 import { List } from "../widgets/list";
 import { Await, Notice } from "../widgets/notice";
 
@@ -17,12 +18,14 @@ interface Props {
 }
 
 export const isAboutHeadings = ({ detail }: Problem) => detail.includes("\nproposed mapping:");
+export const isQuestion = ({ code }: Problem) => code === "ambiguous-file";
 
 /** Says why a file cannot be loaded, and offers the ways on. */
 export function Refusal(props: Props) {
   const { code, detail, hint = "", status = 0 } = props.problem;
   const columns = new URLSearchParams(/^proposed URL parameters: (.*)/m.exec(detail)?.[1]).get("columns");
   const better = /^note: the file fits table "(.+?)" as it is/m.exec(detail)?.[1];
+  if (isQuestion(props.problem)) return <Question {...props.problem} />;
   if (code === "several-members") {
     return (
       <Notice tone="warn">
@@ -52,6 +55,27 @@ export function Refusal(props: Props) {
       )}
       {(status >= 429 || !code) && props.retry && <button onClick={props.retry}>{t.widgets.tryAgain}</button>}
       {code !== "too-many-rejects" && <TechnicalNotes notes={[detail, hint]} />}
+    </>
+  );
+}
+
+/** Each line of the refusal has an option, and what it makes of one cell. */
+function Question({ detail }: Problem) {
+  const answers = [...detail.matchAll(/^ {2}(\w+)=(.*?) -> (.*)$/gm)];
+  return (
+    <>
+      <Notice tone="warn">
+        <b>{sources.question}</b>
+        <p>{sentence(detail.split("; nothing was loaded")[0])}</p>
+      </Notice>
+      <div class="row middle">
+        {answers.map(([, option, value, effect]) => (
+          <a class="button" href={linkWith({ [option]: value })}>
+            {effect}
+          </a>
+        ))}
+        <span class="muted">{sources.askedOnce}</span>
+      </div>
     </>
   );
 }

@@ -2,6 +2,7 @@ import { v1 } from "../api/http";
 import type { Version } from "../api/version";
 import { notify } from "../state/toast";
 import { t } from "../text/en";
+import { sources } from "../text/sources";
 import { Checkbox, EditForm, Input, Select, type Values } from "../widgets/form";
 import { Card } from "../widgets/layout";
 
@@ -11,6 +12,7 @@ interface Limits {
   new_codes: boolean;
   ranges: boolean;
   on_breach: string;
+  hold_warnings?: boolean;
 }
 
 export const putSettings = (version: Version<unknown>, body: unknown) =>
@@ -27,6 +29,7 @@ export function Checks({ table }: { table: string }) {
       new_codes: !!v.codes,
       ranges: !!v.ranges,
       on_breach: v.breach,
+      hold_warnings: !!v.warnings || undefined,
     });
 
   return (
@@ -53,6 +56,7 @@ export function Checks({ table }: { table: string }) {
                 ["hold", t.tables.holdForApproval],
               ]}
             />
+            <Checkbox name="warnings" label={sources.holdWarnings} on={!!limits.hold_warnings} />
           </>
         )}
       </EditForm>

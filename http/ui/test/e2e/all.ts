@@ -21,6 +21,7 @@ import "./asking";
 import "./editing";
 import "./attached";
 import "./year";
+import "./sources";
 import "./consortium";
 import "./charts";
 import "./publications";

@@ -1,0 +1,93 @@
+import { useState } from "preact/hooks";
+import { call, read, v1 } from "../api/http";
+import type { Table } from "../api/types";
+import { useLoad } from "../state/load";
+import { notify } from "../state/toast";
+import { t } from "../text/en";
+import { sources as text } from "../text/sources";
+import { type Choice, Form, Input, Select, type Values } from "../widgets/form";
+import { Card } from "../widgets/layout";
+import { Await } from "../widgets/notice";
+
+interface SourceRecord {
+  options?: Record<string, string>;
+  notation?: Record<string, { decimal?: string; date_format?: string; basis?: string }>;
+  version: string;
+}
+
+interface Props {
+  table: Table;
+  source: string;
+}
+
+const optionLabels = {
+  tz: t.send.timeZone,
+  encoding: t.deliveries.encoding,
+  null: t.send.nullWord,
+  sheet: t.send.excelSheet,
+};
+const decimals: Choice[] = [
+  ["", text.unknown],
+  [".", "1.5"],
+  [",", "1,5"],
+];
+const isDate = (type: string) => /^(DATE|TIMESTAMP)/.test(type);
+
+/** What a hospital has declared or its cells have proved, for its clerks and the stewards to see and change. */
+export function HowItWrites(props: Props) {
+  const [open, setOpen] = useState(false);
+  return (
+    <Card title={text.record} actions={!open && <button onClick={() => setOpen(true)}>{text.show}</button>}>
+      {open && <RecordForm {...props} />}
+    </Card>
+  );
+}
+
+function RecordForm({ table, source }: Props) {
+  const path = v1`/tables/${table.name}/sources/${source}`;
+  const record = useLoad(() => read<SourceRecord>(path), [path]);
+  const columns = table.columns.filter(({ type }) => isDate(type) || /INT|DECIMAL|DOUBLE/.test(type));
+
+  async function save(before: SourceRecord, values: Values) {
+    const options = { ...before.options };
+    for (const name of Object.keys(optionLabels)) {
+      if (values[name]) options[name] = values[name];
+      else delete options[name];
+    }
+    const notation: SourceRecord["notation"] = {};
+    for (const { name, type } of columns) {
+      const [member, value] = [isDate(type) ? "date_format" : "decimal", values[`column:${name}`]] as const;
+      const old = before.notation?.[name];
+      if (value) notation[name] = old?.[member] === value ? old : { [member]: value };
+    }
+    await call("PUT", path, { body: { options, notation, version: before.version } });
+    notify(t.tables.saved);
+    record.reload();
+  }
+
+  return (
+    <Await value={record}>
+      {(data) => (
+        <Form verb={t.tables.save} action={(values) => save(data, values)} reload={record.reload}>
+          <p class="muted">{text.recordHelp}</p>
+          <div class="row">
+            {Object.entries(optionLabels).map(([name, label]) => (
+              <Input name={name} label={label} value={data.options?.[name]} />
+            ))}
+          </div>
+          <div class="row">
+            {columns.map(({ name, type }) => {
+              const { decimal = "", date_format, basis } = data.notation?.[name] ?? {};
+              const field = { name: `column:${name}`, label: text.notationOf(name, basis) };
+              return isDate(type) ? (
+                <Input {...field} value={date_format} suggestions={["DD.MM.YYYY", "DD/MM/YYYY", "MM/DD/YYYY"]} />
+              ) : (
+                <Select {...field} value={decimal} choices={decimals} />
+              );
+            })}
+          </div>
+        </Form>
+      )}
+    </Await>
+  );
+}

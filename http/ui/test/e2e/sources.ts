@@ -1,0 +1,51 @@
+import { equal } from "node:assert/strict";
+import { range } from "../../src/lib/lists";
+import { api, PASSWORD, scalar } from "./cluster";
+import { story } from "./person";
+import { MARKUP } from "./watch";
+
+const month = (stray: string) => range(40).reduce((all, i) => `${all}P${i};7.${351 + i}\n`, "patient;ph\n") + stray;
+
+story("a table takes blood gases", null, async () => {
+  await api("POST", "/sql", "CREATE TABLE gases (patient TEXT, ph DECIMAL(9,3))", 1);
+  await api(
+    "POST",
+    "/users",
+    { name: "gasclerk", roles: ["hospital"], attributes: { source: ["Talklinik"] }, password: PASSWORD },
+    1,
+  );
+});
+
+story("a clerk says once what a point means, and changes the hospital's record", "gasclerk", async (p) => {
+  await p.open("send?table=gases&source=Talklinik&period=2025-01");
+  await p.drop("gases.csv", month("P90;7,41\n"));
+  await p.see("Which is right?");
+  await p.inspect("sources-question");
+  await p.click('"7.351" is 7.351, a fraction');
+  await p.click("Load 40 rows");
+  await p.see("For your records");
+
+  await p.open("month?table=gases&source=Talklinik&period=2025-01");
+  await p.click("Show or change");
+  await p.see("ph (declared)");
+  for (const field of await p.page.locator("form input").all()) {
+    await field.fill(MARKUP);
+    await field.fill("");
+  }
+  await p.page.locator("input[name=null]").fill("-9");
+  await p.inspect("sources-record");
+  await p.page.locator("input[name=null]").press("Enter");
+  await p.notified("Saved");
+  await api("PUT", "/tables/gases/load?source=Talklinik&period=2025-02", month("P91;7,42\nP92;-9\n"));
+  equal(await scalar("SELECT COUNT(ph) FROM gases WHERE ph < 8"), 80);
+});
+
+story("a file that replaces many rows is marked as seen", "steward1", async (p) => {
+  const sent = await api("PUT", "/tables/gases/load?source=Talklinik&period=2025-01", "patient;ph\nP1;7.4\n");
+  await p.open(`receipt?id=${(await sent.json()).delivery_id}`);
+  await p.see("This file has 1 row, and replaces 40");
+  await p.click("Mark as seen");
+  await p.see("Marked as seen");
+  await p.inspect("sources-seen");
+  await api("DELETE", "/tables/gases");
+});

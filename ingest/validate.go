@@ -38,6 +38,7 @@ func (c *conversion) validate(ctx context.Context) (*Receipt, error) {
 		return r, nil
 	}
 	if c.ld.heals != nil {
+		c.warnOfHealingByRecord(ctx)
 		if err := c.checkHealing(snap); err != nil || c.ld.heals == nil {
 			return nil, err
 		}

@@ -28,5 +28,6 @@ import "./publications";
 import "./measure";
 import "./dashboards";
 import "./erasures";
+import "./undo";
 import "./operator";
 import "./coverage";

@@ -92,6 +92,9 @@ func (r *Relocation) prepare(ctx context.Context, old writerRecord) (finished bo
 	switch {
 	case err != nil || w.MovingFrom == r.FromURL:
 		return false, err
+	case w.MovingFrom != "":
+		return false, errs.New(errs.Conflict, "mirror-differs", "%s is being filled from %s", r.To, w.MovingFrom).
+			WithHint("pass exactly that URL as --from to go on, or name another target")
 	case old.MovedTo != "" && w.Cluster != movingWriter:
 		if claimed, err := IsClaimed(ctx, r.To); claimed || err != nil {
 			return claimed, err
@@ -129,24 +132,53 @@ func (r *Relocation) copyAll(ctx context.Context, view *catalog.Snapshot) error 
 	if err != nil {
 		return err
 	}
-	sums := map[schema.ID]schema.Digest{}
+	needed := map[schema.ID]fingerprint{}
 	for s := range view.AllSegments() {
-		sums[s.ID] = s.SHA256
+		needed[s.ID] = fingerprint{s.Bytes, s.SHA256}
 	}
 
 	err = forEachParallel(ctx, r.Parallel, maps.Keys(source), func(ctx context.Context, key string) error {
 		id, isSegment := segmentOf(key)
-		if size, copied := target[key]; copied && size == source[key] && (isSegment || isImmutable(key)) {
+		size, copied := target[key]
+		whole := size == source[key] || size > 0 && size == needed[id].bytes // the original may be damaged by now
+		if copied && whole && (isSegment || isImmutable(key)) {
 			return nil
 		}
-		return retry(ctx, func() error { return r.copyObject(ctx, key, sums[id]) })
+		return retry(ctx, func() error { return r.copyObject(ctx, key, needed[id].sum) })
 	})
 	if err != nil {
 		return err
 	}
+	return r.prune(ctx, source, needed)
+}
 
-	// What the cluster has deleted since an earlier run may hold erased people.
-	maps.DeleteFunc(target, func(key string, _ int64) bool { _, stays := source[key]; return stays })
+// fingerprint is what the catalog knows of a segment's contents.
+type fingerprint struct {
+	bytes int64
+	sum   schema.Digest
+}
+
+// prune deletes what the old store no longer has, since that may hold erased people. It spares a segment that the old
+// store has lost, of which an earlier run has made the last copy.
+func (r *Relocation) prune(ctx context.Context, source map[string]int64, needed map[schema.ID]fingerprint) error {
+	target, err := sizesOf(ctx, r.To)
+	if err != nil {
+		return err
+	}
+	neededAt := func(key string) (schema.ID, bool) {
+		id, _ := segmentOf(key)
+		_, ok := needed[id]
+		return id, ok && !strings.HasPrefix(key, damagedPrefix) && !strings.HasPrefix(key, "iceberg/")
+	}
+
+	arrived := map[schema.ID]bool{}
+	for key := range source {
+		if id, ok := neededAt(key); ok && target[key] > 0 {
+			arrived[id] = true
+		}
+		delete(target, key)
+	}
+	maps.DeleteFunc(target, func(key string, _ int64) bool { id, ok := neededAt(key); return ok && !arrived[id] })
 	return forEachParallel(ctx, r.Parallel, maps.Keys(target), r.To.Delete)
 }
 

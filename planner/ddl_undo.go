@@ -131,12 +131,12 @@ func (d *ddlHandler) undoCommand(step undoableStep) (*catalog.Undo, error) {
 		if err := s.guard.CanManage(successor); err != nil {
 			return nil, err
 		}
-		if successor.HasSubject() && step.missedErasure(snap) {
-			return nil, errs.New(errs.Conflict, "no-subject",
-				"the earlier table %q has no subject, so it may hold people who were erased since", t.Name).
-				WithHint("copy its rows into the later one with INSERT and FOR TIMESTAMP AS OF, which leaves them out")
-		}
 		d.warnOfDroppedList(successor)
+	}
+	if step.missedErasure(snap) {
+		return nil, errs.New(errs.Conflict, "no-subject",
+			"the earlier table %q has no subject, so it may hold people who were erased since", t.Name).
+			WithHint("copy its rows into the later one with INSERT and FOR TIMESTAMP AS OF, which leaves them out")
 	}
 	rules, err := s.guard.Rights().Policy().RulesForUndo(snap, t)
 	if err != nil {
@@ -146,8 +146,16 @@ func (d *ddlHandler) undoCommand(step undoableStep) (*catalog.Undo, error) {
 	return cmd, erasure.GuardUndo(snap, t, cmd)
 }
 
+// missedErasure reports whether people may have been erased from a later table of the same name, but not from this one.
+// That table may have been renamed or dropped since, to make room.
 func (p undoableStep) missedErasure(snap *catalog.Snapshot) bool {
-	return !p.table.HasSubject() && snap.Records(catalog.ErasedKind).Version() > p.Index
+	if p.table.HasSubject() || snap.Records(catalog.ErasedKind).Version() <= p.Index {
+		return false
+	}
+	stoodIn := func(def *schema.Table) bool { return def.HasSubject() && strings.EqualFold(def.Name, p.table.Name) }
+	return slices.ContainsFunc(append(snap.Tables(), snap.DroppedTables()...), func(t *schema.Table) bool {
+		return t.ID > p.table.ID && slices.ContainsFunc(snap.Definitions(t.ID), stoodIn)
+	})
 }
 
 // describeUndo warns wherever the table will differ from what it was before the step.

@@ -109,7 +109,26 @@ func (p *plan) placeTables() error {
 	for _, now := range later {
 		p.placeLater(now)
 	}
+	p.endOutdatedSteps()
 	return p.placeSummaries(summaries)
+}
+
+// endOutdatedSteps handles a table that is dropped in the backup, but has since returned and got another subject or
+// owner. A second undo would bring it back with the people who were erased from it, or for its former owner.
+func (p *plan) endOutdatedSteps() {
+	for _, then := range p.backup.DroppedTables() {
+		now, ok := p.newest.LastDefinition(then.ID)
+		if !ok || now.Subject == then.Subject && now.Owner == then.Owner || !p.isSame(then, now) {
+			continue
+		}
+		for _, step := range p.backup.Steps(then.ID) {
+			if step.EndsTable() {
+				p.graft.Documents = append(p.graft.Documents, step.Deletion())
+				p.noteTable(then, Absent, "its drop cannot be undone, because its subject or owner has changed since",
+					"restore a backup from before the drop or after the undo")
+			}
+		}
+	}
 }
 
 func (p *plan) claim(t *schema.Table) { p.names[strings.ToLower(t.Name)] = t.ID }

@@ -139,8 +139,13 @@ func (e *Edit) Revoke(p Privilege, from string) error {
 	}
 
 	dormant := e.revokeDormant(h, p)
-	if err = e.revokeFrom(h, p, from); dormant && errs.Is(err, errs.NotFound) {
+	role, isRole := e.policy.Role(from)
+	switch err = e.revokeFrom(h, p, from); {
+	case !errs.Is(err, errs.NotFound):
+	case dormant:
 		return nil
+	case e.isDormant(p.Table) && (!isRole || !role.Builtin): // so that REVOKE ALL goes on to the other rights
+		return errNotGranted(strings.ToUpper(string(p.Right))+" ON "+p.Table, from)
 	}
 	return err
 }

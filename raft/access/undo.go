@@ -61,6 +61,15 @@ func (p *Policy) reinstate(t *schema.Table, policies []*RowPolicy, masks []*Mask
 	}
 }
 
+// isDormant reports whether a name means only a dropped table that can return.
+func (e *Edit) isDormant(name string) bool {
+	_, isTable := e.snap.Table(name)
+	_, isView := e.snap.View(name)
+	return !isTable && !isView && slices.ContainsFunc(e.snap.DroppedTables(), func(t *schema.Table) bool {
+		return fold(t.Name) == fold(name) && slices.ContainsFunc(e.snap.Steps(t.ID), catalog.Step.EndsTable)
+	})
+}
+
 // revokeDormant removes a right on the dropped tables that a revocation names, and reports whether there was one. Their
 // grants would otherwise return when the drop is undone.
 func (e *Edit) revokeDormant(h *Holdings, p Privilege) bool {

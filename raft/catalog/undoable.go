@@ -56,6 +56,11 @@ func (p Step) ID() string {
 	return fmt.Sprintf("%08x", uint32(xxh3.HashString(fmt.Sprint(p.Table, p.At, p.Verb))))
 }
 
+// Deletion returns the document with which a Graft makes the step final.
+func (p Step) Deletion() Document {
+	return Document{Kind: stepKind, Table: p.Table, Name: stepKey(p.Table, p.Index).name}
+}
+
 // EndsTable reports whether the step has removed the table itself.
 func (p Step) EndsTable() bool { return p.Verb == DropStep || p.Verb == ReplaceStep }
 

@@ -3,8 +3,10 @@ package main
 import (
 	"bytes"
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"math/rand/v2"
 	"net/http"
@@ -14,9 +16,11 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
+	"github.com/assaydb/assay/storage/loop"
 	"github.com/assaydb/assay/storage/object/objecttest"
 )
 
@@ -32,6 +36,7 @@ type mistakeRig struct {
 	rows   [][]int // the patients of each month, as its file has them
 	erased map[int]bool
 	ahead  time.Duration
+	beside int // files that the table of that name has acknowledged
 }
 
 const mistakeQuestion = "SELECT COUNT(*) AS n, SUM(v * v) AS s FROM labs WHERE patient LIKE 'P%'"
@@ -44,7 +49,13 @@ func newMistakeRig(t *testing.T, nodes int, bucket bool, seed uint64) *mistakeRi
 		r.root = g.Dir
 		r.urlOf = func(store string) string { return "s3://" + g.Bucket + "/" + store + "?endpoint=" + g.Endpoint }
 	}
-	at := site{flags: []string{"--mirror", r.urlOf(r.store), "--cache-size", "0"}, env: s3Environment()}
+	r.start(nodes, r.urlOf(r.store))
+	return r
+}
+
+func (r *mistakeRig) start(nodes int, mirror string) {
+	t := r.t
+	at := site{flags: []string{"--mirror", mirror, "--cache-size", "0"}, env: s3Environment()}
 	r.fleet = &fleet{site: at, t: t, bin: cmp.Or(os.Getenv("ASSAY_MISTAKES_BINARY"), binary(t)), dir: t.TempDir()}
 	for range nodes {
 		r.newMember()
@@ -58,10 +69,11 @@ func newMistakeRig(t *testing.T, nodes int, bucket bool, seed uint64) *mistakeRi
 	r.sql("CREATE TABLE labs (patient VARCHAR, v BIGINT)")
 	r.sql("ALTER TABLE labs SET SUBJECT (patient)")
 	r.run("table", "lifecycle", "labs", "--local-periods", "1")
+	r.sql("CREATE TABLE beside LIKE labs")
+	r.run("table", "lifecycle", "beside", "--local-periods", "1")
 	for range 3 {
 		r.loadNext()
 	}
-	return r
 }
 
 func (r *mistakeRig) launch(m *member) (err error) {
@@ -121,6 +133,45 @@ func (r *mistakeRig) loadNext() {
 	}
 }
 
+// sendBeside sends the next file of the second table. After a failure that is the same one again.
+func (r *mistakeRig) sendBeside() error {
+	target := r.members[r.beside%len(r.members)].url + "/v1/tables/beside/load?ack=mirror&source=H1&period="
+	req, err := http.NewRequestWithContext(r.t.Context(), http.MethodPut, target+month(r.beside),
+		strings.NewReader(fmt.Sprintf("patient,v\nB,%d\n", r.beside)))
+	if err != nil {
+		return err
+	}
+	res, err := (&http.Client{Timeout: healthyFor}).Do(req)
+	if err != nil {
+		return err
+	}
+	defer res.Body.Close()
+	if text, _ := io.ReadAll(res.Body); res.StatusCode != http.StatusOK && res.StatusCode != http.StatusCreated {
+		return fmt.Errorf("%s: %s", res.Status, text)
+	}
+	r.beside++
+	return nil
+}
+
+// besideLoads makes a mistake while files arrive. They go to a second table, since they would create a dropped one
+// anew, and become rarer, so that the mirror drains on a slow machine too.
+func (r *mistakeRig) besideLoads(mistake func()) {
+	ctx, stop := context.WithCancel(r.t.Context())
+	defer stop()
+	var sender sync.WaitGroup
+	sender.Go(func() {
+		for pause := 20 * time.Millisecond; loop.Sleep(ctx, pause); {
+			if r.sendBeside() == nil {
+				pause += pause / 2
+			}
+		}
+	})
+	mistake()
+	stop()
+	sender.Wait()
+	eventually(r.t, r.sendBeside)
+}
+
 func (r *mistakeRig) want() string {
 	count, sum := 0, 0
 	for _, p := range slices.Concat(r.rows...) {
@@ -150,8 +201,11 @@ func (r *mistakeRig) check() {
 	drill, err := launchIn(r.t, r.env, r.bin, data, "--mirror", "none")
 	noError(r.t, err)
 	defer drill.kill()
-	checkQuery(r.t, drill.url, mistakeQuestion, r.want())
-	checkQuery(r.t, r.base(), mistakeQuestion, r.want())
+	for _, base := range []string{drill.url, r.base()} {
+		checkQuery(r.t, base, mistakeQuestion, r.want())
+		checkQuery(r.t, base, "SELECT COUNT(*) AS n, COUNT(DISTINCT v) AS d FROM beside",
+			fmt.Sprintf("n,d\n%d,%[1]d\n", r.beside))
+	}
 	r.healthy()
 }
 
@@ -160,10 +214,10 @@ func (r *mistakeRig) erase(n int) {
 	r.run("erase", fmt.Sprint("P", r.rows[n][0]), "--yes")
 }
 
-// coldObject returns a month's object and its Iceberg copy, once no node has the segment.
-func (r *mistakeRig) coldObject(n int) (live, iceberg string) {
+// awaitCold returns the file name of a month's segment, once no node has it.
+func (r *mistakeRig) awaitCold(n int) string {
 	name := strings.Fields(r.sql("SELECT s.segment_id FROM assay.segments s JOIN assay.deliveries d " +
-		"USING (delivery_id) WHERE d.period = '" + month(n) + "'"))[1] + ".parquet"
+		"USING (delivery_id) WHERE d.table_name = 'labs' AND d.period = '" + month(n) + "'"))[1] + ".parquet"
 	eventually(r.t, func() error {
 		return filepath.WalkDir(r.dir, func(path string, _ fs.DirEntry, _ error) error {
 			if filepath.Base(path) == name {
@@ -173,6 +227,12 @@ func (r *mistakeRig) coldObject(n int) (live, iceberg string) {
 		})
 	})
 	drained(r.t, r.base())
+	return name
+}
+
+// coldObject returns a cold month's object and its Iceberg copy.
+func (r *mistakeRig) coldObject(n int) (live, iceberg string) {
+	name := r.awaitCold(n)
 	return filepath.Join(r.root, r.store, "live/labs", name), filepath.Join(r.root, r.store, "iceberg/labs/data", name)
 }
 
@@ -318,7 +378,7 @@ func TestWalkOfMistakes(t *testing.T) {
 				if t.Log(steps[i]); steps[i] == "clock" && !fakeClocks {
 					continue
 				}
-				mistakes[steps[i]]()
+				r.besideLoads(mistakes[steps[i]])
 				r.healthy()
 				r.loadNext()
 				r.check()
@@ -335,7 +395,8 @@ func TestWalkOfMistakes(t *testing.T) {
 func TestCopiedDirectory(t *testing.T) {
 	t.Parallel()
 	r := newMistakeRig(t, 1, false, 0)
-	r.coldObject(0)
+	r.awaitCold(0)
+	r.awaitCold(1) // or the original goes on by itself, and the copy is refused for being old
 	var copied string
 	r.restart((*process).stop, func() { copied = r.copyOf(r.members[0].data) })
 	refused := func(data, message string) {
@@ -365,7 +426,7 @@ func TestUndoKeepsRulesRevocationsAndErasures(t *testing.T) {
 	bin := binary(t)
 	p := serve(t, bin, t.TempDir())
 	c := tenantsOf(t, p)
-	c.addUsers("ada", "bob")
+	c.addUsers("ada", "bob", "eve")
 	run := func(args ...string) {
 		cmd := exec.Command(bin, args...)
 		cmd.Env = append(cmd.Environ(), "ASSAY_URL="+p.url, "ASSAY_TOKEN="+c.tokens["root"])
@@ -375,9 +436,10 @@ func TestUndoKeepsRulesRevocationsAndErasures(t *testing.T) {
 	}
 	c.sql("CREATE TABLE labs (patient VARCHAR, v BIGINT)", "ALTER TABLE labs SET SUBJECT (patient)",
 		"INSERT INTO labs VALUES ('P1', 1), ('P2', 2)", "INSERT INTO labs VALUES ('P3', 3), ('P4', 4)",
-		"GRANT SELECT ON labs TO ada, bob", "CREATE ROW POLICY few ON labs TO ada, bob USING (v < 4)")
+		"GRANT SELECT ON labs TO ada, bob, eve", "CREATE ROW POLICY few ON labs TO ada, bob USING (v < 4)")
 	run("table", "compact", "labs", "--wait")
-	c.sql("DROP TABLE labs", "REVOKE SELECT ON labs FROM bob", "DROP ROW POLICY few ON labs")
+	c.sql("DROP TABLE labs", "REVOKE SELECT ON labs FROM bob", "REVOKE ALL ON labs FROM eve",
+		"DROP ROW POLICY few ON labs")
 	run("erase", "P1", "--yes")
 	if r := c.send(0, "ada", "POST /v1/sql", "UNDO TABLE labs"); r.status != http.StatusNotFound {
 		t.Errorf("a reader undoes it: %s", r.body)
@@ -388,8 +450,10 @@ func TestUndoKeepsRulesRevocationsAndErasures(t *testing.T) {
 	if r := c.send(0, "ada", "POST /v1/sql?format=csv", question); r.body != "patient\nP2\nP3\n" {
 		t.Errorf("ada sees %s", r.body)
 	}
-	if r := c.send(0, "bob", "POST /v1/sql", question); r.status == http.StatusOK {
-		t.Errorf("bob sees %s", r.body)
+	for _, user := range []string{"bob", "eve"} {
+		if r := c.send(0, user, "POST /v1/sql", question); r.status == http.StatusOK {
+			t.Errorf("%s sees %s", user, r.body)
+		}
 	}
 	run("verify", "--wait")
 }

@@ -2,7 +2,10 @@ package mirror_test
 
 import (
 	"cmp"
+	"io"
 	"net/http"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -26,6 +29,31 @@ func TestListingHealsFromAnOlderVersion(t *testing.T) {
 	s.Put(t.Context(), keysOf(t, s, "live/")[0], strings.NewReader("overwritten"))
 	found, err := m.Check(t.Context(), mirror.Inquiry{List: true})
 	if err := cmp.Or(err, m.Verified(t.Context(), seg)); err != nil || len(found.Lost) > 0 {
+		t.Errorf("%+v, %v", found, err)
+	}
+}
+
+// The client compares a body with the checksum that the server has stored, and fails as if the connection had broken.
+func TestDamageBehindTheStoresChecksumIsALoss(t *testing.T) {
+	g := objecttest.NewGateway(t)
+	c, s := newCluster(t), objecttest.ServerStore(t, g.Endpoint, g.Bucket, "m")
+	m, _ := c.run(mirror.Config{Objects: s, Owner: "me"})
+	seg := c.loadCold(m)
+	key := keysOf(t, s, "live/")[0]
+	if err := os.WriteFile(filepath.Join(g.Dir, "m", key), make([]byte, seg.Bytes), 0o600); err != nil {
+		t.Fatal(err)
+	}
+
+	body, err := s.Get(t.Context(), key)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer body.Close()
+	if n, err := io.Copy(io.Discard, body); n != seg.Bytes || err == nil || !strings.Contains(err.Error(), "checksum") {
+		t.Fatalf("read %d of %d bytes: %v", n, seg.Bytes, err)
+	}
+	found, err := m.Check(t.Context(), mirror.Inquiry{Suspects: []mirror.Suspect{{Entry: seg.Delivery, Segment: seg.ID}}})
+	if err != nil || len(found.Lost) != 1 {
 		t.Errorf("%+v, %v", found, err)
 	}
 }

@@ -36,8 +36,9 @@ func (r *mistakeRig) awaitStatus(text string) {
 func TestFailedReadStartsTheCheck(t *testing.T) {
 	t.Parallel()
 	r := newMistakeRig(t, 1, false, 0)
-	r.deleteObject()
-	r.await(mistakeQuestion, r.want())
+	deleted, _ := r.coldObject(1)
+	noError(t, os.Remove(deleted))
+	r.await("SELECT MAX(v % 10) AS v FROM labs WHERE _period = '"+month(1)+"'", "v\n2\n") // the others stay uncached
 
 	// No listing finds this, since the size stays.
 	live, iceberg := r.coldObject(0)
@@ -101,9 +102,10 @@ func TestMoveTakesTheAuditLog(t *testing.T) {
 	c.addUsers()
 	r.env = append(r.env, "ASSAY_TOKEN="+c.tokens["root"])
 	c.sql("SELECT v AS before_the_move FROM labs")
+	padding := strings.Repeat(", v AS "+strings.Repeat("v", 60), 200)
 	eventually(t, func() error { // until that entry has left the catalog
 		for range 20 {
-			c.sql("SELECT v AS a" + rand.Text() + strings.Repeat(", v AS "+strings.Repeat("v", 60), 200) + " FROM beside")
+			c.sql("SELECT v AS a" + rand.Text() + padding + " FROM beside")
 		}
 		_, err := os.Stat(filepath.Join(r.root, r.store, "audit"))
 		return err
@@ -116,7 +118,8 @@ func TestMoveTakesTheAuditLog(t *testing.T) {
 		r.flags[1] = r.urlOf("new")
 	})
 	r.run("audit", "verify")
-	if got := c.send(0, "root", "POST /v1/sql", "SELECT * FROM assay.audit"); !strings.Contains(got.body, "before_the") {
+	got := c.send(0, "root", "POST /v1/sql", "SELECT * FROM assay.audit")
+	if !strings.Contains(got.body, "before_the_move") {
 		t.Errorf("the entry is gone: %.300s", got.body)
 	}
 }
@@ -146,6 +149,7 @@ func TestUnmountedMirror(t *testing.T) {
 	t.Parallel()
 	r := newMistakeRig(t, 1, false, 0)
 	r.awaitCold(0)
+	r.awaitCold(1)
 	mount := filepath.Join(r.root, r.store)
 	noError(t, os.Rename(mount, mount+"-away"))
 	r.awaitStatus("is empty, and all cold periods are missing")

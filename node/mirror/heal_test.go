@@ -52,7 +52,8 @@ func TestDamageBehindTheStoresChecksumIsALoss(t *testing.T) {
 	if n, err := io.Copy(io.Discard, body); n != seg.Bytes || err == nil || !strings.Contains(err.Error(), "checksum") {
 		t.Fatalf("read %d of %d bytes: %v", n, seg.Bytes, err)
 	}
-	found, err := m.Check(t.Context(), mirror.Inquiry{Suspects: []mirror.Suspect{{Entry: seg.Delivery, Segment: seg.ID}}})
+	suspects := []mirror.Suspect{{Entry: seg.Delivery, Segment: seg.ID}}
+	found, err := m.Check(t.Context(), mirror.Inquiry{Suspects: suspects})
 	if err != nil || len(found.Lost) != 1 {
 		t.Errorf("%+v, %v", found, err)
 	}

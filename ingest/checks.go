@@ -8,7 +8,7 @@ import (
 )
 
 // ChecksKind is the kind of catalog document that stores a table's Checks.
-const ChecksKind = "checks"
+const ChecksKind = catalog.ChecksKind
 
 // Checks configures the comparison of a delivery with its source's previous period.
 type Checks struct {

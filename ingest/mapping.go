@@ -18,7 +18,7 @@ import (
 )
 
 // MappingKind is the kind of catalog document that stores a Mapping. The document is named after the source.
-const MappingKind = "mapping"
+const MappingKind = catalog.MappingKind
 
 // mappingVersion is the format version of a stored mapping.
 const mappingVersion = 1

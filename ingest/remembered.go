@@ -17,7 +17,7 @@ import (
 
 // RememberedKind is the kind of catalog document that stores a source's Remembered columns, under the source's name.
 // A node of an earlier release ignores it, and asks for the columns again as it always did.
-const RememberedKind = "remembered-columns"
+const RememberedKind = catalog.RememberedKind
 
 const (
 	rememberedVersion = 1

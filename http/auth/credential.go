@@ -24,11 +24,11 @@ type Kind string
 // The values are stored in the catalog and appear in secrets.
 const (
 	Tokens   Kind = access.TokenKind
-	Sessions Kind = "session"
-	links    Kind = "link"
-	devices  Kind = "device"
+	Sessions Kind = catalog.SessionKind
+	links    Kind = catalog.LinkKind
+	devices  Kind = catalog.DeviceKind
 
-	invitations Kind = "invitation"
+	invitations Kind = catalog.InvitationKind
 )
 
 const (

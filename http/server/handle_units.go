@@ -15,7 +15,7 @@ import (
 )
 
 const (
-	unitsKind    = "units"
+	unitsKind    = catalog.UnitsKind
 	maxUnitBytes = 64
 )
 

@@ -31,7 +31,7 @@ type Local struct {
 }
 
 // sweptKind is the kind of the records, one for each node, that hold a swept.
-const sweptKind = "erasure-swept"
+const sweptKind = catalog.ErasureSweptKind
 
 // swept says how far a node has cleared its disk.
 type swept struct {

@@ -19,8 +19,8 @@ import (
 const (
 	definitionKind access.DefinitionKind = "schedule"
 
-	progressKind = "schedule-progress"
-	historyKind  = "schedule-run"
+	progressKind = catalog.ScheduleStateKind
+	historyKind  = catalog.ScheduleRunKind
 )
 
 // Limits for each schedule. Every node holds the records in memory.

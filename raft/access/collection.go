@@ -13,7 +13,7 @@ import (
 )
 
 // recordKind is the kind of the catalog records that hold the policy. Their bodies are JSON.
-const recordKind = "access"
+const recordKind = catalog.AccessKind
 
 // collection is the decoded records whose names share a prefix, such as "user/". Keys are case-insensitive.
 type collection[T any] struct {

@@ -12,7 +12,7 @@ import (
 )
 
 // TokenKind is the kind of the catalog records that hold API tokens.
-const TokenKind = "token"
+const TokenKind = catalog.TokenKind
 
 // PasswordRules are a node's settings for new passwords, by whatever route they are set.
 type PasswordRules struct {

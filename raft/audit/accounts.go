@@ -13,7 +13,7 @@ import (
 )
 
 const (
-	accessKind    = "access"
+	accessKind    = catalog.AccessKind
 	passwordField = "password_hash"
 )
 

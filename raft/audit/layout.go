@@ -11,7 +11,7 @@ import (
 )
 
 const (
-	recordKind = "audit"
+	recordKind = catalog.AuditKind
 	filePrefix = "audit/"
 )
 

@@ -15,7 +15,7 @@ import (
 // what was last logged of each rule, and whatever differs from that is logged as "rule found".
 
 const (
-	loggedKind     = "audit-rule"
+	loggedKind     = catalog.AuditRuleKind
 	reconcileEvery = 2 * time.Second
 	maxReconciled  = 4096 // in one round, so that requests still find room in the queue
 )

@@ -17,8 +17,8 @@ import (
 
 // The records of catalog.ErasedKind are the key, and each job's entries under NUMBER/CHUNK.
 const (
-	JobKind      = "erasure"
-	progressKind = "erasure-progress"
+	JobKind      = catalog.ErasureKind
+	progressKind = catalog.ErasureProgressKind
 
 	keyName         = "key"
 	clearedName     = "cleared"

@@ -12,7 +12,7 @@ import (
 )
 
 // Kind is the kind of catalog document that stores a table's Columns.
-const Kind = "measure"
+const Kind = catalog.MeasureKind
 
 // Columns names the columns that make up a result. Only Test and Value are required.
 type Columns struct {

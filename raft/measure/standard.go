@@ -16,7 +16,7 @@ import (
 )
 
 // StandardKind is the kind of catalog document that links a table to its mapping table and view.
-const StandardKind = "standard"
+const StandardKind = catalog.StandardKind
 
 // Standard names the ordinary table that maps a table's local codes and units, and the view that applies it.
 type Standard struct {

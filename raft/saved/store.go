@@ -22,7 +22,7 @@ const (
 	maxTotalBytes = 64 << 20
 )
 
-const kind = "saved-query"
+const kind = catalog.SavedQueryKind
 
 // Store reads and writes saved queries as the context's principal.
 type Store struct {

@@ -16,7 +16,7 @@ import (
 )
 
 // Kind is the kind of catalog record that stores a Source, under its code.
-const Kind = "source"
+const Kind = catalog.SourceKind
 
 // Limits of the list. Every node holds it in memory.
 const (

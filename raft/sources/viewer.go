@@ -8,7 +8,7 @@ import (
 )
 
 // ExpectationsKind is the kind of catalog document that says which deliveries a table expects.
-const ExpectationsKind = "expectations"
+const ExpectationsKind = catalog.ExpectationsKind
 
 // noSource is no valid code, so only a right for all sources covers it.
 const noSource = "\x00"

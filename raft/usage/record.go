@@ -14,7 +14,7 @@ import (
 
 const (
 	// RecordKind is the kind of the catalog records that hold the ledger.
-	RecordKind = "usage"
+	RecordKind = catalog.UsageKind
 	headPrefix = "head/"
 	rowPrefix  = "day/"
 )

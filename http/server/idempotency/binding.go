@@ -18,7 +18,7 @@ type Catalog interface {
 
 // A binding is the record CALLER/KEY with the body "EXPIRY PARAMETERS". All but the expiry are digests.
 const (
-	bindingKind   = "idempotency"
+	bindingKind   = catalog.IdempotencyKind
 	maxBindings   = 1024 // per caller
 	sweptBindings = 8    // of other callers, with each new one
 	bindTimeout   = 2 * time.Second

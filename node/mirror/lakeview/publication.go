@@ -11,7 +11,7 @@ import (
 )
 
 // PublicationKind is the kind of the document that a table has while it is not published.
-const PublicationKind = "publication"
+const PublicationKind = catalog.PublicationKind
 
 // IsPublished reports whether a table belongs in the view.
 func IsPublished(snap *catalog.Snapshot, t *schema.Table) bool {

@@ -3,6 +3,7 @@ package ingest
 import (
 	"cmp"
 	"context"
+	"strconv"
 	"strings"
 
 	"github.com/assaydb/assay/ingest/infer"
@@ -73,7 +74,11 @@ func priorsOf(r *Receipt) map[string]infer.Prior {
 			described.DateFormat, described.TimestampFormat = r.Dialect.DateFormat, r.Dialect.TimestampFormat
 		}
 		if form, err := described.Parse(); err == nil {
-			priors[c.Name] = infer.Prior{Form: form, Signed: strings.HasPrefix(c.Min, "-"), Untyped: c.isUntyped()}
+			largest, err := strconv.ParseFloat(c.Max, 64)
+			priors[c.Name] = infer.Prior{
+				Form: form, Signed: strings.HasPrefix(c.Min, "-"), Untyped: c.isUntyped(),
+				Small: err == nil && 0 < largest && largest < 100,
+			}
 		}
 	}
 	return priors

@@ -313,6 +313,14 @@ func (ld *load) attempt(ctx context.Context, evidence **infer.Evidence) (*Receip
 	}
 
 	ld.input.Table = cmp.Or(table, ld.input.Table)
+	if exists && ld.recallLostRecord(ctx, table) {
+		ld.discardSpeculation()
+		again, err := ld.reexamine(ctx, *evidence)
+		if err != nil {
+			return nil, err
+		}
+		*evidence = again
+	}
 	file, target, err := ld.openTarget(ctx, snap, evidence)
 	if err != nil {
 		return ld.duplicateDespite(ctx, table, err)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"strings"
+	"time"
 
 	"github.com/assaydb/assay/ingest/calendar"
 	"github.com/assaydb/assay/ingest/dialect"
@@ -38,6 +39,10 @@ func (ld *load) firstQuestion(file *dialect.File, t *infer.Target) error {
 	for _, q := range t.Questions {
 		// Such dates are never misread: a typed column rejects them, and only in a series does text do harm.
 		if q.ShortYears && (!q.New || ld.req.Source == "") {
+			continue
+		}
+		// No answer would give births their century.
+		if q.Optional || q.ShortYears && q.ReachesBeyond(time.Now().AddDate(5, 0, 0)) {
 			continue
 		}
 		e := q.Refusal(&ld.req.Options.Options)

@@ -107,6 +107,7 @@ func (ld *load) priors() map[string]infer.Prior {
 			p := priors[name]
 			form.NullWords = p.Form.NullWords
 			p.Form, p.Unconfirmed = form, n.Basis == basisUnconfirmed
+			p.Small = p.Small && n.Basis != basisDeclared
 			priors[name] = p
 		}
 	}
@@ -177,17 +178,4 @@ func (r *Receipt) readWithout(name, value string) bool {
 	option := dialect.ParseOptions(url.Values{name: {value}}.Get)
 	with, err := option.Apply(r.Dialect)
 	return err != nil || !reflect.DeepEqual(with, r.Dialect)
-}
-
-// warnOfHealingByRecord speaks up if a lost delivery is restored with options that its source may have declared later.
-func (c *conversion) warnOfHealingByRecord(ctx context.Context) {
-	if len(c.ld.memory.notes) == 0 {
-		return
-	}
-	now := &c.file.Dialect
-	before, err := c.ld.loader.decodeReceipt(ctx, c.ld.heals)
-	if err != nil || before.Dialect.TimeZone != now.TimeZone || !slices.Equal(before.Dialect.Null, now.Null) {
-		c.target.Warnings = append(c.target.Warnings, "the file was "+strings.Join(c.ld.memory.notes, ", and ")+
-			"; if its first load had other options, send it again with those")
-	}
 }

@@ -75,7 +75,29 @@ var seriesCases = map[string]struct {
 	"commas among many whole numbers": {
 		files: []string{"k;v\n" + strings.Repeat("a;4,5\nb;2,5\nc;1.250\n"+strings.Repeat("d;7\n", 20), 300)}, row: "c,1250.0",
 	},
-	"a list": {files: []string{"k,v\nx,1.250\n", "k,v\n\"3,4\",2.250\n"}, row: "3,4,2.250", warns: "is text"},
+	"a whole number among fractions": {
+		files: []string{"w;v\n" + numberedLines(100, 10, "0,5;1.#") + "0,5;1\n"}, asks: "decimals=v:.", row: "0.5,1.100",
+	},
+	"codes for missing fractions": {
+		files: []string{"w;v\n" + numberedLines(100, 40, "0,5;1.#") + strings.Repeat("0,5;999\n", 4)},
+		asks:  "decimals=v:.", row: "0.5,1.100",
+	},
+	"commas between semicolons": {files: []string{"w;v\n" + numberedLines(100, 9, "0.5;15,#")}, asks: "decimals=v:,", row: "0.5,15.100"},
+	"a leap after commas":       {files: []string{"k;v\na;1,02\n", densities}, asks: "decimal=.", row: "a100,1.100"},
+	"a leap after points": {
+		files: []string{"k,v\na,1.02\n", "k,v\n" + numberedLines(100, 9, `a,"1,#"`)}, asks: "decimal=,", row: "a,1.100",
+	},
+	"thousands after hundreds": {files: []string{"k;v\na;950,5\n", densities}, row: "a100,1100.0", warns: "became 1234"},
+	"one comma in three cells": {files: []string{"k;v\na;1.020\nb;1.015\nc;1,02\n"}, asks: "decimal=.", row: "a,1.020", warns: "another notation", rejected: 1},
+	"a typed point with three places": {
+		files: []string{"k;v\n" + strings.Repeat("a;1,02\n", 30) + "z;1.025\n"}, row: "a,1.02", warns: "another notation", rejected: 1,
+	},
+	"a lone date that the period confirms": {files: []string{"period=2025-02?" + earlyDays + "z;13/02/2025\n"}, row: "a,2025-02-04"},
+	"another order early in the month": {
+		files: []string{"k;v\na;01/20/2025\n", earlyDays + "z;13/02/2025\n"}, row: "a,2025-02-04",
+	},
+	"births before 1970": {files: []string{"k,born\na,17/03/68\nb,02/05/81\n"}, row: "a,17/03/68", warns: "born"},
+	"a list":             {files: []string{"k,v\nx,1.250\n", "k,v\n\"3,4\",2.250\n"}, row: "3,4,2.250", warns: "is text"},
 	"a lone date against the record": {
 		files: []string{"k;v\na;20/01/2025\n", earlyDays + "z;02/20/2025\n"}, row: "a,2025-02-04", warns: "another notation", rejected: 1,
 	},

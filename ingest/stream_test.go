@@ -53,7 +53,7 @@ func TestStreamNeverKeepsOutvotedPoints(t *testing.T) {
 
 	_, err := r.send("t", file, "")
 	wantMention(t, wantRefusal(t, err, "mixed-notation").Hint, "spool=1")
-	if got := r.mustSend("t", file, "spool=1"); got.Rejected != 1 || got.Columns[1].Max != "1234" {
+	if got := r.mustSend("t", file, "spool=1"); got.Rejected != 2 || got.Columns[1].Max != "2.5" {
 		t.Errorf("%d rejected, %+v", got.Rejected, got.Columns[1])
 	}
 }

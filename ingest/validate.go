@@ -38,7 +38,9 @@ func (c *conversion) validate(ctx context.Context) (*Receipt, error) {
 		return r, nil
 	}
 	if c.ld.heals != nil {
-		c.warnOfHealingByRecord(ctx)
+		if err := c.checkHealingOptions(ctx); err != nil {
+			return nil, err
+		}
 		if err := c.checkHealing(snap); err != nil || c.ld.heals == nil {
 			return nil, err
 		}

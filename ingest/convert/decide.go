@@ -22,6 +22,7 @@ type Target struct {
 	Prior       Form // what the source's record says
 	Unconfirmed bool // an earlier release inferred Prior, perhaps from one cell
 	Signed      bool // the source's previous delivery had negative values
+	Small       bool // its values were below 100, and nobody has declared their notation
 
 	Comparator, Text Availability // of the companion columns
 }

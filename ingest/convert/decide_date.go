@@ -47,8 +47,7 @@ func (d *decider) decideDates() {
 		if order, hint = d.chooseOrder(layout); hint != NoHint {
 			if !isException(e.count(classLocalDate), e.count(classISODate)) {
 				if order.doubt != "" && (!d.isNew() || isException(e.words(), e.dates().Count)) {
-					d.ask(order.doubt, Form{Date: dateLayouts[layout][dayFirst]},
-						Form{Date: dateLayouts[layout][monthFirst]})
+					d.askOrder(order.doubt, layout)
 				}
 				d.unreadable(hint, e.inLayout(layout).Line)
 				return
@@ -124,6 +123,8 @@ func (d *decider) chooseOrder(layout int) (choice[dateOrder], Hint) {
 	case own.Count == 0:
 		return usual, NoHint
 	case own.weak && (own.conflict || own.value != usual.value) && byRecord && !d.target.Unconfirmed:
+		d.askOrder(own.minority(), layout) // the source may have changed its habit in a month with few late days
+		d.out.Question.Optional = true
 		return usual, NoHint
 	case own.conflict:
 		return choice[dateOrder]{doubt: "has dates with the day first and dates with the month first"}, LooksMixed

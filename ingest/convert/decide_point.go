@@ -40,7 +40,8 @@ func (e *Evidence) pointProof() proof[byte] {
 		p.conflict = true // 1.234 may as well belong with 1.5 as with 2,5
 	}
 	// A factor of 1,000 needs more than other readings do: 10 typed commas among 100 like 7.385 prove nothing.
-	p.weak = p.weak || 3*p.Count <= e.thousandsUnder(p.value)
+	thousands := e.thousandsUnder(p.value)
+	p.weak = p.weak || 3*p.Count <= thousands || p.Count <= handful && p.Count < thousands && !e.Hundreds
 	return p
 }
 
@@ -116,6 +117,8 @@ func (d *decider) recordedPoint() choice[byte] {
 	ownLocale := d.rules.Semicolons == (point == ',')
 	switch {
 	case d.e.thousandsUnder(point) == 0, d.recordHasThousands(point), d.looksLikeThousands(point):
+	case d.wouldLeap(point):
+		return choice[byte]{doubt: "would be thousands by the source's record, but its last values were below 100"}
 	case !t.Unconfirmed && ownLocale && !threePlaces:
 	case point == ',' && !ownLocale && threePlaces && !d.e.has(traitCommaOrGroup):
 		return choice[byte]{value: '.', assumed: true} // as in a download
@@ -132,22 +135,36 @@ func (d *decider) recordHasThousands(point byte) bool {
 // looksLikeThousands tells counts such as 987, 1.234, 12.345 from measurements, which all have their three places.
 func (d *decider) looksLikeThousands(point byte) bool {
 	e := &d.e
-	integers := e.tally(traitInteger)
-	if d.target.Type.IsInteger() || integers > 0 && !lone(integers, e.thousandsUnder(point)) {
+	integers, thousands := e.tally(traitInteger), e.thousandsUnder(point)
+	switch {
+	case integers > 0 && (e.Hundreds && !lone(integers, thousands) || 2*integers >= thousands):
+		return true // unlike a 7 or a 0 that was typed among values like 7.385
+	case d.wouldLeap(point):
+		return false
+	case d.target.Type.IsInteger():
 		return true
 	}
 
 	// Hardly a test is reported with as many digits as 25,000 or 250.000 would have as fractions.
-	large := point == '.' && e.Whole > 1 || point == ',' && d.rules.CommaLocale && e.Whole > 2
+	whole := e.TwoWayWhole
+	large := point == '.' && !d.rules.Semicolons && whole > 1 || (point == '.' || d.rules.CommaLocale) && whole > 2
 	return large && d.target.Type.Scale != 3
 }
 
-// groupsAreStrays recognizes a 7,385 that was typed among values like 7.385.
+// wouldLeap reports whether a separator would make thousands of a column whose last values were like 7,41.
+func (d *decider) wouldLeap(point byte) bool {
+	mustBeWhole := d.target.Declared && d.target.Type.IsInteger()
+	return d.target.Small && !mustBeWhole && !d.e.Hundreds && d.e.thousandsUnder(point) > handful
+}
+
+// groupsAreStrays recognizes a 7,385 that was typed among values like 7.385, or among many that are as small as 7.4.
 func (d *decider) groupsAreStrays(n notation) bool {
 	e := &d.e
 	expected := d.rules.Thousands != 0 || e.has(n.groups) || d.recordHasThousands(n.point)
 	cells := e.count(n.ambiguousGroup)
-	return !expected && e.has(n.ambiguousFraction) && few(cells, e.count(classNumber)-cells)
+	rest := e.count(classNumber) - cells
+	outOfScale := e.has(n.fraction) && e.Whole < 3 && lone(cells, rest)
+	return !expected && (outOfScale || e.has(n.ambiguousFraction) && few(cells, rest))
 }
 
 // setSeparators records the separators in the form if they differ from the file's rules.

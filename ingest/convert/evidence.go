@@ -90,6 +90,10 @@ type Evidence struct {
 	Bare    bool   `json:"bare,omitempty"`    // some number has no quotes
 	Precise bool   `json:"precise,omitempty"` // some fraction has digits that a DOUBLE would lose
 
+	TwoWayWhole int       `json:"two_way_whole,omitempty"` // like Whole, of examined cells like 1.234
+	Hundreds    bool      `json:"hundreds,omitempty"`      // some examined number is like 987 or 987,5
+	DateParts   [2]uint16 `json:"date_parts,omitzero"`     // bits for the numbers in dates with two readings
+
 	nulls       int64
 	example     string // the latest cell that widened the evidence
 	exampleLine int64
@@ -211,6 +215,10 @@ func (e *Evidence) merge(other *Evidence, lineOffset int64) {
 	e.Witness.merge(other.Witness, lineOffset)
 	e.Bare, e.Precise = e.Bare || other.Bare, e.Precise || other.Precise
 	e.shortDates = append(e.shortDates, other.shortDates...)
+	e.TwoWayWhole = max(e.TwoWayWhole, other.TwoWayWhole)
+	e.Hundreds = e.Hundreds || other.Hundreds
+	e.DateParts[0] |= other.DateParts[0]
+	e.DateParts[1] |= other.DateParts[1]
 	e.padded = e.padded || other.padded
 }
 

@@ -1,6 +1,7 @@
 package convert
 
 import (
+	"bytes"
 	"encoding/binary"
 	"math/bits"
 
@@ -174,6 +175,11 @@ func (e *Evidence) add(info cellInfo, cell []byte, line int64) {
 			e.Precise = exceedsDouble(cell, e.Places&placeBit(scale) == 0)
 		}
 		e.Places |= placeBit(int(info.digits.scale))
+		if set.has(traitPointOrGroup) || set.has(traitCommaOrGroup) {
+			e.TwoWayWhole = max(e.TwoWayWhole, int(info.digits.whole))
+		} else if !e.Hundreds && info.digits.whole >= 3 {
+			e.Hundreds = len(bytes.Trim(cell, "-9 ")) > 0 // 999 stands for a missing value
+		}
 		e.padded = e.padded || info.digits.scale > 1 && cell[len(cell)-1] == '0'
 		e.Whole = max(e.Whole, int(info.digits.whole))
 		if scale := &e.Scale[set>>traitComma&1]; int(info.digits.scale) > *scale {

@@ -2,7 +2,10 @@ package convert
 
 import (
 	"cmp"
+	"math/bits"
 	"slices"
+
+	"github.com/assaydb/assay/storage/timefmt"
 )
 
 // Question is a choice that only the sender can make. A load must not go on without the answer.
@@ -13,6 +16,11 @@ type Question struct {
 	Answers []Answer
 
 	Dates []string // by which the period of the delivery may answer; see Within
+
+	// Witnessed is the format that a few cells prove. If it is set, the period may confirm no other.
+	Witnessed *timefmt.Pattern
+	// Optional says that the decision stands unless the period answers.
+	Optional bool
 
 	// ShortYears says that the cells are dates with two-digit years.
 	ShortYears bool
@@ -43,9 +51,35 @@ func (d *decider) ask(why string, forms ...Form) {
 	d.out.Question = q
 }
 
+// askOrder asks about day and month. A few witnesses need no answer if they put all other dates into the period.
+func (d *decider) askOrder(why string, layout int) {
+	d.ask(why, Form{Date: dateLayouts[layout][dayFirst]}, Form{Date: dateLayouts[layout][monthFirst]})
+	own, months := d.e.orderProof(layout), d.e.DateParts[0]
+	if own.value == dayFirst {
+		months = d.e.DateParts[1]
+	}
+	if q := d.out.Question; own.Count > 0 && !own.contradicted && bits.OnesCount16(months) == 1 {
+		q.Dates, q.Witnessed = []string{q.Cell}, dateLayouts[layout][own.value]
+	}
+}
+
+func (e *Evidence) addDateParts(cell []byte) {
+	for i := range e.DateParts {
+		digits, n := leadingDigits(cell), uint(0)
+		for _, c := range cell[:digits] {
+			n = 10*n + uint(c-'0')
+		}
+		e.DateParts[i] |= 1 << n
+		cell = trim(cell[min(digits+1, len(cell)):])
+	}
+}
+
 // sampleDate keeps the first dates that a question about day and month can show. 01/01/2025 would show nothing.
 func (e *Evidence) sampleDate(reading dateReading, cell []byte, line int64) {
 	layout, order := int(reading)/int(orderCount), dateOrder(reading)%orderCount
+	if order == eitherOrder {
+		e.addDateParts(trim(cell))
+	}
 	switch {
 	case order == dayFirst && e.Witness.Cell == "":
 		e.Witness = Sample{string(trim(cell)), line}

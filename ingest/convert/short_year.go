@@ -17,6 +17,9 @@ const maxShortDates = 32
 
 var shortDate = regexp.MustCompile(`^\d\d?([-./])(\d\d?|[A-Za-z]{3})[-./]\d\d$`)
 
+// namesVersions matches the columns in which 1.2.10 is no date.
+var namesVersions = regexp.MustCompile(`(?i)(\bver|version|firmware|code)$`)
+
 func (e *Evidence) sampleShortDate(cell []byte) {
 	if e.Hint != LooksShortYear || len(e.shortDates) == maxShortDates {
 		return
@@ -31,7 +34,7 @@ func (e *Evidence) sampleShortDate(cell []byte) {
 func (d *decider) askShortYear() {
 	e := &d.e
 	mostly := 2*e.count(traitMisspelt) > e.except(classNullWord, classMissing).Count
-	if len(e.shortDates) == 0 || !mostly {
+	if len(e.shortDates) == 0 || !mostly || namesVersions.MatchString(d.target.Name) {
 		return
 	}
 	parts := shortDate.FindStringSubmatch(e.shortDates[0])
@@ -60,12 +63,19 @@ func (q *Question) Within(first, end time.Time) (only *timefmt.Pattern) {
 		if 3*countWithin(q.Dates, a.Form.Date, first.UnixMicro(), end.UnixMicro()) <= 2*len(q.Dates) {
 			continue
 		}
-		if only != nil {
+		if only != nil || q.Witnessed != nil && q.Witnessed != a.Form.Date {
 			return nil
 		}
 		only = a.Form.Date
 	}
 	return only
+}
+
+// ReachesBeyond reports whether every answer puts some date after a day, as it would a birth in 1944.
+func (q *Question) ReachesBeyond(day time.Time) bool {
+	return !slices.ContainsFunc(q.Answers, func(a Answer) bool {
+		return countWithin(q.Dates, a.Form.Date, day.UnixMicro(), math.MaxInt64) == 0
+	})
 }
 
 func countWithin(dates []string, pattern *timefmt.Pattern, first, end int64) (n int) {

@@ -49,6 +49,12 @@ func (c Config) Pinned(earlier *File) Config {
 	return c
 }
 
+// Reread returns a Config that detects the layout anew, under other options and in a known character set.
+func (c Config) Reread(o Options, charset string) Config {
+	c.Options, c.Charset, c.layout = o, source.Charset(charset), nil
+	return c
+}
+
 // Open opens CSV or JSON Lines. It takes ownership of input, even on error.
 func Open(input *source.ReadAhead, cfg Config) (*File, error) {
 	f := &File{

@@ -16,7 +16,7 @@ type Prior struct {
 	Signed  bool // it had negative values
 	Untyped bool // it was text for lack of values
 
-	Unconfirmed bool // see convert.Target
+	Unconfirmed, Small bool // see convert.Target
 }
 
 // History describes the values of a table that are live or that a revert could restore.
@@ -64,7 +64,8 @@ func (y *typing) targets(t *Target) []convert.Target {
 			Guarded: !y.evidence.file.Dialect.KeepOddCells, Excerpt: y.evidence.file.Corrections,
 			Comparator: availability(c.Name, convert.ComparatorRole), Text: availability(c.Name, convert.TextRole),
 			Point: y.evidence.file.DeclaredPoint(field), Unconfirmed: priors[c.Name].Unconfirmed,
-			Open: y.def.Inferred && y.widenable(c) && c.Type == schema.TypeVarchar && !isCompanion(y.def, c),
+			Small: priors[c.Name].Small,
+			Open:  y.def.Inferred && y.widenable(c) && c.Type == schema.TypeVarchar && !isCompanion(y.def, c),
 		}
 		if i < y.existing && !y.retypable(c) {
 			targets[field].Type, targets[field].Declared = c.Type, !y.def.Inferred

@@ -1,0 +1,48 @@
+package ingest
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// recallLostRecord goes back to the record with which a lost delivery was read, since its source may have declared
+// another zone later. If it reports true, the file must be examined again.
+func (ld *load) recallLostRecord(ctx context.Context, t *schema.Table) bool {
+	if !ld.healsByRecord() {
+		return false
+	}
+	before, err := ld.loader.decodeReceipt(ctx, ld.heals)
+	if err != nil {
+		return false // checkHealingOptions warns
+	}
+	ld.memory.record, ld.memory.previous, ld.memory.notes = before.recordFor(ld.heals, t), before, nil
+	ld.input = ld.input.Reread(ld.req.Options.Options, before.Dialect.Charset)
+	ld.applyRecord()
+	return true
+}
+
+// checkHealingOptions covers the files that were converted before their lost delivery was known, and lost receipts.
+func (c *conversion) checkHealingOptions(ctx context.Context) error {
+	ld, now := c.ld, &c.file.Dialect
+	before, err := ld.loader.decodeReceipt(ctx, ld.heals)
+	switch {
+	case err == nil && before.Dialect.TimeZone == now.TimeZone && slices.Equal(before.Dialect.Null, now.Null):
+	case err == nil && sameRows(before, c.receipt()):
+	case err == nil && ld.healsByRecord() && !ld.req.Spool:
+		return errs.New(errs.Conflict, "lost-and-changed",
+			"delivery %s is lost, and its source's options have changed since it was loaded", ld.heals.ID).
+			WithHint("send the file with spool=1, which reads it as it was read then")
+	case len(ld.memory.notes) > 0:
+		c.target.Warnings = append(c.target.Warnings, "the file was "+strings.Join(ld.memory.notes, ", and ")+
+			"; if its first load had other options, send it again with those")
+	}
+	return nil
+}
+
+func (ld *load) healsByRecord() bool {
+	return ld.heals != nil && ld.req.Source != "" && ld.amended == nil && ld.req.part == nil
+}

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/assaydb/assay/ingest/convert"
 	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/ingest/infer"
 	"github.com/assaydb/assay/ingest/reject"
@@ -36,7 +37,8 @@ type Sniffed struct {
 	Problems []reject.Problem      `json:"problems,omitempty"`
 	Rejects  []reject.Record       `json:"rejects,omitempty"` // at most reject.MaxFirst
 	Warnings []string              `json:"warnings"`
-	Sample   [][]string            `json:"sample"` // the first rows as text
+	Notes    []string              `json:"notes,omitempty"` // how the file was read
+	Sample   [][]string            `json:"sample"`          // the first rows as text
 }
 
 // SniffColumn describes a column. Line and Example identify the cell that last widened its type.
@@ -181,8 +183,18 @@ func sniffFile(ctx context.Context, file *dialect.File) (*Sniffed, error) {
 	}
 
 	for i, o := range e.Columns() {
-		evidence, warnings := infer.Explain(file.Names[i], &o)
-		s.Warnings = append(s.Warnings, warnings...)
+		evidence, remarks := infer.Explain(file.Names[i], &o)
+		for j, n := range slices.DeleteFunc(o.Notes, func(n convert.Note) bool { return !n.Warn }) {
+			if n.Weight == convert.Routine {
+				s.Notes = append(s.Notes, remarks[j])
+			} else {
+				s.Warnings = append(s.Warnings, remarks[j])
+			}
+		}
+		if q := o.Question; q != nil && !q.ShortYears {
+			refusal := infer.Question{Question: q, Column: file.Names[i]}.Refusal(&dialect.Options{})
+			s.Warnings = append(s.Warnings, "a source's first load may be refused: "+refusal.Detail)
+		}
 		s.Columns = append(s.Columns, SniffColumn{
 			Name:     file.Names[i],
 			Type:     o.Type,

@@ -24,12 +24,8 @@ func TestSniff(t *testing.T) {
 		t.Fatalf("columns %+v, sample %q", s.Columns, s.Sample)
 	}
 
-	all := strings.Join(s.Warnings, "\n")
-	for _, want := range []string{"date_format", "decimal=,"} {
-		if !strings.Contains(all, want) {
-			t.Errorf("warnings %q do not name %s", s.Warnings, want)
-		}
-	}
+	wantMention(t, s.Warnings, "date_format")
+	wantMention(t, s.Notes, "decimal=,")
 
 	if len(s.Rejects) != 1 || s.Rejects[0].Line != 4 || s.Rejects[0].Raw != "3;x" {
 		t.Errorf("rejects %+v", s.Rejects)

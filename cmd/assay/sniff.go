@@ -144,9 +144,7 @@ func (sc sniffCmd) rehearse(ctx context.Context, name string, f *sniffFlags, opt
 		return sc.term.PrintJSON(r)
 	}
 
-	for _, w := range r.Warnings {
-		fmt.Fprintln(sc.term.Err, "warning:", w)
-	}
+	sc.printRemarks(r.Notes, r.Warnings)
 
 	fmt.Fprintf(sc.term.Out, "a load into %s would accept %d of %s and reject %d\n",
 		t.Name, r.Accepted, plural.Count(r.RecordsIn, "record"), r.Rejected)
@@ -154,6 +152,15 @@ func (sc sniffCmd) rehearse(ctx context.Context, name string, f *sniffFlags, opt
 		fmt.Fprintln(sc.term.Out, " ", line)
 	}
 	return nil
+}
+
+func (sc sniffCmd) printRemarks(notes, warnings []string) {
+	for _, n := range notes {
+		fmt.Fprintln(sc.term.Err, "note:", n)
+	}
+	for _, w := range warnings {
+		fmt.Fprintln(sc.term.Err, "warning:", w)
+	}
 }
 
 func (sc sniffCmd) printSniffed(format string, s *ingest.Sniffed) error {
@@ -185,9 +192,7 @@ func (sc sniffCmd) printSniffed(format string, s *ingest.Sniffed) error {
 		return err
 	}
 
-	for _, w := range s.Warnings {
-		fmt.Fprintln(sc.term.Err, "warning:", w)
-	}
+	sc.printRemarks(s.Notes, s.Warnings)
 
 	for _, l := range s.Aside {
 		fmt.Fprintf(sc.term.Err, "skipped: line %d: %q\n", l.Line, l.Text)

@@ -96,6 +96,9 @@ var seriesCases = map[string]struct {
 	"another order early in the month": {
 		files: []string{"k;v\na;01/20/2025\n", earlyDays + "z;13/02/2025\n"}, row: "a,2025-02-04",
 	},
+	"short years in another order": {
+		files: []string{"k,v\na,17/01/25\n", "k,v\n" + numberedLines(1, 20, "a#,02/#/25")}, row: "a3,2025-02-03",
+	},
 	"births before 1970": {files: []string{"k,born\na,17/03/68\nb,02/05/81\n"}, row: "a,17/03/68", warns: "born"},
 	"a list":             {files: []string{"k,v\nx,1.250\n", "k,v\n\"3,4\",2.250\n"}, row: "3,4,2.250", warns: "is text"},
 	"a lone date against the record": {

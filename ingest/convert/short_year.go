@@ -34,7 +34,9 @@ func (e *Evidence) sampleShortDate(cell []byte) {
 func (d *decider) askShortYear() {
 	e := &d.e
 	mostly := 2*e.count(traitMisspelt) > e.except(classNullWord, classMissing).Count
-	if len(e.shortDates) == 0 || !mostly || namesVersions.MatchString(d.target.Name) {
+	misfits, fits := e.count(traitMisspelt), e.count(classDeclaredDate)
+	otherOrder := fits > 0 && misfits > handful && !few(misfits, fits) // then the dates that fit are misread
+	if len(e.shortDates) == 0 || !mostly && !otherOrder || namesVersions.MatchString(d.target.Name) {
 		return
 	}
 	parts := shortDate.FindStringSubmatch(e.shortDates[0])

@@ -1,6 +1,7 @@
 package server
 
 import (
+	"bytes"
 	"crypto/sha256"
 	"fmt"
 	"net/http"
@@ -11,6 +12,7 @@ import (
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/tables"
+	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -20,7 +22,7 @@ type sourceRecordHandlers struct {
 	loader  Loader
 }
 
-// sourceRecordResponse is all that a load knows of a source. A PUT takes it back, and reads only the SourceRecord.
+// sourceRecordResponse is all that a load knows of a source. A PUT takes it back.
 type sourceRecordResponse struct {
 	Table  string `json:"table,omitempty"`
 	Source string `json:"source,omitempty"`
@@ -63,8 +65,8 @@ func (h sourceRecordHandlers) read(r *http.Request) (_ *schema.Table, v sourceRe
 	if v.SourceRecord, err = h.loader.SourceRecord(r.Context(), t, v.Source); err != nil {
 		return nil, v, err
 	}
-	v.Version = fmt.Sprintf("%.8x", sha256.Sum256(api.MustMarshal(v.SourceRecord)))
 	v.Mapping, v.Headers, err = ingest.ColumnsOf(snap, t, v.Source)
+	v.Version = fmt.Sprintf("%.8x", sha256.Sum256(api.MustMarshal(v)))
 	return t, v, err
 }
 
@@ -93,8 +95,42 @@ func (h sourceRecordHandlers) put(w http.ResponseWriter, r *http.Request) error 
 	if err != nil {
 		return err
 	}
-	if err := tables.PutDocument(r.Context(), h.catalog, doc); err != nil {
+	mapping, err := editedMapping(r, t, before, next.Mapping)
+	if err != nil {
 		return err
 	}
+	if len(next.Headers) > 0 && !bytes.Equal(api.MustMarshal(next.Headers), api.MustMarshal(before.Headers)) {
+		return errs.New(errs.Invalid, "bad-source-record", "headers are confirmed with a file, and cannot be edited").
+			WithHint("send a file with columns= and remember=1, or forget all headers with an empty list")
+	}
+
+	for _, d := range append([]catalog.Document{doc}, mapping...) { // the first needs a level that any mapping can use
+		if err := tables.PutDocument(r.Context(), h.catalog, d); err != nil {
+			return err
+		}
+	}
+	if next.Headers != nil && len(next.Headers) < len(before.Headers) {
+		if err := tables.DeleteDocument(r.Context(), h.catalog, ingest.RememberedKind, t.ID, doc.Name); err != nil {
+			return err
+		}
+	}
 	return h.get(w, r)
+}
+
+// editedMapping returns the mapping's document if a PUT changes it, which only the table's managers may.
+func editedMapping(
+	r *http.Request, t *schema.Table, before sourceRecordResponse, m *ingest.Mapping,
+) ([]catalog.Document, error) {
+	text := api.MustMarshal(m)
+	if m == nil || bytes.Equal(text, api.MustMarshal(before.Mapping)) {
+		return nil, nil
+	}
+	if err := gate.Manages(callerOf(r), t.Name); err != nil {
+		return nil, err
+	}
+	m, err := ingest.ParseMapping(text)
+	if err != nil {
+		return nil, err
+	}
+	return []catalog.Document{{Kind: ingest.MappingKind, Table: t.ID, Name: before.Source, Body: m.Encode()}}, nil
 }

@@ -153,5 +153,6 @@ func TestLoadCommandDecidesALateNotation(t *testing.T) {
 	if out, err := exec.Command(binary(t), "load", name, "--table", "t", "--url", n.url).CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
-	checkQuery(t, n.url, "SELECT MAX(v) AS v FROM t", "v\n1234\n")
+	checkQuery(t, n.url, "SELECT MIN(v) AS low, MAX(v) AS high, COUNT(v) AS n FROM t", "low,high,n\n2.5,2.5,20\n")
+	checkQuery(t, n.url, "SELECT COUNT(*) AS n FROM assay.rejects", "n\n2\n")
 }

@@ -66,8 +66,17 @@ func (h sourceRecordHandlers) read(r *http.Request) (_ *schema.Table, v sourceRe
 		return nil, v, err
 	}
 	v.Mapping, v.Headers, err = ingest.ColumnsOf(snap, t, v.Source)
-	v.Version = fmt.Sprintf("%.8x", sha256.Sum256(api.MustMarshal(v)))
+	v.Version = v.digest()
 	return t, v, err
+}
+
+// digest covers what decides how a file is read.
+func (v sourceRecordResponse) digest() string {
+	decided := []any{v.SourceRecord, v.Mapping}
+	for _, h := range v.Headers {
+		decided = append(decided, h.Header, h.Columns)
+	}
+	return fmt.Sprintf("%.8x", sha256.Sum256(api.MustMarshal(decided)))
 }
 
 func (h sourceRecordHandlers) get(w http.ResponseWriter, r *http.Request) error {

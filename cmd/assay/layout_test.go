@@ -23,7 +23,7 @@ var floors = map[string]int{
 // lower floors. "." is the directory's own package.
 var innerFloors = map[string][]string{
 	"storage": {
-		"decimal errs failpoint plural prefetch segment/parquetmeta testtier vfs ways wire",
+		"decimal errs failpoint plural prefetch segment/parquetmeta subject testtier vfs ways wire",
 		"bytesize durable expr/dfa expr/jsondoc expr/like iceberg loop object schema",
 		"batch diskspace rangecache object/objecttest segment/compression",
 		"kernel kernel/intern kernel/sortkey segment/encoding storagetest",

@@ -13,6 +13,7 @@ import (
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/scan"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/subject"
 )
 
 // Hits is what a segment holds of the listed people. It is sent between nodes.
@@ -100,7 +101,7 @@ func (h *Hits) add(s *Screen, b *batch.Batch) error {
 
 func (h *Hits) noteSpelling(cell string, found []*erasure.Entry) {
 	asNumber := slices.ContainsFunc(found, func(e *erasure.Entry) bool { return e.Number })
-	if !asNumber && cell == string(erasure.Canonical([]byte(cell))) {
+	if !asNumber && cell == string(subject.Canonical([]byte(cell))) {
 		return
 	}
 	if h.Spellings == nil {

@@ -1,17 +1,14 @@
 package erasure
 
 import (
-	"bytes"
 	"crypto/hmac"
 	"crypto/sha256"
 	"encoding/binary"
 	"encoding/json"
-	"regexp"
-	"strings"
-	"unicode/utf8"
 
 	"github.com/zeebo/xxh3"
-	"golang.org/x/text/unicode/norm"
+
+	"github.com/assaydb/assay/storage/subject"
 )
 
 // Entry is one form of an erased identifier: as it was given, as a number, or as a pseudonym.
@@ -67,31 +64,13 @@ func (l *List) hashed(e Entry, text string) Entry {
 	return e
 }
 
-// Canonical removes what does not tell identifiers apart: blanks around them, the Unicode form, and the marks that keep
-// a spreadsheet from reading digits as a number. Stored lists depend on it, so it must not change.
-func Canonical(cell []byte) []byte {
-	cell = bytes.TrimSpace(cell)
-	switch n := len(cell); {
-	case n > 3 && cell[0] == '=' && cell[1] == '"' && cell[n-1] == '"':
-		cell = cell[2 : n-1]
-	case n > 1 && cell[0] == '\'' && numeral.Match(cell[1:]):
-		cell = cell[1:]
-	}
-	for _, b := range cell {
-		if b >= utf8.RuneSelf {
-			return norm.NFC.Bytes(cell)
-		}
-	}
-	return cell
-}
-
 // Find returns the entries for a whole cell, of any source. numeric says that it belongs to a numeric column.
 func (l *List) Find(cell []byte, numeric bool) (found []*Entry) {
-	if cell = Canonical(cell); l == nil || len(cell) == 0 {
+	if cell = subject.Canonical(cell); l == nil || len(cell) == 0 {
 		return nil
 	}
-	if numeric && (cell[0] < '1' || bytes.IndexByte(cell, '.') >= 0) {
-		cell = []byte(plainNumber(string(cell)))
+	if numeric {
+		cell = subject.PlainNumber(cell)
 	}
 	for _, e := range l.byTag[l.tag(cell)] {
 		if (numeric || !e.Number) && hmac.Equal(e.MAC, l.mac(cell)) {
@@ -99,17 +78,6 @@ func (l *List) Find(cell []byte, numeric bool) (found []*Entry) {
 		}
 	}
 	return found
-}
-
-var numeral = regexp.MustCompile(`^(?:\+|(-))?0*(\d+)(?:(\.\d*?)0*)?$`)
-
-// plainNumber removes the zeros and the sign that a numeric column does not keep. It leaves other text alone.
-func plainNumber(text string) string {
-	m := numeral.FindStringSubmatch(text)
-	if m == nil {
-		return text
-	}
-	return m[1] + m[2] + strings.TrimSuffix(m[3], ".")
 }
 
 // HasSource reports whether an entry has exactly this source, which may be empty.

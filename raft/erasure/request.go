@@ -1,9 +1,6 @@
 package erasure
 
 import (
-	"crypto/hmac"
-	"crypto/sha256"
-	"encoding/hex"
 	"slices"
 	"strings"
 	"unicode"
@@ -13,6 +10,7 @@ import (
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/subject"
 )
 
 // MaxIdentifierBytes limits an identifier, and its source.
@@ -56,13 +54,13 @@ func NewRequest(snap *catalog.Snapshot, policy *access.Policy, subjects []Subjec
 			}
 		}
 
-		text := string(Canonical([]byte(s.Identifier)))
+		text := string(subject.Canonical([]byte(s.Identifier)))
 		add(text, false)
-		if number := plainNumber(text); number != text {
+		if number := string(subject.PlainNumber([]byte(text))); number != text {
 			add(number, true)
 		}
 		for _, label := range r.Labels {
-			add(pseudonym(policy.HashKey(label), text), false)
+			add(subject.Pseudonym(policy.HashKey(label), text), false)
 		}
 	}
 	r.List = newList(hasher.key, entries)
@@ -81,7 +79,7 @@ func (l *List) WithPseudonyms(policy *access.Policy, labels []string, spellings 
 	entries, seen := slices.Clip(l.entries), map[[2]string]bool{}
 	for _, s := range spellings {
 		for _, label := range labels {
-			text := pseudonym(policy.HashKey(label), s.Cell)
+			text := subject.Pseudonym(policy.HashKey(label), s.Cell)
 			key := [2]string{text, s.Entry.Source}
 			sameSource := func(e *Entry) bool { return e.Source == s.Entry.Source }
 			if !seen[key] && !slices.ContainsFunc(l.Find([]byte(text), false), sameSource) {
@@ -111,13 +109,6 @@ func unknownSources(snap *catalog.Snapshot, tables []*schema.Table, subjects []S
 		}
 	}
 	return n
-}
-
-// pseudonym is what a HASH mask shows for an identifier.
-func pseudonym(key, identifier string) string {
-	mac := hmac.New(sha256.New, []byte(key))
-	mac.Write([]byte(identifier))
-	return hex.EncodeToString(mac.Sum(nil)[:16])
 }
 
 func hashLabels(tables []*schema.Table, policy *access.Policy) (labels []string) {

@@ -5,6 +5,8 @@ import (
 	"strings"
 	"unicode"
 	"unicode/utf8"
+
+	"github.com/assaydb/assay/storage/subject"
 )
 
 // Mark stands in a text for an erased identifier.
@@ -29,7 +31,7 @@ func (l *List) ScrubCells(text string, wanted func(*Entry) bool) string {
 }
 
 func isDistinctive(word string) bool {
-	if numeral.MatchString(word) {
+	if subject.IsNumeral([]byte(word)) {
 		return len(word) >= minDigits
 	}
 	return len(word) >= minLetters || strings.ContainsFunc(word, unicode.IsDigit)

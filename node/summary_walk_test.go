@@ -14,12 +14,21 @@ import (
 
 func walkedQueries() []string {
 	return []string{
-		"SELECT test, _period, COUNT(*), SUM(value), AVG(value), MEDIAN(value), COUNT(DISTINCT patient) " +
+		"SELECT test, _period, COUNT(*), SUM(value), ROUND(AVG(value), 9), MEDIAN(value), COUNT(DISTINCT patient) " +
 			"FROM labs GROUP BY 1, 2 ORDER BY 3",
-		"SELECT _source, _period AS month, MAX(value) AS top, SUM(value) / COUNT(*) AS mean FROM labs l " +
+		"SELECT _source, _period AS month, MAX(value) AS top, ROUND(SUM(value) / COUNT(*), 9) AS mean FROM labs l " +
 			"WHERE test <> 'T0' GROUP BY l._period, _source HAVING COUNT(*) > 1",
 		"SELECT MIN(patient) AS first FROM high GROUP BY month",
 	}
+}
+
+func TestSummariesKeepDigitsAndLimits(t *testing.T) {
+	s := openQuietSite(t, nil)
+	s.deliver("labs", "H0", "2025-01", labColumns+"P1,T1,>60\nP2,T1,70\nP3,T1,71\n")
+	s.sql("CREATE MATERIALIZED VIEW rates AS SELECT _period, 5 * COUNT(*) / 100000 AS rate FROM labs GROUP BY 1",
+		"CREATE MATERIALIZED VIEW results (p, v) AS SELECT patient, value FROM labs")
+	s.expect("SELECT ROUND(rate * 100000) FROM rates", "15", "")
+	s.expect("SELECT AS_REPORTED(v) FROM results WHERE p = 'P1'", ">60", "")
 }
 
 func TestSummariesEqualTheirQueriesOnOneNode(t *testing.T) {

@@ -5,6 +5,7 @@ import (
 
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/planner"
+	"github.com/assaydb/assay/planner/store"
 	"github.com/assaydb/assay/raft/catalog"
 )
 
@@ -47,7 +48,7 @@ func (w writer) Change(ctx context.Context, a *planner.Alteration) (*catalog.Cha
 	return w.loader.Change(ctx, out)
 }
 
-func (w writer) Refresh(ctx context.Context, cmd *catalog.RefreshSummary, parts *planner.SummaryParts) (uint64, error) {
+func (w writer) Refresh(ctx context.Context, cmd *catalog.RefreshSummary, parts *store.Parts) (uint64, error) {
 	return w.loader.Refresh(ctx, cmd, parts)
 }
 

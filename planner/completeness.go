@@ -12,6 +12,7 @@ import (
 	"github.com/assaydb/assay/planner/guard"
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/sqlparse"
+	"github.com/assaydb/assay/planner/store"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/sources"
 	"github.com/assaydb/assay/raft/summary"
@@ -125,7 +126,7 @@ func (c *coverFinder) addScans(f *Footprint, via route) {
 }
 
 func (c *coverFinder) holdsOnly(seg *schema.Segment, column uint32, text string) bool {
-	return c.exec.statistics.holdsOnly(c.exec.ctx, seg, column, text)
+	return c.exec.statistics.HoldsOnly(c.exec.ctx, seg, column, text)
 }
 
 func (c *coverFinder) isBaseOf(view completeness.Read, t *schema.Table) bool {
@@ -168,8 +169,8 @@ func (s *execution) footprintOfSummary(t *schema.Table, state summary.State) *Fo
 	f := &Footprint{snap: probe.snap, today: probe.snap}
 	probe.footprint = f
 
-	r := &refresh{exec: &probe, table: *t, before: state, text: state.Query, caller: s.guard.Rights()}
-	_ = r.asOwner(func() error { // warnOfLag reports a view that cannot be refreshed
+	// warnOfLag reports a view that cannot be refreshed.
+	_ = probe.asOwnerOf(t, state.Definition, state.Query, func() error {
 		stmt, err := sqlparse.Parse(state.Query)
 		q, ok := stmt.(sqlparse.Query)
 		if !ok {
@@ -284,7 +285,8 @@ func (s *execution) completeOnly() bool {
 // canDrop reports whether sources may be left out. A caller must not take apart what somebody else's rights have added
 // up: the difference would be one hospital's figure.
 func (s *execution) canDrop(f *Footprint, cover *tableCover) bool {
-	borrows := s.req.Caller != nil || slices.ContainsFunc(f.reads, func(r tableRead) bool { return r.table.Definer })
+	borrows := s.req.Caller != nil ||
+		slices.ContainsFunc(f.reads, func(r store.TableRead) bool { return r.Table.Definer })
 	today, live := s.guard.Today().TableByID(cover.table.ID)
 	return live && !cover.mixed && (!borrows || s.meter.payer.Table(today).Whole())
 }

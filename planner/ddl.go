@@ -1,7 +1,6 @@
 package planner
 
 import (
-	"fmt"
 	"strings"
 
 	"github.com/assaydb/assay/planner/logical"
@@ -39,7 +38,7 @@ func (d *ddlHandler) propose(c catalog.Command) (*Result, error) {
 
 func (d *ddlHandler) columnType(c sqlparse.ColumnDef) (schema.Type, error) {
 	if name, _, _ := strings.Cut(c.Type, "("); name == "TIME" {
-		return d.timeAsText(c.Name), nil
+		return d.exec.storing().ColumnType(c.Name, schema.TypeTime), nil
 	}
 
 	t, err := schema.ParseType(c.Type)
@@ -49,13 +48,6 @@ func (d *ddlHandler) columnType(c sqlparse.ColumnDef) (schema.Type, error) {
 				"TEXT or JSON")
 	}
 	return t, nil
-}
-
-// timeAsText returns the type for a time of day, which tables lack. Text that meets a TIME is read as one.
-func (d *ddlHandler) timeAsText(column string) schema.Type {
-	d.exec.addWarning(Warning{Code: "time-as-text", Message: fmt.Sprintf("column %q is stored as text, because "+
-		"tables have no TIME columns; CAST it AS TIME to compare or compute with it", column)})
-	return schema.TypeVarchar
 }
 
 func (d *ddlHandler) warnIgnored(clauses []string) {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/sqlparse"
+	"github.com/assaydb/assay/planner/store"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
@@ -98,7 +99,7 @@ func (d *ddlHandler) applyAlter(t *schema.Table, a sqlparse.AlterAction) error {
 		if err != nil {
 			return err
 		}
-		if !widens(t.Columns[i].Type, typ) {
+		if !store.Widens(t.Columns[i].Type, typ) {
 			return d.exec.errorf(a.OldPos, errs.Meaning, "unsafe-type-change", 1235,
 				"column %q is %s; its values may not fit %s", a.Old, t.Columns[i].Type, typ).
 				WithHint("integers may grow, DECIMAL may gain digits, DATE may become TIMESTAMP, anything may " +
@@ -127,31 +128,4 @@ func columnNames(t *schema.Table) []string {
 		out = append(out, c.Name)
 	}
 	return out
-}
-
-// widens reports whether every value of from fits in to, so that existing segments stay readable.
-func widens(from, to schema.Type) bool {
-	switch {
-	case from == to || to.Kind == schema.Varchar:
-		return true
-	case from.IsInteger() && to.IsInteger():
-		if from.IsUnsigned() == to.IsUnsigned() {
-			return integerBits(to) >= integerBits(from)
-		}
-		return from.IsUnsigned() && integerBits(to) > integerBits(from)
-	case from.Kind == schema.Decimal && to.Kind == schema.Decimal:
-		return to.Scale >= from.Scale && to.Precision-to.Scale >= from.Precision-from.Scale
-	case from.IsInteger() && to.Kind == schema.Decimal:
-		return int(to.Precision-to.Scale) >= []int{3, 5, 10, 19, 3, 5, 10, 20}[from.Kind-schema.Int8]
-	case from.Kind == schema.Date:
-		return to.Kind == schema.Timestamp
-	}
-	return false
-}
-
-func integerBits(t schema.Type) int {
-	if t.IsUnsigned() {
-		return 8 << (t.Kind - schema.Uint8)
-	}
-	return 8 << (t.Kind - schema.Int8)
 }

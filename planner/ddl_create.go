@@ -2,16 +2,14 @@ package planner
 
 import (
 	"cmp"
-	"math/rand/v2"
 	"slices"
 
-	"github.com/assaydb/assay/planner/bind"
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/sqlparse"
+	"github.com/assaydb/assay/planner/store"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/tables"
-	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -23,14 +21,9 @@ func (d *ddlHandler) createFrom(n *sqlparse.CreateTable, t schema.Table, old *sc
 		return nil, noWriterError()
 	}
 
-	b := d.exec.executingBinder()
-	tree, columns := logical.Node(&logical.Values{}), []int(nil)
-	if n.Query != nil {
-		if tree, columns, err = d.bindContent(b, n, &t); err != nil {
-			return nil, err
-		}
-	}
-	if err := d.applyLayout(n, &t); err != nil {
+	p := d.exec.storing()
+	tree, columns, err := d.bindContent(p, n, &t)
+	if err != nil {
 		return nil, err
 	}
 
@@ -38,40 +31,38 @@ func (d *ddlHandler) createFrom(n *sqlparse.CreateTable, t schema.Table, old *sc
 	if err != nil {
 		return nil, d.exec.withPosition(err, n.Pos, 1050)
 	}
-	// A concurrent CREATE TABLE would claim the next ID and waste the rows written under it.
-	def.ID += 1 + rand.Uint32N(1<<12)
-	if !d.exec.protectCopy(def) && old != nil && old.Private {
+	store.SpreadID(def)
+	if !p.ProtectCopy(def) && old != nil && old.Private {
 		def.Private, def.Owner = true, old.Owner
-	}
-	if tree, err = b.ProjectOntoTable(tree, def, columns, n.Pos); err != nil {
-		return nil, err
 	}
 
 	in := &Insertion{Table: def, Statement: d.dml.statementInfo()}
 	if old != nil {
 		in.Replaces = d.inheritSettings(n, old, def, tree, columns)
 	}
-	d.exec.warnOfErasureGaps(def, d.exec.inheritSubject(def, tree))
-	return d.dml.writeRows(b, tree, in, n.Pos)
+	p.WarnOfErasureGaps(def, p.InheritSubject(def, tree))
+	return d.dml.writeRows(p.Binder, tree, in, n.Pos)
 }
 
-// bindContent binds the query of a new table and adds its columns to t. It returns the ordinal in t of each.
+// bindContent completes the definition of a new table and plans its rows, which are none without a query. ordinals
+// places the query's columns in t.
 func (d *ddlHandler) bindContent(
-	b *bind.Binder, n *sqlparse.CreateTable, t *schema.Table,
-) (logical.Node, []int, error) {
-	tree, columns, err := b.BindStored(n.Query, true, func(query logical.Node) (*bind.Destination, error) {
-		columns, err := d.columnsOf(n, t, query.Fields())
-		return &bind.Destination{Table: t, Columns: columns, MayAdd: true}, err
-	})
-	if err != nil {
-		d.exec.warn(b.Warnings)
+	p *store.Path, n *sqlparse.CreateTable, t *schema.Table,
+) (rows logical.Node, ordinals []int, err error) {
+	if n.Query == nil {
+		rows, err = p.Binder.ProjectOntoTable(&logical.Values{}, t, nil, n.Pos)
+	} else {
+		rows, ordinals, err = p.BindNew(store.Source{Query: n.Query, Pos: n.Pos}, t)
 	}
-	return tree, columns, err
+	if err != nil {
+		return nil, nil, err
+	}
+	return rows, ordinals, d.applyLayout(n, t)
 }
 
 // applyLayout sets a new table's keys and subject. They refer to column IDs, so it assigns those first.
 func (d *ddlHandler) applyLayout(n *sqlparse.CreateTable, t *schema.Table) error {
-	*t = *numberColumns(t)
+	*t = *store.NumberColumns(t)
 	if n.Subject != nil {
 		if err := tables.SetSubject(t, tables.Subject(*n.Subject), true); err != nil {
 			return d.exec.withPosition(err, n.Pos, 0)
@@ -96,37 +87,6 @@ func (d *ddlHandler) applyLayout(n *sqlparse.CreateTable, t *schema.Table) error
 		t.SortBy = append(t.SortBy, t.Columns[i].ID)
 	}
 	return nil
-}
-
-// columnsOf adds the query's columns to the declared ones and returns the table ordinal of each. A declared column
-// keeps its declared type.
-func (d *ddlHandler) columnsOf(n *sqlparse.CreateTable, t *schema.Table, fields []batch.Field) ([]int, error) {
-	out := make([]int, len(fields))
-	seen := map[int]bool{}
-	for i, f := range fields {
-		at := t.Column(f.Name)
-		if at < 0 {
-			switch f.Type.Kind {
-			case schema.Null:
-				f.Type = schema.TypeVarchar
-			case schema.Time:
-				f.Type = d.timeAsText(f.Name)
-			}
-			at = len(t.Columns)
-			t.Columns = append(t.Columns, schema.Column{Name: f.Name, Type: f.Type})
-		}
-		if seen[at] {
-			return nil, d.exec.errorf(n.Pos, errs.Meaning, "duplicate-column", 1060,
-				"the query returns two columns named %q", f.Name).WithHint("give them distinct names: ... AS name")
-		}
-
-		if schema.ValidateName("column", f.Name) != nil {
-			return nil, d.exec.errorf(n.Pos, errs.Meaning, "bad-name", 1166, "column %d of the query, %s, needs a name",
-				i+1, f.Name).WithHint("write ... AS name")
-		}
-		seen[at], out[i] = true, at
-	}
-	return out, nil
 }
 
 // replayCreate returns the earlier result if a request with the same idempotency key created t.

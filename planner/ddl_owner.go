@@ -171,11 +171,12 @@ func (d *ddlHandler) handOverRelease(t *schema.Table) (*Result, error) {
 		return nil, err
 	}
 	err = s.checkNewQueryOwner(*t, state.Definition, func(tree logical.Node) error {
-		q, err := release.Check(tree, s.newTracer())
+		p := s.storing()
+		q, err := release.Check(tree, p.Tracer())
 		if err != nil {
 			return err
 		}
-		return (&releaseRun{exec: s, table: *t, state: state}).obeyLists(q)
+		return (&release.Run{Table: *t, State: state}).CheckLists(p, q)
 	})
 	if err != nil {
 		return nil, err

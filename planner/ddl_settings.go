@@ -84,7 +84,7 @@ func (d *ddlHandler) copiedColumns(q sqlparse.Query, old *schema.Table, ordinals
 // keepSubject passes the subject on, unless the statement or its rows bring one. It reports false if that fails.
 func (d *ddlHandler) keepSubject(move *settings.Move, rows logical.Node) bool {
 	trial, subject := *move.To, move.From.Subject
-	if d.exec.inheritSubject(&trial, rows); trial.HasSubject() || !move.From.HasSubject() {
+	if d.exec.storing().InheritSubject(&trial, rows); trial.HasSubject() || !move.From.HasSubject() {
 		return true
 	}
 

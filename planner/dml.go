@@ -143,16 +143,8 @@ func (d *dmlHandler) openRows(b *bind.Binder, tree logical.Node) (rowSource, *Re
 		}, nil
 	}
 
-	if err := d.exec.checkBytes(plan); err != nil {
-		return nil, nil, err
-	}
-
-	r, err := d.exec.startPlan(plan)
-	if err != nil {
-		return nil, nil, err
-	}
-	r.maxRows = 0 // max_rows limits results, not writes
-	return &writeInput{r}, nil, nil
+	rows, err := d.exec.startInput(plan)
+	return rows, nil, err
 }
 
 // writeInput is a query that feeds a write. Closing it does not end the statement.

@@ -6,6 +6,7 @@ import (
 	"github.com/assaydb/assay/planner/bind"
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/sqlparse"
+	"github.com/assaydb/assay/planner/store"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/schema"
@@ -22,23 +23,20 @@ func (d *dmlHandler) insert(n *sqlparse.Insert) (*Result, error) {
 		return d.insertResult(done, true), err
 	}
 
-	b := d.exec.executingBinder()
-	into := bind.NewDestination(t)
-	tree, err := b.BindInsert(n, into)
+	p := d.exec.storing()
+	tree, next, err := p.BindInsert(n, t)
 	if err != nil {
-		d.exec.warn(b.Warnings)
 		return nil, err
 	}
 
 	in := &Insertion{Table: t, Expect: t.Version, Statement: info}
-	next := numberColumns(into.Table)
-	d.exec.warnOfErasureGaps(next, d.exec.inheritSubject(next, tree))
-	if d.exec.protectCopy(next) || next.Traits != t.Traits || len(next.Columns) > len(t.Columns) {
+	p.WarnOfErasureGaps(next, p.InheritSubject(next, tree))
+	if p.ProtectCopy(next) || next.Traits != t.Traits || len(next.Columns) > len(t.Columns) {
 		if in.Table, err = d.exec.snap.Define(next, t.Version); err != nil {
 			return nil, d.exec.withPosition(err, n.Pos, 0)
 		}
 	}
-	return d.writeRows(b, tree, in, n.Pos)
+	return d.writeRows(p.Binder, tree, in, n.Pos)
 }
 
 // writeRows runs a plan that produces a table's columns and inserts its rows.
@@ -62,8 +60,8 @@ func (d *dmlHandler) writeRows(b *bind.Binder, tree logical.Node, in *Insertion,
 			b, err = rows.next(ctx)
 		}
 		if in.Expect != 0 { // a new table may copy whatever is stored
-			if c := findUnknownSign(b, in.Table); c != nil {
-				return nil, errUnknownSign(c)
+			if err := store.CheckSigns(b, in.Table); err != nil {
+				return nil, err
 			}
 		}
 		return b, err

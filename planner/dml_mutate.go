@@ -10,6 +10,7 @@ import (
 	"github.com/assaydb/assay/planner/lineage"
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/sqlparse"
+	"github.com/assaydb/assay/planner/store"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/batch"
@@ -85,7 +86,7 @@ func (d *dmlHandler) mutate(m *mutation) (*Result, error) {
 		return nil, err
 	}
 
-	d.exec.warnOfSharedCopy(t)
+	d.exec.storing().WarnOfSharedCopy(t)
 	found, res, err := m.findAffected()
 	if res != nil || err != nil {
 		return res, err
@@ -97,7 +98,7 @@ func (d *dmlHandler) mutate(m *mutation) (*Result, error) {
 	if err := m.checkSigns(); err != nil {
 		return nil, err
 	}
-	d.exec.warnOfErasureGaps(t, m.gaps)
+	d.exec.storing().WarnOfErasureGaps(t, m.gaps)
 	if err := m.redefine(); err != nil {
 		return nil, d.exec.withPosition(err, m.name.Pos, 0)
 	}
@@ -169,7 +170,7 @@ func (m *mutation) bindAssignments() error {
 	_, _, err := b.BindStored(q, false, func(tree logical.Node) (*bind.Destination, error) {
 		err := b.CheckAssignable(tree.Fields(), columns, m.name.Pos)
 		m.warnOfOldValues(b, tree, columns, q.Items)
-		m.gaps = m.exec.traceAssignments(into.Table, tree, columns)
+		m.gaps = m.exec.storing().TraceAssignments(into.Table, tree, columns)
 		return into, err
 	})
 	m.exec.warn(b.Warnings)
@@ -266,8 +267,8 @@ func (m *mutation) columnRef(name string) *sqlparse.Column {
 }
 
 // opener returns the AlteredPart.Open function for a delivery.
-func (m *mutation) opener(target affectedDelivery) func(context.Context) (nextBatchFunc, func() error, error) {
-	return func(context.Context) (nextBatchFunc, func() error, error) {
+func (m *mutation) opener(target affectedDelivery) func(context.Context) (store.Rows, func() error, error) {
+	return func(context.Context) (store.Rows, func() error, error) {
 		if d, ok := m.exec.snap.Delivery(target.id); ok && m.kind == "delete" && d.Accepted == target.rows {
 			return func(context.Context) (*batch.Batch, error) { return nil, nil }, func() error { return nil }, nil
 		}
@@ -371,5 +372,3 @@ func (d *dmlHandler) changeResult(c *catalog.Change, replayed bool) *Result {
 	res.CatalogIndex, res.Changed = c.Index, !replayed && !c.ID.IsZero()
 	return res
 }
-
-type nextBatchFunc = func(context.Context) (*batch.Batch, error)

@@ -9,6 +9,7 @@ import (
 	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/planner/operator"
 	"github.com/assaydb/assay/planner/resultcache"
+	"github.com/assaydb/assay/planner/statistics"
 	"github.com/assaydb/assay/planner/temporary"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/access/throttle"
@@ -44,11 +45,11 @@ type Config struct {
 	Audit   *audit.Log    // nil: nothing is logged
 	Usage   *usage.Ledger // nil: nothing is counted, and only the budget per query applies
 
-	Peers      Peers      // nil: KILL reaches only this node
-	Writer     Writer     // nil: statements cannot change rows
-	Rejects    Rejects    // source of assay.rejects; if nil, that table is empty
-	Coverage   Coverage   // nil: no answer is found incomplete, and assay.coverage is empty
-	Statistics Statistics // refines estimates; if nil, sizes are prorated by rows
+	Peers      Peers            // nil: KILL reaches only this node
+	Writer     Writer           // nil: statements cannot change rows
+	Rejects    Rejects          // source of assay.rejects; if nil, that table is empty
+	Coverage   Coverage         // nil: no answer is found incomplete, and assay.coverage is empty
+	Statistics statistics.Files // refines estimates; if nil, sizes are prorated by rows
 	Limits     Limits
 	Now        func() time.Time // nil is time.Now
 
@@ -81,7 +82,7 @@ type Engine struct {
 	log        *slog.Logger
 	queue      *admission.Queue
 	queries    *registry
-	statistics *statsCache
+	statistics *statistics.Cache // may be nil
 	rejects    Rejects
 	coverage   Coverage
 	retired    func(*catalog.Snapshot, *catalog.Delivery) bool
@@ -109,7 +110,7 @@ func New(c Config) *Engine {
 		rejects: c.Rejects, retired: c.Retired, writer: c.Writer, audit: c.Audit, peers: c.Peers,
 		usage: c.Usage, results: resultcache.New[*cachedQuery](c.Limits.CacheBytes),
 		temporary:  temporary.NewPool(c.Limits.TemporaryBytes),
-		statistics: &statsCache{files: c.Statistics, segments: map[schema.ID]map[uint32]segmentColumn{}},
+		statistics: statistics.NewCache(c.Statistics),
 
 		checkDefinition: c.CheckDefinition, local: c.Local,
 	}

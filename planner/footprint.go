@@ -10,6 +10,7 @@ import (
 	"github.com/assaydb/assay/planner/guard"
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/physical"
+	"github.com/assaydb/assay/planner/store"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -24,7 +25,7 @@ type Footprint struct {
 
 	restricted  bool // it reads a table of which the principal sees only a part
 	hidesRows   bool
-	reads       []tableRead
+	reads       []store.TableRead
 	shown       []shownRows
 	lists       []uint32 // the tables that row policies read
 	read        readSet
@@ -44,17 +45,11 @@ type Footprint struct {
 	changedRows *int64 // set by INSERT, UPDATE and DELETE
 }
 
-// tableRead is a table, list or granted view that a statement has bound.
-type tableRead struct {
-	table *schema.Table
-	whole bool
-}
-
 func (f *Footprint) addTable(t *schema.Table, a bind.Access) {
 	f.addName(t.Name)
 	f.exposure.addTable(t, a)
 	f.addDefinition(t)
-	if read := (tableRead{t, a.Whole()}); !slices.Contains(f.reads, read) {
+	if read := (store.TableRead{Table: t, Whole: a.Whole()}); !slices.Contains(f.reads, read) {
 		f.reads = append(f.reads, read)
 	}
 	if shown := (shownRows{t, a.RowFilter}); a.AsList {

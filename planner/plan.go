@@ -97,15 +97,15 @@ func (s *execution) planTree(b *bind.Binder, tree logical.Node) (_ *physical.Pla
 		Nodes:            s.scatter.Nodes(),
 		Exchange:         debug.Exchange,
 	}
-	if s.statistics.files != nil {
+	if s.statistics != nil {
 		opts.Column = func(t *schema.Table, column uint32) (physical.ColumnStats, bool) {
-			return s.statistics.columnStats(s.ctx, s.snap, t, column)
+			return s.statistics.ColumnStats(s.ctx, s.snap, t, column)
 		}
 		opts.SegmentBytes = func(seg *schema.Segment, columns []uint32) (int64, bool) {
 			if t, ok := s.snap.TableByID(seg.Table); ok && seg.Location != "" && opts.ExactBytes {
-				return s.statistics.attachedBytes(s.ctx, t, seg, columns)
+				return s.statistics.AttachedBytes(s.ctx, t, seg, columns)
 			}
-			return s.statistics.segmentBytes(s.ctx, seg, columns)
+			return s.statistics.SegmentBytes(s.ctx, seg, columns)
 		}
 	}
 	if s.snap.HasCold() {
@@ -216,9 +216,28 @@ func (s *execution) runToEnd(b *bind.Binder, tree logical.Node, yield func([]sch
 
 // columnSizes implements logical.Sizes.
 func (s *execution) columnSizes(t *schema.Table, column uint32) (rows, distinct int64) {
-	if s.statistics.files == nil {
+	if s.statistics == nil {
 		return 0, 0
 	}
-	stats, _ := s.statistics.columnStats(s.ctx, s.snap, t, column)
+	stats, _ := s.statistics.ColumnStats(s.ctx, s.snap, t, column)
 	return s.snap.Totals(t.ID).Rows, stats.Distinct
+}
+
+// mayHold implements bind.Binder.MayHold.
+func (s *execution) mayHold(scan *logical.Scan, column uint32) bool {
+	if t := s.temporaryTables().Get(scan.Table.Name); t != nil && scan.Table.ID == 0 {
+		return t.Rows.HasValues(t.Def.ColumnByID(column))
+	}
+
+	snap := s.snap
+	if scan.Version != 0 {
+		var err error
+		if snap, err = snap.At(scan.Version); err != nil {
+			return true
+		}
+	}
+	if s.statistics == nil || scan.Table.IsAttached() {
+		return true
+	}
+	return s.statistics.MayHold(s.ctx, snap, scan.Table.ID, column)
 }

@@ -9,11 +9,13 @@ import (
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/release"
 	"github.com/assaydb/assay/planner/sqlparse"
+	"github.com/assaydb/assay/planner/store"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/saved"
 	"github.com/assaydb/assay/raft/summary"
 	"github.com/assaydb/assay/raft/tables"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/plural"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -22,24 +24,57 @@ func (d *ddlHandler) release(n *sqlparse.Release) (*Result, error) {
 	s := d.exec
 	s.footprint.addName(n.Table.Name)
 	return d.untilCommitted(func() (*Result, error) {
-		r := &releaseRun{exec: s, stmt: n}
-		prepare := r.prepareAlter
+		r := &release.Run{Stmt: n, Noise: s.req.TestNoise}
+		prepare := s.prepareAlterRelease
 		if n.Query != nil {
-			prepare = r.prepareCreate
+			prepare = s.prepareCreateRelease
 		}
-		if err := prepare(); err != nil {
+		if err := prepare(r); err != nil {
 			return nil, s.withPosition(err, n.Table.Pos, 0)
 		}
 
-		if err := s.asOwnerOf(&r.table, r.state.Definition, r.text, r.compute); err != nil {
+		text := r.State.Query
+		if n.Query != nil {
+			text = s.req.SQL
+		}
+		err := s.storeAsOwner(&r.Table, r.State.Definition, text, func(p *store.Path) error {
+			defer s.warnOfMissingDeliveries()
+			return r.Compute(s.ctx, p)
+		})
+		if err != nil {
 			return nil, err
 		}
-		return r.result(), nil
+		return s.releaseResult(r), nil
 	})
 }
 
-func (r *releaseRun) prepareCreate() (err error) {
-	s, n := r.exec, r.stmt
+func (s *execution) releaseResult(r *release.Run) *Result {
+	s.footprint.Subjects = append([]string{r.Table.Name}, r.Counted...) // the audit log keeps no literals
+	tally := r.Tally
+	if r.Stmt.Preview {
+		names := []string{"cells", "hidden_at_least", "hidden_at_most"}
+		return s.constantResult(countsRow(names, tally.Cells, tally.HiddenAtLeast, tally.HiddenAtMost))
+	}
+
+	if r.Stmt.Replace {
+		s.addWarning(Warning{Code: "release-replaced", Message: "readers can compare these counts with the earlier " +
+			"ones; each replacement tells them more about the exact counts, and about who was added or removed"})
+	}
+	if r.Stmt.Query != nil && r.Index != 0 && s.guard.Rights().Policy().HasUsers() {
+		s.addWarning(Warning{Code: "private-table", Message: fmt.Sprintf("release %s hides %d of %s, and is private; "+
+			"an administrator can share it with GRANT SELECT ON %[1]s TO name",
+			r.Table.Name, tally.Hidden, plural.Count(tally.Cells, "cell"))})
+	}
+
+	shown := tally.Cells - tally.Hidden
+	s.footprint.changedRows = &shown
+	res := s.constantResult(countsRow([]string{"cells", "shown", "hidden"}, tally.Cells, shown, tally.Hidden))
+	res.CatalogIndex, res.Changed = r.Index, r.Index != 0
+	return res
+}
+
+func (s *execution) prepareCreateRelease(r *release.Run) (err error) {
+	n := r.Stmt
 	_, isTable := s.snap.Table(n.Table.Name)
 	if _, isView := s.snap.View(n.Table.Name); isTable || isView {
 		return s.errorf(n.Table.Pos, errs.Conflict, "table-exists", 1050, "%q already exists", n.Table.Name)
@@ -48,31 +83,30 @@ func (r *releaseRun) prepareCreate() (err error) {
 		return errs.New(errs.Meaning, "bad-release", "a release cannot read a session's variables")
 	}
 
-	r.table, err = tables.New(n.Table.Name)
+	r.Table, err = tables.New(n.Table.Name)
 	if err = cmp.Or(saved.CanDefine(s.guard.Rights()), err); err != nil {
 		return err
 	}
-	r.table.Traits = schema.Traits{Database: n.Table.Database, Private: true, Release: true}
-	if r.table.Owner, err = s.nextOwner(nil); err != nil {
+	r.Table.Traits = schema.Traits{Database: n.Table.Database, Private: true, Release: true}
+	if r.Table.Owner, err = s.nextOwner(nil); err != nil {
 		return err
 	}
-	r.text, r.query = s.req.SQL, n.Query
-	r.state.Definition = summary.Definition{Query: n.Text, Zone: s.req.Zone, Database: s.req.CurrentDatabase()}
-	r.state.Rule = cmp.Or(n.Rule, release.DefaultRule)
+	r.Query = n.Query
+	r.State.Definition = summary.Definition{Query: n.Text, Zone: s.req.Zone, Database: s.req.CurrentDatabase()}
+	r.State.Rule = cmp.Or(n.Rule, release.DefaultRule)
 
 	for i, name := range slices.Concat(n.Excluding, n.Only) {
 		list, _, err := s.newBinder().FindTable(name.Name, name.Pos)
 		if err != nil {
 			return err
 		}
-		r.state.Lists = append(r.state.Lists, summary.List{ID: list.ID, Name: list.Name, Only: i >= len(n.Excluding)})
+		r.State.Lists = append(r.State.Lists, summary.List{ID: list.ID, Name: list.Name, Only: i >= len(n.Excluding)})
 	}
 	return nil
 }
 
-func (r *releaseRun) prepareAlter() error {
-	s := r.exec
-	t, err := s.findRelease(r.stmt.Table)
+func (s *execution) prepareAlterRelease(r *release.Run) error {
+	t, err := s.findRelease(r.Stmt.Table)
 	if err != nil {
 		return err
 	}
@@ -80,12 +114,11 @@ func (r *releaseRun) prepareAlter() error {
 		return err
 	}
 
-	r.table = *t
-	if r.state, err = summary.LoadRelease(s.snap, t); err != nil {
+	r.Table = *t
+	if r.State, err = summary.LoadRelease(s.snap, t); err != nil {
 		return err
 	}
-	r.text = r.state.Query
-	r.query, err = parseStoredQuery(t, r.text)
+	r.Query, err = parseStoredQuery(t, r.State.Query)
 	return err
 }
 

@@ -102,8 +102,8 @@ func (f *Footprint) Basis() permit.Basis {
 
 	b := permit.Basis{Past: f.guard.Decisions(f.Tables).ReadPast(), System: f.systemTable != "" || f.Kind != "select"}
 	for _, read := range f.reads {
-		if !slices.Contains(b.Tables, read.table.ID) {
-			b.Tables = append(b.Tables, read.table.ID)
+		if !slices.Contains(b.Tables, read.Table.ID) {
+			b.Tables = append(b.Tables, read.Table.ID)
 		}
 	}
 	return permit.New(f.guard.Rights(), f.guard.Today()).Seal(b)

@@ -2,10 +2,13 @@ package planner
 
 import (
 	"cmp"
+	"fmt"
 	"strings"
 
 	"github.com/assaydb/assay/planner/logical"
+	"github.com/assaydb/assay/planner/materialize"
 	"github.com/assaydb/assay/planner/sqlparse"
+	"github.com/assaydb/assay/planner/store"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/saved"
 	"github.com/assaydb/assay/raft/summary"
@@ -41,12 +44,12 @@ func (d *ddlHandler) createSummary(n *sqlparse.CreateView) (*Result, error) {
 			}
 		}
 
-		r := &refresh{exec: s, table: t, text: s.req.SQL, query: n.Query, defines: true}
-		r.before.Definition = summary.Definition{
+		r := &materialize.Refresh{Table: t, Query: n.Query, Defines: true}
+		r.Before.Definition = summary.Definition{
 			Query: n.Text, Columns: n.Columns, Zone: s.req.Zone,
 			Database: s.req.CurrentDatabase(),
 		}
-		return r.run()
+		return s.runRefresh(r, s.req.SQL)
 	})
 }
 
@@ -112,7 +115,46 @@ func (s *execution) refreshStored(t *schema.Table) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	return (&refresh{exec: s, table: *t, before: state, text: state.Query, query: q}).run()
+	return s.runRefresh(&materialize.Refresh{Table: *t, Before: state, Query: q}, state.Query)
+}
+
+// runRefresh runs r with its owner's rights, and tells the caller no more than it may know. Positions refer to text.
+func (s *execution) runRefresh(r *materialize.Refresh, text string) (*Result, error) {
+	r.Caller = s.guard.Rights()
+	s.footprint.read.definitions = nil // so far the view itself
+	warnings := s.warnings
+	var done materialize.Outcome
+	err := s.storeAsOwner(&r.Table, r.Before.Definition, text, func(p *store.Path) (err error) {
+		done, err = r.Run(p)
+		return err
+	})
+
+	informed := actsForOwner(r.Caller, &r.Table)
+	if !informed {
+		s.warnings = warnings
+		s.footprint.restricted = true
+		if err != nil && codeOf(err) != "owner-gone" {
+			return nil, errs.New(errs.KindOf(err), codeOf(err), "%q could not be refreshed", r.Table.Name).
+				WithHint("its owner or an administrator sees the reason")
+		}
+	}
+	if err != nil {
+		return nil, err
+	}
+
+	if r.Defines && !done.Automatic {
+		s.addWarning(Warning{Code: "refreshed-on-request", Message: fmt.Sprintf("%s does not follow new deliveries, "+
+			"as a query does that groups one table by _period; run REFRESH MATERIALIZED VIEW %[1]s on a schedule",
+			r.Table.Name)})
+	}
+	counts := &logical.Values{}
+	if !r.Defines && informed {
+		counts = countsRow([]string{"parts", "rows"}, done.Parts, done.Rows)
+	}
+	s.footprint.changedRows = &done.Rows
+	res := s.constantResult(counts)
+	res.CatalogIndex, res.Changed = done.Index, done.Index != 0
+	return res, nil
 }
 
 func parseStoredQuery(t *schema.Table, text string) (sqlparse.Query, error) {
@@ -165,13 +207,6 @@ func (d *ddlHandler) dropSummary(n *sqlparse.DropView) (*Result, error) {
 		return nil, err
 	}
 	return d.dropTable(&sqlparse.DropTable{Tables: n.Views, IfExists: n.IfExists})
-}
-
-// actsForOwner reports whether a caller may learn all that the owner of a materialized view can.
-func actsForOwner(r *access.Rights, t *schema.Table) bool {
-	p := r.Principal()
-	return r.Can(access.Administer) == nil ||
-		t.Owner != "" && p.UserID == t.Owner && p.Scope.IsZero() && p.ActiveRoles == nil
 }
 
 // showSummary answers SHOW CREATE VIEW. The query is only for managers: its literals may name patients.

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/assaydb/assay/planner/materialize"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/summary"
@@ -76,7 +77,7 @@ func showsSource(seen access.TableView, source string) bool {
 }
 
 func listPeriods(lag summary.Lag) string {
-	periods := slices.Sorted(maps.Keys(sourcesByPeriod(lag)))
+	periods := materialize.Periods(lag)
 	text := "'" + strings.Join(periods[:min(len(periods), maxNamedPeriods)], "', '") + "'"
 	if more := len(periods) - maxNamedPeriods; more > 0 {
 		text += fmt.Sprintf(" and %d more", more)

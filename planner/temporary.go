@@ -7,6 +7,7 @@ import (
 
 	"github.com/assaydb/assay/planner/guard"
 	"github.com/assaydb/assay/planner/logical"
+	"github.com/assaydb/assay/planner/store"
 	"github.com/assaydb/assay/planner/temporary"
 	"github.com/assaydb/assay/raft/audit"
 	"github.com/assaydb/assay/raft/catalog"
@@ -27,7 +28,7 @@ type (
 // rowBasis is the part of a Footprint that stays with the rows. Its slices are never modified.
 type rowBasis struct {
 	names       []string
-	tables      []tableRead
+	tables      []store.TableRead
 	decisions   guard.Decisions
 	systemTable string
 	system      []string

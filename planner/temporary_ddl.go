@@ -1,13 +1,13 @@
 package planner
 
 import (
-	"math"
 	"slices"
 	"strings"
 
 	"github.com/assaydb/assay/planner/bind"
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/sqlparse"
+	"github.com/assaydb/assay/planner/store"
 	"github.com/assaydb/assay/planner/temporary"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
@@ -34,34 +34,26 @@ func (h *temporaryHandler) create(n *sqlparse.CreateTable) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	b := s.executingBinder()
-	var tree logical.Node
-	var columns []int
-	if n.Query != nil {
-		if tree, columns, err = d.bindContent(b, n, &t); err != nil {
-			return nil, err
-		}
-	}
-	if err := d.applyLayout(n, &t); err != nil {
+	p := s.storing()
+	tree, _, err := d.bindContent(p, n, &t)
+	if err != nil {
 		return nil, err
 	}
 
 	t.PartitionBy, t.SortBy, t.Codec = nil, nil, schema.CodecZstd // they say how files are laid out
 	t.Reference = false
-	next := temporaryTable{Def: numberColumns(&t)}
+	next := temporaryTable{Def: store.NumberColumns(&t)}
 	if err := next.Def.Validate(); err != nil {
 		return nil, s.withPosition(err, n.Pos, 0)
 	}
 	if next.Counter, err = h.counterOf(n, next.Def); err != nil {
 		return nil, err
 	}
-	if tree != nil {
-		if tree, err = b.ProjectOntoTable(tree, next.Def, columns, n.Pos); err != nil {
-			return nil, err
-		}
-		s.inheritSubject(next.Def, tree) // for stored copies of it, which warn of any gaps
+	if n.Query == nil {
+		return h.write(nil, nil, next, temporaryWrite{})
 	}
-	return h.write(b, tree, next, temporaryWrite{})
+	p.InheritSubject(next.Def, tree) // for stored copies of it, which warn of any gaps
+	return h.write(p.Binder, tree, next, temporaryWrite{})
 }
 
 func (h *temporaryHandler) counterOf(n *sqlparse.CreateTable, t *schema.Table) (c temporary.Counter, _ error) {
@@ -74,17 +66,9 @@ func (h *temporaryHandler) counterOf(n *sqlparse.CreateTable, t *schema.Table) (
 			return c, h.exec.errorf(declared.Pos, errs.Meaning, "bad-auto-increment", 1075,
 				"AUTO_INCREMENT is for one column of whole numbers")
 		}
-		c.Column, c.Max = column.ID, largestValue(column.Type)
+		c.Column, c.Max = column.ID, store.LargestValue(column.Type)
 	}
 	return c, nil
-}
-
-func largestValue(integer schema.Type) int64 {
-	bits := integerBits(integer)
-	if !integer.IsUnsigned() {
-		bits--
-	}
-	return math.MaxInt64 >> max(63-bits, 0)
 }
 
 func (h *temporaryHandler) anyOf(names []sqlparse.TableName) bool {
@@ -193,14 +177,14 @@ func (h *temporaryHandler) alter(t *temporaryTable, n *sqlparse.AlterTable) (*Re
 	if err != nil {
 		return nil, err
 	}
-	next := temporaryTable{Def: numberColumns(&altered), Basis: t.Basis}
+	next := temporaryTable{Def: store.NumberColumns(&altered), Basis: t.Basis}
 	forgetLostSubject(next.Def)
 	if err := next.Def.Validate(); err != nil {
 		return nil, s.withPosition(err, n.Pos, 0)
 	}
 	if i := next.Def.ColumnByID(t.Counter.Column); i >= 0 && next.Def.Columns[i].Type.IsInteger() {
 		next.Counter = t.Counter
-		next.Counter.Max = largestValue(next.Def.Columns[i].Type)
+		next.Counter.Max = store.LargestValue(next.Def.Columns[i].Type)
 	}
 
 	b := s.executingBinder()
@@ -228,4 +212,14 @@ func (h *temporaryHandler) bindCopy(b *bind.Binder, old, next *schema.Table, p s
 		}
 	}
 	return b.ProjectOntoTable(logical.SelectColumns(rows, from), next, to, p)
+}
+
+// forgetLostSubject lets a temporary table lose the columns that a stored one would have to keep.
+func forgetLostSubject(t *schema.Table) {
+	if t.ColumnByID(t.Subject.SourceColumn) < 0 {
+		t.Subject.SourceColumn = 0
+	}
+	if t.HasSubject() && t.ColumnByID(t.Subject.Column) < 0 {
+		t.Subject, t.Untraced = schema.Subject{}, true
+	}
 }

@@ -1,12 +1,11 @@
 package planner
 
 import (
-	"slices"
-
 	"github.com/assaydb/assay/planner/bind"
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/sessions"
 	"github.com/assaydb/assay/planner/sqlparse"
+	"github.com/assaydb/assay/planner/store"
 	"github.com/assaydb/assay/planner/temporary"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/schema"
@@ -75,17 +74,16 @@ func (h *temporaryHandler) route(stmt sqlparse.Statement) func() (*Result, error
 }
 
 func (h *temporaryHandler) insert(t *temporaryTable, n *sqlparse.Insert) (*Result, error) {
-	b, into := h.exec.executingBinder(), bind.NewDestination(t.Def)
-	tree, err := b.BindInsert(n, into)
+	p := h.exec.storing()
+	tree, def, err := p.BindInsert(n, t.Def)
 	if err != nil {
-		h.exec.warn(b.Warnings)
 		return nil, err
 	}
 
 	next := *t
-	next.Def = numberColumns(into.Table)
-	h.exec.inheritSubject(next.Def, tree)
-	return h.write(b, tree, next, temporaryWrite{undoable: true})
+	next.Def = def
+	p.InheritSubject(next.Def, tree)
+	return h.write(p.Binder, tree, next, temporaryWrite{undoable: true})
 }
 
 // mutate rewrites the whole table from one query.
@@ -114,7 +112,7 @@ func (h *temporaryHandler) mutate(t *temporaryTable, m *mutation) (*Result, erro
 	if m.kind == "update" {
 		b.Warnings = nil // bindAssignments has reported them
 	}
-	next := temporaryTable{Def: numberColumns(m.next), Counter: t.Counter, Basis: t.Basis}
+	next := temporaryTable{Def: store.NumberColumns(m.next), Counter: t.Counter, Basis: t.Basis}
 	return h.write(b, tree, next, temporaryWrite{undoable: true, affected: affected})
 }
 
@@ -215,23 +213,6 @@ func inTransaction(session *sessions.State) *sessions.State {
 	next := session.Clone()
 	next.Begin(session.Snapshot())
 	return next
-}
-
-// numberColumns returns a copy in which every column has an ID.
-func numberColumns(t *schema.Table) *schema.Table {
-	def := *t
-	def.Columns = slices.Clone(t.Columns)
-	def.NextColumn = max(def.NextColumn, 1)
-	for _, c := range def.Columns {
-		def.NextColumn = max(def.NextColumn, c.ID+1)
-	}
-	for i := range def.Columns {
-		if def.Columns[i].ID == 0 {
-			def.Columns[i].ID = def.NextColumn
-			def.NextColumn++
-		}
-	}
-	return &def
 }
 
 // TemporaryTable returns the definition of the connection's temporary table with a name of the catalog, or nil.

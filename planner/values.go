@@ -52,3 +52,12 @@ func rowsBatch(v *logical.Values) *batch.Batch {
 	}
 	return out
 }
+
+func countsRow(names []string, counts ...int64) *logical.Values {
+	v := &logical.Values{Rows: make([][]schema.Value, 1)}
+	for i, name := range names {
+		v.Columns = append(v.Columns, batch.Field{Name: name, Type: schema.TypeInt64})
+		v.Rows[0] = append(v.Rows[0], intValue(counts[i]))
+	}
+	return v
+}

@@ -3,6 +3,7 @@ package planner
 import (
 	"context"
 
+	"github.com/assaydb/assay/planner/store"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/settings"
 	"github.com/assaydb/assay/storage/batch"
@@ -21,7 +22,7 @@ type Writer interface {
 	Change(ctx context.Context, a *Alteration) (*catalog.Change, error)
 	// Refresh adds the parts of a materialized view to cmd, commits it and returns the catalog index. It reads
 	// cmd.State and cmd.Retire only after the last part, since a release completes them then.
-	Refresh(ctx context.Context, cmd *catalog.RefreshSummary, parts *SummaryParts) (uint64, error)
+	Refresh(ctx context.Context, cmd *catalog.RefreshSummary, parts *store.Parts) (uint64, error)
 	// Reattach gives an attached table the files that its location has now. A dry run only checks the caller's rights,
 	// and returns nil.
 	Reattach(ctx context.Context, table string, dryRun bool) (*Reattached, error)

@@ -120,7 +120,7 @@ func TestReleaseQueries(t *testing.T) {
 		{"test," + n + "labs GROUP BY test WITH ROLLUP", "NULL|40\nGLU|40"},
 		{"GROUPING(_source) AS g," + n + "labs GROUP BY CUBE(_source) ORDER BY n DESC", "0|20\n0|20\n1|40"},
 		{"FLOOR(value / 15) AS band," + n + "labs GROUP BY 1", "0|30\n1|15"},
-		{"(value > 0) / 2 AS band," + n + "labs GROUP BY 1", "0.5000|40"},
+		{"(value > 0) / 2 AS band," + n + "labs GROUP BY 1", "0.500000000000000000|40"},
 		{"CERTAINLY_ABOVE(value, 2) AS high," + n + "labs GROUP BY 1", "true|40"},
 		{"k," + n + "(SELECT _source, patient, COUNT(*) AS k FROM labs GROUP BY 1, 2) x GROUP BY k", "1|40"},
 		{"label," + n + "labs JOIN (SELECT 'GLU' AS test, 'G' AS label) c USING (test) GROUP BY 1", "G|40"},

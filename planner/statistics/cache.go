@@ -1,4 +1,4 @@
-package planner
+package statistics
 
 import (
 	"context"
@@ -12,22 +12,30 @@ import (
 	"github.com/assaydb/assay/storage/segment"
 )
 
-// Statistics reads the statistics file that holds a segment's column sizes.
-type Statistics interface {
+// Files reads the statistics file that holds a segment's column sizes.
+type Files interface {
 	Stats(ctx context.Context, s *schema.Segment) (*segment.StatsFile, error)
 	// OpenSegment is for attached files, whose footers have the sizes.
 	OpenSegment(ctx context.Context, s *schema.Segment) (_ *segment.File, release func(), _ error)
 }
 
-// statsCache caches column sizes and column statistics for planning. One statistics file covers all segments of a
+// Cache caches column sizes and column statistics for planning. One statistics file covers all segments of a
 // partition and delivery. Segments are immutable, so sizes never go stale.
-type statsCache struct {
-	files    Statistics
+type Cache struct {
+	files    Files
 	mu       sync.Mutex
 	segments map[schema.ID]map[uint32]segmentColumn
 
 	columns map[columnKey]cachedColumn
 	probes  map[columnKey]probe
+}
+
+// NewCache returns an empty cache, or nil if files is nil.
+func NewCache(files Files) *Cache {
+	if files == nil {
+		return nil
+	}
+	return &Cache{files: files, segments: map[schema.ID]map[uint32]segmentColumn{}}
 }
 
 // segmentColumn describes a column within one segment.
@@ -39,9 +47,9 @@ type segmentColumn struct {
 
 func textSum(text string) uint32 { return uint32(xxh3.HashString(text)) | 1 }
 
-// holdsOnly reports whether a text is the only value of a column within a segment.
-func (c *statsCache) holdsOnly(ctx context.Context, seg *schema.Segment, column uint32, text string) bool {
-	if c.files == nil {
+// HoldsOnly reports whether a text is the only value of a column within a segment. c may be nil.
+func (c *Cache) HoldsOnly(ctx context.Context, seg *schema.Segment, column uint32, text string) bool {
+	if c == nil {
 		return false
 	}
 	columns, _ := c.segmentColumns(ctx, seg)
@@ -51,8 +59,8 @@ func (c *statsCache) holdsOnly(ctx context.Context, seg *schema.Segment, column 
 // maxCachedStats bounds the cache to about 80 MB at 16 columns.
 const maxCachedStats = 1 << 16
 
-// segmentBytes returns the compressed bytes of some columns of a segment, false when its statistics cannot be read.
-func (c *statsCache) segmentBytes(ctx context.Context, seg *schema.Segment, columns []uint32) (int64, bool) {
+// SegmentBytes returns the compressed bytes of some columns of a segment, false when its statistics cannot be read.
+func (c *Cache) SegmentBytes(ctx context.Context, seg *schema.Segment, columns []uint32) (int64, bool) {
 	sizes, ok := c.segmentColumns(ctx, seg)
 	total := int64(0)
 	for _, id := range columns {
@@ -61,8 +69,8 @@ func (c *statsCache) segmentBytes(ctx context.Context, seg *schema.Segment, colu
 	return total, ok
 }
 
-// attachedBytes is segmentBytes for an attached file. The store caches its footer.
-func (c *statsCache) attachedBytes(
+// AttachedBytes is SegmentBytes for an attached file. The store caches its footer.
+func (c *Cache) AttachedBytes(
 	ctx context.Context, t *schema.Table, seg *schema.Segment, columns []uint32,
 ) (total int64, ok bool) {
 	file, release, err := c.files.OpenSegment(ctx, seg)
@@ -82,7 +90,7 @@ func (c *statsCache) attachedBytes(
 	return total, true
 }
 
-func (c *statsCache) segmentColumns(ctx context.Context, seg *schema.Segment) (map[uint32]segmentColumn, bool) {
+func (c *Cache) segmentColumns(ctx context.Context, seg *schema.Segment) (map[uint32]segmentColumn, bool) {
 	c.mu.Lock()
 	sizes, ok := c.segments[seg.ID]
 	c.mu.Unlock()
@@ -134,8 +142,8 @@ type cachedColumn struct {
 // maxSampledSegments bounds the segments whose statistics are read for one column.
 const maxSampledSegments = 32
 
-// columnStats returns a column's statistics. They are resampled once the table has grown or shrunk by a quarter.
-func (c *statsCache) columnStats(
+// ColumnStats returns a column's statistics. They are resampled once the table has grown or shrunk by a quarter.
+func (c *Cache) ColumnStats(
 	ctx context.Context, snap *catalog.Snapshot, t *schema.Table, id uint32,
 ) (physical.ColumnStats, bool) {
 	rows := snap.Totals(t.ID).Rows
@@ -157,7 +165,7 @@ func (c *statsCache) columnStats(
 
 // sampleColumn merges the statistics of the first segments. If most sampled values are distinct, the count is
 // extrapolated to the whole table.
-func (c *statsCache) sampleColumn(
+func (c *Cache) sampleColumn(
 	ctx context.Context, snap *catalog.Snapshot, t *schema.Table, id uint32, rows int64,
 ) physical.ColumnStats {
 	var sketch segment.Sketch

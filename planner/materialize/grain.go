@@ -1,15 +1,11 @@
-package planner
+package materialize
 
 import (
-	"context"
 	"maps"
 	"slices"
-	"sort"
 
 	"github.com/assaydb/assay/planner/logical"
-	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/summary"
-	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -170,6 +166,9 @@ func limitToParts(group logical.Aggregate, grain summary.Grain, lag summary.Lag)
 	return &group, keys
 }
 
+// Periods lists those in which some part is behind, in order.
+func Periods(lag summary.Lag) []string { return slices.Sorted(maps.Keys(sourcesByPeriod(lag))) }
+
 func sourcesByPeriod(lag summary.Lag) map[string][]string {
 	sources := map[string][]string{}
 	for part := range lag.Parts {
@@ -184,60 +183,4 @@ func inTexts(column expr.Expr, texts ...string) expr.Expr {
 		in.List = append(in.List, schema.TextValue(text))
 	}
 	return in
-}
-
-// SummaryParts cuts the new rows of a materialized view into its parts. It is not safe for concurrent use.
-type SummaryParts struct {
-	next  nextBatchFunc
-	width int // of the view; the period and the source may follow
-
-	part catalog.Slot
-	rows *batch.Batch // nil at the end
-	at   int          // the first of rows that was not returned yet
-}
-
-// NextPart advances to the next part, and reports false at the end.
-func (p *SummaryParts) NextPart(ctx context.Context) (catalog.Slot, bool, error) {
-	if err := p.fill(ctx); err != nil || p.rows == nil {
-		return catalog.Slot{}, false, err
-	}
-	p.part = p.partAt(p.at)
-	return p.part, true, nil
-}
-
-// Rows returns the next batch of the current part, or nil. It is valid until the next call.
-func (p *SummaryParts) Rows(ctx context.Context) (*batch.Batch, error) {
-	if err := p.fill(ctx); err != nil || p.rows == nil {
-		return nil, err
-	}
-
-	n := sort.Search(p.rows.Len-p.at, func(i int) bool { return p.partAt(p.at+i) != p.part })
-	if n == 0 {
-		return nil, nil
-	}
-	p.at += n
-	return (&batch.Batch{Len: p.rows.Len, Cols: p.rows.Cols[:p.width]}).Slice(p.at-n, p.at), nil
-}
-
-func (p *SummaryParts) fill(ctx context.Context) error {
-	for p.rows == nil || p.at == p.rows.Len {
-		b, err := p.next(ctx)
-		if b == nil || err != nil {
-			p.rows = nil
-			return err
-		}
-		p.rows, p.at = b.Compact(), 0
-	}
-	return nil
-}
-
-func (p *SummaryParts) partAt(row int) (part catalog.Slot) {
-	keys := p.rows.Cols[p.width:]
-	if len(keys) > 0 {
-		part.Period = keys[0].Value(row).S
-	}
-	if len(keys) > 1 {
-		part.Source = keys[1].Value(row).S
-	}
-	return part
 }

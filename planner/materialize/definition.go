@@ -1,0 +1,89 @@
+package materialize
+
+import (
+	"slices"
+
+	"github.com/assaydb/assay/planner/lineage"
+	"github.com/assaydb/assay/planner/logical"
+	"github.com/assaydb/assay/planner/store"
+	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// define puts the table into the command. It follows the query, whose types change when its table's are widened.
+func (r *Refresh) define(tree logical.Node) error {
+	snap, t := r.path.Snap, &r.Table
+	if err := r.protect(); err != nil {
+		return err
+	}
+	r.inheritSubject(tree)
+
+	r.cmd.Table, r.cmd.Expect = *t, t.Version
+	old, exists := snap.TableByID(t.ID)
+	unchanged := exists && old.Traits == t.Traits && slices.Equal(old.Columns, t.Columns)
+	if unchanged && !r.Defines { // another query is another version, even with the same columns
+		return nil
+	}
+	if exists {
+		if err := r.Caller.Policy().CheckRedefinition(old, t); err != nil {
+			return err
+		}
+	}
+
+	t.SortBy = nil
+	def, err := snap.Define(t, t.Version)
+	if err != nil {
+		return err
+	}
+	if !exists {
+		store.SpreadID(def)
+	}
+	for _, name := range []string{schema.VirtualPeriod, schema.VirtualSource} {
+		if i := def.Column(catalog.StoredName(name)); i >= 0 {
+			def.SortBy = append(def.SortBy, def.Columns[i].ID) // so that the catalog has bounds to prune by
+		}
+	}
+	r.cmd.Table = *def
+	return nil
+}
+
+// protect makes the view private once it reads protected data. A grant that names it was made for other data, so only
+// an administrator can let such a view go on.
+func (r *Refresh) protect() error {
+	t := &r.Table
+	source := r.path.ProtectedSource(t)
+	r.after.Protected = source != ""
+	if source == "" || r.Before.Protected {
+		return nil
+	}
+
+	if t.ID != 0 && r.Caller.Policy().IsGranted(t) {
+		if r.Caller.Principal().Delegate || r.Caller.Can(access.Administer) != nil {
+			return errs.New(errs.Denied, "summary-source-protected",
+				"%q is granted to others, and would now show them protected data from %s", t.Name, source).
+				WithHint("an administrator can revoke those grants, or confirm them by running this statement")
+		}
+		r.path.WarnOfSharedCopy(t)
+	} else {
+		r.path.WarnOfPrivateCopy(source, t)
+	}
+	t.Private = true
+	return nil
+}
+
+// inheritSubject decides on the subject of a materialized view anew. Its history outlives a change of its query.
+func (r *Refresh) inheritSubject(tree logical.Node) {
+	t, was := store.NumberColumns(&r.Table), r.Table.Subject
+	t.Subject, t.SortBy = schema.Subject{}, nil
+	r.path.WarnOfErasureGaps(t, r.path.InheritSubject(t, tree))
+
+	if t.Subject.Column == was.Column {
+		t.Subject = t.Subject.WithHashLabels(was.HashLabels()...)
+	} else if was.Column != 0 {
+		t.Untraced = true
+		r.path.WarnOfErasureGaps(t, lineage.Gaps{Untraced: "its earlier versions have another subject column"})
+	}
+	r.Table.Columns, r.Table.Traits = t.Columns, t.Traits
+}

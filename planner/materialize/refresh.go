@@ -1,0 +1,98 @@
+package materialize
+
+import (
+	"github.com/assaydb/assay/planner/logical"
+	"github.com/assaydb/assay/planner/sqlparse"
+	"github.com/assaydb/assay/planner/store"
+	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/summary"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// Refresh is one attempt to compute a materialized view, or those of its parts that are out of date.
+type Refresh struct {
+	Table   schema.Table // becomes the next definition; its Version is 0 if the view is new
+	Before  summary.State
+	Query   sqlparse.Query
+	Defines bool           // the statement is CREATE
+	Caller  *access.Rights // who asks; the query runs with the owner's
+
+	path  *store.Path
+	after summary.State
+	cmd   catalog.RefreshSummary
+}
+
+// Outcome is what a refresh has written.
+type Outcome struct {
+	Parts, Rows int64
+	Index       uint64 // of the commit; 0 if there was none
+	Automatic   bool   // the view follows the deliveries of its table
+}
+
+// Run computes what is behind and commits it. Call it once.
+func (r *Refresh) Run(p *store.Path) (out Outcome, err error) {
+	r.path = p
+	tree, err := r.bindQuery()
+	if err != nil {
+		return out, err
+	}
+	if err := r.define(tree); err != nil {
+		return out, err
+	}
+
+	out.Automatic = r.after.Automatic
+	lag := r.lag()
+	if !lag.Behind() || p.DryRun {
+		return out, nil
+	}
+	r.cmd.State, r.cmd.Retire = r.after.Body(), r.outdated(lag)
+	out.Index, err = r.write(byParts(tree, r.after.Grain, lag))
+
+	out.Parts = int64(len(r.cmd.Parts))
+	for i := range r.cmd.Parts {
+		out.Rows += r.cmd.Parts[i].Delivery.Accepted
+	}
+	return out, err
+}
+
+// lag returns what must be recomputed.
+func (r *Refresh) lag() summary.Lag {
+	if r.Defines || r.after.Grain == summary.Whole || r.after.Grain != r.Before.Grain ||
+		r.cmd.Table.Version != r.cmd.Expect {
+		return summary.Lag{All: true}
+	}
+
+	lag := summary.LagOf(r.path.Snap, r.Caller.Policy(), &r.Table, r.Before)
+	lag.All = lag.All || len(sourcesByPeriod(lag)) > maxChangedPeriods
+	return lag
+}
+
+// outdated lists the deliveries of the parts that are recomputed.
+func (r *Refresh) outdated(lag summary.Lag) (ids []schema.ID) {
+	snap, table := r.path.Snap, r.cmd.Table.ID
+	if lag.All {
+		for d := range snap.Deliveries(table) {
+			if d.Removed == 0 {
+				ids = append(ids, d.ID)
+			}
+		}
+		return ids
+	}
+
+	for part := range lag.Parts {
+		for _, d := range snap.Slot(table, part.Source, part.Period) {
+			ids = append(ids, d.ID)
+		}
+	}
+	return ids
+}
+
+func (r *Refresh) write(tree logical.Node) (uint64, error) {
+	rows, end, err := r.path.Start(r.path.Binder, tree)
+	if err != nil {
+		return 0, err
+	}
+	defer end() //nolint:errcheck // already drained or failed
+	return r.path.WriteParts(&r.cmd, rows)
+}

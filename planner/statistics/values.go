@@ -1,0 +1,49 @@
+package statistics
+
+import (
+	"context"
+
+	"github.com/assaydb/assay/raft/catalog"
+)
+
+// maxProbedSegments bounds the statistics that are read to decide on a warning.
+const maxProbedSegments = 1024
+
+// probe is the answer of MayHold at one catalog index.
+type probe struct {
+	index   uint64
+	mayHold bool
+}
+
+// MayHold reports false if the statistics prove that a column is NULL in every live segment.
+func (c *Cache) MayHold(ctx context.Context, snap *catalog.Snapshot, table, column uint32) bool {
+	key := columnKey{table, column}
+	c.mu.Lock()
+	known, ok := c.probes[key]
+	c.mu.Unlock()
+	if ok && known.index == snap.Index() {
+		return known.mayHold
+	}
+
+	known = probe{index: snap.Index()}
+	read := 0
+	for seg := range snap.Segments(key.table) {
+		columns, ok := c.segmentColumns(ctx, seg)
+		if !ok {
+			return true
+		}
+		read++
+		if columns[key.column].hasValues || read > maxProbedSegments {
+			known.mayHold = true
+			break
+		}
+	}
+
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.probes == nil || len(c.probes) > maxCachedStats {
+		c.probes = map[columnKey]probe{}
+	}
+	c.probes[key] = known
+	return known.mayHold
+}

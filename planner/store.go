@@ -1,0 +1,95 @@
+package planner
+
+import (
+	"slices"
+
+	"github.com/assaydb/assay/planner/bind"
+	"github.com/assaydb/assay/planner/lineage"
+	"github.com/assaydb/assay/planner/logical"
+	"github.com/assaydb/assay/planner/physical"
+	"github.com/assaydb/assay/planner/store"
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/summary"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// storing returns the path on which the statement stores a query's rows, with the rights that it has now.
+func (s *execution) storing() *store.Path {
+	return &store.Path{
+		Statement: storingStatement{s}, Snap: s.snap, Guard: s.guard, Binder: s.executingBinder(),
+		Author: s.principal.UserID, DryRun: s.req.DryRun,
+	}
+}
+
+// storeAsOwner computes a materialized view or release. Positions refer to text.
+func (s *execution) storeAsOwner(
+	t *schema.Table, def summary.Definition, text string, compute func(*store.Path) error,
+) error {
+	return s.asOwnerOf(t, def, text, func() error {
+		p := s.storing()
+		p.Binder.Principal = s.guard.Rights().Principal().Name
+		err := compute(p)
+		s.warn(p.Binder.Warnings)
+		return err
+	})
+}
+
+// storingStatement implements store.Statement.
+type storingStatement struct{ exec *execution }
+
+func (st storingStatement) Reads() store.Reads {
+	f := st.exec.footprint
+	out := store.Reads{
+		Tables: f.reads, SystemTable: f.systemTable,
+		Volatile: f.read.volatile, Plans: st.exec.plans, PersonalRecursion: f.personalRecursion,
+	}
+	for _, d := range f.read.definitions {
+		if d.function != "" {
+			out.Functions = append(out.Functions, summary.Function{Name: d.function, Version: d.query})
+		} else {
+			out.Definitions = append(out.Definitions, d.id)
+		}
+	}
+	return out
+}
+
+func (st storingStatement) Warn(code, message string) {
+	st.exec.warnOnce(Warning{Code: code, Message: message})
+}
+
+// Start is not strict about conversions, unlike INSERT: a computed table holds whatever its query returns.
+func (st storingStatement) Start(b *bind.Binder, tree logical.Node) (store.Rows, func() error, error) {
+	plan, err := st.exec.planTree(b, tree)
+	if err != nil {
+		return nil, nil, err
+	}
+	in, err := st.exec.startInput(plan)
+	if err != nil {
+		return nil, nil, err
+	}
+	return in.queryRows.next, in.close, nil
+}
+
+func (st storingStatement) Commit(cmd *catalog.RefreshSummary, parts *store.Parts) (uint64, error) {
+	return st.exec.writer.Refresh(st.exec.ctx, cmd, parts)
+}
+
+// startInput starts a plan that feeds a write.
+func (s *execution) startInput(plan *physical.Plan) (*writeInput, error) {
+	if err := s.checkBytes(plan); err != nil {
+		return nil, err
+	}
+	rows, err := s.startPlan(plan)
+	if err != nil {
+		return nil, err
+	}
+	rows.maxRows = 0 // max_rows limits results, not writes
+	return &writeInput{rows}, nil
+}
+
+// traceRecursion examines a part of a recursive CTE, whose rows become constants of the statement's plan.
+func (s *execution) traceRecursion(tree logical.Node) {
+	if f := s.footprint; !f.read.isQuery && !f.personalRecursion {
+		f.personalRecursion = slices.ContainsFunc(s.storing().Tracer().Trace(tree), lineage.Column.Personal)
+	}
+}

@@ -1,0 +1,13 @@
+// Package store is the one path on which a query's rows reach a table. CREATE TABLE AS, INSERT, temporary tables,
+// materialized views and releases all take it, so a copy means what its query means, however it was made.
+//
+// A [Path] belongs to one statement. Its steps are:
+//
+//	content.go     bind the query and give its rows the table's layout, with all digits and companions
+//	definition.go  number the table and its columns
+//	subject.go     let the table inherit the subject, so that an erasure reaches the copy
+//	private.go     keep a copy of protected data private
+//	parts.go       cut the rows into deliveries, if the table is computed
+//
+// Planning, admission and running are the [Statement]'s. The package has no state and starts no goroutines.
+package store

@@ -1,0 +1,60 @@
+package store
+
+import (
+	"fmt"
+
+	"github.com/assaydb/assay/raft/summary"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// Masks and policies belong to a table and do not follow its rows into a copy. So the copy is private until an
+// administrator shares it.
+
+// ProtectedSource names something that the statement has read and that the readers of into may not see, or returns "".
+func (p *Path) ProtectedSource(into *schema.Table) string {
+	policy := p.policy()
+	for _, read := range p.Reads().Tables {
+		t := read.Table
+		if today, ok := p.Guard.Today().LastDefinition(t.ID); ok {
+			t = summary.WithPrivacy(p.Guard.Today(), policy, today)
+		}
+		if t.ID != into.ID && (!read.Whole || policy.Protects(t) ||
+			policy.HasUsers() && t.Database != "" && t.Database != into.Database) {
+			return t.Name
+		}
+	}
+
+	if policy.HasUsers() {
+		return p.Reads().SystemTable
+	}
+	return ""
+}
+
+// ProtectCopy runs once the source of a write is bound. It makes a table without rows or rules private, and reports
+// that. A table that is in use keeps its readers, and the statement warns.
+func (p *Path) ProtectCopy(into *schema.Table) (changed bool) {
+	source, policy := p.ProtectedSource(into), p.policy()
+	_, exists := p.Snap.TableByID(into.ID)
+	if source == "" || exists && (p.Snap.Totals(into.ID).Rows > 0 || policy.Protects(into) || policy.IsGranted(into)) {
+		p.WarnOfSharedCopy(into)
+		return false
+	}
+
+	into.Private, into.Owner = true, p.Author
+	p.WarnOfPrivateCopy(source, into)
+	return true
+}
+
+// WarnOfSharedCopy warns if protected data goes into a table that others may read.
+func (p *Path) WarnOfSharedCopy(into *schema.Table) {
+	if source := p.ProtectedSource(into); source != "" && (!into.Private || p.policy().IsGranted(into)) {
+		p.Warn("protected-data-shared", fmt.Sprintf("the rules of %s do not follow its "+
+			"data: whoever may read %s can read what this statement writes", source, into.Name))
+	}
+}
+
+// WarnOfPrivateCopy says why a table has become private.
+func (p *Path) WarnOfPrivateCopy(source string, into *schema.Table) {
+	p.Warn("private-table", fmt.Sprintf("table %s is private, because it is made from protected data in %s; "+
+		"an administrator can share it with GRANT SELECT ON %[1]s TO name", into.Name, source))
+}

@@ -79,11 +79,11 @@ func TestLifecycleAmongOtherFeatures(t *testing.T) {
 
 	const retired = "SELECT period FROM assay.deliveries WHERE state = 'retired' ORDER BY 1"
 	await("root", retired, "[[2001-01] [2001-02]]")
-	c.change("PUT"+table+"lifecycle", `{"local_periods":1}`)
-	await("root", retired, "[[2001-01] [2001-02]]")
 	if r := c.change("GET"+table+"deliveries?state=retired", ""); strings.Count(r.body, `"retired"`) != 2 {
-		t.Errorf("after the limit was lifted: %s", r.body)
+		t.Errorf("the retired deliveries are %s", r.body)
 	}
+	c.change("PUT"+table+"lifecycle", `{"local_periods":1}`)
+	await("ada", masked, "[[0 8 4]]")
 }
 
 // The files of a renamed table move within the mirror, while a backup still knows it by its earlier name.

@@ -352,8 +352,10 @@ func TestAnyTableComesBack(t *testing.T) {
 			want[strings.Join(row, "\x00")]++
 		}
 
-		// Random cells can look like units or a footer.
-		rec, err := r.load(name, in.String(), opt(func(o *ingest.Options) { o.HeaderRows, o.Trailer = "1", "0" }))
+		// Random cells can look like units, a second header or a footer.
+		rec, err := r.load(name, in.String(), opt(func(o *ingest.Options) {
+			o.HeaderRows, o.Filler, o.Trailer = "1", "keep", "0"
+		}))
 		if err != nil {
 			t.Fatal(err)
 		}

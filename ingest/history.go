@@ -74,11 +74,11 @@ func priorsOf(r *Receipt) map[string]infer.Prior {
 			described.DateFormat, described.TimestampFormat = r.Dialect.DateFormat, r.Dialect.TimestampFormat
 		}
 		if form, err := described.Parse(); err == nil {
-			largest, err := strconv.ParseFloat(c.Max, 64)
-			priors[c.Name] = infer.Prior{
-				Form: form, Signed: strings.HasPrefix(c.Min, "-"), Untyped: c.isUntyped(),
-				Small: err == nil && 0 < largest && largest < 100,
+			p := infer.Prior{Form: form, Signed: strings.HasPrefix(c.Min, "-"), Untyped: c.isUntyped()}
+			if largest, err := strconv.ParseFloat(c.Max, 64); err == nil && 0 < largest && largest < 100 {
+				p.Small = r.Accepted - c.Nulls
 			}
+			priors[c.Name] = p
 		}
 	}
 	return priors

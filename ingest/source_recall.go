@@ -19,8 +19,9 @@ import (
 
 // These lists are never modified.
 var (
-	// recalledOptions apply to a source's later files too. Notation is recorded by column instead.
-	recalledOptions = []string{"tz", "encoding", "null", "quoted_null", "subseconds", "sheet"}
+	// recalledOptions apply to a source's later files too. Notation is recorded by column instead, so the only
+	// value of thousands is none.
+	recalledOptions = []string{"tz", "encoding", "null", "quoted_null", "subseconds", "sheet", "thousands"}
 	// watchedOptions describe one file. If the next lacks one and is read otherwise for that, it gets a warning.
 	watchedOptions = []string{
 		"delimiter", "quote", "escape", "header", "skip", "trailer", "header_rows", "header_join", "row_names", "trim",
@@ -65,7 +66,7 @@ func (ld *load) applyRecord() {
 	given := input.Options.Parameters()
 	usual := dialect.ParseOptions(func(name string) string {
 		applies := name == "tz" || name == "subseconds" ||
-			(name == "null" || name == "quoted_null") && input.Format != source.Parquet
+			(name == "null" || name == "quoted_null" || name == "thousands") && input.Format != source.Parquet
 		if !applies || given[name] != "" || m.record.Options[name] == "" {
 			return ""
 		}
@@ -107,7 +108,6 @@ func (ld *load) priors() map[string]infer.Prior {
 			p := priors[name]
 			form.NullWords = p.Form.NullWords
 			p.Form, p.Unconfirmed = form, n.Basis == basisUnconfirmed
-			p.Small = p.Small && n.Basis != basisDeclared
 			priors[name] = p
 		}
 	}
@@ -126,6 +126,9 @@ func (c *conversion) nextRecord(r *Receipt) *StoredRecord {
 	}
 	if m.declared["sheet"] != "" { // by name, since a position may shift
 		next.Options["sheet"] = r.Sheet
+	}
+	if !strings.EqualFold(next.Options["thousands"], "none") {
+		delete(next.Options, "thousands")
 	}
 	maps.DeleteFunc(next.Options, func(_, value string) bool { return value == "" })
 

@@ -206,10 +206,11 @@ func ColumnsOf(snap *catalog.Snapshot, t *schema.Table, source string) (_ *Mappi
 
 // Document checks a person's edit, and returns it as the catalog stores it. What differs from before is declared.
 func (s SourceRecord) Document(t *schema.Table, source string, before SourceRecord) (doc catalog.Document, _ error) {
-	for name := range s.Options {
-		if !slices.Contains(recalledOptions, name) && !slices.Contains(watchedOptions, name) {
+	for name, value := range s.Options {
+		isNotation := name == "thousands" && value != "" && !strings.EqualFold(value, "none")
+		if isNotation || !slices.Contains(recalledOptions, name) && !slices.Contains(watchedOptions, name) {
 			return doc, errs.New(errs.Invalid, "bad-source-record", "a record cannot hold the option %q", name).
-				WithHint("it applies %s; numbers and dates go under notation", strings.Join(recalledOptions, ", "))
+				WithHint("it applies %s=none; numbers and dates go under notation", strings.Join(recalledOptions, ", "))
 		}
 	}
 	_, err := ParseOptions(func(name string) string { return s.Options[name] })

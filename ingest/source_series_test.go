@@ -87,6 +87,11 @@ var seriesCases = map[string]struct {
 	"a leap after points": {
 		files: []string{"k,v\na,1.02\n", "k,v\n" + numberedLines(100, 9, `a,"1,#"`)}, asks: "decimal=,", row: "a,1.100",
 	},
+	"a leap after a declared comma": {files: []string{"decimal=,?k;v\na;1,02\n", densities}, asks: "decimal=.", row: "a100,1.100"},
+	"a leap in a short file": {
+		files: []string{"k;v\n" + numberedLines(10, 30, "a;1,#"), "k;v\nb;1.025\n"}, asks: "decimal=.", row: "b,1.025",
+	},
+	"no thousands, ever":       {files: []string{"thousands=none?k;v\na;950,125\n", "k;v\nb;1,250\n"}, row: "b,1.250"},
 	"thousands after hundreds": {files: []string{"k;v\na;950,5\n", densities}, row: "a100,1100.0", warns: "became 1234"},
 	"one comma in three cells": {files: []string{"k;v\na;1.020\nb;1.015\nc;1,02\n"}, asks: "decimal=.", row: "a,1.020", warns: "another notation", rejected: 1},
 	"a typed point with three places": {
@@ -264,6 +269,17 @@ func TestOutliersAreNoChangeOfUnit(t *testing.T) {
 			t.Errorf("%.6q: %q", more, got.Warnings)
 		}
 	}
+}
+
+func TestPointsInWholeNumbersAsk(t *testing.T) {
+	r := newRig(t, 0)
+	r.create("t", []string{"k VARCHAR", "n INT"}, nil, nil)
+	const file = "k;n\n3,4;21.450\n5,6;8.120\n"
+	_, err := r.send("t", file, "source=A&period=1")
+	wantMention(t, err, `decimal=, -> "21.450" is 21450`)
+	r.mustSend("t", file, "source=A&period=1&decimal=,")
+	r.mustSend("t", "k;n\nx;7.010\n", "source=A&period=2")
+	r.wantRows("t", "3,4,21450|5,6,8120|x,7010")
 }
 
 func TestEncryptedFileIsNamed(t *testing.T) {

@@ -19,10 +19,10 @@ type Target struct {
 	Point byte // the decimal separator that was declared for this column alone
 	Open  bool // a later file can still give the column its type
 
-	Prior       Form // what the source's record says
-	Unconfirmed bool // an earlier release inferred Prior, perhaps from one cell
-	Signed      bool // the source's previous delivery had negative values
-	Small       bool // its values were below 100, and nobody has declared their notation
+	Prior       Form  // what the source's record says
+	Unconfirmed bool  // an earlier release inferred Prior, perhaps from one cell
+	Signed      bool  // the source's previous delivery had negative values
+	Small       int64 // the number of its values, if all were below 100
 
 	Comparator, Text Availability // of the companion columns
 }

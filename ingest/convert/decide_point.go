@@ -103,10 +103,19 @@ func (d *decider) usualPoint() choice[byte] {
 		return file.choice
 	case file.value != 0:
 		return choice[byte]{doubt: "looks like fractions, but another column has the other decimal separator"}
+	case t.Declared && t.Type.IsInteger() && d.mostlyPointGroups():
+		return choice[byte]{doubt: "holds whole numbers, but nothing proves that its points separate thousands"}
 	case keepsFractions('.'):
 		return choice[byte]{value: '.', assumed: true}
 	}
 	return choice[byte]{}
+}
+
+// mostlyPointGroups reports whether many cells are like 15.950, and no other has a fraction.
+func (d *decider) mostlyPointGroups() bool {
+	e := &d.e
+	cells := e.count(traitPointOrGroup)
+	return e.has(traitFraction) && !e.has(traitPoint) && 2*cells > e.count(classNumber)
 }
 
 // recordedPoint follows the record. That a source writes 4,5 does not yet say that it writes 1.234 for 1234, though.
@@ -154,7 +163,9 @@ func (d *decider) looksLikeThousands(point byte) bool {
 // wouldLeap reports whether a separator would make thousands of a column whose last values were like 7,41.
 func (d *decider) wouldLeap(point byte) bool {
 	mustBeWhole := d.target.Declared && d.target.Type.IsInteger()
-	return d.target.Small && !mustBeWhole && !d.e.Hundreds && d.e.thousandsUnder(point) > handful
+	before, now := d.target.Small, d.e.thousandsUnder(point)
+	showsScale := min(before, now) > 0 && (now > handful || lone(1, before)) // two tiny files show none
+	return showsScale && !mustBeWhole && !d.e.Hundreds
 }
 
 // groupsAreStrays recognizes a 7,385 that was typed among values like 7.385, or among many that are as small as 7.4.

@@ -16,7 +16,8 @@ type Prior struct {
 	Signed  bool // it had negative values
 	Untyped bool // it was text for lack of values
 
-	Unconfirmed, Small bool // see convert.Target
+	Unconfirmed bool // see convert.Target
+	Small       int64
 }
 
 // History describes the values of a table that are live or that a revert could restore.

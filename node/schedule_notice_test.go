@@ -13,6 +13,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -32,6 +33,7 @@ type receiver struct {
 	refusals int
 	ids      []string
 	body     string
+	logins   atomic.Int32
 }
 
 func (r *receiver) accept(id string, body []byte) bool {
@@ -91,6 +93,9 @@ func (*mailSession) AuthMechanisms() []string             { return []string{sasl
 func (s *mailSession) Auth(string) (sasl.Server, error) {
 	return sasl.NewPlainServer(func(_, user, password string) error {
 		s.login = user + ":" + password
+		if s.logins.Add(1); user != "assay" {
+			return &smtp.SMTPError{Code: 535, Message: "basic authentication is disabled"}
+		}
 		return nil
 	}), nil
 }

@@ -4,6 +4,8 @@ import (
 	"io"
 	"net"
 	"net/mail"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -116,4 +118,31 @@ func TestRemindersGoOutOnce(t *testing.T) {
 	box.expect(t, "d@lab.test for 2027-01 from H3 was due on 10 February 2027")
 	s.expect("SELECT DISTINCT object FROM assay.audit WHERE action = 'notice'",
 		"a contact of H1 | a contact of H2 | a contact of H3", "")
+}
+
+func TestRefusedPasswordIsTriedOnce(t *testing.T) {
+	hooks, mails := &receiver{refusals: 2}, &receiver{}
+	hook, secret := hooks.serveWebhooks(t)+"/hooks/lab", filepath.Join(t.TempDir(), "secret")
+	site{TB: t}.must(os.WriteFile(secret, []byte(signingSecret), 0o600))
+	sim := simulateLabs(t, notice.Config{
+		WebhookURLs: []string{hook}, WebhookSecretFile: secret, MailFrom: "assay@lab.test", MailTo: []string{"@lab.test"},
+		SMTP: "smtp://other@" + mails.serveMail(t), SMTPPasswordFile: secret,
+	})
+	s := sim.withUsers()
+	s.list(sources.Source{Code: "H1", Contacts: []string{"a@lab.test", "b@lab.test"}},
+		sources.Source{Code: "H2", Contacts: []string{"c@lab.test"}})
+	s.putDocument("labs", coverage.Kind, `{"all_sources":true,"periods":{"from":"2025-01"},"due_day":1}`)
+	sim.put(s.as("stella"), "mail", schedule.Spec{Remind: "labs", RemindDays: []int{0}})
+	sim.put(s.as("stella"), "both", schedule.Spec{Remind: "labs", RemindDays: []int{0}, Notify: []string{hook}})
+
+	for range 14 {
+		sim.elect()
+		sim.pass(time.Hour)
+	}
+	sim.expectRuns("mail", "failed 1 mail-login-refused")
+	sim.expectRuns("both", "failed 3 mail-login-refused")
+	said := sim.runs("mail")[0].Error.Message
+	if mails.logins.Load() != 2 || sim.runs("both")[0].Notified != 1 || !strings.Contains(said, "is disabled") {
+		t.Errorf("%d logins: %s", mails.logins.Load(), said)
+	}
 }

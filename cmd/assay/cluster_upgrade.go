@@ -33,6 +33,9 @@ This cannot be undone: earlier releases can then neither join the cluster nor op
 			e.Detail, e.Hint = "the node that answered runs an older release", "upgrade every node, then try again"
 		}
 
+		for _, warning := range v.Warnings {
+			fmt.Fprintln(cc.term.Err, "warning:", warning)
+		}
 		switch {
 		case err != nil:
 		case format == "json":

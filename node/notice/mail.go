@@ -3,7 +3,9 @@ package notice
 import (
 	"cmp"
 	"context"
+	"errors"
 	"net/mail"
+	"net/textproto"
 	"net/url"
 	"slices"
 	"strconv"
@@ -98,8 +100,39 @@ func (s *Sender) mail(ctx context.Context, to string, n Notice) error {
 	m.SetGenHeader("Auto-Submitted", "auto-generated") // RFC 3834: no out-of-office replies
 	m.Subject(n.Subject)
 	m.SetBodyString(gomail.TypeTextPlain, n.Text)
-	if err := client.DialAndSendWithContext(ctx, m); err != nil && !m.IsDelivered() {
-		return errs.New(errs.Unavailable, "mail-failed", "mail to %s was not accepted: %w", recipient(to), err)
+
+	session, err := client.DialToSMTPClientWithContext(ctx)
+	if err != nil {
+		stage := Connection
+		// The library names the step only in its text. A reply of 4xx is a passing fault of the server (RFC 4954).
+		reply, answered := errors.AsType[*textproto.Error](err)
+		if answered && reply.Code >= 500 && strings.Contains(err.Error(), "SMTP AUTH") {
+			stage = Login
+		}
+		return &MailError{stage, mailReason(err)}
+	}
+	defer client.CloseWithSMTPClient(session) //nolint:errcheck // the outcome is known by then
+
+	if err := client.SendWithSMTPClient(session, m); err != nil && !m.IsDelivered() {
+		return &MailError{Message, mailReason(err)}
 	}
 	return nil
 }
+
+// MailError is a mail server's refusal.
+type MailError struct {
+	Stage  Stage
+	Reason string // in the server's words, without addresses
+}
+
+func (e *MailError) Error() string { return e.Reason }
+
+// Stage says what a mail server has refused, and so whether other messages are worth a try.
+type Stage int
+
+// The stages.
+const (
+	Connection Stage = iota
+	Login
+	Message
+)

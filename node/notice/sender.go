@@ -15,7 +15,7 @@ import (
 // sendTimeout bounds one attempt. Standard Webhooks recommends 15 to 30 seconds.
 const sendTimeout = 20 * time.Second
 
-// Notice is one event. Mail has its Subject and Text, and a webhook its Type and Data.
+// Notice is one event. Mail has its Subject and Text, and a webhook also its Type and Data.
 type Notice struct {
 	ID            string // the same in every attempt, so that a receiver can drop repeats
 	Time          time.Time
@@ -43,17 +43,18 @@ func NewSender(cfg Config) (*Sender, error) {
 	return s, cmp.Or(s.checkWebhookSettings(), s.checkMailSettings())
 }
 
-func isWebhook(to string) bool { return strings.Contains(to, "://") }
+// IsWebhook tells a URL from a mail address.
+func IsWebhook(to string) bool { return strings.Contains(to, "://") }
 
 // Check refuses a destination, which is a URL or a mail address, unless the operator allows it.
 func (s *Sender) Check(to string) error {
-	if isWebhook(to) {
+	if IsWebhook(to) {
 		return s.checkWebhook(to)
 	}
 	return s.checkRecipient(to)
 }
 
-// Send returns once the destination has accepted the notice.
+// Send returns once the destination has accepted the notice. A mail server's failure is a *MailError.
 func (s *Sender) Send(ctx context.Context, to string, n Notice) error {
 	if err := s.Check(to); err != nil {
 		return err
@@ -61,7 +62,7 @@ func (s *Sender) Send(ctx context.Context, to string, n Notice) error {
 
 	ctx, cancel := context.WithTimeout(ctx, sendTimeout)
 	defer cancel()
-	if isWebhook(to) {
+	if IsWebhook(to) {
 		return s.post(ctx, to, n)
 	}
 	return s.mail(ctx, to, n)
@@ -69,7 +70,10 @@ func (s *Sender) Send(ctx context.Context, to string, n Notice) error {
 
 // Describe names a destination for logs. The path of a webhook is often its credential.
 func Describe(to string) string {
-	if !isWebhook(to) {
+	if !IsWebhook(to) {
+		if host, _, isURL := strings.Cut(to, "/"); isURL && !strings.Contains(to, "@") { // it lacks its scheme
+			return host + "/***"
+		}
 		return recipient(to)
 	}
 	if u, err := url.Parse(to); err == nil {

@@ -57,11 +57,14 @@ func (s *Sender) signingKey() ([]byte, error) {
 // parseWebhook refuses a path that a server might resolve to one outside its prefix.
 func parseWebhook(text string) (*url.URL, bool) {
 	u, err := url.Parse(text)
-	if err != nil || u.Host == "" || u.User != nil || u.Fragment != "" ||
+	if err != nil || u.Host == "" || u.User != nil || u.Fragment != "" && u.Fragment != teamsFragment ||
 		strings.Contains(u.Path, "..") || strings.ContainsAny(u.Path, `\%`) {
 		return nil, false
 	}
 	u.Path = cmp.Or(u.Path, "/")
+	if u.Scheme == "https" { // Teams writes the default port out
+		u.Host = strings.TrimSuffix(u.Host, ":443")
+	}
 	return u, u.Scheme == "https" || u.Scheme == "http" && isLoopback(u.Hostname())
 }
 
@@ -97,7 +100,8 @@ func (s *Sender) post(ctx context.Context, to string, n Notice) error {
 	defer resp.Body.Close()
 
 	if resp.StatusCode/100 != 2 {
-		return errs.New(errs.Unavailable, "webhook-failed", "%s answered with status %d", Describe(to), resp.StatusCode)
+		return errs.New(errs.Unavailable, "webhook-failed", "%s answered with status %d: %s", Describe(to),
+			resp.StatusCode, cmp.Or(webhookReason(req.URL, resp.Body), http.StatusText(resp.StatusCode)))
 	}
 	return nil
 }
@@ -107,7 +111,8 @@ func (s *Sender) signedRequest(ctx context.Context, to string, n Notice) (*http.
 	if err != nil {
 		return nil, err
 	}
-	body, err := json.Marshal(map[string]any{"type": n.Type, "timestamp": n.Time.UTC(), "data": n.Data})
+	u, _ := parseWebhook(to) // Send has checked it
+	body, err := json.Marshal(payload(u, n))
 	if err != nil {
 		return nil, err
 	}

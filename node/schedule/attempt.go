@@ -29,6 +29,8 @@ type attempt struct {
 	*Scheduler
 	def definition
 	run openRun
+
+	mailDown error // why no more mail is tried
 }
 
 // runNext claims a schedule's next run, if one is ready, and attempts it. It fails only if it cannot record that.
@@ -180,14 +182,8 @@ func (a *attempt) notify(ctx context.Context) (failure error) {
 		if slices.Contains(a.run.Sent, checksum(to)) {
 			continue
 		}
-		action := a.cfg.Audit.Begin(ctx, audit.Entry{Action: "notice", Object: notice.Describe(to), Detail: a.run.ID})
-		err := action.Wait(ctx)
-		if err == nil {
-			err = a.cfg.Notices.Send(ctx, to, a.message())
-		}
-		action.End(err)
-
-		failure = cmp.Or(failure, err)
+		err := a.send(ctx, to, notice.Describe(to), a.message())
+		failure = firstFailure(failure, err)
 		if err == nil {
 			a.run.Sent = append(a.run.Sent, checksum(to))
 			a.run.Notified++
@@ -224,7 +220,7 @@ func (a *attempt) conclude(failure error) {
 	switch {
 	case failure == nil:
 		r.State, r.EndedAt = Succeeded, a.now()
-	case r.Failures >= retries || a.obstacle() != nil:
+	case r.Failures >= retries || a.obstacle() != nil || isFinal(failure):
 		r.State, r.EndedAt = Failed, a.now()
 	default:
 		r.Failures++

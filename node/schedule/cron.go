@@ -9,6 +9,10 @@ import (
 
 const everyHour = 1<<24 - 1
 
+// In crontab, a day needs to match only one of the two fields for days, unless either begins with a star.
+const crontab = cron.Minute | cron.Hour | cron.Dom | cron.Month | cron.Dow | cron.Descriptor | cron.Extended |
+	cron.DowOrDom | cron.StepWildcard | cron.LenientSteps
+
 // nextDue returns the first due time after a given one.
 //
 // When clocks change, it does as Vixie cron does. An expression for every hour follows elapsed time. One that names
@@ -22,8 +26,7 @@ func (s *Spec) nextDue(after time.Time) (time.Time, error) {
 		return time.Time{}, errBadSpec("cron cannot name a time zone").WithHint("use time_zone")
 	}
 
-	const crontab = cron.Minute | cron.Hour | cron.Dom | cron.Month | cron.Dow | cron.Descriptor | cron.DowOrDom
-	parsed, err := cron.MustNewParser(crontab | cron.Extended).Parse(s.Cron)
+	parsed, err := cron.MustNewParser(crontab).Parse(s.Cron)
 	if err != nil {
 		return time.Time{}, errBadSpec("cron %.70q cannot be read: %w", s.Cron, err).
 			WithHint("write minute, hour, day, month and weekday, such as 30 2 * * MON; or @daily, or @every 10m")

@@ -13,7 +13,6 @@ import (
 	"github.com/assaydb/assay/node/notice"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/access/permit"
-	"github.com/assaydb/assay/raft/audit"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/sources"
 	"github.com/assaydb/assay/storage/errs"
@@ -139,7 +138,8 @@ func (a *attempt) remind(ctx context.Context) (failure error) {
 	}
 
 	owing := e.Only(rights.CoverageFilter(table)).Owing(snap, table, period)
-	a.run.Period, a.run.Rows, a.run.Warnings = period.String(), int64(len(owing)), nil
+	a.run.Period, a.run.Rows = period.String(), int64(len(owing))
+	a.run.Warnings = slices.DeleteFunc(a.run.Warnings, func(code string) bool { return code != loginRefused })
 	a.run.Executed = true // later reminders need not wait for a mail server's retries
 	viewer, denied := sources.NewViewer(snap, rights), error(nil)
 	for _, code := range owing {
@@ -158,12 +158,12 @@ func (a *attempt) remind(ctx context.Context) (failure error) {
 			if hasCode(err, "run-taken-over") || ctx.Err() != nil {
 				return cmp.Or(err, ctx.Err())
 			}
-			failure = cmp.Or(failure, err)
+			failure = firstFailure(failure, err)
 		}
 	}
 
 	if len(owing) > 0 && len(a.def.Body.Notify) > 0 {
-		failure = cmp.Or(failure, a.notify(ctx))
+		failure = firstFailure(failure, a.notify(ctx))
 	}
 	if a.run.Notified == 0 {
 		return cmp.Or(failure, denied)
@@ -192,15 +192,7 @@ func (a *attempt) sendReminder(ctx context.Context, source, to string, n notice.
 	n.ID = fmt.Sprintf("%s.%08x", a.run.ID, key)
 
 	// The audit log outlives a contact, so it names only the hospital.
-	action := a.cfg.Audit.Begin(ctx, audit.Entry{Action: "notice", Object: "a contact of " + source, Detail: a.run.ID})
-	err := action.Wait(ctx)
-	if err == nil {
-		err = a.cfg.Notices.Send(ctx, to, n)
-	}
-	action.End(err)
-	if hasCode(err, "mail-failed") {
-		return errs.New(errs.Unavailable, "mail-failed", "mail to a contact of %s was not accepted", source)
-	} else if err != nil {
+	if err := a.send(ctx, to, "a contact of "+source, n); err != nil {
 		return err
 	}
 

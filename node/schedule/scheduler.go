@@ -105,6 +105,12 @@ func (s *Scheduler) wake() {
 // Run ticks until ctx ends. While there is no schedule and no materialized view, it sleeps until the catalog changes.
 func (s *Scheduler) Run(ctx context.Context) {
 	defer s.Wait()
+	if snap := s.cfg.Catalog.Snapshot(); snap.Level() < catalog.LevelKinds {
+		for _, warning := range ChangedDays(snap) {
+			s.cfg.Logger.Warn(warning)
+		}
+	}
+
 	for ctx.Err() == nil {
 		snap := s.cfg.Catalog.Snapshot()
 		s.Tick(ctx)

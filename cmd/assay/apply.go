@@ -8,6 +8,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -51,6 +52,7 @@ one that only the cluster has.`,
 		if options.DropData && !options.Prune {
 			return cli.Usagef("--drop-data needs --prune")
 		}
+		options.Webhooks = strings.Fields(ac.term.Env("ASSAY_NOTIFY_URLS"))
 		plan, err := definitions.NewPlan(ctx, serverOf(c), args[0], options)
 		if err != nil {
 			return fmt.Errorf("%w\nnothing was changed", err)

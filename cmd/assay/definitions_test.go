@@ -20,10 +20,15 @@ func TestDefinitions(t *testing.T) {
 	testscript.Run(t, testscript.Params{
 		Dir: "testdata/definitions",
 		Setup: func(env *testscript.Env) error {
+			key := filepath.Join(env.WorkDir, ".key")
+			if err := os.WriteFile(key, []byte(strings.Repeat("a", 32)), 0o600); err != nil {
+				return err
+			}
 			for _, variable := range []string{"ASSAY_URL", "OTHER"} {
 				dir := filepath.Join(env.WorkDir, "."+variable)
 				n := start(env.T().(testing.TB), filepath.Join(dir, "data"),
 					"--mirror", "file://"+filepath.Join(dir, "mirror"),
+					"--webhook-urls", "http://127.0.0.1:1/", "--webhook-secret-file", key,
 					"--inbox-roots", filepath.Join(env.WorkDir, "in"), "--export-roots", filepath.Join(env.WorkDir, "out"))
 				env.Defer(n.close)
 				env.Setenv(variable, n.url)

@@ -25,7 +25,7 @@ func Export(ctx context.Context, server Server, dir string) (int, error) {
 	files, count := map[string][]string{}, 0
 	for _, o := range withHoldings(found) {
 		folder, name := o.file()
-		path, text := filepath.Join(dir, folder, fileName(name)+".yaml"), render(o.definition)
+		path, text := filepath.Join(dir, folder, fileName(name)+".yaml"), render(withoutSecrets(o.definition))
 		files[path] = append(files[path], text)
 		count++
 		if p, ok := o.definition.(*policy); ok && len(p.To) == 0 {

@@ -18,6 +18,8 @@ type Options struct {
 	Prune    bool // drop what the files lack
 	DropData bool // even if that is a table, a column or a database
 
+	Webhooks []string // the whole URLs of those that the files conceal and the cluster lacks
+
 	// Scratch starts an empty node for the rehearsal. It needs a mirror outside its data directory, and one empty
 	// directory in inbox-roots.
 	Scratch func(ctx context.Context) (_ Server, stop func(), _ error)
@@ -51,6 +53,9 @@ func NewPlan(ctx context.Context, server Server, dir string, options Options) (*
 	p := &Plan{cluster: &cluster{Server: server}, prune: options.Prune}
 	live, err := p.cluster.read(ctx)
 	if err != nil {
+		return nil, err
+	}
+	if err := revealWebhooks(declared, live, options.Webhooks); err != nil {
 		return nil, err
 	}
 
@@ -160,7 +165,7 @@ func (p *Plan) Print(w io.Writer) {
 			continue
 		}
 		fmt.Fprintln(w, "~", c.object)
-		printLines(w, render(c.old), render(c.stored))
+		printLines(w, render(withoutSecrets(c.old)), render(withoutSecrets(c.stored)))
 	}
 
 	for _, o := range p.fences {

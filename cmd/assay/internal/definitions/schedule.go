@@ -38,7 +38,7 @@ func (s *schedule) check(ctx context.Context, c *cluster, _ definition) error {
 		if strings.Contains(to, "://") {
 			setting = "webhook-urls"
 		}
-		if err := c.need(ctx, setting, "notices to "+to); err != nil {
+		if err := c.need(ctx, setting, "notices to "+conceal(to)); err != nil {
 			return err
 		}
 	}

@@ -106,8 +106,11 @@ integration: ## every test at full size, with outside servers, drivers, rivals a
 
 tools: downloads releases $(VERSITYGW)
 
-downloads: mariadb chromium drivers $(RIVALS) $(GARAGE)
-	.ci/apt-install curl e2fsprogs iproute2 python3
+downloads: mariadb chromium drivers $(RIVALS) $(GARAGE) .tools/servers
+	.ci/apt-install curl e2fsprogs iproute2 openssh-client python3
+
+.tools/servers:
+	.ci/apt-unpack $@ haproxy nginx openssh-server
 
 mariadb:
 	.ci/apt-install mariadb-server-core mariadb-client

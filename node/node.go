@@ -393,6 +393,9 @@ func (n *Node) NewAccessStore() *access.Store {
 	return store
 }
 
+// Reserve returns the guard of the data disk's last free space.
+func (n *Node) Reserve() *diskspace.Reserve { return n.reserve }
+
 // ResultDir returns the directory for results of background queries.
 func (n *Node) ResultDir() string { return n.path(resultDir) }
 

@@ -41,7 +41,7 @@ func (ic inboxCmd) command() *cobra.Command {
 		ic.removeCommand(),
 		ic.objectsCommand("objects", "List the objects of an inbox with their states"),
 		ic.objectsCommand("dead", "List objects that failed permanently, with their errors"),
-		ic.objectsCommand("waiting", "List objects that will be loaded once the inbox is resumed"),
+		ic.objectsCommand("waiting", "List objects that wait for a resume or for their checksums"),
 		ic.objectsCommand("unmatched", "List objects that miss the pattern"),
 		ic.retryCommand(),
 		ic.switchCommand("pause", "Stop loading, and only list new objects"),
@@ -95,6 +95,7 @@ is loaded exactly once, into the slot that the pattern extracts from the key.`,
 	fl.StringVar(&v.Pattern,
 		"pattern", "", "key pattern relative to the location, such as '{source}/{period}.csv*' (required)")
 	fl.StringVar(&v.Every, "every", "", "scan interval (default 30s)")
+	fl.BoolVar(&v.Checksums, "checksums", false, "load FILE only if it matches FILE.sha256, so never a half-sent one")
 	fl.StringVar(&v.Settle,
 		"settle", "", "how long an object must be unchanged before loading (default 10s for directories)")
 	fl.StringVar(&owner, "owner", "", "user with whose rights it loads (default: its present owner, or you)")

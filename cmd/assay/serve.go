@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
+	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -120,7 +121,9 @@ func serveNode(
 		return err
 	}
 
-	stopMySQL, err := mysqlPort.serve(ctx, n, identities, srv, log)
+	serving, endServing := context.WithCancel(context.WithoutCancel(ctx))
+	defer endServing()
+	stopMySQL, err := mysqlPort.serve(serving, n, identities, srv, log)
 	if err != nil {
 		return errors.Join(err, srv.Shutdown(ctx))
 	}
@@ -150,8 +153,12 @@ func serveNode(
 	case <-n.Catalog().Done():
 		err = n.Catalog().Err()
 	case <-ctx.Done():
-		log.Info("stopping", "drain", settings.DrainTimeout)
+		log.Info("stopping", "delay", settings.DrainDelay, "drain", settings.DrainTimeout)
+		srv.Leave()
+		time.Sleep(settings.DrainDelay) // a second signal ends the process at once
 	}
+	endServing()
+
 	// ctx is normally canceled by now, so draining needs its own deadline.
 	drain, stop := context.WithTimeout(context.Background(), settings.DrainTimeout)
 	defer stop()
@@ -204,6 +211,8 @@ func newServer(n *node.Node, identities *auth.Service, s *config.Settings, log *
 		Settings:  s.Items(),
 		MaxLoads:  s.MaxLoads,
 		MaxUpload: s.MaxUpload,
+		MaxSpool:  s.MaxSpool,
+		Reserve:   n.Reserve(),
 		Locations: unlistedLocations(s),
 
 		AllowedOrigins: s.Origins(),

@@ -1,5 +1,7 @@
 package api
 
+import "net/http"
+
 // Headers of a statement's response. Clients send SessionHeader back with their next statement.
 const (
 	QueryIDHeader      = "Assay-Query-Id"
@@ -16,3 +18,10 @@ const (
 	BytesScannedTrailer = "Assay-Bytes-Scanned"
 	StatusTrailer       = "Assay-Status" // always "ok"
 )
+
+// FooterHeader asks for the trailers and all warnings at the end of a streamed result, because proxies drop trailers.
+// Its value is a random text. The result is followed by FooterMark, and then by an http.Header in JSON.
+const FooterHeader = "Assay-Footer"
+
+// FooterMark returns what separates a result from its footer, given the headers of the request.
+func FooterMark(request http.Header) []byte { return []byte("\x1e" + request.Get(FooterHeader)) }

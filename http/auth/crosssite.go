@@ -13,7 +13,8 @@ import (
 func (s *Service) CheckSite(r *http.Request) error {
 	if err := http.NewCrossOriginProtection().Check(r); err != nil {
 		return errs.New(errs.Denied, "other-site", "cross-site requests are not allowed").
-			WithHint("use a non-browser client, or a bearer token on a node that has users or --token-file")
+			WithHint("use a non-browser client, or a bearer token on a node that has users or --token-file; " +
+				"a proxy must pass the Host header on")
 	}
 	if r.TLS == nil && !isLocalName(r.Host) && s.IsOpen(r.Context()) {
 		return errs.New(errs.Denied, "other-site",

@@ -140,7 +140,7 @@ func (c *Client) sendOnce(req *http.Request, base string) (*http.Response, error
 	p := &Problem{Status: resp.StatusCode, Title: http.StatusText(resp.StatusCode)}
 	raw, _ := io.ReadAll(io.LimitReader(resp.Body, maxErrorBytes))
 	if json.Unmarshal(raw, p) != nil {
-		p.Detail = ""
+		p.Detail, p.Hint = "", proxyHint(resp.StatusCode)
 	}
 
 	p.Status, p.outcome = resp.StatusCode, raw
@@ -148,6 +148,19 @@ func (c *Client) sendOnce(req *http.Request, base string) (*http.Response, error
 		p.RetryAfter = time.Duration(seconds) * time.Second
 	}
 	return nil, p
+}
+
+// proxyHint explains a refusal that does not come from Assay.
+func proxyHint(status int) string {
+	switch status {
+	case http.StatusRequestEntityTooLarge:
+		return "a proxy limits the size of requests; in nginx, set client_max_body_size 0"
+	case http.StatusBadGateway:
+		return "a proxy lost its connection to the node; a change may still have taken effect"
+	case http.StatusGatewayTimeout:
+		return "a proxy gave up waiting, so raise its timeout; a change may still have taken effect"
+	}
+	return ""
 }
 
 // Call sends in as JSON and decodes the response into out. Either may be nil.

@@ -66,6 +66,7 @@ func (c *Client) RunEndpoint(ctx context.Context, call EndpointCall, w io.Writer
 		req.Header.Set("If-None-Match", call.ETag)
 	}
 
+	askForFooter(req)
 	resp, err := c.do(req)
 	if err != nil {
 		return nil, err

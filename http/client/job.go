@@ -4,7 +4,6 @@ import (
 	"bufio"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -111,8 +110,7 @@ func (c *Client) hasEnded(ctx context.Context, id string, known bool) (bool, err
 	}
 	j := &Job{}
 	err := c.Call(ctx, http.MethodGet, JobPath(id), nil, j)
-	var u *Unreachable
-	if errors.As(err, &u) {
+	if transient(err) {
 		return false, nil
 	}
 	return err == nil && !j.Running(), err

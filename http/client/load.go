@@ -99,7 +99,8 @@ func needsSpool(err error) bool {
 func transient(err error) bool {
 	var p *Problem
 	if errors.As(err, &p) {
-		return p.Status == http.StatusTooManyRequests || p.Status == http.StatusServiceUnavailable
+		nodeDown := p.Status == http.StatusBadGateway && p.Code == "" // as a proxy reports it
+		return nodeDown || p.Status == http.StatusTooManyRequests || p.Status == http.StatusServiceUnavailable
 	}
 	var u *Unreachable
 	return errors.As(err, &u)

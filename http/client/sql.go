@@ -108,6 +108,7 @@ func (c *Client) Run(ctx context.Context, st Statement, w io.Writer) (*Summary, 
 		req.Header.Set(api.SessionHeader, st.Session)
 	}
 
+	askForFooter(req)
 	resp, err := c.do(req)
 	if err != nil {
 		return nil, err
@@ -124,15 +125,24 @@ func (c *Client) Run(ctx context.Context, st Statement, w io.Writer) (*Summary, 
 
 // copyResult copies a response to w. One with rows must end with a status.
 func copyResult(ctx context.Context, w io.Writer, resp *http.Response, hasRows bool) (*Summary, error) {
-	if _, err := io.Copy(w, resp.Body); err != nil {
+	body := &footerSplitter{result: w, mark: api.FooterMark(resp.Request.Header)}
+	var footer http.Header
+	_, err := io.Copy(body, resp.Body)
+	if err == nil {
+		footer, err = body.finish()
+	}
+	if err != nil {
 		if ctx.Err() != nil {
 			return nil, ctx.Err()
 		}
 		return nil, fmt.Errorf("the result was cut off and is incomplete: %w", err)
 	}
 
-	totals := resp.Trailer
-	if resp.ContentLength >= 0 && resp.Header.Get(api.StatusTrailer) != "" { // a file has no trailers
+	totals := resp.Trailer // of a node that sends no footer
+	warnings := slices.Concat(resp.Header.Values(api.WarningHeader), resp.Trailer.Values(api.WarningHeader))
+	if footer != nil {
+		totals, warnings = footer, footer.Values(api.WarningHeader)
+	} else if resp.Header.Get(api.StatusTrailer) != "" { // the result was complete before it was sent
 		totals = resp.Header
 	}
 	if hasRows && totals.Get(api.StatusTrailer) != "ok" {
@@ -143,7 +153,7 @@ func copyResult(ctx context.Context, w io.Writer, resp *http.Response, hasRows b
 		QueryID: resp.Header.Get(api.QueryIDHeader), Rows: totals.Get(api.RowsTrailer),
 		BytesScanned: totals.Get(api.BytesScannedTrailer),
 		Cache:        resp.Header.Get(api.CacheHeader),
-		Warnings:     slices.Concat(resp.Header.Values(api.WarningHeader), resp.Trailer.Values(api.WarningHeader)),
+		Warnings:     warnings,
 		Session:      resp.Header.Get(api.SessionHeader),
 	}, nil
 }

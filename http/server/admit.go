@@ -69,16 +69,20 @@ func (s *Server) respondMetered(rt route, state *requestState, r *http.Request) 
 		return s.respond(rt, state, r)
 	}
 
-	out := &gate.Revocable{
-		ResponseWriter: state,
-		Index:          func() uint64 { return s.deps.Catalog.Snapshot().Index() },
-		Check:          func() error { return s.revoked(state, r) },
-	}
+	out := s.revocable(state, state, r)
 	if !state.account.LimitsOutput() {
 		return out.Finish(s.respond(rt, out, r))
 	}
 	w := gate.NewWriter(out, state.account, &state.changed)
 	return out.Finish(w.Finish(s.respond(rt, w, r)))
+}
+
+func (s *Server) revocable(w http.ResponseWriter, state *requestState, r *http.Request) *gate.Revocable {
+	return &gate.Revocable{
+		ResponseWriter: w,
+		Index:          func() uint64 { return s.deps.Catalog.Snapshot().Index() },
+		Check:          func() error { return s.revoked(state, r) },
+	}
 }
 
 // revoked returns why a response with data must end, or nil. The first node watches a forwarded request's credential.

@@ -5,6 +5,7 @@ import (
 
 	"github.com/assaydb/assay/http/server/gate"
 	"github.com/assaydb/assay/node/config"
+	"github.com/assaydb/assay/storage/diskspace"
 	"github.com/assaydb/assay/storage/loop"
 )
 
@@ -23,13 +24,15 @@ type Config struct {
 	IdleWrite       time.Duration // how long a client may stall while receiving; default 60 s
 	MaxBackground   int           // concurrent background queries; default 8, half of what the engine admits
 	MaxResult       int64         // bytes per stored result; default 4 GiB
+	MaxSpool        int64         // bytes of all responses that wait for their length; default 64 GiB
 	ResultRetention time.Duration // retention of stored results; default 24 h
 
 	AllowedOrigins []string // whose pages may call endpoints, as browsers write them; "*" for all
 
 	Locations gate.Locations
 
-	Failures *loop.Failures // optional
+	Failures *loop.Failures     // optional
+	Reserve  *diskspace.Reserve // optional
 }
 
 // Fixed limits.
@@ -52,6 +55,7 @@ func (c Config) withDefaults() Config {
 	setDefault(&c.IdleWrite, time.Minute)
 	setDefault(&c.MaxBackground, 8)
 	setDefault(&c.MaxResult, 4<<30)
+	setDefault(&c.MaxSpool, 64<<30)
 	setDefault(&c.ResultRetention, 24*time.Hour)
 	return c
 }

@@ -13,9 +13,9 @@ import (
 
 // healthHandlers serves health probes and metrics.
 type healthHandlers struct {
-	node     Node
-	metrics  *metrics
-	draining *atomic.Bool
+	node    Node
+	metrics *metrics
+	leaving *atomic.Bool
 }
 
 func (h healthHandlers) routes() []route {
@@ -54,7 +54,7 @@ func (h healthHandlers) live(w http.ResponseWriter, _ *http.Request) error {
 }
 
 func (h healthHandlers) ready(w http.ResponseWriter, _ *http.Request) error {
-	if h.draining.Load() {
+	if h.leaving.Load() {
 		return errs.New(errs.Unavailable, "draining", "this node is shutting down")
 	}
 

@@ -81,7 +81,7 @@ func (h inboxHandlers) routes() []route {
 		{
 			method: "GET", path: "/v1/inboxes/{name}/waiting", handle: h.objects(inbox.Waiting),
 			id: "listWaitingObjects", tag: "inboxes", nodeLocal: relay.Inboxes,
-			summary: "List objects that will be loaded once the inbox is resumed",
+			summary: "List objects that wait for the inbox to be resumed, or for their checksums",
 			rule:    gate.SignedIn, audit: trail.Refusals,
 			params:    pageParams(),
 			request:   noBody(),

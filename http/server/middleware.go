@@ -59,6 +59,9 @@ func (s *Server) dispatch(rt route, state *requestState, r *http.Request) (err e
 	}()
 
 	state.Header().Set("X-Content-Type-Options", "nosniff")
+	if s.leaving.Load() {
+		state.Header().Set("Connection", "close") // the client's next connection goes to another node
+	}
 	if !rt.public {
 		s.running.Add(1)
 		defer s.running.Add(-1)
@@ -85,7 +88,7 @@ func (s *Server) dispatch(rt route, state *requestState, r *http.Request) (err e
 	if err := state.trail.Begin(r, state.relayed); err != nil {
 		return err
 	}
-	return withPreconditionStatus(s.respondMetered(rt, state, r))
+	return withPreconditionStatus(s.respondWhole(rt, state, r))
 }
 
 // respond forwards an admitted request, replays its earlier response or runs its handler.

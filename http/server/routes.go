@@ -62,7 +62,7 @@ func (s *Server) routes() []route {
 			auth: d.Auth, oidc: d.OIDC, catalog: d.Catalog, publicURL: s.cfg.PublicURL,
 			relay: s.relay, members: d.Members, erasures: d.Erasures, inboxes: d.Inboxes,
 		}.routes(),
-		healthHandlers{node: d.Node, metrics: s.metrics, draining: &s.draining}.routes(),
+		healthHandlers{node: d.Node, metrics: s.metrics, leaving: &s.leaving}.routes(),
 	)
 	all = withOwnerParameter(withVersions(all, d.Auth.Store().Catalog()))
 	return append(withOpenAPI(all, endpoints, s.cfg.Version), icebergRefusals()...)

@@ -34,8 +34,10 @@ type Server struct {
 	replies  *idempotency.Cache
 	queries  *background.Runner
 	files    *download.Cache
+	spools   *download.Spools
 	relay    *relay.Relay // nil on a standalone node
 	http     *http.Server
+	leaving  atomic.Bool // /readyz fails
 	draining atomic.Bool
 	drained  context.Context // canceled when draining begins, which ends event streams
 	drain    context.CancelFunc
@@ -63,6 +65,7 @@ func New(cfg Config, deps Dependencies) (*Server, error) {
 	if s.files, err = download.Open(filepath.Join(cfg.Dir, "downloads"), cfg.MaxResult); err != nil {
 		return nil, err
 	}
+	s.spools = &download.Spools{Dir: s.files.Dir(), Limit: cfg.MaxSpool, Reserve: cfg.Reserve}
 	s.queries, err = background.Open(background.Config{
 		Dir:             cfg.Dir,
 		MaxRunning:      cfg.MaxBackground,
@@ -134,9 +137,13 @@ func (s *Server) ServeAdmin(ctx context.Context, l net.Listener) error {
 	return nil
 }
 
+// Leave makes /readyz return 503. All else is still served, so a load balancer has time to notice.
+func (s *Server) Leave() { s.leaving.Store(true) }
+
 // Drain makes /readyz and all new requests return 503, so that load balancers and clients go elsewhere. Running
 // requests continue.
 func (s *Server) Drain() {
+	s.Leave()
 	s.draining.Store(true)
 	s.drain()
 }

@@ -64,7 +64,7 @@ func newSessionCookie(r *http.Request, token string) *http.Cookie {
 		Value:    token,
 		Path:     "/v1",
 		HttpOnly: true,
-		Secure:   r.TLS != nil,
+		Secure:   r.TLS != nil || stateOf(r).identity.Origin.Secure,
 		SameSite: http.SameSiteStrictMode,
 	}
 }

@@ -117,7 +117,7 @@ func (b *Inboxes) openForPut(ctx context.Context, name string, c Change) (e entr
 
 // sameLoads reports whether two specs read the same files into the same place, in the same way.
 func (s *Spec) sameLoads(other *Spec) bool {
-	sameFiles := s.Location == other.Location && s.Pattern == other.Pattern
+	sameFiles := s.Location == other.Location && s.Pattern == other.Pattern && s.Checksums == other.Checksums
 	return sameFiles && s.Table == other.Table && maps.Equal(s.Params, other.Params)
 }
 
@@ -192,7 +192,7 @@ func (b *Inboxes) store(ctx context.Context, e *entry) (err error) {
 	old := b.current()[e.Name]
 	isLocal := !b.InCatalog() || old != nil && !old.inCatalog()
 	switch {
-	case isLocal && e.Body.Paused: // earlier releases would ignore the pause
+	case isLocal && (e.Body.Paused || e.Body.Checksums): // earlier releases would ignore either
 		if err := b.cfg.Access.RequireLevel(ctx, catalog.LevelKinds); err != nil {
 			return err
 		}

@@ -17,7 +17,7 @@ const (
 	Dead   = "dead"   // abandoned until revived
 
 	Withdrawn = "withdrawn" // its rows were taken back before a restore, so it is loaded again only on request
-	Waiting   = "waiting"   // it will be loaded once the inbox is resumed; never stored
+	Waiting   = "waiting"   // it will be loaded once the inbox is resumed or its checksum comes; never stored
 	Unmatched = "unmatched" // its key misses the pattern; never stored
 )
 

@@ -21,6 +21,8 @@ type Spec struct {
 	Params   map[string]string `json:"params,omitempty"` // load parameters
 	Every    string            `json:"every,omitempty"`  // scan interval; default 30s
 	Settle   string            `json:"settle,omitempty"` // required time without changes; default 10s, or 0 for S3
+
+	Checksums bool `json:"checksums,omitempty"` // FILE is loaded only if it matches FILE.sha256
 }
 
 // Limits of an inbox.

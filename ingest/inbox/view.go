@@ -117,9 +117,10 @@ func (p *poller) view() View {
 func (p *poller) objects(listed listing) []Object {
 	recorded := slices.DeleteFunc(p.progress.all(), func(o Object) bool {
 		_, waits := slices.BinarySearchFunc(listed.waiting, o, byKey)
-		return waits
+		_, unproven := slices.BinarySearchFunc(listed.unproven, o, byKey)
+		return waits || unproven
 	})
-	return append(recorded, listed.waiting...)
+	return slices.Concat(recorded, listed.waiting, listed.unproven)
 }
 
 // Objects lists an inbox's objects in a state by key. If state is empty, it lists all that match the pattern.

@@ -61,6 +61,7 @@ type Watch struct {
 // listing is what the latest scan saw and did not record. Its slices are replaced, never modified.
 type listing struct {
 	waiting        []Object // by key
+	unproven       []Object // without a checksum, by key
 	unmatched      []Object // up to MaxUnmatched
 	unmatchedCount int
 }
@@ -151,8 +152,14 @@ func (w *Watch) list(ctx context.Context) ([]object.Info, error) {
 
 	var found []object.Info
 	var unmatched []Object
-	missed := 0
+	missed, checksums := 0, map[string]object.Info{}
 	err := object.Each(ctx, w.store, "", func(i object.Info) error {
+		if key, isChecksum := strings.CutSuffix(i.Key, checksumSuffix); isChecksum && w.spec.Checksums {
+			if _, ok := w.spec.pattern.Match(matchKey(key)); ok && len(checksums) < 2*MaxObjects {
+				checksums[key] = i
+			}
+			return nil
+		}
 		if _, ok := w.spec.pattern.Match(matchKey(i.Key)); !ok {
 			if strings.HasSuffix(i.Key, "/") { // a folder, as the consoles of object stores create it
 				return nil
@@ -179,8 +186,14 @@ func (w *Watch) list(ctx context.Context) ([]object.Info, error) {
 	}
 	maps.DeleteFunc(w.seen, func(key string, _ observation) bool { return !here[key] })
 
+	var unproven []Object
+	if w.spec.Checksums {
+		found, unproven = w.pairWithChecksums(found, checksums)
+	}
+
 	w.mu.Lock()
 	defer w.mu.Unlock()
+	w.listed.unproven = unproven
 	w.listed.unmatched, w.listed.unmatchedCount = unmatched, missed
 	return found, nil
 }
@@ -281,7 +294,9 @@ func (w *Watch) attempt(ctx context.Context, o *Object) (receipt *ingest.Receipt
 	if !o.wanted {
 		req.Admit = w.cfg.admit
 	}
-	req.Body = &verifyingReader{r: body, verify: func() error { return w.checkUnchanged(ctx, o) }}
+	if req.Body, err = w.verified(ctx, o, body); err != nil {
+		return nil, err
+	}
 	req.Intent = func(delivery schema.ID) error {
 		o.Tried = append(o.Tried, delivery)
 		err := w.progress.save(ctx, *o)

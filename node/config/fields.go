@@ -147,6 +147,9 @@ func nodeFields() []field {
 		size("max-upload", "1TiB", 1<<10,
 			"maximum size of an upload as sent",
 			func(s *Settings) *int64 { return &s.MaxUpload }),
+		size("max-spool", "64GiB", 1<<20,
+			"disk space for responses over HTTP/1.0, which are sent only once they are complete",
+			func(s *Settings) *int64 { return &s.MaxSpool }),
 		size("max-decoded", "1TiB", 1<<10,
 			"maximum size of an upload after decompression",
 			func(s *Settings) *int64 { return &s.MaxDecoded }),
@@ -207,6 +210,9 @@ func nodeFields() []field {
 		number("backup-keep", 14, 0, 10_000,
 			"number of scheduled backups to keep; 0: back up only on request",
 			func(s *Settings) *int { return &s.BackupKeep }),
+		delay("drain-delay",
+			"how long a stopping node fails /readyz but still serves, so that a load balancer notices",
+			func(s *Settings) *time.Duration { return &s.DrainDelay }),
 		duration("drain-timeout", "30s",
 			"how long shutdown waits for running work",
 			func(s *Settings) *time.Duration { return &s.DrainTimeout }),
@@ -288,6 +294,20 @@ func duration(name, fallback, usage string, at func(*Settings) *time.Duration) f
 		},
 		get: func(s *Settings) string { return at(s).String() },
 	}
+}
+
+// delay is a duration that is 0 by default.
+func delay(name, usage string, at func(*Settings) *time.Duration) field {
+	f := duration(name, "0s", usage, at)
+	setPositive := f.set
+	f.set = func(s *Settings, v string) error {
+		if d, err := time.ParseDuration(v); err == nil && d == 0 {
+			*at(s) = 0
+			return nil
+		}
+		return setPositive(s, v)
+	}
+	return f
 }
 
 // ParseDuration parses a positive duration in Go syntax or in whole days, such as 7d.

@@ -49,6 +49,7 @@ type Settings struct {
 	MaxQueries    int
 	MaxLoads      int
 	MaxUpload     int64
+	MaxSpool      int64
 	MaxDecoded    int64
 	MaxRatio      int
 	MaxLine       int64
@@ -62,6 +63,7 @@ type Settings struct {
 	UploadSpace    int64
 	UploadExpiry   time.Duration
 
+	DrainDelay   time.Duration
 	DrainTimeout time.Duration
 	AttachRoot   []string
 

@@ -9,4 +9,6 @@
 //	GET bytes=4-8999     run the query again; 206 if the bytes are the same, else 412
 //
 // A Cache is safe for concurrent use. Timers delete its idle files.
+//
+// A [Spool] holds a response that is sent once, but needs a length.
 package download

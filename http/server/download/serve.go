@@ -118,7 +118,7 @@ type resultFile struct {
 // fill replaces the entry's file. The entry has none afterwards if the query failed or was streamed.
 func (c *Cache) fill(e *entry, w http.ResponseWriter, r *http.Request, res Result) error {
 	c.discard(e)
-	f, err := c.createFile()
+	f, err := createFile(c.dir)
 	switch {
 	case err == nil:
 		e.file = &resultFile{name: f.Name(), version: res.Version}
@@ -131,7 +131,7 @@ func (c *Cache) fill(e *entry, w http.ResponseWriter, r *http.Request, res Resul
 		}
 	}()
 
-	out, sum := &spool{cache: c, entry: e, file: f, client: w, partial: isPartial(r)}, sha256.New()
+	out, sum := &entryWriter{cache: c, entry: e, file: f, client: w, partial: isPartial(r)}, sha256.New()
 	header, err := res.Encode(io.MultiWriter(out, sum))
 	switch {
 	case err != nil:
@@ -149,19 +149,19 @@ func (c *Cache) fill(e *entry, w http.ResponseWriter, r *http.Request, res Resul
 	return nil
 }
 
-func (c *Cache) createFile() (*os.File, error) {
-	if err := os.MkdirAll(c.dir, 0o700); err != nil {
+func createFile(dir string) (*os.File, error) {
+	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, fmt.Errorf("create the downloads directory: %w", err)
 	}
-	f, err := os.CreateTemp(c.dir, "result-*")
+	f, err := os.CreateTemp(dir, "result-*")
 	if err != nil {
 		return nil, fmt.Errorf("create the result: %w", err)
 	}
 	return f, nil
 }
 
-// spool writes to an entry's file until the cache or the disk is full, and from then on to the client.
-type spool struct {
+// entryWriter writes to an entry's file until the cache or the disk is full, and from then on to the client.
+type entryWriter struct {
 	cache   *Cache
 	entry   *entry
 	file    *os.File
@@ -169,7 +169,7 @@ type spool struct {
 	partial bool
 }
 
-func (s *spool) Write(p []byte) (int, error) {
+func (s *entryWriter) Write(p []byte) (int, error) {
 	if s.entry.file == nil {
 		return s.client.Write(p)
 	}

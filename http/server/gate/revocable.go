@@ -48,7 +48,7 @@ func (w *Revocable) Unwrap() http.ResponseWriter { return w.ResponseWriter }
 // Finish takes the handler's error and returns that of the request.
 func (w *Revocable) Finish(err error) error {
 	if w.refusal != nil {
-		dropResultHeaders(w)
+		DropResultHeaders(w)
 	}
 	return cmp.Or(w.refusal, err)
 }

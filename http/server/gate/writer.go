@@ -96,13 +96,13 @@ func (w *Writer) Finish(err error) error {
 		w.account.RefundRows()
 	}
 	if !w.started {
-		dropResultHeaders(w)
+		DropResultHeaders(w)
 	}
 	return cmp.Or(w.refusal, err)
 }
 
-// dropResultHeaders makes way for a problem in place of a result.
-func dropResultHeaders(w http.ResponseWriter) {
+// DropResultHeaders makes way for a problem in place of a result.
+func DropResultHeaders(w http.ResponseWriter) {
 	for _, name := range []string{
 		"Content-Length", "Content-Range", "ETag", "Last-Modified",
 		"Trailer", api.RowsTrailer, api.BytesScannedTrailer, api.StatusTrailer,

@@ -56,7 +56,9 @@ export async function request(method: string, path: string, options: Options = {
   const { status } = response;
   if (status === 401) signIn();
   throw new ApiError(
-    await response.json().catch(() => ({ code: "", status, detail: `HTTP ${status}` })),
+    await response
+      .json()
+      .catch(() => ({ code: "", status, detail: status === 413 ? t.api.proxyLimit : `HTTP ${status}` })),
     response.headers,
   );
 }

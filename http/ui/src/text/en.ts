@@ -96,6 +96,8 @@ export const t = {
 
   api: {
     offline: "Assay cannot be reached. Check your connection.",
+    cutOff: "The result was cut off, because the query failed or the connection broke.",
+    proxyLimit: "A proxy in front of Assay refuses requests of this size. Ask your operator to raise its limit.",
     stopped: "Stopped.",
   },
 

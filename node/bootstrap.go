@@ -87,7 +87,7 @@ func (p *peers) checkUnused(ctx context.Context) error {
 		}
 		if claimed {
 			return fmt.Errorf("the mirror %s already holds one: start its nodes; if all are lost, stop one node, "+
-				"empty its data directory and run assay restore there", objects)
+				"empty its data directory and run assay restore there (in the Helm chart: restore.enabled)", objects)
 		}
 		tolerated = p.settings.Expect - 1
 	}

@@ -160,7 +160,7 @@ func (dc doctorCmd) checkServer(ctx context.Context, c *client.Client, local boo
 func checkCluster(v *admin.Cluster) []finding {
 	var all []finding
 	for _, p := range v.Problems {
-		if p.State == "busy" || p.State == "healthy" {
+		if p.State == "busy" || p.State == "healthy" && p.What != admin.OneCopy {
 			all = append(all, passed("cluster", "%s (%s)", p.What, p.Do))
 			continue
 		}

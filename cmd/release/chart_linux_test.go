@@ -24,6 +24,7 @@ func startKubernetes(t *testing.T) shell {
 	network.start(t, "kube-apiserver", "--etcd-servers", "http://127.0.0.1:2379", "--cert-dir", dir,
 		"--bind-address", "127.0.0.1", "--advertise-address", "127.0.0.1", "--endpoint-reconciler-type", "none",
 		"--service-cluster-ip-range", "10.96.0.0/24", "--token-auth-file", dir+"/tokens",
+		"--disable-admission-plugins", "StorageObjectInUseProtection", // no controller would release a claim
 		"--service-account-issuer", "https://127.0.0.1", "--service-account-key-file", dir+"/accounts.key",
 		"--service-account-signing-key-file", dir+"/accounts.key")
 
@@ -52,6 +53,7 @@ type podSpec struct {
 	}
 	Volumes []struct {
 		Name      string
+		EmptyDir  *struct{}
 		ConfigMap struct{ Name string }
 		Secret    struct {
 			SecretName string
@@ -79,18 +81,20 @@ func (k *kubelet) secret(name string) map[string][]byte {
 }
 
 // spec also has the API server admit a pod of the StatefulSet, under the strictest of its security standards.
-func (k *kubelet) spec(set string) (spec podSpec) {
-	text := k.kubernetes.run(k.t, "kubectl", "get", "statefulset", set, "-o", "jsonpath={.spec.template.spec}")
+func (k *kubelet) spec(set string) podSpec { return k.specOf("statefulset/" + set) }
+
+func (k *kubelet) specOf(owner string) (spec podSpec) {
+	text := k.kubernetes.run(k.t, "kubectl", "get", owner, "-o", "jsonpath={.spec.template.spec}")
 	decode(k.t, text, &spec)
 
 	var raw object
 	decode(k.t, text, &raw)
-	if !strings.Contains(text, `"emptyDir":{},"name":"data"`) { // the StatefulSet's controller would add the claim
+	if strings.Count(text, `"name":"data"`) == 1 { // the StatefulSet's controller would add the claim
 		claim := object{"name": "data", "persistentVolumeClaim": object{"claimName": "data"}}
 		raw["volumes"] = append(raw["volumes"].([]any), claim)
 	}
 	create := k.kubernetes
-	create.stdin = string(encode(object{"apiVersion": "v1", "kind": "Pod", "metadata": object{"name": set}, "spec": raw}))
+	create.stdin = string(encode(object{"apiVersion": "v1", "kind": "Pod", "metadata": object{"name": "pod"}, "spec": raw}))
 	create.run(k.t, "kubectl", "create", "--dry-run=server", "-f", "-")
 	return spec
 }
@@ -119,7 +123,7 @@ func (k *kubelet) volumes(pod string, spec podSpec) map[string]string {
 					writeFile(k.t, filepath.Join(dir, name), string(text))
 				}
 			}
-		case v.Name == "data": // an emptyDir does not outlive its pod
+		case v.EmptyDir != nil: // an emptyDir does not outlive its pod
 			check(k.t, os.RemoveAll(dir))
 		}
 		dirs[v.Name] = dir
@@ -162,6 +166,10 @@ func (k *kubelet) network(pod string) shell {
 }
 
 func (k *kubelet) run(pod, address string, spec podSpec) {
+	k.stop[pod] = k.container(pod, address, spec).start(k.t, spec.Containers[0].Args...)
+}
+
+func (k *kubelet) container(pod, address string, spec podSpec) shell {
 	fields := map[string]string{"metadata.name": pod, "status.podIP": address}
 	var environment []string
 	for _, e := range spec.Containers[0].Env {
@@ -178,7 +186,7 @@ func (k *kubelet) run(pod, address string, spec podSpec) {
 	image := k.image
 	image.User.UID, image.User.GID = spec.SecurityContext.RunAsUser, spec.SecurityContext.RunAsGroup
 	sandbox := k.connect(pod, address).with("unshare", "--mount", "sh", "-ec", script+`exec "$@"`, "-")
-	k.stop[pod] = image.container(sandbox, k.root, environment...).with(image.Args[0]).start(k.t, spec.Containers[0].Args...)
+	return image.container(sandbox, k.root, environment...).with(image.Args[0])
 }
 
 // client connects to a pod by its name, with the chart's authority and token.
@@ -189,7 +197,8 @@ func (k *kubelet) client(pod string) shell {
 		"ASSAY_TOKEN="+string(k.secret("assay-token")["token"])).with("assay")
 }
 
-func TestDeployChart(t *testing.T) {
+// prepareChart returns the command that installs or upgrades the chart.
+func prepareChart(t *testing.T) (_ *kubelet, helm shell) {
 	chart := deployTools(t) + "/dist/assay-" + testVersion + ".tgz"
 	k := &kubelet{
 		t: t, dir: t.TempDir(),
@@ -205,12 +214,16 @@ func TestDeployChart(t *testing.T) {
 mirror: file:///mirror
 extraVolumes: [{name: mirror, persistentVolumeClaim: {claimName: mirror}}]
 extraVolumeMounts: [{name: mirror, mountPath: /mirror}]
-settings: {max_queries: 32, max-bytes: 1000000000000, min_free_disk: 64MiB, huge_pages: off}
+settings: {max_queries: 32, max-bytes: 1000000000000, min_free_disk: 64MiB, huge_pages: off, drain_delay: 1s}
 mysql: {enabled: true}
 query: {maxReplicas: 2}
 `)
 	k.kubernetes.run(t, "helm", "lint", "--strict", chart, "--values", values)
-	helm := k.kubernetes.with("helm", "upgrade", "--install", "assay", chart, "--values", values)
+	return k, k.kubernetes.with("helm", "upgrade", "--install", "assay", chart, "--values", values)
+}
+
+func TestDeployChart(t *testing.T) {
+	k, helm := prepareChart(t)
 	for _, wrong := range []string{"mirror=", "replica=3", "image.repository="} {
 		if _, err := helm.try("--set", wrong); err == nil {
 			t.Fatalf("the chart accepts %s", wrong)

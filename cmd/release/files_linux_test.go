@@ -82,3 +82,17 @@ func TestQueryMachinesClaimIDs(t *testing.T) {
 		}
 	}
 }
+
+func TestMachinesCopySharedSecrets(t *testing.T) {
+	from, to := t.TempDir(), t.TempDir()
+	writeFile(t, from+"/mail password", "new")
+	writeFile(t, from+"/site/tls.key", "key")
+	writeFile(t, to+"/mail password", "old")
+	writeFile(t, to+"/withdrawn", "old")
+	shell{}.run(t, "bash", "-c", `. ../../deploy/terraform/aws/assay-setup.sh && install_folder "$0" "$1" "$(id -g)"`, from, to)
+
+	shell{}.run(t, "diff", "-r", from, to)
+	if open := (shell{}).run(t, "find", to, "-type", "f", "-perm", "/o=r"); open != "" {
+		t.Errorf("everybody can read %s", open)
+	}
+}

@@ -157,12 +157,18 @@ func (c *Cluster) withoutQuorum() string {
 	return "nothing can be loaded"
 }
 
+// OneCopy is the problem of a cluster that has grown from one node. It may be meant, so the cluster stays healthy.
+const OneCopy = "there is only 1 copy of every segment, although several nodes can store them"
+
 func (c *Cluster) checkReplicas() {
 	if n := c.countStorageNodes(); !c.standalone && n < c.Replicas && len(c.Members) >= c.expected {
 		c.add(degraded,
 			"", fmt.Sprintf("start another node, or lower the replica count: assay cluster set replicas=%d", max(n, 1)),
 			"every segment should have %s, but only %d of the nodes can store segments",
 			plural.Count(c.Replicas, "copy"), n)
+	}
+	if c.Replicas == 1 && c.countStorageNodes() > 1 {
+		c.add(healthy, "", "assay cluster set replicas=2", OneCopy)
 	}
 	if c.Missing.Files > 0 {
 		c.add(busy, "", "nothing to do", "%s (%s) in transit",

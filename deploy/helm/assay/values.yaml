@@ -57,11 +57,23 @@ token:
   # A secret whose key "token" has all rights. By default, the chart creates one.
   existingSecret: ""
 
+secrets:
+  # A secret of your own, whose keys become files in /etc/assay/secrets, for settings such as smtp_password_file.
+  existingSecret: ""
+
+# While it is enabled, no node runs, and a job restores the mirror into the first node's volume.
+restore:
+  enabled: false
+  backup: "" # a backup's name, or latest; default: the mirror's newest state
+  lazy: true # false fetches all segments that are not cold, so they must fit that one volume
+  extraArgs: [] # for assay restore
+
 service:
   type: ClusterIP
   port: 8080
   annotations: {}
   loadBalancerSourceRanges: []
+  externalTrafficPolicy: "" # with Local, the audit log and allowed networks see the client's own address
 mysql:
   enabled: false
   port: 3306

@@ -1,6 +1,8 @@
 #!/bin/bash
 # assay-setup          installs the package and the settings from the setup bucket, and restarts the node
-# assay-setup secrets  only fetches the certificates and the token again; a timer does so every ten minutes
+# assay-setup secrets  only fetches the certificates, the token and secrets/shared/; a timer does so every ten minutes
+# assay-setup empty    stops the node, and sets its data directory aside
+# assay-setup restore  restores the mirror into the emptied node; further arguments go to assay restore
 #
 # /etc/assay-machine gives BUCKET, and either NODE, ZONE and DISK, or QUERY_IDS and CACHE_SIZE. Repeating is harmless.
 set -euo pipefail
@@ -59,12 +61,29 @@ mount_disk() {
 	xfs_growfs /var/lib/assay > /dev/null
 }
 
+# install_folder FROM TO GROUP makes TO a copy of FROM. A running node never sees half a file.
+install_folder() {
+	local name
+	install -d -m 0750 -g "$3" "$2" || return
+	while IFS= read -r -d '' name; do
+		cmp -s "$1/$name" "$2/$name" && continue
+		install -D -m 0640 -g "$3" "$1/$name" "$2/$name.new" && mv "$2/$name.new" "$2/$name" || return
+	done < <(find "$1" -type f -printf '%P\0')
+	while IFS= read -r -d '' name; do
+		[[ -e $1/$name ]] || rm "$2/$name" || return
+	done < <(find "$2" -type f -printf '%P\0')
+}
+
 # It installs nothing unless it got every file.
 install_secrets() {
 	local name
 	for name in "$NODE"/{ca.crt,node.crt,node.key,gossip.key} token; do
 		fetch "secrets/$name" "$work/${name##*/}" || return
 	done
+	mkdir -p "$work/shared" || return
+	aws s3 sync --only-show-errors "s3://$BUCKET/secrets/shared/" "$work/shared" || return
+
+	install_folder "$work/shared" /etc/assay/secrets assay || return
 	for name in ca.crt node.crt node.key gossip.key token; do
 		install -m 0640 -g assay "$work/$name" "/etc/assay/certs/.$name" || return
 		mv "/etc/assay/certs/.$name" "/etc/assay/certs/$name" || return
@@ -86,15 +105,40 @@ install_units() {
 		> /etc/systemd/system/assay-secrets.timer
 }
 
+setting() { sed -n "s/^$1 = \"\(.*\)\"$/\1/p" /etc/assay/assay.toml | sed 's/\\u0026/\&/g'; }
+
+empty_node() {
+	local data aside
+	data=$(setting data) && aside=$data.$(date +%Y%m%dT%H%M%S)
+	systemctl stop assay
+	[[ -e $data ]] || return 0
+	mv "$data" "$aside"
+	echo "The old rows are in $aside, where no erasure reaches them. Delete it once the cluster is healthy."
+}
+
+# A new version of the module brings a new version of this script.
+update_self() {
+	fetch install/assay-setup "$work/assay-setup"
+	cmp -s "$work/assay-setup" "$0" && return
+	install -m 0755 "$work/assay-setup" "$0.new" && mv "$0.new" "$0" || return
+	rm -rf "$work"
+	exec "$0"
+}
+
 main() {
 	. /etc/assay-machine
 	work=$(mktemp -d)
 	trap 'rm -rf "$work"' EXIT
-	if [[ ${1-} == secrets ]]; then
-		install_secrets
-		return
-	fi
+	case ${1-} in
+	'') update_self; install_node ;;
+	secrets) install_secrets ;;
+	empty) empty_node ;;
+	restore) runuser -u assay -- assay restore --from "$(setting mirror)" --data "$(setting data)" "${@:2}" ;;
+	*) echo "usage: $0 [secrets | empty | restore [FLAG...]]" >&2 && return 2 ;;
+	esac
+}
 
+install_node() {
 	if [[ ! -v NODE ]]; then
 		NODE=$(await "a free ID" claim_id "$(< /var/lib/cloud/data/instance-id)")
 		echo "export NODE='$NODE'" >> /etc/assay-machine
@@ -104,7 +148,7 @@ main() {
 	fi
 
 	fetch install/assay.rpm "$work/assay.rpm"
-	rpm --upgrade --replacepkgs --oldpackage "$work/assay.rpm"
+	await "rpm, whose lock an agent may hold" rpm --upgrade --replacepkgs --oldpackage "$work/assay.rpm"
 	fetch install/assay.toml "$work/assay.toml"
 	install -m 0644 "$work/assay.toml" /etc/assay/assay.toml
 	# The volume may come from a machine on which the user had another number.

@@ -3,6 +3,11 @@ resource "aws_kms_key" "buckets" {
   enable_key_rotation     = true
   deletion_window_in_days = 30
   tags                    = local.tags
+
+  # Without the key, nobody can read the mirror.
+  lifecycle {
+    prevent_destroy = true
+  }
 }
 
 # Without force_destroy, a bucket that holds anything survives a destroy.
@@ -10,6 +15,10 @@ resource "aws_s3_bucket" "this" {
   for_each      = toset(["mirror", "inbox", "setup"])
   bucket_prefix = "${var.name}-${each.key}-"
   tags          = local.tags
+
+  lifecycle {
+    ignore_changes = [bucket_prefix] # a new name would replace the bucket
+  }
 }
 
 resource "aws_s3_bucket_public_access_block" "this" {

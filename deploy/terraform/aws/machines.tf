@@ -14,6 +14,19 @@ resource "aws_ebs_volume" "data" {
   encrypted         = true
   final_snapshot    = true
   tags              = merge(local.tags, { Name = "${var.name}-${each.key}" })
+
+  # Only a move that placement.tf has counted replaces a volume. It cannot count one in a state that predates it.
+  lifecycle {
+    ignore_changes       = [availability_zone]
+    replace_triggered_by = [terraform_data.in_zone_since[each.key]]
+
+    postcondition {
+      condition     = self.availability_zone == each.value
+      error_message = "The volume of ${each.key} is in ${self.availability_zone}. First apply with the present zones, and then move one node at a time. If a move was interrupted, apply with -replace for this volume."
+    }
+  }
+
+  depends_on = [terraform_data.keep_node, terraform_data.one_move_at_a_time]
 }
 
 resource "aws_instance" "node" {
@@ -49,9 +62,10 @@ resource "aws_instance" "node" {
     http_put_response_hop_limit = 1
   }
 
-  # Any of these would stop all three machines at once. Change one machine at a time, with -replace.
+  # Any of these would stop all machines at once. Change one machine at a time, with -replace.
   lifecycle {
-    ignore_changes = [ami, instance_type, user_data]
+    ignore_changes       = [ami, instance_type, user_data]
+    replace_triggered_by = [terraform_data.in_zone_since[each.key], aws_ebs_volume.data[each.key].id] # both are in the user data
   }
 
   depends_on = [aws_iam_role_policy.machine, aws_s3_object.install, aws_s3_object.settings]

@@ -1,4 +1,4 @@
-# Assay on AWS: three storage nodes in three zones, behind a load balancer. docs/install.md has the steps.
+# Assay on AWS: three or more storage nodes, behind a load balancer. docs/install.md has the steps.
 #
 # No secret passes through this module or its state. You upload the certificates and the token to the setup bucket,
 # and each machine fetches its own with its role.
@@ -29,7 +29,6 @@ data "aws_ami" "amazon_linux" {
 }
 
 locals {
-  nodes       = { for i, zone in keys(var.subnets) : "n${i + 1}" => zone }
   query_nodes = [for i in range(var.query_nodes.max) : "q${i + 1}"]
 
   region        = data.aws_region.current.region
@@ -49,7 +48,8 @@ locals {
       peer        = "0.0.0.0:7950"
       gossip      = "0.0.0.0:7946"
       join        = [for nic in aws_network_interface.node : "${nic.private_ip}:7946"]
-      expect      = 3
+      expect      = length(local.nodes)
+      drain_delay = "25s" # the load balancer needs two checks, ten seconds apart
       http        = "0.0.0.0:8080"
       public_url  = "https://${local.host}"
       tls_cert    = "/etc/assay/certs/node.crt"
@@ -67,7 +67,7 @@ resource "aws_s3_object" "settings" {
   bucket = local.setup
   key    = "install/assay.toml"
   # JSON's strings, whole numbers and lists are valid TOML.
-  content = join("", [for key, value in local.settings : "${replace(key, "-", "_")} = ${jsonencode(value)}\n"])
+  content = join("", [for key, value in local.settings : "${replace(key, "-", "_")} = ${jsonencode(value)}\n" if value != null])
 
   depends_on = [aws_s3_bucket_server_side_encryption_configuration.this]
 }

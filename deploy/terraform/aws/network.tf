@@ -29,7 +29,7 @@ resource "aws_vpc_security_group_ingress_rule" "clients_to_balancer" {
   to_port           = each.value.outer
 }
 
-# Metrics and inboxes belong to one node, so they cannot be reached through the load balancer.
+# Metrics belong to one node, so they cannot be reached through the load balancer.
 resource "aws_vpc_security_group_ingress_rule" "clients_to_nodes" {
   for_each          = var.allowed_cidrs
   security_group_id = aws_security_group.this["nodes"].id
@@ -84,11 +84,29 @@ resource "aws_vpc_security_group_egress_rule" "https" {
   to_port           = 443
 }
 
+resource "aws_vpc_security_group_egress_rule" "other" {
+  for_each          = { for port in var.outbound_ports : port => port if port != 443 }
+  security_group_id = aws_security_group.this["nodes"].id
+  cidr_ipv4         = "0.0.0.0/0"
+  ip_protocol       = "tcp"
+  from_port         = each.value
+  to_port           = each.value
+}
+
+# The provider replaces a load balancer that loses a subnet, and the new one has another name.
+resource "terraform_data" "balancer_subnets" {
+  input = var.subnets
+
+  lifecycle {
+    ignore_changes = [input]
+  }
+}
+
 resource "aws_lb" "clients" {
   name                             = var.name
   load_balancer_type               = "network"
   internal                         = var.public_subnet_ids == null
-  subnets                          = coalesce(var.public_subnet_ids, values(var.subnets))
+  subnets                          = coalesce(var.public_subnet_ids, values(merge(terraform_data.balancer_subnets.input, var.subnets)))
   security_groups                  = [aws_security_group.this["balancer"].id]
   enable_cross_zone_load_balancing = true
   tags                             = local.tags
@@ -109,6 +127,12 @@ resource "aws_lb_target_group" "this" {
     interval            = 10
     healthy_threshold   = 2
     unhealthy_threshold = 2
+  }
+
+  # A stopping node fails the check while it finishes its requests.
+  target_health_state {
+    enable_unhealthy_connection_termination = false
+    unhealthy_draining_interval             = 60
   }
 }
 

@@ -9,9 +9,10 @@ output "load_balancer" {
 }
 
 output "nodes" {
-  description = "The instance and the private address of each storage node."
+  description = "The instance, the private address, the volume and the zone of each storage node."
   value = {
-    for id, nic in aws_network_interface.node : id => { instance = aws_instance.node[id].id, address = nic.private_ip }
+    for id, nic in aws_network_interface.node :
+    id => { instance = aws_instance.node[id].id, address = nic.private_ip, volume = aws_ebs_volume.data[id].id, zone = local.nodes[id] }
   }
 }
 
@@ -24,7 +25,7 @@ output "certificate_names" {
 }
 
 output "secrets" {
-  description = "Where to upload the nodes' certificate directories, and the file `token`."
+  description = "Where to upload the nodes' certificate directories, the file `token`, and your own files under `shared/`."
   value       = "s3://${local.setup}/secrets"
 }
 
@@ -49,6 +50,16 @@ output "query_group" {
 }
 
 output "security_group" {
-  description = "The nodes' security group, for rules of your own, such as one for outgoing mail."
+  description = "The nodes' security group, for rules of your own."
   value       = aws_security_group.this["nodes"].id
+}
+
+output "machine_roles" {
+  description = "The name and the ARN of each machine's role, to let it use other buckets for exports or attached tables."
+  value       = { for id, role in aws_iam_role.machine : id => { name = role.name, arn = role.arn } }
+}
+
+output "bucket_key" {
+  description = "The ARN of the buckets' key. Other engines need kms:Decrypt on it to read the mirror."
+  value       = aws_kms_key.buckets.arn
 }

@@ -24,7 +24,13 @@ locals {
     {
       Effect   = "Allow"
       Action   = ["s3:GetObject"]
-      Resource = ["${local.arn.setup}/install/*", "${local.arn.setup}/secrets/token"]
+      Resource = ["${local.arn.setup}/install/*", "${local.arn.setup}/secrets/token", "${local.arn.setup}/secrets/shared/*"]
+    },
+    {
+      Effect    = "Allow"
+      Action    = ["s3:ListBucket"]
+      Resource  = [local.arn.setup]
+      Condition = { StringLike = { "s3:prefix" = "secrets/shared/*" } }
     },
     # Shells through Session Manager. AWS's managed policy for it would also let a node read every parameter.
     {

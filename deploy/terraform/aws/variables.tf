@@ -15,13 +15,32 @@ variable "vpc_id" {
 }
 
 variable "subnets" {
-  description = "A private subnet's ID for each of three zones. They need a route to the APIs of S3, EC2 and Systems Manager."
+  description = "A private subnet's ID for each of three or more zones. They need a route to the APIs of S3, EC2 and Systems Manager."
   type        = map(string)
 
   validation {
-    condition     = length(var.subnets) == 3
-    error_message = "Name exactly three zones, each with its subnet."
+    condition     = length(var.subnets) >= 3
+    error_message = "Name at least three zones, each with its subnet."
   }
+}
+
+variable "nodes" {
+  description = "The zone of each storage node, by its ID. Default: n1 to n3, each of which stays in its zone while subnets has it."
+  type        = map(string)
+  default     = null
+
+  validation {
+    condition = var.nodes == null ? true : length(var.nodes) >= 3 && alltrue([
+      for id, zone in var.nodes : can(regex("^n[0-9]+$", id)) && contains(keys(var.subnets), zone)
+    ])
+    error_message = "Name at least three nodes, as n1, n2 and so on, each with a zone from subnets."
+  }
+}
+
+variable "outbound_ports" {
+  description = "TCP ports besides 443 to which the nodes may connect, such as 587 for mail."
+  type        = set(number)
+  default     = []
 }
 
 variable "allowed_cidrs" {
@@ -35,7 +54,7 @@ variable "allowed_cidrs" {
 }
 
 variable "public_subnet_ids" {
-  description = "Public subnets in the same three zones, to make the load balancer reachable from allowed addresses on the internet."
+  description = "Public subnets in the same zones, to make the load balancer reachable from allowed addresses on the internet."
   type        = list(string)
   default     = null
 }
@@ -126,7 +145,7 @@ variable "old_version_days" {
 }
 
 variable "settings" {
-  description = "Further settings, as in assay.toml. They are stored in the state, so keep secrets out."
+  description = "Further settings, as in assay.toml. They are stored in the state, so keep secrets out. null removes one that the module sets."
   type        = any
   default     = {}
 }

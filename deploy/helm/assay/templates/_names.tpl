@@ -44,6 +44,19 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- range until (int (max .Values.query.replicas .Values.query.maxReplicas)) }} {{ include "assay.name" $ }}-query-{{ . }}{{ end -}}
 {{- end }}
 
+{{/* With --reuse-values, the values of an earlier chart lack whole groups. */}}
+{{- define "assay.restoring" -}}
+{{- if (.Values.restore).enabled }}true{{ end -}}
+{{- end }}
+
+{{- define "assay.claim" -}}
+accessModes: [ReadWriteOnce]
+resources: {requests: {storage: {{ .Values.storage.size | quote }}}}
+{{- with .Values.storage.className }}
+storageClassName: {{ . | quote }}
+{{- end }}
+{{- end }}
+
 {{- define "assay.settings" -}}
 {{- $tls := dict -}}
 {{- if .Values.certificates.httpsSecret -}}
@@ -58,7 +71,11 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
   "join" $join "expect" (int .Values.replicas) "token_file" "/etc/assay/token/token" "log_format" "json"
   "mirror" (required "set mirror to s3://BUCKET/PREFIX?region=REGION, or to none" .Values.mirror) -}}
 {{- if .Values.mysql.enabled }}{{ $_ := set $settings "mysql" ":3306" }}{{ end -}}
-{{- if eq (int .Values.replicas) 1 }}{{ $_ := set $settings "replicas" 1 }}{{ end -}}
+{{- if eq (int .Values.replicas) 1 }}{{ $_ := set $settings "replicas" 1 }}
+{{- else if eq (lookup "apps/v1" "StatefulSet" .Release.Namespace (include "assay.name" .) | dig "spec" "replicas" 0 | int) 1 }}
+{{- /* Only while it grows from one node. Later, the setting would undo `assay cluster set replicas=3`. */}}
+{{- $_ := set $settings "replicas" 2 }}
+{{- end -}}
 {{- /* JSON's strings, whole numbers and lists are valid TOML. toToml would write 32 as 32.0. */ -}}
 {{- range $key, $value := mergeOverwrite $settings $tls .Values.settings }}
 {{ $key | replace "-" "_" }} = {{ kindIs "bool" $value | ternary (eq (toString $value) "true" | ternary "on" "off") $value | toRawJson }}

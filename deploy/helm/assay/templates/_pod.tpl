@@ -1,4 +1,4 @@
-{{/* The pod template of both StatefulSets. It takes root, role (storage or query), pods, and that role's values. */}}
+{{/* The pod template of all nodes. It takes root, role (storage, query or restore), pods, and that role's values. */}}
 {{- define "assay.pod" -}}
 {{- $root := .root -}}
 {{- $v := $root.Values -}}
@@ -55,6 +55,9 @@ spec:
         {{- if eq .role "query" }}
         - {name: ASSAY_ROLE, value: query}
         - {name: ASSAY_CACHE_SIZE, value: "{{ int .values.cacheSizeGi }}GiB"}
+        {{- else if not (or (hasKey $v.settings "drain_delay") (hasKey $v.settings "drain-delay")) }}
+        # An image of an earlier release ignores the variable, but would refuse the setting in its file.
+        - {name: ASSAY_DRAIN_DELAY, value: 25s}
         {{- end }}
         {{- with $v.env }}{{ toYaml . | nindent 8 }}{{ end }}
       ports:
@@ -93,6 +96,9 @@ spec:
         {{- if $v.certificates.httpsSecret }}
         - {name: https, mountPath: /etc/assay/https, readOnly: true}
         {{- end }}
+        {{- if ($v.secrets).existingSecret }}
+        - {name: own-secrets, mountPath: /etc/assay/secrets, readOnly: true}
+        {{- end }}
         {{- with $v.extraVolumeMounts }}{{ toYaml . | nindent 8 }}{{ end }}
   volumes:
     {{- if eq .role "query" }}
@@ -103,6 +109,9 @@ spec:
     - {name: token, secret: {secretName: {{ include "assay.tokenSecret" $root }}, defaultMode: 288}} # 0440
     {{- with $v.certificates.httpsSecret }}
     - {name: https, secret: {secretName: {{ . }}, defaultMode: 288}}
+    {{- end }}
+    {{- with ($v.secrets).existingSecret }}
+    - {name: own-secrets, secret: {secretName: {{ . }}, defaultMode: 288}}
     {{- end }}
     # Pods share a template, so each mounts the keys of its whole set. A subPath would miss renewed certificates.
     - name: certs

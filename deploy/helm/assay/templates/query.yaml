@@ -1,4 +1,4 @@
-{{- if .Values.query.replicas }}
+{{- if and .Values.query.replicas (not (include "assay.restoring" .)) }}
 # A StatefulSet, although the nodes keep nothing: a node's ID must match its certificate, and stays a member when it stops.
 apiVersion: apps/v1
 kind: StatefulSet

@@ -72,8 +72,8 @@ run "defaults" {
   }
   assert {
     condition = alltrue([for name, own in { n1 = "n1/*", n2 = "n2/*", n3 = "n3/*", query = "q*" } :
-    flatten(regexall("/secrets/([^\"]*)", aws_iam_role_policy.machine[name].policy)) == ["token", own]])
-    error_message = "A machine can read other secrets than the token and its own."
+    flatten(regexall("/secrets/([^\"]*)", aws_iam_role_policy.machine[name].policy)) == ["token", "shared/*", own]])
+    error_message = "A machine can read other secrets than the shared ones and its own."
   }
   assert {
     condition = jsondecode(aws_iam_role_policy.hospital["H1"].policy).Statement[1] == {
@@ -137,6 +137,82 @@ run "options" {
   }
 }
 
+# Each run from here on changes the state of the one before.
+run "upgrade_and_enlarge" {
+  variables {
+    package        = "user-data.sh.tftpl"
+    ami            = "ami-0123"
+    disk_gib       = 900
+    outbound_ports = [587]
+    settings       = { smtp_password_file = "/etc/assay/secrets/smtp", drain_delay = null }
+  }
+
+  assert {
+    condition     = join(" ", local.moving) == ""
+    error_message = "The wrong nodes are replaced."
+  }
+  assert {
+    condition     = [for disk in aws_ebs_volume.data : disk.availability_zone] == ["eu-central-1a", "eu-central-1b", "eu-central-1c"]
+    error_message = "A volume is in the wrong zone."
+  }
+  assert {
+    condition     = aws_ebs_volume.data["n2"].size == 900 && !strcontains(aws_s3_object.settings.content, "drain_delay")
+    error_message = "The change was not made."
+  }
+}
+
+run "change_a_zone" {
+  variables {
+    subnets = { eu-central-1b = "subnet-b", eu-central-1c = "subnet-c", eu-central-1d = "subnet-d" }
+  }
+
+  assert {
+    condition     = join(" ", local.moving) == "n1"
+    error_message = "The wrong nodes are replaced."
+  }
+  assert {
+    condition     = [for id in ["n1", "n2", "n3"] : aws_ebs_volume.data[id].availability_zone] == ["eu-central-1d", "eu-central-1b", "eu-central-1c"]
+    error_message = "A volume is in the wrong zone."
+  }
+  assert {
+    condition     = aws_ebs_volume.data["n1"].availability_zone == "eu-central-1d" && strcontains(aws_instance.node["n1"].user_data, "eu-central-1d")
+    error_message = "n1 has no new volume and machine in the new zone."
+  }
+  assert {
+    condition     = length(aws_lb.clients.subnets) == 4
+    error_message = "The load balancer has lost a subnet, which replaces it."
+  }
+}
+
+run "grow" {
+  variables {
+    subnets = { eu-central-1b = "subnet-b", eu-central-1c = "subnet-c", eu-central-1d = "subnet-d" }
+    nodes   = { n1 = "eu-central-1d", n2 = "eu-central-1b", n3 = "eu-central-1c", n4 = "eu-central-1b", n5 = "eu-central-1c" }
+  }
+
+  assert {
+    condition     = join(" ", local.moving) == ""
+    error_message = "The wrong nodes are replaced."
+  }
+  assert {
+    condition     = [for id in ["n1", "n2", "n3"] : aws_ebs_volume.data[id].availability_zone] == ["eu-central-1d", "eu-central-1b", "eu-central-1c"]
+    error_message = "A volume is in the wrong zone."
+  }
+  assert {
+    condition     = length(aws_lb_target_group_attachment.this) == 5
+    error_message = "The new nodes get no requests."
+  }
+}
+
+run "two_moves_are_refused" {
+  command = plan
+  variables {
+    subnets = { eu-central-1b = "subnet-b", eu-central-1c = "subnet-c", eu-central-1d = "subnet-d" }
+    nodes   = { n1 = "eu-central-1d", n2 = "eu-central-1c", n3 = "eu-central-1b", n4 = "eu-central-1b", n5 = "eu-central-1c" }
+  }
+  expect_failures = [terraform_data.one_move_at_a_time]
+}
+
 run "refusals" {
   command = plan
   variables {
@@ -146,3 +222,5 @@ run "refusals" {
   }
   expect_failures = [var.subnets, var.allowed_cidrs, var.hospitals]
 }
+
+# The cleanup after the last run reports that prevent_destroy has stopped it. That is meant: nothing real is left.

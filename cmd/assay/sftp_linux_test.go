@@ -46,6 +46,12 @@ func TestSFTPPage(t *testing.T) {
 	onServer(send)
 	w.await(loaded, "H0042,2025-01,1000")
 
+	onServer(`sha256sum half 2025-01.csv > sums
+		printf 'rm 2025-01.csv.sha256\nput half 2025-03.csv\nput sums 2025-03.csv.sha256\nput sum 2025-04.sha256\n'` + sftp)
+	w.await("assay inbox dead sftp -o json", "bad-checksum")
+	w.await("assay inbox unmatched sftp", "2025-04.sha256")
+	w.await("assay inbox list -o json | tr -d ' '", `"waiting":0`)
+
 	for _, command := range []string{
 		"put half ../../H0007/upload/2025-01.csv", "put half /2025-01.csv", "mkdir H0007", "chmod 700 /upload",
 		"ln -s /srv/sftp/H0007/upload/2025-01.csv 2025-02.csv",

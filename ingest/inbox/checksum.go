@@ -31,6 +31,7 @@ func (w *Watch) pairWithChecksums(
 		sum, sent := checksums[i.Key]
 		switch o, _ := w.progress.get(i.Key); {
 		case o.State == Loaded && o.matches(i): // perhaps before checksums were demanded
+		case o.State == Loaded && !sent && o.Bytes == i.Bytes && !i.Modified.After(o.Modified): // it was tidied away
 		case !sent:
 			waiting = append(waiting, newObject(i, Waiting))
 		default:
@@ -74,10 +75,10 @@ func (w *Watch) readChecksum(ctx context.Context, key string) ([]byte, error) {
 		return nil, err
 	}
 
-	digest := hexDigest.Find(bytes.ReplaceAll(text, []byte{0}, nil))
-	if digest == nil {
-		return nil, errs.New(errs.Meaning, "bad-checksum", "%q holds no SHA-256", key).
+	digests := hexDigest.FindAll(bytes.ReplaceAll(text, []byte{0}, nil), 2)
+	if len(digests) != 1 {
+		return nil, errs.New(errs.Meaning, "bad-checksum", "%q must hold exactly one SHA-256", key).
 			WithHint("write it with sha256sum FILE > FILE%s", checksumSuffix)
 	}
-	return hex.DecodeString(string(digest))
+	return hex.DecodeString(string(digests[0]))
 }

@@ -157,8 +157,8 @@ func (w *Watch) list(ctx context.Context) ([]object.Info, error) {
 		if key, isChecksum := strings.CutSuffix(i.Key, checksumSuffix); isChecksum && w.spec.Checksums {
 			if _, ok := w.spec.pattern.Match(matchKey(key)); ok && len(checksums) < 2*MaxObjects {
 				checksums[key] = i
+				return nil
 			}
-			return nil
 		}
 		if _, ok := w.spec.pattern.Match(matchKey(i.Key)); !ok {
 			if strings.HasSuffix(i.Key, "/") { // a folder, as the consoles of object stores create it

@@ -69,6 +69,9 @@ func parseWebhook(text string) (*url.URL, bool) {
 }
 
 func (s *Sender) checkWebhook(to string) error {
+	if strings.Contains(to, "/***") {
+		return errs.New(errs.Invalid, "bad-destination", "this URL was concealed by an export; give the whole one")
+	}
 	u, ok := parseWebhook(to)
 	covers := func(text string) bool {
 		allowed, _ := parseWebhook(text)

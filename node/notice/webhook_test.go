@@ -36,6 +36,10 @@ func TestWebhooksFitChatServices(t *testing.T) {
 		t.Fatal(err)
 	}
 
+	if sender.Check(server.URL+"/***5d41402a") == nil {
+		t.Error("a concealed URL is accepted")
+	}
+
 	const flow = "/workflows/1/triggers/manual/paths/invoke?sp=%2Ftriggers&sig=x"
 	n := notice.Notice{Type: "event", Subject: "rows", Text: "<!channel> & rows\n"}
 	for path, want := range map[string]string{

@@ -259,7 +259,7 @@ soak: build ## long fault tests for SOAKTIME (10m; cluster faults and power cuts
 ENGINES ?= $(CURDIR)/.tools/engines
 
 .PHONY: engines
-engines: rivals $(VERSITYGW) ## read the mirror and its catalog with Spark, Trino and PyIceberg, too, and attach what they write; installs 3 GB with micromamba
+engines: rivals $(VERSITYGW) ## read the mirror and its catalog with Spark, Trino and PyIceberg, too, attach what they write, and confirm Athena's dialect; installs 3 GB with micromamba
 	[ -d $(ENGINES) ] || micromamba create -y -p $(ENGINES) -c conda-forge pyspark=4.1 pyiceberg=0.11 pyarrow trino-server=434
 	ASSAY_ENGINES=$(ENGINES) $(FULLTEST) -timeout 30m -run '^TestEngines' ./cmd/assay
 

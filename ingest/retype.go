@@ -18,6 +18,7 @@ import (
 	"github.com/assaydb/assay/raft/access/permit"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/measure"
+	"github.com/assaydb/assay/raft/tables"
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/plural"
@@ -112,8 +113,10 @@ func (op *retyping) run(ctx context.Context) error {
 		return err
 	}
 	op.result.Change = cmd.Rows.Change.ID
-	_, err = op.loader.proposeChange(ctx, cmd, &cmd.Rows, op.table.Name, op.started)
-	return err
+	if _, err = op.loader.proposeChange(ctx, cmd, &cmd.Rows, op.table.Name, op.started); err != nil {
+		return err
+	}
+	return tables.KeepDefault(ctx, op.loader.cfg.Catalog, op.table, &cmd.Table, op.result.Column)
 }
 
 func (op *retyping) prepare(ctx context.Context) error {

@@ -54,7 +54,7 @@ func (ld *load) addSlotColumns(snap *catalog.Snapshot, t *infer.Target) (err err
 	return nil
 }
 
-// constants holds the values of a conversion's slot columns, by ordinal.
+// constants holds the values of a conversion's slot columns and defaults, by ordinal.
 type constants map[int]schema.Value
 
 func (ld *load) constants(t *infer.Target) (constants, error) {
@@ -76,7 +76,7 @@ func (ld *load) constants(t *infer.Target) (constants, error) {
 		}
 		values[i] = v
 	}
-	return values, nil
+	return values, values.addDefaults(ld.snapshot(), t)
 }
 
 // parse converts the value like a cell. A period becomes its first day in a temporal column, and 202501 in a numeric

@@ -88,9 +88,13 @@ func (l laboratory) want(want, format string, args ...any) {
 	}
 }
 
-func TestCompanionScript(t *testing.T) {
+func TestCompanionScript(t *testing.T) { runLabScript(t, "testdata/companions.txt") }
+
+func TestStoredScript(t *testing.T) { runLabScript(t, "testdata/stored.txt") }
+
+func runLabScript(t *testing.T, path string) {
 	l := openLaboratory(t)
-	datadriven.RunTest(t, "testdata/companions.txt", func(_ *testing.T, d *datadriven.TestData) string {
+	datadriven.RunTest(t, path, func(_ *testing.T, d *datadriven.TestData) string {
 		if d.Cmd == "load" {
 			l.load(d.CmdArgs[0].Key, d.Input+"\n")
 			return ""

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"sync/atomic"
 
+	"github.com/assaydb/assay/planner/bind/doubt"
 	"github.com/assaydb/assay/planner/guard"
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/resultcache"
@@ -110,8 +111,13 @@ func (s *execution) validate(q sqlparse.Query, cached *cachedQuery) *cacheCheck 
 
 	probe := *s
 	probe.footprint, probe.warnings = new(*s.footprint), nil
-	_, err := probe.bindQuery(probe.newBinder(), q)
-	if err != nil || !slices.Equal(probe.footprint.read.definitions, earlier.definitions) {
+	b, undecided := probe.newBinder(), false
+	b.OnDoubt = func(d doubt.Doubt) { probe.doubts = append(probe.doubts, d) }
+	_, err := probe.bindQuery(b, q)
+	for _, d := range probe.doubts {
+		undecided = undecided || !probe.warnIfHeld(d, &earlier)
+	}
+	if err != nil || undecided || !slices.Equal(probe.footprint.read.definitions, earlier.definitions) {
 		return nil
 	}
 

@@ -39,10 +39,18 @@ func (s *execution) defaultCollation() string {
 	return strings.ToLower(strings.Join(user.Attributes[access.CollationAttribute], ""))
 }
 
+// caselessDefault returns the default collation, or "" if it compares bytes.
+func (s *execution) caselessDefault() string {
+	name := s.defaultCollation()
+	if ignores, _ := expr.IgnoresCase(name); !ignores {
+		return ""
+	}
+	return name
+}
+
 // warnOfSessionCollation tells the author of a view or function that it will not compare text as the session does.
 func (s *execution) warnOfSessionCollation() {
-	name := s.defaultCollation()
-	if ignores, _ := expr.IgnoresCase(name); ignores {
+	if name := s.caselessDefault(); name != "" {
 		s.addWarning(Warning{
 			Code:    "collation-not-stored",
 			Message: "a stored definition compares bytes; write COLLATE " + name + " where it should ignore case",

@@ -25,7 +25,8 @@ import (
 //
 //	it could find them by grouping the table              counts, codes and periods
 //	the answer has all of the source's rows, unnamed      only that something is missing
-//	a policy may hide some of the source's rows           nothing: they might be all that was delivered
+//	an opt-out or a cohort hides some of its people       likewise
+//	another policy may hide some of the source's rows     nothing: they might be all that was delivered
 
 // Coverage compares deliveries with expectations; *coverage.Tracker is one. It must be safe for concurrent use.
 type Coverage interface {
@@ -50,14 +51,18 @@ const (
 
 // shownRows is the row filter with which a statement has bound a table: the reader's, or that of a view's owner.
 type shownRows struct {
-	table  *schema.Table
-	filter expr.Expr
+	table     *schema.Table
+	filter    expr.Expr
+	everybody expr.Expr // the filter without opt-outs and cohorts
 }
 
-// showsAllOf reports whether the statement may read every row that a source has in a table.
+func (s shownRows) equals(o shownRows) bool { return s.table == o.table && s.filter == o.filter }
+
+// showsAllOf reports whether the statement may read every row that a source has in a table, apart from those of
+// the people whom a list leaves out.
 func (f *Footprint) showsAllOf(table uint32, source string) bool {
 	return slices.ContainsFunc(f.shown, func(s shownRows) bool {
-		return s.table.ID == table && completeness.RowsShown(s.table, s.filter, source) == expr.All
+		return s.table.ID == table && completeness.RowsShown(s.table, s.everybody, source) == expr.All
 	})
 }
 
@@ -104,8 +109,8 @@ func (s *execution) findCovers(f *Footprint, all bool) *coverFinder {
 func (c *coverFinder) addScans(f *Footprint, via route) {
 	for _, scan := range f.read.scans {
 		t, snap := scan.Table, cmp.Or(c.exec.footprint.snapshotOf(scan), c.exec.snap)
-		if !slices.ContainsFunc(f.shown, func(s shownRows) bool { return s.table.ID == t.ID }) {
-			continue // a row policy's list
+		if scan.probe || !slices.ContainsFunc(f.shown, func(s shownRows) bool { return s.table.ID == t.ID }) {
+			continue // not in the answer, like a row policy's list
 		}
 
 		read, next := completeness.Read{Scan: scan.Scan, Snap: snap, Zone: f.zone, HoldsOnly: c.holdsOnly}, via

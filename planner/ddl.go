@@ -4,10 +4,7 @@ import (
 	"strings"
 
 	"github.com/assaydb/assay/planner/logical"
-	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/raft/catalog"
-	"github.com/assaydb/assay/storage/errs"
-	"github.com/assaydb/assay/storage/schema"
 )
 
 // ddlHandler turns CREATE, ALTER and DROP into catalog commands.
@@ -34,20 +31,6 @@ func (d *ddlHandler) propose(c catalog.Command) (*Result, error) {
 	}
 	res.CatalogIndex, res.Changed = out.Index, true
 	return res, nil
-}
-
-func (d *ddlHandler) columnType(c sqlparse.ColumnDef) (schema.Type, error) {
-	if name, _, _ := strings.Cut(c.Type, "("); name == "TIME" {
-		return d.exec.storing().ColumnType(c.Name, schema.TypeTime), nil
-	}
-
-	t, err := schema.ParseType(c.Type)
-	if err != nil {
-		return t, d.exec.errorf(c.Pos, errs.Meaning, "bad-type", 1064, "column %q cannot have type %s", c.Name, c.Type).
-			WithHint("use BOOLEAN, TINYINT to BIGINT [UNSIGNED], DECIMAL(p,s), DOUBLE, DATE, DATETIME, VARCHAR, " +
-				"TEXT or JSON")
-	}
-	return t, nil
 }
 
 func (d *ddlHandler) warnIgnored(clauses []string) {

@@ -8,6 +8,7 @@ import (
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/planner/store"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/tables"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -25,7 +26,7 @@ func (d *ddlHandler) alterTable(n *sqlparse.AlterTable) (*Result, error) {
 		return nil, d.exec.withPosition(err, n.Pos, 0)
 	}
 
-	t, err := d.applyActions(old, n)
+	t, err := d.applyActions(tables.WithColumnTraits(d.exec.snap, old), n)
 	if err != nil {
 		return nil, err
 	}
@@ -33,6 +34,7 @@ func (d *ddlHandler) alterTable(n *sqlparse.AlterTable) (*Result, error) {
 		return nil, d.exec.withPosition(err, n.Pos, 0)
 	}
 
+	d.exec.storing().SetTraitsAside(&t)
 	res, err := d.alter(old, &t)
 	return res, d.exec.withPosition(err, n.Pos, 0)
 }
@@ -66,7 +68,7 @@ func (d *ddlHandler) applyActions(old *schema.Table, n *sqlparse.AlterTable) (sc
 
 func (d *ddlHandler) applyAlter(t *schema.Table, a sqlparse.AlterAction) error {
 	if a.Kind == sqlparse.AddColumn {
-		typ, err := d.columnType(a.Column)
+		c, err := d.exec.storing().Declare(a.Column)
 		if err != nil {
 			return err
 		}
@@ -74,7 +76,12 @@ func (d *ddlHandler) applyAlter(t *schema.Table, a sqlparse.AlterAction) error {
 			return d.exec.errorf(a.Column.Pos, errs.Meaning, "duplicate-column", 1060,
 				"table %q already has a column %q", t.Name, a.Column.Name)
 		}
-		t.Columns = append(t.Columns, schema.Column{Name: a.Column.Name, Type: typ})
+		if c.Default != "" && t.ID != 0 && d.exec.snap.Totals(t.ID).Rows > 0 {
+			return d.exec.errorf(a.Column.Pos, errs.Meaning, "bad-default", 1067,
+				"the rows that table %q has already would be NULL in column %q, not its default", t.Name, c.Name).
+				WithHint("add the column without DEFAULT, UPDATE it, and then run ALTER COLUMN ... SET DEFAULT")
+		}
+		t.Columns = append(t.Columns, c)
 		return nil
 	}
 
@@ -95,17 +102,19 @@ func (d *ddlHandler) applyAlter(t *schema.Table, a sqlparse.AlterAction) error {
 	case sqlparse.DropColumn:
 		return d.dropColumn(t, i, a)
 	case sqlparse.ModifyColumn:
-		typ, err := d.columnType(a.Column)
+		c, err := d.exec.storing().Declare(a.Column)
 		if err != nil {
 			return err
 		}
-		if !store.Widens(t.Columns[i].Type, typ) {
+		if !store.Widens(t.Columns[i].Type, c.Type) {
 			return d.exec.errorf(a.OldPos, errs.Meaning, "unsafe-type-change", 1235,
-				"column %q is %s; its values may not fit %s", a.Old, t.Columns[i].Type, typ).
+				"column %q is %s; its values may not fit %s", a.Old, t.Columns[i].Type, c.Type).
 				WithHint("integers may grow, DECIMAL may gain digits, DATE may become TIMESTAMP, anything may " +
 					"become VARCHAR")
 		}
-		t.Columns[i].Type = typ
+		t.Columns[i].Type, t.Columns[i].ColumnTraits = c.Type, c.ColumnTraits
+	case sqlparse.SetDefault:
+		d.exec.storing().SetDefault(&t.Columns[i], a.Column.Default)
 	}
 	return nil
 }

@@ -27,6 +27,7 @@ func (d *ddlHandler) createFrom(n *sqlparse.CreateTable, t schema.Table, old *sc
 		return nil, err
 	}
 
+	p.SetTraitsAside(&t)
 	def, err := d.exec.snap.DefineReplacement(&t) // createTable has checked the name
 	if err != nil {
 		return nil, d.exec.withPosition(err, n.Pos, 1050)
@@ -50,7 +51,7 @@ func (d *ddlHandler) bindContent(
 	p *store.Path, n *sqlparse.CreateTable, t *schema.Table,
 ) (rows logical.Node, ordinals []int, err error) {
 	if n.Query == nil {
-		rows, err = p.Binder.ProjectOntoTable(&logical.Values{}, t, nil, n.Pos)
+		rows, err = p.Binder.ProjectOntoTable(&logical.Values{}, store.WithoutTraits(t), nil, n.Pos)
 	} else {
 		rows, ordinals, err = p.BindNew(store.Source{Query: n.Query, Pos: n.Pos}, t)
 	}
@@ -133,6 +134,7 @@ func (d *ddlHandler) createTable(n *sqlparse.CreateTable) (*Result, error) {
 	if err := d.applyLayout(n, &t); err != nil {
 		return nil, err
 	}
+	d.exec.storing().SetTraitsAside(&t)
 	res, err := d.propose(&catalog.PutTable{Table: t, At: d.exec.now().UnixMicro()})
 	return res, d.exec.withPosition(err, n.Pos, 1050)
 }
@@ -175,12 +177,13 @@ func (d *ddlHandler) declare(n *sqlparse.CreateTable) (schema.Table, error) {
 		return t, err
 	}
 
+	p := d.exec.storing()
 	for _, c := range n.Columns {
-		typ, err := d.columnType(c)
+		column, err := p.Declare(c)
 		if err != nil {
 			return t, err
 		}
-		t.Columns = append(t.Columns, schema.Column{Name: c.Name, Type: typ})
+		t.Columns = append(t.Columns, column)
 	}
 	return t, nil
 }

@@ -4,7 +4,6 @@ import (
 	"strconv"
 
 	"github.com/assaydb/assay/planner/logical"
-	"github.com/assaydb/assay/planner/sessions"
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/storage/batch"
 )
@@ -19,7 +18,7 @@ func (s *execution) describe(stmt sqlparse.Statement) (*Result, error) {
 	var fields []batch.Field
 	switch n := stmt.(type) {
 	case sqlparse.Query, *sqlparse.Insert, *sqlparse.Update, *sqlparse.Delete:
-		if err := s.validatePrepared(sessions.Prepared{Text: s.req.SQL, AnsiQuotes: s.req.AnsiQuotes}); err != nil {
+		if err := s.validatePrepared(s.prepared(s.req.SQL)); err != nil {
 			return nil, err
 		}
 		if q, ok := n.(sqlparse.Query); ok {

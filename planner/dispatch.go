@@ -61,6 +61,7 @@ func (e *Engine) Query(ctx context.Context, req *Request) (*Result, error) {
 // parseAndRun runs the statement, retrying with --x as a comment if necessary.
 func (s *execution) parseAndRun() (*Result, error) {
 	options := sqlparse.Options{AnsiQuotes: s.req.AnsiQuotes, LoneComments: s.session.MySQLDialect()}
+	options.Dialect = s.req.Dialect
 	res, err := s.runWith(options)
 	if s.executing == nil && s.needs.InDashComment(err) {
 		// SELECT a --note did not bind as a - -note. Nothing has run yet, so a retry is safe.
@@ -169,7 +170,11 @@ func (s *execution) dispatch(stmt sqlparse.Statement) (_ *Result, err error) {
 	if err := s.applyPrecondition(stmt); err != nil {
 		return nil, err
 	}
-	return s.runWrite(stmt)
+	res, err := s.runWrite(stmt)
+	if err == nil && res.Changed {
+		err = s.aside.Store(context.WithoutCancel(s.ctx), s.catalog)
+	}
+	return res, err
 }
 
 func (s *execution) dispatchWrite(stmt sqlparse.Statement) (*Result, error) {
@@ -202,10 +207,10 @@ func (s *execution) dispatchWrite(stmt sqlparse.Statement) (*Result, error) {
 	case *sqlparse.DropFunction:
 		return s.dropFunction(n)
 	case *sqlparse.CreateView:
-		s.warnOfSessionCollation()
 		if n.Materialized {
 			return newDDL(s).createSummary(n)
 		}
+		s.warnOfSessionCollation()
 		return newDDL(s).createView(n)
 	case *sqlparse.AlterOwner:
 		return newDDL(s).alterOwner(n)
@@ -251,6 +256,7 @@ func (s *execution) executePrepared(n *sqlparse.Execute) (*Result, error) {
 	}
 
 	req.SQL, req.AnsiQuotes = p.Text, p.AnsiQuotes
+	req.Dialect = sqlparse.DialectOf(p.Text)
 	if n.Immediate == nil {
 		req.Database = s.session.PreparedIn(n.Name.Name)
 	}

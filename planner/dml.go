@@ -63,7 +63,8 @@ func (d *dmlHandler) writableTable(right access.Right, name string, p sqlparse.P
 }
 
 func (d *dmlHandler) statementInfo() Statement {
-	return Statement{Text: d.withValuesHash(d.exec.req.SQL), By: d.exec.principal.Name, Key: d.exec.req.Key}
+	text := sqlparse.WithDialect(d.exec.req.SQL, d.exec.req.Dialect) // it says where the literals end
+	return Statement{Text: d.withValuesHash(text), By: d.exec.principal.Name, Key: d.exec.req.Key}
 }
 
 // withValuesHash prefixes text with a hash of its parameters and the session values it uses. Reusing an idempotency key

@@ -13,6 +13,7 @@ import (
 	"github.com/assaydb/assay/planner/store"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/tables"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/expr"
@@ -138,9 +139,9 @@ func (m *mutation) redefine() error {
 
 // bindAssignments validates SET before any data is read, warns about possible rounding, and extends it to companions.
 func (m *mutation) bindAssignments() error {
-	b := m.exec.executingBinder()
+	b := m.exec.probingBinder()
 	q := &sqlparse.Select{Pos: m.name.Pos, From: []sqlparse.TableExpr{&m.name}, Where: m.where}
-	into := bind.NewDestination(m.table)
+	into := bind.NewDestination(tables.WithColumnTraits(m.exec.snap, m.table))
 	var columns []*schema.Column
 	var values []sqlparse.Expr
 	for _, set := range m.set {
@@ -155,7 +156,7 @@ func (m *mutation) bindAssignments() error {
 
 		value := set.Value
 		if value == nil {
-			value = &sqlparse.Literal{Pos: set.Pos, Kind: sqlparse.NullLiteral}
+			value = bind.DefaultOf(into.Table.Columns[at], set.Pos)
 		}
 		into.Columns = append(into.Columns, at)
 		columns = append(columns, &m.table.Columns[at])
@@ -167,14 +168,15 @@ func (m *mutation) bindAssignments() error {
 		return nil
 	}
 
-	_, _, err := b.BindStored(q, false, func(tree logical.Node) (*bind.Destination, error) {
+	err := b.BindAssigned(q, into, func(tree logical.Node) error {
 		err := b.CheckAssignable(tree.Fields(), columns, m.name.Pos)
 		m.warnOfOldValues(b, tree, columns, q.Items)
 		m.gaps = m.exec.storing().TraceAssignments(into.Table, tree, columns)
-		return into, err
+		return err
 	})
 	m.exec.warn(b.Warnings)
 	m.next, m.values = into.Table, into.Assignments(values, m.oldValue)
+	m.next.Columns = slices.Concat(m.table.Columns, m.next.Columns[len(m.table.Columns):]) // traits stay aside
 	return err
 }
 
@@ -218,7 +220,7 @@ func (m *mutation) findAffected() ([]affectedDelivery, *Result, error) {
 			{Pos: m.name.Pos, Expr: &sqlparse.Call{Pos: m.name.Pos, Name: "count", Star: true}},
 		},
 	}
-	b := m.exec.executingBinder()
+	b := m.exec.probingBinder()
 	tree, err := b.Bind(q)
 	if err != nil {
 		return nil, nil, err
@@ -314,7 +316,7 @@ func (m *mutation) bindRewrite(b *bind.Binder, part sqlparse.Expr) (logical.Node
 	if err != nil {
 		return nil, err
 	}
-	return b.ProjectOntoTable(tree, m.next, logical.Ordinals(0, len(m.next.Columns)), p)
+	return b.ProjectOntoTable(tree, store.WithoutTraits(m.next), logical.Ordinals(0, len(m.next.Columns)), p)
 }
 
 // matchExpr returns the WHERE condition with NULL mapped to false.
@@ -347,7 +349,7 @@ func (m *mutation) oldValue(column int) sqlparse.Expr {
 	if column >= len(m.table.Columns) {
 		return &sqlparse.Literal{Pos: m.name.Pos, Kind: sqlparse.NullLiteral}
 	}
-	return m.columnRef(m.table.Columns[column].Name)
+	return &bind.StoredValue{Column: m.columnRef(m.table.Columns[column].Name)}
 }
 
 // changeResult builds the result of a DELETE or UPDATE.

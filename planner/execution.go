@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/planner/bind"
+	"github.com/assaydb/assay/planner/bind/doubt"
 	"github.com/assaydb/assay/planner/bind/quotient"
 	"github.com/assaydb/assay/planner/guard"
 	"github.com/assaydb/assay/planner/logical"
@@ -18,6 +19,7 @@ import (
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/audit"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/tables"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
@@ -45,6 +47,10 @@ type execution struct {
 	meter     *meter
 	trail     *trail      // nil if nothing is logged
 	auditView *audit.View // set once assay.audit is read
+
+	doubts []doubt.Doubt      // that wait for the next plan
+	probes int                // run so far
+	aside  tables.AsideTraits // to be stored after the commit
 
 	planOnly bool // EXPLAIN without ANALYZE: nothing may run
 
@@ -259,6 +265,7 @@ func (s *execution) effectiveSettings() map[string]schema.Value {
 		out = map[string]schema.Value{}
 	}
 	addConnectionSettings(out, s.req)
+	addDialectSettings(out, s.req.Dialect)
 	if name := s.defaultCollation(); name != "" {
 		out[bind.CollationSetting] = schema.TextValue(name)
 	}

@@ -52,9 +52,9 @@ func (f *Footprint) addTable(t *schema.Table, a bind.Access) {
 	if read := (store.TableRead{Table: t, Whole: a.Whole()}); !slices.Contains(f.reads, read) {
 		f.reads = append(f.reads, read)
 	}
-	if shown := (shownRows{t, a.RowFilter}); a.AsList {
+	if shown := (shownRows{t, a.RowFilter, a.FilterWithoutPeople(t)}); a.AsList {
 		f.lists = append(f.lists, t.ID)
-	} else if a.Visible && a.Refusal == nil && !slices.Contains(f.shown, shown) {
+	} else if a.Visible && a.Refusal == nil && !slices.ContainsFunc(f.shown, shown.equals) {
 		f.shown = append(f.shown, shown)
 	}
 	f.restricted = f.restricted || a.Visible && a.Refusal == nil && !a.Whole()

@@ -1,8 +1,10 @@
 package planner
 
 import (
+	"github.com/assaydb/assay/planner/bind"
 	"github.com/assaydb/assay/planner/guard"
 	"github.com/assaydb/assay/planner/sessions"
+	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/saved"
 	"github.com/assaydb/assay/raft/summary"
@@ -35,7 +37,8 @@ func (s *execution) asOwnerOf(t *schema.Table, def summary.Definition, text stri
 	}
 	s.req, s.overridden = &req, nil
 
-	s.session = &sessions.State{}
+	collation := schema.TextValue(sqlparse.CollationOf(def.Query))
+	s.session = &sessions.State{Settings: map[string]schema.Value{bind.CollationSetting: collation}}
 	return s.withRightsOf(saved.ObjectOf(caller.Policy(), t), fn)
 }
 

@@ -13,7 +13,7 @@ import (
 
 // planQuery binds and plans a query.
 func (s *execution) planQuery(q sqlparse.Query) (*physical.Plan, error) {
-	b := s.executingBinder()
+	b := s.probingBinder()
 	tree, err := s.bindQuery(b, q)
 	if err != nil {
 		return nil, err
@@ -34,8 +34,17 @@ func (s *execution) bindQuery(b *bind.Binder, q sqlparse.Query) (logical.Node, e
 	return tree, err
 }
 
-// planTree optimizes a bound tree and builds its physical plan.
-func (s *execution) planTree(b *bind.Binder, tree logical.Node) (_ *physical.Plan, err error) {
+// planTree plans a bound tree, and decides on the warnings that depend on its rows.
+func (s *execution) planTree(b *bind.Binder, tree logical.Node) (*physical.Plan, error) {
+	plan, err := s.optimize(b, tree)
+	if err != nil {
+		return nil, err
+	}
+	return plan, s.resolveDoubts(b, plan)
+}
+
+// optimize applies the rules to a bound tree and builds its physical plan.
+func (s *execution) optimize(b *bind.Binder, tree logical.Node) (_ *physical.Plan, err error) {
 	debug := s.debug()
 	rules := slices.DeleteFunc(logical.Rules(s.columnSizes), func(r logical.Rule) bool {
 		// column pruning waits until common subplans are final
@@ -221,23 +230,4 @@ func (s *execution) columnSizes(t *schema.Table, column uint32) (rows, distinct 
 	}
 	stats, _ := s.statistics.ColumnStats(s.ctx, s.snap, t, column)
 	return s.snap.Totals(t.ID).Rows, stats.Distinct
-}
-
-// mayHold implements bind.Binder.MayHold.
-func (s *execution) mayHold(scan *logical.Scan, column uint32) bool {
-	if t := s.temporaryTables().Get(scan.Table.Name); t != nil && scan.Table.ID == 0 {
-		return t.Rows.HasValues(t.Def.ColumnByID(column))
-	}
-
-	snap := s.snap
-	if scan.Version != 0 {
-		var err error
-		if snap, err = snap.At(scan.Version); err != nil {
-			return true
-		}
-	}
-	if s.statistics == nil || scan.Table.IsAttached() {
-		return true
-	}
-	return s.statistics.MayHold(s.ctx, snap, scan.Table.ID, column)
 }

@@ -13,14 +13,15 @@ import (
 
 // prepare validates a statement and stores it in the session.
 func (s *execution) prepare(n *sqlparse.Prepare) (*Result, error) {
-	p := sessions.Prepared{Text: n.Text, AnsiQuotes: s.req.AnsiQuotes}
+	text := n.Text
 	if n.Variable != nil {
 		var err error
-		if p.Text, err = s.textOf(n.Variable); err != nil {
+		if text, err = s.textOf(n.Variable); err != nil {
 			return nil, err
 		}
 	}
 
+	p := s.prepared(text)
 	err := s.validatePrepared(p)
 	if _, needs, _ := parsePrepared(p); needs.InDashComment(err) {
 		p.Text = needs.SpaceComments(p.Text)
@@ -58,7 +59,9 @@ func (s *execution) locatePrepareError(err error, n *sqlparse.Prepare) error {
 		return inPreparedStatement(err, n.Name.Name)
 	}
 	if e.SQL != nil {
-		e.SQL = sqlparse.Locate(s.req.SQL, sqlparse.Pos{Offset: e.SQL.Offset + n.From, Length: e.SQL.Length})
+		directive := len(s.prepared(n.Text).Text) - len(n.Text)
+		offset := max(e.SQL.Offset-directive, 0) + n.From
+		e.SQL = sqlparse.Locate(s.req.SQL, sqlparse.Pos{Offset: offset, Length: e.SQL.Length})
 	}
 	return err
 }
@@ -143,10 +146,10 @@ func parsePrepared(p sessions.Prepared) (sqlparse.Statement, sqlparse.Needs, err
 func (s *execution) resolveExecute(n *sqlparse.Execute) (sessions.Prepared, error) {
 	switch x := n.Immediate.(type) {
 	case *sqlparse.Literal:
-		return sessions.Prepared{Text: x.Text, AnsiQuotes: s.req.AnsiQuotes}, nil
+		return s.prepared(x.Text), nil
 	case *sqlparse.Variable:
 		text, err := s.textOf(x)
-		return sessions.Prepared{Text: text, AnsiQuotes: s.req.AnsiQuotes}, err
+		return s.prepared(text), err
 	}
 	return s.findPrepared(n.Name)
 }

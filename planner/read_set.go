@@ -33,6 +33,8 @@ type readSet struct {
 	dropped     map[uint32][]string // by complete_only: the sources that the scans of each table leave out
 	measured    bool                // the scans have their versions
 
+	verdicts map[string]bool // by the message of each doubt: whether it holds
+
 	isQuery  bool // other statements read the catalog without leaving a trace here
 	system   bool // it read a system table
 	volatile bool // it read the clock, its connection, RAND, or files that others may change
@@ -50,6 +52,7 @@ type definitionRead struct {
 type scanRead struct {
 	*logical.Scan
 	today    bool // a policy's list, which never comes from the past
+	probe    bool // only a warning depends on it
 	changed  uint64
 	segments xxh3.Uint128 // zero if changed alone decides
 }
@@ -144,7 +147,8 @@ func (f *Footprint) addScans(n logical.Node) {
 		if len(f.read.scans) >= maxDistinctScans {
 			n = &logical.Scan{Table: n.Table, Version: n.Version}
 		}
-		if !slices.ContainsFunc(f.read.scans, func(known scanRead) bool { return sameRows(known.Scan, n) }) {
+		isKnown := func(known scanRead) bool { return !known.probe && sameRows(known.Scan, n) }
+		if !slices.ContainsFunc(f.read.scans, isKnown) {
 			f.read.scans = append(f.read.scans, scanRead{Scan: n, today: n.Version == f.today.Index()})
 		}
 	}

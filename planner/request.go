@@ -1,12 +1,14 @@
 package planner
 
 import (
+	"cmp"
 	"math/rand/v2"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/assaydb/assay/planner/sessions"
+	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/expr"
@@ -41,6 +43,8 @@ type Request struct {
 	// string.
 	AnsiQuotes     bool
 	ExplicitQuotes bool // AnsiQuotes overrides the session even if false
+	// Dialect overrides the session's, which overrides DefaultDialect. A directive in SQL overrides all.
+	Dialect, DefaultDialect sqlparse.Dialect
 	// Session is the client's state, or nil. Zone, Timeout and AnsiQuotes override its variables.
 	Session *sessions.State
 	// Detached means that no client will receive an updated session, so statements that change it are refused.
@@ -136,10 +140,11 @@ func (l Limits) withDefaults() Limits {
 
 // withSessionDefaults fills the request's unset options from its session.
 func withSessionDefaults(req *Request) *Request {
-	if req.Session == nil || len(req.Session.Settings) == 0 {
-		return req
-	}
 	out := *req
+	out.Dialect = cmp.Or(req.Dialect, SessionDialect(req.Session), req.DefaultDialect)
+	if req.Session == nil || len(req.Session.Settings) == 0 {
+		return &out
+	}
 	if out.Zone == "" {
 		out.Zone = zoneName(req.Session.Settings["time_zone"].S)
 	}

@@ -31,6 +31,7 @@ func (s *execution) runSet(n *sqlparse.Set) (*Result, error) {
 
 	next := s.session.Clone()
 	setter := variableSetter{sql: s.req.SQL, connected: s.req.Connection != nil, onWarning: s.addWarning}
+	setter.athena = s.req.Dialect == sqlparse.Athena
 	for i, x := range n.Settings {
 		if x.User {
 			next.SetVariable(x.Name, values[i])

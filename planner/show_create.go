@@ -16,7 +16,7 @@ import (
 func createText(t *schema.Table, mysql bool) string {
 	columns := make([]string, len(t.Columns))
 	for i, c := range t.Columns {
-		columns[i] = fmt.Sprintf("  `%s` %s", c.Name, declaredType(c.Type, mysql))
+		columns[i] = fmt.Sprintf("  `%s` %s", c.Name, declaration(c, mysql))
 	}
 
 	text := fmt.Sprintf("CREATE %s `%s` (\n%s\n)", tableKeywords(t, mysql), t.LocalName(),
@@ -43,6 +43,18 @@ func tableKeywords(t *schema.Table, mysql bool) string {
 		return fmt.Sprintf("/*!%d REFERENCE */ TABLE", sqlparse.OwnVersion)
 	}
 	return "REFERENCE TABLE"
+}
+
+// declaration returns what follows the name of a column.
+func declaration(c schema.Column, mysql bool) string {
+	text := declaredType(system.ShownType(c), mysql)
+	if c.Collation != "" {
+		text += " COLLATE " + c.Collation
+	}
+	if c.Default != "" {
+		text += " DEFAULT " + c.Default
+	}
+	return text
 }
 
 // declaredType is in lower case, as MySQL prints it: SQLAlchemy, for one, recognizes no other spelling.

@@ -1,6 +1,7 @@
 package planner
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -74,12 +75,12 @@ func (h *showHandler) showColumns(t *schema.Table, full bool) *logical.Values {
 		if slices.ContainsFunc(t.PartitionBy, func(p schema.Transform) bool { return p.Column == c.ID }) {
 			key = "PART"
 		}
-		if c.Type.IsText() {
-			collation = "utf8mb4_bin"
+		if c.Type = system.ShownType(c); c.Type.IsText() {
+			collation = cmp.Or(c.Collation, "utf8mb4_bin")
 		}
 
 		row := textValues(c.Name, system.ColumnType(c.Type, h.mysql), "YES", key, "", "")
-		row[4] = schema.NullValue(schema.TypeVarchar)
+		row[4] = system.ShownDefault(c)
 		if full {
 			row = append(slices.Insert(row, 2, textOrNull(collation)), textValues(privileges, "")...)
 		}

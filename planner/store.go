@@ -10,13 +10,14 @@ import (
 	"github.com/assaydb/assay/planner/store"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/summary"
+	"github.com/assaydb/assay/raft/tables"
 	"github.com/assaydb/assay/storage/schema"
 )
 
 // storing returns the path on which the statement stores a query's rows, with the rights that it has now.
 func (s *execution) storing() *store.Path {
 	return &store.Path{
-		Statement: storingStatement{s}, Snap: s.snap, Guard: s.guard, Binder: s.executingBinder(),
+		Statement: storingStatement{s}, Snap: s.snap, Guard: s.guard, Binder: s.probingBinder(),
 		Author: s.principal.UserID, DryRun: s.req.DryRun,
 	}
 }
@@ -56,6 +57,8 @@ func (st storingStatement) Reads() store.Reads {
 func (st storingStatement) Warn(code, message string) {
 	st.exec.warnOnce(Warning{Code: code, Message: message})
 }
+
+func (st storingStatement) AfterCommit(aside tables.AsideTraits) { st.exec.aside = aside }
 
 // Start is not strict about conversions, unlike INSERT: a computed table holds whatever its query returns.
 func (st storingStatement) Start(b *bind.Binder, tree logical.Node) (store.Rows, func() error, error) {

@@ -46,7 +46,7 @@ func (d *ddlHandler) createSummary(n *sqlparse.CreateView) (*Result, error) {
 
 		r := &materialize.Refresh{Table: t, Query: n.Query, Defines: true}
 		r.Before.Definition = summary.Definition{
-			Query: n.Text, Columns: n.Columns, Zone: s.req.Zone,
+			Query: sqlparse.WithCollation(n.Text, s.caselessDefault()), Columns: n.Columns, Zone: s.req.Zone,
 			Database: s.req.CurrentDatabase(),
 		}
 		return s.runRefresh(r, s.req.SQL)

@@ -169,7 +169,12 @@ func (h *temporaryHandler) write(
 
 	edit := h.tables.Edit(next)
 	defer edit.Close()
-	add := edit.Insert
+	add := func(rows *batch.Batch) error {
+		if err := store.CheckSigns(rows, next.Def); err != nil && w.undoable { // a new table may copy what is stored
+			return err
+		}
+		return edit.Insert(rows)
+	}
 	if w.affected != nil {
 		add = edit.Append
 	}

@@ -18,6 +18,7 @@ import (
 type variableSetter struct {
 	sql       string // for error positions
 	connected bool   // over the MySQL protocol
+	athena    bool   // the statement is in that dialect
 	onWarning func(Warning)
 }
 
@@ -62,6 +63,8 @@ func (s *variableSetter) checkFor(name string) variableCheck {
 		return s.optimizationList
 	case bind.CollationSetting:
 		return s.collation
+	case dialectVariable, dialectSynonym:
+		return s.dialect
 	case "div_precision_increment":
 		return s.divisionDigits
 	case "autocommit", "transaction_read_only", "tx_read_only", "sql_safe_updates", completeOnlyVariable:
@@ -146,7 +149,7 @@ func (s *variableSetter) sqlMode(x sqlparse.Setting, v schema.Value) (schema.Val
 	on := map[string]bool{}
 	for mode := range strings.SplitSeq(strings.ToUpper(v.S), ",") {
 		switch mode = strings.TrimSpace(mode); {
-		case mode == "":
+		case mode == "", mode == "NO_BACKSLASH_ESCAPES" && s.athena:
 			continue
 		case !slices.Contains(sqlModes(), mode):
 			return v, s.wrongMode(x, mode)
@@ -169,7 +172,7 @@ func (s *variableSetter) sqlMode(x sqlparse.Setting, v schema.Value) (schema.Val
 
 func (s *variableSetter) wrongMode(x sqlparse.Setting, mode string) error {
 	why := map[string]string{
-		"NO_BACKSLASH_ESCAPES":     "a backslash always escapes",
+		"NO_BACKSLASH_ESCAPES":     "a backslash escapes, except after SET dialect = 'athena'",
 		"NO_UNSIGNED_SUBTRACTION":  "write CAST(x AS SIGNED) where a difference may be negative",
 		"HIGH_NOT_PRECEDENCE":      "write (NOT a) BETWEEN b AND c",
 		"ALLOW_INVALID_DATES":      "invalid dates are not supported; store them as text",

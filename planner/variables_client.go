@@ -32,6 +32,8 @@ func (s *variableSetter) assign(next *sessions.State, x sqlparse.Setting, v sche
 		return s.storeAs(next, x, v, "transaction_read_only", "tx_read_only")
 	case "transaction_isolation", "tx_isolation":
 		return s.storeAs(next, x, v, "transaction_isolation", "tx_isolation")
+	case dialectSynonym:
+		return s.storeAs(next, x, v, dialectVariable)
 	case "names", "charset":
 		if s.connected {
 			return s.storeAs(next, x, v, sessions.ClientCharset, sessions.ResultCharset)

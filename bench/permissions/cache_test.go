@@ -87,16 +87,18 @@ func TestCacheFollowsTheCollationOfTheUser(t *testing.T) {
 	db.wantCache("hit", "ada", req)
 }
 
-func TestCacheRenewsWarningsAboutOtherRows(t *testing.T) {
+func TestLimitsInOtherRowsLeaveACachedAnswer(t *testing.T) {
 	db := open(t)
 	db.must("CREATE TABLE labs (crp INT, crp__comparator TEXT)")
 	db.load("labs", "H1", "crp\n5\n")
 	req := planner.Request{SQL: "SELECT AVG(crp) FROM labs WHERE _source = 'H1'"}
 	before, _ := db.answer("token", req)
 	db.load("labs", "H2", "crp\n<5\n")
+	db.wantCache("miss", "token", req) // the table's first limit raises a doubt
+	db.load("labs", "H3", "crp\n<6\n")
 	db.wantCache("hit", "token", req)
-	if after, _ := db.answer("token", req); after == before {
-		t.Errorf("no new warning in %s", after)
+	if after, _ := db.answer("token", req); after != before {
+		t.Errorf("a new warning in %s", after)
 	}
 }
 

@@ -107,7 +107,9 @@ func startScratch(ctx context.Context) (_ definitions.Server, stop func(), err e
 
 	select {
 	case address := <-ready:
-		server.Client, err = client.New(address, token)
+		if server.Client, err = client.New(address, token); err == nil {
+			server.Client.Dialect = "mysql"
+		}
 	case <-ended:
 		err = failure
 	}

@@ -25,7 +25,7 @@ func TestDocsMySQLStatements(t *testing.T) {
 	c := n.connect(t, "root", "")
 	var results []string
 	for _, block := range regexp.MustCompile("(?ms)^```sql\n(.*?)^```$").FindAllStringSubmatch(string(text), -1) {
-		for _, statement := range script.Split(block[1]) {
+		for _, statement := range script.Split(block[1], "") {
 			results = append(results, c.text(strings.Replace(statement, "INFILE '", "INFILE 'Reader::", 1)))
 		}
 	}

@@ -46,6 +46,7 @@ func (ec endpointCmd) addCommand() *cobra.Command {
 	fl.StringArrayVar(&f.params, "param", nil, "NAME:TYPE, or NAME:TYPE[] for a list; repeatable")
 	fl.StringArrayVar(&f.defaults, "default", nil, "NAME=VALUE: the value if a caller gives none; repeatable")
 	fl.StringArrayVar(&f.allowed, "allow", nil, "NAME=VALUE: one of the only values that it takes; repeatable")
+	dialect := dialectFlag(cmd)
 	cmd.MarkFlagsOneRequired("file", "sql")
 	for _, other := range []string{"sql", "description", "run-as", "database", "tz", "param", "default", "allow"} {
 		cmd.MarkFlagsMutuallyExclusive("file", other)
@@ -55,6 +56,7 @@ func (ec endpointCmd) addCommand() *cobra.Command {
 		if err := cmp.Or(f.declare(), f.readFile(ec.term.In)); err != nil {
 			return err
 		}
+		c.Dialect = *dialect
 		e, err := c.PutEndpoint(ctx, args[0], f.body)
 		if err != nil {
 			return withExcerpt(err)

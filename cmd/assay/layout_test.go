@@ -44,8 +44,8 @@ var innerFloors = map[string][]string{
 	"planner": {
 		"tablefunc",
 		"admission fragment logical operator/spill resultcache sessions sqlparse/internal/lex sqlparse/script temporary",
-		"bind/quotient bind/units completeness lineage operator physical sqlparse/internal/bridge system",
-		"operator/groupkey operator/join sqlparse statistics",
+		"bind/doubt bind/quotient completeness lineage operator physical sqlparse/internal/bridge system",
+		"bind/units operator/groupkey operator/join sqlparse statistics",
 		"bind/diag operator/grouping operator/sorting",
 		"bind/literal operator/pipeline",
 		"bind/function bind/reported decorrelate scatter",

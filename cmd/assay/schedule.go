@@ -102,11 +102,12 @@ func (sc scheduleCmd) addCommand() *cobra.Command {
 	fl.StringVar(&spec.Description, "description", "", "what the schedule is for")
 	fl.BoolVar(&spec.Paused, "paused", false, "start no runs until it is resumed")
 	retries := fl.Int("retries", 0, "further attempts after a failure (default 5, and 3 days' worth for a notice)")
+	dialect := dialectFlag(cmd)
 	cmd.MarkFlagsOneRequired("cron", "on-delivery", "on-period-complete")
 	cmd.MarkFlagsMutuallyExclusive("cron", "on-delivery", "on-period-complete")
 
 	cmd.RunE = sc.remote.Run(func(ctx context.Context, c *client.Client, args []string) error {
-		spec.SQL = args[1]
+		spec.SQL, c.Dialect = args[1], *dialect
 		if fl.Changed("retries") {
 			spec.Retries = retries
 		}

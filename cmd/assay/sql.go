@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -25,6 +26,7 @@ type sqlCmd struct {
 }
 
 type sqlFlags struct {
+	dialect               string
 	command, file, output string
 	database              string
 	params                []string
@@ -68,6 +70,7 @@ func (sc sqlCmd) command() *cobra.Command {
 	fl.Int64Var(&f.maxRows, "max-rows", 0, "fail when a result has more rows than this")
 	fl.BoolVar(&f.dryRun, "dry-run", false, "plan and estimate only: nothing is scanned")
 	fl.StringVar(&f.cache, "cache", "", "use (the default) or bypass the result cache")
+	fl.StringVar(&f.dialect, "dialect", "", "mysql or athena (default: your user's, or else mysql)")
 	fl.BoolVar(&f.ansiQuotes, "ansi-quotes", false, `read "x" as an identifier, not a string`)
 	fl.BoolVar(&f.completeOnly, "complete-only", false, "keep just the hospitals that delivered every period asked for")
 	cmd.MarkFlagsMutuallyExclusive("command", "file")
@@ -93,11 +96,13 @@ func (sc sqlCmd) run(ctx context.Context, f *sqlFlags) error {
 		return cli.Usage(err)
 	}
 
+	c.Dialect = "" // the statements are the user's own
 	st := client.Statement{
 		Format:     f.output,
 		Params:     params,
 		DryRun:     f.dryRun,
 		Cache:      f.cache,
+		Dialect:    f.dialect,
 		AnsiQuotes: f.ansiQuotes,
 		Timeout:    f.timeout,
 		MaxRows:    f.maxRows,
@@ -117,7 +122,7 @@ func (sc sqlCmd) run(ctx context.Context, f *sqlFlags) error {
 		return sc.prompt(ctx, c, st)
 	}
 
-	statements := sqlscript.Split(script)
+	statements := sqlscript.Split(script, dialectOf(ctx, c, &st, script))
 	if len(statements) == 0 {
 		return cli.Usagef("there is no statement to run")
 	}
@@ -194,4 +199,21 @@ func withExcerpt(err error) error {
 		return err
 	}
 	return fmt.Errorf("%w\n  near: %s", err, p.SQL.Excerpt)
+}
+
+// dialectOf returns the dialect in which a script begins, if that decides where its strings end.
+func dialectOf(ctx context.Context, c *client.Client, st *client.Statement, script string) string {
+	if st.Dialect != "" || !strings.Contains(script, `\'`) {
+		return st.Dialect
+	}
+	var answer bytes.Buffer
+	_, err := c.Run(ctx, client.Statement{SQL: "SELECT @@dialect", Format: "csv", Session: st.Session}, &answer)
+	if err == nil && strings.Contains(answer.String(), "athena") { // an earlier server has only one
+		return "athena"
+	}
+	return ""
+}
+
+func dialectFlag(cmd *cobra.Command) *string {
+	return cmd.Flags().String("dialect", "", "mysql or athena (default: as before, or else your user's)")
 }

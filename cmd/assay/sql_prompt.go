@@ -43,7 +43,7 @@ func (sc sqlCmd) prompt(ctx context.Context, c *client.Client, st client.Stateme
 
 	fmt.Fprintln(sc.term.Err, "End statements with a semicolon. Type \\q to quit.")
 	for {
-		text, err := readStatement(line)
+		text, err := readStatement(line, func(text string) string { return dialectOf(ctx, c, &st, text) })
 		switch {
 		case errors.Is(err, liner.ErrPromptAborted):
 			continue
@@ -59,7 +59,7 @@ func (sc sqlCmd) prompt(ctx context.Context, c *client.Client, st client.Stateme
 }
 
 // readStatement reads lines until a statement is complete.
-func readStatement(line *liner.State) (string, error) {
+func readStatement(line *liner.State, dialect func(text string) string) (string, error) {
 	text := ""
 	for {
 		prompt := "assay> "
@@ -77,7 +77,7 @@ func readStatement(line *liner.State) (string, error) {
 			return "", io.EOF
 		}
 
-		if text += more + "\n"; script.IsComplete(text) {
+		if text += more + "\n"; script.IsComplete(text, dialect(text)) {
 			return text, nil
 		}
 		if strings.TrimSpace(text) == "" {
@@ -90,7 +90,7 @@ func readStatement(line *liner.State) (string, error) {
 func (sc sqlCmd) runInput(c *client.Client, st *client.Statement, text string) {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
 	defer stop()
-	for _, s := range script.Split(text) {
+	for _, s := range script.Split(text, dialectOf(ctx, c, st, text)) {
 		st.SQL = s
 		if err := sc.runStatement(ctx, c, st); err != nil {
 			if ctx.Err() != nil {

@@ -24,6 +24,8 @@ type TableDefinition struct {
 	Policy      *Policy      `json:"policy,omitempty"`
 	Reference   *bool        `json:"reference,omitempty"` // it holds codes or a list, and takes no hospital's files
 	Subject     *Subject     `json:"subject,omitempty"`   // an empty one drops it
+
+	ColumnTraits map[string]schema.ColumnTraits `json:"column_traits,omitempty"` // by column; {} drops all
 }
 
 // Subject names the column that identifies the person whom a row is about.

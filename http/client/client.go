@@ -30,6 +30,8 @@ type Client struct {
 
 	// OnWarning, if set, receives the warnings of the responses to Call.
 	OnWarning func(text string)
+	// Dialect, if set, replaces the user's default dialect. A program that writes its own SQL should set it.
+	Dialect string
 }
 
 // New returns a client for the server at base, such as http://127.0.0.1:8080. Given several comma-separated addresses,
@@ -114,6 +116,9 @@ const maxErrorBytes = 16 << 20
 func (c *Client) do(req *http.Request) (*http.Response, error) {
 	if c.token != "" {
 		req.Header.Set("Authorization", "Bearer "+c.token)
+	}
+	if c.Dialect != "" {
+		req.Header.Set(api.DialectHeader, c.Dialect)
 	}
 	return c.send(req)
 }

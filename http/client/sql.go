@@ -29,6 +29,8 @@ type Statement struct {
 	Cache   string        // "use" or "bypass" the result cache; empty for the server's default
 	// AnsiQuotes treats "x" as an identifier instead of a string.
 	AnsiQuotes bool
+	// Dialect is mysql or athena. If it is empty, the session or the user decides.
+	Dialect string
 	// Session is the previous statement's Summary.Session, or empty for a new session.
 	Session string
 
@@ -82,6 +84,9 @@ func (c *Client) Run(ctx context.Context, st Statement, w io.Writer) (*Summary, 
 	}
 	if st.DryRun {
 		values.Set("dry_run", "1")
+	}
+	if st.Dialect != "" {
+		values.Set("dialect", st.Dialect)
 	}
 	if st.AnsiQuotes {
 		values.Set("ansi_quotes", "1")

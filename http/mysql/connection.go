@@ -1,6 +1,7 @@
 package mysql
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net"
@@ -14,6 +15,7 @@ import (
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/planner/quota"
 	"github.com/assaydb/assay/planner/sessions"
+	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/storage/errs"
 )
 
@@ -40,6 +42,7 @@ type connection struct {
 	process    *planner.Connection
 	disconnect func()
 
+	userDialect sqlparse.Dialect // as at sign-in: the client must know how its next statement will be read
 	session     *sessions.State
 	written     uint64              // catalog index of the last change, until a statement has seen it
 	conditions  []planner.Condition // of the last statement
@@ -241,6 +244,10 @@ func (c *connection) timeout(variable string, fallback time.Duration) time.Durat
 	return fallback
 }
 
+func (c *connection) dialect() sqlparse.Dialect {
+	return cmp.Or(planner.SessionDialect(c.session), c.userDialect, sqlparse.MySQL)
+}
+
 func (c *connection) status() protocol.Status {
 	s := protocol.Status{Warnings: len(c.conditions)}
 	if c.session.Autocommit() {
@@ -248,6 +255,9 @@ func (c *connection) status() protocol.Status {
 	}
 	if c.session.InTransaction() {
 		s.Flags |= protocol.InTransaction
+	}
+	if c.dialect() == sqlparse.Athena { // a driver that escaped a quote with a backslash would end its string
+		s.Flags |= protocol.NoBackslashEscapes
 	}
 	if c.moreResults {
 		s.Flags |= protocol.MoreResults

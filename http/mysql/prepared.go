@@ -17,6 +17,7 @@ const maxStatements = 16382
 // statement is a prepared statement. Each execution plans it anew, with the tables and rights of that moment.
 type statement struct {
 	sql      string
+	dialect  sqlparse.Dialect
 	database string // current when it was prepared
 	params   protocol.Params
 	err      error // from long data, which has no response of its own
@@ -39,6 +40,7 @@ func (c *connection) prepare(ctx context.Context, sql string) error {
 			return newError(errs.Limit, "too-many-parameters", 1390, "the limit is %d", math.MaxUint16)
 		}
 		s := &statement{sql: sql, database: c.session.Database(), params: protocol.Params{Count: params}}
+		s.dialect = c.dialect()
 		id, err := c.prepared.add(s)
 		if err == nil {
 			c.wire.Prepared(id, params, fields, c.status(), originsOf(res)...)
@@ -65,7 +67,8 @@ func (c *connection) execute(ctx context.Context, id uint32, body []byte) error 
 	} else if err != nil {
 		return err
 	}
-	return c.run(ctx, &planner.Request{SQL: s.sql, Params: params, Database: s.database}, protocol.Binary)
+	req := &planner.Request{SQL: s.sql, Params: params, Database: s.database, Dialect: s.dialect}
+	return c.run(ctx, req, protocol.Binary)
 }
 
 func (c *connection) listFields(ctx context.Context, table string) error {

@@ -32,7 +32,7 @@ var beginsWithKill = regexp.MustCompile(`(?i)^\s*kill\s`)
 func (c *connection) runScript(ctx context.Context, text string) error {
 	statements := []string{text}
 	if c.login.Capabilities&protocol.MultiStatements != 0 {
-		if several := script.Split(text); len(several) > 1 {
+		if several := script.Split(text, string(c.dialect())); len(several) > 1 {
 			statements = several
 		}
 	}
@@ -85,6 +85,7 @@ func (c *connection) query(
 ) error {
 	defer c.wire.Watch(func() { c.end(errClientGone()) })()
 	req.Session, req.MinIndex, req.Footprint = c.session, c.written, &planner.Footprint{}
+	req.DefaultDialect = c.userDialect
 	req.Connection, req.Conditions = c.process, c.conditions
 
 	start := time.Now()

@@ -122,6 +122,7 @@ func (c *connection) register(id auth.Identity) error {
 	}
 
 	c.identity.Store(&id)
+	c.userDialect = c.cfg.Engine.UserDialect(id.Principal())
 	c.process = &planner.Connection{
 		ID: c.id, Principal: id.Principal(), Host: c.socket.RemoteAddr().String(), Program: c.program(),
 		Interrupt: c.interrupt,

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/http/auth"
 	"github.com/assaydb/assay/http/auth/sso"
 	"github.com/assaydb/assay/http/server/relay"
@@ -72,7 +71,7 @@ func (h accountHandlers) apply(w http.ResponseWriter, r *http.Request, stmt sqlp
 
 func setAccessWarnings(w http.ResponseWriter, warnings []sqlparse.Warning) {
 	for _, warning := range warnings {
-		w.Header().Add(api.WarningHeader, warningText(planner.Warning{Code: warning.Code, Message: warning.Message}))
+		addWarning(w.Header(), planner.Warning{Code: warning.Code, Message: warning.Message})
 	}
 }
 

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"net/http"
 
-	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/http/server/gate"
 	"github.com/assaydb/assay/http/server/trail"
 	"github.com/assaydb/assay/planner"
@@ -55,7 +54,7 @@ func (h columnHandlers) drop(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	for _, warning := range res.Warnings {
-		w.Header().Add(api.WarningHeader, warningText(warning))
+		addWarning(w.Header(), warning)
 	}
 	return writeDone(w, res.Close())
 }

@@ -50,6 +50,7 @@ func (h endpointHandlers) routes() []route {
 			summary: "Create or replace an endpoint",
 			rule:    gate.Needs(access.Select), audit: trail.Ahead,
 			headers: []string{"If-Match", "If-None-Match"},
+			params:  []string{"dialect"},
 			request: jsonBody[saved.Endpoint](),
 			responses: []response{
 				{200, jsonBody[api.Endpoint](), "it was replaced"}, {201, jsonBody[api.Endpoint](), "it was created"},
@@ -90,19 +91,29 @@ func (h endpointHandlers) get(w http.ResponseWriter, r *http.Request) error {
 }
 
 func (h endpointHandlers) put(w http.ResponseWriter, r *http.Request) error {
-	var body api.Endpoint
+	var body struct {
+		api.Endpoint
+		Dialect string `json:"dialect"`
+	}
 	if err := readJSON(r, &body); err != nil {
 		if e := errs.As(err); e != nil && e.Code == "bad-json" {
-			return e.WithHint("the fields are sql, description, run_as, database, tz and parameters; " +
+			return e.WithHint("the fields are sql, description, run_as, database, tz, dialect and parameters; " +
 				"those of a parameter are name, type, description, default, allowed and list")
 		}
 		return err
 	}
-	if err := h.check(r, &body.Endpoint); err != nil {
+
+	def := body.Endpoint.Endpoint
+	old, _ := h.auth.Endpoint(r.Context(), r.PathValue("name")) // zero if it is new
+	var err error
+	if def.SQL, err = fixDialect(r, def.SQL, body.Dialect, old.Body.SQL); err != nil {
+		return err
+	}
+	if err := h.check(r, &def); err != nil {
 		return err
 	}
 
-	d, created, err := h.store.Put(r.Context(), r.PathValue("name"), body.Endpoint, preconditionOf(r))
+	d, created, err := h.store.Put(r.Context(), r.PathValue("name"), def, preconditionOf(r))
 	if err != nil {
 		return err
 	}

@@ -42,6 +42,7 @@ func (h scheduleHandlers) routes() []route {
 			summary: "Create or replace a schedule, which runs with its owner's rights",
 			rule:    gate.Needs(access.Select), audit: trail.Ahead,
 			headers: []string{"If-Match", "If-None-Match"},
+			params:  []string{"dialect"},
 			request: jsonBody[schedule.Spec](),
 			responses: []response{
 				{200, jsonBody[schedule.View](), "replaced"}, {201, jsonBody[schedule.View](), "created"},
@@ -125,8 +126,17 @@ func (h scheduleHandlers) get(w http.ResponseWriter, r *http.Request) error {
 }
 
 func (h scheduleHandlers) put(w http.ResponseWriter, r *http.Request) error {
-	var body schedule.View // so that the answer of a GET can be edited and sent back
+	var body struct {
+		schedule.View        // so that the answer of a GET can be edited and sent back
+		Dialect       string `json:"dialect"`
+	}
 	if err := readJSON(r, &body); err != nil {
+		return err
+	}
+
+	old, _ := h.schedules.Get(r.Context(), r.PathValue("name")) // zero if it is new
+	var err error
+	if body.SQL, err = fixDialect(r, body.SQL, body.Dialect, old.SQL); err != nil {
 		return err
 	}
 

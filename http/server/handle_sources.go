@@ -2,6 +2,7 @@ package server
 
 import (
 	"bytes"
+	"fmt"
 	"net/http"
 	"reflect"
 	"slices"
@@ -143,10 +144,14 @@ func (h sourceHandlers) put(w http.ResponseWriter, r *http.Request) error {
 	return writeJSON(w, http.StatusOK, api.Source(entry))
 }
 
-// setQuestions sends doubts about hospital codes as warnings.
+// setQuestions sends doubts about hospital codes as one warning.
 func setQuestions(w http.ResponseWriter, questions []string) {
-	for _, text := range questions {
-		w.Header().Add(api.WarningHeader, warningText(planner.Warning{Code: sources.QuestionCode, Message: text}))
+	const most = 8
+	if more := len(questions) - most; more > 0 {
+		questions = append(questions[:most:most], fmt.Sprintf("and %d more", more))
+	}
+	if len(questions) > 0 {
+		addWarning(w.Header(), planner.Warning{Code: sources.QuestionCode, Message: strings.Join(questions, "; ")})
 	}
 }
 

@@ -242,8 +242,12 @@ func describeTable(r *http.Request, snap *catalog.Snapshot, t *schema.Table) api
 		v.Attached, v.Holds = &t.Attached, describeHolding(snap, t)
 	}
 
-	for _, c := range t.Columns {
+	v.ColumnTraits = map[string]schema.ColumnTraits{}
+	for _, c := range tables.WithColumnTraits(snap, t).Columns {
 		v.Columns = append(v.Columns, api.Column{Name: c.Name, Type: c.Type})
+		if c.HasTraits() {
+			v.ColumnTraits[c.Name] = c.ColumnTraits
+		}
 	}
 
 	for _, p := range t.PartitionBy {
@@ -268,6 +272,7 @@ func definitionOf(body *api.TableDefinition) *tables.Definition {
 		Reference:   body.Reference,
 		Subject:     (*tables.Subject)(body.Subject),
 	}
+	def.ColumnTraits = body.ColumnTraits
 	for _, c := range body.Columns {
 		def.Columns = append(def.Columns, schema.Column{Name: c.Name, Type: c.Type})
 	}

@@ -8,7 +8,6 @@ import (
 	"os"
 	"time"
 
-	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/http/auth"
 	"github.com/assaydb/assay/http/server/trail"
 	"github.com/assaydb/assay/planner"
@@ -61,7 +60,7 @@ func (state *requestState) WriteHeader(status int) {
 			state.Header().Set("ETag", state.version.ETag)
 		}
 		for _, w := range state.warnings.Since(0) {
-			state.Header().Add(api.WarningHeader, warningText(planner.WarningOf(w)))
+			addWarning(state.Header(), planner.WarningOf(w))
 		}
 	}
 	state.ResponseWriter.WriteHeader(status)

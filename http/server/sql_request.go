@@ -20,7 +20,7 @@ import (
 func sqlParams() []string {
 	return []string{
 		"q", "format", "dry_run", "timeout", "max_bytes", "max_rows", "at", "min_index", "cache", "tz", "ansi_quotes",
-		"download", "database", "filters", "complete_only", "param_",
+		"download", "database", "filters", "complete_only", "dialect", "param_",
 	}
 }
 
@@ -83,6 +83,9 @@ func parseOptions(r *http.Request, q *urlParams) (*planner.Request, error) {
 func parseStatement(r *http.Request, q *urlParams) (*planner.Request, error) {
 	req, err := parseOptions(r, q)
 	if err != nil {
+		return nil, err
+	}
+	if req.Dialect, req.DefaultDialect, err = parseDialects(r, q); err != nil {
 		return nil, err
 	}
 	req.Owner, req.IfMatch = q.text("owner"), preconditionOf(r).IfMatch

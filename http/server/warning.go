@@ -3,14 +3,16 @@ package server
 import (
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 
 	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/planner"
 )
 
-// maxTrailerWarningBytes bounds the warnings in a trailer: Go's HTTP client refuses trailers of more than 4 KiB.
-const maxTrailerWarningBytes = 3000
+// maxWarningBytes bounds the messages in the header, and those in the trailer. Go's HTTP client refuses trailers of
+// more than 4 KiB, and proxies often have that much room for headers.
+const maxWarningBytes = 2500
 
 func warningText(w planner.Warning) string {
 	text := headerText(w.Code + ": " + w.Message)
@@ -33,8 +35,23 @@ func headerText(s string) string {
 func setWarnings(h http.Header, list []planner.Warning) {
 	h.Del(api.WarningHeader)
 	for _, w := range list {
-		h.Add(api.WarningHeader, warningText(w))
+		addWarning(h, w)
 	}
+}
+
+// addWarning adds a header, unless there is one with that code. The body of a JSON answer has all warnings.
+func addWarning(h http.Header, w planner.Warning) { addBounded(h, api.WarningHeader, w) }
+
+// addBounded gives only the code of a warning once the messages have reached a size.
+func addBounded(h http.Header, name string, w planner.Warning) {
+	hasCode := func(text string) bool { return strings.HasPrefix(text, w.Code+": ") }
+	if slices.ContainsFunc(slices.Concat(h[api.WarningHeader], h[name]), hasCode) {
+		return
+	}
+	if len(strings.Join(h[name], ""))+len(warningText(w)) > maxWarningBytes {
+		w.Message = "..."
+	}
+	h[name] = append(h[name], warningText(w))
 }
 
 // warningWriter reports warnings, which can arise at any row. Warnings known before the first write or flush become
@@ -66,13 +83,8 @@ func (b *warningWriter) Flush() error {
 
 func (b *warningWriter) Close() error {
 	b.start()
-	size := 0
 	for _, w := range b.res.Warnings[b.inHeader:] {
-		text := warningText(w)
-		if size += len(text); size > maxTrailerWarningBytes {
-			break
-		}
-		b.header.Add(http.TrailerPrefix+api.WarningHeader, text)
+		addBounded(b.header, http.TrailerPrefix+api.WarningHeader, w)
 	}
 	return b.flushCloser.Close()
 }

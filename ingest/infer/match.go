@@ -62,9 +62,9 @@ func (t *Target) match(file *dialect.File) (extra []int, err error) {
 	}
 
 	for i, f := range t.Fields {
-		if f < 0 {
+		if c := t.Table.Columns[i]; f < 0 {
 			t.remark(convert.Unusual,
-				fmt.Sprintf("the file has no column %q: it is NULL in every row", t.Table.Columns[i].Name))
+				fmt.Sprintf("the file has no column %q: it is %s in every row", c.Name, cmp.Or(c.Default, "NULL")))
 		}
 	}
 	return extra, nil

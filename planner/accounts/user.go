@@ -21,6 +21,10 @@ func (c *Change) putUsers(ctx context.Context, n *sqlparse.PutUser) (steps []ste
 		}
 	}
 
+	if _, err := sqlparse.ParseDialect(strings.Join(n.Attributes[access.DialectAttribute], ", ")); err != nil {
+		return nil, err
+	}
+
 	for _, a := range n.Accounts {
 		hash, err := c.hash(ctx, a.Password)
 		if err != nil {

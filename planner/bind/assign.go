@@ -23,7 +23,7 @@ func (a *assigner) castToColumn(e expr.Expr, c *schema.Column, p sqlparse.Pos) (
 	if e.Type().Kind == schema.Null {
 		return &expr.Literal{Value: schema.NullValue(c.Type)}, nil
 	}
-	out, err := expr.NewCast(e, c.Type, false)
+	out, err := a.convert(e, c)
 	if err != nil {
 		return nil, a.report.Locate(prefixError(err, fmt.Sprintf("column %q: ", c.Name)), p)
 	}
@@ -32,6 +32,30 @@ func (a *assigner) castToColumn(e expr.Expr, c *schema.Column, p sqlparse.Pos) (
 			fmt.Sprintf("column %q is %s: extra digits of %s values are rounded", c.Name, c.Type, e.Type()))
 	}
 	return out, nil
+}
+
+// convert casts a value to a column's type. A duration is stored in one spelling, and other text is refused.
+func (st *statement) convert(e expr.Expr, c *schema.Column) (_ expr.Expr, err error) {
+	if c.Duration != "" && c.Type == schema.TypeVarchar {
+		if e, err = st.functions.ToDuration(e, c.Duration); err != nil {
+			return nil, err
+		}
+	}
+	return expr.NewCast(e, c.Type, false)
+}
+
+// defaultRow returns a row with the defaults of all but the given columns.
+func (a *assigner) defaultRow(t *schema.Table, given []int, p sqlparse.Pos) ([]schema.Value, error) {
+	row := padRow(nil, t)
+	for i, c := range t.Columns {
+		if c.Default != "" && !slices.Contains(given, i) {
+			if _, err := a.bindDefault(c, p); err != nil {
+				return nil, err
+			}
+			row[i] = a.defaults[c]
+		}
+	}
+	return row, nil
 }
 
 // evalRows evaluates INSERT ... VALUES. Each value is converted separately, so the rows need no common type.
@@ -43,12 +67,14 @@ func (a *assigner) evalRows(n *sqlparse.Insert, d *Destination) (logical.Node, e
 				i+1, plural.Count(len(items), "value"), plural.Count(len(columns), "column"))
 		}
 
-		row := padRow(nil, d.Table)
+		row, err := a.defaultRow(d.Table, columns[:len(items)], n.Pos)
+		if err != nil {
+			return nil, err
+		}
 		for k, item := range items {
 			if item == nil {
-				continue
+				item = DefaultOf(d.Table.Columns[columns[k]], n.Pos)
 			}
-			var err error
 			if row, err = a.evalItem(row, item, d, columns[k]); err != nil {
 				return nil, prefixError(err, fmt.Sprintf("row %d: ", i+1))
 			}
@@ -105,7 +131,7 @@ func (a *assigner) evalValue(e expr.Expr, item sqlparse.Expr, c *schema.Column) 
 		return schema.NullValue(c.Type), nil
 	}
 
-	cast, err := expr.NewCast(e, c.Type, false)
+	cast, err := a.convert(e, c)
 	if err != nil {
 		return schema.Value{}, a.report.Locate(prefixError(err, fmt.Sprintf("column %q: ", c.Name)), item.Position())
 	}

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/assaydb/assay/planner/bind/diag"
+	"github.com/assaydb/assay/planner/bind/doubt"
 	"github.com/assaydb/assay/planner/bind/quotient"
 	"github.com/assaydb/assay/planner/bind/reported"
 	"github.com/assaydb/assay/planner/logical"
@@ -49,6 +50,9 @@ type Binder struct {
 
 	// MayHold reports whether the companion with this ID may have values. nil turns the warnings about them off.
 	MayHold func(scan *logical.Scan, column uint32) bool
+
+	// OnDoubt, unless nil, gets the warnings that hold only for some data. Its caller runs their probes.
+	OnDoubt func(doubt.Doubt)
 
 	// Filters restrict the tables of the query that Bind is given. Each must have a condition.
 	Filters []*Filter
@@ -148,6 +152,8 @@ func (b *Binder) begin(enclosingViews ...string) *queryBinder {
 			userVars:  b.UserVariables,
 			missing:   b.Missing,
 		},
+		onDoubt:    b.OnDoubt,
+		defaults:   map[schema.Column]schema.Value{},
 		seed:       b.Seed,
 		run:        b.Run,
 		quotients:  b.Quotients,

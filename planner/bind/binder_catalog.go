@@ -27,7 +27,7 @@ func (b *Binder) VisibleTables() []*schema.Table {
 	cat := b.newCatalog()
 	tables := cat.visibleTables()
 	for i, t := range tables {
-		tables[i] = cat.policy.Access(t).describe(t)
+		tables[i] = cat.policy.Access(t).describe(cat.withTraits(t))
 	}
 	return tables
 }
@@ -68,7 +68,7 @@ func (b *Binder) Describe(t *sqlparse.TableName) (*schema.Table, error) {
 		if err != nil {
 			return nil, err
 		}
-		return access.describe(table), nil
+		return access.describe(b.newCatalog().withTraits(table)), nil
 	}
 
 	n, _, err := b.newTableBinder().bindTableName(t)

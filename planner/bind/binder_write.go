@@ -28,7 +28,8 @@ func (b *Binder) BindInsert(n *sqlparse.Insert, d *Destination) (_ logical.Node,
 	}
 
 	st := b.begin()
-	rows, err := st.bindUnrounded(n.Query)
+	st.totals.stores = true
+	rows, err := st.bindQuery(n.Query)
 	if err != nil {
 		return nil, err
 	}
@@ -49,30 +50,39 @@ func (b *Binder) BindInsert(n *sqlparse.Insert, d *Destination) (_ logical.Node,
 	return b.ProjectOntoTable(rows, d.Table, columns, n.Pos)
 }
 
-// BindStored is Bind for the values of CREATE TABLE ... AS or UPDATE. destination gets the plan of the query alone and
-// says where its columns go. The result has their companions too, and the table's ordinal for each column. If
-// the statement creates the table, quotients keep more digits than they show.
-func (b *Binder) BindStored(
-	q sqlparse.Query, creates bool, destination func(logical.Node) (*Destination, error),
+// BindNew is Bind for the rows of a new table. destination gets the columns that would hold them, in which quotients
+// keep more digits than they show, and says where they go. The result has their companions too, and the table's
+// ordinal for each column.
+func (b *Binder) BindNew(
+	q sqlparse.Query, destination func([]schema.Column) (*Destination, error),
 ) (logical.Node, []int, error) {
 	st := b.begin()
-	rows, err := st.bindUnrounded(q)
+	st.totals.stores = true
+	rows, err := st.bindQuery(q)
 	if err != nil {
 		return nil, nil, err
-	}
-	if creates {
-		rows = quotient.KeepDigits(rows)
 	}
 
-	d, err := destination(b.Quotients.Lower(reported.Strip(rows)))
+	exact := quotient.KeepDigits(rows)
+	d, err := destination(st.columnsFor(rows, exact.Fields()))
 	if err != nil {
 		return nil, nil, err
 	}
-	rows, columns, err := st.withCompanions(rows, d)
+	return st.withCompanions(exact, d)
+}
+
+// BindAssigned checks the values of an UPDATE, and gives d the companions that they need. check gets their plan.
+func (b *Binder) BindAssigned(q sqlparse.Query, d *Destination, check func(logical.Node) error) error {
+	st := b.begin()
+	rows, err := st.bindQuery(q)
 	if err != nil {
-		return nil, nil, err
+		return err
 	}
-	return b.Quotients.Lower(rows), columns, nil
+	if err := check(b.Quotients.Lower(reported.Strip(rows))); err != nil {
+		return err
+	}
+	_, _, err = st.withCompanions(rows, d)
+	return err
 }
 
 // positionalColumns returns the columns of an INSERT that names none. Its values may leave out all companions, so that
@@ -129,18 +139,21 @@ func (b *Binder) CheckAssignable(values []batch.Field, columns []*schema.Column,
 	return nil
 }
 
-// ProjectOntoTable converts rows to the table's layout. Column i of rows becomes table column columns[i]; the rest are
-// NULL.
+// ProjectOntoTable converts rows to the table's layout. Column i of rows becomes table column columns[i]; the rest get
+// their defaults.
 func (b *Binder) ProjectOntoTable(
 	rows logical.Node, t *schema.Table, columns []int, p sqlparse.Pos,
 ) (logical.Node, error) {
 	out := &logical.Project{Input: rows}
-	for _, c := range t.Columns {
-		out.Exprs = append(out.Exprs, &expr.Literal{Value: schema.NullValue(c.Type)})
-		out.Names = append(out.Names, c.Name)
+	a := b.newAssigner()
+	defaults, err := a.defaultRow(t, columns, p)
+	if err != nil {
+		return nil, err
+	}
+	for i, c := range t.Columns {
+		out.AddColumn(&expr.Literal{Value: defaults[i]}, c.Name)
 	}
 
-	a := b.newAssigner()
 	for i, f := range rows.Fields() {
 		e, err := a.castToColumn(&expr.Column{Index: i, Name: f.Name, Typ: f.Type}, &t.Columns[columns[i]], p)
 		if err != nil {
@@ -171,7 +184,7 @@ func (b *Binder) DefineView(n *sqlparse.CreateView) (*schema.Table, error) {
 	v := &schema.Table{Name: n.Name, Codec: schema.CodecNone, View: &schema.View{Query: n.Text}}
 	v.Database = n.Database
 	for i, f := range fields {
-		c := schema.Column{Name: f.Name, Type: f.Type}
+		c := schema.Column{Name: f.Name, Type: NewColumn(f.Name, f.Type).Type}
 		if len(n.Columns) > 0 {
 			c.Name = n.Columns[i]
 		}
@@ -184,9 +197,6 @@ func (b *Binder) DefineView(n *sqlparse.CreateView) (*schema.Table, error) {
 				"column %d of view %q, %s, needs a name", i+1, n.Name, f.Name).WithHint("write ... AS name")
 		}
 
-		if c.Type.Kind == schema.Null || c.Type.IsInterval() {
-			c.Type = schema.TypeVarchar
-		}
 		v.Columns = append(v.Columns, c)
 		v.View.Names = append(v.View.Names, f.Name)
 	}

@@ -43,6 +43,8 @@ func (c collation) with(other collation) collation {
 type collations struct {
 	exprs map[expr.Expr]collation
 	plans map[logical.Node][]collation
+
+	chosen bool // COLLATE, BINARY or a stored column has named one
 }
 
 // set records the collation of an expression that nothing else refers to yet, and returns it.
@@ -97,6 +99,21 @@ func (cs *collations) column(n logical.Node, i int) collation {
 		return collation{name: list[i].name}
 	}
 	return collation{}
+}
+
+// follow passes the collations of a query on to a projection of its columns, if n is one.
+func (cs *collations) follow(query, n logical.Node) {
+	p, ok := n.(*logical.Project)
+	if !ok || p.Input != query {
+		return
+	}
+	columns := make([]collation, len(p.Exprs))
+	for i, e := range p.Exprs {
+		if c, ok := e.(*expr.Column); ok {
+			columns[i] = cs.column(query, c.Index)
+		}
+	}
+	cs.setColumns(n, columns)
 }
 
 // merged returns the collations of the columns of a set operation.
@@ -157,6 +174,7 @@ func (c collation) applyAll(function string, list []expr.Expr) []expr.Expr {
 
 // collated returns what is compared in place of some operands.
 func (st *statement) collated(operands ...expr.Expr) []expr.Expr {
+	operands = st.unquoteJSON(operands)
 	return st.collationFor(operands...).applyAll(expr.CollationKey, operands)
 }
 
@@ -209,16 +227,17 @@ func (st *statement) withCollation(x expr.Expr, c collation) expr.Expr {
 	if !x.Type().IsText() {
 		return x
 	}
+	st.totals.collations.chosen = st.totals.collations.chosen || c.explicit
 	return st.totals.collations.set(out, c)
 }
 
 // collateCall returns the arguments of a function or operator as it must see them under their collation.
 func (st *statement) collateCall(name string, args []expr.Expr) ([]expr.Expr, error) {
-	const comparisons, searches = expr.CollationKey, expr.CollationLetters
+	const searches = expr.CollationLetters
 	withoutMode := 2 // the most arguments of a function of regular expressions that leave the case open
 	switch name {
 	case "=", "<>", "!=", "<", "<=", ">", ">=", "<=>", "between", "strcmp", "field":
-		return st.collationFor(args...).applyAll(comparisons, args), nil
+		return st.collated(args...), nil
 	case "like", "instr", "locate", "position", "strpos", "charindex", "find_in_set", "starts_with", "ends_with",
 		"contains":
 		texts := min(len(args), 2)
@@ -245,12 +264,37 @@ func (st *statement) collateCall(name string, args []expr.Expr) ([]expr.Expr, er
 	return slices.Replace(slices.Clone(args), 1, 2, expr.Fold(pattern, nil)), nil
 }
 
-// collatedNullIf binds NULLIF if its arguments are compared under a collation, and otherwise returns nil.
-func (st *statement) collatedNullIf(args []expr.Expr) (expr.Expr, error) {
-	if len(args) != 2 || !st.collationFor(args...).ignoresCase() {
+// collatedChoice binds NULLIF, LEAST or GREATEST if it compares other values than it returns, or else returns nil.
+func (st *statement) collatedChoice(name string, args []expr.Expr) (expr.Expr, error) {
+	if len(args) < 2 || name != "least" && name != "greatest" && (name != "nullif" || len(args) > 2) {
 		return nil, nil
 	}
 	keys := st.collated(args...)
-	return expr.NewSimpleCase(keys[0], keys[1:], []expr.Expr{&expr.Literal{Value: schema.NullValue(schema.TypeNull)}},
-		args[0])
+	if slices.Equal(keys, args) {
+		return nil, nil
+	}
+	if name == "nullif" {
+		null := &expr.Literal{Value: schema.NullValue(schema.TypeNull)}
+		return expr.NewSimpleCase(keys[0], keys[1:], []expr.Expr{null}, args[0])
+	}
+
+	best, err := expr.NewCall(name, keys...)
+	if err != nil {
+		return nil, err
+	}
+	return expr.NewSimpleCase(best, keys, args, nil)
+}
+
+// inherit gives a text the collation of the values that it is made of. A placeholder or a folded constant would not
+// show them.
+func (st *statement) inherit(e expr.Expr, c collation) expr.Expr {
+	if c.name == "" || st.totals.collations.of(e) == c {
+		return e
+	}
+	return st.withCollation(e, c)
+}
+
+// comparesAlike reports whether two texts are compared under the same collation.
+func (st *statement) comparesAlike(a, b expr.Expr) bool {
+	return st.collationFor(a).name == st.collationFor(b).name
 }

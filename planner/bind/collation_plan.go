@@ -100,6 +100,8 @@ func (st *statement) collateAggregate(
 		for i, v := range values {
 			values[i] = st.collated(v)[0]
 		}
+	case (def.Name == "arg_min" || def.Name == "arg_max") && len(values) == 2:
+		values[1] = st.collated(values[1])[0]
 	case (def.Name == "min" || def.Name == "max") && len(values) == 1 && st.collationFor(values[0]).ignoresCase():
 		order, err := expr.NewCall("concat", st.collated(values[0])[0], literal.Text("\x00"), values[0])
 		def, _ = aggregate.Lookup("arg_" + def.Name)

@@ -1,12 +1,18 @@
 package bind
 
 import (
+	"slices"
+
 	"github.com/assaydb/assay/planner/bind/diag"
+	"github.com/assaydb/assay/planner/bind/doubt"
 	"github.com/assaydb/assay/planner/bind/reported"
+	"github.com/assaydb/assay/planner/bind/units"
+	"github.com/assaydb/assay/planner/decorrelate"
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/expr"
+	"github.com/assaydb/assay/storage/kernel/aggregate"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -55,36 +61,112 @@ func (t companionTables) MayHold(scan *logical.Scan, column int) bool {
 	return a.RowFilter != nil || t.mayHold(scan, id)
 }
 
+func (t companionTables) ValueOfUnit(scan *logical.Scan, column int) int {
+	if c := t.totals.units[scan.Table].Columns; c.Unit == scan.Table.Columns[column].Name {
+		return scan.Table.Column(c.Value)
+	}
+	return -1
+}
+
 // resolveCompanions completes a plan that is about to leave the binder, and warns of numbers used on their own.
 func (st *statement) resolveCompanions(n logical.Node, output reported.Use) (_ logical.Node, err error) {
-	st.warnOfMixedUnits(n)
-	if st.totals.markers {
-		if n, err = reported.Resolve(n, st.companions); err != nil {
-			return nil, err
+	hasUnits := len(st.totals.units) > 0
+	if !st.totals.markers && !st.totals.companions && !hasUnits {
+		return n, nil
+	}
+	if n, err = reported.Resolve(n, st.companions); err != nil {
+		return nil, err
+	}
+
+	if warns := st.companions.mayHold != nil; warns && hasUnits {
+		plain := reported.Strip(n)
+		st.raise(units.Check(plain, st.totals.units))
+		if st.onDoubt != nil { // nearly every query could leave some out
+			st.raise(units.Unmapped(plain))
 		}
 	}
 	if st.totals.companions && st.companions.mayHold != nil {
-		for _, w := range reported.Check(n, output, st.companions) {
-			st.report.WarnOnce(w.Pos, w.Code, w.Message)
-		}
+		st.raise(reported.Check(n, output, st.companions))
 	}
-	if st.totals.markers {
-		n = reported.Strip(n)
+
+	if n, err = reported.Align(n, st.companions); err != nil {
+		return nil, err
 	}
-	return n, nil
+	return reported.Strip(n), nil
 }
 
-// companionOf returns the comparator or text of a value. That of an outer query's column is looked up in that query and
-// becomes a parameter too, because decorrelation would merge the rows for 60 and >60.
-func (r *resolver) companionOf(value expr.Expr, role schema.Role, outer *outerQuery) expr.Expr {
-	if column, ok := value.(*expr.Column); ok && outer != nil {
-		for _, p := range outer.params {
-			if p.ID == column.Index {
-				return r.correlate(outer, r.companionOf(p.Value, role, outer.parent), role.Name(column.Name))
+// raise passes doubts on with probes that can run, or warns if nobody will run them.
+func (st *statement) raise(doubts []doubt.Doubt) {
+	for _, d := range doubts {
+		if st.onDoubt == nil {
+			st.report.WarnOnce(sqlparse.Pos{}, d.Code, d.Message)
+			continue
+		}
+		for _, probes := range d.Stages {
+			for i, probe := range probes {
+				probes[i] = st.quotients.Lower(reported.Strip(probe))
 			}
 		}
+		st.onDoubt(d)
 	}
-	return reported.Companion(value, role)
+}
+
+// companionOf returns the comparator or text of a value. That of an outer query's value is looked up in that query and
+// becomes a parameter too, because decorrelation would merge the rows for 60 and >60.
+func (r *resolver) companionOf(mark reported.Marker, value expr.Expr, role schema.Role) expr.Expr {
+	outer, columns := r.outer, expr.Columns(value)
+	if outer == nil || len(columns) == 0 || columns[0] < decorrelate.ParamBase {
+		return mark(value, role)
+	}
+
+	outside := logical.ReplaceExpr(value, func(x expr.Expr) (expr.Expr, bool) {
+		for _, p := range outer.params {
+			if column, ok := x.(*expr.Column); ok && column.Index == p.ID {
+				return p.Value, true
+			}
+		}
+		return nil, false
+	})
+	r.outer = outer.parent
+	defer func() { r.outer = outer }()
+	return r.correlate(outer, r.companionOf(mark, outside, role), role.Name(expr.Format(value)))
+}
+
+// alignedPick rewrites ARG_MAX(v__comparator, t) and the like to skip the rows that they would skip for v. It returns
+// nil for any other call.
+func (b *exprBinder) alignedPick(c clause, e *sqlparse.Call) sqlparse.Expr {
+	if e.Operator || len(e.Args) == 0 {
+		return nil
+	}
+	part, ok := e.Args[0].(*sqlparse.Column)
+	if !ok {
+		return nil
+	}
+	name, role := schema.SplitCompanionName(part.Name)
+	base := &sqlparse.Column{Pos: part.Pos, Database: part.Database, Table: part.Table, Name: name}
+	if role == "" || !c.resolves(base) {
+		return nil
+	}
+
+	call := func(name string, args ...sqlparse.Expr) sqlparse.Expr {
+		return &sqlparse.Call{Pos: e.Pos, Name: name, Args: args}
+	}
+	skipped := call("is null", base)
+	switch def, _ := aggregate.Lookup(e.Name); {
+	case def.Name == "arg_min" || def.Name == "arg_max":
+		skipped = call(sqlparse.MissingTest, base)
+	case !e.IgnoreNulls && (def.Name != "any_value" || role == schema.TextRole):
+		return nil
+	}
+	if value, err := b.names.resolveName(c, base); err != nil || !value.Type().TakesCompanions() {
+		return nil
+	}
+
+	null, empty := &sqlparse.Literal{}, &sqlparse.Literal{Kind: sqlparse.StringLiteral}
+	pick := *e
+	pick.Args = slices.Clone(e.Args)
+	pick.Args[0] = call("if", skipped, null, call("concat_ws", empty, part))
+	return call("nullif", &pick, empty)
 }
 
 // bindColumn resolves a name. crp__comparator can be read wherever crp can, even if a view does not select it or no
@@ -103,7 +185,7 @@ func (b *exprBinder) bindColumn(c clause, e *sqlparse.Column) (expr.Expr, error)
 		return nil, err
 	}
 	b.totals.markers = true
-	return b.names.companionOf(value, role, b.names.outer), nil
+	return b.names.companionOf(reported.Companion, value, role), nil
 }
 
 // bindReported binds CERTAINLY_ABOVE, CERTAINLY_BELOW and AS_REPORTED.
@@ -113,9 +195,7 @@ func (b *exprBinder) bindReported(c clause, e *sqlparse.Call) (expr.Expr, error)
 		return nil, err
 	}
 	b.totals.markers = true
-	return reported.Expand(e.Name, args, func(role schema.Role) expr.Expr {
-		return b.names.companionOf(args[0], role, b.names.outer)
-	})
+	return reported.Expand(e.Name, args, b.names.companionOf)
 }
 
 // hintReported explains the failed comparison of a column with '>60' or 'pending'. err may be nil.

@@ -75,7 +75,7 @@ func (b *cteBinder) materialize(c cteDefinition) (logical.Node, error) {
 
 	n, err := b.iterate(c, r, op, anchor, steps)
 	if err == nil {
-		b.materialized[c.CTE] = n
+		b.materialized[c.CTE] = b.totals.collations.setColumns(n, b.totals.collations.plans[anchor])
 	}
 	return n, err
 }

@@ -155,6 +155,8 @@ type assignedPart struct {
 	target   reported.Target
 	role     schema.Role   // empty for the base column
 	fallback sqlparse.Expr // see reported.Target.Companion; may be nil
+
+	duration *schema.Column // the column, if it holds one
 }
 
 // Assignments returns the new value of each column that an UPDATE changes, by ordinal. values parallels d.Columns, and
@@ -163,6 +165,9 @@ func (d *Destination) Assignments(values []sqlparse.Expr, old func(column int) s
 	out := map[int]sqlparse.Expr{}
 	for i, column := range d.Columns {
 		out[column] = values[i]
+		if c := d.Table.Columns[column]; c.Duration != "" {
+			out[column] = &assignedPart{Expr: values[i], duration: &c}
+		}
 		read, _ := sqlparse.References(values[i])
 		readsItself := slices.ContainsFunc(read, func(c *sqlparse.Column) bool {
 			return d.Table.Column(c.Name) == column
@@ -188,6 +193,9 @@ func (b *exprBinder) bindAssignedPart(c clause, e *assignedPart) (expr.Expr, err
 	value, err := b.bindExpr(c, e.Expr)
 	if err != nil {
 		return nil, err
+	}
+	if e.duration != nil {
+		return b.convert(value, e.duration)
 	}
 	if e.role == "" {
 		return e.target.Value(value)

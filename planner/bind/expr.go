@@ -1,6 +1,7 @@
 package bind
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -48,6 +49,10 @@ func (b *exprBinder) dispatchExpr(c clause, e sqlparse.Expr) (expr.Expr, error) 
 	switch e := e.(type) {
 	case *sqlparse.Column:
 		return b.bindColumn(c, e)
+	case *StoredValue:
+		return b.bindStoredValue(c, e)
+	case *defaultValue:
+		return b.bindDefault(e.column, e.Pos)
 	case *assignedPart:
 		return b.bindAssignedPart(c, e)
 	case *sqlparse.Literal:
@@ -142,7 +147,6 @@ func (b *exprBinder) bindIn(c clause, e *sqlparse.In) (expr.Expr, error) {
 		list[i] = b.fold(list[i])
 	}
 	operands := b.collated(append([]expr.Expr{x}, list...)...)
-	b.functions.CheckJSONComparison(e.Pos, "=", operands)
 	out, err := expr.NewIn(operands[0], operands[1:], e.Negate)
 	return out, b.hintReported(err, operands)
 }
@@ -178,6 +182,11 @@ func (b *exprBinder) bindCase(c clause, e *sqlparse.Case) (expr.Expr, error) {
 
 // bindCall applies the syntactic rewrites to a call, then binds it according to its kind.
 func (b *exprBinder) bindCall(c clause, e *sqlparse.Call) (expr.Expr, error) {
+	e = function.ReadOffsets(e)
+	if rewritten := cmp.Or(function.RewriteAthena(e), b.alignedPick(c, e)); rewritten != nil {
+		return b.bindExpr(c, rewritten)
+	}
+
 	rewritten, err := b.functions.CheckModifiers(e)
 	if rewritten == nil && err == nil {
 		e = function.QuoteUnits(e)
@@ -241,21 +250,23 @@ func (b *exprBinder) bindScalarCall(c clause, e *sqlparse.Call) (expr.Expr, erro
 	if err != nil {
 		return nil, err
 	}
-	if e.Name == "nullif" {
-		if out, err := b.collatedNullIf(args); out != nil || err != nil {
-			return out, err
-		}
+	if out, err := b.collatedChoice(e.Name, args); out != nil || err != nil {
+		return out, err
 	}
+	given := b.totals.collations.of(args...)
 	if args, err = b.collateCall(e.Name, args); err != nil {
 		return nil, err
 	}
 
 	out, err := b.functions.BindCall(e, args)
-	return out, b.hintReported(err, args)
+	if err != nil {
+		return nil, b.hintReported(err, args)
+	}
+	return b.inherit(out, given), nil
 }
 
 func (b *exprBinder) bindCast(c clause, e *sqlparse.Cast) (expr.Expr, error) {
-	x, err := b.bindExpr(c, e.Operand)
+	x, err := b.bindExpr(c, function.CastOperand(e))
 	if err != nil {
 		return nil, err
 	}

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/assaydb/assay/planner/bind/function"
 	"github.com/assaydb/assay/planner/bind/literal"
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/sqlparse"
@@ -42,7 +43,17 @@ func (b *aggregateBinder) bindAggregate(c clause, call *sqlparse.Call, def aggre
 
 	out := c.aggs.addAggregate(logical.Call{Spec: spec, Args: values, Name: logical.FormatCall(spec, values)})
 	b.names.positions[out] = call.Pos
-	return b.temporalResult(call, out)
+	return b.result(call, spec, values, out)
+}
+
+// result gives the placeholder of an aggregate the collation and the type that the statement sees.
+func (b *aggregateBinder) result(
+	call *sqlparse.Call, spec aggregate.Spec, values []expr.Expr, out expr.Expr,
+) (expr.Expr, error) {
+	if _, converted := b.temporal[call]; call.Athena && !converted {
+		out = function.AthenaResult(spec, out)
+	}
+	return b.temporalResult(call, b.inherit(out, b.totals.collations.of(values[:min(1, len(values))]...)))
 }
 
 // aggregateSpec binds the arguments of an aggregate and resolves it.

@@ -70,6 +70,8 @@ func (b *subqueryBinder) bindRow(c clause, e *sqlparse.Subquery) ([]expr.Expr, e
 func (b *subqueryBinder) bindPredicate(
 	c clause, kind decorrelate.Kind, query sqlparse.Query, p sqlparse.Pos, operand []expr.Expr,
 ) (expr.Expr, error) {
+	defer func(stores bool) { b.totals.stores = stores }(b.totals.stores)
+	b.totals.stores = false
 	q, err := b.bindSubquery(c, query, p)
 	if err != nil {
 		return nil, err

@@ -49,7 +49,7 @@ func (b *windowBinder) bindWindowAggregate(
 		return nil, err
 	}
 	call := &windowCall{call: e, args: values, agg: &spec, name: logical.FormatCall(spec, values)}
-	return b.aggregates.temporalResult(e, list.addWindow(call, spec.Result))
+	return b.aggregates.result(e, spec, values, list.addWindow(call, spec.Result))
 }
 
 // bindWindowFunction binds a window function that is not an aggregate. Its arguments are values, then a constant
@@ -98,7 +98,7 @@ func (b *windowBinder) bindWindowFunction(
 	if call.spec.IgnoreNulls = e.IgnoreNulls; e.IgnoreNulls {
 		call.name += " IGNORE NULLS"
 	}
-	return list.addWindow(call, call.spec.Result), nil
+	return b.inherit(list.addWindow(call, call.spec.Result), b.totals.collations.of(call.args...)), nil
 }
 
 // windowNumber returns the constant integer argument of LAG, LEAD, NTILE and NTH_VALUE.

@@ -1,6 +1,7 @@
 package bind
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -90,7 +91,10 @@ func naturalColumns(ls, rs *scope) []string {
 }
 
 // usingColumn holds the two ordinals of a USING column in the joined scope.
-type usingColumn struct{ left, right int }
+type usingColumn struct {
+	left, right int
+	identical   bool // a match has the same value on both sides
+}
 
 // joinCondition binds ON, or builds the equalities of USING. In an ASOF JOIN its last column is the time.
 func (b *joinBinder) joinCondition(
@@ -109,12 +113,17 @@ func (b *joinBinder) joinCondition(
 			return nil, nil, err
 		}
 
-		p := usingColumn{l.(*expr.Column).Index, r.(*expr.Column).Index + len(ls.cols)}
+		lefts, rights := ls.lookup("", name), rs.lookup("", name)
+		if len(lefts) == 0 || len(rights) == 0 { // it is a column of an outer query
+			return nil, nil, b.report.Errorf(j.Pos, errs.Meaning, "unknown-column", 1054, "there is no column %q", name)
+		}
+		p := usingColumn{left: lefts[0], right: rights[0] + len(ls.cols)}
 		op := "="
 		if j.Asof && i == len(using)-1 {
 			op = ">="
 		}
 		keys := b.collated(l, r)
+		p.identical = op == "=" && keys[0] == l && l.Type() == r.Type()
 		same, err := expr.NewCall(op, keys[0], logical.ShiftColumns(keys[1], len(ls.cols)))
 		if err != nil {
 			return nil, nil, b.report.Locate(err, j.Pos)
@@ -194,8 +203,16 @@ func mergeUsingColumns(
 		if kind == sqlparse.RightJoin {
 			from = p.right
 		}
+		s.cols[from].sameAs = cmp.Or(s.cols[from].sameAs, &p)
+		if kind == sqlparse.InnerJoin && p.identical {
+			s.cols[from].equalTo = cmp.Or(s.cols[from].equalTo, &p)
+			s.cols[p.right].equalTo = s.cols[from].equalTo
+		}
 		c := s.cols[from]
 		c.table, c.qualified = "", false
+		if kind == sqlparse.FullJoin {
+			c.sameAs, c.equalTo = nil, nil
+		}
 		add(from, c)
 		if kind == sqlparse.FullJoin {
 			out.Exprs[len(out.Exprs)-1], c.typ = coalesceSides(all.Exprs[p.left], all.Exprs[p.right])

@@ -2,6 +2,7 @@ package bind
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"github.com/assaydb/assay/planner/bind/function"
@@ -124,7 +125,7 @@ func (b *pivotBinder) columnsToRows(p *sqlparse.Pivot, n logical.Node, s *scope)
 			value.Thens = append(value.Thens, tupleItems(in.Expr)[k])
 		}
 		q.Items = append(q.Items, sqlparse.SelectItem{Expr: value, Alias: name.Name})
-		allNull = function.Conjunction(allNull, function.OperatorCall("is null", value))
+		allNull = function.Conjunction(allNull, b.keepResults(s, value))
 	}
 	if !p.IncludeNulls {
 		q.Where = &sqlparse.Not{Pos: p.Pos, Operand: allNull}
@@ -134,6 +135,27 @@ func (b *pivotBinder) columnsToRows(p *sqlparse.Pivot, n logical.Node, s *scope)
 		s.cols = append(s.cols, scopeColumn{table: table, name: f.Name, typ: f.Type, qualified: true})
 	}
 	return bindClauses(b.statement, q, &logical.Join{Left: n, Right: list}, s)
+}
+
+// keepResults keeps limits and words where a column of text makes all values text. It returns the test for a row
+// without a result.
+func (b *pivotBinder) keepResults(s *scope, value *sqlparse.Case) (missing sqlparse.Expr) {
+	if !b.totals.companions {
+		return function.OperatorCall("is null", value)
+	}
+
+	isText := func(e sqlparse.Expr) bool {
+		c, ok := e.(*sqlparse.Column)
+		return ok && slices.ContainsFunc(s.lookup(c.Table, c.Name), func(i int) bool { return s.cols[i].typ.IsText() })
+	}
+	if slices.ContainsFunc(value.Thens, isText) {
+		for i, e := range value.Thens {
+			if !isText(e) {
+				value.Thens[i] = &sqlparse.Call{Pos: value.Pos, Name: sqlparse.ResultText, Args: []sqlparse.Expr{e}}
+			}
+		}
+	}
+	return &sqlparse.Call{Pos: value.Pos, Name: sqlparse.MissingTest, Args: []sqlparse.Expr{value}}
 }
 
 // unreadColumns lists the columns of * that none of the items reads.

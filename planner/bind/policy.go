@@ -43,7 +43,7 @@ func (a Access) describe(t *schema.Table) *schema.Table {
 	out.Columns, out.Attached = nil, schema.Attachment{}
 	for _, c := range t.Columns {
 		if mask, ok := a.Masks[c.ID]; ok {
-			c.Type = mask.Type()
+			c.Type, c.ColumnTraits = mask.Type(), schema.ColumnTraits{}
 		}
 		if !a.Hidden[c.ID] {
 			out.Columns = append(out.Columns, c)

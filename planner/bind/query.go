@@ -1,6 +1,7 @@
 package bind
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -31,6 +32,7 @@ func newQueryBinder(st *statement, cat *catalog) *queryBinder {
 	st.names = &resolver{report: st.report, ids: &st.totals.params, positions: map[expr.Expr]sqlparse.Pos{}}
 	st.names.collations, st.storedFunctions = &st.totals.collations, &storedBinder{st, cat}
 	st.functions = function.NewBinder(st.report, st.env, st.session.divIncrement(), st.totals.markVolatile)
+	st.names.functions = st.functions
 	st.decorrelator = decorrelate.New(st.report, st.env, &st.totals.params)
 
 	views := &viewBinder{statement: st, catalog: cat, bindNested: bindViewQuery}
@@ -99,11 +101,16 @@ func (b *queryBinder) bindSelect(q *sqlparse.Select) (logical.Node, error) {
 	}
 	restore := b.ctes.declareCTEs(q.With)
 	defer restore()
+	outer := cmp.Or(b.names.outer, &outerQuery{})
+	uses := outer.uses
 	n, columns, err := b.from.bindFrom(q.From)
 	if err != nil {
 		return nil, err
 	}
-	return bindClauses(b.statement, q, n, columns)
+	if n, err = bindClauses(b.statement, q, n, columns); err == nil && columns.random != nil && outer.uses > uses {
+		return nil, b.errCorrelatedRandom(*columns.random)
+	}
+	return n, err
 }
 
 // bindSetOperation binds UNION, INTERSECT and EXCEPT. The first query names the columns; types are unified like the
@@ -177,8 +184,8 @@ func (b *queryBinder) descend(q *sqlparse.SetOperation) error {
 	return nil
 }
 
-// intervalsAsText casts interval result columns to text, because output formats, tables and sessions have no interval
-// type. Views preserve the type for the query that reads them.
+// intervalsAsText casts interval result columns to text, because output formats and sessions have no interval type.
+// Views and tables preserve it for the query that reads them.
 func (b *queryBinder) intervalsAsText(n logical.Node) logical.Node {
 	fields := n.Fields()
 	var p logical.Project

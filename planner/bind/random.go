@@ -48,6 +48,7 @@ func (b *exprBinder) bindRandom(c clause, e *sqlparse.Call) (expr.Expr, error) {
 		}
 	}
 
+	c.scope.random = &e.Pos
 	switch {
 	case oneRow:
 		return expr.NewCall(expr.RandomDraw, seed, literal.Int(0))
@@ -61,6 +62,13 @@ func (b *exprBinder) bindRandom(c clause, e *sqlparse.Call) (expr.Expr, error) {
 		return nil, err
 	}
 	return expr.NewCall(expr.RandomDraw, seed, key)
+}
+
+// errCorrelatedRandom refuses what would give every case the same control, since a row has only one number.
+func (st *statement) errCorrelatedRandom(p sqlparse.Pos) error {
+	return st.report.Errorf(p, errs.Meaning, "misplaced-random", 1235,
+		"not supported: RAND in a correlated subquery, where it would draw the same numbers for every outer row").
+		WithHint("join the tables, and write QUALIFY ROW_NUMBER() OVER (PARTITION BY cases.id ORDER BY RAND()) = 1")
 }
 
 // rowKey returns a column that identifies the rows of FROM, which the first call adds to the plan.

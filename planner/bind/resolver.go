@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/assaydb/assay/planner/bind/diag"
+	"github.com/assaydb/assay/planner/bind/function"
 	"github.com/assaydb/assay/planner/decorrelate"
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/sqlparse"
@@ -20,6 +21,7 @@ type resolver struct {
 	positions map[expr.Expr]sqlparse.Pos // where each column was written, for later errors
 
 	collations *collations
+	functions  *function.Binder
 }
 
 // outerQuery is a query that encloses the one being bound. Names that are not found locally are looked up in it.
@@ -27,6 +29,7 @@ type outerQuery struct {
 	clause clause // the clause that contains the subquery
 	params []decorrelate.Param
 	parent *outerQuery
+	uses   int // of params
 }
 
 // resolveName resolves a name to a column or an alias, by the clause's order of preference.
@@ -70,11 +73,7 @@ func (r *resolver) resolveColumn(s *scope, c *sqlparse.Column) (expr.Expr, error
 		return nil, r.report.Errorf(c.Pos, errs.Denied, "access-denied", 1143, "you lack the SELECT right on column %q",
 			c.Name).WithHint("SHOW GRANTS lists your rights; an administrator can grant more")
 	case len(found) == 1:
-		col := s.cols[found[0]]
-		warnOfMask(r.report, col, c.Pos)
-		e := &expr.Column{Index: found[0], Name: s.displayName(found[0]), Typ: col.typ}
-		r.positions[e] = c.Pos
-		return r.collations.set(e, col.collation), nil
+		return r.read(s, found[0], s.displayName(found[0]), c.Pos)
 	case len(found) > 1:
 		return nil, r.report.Errorf(c.Pos, errs.Meaning, "ambiguous-column", 1052,
 			"column %q is in more than one table", c.Name).
@@ -85,6 +84,18 @@ func (r *resolver) resolveColumn(s *scope, c *sqlparse.Column) (expr.Expr, error
 		return e, err
 	}
 	return nil, r.unknownColumn(s, c)
+}
+
+// read returns the value of a column in scope.
+func (r *resolver) read(s *scope, i int, name string, p sqlparse.Pos) (expr.Expr, error) {
+	col := s.cols[i]
+	warnOfMask(r.report, col, p)
+	e := &expr.Column{Index: s.original(i), Name: name, Typ: col.typ}
+	r.positions[e] = p
+	if col.duration != "" {
+		return r.functions.ReadDuration(e, col.duration)
+	}
+	return r.collations.set(e, col.collation), nil
 }
 
 // resolveOuter looks up a name in the outer queries. It returns nil if none has it.
@@ -130,6 +141,7 @@ func (r *resolver) correlate(e *outerQuery, v expr.Expr, name string) expr.Expr 
 	if _, constant := v.(*expr.Literal); constant {
 		return v
 	}
+	e.uses++
 	for _, p := range e.params {
 		if expr.Equal(p.Value, v) {
 			return &expr.Column{Index: p.ID, Name: name, Typ: v.Type()}

@@ -5,6 +5,7 @@ import (
 	"unicode"
 
 	"github.com/assaydb/assay/planner/sqlparse"
+	"github.com/assaydb/assay/storage/errs"
 )
 
 // warnQuotedName warns about a double-quoted string that resembles a column or alias in scope. "x" is a string in
@@ -14,7 +15,8 @@ func (r *resolver) warnQuotedName(c clause, l *sqlparse.Literal) {
 	for outer := r.outer; c.scope != nil; c, outer = outer.clause, outer.parent {
 		if c.resolves(&sqlparse.Column{Name: l.Text}) {
 			r.report.Warn(l.Pos, "quoted-column",
-				"%q is a string here, not the column of that name; quote names with backticks", l.Text)
+				"%q is a string here, not the column of that name; quote names with backticks, "+
+					"or set dialect=athena or ansi_quotes=1", l.Text)
 			return
 		}
 
@@ -57,4 +59,16 @@ func alphanumeric(name string) string {
 		}
 		return -1
 	}, name)
+}
+
+// checkStoredName refuses to store the name of a column in place of its values. The later reader would not see a
+// warning. An alias says that the word is meant.
+func (s *selectBinder) checkStoredName(it sqlparse.SelectItem) error {
+	l, ok := it.Expr.(*sqlparse.Literal)
+	if !ok || !s.totals.stores || it.Alias != "" || !s.report.Warned(l.Pos, "quoted-column") {
+		return nil
+	}
+	return s.report.Errorf(l.Pos, errs.Meaning, "quoted-column", 1064, "%q is a string without dialect=athena or "+
+		"ansi_quotes=1, so this would store that word in every row", l.Text).
+		WithHint("set dialect=athena or ansi_quotes=1, or write the column in backticks; write a word in single quotes")
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/planner/system"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/expr"
@@ -15,6 +16,7 @@ import (
 type scope struct {
 	cols   []scopeColumn
 	rowKey func(seeded bool) (expr.Expr, error) // for RAND; nil outside the clauses of a SELECT
+	random *sqlparse.Pos                        // of a RAND that draws for its rows
 }
 
 type scopeColumn struct {
@@ -29,6 +31,21 @@ type scopeColumn struct {
 	synonym     bool   // another name of a table function's column; any other column of that name wins
 	collation   collation
 	order       int // position in its table, for TABLE.*
+
+	duration schema.Duration // what its text stands for
+	sameAs   *usingColumn    // shared by the name that USING has merged and the column that it shows
+	equalTo  *usingColumn    // shared by those and the other side of an inner join
+}
+
+// original returns the one ordinal by which all names of a column refer to it.
+func (s *scope) original(i int) int {
+	if same := s.cols[i].sameAs; same != nil {
+		at := slices.IndexFunc(s.cols, func(c scopeColumn) bool { return c.sameAs == same && c.table != "" })
+		if at >= 0 {
+			return at
+		}
+	}
+	return i
 }
 
 // matchesQualifier reports whether the column is accessible under a table name, or unqualified if table is "".

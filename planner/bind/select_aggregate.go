@@ -107,10 +107,8 @@ func (s *selectBinder) overAggregate(e expr.Expr, p sqlparse.Pos, where string) 
 func (s *selectBinder) replaceKeys(e expr.Expr) (out expr.Expr, ungrouped *expr.Column) {
 	first := (&logical.Aggregate{Keys: s.keys, Sets: s.sets}).FirstCallColumn()
 	out = logical.ReplaceExpr(e, func(x expr.Expr) (expr.Expr, bool) {
-		for i, k := range s.keys {
-			if expr.Equal(k, x) {
-				return &expr.Column{Index: i, Name: s.keyNames[i], Typ: k.Type()}, true
-			}
+		if i := s.findKey(x); i >= 0 {
+			return &expr.Column{Index: i, Name: s.keyNames[i], Typ: x.Type()}, true
 		}
 
 		c, ok := x.(*expr.Column)

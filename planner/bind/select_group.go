@@ -99,7 +99,7 @@ func (s *selectBinder) resolveGroupings() error {
 	for _, g := range s.aggs.groupings {
 		g.keys = nil
 		for _, a := range g.args {
-			k := slices.IndexFunc(s.keys, func(k expr.Expr) bool { return expr.Equal(k, a) })
+			k := s.findKey(a)
 			if k < 0 {
 				return s.report.Errorf(g.pos, errs.Meaning, "not-grouped", 3602,
 					"GROUPING refers to %s, which is not in GROUP BY", expr.Format(a))

@@ -13,6 +13,9 @@ func (s *selectBinder) restoreKeys(e expr.Expr) expr.Expr {
 	if logical.ContainsExpr(s.keys, e) {
 		return e
 	}
+	if key := s.equatedKey(e); key != nil {
+		return key
+	}
 	if opposite := expr.Negated(e); opposite != nil && logical.ContainsExpr(s.keys, opposite) {
 		return &expr.Logic{Op: expr.Not, Operands: []expr.Expr{opposite}}
 	}
@@ -32,4 +35,20 @@ func (s *selectBinder) restoreKeys(e expr.Expr) expr.Expr {
 		}
 	}
 	return e
+}
+
+// equatedKey returns the key to which USING of an inner join has made a column equal, or nil.
+func (s *selectBinder) equatedKey(e expr.Expr) expr.Expr {
+	equalTo := func(e expr.Expr) *usingColumn {
+		if c, ok := e.(*expr.Column); ok && c.Index < len(s.scope.cols) {
+			return s.scope.cols[c.Index].equalTo
+		}
+		return nil
+	}
+	for _, key := range s.keys {
+		if equalTo(e) != nil && equalTo(key) == equalTo(e) {
+			return key
+		}
+	}
+	return nil
 }

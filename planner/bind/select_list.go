@@ -29,6 +29,9 @@ func (s *selectBinder) bindSelectList() error {
 		if err != nil {
 			return s.hintAlias(err)
 		}
+		if err := s.checkStoredName(it); err != nil {
+			return err
+		}
 		if it.Alias == "" && s.query.ValuesClause == "" && looksLikeHeader(it.Text) {
 			s.names.warnQuotedConstant(s.scope, it.Expr)
 		}
@@ -103,9 +106,10 @@ func (s *selectBinder) bindStar(it sqlparse.SelectItem) error {
 			continue
 		}
 
-		warnOfMask(s.report, c, it.Pos)
-		e := &expr.Column{Index: i, Name: c.name, Typ: c.typ}
-		s.names.positions[s.totals.collations.set(e, c.collation)] = it.Pos
+		e, err := s.names.read(s.scope, i, c.name, it.Pos)
+		if err != nil {
+			return err
+		}
 		s.items = append(s.items, selectItem{e, c.name, it.Pos})
 	}
 	return nil

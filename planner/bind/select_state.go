@@ -96,9 +96,21 @@ func (s *selectBinder) resolveOrdinal(e sqlparse.Expr, where string) (expr.Expr,
 // isKey reports whether an input column is a grouping key: HAVING prefers those to aliases.
 func (s *selectBinder) isKey(e expr.Expr) bool { return logical.ContainsExpr(s.keys, e) }
 
+// findKey returns the grouping key that gives e its value, or -1. GROUP BY s, BINARY s has two that differ only in
+// their collations.
+func (s *selectBinder) findKey(e expr.Expr) int {
+	found := -1
+	for i, k := range s.keys {
+		if expr.Equal(k, e) && (found < 0 || s.comparesAlike(k, e)) {
+			found = i
+		}
+	}
+	return found
+}
+
 func (s *selectBinder) addKey(e expr.Expr) int {
 	for i, k := range s.keys {
-		if expr.Equal(k, e) {
+		if expr.Equal(k, e) && s.comparesAlike(k, e) {
 			return i
 		}
 	}

@@ -2,6 +2,7 @@ package bind
 
 import (
 	"github.com/assaydb/assay/planner/bind/diag"
+	"github.com/assaydb/assay/planner/bind/doubt"
 	"github.com/assaydb/assay/planner/bind/function"
 	"github.com/assaydb/assay/planner/bind/quotient"
 	"github.com/assaydb/assay/planner/bind/units"
@@ -34,6 +35,8 @@ type statement struct {
 	onUnqualified func(sqlparse.Pos)                                   // see Binder
 	temporary     func(database, name string) (*logical.Values, error) // likewise; nil within a stored view
 
+	onDoubt func(doubt.Doubt) // see Binder
+
 	outermost sqlparse.Query // the query whose origins are wanted
 	origins   []Origin
 
@@ -42,6 +45,8 @@ type statement struct {
 
 	depth         int // current query nesting
 	derivedTables int // bound so far
+
+	defaults map[schema.Column]schema.Value // evaluated so far
 
 	partialStars []sqlparse.Pos // where * left out a column that the principal may not read
 
@@ -78,6 +83,7 @@ type statementTotals struct {
 	named   []string  // see Binder
 	applied []*Filter // those that have reached a table
 
+	stores   bool  // the select lists that are being bound go into a table
 	planOnly bool  // see Binder
 	volatile *bool // see Binder
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/planner/system"
+	"github.com/assaydb/assay/raft/measure"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
@@ -91,7 +92,11 @@ func (b *tableBinder) bindInDatabase(database string, t *sqlparse.TableName) (lo
 	}
 	b.totals.companions = b.totals.companions || slices.ContainsFunc(table.Columns, table.IsCompanion)
 	b.noteUnits(table, access)
-	return b.newScan(table, access, alias)
+	n, s, err := b.newScan(table, access, alias)
+	if err == nil {
+		b.applyTraits(s, b.catalog.withTraits(table), access)
+	}
+	return n, s, err
 }
 
 // findTable returns a table that the principal may see.
@@ -130,15 +135,10 @@ func (b *tableBinder) bindView(v *schema.Table, t *sqlparse.TableName, alias str
 	}
 	s := &scope{}
 	for i, f := range n.Fields() {
-		s.addColumn(alias, v.Columns[i].Name, f.Type, isVirtual(v.Columns[i]))
+		s.addColumn(alias, v.Columns[i].Name, f.Type, measure.IsImplicit(v.Columns[i]))
 		s.cols[i].denied, s.cols[i].collation = f.Name == deniedColumn, b.totals.collations.column(n, i)
 	}
 	return n, s, nil
-}
-
-// isVirtual is true only for the columns of a standard view, since no stored definition has such a name.
-func isVirtual(c schema.Column) bool {
-	return slices.ContainsFunc(schema.VirtualColumns(), func(v schema.Column) bool { return v.Name == c.Name })
 }
 
 // bindInformationTable binds a table of information_schema.

@@ -28,5 +28,7 @@ func (b *tableBinder) bindTemporary(
 	}
 
 	b.totals.companions = b.totals.companions || slices.ContainsFunc(v.Temporary.Columns, v.Temporary.IsCompanion)
-	return v, newScope(alias, v.Columns), nil
+	s := newScope(alias, v.Columns)
+	b.applyTraits(s, v.Temporary, Access{})
+	return v, s, nil
 }

@@ -2,8 +2,6 @@ package bind
 
 import (
 	"github.com/assaydb/assay/planner/bind/units"
-	"github.com/assaydb/assay/planner/logical"
-	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/raft/measure"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -19,11 +17,11 @@ func (cat *catalog) currentView(v *schema.Table) *schema.Table {
 	})
 }
 
-// noteUnits records what the columns of a table mean, for warnOfMixedUnits. A reader who cannot group by the unit is
+// noteUnits records what the columns of a table mean, for package units. A reader who cannot group by the unit is
 // not told to, and so does not learn of a hidden column.
 func (b *tableBinder) noteUnits(t *schema.Table, a Access) {
 	snap, ok := b.catalog.snapshot.(measure.Snapshot)
-	if !ok || b.companions.mayHold == nil {
+	if !ok {
 		return
 	}
 	if b.totals.units == nil {
@@ -34,17 +32,8 @@ func (b *tableBinder) noteUnits(t *schema.Table, a Access) {
 		if c, ok = c.Without(t, a.Hidden); ok && c.Unit != "" && a.Masks[t.Columns[t.Column(c.Unit)].ID] != nil {
 			c.Unit = ""
 		}
-		b.totals.units[t] = units.Meaning{Columns: c}
+		b.totals.units[t] = units.Meaning{Columns: c, MaskedTest: ok && a.Masks[t.Columns[t.Column(c.Test)].ID] != nil}
 	} else if measure.IsMapping(snap, t) {
 		b.totals.units[t] = units.Meaning{Mapping: true}
-	}
-}
-
-func (st *statement) warnOfMixedUnits(n logical.Node) {
-	if len(st.totals.units) == 0 {
-		return
-	}
-	for _, message := range units.Check(n, st.totals.units) {
-		st.report.WarnOnce(sqlparse.Pos{}, "mixed-units", message)
 	}
 }

@@ -42,7 +42,9 @@ func (b *valuesBinder) bindValues(q *sqlparse.Rows) (logical.Node, error) {
 	}
 
 	n := &logical.Values{Rows: make([][]schema.Value, len(q.Items))}
+	var collations []collation
 	for k, list := range columns {
+		collations = append(collations, b.totals.collations.of(list...))
 		list, _, err := expr.Unify(list)
 		if err != nil {
 			return nil, b.report.Locate(fmt.Errorf("column %d of VALUES: %w", k+1, err), q.Pos)
@@ -62,7 +64,8 @@ func (b *valuesBinder) bindValues(q *sqlparse.Rows) (logical.Node, error) {
 			Type: withConcreteType(list[0]).Type(),
 		})
 	}
-	return orderAndLimit(b.statement, quotient.ConstantRows(n.Columns, n.Rows), q.OrderBy, q.Limit, q.Pos)
+	rows := b.totals.collations.setColumns(quotient.ConstantRows(n.Columns, n.Rows), collations)
+	return orderAndLimit(b.statement, rows, q.OrderBy, q.Limit, q.Pos)
 }
 
 // correlatedValues binds VALUES that reference the outer query (after LATERAL or APPLY) as a union of single rows.

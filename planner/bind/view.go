@@ -11,6 +11,7 @@ import (
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/planner/system"
 	raftaccess "github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/raft/measure"
 	"github.com/assaydb/assay/raft/saved"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"
@@ -135,7 +136,9 @@ func (b *viewBinder) bindDefinition(
 		err = checkHashes(n, b.totals.hashes, access.Author)
 	}
 	if err == nil {
+		query := n
 		n, err = originalColumns(n, v, len(nested.partialStars) > 0 && !countsColumns(stmt))
+		b.totals.collations.follow(query, n)
 		if len(nested.partialStars) > 0 && (err != nil || !onlyShapeOutput(nested.partialStars, stmt)) {
 			err = errs.New(errs.Denied, "access-denied", "you lack the SELECT right on some of its columns")
 		}
@@ -287,7 +290,7 @@ func (b *viewBinder) describeView(v *schema.Table) (system.View, bool) {
 		}
 	}
 	now.Columns = slices.DeleteFunc(now.Columns, func(c schema.Column) bool {
-		return c.Name == deniedColumn || isVirtual(c)
+		return c.Name == deniedColumn || measure.IsImplicit(c)
 	})
 	return system.View{Table: &now}, true
 }

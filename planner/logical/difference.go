@@ -46,7 +46,11 @@ func asDifference(e expr.Expr, left int) (d difference, ok bool) {
 		return d, ok
 	case call.Name == "timestampdiff" && unitMicros[args[0].(*expr.Literal).Value.S] > 0:
 		unit := unitMicros[args[0].(*expr.Literal).Value.S]
-		d = difference{wallClock(args[1], unit), wallClock(args[2], unit), unit, func(from, to expr.Expr) expr.Expr {
+		from, to := wallClock(args[1], unit), wallClock(args[2], unit)
+		if expr.CountsElapsed(call) {
+			from, to = sinceEpoch(schema.TypeTimestamp, args[1]), sinceEpoch(schema.TypeTimestamp, args[2])
+		}
+		d = difference{from, to, unit, func(from, to expr.Expr) expr.Expr {
 			return intCall("div", intCall("-", to, from), intLiteral(unit))
 		}}
 	default:
@@ -59,18 +63,24 @@ func asDifference(e expr.Expr, left int) (d difference, ok bool) {
 // wallClock returns the microseconds of a date or timestamp as TIMESTAMPDIFF sees them for a unit. Unlike the instant,
 // they go back when the clocks do.
 func wallClock(time expr.Expr, unit int64) expr.Expr {
-	since := func(origin expr.Expr) expr.Expr {
-		return intCall("timestampdiff", textLiteral("microsecond"), origin, time)
-	}
 	if unit < longMonth {
-		return since(&expr.Literal{Value: schema.IntValue(schema.TypeTimestamp, 0)})
+		return sinceEpoch(schema.TypeDate, time)
 	}
 	scaled := func(high expr.Expr, factor int64, low expr.Expr) expr.Expr {
 		return intCall("+", intCall("*", high, intLiteral(factor)), low)
 	}
 	months := scaled(intCall("year", time), 12, intCall("month", time))
 	days := scaled(months, longMonth/timefmt.MicrosPerDay, intCall("day", time))
-	return scaled(days, timefmt.MicrosPerDay, since(&expr.Cast{Operand: time, To: schema.TypeDate}))
+	return scaled(days, timefmt.MicrosPerDay, since(&expr.Cast{Operand: time, To: schema.TypeDate}, time))
+}
+
+// since counts microseconds: on the clock from a DATE, and as they elapse from a TIMESTAMP.
+func since(origin, time expr.Expr) expr.Expr {
+	return intCall("timestampdiff", textLiteral("microsecond"), origin, time)
+}
+
+func sinceEpoch(origin schema.Type, time expr.Expr) expr.Expr {
+	return since(&expr.Literal{Value: schema.IntValue(origin, 0)}, time)
 }
 
 // operands returns the left side's value and the right side's, and whether the difference grows with the latter.

@@ -38,8 +38,11 @@ type Run struct {
 func (r *Run) Compute(ctx context.Context, p *store.Path) error {
 	r.path, r.cmd.Table = p, r.Table
 	p.Binder.Temporary = nil
-	isFixed := r.Table.Version != 0 && !slices.ContainsFunc(r.Table.Columns, r.Table.IsCompanion)
-	tree, err := p.BindComputed(store.Source{Query: r.Query, NoCompanions: isFixed}, &r.cmd.Table)
+	from := store.Source{Query: r.Query}
+	if r.Table.Version != 0 {
+		from.Earlier = &r.Table
+	}
+	tree, err := p.BindComputed(from, &r.cmd.Table)
 	if err != nil {
 		return err
 	}

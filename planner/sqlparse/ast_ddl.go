@@ -5,6 +5,9 @@ type ColumnDef struct {
 	Pos
 	Name, Type    string
 	AutoIncrement bool // only in a temporary table
+
+	Default   string // an expression in MySQL's dialect, or ""
+	Collation string // in lower case, or ""
 }
 
 // Layout is the partitioning and sort order of a new table, as SHOW CREATE TABLE prints them:
@@ -43,12 +46,13 @@ const (
 	ModifyColumn
 	RenameColumn
 	DropColumn
+	SetDefault // or drop it, if Column has none
 )
 
 // AlterAction is one change. For RenameColumn, Column.Name is the new name.
 type AlterAction struct {
 	Kind   AlterKind
-	Old    string // ModifyColumn, RenameColumn, DropColumn
+	Old    string // all but AddColumn
 	OldPos Pos
 	Column ColumnDef
 }

@@ -63,11 +63,18 @@ type Call struct {
 	Unit      string  // interval functions: "month", "day_hour", ...
 	Filter    Expr    // FILTER (WHERE ...) of an aggregate
 	Operator  bool
+	Athena    bool // it was written in that dialect
 
 	IgnoreNulls bool // LAG and the like: only rows whose value is not NULL
 	FromLast    bool // NTH_VALUE
 	Over        *Window
 }
+
+// Calls that only the binder writes.
+const (
+	MissingTest = "is missing"  // neither a value nor a word was reported
+	ResultText  = "result text" // a value as text, with its sign, or else its word
+)
 
 // Logic is a chain of AND or OR.
 type Logic struct {
@@ -105,6 +112,7 @@ type Cast struct {
 	Operand Expr
 	Type    string
 	Try     bool // TRY_CAST: NULL instead of an error
+	Athena  bool // it was written in that dialect
 }
 
 // Tuple is a row of values, (a, b).

@@ -53,11 +53,11 @@ func rewriteTokens(text string, replace func(*wordReader) string) (string, error
 // WithAttributes puts a user's values for USER_ATTRIBUTE('name') and CURRENT_USER in a condition. After IN or = an
 // attribute is a list. Elsewhere it is NULL unless it has exactly one value.
 func WithAttributes(text string, attributes map[string][]string) (string, error) {
-	escape := strings.NewReplacer(`\`, `\\`, "'", "''", "\x00", `\0`)
+	dialect := DialectOf(text)
 	list := func(values []string) string {
 		var quoted []string
 		for _, v := range values {
-			quoted = append(quoted, "'"+escape.Replace(v)+"'")
+			quoted = append(quoted, dialect.Quote(v))
 		}
 		return "(" + cmp.Or(strings.Join(quoted, ", "), "NULL") + ")"
 	}

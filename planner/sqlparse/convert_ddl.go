@@ -94,10 +94,34 @@ func (c *statementConverter) columnDef(n *vt.ColumnDefinition, ignored *[]string
 	}
 	ignoreIf(o.KeyOpt != 0, "the key (duplicates are accepted)")
 	ignoreIf(o.Null != nil && !*o.Null, "NOT NULL")
-	ignoreIf(o.Default != nil, "DEFAULT")
+	ignoreIf(o.OnUpdate != nil, "ON UPDATE")
 	ignoreIf(o.Comment != nil, "COMMENT")
-	ignoreIf(o.Collate != "", "COLLATE")
+	out.Default, out.Collation = c.defaultText(o.Default), strings.ToLower(strings.Trim(o.Collate, "'"))
 	return out
+}
+
+// defaultText returns the SQL of a column's default, or "" for NULL.
+func (c *statementConverter) defaultText(e vt.Expr) string {
+	switch e.(type) {
+	case nil, *vt.NullVal:
+		return ""
+	case *vt.Literal, vt.BoolVal, *vt.CurTimeFuncExpr:
+		return vt.String(e)
+	case *vt.FuncExpr, *vt.BinaryExpr:
+		if c.loc.src.IsAthena() {
+			c.loc.unsupportedAt(c.loc.visit("default"), "a computed DEFAULT in Athena's dialect", "use dialect=mysql")
+		}
+	}
+	return "(" + vt.String(e) + ")"
+}
+
+func (c *statementConverter) alterDefault(n *vt.AlterColumn) AlterAction {
+	name := n.Column.Name.String()
+	column := ColumnDef{Pos: c.loc.visit(name), Name: name, Default: c.defaultText(n.DefaultVal)}
+	if n.Invisible != nil {
+		c.loc.unsupportedAt(column.Pos, "invisible columns", "")
+	}
+	return AlterAction{Kind: SetDefault, Old: name, OldPos: column.Pos, Column: column}
 }
 
 func columnType(t *vt.ColumnType) string {
@@ -145,6 +169,8 @@ func (c *statementConverter) alterTable(n *vt.AlterTable) Statement {
 			}
 			a.Column = ColumnDef{Pos: c.loc.visit(o.NewName.Name.String()), Name: o.NewName.Name.String()}
 			out.Actions = append(out.Actions, a)
+		case *vt.AlterColumn:
+			out.Actions = append(out.Actions, c.alterDefault(o))
 		case *vt.DropColumn:
 			out.Actions = append(out.Actions, AlterAction{
 				Kind:   DropColumn,

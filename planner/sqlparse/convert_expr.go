@@ -29,6 +29,14 @@ func (c *exprConverter) optional(list ...vt.Expr) []Expr {
 }
 
 func (c *exprConverter) expr(e vt.Expr) Expr {
+	out := c.operand(e)
+	if c.loc.src.IsAthena() {
+		markAthena(out)
+	}
+	return out
+}
+
+func (c *exprConverter) operand(e vt.Expr) Expr {
 	switch n := e.(type) {
 	case *vt.ColName:
 		return c.columnRef(n)
@@ -363,6 +371,9 @@ func (c *exprConverter) orderBy(list vt.OrderBy) []OrderItem {
 				c.loc.visit(n.Name.String())
 				x = n.Exprs[0]
 			}
+		}
+		if item.Nulls == NullsDefault && c.loc.src.IsAthena() {
+			item.Nulls = NullsLast
 		}
 		item.Expr = c.expr(x)
 		out = append(out, item)

@@ -70,7 +70,7 @@ func (l *locator) viewText(checked bool) string {
 	if from+1 >= to {
 		return ""
 	}
-	return l.src.NormalizeQuotes(strings.TrimSpace(l.src.SpacedComments(l.src.Tokens[from+1].Start, end)))
+	return l.src.Stored(strings.TrimSpace(l.src.SpacedComments(l.src.Tokens[from+1].Start, end)))
 }
 
 func (c *statementConverter) dropView(n *vt.DropView) Statement {

@@ -1,100 +1,89 @@
 package sqlparse
 
 import (
-	"regexp"
-	"slices"
 	"strings"
 
-	vt "vitess.io/vitess/go/vt/sqlparser"
-
 	"github.com/assaydb/assay/planner/sqlparse/internal/lex"
+	"github.com/assaydb/assay/storage/errs"
 )
 
-// A name that MySQL has keeps MySQL's meaning. If the statement would not run on MySQL, its author probably knows the
-// name from another engine, and is warned where that would give another result.
+// A dialect is a thin layer. The lexer reads its quotes and comments. The converter spells out its order of NULLs, and
+// marks each call and cast, for which package bind/function then chooses the meaning. So a view, a function and what
+// the binder writes itself each keep their own.
 
-// foreignFunctions are common in statements for other engines.
-var foreignFunctions = strings.Fields(`age approx_percentile approx_quantile arg_max arg_min array_agg bool_and bool_or
-	charindex corr count_if countif covar_pop covar_samp date_diff date_part date_trunc dateadd datepart generate_series
-	getdate iif len listagg mad make_date max_by median min_by nvl percentile_cont percentile_disc quantile
-	quantile_cont quantile_disc regexp_extract regexp_matches regr_intercept regr_r2 regr_slope safe_divide split_part
-	strftime string_agg strpos strptime to_char to_date to_interval to_timestamp unnest`)
+// Dialect says whose meaning SQL has where engines disagree.
+type Dialect = lex.Dialect
 
-// mysqlMarkers are those that the bridge also writes for statements that MySQL accepts.
-var mysqlMarkers = []string{"outer", "intersect", "except", "sounds like", "rollup", "rows"}
-
-var (
-	characterClass = regexp.MustCompile(`\[[^\] /]+\]`)
-	evidentClass   = regexp.MustCompile(`\[\^?(\d+|([[:alnum:]]-[[:alnum:]])+[[:alnum:]]*)\]`)
+// The dialects.
+const (
+	MySQL  = lex.MySQL
+	Athena = lex.Athena
 )
 
-// warnOfOtherMeanings reads the tokens after the bridge has rewritten them.
-func warnOfOtherMeanings(s *lex.Source) {
-	foreign := false
-	for i := range s.Tokens {
-		foreign = foreign || isForeign(s, i)
+// ParseDialect reads the name of a dialect, in any case. An empty name gives an empty one.
+func ParseDialect(name string) (Dialect, error) {
+	d := Dialect(strings.ToLower(name))
+	if d != "" && d != MySQL && d != Athena {
+		return "", errs.New(errs.Invalid, "unknown-dialect", "the dialect %.40q is not known", name).
+			WithHint("use mysql or athena")
 	}
+	return d, nil
+}
 
-	for i, t := range s.Tokens {
-		switch {
-		case t.Type == vt.STRING && i > 0 && s.TypeAt(i-1) == vt.LIKE &&
-			(evidentClass.MatchString(t.Value) || foreign && characterClass.MatchString(t.Value)):
-			s.WarnOnce(t.Pos(), "text-pattern", "brackets match only themselves in LIKE, as in MySQL; "+
-				"write REGEXP '^E1[01]' for SQL Server's LIKE 'E1[01]%'")
-		case foreign && t.Type != vt.STRING && s.TypeAt(i+1) == '(':
-			if message := otherMeaning(s, i); message != "" {
-				s.WarnOnce(t.Pos(), "other-dialect", message)
-			}
+// directivesOf returns the settings with which a text begins, and the rest of it.
+func directivesOf(text string) (o Options, rest string) {
+	for {
+		trimmed := strings.TrimSpace(text)
+		n := o.ReadDirective(trimmed)
+		if n == 0 {
+			return o, text
 		}
+		text = strings.TrimPrefix(trimmed[n:], " ")
 	}
 }
 
-// isForeign reports whether token i shows that the statement is not MySQL's.
-func isForeign(s *lex.Source, i int) bool {
-	t := s.Tokens[i]
-	written := s.Raw(t)
-	switch t.Type {
-	case vt.ID:
-		form := markerName(t.Value)
-		return form != "" && !slices.Contains(mysqlMarkers, form) || written[0] == '[' || written[0] == '"' ||
-			s.TypeAt(i+1) == '(' && slices.Contains(foreignFunctions, strings.ToLower(t.Value))
-	case vt.INTERVAL:
-		return written[0] == '\''
-	case vt.LIMIT, vt.JOIN:
-		return !strings.EqualFold(written, t.Value) // FETCH, OFFSET or APPLY
-	}
-	return false
+// DialectOf returns the dialect that a stored text names, or "".
+func DialectOf(text string) Dialect {
+	o, _ := directivesOf(text)
+	return o.Dialect
 }
 
-// otherMeaning returns the warning for the call at token i, or "".
-func otherMeaning(s *lex.Source, i int) string {
-	switch name := strings.ToUpper(s.Tokens[i].Value); name {
-	case "STDDEV", "VARIANCE":
-		stem := strings.TrimSuffix(name, "IANCE")
-		return name + " is that of a population, as in MySQL, and of a sample in Postgres, DuckDB and Athena; write " +
-			stem + "_POP or " + stem + "_SAMP"
-	case "LOG":
-		if hasOneArgument(s, i+1) {
-			return "LOG(x) is the natural logarithm, as in MySQL, and that to base 10 in Postgres and DuckDB; " +
-				"write LN or LOG10"
-		}
-	case "GREATEST", "LEAST":
-		return name + " is NULL if any argument is, as in MySQL, whereas Postgres and DuckDB skip NULLs; write " +
-			"COALESCE(" + name + "(a, b), a, b) for that"
-	}
-	return ""
+// CollationOf returns the default collation that a stored text names, or "".
+func CollationOf(text string) string {
+	o, _ := directivesOf(text)
+	return o.Collation
 }
 
-func hasOneArgument(s *lex.Source, open int) bool {
-	for i, depth := open+1, 1; depth > 0 && i < len(s.Tokens); i++ {
-		switch t := s.TypeAt(i); {
-		case t == '(':
-			depth++
-		case t == ')':
-			depth--
-		case t == ',' && depth == 1:
-			return false
-		}
+// WithDialect returns a text that keeps a dialect when it is stored, unless it names one itself.
+func WithDialect(text string, d Dialect) string {
+	if d != Athena || DialectOf(text) != "" {
+		return text
 	}
-	return true
+	return lex.AthenaDirective + text
+}
+
+// WithoutDialect is the inverse of WithDialect.
+func WithoutDialect(text string) string {
+	o, rest := directivesOf(text)
+	return WithCollation(rest, o.Collation)
+}
+
+// WithCollation is WithDialect for the default collation of a materialized view. name may be empty.
+func WithCollation(text, name string) string {
+	if name == "" || CollationOf(text) != "" {
+		return text
+	}
+	return lex.CollationDirective(name) + text
+}
+
+// markAthena gives a converted expression the dialect. Its operands have it already.
+func markAthena(e Expr) {
+	switch e := e.(type) {
+	case *Call:
+		e.Athena = true
+	case *Cast:
+		e.Athena = true
+	case *Not: // NOT LIKE
+		markAthena(e.Operand)
+	}
 }

@@ -99,7 +99,9 @@ func parseTokens(s *lex.Source) (Statement, error) {
 	if err != nil {
 		return nil, err
 	}
-	warnOfOtherMeanings(s)
+	if !s.IsAthena() {
+		warnOfOtherMeanings(s)
+	}
 	stmt, err := convertTree(s, tree, keys)
 	if err == nil && isSummary {
 		return summarize(text, verb, stmt)

@@ -166,5 +166,5 @@ func (p *functionParser) body(n *CreateFunction) {
 		p.fail("one expression")
 	}
 	s.Warnings, p.at = needs.Warnings, len(s.Tokens)
-	n.Text = s.NormalizeQuotes(strings.TrimSpace(s.SpacedComments(start.Offset, s.End)))
+	n.Text = s.Stored(strings.TrimSpace(s.SpacedComments(start.Offset, s.End)))
 }

@@ -53,7 +53,7 @@ func (p *accessParser) using(rule *access.RowPolicy) {
 	if enclosed && len(tokens) > 2 && p.src.TypeAt(p.at-1) == ')' {
 		tokens = tokens[1 : len(tokens)-1]
 	}
-	rule.Using = p.src.NormalizeQuotes(p.src.SpacedComments(tokens[0].Start, tokens[len(tokens)-1].End))
+	rule.Using = p.src.Stored(p.src.SpacedComments(tokens[0].Start, tokens[len(tokens)-1].End))
 }
 
 // mask reads [name] ON table (column) [TO audience] USING HASH[('label')] | NULL | YEAR | FIRST(n).

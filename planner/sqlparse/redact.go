@@ -12,7 +12,8 @@ var (
 	dataStatement = regexp.MustCompile(
 		`(?i)^(select|with|insert|update|delete|explain|show|summarize|(create|alter)\s+(or\s+replace\s+)?` +
 			`((temp(orary)?\s+)?table|view|sql\s+security))\b`)
-	preamble     = regexp.MustCompile(`^([\s(]|(--|#).*|/\*[^!](?s:.*?)\*/)*`) // spaces, parentheses and comments
+	// Spaces, parentheses and comments.
+	preamble     = regexp.MustCompile(`^([\s(]|(--|#).*|/\*[^!](?s:.*?)\*/|/\*!999990 dialect=\w+ \*/)*`)
 	beforeSecret = regexp.MustCompile(
 		`(?i)\b((create|alter)\s+user|identified\s+(by|with|as)|password|set\s+pass\w*)\b`)
 )

@@ -1,13 +1,14 @@
 package store
 
 import (
-	"fmt"
+	"slices"
 
 	"github.com/assaydb/assay/planner/bind"
+	"github.com/assaydb/assay/planner/bind/quotient"
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/raft/catalog"
-	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/raft/tables"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/plural"
 	"github.com/assaydb/assay/storage/schema"
@@ -19,15 +20,31 @@ type Source struct {
 	Names []string     // replace the query's own, unless empty
 	Pos   sqlparse.Pos // for errors
 
-	NoCompanions bool // the table cannot gain columns that the query does not select
+	// Earlier is the table's last definition, if its rows stay beside the new ones. Equal values must then be stored
+	// alike, even if an earlier release has kept less of them.
+	Earlier *schema.Table
+}
+
+func (s Source) keepsLimits() bool {
+	return s.Earlier == nil || slices.ContainsFunc(s.Earlier.Columns, s.Earlier.IsCompanion)
+}
+
+// typeOf returns the type for a column of the query.
+func (s Source) typeOf(c schema.Column) schema.Type {
+	if s.Earlier != nil && c.Type.Scale == quotient.StoredScale {
+		if at := s.Earlier.Column(c.Name); at >= 0 && s.Earlier.Columns[at].Type.Kind == schema.Decimal {
+			return s.Earlier.Columns[at].Type
+		}
+	}
+	return c.Type
 }
 
 // BindNew adds the columns of a query to t, without IDs, and plans its rows in the layout of t. A column that t has
 // already keeps its type. ordinals places the query's columns in t.
 func (p *Path) BindNew(from Source, t *schema.Table) (rows logical.Node, ordinals []int, err error) {
-	rows, ordinals, err = p.Binder.BindStored(from.Query, true, func(query logical.Node) (*bind.Destination, error) {
-		columns, err := p.addColumns(from, t, query.Fields())
-		return &bind.Destination{Table: t, Columns: columns, MayAdd: !from.NoCompanions}, err
+	rows, ordinals, err = p.Binder.BindNew(from.Query, func(fields []schema.Column) (*bind.Destination, error) {
+		columns, err := p.addColumns(from, t, fields)
+		return &bind.Destination{Table: t, Columns: columns, MayAdd: from.keepsLimits()}, err
 	})
 	if err != nil {
 		return nil, nil, err
@@ -47,18 +64,21 @@ func (p *Path) BindComputed(from Source, t *schema.Table) (logical.Node, error) 
 			t.Columns[i].ID = old.Columns[at].ID
 		}
 	}
+	p.SetTraitsAside(t)
 	return rows, err
 }
 
 // BindInsert plans the rows of an INSERT. next is t with any companions that they need, and gives their layout.
 func (p *Path) BindInsert(n *sqlparse.Insert, t *schema.Table) (rows logical.Node, next *schema.Table, err error) {
-	into := bind.NewDestination(t)
+	into := bind.NewDestination(tables.WithColumnTraits(p.Snap, t))
 	rows, err = p.Binder.BindInsert(n, into)
-	return rows, NumberColumns(into.Table), err
+	next = NumberColumns(into.Table)
+	copy(next.Columns, t.Columns) // what was set aside stays there
+	return rows, next, err
 }
 
 // addColumns returns the ordinal in t of each field.
-func (p *Path) addColumns(from Source, t *schema.Table, fields []batch.Field) (ordinals []int, _ error) {
+func (p *Path) addColumns(from Source, t *schema.Table, fields []schema.Column) (ordinals []int, _ error) {
 	if len(from.Names) > 0 && len(from.Names) != len(fields) {
 		return nil, errs.New(errs.Meaning, "column-count", "view %q names %s but its query returns %d",
 			t.Name, plural.Count(len(from.Names), "column"), len(fields))
@@ -79,8 +99,8 @@ func (p *Path) addColumns(from Source, t *schema.Table, fields []batch.Field) (o
 
 		at := t.Column(f.Name)
 		if at < 0 {
-			at = len(t.Columns)
-			t.Columns = append(t.Columns, schema.Column{Name: f.Name, Type: p.ColumnType(f.Name, f.Type)})
+			at, f.Type = len(t.Columns), from.typeOf(f)
+			t.Columns = append(t.Columns, f)
 		}
 		if seen[at] {
 			return nil, p.errorf(from.Pos, "duplicate-column", 1060, "the query returns two columns named %q", f.Name).
@@ -90,16 +110,4 @@ func (p *Path) addColumns(from Source, t *schema.Table, fields []batch.Field) (o
 		ordinals = append(ordinals, at)
 	}
 	return ordinals, nil
-}
-
-// ColumnType returns the type in which a column holds values of type t.
-func (p *Path) ColumnType(column string, t schema.Type) schema.Type {
-	if t.Kind == schema.Time {
-		p.Warn("time-as-text", fmt.Sprintf("column %q is stored as text, because tables have no TIME columns; "+
-			"CAST it AS TIME to compare or compute with it", column))
-	}
-	if t.Kind == schema.Time || t.Kind == schema.Null {
-		return schema.TypeVarchar
-	}
-	return t
 }

@@ -3,6 +3,7 @@
 //
 // A [Path] belongs to one statement. Its steps are:
 //
+//	column.go      declare columns, with their defaults and collations
 //	content.go     bind the query and give its rows the table's layout, with all digits and companions
 //	definition.go  number the table and its columns
 //	subject.go     let the table inherit the subject, so that an erasure reaches the copy

@@ -10,6 +10,7 @@ import (
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/summary"
+	"github.com/assaydb/assay/raft/tables"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
@@ -31,6 +32,8 @@ type Statement interface {
 	Reads() Reads
 	// Warn adds a warning, unless the statement has it already.
 	Warn(code, message string)
+	// AfterCommit has the traits of a table's columns stored once the statement has succeeded.
+	AfterCommit(tables.AsideTraits)
 	// Start plans a bound tree, waits for admission and runs it. The caller must call end.
 	Start(b *bind.Binder, tree logical.Node) (rows Rows, end func() error, err error)
 	// Commit writes the parts of a computed table, commits them with cmd and returns the catalog index. It reads

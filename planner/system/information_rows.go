@@ -1,6 +1,7 @@
 package system
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -100,6 +101,7 @@ func columnRows(cat Catalog) (rows [][]schema.Value) {
 	add := func(t *schema.Table, virtual []schema.Column) {
 		privileges := cat.ColumnPrivileges(t)
 		for i, c := range slices.Concat(t.Columns, virtual) {
+			c.Type = ShownType(c)
 			rows = append(rows, columnRow(t, c, int64(i+1), ColumnType(c.Type, mysql), privileges))
 		}
 	}
@@ -134,14 +136,13 @@ func columnRow(t *schema.Table, c schema.Column, ordinal int64, columnType, priv
 	if c.Type.IsText() {
 		length = schema.IntValue(schema.TypeInt64, 1<<20)
 		charset = schema.TextValue("utf8mb4")
-		collation = schema.TextValue("utf8mb4_bin")
+		collation = schema.TextValue(cmp.Or(c.Collation, "utf8mb4_bin"))
 	}
 	if c.Type.Kind == schema.Timestamp {
 		digits = schema.IntValue(schema.TypeInt64, 6)
 	}
 
-	row = append(row, schema.IntValue(schema.TypeInt64, ordinal), precision, scale, length, digits,
-		schema.NullValue(schema.TypeVarchar))
+	row = append(row, schema.IntValue(schema.TypeInt64, ordinal), precision, scale, length, digits, ShownDefault(c))
 	row = append(append(row, textRow("", "")...), charset, collation)
 	return append(row, schema.TextValue(privileges), schema.TextValue(""), length)
 }

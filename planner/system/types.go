@@ -38,3 +38,19 @@ func numericDigits(t schema.Type) (precision, scale schema.Value) {
 	}
 	return none, none
 }
+
+// ShownType returns the type that a column has in a result. An interval is text there.
+func ShownType(c schema.Column) schema.Type {
+	if c.Duration.Type() == schema.TypeTime {
+		return schema.TypeTime
+	}
+	return c.Type
+}
+
+// ShownDefault returns the default of a column as MySQL lists it.
+func ShownDefault(c schema.Column) schema.Value {
+	if text, constant := c.ConstantDefault(); constant {
+		return schema.TextValue(text)
+	}
+	return schema.Value{Type: schema.TypeVarchar, S: c.Default, Null: c.Default == ""}
+}

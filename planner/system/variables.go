@@ -62,6 +62,8 @@ func Variables() map[string]schema.Value {
 		"net_write_timeout":        number(60),
 		"wait_timeout":             number(28800),
 		"interactive_timeout":      number(28800),
+		"assay_dialect":            text(""),
+		"dialect":                  text(""), // the user's, or else mysql
 		"assay_collation":          text(""), // the user's, or else bytes
 		"assay_complete_only":      number(0),
 		"assay_disable":            text(""),

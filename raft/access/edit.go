@@ -100,6 +100,9 @@ func (e *Edit) AlterUser(name string, change func(*User)) error {
 // CollationAttribute names the collation with which a user's own statements compare text.
 const CollationAttribute = "collation"
 
+// DialectAttribute names the SQL dialect of a user's own statements.
+const DialectAttribute = "dialect"
+
 // normalizeAttributes returns a copy with lower-case names and without empty values.
 func normalizeAttributes(attributes map[string][]string) map[string][]string {
 	out := map[string][]string{}

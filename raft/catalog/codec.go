@@ -3,6 +3,7 @@ package catalog
 import (
 	"encoding/binary"
 	"fmt"
+	"slices"
 
 	"github.com/zeebo/xxh3"
 
@@ -52,6 +53,9 @@ func Encode(c Command) []byte {
 
 // versionOf returns the oldest format version that can represent c.
 func versionOf(c Command) byte {
+	if t := definitionIn(c); t != nil && slices.ContainsFunc(t.Columns, schema.Column.HasTraits) {
+		return byte(LevelKinds.CommandVersion())
+	}
 	if settingsIn(c) != nil {
 		return byte(LevelKinds.CommandVersion())
 	}

@@ -66,6 +66,7 @@ const (
 	StandardKind        = "standard"
 	PublicationKind     = "publication"
 	PrunedColumnKind    = "pruned-column"
+	ColumnTraitsKind    = "column-traits"
 	EmbargoKind         = "embargo"
 	TokenKind           = "token"
 	SessionKind         = "session"
@@ -151,6 +152,7 @@ var kinds = []Kind{
 	{Name: formatKind, Class: State, Level: LevelUsers},
 	{Name: SummaryKind, Scope: TableScope, Class: State, Level: LevelFailClosed, Export: "materialized_view release"},
 	{Name: PrunedColumnKind, Scope: TableScope, Class: State, Level: LevelBase},
+	{Name: ColumnTraitsKind, Scope: TableScope, Class: State, Level: LevelBase},
 	{Name: SummaryFailureKind, Scope: TableScope, Class: State, Level: LevelFailClosed},
 	{Name: SeenKind, Scope: TableScope, Class: State, Level: LevelKinds},
 

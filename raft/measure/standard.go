@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -232,87 +231,3 @@ func CurrentView(snap Snapshot, v *schema.Table, hidden func(*schema.Table) map[
 	now.View, now.Columns = defineView(t, mapping, columns, hidden(t), true)
 	return &now
 }
-
-// standardColumns are those that a view adds to its table's.
-var standardColumns = []string{"code_std", "value_std", "unit_std", "ref_low_std", "ref_high_std"}
-
-// defineView writes the query of a standard view. A stored definition cannot have the virtual columns.
-//
-// An ASOF join finds at most one row, so not even a faulty mapping table can double a result. There is one join for the
-// rows that name a source and one for the others, because then both can look up their keys by hash.
-func defineView(
-	t, mapping *schema.Table, c Columns, hidden map[uint32]bool, virtual bool,
-) (view *schema.View, columns []schema.Column) {
-	view = &schema.View{}
-	var items []string
-	add := func(sql, name string, typ schema.Type) {
-		for slices.ContainsFunc(view.Names, func(had string) bool { return strings.EqualFold(had, name) }) {
-			name += "_"
-		}
-		items, view.Names = append(items, sql+" AS "+quote(name)), append(view.Names, name)
-		columns = append(columns, schema.Column{Name: name, Type: typ})
-	}
-	mapped := func(column string) string {
-		return fmt.Sprintf("IF(own.code IS NULL, common.%s, own.%[1]s)", quote(column))
-	}
-	convert := func(column, name string) {
-		sql := fmt.Sprintf("r.%s * %s + COALESCE(%s, 0)", quote(column),
-			"IF(COALESCE(own.code, common.code) IS NULL, NULL, COALESCE("+mapped("factor")+", 1))", mapped("offset"))
-		add(sql, name, schema.TypeDouble) // the binder works out the real type
-	}
-
-	for _, column := range t.Columns {
-		name := column.Name
-		if slices.Contains(standardColumns, strings.ToLower(name)) {
-			name += "_local"
-		}
-		if !hidden[column.ID] {
-			add("r."+quote(column.Name), name, column.Type)
-		}
-	}
-	add("COALESCE(own.code, common.code)", "code_std", schema.TypeVarchar)
-	convert(c.Value, "value_std")
-	add(mapped("standard_unit"), "unit_std", schema.TypeVarchar)
-	for _, limit := range [][2]string{{c.RefLow, "ref_low_std"}, {c.RefHigh, "ref_high_std"}} {
-		if limit[0] != "" && !hidden[t.Columns[t.Column(limit[0])].ID] {
-			convert(limit[0], limit[1])
-		}
-	}
-	for _, column := range schema.VirtualColumns() {
-		if virtual && !hidden[column.ID] {
-			add("r."+column.Name, column.Name, column.Type)
-		}
-	}
-
-	view.Query = fmt.Sprintf("%s\n  %s\nFROM %s AS r\n%s AND own.source = r._source\n%s", generated,
-		strings.Join(items, ",\n  "), quoteTable(t),
-		lookup(t, mapping, c, "own", "source <> ''"), lookup(t, mapping, c, "common", "COALESCE(source, '') = ''"))
-	return view, columns
-}
-
-// lookup joins the results, r, with the mapping rows that satisfy a condition. It must agree with Row.covers.
-func lookup(t, mapping *schema.Table, c Columns, alias, condition string) string {
-	unit := "''"
-	if c.Unit != "" {
-		unit = "COALESCE(" + asText(t, "r.", c.Unit) + ", '')"
-	}
-	return fmt.Sprintf(`ASOF LEFT JOIN (
-  SELECT source, test, COALESCE(unit, '') AS unit, COALESCE(first_period, '') AS first_period,
-    CONCAT(NULLIF(last_period, ''), '%s') AS last_period, code, standard_unit, factor, %s
-  FROM %s WHERE %s
-) AS %s ON %[5]s.test = %s AND %[5]s.unit = %[7]s AND COALESCE(r._period, '') >= %[5]s.first_period
-  AND (%[5]s.last_period IS NULL OR r._period <= %[5]s.last_period)`,
-		periodEnd, quote("offset"), quoteTable(mapping), condition, alias, asText(t, "r.", c.Test), unit)
-}
-
-func asText(t *schema.Table, qualifier, column string) string {
-	if t.Columns[t.Column(column)].Type.IsText() {
-		return qualifier + quote(column)
-	}
-	return "CAST(" + qualifier + quote(column) + " AS CHAR)"
-}
-
-// quote needs no escapes, since no name contains a backtick.
-func quote(name string) string { return "`" + name + "`" }
-
-func quoteTable(t *schema.Table) string { return quote(t.DatabaseName()) + "." + quote(t.LocalName()) }

@@ -24,7 +24,7 @@ func (l Lag) Behind() bool { return l.All || len(l.Parts) > 0 }
 // LagOf compares a materialized view with its inputs in snap, which may be historical. policy is today's.
 func LagOf(snap *catalog.Snapshot, policy *access.Policy, view *schema.Table, s State) Lag {
 	last := snap.LastRefresh(view.ID)
-	lag := Lag{Parts: map[catalog.Slot]bool{}}
+	lag := Lag{Parts: map[catalog.Slot]bool{}, All: s.Lossy}
 	for _, in := range s.Inputs {
 		t, ok := in.find(snap)
 		if !ok {

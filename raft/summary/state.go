@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
+	"strings"
 
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
@@ -49,7 +50,14 @@ type State struct {
 	Protected bool    `json:"protected,omitempty"` // it was made from protected data
 
 	Functions []Function `json:"functions,omitempty"`
+
+	// Lossy marks a refresh by a release that rounded quotients and dropped limits.
+	Lossy bool `json:"-"`
 }
+
+// exactMark ends a state that is not Lossy. Earlier releases refuse unknown members, but skip white space. So they can
+// still refresh the view, and drop the mark when they do.
+const exactMark = "\n"
 
 // Function is the version of a stored function that the query called.
 type Function struct {
@@ -98,11 +106,17 @@ func Load(snap *catalog.Snapshot, t *schema.Table) (s State, _ error) {
 	if err := access.DecodeRecord(doc.Body, &s); err != nil {
 		return s, errs.New(errs.Corrupt, "corrupt-definition", "the definition of %q cannot be read: %w", t.Name, err)
 	}
+	s.Lossy = !strings.HasSuffix(doc.Body, exactMark)
 	return s, nil
 }
 
 // Body is the inverse of Load.
-func (s State) Body() string { return string(marshal(s)) }
+func (s State) Body() string {
+	if s.Lossy {
+		return string(marshal(s))
+	}
+	return string(marshal(s)) + exactMark
+}
 
 // RulesDigest covers the access rules that shape a materialized view: what its owner, and the owners of the views that
 // it reads, see of each input, and which inputs are protected. Rules for other people leave it as it is.

@@ -37,6 +37,8 @@ type Definition struct {
 	Reference   *bool
 	Inferred    *bool
 
+	ColumnTraits map[string]schema.ColumnTraits // by column
+
 	Subject       *Subject
 	Administrator bool // the author may replace a subject
 
@@ -61,6 +63,9 @@ func (d *Definition) Apply(t *schema.Table) error {
 	}
 
 	if err := d.applyColumns(t); err != nil {
+		return err
+	}
+	if err := d.applyColumnTraits(t); err != nil {
 		return err
 	}
 	if err := d.applyPolicy(t); err != nil {

@@ -25,7 +25,7 @@ func Put(ctx context.Context, cat Catalog, name string, def *Definition) (create
 	snap := cat.Snapshot()
 	old, exists := snap.Table(name)
 	if exists {
-		cmd.Table, cmd.Expect = *old, old.Version
+		cmd.Table, cmd.Expect = *WithColumnTraits(snap, old), old.Version
 	} else if snap.NamesUnknownDatabase(name) { // it was dropped since the caller was authorized
 		database, _, _ := strings.Cut(name, ".")
 		return false, catalog.ErrUnknownDatabase(database)
@@ -37,10 +37,11 @@ func Put(ctx context.Context, cat Catalog, name string, def *Definition) (create
 	if err := def.Apply(&cmd.Table); err != nil {
 		return false, err
 	}
+	aside := SetTraitsAside(snap, &cmd.Table)
 	if _, err := cat.Propose(ctx, cmd); err != nil {
 		return false, err
 	}
-	return !exists, nil
+	return !exists, aside.Store(ctx, cat)
 }
 
 // Drop drops the named table, regardless of its version.

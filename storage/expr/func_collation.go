@@ -4,9 +4,12 @@ import (
 	"bytes"
 	"slices"
 	"strings"
+	"sync"
 	"unicode"
 	"unicode/utf8"
 
+	"golang.org/x/text/collate"
+	"golang.org/x/text/language"
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/assaydb/assay/storage/errs"
@@ -23,6 +26,7 @@ const (
 // collation says which differences between texts do not count, besides case.
 type collation struct {
 	accents   bool
+	strokes   bool // ø is o, ł is l and æ is ae, which no decomposition says
 	padding   bool // trailing spaces
 	ligatures bool // ß is ss, and ﬁ is fi
 	lower     bool // _ sorts before the letters, not after them
@@ -34,10 +38,10 @@ var caseless = map[string]collation{
 	"general_ci":       {accents: true, padding: true},
 	"general_nopad_ci": {accents: true},
 	"unicode_ci":       {accents: true, padding: true, ligatures: true, lower: true},
-	"unicode_520_ci":   {accents: true, padding: true, ligatures: true, lower: true},
-	"uca1400_ai_ci":    {accents: true, padding: true, ligatures: true, lower: true},
+	"unicode_520_ci":   {accents: true, strokes: true, padding: true, ligatures: true, lower: true},
+	"uca1400_ai_ci":    {accents: true, strokes: true, padding: true, ligatures: true, lower: true},
 	"unicode_nopad_ci": {accents: true, ligatures: true, lower: true},
-	"0900_ai_ci":       {accents: true, ligatures: true, lower: true},
+	"0900_ai_ci":       {accents: true, strokes: true, ligatures: true, lower: true},
 	"uca1400_as_ci":    {padding: true, lower: true},
 	"0900_as_ci":       {lower: true},
 	"tolower_ci":       {lower: true},
@@ -110,6 +114,8 @@ func (c collation) appendFolded(dst, text []byte, whole bool) []byte {
 			dst = append(dst, text[0])
 		case size == 1 || !c.accents:
 			dst = utf8.AppendRune(dst, c.foldCase(r))
+		case c.strokes && (len(plainLetters()[r]) == 1 || whole && plainLetters()[r] != ""):
+			dst = append(dst, plainLetters()[r]...)
 		case whole && c.ligatures:
 			dst = c.appendExpanded(dst, r, norm.NFKD.Properties(text).Decomposition())
 		default:
@@ -119,6 +125,33 @@ func (c collation) appendFolded(dst, text []byte, whole bool) []byte {
 	}
 	return dst
 }
+
+// plainLetters maps the Latin letters to the one or two of a to z that have the same primary weights in the Unicode
+// Collation Algorithm.
+var plainLetters = sync.OnceValue(func() map[rune]string {
+	weights := collate.New(language.Und, collate.Loose)
+	var buffer collate.Buffer
+	key := func(text string) string { return string(weights.KeyFromString(&buffer, text)) }
+
+	byKey := map[string]string{}
+	for first := 'a'; first <= 'z'; first++ {
+		byKey[key(string(first))] = string(first)
+		for second := 'a'; second <= 'z'; second++ {
+			pair := string([]rune{first, second})
+			byKey[key(pair)] = pair
+		}
+	}
+
+	letters := map[rune]string{}
+	for _, span := range unicode.Latin.R16 {
+		for r := rune(span.Lo); r <= rune(span.Hi); r += rune(span.Stride) {
+			if plain := byKey[key(string(r))]; plain != "" {
+				letters[r] = plain
+			}
+		}
+	}
+	return letters
+})
 
 // foldCase goes by way of upper case, which unites µ with μ and ς with σ.
 func (c collation) foldCase(r rune) rune {

@@ -94,7 +94,7 @@ func bindAdd(f *function, args []Expr) (Expr, error) {
 		return addToTime(f, args)
 	}
 
-	x, err := calendarOperand(args[0], u)
+	x, err := calendarOperand(args[0], true)
 	if err != nil {
 		return nil, err
 	}
@@ -133,9 +133,9 @@ func addToTime(f *function, args []Expr) (Expr, error) {
 	return b.result(b.call("sec_to_time", b.part("epoch", sum)))
 }
 
-// calendarOperand types a date-only text constant as DATE if the unit is a day or more.
-func calendarOperand(e Expr, u unit) (Expr, error) {
-	if l, ok := e.(*Literal); ok && l.Value.Type.IsText() && !l.Value.Null && u.dateOnly() {
+// calendarOperand types a date-only text constant as DATE if keepDate is set.
+func calendarOperand(e Expr, keepDate bool) (Expr, error) {
+	if l, ok := e.(*Literal); ok && l.Value.Type.IsText() && !l.Value.Null && keepDate {
 		if c, ok := timefmt.ParseDateTime(strings.TrimSpace(l.Value.S)); ok && c.DateOnly {
 			return &Literal{schema.IntValue(schema.TypeDate, c.Days())}, nil
 		}
@@ -151,7 +151,9 @@ func addFunc(c *Call, env *Env) (rowFunc, error) {
 		sign = -1
 	}
 
-	date := c.Typ.Kind == schema.Date
+	// Hours and less are elapsed time, since a minute on the clock can lead back into the hour that comes twice. But a
+	// DATE plus 8 hours is 08:00 on every day.
+	date, fromInstant := c.Typ.Kind == schema.Date, c.Operands[0].Type().Kind == schema.Timestamp
 	return func(r *row) error {
 		iv, ok := u.interval(r)
 		if !ok {
@@ -163,6 +165,8 @@ func addFunc(c *Call, env *Env) (rowFunc, error) {
 		case !ok:
 		case date:
 			r.setDay(schema.DayOf(wall))
+		case fromInstant && iv.months == 0 && iv.days == 0:
+			r.setInt(r.i64(0) + sign*iv.micros)
 		default:
 			r.setInt(z.InstantAfterAdd(wall, sign*iv.micros < 0))
 		}
@@ -291,9 +295,24 @@ func bindDiff(f *function, args []Expr) (Expr, error) {
 	return &Call{Name: f.Name, Operands: []Expr{&Literal{schema.TextValue(u.name)}, a, b}, Typ: schema.TypeInt64}, nil
 }
 
+// CountsElapsed reports whether a call of TIMESTAMPDIFF counts elapsed time rather than the clock. It does where
+// DATE_ADD adds that, so that one undoes the other.
+func CountsElapsed(diff *Call) bool {
+	u, _ := parseUnit(diff.Operands[0].(*Literal).Value.S)
+	return u.one.micros != 0 && diff.Operands[1].Type() == schema.TypeTimestamp &&
+		diff.Operands[2].Type() == schema.TypeTimestamp
+}
+
+func zoneOfDiff(c *Call, env *Env) *timefmt.Zone {
+	if CountsElapsed(c) {
+		return timefmt.NewZone(nil)
+	}
+	return zoneOf(env)
+}
+
 func diffFunc(c *Call, env *Env) (rowFunc, error) {
 	u, _ := parseUnit(c.Operands[0].(*Literal).Value.S)
-	z := zoneOf(env)
+	z := zoneOfDiff(c, env)
 	return func(r *row) error {
 		a, b := r.wall(1, z), r.wall(2, z)
 		switch one := u.one; {

@@ -45,7 +45,7 @@ func bindBin(f *function, args []Expr) (Expr, error) {
 	out := []Expr{args[0]}
 	t := schema.TypeDate
 	for _, a := range args[1:] {
-		x, err := calendarOperand(a, unit{one: interval{days: 1}})
+		x, err := calendarOperand(a, unit{one: interval{days: 1}}.dateOnly())
 		if err != nil {
 			return nil, err
 		}
@@ -132,9 +132,12 @@ func truncFunc(c *Call, env *Env) (rowFunc, error) {
 	z := zoneOf(env)
 	return func(r *row) error {
 		wall := truncate(r.wall(1, z), u)
-		if c.Typ.Kind == schema.Date {
+		switch {
+		case c.Typ.Kind == schema.Date:
 			r.setDay(schema.DayOf(wall))
-		} else {
+		case u.one.micros != 0 && r.typ(1).Kind == schema.Timestamp && timefmt.WallInRange(wall):
+			r.setInt(z.InstantBefore(wall, r.i64(1)))
+		default:
 			r.setWall(wall, z)
 		}
 		return nil

@@ -34,9 +34,9 @@ func bindAddTime(f *function, args []Expr) (Expr, error) {
 }
 
 // timeDiffRow gives NULL for a TIME and a date, as MySQL does.
-func timeDiffRow(r *row, z *timefmt.Zone) {
+func timeDiffRow(r *row, _ *timefmt.Zone) {
 	if r.typ(0) == r.typ(1) {
-		r.setInt(clampTime(r.wall(0, z) - r.wall(1, z)))
+		r.setInt(clampTime(r.i64(0) - r.i64(1)))
 	}
 }
 

@@ -71,7 +71,8 @@ func binKernel(c *Call, b bins, origin int64, env *Env) columnFunc {
 	var scratch []int64
 	zone := zoneOf(env)
 	return func(in *kernelNode) *batch.Vector {
-		wall := zone.Walls(&scratch, in.ints(1))
+		instants := in.ints(1)
+		wall := zone.Walls(&scratch, instants)
 		lo, hi := kernel.Bounds(wall)
 		if !timefmt.WallInRange(lo) || !timefmt.WallInRange(lo-b.micros) || !timefmt.WallInRange(hi) {
 			return nil
@@ -84,7 +85,11 @@ func binKernel(c *Call, b bins, origin int64, env *Env) columnFunc {
 			out.I[i] = origin + bin*b.micros
 		}
 		for i := 0; !zone.IsUTC() && i < out.Len; i++ {
-			out.I[i] = zone.Instant(out.I[i])
+			if c.Name == "date_trunc" {
+				out.I[i] = zone.InstantBefore(out.I[i], instants[i])
+			} else {
+				out.I[i] = zone.Instant(out.I[i])
+			}
 		}
 		return out
 	}
@@ -97,7 +102,7 @@ func timestampDiffKernel(c *Call, env *Env) columnFunc {
 		return nil
 	}
 	u, _ := parseUnit(c.Operands[0].(*Literal).Value.S)
-	micros, zone := u.one.micros+u.one.days*timefmt.MicrosPerDay, zoneOf(env)
+	micros, zone := u.one.micros+u.one.days*timefmt.MicrosPerDay, zoneOfDiff(c, env)
 	if u.one.months != 0 || micros == 0 {
 		return nil
 	}

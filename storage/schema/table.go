@@ -34,6 +34,7 @@ type Column struct {
 	ID   uint32 `json:"id"`
 	Name string `json:"name"`
 	Type Type   `json:"type"`
+	ColumnTraits
 }
 
 // Table is the definition of a table at one version. It is immutable once published in the catalog.
@@ -95,10 +96,10 @@ const (
 // VirtualColumns lists the virtual columns that every table has; all are VARCHAR.
 func VirtualColumns() []Column {
 	return []Column{
-		{VirtualSourceID, VirtualSource, TypeVarchar},
-		{VirtualPeriodID, VirtualPeriod, TypeVarchar},
-		{VirtualDeliveryID, VirtualDelivery, TypeVarchar},
-		{VirtualSegmentID, VirtualSegment, TypeVarchar},
+		{ID: VirtualSourceID, Name: VirtualSource, Type: TypeVarchar},
+		{ID: VirtualPeriodID, Name: VirtualPeriod, Type: TypeVarchar},
+		{ID: VirtualDeliveryID, Name: VirtualDelivery, Type: TypeVarchar},
+		{ID: VirtualSegmentID, Name: VirtualSegment, Type: TypeVarchar},
 	}
 }
 

@@ -161,3 +161,12 @@ func (z *Zone) InstantAfterAdd(wall int64, backwards bool) int64 {
 	}
 	return wall - (z.Wall(us) - us)
 }
+
+// InstantBefore is Instant for a time shortly before an instant, such as the start of its minute. In the hour that
+// comes twice, it stays in the same of the two.
+func (z *Zone) InstantBefore(wall, us int64) int64 {
+	if same := us - (z.Wall(us) - wall); z.Wall(same) == wall {
+		return same
+	}
+	return z.Instant(wall)
+}

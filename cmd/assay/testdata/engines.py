@@ -3,6 +3,7 @@
 Usage: python engines.py ENGINE < request > answers, in a scratch directory and the environment of `make engines`.
 Each line of the input is a request, and gets a line of output. ASSAY_CATALOG, if set, holds PyIceberg's properties of a
 REST catalog as JSON. PyIceberg then takes the names of tables instead of their locations, and Trino has only that one.
+The engine bare-trino has no catalog, and starts sooner.
 """
 
 import contextlib
@@ -65,7 +66,7 @@ def trino_rest_catalog():
     return "\n".join(f"{name}={value}" for name, value in settings.items())
 
 
-def start_trino(port):
+def start_trino(port, bare):
     here = pathlib.Path.cwd()
     files = {
         "jvm.config": "-Xmx2G\n-Dfile.encoding=UTF-8",
@@ -79,10 +80,11 @@ def start_trino(port):
         "catalog/delta.properties": "connector.name=delta_lake\nhive.metastore=file\n"
         f"hive.metastore.catalog.dir=file://{here}/delta",
     }
-    if CATALOG:  # alone, since each connector takes long to start
+    if CATALOG or bare:  # each connector takes long to start
         files = {name: text for name, text in files.items() if not name.startswith("catalog/")}
         files["config.properties"] += "\ntask.concurrency=1"
         files["jvm.config"] += "\n-XX:+UseSerialGC"
+    if CATALOG:
         files["catalog/lake.properties"] = trino_rest_catalog()
     os.makedirs("etc/catalog")
     for name, text in files.items():
@@ -90,20 +92,22 @@ def start_trino(port):
 
     home = f"{sys.prefix}/opt/trino-server"
     os.mkdir("plugins")
-    for plugin in ["iceberg"] if CATALOG else ["hive", "iceberg", "delta-lake"]:
+    for plugin in [] if bare else ["iceberg"] if CATALOG else ["hive", "iceberg", "delta-lake"]:
         os.symlink(f"{home}/plugin/{plugin}", f"plugins/{plugin}")
     launcher = [sys.executable, f"{home}/bin/launcher.py", "run", f"--etc-dir={here}/etc", f"--data-dir={here}/var"]
     return subprocess.Popen(launcher, stdout=sys.stderr)
 
 
 @contextlib.contextmanager
-def trino():
+def trino(bare=False):
     with socket.create_server(("127.0.0.1", 0)) as free:
         port = free.getsockname()[1]
     headers = {"X-Trino-User": "test", "X-Trino-Catalog": "hive", "X-Trino-Schema": "default"}
     headers["X-Trino-Client-Capabilities"] = "PARAMETRIC_DATETIME"
     if CATALOG:
         headers.update({"X-Trino-Catalog": "lake", "X-Trino-Schema": "assay"})
+    if bare:
+        headers["X-Trino-Catalog"] = "system"
 
     def ask(sql):
         rows, url, body = [], f"http://127.0.0.1:{port}/v1/statement", sql.encode()
@@ -117,7 +121,7 @@ def trino():
             rows, url, body = rows + page.get("data", []), page.get("nextUri"), None
         return rows
 
-    server = start_trino(port)
+    server = start_trino(port, bare)
     try:
         deadline = time.monotonic() + 600
         while server.poll() is None and time.monotonic() < deadline:
@@ -128,7 +132,7 @@ def trino():
                     ask(f"SELECT * FROM {headers['X-Trino-Catalog']}.information_schema.schemata")
                     break
             time.sleep(1)
-        for catalog in [] if CATALOG else ["hive", "iceberg", "delta"]:
+        for catalog in [] if CATALOG or bare else ["hive", "iceberg", "delta"]:
             ask(f"CREATE SCHEMA {catalog}.default")
         yield ask
     finally:
@@ -148,7 +152,8 @@ os.environ["PATH"] = f"{sys.prefix}/bin:" + os.environ["PATH"]
 os.environ.update(LC_ALL="C.UTF-8", TZ="UTC", AWS_EC2_METADATA_DISABLED="true")
 os.environ["JAVA_TOOL_OPTIONS"] = "-XX:TieredStopAtLevel=1"  # short runs do not repay the optimizing compiler
 if __name__ == "__main__":
-    with {"spark": spark, "trino": trino, "pyiceberg": pyiceberg}[sys.argv[1]]() as engine:
+    engines = {"spark": spark, "trino": trino, "bare-trino": lambda: trino(bare=True), "pyiceberg": pyiceberg}
+    with engines[sys.argv[1]]() as engine:
         for request in map(json.loads, sys.stdin):
             for statement in request["setup"]:
                 engine(statement)

@@ -13,6 +13,8 @@ const (
 	InTransaction = 1 << 0
 	Autocommit    = 1 << 1
 	MoreResults   = 1 << 3
+
+	NoBackslashEscapes = 1 << 9
 )
 
 // Status ends each successful response.

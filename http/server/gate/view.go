@@ -25,7 +25,7 @@ func Table(c permit.Caller, snap *catalog.Snapshot, t *schema.Table, v api.Table
 		return v
 	}
 	v.Partial, v.Attached = true, nil
-	v.Holds = nil
+	v.Holds, v.ColumnTraits = nil, nil
 	v.Rows, v.Bytes, v.Segments, v.Deliveries = 0, 0, 0, 0
 
 	readable := guard.New(c.Rights, snap).Access(t)

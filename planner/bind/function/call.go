@@ -6,10 +6,17 @@ import (
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/expr"
+	"github.com/assaydb/assay/storage/schema"
 )
 
 // BindCall binds a scalar function or an operator. args are the bound e.Args; the slice may be modified.
 func (b *Binder) BindCall(e *sqlparse.Call, args []expr.Expr) (expr.Expr, error) {
+	if out, err := b.bindAthena(e, args); err != nil {
+		return nil, b.callError(e, err)
+	} else if out != nil {
+		return out, nil
+	}
+
 	if e.Operator {
 		switch e.Name {
 		case "||":
@@ -70,6 +77,8 @@ func (b *Binder) resolveCall(e *sqlparse.Call, args []expr.Expr) (out expr.Expr,
 	}
 
 	switch e.Name {
+	case "addtime", "subtime":
+		out, err = b.bindAddTime(e.Name, args)
 	case "multiif":
 		out, err = multiIf(args)
 	case "convert", "try_convert":
@@ -87,6 +96,16 @@ func (b *Binder) resolveCall(e *sqlparse.Call, args []expr.Expr) (out expr.Expr,
 	b.checkDateNumbers(e, args, out)
 	b.checkTextPatterns(e, args)
 	return out, b.checkDateConstants(e, args)
+}
+
+// bindAddTime adds elapsed time to an instant, as + does. The built-in function counts on the clock, which is right for
+// a date and a time of day.
+func (b *Binder) bindAddTime(name string, args []expr.Expr) (expr.Expr, error) {
+	sum, err := expr.NewCall(name, args...)
+	if err != nil || args[0].Type().Kind != schema.Timestamp || len(sum.Args()) != 2 {
+		return sum, err
+	}
+	return expr.NewCall(map[string]string{"addtime": "+", "subtime": "-"}[name], sum.Args()...)
 }
 
 // ageIdiom recognizes (date - date) / 10000, a MySQL idiom for age in years, and returns the subtraction.

@@ -15,6 +15,9 @@ import (
 func (b *Binder) BindCast(x expr.Expr, e *sqlparse.Cast) (_ expr.Expr, err error) {
 	name, params, _ := strings.Cut(e.Type, "(")
 	name = canonicalTypeName(strings.TrimSpace(name))
+	if e.Athena {
+		return b.athenaCast(x, *e, name)
+	}
 	if name == "NUMERIC" && params == "" {
 		return b.castNumeric(x, e.Try)
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/expr"
+	"github.com/assaydb/assay/storage/schema"
 )
 
 //go:embed macros.txt
@@ -23,10 +24,12 @@ type macro struct {
 }
 
 // macros returns the overloads by lower-case name.
-var macros = sync.OnceValue(func() map[string][]macro {
+var macros = sync.OnceValue(func() map[string][]macro { return parseMacros(macroText) })
+
+func parseMacros(text string) map[string][]macro {
 	out := map[string][]macro{}
 	engine := ""
-	for line := range strings.SplitSeq(macroText, "\n") {
+	for line := range strings.SplitSeq(text, "\n") {
 		if strings.HasPrefix(line, "[") {
 			engine = strings.Trim(line, "[]")
 		} else if signature, body, ok := strings.Cut(line, " = "); ok {
@@ -36,14 +39,30 @@ var macros = sync.OnceValue(func() map[string][]macro {
 		}
 	}
 	return out
-})
+}
+
+// fits reports whether the arguments suit the parameters, some of whose names stand for a type.
+func (m macro) fits(args []expr.Expr) bool {
+	return slices.EqualFunc(m.params, args, func(param string, arg expr.Expr) bool {
+		switch t := arg.Type(); param {
+		case "number":
+			return t.IsNumeric()
+		case "inexact":
+			return t.Kind == schema.Double
+		case "dated":
+			return t.Kind == schema.Date
+		case "doc":
+			return t.Kind == schema.JSON
+		}
+		return true
+	})
+}
 
 // callByName binds a call to a macro or, if no overload matches, to a built-in function.
 func (b *Binder) callByName(name string, args []expr.Expr) (expr.Expr, error) {
 	var signatures []string
 	for _, m := range macros()[name] {
-		number := slices.Index(m.params, "number")
-		if len(m.params) == len(args) && (number < 0 || args[number].Type().IsNumeric()) {
+		if m.fits(args) {
 			return b.expandSQL(m.body, m.params, args...)
 		}
 		signatures = append(signatures, m.signature)

@@ -1,7 +1,6 @@
 package function
 
 import (
-	"encoding/json"
 	"slices"
 
 	"github.com/assaydb/assay/planner/logical"
@@ -19,19 +18,7 @@ func (b *Binder) CheckJSONComparison(p sqlparse.Pos, name string, args []expr.Ex
 	case "<", "<=", ">", ">=", "between", "min", "max":
 		b.report.WarnOnce(p, "compared-as-text", "JSON is ordered by its text, so 9 is above 10; "+
 			"write CAST(doc->>'$.key' AS DOUBLE) for numbers")
-	case "=", "<>", "!=", "<=>":
-		if slices.ContainsFunc(args, isPlainText) {
-			b.report.WarnOnce(p, "compared-as-text",
-				"JSON is compared by its text, which includes the quotes of a string; "+
-					"write doc->>'$.key' for the string without them")
-		}
 	}
 }
 
 func isJSON(e expr.Expr) bool { return e.Type().Kind == schema.JSON }
-
-// isPlainText reports whether e is text that is not known to be written as JSON.
-func isPlainText(e expr.Expr) bool {
-	l, constant := e.(*expr.Literal)
-	return e.Type().Kind == schema.Varchar && (!constant || !json.Valid([]byte(l.Value.S)))
-}

@@ -15,7 +15,7 @@ var (
 
 // checkTextPatterns warns of constant patterns that are valid here and mean something else in other engines.
 func (b *Binder) checkTextPatterns(e *sqlparse.Call, args []expr.Expr) {
-	if len(args) < 2 || len(e.Args) != len(args) {
+	if e.Athena || len(args) < 2 || len(e.Args) != len(args) {
 		return
 	}
 

@@ -10,8 +10,8 @@ import (
 
 // A quotient shows four more decimals than its dividend, which makes 0.0000 of an incidence such as 7 / 200000.
 
-// storedScale is the number of decimals that a new column keeps of a quotient.
-const storedScale = 18
+// StoredScale is the number of decimals that a new column keeps of a quotient.
+const StoredScale = 18
 
 // KeepDigits casts the quotients among the columns of a new table to a type that does not lose small values.
 func KeepDigits(n logical.Node) logical.Node {
@@ -22,7 +22,7 @@ func KeepDigits(n logical.Node) logical.Node {
 
 	out := topProjection(n)
 	for _, c := range columns {
-		out.Exprs[c] = &expr.Cast{Operand: out.Exprs[c], To: expr.WidenScale(out.Exprs[c].Type(), storedScale)}
+		out.Exprs[c] = &expr.Cast{Operand: out.Exprs[c], To: expr.WidenScale(out.Exprs[c].Type(), StoredScale)}
 	}
 	return out
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/assaydb/assay/planner/bind/literal"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -31,10 +32,24 @@ func (t *tracer) carry(e expr.Expr, in *inputs, fallback expr.Expr) expr.Expr {
 	if isCall(e, wholeMarker) || e.Type().Kind == schema.Boolean || !t.lose(e.Args(), in) {
 		return nil
 	}
+	if t.marksLost {
+		return t.markLost(e, in)
+	}
 	if fallback == nil || isConstant(fallback) {
 		return nil
 	}
 	return t.fitting(e, fallback)
+}
+
+// markLost gives a computation the lostSign in the rows in which it reads a limit.
+func (t *tracer) markLost(e expr.Expr, in *inputs) expr.Expr {
+	signs := []expr.Expr{nullText()}
+	for _, column := range expr.Columns(e) {
+		if c := in.companion(t, column); c != nil {
+			signs = append(signs, t.call("nullif", t.call("nullif", c, literal.Text("=")), literal.Text("")))
+		}
+	}
+	return whole(t.call("if", t.call("is null", t.call("coalesce", signs...)), nullText(), lostSign()))
 }
 
 func (t *tracer) carryCase(e *expr.Case, in *inputs, fallback expr.Expr) expr.Expr {

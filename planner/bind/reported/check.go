@@ -3,8 +3,8 @@ package reported
 import (
 	"slices"
 
+	"github.com/assaydb/assay/planner/bind/doubt"
 	"github.com/assaydb/assay/planner/logical"
-	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -48,9 +48,9 @@ type checker struct {
 	handled  map[part]bool // read by a condition, a grouping key or an aggregate
 }
 
-// Check returns a warning for each column of a resolved plan that is used without a companion that may hold values.
+// Check returns a doubt for each column of a resolved plan that is used without a companion that may hold values.
 // output says what becomes of its rows.
-func Check(n logical.Node, output Use, tables Tables) []sqlparse.Warning {
+func Check(n logical.Node, output Use, tables Tables) []doubt.Doubt {
 	c := checker{handled: map[part]bool{}}
 	columns := c.visit(n)
 	delivered := map[part]bool{}
@@ -64,21 +64,51 @@ func Check(n logical.Node, output Use, tables Tables) []sqlparse.Warning {
 		}
 	}
 
-	var out []sqlparse.Warning
+	var out []doubt.Doubt
 	for _, f := range c.findings {
 		if c.handled[f.part] || f.use == Deferred || f.use == output && delivered[f.part] {
 			continue
 		}
 		c.handled[f.part] = true // one warning is enough
-		if len(out) < maxWarnings && tables.MayHold(f.scan, f.column) {
-			out = append(out, f.warning())
+		if len(out) < maxDoubts && tables.MayHold(f.scan, f.column) {
+			out = append(out, f.doubt(n, columns, tables))
 		}
 	}
 	return out
 }
 
-// maxWarnings keeps SUMMARIZE of a wide table readable.
-const maxWarnings = 8
+// doubt looks for a limit or word among the rows that reach the root of a plan, whose columns have some origins.
+func (f finding) doubt(root logical.Node, columns [][]origin, tables Tables) doubt.Doubt {
+	d, t := f.warning(), f.scan.Table
+	base, _ := t.Base(t.Columns[f.column])
+	d.AddStage(doubt.Follow(root, func(n logical.Node) *doubt.Rows {
+		if !doubt.Shows(n, f.scan) {
+			return nil
+		}
+		return doubt.NewRows(t, doubt.Where(n, "is not null", f.column), []int{base})
+	}), doubt.Any)
+	if !d.Early || f.use != Returned {
+		return d
+	}
+
+	// A query that only shows its first rows is its own best probe.
+	var probes []logical.Node
+	for i, origins := range columns {
+		if slices.ContainsFunc(origins, func(o origin) bool { return o.part == f.part }) {
+			finder := tracer{tables: tables, role: f.role}
+			wide, at := finder.trace(root, i)
+			if at < 0 || finder.lost {
+				return d
+			}
+			probes = append(probes, doubt.Where(wide, "is not null", at))
+		}
+	}
+	d.Stages, d.Early = [][]logical.Node{probes}, false
+	return d
+}
+
+// maxDoubts bounds the work for SUMMARIZE of a wide table.
+const maxDoubts = 24
 
 // visit records the uses within a plan, and returns the origins of each output column.
 func (c *checker) visit(n logical.Node) [][]origin {
@@ -103,6 +133,11 @@ func (c *checker) visit(n logical.Node) [][]origin {
 	case *logical.Project:
 		for i, e := range n.Exprs {
 			out[i] = c.origins(e, in)
+			for k, o := range out[i] {
+				if o.computed && namedCompanion(n, i, o.role) >= 0 {
+					out[i][k].computed = false
+				}
+			}
 		}
 	case *logical.Generate:
 		copy(out[n.Generated():], in[n.Generated()-n.Shift():])
@@ -162,9 +197,6 @@ func (c *checker) visitCall(name string, distinct bool, args []expr.Expr, in [][
 		} else {
 			c.use(e, use, in)
 		}
-	}
-	if name != "any_value" {
-		result = asComputed(result)
 	}
 	return result
 }

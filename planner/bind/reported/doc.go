@@ -10,6 +10,7 @@
 //	function.go   CERTAINLY_ABOVE, CERTAINLY_BELOW and AS_REPORTED
 //	target.go     splitting an assigned value among a column and its companions
 //	resolve.go    Resolve; trace.go follows a value through plan nodes, carry.go through expressions
+//	pick.go       the companions of ARG_MAX, LAG and the like; align.go keeps the parts of one result together
 //	rounding.go   the sign of a limit that is rounded
 //	check.go      Check; warning.go has its messages
 //

@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/assaydb/assay/planner/bind/literal"
+	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
@@ -11,37 +12,63 @@ import (
 
 // IsFunction reports whether Expand binds the function with this lower-case name.
 func IsFunction(name string) bool {
-	return name == "certainly_above" || name == "certainly_below" || name == "as_reported"
+	return name == "certainly_above" || name == "certainly_below" || name == "as_reported" ||
+		name == sqlparse.MissingTest || name == sqlparse.ResultText
 }
 
-// Expand binds a function of a whole value. companion returns those of the first argument.
-func Expand(name string, args []expr.Expr, companion func(schema.Role) expr.Expr) (expr.Expr, error) {
+// Marker is Companion, or a variant of it.
+type Marker func(value expr.Expr, role schema.Role) expr.Expr
+
+// Expand binds a function of whole values. find applies a marker in the query to which a value belongs.
+func Expand(name string, args []expr.Expr, find func(Marker, expr.Expr, schema.Role) expr.Expr) (expr.Expr, error) {
+	const sign, word = schema.ComparatorRole, schema.TextRole
 	var b builder
 	var out expr.Expr
-	switch {
-	case name == "as_reported" && len(args) == 1:
-		out = b.asReported(args[0], companion(schema.ComparatorRole), companion(schema.TextRole))
-	case name == "as_reported":
-		return nil, errArguments(name, "column")
-	case len(args) != 2:
+	switch compares := strings.HasPrefix(name, "certainly"); {
+	case compares && len(args) != 2:
 		return nil, errArguments(name, "column, number")
-	default:
-		value, sign := args[0], companion(schema.ComparatorRole)
-		if value.Type().IsText() { // a column of nothing but limits is text
-			split := Target{Type: schema.TypeDouble, Comparator: true, Text: true}
-			value, sign = b.splitNumber(value, split), b.splitCompanion(value, split, schema.ComparatorRole, nullText())
-			value = b.check(expr.NewCast(value, split.Type, true))
-		}
+	case compares:
 		direction := ">"
 		if name == "certainly_below" {
 			direction = "<"
 		}
-		out = b.certainly(direction, value, sign, args[1])
+		value := b.signed(args[0], find(Companion, args[0], sign))
+		bound := signed{args[1], find(signOfBound, args[1], sign)}
+		if value.number.Type().IsNumeric() && (IsLimit(args[1]) || !isConstant(args[1])) {
+			bound = b.signed(args[1], bound.sign)
+		}
+		out = b.certainly(direction, value, bound)
+	case len(args) != 1:
+		return nil, errArguments(name, "column")
+	case name == sqlparse.MissingTest:
+		out = b.isMissing(args[0], find(anyCompanion, args[0], word))
+	case name == sqlparse.ResultText:
+		out = b.joinParts(args[0], find(anyCompanion, args[0], sign), find(anyCompanion, args[0], word))
+	default:
+		out = b.asReported(args[0], find(Companion, args[0], sign), find(Companion, args[0], word))
 	}
 	if e := errs.As(b.err); e != nil {
 		e.Cause = nil // its argument index refers to the expansion
 	}
 	return whole(out), b.err
+}
+
+// signOfBound does not fail for a computed bound, such as a mean.
+func signOfBound(value expr.Expr, role schema.Role) expr.Expr {
+	return newMarker(value, role, lostSign())
+}
+
+// signed is a number and its comparator.
+type signed struct{ number, sign expr.Expr }
+
+// signed splits a text, which is the type of a column of nothing but limits.
+func (b *builder) signed(value, sign expr.Expr) signed {
+	if !value.Type().IsText() {
+		return signed{value, sign}
+	}
+	split := Target{Type: schema.TypeDouble, Comparator: true, Text: true}
+	number := b.check(expr.NewCast(b.splitNumber(value, split), split.Type, true))
+	return signed{number, b.splitCompanion(value, split, schema.ComparatorRole, nullText())}
 }
 
 func errArguments(name, parameters string) error {
@@ -50,17 +77,26 @@ func errArguments(name, parameters string) error {
 		WithHint("write %s(%s)", name, parameters)
 }
 
-// certainly tests whether every number that a result stands for is beyond a bound. >60 is above 60, but >=60 is not,
-// and <100 is above nothing. The first conjunct reads only the number, so that scans can skip by it.
-func (b *builder) certainly(direction string, value, sign, bound expr.Expr) expr.Expr {
-	sign = b.call("coalesce", sign, literal.Text("="))
-	inclusive := []expr.Expr{literal.Text(""), literal.Text("="), literal.Text(direction + "=")}
+// certainly tests whether every number that a result stands for is beyond every one that a bound stands for. >60 is
+// above 60, but >=60 is not; <100 is above nothing, and nothing is above >60. The first conjunct reads only the
+// numbers, so that scans can skip by it.
+func (b *builder) certainly(direction string, value, bound signed) expr.Expr {
+	is := func(x signed, signs ...string) expr.Expr {
+		var list []expr.Expr
+		for _, sign := range signs {
+			list = append(list, literal.Text(sign))
+		}
+		return b.check(expr.NewIn(b.call("coalesce", x.sign, literal.Text("=")), list, false))
+	}
+
+	opposite := map[string]string{">": "<", "<": ">"}[direction]
+	apart := b.logic(expr.And,
+		is(value, "", "=", direction, direction+"="),
+		is(bound, "", "=", opposite, opposite+"="),
+		b.logic(expr.Or, is(value, direction), is(bound, opposite), b.call(direction, value.number, bound.number)))
 	return b.logic(expr.And,
-		b.call(direction+"=", value, bound),
-		b.logic(expr.Or,
-			b.call("=", sign, literal.Text(direction)),
-			b.call("is null", bound),
-			b.logic(expr.And, b.call(direction, value, bound), b.check(expr.NewIn(sign, inclusive, false)))))
+		b.call(direction+"=", value.number, bound.number),
+		b.logic(expr.Or, apart, b.call("is null", value.number), b.call("is null", bound.number)))
 }
 
 // asReported omits the zeros that pad a DECIMAL. They come from the column's scale, which a later file can raise.
@@ -69,5 +105,9 @@ func (b *builder) asReported(value, sign, text expr.Expr) expr.Expr {
 	if t := value.Type(); t.Kind == schema.Decimal && t.Scale > 0 {
 		number = b.call("rtrim", b.call("rtrim", number, literal.Text("0")), literal.Text("."))
 	}
+	return b.joinParts(number, sign, text)
+}
+
+func (b *builder) joinParts(number, sign, text expr.Expr) expr.Expr {
 	return b.call("coalesce", b.call("concat", b.call("coalesce", sign, literal.Text("")), number), text)
 }

@@ -19,6 +19,14 @@ const (
 // Companion returns the comparator or text of a value. Resolve fails if the value has lost it, as SQRT(crp) has.
 func Companion(value expr.Expr, role schema.Role) expr.Expr { return newMarker(value, role) }
 
+// anyCompanion is Companion, but NULL where it is lost.
+func anyCompanion(value expr.Expr, role schema.Role) expr.Expr {
+	return newMarker(value, role, nullText())
+}
+
+// lostSign is the sign of what is computed from a limit, such as its square. It is certainly beyond nothing.
+func lostSign() expr.Expr { return literal.Text("?") }
+
 func newMarker(value expr.Expr, role schema.Role, fallback ...expr.Expr) expr.Expr {
 	if isConstant(value) || !value.Type().TakesCompanions() {
 		return nullText()

@@ -16,6 +16,8 @@ type Tables interface {
 	Read(scan *logical.Scan, column int) expr.Expr
 	// MayHold reports whether a column may have values. The answer must not depend on anything hidden.
 	MayHold(scan *logical.Scan, column int) bool
+	// ValueOfUnit returns the value whose unit a column is, or -1.
+	ValueOfUnit(scan *logical.Scan, column int) int
 }
 
 // Resolve replaces each Companion in a bound plan with the column that it stands for, or NULL if there is none yet.
@@ -54,6 +56,7 @@ func resolveNode(n logical.Node, tables Tables) (logical.Node, error) {
 		if len(args) > 2 {
 			fallback = args[2]
 		}
+		t.marksLost = expr.Equal(fallback, lostSign())
 
 		out := t.carry(args[0], in, fallback)
 		err = cmp.Or(err, t.err)

@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/assaydb/assay/planner/bind/literal"
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/expr"
@@ -18,6 +17,8 @@ type tracer struct {
 	role   schema.Role
 	lost   bool // some part of the value had a companion that does not apply to the result
 	steps  int
+
+	marksLost bool // see markLost
 }
 
 // maxSteps bounds a trace, which forks at every CASE of every nested query.
@@ -48,8 +49,8 @@ func (t *tracer) trace(n logical.Node, column int) (logical.Node, int) {
 	case *logical.Aggregate:
 		return t.traceAggregate(n, column)
 	case *logical.Window:
-		if call := column - len(n.Input.Fields()); call >= 0 {
-			return t.traceWindowCall(n, n.Calls[call])
+		if column >= len(n.Input.Fields()) {
+			return t.traceCall(n, column)
 		}
 	}
 	return t.passThrough(n, column)
@@ -104,6 +105,9 @@ func (t *tracer) traceScan(n *logical.Scan, column int) (logical.Node, int) {
 	if column >= len(n.Table.Columns) {
 		return n, -1
 	}
+	if t.role == absenceRole {
+		return t.traceAbsence(n, column)
+	}
 	at := n.Table.Companion(column, t.role)
 	if at < 0 {
 		return n, -1
@@ -129,16 +133,24 @@ func indexOf(list []expr.Expr, e expr.Expr) int {
 	return slices.IndexFunc(list, func(x expr.Expr) bool { return expr.Equal(x, e) })
 }
 
+// namedCompanion returns the column that a projection names as the companion of a computed one, or -1. In
+// SELECT crp * factor AS mg, crp__comparator AS mg__comparator, the query has said which sign applies.
+func namedCompanion(n *logical.Project, column int, role schema.Role) int {
+	if _, plain := n.Exprs[column].(*expr.Column); plain || isConstant(n.Exprs[column]) {
+		return -1
+	}
+	name := n.Names[column]
+	at := slices.IndexFunc(n.Names, func(other string) bool { return strings.EqualFold(other, role.Name(name)) })
+	unique := slices.Index(n.Names, name) == column && !slices.Contains(n.Names[column+1:], name)
+	if at < 0 || !unique || n.Exprs[at].Type() != schema.TypeVarchar {
+		return -1
+	}
+	return at
+}
+
 func (t *tracer) traceProject(n *logical.Project, column int) (logical.Node, int) {
-	// In SELECT crp * factor AS mg, crp__comparator AS mg__comparator, the query has said which sign applies.
-	name := t.role.Name(n.Names[column])
-	if _, plain := n.Exprs[column].(*expr.Column); !plain && !isConstant(n.Exprs[column]) {
-		at := slices.IndexFunc(n.Names, func(other string) bool { return strings.EqualFold(other, name) })
-		unique := slices.Index(n.Names, n.Names[column]) == column &&
-			!slices.Contains(n.Names[column+1:], n.Names[column])
-		if at >= 0 && unique && n.Exprs[at].Type() == schema.TypeVarchar {
-			return n, at
-		}
+	if at := namedCompanion(n, column, t.role); at >= 0 {
+		return n, at
 	}
 
 	in := newInputs(n)
@@ -149,7 +161,8 @@ func (t *tracer) traceProject(n *logical.Project, column int) (logical.Node, int
 	if at := indexOf(n.Exprs, e); at >= 0 {
 		return n, at
 	}
-	return appendColumn(&logical.Project{Input: in.nodes[0], Exprs: n.Exprs, Names: n.Names}, e, name)
+	return appendColumn(&logical.Project{Input: in.nodes[0], Exprs: n.Exprs, Names: n.Names}, e,
+		t.role.Name(n.Names[column]))
 }
 
 func (t *tracer) traceUnion(n *logical.Union, column int) (logical.Node, int) {
@@ -186,39 +199,5 @@ func (t *tracer) traceAggregate(n *logical.Aggregate, column int) (logical.Node,
 		return n, -1
 	}
 
-	call := n.Calls[column-n.FirstCallColumn()]
-	if call.Spec.Name != "any_value" {
-		t.lose(call.Args, in)
-		return n, -1
-	}
-	e := t.carry(call.Args[0], in, nil)
-	if e == nil {
-		return n, -1
-	}
-
-	// A scalar subquery is planned as ANY_VALUE. The sign must come from the row of the number, as it does from another
-	// ANY_VALUE that has a value in the same rows. A word counts only if there is no number.
-	if t.role != schema.TextRole {
-		e = whole(t.call("if", t.call("is null", call.Args[0]), nullText(), t.call("coalesce", e, literal.Text(""))))
-		if guard, _ := logical.SplitGuard(StripExpr(call.Args[0])); guard != nil {
-			e = whole(&expr.Case{Whens: []expr.Expr{guard}, Thens: []expr.Expr{e}, Typ: e.Type()})
-		}
-	}
-	extra, err := logical.ResolveCall("any_value", e)
-	if err != nil {
-		t.err = err
-		return n, -1
-	}
-
-	wide := *n
-	wide.Input, wide.Calls = in.nodes[0], append(slices.Clip(n.Calls), extra)
-	p := logical.Identity(&wide)
-	at := len(p.Exprs) - 1
-	p.Exprs[at] = whole(t.fitting(p.Exprs[column], t.call("nullif", p.Exprs[at], literal.Text(""))))
-	return p, at
-}
-
-func (t *tracer) traceWindowCall(n *logical.Window, call logical.WindowCall) (logical.Node, int) {
-	t.lose(logical.SelectColumns(n.Input, call.Args).Exprs, newInputs(n))
-	return n, -1
+	return t.traceCall(n, column)
 }

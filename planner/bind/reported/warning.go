@@ -5,18 +5,18 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/assaydb/assay/planner/sqlparse"
+	"github.com/assaydb/assay/planner/bind/doubt"
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// warning says "any", because a reader of some rows gets it whether or not those rows have limits or words.
-func (f finding) warning() sqlparse.Warning {
+// warning says "any", because it is also given where looking for them would cost or reveal too much.
+func (f finding) warning() doubt.Doubt {
 	code, subject := "limits-as-values", "limits (<x, >x)"
 	if f.role == schema.TextRole {
 		code, subject = "words-as-null", "words"
 	}
 	message := fmt.Sprintf("any %s in column %q %s", subject, f.name, f.advice())
-	return sqlparse.Warning{Code: code, Message: message}
+	return doubt.Doubt{Code: code, Message: message}
 }
 
 func (f finding) advice() string {

@@ -1,14 +1,6 @@
-// Package units finds the aggregates of a bound plan that may mix the units of a table's results.
-//
-// It follows the value and the unit (see measure.Columns) from each scan up the plan. An aggregate of the value is safe
-// if the unit is among its keys, or if a condition below it allows only one. No row is consulted, so a warning tells
-// nothing of hidden rows, and a statement that is quiet today is still right after a hospital has changed its unit.
-//
-// Only package bind calls it. It has no state and no goroutines.
 package units
 
 import (
-	"fmt"
 	"slices"
 
 	"github.com/assaydb/assay/planner/logical"
@@ -21,6 +13,8 @@ import (
 type Meaning struct {
 	Columns measure.Columns
 	Mapping bool
+
+	MaskedTest bool
 }
 
 type role uint8
@@ -38,24 +32,30 @@ const (
 type origin struct {
 	role role
 	scan *logical.Scan
+	from provenance // of a value
 }
+
+// provenance says from which rows a value comes.
+type provenance uint8
+
+const (
+	ownRow     provenance = iota
+	otherUnits            // another row, as by LAG, that may have another unit
+	otherTests            // and another test
+	checked               // an aggregate, whose units have been examined
+)
 
 // rows describes the output of a node.
 type rows struct {
 	columns [][]origin
 	fixed   []origin // equal in all rows
+
+	compared []mixture // comparisons so far, for which a later condition or key may yet settle the unit
 }
 
 type checker struct {
 	tables   map[*schema.Table]Meaning
-	messages []string
-}
-
-// Check returns a message for each value that is aggregated across units.
-func Check(n logical.Node, tables map[*schema.Table]Meaning) []string {
-	c := &checker{tables: tables}
-	c.visit(n)
-	return c.messages
+	mixtures []mixture
 }
 
 func (c *checker) visit(n logical.Node) rows {
@@ -68,6 +68,13 @@ func (c *checker) visit(n logical.Node) rows {
 	for _, input := range n.Inputs() {
 		r := c.visit(input)
 		in.columns, in.fixed = append(in.columns, r.columns...), append(in.fixed, r.fixed...)
+		in.compared = append(in.compared, r.compared...)
+	}
+	if _, isPolicy := n.(*logical.Barrier); isPolicy {
+		in.compared = nil
+	}
+	for _, e := range logical.Expressions(n) {
+		in.compared = append(in.compared, in.comparisons(e)...)
 	}
 	out.fixed = in.fixed
 
@@ -85,7 +92,7 @@ func (c *checker) visit(n logical.Node) rows {
 			out.columns[i%len(out.columns)] = slices.Concat(out.columns[i%len(out.columns)], origins)
 		}
 	case *logical.Aggregate:
-		c.visitAggregate(n, in, out.columns)
+		in.compared = settle(in.compared, c.visitAggregate(n, in, out.columns))
 	case *logical.Window:
 		c.visitWindow(n, in, out.columns)
 	default:
@@ -95,6 +102,7 @@ func (c *checker) visit(n logical.Node) rows {
 		copy(out.columns, in.columns)
 		out.fixed = in.fixed
 	}
+	out.compared = settle(in.compared, in.fixed)
 	return out
 }
 
@@ -112,9 +120,9 @@ func (c *checker) scanOrigins(n *logical.Scan, out [][]origin) {
 		set("standard_unit", origin{role: standardUnit})
 		return
 	}
-	set(m.Columns.Value, origin{value, n})
-	set(m.Columns.Unit, origin{unit, n})
-	set(m.Columns.Test, origin{test, n})
+	set(m.Columns.Value, origin{role: value, scan: n})
+	set(m.Columns.Unit, origin{role: unit, scan: n})
+	set(m.Columns.Test, origin{role: test, scan: n})
 }
 
 // origins returns those of an expression's value.
@@ -155,7 +163,7 @@ func (r *rows) origins(e expr.Expr) (out []origin) {
 	// A value times another column, or divided by one such as the reference limit, has lost its unit.
 	at := slices.IndexFunc(out, func(o origin) bool { return o.role == value })
 	if at >= 0 && slices.Contains(out, origin{role: factor}) {
-		return []origin{{standardValue, out[at].scan}}
+		return []origin{{role: standardValue, scan: out[at].scan}}
 	}
 	return nil
 }
@@ -214,7 +222,8 @@ func (r *rows) equate(a, b expr.Expr) {
 
 func (o origin) isValue() bool { return o.role == value || o.role == standardValue }
 
-func (c *checker) visitAggregate(n *logical.Aggregate, in rows, out [][]origin) {
+// visitAggregate returns what the rows of a group agree in.
+func (c *checker) visitAggregate(n *logical.Aggregate, in rows, out [][]origin) []origin {
 	known := slices.Clone(in.fixed)
 	for i, key := range n.Keys {
 		out[i] = in.origins(key)
@@ -233,6 +242,7 @@ func (c *checker) visitAggregate(n *logical.Aggregate, in rows, out [][]origin) 
 	for i, call := range n.Calls {
 		out[n.FirstCallColumn()+i] = c.visitCall(call.Spec.Name, call.Args, in, known)
 	}
+	return known
 }
 
 func (c *checker) visitWindow(n *logical.Window, in rows, out [][]origin) {
@@ -247,6 +257,7 @@ func (c *checker) visitWindow(n *logical.Window, in rows, out [][]origin) {
 			name = call.Spec.Aggregate.Name
 		}
 		out[len(in.columns)+i] = c.visitCall(name, logical.SelectColumns(n.Input, call.Args).Exprs, in, known)
+		out[len(in.columns)+i] = fromOtherRows(out[len(in.columns)+i], known)
 	}
 }
 
@@ -265,29 +276,11 @@ func (c *checker) visitCall(name string, args []expr.Expr, in rows, known []orig
 	for _, e := range args {
 		for _, o := range in.origins(e) {
 			if o.isValue() {
-				c.check(o, known)
+				c.mixtures = append(c.mixtures, settle([]mixture{{origin: o, verb: "aggregated"}}, known)...)
+				o.from = checked
 				result = append(result, o)
 			}
 		}
 	}
 	return result
-}
-
-func (c *checker) check(o origin, known []origin) {
-	columns := c.tables[o.scan.Table].Columns
-	message := ""
-	switch {
-	case o.role == standardValue:
-		// One local test practically always has one standard code, so a warning there would be noise.
-		if !slices.Contains(known, origin{role: standardUnit}) && !slices.Contains(known, origin{test, o.scan}) {
-			message = "value_std is aggregated across tests, whose standard units differ; " +
-				"add code_std to GROUP BY, or choose one in WHERE"
-		}
-	case columns.Unit != "" && !slices.Contains(known, origin{unit, o.scan}):
-		message = fmt.Sprintf("column %q is aggregated across units; add %q to GROUP BY, choose one unit in WHERE, "+
-			"or use value_std of the table's standard view", columns.Value, columns.Unit)
-	}
-	if message != "" && !slices.Contains(c.messages, message) {
-		c.messages = append(c.messages, message)
-	}
 }

@@ -22,7 +22,7 @@ func TestSplitStatements(t *testing.T) {
 		"--a; b\nx --it's\n; y":       {"--a; b\nx --it's", "y"},
 		"/* open ; SELECT 1":          nil,
 	} {
-		if got := Split(script); !slices.Equal(got, want) {
+		if got := Split(script, ""); !slices.Equal(got, want) {
 			t.Errorf("%q: %q, want %q", script, got, want)
 		}
 	}
@@ -32,7 +32,7 @@ func TestEndsStatement(t *testing.T) {
 	for text, want := range map[string]bool{
 		"SELECT 1;": true, "SELECT 1; -- x\n": true, "SELECT 1": false, "SELECT ';'": false, "": false, "-- ;": false,
 	} {
-		if IsComplete(text) != want {
+		if IsComplete(text, "") != want {
 			t.Errorf("complete(%q) = %v", text, !want)
 		}
 	}
@@ -43,7 +43,7 @@ func FuzzSplitStatements(f *testing.F) {
 		f.Add(s)
 	}
 	f.Fuzz(func(t *testing.T, s string) {
-		for _, piece := range Split(s) {
+		for _, piece := range Split(s, "") {
 			if strings.TrimSpace(piece) == "" || !strings.Contains(s, piece) {
 				t.Errorf("%q gave the piece %q", s, piece)
 			}

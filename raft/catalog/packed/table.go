@@ -2,6 +2,7 @@ package packed
 
 import (
 	"encoding/json"
+	"slices"
 
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/wire"
@@ -56,20 +57,45 @@ func WireTable(w *wire.Codec, t *schema.Table) {
 	}
 
 	if flags&tableTraits != 0 {
-		wireTraits(w, &t.Traits)
+		wireTraits(w, t)
 	}
 }
 
+// allTraits is the stored form of those of a table and its columns.
+type allTraits struct {
+	schema.Traits
+	Columns map[int]schema.ColumnTraits `json:"columns,omitempty"` // by ordinal
+}
+
+func hasTraits(t *schema.Table) bool {
+	return t.Traits != schema.Traits{} || slices.ContainsFunc(t.Columns, schema.Column.HasTraits)
+}
+
+func encodeTraits(t *schema.Table) string {
+	all := allTraits{t.Traits, map[int]schema.ColumnTraits{}}
+	for i, c := range t.Columns {
+		if c.HasTraits() {
+			all.Columns[i] = c.ColumnTraits
+		}
+	}
+	text, _ := json.Marshal(all) // strings and booleans cannot fail
+	return string(text)
+}
+
 // wireTraits accepts only the text that it would write, and thus no trait that it does not know.
-func wireTraits(w *wire.Codec, t *schema.Traits) {
-	encode := func() string {
-		text, _ := json.Marshal(t) // strings and booleans cannot fail
-		return string(text)
+func wireTraits(w *wire.Codec, t *schema.Table) {
+	text := encodeTraits(t)
+	if w.String(&text); !w.Reading() {
+		return
 	}
 
-	text := encode()
-	w.String(&text)
-	if w.Reading() && (json.Unmarshal([]byte(text), t) != nil || encode() != text || *t == schema.Traits{}) {
+	var all allTraits
+	err := json.Unmarshal([]byte(text), &all)
+	t.Traits = all.Traits
+	for i := range t.Columns {
+		t.Columns[i].ColumnTraits = all.Columns[i]
+	}
+	if err != nil || encodeTraits(t) != text || !hasTraits(t) {
 		w.Failf("unknown table traits %.200q", text)
 	}
 }
@@ -95,7 +121,7 @@ func wireTableFlags(w *wire.Codec, t *schema.Table) byte {
 	if t.IsView() {
 		flags |= tableView
 	}
-	if t.Traits != (schema.Traits{}) {
+	if hasTraits(t) {
 		flags |= tableTraits
 	}
 

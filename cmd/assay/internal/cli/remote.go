@@ -28,9 +28,14 @@ func (r *Remote) Client() (*client.Client, error) { return r.ClientWith(r.Token(
 // ClientWith is like Client with another token, which may be empty.
 func (r *Remote) ClientWith(token string) (*client.Client, error) {
 	c, err := client.New(r.Address(), token)
+	if err != nil {
+		return nil, err
+	}
+	c.Dialect = "mysql" // of the SQL that commands write themselves
+
 	certFile := r.Env("ASSAY_CLIENT_CERT")
-	if err != nil || certFile == "" {
-		return c, err
+	if certFile == "" {
+		return c, nil
 	}
 
 	pair, err := tls.LoadX509KeyPair(certFile, cmp.Or(r.Env("ASSAY_CLIENT_KEY"), certFile))

@@ -44,6 +44,8 @@ type table struct {
 	Private     bool         `json:"private,omitempty"`
 	Owner       string       `json:"owner,omitempty"`
 
+	ColumnTraits map[string]schema.ColumnTraits `json:"column_traits,omitempty"`
+
 	deliveries int64
 }
 
@@ -67,7 +69,7 @@ func readTables(ctx context.Context, c *cluster, into set) error {
 				database = schema.DefaultDatabase
 			}
 			into.add(&table{
-				Name: t.Name, Database: database,
+				Name: t.Name, Database: database, ColumnTraits: t.ColumnTraits,
 				Columns: t.Columns, PartitionBy: t.PartitionBy, SortBy: t.SortBy, Codec: t.Codec,
 				Policy: *t.Policy, Inferred: t.Inferred, Reference: t.Reference != nil && *t.Reference,
 				Private: t.Private, Owner: owner, Subject: t.Subject, deliveries: t.Deliveries,
@@ -126,6 +128,11 @@ func (t *table) put(ctx context.Context, c *cluster, old definition) error {
 		"columns": []api.Column(all), "codec": cmp.Or(t.Codec, schema.CodecZstd), "policy": t.Policy,
 		"partition_by": append([]string{}, t.PartitionBy...), "sort_by": append([]string{}, t.SortBy...),
 		"inferred": t.Inferred, "reference": t.Reference, "private": t.Private,
+	}
+	if was, _ := old.(*table); len(t.ColumnTraits) > 0 {
+		body["column_traits"] = t.ColumnTraits
+	} else if was != nil && len(was.ColumnTraits) > 0 { // an earlier server does not know the member
+		body["column_traits"] = struct{}{}
 	}
 	if t.Subject != nil {
 		body["subject"] = t.Subject

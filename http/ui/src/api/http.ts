@@ -46,7 +46,8 @@ export async function request(method: string, path: string, options: Options = {
   const response = await fetch(path + queryString(options.params), {
     method,
     body: options.body instanceof Blob ? options.body : JSON.stringify(options.body),
-    headers: { "Content-Type": "application/json", ...activityHeader(), ...options.headers },
+    // The console writes MySQL, whatever the user's dialect. What the user writes names its own.
+    headers: { "Content-Type": "application/json", "Assay-Dialect": "mysql", ...activityHeader(), ...options.headers },
     signal: options.abort,
   }).catch(() => {
     throw new ApiError({ code: "offline", status: 503, detail: t.api.offline });

@@ -1,6 +1,7 @@
 import { useEffect, useMemo, useState } from "preact/hooks";
 import { decodeRows } from "../api/arrow";
 import { problemOf, read, sleep, v1 } from "../api/http";
+import { me } from "../api/me";
 import { postStatement, releaseQuery, startQuery } from "../api/sql";
 import { holdsPassword, indexAtByte, isQuery, parameterNames } from "../api/statement";
 import type { Query, Statement } from "../api/types";
@@ -53,8 +54,15 @@ async function stopIfRunning(id?: string) {
   if (query && !query.ended_at) releaseQuery(query.id);
 }
 
+/** Names the user's dialect in the text, so that it stays with a statement that is saved or shared. */
+function inDialect(sql: string): string {
+  const athena = me.value.attributes?.dialect?.join().toLowerCase() === "athena";
+  return athena && !sql.includes("/*!999990 dialect=") ? `/*!999990 dialect=athena */ ${sql}` : sql;
+}
+
 function isOutdated({ sql, params = {} }: Statement, text: string, values: Values): boolean {
-  return ![text, `EXPLAIN ${text}`].includes(sql) || Object.keys(params).some((name) => params[name] !== values[name]);
+  const current = [text, `EXPLAIN ${text}`].map(inDialect);
+  return !current.includes(sql) || Object.keys(params).some((name) => params[name] !== values[name]);
 }
 
 function resetSession() {
@@ -86,7 +94,7 @@ function targetOf(text: string, selection: Span) {
 function statementOf(sql: string, values: Values) {
   const given = parameterNames(sql).filter((name) => Object.hasOwn(values, name));
   const params = Object.fromEntries(given.map((name) => [name, values[name]]));
-  return { sql, params, session: recall("session", "", sessionStorage) };
+  return { sql: inDialect(sql), params, session: recall("session", "", sessionStorage) };
 }
 
 function Workbench({ tables, onWrite }: { tables: Relation[]; onWrite(): void }) {
@@ -104,7 +112,7 @@ function Workbench({ tables, onWrite }: { tables: Relation[]; onWrite(): void })
 
   const estimate = useLoad((abort) => estimateOf(statement, abort), [statement]);
   const problem = estimate.error ? problemOf(estimate.error) : undefined;
-  const place = (offset: number) => span.from + indexAtByte(sql, offset);
+  const place = (offset: number) => span.from + indexAtByte(sql, offset - (statement.sql.length - sql.length));
   const mistake = problem?.sql && {
     from: place(problem.sql.offset),
     to: place(problem.sql.offset + problem.sql.length),

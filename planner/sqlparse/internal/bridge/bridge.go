@@ -1,6 +1,8 @@
 package bridge
 
 import (
+	"strings"
+
 	vt "vitess.io/vitess/go/vt/sqlparser"
 
 	"github.com/assaydb/assay/planner/sqlparse/internal/lex"
@@ -12,6 +14,9 @@ func ToMySQL(src *lex.Source) (TableKeys, error) {
 	r := newRewriter(src)
 	for i, t := range src.Tokens {
 		r.out.quoteVariable(i)
+		if t.Type == vt.STRING && src.IsAthena() && strings.Contains(t.Value, `\`) {
+			r.out.replace(i, lex.MySQL.Quote(t.Value))
+		}
 		if src.Text[t.Start] == '[' {
 			r.out.rewriteBracket(i)
 		}

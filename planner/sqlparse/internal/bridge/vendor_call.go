@@ -23,7 +23,8 @@ func (r *exprRewriter) rewriteVendorCall(i int) {
 	case name == "RANGE" && r.in.wordAt(fn-2) == "UNNEST":
 		r.out.replace(fn, lex.Backticks(name))
 	case name == "EMPTY", name == "MATCH" && r.in.wordAt(r.in.closing(i)+1) != "AGAINST",
-		name == "POSITION" && r.in.secondArgument(i) > 0:
+		name == "POSITION" && r.in.secondArgument(i) > 0,
+		r.src.IsAthena() && (name == "REGEXP_REPLACE" || strings.HasSuffix(name, "TRIM")) && r.in.secondArgument(i) > 0:
 		r.out.replace(fn, lex.Backticks(name))
 	case name == "DATE_ADD" || name == "DATE_SUB":
 		second := r.in.secondArgument(i)

@@ -16,6 +16,11 @@ func (s *Source) dashComment(at int) int {
 	if !ok || rest == "" || strings.ContainsAny(rest[:1], " \t\r\n") {
 		return 0
 	}
+	if s.IsAthena() {
+		line, _, _ := strings.Cut(s.Text[at:], "\n")
+		s.Dashes, s.Options.DashComments = append(s.Dashes, Pos{Offset: at, Length: len(line)}), true
+		return at + len(line)
+	}
 	if n := len(s.Dashes); n > 0 && at < s.Dashes[n-1].Offset+s.Dashes[n-1].Length {
 		return 0 // this line is already recorded
 	}

@@ -21,8 +21,10 @@ func (s *Source) scanForeign(at int) (Token, bool) {
 	switch c := s.Text[at]; {
 	case c == ':' && strings.HasPrefix(s.Text[at:], "::"):
 		return Token{DoubleColon, "::", at, at + 2, at + 2}, true
-	case c == '"' && s.Options.AnsiQuotes:
+	case c == '"' && (s.Options.AnsiQuotes || s.IsAthena()):
 		return s.quotedName(at)
+	case c == '\'' && s.IsAthena():
+		return s.standardString(at)
 	case c == '[':
 		return s.bracketedName(at)
 	case c == '{':

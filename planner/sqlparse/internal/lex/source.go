@@ -55,6 +55,9 @@ type Options struct {
 	AnsiQuotes   bool // "x" is a name, as in the SQL standard, not a string
 	DashComments bool // --x begins a comment, even where MySQL could read two minus signs
 	LoneComments bool // a comment by itself is a statement, as in MySQL
+
+	Dialect   Dialect // "" is MySQL's
+	Collation string  // the default, which only a directive sets
 }
 
 // Warning reports legal syntax that is probably a mistake.

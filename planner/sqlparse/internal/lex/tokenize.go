@@ -16,6 +16,10 @@ func (s *Source) Tokenize() error {
 	var comments conditionals
 	for {
 		start := s.skipSpace(tk.Pos)
+		if n := s.Options.ReadDirective(s.Text[min(start, len(s.Text)):]); n > 0 {
+			tk.Pos = start + comments.mark(start, n)
+			continue
+		}
 		if n := comments.skip(s.Text, start); n > 0 {
 			tk.Pos = start + n
 			continue
@@ -38,7 +42,7 @@ func (s *Source) Tokenize() error {
 		end := min(tk.Pos, len(s.Text))
 		t := Token{typ, val, start, end, end}
 		switch {
-		case typ == vt.LEX_ERROR:
+		case typ == vt.LEX_ERROR, typ == vt.STRING && s.IsAthena(): // scanForeign has not found it valid
 			return s.lexError(t)
 		case typ == vt.COMMENT && strings.HasPrefix(val, "//"):
 			return s.Invalidf(Pos{Offset: start, Length: 2}, "syntax-error", 1064, "syntax error near \"//\"").
@@ -110,8 +114,8 @@ func (s *Source) oneStatement(mayBeEmpty bool) error {
 	return nil
 }
 
-// NormalizeQuotes rewrites part of the statement so that it means the same without Options.AnsiQuotes.
-func (s *Source) NormalizeQuotes(text string) string {
+// normalizeQuotes rewrites part of the statement so that it means the same without Options.AnsiQuotes.
+func (s *Source) normalizeQuotes(text string) string {
 	if !s.Options.AnsiQuotes {
 		return text
 	}

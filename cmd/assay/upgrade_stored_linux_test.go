@@ -1,0 +1,36 @@
+package main
+
+import (
+	"net/url"
+	"strings"
+	"testing"
+)
+
+// Neither refreshing a rounded summary nor declaring a default may close the way back.
+func TestUpgradeRefreshesRoundedSummaries(t *testing.T) {
+	old, data := lastRelease().binary(t), t.TempDir()
+	t.Parallel()
+	p := serve(t, old, data)
+	want := func(sql, part string) {
+		t.Helper()
+		if _, got := get(t, p.url+"/v1/sql?format=json&q="+url.QueryEscape(sql)); !strings.Contains(got, part) {
+			t.Errorf("%s: got %s, want %s", sql, got, part)
+		}
+	}
+	queryCSV(t, p.url, "CREATE TABLE cases AS SELECT 15 AS n")
+	queryCSV(t, p.url, "CREATE MATERIALIZED VIEW rates AS SELECT SUM(n) / 100000 AS rate FROM cases")
+	p.stop()
+
+	p = serve(t, binary(t), data)
+	want("SELECT * FROM rates", "summary-behind")
+	queryCSV(t, p.url, "REFRESH MATERIALIZED VIEW rates")
+	queryCSV(t, p.url, "CREATE TABLE doses (id INT, n INT DEFAULT 5)")
+	p.kill()
+
+	p = serve(t, binary(t), data)
+	queryCSV(t, p.url, "INSERT INTO doses (id) VALUES (1)")
+	p.stop()
+
+	p = serve(t, old, data)
+	want("SELECT ROUND(rate * 100000), n FROM rates, doses", "[15,5]")
+}

@@ -1,0 +1,14 @@
+// Package doubt decides whether a warning concerns an answer.
+//
+// The binder can tell that AVG(value) would take a limit for a measurement, but not whether the rows of this query have
+// any. So it raises a [Doubt] with probes: small plans that look for such a row among those that can reach the answer.
+//
+//	SELECT AVG(value) FROM labs WHERE test = 'CHOL' AND value > 5
+//	SELECT TRUE       FROM labs WHERE test = 'CHOL' AND value__comparator IS NOT NULL
+//
+// [Follow] builds a probe from the bound plan, so it has the same row policies and masks, and finds no hidden row. It
+// leaves out the conditions on the doubted value, which may be what is wrong. A probe may thus find too much, but never
+// too little. Package planner runs it.
+//
+// The package has no state and no goroutines.
+package doubt

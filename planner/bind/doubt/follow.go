@@ -1,0 +1,224 @@
+package doubt
+
+import (
+	"slices"
+
+	"github.com/assaydb/assay/planner/logical"
+	"github.com/assaydb/assay/storage/expr"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// trust says what a probe knows of a column.
+type trust uint8
+
+const (
+	known   trust = iota
+	unknown       // it depends on other rows, so no condition on it can be tested
+	doubted       // it depends on the doubted value
+)
+
+// Rows are the doubtful rows on their way up a plan.
+type Rows struct {
+	Used   bool // a condition, an aggregate or a top N has read the doubted value
+	Hidden bool // a probe would tell of rows that a view with its owner's rights does not show
+
+	table *schema.Table
+	plan  logical.Node // has the columns of the node that they have reached, and then the carried ones
+	trust []trust      // of the former
+
+	narrowest logical.Node // the plan after the last condition
+	frozen    bool         // later conditions do not narrow them, since they may have displaced other rows
+	inexact   bool         // they are no longer rows of the query, with the doubted value as it is
+	early     bool
+}
+
+// NewRows returns rows that begin with the columns of a table. A probe ends in the carried columns.
+func NewRows(t *schema.Table, rows logical.Node, doubtedColumns []int, carried ...int) *Rows {
+	width := len(rows.Fields())
+	r := &Rows{table: t, trust: make([]trust, width)}
+	r.plan = logical.SelectColumns(rows, append(logical.Ordinals(0, width), carried...))
+	r.narrowest = r.plan
+
+	// In WHERE a > 60 AND b > 60, each of two limits would otherwise hide the other.
+	for i, f := range rows.Fields() {
+		for _, role := range schema.Roles() {
+			if f.Type.TakesCompanions() && t.Column(role.Name(f.Name)) >= 0 {
+				r.trust[i] = unknown
+			}
+		}
+	}
+	for _, c := range doubtedColumns {
+		r.trust[c] = doubted
+	}
+	return r
+}
+
+// Follow takes rows up to the root of a plan, from each node for which start returns some. They have its columns.
+func Follow(n logical.Node, start func(logical.Node) *Rows) (ways []*Rows) {
+	if r := start(n); r != nil {
+		return []*Rows{r}
+	}
+	for side, in := range n.Inputs() {
+		for _, r := range Follow(in, start) {
+			r.pass(n, side)
+			ways = append(ways, r)
+		}
+	}
+	return ways
+}
+
+func (r *Rows) pass(n logical.Node, side int) {
+	switch n := n.(type) {
+	case *logical.Filter:
+		r.filter(n.Cond)
+	case *logical.Project:
+		r.project(n.Exprs)
+	case *logical.Join:
+		r.join(n, side)
+	case *logical.Aggregate:
+		r.aggregate(n)
+	case *logical.Window:
+		r.window(n)
+	case *logical.Generate:
+		r.project(r.columns()[n.Generated()-n.Shift():])
+		r.pad(n.Generated(), 0)
+	case *logical.Barrier:
+		r.Hidden = r.Hidden || r.inexact || r.frozen || !slices.Contains(r.trust, doubted)
+		r.plan = &logical.Barrier{Input: r.plan, View: n.View}
+		r.narrow()
+	case *logical.Sort:
+		if n.Count >= 0 || n.Offset > 0 {
+			r.frozen, r.Used = true, r.Used || len(n.Keys) > 0 && r.trust[n.Keys[0].Column] == doubted
+		}
+	case *logical.Limit:
+		r.frozen, r.early = true, true
+	case *logical.Distinct:
+		r.inexact = true
+	}
+}
+
+func (r *Rows) columns() []expr.Expr { return logical.ColumnRefs(r.plan)[:len(r.trust)] }
+
+func (r *Rows) narrow() {
+	if !r.frozen {
+		r.narrowest = r.plan
+	}
+}
+
+// trustOf returns the worst of what some expressions read. A nil one is unknown.
+func (r *Rows) trustOf(list ...expr.Expr) (worst trust) {
+	for _, e := range list {
+		if e == nil {
+			worst = max(worst, unknown)
+			continue
+		}
+		for _, c := range expr.Columns(e) {
+			worst = max(worst, r.trust[c])
+		}
+	}
+	return worst
+}
+
+// project computes only what is known. Nothing reads the other columns.
+func (r *Rows) project(list []expr.Expr) {
+	out, next := &logical.Project{Input: r.plan}, make([]trust, len(list))
+	for i, e := range list {
+		if next[i] = r.trustOf(e); next[i] != known {
+			_, plain := e.(*expr.Column)
+			r.inexact = r.inexact || !plain
+			e = &expr.Literal{Value: schema.NullValue(schema.TypeBoolean)}
+		}
+		out.AddColumn(e, "probed")
+	}
+	for _, e := range logical.ColumnRefs(r.plan)[len(r.trust):] {
+		out.AddColumn(e, "carried")
+	}
+	r.plan, r.trust = out, next
+}
+
+// pad adds unknown columns.
+func (r *Rows) pad(before, after int) {
+	r.project(slices.Concat(make([]expr.Expr, before), r.columns(), make([]expr.Expr, after)))
+}
+
+func (r *Rows) filter(cond expr.Expr) {
+	if cond = r.weaken(cond); cond != nil {
+		r.plan = &logical.Filter{Input: r.plan, Cond: cond}
+		r.narrow()
+	}
+}
+
+// weaken takes whatever cannot be tested as true, which is nil.
+func (r *Rows) weaken(cond expr.Expr) expr.Expr {
+	if cond == nil || r.trustOf(cond) == known {
+		return cond
+	}
+	r.inexact = true
+
+	logic, ok := cond.(*expr.Logic)
+	if !ok || logic.Op == expr.Not {
+		call, isCall := cond.(*expr.Call)
+		seeksThem := isCall && call.Name == "is null"
+		r.Used = r.Used || r.trustOf(cond) == doubted && !seeksThem
+		return nil
+	}
+
+	var terms []expr.Expr
+	for _, term := range logic.Operands {
+		terms = append(terms, r.weaken(term))
+	}
+	if logic.Op == expr.And {
+		return logical.And(terms...)
+	}
+	return anyOf(terms)
+}
+
+func anyOf(terms []expr.Expr) expr.Expr {
+	switch {
+	case len(terms) == 0 || slices.Contains(terms, nil):
+		return nil
+	case len(terms) == 1:
+		return terms[0]
+	}
+	return &expr.Logic{Op: expr.Or, Operands: terms}
+}
+
+// aggregate lets each row stand for its group, so that conditions on the keys still apply.
+func (r *Rows) aggregate(n *logical.Aggregate) {
+	affectsAll := r.Used || r.trustOf(n.Keys...) == doubted
+	var guards []expr.Expr // as in AVG(value) FILTER (WHERE test = 'CHOL')
+	for _, call := range n.Calls {
+		for _, arg := range call.Args {
+			if r.trustOf(arg) == doubted {
+				guard, _ := logical.SplitGuard(arg)
+				guards, r.Used = append(guards, guard), true
+			}
+		}
+	}
+	if !affectsAll {
+		r.filter(anyOf(guards))
+	}
+
+	r.project(n.Keys)
+	r.pad(0, len(n.Fields())-len(n.Keys))
+	r.inexact, r.frozen = true, r.frozen || n.Sets != nil
+}
+
+// window lets each row stand for its partition, if it can change the results of the others.
+func (r *Rows) window(n *logical.Window) {
+	read := slices.Clone(n.Partition)
+	for _, key := range n.Order {
+		read = append(read, key.Column)
+	}
+	for _, call := range n.Calls {
+		read = append(read, call.Args...)
+	}
+
+	r.Used = r.Used || slices.ContainsFunc(read, func(c int) bool { return r.trust[c] == doubted })
+	for c := range r.trust {
+		if r.Used && !slices.Contains(n.Partition, c) {
+			r.trust[c] = max(r.trust[c], unknown)
+		}
+	}
+	r.pad(0, len(n.Calls))
+}

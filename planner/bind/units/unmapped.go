@@ -1,0 +1,103 @@
+package units
+
+import (
+	"slices"
+
+	"github.com/assaydb/assay/planner/bind/doubt"
+	"github.com/assaydb/assay/planner/logical"
+	"github.com/assaydb/assay/raft/measure"
+	"github.com/assaydb/assay/storage/expr"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// standardView is the projection at the top of one.
+type standardView struct {
+	*logical.Project
+	table *schema.Table
+
+	code, likely    int
+	labels, numbers []int // the other standard columns
+}
+
+func asStandardView(n logical.Node) (v standardView, ok bool) {
+	if v.Project, ok = n.(*logical.Project); !ok {
+		return v, false
+	}
+	v.code, v.likely = slices.Index(v.Names, measure.CodeColumn), slices.Index(v.Names, measure.LikelyColumn)
+	if v.code < 0 || v.likely < 0 || v.Exprs[v.code].Type() != v.Exprs[v.likely].Type() {
+		return v, false
+	}
+	if _, passedOn := v.Exprs[v.code].(*expr.Column); passedOn {
+		return v, false
+	}
+
+	for i, name := range v.Names {
+		switch {
+		case i == v.code || !measure.IsStandardColumn(name):
+		case v.Exprs[i].Type().IsNumeric():
+			v.numbers = append(v.numbers, i)
+		default:
+			v.labels = append(v.labels, i)
+		}
+	}
+	for len(n.Inputs()) > 0 {
+		n = n.Inputs()[0]
+	}
+	scan, ok := n.(*logical.Scan)
+	if ok {
+		v.table = scan.Table
+	}
+	return v, ok
+}
+
+func followViews(root logical.Node, start func(standardView) *doubt.Rows) []*doubt.Rows {
+	return doubt.Follow(root, func(n logical.Node) *doubt.Rows {
+		if v, ok := asStandardView(n); ok {
+			return start(v)
+		}
+		return nil
+	})
+}
+
+func (v standardView) unmapped() logical.Node { return doubt.Where(v.Project, "is null", v.code) }
+
+func (v standardView) all(rows logical.Node) *doubt.Rows {
+	return doubt.NewRows(v.table, rows, slices.Concat(v.labels, v.numbers, []int{v.code}))
+}
+
+// ofUnknownTests returns the unmapped results that may be of any code.
+func (v standardView) ofUnknownTests() *doubt.Rows {
+	return v.all(doubt.Where(v.unmapped(), "is null", v.likely))
+}
+
+// ofKnownTests returns the others under their likely code: glucose in a new unit is not missing from cholesterol.
+func (v standardView) ofKnownTests() *doubt.Rows {
+	rows := logical.Identity(doubt.Where(v.unmapped(), "is not null", v.likely))
+	rows.Exprs[v.code] = rows.Exprs[v.likely]
+	return doubt.NewRows(v.table, rows, slices.Concat(v.labels, v.numbers))
+}
+
+// Unmapped returns a doubt if a condition or aggregate reads a standard column, and so skips the results for which that
+// is NULL. It tells nothing of what a view with its owner's rights leaves out.
+func Unmapped(root logical.Node) []doubt.Doubt {
+	ways := followViews(root, func(v standardView) *doubt.Rows { return v.all(v.unmapped()) })
+	leftOut := func(list []*doubt.Rows) (out []*doubt.Rows) {
+		for i, r := range list {
+			if ways[i].Used && !ways[i].Hidden {
+				out = append(out, r)
+			}
+		}
+		return out
+	}
+	if len(leftOut(ways)) == 0 {
+		return nil
+	}
+
+	d := doubt.Doubt{Code: "unmapped-results", Message: "any results whose test and unit are not mapped are left out " +
+		"of this answer; assay measure unmapped lists them, and so does the condition code_std IS NULL"}
+	count := func(n logical.Node) logical.Node { return doubt.MoreThan(0, n) }
+	d.AddStage(leftOut(ways), count) // usually there are none, and one probe is enough
+	d.AddStage(append(leftOut(followViews(root, standardView.ofUnknownTests)),
+		leftOut(followViews(root, standardView.ofKnownTests))...), count)
+	return []doubt.Doubt{d}
+}

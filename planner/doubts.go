@@ -1,0 +1,137 @@
+package planner
+
+import (
+	"math"
+	"slices"
+
+	"github.com/assaydb/assay/planner/bind"
+	"github.com/assaydb/assay/planner/bind/doubt"
+	"github.com/assaydb/assay/planner/logical"
+	"github.com/assaydb/assay/planner/physical"
+	"github.com/assaydb/assay/storage/expr"
+)
+
+// A probe may always read cheapProbeBytes, and beyond that half of what its query does. A doubt that would cost more,
+// or comes after maxProbes, is taken to hold.
+const (
+	cheapProbeBytes = 64 << 20
+	maxProbes       = 32
+)
+
+// probingBinder is executingBinder for a tree whose plan will decide on its doubts.
+func (s *execution) probingBinder() *bind.Binder {
+	b := s.executingBinder()
+	if !b.PlanOnly && s.footprint.Kind != "refresh view" {
+		b.OnDoubt = func(d doubt.Doubt) { s.doubts = append(s.doubts, d) }
+	}
+	return b
+}
+
+// resolveDoubts turns those that hold for the rows of a plan into warnings.
+func (s *execution) resolveDoubts(b *bind.Binder, plan *physical.Plan) error {
+	doubts, read := s.doubts, &s.footprint.read
+	if s.doubts = nil; len(doubts) == 0 {
+		return nil
+	}
+	affordable := s.affords(plan)
+	if affordable && s.release == nil {
+		if err := s.admit(plan); err != nil {
+			return err
+		}
+		if s.req.Deferred { // it may never run
+			defer s.releasePermit()
+		}
+	}
+
+	if read.verdicts == nil {
+		read.verdicts = map[string]bool{}
+	}
+	for _, d := range doubts {
+		read.verdicts[d.Message] = read.verdicts[d.Message] || !affordable || s.holds(b, d, plan)
+		s.warnIfHeld(d, read)
+	}
+	return nil
+}
+
+func (s *execution) releasePermit() {
+	s.release()
+	s.release = nil
+}
+
+// warnIfHeld reports whether there is a verdict on a doubt.
+func (s *execution) warnIfHeld(d doubt.Doubt, read *readSet) bool {
+	holds, known := read.verdicts[d.Message]
+	if holds {
+		s.warnOnce(Warning{Code: d.Code, Message: d.Message})
+	}
+	return known
+}
+
+func (s *execution) holds(b *bind.Binder, d doubt.Doubt, query *physical.Plan) bool {
+	budget := max(cheapProbeBytes, query.Bytes/2)
+	switch restricted := s.footprint.restricted; { // then an estimate would tell of hidden rows, and must not decide
+	case restricted && d.Early:
+		return true
+	case restricted:
+		budget = math.MaxInt64
+	case d.Early:
+		budget = cheapProbeBytes
+	}
+
+	for _, stage := range d.Stages {
+		if !slices.ContainsFunc(stage, func(probe logical.Node) bool { return s.mayFind(b, probe, budget) }) {
+			return false
+		}
+	}
+	return true
+}
+
+// mayFind reports false if a probe has run to its end without a row. It leaves no trace in the statement's warnings,
+// figures or audit entry, and is not charged.
+func (s *execution) mayFind(b *bind.Binder, tree logical.Node, budget int64) bool {
+	if s.probes++; s.probes > maxProbes {
+		return true
+	}
+	probe, read := *s, &s.footprint.read
+	probe.footprint, probe.trail = new(*s.footprint), nil
+	probe.env = &expr.Env{Zone: s.env.Zone, Now: s.env.Now}
+	plan, err := probe.optimize(b, tree)
+	if err != nil || plan.Bytes > budget || !s.affords(plan) {
+		return true
+	}
+	for _, scan := range probe.footprint.read.scans[len(read.scans):] { // a cached verdict rests on them
+		scan.probe = true
+		read.scans = append(read.scans, scan)
+	}
+
+	ctx := expr.WithWarnings(s.ctx, &expr.Warnings{})
+	stream, err := s.scatter.Run(ctx, plan.Plan)
+	if err != nil {
+		return true
+	}
+	defer stream.Close() //nolint:errcheck // the outcome is known
+	for {
+		if rows, err := stream.Next(ctx); rows == nil || rows.NumSelected() > 0 {
+			return rows != nil || err != nil
+		}
+	}
+}
+
+// mayHold implements bind.Binder.MayHold.
+func (s *execution) mayHold(scan *logical.Scan, column uint32) bool {
+	if t := s.temporaryTables().Get(scan.Table.Name); t != nil && scan.Table.ID == 0 {
+		return t.Rows.HasValues(t.Def.ColumnByID(column))
+	}
+
+	snap := s.snap
+	if scan.Version != 0 {
+		var err error
+		if snap, err = snap.At(scan.Version); err != nil {
+			return true
+		}
+	}
+	if s.statistics == nil || scan.Table.IsAttached() {
+		return true
+	}
+	return s.statistics.MayHold(s.ctx, snap, scan.Table.ID, column)
+}

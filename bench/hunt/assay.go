@@ -89,6 +89,9 @@ func (a *assay) load(ctx context.Context, t *Table, parquetDir string) error {
 
 func createTable(t *Table) string {
 	columns := t.list(func(c Column) string { return c.Name + " " + cmp.Or(c.Narrow, c.Type) })
+	if t.Name == labTable {
+		columns += ", v__comparator VARCHAR"
+	}
 	sql := "CREATE TABLE " + t.Name + " (" + columns + ")"
 	if t.Layout.PartitionBy != "" {
 		sql += " PARTITION BY (" + t.Layout.PartitionBy + ")"
@@ -171,6 +174,10 @@ func fetch(ctx context.Context, e *planner.Engine, q query, debug planner.Debug)
 	if err != nil {
 		return nil, err
 	}
+	return readResult(ctx, res, q.ordered())
+}
+
+func readResult(ctx context.Context, res *planner.Result, ordered bool) (*result, error) {
 	defer res.Close()
 
 	var out []byte
@@ -180,7 +187,7 @@ func fetch(ctx context.Context, e *planner.Engine, q query, debug planner.Debug)
 			return nil, err
 		}
 		if b == nil {
-			return &result{fields: res.Fields, rows: normalize(lines(string(out)), res.Fields, q.ordered())}, nil
+			return &result{fields: res.Fields, rows: normalize(lines(string(out)), res.Fields, ordered)}, nil
 		}
 
 		b = b.Compact()

@@ -28,6 +28,7 @@ func (c *checker) replay(ctx context.Context, k Case) (v verdict, err error) {
 	if err := c.load(ctx, k.Tables); err != nil {
 		return v, err
 	}
+	c.storing = strings.HasPrefix(k.Difference, storingRefused) || strings.HasPrefix(k.Difference, storedDiffers)
 	for i := 0; i < attempts && v.fault == "" && err == nil; i++ {
 		v, err = c.check(ctx, query(k.SQL), k.Variant)
 	}

@@ -1,6 +1,7 @@
 package hunt
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -17,6 +18,8 @@ type checker struct {
 	dir   string
 	duck  *duckDB
 	assay *assay // nil until the first load
+
+	storing bool // check also stores the query
 }
 
 // verdict is the outcome of one query. The zero value means that all results agree.
@@ -33,6 +36,9 @@ const (
 	differs        = "differs from DuckDB"
 	variantRefused = "variant refused"
 	variantDiffers = "variant differs"
+	storingRefused = "storing refused"
+	storedDiffers  = "a stored copy differs"
+	lawBroken      = "a law does not hold"
 )
 
 func newChecker(ctx context.Context, modules, work string) (*checker, error) {
@@ -76,8 +82,10 @@ func (c *checker) load(ctx context.Context, tables []Table) (err error) {
 		if err := os.MkdirAll(parquetDir, 0o700); err != nil {
 			return err
 		}
-		if err := c.duck.load(&t, parquetDir); err != nil {
-			return fmt.Errorf("load table %s: %w", t.Name, err)
+		if t.Name != labTable {
+			if err := c.duck.load(&t, parquetDir); err != nil {
+				return fmt.Errorf("load table %s: %w", t.Name, err)
+			}
 		}
 		if err := c.assay.load(ctx, &t, parquetDir); err != nil {
 			return fmt.Errorf("load table %s: %w", t.Name, err)
@@ -88,6 +96,10 @@ func (c *checker) load(ctx context.Context, tables []Table) (err error) {
 
 // check runs q on DuckDB, on Assay and on a variant of Assay. An error aborts the hunt.
 func (c *checker) check(ctx context.Context, q query, v Variant) (out verdict, err error) {
+	if strings.Contains(string(q), lawColumn+" FROM "+labTable) {
+		return c.checkLab(ctx, q), ctx.Err()
+	}
+
 	want, err := c.duck.execute(q)
 	if r, ok := errors.AsType[*rival.Refused](err); ok {
 		class, _, _ := strings.Cut(r.Detail, ":")
@@ -123,7 +135,10 @@ func (c *checker) check(ctx context.Context, q query, v Variant) (out verdict, e
 	if detail := firstDifference(other.rows, got.rows, identical); detail != "" {
 		return verdict{fault: variantDiffers, detail: detail}, nil
 	}
-	return out, nil
+	if c.storing {
+		out = cmp.Or(c.assay.checkStored(ctx, q, got), out)
+	}
+	return out, ctx.Err()
 }
 
 // documentedLimit names the operation that ran out of memory if it is documented not to spill, and otherwise returns

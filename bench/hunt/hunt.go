@@ -19,6 +19,8 @@ type Config struct {
 	Rows     int // of each fact table; 0 lets the seed decide
 	Queries  int // per dataset; 0 runs fewer on larger ones
 	Jobs     int // concurrent datasets
+	// Unstored is the number of queries that are only run, after each that is also stored in every way.
+	Unstored int
 
 	Shrink  time.Duration // time limit for shrinking one difference
 	Out     string        // directory for the cases
@@ -87,7 +89,8 @@ func (h *hunt) dataset(ctx context.Context, c *checker, seed uint64) error {
 	r := newRandom(seed)
 	rows := cmp.Or(h.Rows, factRows(r, seed))
 	g := &generator{random: r, data: newDataset(r, rows)}
-	tables := []Table{g.data.fact.table(r), g.data.dimension.table(r)}
+	lab := newRandom(^seed)
+	tables := []Table{g.data.fact.table(r), g.data.dimension.table(r), newLab(lab)}
 	if err := c.load(ctx, tables); err != nil {
 		return err
 	}
@@ -95,12 +98,17 @@ func (h *hunt) dataset(ctx context.Context, c *checker, seed uint64) error {
 
 	off := optimizations()
 	first := r.IntN(len(off))
-	for i := range cmp.Or(h.Queries, min(max(2_000_000/rows, 30), 115)) {
+	queries := cmp.Or(h.Queries, min(max(2_000_000/rows, 30), 115))
+	for i := range queries + labQueries {
 		name := fmt.Sprintf("seed-%d-query-%d", seed, i+1)
 		q, variant := g.query(), newVariant(r, off[(first+i)%len(off)], rows)
 		if rows > 100_000 && i%3 == 2 {
 			q, variant.MemoryBytes = g.holistic(), int64(r.magnitude(1<<20, max(1<<20, 12*rows)))
 		}
+		if i >= queries {
+			q, variant = labQuery(lab), defaultVariant()
+		}
+		c.storing = i%(h.Unstored+1) == 0
 		v, err := c.check(ctx, q, variant)
 		if err != nil {
 			return fmt.Errorf("%s: %w", q.sql(), err)

@@ -48,14 +48,14 @@ func runHunt(t *testing.T, cfg Config) *Report {
 }
 
 func TestHunt(t *testing.T) {
-	cfg := Config{Seed: 1, Tables: 16, Queries: 50}
+	cfg := Config{Seed: 1, Tables: 16, Queries: 50, Unstored: 9}
 	r := runHunt(t, cfg)
 
 	weak := r.Empty
 	for _, n := range r.Exemptions {
 		weak += n
 	}
-	if r.Queries != cfg.Tables*cfg.Queries || weak > r.Queries/4 {
+	if r.Queries != cfg.Tables*(cfg.Queries+labQueries) || weak > r.Queries/4 {
 		t.Errorf("too few queries prove something:\n%s", r)
 	}
 }

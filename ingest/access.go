@@ -47,8 +47,8 @@ func (l *Loader) authorize(ctx context.Context, ld *load) error {
 // sender is the principal of a load, as of the latest authorize.
 type sender struct {
 	permit.Caller
-	confined bool // the table would have adapted to the file of a manager
-	standsIn bool // the rows are rejects of another sender, whose rights are unknown
+	confined string // why the table has not adapted to the file, or ""
+	standsIn bool   // the rows are rejects of another sender, whose rights are unknown
 }
 
 // loadableSources returns a test for the sources whose slots this load may touch.
@@ -58,20 +58,63 @@ func (s *sender) loadableSources(t *schema.Table) func(source string) bool {
 
 // confine returns a table with the policy under which this load may change it. An inferred table makes room for every
 // sender's values, such as 1.25 or <0.5. Only its managers can name new columns, unless they set the policy explicitly.
-func (s *sender) confine(t *schema.Table, file *dialect.File) *schema.Table {
+// No mask is on a new column, so no hospital's file adds one to a table with rules, whoever hands it in.
+func (s *sender) confine(t *schema.Table, req *Request, file *dialect.File) *schema.Table {
 	unknown, _ := infer.Unmatched(t, file)
 	isNew := func(name string) bool { return name != "" && t.Column(name) < 0 }
-	if s.CanOn(access.Manage, t) == nil || len(unknown) == 0 && !slices.ContainsFunc(file.Supplied, isNew) {
+	if len(unknown) == 0 && !slices.ContainsFunc(file.Supplied, isNew) {
 		return t
 	}
 
-	fixed := *t
-	fixed.Policy.Columns = (&schema.Table{Policy: t.Policy}).EffectivePolicy().Columns
-	s.confined = fixed.EffectivePolicy() != t.EffectivePolicy()
+	fixed, why := *t, ""
+	switch manages := s.CanOn(access.Manage, t) == nil; {
+	case opensNewColumns(s.Policy(), t) && (!manages || req.FromInbox || req.Source != ""):
+		if t.EffectivePolicy().Columns == schema.ColumnsAdd {
+			fixed.Policy.Columns = new(schema.Table).EffectivePolicy().Columns
+		}
+		if why = ruledNote; !manages {
+			why = confinedNote + "; " + ruledNote
+		}
+	case !manages || req.FromInbox && t.Protected:
+		fixed.Policy.Columns = (&schema.Table{Policy: t.Policy}).EffectivePolicy().Columns
+		why = confinedNote
+	default:
+		return t
+	}
+	if fixed.EffectivePolicy() != t.EffectivePolicy() {
+		s.confined = why
+	}
 	return &fixed
 }
 
-const confinedNote = "without the MANAGE right, a file cannot add columns to the table"
+// opensNewColumns reports whether a table has rules, and would show a new column to its readers all the same.
+func opensNewColumns(policy *access.Policy, t *schema.Table) bool {
+	return policy.HasRulesOn(t) && !t.Protected
+}
+
+const (
+	confinedNote = "without the MANAGE right, a file cannot add columns to the table"
+	ruledNote    = "the table has masks or row policies, so whatever its policy, only ALTER TABLE adds a column to it"
+)
+
+// checkHeldColumns refuses to approve a file that was held before its table got rules, and would add a column.
+func (l *Loader) checkHeldColumns(next *schema.Table) error {
+	if next == nil {
+		return nil
+	}
+	snap := l.cfg.Catalog.Snapshot()
+	t, ok := snap.TableByID(next.ID)
+	if !ok || !opensNewColumns(l.policies.Policy(snap), t) {
+		return nil
+	}
+	for _, c := range next.Columns {
+		if t.Column(c.Name) < 0 && !next.IsCompanion(c) {
+			return errs.New(errs.Conflict, "unknown-column", "the file would add column %q, but %s", c.Name, ruledNote).
+				WithHint("reject it, add the column and its mask, and have the file sent again")
+		}
+	}
+	return nil
+}
 
 // conclude adapts the outcome of a load to its sender's rights.
 func (s *sender) conclude(r *Receipt, err error) {
@@ -79,7 +122,7 @@ func (s *sender) conclude(r *Receipt, err error) {
 		r.Redact(s.Caller)
 	}
 
-	if e := errs.As(err); s.confined && e != nil && e.Code == "unknown-column" {
-		e.Detail = strings.TrimSuffix(e.Detail, "\n") + "\nnote: " + confinedNote + "\n"
+	if e := errs.As(err); s.confined != "" && e != nil && e.Code == "unknown-column" {
+		e.Detail = strings.TrimSuffix(e.Detail, "\n") + "\nnote: " + s.confined + "\n"
 	}
 }

@@ -47,6 +47,9 @@ func (c *conversion) commit(ctx context.Context) (*Receipt, error) {
 
 	receipt := c.receipt()
 	receipt.addSegments(segments, c.target.Table)
+	if err := c.checkList(ctx, receipt); err != nil {
+		return nil, err
+	}
 	hold := c.screen.Scrub(c.judge(ctx, receipt))
 	receipt.scrub(c.lines, c.target.Table)
 	if c.rejects.Count > 0 {

@@ -12,6 +12,7 @@ import (
 	"github.com/assaydb/assay/ingest/exclude"
 	"github.com/assaydb/assay/ingest/infer"
 	"github.com/assaydb/assay/ingest/reject"
+	"github.com/assaydb/assay/ingest/roster"
 	"github.com/assaydb/assay/ingest/rows"
 	"github.com/assaydb/assay/ingest/sink"
 	"github.com/assaydb/assay/ingest/slots"
@@ -38,6 +39,7 @@ type conversion struct {
 	sources   sourceCheck
 	screen    *exclude.Screen // nil if no erased person can be in the file
 	lines     *exclude.Lines  // likewise
+	list      *roster.Change  // nil unless the table is a list of people
 	totals    *sink.Totals
 	measured  drift.Columns
 	sample    valueSample
@@ -126,6 +128,7 @@ func (ld *load) newConversion(file *dialect.File, target *infer.Target) (*conver
 		totals:      sink.NewTotals(target.Table),
 		constants:   constants,
 		sources:     sources,
+		list:        ld.followList(target.Table),
 		diagnosis:   advise.NewDiagnosis(file, target.Table, plan),
 		rejects:     reject.Log{Dir: ld.loader.cfg.TempDir},
 	}
@@ -174,7 +177,8 @@ func (ld *load) draftOptions() storage.DraftOptions {
 
 func (c *conversion) distributable() bool {
 	hasWorkers := c.ld.loader.cfg.Workers != nil && c.ld.clustered
-	needsAllRows := len(c.constants)+len(c.sources.columns) > 0 || c.corrections != nil || c.ld.req.isCut()
+	needsAllRows := len(c.constants)+len(c.sources.columns) > 0 || c.corrections != nil || c.ld.req.isCut() ||
+		c.list != nil
 	listFits := c.screen == nil || c.ld.erased.Len() <= distribute.MaxErased
 	// A worker of an earlier release would ignore these forms.
 	isRecent := func(f convert.Form) bool { return f.Placeholders || f.Signs || f.RejectStrays }
@@ -246,6 +250,7 @@ func (c *conversion) nextBatch(ctx context.Context) (*batch.Batch, error) {
 		}
 		c.totals.Excluded += c.screen.Converted(chunk.Result)
 		c.totals.AddConverted(chunk.Result)
+		c.list.Add(chunk.Result.Batch)
 		if c.target.Version != 0 { // a new table has nothing to compare with
 			c.sample.add(chunk.Result.Batch)
 		}

@@ -74,9 +74,10 @@ func (l *Loader) insert(ctx context.Context, in *Insertion) (*Receipt, error) {
 
 	ld.sha = in.identity(ld.id)
 	target := &infer.Target{Table: in.Table, Version: in.Expect, Changed: in.Expect != in.Table.Version}
-	sealed, r, err := ld.storeRows(ctx, target, in.Rows, func(r *Receipt, _ *storage.Draft) error {
+	list := ld.followList(in.Table)
+	sealed, r, err := ld.storeRows(ctx, target, list.Follow(in.Rows), func(r *Receipt, _ *storage.Draft) error {
 		r.Statement = l.insertNote(&in.Statement)
-		return nil
+		return ld.checkInsertedEntries(ctx, list, in.Table, r)
 	})
 	if err != nil {
 		return nil, err

@@ -13,6 +13,7 @@ import (
 	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/ingest/distribute"
 	"github.com/assaydb/assay/ingest/retype"
+	"github.com/assaydb/assay/ingest/roster"
 	"github.com/assaydb/assay/ingest/rows"
 	"github.com/assaydb/assay/ingest/sink"
 	"github.com/assaydb/assay/ingest/slots"
@@ -113,14 +114,14 @@ const (
 
 // Loader loads uploads into tables, with the rights of each context's access.Principal. It is safe for concurrent use.
 type Loader struct {
-	cfg      Config
-	worker   *distribute.Worker
-	tableIDs tableIDs
-	periods  slots.Index
-	commits  slots.Locks
-	policies access.Cache
-	erased   erasure.Cache
-
+	cfg        Config
+	worker     *distribute.Worker
+	tableIDs   tableIDs
+	periods    slots.Index
+	commits    slots.Locks
+	policies   access.Cache
+	erased     erasure.Cache
+	optOuts    roster.OptOuts
 	recovering bool // it reloads rejects for a retype
 }
 

@@ -7,15 +7,41 @@ import (
 
 	"github.com/assaydb/assay/ingest/infer"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/protection"
 	"github.com/assaydb/assay/storage/schema"
 )
+
+// protectNew gives a table that a load creates the protection of its template and of its name. A load writes no rules,
+// so where the table would need some, it becomes private.
+func (ld *load) protectNew(snap *catalog.Snapshot, t *infer.Target) {
+	policy := ld.sender.Policy()
+	in := protection.Inherit(snap, policy, t.Table, t.Table.Name)
+	if in.Warning != "" {
+		t.Warnings = append(t.Warnings, in.Warning)
+	}
+	if model, ok := snap.Table(ld.req.Template); ok && ld.sender.SeesTable(model) {
+		t.Table.SetProtected(t.Table.Protected || model.Protected)
+		if policy.HasRulesOn(model) || model.Private {
+			in.RulesOf = model
+		}
+	}
+
+	switch {
+	case in.RulesOf != nil && ld.sender.SeesTable(in.RulesOf):
+		ld.makePrivate(t, "the protected table "+in.RulesOf.Name)
+	case in.RulesOf != nil:
+		ld.makePrivate(t, "a protected table")
+	case !t.Table.Protected:
+		ld.protectLookalike(snap, t)
+	}
+}
 
 // protectLookalike makes a new table private if it has the columns of a protected one. The sender has probably mistyped
 // the name, and masks and policies would not apply to these rows.
 func (ld *load) protectLookalike(snap *catalog.Snapshot, t *infer.Target) {
 	var original string
 	for _, other := range snap.Tables() {
-		if !ld.sender.Policy().Protects(other) || ld.sender.HidesDatabaseOf(other.Name) ||
+		if !ld.sender.Policy().Protects(other) || other.OptOutList || ld.sender.HidesDatabaseOf(other.Name) ||
 			!ld.resembles(snap, t.Table, other) {
 			continue
 		}
@@ -25,10 +51,12 @@ func (ld *load) protectLookalike(snap *catalog.Snapshot, t *infer.Target) {
 			break
 		}
 	}
-	if original == "" {
-		return
+	if original != "" {
+		ld.makePrivate(t, original)
 	}
+}
 
+func (ld *load) makePrivate(t *infer.Target, original string) {
 	t.Table.Private, t.Table.Owner = true, ld.sender.Principal().UserID
 	t.Warnings = append(t.Warnings, fmt.Sprintf("the new table %s is private, because it has the columns of %s; "+
 		"drop it if the name is mistyped, or have an administrator share it with GRANT SELECT ON %[1]s TO name",
@@ -61,7 +89,7 @@ func baseNames(t *schema.Table, rename ColumnMap) map[string]bool {
 	}
 
 	names := map[string]bool{}
-	for _, c := range t.Columns {
+	for _, c := range t.WithoutCarried().Columns {
 		base, _ := schema.SplitCompanionName(c.Name)
 		name := strings.ToLower(cmp.Or(base, c.Name))
 		if to, mapped := renamed[name]; !mapped {

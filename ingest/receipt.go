@@ -12,6 +12,7 @@ import (
 	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/ingest/infer"
 	"github.com/assaydb/assay/ingest/reject"
+	"github.com/assaydb/assay/ingest/roster"
 	"github.com/assaydb/assay/ingest/sink"
 	"github.com/assaydb/assay/ingest/slots"
 	"github.com/assaydb/assay/raft/catalog"
@@ -53,6 +54,7 @@ type Receipt struct {
 	HeldFor      string                `json:"held_for,omitempty"`   // why it is held, or was rejected
 	Comparison   *Comparison           `json:"comparison,omitempty"` // with the source's previous period
 	Losses       []Difference          `json:"losses,omitempty"`     // against what it replaces
+	List         *roster.Counts        `json:"list,omitempty"`       // if the table is a list of people
 	Rehearsal    bool                  `json:"rehearsal,omitempty"`
 	LoadedAt     time.Time             `json:"loaded_at"`
 	Dialect      dialect.Dialect       `json:"dialect"`

@@ -7,12 +7,15 @@ import (
 
 	"github.com/assaydb/assay/raft/access/permit"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/schema"
 )
 
 // Redact removes what a reader who may see the delivery may still not learn.
 func (r *Receipt) Redact(c permit.Caller) {
 	r.CatalogIndex = c.Index(r.CatalogIndex)
-
+	r.Columns = slices.DeleteFunc(slices.Clone(r.Columns), func(column ReceiptColumn) bool {
+		return schema.Column{Name: column.Name}.IsCarried() || c.HidesFormerColumn(r.DeliveryID, column.Name)
+	})
 	// A rehearsal is not found, nor is a delivery that is newer than its sender's snapshot.
 	if _, err := c.RawLines(r.DeliveryID); errs.Is(err, errs.Denied) {
 		r.withholdLines()

@@ -31,6 +31,9 @@ func (c *conversion) rehearse(ctx context.Context) (*Receipt, error) {
 
 	r := c.receipt()
 	r.Rehearsal = true
+	if err := c.checkList(ctx, r); err != nil {
+		return nil, err
+	}
 	if hold := c.judge(ctx, r); hold != "" {
 		r.State, r.HeldFor = StateHeld, hold
 	}

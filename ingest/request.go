@@ -57,6 +57,7 @@ type Request struct {
 	Amends    schema.ID // the delivery whose rejects this upload corrects, if any
 	Ack       Ack
 	Rehearse  bool // check everything, commit nothing
+	FromInbox bool // whoever has put the file there is not the principal
 	Spool     bool // keep the whole file until it is examined, even for a declared table
 	Remember  bool // apply Options.Columns to the source's later files with the same header
 

@@ -34,7 +34,7 @@ func (ld *load) inferredTarget(
 	table, exists := snap.Table(ld.req.Table)
 	switch {
 	case exists:
-		t, err = ld.matchTable(ctx, snap, ld.sender.confine(table, file), file, evidence)
+		t, err = ld.matchTable(ctx, snap, ld.sender.confine(table, ld.req, file), file, evidence)
 	case ld.req.Template != "":
 		t, err = ld.templateTarget(ctx, snap, file, evidence)
 	default:
@@ -53,7 +53,7 @@ func (ld *load) inferredTarget(
 	if t.Version == 0 {
 		t.Table.ID = ld.newTableID(snap)
 		t.Table.Reference = ld.req.Reference
-		ld.protectLookalike(snap, t)
+		ld.protectNew(snap, t)
 		warnOfDot(t)
 	}
 	return t, nil

@@ -152,6 +152,7 @@ func TestErasureFollowsCopies(t *testing.T) {
 		"CREATE MATERIALIZED VIEW total AS SELECT SUM(value) AS v FROM labs",
 		"CREATE MATERIALIZED VIEW doubled AS SELECT 2 * v AS v FROM total",
 		"CREATE TABLE sourceless AS SELECT patient FROM labs",
+		"INSERT INTO sourceless SELECT CONCAT(patient, '') FROM labs",
 		"CREATE TABLE altered AS SELECT CONCAT('x', patient) AS p FROM labs")
 	s.as("ana").sql("CREATE TABLE study.rows AS SELECT _source AS site, patient, value FROM labs")
 	s.sql("DROP MASK m ON labs (patient)")

@@ -306,6 +306,7 @@ func (n *Node) openEngine(context.Context) error {
 		Usage:      n.usage,
 		Statistics: n.store,
 		Rejects:    n.loader,
+		OptOuts:    n.loader,
 		Retired:    lifecycle.IsRetired,
 		Stopped:    n.Stopped,
 		Coverage:   coverage.NewTracker(n.catalog.Snapshot),

@@ -7,6 +7,7 @@ import (
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/sources"
 	"github.com/assaydb/assay/storage/errs"
 )
@@ -25,22 +26,34 @@ func (s *execution) changeAccess(n sqlparse.AccessChange) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	if s.req.DryRun {
-		_, err = s.accounts.Rehearse(s.ctx, edit)
-	} else {
-		err = s.accounts.Update(s.ctx, edit)
-	}
+	after, err := s.applyEdit(edit)
 	if err != nil {
 		return nil, err
 	}
 
 	s.warn(change.Warnings)
+	if grant, ok := n.(*sqlparse.Grant); ok && !grant.Revoke {
+		s.warnings = append(s.warnings, s.exposureAdded(after, grant.Grantees)...)
+	}
 	if _, ok := n.(*sqlparse.PutUser); ok {
 		s.questionSources(n.Subjects())
 	}
 	res := s.constantResult(&logical.Values{})
 	res.CatalogIndex, res.Changed = s.catalog.Snapshot().Index(), !s.req.DryRun
 	return res, nil
+}
+
+// applyEdit returns the catalog after an edit, or in a dry run as it would be.
+func (s *execution) applyEdit(edit func(*access.Edit) error) (*catalog.Snapshot, error) {
+	if !s.req.DryRun {
+		err := s.accounts.Update(s.ctx, edit)
+		return s.catalog.Snapshot(), err
+	}
+	cmd, err := s.accounts.Rehearse(s.ctx, edit)
+	if err != nil {
+		return nil, err
+	}
+	return s.catalog.Snapshot().After(&catalog.WriteRecords{Put: cmd.Put})
 }
 
 // questionSources warns of users with a hospital code that the list lacks.

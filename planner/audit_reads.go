@@ -19,8 +19,8 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// exposure is what a statement's plans do not say about the data that it shows.
-type exposure struct {
+// disclosure is what a statement's plans do not say about the data that it shows.
+type disclosure struct {
 	access  map[uint32][]bind.Access // by table ID; a view may read it with other rights
 	rejects []*catalog.Delivery      // whose rejected lines it reads
 	system  []string                 // the system tables that it reads
@@ -30,7 +30,7 @@ type exposure struct {
 	cached []audit.Read // of the run whose result it reuses; shared
 }
 
-func (x *exposure) addTable(t *schema.Table, a bind.Access) {
+func (x *disclosure) addTable(t *schema.Table, a bind.Access) {
 	if a.AsList {
 		return
 	}
@@ -42,7 +42,7 @@ func (x *exposure) addTable(t *schema.Table, a bind.Access) {
 }
 
 // shows reports whether the statement can see a column at all, and whether in clear in some rows.
-func (x *exposure) shows(table, column uint32) (visible, inClear bool) {
+func (x *disclosure) shows(table, column uint32) (visible, inClear bool) {
 	for _, a := range x.access[table] {
 		if !a.Hidden[column] {
 			visible, inClear = true, inClear || a.Masks[column] == nil || passesClear(a.Masks[column])

@@ -198,7 +198,7 @@ func (f *Footprint) detached(reads []audit.Read) Footprint {
 	out.lists = slices.Clip(f.lists)
 	out.deliveries, _ = f.Deliveries(audit.MaxListed + 1)
 	out.snap, out.today = nil, nil
-	out.guard, out.exposure = nil, exposure{asOf: slices.Clip(f.exposure.asOf), cached: reads}
+	out.guard, out.exposure = nil, disclosure{asOf: slices.Clip(f.exposure.asOf), cached: reads}
 	out.trees = []logical.Node{&logical.Values{}} // it has read, and deliveries says what
 	return out
 }

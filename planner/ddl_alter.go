@@ -43,7 +43,12 @@ func (d *ddlHandler) alterTable(n *sqlparse.AlterTable) (*Result, error) {
 func (d *ddlHandler) applyActions(old *schema.Table, n *sqlparse.AlterTable) (schema.Table, error) {
 	t := *old
 	if n.Subject != nil {
-		err := d.alterSubject(&t, n)
+		if err := d.alterSubject(&t, n); err != nil || n.Protected == nil {
+			return t, err
+		}
+	}
+	if n.Protected != nil {
+		err := d.alterProtection(&t, n)
 		return t, err
 	}
 	if n.Reference != nil {
@@ -86,10 +91,10 @@ func (d *ddlHandler) applyAlter(t *schema.Table, a sqlparse.AlterAction) error {
 	}
 
 	i := t.Column(a.Old)
-	if i < 0 {
+	if i < 0 || t.Columns[i].IsCarried() {
 		return d.exec.errorf(a.OldPos, errs.Meaning, "unknown-column", 1054, "table %q has no column %q",
 			t.Name, a.Old).
-			Suggest(sqlparse.Nearest(a.Old, columnNames(t))...)
+			Suggest(sqlparse.Nearest(a.Old, columnNames(t.WithoutCarried()))...)
 	}
 
 	switch a.Kind {

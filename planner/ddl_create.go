@@ -33,7 +33,7 @@ func (d *ddlHandler) createFrom(n *sqlparse.CreateTable, t schema.Table, old *sc
 		return nil, d.exec.withPosition(err, n.Pos, 1050)
 	}
 	store.SpreadID(def)
-	if !p.ProtectCopy(def) && old != nil && old.Private {
+	if !rebuildsProtected(p, old, def, tree) && !p.ProtectCopy(def) && old != nil && old.Private {
 		def.Private, def.Owner = true, old.Owner
 	}
 
@@ -41,7 +41,11 @@ func (d *ddlHandler) createFrom(n *sqlparse.CreateTable, t schema.Table, old *sc
 	if old != nil {
 		in.Replaces = d.inheritSettings(n, old, def, tree, columns)
 	}
-	p.WarnOfErasureGaps(def, p.InheritSubject(def, tree))
+	tree, gaps := p.InheritSubject(def, tree)
+	p.WarnOfErasureGaps(def, gaps)
+	if err := d.protectNew(n, def); err != nil {
+		return nil, err
+	}
 	return d.dml.writeRows(p.Binder, tree, in, n.Pos)
 }
 
@@ -134,6 +138,9 @@ func (d *ddlHandler) createTable(n *sqlparse.CreateTable) (*Result, error) {
 	if err := d.applyLayout(n, &t); err != nil {
 		return nil, err
 	}
+	if err := d.protectNew(n, &t); err != nil {
+		return nil, err
+	}
 	d.exec.storing().SetTraitsAside(&t)
 	res, err := d.propose(&catalog.PutTable{Table: t, At: d.exec.now().UnixMicro()})
 	return res, d.exec.withPosition(err, n.Pos, 1050)
@@ -194,7 +201,7 @@ func (d *ddlHandler) copyDefinition(t *schema.Table, like *sqlparse.TableName) (
 	database := cmp.Or(like.Database, s.req.CurrentDatabase())
 	var from *schema.Table
 	if temp := s.findTemporary(catalog.DatabaseKey(database), catalog.TableName(database, like.Name)); temp != nil {
-		from = temp.Def
+		from = temp.Def.WithoutCarried()
 	} else if from, err = s.newBinder().Describe(like); err != nil {
 		return err
 	}

@@ -36,6 +36,9 @@ func (d *ddlHandler) dropTable(n *sqlparse.DropTable) (*Result, error) {
 	}
 
 	d.warnOfDroppedList(t)
+	if err := d.vacate(t, false); err != nil {
+		return nil, err
+	}
 	res, err := d.propose(&catalog.DropTable{Name: t.Name, Expect: t.Version, At: d.exec.now().UnixMicro()})
 	return res, d.exec.withPosition(err, name.Pos, 1051)
 }

@@ -17,7 +17,12 @@ import (
 
 // renameTables commits all renames of a statement, and the rules that follow the tables, with one command.
 func (d *ddlHandler) renameTables(n *sqlparse.RenameTables) (res *Result, err error) {
-	s, warnings := d.exec, d.exec.warnings
+	s := d.exec
+	if err := d.prepareRename(n); err != nil {
+		return nil, s.withPosition(err, n.From[0].Pos, 0)
+	}
+
+	warnings := s.warnings
 	err = catalog.RetryOnConflict(func() error {
 		if err != nil { // the access policy has changed meanwhile
 			s.pinNewest()
@@ -27,6 +32,26 @@ func (d *ddlHandler) renameTables(n *sqlparse.RenameTables) (res *Result, err er
 		return err
 	})
 	return res, s.withPosition(err, n.From[0].Pos, 0)
+}
+
+// prepareRename protects the tables, once it has seen that they can be renamed.
+func (d *ddlHandler) prepareRename(n *sqlparse.RenameTables) error {
+	s, warnings := d.exec, d.exec.warnings
+	list, err := d.netRenamings(n)
+	s.warnings = warnings // tryRename gives them
+	if err != nil || len(list) == 0 {
+		return err
+	}
+	cmd, err := s.guard.Rights().Policy().RenameCommand(list, s.now())
+	if err != nil {
+		return err
+	}
+	if _, err := s.snap.DryRun(cmd); err != nil {
+		return err
+	}
+
+	defer s.pinNewest()
+	return d.protectRenamed(list)
 }
 
 func (d *ddlHandler) tryRename(n *sqlparse.RenameTables) (*Result, error) {
@@ -47,7 +72,8 @@ func (d *ddlHandler) tryRename(n *sqlparse.RenameTables) (*Result, error) {
 	for _, r := range list {
 		if policy.HasRules(r.Table.Name) {
 			s.addWarning(Warning{Code: "rules-moved", Message: fmt.Sprintf("the masks and row policies of %s are now "+
-				"on %s; a table that takes the old name does not get them", r.Table.Name, r.Name)})
+				"on %s; a table with those columns that takes the old name gets a copy",
+				r.Table.Name, r.Name)})
 		}
 	}
 	if s.req.DryRun || s.accounts == nil {

@@ -38,6 +38,7 @@ func (d *ddlHandler) inheritSettings(
 	n *sqlparse.CreateTable, old, next *schema.Table, rows logical.Node, ordinals []int,
 ) *settings.Move {
 	next.Reference = next.Reference || old.Reference
+	next.SetProtected(old.Protected && (!old.Private || !old.FromProtected)) // that of a copy follows from its query
 	if n.Like == nil {
 		next.Codec, next.Policy = old.Codec, old.Policy
 		if len(n.Columns) == 0 && old.Inferred { // its defaults differ from those of a declared table

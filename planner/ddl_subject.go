@@ -3,6 +3,7 @@ package planner
 import (
 	"strings"
 
+	"github.com/assaydb/assay/planner/accounts"
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/erasure"
@@ -27,7 +28,12 @@ func (d *ddlHandler) alterSubject(t *schema.Table, n *sqlparse.AlterTable) error
 		s.addWarning(Warning{Code: "copy-traced", Message: "erasures no longer report " + t.Name + " as beyond " +
 			"reach, and rely on its subject to find all that it holds about a person"})
 	}
-	return s.withPosition(tables.SetSubject(t, tables.Subject(*n.Subject), administrator), n.Pos, 0)
+	was := t.Subject
+	if err := tables.SetSubject(t, tables.Subject(*n.Subject), administrator); err != nil {
+		return s.withPosition(err, n.Pos, 0)
+	}
+	s.warn(accounts.SubjectWarnings(s.snap, s.guard.Rights().Policy(), t, was))
+	return nil
 }
 
 // subjectClause returns the line of SHOW CREATE TABLE for the subject, or "".
@@ -46,6 +52,9 @@ func subjectClause(t *schema.Table) string {
 	}
 	if len(s.Hashes) > 0 {
 		text += " HASHED (" + quoteTexts(s.Hashes) + ")"
+	}
+	if t.Protected {
+		text += " PROTECTED"
 	}
 	return text
 }

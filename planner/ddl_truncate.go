@@ -14,6 +14,10 @@ func (d *ddlHandler) truncate(n *sqlparse.Truncate) (*Result, error) {
 		return nil, err
 	}
 
+	if err := d.checkNoOptOuts(t); err != nil {
+		return nil, s.withPosition(err, n.Table.Pos, 0)
+	}
+
 	res, err := d.propose(&catalog.TruncateTable{Table: t.ID, Expect: t.Version, At: s.now().UnixMicro()})
 	if err == nil && !s.req.DryRun {
 		s.footprint.changedRows = new(s.snap.Totals(t.ID).Rows)

@@ -30,8 +30,10 @@ func (d *dmlHandler) insert(n *sqlparse.Insert) (*Result, error) {
 	}
 
 	in := &Insertion{Table: t, Expect: t.Version, Statement: info}
-	p.WarnOfErasureGaps(next, p.InheritSubject(next, tree))
-	if p.ProtectCopy(next) || next.Traits != t.Traits || len(next.Columns) > len(t.Columns) {
+	p.ProtectCopy(next)
+	tree, gaps := p.InheritSubject(next, tree)
+	p.WarnOfErasureGaps(next, gaps)
+	if next.Traits != t.Traits || len(next.Columns) > len(t.Columns) {
 		if in.Table, err = d.exec.snap.Define(next, t.Version); err != nil {
 			return nil, d.exec.withPosition(err, n.Pos, 0)
 		}
@@ -41,6 +43,7 @@ func (d *dmlHandler) insert(n *sqlparse.Insert) (*Result, error) {
 
 // writeRows runs a plan that produces a table's columns and inserts its rows.
 func (d *dmlHandler) writeRows(b *bind.Binder, tree logical.Node, in *Insertion, p sqlparse.Pos) (*Result, error) {
+	d.exec.warnOfBareNumbers(tree)
 	rows, res, err := d.openRows(b, tree)
 	if res != nil || err != nil {
 		return res, err

@@ -68,6 +68,7 @@ func (d *dmlHandler) update(n *sqlparse.Update) *mutation {
 func (m *mutation) setTable(t *schema.Table) {
 	m.table, m.next = t, t
 	m.name.Database, m.name.Name = t.DatabaseName(), t.LocalName()
+	m.name.Rewritten = true
 }
 
 func (d *dmlHandler) mutate(m *mutation) (*Result, error) {
@@ -77,6 +78,7 @@ func (d *dmlHandler) mutate(m *mutation) (*Result, error) {
 	}
 
 	m.setTable(t)
+	m.spareOptedOut()
 	info := d.statementInfo()
 	if done, err := d.writer.Changed(&info); err != nil {
 		return nil, err
@@ -172,6 +174,9 @@ func (m *mutation) bindAssignments() error {
 		err := b.CheckAssignable(tree.Fields(), columns, m.name.Pos)
 		m.warnOfOldValues(b, tree, columns, q.Items)
 		m.gaps = m.exec.storing().TraceAssignments(into.Table, tree, columns)
+		if err == nil && m.exec.settings()[store.RevealVariable].I == 0 {
+			err = m.exec.storing().CheckNothingRevealed(m.table, tree, columns)
+		}
 		return err
 	})
 	m.exec.warn(b.Warnings)
@@ -265,7 +270,7 @@ func (m *mutation) findAffected() ([]affectedDelivery, *Result, error) {
 }
 
 func (m *mutation) columnRef(name string) *sqlparse.Column {
-	return &sqlparse.Column{Pos: m.name.Pos, Table: cmp.Or(m.name.Alias, m.name.Name), Name: name}
+	return &sqlparse.Column{Pos: m.name.Pos, Table: cmp.Or(m.name.Alias, m.name.Name), Name: name, Carried: true}
 }
 
 // opener returns the AlteredPart.Open function for a delivery.

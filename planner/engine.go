@@ -15,6 +15,7 @@ import (
 	"github.com/assaydb/assay/raft/access/throttle"
 	"github.com/assaydb/assay/raft/audit"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/erasure"
 	"github.com/assaydb/assay/raft/saved"
 	"github.com/assaydb/assay/raft/usage"
 	"github.com/assaydb/assay/storage/schema"
@@ -48,6 +49,7 @@ type Config struct {
 	Peers      Peers            // nil: KILL reaches only this node
 	Writer     Writer           // nil: statements cannot change rows
 	Rejects    Rejects          // source of assay.rejects; if nil, that table is empty
+	OptOuts    OptOuts          // nil: protected tables appear empty to their readers
 	Coverage   Coverage         // nil: no answer is found incomplete, and assay.coverage is empty
 	Statistics statistics.Files // refines estimates; if nil, sizes are prorated by rows
 	Limits     Limits
@@ -85,6 +87,8 @@ type Engine struct {
 	statistics *statistics.Cache // may be nil
 	rejects    Rejects
 	coverage   Coverage
+	optOuts    OptOuts
+	erased     erasure.Cache
 	retired    func(*catalog.Snapshot, *catalog.Delivery) bool
 	writer     Writer
 	peers      Peers
@@ -112,7 +116,7 @@ func New(c Config) *Engine {
 		temporary:  temporary.NewPool(c.Limits.TemporaryBytes),
 		statistics: statistics.NewCache(c.Statistics),
 
-		checkDefinition: c.CheckDefinition, local: c.Local,
+		checkDefinition: c.CheckDefinition, local: c.Local, optOuts: c.OptOuts,
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"github.com/assaydb/assay/planner/bind"
 	"github.com/assaydb/assay/planner/guard"
 	"github.com/assaydb/assay/planner/logical"
+	"github.com/assaydb/assay/planner/person"
 	"github.com/assaydb/assay/planner/physical"
 	"github.com/assaydb/assay/planner/store"
 	"github.com/assaydb/assay/raft/catalog"
@@ -37,7 +38,7 @@ type Footprint struct {
 
 	origins  []bind.Origin // of a query's columns; a cached result keeps them with the rest
 	named    []string      // see Result.Tables
-	exposure exposure
+	exposure disclosure
 	guard    *guard.Resolver // nil if the statement did not parse
 
 	personalRecursion bool // a recursive CTE has returned rows about people
@@ -52,8 +53,12 @@ func (f *Footprint) addTable(t *schema.Table, a bind.Access) {
 	if read := (store.TableRead{Table: t, Whole: a.Whole()}); !slices.Contains(f.reads, read) {
 		f.reads = append(f.reads, read)
 	}
-	if shown := (shownRows{t, a.RowFilter, a.FilterWithoutPeople(t)}); a.AsList {
+	shown := shownRows{t, person.WithoutSets(a.RowFilter), person.WithoutSets(a.FilterWithoutPeople(t))}
+	if a.AsList {
 		f.lists = append(f.lists, t.ID)
+		if t.OptOutList { // no plan scans it
+			f.addScans(&logical.Scan{Table: t, Version: f.today.Index()})
+		}
 	} else if a.Visible && a.Refusal == nil && !slices.ContainsFunc(f.shown, shown.equals) {
 		f.shown = append(f.shown, shown)
 	}

@@ -2,7 +2,6 @@ package planner
 
 import (
 	"github.com/assaydb/assay/planner/bind"
-	"github.com/assaydb/assay/planner/guard"
 	"github.com/assaydb/assay/planner/sessions"
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/raft/access"
@@ -50,7 +49,7 @@ func (s *execution) withRightsOf(o saved.Object, fn func() error) error {
 	}
 
 	defer func() { s.guard = caller }()
-	s.guard = guard.New(policy.For(o.Owner.Principal()), s.snap)
+	s.guard = s.newGuard(policy.For(o.Owner.Principal()))
 	return o.Owner.Explain(caller.Rights(), fn())
 }
 

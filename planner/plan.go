@@ -31,6 +31,9 @@ func (s *execution) bindQuery(b *bind.Binder, q sqlparse.Query) (logical.Node, e
 	tree, err := b.Bind(q)
 	s.footprint.origins, s.footprint.named = b.Origins, b.Named
 	s.warn(b.Warnings)
+	if err == nil {
+		s.warnOfBareNumbers(tree)
+	}
 	return tree, err
 }
 
@@ -82,6 +85,7 @@ func (s *execution) optimize(b *bind.Binder, tree logical.Node) (_ *physical.Pla
 		rejects:   s.rejects,
 		fillAudit: s.fillAudit,
 		fillUsage: s.fillUsage,
+		exposure:  s.exposureRows,
 	}
 	if tree, err = tables.populate(b, tree); err != nil {
 		return nil, err

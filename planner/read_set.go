@@ -8,6 +8,7 @@ import (
 	"github.com/zeebo/xxh3"
 
 	"github.com/assaydb/assay/planner/logical"
+	"github.com/assaydb/assay/planner/person"
 	"github.com/assaydb/assay/planner/physical"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/audit"
@@ -144,6 +145,10 @@ func (f *Footprint) addScans(n logical.Node) {
 	case *logical.Values:
 		f.read.system = f.read.system || n.Source != ""
 	case *logical.Scan:
+		if bare := person.WithoutSets(n.RowFilter); bare != n.RowFilter {
+			n = new(*n)
+			n.RowFilter = bare
+		}
 		if len(f.read.scans) >= maxDistinctScans {
 			n = &logical.Scan{Table: n.Table, Version: n.Version}
 		}

@@ -42,7 +42,7 @@ func (h *showHandler) showTables(n *sqlparse.Show) *logical.Values {
 // showTable handles the forms of SHOW that describe one table or view.
 func (h *showHandler) showTable(n *sqlparse.Show) (*logical.Values, error) {
 	if t := h.temporary(catalog.DatabaseKey(n.Database), catalog.TableName(n.Database, n.Table)); t != nil {
-		return h.showTemporary(n, t.Def)
+		return h.showTemporary(n, t.Def.WithoutCarried())
 	}
 	if v, ok := h.newBinder().FindView(catalog.TableName(n.Database, n.Table)); ok && v.DatabaseName() == n.Database {
 		return h.showView(n, v)

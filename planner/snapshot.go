@@ -2,7 +2,6 @@ package planner
 
 import (
 	"github.com/assaydb/assay/planner/bind"
-	"github.com/assaydb/assay/planner/guard"
 	"github.com/assaydb/assay/planner/physical"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
@@ -27,6 +26,9 @@ func (s *execution) pinSnapshot() (err error) {
 	case !s.req.AtTime.IsZero():
 		s.snap, err = s.atTime(s.req.AtTime.UnixMicro())
 	}
+	if err == nil && s.req.readsPast() {
+		s.guard = s.guard.At(s.snap.Index())
+	}
 	return err
 }
 
@@ -34,7 +36,7 @@ func (s *execution) pinNewest() {
 	s.snap = s.catalog.Snapshot()
 	s.footprint.today = s.snap
 	policy := s.policies.Policy(s.snap)
-	s.guard, s.footprint.PolicyVersion = guard.New(policy.For(s.principal), s.snap), policy.Version()
+	s.guard, s.footprint.PolicyVersion = s.newGuard(policy.For(s.principal)), policy.Version()
 	s.footprint.read.rules = s.guard.Rights().Stamp()
 	s.findPayer()
 	s.footprint.guard = s.guard

@@ -27,6 +27,7 @@ type systemTables struct {
 	retired   func(*catalog.Snapshot, *catalog.Delivery) bool // may be nil
 	fillAudit func(*logical.Values) error
 	fillUsage func(*logical.Values) error
+	exposure  func() [][]schema.Value
 }
 
 // deliveryHead returns the leading columns that the deliveries and rejects tables share.

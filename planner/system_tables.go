@@ -128,6 +128,8 @@ func (s *systemTables) catalogRows(b *bind.Binder, v *logical.Values) bool {
 		v.Rows = s.partitionRows(b.UnrestrictedTables())
 	case system.Queries:
 		v.Rows = s.runningRows()
+	case system.Exposure:
+		v.Rows = s.exposure()
 	case system.Nodes:
 		v.Rows = s.nodeRows()
 	case system.Metrics:

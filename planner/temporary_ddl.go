@@ -52,7 +52,7 @@ func (h *temporaryHandler) create(n *sqlparse.CreateTable) (*Result, error) {
 	if n.Query == nil {
 		return h.write(nil, nil, next, temporaryWrite{})
 	}
-	p.InheritSubject(next.Def, tree) // for stored copies of it, which warn of any gaps
+	tree, _ = p.InheritSubject(next.Def, tree) // for stored copies of it, which warn of any gaps
 	return h.write(p.Binder, tree, next, temporaryWrite{})
 }
 
@@ -169,7 +169,7 @@ func (h *temporaryHandler) truncate(t *temporaryTable) (*Result, error) {
 func (h *temporaryHandler) alter(t *temporaryTable, n *sqlparse.AlterTable) (*Result, error) {
 	s := h.exec
 	numbered := func(a sqlparse.AlterAction) bool { return a.Column.AutoIncrement }
-	if n.Reference != nil || n.Subject != nil || slices.ContainsFunc(n.Actions, numbered) {
+	if n.Reference != nil || n.Subject != nil || n.Protected != nil || slices.ContainsFunc(n.Actions, numbered) {
 		return nil, s.errorf(n.Pos, errs.Meaning, "unsupported-syntax", 1235,
 			"not supported: this form of ALTER TABLE on a temporary table")
 	}

@@ -82,7 +82,7 @@ func (h *temporaryHandler) insert(t *temporaryTable, n *sqlparse.Insert) (*Resul
 
 	next := *t
 	next.Def = def
-	p.InheritSubject(next.Def, tree)
+	tree, _ = p.InheritSubject(next.Def, tree)
 	return h.write(p.Binder, tree, next, temporaryWrite{undoable: true})
 }
 

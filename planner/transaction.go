@@ -109,7 +109,7 @@ func (s *execution) readTransactionSnapshot() error {
 	}
 	snap, err := s.atStoredIndex(s.catalog.Snapshot(), index)
 	if err == nil {
-		s.snap = snap
+		s.snap, s.guard = snap, s.guard.At(index)
 	}
 	return err
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/assaydb/assay/planner/bind"
 	"github.com/assaydb/assay/planner/sessions"
 	"github.com/assaydb/assay/planner/sqlparse"
+	"github.com/assaydb/assay/planner/store"
 	"github.com/assaydb/assay/planner/system"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/expr"
@@ -67,7 +68,8 @@ func (s *variableSetter) checkFor(name string) variableCheck {
 		return s.dialect
 	case "div_precision_increment":
 		return s.divisionDigits
-	case "autocommit", "transaction_read_only", "tx_read_only", "sql_safe_updates", completeOnlyVariable:
+	case "autocommit", "transaction_read_only", "tx_read_only", "sql_safe_updates", completeOnlyVariable,
+		store.RevealVariable:
 		return s.onOrOff
 	case "transaction_isolation", "tx_isolation":
 		return s.oneOf("READ-UNCOMMITTED", "READ-COMMITTED", "REPEATABLE-READ", "SERIALIZABLE")

@@ -53,11 +53,11 @@ func TestCopiesInheritTheSubject(t *testing.T) {
 		{"token", "SELECT patient, n FROM secrets JOIN v ON patient = id", "patient"},
 		{"token", "SELECT * FROM v UNION SELECT * FROM w UNION ALL SELECT 'x', 1", "id"},
 		{"token", "SELECT id FROM v EXCEPT SELECT id FROM w", "id"},
-		{"token", "SELECT patient, crp FROM labs", "patient/"},
+		{"token", "SELECT patient, crp FROM labs", "patient/_carried_source"},
 		{"token", "SELECT _source AS s, patient FROM labs", "patient/s"},
 		{"token", "SELECT _source AS s, patient FROM labs UNION SELECT _source, patient FROM labs", "patient/s"},
-		{"token", "SELECT b._source AS s, a.patient FROM labs a, labs b", "patient/ untraced"},
-		{"token", fmt.Sprint("SELECT patient FROM labs FOR VERSION AS OF ", before), "patient/"},
+		{"token", "SELECT b._source AS s, a.patient FROM labs a, labs b", "patient/_carried_source untraced"},
+		{"token", fmt.Sprint("SELECT patient FROM labs FOR VERSION AS OF ", before), "patient/_carried_source"},
 		{"hal", "SELECT * FROM v", "id [a]"},
 		{"hal", "SELECT id FROM v UNION ALL SELECT id FROM numbers", "id [a b]"},
 
@@ -67,7 +67,7 @@ func TestCopiesInheritTheSubject(t *testing.T) {
 		{"token", "SELECT AVG(n) AS a FROM lost", ""},
 		{"token", "SELECT * FROM secrets", ""},
 
-		{"fay", "SELECT * FROM v", "untraced"},
+		{"fay", "SELECT * FROM v", "_carried_subject [_carried] untraced"},
 		{"token", "SELECT n FROM v", "untraced"},
 		{"token", "SELECT COUNT(*) AS k FROM v GROUP BY id", "untraced"},
 		{"token", "SELECT GROUP_CONCAT(id) AS ids FROM v", "untraced"},

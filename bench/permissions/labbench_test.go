@@ -47,6 +47,38 @@ func BenchmarkLabBench(b *testing.B) {
 	}
 }
 
+// BenchmarkProtected reports the CPU time of LabBench for a granted reader of a protected table and for a steward. One
+// patient in a hundred has opted out. With -v it lists each query.
+func BenchmarkProtected(b *testing.B) {
+	db := openLabBench(b)
+	db.must("ALTER TABLE labs SET SUBJECT (patient_id) PROTECTED", "CREATE USER sam DEFAULT ROLE steward",
+		"CREATE USER ada DEFAULT ROLE analyst", "GRANT SELECT ON labs TO ada",
+		"INSERT INTO opt_outs (patient) SELECT DISTINCT patient_id FROM labs WHERE patient_id LIKE '%07'")
+	users, queries := []context.Context{db.as("sam"), db.as("ada")}, workload.LabBench()
+	for _, user := range users {
+		db.runLabBench(user)
+	}
+
+	var total [2]time.Duration
+	each := make([][2]time.Duration, len(queries))
+	for b.Loop() {
+		for i, q := range queries {
+			for k, user := range users {
+				took := cpuTime(func() { _, _, _ = db.query(user, &planner.Request{SQL: q.SQL, Cache: "bypass"}) })
+				each[i][k] += took
+				total[k] += took
+			}
+		}
+	}
+
+	for i, q := range queries {
+		b.Log(q.Name, each[i][0]/time.Duration(b.N), each[i][1]/time.Duration(b.N))
+	}
+	b.ReportMetric(0, "ns/op")
+	b.ReportMetric(total[0].Seconds()*1000/float64(b.N), "steward-cpu-ms")
+	b.ReportMetric(total[1].Seconds()/total[0].Seconds(), "reader/steward")
+}
+
 func openLabBench(b *testing.B) *database {
 	set, err := datagen.New(datagen.Spec{Rows: *labBenchRows, Seed: 1})
 	if err != nil {

@@ -31,12 +31,13 @@ func TestEveryFieldOfADefinitionIsExported(t *testing.T) {
 	const holdings = " Holdings Roles Grants Limits RolesUntil Revoked LocalRoles Definitions"
 	for value, considered := range map[any]string{
 		new(schema.Table): "ID Name Version Columns PartitionBy SortBy Codec NextColumn Inferred Policy Attached View " +
-			"Traits Database Owner Private Reference Definer Summary Held Subject Untraced Release",
+			"Traits Database Owner Private Reference Definer Summary Held Subject Untraced Release " +
+			"Protection Protected ProtectedAt Retyped CopyOf FromProtected OptOutList",
 		new(access.User):      "ID Name PasswordHash External Certificate Disabled Attributes ValidUntil" + holdings,
 		new(access.Role):      "Name Builtin RequireSSO" + holdings,
-		new(access.Grant):     "Right Table Columns Sources OwnSources Database",
+		new(access.Grant):     "Right Table Columns Sources OwnSources Database Below",
 		new(access.RowPolicy): "Name Table Conditions Audience To Except Restrictive Using Reads",
-		new(access.Mask):      "Name Table Column Masking Method Length Label Audience To Except",
+		new(access.Mask):      "Name Table Column Masking Method Length Label Keyed Audience To Except PerSource",
 	} {
 		typ := reflect.TypeOf(value).Elem()
 		for _, f := range reflect.VisibleFields(typ) {

@@ -354,8 +354,8 @@ func TestErasureReachesEveryFile(t *testing.T) {
 	if jobs := filesWith(t, forgotten, filepath.Join(c.via.data, "jobs")); len(jobs) > 0 {
 		t.Errorf("the patient is in job records: %v", jobs)
 	}
-	if r := c.checkErasure("^$"); stateOf(r, "catalog log") != "" {
-		t.Errorf("the report names the catalog's log: %+v", r.Places)
+	if r := c.checkErasure("^$"); stateOf(r, "catalog log") == "" || stateOf(r, "audit log") == "" {
+		t.Errorf("the report does not name both logs: %+v", r.Places)
 	}
 }
 

@@ -219,6 +219,7 @@ func sqlRows(t *testing.T, c *client.Client, sql string) [][]string {
 
 // systemTableNotes says what the code cannot. A new table is listed without a note.
 var systemTableNotes = map[string]string{
+	"exposure":    "Each way in which a role or user [reaches patients' rows](patients.md#see-what-is-exposed). It is for stewards and auditors.",
 	"undoable":    "The destructive steps that you may [undo](statements.md#undo), newest first.",
 	"attachments": "What each [attached table](attaching.md) holds: its version, since when, and its options.",
 

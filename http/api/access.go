@@ -22,6 +22,8 @@ type Me struct {
 
 	// Erasures is set if the caller may erase people, and a table has a subject or somebody was erased.
 	Erasures bool `json:"erasures,omitempty"`
+	// Exposure says that the caller may read assay.exposure, and that some table is about people.
+	Exposure bool `json:"exposure,omitempty"`
 }
 
 // User is a person or program with an account.
@@ -164,6 +166,10 @@ type Mask struct {
 	Length int    `json:"length,omitempty"` // for first
 	Label  string `json:"label,omitempty"`  // for hash: different labels cannot be linked
 	Audience
+
+	// PerSource says whether the label's pseudonyms include the source. A label keeps what it has, and a new one does.
+	// Answers have it only where it is false.
+	PerSource *bool `json:"per_source,omitempty"`
 }
 
 // Limits bound a caller's use of the cluster. Zero means no limit.

@@ -4,6 +4,7 @@ package api
 type Publication struct {
 	Table     string `json:"table"`
 	Published bool   `json:"published"`
+	Withheld  bool   `json:"withheld,omitempty"` // it holds protected data, and cannot be published
 
 	// The rest is missing with cost=0. Files remain for a moment after a table is withdrawn.
 	Cost *PublicationCost `json:"cost,omitempty"`

@@ -24,6 +24,7 @@ type TableDefinition struct {
 	Policy      *Policy      `json:"policy,omitempty"`
 	Reference   *bool        `json:"reference,omitempty"` // it holds codes or a list, and takes no hospital's files
 	Subject     *Subject     `json:"subject,omitempty"`   // an empty one drops it
+	Protected   *bool        `json:"protected,omitempty"` // readers need a grant by name, and get pseudonyms
 
 	ColumnTraits map[string]schema.ColumnTraits `json:"column_traits,omitempty"` // by column; {} drops all
 }
@@ -71,6 +72,8 @@ type Table struct {
 	Materialized bool `json:"materialized,omitempty"` // it is a materialized view, and takes no loads
 	Release      bool `json:"release,omitempty"`      // it holds protected counts, and takes no loads
 	Untraced     bool `json:"untraced,omitempty"`     // it holds copies that an erasure cannot follow
+
+	OptOutList bool `json:"opt_out_list,omitempty"` // the platform's, which comes with the first protected table
 }
 
 // Holding says which state of its external files an attached table holds. Version and Options are absent if it was

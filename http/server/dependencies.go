@@ -33,6 +33,7 @@ type Engine interface {
 	Running() []planner.Running
 	Waiting() int
 	Cancel(id schema.ID) bool
+	ExposureAdded(ctx context.Context, before *catalog.Snapshot, accounts []string) []planner.Warning
 }
 
 // Loader loads files and manages the resulting deliveries. It is safe for concurrent use.

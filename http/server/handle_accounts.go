@@ -27,6 +27,7 @@ type accountHandlers struct {
 	members   relay.Members
 	erasures  Erasures
 	inboxes   Inboxes
+	engine    Engine
 }
 
 func (h accountHandlers) routes() []route {

@@ -111,7 +111,14 @@ func (h accountHandlers) changeGrant(w http.ResponseWriter, r *http.Request, stm
 	if err := fillGrant(stmt, g); err != nil {
 		return g, err
 	}
-	return g, h.apply(w, r, stmt)
+	before := h.catalog.Snapshot()
+	if err := h.apply(w, r, stmt); err != nil || stmt.Revoke {
+		return g, err
+	}
+	for _, warning := range h.engine.ExposureAdded(r.Context(), before, stmt.Grantees) {
+		w.Header().Add(api.WarningHeader, warningText(warning))
+	}
+	return g, nil
 }
 
 func fillGrant(stmt *sqlparse.Grant, g api.Grant) error {

@@ -13,6 +13,7 @@ import (
 	"github.com/assaydb/assay/http/server/gate"
 	"github.com/assaydb/assay/http/server/trail"
 	"github.com/assaydb/assay/node/mirror/lakeview"
+	"github.com/assaydb/assay/planner/guard"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/access/permit"
 	"github.com/assaydb/assay/raft/catalog"
@@ -242,7 +243,7 @@ func (h icebergHandlers) loadTable(w http.ResponseWriter, r *http.Request) error
 	if err != nil || r.Method == http.MethodHead {
 		return writeDone(w, err)
 	}
-	m, readsPast := version.Metadata, c.TableAt(t, t, true).Whole()
+	m, readsPast := version.Metadata, guard.New(c.Rights, snap).ReadsAllHistory(t)
 	if snapshots == "refs" || !readsPast {
 		keepCurrentSnapshot(m)
 	}

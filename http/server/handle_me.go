@@ -63,6 +63,8 @@ func (h accountHandlers) me(w http.ResponseWriter, r *http.Request) error {
 	if id.Method == auth.OIDC && len(me.Rights) == 0 {
 		me.Notice = h.signInNotice(r)
 	}
+	reviews := rights.Can(access.Manage) == nil || rights.Can(access.Audit) == nil
+	me.Exposure = reviews && slices.ContainsFunc(snap.Tables(), (*schema.Table).IsAboutPeople)
 	me.Erasures = rights.Can(access.Erase) == nil && h.usesErasure(r.Context(), snap.Tables())
 	return writeJSON(w, http.StatusOK, me)
 }

@@ -119,9 +119,18 @@ func (h accountHandlers) listMasks(*http.Request) (items []keyedItem) {
 			Length:   m.Length,
 			Label:    m.Label,
 			Audience: api.Audience(m.Audience),
+
+			PerSource: formOfLabel(m),
 		}})
 	}
 	return items
+}
+
+func formOfLabel(m *access.Mask) *bool {
+	if m.Label == "" || m.Keyed {
+		return nil
+	}
+	return new(false)
 }
 
 func (h accountHandlers) createMask(w http.ResponseWriter, r *http.Request) error {
@@ -137,7 +146,7 @@ func (h accountHandlers) createMask(w http.ResponseWriter, r *http.Request) erro
 		Masking:  access.Masking{Method: access.MaskMethod(strings.ToLower(req.Method)), Length: req.Length},
 		Audience: access.Audience(req.Audience),
 	}
-	mask.Label = req.Label
+	mask.Label, mask.PerSource = req.Label, req.PerSource
 	if err := h.apply(w, r, &sqlparse.PutRule{Create: true, Mask: &mask}); err != nil {
 		return err
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/assaydb/assay/http/server/trail"
 	"github.com/assaydb/assay/node/mirror/lakeview"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/settings"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -92,7 +93,7 @@ func (h publicationHandlers) describer(r *http.Request, snap *catalog.Snapshot) 
 	}
 
 	return func(t *schema.Table) api.Publication {
-		p := api.Publication{Table: t.Name, Published: lakeview.IsPublished(snap, t)}
+		p := api.Publication{Table: t.Name, Published: lakeview.IsPublished(snap, t), Withheld: settings.IsWithheld(t)}
 		if withCost && failure == nil {
 			p.Cost, failure = h.measure(r.Context(), t)
 		}

@@ -14,9 +14,11 @@ import (
 	"github.com/assaydb/assay/http/server/gate"
 	"github.com/assaydb/assay/http/server/trail"
 	"github.com/assaydb/assay/ingest/job"
+	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/access/permit"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/protection"
 	"github.com/assaydb/assay/raft/saved"
 	"github.com/assaydb/assay/raft/tables"
 	"github.com/assaydb/assay/storage/errs"
@@ -30,6 +32,7 @@ type tableHandlers struct {
 	node    Node
 	jobs    Jobs
 	roots   gate.Locations
+	access  *access.Store
 }
 
 func (h tableHandlers) routes() []route {
@@ -151,6 +154,7 @@ func (h tableHandlers) put(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	def.Administrator = callerOf(r).Can(access.Administer) == nil
+	def.Complete = func(t *schema.Table) error { return h.protect(w, r, t) }
 	created, err := tables.Put(r.Context(), h.catalog, name, def)
 	if err != nil {
 		return err
@@ -183,11 +187,44 @@ func (h tableHandlers) firstOwner(r *http.Request, private bool) (string, error)
 }
 
 func (h tableHandlers) drop(w http.ResponseWriter, r *http.Request) error {
-	if _, _, err := tableOf(h.catalog, r); err != nil {
+	_, t, err := tableOf(h.catalog, r)
+	if err == nil {
+		err = protection.Vacate(r.Context(), h.access, t, false)
+	}
+	if err != nil {
 		return err
 	}
 
 	return writeDone(w, tables.Drop(r.Context(), h.catalog, r.PathValue("t")))
+}
+
+// protect gives a new table what comes with its name, and provides what a protected one needs.
+func (h tableHandlers) protect(w http.ResponseWriter, r *http.Request, t *schema.Table) error {
+	var in protection.Inheritance
+	if t.ID == 0 {
+		in = protection.Inherit(h.catalog.Snapshot(), h.access.Policy(), t, t.Name)
+	}
+	if in.Warning != "" {
+		setAccessWarnings(w, []sqlparse.Warning{{Code: protection.InheritedCode, Message: in.Warning}})
+	}
+	if in.RulesOf != nil {
+		if err := protection.CopyRules(r.Context(), h.access, in.RulesOf, t); err != nil {
+			return err
+		}
+	}
+	if !t.Protected {
+		return nil
+	}
+	if err := protection.Prepare(r.Context(), h.access); err != nil || t.Version == 0 {
+		return err
+	}
+
+	reached, err := protection.ReachCopies(r.Context(), h.access, t)
+	if reached > 0 {
+		code, message := protection.CopiesWarning(t, reached)
+		setAccessWarnings(w, []sqlparse.Warning{{Code: code, Message: message}})
+	}
+	return err
 }
 
 func (h tableHandlers) compact(w http.ResponseWriter, r *http.Request) error {
@@ -235,6 +272,10 @@ func describeTable(r *http.Request, snap *catalog.Snapshot, t *schema.Table) api
 	v.Measure = visibleMeasure(r, snap, t)
 	policy := t.EffectivePolicy()
 	v.Policy = &api.Policy{Columns: policy.Columns.String(), Widen: policy.Widen.String()}
+	v.OptOutList = t.OptOutList
+	if t.Protected {
+		v.Protected = &t.Protected
+	}
 	if t.Reference {
 		v.Reference = &t.Reference
 	}
@@ -270,6 +311,7 @@ func definitionOf(body *api.TableDefinition) *tables.Definition {
 		Codec:       body.Codec,
 		Policy:      (*tables.Policy)(body.Policy),
 		Reference:   body.Reference,
+		Protected:   body.Protected,
 		Subject:     (*tables.Subject)(body.Subject),
 	}
 	def.ColumnTraits = body.ColumnTraits

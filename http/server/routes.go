@@ -20,6 +20,7 @@ func (s *Server) routes() []route {
 		queryHandlers{engine: d.Engine, queries: s.queries, lister: lister}.routes(),
 		tableHandlers{
 			catalog: d.Catalog, loader: d.Loader, node: d.Node, jobs: d.Jobs, roots: s.cfg.Locations,
+			access: d.Auth.Store(),
 		}.routes(),
 		databaseHandlers{catalog: d.Catalog, access: d.Auth.Store()}.routes(),
 		definitionHandlers{catalog: d.Catalog, engine: d.Engine}.routes(),
@@ -60,7 +61,7 @@ func (s *Server) routes() []route {
 		configHandlers{cluster: d.Cluster, cfg: s.cfg, relay: s.relay}.routes(),
 		accountHandlers{
 			auth: d.Auth, oidc: d.OIDC, catalog: d.Catalog, publicURL: s.cfg.PublicURL,
-			relay: s.relay, members: d.Members, erasures: d.Erasures, inboxes: d.Inboxes,
+			relay: s.relay, members: d.Members, erasures: d.Erasures, inboxes: d.Inboxes, engine: d.Engine,
 		}.routes(),
 		healthHandlers{node: d.Node, metrics: s.metrics, leaving: &s.leaving}.routes(),
 	)

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/ingest/lake"
+	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/errs"
@@ -236,6 +237,9 @@ func (a *attachment) define() (*schema.Table, error) {
 		}
 	}
 
+	if err := a.checkNoNewColumn(t); err != nil {
+		return nil, err
+	}
 	a.reviewColumns(columns, t)
 	return a.catalog.Snapshot().Define(t, old.Version)
 }
@@ -255,6 +259,21 @@ func (a *attachment) reviewColumns(columns []column, def *schema.Table) {
 	if t := a.req.refreshes; t != nil && t.Held.Options == "" {
 		a.concerns.add(pinned, t.Name)
 	}
+}
+
+// checkNoNewColumn keeps whoever writes the files from adding a column that no mask is on.
+func (a *attachment) checkNoNewColumn(def *schema.Table) error {
+	old := a.req.refreshes
+	if old == nil {
+		return nil
+	}
+	at := slices.IndexFunc(def.Columns, func(c schema.Column) bool { return old.Column(c.Name) < 0 })
+	if at < 0 || !new(access.Cache).Policy(a.catalog.Snapshot()).HasRulesOn(old) {
+		return nil
+	}
+	return errs.New(errs.Conflict, "unknown-column", "the files have a new column %q, which the masks and row "+
+		"policies of table %q were not written for", def.Columns[at].Name, old.Name).
+		WithHint("attach the table again, with that column or with --exclude")
 }
 
 // command builds the catalog command that attaches the files. It completes def.Held.

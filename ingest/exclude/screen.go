@@ -10,6 +10,7 @@ import (
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/subject"
 )
 
 // Screen recognizes listed people among one source's records. It is not safe for concurrent use. A nil Screen
@@ -46,10 +47,15 @@ func Concerns(list *erasure.List, t *schema.Table, source string) bool {
 
 // applies reports whether an entry means the person who has its identifier at a source.
 func (s *Screen) applies(e *erasure.Entry, source string) bool {
-	if e.Source == "" && s.table.Subject.PerSource || e.Source != "" && e.Source != source {
+	switch {
+	case e.Keyed:
+	case e.Source != "":
+		if e.Source != source && source != subject.SeveralSources {
+			return false
+		}
+	case s.table.Subject.PerSource, e.Confined && source != "":
 		return false
-	}
-	if e.Widened && s.table.Reference { // it may be the opt-out of another hospital's patient
+	case e.Widened && s.table.Reference: // it may be the opt-out of another hospital's patient
 		return false
 	}
 	s.Positions[e.Position] = true

@@ -22,6 +22,8 @@ type Hits struct {
 	// Unattributed counts the rows with a listed identifier that lack the source to say whose they are.
 	Unattributed map[schema.ID]int64 `json:"unattributed,omitempty"`
 	Positions    []int               `json:"positions,omitempty"` // see Screen.Positions
+	// Elsewhere counts the rows with a listed identifier in another source than the one that was named.
+	Elsewhere map[schema.ID]int64 `json:"elsewhere,omitempty"`
 	// Nameless counts the rows without an identifier. It may be in another column.
 	Nameless  map[schema.ID]int64         `json:"nameless,omitempty"`
 	Spellings map[string][]*erasure.Entry `json:"spellings,omitempty"` // see erasure.Spelling
@@ -94,6 +96,8 @@ func (h *Hits) add(s *Screen, b *batch.Batch) error {
 			h.noteSpelling(v.Value(row).String(), found)
 		case source == "":
 			increment(&h.Unattributed, delivery)
+		case !s.table.Subject.PerSource:
+			increment(&h.Elsewhere, delivery)
 		}
 	}
 	return nil

@@ -291,6 +291,7 @@ func (w *Watch) attempt(ctx context.Context, o *Object) (receipt *ingest.Receipt
 		req.Period = slot.Period
 	}
 
+	req.FromInbox = true
 	if !o.wanted {
 		req.Admit = w.cfg.admit
 	}

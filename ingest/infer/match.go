@@ -99,7 +99,7 @@ func (t *Target) handleUnknown(file *dialect.File, extra []int) error {
 
 // isOptional reports whether the load fills a column that the file lacks.
 func isOptional(table *schema.Table, c schema.Column, file *dialect.File) bool {
-	return isCompanion(table, c) ||
+	return isCompanion(table, c) || c.IsCarried() ||
 		slices.ContainsFunc(file.Supplied, func(name string) bool { return strings.EqualFold(name, c.Name) })
 }
 

@@ -58,7 +58,11 @@ func (e *Eraser) places(snap *catalog.Snapshot, j *erasure.Job, o offsite) []era
 	var l placeList
 	var never time.Time
 	cleared := j.State == erasure.Waiting || j.State == erasure.Done
-	l.add("rows", cleared, never, "Live rows of the tables with a subject, also under a study's pseudonyms.")
+	rows := "Live rows of the tables with a subject, also under a study's pseudonyms."
+	if j.NobodyMatched {
+		rows = "Nobody matched, so no row is erased. Check the source, the case and leading zeros."
+	}
+	l.add("rows", cleared, never, rows)
 	l.add("rejects", cleared, never, "Their rejected lines are blanked, and still counted.")
 	l.add("receipts", cleared, never, "Quoted lines, warnings and recorded statements.")
 	l.add("held files", cleared, never, "Those that await approval are rewritten. Rejected ones lose their files.")
@@ -92,6 +96,15 @@ func unreached(snap *catalog.Snapshot, j *erasure.Job) []erasure.Place {
 	l.beyondIf("catalog log", snap.LateSubjects(), "These tables had rows before they had their subject: %s. "+
 		"Each file's first and last identifier, and old statements, may remain in the Raft log, its snapshots and "+
 		"their copies in the mirror, until later commands displace them.")
+	if len(snap.LateSubjects()) == 0 {
+		l.beyond("catalog log", "It holds no identifier. Other cells may remain in it, in its snapshots and in their "+
+			"copies in the mirror, as the bounds of a sort key, a partition or a summary.")
+	}
+	l.beyond("audit log", "It is never changed. With audit-literals on, its statements may quote an identifier.")
+	if list, ok := snap.OptOutList(); ok && snap.Totals(list.ID).Rows > 0 {
+		l.beyond("opt-out list", "An entry in "+list.Name+" stays, so that it goes on hiding what is beyond reach. "+
+			"Delete it if nothing is.")
+	}
 	l.beyond("free text", "Mentions in other people's rows, in other columns, and in saved SQL and definitions.")
 	l.beyond("outside copies", "Exports, downloads, temporary tables of open connections, and originals in inboxes.")
 	l.beyond("disk blocks", "Deleted files are not overwritten, and removed nodes keep their disks.")
@@ -136,6 +149,7 @@ func addTables(l *placeList, snap *catalog.Snapshot, j *erasure.Job) {
 			name += " (dropped)"
 		}
 		switch {
+		case t.OptOutList:
 		case t.IsAttached():
 			attached = append(attached, name)
 		case t.Release:
@@ -156,6 +170,8 @@ func addTables(l *placeList, snap *catalog.Snapshot, j *erasure.Job) {
 		"Their subject is NULL, as when a file had it under another heading: %s.")
 	l.beyondIf("rows without a source", withRows(j.Unattributed),
 		"These have a listed identifier, but no source that says whose they are: %s.")
+	l.beyondIf("other sources", withRows(j.Elsewhere), "These rows have a listed identifier in another source, and "+
+		"stay: %s. If they are the same person's, erase again with that source.")
 	l.beyondIf("untraced copies", untraced, "These were made from people's rows in a way that cannot be followed: %s.")
 	l.beyondIf("stale summaries", j.Stale, "These could not be refreshed, and keep their figures: %s.")
 	l.beyondIf("tables without a subject", unmarked, "These were not searched: %s.")

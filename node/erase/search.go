@@ -251,7 +251,7 @@ func (e *Eraser) searchSegment(
 			return nil, err
 		}
 	}
-	if len(o.Rows)+len(o.Unattributed)+len(o.Nameless) == 0 {
+	if len(o.Rows)+len(o.Unattributed)+len(o.Nameless)+len(o.Elsewhere) == 0 {
 		return nil, nil
 	}
 	return o, nil

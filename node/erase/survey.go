@@ -44,6 +44,7 @@ type findings struct {
 	counts       erasure.Table
 	unattributed int64
 	nameless     int64
+	elsewhere    map[string]int64 // by source
 	spellings    []erasure.Spelling
 	positions    []int
 	unreadable   error // live rows could not be searched
@@ -80,6 +81,21 @@ func (f *findings) addTo(j *erasure.Job) {
 	}
 	note(&j.Unattributed, f.unattributed)
 	note(&j.Nameless, f.nameless)
+	note(&j.Elsewhere, 0)
+	for source, rows := range f.elsewhere {
+		j.Elsewhere[f.table.Name+" from "+source] = rows
+	}
+	j.NobodyMatched = len(j.Tables) == 0
+}
+
+func (f *findings) noteElsewhere(source string, rows int64) {
+	if rows == 0 {
+		return
+	}
+	if f.elsewhere == nil {
+		f.elsewhere = map[string]int64{}
+	}
+	f.elsewhere[source] += rows
 }
 
 // storedSegments iterates over a table's segments, live or not.
@@ -191,6 +207,7 @@ func (s *survey) taintedParts(snap *catalog.Snapshot, f *findings, seg *schema.S
 		if p.Live && seg.Removed == 0 {
 			f.nameless += o.Nameless[p.Delivery]
 			f.counts.Rows += o.Rows[p.Delivery]
+			f.noteElsewhere(p.Source, o.Elsewhere[p.Delivery])
 			f.unattributed += o.Unattributed[p.Delivery]
 		}
 		d, ok := snap.Delivery(p.Delivery)

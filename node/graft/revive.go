@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/protection"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -34,6 +35,7 @@ func (p *plan) revive(then *schema.Table) {
 		detail += ", and named " + t.def.Name + ", because its name is taken"
 	case successor != nil:
 		t.rules = successor
+		keepProtected(t.def, successor)
 		p.addNeededColumns(t)
 		followSubject(t)
 		detail += ", and in place of the later table of that name"
@@ -41,6 +43,9 @@ func (p *plan) revive(then *schema.Table) {
 
 	if last, ok := p.newest.LastDefinition(then.ID); ok && last.Private && p.isSame(then, last) {
 		t.def.Owner, t.def.Private = last.Owner, true
+	}
+	if successor == nil && !isRule { // it may have been protected after the backup, and purged since
+		protection.Recall(p.newest, t.def)
 	}
 	if p.needsPrivacy(t) {
 		t.def.Private = true

@@ -118,7 +118,8 @@ func (p *plan) placeTables() error {
 func (p *plan) endOutdatedSteps() {
 	for _, then := range p.backup.DroppedTables() {
 		now, ok := p.newest.LastDefinition(then.ID)
-		if !ok || now.Subject == then.Subject && now.Owner == then.Owner || !p.isSame(then, now) {
+		if !ok || now.Subject == then.Subject && now.Owner == then.Owner && now.Protected == then.Protected ||
+			!p.isSame(then, now) {
 			continue
 		}
 		for _, step := range p.backup.Steps(then.ID) {
@@ -189,9 +190,11 @@ func (p *plan) keep(then, now *schema.Table, later []*schema.Table) {
 	t := &restoredTable{then: then, def: cloneDefinition(then), rules: now}
 	t.def.Name, t.def.Policy = now.Name, now.Policy
 	t.def.Owner, t.def.Private, t.def.Reference = now.Owner, now.Private, now.Reference
+	t.def.Protection = now.Protection
 	if successor := definitionNamed(p.newest, then.Name); slices.Contains(later, successor) {
 		t.def.Name, t.older = then.Name, true
 		t.def.Private = t.def.Private || successor.Private
+		keepProtected(t.def, successor)
 		p.noteTable(t.def, Returned, fmt.Sprintf("it was renamed to %s to make room for a later table", now.Name), "")
 	} else if holder := definitionNamed(p.backup, now.Name); holder != nil && p.wasSetAside(holder) {
 		t.def.Name = then.Name // the swap that the earlier restore has taken back
@@ -206,6 +209,11 @@ func (p *plan) keep(then, now *schema.Table, later []*schema.Table) {
 		p.noteTable(t.def, Taken, "its owner, privacy, subject and policy for new columns", "")
 	}
 	p.restore(t)
+}
+
+// keepProtected closes a table that returns in the place of a protected one.
+func keepProtected(def, later *schema.Table) {
+	def.SetProtected(def.Protected || later.Protected && !def.IsView())
 }
 
 func cloneDefinition(t *schema.Table) *schema.Table {

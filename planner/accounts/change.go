@@ -171,7 +171,8 @@ func (c *Change) putRule(n *sqlparse.PutRule) []step {
 	if m := n.Mask; m != nil {
 		create := func(e *access.Edit) error { return e.CreateMask(*m) }
 		drop := func(e *access.Edit) error { return e.DropMask(m.Name, m.Table.Name, m.Column.Name) }
-		return []step{c.createOrDrop(n, sequence(create, c.warnOfRule(m.Table.Name, m.Except)), drop)}
+		create = sequence(create, c.warnOfRule(m.Table.Name, m.Except), c.warnOfMergedPeople(m))
+		return []step{c.createOrDrop(n, create, drop)}
 	}
 
 	p := n.RowPolicy

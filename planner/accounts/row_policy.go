@@ -60,7 +60,7 @@ func checkValues(t *schema.Table, conditions []access.Condition) error {
 	return nil
 }
 
-// listColumn chooses the column for IN TABLE: the only one, or the one named like the operand.
+// listColumn chooses the column for IN TABLE: the only one, the one named like the operand, or its subject.
 func listColumn(snap *catalog.Snapshot, database, name, operand string) (string, error) {
 	if !strings.EqualFold(database, schema.DefaultDatabase) {
 		name = database + "." + name
@@ -71,10 +71,12 @@ func listColumn(snap *catalog.Snapshot, database, name, operand string) (string,
 	case !ok:
 		return "", errs.New(errs.NotFound, "unknown-table", "there is no table %q", name).
 			WithHint("a list must be a table, not a view; name its database if it is in another one")
-	case len(list.Columns) == 1:
+	case len(list.WithoutCarried().Columns) == 1:
 		return list.Columns[0].Name, nil
 	case list.Column(operand) >= 0:
 		return operand, nil
+	case list.HasSubject() && !list.Carries(list.Subject.Column):
+		return list.Columns[list.ColumnByID(list.Subject.Column)].Name, nil
 	}
 	return "", errs.New(errs.Meaning, "bad-policy", "list %q has several columns", name).
 		WithHint("name one: IN TABLE %s (%s)", name, list.Columns[0].Name)

@@ -195,7 +195,7 @@ func Explain(caller, subject *access.Rights, t *schema.Table, today *catalog.Sna
 
 	var hidden []string
 	for _, c := range t.Columns {
-		if view.Hidden[c.ID] {
+		if view.Hidden[c.ID] && !c.IsCarried() {
 			hidden = append(hidden, "column "+c.Name)
 		}
 	}

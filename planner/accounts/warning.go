@@ -18,7 +18,11 @@ func (c *Change) warnOfWiderGrant(p access.Privilege, name string) step {
 		if p.Right == access.History || !exists && p.Table != "" {
 			return nil
 		}
-		if g, ok := e.Policy().UnlimitedGrant(name, p.Right, t); ok {
+		g, ok := e.Policy().UnlimitedGrant(name, p.Right, t)
+		isLater := func(column string) bool { // than the grant of a protected table, which does not reach it
+			return t.Column(column) >= 0 && t.Columns[t.Column(column)].ID >= max(g.Below, t.ProtectedAt)
+		}
+		if ok && (!exists || !t.Protected || !slices.ContainsFunc(p.Columns, isLater)) {
 			c.warn("wider-grant", fmt.Sprintf("%s still holds %s, granted to %s", name, g.Grant, g.Grantee))
 		}
 		return nil
@@ -63,6 +67,10 @@ func (c *Change) warnOfPolicy(p *access.RowPolicy) step {
 	return func(e *access.Edit) error {
 		if slices.ContainsFunc(p.To, func(name string) bool { return strings.EqualFold(name, access.Hospital) }) {
 			c.warn("hospitals-keep-rows", "no row policy hides a hospital's own rows from it")
+		}
+
+		if t, ok := c.Snapshot.Table(p.Table.Name); ok {
+			c.warnOfDoubt(t, p)
 		}
 
 		readers := p.To

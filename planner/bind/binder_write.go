@@ -88,7 +88,7 @@ func (b *Binder) BindAssigned(q sqlparse.Query, d *Destination, check func(logic
 // positionalColumns returns the columns of an INSERT that names none. Its values may leave out all companions, so that
 // the statement still works after the first limit has arrived.
 func positionalColumns(t *schema.Table, values int) []int {
-	all := logical.Ordinals(0, len(t.Columns))
+	all := slices.DeleteFunc(logical.Ordinals(0, len(t.Columns)), func(i int) bool { return t.Columns[i].IsCarried() })
 	bases := slices.DeleteFunc(slices.Clone(all), func(i int) bool { return t.IsCompanion(t.Columns[i]) })
 	if values == len(bases) {
 		return bases
@@ -117,11 +117,11 @@ func (b *Binder) namedColumns(n *sqlparse.Insert, t *schema.Table) ([]int, error
 
 // TableColumn returns the ordinal of the named column in t.
 func (b *Binder) TableColumn(t *schema.Table, c sqlparse.Name) (int, error) {
-	if i := t.Column(c.Name); i >= 0 {
+	if i := t.Column(c.Name); i >= 0 && !t.Columns[i].IsCarried() {
 		return i, nil
 	}
 	var names []string
-	for _, known := range t.Columns {
+	for _, known := range t.WithoutCarried().Columns {
 		names = append(names, known.Name)
 	}
 	return 0, b.reporter().Errorf(c.Pos, errs.Meaning, "unknown-column", 1054, "table %q has no column %q",

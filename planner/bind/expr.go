@@ -49,6 +49,8 @@ func (b *exprBinder) dispatchExpr(c clause, e sqlparse.Expr) (expr.Expr, error) 
 	switch e := e.(type) {
 	case *sqlparse.Column:
 		return b.bindColumn(c, e)
+	case *listTest:
+		return b.subqueries.bindListTest(c, e)
 	case *StoredValue:
 		return b.bindStoredValue(c, e)
 	case *defaultValue:

@@ -25,6 +25,13 @@ type Access struct {
 	Hashes     map[uint32]string // for the masks that give hashes; equal if the values can be compared
 	AsList     bool              // a row policy reads the table, and shows nobody its values
 	Conditions *Conditions       // from which RowFilter and Masks have the SQL of policies; may be nil
+
+	// Subject is the value of _subject, or nil if the principal may not read that. SubjectMask names its mask.
+	Subject     expr.Expr
+	SubjectMask string
+
+	OptOuts    *schema.Table // the platform's opt-out list, if RowFilter obeys it
+	Rewritable bool          // nothing else is hidden, so the table's manager may still change its rows
 }
 
 // Whole reports whether every value of the table may be read.
@@ -71,7 +78,7 @@ type Policy interface {
 	Access(t *schema.Table) Access
 	View(v *schema.Table) ViewAccess
 	// Past returns the policy for an earlier version that the principal has chosen.
-	Past() Policy
+	Past(index uint64) Policy
 	// Databases lists those that the principal sees, without information_schema.
 	Databases() []string
 	// Function returns the stored function with a name of the catalog, or nil if the principal may call none.
@@ -96,7 +103,7 @@ func (p allowAll) View(*schema.Table) ViewAccess {
 	return ViewAccess{Visible: true, Manages: true, Reader: p, Author: p}
 }
 
-func (p allowAll) Past() Policy { return p }
+func (p allowAll) Past(uint64) Policy { return p }
 
 func (allowAll) Databases() []string { return []string{schema.DefaultDatabase} }
 

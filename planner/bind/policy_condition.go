@@ -10,6 +10,8 @@ import (
 	"github.com/assaydb/assay/planner/decorrelate"
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/sqlparse"
+	raftcatalog "github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/erasure"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
@@ -18,9 +20,12 @@ import (
 // Conditions binds the SQL of the row policies on one table. It uses nobody's rights and nobody's session. Lists are
 // always today's: who has opted out is also left out of earlier versions.
 type Conditions struct {
-	Table *schema.Table
-	Today Tables
-	Index uint64 // of Today
+	Table  *schema.Table
+	Today  *raftcatalog.Snapshot
+	Erased *erasure.Cache
+
+	// Doubt is set by Add. It says why a list admits nobody.
+	Doubt string
 
 	joined []string // the conditions that need more than the table's own row
 }
@@ -40,9 +45,10 @@ func (listPolicy) Access(*schema.Table) Access { return Access{Visible: true, As
 // conditionBinder binds conditions over one scan.
 type conditionBinder struct {
 	*queryBinder
-	scan  *logical.Scan
-	scope *scope
-	subs  decorrelate.Subqueries
+	scan   *logical.Scan
+	scope  *scope
+	subs   decorrelate.Subqueries
+	people *Conditions // compares them by their key; nil binds the SQL as it is written
 }
 
 // newBinder takes a nil env to leave the clock unread.
@@ -51,8 +57,8 @@ func (c *Conditions) newBinder(env *expr.Env, onTable func(*schema.Table, Access
 		report: diag.NewReporter("", new([]sqlparse.Warning)), env: env, totals: &statementTotals{},
 		session: session{database: c.Table.Database},
 	}
-	cat := &catalog{snapshot: onlyTables{c.Today}, policy: listPolicy{}, onTable: onTable, version: c.Index}
-	b := &conditionBinder{queryBinder: newQueryBinder(st, cat)}
+	cat := &catalog{snapshot: onlyTables{c.Today}, policy: listPolicy{}, onTable: onTable, version: c.Today.Index()}
+	b := &conditionBinder{queryBinder: newQueryBinder(st, cat), people: c}
 	b.scan, b.scope = fullScan(c.Table, c.Table.LocalName())
 	return b
 }
@@ -64,6 +70,9 @@ func (b *conditionBinder) bind(text string) (expr.Expr, error) {
 	}
 
 	b.report.SQL = sql
+	if b.people != nil {
+		parsed = b.people.matchPeople(parsed, stance{sure: true})
+	}
 	e, err := b.bindExpr(clause{name: "a row policy", scope: b.scope, subs: &b.subs}, parsed)
 	if err == nil {
 		e, err = expr.ToPredicate(e)
@@ -112,10 +121,14 @@ func (c *Conditions) Add(text string) (expr.Expr, error) {
 	return &expr.Column{Index: b.scan.Output + slices.Index(c.joined, text), Name: "row policy", Typ: e.Type()}, nil
 }
 
+// ReadsLists reports whether a condition needs more than the table's own row.
+func (c *Conditions) ReadsLists() bool { return len(c.joined) > 0 }
+
 // Check validates the condition of a new policy. It returns a scan of just the columns that it reads for the table and
 // then for each list.
 func (c *Conditions) Check(text string) (scans []*logical.Scan, _ error) {
 	b := c.newBinder(nil, nil)
+	b.people, b.from.tables.catalog.version = nil, 0
 	e, err := b.bind(text)
 	if err != nil {
 		return nil, err

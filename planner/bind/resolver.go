@@ -69,7 +69,7 @@ func (r *resolver) resolveName(c clause, e *sqlparse.Column) (expr.Expr, error) 
 func (r *resolver) resolveColumn(s *scope, c *sqlparse.Column) (expr.Expr, error) {
 	found := s.inDatabase(c.Database, s.lookup(c.Table, c.Name))
 	switch {
-	case len(found) == 1 && s.cols[found[0]].denied:
+	case len(found) == 1 && s.cols[found[0]].denied && !c.Carried:
 		return nil, r.report.Errorf(c.Pos, errs.Denied, "access-denied", 1143, "you lack the SELECT right on column %q",
 			c.Name).WithHint("SHOW GRANTS lists your rights; an administrator can grant more")
 	case len(found) == 1:

@@ -92,7 +92,7 @@ func (b *tableBinder) bindInDatabase(database string, t *sqlparse.TableName) (lo
 	}
 	b.totals.companions = b.totals.companions || slices.ContainsFunc(table.Columns, table.IsCompanion)
 	b.noteUnits(table, access)
-	n, s, err := b.newScan(table, access, alias)
+	n, s, err := b.newScan(table, access, alias, t.Rewritten)
 	if err == nil {
 		b.applyTraits(s, b.catalog.withTraits(table), access)
 	}
@@ -184,7 +184,7 @@ func (b *tableBinder) bindAsOf(t *sqlparse.TableName) (logical.Node, *scope, err
 	}
 
 	now, policy := b.catalog.snapshot, b.catalog.policy
-	b.catalog.policy = policy.Past()
+	b.catalog.policy = policy.Past(version)
 	defer func() { b.catalog.policy = policy }()
 	b.catalog.snapshot, b.catalog.version = tables, version
 	defer func() { b.catalog.snapshot, b.catalog.version = now, 0 }()

@@ -27,14 +27,24 @@ func fullScan(t *schema.Table, alias string) (*logical.Scan, *scope) {
 // newScan builds a scan with the policy's row filter and projects the column masks over it. A predicate on a masked
 // column is therefore pushed down as a predicate on the mask. Hidden columns become NULL but stay in scope, so that
 // their names are refused instead of resolving to a column of an outer query.
-func (b *tableBinder) newScan(t *schema.Table, a Access, alias string) (n logical.Node, _ *scope, err error) {
+func (b *tableBinder) newScan(
+	t *schema.Table, a Access, alias string, rewritten bool,
+) (n logical.Node, _ *scope, err error) {
+	var shown expr.Expr
+	if rewritten && a.Rewritable {
+		shown = a.RowFilter
+		a = Access{Visible: true, Subject: a.Subject}
+	}
+	b.reportLists(a)
+	withSubject := b.namesSubject(t, a)
+
 	s, sc := fullScan(t, alias)
 	s.RowFilter, s.Version = a.RowFilter, b.catalog.version
 	b.totals.recordScan(s, a, b.catalog.borrowed)
 
 	n = s
 	if a.Conditions != nil && len(a.Conditions.joined) > 0 {
-		masked := false
+		masked := withSubject && a.Subject != nil && readsJoined(a.Subject, s)
 		for _, m := range a.Masks {
 			masked = masked || readsJoined(m, s)
 		}
@@ -42,8 +52,8 @@ func (b *tableBinder) newScan(t *schema.Table, a Access, alias string) (n logica
 			return nil, nil, err
 		}
 	}
-	if len(a.Masks)+len(a.Hidden) == 0 {
-		return n, sc, nil
+	if len(a.Masks)+len(a.Hidden) == 0 && !withSubject && shown == nil {
+		return hideCarried(n, sc, t, rewritten || a.AsList), sc, nil
 	}
 
 	p := logical.SelectColumns(n, logical.Ordinals(0, s.Output))
@@ -56,7 +66,13 @@ func (b *tableBinder) newScan(t *schema.Table, a Access, alias string) (n logica
 			sc.cols[i].typ, sc.cols[i].mask = m.Type(), a.MaskNames[id]
 		}
 	}
-	return p, sc, nil
+	if shown != nil {
+		addShown(p, sc, alias, shown)
+	}
+	if withSubject {
+		b.addSubject(p, sc, alias, a)
+	}
+	return hideCarried(p, sc, t, rewritten || a.AsList), sc, nil
 }
 
 // recordScan keeps the rights with which a scan was bound. Within one statement, views can have different ones.
@@ -71,5 +87,8 @@ func (t *statementTotals) recordScan(s *logical.Scan, a Access, borrowed bool) {
 	t.scans[s] = a
 	for id, key := range a.Hashes {
 		t.hashes[a.Masks[id]] = hashedColumn{s.Table, id, key}
+		if id == s.Table.Subject.Column && a.Subject != nil {
+			t.hashes[a.Subject] = t.hashes[a.Masks[id]]
+		}
 	}
 }

@@ -30,5 +30,5 @@ func (b *tableBinder) bindTemporary(
 	b.totals.companions = b.totals.companions || slices.ContainsFunc(v.Temporary.Columns, v.Temporary.IsCompanion)
 	s := newScope(alias, v.Columns)
 	b.applyTraits(s, v.Temporary, Access{})
-	return v, s, nil
+	return hideCarried(v, s, v.Temporary, t.Rewritten), s, nil
 }

@@ -29,6 +29,22 @@ func (r *Resolver) Decisions(names []string) Decisions {
 	})
 }
 
+// Read is what a stored query, or the owner of one of its views, sees of a table.
+type Read struct {
+	Table *schema.Table
+	Parts []access.Part
+}
+
+// Reads returns the decisions on tables.
+func (list Decisions) Reads() (reads []Read) {
+	for _, d := range list {
+		if !d.table.IsView() {
+			reads = append(reads, Read{d.table, d.view.Parts})
+		}
+	}
+	return reads
+}
+
 // ReadPast reports whether one of the decisions was on an earlier version.
 func (list Decisions) ReadPast() bool {
 	return slices.ContainsFunc(list, func(d decision) bool { return d.past })
@@ -45,7 +61,7 @@ func (list Decisions) HoldUnder(policy *access.Policy, today *catalog.Snapshot) 
 
 // viewOf decides, and remembers the decision.
 func (r *Resolver) viewOf(t, today *schema.Table) access.TableView {
-	view := r.rights.TableAt(t, today, r.past)
+	view := r.tableAt(t, today)
 	if today != nil && today.Version != t.Version && r.rights.Can(access.Administer) != nil {
 		view = view.Without(t, func(c schema.Column) bool { return r.wasPruned(today, c) })
 	}

@@ -7,9 +7,12 @@ import (
 
 	"github.com/assaydb/assay/planner/bind"
 	"github.com/assaydb/assay/planner/bind/literal"
+	"github.com/assaydb/assay/planner/person"
 	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/subject"
 )
 
 // addMasks sets the expressions that replace masked columns. rows has the predicate of each part.
@@ -21,9 +24,9 @@ func addMasks(a *bind.Access, view access.TableView, rows []expr.Expr, policy *a
 		a.MaskNames[id] = how.String()
 		if len(forms) == 1 && len(forms[0].rows) < len(rows) || len(forms) > 1 {
 			a.MaskNames[id] = mixedName(forms)
-			a.Masks[id], err = mixedExpr(columnExpr(t, id), forms, policy)
+			a.Masks[id], err = mixedExpr(t, id, forms, policy)
 		} else {
-			a.Masks[id], err = maskExpr(columnExpr(t, id), how, policy.HashKey(how.Label))
+			a.Masks[id], err = maskExpr(t, id, how, policy.HashKey(how.Label))
 		}
 		if err != nil {
 			return err
@@ -31,6 +34,9 @@ func addMasks(a *bind.Access, view access.TableView, rows []expr.Expr, policy *a
 
 		if how.Method == access.MaskHash {
 			a.Hashes[id] = how.String()
+			if how.Keyed && id == t.Subject.Column && t.Subject.PerSource {
+				a.Hashes[id] += " PER SOURCE"
+			}
 			if len(forms) > 1 {
 				a.Hashes[id] += " in " + t.Name
 			}
@@ -59,7 +65,8 @@ func formsOf(column uint32, parts []access.Part, rows []expr.Expr) (forms []form
 	}
 	slices.SortFunc(forms, func(a, b form) int {
 		// A study's own pseudonym precedes the common one, so that its rows still join with the study's tables.
-		return cmp.Or(cmp.Compare(a.how.Method, b.how.Method), cmp.Compare(b.how.Label, a.how.Label),
+		own := func(f form) string { return strings.TrimPrefix(f.how.Label, subject.ProtectedLabel) }
+		return cmp.Or(cmp.Compare(a.how.Method, b.how.Method), cmp.Compare(own(b), own(a)),
 			cmp.Compare(b.how.Length, a.how.Length))
 	})
 	return forms
@@ -76,12 +83,12 @@ func mixedName(forms []form) string {
 }
 
 // mixedExpr shows each cell in the first form whose parts have its row, and otherwise as NULL.
-func mixedExpr(column *expr.Column, forms []form, policy *access.Policy) (_ expr.Expr, err error) {
+func mixedExpr(t *schema.Table, id uint32, forms []form, policy *access.Policy) (_ expr.Expr, err error) {
 	var whens, thens []expr.Expr
 	for _, f := range forms {
-		var e expr.Expr = column
+		var e expr.Expr = person.Column(t, id)
 		if f.how.Method != "" {
-			if e, err = maskExpr(column, f.how, policy.HashKey(f.how.Label)); err != nil {
+			if e, err = maskExpr(t, id, f.how, policy.HashKey(f.how.Label)); err != nil {
 				return nil, err
 			}
 		}
@@ -98,9 +105,17 @@ func mixedExpr(column *expr.Column, forms []form, policy *access.Policy) (_ expr
 	return expr.NewCase(whens, thens, nil)
 }
 
-func maskExpr(column *expr.Column, how access.Masking, key string) (expr.Expr, error) {
+func maskExpr(t *schema.Table, id uint32, how access.Masking, key string) (expr.Expr, error) {
+	column := person.Column(t, id)
 	switch how.Method {
 	case access.MaskHash:
+		if key == "" {
+			return nil, errs.New(errs.Denied, "access-denied", "the cluster has no secret for pseudonyms").
+				WithHint("a steward can draw one with ALTER TABLE %s SET PROTECTED", t.Name)
+		}
+		if how.Keyed && id == t.Subject.Column {
+			return person.Pseudonym(person.KeyOf(t), key), nil
+		}
 		text, err := canonical(column)
 		if err != nil {
 			return nil, err

@@ -9,8 +9,10 @@ import (
 	"github.com/assaydb/assay/planner/bind"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/erasure"
 	"github.com/assaydb/assay/raft/summary"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -23,6 +25,8 @@ type Resolver struct {
 	decisions *Decisions // shared with derived ones
 	derived   map[string]*Resolver
 	past      bool
+	version   uint64 // the catalog index that is read; 0 for today's
+	people    People
 	vouchers  []*Resolver // the authors of the views through which a delegate reads
 }
 
@@ -32,7 +36,7 @@ type tableVersion struct{ id, version uint32 }
 func New(rights *access.Rights, today *catalog.Snapshot) *Resolver {
 	return &Resolver{
 		rights: rights, today: today, seesIndex: rights.SeesIndex(today),
-		decisions: new(Decisions), derived: map[string]*Resolver{},
+		decisions: new(Decisions), derived: map[string]*Resolver{}, people: People{Erased: new(erasure.Cache)},
 	}
 }
 
@@ -73,6 +77,9 @@ func (r *Resolver) Access(t *schema.Table) bind.Access {
 func (r *Resolver) resolve(t *schema.Table) bind.Access {
 	// Grants and rules on a dropped table can no longer be changed, so its history is for those who manage all tables.
 	today, live := r.today.TableByID(t.ID)
+	if live && today.Version == t.Version { // t may be cut down for display
+		t = today
+	}
 	today = summary.WithPrivacy(r.today, r.rights.Policy(), today)
 	last, _ := r.today.LastDefinition(t.ID)
 	if !r.rights.SeesTable(cmp.Or(today, last, t)) || !live && !r.rights.ManagesDropped(r.today, t) {
@@ -85,11 +92,13 @@ func (r *Resolver) resolve(t *schema.Table) bind.Access {
 	}
 
 	a := bind.Access{Visible: true, Hidden: view.Hidden}
+	t = t.WithSubjectOf(today)
 	if view.Whole() {
+		r.addSubject(&a, t, []access.Part{{}}, []expr.Expr{nil})
 		return a
 	}
 
-	a.Conditions = &bind.Conditions{Table: t, Today: r.today, Index: r.today.Index()}
+	a.Conditions = &bind.Conditions{Table: t, Today: r.today, Erased: r.people.Erased}
 	rows, err := r.rowsOfParts(a.Conditions, view.Parts)
 	if own, ok := view.OwnSources(t); err != nil && ok { // a hospital keeps its rows even if a list is gone
 		a.Warning = fmt.Sprintf("you see only your own sources: %v", err)
@@ -104,6 +113,11 @@ func (r *Resolver) resolve(t *schema.Table) bind.Access {
 	}
 
 	a.RowFilter = anyOf(rows)
+	r.addSubject(&a, t, view.Parts, rows)
+	if slices.ContainsFunc(view.Parts, func(p access.Part) bool { return p.OptOuts }) {
+		a.OptOuts, _ = r.today.OptOutList()
+		a.Rewritable = r.rights.ForUpkeep().TableAt(t, today, false).Whole() && !a.Conditions.ReadsLists()
+	}
 	if view.Parts[0].HasNoRows() {
 		a.Warning = fmt.Sprintf("table %q appears empty, because none of its row policies applies to you", t.Name)
 	}
@@ -137,7 +151,7 @@ func (r *Resolver) CanChangeRows(right access.Right, t *schema.Table) error {
 	}
 
 	a := r.Access(t)
-	if a.Refusal == nil && !a.Whole() {
+	if a.Refusal == nil && !a.Whole() && !a.Rewritable {
 		return errPartlyVisible(t, "deliveries are rewritten whole, so you cannot change its rows")
 	}
 	return a.Refusal

@@ -7,6 +7,7 @@ import (
 
 	"github.com/assaydb/assay/planner/bind"
 	"github.com/assaydb/assay/planner/logical"
+	"github.com/assaydb/assay/planner/person"
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/storage/errs"
@@ -24,7 +25,14 @@ func (r *Resolver) rowsOfParts(c *bind.Conditions, parts []access.Part) (rows []
 
 		var terms []expr.Expr
 		if len(p.Sources) > 0 {
-			terms = append(terms, matchExpr(columnExpr(c.Table, schema.VirtualSourceID), p.Sources, false))
+			terms = append(terms, matchExpr(person.Column(c.Table, schema.VirtualSourceID), p.Sources, false))
+		}
+		if p.OptOuts {
+			stays, err := r.notOptedOut(c.Table)
+			if err != nil {
+				return nil, err
+			}
+			terms = append(terms, stays)
 		}
 		if p.Filtered {
 			terms = append(terms, anyOf(rules[:len(p.AnyOf)]))
@@ -38,7 +46,7 @@ func (r *Resolver) predicates(c *bind.Conditions, rules []access.RowRule) (list 
 	for _, rule := range rules {
 		var terms []expr.Expr
 		for _, m := range rule.Matches {
-			terms = append(terms, matchExpr(columnExpr(c.Table, m.Column.ID), m.Values, m.Not))
+			terms = append(terms, matchExpr(person.Column(c.Table, m.Column.ID), m.Values, m.Not))
 		}
 
 		if rule.Policy.Using != "" {
@@ -147,14 +155,4 @@ func ParseValue(text string, t schema.Type) (schema.Value, bool) {
 	want, ok := new(big.Rat).SetString(text)
 	got, _ := new(big.Rat).SetString(l.Value.String())
 	return l.Value, ok && got.Cmp(want) == 0
-}
-
-// columnExpr refers to a stored or virtual column as bind.Access requires.
-func columnExpr(t *schema.Table, id uint32) *expr.Column {
-	i := t.ColumnByID(id)
-	if i < 0 {
-		i = len(t.Columns) + slices.IndexFunc(schema.VirtualColumns(), func(c schema.Column) bool { return c.ID == id })
-	}
-	f := logical.ColumnField(t, id)
-	return &expr.Column{Index: i, Name: f.Name, Typ: f.Type}
 }

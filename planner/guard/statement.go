@@ -143,6 +143,11 @@ func (r *Resolver) CanReadSystem(name string) error {
 		return nil // likewise
 	case system.Attachments, system.Undoable:
 		return nil // it lists only tables that the principal reads whole
+	case system.Exposure:
+		if r.rights.Can(access.Audit) == nil {
+			return nil
+		}
+		return r.rights.Can(access.Manage)
 	case system.Nodes:
 		return r.rights.Can(access.Operate)
 	case system.Metrics:

@@ -53,7 +53,7 @@ func (r *Resolver) ownerOf(v *schema.Table) *Resolver {
 }
 
 // Past implements bind.Policy.
-func (r *Resolver) Past() bind.Policy { return r.InPast() }
+func (r *Resolver) Past(index uint64) bind.Policy { return r.InPast().At(index) }
 
 // InPast returns the Resolver for an earlier version that the principal has chosen.
 func (r *Resolver) InPast() *Resolver { return r.derive("past", func(d *Resolver) { d.past = true }) }

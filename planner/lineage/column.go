@@ -18,8 +18,8 @@ const (
 	Period          // _period
 )
 
-// person stands for whomever the current row of one scan is about.
-type person int
+// somebody stands for whomever the current row of one scan is about.
+type somebody int
 
 // Column describes one column of a plan. Its slices are never modified.
 type Column struct {
@@ -27,11 +27,13 @@ type Column struct {
 
 	Labels    []string // of the HASH masks that an Identifier has passed
 	Mixed     bool     // an Identifier that also holds other values, or one person in several forms
+	Keyed     bool     // an Identifier that includes its source
 	Statistic bool     // computed from the rows of several people
 
-	partial bool     // an Identifier that is NULL in some rows that are about somebody
-	of      []person // whose Identifier or Source it is
-	about   []person // whose rows its values come from, one by one
+	sender  bool       // _source or _delivery, whatever the subject says
+	partial bool       // an Identifier that is NULL in some rows that are about somebody
+	of      []somebody // whose Identifier or Source it is
+	about   []somebody // whose rows its values come from, one by one
 }
 
 // Identifies reports whether the column may hold identifiers in any form.
@@ -52,6 +54,7 @@ func either(a, b Column) Column {
 	out := Column{
 		Labels: union(a.Labels, b.Labels), of: union(a.of, b.of), about: union(a.about, b.about),
 		Mixed:     a.Mixed || b.Mixed || a.Kind != b.Kind || !slices.Equal(a.Labels, b.Labels),
+		Keyed:     a.Keyed && b.Keyed,
 		Statistic: a.Statistic || b.Statistic,
 		partial:   a.partial || b.partial,
 	}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/subject"
 )
 
 // Exprs describes expressions over the given columns.
@@ -35,6 +36,9 @@ func (t *Tracer) expr(e expr.Expr, in []Column) Column {
 	case *expr.Call:
 		if e.Name == expr.KeyedHash {
 			return t.pseudonym(e, in)
+		}
+		if e.Name == expr.SubjectKey {
+			return personKey(e, in)
 		}
 	}
 
@@ -79,16 +83,40 @@ func isCoalesce(e *expr.Case) bool {
 	return ok && test.Name == "is not null" && expr.Equal(test.Operands[0], e.Thens[0])
 }
 
-// pseudonym describes a HASH mask, whose operands are the canonical text of one column and a key. An erasure computes
-// the pseudonyms of an identifier, but not those of a pseudonym.
+// personKey describes _subject in clear.
+func personKey(key *expr.Call, in []Column) Column {
+	var read []Column
+	for _, i := range expr.Columns(key.Operands[0]) {
+		read = append(read, in[i])
+	}
+	at := slices.IndexFunc(read, func(c Column) bool { return c.Kind == Identifier })
+	if at < 0 {
+		return computedFrom(read...)
+	}
+
+	c := read[at]
+	if len(key.Operands) > 1 {
+		if len(c.Labels) > 0 { // no erasure computes the key of a pseudonym
+			return computedFrom(c)
+		}
+		c.Keyed, c.Labels = true, []string{subject.KeyLabel}
+	}
+	return c
+}
+
+// pseudonym describes a HASH mask, whose operands are the canonical text of one column, or a person's key, and a
+// secret. An erasure computes the pseudonyms of an identifier, but not those of a pseudonym.
 func (t *Tracer) pseudonym(mask *expr.Call, in []Column) Column {
-	read := expr.Columns(mask.Operands[0])
-	if key, ok := mask.Operands[1].(*expr.Literal); ok && len(read) == 1 {
-		c := in[read[0]]
-		if label, known := t.Label(key.Value.S); known && c.Kind == Identifier && len(c.Labels) == 0 {
+	c := t.expr(mask.Operands[0], in)
+	if read := expr.Columns(mask.Operands[0]); len(read) == 1 {
+		c = in[read[0]]
+	}
+	inClear := len(c.Labels) == 0 || slices.Equal(c.Labels, []string{subject.KeyLabel})
+	if secret, ok := mask.Operands[1].(*expr.Literal); ok && c.Kind == Identifier && inClear {
+		if label, known := t.Label(secret.Value.S); known {
 			c.Labels = []string{label}
 			return c
 		}
 	}
-	return computedFrom(t.expr(mask.Operands[0], in))
+	return computedFrom(c)
 }

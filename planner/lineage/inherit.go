@@ -45,7 +45,7 @@ func (t *Tracer) chooseSubject(into schema.Table, columns []Column) schema.Subje
 				continue
 			}
 			into.Subject = schema.Subject{Column: into.Columns[i].ID, PerSource: t.PerSource(c)}
-			if at := t.SourceOf(c, columns); at >= 0 {
+			if at := t.SourceOf(c, columns); at >= 0 && !c.Keyed {
 				into.Subject.SourceColumn = into.Columns[at].ID
 			}
 			if into.Validate() == nil {

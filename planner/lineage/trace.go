@@ -18,8 +18,9 @@ type Tracer struct {
 	Current func(*schema.Table) *schema.Table
 
 	traced    map[logical.Node][]Column
-	same      []person // a union-find forest of those whose identifiers a condition equates
-	perSource []bool   // valid at its roots
+	same      []somebody // a union-find forest of those whose identifiers a condition equates
+	perSource []bool     // valid at its roots
+	leaves    map[logical.Node]leaf
 }
 
 // Trace describes the columns of a plan that is bound but not optimized. The caller must not modify the result.
@@ -29,7 +30,7 @@ func (t *Tracer) Trace(n logical.Node) []Column {
 		return columns
 	}
 	if t.traced == nil {
-		t.traced = map[logical.Node][]Column{}
+		t.traced, t.leaves = map[logical.Node][]Column{}, map[logical.Node]leaf{}
 	}
 
 	var in []Column
@@ -44,7 +45,7 @@ func (t *Tracer) Trace(n logical.Node) []Column {
 func (t *Tracer) node(n logical.Node, in []Column) []Column {
 	switch n := n.(type) {
 	case *logical.Scan:
-		return t.table(withSubjectOf(t.Current(n.Table), n.Table), n.Columns[:n.Output])
+		return t.table(n, withSubjectOf(t.Current(n.Table), n.Table), n.Columns[:n.Output])
 	case *logical.Values:
 		return t.values(n)
 	case *logical.Project:
@@ -70,23 +71,33 @@ func (t *Tracer) node(n logical.Node, in []Column) []Column {
 
 // withSubjectOf returns a table as AS OF reads it, with the subject that it was given later.
 func withSubjectOf(today, then *schema.Table) *schema.Table {
-	if today == nil || !today.HasSubject() || then.HasSubject() {
+	out := then.WithSubjectOf(today)
+	switch {
+	case out == then || out.HasSubject():
+	case then.HasSubject():
 		return then
-	}
-	out := *then
-	if then.ColumnByID(today.Subject.Column) >= 0 {
-		out.Subject = today.Subject
-	} else {
+	default:
 		out.Untraced = true
 	}
-	return &out
+	return out
 }
 
-func (t *Tracer) table(table *schema.Table, ids []uint32) []Column {
-	var who []person
+// leaf is a stored or temporary table with a subject, as one node reads it.
+type leaf struct {
+	table     *schema.Table
+	who       []somebody
+	temporary bool
+}
+
+func (t *Tracer) table(n logical.Node, table *schema.Table, ids []uint32) []Column {
+	var who []somebody
 	subject := table.Subject
 	if table.HasSubject() || table.Untraced {
 		who = t.newPerson(subject.PerSource)
+	}
+	if table.HasSubject() {
+		_, temporary := n.(*logical.Values)
+		t.leaves[n] = leaf{table, who, temporary}
 	}
 	about := who
 	if table.Untraced { // not all that a row says need be about its subject
@@ -96,7 +107,7 @@ func (t *Tracer) table(table *schema.Table, ids []uint32) []Column {
 	out := make([]Column, len(ids))
 	for i, id := range ids {
 		c, stored := &out[i], table.ColumnByID(id)
-		c.about = about
+		c.about, c.sender = about, id == schema.VirtualSourceID || id == schema.VirtualDeliveryID
 		switch {
 		case id == subject.Column:
 			c.Kind, c.of = Identifier, who
@@ -121,7 +132,7 @@ func (t *Tracer) values(n *logical.Values) []Column {
 		for _, c := range n.Temporary.Columns {
 			ids = append(ids, c.ID)
 		}
-		return t.table(n.Temporary, ids)
+		return t.table(n, n.Temporary, ids)
 	}
 
 	out := make([]Column, len(n.Columns))
@@ -219,20 +230,20 @@ func unite(in []Column, width int) []Column {
 	return out
 }
 
-func (t *Tracer) newPerson(perSource bool) []person {
-	p := person(len(t.same))
+func (t *Tracer) newPerson(perSource bool) []somebody {
+	p := somebody(len(t.same))
 	t.same, t.perSource = append(t.same, p), append(t.perSource, perSource)
-	return []person{p}
+	return []somebody{p}
 }
 
-func (t *Tracer) root(p person) person {
+func (t *Tracer) root(p somebody) somebody {
 	for t.same[p] != p {
 		p = t.same[p]
 	}
 	return p
 }
 
-func (t *Tracer) merge(people []person) {
+func (t *Tracer) merge(people []somebody) {
 	into := t.root(people[0])
 	for _, p := range people[1:] {
 		p = t.root(p)
@@ -242,15 +253,16 @@ func (t *Tracer) merge(people []person) {
 }
 
 // covers reports whether each of some people is known to be one of others.
-func (t *Tracer) covers(others, people []person) bool {
-	return !slices.ContainsFunc(people, func(p person) bool {
-		return !slices.ContainsFunc(others, func(o person) bool { return t.root(o) == t.root(p) })
+func (t *Tracer) covers(others, people []somebody) bool {
+	return !slices.ContainsFunc(people, func(p somebody) bool {
+		return !slices.ContainsFunc(others, func(o somebody) bool { return t.root(o) == t.root(p) })
 	})
 }
 
 // PerSource reports whether an identifier needs its source to name one person.
 func (t *Tracer) PerSource(identifier Column) bool {
-	return slices.ContainsFunc(identifier.of, func(p person) bool { return t.perSource[t.root(p)] })
+	return !identifier.Keyed &&
+		slices.ContainsFunc(identifier.of, func(p somebody) bool { return t.perSource[t.root(p)] })
 }
 
 // SourceOf returns the ordinal of the column that has an identifier's source, or -1.

@@ -13,13 +13,8 @@ import (
 )
 
 // define puts the table into the command. It follows the query, whose types change when its table's are widened.
-func (r *Refresh) define(tree logical.Node) error {
+func (r *Refresh) define() error {
 	snap, t := r.path.Snap, &r.Table
-	if err := r.protect(); err != nil {
-		return err
-	}
-	r.inheritSubject(tree)
-
 	r.cmd.Table, r.cmd.Expect = *t, t.Version
 	old, exists := snap.TableByID(t.ID)
 	unchanged := exists && old.Traits == t.Traits && slices.Equal(old.Columns, t.Columns)
@@ -74,10 +69,11 @@ func (r *Refresh) protect() error {
 }
 
 // inheritSubject decides on the subject of a materialized view anew. Its history outlives a change of its query.
-func (r *Refresh) inheritSubject(tree logical.Node) {
+func (r *Refresh) inheritSubject(tree logical.Node) logical.Node {
 	t, was := store.NumberColumns(&r.Table), r.Table.Subject
 	t.Subject, t.SortBy = schema.Subject{}, nil
-	r.path.WarnOfErasureGaps(t, r.path.InheritSubject(t, tree))
+	tree, gaps := r.path.InheritSubject(t, tree)
+	r.path.WarnOfErasureGaps(t, gaps)
 
 	if t.Subject.Column == was.Column {
 		t.Subject = t.Subject.WithHashLabels(was.HashLabels()...)
@@ -86,4 +82,5 @@ func (r *Refresh) inheritSubject(tree logical.Node) {
 		r.path.WarnOfErasureGaps(t, lineage.Gaps{Untraced: "its earlier versions have another subject column"})
 	}
 	r.Table.Columns, r.Table.Traits = t.Columns, t.Traits
+	return tree
 }

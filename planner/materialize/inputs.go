@@ -47,6 +47,9 @@ func (r *Refresh) bindQuery() (logical.Node, error) {
 func (r *Refresh) recordInputs(inputs []*schema.Table) (tables int) {
 	policy := r.Caller.Policy()
 	lists := map[uint32]bool{}
+	if list, ok := r.path.Snap.OptOutList(); ok {
+		lists[list.ID] = true
+	}
 	for _, p := range policy.RowPolicies() {
 		if slices.ContainsFunc(inputs, func(t *schema.Table) bool { return strings.EqualFold(t.Name, p.Table.Name) }) {
 			for _, read := range p.Reads {

@@ -37,7 +37,11 @@ func (r *Refresh) Run(p *store.Path) (out Outcome, err error) {
 	if err != nil {
 		return out, err
 	}
-	if err := r.define(tree); err != nil {
+	if err := r.protect(); err != nil {
+		return out, err
+	}
+	tree = r.inheritSubject(tree)
+	if err := r.define(); err != nil {
 		return out, err
 	}
 

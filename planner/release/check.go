@@ -5,8 +5,11 @@ import (
 
 	"github.com/assaydb/assay/planner/lineage"
 	"github.com/assaydb/assay/planner/logical"
+	"github.com/assaydb/assay/planner/person"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/expr"
+	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/subject"
 )
 
 const example = "write SELECT key, ..., COUNT(DISTINCT subject) AS patients FROM ... GROUP BY key, ..."
@@ -115,13 +118,26 @@ func (q *Query) findPerson(tracer *lineage.Tracer, rows []lineage.Column) error 
 	}
 
 	q.identifier, q.hashed = counted, len(identifier.Labels) > 0
+	if identifier.Keyed && slices.Equal(identifier.Labels, []string{subject.KeyLabel}) { // lists need its two parts
+		if wider := tracer.Unkeyed(q.group.Input, identifier); wider != nil {
+			parts := logical.ColumnRefs(wider)[len(rows):]
+			present := &expr.Call{Name: "is not null", Operands: []expr.Expr{counted}, Typ: schema.TypeBoolean}
+			q.identifier = &expr.Case{
+				Whens: []expr.Expr{present}, Thens: parts[:1], Else: person.Unknown(), Typ: schema.TypeVarchar,
+			}
+			q.group.Input, q.source, q.hashed = wider, parts[1], false
+		}
+	}
 	if !tracer.PerSource(identifier) {
 		return nil
 	}
 	at := tracer.SourceOf(identifier, rows)
+	if wider := tracer.WithCarriedSource(q.group.Input, identifier); at < 0 && wider != nil {
+		q.group.Input, at = wider, len(rows)
+	}
 	if at < 0 {
 		return refuse("%q identifies a person only together with its source, which does not reach the count",
-			counted.Name).WithHint("select _source in the view or subquery too; you need the right to read it")
+			counted.Name).WithHint("count _subject, or select _source in the view or subquery too")
 	}
 	q.source = logical.ColumnRefs(q.group.Input)[at]
 	return nil

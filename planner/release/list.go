@@ -1,9 +1,9 @@
 package release
 
 import (
-	"cmp"
-
+	"github.com/assaydb/assay/planner/guard"
 	"github.com/assaydb/assay/planner/logical"
+	"github.com/assaydb/assay/planner/person"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -25,12 +25,13 @@ func (q *Query) Obey(list *schema.Table, only bool) error {
 		listed[i] = logical.ShiftColumns(column, len(join.Left.Fields()))
 	}
 
-	if join.On, err = sameIdentifier(q.identifier, listed[0], only); err != nil {
+	identifier, entry := person.Comparable(q.identifier, listed[0], only)
+	if join.On, err = expr.NewCall("=", identifier, entry); err != nil {
 		return err
 	}
 	switch {
 	case q.source != nil && list.Subject.PerSource:
-		ours, theirs := orEmpty(q.source), orEmpty(listed[1])
+		ours, theirs := orEmpty(person.KnownSource(q.source)), orEmpty(person.KnownSource(listed[1]))
 		same := equal(ours, theirs)
 		if !only {
 			either := []expr.Expr{same, equal(ours, emptyText()), equal(theirs, emptyText())}
@@ -43,6 +44,16 @@ func (q *Query) Obey(list *schema.Table, only bool) error {
 	}
 	q.group.Input = join
 	return nil
+}
+
+// obeyErasures leaves out those whom an erasure has taken off an opt-out list.
+func (q *Query) obeyErasures(list *schema.Table, rights *guard.Resolver) error {
+	erased, err := person.IsErasedFrom(rights.Today(), rights.Erased(), list, q.identifier, q.source, true)
+	if erased != nil {
+		stays := &expr.Logic{Op: expr.Not, Operands: []expr.Expr{erased}}
+		q.group.Input = &logical.Filter{Input: q.group.Input, Cond: stays}
+	}
+	return err
 }
 
 // scanList returns the identifiers and the sources of a list.
@@ -62,34 +73,8 @@ func (q *Query) scanList(list *schema.Table) (*logical.Scan, error) {
 		return nil, refuse("list %q cannot be compared by pseudonyms", list.Name).
 			WithHint("let somebody who sees the identifiers make the release")
 	}
-	columns := []uint32{list.Columns[at].ID, cmp.Or(list.Subject.SourceColumn, schema.VirtualSourceID)}
+	columns := []uint32{list.Columns[at].ID, list.Subject.SourceID()}
 	return &logical.Scan{Table: list, Alias: list.LocalName(), Columns: columns, Output: len(columns)}, nil
-}
-
-// sameIdentifier compares a text with a number as text if it must be strict, and otherwise as a number.
-func sameIdentifier(a, b expr.Expr, strict bool) (_ expr.Expr, err error) {
-	if b.Type().IsText() {
-		a, b = b, a
-	}
-	for _, e := range []*expr.Expr{&a, &b} {
-		if !strict && (*e).Type().IsText() {
-			if *e, err = expr.NewCall("trim", *e); err != nil {
-				return nil, err
-			}
-		}
-	}
-
-	switch {
-	case a.Type().IsText() == b.Type().IsText():
-	case strict:
-		b, err = expr.NewCast(b, a.Type(), false)
-	default:
-		a, err = expr.NewCast(a, b.Type(), true)
-	}
-	if err != nil {
-		return nil, err
-	}
-	return expr.NewCall("=", a, b)
 }
 
 func equal(a, b expr.Expr) expr.Expr {

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/assaydb/assay/planner/logical"
+	"github.com/assaydb/assay/planner/person"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/kernel/aggregate"
@@ -45,13 +46,11 @@ func (q *Query) LimitPeriods(periods []string, except bool) {
 // order, which thus says nothing about the counts or the rows behind them.
 func (q *Query) Plan(columns []schema.Column) (_ logical.Node, err error) {
 	group := q.group
-	if q.source != nil {
-		count := logical.Call{Name: group.Calls[0].Name, Args: []expr.Expr{orEmpty(q.source), q.identifier}}
-		if count.Spec, err = aggregate.Resolve("count", logical.ExprTypes(count.Args), true, nil, nil); err != nil {
-			return nil, err
-		}
-		group.Calls = []logical.Call{count}
+	count := logical.Call{Name: group.Calls[0].Name, Args: []expr.Expr{person.Key(q.identifier, q.source)}}
+	if count.Spec, err = aggregate.Resolve("count", logical.ExprTypes(count.Args), true, nil, nil); err != nil {
+		return nil, err
 	}
+	group.Calls = []logical.Call{count}
 
 	cells := &logical.Project{Input: &group}
 	for i, e := range q.output.Exprs {

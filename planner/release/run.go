@@ -102,12 +102,16 @@ func (r *Run) obeyLists(q *Query) error {
 	p := r.path
 	for _, list := range r.State.Lists {
 		t, ok := p.Snap.TableByID(list.ID)
-		if !ok || !p.Guard.Access(t).Whole() {
+		if !ok || !p.Guard.Access(t).Whole() && !p.Guard.Access(t).Rewritable {
 			return errs.New(errs.Conflict, "release-list-missing", "release %q obeys the list %q, which was dropped, "+
 				"or of which its owner cannot read everything", r.Table.Name, list.Name)
 		}
 		p.Binder.OnTable(t, p.Guard.Access(t))
-		if err := q.Obey(t, list.Only); err != nil {
+		err := q.Obey(t, list.Only)
+		if err == nil && !list.Only {
+			err = q.obeyErasures(t, p.Guard)
+		}
+		if err != nil {
 			return err
 		}
 	}

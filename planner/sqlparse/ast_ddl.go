@@ -30,9 +30,10 @@ type CreateTable struct {
 	Like        *TableName // the table whose definition is copied
 	Columns     []ColumnDef
 	Layout
-	Subject *Subject
-	Query   Query // AS SELECT; its columns are added to the declared ones
-	Ignored []string
+	Subject   *Subject
+	Protected bool
+	Query     Query // AS SELECT; its columns are added to the declared ones
+	Ignored   []string
 }
 
 func (*CreateTable) statement() {}
@@ -67,6 +68,7 @@ type AlterTable struct {
 
 	Reference *bool    // SET or UNSET REFERENCE; nil for neither
 	Subject   *Subject // SET or UNSET SUBJECT; nil for neither
+	Protected *bool    // SET or UNSET PROTECTED; nil for neither
 }
 
 func (*AlterTable) statement() {}

@@ -4,6 +4,8 @@ package sqlparse
 type Column struct {
 	Pos
 	Database, Table, Name string
+
+	Carried bool // it may be a carried column; no SQL text sets this
 }
 
 // LiteralKind is the lexical class of a literal.

@@ -91,6 +91,8 @@ type TableName struct {
 	Database, Name, Alias string
 	AsOf                  *AsOf   // nil for the current version
 	Sample                *Sample // nil for all rows
+
+	Rewritten bool // UPDATE or DELETE reads it to store it anew; no SQL text sets this
 }
 
 // AsOf selects a past version of a table by catalog index or, if Time is set, by timestamp.

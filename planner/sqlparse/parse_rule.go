@@ -69,7 +69,7 @@ func (p *accessParser) mask(n *PutRule) Statement {
 	rule.Column.Name = p.name()
 	p.expect(")")
 	if n.Create {
-		rule.Audience = p.audienceAround(func() { rule.Masking = p.masking() })
+		rule.Audience = p.audienceAround(func() { rule.Masking, rule.PerSource = p.masking(), p.hashForm() })
 	}
 	return n
 }
@@ -99,6 +99,14 @@ func (p *accessParser) audience() (a access.Audience) {
 		a.Except = p.names()
 	}
 	return a
+}
+
+// hashForm reads [PER SOURCE | WITHOUT SOURCE].
+func (p *accessParser) hashForm() *bool {
+	if perSource := p.accept("PER SOURCE"); perSource || p.accept("WITHOUT SOURCE") {
+		return &perSource
+	}
+	return nil
 }
 
 func (p *accessParser) masking() access.Masking {

@@ -129,8 +129,16 @@ func (p *scriptParser) alter() Statement {
 			return &RenameTables{From: []TableName{t}, To: []TableName{to}, IfExists: ifExists}
 		}
 	case p.accept("SET SUBJECT"):
-		return &AlterTable{Pos: t.Pos, Database: t.Database, Name: t.Name, IfExists: ifExists, Subject: p.subject()}
+		n := &AlterTable{Pos: t.Pos, Database: t.Database, Name: t.Name, IfExists: ifExists, Subject: p.subject()}
+		if p.accept("PROTECTED") {
+			n.Protected = new(true)
+		}
+		return n
 	case p.hasSeveralActions():
+	case p.accept("SET PROTECTED"):
+		return &AlterTable{Pos: t.Pos, Database: t.Database, Name: t.Name, IfExists: ifExists, Protected: new(true)}
+	case p.accept("UNSET PROTECTED"):
+		return &AlterTable{Pos: t.Pos, Database: t.Database, Name: t.Name, IfExists: ifExists, Protected: new(false)}
 	case p.accept("UNSET SUBJECT"):
 		return &AlterTable{Pos: t.Pos, Database: t.Database, Name: t.Name, IfExists: ifExists, Subject: &Subject{}}
 	case p.accept("ADD INDEX", "ADD KEY", "ADD FULLTEXT", "DROP INDEX", "DROP KEY"):

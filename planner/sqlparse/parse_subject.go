@@ -33,7 +33,8 @@ func (p *scriptParser) subject() *Subject {
 	return s
 }
 
-// createWithSubject parses a CREATE TABLE that has a SUBJECT clause. It returns nil for any other statement.
+// createWithSubject parses a CREATE TABLE that has a SUBJECT clause or PROTECTED. It returns nil for any other
+// statement.
 func (p *scriptParser) createWithSubject() (Statement, error) {
 	s := p.src
 	if !p.skipToDefinition() {
@@ -42,20 +43,34 @@ func (p *scriptParser) createWithSubject() (Statement, error) {
 
 	for !p.done() && s.TypeAt(p.at) != vt.AS && s.TypeAt(p.at) != vt.SELECT && s.TypeAt(p.at) != vt.WITH {
 		from := s.Tokens[p.at].Start
-		if s.TypeAt(p.at+1) != '(' || !p.accept("SUBJECT") {
+		var mark func(*CreateTable)
+		switch {
+		case s.TypeAt(p.at+1) == '(' && p.accept("SUBJECT"):
+			clause := p.subject()
+			mark = func(n *CreateTable) { n.Subject = clause }
+		case !p.expectsName() && p.accept("PROTECTED"):
+			mark = func(n *CreateTable) { n.Protected = true }
+		default:
 			p.at = max(p.at, p.closingParenthesis()) + 1
 			continue
 		}
-
-		subject := p.subject()
 		if p.err != nil {
 			return nil, p.err
 		}
+
 		to := s.Tokens[p.at-1].End
-		text := s.Text[:from] + strings.Repeat(" ", to-from) + s.Text[to:]
-		return parseEdited(s, text, func(n *CreateTable) { n.Subject = subject })
+		return parseEdited(s, s.Text[:from]+strings.Repeat(" ", to-from)+s.Text[to:], mark)
 	}
 	return nil, nil
+}
+
+// expectsName reports whether the next word among a table's options is a name, as in LIKE protected.
+func (p *scriptParser) expectsName() bool {
+	switch p.src.TypeAt(p.at - 1) {
+	case vt.LIKE, vt.BY, vt.TABLE, '.', ',', '=':
+		return true
+	}
+	return false
 }
 
 // skipToDefinition moves past the name in a CREATE TABLE, and reports whether the statement is one.

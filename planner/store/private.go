@@ -47,6 +47,9 @@ func (p *Path) ProtectCopy(into *schema.Table) (changed bool) {
 
 // WarnOfSharedCopy warns if protected data goes into a table that others may read.
 func (p *Path) WarnOfSharedCopy(into *schema.Table) {
+	if into.IsClosed() && !p.policy().IsGranted(into) {
+		return
+	}
 	if source := p.ProtectedSource(into); source != "" && (!into.Private || p.policy().IsGranted(into)) {
 		p.Warn("protected-data-shared", fmt.Sprintf("the rules of %s do not follow its "+
 			"data: whoever may read %s can read what this statement writes", source, into.Name))

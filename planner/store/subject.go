@@ -1,14 +1,18 @@
 package store
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/assaydb/assay/planner/lineage"
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/system"
 	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/subject"
 )
 
 // An erasure must reach the copies of a person's rows. So a table that receives identifiers inherits the subject, and
@@ -16,16 +20,8 @@ import (
 
 // Tracer returns one that follows identifiers through the statement's plans.
 func (p *Path) Tracer() *lineage.Tracer {
-	policy := p.policy()
 	return &lineage.Tracer{
-		Label: func(key string) (string, bool) {
-			for _, m := range policy.Masks() {
-				if m.Method == access.MaskHash && policy.HashKey(m.Label) == key {
-					return m.Label, true
-				}
-			}
-			return "", false
-		},
+		Label: p.policy().LabelOf,
 		Opaque: func(v *logical.Values) bool {
 			if v.Source == system.Rejects { // it has whole lines
 				return slices.ContainsFunc(p.Snap.Tables(), (*schema.Table).HasSubject)
@@ -39,10 +35,71 @@ func (p *Path) Tracer() *lineage.Tracer {
 	}
 }
 
-// InheritSubject updates the traits of a table, whose columns must have IDs, for the rows of a plan in its layout.
-func (p *Path) InheritSubject(into *schema.Table, tree logical.Node) lineage.Gaps {
-	tracer := p.Tracer()
-	return tracer.Inherit(into, tracer.Trace(tree))
+// InheritSubject updates a table, whose columns must have IDs, for the rows of a plan in its layout. It returns them
+// with the columns that the table carries, which it may have appended. ProtectCopy must precede it.
+func (p *Path) InheritSubject(into *schema.Table, rows logical.Node) (logical.Node, lineage.Gaps) {
+	if into.OptOutList { // erasures leave its entries, which must go on hiding
+		return rows, lineage.Gaps{}
+	}
+	p.noteOrigin(into)
+
+	// An earlier release shows carried columns, so it must never meet a person whom the query did not select.
+	unreadable := func(t *schema.Table) bool {
+		a := p.Guard.Access(t)
+		return p.Snap.Level() >= catalog.LevelKinds && (a.Hidden[t.Subject.Column] || a.Masks[t.Subject.Column] != nil)
+	}
+	rows, gaps := p.Tracer().Store(into, rows, lineage.Cargo{
+		Wanted:  func(t *schema.Table) bool { return into.FromProtected || unreadable(t) },
+		OptOuts: into.FromProtected, Secret: p.policy().HashKey(subject.CarriedLabel),
+		Place: func(name string) int { return p.placeCarried(into, name) },
+	})
+
+	// Whoever is granted a copy of identifiers in clear gets pseudonyms, as from the table itself.
+	inClear := into.FromProtected && into.Private && into.HasSubject() && !into.Subject.IsPseudonymous()
+	into.SetProtected(inClear || into.Protected && !into.Summary)
+	return rows, gaps
+}
+
+// noteOrigin records from which people a table has its rows, even if they are totals.
+func (p *Path) noteOrigin(into *schema.Table) {
+	for _, read := range p.Reads().Tables {
+		t, ok := p.Guard.Today().LastDefinition(read.Table.ID)
+		if !ok || !t.IsAboutPeople() || p.Snap.Level() < catalog.LevelKinds {
+			continue
+		}
+		if into.ID != 0 && strings.EqualFold(t.Name, into.Name) { // it is rebuilt from itself
+			into.CopyOf, into.FromProtected = cmp.Or(into.CopyOf, t.CopyOf), into.FromProtected || t.FromProtected
+			continue
+		}
+		into.CopyOf = cmp.Or(into.CopyOf, t.CopyOf, t.Name)
+		into.FromProtected = into.FromProtected || t.HoldsProtected()
+	}
+}
+
+// placeCarried implements lineage.Cargo.Place.
+func (p *Path) placeCarried(into *schema.Table, name string) int {
+	if at := into.Column(name); at >= 0 {
+		// Its maker may have declared it, in a way that would show its values.
+		c := into.Columns[at]
+		inPaths := slices.ContainsFunc(into.PartitionBy, func(key schema.Transform) bool { return key.Column == c.ID })
+		if !c.IsCarried() || c.Type != schema.TypeVarchar || inPaths || slices.Contains(into.SortBy, c.ID) {
+			return -1
+		}
+		return at
+	}
+	// A table that takes the hospitals' files keeps its columns, as does a view that an earlier release may refresh.
+	source, sole := p.Snap.SoleSource(into.ID, 0)
+	takesFiles := !into.Summary && (source != "" || !sole)
+	if into.Summary && p.Snap.Level() < catalog.LevelKinds || takesFiles || len(into.Columns) >= schema.MaxColumns {
+		return -1
+	}
+
+	column := schema.Column{ID: into.NextColumn, Name: name, Type: schema.TypeVarchar}
+	if old, ok := p.Snap.TableByID(into.ID); ok && old.Column(name) >= 0 {
+		column.ID = old.Columns[old.Column(name)].ID
+	}
+	into.Columns, into.NextColumn = append(slices.Clip(into.Columns), column), max(into.NextColumn, column.ID+1)
+	return len(into.Columns) - 1
 }
 
 // WarnOfErasureGaps says what an erasure will not be able to do with the copy.
@@ -63,10 +120,10 @@ func (p *Path) WarnOfErasureGaps(into *schema.Table, gaps lineage.Gaps) {
 func (p *Path) TraceAssignments(t *schema.Table, values logical.Node, assigned []*schema.Column) lineage.Gaps {
 	administrator := p.Guard.Rights().Can(access.Administer) == nil
 	for i, c := range p.Tracer().Trace(values)[:len(assigned)] {
-		switch subject := t.Identifies(assigned[i].ID); {
-		case subject && c.Kind == lineage.Identifier:
+		switch isSubject := t.Identifies(assigned[i].ID); {
+		case isSubject && c.Kind == lineage.Identifier:
 			t.Subject = t.Subject.WithHashLabels(c.Labels...)
-		case c.Identifies() && (!subject || !administrator) && !t.Untraced:
+		case c.Identifies() && (!isSubject || !administrator) && !t.Untraced:
 			t.Untraced = true
 			return lineage.Gaps{Untraced: fmt.Sprintf("column %q is computed from identifiers", assigned[i].Name)}
 		}

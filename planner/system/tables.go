@@ -27,6 +27,7 @@ const (
 
 	Attachments = "attachments" // what each attached table holds
 	Undoable    = "undoable"    // destructive steps that can be taken back
+	Exposure    = "exposure"    // who reaches the rows of a subject, and how
 )
 
 // Columns returns the columns of a system table, or nil if there is no such table.
@@ -101,6 +102,9 @@ func Columns(name string) []batch.Field {
 			fields = append(fields, batch.Field{Name: name, Type: schema.TypeBoolean})
 		}
 		return slices.Concat(fields, timeFields("due_at", "loaded_at"), intFields("row_count", "rejected"))
+	case Exposure:
+		return textFields("grantee", "grantee_kind", "through", "table_name", "way", "object", "rights_of",
+			"identifier", "opt_outs", "column_names", "row_filter", "note")
 	case Nodes:
 		return textFields("node_id", "address", "http", "role", "zone", "state")
 	case Metrics:

@@ -65,6 +65,7 @@ func Variables() map[string]schema.Value {
 		"assay_dialect":            text(""),
 		"dialect":                  text(""), // the user's, or else mysql
 		"assay_collation":          text(""), // the user's, or else bytes
+		"assay_reveal_hidden":      number(0),
 		"assay_complete_only":      number(0),
 		"assay_disable":            text(""),
 		"div_precision_increment":  number(4),

@@ -155,7 +155,7 @@ func (v TableView) coversColumn(other TableView, column uint32) bool {
 	for _, shown := range other.Parts {
 		showsAsMuch := func(p Part) bool {
 			sameMask := !p.Hidden[column] && p.Masks[column] == shown.Masks[column]
-			return (p.ShowsInClear(column) || sameMask) && p.coversRows(shown)
+			return (p.ShowsInClear(column) || sameMask) && p.CoversRows(shown)
 		}
 		if !shown.Hidden[column] && !shown.HasNoRows() && !slices.ContainsFunc(v.Parts, showsAsMuch) {
 			return false

@@ -7,6 +7,9 @@
 // What allows combines only along one chain of roles, and gives one [Part] of a table. What restricts applies to all of
 // a user's parts, except a hospital's own rows. A [TableView] is the union of the parts.
 //
+// A protected table implies rules of its own (protected.go), and a reader's history of a table about people begins
+// where their sight of it last widened (sight.go).
+//
 // Reusing a name never widens access. What allows is bound to an ID: a grant ends with its table or column, and a
 // credential with its user. What restricts is bound to the name as well: a row policy or mask also applies to a
 // recreated table, and denies access if it no longer fits.

@@ -112,6 +112,10 @@ func (e *Edit) Grant(p Privilege, to string) error {
 		return err
 	}
 
+	if len(g.Columns) > 0 && e.definition(g.Table.Name).HasSubject() {
+		e.EnsureMaskKey() // the reader's copies carry pseudonyms
+	}
+
 	if role, ok := e.policy.Role(to); g.Right == History {
 		h.restore(g)
 	} else if ok && role.Builtin {
@@ -123,7 +127,7 @@ func (e *Edit) Grant(p Privilege, to string) error {
 	if i := slices.IndexFunc(h.Grants, g.hasShapeOf); i >= 0 {
 		old := &h.Grants[i]
 		old.Columns = append(withoutColumns(old.Columns, g.Columns), g.Columns...)
-		old.Sources = union(old.Sources, g.Sources)
+		old.Sources, old.Below = union(old.Sources, g.Sources), g.Below
 	} else {
 		h.Grants = append(h.Grants, g)
 	}
@@ -170,7 +174,7 @@ func (e *Edit) revokeFrom(h *Holdings, p Privilege, from string) error {
 			kept = append(kept, old)
 		case g.includes(old):
 			found = true
-		case old.includes(g) && (old.Table.ID != 0 || g.Table.ID == 0 || !e.definition(g.Table.Name).Private):
+		case old.includes(g) && (old.Table.ID != 0 || g.Table.ID == 0 || !needsName(e.definition(g.Table.Name), g)):
 			return errs.New(errs.Conflict, "wider-grant", "%q holds %s, which cannot be revoked in part", from, old).
 				WithHint("revoke that, then grant what should remain")
 		case g.hasShapeOf(old):
@@ -257,6 +261,9 @@ func (e *Edit) resolve(p Privilege) (g Grant, err error) {
 		return g, err
 	}
 	g.Table, g.Database = Ref{t.ID, t.Name}, t.Database
+	if t.Protected && g.Right == Select && len(p.Columns) == 0 {
+		g.Below = t.NextColumn
+	}
 	for _, name := range p.Columns {
 		c, err := columnRef(t, name)
 		if err != nil {
@@ -328,7 +335,7 @@ func (e *Edit) table(name string) (*schema.Table, error) {
 }
 
 func columnRef(t *schema.Table, name string) (Ref, error) {
-	if c, ok := columnNamed(t, name); ok {
+	if c, ok := columnNamed(t, name); ok && !c.IsCarried() {
 		return Ref{c.ID, c.Name}, nil
 	}
 	return Ref{}, errs.New(errs.Meaning, "unknown-column", "table %q has no column %q", t.Name, name)

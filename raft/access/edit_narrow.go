@@ -42,6 +42,8 @@ func (e *Edit) grantToBuiltin(role *Role, h *Holdings, g Grant) (done bool, err 
 	switch {
 	case !ok || g.Database != "" || t != nil && (t.Private || t.Reference && original.OwnSources):
 		return false, nil
+	case t != nil && needsName(t, g) && role.Name == Analyst:
+		return false, nil
 	case g.parts() > 0 && !original.OwnSources && !slices.ContainsFunc(h.Revoked, g.hasTargetOf):
 		return true, errBuiltin(role) // meant as a restriction, but it would not be one
 	case g.parts() > 0 || g.OwnSources && !original.OwnSources:

@@ -73,3 +73,9 @@ func (p *Policy) sortedEnds() (ends []time.Time) {
 	slices.SortFunc(ends, time.Time.Compare)
 	return ends
 }
+
+// wasNamedIn reports whether names contains a role whose membership has ended. Its masks and policies hold until the
+// role is revoked, since a date must not open what the user's other roles read.
+func (r *Rights) wasNamedIn(names ...string) bool {
+	return slices.ContainsFunc(r.lapsed, func(role *Role) bool { return containsName(names, role.Name) })
+}

@@ -68,6 +68,9 @@ type Grant struct {
 	Sources    []string `json:"sources,omitempty"`
 	OwnSources bool     `json:"own_sources,omitempty"` // those in the user's SourceAttribute
 	Database   string   `json:"database,omitempty"`    // of the table or tables; empty for assay
+
+	// Below is the NextColumn of a protected table when all of it was granted. Later columns need another grant.
+	Below uint32 `json:"below,omitempty"`
 }
 
 func (g Grant) bySource() bool { return g.OwnSources || len(g.Sources) > 0 }

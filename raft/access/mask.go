@@ -1,9 +1,6 @@
 package access
 
 import (
-	"crypto/rand"
-	"crypto/sha256"
-	"encoding/hex"
 	"fmt"
 	"slices"
 	"strings"
@@ -19,6 +16,9 @@ type Mask struct {
 	Column Ref    `json:"column"`
 	Masking
 	Audience
+
+	// PerSource is what a new mask asks Keyed to be. If it is nil, its label decides.
+	PerSource *bool `json:"-"`
 }
 
 // Masking is how a value is replaced.
@@ -26,6 +26,9 @@ type Masking struct {
 	Method MaskMethod `json:"method"`
 	Length int        `json:"length,omitempty"` // for MaskFirst
 	Label  string     `json:"label,omitempty"`  // for MaskHash: hashes under different labels cannot be linked
+
+	// Keyed makes MaskHash hash the key of a person instead of the cell, if it is on a subject column.
+	Keyed bool `json:"keyed,omitempty"`
 }
 
 // MaskMethod is a kind of Masking. The values are stored.
@@ -65,27 +68,6 @@ func (m Masking) fits(t schema.Type) bool {
 }
 
 func (m *Mask) key() string { return m.Table.Name + "/" + m.Column.Name + "/" + m.Name }
-
-const maskSecret = "mask"
-
-// MaskKey returns the cluster's secret for MaskHash. Whoever learns it can test guesses against masked values.
-func (p *Policy) MaskKey() string {
-	if key, ok := p.secrets.get(maskSecret); ok {
-		return *key
-	}
-	return ""
-}
-
-// HashKey returns the secret for the hashes under a label.
-func (p *Policy) HashKey(label string) string {
-	if label == "" {
-		return p.MaskKey()
-	}
-
-	// Not an HMAC under the same key: half of that is the pseudonym of a patient who is named like the label.
-	sum := sha256.Sum256([]byte(label + "\x00" + p.MaskKey()))
-	return hex.EncodeToString(sum[:])
-}
 
 // mainColumn returns "crp" for crp__text and crp__comparator, and "" for other columns. Unlike schema.Table.Base it
 // ignores types: what was a companion still tells of its column after one of them has become something else.
@@ -193,9 +175,10 @@ func (e *Edit) CreateMask(m Mask) error {
 			t.Name).WithHint("replace it, or give the new mask a name of its own")
 	}
 
-	if e.policy.MaskKey() == "" {
-		e.policy.secrets.set(maskSecret, new(rand.Text()))
+	if err := e.chooseForm(&m); err != nil {
+		return err
 	}
+	e.EnsureMaskKey()
 	e.policy.masks.set(m.key(), &m)
 	return nil
 }
@@ -207,10 +190,12 @@ func (e *Edit) DropMask(name, table, column string) error {
 	}
 
 	m := Mask{Name: name, Table: Ref{Name: table}, Column: Ref{Name: column}}
-	if _, ok := e.policy.masks.get(m.key()); !ok {
+	stored, ok := e.policy.masks.get(m.key())
+	if !ok {
 		return errs.New(errs.NotFound, "unknown-mask", "column %q of table %q has no such mask", column, table).
 			WithHint("see SHOW POLICIES")
 	}
+	e.rememberLabel(stored.Masking)
 	e.policy.masks.remove(m.key())
 	return nil
 }

@@ -197,3 +197,23 @@ func (p *Policy) expand(roles []*Role, names []string, at time.Time) []*Role {
 func (p *Policy) inherits(names []string, role string, at time.Time) bool {
 	return slices.ContainsFunc(p.expand(nil, names, at), func(r *Role) bool { return fold(r.Name) == fold(role) })
 }
+
+// AccountNames lists the roles, and then the users.
+func (p *Policy) AccountNames() (names []string) {
+	for _, role := range p.Roles() {
+		names = append(names, role.Name)
+	}
+	for _, u := range p.Users() {
+		names = append(names, u.Name)
+	}
+	return names
+}
+
+// holdingsOf returns those of a user or role that exists.
+func (p *Policy) holdingsOf(name string) *Holdings {
+	if u, ok := p.User(name); ok {
+		return &u.Holdings
+	}
+	role, _ := p.Role(name)
+	return &role.Holdings
+}

@@ -2,6 +2,7 @@ package access
 
 import (
 	"context"
+	"reflect"
 	"regexp"
 	"slices"
 	"time"
@@ -46,6 +47,7 @@ func (p *Policy) RenameCommand(list []Renaming, at time.Time) (*catalog.RenameTa
 
 // Rename proposes a command from RenameCommand. It is the store's job, so that the changed rules are audited.
 func (s *Store) Rename(ctx context.Context, cmd *catalog.RenameTables) (catalog.Result, error) {
+	appendBaseline(&cmd.Records, s.catalog.Snapshot())
 	return s.catalog.Propose(ctx, cmd)
 }
 
@@ -79,11 +81,29 @@ func (p *Policy) checkRenaming(r Renaming, all renamings) error {
 	}
 
 	// Rules outlive their table. Added to the table's own, a permissive one would show more rows.
-	if _, vacated := all[fold(r.Name)]; !vacated && p.HasRules(r.Name) && p.HasRules(r.Table.Name) {
+	if _, vacated := all[fold(r.Name)]; !vacated && p.HasRules(r.Name) && !p.repeatsRules(r.Table.Name, r.Name) {
 		return errs.New(errs.Conflict, "name-has-rules", "the name %q still has the rules of a dropped table", r.Name).
 			WithHint("choose another name, or have an administrator drop them; see SHOW POLICIES")
 	}
 	return nil
+}
+
+// repeatsRules reports whether each rule on one name is also on another, as after LIKE.
+func (p *Policy) repeatsRules(name, other string) bool {
+	for _, rp := range p.policiesByTable[fold(name)] {
+		twin, ok := p.rowPolicies.get(other + "/" + rp.Name)
+		if !ok || twin.Predicate() != rp.Predicate() || twin.Restrictive != rp.Restrictive ||
+			!reflect.DeepEqual(twin.Audience, rp.Audience) {
+			return false
+		}
+	}
+	for _, m := range p.masksByTable[fold(name)] {
+		twin, ok := p.masks.get(other + "/" + m.Column.Name + "/" + m.Name)
+		if !ok || twin.Masking != m.Masking || !reflect.DeepEqual(twin.Audience, m.Audience) {
+			return false
+		}
+	}
+	return true
 }
 
 // moveRules removes all old keys before it sets the new ones, because tables may exchange names.

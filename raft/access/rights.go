@@ -21,6 +21,9 @@ type Rights struct {
 	chains    []chain     // through the active roles
 	grants    []HeldGrant // of the user and the active roles
 	active    bool
+
+	lapsed []*Role // whose membership has ended; they still restrict
+	upkeep bool    // see ForUpkeep
 }
 
 // HeldGrant is a grant and the user or role to which it was made.
@@ -39,6 +42,9 @@ func (p *Policy) For(principal Principal) *Rights {
 	} else if u, ok := p.UserByID(principal.UserID); ok && u.EnabledAt(r.at) && p.damage == nil {
 		r.user = u
 		r.activate(slices.Concat(u.RolesAt(r.at), principal.Roles)...)
+		if len(p.ends) > 0 {
+			r.lapsed = without(p.expand(nil, slices.Concat(u.Roles, principal.Roles), time.Time{}), r.roles...)
+		}
 	}
 	return r
 }
@@ -54,6 +60,14 @@ func (p *Policy) ForName(name string) (*Rights, error) {
 	}
 
 	return p.forRole(role.Name, time.Now()), nil
+}
+
+// WithOwnSource returns the rights of a role for a member who has this source.
+func (r *Rights) WithOwnSource(source string) *Rights {
+	member, u := *r, *r.user
+	u.Attributes = map[string][]string{SourceAttribute: {source}}
+	member.user = &u
+	return &member
 }
 
 func (p *Policy) forRole(name string, at time.Time) *Rights {
@@ -176,6 +190,8 @@ func (r *Rights) reaches(g HeldGrant, t *schema.Table) bool {
 	case g.Table.ID != 0:
 		return true
 	case t.Private && (t.Owner == "" || r.user == nil || t.Owner != r.user.ID):
+		return false
+	case t.IsClosed() && g.Right == Select && !r.mayKeep(g, t):
 		return false
 	}
 	return !slices.ContainsFunc(g.revoked, Grant{Right: g.Right, Table: Ref{t.ID, t.Name}}.hasTargetOf)

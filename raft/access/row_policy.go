@@ -80,9 +80,7 @@ func (p *RowPolicy) key() string { return p.Table.Name + "/" + p.Name }
 
 // IsList reports whether a row policy on another table reads t.
 func (p *Policy) IsList(t *schema.Table) bool {
-	return slices.ContainsFunc(p.RowPolicies(), func(rp *RowPolicy) bool {
-		return rp.Table.ID != t.ID && slices.ContainsFunc(rp.Reads, func(r Read) bool { return r.Table.ID == t.ID })
-	})
+	return slices.ContainsFunc(p.RowPolicies(), func(rp *RowPolicy) bool { return rp.ReadsList(t.ID) })
 }
 
 // ReadsColumn reports whether the SQL of a row policy reads a column, in its own table or in a list.
@@ -131,7 +129,7 @@ func (b *partBuilder) applyRowPolicies() (err error) {
 		case how < least:
 		case p.Restrictive:
 			restrictive = append(restrictive, p)
-		case b.isNamedIn(p.Except): // here an exception takes away, so that of any role counts
+		case b.isNamedIn(p.Except), b.wasNamedIn(p.Except...): // here an exception takes away, so any role counts
 			// It must not free a grant for some sources from the only policy that narrows it.
 			b.part.Filtered = b.part.Filtered || !b.chain.isNamedIn(p.Except...)
 		case how == throughOtherRole:

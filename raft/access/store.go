@@ -88,6 +88,11 @@ func (s *Store) tryUpdate(ctx context.Context, fn func(*Edit) error) error {
 		return err
 	}
 
+	if slices.ContainsFunc(cmd.Put, exceedsLevel3) {
+		if err := s.RequireLevel(ctx, catalog.LevelKinds); err != nil {
+			return err
+		}
+	}
 	if slices.ContainsFunc(cmd.Put, exceedsLevel2) {
 		if err := s.RequireLevel(ctx, catalog.LevelFailClosed); err != nil {
 			return err
@@ -118,6 +123,7 @@ func (s *Store) Rehearse(ctx context.Context, fn func(*Edit) error) (*catalog.Wr
 	}
 
 	cmd, err := e.command()
+	e.appendSights(cmd)
 	e.appendRevocations(cmd, s.Passwords)
 	return cmd, err
 }

@@ -20,6 +20,7 @@ type Part struct {
 	AllOf    []RowRule          // from restrictive policies
 	Hidden   map[uint32]bool    // by column ID
 	Masks    map[uint32]Masking // by column ID
+	OptOuts  bool               `json:",omitempty"` // it lacks those on the platform's opt-out list
 
 	reasons []Reason
 }
@@ -51,18 +52,22 @@ func (p Part) Predicate() string {
 		terms = append(terms, rule.predicate())
 	}
 
+	if p.OptOuts {
+		terms = append(terms, notOptedOut)
+	}
 	if len(terms) > 1 {
 		return "(" + strings.Join(terms, ") AND (") + ")"
 	}
 	return strings.Join(terms, "")
 }
 
-func (p Part) hasWholeDeliveries() bool { return !p.Filtered && len(p.AllOf) == 0 }
+func (p Part) hasWholeDeliveries() bool { return !p.Filtered && len(p.AllOf) == 0 && !p.OptOuts }
 func (p Part) hasAllColumns() bool      { return len(p.Hidden)+len(p.Masks) == 0 }
 func (p Part) isWhole() bool            { return p.HasAllRows() && p.hasAllColumns() }
 
-func (p Part) coversRows(other Part) bool {
-	return covers(p.Sources, other.Sources) && containsRules(other.AllOf, p.AllOf) &&
+// CoversRows reports whether p hides rows only by rules that other obeys too.
+func (p Part) CoversRows(other Part) bool {
+	return covers(p.Sources, other.Sources) && containsRules(other.AllOf, p.AllOf) && (other.OptOuts || !p.OptOuts) &&
 		(!p.Filtered || other.Filtered && containsRules(p.AnyOf, other.AnyOf))
 }
 
@@ -88,7 +93,7 @@ func (p Part) covers(other Part) bool {
 			return false
 		}
 	}
-	return p.coversRows(other)
+	return p.CoversRows(other)
 }
 
 func (p Part) isCoveredBy(parts []Part) bool {
@@ -138,9 +143,15 @@ func (b *viewBuilder) partBuilders(c chain) (list []*partBuilder) {
 
 	manages := len(b.grantsIn(c, Manage, b.current())) > 0
 	for kind, selects := range byKind {
-		if len(selects) > 0 {
-			part := Part{Through: c[min(1, len(c)-1)].name}
-			list = append(list, &partBuilder{b, c, grantKind(kind), selects, manages, part})
+		if len(selects) == 0 {
+			continue
+		}
+		next := &partBuilder{b, c, grantKind(kind), selects, manages, Part{Through: c[min(1, len(c)-1)].name}}
+		if b.current().IsClosed() && !next.keepsTable() {
+			next.selects = slices.DeleteFunc(selects, func(g HeldGrant) bool { return g.Table.ID == 0 })
+		}
+		if len(next.selects) > 0 {
+			list = append(list, next)
 		}
 	}
 	return list
@@ -152,8 +163,12 @@ func (b *partBuilder) build() (Part, error) {
 			WithHint("leave out at= and AS OF, or ask an administrator for GRANT HISTORY")
 	}
 
+	if b.unseen && !b.readsAllHistory() {
+		return Part{}, b.errBeforeSight()
+	}
+
 	b.applyGrants()
-	if err := cmp.Or(b.checkClosed(), b.applyRowPolicies(), b.applyMasks()); err != nil {
+	if err := cmp.Or(b.checkClosed(), b.applyRowPolicies(), b.applyMasks(), b.applyProtection()); err != nil {
 		return Part{}, err
 	}
 	if !slices.ContainsFunc(b.table.Columns, func(c schema.Column) bool { return !b.part.Hidden[c.ID] }) {
@@ -176,6 +191,9 @@ func (b *partBuilder) applyGrants() {
 	for _, held := range b.selects {
 		if g, ok := held.Current(b.table); ok {
 			granting.sources = union(granting.sources, b.reachOf(held.Grant).sources)
+			if len(g.Columns) == 0 && b.current().Protected && !b.keepsTable() {
+				g.Columns = b.columnsKnownTo(g)
+			}
 			allColumns = allColumns || len(g.Columns) == 0
 			for _, c := range g.Columns {
 				granted[fold(c.Name)] = true
@@ -240,7 +258,8 @@ func (b *partBuilder) isExceptedBy(name string) bool {
 // isRestrictedBy reports whether a rule for a role outside the chain reaches the part. One's own sources are spared by
 // a role that reads the table, but not by one that exists only to restrict.
 func (b *partBuilder) isRestrictedBy(role string) bool {
-	return b.isNamedIn([]string{role}) && (b.kind > ownSources || !b.policy.RoleHolds(role, Select, b.current()))
+	named := b.isNamedIn([]string{role}) || b.wasNamedIn(role)
+	return named && (b.kind > ownSources || !b.policy.RoleHolds(role, Select, b.current()))
 }
 
 // RoleHolds reports whether a role by itself holds a right on a table.

@@ -58,7 +58,7 @@ func (r *Rights) Table(t *schema.Table) TableView { return r.TableAt(t, t, false
 // SeesInPart reports whether the user reads only a part of a table, whatever the scope of its present credential. That
 // holds if it does so with its active roles or with all of them, since SET ROLE sheds no restriction.
 func (r *Rights) SeesInPart(t *schema.Table) bool {
-	user := *r
+	user := *r.ForUpkeep()
 	user.principal.Scope = Scope{}
 	if view := user.Table(t); view.Readable || r.principal.ActiveRoles == nil {
 		return view.Readable && !view.Whole()
@@ -83,6 +83,7 @@ type viewBuilder struct {
 	*Rights
 	table, today  *schema.Table
 	past, explain bool
+	unseen        bool // the version is from before the principal's sight last widened
 }
 
 // current returns the definition that decides which grants apply. A table that is private today is so in its past too.
@@ -184,7 +185,7 @@ func mergeColumns(t *schema.Table, parts []Part) (hidden map[uint32]bool, masks 
 	for _, c := range slices.Concat(t.Columns, schema.VirtualColumns()) {
 		inClear := slices.DeleteFunc(slices.Clone(parts), func(p Part) bool { return !p.ShowsInClear(c.ID) })
 		lacking := func(p Part) bool {
-			return !slices.ContainsFunc(inClear, func(other Part) bool { return other.coversRows(p) })
+			return !slices.ContainsFunc(inClear, func(other Part) bool { return other.CoversRows(p) })
 		}
 
 		switch {
@@ -226,9 +227,14 @@ func (b *viewBuilder) errOutdated(rule string) error {
 		WithHint("ask an administrator to replace it; see SHOW POLICIES")
 }
 
+// HasRulesOn reports whether a table has a row policy or a mask.
+func (p *Policy) HasRulesOn(t *schema.Table) bool {
+	return len(p.rowPoliciesOn(t))+len(p.masksOn(t)) > 0
+}
+
 // Protects reports whether a rule keeps some of a table's cells from those who may read its database.
 func (p *Policy) Protects(t *schema.Table) bool {
-	if t.Private || len(p.rowPoliciesOn(t))+len(p.masksOn(t)) > 0 {
+	if t.Private || t.HoldsProtected() || p.HasRulesOn(t) {
 		return true
 	}
 

@@ -140,7 +140,7 @@ func tableRules(snap *catalog.Snapshot, t *schema.Table) map[ruleKey]string {
 		return rules
 	}
 
-	if t.Private || t.Reference || t.Definer || t.HasSubject() || t.Untraced || t.Release {
+	if t.Private || t.Reference || t.Definer || t.HasSubject() || t.Untraced || t.Release || t.Protected {
 		traits := t.Traits
 		traits.Held = schema.Held{} // a refresh changes no rule
 		rules[ruleKey{t.Noun(), t.Name}] = ruleText(marshal(struct {

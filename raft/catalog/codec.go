@@ -56,7 +56,7 @@ func versionOf(c Command) byte {
 	if t := definitionIn(c); t != nil && slices.ContainsFunc(t.Columns, schema.Column.HasTraits) {
 		return byte(LevelKinds.CommandVersion())
 	}
-	if settingsIn(c) != nil {
+	if settingsIn(c) != nil || setsProtection(c) {
 		return byte(LevelKinds.CommandVersion())
 	}
 	if t := definitionIn(c); t != nil && t.Traits != (schema.Traits{}) || followsErasure(c) {

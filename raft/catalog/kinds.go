@@ -90,7 +90,8 @@ const (
 	InboxWithdrawnKind  = "inbox-withdrawn"
 	IdempotencyKind     = "idempotency"
 	LostKind            = "lost"
-
+	SightKind           = "sight"
+	VacatedKind         = "vacated-name"
 	// DefinitionPrefix starts the name of each kind of the class Definition.
 	DefinitionPrefix = "definition/"
 )
@@ -132,6 +133,8 @@ var kinds = []Kind{
 
 	{Name: AuditKind, Class: Log, Level: LevelUsers},
 	{Name: AuditRuleKind, Class: Log, Level: LevelUsers},
+	{Name: SightKind, Class: Log, Level: LevelUsers},
+	{Name: VacatedKind, Class: Log, Level: LevelFailClosed},
 	{Name: UsageKind, Class: Log, Level: LevelUsers},
 
 	{Name: ErasedKind, Class: Erasure, Level: LevelFailClosed},

@@ -34,7 +34,7 @@ func (s *Snapshot) WithholdIdentifiers(c Command) {
 		if def == nil {
 			def, _ = s.TableByID(table)
 		}
-		if def == nil || !def.HasSubject() && !def.Untraced {
+		if def == nil || !def.HasSubject() && !def.Untraced && !def.OptOutList {
 			return
 		}
 		*segments = slices.Clone(*segments) // replication may still read them

@@ -36,9 +36,9 @@ func ShownName(t *schema.Table, name string) string {
 	return name
 }
 
-// Shown returns a definition for display, whose columns have their ShownName.
+// Shown returns a definition for display, whose columns have their ShownName. It lacks the carried ones.
 func Shown(t *schema.Table) *schema.Table {
-	if !IsComputed(t) {
+	if t = t.WithoutCarried(); !IsComputed(t) {
 		return t
 	}
 

@@ -31,6 +31,10 @@ func (l *Log) proposeCommand(ctx context.Context, c catalog.Command) (catalog.Re
 		return catalog.Result{}, err
 	}
 
+	if err := l.Snapshot().CheckProtection(c); err != nil {
+		return catalog.Result{}, err
+	}
+
 	l.Snapshot().WithholdIdentifiers(c)
 	cmd := catalog.Encode(l.Snapshot().MakeUndoable(c))
 	if len(cmd) > catalog.MaxCommandBytes {

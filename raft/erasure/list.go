@@ -4,6 +4,7 @@ import (
 	"crypto/hmac"
 	"crypto/sha256"
 	"encoding/binary"
+	"encoding/hex"
 	"encoding/json"
 
 	"github.com/zeebo/xxh3"
@@ -19,6 +20,10 @@ type Entry struct {
 	Number bool   `json:"n,omitempty"` // it matches only in numeric columns, where 007 is 7
 	// Widened marks the entry without a source of somebody whose identifier other sources may give to other people.
 	Widened bool `json:"w,omitempty"`
+	// Confined marks the entry without a source of somebody who was named with one. It spares other sources.
+	Confined bool `json:"c,omitempty"`
+	// Keyed marks a form of the whole key, which means one person in whichever source it is found.
+	Keyed bool `json:"k,omitempty"`
 
 	Position int `json:"p,omitempty"` // of its subject in the request, from 1; only in a dry run
 }
@@ -82,6 +87,21 @@ func (l *List) Find(cell []byte, numeric bool) (found []*Entry) {
 
 // HasSource reports whether an entry has exactly this source, which may be empty.
 func (l *List) HasSource(source string) bool { return l != nil && l.sources[source] }
+
+// AsOptOuts returns the people as a set of the hexadecimal digits that begin their subject.Pseudonym under a secret.
+// everywhere says which sources' entries stand for the people of all sources.
+func (l *List) AsOptOuts(everywhere func(source string) bool) (set subject.Set, secret string, digits int) {
+	var b subject.SetBuilder
+	for _, e := range l.entries {
+		switch {
+		case everywhere(e.Source):
+			b.Add("", hex.EncodeToString(e.MAC))
+		case e.Source != "" || !e.Confined && !e.Widened:
+			b.Add(e.Source, hex.EncodeToString(e.MAC))
+		}
+	}
+	return b.Set(), string(l.key), 2 * macBytes
+}
 
 // Len returns the number of entries.
 func (l *List) Len() int {

@@ -39,6 +39,7 @@ type Job struct {
 	Changed      []uint32         `json:"changed,omitempty"`      // IDs of the tables that held somebody
 	Unattributed map[string]int64 `json:"unattributed,omitempty"` // by table: rows that match, but have no source
 	Nameless     map[string]int64 `json:"nameless,omitempty"`     // by table: rows without an identifier
+	Elsewhere    map[string]int64 `json:"elsewhere,omitempty"`    // by table and source: matches in other sources
 	Stale        []string         `json:"stale,omitempty"`        // materialized views that could not be refreshed
 	Unreached    []Place          `json:"unreached,omitempty"`    // as they were when the tables were cleared
 

@@ -38,6 +38,9 @@ type Report struct {
 	Tables    []Table `json:"tables"` // those in which something was found
 	Places    []Place `json:"places"`
 	Error     string  `json:"error,omitempty"` // why the last attempt stopped; it is repeated
+
+	// NobodyMatched says that the search is over, and has found none of the people anywhere.
+	NobodyMatched bool `json:"nobody_matched,omitempty"`
 }
 
 // Table counts what an erasure removes from one table.

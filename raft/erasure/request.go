@@ -45,11 +45,13 @@ func NewRequest(snap *catalog.Snapshot, policy *access.Policy, subjects []Subjec
 	hasher := newList(keyOf(snap), nil)
 	var entries []Entry
 	for i, s := range subjects {
+		source := strings.TrimSpace(s.Source)
 		add := func(text string, number bool) {
 			if shared {
-				entries = append(entries, hasher.hashed(Entry{Widened: mixed, Number: number, Position: i + 1}, text))
+				e := Entry{Widened: mixed, Confined: source != "", Number: number, Position: i + 1}
+				entries = append(entries, hasher.hashed(e, text))
 			}
-			if source := strings.TrimSpace(s.Source); source != "" {
+			if source != "" {
 				entries = append(entries, hasher.hashed(Entry{Source: source, Number: number, Position: i + 1}, text))
 			}
 		}
@@ -60,7 +62,12 @@ func NewRequest(snap *catalog.Snapshot, policy *access.Policy, subjects []Subjec
 			add(number, true)
 		}
 		for _, label := range r.Labels {
-			add(subject.Pseudonym(policy.HashKey(label), text), false)
+			secret := policy.HashKey(label)
+			add(subject.Under(label, secret, text), false)
+			if source != "" {
+				key := subject.Under(label, secret, subject.Key(source, text))
+				entries = append(entries, hasher.hashed(Entry{Keyed: true, Position: i + 1}, key))
+			}
 		}
 	}
 	r.List = newList(hasher.key, entries)
@@ -77,16 +84,26 @@ type Spelling struct {
 // a cell as it is, so these are known only once the tables have been searched.
 func (l *List) WithPseudonyms(policy *access.Policy, labels []string, spellings []Spelling) *List {
 	entries, seen := slices.Clip(l.entries), map[[2]string]bool{}
+	add := func(e Entry, text string) {
+		key := [2]string{text, e.Source}
+		sameSource := func(other *Entry) bool { return other.Source == e.Source }
+		if !seen[key] && !slices.ContainsFunc(l.Find([]byte(text), false), sameSource) {
+			e.Number = false
+			entries = append(entries, l.hashed(e, text))
+		}
+		seen[key] = true
+	}
+
 	for _, s := range spellings {
 		for _, label := range labels {
-			text := subject.Pseudonym(policy.HashKey(label), s.Cell)
-			key := [2]string{text, s.Entry.Source}
-			sameSource := func(e *Entry) bool { return e.Source == s.Entry.Source }
-			if !seen[key] && !slices.ContainsFunc(l.Find([]byte(text), false), sameSource) {
-				s.Entry.Number = false
-				entries = append(entries, l.hashed(s.Entry, text))
+			secret := policy.HashKey(label)
+			if label != subject.KeyLabel {
+				add(s.Entry, subject.Pseudonym(secret, s.Cell))
 			}
-			seen[key] = true
+			if s.Entry.Number && s.Entry.Source != "" {
+				key := subject.Key(s.Entry.Source, string(subject.PlainNumber([]byte(s.Cell))))
+				add(Entry{Keyed: true, Position: s.Entry.Position}, subject.Under(label, secret, key))
+			}
 		}
 	}
 	if len(entries) == len(l.entries) {
@@ -114,6 +131,9 @@ func unknownSources(snap *catalog.Snapshot, tables []*schema.Table, subjects []S
 func hashLabels(tables []*schema.Table, policy *access.Policy) (labels []string) {
 	for _, t := range tables {
 		labels = append(labels, t.Subject.HashLabels()...)
+		if t.Protected {
+			labels = append(labels, subject.ProtectedLabel)
+		}
 	}
 	for _, m := range policy.Masks() { // a study may load an extract that it has downloaded
 		if m.Method == access.MaskHash {

@@ -65,7 +65,7 @@ func defineView(
 		if base, role := schema.SplitCompanionName(name); IsStandardColumn(name) {
 			name = role.Name(cmp.Or(base, name) + "_local")
 		}
-		if !hidden[column.ID] {
+		if !hidden[column.ID] && !column.IsCarried() {
 			v.add("r."+quote(column.Name), schema.Column{Name: name, Type: column.Type})
 		}
 	}
@@ -100,6 +100,10 @@ func defineView(
 		if implicit && !hidden[column.ID] {
 			v.addImplicit("r."+column.Name, column.Name)
 		}
+	}
+	showsSubject := t.HasSubject() && !hidden[t.Subject.Column] && !t.Carries(t.Subject.Column)
+	if implicit && showsSubject && t.Column(schema.VirtualSubject) < 0 {
+		v.addImplicit("r."+schema.VirtualSubject, schema.VirtualSubject)
 	}
 	if implicit {
 		v.addImplicit("known.likely", LikelyColumn)

@@ -6,6 +6,7 @@ import (
 
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/tables"
+	"github.com/assaydb/assay/storage/schema"
 )
 
 // UnpublishedBody is the body of every document of catalog.PublicationKind.
@@ -20,6 +21,16 @@ func Unpublished(table uint32) catalog.Document {
 func IsUnpublished(snap *catalog.Snapshot, table uint32) bool {
 	_, unpublished := snap.Document(catalog.PublicationKind, table, "")
 	return unpublished || isEmbargoed(snap, table)
+}
+
+// IsWithheld reports whether a table stays out of the Iceberg view, whatever its document says.
+func IsWithheld(t *schema.Table) bool {
+	return t.HoldsProtected() || t.Column(schema.CarriedSubject) >= 0
+}
+
+// IsPublished reports whether a table belongs in the Iceberg view.
+func IsPublished(snap *catalog.Snapshot, t *schema.Table) bool {
+	return !IsUnpublished(snap, t.ID) && !t.IsAttached() && !IsWithheld(t)
 }
 
 // An embargo is a record that stands in for the document below catalog.LevelKinds, where a table must exist before it

@@ -11,6 +11,12 @@ import (
 // WithPrivacy returns a definition as its readers must be judged by it. A materialized view is private from the moment
 // that one of its sources is protected; the refresh that stores this comes later, and may never succeed. t may be nil.
 func WithPrivacy(snap *catalog.Snapshot, policy *access.Policy, t *schema.Table) *schema.Table {
+	if t != nil && !t.FromProtected && ReadsProtected(snap, t) {
+		obeying := *t
+		obeying.Private, obeying.FromProtected = true, true
+		obeying.SetProtected(t.HasSubject() && !t.Subject.IsPseudonymous())
+		return &obeying
+	}
 	if t == nil || !t.Summary || t.Private {
 		return t
 	}
@@ -27,4 +33,18 @@ func WithPrivacy(snap *catalog.Snapshot, policy *access.Policy, t *schema.Table)
 		}
 	}
 	return t
+}
+
+// ReadsProtected reports whether t is a materialized view of protected data, even if no refresh has noticed that yet.
+func ReadsProtected(snap *catalog.Snapshot, t *schema.Table) bool {
+	if !t.Summary {
+		return false
+	}
+	if _, inUse := snap.OptOutList(); !inUse {
+		return false
+	}
+	return slices.ContainsFunc(AllInputs(snap, t), func(in Input) bool {
+		source, ok := snap.LastDefinition(in.ID)
+		return ok && source.HoldsProtected()
+	})
 }

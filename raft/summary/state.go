@@ -158,6 +158,15 @@ func DependsOn(snap *catalog.Snapshot, inputs []Input, table uint32) bool {
 	return false
 }
 
+// AllInputs returns the inputs of a materialized view, and those of the materialized views among them.
+func AllInputs(snap *catalog.Snapshot, view *schema.Table) (all []Input) {
+	for _, t := range upstream(snap, []Input{{ID: view.ID}}) {
+		state, _ := Load(snap, t) // WithPrivacy closes one that cannot be read
+		all = append(all, state.Inputs...)
+	}
+	return all
+}
+
 // upstream lists the materialized views from which the inputs have their rows, each once.
 func upstream(snap *catalog.Snapshot, inputs []Input) (views []*schema.Table) {
 	seen := map[uint32]bool{}

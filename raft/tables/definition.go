@@ -40,7 +40,11 @@ type Definition struct {
 	ColumnTraits map[string]schema.ColumnTraits // by column
 
 	Subject       *Subject
-	Administrator bool // the author may replace a subject
+	Protected     *bool
+	Administrator bool // the author may replace a subject, and end protection
+
+	// Complete, unless nil, gets the result of Apply before Put proposes it.
+	Complete func(*schema.Table) error
 
 	Private bool   // only a new table can be made private
 	Owner   string // of a new private table
@@ -80,6 +84,11 @@ func (d *Definition) Apply(t *schema.Table) error {
 			return err
 		}
 	}
+	if d.Protected != nil {
+		if err := SetProtected(t, *d.Protected, d.Administrator); err != nil {
+			return err
+		}
+	}
 	if d.Reference != nil {
 		t.Reference = *d.Reference
 	}
@@ -93,19 +102,20 @@ func (d *Definition) applyColumns(t *schema.Table) error {
 		return errs.New(errs.Meaning, "no-columns", "a new table needs columns").
 			WithHint("or load a file into the table to infer its columns")
 	}
-	if len(d.Columns) > 0 && len(d.Columns) < len(t.Columns) {
+	known := t.WithoutCarried().Columns
+	if len(d.Columns) > 0 && len(d.Columns) < len(known) {
 		return errs.New(errs.Conflict, "column-removed",
 			"columns cannot be removed: table %q has %d, but the request lists %d",
-			t.Name, len(t.Columns), len(d.Columns))
+			t.Name, len(known), len(d.Columns))
 	}
 
 	columns, next := slices.Clone(t.Columns), max(1, t.NextColumn)
 	for i, c := range d.Columns {
-		if i < len(columns) {
-			if !strings.EqualFold(columns[i].Name, c.Name) || columns[i].Type != c.Type {
+		if i < len(known) {
+			if !strings.EqualFold(known[i].Name, c.Name) || known[i].Type != c.Type {
 				return errs.New(errs.Conflict, "column-changed",
 					"column %d of table %q is %s %s and cannot become %s %s",
-					i+1, t.Name, columns[i].Name, columns[i].Type, c.Name, c.Type)
+					i+1, t.Name, known[i].Name, known[i].Type, c.Name, c.Type)
 			}
 			continue
 		}

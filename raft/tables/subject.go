@@ -41,12 +41,19 @@ func SetSubject(t *schema.Table, s Subject, administrator bool) error {
 
 	if next.Column == t.Subject.Column {
 		next.Hashes = t.Subject.Hashes
+		if next.PerSource && next.SourceColumn == 0 && t.Carries(t.Subject.SourceColumn) {
+			next.SourceColumn = t.Subject.SourceColumn
+		}
 	}
 	if t.HasSubject() && next != t.Subject && !administrator {
 		e := errs.New(errs.Denied, "subject-fixed", "only an administrator can change or drop the subject of table %q",
 			t.Name).WithHint("erasures find a person's rows by it")
 		e.MySQL = 1142
 		return e
+	}
+	if t.Protected && t.HasSubject() && next.Column != t.Subject.Column {
+		return errs.New(errs.Conflict, "table-protected", "table %q is protected, and its readers would see the "+
+			"present subject in clear", t.Name).WithHint("revoke their grants, and run ALTER TABLE ... UNSET PROTECTED")
 	}
 	t.Subject = next.WithHashLabels(s.Hashes...)
 	return nil
@@ -76,4 +83,22 @@ func (s Subject) resolve(t *schema.Table) (out schema.Subject, err error) {
 	}
 	out.SourceColumn = source.ID
 	return out, err
+}
+
+// SetProtected switches the protection of t, whose columns must have IDs. Only an administrator may switch it off.
+func SetProtected(t *schema.Table, on, administrator bool) error {
+	switch {
+	case on == t.Protected:
+	case on && !t.HasSubject():
+		return errs.New(errs.Meaning, "no-subject", "table %q cannot be protected without a subject", t.Name).
+			WithHint("name the column that identifies its patients: SUBJECT (column), with PER SOURCE if each " +
+				"hospital has its own numbers")
+	case !on && !administrator:
+		e := errs.New(errs.Denied, "table-protected", "only an administrator can end the protection of table %q",
+			t.Name)
+		e.MySQL = 1142
+		return e
+	}
+	t.SetProtected(on)
+	return nil
 }

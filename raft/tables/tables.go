@@ -37,6 +37,11 @@ func Put(ctx context.Context, cat Catalog, name string, def *Definition) (create
 	if err := def.Apply(&cmd.Table); err != nil {
 		return false, err
 	}
+	if def.Complete != nil {
+		if err := def.Complete(&cmd.Table); err != nil {
+			return false, err
+		}
+	}
 	aside := SetTraitsAside(snap, &cmd.Table)
 	if _, err := cat.Propose(ctx, cmd); err != nil {
 		return false, err

@@ -12,7 +12,7 @@ import (
 // and ordinals are unsigned varints, and a type is three bytes. testdata/wire.golden pins it.
 const (
 	wireVersion    = 1
-	maxWireBytes   = 16 << 20
+	maxWireBytes   = 256 << 20 // the opt-out list is a constant
 	maxColumnIndex = 1 << 20
 )
 

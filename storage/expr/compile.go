@@ -304,6 +304,8 @@ func withKernel(c *Call, n *rowNode, env *Env) node {
 		if like := newLikeNode(c, n); like != nil {
 			return like
 		}
+	case c.Name == IsListed:
+		return listedNode{n}
 	case c.Name == "upper" || c.Name == "lower":
 		return n.withColumnFunc(letterCaseKernel(c.Name == "upper"))
 	case c.Name == "concat":

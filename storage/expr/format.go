@@ -73,6 +73,8 @@ func formatCall(b *strings.Builder, x *Call) {
 	switch x.Name {
 	case KeyedHash:
 		x = &Call{Name: "hash", Operands: x.Operands[:1]}
+	case IsListed:
+		x = &Call{Name: "opted out", Operands: x.Operands[:1]}
 	case RandomDraw:
 		x = &Call{Name: "rand"}
 	case RowKey:

@@ -79,7 +79,7 @@ func buildRegistry() {
 		textSearchFunctions(),
 		textPartFunctions(), textSetFunctions(), patternFunctions(), timePartFunctions(), timeFunctions(),
 		timeTextFunctions(), timePatternFunctions(), hashFunctions(), jsonFunctions(),
-		subqueryFunctions(), intervalFunctions(), maskFunctions(),
+		subqueryFunctions(), intervalFunctions(), maskFunctions(), subjectFunctions(),
 		randomFunctions(), collationFunctions(), warnFunctions(), normalFunctions(), numberTextFunctions(),
 	}
 	registry.byName = map[string]*function{}
@@ -117,6 +117,7 @@ func internal(name string) bool {
 	switch name {
 	case "elapsed", "interval_add", "interval_part", "write date", "read date", "is time",
 		"as_double", "as_integer", "one row", "year_month", KeyedHash, UTCYear, UTCText,
+		CanonicalIdentifier, PlainNumber, SubjectKey, IsListed,
 		RowKey, RandomDraw, FirstDraw, CollationKey, CollationLetters, WarnIf, writeNumber:
 		return true
 	}

@@ -15,6 +15,7 @@ var infallibleFunctions = []string{
 	"length", "char_length", "instr", "locate", "find_in_set", "strcmp", "starts_with", "ends_with", "contains",
 	"lower", "upper", "left", "right", "substring", "substring_index", "trim", "ltrim", "rtrim",
 	"elapsed", "interval_part", RowKey, RandomDraw, CollationLetters, CollationKey,
+	CanonicalIdentifier, PlainNumber, SubjectKey, IsListed,
 }
 
 // Infallible reports whether e is known to give no error (by overflow, for example) and no warning for any row. Every

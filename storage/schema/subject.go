@@ -1,10 +1,12 @@
 package schema
 
 import (
+	"cmp"
 	"encoding/json"
 	"slices"
 
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/subject"
 )
 
 // Subject says which column identifies the person whom a row is about. It is zero for a table without one.
@@ -16,6 +18,43 @@ type Subject struct {
 	SourceColumn uint32 `json:"source_column,omitempty"`
 	// Hashes lists the labels of the HASH masks through which identifiers were copied. JSON keeps Traits comparable.
 	Hashes string `json:"hashes,omitempty"`
+}
+
+// VirtualSubject names the key of a row's person in SQL, unless a stored column has that name. Unlike the other virtual
+// columns it is computed for each reader, so no scan knows it.
+const VirtualSubject = "_subject"
+
+// SourceID returns the ID of the stored or virtual column that has each row's source.
+func (s Subject) SourceID() uint32 { return cmp.Or(s.SourceColumn, VirtualSourceID) }
+
+// IsPseudonymous reports whether the subject column has received pseudonyms.
+func (s Subject) IsPseudonymous() bool {
+	return slices.ContainsFunc(s.HashLabels(), func(label string) bool { return label != subject.KeyLabel })
+}
+
+// WithSubjectOf returns an earlier version of a table with the subject that it has today, or without any if that
+// column did not exist then. A rename keeps a column's ID, and a retype its name. today may be nil.
+func (t *Table) WithSubjectOf(today *Table) *Table {
+	if today == nil || !today.HasSubject() || today.Subject == t.Subject {
+		return t
+	}
+	then := func(id uint32) uint32 {
+		if id == 0 || t.ColumnByID(id) >= 0 {
+			return id
+		}
+		if at := t.Column(today.Columns[today.ColumnByID(id)].Name); at >= 0 {
+			return t.Columns[at].ID
+		}
+		return 0
+	}
+
+	out := *t
+	out.Subject = today.Subject
+	out.Subject.Column, out.Subject.SourceColumn = then(today.Subject.Column), then(today.Subject.SourceColumn)
+	if !out.HasSubject() {
+		out.Subject = Subject{}
+	}
+	return &out
 }
 
 // HasSubject reports whether the table names its subject column.
@@ -41,7 +80,7 @@ func (s Subject) WithHashLabels(more ...string) Subject {
 // Identifies reports whether a column holds identifiers: it is the subject column, or the companion with the cells that
 // its type cannot hold.
 func (t *Table) Identifies(column uint32) bool {
-	if !t.HasSubject() {
+	if !t.HasSubject() || t.ColumnByID(t.Subject.Column) < 0 {
 		return false
 	}
 	text := t.Companion(t.ColumnByID(t.Subject.Column), TextRole)

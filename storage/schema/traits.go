@@ -19,6 +19,8 @@ type Traits struct {
 	// Untraced marks a table with rows or identifiers of people that were copied in a way that erasure cannot follow.
 	Untraced bool `json:"untraced,omitempty"`
 	Release  bool `json:"release,omitempty"` // protected counts, which only the statements on releases write
+
+	Protection
 }
 
 // DefaultDatabase is the name of the database whose tables have no Traits.Database.

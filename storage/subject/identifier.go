@@ -2,6 +2,7 @@ package subject
 
 import (
 	"bytes"
+	"encoding/binary"
 	"unicode/utf8"
 
 	"golang.org/x/text/unicode/norm"
@@ -11,6 +12,10 @@ import (
 // a spreadsheet from reading digits as a number. Case and leading zeros stay. An empty result names nobody. The result
 // may share memory with cell.
 func Canonical(cell []byte) []byte {
+	if isPlain(cell) {
+		return cell
+	}
+
 	cell = bytes.TrimSpace(cell)
 	switch n := len(cell); {
 	case n > 3 && cell[0] == '=' && cell[1] == '"' && cell[n-1] == '"':
@@ -24,6 +29,13 @@ func Canonical(cell []byte) []byte {
 		}
 	}
 	return cell
+}
+
+// isPlain is a quick test for the usual identifier: 8 to 16 bytes of ASCII, without a blank or a mark at either end.
+func isPlain(cell []byte) bool {
+	n := len(cell)
+	return n >= 8 && n <= 16 && cell[0] >= '0' && cell[n-1] >= '0' &&
+		(binary.LittleEndian.Uint64(cell)|binary.LittleEndian.Uint64(cell[n-8:]))&0x8080808080808080 == 0
 }
 
 // IsNumeral reports whether a text is digits, with an optional sign and fraction.

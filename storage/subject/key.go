@@ -25,3 +25,27 @@ func Pseudonym(secret, key string) string {
 	mac.Write([]byte(key))
 	return hex.EncodeToString(mac.Sum(nil)[:16])
 }
+
+// Key is AppendKey for strings.
+func Key(source, identifier string) string {
+	return string(AppendKey(nil, []byte(source), []byte(identifier)))
+}
+
+// The labels of the forms that no mask declares. They are stored among the hash labels of a copy's subject.
+const (
+	ProtectedLabel = "_protected" // the pseudonyms of protected tables
+	ConcealedLabel = "_concealed" // _subject for a reader who sees the identifier, but not its source
+	CarriedLabel   = "_carried"   // what a copy keeps of an identifier that its query did not select
+	KeyLabel       = "_key"       // no pseudonym, but the key in clear
+)
+
+// OwnLabels returns those labels.
+func OwnLabels() []string { return []string{ProtectedLabel, ConcealedLabel, CarriedLabel, KeyLabel} }
+
+// Under returns what stands for a key or an identifier under a label that has this secret.
+func Under(label, secret, key string) string {
+	if label == KeyLabel {
+		return key
+	}
+	return Pseudonym(secret, key)
+}

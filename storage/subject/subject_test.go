@@ -1,6 +1,7 @@
 package subject_test
 
 import (
+	"fmt"
 	"regexp"
 	"strings"
 	"testing"
@@ -14,6 +15,8 @@ func TestCanonical(t *testing.T) {
 	for cell, want := range map[string]string{
 		"P4": "P4", " P4\t": "P4", "P4\u00a0": "P4", "p4": "p4", "007": "007", "'007": "007", `="007"`: "007",
 		"'P4": "'P4", "Zoe\u0308": "Zo\u00eb", "  ": "",
+		"P0000004": "P0000004", "P0000004 ": "P0000004", `="0000007"`: "0000007", "'0000007": "0000007",
+		"Chloe\u0308-17": "Chlo\u00eb-17",
 	} {
 		if got := string(subject.Canonical([]byte(cell))); got != want {
 			t.Errorf("Canonical(%q) = %q, want %q", cell, got, want)
@@ -48,6 +51,24 @@ func TestKeysOfDifferentPeopleDiffer(t *testing.T) {
 				t.Errorf("%q at %q has the key of %q", identifier, source, other)
 			}
 			seen[key] = [2]string{identifier, source}
+		}
+	}
+}
+
+func TestSetHoldsInDoubt(t *testing.T) {
+	var b subject.SetBuilder
+	for i := range 1000 {
+		b.Add("H1", fmt.Sprint("P", i))
+	}
+	b.Add("", "all")
+	set := b.Set()
+
+	for who, want := range map[[2]string]bool{
+		{"H1", "P7"}: true, {"H2", "P7"}: false, {"", "P7"}: true, {subject.SeveralSources, "P7"}: true,
+		{"H2", "all"}: true, {"H1", "P1000"}: false, {"", ""}: false,
+	} {
+		if set.Has([]byte(who[0]), []byte(who[1])) != want || subject.Set(nil).Has(nil, []byte(who[1])) {
+			t.Errorf("%q is a member: want %t", who, want)
 		}
 	}
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/settings"
+	"github.com/assaydb/assay/raft/summary"
 	"github.com/assaydb/assay/raft/tables"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
@@ -15,7 +16,7 @@ const PublicationKind = catalog.PublicationKind
 
 // IsPublished reports whether a table belongs in the view.
 func IsPublished(snap *catalog.Snapshot, t *schema.Table) bool {
-	return !settings.IsUnpublished(snap, t.ID) && !t.IsAttached()
+	return settings.IsPublished(snap, t) && !summary.ReadsProtected(snap, t)
 }
 
 // CheckPublishable returns an error for a table that can never be in the view.
@@ -27,6 +28,11 @@ func CheckPublishable(t *schema.Table) error {
 func SetPublished(ctx context.Context, cat tables.Catalog, t *schema.Table, published bool) error {
 	if err := CheckPublishable(t); err != nil || IsPublished(cat.Snapshot(), t) == published {
 		return err
+	}
+	if settings.IsWithheld(t) {
+		return errs.New(errs.Conflict, "table-protected", "table %q holds protected data, and other engines would "+
+			"read it without pseudonyms or opt-outs", t.Name).
+			WithHint("publish a release, or export a query on a schedule")
 	}
 	if published {
 		if err := settings.LiftEmbargo(ctx, cat, t.ID); err != nil {

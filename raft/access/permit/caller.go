@@ -140,7 +140,7 @@ func (c Caller) Rewrite(t *schema.Table, kind string) error {
 	if r := access.Right(kind); r == access.Update || r == access.Delete {
 		right = r
 	}
-	return cmp.Or(c.CanOn(right, t), c.Whole(t))
+	return cmp.Or(c.CanOn(right, t), New(c.ForUpkeep(), c.snap).Whole(t))
 }
 
 // HiddenColumns returns the IDs of the columns whose names the caller may not learn.

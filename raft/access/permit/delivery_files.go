@@ -51,3 +51,15 @@ func errNoHistory(d *catalog.Delivery) error {
 		"delivery %s was replaced or reverted, so reading its files needs the HISTORY right", d.ID).
 		WithHint("ask an administrator for GRANT HISTORY")
 }
+
+// HidesFormerColumn reports whether a delivery's receipt must not describe a column to the caller. Its codes and its
+// range are cells, and it may have been dropped so that the table could be shared.
+func (c Caller) HidesFormerColumn(delivery schema.ID, column string) bool {
+	d, ok := c.snap.Delivery(delivery)
+	if !ok {
+		return false
+	}
+	t, live := c.snap.TableByID(d.Table)
+	return live && t.Column(column) < 0 && (t.IsAboutPeople() || c.Policy().Protects(t)) &&
+		!c.RawLineFilter(t)(d.Source)
+}

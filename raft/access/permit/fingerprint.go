@@ -41,11 +41,24 @@ func (c Caller) Seal(b Basis) Basis {
 			fmt.Fprintln(sum, t.ID, describeView(reader, t, b.Past))
 		}
 	}
+	if version := user.optOutsBehind(tables); version != 0 {
+		fmt.Fprintln(sum, version)
+	}
 	if b.System {
 		fmt.Fprintln(sum, user.Fingerprint())
 	}
 	b.Digest = fmt.Sprintf("%x", sum.Sum(nil))
 	return b
+}
+
+// optOutsBehind returns the version of the opt-out list if it has shaped a result from these tables, or 0.
+func (c Caller) optOutsBehind(tables []*schema.Table) uint64 {
+	list, ok := c.snap.OptOutList()
+	obeys := func(t *schema.Table) bool { return t.Definer || t.ObeysOptOuts() && !c.Rights.Table(t).Whole() }
+	if !ok || !slices.ContainsFunc(tables, (*schema.Table).ObeysOptOuts) || !slices.ContainsFunc(tables, obeys) {
+		return 0
+	}
+	return c.snap.RowsVersion(list.ID)
 }
 
 // Upholds reports whether the caller's rights on a basis are those with which it was sealed.
@@ -72,6 +85,9 @@ func (c Caller) Fingerprint() string {
 		for _, revoked := range reader.Revocations() {
 			fmt.Fprintln(sum, revoked.Grant)
 		}
+	}
+	if version := c.optOutsBehind(tables); version != 0 && c.Can(access.Manage) != nil {
+		fmt.Fprintln(sum, version)
 	}
 	return fmt.Sprintf("%x", sum.Sum(nil))
 }

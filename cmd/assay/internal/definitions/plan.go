@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/assaydb/assay/planner/exposure"
 	"github.com/assaydb/assay/storage/plural"
 )
 
@@ -42,6 +43,8 @@ type Plan struct {
 
 	live  set // as the cluster was read
 	steps []step
+
+	exposed [2][]exposure.Row // on the scratch node, before and after
 }
 
 // NewPlan compares the files below dir with a cluster, which it does not change. Its errors name files and lines.
@@ -158,6 +161,7 @@ func firstErrors(all []error) error {
 func (p *Plan) Differences() int { return len(p.changes) + len(p.extras) + len(p.fences) }
 
 // Print shows the difference: + is created, ~ is changed, - is dropped, and ? is only in the cluster and stays.
+// ! is what that adds to assay.exposure.
 func (p *Plan) Print(w io.Writer) {
 	for _, c := range p.changes {
 		if c.old == nil {
@@ -178,6 +182,7 @@ func (p *Plan) Print(w io.Writer) {
 			fmt.Fprintln(w, "?", o, "is only in the cluster, and stays")
 		}
 	}
+	p.printExposure(w)
 }
 
 // printLines prints the lines in which two documents differ.

@@ -21,7 +21,7 @@ func readPublications(ctx context.Context, c *cluster, into set) error {
 		return err
 	})
 	for _, p := range all {
-		into.add(&publication{ofTable{p.Table}, p.Published}).implied = p.Published
+		into.add(&publication{ofTable{p.Table}, p.Published}).implied = p.Published || p.Withheld
 	}
 	return err
 }

@@ -22,6 +22,9 @@ func (r rehearsal) findChanges(ctx context.Context, p *Plan, differing []*object
 	}
 
 	old := r.scratch.policy()
+	if p.exposed[0], err = r.scratch.exposure(ctx); err != nil {
+		return err
+	}
 	order, err := inWorkingOrder(ctx, differing, func(o *object) error {
 		return o.put(ctx, r.scratch, before.counterpart(o))
 	})
@@ -49,6 +52,9 @@ func (r rehearsal) findChanges(ctx context.Context, p *Plan, differing []*object
 	if err := r.checkKept(before, after); err != nil {
 		return err
 	}
+	if p.exposed[1], err = r.scratch.exposure(ctx); err != nil {
+		return err
+	}
 	if p.prune || len(p.extras) == 0 {
 		return nil
 	}
@@ -64,7 +70,7 @@ func (r rehearsal) copyCluster(ctx context.Context) (set, error) {
 	}
 	missing := slices.DeleteFunc(r.live.sorted(), func(o *object) bool {
 		// A limit on the loopback network would slow down the rehearsal itself.
-		return o.kind() == "network" || same(o.definition, empty.counterpart(o))
+		return o.kind() == "network" || o.kind() == "table" && o.implied || same(o.definition, empty.counterpart(o))
 	})
 	_, _ = inWorkingOrder(ctx, missing, func(o *object) error { return o.put(ctx, r.scratch, empty.counterpart(o)) })
 	return r.scratch.read(ctx)
@@ -73,7 +79,8 @@ func (r rehearsal) copyCluster(ctx context.Context) (set, error) {
 // checkNames refuses a definition that the node has stored under another name, which would never match its file.
 func (r rehearsal) checkNames(applied []*object, before, after set) error {
 	for _, stored := range after.sorted() {
-		if key := stored.key(); before[key] != nil || r.declared[key] != nil {
+		if key := stored.key(); before[key] != nil || r.declared[key] != nil ||
+			stored.implied && stored.kind() == "table" {
 			continue
 		}
 		for _, o := range applied {
@@ -102,6 +109,10 @@ func (r rehearsal) findSteps(ctx context.Context, p *Plan) error {
 	if err != nil {
 		return err
 	}
+	if p.exposed[0], err = r.scratch.exposure(ctx); err != nil {
+		return err
+	}
+
 	q := newSequencer(p, func(s step) error { return s.run(ctx, r.scratch, before) })
 	if q.fencesEmptyColumns, err = p.mayFenceEmptyColumns(ctx); err != nil {
 		return err
@@ -110,6 +121,9 @@ func (r rehearsal) findSteps(ctx context.Context, p *Plan) error {
 		return cmp.Or(ctx.Err(), err)
 	}
 	p.steps = q.steps
+	if p.exposed[1], err = r.scratch.exposure(ctx); err != nil {
+		return err
+	}
 	if !p.prune {
 		return nil
 	}

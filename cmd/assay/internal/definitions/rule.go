@@ -129,6 +129,9 @@ func (m *mask) put(ctx context.Context, c *cluster, _ definition) error {
 	}
 
 	clauses := fmt.Sprintf("(%s) %s USING %s", quote(m.Column), audience, how)
+	if m.PerSource != nil {
+		clauses += map[bool]string{true: " PER SOURCE", false: " WITHOUT SOURCE"}[*m.PerSource]
+	}
 	return c.changeRule(ctx, m.statement("CREATE OR REPLACE"), m.Table, clauses)
 }
 

@@ -37,6 +37,7 @@ type table struct {
 	PartitionBy []string     `json:"partition_by,omitempty"`
 	SortBy      []string     `json:"sort_by,omitempty"`
 	Subject     *api.Subject `json:"subject,omitempty"`
+	Protected   bool         `json:"protected,omitempty"`
 	Codec       schema.Codec `json:"codec,omitempty"`
 	Policy      api.Policy   `json:"policy,omitzero"`
 	Inferred    bool         `json:"inferred,omitempty"`
@@ -73,7 +74,8 @@ func readTables(ctx context.Context, c *cluster, into set) error {
 				Columns: t.Columns, PartitionBy: t.PartitionBy, SortBy: t.SortBy, Codec: t.Codec,
 				Policy: *t.Policy, Inferred: t.Inferred, Reference: t.Reference != nil && *t.Reference,
 				Private: t.Private, Owner: owner, Subject: t.Subject, deliveries: t.Deliveries,
-			})
+				Protected: t.Protected != nil && *t.Protected,
+			}).implied = t.OptOutList // it comes with the first protected table
 		}
 		if err := readTableSettings(ctx, c, t.Name, into); err != nil {
 			return err
@@ -98,6 +100,9 @@ func (t *table) check(_ context.Context, _ *cluster, old definition) error {
 	}
 	if was, ok := old.(*table); ok && was.Subject != nil && t.Subject == nil { // an old file must not end erasures
 		return errors.New("the table has a subject; add it to the file, or run ALTER TABLE ... UNSET SUBJECT")
+	}
+	if was, ok := old.(*table); ok && was.Protected && !t.Protected {
+		return errors.New("the table is protected; add that to the file, or run ALTER TABLE ... UNSET PROTECTED")
 	}
 	return nil
 }
@@ -136,6 +141,9 @@ func (t *table) put(ctx context.Context, c *cluster, old definition) error {
 	}
 	if t.Subject != nil {
 		body["subject"] = t.Subject
+	}
+	if t.Protected {
+		body["protected"] = true
 	}
 	return c.put(ctx, forOwner(route("tables", t.Name), owner), body)
 }

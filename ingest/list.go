@@ -1,0 +1,141 @@
+package ingest
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/assaydb/assay/ingest/calendar"
+	"github.com/assaydb/assay/ingest/roster"
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/loss"
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/expr"
+	"github.com/assaydb/assay/storage/plural"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// A list of people fails closed: a slip in a file must not lift an opt-out.
+
+// OptOuts returns the platform's opt-out list for a table that obeys it; see roster.OptOuts.Set.
+func (l *Loader) OptOuts(ctx context.Context, today *catalog.Snapshot, t *schema.Table) (string, error) {
+	return l.optOuts.Set(ctx, l.readRows, today, l.policies.Policy(today), t)
+}
+
+// followList returns nil unless the table is a list of people.
+func (ld *load) followList(t *schema.Table) *roster.Change {
+	snap := ld.snapshot()
+	return roster.NewChange(snap, ld.loader.policies.Policy(snap), t, ld.req.Source)
+}
+
+// countEntries says on a receipt what its delivery does to a list.
+func (ld *load) countEntries(ctx context.Context, change *roster.Change, t *schema.Table, r *Receipt) (err error) {
+	req, snap := ld.req, ld.snapshot()
+	replaces := func(slot catalog.Slot) bool {
+		return req.replaces() && (!req.named() || slot.Source == req.Source && calendar.Same(slot.Period, req.Period))
+	}
+	if r.List, err = change.Compare(ctx, ld.loader.readRows, snap, ld.sender.Rights, replaces); err != nil {
+		if !loss.Confirmed(err) {
+			return err
+		}
+		r.List = nil // this file may be what replaces the lost entries
+		return nil
+	}
+	if ld.keepsList(t) {
+		r.List.Unmatched = change.Unmatched(ctx, ld.loader.readRows, snap, ld.sender.Rights)
+	}
+	return nil
+}
+
+// keepsList tells a list from a table of monthly results that some policy happens to read, such as diagnoses.
+func (ld *load) keepsList(t *schema.Table) bool {
+	return t.Reference || ld.req.Period == "" || len(t.Columns) <= 2
+}
+
+// checkList completes the receipt of a file for a list, and refuses one that may have lost an opt-out.
+func (c *conversion) checkList(ctx context.Context, r *Receipt) error {
+	if c.list == nil || c.ld.heals != nil {
+		return nil
+	}
+	t := c.target.Table
+	if err := c.ld.countEntries(ctx, c.list, t, r); err != nil {
+		return err
+	}
+
+	removes := r.List == nil || r.List.Removed > 0
+	if c.list.Hides && (removes || c.ld.keepsList(t)) {
+		if flaw := c.flawOfList(r, removes); flaw != "" {
+			return errs.New(errs.Meaning, "list-incomplete", "table %q is an opt-out list, and %s; nothing was loaded",
+				t.Name, flaw).WithHint("mend the file and send it again, since a lost entry would show that patient")
+		}
+		if removes && c.list.Named == 0 && !c.ld.req.Force {
+			return errs.New(errs.Conflict, "list-emptied", "table %q is an opt-out list, and a file without entries "+
+				"would lift those that it replaces", t.Name).WithHint("if that is meant, send it again with force=1")
+		}
+	}
+	if r.List != nil {
+		r.describeList(c.list.Hides)
+	}
+	return nil
+}
+
+// flawOfList says how a file may have lost entries, or returns "". removes says that some are no longer in it.
+func (c *conversion) flawOfList(r *Receipt, removes bool) string {
+	for i, column := range c.target.Table.Columns {
+		decides := column.ID == c.list.Identifier || slices.Contains(c.list.Needed, column.Name)
+		if decides && c.target.Fields[i] < 0 && c.totals.Nulls[i] > 0 {
+			return fmt.Sprintf("the file has no column %q", column.Name)
+		}
+	}
+
+	switch {
+	case r.Rejected > 0:
+		first := c.rejects.First[0]
+		return fmt.Sprintf("%s cannot be read, first line %d: %s", plural.Count(r.Rejected, "record"), first.Line,
+			first.Reason)
+	case c.list.Nameless > 0 && !c.file.EmptyLinesAreNull():
+		return "the file has " + plural.Count(c.list.Nameless, "record") + " without an identifier that fits its column"
+	case c.list.Nameless > 0 && (removes || slices.ContainsFunc(c.target.Table.Columns, c.target.Table.IsCompanion)):
+		return "the file has " + plural.Count(c.list.Nameless, "line") + " without an identifier that fits its column"
+	case r.Trailer > 0 && c.ld.req.Options.Trailer == "":
+		return "the end of the file looks like a trailer; declare trailer= if it is one"
+	}
+	return ""
+}
+
+func (r *Receipt) describeList(hides bool) {
+	text := fmt.Sprintf("entries of the list: %d added, %d removed", r.List.Added, r.List.Removed)
+	if r.List.Unmatched != nil {
+		text += fmt.Sprintf(", %d %s nobody", *r.List.Unmatched, plural.Pick(*r.List.Unmatched, "matches", "match"))
+	}
+
+	switch {
+	case r.List.Unmatched != nil && *r.List.Unmatched > 0:
+		r.warn("%s; %s", text, unmatchedAdvice)
+	case hides && r.List.Removed > 0:
+		r.warn("%s; those who were removed are no longer hidden", text)
+	default:
+		r.Notes = append(r.Notes, text)
+	}
+}
+
+const unmatchedAdvice = "check the source, the case and leading zeros"
+
+// checkInsertedEntries is checkList for an INSERT, which removes nothing.
+func (ld *load) checkInsertedEntries(ctx context.Context, change *roster.Change, t *schema.Table, r *Receipt) error {
+	if change == nil {
+		return nil
+	}
+	if t.OptOutList && change.Nameless > 0 {
+		return errs.New(errs.Meaning, "list-incomplete", "each entry of %q needs its %s", t.Name,
+			schema.OptOutIdentifier)
+	}
+	if err := ld.countEntries(ctx, change, t, r); err != nil || r.List == nil {
+		return err
+	}
+	if n := r.List.Unmatched; n != nil && *n > 0 {
+		expr.WarningsOf(ctx).Add(expr.Warning{Code: "entries-unmatched", Message: fmt.Sprintf("%d of the entries %s "+
+			"nobody so far; %s", *n, plural.Pick(*n, "matches", "match"), unmatchedAdvice)})
+	}
+	return nil
+}

@@ -1,0 +1,139 @@
+package roster
+
+import (
+	"context"
+	"maps"
+
+	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/protection"
+	"github.com/assaydb/assay/storage"
+	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+const (
+	// MaxEntries bounds the memory of a Change. A larger table is hardly a list that somebody keeps.
+	MaxEntries = 5_000_000
+	// maxSearchedRows bounds the search for entries that match nobody, which ends early only if there are none.
+	maxSearchedRows = 500_000_000
+)
+
+// Counts says what a delivery does to a list of people.
+type Counts struct {
+	Added   int64 `json:"added"`
+	Removed int64 `json:"removed"`
+	// Unmatched counts the delivered entries that name nobody in the tables which use the list. It is absent if the
+	// sender may not read those, or if they are too large to search.
+	Unmatched *int64 `json:"unmatched,omitempty"`
+}
+
+// Change collects the entries of one delivery. It is not safe for concurrent use. A nil Change collects nothing.
+type Change struct {
+	protection.ListUse
+	Named, Nameless int64 // rows with an identifier, and without one
+
+	list    *schema.Table
+	sender  string
+	entries map[entry]bool
+}
+
+// NewChange returns nil unless the table is a list of people. sender is the source of the delivery.
+func NewChange(snap *catalog.Snapshot, policy *access.Policy, list *schema.Table, sender string) *Change {
+	if _, exists := snap.TableByID(list.ID); !exists || snap.Totals(list.ID).Rows > MaxEntries && !list.Reference {
+		return nil
+	}
+	use, isList := protection.UseOf(snap, policy, list)
+	if !isList || use.Identifier == 0 {
+		return nil
+	}
+	return &Change{ListUse: use, list: list, sender: sender, entries: map[entry]bool{}}
+}
+
+// Add takes a batch with the list's columns.
+func (c *Change) Add(b *batch.Batch) {
+	if c == nil || b == nil {
+		return
+	}
+	b = b.Compact()
+	identifier, source := c.list.ColumnByID(c.Identifier), c.list.ColumnByID(c.Source)
+	for row := range b.Len {
+		e := entry{identifier: string(cell(b.Cols[identifier], row))}
+		if source >= 0 {
+			e.source = string(cell(b.Cols[source], row))
+		} else if c.Source != 0 {
+			e.source = c.sender
+		}
+
+		if e.identifier == "" {
+			c.Nameless++
+			continue
+		}
+		if c.Named++; len(c.entries) < MaxEntries {
+			c.entries[e] = true
+		}
+	}
+}
+
+// Follow returns rows that are added as they pass.
+func (c *Change) Follow(rows storage.Stream) storage.Stream {
+	return func(ctx context.Context) (*batch.Batch, error) {
+		b, err := rows(ctx)
+		c.Add(b)
+		return b, err
+	}
+}
+
+// Compare counts against the entries that the sender may know. replaces says which slots the delivery supersedes.
+func (c *Change) Compare(
+	ctx context.Context, read Reader, snap *catalog.Snapshot, rights *access.Rights, replaces func(catalog.Slot) bool,
+) (*Counts, error) {
+	stays := map[entry]bool{}
+	whole := rights.ForUpkeep().Table(c.list).Whole()
+	err := read.each(ctx, snap, c.list, c.ListUse, func(e entry, slot catalog.Slot) {
+		if replaced := replaces(slot); whole || replaced {
+			stays[e] = stays[e] || !replaced
+		}
+	})
+
+	counts := &Counts{Added: int64(len(c.entries))}
+	for e, kept := range stays {
+		if c.entries[e] {
+			counts.Added--
+		} else if !kept {
+			counts.Removed++
+		}
+	}
+	return counts, err
+}
+
+// Unmatched returns Counts.Unmatched.
+func (c *Change) Unmatched(ctx context.Context, read Reader, snap *catalog.Snapshot, rights *access.Rights) *int64 {
+	if len(c.Targets) == 0 {
+		return nil
+	}
+	s := &search{read: read, snap: snap, missing: maps.Clone(c.entries), budget: maxSearchedRows}
+	for _, target := range c.Targets {
+		view := rights.ForUpkeep().Table(target.Table)
+		own, _ := view.OwnSources(target.Table)
+		switch {
+		case view.Whole():
+			s.visible = nil
+		case len(own.Parts) == 1 && c.isSendersOwn(own.Parts[0], target):
+			s.visible = own.Parts[0].Sources
+		case !view.Readable && len(c.Targets) > 1 && rights.Can(access.Manage) == nil: // such as a study's own table
+			continue
+		default: // the count would say who is in rows that the sender cannot see
+			return nil
+		}
+		if !s.in(ctx, target) {
+			return nil
+		}
+	}
+	return new(int64(len(s.missing)))
+}
+
+func (c *Change) isSendersOwn(p access.Part, target protection.Target) bool {
+	return p.CoversRows(access.Part{Sources: []string{c.sender}}) && len(p.Sources) > 0 &&
+		p.ShowsInClear(target.Identifier)
+}

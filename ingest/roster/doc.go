@@ -1,0 +1,5 @@
+// Package roster reads lists of people, such as cohorts and opt-outs.
+//
+// A [Change] follows the rows that a load or a statement brings to a list, and says what they do to it. [OptOuts] keeps
+// the platform's list in memory for the queries of a node. The package runs no goroutines.
+package roster

@@ -1,0 +1,61 @@
+package roster
+
+import (
+	"context"
+	"slices"
+
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/protection"
+	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/subject"
+)
+
+// Reader passes some columns of the live rows in some segments to consume, in batches without a selection.
+type Reader func(
+	ctx context.Context, t *schema.Table, columns []uint32, segments []schema.Segment, consume func(*batch.Batch),
+) error
+
+// entry is a person on a list. Its source is empty if it means those of all sources.
+type entry struct{ source, identifier string }
+
+// cell returns the canonical text of an identifier or a source, which is valid until the vector changes.
+func cell(v *batch.Vector, row int) []byte {
+	switch {
+	case v.IsNull(row):
+		return nil
+	case v.Type.Class() == schema.ClassBytes:
+		return subject.Canonical(v.Bytes(row))
+	}
+	return subject.PlainNumber(v.Value(row).AppendText(nil))
+}
+
+// each yields the entries of a list, with the slot in which each was delivered.
+func (read Reader) each(
+	ctx context.Context, snap *catalog.Snapshot, list *schema.Table, use protection.ListUse,
+	yield func(entry, catalog.Slot),
+) error {
+	var segments []schema.Segment
+	for s := range snap.Segments(list.ID) {
+		segments = append(segments, *s)
+	}
+	columns := []uint32{use.Identifier, schema.VirtualSourceID, schema.VirtualPeriodID}
+	if use.Source != 0 && !slices.Contains(columns, use.Source) {
+		columns = append(columns, use.Source)
+	}
+	source := slices.Index(columns, use.Source)
+
+	return read(ctx, list, columns, segments, func(b *batch.Batch) {
+		for row := range b.Len {
+			e := entry{identifier: string(cell(b.Cols[0], row))}
+			if source >= 0 {
+				e.source = string(cell(b.Cols[source], row))
+			}
+			if e.identifier != "" {
+				yield(e, catalog.Slot{Source: b.Cols[1].Value(row).S, Period: b.Cols[2].Value(row).S})
+			}
+		}
+	})
+}
+
+func plainNumber(identifier string) string { return string(subject.PlainNumber([]byte(identifier))) }

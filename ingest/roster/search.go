@@ -1,0 +1,71 @@
+package roster
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/protection"
+	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// search strikes off the entries that name somebody.
+type search struct {
+	read    Reader
+	snap    *catalog.Snapshot
+	missing map[entry]bool
+	visible []string // the sources that may be searched; nil for all
+	budget  int64    // rows
+}
+
+// in searches one table, and reports whether it could.
+func (s *search) in(ctx context.Context, target protection.Target) bool {
+	t := target.Table
+	numeric := t.Columns[t.ColumnByID(target.Identifier)].Type.IsExact()
+	wanted, sources := map[string][]entry{}, map[string]bool{}
+	for e := range s.missing {
+		identifier := e.identifier
+		if numeric {
+			identifier = plainNumber(identifier)
+		}
+		wanted[identifier] = append(wanted[identifier], e)
+		sources[e.source] = true
+	}
+
+	perSource := t.Subject.PerSource || !t.HasSubject()
+	strikeOff := func(b *batch.Batch) {
+		for row := range b.Len {
+			for _, e := range wanted[string(cell(b.Cols[0], row))] {
+				source := cmp.Or(string(cell(b.Cols[1], row)), e.source)
+				if !perSource || e.source == "" || source == e.source {
+					delete(s.missing, e)
+				}
+			}
+		}
+	}
+
+	anySource := sources[""] || !perSource || t.Subject.SourceColumn != 0
+	for stored := range s.snap.Segments(t.ID) {
+		seg := *stored
+		seg.Parts = slices.Clone(seg.Parts)
+		for i, p := range seg.Parts {
+			visible := s.visible == nil || slices.Contains(s.visible, p.Source)
+			seg.Parts[i].Live = p.Live && visible && (anySource || p.Source == "" || sources[p.Source])
+		}
+		if len(s.missing) == 0 {
+			break
+		}
+		if seg.LiveRows() == 0 {
+			continue
+		}
+
+		s.budget -= seg.LiveRows()
+		columns := []uint32{target.Identifier, t.Subject.SourceID()}
+		if s.budget < 0 || s.read(ctx, t, columns, []schema.Segment{seg}, strikeOff) != nil {
+			return false // an opt-out must not wait for a damaged or huge table
+		}
+	}
+	return true
+}

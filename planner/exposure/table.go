@@ -1,0 +1,231 @@
+package exposure
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/protection"
+	"github.com/assaydb/assay/raft/saved"
+	"github.com/assaydb/assay/raft/settings"
+	"github.com/assaydb/assay/raft/summary"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+const allRows = "all"
+
+func (s *Survey) addTable(t *schema.Table, withOutside bool) {
+	for _, origin := range s.originsOf(t) {
+		for _, a := range s.accounts {
+			for _, p := range a.Table(t).Parts {
+				if !p.HasNoRows() {
+					r := s.describe(t, p)
+					r.Table, r.RightsOf = origin, cmp.Or(r.RightsOf, a.name)
+					s.add(a, r)
+				}
+			}
+			s.addRawLines(a, t)
+		}
+
+		if withOutside && settings.IsPublished(s.Snap, t) {
+			r := s.describe(t, access.Part{})
+			r.Table, r.Way, r.RightsOf = origin, "iceberg", ""
+			r.note("whoever can read the mirror, if there is one")
+			s.add(account{name: "other engines", kind: outside}, r)
+		}
+	}
+}
+
+// originsOf names the tables with a subject from which t has its rows. That may be t itself, or none.
+func (s *Survey) originsOf(t *schema.Table) (names []string) {
+	var read []*schema.Table
+	if t.Summary {
+		for _, in := range summary.AllInputs(s.Snap, t) {
+			if source, ok := s.Snap.LastDefinition(in.ID); ok && !in.List {
+				read = append(read, source)
+			}
+		}
+	} else if t.Release {
+		release, _ := summary.LoadRelease(s.Snap, t) // it is listed under its own name then
+		for _, scan := range s.Bind(release.Query, release.Database, access.Unrestricted("")).Reads {
+			read = append(read, scan.Table)
+		}
+	}
+
+	for _, source := range read {
+		if source.IsAboutPeople() {
+			names = append(names, cmp.Or(source.CopyOf, source.Name))
+		}
+	}
+	switch {
+	case len(names) > 0 || !t.IsAboutPeople() && !t.Release:
+		return names
+	case s.takesFiles(t):
+		return []string{t.Name, cmp.Or(t.CopyOf, t.Name)}
+	}
+	return []string{cmp.Or(t.CopyOf, t.Name)}
+}
+
+func (s *Survey) takesFiles(t *schema.Table) bool {
+	source, sole := s.Snap.SoleSource(t.ID, 0)
+	return !catalog.IsComputed(t) && (source != "" || !sole)
+}
+
+// addRawLines adds the way of those who see the rejected lines of rows that they cannot read in clear.
+func (s *Survey) addRawLines(a account, t *schema.Table) {
+	if !t.HasSubject() || catalog.IsComputed(t) || t.CopyOf != "" && !s.takesFiles(t) {
+		return
+	}
+	for _, g := range a.Grants([]*schema.Table{t}) {
+		lines := access.Part{Sources: g.Sources}
+		reaches := g.Table.ID == t.ID || g.Database == t.Database
+		if g.Right != access.Load && g.Right != access.Approve || !reaches || g.OwnSources || !a.Holds(g.Right, t) ||
+			a.Table(t).Covers(access.TableView{Parts: []access.Part{lines}}) {
+			continue
+		}
+		r := s.describe(t, lines)
+		r.Table, r.Way, r.RightsOf = t.Name, "rejected lines", a.name
+		s.add(a, r)
+	}
+}
+
+// addDropped adds a table whose history can still be read.
+func (s *Survey) addDropped(t *schema.Table) {
+	if _, returned := s.Snap.TableByID(t.ID); returned || !t.IsAboutPeople() {
+		return
+	}
+	for _, a := range s.accounts {
+		if !a.ManagesDropped(s.Snap, t) {
+			continue
+		}
+		for _, p := range a.TableAt(t, nil, true).Parts {
+			r := s.describe(t, p)
+			r.Table, r.Way, r.RightsOf = cmp.Or(t.CopyOf, t.Name), "dropped table", a.name
+			s.add(a, r)
+		}
+	}
+}
+
+// describe returns what a part shows of a table.
+func (s *Survey) describe(t *schema.Table, p access.Part) Row {
+	r := Row{
+		Through: p.Through, Way: "grant", Object: t.Name, Identifier: identifierIn(t, p), OptOuts: optOutsIn(p),
+		Columns: columnsIn(t, p), Rows: rowsIn(p),
+	}
+	copiedMerged := r.Identifier == pseudonym && t.Subject.IsPseudonymous() && t.Subject.PerSource
+	if copiedMerged || p.Masks[t.Subject.Column].MergesPeople(t) {
+		r.note("its pseudonyms merge the patients who have one number at different sources")
+	}
+	if t.Untraced && r.Identifier == inClear {
+		r.note("any column may hold identifiers")
+	}
+
+	switch {
+	case t.Release:
+		r.Way, r.OptOuts = "release", ignored
+		r.note("released counts never change; a new period leaves out those who have opted out of a protected table")
+	case t.Summary:
+		r.Way = "summary"
+		s.describeRefresh(t, &r)
+	case t.CopyOf != "" && !s.takesFiles(t) || t.Untraced && !t.HasSubject() || t.Subject.Hashes != "":
+		r.Way = "copy"
+		if !t.HasSubject() {
+			r.note("a stored total, or rows without their patients: it cannot obey opt-outs")
+		}
+	}
+	if t.Untraced && r.OptOuts == obeyed && !t.Summary {
+		r.note("opt-outs hide a patient's own rows, but not what other rows say about them")
+	}
+	if r.Way != "grant" && (t.Private || catalog.IsComputed(t)) {
+		r.RightsOf = ownerName(saved.OwnerOf(s.Policy, t))
+	}
+	return r
+}
+
+// describeRefresh handles a materialized view whose rows cannot be hidden one by one.
+func (s *Survey) describeRefresh(t *schema.Table, r *Row) {
+	state, err := summary.Load(s.Snap, t)
+	if err != nil || r.OptOuts != ignored {
+		return
+	}
+	obeysList := func(in summary.Input) bool {
+		list, ok := s.Snap.TableByID(in.ID)
+		if !ok || !in.List {
+			return false
+		}
+		use, _ := protection.UseOf(s.Snap, s.Policy, list)
+		return use.Hides
+	}
+
+	switch {
+	case summary.LagOf(s.Snap, s.Policy, t, state).Urgent:
+		r.note("it has not been refreshed since its lists or rules changed")
+	case slices.ContainsFunc(summary.AllInputs(s.Snap, t), obeysList):
+		r.OptOuts = atRefresh
+		r.note("a stored total: it is computed anew soon after each opt-out")
+	}
+}
+
+func identifierIn(t *schema.Table, p access.Part) string {
+	id := t.Subject.Column
+	switch how := p.Masks[id].Method; {
+	case t.OptOutList, t.Untraced && (t.Carries(id) || !t.Subject.IsPseudonymous()): // in doubt
+		return inClear
+	case !t.HasSubject() || t.Carries(id) || p.Hidden[id] || how == access.MaskNull:
+		return absent
+	case how == access.MaskHash || t.Subject.IsPseudonymous():
+		return pseudonym
+	case how != "":
+		return shortened
+	}
+	return inClear
+}
+
+func optOutsIn(p access.Part) string {
+	lacksList := func(rule access.RowRule) bool {
+		return !slices.ContainsFunc(rule.Policy.Lists(), rule.Policy.HidesBy)
+	}
+	switch {
+	case p.OptOuts:
+		return obeyed
+	case len(slices.DeleteFunc(slices.Clone(p.AllOf), lacksList)) > 0,
+		p.Filtered && !slices.ContainsFunc(p.AnyOf, lacksList):
+		return byPolicy
+	}
+	return ignored
+}
+
+func columnsIn(t *schema.Table, p access.Part) string {
+	var names []string
+	for _, c := range catalog.Shown(t).Columns {
+		switch how := p.Masks[c.ID].Method; {
+		case p.Hidden[c.ID] || how == access.MaskNull:
+		case how != "":
+			names = append(names, fmt.Sprintf("%s (%s)", c.Name, how))
+		default:
+			names = append(names, c.Name)
+		}
+	}
+	return strings.Join(names, ", ")
+}
+
+// rowsIn names the policies. Their conditions may quote cells of tables that a steward does not read.
+func rowsIn(p access.Part) string {
+	var terms, alternatives []string
+	if len(p.Sources) > 0 {
+		terms = append(terms, "source "+strings.Join(p.Sources, " or "))
+	}
+	for _, rule := range p.AnyOf {
+		alternatives = append(alternatives, rule.Policy.Name)
+	}
+	if len(alternatives) > 0 {
+		terms = append(terms, "policy "+strings.Join(alternatives, " or "))
+	}
+	for _, rule := range p.AllOf {
+		terms = append(terms, "policy "+rule.Policy.Name)
+	}
+	return cmp.Or(strings.Join(terms, " and "), allRows)
+}

@@ -1,0 +1,39 @@
+package person
+
+import (
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/erasure"
+	"github.com/assaydb/assay/storage/expr"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// IsErasedFrom tests whether an erasure may have taken a person off an opt-out list, on which they still count. It
+// returns nil if none can have. source may be nil. cleared says that erasures also remove the rows that are tested.
+func IsErasedFrom(
+	snap *catalog.Snapshot, cache *erasure.Cache, list *schema.Table, identifier, source expr.Expr, cleared bool,
+) (expr.Expr, error) {
+	if !list.HasSubject() || erasure.Requested(snap) == 0 {
+		return nil, nil
+	}
+	thinned := map[string]bool{} // the sources whose deliveries have lost entries
+	for d := range snap.Deliveries(list.ID) {
+		if d.Deleted+d.Excluded > 0 {
+			thinned[d.Source] = true
+		}
+	}
+	if len(thinned) == 0 && cleared {
+		return nil, nil
+	}
+
+	erased, err := cache.List(snap)
+	if erased == nil {
+		return nil, err
+	}
+	// An entry without a source was hiding the people of all sources. A reference table keeps those that nobody sent.
+	set, secret, digits := erased.AsOptOuts(func(source string) bool {
+		return !list.Subject.PerSource && thinned[source] && (source != "" || !list.Reference)
+	})
+	length := &expr.Literal{Value: schema.IntValue(schema.TypeInt64, int64(digits))}
+	hashed := textCall("left", Pseudonym(Key(identifier, nil), secret), length)
+	return IsListed(hashed, source, Constant(string(set))), nil
+}

@@ -1,0 +1,77 @@
+package store
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/assaydb/assay/planner/lineage"
+	"github.com/assaydb/assay/planner/logical"
+	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// RevealVariable is the variable by which the author of an UPDATE means to show hidden values.
+const RevealVariable = "assay_reveal_hidden"
+
+// CheckNothingRevealed refuses an UPDATE that would show some reader, in an assigned column, what is hidden from them
+// where it comes from. values has a column for each of the assigned ones.
+func (p *Path) CheckNothingRevealed(t *schema.Table, values logical.Node, assigned []*schema.Column) error {
+	if _, stored := p.Snap.TableByID(t.ID); !stored {
+		return nil
+	}
+	for i, origins := range lineage.Origins(values)[:len(assigned)] {
+		for _, from := range origins {
+			if from.Table.ID == t.ID && from.Column == assigned[i].ID {
+				continue
+			}
+			if reader := p.gainingReader(from, t, assigned[i].ID); reader != "" {
+				return errs.New(errs.Conflict, "update-reveals", "this would copy column %q of %s, which is hidden "+
+					"from %s, into column %q, which is not", logical.ColumnField(from.Table, from.Column).Name,
+					from.Table.Name, reader, assigned[i].Name).
+					WithHint("mask that column first or, if they are meant to see the values, write SET STATEMENT "+
+						"%s = 1 FOR UPDATE ...", RevealVariable)
+			}
+		}
+	}
+	return nil
+}
+
+// gainingReader describes those who see more of a column of t than of an origin, or returns "".
+func (p *Path) gainingReader(from lineage.Origin, t *schema.Table, column uint32) string {
+	policy := p.policy()
+	source, _ := p.Guard.Today().LastDefinition(from.Table.ID)
+	source = cmp.Or(source, from.Table)
+	own := source.ID == t.ID
+	if !policy.Protects(source) && (!own || !policy.IsGranted(t)) {
+		return ""
+	}
+
+	for _, name := range policy.AccountNames() {
+		reader, _ := policy.ForName(name) // it exists
+		for _, target := range reader.Table(t).Parts {
+			how := target.Masks[column]
+			showsAsMuch := func(part access.Part) bool {
+				sameMask := !part.Hidden[from.Column] && part.Masks[from.Column] == how
+				return (part.ShowsInClear(from.Column) || sameMask) && (own || part.CoversRows(target))
+			}
+			switch {
+			case target.Hidden[column] || how.Method == access.MaskNull || target.HasNoRows():
+			case own && showsAsMuch(target):
+			case !own && slices.ContainsFunc(reader.Table(source).Parts, showsAsMuch):
+			case p.Guard.Rights().Can(access.Manage) != nil: // only stewards learn who reads what
+				return "some readers"
+			default:
+				return name
+			}
+		}
+	}
+
+	masked, _ := policy.RuleColumns(t)
+	isMasked := slices.Contains(masked, strings.ToLower(logical.ColumnField(t, column).Name))
+	if own && t.Protected && t.Identifies(from.Column) && !t.Identifies(column) && !isMasked {
+		return "whoever is granted the table"
+	}
+	return ""
+}

@@ -1,0 +1,137 @@
+package protection
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/summary"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// ListUse says what a table does as a list of people.
+type ListUse struct {
+	Hides bool // its entries keep people out of something, so losing one shows them
+
+	Identifier uint32   // the column of its entries; 0 if that is not known
+	Source     uint32   // the column of their sources, which may be virtual; 0 if they have none
+	Needed     []string // all columns that decide
+
+	Targets []Target
+}
+
+// Target is a table whose people a list names.
+type Target struct {
+	Table      *schema.Table
+	Identifier uint32
+}
+
+// UseOf reports false for a table that is no list of the platform, of a row policy or of a release.
+func UseOf(snap *catalog.Snapshot, policy *access.Policy, list *schema.Table) (use ListUse, isList bool) {
+	use.Identifier = list.Subject.Column
+	if list.Subject.PerSource {
+		use.Source = list.Subject.SourceID()
+	}
+	if list.OptOutList {
+		use.Identifier, use.Source = columnID(list, schema.OptOutIdentifier), columnID(list, schema.OptOutSource)
+		use.Hides, isList = true, true
+		use.addTargets(snap, func(t *schema.Table) bool { return t.Protected && !isPrivateCopy(t) })
+	}
+
+	for _, rule := range policy.RowPolicies() {
+		if rule.ReadsList(list.ID) {
+			use.addPolicy(snap, rule, list)
+			isList = true
+		}
+	}
+	if use.addReleases(snap, list) {
+		isList = true
+	}
+	if use.Identifier == 0 && len(list.Columns) == 1 {
+		use.Identifier = list.Columns[0].ID
+	}
+	for _, name := range use.Needed {
+		use.Identifier = cmp.Or(use.Identifier, columnID(list, name))
+	}
+	return use, isList
+}
+
+func (u *ListUse) addPolicy(snap *catalog.Snapshot, rule *access.RowPolicy, list *schema.Table) {
+	var read []string
+	for _, r := range rule.Lists() {
+		if r.Table.ID == list.ID {
+			u.Hides = u.Hides || rule.HidesBy(r)
+			read = append(read, r.Columns...)
+		}
+	}
+	u.Needed = append(u.Needed, read...)
+	t, ok := snap.Table(rule.Table.Name)
+	if !ok {
+		return
+	}
+
+	compared := comparedColumn(t, rule.Reads[0].Columns, read)
+	if len(read) == 1 {
+		u.Identifier = cmp.Or(u.Identifier, columnID(list, read[0]))
+	}
+	u.Identifier = cmp.Or(u.Identifier, columnID(list, compared))
+
+	// In (_source, patient) IN (SELECT hospital, patient FROM list), the other column has the sources.
+	other := slices.IndexFunc(read, func(name string) bool { return !strings.EqualFold(name, compared) })
+	if len(read) == 2 && other >= 0 && slices.Contains(rule.Reads[0].Columns, schema.VirtualSource) {
+		u.Source = cmp.Or(u.Source, columnID(list, read[other]))
+	}
+	if target := (Target{t, columnID(t, compared)}); target.Identifier != 0 && !slices.Contains(u.Targets, target) {
+		u.Targets = append(u.Targets, target)
+	}
+}
+
+// comparedColumn chooses, among the columns that a policy reads of its table, the one that it looks up in a list.
+func comparedColumn(t *schema.Table, own, listed []string) string {
+	isSubject := func(name string) bool { return t.HasSubject() && columnID(t, name) == t.Subject.Column }
+	isListed := func(name string) bool { return slices.Contains(listed, name) }
+	for _, fits := range []func(string) bool{
+		func(name string) bool { return isSubject(name) && isListed(name) }, isListed, isSubject,
+		func(string) bool { return len(own) == 1 },
+	} {
+		if at := slices.IndexFunc(own, fits); at >= 0 {
+			return own[at]
+		}
+	}
+	return ""
+}
+
+func (u *ListUse) addReleases(snap *catalog.Snapshot, list *schema.Table) (obeyed bool) {
+	for _, t := range snap.Tables() {
+		if !t.Release {
+			continue
+		}
+		release, _ := summary.LoadRelease(snap, t) // one that cannot be read counts nothing more
+		for _, l := range release.Lists {
+			if l.ID == list.ID {
+				u.Hides, obeyed = u.Hides || !l.Only, true
+			}
+		}
+	}
+	if obeyed {
+		u.addTargets(snap, func(t *schema.Table) bool { return t.ID != list.ID && !t.Reference && !t.Private })
+	}
+	return obeyed
+}
+
+func (u *ListUse) addTargets(snap *catalog.Snapshot, wanted func(*schema.Table) bool) {
+	for _, t := range snap.Tables() {
+		if target := (Target{t, t.Subject.Column}); t.HasSubject() && wanted(t) && !slices.Contains(u.Targets, target) {
+			u.Targets = append(u.Targets, target)
+		}
+	}
+}
+
+func columnID(t *schema.Table, name string) uint32 {
+	if at := t.Column(name); at >= 0 {
+		return t.Columns[at].ID
+	}
+	return 0
+}

@@ -1,0 +1,147 @@
+package protection
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+
+	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/tables"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// Hospitals send their files to a name. Whichever table takes the name next gets those files, so it gets the subject
+// and the protection of the table that has left it.
+
+// vacancy is the body of a record of catalog.VacatedKind, which has the name in lower case.
+type vacancy struct {
+	Table     uint32          `json:"table"`
+	Subject   *tables.Subject `json:"subject,omitempty"`
+	Protected bool            `json:"protected,omitempty"`
+}
+
+func vacancyOf(t *schema.Table) vacancy {
+	return vacancy{t.ID, tables.SubjectOf(t.WithoutCarried()), t.Protected}
+}
+
+// leavesNothing reports whether a table gets no hospital's files. Its next namesake is usually another query's result.
+func leavesNothing(t *schema.Table) bool {
+	return t.IsView() || catalog.IsComputed(t) || isPrivateCopy(t)
+}
+
+func isPrivateCopy(t *schema.Table) bool {
+	return t.Private && (t.Subject.Hashes != "" || t.CopyOf != "" && !strings.EqualFold(t.CopyOf, t.Name))
+}
+
+// Vacate must precede a command by which a table leaves its name. If that fails, the record does no harm.
+func Vacate(ctx context.Context, store *access.Store, t *schema.Table, renamed bool) error {
+	if leavesNothing(t) {
+		return nil
+	}
+	record := catalog.Record{Kind: catalog.VacatedKind, Name: strings.ToLower(t.Name)}
+	if t.HasSubject() || t.Protected || renamed && store.Policy().Protects(t) { // a drop leaves the rules on the name
+		body, _ := json.Marshal(vacancyOf(t)) // cannot fail for these types
+		record.Body = string(body)
+	}
+	if old, _ := store.Catalog().Snapshot().Records(record.Kind).Get(record.Name); old == record.Body {
+		return nil
+	}
+	return store.Write(ctx, &catalog.WriteRecords{Put: []catalog.Record{record}})
+}
+
+// Inheritance is what a table has got with its name.
+type Inheritance struct {
+	// RulesOf is the renamed table whose masks and policies it needs too, or nil; see CopyRules.
+	RulesOf *schema.Table
+	Warning string
+}
+
+// InheritedCode is the code of Inheritance.Warning.
+const InheritedCode = "protection-inherited"
+
+// Inherit completes t, whose columns must have IDs, from the table that has a name or had it last.
+func Inherit(snap *catalog.Snapshot, policy *access.Policy, t *schema.Table, name string) (in Inheritance) {
+	var v vacancy
+	if holder, taken := snap.Table(name); taken && !leavesNothing(holder) {
+		v = vacancyOf(holder)
+	} else if body, _ := snap.Records(catalog.VacatedKind).Get(strings.ToLower(name)); body != "" {
+		_ = json.Unmarshal([]byte(body), &v) // Vacate has written it
+	}
+	if v.Table == 0 || v.Table == t.ID || t.IsView() {
+		return in
+	}
+
+	var got []string
+	if v.Subject != nil && !t.HasSubject() {
+		next := *t
+		if tables.SetSubject(&next, *v.Subject, true) == nil && next.Validate() == nil {
+			t.Subject = next.Subject
+			got = append(got, "its subject")
+		}
+	}
+	if v.Protected && !t.Protected {
+		t.SetProtected(true)
+		got = append(got, "its protection")
+	}
+	if earlier := predecessor(snap, policy, v.Table); earlier != nil && lacksRules(policy, earlier, t) {
+		in.RulesOf = earlier
+	}
+
+	switch {
+	case v.Subject != nil && !t.HasSubject():
+		in.Warning = fmt.Sprintf("the earlier table %s had the subject %s, which does not fit this one; erasures and "+
+			"opt-outs need ALTER TABLE %[1]s SET SUBJECT (column)", name, v.Subject.Column)
+	case len(got) > 0:
+		in.Warning = fmt.Sprintf("with the name of the earlier table %s, this one gets %s", name,
+			strings.Join(got, " and "))
+	}
+	return in
+}
+
+// Recall gives a table from a backup the subject and the protection with which its name was left.
+func Recall(newest *catalog.Snapshot, t *schema.Table) {
+	namesake := *t
+	namesake.ID = 0
+	Inherit(newest, new(access.Cache).Policy(newest), &namesake, t.Name)
+	t.Traits = namesake.Traits
+}
+
+// predecessor returns a table under its last name, which has its rules even after it was dropped and purged.
+func predecessor(snap *catalog.Snapshot, policy *access.Policy, id uint32) *schema.Table {
+	t, ok := snap.LastDefinition(id)
+	if !ok {
+		t = &schema.Table{ID: id}
+	}
+	if bare := (&schema.Table{ID: id, Name: t.Name}); !policy.Protects(bare) {
+		return nil
+	}
+	return t
+}
+
+// lacksRules reports whether t has none, and is enough like an earlier table for its rules to be meant for it.
+func lacksRules(policy *access.Policy, earlier, t *schema.Table) bool {
+	ruled := slices.Concat(policy.RuleColumns(earlier))
+	fits := func(name string) bool { return t.Column(name) >= 0 || strings.HasPrefix(name, "_") }
+	return !strings.EqualFold(earlier.Name, t.Name) && !policy.HasRules(t.Name) && !t.Private &&
+		(len(ruled) == 0 || slices.ContainsFunc(ruled, fits))
+}
+
+// CopyRules gives a table the masks, policies and revocations of another. A new table gets its ID for that, and has
+// the rules from its first moment.
+func CopyRules(ctx context.Context, store *access.Store, from, to *schema.Table) error {
+	if to.ID == 0 {
+		def, err := store.Catalog().Snapshot().Define(to, 0)
+		if err != nil {
+			return err
+		}
+		to.ID = def.ID + 1 + rand.Uint32N(1<<12) // a concurrent CREATE TABLE takes the next one
+	}
+	return store.Update(ctx, func(e *access.Edit) error {
+		e.CopyRules(from, to)
+		return nil
+	})
+}

@@ -1,0 +1,72 @@
+package schema
+
+import (
+	"cmp"
+	"encoding/json"
+)
+
+// Protection is the part of Traits that needs format level 4.
+type Protection struct {
+	// Protected closes a table to all but its hospitals and managers. Others need a grant that names it, and get
+	// pseudonyms.
+	Protected bool `json:"protected,omitempty"`
+	// ProtectedAt is NextColumn when that was switched on. Earlier grants reach only the columns below it.
+	ProtectedAt uint32 `json:"protected_at,omitempty"`
+	// Retyped maps the IDs of retyped columns to their first. JSON keeps Traits comparable.
+	Retyped string `json:"retyped,omitempty"`
+
+	CopyOf        string `json:"copy_of,omitempty"`        // the table with a subject from which it has its rows
+	FromProtected bool   `json:"from_protected,omitempty"` // some of them come from a protected table
+
+	OptOutList bool `json:"opt_out_list,omitempty"` // it is the platform's list
+}
+
+// The platform's opt-out list, and its columns.
+const (
+	OptOutTable      = "opt_outs"
+	OptOutSource     = "source"
+	OptOutIdentifier = "patient"
+)
+
+// SetProtected switches the protection of a table whose columns have IDs.
+func (t *Table) SetProtected(on bool) {
+	if on == t.Protected {
+		return
+	}
+	t.Protected, t.ProtectedAt, t.Retyped = on, 0, ""
+	if on {
+		t.ProtectedAt = t.NextColumn
+	}
+}
+
+// IsClosed reports whether grants on the table's whole database let only its hospitals and managers read it.
+func (t *Table) IsClosed() bool { return t.Protected || t.OptOutList }
+
+// HoldsProtected reports whether the table has protected data, which other engines do not get.
+func (t *Table) HoldsProtected() bool { return t.IsClosed() || t.FromProtected }
+
+// ObeysOptOuts reports whether the platform's opt-out list hides rows of the table.
+func (t *Table) ObeysOptOuts() bool { return (t.Protected || t.FromProtected) && t.HasSubject() }
+
+// IsAboutPeople reports whether the table has a subject, or was made from one that has.
+func (t *Table) IsAboutPeople() bool {
+	return t.HasSubject() || t.Untraced || t.HoldsProtected() || t.CopyOf != ""
+}
+
+// FirstIDs returns Retyped.
+func (p Protection) FirstIDs() map[uint32]uint32 {
+	ids := map[uint32]uint32{}
+	_ = json.Unmarshal([]byte(p.Retyped), &ids) // empty without any
+	return ids
+}
+
+// NoteRetype keeps a column of a protected table from counting as new when it gets another ID.
+func (p *Protection) NoteRetype(from, to uint32) {
+	if !p.Protected {
+		return
+	}
+	ids := p.FirstIDs()
+	ids[to] = cmp.Or(ids[from], from)
+	text, _ := json.Marshal(ids) // cannot fail for numbers
+	p.Retyped = string(text)
+}

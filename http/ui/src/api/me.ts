@@ -20,6 +20,7 @@ export interface Identity {
   notice?: string;
   /** The user may erase people, and a table has a subject or somebody was erased. */
   erasures?: boolean;
+  exposure?: boolean;
   roles: string[];
   rights: string[];
   grants: Grant[];

@@ -60,6 +60,12 @@ export const screens = new Map<string, Screen>(
     cluster: { label: t.shell.cluster, rights: ["operate"], load: async () => (await managing()).ClusterScreen },
     users: { label: t.shell.users, rights: ["administer"], load: async () => (await managing()).UsersScreen },
     audit: { label: t.shell.auditLog, rights: ["audit"], load: async () => (await analyzing()).AuditScreen },
+    exposure: {
+      label: t.shell.exposure,
+      rights: ["manage", "audit"],
+      unused: () => !me.value.exposure,
+      load: async () => (await import("../access/exposure")).ExposureScreen,
+    },
     erasures: {
       label: t.shell.erasures,
       rights: ["erase"],

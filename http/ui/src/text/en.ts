@@ -199,6 +199,7 @@ export const t = {
     cluster: "Cluster",
     users: "Users",
     erasures: "Erasures",
+    exposure: "Exposure",
     auditLog: "Audit log",
     mainMenu: "Main menu",
     settings: "Settings",

@@ -28,6 +28,7 @@ import "./publications";
 import "./measure";
 import "./dashboards";
 import "./erasures";
+import "./exposure";
 import "./undo";
 import "./operator";
 import "./coverage";

@@ -1,0 +1,106 @@
+import { selectRows } from "../api/sql";
+import { sentence } from "../lib/format";
+import { useLoad } from "../state/load";
+import { route, setParams } from "../state/route";
+import { t } from "../text/en";
+import { exposureText as text } from "../text/exposure";
+import { Checkbox, Select } from "../widgets/form";
+import { Page } from "../widgets/layout";
+import { ListCard } from "../widgets/list";
+
+const COLUMNS = [
+  "grantee",
+  "grantee_kind",
+  "through",
+  "table_name",
+  "way",
+  "object",
+  "rights_of",
+  "identifier",
+  "opt_outs",
+  "column_names",
+  "row_filter",
+  "note",
+] as const;
+
+type Way = Record<(typeof COLUMNS)[number], string>;
+
+async function loadWays(abort: AbortSignal): Promise<Way[]> {
+  const { rows } = await selectRows({ sql: `SELECT ${COLUMNS.join(", ")} FROM assay.exposure` }, abort);
+  return rows.map((row) => Object.fromEntries(COLUMNS.map((name, i) => [name, String(row[i])])) as Way);
+}
+
+const isOpen = (way: Way) => way.identifier === "clear" || way.opt_outs === "no";
+
+/** Those who keep a table are meant to see all of it, so their lines need no second look. */
+const isExpected = (way: Way) =>
+  [way.grantee, way.through].some(
+    (name) =>
+      name === "administrator" || name === "steward" || (name === "hospital" && way.row_filter.startsWith("source ")),
+  );
+
+function Verdict({ way, value, open }: { way: Way; value: string; open: string }) {
+  return <span class={`badge ${value !== open ? "good" : isExpected(way) ? "info" : "warn"}`}>{value}</span>;
+}
+
+export function ExposureScreen() {
+  const { who = "", table = "", open } = route.value.params;
+  const ways = useLoad(loadWays, []);
+  const names = (column: keyof Way) => [...new Set(ways.data?.map((way) => way[column]))].sort();
+  const shown = ways.data?.filter(
+    (way) => (!who || way.grantee === who) && (!table || way.table_name === table) && (!open || isOpen(way)),
+  );
+
+  return (
+    <Page title={t.shell.exposure}>
+      <p>{text.intro}</p>
+      <ListCard
+        label={text.ways}
+        value={{ ...ways, data: shown }}
+        empty={text.none}
+        tools={
+          <>
+            <Select
+              label={text.who}
+              value={who}
+              choices={[["", text.everybody], ...names("grantee")]}
+              onChange={(who) => setParams({ who })}
+            />
+            <Select
+              label={text.table}
+              value={table}
+              choices={[["", text.allTables], ...names("table_name")]}
+              onChange={(table) => setParams({ table })}
+            />
+            <Checkbox label={text.onlyOpen} on={!!open} onChange={(on) => setParams({ open: on ? "1" : "" })} />
+          </>
+        }
+        columns={[
+          [
+            text.who,
+            (way) => (
+              <>
+                {way.grantee} <span class="muted">{way.through ? text.as(way.through) : way.grantee_kind}</span>
+              </>
+            ),
+          ],
+          [text.table, (way) => way.table_name],
+          [text.way, (way) => (way.object === way.table_name ? way.way : `${way.way} ${way.object}`)],
+          [text.rights, (way) => way.rights_of],
+          [text.identifier, (way) => <Verdict way={way} value={way.identifier} open="clear" />],
+          [text.optOuts, (way) => <Verdict way={way} value={way.opt_outs} open="no" />],
+          [
+            text.shows,
+            (way) => (
+              <>
+                {way.column_names}
+                <div class="muted">{text.rows(way.row_filter)}</div>
+                {way.note && <div>{sentence(way.note)}</div>}
+              </>
+            ),
+          ],
+        ]}
+      />
+    </Page>
+  );
+}

@@ -1,0 +1,17 @@
+export const exposureText = {
+  intro: "Each line is one way in which somebody reaches the rows of patients.",
+  ways: "Who reaches what",
+  none: "Nothing matches. Only tables that name their patient column, and what is made from them, are listed.",
+  who: "Who",
+  everybody: "Everybody",
+  table: "Patients of",
+  allTables: "All tables",
+  onlyOpen: "Only clear identifiers or ignored opt-outs",
+  way: "Through",
+  rights: "With the rights of",
+  identifier: "Identifier",
+  optOuts: "Opt-outs hold",
+  shows: "Shows",
+  as: (role: string) => `as ${role}`,
+  rows: (rows: string) => `Rows: ${rows}`,
+};

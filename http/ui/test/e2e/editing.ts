@@ -1,5 +1,5 @@
 import { deepEqual, equal } from "node:assert/strict";
-import { api, eventually } from "./cluster";
+import { api, eventually, PASSWORD } from "./cluster";
 import { type Person, story } from "./person";
 
 const sql = (text: string) => api("POST", "/sql", text, 1);
@@ -86,4 +86,16 @@ story("the statement at the cursor runs, and its error shows once and in place",
   await cells("é;");
 
   for (const object of ["VIEW wide_wards", "TABLE wards", "FUNCTION twice_over"]) await sql(`DROP ${object}`);
+});
+
+story("a user comes from Athena", null, async () => {
+  const attributes = { dialect: ["athena"] };
+  await api("POST", "/users", { name: "athenian", roles: ["analyst"], password: PASSWORD, attributes }, 1);
+});
+
+story("the editor reads the user's dialect", "athenian", async (p) => {
+  await p.open("sql");
+  await p.write(`SELECT 'band ' || CAST("age" / 10 * 10 AS VARCHAR) AS band FROM (VALUES (47)) t (age)`);
+  await p.page.keyboard.press("ControlOrMeta+Enter");
+  await p.see("band 40");
 });

@@ -39,16 +39,25 @@ func setWarnings(h http.Header, list []planner.Warning) {
 	}
 }
 
-// addWarning adds a header, unless there is one with that code. The body of a JSON answer has all warnings.
+// addWarning adds a header, or extends the one with that code. The body of a JSON answer has all warnings.
 func addWarning(h http.Header, w planner.Warning) { addBounded(h, api.WarningHeader, w) }
 
 // addBounded gives only the code of a warning once the messages have reached a size.
 func addBounded(h http.Header, name string, w planner.Warning) {
 	hasCode := func(text string) bool { return strings.HasPrefix(text, w.Code+": ") }
-	if slices.ContainsFunc(slices.Concat(h[api.WarningHeader], h[name]), hasCode) {
+	size := len(strings.Join(h[name], "")) + len(warningText(w))
+	if i := slices.IndexFunc(h[name], hasCode); i >= 0 {
+		more := strings.TrimPrefix(warningText(w), w.Code+": ")
+		if size <= maxWarningBytes/2 && !strings.Contains(h[name][i], more) { // the rest is for other codes
+			h[name][i] += " | " + more
+		}
 		return
 	}
-	if len(strings.Join(h[name], ""))+len(warningText(w)) > maxWarningBytes {
+	if slices.ContainsFunc(h[api.WarningHeader], hasCode) { // it has been sent
+		return
+	}
+
+	if size > maxWarningBytes {
 		w.Message = "..."
 	}
 	h[name] = append(h[name], warningText(w))

@@ -49,7 +49,7 @@ func people() tables {
 // wardPolicy restricts the nurse to ward W1, masks names and hides the table secrets.
 type wardPolicy struct{}
 
-func (p wardPolicy) Past() bind.Policy { return p }
+func (p wardPolicy) Past(uint64) bind.Policy { return p }
 
 func (wardPolicy) Function(string) (*bind.StoredFunction, error) { return nil, nil }
 

@@ -1,21 +1,23 @@
 package ingest
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
 	"slices"
 	"time"
 
-	"github.com/assaydb/assay/ingest/convert"
 	"github.com/assaydb/assay/ingest/infer"
 	"github.com/assaydb/assay/ingest/reject"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/erasure"
+	"github.com/assaydb/assay/raft/pieces"
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/failpoint"
+	"github.com/assaydb/assay/storage/loop"
 	"github.com/assaydb/assay/storage/plural"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -26,13 +28,18 @@ type Alteration struct {
 	Kind  string // "delete" or "update"
 	Rows  int64  // deleted or updated
 	Parts []AlteredPart
+	// Query computes the new rows on any node. If it is nil, those of AlteredPart.Open are written here.
+	Query       *pieces.Query
+	SetsSubject bool              // the statement may give a row to another person
+	Snapshot    *catalog.Snapshot // that the statement has read; nil for the newest
 	Statement
 }
 
 // AlteredPart is a statement's effect on one delivery.
 type AlteredPart struct {
 	Delivery schema.ID
-	Gone     int64 // rows deleted
+	Gone     int64              // rows deleted
+	Hits     map[schema.ID]bool // the segments with such rows, or with updated ones
 
 	// Open returns the delivery's rows after the statement, in any order, with the table's columns.
 	Open func(context.Context) (rows func(context.Context) (*batch.Batch, error), end func() error, err error)
@@ -78,20 +85,25 @@ func (l *Loader) Changed(s *Statement) (*catalog.Change, error) {
 	return &c, nil
 }
 
-// Change rewrites every delivery that a statement affects and commits them all with one command. On any error except
+// Change rewrites the segments that a statement hits and commits them all with one command. On any error except
 // "outcome-unknown", nothing was changed.
 func (l *Loader) Change(ctx context.Context, a *Alteration) (*catalog.Change, error) {
 	if err := l.caller(ctx).Rewrite(a.Table, a.Kind); err != nil {
 		return nil, err
 	}
 
-	c, err := l.change(ctx, a)
+	var c *catalog.Change
+	err := l.cfg.Pieces.Do(ctx, statementJob(ctx, a.Table), func(ctx context.Context) (err error) {
+		c, err = l.change(ctx, a)
+		return err
+	})
 	return c, classify(ctx, err)
 }
 
 func (l *Loader) change(ctx context.Context, a *Alteration) (*catalog.Change, error) {
 	started := time.Now()
-	cmd := &catalog.ChangeRows{Expect: a.Table.Version, Change: catalog.Change{
+	cmd := &catalog.ChangeSegments{}
+	cmd.Rows = catalog.ChangeRows{Expect: a.Table.Version, Change: catalog.Change{
 		ID:        a.changeID(),
 		Table:     a.Table.ID,
 		Kind:      a.Kind,
@@ -99,22 +111,69 @@ func (l *Loader) change(ctx context.Context, a *Alteration) (*catalog.Change, er
 		By:        truncate(a.By, catalog.MaxReasonBytes),
 		Rows:      a.Rows,
 	}}
-	for i := range a.Parts {
-		form, err := l.rewritePart(ctx, a, &a.Parts[i], cmd.Change.ID)
-		if err != nil {
-			return nil, fmt.Errorf("rewrite delivery %s: %w", a.Parts[i].Delivery, err)
+	snap := cmp.Or(a.Snapshot, l.cfg.Catalog.Snapshot())
+	note := ReceiptChange{
+		ID: cmd.Rows.Change.ID, Kind: a.Kind, StatementNote: newNote(l.cfg.WithoutLiterals(a.Text), a.By),
+	}
+	var versions []*version
+	for _, p := range a.Parts {
+		d, ok := snap.Delivery(p.Delivery)
+		if !ok {
+			return nil, errs.New(errs.NotFound, "unknown-delivery", "there is no delivery %s", p.Delivery)
 		}
-		cmd.Rewrites = append(cmd.Rewrites, *form)
+		note.Gone = p.Gone
+		v := &version{of: d, rewrite: rewrite{Delivery: d.ID, Change: note, Screens: a.SetsSubject}}
+		if v.basis.Patched = d.Patched; a.Query == nil {
+			v.rows.open = p.Open
+		} else if p.Gone < d.Accepted {
+			v.query = a.Query
+		}
+		if v.query != nil && snap.Level() >= catalog.LevelKinds {
+			v.basis = snap.BasisFor(d, p.Hits)
+		}
+		versions = append(versions, v)
 	}
 
-	return l.proposeChange(ctx, cmd, cmd, a.Table.Name, started)
+	if err := l.writeVersions(ctx, snap, a.Table, versions); err != nil {
+		return nil, err
+	}
+	if err := l.caller(ctx).Rewrite(a.Table, a.Kind); err != nil { // days may have passed
+		return nil, err
+	}
+	for _, v := range versions {
+		v.addTo(cmd)
+	}
+	return l.proposeSegments(ctx, cmd, a.Table.Name, started)
+}
+
+// proposeSegments proposes a change in the form that the format level has.
+func (l *Loader) proposeSegments(
+	ctx context.Context, cmd *catalog.ChangeSegments, table string, started time.Time,
+) (*catalog.Change, error) {
+	l.timestamp(ctx, &cmd.Rows, started)
+	if l.cfg.Catalog.Snapshot().Level() < catalog.LevelKinds {
+		return l.proposeChange(ctx, cmd.Whole(), &cmd.Rows, table, started)
+	}
+
+	// The work should not be lost to an election.
+	for began := time.Now(); ; {
+		var c *catalog.Change
+		whole, err := pieces.Of(ctx).Stage(ctx, cmd)
+		if err == nil {
+			c, err = l.proposeChange(ctx, whole, &cmd.Rows, table, started)
+		}
+		e := errs.As(err)
+		if e == nil || e.Code != "no-leader" || time.Since(began) > quorumWatch || !loop.Sleep(ctx, quorumInterval) {
+			return c, err
+		}
+	}
 }
 
 // proposeChange timestamps cmd and proposes whole, which is or contains it.
 func (l *Loader) proposeChange(
 	ctx context.Context, whole catalog.Command, cmd *catalog.ChangeRows, table string, started time.Time,
 ) (*catalog.Change, error) {
-	l.timestamp(cmd, started)
+	l.timestamp(ctx, cmd, started)
 	failpoint.Hit("change/proposing")
 	res, err := l.cfg.Catalog.Propose(ctx, whole)
 	failpoint.Hit("change/proposed")
@@ -137,9 +196,9 @@ func (l *Loader) proposeChange(
 	return nil, err
 }
 
-func (l *Loader) timestamp(cmd *catalog.ChangeRows, started time.Time) {
+func (l *Loader) timestamp(ctx context.Context, cmd *catalog.ChangeRows, started time.Time) {
 	cmd.Change.At = time.Now().UnixMicro()
-	cmd.StartedAt = l.cfg.Catalog.Snapshot().StartTime(time.Now(), time.Since(started))
+	cmd.StartedAt = l.cfg.Catalog.Snapshot().StartTime(time.Now(), pieces.Of(ctx).Unclaimed(started))
 }
 
 // findChange looks for a change in the catalog after a lost response.
@@ -157,33 +216,56 @@ func (l *Loader) findChange(id schema.ID, err error) (*catalog.Change, bool) {
 	}
 }
 
-func (l *Loader) rewritePart(
-	ctx context.Context, a *Alteration, p *AlteredPart, change schema.ID,
-) (*catalog.Rewrite, error) {
-	rows, end, err := p.Open(ctx)
-	if err != nil {
-		return nil, err
-	}
-	defer end() //nolint:errcheck // by then all rows were read, or another error is returned
-
-	note := ReceiptChange{ID: change, Kind: a.Kind, Gone: p.Gone}
-	note.StatementNote = newNote(l.cfg.WithoutLiterals(a.Text), a.By)
-	return l.rewriteDelivery(ctx, a.Table, rewrite{delivery: p.Delivery, change: note}, rows)
-}
-
 // rewrite describes the new version of a delivery.
 type rewrite struct {
-	delivery schema.ID
-	change   ReceiptChange
-	forms    map[string]convert.Form // of the columns that were read again
-	erases   *erasure.List           // set by an erasure
+	Delivery schema.ID                    `json:"delivery"`
+	Change   ReceiptChange                `json:"change"`
+	Forms    map[string]*infer.ColumnForm `json:"forms,omitempty"`   // of the columns that were read again
+	Screens  bool                         `json:"screens,omitempty"` // a row may get the identifier of an erased person
+	Cold     bool                         `json:"cold,omitempty"`
+
+	erases *erasure.List // set by an erasure
+}
+
+// newVersion starts the load of rows that replace some of a delivery's.
+func (l *Loader) newVersion(table *schema.Table, old *catalog.Delivery, rw *rewrite) (*load, error) {
+	ld, err := l.newStatement(table.Name, old.Source, old.Period)
+	if ld.cold = rw.Cold; !rw.Screens {
+		ld.erased = rw.erases
+	}
+	return ld, err
+}
+
+func errErasedSubject(rows int64) error {
+	return errs.New(errs.Conflict, "erased-subject", "%s would have the identifier of an erased person; "+
+		"nothing was changed", plural.Count(rows, "row")).WithHint("delete those rows, or erase the person again")
+}
+
+// describe turns the receipt of the new rows into that of the new version.
+func (rw *rewrite) describe(r, original *Receipt, old *catalog.Delivery, table *schema.Table) {
+	rw.Change.At = r.LoadedAt
+	r.inherit(original, rw.Change)
+	if original.Record != nil {
+		r.Record = new(original.recordFor(old, table)) // its columns may have been renamed
+	}
+	for name, form := range rw.Forms {
+		r.Columns[table.Column(name)].Form = form
+	}
+}
+
+// stageFinal mirrors files before a change that a restore could not undo if it lacked them.
+func (ld *load) stageFinal(ctx context.Context, kind string, sealed *storage.Sealed) error {
+	if !(catalog.Change{Kind: kind}).IsFinal() || ld.loader.cfg.Mirror == nil || ld.cold {
+		return nil
+	}
+	return ld.loader.cfg.Mirror.Stage(ctx, sealed)
 }
 
 // rewriteDelivery writes the new version of one delivery. Its counts and rejects carry over.
 func (l *Loader) rewriteDelivery(
 	ctx context.Context, table *schema.Table, rw rewrite, rows storage.Stream,
 ) (*catalog.Rewrite, error) {
-	old, err := l.find(rw.delivery)
+	old, err := l.find(rw.Delivery)
 	if err != nil {
 		return nil, err
 	}
@@ -191,38 +273,25 @@ func (l *Loader) rewriteDelivery(
 	if err != nil {
 		return nil, err
 	}
-	ld, err := l.newStatement(table.Name, old.Source, old.Period)
+	ld, err := l.newVersion(table, old, &rw)
 	if err != nil {
 		return nil, err
-	}
-	// Only an UPDATE can give a row the identifier of an erased person.
-	if rw.change.Kind != "update" {
-		ld.erased = rw.erases
 	}
 
 	sealed, _, err := ld.storeRows(ctx, &infer.Target{Table: table}, rows,
 		func(r *Receipt, draft *storage.Draft) error {
-			rw.change.At = r.LoadedAt
 			if r.Excluded > 0 && rw.erases == nil {
-				return errs.New(errs.Conflict, "erased-subject", "%s would have the identifier of an erased person; "+
-					"nothing was changed", plural.Count(r.Excluded, "row")).
-					WithHint("delete those rows, or erase the person again")
+				return errErasedSubject(r.Excluded)
 			}
-			rw.change.Gone += r.Excluded
-			r.inherit(original, rw.change)
-			if original.Record != nil {
-				r.Record = new(original.recordFor(old, table)) // its columns may have been renamed
-			}
-			for name, form := range rw.forms {
-				r.Columns[table.Column(name)].Form = infer.DescribeForm(form)
-			}
+			rw.Change.Gone += r.Excluded
+			rw.describe(r, original, old, table)
 			if rw.erases != nil {
 				return ld.finishErased(ctx, table, old, original, r, draft)
 			}
 			return l.copyRejects(ctx, old, draft)
 		})
-	if err == nil && (catalog.Change{Kind: rw.change.Kind}).IsFinal() && l.cfg.Mirror != nil {
-		err = l.cfg.Mirror.Stage(ctx, sealed) // a restore could not undo the change if it lacked the files
+	if err == nil {
+		err = ld.stageFinal(ctx, rw.Change.Kind, sealed)
 	}
 	if err != nil {
 		return nil, err
@@ -233,7 +302,7 @@ func (l *Loader) rewriteDelivery(
 	return &catalog.Rewrite{
 		Original:    old.ID,
 		ID:          ld.id,
-		Deleted:     rw.change.Gone,
+		Deleted:     rw.Change.Gone,
 		ColumnBytes: d.ColumnBytes,
 		Files:       d.Files,
 		Segments:    sealed.Segments,

@@ -132,6 +132,9 @@ func (ld *load) propose(
 		return ld.proposeHold(ctx, cmd, r, hold)
 	}
 
+	if ld.spool != nil { // any other would fail afterwards, so it goes first
+		ld.loader.awaitRetype(ctx, target.Table.ID)
+	}
 	failpoint.Hit("load/proposing")
 	res, err := ld.proposeCommit(ctx, cmd)
 	failpoint.Hit("load/proposed")

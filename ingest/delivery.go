@@ -34,6 +34,7 @@ func (l *Loader) readReceipt(ctx context.Context, d *catalog.Delivery) (*Receipt
 	}
 	r.HideLiterals(l.cfg.WithoutLiterals)
 	r.fromCatalog(d)
+	r.followSegments(l.cfg.Catalog.Snapshot(), d)
 	r.addAmendments(l.cfg.Catalog.Snapshot(), d)
 	r.Seen = seenOf(l.cfg.Catalog.Snapshot(), d)
 	return r, nil
@@ -62,14 +63,12 @@ func (l *Loader) openSideFile(ctx context.Context, d *catalog.Delivery, name str
 	if d.Purged {
 		return nil, errs.New(errs.Gone, "purged", "delivery %s is past retention: its files are gone", d.ID)
 	}
-	for _, f := range d.Files {
-		if f.Name == name {
-			r, err := l.cfg.Store.OpenFile(ctx, d.Table, d.ID, storage.FileRef(f))
-			if err != nil && l.isRejected(d) {
-				return nil, errs.New(errs.Gone, "purged", "delivery %s was rejected: its files are gone", d.ID)
-			}
-			return r, err
+	if f, ok := d.File(name); ok {
+		r, err := l.cfg.Store.OpenFile(ctx, d.Table, d.ID, storage.FileRef(f))
+		if err != nil && l.isRejected(d) {
+			return nil, errs.New(errs.Gone, "purged", "delivery %s was rejected: its files are gone", d.ID)
 		}
+		return r, err
 	}
 	if loss.IsEmptied(l.cfg.Catalog.Snapshot(), d) {
 		return nil, errEmptied(d)

@@ -222,7 +222,7 @@ func (ld *load) rereads(snap *catalog.Snapshot, d *catalog.Delivery) bool {
 	}
 	for _, d := range snap.Slot(d.Table, d.Source, d.Period) {
 		for ok := true; ok && !d.Changed.IsZero(); d, ok = snap.Delivery(d.Replaced[0]) {
-			if change, _ := snap.Change(d.Changed); change.Kind != catalog.RetypeKind {
+			if change, _ := snap.Change(d.Changed); change.Kind != catalog.RetypeKind || d.ErasedAt != 0 {
 				return false
 			}
 		}

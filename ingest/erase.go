@@ -14,8 +14,6 @@ import (
 	"github.com/assaydb/assay/raft/erasure"
 	"github.com/assaydb/assay/raft/loss"
 	"github.com/assaydb/assay/storage"
-	"github.com/assaydb/assay/storage/batch"
-	"github.com/assaydb/assay/storage/scan"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -75,7 +73,7 @@ func (l *Loader) linesOf(screen *exclude.Screen, t *schema.Table, d *catalog.Del
 
 // withRejects calls read unless the delivery has no rejects, or has lost them.
 func (l *Loader) withRejects(ctx context.Context, d *catalog.Delivery, read func(*reject.Reader) error) error {
-	if !slices.ContainsFunc(d.Files, func(f catalog.File) bool { return f.Name == reject.FileName }) {
+	if _, ok := d.File(reject.FileName); !ok {
 		return nil
 	}
 	rejects, err := l.openRejects(ctx, d)
@@ -89,29 +87,16 @@ func (l *Loader) withRejects(ctx context.Context, d *catalog.Delivery, read func
 }
 
 // RewriteWithout writes a live or held delivery anew, without the listed people. segments are those with its rows.
+// It serves clusters below catalog.LevelKinds; see PatchSegments.
 func (l *Loader) RewriteWithout(
 	ctx context.Context, list *erasure.List, t *schema.Table,
 	id schema.ID, segments []schema.Segment, c *catalog.Change,
-) (*catalog.Rewrite, error) {
-	req := &scan.Request{Table: t, Output: len(t.Columns)}
-	for _, column := range t.Columns {
-		req.Columns = append(req.Columns, column.ID)
-	}
-	for _, s := range segments {
-		req.Segments = append(req.Segments, onlyDelivery(s, id))
-	}
-	rows := func(context.Context) (*batch.Batch, error) { return nil, nil }
-	if len(segments) > 0 {
-		running, err := l.cfg.Store.Scan(ctx, req)
-		if err != nil {
-			return nil, err
-		}
-		defer running.Close() //nolint:errcheck // the files were only read
-		rows = running.Reader().Next
-	}
-
+) (written *catalog.Rewrite, err error) {
 	note := ReceiptChange{ID: c.ID, Kind: catalog.EraseKind, StatementNote: newNote("", c.By)}
-	written, err := l.rewriteDelivery(ctx, t, rewrite{delivery: id, change: note, erases: list}, rows)
+	err = l.scanRows(ctx, t, segments, func(rows storage.Stream) (err error) {
+		written, err = l.rewriteDelivery(ctx, t, rewrite{Delivery: id, Change: note, erases: list}, rows)
+		return err
+	})
 	return written, classify(ctx, err)
 }
 

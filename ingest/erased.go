@@ -57,7 +57,7 @@ func (ld *load) screenAgain(ctx context.Context, t *schema.Table, cmd *catalog.C
 // checkNoErasure refuses to make stored rows live that a running erasure may not have reached yet.
 func (l *Loader) checkNoErasure(table uint32) error {
 	snap := l.cfg.Catalog.Snapshot()
-	if t, ok := snap.TableByID(table); ok && t.HasSubject() && erasure.IsRunning(snap) {
+	if t, ok := snap.TableByID(table); ok && t.HasSubject() && erasure.IsRunning(snap) && !erasure.InPlace(snap) {
 		return errs.New(errs.Conflict, "erasure-running", "an erasure is running in table %q", t.Name).
 			WithHint("try again when it has ended")
 	}

@@ -25,12 +25,9 @@ func (l *Loader) needsHealing(ctx context.Context, snap *catalog.Snapshot, d *ca
 	if loss.IsEmptied(snap, d) {
 		return true
 	}
-	for _, owner := range append(snap.CompactionsOf(d.ID), d) {
-		for s := range snap.SegmentsOf(owner.ID) {
-			hasRows := slices.ContainsFunc(s.Parts, func(p schema.Part) bool { return p.Delivery == d.ID })
-			if hasRows && s.Removed == 0 && l.isLost(ctx, snap, s) {
-				return true
-			}
+	for _, s := range snap.RowsOf(d.ID) {
+		if l.isLost(ctx, snap, &s) {
+			return true
 		}
 	}
 
@@ -62,6 +59,9 @@ func (l *Loader) isMissing(ctx context.Context, s *schema.Segment) bool {
 
 // editsOf returns the statements and erasures that have changed d's rows since its file was last loaded, newest first.
 func editsOf(snap *catalog.Snapshot, d *catalog.Delivery) (edits []catalog.Change) {
+	if d.ErasedAt != 0 {
+		edits = append(edits, catalog.Change{Kind: catalog.EraseKind})
+	}
 	for !d.Changed.IsZero() && !loss.IsHealed(snap, d) {
 		change, _ := snap.Change(d.Changed)
 		var original *catalog.Delivery

@@ -7,6 +7,7 @@ import (
 	"github.com/assaydb/assay/ingest/infer"
 	"github.com/assaydb/assay/ingest/sink"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/pieces"
 	"github.com/assaydb/assay/raft/settings"
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/batch"
@@ -21,6 +22,7 @@ type Insertion struct {
 	Expect   uint32         // required table version; 0 creates the table
 	Replaces *settings.Move // from the table that the new one replaces, or nil
 	Rows     func(context.Context) (*batch.Batch, error)
+	Query    *pieces.Query // instead of Rows
 	Statement
 }
 
@@ -54,7 +56,13 @@ func (l *Loader) newStatement(table, source, period string) (*load, error) {
 
 // Insert commits the rows of a statement as a delivery, with the same guarantees as Load.
 func (l *Loader) Insert(ctx context.Context, in *Insertion) (*Receipt, error) {
-	r, err := l.insert(ctx, in)
+	var r *Receipt
+	spec := statementJob(ctx, in.Table)
+	spec.Claim.Table = 0
+	err := l.cfg.Pieces.Do(ctx, spec, func(ctx context.Context) (err error) {
+		r, err = l.insert(ctx, in)
+		return err
+	})
 	return r, classify(ctx, err)
 }
 
@@ -74,8 +82,14 @@ func (l *Loader) insert(ctx context.Context, in *Insertion) (*Receipt, error) {
 
 	ld.sha = in.identity(ld.id)
 	target := &infer.Target{Table: in.Table, Version: in.Expect, Changed: in.Expect != in.Table.Version}
+	rows, large, err := l.peekRows(ctx, in)
+	if err != nil {
+		return nil, err
+	} else if large {
+		return ld.insertInPieces(ctx, in, target, rows)
+	}
 	list := ld.followList(in.Table)
-	sealed, r, err := ld.storeRows(ctx, target, list.Follow(in.Rows), func(r *Receipt, _ *storage.Draft) error {
+	sealed, r, err := ld.storeRows(ctx, target, list.Follow(rows), func(r *Receipt, _ *storage.Draft) error {
 		r.Statement = l.insertNote(&in.Statement)
 		return ld.checkInsertedEntries(ctx, list, in.Table, r)
 	})

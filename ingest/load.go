@@ -43,6 +43,8 @@ const (
 
 // load is one delivery in progress.
 type load struct {
+	cold bool // its segments go to the mirror alone
+
 	loader   *Loader
 	req      *Request
 	id       schema.ID
@@ -193,7 +195,8 @@ func (ld *load) run(ctx context.Context) (*Receipt, error) {
 
 	// JSON Lines reveals its keys only at the end, and Parquet is read from the end, so both need the spool.
 	table, exists := snap.Table(ld.req.Table)
-	if exists && !evolves(table) && ld.input.Format == source.CSV && !ld.req.Spool {
+	if exists && !evolves(table) && ld.input.Format == source.CSV && !ld.req.Spool &&
+		!ld.loader.isRetyping(snap, table) {
 		ld.state = declared
 		return ld.runDeclared(ctx, snap)
 	}

@@ -22,9 +22,12 @@ import (
 	"github.com/assaydb/assay/raft/audit"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/erasure"
+	"github.com/assaydb/assay/raft/pieces"
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/diskspace"
+	"github.com/assaydb/assay/storage/scan"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/segment"
 )
 
 // Store stores deliveries; *storage.Store implements it.
@@ -37,6 +40,9 @@ type Store interface {
 	Ensure(ctx context.Context, seg *schema.Segment) error
 	EnsureFile(ctx context.Context, table uint32, delivery schema.ID, ref storage.FileRef) error
 	RemoveDelivery(table uint32, delivery schema.ID) error
+	DropReplica(ctx context.Context, c storage.Replica) error
+	Stats(ctx context.Context, seg *schema.Segment) (*segment.StatsFile, error)
+	scan.SegmentOpener
 }
 
 // Catalog is the replicated catalog; *consensus.Log implements it.
@@ -64,6 +70,15 @@ type Cluster interface {
 
 // Config configures a Loader.
 type Config struct {
+	// Pieces shares rewrites among the nodes. Without it they run here.
+	Pieces *pieces.Runner
+	// RunPlan computes a part of a statement's rows. It is needed if a statement has a pieces.Query.
+	RunPlan pieces.PlanRunner
+	// CutParts divides the rows of a materialized view that has so many columns.
+	CutParts func(rows storage.Stream, width int) SummaryParts
+	// KeepsCold says that Mirror can be the only copy of a segment.
+	KeepsCold bool
+
 	Store          Store
 	Catalog        Catalog
 	Files          attach.Surveyor    // nil disables Attach
@@ -114,14 +129,16 @@ const (
 
 // Loader loads uploads into tables, with the rights of each context's access.Principal. It is safe for concurrent use.
 type Loader struct {
-	cfg        Config
-	worker     *distribute.Worker
-	tableIDs   tableIDs
-	periods    slots.Index
-	commits    slots.Locks
-	policies   access.Cache
-	erased     erasure.Cache
-	optOuts    roster.OptOuts
+	cfg      Config
+	worker   *distribute.Worker
+	steps    steps
+	tableIDs tableIDs
+	periods  slots.Index
+	commits  slots.Locks
+	policies access.Cache
+	erased   erasure.Cache
+	optOuts  roster.OptOuts
+
 	recovering bool // it reloads rejects for a retype
 }
 
@@ -161,6 +178,7 @@ func New(cfg Config) (*Loader, error) {
 	worker := &distribute.Worker{Store: cfg.Store, Sort: cfg.sort(), Debug: cfg.Debug.rows()}
 	l := &Loader{cfg: cfg, worker: worker}
 	l.cfg.Catalog = &mappingGuard{Catalog: cfg.Catalog, loader: l}
+	l.registerSteps()
 	return l, nil
 }
 

@@ -98,5 +98,8 @@ func ParseRetypeRequest(get func(name string) string) (req *RetypeRequest, err e
 	if req.Rehearse, err = parseFlag("rehearse", get("rehearse")); err != nil {
 		return nil, err
 	}
+	if req.Job, err = parseFlag("job", get("job")); err != nil {
+		return nil, err
+	}
 	return req, req.Options.Validate()
 }

@@ -5,13 +5,13 @@ import (
 	"context"
 	"time"
 
-	"golang.org/x/sync/errgroup"
-
 	"github.com/assaydb/assay/ingest/infer"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/pieces"
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/schema"
+	"golang.org/x/sync/errgroup"
 )
 
 // SummaryParts yields the new rows of a materialized view, one part after the other. Calls never overlap.
@@ -30,17 +30,25 @@ const maxSealingParts = 16
 func (l *Loader) Refresh(ctx context.Context, cmd *catalog.RefreshSummary, parts SummaryParts) (_ uint64, err error) {
 	started := time.Now()
 	commits, err := l.storeParts(ctx, &cmd.Table, parts)
+	return l.commitRefresh(ctx, cmd, commits, started, err)
+}
+
+// commitRefresh commits the parts, unless writing them has failed.
+func (l *Loader) commitRefresh(
+	ctx context.Context, cmd *catalog.RefreshSummary, commits []*catalog.CommitDelivery, started time.Time,
+	failed error,
+) (_ uint64, err error) {
 	defer func() {
 		for _, c := range commits {
 			l.discardOverQuota(err, cmd.Table.ID, c.Delivery.ID)
 		}
 	}()
-	if err != nil {
-		return 0, classify(ctx, err)
+	if failed != nil {
+		return 0, classify(ctx, failed)
 	}
 
 	for _, c := range commits {
-		c.StartedAt = l.cfg.Catalog.Snapshot().StartTime(time.Now(), time.Since(started))
+		c.StartedAt = l.cfg.Catalog.Snapshot().StartTime(time.Now(), pieces.Of(ctx).Unclaimed(started))
 		cmd.Parts = append(cmd.Parts, *c)
 	}
 	cmd.At = time.Now().UnixMicro()

@@ -2,6 +2,7 @@ package ingest
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"iter"
@@ -13,6 +14,7 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/scan"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/segment"
 )
 
 // TableState describes a remote table well enough to predict the outcome of a load.
@@ -125,3 +127,13 @@ func noFile() error {
 }
 
 func (noStore) RemoveDelivery(uint32, schema.ID) error { return nil }
+
+func (noStore) DropReplica(context.Context, storage.Replica) error { return errors.ErrUnsupported }
+
+func (noStore) Stats(context.Context, *schema.Segment) (*segment.StatsFile, error) {
+	return nil, errors.ErrUnsupported
+}
+
+func (noStore) OpenSegment(context.Context, *schema.Segment) (*segment.File, func(), error) {
+	return nil, nil, errors.ErrUnsupported
+}

@@ -63,7 +63,7 @@ type earlyReplicas struct {
 func (ld *load) replicateEarly() func(context.Context, storage.Replica, *storage.RawFile) error {
 	s := &earlyReplicas{segments: map[schema.ID]bool{}}
 	ld.early = s
-	if ld.ack != AckQuorum || !ld.clustered {
+	if ld.ack != AckQuorum || !ld.clustered || ld.cold {
 		return nil
 	}
 
@@ -84,6 +84,9 @@ func (ld *load) replicateEarly() func(context.Context, storage.Replica, *storage
 
 // replicate copies a sealed delivery as its ack level requires.
 func (ld *load) replicate(ctx context.Context, sealed *storage.Sealed) error {
+	if ld.cold {
+		return ld.loader.moveToMirror(ctx, sealed)
+	}
 	if ld.ack == AckLocal {
 		return nil
 	}

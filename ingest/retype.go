@@ -1,25 +1,21 @@
 package ingest
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"reflect"
-	"slices"
 	"strings"
 	"time"
 
-	"github.com/assaydb/assay/ingest/convert"
 	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/ingest/naming"
-	"github.com/assaydb/assay/ingest/reject"
 	"github.com/assaydb/assay/ingest/retype"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/access/permit"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/measure"
+	"github.com/assaydb/assay/raft/pieces"
 	"github.com/assaydb/assay/raft/tables"
-	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/plural"
 	"github.com/assaydb/assay/storage/schema"
@@ -32,6 +28,7 @@ type RetypeRequest struct {
 	Options       dialect.Options // the notation of the cells, where a delivery has none of its own
 	Force         bool            // drop leading zeros, and proceed even if most cells do not fit
 	Rehearse      bool            // only count
+	Job           bool            // the caller does not wait
 	By            string
 }
 
@@ -59,32 +56,31 @@ func (r *Retyped) warn(format string, args ...any) {
 // Retype rewrites all live deliveries of a table with a column of another type, and loads the rejects that now fit. It
 // starts from the stored rows, so earlier DELETEs and UPDATEs stand. One command commits everything: on any error
 // except "outcome-unknown", and after a crash, nothing was changed.
-func (l *Loader) Retype(ctx context.Context, req *RetypeRequest) (*Retyped, error) {
-	for attempt := 1; ; attempt++ {
-		op := retyping{loader: l, req: req, snap: l.cfg.Catalog.Snapshot(), started: time.Now()}
-		err := op.run(ctx)
-		if err == nil {
-			return &op.result, nil
-		}
-		e := errs.As(err)
-		if raced := tableChanged(err) || e != nil && e.Code == "rows-changed"; !raced || attempt == maxAttempts {
-			return nil, classify(ctx, err)
-		}
+func (l *Loader) Retype(ctx context.Context, req *RetypeRequest) (result *Retyped, err error) {
+	spec, err := l.CheckRetype(ctx, req)
+	if err != nil {
+		return nil, err
 	}
+	err = l.cfg.Pieces.Do(ctx, spec, func(ctx context.Context) (err error) {
+		result, err = l.retypeInRounds(ctx, req)
+		return err
+	})
+	return result, classify(ctx, err)
 }
 
-// retyping is one attempt of Retype.
+// retyping is one round of Retype.
 type retyping struct {
 	loader  *Loader
 	req     *RetypeRequest
 	snap    *catalog.Snapshot
 	started time.Time
 
-	table   *schema.Table
-	plan    *retype.Plan
-	parts   []rewrite          // the live deliveries, oldest first
-	rejects map[schema.ID]bool // the deliveries with rejects caused by the column
-	result  Retyped
+	table *schema.Table
+	plan  *retype.Plan
+	live  []*catalog.Delivery // oldest first
+	*retypeWork
+
+	result Retyped
 }
 
 func (op *retyping) run(ctx context.Context) error {
@@ -92,6 +88,9 @@ func (op *retyping) run(ctx context.Context) error {
 		return err
 	}
 	if err := op.loader.checkLevel(ctx, catalog.LevelUsers); err != nil { // Propose would tell only after the rewrite
+		return err
+	}
+	if err := op.claim(ctx); err != nil {
 		return err
 	}
 	if err := op.examine(ctx); err != nil {
@@ -109,14 +108,25 @@ func (op *retyping) run(ctx context.Context) error {
 	if err := op.recoverRejects(ctx, cmd); err != nil {
 		return err
 	}
-	if err := measure.FollowRetype(ctx, op.loader.cfg.Catalog, op.table, &cmd.Table, op.result.Column); err != nil {
+	if len(op.loader.cfg.Catalog.Snapshot().SlotsChanged(op.table.ID, op.snap.Index())) > 0 {
+		return catalog.ErrDeliveriesChanged(op.table)
+	}
+	if err := op.loader.caller(ctx).Rewrite(op.table, catalog.RetypeKind); err != nil { // days may have passed
 		return err
 	}
+	if err := measure.FollowRetype(ctx, op.loader.cfg.Catalog, op.table, cmd.Retype, op.result.Column); err != nil {
+		return err
+	}
+
 	op.result.Change = cmd.Rows.Change.ID
-	if _, err = op.loader.proposeChange(ctx, cmd, &cmd.Rows, op.table.Name, op.started); err != nil {
+	pieces.Remember(ctx, retypedName(int64(len(op.live))), op.result)
+	if err := pieces.Of(ctx).Save(); err != nil {
 		return err
 	}
-	return tables.KeepDefault(ctx, op.loader.cfg.Catalog, op.table, &cmd.Table, op.result.Column)
+	if _, err = op.loader.proposeSegments(ctx, cmd, op.table.Name, op.started); err != nil {
+		return err
+	}
+	return tables.KeepDefault(ctx, op.loader.cfg.Catalog, op.table, cmd.Retype, op.result.Column)
 }
 
 func (op *retyping) prepare(ctx context.Context) error {
@@ -139,10 +149,10 @@ func (op *retyping) prepare(ctx context.Context) error {
 		return errs.New(errs.NotFound, "unknown-column", "table %q has no column %q", table.Name, req.Column)
 	}
 	totals := op.snap.Totals(table.ID)
-	if totals.Deliveries > catalog.MaxRewrites {
+	if totals.Deliveries > catalog.MaxRewrites && op.snap.Level() < catalog.LevelKinds {
 		return errs.New(errs.Limit, "too-many-deliveries",
 			"table %q has %d deliveries; at most %d can be rewritten at once",
-			table.Name, totals.Deliveries, catalog.MaxRewrites)
+			table.Name, totals.Deliveries, catalog.MaxRewrites).WithHint("assay cluster upgrade lifts this limit")
 	}
 
 	c := table.Columns[i]
@@ -153,50 +163,10 @@ func (op *retyping) prepare(ctx context.Context) error {
 		// With a notation, the same type is worth a pass: it may read cells that were kept as text.
 		Unchanged: c.Type == req.Type && reflect.ValueOf(req.Options).IsZero(),
 	}
-	if op.plan, err = retype.NewPlan(op.loader.cfg.Store, op.snap, table, i, req.Type); err == nil {
+	if op.plan, err = retype.NewPlan(op.loader.cfg.Store, table, i, req.Type); err == nil {
 		op.plan.AllowCodes = req.Force
 	}
 	return err
-}
-
-// examine tries the conversion of every live delivery before anything is written.
-func (op *retyping) examine(ctx context.Context) error {
-	op.rejects = map[schema.ID]bool{}
-	bySource := map[string]convert.Form{} // as in loads, a delivery that proves nothing follows its predecessor
-	var live []*catalog.Delivery
-	for d := range op.snap.Deliveries(op.table.ID) {
-		if d.Removed == 0 {
-			live = append(live, new(*d))
-		}
-	}
-
-	for _, d := range slices.Backward(live) {
-		receipt, err := op.loader.readReceipt(ctx, d)
-		if err != nil {
-			return err
-		}
-		notation, err := op.notation(d, receipt)
-		if err != nil {
-			return err
-		}
-		notation.Prior = cmp.Or(notation.Prior, bySource[d.Source])
-		form, warnings, err := op.plan.Examine(ctx, d.ID, notation)
-		if err == nil && !notation.Stored.IsText() {
-			form, err = keepSendersNotation(form, op.receiptColumn(d, receipt))
-		}
-		if err != nil {
-			return err
-		}
-		if d.Source != "" && form.String() != "" {
-			bySource[d.Source] = form
-		}
-
-		op.result.Warnings = append(op.result.Warnings, warnings...)
-		op.parts = append(op.parts, rewrite{delivery: d.ID, forms: map[string]convert.Form{op.result.Column: form}})
-		op.rejects[d.ID] = slices.ContainsFunc(receipt.Problems,
-			func(p reject.Problem) bool { return p.Column == op.result.Column })
-	}
-	return nil
 }
 
 // warnOfEndedLinks reports what is tied to the old column and does not pass to the new one. Only administrators may
@@ -223,7 +193,7 @@ func (op *retyping) warnOfEndedLinks(ctx context.Context) {
 // assess reports what the new type cannot hold and what the old one has lost.
 func (op *retyping) assess() error {
 	r := &op.result
-	r.Counts, r.Deliveries = op.plan.Counts, len(op.parts)
+	r.Counts, r.Deliveries = op.plan.Counts, len(op.live)
 	if r.Texts-r.EarlierTexts > r.Values && !op.req.Force {
 		return errs.New(errs.Meaning, "retype-mismatch",
 			"only %d of %s in column %q can be read as %s; nothing was changed",
@@ -248,34 +218,4 @@ func (op *retyping) assess() error {
 			"with force=1, or revert them first if they have no source or period", r.From)
 	}
 	return nil
-}
-
-// rewrite writes, seals and replicates the new version of every delivery.
-func (op *retyping) rewrite(ctx context.Context) (*catalog.RetypeColumn, error) {
-	def, err := op.snap.Define(op.plan.Table(), op.table.Version)
-	if err != nil {
-		return nil, err
-	}
-	r := &op.result
-	a := &Alteration{Table: def, Kind: catalog.RetypeKind, Statement: Statement{
-		Text: fmt.Sprintf("%s%s to %s", retypePrefix(r.Column), r.From, r.To),
-		By:   truncate(op.req.By, catalog.MaxReasonBytes),
-	}}
-	change := catalog.Change{ID: schema.NewID(), Table: def.ID, Kind: a.Kind, Statement: a.Text, By: a.By, Rows: r.Rows}
-	cmd := &catalog.RetypeColumn{Table: *def, Rows: catalog.ChangeRows{Change: change, Expect: op.table.Version}}
-
-	for _, part := range op.parts {
-		err := op.plan.Rewrite(ctx, part.delivery, func(rows storage.Stream) error {
-			part.change = ReceiptChange{ID: change.ID, Kind: a.Kind, StatementNote: newNote(a.Text, a.By)}
-			rewrite, err := op.loader.rewriteDelivery(ctx, def, part, rows)
-			if err == nil {
-				cmd.Rows.Rewrites = append(cmd.Rows.Rewrites, *rewrite)
-			}
-			return err
-		})
-		if err != nil {
-			return nil, fmt.Errorf("rewrite delivery %s: %w", part.delivery, err)
-		}
-	}
-	return cmd, nil
 }

@@ -16,12 +16,13 @@ import (
 
 // recoverRejects adds to cmd an amendment for each delivery whose rejects the new type may accept. The amendments are
 // ordinary loads, run against a preview of the catalog that collects their commits.
-func (op *retyping) recoverRejects(ctx context.Context, cmd *catalog.RetypeColumn) error {
-	op.loader.timestamp(&cmd.Rows, op.started)
+func (op *retyping) recoverRejects(ctx context.Context, cmd *catalog.ChangeSegments) error {
+	op.loader.timestamp(ctx, &cmd.Rows, op.started)
 	frozen := *cmd // the loads must not change the table further
-	frozen.Table.Policy = schema.Policy{Columns: schema.ColumnsRefuse, Widen: schema.WidenNo}
-	if cmd.Table.EffectivePolicy().Columns == schema.ColumnsIgnore {
-		frozen.Table.Policy.Columns = schema.ColumnsIgnore
+	frozen.Retype = new(*cmd.Retype)
+	frozen.Retype.Policy = schema.Policy{Columns: schema.ColumnsRefuse, Widen: schema.WidenNo}
+	if cmd.Retype.EffectivePolicy().Columns == schema.ColumnsIgnore {
+		frozen.Retype.Policy.Columns = schema.ColumnsIgnore
 	}
 	preview, err := op.snap.After(&frozen)
 	if err != nil {
@@ -37,7 +38,12 @@ func (op *retyping) recoverRejects(ctx context.Context, cmd *catalog.RetypeColum
 	}
 
 	for _, rewrite := range cmd.Rows.Rewrites {
-		if !op.rejects[rewrite.Original] || !op.mayRecover(rewrite) {
+		if !op.examined[rewrite.Original].Rejects || !op.mayRecover(rewrite) {
+			continue
+		}
+		if earlier, ok := op.recovered[rewrite.ID]; ok && earlier.isCurrent(preview, cmd.Retype) {
+			earlier.StartedAt = cmd.Rows.StartedAt
+			staged.commits = append(staged.commits, earlier.CommitDelivery)
 			continue
 		}
 		switch err := loader.reloadRejects(ctx, op.table.Name, rewrite.ID); {
@@ -52,6 +58,7 @@ func (op *retyping) recoverRejects(ctx context.Context, cmd *catalog.RetypeColum
 
 	for _, commit := range staged.commits {
 		d := &commit.Delivery
+		op.recovered[d.Amends] = recovery{commit}
 		if d.Rejected > 0 {
 			op.result.warn("%s of delivery %s still %s not fit",
 				plural.Count(d.Rejected, "reject"), d.Amends, plural.Pick(d.Rejected, "does", "do"))
@@ -125,3 +132,11 @@ type stagingMirror struct{ Mirror }
 func (stagingMirror) WaitIndex(context.Context, uint64) error { return nil }
 
 func (stagingMirror) Announce(context.Context, *catalog.Delivery) {}
+
+// recovery is an amendment that an earlier round has written.
+type recovery struct{ catalog.CommitDelivery }
+
+func (r *recovery) isCurrent(snap *catalog.Snapshot, t *schema.Table) bool {
+	return r.Expect == t.Version && (!t.HasSubject() ||
+		r.Delivery.Screened == snap.Records(catalog.ErasedKind).Version())
+}

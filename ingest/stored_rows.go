@@ -3,9 +3,9 @@ package ingest
 import (
 	"cmp"
 	"context"
-	"slices"
 
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/scan"
 	"github.com/assaydb/assay/storage/schema"
@@ -34,27 +34,39 @@ func (l *Loader) readRows(
 	}
 }
 
-// liveSegments returns the segments that hold a delivery's rows, until they have enough. In those that a compaction has
-// merged, only this delivery is marked live.
+// liveSegments returns the segments that hold a live delivery's rows, until they have enough.
 func liveSegments(snap *catalog.Snapshot, d *catalog.Delivery, enough int64) (segments []schema.Segment) {
-	for s := range snap.Segments(d.Table) {
-		if !slices.ContainsFunc(s.Parts, func(p schema.Part) bool { return p.Live && p.Delivery == d.ID }) {
-			continue
-		}
-		own := onlyDelivery(*s, d.ID)
-		enough -= own.LiveRows()
-		if segments = append(segments, own); enough <= 0 {
+	if now, ok := snap.Delivery(d.ID); !ok || now.Removed != 0 {
+		return nil
+	}
+	for _, s := range snap.RowsOf(d.ID) {
+		enough -= s.LiveRows()
+		if segments = append(segments, s); enough <= 0 {
 			break
 		}
 	}
 	return segments
 }
 
-// onlyDelivery returns a segment from which a scan reads the rows of one delivery.
-func onlyDelivery(s schema.Segment, delivery schema.ID) schema.Segment {
-	s.Parts = slices.Clone(s.Parts)
-	for i := range s.Parts {
-		s.Parts[i].Live = s.Parts[i].Delivery == delivery
+// scanRows passes all columns of the live rows in some segments to consume, followed by any virtual ones.
+func (l *Loader) scanRows(
+	ctx context.Context, t *schema.Table, segments []schema.Segment, consume func(storage.Stream) error,
+	virtual ...uint32,
+) error {
+	if len(segments) == 0 {
+		return consume(noRows)
 	}
-	return s
+	req := &scan.Request{Table: t, Segments: segments, Output: len(t.Columns) + len(virtual)}
+	for _, c := range t.Columns {
+		req.Columns = append(req.Columns, c.ID)
+	}
+	req.Columns = append(req.Columns, virtual...)
+
+	running, err := l.cfg.Store.Scan(ctx, req)
+	if err != nil {
+		return err
+	}
+	return cmp.Or(consume(running.Reader().Next), running.Close())
 }
+
+func noRows(context.Context) (*batch.Batch, error) { return nil, nil }

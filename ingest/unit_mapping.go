@@ -63,6 +63,8 @@ func changedTable(snap *catalog.Snapshot, cmd catalog.Command) uint32 {
 		return c.Delivery.Table
 	case *catalog.ChangeRows:
 		return c.Change.Table
+	case *catalog.ChangeSegments:
+		return c.Rows.Change.Table
 	case *catalog.RetypeColumn:
 		return c.Table.ID
 	case *catalog.DecideDelivery:

@@ -11,6 +11,7 @@ import (
 func (n *Node) startBackground() {
 	ctx, stop := context.WithCancel(context.Background())
 	n.stop = stop
+	n.wg.Go(func() { n.pieces.Run(ctx) })
 	n.wg.Go(func() { n.uploads.Run(ctx) })
 	n.wg.Go(func() { n.newGCTuner().run(ctx) })
 	n.wg.Go(func() { n.watchDisk(ctx) })
@@ -25,6 +26,7 @@ func (n *Node) startBackground() {
 	if n.peers != nil {
 		n.wg.Go(func() { n.replicas.Run(ctx) })
 		n.peers.started.Store(true)
+		n.wg.Go(func() { n.noteLiveMembers(ctx) })
 		n.wg.Go(func() { n.peers.watchRemoval(ctx) })
 		n.wg.Go(func() { n.peers.announce(ctx, &n.failures) })
 		n.wg.Go(func() { n.peers.dropDeadPeers(ctx) })

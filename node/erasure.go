@@ -3,8 +3,10 @@ package node
 import (
 	"context"
 	"fmt"
+	"time"
 
 	"github.com/assaydb/assay/node/erase"
+	"github.com/assaydb/assay/storage/loop"
 )
 
 // Erasures returns what erases people from the cluster.
@@ -16,6 +18,7 @@ func (n *Node) openEraser(ctx context.Context) error {
 		Catalog:   n.catalog,
 		Store:     n.store,
 		Loader:    n.loader,
+		Pieces:    n.pieces,
 		Compactor: n.compactor,
 		Refresh:   n.scheduler.Refresh,
 		Logger:    n.log.With("part", "erase"),
@@ -29,12 +32,9 @@ func (n *Node) openEraser(ctx context.Context) error {
 	}
 	if n.peers != nil {
 		cfg.Node = n.peers.self
-		cfg.Peers = &erase.Peers{Live: n.peers.live, Holders: n.replicas.Holders, Call: n.peers.port.Call}
+		cfg.DownFor = n.downFor
 	}
 	n.eraser = erase.New(cfg)
-	if n.peers != nil {
-		n.peers.port.Handle("POST "+erase.SearchPath, n.eraser.ServeSearch)
-	}
 
 	r := n.restored
 	if r == nil || r.From == "" || r.Erased {
@@ -51,4 +51,25 @@ func (n *Node) openEraser(ctx context.Context) error {
 func (n *Node) hasSubject(table string) bool {
 	t, ok := n.catalog.Snapshot().Table(table)
 	return ok && t.HasSubject()
+}
+
+// noteLiveMembers keeps what downFor needs. The times are those of the wall clock, which goes on while a machine
+// sleeps.
+func (n *Node) noteLiveMembers(ctx context.Context) {
+	for ok := true; ok; ok = loop.Sleep(ctx, time.Second) {
+		for _, m := range n.catalog.Snapshot().Members() {
+			if _, known := n.seen.Load(m.ID); !known || n.peers.alive(m.ID) {
+				n.seen.Store(m.ID, time.Now().Round(0))
+			}
+		}
+	}
+}
+
+// downFor returns for how long this node has not seen a member alive.
+func (n *Node) downFor(node string) time.Duration {
+	seen, _ := n.seen.Load(node)
+	if at, known := seen.(time.Time); known && !n.peers.alive(node) {
+		return time.Since(at)
+	}
+	return 0
 }

@@ -18,11 +18,12 @@ type lossTracker struct {
 	store    *storage.Store
 	replicas *repair.Repair  // nil on a standalone node
 	fetcher  storage.Fetcher // the source of files that are not on this node; nil if there is none
+	listed   bool            // the listing of the mirror finds missing cold segments
 	scanned  atomic.Pointer[[]storage.Replica]
 }
 
 func (n *Node) newLossTracker() *lossTracker {
-	t := &lossTracker{self: n.settings.NodeID, store: n.store, replicas: n.replicas}
+	t := &lossTracker{self: n.settings.NodeID, store: n.store, replicas: n.replicas, listed: n.mirror != nil}
 	if n.replicas != nil {
 		t.fetcher = n.replicas
 	} else if n.mirrored != nil {
@@ -35,7 +36,8 @@ func (n *Node) newLossTracker() *lossTracker {
 func (t *lossTracker) scan(ctx context.Context, view *catalog.Snapshot) (lost []storage.Replica) {
 	for f := range loss.Files(view) {
 		assigned := t.replicas == nil || slices.Contains(t.replicas.Holders(f.PlacementKey()), t.self)
-		if !assigned || t.store.HasReplica(f.Replica) {
+		if !assigned || t.listed && f.Entry != nil && view.IsCold(f.Delivery, f.Segment) ||
+			t.store.HasReplica(f.Replica) {
 			continue
 		}
 		if t.fetcher != nil {

@@ -88,7 +88,7 @@ func (r *lossRig) table() uint32 {
 func (r *lossRig) filesOf(source string) (names []string) {
 	view := r.n.Catalog().Snapshot()
 	d := view.Slot(r.table(), source, "p")[0]
-	for _, owner := range append(view.CompactionsOf(d.ID), d) {
+	for _, owner := range append(view.HostsOf(d.ID), d) {
 		names = append(names, owner.ID.String())
 		for s := range view.SegmentsOf(owner.ID) {
 			names = append(names, s.ID.String())

@@ -103,6 +103,8 @@ func (n *Node) openMirror(ctx context.Context) error {
 		Owner:    owner,
 		Writer:   writer,
 		Needed:   n.backups.Needed,
+		Pieces:   n.pieces,
+		TempDir:  n.path(ingestDir),
 
 		Record:    n.writeRecords,
 		Now:       n.clock.Now,

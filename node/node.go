@@ -39,6 +39,7 @@ import (
 	"github.com/assaydb/assay/raft/audit"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/consensus"
+	"github.com/assaydb/assay/raft/pieces"
 	"github.com/assaydb/assay/raft/usage"
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/diskspace"
@@ -54,6 +55,7 @@ const (
 	resultDir = "queries"
 	mirrorDir = "mirror"
 	jobDir    = "jobs"
+	inputDir  = "job-inputs"
 	uploadDir = "uploads"
 	inboxDir  = "inboxes"
 	lockFile  = "LOCK"
@@ -67,32 +69,36 @@ const (
 
 // Node is a running Assay node, either standalone or a cluster member.
 type Node struct {
-	settings  *config.Settings
-	log       *slog.Logger
-	failures  loop.Failures
-	lock      *os.File
-	directory *mirror.Directory
-	store     *storage.Store
-	catalog   *consensus.Log
-	complete  *completeMarker
-	mirror    *runningMirror
-	audit     *audit.Log
-	usage     *usage.Ledger
-	loader    *ingest.Loader
-	grant     *operator.Grant // shared by all queries
-	engine    *planner.Engine
-	jobs      *job.Registry
-	uploads   *upload.Store
-	inboxes   *inbox.Inboxes
-	loadSem   *fair.Slots // limits concurrent loads by jobs and inboxes
-	compactor *compact.Compactor
-	upkeep    *upkeep.Upkeep
-	clock     *upkeep.Clock
-	scheduler *schedule.Scheduler
-	eraser    *erase.Eraser
-	backups   *backup.Backups // nil without a mirror
-	peers     *peers          // nil on a standalone node
-	replicas  *repair.Repair  // nil on a standalone node
+	settings      *config.Settings
+	log           *slog.Logger
+	failures      loop.Failures
+	lock          *os.File
+	directory     *mirror.Directory
+	store         *storage.Store
+	catalog       *consensus.Log
+	complete      *completeMarker
+	mirror        *runningMirror
+	audit         *audit.Log
+	usage         *usage.Ledger
+	loader        *ingest.Loader
+	grant         *operator.Grant // shared by all queries
+	engine        *planner.Engine
+	jobs          *job.Registry
+	pieces        *pieces.Runner
+	checks        verifySteps
+	statementJobs atomic.Int64 // that this node drives
+	seen          sync.Map     // by member: when it was last alive
+	uploads       *upload.Store
+	inboxes       *inbox.Inboxes
+	loadSem       *fair.Slots // limits concurrent loads by jobs and inboxes
+	compactor     *compact.Compactor
+	upkeep        *upkeep.Upkeep
+	clock         *upkeep.Clock
+	scheduler     *schedule.Scheduler
+	eraser        *erase.Eraser
+	backups       *backup.Backups // nil without a mirror
+	peers         *peers          // nil on a standalone node
+	replicas      *repair.Repair  // nil on a standalone node
 
 	inventory  *storage.Inventory // local files; nil on a standalone node
 	losses     *lossTracker
@@ -106,7 +112,8 @@ type Node struct {
 	startedMirror atomic.Pointer[runningMirror] // the running mirror, wherever it is
 	drill         atomic.Bool                   // see mayBeDrill
 
-	soleFounder bool // this start created a cluster without an election
+	segmentRows int64 // only tests set it
+	soleFounder bool  // this start created a cluster without an election
 
 	stop context.CancelFunc
 	wg   sync.WaitGroup
@@ -114,9 +121,13 @@ type Node struct {
 
 // Open starts a node. On an error nothing is left running.
 func Open(ctx context.Context, settings *config.Settings, log *slog.Logger) (*Node, error) {
-	n := &Node{settings: settings, log: log, stop: func() {}, suspicions: make(chan suspicion, maxSuspicions)}
+	return (&Node{settings: settings, log: log}).open(ctx)
+}
+
+func (n *Node) open(ctx context.Context) (*Node, error) {
+	n.stop, n.suspicions = func() {}, make(chan suspicion, maxSuspicions)
 	for _, step := range []func(context.Context) error{
-		n.openDataDir, n.prepareTakeover, n.openPeers, n.openStore, n.openCatalog, n.openUpkeep,
+		n.openDataDir, n.prepareTakeover, n.openPeers, n.openStore, n.openCatalog, n.openUpkeep, n.openPieces,
 		n.openMirror, n.openMirrorReaders, n.takeOverMirror, n.openReplicas, n.startMirror,
 		n.openAudit, n.logRestore, n.openTiering,
 		n.openJobs, n.openLoader, n.openUploads, n.openEngine, n.openCompactor, n.openScheduler,
@@ -144,6 +155,8 @@ func (n *Node) openStore(context.Context) (err error) {
 		Reserve:         n.reserve,
 		RangeCacheBytes: n.cacheLimit,
 		Unreadable:      n.suspect,
+		RollRows:        n.segmentRows,
+		FiltersSubjects: func() bool { return n.catalog.Snapshot().Level() >= catalog.LevelKinds }, // opened later
 	})
 	return err
 }
@@ -213,6 +226,7 @@ func (n *Node) openJobs(context.Context) (err error) {
 		Logger:     n.log.With("part", "jobs"),
 
 		Confidential: n.hasSubject,
+		Cluster:      n.pieces,
 	})
 	return err
 }
@@ -232,6 +246,10 @@ func (n *Node) openLoader(context.Context) (err error) {
 
 		Transient: n.settings.Role == catalog.RoleQuery,
 
+		Pieces:          n.pieces,
+		RunPlan:         n.runPlan,
+		CutParts:        cutParts,
+		KeepsCold:       n.CheckTiering() == nil,
 		WithoutLiterals: sqlparse.WithoutLiterals,
 		Limits:          source.Limits{MaxBytes: n.settings.MaxDecoded, MaxRatio: int64(n.settings.MaxRatio)},
 		Text: dialect.Limits{
@@ -311,6 +329,7 @@ func (n *Node) openEngine(context.Context) error {
 		Stopped:    n.Stopped,
 		Coverage:   coverage.NewTracker(n.catalog.Snapshot),
 		Writer:     n.Writer(),
+		Shares:     true,
 		Peers:      n.peers,
 		Scatter:    n.newScatter(env),
 		Logger:     log,

@@ -3,7 +3,6 @@ package node_test
 import (
 	"cmp"
 	"context"
-	"log/slog"
 	"maps"
 	"net"
 	"path/filepath"
@@ -28,14 +27,14 @@ type site struct {
 	ctx  context.Context
 }
 
-func openSite(tb testing.TB, flags map[string]string) site {
+func openSite(tb testing.TB, flags map[string]string, adjust ...func(*node.Node)) site {
 	all := map[string]string{"data": tb.TempDir(), "mirror": "none", "http": "127.0.0.1:0"}
 	maps.Copy(all, flags)
 	s := site{TB: tb, ctx: access.WithPrincipal(tb.Context(), access.Unrestricted("root"))}
 	settings, err := config.Load(config.Source{Flags: all, Lookup: func(string) (string, bool) { return "", false }})
 	s.must(err)
 
-	s.node, err = node.Open(context.Background(), settings, slog.New(slog.DiscardHandler))
+	s.node, err = node.OpenAdjusted(settings, adjust...)
 	s.must(err)
 	tb.Cleanup(func() { _ = s.node.Close() })
 	return s

@@ -1,18 +1,25 @@
 package node
 
 import (
+	"cmp"
 	"context"
-	"iter"
+	"encoding/json"
+	"fmt"
+	"maps"
 	"path"
 	"slices"
 	"strings"
+	"time"
 
+	"github.com/assaydb/assay/node/admin"
 	"github.com/assaydb/assay/node/mirror"
 	"github.com/assaydb/assay/node/upkeep"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/loss"
-	"github.com/assaydb/assay/storage"
+	"github.com/assaydb/assay/raft/pieces"
+	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/zeebo/xxh3"
 )
 
 // Damage names one file or object that does not match its checksum.
@@ -39,67 +46,184 @@ type VerifyResult struct {
 
 const maxDamaged = 100
 
-// Verify checks the checksums of every segment, side file and mirror object. It rewrites damaged mirror objects but
-// changes no local file.
+func (r *VerifyResult) add(o VerifyResult) {
+	r.Segments += o.Segments
+	r.Files += o.Files
+	r.Ledgers += o.Ledgers
+	r.Repaired += o.Repaired
+	r.Purged += o.Purged
+	r.Orphans += o.Orphans
+
+	listed := min(len(o.Damaged), maxDamaged-len(r.Damaged))
+	r.Damaged = append(r.Damaged, o.Damaged[:listed]...)
+	r.Unlisted += o.Unlisted + int64(len(o.Damaged)-listed)
+	r.Lost = loss.Merge(r.Lost, o.Lost)
+}
+
+type verifySteps struct {
+	survey *pieces.Step[bool, verified]
+	disk   *pieces.Step[diskTask, verified]
+}
+
+func (n *Node) defineVerify() {
+	n.checks.survey = pieces.NewStep(n.pieces, "survey-losses", n.surveyLosses)
+	n.checks.disk = pieces.NewStep(n.pieces, "verify-disk", n.verifyDisk)
+	for _, kind := range []string{"verify", "repair"} {
+		n.pieces.Define(kind, func(ctx context.Context, input json.RawMessage) (any, error) {
+			v := n.newVerification(kind == "repair")
+			if err := json.Unmarshal(input, &v.scope); err != nil {
+				return nil, err
+			}
+			return v.runOnAll(ctx)
+		})
+	}
+}
+
+// Verify checks the checksums of this node's segments and side files, and on the leader those of the mirror. It
+// rewrites damaged mirror objects but changes no local file. It serves a cluster that cannot record a job.
 func (n *Node) Verify(ctx context.Context, report func(done, total int64)) (any, error) {
-	return n.verify(ctx, report, false)
+	return n.newVerification(false).runHere(ctx, report)
 }
 
 // Repair verifies, restores damaged and missing files from the mirror, and removes orphaned and expired files.
 func (n *Node) Repair(ctx context.Context, report func(done, total int64)) (any, error) {
-	v, err := n.verify(ctx, report, true)
-	if err != nil {
-		return v, err
-	}
-	v.SweepResult, err = n.upkeep.Sweep(ctx)
-	return v, err
+	return n.newVerification(true).runHere(ctx, report)
 }
 
-// verify also covers superseded files, since a revert may need them.
-func (n *Node) verify(ctx context.Context, report func(done, total int64), repair bool) (*VerifyResult, error) {
-	c := &verifier{n: n, out: &VerifyResult{Damaged: []Damage{}}, repair: repair, report: report}
-	snap := n.catalog.Snapshot()
-	c.surveyLosses(ctx, snap)
-	segments := c.localSegments(snap.AllSegments())
-	for range segments {
-		c.total++
+// verification is one run of verify or repair, on the node that drives it.
+type verification struct {
+	n      *Node
+	repair bool
+	scope  admin.Scope
+
+	results  map[string]*VerifyResult // by node
+	failed   map[string]error         // the nodes that take no further part
+	suspects map[schema.ID]bool
+}
+
+func (n *Node) newVerification(repair bool) *verification {
+	v := &verification{n: n, repair: repair, failed: map[string]error{}, suspects: map[schema.ID]bool{}}
+	v.results = map[string]*VerifyResult{n.pieces.Self(): {Damaged: []Damage{}}}
+	return v
+}
+
+func (v *verification) runHere(ctx context.Context, report func(done, total int64)) (*VerifyResult, error) {
+	err := v.n.pieces.Do(ctx, pieces.Spec{Kind: "verify", Report: report}, v.run)
+	return v.results[v.n.pieces.Self()], cmp.Or(err, v.failed[v.n.pieces.Self()])
+}
+
+func (v *verification) runOnAll(ctx context.Context) (json.RawMessage, error) {
+	for _, m := range v.n.catalog.Snapshot().Members() {
+		down := v.n.peers == nil || !v.n.peers.alive(m.ID)
+		if v.n.peers == nil || down && m.Role == catalog.RoleQuery { // being switched off is no failure
+			continue
+		}
+		v.results[m.ID] = &VerifyResult{Damaged: []Damage{}}
+
+		// A node that fails during the job gets time to return. One that was down before does not.
+		if down && v.n.downFor(m.ID) > time.Since(pieces.Of(ctx).Started()) {
+			v.failed[m.ID] = errs.New(errs.Unavailable, "worker-lost", "node %s does not answer", m.ID)
+		}
+	}
+	if err := v.run(ctx); err != nil {
+		return nil, err
 	}
 
-	for d := range snap.AllDeliveries() {
-		c.total += int64(len(d.Files))
+	nodes := slices.Sorted(maps.Keys(v.results))
+	results, problems := make([]json.RawMessage, len(nodes)), make([]error, len(nodes))
+	for i, node := range nodes {
+		results[i], _ = json.Marshal(v.results[node]) // plain data
+		problems[i] = v.failed[node]
+	}
+	return admin.MergeResults(nodes, results, problems)
+}
+
+func (v *verification) run(ctx context.Context) error {
+	if err := onEachNode(ctx, v, v.n.checks.survey, []pieces.Piece[bool]{{Fresh: true}}); err != nil {
+		return err
+	}
+	if err := onEachNode(ctx, v, v.n.checks.disk, v.buckets(ctx)); err != nil {
+		return err
+	}
+	if err := v.verifyMirror(ctx); err != nil {
+		return err
 	}
 
-	err := n.store.Verify(ctx, segments, func(seg *schema.Segment, err error) {
-		c.out.Segments++
-		if err != nil && !n.shouldStore(seg) {
-			err = nil // purged or gone cold since the snapshot
+	again := v.repair
+	for _, r := range v.results {
+		again, r.Lost = again || len(r.Lost) > 0, nil // some may be healed by now
+	}
+	var err error
+	if again {
+		err = onEachNode(ctx, v, v.n.checks.survey, []pieces.Piece[bool]{{Input: v.repair, Fresh: true}})
+	}
+
+	view, own := v.n.catalog.Snapshot(), v.results[v.n.pieces.Self()]
+	own.Lost = loss.Merge(own.Lost, loss.DescribeSegments(view, loss.Recorded(view)))
+	for _, r := range v.results {
+		r.Lost = slices.DeleteFunc(r.Lost, func(lost loss.Delivery) bool {
+			d, ok := view.Delivery(lost.ID)
+			return ok && !v.scope.Covers(view, d)
+		})
+	}
+	return err
+}
+
+// onEachNode runs the same pieces on every node. One that fails does not stop the others.
+func onEachNode[In any](
+	ctx context.Context, v *verification, step *pieces.Step[In, verified], each []pieces.Piece[In],
+) error {
+	var all []pieces.Piece[In]
+	for node := range v.results {
+		for _, p := range each {
+			p.Node, p.Key = node, p.Key+" on "+node
+			p.Prepare = func(*In) error { return v.failed[node] }
+			all = append(all, p)
 		}
-		if err != nil && n.mirror != nil { // without one, the check would replace the local file
-			c.suspects[seg.ID] = true
+	}
+	return step.Each(ctx, "reading the disks", all, func(i int, out verified, err error) error {
+		node := all[i].Node
+		v.failed[node] = cmp.Or(v.failed[node], err)
+		v.results[node].add(out.VerifyResult)
+		for _, id := range out.Suspects {
+			v.suspects[id] = true
 		}
-		c.recordResult(Damage{Segment: &seg.ID}, err, func() error { return n.store.Report(ctx, seg, err) })
+		return ctx.Err()
 	})
-	for d := range snap.AllDeliveries() {
-		if err != nil {
-			return c.out, err
-		}
-		c.verifyDelivery(ctx, d)
-		err = ctx.Err()
-	}
-
-	if err != nil {
-		return c.out, err
-	}
-	return c.out, c.verifyMirror(ctx)
 }
 
-// verifyMirror reads the mirror, has it healed, and lists what is still lost afterwards.
-func (c *verifier) verifyMirror(ctx context.Context) error {
-	n := c.n
+// buckets divides the entries by their IDs, so that a bucket means the same to the next leader.
+func (v *verification) buckets(ctx context.Context) []pieces.Piece[diskTask] {
+	const minBuckets, maxBuckets = 16, 1024
+	view, nodes := v.n.catalog.Snapshot(), int64(len(v.results))
+	count := min(max(view.Counts().Live.Bytes/nodes/pieces.MaxBytes, minBuckets), maxBuckets)
+	all := make([]pieces.Piece[diskTask], pieces.Remember(ctx, "buckets of the disks", count))
+	for d := range view.AllDeliveries() {
+		if !d.HasFiles() || !v.scope.Covers(view, d) {
+			continue
+		}
+		i := xxh3.Hash(d.ID[:]) % uint64(len(all))
+		all[i].Key, all[i].Input = fmt.Sprint(i), diskTask{append(all[i].Input.Entries, d.ID), v.repair}
+		if _, cold := view.ColdMark(d.ID); !cold {
+			all[i].Bytes += d.Bytes / nodes
+		}
+	}
+	return slices.DeleteFunc(all, func(p pieces.Piece[diskTask]) bool { return p.Key == "" })
+}
+
+// verifyMirror reads the mirror, and has it healed. The leader does that for all nodes, if there is one.
+func (v *verification) verifyMirror(ctx context.Context) error {
+	n, view := v.n, v.n.catalog.Snapshot()
+	c, leads := &verifier{n: n, out: v.results[n.pieces.Self()]}, n.catalog.IsLeader()
+	var wanted func(*catalog.Delivery) bool
+	if !v.scope.IsWhole() {
+		wanted = func(d *catalog.Delivery) bool { return v.scope.Covers(view, d) }
+	}
+
 	var damaged []string
-	if n.mirror != nil {
-		err := n.mirror.Verify(ctx, func(key string, err error) {
-			damaged = append(damaged, key)
+	if leader, _ := n.catalog.Leader(); n.mirror != nil && (leads || leader == "") {
+		err := n.mirror.VerifyPart(ctx, wanted, func(key string, err error) {
+			damaged, v.suspects[segmentIn(key)] = append(damaged, key), true
 			c.recordDamage(Damage{Object: key}, err)
 		})
 		if err != nil {
@@ -107,164 +231,33 @@ func (c *verifier) verifyMirror(ctx context.Context) error {
 		}
 	}
 
-	// The leader's listing serves all nodes.
-	view, leads := n.catalog.Snapshot(), n.catalog.IsLeader()
-	for _, key := range damaged {
-		c.suspects[segmentIn(key)] = true
-	}
 	var suspects []*schema.Segment
+	view = n.catalog.Snapshot()
 	for s := range view.AllSegments() {
-		if s.Location == "" && (c.suspects[s.ID] || loss.IsRecorded(view, s.ID)) {
+		if s.Location == "" && (v.suspects[s.ID] || loss.IsRecorded(view, s.ID)) {
 			suspects = append(suspects, s)
 		}
 	}
 	if !leads && len(suspects)+len(damaged) == 0 {
 		return nil
 	}
-	found, err := n.examine(ctx, mirror.Inquiry{List: leads, Verified: leads}, suspects)
-	if err != nil && len(c.out.Damaged)+len(c.out.Lost) > 0 && ctx.Err() == nil { // the findings matter more
+
+	whole := leads && v.scope.IsWhole()
+	found, err := n.examine(ctx, mirror.Inquiry{List: whole, Verified: whole}, suspects)
+	if err != nil && len(v.suspects)+len(c.out.Damaged) > 0 && ctx.Err() == nil { // the findings matter more
 		n.log.Warn("what is damaged cannot be healed now", "error", err)
 		return nil
-	} else if err != nil {
-		return err
 	}
-
 	for _, key := range damaged {
-		if c.repair && found.Behind == 0 && !slices.Contains(found.Lost, segmentIn(key)) {
+		if v.repair && found.Behind == 0 && !slices.Contains(found.Lost, segmentIn(key)) {
 			c.out.Repaired++
 		}
 	}
-	if view = n.catalog.Snapshot(); len(c.out.Lost) > 0 {
-		c.out.Lost = loss.Describe(view, n.losses.scan(ctx, view))
-	}
-	c.out.Lost = loss.Merge(c.out.Lost, loss.DescribeSegments(view, loss.Recorded(view)))
-	return nil
+	return err
 }
 
 // segmentIn returns the segment that an object's key names, or zero.
 func segmentIn(key string) schema.ID {
 	id, _ := schema.ParseID(strings.TrimSuffix(path.Base(key), ".parquet"))
 	return id
-}
-
-// surveyLosses lists the deliveries with lost files. Absent files that no query needs, such as those of deliveries that
-// were healed or withdrawn since, are not reported as damage: nothing could repair them.
-func (c *verifier) surveyLosses(ctx context.Context, snap *catalog.Snapshot) {
-	lost := c.n.losses.scan(ctx, snap)
-	c.out.Lost = loss.Describe(snap, lost)
-
-	needed := map[schema.ID]bool{}
-	for _, d := range c.out.Lost {
-		needed[d.ID] = true
-		for _, merged := range snap.CompactionsOf(d.ID) {
-			needed[merged.ID] = true
-		}
-	}
-
-	c.writtenOff, c.suspects = map[schema.ID]bool{}, map[schema.ID]bool{}
-	for _, f := range lost {
-		c.writtenOff[f.Key()] = !needed[f.Delivery]
-		c.suspects[f.Key()] = needed[f.Delivery]
-	}
-}
-
-// expects reports whether a file should be on this node's disk. A replica that has yet to arrive is not damage;
-// node/repair handles it.
-func (c *verifier) expects(f storage.Replica) bool {
-	if c.n.replicas != nil {
-		return c.n.inventory.Has(f.Key())
-	}
-	cold := !f.Segment.IsZero() && c.n.catalog.Snapshot().IsCold(f.Delivery, f.Segment)
-	return !c.writtenOff[f.Key()] && !cold
-}
-
-func (c *verifier) localSegments(all iter.Seq[*schema.Segment]) iter.Seq[*schema.Segment] {
-	return func(yield func(*schema.Segment) bool) {
-		for seg := range all {
-			if (seg.Location != "" || c.expects(storage.SegmentReplica(seg))) && !yield(seg) {
-				return
-			}
-		}
-	}
-}
-
-// shouldStore reports whether the current catalog still has a segment, and wants it on a disk.
-func (n *Node) shouldStore(seg *schema.Segment) bool {
-	for now := range n.catalog.Snapshot().SegmentsOf(seg.Delivery) {
-		if now.ID == seg.ID {
-			return !n.catalog.Snapshot().IsCold(seg.Delivery, seg.ID)
-		}
-	}
-	return false
-}
-
-// shouldStoreFile is the counterpart of shouldStore for a side file.
-func (n *Node) shouldStoreFile(delivery schema.ID, f catalog.File) bool {
-	d, ok := n.catalog.Snapshot().Delivery(delivery)
-	return ok && !d.Purged && slices.Contains(d.Files, f)
-}
-
-// verifier is the state of one verification.
-type verifier struct {
-	n           *Node
-	out         *VerifyResult
-	repair      bool
-	done, total int64
-	writtenOff  map[schema.ID]bool // keys of lost files that no query needs
-	suspects    map[schema.ID]bool // segments of which a copy is missing or damaged
-	report      func(done, total int64)
-}
-
-func (c *verifier) verifyDelivery(ctx context.Context, d *catalog.Delivery) {
-	if d.Purged {
-		return
-	}
-
-	intact := true
-	for _, f := range d.Files {
-		ref := storage.FileRef(f)
-		if !c.expects(storage.FileReplica(d.Table, d.ID, ref)) {
-			intact = false
-			c.done++
-			continue
-		}
-		c.out.Files++
-		err := c.n.store.VerifyFile(d.Table, d.ID, ref)
-		intact = intact && err == nil
-		if err != nil && !c.n.shouldStoreFile(d.ID, f) {
-			err = nil
-		}
-		c.recordResult(Damage{File: d.ID.String() + "/" + f.Name}, err,
-			func() error { return c.n.store.EnsureFile(ctx, d.Table, d.ID, ref) })
-	}
-
-	if intact && len(d.Files) > 0 && !d.Compaction { // a compaction has no upload to audit
-		c.out.Ledgers++
-		if err := c.n.loader.Audit(ctx, d); err != nil && c.n.shouldStoreFile(d.ID, d.Files[0]) {
-			c.recordDamage(Damage{Ledger: &d.ID}, err)
-		}
-	}
-}
-
-// recordResult records the outcome for one file and, in repair mode, heals it.
-func (c *verifier) recordResult(what Damage, err error, heal func() error) {
-	c.done++
-	c.report(c.done, c.total)
-	if err == nil {
-		return
-	}
-	c.recordDamage(what, err)
-	if c.repair && heal() == nil {
-		c.out.Repaired++
-	}
-}
-
-func (c *verifier) recordDamage(what Damage, err error) {
-	what.Problem = err.Error()
-	if len(c.out.Damaged) < maxDamaged {
-		c.out.Damaged = append(c.out.Damaged, what)
-	} else {
-		c.out.Unlisted++
-	}
-	c.n.log.Warn("damaged", "error", err)
 }

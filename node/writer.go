@@ -7,6 +7,7 @@ import (
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/planner/store"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/pieces"
 )
 
 // writer routes SQL writes through the loader, so that their rows are accounted for like an upload's.
@@ -32,6 +33,7 @@ func (w writer) Insert(ctx context.Context, in *planner.Insertion) (*planner.Wri
 		Expect:    in.Expect,
 		Replaces:  in.Replaces,
 		Rows:      in.Rows,
+		Query:     in.Query,
 		Statement: ingest.Statement(in.Statement),
 	}))
 }
@@ -42,6 +44,8 @@ func (w writer) Changed(s *planner.Statement) (*catalog.Change, error) {
 
 func (w writer) Change(ctx context.Context, a *planner.Alteration) (*catalog.Change, error) {
 	out := &ingest.Alteration{Table: a.Table, Kind: a.Kind, Rows: a.Rows, Statement: ingest.Statement(a.Statement)}
+	out.Query, out.SetsSubject = a.Query, a.SetsSubject
+	out.Snapshot = a.Snapshot
 	for _, p := range a.Parts {
 		out.Parts = append(out.Parts, ingest.AlteredPart(p))
 	}
@@ -70,4 +74,8 @@ func (w writer) Reattach(ctx context.Context, table string, dryRun bool) (*plann
 		out.Warnings = append(out.Warnings, planner.Warning{Code: warning.Code, Message: warning.Message})
 	}
 	return out, nil
+}
+
+func (w writer) RefreshPeriods(ctx context.Context, cmd *catalog.RefreshSummary, q *pieces.Query) (uint64, error) {
+	return w.loader.RefreshPeriods(ctx, cmd, q)
 }

@@ -33,6 +33,7 @@ func (d *ddlHandler) createFrom(n *sqlparse.CreateTable, t schema.Table, old *sc
 		return nil, d.exec.withPosition(err, n.Pos, 1050)
 	}
 	store.SpreadID(def)
+	d.exec.keepTableID(def)
 	if !rebuildsProtected(p, old, def, tree) && !p.ProtectCopy(def) && old != nil && old.Private {
 		def.Private, def.Owner = true, old.Owner
 	}

@@ -11,7 +11,6 @@ import (
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
-	"github.com/assaydb/assay/raft/erasure"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/plural"
 	"github.com/assaydb/assay/storage/schema"
@@ -124,7 +123,7 @@ func (d *ddlHandler) undoCommand(step undoableStep) (*catalog.Undo, error) {
 	snap := s.guard.Today()
 	cmd := &catalog.Undo{Table: t.ID, Step: step.Index, At: s.now().UnixMicro()}
 	if !step.EndsTable() {
-		return cmd, erasure.GuardUndo(snap, t, cmd)
+		return cmd, nil
 	}
 
 	if successor, ok := snap.Table(t.Name); ok && successor.ID == step.Successor {
@@ -143,7 +142,7 @@ func (d *ddlHandler) undoCommand(step undoableStep) (*catalog.Undo, error) {
 		return nil, err
 	}
 	cmd.Records = *rules
-	return cmd, erasure.GuardUndo(snap, t, cmd)
+	return cmd, nil
 }
 
 // missedErasure reports whether people may have been erased from a later table of the same name, but not from this one.

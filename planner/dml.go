@@ -63,6 +63,7 @@ func (d *dmlHandler) writableTable(right access.Right, name string, p sqlparse.P
 }
 
 func (d *dmlHandler) statementInfo() Statement {
+	d.exec.footprint.storesRows = true
 	text := sqlparse.WithDialect(d.exec.req.SQL, d.exec.req.Dialect) // it says where the literals end
 	return Statement{Text: d.withValuesHash(text), By: d.exec.principal.Name, Key: d.exec.req.Key}
 }
@@ -116,6 +117,11 @@ func appendParameters(b []byte, req *Request) []byte {
 
 // openRows starts the plan that feeds a write. A dry run returns a Result instead.
 func (d *dmlHandler) openRows(b *bind.Binder, tree logical.Node) (rowSource, *Result, error) {
+	return d.openOrDivide(b, tree, nil)
+}
+
+// openOrDivide is openRows that may set the Query of an insertion instead.
+func (d *dmlHandler) openOrDivide(b *bind.Binder, tree logical.Node, into *Insertion) (rowSource, *Result, error) {
 	if err := d.exec.strictError(); err != nil {
 		return nil, nil, err
 	}
@@ -142,6 +148,11 @@ func (d *dmlHandler) openRows(b *bind.Binder, tree logical.Node) (rowSource, *Re
 			Estimate: estimateOf(plan).plus(d.exec.meter.earlier),
 			source:   &constantRows{end: d.exec.end, done: d.exec.planStats(plan)},
 		}, nil
+	}
+	if into != nil {
+		if into.Query = d.exec.divide(plan, into); into.Query != nil {
+			return nil, nil, d.exec.charge(plan)
+		}
 	}
 
 	rows, err := d.exec.startInput(plan)

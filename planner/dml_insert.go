@@ -44,9 +44,11 @@ func (d *dmlHandler) insert(n *sqlparse.Insert) (*Result, error) {
 // writeRows runs a plan that produces a table's columns and inserts its rows.
 func (d *dmlHandler) writeRows(b *bind.Binder, tree logical.Node, in *Insertion, p sqlparse.Pos) (*Result, error) {
 	d.exec.warnOfBareNumbers(tree)
-	rows, res, err := d.openRows(b, tree)
+	rows, res, err := d.openOrDivide(b, tree, in)
 	if res != nil || err != nil {
 		return res, err
+	} else if in.Query != nil {
+		return d.commitRows(in, p)
 	}
 	defer rows.close() //nolint:errcheck // already drained or failed
 
@@ -69,9 +71,15 @@ func (d *dmlHandler) writeRows(b *bind.Binder, tree logical.Node, in *Insertion,
 		}
 		return b, err
 	}
+	return d.commitRows(in, p)
+}
+
+func (d *dmlHandler) commitRows(in *Insertion, p sqlparse.Pos) (*Result, error) {
 	done, err := d.writer.Insert(d.exec.ctx, in)
 	if err != nil {
 		return nil, d.exec.withPosition(err, p, 0)
+	} else if done == nil {
+		return d.insertResult(&Written{Index: d.exec.snap.Index()}, false), nil
 	}
 	d.exec.footprint.deliveries = append(d.exec.footprint.deliveries, done.ID)
 	return d.insertResult(done, false), nil

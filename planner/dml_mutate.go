@@ -9,10 +9,12 @@ import (
 	"github.com/assaydb/assay/planner/bind"
 	"github.com/assaydb/assay/planner/lineage"
 	"github.com/assaydb/assay/planner/logical"
+	"github.com/assaydb/assay/planner/portion"
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/planner/store"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/pieces"
 	"github.com/assaydb/assay/raft/tables"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"
@@ -20,10 +22,10 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// DELETE and UPDATE run as queries on the statement's snapshot. The first counts the matching rows per delivery. Each
-// affected delivery is then rewritten from a second query. For UPDATE t SET x = 0 WHERE c, that is:
+// DELETE and UPDATE run as queries on the statement's snapshot. The first counts the matching rows per segment. The
+// segments with a match are then rewritten from further queries. For UPDATE t SET x = 0 WHERE c, that is:
 //
-//	SELECT CASE WHEN c IS TRUE THEN 0 ELSE x END, ... FROM t WHERE <this delivery>
+//	SELECT CASE WHEN c IS TRUE THEN 0 ELSE x END, ... FROM t WHERE <these segments of one delivery>
 
 // mutation is one DELETE or UPDATE in progress.
 type mutation struct {
@@ -106,10 +108,15 @@ func (d *dmlHandler) mutate(m *mutation) (*Result, error) {
 		return nil, d.exec.withPosition(err, m.name.Pos, 0)
 	}
 
-	out := &Alteration{Table: m.next, Kind: m.kind, Statement: info}
+	out := &Alteration{
+		Table: m.next, Kind: m.kind, Statement: info, Snapshot: d.exec.snap, SetsSubject: m.setsSubject(),
+	}
+	if d.exec.canShare() {
+		out.Query = &pieces.Query{Plan: m.planPiece, Account: d.exec.account}
+	}
 	for _, f := range found {
 		out.Rows += f.rows
-		part := AlteredPart{Delivery: f.id, Open: m.opener(f)}
+		part := AlteredPart{Delivery: f.id, Hits: f.segments, Open: m.opener(f)}
 		if m.kind == "delete" {
 			part.Gone = f.rows
 		}
@@ -211,18 +218,21 @@ func (m *mutation) warnOfOldValues(
 
 // affectedDelivery is a delivery and its number of matching rows.
 type affectedDelivery struct {
-	id   schema.ID
-	rows int64
+	id       schema.ID
+	rows     int64
+	segments map[schema.ID]bool
 }
 
 // findAffected counts the matching rows per delivery, in ID order. A dry run returns a Result instead.
 func (m *mutation) findAffected() ([]affectedDelivery, *Result, error) {
-	delivery := m.columnRef(schema.VirtualDelivery)
+	delivery, segment := m.columnRef(schema.VirtualDelivery), m.columnRef(schema.VirtualSegment)
 	q := &sqlparse.Select{
-		Pos: m.name.Pos, From: []sqlparse.TableExpr{&m.name}, Where: m.where, GroupBy: []sqlparse.Expr{delivery},
+		Pos: m.name.Pos, From: []sqlparse.TableExpr{&m.name}, Where: m.where,
+		GroupBy: []sqlparse.Expr{delivery, segment},
 		Items: []sqlparse.SelectItem{
 			{Pos: m.name.Pos, Expr: delivery},
 			{Pos: m.name.Pos, Expr: &sqlparse.Call{Pos: m.name.Pos, Name: "count", Star: true}},
+			{Pos: m.name.Pos, Expr: segment},
 		},
 	}
 	b := m.exec.probingBinder()
@@ -242,6 +252,7 @@ func (m *mutation) findAffected() ([]affectedDelivery, *Result, error) {
 	defer rows.close() //nolint:errcheck // already drained or failed
 
 	var out []affectedDelivery
+	position := map[schema.ID]int{}
 	for {
 		g, err := rows.next(m.exec.ctx)
 		if err != nil {
@@ -258,10 +269,19 @@ func (m *mutation) findAffected() ([]affectedDelivery, *Result, error) {
 			if err != nil {
 				return nil, nil, err
 			}
-			out = append(out, affectedDelivery{id, g.Cols[1].Value(i).I})
+			hit, err := schema.ParseID(g.Cols[2].Value(i).S)
+			if err != nil {
+				return nil, nil, err
+			}
+			if _, known := position[id]; !known {
+				position[id] = len(out)
+				out = append(out, affectedDelivery{id: id, segments: map[schema.ID]bool{}})
+			}
+			out[position[id]].rows += g.Cols[1].Value(i).I
+			out[position[id]].segments[hit] = true
 		}
 
-		if len(out) > catalog.MaxRewrites {
+		if len(out) > catalog.MaxRewrites && m.exec.snap.Level() < catalog.LevelKinds {
 			return nil, nil, m.exec.errorf(m.name.Pos, errs.Limit, "too-many-deliveries", 0,
 				"the rows span more than %d deliveries, the limit for one statement", catalog.MaxRewrites).
 				WithHint("name a source or a range of periods in WHERE, and repeat for the rest")
@@ -282,7 +302,7 @@ func (m *mutation) opener(target affectedDelivery) func(context.Context) (store.
 
 		b := m.exec.executingBinder()
 		b.MayHold = nil // the statement was warned once already
-		tree, err := m.bindRewrite(b, m.inDelivery(target.id))
+		tree, err := m.bindRewrite(b, m.hasID(schema.VirtualDelivery, target.id))
 		if err != nil {
 			return nil, nil, err
 		}
@@ -295,12 +315,48 @@ func (m *mutation) opener(target affectedDelivery) func(context.Context) (store.
 	}
 }
 
-func (m *mutation) inDelivery(delivery schema.ID) sqlparse.Expr {
-	p := m.name.Pos
-	return &sqlparse.Call{Pos: p, Name: "=", Operator: true, Args: []sqlparse.Expr{
-		m.columnRef(schema.VirtualDelivery),
-		&sqlparse.Literal{Pos: p, Kind: sqlparse.StringLiteral, Text: delivery.String()},
-	}}
+// planPiece implements pieces.Query.Plan.
+func (m *mutation) planPiece(part pieces.Selection) ([]byte, error) {
+	where := m.hasID(schema.VirtualDelivery, part.Delivery)
+	if len(part.Segments) > 0 {
+		in := &sqlparse.In{Pos: m.name.Pos, Operand: m.columnRef(schema.VirtualSegment)}
+		for _, id := range part.Segments {
+			in.List = append(in.List, m.idLiteral(id))
+		}
+		where = &sqlparse.Logic{Pos: m.name.Pos, Operands: []sqlparse.Expr{where, in}}
+	}
+
+	b := m.exec.executingBinder()
+	b.MayHold = nil // the statement was warned once already
+	tree, err := m.bindRewrite(b, where)
+	if err != nil {
+		return nil, err
+	}
+	m.exec.warn(b.Warnings)
+	plan, err := m.exec.encodePiece(b, tree, portion.Portion{Strict: true})
+	return plan, cmp.Or(err, m.exec.strictError())
+}
+
+// setsSubject reports whether the statement assigns to a column that says whom a row is about.
+func (m *mutation) setsSubject() bool {
+	for column := range m.values {
+		if base, _ := m.next.Base(m.next.Columns[column]); base >= 0 {
+			column = base
+		}
+		if id := m.next.Columns[column].ID; id == m.next.Subject.Column || id == m.next.Subject.SourceColumn {
+			return true
+		}
+	}
+	return false
+}
+
+func (m *mutation) hasID(column string, id schema.ID) sqlparse.Expr {
+	args := []sqlparse.Expr{m.columnRef(column), m.idLiteral(id)}
+	return &sqlparse.Call{Pos: m.name.Pos, Name: "=", Operator: true, Args: args}
+}
+
+func (m *mutation) idLiteral(id schema.ID) sqlparse.Expr {
+	return &sqlparse.Literal{Pos: m.name.Pos, Kind: sqlparse.StringLiteral, Text: id.String()}
 }
 
 // bindRewrite plans what becomes of the rows that pass part, or of all rows if that is nil.

@@ -40,6 +40,9 @@ type Scatter interface {
 
 // Config configures an Engine. Catalog and Scatter are required.
 type Config struct {
+	// Shares says that Writer takes rows in pieces, and runs them through RunPlan.
+	Shares bool
+
 	Catalog Catalog
 	Scatter Scatter
 	Access  *access.Store // nil: statements cannot change the catalog's access policy, which still applies
@@ -68,6 +71,7 @@ type Config struct {
 
 // Engine runs statements.
 type Engine struct {
+	shares     bool
 	stopped    func() error
 	catalog    Catalog
 	scatter    Scatter
@@ -108,6 +112,7 @@ func New(c Config) *Engine {
 
 	c.Limits = c.Limits.withDefaults()
 	return &Engine{
+		shares:  c.Shares,
 		stopped: c.Stopped,
 		catalog: c.Catalog, scatter: c.Scatter, accounts: c.Access, limits: c.Limits, now: c.Now, log: c.Logger,
 		queue: newAdmissionQueue(c.Limits), queries: newRegistry(), coverage: c.Coverage,

@@ -19,6 +19,7 @@ import (
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/audit"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/pieces"
 	"github.com/assaydb/assay/raft/tables"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/expr"
@@ -33,7 +34,8 @@ type execution struct {
 	seed     uint64 // of RAND
 	started  time.Time
 	ctx      context.Context
-	end      func() // cancels, unregisters and releases the permit; idempotent
+	untimed  context.Context // ctx without the timeout
+	end      func()          // cancels, unregisters and releases the permit; idempotent
 	snap     *catalog.Snapshot
 	env      *expr.Env
 	warnings []Warning
@@ -114,10 +116,14 @@ func (e *Engine) newExecution(ctx context.Context, req *Request) (*execution, er
 	if req.Timeout > 0 {
 		timeout = min(timeout, req.Timeout)
 	}
+	if job := pieces.Of(ctx); job.IsDetached() { // every attempt computes the same rows
+		timeout = req.Timeout
+		s.env.Now, s.seed = job.Started().UnixMicro(), pieces.Remember(ctx, "seed", s.seed)
+	}
 
 	ctx, cancel := context.WithCancelCause(ctx)
-	ctx, stop := context.WithTimeoutCause(ctx, timeout,
-		errs.New(errs.Timeout, "query-timeout", "the query ran longer than its timeout of %s", timeout))
+	s.untimed = ctx
+	ctx, stop := withQueryTimeout(ctx, timeout)
 	s.env.Warnings = &expr.Warnings{}
 	s.ctx = expr.WithWarnings(ctx, s.env.Warnings)
 	e.queries.add(s.running(), cancel)
@@ -247,8 +253,10 @@ func (s *execution) withPosition(err error, p sqlparse.Pos, errno int) error {
 }
 
 // strictError is MySQL's strict mode: a lossy conversion fails a statement that changes rows.
-func (s *execution) strictError() error {
-	for _, w := range s.env.Warnings.Since(0) {
+func (s *execution) strictError() error { return strictError(s.env.Warnings) }
+
+func strictError(warnings *expr.Warnings) error {
+	for _, w := range warnings.Since(0) {
 		if w.MySQL != 0 {
 			err := errs.New(errs.Meaning, w.Code, "%s; nothing was changed", w.Message).WithHint("%s", w.Hint)
 			err.MySQL = w.MySQL

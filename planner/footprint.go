@@ -19,6 +19,8 @@ import (
 // Footprint says what a statement touched, without any value or literal. It is complete when Query returns, even with
 // an error. It may name what the caller must not know of.
 type Footprint struct {
+	storesRows bool // or deletes some
+
 	Kind          string   // "select", "create user" and so on; empty if the statement did not parse
 	PolicyVersion uint64   // under which it was decided
 	Tables        []string // that it named, directly or in views; system tables as assay.NAME

@@ -8,6 +8,7 @@ import (
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/physical"
 	"github.com/assaydb/assay/planner/sqlparse"
+	"github.com/assaydb/assay/raft/pieces"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -156,7 +157,7 @@ func (s *execution) buildPhysical(tree logical.Node, opts physical.Options) (*ph
 
 // admit acquires the statement's permit. One permit covers all the plans it runs.
 func (s *execution) admit(plan *physical.Plan) error {
-	if s.release != nil {
+	if s.release != nil || pieces.Of(s.ctx).IsDetached() { // a job would hold it for days
 		return nil
 	}
 	permit, err := s.queue.Acquire(s.ctx, s.caller().Name, plan.Bytes <= shortQueryBytes)

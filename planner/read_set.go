@@ -45,6 +45,7 @@ type readSet struct {
 type definitionRead struct {
 	id, version uint32
 	latest      uint32 // rights follow the latest version, even in the past
+	patched     uint64 // an erasure changes the past too
 	query       string // of a view; the ETag of a function
 	function    string // its name; it has no ID
 }
@@ -118,7 +119,7 @@ func (t trackedTables) View(name string) (*schema.Table, bool) {
 }
 
 func (f *Footprint) addDefinition(t *schema.Table) {
-	d := definitionRead{id: t.ID, version: t.Version, latest: f.latestVersion(t.ID)}
+	d := definitionRead{id: t.ID, version: t.Version, latest: f.latestVersion(t.ID), patched: f.today.PatchedAt(t.ID)}
 	if t.IsView() {
 		d.query = t.View.Query
 	}
@@ -196,7 +197,9 @@ func (f *Footprint) measureScans() {
 // unchangedScans returns the scans of an earlier statement with their present versions, if they would read the same
 // rows in this one.
 func (f *Footprint) unchangedScans(earlier *readSet) (scans []scanRead, ok bool) {
-	altered := func(d definitionRead) bool { return f.latestVersion(d.id) != d.latest }
+	altered := func(d definitionRead) bool {
+		return f.latestVersion(d.id) != d.latest || f.today.PatchedAt(d.id) != d.patched
+	}
 	if slices.ContainsFunc(earlier.definitions, altered) || f.checkNotErased(f.snap, earlier.scans) != nil {
 		return nil, false
 	}

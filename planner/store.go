@@ -26,6 +26,7 @@ func (s *execution) storing() *store.Path {
 func (s *execution) storeAsOwner(
 	t *schema.Table, def summary.Definition, text string, compute func(*store.Path) error,
 ) error {
+	s.footprint.storesRows = t.Summary
 	return s.asOwnerOf(t, def, text, func() error {
 		p := s.storing()
 		p.Binder.Principal = s.guard.Rights().Principal().Name

@@ -5,6 +5,7 @@ import (
 
 	"github.com/assaydb/assay/planner/store"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/pieces"
 	"github.com/assaydb/assay/raft/settings"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/schema"
@@ -23,6 +24,8 @@ type Writer interface {
 	// Refresh adds the parts of a materialized view to cmd, commits it and returns the catalog index. It reads
 	// cmd.State and cmd.Retire only after the last part, since a release completes them then.
 	Refresh(ctx context.Context, cmd *catalog.RefreshSummary, parts *store.Parts) (uint64, error)
+	// RefreshPeriods is Refresh for rows that are computed period by period.
+	RefreshPeriods(ctx context.Context, cmd *catalog.RefreshSummary, q *pieces.Query) (uint64, error)
 	// Reattach gives an attached table the files that its location has now. A dry run only checks the caller's rights,
 	// and returns nil.
 	Reattach(ctx context.Context, table string, dryRun bool) (*Reattached, error)
@@ -50,6 +53,7 @@ type Insertion struct {
 	Expect   uint32         // expected table version; 0 creates the table
 	Replaces *settings.Move // from the table that the new one replaces, or nil
 	Rows     func(context.Context) (*batch.Batch, error)
+	Query    *pieces.Query // instead of Rows; if it has none, Insert may return nil
 	Statement
 }
 
@@ -62,17 +66,21 @@ type Written struct {
 
 // Alteration describes a DELETE or UPDATE as a set of rewritten deliveries.
 type Alteration struct {
-	Table *schema.Table
-	Kind  string // "delete" or "update"
-	Rows  int64  // deleted or updated
-	Parts []AlteredPart
+	Table       *schema.Table
+	Kind        string // "delete" or "update"
+	Rows        int64  // deleted or updated
+	Parts       []AlteredPart
+	Query       *pieces.Query // instead of AlteredPart.Open, unless it is nil
+	SetsSubject bool
+	Snapshot    *catalog.Snapshot
 	Statement
 }
 
 // AlteredPart is the new content of one delivery.
 type AlteredPart struct {
 	Delivery schema.ID
-	Gone     int64 // number of rows deleted
+	Gone     int64              // number of rows deleted
+	Hits     map[schema.ID]bool // the segments with matching rows
 
 	// Open streams the delivery's new rows, in any order, with the table's columns.
 	Open func(context.Context) (rows func(context.Context) (*batch.Batch, error), end func() error, err error)

@@ -25,6 +25,10 @@ type DraftOptions struct {
 	// For is set in a distributed load to the delivery whose draft will adopt these segments. Such a draft writes no
 	// statistics files and is eventually aborted.
 	For schema.ID
+
+	// Joins makes the draft one of several that add files to the delivery's directory, which may exist. Its side files
+	// get a revision in their names.
+	Joins bool
 }
 
 // Draft is an uncommitted delivery. Call Write for each partition and File for each side file, then Seal or Abort.
@@ -38,6 +42,8 @@ type Draft struct {
 	table         *schema.Table
 	opts          DraftOptions
 	dir           string
+	name          schema.ID // of dir; it differs from id if the draft joins
+	revision      uint32
 	partitions    []*draftPartition
 	byKey         map[string]*draftPartition // by schema.PartitionKey
 	syncs         *syncGroup
@@ -63,25 +69,31 @@ func (s *Store) Begin(ctx context.Context, id schema.ID, table *schema.Table, op
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
-	if err := s.registerDraft(id); err != nil {
+	name, revision := id, uint32(0)
+	if opts.Joins {
+		name, revision = schema.NewID(), newRevision()
+	}
+	if err := s.registerDraft(name); err != nil {
 		return nil, err
 	}
 
 	d := &Draft{
-		store: s,
-		id:    id,
-		table: table,
-		opts:  opts,
-		dir:   s.dir.draftDir(id),
-		byKey: map[string]*draftPartition{},
+		store:    s,
+		id:       id,
+		table:    table,
+		opts:     opts,
+		dir:      s.dir.draftDir(name),
+		name:     name,
+		revision: revision,
+		byKey:    map[string]*draftPartition{},
 	}
-	if _, err := s.fs.Stat(s.dir.deliveryDir(table.ID, id)); err == nil {
-		s.unregisterDraft(id)
+	if _, err := s.fs.Stat(s.dir.deliveryDir(table.ID, id)); err == nil && !opts.Joins {
+		s.unregisterDraft(name)
 		return nil, errs.New(errs.Conflict, "delivery-exists", "delivery %s already has files in this store", id)
 	}
 
 	if err := s.fs.MkdirAll(d.dir); err != nil {
-		s.unregisterDraft(id)
+		s.unregisterDraft(name)
 		return nil, diskError("create directory", d.dir, err)
 	}
 
@@ -145,7 +157,7 @@ func (d *Draft) File(name string, write func(io.Writer) error) error {
 	if err := d.checkState(finished); err != nil {
 		return err
 	}
-	ref, err := d.writeFile(name, write)
+	ref, err := d.writeFile(schema.Revised(name, d.revision), write)
 	if err != nil {
 		return d.recordErr(err)
 	}
@@ -175,11 +187,15 @@ func (d *Draft) Seal(ctx context.Context) (*Sealed, error) {
 	if _, err := d.Finish(ctx); err != nil {
 		return nil, err
 	}
-	if err := d.recordErr(d.publish()); err != nil {
+	publish := d.publish
+	if d.opts.Joins {
+		publish = d.join
+	}
+	if err := d.recordErr(publish()); err != nil {
 		return nil, err
 	}
 	d.state = sealed
-	d.store.unregisterDraft(d.id)
+	d.store.unregisterDraft(d.name)
 	return d.result, nil
 }
 
@@ -194,7 +210,7 @@ func (d *Draft) Abort() {
 	if err := d.store.fs.RemoveAll(d.dir); err != nil {
 		d.store.log.Warn("could not remove draft; it will be removed at the next start", "draft", d.id, "error", err)
 	}
-	d.store.unregisterDraft(d.id)
+	d.store.unregisterDraft(d.name)
 }
 
 // checkState returns an error if the draft has failed or is past the state upTo.

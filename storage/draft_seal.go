@@ -44,7 +44,7 @@ func (d *Draft) summary() *Sealed {
 
 func (r *Sealed) addSegment(d *Draft, p *draftPartition, seg *draftSegment) {
 	r.Segments = append(r.Segments, schema.Segment{
-		ID: seg.id, Table: d.table.ID, Delivery: d.id, Partition: p.values,
+		ID: seg.id, Table: d.table.ID, Delivery: d.id, Partition: p.values, Revision: d.revision,
 		Rows: seg.info.Rows, Bytes: seg.info.Bytes, SHA256: seg.info.SHA256, Bounds: seg.info.Bounds(),
 		Parts: seg.partsOr(schema.Part{
 			Delivery: d.id,

@@ -38,6 +38,9 @@ func newDraftSegment(d *Draft, id schema.ID, out *fileWriter) *draftSegment {
 		PositiveFieldIDs: true,
 		Labels:           d.opts.Labels,
 	}
+	if allowed := d.store.cfg.FiltersSubjects; allowed != nil && allowed() {
+		opt.SubjectFilter = d.table.Subject.Column
+	}
 	if opt.Labels == nil {
 		opt.Labels = func([]byte) (source, period string) { return d.opts.Source, d.opts.Period }
 	}

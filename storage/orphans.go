@@ -102,3 +102,17 @@ func (s *Store) HasDelivery(table uint32, delivery schema.ID) (bool, error) {
 	}
 	return err == nil, diskError("stat", delivery.String(), err)
 }
+
+// SideFiles lists the files other than segments in a delivery's directory.
+func (s *Store) SideFiles(table uint32, delivery schema.ID) (names []string, _ error) {
+	entries, err := s.fs.ReadDir(s.dir.deliveryDir(table, delivery))
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, diskError("read directory", s.dir.deliveryDir(table, delivery), err)
+	}
+	for _, e := range entries {
+		if checkFileName(e.Name()) == nil {
+			names = append(names, e.Name())
+		}
+	}
+	return names, nil
+}

@@ -50,6 +50,11 @@ func (s *Store) RemoveParts(table uint32, delivery schema.ID, segments []schema.
 	s.ranges.Drop(delivery)
 	dir := s.dir.deliveryDir(table, delivery)
 	names := slices.Clone(files)
+	for _, name := range files {
+		if id, ok := segmentID(name); ok {
+			s.invalidate(id)
+		}
+	}
 	for _, id := range segments {
 		s.invalidate(id)
 		names = append(names, SegmentFile(id))

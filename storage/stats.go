@@ -49,7 +49,8 @@ func (d *Draft) finishStats(p *draftPartition) error {
 }
 
 func (d *Draft) writeStats(p *draftPartition, data []byte) (err error) {
-	p.stats, err = d.writeFile(StatsName(p.values), func(w io.Writer) error { _, err := w.Write(data); return err })
+	name := schema.Revised(StatsName(p.values), d.revision)
+	p.stats, err = d.writeFile(name, func(w io.Writer) error { _, err := w.Write(data); return err })
 	return err
 }
 
@@ -79,7 +80,7 @@ func (s *Store) Stats(ctx context.Context, seg *schema.Segment) (*segment.StatsF
 		return nil, errs.New(errs.NotFound, "no-statistics", "attached files have no statistics files")
 	}
 
-	name := filepath.Join(s.dir.deliveryDir(seg.Table, seg.Delivery), StatsName(seg.Partition))
+	name := filepath.Join(s.dir.deliveryDir(seg.Table, seg.Delivery), seg.StatsFile())
 	stats, err := s.dir.readStats(name)
 	if err == nil || !healable(err) {
 		return stats, err

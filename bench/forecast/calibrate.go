@@ -111,7 +111,7 @@ func (b *calibrator) start(
 
 // open starts the processes on their existing data.
 func (s *liveCluster) open(ctx context.Context, binary string) (err error) {
-	if s.demoProcess, err = startDemo(ctx, binary, s.dir, s.processes); err != nil {
+	if s.demoProcess, err = startDemo(ctx, binary, s.dir, s.processes, nil); err != nil {
 		return err
 	}
 	s.client, err = drive.Dial(s.url, "", false)
@@ -259,17 +259,7 @@ func (s *liveCluster) checks() (out []Check) {
 func fillForecasts(
 	ctx context.Context, cfg *Config, m *Measurement, spec datagen.Spec, processes int, checks []Check,
 ) error {
-	e := scale.Deployment{
-		TB:           float64(spec.Rows) * scale.RowBytes() / 1e12,
-		Nodes:        processes,
-		Replicas:     min(processes, 2),
-		Hospitals:    spec.Hospitals,
-		Months:       spec.Months,
-		SegmentBytes: 1e9,
-		Seed:         cfg.Deployment.Seed,
-		Even:         true,
-		Newest:       "2025-12",
-	}
+	e := smallDeployment(spec, processes, cfg.Deployment.Seed)
 	machine, err := scale.Build(ctx, e)
 	if err != nil {
 		return err
@@ -288,4 +278,19 @@ func fillForecasts(
 		checks[i].ForecastCPU = 1000 * x.Seconds * (x.Busy["coordinator"] + x.Busy["processors"]*max(service.Cores, 1))
 	}
 	return nil
+}
+
+// smallDeployment describes what a local cluster holds.
+func smallDeployment(spec datagen.Spec, processes int, seed uint64) scale.Deployment {
+	return scale.Deployment{
+		TB:           float64(spec.Rows) * scale.RowBytes() / 1e12,
+		Nodes:        processes,
+		Replicas:     min(processes, 2),
+		Hospitals:    spec.Hospitals,
+		Months:       spec.Months,
+		SegmentBytes: 1e9,
+		Seed:         seed,
+		Even:         true,
+		Newest:       "2025-12",
+	}
 }

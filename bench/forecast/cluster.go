@@ -137,6 +137,7 @@ func (c cluster) readDemand(s scanSize, service Service, cond Conditions, share 
 	chunks := s.columns * s.rows / segment.DefaultRowGroupRows * min(service.Part, 1)
 	requests := openRequests*s.segments + max(chunks, bytes/st.PartBytes)
 	perSecond := min(rangesInFlight/(st.FirstByteMS/1000), st.PerPrefix*float64(max(st.Prefixes, 1))*share)
+	x.Requests = requests
 	x.Fetched, x.Price = bytes, requests/1000*st.GetPrice
 	return demand{network: share * max(bytes/c.hardware.Net, requests/perSecond)}
 }

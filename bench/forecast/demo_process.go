@@ -29,11 +29,14 @@ type demoProcess struct {
 // startTimeout limits how long the cluster may take to form.
 const startTimeout = 2 * time.Minute
 
-func startDemo(ctx context.Context, binary, dir string, nodes int) (*demoProcess, error) {
+func startDemo(
+	ctx context.Context, binary, dir string, nodes int, env []string, flags ...string,
+) (*demoProcess, error) {
 	f := &demoProcess{
 		nodes: nodes,
 		cmd:   exec.Command(binary, "cluster", "demo", "--data", dir, "--nodes", strconv.Itoa(nodes)),
 	}
+	f.cmd.Args, f.cmd.Env = append(f.cmd.Args, flags...), append(os.Environ(), env...)
 	var stderr strings.Builder
 	f.cmd.Stderr = &stderr
 	var err error
@@ -81,9 +84,18 @@ func (f *demoProcess) stop() error {
 
 // cpu returns the nodes' total CPU time.
 func (f *demoProcess) cpu() (sum time.Duration) {
+	for _, used := range f.cpuByNode() {
+		sum += used
+	}
+	return sum
+}
+
+// cpuByNode goes by process ID.
+func (f *demoProcess) cpuByNode() map[int]time.Duration {
+	used := map[int]time.Duration{}
 	threads, err := filepath.Glob("/proc/" + strconv.Itoa(f.cmd.Process.Pid) + "/task/*/children")
 	if err != nil {
-		return 0
+		return nil
 	}
 
 	for _, name := range threads {
@@ -93,11 +105,11 @@ func (f *demoProcess) cpu() (sum time.Duration) {
 		}
 		for child := range strings.FieldsSeq(string(children)) {
 			if n, err := strconv.Atoi(child); err == nil {
-				sum += engine.ProcessCPU(n)
+				used[n] = engine.ProcessCPU(n)
 			}
 		}
 	}
-	return sum
+	return used
 }
 
 // idleCPU is the CPU time per second that an idle node may spend on heartbeats.

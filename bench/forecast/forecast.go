@@ -29,6 +29,7 @@ type Config struct {
 	Calibrate   bool
 	Work        string // scratch directory
 	Binary      string // the assay command
+	S3Server    string // versitygw, for a Trial
 	Say         func(format string, args ...any)
 }
 
@@ -44,14 +45,17 @@ type Result struct {
 	Measurement *Measurement   `json:"measurement"`
 	Calibration *Calibration   `json:"calibration,omitempty"`
 	Model       *Model         `json:"model"` // deterministic
+	Trial       *Trial         `json:"trial,omitempty"`
 }
 
 // Model holds the parameters and the forecasts.
 type Model struct {
-	Hardware Hardware    `json:"hardware"`
-	Store    ObjectStore `json:"object_store"`
-	Times    []Outcome   `json:"times"`
-	Effects  []Outcome   `json:"effects"`
+	Hardware Hardware       `json:"hardware"`
+	Store    ObjectStore    `json:"object_store"`
+	Times    []Outcome      `json:"times"`
+	Effects  []Outcome      `json:"effects"`
+	Cold     []Outcome      `json:"cold,omitempty"` // of the whole deployment
+	Table    catalog.Totals `json:"table,omitzero"`
 }
 
 // Outcome is the forecast of a query on one cluster.
@@ -67,9 +71,10 @@ type Outcome struct {
 	Bytes    float64            `json:"bytes"` // of the columns that are read
 	Tasks    int                `json:"shares"`
 	Fetched  float64            `json:"fetched_bytes,omitempty"` // from the object store
-	Busy     map[string]float64 `json:"busy"`                    // highest utilization per kind of resource
-	Limit    string             `json:"limit"`                   // the bottleneck
-	Price    float64            `json:"price"`                   // cluster time plus object store requests
+	Requests float64            `json:"requests,omitempty"`
+	Busy     map[string]float64 `json:"busy"`  // highest utilization per kind of resource
+	Limit    string             `json:"limit"` // the bottleneck
+	Price    float64            `json:"price"` // cluster time plus object store requests
 	Athena   float64            `json:"athena_price"`
 }
 

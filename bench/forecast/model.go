@@ -51,6 +51,9 @@ func newModel(ctx context.Context, cfg *Config, m *Measurement, machine *catalog
 		if err != nil {
 			return nil, err
 		}
+		if tb == cfg.Deployment.TB {
+			model.addCold(c, machine, scans)
+		}
 		if len(model.Effects) == 0 && tb <= 100 {
 			if model.Effects, err = effects(ctx, c, machine, scans); err != nil {
 				return nil, err
@@ -120,4 +123,11 @@ func planScans(ctx context.Context, machine *catalog.Machine, noPrune bool) (out
 		out = append(out, s)
 	}
 	return out, nil
+}
+
+func (m *Model) addCold(c cluster, machine *catalog.Machine, scans []scanSize) {
+	m.Table = machine.Snapshot().Counts().Live
+	for _, s := range scans {
+		m.Cold = append(m.Cold, c.forecast(s, Conditions{Cold: true}))
+	}
 }

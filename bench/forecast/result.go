@@ -105,7 +105,8 @@ func (s *section) markdown() string {
 
 func (r *Result) sections() []section {
 	out := []section{r.about(), r.catalogSection(), r.growthSection(), r.serviceSection(), r.columnSection()}
-	return append(out, r.calibrationSection(), r.timeSection(), r.priceSection(), r.effectSection(), r.setupSection())
+	out = append(out, r.calibrationSection(), r.timeSection(), r.priceSection(), r.effectSection(), r.setupSection())
+	return append(append(out, r.querySection(), r.upkeepSection()), r.trialSections()...)
 }
 
 // number writes three significant digits.

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -53,6 +54,8 @@ by the next run.`,
 	cmd.Flags().StringVar(&t.data, "data", ".cluster", "directory for the cluster's data and logs")
 	cmd.Flags().IntVar(&t.nodes, "nodes", 3, "number of nodes")
 	cmd.Flags().StringVar(&t.s3server, "s3server", "", "path of versitygw; without it the mirror is a local directory")
+	cmd.Flags().StringVar(&t.mirror, "mirror", "", "URL of an existing store to use as the mirror")
+	cmd.MarkFlagsMutuallyExclusive("s3server", "mirror")
 	return cmd
 }
 
@@ -148,7 +151,7 @@ const (
 // startMirror starts the object store, or falls back to a directory.
 func (t *localCluster) startMirror(ctx context.Context, port string) error {
 	if t.s3server == "" {
-		t.mirror = "file://" + filepath.ToSlash(filepath.Join(t.data, "mirror"))
+		t.mirror = cmp.Or(t.mirror, "file://"+filepath.ToSlash(filepath.Join(t.data, "mirror")))
 		return nil
 	}
 

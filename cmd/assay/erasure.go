@@ -89,7 +89,7 @@ func printErasure(term cli.Terminal, format string, e *client.Erasure, note stri
 	if e.Error != "" {
 		fmt.Fprintf(term.Out, "The last attempt stopped and will be repeated: %s\n", e.Error)
 	}
-	if err := printErasedTables(term, e.Tables); err != nil {
+	if err := printErasedTables(term, e.Tables, e.KeepsHistory); err != nil {
 		return err
 	}
 
@@ -119,7 +119,7 @@ func erasureHeadline(e *client.Erasure) string {
 	return fmt.Sprintf("Erasure %s of %s is %s%s.", e.ID, countPeople(e.Subjects), e.State, meaning)
 }
 
-func printErasedTables(term cli.Terminal, tables []client.ErasureTable) error {
+func printErasedTables(term cli.Terminal, tables []client.ErasureTable, keepsHistory bool) error {
 	if len(tables) == 0 {
 		return nil
 	}
@@ -128,10 +128,10 @@ func printErasedTables(term cli.Terminal, tables []client.ErasureTable) error {
 	header := []string{"table", "rows", "rejects", "deliveries", "held", "history given up"}
 	return cli.PrintList(term, "table", tables, header, func(t client.ErasureTable) []any {
 		history := "none"
-		if t.Deliveries+t.Versions > 0 {
+		if t.Deliveries+t.Versions > 0 && !keepsHistory {
 			history = "reading it as it was before"
 		}
-		if t.Versions > 0 {
+		if t.Versions > 0 && !keepsHistory {
 			history += "; restoring " + plural.Count(t.Versions, "earlier delivery")
 		}
 		return []any{t.Name, t.Rows, t.Rejects, t.Deliveries, t.Held, history}

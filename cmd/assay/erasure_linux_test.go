@@ -36,6 +36,8 @@ type clinic struct {
 
 	replacing, held, result, backup string
 	past                            uint64
+
+	oldLevel bool // at which an erasure ends history
 }
 
 func newClinic(t *testing.T, release string) *clinic {
@@ -231,8 +233,10 @@ func (c *clinic) eraseWithFaults() (id string) {
 	id = c.member("id", c.want(202, "POST", "/v1/erasures",
 		`{"subjects":[{"identifier":"`+forgotten+`","source":"H1"}]}`))
 	pollUntil(c.t, "the erasure is midway", func() bool { return staged.Load() > 1 })
-	c.want(409, "POST", "/v1/deliveries/"+c.held+"/approve", "")
-	c.want(409, "POST", "/v1/deliveries/"+c.replacing+"/revert", "")
+	if c.oldLevel {
+		c.want(409, "POST", "/v1/deliveries/"+c.held+"/approve", "")
+		c.want(409, "POST", "/v1/deliveries/"+c.replacing+"/revert", "")
+	}
 	c.via.p.kill()
 	c.stall.Store(nil)
 	c.via.start()
@@ -261,8 +265,16 @@ func (c *clinic) eraseWithFaults() (id string) {
 func (c *clinic) tryWaysBack() {
 	live := c.sql("SELECT delivery_id FROM assay.deliveries " +
 		"WHERE table_name = 'labs' AND source = 'H1' AND period = '2025-01' AND state = 'live'")
-	c.want(410, "POST", "/v1/deliveries/"+strings.Fields(live)[1]+"/revert", "")
-	c.want(410, "POST", fmt.Sprint("/v1/sql?at=", c.past), "SELECT * FROM labs")
+	if c.oldLevel {
+		c.want(410, "POST", "/v1/deliveries/"+strings.Fields(live)[1]+"/revert", "")
+		c.want(410, "POST", fmt.Sprint("/v1/sql?at=", c.past), "SELECT * FROM labs")
+	} else {
+		c.want(200, "POST", "/v1/deliveries/"+c.replacing+"/revert", "")
+		past := c.want(200, "POST", fmt.Sprint("/v1/sql?format=csv&at=", c.past), "SELECT COUNT(*) AS n FROM labs")
+		if past != "n\n42\n" {
+			c.t.Errorf("history has %s", past)
+		}
+	}
 	if status := c.want(200, "GET", c.result, ""); c.member("expired", status) != "true" {
 		c.t.Errorf("the stored result has not expired: %s", status)
 	}
@@ -362,6 +374,7 @@ func TestErasureReachesEveryFile(t *testing.T) {
 func TestErasureOfTheLastReleasesTable(t *testing.T) {
 	notShort(t)
 	c := newClinic(t, lastRelease().binary(t))
+	c.oldLevel = true
 	c.sql(createLabs)
 	c.plant()
 	for _, m := range c.members {

@@ -11,6 +11,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -93,6 +94,13 @@ func compareWithView(t *testing.T, base, table, after string) {
 
 	for _, row := range queryRows(t, base, "SELECT *, _delivery, _source, _period FROM "+table) {
 		want = append(want, strings.Join(row, "|"))
+	}
+	// A segment that a change has spared goes on naming the version that wrote it.
+	version := regexp.MustCompile(`\|[0-9a-f-]{36}\|`)
+	for _, rows := range [][]string{got, want} {
+		for i, row := range rows {
+			rows[i] = version.ReplaceAllString(row, "|version|")
+		}
 	}
 	slices.Sort(got)
 	if slices.Sort(want); !slices.Equal(got, want) {

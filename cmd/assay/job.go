@@ -79,7 +79,27 @@ func jobProgress(j *client.Job) string {
 	if j.Rejects > 0 {
 		parts = append(parts, fmt.Sprintf("%d rejected", j.Rejects))
 	}
+	if j.RemainingSeconds > 0 {
+		parts = append(parts, fmt.Sprintf("about %s left", time.Duration(j.RemainingSeconds)*time.Second))
+	}
 	return strings.Join(parts, ", ")
+}
+
+const progressEvery = 2 * time.Second
+
+// showProgress returns a function that reports each new phase of a job, and now and then how far it is. A job that
+// ends within the quiet time reports nothing.
+func showProgress(term cli.Terminal, quiet time.Duration) func(*client.Job) {
+	phase, began := "", time.Now()
+	shown := began
+	return func(j *client.Job) {
+		due := j.Phase != phase || j.RemainingSeconds > 0 &&
+			time.Since(shown) > max(progressEvery, time.Since(began)/20)
+		if due && time.Since(began) >= quiet {
+			phase, shown = j.Phase, time.Now()
+			fmt.Fprintf(term.Err, "%s: %s\n", phase, jobProgress(j))
+		}
+	}
 }
 
 func (jc jobCmd) showCommand() *cobra.Command {
@@ -119,16 +139,10 @@ func (jc jobCmd) watchCommand() *cobra.Command {
 		Use:   "watch ID",
 		Short: "Wait for a job to end and print its result",
 		Args:  cobra.ExactArgs(1),
-		Long: `Wait for a job to end. Each phase is reported on standard error, and the result is printed as JSON
-on standard output. The exit code reflects the job's error, if any.`,
+		Long: `Wait for a job to end. Progress and the remaining time are reported on standard error, and the result
+is printed as JSON on standard output. The exit code reflects the job's error, if any.`,
 		RunE: jc.remote.Run(func(ctx context.Context, c *client.Client, args []string) error {
-			phase := ""
-			j, err := c.Follow(ctx, args[0], func(j *client.Job) {
-				if j.Phase != phase {
-					phase = j.Phase
-					fmt.Fprintf(jc.term.Err, "%s: %s\n", phase, jobProgress(j))
-				}
-			})
+			j, err := c.Follow(ctx, args[0], showProgress(jc.term, 0))
 			if err != nil {
 				return err
 			}

@@ -45,7 +45,14 @@ func runJob(
 		return nil, err
 	}
 
-	end, err := c.Follow(ctx, j.ID, func(*client.Job) {})
+	return printResult(ctx, term, c, j.ID)
+}
+
+// awaitJob shows a job's progress, and decodes its result.
+func awaitJob(
+	ctx context.Context, term cli.Terminal, c *client.Client, id string, result any,
+) (json.RawMessage, error) {
+	end, err := c.Follow(ctx, id, showProgress(term, progressEvery))
 	if err != nil {
 		return nil, err
 	}
@@ -53,9 +60,27 @@ func runJob(
 		return nil, end.Error
 	}
 
-	var result any
-	if err := json.Unmarshal(end.Result, &result); err != nil {
+	if err := json.Unmarshal(end.Result, result); err != nil {
 		return nil, fmt.Errorf("read the job's result: %w", err)
 	}
-	return end.Result, term.PrintJSON(result)
+	return end.Result, nil
+}
+
+func printResult(ctx context.Context, term cli.Terminal, c *client.Client, id string) (json.RawMessage, error) {
+	var result any
+	raw, err := awaitJob(ctx, term, c, id, &result)
+	if err != nil {
+		return nil, err
+	}
+	return raw, term.PrintJSON(result)
+}
+
+// announceJob starts a job that the command will wait for, and returns its ID.
+func announceJob(ctx context.Context, term cli.Terminal, c *client.Client, path string, body any) (string, error) {
+	var j client.Job
+	if err := c.Call(ctx, http.MethodPost, path, body, &j); err != nil {
+		return "", err
+	}
+	fmt.Fprintf(term.Err, "job %s started; it goes on if you stop waiting\n", j.ID)
+	return j.ID, nil
 }

@@ -4,6 +4,9 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"maps"
+	"net/url"
+	"strings"
 
 	"github.com/assaydb/assay/cmd/assay/internal/cli"
 	"github.com/assaydb/assay/http/client"
@@ -44,9 +47,17 @@ func (mc maintenanceCmd) jobCommand(use, short, long string) *cobra.Command {
 	f := jobFlags{}
 	cmd := &cobra.Command{Use: use, Short: short, Long: long, Args: cobra.NoArgs}
 	f.add(cmd)
+	var table string
+	var periods []string
+	if use != "rebalance" {
+		cmd.Flags().StringVar(&table, "table", "", "only the files of this table")
+		cmd.Flags().StringSliceVar(&periods, "period", nil, "only these periods, such as 2025-01 or 2025-01..2025-06")
+	}
 
 	cmd.RunE = mc.remote.Run(func(ctx context.Context, c *client.Client, _ []string) error {
-		result, err := runJob(ctx, mc.term, c, &f, "/v1/"+use)
+		query := url.Values{"table": {table}, "period": {strings.Join(periods, ",")}}
+		maps.DeleteFunc(query, func(_ string, v []string) bool { return v[0] == "" })
+		result, err := runJob(ctx, mc.term, c, &f, "/v1/"+use+"?"+query.Encode())
 		if err != nil || result == nil {
 			return err
 		}

@@ -31,7 +31,7 @@ type sqlFlags struct {
 	database              string
 	params                []string
 	dryRun, ansiQuotes    bool
-	completeOnly          bool
+	completeOnly, job     bool
 	cache                 string
 	timeout               time.Duration
 	maxRows               int64
@@ -73,6 +73,10 @@ func (sc sqlCmd) command() *cobra.Command {
 	fl.StringVar(&f.dialect, "dialect", "", "mysql or athena (default: your user's, or else mysql)")
 	fl.BoolVar(&f.ansiQuotes, "ansi-quotes", false, `read "x" as an identifier, not a string`)
 	fl.BoolVar(&f.completeOnly, "complete-only", false, "keep just the hospitals that delivered every period asked for")
+	fl.BoolVar(&f.job, "job", false, "run a statement that stores or changes rows as a job, without a timeout")
+	for _, other := range []string{"dry-run", "timeout", "complete-only"} {
+		cmd.MarkFlagsMutuallyExclusive("job", other)
+	}
 	cmd.MarkFlagsMutuallyExclusive("command", "file")
 	return cmd
 }
@@ -118,6 +122,9 @@ func (sc sqlCmd) run(ctx context.Context, f *sqlFlags) error {
 		return err
 	}
 
+	if f.job {
+		return sc.runAsJob(ctx, c, f, sqlscript.Split(script, dialectOf(ctx, c, &st, script)), params)
+	}
 	if !given {
 		return sc.prompt(ctx, c, st)
 	}

@@ -98,7 +98,7 @@ func operations() []stepwise {
 		},
 		{
 			name: "erase", steps: []string{"erase/"}, prepare: prepareErasure, act: erases,
-			rows: lines(101, manyRows-1) + few, states: "2025-01 live, 2025-01 superseded, 2025-02 live",
+			rows: lines(101, manyRows-1) + few, states: "2025-01 live, 2025-02 live",
 		},
 		{
 			name: "inbox", steps: []string{"inbox/"}, prepare: fillInbox(many), act: watches, rows: many,

@@ -33,6 +33,7 @@ func (tc tableCmd) command() *cobra.Command {
 		tc.dropCommand(), tc.undoCommand(),
 		tc.attachCommand(), tc.refreshCommand(),
 		tc.compactCommand(),
+		tc.filterCommand(),
 		tc.lifecycleCommand(),
 		tc.retypeCommand(),
 		tc.ddlCommand(),

@@ -16,7 +16,7 @@ import (
 
 func (tc tableCmd) retypeCommand() *cobra.Command {
 	var options []string
-	var force, rehearse bool
+	var force, rehearse, asJob bool
 	var format string
 	cmd := &cobra.Command{
 		Use:   "retype TABLE COLUMN TYPE",
@@ -35,6 +35,7 @@ Deliveries that were replaced before the change can no longer be restored by a r
 		"notation of the cells: decimal= thousands= date_format= timestamp_format= tz= null=")
 	fl.BoolVar(&force, "force", false, "drop leading zeros, and proceed even if most cells do not fit")
 	fl.BoolVar(&rehearse, "rehearse", false, "count the cells without changing anything")
+	fl.BoolVar(&asJob, "job", false, "run as a job, which shows its progress and outlasts this command and any node")
 	cli.FormatFlag(cmd, &format)
 
 	cmd.RunE = tc.remote.Run(func(ctx context.Context, c *client.Client, args []string) error {
@@ -45,8 +46,8 @@ Deliveries that were replaced before the change can no longer be restored by a r
 		query.Set("column", args[1])
 		query.Set("type", args[2])
 
-		var r ingest.Retyped
-		if err := c.Call(ctx, http.MethodPost, tablePath(args[0])+"/retype?"+query.Encode(), nil, &r); err != nil {
+		r, err := tc.retype(ctx, c, tablePath(args[0])+"/retype?"+query.Encode(), asJob)
+		if err != nil {
 			return err
 		}
 		if format == "json" {
@@ -69,4 +70,18 @@ func retypeSummary(r *ingest.Retyped) string {
 	}
 	return fmt.Sprintf("column %s changed from %s to %s: %s, %s recovered",
 		r.Column, r.From, r.To, counts, plural.Count(r.Recovered, "reject"))
+}
+
+func (tc tableCmd) retype(
+	ctx context.Context, c *client.Client, path string, asJob bool,
+) (r ingest.Retyped, err error) {
+	if !asJob {
+		err = c.Call(ctx, http.MethodPost, path, nil, &r)
+		return r, err
+	}
+	id, err := announceJob(ctx, tc.term, c, path+"&job=1", nil)
+	if err == nil {
+		_, err = awaitJob(ctx, tc.term, c, id, &r)
+	}
+	return r, err
 }

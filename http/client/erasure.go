@@ -12,15 +12,17 @@ import (
 
 // Erasure is the report of an erasure or of its dry run. It holds no identifier.
 type Erasure struct {
-	ID          string         `json:"id,omitempty"` // none in a dry run
-	State       string         `json:"state"`        // planned, running, waiting or done
-	By          string         `json:"by,omitempty"`
-	RequestedAt time.Time      `json:"requested_at"`
-	Subjects    int            `json:"subjects"`
-	Unmatched   []int          `json:"unmatched,omitempty"` // in a dry run: who was found nowhere, by position from 1
-	Tables      []ErasureTable `json:"tables"`
-	Places      []ErasurePlace `json:"places"`
-	Error       string         `json:"error,omitempty"` // why the last attempt stopped; it is repeated
+	ID          string    `json:"id,omitempty"` // none in a dry run
+	State       string    `json:"state"`        // planned, running, waiting or done
+	By          string    `json:"by,omitempty"`
+	RequestedAt time.Time `json:"requested_at"`
+	Subjects    int       `json:"subjects"`
+	// in a dry run: who was found nowhere, by position from 1
+	Unmatched    []int          `json:"unmatched,omitempty"`
+	KeepsHistory bool           `json:"keeps_history,omitempty"` // earlier versions stay readable, without the people
+	Tables       []ErasureTable `json:"tables"`
+	Places       []ErasurePlace `json:"places"`
+	Error        string         `json:"error,omitempty"` // why the last attempt stopped; it is repeated
 }
 
 // ErasureTable counts what an erasure removes from one table.

@@ -30,6 +30,9 @@ type Job struct {
 	Ended      *time.Time        `json:"ended_at"`
 	Result     json.RawMessage   `json:"result"`
 	Error      *Problem          `json:"error"`
+
+	RemainingSeconds float64          `json:"remaining_seconds,omitempty"` // an estimate for the current phase
+	PiecesByNode     map[string]int64 `json:"pieces_by_node,omitempty"`
 }
 
 // Running reports whether the job is still running.

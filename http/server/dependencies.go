@@ -23,6 +23,7 @@ import (
 	"github.com/assaydb/assay/raft/access/permit"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/erasure"
+	"github.com/assaydb/assay/raft/pieces"
 	"github.com/assaydb/assay/raft/saved"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -58,6 +59,8 @@ type Loader interface {
 	Correct(ctx context.Context, delivery schema.ID, edits []reject.Edit) (*ingest.Corrected, error)
 	// Retype changes the type of a column.
 	Retype(ctx context.Context, req *ingest.RetypeRequest) (*ingest.Retyped, error)
+	CheckRetype(ctx context.Context, req *ingest.RetypeRequest) (pieces.Spec, error)
+	CheckFilters(ctx context.Context, table string) (*schema.Table, error)
 	// CheckMapping returns why a table cannot map tests and units, or nil.
 	CheckMapping(ctx context.Context, t *schema.Table) error
 	// Attach creates a table from external Parquet files without copying them.
@@ -153,6 +156,8 @@ type Maintenance interface {
 // Jobs tracks work that outlives a request.
 type Jobs interface {
 	Start(spec job.Spec, do job.Work) (job.Job, error)
+	StartInPieces(ctx context.Context, spec pieces.Spec, input any) (job.Job, error)
+	HasPieces() bool
 	Get(id schema.ID) (job.Job, error)
 	List() []job.Job
 	Cancel(id schema.ID) (job.Job, error)

@@ -14,9 +14,12 @@ import (
 	"github.com/assaydb/assay/http/server/problem"
 	"github.com/assaydb/assay/http/server/relay"
 	"github.com/assaydb/assay/http/server/trail"
+	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/job"
+	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/access/permit"
+	"github.com/assaydb/assay/raft/pieces"
 	"github.com/assaydb/assay/storage/errs"
 )
 
@@ -24,6 +27,7 @@ import (
 type jobHandlers struct {
 	jobs    Jobs
 	catalog Catalog
+	engine  Engine
 	access  *access.Store
 	lister  clusterLister
 	drained context.Context
@@ -39,6 +43,16 @@ func (h jobHandlers) routes() []route {
 			params:    pageParams("kind", "state"),
 			request:   noBody(),
 			responses: okJSON[api.Page[listedJob]]("a page of jobs"),
+		},
+		{
+			method: "POST", path: "/v1/jobs", handle: h.startStatement,
+			id: "startStatement", tag: "sql",
+			summary: "Run a statement that stores or changes rows as a job, without the query timeout",
+			rule:    gate.SignedIn, audit: trail.Statement,
+			session:   true,
+			params:    []string{"max_bytes", "min_index", "tz", "ansi_quotes", "database", "dialect", "param_"},
+			request:   statementRequest(),
+			responses: []response{{202, jsonBody[jobResponse](), "the job"}},
 		},
 		{
 			method: "GET", path: "/v1/jobs/{id}", handle: h.get,
@@ -84,7 +98,7 @@ func (h jobHandlers) list(w http.ResponseWriter, r *http.Request) error {
 	}
 	key := func(j job.Job) string { return j.ID.String() }
 	local := localItems(all, key, func(j job.Job) any { return describeJob(j) })
-	return h.lister.write(w, r, local, newestFirst)
+	return h.lister.write(w, r, local, newestFirst, local...) // every node lists the jobs of the cluster
 }
 
 // find returns what the caller may see of the job in the path.
@@ -247,4 +261,24 @@ func acceptJob(w http.ResponseWriter, j job.Job) error {
 type listedJob struct {
 	Node string `json:"node"`
 	jobResponse
+}
+
+func (h jobHandlers) startStatement(w http.ResponseWriter, r *http.Request) error {
+	req, err := parseStatement(r, paramsOf(r))
+	if err != nil {
+		return err
+	}
+	statement, err := planner.NewJobStatement(r.Context(), h.engine.Query, *req)
+	if err != nil {
+		return err
+	}
+	return startInPieces(w, r, h.jobs, pieces.Spec{Kind: ingest.StatementJob, Private: true}, statement)
+}
+
+func startInPieces(w http.ResponseWriter, r *http.Request, jobs Jobs, spec pieces.Spec, input any) error {
+	j, err := jobs.StartInPieces(r.Context(), spec, input)
+	if err != nil {
+		return err
+	}
+	return acceptJob(w, j)
 }

@@ -2,6 +2,8 @@ package server
 
 import (
 	"context"
+	"fmt"
+	"maps"
 	"net/http"
 	"slices"
 
@@ -11,27 +13,32 @@ import (
 	"github.com/assaydb/assay/ingest/job"
 	"github.com/assaydb/assay/node/admin"
 	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/raft/pieces"
+	"github.com/assaydb/assay/storage/errs"
 )
 
 // maintenanceHandlers serves verification, repair, rebalancing and backups.
 type maintenanceHandlers struct {
 	cluster ClusterAdmin
 	jobs    Jobs
+	catalog Catalog
 }
 
 func (h maintenanceHandlers) routes() []route {
 	return []route{
 		{
-			method: "POST", path: "/v1/verify", handle: h.start("verify", h.verify),
-			id: "startVerify", tag: "cluster",
+			method: "POST", path: "/v1/verify", handle: h.check("verify"),
+			params: []string{"table", "period"},
+			id:     "startVerify", tag: "cluster",
 			summary: "Verify the checksums of all files on all nodes",
 			rule:    gate.Needs(access.Operate), audit: trail.Urgent,
 			request:   noBody(),
 			responses: []response{{202, jsonBody[jobResponse](), "the job"}},
 		},
 		{
-			method: "POST", path: "/v1/repair", handle: h.start("repair", h.repair),
-			id: "startRepair", tag: "cluster",
+			method: "POST", path: "/v1/repair", handle: h.check("repair"),
+			params: []string{"table", "period"},
+			id:     "startRepair", tag: "cluster",
 			summary: "Restore damaged or missing files and remove orphans on all nodes",
 			rule:    gate.Needs(access.Operate), audit: trail.Urgent,
 			request:   noBody(),
@@ -100,18 +107,37 @@ func (h maintenanceHandlers) start(kind string, do jobFunc) handlerFunc {
 	}
 }
 
-func (h maintenanceHandlers) verify(ctx context.Context, report func(done, total int64)) (any, error) {
-	return h.cluster.RunOnAll(ctx, "verify", report)
-}
-
-func (h maintenanceHandlers) repair(ctx context.Context, report func(done, total int64)) (any, error) {
-	return h.cluster.RunOnAll(ctx, "repair", report)
-}
-
 func (h maintenanceHandlers) rebalance(ctx context.Context, report func(done, total int64)) (any, error) {
 	return h.cluster.Rebalance(ctx, report)
 }
 
 func (h maintenanceHandlers) backup(ctx context.Context, _ func(done, total int64)) (any, error) {
 	return h.cluster.Backup(ctx)
+}
+
+// check returns a handler that starts verify or repair. A cluster that cannot record a job, for its format level or for
+// lack of a quorum, has each node check by itself.
+func (h maintenanceHandlers) check(kind string) handlerFunc {
+	onEachNode := h.start(kind, func(ctx context.Context, report func(done, total int64)) (any, error) {
+		return h.cluster.RunOnAll(ctx, kind, report)
+	})
+	return func(w http.ResponseWriter, r *http.Request) error {
+		subject := map[string]string{"table": paramsOf(r).text("table"), "period": paramsOf(r).text("period")}
+		scope, err := admin.NewScope(h.catalog.Snapshot(), subject["table"], subject["period"])
+		if err != nil {
+			return err
+		} else if scope.IsWhole() && !h.jobs.HasPieces() {
+			return onEachNode(w, r)
+		}
+
+		maps.DeleteFunc(subject, func(_, value string) bool { return value == "" })
+		spec := pieces.Spec{Kind: kind, Subject: subject, Key: fmt.Sprint(kind, scope)}
+		j, err := h.jobs.StartInPieces(r.Context(), spec, scope)
+		if scope.IsWhole() && (errs.Is(err, errs.Unavailable) || errs.Is(err, errs.DiskFull)) {
+			return onEachNode(w, r)
+		} else if err != nil {
+			return err
+		}
+		return acceptJob(w, j)
+	}
 }

@@ -1,18 +1,21 @@
 package server
 
 import (
+	"fmt"
 	"net/http"
 
 	"github.com/assaydb/assay/http/limit"
 	"github.com/assaydb/assay/http/server/gate"
 	"github.com/assaydb/assay/http/server/trail"
 	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/raft/pieces"
 )
 
 // retypeHandlers serves changes of a column's type.
 type retypeHandlers struct {
 	loader Loader
 	loads  *limit.Semaphore
+	jobs   Jobs
 }
 
 func (h retypeHandlers) routes() []route {
@@ -23,11 +26,31 @@ func (h retypeHandlers) routes() []route {
 		rule:    gate.Manages, audit: trail.Ahead,
 		params: []string{
 			"column", "type", "decimal", "thousands", "date_format", "timestamp_format", "tz", "null",
-			"force", "rehearse",
+			"force", "rehearse", "job",
 		},
+		request: noBody(),
+		responses: []response{
+			{200, jsonBody[ingest.Retyped](), "counts of the converted cells, and what could not be recovered"},
+			{202, jsonBody[jobResponse](), "with job=1, the job that has those as its result"},
+		},
+	}, {
+		method: "POST", path: "/v1/tables/{t}/subject-filter", handle: h.addFilters,
+		id: "addSubjectFilters", tag: "tables",
+		summary: "Rewrite the segments that have no filter of subjects",
+		rule:    gate.Manages, audit: trail.Ahead,
 		request:   noBody(),
-		responses: okJSON[ingest.Retyped]("counts of the converted cells, and what could not be recovered"),
+		responses: []response{{202, jsonBody[jobResponse](), "the job"}},
 	}}
+}
+
+func (h retypeHandlers) addFilters(w http.ResponseWriter, r *http.Request) error {
+	t, err := h.loader.CheckFilters(r.Context(), r.PathValue("t"))
+	if err != nil {
+		return err
+	}
+	return startInPieces(w, r, h.jobs, pieces.Spec{
+		Kind: ingest.FilterJob, Subject: map[string]string{"table": t.Name}, Key: fmt.Sprint(ingest.FilterJob, t.ID),
+	}, t.ID)
 }
 
 func (h retypeHandlers) retype(w http.ResponseWriter, r *http.Request) error {
@@ -36,6 +59,14 @@ func (h retypeHandlers) retype(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	req.Table, req.By = r.PathValue("t"), principalOf(r)
+
+	if req.Job {
+		spec, err := h.loader.CheckRetype(r.Context(), req)
+		if err != nil {
+			return err
+		}
+		return startInPieces(w, r, h.jobs, spec, req)
+	}
 
 	release, err := h.loads.Acquire(r.Context())
 	if err != nil {

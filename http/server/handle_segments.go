@@ -85,7 +85,9 @@ func (h segmentHandlers) listSegments(w http.ResponseWriter, r *http.Request) er
 			Cold:      snap.IsCold(seg.Delivery, seg.ID),
 		}
 		for _, p := range seg.Parts {
-			v.Parts = append(v.Parts, api.SegmentPart(p))
+			v.Parts = append(v.Parts, api.SegmentPart{
+				Delivery: p.Delivery, Source: p.Source, Period: p.Period, Rows: p.Rows, Live: p.Live,
+			})
 		}
 		return v
 	}

@@ -30,7 +30,7 @@ func (s *Server) routes() []route {
 		standardHandlers{catalog: d.Catalog, loader: d.Loader, sql: sql}.routes(),
 		savedHandlers{saved.Store{Access: d.Auth.Store(), Snapshot: d.Catalog.Snapshot}}.routes(),
 		dashboardHandlers{store: saved.DashboardsIn(d.Auth.Store()), catalog: d.Catalog}.routes(),
-		retypeHandlers{loader: d.Loader, loads: s.loads}.routes(),
+		retypeHandlers{loader: d.Loader, jobs: d.Jobs, loads: s.loads}.routes(),
 		columnHandlers{catalog: d.Catalog, engine: d.Engine}.routes(),
 		segmentHandlers{catalog: d.Catalog}.routes(),
 		loadHandlers{loader: d.Loader, loads: s.loads, maxUpload: s.cfg.MaxUpload, metrics: s.metrics}.routes(),
@@ -54,9 +54,10 @@ func (s *Server) routes() []route {
 		sourceHandlers{access: d.Auth.Store()}.routes(),
 		clusterHandlers{cluster: d.Cluster, inboxes: d.Inboxes}.routes(),
 		nodeHandlers{cluster: d.Cluster, jobs: d.Jobs}.routes(),
-		maintenanceHandlers{cluster: d.Cluster, jobs: d.Jobs}.routes(),
+		maintenanceHandlers{cluster: d.Cluster, catalog: d.Catalog, jobs: d.Jobs}.routes(),
 		jobHandlers{
-			jobs: d.Jobs, catalog: d.Catalog, access: d.Auth.Store(), lister: lister, drained: s.drained,
+			engine: d.Engine,
+			jobs:   d.Jobs, catalog: d.Catalog, access: d.Auth.Store(), lister: lister, drained: s.drained,
 		}.routes(),
 		configHandlers{cluster: d.Cluster, cfg: s.cfg, relay: s.relay}.routes(),
 		accountHandlers{

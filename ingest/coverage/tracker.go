@@ -103,7 +103,9 @@ func (tr *tracked) follow(newest, snap *catalog.Snapshot, table uint32) (changed
 		return true
 	}
 
-	for slot := range newest.SlotsChanged(table, from) {
+	slots := newest.SlotsChanged(table, from)
+	maps.Copy(slots, newest.SlotsErased(table, from))
+	for slot := range slots {
 		name, live := slotName{slot.Source, slot.Period}, len(snap.Slot(table, slot.Source, slot.Period)) > 0
 		changed = changed || live != tr.live[name]
 		if live {

@@ -1,12 +1,11 @@
 package job
 
 import (
-	"context"
 	"encoding/json"
-	"errors"
 	"time"
 
 	"github.com/assaydb/assay/raft/access/permit"
+	"github.com/assaydb/assay/raft/pieces"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -50,43 +49,22 @@ type Job struct {
 	State   State             `json:"state"`
 	Owner   permit.Owner      `json:"owner,omitzero"`
 	Progress
-	Started         time.Time       `json:"started_at"`
-	Ended           *time.Time      `json:"ended_at,omitempty"`
-	CancelRequested bool            `json:"cancel_requested,omitempty"`
-	Runs            uint32          `json:"runs"` // number of starts; above 1 after a restart
-	Phases          []PhaseStart    `json:"phases,omitempty"`
-	Result          json.RawMessage `json:"result,omitempty"` // depends on Kind; omitted from lists
-	Failure         *Failure        `json:"failure,omitempty"`
+	Started          time.Time        `json:"started_at"`
+	Ended            *time.Time       `json:"ended_at,omitempty"`
+	CancelRequested  bool             `json:"cancel_requested,omitempty"`
+	RemainingSeconds float64          `json:"remaining_seconds,omitempty"` // an estimate for the current phase
+	PiecesByNode     map[string]int64 `json:"pieces_by_node,omitempty"`
+	Withheld         bool             `json:"-"`    // see pieces.Progress
+	Runs             uint32           `json:"runs"` // number of starts; above 1 after a restart
+	Phases           []PhaseStart     `json:"phases,omitempty"`
+	Result           json.RawMessage  `json:"result,omitempty"` // depends on Kind; omitted from lists
+	Failure          *Failure         `json:"failure,omitempty"`
 
 	Event uint64 `json:"event"` // sequence number of the latest event
 }
 
 // Failure is the stored form of a job's error.
-type Failure struct {
-	Kind   errs.Kind `json:"kind"`
-	Code   string    `json:"code"`
-	Detail string    `json:"detail"`
-	Hint   string    `json:"hint,omitempty"`
-}
-
-// failureOf keeps only what is safe to show. The text of an unclassified error stays in the log.
-func failureOf(err error) *Failure {
-	e := errs.As(err)
-	if e == nil && errors.Is(err, context.Canceled) {
-		return &Failure{Kind: errs.Canceled, Code: "canceled", Detail: "the job was canceled"}
-	}
-	if e == nil {
-		return &Failure{Kind: errs.Internal, Code: "internal", Detail: "internal error; see the server log"}
-	}
-	plain := *e
-	plain.Hint = ""
-	return &Failure{Kind: e.Kind, Code: e.Code, Detail: plain.Error(), Hint: e.Hint}
-}
-
-// Err converts the failure to an error.
-func (f *Failure) Err() error {
-	return &errs.Error{Kind: f.Kind, Code: f.Code, Detail: f.Detail, Hint: f.Hint}
-}
+type Failure = pieces.Failure
 
 // ErrUnknown returns the error for a missing job.
 func ErrUnknown(id schema.ID) error {

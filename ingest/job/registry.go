@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/raft/access/permit"
+	"github.com/assaydb/assay/raft/pieces"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/failpoint"
 	"github.com/assaydb/assay/storage/schema"
@@ -22,6 +23,7 @@ type Config struct {
 	MaxRunning int    // jobs at once; 0 means DefaultMaxRunning
 	MaxHistory int    // finished jobs retained per kind; 0 means DefaultMaxHistory
 	Logger     *slog.Logger
+	Cluster    *pieces.Runner // optional: the jobs that belong to no one node
 
 	// Confidential, if set, says whether the records of jobs on a table must hold no line of a file.
 	Confidential func(table string) bool
@@ -87,6 +89,9 @@ func Open(cfg Config) (*Registry, error) {
 	}
 	if cfg.Logger == nil {
 		cfg.Logger = slog.New(slog.DiscardHandler)
+	}
+	if cfg.Cluster == nil {
+		cfg.Cluster = pieces.New(pieces.Config{})
 	}
 	reg := &Registry{cfg: cfg, jobs: map[schema.ID]*entry{}, interrupted: map[schema.ID]*entry{}}
 	reg.ctx, reg.stop = context.WithCancel(context.Background())
@@ -177,7 +182,7 @@ func (reg *Registry) run(ctx context.Context, e *entry, do Work) {
 	at := now()
 	end.Ended, end.State = &at, Succeeded
 	if err != nil {
-		end.State, end.Failure = Failed, failureOf(err)
+		end.State, end.Failure = Failed, pieces.FailureOf(err)
 		if e.CancelRequested || reg.ctx.Err() != nil {
 			end.State = Canceled
 		}
@@ -247,6 +252,10 @@ func (reg *Registry) trimHistory(kind string) {
 
 // Get returns a job with its result.
 func (reg *Registry) Get(id schema.ID) (Job, error) {
+	if j, ok := reg.cfg.Cluster.Get(id); ok {
+		return fromCluster(j), nil
+	}
+
 	reg.mu.Lock()
 	defer reg.mu.Unlock()
 	e, ok := reg.jobs[id]
@@ -275,12 +284,23 @@ func (reg *Registry) List() []Job {
 	for _, e := range reg.jobs {
 		out = append(out, e.Job)
 	}
+	for _, j := range reg.cfg.Cluster.List() {
+		j.Result = nil
+		out = append(out, fromCluster(j))
+	}
 	slices.SortFunc(out, func(x, y Job) int { return slices.Compare(y.ID[:], x.ID[:]) })
 	return out
 }
 
 // Cancel durably requests cancellation. A finished job is returned unchanged.
 func (reg *Registry) Cancel(id schema.ID) (Job, error) {
+	if _, ok := reg.cfg.Cluster.Get(id); ok {
+		if err := reg.cfg.Cluster.Cancel(id); err != nil {
+			return Job{}, err
+		}
+		return reg.Get(id)
+	}
+
 	reg.mu.Lock()
 	defer reg.mu.Unlock()
 	e, ok := reg.jobs[id]

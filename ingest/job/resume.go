@@ -3,6 +3,7 @@ package job
 import (
 	"slices"
 
+	"github.com/assaydb/assay/raft/pieces"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -49,12 +50,7 @@ func (reg *Registry) FailInterrupted() {
 			end.State = Canceled
 		}
 
-		end.Failure = &Failure{
-			Kind:   errs.Unavailable,
-			Code:   "job-interrupted",
-			Detail: "the node stopped while the job was running; completed work is retained",
-			Hint:   "start it again",
-		}
+		end.Failure = pieces.FailureOf(pieces.ErrInterrupted())
 		reg.finish(e, end, nil)
 	}
 }

@@ -20,7 +20,7 @@ type Watcher struct {
 func (reg *Registry) Watch(id schema.ID, after uint64) (*Watcher, error) {
 	reg.mu.Lock()
 	defer reg.mu.Unlock()
-	if _, ok := reg.jobs[id]; !ok {
+	if _, shared := reg.cfg.Cluster.Get(id); !shared && reg.jobs[id] == nil {
 		return nil, errs.New(errs.NotFound, "unknown-job", "there is no job %s", id)
 	}
 	if reg.watching >= MaxWatchers {
@@ -50,6 +50,10 @@ func (w *Watcher) Next(ctx context.Context) (Job, error) {
 // poll returns an event, or a channel to wait on.
 func (w *Watcher) poll() (Job, <-chan struct{}, error) {
 	reg := w.registry
+	if j, ok := reg.cfg.Cluster.Get(w.id); ok {
+		return w.pollCluster(j)
+	}
+
 	reg.mu.Lock()
 	defer reg.mu.Unlock()
 

@@ -9,6 +9,6 @@
 //	<0,5              0.5           <                 NULL
 //	pending           NULL          NULL              pending
 //
-// A Plan first examines every delivery, then defines the new table, then rewrites each delivery's rows. It is not safe
-// for concurrent use. Package ingest stores and commits the result.
+// A Plan examines or rewrites one delivery, or defines the new table from the counts of all. It is not safe for
+// concurrent use. Package ingest shares that work among the nodes, and commits the result.
 package retype

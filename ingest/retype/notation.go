@@ -1,9 +1,11 @@
 package retype
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/assaydb/assay/ingest/convert"
 	"github.com/assaydb/assay/ingest/csvscan"
@@ -21,7 +23,8 @@ type Notation struct {
 
 // reading is one way to read a delivery, and its outcome.
 type reading struct {
-	question *convert.Question // set if the cells leave the notation open
+	candidate int               // see Choice
+	question  *convert.Question // set if the cells leave the notation open
 
 	plan     *convert.Plan
 	form     convert.Form // with the notation of the rules
@@ -51,6 +54,7 @@ func (p *Plan) choose(ctx context.Context, delivery schema.ID, n Notation) (*rea
 		if err != nil {
 			return nil, err
 		}
+		r.candidate = i
 		if !supported && i < len(candidates)-1 {
 			continue
 		}
@@ -58,7 +62,7 @@ func (p *Plan) choose(ctx context.Context, delivery schema.ID, n Notation) (*rea
 			return nil, errs.New(errs.Meaning, "mixed-notation", "in delivery %s, the column %s", delivery, q.Why).
 				WithHint("add %s or %s", q.Answers[0].Form, q.Answers[1].Form)
 		}
-		if err := p.tryConversion(ctx, delivery, r); err != nil {
+		if err := p.tryConversion(ctx, r); err != nil {
 			return nil, err
 		}
 		readings, most = append(readings, r), max(most, r.understood())
@@ -117,13 +121,13 @@ func withNotation(r convert.Rules, f convert.Form) convert.Rules {
 func (p *Plan) decide(
 	ctx context.Context, delivery schema.ID, rules convert.Rules, prior convert.Form,
 ) (r *reading, supported bool, err error) {
-	r = &reading{plan: &convert.Plan{Rules: rules, Width: 1, Types: []schema.Type{p.to}, Fields: []int{0}}}
+	r = p.newReading(rules)
 	if !p.hasCompanions() {
 		return r, true, nil
 	}
 
 	inference := convert.NewInference(rules, 1)
-	err = p.eachChunk(ctx, delivery, func(ch *csvscan.Chunk) error {
+	err = p.eachChunk(ctx, func(ch *csvscan.Chunk) error {
 		inference.Observe(ch)
 		return nil
 	})
@@ -175,4 +179,31 @@ func (r *reading) setForm(form convert.Form, allowCodes bool) {
 		form.Date, form.Stamp = plan.Rules.DateFormat, plan.Rules.TimestampFormat
 	}
 	r.form = form
+}
+
+func (p *Plan) newReading(rules convert.Rules) *reading {
+	return &reading{plan: &convert.Plan{Rules: rules, Width: 1, Types: []schema.Type{p.to}, Fields: []int{0}}}
+}
+
+// Choice is what Examine has decided for a delivery.
+type Choice struct {
+	Candidate int // which of the Notation's rules apply
+	Form      convert.Form
+}
+
+// Adopt stands in for Examine on a node that rewrites only a part of the delivery.
+func (p *Plan) Adopt(n Notation, c Choice) {
+	r := p.newReading(p.candidates(p.begin(n))[c.Candidate])
+	if p.hasCompanions() {
+		r.setForm(c.Form, p.AllowCodes)
+	}
+	p.conversion = r.plan
+}
+
+func (p *Plan) begin(n Notation) Notation {
+	if n.Stored.IsNumeric() { // rendered by this package, not by the sender
+		n.Requested.NoThousands = true
+	}
+	p.zone = cmp.Or(n.Requested.Zone, time.UTC)
+	return n
 }

@@ -1,7 +1,6 @@
 package retype
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -9,24 +8,29 @@ import (
 
 	"github.com/assaydb/assay/ingest/convert"
 	"github.com/assaydb/assay/ingest/csvscan"
-	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// Plan changes the type of one column, as of one catalog snapshot.
+// Plan changes the type of one column.
 type Plan struct {
 	// Counts covers the deliveries examined so far.
 	Counts Counts
+	// Choice is that for the delivery that was examined last, since each sender has its own notation.
+	Choice Choice
 	// AllowCodes lets 01067 become the number 1067.
 	AllowCodes bool
+	// Segments have the rows that Examine and Rewrite read; see catalog.Snapshot.RowsOf.
+	Segments []schema.Segment
+	// FirstID is the least ID of a new column.
+	FirstID uint32
 
-	store      Scanner
-	old        *schema.Table
-	to         schema.Type
-	segments   map[schema.ID][]schema.Segment
-	plans      map[schema.ID]*convert.Plan  // per delivery, since each sender has its own notation
-	zones      map[schema.ID]*time.Location // in which a date is a midnight
+	store Scanner
+	old   *schema.Table
+	to    schema.Type
+
+	conversion *convert.Plan
+	zone       *time.Location // in which a date is a midnight
 	chunk      csvscan.Chunk
 	chunkTexts int64 // its cells that come from the text companion
 
@@ -41,8 +45,16 @@ type Counts struct {
 	EarlierTexts int64 `json:"-"`            // the cells that were in the text companion before
 }
 
+// Add adds other counts.
+func (c *Counts) Add(o Counts) {
+	c.Values += o.Values
+	c.Comparators += o.Comparators
+	c.Texts += o.Texts
+	c.EarlierTexts += o.EarlierTexts
+}
+
 // NewPlan checks that a column can change its type.
-func NewPlan(store Scanner, snap *catalog.Snapshot, table *schema.Table, column int, to schema.Type) (*Plan, error) {
+func NewPlan(store Scanner, table *schema.Table, column int, to schema.Type) (*Plan, error) {
 	c := table.Columns[column]
 	if slices.ContainsFunc(table.PartitionBy, func(t schema.Transform) bool { return t.Column == c.ID }) {
 		return nil, errs.New(errs.Conflict, "partition-change",
@@ -50,8 +62,7 @@ func NewPlan(store Scanner, snap *catalog.Snapshot, table *schema.Table, column 
 			WithHint("copy the rows with CREATE TABLE ... AS SELECT")
 	}
 
-	p := &Plan{store: store, old: table, to: to, column: column, plans: map[schema.ID]*convert.Plan{}}
-	p.zones = map[schema.ID]*time.Location{}
+	p := &Plan{store: store, old: table, to: to, column: column}
 	names := p.outputNames()
 	p.comparator, p.text = table.Column(names[1]), table.Column(names[2])
 	for _, i := range []int{p.comparator, p.text} {
@@ -61,7 +72,7 @@ func NewPlan(store Scanner, snap *catalog.Snapshot, table *schema.Table, column 
 				WithHint("rename it first")
 		}
 	}
-	p.segments = segmentsByDelivery(snap, table.ID)
+
 	return p, nil
 }
 
@@ -76,12 +87,7 @@ func (p *Plan) hasCompanions() bool { return p.to.IsNumeric() || p.to.IsTemporal
 // Examine decides how to read a delivery's cells, and fails if one of them would be lost or rounded. It returns the
 // form and its warnings.
 func (p *Plan) Examine(ctx context.Context, delivery schema.ID, n Notation) (convert.Form, []string, error) {
-	if n.Stored.IsNumeric() { // rendered by this package, not by the sender
-		n.Requested.NoThousands = true
-	}
-	p.zones[delivery] = cmp.Or(n.Requested.Zone, time.UTC)
-
-	r, err := p.choose(ctx, delivery, n)
+	r, err := p.choose(ctx, delivery, p.begin(n))
 	if err != nil {
 		return convert.Form{}, nil, err
 	}
@@ -89,17 +95,17 @@ func (p *Plan) Examine(ctx context.Context, delivery schema.ID, n Notation) (con
 		return convert.Form{}, nil, p.refusal(delivery, r.reason)
 	}
 
-	p.plans[delivery] = r.plan
-	p.Counts.Values += r.counts.Values
-	p.Counts.Comparators += r.counts.Comparators
-	p.Counts.Texts += r.counts.Texts
-	p.Counts.EarlierTexts += r.counts.EarlierTexts
+	p.conversion, p.Choice = r.plan, Choice{Candidate: r.candidate}
+	if p.hasCompanions() {
+		p.Choice.Form = r.plan.Forms[0]
+	}
+	p.Counts.Add(r.counts)
 	return r.form, r.warnings, nil
 }
 
-func (p *Plan) tryConversion(ctx context.Context, delivery schema.ID, r *reading) error {
+func (p *Plan) tryConversion(ctx context.Context, r *reading) error {
 	converter := convert.NewConverter(r.plan, nil, nil)
-	return p.eachChunk(ctx, delivery, func(ch *csvscan.Chunk) error {
+	return p.eachChunk(ctx, func(ch *csvscan.Chunk) error {
 		out := converter.Convert(ch, nil)
 		if r.rejects == 0 && len(out.Rejects) > 0 {
 			r.reason = out.Rejects[0].Reason
@@ -132,6 +138,7 @@ func (p *Plan) refusal(delivery schema.ID, why convert.Reason) error {
 func (p *Plan) Table() *schema.Table {
 	def := *p.old
 	def.Columns, def.SortBy = slices.Clone(def.Columns), slices.Clone(def.SortBy)
+	def.NextColumn = max(def.NextColumn, p.FirstID)
 	replace := func(i int, name string, typ schema.Type) {
 		c := schema.Column{ID: def.NextColumn, Name: name, Type: typ}
 		def.NextColumn++

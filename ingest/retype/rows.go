@@ -10,7 +10,6 @@ import (
 
 	"github.com/assaydb/assay/ingest/convert"
 	"github.com/assaydb/assay/ingest/csvscan"
-	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/scan"
@@ -22,31 +21,11 @@ type Scanner interface {
 	Scan(ctx context.Context, req *scan.Request) (scan.Scan, error)
 }
 
-// segmentsByDelivery groups a table's live segments. A compacted segment is listed under each of its deliveries.
-func segmentsByDelivery(snap *catalog.Snapshot, table uint32) map[schema.ID][]schema.Segment {
-	byDelivery := map[schema.ID][]schema.Segment{}
-	for s := range snap.Segments(table) {
-		for _, part := range s.Parts {
-			if part.Live {
-				byDelivery[part.Delivery] = append(byDelivery[part.Delivery], *s)
-			}
-		}
-	}
-	return byDelivery
-}
-
 // read passes some columns of one delivery's rows to consume.
-func (p *Plan) read(ctx context.Context, delivery schema.ID, columns []int, consume func(storage.Stream) error) error {
-	req := &scan.Request{Table: p.old, Output: len(columns)}
+func (p *Plan) read(ctx context.Context, columns []int, consume func(storage.Stream) error) error {
+	req := &scan.Request{Table: p.old, Output: len(columns), Segments: p.Segments}
 	for _, i := range columns {
 		req.Columns = append(req.Columns, p.old.Columns[i].ID)
-	}
-	for _, s := range p.segments[delivery] {
-		s.Parts = slices.Clone(s.Parts)
-		for i := range s.Parts {
-			s.Parts[i].Live = s.Parts[i].Delivery == delivery
-		}
-		req.Segments = append(req.Segments, s)
 	}
 
 	running, err := p.store.Scan(ctx, req)
@@ -65,9 +44,9 @@ func (p *Plan) read(ctx context.Context, delivery schema.ID, columns []int, cons
 }
 
 // eachChunk calls fn with the rebuilt cells of one delivery.
-func (p *Plan) eachChunk(ctx context.Context, delivery schema.ID, fn func(*csvscan.Chunk) error) error {
+func (p *Plan) eachChunk(ctx context.Context, fn func(*csvscan.Chunk) error) error {
 	columns := slices.DeleteFunc([]int{p.column, p.comparator, p.text}, func(i int) bool { return i < 0 })
-	return p.read(ctx, delivery, columns, func(next storage.Stream) error {
+	return p.read(ctx, columns, func(next storage.Stream) error {
 		vectors := make([]*batch.Vector, len(p.old.Columns))
 		for first := int64(1); ; {
 			b, err := next(ctx)
@@ -77,7 +56,7 @@ func (p *Plan) eachChunk(ctx context.Context, delivery schema.ID, fn func(*csvsc
 			for k, i := range columns {
 				vectors[i] = b.Cols[k]
 			}
-			if err := fn(p.cells(vectors, first, p.zones[delivery])); err != nil {
+			if err := fn(p.cells(vectors, first, p.zone)); err != nil {
 				return err
 			}
 			first += int64(b.Len)
@@ -153,22 +132,24 @@ func startOfDay(day time.Time, zone *time.Location) time.Time {
 	return start
 }
 
-// Rewrite passes an examined delivery's rows to write, with the columns of Table.
-func (p *Plan) Rewrite(ctx context.Context, delivery schema.ID, write func(storage.Stream) error) error {
+// Rewrite passes an examined delivery's rows to write, with the columns of def, a result of Table.
+func (p *Plan) Rewrite(
+	ctx context.Context, delivery schema.ID, def *schema.Table, write func(storage.Stream) error,
+) error {
 	all := make([]int, len(p.old.Columns))
 	for i := range all {
 		all[i] = i
 	}
-	def, converter := p.Table(), convert.NewConverter(p.plans[delivery], nil, nil)
+	converter := convert.NewConverter(p.conversion, nil, nil)
 	outputs := p.outputNames()
 
-	return p.read(ctx, delivery, all, func(next storage.Stream) error {
+	return p.read(ctx, all, func(next storage.Stream) error {
 		return write(func(ctx context.Context) (*batch.Batch, error) {
 			b, err := next(ctx)
 			if b == nil {
 				return nil, err
 			}
-			converted := converter.Convert(p.cells(b.Cols, 1, p.zones[delivery]), nil).Batch
+			converted := converter.Convert(p.cells(b.Cols, 1, p.zone), nil).Batch
 			if converted.Len != b.Len {
 				return nil, fmt.Errorf("BUG: delivery %s converts differently than when it was examined", delivery)
 			}

@@ -2,6 +2,7 @@ package sink
 
 import (
 	"context"
+	"slices"
 
 	"github.com/assaydb/assay/ingest/convert"
 	"github.com/assaydb/assay/ingest/drift"
@@ -12,6 +13,7 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/plural"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/segment"
 )
 
 // Totals summarizes the rows sent to a draft. Hashes are sums, so they do not depend on row order.
@@ -67,7 +69,7 @@ func (t *Totals) Track(next storage.Stream) storage.Stream {
 
 		b = copier.Batch(b)
 		t.Rows += int64(b.Len)
-		for i, column := range b.Cols {
+		for i, column := range b.Cols[:len(t.Hashes)] { // _delivery may follow
 			hash, nulls := convert.Hash(column)
 			t.Hashes[i].Add(hash)
 			t.Nulls[i] += nulls
@@ -95,4 +97,19 @@ func (t *Totals) Verify(ctx context.Context, delivery schema.ID, draft *storage.
 		}
 	}
 	return stored.Segments, nil
+}
+
+// AddStatistics adds a stored segment. A column that it lacks is NULL.
+func (t *Totals) AddStatistics(info *segment.Info) {
+	t.Rows += info.Rows
+	for i, c := range t.table.Columns {
+		if at := slices.IndexFunc(info.Columns, func(s segment.ColumnStats) bool { return s.Column == c.ID }); at >= 0 {
+			t.Hashes[i].Add(info.Columns[at].Hash)
+			t.Nulls[i] += info.Columns[at].Nulls
+			continue
+		}
+		null, _ := convert.Hash(batch.NewConst(schema.NullValue(c.Type), 1).Flatten())
+		t.Hashes[i].AddTimes(null, uint64(info.Rows))
+		t.Nulls[i] += info.Rows
+	}
 }

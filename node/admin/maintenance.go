@@ -96,7 +96,7 @@ func (a *Admin) RunOnAll(ctx context.Context, kind string, report func(done, tot
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
-	return mergeResults(nodes, results, errors)
+	return MergeResults(nodes, results, errors)
 }
 
 // isSwitchedOff reports whether a node is a query node that is not running, which is no failure.
@@ -183,9 +183,9 @@ type NodeFailure struct {
 	Problem string `json:"problem"`
 }
 
-// mergeResults sums numbers and concatenates lists, tagging each item with its node, so the result has the same shape
+// MergeResults sums numbers and concatenates lists, tagging each item with its node, so the result has the same shape
 // for one node or many. Per-node results are under "nodes".
-func mergeResults(nodes []string, results []json.RawMessage, problems []error) (json.RawMessage, error) {
+func MergeResults(nodes []string, results []json.RawMessage, problems []error) (json.RawMessage, error) {
 	if len(nodes) == 1 {
 		return results[0], problems[0]
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/loss"
+	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -26,12 +27,18 @@ func writeNeeded(w io.Writer, snap *catalog.Snapshot) error {
 	}
 
 	for d := range snap.AllDeliveries() {
-		if err == nil && !d.Purged {
-			_, err = out.Write(d.ID[:])
+		for _, id := range fileIDs(d) {
+			if err == nil {
+				_, err = out.Write(id[:])
+			}
 		}
 	}
 	for _, f := range loss.HeldFiles(snap) {
-		if id := f.PlacementKey(); err == nil {
+		id := f.PlacementKey()
+		if snap.Level() >= catalog.LevelKinds { // an erasure may replace single files
+			id = f.Key()
+		}
+		if err == nil {
 			_, err = out.Write(id[:])
 		}
 	}
@@ -110,4 +117,16 @@ func (d *digest) Write(p []byte) (int, error) {
 func (d *digest) sum() (s schema.Digest) {
 	d.Sum(s[:0])
 	return s
+}
+
+// fileIDs returns the ID that stands for all side files of a delivery or, once some have been replaced or purged, the
+// keys of those that it has.
+func fileIDs(d *catalog.Delivery) (ids []schema.ID) {
+	if !d.Purged && d.Patched == 0 {
+		return []schema.ID{d.ID}
+	}
+	for _, f := range d.Files {
+		ids = append(ids, (&storage.Replica{Delivery: d.ID, File: f.Name}).Key())
+	}
+	return ids
 }

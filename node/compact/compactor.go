@@ -149,6 +149,12 @@ func (c *Compactor) compactChanged(ctx context.Context, after uint64) error {
 		if t.IsAttached() {
 			continue
 		}
+		claims := func(j catalog.Claim) bool { return j.Table == t.ID }
+		if slices.ContainsFunc(c.cfg.Catalog.Snapshot().Claims(), claims) {
+			c.rules[t.ID] = "claimed" // the job would lose its pieces; afterwards, all partitions are looked at
+			continue
+		}
+
 		r := &pass{Compactor: c, after: after, background: true}
 		_, rule := lifecycle.Of(c.cfg.Catalog.Snapshot(), t.ID)
 		if rule != c.rules[t.ID] {

@@ -5,12 +5,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/erasure"
+	"github.com/assaydb/assay/raft/pieces"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/failpoint"
 	"github.com/assaydb/assay/storage/schema"
@@ -92,21 +94,41 @@ func (e *Eraser) clearJobs(ctx context.Context, snap *catalog.Snapshot, jobs []*
 	}
 	c := e.clearing
 	c.unreadable = nil
+	for _, s := range c.surveys {
+		s.damaged = nil // they may have been healed
+	}
 
-	changed, err := c.count(ctx, snap, jobs)
-	if err != nil {
+	var stale []string
+	spec := pieces.Spec{
+		Kind: JobKind, Subject: map[string]string{"erasure": fmt.Sprint(jobs[0].ID)}, Private: true,
+		Key: fmt.Sprint("erasures ", first, " to ", last), Required: "an erasure cannot be withdrawn",
+	}
+	err := e.cfg.Pieces.Do(ctx, spec, func(ctx context.Context) (err error) {
+		stale, err = c.clearAll(ctx, snap, jobs)
 		return err
-	}
-	for _, t := range erasure.Tables(snap) {
-		if err := c.clearTable(ctx, t.ID); err != nil {
-			return fmt.Errorf("erase from table %q: %w", t.Name, err)
-		}
-	}
-	stale, err := c.clearViews(ctx, changed)
-	if err = cmp.Or(err, c.unreadable); err != nil || first > erasure.Cleared(snap)+1 {
+	})
+	if err != nil || first > erasure.Cleared(snap)+1 {
 		return err
 	}
 	return c.finish(ctx, jobs, stale)
+}
+
+// JobKind is the kind of the jobs that search and rewrite for an erasure.
+const JobKind = "erasure"
+
+// clearAll returns the materialized views that could not be refreshed.
+func (c *clearing) clearAll(ctx context.Context, snap *catalog.Snapshot, jobs []*erasure.Job) ([]string, error) {
+	changed, err := c.count(ctx, snap, jobs)
+	if err != nil {
+		return nil, err
+	}
+	for _, t := range erasure.Tables(snap) {
+		if err := c.clearTable(ctx, t.ID); err != nil {
+			return nil, fmt.Errorf("erase from table %q: %w", t.Name, err)
+		}
+	}
+	stale, err := c.clearViews(ctx, changed)
+	return stale, cmp.Or(err, c.unreadable)
 }
 
 func (c *clearing) surveyOf(table uint32) *survey {
@@ -155,6 +177,7 @@ func (c *clearing) count(ctx context.Context, snap *catalog.Snapshot, jobs []*er
 			for _, f := range all {
 				f.addTo(j)
 			}
+			j.KeepsHistory = (j.KeepsHistory || !j.Counted) && keepsHistory(snap, all)
 			j.Counted, j.Closed = true, false
 			j.State, j.Places = erasure.Running, c.placesAhead(snap, j)
 		})
@@ -217,8 +240,8 @@ func (c *clearing) clearTable(ctx context.Context, table uint32) error {
 // round takes the next step. A merged segment comes last, so that it is written once for all its deliveries.
 func (c *clearing) round(ctx context.Context, snap *catalog.Snapshot, f *findings) error {
 	switch {
-	case len(f.retained) > 0:
-		return c.rewriteRetained(ctx, snap, f)
+	case len(f.segments)+len(f.unsettled) > 0:
+		return c.patch(ctx, snap, f)
 	case slices.ContainsFunc(snap.Steps(f.table.ID), catalog.Step.EndsTable):
 		return c.purgeDropped(ctx, snap, f)
 	case len(f.purge)+len(f.texts) > 0:
@@ -256,7 +279,6 @@ func (c *clearing) awaitMirror(ctx context.Context, snap *catalog.Snapshot) {
 
 func (c *clearing) purge(ctx context.Context, cmd *catalog.PurgeErased) error {
 	cmd.At = time.Now().UnixMicro()
-	failpoint.Hit("erase/purging")
 	_, err := c.cfg.Catalog.Propose(ctx, cmd)
 	return err
 }
@@ -267,7 +289,7 @@ func (c *clearing) rewriteLive(ctx context.Context, snap *catalog.Snapshot, f *f
 	var rewrites []catalog.Rewrite
 	var failed error
 	for _, id := range f.live {
-		rewrite, err := c.rewrite(ctx, f.table, id, currentSegments(snap, id), &change)
+		rewrite, err := c.rewrite(ctx, f.table, id, snap.RowsOf(id), &change)
 		if err == nil {
 			rewrites = append(rewrites, *rewrite)
 		}
@@ -281,7 +303,6 @@ func (c *clearing) rewriteLive(ctx context.Context, snap *catalog.Snapshot, f *f
 		return failed
 	}
 
-	failpoint.Hit("erase/rewritten")
 	err := c.cfg.Loader.CommitErased(ctx, f.table, change, rewrites, began)
 	if errs.Is(err, errs.Conflict) {
 		for _, r := range rewrites {
@@ -300,23 +321,32 @@ func (c *clearing) rewrite(
 	if err != nil {
 		return nil, fmt.Errorf("rewrite delivery %s: %w", id, err)
 	}
-	c.surveyOf(t.ID).mentions[rewrite.ID] = ingest.Mentions{}
+	c.surveyOf(t.ID).mentions[sideFiles{rewrite.ID, catalog.ReceiptFile}] = ingest.Mentions{}
 	return rewrite, nil
 }
 
-// currentSegments returns the segments from which queries read a delivery's rows, or would after an undo.
-func currentSegments(snap *catalog.Snapshot, delivery schema.ID) (segments []schema.Segment) {
-	entries := []schema.ID{delivery}
-	for _, c := range beforeDrop(snap, delivery).CompactionsOf(delivery) {
-		entries = append(entries, c.ID)
+// patch replaces the segments that hold somebody or, once there are none, the side files.
+func (c *clearing) patch(ctx context.Context, snap *catalog.Snapshot, f *findings) error {
+	if err := pieces.Of(ctx).Claim(func(c *catalog.Claim) { c.Patches = true }); err != nil {
+		return err
 	}
-	isOwn := func(p schema.Part) bool { return p.Delivery == delivery }
-	for _, entry := range entries {
-		for s := range snap.SegmentsOf(entry) {
-			if !snap.IsCompacted(s) && slices.ContainsFunc(s.Parts, isOwn) {
-				segments = append(segments, *s)
-			}
+	s := c.surveyOf(f.table.ID)
+	purpose := ingest.NewPatching(c.list, c.by, append(readingsOf(snap, f.table), f.heldAs...)...)
+	if len(f.segments) > 0 {
+		_, damaged, err := c.cfg.Loader.PatchSegments(ctx, purpose, f.segments)
+		maps.Copy(damaged, s.damaged)
+		s.damaged = damaged
+		return err
+	}
+
+	failpoint.Hit("erase/purging") // the side files still describe the old segments
+	err := c.cfg.Loader.Settle(ctx, purpose, f.unsettled)
+	for _, id := range f.unsettled { // what has replaced a mention may look like one
+		if d, ok := c.cfg.Catalog.Snapshot().Delivery(id); ok && err == nil {
+			s.mentions[sideFilesOf(d)] = ingest.Mentions{}
+		} else if h, ok := c.cfg.Catalog.Snapshot().Held(id); ok && err == nil {
+			s.mentions[sideFilesOf(&h.Delivery)] = ingest.Mentions{}
 		}
 	}
-	return segments
+	return err
 }

@@ -4,7 +4,7 @@
 // difference between that list and what is stored, so it needs no progress record and a new leader simply looks again:
 //
 //	survey.go, search.go   find the segments and side files that hold somebody
-//	clear.go               rewrite live and held deliveries, purge retired ones, compact merged segments
+//	clear.go               replace those files in every version; below level 4, rewrite or purge whole deliveries
 //	views.go               refresh the materialized views of those tables, and purge their history
 //	sweep.go               on every node: delete the purged files and stored results, and say so in the catalog
 //	review.go, places.go   watch nodes, mirror and backups until each is done, and keep the report current

@@ -14,6 +14,7 @@ import (
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/erasure"
+	"github.com/assaydb/assay/raft/pieces"
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/loop"
 	"github.com/assaydb/assay/storage/object"
@@ -41,7 +42,9 @@ type Config struct {
 	// Refresh recomputes a materialized view with its owner's rights.
 	Refresh func(context.Context, *schema.Table) error
 
-	Peers *Peers // nil on a standalone node
+	Pieces *pieces.Runner
+	// DownFor returns for how long a member has not answered. It is nil on a standalone node.
+	DownFor func(node string) time.Duration
 
 	// These three are nil without a mirror.
 	Mirror  *mirror.Mirror
@@ -55,6 +58,7 @@ type Config struct {
 type Eraser struct {
 	cfg      Config
 	policies access.Cache
+	search   *pieces.Step[search, searched]
 
 	// These belong to the leader's goroutine.
 	clearing  *clearing // kept after a failure, so that the next attempt need not search again
@@ -65,7 +69,11 @@ type Eraser struct {
 }
 
 // New returns an Eraser that does nothing until Run.
-func New(cfg Config) *Eraser { return &Eraser{cfg: cfg} }
+func New(cfg Config) *Eraser {
+	e := &Eraser{cfg: cfg}
+	e.search = pieces.NewStep(cfg.Pieces, "search-people", e.searchHere)
+	return e
+}
 
 const (
 	tickInterval = 100 * time.Millisecond

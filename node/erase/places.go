@@ -14,8 +14,9 @@ import (
 )
 
 const (
-	icebergPlace = "iceberg view"
-	maxNames     = 50 // in one place's detail
+	icebergPlace     = "iceberg view"
+	keptBackupsPlace = "kept backups"
+	maxNames         = 50 // in one place's detail
 )
 
 // placeList builds the places of a report.
@@ -66,8 +67,11 @@ func (e *Eraser) places(snap *catalog.Snapshot, j *erasure.Job, o offsite) []era
 	l.add("rejects", cleared, never, "Their rejected lines are blanked, and still counted.")
 	l.add("receipts", cleared, never, "Quoted lines, warnings and recorded statements.")
 	l.add("held files", cleared, never, "Those that await approval are rewritten. Rejected ones lose their files.")
-	l.add("history", cleared, never,
-		"Earlier versions that hold them are purged. Their tables can no longer be read as they were before.")
+	history := "Earlier versions that hold them are purged. Their tables can no longer be read as they were before."
+	if j.KeepsHistory || !j.Counted && j.State != erasure.Planned && erasure.InPlace(snap) {
+		history = "Earlier versions are rewritten without them, and stay readable."
+	}
+	l.add("history", cleared, never, history)
 	l.add("summaries", cleared, never, "Materialized views of those tables are refreshed, and lose their history.")
 	e.addNodes(&l, snap, j, cleared)
 
@@ -78,7 +82,8 @@ func (e *Eraser) places(snap *catalog.Snapshot, j *erasure.Job, o offsite) []era
 			"They are deleted after a day, unless a backup needs them.")
 		l.add("backups", o.listed, o.backupsUntil,
 			"Scheduled ones expire in turn. A restore repeats the erasure before it serves.")
-		l.beyondIf("kept backups", o.lasting, "These stay, with the files that they need, until you discard them: %s.")
+		l.beyondIf(keptBackupsPlace, o.lasting,
+			"These stay, with the files that they need, until you discard them: %s.")
 		l.beyond("old object versions", "A bucket with versioning or replication keeps what the mirror deletes. "+
 			"The parts of an interrupted upload stay until a lifecycle rule aborts it.")
 	}
@@ -117,6 +122,10 @@ func (e *Eraser) addNodes(l *placeList, snap *catalog.Snapshot, j *erasure.Job, 
 	allSwept := true
 	for _, node := range e.members(snap) {
 		s := sweptBy(snap, node)
+		if s.Cleared < j.Number && e.isLongGone(snap, node) {
+			l.beyond("node "+node, "This query node has long been gone. It clears its disk if it returns.")
+			continue
+		}
 		reached, detail := cleared && s.Cleared >= j.Number, "Its purged files, job records and caches."
 		if cleared && !reached {
 			detail += " A node that is down clears them when it returns."

@@ -8,6 +8,7 @@ import (
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/erasure"
+	"github.com/assaydb/assay/raft/pieces"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -41,7 +42,12 @@ func (e *Eraser) Plan(ctx context.Context, subjects []erasure.Subject) (*erasure
 	}
 
 	c := &clearing{Eraser: e, list: req.List, surveys: map[uint32]*survey{}}
-	all, err := c.lookAtAll(ctx, snap, req.Labels)
+	var all []*findings
+	spec := pieces.Spec{Kind: JobKind, Subject: map[string]string{"rehearse": "1"}, Private: true, Urgent: true}
+	err = e.cfg.Pieces.Do(ctx, spec, func(ctx context.Context) (err error) {
+		all, err = c.lookAtAll(ctx, snap, req.Labels)
+		return err
+	})
 	if err != nil {
 		return nil, err
 	}
@@ -62,7 +68,9 @@ func (e *Eraser) Plan(ctx context.Context, subjects []erasure.Subject) (*erasure
 		}
 	}
 
-	j.State, j.Places = erasure.Planned, e.placesAhead(snap, j)
+	j.KeepsHistory = keepsHistory(snap, all)
+	j.State = erasure.Planned
+	j.Places = e.placesAhead(snap, j)
 	return &j.Report, nil
 }
 

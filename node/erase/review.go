@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/assaydb/assay/node/backup"
@@ -43,6 +44,9 @@ func (e *Eraser) review(ctx context.Context) (more bool, failed error) {
 		if j.Closed || j.Number > erasure.Cleared(snap) {
 			continue
 		}
+		if j.State == erasure.Done && e.awaitsOnlyAbsent(snap, j) {
+			continue // the sweep of a node that returns starts the next review
+		}
 		o, err := e.lookOffsite(ctx, j)
 		failed = cmp.Or(failed, err)
 		err = e.update(ctx, j, func(j *erasure.Job) {
@@ -51,7 +55,8 @@ func (e *Eraser) review(ctx context.Context) (more bool, failed error) {
 			if slices.ContainsFunc(j.Places, isOpen) {
 				j.State = erasure.Waiting
 			}
-			j.Closed = j.State == erasure.Done && len(o.lasting) == 0
+			j.Closed = j.State == erasure.Done && len(o.lasting) == 0 && !slices.ContainsFunc(e.members(snap),
+				func(node string) bool { return sweptBy(snap, node).Cleared < j.Number })
 		})
 		failed = cmp.Or(failed, err)
 		more = more || !j.Closed
@@ -122,7 +127,7 @@ func later(a, b time.Time) time.Time {
 
 // members returns the IDs of the nodes.
 func (e *Eraser) members(snap *catalog.Snapshot) (ids []string) {
-	if e.cfg.Peers == nil {
+	if e.cfg.DownFor == nil {
 		return []string{e.cfg.Node}
 	}
 	for _, m := range snap.Members() {
@@ -133,7 +138,9 @@ func (e *Eraser) members(snap *catalog.Snapshot) (ids []string) {
 
 // forgetCondemned drops the list of purged directories once every node has deleted them.
 func (e *Eraser) forgetCondemned(ctx context.Context, snap *catalog.Snapshot) error {
-	behind := func(node string) bool { return sweptBy(snap, node).Cleared < erasure.Requested(snap) }
+	behind := func(node string) bool {
+		return sweptBy(snap, node).Cleared < erasure.Requested(snap) && !e.isLongGone(snap, node)
+	}
 	if slices.ContainsFunc(e.members(snap), behind) {
 		return nil
 	}
@@ -148,4 +155,26 @@ func (e *Eraser) forgetCondemned(ctx context.Context, snap *catalog.Snapshot) er
 		}
 	}
 	return nil
+}
+
+// goneAfter is how long a report waits for a query node. Those are switched off when nobody needs them.
+const goneAfter = 10 * time.Minute
+
+func (e *Eraser) isLongGone(snap *catalog.Snapshot, node string) bool {
+	m, _ := snap.Member(node)
+	return m.Role == catalog.RoleQuery && e.cfg.DownFor != nil && e.cfg.DownFor(node) > goneAfter
+}
+
+// awaitsOnlyAbsent reports whether nothing can change a report but nodes that are still gone.
+func (e *Eraser) awaitsOnlyAbsent(snap *catalog.Snapshot, j *erasure.Job) (absent bool) {
+	for _, p := range j.Places {
+		node, isNode := strings.CutPrefix(p.Name, "node ")
+		_, isMember := snap.Member(node)
+		gone := isNode && p.State == erasure.BeyondReach
+		if p.Name == keptBackupsPlace || gone && (!isMember || sweptBy(snap, node).Cleared >= j.Number) {
+			return false
+		}
+		absent = absent || gone
+	}
+	return absent
 }

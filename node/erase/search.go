@@ -1,49 +1,51 @@
 package erase
 
 import (
-	"bytes"
 	"context"
-	"encoding/json"
-	"net/http"
+	"fmt"
+	"maps"
 	"runtime"
 	"slices"
-	"sync"
-	"time"
 
-	"golang.org/x/sync/errgroup"
-
+	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/exclude"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/erasure"
 	"github.com/assaydb/assay/raft/loss"
-	"github.com/assaydb/assay/storage"
-	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/raft/pieces"
 	"github.com/assaydb/assay/storage/schema"
+	"golang.org/x/sync/errgroup"
 )
 
-// Peers lets the nodes that store segments search them. The leader would otherwise fetch every file of the table.
-type Peers struct {
-	Live    func() []string // the other nodes that answer
-	Holders func(segment schema.ID) []string
-	Call    func(ctx context.Context, node string, r *http.Request) (*http.Response, error)
+// With filters of subjects, a search reads a few kilobytes of most segments, so its pieces can be large.
+const (
+	searchBytesFactor   = 16
+	deliveriesPerSearch = 32
+)
+
+// search asks which of some segments, or of the side files of some deliveries, hold listed people.
+type search struct {
+	List       *erasure.List       `json:"list"`
+	Readings   []*schema.Table     `json:"readings"` // see readingsOf
+	Segments   catalog.SegmentList `json:"segments"` // whose parts have their stored IDs
+	Deliveries []schema.ID         `json:"deliveries"`
 }
 
-const (
-	// SearchPath is where the peer port serves [Eraser.ServeSearch].
-	SearchPath = "/erasure/search"
+// searched has only the segments and deliveries of which there is anything to report.
+type searched struct {
+	Segments map[schema.ID]*outcome        `json:"segments,omitempty"`
+	Mentions map[schema.ID]ingest.Mentions `json:"mentions,omitempty"`
+}
 
-	segmentsPerSearch = 256
-	searchTimeout     = 10 * time.Minute // after which this node searches instead
-	maxSearchBytes    = 1 << 30
-)
-
-// search asks which of some segments hold listed people.
-type search struct {
-	List     *erasure.List   `json:"list"`
-	Index    uint64          `json:"index"`    // at which the catalog has the segments
-	Readings []*schema.Table `json:"readings"` // see readingsOf
-	// Entries has the delivery or compaction of each segment.
-	Entries map[schema.ID]schema.ID `json:"entries"`
+// Public implements pieces.Confidential. Only that nobody is there may be recorded.
+func (s searched) Public() any {
+	isHit := func(o *outcome) bool {
+		return o.Unreadable || len(o.Rows)+len(o.Unattributed)+len(o.Elsewhere)+len(o.Positions) > 0
+	}
+	if len(s.Mentions) > 0 || slices.ContainsFunc(slices.Collect(maps.Values(s.Segments)), isHit) {
+		return nil
+	}
+	return s
 }
 
 // outcome is the answer for one segment.
@@ -92,146 +94,79 @@ func findColumn(t *schema.Table, id uint32, name string) uint32 {
 	return 0
 }
 
-// searchAll searches segments where they are stored, and adds the outcomes to s.segments.
-func (s *survey) searchAll(ctx context.Context, snap *catalog.Snapshot, t *schema.Table, all []storage.Replica) error {
-	byNode := map[string][]storage.Replica{}
-	holder := s.eraser.holderFunc()
-	for _, r := range all {
-		node := holder(r)
-		byNode[node] = append(byNode[node], r)
-	}
+// searchAll searches segments and side files where they are stored, and adds the outcomes to the survey.
+func (s *survey) searchAll(
+	ctx context.Context, snap *catalog.Snapshot, t *schema.Table, segments []schema.Segment,
+	deliveries []*catalog.Delivery,
+) error {
+	runner, req := s.eraser.cfg.Pieces, search{List: s.list, Readings: readingsOf(snap, t)}
+	key := fmt.Sprint(s.list.Len(), t.Subject)
+	size := min(pieces.BytesOf(segments)/searchBytesFactor, searchBytesFactor*pieces.MaxBytes)
 
-	var mu sync.Mutex
-	readings := readingsOf(snap, t)
-	nodes, ctx := errgroup.WithContext(ctx)
-	for node, replicas := range byNode {
-		nodes.Go(func() error {
-			for chunk := range slices.Chunk(replicas, segmentsPerSearch) {
-				req := &search{List: s.list, Index: snap.Index(), Readings: readings}
-				req.Entries = map[schema.ID]schema.ID{}
-				for _, r := range chunk {
-					req.Entries[r.Segment] = r.Delivery
-				}
-				found, err := s.eraser.searchOn(ctx, snap, node, req)
-				if err != nil {
-					return err
-				}
-
-				mu.Lock()
-				for id := range req.Entries {
-					s.segments[id] = found[id]
-				}
-				mu.Unlock()
-			}
-			return nil
-		})
-	}
-	return nodes.Wait()
-}
-
-// holderFunc returns a function that names the peer that should search a segment, or "" for this node.
-func (e *Eraser) holderFunc() func(storage.Replica) string {
-	if e.cfg.Peers == nil {
-		return func(storage.Replica) string { return "" }
-	}
-	live := e.cfg.Peers.Live()
-	return func(r storage.Replica) string {
-		for _, node := range e.cfg.Peers.Holders(r.Segment) {
-			if node == e.cfg.Node {
-				break
-			}
-			if slices.Contains(live, node) {
-				return node
-			}
+	var all []pieces.Piece[search]
+	for _, b := range runner.Cut(snap, segments, pieces.Remember(ctx, fmt.Sprint("search ", t.ID), size)) {
+		p := pieces.Piece[search]{
+			Input: req, Key: fmt.Sprint(key, b.IDs()), Bytes: b.Bytes / searchBytesFactor, Near: b.Near,
 		}
-		return ""
-	}
-}
-
-func (e *Eraser) searchOn(
-	ctx context.Context, snap *catalog.Snapshot, node string, req *search,
-) (map[schema.ID]*outcome, error) {
-	if node != "" {
-		found, err := e.askPeer(ctx, node, req)
-		if err == nil {
-			return found, nil
+		for _, seg := range b.Segments {
+			seg.Parts = ingest.StoredParts(seg.Parts)
+			p.Input.Segments = append(p.Input.Segments, seg)
+			p.Fresh = p.Fresh || s.segments[seg.ID] != nil // it was unreadable
 		}
-		e.cfg.Logger.Debug("a peer did not search its segments", "peer", node, "error", err)
+		all = append(all, p)
 	}
-	return e.searchHere(ctx, snap, req)
-}
-
-func (e *Eraser) askPeer(ctx context.Context, node string, req *search) (found map[schema.ID]*outcome, _ error) {
-	ctx, cancel := context.WithTimeout(ctx, searchTimeout)
-	defer cancel()
-	body, err := json.Marshal(req)
-	if err != nil {
-		return nil, err
-	}
-	r, err := http.NewRequestWithContext(ctx, http.MethodPost, SearchPath, bytes.NewReader(body))
-	if err != nil {
-		return nil, err
-	}
-
-	resp, err := e.cfg.Peers.Call(ctx, node, r)
-	if err != nil {
-		return nil, err
-	}
-	defer resp.Body.Close()
-	err = json.NewDecoder(resp.Body).Decode(&found)
-	return found, err
-}
-
-// ServeSearch searches segments for another node.
-func (e *Eraser) ServeSearch(w http.ResponseWriter, r *http.Request) error {
-	var req search
-	if err := json.NewDecoder(http.MaxBytesReader(w, r.Body, maxSearchBytes)).Decode(&req); err != nil {
-		return err
-	}
-	if err := e.cfg.Catalog.WaitIndex(r.Context(), req.Index); err != nil {
-		return err
-	}
-	found, err := e.searchHere(r.Context(), e.cfg.Catalog.Snapshot(), &req)
-	if err != nil {
-		return err
-	}
-	return json.NewEncoder(w).Encode(found)
-}
-
-// searchHere returns the outcomes of the segments in which there is anything to report.
-func (e *Eraser) searchHere(ctx context.Context, snap *catalog.Snapshot, req *search) (map[schema.ID]*outcome, error) {
-	var segments []schema.Segment
-	listed := map[schema.ID]bool{}
-	for _, entry := range req.Entries {
-		if listed[entry] {
-			continue
+	for chunk := range slices.Chunk(deliveries, deliveriesPerSearch) {
+		p := pieces.Piece[search]{Input: req, Key: key, Near: chunk[0].ID}
+		for _, d := range chunk {
+			p.Input.Deliveries = append(p.Input.Deliveries, d.ID)
+			p.Key += fmt.Sprint(sideFilesOf(d))
 		}
-		listed[entry] = true
-		for seg := range snap.SegmentsOf(entry) {
-			if req.Entries[seg.ID] == entry {
-				segments = append(segments, *seg)
+		all = append(all, p)
+	}
+
+	return s.eraser.search.Each(ctx, "searching", all, func(i int, found searched, err error) error {
+		if err != nil {
+			return err
+		}
+		for _, seg := range all[i].Input.Segments {
+			s.segments[seg.ID] = found.Segments[seg.ID]
+		}
+		for _, id := range all[i].Input.Deliveries {
+			d, _ := snap.Delivery(id)
+			s.mentions[sideFilesOf(d)] = found.Mentions[id]
+		}
+		return nil
+	})
+}
+
+func (e *Eraser) searchHere(ctx context.Context, req search) (searched, error) {
+	found := searched{map[schema.ID]*outcome{}, map[schema.ID]ingest.Mentions{}}
+	for _, id := range req.Deliveries {
+		if d, ok := e.cfg.Catalog.Snapshot().Delivery(id); ok && !d.Purged {
+			m, err := e.cfg.Loader.FindMentions(ctx, req.List, req.Readings[0], d)
+			if err != nil {
+				return found, err
+			} else if m.Any() || len(m.Positions) > 0 {
+				found.Mentions[id] = m
 			}
 		}
 	}
-	if len(segments) != len(req.Entries) { // their rows may live on in a segment that the caller has not seen
-		return nil, errs.New(errs.Conflict, "rows-changed", "some segments were purged during the search")
-	}
 
-	outcomes := make([]*outcome, len(segments))
+	outcomes, probes := make([]*outcome, len(req.Segments)), req.List.Probes()
 	readers, ctx := errgroup.WithContext(ctx)
 	readers.SetLimit(max(2, runtime.GOMAXPROCS(0)/2))
-	for i, seg := range segments {
+	for i, seg := range req.Segments {
 		readers.Go(func() (err error) {
-			outcomes[i], err = e.searchSegment(ctx, req.List, req.Readings, seg)
+			if !exclude.RulesOut(ctx, e.cfg.Store, probes, req.Readings[0], &seg) {
+				outcomes[i], err = e.searchSegment(ctx, req.List, req.Readings, seg)
+			}
 			return err
 		})
 	}
 	err := readers.Wait()
-
-	found := map[schema.ID]*outcome{}
 	for i, o := range outcomes {
 		if o != nil {
-			found[segments[i].ID] = o
+			found.Segments[req.Segments[i].ID] = o
 		}
 	}
 	return found, err

@@ -9,7 +9,6 @@ import (
 	"github.com/assaydb/assay/ingest/exclude"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/erasure"
-	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -20,27 +19,41 @@ type survey struct {
 	list     *erasure.List
 	subject  schema.Subject
 	segments map[schema.ID]*outcome // nil for those that hold nobody
-	mentions map[schema.ID]ingest.Mentions
-	damaged  []schema.ID // retained deliveries whose rewrite has failed for good
+	mentions map[sideFiles]ingest.Mentions
+	damaged  map[schema.ID]error // segments whose rewrite has failed, although they could be searched
 
 	// outdatedAt is set for a materialized view: whatever it had retired by this index was computed with the people.
 	outdatedAt uint64
 }
 
+// sideFiles identifies a delivery's receipt and rejects.
+type sideFiles struct {
+	delivery schema.ID
+	receipt  string
+}
+
+func sideFilesOf(d *catalog.Delivery) sideFiles {
+	receipt, _ := d.File(catalog.ReceiptFile)
+	return sideFiles{d.ID, receipt.Name}
+}
+
 func (e *Eraser) newSurvey(list *erasure.List) *survey {
-	return &survey{eraser: e, list: list, segments: map[schema.ID]*outcome{}, mentions: map[schema.ID]ingest.Mentions{}}
+	return &survey{eraser: e, list: list, segments: map[schema.ID]*outcome{}, mentions: map[sideFiles]ingest.Mentions{}}
 }
 
 // findings is the work that one state of a table calls for.
 type findings struct {
-	table    *schema.Table
-	live     []schema.ID // deliveries to rewrite
-	retained []schema.ID // likewise, but only an undo needs them
-	held     []heldRows
-	purge    []schema.ID // see catalog.PurgeErased.Entries
-	texts    []catalog.Redaction
-	merged   map[schema.ID][]schema.Value // compactions to repeat, with their partitions
+	table     *schema.Table
+	segments  []schema.Segment // to patch
+	heldAs    []*schema.Table  // the definitions of the held deliveries among them
+	unsettled []schema.ID      // entries whose side files must be rewritten
+	live      []schema.ID      // deliveries to rewrite whole, below catalog.LevelKinds
+	held      []heldRows       // likewise
+	purge     []schema.ID      // see catalog.PurgeErased.Entries
+	texts     []catalog.Redaction
+	merged    map[schema.ID][]schema.Value // compactions to repeat, with their partitions
 
+	hits         map[schema.ID]bool // the deliveries that hold somebody in segments
 	counts       erasure.Table
 	unattributed int64
 	nameless     int64
@@ -58,7 +71,7 @@ type heldRows struct {
 }
 
 func (f *findings) isClean() bool {
-	return len(f.live)+len(f.retained)+len(f.held)+len(f.purge)+len(f.texts)+len(f.merged) == 0
+	return len(f.segments)+len(f.unsettled)+len(f.live)+len(f.held)+len(f.purge)+len(f.texts)+len(f.merged) == 0
 }
 
 // addTo puts the findings into a job's report.
@@ -120,19 +133,27 @@ func (s *survey) look(ctx context.Context, snap *catalog.Snapshot, t *schema.Tab
 		clear(s.mentions)
 	}
 
-	var unseen []storage.Replica
+	var unseen []schema.Segment
 	concerned := func(p schema.Part) bool { return exclude.Concerns(s.list, t, p.Source) }
 	for seg := range storedSegments(snap, t.ID) {
 		o, seen := s.segments[seg.ID]
 		if (!seen || o != nil && o.Unreadable) && slices.ContainsFunc(seg.Parts, concerned) {
-			unseen = append(unseen, storage.SegmentReplica(seg))
+			unseen = append(unseen, *seg)
 		}
 	}
-	if err := s.searchAll(ctx, snap, t, unseen); err != nil {
+	var unread []*catalog.Delivery
+	for d := range snap.Deliveries(t.ID) {
+		if _, seen := s.mentions[sideFilesOf(d)]; !seen && !d.Purged && exclude.Concerns(s.list, t, d.Source) {
+			unread = append(unread, d)
+		}
+	}
+	slices.Reverse(unread) // so that new ones change only the last piece
+	if err := s.searchAll(ctx, snap, t, unseen, unread); err != nil {
 		return nil, err
 	}
 
 	f := &findings{table: t, counts: erasure.Table{Name: t.Name}, merged: map[schema.ID][]schema.Value{}}
+	f.hits, f.unsettled = map[schema.ID]bool{}, ingest.Unsettled(snap, t.ID)
 	if _, exists := snap.TableByID(t.ID); !exists {
 		f.counts.Name += " (dropped)"
 	}
@@ -153,7 +174,7 @@ func (f *findings) redact(of schema.ID, text, scrubbed string) {
 	}
 }
 
-// lookAtSegments returns the deliveries whose rows hold somebody.
+// lookAtSegments returns the deliveries that must be rewritten whole, or purged.
 func (s *survey) lookAtSegments(snap *catalog.Snapshot, f *findings) (tainted map[schema.ID]bool) {
 	tainted = map[schema.ID]bool{}
 	replaced := map[schema.ID]bool{} // entries with such rows in segments that are no longer current
@@ -165,7 +186,7 @@ func (s *survey) lookAtSegments(snap *catalog.Snapshot, f *findings) (tainted ma
 		switch o := s.segments[seg.ID]; {
 		case seg.Removed != 0 && (len(parts) > 0 || o != nil && o.Unreadable):
 			replaced[seg.Delivery] = true
-		case len(parts) > 0 && parts[0] != seg.Delivery:
+		case len(parts) > 0 && seg.Parts[0].StoredID() != seg.Delivery:
 			f.merged[seg.Delivery] = seg.Partition
 		}
 	}
@@ -183,7 +204,8 @@ func (s *survey) lookAtSegments(snap *catalog.Snapshot, f *findings) (tainted ma
 	return tainted
 }
 
-// taintedParts returns the deliveries whose rows must leave a segment, and counts the live ones.
+// taintedParts notes a segment to patch, or else returns the deliveries whose rows must leave it. It counts the live
+// rows.
 func (s *survey) taintedParts(snap *catalog.Snapshot, f *findings, seg *schema.Segment) (ids []schema.ID) {
 	o := s.segments[seg.ID]
 	if o == nil {
@@ -191,6 +213,13 @@ func (s *survey) taintedParts(snap *catalog.Snapshot, f *findings, seg *schema.S
 			return nil
 		}
 		o = &outcome{}
+	}
+	if s.damaged[seg.ID] != nil {
+		o = &outcome{Unreadable: true}
+	}
+	patched := erasure.InPlace(snap) && len(o.Rows) > 0 && !o.Unreadable
+	if patched {
+		f.segments = append(f.segments, *seg)
 	}
 	if o.Unreadable && seg.Removed == 0 {
 		f.unreadable = errUnreadable(f.table, seg)
@@ -205,13 +234,17 @@ func (s *survey) taintedParts(snap *catalog.Snapshot, f *findings, seg *schema.S
 	}
 	for _, p := range seg.Parts {
 		if p.Live && seg.Removed == 0 {
-			f.nameless += o.Nameless[p.Delivery]
-			f.counts.Rows += o.Rows[p.Delivery]
-			f.noteElsewhere(p.Source, o.Elsewhere[p.Delivery])
-			f.unattributed += o.Unattributed[p.Delivery]
+			f.nameless += o.Nameless[p.StoredID()]
+			f.counts.Rows += o.Rows[p.StoredID()]
+			f.noteElsewhere(p.Source, o.Elsewhere[p.StoredID()])
+			f.unattributed += o.Unattributed[p.StoredID()]
 		}
 		d, ok := snap.Delivery(p.Delivery)
-		if o.Rows[p.Delivery] > 0 || ok && d.Removed != 0 && (o.Unreadable || d.Removed <= s.outdatedAt) {
+		hit := o.Rows[p.StoredID()] > 0
+		if hit {
+			f.hits[p.Delivery] = true
+		}
+		if hit && !patched || ok && d.Removed != 0 && (o.Unreadable || d.Removed <= s.outdatedAt) {
 			ids = append(ids, p.Delivery)
 		}
 	}
@@ -228,12 +261,12 @@ func errUnreadable(t *schema.Table, seg *schema.Segment) error {
 func (s *survey) mentionsOf(
 	ctx context.Context, f *findings, t *schema.Table, d *catalog.Delivery,
 ) (m ingest.Mentions, err error) {
-	m, seen := s.mentions[d.ID]
+	m, seen := s.mentions[sideFilesOf(d)]
 	if !seen {
 		if m, err = s.eraser.cfg.Loader.FindMentions(ctx, s.list, t, d); err != nil {
 			return m, err
 		}
-		s.mentions[d.ID] = m
+		s.mentions[sideFilesOf(d)] = m
 	}
 	f.positions = append(f.positions, m.Positions...)
 	return m, nil
@@ -248,19 +281,24 @@ func (s *survey) lookAtDeliveries(
 			continue
 		}
 		m, err := s.mentionsOf(ctx, f, f.table, d)
+		mustGo := tainted[d.ID] || isOpaque(d)
 		switch {
 		case err != nil:
 			return err
-		case !tainted[d.ID] && !m.Any() && !isOpaque(d):
+		case !mustGo && !f.hits[d.ID] && !m.Any():
+			continue
+		case erasure.InPlace(snap) && !mustGo:
+			f.settle(d, m)
 		case d.Removed == 0:
 			f.live = append(f.live, d.ID)
-			f.counts.Deliveries++
-			f.counts.Rejects += m.Rejects
-		case snap.IsRetained(d) && !isOpaque(d) && s.canRewrite(snap, d):
-			f.retained = append(f.retained, d.ID)
-			f.counts.Versions++
 		default:
 			f.purge = append(f.purge, d.ID)
+		}
+
+		if d.Removed == 0 {
+			f.counts.Deliveries++
+			f.counts.Rejects += m.Rejects
+		} else {
 			f.counts.Versions++
 		}
 	}
@@ -280,7 +318,7 @@ func opaqueFunc(snap *catalog.Snapshot, t *schema.Table) func(*catalog.Delivery)
 		}
 	}
 	return func(d *catalog.Delivery) bool {
-		return d.Removed != 0 && d.Removed <= retypedAt && len(snap.CompactionsOf(d.ID)) > 0
+		return d.Removed != 0 && d.Removed <= retypedAt && len(snap.HostsOf(d.ID)) > 0
 	}
 }
 
@@ -294,7 +332,7 @@ func (s *survey) lookAtHeld(ctx context.Context, snap *catalog.Snapshot, f *find
 
 		f.redact(d.ID, h.Reason, exclude.New(s.list, t, d.Source).Scrub(h.Reason))
 		if !h.Rejected {
-			if err := s.lookAtWaiting(ctx, f, t, h); err != nil {
+			if err := s.lookAtWaiting(ctx, snap, f, t, d); err != nil {
 				return err
 			}
 		} else if len(d.Files) > 0 { // the catalog has forgotten its segments, so they cannot be searched
@@ -304,12 +342,13 @@ func (s *survey) lookAtHeld(ctx context.Context, snap *catalog.Snapshot, f *find
 	return nil
 }
 
-func (s *survey) lookAtWaiting(ctx context.Context, f *findings, t *schema.Table, h *catalog.Held) (err error) {
-	d, rows := &h.Delivery, int64(0)
-	for i := range h.Segments {
-		seg := &h.Segments[i]
-		seg.Table, seg.Delivery = d.Table, d.ID
-		seg.Parts = []schema.Part{{Delivery: d.ID, Source: d.Source, Period: d.Period, Rows: seg.Rows, Live: true}}
+func (s *survey) lookAtWaiting(
+	ctx context.Context, snap *catalog.Snapshot, f *findings, t *schema.Table, d *catalog.Delivery,
+) (err error) {
+	segments, rows := ingest.RowsOf(snap, d.ID), int64(0)
+	var hit []schema.Segment
+	for i := range segments {
+		seg := &segments[i]
 
 		o, seen := s.segments[seg.ID]
 		if !seen {
@@ -317,22 +356,44 @@ func (s *survey) lookAtWaiting(ctx context.Context, f *findings, t *schema.Table
 				return err
 			}
 		}
-		if o != nil && o.Unreadable {
+		if o != nil && o.Unreadable || s.damaged[seg.ID] != nil {
 			f.unreadable = errUnreadable(t, seg)
 			return nil
 		}
-		if s.segments[seg.ID] = o; o != nil {
+		if s.segments[seg.ID] = o; o != nil && len(o.Rows) > 0 {
+			hit = append(hit, *seg)
 			rows += o.Rows[d.ID]
 			f.positions = append(f.positions, o.Positions...)
 		}
 	}
 
 	m, err := s.mentionsOf(ctx, f, t, d)
+	if d.Unsettled {
+		f.unsettled = append(f.unsettled, d.ID)
+	}
 	if rows > 0 || m.Any() {
-		f.held = append(f.held, heldRows{d.ID, t, h.Segments})
+		if erasure.InPlace(snap) {
+			f.settle(d, m)
+			f.segments, f.heldAs = append(f.segments, hit...), append(f.heldAs, t)
+		} else {
+			f.held = append(f.held, heldRows{d.ID, t, segments})
+		}
 		f.counts.Held++
 		f.counts.Rows += rows
 		f.counts.Rejects += m.Rejects
 	}
 	return err
+}
+
+// settle notes a delivery whose side files mention somebody, unless it is unsettled anyway.
+func (f *findings) settle(d *catalog.Delivery, m ingest.Mentions) {
+	if m.Any() && !d.Unsettled {
+		f.unsettled = append(f.unsettled, d.ID)
+	}
+}
+
+// keepsHistory reports whether no version must be purged. A rejected delivery never was one.
+func keepsHistory(snap *catalog.Snapshot, all []*findings) bool {
+	return erasure.InPlace(snap) &&
+		!slices.ContainsFunc(all, func(f *findings) bool { return slices.ContainsFunc(f.purge, snap.References) })
 }

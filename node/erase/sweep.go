@@ -5,9 +5,8 @@ import (
 	"encoding/json"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
-
-	"github.com/google/uuid"
 
 	"github.com/assaydb/assay/ingest/inbox"
 	"github.com/assaydb/assay/ingest/job"
@@ -19,6 +18,7 @@ import (
 	"github.com/assaydb/assay/storage/failpoint"
 	"github.com/assaydb/assay/storage/loop"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/google/uuid"
 )
 
 // Local has the parts of a node that keep copies outside the catalog's files.
@@ -109,7 +109,7 @@ func (e *Eraser) sweep(ctx context.Context) (more bool, _ error) {
 	if stored, _ := snap.Records(sweptKind).Get(e.cfg.Node); stored != record.Body {
 		_, err = e.cfg.Catalog.Propose(ctx, &catalog.WriteRecords{Put: []catalog.Record{record}})
 	}
-	return slices.ContainsFunc(jobs, func(j *erasure.Job) bool { return !j.Closed }), err
+	return slices.ContainsFunc(jobs, func(j *erasure.Job) bool { return !j.Closed && j.State != erasure.Done }), err
 }
 
 // queryWait is how long running queries can keep purged files on a disk.
@@ -126,7 +126,8 @@ func (e *Eraser) awaitQueries(ctx context.Context) {
 
 func (e *Eraser) removeCondemned(snap *catalog.Snapshot) error {
 	for name, body := range snap.Records(catalog.CondemnedKind).Prefix("") {
-		id, err := schema.ParseID(name)
+		entry, file, isFile := strings.Cut(name, "/")
+		id, err := schema.ParseID(entry)
 		if err != nil {
 			return err
 		}
@@ -134,7 +135,12 @@ func (e *Eraser) removeCondemned(snap *catalog.Snapshot) error {
 		if err != nil {
 			return err
 		}
-		if err := e.cfg.Store.RemoveDelivery(uint32(table), id); err != nil {
+		if isFile {
+			err = e.cfg.Store.RemoveParts(uint32(table), id, nil, []string{file})
+		} else {
+			err = e.cfg.Store.RemoveDelivery(uint32(table), id)
+		}
+		if err != nil {
 			return err
 		}
 	}
@@ -143,6 +149,7 @@ func (e *Eraser) removeCondemned(snap *catalog.Snapshot) error {
 
 func (e *Eraser) forgetCopies(snap *catalog.Snapshot, first, last int) error {
 	e.cfg.Local.Engine.ForgetResults()
+	e.cfg.Pieces.ForgetOutcomes()
 	e.mu.Lock()
 	registered := e.forget
 	e.mu.Unlock()
@@ -163,13 +170,17 @@ func (e *Eraser) forgetCopies(snap *catalog.Snapshot, first, last int) error {
 
 // sweepDisk deletes what has expired, and notes in s what dates from before an erasure and has not.
 func (e *Eraser) sweepDisk(ctx context.Context, s *swept, clearedAt time.Time) error {
+	patching := e.cfg.Catalog.Snapshot().IsPatching()
 	if _, err := e.cfg.Local.Upkeep.Sweep(ctx); err != nil {
 		return err
+	}
+	if patching || e.cfg.Catalog.Snapshot().IsPatching() { // the sweep has spared what entries do not list
+		s.Orphans.add(time.Unix(0, 0), time.Now().Truncate(time.Hour).Add(time.Hour))
 	}
 	snap := e.cfg.Catalog.Snapshot()
 	orphans, err := e.cfg.Store.Orphans(func(id schema.ID) bool {
 		if d, ok := snap.Delivery(id); ok {
-			return !d.Purged
+			return d.HasFiles()
 		}
 		_, held := snap.Held(id)
 		return held

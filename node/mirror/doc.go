@@ -4,7 +4,8 @@
 //
 // A [Mirror] has no work queue. Each pass compares a catalog snapshot with an inventory of the store to produce a plan,
 // which an executor applies through an uploader. The backlog therefore survives restarts, and a lost response costs
-// only a retry. A step that hangs or fails is left behind with its delivery (stall.go).
+// only a retry. A step that hangs or fails is left behind with its delivery (stall.go). The moves of a whole table run
+// beside the passes (mover.go).
 //
 // In a cluster every node has a Mirror over the same store, but only the catalog leader reconciles. The other nodes
 // stage their own loads, upload files at the leader's request and read.

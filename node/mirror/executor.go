@@ -220,10 +220,12 @@ func errBadCopy(from, to string) error {
 	return errs.New(errs.Unavailable, "mirror-copy", "the mirror's copy %q differs from %q", to, from)
 }
 
-// deleteCopy deletes one object of a segment in favor of another, the keeper. No disk has a cold segment, so its keeper
-// is read back first: the inventory knows only sizes, and may be out of date.
+// deleteCopy deletes one object of a segment in favor of another, the keeper. The keeper's checksum is
+// confirmed first, by the store's answer to the copy or else by reading it back. Only a staged upload goes without,
+// if a disk has the segment too.
 func (e *executor) deleteCopy(ctx context.Context, s *schema.Segment, key, keeper string) error {
-	if e.isCold(s) {
+	proven := e.inventory.takeProof(keeper) == s.SHA256 || s.SHA256 == schema.Digest{} // nobody knows an orphan's
+	if !proven && (e.isCold(s) || key != stagingKey(s)) {
 		if err := e.checkKeeper(ctx, s, key, keeper); err != nil {
 			return err
 		}
@@ -300,8 +302,12 @@ func (e *executor) putFile(ctx context.Context, view *catalog.Snapshot, f fileSt
 		return e.uploadFileFromReplica(ctx, f.delivery, f.file)
 	}
 	text := sumsOf(view, f.delivery)
-	return e.uploader.putVerified(ctx, fileKey(f.delivery.ID, sumsFile), strings.NewReader(text), int64(len(text)),
+	err := e.uploader.putVerified(ctx, fileKey(f.delivery.ID, sumsFile), strings.NewReader(text), int64(len(text)),
 		sha256.Sum256([]byte(text)))
+	if err == nil {
+		e.inventory.noteSums(f.delivery)
+	}
+	return err
 }
 
 // uploadFileFromReplica uploads a side file from this node or from a member that has it.

@@ -73,7 +73,7 @@ func (r *Reader) Fetch(ctx context.Context, s *schema.Segment, w io.Writer) erro
 // candidateKeys lists the keys where s may be stored, most likely first.
 func (r *Reader) candidateKeys(s *schema.Segment) []string {
 	var keys []string
-	if t, ok := r.View().LastDefinition(s.Table); ok {
+	if t, ok := r.View().LastDefinition(s.Table); ok && len(t.PartitionBy) == len(s.Partition) {
 		keys = append(keys, liveKey(t, s))
 		if legacy := legacyLiveKey(t, s); legacy != keys[0] && object.CheckKey(legacy) == nil {
 			keys = append(keys, legacy)
@@ -85,7 +85,9 @@ func (r *Reader) candidateKeys(s *schema.Segment) []string {
 		at = 0
 	}
 	for _, t := range r.View().FormerDefinitions(s.Table) { // the files follow a renamed table with a delay
-		keys = append(keys, liveKey(t, s))
+		if len(t.PartitionBy) == len(s.Partition) {
+			keys = append(keys, liveKey(t, s))
+		}
 	}
 	return append(slices.Insert(keys, at, keptKey(s)), stagingKey(s), orphanKey(s.ID)) // a restore can revive an orphan
 }

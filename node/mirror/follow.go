@@ -114,6 +114,9 @@ func (m *Mirror) markDirtyLocked(c catalog.Command) {
 		for i := range c.Rewrites {
 			m.dirty[c.Rewrites[i].ID] = true
 		}
+	case *catalog.ChangeSegments:
+		m.markDirtyLocked(&c.Rows)
+		m.full = c.Retype != nil
 	case *catalog.ReloadDelivery:
 		m.markDirtyLocked(&c.Rows)
 	case *catalog.RefreshSummary:

@@ -22,6 +22,9 @@ func (m *Mirror) newIcebergView() *lakeview.View {
 		Catalog:    m.cfg.Catalog,
 		Mirror:     viewSource{m},
 		Logger:     m.log,
+		Pieces:     m.cfg.Pieces,
+		Claim:      m.Claim,
+		TempDir:    m.cfg.TempDir,
 		Parallel:   m.cfg.Parallel,
 		MinBackoff: m.cfg.MinBackoff,
 		MaxBackoff: m.cfg.MaxBackoff,
@@ -106,7 +109,7 @@ func (v viewSource) Mirrored() (uint64, <-chan struct{}) {
 }
 
 func (v viewSource) Keys(s *schema.Segment) []string {
-	if inv := v.m.currentInventory(); inv != nil {
+	if inv := v.m.currentInventory(); inv != nil && v.m.IsActive() {
 		return inv.completeCopies(s)
 	}
 	return v.m.Reader().candidateKeys(s)

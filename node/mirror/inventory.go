@@ -21,7 +21,9 @@ type inventory struct {
 	files    map[schema.ID]map[string]int64       // by delivery: side files and their sizes
 	modified map[schema.ID]time.Time              // by delivery: newest side file
 	watches  map[*watch]bool
-	touched  map[string]bool // during a refresh: the keys that were written or deleted
+	summed   map[schema.ID]uint64     // by delivery: the patch after which its list of checksums was written
+	proven   map[string]schema.Digest // of copies, as the store has computed them
+	touched  map[string]bool          // during a refresh: the keys that were written or deleted
 
 	remainders map[schema.ID]map[string]bool // by stem: those keys of segments that are remainders
 }
@@ -32,6 +34,8 @@ func newInventory() *inventory {
 		files:    map[schema.ID]map[string]int64{},
 		modified: map[schema.ID]time.Time{},
 		watches:  map[*watch]bool{},
+		summed:   map[schema.ID]uint64{},
+		proven:   map[string]schema.Digest{},
 
 		remainders: map[schema.ID]map[string]bool{},
 	}
@@ -201,6 +205,7 @@ func (inv *inventory) watch(key string) (w *watch, stop func()) {
 }
 
 func (inv *inventory) touchLocked(key string) {
+	delete(inv.proven, key)
 	if inv.touched != nil {
 		inv.touched[key] = true
 	}
@@ -218,4 +223,34 @@ func (inv *inventory) invalidateUntouched(w *watch) bool {
 	}
 	inv.invalidateLocked(w.key)
 	return true
+}
+
+// hasSums reports whether a delivery's list of checksums is current. A patch changes it without changing its size.
+func (inv *inventory) hasSums(d *catalog.Delivery, sums string) bool {
+	inv.mu.Lock()
+	defer inv.mu.Unlock()
+	return inv.files[d.ID][sumsFile] == int64(len(sums)) && inv.summed[d.ID] == d.Patched
+}
+
+func (inv *inventory) noteSums(d *catalog.Delivery) {
+	inv.mu.Lock()
+	defer inv.mu.Unlock()
+	if d.Patched != 0 {
+		inv.summed[d.ID] = d.Patched
+	}
+}
+
+// noteProof remembers the checksum of a copy that has just been made.
+func (inv *inventory) noteProof(key string, sum schema.Digest) {
+	inv.mu.Lock()
+	defer inv.mu.Unlock()
+	inv.proven[key] = sum
+}
+
+// takeProof returns that checksum once, or zero.
+func (inv *inventory) takeProof(key string) schema.Digest {
+	inv.mu.Lock()
+	defer inv.mu.Unlock()
+	defer delete(inv.proven, key)
+	return inv.proven[key]
 }

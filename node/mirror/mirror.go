@@ -11,6 +11,7 @@ import (
 
 	"github.com/assaydb/assay/node/mirror/lakeview"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/pieces"
 	"github.com/assaydb/assay/storage/loop"
 	"github.com/assaydb/assay/storage/object"
 	"github.com/assaydb/assay/storage/schema"
@@ -57,6 +58,8 @@ type Config struct {
 	Needed func(ctx context.Context, forgotten map[schema.ID]bool) (map[schema.ID]bool, error)
 
 	Failures *loop.Failures // optional
+	Pieces   *pieces.Runner // shares verification and the rewriting of the Iceberg view; optional
+	TempDir  string
 }
 
 // Mirror reconciles an object store with the catalog.
@@ -68,16 +71,19 @@ type Mirror struct {
 	log  *slog.Logger
 	wake chan struct{} // holds one token: something changed
 
-	reader    *Reader
-	uploader  *uploader
-	iceberg   *lakeview.View
-	noIceberg atomic.Bool // decided before the first listing is published
-	checks    checks
-	stores    storeComparison
-	confirmed atomic.Pointer[time.Time] // when the current lease began
-	migration migration
-	stalls    stalls
-	peers     *peerClient // nil on a standalone node
+	reader       *Reader
+	uploader     *uploader
+	iceberg      *lakeview.View
+	noIceberg    atomic.Bool // decided before the first listing is published
+	checks       checks
+	stores       storeComparison
+	confirmed    atomic.Pointer[time.Time] // when the current lease began
+	migration    migration
+	stalls       stalls
+	mover        mover
+	transferring atomic.Bool // a pass runs its steps
+	read         *pieces.Step[[]lakeview.Object, map[string]string]
+	peers        *peerClient // nil on a standalone node
 
 	mu           sync.Mutex
 	dirty        map[schema.ID]bool // deliveries to compare; ignored while full is set
@@ -86,6 +92,7 @@ type Mirror struct {
 	dequeued     chan struct{}      // closed and replaced when pending shrinks
 	needSnapshot bool               // the shipped log cannot be continued
 	markedIndex  uint64             // newest command reflected in dirty
+	moved        bool               // the mover has ended work that no pass has looked at
 	retryDue     bool               // a stalled step is worth planning again
 	awaitedIndex uint64             // the highest that anybody has waited for
 	lingering    bool               // a timer will wake Run for commands that nobody waits for
@@ -139,6 +146,7 @@ func New(cfg Config) *Mirror {
 	m.stalls.minBackoff, m.stalls.maxBackoff, m.stalls.due = cfg.MinBackoff, cfg.MaxBackoff, m.scheduleRetry
 	m.migration.mirror, m.notices.mirror = m, m
 	m.iceberg = m.newIcebergView()
+	m.read = pieces.NewStep(cfg.Pieces, "verify-objects", m.readObjects)
 	return m
 }
 
@@ -149,6 +157,9 @@ func (c Config) withDefaults() Config {
 
 	if c.Directory == nil {
 		c.Directory = &Directory{}
+	}
+	if c.Pieces == nil {
+		c.Pieces = pieces.New(pieces.Config{})
 	}
 	if c.Now == nil {
 		c.Now = time.Now
@@ -196,6 +207,8 @@ func (m *Mirror) reconcileLoop(ctx context.Context) error {
 	var follower sync.WaitGroup
 	follower.Go(func() { m.follow(ctx) })
 	follower.Go(func() { m.runListings(ctx) })
+	m.mover.reset()
+	follower.Go(func() { m.runMoves(ctx) })
 	if m.cfg.Location != "" {
 		follower.Go(func() { m.iceberg.Run(ctx) })
 	}

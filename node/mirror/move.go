@@ -25,12 +25,19 @@ func (e *executor) move(ctx context.Context, s step) error {
 		return nil
 	}
 
+	keepsSpare := s.spare || e.spareFor > 0 && e.isCold(&s.segment)
+	if s.vacates != "" && len(s.live) == 1 && !keepsSpare { // no reader looks into both directories
+		if err := e.ensure(ctx, s.segment, s.key); err == nil {
+			return e.deleteCopy(ctx, &s.segment, s.live[0], s.key)
+		}
+	}
+
 	leave := s
 	leave.key = keptKey(&s.segment)
 	if err := e.evict(ctx, leave); err != nil {
 		return err
 	}
-	if err := e.ensure(ctx, s.segment, s.key); err != nil || s.spare || e.spareFor > 0 && e.isCold(&s.segment) {
+	if err := e.ensure(ctx, s.segment, s.key); err != nil || keepsSpare {
 		return err
 	}
 	return e.deleteCopy(ctx, &s.segment, leave.key, s.key)

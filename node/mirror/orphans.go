@@ -1,11 +1,19 @@
 package mirror
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"iter"
+	"maps"
+	"slices"
+	"strings"
 	"time"
 
+	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/loss"
+	"github.com/assaydb/assay/storage"
+	"github.com/assaydb/assay/storage/object"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -19,7 +27,7 @@ func (m *Mirror) OrphansUntil(ctx context.Context, writtenBy time.Time) (until t
 	if err != nil {
 		return until, fmt.Errorf("list the mirror: %w", err)
 	}
-	written := m.orphansIn(inv)
+	written, owners := m.orphansIn(inv)
 
 	ids := map[schema.ID]bool{}
 	for id, at := range written {
@@ -27,11 +35,9 @@ func (m *Mirror) OrphansUntil(ctx context.Context, writtenBy time.Time) (until t
 			ids[id] = true
 		}
 	}
-	var needed map[schema.ID]bool
-	if m.cfg.Needed != nil {
-		if needed, err = m.cfg.Needed(ctx, ids); err != nil {
-			return until, err
-		}
+	needed, err := m.needed(ctx, maps.Keys(ids), owners)
+	if err != nil {
+		return until, err
 	}
 
 	for id := range ids {
@@ -49,8 +55,8 @@ func (m *Mirror) OrphansUntil(ctx context.Context, writtenBy time.Time) (until t
 	return until, nil
 }
 
-// orphansIn returns when each segment or delivery that the catalog does not need was last written.
-func (m *Mirror) orphansIn(inv *inventory) map[schema.ID]time.Time {
+// orphansIn returns when each segment or side file that the catalog does not need was last written.
+func (m *Mirror) orphansIn(inv *inventory) (written map[schema.ID]time.Time, owners map[schema.ID]schema.ID) {
 	view := m.cfg.Catalog.Snapshot()
 	known := map[schema.ID]bool{}
 	for s := range view.AllSegments() {
@@ -61,10 +67,10 @@ func (m *Mirror) orphansIn(inv *inventory) map[schema.ID]time.Time {
 		}
 	}
 	for _, f := range loss.HeldFiles(view) {
-		known[f.PlacementKey()] = true
+		known[f.Key()] = true
 	}
 
-	written := map[schema.ID]time.Time{}
+	written, owners = map[schema.ID]time.Time{}, map[schema.ID]schema.ID{}
 	for id, places := range inv.segments {
 		for _, i := range places {
 			if !known[id] && i.Modified.After(written[id]) {
@@ -73,9 +79,55 @@ func (m *Mirror) orphansIn(inv *inventory) map[schema.ID]time.Time {
 		}
 	}
 	for id, at := range inv.modified {
-		if d, ok := view.Delivery(id); (!ok || d.Purged) && !known[id] {
-			written[id] = at
+		d, _ := view.Delivery(id)
+		for name := range inv.files[id] {
+			if file := fileID(id, name); isOrphanFile(d, name) && !known[file] {
+				written[file], owners[file] = at, id
+			}
 		}
 	}
-	return written
+	return written, owners
+}
+
+// orphanStep evicts an object that the catalog does not know. A patch may have replaced it, so it counts as a merged
+// segment of the table in whose directory it lies.
+func (p *plan) orphanStep(id schema.ID, i object.Info) step {
+	st := step{segment: schema.Segment{ID: id, Bytes: i.Bytes}, key: orphanKey(id), live: []string{i.Key}}
+	for _, t := range p.view.Tables() {
+		if p.view.PatchedAt(t.ID) > 0 && strings.HasPrefix(i.Key, LivePrefix(t.Name)) {
+			st.slot, st.merged = slot{table: t.ID}, true
+		}
+	}
+	return st
+}
+
+// isOrphanFile reports whether the catalog does without a side file.
+func isOrphanFile(d *catalog.Delivery, name string) bool {
+	return d == nil || !d.HasFiles() ||
+		name != sumsFile && !slices.ContainsFunc(d.Files, func(f catalog.File) bool { return f.Name == name })
+}
+
+// fileID identifies one side file to Config.Needed. The ID of a delivery stands for all of its own.
+func fileID(delivery schema.ID, name string) schema.ID {
+	return (&storage.Replica{Delivery: delivery, File: name}).Key()
+}
+
+// needed asks Config.Needed, if it is set. owners has the deliveries of those IDs that are of side files.
+func (m *Mirror) needed(
+	ctx context.Context, ids iter.Seq[schema.ID], owners map[schema.ID]schema.ID,
+) (map[schema.ID]bool, error) {
+	if m.cfg.Needed == nil {
+		return nil, nil
+	}
+	asked := map[schema.ID]bool{}
+	for id := range ids {
+		asked[id], asked[cmp.Or(owners[id], id)] = true, true
+	}
+	needed, err := m.cfg.Needed(ctx, asked)
+	for file, owner := range owners {
+		if needed[owner] {
+			needed[file] = true
+		}
+	}
+	return needed, err
 }

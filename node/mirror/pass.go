@@ -35,14 +35,18 @@ func (m *Mirror) runPass(ctx context.Context) error {
 	m.migration.postpone(p)
 	if full {
 		marked = view.Index() // everything in the view is compared
-		p.addOrphans(m.inventory, knownSegments(view), m.cfg.Now(), m.cfg.Grace)
+		p.addOrphans(m.inventory, knownSegments(view), view.OrphanClock(m.cfg.Now()), m.cfg.Grace)
 		m.planOrphanDeletes(ctx, p)
 	}
 
+	m.mover.takeOver(p, m.newExecutor())
 	if p.size() > 0 {
 		m.beginSteps(p)
 		stopShipping := m.shipConcurrently(ctx)
+		m.transferring.Store(true)
 		m.newExecutor().execute(ctx, p)
+		m.transferring.Store(false)
+		signal(m.mover.wake)
 		stopShipping()
 	}
 	if full || len(work) > 0 {
@@ -145,6 +149,7 @@ func (m *Mirror) drainDirty() (work map[schema.ID]bool, full bool, marked uint64
 	}
 
 	work, full = m.dirty, m.full
+	m.moved = false
 	m.dirty, m.full, m.retryDue = map[schema.ID]bool{}, false, false
 	return work, full, m.markedIndex
 }
@@ -179,7 +184,7 @@ func appendNeighbours(
 			seen[id] = true
 			out = append(out, n)
 		}
-		for _, h := range view.CompactionsOf(id) {
+		for _, h := range view.HostsOf(id) {
 			if !seen[h.ID] {
 				seen[h.ID] = true
 				out = append(out, h)

@@ -3,6 +3,7 @@ package mirror
 import (
 	"context"
 	"errors"
+	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -17,16 +18,18 @@ import (
 // may briefly miss rows but never counts one twice.
 type plan struct {
 	view          *catalog.Snapshot
+	mover         *mover
 	evictions     []step // out of live/, into kept/
 	additions     []step // into live/ or kept/, from another key or from disk
 	files         []fileStep
 	deletes       []deletion
-	expired       map[schema.ID][]string // orphan keys past the grace period, by segment or delivery
-	blockedSlots  map[slot]bool          // slots with a failed eviction
-	blockedTables map[uint32]bool        // tables where evicting a merged segment failed
-	damaged       []*schema.Segment      // files with no intact copy; guarded by mu
-	unreachable   []schema.ID            // deliveries with files on unreachable members; guarded by mu
-	failed        map[schema.ID]error    // by delivery, or the zero ID for orphans; guarded by mu
+	expired       map[schema.ID][]string  // orphan keys past the grace period, by segment or fileID
+	owners        map[schema.ID]schema.ID // the deliveries of those side files
+	blockedSlots  map[slot]bool           // slots with a failed eviction
+	blockedTables map[uint32]bool         // tables where evicting a merged segment failed
+	damaged       []*schema.Segment       // files with no intact copy; guarded by mu
+	unreachable   []schema.ID             // deliveries with files on unreachable members; guarded by mu
+	failed        map[schema.ID]error     // by delivery, or the zero ID for orphans; guarded by mu
 	mu            sync.Mutex
 	bytes         int64
 
@@ -72,6 +75,7 @@ func (p *plan) block(evicted step) {
 
 func (p *plan) isBlocked(s step) bool {
 	return strings.HasPrefix(s.key, livePrefix) && (p.blockedSlots[s.slot] || p.blockedTables[s.slot.table] ||
+		p.mover.blocks(s) ||
 		s.merged && p.blockedSlots[slot{table: s.slot.table, any: true}])
 }
 
@@ -84,6 +88,10 @@ type step struct {
 	live    []string // other keys in live/ that it must leave
 	legacy  bool     // it is intact under its legacy key, so the move can wait
 	spare   bool     // it also needs a copy in kept/, where older members find it
+
+	upkeep  bool   // it only moves an object within the store, and no load has caused it; see mover
+	queued  bool   // the mover had it
+	vacates string // the directory in live/ that it leaves, if its table no longer has that name
 }
 
 // fileStep uploads a side file.
@@ -109,10 +117,12 @@ func (m *Mirror) makePlan(ctx context.Context, view *catalog.Snapshot, deliverie
 		hasLegacyMember: func() bool { return m.migration.hasLegacyMember(ctx) },
 		spareFor:        m.spareTime(),
 		view:            view,
+		mover:           &m.mover,
 		blockedSlots:    map[slot]bool{},
 		blockedTables:   map[uint32]bool{},
 		expired:         map[schema.ID][]string{},
 		failed:          map[schema.ID]error{},
+		owners:          map[schema.ID]schema.ID{},
 		knownRemainders: map[schema.ID]bool{},
 	}
 	for _, d := range deliveries {
@@ -122,7 +132,7 @@ func (m *Mirror) makePlan(ctx context.Context, view *catalog.Snapshot, deliverie
 }
 
 func (p *plan) addDelivery(inv *inventory, d *catalog.Delivery) {
-	if d.Purged {
+	if !d.HasFiles() {
 		return // its remaining objects are orphans
 	}
 
@@ -132,7 +142,8 @@ func (p *plan) addDelivery(inv *inventory, d *catalog.Delivery) {
 			continue // attached files are managed externally
 		}
 		st := step{segment: *s, slot: slotOf(d), key: keptKey(s), merged: d.Compaction}
-		current := exists && s.Removed == 0 && d.Removed == 0
+		current := exists && s.Removed == 0 && (d.Removed == 0 || d.Lends)
+		st.upkeep = !exists || p.isUpkeep(d, s)
 		if d.Compaction {
 			p.addRemainders(inv, st, table, current)
 		}
@@ -152,7 +163,7 @@ func (p *plan) addDelivery(inv *inventory, d *catalog.Delivery) {
 		}
 	}
 
-	if sums := sumsOf(p.view, d); len(sums) > 0 && !inv.hasFile(d.ID, sumsFile, int64(len(sums))) {
+	if sums := sumsOf(p.view, d); len(sums) > 0 && !inv.hasSums(d, sums) {
 		p.files = append(p.files, fileStep{d, catalog.File{Name: sumsFile}})
 	}
 }
@@ -160,6 +171,14 @@ func (p *plan) addDelivery(inv *inventory, d *catalog.Delivery) {
 // addSegment plans moving a segment to its destination and deleting all other copies.
 func (p *plan) addSegment(inv *inventory, st step) {
 	s, want := &st.segment, st.key
+	var moving bool
+	if st.queued, moving = p.mover.reclaim(s.ID); moving {
+		if p.fail(s.Delivery, errInProgress); want == keptKey(s) {
+			p.block(st)
+		}
+		return
+	}
+
 	there, lacksSpare := false, st.spare
 	for _, i := range inv.allCopies(s.ID) {
 		switch {
@@ -175,6 +194,17 @@ func (p *plan) addSegment(inv *inventory, st step) {
 		}
 	}
 
+	if len(st.live) > 0 {
+		if t, ok := p.view.TableByID(s.Table); !ok || LivePrefix(t.Name) != tablePrefixOf(st.live[0]) {
+			st.vacates = tablePrefixOf(st.live[0])
+		}
+	}
+	if len(st.live) > 0 || !there {
+		returns := len(st.live) == 0 && inv.hasConfirmed(keptKey(s))
+		moves := len(st.live) > 0 && want != keptKey(s) && !st.legacy
+		st.upkeep = (st.upkeep || returns || moves) && len(inv.completeCopies(s)) > 0
+	}
+
 	switch {
 	case len(st.live) > 0 && want == keptKey(s):
 		p.evictions = append(p.evictions, st)
@@ -182,6 +212,20 @@ func (p *plan) addSegment(inv *inventory, st step) {
 		p.additions = append(p.additions, st)
 		p.bytes += s.Bytes
 	}
+}
+
+// isUpkeep reports whether a segment's rows were retired without a successor, or are part of a retype.
+func (p *plan) isUpkeep(d *catalog.Delivery, s *schema.Segment) bool {
+	if next, ok := p.view.Delivery(d.Superseded); ok {
+		d = next
+	} else if s.LiveRows() == 0 {
+		return true
+	}
+	if d.Changed.IsZero() {
+		return false
+	}
+	change, _ := p.view.Change(d.Changed)
+	return change.Kind == catalog.RetypeKind
 }
 
 func (p *plan) keepsSpare(s *schema.Segment, written time.Time) bool {
@@ -198,13 +242,13 @@ func (p *plan) addOrphans(inv *inventory, known map[schema.ID]bool, now time.Tim
 		if known[id] || p.knownRemainders[id] {
 			continue
 		}
+		_, moving := p.mover.reclaim(id)
 		for key, i := range places {
-			if strings.HasPrefix(key, livePrefix) {
-				p.evictions = append(p.evictions, step{
-					segment: schema.Segment{ID: id, Bytes: i.Bytes},
-					key:     orphanKey(id),
-					live:    []string{key},
-				})
+			if moving {
+				p.fail(schema.ID{}, errInProgress)
+				p.block(p.orphanStep(id, i))
+			} else if strings.HasPrefix(key, livePrefix) {
+				p.evictions = append(p.evictions, p.orphanStep(id, i))
 			} else if now.Sub(i.Modified) > grace {
 				p.expired[id] = append(p.expired[id], key)
 			}
@@ -212,11 +256,11 @@ func (p *plan) addOrphans(inv *inventory, known map[schema.ID]bool, now time.Tim
 	}
 
 	for id, files := range inv.files {
-		if d, ok := p.view.Delivery(id); ok && !d.Purged || now.Sub(inv.modified[id]) <= grace {
-			continue
-		}
+		d, _ := p.view.Delivery(id)
 		for name := range files {
-			p.expired[id] = append(p.expired[id], fileKey(id, name))
+			if now.Sub(inv.modified[id]) > grace && isOrphanFile(d, name) {
+				p.expired[fileID(id, name)], p.owners[fileID(id, name)] = []string{fileKey(id, name)}, id
+			}
 		}
 	}
 }
@@ -230,17 +274,11 @@ func (m *Mirror) planOrphanDeletes(ctx context.Context, p *plan) {
 		return
 	}
 
-	needed := map[schema.ID]bool{}
-	if m.cfg.Needed != nil {
-		ids := make(map[schema.ID]bool, len(p.expired))
-		for id := range p.expired {
-			ids[id] = true
-		}
-		if needed, err = m.cfg.Needed(ctx, ids); err != nil {
-			m.log.Warn("files past retention stay in the mirror, since it is not known whether a backup needs them",
-				"error", err)
-			return
-		}
+	needed, err := m.needed(ctx, maps.Keys(p.expired), p.owners)
+	if err != nil {
+		m.log.Warn("files past retention stay in the mirror, since it is not known whether a backup needs them",
+			"error", err)
+		return
 	}
 
 	for id, keys := range p.expired {

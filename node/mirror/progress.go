@@ -121,9 +121,13 @@ func (m *Mirror) finishPass(err error, examined uint64) {
 	defer m.mu.Unlock()
 	m.passes++
 	m.passErr, m.examinedIndex = err, max(m.examinedIndex, examined)
-	if len(m.behind) == 0 {
+	if moving, _ := m.mover.backlog(); len(m.behind)+moving == 0 && !m.moved {
 		m.mirroredIndex = max(m.mirroredIndex, m.examinedIndex)
 		m.arrivals = slices.DeleteFunc(m.arrivals, func(a arrival) bool { return a.index <= m.mirroredIndex })
+	}
+	if n := len(m.arrivals); n > maxArrivals/2 { // of those that are examined, only the oldest tells anything
+		examined := func(a arrival) bool { return a.index <= m.examinedIndex }
+		m.arrivals = append(m.arrivals[:1], slices.DeleteFunc(m.arrivals[1:], examined)...)
 	}
 	m.broadcastLocked()
 }

@@ -171,9 +171,10 @@ func (e *executor) placeRemainders(ctx context.Context, p *plan, all []remainder
 
 // blocksRemainder reports whether live/ may still have another version of a segment's live rows.
 func (p *plan) blocksRemainder(s *schema.Segment) bool {
-	return p.blockedTables[s.Table] || slices.ContainsFunc(s.Parts, func(part schema.Part) bool {
-		return part.Live && p.blockedSlots[slot{table: s.Table, source: part.Source, period: part.Period}]
-	})
+	return p.blockedTables[s.Table] || p.mover.blocks(step{slot: slot{table: s.Table}, merged: true}) ||
+		slices.ContainsFunc(s.Parts, func(part schema.Part) bool {
+			return part.Live && p.blockedSlots[slot{table: s.Table, source: part.Source, period: part.Period}]
+		})
 }
 
 func (e *executor) place(ctx context.Context, r remainderStep) error {
@@ -213,7 +214,7 @@ func (v *verification) checkRemainders(ctx context.Context, s *schema.Segment) e
 		w, stop := v.inventory.watch(key)
 		var err error
 		if v.inventory.hasConfirmed(key) {
-			err = v.m.iceberg.VerifyRewrite(ctx, key)
+			err = v.m.iceberg.Check(ctx, key)
 		}
 		damaged := errs.Is(err, errs.Corrupt) || errs.Is(err, errs.NotFound) && v.tracksPasses()
 		if damaged && v.inventory.invalidateUntouched(w) {

@@ -1,6 +1,8 @@
 package mirror
 
 import (
+	"errors"
+	"slices"
 	"time"
 
 	"github.com/assaydb/assay/storage/errs"
@@ -83,8 +85,16 @@ func (m *Mirror) measureBacklogLocked(s *Status) {
 	}
 	s.Objects, s.Bytes = max(s.Objects, m.steps), max(s.Bytes, m.stepBytes)
 
-	if len(m.arrivals) > 0 {
-		s.Oldest = m.arrivals[0].at.UTC()
+	moving, bytes := m.mover.backlog()
+	s.Objects, s.Bytes = s.Objects+moving, s.Bytes+bytes
+
+	// What only waits for the mover is safe in the mirror, however long that takes.
+	safe := moving > 0
+	for _, l := range m.behind {
+		safe = safe && l.secured && errors.Is(l.err, errInProgress)
+	}
+	if i := slices.IndexFunc(m.arrivals, func(a arrival) bool { return !safe || a.index > m.examinedIndex }); i >= 0 {
+		s.Oldest = m.arrivals[i].at.UTC()
 	}
 	for _, since := range m.unreachable {
 		if s.Oldest.IsZero() || since.Before(s.Oldest) {

@@ -69,7 +69,8 @@ func (u *uploader) acquire(ctx context.Context) (done func(), err error) {
 // copy copies a segment within the store and checks the size of the result.
 func (u *uploader) copy(ctx context.Context, s schema.Segment, from, to string) error {
 	u.recordWriteIntent(to)
-	if err := u.objects.Copy(ctx, from, to); err != nil {
+	sum, err := object.CopySum(ctx, u.objects, from, to)
+	if err != nil {
 		return fmt.Errorf("copy segment %s: %w", s.ID, err)
 	}
 
@@ -82,6 +83,9 @@ func (u *uploader) copy(ctx context.Context, s schema.Segment, from, to string) 
 			to, info.Bytes, s.Bytes)
 	}
 	u.record(info)
+	if inv := u.inventory(); inv != nil && len(sum) == len(s.SHA256) {
+		inv.noteProof(to, schema.Digest(sum))
+	}
 	return nil
 }
 

@@ -3,47 +3,99 @@ package mirror
 import (
 	"cmp"
 	"context"
+	"maps"
 	"slices"
 	"time"
 
+	"github.com/assaydb/assay/node/mirror/lakeview"
+	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/loop"
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// Verify reads every mirrored segment, side file and catalog object, and calls found for each one that is damaged or
-// missing. Run then rewrites those objects.
+// Verify reads every mirrored segment, side file and catalog object once, and calls found for each one that is damaged
+// or missing. Run then rewrites those objects.
 func (m *Mirror) Verify(ctx context.Context, found func(key string, err error)) error {
+	return m.VerifyPart(ctx, nil, found)
+}
+
+// VerifyPart is Verify for the deliveries and compactions that wanted accepts, unless that is nil. The nodes share the
+// reading. What they cannot confirm is read again here, where the moves of passes are known.
+func (m *Mirror) VerifyPart(
+	ctx context.Context, wanted func(*catalog.Delivery) bool, found func(key string, err error),
+) error {
+	view := m.cfg.Catalog.Snapshot()
+	entries := slices.DeleteFunc(slices.Collect(view.AllDeliveries()), func(d *catalog.Delivery) bool {
+		return wanted != nil && !wanted(d)
+	})
+	tables := slices.DeleteFunc(view.Tables(), func(t *schema.Table) bool {
+		return wanted != nil && !slices.ContainsFunc(entries, func(d *catalog.Delivery) bool { return d.Table == t.ID })
+	})
 	inv, err := m.awaitListing(ctx)
 	if err != nil {
 		return err
 	}
-
-	v := &verification{m: m, inventory: inv, found: found}
-	view := m.cfg.Catalog.Snapshot()
-	for s := range view.AllSegments() {
-		if err := cmp.Or(v.checkSegment(ctx, s), v.checkRemainders(ctx, s)); err != nil {
-			return err
-		}
-	}
-
-	for d := range view.AllDeliveries() {
-		for _, f := range d.Files {
-			expected := func() bool { return inv.hasFile(d.ID, f.Name, f.Bytes) }
-			if err := v.checkObject(ctx, fileKey(d.ID, f.Name), f.Bytes, f.SHA256, expected); err != nil {
-				return err
-			}
-		}
-	}
-
-	if err := v.checkCatalog(ctx); err != nil {
+	suspects, err := m.findSuspects(ctx, view, inv, entries, tables)
+	if err != nil {
 		return err
+	}
+
+	defer m.notify()
+	v := &verification{m: m, inventory: inv, found: found}
+	if err := v.confirm(ctx, view, entries, suspects); err != nil {
+		return err
+	}
+	if wanted == nil {
+		err = v.checkCatalog(ctx)
 	}
 	if v.damaged {
 		m.markAll()
 	}
 
-	defer m.notify()
-	return m.iceberg.Verify(ctx, found)
+	damaged := slices.DeleteFunc(slices.Sorted(maps.Keys(suspects)), func(key string) bool {
+		return !lakeview.Owns(key)
+	})
+	for _, key := range damaged {
+		found(key, errs.New(errs.Corrupt, "mirror-damaged", "%s", suspects[key]))
+	}
+	for _, t := range tables {
+		m.iceberg.Replace(t.Name, damaged)
+	}
+	return err
+}
+
+// confirm checks the segments and side files of which some object is suspect.
+func (v *verification) confirm(
+	ctx context.Context, view *catalog.Snapshot, entries []*catalog.Delivery, suspects map[string]string,
+) error {
+	segments := map[schema.ID]bool{}
+	for key := range suspects {
+		if id, _ := segmentOf(key); isRemainder(id) {
+			segments[remainderStem(id)] = true
+		} else if !lakeview.Owns(key) {
+			segments[id] = true
+		}
+	}
+
+	for _, d := range entries {
+		for s := range view.SegmentsOf(d.ID) {
+			if !segments[s.ID] && !segments[remainderStem(s.ID)] {
+				continue
+			}
+			if err := cmp.Or(v.checkSegment(ctx, s), v.checkRemainders(ctx, s)); err != nil {
+				return err
+			}
+		}
+		for _, f := range d.Files {
+			key := fileKey(d.ID, f.Name)
+			expected := func() bool { return suspects[key] != "" && v.inventory.hasFile(d.ID, f.Name, f.Bytes) }
+			if err := v.checkObject(ctx, key, f.Bytes, f.SHA256, expected); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
 }
 
 // listWait is how long Verify waits for the first listing, so that it does not fail right after startup.
@@ -51,6 +103,12 @@ const listWait = 30 * time.Second
 
 // awaitListing returns the inventory. A follower lists the store itself and leaves repairs to the leader.
 func (m *Mirror) awaitListing(ctx context.Context) (*inventory, error) {
+	for began := time.Now(); !m.IsActive() && !m.IsReplaced() && time.Since(began) < listWait; {
+		// a new leader waits a lease
+		if _, leads := m.cfg.Cluster.Lead(); !leads || !loop.Sleep(ctx, waitRetryInterval) {
+			break
+		}
+	}
 	if !m.IsActive() {
 		return listInventory(ctx, m.cfg.Objects)
 	}

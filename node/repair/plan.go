@@ -53,7 +53,7 @@ func (r *Repair) Plan(node string) *Plan {
 	p.after = placement.New(members, view.Replicas())
 	p.Plan = Plan{Node: node, Fits: true, Replicas: p.after.Replicas(), Wanted: p.after.Wanted()}
 	for d := range view.AllDeliveries() {
-		if d.Purged {
+		if !d.HasFiles() {
 			continue
 		}
 		for seg := range view.SegmentsOf(d.ID) {

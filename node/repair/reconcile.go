@@ -14,6 +14,7 @@ import (
 // reconcileState records how much of the catalog has been reconciled.
 type reconcileState struct {
 	epoch    uint64
+	index    uint64
 	lastFull time.Time               // zero forces a full reconciliation
 	newest   map[uint32][2]schema.ID // by table: the newest delivery and the newest compaction
 }
@@ -98,6 +99,7 @@ func (r *Repair) reconcile() {
 			s.scanTable(r.replicas, view, t.ID, full)
 		}
 	}
+	s.index = view.Index()
 	r.replicas.end(full, fingerprint, view.Index())
 }
 
@@ -119,6 +121,16 @@ func (s *reconcileState) scanTable(replicas *replicaIndex, view *catalog.Snapsho
 	}
 
 	s.newest[table] = newest
+
+	if !known && view.PatchedAt(table) > s.index {
+		for _, list := range []iter.Seq[*catalog.Delivery]{view.Deliveries(table), view.Compactions(table)} {
+			for d := range list {
+				if d.Patched > s.index {
+					replicas.updateDelivery(view, d)
+				}
+			}
+		}
+	}
 	for _, h := range view.HeldOf(table) {
 		if !h.Rejected {
 			replicas.updateFiles(&h.Delivery, h.Segments)
@@ -133,7 +145,7 @@ func isReferenced(view *catalog.Snapshot, c *storage.Replica) bool {
 		h, held := view.Held(c.Delivery)
 		return held && !h.Rejected
 	}
-	if d.Purged {
+	if !d.HasFiles() {
 		return false
 	}
 	if c.Segment.IsZero() {

@@ -297,7 +297,7 @@ func (b *replicaIndex) reconciledIndex() uint64 {
 
 // updateDelivery calls update for every file of a delivery.
 func (b *replicaIndex) updateDelivery(view *catalog.Snapshot, d *catalog.Delivery) {
-	if d.Purged {
+	if !d.HasFiles() {
 		return
 	}
 	for seg := range view.SegmentsOf(d.ID) {

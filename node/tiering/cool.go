@@ -43,17 +43,17 @@ func (c *cooler) round(ctx context.Context, view *catalog.Snapshot) (planning ti
 		if stored == "" {
 			continue
 		}
-		state := tableState{view.TableChanged(t.ID), stored}
-		if c.done.has(t.ID, state) {
-			continue
-		}
 
 		began := time.Now()
-		moves := c.planTable(view, t.ID, rule)
+		entries, state := c.done.news(view, t.ID, stored)
+		if state == nil {
+			entries, state = entriesOf(view, t.ID), surveyTable(view, t.ID, rule, stored)
+		}
+		moves := c.planTable(view, withFiles(entries), rule, state.horizons)
 		planning += time.Since(began)
 		complete, err := c.apply(ctx, moves)
 		if failed = errors.Join(failed, err); complete {
-			c.done.states[t.ID] = state
+			c.done.add(view, t.ID, state)
 		}
 	}
 
@@ -69,15 +69,20 @@ func (c *cooler) round(ctx context.Context, view *catalog.Snapshot) (planning ti
 
 // entriesOf lists the deliveries and compactions that have files, oldest first.
 func entriesOf(view *catalog.Snapshot, table uint32) []*catalog.Delivery {
-	all := slices.AppendSeq(slices.Collect(view.Deliveries(table)), view.Compactions(table))
-	all = slices.DeleteFunc(all, func(d *catalog.Delivery) bool { return d.Purged || d.Segments == 0 })
+	return withFiles(slices.AppendSeq(slices.Collect(view.Deliveries(table)), view.Compactions(table)))
+}
+
+func withFiles(all []*catalog.Delivery) []*catalog.Delivery {
+	all = slices.DeleteFunc(all, func(d *catalog.Delivery) bool { return !d.HasFiles() || d.Segments == 0 })
 	slices.SortFunc(all, func(a, b *catalog.Delivery) int { return cmp.Compare(a.Added, b.Added) })
 	return all
 }
 
 // planTable compares the marks of this node's entries with a rule.
-func (c *cooler) planTable(view *catalog.Snapshot, table uint32, rule lifecycle.Rule) (moves []move) {
-	horizons, coldPeriods := rule.Horizons(view, table, time.Now()), map[string]bool{}
+func (c *cooler) planTable(
+	view *catalog.Snapshot, entries []*catalog.Delivery, rule lifecycle.Rule, horizons lifecycle.Horizons,
+) (moves []move) {
+	coldPeriods := map[string]bool{}
 	isLocal := func(p schema.Part) bool {
 		if _, known := coldPeriods[p.Period]; !known {
 			coldPeriods[p.Period] = horizons.IsCold(p.Period)
@@ -85,7 +90,7 @@ func (c *cooler) planTable(view *catalog.Snapshot, table uint32, rule lifecycle.
 		return p.Live && !coldPeriods[p.Period]
 	}
 
-	for _, d := range entriesOf(view, table) {
+	for _, d := range entries {
 		m := move{entry: d.ID}
 		m.from, _ = view.ColdMark(d.ID)
 		if m.from.Shortage > rule.Since || !c.cfg.Owns(d.ID) { // a full disk outranks a rule that is older

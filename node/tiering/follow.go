@@ -48,7 +48,7 @@ func (f *follower) round(ctx context.Context, view *catalog.Snapshot) (planning 
 		if now[name] = f.survey(view, entry, body, &local); was.body != body {
 			moved = append(moved, entry)
 		}
-		if d, ok := view.Delivery(entry); !ok || d.Purged || d.Segments == 0 {
+		if d, ok := view.Delivery(entry); !ok || !d.HasFiles() || d.Segments == 0 {
 			purged = append(purged, catalog.Record{Kind: catalog.ColdKind, Name: name})
 		}
 	}

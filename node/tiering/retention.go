@@ -12,7 +12,6 @@ import (
 	"github.com/assaydb/assay/ingest/lifecycle"
 	"github.com/assaydb/assay/raft/audit"
 	"github.com/assaydb/assay/raft/catalog"
-	"github.com/assaydb/assay/raft/erasure"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -36,13 +35,14 @@ func (r *retirer) round(ctx context.Context, view *catalog.Snapshot) (planning t
 		if idle || stored == "" || rule.Unconfirmed != nil || t.Reference {
 			continue
 		}
-		state := tableState{view.TableChanged(t.ID), stored}
-		if r.done.has(t.ID, state) {
+		if _, state := r.done.news(view, t.ID, stored); state != nil {
+			r.done.add(view, t.ID, state)
 			continue
 		}
 
 		began := time.Now()
-		horizons := rule.Horizons(view, t.ID, began)
+		state := surveyTable(view, t.ID, rule, stored)
+		horizons := state.horizons
 		if due, err := r.bringBack(ctx, view, t, rule, horizons); due {
 			failed = errors.Join(failed, err)
 			continue
@@ -59,7 +59,7 @@ func (r *retirer) round(ctx context.Context, view *catalog.Snapshot) (planning t
 		if len(cmd.Deliveries) == 0 && cmd.Rule == stored {
 			err := r.rejectHeld(ctx, view, t, horizons)
 			if failed = errors.Join(failed, err); err == nil {
-				r.done.states[t.ID] = state
+				r.done.add(view, t.ID, state)
 			}
 		} else if err := r.retire(ctx, t, cmd, entry); !errs.Is(err, errs.Conflict) {
 			failed = errors.Join(failed, err)
@@ -88,10 +88,7 @@ func (r *retirer) bringBack(
 		cmd := &catalog.Undo{
 			Table: t.ID, Step: step.Index, Periods: slices.Sorted(maps.Keys(periods)), At: time.Now().UnixMicro(),
 		}
-		if err = erasure.GuardUndo(view, t, cmd); err == nil {
-			_, err = r.cfg.Catalog.Propose(ctx, cmd)
-		}
-		if err != nil {
+		if _, err := r.cfg.Catalog.Propose(ctx, cmd); err != nil {
 			return true, fmt.Errorf("bring periods of table %q back: %w", t.Name, err)
 		}
 		entry.Detail = strings.Join(cmd.Periods, ",")

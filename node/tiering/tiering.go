@@ -104,22 +104,3 @@ func (t *Tiering) repeat(ctx context.Context, work loop.Work, problem string, ru
 
 // Cold counts the cold segments of the cluster, retired ones included.
 func (t *Tiering) Cold() (segments, bytes int64) { return t.coldSegments.Load(), t.coldBytes.Load() }
-
-// tableState is what the work for a table depends on.
-type tableState struct {
-	changed uint64
-	rule    string
-}
-
-// doneTables remembers the tables that need no work in their present state.
-type doneTables struct {
-	states map[uint32]tableState
-	since  time.Time
-}
-
-func (d *doneTables) has(table uint32, state tableState) bool {
-	if time.Since(d.since) > fullInterval {
-		d.states, d.since = map[uint32]tableState{}, time.Now()
-	}
-	return d.states[table] == state
-}

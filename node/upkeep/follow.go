@@ -2,6 +2,7 @@ package upkeep
 
 import (
 	"context"
+	"slices"
 
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
@@ -16,8 +17,11 @@ func (u *Upkeep) follow(ctx context.Context) {
 		before := u.cfg.Catalog.Snapshot()
 		err := u.cfg.Catalog.Applied(ctx, before.Index(), func(index uint64, command []byte) error {
 			if c, err := catalog.Decode(command); err == nil {
-				if p, ok := c.(*catalog.PurgeExpired); ok {
-					u.applyPurge(before, p)
+				switch c := c.(type) {
+				case *catalog.PurgeExpired:
+					u.applyPurge(before, c)
+				case *catalog.ReplaceFiles:
+					u.noteReplaced(c)
 				}
 			}
 			if now := u.cfg.Catalog.Snapshot(); now.Index() == index {
@@ -72,6 +76,10 @@ func isPurged(now *catalog.Snapshot, p catalog.Purged) bool {
 	if p.Segments == nil {
 		return !isReferenced(now, p.Delivery)
 	}
+	isListed := func(f catalog.File) bool { return slices.Contains(p.Files, f.Name) }
+	if d, ok := now.Delivery(p.Delivery); ok && slices.ContainsFunc(d.Files, isListed) {
+		return false
+	}
 	known := segmentsOf(now, p.Delivery)
 	for _, id := range p.Segments {
 		if known[id] {
@@ -84,7 +92,7 @@ func isPurged(now *catalog.Snapshot, p catalog.Purged) bool {
 // isReferenced reports whether a delivery's directory is still needed. A purged delivery keeps only its record.
 func isReferenced(now *catalog.Snapshot, id schema.ID) bool {
 	if d, ok := now.Delivery(id); ok {
-		return !d.Purged
+		return d.HasFiles()
 	}
 	return now.References(id)
 }
@@ -93,6 +101,11 @@ func segmentsOf(now *catalog.Snapshot, delivery schema.ID) map[schema.ID]bool {
 	known := map[schema.ID]bool{}
 	for s := range now.SegmentsOf(delivery) {
 		known[s.ID] = true
+	}
+	if h, held := now.Held(delivery); len(known) == 0 && held {
+		for _, s := range h.Segments {
+			known[s.ID] = true
+		}
 	}
 	return known
 }

@@ -3,6 +3,7 @@ package upkeep
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"sync"
@@ -30,6 +31,7 @@ type Files interface {
 	RemoveDelivery(table uint32, delivery schema.ID) error
 	RemoveParts(table uint32, delivery schema.ID, segments []schema.ID, files []string) error
 	RemoveSegment(s *schema.Segment) error
+	SideFiles(table uint32, delivery schema.ID) ([]string, error)
 	Orphans(known func(schema.ID) bool, olderThan time.Time) ([]storage.Orphan, error)
 	Leftovers(known func(delivery schema.ID) (segments map[schema.ID]bool, ok bool)) ([]schema.Segment, error)
 }
@@ -64,6 +66,7 @@ type Upkeep struct {
 	log           *slog.Logger
 	mu            sync.Mutex // serializes walks and purges
 	walkRequested chan struct{}
+	replaced      replacedFiles
 }
 
 // SweepResult counts what was removed.
@@ -101,6 +104,7 @@ func (u *Upkeep) Run(ctx context.Context) {
 			return
 		case <-purge.C:
 			_, err = u.propose(ctx)
+			err = errors.Join(err, u.removeReplaced())
 			u.cfg.Failures.Report(ctx, loop.Purge, err)
 		case <-u.walkRequested:
 			walk.Reset(0)
@@ -130,7 +134,7 @@ func (u *Upkeep) Sweep(ctx context.Context) (t SweepResult, err error) {
 	}
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	t.Orphans, err = u.walk(u.cfg.Catalog.Snapshot())
+	t.Orphans, err = u.walk(ctx, u.cfg.Catalog.Snapshot())
 	return t, err
 }
 

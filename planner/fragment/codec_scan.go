@@ -144,7 +144,10 @@ func (c *codec) wirePart(p *schema.Part, dict *deliveryDict) {
 		p.Delivery, p.Source, p.Period = key.id, key.source, key.period
 	}
 	wire.Varint(c.w, &p.Rows)
-	c.w.Bool(&p.Live)
+	renamed := !p.Stored.IsZero()
+	if c.w.Flags(&p.Live, &renamed); renamed {
+		c.w.Raw(p.Stored[:])
+	}
 }
 
 // wireLegacySegment codes a segment of versions 1 and 2, which spell out each delivery.

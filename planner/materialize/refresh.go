@@ -1,6 +1,9 @@
 package materialize
 
 import (
+	"maps"
+	"slices"
+
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/planner/store"
@@ -51,7 +54,7 @@ func (r *Refresh) Run(p *store.Path) (out Outcome, err error) {
 		return out, nil
 	}
 	r.cmd.State, r.cmd.Retire = r.after.Body(), r.outdated(lag)
-	out.Index, err = r.write(byParts(tree, r.after.Grain, lag))
+	out.Index, err = r.write(tree, lag)
 
 	out.Parts = int64(len(r.cmd.Parts))
 	for i := range r.cmd.Parts {
@@ -92,11 +95,43 @@ func (r *Refresh) outdated(lag summary.Lag) (ids []schema.ID) {
 	return ids
 }
 
-func (r *Refresh) write(tree logical.Node) (uint64, error) {
-	rows, end, err := r.path.Start(r.path.Binder, tree)
+func (r *Refresh) write(tree logical.Node, lag summary.Lag) (uint64, error) {
+	p, whole := r.path, byParts(tree, r.after.Grain, lag)
+	periods := r.byPeriod(lag)
+	r.cmd.After, r.cmd.Read = p.Snap.LastRefresh(r.cmd.Table.ID).Committed, p.Snap.Index()
+	index, done, err := p.CommitPeriods(&r.cmd, p.Binder, whole, slices.Sorted(maps.Keys(periods)),
+		func(period string) logical.Node { return byParts(tree, r.after.Grain, periods[period]) })
+	if done || err != nil {
+		return index, err
+	}
+
+	rows, end, err := p.Start(p.Binder, whole)
 	if err != nil {
 		return 0, err
 	}
 	defer end() //nolint:errcheck // already drained or failed
 	return r.path.WriteParts(&r.cmd, rows)
+}
+
+// byPeriod divides what must be recomputed. It is empty for a view that is computed as a whole.
+func (r *Refresh) byPeriod(lag summary.Lag) map[string]summary.Lag {
+	periods := map[string]summary.Lag{}
+	add := func(part catalog.Slot) {
+		if _, known := periods[part.Period]; !known {
+			periods[part.Period] = summary.Lag{Parts: map[catalog.Slot]bool{}}
+		}
+		periods[part.Period].Parts[part] = true
+	}
+
+	for part := range lag.Parts {
+		add(part)
+	}
+	if lag.All && r.after.Grain != summary.Whole {
+		for d := range r.path.Snap.Deliveries(r.after.Base) {
+			if d.Removed == 0 {
+				add(catalog.Slot{Source: d.Source, Period: d.Period})
+			}
+		}
+	}
+	return periods
 }

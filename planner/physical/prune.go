@@ -73,7 +73,11 @@ func (b *builder) mayMatch(n *logical.Scan, cond expr.Expr, seg *schema.Segment)
 
 // coarseFilter prunes packed groups of segments before they are decoded.
 func (b *builder) coarseFilter(n *logical.Scan, cond expr.Expr) func(*catalog.GroupStats) bool {
+	delivery := onlyDelivery(n, cond)
 	return func(c *catalog.GroupStats) bool {
+		if !delivery.IsZero() && !b.opts.NoPrune && c.Segments > 0 && !c.Mixed && c.Owner() != delivery {
+			return false
+		}
 		return b.mayMatch(n, cond, &schema.Segment{Partition: c.Partition, Bounds: c.Bounds, Rows: max(c.Rows, 1)})
 	}
 }
@@ -141,4 +145,24 @@ func Deliveries(n *logical.Scan, snap Snapshot, zone *time.Location) iter.Seq[sc
 			}
 		}
 	}
+}
+
+// onlyDelivery returns the delivery to which a conjunct confines a scan, or zero. Each piece of an UPDATE has one.
+func onlyDelivery(n *logical.Scan, cond expr.Expr) (id schema.ID) {
+	switch x := cond.(type) {
+	case *expr.Logic:
+		for i := 0; x.Op == expr.And && i < len(x.Operands) && id.IsZero(); i++ {
+			id = onlyDelivery(n, x.Operands[i])
+		}
+	case *expr.Call:
+		if x.Name != "=" {
+			break
+		}
+		column, isColumn := x.Operands[0].(*expr.Column)
+		text, isLiteral := x.Operands[1].(*expr.Literal)
+		if isColumn && isLiteral && n.Columns[column.Index] == schema.VirtualDeliveryID {
+			id, _ = schema.ParseID(text.Value.S)
+		}
+	}
+	return id
 }

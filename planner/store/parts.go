@@ -22,8 +22,11 @@ type Parts struct {
 // and a source, by which they must be sorted.
 func (p *Path) WriteParts(cmd *catalog.RefreshSummary, rows Rows) (uint64, error) {
 	cmd.After, cmd.Read = p.Snap.LastRefresh(cmd.Table.ID).Committed, p.Snap.Index()
-	return p.Commit(cmd, &Parts{next: rows, width: len(cmd.Table.Columns)})
+	return p.Commit(cmd, NewParts(rows, len(cmd.Table.Columns)))
 }
+
+// NewParts cuts the rows of a table that has so many columns.
+func NewParts(rows Rows, width int) *Parts { return &Parts{next: rows, width: width} }
 
 // NextPart advances to the next part, and reports false at the end.
 func (p *Parts) NextPart(ctx context.Context) (catalog.Slot, bool, error) {

@@ -39,6 +39,12 @@ type Statement interface {
 	// Commit writes the parts of a computed table, commits them with cmd and returns the catalog index. It reads
 	// cmd.State and cmd.Retire only after the last part.
 	Commit(cmd *catalog.RefreshSummary, parts *Parts) (uint64, error)
+	// CommitPeriods is Start and Commit for whole, with a piece for each period. If it is not done, the caller goes on
+	// with those.
+	CommitPeriods(
+		cmd *catalog.RefreshSummary, b *bind.Binder, whole logical.Node, periods []string,
+		only func(string) logical.Node,
+	) (index uint64, done bool, err error)
 }
 
 // Rows returns the next batch, or nil at the end. A batch is valid until the next call.

@@ -204,6 +204,10 @@ func (s *state) addDelivery(d *Delivery, segments []schema.Segment, def *schema.
 		d.Bytes += segments[i].Bytes
 	}
 
+	if d.Borrows {
+		d.Rows = d.Accepted
+	}
+
 	blob, positions := packEntry(d, trimSegments(segments, d, def), s.options.intern(d.Options))
 	e := entry{blob: blob, added: s.index}
 	btree.Set(&s.entries, k, e)

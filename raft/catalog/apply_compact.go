@@ -19,7 +19,9 @@ func (c *Compact) apply(s *state) (Result, error) {
 	if err := op.readInputs(); err != nil {
 		return Result{}, err
 	}
-	if err := op.checkOutputs(); err != nil {
+	if err := op.checkOutputs(); err != nil && op.patched { // an erasure came between
+		return Result{}, op.errStale(c.Inputs[0])
+	} else if err != nil {
 		return Result{}, err
 	}
 	return op.commit(), nil
@@ -34,6 +36,8 @@ type compactOp struct {
 	partitionNumber uint32
 	inputs          []entryKey
 	rows            map[schema.ID]int64 // per delivery: input rows not yet found in the outputs
+	versions        versionSets
+	patched         bool // segments of an input were replaced at some time
 }
 
 func (op *compactOp) check() error {
@@ -87,22 +91,21 @@ func (op *compactOp) readInputs() error {
 		}
 
 		seen[k] = true
-		e, _ := btree.Get(&op.state.entries, k)
+		e, d := op.state.mustGet(k)
+		op.patched = op.patched || d.Patched != 0 || d.Lends
 		offset, present := btree.Get(&op.state.groups, groupKey{op.partitionNumber, k.seq})
 		_, compacted := btree.Get(&op.state.compacted, groupKey{op.partitionNumber, k.seq})
-		if !present || compacted || e.removed != 0 {
+		if !present || compacted || e.removed != 0 && !e.lendsGroup(offset) {
 			return op.errStale(id)
 		}
 
-		group := groupAt(e.blob, offset)
-		eachSegment(&group, func(seg *schema.Segment) {
-			if seg.Parts == nil {
-				op.rows[id] += seg.Rows
-			}
-			for _, p := range seg.Parts {
-				op.rows[p.Delivery] += p.Rows
-			}
+		op.state.eachVersionSet(k, op.partitionNumber, func(set []schema.ID, rows int64) {
+			op.versions.add(set)
+			op.rows[set[0]] += rows
 		})
+		if len(op.versions.entangled) > 0 {
+			return op.errStale(id)
+		}
 		op.inputs = append(op.inputs, k)
 	}
 	return nil
@@ -135,6 +138,9 @@ func (op *compactOp) checkOutputs() error {
 func (op *compactOp) checkOutput(seg *schema.Segment) error {
 	left := seg.Rows
 	for _, p := range seg.Parts {
+		if set := op.versions.of[p.Delivery]; set != nil {
+			p.Delivery = set[0]
+		}
 		if _, known := op.rows[p.Delivery]; !known || p.Rows <= 0 {
 			return errs.New(errs.Invalid, "rows-not-conserved",
 				"segment %s has %s of delivery %s, which is not among the inputs",
@@ -170,7 +176,9 @@ func (op *compactOp) commit() Result {
 	k := entryKey{op.cmd.Table, op.state.nextSeq}
 	op.state.nextSeq++
 	for _, in := range op.inputs {
-		op.state.markCompacted(groupKey{op.partitionNumber, in.seq}, in, op.state.index, true)
+		op.state.recount(op.state.withBorrowers(in), func() {
+			op.state.markCompacted(groupKey{op.partitionNumber, in.seq}, in, op.state.index, false)
+		})
 	}
 
 	d := Delivery{
@@ -211,11 +219,17 @@ func (op *compactOp) trimmedOutputs() []schema.Segment {
 	trimmed := make([]schema.Segment, len(op.cmd.Segments))
 	for i, seg := range op.cmd.Segments {
 		seg.Bounds = packed.PruningBounds(op.def, seg.Bounds)
-		parts := make([]schema.Part, len(seg.Parts))
-		for j, p := range seg.Parts {
-			parts[j] = schema.Part{Delivery: p.Delivery, Rows: p.Rows}
+		parts := make([]schema.Part, 0, len(seg.Parts))
+		for _, p := range seg.Parts {
+			part := schema.Part{Delivery: p.Delivery, Rows: p.Rows}
 			if _, _, d, ok := op.state.find(p.Delivery); ok {
-				parts[j].Source, parts[j].Period = d.Source, d.Period
+				part.Source, part.Period = d.Source, d.Period
+			}
+			parts = append(parts, part)
+			for _, version := range op.versions.of[p.Delivery] {
+				if version != p.Delivery {
+					parts = append(parts, aliasOf(version))
+				}
 			}
 		}
 		seg.Parts = parts

@@ -47,7 +47,7 @@ func (p *purgeOp) limitReached() bool {
 }
 
 func (p *purgeOp) recordPurged(table uint32, d *Delivery, removed uint64) {
-	if !d.Purged {
+	if d.HasFiles() {
 		p.res.Purged = append(p.res.Purged, Purged{Table: table, Delivery: d.ID})
 	}
 	p.state.horizon = max(p.state.horizon, removed)
@@ -80,12 +80,12 @@ func (p *purgeOp) purgeEntry(k purgeKey) {
 		p.purgeInputs(k, e, d)
 		return
 	}
-	p.recordPurged(k.table, d, k.index)
+	p.state.horizon, p.changed = max(p.state.horizon, k.index), true
 	btree.Delete(&p.state.purgeQueue, k)
-	p.state.dropGroups(k.entryKey, e.blob)
-	d.Purged, d.Files, d.ColumnBytes = true, nil, nil
+	d.Purged, d.ColumnBytes = true, nil
 	e.purged = true
-	p.state.repack(k.entryKey, e, d, nil)
+	p.keepOnlyLent(k.entryKey, e, d)
+	p.releaseLoans(k.entryKey, d)
 }
 
 // purgeIntervals drops the past live intervals that no snapshot can see any more.

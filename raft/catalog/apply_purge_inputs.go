@@ -16,7 +16,7 @@ func (p *purgeOp) purgeInputs(k purgeKey, e entry, d *Delivery) {
 	for _, id := range d.Replaced {
 		in, old, rec, ok := p.state.find(id)
 		switch {
-		case !ok || old.purged:
+		case !ok || !rec.HasFiles():
 		case old.compaction:
 			p.recordPurged(k.table, rec, k.index)
 			p.state.dropGroups(in, old.blob)
@@ -61,13 +61,18 @@ func (p *purgeOp) purgeGroups(k entryKey, e entry, d *Delivery, index uint64) {
 
 	d.Files = slices.DeleteFunc(d.Files, func(f File) bool {
 		stats := slices.ContainsFunc(partitions, func(v string) bool {
-			return f.Name == schema.StatsName(packed.PartitionValues(v, nil))
+			name, _ := schema.Unrevised(f.Name)
+			return name == schema.StatsName(packed.PartitionValues(v, nil))
 		})
 		if stats {
 			out.Files = append(out.Files, f.Name)
 		}
 		return stats
 	})
+	if d.Purged && d.Segments == 0 {
+		d.Lends, d.Files = false, nil
+		out.Segments, out.Files = nil, nil
+	}
 	p.state.repack(k, e, d, segmentsExcept(e.blob, partitions))
 	p.res.Purged = append(p.res.Purged, out)
 }

@@ -22,8 +22,7 @@ import (
 // is therefore a duplicate and does not restore deleted rows; neither does reverting a later file in the slot. Only
 // reverting the rewrite or the whole change does, until retention expires.
 //
-// Whole deliveries are rewritten because they are the unit of replacement, revert and purge. The price is that changing
-// one row rewrites its entire delivery.
+// It replaces all rows of each delivery. From LevelKinds on, ChangeSegments replaces only some.
 type ChangeRows struct {
 	Change    Change
 	Expect    uint32
@@ -60,7 +59,7 @@ func (c Change) IsFinal() bool { return c.Kind == RetypeKind || c.Kind == EraseK
 
 // Limits of a change.
 const (
-	// MaxRewrites is the number of deliveries that one statement may change.
+	// MaxRewrites is the number of deliveries that one statement may change below LevelKinds.
 	MaxRewrites       = 10_000
 	MaxStatementBytes = 4 << 10
 	changeKind        = "change"
@@ -72,14 +71,19 @@ type changeOp struct {
 	state     *state
 	cmd       *ChangeRows
 	def       *schema.Table
-	retype    bool      // cmd is part of a RetypeColumn
-	reload    *Delivery // ReloadDelivery.Counts, if cmd is part of one
+	retype    bool                // cmd is part of a RetypeColumn
+	reload    *Delivery           // ReloadDelivery.Counts, if cmd is part of one
+	loans     map[schema.ID]*loan // by original; not nil if cmd is part of a ChangeSegments
 	originals []entryKey
 	rewrites  []Delivery
 }
 
 func (c *ChangeRows) apply(s *state) (Result, error) {
-	op := changeOp{state: s, cmd: c}
+	return (&changeOp{state: s, cmd: c}).run()
+}
+
+func (op *changeOp) run() (Result, error) {
+	c := op.cmd
 	if err := op.check(); err != nil {
 		return Result{}, err
 	}
@@ -113,7 +117,8 @@ func (op *changeOp) check() error {
 		known = c.Kind == RetypeKind
 	}
 	incomplete := c.ID.IsZero() || op.cmd.StartedAt == 0 || len(op.cmd.Rewrites) == 0 && !op.retype
-	tooLarge := len(c.Statement) > MaxStatementBytes || len(c.By) > MaxReasonBytes || len(op.cmd.Rewrites) > MaxRewrites
+	tooLarge := len(c.Statement) > MaxStatementBytes || len(c.By) > MaxReasonBytes ||
+		len(op.cmd.Rewrites) > MaxRewrites && op.loans == nil
 	if !known || incomplete || tooLarge || c.Rows < 0 {
 		return errs.New(errs.Invalid, "bad-change", "a change needs a kind, an ID, a start time, a statement of at "+
 			"most %d bytes and 1 to %d deliveries; it has %d",
@@ -151,6 +156,10 @@ func (op *changeOp) addRewrite(f *Rewrite, seen map[schema.ID]bool) error {
 	if op.reload != nil {
 		old.takeCounts(op.reload)
 	}
+	lent := op.loans[f.Original]
+	if lent != nil {
+		rows += lent.rows
+	}
 	if f.Deleted < 0 || rows != old.Accepted-f.Deleted {
 		return errs.New(errs.Invalid, "rows-not-conserved",
 			"delivery %s had %s with %d to delete, but its rewrite %s has %d",
@@ -158,6 +167,7 @@ func (op *changeOp) addRewrite(f *Rewrite, seen map[schema.ID]bool) error {
 	}
 
 	d := *old
+	d.Upkeep = Upkeep{Borrows: lent != nil, ErasedAt: old.ErasedAt}
 	d.ID, d.Table, d.Changed = f.ID, k.table, op.cmd.Change.ID
 	d.Accepted, d.Deleted = rows, old.Deleted+f.Deleted
 	d.ColumnBytes, d.Files, d.Replaced = f.ColumnBytes, f.Files, []schema.ID{f.Original}
@@ -172,6 +182,9 @@ func (op *changeOp) commit() Result {
 		e, old := op.state.mustGet(op.originals[i])
 		op.state.retire(op.originals[i], e, old, op.state.nextSeq, at)
 		op.state.addDelivery(&op.rewrites[i], op.cmd.Rewrites[i].Segments, op.def)
+		if lent := op.loans[old.ID]; lent != nil {
+			op.state.lend(lent, old.ID, op.rewrites[i].ID)
+		}
 	}
 	change := op.cmd.Change
 	change.At, change.Index, change.Deliveries, change.Reverted = at, op.state.index, int64(len(op.rewrites)), 0

@@ -118,12 +118,25 @@ func samples() map[string]catalog.Command {
 			Table: 3, Entries: []schema.ID{id(40)}, Texts: []catalog.Redaction{{Of: id(41), Text: "[erased]"}},
 			Held: []catalog.Rewrite{{Original: id(42), ID: id(43), Deleted: 2}}, At: day,
 		},
-		"undoable": &catalog.Undoable{Command: &catalog.DropTable{Name: "labs", At: day}},
-		"undo":     &catalog.Undo{Table: 3, Step: 9, Periods: []string{"2025-01"}, At: day},
-		"erase-retained": &catalog.EraseRetained{
-			Change: catalog.Change{ID: id(44), Table: 3, Kind: catalog.EraseKind}, Entries: []schema.ID{id(40)},
-			Rewrites: []catalog.Rewrite{{Original: id(42), ID: id(43), Deleted: 2}},
+		"undoable":       &catalog.Undoable{Command: &catalog.DropTable{Name: "labs", At: day}},
+		"undo":           &catalog.Undo{Table: 3, Step: 9, Periods: []string{"2025-01"}, At: day},
+		"erase-retained": &catalog.EraseRetained{Table: 3, Entries: []schema.ID{id(40)}, At: day},
+		"change-segments": &catalog.ChangeSegments{
+			Rows:   catalog.ChangeRows{Rewrites: []catalog.Rewrite{{Original: id(42), ID: id(43)}}},
+			Bases:  []catalog.Basis{{Patched: 7, Segments: []schema.ID{id(44)}, Cold: []schema.ID{id(45)}}},
+			Retype: full.Table,
 		},
+		"replace-files": &catalog.ReplaceFiles{
+			Job: id(40), Change: catalog.Change{ID: id(41), Table: 3, Kind: catalog.EraseKind},
+			Patches: []catalog.Patch{{
+				Entry: id(42),
+				Segments: []catalog.SegmentSwap{{
+					Old: id(43), New: []schema.Segment{{ID: id(44), Table: 3, Delivery: id(42), Rows: 2, Revision: 9}},
+				}},
+				Files: []catalog.FileSwap{{Old: "receipt.json", New: catalog.File{Name: "r9-receipt.json", Bytes: 5}}},
+			}},
+		},
+		"assemble": &catalog.Assemble{Prefix: "job/command/"},
 		"reload-delivery": &catalog.ReloadDelivery{
 			Rows:   catalog.ChangeRows{Rewrites: []catalog.Rewrite{{Original: id(42), ID: id(43)}}},
 			Counts: screened.Delivery,

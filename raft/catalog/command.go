@@ -51,6 +51,9 @@ const (
 	kindUndo
 	kindEraseRetained
 	kindReloadDelivery
+	kindChangeSegments
+	kindReplaceFiles
+	kindAssemble
 )
 
 // PutTable creates a table (Expect 0; a Conflict if the name exists) or replaces the definition at version Expect. The
@@ -225,6 +228,12 @@ func newCommand(k commandKind) Command {
 		return new(EraseRetained)
 	case kindReloadDelivery:
 		return new(ReloadDelivery)
+	case kindChangeSegments:
+		return new(ChangeSegments)
+	case kindReplaceFiles:
+		return new(ReplaceFiles)
+	case kindAssemble:
+		return new(Assemble)
 	}
 	return nil
 }

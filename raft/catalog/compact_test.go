@@ -75,7 +75,7 @@ func TestCompactKeepsEveryRow(t *testing.T) {
 	if got := m.Snapshot().Totals(1); got != (catalog.Totals{Deliveries: 3, Segments: 1, Rows: 30, Bytes: 330}) {
 		t.Errorf("totals %+v", got)
 	}
-	if d := m.Snapshot().CompactionsOf(id(11)); len(d) != 1 || d[0].ID != id(90) || !d[0].Compaction {
+	if d := m.Snapshot().HostsOf(id(11)); len(d) != 1 || d[0].ID != id(90) || !d[0].Compaction {
 		t.Errorf("holders %+v", d)
 	}
 

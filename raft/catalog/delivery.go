@@ -39,7 +39,31 @@ type Delivery struct {
 	Added      uint64
 	Removed    uint64    // 0 while live
 	Superseded schema.ID // its successor; zero if live or reverted
-	Purged     bool      // past retention: only this record remains
+	Purged     bool      // past retention: only this record remains, and the segments that it lends
+
+	Upkeep
+}
+
+// Upkeep is what changes of single segments have done to an entry. Anything but zero needs LevelKinds.
+type Upkeep struct {
+	Lends     bool   // later versions have rows in its segments; see sharing.go
+	Borrows   bool   // it has rows in the segments of an earlier version
+	Unsettled bool   // segments were replaced, and its side files still describe the old ones
+	Patched   uint64 // the index of the last ReplaceFiles that concerned it
+	ErasedAt  uint64 // the last index at which an erasure took rows from it
+}
+
+// HasFiles reports whether the entry's directory is still needed.
+func (d *Delivery) HasFiles() bool { return !d.Purged || d.Lends }
+
+// File returns the current revision of a side file.
+func (d *Delivery) File(name string) (File, bool) {
+	for _, f := range d.Files {
+		if plain, _ := schema.Unrevised(f.Name); plain == name {
+			return f, true
+		}
+	}
+	return File{}, false
 }
 
 // Ledger accounts for every byte of a delivery's text, measured after decoding to UTF-8: Text = Accepted + Rejected +

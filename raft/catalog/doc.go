@@ -6,6 +6,7 @@
 //
 // An entry is a delivery or a compaction; a group is an entry's segments in one partition. A delivery is live from its
 // commit until it is retired (superseded, reverted or dropped), and is purged once the retention period has passed.
+// Its versions share the segments that a change has not hit (sharing.go). Only [ReplaceFiles] changes the past.
 //
 // Records and documents hold what other packages store. Each of their kinds has a row in one table; see [Kind].
 // Databases and storage quotas are records that the machine itself reads; see [DatabaseKind] and [QuotaKind].

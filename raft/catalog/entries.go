@@ -23,15 +23,15 @@ func (s *state) dropEntry(k entryKey, e *entry, d *Delivery) {
 	s.eachMergeKey(k, e, d, func(h mergeKey) { btree.Delete(&s.merges, h) })
 }
 
-// eachMergeKey visits the keys that link a compaction to the deliveries it contains.
+// eachMergeKey visits the keys that link a compaction or a lender to the deliveries it contains.
 func (s *state) eachMergeKey(k entryKey, e *entry, d *Delivery, fn func(mergeKey)) {
-	if !d.Compaction {
+	if !d.Compaction && !d.Lends {
 		return
 	}
 	eachGroup(e.blob, func(group *packed.Group) {
 		eachSegment(group, func(seg *schema.Segment) {
 			for i := range seg.Parts {
-				if part, ok := btree.Get(&s.ids, idKey(seg.Parts[i].Delivery)); ok {
+				if part, ok := btree.Get(&s.ids, idKey(seg.Parts[i].Delivery)); ok && part != k {
 					fn(mergeKey{k.table, part.seq, k.seq})
 				}
 			}
@@ -107,6 +107,7 @@ type entry struct {
 	purged    bool
 
 	compaction   bool // derived
+	lends        bool // derived
 	hasCompacted bool // derived: one of its groups is in state.compacted
 }
 
@@ -125,18 +126,30 @@ func (s *state) isDelivery(id schema.ID) bool {
 	return ok
 }
 
-// repack stores e with a new blob and updates the offsets of its groups.
+// repack stores e with a new blob, and updates the indexes of its groups and parts. It cannot add a partition.
 func (s *state) repack(k entryKey, e entry, d *Delivery, segments []schema.Segment) {
+	old, was := s.mustGet(k)
+	s.eachMergeKey(k, &old, was, func(h mergeKey) { btree.Delete(&s.merges, h) })
+
 	var positions []packed.Position
 	e.blob, positions = packEntry(d, segments, s.options.intern(d.Options))
+	e.lends = d.Lends
 	s.replaceEntry(k, e, d)
+	s.eachMergeKey(k, &e, d, func(h mergeKey) { btree.Set(&s.merges, h, struct{}{}) })
 
-	for _, pos := range positions {
-		part, ok := btree.Get(&s.partitions, partitionKey{k.table, pos.Partition})
-		if !ok {
-			panic("BUG: entry refers to an unknown partition")
+	eachGroup(old.blob, func(group *packed.Group) { // both are in the order of partitions
+		part, _ := btree.Get(&s.partitions, partitionKey{k.table, group.Partition})
+		g := groupKey{part.number, k.seq}
+		if len(positions) > 0 && positions[0].Partition == group.Partition {
+			btree.Set(&s.groups, g, positions[0].Offset)
+			positions = positions[1:]
+			return
 		}
-		btree.Set(&s.groups, groupKey{part.number, k.seq}, pos.Offset)
+		btree.Delete(&s.groups, g)
+		btree.Delete(&s.compacted, g)
+	})
+	if len(positions) > 0 {
+		panic("BUG: entry refers to an unknown partition")
 	}
 }
 

@@ -14,8 +14,8 @@ import (
 // of its rewrites withdraws the file.
 const EraseKind = "erase"
 
-// CondemnedKind is the kind of the records that name the directories which an erasure has purged. A node deletes those
-// at once, whereas it gives any other unknown directory a day to be committed.
+// CondemnedKind is the kind of the records that name what an erasure has purged, as ENTRY or ENTRY/FILE. A node
+// deletes that at once, whereas it gives any other unknown directory a day to be committed.
 const CondemnedKind = "condemned"
 
 // PurgeErased removes from one table what holds erased people and is not live, without waiting for retention. It skips

@@ -151,6 +151,9 @@ var kinds = []Kind{
 	{Name: InboxObjectKind, Class: State, Level: LevelKinds},
 	{Name: InboxWithdrawnKind, Class: State, Level: LevelKinds},
 	{Name: IdempotencyKind, Class: State, Level: LevelUsers},
+	{Name: JobKind, Class: State, Level: LevelKinds},
+	{Name: JobPieceKind, Class: State, Level: LevelKinds},
+	{Name: JobClaimKind, Class: State, Level: LevelKinds},
 	{Name: LostKind, Class: State, Level: LevelUsers},
 	{Name: formatKind, Class: State, Level: LevelUsers},
 	{Name: SummaryKind, Scope: TableScope, Class: State, Level: LevelFailClosed, Export: "materialized_view release"},
@@ -166,6 +169,7 @@ var kinds = []Kind{
 	{Name: refreshKind, Scope: MachineScope, Class: State, Level: LevelFailClosed},
 	{Name: horizonKind, Scope: MachineScope, Class: State, Level: LevelFailClosed},
 	{Name: lateSubjectKind, Scope: MachineScope, Class: State, Level: LevelFailClosed},
+	{Name: patchedKind, Scope: MachineScope, Class: State, Level: LevelKinds},
 	{Name: stepKind, Scope: MachineScope, Class: State, Level: LevelKinds},
 	{Name: stepRuleKind, Scope: MachineScope, Class: State, Level: LevelKinds},
 }

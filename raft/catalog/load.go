@@ -20,6 +20,7 @@ func (m *Machine) Load(r io.Reader) error {
 	if err := l.run(); err != nil {
 		return err
 	}
+	l.state.countBorrowed()
 	l.state.setGeneration(m.state.generation + 1)
 	m.state = l.state
 	m.publish()

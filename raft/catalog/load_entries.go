@@ -171,7 +171,7 @@ func gather[T any](found []indexKeys, list func(*indexKeys) *[]T) []T {
 func (s *state) buildMergeIndex(merges []btree.Pair[idKey, entryKey]) {
 	keys := make([]btree.Pair[mergeKey, struct{}], 0, len(merges))
 	for _, h := range merges {
-		if part, ok := btree.Get(&s.ids, h.Key); ok {
+		if part, ok := btree.Get(&s.ids, h.Key); ok && part != h.Value {
 			keys = append(keys, pairOf(mergeKey{h.Value.table, part.seq, h.Value.seq}, struct{}{}))
 		}
 	}
@@ -233,9 +233,9 @@ func (f *entryFrame) decodeEntry(r *wire.Codec) {
 		return
 	}
 
-	e.compaction = d.Compaction
+	e.compaction, e.lends = d.Compaction, d.Lends
 	err := decodeGroups(e.blob, &f.group, func(group *packed.Group) {
-		if d.Compaction {
+		if d.Compaction || d.Lends && group.Mixed {
 			f.indexMerged(r, k, group)
 		}
 		if number, ok := f.partitions[partitionKey{k.table, group.Partition}]; ok {

@@ -76,8 +76,7 @@ func (c *WriteRecords) apply(s *state) (Result, error) {
 			s.advance(0)
 		}
 
-		btree.Set(bodies, recordVersionKey(r.Kind), strconv.FormatUint(s.index, 10))
-		s.documents.write(key, r.Body)
+		s.writeRecord(r)
 	}
 	return Result{}, nil
 }
@@ -178,4 +177,10 @@ func (r Records) Last(prefix string) (name, body string, ok bool) {
 		return false
 	})
 	return name, body, ok
+}
+
+// writeRecord is for commands that have advanced the index.
+func (s *state) writeRecord(r Record) {
+	btree.Set(&s.documents.bodies, recordVersionKey(r.Kind), strconv.FormatUint(s.index, 10))
+	s.documents.write(recordKey(r.Kind, r.Name), r.Body)
 }

@@ -43,5 +43,5 @@ func (c *ReloadDelivery) apply(s *state) (Result, error) {
 func (d *Delivery) takeCounts(load *Delivery) {
 	d.Accepted, d.Rejected, d.Deleted = load.Accepted, load.Rejected, 0
 	d.Excluded, d.Screened = load.Excluded, load.Screened
-	d.Ledger = load.Ledger
+	d.Ledger, d.ErasedAt = load.Ledger, 0
 }

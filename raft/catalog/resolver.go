@@ -80,14 +80,6 @@ func (r resolver) isLive(id schema.ID) bool {
 	return visible && life.removed == 0
 }
 
-// markLive sets Live on each part. Liveness is derived, never stored, so replacing a delivery does not modify the
-// merged segments that contain it.
-func (r resolver) markLive(parts []schema.Part) {
-	for i := range parts {
-		parts[i].Live = r.isLive(parts[i].Delivery)
-	}
-}
-
 // isCompacted reports whether a compaction has replaced the group.
 func (r resolver) isCompacted(g groupKey) bool {
 	f, ok := btree.Get(&r.state.compacted, g)
@@ -122,12 +114,13 @@ func (r resolver) delivery(k entryKey) (*Delivery, bool) {
 	return d, true
 }
 
-// uncompactedTotals sums the entry's groups that no compaction has replaced.
+// uncompactedTotals sums the entry's groups that no compaction has replaced, and the segments that it borrows.
 func (r resolver) uncompactedTotals(k entryKey, e *entry, d *Delivery) Totals {
+	t := r.borrowedTotals(k, d)
 	if !e.hasCompacted {
-		return d.totals()
+		return t.plus(d.totals())
 	}
-	t := Totals{}
+
 	eachGroup(e.blob, func(group *packed.Group) {
 		if _, compacted := r.compactedAt(k, group.Partition); !compacted {
 			t.Segments += int64(group.Segments)
@@ -210,7 +203,13 @@ func (r resolver) unpack(
 			owner.Rows = seg.Rows
 			seg.Parts = []schema.Part{owner}
 		} else {
-			r.markLive(seg.Parts)
+			seg.Parts = r.resolveParts(seg.Parts)
+		}
+		if e.lends && anyLive(seg.Parts) {
+			seg.Removed = 0
+			if at, compacted := r.compactedAt(k, g.Partition); compacted {
+				seg.Removed = at
+			}
 		}
 
 		more = yield(seg)

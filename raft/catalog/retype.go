@@ -36,7 +36,11 @@ func (c *RetypeColumn) wire(w *wire.Codec) {
 }
 
 func (c *RetypeColumn) apply(s *state) (Result, error) {
-	op := changeOp{state: s, cmd: &c.Rows, retype: true}
+	return c.run(changeOp{state: s, cmd: &c.Rows, retype: true})
+}
+
+func (c *RetypeColumn) run(op changeOp) (Result, error) {
+	s := op.state
 	if err := op.check(); err != nil {
 		return Result{}, err
 	}
@@ -74,9 +78,7 @@ func (c *RetypeColumn) apply(s *state) (Result, error) {
 // checkComplete ensures that no rows of the old type remain live or can become so.
 func (c *RetypeColumn) checkComplete(s *state, def *schema.Table) error {
 	if def.ID != c.Rows.Change.Table || s.head().Totals(def.ID).Deliveries != int64(len(c.Rows.Rewrites)) {
-		return errs.New(errs.Conflict, "rows-changed",
-			"the deliveries of table %q changed while it was being rewritten", def.Name).
-			WithHint("pause its loads and try again")
+		return ErrDeliveriesChanged(def)
 	}
 	for _, h := range s.documents.heldOf(def.ID) {
 		if !h.Rejected {
@@ -131,4 +133,10 @@ func (s *Snapshot) After(c Command) (*Snapshot, error) {
 	next.setGeneration(forkGeneration - 1) // so that its own forks copy on write
 	_, err := next.apply(c)
 	return next.head(), err
+}
+
+// ErrDeliveriesChanged refuses a retype that lacks some deliveries.
+func ErrDeliveriesChanged(t *schema.Table) error {
+	return errs.New(errs.Conflict, "rows-changed", "the deliveries of table %q changed while it was being rewritten",
+		t.Name).WithHint("pause its loads and try again")
 }

@@ -65,18 +65,25 @@ func (s *Snapshot) SegmentGroupsOf(table uint32, partition []schema.Value) []Seg
 }
 
 func (s *Snapshot) groupsIn(table, number uint32) (list []SegmentGroup) {
+	var keys []entryKey
+	lent := false
 	btree.Ascend(&s.state.groups, groupKey{partition: number}, func(g groupKey, offset uint32) bool {
 		if g.partition != number {
 			return false
 		}
 		k := entryKey{table, g.seq}
 		e, _ := btree.Get(&s.state.entries, k)
-		if life, ok := s.resolver().interval(k, &e); ok && life.removed == 0 &&
+		if life, ok := s.resolver().interval(k, &e); ok && (life.removed == 0 || e.lendsGroup(offset)) &&
 			!(e.hasCompacted && s.resolver().isCompacted(g)) {
 			list = append(list, s.describeGroup(&e, offset))
+			keys = append(keys, k)
+			lent = lent || e.lendsGroup(offset)
 		}
 		return true
 	})
+	if lent {
+		return s.state.withoutEntangled(list, keys, number)
+	}
 	return list
 }
 
@@ -93,7 +100,7 @@ func (s *Snapshot) describeGroup(e *entry, offset uint32) SegmentGroup {
 
 	deliveries := map[schema.ID]bool{}
 	eachSegment(&group, func(seg *schema.Segment) {
-		s.resolver().markLive(seg.Parts)
+		seg.Parts = s.resolver().resolveParts(seg.Parts)
 		for _, p := range seg.Parts {
 			out.HasPurged = out.HasPurged || !p.Live && s.state.isPurged(p.Delivery)
 			if p.Live {

@@ -155,7 +155,8 @@ func (w *segmentWalk) visitGroup(p partition, k entryKey, offset uint32) (live, 
 		panic("BUG: catalog index refers to a missing entry")
 	}
 	life, ok := w.view.interval(k, &e)
-	if !ok || life.removed != 0 || e.hasCompacted && w.view.isCompacted(groupKey{p.number, k.seq}) {
+	if !ok || life.removed != 0 && !e.lendsGroup(offset) ||
+		e.hasCompacted && w.view.isCompacted(groupKey{p.number, k.seq}) {
 		return false, true
 	}
 	return true, w.visitLiveGroup(p, k, &e, life, offset)
@@ -178,7 +179,9 @@ func (w *segmentWalk) visitLiveGroup(p partition, k entryKey, e *entry, life int
 		blob:       e.blob,
 	}
 	if w.exact && group.Mixed {
-		w.countLive(&c, group)
+		if w.countLive(&c, group, e.lends); c.Segments == 0 {
+			return true
+		}
 	}
 	if !w.filter(&c) {
 		return true
@@ -226,11 +229,15 @@ func anyLive(parts []schema.Part) bool {
 }
 
 // countLive recounts a mixed group, leaving out retired deliveries.
-func (w *segmentWalk) countLive(c *GroupStats, group *packed.Group) {
+func (w *segmentWalk) countLive(c *GroupStats, group *packed.Group, lent bool) {
 	live := map[schema.ID]bool{}
 	c.Rows = 0
 	eachSegment(group, func(seg *schema.Segment) {
-		w.view.markLive(seg.Parts)
+		seg.Parts = w.view.resolveParts(seg.Parts)
+		if lent && !anyLive(seg.Parts) {
+			c.Segments--
+			c.Bytes -= seg.Bytes
+		}
 		for _, p := range seg.Parts {
 			if p.Live {
 				live[p.Delivery] = true
@@ -241,7 +248,7 @@ func (w *segmentWalk) countLive(c *GroupStats, group *packed.Group) {
 	c.Deliveries = len(live)
 }
 
-// SegmentsOf returns the segments of one delivery, live or not. A purged delivery has none.
+// SegmentsOf returns the segments of one delivery, live or not. A purged delivery has only those that it lends.
 func (s *Snapshot) SegmentsOf(delivery schema.ID) iter.Seq[*schema.Segment] {
 	return func(yield func(*schema.Segment) bool) {
 		if k, ok := btree.Get(&s.state.ids, idKey(delivery)); ok {
@@ -250,8 +257,8 @@ func (s *Snapshot) SegmentsOf(delivery schema.ID) iter.Seq[*schema.Segment] {
 	}
 }
 
-// CompactionsOf returns the live compactions that contain rows of a delivery.
-func (s *Snapshot) CompactionsOf(delivery schema.ID) (all []*Delivery) {
+// HostsOf returns the other entries that contain rows of a delivery: live compactions, and its lenders.
+func (s *Snapshot) HostsOf(delivery schema.ID) (all []*Delivery) {
 	k, ok := btree.Get(&s.state.ids, idKey(delivery))
 	if !ok {
 		return nil
@@ -261,7 +268,7 @@ func (s *Snapshot) CompactionsOf(delivery schema.ID) (all []*Delivery) {
 		if h.table != k.table || h.delivery != k.seq {
 			return false
 		}
-		if d, ok := s.resolver().delivery(entryKey{h.table, h.compaction}); ok && d.Removed == 0 {
+		if d, ok := s.resolver().delivery(entryKey{h.table, h.compaction}); ok && (d.Removed == 0 || d.Lends) {
 			all = append(all, d)
 		}
 		return true

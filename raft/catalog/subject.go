@@ -66,9 +66,16 @@ func (s *Snapshot) WithholdIdentifiers(c Command) {
 		trimRewrites(nil, c.Change.Table, c.Rewrites)
 	case *PurgeErased:
 		trimRewrites(nil, c.Table, c.Held)
-	case *EraseRetained:
+	case *ChangeSegments:
+		trimRewrites(c.Retype, c.Rows.Change.Table, c.Rows.Rewrites)
+		trimCommits(c.Retype, c.Amendments)
+	case *ReplaceFiles:
 		def, _ := s.LastDefinition(c.Change.Table)
-		trimRewrites(def, 0, c.Rewrites)
+		for _, p := range c.Patches {
+			for i := range p.Segments {
+				trim(def, 0, &p.Segments[i].New)
+			}
+		}
 	case *ReloadDelivery:
 		s.WithholdIdentifiers(&c.Rows)
 	case *RetypeColumn:

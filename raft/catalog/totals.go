@@ -72,7 +72,7 @@ func (s *Snapshot) Totals(table uint32) (t Totals) {
 func (s *Snapshot) ColumnBytes(table uint32) map[uint32]int64 {
 	sum := make(map[uint32]int64)
 	s.resolver().eachLive(table, func(k entryKey, e *entry, d *Delivery) {
-		rows := int64(0)
+		rows := s.resolver().borrowedTotals(k, d).Rows
 		eachGroup(e.blob, func(group *packed.Group) {
 			if _, compacted := s.resolver().compactedAt(k, group.Partition); !compacted {
 				rows += group.Rows

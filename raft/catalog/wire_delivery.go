@@ -45,7 +45,8 @@ func (d *Delivery) wire(w *wire.Codec) {
 
 // hasExtension reports whether d uses fields added after format version 1.
 func (d *Delivery) hasExtension() bool {
-	return !d.Ledger.IsZero() || !d.Amends.IsZero() || d.Compaction || !d.Changed.IsZero() || d.isScreened()
+	return !d.Ledger.IsZero() || !d.Amends.IsZero() || d.Compaction || !d.Changed.IsZero() || d.isScreened() ||
+		d.Upkeep != Upkeep{}
 }
 
 func (d *Delivery) isScreened() bool { return d.Screened != 0 || d.Excluded != 0 }
@@ -56,7 +57,8 @@ func (d *Delivery) wireExtension(w *wire.Codec) {
 	amends := !d.Amends.IsZero()
 	changed := !d.Changed.IsZero()
 	screened := d.isScreened()
-	w.Flags(&hasLedger, &amends, &d.Compaction, &changed, &screened)
+	kept := d.Upkeep != Upkeep{}
+	w.Flags(&hasLedger, &amends, &d.Compaction, &changed, &screened, &kept)
 
 	if hasLedger {
 		d.Ledger.wire(w, d.BytesIn)
@@ -72,7 +74,15 @@ func (d *Delivery) wireExtension(w *wire.Codec) {
 		wire.Uvarint(w, &d.Screened)
 		wire.Varint(w, &d.Excluded)
 	}
-	if !d.hasExtension() || screened != d.isScreened() {
+	if kept {
+		w.Flags(&d.Lends, &d.Borrows, &d.Unsettled)
+		wire.Uvarint(w, &d.Patched)
+		wire.Uvarint(w, &d.ErasedAt)
+	}
+	if kept && !changed {
+		wire.Varint(w, &d.Deleted)
+	}
+	if !d.hasExtension() || screened != d.isScreened() || kept != (d.Upkeep != Upkeep{}) {
 		w.Failf("empty delivery extension")
 	}
 }

@@ -14,6 +14,8 @@ import (
 
 // Entry is one form of an erased identifier: as it was given, as a number, or as a pseudonym.
 type Entry struct {
+	Probe uint64 `json:"f,omitempty"` // for the filters of segments, masked by the key; 0 below LevelKinds
+
 	Tag    uint32 `json:"t"` // a cheap hash, so that few cells need the HMAC
 	MAC    []byte `json:"m"`
 	Source string `json:"s,omitempty"` // empty if sources share the identifier
@@ -36,6 +38,7 @@ type List struct {
 
 	key     []byte
 	seed    uint64
+	probes  bool // new entries get one
 	entries []Entry
 	byTag   map[uint32][]*Entry
 	sources map[string]bool
@@ -66,6 +69,9 @@ func (l *List) mac(text []byte) []byte {
 // hashed returns an entry for another text.
 func (l *List) hashed(e Entry, text string) Entry {
 	e.Tag, e.MAC = l.tag([]byte(text)), l.mac([]byte(text))
+	if l.probes || e.Probe != 0 {
+		e.Probe = subject.Probe([]byte(text)) ^ l.seed
+	}
 	return e
 }
 

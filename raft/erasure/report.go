@@ -28,6 +28,9 @@ const (
 
 // Report is the account of an erasure. It holds no identifier.
 type Report struct {
+	// KeepsHistory says that the earlier versions of Tables stay readable, without the people.
+	KeepsHistory bool `json:"keeps_history,omitempty"`
+
 	ID          schema.ID `json:"id,omitzero"` // none in a dry run
 	State       State     `json:"state"`
 	By          string    `json:"by,omitempty"`
@@ -51,7 +54,7 @@ type Table struct {
 	Deliveries int64  `json:"deliveries"` // live ones that are rewritten
 	Held       int64  `json:"held"`       // held ones that are rewritten
 	// Versions counts the replaced, reverted or dropped deliveries that can no longer be restored. With these or with
-	// Deliveries, the table can no longer be read as it was before the erasure.
+	// Deliveries, the table can no longer be read as it was before the erasure, unless Report.KeepsHistory.
 	Versions int64 `json:"versions"`
 }
 

@@ -43,6 +43,7 @@ func NewRequest(snap *catalog.Snapshot, policy *access.Policy, subjects []Subjec
 	mixed := slices.ContainsFunc(tables, func(t *schema.Table) bool { return t.Subject.PerSource })
 
 	hasher := newList(keyOf(snap), nil)
+	hasher.probes = InPlace(snap)
 	var entries []Entry
 	for i, s := range subjects {
 		source := strings.TrimSpace(s.Source)

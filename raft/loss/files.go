@@ -29,7 +29,7 @@ func Files(view *catalog.Snapshot) iter.Seq[File] {
 		}
 		for d := range view.AllDeliveries() {
 			for _, f := range d.Files {
-				if !d.Purged && !yield(File{Replica: storage.FileReplica(d.Table, d.ID, storage.FileRef(f))}) {
+				if d.HasFiles() && !yield(File{Replica: storage.FileReplica(d.Table, d.ID, storage.FileRef(f))}) {
 					return
 				}
 			}

@@ -1,6 +1,7 @@
 package summary
 
 import (
+	"maps"
 	"slices"
 
 	"github.com/assaydb/assay/raft/access"
@@ -32,7 +33,9 @@ func LagOf(snap *catalog.Snapshot, policy *access.Policy, view *schema.Table, s 
 		}
 
 		changed := snap.SlotsChanged(in.ID, last.Read)
-		lag.Urgent = lag.Urgent || len(changed) > 0 && snap.TableHorizon(in.ID) > last.Read
+		erased := snap.SlotsErased(in.ID, last.Read)
+		maps.Copy(changed, erased)
+		lag.Urgent = lag.Urgent || len(erased) > 0 || len(changed) > 0 && snap.TableHorizon(in.ID) > last.Read
 		if !in.matches(t) || len(changed) > 0 && in.ID != s.Base {
 			lag.All = true
 			lag.Urgent = lag.Urgent || in.List

@@ -22,6 +22,7 @@ const (
 	Erasure      Work = "erasure"
 	Iceberg      Work = "iceberg"
 	Inbox        Work = "inbox"
+	Jobs         Work = "jobs"
 	Mirror       Work = "mirror"
 	MirrorUpkeep Work = "mirror-upkeep"
 	Origin       Work = "origin"
@@ -95,6 +96,10 @@ var descriptions = map[Work]description{
 		task:         "load from an inbox",
 		advice:       "see why with assay inbox list",
 		confidential: true,
+	},
+	Jobs: {
+		task:   "record the progress of jobs",
+		advice: "check its connection to the leader",
 	},
 	Mirror: {
 		task:   "write the mirror",

@@ -161,22 +161,6 @@ func (s *S3) Head(ctx context.Context, key string) (Info, error) {
 	return Info{key, aws.ToInt64(out.ContentLength), aws.ToTime(out.LastModified), aws.ToString(out.ETag)}, nil
 }
 
-// Copy implements Store.
-func (s *S3) Copy(ctx context.Context, from, to string) error {
-	source, err := s.existingKey(ctx, from)
-	if err != nil {
-		return err
-	}
-	target, err := s.key(ctx, to)
-	if err != nil {
-		return err
-	}
-	_, err = s.client.CopyObject(ctx, &s3.CopyObjectInput{
-		Bucket: &s.bucket, Key: target, CopySource: aws.String(escapeSource(s.bucket + "/" + *source)),
-	})
-	return s.wrapError("copy", from, err)
-}
-
 // Delete implements Store.
 func (s *S3) Delete(ctx context.Context, key string) error {
 	k, err := s.existingKey(ctx, key)

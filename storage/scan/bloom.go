@@ -9,6 +9,12 @@ import (
 	"github.com/assaydb/assay/storage/segment"
 )
 
+// MaxLookupKeys bounds the keys that a join passes to KeyFilter.SetValues.
+const MaxLookupKeys = segment.MaxSubjectProbes
+
+// maxBloomKeys bounds those that are looked up in the filters of row groups. With more, few would deny them all.
+const maxBloomKeys = 64
+
 // lookup lists the only values of a column that a wanted row can have.
 type lookup struct {
 	column int
@@ -84,6 +90,19 @@ func (s *tableScan) pruneByBloom(
 	spec := s.columns[l.column]
 	column := f.Column(spec.id)
 	if column < 0 || f.Columns()[column].Type != spec.typ || spec.id == schema.VirtualDeliveryID {
+		return units, nil
+	}
+
+	if f.FiltersSubjects(spec.id) && len(units) > 0 && len(l.values) <= segment.MaxSubjectProbes {
+		probes := make([]uint64, len(l.values))
+		for i, v := range l.values {
+			probes[i] = segment.ProbeOf(v)
+		}
+		if may, err := f.MayHoldSubjects(ctx, probes); !may || err != nil {
+			return nil, err
+		}
+	}
+	if l.ofJoin && len(l.values) > maxBloomKeys {
 		return units, nil
 	}
 

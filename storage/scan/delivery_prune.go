@@ -74,7 +74,7 @@ func (s *tableScan) wantedIn(seg *schema.Segment) *wantedDeliveries {
 			inPeriod = period.mayPass(p.Period)
 		}
 		if p.Live && inPeriod && source.mayPass(p.Source) {
-			w.ids = append(w.ids, p.Delivery)
+			w.ids = append(w.ids, p.StoredID())
 		}
 	}
 	if len(w.ids) == len(seg.Parts) {

@@ -26,6 +26,9 @@ func (s *Segment) Summarize() {
 		index := make(map[string]*Part, len(parts))
 		for i := range parts {
 			index[parts[i].Delivery.String()] = &parts[i]
+			if !parts[i].Stored.IsZero() {
+				index[parts[i].Stored.String()] = &parts[i]
+			}
 		}
 		return index
 	})
@@ -65,7 +68,7 @@ func (s *Segment) HasRetiredRows() bool {
 	return false
 }
 
-// PartOf returns the part of a delivery, given as in the stored column _delivery, or nil. It needs Summarize.
+// PartOf returns the part of a delivery, given as in the stored or virtual _delivery, or nil. It needs Summarize.
 func (s *Segment) PartOf(delivery []byte) *Part { return s.summary().byDelivery()[string(delivery)] }
 
 // VirtualValue returns a virtual column's value for the rows of one part, and false for any other column.

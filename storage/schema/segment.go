@@ -1,5 +1,7 @@
 package schema
 
+import "cmp"
+
 // Segment describes one immutable Parquet file of one partition. The catalog keeps it packed; readers get this form.
 type Segment struct {
 	ID        ID
@@ -14,6 +16,8 @@ type Segment struct {
 	Location  string // of an attached file, see URL, ColumnMap and Reading; otherwise empty
 	Added     uint64 // catalog index at which it became live
 	Removed   uint64 // catalog index at which it was removed; 0 while live
+
+	Revision uint32 // in the name of its statistics file; see Revised
 
 	Summary *PartSummary // optional; see Summarize
 }
@@ -36,7 +40,11 @@ type Part struct {
 	Period   string
 	Rows     int64
 	Live     bool // false if superseded; scans then skip its rows
+	Stored   ID   // what the file's column _delivery says, if that is another version of Delivery
 }
+
+// StoredID returns the ID that the part's rows have in the file.
+func (p *Part) StoredID() ID { return cmp.Or(p.Stored, p.Delivery) }
 
 // Bound returns the bounds of the column with the given ID.
 func (s *Segment) Bound(column uint32) (Bound, bool) {

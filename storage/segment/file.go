@@ -67,8 +67,8 @@ func (f *File) open(size int64) error {
 	if err != nil {
 		return err
 	}
-	if footer+int64(indexTailBytes) > int64(len(tail)) { // thousands of columns
-		if tail, err = f.readTail(size, footer+int64(indexTailBytes)); err != nil {
+	if footer+int64(indexTailBytes) > int64(len(tail)) { // thousands of chunks
+		if tail, err = f.readTail(size, footer+int64(indexTailBytes)+indexBytesIn(tail)); err != nil {
 			return err
 		}
 	}

@@ -14,6 +14,7 @@ import (
 //		chunks: [dictionary page], data pages (V2)
 //		bloom filters
 //		entry counts                        Assay only
+//	filter of subjects                     Assay only, optional
 //	column indexes, offset indexes
 //	index body, length:4, XXH3:8, "ASYX"    Assay only
 //	Parquet footer, length:4, "PAR1"
@@ -28,12 +29,15 @@ type index struct {
 	optional          []bool
 	rows              int64
 	groups            []rowGroup
+	subjects          subjectsRef
 }
 
-// Versions of the index format. Version 2 added sums and entry counts; version 1 is still readable.
+// Versions of the index format. Version 2 added sums and entry counts; version 1 is still readable. Only a file with
+// a filter of subjects has version 3.
 const (
-	IndexVersion       = 2
-	oldestIndexVersion = 1
+	IndexVersion         = 2
+	oldestIndexVersion   = 1
+	subjectsIndexVersion = 3
 )
 
 // The index ends with its length (4 bytes), the XXH3 of its body (8) and the magic, so it can be found from the footer.

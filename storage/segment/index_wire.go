@@ -75,9 +75,12 @@ func decodeIndex(body []byte, dataEnd int64) (*index, error) {
 
 func (x *index) wire(w *wire.Codec, dataEnd int64) {
 	version := byte(IndexVersion)
+	if x.subjects.column != 0 {
+		version = subjectsIndexVersion
+	}
 	wire.Byte(w, &version)
-	if version < oldestIndexVersion || version > IndexVersion {
-		w.Failf("index version %d, this build reads %d to %d", version, oldestIndexVersion, IndexVersion)
+	if version < oldestIndexVersion || version > subjectsIndexVersion {
+		w.Failf("index version %d, this build reads %d to %d", version, oldestIndexVersion, subjectsIndexVersion)
 	}
 
 	w.Raw(x.segment[:])
@@ -103,6 +106,9 @@ func (x *index) wire(w *wire.Codec, dataEnd int64) {
 	wire.Slice(w, &x.groups, 1+minChunkEntry*max(1, len(x.columns)), wire.NoLimit)
 	for i := 0; i < len(x.groups) && w.Err() == nil; i++ {
 		x.groups[i].wire(w, x.columns, version, dataEnd)
+	}
+	if version >= subjectsIndexVersion {
+		x.subjects.wire(w, dataEnd)
 	}
 }
 

@@ -38,7 +38,8 @@ type Options struct {
 	PositiveFieldIDs bool           // see DeliveryFieldID
 	FieldIDs         map[uint32]int // the Parquet field IDs that differ from the IDs of their columns
 
-	Labels Labels // if set, _source and _period follow _delivery
+	Labels        Labels // if set, _source and _period follow _delivery
+	SubjectFilter uint32 // the column that gets a filter of subjects, or 0
 }
 
 func (o Options) withDefaults() Options {

@@ -97,6 +97,10 @@ func (b *footerBuilder) footer() ([]byte, error) {
 		meta.KeyValueMetadata = append(meta.KeyValueMetadata, format.KeyValue{Key: kv[0], Value: kv[1]})
 	}
 
+	if b.index.subjects.column != 0 {
+		size := fmt.Sprintf("%0*d", indexBytesDigits, len(b.index.append(nil)))
+		meta.KeyValueMetadata = append(meta.KeyValueMetadata, format.KeyValue{Key: indexBytesKey, Value: size})
+	}
 	return encodeFooter(&meta)
 }
 

@@ -26,7 +26,8 @@ type Writer struct {
 	index    *index
 	encoders []*chunkEncoder // at least one
 	dense    encoding.Compactor
-	err      error // sticky; the file is unusable after a failure
+	subjects []uint64 // probes for the filter of subjects
+	err      error    // sticky; the file is unusable after a failure
 }
 
 // hashingWriter counts and hashes the bytes written to the file.
@@ -81,6 +82,7 @@ func (s *Writer) Checksum() xxh3.Uint128 { return s.out.quick.Sum128() }
 // Reset prepares a closed or failed writer for another segment of the same table and delivery, reusing its buffers.
 func (s *Writer) Reset(w io.Writer, id schema.ID) {
 	s.opt.ID, s.err = id, nil
+	s.subjects = s.subjects[:0]
 	s.out = &hashingWriter{w: w, sum: sha256.New()}
 	s.index = &index{
 		segment:  id,
@@ -239,6 +241,10 @@ func (s *Writer) Close() (Info, error) {
 
 func (s *Writer) writeFooter() error {
 	if err := s.writeMagic(); err != nil {
+		return err
+	}
+
+	if err := s.writeSubjectFilter(); err != nil {
 		return err
 	}
 

@@ -77,6 +77,12 @@ func Job(c permit.Caller, j job.Job) (_ job.Job, visible bool) {
 		}
 		return j, operates
 	}
+	if j.Kind == ingest.StatementJob || j.Kind == ingest.RefreshJob || j.Kind == ingest.RetypeJob {
+		return statementJob(c, j, operates)
+	}
+	if j.Kind == "verify" || j.Kind == "repair" { // its table does not make it a steward's
+		return j, operates
+	}
 	if j.Kind != upload.JobKind {
 		table, onTable := j.Subject["table"]
 		return j, operates || onTable && Manages(c, table) == nil
@@ -166,4 +172,20 @@ func Inbox(c permit.Caller, v inbox.View, objects []inbox.Object) (_ inbox.View,
 		Name: v.Name, Spec: inbox.Spec{Table: v.Table, Pattern: v.Pattern}, LastScan: v.LastScan,
 		State: v.State, Counts: inbox.Count(objects),
 	}, objects, len(objects) > 0
+}
+
+// statementJob shows an outcome only to the owner, since it may quote cells. The size of the work would tell of rows
+// that a policy hides, so an owner who may not see those gets only the remaining time.
+func statementJob(c permit.Caller, j job.Job, operates bool) (_ job.Job, visible bool) {
+	owns := c.Owns(j.Owner) || !c.Active()
+	if !owns {
+		j.Result = nil
+		if f := j.Failure; f != nil {
+			j.Failure = &job.Failure{Kind: f.Kind, Code: f.Code, Detail: "only the job's owner sees the details"}
+		}
+	}
+	if j.Withheld && !operates {
+		j.Progress, j.PiecesByNode = job.Progress{}, nil
+	}
+	return j, operates || owns
 }

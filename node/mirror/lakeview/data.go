@@ -18,7 +18,9 @@ import (
 // storeSegment makes the live rows of a segment available as a data file. That is a plain copy, or one with another
 // footer if a field was renumbered. The segment is rewritten if it also has retired rows, a dropped column or a type
 // that Iceberg cannot promote, or if an earlier release wrote it.
-func (d directory) storeSegment(ctx context.Context, def shape, s *schema.Segment) (iceberg.File, error) {
+func (d directory) storeSegment(
+	ctx context.Context, def shape, s *schema.Segment, checked bool,
+) (iceberg.File, error) {
 	f := iceberg.File{Format: "PARQUET", Partition: map[string]any{}, Rows: liveRows(s)}
 	source, err := d.openSegment(ctx, s)
 	if err != nil {
@@ -31,7 +33,7 @@ func (d directory) storeSegment(ctx context.Context, def shape, s *schema.Segmen
 	if !plain {
 		name = rewriteName(s, def)
 		write = func() error {
-			return d.upload(ctx, name, func(w io.Writer) error {
+			return d.rewrite(ctx, s, name, func(w io.Writer, source *segment.File) error {
 				if readable {
 					return source.CopyWithFieldIDs(w, def.renumbered)
 				}
@@ -43,7 +45,7 @@ func (d directory) storeSegment(ctx context.Context, def shape, s *schema.Segmen
 	stored, err := d.open(ctx, name)
 	if err == nil && plain && stored.Size() != s.Bytes {
 		err = d.errChecksum(name)
-	} else if err == nil && !plain {
+	} else if err == nil && !plain && !checked {
 		err = d.verifyRewrite(ctx, name)
 	}
 	if isDamage(err) {
@@ -97,12 +99,20 @@ func (d directory) copySegment(ctx context.Context, s *schema.Segment) error {
 // WriteLiveRows stores the live rows of a mirrored segment under any key, with the table's types, and reads them back.
 // It does not need Run.
 func (v *View) WriteLiveRows(ctx context.Context, def *schema.Table, s *schema.Segment, key string) error {
-	root := directory{cfg: &v.cfg}
-	source, err := root.openSegment(ctx, s)
-	if err != nil {
-		return err
-	}
-	return root.upload(ctx, key, func(w io.Writer) error { return writeLiveRows(ctx, w, shape{Table: def}, s, source) })
+	return directory{cfg: &v.cfg}.rewrite(ctx, s, key, func(w io.Writer, source *segment.File) error {
+		return writeLiveRows(ctx, w, shape{Table: def}, s, source)
+	})
+}
+
+// rewrite fetches a segment once, and stores what write makes of it.
+func (d directory) rewrite(
+	ctx context.Context, s *schema.Segment, name string, write func(io.Writer, *segment.File) error,
+) error {
+	return d.withSource(ctx, s, func(key string) error {
+		return d.withDownload(ctx, key, func(source *segment.File) error {
+			return d.upload(ctx, name, func(w io.Writer) error { return write(w, source) })
+		})
+	})
 }
 
 // upload streams a data file to the store, and verifies it.

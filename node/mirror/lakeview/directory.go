@@ -5,14 +5,15 @@ import (
 	"cmp"
 	"context"
 	"io"
+	"os"
 	"strings"
-
-	"golang.org/x/sync/errgroup"
 
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/iceberg"
 	"github.com/assaydb/assay/storage/loop"
 	"github.com/assaydb/assay/storage/object"
+	"github.com/assaydb/assay/storage/segment"
+	"golang.org/x/sync/errgroup"
 )
 
 // directory accesses the files of one table by relative name, such as "metadata/v1.metadata.json".
@@ -44,9 +45,13 @@ func (d directory) retry(ctx context.Context, request func() error) error {
 
 // list returns every file by its name.
 func (d directory) list(ctx context.Context) (map[string]object.Info, error) {
+	return d.listUnder(ctx, "")
+}
+
+func (d directory) listUnder(ctx context.Context, subdirectory string) (map[string]object.Info, error) {
 	files := map[string]object.Info{}
 	return files, d.retry(ctx, func() error {
-		return object.Each(ctx, d.cfg.Objects, d.prefix, func(i object.Info) error {
+		return object.Each(ctx, d.cfg.Objects, d.prefix+subdirectory, func(i object.Info) error {
 			files[strings.TrimPrefix(i.Key, d.prefix)] = i
 			return nil
 		})
@@ -145,4 +150,40 @@ func (d directory) readMetadata(ctx context.Context, name string) (*iceberg.Meta
 
 func (d directory) errChecksum(name string) error {
 	return errs.New(errs.Corrupt, "mirror-damaged", "object %q does not match its checksum", d.prefix+name)
+}
+
+// withDownload fetches an object with one request, and passes it to use as a file. Decoding it by ranges would take a
+// request for every page.
+func (d directory) withDownload(ctx context.Context, key string, use func(*segment.File) error) error {
+	f, err := os.CreateTemp(d.cfg.TempDir, "spool-*")
+	if err != nil {
+		return err
+	}
+	defer os.Remove(f.Name()) //nolint:errcheck // the next start removes it
+	defer f.Close()
+
+	var size int64
+	err = d.retry(ctx, func() error {
+		info, err := d.cfg.Objects.Head(ctx, key)
+		if err != nil {
+			return err
+		}
+		body, err := d.cfg.Objects.Get(ctx, key)
+		if err != nil {
+			return err
+		}
+		defer body.Close()
+		if size, err = io.Copy(io.NewOffsetWriter(f, 0), body); size != info.Bytes { // which is not damage
+			return errs.New(errs.Unavailable, "object-short", "read object %q: %v", key, err)
+		}
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	file, err := segment.Open(ctx, f, size, key)
+	if err != nil {
+		return err
+	}
+	return use(file)
 }

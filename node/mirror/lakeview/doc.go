@@ -6,7 +6,8 @@
 //	iceberg/<table>/data/<segment id>.parquet                      a copy of the segment; in a directory, a hard link
 //	iceberg/<table>/data/<segment id>_<rows>_<types>.parquet       a rewrite with fewer rows, other types or field IDs
 //
-// A [View] trails the mirror in one goroutine, so it never delays a load. It turns each catalog command into a snapshot
+// A [View] trails the mirror with a goroutine for each busy table, so it delays neither a load nor another table.
+// It turns each catalog command into a snapshot
 // and commits a batch of them by creating the next metadata file. All state is in the store: after a crash or an error
 // it reads the newest metadata and compares it with the catalog.
 //

@@ -55,7 +55,7 @@ func (p *publisher) queueCommands(ctx context.Context, view *catalog.Snapshot) {
 }
 
 // closeGap makes up for commands that may be missing just after from and just before end.
-func (t *table) closeGap(from, end uint64) {
+func (t *queue) closeGap(from, end uint64) {
 	t.pending = append(t.pending, fullChange(end))
 	if i := slices.IndexFunc(t.pending, func(c change) bool { return c.index > from }); i >= 0 {
 		t.pending[i].full = true
@@ -81,6 +81,14 @@ func (p *publisher) queueCommand(head *catalog.Snapshot, index uint64, encoded [
 		p.queueRelated(view, c.Delivery, c.At)
 	case *catalog.ChangeRows:
 		p.queueRelated(view, c.Change.ID, c.Change.At)
+	case *catalog.ChangeSegments:
+		if c.Retype != nil {
+			p.queue(c.Retype.ID, change{index: index, at: c.Rows.Change.At, full: true})
+		} else {
+			p.queueRelated(view, c.Rows.Change.ID, c.Rows.Change.At)
+		}
+	case *catalog.ReplaceFiles:
+		p.queue(c.Change.Table, change{index: index, at: c.Change.At, full: true})
 	case *catalog.ReloadDelivery:
 		p.queueRelated(view, c.Rows.Change.ID, c.Rows.Change.At)
 	case *catalog.Compact:

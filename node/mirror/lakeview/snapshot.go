@@ -36,11 +36,7 @@ func (t *table) apply(ctx context.Context, view *catalog.Snapshot, c change) err
 		return nil
 	}
 
-	added := make([]iceberg.File, len(d.added))
-	err := t.parallel(ctx, len(added), func(ctx context.Context, i int) (err error) {
-		added[i], err = t.storeSegment(ctx, def, &d.added[i])
-		return err
-	})
+	added, err := t.storeSegments(ctx, def, d.added, c.full || replaceAll)
 	if err != nil {
 		return err
 	}

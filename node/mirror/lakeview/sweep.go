@@ -23,7 +23,7 @@ const (
 )
 
 // expire drops the snapshots that were superseded before the retention period, whose rows the catalog has purged, that
-// precede an erasure, or that exceed maxSnapshots. freed reports whether that may have released files.
+// precede an erasure, or that exceed maxSnapshots. freed reports whether that may have released data files.
 func (t *table) expire(view *catalog.Snapshot) (expired, freed bool) {
 	m := t.metadata
 	cutoff := t.cfg.Now().UnixMilli() - view.Retention()/1000
@@ -37,7 +37,7 @@ func (t *table) expire(view *catalog.Snapshot) (expired, freed bool) {
 		}
 	}
 
-	for erased := view.TableHorizon(t.id); erased > 0 && oldest+1 < len(m.Snapshots); oldest++ {
+	for erased := view.PatchedAt(t.id); erased > 0 && oldest+1 < len(m.Snapshots); oldest++ {
 		if index, sameEpoch := catalogIndex(&m.Snapshots[oldest], view); sameEpoch && index >= erased {
 			break
 		}
@@ -45,8 +45,8 @@ func (t *table) expire(view *catalog.Snapshot) (expired, freed bool) {
 
 	if surplus := len(m.Snapshots) - maxSnapshots; surplus > maxSnapshots/10 { // in steps, since each needs a sweep
 		settled := time.Now().Add(-minSnapshotAge).UnixMilli()
-		for ; oldest < surplus && m.Snapshots[oldest+1].Timestamp <= settled; oldest++ {
-			freed = true
+		for oldest < surplus && m.Snapshots[oldest+1].Timestamp <= settled {
+			oldest++
 		}
 	}
 
@@ -93,6 +93,26 @@ func (t *table) sweep(ctx context.Context, view *catalog.Snapshot) error {
 		}
 	}
 	return nil
+}
+
+// sweepMetadata is sweep without the data files, whose number grows with the table.
+func (t *table) sweepMetadata(ctx context.Context, view *catalog.Snapshot) error {
+	manifests, err := t.metadata.Snapshots[0].ReadManifests(t.opener(ctx))
+	if err != nil {
+		return err
+	}
+	files, err := t.listUnder(ctx, metadataDir)
+	if err != nil || newestVersion(files) != t.version {
+		t.state = nil
+		return err
+	}
+
+	expiredVersion := newestExpiredVersion(files, time.Duration(view.Retention())*time.Microsecond)
+	for _, m := range manifests {
+		delete(files, t.nameOf(m.Path))
+	}
+	maps.DeleteFunc(files, func(name string, _ object.Info) bool { return !t.isObsolete(name, expiredVersion) })
+	return t.delete(ctx, slices.Collect(maps.Keys(files))...)
 }
 
 // erasePurged deletes the data files of segments that the catalog has purged. It stands in for sweep while a lost
@@ -177,18 +197,26 @@ func (t *table) removedBy(ctx context.Context, s *iceberg.Snapshot) ([]string, e
 	return names, nil
 }
 
-// deleteDropped deletes the files of tables that no longer exist or are no longer published.
+// deleteDropped starts to delete the files of tables that no longer exist or are no longer published.
 func (p *publisher) deleteDropped(ctx context.Context) error {
 	if p.hasStrays {
 		if err := p.findStrays(ctx); err != nil {
 			return err
 		}
 	}
-	for ; len(p.dropped) > 0; p.dropped = p.dropped[1:] {
-		if err := (directory{cfg: p.cfg, prefix: p.dropped[0]}).deleteTable(ctx); err != nil {
-			return err
+	for _, prefix := range p.dropped {
+		if p.lanes[prefix] != nil || time.Now().Before(p.dropRetry) {
+			continue
 		}
+		p.lanes.start(ctx, prefix, directory{cfg: p.cfg, prefix: prefix}.deleteTable, func(err error) {
+			if p.dropErr = err; err != nil {
+				p.dropRetry = time.Now().Add(p.cfg.MinBackoff)
+				return
+			}
+			p.dropped = slices.DeleteFunc(p.dropped, func(other string) bool { return other == prefix })
+		})
 	}
+	p.lanes.collect(lanePatience)
 	return nil
 }
 

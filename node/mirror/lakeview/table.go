@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/pieces"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/iceberg"
 	"github.com/assaydb/assay/storage/schema"
@@ -21,11 +22,13 @@ type table struct {
 	*state // nil until it is loaded, and after any failure
 
 	id      uint32
+	store   *pieces.Step[storeTask, storedFiles]
 	pending []change           // not yet published
 	damaged []string           // files that Verify rejected
 	removed map[int64][]string // cache: the data files that each snapshot removed
 	written int                // bytes of metadata files in this round
 	unswept int                // and since the last sweep
+	sweptTo int64              // the oldest snapshot's sequence number at the last sweepMetadata
 
 	err     error
 	backoff time.Duration
@@ -37,8 +40,8 @@ func newTable(cfg *Config, def *schema.Table) *table {
 }
 
 func (t *table) updateWithBackoff(ctx context.Context, view *catalog.Snapshot) error {
-	// Before its horizon, a table lacks the deliveries that an erasure has since rewritten.
-	if time.Now().Before(t.retryAt) || view.Index() < view.TableHorizon(t.id) {
+	// Versions before an erasure are not published, since they no longer follow from their commands.
+	if time.Now().Before(t.retryAt) || view.Index() < view.PatchedAt(t.id) {
 		return t.err
 	}
 	if t.err = t.update(ctx, view); t.err == nil {
@@ -78,9 +81,14 @@ func (t *table) update(ctx context.Context, view *catalog.Snapshot) error {
 	}
 
 	t.pending, t.damaged = nil, nil
-	if reload || freed || t.unswept > maxVersionsBytes/2 {
+	switch {
+	case reload || freed:
 		t.unswept = 0
 		return t.sweep(ctx, view)
+	case t.unswept > maxVersionsBytes/2 || expired &&
+		t.metadata.Snapshots[0].SequenceNumber > t.sweptTo+maxSnapshots/10:
+		t.unswept, t.sweptTo = 0, t.metadata.Snapshots[0].SequenceNumber
+		return t.sweepMetadata(ctx, view)
 	}
 	return nil
 }
@@ -90,12 +98,12 @@ func (t *table) applyPending(ctx context.Context, head *catalog.Snapshot, full b
 	published, sameEpoch := catalogIndex(t.metadata.CurrentSnapshot(), head)
 	for _, c := range t.pending {
 		view, err := head.At(c.index)
-		if err != nil || c.index < head.TableHorizon(t.id) || sameEpoch && c.index <= published {
+		if err != nil || c.index < head.PatchedAt(t.id) || sameEpoch && c.index <= published {
 			full = true
 			continue
 		}
 		// At the horizon, the segments that the command retired are already purged.
-		c.full, full = c.full || full || c.index == max(head.Horizon(), head.TableHorizon(t.id)), false
+		c.full, full = c.full || full || c.index == max(head.Horizon(), head.PatchedAt(t.id)), false
 		if err := t.apply(ctx, view, c); err != nil {
 			return err
 		}

@@ -2,98 +2,77 @@ package lakeview
 
 import (
 	"context"
-	"crypto/sha256"
-	"io"
+	"path"
+	"strings"
 
-	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/segment"
 )
 
-// Verify calls found for each file that does not match its checksum. The next round replaces those files and any that
-// are missing.
-func (v *View) Verify(ctx context.Context, found func(key string, err error)) error {
-	view := v.cfg.Catalog.Snapshot()
-	digests := map[schema.ID]schema.Digest{}
-	for s := range view.AllSegments() {
-		digests[s.ID] = s.SHA256
-	}
-
-	for _, def := range view.Tables() {
-		d := newDirectory(&v.cfg, def.Name)
-		files, err := d.list(ctx)
-		if err != nil {
-			return err
-		}
-
-		var damaged []string
-		current := metadataName(newestVersion(files))
-		for name := range files {
-			if err := d.verifyFile(ctx, name, current, digests); errs.Is(err, errs.Corrupt) {
-				found(d.prefix+name, err)
-				damaged = append(damaged, name)
-			} else if err != nil && !errs.Is(err, errs.NotFound) { // files expire meanwhile
-				return err
-			}
-		}
-
-		v.mu.Lock()
-		v.damaged[d.prefix] = damaged
-		v.mu.Unlock()
-	}
-	return nil
+// Object is something in the store to verify.
+type Object struct {
+	Key    string        `json:"key"`
+	Bytes  int64         `json:"bytes"`
+	SHA256 schema.Digest `json:"sha256,omitzero"` // zero if it carries checksums of its own; see Check
 }
 
-func (d directory) verifyFile(
-	ctx context.Context, name, currentMetadata string, digests map[schema.ID]schema.Digest,
-) (err error) {
-	id, _ := parseDataName(name)
-	digest, known := digests[id]
-	_, isAvro := avroSequence(name)
-	switch {
-	case name == currentMetadata:
+// Objects lists the metadata of a table, and its data files for the segments with the given digests.
+func (v *View) Objects(ctx context.Context, table string, digests map[schema.ID]schema.Digest) (all []Object, _ error) {
+	d := newDirectory(&v.cfg, table)
+	files, err := d.list(ctx)
+	current := metadataName(newestVersion(files))
+	for name, info := range files {
+		o := Object{Key: info.Key, Bytes: info.Bytes}
+		id, _ := parseDataName(name)
+		digest, known := digests[id]
+		if name == copyName(id) {
+			o.SHA256 = digest
+		}
+		if _, isAvro := avroSequence(name); isAvro || known || name == current {
+			all = append(all, o)
+		}
+	}
+	return all, err
+}
+
+// Check verifies a file of the view, or one that WriteLiveRows has written, by its own checksums.
+func (v *View) Check(ctx context.Context, key string) (err error) {
+	d, name := directory{cfg: &v.cfg}, key
+	if at := strings.LastIndex(key, metadataDir); at >= 0 {
+		d.prefix, name = key[:at], key[at:]
+	}
+	switch path.Ext(name) {
+	case ".json":
 		_, err = d.readMetadata(ctx, name)
-	case isAvro:
+	case ".avro":
 		_, err = d.readAvro(ctx, name)
-	case known && name == copyName(id):
-		err = d.verifyCopy(ctx, name, digest)
-	case known:
+	default:
 		err = d.verifyRewrite(ctx, name)
 	}
 	return err
 }
 
-func (d directory) verifyCopy(ctx context.Context, name string, want schema.Digest) error {
-	r, err := d.open(ctx, name)
-	if err != nil {
-		return err
-	}
-	const requestBytes = 8 << 20
-	h := sha256.New()
-	if _, err := io.CopyBuffer(h, r, make([]byte, min(r.Size()+1, requestBytes))); err != nil {
-		return err
-	}
-	if schema.Digest(h.Sum(nil)) != want {
-		return d.errChecksum(name)
-	}
-	return nil
-}
+// Owns reports whether a key lies within the view.
+func Owns(key string) bool { return strings.HasPrefix(key, rootPrefix) }
 
-// VerifyRewrite checks a file that WriteLiveRows has written.
-func (v *View) VerifyRewrite(ctx context.Context, key string) error {
-	return directory{cfg: &v.cfg}.verifyRewrite(ctx, key)
+// Replace makes the next round write those of some damaged objects again that belong to a table, and any missing ones.
+func (v *View) Replace(table string, keys []string) {
+	prefix := tablePrefix(table)
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	names := v.damaged[prefix]
+	for _, key := range keys {
+		if name, ok := strings.CutPrefix(key, prefix); ok {
+			names = append(names, name)
+		}
+	}
+	v.damaged[prefix] = names
 }
 
 // verifyRewrite relies on the checksums of the footer and the pages, since the catalog does not know the file.
 func (d directory) verifyRewrite(ctx context.Context, name string) error {
-	r, err := d.open(ctx, name)
-	if err != nil {
+	return d.withDownload(ctx, d.prefix+name, func(file *segment.File) error {
+		_, _, err := file.HashColumns(ctx, 1)
 		return err
-	}
-	file, err := segment.Open(ctx, r, r.Size(), d.prefix+name)
-	if err != nil {
-		return err
-	}
-	_, _, err = file.HashColumns(ctx, 1)
-	return err
+	})
 }

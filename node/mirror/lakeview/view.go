@@ -6,10 +6,12 @@ import (
 	"fmt"
 	"log/slog"
 	"maps"
+	"slices"
 	"sync"
 	"time"
 
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/pieces"
 	"github.com/assaydb/assay/storage/loop"
 	"github.com/assaydb/assay/storage/object"
 	"github.com/assaydb/assay/storage/schema"
@@ -42,7 +44,10 @@ type Config struct {
 	Catalog    Catalog
 	Mirror     Mirror
 	Logger     *slog.Logger
-	Parallel   int // concurrent requests
+	Pieces     *pieces.Runner
+	Claim      func(context.Context) error // fails unless this cluster is the store's writer
+	TempDir    string                      // for files that are rewritten or checked
+	Parallel   int                         // concurrent requests
 	MinBackoff time.Duration
 	MaxBackoff time.Duration
 	FullEvery  time.Duration // interval between full comparisons
@@ -50,7 +55,8 @@ type Config struct {
 
 // View maintains the Iceberg tables. Its methods are safe for concurrent use, but only one Run may be active.
 type View struct {
-	cfg Config
+	cfg   Config
+	store *pieces.Step[storeTask, storedFiles]
 
 	mu      sync.Mutex
 	index   uint64
@@ -61,7 +67,9 @@ type View struct {
 
 // New returns a view that does nothing until Run.
 func New(cfg Config) *View {
-	return &View{cfg: cfg, changed: make(chan struct{}), damaged: map[string][]string{}}
+	v := &View{cfg: cfg, changed: make(chan struct{}), damaged: map[string][]string{}}
+	v.store = pieces.NewStep(cfg.Pieces, "iceberg-files", v.storePiece)
+	return v
 }
 
 // Status returns the catalog index that all tables have reached, and the error of the last round.
@@ -96,17 +104,20 @@ const (
 
 // Run follows the mirror until ctx ends.
 func (v *View) Run(ctx context.Context) {
-	p := &publisher{cfg: &v.cfg, tables: map[uint32]*table{}, hasStrays: true}
+	p := &publisher{cfg: &v.cfg, store: v.store, tables: map[uint32]*queue{}, lanes: lanes{}, hasStrays: true}
+	defer p.lanes.close()
 	first := max(1, v.cfg.Catalog.Snapshot().Index()) // another leader may have published up to here
 	for ctx.Err() == nil {
 		index, changed := v.cfg.Mirror.Mirrored()
 		idle := v.cfg.MaxBackoff
 		if index >= first {
-			err := p.round(ctx, index, v.drainDamaged())
+			reached, err := p.round(ctx, index, v.drainDamaged())
 			if ctx.Err() != nil {
 				return
 			}
-			if v.finishRound(index, err); err != nil {
+			if v.finishRound(reached, err); len(p.lanes) > 0 || err == nil && reached < index {
+				idle = minPause
+			} else if err != nil {
 				idle = v.cfg.MinBackoff
 			}
 			loop.Sleep(ctx, minPause+time.Duration(p.written)*pausePerByte)
@@ -126,7 +137,7 @@ func (v *View) finishRound(index uint64, err error) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	if err == nil {
-		v.index, v.problem = index, ""
+		v.index, v.problem = max(v.index, index), ""
 	} else if err.Error() != v.problem {
 		v.problem = err.Error()
 		v.cfg.Logger.Warn("the Iceberg view is behind and will try again", "error", err)
@@ -138,40 +149,87 @@ func (v *View) finishRound(index uint64, err error) {
 // publisher is the state of one Run.
 type publisher struct {
 	cfg       *Config
-	tables    map[uint32]*table
+	store     *pieces.Step[storeTask, storedFiles]
+	lanes     lanes
+	tables    map[uint32]*queue
 	queued    uint64   // the commands up to this index are queued at their tables
 	hasStrays bool     // the store may hold tables that are not in tables
 	dropped   []string // prefixes to delete
-	written   int      // bytes of metadata files in the last round
+	dropErr   error
+	dropRetry time.Time
+	written   int // bytes of metadata files in the last round
 }
 
-// round brings every table to a catalog index. A table that fails does not stop the others.
-func (p *publisher) round(ctx context.Context, index uint64, damaged map[string][]string) error {
+// queue is what waits for a table, which belongs to its lane while that is busy.
+type queue struct {
+	table    *table
+	prefix   string
+	pending  []change
+	damaged  []string
+	verified bool
+
+	reached uint64
+	err     error
+}
+
+// round starts to bring every table to a catalog index, and returns the index that all have reached. A table that
+// fails, or has much to do, does not hold up the others.
+func (p *publisher) round(ctx context.Context, index uint64, damaged map[string][]string) (reached uint64, _ error) {
 	p.written = 0
 	head := p.cfg.Catalog.Snapshot()
 	view, err := head.At(max(index, head.Horizon()))
 	if err != nil {
-		return err
+		return 0, err
 	}
 
+	p.lanes.collect(0)
 	p.trackTables(view, head)
-	for _, t := range p.tables {
-		if names, verified := damaged[t.prefix]; verified {
-			t.damaged, t.state = append(t.damaged, names...), nil
+	for _, q := range p.tables {
+		if names, verified := damaged[q.prefix]; verified {
+			q.damaged, q.verified = append(q.damaged, names...), true
 		}
 	}
 	if err := p.deleteDropped(ctx); err != nil {
-		return err // a new table may reuse the directory
+		return 0, err
 	}
 
 	p.queueCommands(ctx, view)
-	for _, t := range p.tables {
-		if tableErr := t.updateWithBackoff(ctx, view); tableErr != nil {
-			err = cmp.Or(err, fmt.Errorf("%s: %w", t.prefix, tableErr))
+	for _, q := range p.tables {
+		if p.lanes[q.prefix] == nil && !slices.Contains(p.dropped, q.prefix) { // a new table may reuse a directory
+			p.update(ctx, q, view, index)
 		}
-		p.written, t.written = p.written+t.written, 0
 	}
-	return err
+	p.lanes.collect(lanePatience)
+
+	if reached, err = index, p.dropErr; len(p.dropped) > 0 {
+		reached = 0
+	}
+	for _, q := range p.tables {
+		if reached = min(reached, q.reached); q.err != nil {
+			err = cmp.Or(err, fmt.Errorf("%s: %w", q.prefix, q.err))
+		}
+	}
+	return reached, err
+}
+
+func (p *publisher) update(ctx context.Context, q *queue, view *catalog.Snapshot, index uint64) {
+	t := q.table
+	if t.pending = append(t.pending, q.pending...); len(t.pending) > maxBacklog+1 {
+		t.pending = []change{fullChange(view.Index())}
+	}
+	if q.verified {
+		t.damaged, t.state = append(t.damaged, q.damaged...), nil
+	}
+	q.pending, q.damaged = nil, nil
+	q.verified = false
+
+	p.lanes.start(ctx, q.prefix, func(ctx context.Context) error { return t.updateWithBackoff(ctx, view) },
+		func(err error) {
+			if q.err = err; err == nil {
+				q.reached = index
+			}
+			p.written, t.written = p.written+t.written, 0
+		})
 }
 
 // trackTables makes p.tables match the catalog.
@@ -179,6 +237,7 @@ func (p *publisher) trackTables(view, head *catalog.Snapshot) {
 	for id, t := range p.tables {
 		if def, ok := view.TableByID(id); !ok || tablePrefix(def.Name) != t.prefix || !IsPublished(view, def) {
 			delete(p.tables, id)
+			p.lanes.stop(t.prefix)
 			p.dropped = append(p.dropped, t.prefix)
 		}
 	}
@@ -188,7 +247,9 @@ func (p *publisher) trackTables(view, head *catalog.Snapshot) {
 			continue
 		}
 		if p.tables[def.ID] == nil && IsPublished(view, def) && !p.cfg.Disabled() {
-			p.tables[def.ID] = newTable(p.cfg, def)
+			t := newTable(p.cfg, def)
+			t.store = p.store
+			p.tables[def.ID] = &queue{table: t, prefix: t.prefix}
 		}
 	}
 }

@@ -18,9 +18,6 @@ type KeyFilter struct {
 // maxFilterTexts bounds the texts of a filter, which one goroutine hashes while the others wait.
 const maxFilterTexts = 1 << 17
 
-// maxBloomKeys bounds the keys that are looked up in bloom filters. With more, few row groups would deny them all.
-const maxBloomKeys = 64
-
 func valuesOf(v *batch.Vector) (values []schema.Value) {
 	for row := range v.Len {
 		if !v.IsNull(row) {
@@ -50,7 +47,7 @@ func (j *hashJoin) publishKeys() {
 		}
 		for _, s := range f.Scans {
 			s.Set(set)
-			if v.Len <= maxBloomKeys && v.Type == j.node.ProbeKeys[f.Key].Type() {
+			if v.Len <= scan.MaxLookupKeys && v.Type == j.node.ProbeKeys[f.Key].Type() {
 				s.SetValues(valuesOf(v))
 			}
 		}

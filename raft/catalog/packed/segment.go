@@ -36,7 +36,8 @@ func wireSegment(w *wire.Codec, s *schema.Segment, hasOrigin bool) bool {
 	hasParts, hasLocation := len(s.Parts) > 0, s.Location != ""
 	w.Raw(s.ID[:])
 	w.Raw(s.SHA256[:])
-	w.Flags(&hasParts, &hasLocation, &hasOrigin)
+	revised := s.Revision != 0
+	w.Flags(&hasParts, &hasLocation, &hasOrigin, &revised)
 	wireStats(w, &s.Rows, &s.Bytes, &s.Bounds)
 
 	if hasParts {
@@ -58,6 +59,11 @@ func wireSegment(w *wire.Codec, s *schema.Segment, hasOrigin bool) bool {
 		w.Raw(s.Delivery[:])
 		wire.Uvarint(w, &s.Added)
 		wire.Uvarint(w, &s.Removed)
+	}
+	if revised {
+		if wire.Uvarint(w, &s.Revision); s.Revision == 0 {
+			w.Failf("empty revision")
+		}
 	}
 	return hasOrigin
 }

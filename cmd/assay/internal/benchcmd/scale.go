@@ -61,6 +61,7 @@ measure an existing cluster, use 'assay bench run'.`,
 	fl.StringVar(&f.cfg.Work, "work", "", "scratch directory to keep (default a temporary one)")
 	fl.StringVar(&f.cfg.Binary, "binary", "", "assay binary to calibrate with (default this one)")
 	fl.StringVar(&f.out, "out", "", "write the result as JSON to this file")
+	fl.StringVar(&f.cfg.S3Server, "s3server", "", "path of versitygw: add a trial of three nodes with a bucket")
 	fl.StringVar(&f.from, "from", "", "print this earlier result instead of running")
 	fl.StringVar(&f.page,
 		"page", "", "Markdown file to update between <!-- scale: NAME --> and <!-- end: NAME -->; plots go to results/")
@@ -91,7 +92,7 @@ func (bc benchCmd) scale(ctx context.Context, f *scaleFlags) error {
 
 // scaleResult runs the forecast, or reads an earlier result.
 func (bc benchCmd) scaleResult(ctx context.Context, f *scaleFlags) (*forecast.Result, error) {
-	if f.from != "" {
+	if f.from != "" && f.cfg.S3Server == "" {
 		return readFrom(f.from, forecast.Read)
 	}
 
@@ -117,7 +118,15 @@ func (bc benchCmd) scaleResult(ctx context.Context, f *scaleFlags) (*forecast.Re
 	}
 	defer cleanup()
 
-	r, err := forecast.Run(ctx, *cfg)
+	var r *forecast.Result
+	if f.from != "" {
+		r, err = readFrom(f.from, forecast.Read)
+	} else {
+		r, err = forecast.Run(ctx, *cfg)
+	}
+	if err == nil && cfg.S3Server != "" {
+		err = r.RunTrial(ctx, *cfg)
+	}
 	if err == nil && r.Revision == "unknown" {
 		r.Revision = bc.version // a build without version control
 	}

@@ -143,6 +143,7 @@ export interface Job<Outcome = unknown> extends Work {
   rows: number;
   done: number;
   total: number;
+  remaining_seconds?: number;
   result: Outcome;
 }
 

@@ -2,7 +2,7 @@ import { ApiError, call, orMissing, read, readAll, v1 } from "../api/http";
 import type { Job, Query } from "../api/types";
 import { TechnicalNotes } from "../deliveries/findings";
 import { isCheck } from "../deliveries/screen";
-import { formatCount, formatTime, sentence } from "../lib/format";
+import { formatCount, formatDuration, formatTime, sentence } from "../lib/format";
 import { useList, useLoad } from "../state/load";
 import { notify } from "../state/toast";
 import { t } from "../text/en";
@@ -122,6 +122,7 @@ export function Jobs() {
               <Progress label={t.results.running} done={job.done || job.bytes} total={job.total || job.bytes_total} />
             ),
         ],
+        [t.cluster.remaining, (job) => (job.remaining_seconds ? formatDuration(job.remaining_seconds) : "")],
         [t.cluster.started, (job) => formatTime(job.started_at)],
       ]}
       actions={(job) =>

@@ -25,13 +25,15 @@ export interface Report {
   requested_at: string;
   subjects: number;
   /** Positions in the request, from 1. */
+  keeps_history?: boolean;
   unmatched?: number[];
   tables: ErasedTable[];
   places: Place[];
   error?: string;
 }
 
-export const losesHistory = (table: ErasedTable) => table.deliveries + table.versions > 0;
+export const losesHistory = (report: Report, table: ErasedTable) =>
+  !report.keeps_history && table.deliveries + table.versions > 0;
 
 export function State({ state, until }: { state: Report["state"] | Place["state"]; until?: string }) {
   const tone = state === "done" ? "good" : state === "beyond-reach" ? "warn" : "info";
@@ -51,7 +53,7 @@ export const Tables = ({ report }: { report: Report }) => (
       [text.rejects, (table) => formatCount(table.rejects)],
       [text.deliveries, (table) => formatCount(table.deliveries)],
       [text.held, (table) => formatCount(table.held)],
-      [text.history, (table) => (losesHistory(table) ? text.lostHistory(table.versions) : text.noHistory)],
+      [text.history, (table) => (losesHistory(report, table) ? text.lostHistory(table.versions) : text.noHistory)],
     ]}
   />
 );

@@ -78,7 +78,7 @@ function Plan({ people, report }: { people: Person[]; report: Report }) {
   useLayoutEffect(() => start.current?.scrollIntoView(), []);
 
   const unmatched = new Set(report.unmatched?.map((position) => people[position - 1]));
-  const shortened = report.tables.filter(losesHistory).map(({ table }) => table);
+  const shortened = report.tables.filter((table) => losesHistory(report, table)).map(({ table }) => table);
   const run = async () => navigate(linkTo("erasures", { id: (await erase(people, false)).id }));
 
   return (

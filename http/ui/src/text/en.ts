@@ -629,6 +629,7 @@ export const t = {
     nodes: "Nodes",
     runningQueries: "Running queries",
     jobs: "Jobs",
+    remaining: "Time left",
     mirrorAndBackups: "Mirror and backups",
     useRemove: "the Remove button under Nodes",
     useReturn: "its button under Nodes",

@@ -32,7 +32,7 @@ story("somebody with the right, who sees no table, erases a patient", "auditor1"
   await p.fill({ "Hospital code, for lines without one": MARKUP });
   await press(p, "Show what would be erased");
   await p.see("1 person was found nowhere");
-  await p.see("restoring 1 earlier delivery");
+  equal(await p.page.getByText("restoring 1 earlier delivery").count(), 0);
   await p.inspect("erasure-plan");
 
   await p.fill({ "Identifiers, one per line": "ZX81\tNorthside" });

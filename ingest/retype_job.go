@@ -1,0 +1,171 @@
+package ingest
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/assaydb/assay/ingest/infer"
+	"github.com/assaydb/assay/raft/access/permit"
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/pieces"
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/loop"
+	"github.com/assaydb/assay/storage/schema"
+	"github.com/zeebo/xxh3"
+)
+
+// A retype goes in rounds, each of which rewrites what has been loaded during the one before. Once a round is short,
+// the next asks the table's loads to wait with their commits, so that it is the last.
+const (
+	maxRetypeRounds = 20
+	shortRound      = 15 * time.Second
+	maxLoadHold     = time.Minute
+	holdInterval    = 20 * time.Millisecond
+
+	// Above largeRetype deliveries, the new columns leave some IDs free for those that loads add meanwhile.
+	largeRetype    = 1000
+	spareColumnIDs = 256
+)
+
+// retypeWork is what the rounds of a retype have done, by delivery.
+type retypeWork struct {
+	examined  map[schema.ID]examination
+	versions  map[schema.ID]*version
+	recovered map[schema.ID]recovery
+}
+
+// CheckRetype refuses what can be refused without reading rows, and describes the job whose input is req.
+func (l *Loader) CheckRetype(ctx context.Context, req *RetypeRequest) (pieces.Spec, error) {
+	op := retyping{loader: l, req: req, snap: l.cfg.Catalog.Snapshot()}
+	if err := op.prepare(ctx); err != nil {
+		return pieces.Spec{}, err
+	}
+	return pieces.Spec{
+		Kind: RetypeJob, Subject: map[string]string{"table": op.table.Name, "column": op.result.Column},
+		Owner: permit.OwnerOf(ctx), Private: true,
+		Key: fmt.Sprintf("retype %x", xxh3.Hash(fmt.Append(nil, op.table.ID, *req))),
+	}, nil
+}
+
+func (l *Loader) driveRetype(ctx context.Context, input json.RawMessage) (any, error) {
+	var req RetypeRequest
+	if err := json.Unmarshal(input, &req); err != nil {
+		return nil, err
+	}
+	return l.Retype(ctx, &req)
+}
+
+func retypeID(ctx context.Context) schema.ID { return pieces.Of(ctx).DeriveID(catalog.RetypeKind) }
+
+func retypedName(deliveries int64) string { return fmt.Sprint("result for ", deliveries) }
+
+func (l *Loader) retypeInRounds(ctx context.Context, req *RetypeRequest) (*Retyped, error) {
+	work := &retypeWork{map[schema.ID]examination{}, map[schema.ID]*version{}, map[schema.ID]recovery{}}
+	for round, started := 1, time.Now(); ; round++ {
+		began, snap := time.Now(), l.cfg.Catalog.Snapshot()
+		if c, done := snap.Change(retypeID(ctx)); done { // but its driver did not learn of that
+			return pieces.Remember(ctx, retypedName(c.Deliveries), &Retyped{
+				Change: c.ID, Table: req.Table, Column: req.Column, To: req.Type, Deliveries: int(c.Deliveries),
+				Rows: c.Rows,
+			}), nil
+		}
+
+		op := retyping{loader: l, req: req, snap: snap, started: started, retypeWork: work}
+		err := op.run(ctx)
+		if err == nil {
+			return &op.result, nil
+		}
+		if !CanBePlannedAgain(err) || round == maxRetypeRounds {
+			return nil, err
+		}
+		hold := time.Since(began) < shortRound || round >= maxRetypeRounds/4
+		if err := pieces.Of(ctx).Claim(func(c *catalog.Claim) { c.HoldsLoads = hold }); err != nil {
+			return nil, err
+		}
+	}
+}
+
+// CanBePlannedAgain reports whether a change has failed only because another came first.
+func CanBePlannedAgain(err error) bool {
+	e := errs.As(err)
+	return e != nil && (e.Code == "rows-changed" || e.Code == "table-changed" || e.Code == "change-exists")
+}
+
+// isRetyping reports whether a load should keep its file, to convert it again if a retype ends meanwhile.
+func (l *Loader) isRetyping(snap *catalog.Snapshot, t *schema.Table) bool {
+	claims := func(c catalog.Claim) bool { return c.Table == t.ID }
+	retypes := func(j pieces.Job) bool { return j.Kind == RetypeJob && j.Ended.IsZero() }
+	return !l.recovering && slices.ContainsFunc(snap.Claims(), claims) &&
+		slices.ContainsFunc(l.cfg.Pieces.List(), retypes)
+}
+
+// claim tells the table's loads and its compaction of the retype.
+func (op *retyping) claim(ctx context.Context) error {
+	if op.req.Rehearse {
+		return nil
+	}
+	job := pieces.Of(ctx)
+	return cmp.Or(job.Claim(func(c *catalog.Claim) { c.Table = op.table.ID }), job.Save())
+}
+
+// awaitRetype delays the commit of a load while a retype of its table ends.
+func (l *Loader) awaitRetype(ctx context.Context, table uint32) {
+	holds := func(c catalog.Claim) bool { return c.HoldsLoads && c.Table == table }
+	for began := time.Now(); !l.recovering && slices.ContainsFunc(l.cfg.Catalog.Snapshot().Claims(), holds); {
+		if time.Since(began) > maxLoadHold || !loop.Sleep(ctx, holdInterval) {
+			return
+		}
+	}
+}
+
+// rewrite writes, seals and replicates the new version of every delivery that has none yet.
+func (op *retyping) rewrite(ctx context.Context) (*catalog.ChangeSegments, error) {
+	if len(op.live) > largeRetype {
+		op.plan.FirstID = pieces.Remember(ctx, "first column", op.table.NextColumn+spareColumnIDs)
+	}
+	def, err := op.snap.Define(op.plan.Table(), op.table.Version)
+	if err != nil {
+		return nil, err
+	}
+	isOld := func(c schema.Column) bool { return op.table.ColumnByID(c.ID) >= 0 }
+	outputs := fmt.Sprint(slices.DeleteFunc(slices.Clone(def.Columns), isOld))
+
+	r := &op.result
+	change := catalog.Change{
+		ID: retypeID(ctx), Table: def.ID, Kind: catalog.RetypeKind, Rows: r.Rows,
+		Statement: fmt.Sprintf("%s%s to %s", retypePrefix(r.Column), r.From, r.To),
+		By:        truncate(op.req.By, catalog.MaxReasonBytes),
+	}
+	note := ReceiptChange{ID: change.ID, Kind: change.Kind, StatementNote: newNote(change.Statement, change.By)}
+
+	var missing []*version
+	for _, d := range op.live {
+		e := op.examined[d.ID]
+		task := e.task
+		task.Table.Def, task.Outputs = op.table, outputs
+		task.Choice = e.Choice
+		if v := op.versions[d.ID]; v == nil || v.rows.Retype.key() != task.key() {
+			missing = append(missing, &version{
+				of: d, basis: catalog.Basis{Patched: d.Patched}, rows: pieceRows{Retype: &task},
+				rewrite: rewrite{Delivery: d.ID, Change: note, Forms: map[string]*infer.ColumnForm{r.Column: e.Form}},
+			})
+		}
+	}
+	if err := op.loader.writeVersions(ctx, op.snap, def, missing); err != nil {
+		return nil, err
+	}
+	for _, v := range missing {
+		op.versions[v.of.ID] = v
+		delete(op.recovered, v.ID)
+	}
+
+	cmd := &catalog.ChangeSegments{Retype: def, Rows: catalog.ChangeRows{Change: change, Expect: op.table.Version}}
+	for _, d := range op.live {
+		op.versions[d.ID].addTo(cmd)
+	}
+	return cmd, nil
+}

@@ -1,0 +1,105 @@
+package lakeview
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/pieces"
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/iceberg"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// JobKind is the kind of the jobs that write the data files of a whole table, as after RENAME or DROP COLUMN.
+const JobKind = "iceberg"
+
+// storeTask makes segments available as data files.
+type storeTask struct {
+	Table      catalog.TableText   `json:"table"`
+	Prefix     string              `json:"prefix"`
+	Location   string              `json:"location"`
+	Renumbered map[uint32]int      `json:"renumbered,omitempty"`
+	Segments   catalog.SegmentList `json:"segments"`
+	Driver     string              `json:"driver"`
+	Checked    bool                `json:"checked,omitempty"` // an earlier attempt has written and checked the files
+}
+
+type storedFiles struct {
+	Files []iceberg.File `json:"files,omitempty"`
+}
+
+// Public implements pieces.Confidential: bounds are cells.
+func (storedFiles) Public() any { return storedFiles{} }
+
+// storeSegments returns the data files of some segments. Those of a whole table are a job for all nodes, which yields.
+func (t *table) storeSegments(
+	ctx context.Context, def shape, segments []schema.Segment, whole bool,
+) (files []iceberg.File, _ error) {
+	if !whole || len(segments) < 2 {
+		return t.storeAll(ctx, def, segments, false)
+	}
+
+	spec := pieces.Spec{
+		Kind: JobKind, Subject: map[string]string{"table": def.Name}, Key: "iceberg " + t.prefix,
+		Required: "assay table unpublish ends it, and removes the table from the view",
+	}
+	err := t.cfg.Pieces.Do(ctx, spec, func(ctx context.Context) error {
+		// A piece of an earlier attempt has left only its files. The second turn reads their footers.
+		for all := t.cut(ctx, def, segments); len(all) > 0; {
+			results, err := t.store.Map(ctx, "writing", all)
+			if err != nil {
+				return err
+			}
+			var recalled []pieces.Piece[storeTask]
+			for i, r := range results {
+				if files = append(files, r.Files...); r.Files == nil {
+					all[i].Input.Checked = true
+					recalled = append(recalled, pieces.Piece[storeTask]{Input: all[i].Input, Fresh: true})
+				}
+			}
+			all = recalled
+		}
+		return nil
+	})
+	return files, err
+}
+
+func (t *table) cut(ctx context.Context, def shape, segments []schema.Segment) (all []pieces.Piece[storeTask]) {
+	size := t.cfg.Pieces.SizeFor(ctx, "files", pieces.BytesOf(segments))
+	for _, b := range t.cfg.Pieces.Cut(t.cfg.Catalog.Snapshot(), segments, size) {
+		task := storeTask{
+			Table: catalog.TableText{Def: def.Table}, Prefix: t.prefix, Location: t.location,
+			Renumbered: def.renumbered,
+			Segments:   b.Segments, Driver: t.cfg.Pieces.Self(),
+		}
+		var names []string
+		for i := range b.Segments {
+			names = append(names, rewriteName(&b.Segments[i], def))
+		}
+		all = append(all, pieces.Piece[storeTask]{Input: task, Key: fmt.Sprint(names), Bytes: b.Bytes})
+	}
+	return all
+}
+
+func (v *View) storePiece(ctx context.Context, task storeTask) (out storedFiles, err error) {
+	if err := v.cfg.Claim(ctx); err != nil {
+		return out, err
+	}
+	d := directory{&v.cfg, task.Prefix, task.Location}
+	out.Files, err = d.storeAll(ctx, shape{task.Table.Def, task.Renumbered}, task.Segments, task.Checked)
+	if errs.Is(err, errs.NotFound) && task.Driver != v.cfg.Pieces.Self() { // only the leader knows every key
+		return out, errs.New(errs.Unavailable, "segment-not-mirrored", "%v", err)
+	}
+	return out, err
+}
+
+func (d directory) storeAll(
+	ctx context.Context, def shape, segments []schema.Segment, checked bool,
+) ([]iceberg.File, error) {
+	files := make([]iceberg.File, len(segments))
+	return files, d.parallel(ctx, len(files), func(ctx context.Context, i int) (err error) {
+		files[i], err = d.storeSegment(ctx, def, &segments[i], checked)
+		return err
+	})
+}

@@ -1,0 +1,3 @@
+// Package portion turns physical plans into pieces of a job: it restricts a plan to some segments, and encodes it for
+// the node that runs it and stores its rows.
+package portion

@@ -1,0 +1,54 @@
+package pieces
+
+import (
+	"context"
+	"runtime"
+	"sync"
+	"time"
+
+	"github.com/assaydb/assay/storage/loop"
+)
+
+// gate makes a node's pieces yield. While queries or loads run, it admits one piece at a time, and rests after it for
+// as long as it took. Jobs thus slow down, but never starve.
+type gate struct {
+	mu         sync.Mutex
+	running    int
+	restsUntil time.Time
+}
+
+const (
+	gateInterval = 5 * time.Millisecond
+	maxRest      = 5 * time.Second
+)
+
+// slots is how many pieces an idle node runs at once. Writing one segment keeps several cores busy.
+func slots() int { return max(2, runtime.GOMAXPROCS(0)/4) }
+
+func (r *Runner) admit(urgent bool) bool {
+	g := &r.gate
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	rested := g.running == 0 && time.Now().After(g.restsUntil)
+	if urgent || rested || g.running < slots() && (r.cfg.Busy == nil || !r.started.Load() || !r.cfg.Busy(g.running)) {
+		g.running++
+		return true
+	}
+	return false
+}
+
+func inTurn[T any](ctx context.Context, r *Runner, urgent bool, do func() (T, error)) (none T, _ error) {
+	for !r.admit(urgent) {
+		if !loop.Sleep(ctx, gateInterval) {
+			return none, ctx.Err()
+		}
+	}
+	defer func(began time.Time) {
+		r.gate.mu.Lock()
+		defer r.gate.mu.Unlock()
+		r.gate.running--
+		r.gate.restsUntil = time.Now().Add(min(time.Since(began), maxRest))
+	}(time.Now())
+
+	return guarded(r, do)
+}

@@ -1,0 +1,35 @@
+package storage
+
+import (
+	"io"
+	"math"
+	"math/rand/v2"
+	"path/filepath"
+
+	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/segment"
+)
+
+func newRevision() uint32 { return 1 + rand.Uint32N(math.MaxUint32) }
+
+// join moves the draft's files into the delivery's directory one by one. After a crash some of them are there, which
+// nothing refers to; see Leftovers.
+func (d *Draft) join() error {
+	d.result.Files = d.files
+	for c := range d.result.Replicas() {
+		final := filepath.Join(d.store.dir.deliveryDir(d.table.ID, d.id), c.Name())
+		if err := d.store.dir.install(filepath.Join(d.dir, c.Name()), final); err != nil {
+			return err
+		}
+		d.store.inventory.add(c.Key())
+	}
+	return diskError("remove", d.dir, d.store.fs.RemoveAll(d.dir))
+}
+
+// Statistics adds the next revision of a statistics file to a draft that joins, and returns its name.
+func (d *Draft) Statistics(partition []schema.Value, stats *segment.StatsFile) (string, error) {
+	name := schema.Revised(StatsName(partition), newRevision()) // a partition may have several
+	ref, err := d.writeFile(name, func(w io.Writer) error { _, err := w.Write(stats.Append(nil)); return err })
+	d.files = append(d.files, ref)
+	return name, d.recordErr(err)
+}

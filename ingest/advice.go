@@ -19,7 +19,7 @@ import (
 // withCommand adds the command that would load the file to an error, for both curl and the command line. If that
 // command leaves records out, the way to keep them comes first.
 func (c *conversion) withCommand(e *errs.Error, fixes map[string]string) error {
-	req, records := c.ld.req, c.reader.Counts.Records
+	req, records := c.ld.req, c.reader.Counts.Lines()
 	if !c.complete {
 		return e.WithHint(
 			"the load stopped at the limit; rehearse=1 reads the whole file and proposes a command that loads it")

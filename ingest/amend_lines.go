@@ -84,10 +84,10 @@ func (c *conversion) checkAmendedCount(others []*catalog.Delivery) error {
 	a := c.ld.amended
 	open := a.rejectedLines()
 	for _, other := range others {
-		open -= other.RecordsIn
+		open -= other.Lines()
 	}
 
-	if in := c.reader.Counts.Records; in > open {
+	if in := c.reader.Counts.Lines(); in > open {
 		return errs.New(errs.Meaning, "amends-too-many", "the file holds %d records, but of the %d that delivery %s "+
 			"rejected only %d lines are left to be corrected", in, a.Rejected, a.DeliveryID, max(0, open)).
 			WithHint("send only the corrected lines; load new records with mode=append and without amends=; " +

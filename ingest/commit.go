@@ -200,7 +200,7 @@ func (ld *load) delivery(target *infer.Target, r *Receipt) catalog.Delivery {
 		ID: ld.id, Table: target.Table.ID, Source: r.Source, Period: r.Period, Named: ld.req.named(), SHA256: r.SHA256,
 		Options: ld.options,
 		Append:  ld.req.Mode == ModeAppend || !ld.req.Amends.IsZero(), Amends: ld.req.Amends, BytesIn: r.BytesIn,
-		RecordsIn: r.RecordsIn, Accepted: r.Accepted, Rejected: r.Rejected,
+		RecordsIn: r.RecordsIn, WideLines: r.WideLines, Accepted: r.Accepted, Rejected: r.Rejected,
 		Excluded: r.Excluded, Screened: ld.screened(target.Table),
 		Blank: r.Blank, Header: r.Header, LoadedAt: r.LoadedAt.UnixMicro(),
 		Ledger: catalog.Ledger{

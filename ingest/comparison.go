@@ -68,6 +68,9 @@ func (c *conversion) judge(ctx context.Context, r *Receipt) (hold string) {
 			reasons = append(reasons, r.withoutCells(warning)) // more people see the reason than the file's lines
 		}
 	case checks.OnBreach == "hold":
+		if c.ld.wide.unmapped != "" && c.measured.Value != 0 { // it would fill its slot without one result
+			reasons = append(reasons, c.ld.wide.unmapped)
+		}
 		for _, d := range r.breaches() {
 			reasons = append(reasons, d.Text)
 		}

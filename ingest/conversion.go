@@ -176,7 +176,7 @@ func (ld *load) draftOptions() storage.DraftOptions {
 }
 
 func (c *conversion) distributable() bool {
-	hasWorkers := c.ld.loader.cfg.Workers != nil && c.ld.clustered
+	hasWorkers := c.ld.loader.cfg.Workers != nil && c.ld.clustered && c.file.Wide == nil
 	needsAllRows := len(c.constants)+len(c.sources.columns) > 0 || c.corrections != nil || c.ld.req.isCut() ||
 		c.list != nil
 	listFits := c.screen == nil || c.ld.erased.Len() <= distribute.MaxErased
@@ -255,7 +255,7 @@ func (c *conversion) nextBatch(ctx context.Context) (*batch.Batch, error) {
 			c.sample.add(chunk.Result.Batch)
 		}
 		if c.corrections != nil {
-			c.corrections.Observe(&chunk.Chunk)
+			c.corrections.Observe(chunk.AsSent())
 		}
 		if err := c.logRejects(chunk); err != nil {
 			return nil, err

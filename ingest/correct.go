@@ -180,7 +180,7 @@ func (l *Loader) Correct(ctx context.Context, delivery schema.ID, edits []reject
 func checkTrial(r *Receipt, rows int) error {
 	switch {
 	case r.Duplicate:
-	case r.RecordsIn != int64(rows) || r.Rejected > 0:
+	case cmp.Or(r.WideLines, r.RecordsIn) != int64(rows) || r.Rejected > 0:
 		return errs.New(errs.Meaning, "bad-correction", "each correction must be one record; nothing was loaded")
 	case r.Corrects == nil:
 		return errs.New(errs.Limit, "too-many-rejects", "the delivery has too many rejects to correct them one by one").

@@ -72,12 +72,17 @@ func (ld *load) openBody(ctx context.Context, r io.Reader) (_ *dialect.File, err
 }
 
 // openSpool opens the complete spool for another pass.
-func (ld *load) openSpool(ctx context.Context) (*dialect.File, error) {
+func (ld *load) openSpool(ctx context.Context) (file *dialect.File, err error) {
 	if ld.input.Format == source.Parquet {
-		return dialect.OpenParquet(ctx, ld.spool, ld.input)
+		file, err = dialect.OpenParquet(ctx, ld.spool, ld.input)
+	} else {
+		spool := io.NewSectionReader(ld.spool, 0, math.MaxInt64)
+		file, err = dialect.Open(source.NewReadAhead(ctx, spool, io.Discard), ld.input)
 	}
-	spool := io.NewSectionReader(ld.spool, 0, math.MaxInt64)
-	return dialect.Open(source.NewReadAhead(ctx, spool, io.Discard), ld.input)
+	if err != nil || !ld.wide.begun {
+		return file, err
+	}
+	return ld.unpivot(file)
 }
 
 // examine collects the evidence of a whole file, converting it speculatively at the same time if possible.

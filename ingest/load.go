@@ -66,6 +66,7 @@ type load struct {
 	stale   []catalog.Slot // other spellings of the slot that have live data
 	history *history       // of the table, cached per snapshot
 	memory  memory         // of the source
+	wide    wideReading
 
 	// The content's identity; sha is known once the body has been read.
 	sha     schema.Digest
@@ -195,7 +196,7 @@ func (ld *load) run(ctx context.Context) (*Receipt, error) {
 
 	// JSON Lines reveals its keys only at the end, and Parquet is read from the end, so both need the spool.
 	table, exists := snap.Table(ld.req.Table)
-	if exists && !evolves(table) && ld.input.Format == source.CSV && !ld.req.Spool &&
+	if exists && !evolves(table) && ld.input.Format == source.CSV && !ld.req.Spool && ld.wide.tests == nil &&
 		!ld.loader.isRetyping(snap, table) {
 		ld.state = declared
 		return ld.runDeclared(ctx, snap)
@@ -343,6 +344,9 @@ func (ld *load) attempt(ctx context.Context, evidence **infer.Evidence) (*Receip
 func (ld *load) openTarget(
 	ctx context.Context, snap *catalog.Snapshot, evidence **infer.Evidence,
 ) (*dialect.File, *infer.Target, error) {
+	if err := ld.beginUnpivot(ctx, snap, evidence); err != nil {
+		return nil, nil, err
+	}
 	file, err := ld.openSpool(ctx)
 	if err != nil {
 		return nil, nil, err

@@ -28,6 +28,7 @@ const mappingVersion = 1
 type Mapping struct {
 	Columns ColumnMap         `json:"columns,omitempty"` // file column to table column; null ignores it
 	Options map[string]string `json:"options,omitempty"` // delimiter, encoding, date_format and so on
+	Tests   Tests             `json:"tests,omitempty"`   // of wide files
 }
 
 // storedMapping is the catalog's form of a Mapping.
@@ -55,7 +56,7 @@ func ParseMapping(text []byte) (*Mapping, error) {
 }
 
 func (m *Mapping) validate() error {
-	if err := m.Columns.validate(); err != nil {
+	if err := cmp.Or(m.Columns.validate(), m.Tests.validate()); err != nil {
 		return err
 	}
 
@@ -71,7 +72,7 @@ func (m *Mapping) validate() error {
 
 // Level returns the format level at which every node understands the mapping.
 func (m *Mapping) Level() catalog.Level {
-	if m.Options["decimals"] != "" {
+	if m.Options["decimals"] != "" || len(m.Tests) > 0 {
 		return catalog.LevelKinds
 	}
 	for _, name := range []string{"header_join", "backslashes", "hidden", "merged", "subseconds", "odd_cells"} {
@@ -176,10 +177,16 @@ func (ld *load) applyDefaults(ctx context.Context, snap *catalog.Snapshot, t *sc
 			return err
 		}
 		ld.input.Rename = mapping.Columns
+		if ld.wide.tests, err = mapping.Tests.resolve(snap, t); err != nil {
+			return err
+		}
 	}
 
 	if columns := req.Options.Columns.over(ld.input.Rename); len(columns) > 0 {
 		ld.input.Rename, req.Options.mapping = columns, columns.json()
+	}
+	if ld.wide.tests != nil {
+		req.Options.mapping += (&Mapping{Tests: mapping.Tests}).Encode()
 	}
 	ld.resolveSlot(ctx, snap, t)
 

@@ -1,6 +1,7 @@
 package ingest
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"strings"
@@ -33,7 +34,7 @@ func (ld *load) answerFromPeriod(t *infer.Target) (answered bool) {
 
 // firstQuestion returns the refusal of a file that can be read in two ways, or nil.
 func (ld *load) firstQuestion(file *dialect.File, t *infer.Target) error {
-	if err := ld.askOfHeadings(file); err != nil {
+	if err := cmp.Or(ld.askOfHeadings(file), ld.checkTestsAgree(file, t)); err != nil {
 		return err
 	}
 	for _, q := range t.Questions {

@@ -33,6 +33,7 @@ type Receipt struct {
 	AsCut        *schema.Digest        `json:"cut_sha256,omitempty"` // see digestAsCut
 	BytesIn      int64                 `json:"bytes_in"`
 	RecordsIn    int64                 `json:"records_in"`
+	WideLines    int64                 `json:"wide_lines,omitempty"` // from which the records came
 	Accepted     int64                 `json:"accepted"`
 	Rejected     int64                 `json:"rejected"`
 	Blank        int64                 `json:"blank"`
@@ -191,6 +192,9 @@ func (c *conversion) receipt() *Receipt {
 	req, counts := c.ld.req, &c.reader.Counts
 	r := c.ld.newReceipt(c.target, c.totals)
 	r.BytesIn, r.RecordsIn = c.ld.body.Bytes(), counts.Records
+	if c.file.Wide != nil {
+		r.WideLines = counts.Lines()
+	}
 	r.Ledger = c.byteLedger()
 	r.FileName, r.SentBy = keptFileName(req.FileName), c.ld.sender.Principal().Name
 	if req.isCut() {
@@ -241,7 +245,7 @@ func (c *conversion) firstRejects() []reject.Record {
 }
 
 func (c *conversion) editor() *reject.Editor {
-	return reject.EditorOf(c.file, c.target.Table, c.target.Fields)
+	return reject.EditorOf(c.file.AsSent(), c.target.Table, c.file.FieldsAsSent(c.target.Fields))
 }
 
 // keptFileName returns a name without its folders, which say more about the sender's machine than about the file.

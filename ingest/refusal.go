@@ -36,7 +36,7 @@ func (m *headerMismatch) Unwrap() error { return m.cause }
 func (ld *load) matchTable(
 	ctx context.Context, snap *catalog.Snapshot, table *schema.Table, file *dialect.File, evidence *infer.Evidence,
 ) (*infer.Target, error) {
-	ld.evidence = evidence
+	ld.evidence, ld.wide.unmapped = evidence, ""
 	t, err := ld.evolve(ctx, snap, table, file, evidence)
 	cause := errs.As(err)
 	refused := cause != nil && (cause.Code == "no-column" || cause.Code == "unknown-column")
@@ -46,12 +46,22 @@ func (ld *load) matchTable(
 	}
 
 	m := &headerMismatch{cause: cause, columns: ld.req.Options.Columns.over(nil)}
-	m.matches = proposeMapping(table, file, evidence, refused)
+	unmatched, unfilled := mismatches(table, file, evidence)
+	m.matches = advise.ProposeMapping(unmatched, unfilled, refused)
 	renamed := *file
 	renamed.Names = slices.Clone(file.Names)
 	for _, match := range m.matches {
 		m.columns[match.Field.Name] = &match.Column.Name
 		renamed.Names[match.Field.Position] = match.Column.Name
+	}
+	if note := ld.noteOfWideFile(table, file); note != "" {
+		switch {
+		case !refused:
+			t.Warnings, ld.wide.unmapped = append([]string{note}, t.Warnings...), note
+		case !fitsLongFile(resultColumns(snap, table).Test, m.matches, unmatched):
+			cause.Detail += ld.noteOfBetterTable(file)
+			return nil, cause.WithHint("%s; otherwise name the two with columns=", note)
+		}
 	}
 	if !refused {
 		if len(m.matches) > 0 {
@@ -77,7 +87,8 @@ func (ld *load) matchTable(
 	return nil, m
 }
 
-func proposeMapping(table *schema.Table, file *dialect.File, evidence *infer.Evidence, guess bool) []advise.Match {
+// mismatches describes the fields that have no column, and the columns that nothing fills.
+func mismatches(table *schema.Table, file *dialect.File, evidence *infer.Evidence) (from, to []advise.Column) {
 	types := slices.Repeat([]schema.Type{schema.TypeVarchar}, file.Width)
 	if own, err := infer.NewTable(catalog.New().Snapshot(), table.Name, file, evidence, false); err == nil {
 		for i, field := range own.Fields {
@@ -87,7 +98,6 @@ func proposeMapping(table *schema.Table, file *dialect.File, evidence *infer.Evi
 		}
 	}
 
-	var from, to []advise.Column
 	fields, columns := infer.Unmatched(table, file)
 	for _, i := range fields {
 		from = append(from, advise.Column{Name: file.Names[i], Type: types[i], Position: i})
@@ -95,7 +105,7 @@ func proposeMapping(table *schema.Table, file *dialect.File, evidence *infer.Evi
 	for _, i := range columns {
 		to = append(to, advise.Column{Name: table.Columns[i].Name, Type: table.Columns[i].Type, Position: i})
 	}
-	return advise.ProposeMapping(from, to, guess)
+	return from, to
 }
 
 // describe lists the proposal, one field per line.
@@ -196,7 +206,7 @@ const alwaysDiagnosed = 200
 func (c *conversion) diagnose(chunk *rows.Chunk) {
 	rejects := chunk.Result.Rejects
 	total := c.rejects.Count + int64(len(rejects))
-	if c.rejects.Count < alwaysDiagnosed || c.ld.req.Options.MaxRejects.Exceeded(total, c.reader.Counts.Records) {
+	if c.rejects.Count < alwaysDiagnosed || c.ld.req.Options.MaxRejects.Exceeded(total, c.reader.Counts.Lines()) {
 		c.diagnosis.Examine(&chunk.Chunk, rejects)
 		c.diagnosed += int64(len(rejects))
 	}
@@ -205,7 +215,7 @@ func (c *conversion) diagnose(chunk *rows.Chunk) {
 // tooManyRejects returns the refusal of a load that is over its limit.
 func (c *conversion) tooManyRejects() error {
 	o, s := &c.ld.req.Options, &c.rejects.Summary
-	rejected := fmt.Sprintf("%d of %s", s.Count, plural.Count(c.reader.Counts.Records, "record"))
+	rejected := fmt.Sprintf("%d of %s", s.Count, plural.Count(c.reader.Counts.Lines(), "record"))
 	if s.Lines > s.Count {
 		rejected += fmt.Sprintf(" (%d lines, joined by broken quotes)", s.Lines)
 	}

@@ -24,6 +24,7 @@ type Sniffed struct {
 	Member   string                `json:"member,omitempty"` // of a ZIP archive
 	Sheet    string                `json:"sheet,omitempty"`  // of a workbook
 	Columns  []SniffColumn         `json:"columns"`
+	Headings []string              `json:"headings,omitempty"` // as the file spells them
 	Records  int64                 `json:"records"`
 	Bytes    int64                 `json:"bytes"`
 	SHA256   schema.Digest         `json:"sha256"`
@@ -166,7 +167,7 @@ func sniffFile(ctx context.Context, file *dialect.File) (*Sniffed, error) {
 	}
 
 	s := &Sniffed{
-		Dialect: file.Dialect, Evidence: slices.Concat(file.Evidence, e.Findings.Evidence),
+		Dialect: file.Dialect, Headings: file.Headings, Evidence: slices.Concat(file.Evidence, e.Findings.Evidence),
 		Records: e.Counts.Records, Blank: e.Counts.Blank, Header: e.Counts.Header,
 		Preamble: file.BaseLine, Trailer: e.Counts.Trailer, Aside: slices.Concat(file.Preamble, e.Trailer),
 		Rejected: e.Malformed.Count, Problems: e.Malformed.Kinds, Rejects: e.Malformed.First,

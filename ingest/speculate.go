@@ -34,7 +34,7 @@ const maxSpeculativeColumns = 256
 
 // startSpeculation tries to enter the speculative state. It ignores errors: the second pass reports real ones.
 func (ld *load) startSpeculation(ctx context.Context, file *dialect.File, collector *infer.Collector) bool {
-	firstCSVPass := ld.input.Format == source.CSV && ld.input.Charset == ""
+	firstCSVPass := ld.input.Format == source.CSV && ld.input.Charset == "" && ld.wide.tests == nil
 	if !firstCSVPass || ld.req.Rehearse || ld.loader.cfg.Debug.TwoPasses || file.Width > maxSpeculativeColumns {
 		return false
 	}

@@ -48,7 +48,7 @@ func (s *splitting) divide(sv *survey, alone bool) []*part {
 		Names: []string{sv.name}, Member: sv.Member, Sheet: sv.Sheet, DateColumn: sv.column, DateColumns: sv.candidates,
 	}}
 	if sv.evidence != nil {
-		whole.Records = sv.evidence.Counts.Records
+		whole.Records = sv.evidence.Counts.Lines()
 	}
 	whole.Period, whole.From = s.periodOfWhole(sv, alone)
 	switch {
@@ -134,7 +134,7 @@ func (ld *load) runPart(ctx context.Context) (*Receipt, error) {
 	surveyed := p.survey.ld
 	ld.state, ld.spool, ld.input, ld.options = inferred, surveyed.spool, surveyed.input, surveyed.options
 	ld.recalled, ld.headings = surveyed.recalled, surveyed.headings
-	ld.memory = surveyed.memory
+	ld.memory, ld.wide = surveyed.memory, surveyed.wide
 	ld.sha = ld.digest()
 
 	table, exists := snap.Table(ld.req.Table)
@@ -212,7 +212,7 @@ func (p *part) selector() rows.Selector {
 // describeCut adds to a receipt how its rows were chosen.
 func (p *part) describeCut(r *Receipt) {
 	sv := p.survey
-	r.Cut = &Cut{Column: sv.column, Records: sv.evidence.Counts.Records, SHA256: sv.ld.sha}
+	r.Cut = &Cut{Column: sv.column, Records: sv.evidence.Counts.Lines(), SHA256: sv.ld.sha}
 
 	var guessed int64
 	for _, i := range p.groups {
@@ -229,7 +229,7 @@ func (p *part) describeCut(r *Receipt) {
 func (c *conversion) checkPart(ctx context.Context, snap *catalog.Snapshot) error {
 	req, table := c.ld.req, c.target.Table
 	p := req.part
-	if in := c.reader.Counts.Records; in != p.Records {
+	if in := c.reader.Counts.Lines(); in != p.Records {
 		return errs.New(errs.Internal, "not-conserved", "BUG: the part has %d records, %d were read", p.Records, in)
 	}
 

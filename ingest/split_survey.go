@@ -158,9 +158,10 @@ func (sv *survey) groupBy(ctx context.Context, target *infer.Target, column int,
 		if chunk == nil {
 			return cmp.Or(err, g.out.Flush())
 		}
-		raw := func(i int) []byte { return chunk.Raw(&chunk.Records[i]) }
+		lines := chunk.AsSent()
+		raw := func(i int) []byte { return lines.Raw(&lines.Records[i]) }
 		if file.Parquet != nil {
-			raw = func(i int) []byte { return file.Parquet.Raw(&chunk.Chunk, &chunk.Records[i]) }
+			raw = func(i int) []byte { return file.Parquet.Raw(lines, &lines.Records[i]) }
 		}
 		if err := g.addChunk(chunk, raw); err != nil {
 			return err
@@ -177,11 +178,15 @@ type grouping struct {
 	out   *bufio.Writer
 }
 
-func (g *grouping) addChunk(chunk *rows.Chunk, raw func(record int) []byte) error {
+func (g *grouping) addChunk(chunk *rows.Chunk, raw func(line int) []byte) error {
 	dates, rejects := chunk.Result.Batch.Cols[0], chunk.Result.Rejects
-	row := 0
+	row, line := 0, 0
 	var scratch [4]byte
 	for i := range chunk.Records {
+		if chunk.Origin != nil && i > 0 && chunk.Records[i].Line == chunk.Records[i-1].Line {
+			row++ // a further result of a wide line
+			continue
+		}
 		group := 0
 		if len(rejects) > 0 && int(rejects[0].Record) == i {
 			group, rejects = g.last, rejects[1:]
@@ -196,7 +201,8 @@ func (g *grouping) addChunk(chunk *rows.Chunk, raw func(record int) []byte) erro
 			return errTooManyParts()
 		}
 
-		text := raw(i)
+		text := raw(line)
+		line++
 		to := g.groups[group]
 		to.records++
 		to.sum.Write(binary.LittleEndian.AppendUint32(scratch[:0], uint32(len(text))))

@@ -53,7 +53,7 @@ func (c *conversion) validate(ctx context.Context) (*Receipt, error) {
 // checkRejects enforces on_bad_row and max_rejects. A broken quote can join thousands of lines into one record; each
 // line counts, since each may be a row.
 func (c *conversion) checkRejects() error {
-	o, s, records := &c.ld.req.Options, &c.rejects.Summary, c.reader.Counts.Records
+	o, s, records := &c.ld.req.Options, &c.rejects.Summary, c.reader.Counts.Lines()
 	if s.Count > 0 && o.BadRow == RejectFile || o.MaxRejects.Exceeded(s.Lines, records+s.Lines-s.Count) {
 		return c.tooManyRejects()
 	}

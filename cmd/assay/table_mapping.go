@@ -79,6 +79,9 @@ func (mc mappingCmd) listCommand() *cobra.Command {
 			for _, name := range slices.Sorted(maps.Keys(m.Options)) {
 				options = append(options, name+"="+m.Options[name])
 			}
+			if len(m.Tests) > 0 {
+				options = append(options, "tests="+strings.Join(slices.Sorted(maps.Keys(m.Tests)), "|"))
+			}
 			return []any{m.Source, m.Kind, m.Columns, strings.Join(options, " "), m.By}
 		})
 	})
@@ -87,8 +90,8 @@ func (mc mappingCmd) listCommand() *cobra.Command {
 
 func (mc mappingCmd) setCommand() *cobra.Command {
 	var (
-		columns string
-		options []string
+		columns, tests string
+		options        []string
 	)
 	cmd := &cobra.Command{
 		Use:     "set TABLE SOURCE",
@@ -98,7 +101,8 @@ func (mc mappingCmd) setCommand() *cobra.Command {
 	}
 	cmd.Flags().StringVar(&columns, "columns", "", "map headers to columns, such as 'PatNr:patient_id|Unwanted:'")
 	cmd.Flags().StringArrayVar(&options, "set", nil, "an option of every load, as NAME=VALUE")
-	cmd.MarkFlagsOneRequired("columns", "set")
+	cmd.Flags().StringVar(&tests, "tests", "", "the headings of a wide file with their units, such as 'K:mmol/L|pH', or JSON")
+	cmd.MarkFlagsOneRequired("columns", "set", "tests")
 
 	cmd.RunE = mc.remote.Run(func(ctx context.Context, c *client.Client, args []string) error {
 		parsed, err := ingest.ParseOptions(url.Values{"columns": {columns}}.Get)
@@ -106,6 +110,9 @@ func (mc mappingCmd) setCommand() *cobra.Command {
 			return cli.Usage(err)
 		}
 		m := ingest.Mapping{Columns: parsed.Columns, Options: map[string]string{}}
+		if m.Tests, err = parseTests(tests); err != nil {
+			return cli.Usagef("--tests: %w", err)
+		}
 		for _, o := range options {
 			name, text, ok := strings.Cut(o, "=")
 			if !ok {
@@ -122,6 +129,22 @@ func (mc mappingCmd) setCommand() *cobra.Command {
 		return err
 	})
 	return cmd
+}
+
+func parseTests(text string) (ingest.Tests, error) {
+	if strings.HasPrefix(strings.TrimSpace(text), "{") {
+		m, err := ingest.ParseMapping([]byte(`{"tests":` + text + "}"))
+		if err != nil {
+			return nil, err
+		}
+		return m.Tests, nil
+	}
+	tests := ingest.Tests{}
+	for _, item := range strings.FieldsFunc(text, func(r rune) bool { return r == '|' }) {
+		heading, unit, _ := strings.Cut(item, ":")
+		tests[heading] = ingest.Test{Unit: strings.TrimSpace(unit)}
+	}
+	return tests, nil
 }
 
 func (mc mappingCmd) deleteCommand(verb, resource, short string) *cobra.Command {

@@ -1,5 +1,7 @@
 package csvscan
 
+import "sort"
+
 // Limits.
 const (
 	// DefaultRecordLimit is the longest record, in bytes without its line end.
@@ -110,6 +112,13 @@ type Chunk struct {
 	Contiguous bool
 	// FaultDetails describes each FaultCustom, keyed by index in Records.
 	FaultDetails map[int32]FaultDetail
+	// Origin has the lines of a wide file if the records were derived from those. Both chunks have the same Data.
+	Origin *Chunk
+}
+
+// LineOf returns the index in Origin of the line that a record comes from.
+func (c *Chunk) LineOf(r *Record) int {
+	return sort.Search(len(c.Origin.Records), func(i int) bool { return c.Origin.Records[i].Line >= r.Line })
 }
 
 // Bytes returns a field's bytes without unescaping them.

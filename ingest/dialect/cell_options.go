@@ -112,6 +112,9 @@ func (f *File) addCellRules(r *convert.Rules) (err error) {
 	r.CommaLocale, r.Semicolons = d.Delimiter != ",", d.Delimiter == ";"
 	r.QuotedEmptyNull = d.QuotedNull == quotedNullAll
 	r.QuotedNull = r.QuotedEmptyNull || d.QuotedNull == quotedNullWords
+	if f.Wide != nil { // it has applied both
+		r.QuotedEmptyNull, r.QuotedNull = false, false
+	}
 	r.FieldFormats, _ = f.FieldFormats() // checked once all fields are named
 
 	if d.DateFormat != "" {

@@ -20,6 +20,8 @@ type Container struct {
 // ended.
 func (f *File) StatedType(field int) (schema.Type, bool) {
 	switch {
+	case f.Wide != nil:
+		return f.Wide.statedType(field)
 	case f.Parquet != nil:
 		return f.Parquet.Columns()[field].Type, true
 	case field < len(f.container.Columns):

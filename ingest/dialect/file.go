@@ -49,6 +49,7 @@ type File struct {
 	DecimalDeclared   bool // columns cannot prove another decimal separator
 	Corrections       bool // see Config
 
+	Wide    *Wide // if set, Names and Width describe the records that it makes of the Scanner's
 	Scanner Scanner
 	Parquet *parquetscan.Scanner // the Scanner, if the file is Parquet
 	json    *jsonscan.Scanner    // the Scanner, if the file is JSON Lines

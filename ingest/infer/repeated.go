@@ -53,7 +53,7 @@ type MovedHeading struct {
 // MovedHeadings lists those that the mapping does not name.
 func MovedHeadings(table *schema.Table, file *dialect.File) (moved []MovedHeading) {
 	repeated := repeatedColumns(table)
-	if len(repeated) == 0 || !file.HasHeader {
+	if len(repeated) == 0 || !file.HasHeader || file.Wide != nil {
 		return nil
 	}
 

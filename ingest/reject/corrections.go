@@ -33,13 +33,14 @@ const maxTieBytes = 128 << 20
 
 // NewCorrections returns nil if the delivery has too many rejected lines to compare them in memory.
 func NewCorrections(file *dialect.File, table *schema.Table, plan *convert.Plan, rejectedLines int64) *Corrections {
+	fields, file := file.FieldsAsSent(plan.Fields), file.AsSent()
 	const bytesPerLine, bytesPerCell = 256, 24
 	if rejectedLines*int64(bytesPerLine+bytesPerCell*file.Width) > maxTieBytes {
 		return nil
 	}
 
 	c := &Corrections{file: file, hashers: make([]*cellHasher, file.Width), limit: rejectedLines}
-	for i, field := range plan.Fields {
+	for i, field := range fields {
 		if field >= 0 && c.hashers[field] == nil {
 			c.hashers[field] = newCellHasher(table.Columns[i], i, plan)
 		}

@@ -2,6 +2,7 @@ package reject
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"strings"
 	"unicode/utf8"
@@ -37,6 +38,9 @@ const MaxRawBytes = 1 << 20
 
 // Describe builds the Record for a reject, retaining at most keep bytes of it. table may be nil.
 func Describe(ch *csvscan.Chunk, r convert.Reject, table *schema.Table, file *dialect.File, keep int) Record {
+	if ch.Origin != nil {
+		return describeWide(ch, r, table, file, keep)
+	}
 	rec := &ch.Records[r.Record]
 	out := Record{
 		Line:       rec.Line + file.BaseLine,
@@ -90,6 +94,20 @@ func Describe(ch *csvscan.Chunk, r convert.Reject, table *schema.Table, file *di
 		out.Raw = string(raw)
 	} else {
 		out.RawBase64 = bytes.Clone(raw) // the chunk is reused
+	}
+	return out
+}
+
+// describeWide describes the line that a result comes from, and names a test's cell by its heading.
+func describeWide(ch *csvscan.Chunk, r convert.Reject, table *schema.Table, file *dialect.File, keep int) Record {
+	rec := &ch.Records[r.Record]
+	r.Record = int32(ch.LineOf(rec))
+	if r.Reason == convert.FieldsFew && int(ch.Origin.Records[r.Record].Fields) > file.AsSent().Width {
+		r.Reason = convert.FieldsMany
+	}
+	out := Describe(ch.Origin, r, table, file.AsSent(), keep)
+	if rec.Fields > 0 {
+		out.Column = cmp.Or(file.HeadingOf(ch, rec, out.Column), out.Column)
 	}
 	return out
 }

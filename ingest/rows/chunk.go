@@ -42,6 +42,8 @@ func (c *Chunk) Batch(retain bool) *batch.Batch {
 type Counts struct {
 	Records, Blank, Header, Trailer int64
 
+	Derived int64 // the Records of a wide file that are not the first of their line
+
 	Bytes       int64 // all scanned bytes
 	RecordBytes int64 // bytes of the data records
 }
@@ -50,10 +52,15 @@ func (n *Counts) addChunk(c *Chunk) {
 	span := c.Span()
 	n.add(Counts{Records: int64(len(c.Records)), Blank: c.Blank, Bytes: c.BlankBytes + span, RecordBytes: span})
 	n.add(c.skipped)
+	n.Derived += int64(len(c.Records) - len(c.AsSent().Records))
 }
+
+// Lines returns the number of data records as the sender wrote them.
+func (n *Counts) Lines() int64 { return n.Records - n.Derived }
 
 func (n *Counts) add(other Counts) {
 	n.Records += other.Records
+	n.Derived += other.Derived
 	n.Blank += other.Blank
 	n.Header += other.Header
 	n.Trailer += other.Trailer

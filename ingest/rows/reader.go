@@ -57,7 +57,8 @@ type Reader struct {
 	// Trailer lists the trailer's lines, last first. It is valid once Next has reported the end.
 	Trailer []dialect.SkippedLine
 
-	file      *dialect.File
+	file      *dialect.File // as sent
+	wide      *dialect.Wide // or nil
 	selector  Selector
 	offloader Offloader
 	current   *Chunk
@@ -109,7 +110,7 @@ func newReader(file *dialect.File, offloader Offloader) *Reader {
 		n = converters() + 1
 	}
 	r := &Reader{
-		file: file, offloader: offloader, normalizer: file.NewNormalizer(),
+		file: file.AsSent(), wide: file.Wide, offloader: offloader, normalizer: file.AsSent().NewNormalizer(),
 		ordered: make(chan *Chunk, n), work: make(chan *Chunk, n), free: make(chan *Chunk, n),
 	}
 	for range n {
@@ -129,6 +130,10 @@ func (r *Reader) convert(converter *convert.Converter, debug Debug) {
 	for c := range r.work {
 		if r.converting.Load() {
 			c.Result = converter.Convert(&c.Chunk, c.Result)
+			if r.wide != nil && len(c.Result.Rejects) > 0 {
+				c.rejectWholeLines()
+				c.Result = converter.Convert(&c.Chunk, c.Result)
+			}
 		}
 		close(c.ready)
 	}
@@ -162,6 +167,9 @@ func (r *Reader) finish() error {
 }
 
 func (r *Reader) release(c *Chunk) {
+	if c.Origin != nil { // other chunks share its data
+		return
+	}
 	select {
 	case r.free <- c:
 	default: // an extra chunk from acquire

@@ -96,6 +96,13 @@ func (r *Reader) dispatch(c *Chunk) error {
 		}
 	}
 	r.normalizer.Repair(&c.Chunk, c.regular)
+	if r.wide != nil {
+		return r.dispatchResults(c)
+	}
+	return r.dispatchRecords(c)
+}
+
+func (r *Reader) dispatchRecords(c *Chunk) error {
 	if r.selector != nil {
 		if err := c.keep(r.selector); err != nil {
 			return err

@@ -4,6 +4,7 @@ import (
 	"context"
 	"io"
 	"os"
+	"strconv"
 
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/job"
@@ -22,10 +23,11 @@ func parseParams(params map[string]string) (*ingest.Request, *ingest.SplitOption
 	return req, split, err
 }
 
-// mayProgress reports whether a split has ended with parts still to load. What they meet depends on the other
-// deliveries, so the same parameters deserve a new job.
+// mayProgress reports whether a rehearsal has ended, or a split with parts still to load. What they meet depends on
+// the table and its other deliveries, so the same parameters deserve a new job.
 func (c *commit) mayProgress(j job.Job) bool {
-	return c.Params["split"] != "" && j.State.Ended() && !c.loaded()
+	rehearsal, _ := strconv.ParseBool(c.Params["rehearse"])
+	return (rehearsal || c.Params["split"] != "") && j.State.Ended() && !c.loaded()
 }
 
 // loadSplit keeps the upload's bytes until every part is in. It records no intents: after a crash it runs again, and

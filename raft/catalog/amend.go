@@ -50,7 +50,7 @@ func (s *Snapshot) Amended(d *Delivery) (records int64) {
 		return 0
 	}
 	for _, a := range s.Amendments(d.ID) {
-		records += a.RecordsIn
+		records += a.Lines()
 	}
 	return min(records, d.Rejected)
 }

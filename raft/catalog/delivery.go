@@ -24,6 +24,7 @@ type Delivery struct {
 	Ledger      Ledger        // zero before format version 2
 	Amends      schema.ID     // the delivery whose rejects this one corrects, if any
 	Changed     schema.ID     // the change that produced this rewrite; zero for a load
+	WideLines   int64         // of a wide file, whose records are its results; else 0
 	Deleted     int64         // rows deleted by statements: RecordsIn = Accepted + Deleted + Rejected + Excluded
 	Excluded    int64         // records of erased people, which never became live
 	Screened    uint64        // the version of the records of ErasedKind that the rows were checked against
@@ -81,6 +82,14 @@ func (l Ledger) IsZero() bool { return l == Ledger{} }
 type Slot struct {
 	Source, Period string
 	Named          bool
+}
+
+// Lines returns the number of records as the sender wrote them.
+func (d *Delivery) Lines() int64 {
+	if d.WideLines > 0 {
+		return d.WideLines
+	}
+	return d.RecordsIn
 }
 
 // Slot returns the delivery's slot.

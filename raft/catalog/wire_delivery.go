@@ -58,10 +58,16 @@ func (d *Delivery) wireExtension(w *wire.Codec) {
 	changed := !d.Changed.IsZero()
 	screened := d.isScreened()
 	kept := d.Upkeep != Upkeep{}
-	w.Flags(&hasLedger, &amends, &d.Compaction, &changed, &screened, &kept)
+	wide := hasLedger && d.WideLines != 0
+	w.Flags(&hasLedger, &amends, &d.Compaction, &changed, &screened, &kept, &wide)
 
 	if hasLedger {
 		d.Ledger.wire(w, d.BytesIn)
+	}
+	if wide {
+		if wire.Varint(w, &d.WideLines); d.WideLines == 0 || !hasLedger {
+			w.Failf("a wide file without lines")
+		}
 	}
 	if amends {
 		wireNonZeroID(w, &d.Amends, "amended delivery")

@@ -101,6 +101,16 @@ func rewriteMapping(m *Move, body object) (lost []string) {
 		}
 	}
 	setMember(body, "options", options)
+
+	if tests := member[map[string]object](body, "tests"); len(tests) > 0 {
+		for _, heading := range slices.Sorted(maps.Keys(tests)) {
+			beside := member[columnMap](tests[heading], "columns")
+			lost = append(lost, m.rewriteColumnMap(beside)...)
+			maps.DeleteFunc(beside, func(_ string, to *string) bool { return to == nil })
+			setMember(tests[heading], "columns", beside)
+		}
+		setMember(body, "tests", tests)
+	}
 	return lost
 }
 

@@ -124,6 +124,7 @@ export interface Receipt extends Omit<Delivery, "state" | "open"> {
 
 export interface Preview extends Pick<Receipt, "columns" | "dialect" | "preamble" | "trailer" | "sheet" | "aside"> {
   sample: string[][] | null;
+  headings?: string[];
 }
 
 /** What jobs and background queries have in common. */

@@ -14,6 +14,7 @@ import { Await, Notice, Progress } from "../widgets/notice";
 import { FilePreview, readingOptions } from "./preview";
 import { Refusal } from "./refusal";
 import { commit } from "./transfer";
+import { WideFile } from "./wide";
 
 /** Reads a whole upload as a load would, and stores nothing. */
 export async function rehearse(id: string, params: Params, abort: AbortSignal, report?: (job: Job) => void) {
@@ -28,6 +29,8 @@ export function Review({ id, table, slot }: { id: string; table: Table; slot: Pa
   const check = useLoad((abort) => rehearse(id, params, abort, setJob), [id, params]);
   const load = async () =>
     redirect(linkWith({ job: (await commit(id, { ...params, remember: slot.source && 1 })).id }));
+  const mayBeWide =
+    /-column$/.test(problemOf(check.error).code) || check.data?.warnings.some((w) => w.includes("--tests"));
   const remembered = check.data?.columns_remembered ? check.data : undefined;
 
   return (
@@ -48,11 +51,16 @@ export function Review({ id, table, slot }: { id: string; table: Table; slot: Pa
         {!!check.error && slot.source && <Replacement table={table.name} slot={slot} />}
       </Card>
       <FilePreview id={id} receipt={check.data} refused={!!check.error}>
-        {(preview) =>
-          !!(check.error || columns || remembered) && (
-            <HeaderMatching preview={preview} table={table} remembered={remembered} />
-          )
-        }
+        {(preview) => (
+          <>
+            {slot.source && mayBeWide && (
+              <WideFile preview={preview} table={table} source={String(slot.source)} saved={check.reload} />
+            )}
+            {!!(check.error || columns || remembered) && (
+              <HeaderMatching preview={preview} table={table} remembered={remembered} />
+            )}
+          </>
+        )}
       </FilePreview>
     </>
   );

@@ -1,0 +1,193 @@
+package ingest
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/assaydb/assay/ingest/advise"
+	"github.com/assaydb/assay/ingest/dialect"
+	"github.com/assaydb/assay/ingest/infer"
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/measure"
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// Tests names the headings of a wide file under which each cell is one result.
+type Tests map[string]Test
+
+// Test describes the results under one heading.
+type Test struct {
+	Code    string            `json:"code,omitempty"` // default: the heading
+	Unit    string            `json:"unit,omitempty"`
+	Columns map[string]string `json:"columns,omitempty"` // its further headings, such as a flag's, and their columns
+}
+
+func (all Tests) validate() error {
+	bad := func(format string, args ...any) error { return errs.New(errs.Invalid, "bad-mapping", format, args...) }
+	if len(all) > dialect.MaxTests {
+		return bad("a mapping may name %d tests", dialect.MaxTests)
+	}
+	seen := map[string]bool{"": true}
+	for heading, t := range all {
+		key := dialect.HeadingKey(heading)
+		if seen[key] || !printable(key+t.Code+t.Unit) {
+			return bad("the test %q is empty, is named twice or has a control character", heading)
+		}
+		seen[key] = true
+
+		columns := ColumnMap{}
+		for from, to := range t.Columns {
+			columns[from] = &to
+		}
+		if err := columns.validate(); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// resultColumns returns the columns that the table declares for its results, or else the usual names.
+func resultColumns(snap *catalog.Snapshot, t *schema.Table) measure.Columns {
+	c, _ := measure.Of(snap, t)
+	return measure.Columns{Test: cmp.Or(c.Test, "test"), Value: cmp.Or(c.Value, "value"), Unit: cmp.Or(c.Unit, "unit")}
+}
+
+// CheckAgainst refuses tests for which a table has no columns.
+func (all Tests) CheckAgainst(snap *catalog.Snapshot, table *schema.Table) error {
+	_, err := all.resolve(snap, table)
+	return err
+}
+
+func (all Tests) resolve(snap *catalog.Snapshot, table *schema.Table) (tests []dialect.Test, _ error) {
+	result := resultColumns(snap, table)
+	for _, heading := range slices.Sorted(maps.Keys(all)) {
+		given := all[heading]
+		t := dialect.Test{
+			Heading: heading, Value: result.Value, Beside: map[string]string{},
+			Fixed: map[string]string{result.Test: cmp.Or(given.Code, strings.TrimSpace(heading))},
+		}
+		if given.Unit != "" {
+			t.Fixed[result.Unit] = given.Unit
+		}
+		for from, column := range given.Columns {
+			if t.Beside[column] = from; strings.EqualFold(column, result.Value) {
+				return nil, errs.New(errs.Meaning, "bad-mapping", "%q must be a test of its own to give values", from)
+			}
+		}
+
+		needed := slices.Concat([]string{t.Value}, slices.Sorted(maps.Keys(t.Fixed)), slices.Sorted(maps.Keys(t.Beside)))
+		for _, column := range needed {
+			if table.Column(column) < 0 {
+				return nil, errs.New(errs.Meaning, "bad-mapping", "the test %q needs column %q, which table %q lacks",
+					heading, column, table.Name).
+					WithHint("add it, or name the table's test, value and unit columns with assay measure set")
+			}
+		}
+		tests = append(tests, t)
+	}
+	return tests, nil
+}
+
+// wideReading is what a load knows of a source with wide files. Their first pass reads them as they were sent.
+type wideReading struct {
+	tests  []dialect.Test
+	begun  bool          // the spool opens with one record per result
+	asSent *infer.Target // how each field would be read by itself
+
+	unmapped string // the warning for a file that may be wide, but has no such mapping
+}
+
+// beginUnpivot examines a wide file again, now as results.
+func (ld *load) beginUnpivot(ctx context.Context, snap *catalog.Snapshot, evidence **infer.Evidence) error {
+	if ld.wide.tests == nil || ld.wide.begun {
+		return nil
+	}
+	sent, err := ld.openSpool(ctx)
+	if err != nil {
+		return err
+	}
+	defer sent.Close()
+	ld.recall(snap, sent)
+	ld.wide.asSent, _ = infer.NewTable(catalog.New().Snapshot(), "sent", sent, *evidence, false) // nil without rows
+
+	ld.wide.begun = true
+	*evidence, err = ld.reexamine(ctx, *evidence)
+	return err
+}
+
+// unpivot takes ownership of the file. A heading that is unknown may be a new test, so no policy may add or ignore it.
+func (ld *load) unpivot(sent *dialect.File) (*dialect.File, error) {
+	file, err := sent.Unpivot(ld.wide.tests)
+	if err == nil && file.Wide != nil {
+		result := resultColumns(ld.snapshot(), ld.input.Table)
+		strays := slices.DeleteFunc(file.Wide.Shared(), func(name string) bool {
+			displaced := strings.EqualFold(name, result.Value) || strings.EqualFold(name, result.Test)
+			return ld.input.Table.Column(name) >= 0 && !displaced
+		})
+		if len(strays) > 0 {
+			err = errs.New(errs.Meaning, "unknown-column", "the source's mapping does not say what these headings of "+
+				"the wide file are: %s; nothing was loaded", abridge(strays)).
+				WithHint("a steward adds a new test to the mapping; give any other heading its column with columns=")
+		}
+	}
+	if err != nil {
+		sent.Close()
+	}
+	return file, err
+}
+
+// checkTestsAgree refuses a file in which the commas of one test, such as 71,5, would make thousands of another's 7.385.
+func (ld *load) checkTestsAgree(file *dialect.File, t *infer.Target) error {
+	alone := ld.wide.asSent
+	if file.Wide == nil || alone == nil || file.Dialect.Thousands != "" {
+		return nil
+	}
+	column := t.Table.Column(ld.wide.tests[0].Value)
+	mark := string(t.Forms[column].Thousands)
+	if mark != "." && mark != "," || ld.memory.record.Notation[t.Table.Columns[column].Name].Thousands == mark {
+		return nil
+	}
+
+	for i, c := range alone.Table.Columns {
+		inDoubt := slices.ContainsFunc(alone.Questions, func(q infer.Question) bool { return q.Column == c.Name })
+		hasFractions := c.Type.Scale >= 3 && string(cmp.Or(alone.Forms[i].Point, cmp.Or(file.Dialect.Decimal, ".")[0])) == mark
+		if file.Wide.IsValue(alone.Fields[i]) && (inDoubt || hasFractions) {
+			return errs.New(errs.Meaning, "ambiguous-file", "beside the other tests, a value of %q like 1%s234 would "+
+				"be 1234; nothing was loaded", c.Name, mark).
+				WithHint("write all tests with one decimal separator, or declare thousands=%s if that is meant", mark)
+		}
+	}
+	return nil
+}
+
+// noteOfWideFile points to the mapping if a file has neither of a table's test and value columns.
+func (ld *load) noteOfWideFile(table *schema.Table, file *dialect.File) string {
+	result := resultColumns(ld.snapshot(), table)
+	fields, unfilled := infer.Unmatched(table, file)
+	lacks := func(name string) bool { return slices.Contains(unfilled, table.Column(name)) }
+	if len(fields) == 0 || !lacks(result.Test) || !lacks(result.Value) {
+		return ""
+	}
+	return fmt.Sprintf("the file has neither %q nor %q; if it has a column for each test, a steward must first name "+
+		"those, in the console or with assay table mapping set --tests", result.Test, result.Value)
+}
+
+// fitsLongFile reports whether a proposal finds the column of tests, and a numeric column for each field of fractions.
+// For a wide file, it would take one test for the value, and lose the others.
+func fitsLongFile(test string, proposal []advise.Match, fields []advise.Column) bool {
+	i := slices.IndexFunc(proposal, func(m advise.Match) bool { return strings.EqualFold(m.Column.Name, test) })
+	if i < 0 || proposal[i].ByName {
+		return i >= 0
+	}
+	isLost := func(field advise.Column) bool {
+		kept := func(m advise.Match) bool { return m.Field.Position == field.Position && m.Column.Type.IsNumeric() }
+		return field.Type.Scale > 0 && !slices.ContainsFunc(proposal, kept)
+	}
+	return proposal[i].Field.Type.IsNumeric() == proposal[i].Column.Type.IsNumeric() &&
+		!slices.ContainsFunc(fields, isLost)
+}

@@ -142,6 +142,7 @@ func (l *Loader) Revert(ctx context.Context, delivery schema.ID) (*Receipt, erro
 	}
 
 	failpoint.Hit("revert/proposed")
+	l.keepHabitsOfLiveFiles(ctx, d)
 	r, err := l.readReceipt(ctx, res.Delivery)
 	if err != nil { // the revert stands regardless
 		r = l.summary(res.Delivery)

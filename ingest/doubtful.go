@@ -63,7 +63,7 @@ func (r *Receipt) notationsInUse(d *catalog.Delivery, t *schema.Table) map[strin
 			used[name] = recorded
 		}
 	}
-	read := Receipt{Columns: r.Columns, Record: &StoredRecord{SourceRecord: SourceRecord{Notation: used}}}
+	read := Receipt{Columns: r.Columns, Record: &StoredRecord{Habits: Habits{Notation: used}}}
 	return read.recordFor(d, t).Notation
 }
 

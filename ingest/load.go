@@ -113,6 +113,7 @@ func (l *Loader) runLoad(ctx context.Context, req *Request) (*Receipt, error) {
 	if err == nil {
 		ld.reconcileSlots(ctx, r)
 		ld.remember(ctx, r)
+		ld.keepHabits(ctx, r)
 	}
 	ld.body.Explain(err)
 	ld.sender.conclude(r, err)

@@ -132,6 +132,10 @@ func (r *Receipt) addSegments(segments []schema.Segment, t *schema.Table) {
 		s := &segments[i]
 		r.Segments = append(r.Segments, ReceiptSegment{ID: s.ID, Rows: s.Rows, Bytes: s.Bytes, SHA256: s.SHA256})
 	}
+	r.setRanges(segments, t)
+}
+
+func (r *Receipt) setRanges(segments []schema.Segment, t *schema.Table) {
 	for i, column := range t.Columns {
 		if column.Type.IsNumeric() {
 			r.Columns[i].setRange(segments, column)

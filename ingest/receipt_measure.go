@@ -73,23 +73,33 @@ func statisticsOf(file *segment.StatsFile, id schema.ID, t *schema.Table) (_ *se
 func (l *Loader) measureRows(
 	ctx context.Context, t *schema.Table, seg schema.Segment, totals *sink.Totals,
 ) ([]schema.Bound, error) {
-	bounds := make([]schema.Bound, len(t.Columns))
-	for i, c := range t.Columns {
-		bounds[i] = schema.Bound{Column: c.ID, Min: schema.NullValue(c.Type), Max: schema.NullValue(c.Type)}
-	}
+	bounds := emptyBounds(t)
 	return bounds, l.scanRows(ctx, t, []schema.Segment{seg}, func(rows storage.Stream) error {
 		for rows = totals.Track(rows); ; {
 			b, err := rows(ctx)
 			if b == nil {
 				return err
 			}
-			for i, c := range t.Columns {
-				if c.Type.IsNumeric() {
-					widenBound(&bounds[i], b.Cols[i])
-				}
-			}
+			widenBounds(bounds, b)
 		}
 	})
+}
+
+func emptyBounds(t *schema.Table) []schema.Bound {
+	bounds := make([]schema.Bound, len(t.Columns))
+	for i, c := range t.Columns {
+		bounds[i] = schema.Bound{Column: c.ID, Min: schema.NullValue(c.Type), Max: schema.NullValue(c.Type)}
+	}
+	return bounds
+}
+
+// widenBounds makes the bounds of the numeric columns hold a batch.
+func widenBounds(bounds []schema.Bound, b *batch.Batch) {
+	for i := range bounds {
+		if bounds[i].Min.Type.IsNumeric() {
+			widenBound(&bounds[i], b.Cols[i])
+		}
+	}
 }
 
 func widenBound(b *schema.Bound, column *batch.Vector) {

@@ -12,7 +12,9 @@ import (
 // on a catalog snapshot.
 func (c *conversion) rehearse(ctx context.Context) (*Receipt, error) {
 	partitions := sink.NewPartitionCounter(c.target.Table)
+	bounds := emptyBounds(c.target.Table)
 	count := func(b *batch.Batch) error {
+		widenBounds(bounds, b)
 		partitions.Add(b)
 		if consume := c.ld.req.consume; consume != nil {
 			return consume(b)
@@ -31,6 +33,7 @@ func (c *conversion) rehearse(ctx context.Context) (*Receipt, error) {
 
 	r := c.receipt()
 	r.Rehearsal = true
+	r.setRanges([]schema.Segment{{Rows: c.totals.Rows, Bounds: bounds}}, c.target.Table)
 	if err := c.checkList(ctx, r); err != nil {
 		return nil, err
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/ingest/infer"
 	"github.com/assaydb/assay/ingest/source"
+	"github.com/assaydb/assay/storage/schema"
 )
 
 // These lists are never modified.
@@ -34,8 +35,13 @@ type memory struct {
 	record     StoredRecord
 	previous   *Receipt          // of the source's latest file, or nil
 	declared   map[string]string // by the request itself
+	mapped     map[string]string // by the mapping, in place of the request
 	notes      []string          // on the options that the request did not have
 	unreadable bool
+}
+
+func isRecorded(option string) bool {
+	return slices.Contains(recalledOptions, option) || slices.Contains(watchedOptions, option)
 }
 
 func checkCharset(name string) error {
@@ -64,6 +70,9 @@ func (ld *load) recallSource(ctx context.Context) {
 func (ld *load) applyRecord() {
 	m, input := &ld.memory, &ld.input
 	given := input.Options.Parameters()
+	m.mapped = maps.Clone(given)
+	maps.DeleteFunc(m.mapped, func(name, _ string) bool { return m.declared[name] != "" || !isRecorded(name) })
+
 	usual := dialect.ParseOptions(func(name string) string {
 		applies := name == "tz" || name == "subseconds" ||
 			(name == "null" || name == "quoted_null" || name == "thousands") && input.Format != source.Parquet
@@ -117,9 +126,15 @@ func (ld *load) priors() map[string]infer.Prior {
 // nextRecord returns the source's record with what this file adds.
 func (c *conversion) nextRecord(r *Receipt) *StoredRecord {
 	m := &c.ld.memory
-	next := &StoredRecord{SourceRecord{map[string]string{}, map[string]Notation{}}, m.record.Edit, m.record.Usual}
+	next := &StoredRecord{Edit: m.record.Edit, Usual: m.record.Usual}
+	if len(m.mapped) > 0 {
+		next.Mapped = m.mapped
+	}
+	next.Habits = Habits{map[string]string{}, map[string]Notation{}}
 	for _, name := range recalledOptions {
-		next.Options[name] = cmp.Or(m.declared[name], m.record.Options[name])
+		if m.mapped[name] == "" {
+			next.Options[name] = cmp.Or(m.declared[name], m.record.Options[name])
+		}
 	}
 	for _, name := range watchedOptions {
 		next.Options[name] = m.declared[name]
@@ -159,8 +174,18 @@ func (c *conversion) remarkOnRecord(r *Receipt) {
 	}
 
 	given := c.ld.input.Options.Parameters()
-	for _, name := range append([]string{"encoding"}, watchedOptions...) {
-		if value := m.record.Options[name]; value != "" && given[name] == "" && r.readWithout(name, value) {
+	for _, name := range slices.Concat(recalledOptions, watchedOptions) {
+		value, mappedBefore := m.record.Options[name], m.record.Mapped[name]
+		switch isWatched := name == "encoding" || slices.Contains(watchedOptions, name); {
+		case value != "" && m.mapped[name] != "" && r.readWithout(name, value):
+			r.warn("the source's last file was sent with %s=%s, and this one was read with %[1]s=%[3]s, as its "+
+				"mapping says; if that is wrong, send the file again with the option, and have the mapping changed",
+				name, value, m.mapped[name])
+		case given[name] != "":
+		case value == "" && mappedBefore != "" && r.readWithout(name, mappedBefore):
+			r.warn("the source's last file was read with %s=%s, which its mapping no longer says; if it still "+
+				"applies, send the file again with it", name, mappedBefore)
+		case value != "" && isWatched && r.readWithout(name, value):
 			r.warn("the source's last file was sent with %s=%s, and this one was read without; if it still applies, "+
 				"send the file again with it", name, value)
 		}
@@ -172,7 +197,11 @@ func (r *Receipt) readWithout(name, value string) bool {
 	switch {
 	case name == "encoding":
 		usual, _ := source.ParseCharset(value) // it has loaded a file
-		return r.Dialect.Charset == string(source.Windows1252) && usual != source.Windows1252
+		return r.Dialect.Charset != "" && !strings.HasPrefix(r.Dialect.Charset, "utf") &&
+			r.Dialect.Charset != string(usual)
+	case name == "tz":
+		hasTime := func(c ReceiptColumn) bool { return c.Type.Kind == schema.Timestamp }
+		return value != cmp.Or(r.Dialect.TimeZone, "UTC") && slices.ContainsFunc(r.Columns, hasTime)
 	case r.Dialect.Format != "":
 		return false
 	case name == "trailer":

@@ -3,7 +3,9 @@ package ingest
 import (
 	"cmp"
 	"context"
+	"crypto/sha256"
 	"encoding/json"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -11,16 +13,20 @@ import (
 	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/ingest/infer"
 	"github.com/assaydb/assay/raft/catalog"
-	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// A source's record travels in its receipts: each delivery stores the record that it found, plus what it has added. So
-// the record is committed with the rows, a held file teaches nothing until it is approved, and a revert takes back what
-// a file has taught. A person's edit is a catalog document, which stands until a delivery has taken it over.
-
-// SourceRecord says how one source writes its files for a table. It never holds a guess.
+// SourceRecord says how one source writes its files for a table. It never holds a guess. DESIGN.md says where its
+// parts are stored, and why.
 type SourceRecord struct {
+	Habits
+	Mapping *Mapping     `json:"mapping,omitempty"` // a steward's, which comes first
+	Headers []Remembered `json:"headers,omitempty"`
+	Version string       `json:"version,omitempty"` // if an edit has it, the record must not have changed since
+}
+
+// Habits is the part of a source's record that its files add to.
+type Habits struct {
 	Options  map[string]string   `json:"options,omitzero"`  // as the sender declared them
 	Notation map[string]Notation `json:"notation,omitzero"` // by column
 }
@@ -40,11 +46,13 @@ const (
 	basisUnconfirmed = "unconfirmed" // inferred by a release that let one cell decide
 )
 
-// StoredRecord is a SourceRecord in a receipt or in the catalog.
+// StoredRecord is what a receipt holds of its source's record.
 type StoredRecord struct {
-	SourceRecord
+	Habits
 	Edit  string   `json:"edit,omitempty"`  // identifies the latest edit that it includes
 	Usual []string `json:"usual,omitempty"` // see remarkKey
+
+	Mapped map[string]string `json:"mapped,omitempty"` // the options that the file got from the mapping
 }
 
 func notationFrom(f convert.Form, t schema.Type, basis string) Notation {
@@ -110,10 +118,11 @@ func (l *Loader) recordOf(
 	if r != nil {
 		record = r.recordFor(d, t)
 	}
-	var edited StoredRecord
-	doc, _ := snap.Document(catalog.SourceRecordKind, t.ID, source)
-	if json.Unmarshal([]byte(doc.Body), &edited) == nil && edited.Edit != record.Edit {
-		record.SourceRecord, record.Edit = edited.SourceRecord, edited.Edit
+	switch doc, _ := recordDocumentOf(snap, t, source); {
+	case r == nil && doc.Kept != nil:
+		record.Habits, record.Edit = *doc.Kept, doc.Edit
+	case doc.Edit != "" && doc.Edit != record.Edit:
+		record.Habits, record.Edit = doc.Habits, doc.Edit
 	}
 	return record, r, err
 }
@@ -122,7 +131,7 @@ func (l *Loader) recordOf(
 func (r *Receipt) recordFor(d *catalog.Delivery, t *schema.Table) StoredRecord {
 	stored := r.Record
 	if stored == nil {
-		stored = &StoredRecord{SourceRecord: r.earlierRecord()}
+		stored = &StoredRecord{Habits: r.earlierRecord()}
 	}
 	record := *stored
 	record.Notation = map[string]Notation{}
@@ -143,12 +152,12 @@ func (r *Receipt) recordFor(d *catalog.Delivery, t *schema.Table) StoredRecord {
 }
 
 // earlierRecord derives a record from the receipt of a release that kept none.
-func (r *Receipt) earlierRecord() SourceRecord {
+func (r *Receipt) earlierRecord() Habits {
 	declared := dialect.Options{TimeZone: r.Dialect.TimeZone, Null: r.Dialect.Null}
 	if charset := r.Dialect.Charset; !strings.HasPrefix(charset, "utf") && charset != "windows-1252" {
 		declared.Charset = charset // no other is ever detected
 	}
-	return SourceRecord{Options: declared.Parameters(), Notation: r.notations(basisUnconfirmed)}
+	return Habits{Options: declared.Parameters(), Notation: r.notations(basisUnconfirmed)}
 }
 
 // notations tells how each column of a delivery was read. What was not declared gets the given basis.
@@ -191,48 +200,26 @@ func (r *Receipt) declares(c ReceiptColumn) bool {
 
 // SourceRecord returns what is known of a source. The caller checks who may see it.
 func (l *Loader) SourceRecord(ctx context.Context, t *schema.Table, source string) (SourceRecord, error) {
-	record, _, err := l.recordOf(ctx, l.cfg.Catalog.Snapshot(), t, source)
-	return record.SourceRecord, err
+	return l.sourceRecordIn(ctx, l.cfg.Catalog.Snapshot(), t, source)
 }
 
-// ColumnsOf returns the parts of a source's record that name columns: a steward's mapping, and confirmed headers.
-func ColumnsOf(snap *catalog.Snapshot, t *schema.Table, source string) (_ *Mapping, headers []Remembered, _ error) {
+func (l *Loader) sourceRecordIn(
+	ctx context.Context, snap *catalog.Snapshot, t *schema.Table, source string,
+) (record SourceRecord, _ error) {
+	stored, _, err := l.recordOf(ctx, snap, t, source)
+	if err != nil {
+		return record, err
+	}
+	record.Habits = stored.Habits
+	if record.Mapping, err = mappingFor(snap, t, source); err != nil {
+		return record, err
+	}
+
+	decisive := []any{record.Habits, record.Mapping}
 	for _, s := range rememberedOf(snap, t, source) {
-		headers = append(headers, s.Remembered)
+		record.Headers, decisive = append(record.Headers, s.Remembered), append(decisive, s.Header, s.Columns)
 	}
-	mapping, err := mappingFor(snap, t, source)
-	return mapping, headers, err
-}
-
-// Document checks a person's edit, and returns it as the catalog stores it. What differs from before is declared.
-func (s SourceRecord) Document(t *schema.Table, source string, before SourceRecord) (doc catalog.Document, _ error) {
-	for name, value := range s.Options {
-		isNotation := name == "thousands" && value != "" && !strings.EqualFold(value, "none")
-		if isNotation || !slices.Contains(recalledOptions, name) && !slices.Contains(watchedOptions, name) {
-			return doc, errs.New(errs.Invalid, "bad-source-record", "a record cannot hold the option %q", name).
-				WithHint("it applies %s=none; numbers and dates go under notation", strings.Join(recalledOptions, ", "))
-		}
-	}
-	_, err := ParseOptions(func(name string) string { return s.Options[name] })
-	if err = cmp.Or(err, checkCharset(s.Options["encoding"]), validateSlotName("source", source)); err != nil {
-		return doc, err
-	}
-
-	stored := StoredRecord{SourceRecord: SourceRecord{s.Options, map[string]Notation{}}, Edit: schema.NewID().String()}
-	for name, n := range s.Notation {
-		_, err := n.form()
-		if err = cmp.Or(err, (&dialect.Options{Decimal: n.Decimal, Thousands: n.Thousands}).Validate()); err != nil {
-			return doc, err
-		}
-		if t.Column(name) < 0 || n.isEmpty() || len(n.Thousands) > 1 {
-			return doc, errs.New(errs.Invalid, "bad-source-record", "the notation of %q cannot be recorded", name).
-				WithHint("name a column of the table, and give it a decimal or a date_format")
-		}
-		if n != before.Notation[name] {
-			n.Basis = basisDeclared
-		}
-		stored.Notation[t.Columns[t.Column(name)].Name] = n
-	}
-	body, err := json.Marshal(stored)
-	return catalog.Document{Kind: catalog.SourceRecordKind, Table: t.ID, Name: source, Body: string(body)}, err
+	text, err := json.Marshal(decisive)
+	record.Version = fmt.Sprintf("%.8x", sha256.Sum256(text))
+	return record, err
 }

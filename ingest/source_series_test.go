@@ -203,7 +203,7 @@ func TestRecordHoldsNoGuess(t *testing.T) {
 	table, _ := r.log.Snapshot().Table("t")
 	want := func(text string) {
 		t.Helper()
-		if got := fmt.Sprint(must(r.loader.SourceRecord(t.Context(), table, "A"))); got != text {
+		if got := fmt.Sprint(must(r.loader.SourceRecord(t.Context(), table, "A")).Habits); got != text {
 			t.Errorf("the record is %s, want %s", got, text)
 		}
 	}
@@ -214,8 +214,9 @@ func TestRecordHoldsNoGuess(t *testing.T) {
 	must(r.loader.Revert(t.Context(), mistake.DeliveryID))
 	want("{map[] map[]}")
 
-	edit := ingest.SourceRecord{Notation: map[string]ingest.Notation{"D": {DateFormat: "%m/%d/%Y"}}}
-	r.putDocument(must(edit.Document(table, "A", ingest.SourceRecord{})))
+	edit := ingest.RecordEdit{Table: table, Source: "A"}
+	edit.Notation = map[string]ingest.Notation{"D": {DateFormat: "%m/%d/%Y"}}
+	must(0, r.loader.EditSourceRecord(t.Context(), edit))
 	r.mustSend("t", "v,d\n0.5,03/04/2025\n", "source=A&period=3")
 	r.wantRows("t", "0.500,2025-03-04|1.250,2025-02-01")
 	want("{map[] map[d:date_format=%m/%d/%Y v:decimal=.]}")
@@ -265,8 +266,10 @@ func TestOutliersAreNoChangeOfUnit(t *testing.T) {
 	month := "k,v\n" + strings.Repeat(numberedLines(0, 50, "a,#.5"), 200)
 	r.mustSend("t", month, "source=A&period=2025-01")
 	for more, warnings := range map[string]int{"a,700\n": 0, "a,999\n": 1, strings.Repeat("a,700\n", 300): 1} {
-		if got := r.mustSend("t", month+more, "source=A&period=2025-02"); len(got.Warnings) != warnings {
-			t.Errorf("%.6q: %q", more, got.Warnings)
+		for _, way := range []string{"&rehearse=1", ""} {
+			if got := r.mustSend("t", month+more, "source=A&period=2025-02"+way); len(got.Warnings) != warnings {
+				t.Errorf("%.6q%s: %q", more, way, got.Warnings)
+			}
 		}
 	}
 }

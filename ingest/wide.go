@@ -80,7 +80,8 @@ func (all Tests) resolve(snap *catalog.Snapshot, table *schema.Table) (tests []d
 			}
 		}
 
-		needed := slices.Concat([]string{t.Value}, slices.Sorted(maps.Keys(t.Fixed)), slices.Sorted(maps.Keys(t.Beside)))
+		needed := slices.Concat([]string{t.Value},
+			slices.Sorted(maps.Keys(t.Fixed)), slices.Sorted(maps.Keys(t.Beside)))
 		for _, column := range needed {
 			if table.Column(column) < 0 {
 				return nil, errs.New(errs.Meaning, "bad-mapping", "the test %q needs column %q, which table %q lacks",
@@ -141,7 +142,8 @@ func (ld *load) unpivot(sent *dialect.File) (*dialect.File, error) {
 	return file, err
 }
 
-// checkTestsAgree refuses a file in which the commas of one test, such as 71,5, would make thousands of another's 7.385.
+// checkTestsAgree refuses a file in which the commas of one test, such as 71,5, would make thousands of another's
+// 7.385.
 func (ld *load) checkTestsAgree(file *dialect.File, t *infer.Target) error {
 	alone := ld.wide.asSent
 	if file.Wide == nil || alone == nil || file.Dialect.Thousands != "" {
@@ -155,7 +157,8 @@ func (ld *load) checkTestsAgree(file *dialect.File, t *infer.Target) error {
 
 	for i, c := range alone.Table.Columns {
 		inDoubt := slices.ContainsFunc(alone.Questions, func(q infer.Question) bool { return q.Column == c.Name })
-		hasFractions := c.Type.Scale >= 3 && string(cmp.Or(alone.Forms[i].Point, cmp.Or(file.Dialect.Decimal, ".")[0])) == mark
+		point := cmp.Or(alone.Forms[i].Point, cmp.Or(file.Dialect.Decimal, ".")[0])
+		hasFractions := c.Type.Scale >= 3 && string(point) == mark
 		if file.Wide.IsValue(alone.Fields[i]) && (inDoubt || hasFractions) {
 			return errs.New(errs.Meaning, "ambiguous-file", "beside the other tests, a value of %q like 1%s234 would "+
 				"be 1234; nothing was loaded", c.Name, mark).

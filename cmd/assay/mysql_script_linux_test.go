@@ -137,7 +137,8 @@ func (n *mysqlNode) testRenameRules(t *testing.T) {
 	ren.fails("1146", "SELECT * FROM ruled")
 	ren.returns("A\tH1", "SELECT * FROM ruled"+before)
 	ren.mentions("`plain`", "SHOW GRANTS")
-	ada.returns("Cole", "SELECT * FROM ruled")
+	ada.fails("1146", "SELECT * FROM ruled") // it has taken the name of a table that was closed to analysts
+	c.returns("Cole", "SELECT * FROM ruled")
 	ada.fails("1146", "SELECT * FROM plain")
 	ada.fails("1146", "SELECT * FROM ruled"+before)
 

@@ -101,7 +101,8 @@ func (mc mappingCmd) setCommand() *cobra.Command {
 	}
 	cmd.Flags().StringVar(&columns, "columns", "", "map headers to columns, such as 'PatNr:patient_id|Unwanted:'")
 	cmd.Flags().StringArrayVar(&options, "set", nil, "an option of every load, as NAME=VALUE")
-	cmd.Flags().StringVar(&tests, "tests", "", "the headings of a wide file with their units, such as 'K:mmol/L|pH', or JSON")
+	cmd.Flags().StringVar(&tests, "tests", "",
+		"the headings of a wide file with their units, such as 'K:mmol/L|pH', or JSON")
 	cmd.MarkFlagsOneRequired("columns", "set", "tests")
 
 	cmd.RunE = mc.remote.Run(func(ctx context.Context, c *client.Client, args []string) error {

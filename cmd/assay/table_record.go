@@ -45,7 +45,7 @@ func (mc mappingCmd) recordCommand() *cobra.Command {
 
 func editRecord(ctx context.Context, c *client.Client, path string, options, notations []string) error {
 	var record struct {
-		ingest.SourceRecord
+		ingest.Habits
 		Version string `json:"version"`
 	}
 	record.Options, record.Notation = map[string]string{}, map[string]ingest.Notation{}

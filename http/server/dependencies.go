@@ -50,6 +50,7 @@ type Loader interface {
 	MarkSeen(ctx context.Context, delivery schema.ID, by string) (*ingest.Receipt, error)
 	DoubtfulDeliveries(ctx context.Context, t *schema.Table) ([]ingest.Doubtful, error)
 	SourceRecord(ctx context.Context, t *schema.Table, source string) (ingest.SourceRecord, error)
+	EditSourceRecord(ctx context.Context, edit ingest.RecordEdit) error
 	Receipt(ctx context.Context, delivery schema.ID) (*ingest.Receipt, error)
 	Rejects(ctx context.Context, delivery schema.ID, format reject.Format) (io.ReadCloser, error)
 	// Resend returns a delivery's rejected lines verbatim, prefixed with an error column.

@@ -1,18 +1,11 @@
 package server
 
 import (
-	"bytes"
-	"crypto/sha256"
-	"fmt"
 	"net/http"
 
-	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/http/server/gate"
 	"github.com/assaydb/assay/http/server/trail"
 	"github.com/assaydb/assay/ingest"
-	"github.com/assaydb/assay/raft/catalog"
-	"github.com/assaydb/assay/raft/tables"
-	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -27,9 +20,6 @@ type sourceRecordResponse struct {
 	Table  string `json:"table,omitempty"`
 	Source string `json:"source,omitempty"`
 	ingest.SourceRecord
-	Mapping *ingest.Mapping     `json:"mapping,omitempty"` // a steward's, which comes first
-	Headers []ingest.Remembered `json:"headers,omitempty"`
-	Version string              `json:"version,omitempty"` // if a PUT has it, the record must not have changed since
 }
 
 func (h sourceRecordHandlers) routes() []route {
@@ -53,42 +43,29 @@ func (h sourceRecordHandlers) routes() []route {
 	}
 }
 
-func (h sourceRecordHandlers) read(r *http.Request) (_ *schema.Table, v sourceRecordResponse, _ error) {
-	snap, t, err := tableOf(h.catalog, r)
+// tableOf returns the request's table, if the caller may handle the record of its source.
+func (h sourceRecordHandlers) tableOf(r *http.Request) (*schema.Table, error) {
+	_, t, err := tableOf(h.catalog, r)
 	if err != nil {
-		return nil, v, err
+		return nil, err
 	}
-	v.Table, v.Source = t.Name, r.PathValue("source")
-	if err := mayHandleColumns(callerOf(r), t, v.Source); err != nil {
-		return nil, v, err
-	}
-	if v.SourceRecord, err = h.loader.SourceRecord(r.Context(), t, v.Source); err != nil {
-		return nil, v, err
-	}
-	v.Mapping, v.Headers, err = ingest.ColumnsOf(snap, t, v.Source)
-	v.Version = v.digest()
-	return t, v, err
-}
-
-// digest covers what decides how a file is read.
-func (v sourceRecordResponse) digest() string {
-	decided := []any{v.SourceRecord, v.Mapping}
-	for _, h := range v.Headers {
-		decided = append(decided, h.Header, h.Columns)
-	}
-	return fmt.Sprintf("%.8x", sha256.Sum256(api.MustMarshal(decided)))
+	return t, mayHandleColumns(callerOf(r), t, r.PathValue("source"))
 }
 
 func (h sourceRecordHandlers) get(w http.ResponseWriter, r *http.Request) error {
-	_, v, err := h.read(r)
+	t, err := h.tableOf(r)
 	if err != nil {
 		return err
 	}
-	return writeJSON(w, http.StatusOK, v)
+	record, err := h.loader.SourceRecord(r.Context(), t, r.PathValue("source"))
+	if err != nil {
+		return err
+	}
+	return writeJSON(w, http.StatusOK, sourceRecordResponse{t.Name, r.PathValue("source"), record})
 }
 
 func (h sourceRecordHandlers) put(w http.ResponseWriter, r *http.Request) error {
-	t, before, err := h.read(r)
+	t, err := h.tableOf(r)
 	if err != nil {
 		return err
 	}
@@ -96,50 +73,12 @@ func (h sourceRecordHandlers) put(w http.ResponseWriter, r *http.Request) error 
 	if err := readJSON(r, &next); err != nil {
 		return err
 	}
-	if next.Version != "" && next.Version != before.Version {
-		return catalog.ErrDefinitionChanged("the source's record")
+	edit := ingest.RecordEdit{
+		SourceRecord: next.SourceRecord, Table: t, Source: r.PathValue("source"),
+		MayMap: func() error { return gate.Manages(callerOf(r), t.Name) },
 	}
-
-	doc, err := next.Document(t, before.Source, before.SourceRecord)
-	if err != nil {
+	if err := h.loader.EditSourceRecord(r.Context(), edit); err != nil {
 		return err
-	}
-	mapping, err := editedMapping(r, t, before, next.Mapping)
-	if err != nil {
-		return err
-	}
-	if len(next.Headers) > 0 && !bytes.Equal(api.MustMarshal(next.Headers), api.MustMarshal(before.Headers)) {
-		return errs.New(errs.Invalid, "bad-source-record", "headers are confirmed with a file, and cannot be edited").
-			WithHint("send a file with columns= and remember=1, or forget all headers with an empty list")
-	}
-
-	for _, d := range append([]catalog.Document{doc}, mapping...) { // the first needs a level that any mapping can use
-		if err := tables.PutDocument(r.Context(), h.catalog, d); err != nil {
-			return err
-		}
-	}
-	if next.Headers != nil && len(next.Headers) < len(before.Headers) {
-		if err := tables.DeleteDocument(r.Context(), h.catalog, ingest.RememberedKind, t.ID, doc.Name); err != nil {
-			return err
-		}
 	}
 	return h.get(w, r)
-}
-
-// editedMapping returns the mapping's document if a PUT changes it, which only the table's managers may.
-func editedMapping(
-	r *http.Request, t *schema.Table, before sourceRecordResponse, m *ingest.Mapping,
-) ([]catalog.Document, error) {
-	text := api.MustMarshal(m)
-	if m == nil || bytes.Equal(text, api.MustMarshal(before.Mapping)) {
-		return nil, nil
-	}
-	if err := gate.Manages(callerOf(r), t.Name); err != nil {
-		return nil, err
-	}
-	m, err := ingest.ParseMapping(text)
-	if err != nil {
-		return nil, err
-	}
-	return []catalog.Document{{Kind: ingest.MappingKind, Table: t.ID, Name: before.Source, Body: m.Encode()}}, nil
 }

@@ -88,7 +88,8 @@ func (f *File) Unpivot(tests []Test) (*File, error) {
 		return strings.Contains(text, " and was named ") || strings.HasSuffix(text, " were renamed")
 	})
 	for _, heading := range absent {
-		long.Warnings = append(long.Warnings, fmt.Sprintf("the file has no column %q, which the mapping names", heading))
+		long.Warnings = append(long.Warnings,
+			fmt.Sprintf("the file has no column %q, which the mapping names", heading))
 	}
 	return &long, nil
 }

@@ -187,5 +187,9 @@ func rewriteSourceRecord(m *Move, body object) (lost []string) {
 	notation := member[object](body, "notation")
 	lost = rewriteUnits(m, notation) // both are keyed by column
 	setMember(body, "notation", notation)
+	if kept := member[object](body, "kept"); kept != nil {
+		rewriteSourceRecord(m, kept) // nobody has set it, so nobody is told what it loses
+		setMember(body, "kept", kept)
+	}
 	return lost
 }

@@ -57,7 +57,7 @@ func TestPartsOfTimestamps(t *testing.T) {
 			"month":   {part("month"), func(at time.Time, _, _ int64) int64 { return int64(at.Month()) }},
 			"day":     {part("day"), func(at time.Time, _, _ int64) int64 { return int64(at.Day()) }},
 			"MINUTE": {
-				between("MINUTE"), func(_ time.Time, a, b int64) int64 { return (wall(b) - wall(a)) / 60_000_000 },
+				between("MINUTE"), func(_ time.Time, a, b int64) int64 { return (b - a) / 60_000_000 }, // elapsed
 			},
 			"WEEK": {
 				between("WEEK"),

@@ -1,0 +1,116 @@
+package ingest
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/assaydb/assay/ingest/dialect"
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/tables"
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// RecordEdit is a source's record as a person wants it. A mapping or headers that it leaves out stay as they are.
+type RecordEdit struct {
+	SourceRecord
+	Table  *schema.Table
+	Source string
+	MayMap func() error // is asked if the mapping changes
+}
+
+// EditSourceRecord checks all of an edit, and then saves it. The caller checks who may handle the record.
+func (l *Loader) EditSourceRecord(ctx context.Context, e RecordEdit) error {
+	cat, snap := l.cfg.Catalog, l.cfg.Catalog.Snapshot()
+	before, err := l.sourceRecordIn(ctx, snap, e.Table, e.Source)
+	if err != nil {
+		return err
+	}
+	if e.Version != "" && e.Version != before.Version {
+		return catalog.ErrDefinitionChanged("the source's record")
+	}
+
+	remaps := e.Mapping != nil && (before.Mapping == nil || e.Mapping.Encode() != before.Mapping.Encode())
+	if remaps {
+		if err := cmp.Or(e.MayMap(), e.Mapping.validate(), e.Mapping.Tests.CheckAgainst(snap, e.Table)); err != nil {
+			return err
+		}
+	}
+	notation, err := e.notation(before)
+	if err := cmp.Or(e.checkOptions(before), err, e.checkHeaders(before)); err != nil {
+		return err
+	}
+
+	// This goes first, since it fails if another edit has won, and raises the level to one that any mapping can use.
+	_, old := recordDocumentOf(snap, e.Table, e.Source)
+	doc := recordDocument{Habits: Habits{e.Options, notation}, Edit: schema.NewID().String()}
+	if err = l.saveRecordDocument(ctx, e.Table, e.Source, old, doc); err == nil && remaps {
+		mapping := catalog.Document{Kind: MappingKind, Table: e.Table.ID, Name: e.Source, Body: e.Mapping.Encode()}
+		err = tables.PutDocument(ctx, cat, mapping)
+	}
+	if err == nil && e.Headers != nil && len(e.Headers) < len(before.Headers) {
+		err = tables.DeleteDocument(ctx, cat, RememberedKind, e.Table.ID, e.Source)
+	}
+	return err
+}
+
+func (e *RecordEdit) checkOptions(before SourceRecord) error {
+	mapped := cmp.Or(e.Mapping, before.Mapping, &Mapping{}).Options
+	for name, value := range e.Options {
+		isNotation := name == "thousands" && value != "" && !strings.EqualFold(value, "none")
+		if isNotation || !isRecorded(name) {
+			return errs.New(errs.Invalid, "bad-source-record", "a record cannot hold the option %q", name).
+				WithHint("it applies %s=none; numbers and dates go under notation", strings.Join(recalledOptions, ", "))
+		}
+		if value != before.Options[name] && mapped[name] != "" && value != mapped[name] {
+			return errOverruled(name, mapped[name])
+		}
+	}
+	_, err := ParseOptions(func(name string) string { return e.Options[name] })
+	return cmp.Or(err, checkCharset(e.Options["encoding"]), validateSlotName("source", e.Source))
+}
+
+// errOverruled refuses an edit that would have no effect.
+func errOverruled(option, value string) error {
+	return errs.New(errs.Invalid, "bad-source-record", "the source's mapping says %s=%s, which comes first",
+		option, value).WithHint("have a steward change the mapping; until then, send %s= with each file", option)
+}
+
+// notation returns the edit's notation as it is stored. What differs from before is declared.
+func (e *RecordEdit) notation(before SourceRecord) (map[string]Notation, error) {
+	all, mapped := map[string]Notation{}, cmp.Or(e.Mapping, before.Mapping, &Mapping{}).Options
+	for name, n := range e.Notation {
+		_, err := n.form()
+		if err = cmp.Or(err, (&dialect.Options{Decimal: n.Decimal, Thousands: n.Thousands}).Validate()); err != nil {
+			return nil, err
+		}
+		at := e.Table.Column(name)
+		if at < 0 || n.isEmpty() || len(n.Thousands) > 1 {
+			return nil, errs.New(errs.Invalid, "bad-source-record", "the notation of %q cannot be recorded", name).
+				WithHint("name a column of the table, and give it a decimal or a date_format")
+		}
+		if n != before.Notation[name] {
+			n.Basis = basisDeclared
+			for option, value := range map[string]string{"decimal": n.Decimal, "date_format": n.DateFormat} {
+				if value != "" && mapped[option] != "" && value != mapped[option] {
+					return nil, errOverruled(option, mapped[option])
+				}
+			}
+		}
+		all[e.Table.Columns[at].Name] = n
+	}
+	return all, nil
+}
+
+func (e *RecordEdit) checkHeaders(before SourceRecord) error {
+	same := func(a, b Remembered) bool {
+		return sameHeader(a.Header, b.Header) && a.Columns.json() == b.Columns.json()
+	}
+	if len(e.Headers) > 0 && !slices.EqualFunc(e.Headers, before.Headers, same) {
+		return errs.New(errs.Invalid, "bad-source-record", "headers are confirmed with a file, and cannot be edited").
+			WithHint("send a file with columns= and remember=1, or forget all headers with an empty list")
+	}
+	return nil
+}

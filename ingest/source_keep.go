@@ -1,0 +1,96 @@
+package ingest
+
+import (
+	"context"
+	"encoding/json"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// recordDocument is what the catalog holds of a source's habits.
+type recordDocument struct {
+	Habits        // as a person last edited them
+	Edit   string `json:"edit,omitempty"`
+	// Kept is what files have made of them since. It counts when the source has no live file.
+	Kept *Habits `json:"kept,omitempty"`
+}
+
+func recordDocumentOf(snap *catalog.Snapshot, t *schema.Table, source string) (doc recordDocument, body string) {
+	stored, _ := snap.Document(catalog.SourceRecordKind, t.ID, source)
+	_ = json.Unmarshal([]byte(stored.Body), &doc) // most sources have none
+	return doc, stored.Body
+}
+
+// saveRecordDocument replaces the document whose body was old.
+func (l *Loader) saveRecordDocument(
+	ctx context.Context, t *schema.Table, source, old string, doc recordDocument,
+) error {
+	body, err := json.Marshal(doc)
+	if err != nil {
+		return err
+	}
+	_, err = l.cfg.Catalog.Propose(ctx, &catalog.PutDocument{
+		Document: catalog.Document{Kind: catalog.SourceRecordKind, Table: t.ID, Name: source, Body: string(body)},
+		Expect:   &old, At: time.Now().UnixMicro(),
+	})
+	return err
+}
+
+// lasting returns the habits without which a file could be read otherwise, so that a source of plain files needs no
+// document. It leaves out the sheet, whose name may be a person's, since no erasure searches the catalog.
+func (h Habits) lasting() Habits {
+	h = Habits{maps.Clone(h.Options), maps.Clone(h.Notation)}
+	maps.DeleteFunc(h.Options, func(name, _ string) bool {
+		return name == "sheet" || !slices.Contains(recalledOptions, name)
+	})
+	maps.DeleteFunc(h.Notation, func(_ string, n Notation) bool {
+		return n == Notation{Decimal: ".", Basis: n.Basis} && n.Basis != basisDeclared
+	})
+	return h
+}
+
+// keepHabits copies the record of a committed load to the catalog.
+func (ld *load) keepHabits(ctx context.Context, r *Receipt) {
+	snap := ld.snapshot()
+	t, exists := snap.Table(ld.req.Table)
+	if exists && r.Record != nil && !ld.req.Rehearse && !r.Duplicate && r.State == "" && ld.heals == nil {
+		ld.loader.keep(ctx, snap, t, ld.req.Source, *r.Record)
+	}
+}
+
+// keepHabitsOfLiveFiles takes out of that copy what a reverted delivery has added.
+func (l *Loader) keepHabitsOfLiveFiles(ctx context.Context, reverted *catalog.Delivery) {
+	snap := l.cfg.Catalog.Snapshot()
+	t, exists := snap.TableByID(reverted.Table)
+	if !exists || reverted.Source == "" {
+		return
+	}
+	record, latest, err := l.recordOf(ctx, snap, t, reverted.Source)
+	if doc, _ := recordDocumentOf(snap, t, reverted.Source); latest == nil {
+		record.Habits = doc.Habits
+	}
+	if err == nil {
+		l.keep(ctx, snap, t, reverted.Source, record)
+	}
+}
+
+// keep writes only when the habits have changed. After a failure, the source's next file does it.
+func (l *Loader) keep(ctx context.Context, snap *catalog.Snapshot, t *schema.Table, source string, r StoredRecord) {
+	doc, body := recordDocumentOf(snap, t, source)
+	old, next := doc.lasting(), r.lasting()
+	if doc.Kept != nil {
+		old = *doc.Kept
+	}
+	isSame := maps.Equal(old.Options, next.Options) && maps.Equal(old.Notation, next.Notation)
+	if isSame || doc.Edit != r.Edit || snap.Level() < catalog.LevelKinds {
+		return
+	}
+	doc.Kept = &next
+	if err := l.saveRecordDocument(ctx, t, source, body, doc); err != nil {
+		l.cfg.Logger.Info("cannot copy the source's record", "table", t.Name, "source", source, "error", err)
+	}
+}

@@ -29,7 +29,7 @@ type Comparison struct {
 
 // Difference is one breach of a check.
 type Difference struct {
-	Check  string `json:"check"` // rows, nulls, codes, range; unit, median; replaced_rows, _days, _changes
+	Check  string `json:"check"` // rows, nulls, codes, range, scale; unit, median; replaced_rows, _days, _changes
 	Column string `json:"column,omitempty"`
 	Test   string `json:"test,omitempty"`   // of a unit or median
 	Period string `json:"period,omitempty"` // with which that test was compared
@@ -72,7 +72,9 @@ func (c *conversion) judge(ctx context.Context, r *Receipt) (hold string) {
 			reasons = append(reasons, c.ld.wide.unmapped)
 		}
 		for _, d := range r.breaches() {
-			reasons = append(reasons, d.Text)
+			if d.Check != scaleCheck { // it is newer than the table's choice
+				reasons = append(reasons, d.Text)
+			}
 		}
 	}
 	return truncate(strings.Join(reasons, "; "), catalog.MaxReasonBytes)
@@ -364,7 +366,8 @@ func (c *comparer) ranges(old, col *ReceiptColumn, sample []float64) {
 	}
 	values := min(c.before.Accepted-old.Nulls, c.now.Accepted-col.Nulls)
 	rescaled := shrank(lo, hi, from, to, values) || shrank(-hi, -lo, -to, -from, values)
-	if rescaled && from == 0 && c.isSporadic() { // no factor gives 0, but another mix of tests does
+	shift := c.shift(col.Name)
+	if rescaled && shift == 0 && from == 0 && c.isSporadic() { // no factor gives 0, but another mix of tests does
 		rescaled = false
 	}
 	if col.Name == c.measure.Value {
@@ -373,7 +376,10 @@ func (c *comparer) ranges(old, col *ReceiptColumn, sample []float64) {
 		rescaled = false
 		width *= mixedTestsWidths
 	}
-	if !rescaled && (from >= lo-width && to <= hi+width || c.onlyOutliers(old, col, sample)) {
+	if !rescaled && (from >= lo-width && to <= hi+width || shift == 0 && c.onlyOutliers(old, col, sample)) {
+		if shift != 0 {
+			c.add(describeShift(col.Name, shift))
+		}
 		return
 	}
 

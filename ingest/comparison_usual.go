@@ -122,6 +122,7 @@ func (c *comparer) onlyOutliers(old, col *ReceiptColumn, sample []float64) bool 
 // valueSample keeps the numbers of some rows, spread over all that this node converts.
 type valueSample struct {
 	columns [][]float64 // NaN for NULL
+	offered int64
 	rows    int
 	halved  int // so often; every row has a chance of 1 in 2^halved
 	next    int // the row to take, counted from the start of the next batch
@@ -145,6 +146,7 @@ func (s *valueSample) add(b *batch.Batch) {
 		}
 	}
 	s.next -= b.Len
+	s.offered += int64(b.Len)
 }
 
 // halve keeps one row of each pair.

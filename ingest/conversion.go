@@ -251,7 +251,7 @@ func (c *conversion) nextBatch(ctx context.Context) (*batch.Batch, error) {
 		c.totals.Excluded += c.screen.Converted(chunk.Result)
 		c.totals.AddConverted(chunk.Result)
 		c.list.Add(chunk.Result.Batch)
-		if c.target.Version != 0 { // a new table has nothing to compare with
+		if c.target.Version != 0 || c.ld.req.Source != "" { // otherwise nothing is ever compared with it
 			c.sample.add(chunk.Result.Batch)
 		}
 		if c.corrections != nil {

@@ -126,7 +126,7 @@ func (ld *load) priors() map[string]infer.Prior {
 // nextRecord returns the source's record with what this file adds.
 func (c *conversion) nextRecord(r *Receipt) *StoredRecord {
 	m := &c.ld.memory
-	next := &StoredRecord{Edit: m.record.Edit, Usual: m.record.Usual}
+	next := &StoredRecord{Edit: m.record.Edit, Usual: m.record.Usual, Scales: c.sample.scales(r)}
 	if len(m.mapped) > 0 {
 		next.Mapped = m.mapped
 	}

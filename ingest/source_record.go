@@ -53,6 +53,7 @@ type StoredRecord struct {
 	Usual []string `json:"usual,omitempty"` // see remarkKey
 
 	Mapped map[string]string `json:"mapped,omitempty"` // the options that the file got from the mapping
+	Scales map[string]Scale  `json:"scales,omitempty"` // of its columns
 }
 
 func notationFrom(f convert.Form, t schema.Type, basis string) Notation {

@@ -325,3 +325,14 @@ func TestRealMonthsSeldomWarn(t *testing.T) {
 		t.Error("too many deliveries have a warning")
 	}
 }
+
+func TestAnotherUnitIsFoundInARangeFromZero(t *testing.T) {
+	r := newRig(t, 0)
+	r.mustSend("t", "k,v\na,0\n"+numberedLines(70, 60, "a,#.5"), "source=A&period=2025-01")
+	got := r.mustSend("t", "k,v\na,0\n"+numberedLines(10, 60, "a,5.#"), "source=A&period=2025-02")
+	wantMention(t, fmt.Sprint(got.Warnings), `column "v" are roughly 16 times smaller`)
+	got = r.mustSend("t", "k,v\na,0\n"+numberedLines(10, 60, "a,6.#"), "source=A&period=2025-03")
+	if len(got.Warnings) > 0 {
+		t.Errorf("a month like the one before: %q", got.Warnings)
+	}
+}

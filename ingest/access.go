@@ -66,7 +66,8 @@ func (s *sender) confine(t *schema.Table, req *Request, file *dialect.File) *sch
 		return t
 	}
 
-	fixed, why := *t, ""
+	var why string
+	fixed := *t
 	switch manages := s.CanOn(access.Manage, t) == nil; {
 	case opensNewColumns(s.Policy(), t) && (!manages || req.FromInbox || req.Source != ""):
 		if t.EffectivePolicy().Columns == schema.ColumnsAdd {

@@ -358,7 +358,7 @@ func (s *survey) lookAtWaiting(
 		}
 		if o != nil && o.Unreadable || s.damaged[seg.ID] != nil {
 			f.unreadable = errUnreadable(t, seg)
-			return nil
+			return nil //nolint:nilerr // the report names it, and the other deliveries go on
 		}
 		if s.segments[seg.ID] = o; o != nil && len(o.Rows) > 0 {
 			hit = append(hit, *seg)

@@ -159,7 +159,7 @@ func (d directory) withDownload(ctx context.Context, key string, use func(*segme
 	if err != nil {
 		return err
 	}
-	defer os.Remove(f.Name()) //nolint:errcheck // the next start removes it
+	defer os.Remove(f.Name())
 	defer f.Close()
 
 	var size int64

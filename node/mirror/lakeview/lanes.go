@@ -48,7 +48,7 @@ func (all lanes) collect(age time.Duration) {
 func (all lanes) stop(prefix string) {
 	if l := all[prefix]; l != nil {
 		l.cancel()
-		<-l.ended
+		<-l.ended //nolint:errcheck // it was cancelled
 		delete(all, prefix)
 	}
 }

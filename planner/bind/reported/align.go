@@ -20,7 +20,7 @@ func Align(n logical.Node, tables Tables) (logical.Node, error) {
 
 // align works from the top, because a call that it has rewritten can no longer be traced.
 func (t *tracer) align(n logical.Node) logical.Node {
-	calls := 0
+	var calls int
 	switch n := n.(type) {
 	case *logical.Aggregate:
 		calls = len(n.Calls)

@@ -64,3 +64,15 @@ func TestReaderUnderAListHearsOfGaps(t *testing.T) {
 	s.as("ana").expectGaps(countResults, unnamedGaps)
 	s.as("cy").expectGaps(countResults, unnamedGaps)
 }
+
+func TestWarningsFollowTheRows(t *testing.T) {
+	s := openQuietSite(t, nil).withResults()
+	s.sql("ALTER TABLE labs ADD COLUMN value__comparator TEXT")
+	s.deliver("labs", "H2", "2025-02", resultColumns+"P3,GLU,>300,mg/dL\n")
+	const potassium = "SELECT AVG(value) FROM labs WHERE test = 'K'"
+	s.warnsOf("limits-as-values", map[string]bool{potassium: false})
+	s.deliver("labs", "H2", "2025-03", resultColumns+"P9,K,>9,mmol/L\n")
+	s.warnsOf("limits-as-values", map[string]bool{potassium: true, potassium + " AND patient <> 'P9'": false})
+	s.sql("DELETE FROM labs WHERE patient = 'P9'")
+	s.warnsOf("limits-as-values", map[string]bool{potassium: false})
+}

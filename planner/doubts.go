@@ -1,6 +1,8 @@
 package planner
 
 import (
+	"cmp"
+	"fmt"
 	"math"
 	"slices"
 
@@ -104,15 +106,33 @@ func (s *execution) mayFind(b *bind.Binder, tree logical.Node, budget int64) boo
 		read.scans = append(read.scans, scan)
 	}
 
+	var found bool
+	if read.volatile || s.req.Debug != (Debug{}) {
+		found, err = s.findsRow(plan)
+	} else {
+		found, err = s.probed.Run(plan.Logical, s.versionOfRows, func() (bool, error) { return s.findsRow(plan) })
+	}
+	return found || err != nil
+}
+
+// versionOfRows changes whenever a scan could return other rows.
+func (s *execution) versionOfRows(scan *logical.Scan) string {
+	f := s.footprint
+	snap := cmp.Or(f.snapshotOf(scanRead{Scan: scan, today: scan.Version == f.today.Index()}), s.snap)
+	return fmt.Sprintln(f.read.rules, s.req.Zone, scan.Table.Version, f.today.PatchedAt(scan.Table.ID),
+		physical.LastChange(scan, snap, f.zone))
+}
+
+func (s *execution) findsRow(plan *physical.Plan) (bool, error) {
 	ctx := expr.WithWarnings(s.ctx, &expr.Warnings{})
 	stream, err := s.scatter.Run(ctx, plan.Plan)
 	if err != nil {
-		return true
+		return false, err
 	}
 	defer stream.Close() //nolint:errcheck // the outcome is known
 	for {
 		if rows, err := stream.Next(ctx); rows == nil || rows.NumSelected() > 0 {
-			return rows != nil || err != nil
+			return rows != nil, err
 		}
 	}
 }

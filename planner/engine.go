@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/planner/admission"
+	"github.com/assaydb/assay/planner/bind/doubt"
 	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/planner/operator"
 	"github.com/assaydb/assay/planner/resultcache"
@@ -93,6 +94,7 @@ type Engine struct {
 	coverage   Coverage
 	optOuts    OptOuts
 	erased     erasure.Cache
+	probed     doubt.Memory
 	retired    func(*catalog.Snapshot, *catalog.Delivery) bool
 	writer     Writer
 	peers      Peers

@@ -10,5 +10,5 @@
 // leaves out the conditions on the doubted value, which may be what is wrong. A probe may thus find too much, but never
 // too little. Package planner runs it.
 //
-// The package has no state and no goroutines.
+// A [Memory] keeps the outcomes of probes until their rows change. The package has no other state, and no goroutines.
 package doubt

@@ -50,8 +50,15 @@ func BenchmarkLabBench(b *testing.B) {
 // BenchmarkProtected reports the CPU time of LabBench for a granted reader of a protected table and for a steward. One
 // patient in a hundred has opted out. With -v it lists each query.
 func BenchmarkProtected(b *testing.B) {
+	const uncached = "SET STATEMENT assay_disable = 'page_cache' FOR "
+	b.Run("cached", func(b *testing.B) { benchmarkProtected(b, "", "") })
+	b.Run("per-source", func(b *testing.B) { benchmarkProtected(b, "PER SOURCE", "") })
+	b.Run("uncached", func(b *testing.B) { benchmarkProtected(b, "", uncached) })
+}
+
+func benchmarkProtected(b *testing.B, perSource, prefix string) {
 	db := openLabBench(b)
-	db.must("ALTER TABLE labs SET SUBJECT (patient_id) PROTECTED", "CREATE USER sam DEFAULT ROLE steward",
+	db.must("ALTER TABLE labs SET SUBJECT (patient_id) "+perSource+" PROTECTED", "CREATE USER sam DEFAULT ROLE steward",
 		"CREATE USER ada DEFAULT ROLE analyst", "GRANT SELECT ON labs TO ada",
 		"INSERT INTO opt_outs (patient) SELECT DISTINCT patient_id FROM labs WHERE patient_id LIKE '%07'")
 	users, queries := []context.Context{db.as("sam"), db.as("ada")}, workload.LabBench()
@@ -64,7 +71,11 @@ func BenchmarkProtected(b *testing.B) {
 	for b.Loop() {
 		for i, q := range queries {
 			for k, user := range users {
-				took := cpuTime(func() { _, _, _ = db.query(user, &planner.Request{SQL: q.SQL, Cache: "bypass"}) })
+				took := cpuTime(func() {
+					if _, _, err := db.query(user, &planner.Request{SQL: prefix + q.SQL, Cache: "bypass"}); err != nil {
+						b.Fatal(err)
+					}
+				})
 				each[i][k] += took
 				total[k] += took
 			}

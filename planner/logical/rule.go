@@ -37,6 +37,7 @@ func Rules(sizes Sizes) []Rule {
 		{"keys", ruleKeys},
 		{"limit", ruleLimit},
 		{"merge", ruleMerge},
+		{"pseudonyms", rulePseudonyms},
 		{"top-window", ruleTopWindow},
 		{"share", ruleShare},
 		{"prune", rulePrune},

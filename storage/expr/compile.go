@@ -306,6 +306,8 @@ func withKernel(c *Call, n *rowNode, env *Env) node {
 		}
 	case c.Name == IsListed:
 		return listedNode{n}
+	case c.Name == SubjectKey:
+		return &subjectKeyNode{rowNode: n}
 	case c.Name == "upper" || c.Name == "lower":
 		return n.withColumnFunc(letterCaseKernel(c.Name == "upper"))
 	case c.Name == "concat":

@@ -1,11 +1,6 @@
 package expr
 
 import (
-	"bytes"
-	"crypto/hmac"
-	"crypto/sha256"
-	"encoding/hex"
-	"hash"
 	"time"
 
 	"github.com/assaydb/assay/storage/schema"
@@ -31,23 +26,6 @@ func maskFunctions() []*function {
 		define(UTCYear, "time", "January 1 of a timestamp's year in UTC.", schema.TypeDate, "T", stateless(utcYear)),
 		define(UTCText, "time", "A timestamp as text in UTC.", schema.TypeVarchar, "T", stateless(utcText)),
 	}
-}
-
-func keyedHash(*Call, *Env) (rowFunc, error) {
-	var mac hash.Hash
-	var key, sum []byte
-	return func(r *row) error {
-		if mac == nil || !bytes.Equal(key, r.text(1)) {
-			key = bytes.Clone(r.text(1))
-			mac = hmac.New(sha256.New, key)
-		}
-
-		mac.Reset()
-		mac.Write(r.text(0))
-		sum = mac.Sum(sum[:0])
-		r.extend(func(dst []byte) []byte { return hex.AppendEncode(dst, sum[:16]) })
-		return nil
-	}, nil
 }
 
 func utcYear(r *row) error {

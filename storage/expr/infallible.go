@@ -15,7 +15,7 @@ var infallibleFunctions = []string{
 	"length", "char_length", "instr", "locate", "find_in_set", "strcmp", "starts_with", "ends_with", "contains",
 	"lower", "upper", "left", "right", "substring", "substring_index", "trim", "ltrim", "rtrim",
 	"elapsed", "interval_part", RowKey, RandomDraw, CollationLetters, CollationKey,
-	CanonicalIdentifier, PlainNumber, SubjectKey, IsListed,
+	CanonicalIdentifier, PlainNumber, SubjectKey, IsListed, KeyedHash,
 }
 
 // Infallible reports whether e is known to give no error (by overflow, for example) and no warning for any row. Every
@@ -45,7 +45,8 @@ func Leakproof(e Expr) bool {
 	visit(e, func(x Expr) {
 		switch x := x.(type) {
 		case *Call:
-			buildsText := x.Typ.Class() == schema.ClassBytes && x.Name != "coalesce" && !makesFraction(x)
+			buildsText := x.Typ.Class() == schema.ClassBytes && x.Name != "coalesce" && !makesFraction(x) &&
+				!isPseudonym(x)
 			provokable = provokable || buildsText || x.Name == "like" && !areLiterals(x.Operands[1:])
 		case *Cast:
 			provokable = provokable || x.To.Class() == schema.ClassBytes && x.To != x.Operand.Type()

@@ -19,6 +19,9 @@ func (n listedNode) eval(b *batch.Batch, rows []int32) (*batch.Vector, error) {
 	if err != nil {
 		return nil, err
 	}
+	if identifiers.Enc == batch.Numbered || identifiers.Enc == batch.UUIDs {
+		identifiers = identifiers.Flatten()
+	}
 	varies := identifiers.Enc == batch.Flat || identifiers.Enc == batch.Dict
 	if !varies || members.Enc != batch.Const || b.Len == 0 || members.IsNull(0) {
 		return n.evalWith(b, rows, identifiers, sources, members)

@@ -50,7 +50,7 @@ func (n *rowNode) evalWith(b *batch.Batch, rows []int32, known ...*batch.Vector)
 		if err != nil {
 			return nil, err
 		}
-		if v.Enc == batch.Runs {
+		if v.Enc == batch.Runs || v.Enc == batch.Numbered || v.Enc == batch.UUIDs {
 			v = v.Flatten()
 		}
 		n.vecs[i] = v

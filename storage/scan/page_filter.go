@@ -33,7 +33,7 @@ func (r *reader) filter(lo, hi int, sel []int32) ([]int32, error) {
 			return nil, err
 		}
 
-		got, err := r.programs[i].Filter(&batch.Batch{Cols: r.cols, Len: hi - lo, Sel: sel})
+		got, err := r.filterStep(i, lo, &batch.Batch{Cols: r.cols, Len: hi - lo, Sel: sel})
 		if err != nil && k+1 < len(r.programs) && r.contextErr() == nil {
 			return r.filterRest(k, lo, hi, sel)
 		}

@@ -12,8 +12,9 @@ import (
 // once per dictionary entry, and compute once what they share, such as the operand of a BETWEEN.
 type filterStep struct {
 	conjunct
-	conjuncts []int // ordinals of the conjuncts
-	plain     bool  // see isPlain
+	conjuncts []int       // ordinals of the conjuncts
+	plain     bool        // see isPlain
+	marked    *markedStep // nil for other steps
 }
 
 // newSteps moves plain conjuncts to the front and preserves the order of the rest. A policy's row filter comes
@@ -24,7 +25,7 @@ func newSteps(filter []conjunct, opt Options) []filterStep {
 	for i, c := range filter {
 		s := filterStep{conjunct: c, conjuncts: []int{i}, plain: !opt.NoFilterOrder && isPlain(c.expr)}
 		switch at := stepOnSameColumn(plain, s); {
-		case !s.plain && !opt.NoFilterOrder && len(rest) > 0 && slices.Equal(rest[len(rest)-1].columns, s.columns):
+		case !s.plain && !opt.NoFilterOrder && len(rest) > 0 && rest[len(rest)-1].canMerge(s):
 			rest[len(rest)-1].merge(s)
 		case !s.plain:
 			rest = append(rest, s)
@@ -61,6 +62,10 @@ func stepOnSameColumn(steps []filterStep, s filterStep) int {
 		return -1
 	}
 	return slices.IndexFunc(steps, func(o filterStep) bool { return slices.Equal(o.columns, s.columns) })
+}
+
+func (s *filterStep) canMerge(o filterStep) bool {
+	return slices.Equal(s.columns, o.columns) && asMarkedTest(s.expr) == nil && asMarkedTest(o.expr) == nil
 }
 
 func (s *filterStep) merge(o filterStep) {

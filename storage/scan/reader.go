@@ -45,6 +45,7 @@ type reader struct {
 	top      topFilter
 
 	joinFilters []*joinFilter
+	marks       []markCursor // by step
 }
 
 // Reader returns an independent reader.
@@ -60,7 +61,7 @@ func (s *tableScan) Reader() Reader {
 	}
 
 	for _, k := range s.req.Numbered {
-		r.sources[k].allowNumbered = !s.filtersOn(k) && s.top == nil
+		r.sources[k].allowNumbered = !s.filtersOnText(k) && s.top == nil
 	}
 
 	r.delivery = &columnSource{columnSpec: columnSpec{schema.VirtualDeliveryID, schema.TypeVarchar}}
@@ -82,6 +83,7 @@ func (s *tableScan) Reader() Reader {
 		r.programs = append(r.programs, p)
 	}
 
+	r.marks = make([]markCursor, len(s.steps))
 	r.rest, r.order, r.passed = make([]*expr.Program, len(s.steps)), newFilterOrder(s.steps),
 		make([]bool, len(s.filter))
 	return r

@@ -98,6 +98,9 @@ func New(open SegmentOpener, req *Request, opt Options) (Scan, error) {
 
 	s.infallible = expr.Infallible(req.Filter)
 	s.steps, s.uses = newSteps(s.filter, opt), s.columnUses()
+	for i := range s.steps {
+		s.steps[i].marked = s.newMarkedStep(s.steps[i].expr)
+	}
 	if s.top = req.Top; opt.NoTop {
 		s.top, s.order = nil, nil
 	}

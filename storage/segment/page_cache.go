@@ -41,6 +41,7 @@ type cachedChunk struct {
 	counts    atomic.Pointer[entryCounts]
 	pages     []atomic.Pointer[batch.Vector]
 	numbers   []atomic.Pointer[batch.Vector] // pages as batch.Numbered, or notNumbered
+	marks     rowMarks
 }
 
 // cachedDictionary is a dictionary whose entries, if numeric, are sorted, so that a range predicate on values becomes a

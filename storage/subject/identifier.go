@@ -12,7 +12,7 @@ import (
 // a spreadsheet from reading digits as a number. Case and leading zeros stay. An empty result names nobody. The result
 // may share memory with cell.
 func Canonical(cell []byte) []byte {
-	if isPlain(cell) {
+	if IsPlain(cell) {
 		return cell
 	}
 
@@ -31,8 +31,8 @@ func Canonical(cell []byte) []byte {
 	return cell
 }
 
-// isPlain is a quick test for the usual identifier: 8 to 16 bytes of ASCII, without a blank or a mark at either end.
-func isPlain(cell []byte) bool {
+// IsPlain is a quick test for the usual identifier: 8 to 16 bytes of ASCII, without a blank or a mark at either end.
+func IsPlain(cell []byte) bool {
 	n := len(cell)
 	return n >= 8 && n <= 16 && cell[0] >= '0' && cell[n-1] >= '0' &&
 		(binary.LittleEndian.Uint64(cell)|binary.LittleEndian.Uint64(cell[n-8:]))&0x8080808080808080 == 0

@@ -55,7 +55,7 @@ func (p *pushdown) pushNumberedColumn(in fragment.Node, column int) {
 			}
 			in = x.Input
 		case *fragment.Project:
-			c, ok := passthroughColumn(x, column)
+			c, ok := passthroughColumn(withoutKey(x, column), column)
 			if !ok {
 				return
 			}
@@ -64,6 +64,21 @@ func (p *pushdown) pushNumberedColumn(in fragment.Node, column int) {
 			return
 		}
 	}
+}
+
+// withoutKey puts the identifier in place of a person's key in one column, since the key keeps its encoding.
+func withoutKey(x *fragment.Project, column int) *fragment.Project {
+	if column >= len(x.Exprs) {
+		return x
+	}
+	key, ok := x.Exprs[column].(*expr.Call)
+	if !ok || key.Name != expr.SubjectKey {
+		return x
+	}
+	out := *x
+	out.Exprs = slices.Concat(x.Exprs, key.Operands[1:])
+	out.Exprs[column] = key.Operands[0]
+	return &out
 }
 
 // passthroughColumn returns the input ordinal of an output column that the projection forwards and does not otherwise

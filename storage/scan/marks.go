@@ -1,0 +1,152 @@
+package scan
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/zeebo/xxh3"
+
+	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/expr"
+	"github.com/assaydb/assay/storage/kernel"
+	"github.com/assaydb/assay/storage/segment"
+)
+
+// Two tests of a patient cost more than most queries do, and every reader of a protected table repeats them: whether a
+// row is opted out, and whether it has a given pseudonym. So the page cache keeps marks beside the identifiers, from
+// which later scans answer them.
+
+// markedTest is such a step. It is immutable.
+type markedTest interface {
+	// call returns the costly part. Its first operand reads the identifier, and its last is a constant text.
+	call() *expr.Call
+	// mark derives the marks of a window from that part's value in each row.
+	mark(values *batch.Vector) []int32
+	// narrow appends those of some rows that may pass, and reports whether they are sure to.
+	narrow(dst, rows, marks []int32) (_ []int32, exact bool)
+}
+
+// asMarkedTest returns nil for any other conjunct.
+func asMarkedTest(e expr.Expr) markedTest {
+	if test := asOptOutTest(e); test != nil {
+		return test
+	}
+	return asPseudonymTest(e)
+}
+
+// costlyCall returns e if it calls the named function as markedTest.call requires, and otherwise nil.
+func costlyCall(e expr.Expr, name string) *expr.Call {
+	call, ok := e.(*expr.Call)
+	if !ok || call.Name != name || len(expr.Columns(call.Operands[0])) == 0 || !expr.Infallible(call) {
+		return nil
+	}
+	if last, ok := call.Operands[len(call.Operands)-1].(*expr.Literal); !ok || last.Value.Null {
+		return nil
+	}
+	return call
+}
+
+// markedStep is a markedTest within one scan.
+type markedStep struct {
+	markedTest
+	identifier int    // ordinal of the column that keeps the marks
+	plain      bool   // the test takes that column as it is, and so in any encoding
+	meaning    []byte // equal in all scans that compute the same marks
+}
+
+func (s *tableScan) newMarkedStep(e expr.Expr) *markedStep {
+	test := asMarkedTest(e)
+	if test == nil {
+		return nil
+	}
+	operands := test.call().Operands
+	byID := func(a, b int) int { return int(s.columns[a].id) - int(s.columns[b].id) } // virtual columns come last
+	m := &markedStep{markedTest: test, identifier: slices.MinFunc(expr.Columns(operands[0]), byID)}
+	_, m.plain = operands[0].(*expr.Column)
+
+	last := len(operands) - 1
+	m.meaning = fmt.Append(nil, test.call().Name, s.zone, xxh3.HashString128(operands[last].(*expr.Literal).Value.S))
+	for _, operand := range operands[:last] {
+		withoutOrdinals := expr.Remap(operand, func(k int) int {
+			m.meaning = fmt.Appendf(m.meaning, "%d,", s.columns[k].id)
+			return 0
+		})
+		m.meaning = expr.Append(m.meaning, withoutOrdinals)
+	}
+	return m
+}
+
+// keyIn adds the sources of a segment, which come from the catalog and not from its file.
+func (m *markedStep) keyIn(f *segmentFile) segment.MarkKey {
+	text := slices.Clone(m.meaning)
+	for i := range f.seg.Parts {
+		text = append(append(text, f.seg.Parts[i].Source...), 0)
+	}
+	return xxh3.Hash128(text).Bytes()
+}
+
+// markCursor is a reader's state for one markedStep.
+type markCursor struct {
+	file   *segmentFile
+	key    segment.MarkKey
+	costly *expr.Program // compiled on demand
+	sel    []int32
+}
+
+// filterStep evaluates one step on the window that starts at row lo of the page.
+func (r *reader) filterStep(step, lo int, b *batch.Batch) ([]int32, error) {
+	m, cursor := r.scan.steps[step].marked, &r.marks[step]
+	marks, ok := r.marksOf(m, cursor, lo, b)
+	if !ok {
+		return r.programs[step].Filter(b)
+	}
+
+	rows, exact := b.Sel, false
+	if rows == nil {
+		rows = kernel.FirstRows(b.Len)
+	}
+	if cursor.sel, exact = m.narrow(cursor.sel[:0], rows, marks); exact || len(cursor.sel) == 0 {
+		return cursor.sel, nil
+	}
+	return r.programs[step].Filter(&batch.Batch{Cols: b.Cols, Len: b.Len, Sel: cursor.sel})
+}
+
+// sparseDivisor is the inverse of the share of a window below which its selected rows do not pay for marking it.
+const sparseDivisor = 4
+
+// marksOf finds or computes the marks of a window. It reports false if the rows must be tested one by one.
+func (r *reader) marksOf(m *markedStep, cursor *markCursor, lo int, b *batch.Batch) ([]int32, bool) {
+	if m == nil || r.preAgg.state != emitRows {
+		return nil, false
+	}
+	source := r.sources[m.identifier]
+	if !source.stored || !source.chunk.CanMark() {
+		return nil, false
+	}
+	if cursor.file != r.unit.file {
+		cursor.file, cursor.key = r.unit.file, m.keyIn(r.unit.file)
+	}
+	window := r.firstRow() + int64(lo)
+	if marks, ok := source.chunk.Marks(cursor.key, window); ok || sparseDivisor*b.NumSelected() < b.Len {
+		return marks, ok
+	}
+
+	if cursor.costly == nil {
+		cursor.costly, _ = expr.Compile(m.call(), r.env) // it has compiled as a part of its step
+	}
+	values, err := cursor.costly.Eval(&batch.Batch{Cols: b.Cols, Len: b.Len})
+	if err != nil { // the step itself reports it
+		return nil, false
+	}
+	marks := m.mark(values)
+	source.chunk.Mark(cursor.key, window, marks)
+	return marks, true
+}
+
+// filtersOnText reports whether the predicate reads a column and cannot take it as batch.Numbered.
+func (s *tableScan) filtersOnText(column int) bool {
+	return slices.ContainsFunc(s.steps, func(step filterStep) bool {
+		anyEncoding := step.marked != nil && step.marked.plain && step.marked.identifier == column
+		return slices.Contains(step.columns, column) && !anyEncoding
+	})
+}

@@ -1,0 +1,76 @@
+package segment
+
+import (
+	"slices"
+	"sync"
+)
+
+// MarkKey identifies a computation, with everything but the segment on which its outcome depends.
+type MarkKey [16]byte
+
+// rowMarks holds what the latest few costly computations have found out about the rows of a cached chunk.
+type rowMarks struct {
+	mu   sync.Mutex
+	sets []*markSet // oldest first
+}
+
+type markSet struct {
+	key     MarkKey
+	windows map[int64][]int32 // by their first row
+	bytes   int64
+}
+
+const (
+	maxMarkSets       = 4
+	markOverheadBytes = 64
+)
+
+func (m *rowMarks) find(key MarkKey) *markSet {
+	for _, set := range m.sets {
+		if set.key == key {
+			return set
+		}
+	}
+	return nil
+}
+
+// CanMark reports whether the page cache has admitted the chunk, which Marks and Mark require.
+func (r *ChunkReader) CanMark() bool { return r.cached != nil }
+
+// Marks returns what Mark has stored. The caller must not modify it.
+func (r *ChunkReader) Marks(key MarkKey, window int64) (marks []int32, ok bool) {
+	m := &r.cached.marks
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if set := m.find(key); set != nil {
+		marks, ok = set.windows[window]
+	}
+	return marks, ok
+}
+
+// Mark keeps some numbers about a window of rows while the chunk is cached. It takes ownership of marks.
+func (r *ChunkReader) Mark(key MarkKey, window int64, marks []int32) {
+	m, cache := &r.cached.marks, r.cached.cache
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	set := m.find(key)
+	if set == nil {
+		set = &markSet{key: key, windows: map[int64][]int32{}}
+		m.sets = append(m.sets, set)
+	}
+	if _, stored := set.windows[window]; stored {
+		return
+	}
+
+	growth := int64(markOverheadBytes + 4*cap(marks))
+	set.windows[window] = marks
+	set.bytes += growth
+	if len(m.sets) > maxMarkSets {
+		growth -= m.sets[0].bytes
+		m.sets = slices.Delete(m.sets, 0, 1)
+	}
+
+	cache.mu.Lock()
+	defer cache.mu.Unlock()
+	cache.charge(r.cached, growth)
+}

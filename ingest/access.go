@@ -58,7 +58,7 @@ func (s *sender) loadableSources(t *schema.Table) func(source string) bool {
 
 // confine returns a table with the policy under which this load may change it. An inferred table makes room for every
 // sender's values, such as 1.25 or <0.5. Only its managers can name new columns, unless they set the policy explicitly.
-// No mask is on a new column, so no hospital's file adds one to a table with rules, whoever hands it in.
+// No mask is on a new column, so neither a hospital nor an inbox adds one to a table with rules.
 func (s *sender) confine(t *schema.Table, req *Request, file *dialect.File) *schema.Table {
 	unknown, _ := infer.Unmatched(t, file)
 	isNew := func(name string) bool { return name != "" && t.Column(name) < 0 }
@@ -69,7 +69,7 @@ func (s *sender) confine(t *schema.Table, req *Request, file *dialect.File) *sch
 	var why string
 	fixed := *t
 	switch manages := s.CanOn(access.Manage, t) == nil; {
-	case opensNewColumns(s.Policy(), t) && (!manages || req.FromInbox || req.Source != ""):
+	case opensNewColumns(s.Policy(), t) && (!manages || req.FromInbox):
 		if t.EffectivePolicy().Columns == schema.ColumnsAdd {
 			fixed.Policy.Columns = new(schema.Table).EffectivePolicy().Columns
 		}
@@ -95,27 +95,8 @@ func opensNewColumns(policy *access.Policy, t *schema.Table) bool {
 
 const (
 	confinedNote = "without the MANAGE right, a file cannot add columns to the table"
-	ruledNote    = "the table has masks or row policies, so whatever its policy, only ALTER TABLE adds a column to it"
+	ruledNote    = "the table has masks or row policies, so whatever its policy, only a steward adds a column to it"
 )
-
-// checkHeldColumns refuses to approve a file that was held before its table got rules, and would add a column.
-func (l *Loader) checkHeldColumns(next *schema.Table) error {
-	if next == nil {
-		return nil
-	}
-	snap := l.cfg.Catalog.Snapshot()
-	t, ok := snap.TableByID(next.ID)
-	if !ok || !opensNewColumns(l.policies.Policy(snap), t) {
-		return nil
-	}
-	for _, c := range next.Columns {
-		if t.Column(c.Name) < 0 && !next.IsCompanion(c) {
-			return errs.New(errs.Conflict, "unknown-column", "the file would add column %q, but %s", c.Name, ruledNote).
-				WithHint("reject it, add the column and its mask, and have the file sent again")
-		}
-	}
-	return nil
-}
 
 // conclude adapts the outcome of a load to its sender's rights.
 func (s *sender) conclude(r *Receipt, err error) {

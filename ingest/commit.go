@@ -47,6 +47,7 @@ func (c *conversion) commit(ctx context.Context) (*Receipt, error) {
 
 	receipt := c.receipt()
 	receipt.addSegments(segments, c.target.Table)
+	c.warnOfMaskedColumns(receipt)
 	if err := c.checkList(ctx, receipt); err != nil {
 		return nil, err
 	}
@@ -134,6 +135,11 @@ func (ld *load) propose(
 
 	if ld.spool != nil { // any other would fail afterwards, so it goes first
 		ld.loader.awaitRetype(ctx, target.Table.ID)
+	}
+	if r.Source != "" {
+		if err := ld.loader.maskNewColumns(ctx, cmd.Table); err != nil {
+			return nil, err
+		}
 	}
 	failpoint.Hit("load/proposing")
 	res, err := ld.proposeCommit(ctx, cmd)

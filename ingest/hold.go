@@ -71,10 +71,10 @@ func (l *Loader) Approve(ctx context.Context, delivery schema.ID, by string) (*R
 		if err := l.checkStillUntyped(ctx, h.NewDefinition()); err != nil {
 			return nil, err
 		}
-		if err := l.checkHeldColumns(h.NewDefinition()); err != nil {
+		if err := l.verifyHeld(ctx, h); err != nil {
 			return nil, err
 		}
-		if err := l.verifyHeld(ctx, h); err != nil {
+		if err := l.maskNewColumns(ctx, h.NewDefinition()); err != nil {
 			return nil, err
 		}
 	}

@@ -22,6 +22,11 @@ func (l *Loader) OptOuts(ctx context.Context, today *catalog.Snapshot, t *schema
 	return l.optOuts.Set(ctx, l.readRows, today, l.policies.Policy(today), t)
 }
 
+// ListCovers compares two versions of a list; see roster.Reader.Covers.
+func (l *Loader) ListCovers(ctx context.Context, all, some *catalog.Snapshot, list uint32, columns []uint32) bool {
+	return roster.Reader(l.readRows).Covers(ctx, all, some, list, columns)
+}
+
 // followList returns nil unless the table is a list of people.
 func (ld *load) followList(t *schema.Table) *roster.Change {
 	snap := ld.snapshot()
@@ -58,6 +63,7 @@ func (c *conversion) checkList(ctx context.Context, r *Receipt) error {
 		return nil
 	}
 	t := c.target.Table
+	c.list.Headings = c.file.Headings
 	if err := c.ld.countEntries(ctx, c.list, t, r); err != nil {
 		return err
 	}
@@ -97,6 +103,10 @@ func (c *conversion) flawOfList(r *Receipt, removes bool) string {
 		return "the file has " + plural.Count(c.list.Nameless, "record") + " without an identifier that fits its column"
 	case c.list.Nameless > 0 && (removes || slices.ContainsFunc(c.target.Table.Columns, c.target.Table.IsCompanion)):
 		return "the file has " + plural.Count(c.list.Nameless, "line") + " without an identifier that fits its column"
+	case c.list.InHeader && !c.ld.req.Force:
+		return "the file lacks a header, so that its first entry was read as one"
+	case c.list.Swapped && !c.ld.req.Force && (r.List == nil || r.List.Unmatched == nil || *r.List.Unmatched > 0):
+		return "the file has the source and the identifier of an entry in each other's column"
 	case r.Trailer > 0 && c.ld.req.Options.Trailer == "":
 		return "the end of the file looks like a trailer; declare trailer= if it is one"
 	}
@@ -109,13 +119,17 @@ func (r *Receipt) describeList(hides bool) {
 		text += fmt.Sprintf(", %d %s nobody", *r.List.Unmatched, plural.Pick(*r.List.Unmatched, "matches", "match"))
 	}
 
-	switch {
-	case r.List.Unmatched != nil && *r.List.Unmatched > 0:
-		r.warn("%s; %s", text, unmatchedAdvice)
-	case hides && r.List.Removed > 0:
-		r.warn("%s; those who were removed are no longer hidden", text)
-	default:
+	var advice string
+	if r.List.Unmatched != nil && *r.List.Unmatched > 0 {
+		advice += "; " + unmatchedAdvice
+	}
+	if hides && r.List.Removed > 0 {
+		advice += "; those who were removed are no longer hidden"
+	}
+	if advice == "" {
 		r.Notes = append(r.Notes, text)
+	} else {
+		r.warn("%s%s", text, advice)
 	}
 }
 

@@ -81,6 +81,7 @@ type Config struct {
 
 	Store          Store
 	Catalog        Catalog
+	Access         *access.Store      // for the masks on new columns; nil writes them to Catalog, unaudited
 	Files          attach.Surveyor    // nil disables Attach
 	Mirror         Mirror             // nil disables ack=mirror
 	Copies         Copies             // nil on a single node
@@ -177,6 +178,9 @@ func New(cfg Config) (*Loader, error) {
 	}
 	worker := &distribute.Worker{Store: cfg.Store, Sort: cfg.sort(), Debug: cfg.Debug.rows()}
 	l := &Loader{cfg: cfg, worker: worker}
+	if cat, ok := cfg.Catalog.(access.Catalog); ok && cfg.Access == nil {
+		l.cfg.Access = access.NewStore(cat)
+	}
 	l.cfg.Catalog = &mappingGuard{Catalog: cfg.Catalog, loader: l}
 	l.registerSteps()
 	return l, nil

@@ -34,6 +34,7 @@ func (c *conversion) rehearse(ctx context.Context) (*Receipt, error) {
 	r := c.receipt()
 	r.Rehearsal = true
 	r.setRanges([]schema.Segment{{Rows: c.totals.Rows, Bounds: bounds}}, c.target.Table)
+	c.warnOfMaskedColumns(r)
 	if err := c.checkList(ctx, r); err != nil {
 		return nil, err
 	}

@@ -239,6 +239,7 @@ func (n *Node) openLoader(context.Context) (err error) {
 		Fetcher:  n.losses.fetcher,
 		Examine:  n.isLost,
 		Catalog:  n.catalog,
+		Access:   n.NewAccessStore(),
 		TempDir:  n.path(ingestDir),
 		Logger:   n.log.With("part", "ingest"),
 		AuditLog: n.audit,

@@ -15,10 +15,12 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// OptOuts reads the platform's opt-out list. It must be safe for concurrent use.
+// OptOuts reads the platform's opt-out list, and other lists of people. It must be safe for concurrent use.
 type OptOuts interface {
 	// OptOuts implements guard.People.OptOuts.
 	OptOuts(ctx context.Context, today *catalog.Snapshot, t *schema.Table) (set string, _ error)
+	// ListCovers implements guard.People.ListCovers.
+	ListCovers(ctx context.Context, all, some *catalog.Snapshot, list uint32, columns []uint32) bool
 }
 
 // newGuard returns the guard of a statement that may run.
@@ -27,6 +29,9 @@ func (s *execution) newGuard(rights *access.Rights) *guard.Resolver {
 	if s.optOuts != nil {
 		people.OptOuts = func(today *catalog.Snapshot, t *schema.Table) (string, error) {
 			return s.optOuts.OptOuts(s.ctx, today, t)
+		}
+		people.ListCovers = func(all, some *catalog.Snapshot, list uint32, columns []uint32) bool {
+			return s.optOuts.ListCovers(s.ctx, all, some, list, columns)
 		}
 	}
 	return guard.New(rights, s.snap).With(people)

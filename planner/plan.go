@@ -32,10 +32,14 @@ func (s *execution) bindQuery(b *bind.Binder, q sqlparse.Query) (logical.Node, e
 	tree, err := b.Bind(q)
 	s.footprint.origins, s.footprint.named = b.Origins, b.Named
 	s.warn(b.Warnings)
-	if err == nil {
-		s.warnOfBareNumbers(tree)
+	if err != nil {
+		return nil, err
 	}
-	return tree, err
+	s.warnOfBareNumbers(tree)
+	if s.req.Caller != nil {
+		tree = s.guard.ConcealFrom(s.guard.Rights().Policy().For(*s.req.Caller), tree)
+	}
+	return tree, nil
 }
 
 // planTree plans a bound tree, and decides on the warnings that depend on its rows.

@@ -1,6 +1,8 @@
 package planner
 
 import (
+	"context"
+	"errors"
 	"slices"
 
 	"github.com/assaydb/assay/planner/bind"
@@ -53,6 +55,13 @@ func (st storingStatement) Reads() store.Reads {
 		}
 	}
 	return out
+}
+
+func (st storingStatement) HasOlderNode() bool {
+	cluster, ok := st.exec.catalog.(interface {
+		CheckLevel(context.Context, catalog.Level) error
+	})
+	return ok && errors.Is(cluster.CheckLevel(st.exec.ctx, catalog.LevelKinds), catalog.ErrOlderMember)
 }
 
 func (st storingStatement) Warn(code, message string) {

@@ -42,6 +42,7 @@ func (s *execution) bindStoredQuery(text, database string, as access.Principal) 
 	tree, err := probe.newBinder().Bind(q)
 
 	out.Reads = probe.guard.Decisions(probe.footprint.Tables).Reads()
+	out.Recursive = probe.footprint.personalRecursion
 	out.Rejects = probe.footprint.systemTable == system.Database+"."+system.Rejects
 	out.Identifies = err != nil || slices.ContainsFunc(probe.storing().Tracer().Trace(tree), lineage.Column.Identifies)
 	if err == nil {

@@ -59,7 +59,7 @@ func TestScripts(t *testing.T) {
 
 // step runs a statement, or one of these:
 //
-//	SEND table [source=H1&period=2025-01&replace&force&inbox] | line | line
+//	SEND table [source=H1&period=2025-01&replace&force&inbox&columns=a:b] | line | line
 //	ERASE identifier [source]
 func (db *database) step(ctx context.Context, req *planner.Request) (string, error) {
 	head, lines, _ := strings.Cut(req.SQL, " | ")
@@ -78,6 +78,13 @@ func (db *database) send(ctx context.Context, table, options, csv string) (strin
 	req := &ingest.Request{
 		Table: table, Source: o.Get("source"), Period: o.Get("period"), Body: strings.NewReader(csv),
 		Force: o.Has("force"), FromInbox: o.Has("inbox"),
+	}
+	if o.Has("columns") {
+		req.Options.Columns = ingest.ColumnMap{}
+		for pair := range strings.SplitSeq(o.Get("columns"), "|") {
+			heading, column, _ := strings.Cut(pair, ":")
+			req.Options.Columns[heading] = &column
+		}
 	}
 	if o.Has("replace") {
 		req.Mode = ingest.ModeReplace

@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"net/http"
 	"os/exec"
 	"path/filepath"
 	"slices"
@@ -52,4 +53,75 @@ func TestOptOutHoldsOnEveryNode(t *testing.T) {
 		}
 		c.sql(fmt.Sprintf("INSERT INTO opt_outs VALUES ('H%d', 'P1')", 12-left))
 	}
+}
+
+func TestCopiesObeyALongListOnEveryNode(t *testing.T) {
+	testtier.Integration(t, "three nodes")
+	t.Parallel()
+	c, _ := tenantsOfCluster(t)
+	c.addUsers("ada", "sam DEFAULT ROLE steward")
+	c.sql("CREATE TABLE labs (patient TEXT, n INT) SUBJECT (patient) PER SOURCE PROTECTED",
+		"GRANT SELECT ON labs TO ada", "CREATE DATABASE s", "GRANT ALL ON s.* TO ada")
+	for source := range 6 {
+		c.change(fmt.Sprintf("PUT /v1/tables/labs/load?source=H%d&period=2025-01", source), "patient,n\nP1,1\nQ2,2\n")
+	}
+	ask := func(node int, sql string) string {
+		return c.send(node, "ada", "POST /v1/sql?format=csv&min_index=0", sql).body
+	}
+	expectListed(t, ask(0, "CREATE TABLE s.mine AS SELECT n FROM labs"), ",12")
+	expectListed(t, ask(1, "INSERT INTO s.mine SELECT n FROM labs"), ",12")
+
+	// For the copy, the list takes 20 MB of each plan.
+	c.sql("INSERT INTO opt_outs SELECT 'H1', CONCAT('P', i) FROM generate_series(1, 250000) i")
+	for node := range c.urls {
+		expectListed(t, ask(node, "SELECT CONCAT('rows:', COUNT(*)) FROM s.mine"), "rows:22")
+	}
+
+	const all = "SELECT patient FROM labs ORDER BY _source, n"
+	c.change("PUT /v1/endpoints/people?owner=sam", `{"sql":"`+all+`","run_as":"owner"}`)
+	expectListed(t, c.sql("GRANT EXECUTE ON ENDPOINT people TO ada").body, "identifier: pseudonym")
+	expectListed(t, c.send(2, "ada", "GET /v1/q/people.csv", "").body, ask(2, all))
+	expectListed(t, c.send(2, "sam", "GET /v1/q/people.csv", "").body, "Q2")
+}
+
+// Nodes of the last release must find the columns that a copy's query has selected, and no others.
+func TestUpgradeKeepsCopiesUsableOnOldNodes(t *testing.T) {
+	old := lastRelease().binary(t)
+	t.Parallel()
+	f := newFleet(t, 3, site{release: old, flags: []string{"--replicas", "1"}})
+	sql := func(node int, text string) string {
+		return f.run("sql", "--url", f.members[node].url, "-o", "csv", "-c", text)
+	}
+	sql(1, "CREATE TABLE labs (site TEXT, patient TEXT) SUBJECT (patient) PER SOURCE (site)")
+	for node := range f.members {
+		sql(node, fmt.Sprintf("INSERT INTO labs VALUES ('H%d', 'P1')", node))
+	}
+	upgraded := f.members[0]
+	upgraded.p.stop()
+	upgraded.bin = f.bin
+	upgraded.start()
+	f.healthy()
+
+	expectListed(t, sql(0, "SELECT COUNT(DISTINCT _subject) AS n FROM labs"), "n\n3\n")
+	sql(0, "CREATE TABLE copied AS SELECT patient FROM labs; CREATE TABLE gone LIKE labs; DROP TABLE gone")
+	sql(1, "INSERT INTO copied SELECT patient FROM labs")
+	expectListed(t, sql(2, "SELECT DISTINCT * FROM copied"), "patient\nP1\n")
+	f.wantLevel(lastRelease().level)
+}
+
+func TestRefreshAddsNoColumnBesideMasks(t *testing.T) {
+	t.Parallel()
+	n, dir := newRestorable(t), t.TempDir()
+	base := strings.Replace(n.p.url, "://", "://token:"+n.tokens["root"]+"@", 1)
+	fileColumns{"n": numbers(1)}.write(t, dir+"/a")
+	attachWith(t, base, "lake", dir, nil)
+	n.do("CREATE MASK ON lake (n) USING NULL")
+
+	fileColumns{"n": numbers(2), "born": numbers(1970)}.write(t, dir+"/b")
+	status, text := tryAttach(t, base, "lake", "", nil)
+	refuses(t, "the refresh", status, text, http.StatusConflict, "unknown-column", "--exclude")
+	checkRows(t, base, "", "SELECT * FROM lake", "1")
+
+	attachWith(t, base, "lake", dir, attachOptions{"exclude": []string{"born"}})
+	checkRows(t, base, "", "SELECT * FROM lake ORDER BY n", "1 2")
 }

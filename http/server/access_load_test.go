@@ -27,8 +27,7 @@ func TestSenderCannotNameNewColumns(t *testing.T) {
 	h1.expect(load+wider, 201, "widened")
 	h1.expect(load+wider+"H1,b,<0.5\n", 201, `"accepted":2,"rejected":0`)
 	h1.expect(load+extra, 422, "unknown-column")
-	c.as("steward").expect(load+extra, 422, "only ALTER TABLE") // the table has rules, and the file is a hospital's
-	c.as("steward").expect("PUT /v1/tables/labs/load"+extra, 201, "is new")
+	c.as("steward").expect(load+extra, 201, "is new")
 
 	c.as("steward").expect("PUT /v1/tables/made/load?template=n:BIGINT n,s\n1,a\n", 201, "")
 	h1.expect("PUT /v1/tables/made/load?source=H1 n,s,extra\n1,a,b\n", 422, "unknown-column")

@@ -3,6 +3,7 @@ package roster
 import (
 	"context"
 	"maps"
+	"slices"
 
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
@@ -32,6 +33,10 @@ type Counts struct {
 type Change struct {
 	protection.ListUse
 	Named, Nameless int64 // rows with an identifier, and without one
+
+	Headings []string // of the delivered file
+	// Compare sets these if it finds a removed entry among the Headings, or with its two cells exchanged.
+	InHeader, Swapped bool
 
 	list    *schema.Table
 	sender  string
@@ -102,6 +107,8 @@ func (c *Change) Compare(
 			counts.Added--
 		} else if !kept {
 			counts.Removed++
+			c.InHeader = c.InHeader || slices.Contains(c.Headings, e.identifier) && c.list.Column(e.identifier) < 0
+			c.Swapped = c.Swapped || c.entries[entry{e.identifier, e.source}]
 		}
 	}
 	return counts, err
@@ -113,6 +120,7 @@ func (c *Change) Unmatched(ctx context.Context, read Reader, snap *catalog.Snaps
 		return nil
 	}
 	s := &search{read: read, snap: snap, missing: maps.Clone(c.entries), budget: maxSearchedRows}
+	s.ofPlatform = c.list.OptOutList
 	for _, target := range c.Targets {
 		view := rights.ForUpkeep().Table(target.Table)
 		own, _ := view.OwnSources(target.Table)

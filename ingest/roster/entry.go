@@ -35,17 +35,13 @@ func (read Reader) each(
 	ctx context.Context, snap *catalog.Snapshot, list *schema.Table, use protection.ListUse,
 	yield func(entry, catalog.Slot),
 ) error {
-	var segments []schema.Segment
-	for s := range snap.Segments(list.ID) {
-		segments = append(segments, *s)
-	}
 	columns := []uint32{use.Identifier, schema.VirtualSourceID, schema.VirtualPeriodID}
 	if use.Source != 0 && !slices.Contains(columns, use.Source) {
 		columns = append(columns, use.Source)
 	}
 	source := slices.Index(columns, use.Source)
 
-	return read(ctx, list, columns, segments, func(b *batch.Batch) {
+	return read(ctx, list, columns, segmentsOf(snap, list), func(b *batch.Batch) {
 		for row := range b.Len {
 			e := entry{identifier: string(cell(b.Cols[0], row))}
 			if source >= 0 {
@@ -59,3 +55,10 @@ func (read Reader) each(
 }
 
 func plainNumber(identifier string) string { return string(subject.PlainNumber([]byte(identifier))) }
+
+func segmentsOf(snap *catalog.Snapshot, t *schema.Table) (segments []schema.Segment) {
+	for s := range snap.Segments(t.ID) {
+		segments = append(segments, *s)
+	}
+	return segments
+}

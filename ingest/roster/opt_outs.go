@@ -68,15 +68,12 @@ func (o *OptOuts) Set(
 }
 
 func formsOf(snap *catalog.Snapshot, policy *access.Policy, t *schema.Table) forms {
-	isNumeric := func(t *schema.Table) bool {
-		return t.HasSubject() && t.Columns[t.ColumnByID(t.Subject.Column)].Type.IsExact()
-	}
 	labels, carries := t.Subject.HashLabels(), t.Column(schema.CarriedSubject) >= 0
 	if carries {
 		labels = append(labels, subject.CarriedLabel)
 	}
 
-	f := forms{secrets: map[string]string{}, numbers: isNumeric(t)}
+	f := forms{secrets: map[string]string{}, numbers: t.LostZeros()}
 	for _, label := range labels {
 		f.secrets[label] = policy.HashKey(label)
 	}
@@ -85,7 +82,7 @@ func formsOf(snap *catalog.Snapshot, policy *access.Policy, t *schema.Table) for
 	}
 
 	for _, original := range snap.Tables() {
-		f.numbers = f.numbers || original.Protected && isNumeric(original)
+		f.numbers = f.numbers || original.Protected && original.LostZeros()
 		if original.Subject.PerSource && len(labels) > 0 && !carries { // a copy from before the protection
 			for slot := range snap.SlotsChanged(original.ID, 0) {
 				f.sources = append(f.sources, slot.Source)

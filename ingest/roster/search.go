@@ -18,19 +18,20 @@ type search struct {
 	missing map[entry]bool
 	visible []string // the sources that may be searched; nil for all
 	budget  int64    // rows
+
+	ofPlatform bool // the entries are for the platform's opt-out list
 }
 
 // in searches one table, and reports whether it could.
 func (s *search) in(ctx context.Context, target protection.Target) bool {
 	t := target.Table
-	numeric := t.Columns[t.ColumnByID(target.Identifier)].Type.IsExact()
+	numeric := t.Columns[t.ColumnByID(target.Identifier)].Type.IsExact() || s.ofPlatform && t.LostZeros()
 	wanted, sources := map[string][]entry{}, map[string]bool{}
 	for e := range s.missing {
-		identifier := e.identifier
-		if numeric {
-			identifier = plainNumber(identifier)
+		wanted[e.identifier] = append(wanted[e.identifier], e)
+		if number := plainNumber(e.identifier); numeric && number != e.identifier {
+			wanted[number] = append(wanted[number], e)
 		}
-		wanted[identifier] = append(wanted[identifier], e)
 		sources[e.source] = true
 	}
 

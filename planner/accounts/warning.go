@@ -20,7 +20,8 @@ func (c *Change) warnOfWiderGrant(p access.Privilege, name string) step {
 		}
 		g, ok := e.Policy().UnlimitedGrant(name, p.Right, t)
 		isLater := func(column string) bool { // than the grant of a protected table, which does not reach it
-			return t.Column(column) >= 0 && t.Columns[t.Column(column)].ID >= max(g.Below, t.ProtectedAt)
+			at := t.Column(column)
+			return at >= 0 && (t.Columns[at].ID >= max(g.Below, t.ProtectedAt) || t.Reveals(t.Columns[at].ID))
 		}
 		if ok && (!exists || !t.Protected || !slices.ContainsFunc(p.Columns, isLater)) {
 			c.warn("wider-grant", fmt.Sprintf("%s still holds %s, granted to %s", name, g.Grant, g.Grantee))

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/assaydb/assay/planner/bind/diag"
+	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/sqlparse"
 	raftcatalog "github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/expr"
@@ -92,6 +93,9 @@ type ViewAccess struct {
 	Manages bool   // it may see the view even if that no longer binds, so that its tables are unknown
 	Reader  Policy // for the view's query
 	Author  Policy
+
+	// Conceal, unless nil, hides what the reader must not see in the rows of a view that has its owner's rights.
+	Conceal func(logical.Node) logical.Node
 }
 
 // allowAll is the default Policy.

@@ -102,8 +102,13 @@ func (b *viewBinder) bindAsOwner(v *schema.Table, access ViewAccess, p sqlparse.
 				"if its owner has left, it needs %s",
 				saved.Object{Kind: saved.KindView, Name: v.Name, Database: v.Database}.AlterOwner("name"))
 	}
+
+	var rows logical.Node = &logical.Barrier{Input: n, View: v.Name}
+	if err == nil && access.Conceal != nil {
+		rows = access.Conceal(rows)
+	}
 	cs := &b.totals.collations
-	return cs.setColumns(&logical.Barrier{Input: n, View: v.Name}, cs.plans[n]), err
+	return cs.setColumns(rows, cs.plans[n]), err
 }
 
 func (b *viewBinder) bindDefinition(

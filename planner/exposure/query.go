@@ -18,6 +18,7 @@ type Query struct {
 	Columns    []string // nil if they are not known
 	Identifies bool     // some column may hold identifiers
 	Rejects    bool     // it reads rejected lines
+	Recursive  bool     // its identifiers cannot be followed, and so not replaced by pseudonyms
 }
 
 // stored has the members of an endpoint or a schedule that say what it hands out.
@@ -87,11 +88,26 @@ func (s *Survey) addQuery(base Row, query stored, owner saved.Owner, readers []a
 	base.Columns = cmp.Or(strings.Join(q.Columns, ", "), base.Rows)
 	base.Identifier, base.OptOuts = absent, obeyed
 
+	q.Reads = append(q.Reads, s.rawLinesIn(q, owner)...)
+	for _, a := range readers {
+		for _, r := range s.describeQuery(base, q, a) {
+			s.add(a, r)
+		}
+	}
+}
+
+// describeQuery returns what a reader gets, by the table whose patients they are.
+func (s *Survey) describeQuery(base Row, q Query, reader account) map[string]Row {
+	followed := reader.Rights != nil && !q.Rejects && !q.Recursive
 	byOrigin := map[string]Row{}
-	for _, read := range append(q.Reads, s.rawLinesIn(q, owner)...) {
+	for _, read := range q.Reads {
+		concealed := followed && !read.Table.Untraced && reader.GetsPseudonymsFor(read.Table, read.Parts)
 		for _, origin := range s.originsOf(read.Table) {
 			for _, p := range read.Parts {
 				r, seen := cmp.Or(byOrigin[origin], base), s.describe(read.Table, p)
+				if concealed && seen.Identifier != absent {
+					seen.Identifier = pseudonym
+				}
 				r.Table, r.OptOuts = origin, weaker(r.OptOuts, seen.OptOuts)
 				if q.Identifies {
 					r.Identifier = weaker(r.Identifier, seen.Identifier)
@@ -101,11 +117,7 @@ func (s *Survey) addQuery(base Row, query stored, owner saved.Owner, readers []a
 			}
 		}
 	}
-	for _, r := range byOrigin {
-		for _, a := range readers {
-			s.add(a, r)
-		}
-	}
+	return byOrigin
 }
 
 // rawLinesIn counts the rejected lines that a query reads as the whole of their tables.

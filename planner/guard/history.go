@@ -30,7 +30,7 @@ func (r *Resolver) tableAt(t, today *schema.Table) access.TableView {
 			"lists or rules last changed, and may have people who have opted out since", t.Name).
 			WithHint("read a later one"))
 	}
-	if r.rights.HasWidenedSince(r.today, r.version, t, today) {
+	if r.rights.HasWidenedSince(r.today, r.version, t, today) || r.listsAdmitMore(r.rights.Table(today)) {
 		return r.rights.TableBeforeSight(t, today, r.past)
 	}
 	return r.rights.TableAt(t, today, r.past)

@@ -16,7 +16,9 @@ type People struct {
 	// OptOuts returns the platform's opt-out list as the bytes of a subject.Set, in each form in which a table may hold
 	// its people. If it is nil, statements can be bound, but would find that everybody has opted out.
 	OptOuts func(today *catalog.Snapshot, t *schema.Table) (set string, _ error)
-	Erased  *erasure.Cache
+	// ListCovers reports whether one version of a list is sure to have each row of another. It may be nil.
+	ListCovers func(all, some *catalog.Snapshot, list uint32, columns []uint32) bool
+	Erased     *erasure.Cache
 }
 
 // With completes a new Resolver, and returns it.

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/assaydb/assay/planner/bind"
+	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/saved"
 	"github.com/assaydb/assay/storage/errs"
@@ -40,6 +41,7 @@ func (r *Resolver) View(v *schema.Table) bind.ViewAccess {
 			v.Name).WithHint("leave out at= and AS OF, or begin a new transaction")
 	default:
 		a.Reader = a.Author
+		a.Conceal = func(rows logical.Node) logical.Node { return r.ownerOf(v).ConcealFrom(r.rights, rows) }
 	}
 	return a
 }

@@ -30,6 +30,7 @@ type Column struct {
 	Keyed     bool     // an Identifier that includes its source
 	Statistic bool     // computed from the rows of several people
 
+	guarded bool       // computed from the identifiers of a protected table, and not hashed since
 	sender  bool       // _source or _delivery, whatever the subject says
 	partial bool       // an Identifier that is NULL in some rows that are about somebody
 	of      []somebody // whose Identifier or Source it is
@@ -38,6 +39,9 @@ type Column struct {
 
 // Identifies reports whether the column may hold identifiers in any form.
 func (c Column) Identifies() bool { return c.Kind == Identifier || c.Kind == Derived }
+
+// Reveals reports whether the column may hold the identifiers of a protected table in clear.
+func (c Column) Reveals() bool { return c.guarded && c.Identifies() }
 
 // Personal reports whether the column says something about single people.
 func (c Column) Personal() bool { return c.Identifies() || len(c.about) > 0 }
@@ -57,6 +61,7 @@ func either(a, b Column) Column {
 		Keyed:     a.Keyed && b.Keyed,
 		Statistic: a.Statistic || b.Statistic,
 		partial:   a.partial || b.partial,
+		guarded:   a.Reveals() || b.Reveals(),
 	}
 	switch {
 	case a.Kind == b.Kind:
@@ -77,6 +82,7 @@ func computedFrom(operands ...Column) (out Column) {
 		}
 		out.about = union(out.about, c.about)
 		out.Statistic = out.Statistic || c.Statistic
+		out.guarded = out.guarded || c.Reveals()
 	}
 	return out
 }

@@ -111,6 +111,7 @@ func (t *Tracer) pseudonym(mask *expr.Call, in []Column) Column {
 	if read := expr.Columns(mask.Operands[0]); len(read) == 1 {
 		c = in[read[0]]
 	}
+	c.guarded = false
 	inClear := len(c.Labels) == 0 || slices.Equal(c.Labels, []string{subject.KeyLabel})
 	if secret, ok := mask.Operands[1].(*expr.Literal); ok && c.Kind == Identifier && inClear {
 		if label, known := t.Label(secret.Value.S); known {

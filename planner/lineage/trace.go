@@ -16,6 +16,8 @@ type Tracer struct {
 	Opaque func(*logical.Values) bool
 	// Current returns the latest definition of a table, or nil.
 	Current func(*schema.Table) *schema.Table
+	// Trusted, unless nil, exempts some protected tables from Column.Reveals.
+	Trusted func(*schema.Table) bool
 
 	traced    map[logical.Node][]Column
 	same      []somebody // a union-find forest of those whose identifiers a condition equates
@@ -104,10 +106,11 @@ func (t *Tracer) table(n logical.Node, table *schema.Table, ids []uint32) []Colu
 		about = union(who, t.newPerson(false))
 	}
 
-	out := make([]Column, len(ids))
+	out, isGuarded := make([]Column, len(ids)), t.guardedColumns(table)
 	for i, id := range ids {
 		c, stored := &out[i], table.ColumnByID(id)
 		c.about, c.sender = about, id == schema.VirtualSourceID || id == schema.VirtualDeliveryID
+		c.guarded = isGuarded(id)
 		switch {
 		case id == subject.Column:
 			c.Kind, c.of = Identifier, who
@@ -190,6 +193,8 @@ func (t *Tracer) equate(cond expr.Expr, in []Column) {
 		switch {
 		case a.Kind == Identifier && b.Kind == Identifier:
 			t.merge(union(a.of, b.of))
+			a.guarded = a.guarded || b.guarded
+			b.guarded = a.guarded
 		case b.Kind == Other && (a.Kind == Identifier || a.Kind == Source):
 			about := union(a.about, b.about)
 			*b = *a

@@ -30,6 +30,8 @@ type Path struct {
 type Statement interface {
 	// Reads returns what has been bound so far.
 	Reads() Reads
+	// HasOlderNode reports whether a node is known not to support format level 4.
+	HasOlderNode() bool
 	// Warn adds a warning, unless the statement has it already.
 	Warn(code, message string)
 	// AfterCommit has the traits of a table's columns stored once the statement has succeeded.

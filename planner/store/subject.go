@@ -42,6 +42,7 @@ func (p *Path) InheritSubject(into *schema.Table, rows logical.Node) (logical.No
 		return rows, lineage.Gaps{}
 	}
 	p.noteOrigin(into)
+	revealing := p.revealingColumns(into, rows)
 
 	// An earlier release shows carried columns, so it must never meet a person whom the query did not select.
 	unreadable := func(t *schema.Table) bool {
@@ -55,9 +56,32 @@ func (p *Path) InheritSubject(into *schema.Table, rows logical.Node) (logical.No
 	})
 
 	// Whoever is granted a copy of identifiers in clear gets pseudonyms, as from the table itself.
-	inClear := into.FromProtected && into.Private && into.HasSubject() && !into.Subject.IsPseudonymous()
-	into.SetProtected(inClear || into.Protected && !into.Summary)
+	inClear := len(revealing) > 0 || !into.Subject.IsPseudonymous()
+	isPrivateCopy := into.FromProtected && into.Private && into.HasSubject()
+	into.SetProtected(isPrivateCopy && inClear || into.Protected && !into.Summary)
+	p.withhold(into, revealing)
 	return rows, gaps
+}
+
+// revealingColumns returns those into which a plan puts the identifiers of a protected table in clear.
+func (p *Path) revealingColumns(into *schema.Table, rows logical.Node) (columns []schema.Column) {
+	for i, c := range p.Tracer().Trace(rows) {
+		if c.Reveals() {
+			columns = append(columns, into.Columns[i])
+		}
+	}
+	return columns
+}
+
+// withhold closes such columns of a protected table. Beside its pseudonyms, they would say whom each stands for.
+func (p *Path) withhold(into *schema.Table, revealing []schema.Column) {
+	for _, c := range revealing {
+		if into.Protected && !into.Identifies(c.ID) && !into.Reveals(c.ID) {
+			into.NoteRevealing(c.ID)
+			p.Warn("column-withheld", fmt.Sprintf("column %q of %s is computed from identifiers in clear, so readers "+
+				"need a grant that names it", c.Name, into.Name))
+		}
+	}
 }
 
 // noteOrigin records from which people a table has its rows, even if they are totals.
@@ -67,6 +91,7 @@ func (p *Path) noteOrigin(into *schema.Table) {
 		if !ok || !t.IsAboutPeople() || p.Snap.Level() < catalog.LevelKinds {
 			continue
 		}
+		into.WasNumeric = into.WasNumeric || t.Protected && t.LostZeros()
 		if into.ID != 0 && strings.EqualFold(t.Name, into.Name) { // it is rebuilt from itself
 			into.CopyOf, into.FromProtected = cmp.Or(into.CopyOf, t.CopyOf), into.FromProtected || t.FromProtected
 			continue
@@ -91,6 +116,9 @@ func (p *Path) placeCarried(into *schema.Table, name string) int {
 	source, sole := p.Snap.SoleSource(into.ID, 0)
 	takesFiles := !into.Summary && (source != "" || !sole)
 	if into.Summary && p.Snap.Level() < catalog.LevelKinds || takesFiles || len(into.Columns) >= schema.MaxColumns {
+		return -1
+	}
+	if p.HasOlderNode() { // it would show the column, and expect a value for it in each INSERT
 		return -1
 	}
 

@@ -83,7 +83,7 @@ func (b *partBuilder) applyMasks() error {
 			b.closeColumn(m)
 			continue
 		}
-		if b.closenessOf(m.Audience) == notApplied || b.hasCloserHash(m) {
+		if b.closenessOf(m.Audience) == notApplied || b.hasCloserHash(m) || m.awaitsColumn(b.table) {
 			continue
 		}
 		subject = true

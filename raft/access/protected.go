@@ -49,7 +49,7 @@ func (b *partBuilder) columnsKnownTo(g Grant) (known []Ref) {
 	below, first := max(g.Below, b.current().ProtectedAt), b.current().FirstIDs()
 	all := slices.Concat(b.table.Columns, schema.VirtualColumns())
 	for _, c := range all {
-		if c.ID >= schema.VirtualSourceID || cmp.Or(first[c.ID], c.ID) < below {
+		if c.ID >= schema.VirtualSourceID || cmp.Or(first[c.ID], c.ID) < below && !b.current().Reveals(c.ID) {
 			known = append(known, Ref{c.ID, c.Name})
 		}
 	}
@@ -117,6 +117,12 @@ func (b *partBuilder) maskSubject(identifier schema.Column) {
 		b.part.Masks = withEntry(b.part.Masks, c.ID, how)
 		b.because("column "+c.Name, "masked: "+how.String(), "PROTECTED")
 	}
+}
+
+// GetsPseudonymsFor reports whether the principal must not see the identifiers in some parts of a table, which a view
+// or an endpoint reads for it with its owner's rights.
+func (r *Rights) GetsPseudonymsFor(t *schema.Table, parts []Part) bool {
+	return t.Protected && !r.Table(t).Covers(TableView{Parts: parts})
 }
 
 // ForUpkeep returns the rights that decide on changing a table. Opt-outs do not keep its manager from that, since the

@@ -141,7 +141,7 @@ func (e *Edit) noteWidening(u *User, tables []uint32) catalog.Record {
 }
 
 // HasWidenedSince reports whether the principal has come to see more of a table since a catalog index, at which its
-// definition was then. snap is the latest snapshot.
+// definition was then. snap is the latest snapshot. It does not look into lists.
 func (r *Rights) HasWidenedSince(snap *catalog.Snapshot, index uint64, then, today *schema.Table) bool {
 	if r.user == nil {
 		return false
@@ -155,41 +155,13 @@ func (r *Rights) HasWidenedSince(snap *catalog.Snapshot, index uint64, then, tod
 		return true
 	}
 
-	// A table's own traits and the lists of its policies widen it without an edit.
+	// A table's own traits widen it without an edit.
 	view, closed := r.Table(today), *today
 	closed.Private, closed.Owner, closed.Reference = then.Private, then.Owner, then.Reference
 	if then.Protected && !today.Protected {
 		closed.Protection = then.Protection
 	}
-	return !r.Table(&closed).Covers(view) || listsAdmitMore(snap, index, view)
-}
-
-// listsAdmitMore reports whether a cohort has grown since an index, or an opt-out list has shrunk.
-func listsAdmitMore(snap *catalog.Snapshot, index uint64, view TableView) bool {
-	past, err := snap.At(index)
-	if err != nil {
-		return false
-	}
-	growth := func(list uint32) int64 {
-		if _, existed := past.TableByID(list); !existed { // its policy is newer too, and an edit
-			return 0
-		}
-		return snap.Totals(list).Rows - past.Totals(list).Rows
-	}
-
-	for _, p := range view.Parts {
-		if list, ok := snap.OptOutList(); ok && p.OptOuts && growth(list.ID) < 0 {
-			return true
-		}
-		for _, rule := range slices.Concat(p.AnyOf, p.AllOf) {
-			for _, list := range rule.Policy.Lists() {
-				if by := growth(list.Table.ID); by != 0 && by < 0 == rule.Policy.HidesBy(list) {
-					return true
-				}
-			}
-		}
-	}
-	return false
+	return !r.Table(&closed).Covers(view)
 }
 
 // TableBeforeSight is TableAt for a version from before the principal's sight last widened.

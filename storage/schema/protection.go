@@ -3,6 +3,7 @@ package schema
 import (
 	"cmp"
 	"encoding/json"
+	"slices"
 )
 
 // Protection is the part of Traits that needs format level 4.
@@ -14,6 +15,10 @@ type Protection struct {
 	ProtectedAt uint32 `json:"protected_at,omitempty"`
 	// Retyped maps the IDs of retyped columns to their first. JSON keeps Traits comparable.
 	Retyped string `json:"retyped,omitempty"`
+	// Revealing lists, as JSON, the first IDs of the other columns into which a query has put identifiers in clear.
+	Revealing string `json:"revealing,omitempty"`
+	// WasNumeric says that the identifiers have been in a numeric column.
+	WasNumeric bool `json:"was_numeric,omitempty"`
 
 	CopyOf        string `json:"copy_of,omitempty"`        // the table with a subject from which it has its rows
 	FromProtected bool   `json:"from_protected,omitempty"` // some of them come from a protected table
@@ -34,9 +39,16 @@ func (t *Table) SetProtected(on bool) {
 		return
 	}
 	t.Protected, t.ProtectedAt, t.Retyped = on, 0, ""
+	t.Revealing = ""
 	if on {
-		t.ProtectedAt = t.NextColumn
+		t.ProtectedAt, t.WasNumeric = t.NextColumn, t.LostZeros()
 	}
+}
+
+// LostZeros reports whether the subject is numeric, or is known to have been: as text, it still has 7 for what was 007.
+func (t *Table) LostZeros() bool {
+	at := t.ColumnByID(t.Subject.Column)
+	return at >= 0 && (t.Columns[at].Type.IsExact() || t.WasNumeric || t.FirstIDs()[t.Subject.Column] != 0)
 }
 
 // IsClosed reports whether grants on the table's whole database let only its hospitals and managers read it.
@@ -69,4 +81,20 @@ func (p *Protection) NoteRetype(from, to uint32) {
 	ids[to] = cmp.Or(ids[from], from)
 	text, _ := json.Marshal(ids) // cannot fail for numbers
 	p.Retyped = string(text)
+}
+
+// Reveals reports whether a column is among Revealing. Only a grant that names such a column shows it.
+func (p Protection) Reveals(column uint32) bool {
+	return p.Revealing != "" && slices.Contains(p.revealing(), cmp.Or(p.FirstIDs()[column], column))
+}
+
+// NoteRevealing adds a column to Revealing.
+func (p *Protection) NoteRevealing(column uint32) {
+	text, _ := json.Marshal(append(p.revealing(), cmp.Or(p.FirstIDs()[column], column))) // cannot fail for numbers
+	p.Revealing = string(text)
+}
+
+func (p Protection) revealing() (ids []uint32) {
+	_ = json.Unmarshal([]byte(p.Revealing), &ids) // empty without any
+	return ids
 }

@@ -117,6 +117,11 @@ func outcomeOf(r *ingest.Receipt) ingest.Receipt {
 	out := *r
 	out.DeliveryID, out.Segments, out.LoadedAt, out.CatalogIndex = schema.ID{}, nil, time.Time{}, 0
 
+	if r.Record != nil { // workers send no sample of their values
+		out.Record = new(*r.Record)
+		out.Record.Scales = nil
+	}
+
 	// The unexported members of a reject are bookkeeping, which workers do not send.
 	out.FirstRejects = nil
 	must(0, json.Unmarshal(must(json.Marshal(r.FirstRejects)), &out.FirstRejects))

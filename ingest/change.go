@@ -31,6 +31,7 @@ type Alteration struct {
 	// Query computes the new rows on any node. If it is nil, those of AlteredPart.Open are written here.
 	Query       *pieces.Query
 	SetsSubject bool              // the statement may give a row to another person
+	ChangesKeys bool              // it may add or remove keys
 	Snapshot    *catalog.Snapshot // that the statement has read; nil for the newest
 	Statement
 }
@@ -102,8 +103,7 @@ func (l *Loader) Change(ctx context.Context, a *Alteration) (*catalog.Change, er
 
 func (l *Loader) change(ctx context.Context, a *Alteration) (*catalog.Change, error) {
 	started := time.Now()
-	cmd := &catalog.ChangeSegments{}
-	cmd.Rows = catalog.ChangeRows{Expect: a.Table.Version, Change: catalog.Change{
+	rows := catalog.ChangeRows{Expect: a.Table.Version, Change: catalog.Change{
 		ID:        a.changeID(),
 		Table:     a.Table.ID,
 		Kind:      a.Kind,
@@ -113,7 +113,7 @@ func (l *Loader) change(ctx context.Context, a *Alteration) (*catalog.Change, er
 	}}
 	snap := cmp.Or(a.Snapshot, l.cfg.Catalog.Snapshot())
 	note := ReceiptChange{
-		ID: cmd.Rows.Change.ID, Kind: a.Kind, StatementNote: newNote(l.cfg.WithoutLiterals(a.Text), a.By),
+		ID: rows.Change.ID, Kind: a.Kind, StatementNote: newNote(l.cfg.WithoutLiterals(a.Text), a.By),
 	}
 	var versions []*version
 	for _, p := range a.Parts {
@@ -125,11 +125,13 @@ func (l *Loader) change(ctx context.Context, a *Alteration) (*catalog.Change, er
 		v := &version{of: d, rewrite: rewrite{Delivery: d.ID, Change: note, Screens: a.SetsSubject}}
 		if v.basis.Patched = d.Patched; a.Query == nil {
 			v.rows.open = p.Open
-		} else if p.Gone < d.Accepted {
+		} else if p.Gone < d.Rows {
 			v.query = a.Query
 		}
 		if v.query != nil && snap.Level() >= catalog.LevelKinds {
 			v.basis = snap.BasisFor(d, p.Hits)
+		} else if hasShelves(snap, d) {
+			v.basis = snap.BasisFor(d, currentSegments(snap, d))
 		}
 		versions = append(versions, v)
 	}
@@ -137,19 +139,35 @@ func (l *Loader) change(ctx context.Context, a *Alteration) (*catalog.Change, er
 	if err := l.writeVersions(ctx, snap, a.Table, versions); err != nil {
 		return nil, err
 	}
-	if err := l.caller(ctx).Rewrite(a.Table, a.Kind); err != nil { // days may have passed
+	if a.ChangesKeys {
+		return l.commitWithKeys(ctx, a.Table, rows, versions, started)
+	}
+	cmd, err := l.completeChange(ctx, a.Table, rows, versions)
+	if err != nil {
 		return nil, err
 	}
+	return l.proposeSegments(ctx, cmd, a.Table, started)
+}
+
+// completeChange writes the receipts of a statement's versions, and returns its command.
+func (l *Loader) completeChange(
+	ctx context.Context, t *schema.Table, rows catalog.ChangeRows, versions []*version,
+) (*catalog.ChangeSegments, error) {
+	if err := l.describeVersions(ctx, t, versions); err != nil {
+		return nil, err
+	}
+	cmd := &catalog.ChangeSegments{Rows: rows}
 	for _, v := range versions {
 		v.addTo(cmd)
 	}
-	return l.proposeSegments(ctx, cmd, a.Table.Name, started)
+	return cmd, l.caller(ctx).Rewrite(t, rows.Change.Kind) // days may have passed
 }
 
-// proposeSegments proposes a change in the form that the format level has.
+// proposeSegments proposes a ChangeSegments, or a Supersede of one, in the form that the format level has.
 func (l *Loader) proposeSegments(
-	ctx context.Context, cmd *catalog.ChangeSegments, table string, started time.Time,
+	ctx context.Context, change catalog.Command, t *schema.Table, started time.Time,
 ) (*catalog.Change, error) {
+	cmd, table := catalog.Cause(change).(*catalog.ChangeSegments), t.Name
 	l.timestamp(ctx, &cmd.Rows, started)
 	if l.cfg.Catalog.Snapshot().Level() < catalog.LevelKinds {
 		return l.proposeChange(ctx, cmd.Whole(), &cmd.Rows, table, started)
@@ -158,7 +176,11 @@ func (l *Loader) proposeSegments(
 	// The work should not be lost to an election.
 	for began := time.Now(); ; {
 		var c *catalog.Change
-		whole, err := pieces.Of(ctx).Stage(ctx, cmd)
+		var err error
+		whole := change
+		if keyedTableOf(l.cfg.Catalog.Snapshot(), change) == nil { // or Intercept must see it, and stages it
+			whole, err = pieces.Of(ctx).Stage(ctx, change)
+		}
 		if err == nil {
 			c, err = l.proposeChange(ctx, whole, &cmd.Rows, table, started)
 		}
@@ -335,12 +357,16 @@ func (l *Loader) copyRejects(ctx context.Context, old *catalog.Delivery, draft *
 	if old.Rejected == 0 {
 		return nil
 	}
-	from, err := l.openSideFile(ctx, old, reject.FileName)
+	return l.copySideFile(ctx, old, reject.FileName, draft)
+}
+
+func (l *Loader) copySideFile(ctx context.Context, old *catalog.Delivery, name string, draft *storage.Draft) error {
+	from, err := l.openSideFile(ctx, old, name)
 	if err != nil {
 		return err
 	}
 	defer from.Close()
-	return draft.File(reject.FileName, func(out io.Writer) error {
+	return draft.File(name, func(out io.Writer) error {
 		_, err := io.Copy(out, from)
 		return err
 	})
@@ -352,6 +378,10 @@ func (l *Loader) RevertChange(ctx context.Context, change schema.ID) (*catalog.C
 		return nil, err
 	}
 	stored, _ := l.cfg.Catalog.Snapshot().Change(change)
+	if stored.Kind == catalog.SupersedeKind {
+		return nil, errs.New(errs.Conflict, "follows-from-key", "change %s follows from the table's key", change).
+			WithHint("revert the delivery that superseded the results")
+	}
 	if err := l.checkNoErasure(stored.Table); err != nil {
 		return nil, err
 	}

@@ -27,6 +27,14 @@ func (c *conversion) commit(ctx context.Context) (*Receipt, error) {
 	}
 	defer release()
 
+	if c.unshelved != nil {
+		return c.commitInTurn(ctx)
+	}
+	return c.commitDraft(ctx)
+}
+
+func (c *conversion) commitDraft(ctx context.Context) (*Receipt, error) {
+	ld := c.ld
 	checkedAt := ld.snapshot().Index()
 	if duplicate, err := c.validate(ctx); duplicate != nil || err != nil {
 		return duplicate, err
@@ -39,6 +47,9 @@ func (c *conversion) commit(ctx context.Context) (*Receipt, error) {
 	failpoint.Hit("load/converted")
 
 	c.reportPhase(PhaseSeal)
+	if err := c.compareKeys(ctx); err != nil {
+		return nil, err
+	}
 	segments, err := c.totals.Verify(ctx, ld.id, c.draft)
 	if err != nil {
 		return nil, err
@@ -74,6 +85,11 @@ func (c *conversion) commit(ctx context.Context) (*Receipt, error) {
 
 	if err := ld.checkSealed(sealed); err != nil {
 		return nil, err
+	}
+	if hold == "" {
+		if err := ld.moveOthers(ctx, c.target.Table); err != nil {
+			return nil, err
+		}
 	}
 	if ld.ack != AckLocal {
 		c.reportPhase(PhaseMirror)
@@ -185,7 +201,7 @@ func (ld *load) proposeCommit(ctx context.Context, cmd *catalog.CommitDelivery) 
 	propose := func() (catalog.Result, error) {
 		cat, move := ld.loader.cfg.Catalog, ld.replaces
 		if move == nil {
-			return cat.Propose(ctx, cmd)
+			return ld.proposeWithMoves(ctx, cmd)
 		}
 		return move.Propose(ctx, cat, func(change *catalog.SettingsChange) catalog.Command {
 			return &catalog.ReplaceTable{Table: move.From.ID, Expect: move.From.Version, Commit: *cmd, Settings: change}
@@ -209,6 +225,7 @@ func (ld *load) delivery(target *infer.Target, r *Receipt) catalog.Delivery {
 		RecordsIn: r.RecordsIn, WideLines: r.WideLines, Accepted: r.Accepted, Rejected: r.Rejected,
 		Excluded: r.Excluded, Screened: ld.screened(target.Table),
 		Blank: r.Blank, Header: r.Header, LoadedAt: r.LoadedAt.UnixMicro(),
+		Upkeep: catalog.Upkeep{Export: ld.exportPeriod()},
 		Ledger: catalog.Ledger{
 			Text:     r.Ledger.Text,
 			Accepted: r.Ledger.Accepted,

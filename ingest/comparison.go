@@ -59,6 +59,8 @@ func (c *conversion) judge(ctx context.Context, r *Receipt) (hold string) {
 	}
 	c.compareWithPrevious(ctx, snap, checks, r)
 	c.warnOfLosses(ctx, snap, r, checks.holds())
+	c.proposeKey(ctx, snap, r)
+	reused := c.describeResults(r)
 
 	var reasons []string
 	switch {
@@ -76,6 +78,9 @@ func (c *conversion) judge(ctx context.Context, r *Receipt) (hold string) {
 				reasons = append(reasons, d.Text)
 			}
 		}
+	}
+	if reused != "" && !slices.Contains(reasons, reused) {
+		reasons = slices.Insert(reasons, 0, reused)
 	}
 	return truncate(strings.Join(reasons, "; "), catalog.MaxReasonBytes)
 }
@@ -124,7 +129,9 @@ func (c *conversion) compareColumns(
 	}
 
 	was, is := before.Accepted, r.Accepted
-	if !ld.req.replaces() && r.Period != "" { // a part of a period: what counts is the total
+	if ld.req.isRolling() { // it may begin or end on any day, and what it lacks stays
+		was = is
+	} else if !ld.req.replaces() && r.Period != "" { // a part of a period: what counts is the total
 		was = acceptedIn(snap.Slot(table.ID, prev.Source, prev.Period))
 		is += acceptedIn(snap.Slot(table.ID, r.Source, r.Period))
 	}
@@ -176,8 +183,9 @@ func (c *conversion) baseline(snap *catalog.Snapshot, r *Receipt, checks Checks)
 	}
 
 	supervised := checks.holds() && ld.sender.CanSource(access.Approve, table, r.Source) != nil
+	isFirst := len(snap.Slot(table.ID, r.Source, r.Period)) == 0
 	switch _, dated := calendar.Parse(r.Period); {
-	case dated && (supervised || ld.req.replaces()):
+	case dated && (supervised || ld.req.replaces() || ld.req.isRolling() && isFirst):
 		return ld.loader.previousOf(snap, &ld.sender, table, r.Source, r.Period)
 	case supervised:
 		return latestOf(snap, table.ID, r.Source)

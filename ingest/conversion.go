@@ -16,6 +16,7 @@ import (
 	"github.com/assaydb/assay/ingest/rows"
 	"github.com/assaydb/assay/ingest/sink"
 	"github.com/assaydb/assay/ingest/slots"
+	"github.com/assaydb/assay/ingest/supersede"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/batch"
@@ -34,6 +35,7 @@ type conversion struct {
 	observer    observer
 	distributor distribute.Distributor
 	draft       *storage.Draft
+	unshelved   *supersede.Spool // nil unless the table has a key
 
 	constants constants
 	sources   sourceCheck
@@ -43,8 +45,9 @@ type conversion struct {
 	totals    *sink.Totals
 	measured  drift.Columns
 	sample    valueSample
-	tests     *drift.Summary // set by compareTests
-	complete  bool           // the whole file was read
+	repeats   *supersede.Sample // may be nil
+	tests     *drift.Summary    // set by compareTests
+	complete  bool              // the whole file was read
 
 	rejects   reject.Log
 	diagnosis *advise.Diagnosis
@@ -144,7 +147,10 @@ func (ld *load) newConversion(file *dialect.File, target *infer.Target) (*conver
 	if ld.amended != nil {
 		c.corrections = reject.NewCorrections(file, target.Table, plan, ld.amended.rejectedLines())
 	}
-	return c, nil
+	if c.repeats = ld.sampleForRepeats(target); target.Table.HasKey() {
+		c.unshelved = supersede.NewSpool(ld.loader.cfg.TempDir, target.Table)
+	}
+	return c, c.checkKeyColumns()
 }
 
 // beginDraft creates the draft and, if other nodes can contribute to it, their coordinator.
@@ -178,7 +184,7 @@ func (ld *load) draftOptions() storage.DraftOptions {
 func (c *conversion) distributable() bool {
 	hasWorkers := c.ld.loader.cfg.Workers != nil && c.ld.clustered && c.file.Wide == nil
 	needsAllRows := len(c.constants)+len(c.sources.columns) > 0 || c.corrections != nil || c.ld.req.isCut() ||
-		c.list != nil
+		c.list != nil || c.unshelved != nil
 	listFits := c.screen == nil || c.ld.erased.Len() <= distribute.MaxErased
 	// A worker of an earlier release would ignore these forms.
 	isRecent := func(f convert.Form) bool { return f.Placeholders || f.Signs || f.RejectStrays }
@@ -201,6 +207,7 @@ func (c *conversion) abort() {
 	c.distributor.Cancel()
 	c.draft.Abort()
 	c.rejects.Close()
+	c.unshelved.Close()
 }
 
 func (c *conversion) close() {
@@ -210,8 +217,13 @@ func (c *conversion) close() {
 }
 
 // write fills the draft with all rows, whichever node converts them.
-func (c *conversion) write(ctx context.Context) error {
-	if err := sink.Write(ctx, c.ld.loader.cfg.sort(), c.draft, c.target.Table, c.nextBatch); err != nil {
+func (c *conversion) write(ctx context.Context) (err error) {
+	if c.unshelved != nil {
+		err = c.spoolRows(ctx)
+	} else {
+		err = sink.Write(ctx, c.ld.loader.cfg.sort(), c.draft, c.target.Table, c.nextBatch)
+	}
+	if err != nil {
 		return err
 	}
 	c.complete = true
@@ -249,7 +261,9 @@ func (c *conversion) nextBatch(ctx context.Context) (*batch.Batch, error) {
 			return nil, err
 		}
 		c.totals.Excluded += c.screen.Converted(chunk.Result)
+		outside := c.totals.Dates.CellsOutside()
 		c.totals.AddConverted(chunk.Result)
+		c.repeats.Add(chunk.Result.Batch, c.totals.Dates.CellsOutside() > outside)
 		c.list.Add(chunk.Result.Batch)
 		if c.target.Version != 0 || c.ld.req.Source != "" { // otherwise nothing is ever compared with it
 			c.sample.add(chunk.Result.Batch)
@@ -260,7 +274,7 @@ func (c *conversion) nextBatch(ctx context.Context) (*batch.Batch, error) {
 		if err := c.logRejects(chunk); err != nil {
 			return nil, err
 		}
-		if b := chunk.Batch(sink.Sorts(c.target.Table)); b.Len > 0 {
+		if b := chunk.Batch(sink.Sorts(c.target.Table) && c.unshelved == nil); b.Len > 0 {
 			return b, nil
 		}
 	}

@@ -33,7 +33,7 @@ func (l *Loader) readReceipt(ctx context.Context, d *catalog.Delivery) (*Receipt
 		return nil, err
 	}
 	r.HideLiterals(l.cfg.WithoutLiterals)
-	r.fromCatalog(d)
+	r.fromCatalog(l.cfg.Catalog.Snapshot().BeforeMoves(d))
 	r.followSegments(l.cfg.Catalog.Snapshot(), d)
 	r.addAmendments(l.cfg.Catalog.Snapshot(), d)
 	r.Seen = seenOf(l.cfg.Catalog.Snapshot(), d)
@@ -50,6 +50,9 @@ func (l *Loader) decodeReceipt(ctx context.Context, d *catalog.Delivery) (*Recei
 	r := &Receipt{}
 	if err := json.NewDecoder(f).Decode(r); err != nil {
 		return nil, errs.New(errs.Corrupt, "bad-receipt", "the receipt of delivery %s cannot be read: %w", d.ID, err)
+	}
+	if d.Moved { // it has a copy
+		r.DeliveryID = d.ID
 	}
 	return r, nil
 }
@@ -88,6 +91,7 @@ func (l *Loader) find(delivery schema.ID) (*catalog.Delivery, error) {
 
 // Receipt returns the current receipt of a delivery.
 func (l *Loader) Receipt(ctx context.Context, delivery schema.ID) (*Receipt, error) {
+	delivery = l.AfterMoves(ctx, delivery)
 	caller := l.caller(ctx)
 	if err := caller.Receipt(delivery); err != nil {
 		return nil, err
@@ -118,6 +122,27 @@ func (l *Loader) Receipt(ctx context.Context, delivery schema.ID) (*Receipt, err
 
 // Revert withdraws a delivery, restores the ones it replaced, and returns its receipt.
 func (l *Loader) Revert(ctx context.Context, delivery schema.ID) (*Receipt, error) {
+	for {
+		id := l.AfterMoves(ctx, delivery)
+		r, err := l.revert(ctx, id)
+		if !errs.Is(err, errs.Conflict) || l.AfterMoves(ctx, delivery) == id { // or a load has just moved its rows
+			return r, err
+		}
+	}
+}
+
+// AfterMoves returns the version that stands for a delivery some of whose results were superseded, if the caller may
+// know of it. So the ID on a receipt keeps working.
+func (l *Loader) AfterMoves(ctx context.Context, id schema.ID) schema.ID {
+	if next := l.cfg.Catalog.Snapshot().AfterMoves(id); next != id {
+		if _, err := l.caller(ctx).Delivery(next); err == nil {
+			return next
+		}
+	}
+	return id
+}
+
+func (l *Loader) revert(ctx context.Context, delivery schema.ID) (*Receipt, error) {
 	caller := l.caller(ctx)
 	if err := caller.Revert(delivery); err != nil {
 		return nil, err
@@ -136,7 +161,7 @@ func (l *Loader) Revert(ctx context.Context, delivery schema.ID) (*Receipt, erro
 	}
 
 	failpoint.Hit("revert/proposing")
-	res, err := l.proposeRevert(ctx, d)
+	res, err := l.revertExport(ctx, table, d)
 	if err != nil {
 		return nil, fmt.Errorf("revert delivery %s: %w", delivery, err)
 	}

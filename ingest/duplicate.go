@@ -217,12 +217,12 @@ func (ld *load) restatesLayout(file *dialect.File, d *catalog.Delivery, before *
 // rereads reports whether force=1 reloads the live delivery d from its original file. That restores the spellings that
 // a retype could not. It is ruled out by any DELETE or UPDATE, which it would undo.
 func (ld *load) rereads(snap *catalog.Snapshot, d *catalog.Delivery) bool {
-	if !ld.req.Force || !ld.req.replaces() || d.Changed.IsZero() {
+	if !ld.req.Force || !ld.req.replaces() || snap.BeforeMoves(d).Changed.IsZero() {
 		return false
 	}
 	for _, d := range snap.Slot(d.Table, d.Source, d.Period) {
 		for ok := true; ok && !d.Changed.IsZero(); d, ok = snap.Delivery(d.Replaced[0]) {
-			if change, _ := snap.Change(d.Changed); change.Kind != catalog.RetypeKind || d.ErasedAt != 0 {
+			if change, _ := snap.Change(d.Changed); change.Kind != catalog.RetypeKind && !d.Moved || d.ErasedAt != 0 {
 				return false
 			}
 		}

@@ -71,7 +71,7 @@ func editsOf(snap *catalog.Snapshot, d *catalog.Delivery) (edits []catalog.Chang
 		if original == nil {
 			return append(edits, change)
 		}
-		if change.Kind != catalog.RetypeKind && change.Statement != loss.EmptyStatement {
+		if change.Kind != catalog.RetypeKind && !d.Moved && change.Statement != loss.EmptyStatement {
 			edits = append(edits, change)
 		}
 		d = original
@@ -231,7 +231,7 @@ func (l *Loader) summary(d *catalog.Delivery) *Receipt {
 // proposeRevert reverts d. Reverting a healed delivery brings its lost version back, so that is reverted as well.
 func (l *Loader) proposeRevert(ctx context.Context, d *catalog.Delivery) (catalog.Result, error) {
 	snap, cmd := l.cfg.Catalog.Snapshot(), &catalog.RevertDelivery{Delivery: d.ID, At: time.Now().UnixMicro()}
-	if !loss.IsHealed(snap, d) {
+	if d = snap.BeforeMoves(d); !loss.IsHealed(snap, d) {
 		return l.cfg.Catalog.Propose(ctx, cmd)
 	}
 
@@ -248,7 +248,11 @@ func (l *Loader) proposeRevert(ctx context.Context, d *catalog.Delivery) (catalo
 	if err != nil {
 		return res, err
 	}
-	last, err := l.proposeRevert(ctx, original.Delivery)
+	lost, err := l.find(l.AfterMoves(ctx, original.Delivery.ID))
+	if err != nil {
+		return res, err
+	}
+	last, err := l.proposeRevert(ctx, lost)
 	res.Index = last.Index
 	return res, err
 }

@@ -64,22 +64,28 @@ func (l *Loader) Approve(ctx context.Context, delivery schema.ID, by string) (*R
 		return nil, err
 	}
 
-	if h, ok := l.cfg.Catalog.Snapshot().Held(delivery); ok && !h.Rejected {
-		if err := l.checkNoErasure(h.Delivery.Table); err != nil {
-			return nil, err
-		}
-		if err := l.checkStillUntyped(ctx, h.NewDefinition()); err != nil {
-			return nil, err
-		}
-		if err := l.verifyHeld(ctx, h); err != nil {
-			return nil, err
-		}
-		if err := l.maskNewColumns(ctx, h.NewDefinition()); err != nil {
-			return nil, err
-		}
+	if err := l.checkApproval(ctx, delivery); err != nil {
+		return nil, err
 	}
 	failpoint.Hit("approve/checked")
 	return l.decide(ctx, &catalog.DecideDelivery{Delivery: delivery, Approve: true, By: by, At: time.Now().UnixMicro()})
+}
+
+func (l *Loader) checkApproval(ctx context.Context, delivery schema.ID) error {
+	h, ok := l.cfg.Catalog.Snapshot().Held(delivery)
+	if !ok || h.Rejected {
+		return nil
+	}
+	if err := l.checkNoErasure(h.Delivery.Table); err != nil {
+		return err
+	}
+	if err := l.checkStillUntyped(ctx, h.NewDefinition()); err != nil {
+		return err
+	}
+	if err := l.verifyHeld(ctx, h); err != nil {
+		return err
+	}
+	return l.maskNewColumns(ctx, h.NewDefinition())
 }
 
 // verifyHeld checks a held delivery's files, which may be old and are not mirrored yet.
@@ -133,7 +139,7 @@ func (l *Loader) Reject(ctx context.Context, delivery schema.ID, reason, by stri
 
 func (l *Loader) decide(ctx context.Context, cmd *catalog.DecideDelivery) (*Receipt, error) {
 	failpoint.Hit("decide/proposing")
-	res, err := l.cfg.Catalog.Propose(ctx, cmd)
+	res, err := l.proposeDecision(ctx, cmd)
 	failpoint.Hit("decide/proposed")
 	if err != nil {
 		return nil, fmt.Errorf("decide on delivery %s: %w", cmd.Delivery, err)

@@ -6,6 +6,7 @@ import (
 
 	"github.com/assaydb/assay/ingest/infer"
 	"github.com/assaydb/assay/ingest/sink"
+	"github.com/assaydb/assay/ingest/supersede"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/pieces"
 	"github.com/assaydb/assay/raft/settings"
@@ -136,7 +137,7 @@ func (ld *load) storeRows(
 
 	totals := sink.NewTotals(target.Table)
 	rows = ld.screen(target.Table).Stream(rows, &totals.Excluded)
-	if err := sink.Write(ctx, cfg.sort(), draft, target.Table, totals.Track(rows)); err != nil {
+	if err := supersede.Write(ctx, cfg.sort(), draft, target.Table, totals.Track(rows)); err != nil {
 		return nil, nil, err
 	}
 	failpoint.Hit("statement/written")

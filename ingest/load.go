@@ -67,6 +67,7 @@ type load struct {
 	history *history       // of the table, cached per snapshot
 	memory  memory         // of the source
 	wide    wideReading
+	keys    *keyCheck // while it commits to a table with a key
 
 	// The content's identity; sha is known once the body has been read.
 	sha     schema.Digest
@@ -94,6 +95,7 @@ func (l *Loader) runLoad(ctx context.Context, req *Request) (*Receipt, error) {
 	}
 	ld, err := l.newLoad(*req)
 	if err == nil {
+		ld.req.Amends = l.AfterMoves(ctx, req.Amends)
 		err = l.authorize(ctx, ld)
 	}
 	if err != nil {

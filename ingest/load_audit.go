@@ -5,12 +5,23 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/assaydb/assay/ingest/calendar"
 	"github.com/assaydb/assay/raft/audit"
 	"github.com/assaydb/assay/storage/schema"
 )
 
 // Load reads an upload and commits it. On any error except "outcome-unknown", nothing was committed.
-func (l *Loader) Load(ctx context.Context, req *Request) (r *Receipt, err error) {
+func (l *Loader) Load(ctx context.Context, req *Request) (*Receipt, error) {
+	return l.audited(ctx, req, func() (*Receipt, error) {
+		if !l.isRolling(ctx, req) {
+			return l.runLoad(ctx, req)
+		}
+		r, _, err := l.loadRolling(ctx, req, &SplitOptions{Unit: calendar.Month})
+		return r, err
+	})
+}
+
+func (l *Loader) audited(ctx context.Context, req *Request, load func() (*Receipt, error)) (r *Receipt, err error) {
 	entry := audit.Entry{Action: "load", Tables: []string{req.Table}, Object: req.Source, Source: req.Source}
 	if req.Rehearse {
 		entry.Action = "rehearse load"
@@ -19,7 +30,7 @@ func (l *Loader) Load(ctx context.Context, req *Request) (r *Receipt, err error)
 	before, _ := l.cfg.Catalog.Snapshot().Table(req.Table)
 	action := l.cfg.AuditLog.Begin(ctx, entry)
 	if err = action.Wait(ctx); err == nil {
-		r, err = l.runLoad(ctx, req)
+		r, err = load()
 	}
 
 	if action != nil && r != nil {
@@ -30,6 +41,11 @@ func (l *Loader) Load(ctx context.Context, req *Request) (r *Receipt, err error)
 		}
 		if !r.Rehearsal {
 			action.Deliveries = []string{r.DeliveryID.String()}
+			for _, m := range r.Months {
+				if m.DeliveryID != r.DeliveryID {
+					action.Deliveries = append(action.Deliveries, m.DeliveryID.String())
+				}
+			}
 		}
 	}
 	action.End(err)

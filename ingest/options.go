@@ -21,6 +21,8 @@ type Options struct {
 	Member string // of a ZIP archive
 	Sheet  string // of a workbook
 
+	Exports string // periodic, rolling or cumulative; empty for what the source's record says
+
 	TextTypes  bool // types=text: every new column is VARCHAR
 	BadRow     BadRow
 	MaxRejects MaxRejects
@@ -113,6 +115,12 @@ func ParseOptions(get func(name string) string) (Options, error) {
 	var err error
 	if o.Columns, err = parseColumnMap(get("columns")); err != nil {
 		return o, err
+	}
+
+	switch o.Exports = get("exports"); o.Exports {
+	case "", exportsPeriodic, exportsRolling, exportsCumulative:
+	default:
+		return o, dialect.BadOption("exports", o.Exports, "periodic, rolling or cumulative")
 	}
 
 	switch s := get("types"); s {

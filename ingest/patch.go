@@ -183,7 +183,7 @@ func (l *Loader) patchSegment(ctx context.Context, purpose Patching, seg schema.
 	ld.cold = l.staysCold(l.cfg.Catalog.Snapshot(), seg)
 	partition, flat := seg.Partition, *t
 	flat.PartitionBy, seg.Bounds = nil, nil   // the file may lack the columns that they are about
-	if len(t.PartitionBy) != len(partition) { // it is from before the table was emptied and partitioned anew
+	if len(t.PartitionBy) != len(partition) { // a shelf, or from before the table was emptied and partitioned anew
 		t.PartitionBy = slices.Repeat([]schema.Transform{{Column: t.Columns[0].ID}}, len(partition))
 	}
 

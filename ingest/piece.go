@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/assaydb/assay/ingest/sink"
+	"github.com/assaydb/assay/ingest/supersede"
 	"github.com/assaydb/assay/raft/access/permit"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/pieces"
@@ -21,6 +22,7 @@ type steps struct {
 	examine  *pieces.Step[retypeTask, examined]
 	refresh  *pieces.Step[refreshTask, refreshed]
 	patch    *pieces.Step[patchTask, []swapped]
+	keys     *pieces.Step[keyTask, keyOutcome]
 	settle   *pieces.Step[settleTask, catalog.Patch]
 }
 
@@ -43,6 +45,7 @@ func (l *Loader) registerSteps() {
 		examine:  pieces.NewStep(r, "examine-column", l.examinePiece),
 		refresh:  pieces.NewStep(r, "refresh-period", l.refreshPiece),
 		patch:    pieces.NewStep(r, "patch-segments", l.patchPiece),
+		keys:     pieces.NewStep(r, "compare-keys", l.keyPiece),
 		settle:   pieces.NewStep(r, "settle-entry", l.settlePiece),
 	}
 	r.Define(RetypeJob, l.driveRetype)
@@ -92,9 +95,10 @@ type writeTask struct {
 	Table catalog.TableText `json:"table"`
 	Rows  pieceRows         `json:"rows"`
 	// Into is the delivery that several pieces write together. If it is zero, this one writes a whole new version.
-	Into    schema.ID `json:"into,omitzero"`
-	Rewrite *rewrite  `json:"rewrite,omitempty"` // nil for an INSERT
-	Erased  uint64    `json:"erased,omitempty"`  // only keeps a result from being recalled after an erasure
+	Into    schema.ID    `json:"into,omitzero"`
+	Rewrite *rewrite     `json:"rewrite,omitempty"` // nil for an INSERT
+	Shelf   schema.Shelf `json:"shelf,omitempty"`   // of all its rows
+	Erased  uint64       `json:"erased,omitempty"`  // only keeps a result from being recalled after an erasure
 }
 
 // written is the files of a piece, or the sum of several.
@@ -170,7 +174,7 @@ func (l *Loader) writePart(ctx context.Context, task writeTask, rows storage.Str
 	totals := sink.NewTotals(t)
 	sealed, err := ld.join(ctx, task.Into, t, nil, func(draft *storage.Draft) error {
 		rows = totals.Track(ld.screen(t).Stream(rows, &totals.Excluded))
-		if err := sink.Write(ctx, l.cfg.sort(), draft, t, rows); err != nil {
+		if err := l.writeToShelf(ctx, draft, t, task.Shelf, rows); err != nil {
 			return err
 		}
 		if totals.Excluded > 0 && task.Rewrite != nil {
@@ -185,6 +189,15 @@ func (l *Loader) writePart(ctx context.Context, task writeTask, rows storage.Str
 	out = writtenOf(t, sealed)
 	out.Excluded = totals.Excluded
 	return out, ld.stageFinal(ctx, rw.Change.Kind, sealed)
+}
+
+func (l *Loader) writeToShelf(
+	ctx context.Context, draft *storage.Draft, t *schema.Table, shelf schema.Shelf, rows storage.Stream,
+) error {
+	if shelf == schema.Current {
+		return supersede.Write(ctx, l.cfg.sort(), draft, t, rows)
+	}
+	return draft.Write(ctx, shelf.Partition(), rows)
 }
 
 // join adds the files that fill writes to the directory of an entry, and replicates them. labels may be nil.

@@ -56,6 +56,9 @@ type Receipt struct {
 	Comparison   *Comparison           `json:"comparison,omitempty"` // with the source's previous period
 	Losses       []Difference          `json:"losses,omitempty"`     // against what it replaces
 	List         *roster.Counts        `json:"list,omitempty"`       // if the table is a list of people
+	Results      *Results              `json:"results,omitempty"`    // if the table has a key
+	Months       []Month               `json:"months,omitempty"`     // of a rolling export
+	ProposedKey  []string              `json:"proposed_key,omitempty"`
 	Rehearsal    bool                  `json:"rehearsal,omitempty"`
 	LoadedAt     time.Time             `json:"loaded_at"`
 	Dialect      dialect.Dialect       `json:"dialect"`
@@ -266,7 +269,7 @@ func (c *conversion) addWarnings(r *Receipt) {
 	r.Warnings = append(r.Warnings, c.reader.Findings().Warnings...)
 	outside, warning := c.totals.Dates.Result()
 	r.Outside = outside
-	if warning != "" {
+	if warning = c.adviseOnDates(outside, warning); warning != "" {
 		r.Warnings = append(r.Warnings, warning)
 	}
 	c.adviseWiderTypes(r)

@@ -21,7 +21,7 @@ func (ld *load) measure(
 ) (*Receipt, map[uint32]int64, error) {
 	totals, sizes := sink.NewTotals(t), map[uint32]int64{}
 	files := map[string]*segment.StatsFile{}
-	segments = slices.Clone(segments)
+	segments = schema.WithoutDeleted(segments)
 	readAll := true
 	for i := range segments {
 		seg := &segments[i]
@@ -127,12 +127,12 @@ func (r *Receipt) keepCodes(was *Receipt) {
 
 // followSegments takes the counts and the segments from the catalog, if those have changed without the receipt.
 func (r *Receipt) followSegments(snap *catalog.Snapshot, d *catalog.Delivery) {
-	if !d.Borrows && d.Patched == 0 {
+	if !d.Borrows && !d.Moved && d.Patched == 0 {
 		return
 	}
 	r.Accepted, r.Deleted = d.Accepted, d.Deleted
 	r.Excluded, r.Segments = d.Excluded, []ReceiptSegment{}
-	for _, s := range RowsOf(snap, d.ID) {
+	for _, s := range schema.WithoutDeleted(RowsOf(snap, d.ID)) {
 		r.Segments = append(r.Segments, ReceiptSegment{ID: s.ID, Rows: s.LiveRows(), Bytes: s.Bytes, SHA256: s.SHA256})
 	}
 }

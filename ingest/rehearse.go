@@ -11,11 +11,18 @@ import (
 // rehearse does everything but write. It converts every record, so that all problems are reported, and tries the commit
 // on a catalog snapshot.
 func (c *conversion) rehearse(ctx context.Context) (*Receipt, error) {
+	defer c.unshelved.Close()
+	defer c.ld.endKeyCheck()
 	partitions := sink.NewPartitionCounter(c.target.Table)
 	bounds := emptyBounds(c.target.Table)
 	count := func(b *batch.Batch) error {
 		widenBounds(bounds, b)
 		partitions.Add(b)
+		if c.unshelved != nil {
+			if err := c.unshelved.Add(b); err != nil {
+				return err
+			}
+		}
 		if consume := c.ld.req.consume; consume != nil {
 			return consume(b)
 		}
@@ -29,6 +36,9 @@ func (c *conversion) rehearse(ctx context.Context) (*Receipt, error) {
 	}
 	if partitions.Exceeded() {
 		return nil, sink.TooManyPartitions(c.target.Table)
+	}
+	if err := c.compareKeys(ctx); err != nil {
+		return nil, err
 	}
 
 	r := c.receipt()

@@ -123,7 +123,7 @@ func (op *retyping) run(ctx context.Context) error {
 	if err := pieces.Of(ctx).Save(); err != nil {
 		return err
 	}
-	if _, err = op.loader.proposeSegments(ctx, cmd, op.table.Name, op.started); err != nil {
+	if _, err = op.loader.proposeSegments(ctx, cmd, op.table, op.started); err != nil {
 		return err
 	}
 	return tables.KeepDefault(ctx, op.loader.cfg.Catalog, op.table, cmd.Retype, op.result.Column)

@@ -158,6 +158,9 @@ func (op *retyping) rewrite(ctx context.Context) (*catalog.ChangeSegments, error
 	if err := op.loader.writeVersions(ctx, op.snap, def, missing); err != nil {
 		return nil, err
 	}
+	if err := op.loader.describeVersions(ctx, def, missing); err != nil {
+		return nil, err
+	}
 	for _, v := range missing {
 		op.versions[v.of.ID] = v
 		delete(op.recovered, v.ID)

@@ -2,7 +2,6 @@ package ingest
 
 import (
 	"context"
-	"log/slog"
 	"slices"
 
 	"github.com/assaydb/assay/ingest/reject"
@@ -31,11 +30,8 @@ func (op *retyping) recoverRejects(ctx context.Context, cmd *catalog.ChangeSegme
 
 	ctx = access.WithPrincipal(ctx, access.Unrestricted(op.req.By)) // a retype does not need the right to load
 	staged := &stagingCatalog{snap: preview}
-	loader := &Loader{cfg: op.loader.cfg, worker: op.loader.worker, recovering: true}
-	loader.cfg.Catalog, loader.cfg.Logger = staged, slog.New(slog.DiscardHandler)
-	if loader.cfg.Mirror != nil {
-		loader.cfg.Mirror = stagingMirror{loader.cfg.Mirror}
-	}
+	loader := op.loader.previewing(staged)
+	loader.recovering = true
 
 	for _, rewrite := range cmd.Rows.Rewrites {
 		if !op.examined[rewrite.Original].Rejects || !op.mayRecover(rewrite) {
@@ -129,7 +125,7 @@ func (c *stagingCatalog) Propose(_ context.Context, cmd catalog.Command) (catalo
 // stagingMirror stages files, but does not wait for commits that were only collected.
 type stagingMirror struct{ Mirror }
 
-func (stagingMirror) WaitIndex(context.Context, uint64) error { return nil }
+func (stagingMirror) WaitCommand(context.Context, uint64) error { return nil }
 
 func (stagingMirror) Announce(context.Context, *catalog.Delivery) {}
 

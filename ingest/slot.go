@@ -73,7 +73,7 @@ func (c *conversion) checkSlot(ctx context.Context, snap *catalog.Snapshot) erro
 		c.target.Warnings = append(c.target.Warnings, sources.Question(snap, req.Source)...)
 	}
 	if req.part != nil {
-		if err := c.checkPart(ctx, snap); err != nil {
+		if err := c.checkPart(ctx, snap); err != nil || req.isRolling() {
 			return err
 		}
 	}
@@ -82,10 +82,10 @@ func (c *conversion) checkSlot(ctx context.Context, snap *catalog.Snapshot) erro
 	if warning != "" {
 		c.target.Warnings = append(c.target.Warnings, warning)
 	}
-	if overlap := slots.CheckOverlap(snap, table.ID, req.slot()); overlap != "" {
+	if overlap := slots.CheckOverlap(snap, table.ID, req.slot()); overlap != "" && !table.HasKey() {
 		c.target.Warnings = append(c.target.Warnings, overlap)
 	}
-	if req.named() || req.Mode == ModeAppend || snap.Totals(table.ID).Rows == 0 {
+	if req.named() || req.Mode == ModeAppend || table.HasKey() || snap.Totals(table.ID).Rows == 0 {
 		return err
 	}
 

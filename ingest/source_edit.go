@@ -68,6 +68,9 @@ func (e *RecordEdit) checkOptions(before SourceRecord) error {
 			return errOverruled(name, mapped[name])
 		}
 	}
+	if exports := e.Options["exports"]; rolls(exports) && exports != before.Options["exports"] && !e.Table.HasKey() {
+		return tables.ErrNoKey(e.Table.Name, "exports="+exports)
+	}
 	_, err := ParseOptions(func(name string) string { return e.Options[name] })
 	return cmp.Or(err, checkCharset(e.Options["encoding"]), validateSlotName("source", e.Source))
 }

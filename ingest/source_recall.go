@@ -22,7 +22,7 @@ import (
 var (
 	// recalledOptions apply to a source's later files too. Notation is recorded by column instead, so the only
 	// value of thousands is none.
-	recalledOptions = []string{"tz", "encoding", "null", "quoted_null", "subseconds", "sheet", "thousands"}
+	recalledOptions = []string{"tz", "encoding", "null", "quoted_null", "subseconds", "sheet", "exports", "thousands"}
 	// watchedOptions describe one file. If the next lacks one and is read otherwise for that, it gets a warning.
 	watchedOptions = []string{
 		"delimiter", "quote", "escape", "header", "skip", "trailer", "header_rows", "header_join", "row_names", "trim",
@@ -53,6 +53,7 @@ func checkCharset(name string) error {
 func (ld *load) recallSource(ctx context.Context) {
 	m, snap := &ld.memory, ld.snapshot()
 	m.declared = ld.req.Options.Parameters()
+	m.declared["exports"] = ld.req.Options.Exports
 	table, exists := snap.Table(ld.req.Table)
 	if !exists || ld.req.Source == "" || !ld.req.Amends.IsZero() {
 		return

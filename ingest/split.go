@@ -66,6 +66,9 @@ type splitting struct {
 	opts   *SplitOptions
 	upload io.ReaderAt
 
+	rolling bool
+	export  string // the period of a rolling export, if the sender names it
+
 	surveys []*survey
 	decoded int64 // bytes of all surveys
 	parts   []*part
@@ -73,9 +76,27 @@ type splitting struct {
 
 // LoadSplit loads an archive, a workbook or a file as one delivery per period, oldest first. Each is an ordinary load,
 // and one failure does not stop the others: the error is then the first one, and comes with the outcome of all. Since
-// a part that is loaded already is a duplicate, the same call again completes the rest.
+// a part that is loaded already is a duplicate, the same call again completes the rest. A rolling export is
+// loaded whole or not at all.
 func (l *Loader) LoadSplit(ctx context.Context, req *Request, opts *SplitOptions) (*Split, error) {
+	if !l.isRolling(ctx, req) {
+		return l.split(ctx, req, opts, false)
+	}
+	var out *Split
+	_, err := l.audited(ctx, req, func() (r *Receipt, err error) {
+		r, out, err = l.loadRolling(ctx, req, opts)
+		return r, err
+	})
+	return out, err
+}
+
+func (l *Loader) split(ctx context.Context, req *Request, opts *SplitOptions, rolling bool) (*Split, error) {
 	s := &splitting{loader: l, req: *req, opts: opts}
+	if rolling {
+		if err := s.beginRolling(); err != nil {
+			return nil, err
+		}
+	}
 	listing, release, err := s.receive(ctx)
 	defer release()
 	if err == nil {
@@ -87,6 +108,9 @@ func (l *Loader) LoadSplit(ctx context.Context, req *Request, opts *SplitOptions
 		return nil, err
 	}
 
+	if rolling {
+		return s.loadMonths(ctx, listing.NotRead)
+	}
 	out := &Split{NotRead: listing.NotRead}
 	var first error
 	for _, p := range s.parts {
@@ -101,6 +125,9 @@ func (l *Loader) LoadSplit(ctx context.Context, req *Request, opts *SplitOptions
 
 // auditRefusal records what fails before it becomes a load, which records itself.
 func (s *splitting) auditRefusal(ctx context.Context, err error) {
+	if s.rolling {
+		return
+	}
 	entry := audit.Entry{Action: "load", Tables: []string{s.req.Table}, Object: s.req.Source, Source: s.req.Source}
 	if s.req.Rehearse {
 		entry.Action = "rehearse load"

@@ -27,8 +27,9 @@ import (
 type part struct {
 	Part
 	survey     *survey
-	groups     []int // indexes into survey.groups; nil for the whole file
-	err        error // why it cannot be loaded
+	groups     []int  // indexes into survey.groups; nil for the whole file
+	err        error  // why it cannot be loaded
+	export     string // the period of the rolling export that it is a month of
 	mayReplace func(period string) bool
 }
 
@@ -72,6 +73,9 @@ func (s *splitting) divide(sv *survey, alone bool) []*part {
 		if period, given := s.opts.Periods[name]; given {
 			p.Period, p.From, p.LeftOut = period, "sender", period == ""
 		}
+		if p.Period == "" && !p.LeftOut && s.rolling {
+			p.Period = s.undatedPeriod(sv)
+		}
 		if p.Period == "" && !p.LeftOut {
 			p.From = ""
 			p.err = errs.New(errs.Meaning, "no-period", "%s of %s %s no date in column %q",
@@ -99,7 +103,10 @@ func (s *splitting) periodOfWhole(sv *survey, alone bool) (period, from string) 
 	if period, given := s.opts.Periods[sv.name]; given {
 		return period, "sender"
 	}
-	if s.opts.Column != "" {
+	if s.rolling && sv.groups == nil {
+		return s.undatedPeriod(sv), "sender"
+	}
+	if s.opts.Column != "" || s.rolling {
 		return "", ""
 	}
 
@@ -157,7 +164,7 @@ func (r *Request) isCut() bool { return r.part != nil && r.part.groups != nil }
 // digest identifies the content, once the body has been read. That of a cut covers only its own records, so a month
 // that has not changed is a duplicate when the file is sent again with more months.
 func (ld *load) digest() schema.Digest {
-	if !ld.req.isCut() {
+	if !ld.req.isCut() || ld.req.isRolling() {
 		return ld.body.Digest()
 	}
 
@@ -238,11 +245,11 @@ func (c *conversion) checkPart(ctx context.Context, snap *catalog.Snapshot) erro
 			p.Period, plural.Count(*p.ExistingRows, "row"))
 		if lost := c.losses(ctx, snap, c.replacedDeliveries(snap)); len(lost) > 0 {
 			return e.WithHint("replacing it would lose data (%s); send the whole period as a file of its own, or only "+
-				"its new rows with mode=append", lost[0].Text)
+				"its new rows with mode=append; a table with a key can merge them, with exports=rolling", lost[0].Text)
 		}
 		return e.WithHint("to replace it, add replace=%s", p.Period)
 	}
-	if req.Force {
+	if req.Force || req.isRolling() {
 		return nil
 	}
 

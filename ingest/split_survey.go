@@ -36,6 +36,8 @@ type survey struct {
 	candidates []string
 	groups     []*dateGroup // by first appearance, after the undated one
 	membership *os.File     // two bytes per record: the index of its group
+
+	rejectLines int64 // in the earlier months of a rolling export
 }
 
 // dateGroup is the records of a file that are dated in one period.

@@ -27,7 +27,7 @@ func (s *sender) templateOf(snap *catalog.Snapshot, req *Request) (*schema.Table
 
 		def := *model
 		def.ID, def.Version, def.Name = 0, 0, req.Table
-		def.Attached, def.Traits = schema.Attachment{}, schema.Traits{Subject: model.Subject}
+		def.Attached, def.Traits = schema.Attachment{}, schema.Traits{Subject: model.Subject, Key: model.Key}
 		return &def, nil
 	}
 

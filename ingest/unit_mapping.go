@@ -25,6 +25,10 @@ type mappingGuard struct {
 
 // Propose implements Catalog.
 func (g *mappingGuard) Propose(ctx context.Context, cmd catalog.Command) (catalog.Result, error) {
+	return g.loader.Intercept(ctx, cmd, g.propose)
+}
+
+func (g *mappingGuard) propose(ctx context.Context, cmd catalog.Command) (catalog.Result, error) {
 	snap := g.Snapshot()
 	t, ok := snap.TableByID(changedTable(snap, cmd))
 	if !ok || !measure.IsMapping(snap, t) {
@@ -61,6 +65,10 @@ func changedTable(snap *catalog.Snapshot, cmd catalog.Command) uint32 {
 	switch c := cmd.(type) {
 	case *catalog.CommitDelivery:
 		return c.Delivery.Table
+	case *catalog.Supersede:
+		return c.Moves.Rows.Change.Table
+	case *catalog.ReloadDelivery:
+		return c.Rows.Change.Table
 	case *catalog.ChangeRows:
 		return c.Change.Table
 	case *catalog.ChangeSegments:

@@ -54,7 +54,11 @@ func (c *conversion) validate(ctx context.Context) (*Receipt, error) {
 // line counts, since each may be a row.
 func (c *conversion) checkRejects() error {
 	o, s, records := &c.ld.req.Options, &c.rejects.Summary, c.reader.Counts.Lines()
-	if s.Count > 0 && o.BadRow == RejectFile || o.MaxRejects.Exceeded(s.Lines, records+s.Lines-s.Count) {
+	lines := s.Lines
+	if req := c.ld.req; req.isRolling() { // the limit is for the whole file
+		lines, records = lines+req.part.survey.rejectLines, req.part.survey.evidence.Counts.Lines()
+	}
+	if s.Count > 0 && o.BadRow == RejectFile || o.MaxRejects.Exceeded(lines, records+s.Lines-s.Count) {
 		return c.tooManyRejects()
 	}
 	return nil

@@ -39,7 +39,8 @@ func (v *version) addTo(cmd *catalog.ChangeSegments) {
 // minCutBytes is the size below which the rows that a version replaces stay together.
 const minCutBytes = 256 << 10
 
-// writeVersions writes, seals and replicates versions, on the nodes that hold the segments which they replace.
+// writeVersions writes, seals and replicates the rows of versions, on the nodes that hold the segments which they
+// replace. describeVersions completes them.
 func (l *Loader) writeVersions(
 	ctx context.Context, snap *catalog.Snapshot, t *schema.Table, versions []*version,
 ) error {
@@ -82,7 +83,7 @@ func (l *Loader) writeVersions(
 	for i, out := range results {
 		owners[i].add(out)
 	}
-	return l.describeVersions(ctx, t, versions)
+	return nil
 }
 
 func (l *Loader) cutVersion(
@@ -97,13 +98,20 @@ func (l *Loader) cutVersion(
 		}
 		batches = []pieces.Batch{whole}
 	}
-	v.inParts = v.shares || len(batches) > 1
+	shelved := hasShelves(snap, v.of)
+	if shelved {
+		batches = byShelf(batches)
+	}
+	v.inParts = v.shares || len(batches) > 1 || shelved || t.HasKey()
 
 	for _, b := range batches {
 		task := writeTask{Table: catalog.TableText{Def: t}, Rows: v.rows, Rewrite: new(v.rewrite)}
 		task.Rewrite.Cold = l.staysCold(snap, b.Segments...)
 		if task.Erased = v.of.Patched; v.rewrite.Screens {
 			task.Erased = max(task.Erased, snap.Records(catalog.ErasedKind).Version())
+		}
+		if len(b.Segments) > 0 {
+			task.Shelf = b.Segments[0].Shelf()
 		}
 		part := pieces.Selection{Delivery: v.of.ID}
 		if v.inParts {
@@ -119,6 +127,22 @@ func (l *Loader) cutVersion(
 			p.Key = p.Input.Rows.Retype.key()
 		}
 		all = append(all, p)
+	}
+	return all
+}
+
+// byShelf divides batches so that each has the rows of one shelf.
+func byShelf(batches []pieces.Batch) (all []pieces.Batch) {
+	for _, b := range batches {
+		var shelves [schema.NumShelves][]schema.Segment
+		for _, s := range b.Segments {
+			shelves[s.Shelf()] = append(shelves[s.Shelf()], s)
+		}
+		for _, segments := range shelves {
+			if len(segments) > 0 {
+				all = append(all, pieces.Batch{Segments: segments, Bytes: pieces.BytesOf(segments), Near: b.Near})
+			}
+		}
 	}
 	return all
 }

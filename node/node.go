@@ -81,7 +81,8 @@ type Node struct {
 	audit         *audit.Log
 	usage         *usage.Ledger
 	loader        *ingest.Loader
-	grant         *operator.Grant // shared by all queries
+	interceptor   atomic.Pointer[ingest.Loader] // loader, for the goroutines that start before it
+	grant         *operator.Grant               // shared by all queries
 	engine        *planner.Engine
 	jobs          *job.Registry
 	pieces        *pieces.Runner
@@ -275,6 +276,7 @@ func (n *Node) openLoader(context.Context) (err error) {
 	if n.loader, err = ingest.New(cfg); err != nil {
 		return err
 	}
+	n.interceptor.Store(n.loader)
 	if n.peers != nil {
 		share.NewServer(n.loader, 0).Register(n.peers.port.Handle)
 	}

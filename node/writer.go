@@ -45,7 +45,7 @@ func (w writer) Changed(s *planner.Statement) (*catalog.Change, error) {
 func (w writer) Change(ctx context.Context, a *planner.Alteration) (*catalog.Change, error) {
 	out := &ingest.Alteration{Table: a.Table, Kind: a.Kind, Rows: a.Rows, Statement: ingest.Statement(a.Statement)}
 	out.Query, out.SetsSubject = a.Query, a.SetsSubject
-	out.Snapshot = a.Snapshot
+	out.Snapshot, out.ChangesKeys = a.Snapshot, a.ChangesKeys
 	for _, p := range a.Parts {
 		out.Parts = append(out.Parts, ingest.AlteredPart(p))
 	}

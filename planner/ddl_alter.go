@@ -26,6 +26,10 @@ func (d *ddlHandler) alterTable(n *sqlparse.AlterTable) (*Result, error) {
 		return nil, d.exec.withPosition(err, n.Pos, 0)
 	}
 
+	if n.Key != nil && d.hasAlteredKey(old) {
+		return d.exec.constantResult(&logical.Values{}), nil
+	}
+
 	t, err := d.applyActions(tables.WithColumnTraits(d.exec.snap, old), n)
 	if err != nil {
 		return nil, err
@@ -35,13 +39,17 @@ func (d *ddlHandler) alterTable(n *sqlparse.AlterTable) (*Result, error) {
 	}
 
 	d.exec.storing().SetTraitsAside(&t)
-	res, err := d.alter(old, &t)
+	res, err := d.alter(tables.ApprovingReused(d.exec.ctx, n.Key != nil && n.Key.ApproveReused), old, &t)
 	return res, d.exec.withPosition(err, n.Pos, 0)
 }
 
 // applyActions returns the next definition. New columns have no IDs yet.
 func (d *ddlHandler) applyActions(old *schema.Table, n *sqlparse.AlterTable) (schema.Table, error) {
 	t := *old
+	if n.Key != nil {
+		err := d.applyKey(&t, n.Key, n.Pos)
+		return t, err
+	}
 	if n.Subject != nil {
 		if err := d.alterSubject(&t, n); err != nil || n.Protected == nil {
 			return t, err

@@ -69,6 +69,9 @@ func (d *ddlHandler) bindContent(
 // applyLayout sets a new table's keys and subject. They refer to column IDs, so it assigns those first.
 func (d *ddlHandler) applyLayout(n *sqlparse.CreateTable, t *schema.Table) error {
 	*t = *store.NumberColumns(t)
+	if err := d.applyKey(t, &n.Key, n.Pos); err != nil {
+		return err
+	}
 	if n.Subject != nil {
 		if err := tables.SetSubject(t, tables.Subject(*n.Subject), true); err != nil {
 			return d.exec.withPosition(err, n.Pos, 0)
@@ -210,6 +213,7 @@ func (d *ddlHandler) copyDefinition(t *schema.Table, like *sqlparse.TableName) (
 	t.Columns = slices.Clone(from.Columns)
 	if !from.IsAttached() && !catalog.IsComputed(from) {
 		t.PartitionBy, t.SortBy, t.Codec = from.PartitionBy, from.SortBy, from.Codec
+		t.Key = from.Key
 		t.Policy, t.Reference = from.Policy, t.Reference || from.Reference
 	}
 	if subject := tables.SubjectOf(from); subject != nil {

@@ -131,7 +131,7 @@ func (d *ddlHandler) protectRenamed(list []access.Renaming) error {
 		if err := d.prepareProtection(&next); err != nil {
 			return err
 		}
-		if _, err := d.alter(r.Table, &next); err != nil {
+		if _, err := d.alter(d.exec.ctx, r.Table, &next); err != nil {
 			return err
 		}
 	}

@@ -1,6 +1,7 @@
 package planner
 
 import (
+	"context"
 	"fmt"
 	"strings"
 
@@ -13,7 +14,7 @@ import (
 )
 
 // alter commits the next version of a table, with its settings.
-func (d *ddlHandler) alter(old, next *schema.Table) (*Result, error) {
+func (d *ddlHandler) alter(ctx context.Context, old, next *schema.Table) (*Result, error) {
 	s, move := d.exec, settings.Between(old, next)
 	command := func(change *catalog.SettingsChange) catalog.Command {
 		return &catalog.PutTable{Table: *next, Expect: old.Version, At: s.now().UnixMicro(), Settings: change}
@@ -23,7 +24,7 @@ func (d *ddlHandler) alter(old, next *schema.Table) (*Result, error) {
 		return d.propose(command(nil))
 	}
 
-	out, err := move.Propose(s.ctx, d.catalog, command)
+	out, err := move.Propose(ctx, d.catalog, command)
 	if err != nil {
 		return nil, err
 	}
@@ -48,6 +49,9 @@ func (d *ddlHandler) inheritSettings(
 
 	move := settings.Copying(old, next, d.copiedColumns(n.Query, old, ordinals))
 	lost := move.Losses(d.exec.snap)
+	if old.HasKey() && !next.HasKey() { // it held within each source, and the new rows have none
+		lost = append(lost, "its "+primaryKeyClause(old)+", without which a repeated result counts twice")
+	}
 	if !d.keepSubject(move, rows) {
 		lost = append(lost, fmt.Sprintf("the subject (column %s), by which erasures find a person's rows",
 			tables.SubjectOf(old).Column))

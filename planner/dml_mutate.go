@@ -110,6 +110,7 @@ func (d *dmlHandler) mutate(m *mutation) (*Result, error) {
 
 	out := &Alteration{
 		Table: m.next, Kind: m.kind, Statement: info, Snapshot: d.exec.snap, SetsSubject: m.setsSubject(),
+		ChangesKeys: m.changesKeys(),
 	}
 	if d.exec.canShare() {
 		out.Query = &pieces.Query{Plan: m.planPiece, Account: d.exec.account}
@@ -296,7 +297,7 @@ func (m *mutation) columnRef(name string) *sqlparse.Column {
 // opener returns the AlteredPart.Open function for a delivery.
 func (m *mutation) opener(target affectedDelivery) func(context.Context) (store.Rows, func() error, error) {
 	return func(context.Context) (store.Rows, func() error, error) {
-		if d, ok := m.exec.snap.Delivery(target.id); ok && m.kind == "delete" && d.Accepted == target.rows {
+		if d, ok := m.exec.snap.Delivery(target.id); ok && m.kind == "delete" && d.Rows == target.rows {
 			return func(context.Context) (*batch.Batch, error) { return nil, nil }, func() error { return nil }, nil
 		}
 

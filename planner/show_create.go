@@ -18,6 +18,9 @@ func createText(t *schema.Table, mysql bool) string {
 	for i, c := range t.Columns {
 		columns[i] = fmt.Sprintf("  `%s` %s", c.Name, declaration(c, mysql))
 	}
+	if t.HasKey() && !mysql {
+		columns = append(columns, "  "+primaryKeyClause(t))
+	}
 
 	text := fmt.Sprintf("CREATE %s `%s` (\n%s\n)", tableKeywords(t, mysql), t.LocalName(),
 		strings.Join(columns, ",\n"))
@@ -71,7 +74,10 @@ func declaredType(t schema.Type, mysql bool) string {
 }
 
 func keyClauses(t *schema.Table, mysql bool) string {
-	subject := subjectClause(t)
+	subject := subjectClause(t) + keyOptions(t)
+	if t.HasKey() && mysql { // MySQL and its tools would take it for unique across sources
+		subject = "\n" + primaryKeyClause(t) + subject
+	}
 	if mysql {
 		t = withQuotedColumns(t)
 	}

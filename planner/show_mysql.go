@@ -75,6 +75,9 @@ func (h *showHandler) showColumns(t *schema.Table, full bool) *logical.Values {
 		if slices.ContainsFunc(t.PartitionBy, func(p schema.Transform) bool { return p.Column == c.ID }) {
 			key = "PART"
 		}
+		if slices.Contains(t.Key.ColumnIDs(), c.ID) && !h.mysql { // see keyClauses
+			key = "PRI"
+		}
 		if c.Type = system.ShownType(c); c.Type.IsText() {
 			collation = cmp.Or(c.Collation, "utf8mb4_bin")
 		}

@@ -42,6 +42,10 @@ func (h *temporaryHandler) create(n *sqlparse.CreateTable) (*Result, error) {
 
 	t.PartitionBy, t.SortBy, t.Codec = nil, nil, schema.CodecZstd // they say how files are laid out
 	t.Reference = false
+	if t.HasKey() {
+		d.warnIgnored([]string{"PRIMARY KEY (duplicates are accepted)"})
+		t.Key = schema.Key{}
+	}
 	next := temporaryTable{Def: store.NumberColumns(&t)}
 	if err := next.Def.Validate(); err != nil {
 		return nil, s.withPosition(err, n.Pos, 0)

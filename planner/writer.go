@@ -72,6 +72,7 @@ type Alteration struct {
 	Parts       []AlteredPart
 	Query       *pieces.Query // instead of AlteredPart.Open, unless it is nil
 	SetsSubject bool
+	ChangesKeys bool
 	Snapshot    *catalog.Snapshot
 	Statement
 }

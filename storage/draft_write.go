@@ -52,7 +52,7 @@ func (d *Draft) writeStream(ctx context.Context, p *draftPartition, values []sch
 }
 
 func (d *Draft) addPartition(values []schema.Value) (*draftPartition, error) {
-	if len(values) != len(d.table.PartitionBy) {
+	if len(values) != len(d.table.PartitionBy) && schema.ShelfOf(values) == schema.Current {
 		return nil, errs.New(errs.Internal, "bad-partition", "BUG: %d partition values for the %d of table %q",
 			len(values), len(d.table.PartitionBy), d.table.Name)
 	}

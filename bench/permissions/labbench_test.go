@@ -90,6 +90,32 @@ func benchmarkProtected(b *testing.B, perSource, prefix string) {
 	b.ReportMetric(total[1].Seconds()/total[0].Seconds(), "reader/steward")
 }
 
+// BenchmarkKey reports the CPU time of LabBench with and without a key. With one, each result is loaded twice.
+func BenchmarkKey(b *testing.B) {
+	both := []*database{openLabBench(b), openLabBench(b)}
+	keyed := both[1]
+	keyed.must("ALTER TABLE labs ADD PRIMARY KEY (hospital_id, patient_id, test_code, collected_at, resulted_at)")
+	set, _ := datagen.New(datagen.Spec{Rows: *labBenchRows, Seed: 1})
+	r, w := io.Pipe()
+	go func() { w.CloseWithError(set.WriteSingle(b.Context(), w, 2, func(int64, int64) {})) }()
+	again := &ingest.Request{Table: "labs", Period: "2025", Force: true, Body: r}
+	if _, err := keyed.node.Loader().Load(keyed.as("token"), again); err != nil {
+		b.Fatal(err)
+	}
+
+	var total [2]time.Duration
+	for _, db := range both {
+		db.runLabBench(db.as("token"))
+	}
+	for b.Loop() {
+		for i, db := range both {
+			total[i] += cpuTime(func() { db.runLabBench(db.as("token")) })
+		}
+	}
+	b.ReportMetric(0, "ns/op")
+	b.ReportMetric(total[1].Seconds()/total[0].Seconds(), "key/none")
+}
+
 func openLabBench(b *testing.B) *database {
 	set, err := datagen.New(datagen.Spec{Rows: *labBenchRows, Seed: 1})
 	if err != nil {

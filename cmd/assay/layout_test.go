@@ -61,7 +61,7 @@ var innerFloors = map[string][]string{
 		"calendar csvscan extsort job pollute source",
 		"convert drift jsonscan lake lifecycle naming parquetscan slots",
 		"coverage dialect retype sink",
-		"attach reject rows",
+		"attach reject rows supersede",
 		"advise exclude infer roster",
 		"distribute unpack",
 		". pseudonym",

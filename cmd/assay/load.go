@@ -24,24 +24,24 @@ type loadCmd struct {
 }
 
 type loadFlags struct {
-	table, source, period string
-	mode, ack, onBadRow   string
-	maxRejects, types     string
-	template, columns     string
-	sheet, member         string
-	sourceColumn          string
-	periodColumn          string
-	rejects, output       string
-	options               []string
-	amends                string
-	force, rehearse       bool
-	resume, reference     bool
-	remember              bool
-	split, splitColumn    string
-	periods, replace      string
-	pattern               string
-	parallel              int
-	pseudonyms            pseudonymFlags
+	table, source, period       string
+	mode, ack, onBadRow         string
+	maxRejects, types           string
+	template, columns           string
+	sheet, member               string
+	sourceColumn                string
+	periodColumn                string
+	rejects, output             string
+	options                     []string
+	amends                      string
+	force, rehearse             bool
+	resume, reference           bool
+	remember                    bool
+	split, splitColumn, exports string
+	periods, replace            string
+	pattern                     string
+	parallel                    int
+	pseudonyms                  pseudonymFlags
 }
 
 func (lc loadCmd) command() *cobra.Command {
@@ -102,6 +102,7 @@ or seems to hold an identifier elsewhere, none of that file is sent. See 'assay 
 	fl.BoolVar(&f.resume, "resume", false, "upload in chunks and continue an interrupted attempt")
 	fl.StringVar(&f.pattern,
 		"pattern", "", "derive the slot from the end of each path, such as '{source}/{period}.csv*'")
+	fl.StringVar(&f.exports, "exports", "", "rolling, cumulative or periodic; it is remembered for the source")
 	fl.StringVar(&f.split, "split", "", "load one delivery per month, quarter, year, week or day")
 	fl.StringVar(&f.splitColumn, "split-column", "", "with --split: divide all rows by the dates of this column")
 	fl.StringVar(&f.periods, "periods", "", "with --split: set or leave out parts, such as 'a.csv:2025-01|old.csv:'")
@@ -138,6 +139,7 @@ func (f *loadFlags) values() (url.Values, error) {
 		"columns":       f.columns,
 		"source_column": f.sourceColumn,
 		"period_column": f.periodColumn,
+		"exports":       f.exports,
 		"split":         f.split,
 		"split_column":  f.splitColumn,
 		"periods":       f.periods,

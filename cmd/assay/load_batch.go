@@ -212,6 +212,9 @@ func (l *batchLoad) printReceipt(name string, r *client.Receipt) error {
 	if receipt.Remembered {
 		fmt.Fprintf(l.term.Err, "%s: %s\n", name, report.Remembered(&receipt))
 	}
+	for _, line := range report.Results(&receipt) {
+		fmt.Fprintf(l.term.Err, "%s: %s\n", name, line)
+	}
 	for _, choice := range r.Fixed {
 		fmt.Fprintf(l.term.Err, "%s: %s\n", name, choice)
 	}

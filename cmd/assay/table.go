@@ -36,6 +36,7 @@ func (tc tableCmd) command() *cobra.Command {
 		tc.filterCommand(),
 		tc.lifecycleCommand(),
 		tc.retypeCommand(),
+		tc.versionsCommand(),
 		tc.ddlCommand(),
 		tc.publishedCommand(),
 		tc.publishCommand(),
@@ -141,6 +142,7 @@ func (tc tableCmd) showCommand() *cobra.Command {
 			}
 		}
 
+		t.printKey(tc.term.Out)
 		t.printPeople(tc.term.Out)
 		fmt.Fprintf(tc.term.Out, "partition by %s; sort by %s\n\n", orNone(t.PartitionBy), orNone(t.SortBy))
 		header := []string{"column", "type"}

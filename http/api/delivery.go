@@ -18,9 +18,10 @@ type Delivery struct {
 	RecordsIn  int64         `json:"records_in"`
 	Accepted   int64         `json:"accepted"`
 	Rejected   int64         `json:"rejected"`
-	Deleted    int64         `json:"deleted"`            // accepted rows since deleted by statements
-	Excluded   int64         `json:"excluded,omitempty"` // records of erased people, which were left out
-	Change     *schema.ID    `json:"change,omitempty"`   // the DELETE or UPDATE that produced it
+	Deleted    int64         `json:"deleted"`                   // accepted rows since deleted by statements
+	Excluded   int64         `json:"excluded,omitempty"`        // records of erased people, which were left out
+	Shelved    int64         `json:"superseded_rows,omitempty"` // accepted rows that do not count under the key
+	Change     *schema.ID    `json:"change,omitempty"`          // the DELETE or UPDATE that produced it
 	Segments   int32         `json:"segments"`
 	Bytes      int64         `json:"bytes"`
 	LoadedAt   time.Time     `json:"loaded_at"`

@@ -24,6 +24,7 @@ type TableDefinition struct {
 	Policy      *Policy      `json:"policy,omitempty"`
 	Reference   *bool        `json:"reference,omitempty"` // it holds codes or a list, and takes no hospital's files
 	Subject     *Subject     `json:"subject,omitempty"`   // an empty one drops it
+	Key         *Key         `json:"key,omitempty"`       // one without columns drops it
 	Protected   *bool        `json:"protected,omitempty"` // readers need a grant by name, and get pseudonyms
 
 	ColumnTraits map[string]schema.ColumnTraits `json:"column_traits,omitempty"` // by column; {} drops all
@@ -35,6 +36,21 @@ type Subject struct {
 	PerSource    bool     `json:"per_source,omitempty"`    // two sources may give one identifier to different people
 	SourceColumn string   `json:"source_column,omitempty"` // holds each row's source, in place of _source
 	Hashes       []string `json:"hashes,omitempty"`        // labels of the HASH masks through which it was copied
+}
+
+// Key names the columns that identify a result within its source.
+type Key struct {
+	Columns   []string   `json:"columns"`
+	Withdrawn *Withdrawn `json:"withdrawn,omitempty"`
+	Reach     int        `json:"reach,omitempty"` // periods that a load looks at on each side; 3 by default, -1 for all
+
+	ApproveReused bool `json:"approve_reused,omitempty"` // stored rows are superseded even if their patients differ
+}
+
+// Withdrawn names the values of a status that withdraw a result.
+type Withdrawn struct {
+	Column string   `json:"column"`
+	Values []string `json:"values"`
 }
 
 // Column is a column of a table.

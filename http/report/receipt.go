@@ -52,12 +52,37 @@ func Remembered(r *ingest.Receipt) string {
 	return "read with the columns remembered for this header: " + r.Mapping["columns"]
 }
 
+// Results says what a load into a table with a key has done, and how far it has looked.
+func Results(r *ingest.Receipt) []string {
+	n := r.Results
+	if n == nil {
+		return nil
+	}
+	counts := fmt.Sprintf("%d new, %d unchanged, %d amended, %d withdrawn", n.New, n.Unchanged, n.Amended, n.Withdrawn)
+	if n.Outdated > 0 {
+		counts += fmt.Sprintf(", %d outdated by later periods", n.Outdated)
+	}
+	if n.Repeated > 0 {
+		counts += fmt.Sprintf(", %d repeated in later lines", n.Repeated)
+	}
+
+	lines := []string{counts, "looked at all periods"}
+	if n.From != "" {
+		lines[1] = fmt.Sprintf("looked at %s to %s, and at the periods of the rows' dates", n.From, n.To)
+	}
+	if last := len(r.Months) - 1; last > 0 {
+		lines = append(lines, fmt.Sprintf("merged into %s to %s", r.Months[0].Period, r.Months[last].Period))
+	}
+	return lines
+}
+
 func isCurrent(r *ingest.Receipt) bool { return r.State == "" || r.State == "live" }
 
 // Receipt describes what was understood, what was rejected and what to do.
 func Receipt(r *ingest.Receipt) string {
 	return Summary(r) + "\n" +
 		section("Understood", understood(r)) +
+		section("Results", Results(r)) +
 		section("Columns", columns(r)) +
 		section("Fixed for later files", r.Fixed) +
 		section("Warnings", r.Warnings) +

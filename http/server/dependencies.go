@@ -41,6 +41,8 @@ type Engine interface {
 type Loader interface {
 	Load(ctx context.Context, req *ingest.Request) (*ingest.Receipt, error)
 	// LoadSplit returns the outcome of every part beside the first error.
+	Versions(ctx context.Context, table string, of ingest.VersionsRequest) (*ingest.Versions, error)
+	AfterMoves(ctx context.Context, delivery schema.ID) schema.ID
 	LoadSplit(ctx context.Context, req *ingest.Request, opts *ingest.SplitOptions) (*ingest.Split, error)
 	Revert(ctx context.Context, delivery schema.ID) (*ingest.Receipt, error)
 	// RevertChange undoes a DELETE or UPDATE.

@@ -52,7 +52,7 @@ func (h correctionHandlers) routes() []route {
 }
 
 func (h correctionHandlers) list(w http.ResponseWriter, r *http.Request) error {
-	id, err := pathID(r)
+	id, err := deliveryID(h.loader, r)
 	if err != nil {
 		return err
 	}
@@ -91,7 +91,7 @@ func countParam(r *http.Request, name string, least, otherwise int64) (int64, er
 }
 
 func (h correctionHandlers) correct(w http.ResponseWriter, r *http.Request) error {
-	id, err := pathID(r)
+	id, err := deliveryID(h.loader, r)
 	if err != nil {
 		return err
 	}

@@ -131,6 +131,9 @@ func allDeliveries(snap *catalog.Snapshot, t *schema.Table) iter.Seq[api.Deliver
 			}
 		}
 		for d := range snap.Deliveries(t.ID) {
+			if next, ok := snap.Delivery(d.Superseded); ok && next.Moved {
+				continue
+			}
 			if !yield(describeDelivery(t.Name, snap, d)) {
 				return
 			}
@@ -138,9 +141,15 @@ func allDeliveries(snap *catalog.Snapshot, t *schema.Table) iter.Seq[api.Deliver
 	}
 }
 
+// deliveryID returns the delivery in the path, or the version that now stands for it.
+func deliveryID(loader Loader, r *http.Request) (schema.ID, error) {
+	id, err := pathID(r)
+	return loader.AfterMoves(r.Context(), id), err
+}
+
 // get responds with the receipt and the current state of the delivery.
 func (h deliveryHandlers) get(w http.ResponseWriter, r *http.Request) error {
-	id, err := pathID(r)
+	id, err := deliveryID(h.loader, r)
 	if err != nil {
 		return err
 	}
@@ -174,7 +183,7 @@ type deliveryResponse struct {
 }
 
 func (h deliveryHandlers) revert(w http.ResponseWriter, r *http.Request) error {
-	id, err := pathID(r)
+	id, err := deliveryID(h.loader, r)
 	if err != nil {
 		return err
 	}
@@ -187,7 +196,7 @@ func (h deliveryHandlers) revert(w http.ResponseWriter, r *http.Request) error {
 }
 
 func (h deliveryHandlers) approve(w http.ResponseWriter, r *http.Request) error {
-	id, err := pathID(r)
+	id, err := deliveryID(h.loader, r)
 	if err != nil {
 		return err
 	}
@@ -200,7 +209,7 @@ func (h deliveryHandlers) approve(w http.ResponseWriter, r *http.Request) error 
 }
 
 func (h deliveryHandlers) reject(w http.ResponseWriter, r *http.Request) error {
-	id, err := pathID(r)
+	id, err := deliveryID(h.loader, r)
 	if err != nil {
 		return err
 	}
@@ -213,7 +222,7 @@ func (h deliveryHandlers) reject(w http.ResponseWriter, r *http.Request) error {
 }
 
 func (h deliveryHandlers) markSeen(w http.ResponseWriter, r *http.Request) error {
-	id, err := pathID(r)
+	id, err := deliveryID(h.loader, r)
 	if err != nil {
 		return err
 	}
@@ -237,19 +246,21 @@ func (h deliveryHandlers) listDoubtful(w http.ResponseWriter, r *http.Request) e
 }
 
 func describeDelivery(table string, snap *catalog.Snapshot, d *catalog.Delivery) api.Delivery {
+	original := snap.BeforeMoves(d)
 	v := api.Delivery{
 		ID: d.ID, Table: table, Source: d.Source, Period: d.Period, State: "live", SHA256: d.SHA256, BytesIn: d.BytesIn,
 		RecordsIn: d.RecordsIn, Accepted: d.Accepted, Rejected: d.Rejected, Segments: d.Segments, Bytes: d.Bytes,
 		LoadedAt: time.UnixMicro(d.LoadedAt).UTC(), Added: d.Added, Removed: d.Removed,
-		Replaced: append([]schema.ID{}, d.Replaced...),
+		Replaced: append([]schema.ID{}, original.Replaced...),
 	}
 	if !d.Amends.IsZero() {
 		v.Amends = &d.Amends
 	}
 
+	v.Shelved = d.Accepted - d.Rows
 	v.Deleted, v.Excluded = d.Deleted, d.Excluded
-	if !d.Changed.IsZero() {
-		v.Change = &d.Changed
+	if !original.Changed.IsZero() {
+		v.Change = &original.Changed
 	}
 
 	v.Amended = snap.Amended(d)

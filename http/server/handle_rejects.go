@@ -60,7 +60,7 @@ func (h rejectHandlers) routes() []route {
 
 // rejects sends the rejected records as NDJSON, or as CSV if the path or the Accept header asks for it.
 func (h rejectHandlers) rejects(w http.ResponseWriter, r *http.Request) error {
-	id, err := pathID(r)
+	id, err := deliveryID(h.loader, r)
 	if err != nil {
 		return err
 	}
@@ -81,7 +81,7 @@ func (h rejectHandlers) rejects(w http.ResponseWriter, r *http.Request) error {
 
 // resend sends the rejected lines verbatim, so that the sender can correct and reload them.
 func (h rejectHandlers) resend(w http.ResponseWriter, r *http.Request) error {
-	id, err := pathID(r)
+	id, err := deliveryID(h.loader, r)
 	if err != nil {
 		return err
 	}

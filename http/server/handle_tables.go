@@ -13,6 +13,7 @@ import (
 	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/http/server/gate"
 	"github.com/assaydb/assay/http/server/trail"
+	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/job"
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/raft/access"
@@ -93,6 +94,14 @@ func (h tableHandlers) routes() []route {
 			responses: []response{{202, jsonBody[jobResponse](), "the job"}},
 		},
 		{
+			method: "POST", path: "/v1/tables/{t}/versions", handle: h.versions,
+			id: "listResultVersions", tag: "tables",
+			summary: "List the versions of one result; the key is in the body, since it may name a patient",
+			rule:    gate.Manages, audit: trail.Ahead,
+			request:   jsonBody[ingest.VersionsRequest](),
+			responses: okJSON[ingest.Versions]("the versions, the latest first"),
+		},
+		{
 			method: "GET", path: "/v1/tables/{t}/ddl", handle: h.ddl,
 			id: "getDDL", tag: "tables",
 			summary: "Get the DDL that lets another engine read the table's mirror",
@@ -155,7 +164,8 @@ func (h tableHandlers) put(w http.ResponseWriter, r *http.Request) error {
 	}
 	def.Administrator = callerOf(r).Can(access.Administer) == nil
 	def.Complete = func(t *schema.Table) error { return h.protect(w, r, t) }
-	created, err := tables.Put(r.Context(), h.catalog, name, def)
+	ctx := tables.ApprovingReused(r.Context(), body.Key != nil && body.Key.ApproveReused)
+	created, err := tables.Put(ctx, h.catalog, name, def)
 	if err != nil {
 		return err
 	}
@@ -247,6 +257,18 @@ func (h tableHandlers) compact(w http.ResponseWriter, r *http.Request) error {
 	return acceptJob(w, j)
 }
 
+func (h tableHandlers) versions(w http.ResponseWriter, r *http.Request) error {
+	var body ingest.VersionsRequest
+	if err := readJSON(r, &body); err != nil {
+		return err
+	}
+	versions, err := h.loader.Versions(r.Context(), r.PathValue("t"), body)
+	if err != nil {
+		return err
+	}
+	return writeJSON(w, http.StatusOK, versions)
+}
+
 func (h tableHandlers) ddl(w http.ResponseWriter, r *http.Request) error {
 	q := paramsOf(r)
 	if _, _, err := tableOf(h.catalog, r); err != nil {
@@ -273,6 +295,9 @@ func describeTable(r *http.Request, snap *catalog.Snapshot, t *schema.Table) api
 	policy := t.EffectivePolicy()
 	v.Policy = &api.Policy{Columns: policy.Columns.String(), Widen: policy.Widen.String()}
 	v.OptOutList = t.OptOutList
+	if k := tables.KeyOf(t); k != nil {
+		v.Key = &api.Key{Columns: k.Columns, Withdrawn: (*api.Withdrawn)(k.Withdrawn), Reach: k.Reach}
+	}
 	if t.Protected {
 		v.Protected = &t.Protected
 	}
@@ -315,6 +340,9 @@ func definitionOf(body *api.TableDefinition) *tables.Definition {
 		Subject:     (*tables.Subject)(body.Subject),
 	}
 	def.ColumnTraits = body.ColumnTraits
+	if k := body.Key; k != nil {
+		def.Key = &tables.Key{Columns: k.Columns, Withdrawn: (*tables.Withdrawn)(k.Withdrawn), Reach: k.Reach}
+	}
 	for _, c := range body.Columns {
 		def.Columns = append(def.Columns, schema.Column{Name: c.Name, Type: c.Type})
 	}

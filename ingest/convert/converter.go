@@ -107,7 +107,7 @@ func (c *Converter) Convert(ch *csvscan.Chunk, old *Result) *Result {
 		r.raw[k.Column] = c.companion(ch, rows, k, r.raw[k.Base])
 		b.Cols[k.Column] = r.raw[k.Column]
 	}
-	if bad {
+	if bad = c.checkKey(b) || bad; bad {
 		b = c.drop(b, rows, r)
 	}
 
@@ -119,6 +119,21 @@ func (c *Converter) Convert(ch *csvscan.Chunk, old *Result) *Result {
 	}
 	c.regroup(ch, b)
 	return r
+}
+
+// checkKey reports whether it has found rows without their key.
+func (c *Converter) checkKey(b *batch.Batch) (bad bool) {
+	for _, j := range c.plan.Key {
+		v := b.Cols[j]
+		isText := v.Type.IsText()
+		for row := 0; row < b.Len && (isText || v.HasNulls()); row++ {
+			if c.why[row] == OK && (v.IsNull(row) || isText && len(trim(v.Bytes(row))) == 0) {
+				c.fault(row, j, NoKey)
+				bad = true
+			}
+		}
+	}
+	return bad
 }
 
 func (c *Converter) hashColumns(r *Result) {

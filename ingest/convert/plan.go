@@ -87,6 +87,7 @@ type Plan struct {
 	Fields     []int         // per column, its field; -1 if it has none
 	Forms      []Form        // per column, or nil
 	Companions []Companion   // required by Form.Comparator and Form.KeepText
+	Key        []int         // the columns that a row must not leave empty
 	Width      int           // fields per record
 }
 

@@ -38,6 +38,7 @@ const (
 	ShortYear
 	NotSign
 	OtherNotation
+	NoKey
 
 	storeNull // not an error: the cell is NULL
 )
@@ -57,6 +58,7 @@ var reasonText = [...]string{
 	NotTimestamp: "is not a time written YYYY-MM-DD HH:MM:SS",
 	TooFine:      "is finer than microseconds",
 	YearRange:    "is outside the years 1 to 9999",
+	NoKey:        "is empty or no value, but the table's key needs one",
 	NotJSON:      "is not JSON",
 	FieldsFew:    "the record has fewer fields than the header",
 	FieldsMany:   "the record has more fields than the header",

@@ -175,7 +175,7 @@ func totalsBySlot(snap *catalog.Snapshot, table uint32) map[slotName]*slotTotals
 		switch {
 		case d.Removed == 0:
 			f.live = append(f.live, d.ID)
-			f.rows += d.Accepted
+			f.rows += d.Rows
 			f.rejected += d.Rejected - snap.Amended(d)
 			f.unusual = f.unusual || isUnusual(snap, d)
 		case !d.Superseded.IsZero() && !rewritten(snap, d):
@@ -197,7 +197,7 @@ const BreachFile = "breaches.json"
 
 // isUnusual reports whether a delivery breached its table's checks, and no steward has marked that as seen.
 func isUnusual(snap *catalog.Snapshot, d *catalog.Delivery) bool {
-	if !slices.ContainsFunc(d.Files, func(f catalog.File) bool { return f.Name == BreachFile }) {
+	if _, breached := d.File(BreachFile); !breached {
 		return false
 	}
 	_, seen := snap.Document(catalog.SeenKind, d.Table, d.ID.String())

@@ -82,6 +82,7 @@ func (t *Target) Plan(file *dialect.File) (*convert.Plan, error) {
 		p.Types = append(p.Types, c.Type)
 	}
 
+	p.Key = slices.DeleteFunc(t.Table.KeyOrdinals(), func(i int) bool { return t.Fields[i] < 0 })
 	p.Companions = companions(t.Table, t.Forms)
 	for _, k := range p.Companions {
 		if k.Column < 0 || p.Types[k.Column] != schema.TypeVarchar || p.Fields[k.Base] < 0 {

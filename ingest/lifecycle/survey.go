@@ -53,7 +53,7 @@ func Survey(snap *catalog.Snapshot, table uint32, r Rule, now time.Time) *Report
 		}
 		p := byName[d.Period]
 		p.Deliveries++
-		p.Rows += d.Accepted
+		p.Rows += d.Rows
 		p.Rejects += d.Rejected
 	}
 	addBytes(snap, table, byName)

@@ -155,6 +155,7 @@ func (p *Plan) Table() *schema.Table {
 		case def.Subject.SourceColumn:
 			def.Subject.SourceColumn = c.ID
 		}
+		def.Key.FollowRetype(def.Columns[i].ID, c.ID)
 		def.NoteRetype(def.Columns[i].ID, c.ID)
 		c.Default = def.Columns[i].Default
 		def.Columns[i] = c

@@ -68,14 +68,29 @@ func (t *Totals) Track(next storage.Stream) storage.Stream {
 		}
 
 		b = copier.Batch(b)
-		t.Rows += int64(b.Len)
-		for i, column := range b.Cols[:len(t.Hashes)] { // _delivery may follow
-			hash, nulls := convert.Hash(column)
-			t.Hashes[i].Add(hash)
-			t.Nulls[i] += nulls
-		}
+		t.addHashes(b)
 		t.Profile.add(b)
 		return b, nil
+	}
+}
+
+// Sum is Track for batches without a selection that are written at once. It keeps only what Verify needs.
+func (t *Totals) Sum(next storage.Stream) storage.Stream {
+	return func(ctx context.Context) (*batch.Batch, error) {
+		b, err := next(ctx)
+		if b != nil {
+			t.addHashes(b)
+		}
+		return b, err
+	}
+}
+
+func (t *Totals) addHashes(b *batch.Batch) {
+	t.Rows += int64(b.Len)
+	for i, column := range b.Cols[:len(t.Hashes)] { // _delivery may follow
+		hash, nulls := convert.Hash(column)
+		t.Hashes[i].Add(hash)
+		t.Nulls[i] += nulls
 	}
 }
 

@@ -140,6 +140,14 @@ func (n *DateCount) count(v *batch.Vector, column *dateColumn) {
 	n.Inside += inside
 }
 
+// CellsOutside counts the dates outside the period so far, in all columns.
+func (c *DateCheck) CellsOutside() (cells int64) {
+	for i := range c.Counts {
+		cells += c.Counts[i].Dated - c.Counts[i].Inside
+	}
+	return cells
+}
+
 // Merge adds the Counts of another part of the same file.
 func (c *DateCheck) Merge(counts []DateCount) {
 	if len(counts) != len(c.Counts) {

@@ -72,6 +72,10 @@ func (r *Reader) Fetch(ctx context.Context, s *schema.Segment, w io.Writer) erro
 
 // candidateKeys lists the keys where s may be stored, most likely first.
 func (r *Reader) candidateKeys(s *schema.Segment) []string {
+	if s.IsShelved() {
+		return []string{keptKey(s), stagingKey(s), orphanKey(s.ID)}
+	}
+
 	var keys []string
 	if t, ok := r.View().LastDefinition(s.Table); ok && len(t.PartitionBy) == len(s.Partition) {
 		keys = append(keys, liveKey(t, s))

@@ -74,7 +74,7 @@ func (m *Mirror) enqueue(ctx context.Context, index uint64, command []byte) erro
 	m.markedIndex = index
 	c, _ := catalog.Decode(command) // nil makes it compare everything
 	m.markDirtyLocked(catalog.Unwrap(c))
-	m.recordArrivalLocked(index, c)
+	m.recordArrivalLocked(index, catalog.Cause(c))
 	urgent := m.full || len(m.dirty) > 0 || index <= m.awaitedIndex || len(m.pending) >= maxPending/2 ||
 		!m.shipsBatches()
 	if !urgent && !m.lingering {
@@ -117,6 +117,11 @@ func (m *Mirror) markDirtyLocked(c catalog.Command) {
 	case *catalog.ChangeSegments:
 		m.markDirtyLocked(&c.Rows)
 		m.full = c.Retype != nil
+	case *catalog.Supersede:
+		m.markDirtyLocked(&c.Moves)
+		for _, inner := range c.Commands {
+			m.markDirtyLocked(catalog.Unwrap(inner))
+		}
 	case *catalog.ReloadDelivery:
 		m.markDirtyLocked(&c.Rows)
 	case *catalog.RefreshSummary:

@@ -179,7 +179,9 @@ func appendNeighbours(
 		return out
 	}
 
-	for _, id := range append([]schema.ID{id, d.Superseded}, d.Replaced...) {
+	// A revert retires the version that stands for d, and restores what the first such version had replaced.
+	versions := []schema.ID{id, d.Superseded, view.AfterMoves(id)}
+	for _, id := range slices.Concat(versions, d.Replaced, view.BeforeMoves(d).Replaced) {
 		if n, ok := view.Delivery(id); ok && !seen[id] {
 			seen[id] = true
 			out = append(out, n)

@@ -107,8 +107,11 @@ type slot struct {
 	any            bool // stands for any slot of the table
 }
 
-func slotOf(d *catalog.Delivery) slot {
-	return slot{table: d.Table, source: d.Source, period: d.Period}
+func (p *plan) slotOf(table uint32, source, period string) slot {
+	if t, _ := p.view.TableByID(table); t.HasKey() {
+		period = "" // a result can pass from one period to another
+	}
+	return slot{table: table, source: source, period: period}
 }
 
 // makePlan compares the given deliveries with the inventory.
@@ -141,8 +144,8 @@ func (p *plan) addDelivery(inv *inventory, d *catalog.Delivery) {
 		if s.Location != "" {
 			continue // attached files are managed externally
 		}
-		st := step{segment: *s, slot: slotOf(d), key: keptKey(s), merged: d.Compaction}
-		current := exists && s.Removed == 0 && (d.Removed == 0 || d.Lends)
+		st := step{segment: *s, slot: p.slotOf(d.Table, d.Source, d.Period), key: keptKey(s), merged: d.Compaction}
+		current := exists && s.Removed == 0 && (d.Removed == 0 || d.Lends) && !s.IsShelved()
 		st.upkeep = !exists || p.isUpkeep(d, s)
 		if d.Compaction {
 			p.addRemainders(inv, st, table, current)

@@ -173,7 +173,7 @@ func (e *executor) placeRemainders(ctx context.Context, p *plan, all []remainder
 func (p *plan) blocksRemainder(s *schema.Segment) bool {
 	return p.blockedTables[s.Table] || p.mover.blocks(step{slot: slot{table: s.Table}, merged: true}) ||
 		slices.ContainsFunc(s.Parts, func(part schema.Part) bool {
-			return part.Live && p.blockedSlots[slot{table: s.Table, source: part.Source, period: part.Period}]
+			return part.Live && p.blockedSlots[p.slotOf(s.Table, part.Source, part.Period)]
 		})
 }
 

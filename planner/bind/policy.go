@@ -59,6 +59,9 @@ func (a Access) describe(t *schema.Table) *schema.Table {
 	}
 
 	concealed := func(id uint32) bool { return a.Hidden[id] || a.Masks[id] != nil }
+	if slices.ContainsFunc(t.Key.UsedIDs(), concealed) {
+		out.Key = schema.Key{}
+	}
 	out.SortBy = slices.DeleteFunc(slices.Clone(t.SortBy), concealed)
 	out.PartitionBy = slices.DeleteFunc(slices.Clone(t.PartitionBy), func(p schema.Transform) bool {
 		return concealed(p.Column)

@@ -30,6 +30,7 @@ type CreateTable struct {
 	Like        *TableName // the table whose definition is copied
 	Columns     []ColumnDef
 	Layout
+	Key       Key
 	Subject   *Subject
 	Protected bool
 	Query     Query // AS SELECT; its columns are added to the declared ones
@@ -66,6 +67,7 @@ type AlterTable struct {
 	IfExists bool
 	Actions  []AlterAction
 
+	Key       *Key     // nil unless the statement concerns it
 	Reference *bool    // SET or UNSET REFERENCE; nil for neither
 	Subject   *Subject // SET or UNSET SUBJECT; nil for neither
 	Protected *bool    // SET or UNSET PROTECTED; nil for neither

@@ -15,7 +15,7 @@ func (c *statementConverter) createTable(n *vt.CreateTable) Statement {
 	case c.replace && n.IfNotExists:
 		c.loc.unsupportedAt(out.Pos, "OR REPLACE together with IF NOT EXISTS", "leave one of them out")
 	case n.IgnoreOrReplace != vt.NoIgnoreOrReplace:
-		c.loc.unsupportedAt(out.Pos, "IGNORE and REPLACE before a query", "tables have no keys")
+		c.loc.unsupportedAt(out.Pos, "IGNORE and REPLACE before a query", "remove the duplicates in the query")
 	case n.OptLike != nil:
 		like := n.OptLike.LikeTable
 		out.Like = &TableName{Database: like.Qualifier.String(), Name: like.Name.String()}
@@ -31,6 +31,10 @@ func (c *statementConverter) createTable(n *vt.CreateTable) Statement {
 	out.Reference, out.Replace, out.Temporary = c.reference != nil, c.replace, n.Temp
 	if n.TableSpec != nil {
 		for _, col := range n.TableSpec.Columns {
+			if o := col.Type.Options; o != nil && o.KeyOpt == vt.ColKeyPrimary && !n.Temp {
+				c.primaryKey(out, col.Name.String())
+				o.KeyOpt = vt.ColKeyNone
+			}
 			out.Columns = append(out.Columns, c.columnDef(col, &out.Ignored))
 		}
 		c.tableClauses(n.TableSpec, out)
@@ -49,9 +53,10 @@ func (c *statementConverter) tableClauses(spec *vt.TableSpec, out *CreateTable) 
 			out.Ignored = append(out.Ignored, "INDEX")
 		case c.temporary:
 			out.Ignored = append(out.Ignored, "PRIMARY KEY and UNIQUE (duplicates are accepted)")
+		case index.Info.Type == vt.IndexTypePrimary:
+			c.primaryKey(out, c.indexColumns(index)...)
 		default:
-			c.loc.unsupportedAt(c.loc.visit("key"), "PRIMARY KEY, UNIQUE and KEY",
-				"tables have no keys; PARTITION BY (...) ORDER BY (...) after the column list makes filters fast")
+			c.loc.unsupportedAt(c.loc.visit("key"), "UNIQUE", "a table has one key, its PRIMARY KEY")
 		}
 	}
 	if len(spec.Constraints) > 0 {
@@ -77,7 +82,7 @@ func (c *statementConverter) columnDef(n *vt.ColumnDefinition, ignored *[]string
 		return out
 	}
 	if o.KeyOpt != 0 && !c.temporary {
-		c.loc.unsupportedAt(out.Pos, "keys on columns", "tables have no keys")
+		c.loc.unsupportedAt(out.Pos, "this key on a column", "use ALTER TABLE ... ADD PRIMARY KEY (...)")
 	}
 	if o.As != nil || o.Reference != nil {
 		c.loc.unsupportedAt(out.Pos, "generated columns, AUTO_INCREMENT and references", "")

@@ -88,14 +88,14 @@ func (c *statementConverter) insert(n *vt.Insert) Statement {
 	switch {
 	case n.Action == vt.ReplaceAct:
 		c.loc.unsupportedAt(c.loc.verbPos(),
-			"REPLACE", "tables have no keys by which a row could be replaced; use UPDATE, or INSERT")
+			"REPLACE", "use UPDATE or INSERT; the rows of a loaded file supersede those with their keys")
 	case bool(n.Ignore):
 		c.loc.unsupportedAt(out.Pos, "INSERT IGNORE",
 			"a row that does not fit fails the statement; TRY_CAST returns NULL for values that cannot be converted")
 	case len(n.Partitions) > 0:
 		c.loc.unsupportedAt(out.Pos, "PARTITION (...)", "rows are assigned to partitions automatically")
 	case len(n.OnDup) > 0:
-		c.loc.unsupportedAt(out.Pos, "ON DUPLICATE KEY UPDATE", "tables have no keys")
+		c.loc.unsupportedAt(out.Pos, "ON DUPLICATE KEY UPDATE", "use UPDATE, or load the rows as a file")
 	}
 
 	for _, col := range n.Columns {

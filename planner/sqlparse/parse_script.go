@@ -122,6 +122,9 @@ func (p *scriptParser) renames() Statement {
 // alter reads the forms of ALTER TABLE that rename the table or concern its subject or one index.
 func (p *scriptParser) alter() Statement {
 	ifExists, t := p.accept("IF EXISTS"), p.table()
+	if key := p.alterKey(); key != nil {
+		return &AlterTable{Pos: t.Pos, Database: t.Database, Name: t.Name, IfExists: ifExists, Key: key}
+	}
 	switch {
 	case p.accept("RENAME COLUMN", "RENAME INDEX", "RENAME KEY"):
 	case p.accept("RENAME TO", "RENAME AS", "RENAME"):

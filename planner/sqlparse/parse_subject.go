@@ -33,8 +33,8 @@ func (p *scriptParser) subject() *Subject {
 	return s
 }
 
-// createWithSubject parses a CREATE TABLE that has a SUBJECT clause or PROTECTED. It returns nil for any other
-// statement.
+// createWithSubject parses a CREATE TABLE that has SUBJECT, PROTECTED or a clause of the key after its columns. It
+// returns nil for any other statement.
 func (p *scriptParser) createWithSubject() (Statement, error) {
 	s := p.src
 	if !p.skipToDefinition() {
@@ -44,12 +44,18 @@ func (p *scriptParser) createWithSubject() (Statement, error) {
 	for !p.done() && s.TypeAt(p.at) != vt.AS && s.TypeAt(p.at) != vt.SELECT && s.TypeAt(p.at) != vt.WITH {
 		from := s.Tokens[p.at].Start
 		var mark func(*CreateTable)
+		var key Key
 		switch {
 		case s.TypeAt(p.at+1) == '(' && p.accept("SUBJECT"):
 			clause := p.subject()
 			mark = func(n *CreateTable) { n.Subject = clause }
 		case !p.expectsName() && p.accept("PROTECTED"):
 			mark = func(n *CreateTable) { n.Protected = true }
+		case p.keyOption(&key):
+			mark = func(n *CreateTable) { n.Key.addOptions(key) }
+		case p.accept("PRIMARY KEY"):
+			key.Columns = p.parenthesized(p.name)
+			mark = func(n *CreateTable) { n.Key.Columns = key.Columns }
 		default:
 			p.at = max(p.at, p.closingParenthesis()) + 1
 			continue

@@ -73,7 +73,7 @@ func TestErrors(t *testing.T) {
 		{"DELETE FROM t LIMIT 1", "unsupported-syntax", "t", errs.Meaning, ""},
 		{"CALL p()", "unsupported-statement", "CALL", errs.Meaning, ""},
 		{"/*!50000 SELECT 1", "syntax-error", "/*!50000", errs.Invalid, ""},
-		{"CREATE TABLE t (a INT PRIMARY KEY)", "unsupported-syntax", "a", errs.Meaning, ""},
+		{"CREATE TABLE t (a INT UNIQUE)", "unsupported-syntax", "a", errs.Meaning, ""},
 	} {
 		_, err := sqlparse.Parse(c.sql)
 		e := errs.As(err)

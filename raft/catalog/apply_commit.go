@@ -139,7 +139,8 @@ func (s *state) checkCommit(c *CommitDelivery, d *Delivery, def *schema.Table) e
 func checkSegments(id schema.ID, segments []schema.Segment, def *schema.Table) (rows int64, err error) {
 	for i := range segments {
 		seg := &segments[i]
-		if seg.ID.IsZero() || seg.Rows < 0 || seg.Bytes < 0 || len(seg.Partition) != len(def.PartitionBy) {
+		placed := len(seg.Partition) == len(def.PartitionBy) || seg.IsShelved()
+		if seg.ID.IsZero() || seg.Rows < 0 || seg.Bytes < 0 || !placed {
 			return 0, errs.New(errs.Invalid, "bad-segment", "segment %s of delivery %s: invalid ID, row count, size "+
 				"or number of partition values (%d, the table has %d)",
 				seg.ID, id, len(seg.Partition), len(def.PartitionBy))
@@ -149,7 +150,9 @@ func checkSegments(id schema.ID, segments []schema.Segment, def *schema.Table) (
 				def.Name).
 				WithHint("an attached table does not accept loads; drop it first, or use another name")
 		}
-		rows += seg.Rows
+		if seg.Shelf() != schema.Deleted {
+			rows += seg.Rows
+		}
 	}
 	return rows, nil
 }
@@ -198,14 +201,17 @@ func (s *state) addDelivery(d *Delivery, segments []schema.Segment, def *schema.
 	k := entryKey{def.ID, s.nextSeq}
 	s.nextSeq++
 	d.Added, d.Removed, d.Superseded, d.Purged = 0, 0, schema.ID{}, false
-	d.Segments, d.Rows, d.Bytes = int32(len(segments)), 0, 0
-	for i := range segments {
-		d.Rows += segments[i].Rows
-		d.Bytes += segments[i].Bytes
+	if !d.Borrows { // otherwise it has the borrowed ones
+		d.Rows = 0
 	}
-
-	if d.Borrows {
-		d.Rows = d.Accepted
+	d.Segments, d.Bytes = int32(len(segments)), 0
+	for i := range segments {
+		if segments[i].IsShelved() {
+			d.Shelves = true
+		} else {
+			d.Rows += segments[i].Rows
+		}
+		d.Bytes += segments[i].Bytes
 	}
 
 	blob, positions := packEntry(d, trimSegments(segments, d, def), s.options.intern(d.Options))

@@ -51,7 +51,7 @@ func (s *state) planRevert(d *Delivery) (restored []entryKey, err error) {
 // orphanedAmendments returns the live amendments that would outlast the file which they correct if d were reverted.
 func (s *state) orphanedAmendments(d *Delivery) []*Delivery {
 	if !d.Changed.IsZero() {
-		if change, _ := s.findChange(d.Changed); change.Kind == EraseKind {
+		if change, _ := s.findChange(d.Changed); change.Kind == EraseKind || d.Moved && !s.head().UndoesStatement(d) {
 			return s.head().Amendments(d.ID)
 		}
 	}
@@ -71,7 +71,7 @@ func (s *state) predecessors(d *Delivery) (restored []entryKey, err error) {
 				WithHint("load the file again with force=1")
 		case e.removed != 0 && s.retypedSince(k.table, e.removed):
 			return nil, errRetyped()
-		case e.removed == 0 || s.contentIsLive(k.table, old, d.ID):
+		case e.removed == 0 || s.contentIsLive(k.table, old, s.head().AfterMoves(d.ID)):
 			return nil, errs.New(errs.Conflict, "already-in-force",
 				"delivery %s replaced %s, whose content is live again", d.ID, id)
 		}
@@ -101,4 +101,9 @@ func (s *state) restore(k entryKey) {
 	s.indexSlot(k, d, true)
 	s.touchRows(k, e.blob)
 	s.updateTotals(k, &e, d, 1)
+}
+
+// UndoesStatement reports whether reverting d leaves its file loaded.
+func (s *Snapshot) UndoesStatement(d *Delivery) bool {
+	return !s.state.beforeFinalChanges(d).Changed.IsZero()
 }

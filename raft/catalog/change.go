@@ -44,7 +44,7 @@ type Rewrite struct {
 type Change struct {
 	ID         schema.ID
 	Table      uint32
-	Kind       string // "delete", "update", RetypeKind or EraseKind
+	Kind       string // "delete", "update", RetypeKind, EraseKind or SupersedeKind
 	Statement  string // at most MaxStatementBytes
 	By         string
 	At         int64 // proposer's clock, Unix microseconds
@@ -55,7 +55,9 @@ type Change struct {
 }
 
 // IsFinal reports whether the change cannot be undone. Its rewrites then stand for their originals.
-func (c Change) IsFinal() bool { return c.Kind == RetypeKind || c.Kind == EraseKind }
+func (c Change) IsFinal() bool {
+	return c.Kind == RetypeKind || c.Kind == EraseKind || c.Kind == SupersedeKind
+}
 
 // Limits of a change.
 const (
@@ -68,14 +70,15 @@ const (
 
 // changeOp is the working state of one ChangeRows.
 type changeOp struct {
-	state     *state
-	cmd       *ChangeRows
-	def       *schema.Table
-	retype    bool                // cmd is part of a RetypeColumn
-	reload    *Delivery           // ReloadDelivery.Counts, if cmd is part of one
-	loans     map[schema.ID]*loan // by original; not nil if cmd is part of a ChangeSegments
-	originals []entryKey
-	rewrites  []Delivery
+	state      *state
+	cmd        *ChangeRows
+	def        *schema.Table
+	retype     bool                // cmd is part of a RetypeColumn
+	supersedes bool                // cmd is part of a Supersede
+	reload     *Delivery           // ReloadDelivery.Counts, if cmd is part of one
+	loans      map[schema.ID]*loan // by original; not nil if cmd is part of a ChangeSegments
+	originals  []entryKey
+	rewrites   []Delivery
 }
 
 func (c *ChangeRows) apply(s *state) (Result, error) {
@@ -115,6 +118,8 @@ func (op *changeOp) check() error {
 	known := c.Kind == "delete" || c.Kind == "update" || c.Kind == EraseKind
 	if op.retype {
 		known = c.Kind == RetypeKind
+	} else if op.supersedes {
+		known = c.Kind == SupersedeKind
 	}
 	incomplete := c.ID.IsZero() || op.cmd.StartedAt == 0 || len(op.cmd.Rewrites) == 0 && !op.retype
 	tooLarge := len(c.Statement) > MaxStatementBytes || len(c.By) > MaxReasonBytes ||
@@ -167,7 +172,11 @@ func (op *changeOp) addRewrite(f *Rewrite, seen map[schema.ID]bool) error {
 	}
 
 	d := *old
-	d.Upkeep = Upkeep{Borrows: lent != nil, ErasedAt: old.ErasedAt}
+	d.Upkeep = Upkeep{Borrows: lent != nil, ErasedAt: old.ErasedAt, Moved: op.supersedes, Export: old.Export}
+	d.Unsettled = old.Unsettled && d.Moved // it has a copy of the receipt
+	if lent != nil {
+		d.Rows = lent.current
+	}
 	d.ID, d.Table, d.Changed = f.ID, k.table, op.cmd.Change.ID
 	d.Accepted, d.Deleted = rows, old.Deleted+f.Deleted
 	d.ColumnBytes, d.Files, d.Replaced = f.ColumnBytes, f.Files, []schema.ID{f.Original}
@@ -240,14 +249,20 @@ func (s *state) revertChange(c Change, now int64) (Result, error) {
 	rewrites := s.rewritesOf(c.ID)
 	restored := make([][]entryKey, len(rewrites))
 	for i, k := range rewrites {
-		e, d := s.mustGet(k)
-		if e.removed != 0 {
+		_, written := s.mustGet(k)
+		k, e, d, _ := s.find(s.head().AfterMoves(written.ID))
+		if rewrites[i] = k; e.removed != 0 {
 			return Result{}, errs.New(errs.Conflict, "not-in-force",
 				"delivery %s, written by the statement, is no longer live", d.ID).
 				WithHint("revert the later changes first, or revert the statement's other deliveries one by one")
 		}
 		var err error
-		if restored[i], err = s.planRevert(d); err != nil {
+		if written.Moved { // by a restore that lacks its files
+			restored[i], err = s.predecessors(written)
+		} else {
+			restored[i], err = s.planRevert(d)
+		}
+		if err != nil {
 			return Result{}, err
 		}
 	}

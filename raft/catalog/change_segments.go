@@ -33,6 +33,13 @@ type Basis struct {
 	Cold []schema.ID // the new segments that were written to the mirror alone
 }
 
+func (b *Basis) wire(w *wire.Codec) {
+	wire.Uvarint(w, &b.Patched)
+	wireIDs(w, &b.Segments)
+	wire.List(w, &b.Partitions, 1, wire.NoLimit, func(p *[]schema.Value) { packed.WireValues(w, p) })
+	wireIDs(w, &b.Cold)
+}
+
 // ErrSegmentsChanged refuses work on files that have been replaced. It can be planned again.
 func ErrSegmentsChanged(entry schema.ID) error {
 	return errs.New(errs.Conflict, "rows-changed", "the files of %s were replaced meanwhile", entry).
@@ -43,12 +50,7 @@ func (*ChangeSegments) kind() commandKind { return kindChangeSegments }
 
 func (c *ChangeSegments) wire(w *wire.Codec) {
 	c.Rows.wire(w)
-	wire.List(w, &c.Bases, 4, wire.NoLimit, func(b *Basis) {
-		wire.Uvarint(w, &b.Patched)
-		wireIDs(w, &b.Segments)
-		wire.List(w, &b.Partitions, 1, wire.NoLimit, func(p *[]schema.Value) { packed.WireValues(w, p) })
-		wireIDs(w, &b.Cold)
-	})
+	wire.List(w, &c.Bases, 4, wire.NoLimit, func(b *Basis) { b.wire(w) })
 	if len(c.Bases) != len(c.Rows.Rewrites) {
 		w.Failf("%d bases for %d rewrites", len(c.Bases), len(c.Rows.Rewrites))
 	}
@@ -73,8 +75,12 @@ func (c *ChangeSegments) Whole() Command {
 	return &c.Rows
 }
 
-func (c *ChangeSegments) apply(s *state) (res Result, err error) {
-	op := changeOp{state: s, cmd: &c.Rows, retype: c.Retype != nil, loans: map[schema.ID]*loan{}}
+func (c *ChangeSegments) apply(s *state) (Result, error) { return c.run(changeOp{state: s}) }
+
+func (c *ChangeSegments) run(op changeOp) (res Result, err error) {
+	s := op.state
+	op.cmd, op.retype = &c.Rows, c.Retype != nil
+	op.loans = map[schema.ID]*loan{}
 	for i, r := range c.Rows.Rewrites {
 		if op.loans[r.Original], err = c.Bases[i].planLoan(s, r.Original); err != nil {
 			return res, err
@@ -137,7 +143,12 @@ func (b *Basis) planLoan(s *state, original schema.ID) (*loan, error) {
 	for _, seg := range shared {
 		l.hosts = append(l.hosts, seg.Delivery)
 		l.segments[seg.ID] = true
-		l.rows += seg.LiveRows()
+		if seg.Shelf() != schema.Deleted {
+			l.rows += seg.LiveRows()
+		}
+		if !seg.IsShelved() {
+			l.current += seg.LiveRows()
+		}
 	}
 	l.hosts = slices.Compact(l.hosts)
 	return l, nil

@@ -30,7 +30,7 @@ import (
 //	9: the stored format level, the traits of tables, databases, materialized views, retention,
 //	   renaming, truncating and replacing tables, erasure
 //	10: documents that are stored on a condition, settings that follow their table, steps that can be undone,
-//	    reloading a lost delivery, changes of single segments, commands in parts
+//	    reloading a lost delivery, changes of single segments, commands in parts, keys
 //
 // Each later Level adds one version.
 const (
@@ -95,7 +95,7 @@ func versionOf(c Command) byte {
 		return recordsVersion
 	case *DropDatabase, *RefreshSummary, *RetirePeriods, *RenameTables, *TruncateTable, *ReplaceTable:
 		return byte(LevelFailClosed.CommandVersion())
-	case *Undoable, *Undo, *EraseRetained, *ReloadDelivery, *ChangeSegments, *ReplaceFiles, *Assemble:
+	case *Undoable, *Undo, *EraseRetained, *ReloadDelivery, *ChangeSegments, *ReplaceFiles, *Assemble, *Supersede:
 		return byte(LevelKinds.CommandVersion())
 	case *raiseLevel:
 		return byte(c.to.CommandVersion())

@@ -126,6 +126,15 @@ func samples() map[string]catalog.Command {
 			Bases:  []catalog.Basis{{Patched: 7, Segments: []schema.ID{id(44)}, Cold: []schema.ID{id(45)}}},
 			Retype: full.Table,
 		},
+		"supersede": &catalog.Supersede{
+			Commands: []catalog.Command{&catalog.RevertDelivery{Delivery: id(40), At: day}},
+			Read:     map[string]uint64{"H1": 7, "H2": 9},
+			Moves: catalog.ChangeSegments{
+				Rows:  catalog.ChangeRows{Rewrites: []catalog.Rewrite{{Original: id(42), ID: id(43)}}},
+				Bases: []catalog.Basis{{Partitions: [][]schema.Value{schema.Superseded.Partition()}}},
+			},
+			Footprints: []catalog.Document{{Name: "H1\n2025-02", Body: "[[20089,20148]]"}},
+		},
 		"replace-files": &catalog.ReplaceFiles{
 			Job: id(40), Change: catalog.Change{ID: id(41), Table: 3, Kind: catalog.EraseKind},
 			Patches: []catalog.Patch{{

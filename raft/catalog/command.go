@@ -1,6 +1,8 @@
 package catalog
 
 import (
+	"context"
+
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/wire"
 )
@@ -15,6 +17,9 @@ type Command interface {
 	// no-op.
 	apply(s *state) (Result, error)
 }
+
+// Proposer replicates and applies a command.
+type Proposer = func(context.Context, Command) (Result, error)
 
 type commandKind uint8
 
@@ -54,6 +59,7 @@ const (
 	kindChangeSegments
 	kindReplaceFiles
 	kindAssemble
+	kindSupersede
 )
 
 // PutTable creates a table (Expect 0; a Conflict if the name exists) or replaces the definition at version Expect. The
@@ -234,6 +240,8 @@ func newCommand(k commandKind) Command {
 		return new(ReplaceFiles)
 	case kindAssemble:
 		return new(Assemble)
+	case kindSupersede:
+		return new(Supersede)
 	}
 	return nil
 }

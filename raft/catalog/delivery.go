@@ -33,8 +33,8 @@ type Delivery struct {
 	Files    []File      // statistics, rejects, receipt
 	Replaced []schema.ID // the deliveries that this one superseded
 	Segments int32       // in its own directory, including compacted ones until they are purged
-	Rows     int64
-	Bytes    int64 // of Segments
+	Rows     int64       // that count: Accepted, less those on shelves
+	Bytes    int64       // of Segments
 
 	LoadedAt   int64 // loader's clock, Unix microseconds
 	Added      uint64
@@ -45,13 +45,17 @@ type Delivery struct {
 	Upkeep
 }
 
-// Upkeep is what changes of single segments have done to an entry. Anything but zero needs LevelKinds.
+// Upkeep is what keys and changes of single segments have done to an entry. Anything but zero needs LevelKinds.
 type Upkeep struct {
 	Lends     bool   // later versions have rows in its segments; see sharing.go
 	Borrows   bool   // it has rows in the segments of an earlier version
 	Unsettled bool   // segments were replaced, and its side files still describe the old ones
 	Patched   uint64 // the index of the last ReplaceFiles that concerned it
 	ErasedAt  uint64 // the last index at which an erasure took rows from it
+
+	Shelves bool   // some of its own segments are on shelves
+	Moved   bool   // it is a version of SupersedeKind
+	Export  string // the period of the rolling export of which it is one month
 }
 
 // HasFiles reports whether the entry's directory is still needed.

@@ -241,13 +241,14 @@ func (s *state) approve(h *Held, at int64) (Result, error) {
 	c.StartedAt = max(c.StartedAt, s.lastCommit) // its files were never orphans: the catalog referenced them
 
 	c.Delivery.Screened = s.head().Records(ErasedKind).Version() // an erasure finds it, held or live
-	if c.Table == nil {
+	c.Delivery.Amends = s.head().AfterMoves(c.Delivery.Amends)
+	if c.Table == nil || c.Delivery.Export != "" { // another month of its file may have made the same change
 		current, exists := s.targetTable(&c)
 		if exists && current.Version != c.Expect {
 			if err := h.checkCompatible(current); err != nil {
 				return Result{}, err
 			}
-			c.Expect = current.Version
+			c.Expect, c.Table = current.Version, nil
 		}
 	}
 

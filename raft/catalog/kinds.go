@@ -160,6 +160,7 @@ var kinds = []Kind{
 	{Name: PrunedColumnKind, Scope: TableScope, Class: State, Level: LevelBase},
 	{Name: ColumnTraitsKind, Scope: TableScope, Class: State, Level: LevelBase},
 	{Name: SummaryFailureKind, Scope: TableScope, Class: State, Level: LevelFailClosed},
+	{Name: StaleKeysKind, Scope: TableScope, Class: State, Level: LevelKinds},
 	{Name: SeenKind, Scope: TableScope, Class: State, Level: LevelKinds},
 
 	{Name: identityKind, Scope: MachineScope, Class: State, Level: LevelBase},
@@ -169,6 +170,7 @@ var kinds = []Kind{
 	{Name: refreshKind, Scope: MachineScope, Class: State, Level: LevelFailClosed},
 	{Name: horizonKind, Scope: MachineScope, Class: State, Level: LevelFailClosed},
 	{Name: lateSubjectKind, Scope: MachineScope, Class: State, Level: LevelFailClosed},
+	{Name: FootprintKind, Scope: MachineScope, Class: State, Level: LevelKinds},
 	{Name: patchedKind, Scope: MachineScope, Class: State, Level: LevelKinds},
 	{Name: stepKind, Scope: MachineScope, Class: State, Level: LevelKinds},
 	{Name: stepRuleKind, Scope: MachineScope, Class: State, Level: LevelKinds},

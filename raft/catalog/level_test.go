@@ -18,7 +18,7 @@ func TestOrdinaryCommandsNeedNoLevel(t *testing.T) {
 		"purge-erased": 3, "commit-screened": 3, "put-document-if": 4,
 		"put-with-settings": 4, "replace-with-settings": 4,
 		"undoable": 4, "undo": 4, "erase-retained": 4, "reload-delivery": 4,
-		"assemble": 4, "replace-files": 4, "change-segments": 4,
+		"assemble": 4, "replace-files": 4, "change-segments": 4, "supersede": 4,
 	}
 	for name, c := range samples() {
 		if got := catalog.RequiredLevel(catalog.Encode(c)); got != max(1, want[name]) {

@@ -255,7 +255,7 @@ func (f *entryFrame) decodeEntry(r *wire.Codec) {
 	owner := usageKey{k.table, d.Source}
 	f.usage[owner] = f.usage[owner].Plus(usageOf(&e, d, 1))
 	if t := f.totalsOf(k.table); t != nil && e.removed == 0 {
-		t.add(d, d.totals(), 1) // compacted groups are subtracted when frameCompacted is read
+		t.add(d, d.totals(e.blob), 1) // compacted groups are subtracted when frameCompacted is read
 	}
 }
 

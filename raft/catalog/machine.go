@@ -74,7 +74,11 @@ func (m *Machine) BumpEpoch() {
 }
 
 func (s *state) apply(c Command) (Result, error) {
+	before := s.index
 	res, err := c.apply(s)
+	if s.index > before {
+		s.markStaleKeys(c, res)
+	}
 	res.Index = s.index
 	return res, err
 }

@@ -17,7 +17,7 @@ func setsProtection(c Command) bool {
 	case *RefreshSummary:
 		t = &c.Table
 	}
-	return t != nil && t.Protection != schema.Protection{}
+	return t != nil && (t.Protection != schema.Protection{} || t.HasKey())
 }
 
 // OptOutList returns the platform's opt-out list, which the first protected table brings with it.

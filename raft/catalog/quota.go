@@ -113,7 +113,7 @@ func (c *CommitDelivery) checkQuotas(s *state, def *schema.Table) error {
 // is not. DELETE always passes, and so does the repair of lost files, which is an update of no rows.
 func (op *changeOp) checkQuota() error {
 	c, bytes := &op.cmd.Change, int64(0)
-	if c.Kind == "delete" || c.Kind == EraseKind || c.Rows == 0 && !op.retype {
+	if c.Kind == "delete" || c.Kind == EraseKind || op.supersedes || c.Rows == 0 && !op.retype {
 		return nil
 	}
 	for _, r := range op.cmd.Rewrites {

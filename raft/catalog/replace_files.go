@@ -261,6 +261,7 @@ func (op *patchOp) patchEntry(p *Patch) {
 
 	// A delivery counts the rows of its current segments. The inputs of a compaction only repeat them.
 	gone, concerned := map[entryKey]int64{}, map[entryKey]bool{k: true}
+	current := map[entryKey]int64{} // those of gone that were on no shelf
 	for _, swap := range p.Segments {
 		old := &segments[indexOfSegment(segments, swap.Old)]
 		s.touchPartition(k.table, packed.PartitionKey(old.Partition))
@@ -273,7 +274,12 @@ func (op *patchOp) patchEntry(p *Patch) {
 			}
 			for _, v := range versions {
 				if version, ok := btree.Get(&s.ids, idKey(v.Delivery)); ok && !compacted {
-					gone[version] += rows
+					if old.Shelf() != schema.Deleted {
+						gone[version] += rows
+					}
+					if !old.IsShelved() {
+						current[version] += rows
+					}
 					concerned[version] = true
 				}
 			}
@@ -286,12 +292,12 @@ func (op *patchOp) patchEntry(p *Patch) {
 	s.recount(concerned, func() {
 		s.repack(k, e, d, op.swap(p, d, segments))
 		for _, version := range slices.SortedFunc(maps.Keys(gone), entryKey.Compare) {
-			op.takeRows(version, gone[version])
+			op.takeRows(version, gone[version], current[version])
 		}
 	})
 }
 
-func (op *patchOp) takeRows(k entryKey, rows int64) {
+func (op *patchOp) takeRows(k entryKey, rows, current int64) {
 	e, d := op.state.mustGet(k)
 	if rows == 0 || e.purged {
 		return
@@ -302,7 +308,7 @@ func (op *patchOp) takeRows(k entryKey, rows int64) {
 	}
 
 	d.Accepted -= rows
-	d.Rows -= rows
+	d.Rows -= current
 	d.Deleted += rows
 	d.Patched, d.ErasedAt = op.state.index, op.state.index
 	d.Unsettled = true

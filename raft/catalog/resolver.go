@@ -118,11 +118,11 @@ func (r resolver) delivery(k entryKey) (*Delivery, bool) {
 func (r resolver) uncompactedTotals(k entryKey, e *entry, d *Delivery) Totals {
 	t := r.borrowedTotals(k, d)
 	if !e.hasCompacted {
-		return t.plus(d.totals())
+		return t.plus(d.totals(e.blob))
 	}
 
 	eachGroup(e.blob, func(group *packed.Group) {
-		if _, compacted := r.compactedAt(k, group.Partition); !compacted {
+		if _, compacted := r.compactedAt(k, group.Partition); !compacted && !packed.IsShelf(group.Partition) {
 			t.Segments += int64(group.Segments)
 			t.Rows += group.Rows
 			t.Bytes += group.Bytes

@@ -126,11 +126,15 @@ func errRetyped() error {
 		WithHint("retype the column again, or load the earlier file with force=1")
 }
 
-// After returns the snapshot that applying c would produce, without changing the catalog. The result supports Rehearse,
-// but not another After.
+// After returns the snapshot that applying c would produce, without changing the catalog.
 func (s *Snapshot) After(c Command) (*Snapshot, error) {
 	next := s.state.fork()
-	next.setGeneration(forkGeneration - 1) // so that its own forks copy on write
+	// Each preview in a chain needs a generation of its own, so that its forks copy on write.
+	generation := uint64(forkGeneration)
+	if s.state.generation > forkGeneration/2 {
+		generation = s.state.generation
+	}
+	next.setGeneration(generation - 1)
 	_, err := next.apply(c)
 	return next.head(), err
 }

@@ -46,7 +46,7 @@ func (s *Snapshot) SegmentGroups(table uint32, after uint64) iter.Seq2[[]schema.
 			if k.table != table {
 				return false
 			}
-			if p.changed <= after {
+			if p.changed <= after || packed.IsShelf(k.values) {
 				return true
 			}
 			list := s.groupsIn(table, p.number)

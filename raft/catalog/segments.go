@@ -71,7 +71,7 @@ func (w *segmentWalk) eachPartition(table uint32, visit func(partitionKey, parti
 			if k.table != table {
 				return false
 			}
-			if isOutdated(k) {
+			if isOutdated(k) || packed.IsShelf(k.values) {
 				return true
 			}
 			if prefix == "" || !strings.HasPrefix(k.values, prefix) {
@@ -315,6 +315,9 @@ func (s *Snapshot) Partitions(table uint32) iter.Seq[Partition] {
 		btree.Ascend(&s.state.partitions, partitionKey{table: table}, func(k partitionKey, p partition) bool {
 			if k.table != table {
 				return false
+			}
+			if packed.IsShelf(k.values) {
+				return true
 			}
 			at = &Partition{LastChanged: min(p.changed, s.index)}
 			w.visitPartition(k, p)

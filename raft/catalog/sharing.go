@@ -137,7 +137,7 @@ func (r resolver) borrowedTotals(k entryKey, d *Delivery) (t Totals) {
 		return t
 	}
 	r.eachSegmentWith(d.ID, r.state.hostsOf(k), func(host *entry, seg *schema.Segment) {
-		if !host.compaction {
+		if !host.compaction && !seg.IsShelved() {
 			t = t.plus(Totals{Segments: 1, Rows: seg.Rows, Bytes: seg.Bytes})
 		}
 	})
@@ -184,6 +184,7 @@ type loan struct {
 	hosts    []schema.ID
 	segments map[schema.ID]bool
 	rows     int64
+	current  int64 // those of them that are on no shelf
 }
 
 // lend gives the parts of a delivery in some segments the alias of its rewrite.

@@ -30,6 +30,8 @@ type state struct {
 	changes    btree.Tree[refKey, struct{}]
 	merges     btree.Tree[mergeKey, struct{}]
 
+	sharesIndex bool // a Supersede has its index already
+
 	generation uint64        // of all trees
 	summaries  *summaryCache // nil in a dry run, which must not pollute the cache
 	merged     *mergedCache  // likewise
@@ -101,7 +103,9 @@ func (s *state) setGeneration(gen uint64) {
 
 // advance assigns the current command its index, moves the catalog clock forward to at, and returns the clock.
 func (s *state) advance(at int64) int64 {
-	s.index++
+	if !s.sharesIndex {
+		s.index++
+	}
 	s.clock = max(s.clock, at)
 	return s.clock
 }

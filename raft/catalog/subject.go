@@ -56,6 +56,12 @@ func (s *Snapshot) WithholdIdentifiers(c Command) {
 	switch c := c.(type) {
 	case *CommitDelivery:
 		trim(c.Table, c.Delivery.Table, &c.Segments)
+	case *Supersede:
+		def := definitionIn(Cause(c))
+		for _, inner := range c.Commands {
+			s.WithholdIdentifiers(Unwrap(inner))
+		}
+		trimRewrites(def, c.Moves.Rows.Change.Table, c.Moves.Rows.Rewrites)
 	case *HoldDelivery:
 		s.WithholdIdentifiers(&c.Commit)
 	case *ReplaceTable:

@@ -67,3 +67,18 @@ func (t *TableText) UnmarshalText(text []byte) error {
 	packed.WireTable(r, t.Def)
 	return cmp.Or(err, r.End())
 }
+
+// MarshalText implements encoding.TextMarshaler.
+func (b Basis) MarshalText() ([]byte, error) {
+	w := wire.NewWriter(nil)
+	b.wire(w)
+	return base64.StdEncoding.AppendEncode(nil, w.Output()), nil
+}
+
+// UnmarshalText implements encoding.TextUnmarshaler.
+func (b *Basis) UnmarshalText(text []byte) error {
+	data, err := base64.StdEncoding.AppendDecode(nil, text)
+	r := wire.NewStringReader(string(data))
+	b.wire(r)
+	return cmp.Or(err, r.End())
+}

@@ -25,8 +25,17 @@ func (t Totals) plus(o Totals) Totals {
 	return Totals{t.Deliveries + o.Deliveries, t.Segments + o.Segments, t.Rows + o.Rows, t.Bytes + o.Bytes}
 }
 
-func (d *Delivery) totals() Totals {
-	return Totals{Segments: int64(d.Segments), Rows: d.Rows, Bytes: d.Bytes}
+func (d *Delivery) totals(blob string) Totals {
+	t := Totals{Segments: int64(d.Segments), Rows: d.Rows, Bytes: d.Bytes}
+	if d.Shelves {
+		eachGroup(blob, func(group *packed.Group) {
+			if packed.IsShelf(group.Partition) {
+				t.Segments -= int64(group.Segments)
+				t.Bytes -= group.Bytes
+			}
+		})
+	}
+	return t
 }
 
 func (s *state) updateTotals(k entryKey, e *entry, d *Delivery, sign int64) {
@@ -74,12 +83,13 @@ func (s *Snapshot) ColumnBytes(table uint32) map[uint32]int64 {
 	s.resolver().eachLive(table, func(k entryKey, e *entry, d *Delivery) {
 		rows := s.resolver().borrowedTotals(k, d).Rows
 		eachGroup(e.blob, func(group *packed.Group) {
-			if _, compacted := s.resolver().compactedAt(k, group.Partition); !compacted {
+			_, compacted := s.resolver().compactedAt(k, group.Partition)
+			if !compacted && !packed.IsShelf(group.Partition) {
 				rows += group.Rows
 			}
 		})
 		for _, c := range d.ColumnBytes {
-			sum[c.Column] += int64(float64(c.Bytes) * float64(rows) / float64(max(d.Rows, 1)))
+			sum[c.Column] += int64(float64(c.Bytes) * float64(rows) / float64(max(d.Rows, d.Accepted, 1)))
 		}
 	})
 	return sum

@@ -81,7 +81,13 @@ func (d *Delivery) wireExtension(w *wire.Codec) {
 		wire.Varint(w, &d.Excluded)
 	}
 	if kept {
-		w.Flags(&d.Lends, &d.Borrows, &d.Unsettled)
+		rolling := d.Export != ""
+		w.Flags(&d.Lends, &d.Borrows, &d.Unsettled, &d.Shelves, &d.Moved, &rolling)
+		if rolling {
+			if w.String(&d.Export); d.Export == "" {
+				w.Failf("an export without a period")
+			}
+		}
 		wire.Uvarint(w, &d.Patched)
 		wire.Uvarint(w, &d.ErasedAt)
 	}

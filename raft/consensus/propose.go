@@ -22,16 +22,24 @@ import (
 // If the command or a kind that it writes needs a higher format level, Propose first raises it; see RaiseLevel.
 // It obeys the context's [catalog.Condition].
 func (l *Log) Propose(ctx context.Context, c catalog.Command) (catalog.Result, error) {
-	return l.conditions.Propose(ctx, c, l.Snapshot, l.proposeCommand)
+	return l.conditions.Propose(ctx, c, l.Snapshot, l.intercept)
+}
+
+func (l *Log) intercept(ctx context.Context, c catalog.Command) (catalog.Result, error) {
+	if l.conf.Intercept == nil {
+		return l.proposeCommand(ctx, c)
+	}
+	return l.conf.Intercept(ctx, c, l.proposeCommand)
 }
 
 func (l *Log) proposeCommand(ctx context.Context, c catalog.Command) (catalog.Result, error) {
-	level, err := catalog.CheckKinds(c)
+	cause := catalog.Cause(c)
+	level, err := catalog.CheckKinds(cause)
 	if err != nil {
 		return catalog.Result{}, err
 	}
 
-	if err := l.Snapshot().CheckProtection(c); err != nil {
+	if err := l.Snapshot().CheckProtection(cause); err != nil {
 		return catalog.Result{}, err
 	}
 
@@ -43,7 +51,7 @@ func (l *Log) proposeCommand(ctx context.Context, c catalog.Command) (catalog.Re
 			WithHint("split the load or use fewer partitions")
 	}
 	if admit := l.conf.BeforePropose; admit != nil {
-		if err := admit(ctx, c, l.Snapshot()); err != nil {
+		if err := admit(ctx, cause, l.Snapshot()); err != nil {
 			return catalog.Result{}, err
 		}
 	}
@@ -54,7 +62,7 @@ func (l *Log) proposeCommand(ctx context.Context, c catalog.Command) (catalog.Re
 	before := l.Snapshot()
 	res, err := l.proposeEncoded(ctx, cmd)
 	if err == nil && res.Index > before.Index() && l.conf.AfterPropose != nil {
-		l.conf.AfterPropose(ctx, c, before, res.Index)
+		l.conf.AfterPropose(ctx, cause, before, res.Index)
 	}
 	return res, err
 }

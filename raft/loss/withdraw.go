@@ -48,6 +48,8 @@ func (w *withdrawal) revert(id schema.ID) {
 	d, _ := view.Delivery(id)
 	change, rewritten := view.Change(d.Changed)
 	switch {
+	case d.Removed != 0 && d.Moved: // undone with another
+	case d.Moved && w.apply(change.ID): // the earlier version has the same rows
 	case rewritten && change.Kind != catalog.RetypeKind && w.apply(change.ID):
 		for _, rewrite := range view.ChangedBy(change.ID) {
 			w.list(view, rewrite)
@@ -89,7 +91,7 @@ func (w *withdrawal) list(view *catalog.Snapshot, d *catalog.Delivery) {
 	t, _ := view.TableByID(d.Table)
 	out := NewDelivery(t, d, Withdrawn)
 	out.Append = d.Append || hasSiblings(view, d)
-	if change, ok := view.Change(d.Changed); ok && change.Kind != catalog.RetypeKind {
+	if change, ok := view.Change(d.Changed); ok && change.Kind != catalog.RetypeKind && !d.Moved {
 		out.State, out.Statement = Undone, change.Statement
 	}
 

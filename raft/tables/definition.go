@@ -39,6 +39,7 @@ type Definition struct {
 
 	ColumnTraits map[string]schema.ColumnTraits // by column
 
+	Key           *Key
 	Subject       *Subject
 	Protected     *bool
 	Administrator bool // the author may replace a subject, and end protection
@@ -79,6 +80,11 @@ func (d *Definition) Apply(t *schema.Table) error {
 		return err
 	}
 
+	if d.Key != nil {
+		if err := SetKey(t, *d.Key); err != nil {
+			return err
+		}
+	}
 	if d.Subject != nil {
 		if err := SetSubject(t, *d.Subject, d.Administrator); err != nil {
 			return err

@@ -125,18 +125,21 @@ func NewFrameReader(r io.Reader, fields []Field) *FrameReader {
 }
 
 // Next returns the next batch, which owns its memory, or nil once the stream has ended.
-func (f *FrameReader) Next() (*Batch, error) {
+func (f *FrameReader) Next() (*Batch, error) { return f.NextInto(nil) }
+
+// NextInto is Next with a batch that points into buf, if that is large enough.
+func (f *FrameReader) NextInto(buf []byte) (*Batch, error) {
 	if f.done {
 		return nil, nil
 	}
-	payload, err := f.readPayload()
+	payload, err := f.readPayload(buf)
 	if err != nil || payload == nil {
 		return nil, err
 	}
 	return DecodePayload(payload, f.fields)
 }
 
-func (f *FrameReader) readPayload() ([]byte, error) {
+func (f *FrameReader) readPayload(buf []byte) ([]byte, error) {
 	var head [frameHeaderBytes]byte
 	if _, err := io.ReadFull(f.r, head[:]); err != nil {
 		return nil, fmt.Errorf("read frame: %w", noEOF(err))
@@ -153,7 +156,7 @@ func (f *FrameReader) readPayload() ([]byte, error) {
 		return nil, errs.New(errs.Corrupt, "bad-frame", "a frame of %d bytes is longer than %d", n, MaxFrameBytes)
 	}
 
-	payload, err := f.readGrowing(n)
+	payload, err := f.readGrowing(buf, n)
 	if err != nil {
 		return nil, err
 	}
@@ -169,8 +172,11 @@ func (f *FrameReader) readPayload() ([]byte, error) {
 
 // readGrowing reads n bytes into a buffer that grows as they arrive, so a corrupt length cannot force a huge
 // allocation.
-func (f *FrameReader) readGrowing(n int) ([]byte, error) {
-	out := make([]byte, min(n, 1<<20))
+func (f *FrameReader) readGrowing(buf []byte, n int) ([]byte, error) {
+	out := buf[:min(n, cap(buf))]
+	if buf == nil || len(out) < n {
+		out = make([]byte, min(n, 1<<20))
+	}
 	for at := 0; ; {
 		if _, err := io.ReadFull(f.r, out[at:]); err != nil {
 			return nil, fmt.Errorf("read frame: %w", noEOF(err))

@@ -23,6 +23,7 @@ const (
 	Iceberg      Work = "iceberg"
 	Inbox        Work = "inbox"
 	Jobs         Work = "jobs"
+	Keys         Work = "keys"
 	Mirror       Work = "mirror"
 	MirrorUpkeep Work = "mirror-upkeep"
 	Origin       Work = "origin"
@@ -100,6 +101,12 @@ var descriptions = map[Work]description{
 	Jobs: {
 		task:   "record the progress of jobs",
 		advice: "check its connection to the leader",
+	},
+	Keys: {
+		task:         "compare the keys of results after a restore, so some may be missing or count twice",
+		advice:       "check the free space, and look for damage with assay verify",
+		leaderOnly:   true,
+		confidential: true,
 	},
 	Mirror: {
 		task:   "write the mirror",

@@ -1,6 +1,7 @@
 package schema
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -163,7 +164,7 @@ func (t *Table) Validate() error {
 	if t.IsView() {
 		return t.validateView()
 	}
-	if err := t.validateSubject(); err != nil {
+	if err := cmp.Or(t.validateSubject(), t.validateKey()); err != nil {
 		return err
 	}
 	return t.validateLayout()

@@ -21,6 +21,8 @@ type Traits struct {
 	Release  bool `json:"release,omitempty"` // protected counts, which only the statements on releases write
 
 	Protection
+
+	Key Key `json:"key,omitzero"`
 }
 
 // DefaultDatabase is the name of the database whose tables have no Traits.Database.

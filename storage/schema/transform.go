@@ -197,6 +197,9 @@ func (p Transform) PathValue(v Value) string {
 // PartitionPath returns the Hive-style path of partition values, "hospital_id=H0042/collected_at_month=2025-01",
 // without slashes at its ends; empty for a table without partitions.
 func (t *Table) PartitionPath(values []Value) string {
+	if shelf := ShelfOf(values); shelf != Current {
+		return shelf.String()
+	}
 	parts := make([]string, len(values))
 	for i, p := range t.PartitionBy {
 		parts[i] = escapePath(p.Key(t)) + "=" + escapePath(p.PathValue(values[i]))

@@ -41,6 +41,9 @@ func Table(c permit.Caller, snap *catalog.Snapshot, t *schema.Table, v api.Table
 	if hidden[t.Subject.Column] || hidden[t.Subject.SourceColumn] {
 		v.Subject = nil
 	}
+	if slices.ContainsFunc(t.Key.UsedIDs(), func(id uint32) bool { return hidden[id] }) {
+		v.Key = nil
+	}
 	if slices.ContainsFunc(v.SortBy, isHidden) {
 		v.SortBy = nil
 	}
@@ -51,7 +54,7 @@ func Table(c permit.Caller, snap *catalog.Snapshot, t *schema.Table, v api.Table
 	sees := c.DeliveryFilter(t)
 	for d := range snap.Deliveries(t.ID) {
 		if d.LiveAt(snap.Index()) && sees(d.Source) {
-			v.Rows += d.Accepted
+			v.Rows += d.Rows
 			v.Deliveries++
 		}
 	}

@@ -53,7 +53,7 @@ func sqlState(errno int) string {
 		return "21000"
 	case 1264, 1690:
 		return "22003"
-	case 1048, 1052:
+	case 1048, 1052, 1062:
 		return "23000"
 	case 1051, 1109, 1146:
 		return "42S02"

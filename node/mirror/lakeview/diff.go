@@ -17,7 +17,7 @@ func (s *state) diffDeliveries(view *catalog.Snapshot, deliveries []schema.ID) d
 	d := diff{removed: map[schema.ID]bool{}}
 	for _, id := range deliveries {
 		for seg := range view.SegmentsOf(id) {
-			live := seg.Removed == 0 && liveRows(seg) > 0
+			live := seg.Removed == 0 && liveRows(seg) > 0 && !seg.IsShelved()
 			if live && s.shows(seg) {
 				continue
 			}

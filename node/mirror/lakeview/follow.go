@@ -87,6 +87,13 @@ func (p *publisher) queueCommand(head *catalog.Snapshot, index uint64, encoded [
 		} else {
 			p.queueRelated(view, c.Rows.Change.ID, c.Rows.Change.At)
 		}
+	case *catalog.Supersede:
+		moves := &c.Moves.Rows.Change
+		if commit, isLoad := c.Commands[0].(*catalog.CommitDelivery); isLoad && len(c.Commands) == 1 {
+			p.queueRelated(view, commit.Delivery.ID, moves.At, moves.ID)
+		} else {
+			p.queue(moves.Table, change{index: index, at: moves.At, full: true})
+		}
 	case *catalog.ReplaceFiles:
 		p.queue(c.Change.Table, change{index: index, at: c.Change.At, full: true})
 	case *catalog.ReloadDelivery:
@@ -120,11 +127,18 @@ func (p *publisher) queueCommand(head *catalog.Snapshot, index uint64, encoded [
 	return nil
 }
 
-func (p *publisher) queueRelated(view *catalog.Snapshot, id schema.ID, at int64) {
+func (p *publisher) queueRelated(view *catalog.Snapshot, id schema.ID, at int64, more ...schema.ID) {
 	c := change{index: view.Index(), at: at}
 	related := p.cfg.Mirror.Related(view, id)
+	for _, id := range more {
+		related = append(related, p.cfg.Mirror.Related(view, id)...)
+	}
+	seen := map[schema.ID]bool{}
 	for _, d := range related {
-		c.deliveries = append(c.deliveries, d.ID)
+		if !seen[d.ID] {
+			c.deliveries = append(c.deliveries, d.ID)
+		}
+		seen[d.ID] = true
 	}
 	if len(related) > 0 {
 		p.queue(related[0].Table, c)

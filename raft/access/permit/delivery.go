@@ -1,6 +1,7 @@
 package permit
 
 import (
+	"cmp"
 	"strings"
 
 	"github.com/assaydb/assay/raft/access"
@@ -35,6 +36,11 @@ func (c Caller) SeesStatements(table uint32) bool {
 	last, ok := c.snap.LastDefinition(table)
 	return ok && c.ManagesDropped(c.snap, last) && c.CanIn(access.Select, last.Database) == nil &&
 		c.CanOn(access.Select, last) == nil
+}
+
+// Versions checks reading the versions of results, which are a part of the table's history.
+func (c Caller) Versions(t *schema.Table) error {
+	return cmp.Or(c.CanOn(access.Manage, t), c.Whole(t), New(c.InHistory(t), c.snap).Whole(t))
 }
 
 // Decide checks approving or rejecting a held delivery.

@@ -95,3 +95,6 @@ func FirstValue(key string) (first schema.Value, prefix string, ok bool) {
 	wireValue(r, &first)
 	return first, key[:r.Offset()], true
 }
+
+// IsShelf reports whether a valid partition key is that of a shelf: one value of type Binary.
+func IsShelf(key string) bool { return len(key) > 1 && key[0] == 1 && key[1] == byte(schema.Binary) }

@@ -36,6 +36,7 @@ type table struct {
 	Columns     columns      `json:"columns"`
 	PartitionBy []string     `json:"partition_by,omitempty"`
 	SortBy      []string     `json:"sort_by,omitempty"`
+	Key         *api.Key     `json:"key,omitempty"`
 	Subject     *api.Subject `json:"subject,omitempty"`
 	Protected   bool         `json:"protected,omitempty"`
 	Codec       schema.Codec `json:"codec,omitempty"`
@@ -74,7 +75,7 @@ func readTables(ctx context.Context, c *cluster, into set) error {
 				Columns: t.Columns, PartitionBy: t.PartitionBy, SortBy: t.SortBy, Codec: t.Codec,
 				Policy: *t.Policy, Inferred: t.Inferred, Reference: t.Reference != nil && *t.Reference,
 				Private: t.Private, Owner: owner, Subject: t.Subject, deliveries: t.Deliveries,
-				Protected: t.Protected != nil && *t.Protected,
+				Protected: t.Protected != nil && *t.Protected, Key: t.Key,
 			}).implied = t.OptOutList // it comes with the first protected table
 		}
 		if err := readTableSettings(ctx, c, t.Name, into); err != nil {
@@ -100,6 +101,9 @@ func (t *table) check(_ context.Context, _ *cluster, old definition) error {
 	}
 	if was, ok := old.(*table); ok && was.Subject != nil && t.Subject == nil { // an old file must not end erasures
 		return errors.New("the table has a subject; add it to the file, or run ALTER TABLE ... UNSET SUBJECT")
+	}
+	if was, ok := old.(*table); ok && was.Key != nil && t.Key == nil { // or results would count twice again
+		return errors.New("the table has a key; add it to the file, or run ALTER TABLE ... DROP PRIMARY KEY")
 	}
 	if was, ok := old.(*table); ok && was.Protected && !t.Protected {
 		return errors.New("the table is protected; add that to the file, or run ALTER TABLE ... UNSET PROTECTED")
@@ -138,6 +142,9 @@ func (t *table) put(ctx context.Context, c *cluster, old definition) error {
 		body["column_traits"] = t.ColumnTraits
 	} else if was != nil && len(was.ColumnTraits) > 0 { // an earlier server does not know the member
 		body["column_traits"] = struct{}{}
+	}
+	if t.Key != nil {
+		body["key"] = t.Key
 	}
 	if t.Subject != nil {
 		body["subject"] = t.Subject

@@ -1,0 +1,276 @@
+package ingest
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/assaydb/assay/ingest/calendar"
+	"github.com/assaydb/assay/ingest/dialect"
+	"github.com/assaydb/assay/ingest/lifecycle"
+	"github.com/assaydb/assay/ingest/reject"
+	"github.com/assaydb/assay/ingest/supersede"
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/plural"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// A rolling or cumulative export is split by month, and each part is appended to its month, where its keys supersede
+// the earlier versions. All parts have the digest of the whole file, by which they are found together.
+
+// The values of the option exports.
+const (
+	exportsPeriodic   = "periodic"
+	exportsRolling    = "rolling"
+	exportsCumulative = "cumulative"
+)
+
+func rolls(exports string) bool { return exports == exportsRolling || exports == exportsCumulative }
+
+// Month is one delivery of a rolling export.
+type Month struct {
+	Period     string    `json:"period"`
+	DeliveryID schema.ID `json:"delivery_id"`
+	Accepted   int64     `json:"accepted"`
+	Rejected   int64     `json:"rejected"`
+	State      string    `json:"state,omitempty"`
+	Results    *Results  `json:"results,omitempty"`
+}
+
+// isRolling reports whether a request or its source's record calls the file a rolling export.
+func (l *Loader) isRolling(ctx context.Context, req *Request) bool {
+	if req.part != nil || !req.Amends.IsZero() {
+		return false
+	}
+	snap := l.cfg.Catalog.Snapshot()
+	t, _ := snap.Table(req.Table)
+	if req.Options.Exports != "" || req.Source == "" || !t.HasKey() {
+		return rolls(req.Options.Exports)
+	}
+	record, _, _ := l.recordOf(ctx, snap, t, req.Source) // the load warns if it cannot be read
+	return rolls(record.Options["exports"]) && l.caller(ctx).Load(req.Table, req.Source, req.Amends) == nil
+}
+
+// loadRolling returns the receipt of the latest month with the totals of the file, and those of all months.
+func (l *Loader) loadRolling(ctx context.Context, req *Request, opts *SplitOptions) (*Receipt, *Split, error) {
+	split, err := l.split(ctx, req, opts, true)
+	if err != nil {
+		return nil, nil, err
+	}
+
+	var months []*Receipt
+	var retired int64
+	for _, f := range split.Files {
+		if f.Receipt != nil {
+			months = append(months, f.Receipt)
+		} else {
+			retired += f.Part.Records
+		}
+	}
+	if len(months) == 0 {
+		return nil, nil, errs.New(errs.Conflict, "period-retired", "table %q keeps no month of the file", req.Table)
+	}
+	r := sumOfMonths(months)
+	if retired > 0 {
+		r.Notes = append(r.Notes, fmt.Sprintf("left out %s of months that the table no longer keeps",
+			plural.Count(retired, "record")))
+	}
+	last := months[len(months)-1].Period
+	isLater := func(period string) bool { return supersede.ComparePeriods(period, last) > 0 }
+	if req.Period == "" && r.Results.Amended > 0 && slices.ContainsFunc(r.Results.Periods, isLater) {
+		r.warn("this export ends in %s, before others of its source, yet its values count as the newest; if it is an "+
+			"old one, revert it and send it with period=%[1]s", last)
+	}
+	if len(split.NotRead) > 0 {
+		r.Notes = append(r.Notes, "not read: "+abridge(split.NotRead))
+	}
+	return r, split, nil
+}
+
+func sumOfMonths(months []*Receipt) *Receipt {
+	main := months[len(months)-1]
+	if i := slices.IndexFunc(months, func(r *Receipt) bool { return r.State == StateHeld }); i >= 0 {
+		main = months[i]
+	}
+	sum := *main
+	sum.Cut = nil
+	sum.Results = &Results{Periods: []string{}}
+	for _, r := range months {
+		sum.Months = append(sum.Months, Month{r.Period, r.DeliveryID, r.Accepted, r.Rejected, r.State, r.Results})
+		if r.Results != nil {
+			sum.Results.add(r.Results)
+		}
+		if r != main {
+			sum.addMonth(r)
+		}
+	}
+	return &sum
+}
+
+func (r *Results) add(later *Results) {
+	r.Add(later.Counts)
+	r.Reach = later.Reach
+	r.From, r.To = cmp.Or(r.From, later.From), later.To
+	r.Periods = slices.Compact(slices.Sorted(slices.Values(append(r.Periods, later.Periods...))))
+	r.Periods = append([]string{}, r.Periods...)
+}
+
+func (r *Receipt) addMonth(o *Receipt) {
+	r.RecordsIn += o.RecordsIn
+	r.WideLines += o.WideLines
+	r.Accepted += o.Accepted
+	r.Rejected += o.Rejected
+	r.RejectLines += o.RejectLines
+	r.Excluded += o.Excluded
+	r.Deleted += o.Deleted
+	r.Duplicate = r.Duplicate && o.Duplicate
+	r.CatalogIndex = max(r.CatalogIndex, o.CatalogIndex)
+	if o.SHA256 == r.SHA256 {
+		r.Ledger.Accepted += o.Ledger.Accepted
+		r.Ledger.Rejected += o.Ledger.Rejected
+		r.Ledger.Skipped -= o.Ledger.Accepted + o.Ledger.Rejected
+	}
+
+	r.Segments = append(r.Segments, o.Segments...)
+	r.Losses = append(r.Losses, o.Losses...)
+	r.Problems = append(r.Problems, o.Problems...)
+	r.FirstRejects = append(r.FirstRejects, o.FirstRejects...)
+	r.FirstRejects = r.FirstRejects[:min(len(r.FirstRejects), reject.MaxFirst)]
+	for _, warning := range o.Warnings {
+		if !slices.Contains(r.Warnings, warning) {
+			r.warn("%s: %s", o.Period, warning)
+		}
+	}
+	if o.Rejected > 0 && !o.Rehearsal {
+		r.warn("%s: correct its %s in delivery %s", o.Period, plural.Count(o.Rejected, "reject"), o.DeliveryID)
+	}
+}
+
+// beginRolling keeps the request's period as that of the export. The parts replace nothing.
+func (s *splitting) beginRolling() error {
+	if _, dated := calendar.Parse(s.req.Period); !dated && s.req.Period != "" {
+		return dialect.BadOption("period", s.req.Period, "the month or day of a rolling export, such as 2025-01")
+	}
+	s.rolling, s.export = true, calendar.Canonical(s.req.Period)
+	s.req.Period, s.req.Mode = "", ModeAppend
+	return nil
+}
+
+// undatedPeriod returns where the rows of an export go that have no date, or "".
+func (s *splitting) undatedPeriod(sv *survey) (period string) {
+	if p, ok := calendar.Parse(s.export); ok {
+		return calendar.Containing(p.End().Add(-time.Second), s.opts.Unit).String()
+	}
+	for _, g := range sv.groups {
+		period = max(period, g.period)
+	}
+	return period
+}
+
+// planRolling leaves out the months that the table has retired, and gives the others the period of their export. One
+// that names none counts as the newest so far.
+func (s *splitting) planRolling(snap *catalog.Snapshot, t *schema.Table) {
+	var newest string
+	for _, d := range snap.LiveDeliveries(t.ID)[s.req.Source] {
+		if period := cmp.Or(d.Export, d.Period); supersede.ComparePeriods(period, newest) > 0 {
+			newest = period
+		}
+	}
+	for _, p := range s.parts {
+		month, dated := calendar.Parse(p.Period)
+		plausible := dated && (month.First().Before(time.Now()) || newest == "") // a year may be mistyped
+		if plausible && supersede.ComparePeriods(p.Period, newest) > 0 {
+			newest = p.Period
+		}
+	}
+	for _, p := range s.parts {
+		p.export = cmp.Or(s.export, newest)
+		p.LeftOut = p.LeftOut || lifecycle.CheckKept(snap, t, p.Period) != nil
+		if p.survey != nil {
+			p.survey.rejectLines = 0
+		}
+	}
+}
+
+func (r *Request) isRolling() bool { return r.part != nil && r.part.export != "" }
+
+// exportPeriod returns catalog.Upkeep.Export. A correction has that of its delivery.
+func (ld *load) exportPeriod() string {
+	if amended, ok := ld.snapshot().Delivery(ld.req.Amends); ok {
+		return amended.Export
+	}
+	if ld.req.isRolling() {
+		return ld.req.part.export
+	}
+	return ""
+}
+
+func isOtherMonth(d, of *catalog.Delivery) bool {
+	return d.ID != of.ID && d.Export != "" && of.Export != "" && d.Source == of.Source && d.SHA256 == of.SHA256 &&
+		d.Options == of.Options
+}
+
+// revertExport reverts a delivery together with the other months of its file. Where a statement has changed a month,
+// reverting that month undoes the statement, as for any delivery.
+func (l *Loader) revertExport(ctx context.Context, t *schema.Table, d *catalog.Delivery) (catalog.Result, error) {
+	snap := l.cfg.Catalog.Snapshot()
+	if d.Export == "" || t == nil || snap.UndoesStatement(d) {
+		return l.proposeRevert(ctx, d)
+	}
+
+	now := time.Now().UnixMicro()
+	commands := []catalog.Command{&catalog.RevertDelivery{Delivery: d.ID, At: now}}
+	for _, other := range snap.WithBytes(d.Table, d.SHA256) {
+		if other.Removed != 0 || !isOtherMonth(other, d) {
+			continue
+		}
+		if snap.UndoesStatement(other) {
+			return catalog.Result{}, errs.New(errs.Conflict, "export-changed",
+				"a statement has changed the rows that this export has for %s", other.Period).
+				WithHint("send a corrected export, or undo that first with: assay delivery revert %s", other.ID)
+		}
+		commands = append(commands, &catalog.RevertDelivery{Delivery: other.ID, At: now})
+	}
+	for _, id := range l.otherHeldMonths(d) {
+		commands = append(commands, &catalog.DecideDelivery{Delivery: id, Reason: "its export was reverted", At: now})
+	}
+	return l.proposeWithKeys(ctx, t, l.cfg.Catalog.Propose, commands...)
+}
+
+// otherHeldMonths lists the other deliveries of a rolling export that await approval.
+func (l *Loader) otherHeldMonths(d *catalog.Delivery) (ids []schema.ID) {
+	if d.Export == "" {
+		return nil
+	}
+	for _, h := range l.cfg.Catalog.Snapshot().HeldOf(d.Table) {
+		if !h.Rejected && isOtherMonth(&h.Delivery, d) {
+			ids = append(ids, h.Delivery.ID)
+		}
+	}
+	return ids
+}
+
+// proposeDecision decides on a held delivery together with the other held months of its file.
+func (l *Loader) proposeDecision(ctx context.Context, cmd *catalog.DecideDelivery) (catalog.Result, error) {
+	snap := l.cfg.Catalog.Snapshot()
+	h, held := snap.Held(cmd.Delivery)
+	if !held || h.Rejected || h.Delivery.Export == "" {
+		return l.cfg.Catalog.Propose(ctx, cmd)
+	}
+
+	commands := []catalog.Command{cmd}
+	for _, id := range l.otherHeldMonths(&h.Delivery) {
+		if cmd.Approve {
+			if err := l.checkApproval(ctx, id); err != nil {
+				return catalog.Result{}, err
+			}
+		}
+		other := *cmd
+		other.Delivery = id
+		commands = append(commands, &other)
+	}
+	return l.proposeWithKeys(ctx, h.Definition(), l.cfg.Catalog.Propose, commands...)
+}

@@ -1,0 +1,142 @@
+package ingest
+
+import (
+	"context"
+	"log/slog"
+	"sync/atomic"
+
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/tables"
+)
+
+// The months of a rolling export are ordinary loads into a preview of the catalog. One command then commits them all.
+
+// previewCatalog applies commands to a private copy, and collects them.
+type previewCatalog struct {
+	snap      atomic.Pointer[catalog.Snapshot]
+	commits   []catalog.Command
+	documents []catalog.Command // what the loads remember for their source
+}
+
+func (c *previewCatalog) Snapshot() *catalog.Snapshot { return c.snap.Load() }
+
+func (c *previewCatalog) Propose(_ context.Context, cmd catalog.Command) (catalog.Result, error) {
+	res, err := c.Snapshot().DryRun(cmd)
+	if err != nil || res.Duplicate {
+		return res, err
+	}
+	next, err := c.Snapshot().After(cmd)
+	c.snap.Store(next)
+	if _, isDocument := cmd.(*catalog.PutDocument); isDocument {
+		c.documents = append(c.documents, cmd)
+	} else {
+		c.commits = append(c.commits, cmd)
+	}
+	return res, err
+}
+
+// previewing returns a loader that writes and replicates files as l does, but only proposes to cat.
+func (l *Loader) previewing(cat Catalog) *Loader {
+	loader := &Loader{cfg: l.cfg, worker: l.worker}
+	loader.cfg.Catalog, loader.cfg.Logger = cat, slog.New(slog.DiscardHandler)
+	if loader.cfg.Mirror != nil {
+		loader.cfg.Mirror = stagingMirror{loader.cfg.Mirror}
+	}
+	return loader
+}
+
+// loadMonths loads all parts of a rolling export, or none.
+func (s *splitting) loadMonths(ctx context.Context, notRead []string) (*Split, error) {
+	if !s.req.Rehearse {
+		release, err := s.loader.awaitTurn(ctx, &s.req)
+		if err != nil {
+			return nil, err
+		}
+		defer release()
+	}
+
+	for attempt := 1; ; attempt++ {
+		out, err := s.tryMonths(ctx, &Split{NotRead: notRead})
+		if again := tableChanged(err) && attempt < maxAttempts; !again && !awaitNextAttempt(ctx, err, attempt) {
+			return out, classify(ctx, err)
+		}
+	}
+}
+
+func (s *splitting) tryMonths(ctx context.Context, out *Split) (*Split, error) {
+	ld, err := s.newLoad(ctx)
+	if err != nil {
+		return nil, err
+	}
+	before := ld.snapshot()
+	t, _ := before.Table(s.req.Table)
+	if !t.HasKey() {
+		return nil, tables.ErrNoKey(s.req.Table, "a rolling export")
+	}
+	s.planRolling(before, t)
+
+	preview := &previewCatalog{}
+	preview.snap.Store(before)
+	months := *s
+	months.loader = s.loader.previewing(preview)
+	months.loader.cfg.AuditLog = nil // the file has one entry
+	months.loader.cfg.Catalog = &mappingGuard{Catalog: preview, loader: months.loader}
+
+	for _, p := range s.parts {
+		outcome := months.load(ctx, p)
+		if outcome.Err != nil {
+			return nil, s.loader.unlessOvertaken(before, t.ID, outcome.Err)
+		}
+		if out.add(outcome); outcome.Receipt != nil {
+			p.survey.rejectLines += outcome.Receipt.RejectLines
+			if !outcome.Receipt.Duplicate {
+				ld.id = outcome.Receipt.DeliveryID
+			}
+		}
+	}
+
+	read := []keyOutcome{{Source: s.req.Source, Version: before.SourceVersions(t.ID)[s.req.Source]}}
+	if len(preview.commits) > 0 {
+		err = ld.commitMonths(ctx, s.loader.supersession(ctx, t, ld.started, read, preview.commits...), out)
+	}
+	for i := 0; i < len(preview.documents) && err == nil; i++ {
+		_, _ = s.loader.cfg.Catalog.Propose(ctx, preview.documents[i]) // or the source's next file does it
+	}
+	for _, f := range out.Files {
+		if f.Receipt == nil || err != nil {
+			continue
+		}
+		if d, committed := ld.snapshot().Delivery(f.Receipt.DeliveryID); committed {
+			err = ld.awaitDurableCommit(ctx, d)
+		}
+	}
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+// commitMonths proposes the command, and completes the receipts. ld.id must be that of one of the months.
+func (ld *load) commitMonths(ctx context.Context, whole *catalog.Supersede, out *Split) error {
+	l := ld.loader
+	l.awaitRetype(ctx, whole.Moves.Rows.Change.Table)
+	if err := l.authorize(ctx, ld); err != nil {
+		return err
+	}
+	res, err := l.cfg.Catalog.Propose(ctx, whole)
+	if err != nil {
+		d, committed := ld.findCommitted(err)
+		if !committed {
+			return ld.explain(err)
+		}
+		res.Index = d.Added
+	}
+
+	for _, f := range out.Files {
+		if r := f.Receipt; r != nil && !r.Duplicate {
+			r.CatalogIndex = ld.sender.Index(res.Index)
+		}
+	}
+	l.cfg.Logger.Info("rolling export loaded", "delivery", ld.id, "table", ld.req.Table, "months", out.Loaded)
+	return nil
+}

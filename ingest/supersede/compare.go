@@ -1,0 +1,186 @@
+package supersede
+
+import (
+	"context"
+
+	"github.com/assaydb/assay/ingest/sink"
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/scan"
+	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/segment"
+)
+
+// Store reads segments; *storage.Store implements it.
+type Store interface {
+	Scan(ctx context.Context, req *scan.Request) (scan.Scan, error)
+	Stats(ctx context.Context, seg *schema.Segment) (*segment.StatsFile, error)
+}
+
+// Cause says why keys are compared.
+type Cause uint8
+
+// The causes.
+const (
+	Load      Cause = iota // a file arrives, and may replace others
+	Exchange               // stored deliveries arrive or leave, as in a revert or an approval
+	Statement              // a key that arrives must be free, and one that leaves is deleted
+	NewKey                 // all deliveries arrive, and every row is judged anew
+	NewRules               // likewise, but no superseded row returns: an erasure may have removed its successor
+)
+
+// Rows are some or all rows of a delivery.
+type Rows struct {
+	Delivery *catalog.Delivery
+	Segments []schema.Segment
+	Spool    *Spool // instead of Segments, in the order of their lines
+}
+
+// Request describes a change to one source.
+type Request struct {
+	Store    Store
+	Sort     sink.Config
+	Snapshot *catalog.Snapshot
+	Table    *schema.Table // without a key, all shelved rows that arrive count again
+	Cause    Cause
+
+	Arriving, Leaving []Rows
+	Staying           []*catalog.Delivery // their segments in Leaving do not stay
+	Ignored           []int               // columns whose change amends nothing
+}
+
+// Counts classifies the rows of a file. The first six add up to them.
+type Counts struct {
+	New       int64 `json:"new"`
+	Unchanged int64 `json:"unchanged"`
+	Amended   int64 `json:"amended"`
+	Withdrawn int64 `json:"withdrawn"`
+	Outdated  int64 `json:"outdated"` // a later period has the result with other values
+	Repeated  int64 `json:"repeated"` // a later line has the result
+
+	Reused    int64 `json:"reused"`    // keys that name more than one patient
+	Undeleted int64 `json:"undeleted"` // new results that a statement had deleted
+}
+
+// Add adds other counts.
+func (c *Counts) Add(o Counts) {
+	c.New += o.New
+	c.Unchanged += o.Unchanged
+	c.Amended += o.Amended
+	c.Withdrawn += o.Withdrawn
+	c.Outdated += o.Outdated
+	c.Repeated += o.Repeated
+	c.Reused += o.Reused
+	c.Undeleted += o.Undeleted
+}
+
+// Comparison is the outcome of Compare. It must be closed.
+type Comparison struct {
+	Counts
+	Periods []string // of the staying deliveries within reach
+	Apart   int64    // versions that both count, because they are beyond each other's reach
+
+	req        Request
+	inputs     []*input // by position
+	rows       int64    // of all inputs
+	marks      marks
+	footprints footprints
+	lost       *catalog.Delivery // it leaves, and its keys cannot be read
+}
+
+type role uint8
+
+const (
+	staying role = iota
+	arriving
+	leaving
+)
+
+// input is a segment or a spool. The rows of all inputs are numbered consecutively, by their position.
+type input struct {
+	delivery *catalog.Delivery
+	segment  schema.Segment
+	spool    *Spool
+	retained bool // a sort keeps the batches of the spool
+	role     role
+	shelf    schema.Shelf
+	first    int64 // position
+
+	rank     int // of its delivery; higher wins
+	moves    [schema.NumShelves]int64
+	compared bool // it has rows whose cells must be compared
+}
+
+// Compare decides where the rows of a source belong after a change.
+func Compare(ctx context.Context, req Request) (*Comparison, error) {
+	c := &Comparison{req: req, footprints: footprints{snap: req.Snapshot, table: req.Table}}
+	c.marks.dir = req.Sort.TempDir
+	c.marks.sorter = c.newSorter(1, 1)
+
+	var err error
+	if req.Table.HasKey() {
+		err = c.compareKeys(ctx)
+	} else {
+		c.clearShelves()
+	}
+	if err == nil {
+		err = c.marks.finish(ctx)
+	}
+	if err == nil {
+		err = c.compareContents(ctx)
+	}
+	if err != nil {
+		c.Close()
+		return nil, err
+	}
+	return c, nil
+}
+
+// Close removes the temporary files. c may be nil.
+func (c *Comparison) Close() {
+	if c != nil {
+		c.marks.close()
+	}
+}
+
+// Footprints returns the documents that must be committed with the change.
+func (c *Comparison) Footprints() []catalog.Document { return c.footprints.changed() }
+
+func (c *Comparison) addInputs(rows Rows, r role) []*input {
+	from := len(c.inputs)
+	if rows.Spool != nil {
+		c.inputs = append(c.inputs, &input{delivery: rows.Delivery, spool: rows.Spool, role: r, first: c.rows})
+		c.rows += rows.Spool.rows
+	}
+	for _, s := range rows.Segments {
+		in := &input{delivery: rows.Delivery, segment: s, role: r, shelf: s.Shelf(), first: c.rows}
+		c.inputs = append(c.inputs, in)
+		c.rows += s.Rows
+	}
+	return c.inputs[from:]
+}
+
+func (c *Comparison) inputAt(position int64) *input {
+	lo, hi := 0, len(c.inputs)
+	for hi-lo > 1 {
+		if mid := (lo + hi) / 2; c.inputs[mid].first <= position {
+			lo = mid
+		} else {
+			hi = mid
+		}
+	}
+	return c.inputs[lo]
+}
+
+func (c *Comparison) clearShelves() {
+	for _, rows := range c.req.Arriving {
+		for _, in := range c.addInputs(rows, arriving) {
+			if in.shelf == schema.Current || in.shelf == schema.Deleted {
+				continue
+			}
+			in.moves[schema.Current] = in.segment.Rows
+			for row := range in.segment.Rows {
+				c.marks.add(in.first+row, moveTo(schema.Current))
+			}
+		}
+	}
+}

@@ -1,0 +1,14 @@
+// Package supersede decides which version of each result counts, within one source of a table with a key.
+//
+// [Compare] takes the rows that arrive, those that leave and the deliveries that stay, and returns a [Comparison]:
+// which rows belong on another shelf (see schema.Shelf), and the [Counts] for a receipt. It works in three passes:
+//
+//	read.go      hash the keys, and sort the hashes externally
+//	rank.go      rank the versions of each key, and mark the rows that move
+//	contents.go  compare the cells of the versions that have met
+//
+// For a table without a key, a [Sample] tells whether it needs one.
+//
+// The Comparison then fills drafts with the rows in their new places. The package commits nothing, and checks no
+// rights. Its only goroutines are those of its sorts and scans. Nothing in it is safe for concurrent use.
+package supersede

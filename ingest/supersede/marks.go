@@ -1,0 +1,82 @@
+package supersede
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"os"
+
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// mark says what is to be done with a row. Most have none.
+type mark = byte
+
+const (
+	moveMask       mark = 7 // the new shelf, plus 1
+	compareValues  mark = 8
+	compareSubject mark = 16
+	isOutdated     mark = 32 // the row counts as outdated, not as amended, if its values differ
+)
+
+func moveTo(s schema.Shelf) mark { return mark(s) + 1 }
+
+// marks collects marks in any order, and then holds them in a sparse file with one byte for each position.
+type marks struct {
+	dir    string
+	sorter *tupleSorter // nil once finished
+	file   *os.File     // nil if there are none
+	buf    []byte
+}
+
+func (m *marks) add(position int64, what mark) { m.sorter.add(tuple{position<<8 | int64(what)}) }
+
+func (m *marks) finish(ctx context.Context) error {
+	const pageBytes = 64 << 10
+	page, start := make([]byte, pageBytes), int64(-1)
+	flush := func() (err error) {
+		if start >= 0 {
+			_, err = m.file.WriteAt(page, start)
+			clear(page)
+		}
+		return err
+	}
+
+	err := m.sorter.each(ctx, func(t tuple) (err error) {
+		position := t[0] >> 8
+		if m.file == nil {
+			m.file, err = createTemp(m.dir)
+		}
+		if first := position - position%pageBytes; first != start && err == nil {
+			err, start = flush(), first
+		}
+		page[position%pageBytes] |= mark(t[0])
+		return err
+	})
+	m.sorter.close()
+	m.sorter = nil
+	return cmp.Or(err, flush())
+}
+
+// of returns the marks of some ascending positions. They are valid until the next call.
+func (m *marks) of(positions []int64) ([]mark, error) {
+	first := positions[0]
+	m.buf = append(m.buf[:0], make([]byte, positions[len(positions)-1]-first+1)...)
+	if m.file != nil {
+		if _, err := m.file.ReadAt(m.buf, first); err != nil && err != io.EOF {
+			return nil, fmt.Errorf("read spool: %w", err)
+		}
+	}
+	for i, position := range positions {
+		m.buf[i] = m.buf[position-first]
+	}
+	return m.buf[:len(positions)], nil
+}
+
+func (m *marks) close() {
+	if m.sorter != nil {
+		m.sorter.close()
+	}
+	removeTemp(m.file)
+}

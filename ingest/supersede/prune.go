@@ -1,0 +1,129 @@
+package supersede
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"math/bits"
+	"slices"
+
+	"github.com/zeebo/xxh3"
+
+	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/segment"
+)
+
+// keyFilter is a Bloom filter with all bits of a key in one word.
+type keyFilter []uint64
+
+func newKeyFilter(keys, maxBytes int64) keyFilter {
+	const keysPerWord = 4
+	return make(keyFilter, 1+min(keys/keysPerWord, maxBytes/8))
+}
+
+func (f keyFilter) place(h xxh3.Uint128) (word *uint64, mask uint64) {
+	i, _ := bits.Mul64(h.Hi, uint64(len(f)))
+	return &f[i], 1<<(h.Lo&63) | 1<<(h.Lo>>6&63) | 1<<(h.Lo>>12&63) | 1<<(h.Lo>>18&63)
+}
+
+// add reports whether the filter may have had the key already.
+func (f keyFilter) add(h xxh3.Uint128) bool {
+	word, mask := f.place(h)
+	had := *word&mask == mask
+	*word |= mask
+	return had
+}
+
+func (f keyFilter) mayHave(h xxh3.Uint128) bool {
+	word, mask := f.place(h)
+	return *word&mask == mask
+}
+
+// keyRange holds the extremes of each column of some keys, and finds the segments whose statistics rule them out.
+type keyRange struct {
+	store    Store
+	table    *schema.Table
+	ordinals []int
+	bounds   []schema.Bound
+
+	statsName string // of the file that was read last, which usually describes the next segment too
+	stats     *segment.StatsFile
+}
+
+func newKeyRange(store Store, t *schema.Table) *keyRange {
+	r := &keyRange{store: store, table: t}
+	for _, at := range t.KeyOrdinals() {
+		c := t.Columns[at]
+		if signed := c.Type.Class() == schema.ClassInt64 && c.Type.Kind != schema.Uint64; signed ||
+			c.Type.IsText() && !ignoresCase(c) {
+			null := schema.NullValue(c.Type)
+			r.ordinals, r.bounds = append(r.ordinals, at), append(r.bounds, schema.Bound{Min: null, Max: null})
+		}
+	}
+	return r
+}
+
+func (r *keyRange) add(columns []*batch.Vector) {
+	for i, at := range r.ordinals {
+		v, b := columns[at], &r.bounds[i]
+		var least, greatest int
+		if v.Type.IsText() {
+			least, greatest = extremes(v, v.Bytes, bytes.Compare)
+		} else {
+			least, greatest = extremes(v, v.Int64, cmp.Compare)
+		}
+		if least < 0 {
+			continue
+		}
+		if lo := v.Value(least); b.Min.Null || lo.Compare(b.Min) < 0 {
+			b.Min = lo
+		}
+		if hi := v.Value(greatest); b.Max.Null || hi.Compare(b.Max) > 0 {
+			b.Max = hi
+		}
+	}
+}
+
+// extremes returns two rows, or -1 if all are NULL.
+func extremes[T any](v *batch.Vector, cell func(int) T, compare func(a, b T) int) (least, greatest int) {
+	var lo, hi T
+	least = -1
+	for row := range v.Len {
+		switch x := cell(row); {
+		case v.IsNull(row):
+		case least < 0:
+			lo, least = x, row
+			hi, greatest = x, row
+		case compare(x, hi) > 0:
+			hi, greatest = x, row
+		case compare(x, lo) < 0:
+			lo, least = x, row
+		}
+	}
+	return least, greatest
+}
+
+func (r *keyRange) rulesOut(ctx context.Context, seg *schema.Segment) bool {
+	if name := seg.Delivery.String() + seg.StatsFile(); name != r.statsName {
+		r.statsName = name
+		r.stats, _ = r.store.Stats(ctx, seg) // without them, the segment is read
+	}
+	if r.stats == nil {
+		return false
+	}
+	at := slices.IndexFunc(r.stats.Segments, func(s segment.SegmentStats) bool { return s.ID == seg.ID })
+	if at < 0 {
+		return false
+	}
+
+	described := schema.Segment{Bounds: r.stats.Segments[at].Info.Bounds()}
+	for i, wanted := range r.bounds {
+		has, ok := described.Bound(r.table.Columns[r.ordinals[i]].ID)
+		usable := ok && has.Min.Type == wanted.Min.Type && !has.Min.Null && !has.Max.Null && !wanted.Min.Null
+		if usable && (has.Max.Compare(wanted.Min) < 0 || has.Min.Compare(wanted.Max) > 0) {
+			return true
+		}
+	}
+	return false
+}

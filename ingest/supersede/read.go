@@ -1,0 +1,180 @@
+package supersede
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/zeebo/xxh3"
+
+	"github.com/assaydb/assay/ingest/slots"
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/loss"
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// keyReader collects the keys that may have several versions. In most files few do, and filters spare the others the
+// sort. Its tuples are the two halves of a hash, and twice the position, plus 1 if the row withdraws its result.
+type keyReader struct {
+	*Comparison
+	hasher *keyHasher
+	status status
+	sorter *tupleSorter
+
+	touched keyFilter // the keys that arrive or leave
+	several keyFilter // those of them that were met again
+	bounds  *keyRange // of touched
+}
+
+func (c *Comparison) compareKeys(ctx context.Context) error {
+	for _, rows := range c.req.Arriving {
+		c.addInputs(rows, arriving)
+	}
+	for _, rows := range c.req.Leaving {
+		c.addInputs(rows, leaving)
+	}
+
+	t, filterBytes := c.req.Table, c.req.Sort.MemoryBytes/6
+	r := keyReader{
+		Comparison: c, hasher: newKeyHasher(t), status: statusOf(t), sorter: c.newSorter(3, 2),
+		touched: newKeyFilter(c.rows, filterBytes), several: newKeyFilter(c.rows, filterBytes),
+		bounds: newKeyRange(c.req.Store, t),
+	}
+	defer r.sorter.close()
+
+	changing, err := r.survey(ctx)
+	if err == nil && c.rows > 0 {
+		err = r.collectStaying(ctx)
+	}
+	for i := 0; i < len(changing) && err == nil; i++ {
+		err = r.collectChanging(ctx, changing[i])
+	}
+	if err != nil {
+		return err
+	}
+	return c.rankAll(ctx, r.sorter)
+}
+
+// survey notes the keys and dates of the rows that arrive or leave. It returns the inputs that it could read: a
+// delivery whose files are lost must stay replaceable.
+func (r *keyReader) survey(ctx context.Context) (readable []*input, _ error) {
+	t := r.req.Table
+	dates := slices.DeleteFunc(slots.DatingColumns(t, allColumns(t)), func(i int) bool {
+		return !t.Columns[i].Type.IsTemporal()
+	})
+
+	for _, in := range r.inputs {
+		footprint := r.footprints.of(in.delivery)
+		err := r.req.eachBatch(ctx, in, slices.Concat(dates, r.hasher.ordinals), func(b *cursor) error {
+			for _, at := range dates {
+				footprint.addDates(b.columns[at])
+			}
+			r.bounds.add(b.columns)
+			return r.surveyKeys(b)
+		})
+		switch mayBeLost := r.req.Cause == Load || r.req.Cause == Exchange; {
+		case err == nil:
+			readable = append(readable, in)
+		case !mayBeLost || !loss.Confirmed(err):
+			return nil, err
+		case in.role == leaving && (r.lost == nil || Order(in.delivery, r.lost) > 0):
+			r.lost = in.delivery
+		}
+	}
+	return readable, nil
+}
+
+func (r *keyReader) surveyKeys(b *cursor) error {
+	for _, h := range r.hasher.all(b) {
+		switch ok := !isMissing(h); {
+		case !ok && b.in.role == arriving && b.in.shelf != schema.Deleted:
+			return r.errMissingKey(b.in.delivery)
+		case ok && r.touched.add(h):
+			r.several.add(h)
+		}
+	}
+	return nil
+}
+
+func (c *Comparison) errMissingKey(d *catalog.Delivery) error {
+	e := errs.New(errs.Meaning, "missing-key", "a row has NULL or empty text in its key (%s); nothing was changed",
+		strings.Join(c.req.Table.KeyNames(), ", "))
+	if e.MySQL = 1048; c.req.Cause != Statement {
+		e.WithHint("it is in delivery %s; UPDATE or DELETE such rows, or send their file again", d.ID)
+	}
+	return e
+}
+
+// collectStaying reads the segments that are within reach, and may hold one of the keys.
+func (r *keyReader) collectStaying(ctx context.Context) error {
+	changing := slices.Concat(r.req.Arriving, r.req.Leaving)
+	leaves := map[[2]schema.ID]bool{}
+	for _, in := range r.inputs {
+		leaves[[2]schema.ID{in.delivery.ID, in.segment.ID}] = true
+	}
+
+	for _, d := range r.req.Staying {
+		reaches := func(rows Rows) bool { return r.footprints.of(rows.Delivery).reaches(r.footprints.of(d)) }
+		if r.req.Cause != Statement && !slices.ContainsFunc(changing, reaches) {
+			continue
+		}
+		r.Periods = append(r.Periods, d.Period)
+
+		// What is superseded stays so when later rows are only added. That is most of a cumulative source.
+		onlyLater := len(r.req.Leaving) == 0 &&
+			!slices.ContainsFunc(changing, func(rows Rows) bool { return Order(rows.Delivery, d) < 0 })
+		segments := slices.DeleteFunc(r.req.Snapshot.RowsOf(d.ID), func(s schema.Segment) bool {
+			settled := onlyLater && (s.Shelf() == schema.Superseded || s.Shelf() == schema.Repeated)
+			return settled || leaves[[2]schema.ID{d.ID, s.ID}] || r.lost == nil && r.bounds.rulesOut(ctx, &s)
+		})
+		for _, in := range r.addInputs(Rows{Delivery: d, Segments: segments}, staying) {
+			// Two lost months must not keep each other from being sent again.
+			err := r.req.eachBatch(ctx, in, r.hasher.ordinals, r.collectMatches)
+			if err != nil && (r.lost == nil || !loss.Confirmed(err)) {
+				return fmt.Errorf("read the keys of period %q: %w", d.Period, err)
+			}
+		}
+	}
+	slices.Sort(r.Periods)
+	r.Periods = slices.Compact(r.Periods)
+	return nil
+}
+
+func (r *keyReader) collectMatches(b *cursor) error {
+	for row, h := range r.hasher.all(b) {
+		if !isMissing(h) && (r.touched.mayHave(h) || r.lost != nil) {
+			r.several.add(h)
+			r.collect(h, b.positions[row], b.in.shelf == schema.Withdrawn)
+		}
+	}
+	return r.sorter.err
+}
+
+func (r *keyReader) collectChanging(ctx context.Context, in *input) error {
+	ordinals := slices.Clone(r.hasher.ordinals)
+	if r.status.column >= 0 {
+		ordinals = append(ordinals, r.status.column)
+	}
+
+	ordinary := in.role == arriving && in.shelf == schema.Current
+	return r.req.eachBatch(ctx, in, ordinals, func(b *cursor) error {
+		withdraws := r.status.withdraws(b.columns, len(b.positions))
+		for row, h := range r.hasher.all(b) {
+			if ordinary && !withdraws[row] && !r.several.mayHave(h) {
+				r.New++
+			} else if !isMissing(h) {
+				r.collect(h, b.positions[row], withdraws[row])
+			}
+		}
+		return r.sorter.err
+	})
+}
+
+func (r *keyReader) collect(h xxh3.Uint128, position int64, withdraws bool) {
+	if position *= 2; withdraws {
+		position++
+	}
+	r.sorter.add(tuple{int64(h.Hi), int64(h.Lo), position})
+}

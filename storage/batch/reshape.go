@@ -43,10 +43,15 @@ func (v *Vector) expandRuns() *Vector {
 	return out
 }
 
-// Gather returns the listed rows, in the order listed. Dictionary, constant and numbered encodings are kept.
-func (v *Vector) Gather(rows []int32) *Vector { return v.GatherInto(&Vector{}, rows) }
+// Gather copies the listed rows, in the order listed. Dictionary, constant and numbered encodings are kept.
+func (v *Vector) Gather(rows []int32) *Vector {
+	if v.Enc == Const && len(rows) > 0 { // an expression overwrites its constant result with the next batch
+		return NewConst(v.Value(0), len(rows))
+	}
+	return v.GatherInto(&Vector{}, rows)
+}
 
-// GatherInto is Gather that may reuse buf and its memory. Nothing else may write to buf.
+// GatherInto is Gather that may reuse buf and its memory. Nothing else may write to buf. A constant shares v's.
 func (v *Vector) GatherInto(buf *Vector, rows []int32) *Vector {
 	switch v.Enc {
 	case Const:

@@ -129,8 +129,8 @@ func (c *conversion) compareColumns(
 	}
 
 	was, is := before.Accepted, r.Accepted
-	if ld.req.isRolling() { // it may begin or end on any day, and what it lacks stays
-		was = is
+	if ld.req.isRolling() && is > 0 { // it may begin or end on any day, and what it lacks stays
+		is = was
 	} else if !ld.req.replaces() && r.Period != "" { // a part of a period: what counts is the total
 		was = acceptedIn(snap.Slot(table.ID, prev.Source, prev.Period))
 		is += acceptedIn(snap.Slot(table.ID, r.Source, r.Period))

@@ -55,6 +55,10 @@ func (s *splitting) divide(sv *survey, alone bool) []*part {
 	switch {
 	case whole.Period != "" || sv.err != nil:
 		return []*part{whole}
+	case sv.groups == nil && s.rolling:
+		whole.err = errs.New(errs.Meaning, "no-period", "no row of the export %s has a date", sv.name).
+			WithHint("give its month with period=, or declare how dates are written with date_format=")
+		return []*part{whole}
 	case sv.groups == nil:
 		whole.err = errs.New(errs.Meaning, "no-period", "neither the name of %s nor a date in it tells its period",
 			sv.name).WithHint("give it with periods=%s, or declare how dates are written with date_format=",

@@ -30,6 +30,11 @@ func (h *temporaryHandler) create(n *sqlparse.CreateTable) (*Result, error) {
 		return d.alreadyExists(n, n.Name)
 	}
 
+	if n.Key.Columns != nil {
+		d.warnIgnored([]string{"PRIMARY KEY (duplicates are accepted)"})
+		n = new(*n) // a prepared statement runs again
+		n.Key = sqlparse.Key{}
+	}
 	t, err := d.declare(n)
 	if err != nil {
 		return nil, err
@@ -42,10 +47,7 @@ func (h *temporaryHandler) create(n *sqlparse.CreateTable) (*Result, error) {
 
 	t.PartitionBy, t.SortBy, t.Codec = nil, nil, schema.CodecZstd // they say how files are laid out
 	t.Reference = false
-	if t.HasKey() {
-		d.warnIgnored([]string{"PRIMARY KEY (duplicates are accepted)"})
-		t.Key = schema.Key{}
-	}
+	t.Key = schema.Key{} // that of LIKE
 	next := temporaryTable{Def: store.NumberColumns(&t)}
 	if err := next.Def.Validate(); err != nil {
 		return nil, s.withPosition(err, n.Pos, 0)

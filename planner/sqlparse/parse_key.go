@@ -61,6 +61,21 @@ func (p *scriptParser) addPrimaryKey() bool {
 	return true
 }
 
+// keyAlone reads a key that is not in a list of columns, as before a query. It may be in parentheses.
+func (p *scriptParser) keyAlone(k *Key) bool {
+	ahead := *p
+	enclosed := ahead.accept("(")
+	if !ahead.accept("PRIMARY KEY") {
+		return false
+	}
+	k.Columns = ahead.parenthesized(ahead.name)
+	if ahead.err != nil || enclosed && !ahead.accept(")") {
+		return false
+	}
+	p.at = ahead.at
+	return true
+}
+
 // keyOption reads one of these, and reports whether it has:
 //
 //	WITHDRAWN WHEN column {IN (value, ...) | = value}

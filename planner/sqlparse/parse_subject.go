@@ -53,8 +53,7 @@ func (p *scriptParser) createWithSubject() (Statement, error) {
 			mark = func(n *CreateTable) { n.Protected = true }
 		case p.keyOption(&key):
 			mark = func(n *CreateTable) { n.Key.addOptions(key) }
-		case p.accept("PRIMARY KEY"):
-			key.Columns = p.parenthesized(p.name)
+		case p.keyAlone(&key):
 			mark = func(n *CreateTable) { n.Key.Columns = key.Columns }
 		default:
 			p.at = max(p.at, p.closingParenthesis()) + 1

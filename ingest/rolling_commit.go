@@ -2,11 +2,13 @@ package ingest
 
 import (
 	"context"
+	"fmt"
 	"log/slog"
 	"sync/atomic"
 
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/tables"
+	"github.com/assaydb/assay/storage/errs"
 )
 
 // The months of a rolling export are ordinary loads into a preview of the catalog. One command then commits them all.
@@ -84,6 +86,9 @@ func (s *splitting) tryMonths(ctx context.Context, out *Split) (*Split, error) {
 
 	for _, p := range s.parts {
 		outcome := months.load(ctx, p)
+		if e := errs.As(outcome.Err); e != nil && e.Code == "too-many-rejects" {
+			e.Detail = fmt.Sprintf("in the rows of %s: %s", p.Period, e.Detail)
+		}
 		if outcome.Err != nil {
 			return nil, s.loader.unlessOvertaken(before, t.ID, outcome.Err)
 		}

@@ -145,12 +145,16 @@ func TestHeldExportIsDecidedWhole(t *testing.T) {
 	n := newKeyedNode(t, keyedTable)
 	n.must(`PUT /v1/tables/labs {"policy":{"columns":"add","widen":"yes"}}`)
 	n.load("2025-02&exports=rolling", "A,P1,2025-01-05,1,F B,P1,2025-02-05,1,F")
-	const reused = "A,P2,2025-01-05,3000000000,F B,P2,2025-02-05,2,F"
-	n.act("reject", n.load("2025-03", reused))
+	withNewColumn := func() (r ingest.Receipt) {
+		request := keyedLoad("2025-03", "A,P2,2025-01-05,2,F,a B,P2,2025-02-05,2,F,b")
+		noError(t, json.Unmarshal([]byte(n.must(strings.Replace(request, "status", "status,ward", 1))), &r))
+		return r
+	}
+	n.act("reject", withNewColumn())
 	n.has("A=1 B=1")
-	held := n.load("2025-03", reused)
+	held := withNewColumn()
 	n.act("approve", held)
-	n.has("A=3000000000 B=2")
+	n.has("A=2 B=2")
 	n.act("revert", held)
 	n.has("A=1 B=1")
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/assaydb/assay/raft/btree"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/schema"
 )
 
 // AtTime returns the snapshot before the first change to a table later than micros (Unix microseconds, by the
@@ -38,7 +39,14 @@ func (s *Snapshot) ErrExpired() error {
 // eachChange visits the index and time of every remembered change to a table, in no order.
 func (s *Snapshot) eachChange(visit func(index uint64, at int64)) {
 	for d := range s.AllDeliveries() {
-		visit(d.Added, d.LoadedAt)
+		if first := s.firstAdded(d); first > 0 && d.Changed.IsZero() { // a rewrite has the time of its original
+			visit(first, d.LoadedAt)
+		}
+	}
+	for _, t := range s.Tables() { // a revert takes what they retired out of the queue below
+		for _, c := range s.Changes(t.ID) {
+			visit(c.Index, c.At)
+		}
 	}
 	for k, at := range btree.All(&s.state.purgeQueue) {
 		visit(k.index, at)
@@ -55,6 +63,32 @@ func (s *Snapshot) eachChange(visit func(index uint64, at int64)) {
 	}
 }
 
+// firstAdded returns the index at which a delivery first became live. It is 0 if the delivery has been restored, and
+// its earlier life is past retention.
+func (s *Snapshot) firstAdded(d *Delivery) uint64 {
+	k, _ := btree.Get(&s.state.ids, idKey(d.ID))
+	if e, _ := btree.Get(&s.state.entries, k); !e.restored {
+		return d.Added
+	}
+	var first uint64
+	btree.Ascend(&s.state.intervals, intervalKey{entryKey: k}, func(life intervalKey, _ uint64) bool {
+		if life.entryKey == k {
+			first = life.added
+		}
+		return false
+	})
+	return first
+}
+
+// LoadedAfter reports whether a delivery, or the one that it is a rewrite of, first became live after an index.
+func (s *Snapshot) LoadedAfter(delivery schema.ID, index uint64) bool {
+	d, ok := s.Delivery(delivery)
+	for ok && !d.Changed.IsZero() && len(d.Replaced) > 0 {
+		d, ok = s.Delivery(d.Replaced[0])
+	}
+	return ok && s.firstAdded(d) > index
+}
+
 // timeKind is the kind of the documents of table 0 that date creations of tables and approvals, which leave no time
 // elsewhere.
 const timeKind = "time"
@@ -67,8 +101,12 @@ func timeKey(index uint64) documentKey {
 // waits for the first record.
 func (s *state) noteTime(at int64) {
 	if s.documents.hasRecords() {
-		btree.Set(&s.documents.bodies, timeKey(s.index), strconv.FormatInt(at, 10))
+		s.storeTime(s.index, at)
 	}
+}
+
+func (s *state) storeTime(index uint64, at int64) {
+	btree.Set(&s.documents.bodies, timeKey(index), strconv.FormatInt(at, 10))
 }
 
 // purgeTimes drops the dates of commands before the horizon.

@@ -53,7 +53,8 @@ func (c *Undo) apply(s *state) (Result, error) {
 		s.index = before
 	}
 	s.advance(c.At)
-	s.noteTime(c.At)
+	s.storeTime(s.index, c.At)
+	s.storeTime(step.Index, step.At) // the deliveries that return no longer date it
 
 	if step.Verb != RetentionStep {
 		btree.Delete(&s.documents.bodies, stepKey(c.Table, c.Step))

@@ -26,8 +26,9 @@ func (n *Node) awaitRemoval(ctx context.Context, c catalog.Command, before *cata
 	if m.removalsLate.Load() {
 		limit = removalWaitFailing
 	}
-	switch c.(type) {
-	case *catalog.ChangeRows, *catalog.CommitDelivery, *catalog.ReplaceTable, *catalog.RefreshSummary:
+	switch catalog.Unwrap(c).(type) {
+	case *catalog.ChangeRows, *catalog.ChangeSegments, *catalog.Assemble, *catalog.ReloadDelivery,
+		*catalog.CommitDelivery, *catalog.ReplaceTable, *catalog.RefreshSummary:
 		// A restore undoes those whose files it lacks.
 		wait = m.WaitCommand
 	}

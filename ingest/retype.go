@@ -30,6 +30,8 @@ type RetypeRequest struct {
 	Rehearse      bool            // only count
 	Job           bool            // the caller does not wait
 	By            string
+
+	TableID uint32 // set by CheckRetype; the table may be renamed, and another take its name, while the job runs
 }
 
 // Retyped is the result of Retype.
@@ -131,7 +133,13 @@ func (op *retyping) run(ctx context.Context) error {
 
 func (op *retyping) prepare(ctx context.Context) error {
 	req, caller := op.req, permit.New(op.loader.caller(ctx).Rights, op.snap)
-	table, err := caller.Table(req.Table)
+	name := req.Table
+	if t, ok := op.snap.TableByID(req.TableID); ok {
+		name = t.Name
+	} else if req.TableID != 0 {
+		return errs.New(errs.NotFound, "unknown-table", "the table was dropped")
+	}
+	table, err := caller.Table(name)
 	if err != nil {
 		return err
 	}

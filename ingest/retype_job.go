@@ -44,6 +44,7 @@ func (l *Loader) CheckRetype(ctx context.Context, req *RetypeRequest) (pieces.Sp
 	if err := op.prepare(ctx); err != nil {
 		return pieces.Spec{}, err
 	}
+	req.TableID = op.table.ID
 	return pieces.Spec{
 		Kind: RetypeJob, Subject: map[string]string{"table": op.table.Name, "column": op.result.Column},
 		Owner: permit.OwnerOf(ctx), Private: true,

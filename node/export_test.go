@@ -3,9 +3,11 @@ package node
 import (
 	"context"
 	"log/slog"
+	"time"
 
 	"github.com/assaydb/assay/node/backup"
 	"github.com/assaydb/assay/node/config"
+	"github.com/assaydb/assay/raft/pieces"
 )
 
 // StopBackground ends the node's own scheduler and upkeep, for a test that decides when things happen.
@@ -16,6 +18,12 @@ func (n *Node) StopBackground() {
 
 // Backups returns the node's backups.
 func (n *Node) Backups() *backup.Backups { return n.backups }
+
+// Pieces returns the node's runner of jobs.
+func (n *Node) Pieces() *pieces.Runner { return n.pieces }
+
+// SetLastSeen changes when this node last saw a member alive.
+func (n *Node) SetLastSeen(member string, at time.Time) { n.seen.Store(member, at) }
 
 // SegmentRows makes segments small.
 func SegmentRows(rows int64) func(*Node) { return func(n *Node) { n.segmentRows = rows } }

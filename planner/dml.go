@@ -122,7 +122,7 @@ func (d *dmlHandler) openRows(b *bind.Binder, tree logical.Node) (rowSource, *Re
 
 // openOrDivide is openRows that may set the Query of an insertion instead.
 func (d *dmlHandler) openOrDivide(b *bind.Binder, tree logical.Node, into *Insertion) (rowSource, *Result, error) {
-	if err := d.exec.strictError(); err != nil {
+	if err := cmp.Or(d.exec.strictError(), d.exec.checkJobTables()); err != nil {
 		return nil, nil, err
 	}
 	if v, ok := tree.(*logical.Values); ok && v.Source == "" && v.Feed == nil {

@@ -96,7 +96,7 @@ func (d *dmlHandler) mutate(m *mutation) (*Result, error) {
 	if res != nil || err != nil {
 		return res, err
 	}
-	if len(found) == 0 {
+	if found = d.exec.withoutLaterLoads(found); len(found) == 0 {
 		return d.changeResult(&catalog.Change{Index: d.exec.snap.Index()}, false), nil
 	}
 

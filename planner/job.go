@@ -7,6 +7,7 @@ import (
 	"encoding/gob"
 	"encoding/json"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/assaydb/assay/planner/sessions"
@@ -30,6 +31,8 @@ type JobStatement struct {
 	Key            string `json:"key,omitempty"`
 
 	Dialect sqlparse.Dialect `json:"dialect,omitempty"`
+
+	Tables map[string]uint32 `json:"tables,omitempty"` // the IDs that its names meant when it was accepted
 }
 
 // JobResult is the answer of such a statement.
@@ -63,6 +66,7 @@ func NewJobStatement(
 		Key:        cmp.Or(req.Key, schema.NewID().String()),
 		AnsiQuotes: req.AnsiQuotes, ExplicitQuotes: req.ExplicitQuotes,
 		Dialect: cmp.Or(req.Dialect, SessionDialect(req.Session), req.DefaultDialect),
+		Tables:  req.Footprint.tableIDs(),
 	}
 	if req.Session != nil {
 		j.Session = req.Session.Token()
@@ -84,7 +88,7 @@ func registerParameterTypes() {
 func (e *Engine) RunJob(ctx context.Context, j *JobStatement) (out JobResult, err error) {
 	req := &Request{
 		SQL: j.SQL, Zone: j.Zone, Database: j.Database, MaxBytes: j.MaxBytes, Detached: true,
-		AnsiQuotes: j.AnsiQuotes, ExplicitQuotes: j.ExplicitQuotes, Key: j.Key, Dialect: j.Dialect,
+		AnsiQuotes: j.AnsiQuotes, ExplicitQuotes: j.ExplicitQuotes, Key: j.Key, Dialect: j.Dialect, jobTables: j.Tables,
 	}
 	if j.Session != "" {
 		if req.Session, err = sessions.Parse(j.Session); err != nil {
@@ -128,4 +132,41 @@ func (s *execution) keepTableID(t *schema.Table) {
 	if pieces.Of(s.ctx).IsDetached() {
 		t.ID = pieces.Remember(s.ctx, newTableName, t.ID)
 	}
+}
+
+// A job plans its statement anew after a restart or a conflict, perhaps days later. The functions below keep it to what
+// its author meant.
+
+// tableIDs returns the statement's tables by name, without the lists of policies, which are always today's.
+func (f *Footprint) tableIDs() map[string]uint32 {
+	ids := map[string]uint32{}
+	for _, read := range f.reads {
+		if !slices.Contains(f.lists, read.Table.ID) {
+			ids[strings.ToLower(read.Table.Name)] = read.Table.ID
+		}
+	}
+	return ids
+}
+
+// checkJobTables refuses a table that has only taken over the name of one of the job's.
+func (s *execution) checkJobTables() error {
+	for name, id := range s.footprint.tableIDs() {
+		if meant, known := s.req.jobTables[name]; known && meant != id {
+			return errs.New(errs.Conflict, "table-replaced",
+				"another table has taken the name %q since the job began; nothing was changed", name).
+				WithHint("start the job again if you mean that table")
+		}
+	}
+	return nil
+}
+
+// withoutLaterLoads spares what has arrived since the job began, such as the corrected file for the very rows that it
+// deletes. An undisturbed run would not have seen it either.
+func (s *execution) withoutLaterLoads(found []affectedDelivery) []affectedDelivery {
+	job := pieces.Of(s.ctx)
+	if !job.IsDetached() {
+		return found
+	}
+	isLater := func(d affectedDelivery) bool { return s.snap.LoadedAfter(d.id, job.StartIndex()) }
+	return slices.DeleteFunc(found, isLater)
 }

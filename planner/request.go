@@ -54,6 +54,8 @@ type Request struct {
 	StoredAs  string     // where the result will be kept, for the audit log
 	Footprint *Footprint // if not nil, Query fills it in
 	Debug     Debug
+
+	jobTables map[string]uint32 // see JobStatement.Tables
 	// TestNoise replaces the secret noise of a release. Only tests set it: who knows it can subtract it.
 	TestNoise rand.Source
 

@@ -96,10 +96,21 @@ func compareWithView(t *testing.T, base, table, after string) {
 		want = append(want, strings.Join(row, "|"))
 	}
 	// A segment that a change has spared goes on naming the version that wrote it.
+	previous := map[string]string{}
+	for _, row := range queryRows(t, base, "SELECT n.delivery_id, o.delivery_id FROM assay.deliveries o "+
+		"JOIN assay.deliveries n ON n.delivery_id = o.superseded_by WHERE n.change_id IS NOT NULL")[1:] {
+		previous["|"+row[0]+"|"] = "|" + row[1] + "|"
+	}
+	original := func(id string) string {
+		for previous[id] != "" {
+			id = previous[id]
+		}
+		return id
+	}
 	version := regexp.MustCompile(`\|[0-9a-f-]{36}\|`)
 	for _, rows := range [][]string{got, want} {
 		for i, row := range rows {
-			rows[i] = version.ReplaceAllString(row, "|version|")
+			rows[i] = version.ReplaceAllStringFunc(row, original)
 		}
 	}
 	slices.Sort(got)

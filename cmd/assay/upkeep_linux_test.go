@@ -222,6 +222,63 @@ func TestUpkeepCostsWhatItChanges(t *testing.T) {
 	r.run("verify", "--wait")
 }
 
+// A restore undoes a change whose files it lacks, so the log alone must not count as the mirror's confirmation.
+func TestDeleteWaitsForItsFilesInTheMirror(t *testing.T) {
+	notShort(t)
+	r := newUpkeepRig(t, 1, "--replicas", "1")
+	r.fill("labs", 1, 2)
+	drained(t, r.leader().url)
+	r.hold(func(req *http.Request) bool {
+		return req.Method == http.MethodPut && strings.HasSuffix(req.URL.Path, ".parquet")
+	})
+	_, text := send(t, http.MethodPost, r.leader().url+"/v1/sql?format=json", "DELETE FROM labs WHERE id = 7")
+	if !strings.Contains(text, "mirror-late") {
+		t.Errorf("no warning in %s", text)
+	}
+}
+
+func TestCanceledDutiesRestUntilTheyAreAskedFor(t *testing.T) {
+	notShort(t)
+	r := newUpkeepRig(t, 1, "--replicas", "1")
+	r.fill("labs", 2, 2)
+	r.cool("labs")
+	cancel := func(kind, report string, begin func()) {
+		r.spent(func() {})
+		earlier := r.newestJob(kind).ID
+		r.hold(readsSegment)
+		begin()
+		r.await("the job to begin", func() bool { return r.newestJob(kind).ID != earlier })
+		r.run("job", "cancel", r.newestJob(kind).ID)
+		r.await("the job to stop", func() bool { return r.newestJob(kind).State == "CANCELED" })
+		r.hold(nil)
+		r.await(report+" to say so", func() bool {
+			_, text := send(t, http.MethodGet, r.leader().url+report, "")
+			return strings.Contains(text, "rests until")
+		})
+	}
+
+	cancel("erasure", "/v1/erasures", r.startErasure)
+	r.run("erase", "Patient0", "--yes")
+	if got := r.sql("SELECT COUNT(*) FROM labs"); got != "1996" {
+		t.Errorf("the erasure leaves %s rows", got)
+	}
+
+	cancel("iceberg", "/v1/cluster", func() { r.sql("ALTER TABLE labs DROP COLUMN note") })
+	r.run("repair", "--table", "labs", "--wait")
+	r.await("the view to catch up", func() bool { return drained(t, r.leader().url).Mirror.IcebergError == "" })
+}
+
+func (r *upkeepRig) startErasure() {
+	c, err := client.New(r.leader().url, "")
+	if err != nil {
+		r.t.Fatal(err)
+	}
+	people := map[string]any{"subjects": []erasure.Subject{{Identifier: "Patient0"}}}
+	if err := c.Call(r.t.Context(), http.MethodPost, "/v1/erasures", people, nil); err != nil {
+		r.t.Fatal(err)
+	}
+}
+
 // interrupt holds a job in the middle, by denying it the segments of one ward, and kills a worker and then the leader.
 func (r *upkeepRig) interrupt(kind string, begin func()) client.Job {
 	r.t.Helper()
@@ -272,16 +329,7 @@ func TestJobsSurviveKills(t *testing.T) {
 			sums + "m", "4,8000",
 		},
 		{"iceberg", "iceberg", true, post("/v1/sql", "ALTER TABLE labs DROP COLUMN note"), sums + "labs", all},
-		{"erasure", "erasure", false, func(r *upkeepRig) {
-			c, err := client.New(r.leader().url, "")
-			if err != nil {
-				r.t.Fatal(err)
-			}
-			people := map[string]any{"subjects": []erasure.Subject{{Identifier: "Patient0"}}}
-			if err := c.Call(r.t.Context(), http.MethodPost, "/v1/erasures", people, nil); err != nil {
-				r.t.Fatal(err)
-			}
-		}, sums + "labs", "7984,7984"},
+		{"erasure", "erasure", false, (*upkeepRig).startErasure, sums + "labs", "7984,7984"},
 	} {
 		if c.soak && os.Getenv("ASSAY_SOAK") == "" {
 			continue

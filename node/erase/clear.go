@@ -101,7 +101,10 @@ func (e *Eraser) clearJobs(ctx context.Context, snap *catalog.Snapshot, jobs []*
 	var stale []string
 	spec := pieces.Spec{
 		Kind: JobKind, Subject: map[string]string{"erasure": fmt.Sprint(jobs[0].ID)}, Private: true,
-		Key: fmt.Sprint("erasures ", first, " to ", last), Required: "an erasure cannot be withdrawn",
+		Key: fmt.Sprint("erasures ", first, " to ", last),
+		Duty: &pieces.Duty{
+			Demanded: snap.Records(catalog.ErasedKind).Version(), Resume: "to go on now, erase the same people again",
+		},
 	}
 	err := e.cfg.Pieces.Do(ctx, spec, func(ctx context.Context) (err error) {
 		stale, err = c.clearAll(ctx, snap, jobs)

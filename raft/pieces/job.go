@@ -22,8 +22,8 @@ type Spec struct {
 	Key string `json:"key,omitempty"`
 	// Private keeps the input of Start, and the outcome, out of the catalog.
 	Private bool `json:"private,omitempty"`
-	// Required, unless empty, says why the job cannot be canceled.
-	Required string `json:"required,omitempty"`
+	// Duty, for Do with a Key, marks work that its caller tries until it is done.
+	Duty *Duty `json:"-"`
 
 	Claim  *catalog.Claim `json:"-"` // for Do, if it writes files; Since is filled in
 	Urgent bool           `json:"-"` // for Do: a statement waits, so the pieces do not yield
@@ -38,13 +38,16 @@ type Job struct {
 	Input    json.RawMessage `json:"input,omitempty"`
 	Detached bool            `json:"detached,omitempty"` // the leader drives it
 	Epoch    uint64          `json:"epoch"`
-	Node     string          `json:"node"` // that drives it
+	Index    uint64          `json:"index,omitempty"` // of the catalog at Start
+	Node     string          `json:"node"`            // that drives it
 	Runs     uint32          `json:"runs"`
 	Event    uint64          `json:"event"` // counts the versions of the record
 
 	Started  time.Time `json:"started"`
 	Ended    time.Time `json:"ended,omitzero"`
 	Canceled bool      `json:"canceled,omitempty"` // somebody has asked for that
+
+	CancelIndex uint64 `json:"cancel_index,omitempty"` // of the catalog just before
 
 	Progress
 	Outcome

@@ -87,6 +87,9 @@ func (r *Runner) Do(ctx context.Context, spec Spec, work func(context.Context) e
 
 	j := Job{ID: schema.NewID(), Started: now()}
 	if r.Records() {
+		if err := spec.checkNotPostponed(r.cfg.Catalog.Snapshot()); err != nil {
+			return err
+		}
 		j.Epoch = r.cfg.Catalog.Snapshot().Epoch()
 		earlier, found := runningWithKey(r.cfg.Catalog.Snapshot(), spec.Key)
 		if found && r.mayContinue(earlier) && r.acquire(earlier.ID) {
@@ -268,6 +271,9 @@ func (run *Run) ID() schema.ID { return run.job.ID }
 
 // Started returns when the job's first attempt began.
 func (run *Run) Started() time.Time { return run.job.Started }
+
+// StartIndex returns the catalog index at which a job of Start was accepted.
+func (run *Run) StartIndex() uint64 { return run.job.Index }
 
 // IsDetached reports whether no client waits for the job. run may be nil.
 func (run *Run) IsDetached() bool { return run != nil && run.job.Detached }

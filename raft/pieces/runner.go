@@ -100,6 +100,9 @@ func (r *Runner) Start(ctx context.Context, spec Spec, input any) (j Job, err er
 	if j.Input, err = json.Marshal(input); err != nil {
 		return j, err
 	}
+	if err := r.cfg.Catalog.Barrier(ctx); err != nil { // Index must cover what other nodes have acknowledged
+		return j, err
+	}
 	if spec.Private {
 		if err := r.shareInput(ctx, j.ID, j.Input); err != nil {
 			return j, err
@@ -118,7 +121,7 @@ func (r *Runner) Start(ctx context.Context, spec Spec, input any) (j Job, err er
 				WithHint("try again when some have ended")
 		}
 
-		j.Epoch = snap.Epoch()
+		j.Epoch, j.Index = snap.Epoch(), snap.Index()
 		_, err := r.cfg.Catalog.Propose(ctx, &catalog.WriteRecords{
 			Put:      []catalog.Record{jsonRecord(catalog.JobKind, j.ID.String(), j)},
 			Versions: []catalog.KindVersion{{Kind: catalog.JobKind, Version: snap.Records(catalog.JobKind).Version()}},
@@ -156,10 +159,9 @@ func (r *Runner) List() []Job {
 // Cancel asks a job to stop. One that has ended stays as it is.
 func (r *Runner) Cancel(id schema.ID) error {
 	return r.update(id, func(j *Job) error {
-		if j.Required != "" && j.Ended.IsZero() {
-			return errs.New(errs.Conflict, "job-required", "job %s cannot be canceled", id).WithHint("%s", j.Required)
+		if j.Ended.IsZero() {
+			j.Canceled, j.CancelIndex = true, r.cfg.Catalog.Snapshot().Index()
 		}
-		j.Canceled = j.Canceled || j.Ended.IsZero()
 		return nil
 	})
 }

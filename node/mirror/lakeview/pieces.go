@@ -42,7 +42,10 @@ func (t *table) storeSegments(
 
 	spec := pieces.Spec{
 		Kind: JobKind, Subject: map[string]string{"table": def.Name}, Key: "iceberg " + t.prefix,
-		Required: "assay table unpublish ends it, and removes the table from the view",
+		Duty: &pieces.Duty{
+			Demanded: max(t.verifiedAt, t.cfg.Catalog.Snapshot().PatchedAt(t.id)), // an erasure must not wait
+			Resume:   "assay repair --table goes on now, and assay table unpublish removes the table from the view",
+		},
 	}
 	err := t.cfg.Pieces.Do(ctx, spec, func(ctx context.Context) error {
 		// A piece of an earlier attempt has left only its files. The second turn reads their footers.

@@ -30,6 +30,8 @@ type table struct {
 	unswept int                // and since the last sweep
 	sweptTo int64              // the oldest snapshot's sequence number at the last sweepMetadata
 
+	verifiedAt uint64 // the catalog index at which View.Replace last reached it
+
 	err     error
 	backoff time.Duration
 	retryAt time.Time

@@ -219,6 +219,7 @@ func (p *publisher) update(ctx context.Context, q *queue, view *catalog.Snapshot
 	}
 	if q.verified {
 		t.damaged, t.state = append(t.damaged, q.damaged...), nil
+		t.verifiedAt = p.cfg.Catalog.Snapshot().Index()
 	}
 	q.pending, q.damaged = nil, nil
 	q.verified = false

@@ -201,6 +201,10 @@ func (c *conversion) describeResults(r *Receipt) (hold string) {
 		r.warn("files with a calendar period come first, and have other versions of %s; to amend them, send this "+
 			"file with period= and mode=append", plural.Count(check.Outdated, "result"))
 	}
+	if check.Amended > 0 && slices.ContainsFunc(check.Moves(), check.supersedesUpdate) {
+		r.warn("this file amends results of a delivery that an UPDATE has changed, and may undo that; if the " +
+			"statement still applies, run it again")
+	}
 	if check.Reused == 0 || c.ld.heals != nil || c.ld.loader.recovering {
 		return ""
 	}
@@ -209,6 +213,11 @@ func (c *conversion) describeResults(r *Receipt) (hold string) {
 		key, plural.Count(check.Reused, "result"))
 	r.warn("%s", hold)
 	return hold
+}
+
+func (check *keyCheck) supersedesUpdate(m *supersede.Move) bool {
+	isUpdate := func(c catalog.Change) bool { return c.Kind == "update" }
+	return slices.ContainsFunc(editsOf(check.snap, m.Delivery), isUpdate)
 }
 
 // adviseOnDates takes the warning about rows outside the period. Known results keep their dates, and need none.

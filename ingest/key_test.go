@@ -8,6 +8,7 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"syscall"
@@ -127,6 +128,25 @@ func TestKeysBeyondMemory(t *testing.T) {
 	}
 	if left, _ := os.ReadDir(filepath.Join(r.dir, "ingest")); len(left) > 0 {
 		t.Errorf("temporary files are left: %v", left)
+	}
+}
+
+func TestShelvesOutlastTheHistory(t *testing.T) {
+	r := newSegmentedRig(t, 0, 50)
+	r.createResults(true)
+	var receipts []*ingest.Receipt
+	for month := 1; month <= 3; month++ {
+		receipts = append(receipts, r.mustLoad("labs", monthOfResults(month, 300), inMonth("H1", month)))
+	}
+
+	for i, receipt := range slices.Backward(receipts) {
+		res, err := r.log.Propose(t.Context(), &catalog.PurgeExpired{Now: time.Now().AddDate(3-i, 0, 0).UnixMicro()})
+		if err != nil || len(res.Purged) == 0 {
+			t.Fatal(res, err)
+		}
+		if _, err := r.loader.Revert(t.Context(), receipt.DeliveryID); err != nil || len(r.rows("labs")) != 300*i {
+			t.Fatalf("%d months have %d rows: %v", i, len(r.rows("labs")), err)
+		}
 	}
 }
 

@@ -102,6 +102,8 @@ func TestKeyCountsAndVersions(t *testing.T) {
 	n.load("2025-02", "D,P1,2025-02-05,2,F")
 	n.has("A=1 C=1 D=2 E=3")
 	n.says(keyedLoad("2025-04", "B,P1,2025-01-05,4,F"), "brings back 1 result")
+	n.sql("UPDATE labs SET value = 5 WHERE id = 'B'")
+	n.says(keyedLoad("2025-05", "B,P1,2025-01-05,4,C"), "an UPDATE has changed")
 }
 
 func TestKeyReach(t *testing.T) {
@@ -134,6 +136,9 @@ func TestReusedKeyAwaitsApproval(t *testing.T) {
 
 	eraseAndSettle(t, n.url, "P739104622")
 	n.sql("ALTER TABLE labs SET REACH ALL")
+	n.has("B=3")
+	change := strings.Fields(n.must("POST /v1/sql?format=csv DELETE FROM labs"))[1]
+	n.must("POST /v1/changes/" + strings.Split(change, ",")[0] + "/revert")
 	n.has("B=3")
 	eraseAndSettle(t, n.url, "P739104621") // who is only on a shelf
 	if files := filesWith(t, "P73910462", n.data); len(files) > 0 {

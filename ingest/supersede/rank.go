@@ -116,6 +116,9 @@ func (c *Comparison) decideWithinReach(versions []version) {
 func (c *Comparison) place(versions []version) {
 	var above *version
 	arrived, left := false, false
+	// If even the highest was superseded, an erasure or retention has removed its successor, and nothing returns.
+	orphaned := len(versions) > 0 && versions[0].role == leaving && versions[0].shelf == schema.Superseded &&
+		c.lost == nil
 	for i, v := range versions {
 		switch {
 		case v.role == leaving:
@@ -126,7 +129,7 @@ func (c *Comparison) place(versions []version) {
 			c.repeat(v)
 		case v.withdraws:
 			c.move(v, schema.Withdrawn)
-		case above == nil && c.mayCount(v, left, versions[i+1:]):
+		case above == nil && !orphaned && c.mayCount(v, left, versions[i+1:]):
 			c.move(v, schema.Current)
 		case above != nil && (arrived || v.role == arriving):
 			c.move(v, schema.Superseded)

@@ -19,6 +19,7 @@ import (
 
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/storage/iceberg"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 // TestHistoriesWithKeys has laboratories export their true results in every style, late and amended, while a steward
@@ -76,7 +77,8 @@ func (h *keyedHistory) run(layout string, cold bool) {
 		h.must(`PUT /v1/tables/labs/lifecycle {"local_periods":1}`)
 	}
 
-	steps := slices.Concat(slices.Repeat([]func(){h.send, h.send, h.sendTwo, h.revert, h.replace}, 8),
+	steps := slices.Concat(
+		slices.Repeat([]func(){h.send, h.send, h.sendTwo, h.revert, h.replace}, max(3, testtier.Scaled(8))),
 		slices.Repeat([]func(){h.correct, h.compact, h.delete, h.deleteAndUndo}, 2),
 		[]func(){h.erase, h.erase, h.retype, h.dropAndAddKey})
 	h.rand.Shuffle(len(steps), func(i, j int) { steps[i], steps[j] = steps[j], steps[i] })

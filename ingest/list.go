@@ -27,6 +27,16 @@ func (l *Loader) ListCovers(ctx context.Context, all, some *catalog.Snapshot, li
 	return roster.Reader(l.readRows).Covers(ctx, all, some, list, columns)
 }
 
+// CheckListsSurvive refuses a new type for a column if an opt-out would no longer match it.
+func (l *Loader) CheckListsSurvive(
+	ctx context.Context, snap *catalog.Snapshot, t *schema.Table, c schema.Column, to schema.Type,
+) error {
+	if !c.Type.IsExact() || to.Class() != schema.ClassBytes || snap.Totals(t.ID).Rows == 0 {
+		return nil
+	}
+	return roster.Reader(l.readRows).CheckAsText(ctx, snap, l.policies.Policy(snap), t, c)
+}
+
 // followList returns nil unless the table is a list of people.
 func (ld *load) followList(t *schema.Table) *roster.Change {
 	snap := ld.snapshot()

@@ -164,6 +164,10 @@ func (op *retyping) prepare(ctx context.Context) error {
 	}
 
 	c := table.Columns[i]
+	if err := op.loader.CheckListsSurvive(ctx, op.snap, table, c, req.Type); err != nil {
+		return err
+	}
+
 	op.table = table
 	op.result = Retyped{
 		Table: table.Name, Column: c.Name, From: c.Type, To: req.Type, Rows: totals.Rows, Exact: true,

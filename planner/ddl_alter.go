@@ -125,6 +125,11 @@ func (d *ddlHandler) applyAlter(t *schema.Table, a sqlparse.AlterAction) error {
 				WithHint("integers may grow, DECIMAL may gain digits, DATE may become TIMESTAMP, anything may " +
 					"become VARCHAR")
 		}
+		if lists := d.exec.optOuts; lists != nil {
+			if err := lists.CheckListsSurvive(d.exec.ctx, d.exec.snap, t, t.Columns[i], c.Type); err != nil {
+				return err
+			}
+		}
 		t.Columns[i].Type, t.Columns[i].ColumnTraits = c.Type, c.ColumnTraits
 	case sqlparse.SetDefault:
 		d.exec.storing().SetDefault(&t.Columns[i], a.Column.Default)

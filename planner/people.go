@@ -21,6 +21,8 @@ type OptOuts interface {
 	OptOuts(ctx context.Context, today *catalog.Snapshot, t *schema.Table) (set string, _ error)
 	// ListCovers implements guard.People.ListCovers.
 	ListCovers(ctx context.Context, all, some *catalog.Snapshot, list uint32, columns []uint32) bool
+	// CheckListsSurvive refuses a new type for a column if an opt-out would no longer match it.
+	CheckListsSurvive(_ context.Context, _ *catalog.Snapshot, t *schema.Table, c schema.Column, to schema.Type) error
 }
 
 // newGuard returns the guard of a statement that may run.

@@ -44,6 +44,9 @@ func (r *resolver) resolveName(c clause, e *sqlparse.Column) (expr.Expr, error) 
 		}
 	}
 
+	if e.Athena && c.name == "HAVING" { // Trino's does not see the select list
+		c.aliasFirst = false
+	}
 	found := c.scope.lookup("", e.Name)
 	alias, ok := c.aliases(e.Name)
 	if ok && c.aliasFirst && c.preferColumn != nil && len(found) == 1 {

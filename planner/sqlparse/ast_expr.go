@@ -6,6 +6,7 @@ type Column struct {
 	Database, Table, Name string
 
 	Carried bool // it may be a carried column; no SQL text sets this
+	Athena  bool // it was written in that dialect
 }
 
 // LiteralKind is the lexical class of a literal.

@@ -81,6 +81,8 @@ func markAthena(e Expr) {
 	switch e := e.(type) {
 	case *Call:
 		e.Athena = true
+	case *Column:
+		e.Athena = true
 	case *Cast:
 		e.Athena = true
 	case *Not: // NOT LIKE

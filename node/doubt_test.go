@@ -50,6 +50,42 @@ func TestOnlyAffectedAnswersWarn(t *testing.T) {
 	s.as("ana").warnsOf("mixed-units", map[string]bool{glucose: false})
 }
 
+func TestTestChosenInAnExpression(t *testing.T) {
+	s := openQuietSite(t, nil).withResults()
+	s.sql("ALTER TABLE labs ADD COLUMN value__comparator TEXT")
+	s.deliver("labs", "H2", "2025-02", resultColumns+"P3,GLU,>300,mg/dL\nP4,GLU,1,g/L\n")
+
+	statements := map[string]bool{
+		"SELECT SUM(IF(test = 'K', 0, value)) FROM labs":                                  true,
+		"SELECT SUM(test = 'K' OR value > 5) FROM labs":                                   true,
+		"SELECT IF(test = 'K', value, 0) FROM labs WHERE value > 5":                       true,
+		"SELECT SUM(CASE WHEN value > 5 THEN 1 WHEN test = 'K' THEN value END) FROM labs": true,
+	}
+	for _, sql := range []string{
+		"SELECT SUM(test = 'K' AND value > 5) FROM labs",
+		"SELECT SUM(CASE WHEN test = 'K' AND value > 5 THEN 1 ELSE 0 END) FROM labs",
+		"SELECT SUM(2 * CASE WHEN test = 'K' THEN value ELSE 0 END) FROM labs",
+		"SELECT AVG(v) FROM (SELECT CASE WHEN test = 'K' THEN value END AS v FROM labs) x",
+	} {
+		statements[sql] = false
+		statements[strings.Replace(sql, "'K'", "'GLU'", 1)] = true
+	}
+	s.warnsOf("limits-as-values", statements)
+	s.warnsOf("mixed-units", statements)
+}
+
+func TestDifferenceAcrossUnitsWarns(t *testing.T) {
+	s := openQuietSite(t, nil).withResults()
+	s.deliver("labs", "H2", "2025-02", resultColumns+"P3,GLU,90,mg/dL\nP3,GLU,1,g/L\n")
+	s.warnsOf("mixed-units", map[string]bool{
+		"SELECT value - LAG(value) OVER (PARTITION BY patient, test ORDER BY _period) FROM labs": true,
+		"SELECT value - LAG(value) OVER (PARTITION BY test, unit ORDER BY _period) FROM labs":    false,
+		"SELECT a.value - b.value FROM labs a JOIN labs b USING (patient, test)":                 true,
+		"SELECT a.value - b.value FROM labs a JOIN labs b USING (patient, test, unit)":           false,
+		"SELECT value - 1 FROM labs": false,
+	})
+}
+
 func TestPickedResultKeepsItsUnit(t *testing.T) {
 	s := openQuietSite(t, nil).withResults()
 	s.expect("SELECT ARG_MAX(value, patient), ARG_MAX(unit, patient) FROM labs WHERE _source = 'H1'", "1.1,NULL", "")

@@ -72,6 +72,9 @@ func (r *Rows) pass(n logical.Node, side int) {
 	case *logical.Filter:
 		r.filter(n.Cond)
 	case *logical.Project:
+		if !r.Used && !r.inexact { // so far they have changed no other column and no other row
+			r.filter(r.guardOf(n.Exprs...))
+		}
 		r.project(n.Exprs)
 	case *logical.Join:
 		r.join(n, side)
@@ -190,8 +193,7 @@ func (r *Rows) aggregate(n *logical.Aggregate) {
 	for _, call := range n.Calls {
 		for _, arg := range call.Args {
 			if r.trustOf(arg) == doubted {
-				guard, _ := logical.SplitGuard(arg)
-				guards, r.Used = append(guards, guard), true
+				guards, r.Used = append(guards, r.guardOf(arg)), true
 			}
 		}
 	}

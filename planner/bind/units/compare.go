@@ -23,7 +23,8 @@ func (r rows) comparisons(e expr.Expr) (found []mixture) {
 	case *expr.In:
 		found = r.withNumber(e.Operand)
 	case *expr.Call:
-		if slices.Contains([]string{"=", "<>", "<", "<=", ">", ">=", "<=>"}, e.Name) {
+		isDifference := e.Name == "-" && len(e.Operands) == 2 && !slices.ContainsFunc(e.Operands, isConstant)
+		if isDifference || slices.Contains([]string{"=", "<>", "<", "<=", ">", ">=", "<=>"}, e.Name) {
 			found = r.compare(e.Operands[0], e.Operands[1])
 		}
 	}

@@ -150,6 +150,10 @@ func (m *mutation) redefine() error {
 // bindAssignments validates SET before any data is read, warns about possible rounding, and extends it to companions.
 func (m *mutation) bindAssignments() error {
 	b := m.exec.probingBinder()
+	if err := b.CheckQuotedCondition(m.where, m.table); err != nil {
+		return err
+	}
+
 	q := &sqlparse.Select{Pos: m.name.Pos, From: []sqlparse.TableExpr{&m.name}, Where: m.where}
 	into := bind.NewDestination(tables.WithColumnTraits(m.exec.snap, m.table))
 	var columns []*schema.Column

@@ -29,7 +29,7 @@ func (s *execution) probingBinder() *bind.Binder {
 	return b
 }
 
-// resolveDoubts turns those that hold for the rows of a plan into warnings.
+// resolveDoubts turns those that hold for the rows of a plan into warnings, or into a refusal.
 func (s *execution) resolveDoubts(b *bind.Binder, plan *physical.Plan) error {
 	doubts, read := s.doubts, &s.footprint.read
 	if s.doubts = nil; len(doubts) == 0 {
@@ -49,8 +49,14 @@ func (s *execution) resolveDoubts(b *bind.Binder, plan *physical.Plan) error {
 		read.verdicts = map[string]bool{}
 	}
 	for _, d := range doubts {
-		read.verdicts[d.Message] = read.verdicts[d.Message] || !affordable || s.holds(b, d, plan)
-		s.warnIfHeld(d, read)
+		if d.Refusal == nil {
+			read.verdicts[d.Message] = read.verdicts[d.Message] || !affordable || s.holds(b, d, plan)
+			s.warnIfHeld(d, read)
+		} else if affordable {
+			if found, _ := s.runProbe(b, d.Stages[0][0], math.MaxInt64); found {
+				return d.Refusal
+			}
+		}
 	}
 	return nil
 }
@@ -88,31 +94,35 @@ func (s *execution) holds(b *bind.Binder, d doubt.Doubt, query *physical.Plan) b
 	return true
 }
 
-// mayFind reports false if a probe has run to its end without a row. It leaves no trace in the statement's warnings,
-// figures or audit entry, and is not charged.
+// mayFind reports false if a probe has run to its end without a row.
 func (s *execution) mayFind(b *bind.Binder, tree logical.Node, budget int64) bool {
 	if s.probes++; s.probes > maxProbes {
 		return true
 	}
+	found, ran := s.runProbe(b, tree, budget)
+	return found || !ran
+}
+
+// runProbe leaves no trace in the statement's warnings, figures or audit entry, and is not charged.
+func (s *execution) runProbe(b *bind.Binder, tree logical.Node, budget int64) (found, ran bool) {
 	probe, read := *s, &s.footprint.read
 	probe.footprint, probe.trail = new(*s.footprint), nil
 	probe.env = &expr.Env{Zone: s.env.Zone, Now: s.env.Now}
 	plan, err := probe.optimize(b, tree)
 	if err != nil || plan.Bytes > budget || !s.affords(plan) {
-		return true
+		return false, false
 	}
 	for _, scan := range probe.footprint.read.scans[len(read.scans):] { // a cached verdict rests on them
 		scan.probe = true
 		read.scans = append(read.scans, scan)
 	}
 
-	var found bool
 	if read.volatile || s.req.Debug != (Debug{}) {
 		found, err = s.findsRow(plan)
 	} else {
 		found, err = s.probed.Run(plan.Logical, s.versionOfRows, func() (bool, error) { return s.findsRow(plan) })
 	}
-	return found || err != nil
+	return found, err == nil
 }
 
 // versionOfRows changes whenever a scan could return other rows.

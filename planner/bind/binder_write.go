@@ -74,6 +74,7 @@ func (b *Binder) BindNew(
 // BindAssigned checks the values of an UPDATE, and gives d the companions that they need. check gets their plan.
 func (b *Binder) BindAssigned(q sqlparse.Query, d *Destination, check func(logical.Node) error) error {
 	st := b.begin()
+	st.totals.stores = true
 	rows, err := st.bindQuery(q)
 	if err != nil {
 		return err

@@ -3,6 +3,7 @@ package bind
 import (
 	"slices"
 
+	"github.com/assaydb/assay/planner/bind/doubt"
 	"github.com/assaydb/assay/planner/bind/reported"
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/sqlparse"
@@ -16,13 +17,15 @@ type Destination struct {
 	Table   *schema.Table
 	Columns []int // the ordinal of each value that the statement gives
 	MayAdd  bool  // whether the table may gain companions
+
+	exists bool // the statement does not define the table, so ALTER TABLE can give it a companion
 }
 
 // NewDestination returns a Destination with a copy of t. As in a load, the table's policy decides on new companions.
 func NewDestination(t *schema.Table) *Destination {
 	next := *t
 	next.Columns = slices.Clip(t.Columns)
-	return &Destination{Table: &next, MayAdd: t.EffectivePolicy().Columns == schema.ColumnsAdd}
+	return &Destination{Table: &next, MayAdd: t.EffectivePolicy().Columns == schema.ColumnsAdd, exists: true}
 }
 
 // follower returns the ordinal of a column's companion, or -1 if it has none or the statement assigns it itself.
@@ -70,9 +73,30 @@ func (d *Destination) checkLimit(column int, value expr.Expr) error {
 	if !c.Type.IsNumeric() || !reported.IsLimit(value) || d.Table.Companion(column, schema.ComparatorRole) >= 0 {
 		return nil
 	}
+	return d.errNoComparator(c)
+}
+
+func (d *Destination) errNoComparator(c schema.Column) error {
 	return errs.New(errs.Meaning, "bad-cast", "column %q is %s and has no companion for the sign", c.Name, c.Type).
 		WithHint("ALTER TABLE %s ADD COLUMN %s TEXT", quoteTable(d.Table),
 			reported.QuoteName(schema.ComparatorRole.Name(c.Name)))
+}
+
+// guardLimits has a write refused if one of its rows is a limit whose sign would have no place. Later readers would
+// take >60 for a measurement of 60.
+func (st *statement) guardLimits(rows logical.Node, d *Destination) {
+	if !d.exists || !st.totals.companions || st.companions.mayHold == nil || st.onDoubt == nil {
+		return
+	}
+	for _, i := range reported.WithoutSigns(rows, st.companions) {
+		c := d.Table.Columns[d.Columns[i]]
+		if !c.Type.IsNumeric() || d.Table.Companion(d.Columns[i], schema.ComparatorRole) >= 0 {
+			continue
+		}
+		if probe := reported.FindLimit(rows, i, st.companions); probe != nil {
+			st.raise([]doubt.Doubt{{Refusal: d.errNoComparator(c), Stages: [][]logical.Node{{probe}}}})
+		}
+	}
 }
 
 // split divides a value among a column and its companions, and returns the parts with their ordinals in the table.
@@ -99,6 +123,7 @@ func (st *statement) withCompanions(rows logical.Node, d *Destination) (_ logica
 	if err := st.addCompanions(rows, d); err != nil {
 		return nil, nil, err
 	}
+	st.guardLimits(rows, d)
 
 	columns = slices.Clone(d.Columns)
 	if slices.ContainsFunc(d.Table.Columns, d.Table.IsCompanion) {

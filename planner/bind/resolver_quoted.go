@@ -1,11 +1,13 @@
 package bind
 
 import (
+	"slices"
 	"strings"
 	"unicode"
 
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/schema"
 )
 
 // warnQuotedName warns about a double-quoted string that resembles a column or alias in scope. "x" is a string in
@@ -64,11 +66,67 @@ func alphanumeric(name string) string {
 // checkStoredName refuses to store the name of a column in place of its values. The later reader would not see a
 // warning. An alias says that the word is meant.
 func (s *selectBinder) checkStoredName(it sqlparse.SelectItem) error {
-	l, ok := it.Expr.(*sqlparse.Literal)
-	if !ok || !s.totals.stores || it.Alias != "" || !s.report.Warned(l.Pos, "quoted-column") {
+	if !s.totals.stores || it.Alias != "" {
+		return nil
+	}
+	l := quotedInPlaceOfColumn(it.Expr, func(text string) bool {
+		return slices.ContainsFunc(s.scope.cols, func(c scopeColumn) bool { return !c.denied && spells(text, c.name) })
+	})
+	if l == nil {
 		return nil
 	}
 	return s.report.Errorf(l.Pos, errs.Meaning, "quoted-column", 1064, "%q is a string without dialect=athena or "+
 		"ansi_quotes=1, so this would store that word in every row", l.Text).
 		WithHint("set dialect=athena or ansi_quotes=1, or write the column in backticks; write a word in single quotes")
+}
+
+// CheckQuotedCondition refuses the WHERE of an UPDATE or DELETE if it tests the name of a column in place of its
+// values: "gender" <> 'f' holds for every row. where may be nil.
+func (b *Binder) CheckQuotedCondition(where sqlparse.Expr, t *schema.Table) error {
+	switch e := where.(type) {
+	case *sqlparse.Not:
+		return b.CheckQuotedCondition(e.Operand, t)
+	case *sqlparse.Logic:
+		for _, term := range e.Operands {
+			if err := b.CheckQuotedCondition(term, t); err != nil {
+				return err
+			}
+		}
+		return nil
+	case *sqlparse.In:
+		if e.Query != nil {
+			where = e.Operand
+		}
+	}
+
+	l := quotedInPlaceOfColumn(where, func(text string) bool {
+		return slices.ContainsFunc(t.Columns, func(c schema.Column) bool { return spells(text, c.Name) })
+	})
+	if l == nil {
+		return nil
+	}
+	return b.reporter().Errorf(l.Pos, errs.Meaning, "quoted-column", 1064, "%q is a string without dialect=athena or "+
+		"ansi_quotes=1, so this would test that word and not the column", l.Text).
+		WithHint("set dialect=athena or ansi_quotes=1, or write the column in backticks; write a word in single quotes")
+}
+
+// quotedInPlaceOfColumn returns a double-quoted string in e that is a column's name, or nil. Beside a real column, as
+// in kind = "note", the word is probably meant.
+func quotedInPlaceOfColumn(e sqlparse.Expr, isColumn func(string) bool) (found *sqlparse.Literal) {
+	if columns, subqueries := sqlparse.References(e); len(columns) > 0 || subqueries {
+		return nil
+	}
+	sqlparse.Rewrite(e, func(x sqlparse.Expr) sqlparse.Expr {
+		if l, ok := x.(*sqlparse.Literal); ok && l.Quoted && l.Kind == sqlparse.StringLiteral && isColumn(l.Text) {
+			found = l
+		}
+		return x
+	})
+	return found
+}
+
+// spells reports whether a text is a name, perhaps with other punctuation in the same places. "N/A" is not na.
+func spells(text, name string) bool {
+	letters := alphanumeric(text)
+	return strings.EqualFold(text, name) || letters != "" && len(text) == len(name) && letters == alphanumeric(name)
 }

@@ -15,6 +15,8 @@ type Doubt struct {
 	Stages [][]logical.Node
 	// Early means that a LIMIT may end the query long before a probe has read its rows.
 	Early bool
+	// Refusal, if set, takes the place of the warning. It has one probe, which must not find too much.
+	Refusal error
 }
 
 // AddStage adds a probe for each way on which rows reach the answer. ask completes it.

@@ -40,6 +40,7 @@ type Sniffed struct {
 	Warnings []string              `json:"warnings"`
 	Notes    []string              `json:"notes,omitempty"` // how the file was read
 	Sample   [][]string            `json:"sample"`          // the first rows as text
+	Rows     [][]string            `json:"-"`               // more of them
 }
 
 // SniffColumn describes a column. Line and Example identify the cell that last widened its type.
@@ -52,6 +53,8 @@ type SniffColumn struct {
 	Form    string      `json:"form,omitempty"` // number or date format proven by the cells
 
 	Evidence []dialect.Evidence `json:"evidence,omitempty"` // the reasons for Type and Form
+
+	OddCells bool `json:"-"` // it has limits or words beside its numbers or dates
 }
 
 // Sniff reads all of r and reports how it would be loaded. It needs no server.
@@ -83,6 +86,7 @@ func Sniff(ctx context.Context, r io.Reader, opts Options) (*Sniffed, error) {
 		return nil, err
 	}
 
+	s.Rows, s.Sample = s.Sample, s.Sample[:min(len(s.Sample), dialect.SampleRows)]
 	s.Bytes, s.SHA256 = body.Bytes(), body.Digest()
 	s.Member, s.Sheet, s.Warnings = body.Member, body.Sheet, append(s.Warnings, body.Warnings...)
 	if opts.TextTypes {
@@ -204,6 +208,7 @@ func sniffFile(ctx context.Context, file *dialect.File) (*Sniffed, error) {
 			Example:  o.Cell,
 			Form:     o.Form.String(),
 			Evidence: evidence,
+			OddCells: o.Form.Comparator || o.Form.KeepText,
 		})
 	}
 	return s, nil

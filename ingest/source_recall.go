@@ -15,6 +15,7 @@ import (
 	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/ingest/infer"
 	"github.com/assaydb/assay/ingest/source"
+	"github.com/assaydb/assay/raft/measure"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -86,6 +87,9 @@ func (ld *load) applyRecord() {
 	})
 	slices.Sort(m.notes)
 	input.Options.FillFrom(&usual)
+	if input.Table != nil && ld.amended == nil {
+		input.Options.TimeZone = cmp.Or(input.Options.TimeZone, measure.ZoneOf(ld.snapshot(), input.Table.ID))
+	}
 
 	input.Usual = dialect.Usual{Charset: m.record.Options["encoding"], DateFormats: map[string]string{}}
 	for column, n := range m.record.Notation {

@@ -252,7 +252,7 @@ func (s *splitting) refuseRivals() {
 	}
 
 	for i, p := range s.parts {
-		if p.Period == "" || p.LeftOut {
+		if p.Period == "" || p.LeftOut || slices.Contains(s.opts.Append, p.Period) {
 			continue
 		}
 		slot := [2]string{s.req.Source, p.Period}
@@ -291,6 +291,9 @@ func (s *splitting) load(ctx context.Context, p *part) PartOutcome {
 	if err == nil && !p.LeftOut {
 		req := *p.survey.ld.req // with the defaults of the source's mapping
 		req.Period, req.Mode, req.Rehearse, req.part = p.Period, s.req.Mode, s.req.Rehearse, p
+		if slices.Contains(s.opts.Append, p.Period) {
+			req.Mode = ModeAppend
+		}
 		p.mayReplace = func(period string) bool {
 			return s.req.Mode == ModeReplace || slices.Contains(s.opts.Replace, period)
 		}

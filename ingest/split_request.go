@@ -11,7 +11,9 @@ import (
 )
 
 // SplitParameters lists the parameters that ParseSplit reads.
-func SplitParameters() []string { return []string{"split", "split_column", "periods", "replace"} }
+func SplitParameters() []string {
+	return []string{"split", "split_column", "periods", "replace", "append"}
+}
 
 // SplitOptions say how an upload is divided into one delivery per period.
 type SplitOptions struct {
@@ -19,6 +21,7 @@ type SplitOptions struct {
 	Column  string            // dates the rows; if it is set, names of files are not looked at
 	Periods map[string]string // by name of a part: its period, or "" to leave it out
 	Replace []string          // periods that may be replaced, besides all under ModeReplace
+	Append  []string          // periods to which their parts are added, whatever the mode
 
 	// Taken, unless nil, is shared by the uploads of one batch, so that none replaces a period that another has just
 	// filled. It maps source and period to the name of the part.
@@ -48,11 +51,18 @@ func ParseSplit(req *Request, get func(name string) string) (*SplitOptions, erro
 	if o.Periods, err = parsePeriods(get("periods")); err != nil {
 		return nil, err
 	}
-	for period := range strings.SplitSeq(get("replace"), ",") {
-		if p, ok := calendar.Parse(period); ok {
-			o.Replace = append(o.Replace, p.String())
-		} else if period != "" {
-			return nil, dialect.BadOption("replace", period, "periods separated by commas, such as 2025-01,2025-02")
+	for name, list := range map[string]*[]string{"replace": &o.Replace, "append": &o.Append} {
+		for period := range strings.SplitSeq(get(name), ",") {
+			if p, ok := calendar.Parse(period); ok {
+				*list = append(*list, p.String())
+			} else if period != "" {
+				return nil, dialect.BadOption(name, period, "periods separated by commas, such as 2025-01,2025-02")
+			}
+		}
+	}
+	for _, period := range o.Append {
+		if slices.Contains(o.Replace, period) {
+			return nil, dialect.BadOption("append", period, "a period that replace= does not name too")
 		}
 	}
 

@@ -23,9 +23,10 @@ import (
 
 // postbox takes mail, and turns one recipient away once.
 type postbox struct {
-	mu      sync.Mutex
-	busy    string
-	letters []string
+	mu       sync.Mutex
+	busy     string
+	letters  []string
+	lastText string
 }
 
 type letter struct {
@@ -50,6 +51,8 @@ func (l *letter) Data(r io.Reader) error {
 		l.busy = ""
 		return &smtp.SMTPError{Code: 451, Message: "try again later"}
 	}
+	text, _ := io.ReadAll(m.Body)
+	l.lastText = string(text)
 	l.letters = append(l.letters, l.to+" "+strings.TrimPrefix(m.Header.Get("Subject"), "Assay: labs "))
 	return nil
 }
@@ -106,6 +109,9 @@ func TestRemindersGoOutOnce(t *testing.T) {
 	s.deliver("labs", "H1", "2026-12", labColumns+"P1,K,4\n")
 	sim.pass(4 * day)
 	box.expect(t, "c@lab.test for 2026-12 from H2 was due on 10 January 2027")
+	if n := strings.Count(box.lastText, ", which was due"); n != 22 {
+		t.Errorf("the mail lists %d earlier months: %s", n, box.lastText)
+	}
 	sim.expectRuns("due", "succeeded 1, succeeded 2")
 	if run := sim.runs("due")[0]; run.Rows != 2 || strings.Join(run.Warnings, " ") != "destination-denied no-contact" {
 		t.Errorf("%+v", run)
@@ -118,6 +124,15 @@ func TestRemindersGoOutOnce(t *testing.T) {
 	box.expect(t, "d@lab.test for 2027-01 from H3 was due on 10 February 2027")
 	s.expect("SELECT DISTINCT object FROM assay.audit WHERE action = 'notice'",
 		"a contact of H1 | a contact of H2 | a contact of H3", "")
+
+	// By hand it writes about what is overdue, and not about February, which is not due yet.
+	s.deliver("labs", "H3", "2027-01", labColumns+"P3,K,5\n")
+	sim.pass(10 * day)
+	_, err = sim.scheduler().RunNow(s.ctx, "due", "", "")
+	s.must(err)
+	sim.pass(time.Minute)
+	const latest = " for 2026-11 from H1 was due on 10 December 2026"
+	box.expect(t, "a@lab.test"+latest, "b@lab.test"+latest, "c@lab.test for 2026-12 from H2 was due on 10 January 2027")
 }
 
 func TestRefusedPasswordIsTriedOnce(t *testing.T) {

@@ -65,10 +65,10 @@ var innerFloors = map[string][]string{
 		"advise exclude infer roster",
 		"distribute unpack",
 		". pseudonym",
-		"inbox upload",
+		"blueprint inbox upload",
 	},
 	"node": {
-		"mirror/lakeview notice",
+		"checklist mirror/lakeview notice",
 		"backup bootstrap certs compact config liveness mirror rejoin remote repair schedule share tiering upkeep",
 		"admin erase gossip graft peer remote/remotetest",
 		". peer/peertest",

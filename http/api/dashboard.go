@@ -36,3 +36,11 @@ type Origin struct {
 	Table  string `json:"table,omitempty"`
 	Column string `json:"column,omitempty"`
 }
+
+// BlockedCard is one that a reader of a dashboard cannot run.
+type BlockedCard struct {
+	Reader string   `json:"reader"` // a user or role
+	Card   int      `json:"card"`   // from 1
+	Title  string   `json:"title,omitempty"`
+	Tables []string `json:"tables,omitempty"` // that they may not read; otherwise they lack a column, view or function
+}

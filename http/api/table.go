@@ -83,13 +83,20 @@ type Table struct {
 	Attached *schema.Attachment `json:"attached,omitempty"` // location of the external files, if any
 	Holds    *Holding           `json:"holds,omitempty"`    // set with Attached
 
-	Measure *measure.Columns `json:"measure,omitempty"` // set by PUT /v1/tables/{t}/measure
+	Measure  *measure.Columns `json:"measure,omitempty"`  // set by PUT /v1/tables/{t}/measure
+	Standard *Standard        `json:"standard,omitempty"` // set if anything is mapped, and the caller can read it
 
 	Materialized bool `json:"materialized,omitempty"` // it is a materialized view, and takes no loads
 	Release      bool `json:"release,omitempty"`      // it holds protected counts, and takes no loads
 	Untraced     bool `json:"untraced,omitempty"`     // it holds copies that an erasure cannot follow
 
 	OptOutList bool `json:"opt_out_list,omitempty"` // the platform's, which comes with the first protected table
+}
+
+// Standard is a table's standard view, with the columns that make up a result there.
+type Standard struct {
+	View    string          `json:"view"`
+	Measure measure.Columns `json:"measure"`
 }
 
 // Holding says which state of its external files an attached table holds. Version and Options are absent if it was

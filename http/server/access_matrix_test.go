@@ -126,7 +126,7 @@ func TestAccessMatrixCoversEveryRoute(t *testing.T) {
 var varying = regexp.MustCompile(`\b[0-9a-f]{8}-[0-9a-f-]{27}|\d{4}-\d\d-\d\dT[\d:.]+Z|\w{3}, \d\d \w{3} [\d :]+GMT|` +
 	`"(elapsed\w*|event)":[\d.e-]+|id: \d+|Etag:\["\w{26}-|` +
 	`"bytes":\d+,("sha256":"\w+"[},]|"loaded_at")|Content-Length:\[\d+\] |127\.0\.0\.1:\d+|` +
-	`"(id|token|url|\w+_code|verification_uri_complete)":"[^"]+"`)
+	`"(id|token|draft_key|url|\w+_code|verification_uri_complete)":"[^"]+"`)
 
 // codesBytes matches the size of the table codes, which has no hidden rows. Equal loads differ by a byte now and then:
 // each file stores its delivery's random ID, and Parquet writes the checksum of that page with a variable length.

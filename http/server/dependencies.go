@@ -20,6 +20,7 @@ import (
 	"github.com/assaydb/assay/node/mirror/lakeview"
 	"github.com/assaydb/assay/node/schedule"
 	"github.com/assaydb/assay/planner"
+	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/access/permit"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/erasure"
@@ -35,6 +36,7 @@ type Engine interface {
 	Waiting() int
 	Cancel(id schema.ID) bool
 	ExposureAdded(ctx context.Context, before *catalog.Snapshot, accounts []string) []planner.Warning
+	ObstacleFor(ctx context.Context, asker, reader *access.Rights, sql string) *planner.Obstacle
 }
 
 // Loader loads files and manages the resulting deliveries. It is safe for concurrent use.
@@ -176,6 +178,7 @@ type Uploads interface {
 	List() []upload.Upload
 	Remove(ctx context.Context, id schema.ID) error
 	Preview(ctx context.Context, id schema.ID, opts ingest.Options) (*ingest.Sniffed, error)
+	Examine(ctx context.Context, id schema.ID, limit int64, opts ingest.Options) (*ingest.Sniffed, error)
 	Commit(ctx context.Context, id schema.ID, table string, params map[string]string) (job.Job, error)
 }
 

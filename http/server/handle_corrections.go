@@ -1,10 +1,10 @@
 package server
 
 import (
+	"encoding/base64"
 	"net/http"
 	"strconv"
 
-	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/http/limit"
 	"github.com/assaydb/assay/http/server/gate"
 	"github.com/assaydb/assay/http/server/trail"
@@ -26,6 +26,13 @@ type correctionsRequest struct {
 	Rows []reject.Edit `json:"rows"`
 }
 
+// correctionsPage is a page of open lines.
+type correctionsPage struct {
+	Items      []reject.Row `json:"items"`
+	NextCursor *string      `json:"next_cursor"`
+	DraftKey   string       `json:"draft_key"` // in base64; encrypts what the caller has typed and not yet sent
+}
+
 func (h correctionHandlers) routes() []route {
 	return []route{
 		{
@@ -35,7 +42,7 @@ func (h correctionHandlers) routes() []route {
 			rule:    gate.SignedIn, audit: trail.Download,
 			params:    pageParams(),
 			request:   noBody(),
-			responses: okJSON[api.Page[reject.Row]]("a page of lines"),
+			responses: okJSON[correctionsPage]("a page of lines"),
 		},
 		{
 			method: "POST", path: "/v1/deliveries/{id}/corrections", handle: h.correct,
@@ -71,7 +78,8 @@ func (h correctionHandlers) list(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	page := api.Page[reject.Row]{Items: append([]reject.Row{}, rows...)}
+	page := correctionsPage{Items: append([]reject.Row{}, rows...)}
+	page.DraftKey = base64.StdEncoding.EncodeToString(callerOf(r).DraftKey(id.String()))
 	if more {
 		page.NextCursor = new(strconv.FormatInt(rows[len(rows)-1].Line, 10))
 	}

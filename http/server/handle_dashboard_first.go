@@ -77,6 +77,10 @@ func describeResults(r *http.Request, snap *catalog.Snapshot, t *schema.Table) (
 		return results, measure.ErrUndeclared(t)
 	}
 	results.Measure = *shown.Measure
+	results.Patients = shown.Subject != nil && shown.Subject.Column != ""
+	if shown.Standard != nil {
+		results.Standard, _ = snap.View(shown.Standard.View)
+	}
 	for _, column := range shown.Columns {
 		id := t.Columns[t.Column(column.Name)].ID
 		results.Columns = append(results.Columns, schema.Column{ID: id, Name: column.Name, Type: column.Type})

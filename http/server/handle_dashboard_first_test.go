@@ -32,7 +32,7 @@ func (c *consortium) runCards(caller string, d api.Dashboard, choices map[string
 
 		got, a := c.filtered(caller, card.SQL, `"filters":`+string(api.MustMarshal(filters)))
 		warnings := strings.Join(a.header.Values(api.WarningHeader), "; ")
-		if a.status != 200 || strings.Contains(warnings, "mixed-") || strings.Contains(warnings, "filter-not") {
+		if a.status != 200 || regexp.MustCompile("mixed-|filter-|bare-|unmapped-").MatchString(warnings) {
 			c.t.Errorf("%s: %s %s", card.SQL, a.body, warnings)
 		}
 		rows[card.Title] = regexp.MustCompile(`\.0+\b|(\.\d*[1-9])0+\b`).ReplaceAllString(got, "$1")
@@ -73,10 +73,10 @@ func TestFirstDashboard(t *testing.T) {
 		"One hospital against the rest": "2025-01,All others,3,K,mmol 2025-01,H1,5,K,mmol " +
 			"2025-02,H1,2,K,mmol",
 		"Outside the reference range, over time":   "2025-01,33.3,3 2025-02,100,1",
-		"Outside the reference range, by hospital": "H1,66.7,3 H2,0,1",
+		"Outside the reference range, by hospital": "H1,66.7,3,20.8,93.9 H2,0,1,0,79.3",
 		"Volume":                 "2025-01,4 2025-02,2",
 		"Completeness over time": "2025-01,100,0 2025-02,50,1",
-		"Units of this test":     "K,mmol,5,2.15,2.75,3.5,4.5,5.7 K,mg,1,200,200,200,200,200",
+		"Units of this test":     "K,mmol,4,2.15,2.75,3.5,4.5,5.7 K,mg,1,200,200,200,200,200",
 	}
 	if diff := cmp.Diff(want, c.runCards("analyst", full, map[string]any{"test": "K", "unit": "mmol"})); diff != "" {
 		t.Error(diff)
@@ -106,5 +106,53 @@ func TestFirstDashboardOfOneFile(t *testing.T) {
 	d := bodyAs[api.Dashboard](t, made)
 	if got := c.runCards("analyst", d, map[string]any{"test": "K"})["Volume"]; got != "2024-03,1 2025-03,1" {
 		t.Errorf("the volume is %s", got)
+	}
+}
+
+func TestFirstDashboardOfPartlyMappedResults(t *testing.T) {
+	c := newConsortium(t, setup{})
+	const load, header = "PUT /v1/tables/chem/load?period=2025-01&source=", " patient,test,value,unit\n"
+	c.administer("POST /v1/sql CREATE TABLE chem (patient TEXT, test TEXT, value DECIMAL(9,2), unit TEXT) "+
+		"SUBJECT (patient) PER SOURCE",
+		load+"H1"+header+"1,2160-0,1,mg\n1,K,4,mmol\n", load+"H2"+header+"1,KREA,300,umol\n2,KREA,9,g\n",
+		`PUT /v1/tables/chem/measure {"test":"test","value":"value","unit":"unit"}`, "PUT /v1/tables/chem/standard {}",
+		"PUT /v1/tables/chem_mapping/load test,unit,code,standard_unit,factor\nKREA,umol,2160-0,mg,0.01\n")
+	analyst := c.as("analyst")
+	d := bodyAs[api.Dashboard](t, analyst.expect("POST /v1/tables/chem/dashboard", 201, "chem_standard"))
+
+	got := c.runCards("analyst", d, map[string]any{"test": "2160-0", "unit": "mg"})
+	const units = "2160-0,mg,2,1.1,1.5,2,2.5,2.9 2160-0,g (not mapped),1,9,9,9,9,9"
+	if got["Results"] != "3" || got["Patients"] != "3" || got["Units of this test"] != units {
+		t.Errorf("creatinine: %v", got)
+	}
+	if got := c.runCards("analyst", d, map[string]any{"test": "K", "unit": "mmol"}); got["Results"] != "1" {
+		t.Errorf("a test without a mapping: %v", got)
+	}
+
+	for where, want := range map[string]string{
+		"code_best = '2160-0'": "mixed-units", "code_best = 'K'": "", "unit_best = 'mg'": "",
+	} {
+		_, a := c.filtered("analyst", "SELECT AVG(value_best) FROM chem_standard WHERE "+where, `"filters":[]`)
+		warnings := strings.Join(a.header.Values(api.WarningHeader), "; ")
+		if regexp.MustCompile(`mixed-\w+`).FindString(warnings) != want {
+			t.Errorf("%s warns %q", where, warnings)
+		}
+	}
+
+	c.administer("PUT /v1/dashboards/chem-overview/shares/hospital")
+	analyst.expect("GET /v1/dashboards/chem-overview/blocked", 200, `"title":"Results","tables":["chem_mapping"]`)
+	c.administer("POST /v1/sql GRANT SELECT ON chem_mapping TO hospital")
+	analyst.expect("GET /v1/dashboards/chem-overview/blocked", 200, `"items":[]`)
+}
+
+func TestFilterNamesTheTableThatItMisses(t *testing.T) {
+	c := newConsortium(t, setup{})
+	c.administer("PUT /v1/tables/chem/load?period=2025-01&source=H1 n\n1\n",
+		"POST /v1/sql CREATE SQL SECURITY DEFINER VIEW total AS SELECT COUNT(*) AS n FROM chem",
+		"POST /v1/sql GRANT SELECT ON total TO analyst")
+	_, a := c.filtered("analyst", "SELECT COUNT(*) / (SELECT n FROM total) FROM chem",
+		`"filters":[{"column":"_source","values":["H1"]}]`)
+	if got := a.header.Get(api.WarningHeader); !strings.Contains(got, "leaves total whole") {
+		t.Errorf("the warning is %q: %s", got, a.body)
 	}
 }

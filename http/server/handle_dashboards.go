@@ -19,6 +19,7 @@ import (
 type dashboardHandlers struct {
 	store   saved.Dashboards
 	catalog Catalog
+	engine  Engine
 }
 
 type storedDashboard = saved.Definition[saved.Dashboard]
@@ -77,6 +78,14 @@ func (h dashboardHandlers) routes() []route {
 			rule:    gate.Needs(access.Select), audit: trail.Urgent,
 			request:   noBody(),
 			responses: []response{{204, noBody(), "no longer shared"}},
+		},
+		{
+			method: "GET", path: "/v1/dashboards/{name}/blocked", handle: h.blocked,
+			id: "listBlockedCards", tag: "dashboards",
+			summary: "List the cards that those with whom a dashboard is shared cannot run",
+			rule:    gate.Needs(access.Select), audit: trail.Refusals,
+			request:   noBody(),
+			responses: okJSON[api.Page[api.BlockedCard]]("the cards, by reader"),
 		},
 		h.firstRoute(),
 	}
@@ -142,6 +151,35 @@ func (h dashboardHandlers) remove(w http.ResponseWriter, r *http.Request) error 
 func (h dashboardHandlers) share(w http.ResponseWriter, r *http.Request) error {
 	shared := r.Method == http.MethodPut
 	return writeDone(w, h.store.Share(r.Context(), r.PathValue("name"), r.PathValue("grantee"), shared))
+}
+
+func (h dashboardHandlers) blocked(w http.ResponseWriter, r *http.Request) error {
+	caller := callerOf(r).Rights
+	d, err := h.store.Get(r.Context(), r.PathValue("name"))
+	if err == nil {
+		err = d.CheckManager(caller)
+	}
+	if err != nil {
+		return err
+	}
+
+	page := api.Page[api.BlockedCard]{Items: []api.BlockedCard{}}
+	for _, name := range caller.Policy().DefinitionGrantees(d.DefinitionRef) {
+		reader, err := caller.Policy().ForName(name)
+		if err != nil {
+			return err
+		}
+		if _, isUser := caller.Policy().User(name); !isUser { // each member of the role hospital has one
+			reader = reader.WithOwnSource("any")
+		}
+		for i, card := range d.Body.Cards {
+			if o := h.engine.ObstacleFor(r.Context(), caller, reader, card.SQL); o != nil {
+				found := api.BlockedCard{Reader: name, Card: i + 1, Title: card.Title, Tables: o.Tables}
+				page.Items = append(page.Items, found)
+			}
+		}
+	}
+	return writeJSON(w, http.StatusOK, page)
 }
 
 func writeDashboard(w http.ResponseWriter, r *http.Request, d storedDashboard, created bool) error {

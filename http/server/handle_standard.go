@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"net/http"
 
+	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/http/server/gate"
 	"github.com/assaydb/assay/http/server/trail"
 	"github.com/assaydb/assay/ingest/calendar"
@@ -72,6 +73,29 @@ func visibleStandard(r *http.Request, snap *catalog.Snapshot, t *schema.Table) (
 		return s, measure.ErrNoStandard(t)
 	}
 	return s, nil
+}
+
+// standardInUse returns the standard view of a table if the caller can read it, and anything is mapped.
+func standardInUse(r *http.Request, snap *catalog.Snapshot, t *schema.Table, seen *measure.Columns) *api.Standard {
+	if seen == nil {
+		return nil
+	}
+	s, err := visibleStandard(r, snap, t)
+	all, _ := measure.Of(snap, t)
+	hidden := callerOf(r).HiddenColumns(t)
+	lacksKeys := all.Unit != seen.Unit || hidden[schema.VirtualSourceID] || hidden[schema.VirtualPeriodID]
+	if err != nil || s.View == "" || lacksKeys {
+		return nil
+	}
+	mapping, _ := snap.Table(s.Mapping)
+	if callerOf(r).Whole(mapping) != nil || snap.Totals(mapping.ID).Rows == 0 {
+		return nil
+	}
+	best := seen.InStandardView()
+	if max(t.Column(best.Test), t.Column(best.Value), t.Column(best.Unit)) >= 0 { // a stored column keeps its name
+		return nil
+	}
+	return &api.Standard{View: s.View, Measure: best}
 }
 
 func (h standardHandlers) get(w http.ResponseWriter, r *http.Request) error {

@@ -110,6 +110,7 @@ func (h tableHandlers) routes() []route {
 			request:   noBody(),
 			responses: []response{{200, rawBody(sqlMedia), "the statement"}},
 		},
+		h.blueprintRoute(),
 	}
 }
 
@@ -292,6 +293,7 @@ func describeTable(r *http.Request, snap *catalog.Snapshot, t *schema.Table) api
 	v.Subject, v.Untraced = (*api.Subject)(tables.SubjectOf(t)), t.Untraced
 	v.Database = t.Database
 	v.Measure = visibleMeasure(r, snap, t)
+	v.Standard = standardInUse(r, snap, t, v.Measure)
 	policy := t.EffectivePolicy()
 	v.Policy = &api.Policy{Columns: policy.Columns.String(), Widen: policy.Widen.String()}
 	v.OptOutList = t.OptOutList

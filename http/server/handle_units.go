@@ -78,8 +78,8 @@ func (h unitHandlers) put(w http.ResponseWriter, r *http.Request) error {
 		if !slices.ContainsFunc(t.Columns, func(c schema.Column) bool { return c.Name == name }) {
 			return errs.New(errs.Meaning, "unknown-column", "there is no column %q", name)
 		}
-		if len(unit) > maxUnitBytes {
-			return errs.New(errs.Meaning, "bad-unit", "the unit of %q is longer than %d bytes", name, maxUnitBytes)
+		if err := checkUnit(name, unit); err != nil {
+			return err
 		}
 	}
 
@@ -88,4 +88,11 @@ func (h unitHandlers) put(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	return writeJSON(w, http.StatusOK, units)
+}
+
+func checkUnit(column, unit string) error {
+	if len(unit) > maxUnitBytes {
+		return errs.New(errs.Meaning, "bad-unit", "the unit of %q is longer than %d bytes", column, maxUnitBytes)
+	}
+	return nil
 }

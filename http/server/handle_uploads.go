@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/assaydb/assay/http/api"
+	"github.com/assaydb/assay/http/limit"
 	"github.com/assaydb/assay/http/server/gate"
 	"github.com/assaydb/assay/http/server/problem"
 	"github.com/assaydb/assay/http/server/relay"
@@ -24,6 +25,7 @@ import (
 
 // uploadHandlers serves resumable uploads, using the tus protocol.
 type uploadHandlers struct {
+	loads   *limit.Semaphore
 	uploads Uploads
 	lister  clusterLister
 	log     *slog.Logger
@@ -100,6 +102,7 @@ func (h uploadHandlers) routes() []route {
 			request:   noBody(),
 			responses: okJSON[ingest.Sniffed]("the preview"),
 		},
+		h.blueprintRoute(),
 		{
 			method: "POST", path: "/v1/uploads/{id}/commit", handle: h.commit,
 			id: "commitUpload", tag: "uploads", nodeLocal: relay.Uploads,

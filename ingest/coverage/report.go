@@ -85,7 +85,7 @@ func Report(snap *catalog.Snapshot, t *schema.Table, e *Expectation, now time.Ti
 		periods = slices.DeleteFunc(periods, func(p calendar.Period) bool { return rule.HasRetired(p.String()) })
 		maps.DeleteFunc(have, func(n slotName, _ *slotTotals) bool { return rule.HasRetired(n.period) })
 	}
-	spans, due := spansOf(snap), map[string]time.Time{}
+	spans, due := spansOf(snap, loadedIn(have)), map[string]time.Time{}
 	names := make([]slotName, 0, len(have))
 	for _, p := range periods {
 		period, first, end := p.String(), p.First(), p.End()

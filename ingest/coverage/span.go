@@ -1,6 +1,7 @@
 package coverage
 
 import (
+	"iter"
 	"slices"
 	"strings"
 	"time"
@@ -15,8 +16,9 @@ import (
 // span is the time from the start of a source's first period to the end of its last. A zero time sets no bound.
 type span struct{ first, end time.Time }
 
-// spansOf returns the spans of the listed sources that have one.
-func spansOf(snap *catalog.Snapshot) map[string]span {
+// spansOf returns the spans of the listed sources that have one. A source that has delivered before its first period
+// counts from that delivery, or the gaps in between would pass as complete.
+func spansOf(snap *catalog.Snapshot, loaded iter.Seq[slotName]) map[string]span {
 	spans := map[string]span{}
 	for _, s := range sources.All(snap) {
 		var active span
@@ -30,7 +32,31 @@ func spansOf(snap *catalog.Snapshot) map[string]span {
 			spans[s.Code] = active
 		}
 	}
+
+	starts := map[string]time.Time{} // zero for a period that is only a name
+	for n := range loaded {
+		if _, known := starts[n.period]; !known {
+			starts[n.period] = time.Time{}
+			if p, ok := calendar.Parse(n.period); ok {
+				starts[n.period] = p.First()
+			}
+		}
+		if start, active := starts[n.period], spans[n.source]; !start.IsZero() && start.Before(active.first) {
+			spans[n.source] = span{start, active.end}
+		}
+	}
 	return spans
+}
+
+// loadedIn yields the slots that have a live delivery.
+func loadedIn(have map[slotName]*slotTotals) iter.Seq[slotName] {
+	return func(yield func(slotName) bool) {
+		for name, totals := range have {
+			if len(totals.live) > 0 && !yield(name) {
+				return
+			}
+		}
+	}
 }
 
 // overlaps compares times, because one list serves tables of weeks and tables of years.
@@ -71,8 +97,8 @@ func CheckSource(s *sources.Source) error {
 }
 
 // ExpectedCounter returns a function that counts the sources from which a period is expected.
-func (e *Expectation) ExpectedCounter(snap *catalog.Snapshot) func(period string) int {
-	spans, counts := spansOf(snap), map[string]int{}
+func (e *Expectation) ExpectedCounter(snap *catalog.Snapshot, table uint32) func(period string) int {
+	spans, counts := spansOf(snap, loadedIn(totalsBySlot(snap, table))), map[string]int{}
 	return func(period string) int {
 		if n, ok := counts[period]; ok {
 			return n
@@ -96,7 +122,8 @@ func (e *Expectation) Owing(snap *catalog.Snapshot, t *schema.Table, p calendar.
 		return nil
 	}
 
-	spans, have := spansOf(snap), totalsBySlot(snap, t.ID)
+	have := totalsBySlot(snap, t.ID)
+	spans := spansOf(snap, loadedIn(have))
 	for _, source := range e.Sources {
 		sent := have[slotName{source, p.String()}]
 		if spans[source].overlaps(p.First(), p.End()) && (sent == nil || len(sent.live) == 0 && !sent.held) {
@@ -104,4 +131,22 @@ func (e *Expectation) Owing(snap *catalog.Snapshot, t *schema.Table, p calendar.
 		}
 	}
 	return owing
+}
+
+// Overdue returns the missing periods of each source that has any, oldest first.
+func (e *Expectation) Overdue(
+	snap *catalog.Snapshot, t *schema.Table, now time.Time,
+) (map[string][]calendar.Period, error) {
+	slots, err := Report(snap, t, e, now)
+	if err != nil {
+		return nil, err
+	}
+	overdue := map[string][]calendar.Period{}
+	for s := range slots {
+		if s.State == Missing {
+			p, _ := calendar.Parse(s.Period)
+			overdue[s.Source] = append(overdue[s.Source], p)
+		}
+	}
+	return overdue, nil
 }

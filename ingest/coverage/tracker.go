@@ -150,7 +150,7 @@ func (tr *tracked) build(snap *catalog.Snapshot, t *schema.Table, now time.Time)
 	a.Sources = tr.sourcesBeside(e.Sources, len(a.Periods))
 	a.Marks = make([]sources.Mark, len(a.Sources)*len(a.Periods))
 
-	spans := spansOf(snap)
+	spans := spansOf(snap, maps.Keys(tr.live))
 	for i, source := range a.Sources {
 		if active := spans[source]; contains(e.Sources, source) {
 			markExpected(a.Row(i), a.Periods, active)

@@ -11,8 +11,11 @@ import (
 	"github.com/assaydb/assay/ingest/source"
 )
 
-// SampleRows is the number of rows in a sample.
-const SampleRows = 10
+// A preview shows SampleRows of the rows that a sample keeps.
+const (
+	SampleRows = 10
+	keptRows   = 1000
+)
 
 // Sampler is a reader that retains the beginning of its input.
 type Sampler struct {
@@ -47,7 +50,7 @@ func (s *Sampler) csvRows(t *File) [][]string {
 	}
 
 	for ch, rec := range t.records(text) {
-		if out = append(out, cells(ch, rec, t.Dialect.CSV().Escape)); len(out) == SampleRows {
+		if out = append(out, cells(ch, rec, t.Dialect.CSV().Escape)); len(out) == keptRows {
 			break
 		}
 	}
@@ -74,7 +77,7 @@ func (f *File) records(text io.Reader) iter.Seq2[*csvscan.Chunk, *csvscan.Record
 	}
 }
 
-// FirstRows returns up to SampleRows records from a scanner that produces no escapes.
+// FirstRows returns up to keptRows records from a scanner that produces no escapes.
 func FirstRows(s Scanner) [][]string {
 	out := [][]string{}
 	var ch csvscan.Chunk
@@ -83,7 +86,7 @@ func FirstRows(s Scanner) [][]string {
 			if ch.Records[i].Fault == csvscan.NoFault {
 				out = append(out, cells(&ch, &ch.Records[i], 0))
 			}
-			if len(out) == SampleRows {
+			if len(out) == keptRows {
 				return out
 			}
 		}

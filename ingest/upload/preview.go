@@ -15,6 +15,11 @@ const PreviewBytes = 1 << 20
 
 // Preview shows the beginning of an upload as a table.
 func (s *Store) Preview(ctx context.Context, id schema.ID, opts ingest.Options) (*ingest.Sniffed, error) {
+	return s.Examine(ctx, id, PreviewBytes, opts)
+}
+
+// Examine is Preview for up to limit bytes.
+func (s *Store) Examine(ctx context.Context, id schema.ID, limit int64, opts ingest.Options) (*ingest.Sniffed, error) {
 	s.mu.Lock()
 	u, err := s.find(id)
 	if err != nil {
@@ -38,7 +43,7 @@ func (s *Store) Preview(ctx context.Context, id schema.ID, opts ingest.Options) 
 		return nil, diskError("read the upload", err)
 	}
 	defer f.Close()
-	return ingest.Preview(ctx, io.LimitReader(f, offset), offset == length, PreviewBytes, opts)
+	return ingest.Preview(ctx, io.LimitReader(f, offset), offset == length, limit, opts)
 }
 
 // exactReader reads a known number of bytes and fails if there are fewer.

@@ -4,8 +4,10 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"net/url"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/assaydb/assay/ingest/calendar"
@@ -123,26 +125,49 @@ func (t trigger) followReminders() error {
 	return nil
 }
 
-// remind writes to the contacts of the hospitals that still owe the run's period. Each attempt looks again, so a
-// hospital that has delivered meanwhile is spared.
+// debts returns all that each hospital owes, for those that lack the run's period. A run by hand may name none, and is
+// then for all that have an overdue file.
+func (a *attempt) debts(
+	snap *catalog.Snapshot, table *schema.Table, e *coverage.Expectation,
+) (map[string][]calendar.Period, error) {
+	overdue, err := e.Overdue(snap, table, a.now())
+	if err != nil || a.run.Period == "" {
+		return overdue, err
+	}
+	from, _ := calendar.Parse(e.Periods.From)
+	period, ok := calendar.Parse(a.run.Period)
+	if !ok || period.Unit() != from.Unit() {
+		return nil, errBadSpec("%.40q is not a %s", a.run.Period, from.Unit())
+	}
+
+	a.run.Period = period.String()
+	debts := map[string][]calendar.Period{}
+	for _, code := range e.Owing(snap, table, period) {
+		debts[code] = append(slices.DeleteFunc(overdue[code], func(p calendar.Period) bool {
+			return p.String() == a.run.Period
+		}), period)
+	}
+	return debts, nil
+}
+
+// remind writes to the contacts of the hospitals that owe files. Each attempt looks again, so a hospital that has
+// delivered meanwhile is spared.
 func (a *attempt) remind(ctx context.Context) (failure error) {
 	snap, rights := a.cfg.Catalog.Snapshot(), a.access.Rights(ctx)
 	table, e, err := remindedTable(&a.def.Body, snap, rights)
 	if err != nil {
 		return err
 	}
-	from, _ := calendar.Parse(e.Periods.From)
-	period, ok := calendar.Parse(cmp.Or(a.run.Period, calendar.Containing(a.run.DueAt, from.Unit()).Add(-1).String()))
-	if !ok || period.Unit() != from.Unit() {
-		return errBadSpec("%.40q is not a %s", a.run.Period, from.Unit())
+	owing, err := a.debts(snap, table, e.Only(rights.CoverageFilter(table)))
+	if err != nil {
+		return err
 	}
 
-	owing := e.Only(rights.CoverageFilter(table)).Owing(snap, table, period)
-	a.run.Period, a.run.Rows = period.String(), int64(len(owing))
+	a.run.Rows = int64(len(owing))
 	a.run.Warnings = slices.DeleteFunc(a.run.Warnings, func(code string) bool { return code != loginRefused })
 	a.run.Executed = true // later reminders need not wait for a mail server's retries
 	viewer, denied := sources.NewViewer(snap, rights), error(nil)
-	for _, code := range owing {
+	for _, code := range slices.Sorted(maps.Keys(owing)) {
 		entry, _ := sources.Get(snap, code)
 		entry, _ = viewer.Show(entry)
 		if len(entry.Addresses()) == 0 {
@@ -154,7 +179,7 @@ func (a *attempt) remind(ctx context.Context) (failure error) {
 				a.warn("destination-denied")
 				continue
 			}
-			err := a.sendReminder(ctx, code, to, a.reminder(table.Name, entry, period, e))
+			err := a.sendReminder(ctx, code, to, a.reminder(table.Name, entry, owing[code], e))
 			if hasCode(err, "run-taken-over") || ctx.Err() != nil {
 				return cmp.Or(err, ctx.Err())
 			}
@@ -201,25 +226,41 @@ func (a *attempt) sendReminder(ctx context.Context, source, to string, n notice.
 	return a.save(ctx, nil)
 }
 
-func (a *attempt) reminder(table string, s sources.Source, p calendar.Period, e *coverage.Expectation) notice.Notice {
-	verb := "is"
-	if !a.now().Before(e.Due(p)) {
-		verb = "was"
+// reminder is about the last of the periods, and lists the others.
+func (a *attempt) reminder(
+	table string, s sources.Source, owed []calendar.Period, e *coverage.Expectation,
+) notice.Notice {
+	due := func(p calendar.Period) string {
+		verb := "is"
+		if !a.now().Before(e.Due(p)) {
+			verb = "was"
+		}
+		return fmt.Sprintf("%s due on %s", verb, lastDay(e, p).Format("2 January 2006"))
 	}
-	due := fmt.Sprintf("%s due on %s", verb, lastDay(e, p).Format("2 January 2006"))
-	link := a.cfg.PublicURL + "/#/month?" +
-		url.Values{"table": {table}, "source": {s.Code}, "period": {p.String()}}.Encode()
+
+	p, others := owed[len(owed)-1], owed[:len(owed)-1]
+	place := url.Values{"table": {table}, "source": {s.Code}, "period": {p.String()}}
+	var text strings.Builder
+	fmt.Fprintf(&text, "The file for %s from %s has not arrived in %s. It %s.\n\nYou can send it here:\n%s\n",
+		p, cmp.Or(s.Name, s.Code), table, due(p), a.cfg.PublicURL+"/#/month?"+place.Encode())
+	if len(others) > 0 {
+		text.WriteString("\nAlso missing:\n")
+		for _, other := range others {
+			fmt.Fprintf(&text, "  %s, which %s\n", other, due(other))
+		}
+		place.Del("period")
+		fmt.Fprintf(&text, "\nYou can send all of them at once:\n%s/#/send?%s\n", a.cfg.PublicURL, place.Encode())
+	}
 	return notice.Notice{
 		Time:    a.run.DueAt,
-		Subject: fmt.Sprintf("Assay: %s for %s from %s %s", table, p, s.Code, due),
-		Text: fmt.Sprintf("The file for %s from %s has not arrived in %s. It %s.\n\nYou can send it here:\n%s\n",
-			p, cmp.Or(s.Name, s.Code), table, due, link),
+		Subject: fmt.Sprintf("Assay: %s for %s from %s %s", table, p, s.Code, due(p)),
+		Text:    text.String(),
 	}
 }
 
 // reminderSummary is the notice for the schedule's own destinations.
 func (a *attempt) reminderSummary() notice.Notice {
-	table, period := a.def.Body.table(), a.run.Period
+	table, period := a.def.Body.table(), cmp.Or(a.run.Period, "past periods")
 	link := a.cfg.PublicURL + "/#/hospitals?" + url.Values{"table": {table}}.Encode()
 	return notice.Notice{
 		ID: a.run.ID, Time: a.run.DueAt,
@@ -227,7 +268,7 @@ func (a *attempt) reminderSummary() notice.Notice {
 		Text:    fmt.Sprintf("Some hospitals have not delivered %s to %s.\n\n%s\n", period, table, link),
 		Type:    "schedule.deliveries_missing",
 		Data: map[string]string{
-			"schedule": a.def.Name, "run": a.run.ID, "table": table, "period": period, "link": link,
+			"schedule": a.def.Name, "run": a.run.ID, "table": table, "period": a.run.Period, "link": link,
 		},
 	}
 }

@@ -241,7 +241,7 @@ func (t trigger) completePeriods() (periods []string, _ error) {
 		return nil, err
 	}
 
-	loaded, wanted := map[string]int{}, expected.ExpectedCounter(t.snap)
+	loaded, wanted := map[string]int{}, expected.ExpectedCounter(t.snap, table.ID)
 	for slot := range slots {
 		if slot.State == coverage.Loaded && !slot.Is(coverage.Unexpected) {
 			loaded[slot.Period]++

@@ -82,6 +82,7 @@ type statementTotals struct {
 
 	named   []string  // see Binder
 	applied []*Filter // those that have reached a table
+	missed  []missedTable
 
 	stores   bool  // the select lists that are being bound go into a table
 	planOnly bool  // see Binder

@@ -47,6 +47,7 @@ func (b *tableBinder) bindFiltered(t *sqlparse.TableName) (logical.Node, *scope,
 		})
 		defer func() { b.catalog.filters = filters }()
 	}
+	outside := len(b.totals.missed)
 	n, s, err := b.bindTableName(t)
 	if err != nil {
 		return nil, nil, err
@@ -62,9 +63,16 @@ func (b *tableBinder) bindFiltered(t *sqlparse.TableName) (logical.Node, *scope,
 
 	for _, f := range filters {
 		at := b.filteredColumn(s, name, f.Column, isSystem)
+		if at < 0 && f.concerns(name) && b.holdsFacts(name) {
+			b.totals.missed = append(b.totals.missed, missedTable{f, name})
+		}
 		if at < 0 || !f.concerns(name) {
 			continue
 		}
+		// A view that has the column stands for the tables within it.
+		within := slices.DeleteFunc(b.totals.missed[outside:], func(m missedTable) bool { return m.filter == f })
+		b.totals.missed = b.totals.missed[:outside+len(within)]
+
 		cond, err := b.bindFilter(f, s, at, t.Pos)
 		if err != nil {
 			return nil, nil, err
@@ -72,6 +80,21 @@ func (b *tableBinder) bindFiltered(t *sqlparse.TableName) (logical.Node, *scope,
 		n, b.totals.applied = &logical.Filter{Input: n, Cond: cond}, append(b.totals.applied, f)
 	}
 	return n, s, nil
+}
+
+// missedTable is one that a filter leaves whole, because it lacks the column.
+type missedTable struct {
+	filter *Filter
+	name   string
+}
+
+// holdsFacts is false for a list of codes, which is meant to stay whole, and for a view that filters can enter.
+func (b *tableBinder) holdsFacts(name string) bool {
+	if v, ok := b.catalog.snapshot.View(name); ok {
+		return v.Definer
+	}
+	t, ok := b.catalog.snapshot.Table(name)
+	return ok && !t.Reference
 }
 
 // filteredColumn returns the ordinal of the column that a filter means, or -1.
@@ -118,6 +141,12 @@ func (st *statement) warnOfIdleFilters(filters []*Filter) {
 		if !slices.Contains(st.totals.applied, f) {
 			st.report.Warn(sqlparse.Pos{}, "filter-not-applied",
 				"the filter on %.130q was not applied: the query reads no table with that column", f.Column)
+		}
+	}
+	for _, m := range st.totals.missed {
+		if slices.Contains(st.totals.applied, m.filter) {
+			st.report.WarnOnce(sqlparse.Pos{}, "filter-missed-table", fmt.Sprintf(
+				"the filter on %.130q leaves %s whole, which lacks that column", m.filter.Column, m.name))
 		}
 	}
 }

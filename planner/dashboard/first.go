@@ -14,11 +14,13 @@ import (
 
 // Results describes a table of results as the author of its dashboard sees it.
 type Results struct {
-	Table   *schema.Table
-	Columns []schema.Column // those that the author may read, with the types of their masks
-	Measure measure.Columns
-	Expects bool // deliveries are expected, so some can be missing
-	Periods int  // how many different periods its deliveries have; 2 stands for more too
+	Table    *schema.Table
+	Columns  []schema.Column // those that the author may read, with the types of their masks
+	Measure  measure.Columns
+	Standard *schema.Table // the table's standard view, if anything is mapped
+	Patients bool          // the author can count them
+	Expects  bool          // deliveries are expected, so some can be missing
+	Periods  int           // how many different periods its deliveries have; 2 stands for more too
 }
 
 // Name returns the name for the first dashboard of a table. Later attempts, from 2, get a number.
@@ -73,46 +75,75 @@ type writer struct {
 func quote(name string) string { return "`" + strings.ReplaceAll(name, "`", "``") + "`" }
 
 func newWriter(r Results) *writer {
-	t, m := r.Table, r.Measure
+	t, from, local := r.Table, cmp.Or(r.Standard, r.Table), r.Measure
+	r.Measure.Name = local.LikelyName(r.Columns)
+	if r.Standard != nil {
+		r.Measure = r.Measure.InStandardView()
+	}
+	m := r.Measure
 	w := &writer{Results: r, delivered: !t.Reference && !t.Summary && !t.Release && !t.IsAttached()}
 	if !w.delivered || r.Periods == 1 && !r.Expects { // ten years may have come in one file
-		w.date = w.dateColumn()
+		w.date = cmp.Or(m.Time, w.dateColumn())
 	}
 
-	table, period := quote(t.LocalName()), schema.VirtualPeriod
-	if t.Database != "" || strings.EqualFold(t.Name, "chosen") { // a WITH below has that name
-		table = quote(t.DatabaseName()) + "." + table
+	table, period := quote(from.LocalName()), schema.VirtualPeriod
+	if from.Database != "" || strings.EqualFold(from.Name, "chosen") { // a WITH below has that name
+		table = quote(from.DatabaseName()) + "." + table
 	}
 	if w.date != "" {
-		period = "DATE_FORMAT(" + quote(w.date) + ", '%Y-%m')"
+		period = "DATE_FORMAT(" + w.localTime() + ", '%Y-%m')"
 	}
 	kind := quote(m.Test)
 	if m.Unit != "" {
 		kind += ", " + quote(m.Unit)
 	}
 
+	// A result is compared with its range as both were delivered.
 	var outside, limits []string
-	for _, side := range [][2]string{{"CERTAINLY_BELOW", m.RefLow}, {"CERTAINLY_ABOVE", m.RefHigh}} {
+	for _, side := range [][2]string{{"CERTAINLY_BELOW", local.RefLow}, {"CERTAINLY_ABOVE", local.RefHigh}} {
 		if function, limit := side[0], side[1]; limit != "" {
-			outside = append(outside, fmt.Sprintf("%s(%s, %s)", function, quote(m.Value), quote(limit)))
+			outside = append(outside, fmt.Sprintf("%s(%s, %s)", function, quote(local.Value), quote(limit)))
 			limits = append(limits, quote(limit)+" IS NOT NULL")
 		}
 	}
+	abnormal := "COUNT_IF(" + strings.Join(outside, " OR ") + ")"
+	isNumber := func(value string) string {
+		if w.column(schema.TextRole.Name(local.Value)) == nil {
+			return quote(value) + " IS NOT NULL"
+		}
+		return quote(value) + " IS NOT NULL AND " + quote(schema.TextRole.Name(value)) + " IS NULL"
+	}
 	w.names = strings.NewReplacer(
-		"{table}", table, "{period}", period, "{value}", quote(m.Value), "{kind}", kind,
-		"{name}", "'"+strings.NewReplacer(`\`, `\\`, "'", "''").Replace(t.Name)+"'",
-		"{outside}", "ROUND(100 * COUNT_IF("+strings.Join(outside, " OR ")+") / NULLIF(COUNT(*), 0), 1)",
-		"{judged}", quote(m.Value)+" IS NOT NULL AND ("+strings.Join(limits, " OR ")+")",
+		"{table}", table, "{period}", period, "{value}", quote(m.Value), "{kind}", kind, "{name}", literal(t.Name),
+		"{outside}", "ROUND(100 * "+abnormal+" / NULLIF(COUNT(*), 0), 1)", "{abnormal}", abnormal,
+		"{numeric}", isNumber(m.Value), "{judged}", isNumber(local.Value)+" AND ("+strings.Join(limits, " OR ")+")",
 	)
 	return w
 }
 
-var personalDate = regexp.MustCompile(`(?i)birth|born|dob|death|died|geb`)
+func literal(text string) string {
+	return "'" + strings.NewReplacer(`\`, `\\`, "'", "''").Replace(text) + "'"
+}
+
+func (w *writer) column(name string) *schema.Column {
+	if at := slices.IndexFunc(w.Columns, func(c schema.Column) bool { return c.Name == name }); at >= 0 {
+		return &w.Columns[at]
+	}
+	return nil
+}
+
+// localTime returns the date column in the table's time zone.
+func (w *writer) localTime() string {
+	if c := w.column(w.date); c == nil || c.Type.Kind != schema.Timestamp || w.Measure.TimeZone == "" {
+		return quote(w.date)
+	}
+	return "CONVERT_TZ(" + quote(w.date) + ", 'UTC', " + literal(w.Measure.TimeZone) + ")"
+}
 
 // dateColumn prefers a column that the table is partitioned by.
 func (w *writer) dateColumn() (name string) {
 	for _, c := range w.Columns {
-		if c.Type.Kind != schema.Date && c.Type.Kind != schema.Timestamp || personalDate.MatchString(c.Name) {
+		if c.Type.Kind != schema.Date && c.Type.Kind != schema.Timestamp || measure.IsPersonalDate(c.Name) {
 			continue
 		}
 		if slices.ContainsFunc(w.Table.PartitionBy, func(p schema.Transform) bool { return p.Column == c.ID }) {
@@ -123,26 +154,13 @@ func (w *writer) dateColumn() (name string) {
 	return name
 }
 
-// testNames returns the column that probably spells out the test's code, or "".
-func (w *writer) testNames() string {
-	stem := strings.TrimSuffix(strings.ToLower(w.Measure.Test), "_code")
-	for _, name := range []string{stem + "_name", stem + "_description", "test_name", "analyte", "description"} {
-		for _, c := range w.Columns {
-			if strings.EqualFold(c.Name, name) && c.Type.IsText() && c.Name != w.Measure.Test {
-				return c.Name
-			}
-		}
-	}
-	return ""
-}
-
 func (w *writer) hasTime() bool { return w.delivered || w.date != "" }
 
 // filters puts the unit last, since a filter offers only the values that those before it leave.
 func (w *writer) filters() []saved.DashboardFilter {
-	table := w.Table.Name
+	table := cmp.Or(w.Standard, w.Table).Name
 	list := []saved.DashboardFilter{
-		{Name: "test", Kind: saved.FilterOne, Column: w.Measure.Test, Table: table, Names: w.testNames()},
+		{Name: "test", Kind: saved.FilterOne, Column: w.Measure.Test, Table: table, Names: w.Measure.Name},
 	}
 	if w.delivered {
 		list = append(list, saved.DashboardFilter{Name: "hospital", Column: schema.VirtualSource, Table: table})
@@ -177,6 +195,10 @@ func (w *writer) figures() []saved.Card {
 	}
 
 	cards := []saved.Card{figure("Results", "SELECT COUNT(*) AS `of this test`\nFROM {table}", w.anyUnit())}
+	if w.Patients {
+		cards = append(cards,
+			figure("Patients", "SELECT COUNT(DISTINCT _subject) AS `with this test`\nFROM {table}", w.anyUnit()))
+	}
 	if w.delivered {
 		cards = append(cards,
 			figure("Hospitals", "SELECT COUNT(DISTINCT _source) AS `with this test`\nFROM {table}", w.anyUnit()))
@@ -195,7 +217,7 @@ func (w *writer) figures() []saved.Card {
 	}
 
 	for i := range cards {
-		cards[i].Width = gridColumns / len(cards)
+		cards[i].Width = (gridColumns + i) / len(cards) // five get 2, 2, 2, 3 and 3
 	}
 	return cards
 }
@@ -231,14 +253,14 @@ func (w *writer) inUnit(card saved.Card, title string) saved.Card {
 // spread has the cards that show values.
 func (w *writer) spread() []saved.Card {
 	if !w.hasTime() {
-		sql := "SELECT {kind},\n  " + percentiles + "\nFROM {table}\nWHERE {value} IS NOT NULL\nGROUP BY {kind}"
+		sql := "SELECT {kind},\n  " + percentiles + "\nFROM {table}\nWHERE {numeric}\nGROUP BY {kind}"
 		box := chart("Percentiles", sql, nil, "chart", "box", "x", "0", "y", "p5,p25,median,p75,p95")
 		return []saved.Card{w.inUnit(box, "Value")}
 	}
 
 	cards := []saved.Card{w.inUnit(chart("Percentiles over time",
 		"SELECT {period} AS period,\n  "+percentiles+",\n  {kind}\n"+
-			"FROM {table}\nWHERE {value} IS NOT NULL\nGROUP BY 1, {kind}\nORDER BY 1",
+			"FROM {table}\nWHERE {numeric}\nGROUP BY 1, {kind}\nORDER BY 1",
 		nil, "chart", "band", "x", "0", "y", "1,2,3,4,5"), "Value")}
 	if !w.delivered {
 		return cards
@@ -248,27 +270,36 @@ func (w *writer) spread() []saved.Card {
 		"WITH chosen AS (\n  SELECT _source AS code FROM {table}\n"+
 			"  WHERE :hospital IS NULL OR _source IN (:hospital)\n  GROUP BY 1 ORDER BY COUNT(*) DESC, 1 LIMIT 1\n)\n"+
 			"SELECT {period} AS period,\n"+
-			"  IF(_source = (SELECT code FROM chosen), _source, 'All others') AS compared,\n"+
+			"  IF(_source = (SELECT code FROM chosen), _source, 'All others') AS compared_hospital,\n"+
 			"  MEDIAN({value}) AS median, {kind}\n"+
-			"FROM {table}\nWHERE {value} IS NOT NULL\nGROUP BY 1, 2, {kind}\nORDER BY 1, 2",
+			"FROM {table}\nWHERE {numeric}\nGROUP BY 1, 2, {kind}\nORDER BY 1, 2",
 		nil, "chart", "line", "x", "0", "z", "1", "y", "2"), "Median")
 	versus.Text = "The chosen hospital, or else the one with the most results."
 	return append(cards, versus)
 }
 
+// wilson returns a bound of the 95 % Wilson score interval of the share outside the range, in percent.
+func wilson(sign string) string {
+	return "ROUND(100 * ({abnormal} + 1.9208 " + sign + " 1.96 *\n" +
+		"    SQRT(COUNT(*) / 4e0 - POW({abnormal} - COUNT(*) / 2e0, 2) / COUNT(*) + 0.9604)) / (COUNT(*) + 3.8416), 1)"
+}
+
 func (w *writer) abnormal() (cards []saved.Card) {
-	by := func(title, key, order, kind string) saved.Card {
+	by := func(title, key, more, order, kind string) saved.Card {
 		return chart(title,
-			"SELECT "+key+", {outside} AS outside_range, COUNT(*) AS results\n"+
+			"SELECT "+key+", {outside} AS outside_range, COUNT(*) AS results"+more+"\n"+
 				"FROM {table}\nWHERE {judged}\nGROUP BY 1\nORDER BY "+order,
 			w.anyUnit(), "chart", kind, "x", "0", "y", "1", "unit", "%", "ytitle", "Outside the range",
 			"scale", "zero")
 	}
 	if w.hasRange() && w.hasTime() {
-		cards = append(cards, by("Outside the reference range, over time", "{period} AS period", "1", "line"))
+		cards = append(cards, by("Outside the reference range, over time", "{period} AS period", "", "1", "line"))
 	}
 	if w.hasRange() && w.delivered {
-		cards = append(cards, by("Outside the reference range, by hospital", "_source AS hospital", "2 DESC, 1", "bar"))
+		bounds := ",\n  ABS(" + wilson("-") + ") AS interval_from,\n  " + wilson("+") + " AS interval_to"
+		ranking := by("Outside the reference range, by hospital", "_source AS hospital", bounds, "2 DESC, 1", "bar")
+		ranking.Chart["interval"] = "1,3,4,2"
+		cards = append(cards, ranking)
 	}
 	return cards
 }
@@ -295,7 +326,8 @@ func (w *writer) units() []saved.Card {
 	}
 	return []saved.Card{{
 		Kind: saved.CardTable, Title: "Units of this test", Ignores: w.anyUnit(), Width: gridColumns / 2, Height: 2,
+		Labels: map[string]string{w.Measure.Test: "Test", w.Measure.Unit: "Unit", "results": "Numeric results"},
 		SQL: "SELECT {kind}, COUNT(*) AS results,\n  " + percentiles +
-			"\nFROM {table}\nGROUP BY {kind}\nORDER BY 3 DESC, 1, 2",
+			"\nFROM {table}\nWHERE {numeric}\nGROUP BY {kind}\nORDER BY 3 DESC, 1, 2",
 	}}
 }

@@ -91,6 +91,9 @@ func (f *bareFinder) use(verb string, keys []Column) {
 		return
 	}
 	for _, c := range keys {
+		if !c.Identifies() { // such as the source in some rows, and 'All others' in the rest
+			continue
+		}
 		for _, who := range c.of {
 			f.uses[who] = verb
 		}

@@ -90,6 +90,7 @@ const (
 	InboxWithdrawnKind  = "inbox-withdrawn"
 	IdempotencyKind     = "idempotency"
 	LostKind            = "lost"
+	DrillKind           = "drill"
 	SightKind           = "sight"
 	VacatedKind         = "vacated-name"
 	// DefinitionPrefix starts the name of each kind of the class Definition.
@@ -155,6 +156,7 @@ var kinds = []Kind{
 	{Name: JobPieceKind, Class: State, Level: LevelKinds},
 	{Name: JobClaimKind, Class: State, Level: LevelKinds},
 	{Name: LostKind, Class: State, Level: LevelUsers},
+	{Name: DrillKind, Class: State, Level: LevelKinds},
 	{Name: formatKind, Class: State, Level: LevelUsers},
 	{Name: SummaryKind, Scope: TableScope, Class: State, Level: LevelFailClosed, Export: "materialized_view release"},
 	{Name: PrunedColumnKind, Scope: TableScope, Class: State, Level: LevelBase},

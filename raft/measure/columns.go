@@ -1,6 +1,7 @@
 package measure
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"slices"
@@ -8,6 +9,7 @@ import (
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/tables"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -21,6 +23,12 @@ type Columns struct {
 	Unit    string `json:"unit,omitempty"`
 	RefLow  string `json:"ref_low,omitempty"`
 	RefHigh string `json:"ref_high,omitempty"`
+	Name    string `json:"name,omitempty"` // of the test, as people call it
+	Time    string `json:"time,omitempty"` // of sampling
+
+	// TimeZone is that in which the console counts days, and loads read the times for which nothing else names one.
+	// Declaring without it keeps the present one.
+	TimeZone string `json:"time_zone,omitempty"`
 }
 
 // A role is one member of Columns.
@@ -28,7 +36,8 @@ type role struct {
 	name     string
 	column   *string
 	required bool
-	numeric  bool // otherwise it holds codes
+	numeric  bool
+	temporal bool // if neither, it holds codes
 }
 
 // roles is all that storing, resolving and validating know about the members.
@@ -39,12 +48,17 @@ func (c *Columns) roles() []role {
 		{name: "unit", column: &c.Unit},
 		{name: "ref_low", column: &c.RefLow, numeric: true},
 		{name: "ref_high", column: &c.RefHigh, numeric: true},
+		{name: "name", column: &c.Name},
+		{name: "time", column: &c.Time, temporal: true},
 	}
 }
 
 func (r role) accepts(t schema.Type) bool {
 	if r.numeric {
 		return t.IsNumeric()
+	}
+	if r.temporal {
+		return t.IsTemporal()
 	}
 	return holdsCodes(t)
 }
@@ -67,11 +81,51 @@ type Snapshot interface {
 // had. That also serves earlier versions of the table.
 type columnIDs map[string][]uint32
 
-func storedIDs(snap Snapshot, table uint32) (ids columnIDs) {
-	if doc, ok := snap.Document(Kind, table, ""); !ok || json.Unmarshal([]byte(doc.Body), &ids) != nil {
+// ZoneMember is the one member of the stored form that is no role.
+const ZoneMember = "time_zone"
+
+func storedMembers(snap Snapshot, table uint32) (members map[string]json.RawMessage) {
+	if doc, ok := snap.Document(Kind, table, ""); !ok || json.Unmarshal([]byte(doc.Body), &members) != nil {
 		return nil
 	}
+	return members
+}
+
+func storedIDs(snap Snapshot, table uint32) columnIDs {
+	members := storedMembers(snap, table)
+	if members == nil {
+		return nil
+	}
+	ids := columnIDs{}
+	for name, text := range members {
+		var list []uint32
+		if json.Unmarshal(text, &list) == nil {
+			ids[name] = list
+		}
+	}
 	return ids
+}
+
+// ZoneOf returns a table's time zone, or "" for UTC. It holds even if the table has lost its test or value.
+func ZoneOf(snap Snapshot, table uint32) (zone string) {
+	_ = json.Unmarshal(storedMembers(snap, table)[ZoneMember], &zone) // most have none
+	return zone
+}
+
+func (ids columnIDs) store(ctx context.Context, cat tables.Catalog, table uint32, zone string) error {
+	members := map[string]any{}
+	for name, list := range ids {
+		members[name] = list
+	}
+	if zone != "" && zone != "UTC" {
+		members[ZoneMember] = zone
+		if cat.Snapshot().Level() < catalog.LevelKinds { // an older node would read times as UTC
+			if _, err := cat.Propose(ctx, catalog.RaiseLevel(catalog.LevelKinds)); err != nil {
+				return err
+			}
+		}
+	}
+	return putDocument(ctx, cat, Kind, table, members)
 }
 
 // Of returns the declaration of a table under its present names. A column that was dropped, or whose type no longer
@@ -91,6 +145,7 @@ func Of(snap Snapshot, t *schema.Table) (c Columns, ok bool) {
 			*r.column = column.Name
 		}
 	}
+	c.TimeZone = ZoneOf(snap, t.ID)
 	return c.Without(t, nil)
 }
 
@@ -113,7 +168,17 @@ func ErrUndeclared(t *schema.Table) error {
 		WithHint("declare them with assay measure set, or PUT /v1/tables/{t}/measure")
 }
 
+// Check returns why a table cannot have the declaration, or nil.
+func (c Columns) Check(t *schema.Table) error {
+	_, err := c.identify(t)
+	return err
+}
+
 func (c Columns) identify(t *schema.Table) (columnIDs, error) {
+	if _, err := expr.Location(cmp.Or(c.TimeZone, "UTC")); err != nil {
+		return nil, errs.New(errs.Meaning, "bad-measure", "%.70q is no time zone such as Europe/Vienna", c.TimeZone)
+	}
+
 	ids, roleOf := columnIDs{}, map[int]string{}
 	for _, r := range c.roles() {
 		i := t.Column(*r.column)
@@ -131,6 +196,9 @@ func (c Columns) identify(t *schema.Table) (columnIDs, error) {
 			return nil, errs.New(errs.Meaning, "bad-measure", "%s must be a number, but column %q is %s",
 				r.name, *r.column, t.Columns[i].Type).
 				WithHint("assay table retype converts it, and keeps limits and words in companion columns")
+		case r.temporal && !r.accepts(t.Columns[i].Type):
+			return nil, errs.New(errs.Meaning, "bad-measure", "%s must be a date or a timestamp, but column %q is %s",
+				r.name, *r.column, t.Columns[i].Type)
 		case !r.accepts(t.Columns[i].Type):
 			return nil, errs.New(errs.Meaning, "bad-measure", "%s must be text or an integer, but column %q is %s",
 				r.name, *r.column, t.Columns[i].Type)
@@ -146,7 +214,7 @@ func Declare(ctx context.Context, cat tables.Catalog, t *schema.Table, c Columns
 	if err != nil {
 		return err
 	}
-	if err := putDocument(ctx, cat, Kind, t.ID, ids); err != nil {
+	if err := ids.store(ctx, cat, t.ID, cmp.Or(c.TimeZone, ZoneOf(cat.Snapshot(), t.ID))); err != nil {
 		return err
 	}
 	return renewView(ctx, cat, t)
@@ -173,7 +241,7 @@ func FollowRetype(ctx context.Context, cat tables.Catalog, old, next *schema.Tab
 	for name, list := range ids {
 		if at := slices.Index(list, was); at >= 0 && was != is {
 			ids[name] = append(list[:at+1], is)
-			return putDocument(ctx, cat, Kind, old.ID, ids)
+			return ids.store(ctx, cat, old.ID, ZoneOf(cat.Snapshot(), old.ID))
 		}
 	}
 	return nil

@@ -18,15 +18,22 @@ type Sampled struct {
 
 // Words in the names of columns, in the languages and models that laboratories commonly export.
 var (
-	testWords  = words(`test|analyte?|loinc|code|parameter|assay|item|itemid|component|exam|measurement_concept`)
-	valueWords = words(`value|valuenum|val|result|wert|messwert|ergebnis|resultat|resultado|valeur|valor`)
-	unitWords  = words(`units?|uom|valueuom|ucum|einheit|unite|unidad`)
-	lowWords   = words(`low|lower|lo|min|lln|unten|untere`)
-	highWords  = words(`high|higher|upper|hi|max|uln|oben|obere`)
-	labelWords = words(`name|description|label|text|display|source`)
-	otherWords = words(`patient|person|subject|hospital|site|ward|sample|specimen|order|visit|encounter|status|flag`)
-	keyWords   = words(`id|no|nr|number|seqn|year|age`)
-	wordStart  = regexp.MustCompile(`([a-z])([A-Z])`)
+	testWords = words(`test|analyte?|loinc|code|parameter|assay|item|itemid|component|exam|measurement_concept|` +
+		`testcode|analyse|untersuchung`)
+	valueWords    = words(`value|valuenum|val|result|wert|messwert|ergebnis|resultat|resultado|valeur|valor`)
+	unitWords     = words(`units?|uom|valueuom|ucum|einheit|unite|unidad`)
+	lowWords      = words(`low|lower|lo|min|lln|unten|untere|untergrenze|reflow`)
+	highWords     = words(`high|higher|upper|hi|max|uln|oben|obere|obergrenze|refhigh`)
+	labelWords    = words(`name|description|label|text|display|source`)
+	otherWords    = words(`patient|person|subject|hospital|site|ward|sample|specimen|order|visit|encounter|status|flag`)
+	keyWords      = words(`id|no|nr|number|seqn|year|age`)
+	samplingWords = words(`collect[a-z]*|taken|drawn?|sampl[a-z]*|specimen|effective|charttime|(ent|ab)nahme[a-z]*`)
+	personalDate  = regexp.MustCompile(`(?i)birth|born|dob|death|died|(^|[^r])geb|naiss|nacim`)
+
+	// A bare "name" may be the patient's, and must never become the label of a test.
+	testName = regexp.MustCompile(`(?i)^((lab_?)?(test|analy[a-z]+|loinc|code|parameter|assay|item|component|exam)` +
+		`[ _.-]?(name|description|desc|label|text|display|bezeichnung)|analyte?|test|description|label|bezeichnung)$`)
+	wordStart = regexp.MustCompile(`([a-z])([A-Z])`)
 )
 
 func words(list string) *regexp.Regexp {
@@ -64,6 +71,7 @@ func Propose(sample []Sampled) (c Columns, ok bool) {
 	best(&c.RefHigh, schema.Type.IsNumeric, func(s *Sampled) float64 { return s.named(highWords) })
 	value := best(&c.Value, schema.Type.IsNumeric, func(s *Sampled) float64 {
 		points := 2*s.named(valueWords) - s.named(otherWords) + s.share(func(schema.Value) bool { return true })/4
+		points -= s.named(labelWords) / 2 // OMOP has value_source_value beside value_as_number
 		if s.Type.IsInteger() {
 			return points - s.named(keyWords)
 		}
@@ -82,7 +90,39 @@ func Propose(sample []Sampled) (c Columns, ok bool) {
 	if test == nil {
 		return Columns{}, false
 	}
+	best(&c.Name, schema.Type.IsText, func(s *Sampled) float64 {
+		if testName.MatchString(s.Name) {
+			return 1 + s.explains(value)
+		}
+		return 0
+	})
+	best(&c.Time, schema.Type.IsTemporal, func(s *Sampled) float64 {
+		if IsPersonalDate(s.Name) {
+			return 0
+		}
+		return 1 + s.named(samplingWords)
+	})
 	return c, true
+}
+
+// IsPersonalDate reports whether a column is named like a day of birth or death.
+func IsPersonalDate(column string) bool { return personalDate.MatchString(column) }
+
+// LikelyName returns the column that spells out the tests: the declared one, or else one that is named so.
+func (c Columns) LikelyName(columns []schema.Column) string {
+	for _, column := range columns {
+		if c.Name == "" && column.Name != c.Test && column.Type.IsText() && testName.MatchString(column.Name) {
+			return column.Name
+		}
+	}
+	return c.Name
+}
+
+// NamesNumber reports whether a column is named like the value of a result, or like a limit of its range.
+func NamesNumber(column string) bool {
+	s := &Sampled{Name: column}
+	against := s.named(keyWords) + s.named(otherWords) + s.named(unitWords) + s.named(labelWords)
+	return against == 0 && s.named(valueWords)+s.named(lowWords)+s.named(highWords) > 0
 }
 
 // looksLikeUnit goes by the shape of the text alone. A date or a sample number has a slash too, but no letters.

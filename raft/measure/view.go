@@ -17,7 +17,25 @@ const (
 	// LikelyColumn is implicit. It has the code that the mapping gives the test in other units, sources or periods, if
 	// there is just one.
 	LikelyColumn = "code_std__likely"
+
+	// These are implicit too. They have the standard where a result is mapped, and else what was delivered, so that a
+	// mapping of a few tests hides none of the others.
+	BestCodeColumn  = "code_best"
+	BestValueColumn = "value_best"
+	BestUnitColumn  = "unit_best"
 )
+
+// InStandardView returns the columns that have the same roles in the table's standard view.
+func (c Columns) InStandardView() Columns {
+	c.Test, c.Value, c.Unit = BestCodeColumn, BestValueColumn, BestUnitColumn
+	if c.RefLow != "" {
+		c.RefLow = "ref_low_best"
+	}
+	if c.RefHigh != "" {
+		c.RefHigh = "ref_high_best"
+	}
+	return c
+}
 
 var standardColumns = []string{CodeColumn, ValueColumn, "unit_std", "ref_low_std", "ref_high_std"}
 
@@ -72,9 +90,6 @@ func defineView(
 
 	code := "COALESCE(own.code, common.code, IF(known.unit = " + unitKey(t, c) + ", known.code, NULL))"
 	ifMapped := func(sql string) string { return "IF(" + code + " IS NULL, NULL, " + sql + ")" }
-	mapped := func(column string) string {
-		return fmt.Sprintf("IF(own.code IS NULL, common.%s, own.%[1]s)", quote(column))
-	}
 	convert := func(column, name string) {
 		sql := fmt.Sprintf("r.%s * %s + COALESCE(%s, 0)", quote(column), ifMapped("COALESCE("+mapped("factor")+", 1)"),
 			mapped("offset"))
@@ -107,12 +122,43 @@ func defineView(
 	}
 	if implicit {
 		v.addImplicit("known.likely", LikelyColumn)
+		v.addBest(t, c, hidden, code)
 	}
 
 	query := fmt.Sprintf("%s\n  %s\nFROM %s AS r\n%s AND own.source = r._source\n%s\n%s", generated,
 		strings.Join(v.items, ",\n  "), quoteTable(t), lookup(t, mapping, c, "own", "source <> ''"),
 		lookup(t, mapping, c, "common", "COALESCE(source, '') = ''"), lookupName(t, mapping, c))
 	return &schema.View{Query: query, Names: v.names}, v.columns
+}
+
+// mapped returns a column of the mapping row that applies to a result.
+func mapped(column string) string {
+	return fmt.Sprintf("IF(own.code IS NULL, common.%s, own.%[1]s)", quote(column))
+}
+
+// addBest adds the columns of InStandardView. Glucose in a unit that is not mapped stays with glucose, under a unit
+// that says so. Its own might equal the standard one by accident, at a hospital that means another test by the code.
+func (v *viewColumns) addBest(t *schema.Table, c Columns, hidden map[uint32]bool, code string) {
+	best := c.InStandardView()
+	v.addImplicit("COALESCE(own.code, common.code, IF(known.unit = "+unitKey(t, c)+", known.code, known.likely), "+
+		asText(t, "r.", c.Test)+")", best.Test)
+	v.addImplicit(fmt.Sprintf("CASE WHEN COALESCE(own.code, common.code) IS NOT NULL THEN %s "+
+		"WHEN %s IS NULL AND known.name IS NOT NULL THEN TRIM(CONCAT(%s, ' (not mapped)')) ELSE NULLIF(%[3]s, '') END",
+		mapped("standard_unit"), code, unitKey(t, c)), best.Unit)
+
+	for _, pair := range [][2]string{{c.Value, best.Value}, {c.RefLow, best.RefLow}, {c.RefHigh, best.RefHigh}} {
+		at, name := t.Column(pair[0]), pair[1]
+		if at < 0 || hidden[t.Columns[at].ID] {
+			continue
+		}
+		v.add(fmt.Sprintf("r.%s * COALESCE(%s, 1) + COALESCE(%s, 0)", quote(pair[0]), mapped("factor"),
+			mapped("offset")), schema.Column{ID: implicitID, Name: name, Type: schema.TypeDouble})
+		for _, role := range schema.Roles() {
+			if i := t.Companion(at, role); i >= 0 && !hidden[t.Columns[i].ID] {
+				v.addImplicit("r."+quote(t.Columns[i].Name), role.Name(name))
+			}
+		}
+	}
 }
 
 // lookupName joins the results, r, with what the mapping knows of their test: as a standard code, or as a local one.

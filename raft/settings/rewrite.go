@@ -115,6 +115,9 @@ func rewriteUnits(m *Move, units object) (lost []string) {
 // rewriteMeasure keeps the earlier IDs of a role within one table, since they serve its earlier versions.
 func rewriteMeasure(m *Move, roles object) (lost []string) {
 	for _, role := range slices.Sorted(maps.Keys(roles)) {
+		if role == measure.ZoneMember {
+			continue
+		}
 		ids := member[[]uint32](roles, role)
 		if m.replaces() {
 			delete(roles, role)

@@ -5,6 +5,7 @@ import (
 
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/schema"
 )
 
 // ExpectationsKind is the kind of catalog document that says which deliveries a table expects.
@@ -40,9 +41,9 @@ func NewViewer(snap *catalog.Snapshot, rights *access.Rights) *Viewer {
 			v.delivers = append(v.delivers, delivers)
 		}
 		if _, expects := snap.Document(ExpectationsKind, t.ID, ""); expects {
-			v.expected = append(v.expected, rights.CoverageFilter(t))
+			v.expected = append(v.expected, knownSources(rights, t))
 		} else {
-			v.others = append(v.others, rights.CoverageFilter(t))
+			v.others = append(v.others, knownSources(rights, t))
 		}
 	}
 	return v
@@ -75,4 +76,16 @@ func (v *Viewer) List(snap *catalog.Snapshot) (list []Source) {
 
 func passesAny(filters []func(string) bool, code string) bool {
 	return slices.ContainsFunc(filters, func(passes func(string) bool) bool { return passes(code) })
+}
+
+// knownSources tests for the sources whose codes a reader finds in a table. Opt-outs hide people, and no hospital.
+func knownSources(rights *access.Rights, t *schema.Table) func(source string) bool {
+	covered, parts := rights.CoverageFilter(t), rights.Table(t).Parts
+	return func(source string) bool {
+		return covered(source) || slices.ContainsFunc(parts, func(p access.Part) bool {
+			onlyOptOuts := p.OptOuts && !p.Filtered && len(p.AllOf) == 0
+			reaches := len(p.Sources) == 0 || slices.Contains(p.Sources, source)
+			return onlyOptOuts && reaches && p.ShowsInClear(schema.VirtualSourceID)
+		})
+	}
 }

@@ -26,6 +26,9 @@ func settle(list []mixture, known []origin) (left []mixture) {
 		if m.role == standardValue { // one local test practically always has one standard code
 			safe = m.byTest || slices.Contains(known, origin{role: standardUnit})
 		}
+		if m.role == bestValue {
+			safe = slices.Contains(known, origin{role: bestUnit, scan: m.scan})
+		}
 		if !safe && !slices.Contains(left, m) {
 			left = append(left, m)
 		}
@@ -46,9 +49,12 @@ func Check(n logical.Node, tables map[*schema.Table]Meaning) (doubts []doubt.Dou
 	}
 	for _, message := range slices.Sorted(maps.Keys(groups)) {
 		d := doubt.Doubt{Code: "mixed-units", Message: message}
-		if groups[message][0].role == value {
+		switch groups[message][0].role {
+		case value:
 			c.addProbe(&d, n, groups[message])
-		} else {
+		case bestValue:
+			addBestProbe(&d, n, groups[message])
+		default:
 			addStandardProbe(&d, n)
 		}
 		doubts = append(doubts, d)
@@ -61,6 +67,8 @@ func (m mixture) message(columns measure.Columns) string {
 	case m.role == standardValue:
 		return "value_std is " + m.verb + " across tests, whose standard units differ; " +
 			"add code_std to GROUP BY, or choose one in WHERE"
+	case m.role == bestValue:
+		return "value_best is " + m.verb + " across units; add unit_best to GROUP BY, or map the other units"
 	case columns.Unit == "":
 		return ""
 	}

@@ -26,6 +26,8 @@ const (
 	factor        // of a mapping table
 	standardValue // a value times a factor
 	standardUnit  // or the standard code, which has only one unit
+	bestValue     // standard where it is mapped, so that one code can have several units
+	bestUnit
 )
 
 // An origin is a role in one scan. Those of mapping tables have no scan, since a view combines two.
@@ -85,6 +87,7 @@ func (c *checker) visit(n logical.Node) rows {
 		for i, e := range n.Exprs {
 			out.columns[i] = in.origins(e)
 		}
+		setBestOrigins(n, out.columns)
 	case *logical.Generate:
 		copy(out.columns[n.Generated():], in.columns[n.Generated()-n.Shift():])
 	case *logical.Union:
@@ -176,7 +179,7 @@ func isNil(e expr.Expr) bool { return e == nil }
 func (r *rows) readsUnit(condition expr.Expr) bool {
 	return slices.ContainsFunc(expr.Columns(condition), func(i int) bool {
 		return i < len(r.columns) && slices.ContainsFunc(r.columns[i], func(o origin) bool {
-			return o.role == unit || o.role == standardUnit
+			return o.role == unit || o.role == standardUnit || o.role == bestUnit
 		})
 	})
 }
@@ -220,7 +223,9 @@ func (r *rows) equate(a, b expr.Expr) {
 	}
 }
 
-func (o origin) isValue() bool { return o.role == value || o.role == standardValue }
+func (o origin) isValue() bool {
+	return o.role == value || o.role == standardValue || o.role == bestValue
+}
 
 // visitAggregate returns what the rows of a group agree in.
 func (c *checker) visitAggregate(n *logical.Aggregate, in rows, out [][]origin) []origin {

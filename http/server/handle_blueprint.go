@@ -1,0 +1,108 @@
+package server
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+
+	"github.com/assaydb/assay/http/api"
+	"github.com/assaydb/assay/http/server/gate"
+	"github.com/assaydb/assay/http/server/relay"
+	"github.com/assaydb/assay/http/server/trail"
+	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/blueprint"
+	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/raft/tables"
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+func (h uploadHandlers) blueprintRoute() route {
+	return route{
+		method: "GET", path: "/v1/uploads/{id}/blueprint", handle: h.propose,
+		id: "proposeTable", tag: "uploads", nodeLocal: relay.Uploads,
+		summary: "Propose a table for files like this one",
+		rule:    gate.Needs(access.Load), audit: trail.Ahead,
+		params:    ingest.DialectParameters(),
+		request:   noBody(),
+		responses: okJSON[blueprint.Blueprint]("the proposal"),
+	}
+}
+
+func (h uploadHandlers) propose(w http.ResponseWriter, r *http.Request) error {
+	id, err := h.visibleID(r)
+	if err != nil {
+		return err
+	}
+	opts, err := ingest.ParseOptions(paramsOf(r).text)
+	if err != nil {
+		return err
+	}
+	release, err := h.loads.Acquire(r.Context()) // the sample is held in memory
+	if err != nil {
+		return err
+	}
+	defer release()
+
+	file, err := h.uploads.Examine(r.Context(), id, blueprint.SampleBytes, opts)
+	if err != nil {
+		return err
+	}
+	return writeJSON(w, http.StatusOK, blueprint.Propose(file))
+}
+
+func (h tableHandlers) blueprintRoute() route {
+	return route{
+		method: "POST", path: "/v1/tables/{t}/blueprint", handle: h.setUp,
+		id: "setUpTable", tag: "tables",
+		summary: "Create a table with its patients, key, results and checks",
+		rule:    gate.Manages, audit: trail.Ahead,
+		request:   jsonBody[blueprint.Blueprint](),
+		responses: []response{{201, jsonBody[api.Table](), "the new table"}},
+	}
+}
+
+// setUp checks all of a blueprint before it creates anything.
+func (h tableHandlers) setUp(w http.ResponseWriter, r *http.Request) error {
+	var b blueprint.Blueprint
+	if err := readJSON(r, &b); err != nil {
+		return err
+	}
+	if err := b.Resolve(); err != nil {
+		return err
+	}
+	for _, c := range b.Columns {
+		if err := checkUnit(c.Name, c.Unit); err != nil {
+			return err
+		}
+	}
+
+	name, def := r.PathValue("t"), b.Definition()
+	taken := errs.New(errs.Conflict, "table-exists", "%q already exists", name)
+	if _, exists := h.catalog.Snapshot().Table(name); exists {
+		return taken
+	}
+	def.Owner = callerOf(r).Principal().UserID
+	def.Complete = func(t *schema.Table) error {
+		if t.ID != 0 {
+			return taken
+		}
+		if err := b.Measure.Check(t); err != nil && b.HasMeasure() {
+			return err
+		}
+		return h.protect(w, r, t)
+	}
+	ctx := context.WithoutCancel(r.Context()) // a closed tab must not leave a table without its checks
+	if _, err := tables.Put(ctx, h.catalog, name, def); err != nil {
+		return err
+	}
+
+	t, ok := h.catalog.Snapshot().Table(name)
+	if !ok {
+		return errs.New(errs.Conflict, "table-dropped", "table %q was dropped concurrently", name)
+	}
+	if err := b.Settle(ctx, h.catalog, t); err != nil {
+		return fmt.Errorf("table %q lacks some of its settings, so drop it and start again: %w", name, err)
+	}
+	return writeJSON(w, http.StatusCreated, describeTable(r, h.catalog.Snapshot(), t))
+}

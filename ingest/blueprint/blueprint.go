@@ -1,0 +1,149 @@
+package blueprint
+
+import (
+	"context"
+	"encoding/json"
+	"strings"
+
+	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/measure"
+	"github.com/assaydb/assay/raft/tables"
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// SampleBytes is how much of a text file a proposal looks at.
+const SampleBytes = 32 << 20
+
+// Blueprint is all that is decided when a table is set up. It refers to columns by their headings. What it leaves
+// unsaid is the safe choice.
+type Blueprint struct {
+	Columns []Column        `json:"columns"`
+	Patient string          `json:"patient,omitempty"`
+	Key     []string        `json:"key,omitempty"` // tells one result of a hospital from its others
+	Measure measure.Columns `json:"measure,omitzero"`
+	Monthly string          `json:"partition_by_month,omitempty"`
+
+	Reference     bool `json:"reference,omitempty"`              // it is a list, and takes no hospital's files
+	SharedNumbers bool `json:"shared_patient_numbers,omitempty"` // a patient has one number at all hospitals
+	Unprotected   bool `json:"unprotected,omitempty"`
+	LoadDoubtful  bool `json:"load_doubtful,omitempty"` // a file with a warning counts without approval
+}
+
+// Column is one of the sample file.
+type Column struct {
+	Heading  string      `json:"heading"`
+	Name     string      `json:"name"` // in the table; empty leaves it out
+	Type     schema.Type `json:"type"`
+	Unit     string      `json:"unit,omitempty"`
+	OddCells bool        `json:"odd_cells,omitempty"` // it also accepts limits and words, such as <0.5 and pending
+}
+
+// Column returns the one with a heading, or nil.
+func (b *Blueprint) Column(heading string) *Column {
+	for i := range b.Columns {
+		if heading != "" && strings.EqualFold(b.Columns[i].Heading, heading) {
+			return &b.Columns[i]
+		}
+	}
+	return nil
+}
+
+// HasMeasure reports whether the table is one of results.
+func (b *Blueprint) HasMeasure() bool { return b.Measure.Test+b.Measure.Value != "" }
+
+// Resolve checks the blueprint, and replaces the headings in its roles by the columns' names.
+func (b *Blueprint) Resolve() error {
+	if b.Patient == "" && !b.Unprotected && !b.Reference {
+		return errs.New(errs.Meaning, "no-patient-column", "no column is chosen as the patient's number").
+			WithHint("choose it, or switch the protection off if the table is not about patients")
+	}
+
+	m := &b.Measure
+	roles := []*string{&b.Patient, &b.Monthly, &m.Test, &m.Name, &m.Time, &m.Value, &m.Unit, &m.RefLow, &m.RefHigh}
+	for i := range b.Key {
+		roles = append(roles, &b.Key[i])
+	}
+	for _, role := range roles {
+		switch c := b.Column(*role); {
+		case *role == "":
+		case c == nil || c.Name == "":
+			return errs.New(errs.Meaning, "unknown-column", "%q has a role, but is no column of the table", *role)
+		default:
+			*role = c.Name
+		}
+	}
+	return nil
+}
+
+// Definition returns the table of a resolved blueprint.
+func (b *Blueprint) Definition() *tables.Definition {
+	def := &tables.Definition{Reference: &b.Reference, Policy: &tables.Policy{Widen: "yes"}}
+	for _, c := range b.Columns {
+		if c.Name == "" {
+			continue
+		}
+		def.Columns = append(def.Columns, schema.Column{Name: c.Name, Type: c.Type})
+		for _, role := range []schema.Role{schema.ComparatorRole, schema.TextRole} {
+			suits := c.Type.IsNumeric() || role == schema.TextRole && c.Type.TakesCompanions()
+			if c.OddCells && suits && b.Column(role.Name(c.Name)) == nil {
+				def.Columns = append(def.Columns, schema.Column{Name: role.Name(c.Name), Type: schema.TypeVarchar})
+			}
+		}
+	}
+	if len(b.Key) > 0 {
+		def.Key = &tables.Key{Columns: b.Key}
+	}
+	if b.Monthly != "" {
+		def.PartitionBy = []string{"month(" + b.Monthly + ")"}
+	}
+	if b.Patient != "" {
+		def.Subject = &tables.Subject{Column: b.Patient, PerSource: !b.SharedNumbers && !b.Reference}
+		def.Protected = new(!b.Unprotected)
+	}
+	return def
+}
+
+// Settle gives the new table of a resolved blueprint its settings.
+func (b *Blueprint) Settle(ctx context.Context, cat tables.Catalog, t *schema.Table) error {
+	var docs []catalog.Document
+	if !b.LoadDoubtful && !b.Reference {
+		checks := ingest.DefaultChecks()
+		checks.OnBreach = "hold"
+		checks.HoldWarnings = cat.Snapshot().Level() >= catalog.LevelKinds // an older node would not know it
+		docs = append(docs, catalog.Document{Kind: catalog.ChecksKind, Body: checks.Body()})
+	}
+
+	units, mapping := map[string]string{}, ingest.Mapping{Columns: ingest.ColumnMap{}}
+	for _, c := range b.Columns {
+		if c.Name == "" {
+			mapping.Columns[c.Heading] = nil
+			continue
+		}
+		if c.Heading != "" && c.Name != c.Heading {
+			mapping.Columns[c.Heading] = &c.Name
+		}
+		if c.Unit != "" {
+			units[c.Name] = c.Unit
+		}
+	}
+	if len(mapping.Columns) > 0 {
+		docs = append(docs, catalog.Document{Kind: catalog.MappingKind, Body: mapping.Encode()})
+	}
+	if len(units) > 0 {
+		body, _ := json.Marshal(units) // strings always encode
+		docs = append(docs, catalog.Document{Kind: catalog.UnitsKind, Body: string(body)})
+	}
+
+	for _, doc := range docs {
+		doc.Table = t.ID
+		if err := tables.PutDocument(ctx, cat, doc); err != nil {
+			return err
+		}
+	}
+	if !b.HasMeasure() {
+		return nil
+	}
+	return measure.Declare(ctx, cat, t, b.Measure)
+}

@@ -1,0 +1,54 @@
+package checklist
+
+import (
+	"context"
+	"encoding/json"
+	"strings"
+	"time"
+
+	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/errs"
+)
+
+// drill is the record of the latest rehearsed restore. A restore only reads the mirror, so the cluster must be told.
+type drill struct {
+	Mirror string    `json:"mirror"`
+	At     time.Time `json:"at"`
+}
+
+const latestDrill = "latest"
+
+// placeOf drops the options of a mirror's URL, which differ with the machine and its keys.
+func placeOf(location string) string {
+	place, _, _ := strings.Cut(location, "?")
+	return strings.TrimRight(place, "/")
+}
+
+// RecordDrill notes that a restore from a location has worked.
+func (p Platform) RecordDrill(ctx context.Context, store *access.Store, from string) error {
+	switch {
+	case p.Mirror == "" || placeOf(from) != placeOf(p.Mirror):
+		return errs.New(errs.Conflict, "drill-not-recorded", "the restore was not from this cluster's mirror").
+			WithHint("assay cluster status shows its location")
+	case p.Snap.Level() < catalog.LevelKinds: // a tick must not close the way back to the last release
+		return errs.New(errs.Conflict, "drill-not-recorded", "recording a rehearsal needs format level 4").
+			WithHint("raise it with assay cluster upgrade")
+	}
+	body, err := json.Marshal(drill{Mirror: placeOf(from), At: p.Now.UTC()})
+	if err != nil {
+		return err
+	}
+	record := catalog.Record{Kind: catalog.DrillKind, Name: latestDrill, Body: string(body)}
+	return store.Write(ctx, &catalog.WriteRecords{Put: []catalog.Record{record}})
+}
+
+func (p Platform) restore() Step {
+	var d drill
+	body, _ := p.Snap.Records(catalog.DrillKind).Get(latestDrill)
+	ofThisMirror := json.Unmarshal([]byte(body), &d) == nil && d.Mirror == placeOf(p.Mirror)
+	return step("restore", ofThisMirror && p.Now.Before(d.At.AddDate(1, 0, 0)),
+		"a restore was rehearsed on "+d.At.Format(time.DateOnly),
+		"no restore from this mirror was rehearsed within a year",
+		"run assay restore --from MIRROR --data DIR --rehearsal")
+}

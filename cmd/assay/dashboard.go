@@ -1,17 +1,19 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
+	"net/http"
+	"net/url"
 	"os"
 	"strings"
-
-	"github.com/spf13/cobra"
 
 	"github.com/assaydb/assay/cmd/assay/internal/cli"
 	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/http/client"
+	"github.com/spf13/cobra"
 )
 
 // dashboardCmd implements "assay dashboard".
@@ -122,6 +124,14 @@ func (dc dashboardCmd) shareCommand(
 			if err := change(c, ctx, args[0], with); err != nil {
 				return err
 			}
+		}
+
+		// A node of an earlier release cannot tell.
+		var blocked api.Page[api.BlockedCard]
+		_ = c.Call(ctx, http.MethodGet, "/v1/dashboards/"+url.PathEscape(args[0])+"/blocked", nil, &blocked)
+		for _, b := range blocked.Items {
+			fmt.Fprintf(dc.term.Err, "warning: %s cannot run card %d (%s) without a right on %s\n", b.Reader, b.Card,
+				oneLine(b.Title), cmp.Or(strings.Join(b.Tables, ", "), "a column, view or function"))
 		}
 		return nil
 	})

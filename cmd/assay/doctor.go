@@ -11,6 +11,7 @@ import (
 	"github.com/assaydb/assay/cmd/assay/internal/cli"
 	"github.com/assaydb/assay/http/client"
 	"github.com/assaydb/assay/node/admin"
+	"github.com/assaydb/assay/node/checklist"
 	"github.com/assaydb/assay/node/config"
 	"github.com/spf13/cobra"
 )
@@ -24,7 +25,7 @@ type doctorCmd struct {
 // finding is the result of one check.
 type finding struct {
 	Check  string `json:"check"`
-	State  string `json:"state"` // ok, wrong or skipped
+	State  string `json:"state"` // ok, wrong, skipped or todo
 	Detail string `json:"what"`
 	Advice string `json:"do,omitempty"`
 }
@@ -51,7 +52,8 @@ func (dc doctorCmd) command() *cobra.Command {
 health of the cluster at --url. Use --data or --config to select a local node, even before its first
 start.
 
-Each check prints one line, with advice if it fails. The exit code is 1 if any check fails.`,
+Each check prints one line, with advice if it fails. The exit code is 1 if any check fails.
+The checklist of the set-up follows. What remains there has the state todo, and is no failure.`,
 		Example: `  assay doctor --config /etc/assay.toml
   assay doctor --data ./data --url http://127.0.0.1:8080`,
 	}
@@ -104,8 +106,25 @@ func (dc doctorCmd) runChecks(ctx context.Context, file, data string) []finding 
 	}
 	if served[0].State == "ok" || served[0].Detail == needsToken { // a steward sees deliveries, but not the cluster
 		served = append(served, checkNotation(ctx, c)...)
+		served = append(served, checkSetUp(ctx, c)...)
 	}
 	return append(all, served...)
+}
+
+// checkSetUp returns the checklist. A node of an earlier release has none, and not everybody may read it.
+func checkSetUp(ctx context.Context, c *client.Client) (all []finding) {
+	var list struct{ Steps []checklist.Step }
+	if err := c.Call(ctx, http.MethodGet, "/v1/checklist", nil, &list); err != nil {
+		return []finding{skipped("set-up", "%s", err)}
+	}
+	for _, s := range list.Steps {
+		f := passed("set-up: "+s.Name, "%s", s.What)
+		if !s.Done {
+			f.State, f.Advice = "todo", s.Do
+		}
+		all = append(all, f)
+	}
+	return all
 }
 
 // settingsToCheck loads the settings of the local node. They are nil if no node is selected.

@@ -38,7 +38,7 @@ type loadFlags struct {
 	resume, reference           bool
 	remember                    bool
 	split, splitColumn, exports string
-	periods, replace            string
+	periods, replace, add       string
 	pattern                     string
 	parallel                    int
 	pseudonyms                  pseudonymFlags
@@ -107,6 +107,7 @@ or seems to hold an identifier elsewhere, none of that file is sent. See 'assay 
 	fl.StringVar(&f.splitColumn, "split-column", "", "with --split: divide all rows by the dates of this column")
 	fl.StringVar(&f.periods, "periods", "", "with --split: set or leave out parts, such as 'a.csv:2025-01|old.csv:'")
 	fl.StringVar(&f.replace, "replace", "", "with --split: periods that may be replaced, such as 2025-01,2025-02")
+	fl.StringVar(&f.add, "append", "", "with --split: periods to which their rows are added")
 	fl.BoolVar(&f.remember, "remember", false, "apply --columns to this source's later files with the same header")
 	fl.IntVar(&f.parallel, "parallel", 4, "number of files to send in parallel")
 	fl.StringVar(&f.rejects, "rejects", "", "write the rejected records to this file as CSV")
@@ -144,6 +145,7 @@ func (f *loadFlags) values() (url.Values, error) {
 		"split_column":  f.splitColumn,
 		"periods":       f.periods,
 		"replace":       f.replace,
+		"append":        f.add,
 	} {
 		if text != "" {
 			v.Set(name, text)

@@ -65,9 +65,30 @@ func (mc measureCmd) printColumns(format string, c measure.Columns) error {
 	if format == "json" {
 		return mc.term.PrintJSON(c)
 	}
-	header := []string{"test", "value", "unit", "ref_low", "ref_high"}
+	header := []string{"test", "value", "unit", "ref_low", "ref_high", "name", "time", "time_zone"}
 	return cli.PrintList(mc.term, format, []measure.Columns{c}, header,
-		func(c measure.Columns) []any { return []any{c.Test, c.Value, c.Unit, c.RefLow, c.RefHigh} })
+		func(c measure.Columns) []any {
+			return []any{c.Test, c.Value, c.Unit, c.RefLow, c.RefHigh, c.Name, c.Time, c.TimeZone}
+		})
+}
+
+type roleFlag struct {
+	name  string
+	value *string
+	usage string
+}
+
+func measureFlags(c *measure.Columns) []roleFlag {
+	return []roleFlag{
+		{"time", &c.Time, "column with the time of sampling"},
+		{"test", &c.Test, "column with the code of the test"},
+		{"name", &c.Name, "column with the name of the test"},
+		{"value", &c.Value, "column with the numeric result"},
+		{"unit", &c.Unit, "column with the unit"},
+		{"ref-low", &c.RefLow, "column with the lower reference limit"},
+		{"ref-high", &c.RefHigh, "column with the upper reference limit"},
+		{"time-zone", &c.TimeZone, "zone of times that name none, and of the console's days and months"},
+	}
 }
 
 func (mc measureCmd) setCommand() *cobra.Command {
@@ -82,12 +103,9 @@ func (mc measureCmd) setCommand() *cobra.Command {
 		Example: `  assay measure set labs
   assay measure set labs --test test_code --value value --unit unit`,
 	}
-	flags := cmd.Flags()
-	flags.StringVar(&columns.Test, "test", "", "column with the code of the test")
-	flags.StringVar(&columns.Value, "value", "", "column with the numeric result")
-	flags.StringVar(&columns.Unit, "unit", "", "column with the unit")
-	flags.StringVar(&columns.RefLow, "ref-low", "", "column with the lower reference limit")
-	flags.StringVar(&columns.RefHigh, "ref-high", "", "column with the upper reference limit")
+	for _, role := range measureFlags(&columns) {
+		cmd.Flags().StringVar(role.value, role.name, "", role.usage)
+	}
 	cli.FormatFlag(cmd, &format)
 
 	cmd.RunE = mc.remote.Run(func(ctx context.Context, c *client.Client, args []string) error {

@@ -6,9 +6,11 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"net/http"
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/assaydb/assay/cmd/assay/internal/cli"
 	"github.com/assaydb/assay/node"
@@ -21,12 +23,13 @@ import (
 
 // restoreCmd implements "assay restore".
 type restoreCmd struct {
-	term cli.Terminal
+	term   cli.Terminal
+	remote *cli.Remote
 }
 
 func (rc restoreCmd) command() *cobra.Command {
 	var from, data, backup, format string
-	var lazy, gap, oldAccess bool
+	var lazy, gap, oldAccess, rehearsal bool
 	cmd := &cobra.Command{
 		Use:   "restore --from URL --data DIR [--backup NAME]",
 		Short: "Rebuild a node's data directory from its mirror",
@@ -47,7 +50,7 @@ refuses to start while the old cluster runs, and then sets that cluster's last s
   assay restore --from 's3://bucket/prefix?region=us-east-1' --data ./new-data
   assay restore --from file:///backup/assay --data ./new-data --backup latest`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return rc.run(cmd.Context(), format, node.RestoreOptions{
+			err := rc.run(cmd.Context(), format, node.RestoreOptions{
 				From:     from,
 				Data:     data,
 				Backup:   backup,
@@ -56,6 +59,10 @@ refuses to start while the old cluster runs, and then sets that cluster's last s
 
 				OldAccess: oldAccess,
 			})
+			if err != nil || !rehearsal {
+				return err
+			}
+			return rc.recordRehearsal(cmd.Context(), from)
 		},
 	}
 	cli.FormatFlag(cmd, &format)
@@ -69,9 +76,25 @@ refuses to start while the old cluster runs, and then sets that cluster's last s
 		"leave segments in the mirror until a query or assay repair fetches them; verify reports them as missing")
 	fl.BoolVar(&gap, "allow-gap", false, "stop at a gap in the catalog log and skip damaged files, instead of failing")
 	fl.BoolVar(&oldAccess, "old-access", false, "with --backup: keep its own users, rules and definitions")
+	fl.BoolVar(&rehearsal, "rehearsal", false, "if it works, tick it off on the checklist of the cluster at --url")
+	cmd.MarkFlagsMutuallyExclusive("rehearsal", "lazy")
+	cmd.MarkFlagsMutuallyExclusive("rehearsal", "allow-gap")
 	cmd.MarkFlagRequired("from") //nolint:errcheck // the flag exists
 	cmd.MarkFlagRequired("data") //nolint:errcheck // the flag exists
 	return cmd
+}
+
+func (rc restoreCmd) recordRehearsal(ctx context.Context, from string) error {
+	c, err := rc.remote.Client()
+	if err == nil {
+		defer c.Close()
+		place, _, _ := strings.Cut(from, "?") // its options may hold keys
+		err = c.Call(ctx, http.MethodPost, "/v1/checklist/restore", map[string]string{"from": place}, nil)
+	}
+	if err != nil {
+		return fmt.Errorf("the restore has worked, but is not on the checklist: %w", err)
+	}
+	return nil
 }
 
 func (rc restoreCmd) run(ctx context.Context, format string, o node.RestoreOptions) error {

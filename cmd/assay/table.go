@@ -158,8 +158,15 @@ func (tc tableCmd) createCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "create TABLE",
 		Short: "Create a table, or add columns to one",
-		Args:  cobra.ExactArgs(1),
-		Example: `  assay table create labs --column hospital_id:VARCHAR --column value:'DECIMAL(12,3)' \
+		Long: `Create a table, or add columns to one.
+
+With --from, a sample file proposes the types and the patient, key, time, test, name, value, unit and
+range columns. A flag for a role overrides the proposal, and an empty one clears it. The table is
+protected and holds doubtful files. The file itself is not loaded.`,
+		Args: cobra.ExactArgs(1),
+		Example: `  assay table create labs --from january.csv --dry-run
+  assay table create labs --from january.csv --patient mrn --time-zone Europe/Vienna
+  assay table create labs --column hospital_id:VARCHAR --column value:'DECIMAL(12,3)' \
     --sort hospital_id
   assay table create labs --file labs.json`,
 	}
@@ -171,8 +178,12 @@ func (tc tableCmd) createCommand() *cobra.Command {
 	fl.StringVar(&codec, "codec", "", "zstd, snappy, gzip, lz4 or none")
 	fl.StringVarP(&file, "file", "f", "", "JSON definition in the format of PUT /v1/tables/{t}")
 	cmd.MarkFlagsMutuallyExclusive("file", "column")
+	sample := newSampleFlags(cmd)
 
 	cmd.RunE = tc.remote.Run(func(ctx context.Context, c *client.Client, args []string) error {
+		if sample.given() {
+			return tc.createFromSample(ctx, c, args[0], sample)
+		}
 		body, err := tableBody(columns, partition, sort, codec, file)
 		if err != nil {
 			return err

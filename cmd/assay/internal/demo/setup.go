@@ -7,12 +7,13 @@ import (
 	"io"
 	"net/http"
 	"net/url"
+	"slices"
 	"strconv"
+	"strings"
 	"time"
 
-	"golang.org/x/sync/errgroup"
-
 	"github.com/assaydb/assay/http/client"
+	"golang.org/x/sync/errgroup"
 )
 
 const labsPath = "/v1/tables/labs"
@@ -20,7 +21,7 @@ const labsPath = "/v1/tables/labs"
 const createLabs = `CREATE TABLE labs (
   patient_id VARCHAR, sex VARCHAR, age INT, setting VARCHAR, collected_at TIMESTAMP, test VARCHAR,
   value DECIMAL(9,2), value__comparator VARCHAR, unit VARCHAR, ref_low DECIMAL(9,2), ref_high DECIMAL(9,2), flag VARCHAR
-)`
+) SUBJECT (patient_id) PER SOURCE PROTECTED`
 
 // senders is how many hospitals send at once. Their loads share the waits for the disk.
 const senders = 8
@@ -41,6 +42,7 @@ func (t *Tour) define(ctx context.Context) error {
 	}
 	measure := map[string]any{
 		"test": "test", "value": "value", "unit": "unit", "ref_low": "ref_low", "ref_high": "ref_high",
+		"time": "collected_at",
 	}
 	if err := t.put(ctx, "/measure", measure); err != nil {
 		return err
@@ -111,12 +113,7 @@ func (t *Tour) deliver(ctx context.Context) ([]*client.Receipt, error) {
 	if err := t.put(ctx, "/checks", map[string]any{"on_breach": "hold"}); err != nil {
 		return nil, err
 	}
-	if err := t.send(ctx, receipts, func(f File) bool { return f.cut }); err != nil {
-		return nil, err
-	}
-
-	// The user's own first file should go in, even if it has a rare flag that the hospital has not sent before.
-	return receipts, t.put(ctx, "/checks", map[string]any{"on_breach": "warn"})
+	return receipts, t.send(ctx, receipts, func(f File) bool { return f.cut })
 }
 
 // send loads the chosen files. Each hospital sends its months in order, so that each is checked against the one before.
@@ -133,9 +130,23 @@ func (t *Tour) send(ctx context.Context, receipts []*client.Receipt, chosen func
 				if receipts[i], err = t.load(ctx, "labs", f.Name(), slot, f.CSV()); err != nil {
 					return err
 				}
+				if err := t.clearChance(ctx, f, receipts[i]); err != nil {
+					return err
+				}
 			}
 			return nil
 		})
 	}
 	return group.Wait()
+}
+
+// clearChance does a steward's part for a file without an accident. Among hundreds of small files, the median of five
+// troponins doubles by chance now and then, and which file that is depends on the day on which the demo runs.
+func (t *Tour) clearChance(ctx context.Context, f File, r *client.Receipt) error {
+	planted := f.cut || f.Month.Equal(f.Hospital.changedIn)
+	breaches := slices.ContainsFunc(r.Warnings, func(w string) bool { return strings.Contains(w, "(compared with") })
+	if planted || !breaches {
+		return nil
+	}
+	return t.Client.Call(ctx, http.MethodPost, "/v1/deliveries/"+r.DeliveryID+"/seen", nil, nil)
 }

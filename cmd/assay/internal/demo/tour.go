@@ -106,7 +106,7 @@ func (t *Tour) queries() []query {
 
 	return []query{{
 		"How many results, and of how many patients?",
-		"SELECT COUNT(*) AS results, COUNT(DISTINCT patient_id) AS patients, MAX(collected_at) AS latest FROM labs",
+		"SELECT COUNT(*) AS results, COUNT(DISTINCT _subject) AS patients, MAX(collected_at) AS latest FROM labs",
 	}, {
 		"Whose files were not in on time?",
 		"SELECT source, name, period, IF(state = 'loaded', 'late', state) AS status " +

@@ -1,0 +1,170 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"net/http"
+	"os"
+	"slices"
+	"strings"
+
+	"github.com/assaydb/assay/cmd/assay/internal/cli"
+	"github.com/assaydb/assay/http/api"
+	"github.com/assaydb/assay/http/client"
+	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/blueprint"
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+)
+
+// sampleFlags are those of "assay table create" that set a table up from a file.
+type sampleFlags struct {
+	set             *pflag.FlagSet
+	from            string
+	reading         sniffFlags
+	key, keep, omit []string
+
+	unprotected, loadDoubtful, sharedNumbers, dryRun bool
+}
+
+func roleFlags(b *blueprint.Blueprint) []roleFlag {
+	return append([]roleFlag{{"patient", &b.Patient, "column with the patient's number"}}, measureFlags(&b.Measure)...)
+}
+
+func newSampleFlags(cmd *cobra.Command) *sampleFlags {
+	fl := pflag.NewFlagSet("sample", pflag.ContinueOnError)
+	f := &sampleFlags{set: fl}
+	fl.StringVar(&f.from, "from", "", "sample file from which to propose the table")
+	for _, role := range roleFlags(&blueprint.Blueprint{}) {
+		fl.String(role.name, "", role.usage)
+	}
+	fl.StringSliceVar(&f.key, "key", nil, "columns that tell one result of a hospital from its others")
+	fl.StringSliceVar(&f.omit, "omit", nil, "columns of the sample to leave out")
+	fl.StringSliceVar(&f.keep, "keep", nil, "columns to keep although they are named like a name or an address")
+	fl.StringArrayVar(&f.reading.options, "set", nil, "NAME=VALUE: how to read the sample, as for assay sniff")
+	fl.BoolVar(&f.unprotected, "unprotected", false, "let readers see patients' numbers")
+	fl.BoolVar(&f.loadDoubtful, "load-doubtful", false, "let a file with a warning count without approval")
+	fl.BoolVar(&f.sharedNumbers, "shared-patient-numbers", false, "a patient has the same number at all hospitals")
+	fl.BoolVar(&f.dryRun, "dry-run", false, "only print the proposal")
+
+	cmd.Flags().AddFlagSet(fl)
+	for _, other := range []string{"file", "column", "partition", "sort", "codec"} {
+		cmd.MarkFlagsMutuallyExclusive("from", other)
+	}
+	return f
+}
+
+func (f *sampleFlags) given() (found bool) {
+	f.set.VisitAll(func(flag *pflag.Flag) { found = found || flag.Changed })
+	return found
+}
+
+// propose returns the blueprint of the sample, as the flags change it.
+func (f *sampleFlags) propose(ctx context.Context) (*blueprint.Blueprint, error) {
+	if f.from == "" {
+		return nil, cli.Usagef("these flags need a sample file; add --from FILE")
+	}
+	opts, err := f.reading.parse()
+	if err != nil {
+		return nil, err
+	}
+	file, err := os.Open(f.from)
+	if err != nil {
+		return nil, fmt.Errorf("read the sample: %w", err)
+	}
+	defer file.Close()
+	sniffed, err := ingest.Preview(ctx, file, true, blueprint.SampleBytes, opts)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", f.from, err)
+	}
+
+	b := blueprint.Propose(sniffed)
+	b.Unprotected, b.LoadDoubtful, b.SharedNumbers = f.unprotected, f.loadDoubtful, f.sharedNumbers
+	for _, role := range roleFlags(b) {
+		if flag := f.set.Lookup(role.name); flag.Changed {
+			*role.value = flag.Value.String()
+		}
+	}
+	if f.set.Changed("key") {
+		b.Key = f.key
+	}
+	for _, heading := range slices.Concat(f.keep, f.omit) {
+		c := b.Column(heading)
+		if c == nil {
+			return nil, cli.Usagef("%s has no column %q", f.from, heading)
+		}
+		if c.Name = c.Heading; slices.Contains(f.omit, heading) {
+			c.Name = ""
+		}
+	}
+	b.LeaveRoom()
+	return b, nil
+}
+
+func (tc tableCmd) createFromSample(ctx context.Context, c *client.Client, name string, f *sampleFlags) error {
+	b, err := f.propose(ctx)
+	if err != nil {
+		return err
+	}
+	others, err := client.List[api.Table](ctx, c, "/v1/tables")
+	if err != nil {
+		return err
+	}
+	for _, t := range others {
+		if t.Measure != nil {
+			b.Measure.TimeZone = cmp.Or(b.Measure.TimeZone, t.Measure.TimeZone)
+		}
+	}
+	if err := tc.printBlueprint(b); err != nil {
+		return err
+	}
+	if b.Patient == "" && !b.Unprotected {
+		return cli.Usagef("no column looks like the patient's number; name it with --patient, or add --unprotected")
+	}
+
+	verb := "would be"
+	if f.dryRun {
+		err = b.Resolve()
+	} else {
+		verb, err = "is", c.Call(ctx, http.MethodPost, tablePath(name)+"/blueprint", b, nil)
+	}
+	if err != nil {
+		return err
+	}
+
+	protection, doubtful := "protected", "held"
+	if b.Unprotected {
+		protection = "not protected"
+	}
+	if b.LoadDoubtful {
+		doubtful = "loaded"
+	}
+	zone := "UTC"
+	if b.HasMeasure() {
+		zone = cmp.Or(b.Measure.TimeZone, zone)
+	}
+	_, err = fmt.Fprintf(tc.term.Out, "table %s %s created: %s, doubtful files are %s, times are in %s\n",
+		name, verb, protection, doubtful, zone)
+	return err
+}
+
+func (tc tableCmd) printBlueprint(b *blueprint.Blueprint) error {
+	header := []string{"column", "type", "role"}
+	return cli.PrintList(tc.term, "table", b.Columns, header, func(c blueprint.Column) []any {
+		is := func(heading string) bool { return strings.EqualFold(heading, c.Heading) }
+		var roles []string
+		for _, role := range roleFlags(b) {
+			if is(*role.value) {
+				roles = append(roles, role.name)
+			}
+		}
+		if slices.ContainsFunc(b.Key, is) {
+			roles = append(roles, "key")
+		}
+		if c.Name == "" {
+			roles = append(roles, "left out")
+		}
+		return []any{c.Heading, c.Type, strings.Join(roles, ", ")}
+	})
+}

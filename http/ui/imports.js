@@ -10,10 +10,11 @@ const FLOORS = [
   "api",
   "state",
   "widgets",
+  "names",
   "charts deliveries",
   "cluster results send",
   "access ask endpoints erasures saved schedules tables",
-  "hospitals measure sql",
+  "hospitals measure setup sql",
   "shell",
   ".",
 ];

@@ -1,10 +1,12 @@
 import { deepEqual, doesNotMatch, equal, ok } from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
-import { holdsPassword, indexAtByte, isQuery, parameterNames, reachesLimit } from "../src/api/statement";
-import { reasonInWords, warningsInWords } from "../src/deliveries/words";
+import { fixesColumn, holdsPassword, indexAtByte, isQuery, parameterNames, reachesLimit } from "../src/api/statement";
+import { monthsBetween, unfinishedIn } from "../src/charts/unfinished";
+import { reasonInWords, remarksOf } from "../src/deliveries/words";
 import { formatDuration, formatFigure } from "../src/lib/format";
 import { cellText } from "../src/lib/values";
+import { startOfDay } from "../src/lib/zone";
 import "./ask";
 import "./editor";
 import "./charts";
@@ -58,14 +60,42 @@ test("every reason for a reject reads without jargon", () => {
     doesNotMatch(reasonInWords(`the cell ${reason} (DECIMAL(18,2))`), /=|__|VARCHAR|DOUBLE|DECIMAL|NUL|YYYY|type/);
 });
 
-test("a missing column is reported once, and before a guessed encoding", () => {
+test("a missing column is reported once", () => {
   const warnings = [
     "the file is not UTF-8 and was read as Windows-1252; declare encoding= to be sure",
     'the file has no column "unit": it is NULL in every row',
     'column "unit" is NULL in 100.0 % of the rows, 0.0 % before (compared with period 2025-01)',
   ];
-  deepEqual(
-    warningsInWords({ warnings, period: "2025-02" }).map(({ tone }) => tone),
-    ["warn", "info"],
-  );
+  equal(remarksOf({ warnings, period: "2025-02" }).warnings.length, 2);
+});
+
+test("a period is unfinished if it lacks a month, a file or its end", () => {
+  const quarters = ["2025-Q1", "2025-Q2", "2025-Q3", "2025-Q4"];
+  const marked = (last: string, gaps: string[], window = "", now = "2026-02-15", cells = quarters) =>
+    unfinishedIn(
+      cells,
+      "period",
+      { months: monthsBetween("2025-01", last), sources: [{ source: "A", loaded: [], gaps }] },
+      [window],
+      Date.parse(now),
+    );
+  deepEqual(marked("2025-12", []), []);
+  deepEqual(marked("2025-11", ["2025-05"]), ["2025-Q2", "2025-Q4"]);
+  deepEqual(marked("2025-12", [], "-12..0"), ["2025-Q1"]);
+  deepEqual(marked("2025-12", [], "2025-04..2025-09-30"), []);
+  deepEqual(marked("2025-12", [], "..2025-08"), ["2025-Q3"]);
+  deepEqual(marked("2025-12", [], "", "2025-12-20"), ["2025-Q4"]);
+  deepEqual(marked("2025-11", [], "", "2026-02-15", ["1950", "1960", "2025"]), []);
+});
+
+test("a card's own choice of a column is noticed", () => {
+  for (const where of ["`test` = 'K'", "l.test IN (7, 8)", "'K' = l.test", "LOWER(test) LIKE 'k%'"])
+    ok(fixesColumn(where, "test"), where);
+  for (const where of ["a.test = b.test", "latest = 1", "note = 'test = 1'", "test <> 'K'"])
+    ok(!fixesColumn(where, "test"), where);
+});
+
+test("a day begins at its own midnight when the clocks change", () => {
+  equal(new Date(startOfDay("2025-03-30", "Europe/Vienna")).toJSON(), "2025-03-29T23:00:00.000Z");
+  equal(new Date(startOfDay("2025-03-30", "Europe/Vienna", 1)).toJSON(), "2025-03-30T22:00:00.000Z");
 });

@@ -1,20 +1,14 @@
 import { call, type Params, request, v1 } from "../api/http";
-import { sentence } from "../lib/format";
+import { warningsOf } from "../api/warnings";
 import { useLoad } from "../state/load";
 import { t } from "../text/en";
 import { openDialog } from "../widgets/dialog";
-import { Notice } from "../widgets/notice";
+import { Verbatim } from "../widgets/notice";
 
 /** Changes a grant or rule. The server's warnings stay on the screen, since they say what else is open now. */
 export async function changeAccess(method: string, path: string, body?: object, params?: Params, headers = {}) {
-  const warnings = (await request(method, path, { body, params, headers })).headers.get("Assay-Warning");
-  if (!warnings) return;
-
-  const messages = warnings.split(/(?:^|, )[a-z]+(?:-[a-z]+)+: /).filter(Boolean);
-  openDialog(
-    t.rights.savedWithWarning,
-    messages.map((message) => <Notice tone="warn">{sentence(message)}</Notice>),
-  );
+  const warnings = warningsOf(await request(method, path, { body, params, headers, showsWarnings: true }));
+  if (warnings.length) openDialog(t.rights.savedWithWarning, <Verbatim warnings={warnings} />);
 }
 
 const OTHER_OBJECTS = `

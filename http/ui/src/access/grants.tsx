@@ -1,4 +1,5 @@
 import { useState } from "preact/hooks";
+import { hospitalLabel } from "../api/hospitals";
 import { v1 } from "../api/http";
 import type { Grant } from "../api/types";
 import { formatTime } from "../lib/format";
@@ -29,7 +30,7 @@ export function describeRoles({ roles, roles_until: ends = {} }: Grantee): strin
 
 function describe(grant: Grant): string {
   const { right, role, table, endpoint = grant.function, columns, sources, own_sources } = grant;
-  const limits = [columns?.join(", "), sources?.join(", "), own_sources && t.rights.ownSource];
+  const limits = [columns?.join(", "), sources?.map(hospitalLabel).join(", "), own_sources && t.rights.ownSource];
   return [right ?? t.rights.role(role!), table === "*" ? t.rights.allTables : table, endpoint, ...limits]
     .filter(Boolean)
     .join(" · ");

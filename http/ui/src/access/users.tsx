@@ -1,3 +1,4 @@
+import { hospitalLabel } from "../api/hospitals";
 import { call, v1 } from "../api/http";
 import { me, setUpUsers } from "../api/me";
 import type { Version } from "../api/version";
@@ -73,7 +74,7 @@ function Hospitals({ user }: { user: User }) {
   const confined = [...user.roles, ...(user.mapped_roles ?? [])].every((role) => role === "hospital") && !user.grants;
   return (
     <>
-      {sources?.join(", ")}
+      {sources?.map(hospitalLabel).join(", ")}
       {sources && !confined && <p class="muted">{t.rights.codeOnly}</p>}
     </>
   );

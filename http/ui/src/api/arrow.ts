@@ -2,12 +2,13 @@ import { tableFromIPC } from "@uwdata/flechette";
 import { type Cell, cellText } from "../lib/values";
 import { t } from "../text/en";
 import { ApiError } from "./http";
-import type { Column } from "./types";
+import type { Column, Warning } from "./types";
+import { warningsOf } from "./warnings";
 
 export interface Rows {
   columns: Column[];
   rows: Cell[][];
-  warning?: string;
+  warnings?: Warning[];
 }
 
 const END_OF_STREAM = "255,255,255,255,0,0,0,0";
@@ -26,5 +27,5 @@ export async function decodeRows(response: Response): Promise<Rows> {
 
   const cells = columns.map(({ type }, i) => Array.from(table.getChildAt(i), (value) => cellText(value, type)));
   const rows = Array.from({ length: table.numRows }, (_, row) => cells.map((column) => column[row]));
-  return { columns, rows, warning: response.headers.get("Assay-Warning") ?? undefined };
+  return { columns, rows, warnings: warningsOf(response) };
 }

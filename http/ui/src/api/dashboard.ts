@@ -1,4 +1,5 @@
-import { call, orMissing, problemOf, request, v1 } from "./http";
+import { call, problemOf, readAll, request, v1 } from "./http";
+import { fixesColumn } from "./statement";
 import type { Table } from "./types";
 
 export interface DashboardFilter {
@@ -96,12 +97,30 @@ export async function appendCards(name: string, cards: DashboardCard[]): Promise
 export const firstDashboard = (table: string) => call<Dashboard>("POST", v1`/tables/${table}/dashboard`);
 
 /** The filters of a new dashboard: hospital, period and, if one of its tables knows the column, test. */
-export async function usualFilters(tables: string[] = []): Promise<DashboardFilter[]> {
-  const stored = tables.map((name) => call<Table>("GET", v1`/tables/${name}`).catch(orMissing));
-  const results = (await Promise.all(stored)).find((table) => table?.measure);
-  return [
+export async function usualFilters(used: string[] = []): Promise<DashboardFilter[]> {
+  const results = (await readAll<Table>(v1`/tables`)).find(({ name, measure }) => measure && used.includes(name));
+  const filters: DashboardFilter[] = [
     { name: "hospital", kind: "values", column: "_source" },
     { name: "period", kind: "range", column: "_period" },
-    ...(results ? [{ name: "test", kind: "values" as const, column: results.measure!.test, table: results.name }] : []),
   ];
+  if (!results) return filters;
+  const { view = results.name, measure = results.measure! } =
+    (used.includes(results.standard?.view ?? "") && results.standard) || {};
+  return [...filters, { name: "test", kind: "values", column: measure.test, table: view }];
 }
+
+/** Reports whether a card chooses for itself what a filter would, be it by a test's code or by its name. */
+export function fixes({ sql = "" }: DashboardCard, filter: DashboardFilter, tables: Table[]): boolean {
+  const kin = tables.flatMap(({ measure, standard }) => [
+    [measure?.test, measure?.name, standard?.measure.test, "code_std"],
+    [measure?.unit, standard?.measure.unit, "unit_std"],
+  ]);
+  const columns = [filter.column, filter.names, ...kin.filter((all) => all.includes(filter.column)).flat()];
+  return !sql.includes(`:${filter.name}`) && columns.some((column) => column && fixesColumn(sql, column));
+}
+
+/** The filters that a new card starts without: those on what it fixes, and those that always have a value. */
+export const exemptions = (card: DashboardCard, filters: DashboardFilter[], tables: Table[]) =>
+  filters
+    .filter((f) => fixes(card, f, tables) || (f.kind === "one" && !card.sql?.includes(`:${f.name}`)))
+    .map(({ name }) => name);

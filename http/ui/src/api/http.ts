@@ -1,6 +1,7 @@
 import { t } from "../text/en";
 import { activityHeader } from "./activity";
 import type { Problem, Work } from "./types";
+import { announce, warningsOf } from "./warnings";
 
 export class ApiError extends Error {
   constructor(
@@ -40,6 +41,8 @@ interface Options {
   body?: unknown;
   headers?: Record<string, string>;
   abort?: AbortSignal;
+  /** The caller shows the warnings itself. */
+  showsWarnings?: boolean;
 }
 
 export async function request(method: string, path: string, options: Options = {}): Promise<Response> {
@@ -52,6 +55,7 @@ export async function request(method: string, path: string, options: Options = {
   }).catch(() => {
     throw new ApiError({ code: "offline", status: 503, detail: t.api.offline });
   });
+  if (response.ok && method !== "GET" && !options.showsWarnings) announce(warningsOf(response));
   if (response.ok) return response;
 
   const { status } = response;

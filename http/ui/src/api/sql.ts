@@ -13,6 +13,7 @@ export function postStatement(
     params: { complete_only: completeOnly ? "true" : "", ...options },
     headers: { "Assay-Session": session },
     abort,
+    showsWarnings: true,
   });
 }
 

@@ -41,3 +41,15 @@ export function asSubquery(sql: string): string {
   const end = sql.replace(quotedOrComment, (text) => " ".repeat(text.length)).indexOf(";");
   return `(\n${end < 0 ? sql : sql.slice(0, end)}\n)`;
 }
+
+/** Reports whether a statement compares a column with constants of its own, as in `test = 'K'`. */
+export function fixesColumn(sql: string, column: string): boolean {
+  const bare = sql.replace(quotedOrComment, (text) =>
+    text[0] === "`" ? text.slice(1, -1) : /^['"]/.test(text) ? "''" : " ",
+  );
+  const name = `(?<![\\w:])${column.replace(/[^\w\s]/g, "\\$&")}(?!\\w)`;
+  return new RegExp(
+    `${name}[\\s)]*(=|<=>|IN\\s*\\(|I?LIKE|REGEXP|BETWEEN|, LOWER\\()\\s*['\\d:?]|'\\s*=\\s*(\\w+\\.)?${name}`,
+    "i",
+  ).test(bare);
+}

@@ -21,9 +21,20 @@ export interface Grant {
   own_sources?: boolean;
 }
 
+export interface Warning {
+  code: string;
+  message: string;
+}
+
+/** What codes are called. */
+export type Names = Map<string | null, string>;
+
 export interface Column {
   name: string;
   type: string;
+  /** The console adds these to a result: what its codes are called, and which of its periods lack data. */
+  names?: Names;
+  unfinished?: string[];
 }
 
 interface AttachOptions {
@@ -50,6 +61,12 @@ export interface Table {
   holds?: { version?: string; since: string; options?: AttachOptions };
   policy?: { columns: string; widen: string };
   measure?: Measure;
+  /** The view with standard values, and the columns that have the same roles there. */
+  standard?: { view: string; measure: Measure };
+  subject?: { column?: string; per_source?: boolean };
+  protected?: boolean;
+  opt_out_list?: boolean;
+  key?: { columns: string[]; withdrawn?: { column: string; values: string[] }; reach?: number };
 }
 
 /** The names of the columns that make up a result. */
@@ -59,12 +76,16 @@ export interface Measure {
   unit?: string;
   ref_low?: string;
   ref_high?: string;
+  name?: string;
+  time?: string;
+  time_zone?: string;
 }
 
 export interface Mapping {
   source: string;
   columns?: Record<string, string | null>;
   options?: Record<string, string>;
+  tests?: object;
 }
 
 export interface Delivery {
@@ -77,6 +98,7 @@ export interface Delivery {
   rejected: number;
   change?: string;
   open: number;
+  superseded_rows?: number;
   loaded_at: string;
   amends?: string;
 }
@@ -114,7 +136,14 @@ export interface Receipt extends Omit<Delivery, "state" | "open"> {
   aside?: { text: string }[];
   warnings: string[];
   notes?: string[];
-  losses?: unknown[];
+  losses?: { text: string }[];
+  results?: Record<"new" | "unchanged" | "amended" | "withdrawn" | "outdated" | "repeated" | "reused", number> & {
+    looked_from?: string;
+    looked_to?: string;
+  };
+  proposed_key?: string[];
+  /** The months into which a rolling export was merged. */
+  months?: { period: string; delivery_id: string; accepted: number; rejected: number }[];
   seen?: { by?: string; at: string };
   comparison?: { period: string; differences: { check: string; before: string; now: string; text: string }[] | null };
   problems?: { column?: string; reason: string; count: number; lines: number[] }[];
@@ -156,7 +185,7 @@ export interface Query extends Work {
   rows: number;
   expired?: boolean;
   stats?: { bytes_scanned: number; elapsed_ms: number; cache: string; withheld?: boolean };
-  warnings?: { code: string; message: string }[];
+  warnings?: Warning[];
   /** The tables and views that it read, and the column of one that each column of its result shows. */
   tables?: string[];
   origins?: { table?: string; column?: string }[];

@@ -1,3 +1,4 @@
+import { useLoad } from "../state/load";
 import { words } from "../text/ask";
 import { t } from "../text/en";
 import { Checkbox, type Choice, Input, Select } from "../widgets/form";
@@ -6,9 +7,10 @@ import { FilterFields, nextFilter } from "./filter";
 import { GroupFields, nextGroup } from "./group";
 import { MeasureFields } from "./measure";
 import { Names } from "./names";
+import { unitsAsked } from "./probes";
 import { outputsOf, rowFields, usesResults } from "./query";
-import { countRows, type Filter, type Group, type Measure, type Question, type Scope } from "./question";
-import { columnLabel, outputLabel } from "./words";
+import { countRows, type Filter, type Group, isComplete, type Measure, type Question, type Scope } from "./question";
+import { columnLabel, outputLabel, picksTests } from "./words";
 
 /** The limit that the builder sets by itself when it shows rows. */
 export const ROW_LIMIT = 1000;
@@ -17,6 +19,8 @@ export function Builder(props: { scope: Scope; question: Question; onChange(ques
   const { scope, question } = props;
   const change = (changes: Partial<Question>) => props.onChange({ ...question, ...changes });
   const outputs = outputsOf(question, scope);
+  const tests = question.filters.filter((filter) => picksTests(scope, filter) && isComplete(filter, scope.table));
+  const units = useLoad((abort) => unitsAsked(tests, scope, abort), [tests, scope.standard]).data ?? [];
   const sortable = outputs.length
     ? outputs.map((output): Choice => [output.name, outputLabel(scope, output, outputs)])
     : rowFields(scope).map(({ name }): Choice => [name, columnLabel(scope, name)]);
@@ -33,6 +37,7 @@ export function Builder(props: { scope: Scope; question: Question; onChange(ques
       >
         {(filter, set) => <FilterFields scope={scope} filter={filter} onChange={set} />}
       </Clause>
+      {tests.length > 0 && scope.table.measure?.unit && <small class="muted">{words.unitsAre(units)}</small>}
       <Clause<Measure>
         title={words.summarize}
         add={words.addCalculation}

@@ -11,8 +11,11 @@ import {
   RANGE_TESTS,
   type Relation,
   type Scope,
+  standardOf,
   type Step,
+  storedName,
   typeOf,
+  zoneOf,
 } from "./question";
 
 const signs = { is: "=", not: "<>", min: ">=", max: "<=", above: ">", below: "<" };
@@ -32,9 +35,15 @@ export const asText = (sql: string, type: string) => (type === "VARCHAR" ? sql :
 /** A code that has no name stands for itself, so that its rows do not merge with those of other such codes. */
 export function columnSQL(scope: Scope, column: string): string {
   const code = fieldOf(scope, column)?.lookup?.column;
-  if (code === undefined) return quoteName(column);
-  return `COALESCE(${quoteName(column)}, ${asText(quoteName(code), typeOf(scope, code))})`;
+  if (code === undefined) return quoteName(storedName(scope, column));
+  return `COALESCE(${quoteName(column)}, ${asText(columnSQL(scope, code), typeOf(scope, code))})`;
 }
+
+const toLocal = (time: string, zone?: string) => (zone ? `CONVERT_TZ(${time}, 'UTC', ${quoteText(zone)})` : time);
+const fromLocal = (time: string, zone?: string) => (zone ? `CONVERT_TZ(${time}, ${quoteText(zone)}, 'UTC')` : time);
+
+/** Only a timestamp is an instant. A date or a period is the same everywhere. */
+const zoneFor = (scope: Scope, column: string) => (typeOf(scope, column) === "TIMESTAMP" ? zoneOf(scope) : undefined);
 
 /** A period counts as its first day. One that is only a name has no date. */
 function timeSQL(scope: Scope, column: string): string {
@@ -59,19 +68,38 @@ function binSQL(number: string, type: string, width: string): string {
 }
 
 export function groupSQL(scope: Scope, { column, by, width }: Group): string {
-  if (by) return stepLabels[by](timeSQL(scope, column));
+  if (by) return stepLabels[by](toLocal(timeSQL(scope, column), zoneFor(scope, column)));
   const sql = columnSQL(scope, column);
   return width ? binSQL(sql, typeOf(scope, column), width === "auto" ? "1" : width) : sql;
 }
 
 /** The server works out today's date, so a saved question moves with it. */
-function recentSQL(time: string, { count, step, complete }: NonNullable<Filter["last"]>, gap: string): string {
-  const current =
-    step === "day" ? "CURRENT_DATE" : `DATE_TRUNC('${step}', ${step === "hour" ? "NOW()" : "CURRENT_DATE"})`;
+function recentSQL(scope: Scope, { column, last }: Filter, gap: string): string {
+  const { count, step, complete } = last!;
+  const [time, now] = [timeSQL(scope, column), toLocal("NOW()", zoneOf(scope))];
+  const today = zoneOf(scope) ? `DATE(${now})` : "CURRENT_DATE";
+  const current = step === "day" ? today : `DATE_TRUNC('${step}', ${step === "hour" ? now : today})`;
   const shifted = (n: number) =>
     n ? `${current} ${n < 0 ? "-" : "+"} INTERVAL ${Math.abs(n)} ${step.toUpperCase()}` : current;
-  const end = complete ? 0 : 1;
-  return `${time} >= ${shifted(end - count)}${gap}AND ${time} < ${shifted(end)}`;
+  const [from, to] = [-count, 0].map((n) => fromLocal(shifted(n + (complete ? 0 : 1)), zoneFor(scope, column)));
+  return `${time} >= ${from}${gap}AND ${time} < ${to}`;
+}
+
+/** ">300" is above 300 and at least 300, but it is not 300, and "<400" is none of these. */
+function limitSQL(scope: Scope, { column, op }: Filter, right: string, use: string): string {
+  const [value, sign] = [column, `${column}__comparator`].map((name) => columnSQL(scope, name));
+  if (op === "above" || op === "below") return `CERTAINLY_${op.toUpperCase()}(${value}, ${right})`;
+  const allowed = op === "min" ? "'=', '>', '>='" : op === "max" ? "'=', '<', '<='" : "'='";
+  const holds = `(${value} ${op === "min" || op === "max" ? signs[op] : "="} ${right} AND COALESCE(${sign}, '=') IN (${allowed}))`;
+  return op !== "not" ? holds : use === "filter" ? `${holds} IS NOT TRUE` : `NOT ${holds}`;
+}
+
+/** Compares a time with a local day. Moving the day's ends, and not each row, lets the server skip segments. */
+function daySQL(time: string, { op, value }: Filter, zone: string): string {
+  const day = `DATE(${quoteText(value!)})`;
+  const [start, end] = [day, `${day} + INTERVAL 1 DAY`].map((bound) => fromLocal(bound, zone));
+  if (op === "min" || op === "above") return `${time} >= ${op === "min" ? start : end}`;
+  return op === "is" ? `(${time} >= ${start} AND ${time} < ${end})` : `${time} < ${op === "max" ? end : start}`;
 }
 
 /** It is unknown without a result or without any limit. A range may have only one. */
@@ -107,11 +135,12 @@ export function literalSQL(value: string, type: string): string {
  */
 export function conditionSQL(scope: Scope, filter: Filter, use: "filter" | "share" = "filter"): string {
   const { column, op, other, value = "", values = [] } = filter;
-  const type = filter.by ? "VARCHAR" : typeOf(scope, column);
+  const isCode = standardOf(scope) && [scope.table.measure?.test, scope.table.measure?.unit].includes(column);
+  const type = filter.by || isCode ? "VARCHAR" : typeOf(scope, column);
   const left = groupSQL(scope, filter);
 
   if (isOneOf(RANGE_TESTS, op)) return rangeSQL(scope.table, op);
-  if (op === "last") return recentSQL(timeSQL(scope, column), filter.last!, use === "share" ? " " : "\n  ");
+  if (op === "last") return recentSQL(scope, filter, use === "share" ? " " : "\n  ");
   if (op === "empty") return `${left} IS NULL`;
   if (op === "filled") return `${left} IS NOT NULL`;
   if (op === "contains") return containsSQL(asText(left, type), value);
@@ -124,7 +153,11 @@ export function conditionSQL(scope: Scope, filter: Filter, use: "filter" | "shar
 
   // "Up to January 31" includes that whole day. Two timestamps are compared exactly.
   const otherType = other === undefined ? "" : typeOf(scope, other);
-  const side = (sql: string, own: string) => (own === "TIMESTAMP" && type !== otherType ? `DATE(${sql})` : sql);
+  const side = (sql: string, own: string) =>
+    own === "TIMESTAMP" && type !== otherType ? `DATE(${toLocal(sql, zoneOf(scope))})` : sql;
   const right = other === undefined ? literalSQL(value, type) : side(columnSQL(scope, other), otherType);
+  const zone = type === "TIMESTAMP" && zoneOf(scope);
+  if (zone && other === undefined && op !== "not") return daySQL(left, filter, zone);
+  if (!filter.width && fieldOf(scope, `${column}__comparator`)) return limitSQL(scope, filter, right, use);
   return `${side(left, type)} ${op === "not" && use === "filter" ? "IS DISTINCT FROM" : signs[op]} ${right}`;
 }

@@ -18,7 +18,7 @@ import {
   timeColumn,
   typeOf,
 } from "./question";
-import { type FilterProps, TextValue, ValueList } from "./values";
+import { type FilterProps, FilterValues } from "./values";
 import { groupLabel, operatorLabel } from "./words";
 
 type Operator = Filter["op"];
@@ -92,7 +92,7 @@ export function FilterFields(props: FilterProps) {
         onChange={(op) => onChange(withOperator(filter, op as Operator))}
       />
       {op === "last" && <RecentFields {...props} />}
-      {(op === "oneOf" || op === "noneOf") && <ValueList key={column} {...props} />}
+      {(op === "oneOf" || op === "noneOf") && <FilterValues key={column} {...props} />}
       {(isOneOf(COMPARISONS, op) || op === "contains") && <Comparand key={column} {...props} />}
       {/* A typed value is taken when the mouse goes down elsewhere. If the line went, that click would miss. */}
       <small class="muted whole" style={{ visibility: isComplete(filter, scope.table) ? "hidden" : undefined }}>
@@ -123,16 +123,16 @@ function Comparand(props: FilterProps) {
         />
       )}
       {other === undefined &&
-        (family === "number" || family === "date" ? (
+        (family === "number" || family === "date" || filter.op === "contains" ? (
           <Input
             hideLabel
             label={words.value}
-            type={family}
+            type={filter.op === "contains" ? "text" : family}
             value={filter.value ?? ""}
             onChange={(value) => onChange({ ...filter, value: value || undefined, labels: undefined })}
           />
         ) : (
-          <TextValue {...props} />
+          <FilterValues one {...props} />
         ))}
     </>
   );

@@ -16,6 +16,7 @@ import {
   type Step,
   timeColumn,
   typeOf,
+  zoneOf,
 } from "./question";
 
 /** Most questions ask for each hospital, and then over time. */
@@ -49,7 +50,7 @@ export function GroupFields({ scope, group, onChange }: { scope: Scope; group: G
           choices={
             column === "_period"
               ? [["", words.asDelivered], ...steps.map((step): Choice => [step, words.steps[step]])]
-              : steps.map((step) => [step, words.inUtc(step)])
+              : steps.map((step) => [step, words.inZone(step, zoneOf(scope))])
           }
           onChange={(step) => onChange({ column, by: (step as Step) || undefined })}
         />

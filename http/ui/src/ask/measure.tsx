@@ -37,7 +37,7 @@ function firstCondition(scope: Scope): Filter {
 }
 
 function withCalculation(scope: Scope, measure: Measure, fn: Measure["fn"]): Measure {
-  if (fn === "count") return { fn, column: "" };
+  if (fn === "count" || fn === "patients") return { fn, column: "" };
   if (fn === "share" || fn === "matching") {
     return { fn, column: "", where: measure.where ?? [firstCondition(scope)], any: measure.any };
   }
@@ -59,11 +59,13 @@ export function MeasureFields(props: Props) {
         hideLabel
         label={words.calculation}
         value={fn}
-        choices={calculations.filter(([fn]) => fieldsOf(scope).some(fits(fn)))}
+        choices={calculations.filter(([fn]) =>
+          fn === "patients" ? scope.table.subject : fieldsOf(scope).some(fits(fn)),
+        )}
         onChange={(fn) => onChange(withCalculation(scope, measure, fn as Measure["fn"]))}
       />
       {hasCondition(measure) && <ConditionFields {...props} />}
-      {!hasCondition(measure) && fn !== "count" && (
+      {!hasCondition(measure) && fn !== "count" && fn !== "patients" && (
         <Select
           hideLabel
           label={words.calculatedColumn}

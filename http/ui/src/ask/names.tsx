@@ -1,8 +1,8 @@
 import { unique } from "../lib/lists";
+import { guessLookup, type Lookup, nameColumn } from "../names/lookup";
 import { words } from "../text/ask";
 import { Select } from "../widgets/form";
 import { Clause, columnChoices } from "./clause";
-import { guessLookup, nameColumn } from "./probes";
 import {
   type Field,
   fieldsOf,
@@ -10,12 +10,13 @@ import {
   isOneOf,
   isQuantity,
   isTime,
-  type Lookup,
   namesOf,
   type Question,
   type Relation,
+  relationSQL,
   renameColumns,
   type Scope,
+  storedName,
 } from "./question";
 
 /** Pairs a column with the one of the same name, or else with the first. */
@@ -55,8 +56,9 @@ export function Names(props: { scope: Scope; question: Question; onChange(questi
       isOneOf(unnamed, name),
     );
     for (const column of likely) {
-      const guess = await guessLookup(scope, column).catch(() => null); // the user can still choose
-      if (guess) return guess;
+      const lists = scope.others.filter((each) => each !== HOSPITALS || column === "_source");
+      const guess = await guessLookup(relationSQL(scope), storedName(scope, column), lists).catch(() => null); // the user can still choose
+      if (guess) return { ...guess, column };
     }
     const source = sources.find((each) => each !== HOSPITALS) ?? HOSPITALS;
     return lookupIn(source, likely[0]);

@@ -5,6 +5,7 @@
 
 import { asText, columnSQL, conditionSQL, groupSQL } from "./condition";
 import {
+  codeOf,
   COMPARISONS,
   completed,
   fieldsOf,
@@ -19,7 +20,10 @@ import {
   quoteName,
   quoteTable,
   RANGE_TESTS,
+  relationSQL,
   type Scope,
+  standardOf,
+  storedName,
   typeOf,
 } from "./question";
 
@@ -28,13 +32,16 @@ export const SPREAD = [5, 25, 50, 75, 95];
 export const DEFAULT_PERCENTILE = 95;
 
 const ONE_LINE = 80;
+/** With fewer, the approximate interval of an average or a median is far too narrow. */
+const FEWEST_VALUES = 20;
 
 const aggregates = { avg: "AVG", median: "MEDIAN", stddev: "STDDEV_SAMP", sum: "SUM", min: "MIN", max: "MAX" };
 const rangeNames = { outside: "outside_range", inside: "within_range", high: "above_range", low: "below_range" };
 
 /** A column of the result. Those that are known and unknown say how many rows a share rests on. */
 export type Output = { name: string; sql: string } & (
-  { role: "group" | "unit"; group: Group } | { role: "measure" | "known" | "unknown"; measure: Measure }
+  | { role: "group" | "unit"; group: Group }
+  | { role: "measure" | "known" | "unknown" | "from" | "to" | "basis"; measure: Measure }
 );
 
 function whereSQL(scope: Scope, { where = [], any }: Measure): string {
@@ -47,6 +54,8 @@ function measureOutput(scope: Scope, measure: Measure): Output {
   const argument = columnSQL(scope, column);
 
   if (fn === "count") return output("row_count", "COUNT(*)");
+  const ofPeople = fn === "patients" || (fn === "distinct" && column === scope.table.subject?.column);
+  if (ofPeople) return output(fn === "patients" ? fn : `distinct_${column}`, "COUNT(DISTINCT `_subject`)");
   if (fn === "distinct") return output(`distinct_${column}`, `COUNT(DISTINCT ${argument})`);
   if (fn === "percentile" || fn === "spread") {
     const fraction = (percent / 100).toFixed(12).replace(/\.?0+$/, "");
@@ -72,6 +81,31 @@ export function usesResults({ measures, groups }: Question, scope: Scope): boole
   return (
     groups.some(inUnit) ||
     measures.some((m) => (hasCondition(m) ? m.where?.some(againstNumber) : !/count|distinct/.test(m.fn) && inUnit(m)))
+  );
+}
+
+/**
+ * Returns the bounds of a 95% confidence interval and the count: Wilson's for a share, the normal one for an average,
+ * and the notch of a box plot for a median.
+ */
+function intervalSQL(scope: Scope, measure: Measure): string[] {
+  const x = columnSQL(scope, measure.column);
+  const around = (bound: (sign: string) => string, n: string) => [bound("-"), bound("+"), n];
+  if (measure.fn === "share") {
+    const condition = whereSQL(scope, measure);
+    const [k, n] = [`COUNT_IF(${condition})`, `COUNT(${measure.unknownAsNo ? "*" : condition})`];
+    const root = `SQRT(${n} / 4e0 - POW(${k} - ${n} / 2e0, 2) / NULLIF(${n}, 0) + 0.9604)`;
+    return around((sign) => `ABS(ROUND(100 * (${k} + 1.9208 ${sign} 1.96 * ${root}) / (${n} + 3.8416), 2))`, n);
+  }
+  if (measure.fn !== "avg" && measure.fn !== "median") return [];
+  const centre = `${aggregates[measure.fn]}(${x})`;
+  const spread =
+    measure.fn === "avg"
+      ? `1.96 * STDDEV_SAMP(${x})`
+      : `1.58 * (PERCENTILE_CONT(${x}, 0.75) - PERCENTILE_CONT(${x}, 0.25))`;
+  return around(
+    (sign) => `IF(COUNT(${x}) < ${FEWEST_VALUES}, NULL, ${centre} ${sign} ${spread} / SQRT(COUNT(${x})))`,
+    `COUNT(${x})`,
   );
 }
 
@@ -107,6 +141,15 @@ export function outputsOf(asked: Question, scope: Scope): Output[] {
     const known = add({ role: "known", measure, name: "rows_known", sql }, columns);
     add({ role: "unknown", measure, name: "rows_unknown", sql: `COUNT(*) - ${quoteName(known)}` });
   }
+
+  // A ranking of hospitals would otherwise put chance first and last.
+  const { groups, measures } = question;
+  if (groups.length === 1 && codeOf(scope, groups[0].column) === "_source" && measures.length === 1) {
+    const roles = ["from", "to", "basis"] as const;
+    intervalSQL(scope, measures[0]).forEach((sql, i) =>
+      add({ role: roles[i], measure: measures[0], name: `interval_${roles[i]}`, sql }),
+    );
+  }
   return outputs;
 }
 
@@ -125,9 +168,12 @@ export function fromSQL(scope: Scope, used: (column: string) => boolean): string
     const typeIn = (column: string) => source?.columns.find((c) => c.name === column)?.type ?? "VARCHAR";
 
     // As numbers, the keys "7" and "07" would both match the code 7.
-    const types = [typeOf(scope, lookup.column), typeIn(lookup.key)];
+    const types = [
+      storedName(scope, lookup.column) === lookup.column ? typeOf(scope, lookup.column) : "VARCHAR",
+      typeIn(lookup.key),
+    ];
     const alike = types[0] === types[1] || types.every((type) => type.includes("INT"));
-    const [code, key] = [lookup.column, lookup.key].map((c, i) =>
+    const [code, key] = [storedName(scope, lookup.column), lookup.key].map((c, i) =>
       alike ? quoteName(c) : asText(quoteName(c), types[i]),
     );
 
@@ -140,7 +186,8 @@ export function fromSQL(scope: Scope, used: (column: string) => boolean): string
       `) AS ${claim(`${lookup.column}_names`)} ON ${keyName} = ${code}`,
     ];
   });
-  return [quoteTable(scope.table), ...joins].join("\n");
+  const alias = standardOf(scope) && joins.length ? ` AS ${quoteName(localName(scope.table))}` : "";
+  return [relationSQL(scope) + alias, ...joins].join("\n");
 }
 
 function usedColumns({ filters, measures, groups }: Question): (string | undefined)[] {

@@ -2,8 +2,10 @@
 //
 // Questions arrive in URLs, so every part is quoted or looked up. Links outlive releases, so members are only added.
 
+import { quoteTable, tableSQL } from "../api/names";
 import type { Column, Table } from "../api/types";
 import { type Cell, isNumeric, isTemporal } from "../lib/values";
+import type { Lookup } from "../names/lookup";
 
 export const STEPS = ["hour", "day", "week", "month", "quarter", "year"] as const;
 export const COMPARISONS = ["is", "not", "min", "max", "above", "below"] as const;
@@ -12,7 +14,7 @@ const OPERATORS = [...COMPARISONS, ...RANGE_TESTS, "oneOf", "noneOf", "last", "c
 
 /** The calculations that need a column of numbers. */
 export const ARITHMETIC = ["avg", "median", "percentile", "spread", "stddev", "sum"] as const;
-const CALCULATIONS = ["count", "share", "matching", "distinct", ...ARITHMETIC, "min", "max"] as const;
+const CALCULATIONS = ["count", "patients", "share", "matching", "distinct", ...ARITHMETIC, "min", "max"] as const;
 
 export type Step = (typeof STEPS)[number];
 
@@ -47,27 +49,24 @@ export interface Measure {
   unknownAsNo?: boolean;
 }
 
-/** Gives the codes in a column the names that another table has for them. */
-export interface Lookup {
-  column: string;
-  table: string;
-  key: string;
-  name: string;
-}
-
 export interface Question {
   filters: Filter[];
   measures: Measure[];
   groups: Group[];
   names?: Lookup[];
   mixUnits?: boolean;
+  /** The test, value, unit and range mean their standard, where they are mapped. */
+  standard?: boolean;
   sort?: string;
   descending?: boolean;
   limit?: number;
 }
 
 /** A table or a view. */
-export interface Relation extends Pick<Table, "name" | "database" | "columns" | "reference" | "measure"> {
+export interface Relation extends Pick<
+  Table,
+  "name" | "database" | "columns" | "reference" | "measure" | "standard" | "subject"
+> {
   view?: boolean;
 }
 
@@ -85,12 +84,29 @@ export interface Scope {
   /** The tables in which names can be looked up. */
   others: Relation[];
   names: Lookup[];
+  /** See Question. */
+  standard?: boolean;
   /** Whether some deliveries cover a quarter or a week. The SQL for periods is much shorter if none does. */
   oddPeriods?: boolean;
 }
 
-export { localName, quoteName, quoteTable } from "../api/names";
-export const quoteText = (text: string) => `'${text.replace(/['\\]/g, "$&$&")}'`;
+export { localName, quoteName, quoteTable, quoteText } from "../api/names";
+
+const CONVERTED = ["test", "value", "unit", "ref_low", "ref_high"] as const;
+
+export const standardOf = ({ table, standard }: Scope) => (standard ? table.standard : undefined);
+
+export const relationSQL = (scope: Scope) =>
+  standardOf(scope) ? tableSQL(standardOf(scope)!.view) : quoteTable(scope.table);
+
+/** The column that is read for one of the table's: itself, or its counterpart in the standard view. */
+export function storedName(scope: Scope, column: string): string {
+  const [, base, companion = ""] = /^(.*?)(__comparator|__text)?$/s.exec(column)!;
+  const role = CONVERTED.find((role) => scope.table.measure?.[role] === base);
+  return ((role && standardOf(scope)?.measure[role]) ?? base) + companion;
+}
+
+export const zoneOf = ({ table }: Scope) => table.measure?.time_zone;
 
 export const isOneOf = <T extends string>(all: readonly T[], word: unknown): word is T => all.includes(word as T);
 
@@ -128,7 +144,8 @@ export const namesOf = (scope: Scope, column: string) =>
 export const codeOf = (scope: Scope, name: string) => fieldOf(scope, name)?.lookup?.column ?? name;
 
 export const isTime = (scope: Scope, column: string) => column === "_period" || isTemporal(typeOf(scope, column));
-export const timeColumn = (scope: Scope) => fieldsOf(scope).find(({ name }) => isTime(scope, name))?.name;
+export const timeColumn = (scope: Scope) =>
+  scope.table.measure?.time ?? fieldsOf(scope).find(({ name }) => isTime(scope, name))?.name;
 
 /** Whole numbers tend to be IDs or codes, whose average means nothing. */
 export const isQuantity = (type: string) => isNumeric(type) && !type.includes("INT");

@@ -1,4 +1,5 @@
 import { selectRows } from "../api/sql";
+import { resultsNamed } from "../names/lookup";
 import { type Loading, useLoad, useTables } from "../state/load";
 import type { Relation } from "./question";
 
@@ -26,8 +27,25 @@ export function useRelations(): Loading<Relation[]> & { views: Loading<Relation[
   const tables = useTables();
   const views = useLoad(readViews, []);
   const names = new Set(tables.data?.map(({ name }) => name));
+  // A standard view has the patients of its table, and a measure of its own.
+  function described(view: Relation): Relation {
+    const { measure, subject } = resultsNamed(view.name, tables.data ?? []) ?? {};
+    if (!measure) return view;
+    const [ref_low, ref_high] = [measure.ref_low && "ref_low_std", measure.ref_high && "ref_high_std"];
+    const limits = view.columns.some(({ name }) => name === `${measure.value}__comparator`);
+    const implicit = ["_source", "_period", ...(limits ? ["value_std__comparator"] : [])].filter(
+      (name) => !view.columns.some((c) => c.name === name),
+    );
+    return {
+      ...view,
+      subject,
+      columns: [...view.columns, ...implicit.map((name) => ({ name, type: "VARCHAR" }))],
+      measure: { ...measure, test: "code_std", value: "value_std", unit: "unit_std", ref_low, ref_high },
+    };
+  }
+
   return {
-    data: tables.data && [...tables.data, ...(views.data ?? []).filter(({ name }) => !names.has(name))],
+    data: tables.data && [...tables.data, ...(views.data ?? []).filter(({ name }) => !names.has(name)).map(described)],
     error: tables.error,
     views,
     reload() {

@@ -1,4 +1,5 @@
 import { useLayoutEffect } from "preact/hooks";
+import { hospitalLabel } from "../api/hospitals";
 import { read, v1 } from "../api/http";
 import { cellLabel } from "../charts/labels";
 import type { Picked } from "../charts/spec";
@@ -7,8 +8,8 @@ import { useLoad } from "../state/load";
 import { linkTo, linkWith, navigate, redirect, route } from "../state/route";
 import { words } from "../text/ask";
 import { t } from "../text/en";
-import { openForm, Select, type Values } from "../widgets/form";
-import { Card, NoTables, Page } from "../widgets/layout";
+import { Checkbox, openForm, Select, type Values } from "../widgets/form";
+import { NoTables, Page } from "../widgets/layout";
 import { Await, Notice } from "../widgets/notice";
 import { Builder, ROW_LIMIT } from "./builder";
 import { columnChoices } from "./clause";
@@ -16,8 +17,8 @@ import { fit, needsFitting } from "./probes";
 import { outputsOf, toSQL } from "./query";
 import { filterFor, groupBy, HOSPITALS, type Question, readQuestion, type Relation, type Scope } from "./question";
 import { useRelations } from "./relations";
-import { MixedTests, Starters } from "./starters";
-import { suggestChart } from "./suggest";
+import { MixedTests, remediesFor, Starters } from "./starters";
+import { suggestChart, windowOf } from "./suggest";
 import { outputLabel, titleOf } from "./words";
 
 export function AskScreen() {
@@ -39,8 +40,21 @@ export function AskScreen() {
         </Notice>
       );
     }
-    const scope = { table, others: [...all.filter((each) => each !== table), HOSPITALS], names: question.names ?? [] };
-    return <Workspace all={all} scope={scope} question={question} />;
+    // A link from before the mapping names local codes, so only a new question starts with the standard.
+    const standard = params.q ? question.standard : table.standard && true;
+    if (standard && !table.standard)
+      return (
+        <Notice tone="bad">
+          {words.noStandard} <a href={linkTo("ask", { table: name })}>{words.startAgain}</a>
+        </Notice>
+      );
+    const scope = {
+      table,
+      standard,
+      others: [...all.filter((each) => each !== table), HOSPITALS],
+      names: question.names ?? [],
+    };
+    return <Workspace all={all} scope={scope} question={{ ...question, standard }} />;
   }
 
   return (
@@ -70,7 +84,11 @@ function Workspace({ all, scope, question }: { all: Relation[]; scope: Scope; qu
   return (
     <>
       <Starters {...editing} />
-      <div class="split">
+      <div class="split asking">
+        <div class="stack">
+          <MixedTests {...editing} />
+          {waits ? <Await value={fitted}>{(data) => answer(data![0], data![1].oddPeriods)}</Await> : answer(question)}
+        </div>
         <div class="card stack">
           <Select
             label={t.deliveries.table}
@@ -85,11 +103,14 @@ function Workspace({ all, scope, question }: { all: Relation[]; scope: Scope; qu
                 .join(" · ")}
             </small>
           )}
+          {scope.table.standard && (
+            <Checkbox
+              label={words.standard}
+              on={question.standard}
+              onChange={(on) => ask({ ...question, standard: on || undefined })}
+            />
+          )}
           <Builder key={name} {...editing} />
-        </div>
-        <div class="stack">
-          <MixedTests {...editing} />
-          {waits ? <Await value={fitted}>{(data) => answer(data![0], data![1].oddPeriods)}</Await> : answer(question)}
         </div>
       </div>
     </>
@@ -111,13 +132,16 @@ function Answer({ scope, question, fitted, units, onChange }: AnswerProps) {
   const title = titleOf(fitted, scope);
 
   function drill(picked: Picked[]) {
-    const keys = picked.flatMap(({ index, value }) => {
+    const keys = picked.flatMap(({ index, value, label }) => {
       const output = outputs[index];
-      return "group" in output ? [{ group: output.group, value }] : [];
+      return "group" in output ? [{ group: output.group, value, label }] : [];
     });
-    const filters = [...question.filters, ...keys.map(({ group, value }) => filterFor(group, value))];
+    const filters = [
+      ...question.filters,
+      ...keys.map(({ group, value, label }) => ({ ...filterFor(group, value), labels: label ? [label] : undefined })),
+    ];
     openForm(
-      keys.map(({ value }) => cellLabel(value)).join(" · "),
+      keys.map(({ value, label }) => label ?? cellLabel(value)).join(" · "),
       words.showOnlyThis,
       <Select
         name="column"
@@ -137,22 +161,31 @@ function Answer({ scope, question, fitted, units, onChange }: AnswerProps) {
         initial={question.measures.length ? "chart" : "table"}
         title={title}
         labels={Object.fromEntries(outputs.map((output) => [output.name, outputLabel(scope, output, outputs)]))}
-        suggested={(head) => suggestChart(outputs, scope, units, head)}
+        suggested={(head) => ({ ...suggestChart(outputs, scope, units, head), window: windowOf(fitted) })}
+        remedies={remediesFor({ scope, question, onChange })}
+        onKeep={(values) =>
+          onChange({
+            ...question,
+            filters: [
+              ...question.filters,
+              { column: "_source", op: "oneOf", values, labels: values.map(hospitalLabel) },
+            ],
+          })
+        }
         keys={question.groups.length}
         onPick={question.groups.length ? drill : undefined}
         onUnlimit={question.limit === ROW_LIMIT ? () => onChange({ ...question, limit: undefined }) : undefined}
         onRank={question.sort ? undefined : (sort) => onChange({ ...question, sort, descending: true })}
       />
-      <Card
-        title={t.shell.sql}
-        actions={
+      <details class="no-print">
+        <summary>{words.showSQL}</summary>
+        <div class="card stack">
+          <pre class="generated">{sql}</pre>
           <a class="button" href={linkTo("sql", { q: sql })}>
             {words.openInTheEditor}
           </a>
-        }
-      >
-        <pre class="generated">{sql}</pre>
-      </Card>
+        </div>
+      </details>
     </>
   );
 }

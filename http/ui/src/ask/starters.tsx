@@ -1,4 +1,6 @@
+import type { Remedies, Remedy } from "../charts/warnings";
 import { words } from "../text/ask";
+import { warningText } from "../text/names";
 import { Notice } from "../widgets/notice";
 import { filterOn } from "./filter";
 import { usesResults } from "./query";
@@ -6,6 +8,7 @@ import {
   codeOf,
   completed,
   countRows,
+  fieldOf,
   type Filter,
   hasRange,
   namesOf,
@@ -32,7 +35,11 @@ export function Starters({ scope, question, onChange }: Props) {
     ? []
     : [{ column: time, op: "last", last: { count: 24, step: "month" } }];
   const hospital = { column: namesOf(scope, "_source") ?? "_source" };
-  const base = { names: question.names, filters: [...test, ...question.filters, ...recent] };
+  const base = {
+    names: question.names,
+    standard: question.standard,
+    filters: [...test, ...question.filters, ...recent],
+  };
 
   const starters: Record<keyof typeof words.starters, Question | false> = {
     abnormal: hasRange(scope.table) && {
@@ -40,8 +47,16 @@ export function Starters({ scope, question, onChange }: Props) {
       measures: [{ fn: "share", column: "", where: [{ column: measure.value, op: "outside" }] }],
       groups: [hospital, { column: time, by: "quarter" }],
     },
+    ranking: hasRange(scope.table) && {
+      ...base,
+      measures: [{ fn: "share", column: "", where: [{ column: measure.value, op: "outside" }] }],
+      groups: [hospital],
+      sort: "percent_outside_range",
+      descending: true,
+    },
     spread: { ...base, measures: [{ fn: "spread", column: measure.value }], groups: [{ column: time, by: "month" }] },
     distribution: { ...base, measures: [countRows], groups: [{ column: measure.value, width: "auto" }] },
+    patients: !!scope.table.subject && { ...base, measures: [{ fn: "patients", column: "" }], groups: [hospital] },
     volume: { ...base, measures: [countRows], groups: [hospital, { column: time, by: "month" }] },
   };
   return (
@@ -59,7 +74,7 @@ export function Starters({ scope, question, onChange }: Props) {
 export function MixedTests({ scope, question, onChange }: Props) {
   const test = scope.table.measure?.test;
   const asked = completed(question, scope.table);
-  const isTest = ({ column }: { column: string }) => codeOf(scope, column) === test;
+  const isTest = ({ column }: { column: string }) => [test, scope.table.measure?.name].includes(codeOf(scope, column));
   if (!test || !usesResults(asked, scope) || [...asked.filters, ...asked.groups].some(isTest)) return null;
 
   const groups = [...question.groups, { column: namesOf(scope, test) ?? test }];
@@ -67,16 +82,43 @@ export function MixedTests({ scope, question, onChange }: Props) {
     <Notice tone="warn">
       {words.mixesTests}
       {!question.filters.some(isTest) && (
-        <button
-          class="quiet"
-          onClick={() => onChange({ ...question, filters: [...question.filters, filterOn(scope, test)] })}
-        >
+        <button onClick={() => onChange({ ...question, filters: [...question.filters, filterOn(scope, test)] })}>
           {words.pickATest}
         </button>
       )}
-      <button class="quiet" onClick={() => onChange({ ...question, groups })}>
-        {words.eachTest}
-      </button>
+      <button onClick={() => onChange({ ...question, groups })}>{words.eachTest}</button>
     </Notice>
   );
+}
+
+/** The changes to a question that answer the server's warnings. */
+export function remediesFor({ scope, question, onChange }: Props): Remedies {
+  const { measure, standard, subject } = scope.table;
+  const offer = (label: string, changes: Partial<Question>): Remedy => [
+    label,
+    () => onChange({ ...question, ...changes }),
+  ];
+  const apart = (label: string, column = "") =>
+    !!fieldOf(scope, column) &&
+    question.measures.length > 0 &&
+    offer(label, { groups: [...question.groups, { column }] });
+  const odd = (suffix: string) => {
+    const used = [...question.measures, ...question.groups, ...question.filters].map(({ column }) => column);
+    const column = [...used, measure?.value].map((name) => name + suffix).find((name) => fieldOf(scope, name));
+    return column
+      ? [
+          apart(warningText.showApart, column),
+          offer(warningText.leaveOut, { filters: [...question.filters, { column, op: "empty" }] }),
+        ]
+      : [];
+  };
+  return {
+    "mixed-units": [
+      standard && !question.standard && offer(warningText.useStandard, { standard: true }),
+      apart(warningText.eachUnit, measure?.unit),
+    ],
+    "limits-as-values": odd("__comparator"),
+    "words-as-null": odd("__text"),
+    "bare-identifier": [subject && apart(warningText.countPatients, "_source")],
+  };
 }

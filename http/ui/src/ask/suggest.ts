@@ -7,7 +7,7 @@ import { unique } from "../lib/lists";
 import { type Cell, isNumeric } from "../lib/values";
 import { words } from "../text/ask";
 import { isInUnit, type Output, SPREAD } from "./query";
-import { codeOf, type Group, isTime, type Measure, type Scope } from "./question";
+import { codeOf, type Group, isTime, type Measure, type Question, type Scope } from "./question";
 
 /** More bars than this side by side read better as a heat map. */
 const MAX_GROUPED_BARS = 4;
@@ -66,6 +66,7 @@ export function suggestChart(outputs: Output[], scope: Scope, units: Record<stri
   const yUnits = ys.map(({ measure: { fn, column } }) =>
     fn === "share" ? "%" : fn === "distinct" ? "" : unitOf(column).replaceAll(",", "."),
   );
+  const bounds = outputs.findIndex(({ role }) => role === "from");
   const { chart, x, z, facet } = arrange(scope, keys, apart, spread.length > 0, head);
   return {
     chart,
@@ -78,5 +79,20 @@ export function suggestChart(outputs: Output[], scope: Scope, units: Record<stri
     panels: apart && results.length ? "own" : undefined,
     xtitle: x?.group.width && words.binAxis(x.group.column, unitOf(x.group.column), x.group.width),
     ytitle: spread[0]?.measure.column,
+    interval: bounds > 0 ? [ys[0].at, bounds, bounds + 1, bounds + 2].join() : undefined,
   };
+}
+
+/** The time that a question's filters leave of the column that it is grouped by. See ChartSpec. */
+export function windowOf({ filters, groups }: Question): string | undefined {
+  const own = filters.filter((f) => !f.by && groups.some(({ column, by }) => by && column === f.column));
+  const { count, step, complete } = own.find(({ last }) => last)?.last ?? {};
+  if (step === "month") return complete ? `${-count!}..-1` : `${1 - count!}..0`;
+
+  const bound = (inclusive: string, exclusive: string, days: number) => {
+    const { op, value = "" } = own.find(({ op }) => op === inclusive || op === exclusive) ?? {};
+    return op === exclusive ? (new Date(Date.parse(value) + days * 86_400_000).toJSON()?.slice(0, 10) ?? "") : value;
+  };
+  const bounds = [bound("min", "above", 1), bound("max", "below", -1)];
+  return bounds.some(Boolean) ? bounds.join("..") : undefined;
 }

@@ -66,7 +66,7 @@ export const calculationsInWords = (type: string) => ({ ...words.calculations, .
 export function measureLabel(scope: Scope, measure: Measure): string {
   const { fn, column, where = [], percent = DEFAULT_PERCENTILE } = measure;
   const calculation = calculationsInWords(typeOf(scope, column))[fn];
-  if (fn === "count") return calculation;
+  if (fn === "count" || fn === "patients") return calculation;
   if (fn === "spread" && measure.percent === undefined) return words.percentilesOf(column);
   if (fn === "spread" || fn === "percentile") return words.percentileOf(percent, column);
   if (!hasCondition(measure)) return `${calculation} ${columnLabel(scope, column)}`;

@@ -1,7 +1,8 @@
 // The axis of a grouping. It gives each value a number, so that every chart can be drawn on linear scales.
 
 import type { Column } from "../api/types";
-import { extent, unique } from "../lib/lists";
+import { withName } from "../lib/format";
+import { extent, groupBy, unique } from "../lib/lists";
 import { type Cell, isNumeric } from "../lib/values";
 import { charts } from "../text/charts";
 import { type Bins, edgeOf, roundNumbers } from "./bins";
@@ -33,16 +34,28 @@ export const slotsOf = ({ low, high, step }: Axis) => Math.round((high - low) / 
 
 const collator = new Intl.Collator(undefined, { numeric: true });
 
+/** Spells the values of a column. A name that two of them share is followed by the code. */
+function labeller(cells: string[], { names, unfinished }: Column, calendar?: { label(cell: string): string }) {
+  const namesakes = groupBy(names ? cells : [], (cell) => names!.get(cell));
+  return (cell: Cell): string => {
+    const name = names?.get(cell);
+    if (cell === null || !(name || calendar)) return cellLabel(cell);
+    if (name) return namesakes.get(name)?.length === 1 ? name : withName(cell, name);
+    return unfinished?.includes(cell) ? charts.unfinished(calendar!.label(cell)) : calendar!.label(cell);
+  };
+}
+
 /** Sorts the distinct values of a column by time, size or alphabet, with NULL last. */
 export function ordered(cells: Cell[], column: Column): { values: Cell[]; label(cell: Cell): string } {
   const filled = unique(cells).filter((cell) => cell !== null);
   const calendar = isTime(filled, column) ? calendarOf(filled, column.name) : undefined;
   const place = calendar?.place ?? (isNumeric(column.type) ? Number : undefined);
   const places = new Map(filled.map((cell) => [cell, place?.(cell) ?? 0]));
-  filled.sort((a, b) => places.get(a)! - places.get(b)! || collator.compare(a, b));
+  const spelled = (cell: string) => column.names?.get(cell) ?? cell;
+  filled.sort((a, b) => places.get(a)! - places.get(b)! || collator.compare(spelled(a), spelled(b)));
   return {
     values: cells.includes(null) ? [...filled, null] : filled,
-    label: (cell) => (calendar && cell !== null ? calendar.label(cell) : cellLabel(cell)),
+    label: labeller(filled, column, calendar),
   };
 }
 
@@ -77,14 +90,14 @@ function numberTicks(low: number, high: number, pixels: number, whole: boolean, 
 export function continuousAxis(cells: Cell[], column: Column): Axis | undefined {
   const filled = unique(cells).filter((cell) => cell !== null);
   const calendar = isTime(filled, column) ? calendarOf(filled, column.name) : undefined;
-  if (!filled.length || !(calendar || isNumeric(column.type))) return undefined;
+  if (!filled.length || column.names?.size || !(calendar || isNumeric(column.type))) return undefined;
 
   const places = new Map<Cell, number>(filled.map((cell) => [cell, (calendar?.place ?? toNumber)(cell)]));
   const all = [...places.values()];
   const [low, high] = extent(all);
   if (filled.length > 1 && low === high) return undefined; // they differ by less than a double or a millisecond
   const closest = Math.max(low < high ? extent(distances(all))[0] : 1, Math.abs(high) * 1e-12);
-  const label = (cell: Cell) => (calendar && cell !== null ? calendar.label(cell) : cellLabel(cell));
+  const label = labeller(filled, column, calendar);
   return {
     categories: false,
     low,

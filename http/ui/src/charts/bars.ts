@@ -1,7 +1,9 @@
 // Bars side by side or stacked, histograms, and boxes: the marks that share out a slot of the grouping's axis.
 
 import * as Plot from "@observablehq/plot";
+import { formatCount } from "../lib/format";
 import { groupBy } from "../lib/lists";
+import { charts } from "../text/charts";
 import { slotsOf } from "./axis";
 import { channels, colorOf, type Extent, type Marks, ROW_PIXELS, type Size, SMALL_TEXT } from "./frame";
 import { shortLabel } from "./labels";
@@ -33,7 +35,10 @@ const reachable = (scene: Scene, count: number) => (extent: Extent) =>
     ? extent
     : { ...extent, along: [extent.point.at - 0.5, extent.point.at + 0.5] as [number, number] };
 
-const figureOf = ({ point: { row, measures } }: Extent) => shortLabel(row[measures[0].index], measures[0]);
+function figureOf({ point: { row, measures, interval } }: Extent) {
+  const figure = shortLabel(row[measures[0].index], measures[0]);
+  return interval ? charts.withCount(figure, formatCount(interval[2])) : figure;
+}
 
 export function bars(scene: Scene, { points }: Panel, size: Size): Marks {
   const count = scene.series.length;
@@ -44,13 +49,20 @@ export function bars(scene: Scene, { points }: Panel, size: Size): Marks {
   const labelPixels = Math.min(size.width / 3, widest(extents.slice(0, 500).map(figureOf)) + 8);
   const roomy = scene.kind === "bar" && labelPixels < (0.7 * size.width) / slotsOf(scene.axis) / count;
   const middle = ({ along }: Extent) => (along[0] + along[1]) / 2;
-  const end = ({ values }: Extent) => Math.max(0, values[1]);
+  const end = ({ values, point }: Extent) => Math.max(0, values[1], point.interval?.[1] || 0);
+  const intervals = extents.flatMap((extent): Extent[] => {
+    const [low, high] = extent.point.interval ?? [];
+    return low <= high ? [{ ...extent, along: [middle(extent), middle(extent)], values: [low, high] }] : [];
+  });
+  const whiskers = intervals.length
+    ? Plot.link(intervals, { ...channels(scene), stroke: INK, strokeWidth: 1.5 })
+    : null;
   const figures = scene.upright
     ? Plot.text(roomy ? extents : [], { ...SMALL_TEXT, x: middle, y: end, text: figureOf, dy: -7 })
     : Plot.text(extents, { ...SMALL_TEXT, y: middle, x: end, text: figureOf, dx: 5, textAnchor: "start" });
 
   return {
-    marks: [Plot.rect(extents, { ...channels(scene), fill }), figures],
+    marks: [Plot.rect(extents, { ...channels(scene), fill, fillOpacity: whiskers ? 0.6 : 1 }), whiskers, figures],
     extents: extents.map(reachable(scene, count)),
     rowPixels: rowPixels(scene, count),
     labelPixels,

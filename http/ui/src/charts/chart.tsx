@@ -2,11 +2,12 @@
 // turns that into SVG.
 
 import type { ComponentChildren } from "preact";
-import { useMemo, useRef } from "preact/hooks";
+import { useEffect, useMemo, useRef } from "preact/hooks";
 import type { Rows } from "../api/arrow";
 import { isSelect, reachesLimit } from "../api/statement";
-import type { Query, Statement } from "../api/types";
-import { fileName, formatTime, sentence } from "../lib/format";
+import type { Query, Statement, Table, Warning } from "../api/types";
+import { fileName, formatTime } from "../lib/format";
+import { unique } from "../lib/lists";
 import { isNumeric } from "../lib/values";
 import { useLoad } from "../state/load";
 import { charts } from "../text/charts";
@@ -15,6 +16,7 @@ import { Action } from "../widgets/form";
 import { Facts } from "../widgets/layout";
 import { List, type ListColumn } from "../widgets/list";
 import { Await, Notice } from "../widgets/notice";
+import { withUnfinished } from "./attendance";
 import { combinerOf, type Data, dataOf, isComputed } from "./data";
 import { cellLabel, exactLabel, shortLabel, withUnit } from "./labels";
 import { loadData } from "./load";
@@ -22,6 +24,7 @@ import { Picture } from "./picture";
 import { Pivot } from "./pivot";
 import { type Point, type Scene, sceneOf } from "./scene";
 import { type ChartSpec, layoutOf, type Picked } from "./spec";
+import { inReadersWords, withDerived } from "./warnings";
 
 export interface ChartOptions {
   /** Names the chart in its exported files and for screen readers. By default, its columns do. */
@@ -47,8 +50,9 @@ interface Props extends ChartOptions {
   compact?: boolean;
   /** In pixels. */
   height?: number;
-  /** The warnings of the query already stand above the chart. Exported files have them regardless. */
-  warned?: boolean;
+  tables: Table[];
+  /** Gets the warnings about what the server has computed for the chart. The page shows them with the query's. */
+  onWarnings(warnings: Warning[]): void;
 }
 
 const HEIGHT = 380;
@@ -62,14 +66,21 @@ export function Chart(props: Props) {
   const problem = problemOf(props, first);
 
   const origin = { query, statement, width: head.columns.length };
-  const value = useLoad(async (abort) => (problem ? null : loadData(origin, first, abort)), [query.id, look]);
+  const value = useLoad(
+    async (abort) => (problem ? null : withUnfinished(await loadData(origin, first, abort), origin, props.tables)),
+    [query.id, look],
+  );
   const last = useRef<{ look: string; data?: Data | null }>(null);
   if (value.data !== undefined || value.error || last.current?.look !== look) last.current = { look, data: value.data };
 
-  const warnings = (query.warnings ?? []).map(({ message }) => sentence(message));
+  const derived = last.current.data?.warnings;
+  useEffect(() => {
+    props.onWarnings(derived ?? []);
+    return () => props.onWarnings([]);
+  }, [derived]);
+  const warnings = unique(withDerived(query.warnings, derived).map((each) => inReadersWords(each)));
   return (
     <div class={props.compact ? "chart compact stack" : "chart stack"}>
-      {!props.warned && warnings.map((text) => <Notice tone="warn">{text}</Notice>)}
       {problem ? (
         <p class="muted">{problem}</p>
       ) : (
@@ -103,9 +114,7 @@ function Loaded(props: Props & { data: Data; warnings: string[] }) {
         <Notice tone="warn">
           {text}
           {ranks && i === all.length - 1 && (
-            <button class="quiet" onClick={() => onRank(data.columns[ys[0]].name)}>
-              {charts.rank}
-            </button>
+            <button onClick={() => onRank(data.columns[ys[0]].name)}>{charts.rank}</button>
           )}
         </Notice>
       ))}
@@ -178,11 +187,11 @@ function Numbers({ scene }: { scene: Scene }) {
 
 /** Every column of the first row. */
 function Figures({ data: { columns, rows, titles, measures, layout } }: { data: Data }) {
-  const items = columns.map(({ type }, i): [string, ComponentChildren] => {
+  const items = columns.map(({ type, names }, i): [string, ComponentChildren] => {
     const cell = rows[0][i];
     const measure = measures.find(({ index }) => index === i) ?? { percent: false, unit: "" };
     const title = (columns.length === 1 && layout.spec.ytitle) || titles[i];
-    if (!isNumeric(type) || cell === null) return [title, cellLabel(cell)];
+    if (!isNumeric(type) || cell === null) return [title, names?.get(cell) ?? cellLabel(cell)];
     return [title, <span title={exactLabel(cell, measure)}>{withUnit(shortLabel(cell, measure), measure)}</span>];
   });
   return (

@@ -16,6 +16,8 @@ export interface Data extends Rows {
   measures: Measure[];
   /** Figures that are only listed, not drawn. */
   details: Measure[];
+  /** The details are the bounds of a confidence interval, and a count. */
+  intervals?: boolean;
   /** The columns by which a mark can filter. */
   groups: number[];
   /** What percentiles are percentiles of. */
@@ -55,7 +57,18 @@ export function dataOf({ columns, rows }: Rows, layout: Layout, names: Record<st
   }));
   const shown = layout.kind === "scatter" ? [] : groupsOf(layout);
   const groups = unique([...layout.labels, ...shown]).sort((a, b) => a - b);
-  return { columns, rows, layout, titles, measures, details: [], groups, captions: [], caveats: [] };
+  const data = { columns, rows, layout, titles, measures, details: [], groups, captions: [], caveats: [] };
+
+  const [of, ...parts] = (layout.spec.interval ?? "").split(",").map(Number);
+  const ranked = layout.kind === "bar" && !isComputed(layout) && String(layout.ys) === String(of);
+  if (!ranked || parts.length !== 3 || !parts.every((i) => columns[i])) return data;
+  const bounds = parts.slice(0, 2).map((index) => ({ ...measures[0], index, label: titles[index] }));
+  return {
+    ...data,
+    intervals: true,
+    details: [...bounds, plain(parts[2], titles[parts[2]])],
+    captions: [charts.intervals],
+  };
 }
 
 /** Describes a histogram. Each row is the value of the facet, the number of a bin, and its count. */

@@ -5,7 +5,7 @@ import { range } from "../lib/lists";
 import type { Axis } from "./axis";
 import { roundNumbers } from "./bins";
 import { tickLabels } from "./labels";
-import { GREY, INK, seriesColor, SOFT_INK } from "./palette";
+import { GREY, INK, PAPER, seriesColor, SOFT_INK } from "./palette";
 import type { Panel, Point, Scene } from "./scene";
 import { clipped, FONT_PIXELS, widest, widthOf } from "./svg";
 import type { Tick } from "./time";
@@ -129,6 +129,18 @@ function referenceMarks({ reference, upright, kind }: Scene): Plot.Markish[] {
   ];
 }
 
+/** Veils the marks of unfinished periods. */
+function unfinishedMarks({ unfinished, axis: { step } }: Scene): Plot.Markish[] {
+  const slot = { x1: (at: number) => at - step / 2, x2: (at: number) => at + step / 2, className: "unfinished" };
+  const edge = { stroke: GREY, strokeDasharray: "2 3" };
+  return unfinished.length
+    ? [
+        Plot.rect(unfinished, { ...slot, fill: PAPER, fillOpacity: 0.4 }),
+        Plot.rect(unfinished, { ...slot, fill: GREY, fillOpacity: 0.15, ...(unfinished.length < 13 && edge) }),
+      ]
+    : [];
+}
+
 /** Runs Plot, and finds the pixels of the extents. */
 export function plotted(options: Plot.PlotOptions & Size, upright: boolean, extents: Extent[]): Plotted {
   const svg = Plot.plot(options);
@@ -184,6 +196,7 @@ function uprightFrame(scene: Scene, panel: Panel, { width, height }: Size, { mar
       titleMark(scene.axisTitle, width - marginLeft, { frameAnchor: "bottom", dy: marginBottom - 3 }),
       referenceMarks(scene),
       marks,
+      unfinishedMarks(scene),
       ticks.some(({ at }) => at === 0) ? Plot.ruleY([0], { stroke: GREY }) : null,
     ],
   };

@@ -2,6 +2,7 @@
 
 import { type Origin, resultTable, selectFrom } from "../api/derived";
 import { readRows } from "../api/sql";
+import type { Warning } from "../api/types";
 import { range, unique } from "../lib/lists";
 import { type Cell, isTemporal } from "../lib/values";
 import { charts } from "../text/charts";
@@ -15,12 +16,13 @@ const maxRows = (kind: Kind) => MAX_ROWS[kind] ?? 100_000;
 const HISTOGRAM_BINS = 50;
 const PERCENTILES = [5, 25, 50, 75, 95];
 
-/** Has the server find bins for some columns. A column without values gets none. */
+/** Has the server find bins for some columns. A column without values gets none. It adds to `warnings`. */
 export async function findBins(
   origin: Origin,
   columns: { index: number; type: string }[],
   count: number,
   abort: AbortSignal,
+  warnings: Warning[] = [],
 ) {
   if (!columns.length) return [];
   const spreads = columns.map(({ index: i }) => [
@@ -28,7 +30,9 @@ export async function findBins(
     ...[0.01, 0.05, 0.95, 0.99].map((share) => `PERCENTILE_DISC(c${i}, ${share})`),
     `MAX(c${i})`,
   ]);
-  const [row] = (await selectFrom(origin, `SELECT ${spreads.flat()} FROM ${resultTable(origin)}`, abort)).rows;
+  const answer = await selectFrom(origin, `SELECT ${spreads.flat()} FROM ${resultTable(origin)}`, abort);
+  const [row] = answer.rows;
+  warnings.push(...(answer.warnings ?? []));
   return columns.map(({ type }, i) => {
     const [min, p1, p5, p95, p99, max] = row.slice(6 * i, 6 * i + 6).map(toNumber);
     const manyOutliers = p95 > p5 && p99 - p1 > 10 * (p95 - p5);
@@ -93,6 +97,7 @@ async function aggregate(origin: Origin, data: Data, figures: [title: string, sq
   return {
     ...data,
     computed: true,
+    warnings: answer.warnings,
     columns: [...columns, ...answer.columns.slice(2 * keys.length)],
     titles: [...titles, ...figures.map(([title]) => title)],
     rows: all.filter((row): row is Cell[] => !row.includes(undefined)),
@@ -135,18 +140,25 @@ async function percentiles(origin: Origin, data: Data, abort: AbortSignal): Prom
 
 async function histogram(origin: Origin, data: Data, abort: AbortSignal): Promise<Data> {
   const { facet, ys, kind } = data.layout;
-  const [bins] = await findBins(origin, [{ index: ys[0], type: data.columns[ys[0]].type }], HISTOGRAM_BINS, abort);
+  const doubts: Warning[] = [];
+  const [bins] = await findBins(
+    origin,
+    [{ index: ys[0], type: data.columns[ys[0]].type }],
+    HISTOGRAM_BINS,
+    abort,
+    doubts,
+  );
   if (!bins) return { ...data, rows: [] };
 
   const limit = maxRows(kind);
-  const { rows } = await selectFrom(
+  const { rows, warnings } = await selectFrom(
     origin,
     `SELECT ${facet < 0 ? "''" : `c${facet}`}, ${binSQL(bins, `c${ys[0]}`)}, COUNT(*)
     FROM ${resultTable(origin)} GROUP BY 1, 2 ORDER BY 1, 2 LIMIT ${limit + 1}`,
     abort,
   );
   const caveats = rows.length > limit ? [charts.partialGroups(limit)] : [];
-  return { ...histogramOf(data, bins, rows.slice(0, limit)), caveats };
+  return { ...histogramOf(data, bins, rows.slice(0, limit)), caveats, warnings: [...doubts, ...(warnings ?? [])] };
 }
 
 /** Completes the description of a result's first rows to all that its chart needs. */

@@ -1,4 +1,5 @@
 import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
+import { extent } from "../lib/lists";
 import { useLoad } from "../state/load";
 import { charts } from "../text/charts";
 import { Await } from "../widgets/notice";
@@ -38,12 +39,32 @@ export function Picture(props: Props) {
   const { scene, height } = props;
   const drawing = useMemo(() => width && library?.draw(scene, { width, height }), [scene, width, height, library]);
   return (
-    <div class="picture" ref={box}>
+    <div class={drawing && drawing.height > SHEET_PIXELS ? "picture tall" : "picture"} ref={box}>
       <Await value={{ ...loading, data: library }}>
         {() => (drawing ? <Surface {...props} drawing={drawing} /> : null)}
       </Await>
     </div>
   );
+}
+
+/** This much of a picture fits on a landscape page, below its title. */
+const SHEET_PIXELS = 560;
+
+/** A browser would break a tall picture in the middle of a row, so it is printed in strips that end between two. */
+function sheetsOf({ svg, spots, width, height }: Drawing): Node[] {
+  if (height <= SHEET_PIXELS) return [svg];
+  const strips = [];
+  for (let top = 0, end; top < height; top = end) {
+    const edges = spots.map((spot) => spot.top).filter((y) => y > top + SHEET_PIXELS / 2 && y <= top + SHEET_PIXELS);
+    end = height - top <= SHEET_PIXELS ? height : edges.length ? extent(edges)[1] : top + SHEET_PIXELS;
+    const strip = svg.cloneNode(true) as SVGElement;
+    strip.setAttribute("viewBox", `0 ${top} ${width} ${end - top}`);
+    strip.setAttribute("height", String(end - top));
+    strip.style.overflow = "hidden";
+    if (width < SHEET_PIXELS * 1.25) strip.style.maxWidth = "50%";
+    strips.push(strip);
+  }
+  return strips;
 }
 
 const boxStyle = ({ left, top, width, height }: Spot) => ({
@@ -63,7 +84,16 @@ function Surface({ scene, title, drawing, onPick }: Props & { drawing: Drawing }
   const spot = cursor && (spots[cursor.index] as Spot | undefined);
   const visit = (next?: Spot, byKey?: boolean) => setCursor(next && { index: spots.indexOf(next), byKey });
 
-  useLayoutEffect(() => image.current!.replaceChildren(drawing.svg), [drawing]);
+  useLayoutEffect(() => {
+    const control = new AbortController();
+    const whole = () => image.current!.replaceChildren(drawing.svg);
+    addEventListener("beforeprint", () => image.current!.replaceChildren(...sheetsOf(drawing)), {
+      signal: control.signal,
+    });
+    addEventListener("afterprint", whole, { signal: control.signal });
+    whole();
+    return () => control.abort();
+  }, [drawing]);
   useLayoutEffect(() => {
     if (cursor?.byKey) ring.current?.scrollIntoView({ block: "nearest" });
     const lit = spot && scene.series.length > 1 ? drawing.svg.querySelectorAll(`.series-${spot.point.series}`) : [];

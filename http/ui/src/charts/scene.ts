@@ -23,6 +23,8 @@ export interface Point {
   values: number[];
   /** Another value has the focus. */
   muted: boolean;
+  /** The bounds of its confidence interval, and how many values that rests on. */
+  interval?: number[];
 }
 
 export interface Panel {
@@ -43,6 +45,8 @@ export interface Scene {
   /** Whether the grouping runs from left to right, so that bars stand upright. */
   upright: boolean;
   across?: Axis;
+  /** The places of the periods that are unfinished. */
+  unfinished: number[];
   series: string[];
   seriesTitle: string;
   /** The series that stands out, or -1. */
@@ -139,7 +143,8 @@ function comparable({ rows, measures, layout }: Data): boolean {
 
 /** The values that the axis of a panel must reach. */
 function reach(kind: Kind, points: Point[]): number[] {
-  if (kind !== "stack") return points.flatMap(({ values }) => values).filter(Number.isFinite);
+  if (kind !== "stack")
+    return points.flatMap(({ values, interval = [] }) => [...values, ...interval.slice(0, 2)]).filter(Number.isFinite);
   const stacks = groupBy(points, ({ at, values }) => `${at} ${values[0] < 0}`);
   return [...stacks.values()]
     .map((stack) => stack.reduce((sum, { values }) => sum + (values[0] || 0), 0))
@@ -210,6 +215,7 @@ function draftsOf(data: Data, places: Places, together: boolean, caveats: string
     measures,
     values: measures.map(({ index }) => toNumber(row[index])),
     muted: focused !== undefined && row[focused] !== spec.focus,
+    interval: data.intervals ? data.details.map(({ index }) => toNumber(row[index])) : undefined,
   });
 
   return bundles.map((bundle) =>
@@ -308,6 +314,7 @@ export function sceneOf(given: Data): Scene | string {
     axisTitle: spec.xtitle ?? titles[x] ?? "",
     upright: !across && (!axis.categories || !["bar", "stack", "box"].includes(kind)),
     across,
+    unfinished: data.columns[x]?.unfinished?.map(axis.place) ?? [],
     series: together ? measures.map(({ label }) => label) : colors.values.map((cell) => colors.label(cell as Cell)),
     seriesTitle: titles[z] ?? "",
     focus: z >= 0 && places.focused === z ? places.seriesOf(spec.focus!) : -1,
@@ -327,7 +334,14 @@ function referenceIn(text = "", { percent }: Measure): number[] {
 }
 
 export const pickedIn = ({ groups, columns }: Data, row: (Cell | undefined)[]): Picked[] =>
-  groups.filter((i) => row[i] !== undefined).map((i) => ({ index: i, name: columns[i].name, value: row[i]! }));
+  groups
+    .filter((i) => row[i] !== undefined)
+    .map((i) => ({
+      index: i,
+      name: columns[i].name,
+      value: row[i]!,
+      ...(columns[i].names && { label: columns[i].names.get(row[i]!) }),
+    }));
 
 /** Makes sure that no mark hides another, or says why that is impossible. */
 function withPlaces(data: Data): Data | string {

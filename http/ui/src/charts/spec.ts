@@ -55,11 +55,16 @@ export type ChartSpec = {
   combine?: string;
   /** The span of time by which the server groups a date: day, month, quarter or year. */
   per?: string;
+  /** For bars: a measure, the two bounds of its confidence interval, and its count, by their positions. */
+  interval?: string;
+  /** The time that was asked for, such as "2025-02-01.." or, in months from now, "-23..0". It may cut a period. */
+  window?: string;
 };
 
-const SPEC_KEYS = "chart x y z facet format unit xtitle ytitle ref focus scale panels combine per".split(
-  " ",
-) as (keyof ChartSpec)[];
+const SPEC_KEYS =
+  "chart x y z facet format unit xtitle ytitle ref focus scale panels combine per interval window".split(
+    " ",
+  ) as (keyof ChartSpec)[];
 
 /** Takes the chart's part of the parameters of a URL. */
 export const pickSpec = (params: Params): ChartSpec =>
@@ -70,6 +75,8 @@ export interface Picked {
   index: number;
   name: string;
   value: Cell;
+  /** What the value is called, if it is a code. */
+  label?: string;
 }
 
 /** A spec whose columns have been looked up. A position of -1 means none. */

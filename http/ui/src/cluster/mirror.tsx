@@ -5,7 +5,7 @@ import { t } from "../text/en";
 import { Action, Confirm } from "../widgets/form";
 import { Card, Facts } from "../widgets/layout";
 import { ListCard } from "../widgets/list";
-import { Badge, Notice } from "../widgets/notice";
+import { Badge } from "../widgets/notice";
 import { CLUSTER_REFRESH_MS, startJob } from "./work";
 
 export interface Mirror {
@@ -39,7 +39,7 @@ function statusOf(mirror: Mirror): string {
 }
 
 export function MirrorAndBackups({ mirror }: { mirror?: Mirror }) {
-  if (!mirror) return <Notice tone="warn">{t.cluster.noMirror}</Notice>;
+  if (!mirror) return <p>{t.cluster.noMirror}</p>;
 
   const age = mirror.seconds_behind;
   return (

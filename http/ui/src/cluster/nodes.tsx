@@ -1,12 +1,11 @@
 import { call, v1 } from "../api/http";
-import { TechnicalNotes } from "../deliveries/findings";
 import { formatBytes, formatCount, sentence } from "../lib/format";
 import { useLoad } from "../state/load";
 import { t } from "../text/en";
 import { Action, Confirm } from "../widgets/form";
 import { Facts } from "../widgets/layout";
 import { List } from "../widgets/list";
-import { Await, Badge, Notice } from "../widgets/notice";
+import { Await, Badge, Notes, Notice } from "../widgets/notice";
 import { startJob } from "./work";
 
 export interface Member {
@@ -90,7 +89,7 @@ export function Nodes({ members, leader, reload }: { members: Member[]; leader: 
             t.deliveries.status,
             (n) => (
               <>
-                <Badge state={n.state} /> {n.problem && <TechnicalNotes notes={[n.problem]} />}
+                <Badge state={n.state} /> {n.problem && <Notes notes={[n.problem]} />}
               </>
             ),
           ],

@@ -1,10 +1,13 @@
 import { read, v1 } from "../api/http";
 import { formatBytes, formatCount, sentence } from "../lib/format";
 import { useLoad } from "../state/load";
+import { linkTo } from "../state/route";
 import { t } from "../text/en";
 import { publicationText } from "../text/publications";
+import { setupText } from "../text/setup";
 import { Facts, Page, Tabs } from "../widgets/layout";
 import { Await, Notice, toneOf } from "../widgets/notice";
+import { useChecklist } from "./checklist";
 import { type Mirror, MirrorAndBackups } from "./mirror";
 import { type Member, Nodes } from "./nodes";
 import { Publications } from "./publications";
@@ -34,6 +37,7 @@ function forThisPage(advice: string): string {
 
 export function ClusterScreen() {
   const value = useLoad(() => read<Health>(v1`/cluster`), [], CLUSTER_REFRESH_MS);
+  const unsafe = useChecklist().data?.find(({ step, done }) => step === "mirror" && !done);
   return (
     <Page title={t.shell.cluster}>
       <Await value={value}>
@@ -47,6 +51,16 @@ export function ClusterScreen() {
                   .map((p) => (
                     <p>{forThisPage(`${p.what}: ${p.do}`)}</p>
                   ))}
+              </Notice>
+            )}
+            {unsafe && (
+              <Notice tone="warn">
+                <p>{sentence(unsafe.what)}.</p>
+                <div class="row remedies">
+                  <a class="button" href={linkTo("setup")}>
+                    {setupText.checklist}
+                  </a>
+                </div>
               </Notice>
             )}
             <div class="card">

@@ -1,6 +1,5 @@
 import { ApiError, call, orMissing, read, readAll, v1 } from "../api/http";
 import type { Job, Query } from "../api/types";
-import { TechnicalNotes } from "../deliveries/findings";
 import { isCheck } from "../deliveries/screen";
 import { formatCount, formatDuration, formatTime, sentence } from "../lib/format";
 import { useList, useLoad } from "../state/load";
@@ -10,7 +9,7 @@ import { openDialog } from "../widgets/dialog";
 import { Action, Confirm } from "../widgets/form";
 import { Facts } from "../widgets/layout";
 import { ListCard } from "../widgets/list";
-import { Badge, Failure, Progress } from "../widgets/notice";
+import { Badge, Failure, Notes, Progress } from "../widgets/notice";
 
 export const CLUSTER_REFRESH_MS = 3000;
 
@@ -63,7 +62,7 @@ function Outcome({ result }: { result: object }) {
           return !!text && [sentence(name.replaceAll("_", " ")), text];
         })}
       />
-      <TechnicalNotes notes={[JSON.stringify(result, null, 2)]} />
+      <Notes notes={[JSON.stringify(result, null, 2)]} />
     </>
   );
 }

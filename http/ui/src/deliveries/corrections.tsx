@@ -1,15 +1,17 @@
-import { useId, useState } from "preact/hooks";
+import { useEffect, useId, useLayoutEffect, useState } from "preact/hooks";
 import { call, read, v1 } from "../api/http";
 import type { Delivery, Receipt } from "../api/types";
 import { formatPeriod } from "../lib/format";
+import { unique } from "../lib/lists";
 import { useLoad } from "../state/load";
 import { linkTo } from "../state/route";
+import { seal, unseal } from "../state/sealed";
 import { t } from "../text/en";
 import { cells as text } from "../text/months";
 import { Form } from "../widgets/form";
 import { Card } from "../widgets/layout";
 import { Await, Notice } from "../widgets/notice";
-import { plainWords, reasonInWords } from "./words";
+import { reasonInWords, remarksOf } from "./words";
 
 interface Row {
   line: number;
@@ -38,12 +40,33 @@ export function Corrections({ deliveries, onSaved }: { deliveries: Correctable[]
   const [outcome, setOutcome] = useState<{ saved: number; refused: number; warnings: string[] } | null>(null);
   const versions = deliveries.map((d) => [d.delivery_id, d.open]); // undoing a correction opens its lines again
   const open = useLoad(async () => {
-    type Page = { items: Row[]; next_cursor: string | null };
+    type Page = { items: Row[]; next_cursor: string | null; draft_key: string };
     const all = [];
     for (const of of deliveries)
       all.push({ of, ...(await read<Page>(v1`/deliveries/${of.delivery_id}/corrections`, { limit: ROWS_AT_ONCE })) });
+    const kept = await Promise.all(all.map(({ of, draft_key }) => unseal<typeof drafts>(of.delivery_id, draft_key)));
+    setDrafts((typed) => Object.assign({}, ...kept, typed));
     return all.filter(({ items }) => items.length);
   }, versions);
+
+  const [unkept, setUnkept] = useState(false);
+  useLayoutEffect(() => {
+    const writes = (open.data ?? []).map(({ of, items, draft_key }) => {
+      const own = items.map((row) => keyOf(of, row)).filter((key) => drafts[key]);
+      return seal(
+        of.delivery_id,
+        draft_key,
+        own.length ? Object.fromEntries(own.map((key) => [key, drafts[key]])) : null,
+      );
+    });
+    void Promise.all(writes).then((kept) => setUnkept(kept.includes(false)));
+  }, [drafts]);
+  useEffect(() => {
+    const ask = (event: Event) => unkept && event.preventDefault();
+    addEventListener("beforeunload", ask);
+    return () => removeEventListener("beforeunload", ask);
+  }, [unkept]);
+
   if (!outcome && (!deliveries.length || open.data?.length === 0)) return null;
 
   const changed = open.data?.flatMap(({ of, items }) => items.filter((row) => drafts[keyOf(of, row)])).length ?? 0;
@@ -69,7 +92,7 @@ export function Corrections({ deliveries, onSaved }: { deliveries: Correctable[]
         }
         sum.saved += receipt?.accepted ?? 0;
         sum.refused += refused.length;
-        sum.warnings.push(...(receipt?.warnings.filter((w) => w.startsWith("no row has a date")) ?? []));
+        sum.warnings.push(...(receipt ? remarksOf(receipt).warnings : []));
       }
     } finally {
       setOutcome(sum);
@@ -83,9 +106,10 @@ export function Corrections({ deliveries, onSaved }: { deliveries: Correctable[]
       <Card title={t.deliveries.correctTheRejectedRows}>
         {!!outcome?.saved && <Notice tone="good">{text.saved(outcome.saved)}</Notice>}
         {!!outcome?.refused && <Notice tone="warn">{text.refused(outcome.refused)}</Notice>}
-        {outcome?.warnings.map((warning) => (
-          <Notice tone="warn">{plainWords(warning)}</Notice>
+        {unique(outcome?.warnings ?? []).map((warning) => (
+          <Notice tone="warn">{warning}</Notice>
         ))}
+        {unkept && <Notice tone="warn">{text.unkept}</Notice>}
         <Await value={open}>
           {(all) =>
             all.length ? (

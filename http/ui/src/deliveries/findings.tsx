@@ -1,16 +1,31 @@
+import type { ComponentChildren } from "preact";
+import { can } from "../api/me";
 import type { Preview, Receipt } from "../api/types";
-import { formatCount } from "../lib/format";
+import { formatCount, formatPeriod } from "../lib/format";
+import { useTestLabel } from "../names/lookup";
+import { linkTo } from "../state/route";
 import { t } from "../text/en";
+import { batch } from "../text/months";
+import { resultText } from "../text/sources";
 import { Facts } from "../widgets/layout";
 import { List } from "../widgets/list";
-import { Notice } from "../widgets/notice";
-import { reasonInWords, warningsInWords } from "./words";
+import { Notes, Notice } from "../widgets/notice";
+import { reasonInWords, remarksOf } from "./words";
+
+interface Props {
+  receipt: Receipt;
+  /** The warnings that the page shows elsewhere. */
+  except?: string[];
+  /** What can be done about the warnings. */
+  remedies?: ComponentChildren;
+}
 
 /** The counts and warnings of a load or a check. */
-export function Findings({ receipt, notes = [] }: { receipt: Receipt; notes?: string[] }) {
+export function Findings(props: Props) {
+  const { receipt } = props;
   return (
     <>
-      <Warnings receipt={receipt} />
+      <FileWarnings {...props} />
       <Facts
         large
         items={[
@@ -20,27 +35,97 @@ export function Findings({ receipt, notes = [] }: { receipt: Receipt; notes?: st
           receipt.amended > 0 && [t.deliveries.correctedSince, formatCount(receipt.amended)],
           !!receipt.deleted && [t.deliveries.deletedSince, formatCount(receipt.deleted)],
           !!receipt.excluded && [t.deliveries.excluded, formatCount(receipt.excluded)],
+          ...resultCounts(receipt),
         ]}
       />
       {receipt.rejected > 0 && <Reasons receipt={receipt} />}
       {receipt.lines_withheld && <Notice tone="info">{t.deliveries.linesWithheld}</Notice>}
-      <TechnicalNotes notes={[...receipt.warnings, ...(receipt.notes ?? []), ...notes]} />
+      {receipt.months && (
+        <List
+          label={resultText.merged}
+          items={receipt.months}
+          columns={[
+            [
+              t.send.month,
+              ({ period }) =>
+                receipt.rehearsal ? (
+                  formatPeriod(period)
+                ) : (
+                  <a href={linkTo("month", { table: receipt.table, source: receipt.source, period })}>
+                    {formatPeriod(period)}
+                  </a>
+                ),
+            ],
+            [t.deliveries.accepted, ({ accepted }) => formatCount(accepted)],
+            [t.deliveries.rejected, ({ rejected }) => formatCount(rejected)],
+          ]}
+        />
+      )}
+      <FileNotes receipt={receipt} />
     </>
   );
 }
 
-const Warnings = ({ receipt }: { receipt: Receipt }) =>
-  warningsInWords(receipt).map(({ tone, text }) => <Notice tone={tone}>{text}</Notice>);
+/** What the rows mean to a table with a key. */
+function resultCounts({ results }: Receipt): [string, string][] {
+  if (!results) return [];
+  const labels = Object.entries({ ...resultText.counts, ...resultText.rare }) as [
+    keyof typeof resultText.counts,
+    string,
+  ][];
+  return labels
+    .filter(([name]) => name in resultText.counts || results[name])
+    .map(([name, label]) => [label, formatCount(results[name] ?? 0)]);
+}
 
-/** The warnings of a load and the reasons for its open rejects, for a page that shows the counts itself. */
-export function Remarks({ receipt }: { receipt: Receipt }) {
-  // Cells that were typed over met no spreadsheet.
-  const expected = (warning: string) => !receipt.filename && warning.includes("was not at fault");
-  const warnings = receipt.warnings.filter((warning) => !receipt.amends || !expected(warning));
+function FileWarnings({ receipt, except = [], remedies }: Props) {
+  const { table, proposed_key: key } = receipt;
+  const texts = remarksOf(receipt).warnings.filter((text) => !except.includes(text));
+  const code = /(?<=^Test ").*?(?=" )/;
+  const labelOf = useTestLabel(can("select") && texts.some((text) => code.test(text)) ? table : "");
+  return texts.length ? (
+    <Notice tone="warn">
+      {texts.map((text) => (
+        <p>{text.replace(code, labelOf)}</p>
+      ))}
+      <div class="row remedies no-print">
+        {remedies}
+        {key && can("manage") && (
+          <a class="button" href={linkTo("tables", { table, tab: "patients", key: key.join() })}>
+            {resultText.setKey}
+          </a>
+        )}
+      </div>
+    </Notice>
+  ) : null;
+}
+
+function FileNotes({ receipt }: Props) {
+  const { looked_from: from, looked_to: to } = receipt.results ?? {};
+  return (
+    <Notes
+      notes={[...remarksOf(receipt).notes, from && to ? resultText.looked(formatPeriod(from), formatPeriod(to)) : ""]}
+    />
+  );
+}
+
+/** Findings in short, for a page that lists several files. */
+export function Remarks(props: Props) {
+  const { receipt } = props;
+  const counts = resultCounts(receipt)
+    .filter(([, n]) => n !== "0")
+    .map(([label, n]) => `${n} ${label.toLowerCase()}`);
   return (
     <>
-      <Warnings receipt={{ ...receipt, warnings }} />
-      {receipt.rejected > receipt.amended && <Reasons receipt={receipt} />}
+      {counts.length > 0 && <span>{counts.join(", ")}</span>}
+      <FileWarnings {...props} />
+      {receipt.rejected > receipt.amended && (
+        <details>
+          <summary>{batch.rejected(receipt.rejected)}</summary>
+          <Reasons receipt={receipt} />
+        </details>
+      )}
+      <FileNotes receipt={receipt} />
     </>
   );
 }
@@ -55,15 +140,6 @@ function RejectedLine({ raw = "", cell_span }: NonNullable<Receipt["first_reject
       {part(cell_span[1])}
     </code>
   );
-}
-
-export function TechnicalNotes({ notes }: { notes: string[] }) {
-  return notes.length ? (
-    <details class="no-print">
-      <summary>{t.deliveries.technicalDetails}</summary>
-      <pre>{notes.join("\n")}</pre>
-    </details>
-  ) : null;
 }
 
 function Reasons({ receipt: { problems = [], first_rejects, rejected } }: { receipt: Receipt }) {

@@ -1,3 +1,4 @@
+import { hospitalLabel } from "../api/hospitals";
 import { readAll, v1 } from "../api/http";
 import type { Delivery } from "../api/types";
 import { formatCount, formatPeriod, formatTime } from "../lib/format";
@@ -16,7 +17,7 @@ export const deliveryColumns: ListColumn<Delivery>[] = [
       </a>
     ),
   ],
-  [t.deliveries.hospital, (d) => d.source],
+  [t.deliveries.hospital, (d) => hospitalLabel(d.source)],
   [t.deliveries.status, (d) => <Badge state={d.state} />],
   [t.deliveries.rows, (d) => formatCount(d.accepted)],
   [t.deliveries.rowsToCorrect, (d) => formatCount(d.open)],

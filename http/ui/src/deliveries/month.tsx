@@ -1,22 +1,23 @@
+import { hospitalLabel } from "../api/hospitals";
 import { problemOf, read, readAll, v1 } from "../api/http";
 import { can, loadableSources } from "../api/me";
 import type { Delivery, Receipt, Table } from "../api/types";
-import { formatCount, formatPeriod, formatTime, isMonth } from "../lib/format";
+import { addMonths, formatCount, formatPeriod, formatTime, isMonth } from "../lib/format";
 import { handOver } from "../state/dropped";
 import { useLoad } from "../state/load";
 import { linkTo, linkWith, route } from "../state/route";
 import { t } from "../text/en";
 import { month as text } from "../text/months";
 import { DropZone } from "../widgets/drop";
-import { useHospitals } from "../widgets/hospital";
 import { Card, Facts, Page } from "../widgets/layout";
 import { Await, Badge, Notice, toneOf } from "../widgets/notice";
 import { formatDue, type Slot } from "./calendar";
 import { Corrections } from "./corrections";
 import { Expected } from "./expected";
 import { Remarks } from "./findings";
-import { Decision, Undo } from "./receipt";
+import { Decision, MarkSeen, Undo } from "./receipt";
 import { HowItWrites } from "./record";
+import { rowsThatCount } from "./words";
 
 interface Entry {
   delivery: Delivery;
@@ -52,12 +53,6 @@ async function readStory(table: string, source: string, period: string): Promise
   return { table: definition, slot: slots.find((slot) => slot.source === source), entries };
 }
 
-function shifted(period: string, months: number) {
-  const day = new Date(period);
-  day.setUTCMonth(day.getUTCMonth() + months);
-  return day.toISOString().slice(0, 7);
-}
-
 /** Everything about one hospital's month, and everything that can be done about it. */
 export function MonthScreen() {
   const { table = "", source = "", period = "" } = route.value.params;
@@ -66,15 +61,14 @@ export function MonthScreen() {
     return readStory(table, source, period);
   }, [table, source, period]);
 
-  const name = useHospitals().data?.find((hospital) => hospital.source === source)?.name;
   const step = (months: number, label: (name: string) => string) => (
-    <a class="button" href={linkWith({ period: shifted(period, months) })}>
-      {label(formatPeriod(shifted(period, months), { month: "long" }))}
+    <a class="button" href={linkWith({ period: addMonths(period, months) })}>
+      {label(formatPeriod(addMonths(period, months), { month: "long" }))}
     </a>
   );
   return (
     <Page
-      title={[formatPeriod(period), name ? `${name} (${source})` : source].filter(Boolean).join(" · ") || t.send.month}
+      title={[formatPeriod(period), hospitalLabel(source)].filter(Boolean).join(" · ") || t.send.month}
       actions={
         <>
           {isMonth(period) && step(-1, (name) => `‹ ${name}`)}
@@ -110,7 +104,7 @@ function Month({ table, slot, entries, source, period, reload }: Story & Pick<Sl
           large
           items={[
             !!slot?.due_at && [text.due, formatDue(slot.due_at)],
-            [t.deliveries.rows, sum((d) => d.accepted)],
+            [t.deliveries.rows, sum(rowsThatCount)],
             [t.deliveries.rowsToCorrect, sum((d) => d.open)],
           ]}
         />
@@ -172,13 +166,19 @@ function Event({ delivery, receipt, sends, reload }: Entry & Reloading & { sends
               {t.deliveries.receipt}
             </a>
           )}
-          {sends && state === "live" && !change && <Undo delivery={delivery} reload={reload} />}
+          {sends && state === "live" && !change && (
+            <Undo delivery={{ ...delivery, results: receipt?.results }} reload={reload} />
+          )}
         </div>
       </div>
       {state === "held" && <Notice tone="info">{t.outcomes.held}</Notice>}
       {state === "rejected" && receipt?.held_for && <Notice tone="bad">{receipt.held_for}</Notice>}
-      {receipt && (state === "live" || state === "held") && <Remarks receipt={receipt} />}
-      {state === "held" && can("approve") && <Decision delivery={delivery} reload={reload} />}
+      {receipt && (state === "live" || state === "held") && (
+        <Remarks receipt={receipt} remedies={state === "live" && <MarkSeen receipt={receipt} reload={reload} />} />
+      )}
+      {state === "held" && can("approve") && (
+        <Decision delivery={{ ...delivery, results: receipt?.results }} reload={reload} />
+      )}
     </li>
   );
 }

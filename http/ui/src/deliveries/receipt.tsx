@@ -1,12 +1,13 @@
+import { hospitalLabel } from "../api/hospitals";
 import { call, type Params, read, readAll, v1 } from "../api/http";
 import { can } from "../api/me";
-import type { Delivery, Receipt } from "../api/types";
+import type { Delivery, Job, Receipt } from "../api/types";
 import { formatPeriod, formatTime } from "../lib/format";
 import { useLoad } from "../state/load";
 import { linkTo, route } from "../state/route";
 import { t } from "../text/en";
 import { month } from "../text/months";
-import { sources } from "../text/sources";
+import { resultText, sources } from "../text/sources";
 import { Action, Confirm, Input } from "../widgets/form";
 import { Card, Facts, Page } from "../widgets/layout";
 import { Await, Notice, toneOf } from "../widgets/notice";
@@ -18,12 +19,27 @@ async function readReceipt(id: string): Promise<Receipt> {
   const receipt = await read<Receipt>(v1`/deliveries/${id}`);
   const { table, source, period } = receipt;
   const siblings = await readAll<Delivery>(v1`/tables/${table}/deliveries`, { source, period });
-  return { ...receipt, state: siblings.find((d) => d.delivery_id === id)?.state ?? receipt.state };
+  return {
+    ...receipt,
+    state: siblings.find((d) => [id, receipt.delivery_id].includes(d.delivery_id))?.state ?? receipt.state,
+  };
+}
+
+/** Each month of a rolling export has its receipt. Only the job has the file's totals, for as long as it is kept. */
+async function readExport(id: string, job: string): Promise<Receipt> {
+  const [own, finished] = await Promise.all([readReceipt(id), read<Job<Receipt>>(v1`/jobs/${job}`).catch(() => null)]);
+  const whole = finished?.result;
+  if (!whole?.months) return own;
+  const flawed = await Promise.all(
+    whole.months.filter((part) => part.rejected).map((part) => read<Receipt>(v1`/deliveries/${part.delivery_id}`)),
+  );
+  const amended = flawed.reduce((n, part) => n + part.amended, 0);
+  return { ...whole, period: "", state: own.state, held_for: own.held_for, amended };
 }
 
 export function ReceiptScreen() {
-  const { id = "" } = route.value.params;
-  const value = useLoad(() => readReceipt(id), [id]);
+  const { id = "", job } = route.value.params;
+  const value = useLoad(() => (job ? readExport(id, job) : readReceipt(id)), [id, job]);
   return (
     <Page title={t.deliveries.receipt} actions={<button onClick={() => print()}>{t.deliveries.print}</button>}>
       <Await value={value}>{(receipt) => <Details receipt={receipt} reload={value.reload} />}</Await>
@@ -43,7 +59,7 @@ function Details({ receipt, reload }: Props) {
   return (
     <>
       <Card
-        title={[formatPeriod(period), source, table].filter(Boolean).join(" · ")}
+        title={[formatPeriod(period), hospitalLabel(source), table].filter(Boolean).join(" · ")}
         actions={period && <a href={linkTo("month", { table, source, period })}>{month.open}</a>}
       >
         {state && (
@@ -54,11 +70,19 @@ function Details({ receipt, reload }: Props) {
           </Notice>
         )}
         {amends && <a href={linkTo("receipt", { id: amends })}>{t.deliveries.corrects}</a>}
-        <Findings receipt={receipt} />
+        <Findings
+          receipt={receipt}
+          remedies={state === "live" && !receipt.months && <MarkSeen receipt={receipt} reload={reload} />}
+        />
         {state === "held" && can("approve") && <Decision delivery={receipt} reload={reload} />}
-        {state === "live" && <Seen receipt={receipt} reload={reload} />}
+        {receipt.seen && <p class="muted">{sources.seen(receipt.seen.by ?? "", formatTime(receipt.seen.at))}</p>}
       </Card>
-      {editable && <Corrections deliveries={open > 0 ? [receipt] : []} onSaved={reload} />}
+      {editable && (
+        <Corrections
+          deliveries={open > 0 ? (receipt.months?.map((part) => ({ ...part, table, source })) ?? [receipt]) : []}
+          onSaved={reload}
+        />
+      )}
       <Card title={t.deliveries.forYourRecords}>
         <Facts
           items={[
@@ -89,25 +113,21 @@ function Details({ receipt, reload }: Props) {
   );
 }
 
-function Seen({ receipt: { seen, comparison, losses, delivery_id: id }, reload }: Props) {
-  if (seen) return <p class="muted">{sources.seen(seen.by ?? "", formatTime(seen.at))}</p>;
+export function MarkSeen({ receipt: { comparison, losses, delivery_id: id }, reload }: Props) {
   if (!(losses ?? comparison?.differences)?.length || !can("approve")) return null;
-  return (
-    <div class="row no-print">
-      <Action run={() => call("POST", v1`/deliveries/${id}/seen`).then(reload)}>{sources.markSeen}</Action>
-    </div>
-  );
+  return <Action run={() => call("POST", v1`/deliveries/${id}/seen`).then(reload)}>{sources.markSeen}</Action>;
 }
 
 interface Acting {
-  delivery: Pick<Delivery, "delivery_id" | "accepted">;
+  delivery: Pick<Receipt, "delivery_id" | "accepted" | "results">;
   reload(): void;
 }
 
-export function Undo({ delivery: { delivery_id: id, accepted }, reload }: Acting) {
+export function Undo({ delivery: { delivery_id: id, accepted, results }, reload }: Acting) {
   return (
     <Confirm verb={t.deliveries.undoDelivery} run={() => call("POST", v1`/deliveries/${id}/revert`).then(reload)}>
       <p>{t.deliveries.undoEffect(accepted)}</p>
+      {results && <p>{resultText.undoEffect}</p>}
     </Confirm>
   );
 }
@@ -117,9 +137,15 @@ export function Decision({ delivery, reload }: Acting) {
     call("POST", v1`/deliveries/${delivery.delivery_id}/${verb}`, { params }).then(reload);
   return (
     <div class="row no-print">
-      <Action primary run={() => decide("approve")}>
-        {t.deliveries.approve}
-      </Action>
+      {delivery.results?.reused ? (
+        <Confirm verb={t.deliveries.approve} run={() => decide("approve")}>
+          <p>{resultText.approveReused(delivery.results.reused)}</p>
+        </Confirm>
+      ) : (
+        <Action primary run={() => decide("approve")}>
+          {t.deliveries.approve}
+        </Action>
+      )}
       <Confirm verb={t.deliveries.decline} run={(values) => decide("reject", values)}>
         <Input name="reason" label={t.deliveries.reason} required />
       </Confirm>

@@ -9,7 +9,7 @@ import { type Choice, Form, Input, Select, type Values } from "../widgets/form";
 import { Card } from "../widgets/layout";
 import { Await } from "../widgets/notice";
 
-interface SourceRecord {
+export interface SourceRecord {
   options?: Record<string, string>;
   notation?: Record<string, { decimal?: string; date_format?: string; basis?: string }>;
   version: string;
@@ -31,6 +31,8 @@ const decimals: Choice[] = [
   [".", "1.5"],
   [",", "1,5"],
 ];
+export const isRolling = ({ options }: SourceRecord) => ["rolling", "cumulative"].includes(options?.exports ?? "");
+
 const isDate = (type: string) => /^(DATE|TIMESTAMP)/.test(type);
 
 /** What a hospital has declared or its cells have proved, for its clerks and the stewards to see and change. */
@@ -50,7 +52,7 @@ function RecordForm({ table, source }: Props) {
 
   async function save(before: SourceRecord, values: Values) {
     const options = { ...before.options };
-    for (const name of Object.keys(optionLabels)) {
+    for (const name of [...Object.keys(optionLabels), ...(table.key ? ["exports"] : [])]) {
       if (values[name]) options[name] = values[name];
       else delete options[name];
     }
@@ -70,6 +72,17 @@ function RecordForm({ table, source }: Props) {
       {(data) => (
         <Form verb={t.tables.save} action={(values) => save(data, values)} reload={record.reload}>
           <p class="muted">{text.recordHelp}</p>
+          {table.key && (
+            <Select
+              name="exports"
+              label={text.exports}
+              value={isRolling(data) ? "rolling" : ""}
+              choices={[
+                ["", text.periodic],
+                ["rolling", text.rolling],
+              ]}
+            />
+          )}
           <div class="row">
             {Object.entries(optionLabels).map(([name, label]) => (
               <Input name={name} label={label} value={data.options?.[name]} />

@@ -1,3 +1,4 @@
+import { hospitalChoice } from "../api/hospitals";
 import { v1 } from "../api/http";
 import { loadableSources } from "../api/me";
 import type { Delivery, Job, Table } from "../api/types";
@@ -101,7 +102,7 @@ function Overview({ tables, table, own, definition }: OverviewProps) {
           <Select
             label={t.deliveries.hospital}
             value={source}
-            choices={sources}
+            choices={sources.map(hospitalChoice)}
             onChange={(source) => setParams({ source })}
           />
         )}

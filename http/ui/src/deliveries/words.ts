@@ -1,11 +1,13 @@
 // The server writes for the command line. This rewords what a clerk has to understand, and passes the rest through.
 
-import type { Column, Receipt } from "../api/types";
+import type { Column, Delivery, Receipt } from "../api/types";
 import { formatPeriod, sentence } from "../lib/format";
+import { unique } from "../lib/lists";
 import { t } from "../text/en";
 
 /** Drops the advice for the command line from a message: "a is odd; declare skip=0" becomes "A is odd". */
-export const plainWords = (message: string) => sentence(message.replace(/; [^;\n]*(\w=|assay )[^;\n]*/g, ""));
+export const plainWords = (message: string) =>
+  sentence(message.replace(/; [^;\n]*(\w=|assay |[A-Z]{5} [A-Z]{3})[^;\n]*/g, "").replace(/(?<!")\bNULL\b/g, "empty"));
 
 /** Leaves out the columns that Assay adds for cells such as "<0.5". */
 export const withoutCompanions = (columns: Column[]) =>
@@ -31,14 +33,10 @@ const routine = [
   "more cells than columns",
 ];
 
-export interface Warning {
-  text: string;
-  tone: "warn" | "info";
-}
-
 type Facts = Pick<Receipt, "warnings" | "comparison" | "period">;
 
 function warningInWords(warning: string, { comparison, period, warnings }: Facts): string {
+  if (warning.includes("was read as Windows-1252")) return t.deliveries.guessedEncoding;
   const change = comparison?.differences?.find((d) => warning.startsWith(d.text));
   const earlier = formatPeriod(comparison?.period ?? "");
   if (change?.check === "rows") return t.deliveries.rowsDiffer(Number(change.now), Number(change.before), earlier);
@@ -56,15 +54,25 @@ function warningInWords(warning: string, { comparison, period, warnings }: Facts
   if (missing) return t.deliveries.columnMissing(missing[1]);
 
   const dates = /^no row has a date in period .* ranges from (\S+) to ([\d-]+); [^(]*$/.exec(warning);
-  return dates ? t.deliveries.wrongMonth(formatPeriod(period), dates[1], dates[2]) : plainWords(warning);
+  return dates
+    ? t.deliveries.wrongMonth(formatPeriod(period), dates[1], dates[2])
+    : plainWords(warning).replace(/period (\d{4}-\d\d)(?!-)/g, (_, month) => formatPeriod(month));
 }
 
-/** Returns the warnings of a receipt, those that matter first. */
-export function warningsInWords(receipt: Facts): Warning[] {
-  const guessed = (warning: string) => warning.includes("was read as Windows-1252");
-  const serious = receipt.warnings
-    .filter((warning) => !routine.some((phrase) => warning.includes(phrase)) && !guessed(warning))
-    .map((warning): Warning => ({ text: warningInWords(warning, receipt), tone: "warn" }))
-    .filter(({ text }) => text);
-  return receipt.warnings.some(guessed) ? [...serious, { text: t.deliveries.guessedEncoding, tone: "info" }] : serious;
+/** Divides what a receipt says into warnings, which the sender must look at, and notes. */
+export function remarksOf(receipt: Facts & Partial<Receipt>): { warnings: string[]; notes: string[] } {
+  // Cells that were typed over met no spreadsheet.
+  const typed = receipt.amends && !receipt.filename ? ["was not at fault"] : [];
+  const isNote = (warning: string) =>
+    [...routine, ...typed].some((phrase) => warning.includes(phrase)) || !!receipt.seen;
+  const said = (all: string[]) => unique(all.map((each) => warningInWords(each, receipt))).filter(Boolean);
+  const warnings = said(receipt.warnings.filter((each) => !isNote(each)));
+  // Nothing is routine if it is why the file has to wait.
+  const waits = receipt.held_for && (receipt.rehearsal || receipt.state === "held");
+  return {
+    warnings: waits && !warnings.length ? [plainWords(receipt.held_for!)] : warnings,
+    notes: said([...receipt.warnings.filter(isNote), ...(receipt.notes ?? [])]),
+  };
 }
+
+export const rowsThatCount = ({ accepted, superseded_rows = 0 }: Delivery) => accepted - superseded_rows;

@@ -1,6 +1,7 @@
 // Identifiers live only in the state of these components: never in the URL, in storage or in a named form field.
 
 import { useId, useLayoutEffect, useRef, useState } from "preact/hooks";
+import { hospitalLabel } from "../api/hospitals";
 import { call, v1 } from "../api/http";
 import { linkTo, navigate } from "../state/route";
 import { erasureText as text } from "../text/erasures";
@@ -93,7 +94,7 @@ function Plan({ people, report }: { people: Person[]; report: Report }) {
           columns={[
             [text.line, (person) => person.line],
             [text.identifier, (person) => person.identifier],
-            [text.hospital, (person) => person.source],
+            [text.hospital, (person) => hospitalLabel(person.source)],
             [
               text.found,
               (person) => (unmatched.has(person) ? <span class="badge warn">{text.nowhere}</span> : text.yes),

@@ -1,5 +1,5 @@
 import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
-import { formatPeriod, isMonth } from "../lib/format";
+import { formatPeriod, isMonth, withName } from "../lib/format";
 import { linkTo } from "../state/route";
 import { hospitalText as words } from "../text/hospitals";
 import { type GridRow, SIGNS, type State, statesOf } from "./cells";
@@ -109,7 +109,7 @@ export function MonthGrid({ table, periods, rows }: { table: string; periods: st
               <RowHead row={row} />
               {periods.map((period, column) => {
                 const states = statesOf(row.cells[column]);
-                const label = `${row.source}, ${names[column]}: ${states.map((s) => words.states[s]).join(", ")}`;
+                const label = `${withName(row.source, row.name)}, ${names[column]}: ${states.map((s) => words.states[s]).join(", ")}`;
                 const place = { row: first + offset, column };
                 return (
                   <td class={period.endsWith("-01") ? "january" : undefined}>

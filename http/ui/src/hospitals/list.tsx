@@ -1,4 +1,5 @@
 import { useState } from "preact/hooks";
+import type { Hospital } from "../api/hospitals";
 import { call, v1 } from "../api/http";
 import { can, createsIn, me } from "../api/me";
 import { createNew } from "../api/version";
@@ -9,7 +10,7 @@ import { t } from "../text/en";
 import { hospitalText as words } from "../text/hospitals";
 import { closeDialog, openDialog } from "../widgets/dialog";
 import { Action, Confirm, Edit, Input, TextArea, type Values } from "../widgets/form";
-import { foldCode, type Hospital, openInvitation, useHospitals } from "../widgets/hospital";
+import { foldCode, openInvitation, useHospitals } from "../widgets/hospital";
 import { Card } from "../widgets/layout";
 import { List } from "../widgets/list";
 import { Await, Notice } from "../widgets/notice";
@@ -110,15 +111,14 @@ function RowActions(props: { hospital: Hospital; changed(): void }) {
 function Fields({ old, all = [] }: { old?: Hospital; all?: Hospital[] }) {
   const [code, setCode] = useState("");
   const twin = code && all.find((h) => h.source !== code.trim() && foldCode(h.source) === foldCode(code));
-  // A hospital that joins a running list owes nothing for the past.
-  const first = old ? old.first_period : all.length ? new Date().toISOString().slice(0, 7) : "";
+
   return (
     <>
       {!old && <Input name="source" label={words.code} required onInput={setCode} />}
       {twin && <Notice tone="warn">{words.twin(twin.source)}</Notice>}
       <Input name="name" label={words.name} value={old?.name} />
       <TextArea name="contacts" label={words.contactsField} value={old?.contacts?.join("\n")} />
-      <Input name="first_period" label={words.firstField} value={first} />
+      <Input name="first_period" label={words.firstField} value={old?.first_period} />
       <Input name="last_period" label={words.lastField} value={old?.last_period} />
     </>
   );
@@ -131,7 +131,8 @@ interface Outcome {
   warnings: string[];
 }
 
-const send = (file: File, dry_run: number) => call<Outcome>("POST", v1`/sources`, { body: file, params: { dry_run } });
+const send = (file: File, dry_run: number) =>
+  call<Outcome>("POST", v1`/sources`, { body: file, params: { dry_run }, showsWarnings: true });
 
 /** Shows what a file would change before it does. */
 function Import({ done }: { done(): void }) {

@@ -2,12 +2,12 @@ import { useMemo } from "preact/hooks";
 import { queryString, read, v1 } from "../api/http";
 import { manages } from "../api/me";
 import type { Table } from "../api/types";
+import { takesDeliveries } from "../charts/attendance";
 import { formatCount } from "../lib/format";
 import { openEditor } from "../schedules/editor";
 import { useLoad, useTables } from "../state/load";
 import { linkTo, linkWith, navigate, redirect, route, setParams } from "../state/route";
 import { adoptStyles } from "../state/style";
-import css from "../style/hospitals.css" with { type: "text" };
 import { t } from "../text/en";
 import { hospitalText as words } from "../text/hospitals";
 import { Action, Input, Select } from "../widgets/form";
@@ -16,6 +16,7 @@ import { Await, Notice } from "../widgets/notice";
 import { exportParams, type Filter, type Grid, matches, type Order, passes, sorted } from "./cells";
 import { Legend, MonthGrid } from "./grid";
 import { HospitalList } from "./list";
+import css from "../style/hospitals.css" with { type: "text" };
 
 adoptStyles(css);
 
@@ -25,7 +26,7 @@ export function HospitalsScreen() {
   return (
     <Await value={useTables()}>
       {(all) => {
-        const tables = all.filter((table) => !table.reference && !table.materialized && !table.attached);
+        const tables = all.filter(takesDeliveries);
         return (
           <Page title={all.length ? words.title : t.deliveries.welcomeToAssay}>
             <Tabs

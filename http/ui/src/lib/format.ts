@@ -34,6 +34,12 @@ export const isMonth = (period: string) => /^\d{4}-(0[1-9]|1[0-2])$/.test(period
 
 export const monthsOf = (year: number) => range(12).map((i) => `${year}-${String(i + 1).padStart(2, "0")}`);
 
+export function addMonths(month: string, n: number): string {
+  const day = new Date(month);
+  day.setUTCMonth(day.getUTCMonth() + n);
+  return day.toISOString().slice(0, 7);
+}
+
 export function formatPeriod(period: string, style: Intl.DateTimeFormatOptions = { month: "long", year: "numeric" }) {
   return isMonth(period) ? new Date(period).toLocaleString(t.locale, { ...style, timeZone: "UTC" }) : period;
 }
@@ -79,3 +85,8 @@ export function fileName(title: string): string {
   const words = title.toLowerCase().match(/(?:\d\.(?=\d)|[\p{L}\p{M}\p{N}_])+/gu) ?? [t.results.result.toLowerCase()];
   return [...words.join("-")].slice(0, 80).join("").replace(/-$/, "");
 }
+
+/** Spells a code with its name, if it has one: "Glucose (2345-7)". */
+export const withName = (code: string, name?: string) => (name && name !== code ? `${name} (${code})` : code);
+
+export const manualPage = (page: string) => `https://github.com/assaydb/assay/blob/main/docs/${page}`;

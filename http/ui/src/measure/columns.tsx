@@ -1,23 +1,14 @@
 import { orMissing, read, v1 } from "../api/http";
 import type { Measure, Table } from "../api/types";
 import type { Version } from "../api/version";
-import { isNumeric } from "../lib/values";
+import { timeZones } from "../lib/zone";
 import { useLoad } from "../state/load";
 import { notify } from "../state/toast";
+import { ROLES } from "../tables/roles";
 import { measure } from "../text/measure";
 import { type Choice, Editing, Form, Select, type Values } from "../widgets/form";
 import { Card } from "../widgets/layout";
 import { Await, Notice } from "../widgets/notice";
-
-const holdsCodes = (type: string) => /^(VARCHAR|\w*INT\b)/.test(type);
-
-const ROLES: { role: keyof typeof measure.roles; suits: (type: string) => boolean; required?: boolean }[] = [
-  { role: "test", suits: holdsCodes, required: true },
-  { role: "value", suits: isNumeric, required: true },
-  { role: "unit", suits: holdsCodes },
-  { role: "ref_low", suits: isNumeric },
-  { role: "ref_high", suits: isNumeric },
-];
 
 export function Columns({ table, reload }: { table: Table; reload: () => void }) {
   const path = v1`/tables/${table.name}/measure`;
@@ -65,7 +56,11 @@ function RolesForm(props: {
                 />
               );
             })}
+            <Select name="time_zone" label={measure.zone} value={columns?.time_zone ?? "UTC"} choices={timeZones()} />
           </div>
+          <small class="muted">
+            {measure.zoneNote} {table.rows > 0 && measure.zoneLater}
+          </small>
         </Form>
       )}
     </Await>

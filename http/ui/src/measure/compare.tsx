@@ -1,14 +1,19 @@
 import { useMemo } from "preact/hooks";
 import type { Rows } from "../api/arrow";
+import { hospitalLabel, hospitalNames } from "../api/hospitals";
 import { dataOf } from "../charts/data";
 import { Picture } from "../charts/picture";
 import { sceneOf } from "../charts/scene";
 import { layoutOf } from "../charts/spec";
+import { Warnings } from "../charts/warnings";
 import { formatCount, formatFigure } from "../lib/format";
 import { unique } from "../lib/lists";
+import { useTestLabel } from "../names/lookup";
 import { useLoad } from "../state/load";
-import { route, setParams } from "../state/route";
+import { linkTo, navigate, route, setParams } from "../state/route";
+import { expectationText } from "../text/hospitals";
 import { measure } from "../text/measure";
+import { warningText } from "../text/names";
 import { Checkbox, type Choice, Input, Select } from "../widgets/form";
 import { Card } from "../widgets/layout";
 import { List, type ListColumn } from "../widgets/list";
@@ -31,12 +36,13 @@ export function Compare({ table, hasView }: { table: string; hasView: boolean })
     [table, test, from, to, standard],
   );
 
+  const labelOf = useTestLabel(table, !!standard);
   const choices = (tests.data ?? []).map(({ test, units }): Choice => [
     test!,
-    measure.testChoice(test!, Number(units)),
+    measure.testChoice(labelOf(test), Number(units)),
   ]);
   return (
-    <Card title={test ? measure.compareTitle(test) : measure.compare}>
+    <Card title={test ? measure.compareTitle(labelOf(test)) : measure.compare}>
       <div class="row no-print">
         <Select label={measure.roles.test} value={test} choices={choices} onChange={(test) => setParams({ test })} />
         <Input label={measure.from} value={from} onChange={(from) => setParams({ from })} />
@@ -59,7 +65,7 @@ export function Compare({ table, hasView }: { table: string; hasView: boolean })
           <Await value={quartiles}>
             {(found) =>
               found?.rows.length ? (
-                <Distribution test={test} found={found} scale={scale} />
+                <Distribution test={labelOf(test)} found={found} scale={scale} />
               ) : (
                 <p class="muted">{measure.noResults}</p>
               )
@@ -86,12 +92,24 @@ function Distribution({ test, found, scale }: { test: string; found: Rows; scale
       ytitle: several || !lines[0].unit ? test : `${test} (${units[0]})`,
       scale,
     };
-    return sceneOf(dataOf(found, layoutOf(found, spec), { source: measure.hospital, unit: measure.roles.unit }));
-  }, [found, scale]);
+    const columns = found.columns.map((c) => (c.name === "source" ? { ...c, names: hospitalNames.value } : c));
+    return sceneOf(
+      dataOf({ ...found, columns }, layoutOf(found, spec), { source: measure.hospital, unit: measure.roles.unit }),
+    );
+  }, [found, scale, test]);
 
   return (
     <>
-      {units.length > 1 && <Notice tone="warn">{measure.severalUnits(units)}</Notice>}
+      {units.length > 1 && <p>{measure.severalUnits(units)}</p>}
+      <Warnings
+        warnings={found.warnings ?? []}
+        remedies={{
+          "unmapped-results": [[warningText.mapUnits, () => setParams({ tab: "units" })]],
+          incomplete: [
+            [expectationText.openGrid, () => navigate(linkTo("hospitals", { table: route.value.params.table }))],
+          ],
+        }}
+      />
       {typeof scene === "string" ? (
         <Notice tone="info">{scene}</Notice>
       ) : (
@@ -107,7 +125,7 @@ function Distribution({ test, found, scale }: { test: string; found: Rows; scale
         label={measure.figures}
         items={lines}
         columns={[
-          [measure.hospital, ({ source }) => source || measure.noHospital],
+          [measure.hospital, ({ source }) => hospitalLabel(source ?? "") || measure.noHospital],
           [measure.roles.unit, ({ unit }) => unit ?? measure.noUnit],
           [measure.results, ({ results }) => formatCount(Number(results))],
           ...Object.entries(measure.quartiles).map(([name, heading]): ListColumn<Line> => [

@@ -1,14 +1,18 @@
+import { hospitalLabel } from "../api/hospitals";
 import { call, read, v1 } from "../api/http";
-import { postStatement, selectRows } from "../api/sql";
+import { selectRows } from "../api/sql";
 import type { Statement, Table } from "../api/types";
+import { announce } from "../api/warnings";
 import { quoteName, quoteTable } from "../ask/question";
 import { formatCount } from "../lib/format";
 import { unique } from "../lib/lists";
+import { useTestLabel } from "../names/lookup";
 import { useLoad } from "../state/load";
 import { linkTo } from "../state/route";
 import { notify } from "../state/toast";
 import { measure } from "../text/measure";
 import { Action, Confirm, Input, type Values } from "../widgets/form";
+import { HospitalInput } from "../widgets/hospital";
 import { Empty } from "../widgets/layout";
 import { ListCard } from "../widgets/list";
 import { Await } from "../widgets/notice";
@@ -47,6 +51,7 @@ const withoutZeros = (number: string) => (number.includes(".") ? number.replace(
 
 function Mappings({ table, mapping }: { table: string; mapping: Table }) {
   const name = quoteTable(mapping);
+  const labelOf = useTestLabel(table);
   const unmapped = useLoad(async (abort) => linesOf(await readReport(table, "unmapped", {}, abort)), [table]);
   const rows = useLoad(
     async (abort) =>
@@ -57,7 +62,7 @@ function Mappings({ table, mapping }: { table: string; mapping: Table }) {
   );
 
   async function change(statement: Statement) {
-    await (await postStatement(v1`/sql`, statement)).text();
+    announce((await selectRows(statement)).warnings);
     unmapped.reload();
     rows.reload();
   }
@@ -86,19 +91,20 @@ function Mappings({ table, mapping }: { table: string; mapping: Table }) {
         empty={measure.allMapped}
         step={20}
         columns={[
-          [measure.roles.test, ({ test }) => test],
+          [measure.roles.test, ({ test }) => labelOf(test)],
           [measure.roles.unit, ({ unit }) => unit ?? measure.noUnit],
           [measure.results, ({ results }) => formatCount(Number(results))],
           [
             measure.hospitals,
-            (line) => (line.sources === "1" && line.first_source) || formatCount(Number(line.sources)),
+            (line) =>
+              (line.sources === "1" && hospitalLabel(line.first_source ?? "")) || formatCount(Number(line.sources)),
           ],
           [measure.periods, (line) => measure.periodRange(line.first_period, line.last_period)],
         ]}
         actions={(pair) => (
           <Confirm
             verb={measure.map}
-            title={measure.mapTitle(pair.test!, pair.unit ?? measure.noUnit)}
+            title={measure.mapTitle(labelOf(pair.test), pair.unit ?? measure.noUnit)}
             run={(entered) => add(pair, entered)}
           >
             <Fields pair={pair} known={rows.data ?? []} />
@@ -114,9 +120,9 @@ function Mappings({ table, mapping }: { table: string; mapping: Table }) {
           </a>
         }
         columns={[
-          [measure.roles.test, ({ test }) => test],
+          [measure.roles.test, ({ test }) => labelOf(test)],
           [measure.roles.unit, ({ unit }) => unit || measure.noUnit],
-          [measure.hospital, ({ source }) => source || measure.allHospitals],
+          [measure.hospital, ({ source }) => hospitalLabel(source ?? "") || measure.allHospitals],
           [measure.periods, (line) => measure.periodRange(line.first_period, line.last_period)],
           [measure.code, ({ code }) => code],
           [measure.standardUnit, (line) => line.standard_unit || measure.noUnit],
@@ -147,7 +153,7 @@ function Fields({ pair, known }: { pair: Line; known: Line[] }) {
         <Input name="factor" type="number" label={measure.factor} />
         <Input name="offset" type="number" label={measure.offset} />
       </div>
-      <Input name="source" label={measure.onlyHospital} />
+      <HospitalInput name="source" label={measure.onlyHospital} />
       <div class="row">
         <Input name="first_period" label={measure.onlyFrom} />
         <Input name="last_period" label={measure.onlyTo} />

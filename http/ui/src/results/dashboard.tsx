@@ -1,13 +1,23 @@
 import { useState } from "preact/hooks";
-import { appendCards, createDashboard, type Dashboard, type DashboardCard, usualFilters } from "../api/dashboard";
-import { v1 } from "../api/http";
-import { useList } from "../state/load";
+import {
+  appendCards,
+  createDashboard,
+  type Dashboard,
+  type DashboardCard,
+  type DashboardFilter,
+  exemptions,
+  usualFilters,
+} from "../api/dashboard";
+import { readAll, v1 } from "../api/http";
+import type { Table } from "../api/types";
+import { sentence } from "../lib/format";
+import { useLoad } from "../state/load";
 import { linkTo } from "../state/route";
 import { recall, remember } from "../state/storage";
 import { words } from "../text/dashboards";
 import { t } from "../text/en";
 import { openDialog } from "../widgets/dialog";
-import { Action, type Choice, Form, Input, Select, type Values } from "../widgets/form";
+import { Action, Checkbox, type Choice, Form, Input, Select, type Values } from "../widgets/form";
 import { Await } from "../widgets/notice";
 
 interface Props {
@@ -27,20 +37,38 @@ export function AddToDashboard(props: Props) {
 }
 
 function Choices(props: Props) {
-  const all = useList<Dashboard>(v1`/dashboards`);
-  return <Await value={all}>{(list) => <Fields {...props} own={list.filter(({ editable }) => editable)} />}</Await>;
+  const all = useLoad(
+    () => Promise.all([readAll<Dashboard>(v1`/dashboards`), readAll<Table>(v1`/tables`), usualFilters(props.tables)]),
+    [],
+  );
+  return (
+    <Await value={all}>
+      {([list, known, usual]) => (
+        <Fields {...props} {...{ known, usual }} own={list.filter(({ editable }) => editable)} />
+      )}
+    </Await>
+  );
 }
 
-function Fields({ cards, tables, withSession, own }: Props & { own: Dashboard[] }) {
+function Fields({
+  cards,
+  withSession,
+  own,
+  known,
+  usual,
+}: Props & { own: Dashboard[]; known: Table[]; usual: DashboardFilter[] }) {
   const [target, setTarget] = useState(own.find(({ name }) => name === recall("dashboard", ""))?.name ?? NEW);
   const single = cards.length === 1 ? cards[0] : undefined;
 
-  async function add({ title, kind, heading }: Values) {
+  const filters = own.find(({ name }) => name === target)?.filters ?? usual;
+  const exempt = cards.map((card) => ({ ...card, ignores: exemptions(card, filters, known) }));
+
+  async function add({ title, kind, heading, ...ticks }: Values) {
     const shape = { kind: kind as DashboardCard["kind"], width: undefined, height: undefined }; // the kind's usual size
-    const added = single ? [{ ...single, title, ...shape }] : cards;
+    const added = single ? [{ ...single, title, ...shape, ignores: unticked(filters, ticks) }] : exempt;
     const dashboard =
       target === NEW
-        ? await createDashboard({ title: heading, filters: await usualFilters(tables), cards: added })
+        ? await createDashboard({ title: heading, filters, cards: added })
         : await appendCards(target, added);
     remember("dashboard", dashboard.name);
     openDialog(
@@ -65,9 +93,29 @@ function Fields({ cards, tables, withSession, own }: Props & { own: Dashboard[] 
         onChange={setTarget}
       />
       {target === NEW && <Input name="heading" label={words.dashboardTitle} required />}
+      {single && <FilterTicks key={target} filters={filters} ignored={exempt[0].ignores} />}
       {withSession && <p>{t.results.withoutSession}</p>}
     </Form>
   );
 }
 
 export const QUERY_KINDS = (["chart", "figure", "table"] as const).map((kind): Choice => [kind, words.kinds[kind]]);
+
+/** Asks which filters of its dashboard a card follows. */
+export function FilterTicks({ filters, ignored = [] }: { filters: DashboardFilter[]; ignored?: string[] }) {
+  return filters.length ? (
+    <fieldset class="row">
+      <legend>{words.follows}</legend>
+      {filters.map(({ name, label }) => (
+        <Checkbox
+          name={`filter.${name}`}
+          label={label || sentence(name.replaceAll("_", " "))}
+          on={!ignored.includes(name)}
+        />
+      ))}
+    </fieldset>
+  ) : null;
+}
+
+export const unticked = (filters: DashboardFilter[], values: Values) =>
+  filters.map(({ name }) => name).filter((name) => !values[`filter.${name}`]);

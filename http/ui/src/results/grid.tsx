@@ -163,9 +163,12 @@ function GridRow({ index, cells, columns }: { index: number; cells?: Cell[]; col
       <th scope="row" class="number position">
         {index + 1}
       </th>
-      {columns.map(({ type }, i) => (
+      {columns.map(({ type, names }, i) => (
         <td class={isNumeric(type) ? "number" : ""}>
           {cells ? (cells[i]?.replace(/\r\n?|\n/g, "↵") ?? <i class="muted">NULL</i>) : "…"}
+          {cells && (names?.get(cells[i]) ?? cells[i]) !== cells[i] && (
+            <span class="muted"> {names!.get(cells[i])}</span>
+          )}
         </td>
       ))}
     </tr>

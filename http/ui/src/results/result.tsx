@@ -1,26 +1,30 @@
 import { useState } from "preact/hooks";
 import type { Rows } from "../api/arrow";
-import { follow, v1 } from "../api/http";
+import { follow, readAll, v1 } from "../api/http";
 import { can } from "../api/me";
 import { dropQuery, readRows, runQuery } from "../api/sql";
 import { reachesLimit } from "../api/statement";
-import type { Query, Statement } from "../api/types";
+import type { Query, Statement, Table, Warning } from "../api/types";
+import { tablesOf } from "../charts/attendance";
 import { Chart, type ChartOptions } from "../charts/chart";
 import { ChartControls } from "../charts/controls";
-import { type ChartSpec, chartSpec, pickSpec } from "../charts/spec";
+import { chartSpec, type ChartSpec, pickSpec } from "../charts/spec";
+import { type Remedies, Warnings, withDerived } from "../charts/warnings";
 import { formatBytes, sentence } from "../lib/format";
 import type { Cell } from "../lib/values";
+import { withNames } from "../names/lookup";
 import { useLoad } from "../state/load";
 import { route, setParams } from "../state/route";
 import { t } from "../text/en";
-import { Action } from "../widgets/form";
+import { completeText } from "../text/hospitals";
+import { Action, Checkbox } from "../widgets/form";
 import { Card, Tabs } from "../widgets/layout";
 import { List, type ListColumn } from "../widgets/list";
-import { Failure, Notice, Progress } from "../widgets/notice";
-import { CompleteOnly } from "./complete";
+import { Failure, Notice, Progress, Verbatim } from "../widgets/notice";
 import { Download, nameOf } from "./download";
 import { PAGE_ROWS, SortedGrid } from "./grid";
 import { PlanTree } from "./plan";
+import { usualRemedies } from "./remedies";
 import { Sharing } from "./sharing";
 import { useSorting } from "./sorting";
 import { Summary } from "./summary";
@@ -32,6 +36,8 @@ interface Props extends ChartOptions {
   initial?: string;
   /** Runs the statement without its LIMIT. */
   onUnlimit?(): void;
+  remedies?: Remedies;
+  onKeep?(hospitals: string[]): void;
 }
 
 /** Runs a statement and shows its result. Leaving stops it. */
@@ -64,7 +70,8 @@ function Pending({ wait, retry, ...props }: PendingProps) {
   const [running, setRunning] = useState<Query | null>(null);
   const { data, error } = useLoad(async (abort) => {
     const query = await wait(abort, setRunning);
-    return { query, head: await readRows(query.id, 0, PAGE_ROWS) };
+    const [head, tables] = await Promise.all([readRows(query.id, 0, PAGE_ROWS), readAll<Table>(v1`/tables`)]);
+    return { query, tables, head: await withNames(head, query, tables) };
   }, []);
 
   if (error) return <Failure error={error} retry={retry} />;
@@ -87,7 +94,15 @@ function effort(query: Query | null): string {
 }
 
 /** Says why a result may not be what it seems. A LIMIT that the user typed is no cause for alarm. */
-export function Caveats({ query, statement, onUnlimit }: Props & { query: Query }) {
+function Caveats({
+  query,
+  statement,
+  onUnlimit,
+  tables,
+  warnings,
+  remedies,
+  onKeep,
+}: Props & { query: Query; tables: Table[]; warnings: Warning[] }) {
   const limited = reachesLimit(statement, query.rows);
   return (
     <>
@@ -95,14 +110,13 @@ export function Caveats({ query, statement, onUnlimit }: Props & { query: Query 
       {limited && onUnlimit && (
         <Notice tone="warn">
           {t.results.limited(query.rows)}
-          <button class="quiet" onClick={onUnlimit}>
-            {t.results.allRows}
-          </button>
+          <button onClick={onUnlimit}>{t.results.allRows}</button>
         </Notice>
       )}
-      {query.warnings?.map((w) => (
-        <Notice tone="warn">{sentence(w.message)}</Notice>
-      ))}
+      <Warnings warnings={warnings} remedies={usualRemedies(warnings, tablesOf(query, tables), remedies, onKeep)} />
+      {statement.completeOnly && (
+        <Checkbox label={completeText.only} on onChange={() => setParams({ complete_only: "" })} />
+      )}
     </>
   );
 }
@@ -118,10 +132,17 @@ function chosenSpec({ suggested: suggest, keys }: Props, head: Rows): ChartSpec 
   return chartSpec(head, { ...suggested, ...columns, ...measures, ...grouping, ...chosen }, keys);
 }
 
-function Finished(props: Props & { query: Query; head: Rows }) {
-  const { query, head, statement, initial, labels, onUnlimit } = props;
+function Finished(props: Props & { query: Query; head: Rows; tables: Table[] }) {
+  const { query, head, statement, initial, labels } = props;
+  const [derived, setDerived] = useState<Warning[]>([]);
   const sorting = useSorting(props);
-  if (/^\s*EXPLAIN\b/i.test(statement.sql) && head.columns.length === 1) return <PlanTree query={query} />;
+  if (/^\s*EXPLAIN\b/i.test(statement.sql) && head.columns.length === 1)
+    return (
+      <>
+        <Warnings warnings={query.warnings ?? []} />
+        <PlanTree query={query} />
+      </>
+    );
   const spec = chosenSpec(props, head);
 
   return (
@@ -134,8 +155,7 @@ function Finished(props: Props & { query: Query; head: Rows }) {
         </>
       }
     >
-      <Caveats query={query} statement={statement} onUnlimit={onUnlimit} />
-      <CompleteOnly query={query} statement={statement} />
+      <Caveats {...props} warnings={withDerived(query.warnings, derived)} />
       <Tabs
         label={t.results.result}
         initial={initial}
@@ -145,11 +165,15 @@ function Finished(props: Props & { query: Query; head: Rows }) {
             "chart",
             t.results.chart,
             <>
+              <Chart {...props} spec={spec} onWarnings={setDerived} />
               <ChartControls head={head} spec={spec} labels={labels} onChange={setParams} />
-              <Chart {...props} spec={spec} warned />
             </>,
           ],
-          ["summary", t.results.columnSummary, <Summary query={query} statement={statement} columns={head.columns} />],
+          [
+            "summary",
+            t.results.columnSummary,
+            <Summary query={query} statement={statement} columns={head.columns} onWarnings={setDerived} />,
+          ],
         ]}
       />
       <small class="muted">{effort(query)}</small>
@@ -160,7 +184,7 @@ function Finished(props: Props & { query: Query; head: Rows }) {
 export function SmallResult({ label, data }: { label: string; data: Rows }) {
   return (
     <>
-      {data.warning && <Notice tone="warn">{data.warning}</Notice>}
+      <Verbatim warnings={data.warnings} />
       <List
         label={label}
         items={data.rows}

@@ -48,7 +48,7 @@ export function useSorting({ query, head, statement }: Sortable) {
     async (abort) => {
       if (!remote) return null;
       const sorted = await sortOnServer(query, remote, order!, abort);
-      return { query: sorted, head: await readRows(sorted.id, 0, head.rows.length) };
+      return { query: sorted, head: { ...head, rows: (await readRows(sorted.id, 0, head.rows.length)).rows } };
     },
     [query.id, remote && order],
   );

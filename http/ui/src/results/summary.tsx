@@ -1,6 +1,6 @@
-import { useMemo, useState } from "preact/hooks";
+import { useEffect, useMemo, useState } from "preact/hooks";
 import { type Origin, selectFrom } from "../api/derived";
-import type { Column, Query, Statement } from "../api/types";
+import type { Column, Query, Statement, Warning } from "../api/types";
 import type { Data } from "../charts/data";
 import { cellLabel, shortLabel } from "../charts/labels";
 import { Picture } from "../charts/picture";
@@ -11,7 +11,7 @@ import { useLoad } from "../state/load";
 import { charts } from "../text/charts";
 import { t } from "../text/en";
 import { Facts } from "../widgets/layout";
-import { Await, Failure, Notice } from "../widgets/notice";
+import { Await, Failure } from "../widgets/notice";
 import { type Profile, profilesOf, type Summarized } from "./profile";
 
 /** The columns that one statement profiles. */
@@ -19,14 +19,28 @@ const BATCH = 24;
 const PICTURE_PIXELS = 130;
 
 /** The server summarizes all rows, as of the moment of the query. */
-export function Summary({ query, statement, columns }: { query: Query; statement: Statement; columns: Column[] }) {
+export function Summary({
+  query,
+  statement,
+  columns,
+  onWarnings,
+}: {
+  query: Query;
+  statement: Statement;
+  columns: Column[];
+  onWarnings(warnings: Warning[]): void;
+}) {
   const origin = { query, statement, width: columns.length };
   const [batches, setBatches] = useState(1);
   const value = useLoad((abort) => selectFrom(origin, `SUMMARIZE ${statement.sql}`, abort), [query.id]);
+  useEffect(() => {
+    onWarnings(value.data?.warnings ?? []);
+    return () => onWarnings([]);
+  }, [value.data]);
 
   return (
     <Await value={value}>
-      {({ columns: statistics, rows, warning }) => {
+      {({ columns: statistics, rows }) => {
         const all = rows.map((row, index) => ({
           ...columns[index],
           index,
@@ -34,7 +48,6 @@ export function Summary({ query, statement, columns }: { query: Query; statement
         }));
         return (
           <>
-            {warning && !query.warnings?.length && <Notice tone="warn">{warning}</Notice>}
             {range(batches).map((i) => (
               <Batch origin={origin} columns={all.slice(i * BATCH, (i + 1) * BATCH)} />
             ))}

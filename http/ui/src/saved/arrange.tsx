@@ -2,16 +2,16 @@
 
 import { useState } from "preact/hooks";
 import type { Rows } from "../api/arrow";
-import type { DashboardCard, DashboardFilter } from "../api/dashboard";
+import { type DashboardCard, type DashboardFilter, exemptions } from "../api/dashboard";
 import { ChartControls } from "../charts/controls";
 import { type ChartSpec, hasNumbers, pickSpec } from "../charts/spec";
 import { range } from "../lib/lists";
-import { QUERY_KINDS } from "../results/dashboard";
+import { FilterTicks, QUERY_KINDS, unticked } from "../results/dashboard";
+import { useTables } from "../state/load";
 import { words } from "../text/dashboards";
 import { closeDialog, openDialog } from "../widgets/dialog";
-import { Checkbox, Form, Input, Select, TextArea, type Values } from "../widgets/form";
+import { Form, Input, Select, TextArea, type Values } from "../widgets/form";
 import { ROW_PIXELS } from "./card";
-import { ignores, labelOf } from "./selection";
 
 export const COLUMNS = 12;
 const MAX_HEIGHT = 12;
@@ -131,6 +131,9 @@ function CardForm({ card, index, places, filters, head, onApply }: FormProps) {
   const [kind, setKind] = useState(card.kind);
   const [chart, setChart] = useState<ChartSpec>(card.chart ?? {});
   const isText = kind === "text";
+  const [written, setWritten] = useState(card.sql);
+  const tables = useTables().data ?? [];
+  const ignored = card.sql ? card.ignores : exemptions({ ...card, sql: written }, filters, tables);
   const upTo = (n: number) => range(n).map((i) => String(i + 1));
 
   function apply(values: Values) {
@@ -139,7 +142,7 @@ function CardForm({ card, index, places, filters, head, onApply }: FormProps) {
     const query = !isText && {
       sql,
       chart: pickSpec(chart),
-      ignores: filters.map(({ name }) => name).filter((name) => !values[`filter.${name}`]),
+      ignores: unticked(filters, values),
       view: sql === card.sql ? card.view : undefined, // the question in Ask would be another
     };
     onApply({ ...card, kind, title, text, width, height, ...query }, place - 1);
@@ -151,7 +154,7 @@ function CardForm({ card, index, places, filters, head, onApply }: FormProps) {
       <Form verb={words.apply} action={apply}>
         <Input name="title" label={words.cardTitle} value={card.title} />
         <TextArea name="text" label={isText ? words.text : words.note} value={card.text} />
-        {!isText && <TextArea name="sql" label={words.sql} value={card.sql} />}
+        {!isText && <TextArea name="sql" label={words.sql} value={card.sql} onChange={setWritten} />}
         <div class="row">
           {!isText && (
             <Select
@@ -173,14 +176,7 @@ function CardForm({ card, index, places, filters, head, onApply }: FormProps) {
             onChange={(changes) => setChart((old) => ({ ...old, ...changes }))}
           />
         )}
-        {!isText && filters.length > 0 && (
-          <fieldset class="row">
-            <legend>{words.follows}</legend>
-            {filters.map((filter) => (
-              <Checkbox name={`filter.${filter.name}`} label={labelOf(filter)} on={!ignores(card, filter)} />
-            ))}
-          </fieldset>
-        )}
+        {!isText && <FilterTicks key={String(ignored)} filters={filters} ignored={ignored} />}
       </Form>
     </div>
   );

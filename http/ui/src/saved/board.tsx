@@ -2,23 +2,26 @@
 
 import type { ComponentChildren } from "preact";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
-import type { DashboardBody, DashboardCard, DashboardFilter } from "../api/dashboard";
+import { type DashboardBody, type DashboardCard, type DashboardFilter, fixes } from "../api/dashboard";
 import { v1 } from "../api/http";
-import type { Table } from "../api/types";
+import { same } from "../api/names";
+import type { Table, Warning } from "../api/types";
+import { withDerived } from "../charts/warnings";
 import { formatTime } from "../lib/format";
 import { unique } from "../lib/lists";
 import { useList } from "../state/load";
 import { route } from "../state/route";
 import { adoptStyles } from "../state/style";
-import css from "../style/dashboard.css" with { type: "text" };
 import { words } from "../text/dashboards";
 import { Await, Failure } from "../widgets/notice";
 import { COLUMNS, MoveHandle, openCardForm, SizeHandle } from "./arrange";
-import { cautionsOf, QueryCard, Remark, TextCard } from "./card";
-import { columnsOf, type Filterable, same, useSettled } from "./choices";
+import { QueryCard, TextCard } from "./card";
+import { columnsOf, type Filterable, inZone, useSettled } from "./choices";
 import { FilterBar } from "./filters";
 import { isSystemTable, type Outcome } from "./run";
-import { chosenIn } from "./selection";
+import { chosenIn, ignores } from "./selection";
+import { BoardWarnings } from "./warnings";
+import css from "../style/dashboard.css" with { type: "text" };
 
 adoptStyles(css);
 
@@ -52,7 +55,7 @@ function viewColumns({ query, head }: Outcome, tables: Table[]): Filterable[] {
 }
 
 function Cards({ filters, cards, tables, onEdit, moreActions }: Props & { tables: Table[] }) {
-  const asked = chosenIn(filters, route.value.params);
+  const asked = chosenIn(filters, route.value.params).map((filter) => inZone(filter, tables));
   const { data: chosen, error, reload } = useSettled(asked, tables);
   const keys = keysOf(cards);
 
@@ -62,8 +65,13 @@ function Cards({ filters, cards, tables, onEdit, moreActions }: Props & { tables
   const used = unique(named).filter((name) => !isSystemTable(name));
   const columns = [...columnsOf(tables, used), ...shown.flatMap((outcome) => viewColumns(outcome, tables))];
   const oldest = shown.map(({ query }) => query.created_at).sort()[0];
-  const cautions = shown.flatMap((outcome) => unique(cautionsOf(outcome).map(({ text }) => text)));
-  const common = unique(cautions.filter((text, i) => cautions.indexOf(text) < i));
+  const [derived, setDerived] = useState<Record<string, Warning[]>>({});
+  const reported = cards.flatMap((card, i) => {
+    const warnings = withDerived(outcomes[keys[i]]?.query.warnings, derived[keys[i]]);
+    return card.sql
+      ? [{ card, name: card.title || words.card(i + 1), warnings, statement: outcomes[keys[i]]?.statement }]
+      : [];
+  });
 
   const board = useRef<HTMLDivElement>(null);
   const [said, say] = useState<{ text: string; focus?: number }>();
@@ -91,11 +99,10 @@ function Cards({ filters, cards, tables, onEdit, moreActions }: Props & { tables
   }
 
   function editFilters(next: DashboardFilter[]) {
-    const remains = (name: string) => next.some((filter) => filter.name === name);
-    onEdit!(({ cards }) => ({
-      filters: next,
-      cards: cards.map((c) => ({ ...c, ignores: c.ignores?.filter(remains) })),
-    }));
+    const added = next.filter(({ name }) => !filters.some((old) => old.name === name));
+    const ignored = (card: DashboardCard) =>
+      next.filter((f) => (added.includes(f) ? fixes(card, f, tables) : ignores(card, f))).map(({ name }) => name);
+    onEdit!(({ cards }) => ({ filters: next, cards: cards.map((card) => ({ ...card, ignores: ignored(card) })) }));
   }
 
   const toolsFor = (card: DashboardCard, index: number, name: string) => (
@@ -131,7 +138,13 @@ function Cards({ filters, cards, tables, onEdit, moreActions }: Props & { tables
         {oldest && <small class="muted">{words.asOf(formatTime(oldest))}</small>}
       </div>
       <Failure error={error} retry={reload} />
-      {!error && common.map((text) => <Remark key={text} text={text} />)}
+      {!error && (
+        <BoardWarnings
+          cards={reported}
+          chosen={chosen ?? asked}
+          used={tables.filter(({ name }) => used.includes(name))}
+        />
+      )}
       <div class={onEdit ? "board editing" : "board"} ref={board} hidden={!!error}>
         {cards.map((card, index) => {
           const [key, name] = [keys[index], card.title || words.card(index + 1)];
@@ -149,7 +162,7 @@ function Cards({ filters, cards, tables, onEdit, moreActions }: Props & { tables
                 chosen={chosen}
                 tables={tables}
                 used={used}
-                common={common}
+                onWarnings={(warnings) => setDerived((old) => ({ ...old, [key]: warnings }))}
                 onOutcome={(outcome) => setOutcomes((old) => ({ ...old, [key]: outcome }))}
                 tools={onEdit && toolsFor(card, index, name)}
                 moreActions={moreActions?.(index)}

@@ -1,17 +1,20 @@
 import type { ComponentChildren } from "preact";
 import { useEffect, useMemo, useState } from "preact/hooks";
-import type { DashboardCard } from "../api/dashboard";
+import { type DashboardCard, fixes } from "../api/dashboard";
+import { can } from "../api/me";
 import { reachesLimit } from "../api/statement";
-import type { QueryFilter, SavedQuery, Table } from "../api/types";
+import type { QueryFilter, SavedQuery, Table, Warning } from "../api/types";
 import { Chart } from "../charts/chart";
 import { columnLabel } from "../charts/labels";
 import { type ChartSpec, hasNumbers, layoutOf, type Picked } from "../charts/spec";
-import { formatFigure, sentence } from "../lib/format";
+import { filteredColumn, missedTable } from "../charts/warnings";
+import { formatFigure } from "../lib/format";
 import { unique } from "../lib/lists";
 import { isNumeric } from "../lib/values";
+import { valueLabel } from "../names/values";
 import { Download } from "../results/download";
 import { useSorting } from "../results/sorting";
-import { linkTo, parseRoute } from "../state/route";
+import { linkTo, parseRoute, route } from "../state/route";
 import { words } from "../text/dashboards";
 import { t } from "../text/en";
 import { Action } from "../widgets/form";
@@ -20,7 +23,7 @@ import { openMark, openRows } from "./drill";
 import { isCompleteOnly } from "./filters";
 import { Popover } from "./popover";
 import { type Outcome, useOutcome } from "./run";
-import { type Chosen, filtersFor, ignores, labelOf, restricts, valueLabel } from "./selection";
+import { type Chosen, filtersFor, ignores, labelOf, restricts } from "./selection";
 
 export const ROW_PIXELS = 60;
 const MAX_TABLE_ROWS = 200;
@@ -37,9 +40,9 @@ export interface CardProps extends Surroundings {
   card: DashboardCard;
   /** Names a card that has no title. */
   name: string;
-  /** The warnings that stand above all cards. */
-  common: string[];
   onOutcome(outcome?: Outcome): void;
+  /** Gets those of its chart. All warnings stand above the cards. */
+  onWarnings(warnings: Warning[]): void;
   /** Replace the menu while the page is being edited. */
   tools?: ComponentChildren;
   moreActions?: ComponentChildren;
@@ -113,6 +116,8 @@ export function QueryCard(props: CardProps) {
       >
         {!outcome ? (
           !error && <p class="muted">{t.widgets.loading}</p>
+        ) : lacksCoverage(outcome, tables) ? (
+          <p class="muted">{words.noCoverage}</p>
         ) : asTable ? (
           <Cells outcome={outcome} card={card} name={name} onPick={onPick} />
         ) : (
@@ -124,11 +129,12 @@ export function QueryCard(props: CardProps) {
             height={height}
             onPick={onPick}
             compact
-            warned
+            tables={tables}
+            onWarnings={props.onWarnings}
           />
         )}
       </div>
-      {outcome && <Remarks outcome={outcome} card={card} chosen={chosen ?? []} common={props.common} />}
+      {outcome && <Remarks outcome={outcome} card={card} chosen={chosen ?? []} tables={tables} />}
     </>
   );
 }
@@ -154,52 +160,39 @@ function paramsWithoutFilters(card: DashboardCard, chosen: Chosen[] = []) {
   return { ...card.params, ...Object.fromEntries(given) };
 }
 
-/** Returns the warnings about the data, as opposed to those about a card's filters. */
-export const cautionsOf = ({ query }: Outcome) =>
-  (query.warnings ?? [])
-    .filter(({ code }) => code !== "filter-not-applied")
-    .map(({ code, message }) => ({
-      code,
-      text: code === "incomplete" ? words.incomplete(message) : sentence(message),
-    }));
+/** Whoever reads a table under opt-outs is not told of its deliveries. */
+const lacksCoverage = ({ query, head }: Outcome, tables: Table[]) =>
+  query.tables?.includes("assay.coverage") &&
+  head.rows.flat().every((cell) => cell === null) &&
+  !can("load") &&
+  tables.some(({ partial }) => partial);
 
-/** A long warning takes one line until it is opened. */
-export const Remark = ({ text }: { text: string }) => (
-  <details class="notice warn remark">
-    <summary>{text}</summary>
-  </details>
-);
+/** Reports whether a filter has its value from the reader or the author, and not just because it needs one. */
+export const isDeliberate = (filter: Chosen) =>
+  Object.hasOwn(route.value.params, filter.name) || !!filter.default?.length;
 
-type RemarksProps = Pick<CardProps, "card" | "common"> & { outcome: Outcome; chosen: Chosen[] };
-
-/** Says why a card may not show what it seems to. */
-function Remarks({ outcome, card, chosen, common }: RemarksProps) {
-  const { query, statement } = outcome;
-  const warnings = query.warnings ?? [];
-  const idle = warnings.filter(({ code }) => code === "filter-not-applied");
+/** Says where a card departs from what the filter bar suggests. */
+function Remarks({
+  outcome: { query, statement },
+  card,
+  chosen,
+  tables,
+}: Pick<CardProps, "card" | "tables"> & { outcome: Outcome; chosen: Chosen[] }) {
+  const having = (code: string) => (query.warnings ?? []).filter((each) => each.code === code);
+  const idle = having("filter-not-applied").map(filteredColumn);
   const active = chosen.filter(restricts);
-  const isIdle = (filter: Chosen) => idle.some(({ message }) => message.includes(JSON.stringify(filter.column)));
-
-  const ignored = active.filter((filter) => ignores(card, filter)).map(labelOf);
-  const unreached = active.filter((filter) => !ignores(card, filter) && isIdle(filter)).map(labelOf);
-  const cautions = cautionsOf(outcome);
-  const texts = [
-    ...(unreached.length ? [words.unreached(unreached)] : idle.map(({ message }) => sentence(message))),
-    ...cautions.map(({ text }) => text).filter((text) => !common.includes(text)),
-    ...(query.rows > 1 && reachesLimit(statement, query.rows) ? [words.limited(query.rows)] : []),
-  ];
-  const notes = [
-    ...cautions.filter(({ text }) => common.includes(text)).map(({ code }) => words.seeAbove(code)),
-    ...(ignored.length ? [words.notFiltered(ignored)] : []),
-  ];
-  return (
-    <>
-      {texts.map((text) => (
-        <Remark key={text} text={text} />
-      ))}
-      {notes.length > 0 && <small class="muted">{unique(notes).join(" ")}</small>}
-    </>
+  const ignored = active.filter((f) =>
+    ignores(card, f) ? isDeliberate(f) || fixes(card, f, tables) : idle.includes(f.column),
   );
+  const doubled = active.filter((f) => !ignores(card, f) && !ignored.includes(f) && fixes(card, f, tables));
+  const missed = having("filter-missed-table").map(missedTable);
+  const texts = [
+    ignored.length > 0 && words.notFiltered(ignored.map(labelOf)),
+    doubled.length > 0 && words.alsoFiltered(doubled.map(labelOf)),
+    missed.length > 0 && words.partlyFiltered(unique(missed)),
+    query.rows > 1 && reachesLimit(statement, query.rows) && words.limited(query.rows),
+  ].filter(Boolean);
+  return texts.length ? <small class="muted">{texts.join(" ")}</small> : null;
 }
 
 interface CellsProps {
@@ -248,10 +241,10 @@ function Cells({ outcome: { query, head }, card, name, onPick }: CellsProps) {
                           onPick(keys.map((index) => ({ index, name: columns[index].name, value: row[index] })))
                         }
                       >
-                        {valueLabel(cell)}
+                        {valueLabel(cell, columns[i].names?.get(cell))}
                       </button>
                     ) : keys.includes(i) || cell === null ? (
-                      valueLabel(cell)
+                      valueLabel(cell, columns[i].names?.get(cell))
                     ) : (
                       formatFigure(cell)
                     )}

@@ -1,9 +1,14 @@
 // What a click on a mark offers: to filter the page by its values, or to see the rows behind it.
 
 import type { DashboardFilter } from "../api/dashboard";
+import { readAll, v1 } from "../api/http";
+import { same } from "../api/names";
 import { readRows, runQuery } from "../api/sql";
 import type { Statement, Table } from "../api/types";
 import type { Picked } from "../charts/spec";
+import { Warnings } from "../charts/warnings";
+import { withNames } from "../names/lookup";
+import { valueLabel } from "../names/values";
 import { Download } from "../results/download";
 import { Grid, PAGE_ROWS } from "../results/grid";
 import { useLoad } from "../state/load";
@@ -13,9 +18,8 @@ import { t } from "../text/en";
 import { closeDialog, openDialog } from "../widgets/dialog";
 import { Action } from "../widgets/form";
 import { Await, Notice } from "../widgets/notice";
-import { same } from "./choices";
 import { isSystemTable, type Outcome } from "./run";
-import { choose, type Chosen, EXTRA, labelOf, valueLabel } from "./selection";
+import { choose, type Chosen, EXTRA, labelOf } from "./selection";
 
 /** The server returns no more. */
 const MAX_ROWS_BEHIND = 10_000;
@@ -40,9 +44,10 @@ function filterFor({ index, name }: Picked, { query }: Outcome, { chosen, tables
 }
 
 export function openMark(title: string, picked: Picked[], outcome: Outcome, page: Page) {
+  const spell = ({ index, value }: Picked) => valueLabel(value, outcome.head.columns[index]?.names?.get(value));
   const offers = picked.flatMap((each) => {
     const filter = filterFor(each, outcome, page);
-    return filter && (filter.kind !== "range" || each.value) ? [{ filter, value: each.value }] : [];
+    return filter && (filter.kind !== "range" || each.value) ? [{ filter, value: each.value, label: spell(each) }] : [];
   });
 
   function narrow({ filter, value }: (typeof offers)[number]) {
@@ -50,12 +55,12 @@ export function openMark(title: string, picked: Picked[], outcome: Outcome, page
     setParams(choose(page.chosen, filter, filter.kind === "range" ? [value, value] : [value]));
   }
 
-  const heading = picked.map(({ value }) => valueLabel(value)).join(" · ");
+  const heading = picked.map(spell).join(" · ");
   openDialog(
     heading,
     <>
       {offers.map((offer) => (
-        <Action run={() => narrow(offer)}>{words.filterTo(labelOf(offer.filter), valueLabel(offer.value))}</Action>
+        <Action run={() => narrow(offer)}>{words.filterTo(labelOf(offer.filter), offer.label)}</Action>
       ))}
       <Action primary run={() => openRows(`${title}, ${heading}`, picked, outcome.statement)}>
         {words.showRows}
@@ -72,7 +77,10 @@ export function openRows(title: string, picked: Picked[], statement: Statement) 
 function RowsBehind({ title, statement }: { title: string; statement: Statement }) {
   const value = useLoad(async (abort) => {
     const query = await runQuery(statement, abort);
-    return { query, head: await readRows(query.id, 0, PAGE_ROWS) };
+    return {
+      query,
+      head: await withNames(await readRows(query.id, 0, PAGE_ROWS), query, await readAll<Table>(v1`/tables`)),
+    };
   }, []);
 
   return (
@@ -85,6 +93,7 @@ function RowsBehind({ title, statement }: { title: string; statement: Statement 
               <Download rows={query.rows} stored={async () => query} name={title} />
             </div>
             {query.rows === MAX_ROWS_BEHIND && <Notice tone="warn">{words.moreRows(query.rows)}</Notice>}
+            <Warnings warnings={query.warnings ?? []} />
             <Grid query={query} head={head} />
           </>
         )}

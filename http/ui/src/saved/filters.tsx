@@ -1,19 +1,18 @@
-import { useMemo, useRef, useState } from "preact/hooks";
+import { useState } from "preact/hooks";
 import { type DashboardFilter, slugOf } from "../api/dashboard";
-import { sleep } from "../api/http";
+import { same } from "../api/names";
 import type { Table } from "../api/types";
-import { formatCount } from "../lib/format";
-import { unique } from "../lib/lists";
 import { type Cell, isNumeric, isTemporal } from "../lib/values";
+import { ValuePicker } from "../names/picker";
+import { findValues, valueLabel, type ValueSource } from "../names/values";
 import { useLoad } from "../state/load";
 import { route, setParams } from "../state/route";
 import { words } from "../text/dashboards";
-import { t } from "../text/en";
 import { completeText } from "../text/hospitals";
 import { closeDialog } from "../widgets/dialog";
 import { Checkbox, type Choice, Input, openForm, Select, type Values } from "../widgets/form";
 import { Failure } from "../widgets/notice";
-import { columnOf, type Filterable, findOffers, hospitalNames, type Offer, same, type Search } from "./choices";
+import { columnOf, type Filterable, sourceOf } from "./choices";
 import { Popover } from "./popover";
 import {
   choiceInWords,
@@ -25,12 +24,9 @@ import {
   isExtra,
   labelOf,
   restricts,
-  valueLabel,
 } from "./selection";
 
-const MAX_LISTED = 300;
 const MAX_PERIODS = 5000;
-const TYPING_PAUSE_MS = 250;
 
 interface BarProps {
   chosen: Chosen[];
@@ -42,7 +38,8 @@ interface BarProps {
 
 export const isCompleteOnly = () => ["1", "true"].includes(route.value.params.complete_only ?? "");
 
-const storedFilters = (chosen: Chosen[]) => chosen.filter((f) => !isExtra(f)).map(({ choice, ...filter }) => filter);
+const storedFilters = (chosen: Chosen[]) =>
+  chosen.filter((f) => !isExtra(f)).map(({ choice, zone, narrows, ...filter }) => filter);
 
 export function FilterBar(props: BarProps) {
   const { chosen, columns, onEdit } = props;
@@ -96,13 +93,7 @@ export function FilterBar(props: BarProps) {
           {words.addFilter}
         </button>
       )}
-      <div class={isCompleteOnly() ? "" : "no-print"}>
-        <Checkbox
-          label={completeText.only}
-          on={isCompleteOnly()}
-          onChange={(on) => setParams({ complete_only: on ? "true" : "" })}
-        />
-      </div>
+      {isCompleteOnly() && <Checkbox label={completeText.only} on onChange={() => setParams({ complete_only: "" })} />}
       {inURL.length > 0 && (
         <button class="quiet no-print" onClick={() => setParams(Object.fromEntries(inURL.map((name) => [name, ""])))}>
           {words.reset}
@@ -115,34 +106,25 @@ export function FilterBar(props: BarProps) {
 interface PanelProps {
   filter: Chosen;
   /** Undefined if no table of the page has the column. */
-  search?: Omit<Search, "limit">;
+  source?: ValueSource;
   onChange(choice: Cell[]): void;
 }
 
-const withName = (value: Cell, name?: Cell) =>
-  name && name !== value ? `${name} (${valueLabel(value)})` : valueLabel(value);
-
 function Control({ chosen, tables, columns, onEdit, filter, fresh }: BarProps & { filter: Chosen; fresh: boolean }) {
   const column = columnOf(filter, columns);
-  const search = column && { filter, tables, table: column.table, before: chosen.slice(0, chosen.indexOf(filter)) };
+  const source = column && sourceOf(filter, column.table, tables, chosen.slice(0, chosen.indexOf(filter)));
   const onChange = (choice: Cell[]) => setParams(choose(chosen, filter, choice));
 
   const names = useLoad(
-    async (abort): Promise<Map<Cell, Cell> | null> => {
-      if (!restricts(filter) || filter.kind === "range") return null;
-      if (filter.column === "_source") return hospitalNames(abort);
-      if (!search || !filter.names) return null;
-      const offers = await findOffers({ ...search, before: [filter], limit: MAX_LISTED }, abort);
-      return new Map(offers.map(({ value, name }) => [value, name]));
-    },
-    [filter.choice, column?.table],
+    async () => (restricts(filter) ? source?.names?.() : undefined),
+    [restricts(filter), column?.table],
   );
 
   function store(next?: DashboardFilter) {
     onEdit!(storedFilters(chosen).flatMap((f) => (f.name === filter.name ? (next ?? []) : f)));
     setParams({ [filter.name]: "" });
   }
-  const { choice, ...stored } = filter;
+  const { choice, zone, narrows, ...stored } = filter;
 
   return (
     <Popover
@@ -151,14 +133,20 @@ function Control({ chosen, tables, columns, onEdit, filter, fresh }: BarProps & 
       summary={
         <>
           <span class="muted">{labelOf(filter)}:</span>{" "}
-          {choiceInWords(filter, (value) => withName(value, names.data?.get(value)))}
+          {choiceInWords(filter, (value) => valueLabel(value, names.data?.get(value)))}
         </>
       }
     >
       {filter.kind !== "range" ? (
-        <ValueList filter={filter} search={search} onChange={onChange} />
-      ) : filter.column === "_period" && search ? (
-        <Periods filter={filter} search={search} onChange={onChange} />
+        <ValuePicker
+          label={labelOf(filter)}
+          source={source}
+          one={filter.kind === "one"}
+          chosen={choice.map((value) => ({ value, name: names.data?.get(value) }))}
+          onChange={(all) => onChange(all.map(({ value }) => value))}
+        />
+      ) : filter.column === "_period" && source ? (
+        <Periods filter={filter} source={source} onChange={onChange} />
       ) : (
         <Bounds filter={filter} dates={isTemporal(column?.type ?? "")} onChange={onChange} />
       )}
@@ -186,76 +174,11 @@ function Control({ chosen, tables, columns, onEdit, filter, fresh }: BarProps & 
   );
 }
 
-const byLabel = (a: Offer, b: Offer) =>
-  withName(a.value, a.name).localeCompare(withName(b.value, b.name), t.locale, { numeric: true });
-
-function ValueList({ filter, search, onChange }: PanelProps) {
-  const [part, setPart] = useState("");
-  const { choice, kind, column } = filter;
-  const { data, error, reload } = useLoad(
-    async (abort) => {
-      if (!search) return [];
-      if (part) await sleep(TYPING_PAUSE_MS);
-      if (column !== "_source") return findOffers({ ...search, part, limit: MAX_LISTED }, abort);
-
-      // Hospitals are found by their names too, which are in another table.
-      const names = await hospitalNames(abort);
-      return (await findOffers({ ...search, limit: MAX_PERIODS }, abort))
-        .map((offer) => ({ ...offer, name: names.get(offer.value) ?? null }))
-        .filter(({ value, name }) => withName(value, name).toLowerCase().includes(part.toLowerCase()))
-        .slice(0, MAX_LISTED);
-    },
-    [part, search?.table],
-  );
-
-  // The old list stays while the next one loads, and a value stays when its tick goes: the focus may be on either.
-  const found = useRef<Offer[]>([]);
-  found.current = data ?? found.current;
-  const earlier = useMemo(() => choice, [found.current]);
-  const missing = unique([...earlier, ...choice]).filter((value) => !found.current.some((o) => o.value === value));
-  const offers = kind === "one" ? found.current : found.current.toSorted(byLabel);
-  const listed = [...missing.map((value): Partial<Offer> & { value: Cell } => ({ value })), ...offers];
-  const tick = (value: Cell, on: boolean) =>
-    onChange(kind === "one" ? [value] : on ? [...choice, value] : choice.filter((each) => each !== value));
-
-  return (
-    <>
-      <Input type="search" label={words.search} onInput={(text) => setPart(text.trim())} />
-      <Failure error={error} retry={reload} />
-      <div class="offers" role="group" aria-label={labelOf(filter)} aria-busy={(!data && !error) || undefined}>
-        {listed.map(({ value, name, rows }) => (
-          <div class="row spread" key={JSON.stringify(value)}>
-            <label class="check">
-              <input
-                type={kind === "one" ? "radio" : "checkbox"}
-                name={filter.name}
-                checked={choice.includes(value)}
-                onChange={({ currentTarget }) => tick(value, currentTarget.checked)}
-              />
-              {withName(value, name)}
-            </label>
-            {rows !== undefined && <small class="muted">{formatCount(rows)}</small>}
-          </div>
-        ))}
-      </div>
-      <small class="muted" role="status">
-        {data?.length === 0 && words.noMatch}
-        {data?.length === MAX_LISTED && words.commonest(MAX_LISTED)}
-      </small>
-      {data?.length === 0 && part && !choice.includes(part) && (
-        <button class="quiet" onClick={() => tick(part, true)}>
-          {words.useTyped(part)}
-        </button>
-      )}
-    </>
-  );
-}
-
-function Periods({ filter: { choice }, search, onChange }: PanelProps) {
+function Periods({ filter: { choice }, source, onChange }: PanelProps) {
   const [from, to] = [choice[0] ?? "", choice[1] ?? ""];
   const { data, error, reload } = useLoad(
-    (abort) => findOffers({ ...search!, before: [], limit: MAX_PERIODS }, abort),
-    [search!.table],
+    (abort) => findValues({ ...source!, filters: [] }, "", MAX_PERIODS, abort),
+    [source!.from],
   );
   const periods = (data ?? []).flatMap(({ value }) => value || []).sort();
   const choices: Choice[] = [["", words.all], ...periods];

@@ -47,7 +47,8 @@ export function Popover(props: Props) {
         {props.summary}
       </button>
       {open && (
-        <div class="panel stack no-print" ref={panel}>
+        // It takes the focus of a click on its text, which would otherwise go to the page and close it.
+        <div class="panel stack no-print" ref={panel} tabIndex={-1}>
           {props.children}
         </div>
       )}

@@ -3,28 +3,15 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 import type { Rows } from "../api/arrow";
 import { follow, sleep, v1 } from "../api/http";
-import { me } from "../api/me";
 import { readRows, releaseQuery, startQuery } from "../api/sql";
+import { inTurn } from "../api/turns";
 import type { Query, Statement, Table } from "../api/types";
+import { withNames } from "../names/lookup";
 import { PAGE_ROWS } from "../results/grid";
 
 /** Totals do not reveal every change, least of all to a reader who sees part of a table. */
 const RERUN_MS = 120_000;
 const LOOK_MS = 250;
-const AT_ONCE = 3;
-
-const running = new Set<Promise<unknown>>();
-
-/** Runs a few tasks at a time, and only one for a user who has a limit on concurrent queries. */
-export async function inTurn<T>(abort: AbortSignal, task: () => Promise<T>): Promise<T> {
-  while (running.size >= (me.value.limits?.concurrent_queries ? 1 : AT_ONCE)) await Promise.race(running);
-  abort.throwIfAborted();
-
-  const result = task();
-  const done: Promise<unknown> = result.catch(() => {}).then(() => running.delete(done));
-  running.add(done);
-  return result;
-}
 
 export interface Outcome {
   statement: Statement;
@@ -81,6 +68,8 @@ export function useOutcome(statement: Statement | undefined, watched: Watched) {
         const before = latest.current.tables;
         try {
           const outcome = await inTurn(abort, () => run(statement, abort));
+          outcome.head = await withNames(outcome.head, outcome.query, before);
+          if (abort.aborted) return releaseQuery(outcome.query.id);
           own = outcome.query.tables ?? [];
           setState({ key, outcome });
         } catch (error) {

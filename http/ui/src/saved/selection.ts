@@ -9,13 +9,21 @@ import type { Params } from "../api/http";
 import type { QueryFilter } from "../api/types";
 import { sentence } from "../lib/format";
 import type { Cell } from "../lib/values";
+import { startOfDay } from "../lib/zone";
+import { valueLabel } from "../names/values";
 import { words } from "../text/dashboards";
 
 export const EXTRA = "by.";
 const DOTS = "..";
 
 /** A filter with its choice: values, or the two bounds of a range, of which "" is none. */
-export type Chosen = DashboardFilter & { choice: Cell[] };
+export type Chosen = DashboardFilter & {
+  choice: Cell[];
+  /** The time zone in which the days of a range of times begin. */
+  zone?: string;
+  /** It needs one value and took the commonest, but there are others. */
+  narrows?: boolean;
+};
 
 export const isExtra = ({ name }: DashboardFilter) => name.startsWith(EXTRA);
 
@@ -72,9 +80,19 @@ export function choose(all: Chosen[], filter: DashboardFilter, choice: Cell[]): 
   };
 }
 
+function boundsOf({ choice: [from, to], zone }: Chosen) {
+  const isDay = (bound: Cell) =>
+    zone && /^[12]\d{3}-\d\d-\d\d$/.test(bound ?? "") && Number.isFinite(Date.parse(bound!));
+  const spell = (ms: number) => new Date(ms).toISOString().slice(0, 19).replace("T", " ");
+  return {
+    from: isDay(from) ? spell(startOfDay(from!, zone!)) : from,
+    to: isDay(to) ? `${spell(startOfDay(to!, zone!, 1) - 1)}.999999` : to,
+  };
+}
+
 export function toQueryFilter(filter: Chosen): QueryFilter {
   const { name, column, kind, choice } = filter;
-  const condition = kind === "range" ? { from: choice[0], to: choice[1] } : { values: choice };
+  const condition = kind === "range" ? boundsOf(filter) : { values: choice };
   return { name, column, table: filter.only_table ? filter.table : undefined, ...condition };
 }
 
@@ -84,11 +102,9 @@ export const ignores = (card: DashboardCard, { name }: DashboardFilter) => !!car
 export const filtersFor = (card: DashboardCard, all: Chosen[]): QueryFilter[] =>
   all
     .filter((filter) => !ignores(card, filter) && (restricts(filter) || card.sql?.includes(`:${filter.name}`)))
-    .map(toQueryFilter);
+    .map((filter) => toQueryFilter(card.sql?.includes(`:${filter.name}`) ? { ...filter, zone: undefined } : filter));
 
-export const valueLabel = (value: Cell) => (value === "" ? words.emptyText : (value ?? words.noValue));
-
-export function choiceInWords(filter: Chosen, label = valueLabel): string {
+export function choiceInWords(filter: Chosen, label: (value: Cell) => string = valueLabel): string {
   const [first, second] = filter.choice;
   if (!restricts(filter)) return filter.kind === "one" ? "…" : words.all;
   if (filter.kind === "range") return words.between(first ?? "", second ?? "");

@@ -1,12 +1,15 @@
 import { type Dashboard, readDashboard } from "../api/dashboard";
-import { call, v1 } from "../api/http";
-import { useLoad } from "../state/load";
+import { call, read, v1 } from "../api/http";
+import { can } from "../api/me";
+import { groupBy, unique } from "../lib/lists";
+import { useLoad, useTables } from "../state/load";
+import { linkTo } from "../state/route";
 import { notify } from "../state/toast";
 import { words } from "../text/dashboards";
 import { t } from "../text/en";
 import { Action, Form, Input } from "../widgets/form";
 import { List } from "../widgets/list";
-import { Await } from "../widgets/notice";
+import { Await, Notice } from "../widgets/notice";
 
 /** Only administrators may list users and roles, but every cluster has these. */
 const READING_ROLES = ["hospital", "analyst", "steward"];
@@ -28,6 +31,10 @@ export function Sharing({ dashboard: { name, editable } }: { dashboard: Dashboar
 
 function Readers({ name }: { name: string }) {
   const readers = useLoad(async () => (await readDashboard(name)).shared_with ?? [], [name]);
+  const blocked = useLoad(
+    async () => (await read<{ items: Blocked[] }>(v1`/dashboards/${name}/blocked`)).items,
+    [name, readers.data],
+  );
   const change = (method: string, grantee: string) =>
     call(method, v1`/dashboards/${name}/shares/${grantee}`).then(readers.reload);
 
@@ -36,6 +43,13 @@ function Readers({ name }: { name: string }) {
       <Form verb={words.share} action={({ grantee }) => change("PUT", grantee.trim())}>
         <Input name="grantee" label={words.userOrRole} suggestions={READING_ROLES} required />
       </Form>
+      <Await value={blocked}>
+        {(all) =>
+          [...groupBy(all, ({ reader }) => reader)].map(([reader, cards]) => (
+            <Obstacle key={reader} reader={reader} cards={cards} mended={blocked.reload} />
+          ))
+        }
+      </Await>
       <Await value={readers}>
         {(names) => (
           <List
@@ -48,5 +62,46 @@ function Readers({ name }: { name: string }) {
         )}
       </Await>
     </>
+  );
+}
+
+interface Blocked {
+  reader: string;
+  card: number;
+  title?: string;
+  tables?: string[];
+}
+
+/** Only a list of codes is granted from here. Patients' rows take a decision of their own. */
+function Obstacle({ reader, cards, mended }: { reader: string; cards: Blocked[]; mended(): void }) {
+  const lacking = unique(cards.flatMap(({ tables = [] }) => tables));
+  const tables = useTables().data?.filter(({ name }) => lacking.includes(name)) ?? [];
+  const grant = (table: string) =>
+    call("POST", v1`/grants`, { body: { grantee: reader, right: "select", table } }).then(mended);
+  return (
+    <Notice tone="warn">
+      <p>
+        {words.cannotRun(
+          reader,
+          cards.map(({ card, title }) => title || words.card(card)),
+        )}
+      </p>
+      <p>
+        {lacking.length ? words.lacksTables(lacking) : words.lacksColumn} {!can("administer") && words.askAdministrator}
+      </p>
+      {can("administer") && (
+        <div class="row remedies">
+          {tables.map(({ name, reference, subject }) =>
+            reference && !subject ? (
+              <Action run={() => grant(name)}>{words.letRead(reader, name)}</Action>
+            ) : (
+              <a class="button" href={linkTo("tables", { table: name, tab: "patients" })}>
+                {words.decideReaders(name)}
+              </a>
+            ),
+          )}
+        </div>
+      )}
+    </Notice>
   );
 }

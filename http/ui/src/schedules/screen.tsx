@@ -1,10 +1,12 @@
 import { useEffect } from "preact/hooks";
+import { hospitalLabel } from "../api/hospitals";
 import { call, read, v1 } from "../api/http";
 import { formatTime } from "../lib/format";
 import { useList, useLoad } from "../state/load";
 import { linkTo, navigate, route } from "../state/route";
 import { t } from "../text/en";
 import { reminderText } from "../text/hospitals";
+import { warningText } from "../text/names";
 import { Action, Confirm, Input, type Values } from "../widgets/form";
 import { Card, Facts, Page } from "../widgets/layout";
 import { ListCard } from "../widgets/list";
@@ -80,7 +82,10 @@ function OneSchedule({ name }: { name: string }) {
               value={runs}
               columns={[
                 [t.schedules.due, (run) => formatTime(run.due_at)],
-                [t.schedules.cause, (run) => [t.schedules.causes[run.trigger], run.source, run.period].join(" ")],
+                [
+                  t.schedules.cause,
+                  (run) => [t.schedules.causes[run.trigger], hospitalLabel(run.source), run.period].join(" "),
+                ],
                 [t.schedules.state, (run) => <Badge state={run.state} />],
                 [t.schedules.attempts, (run) => run.attempts],
                 [t.schedules.outcome, (run) => outcomeText(run, s.remind ? reminderText.owing : t.rows)],
@@ -104,7 +109,9 @@ function outcomeText(run: Run, rows: (n: number) => string) {
   const parts = run.error
     ? [`${run.error.code}: ${run.error.message}`, run.retry_at && t.schedules.retryAt(formatTime(run.retry_at))]
     : [run.state === "succeeded" && rows(run.rows), run.file, run.notified && t.schedules.notified(run.notified)];
-  return [...parts, ...(run.warnings ?? [])].filter(Boolean).join(" · ");
+  return [...parts, ...(run.warnings ?? []).map((code) => warningText.byCode[code] ?? code)]
+    .filter(Boolean)
+    .join(" · ");
 }
 
 function Definition({ schedule: s }: { schedule: Schedule }) {

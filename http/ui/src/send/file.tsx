@@ -17,6 +17,17 @@ import { fingerprintOf, newTransfer, type StoredUpload, type Transfer } from "./
 
 export const uploadIDs = () => route.value.params.upload?.split(",") ?? [];
 
+export function discardUploads() {
+  // A failure does not matter: the upload expires.
+  for (const id of uploadIDs())
+    call("DELETE", v1`/uploads/${id}`, { headers: { "Tus-Resumable": "1.0.0" } }).catch(() => {});
+  remember("sending", "");
+
+  // How these files were read says nothing about the next.
+  const { table, source, period, amends, check } = route.value.params;
+  redirect(linkTo(route.value.screen, { table, source, period, amends, check }));
+}
+
 const total = <T,>(items: T[], of: (item: T) => number) => items.reduce((sum, item) => sum + of(item), 0);
 
 interface Running {
@@ -102,19 +113,13 @@ export function FileStep({ many, children }: { many?: boolean; children(files: S
 
   function discard() {
     transfers.reset();
-    // A failure does not matter: the upload expires.
-    for (const id of ids) call("DELETE", v1`/uploads/${id}`, { headers: { "Tus-Resumable": "1.0.0" } }).catch(() => {});
-    remember("sending", "");
-
-    // How these files were read says nothing about the next.
-    const { table, source, period, amends, check } = route.value.params;
-    redirect(linkTo(route.value.screen, { table, source, period, amends, check }));
+    discardUploads();
   }
 
   /** A file continues its own upload. One that was alone makes way for whatever is chosen. */
   function choose(files: File[]) {
     const own = (file: File) => uploads.find(({ fingerprint }) => fingerprint === fingerprintOf(file))?.id;
-    if (uploads.length <= 1 && !files.some(own)) redirect(linkWith({ upload: "" }));
+    if (uploads.length <= 1 && !files.some(own)) redirect(linkWith({ upload: "", replace: "", append: "" }));
     transfers.send(files.map((file) => [file, own(file)]));
   }
 

@@ -1,7 +1,10 @@
 // An upload with split=month has parts: files of an archive, sheets of a workbook, or the rows of one month.
+// Any other upload is a single part.
 
-import { follow, orMissing, type Params, problemOf, read, v1 } from "../api/http";
-import type { Job, Problem, Receipt } from "../api/types";
+import { follow, orMissing, type Params, problemOf, read, readAll, v1 } from "../api/http";
+import type { Delivery, Job, Problem, Receipt, Table } from "../api/types";
+import { rowsThatCount } from "../deliveries/words";
+import { modeOf } from "./decisions";
 import { commit, type StoredUpload } from "./transfer";
 
 export interface Outcome {
@@ -20,6 +23,8 @@ export interface Outcome {
   };
   receipt?: Receipt;
   problem?: Problem;
+  /** A delivery of its month that has rows to correct. */
+  correctable?: string;
 }
 
 export interface Split {
@@ -64,6 +69,38 @@ export async function checkSplit(id: string, params: Params, abort: AbortSignal)
   return { files: [{ filename: upload.filename ?? "", part, receipt }], spent: true };
 }
 
+/** Reads a whole upload as a load would, and stores nothing. */
+export async function rehearse(id: string, params: Params, abort: AbortSignal, report?: (job: Job) => void) {
+  const job = await commit(id, { ...params, rehearse: 1 }, abort);
+  return (await follow<Job<Receipt>>(v1`/jobs/${job.id}`, abort, report)).result;
+}
+
+/** Tells what loading an upload as one delivery would do. */
+export async function checkWhole(
+  { id, filename = "" }: StoredUpload,
+  table: Table,
+  params: Params,
+  abort: AbortSignal,
+  report: (job: Job) => void,
+): Promise<Split> {
+  const { source, period = "", amends } = params;
+  const outcome: Outcome = { filename, part: { names: [filename], period: String(period), records: 0 } };
+  try {
+    outcome.receipt = await rehearse(id, params, abort, report);
+  } catch (error) {
+    outcome.problem = problemOf(error);
+  }
+
+  if (table.reference && !amends) outcome.part.existing_rows = table.rows || undefined;
+  if (period && !outcome.receipt?.months) {
+    const all = await readAll<Delivery>(v1`/tables/${table.name}/deliveries`, { source, period });
+    const live = all.filter(({ state }) => state === "live");
+    if (live.length) outcome.part.existing_rows = live.reduce((rows, delivery) => rows + rowsThatCount(delivery), 0);
+    outcome.correctable = live.find(({ open }) => open > 0)?.delivery_id;
+  }
+  return { files: [outcome] };
+}
+
 /** One line of the list of months. */
 export interface Row extends Outcome {
   upload: StoredUpload;
@@ -71,13 +108,13 @@ export interface Row extends Outcome {
   state: "ready" | "in" | "kept" | "left out" | "rival" | "failed";
 }
 
-/** Lists the parts of all uploads by month. A month that has rows already is kept, unless it is in `replace`. */
-export function rowsOf(checked: [StoredUpload, Split][], replace: string[]): Row[] {
+/** Lists the parts of all uploads by month. A month that has rows already is kept, until the sender decides. */
+export function rowsOf(checked: [StoredUpload, Split][]): Row[] {
   const stateOf = ({ part, receipt, problem }: Outcome): Row["state"] => {
     if (problem) return problem.code === "same-slot" ? "rival" : "failed";
     if (!receipt) return "left out";
     if (receipt.duplicate || !receipt.rehearsal) return "in";
-    return part.existing_rows === undefined || replace.includes(part.period) ? "ready" : "kept";
+    return part.existing_rows === undefined || modeOf(part.period) ? "ready" : "kept";
   };
   const rows = checked.flatMap(([upload, { files, spent = false }]) =>
     files.map((file): Row => ({ ...file, upload, spent, state: stateOf(file) })),
@@ -87,7 +124,7 @@ export function rowsOf(checked: [StoredUpload, Split][], replace: string[]): Row
   const wanted = rows.filter(({ state }) => state !== "in" && state !== "left out");
   for (const row of wanted) {
     const shared = wanted.some((other) => other !== row && other.part.period === row.part.period);
-    if (row.part.period && shared) row.state = "rival";
+    if (row.part.period && shared && modeOf(row.part.period) !== "append") row.state = "rival";
   }
   const order = ({ part }: Row) => `${part.period || "9999"} ${part.names[0]}`;
   return rows.sort((a, b) => (order(a) < order(b) ? -1 : 1));

@@ -1,5 +1,5 @@
 import type { Problem, Receipt } from "../api/types";
-import { Findings, TechnicalNotes } from "../deliveries/findings";
+import { Findings } from "../deliveries/findings";
 import { plainWords } from "../deliveries/words";
 import { formatPeriod, sentence } from "../lib/format";
 import { useLoad } from "../state/load";
@@ -8,7 +8,7 @@ import { t } from "../text/en";
 import { batch } from "../text/months";
 import { sources } from "../text/sources";
 import { List } from "../widgets/list";
-import { Await, Notice } from "../widgets/notice";
+import { Await, Notes, Notice } from "../widgets/notice";
 
 interface Props {
   problem: Problem;
@@ -54,7 +54,7 @@ export function Refusal(props: Props) {
         </a>
       )}
       {(status >= 429 || !code) && props.retry && <button onClick={props.retry}>{t.widgets.tryAgain}</button>}
-      {code !== "too-many-rejects" && <TechnicalNotes notes={[detail, hint]} />}
+      {code !== "too-many-rejects" && <Notes notes={[detail, hint]} />}
     </>
   );
 }
@@ -105,7 +105,11 @@ function TooManyRejects({ problem, checkLeniently }: Props) {
       <Await value={useLoad(async (abort) => (await checkLeniently?.(abort)) ?? null, [])}>
         {(receipt) => (
           <>
-            {receipt ? <Findings receipt={receipt} notes={notes} /> : <TechnicalNotes notes={notes} />}
+            {receipt ? (
+              <Findings receipt={{ ...receipt, notes: [...(receipt.notes ?? []), ...notes] }} />
+            ) : (
+              <Notes notes={notes} />
+            )}
             {receipt?.accepted !== 0 && (
               <a class="button" href={linkWith({ max_rejects: "100%" })}>
                 {t.send.keepGood}

@@ -1,171 +1,248 @@
-import { useState } from "preact/hooks";
-import { follow, type Params, problemOf, v1 } from "../api/http";
-import type { Delivery, Job, Preview, Receipt, Table } from "../api/types";
-import { Findings } from "../deliveries/findings";
-import { withoutCompanions } from "../deliveries/words";
+import { useEffect, useRef, useState } from "preact/hooks";
+import type { Params } from "../api/http";
+import type { Job, Problem, Table } from "../api/types";
+import { Corrections } from "../deliveries/corrections";
+import { plainWords } from "../deliveries/words";
 import { formatPeriod } from "../lib/format";
-import { useList, useLoad } from "../state/load";
-import { linkTo, linkWith, redirect, route, setParams } from "../state/route";
+import { unique } from "../lib/lists";
+import { useLoad } from "../state/load";
+import { route } from "../state/route";
+import { remember } from "../state/storage";
 import { t } from "../text/en";
-import { batch } from "../text/months";
-import { Action, type Choice, Select } from "../widgets/form";
+import { batch as text } from "../text/months";
+import { Action } from "../widgets/form";
 import { Card } from "../widgets/layout";
-import { Await, Notice, Progress } from "../widgets/notice";
+import { Failure, Notice, Progress } from "../widgets/notice";
+import { chosenMonths, decide, modeOf } from "./decisions";
+import { HeaderMatching } from "./headings";
+import { Choices, Months } from "./months";
+import { checkSplit, checkWhole, commitSplit, rehearse, type Row, rowsOf, type Split } from "./parts";
 import { FilePreview, readingOptions } from "./preview";
-import { Refusal } from "./refusal";
-import { commit } from "./transfer";
+import { isAboutHeadings, Refusal } from "./refusal";
+import { commit, type StoredUpload } from "./transfer";
+import { isAboutReading, Verdict } from "./verdict";
 import { WideFile } from "./wide";
 
-/** Reads a whole upload as a load would, and stores nothing. */
-export async function rehearse(id: string, params: Params, abort: AbortSignal, report?: (job: Job) => void) {
-  const job = await commit(id, { ...params, rehearse: 1 }, abort);
-  return (await follow<Job<Receipt>>(v1`/jobs/${job.id}`, abort, report)).result;
+interface Props {
+  uploads: StoredUpload[];
+  table: Table;
+  source?: string;
+  /** Where a single upload goes as a whole. Without it, the uploads are divided into months. */
+  slot?: Params;
 }
 
-export function Review({ id, table, slot }: { id: string; table: Table; slot: Params }) {
-  const { force, max_rejects, columns } = route.value.params;
-  const params = { ...readingOptions(), ...slot, table: table.name, force, max_rejects, columns };
-  const [job, setJob] = useState<Job | null>(null);
-  const check = useLoad((abort) => rehearse(id, params, abort, setJob), [id, params]);
-  const load = async () =>
-    redirect(linkWith({ job: (await commit(id, { ...params, remember: slot.source && 1 })).id }));
+const sum = (rows: Row[], of: (row: Row) => number | undefined) => rows.reduce((n, row) => n + (of(row) ?? 0), 0);
+const accepted = (rows: Row[]) => sum(rows, (row) => row.receipt?.accepted);
+const nameOf = ({ part, filename }: Pick<Row, "part" | "filename">) => formatPeriod(part.period) || filename;
+const inShort = ({ code, detail }: Problem) =>
+  code === "too-many-rejects" ? t.send.tooMany : plainWords(detail.split("\n")[0]);
+const having = (rows: Row[], ...states: Row["state"][]) => rows.filter(({ state }) => states.includes(state));
+
+/** The parameters of an upload's check and of its load. `omitted` names parts to leave out. */
+function paramsOf({ table, source, slot }: Props, id: string, omitted: string[] = []): Params {
+  const { force, max_rejects, columns, split_column, append } = route.value.params;
+  const common = { ...readingOptions(), table: table.name, force, max_rejects, columns };
+  if (slot?.amends) return { ...common, ...slot };
+  if (slot) {
+    const adds = modeOf(String(slot.period ?? "")) === "append";
+    return { ...common, ...slot, mode: adds ? "append" : table.reference ? "replace" : undefined };
+  }
+  const periods = { ...chosenMonths()[id], ...Object.fromEntries(omitted.map((name) => [name, ""])) };
+  return { ...common, source, split_column, append, periods: JSON.stringify(periods) };
+}
+
+/** Checks every upload. A change to one file does not check the others again. */
+function useChecks(props: Props) {
+  const { uploads, table, slot } = props;
+  const [progress, setProgress] = useState<{ label: string; done?: number; total?: number }>({
+    label: t.send.checkingEveryRow,
+  });
+  const [round, setRound] = useState(0);
+  const known = useRef(new Map<string, Split>());
+  const { data, error } = useLoad(
+    async (abort) => {
+      const all: [StoredUpload, Split][] = [];
+      for (const upload of uploads) {
+        const label = uploads.length > 1 ? text.checking(all.length, uploads.length) : t.send.checkingEveryRow;
+        const report = (job?: Job) => setProgress({ label, done: job?.bytes, total: job?.bytes_total });
+        const params = paramsOf(props, upload.id);
+        const key = JSON.stringify([upload.id, params, round]);
+        report();
+        const split =
+          known.current.get(key) ??
+          (await (slot ? checkWhole(upload, table, params, abort, report) : checkSplit(upload.id, params, abort)));
+        abort.throwIfAborted();
+        known.current.set(key, split);
+        all.push([upload, split]);
+      }
+      return all;
+    },
+    [uploads.map(({ id }) => [id, paramsOf(props, id)]), round],
+  );
+
+  // The outcome stays while it is checked again, so that the focus does.
+  const shown = useRef(data);
+  shown.current = data ?? shown.current;
+  return {
+    checked: shown.current ?? [],
+    current: !!data,
+    error,
+    progress,
+    setProgress,
+    again: () => setRound((n) => n + 1),
+  };
+}
+
+/** Shows what loading one file or many would do, and loads them. */
+export function Review(props: Props) {
+  const { uploads, table, source, slot } = props;
+  const { columns, check } = route.value.params;
+  const { checked, current, error, progress, setProgress, again } = useChecks(props);
+  const [loading, setLoading] = useState(false);
+  const [failures, setFailures] = useState<string[]>([]);
+
+  const rows = rowsOf(checked);
+  const [ready, received] = [having(rows, "ready"), slot ? [] : having(rows, "in")];
+  const absent = having(rows, "kept", "left out", "rival", "failed");
+  const busy = loading || !current;
+  const finished = !busy && !having(rows, "ready", "kept", "rival", "failed").length;
+  const done = finished && received.length > 0;
+  useEffect(() => {
+    if (route.value.screen !== "send") return;
+    if (done !== !!route.value.params.loaded) decide({ loaded: done ? 1 : "" });
+    if (done) remember("sending", "");
+  }, [done, route.value]);
+
+  const alive = useRef(new AbortController());
+  useEffect(() => () => alive.current.abort(), []);
+
+  async function loadWhole() {
+    const [{ id }] = uploads;
+    decide({ job: (await commit(id, { ...paramsOf(props, id), remember: slot!.source && 1 })).id });
+  }
+
+  /** Loads the uploads oldest first, since each month is compared with the one before. */
+  async function loadMonths() {
+    const failed: string[] = [];
+    const queue = unique(ready.map(({ upload }) => upload)).map((upload) => {
+      const kept = having(rows, "kept").flatMap((row) => (row.upload === upload ? row.part.names : []));
+      return {
+        upload,
+        params: { ...paramsOf(props, upload.id, kept), replace: route.value.params.replace, remember: 1 },
+      };
+    });
+    setLoading(true);
+    try {
+      for (const [i, { upload, params }] of queue.entries()) {
+        setProgress({ label: text.loading(i, queue.length) });
+        for (const file of (await commitSplit(upload, params, alive.current.signal)).files)
+          if (file.problem) failed.push(`${nameOf(file)}: ${inShort(file.problem)}`);
+      }
+    } finally {
+      setFailures(failed);
+      again();
+      setLoading(false);
+      scrollTo(0, 0); // the outcome is told above the list
+    }
+  }
+
+  const unspent = rows.filter((row) => !row.spent && row.state !== "left out");
+  const misread = unspent.find(({ problem }) => problem && isAboutReading(problem));
+  const sample = misread ?? unspent.find(({ state }) => state === "failed") ?? unspent[0];
+  const notRead = checked.flatMap(([, split]) => split.not_read ?? []);
+  const remembered = unspent.find(({ receipt }) => receipt?.columns_remembered)?.receipt;
   const mayBeWide =
-    /-column$/.test(problemOf(check.error).code) || check.data?.warnings.some((w) => w.includes("--tests"));
-  const remembered = check.data?.columns_remembered ? check.data : undefined;
+    /-column$/.test(sample?.problem?.code ?? "") || sample?.receipt?.warnings.some((w) => w.includes("--tests"));
+  const leniently = (abort: AbortSignal) =>
+    rehearse(uploads[0].id, { ...paramsOf(props, uploads[0].id), max_rejects: "100%" }, abort);
 
   return (
     <>
-      <Card title={t.send.resultOfTheCheck}>
-        {remembered && <Notice tone="info">{batch.remembered}</Notice>}
-        {check.error ? (
-          <Refusal
-            problem={problemOf(check.error)}
-            retry={check.reload}
-            checkLeniently={(abort) => rehearse(id, { ...params, max_rejects: "100%" }, abort)}
-          />
-        ) : check.data ? (
-          <Verdict table={table} receipt={check.data} load={load} />
-        ) : (
-          <Progress label={t.send.checkingEveryRow} done={job?.bytes} total={job?.bytes_total} />
+      {!busy && received.length > 0 && <Received received={received} absent={absent} finished={finished} />}
+      {!busy && !finished && failures.length > 0 && <Notice tone="bad">{[...failures, text.goOn].join("\n")}</Notice>}
+      <Corrections
+        deliveries={received.flatMap(({ receipt }) =>
+          receipt && receipt.rejected > receipt.amended && !receipt.state ? [receipt] : [],
         )}
-        {!!check.error && slot.source && <Replacement table={table.name} slot={slot} />}
-      </Card>
-      <FilePreview id={id} receipt={check.data} refused={!!check.error}>
-        {(preview) => (
+      />
+      <Card title={t.send.resultOfTheCheck}>
+        <Failure error={error} retry={again} />
+        {remembered && <small class="muted">{text.remembered}</small>}
+        {notRead.length > 0 && <Notice tone="warn">{text.notRead(notRead)}</Notice>}
+        {slot ? (
+          rows.map(
+            (row) =>
+              (current || !row.problem) && <Verdict row={row} table={table} retry={again} checkLeniently={leniently} />,
+          )
+        ) : (
           <>
-            {slot.source && mayBeWide && (
-              <WideFile preview={preview} table={table} source={String(slot.source)} saved={check.reload} />
-            )}
-            {!!(check.error || columns || remembered) && (
-              <HeaderMatching preview={preview} table={table} remembered={remembered} />
+            {misread?.problem && <Refusal problem={misread.problem} retry={again} />}
+            <Choices rows={unspent} />
+            {rows.some(({ problem }) => !problem || !isAboutHeadings(problem)) && (
+              <Months rows={rows} table={table} locked={loading} />
             )}
           </>
         )}
-      </FilePreview>
+        {busy ? (
+          !error && (
+            <div aria-busy="true">
+              <Progress {...progress} />
+            </div>
+          )
+        ) : check ? (
+          <Notice tone="info">{t.send.onlyChecked}</Notice>
+        ) : (
+          ready.length > 0 &&
+          !having(rows, "rival").length && (
+            <div class="row middle">
+              <Action primary run={slot ? loadWhole : loadMonths}>
+                {slot ? verbFor(ready[0], table) : text.load(ready.length, accepted(ready))}
+              </Action>
+              <span class="muted">
+                {!received.length && t.send.notYet} {absent.length > 0 && text.stayOut(absent.length)}{" "}
+                {sum(ready, (row) => row.receipt?.rejected) > 0 && t.send.correctLater}{" "}
+                {columns && source && text.willRemember} {ready.length > 1 && text.comparedLater}
+              </span>
+            </div>
+          )
+        )}
+      </Card>
+      {sample && !loading && (
+        <FilePreview
+          id={sample.upload.id}
+          inside={sample.part}
+          receipt={slot && sample.receipt}
+          refused={!!sample.problem}
+        >
+          {(preview) => (
+            <>
+              {source && mayBeWide && <WideFile preview={preview} table={table} source={source} saved={again} />}
+              {(sample.problem || columns || remembered) && (
+                <HeaderMatching preview={preview} table={table} remembered={remembered} />
+              )}
+            </>
+          )}
+        </FilePreview>
+      )}
     </>
   );
 }
 
-function Verdict({ table, receipt, load }: { table: Table; receipt: Receipt; load(): unknown }) {
-  if (receipt.duplicate) {
-    return (
-      <Notice tone={receipt.deleted ? "warn" : "info"}>
-        {t.send.duplicate} {!!receipt.deleted && t.send.deletedSince(receipt.deleted)}{" "}
-        <a href={linkTo("receipt", { id: receipt.delivery_id })}>{t.deliveries.viewReceipt}</a>
-      </Notice>
-    );
-  }
-
-  const replaceWith = table.reference ? t.send.replaceListWith : t.send.replaceWith;
-  return (
-    <>
-      {receipt.replaced && table.reference && <Notice tone="warn">{t.send.listHas(table.rows)}</Notice>}
-      {receipt.replaced && !table.reference && (
-        <Replacement table={receipt.table} slot={{ source: receipt.source, period: receipt.period }} />
-      )}
-      <OtherMonths receipt={receipt} />
-      <Findings receipt={receipt} />
-      {receipt.held_for && <Notice tone="info">{t.send.willBeHeld}</Notice>}
-      {route.value.params.check ? (
-        <Notice tone="info">{t.send.onlyChecked}</Notice>
-      ) : (
-        <div class="row middle">
-          <Action primary run={load}>
-            {(receipt.replaced ? replaceWith : t.send.load)(receipt.accepted)}
-          </Action>
-          <span class="muted">
-            {t.send.notYet} {receipt.rejected > 0 && t.send.correctLater}{" "}
-            {route.value.params.columns && receipt.source && batch.willRemember}
-          </span>
-        </div>
-      )}
-    </>
-  );
+function verbFor({ part, receipt }: Row, { reference }: Table): string {
+  const rows = receipt!.accepted;
+  if (part.existing_rows === undefined) return t.send.load(rows);
+  if (modeOf(part.period) === "append") return text.addRows(rows);
+  return (reference ? t.send.replaceListWith : t.send.replaceWith)(rows);
 }
 
-/** The share of rows from which the server warns, and from which it divides a file that has no month. */
-const TOLERATED_SHARE = 0.05;
-
-/** A year must not go in as its January. */
-function OtherMonths({ receipt: { outside_period, period, amends } }: { receipt: Receipt }) {
-  const share = outside_period?.share ?? 0;
-  if (amends || share <= TOLERATED_SHARE || share === 1) return null;
+function Received({ received, absent, finished }: { received: Row[]; absent: Row[]; finished: boolean }) {
+  const held = received.filter(({ receipt }) => receipt?.state === "held");
+  const names = (rows: Row[]) => rows.map(nameOf).join(", ");
   return (
-    <Notice tone="warn">
-      {batch.outside(share.toLocaleString(t.locale, { style: "percent" }), formatPeriod(period))}{" "}
-      <a href={linkWith({ period: "", split_column: outside_period?.column })}>{batch.splitIt}</a>
+    <Notice tone={finished && !absent.length && !held.length ? "good" : "info"}>
+      <b>{finished ? text.allIn(received.length, accepted(received)) : text.someIn(names(received))}</b>
+      {held.length > 0 && <p>{text.awaitApproval(names(held))}</p>}
+      {finished && absent.length > 0 && <p>{text.notIn(names(absent))}</p>}
     </Notice>
-  );
-}
-
-/** A few corrected rows must not take the place of their whole month by mistake. */
-function Replacement({ table, slot }: { table: string; slot: Params }) {
-  const live = useList<Delivery>(v1`/tables/${table}/deliveries`, { ...slot, state: "live" });
-  return (
-    <Await value={live}>
-      {(deliveries) => {
-        if (!deliveries.length) return null;
-        const amends = deliveries.find((d) => d.open > 0)?.delivery_id;
-        return (
-          <Notice tone="warn">
-            <p>{t.send.replaces(deliveries.reduce((rows, d) => rows + d.accepted, 0))}</p>
-            {amends && <a href={linkWith({ amends })}>{t.send.correctInstead}</a>}
-          </Notice>
-        );
-      }}
-    </Await>
-  );
-}
-
-/** Lets the sender say which column of the table an unknown header means. */
-export function HeaderMatching({
-  preview,
-  table,
-  remembered,
-}: {
-  preview: Preview;
-  table: Table;
-  remembered?: Receipt;
-}) {
-  const known = table.columns.map(({ name }) => name);
-  const unknown = withoutCompanions(preview.columns).filter(
-    ({ name }) => !known.some((k) => k.toLowerCase() === name.toLowerCase()),
-  );
-  const pairs = (route.value.params.columns ?? remembered?.mapping?.columns)?.split("|") ?? [];
-
-  return (
-    <div class="row">
-      {unknown.map(({ name }) => {
-        const chosen = pairs.find((pair) => pair.startsWith(name + ":"));
-        return (
-          <Select
-            label={t.send.headerMeans(name)}
-            value={chosen ?? ""}
-            choices={[...known.map((k): Choice => [`${name}:${k}`, k]), [`${name}:`, t.send.notNeeded]]}
-            onChange={(pair) => setParams({ columns: [...pairs.filter((p) => p !== chosen), pair].join("|") })}
-          />
-        );
-      })}
-    </div>
   );
 }

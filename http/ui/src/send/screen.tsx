@@ -1,9 +1,11 @@
 import { useLayoutEffect, useState } from "preact/hooks";
-import { call, follow, v1 } from "../api/http";
+import { hospitalChoice, hospitalLabel } from "../api/hospitals";
+import { call, follow, read, v1 } from "../api/http";
 import { loadableSources } from "../api/me";
 import type { Job, Receipt, Table } from "../api/types";
 import { useDestinations } from "../deliveries/destinations";
 import { Expected } from "../deliveries/expected";
+import { isRolling, type SourceRecord } from "../deliveries/record";
 import { formatPeriod, isMonth, monthsOf } from "../lib/format";
 import { range } from "../lib/lists";
 import { useLoad } from "../state/load";
@@ -15,9 +17,9 @@ import { Action, Checkbox, type Choice, Select } from "../widgets/form";
 import { HospitalInput } from "../widgets/hospital";
 import { Card, NoTables, Page } from "../widgets/layout";
 import { Await, Failure, Notice, Progress } from "../widgets/notice";
-import { Batch } from "./batch";
 import { FileStep, uploadIDs } from "./file";
 import { Review } from "./review";
+import type { StoredUpload } from "./transfer";
 
 export function SendScreen() {
   const { amends, job, upload, check } = route.value.params;
@@ -74,8 +76,9 @@ function Steps({ tables }: { tables: Table[] }) {
   if (!table) return params.table ? <Notice tone="bad">{t.ask.unknownTable(params.table)}</Notice> : <NoTables />;
 
   const own = loadableSources(table);
-  const { source = own?.[0], period, amends, mode = "replace" } = params;
-  const change = (name: string) => (value: string) => redirect(linkWith({ [name]: value, force: "", replace: "" }));
+  const { source = own?.[0], period, amends } = params;
+  const change = (name: string) => (value: string) =>
+    redirect(linkWith({ [name]: value, force: "", replace: "", append: "" }));
   const monthly = !amends && !table.reference;
   const several = uploadIDs().length > 1;
 
@@ -83,7 +86,7 @@ function Steps({ tables }: { tables: Table[] }) {
     <>
       <Card title={t.send.purpose}>
         {amends || params.loaded ? (
-          <p>{[formatPeriod(period ?? ""), source, table.name].filter(Boolean).join(" · ")}</p>
+          <p>{[formatPeriod(period ?? ""), hospitalLabel(source), table.name].filter(Boolean).join(" · ")}</p>
         ) : (
           <div class="row">
             <Select
@@ -92,18 +95,13 @@ function Steps({ tables }: { tables: Table[] }) {
               choices={tables.map(({ name }) => name)}
               onChange={change("table")}
             />
-            {table.reference ? (
+            {table.reference ? null : own ? (
               <Select
-                label={t.send.thisFile}
-                value={mode}
-                choices={[
-                  ["replace", t.send.replacesList],
-                  ["append", t.send.addsToList],
-                ]}
-                onChange={change("mode")}
+                label={t.deliveries.hospital}
+                value={source}
+                choices={own.map(hospitalChoice)}
+                onChange={change("source")}
               />
-            ) : own ? (
-              <Select label={t.deliveries.hospital} value={source} choices={own} onChange={change("source")} />
             ) : (
               <HospitalInput label={t.deliveries.hospital} value={source} onChange={change("source")} />
             )}
@@ -122,22 +120,41 @@ function Steps({ tables }: { tables: Table[] }) {
         )}
       </Card>
       <FileStep many={monthly}>
-        {(uploads) => {
-          // A study's own file need not belong to a hospital and a month.
-          const isList = table.reference || (table.database && !source && !period);
-          const [{ id, delivery_id }] = uploads;
-          if (monthly && source && (several || !period))
-            return <Batch uploads={uploads} table={table} source={source} />;
-          if (delivery_id) return <a href={linkTo("receipt", { id: delivery_id })}>{t.deliveries.viewReceipt}</a>;
-          if (!amends && !isList && !source) return <Notice tone="info">{batch.chooseHospital}</Notice>;
-          if (several) return <Notice tone="info">{batch.oneFileOnly}</Notice>;
-          const slot = amends ? { amends } : table.reference ? { mode } : { source, period };
-          return <Review id={id} table={table} slot={slot} />;
-        }}
+        {(uploads) => (
+          <Destination
+            key={[table.name, source, period, amends].join()}
+            uploads={uploads}
+            table={table}
+            source={monthly ? source : undefined}
+          />
+        )}
       </FileStep>
       {!params.upload && !amends && <Expected table={table} source={monthly ? source : ""} period={period} />}
     </>
   );
+}
+
+/** Decides whether the uploads are divided into months here. The server divides a rolling export itself. */
+function Destination(props: { uploads: StoredUpload[]; table: Table; source?: string }) {
+  const { uploads, table, source } = props;
+  const { period, amends } = route.value.params;
+  const rolls = useLoad(
+    async () =>
+      !!table.key && !!source && isRolling(await read<SourceRecord>(v1`/tables/${table.name}/sources/${source}`)),
+    [],
+  );
+
+  function content(rolling: boolean) {
+    // A study's own file need not belong to a hospital and a month.
+    const isList = table.reference || (table.database && !source && !period);
+    const [{ delivery_id }, another] = uploads;
+    if (source && !rolling && (another || !period)) return <Review {...props} />;
+    if (delivery_id) return <a href={linkTo("receipt", { id: delivery_id })}>{t.deliveries.viewReceipt}</a>;
+    if (!amends && !isList && !source) return <Notice tone="info">{batch.chooseHospital}</Notice>;
+    if (another) return <Notice tone="info">{batch.oneFileOnly}</Notice>;
+    return <Review {...props} slot={amends ? { amends } : isList ? {} : { source, period }} />;
+  }
+  return <Await value={rolls}>{content}</Await>;
 }
 
 function LoadProgress({ id }: { id: string }) {
@@ -147,7 +164,7 @@ function LoadProgress({ id }: { id: string }) {
       const { result } = await follow<Job<Receipt>>(v1`/jobs/${id}`, abort, setJob);
       remember("sending", "");
       abort.throwIfAborted();
-      redirect(linkTo("receipt", { id: result.delivery_id }));
+      redirect(linkTo("receipt", { id: result.delivery_id, job: result.months && id }));
     },
     [id],
   );

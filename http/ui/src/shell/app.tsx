@@ -1,20 +1,25 @@
 import { useEffect, useErrorBoundary, useLayoutEffect, useRef } from "preact/hooks";
+import { readHospitals } from "../api/hospitals";
 import { call, read, v1 } from "../api/http";
 import { can, type Identity, me, setUpUsers } from "../api/me";
+import { pendingWarnings } from "../api/warnings";
+import { manualPage } from "../lib/format";
 import { useLoad } from "../state/load";
 import { linkTo, redirect, route } from "../state/route";
+import { forgetSealed } from "../state/sealed";
 import { t } from "../text/en";
 import { Overlays } from "../widgets/dialog";
 import { Action } from "../widgets/form";
 import { Page } from "../widgets/layout";
-import { Await, Failure } from "../widgets/notice";
+import { Await, Failure, Verbatim } from "../widgets/notice";
 import { announceSignOut, claimBrowser } from "./owner";
-import { screens } from "./screens";
+import { menuSections, screens } from "./screens";
 
 export function App() {
   const identity = useLoad(async () => {
     me.value = await read<Identity>(v1`/me`);
     claimBrowser(me.value.name);
+    await learnNames();
     return me.value;
   }, []);
   if (identity.data) return <Shell />;
@@ -26,8 +31,12 @@ export function App() {
   );
 }
 
+/** Without the list, hospitals go by their codes. */
+const learnNames = () => can("select", "load", "manage", "approve") && readHospitals().catch(() => {});
+
 async function signOut() {
   await call("POST", v1`/auth/logout`);
+  forgetSealed();
   announceSignOut();
   location.assign("/signin");
 }
@@ -40,12 +49,20 @@ async function startPage(screen: string): Promise<string> {
 }
 
 function Shell() {
-  const menu = [...screens].filter(([, s]) => s.label && can(...s.rights) && !s.unused?.());
+  const menu = menuSections();
   const name = route.value.screen;
+  const current = screens.get(name)?.parent ?? name;
+  const section = menu.find((names) => names.includes(current)) ?? [];
+  const link = (key: string, isCurrent: boolean) => (
+    <a href={linkTo(key)} aria-current={isCurrent}>
+      {screens.get(key)!.label}
+    </a>
+  );
   const main = useRef<HTMLElement>(null);
 
   useLayoutEffect(() => {
     if (!name) void startPage(menu[0]?.[0] ?? "account").then((link) => route.value.screen || redirect(link));
+    void learnNames();
     main.current?.focus();
     scrollTo(0, 0);
   }, [name]);
@@ -56,14 +73,11 @@ function Shell() {
         <a class="brand" href="#/">
           Assay
         </a>
-        <nav aria-label={t.shell.mainMenu}>
-          {menu.map(([key, { label }]) => (
-            <a href={linkTo(key)} aria-current={key === (screens.get(name)?.parent ?? name)}>
-              {label}
-            </a>
-          ))}
-        </nav>
+        <nav aria-label={t.shell.mainMenu}>{menu.map((names) => link(names[0], names === section))}</nav>
         <div class="row">
+          <a href={manualPage("console.md")} target="_blank" rel="noreferrer">
+            {t.shell.manual}
+          </a>
           <a href={linkTo("account")}>{me.value.name || t.shell.settings}</a>
           {me.value.method === "open" ? (
             <Action run={setUpUsers}>{t.shell.setUpUsers}</Action>
@@ -72,7 +86,18 @@ function Shell() {
           )}
         </div>
       </header>
+      {section.length > 1 && (
+        <nav class="tabs section no-print" aria-label={t.shell.section}>
+          {section.map((key) => link(key, key === current))}
+        </nav>
+      )}
       <main class="stack" ref={main} tabIndex={-1} data-screen={name}>
+        {pendingWarnings.value.length > 0 && (
+          <div class="stack pending no-print">
+            <Verbatim warnings={pendingWarnings.value} />
+            <button onClick={() => (pendingWarnings.value = [])}>{t.widgets.dismiss}</button>
+          </div>
+        )}
         {name && <CurrentScreen key={name} name={name} />}
       </main>
       <Overlays />

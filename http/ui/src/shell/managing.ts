@@ -5,6 +5,7 @@ export { ClusterScreen } from "../cluster/screen";
 export { MonthScreen } from "../deliveries/month";
 export { ReceiptScreen } from "../deliveries/receipt";
 export { SendScreen } from "../send/screen";
-export { NewTableScreen } from "../tables/create";
+export { ChecklistScreen } from "../setup/checklist";
+export { NewTableScreen } from "../setup/table";
 export { DatabasesScreen } from "../tables/databases";
 export { TablesScreen } from "../tables/screen";

@@ -1,5 +1,5 @@
 import type { ComponentChildren } from "preact";
-import { me } from "../api/me";
+import { can, me } from "../api/me";
 import { DeliveriesScreen } from "../deliveries/screen";
 import { t } from "../text/en";
 
@@ -7,7 +7,7 @@ interface Screen {
   /** The user needs one of these, if there are any. */
   rights: string[];
   load(): Promise<() => ComponentChildren>;
-  /** Its entry in the menu, or the screen whose entry it belongs to. */
+  /** Its name in the menu, or the screen that it belongs to. */
   label?: string;
   parent?: string;
   /** Keeps the entry out of the menu while the feature is not in use. */
@@ -58,6 +58,11 @@ export const screens = new Map<string, Screen>(
       load: async () => (await import("../schedules/screen")).SchedulesScreen,
     },
     cluster: { label: t.shell.cluster, rights: ["operate"], load: async () => (await managing()).ClusterScreen },
+    setup: {
+      label: t.shell.setUp,
+      rights: ["manage", "operate"],
+      load: async () => (await managing()).ChecklistScreen,
+    },
     users: { label: t.shell.users, rights: ["administer"], load: async () => (await managing()).UsersScreen },
     audit: { label: t.shell.auditLog, rights: ["audit"], load: async () => (await analyzing()).AuditScreen },
     exposure: {
@@ -80,3 +85,22 @@ export const screens = new Map<string, Screen>(
     account: { rights: [], load: async () => (await managing()).AccountScreen },
   }),
 );
+
+/** The menu has one entry for each of these, named after the first screen that the user may open. */
+const SECTIONS = [
+  ["hospitals", "deliveries"],
+  ["tables"],
+  ["ask", "sql", "endpoints", "schedules"],
+  ["dashboards", "charts"],
+  ["users", "audit", "exposure", "erasures"],
+  ["cluster", "setup"],
+];
+
+export function menuSections(): string[][] {
+  const offered = (name: string) => can(...screens.get(name)!.rights) && !screens.get(name)!.unused?.();
+  // Usage is one's own for a reader, and everybody's for those who watch over the platform.
+  const home = can("operate") ? "cluster" : can("audit") ? "users" : "ask";
+  return SECTIONS.map((names) => (names[0] === home ? [...names, "usage"] : names).filter(offered)).filter(
+    (names) => names.length,
+  );
+}

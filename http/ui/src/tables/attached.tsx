@@ -2,6 +2,7 @@ import { useState } from "preact/hooks";
 import { call, v1 } from "../api/http";
 import { manages } from "../api/me";
 import type { Table } from "../api/types";
+import { plainWords } from "../deliveries/words";
 import { formatCount, formatTime, sentence } from "../lib/format";
 import { linkTo } from "../state/route";
 import { attachedText as text } from "../text/attached";
@@ -90,7 +91,7 @@ function Refreshed({ outcome: { unchanged, left_out = [], warnings = [] } }: { o
     <>
       <Notice tone="good">{unchanged ? text.unchanged : text.refreshed}</Notice>
       {warnings.map(
-        ({ code, message }) => code !== "files-left-out" && <Notice tone="warn">{sentence(message)}</Notice>,
+        ({ code, message }) => code !== "files-left-out" && <Notice tone="warn">{plainWords(message)}</Notice>,
       )}
       {missed.length > 0 && (
         <>

@@ -1,3 +1,4 @@
+import { hospitalLabel } from "../api/hospitals";
 import { call, v1 } from "../api/http";
 import { can } from "../api/me";
 import type { Version } from "../api/version";
@@ -98,7 +99,7 @@ export function DatabasesScreen() {
               <List
                 label={t.databases.byHospital}
                 items={all.filter((q) => q.source)}
-                columns={[[t.deliveries.hospital, (q) => q.source], ...storageColumns]}
+                columns={[[t.deliveries.hospital, (q) => hospitalLabel(q.source)], ...storageColumns]}
                 actions={administers ? actions : undefined}
               />
             </Card>

@@ -1,13 +1,16 @@
 import { useState } from "preact/hooks";
-import { orMissing, v1 } from "../api/http";
+import { readHospitals } from "../api/hospitals";
+import { orMissing, read, v1 } from "../api/http";
 import type { Version } from "../api/version";
+import { isMonth } from "../lib/format";
 import { splitList } from "../lib/lists";
 import { MonthPicker } from "../send/screen";
+import { useLoad } from "../state/load";
 import { linkTo } from "../state/route";
 import { t } from "../text/en";
 import { expectationText } from "../text/hospitals";
 import { Checkbox, Editing, Form, Input, type Values } from "../widgets/form";
-import { HospitalInput, useHospitals } from "../widgets/hospital";
+import { HospitalInput } from "../widgets/hospital";
 import { Card } from "../widgets/layout";
 import { Await } from "../widgets/notice";
 import { putSettings } from "./checks";
@@ -26,10 +29,22 @@ export function Expectations({ table }: { table: string }) {
       title={t.tables.expectedTitle}
       actions={<a href={linkTo("hospitals", { table })}>{expectationText.openGrid}</a>}
     >
-      <Await value={useHospitals()}>
-        {(hospitals) => (
+      <Await
+        value={useLoad(
+          () => Promise.all([readHospitals(), read<{ periods: string[] }>(v1`/tables/${table}/grid`)]),
+          [table],
+        )}
+      >
+        {([hospitals, { periods }]) => (
           <Editing<Expectation | null> optional path={v1`/tables/${table}/expectations`}>
-            {(version, reload) => <ExpectationForm version={version} reload={reload} listed={hospitals.length > 0} />}
+            {(version, reload) => (
+              <ExpectationForm
+                version={version}
+                reload={reload}
+                listed={hospitals.length > 0}
+                earliest={periods.find(isMonth)}
+              />
+            )}
           </Editing>
         )}
       </Await>
@@ -37,14 +52,19 @@ export function Expectations({ table }: { table: string }) {
   );
 }
 
-function ExpectationForm(props: { version: Version<Expectation | null>; reload(): void; listed: boolean }) {
-  const { version, reload, listed } = props;
+function ExpectationForm(props: {
+  version: Version<Expectation | null>;
+  reload(): void;
+  listed: boolean;
+  earliest?: string;
+}) {
+  const { version, reload, listed, earliest } = props;
   const now = version.stored;
   const [picked, setPicked] = useState("");
   const [ticked, setTicked] = useState<boolean>();
-  const [history, setHistory] = useState<boolean>();
+  const [history, setHistory] = useState<boolean | undefined>(!now && earliest ? true : undefined);
   const imported = history ?? !!now?.history_before;
-  const from = picked || now?.periods.from || new Date().toISOString().slice(0, 7);
+  const from = picked || now?.periods.from || earliest || new Date().toISOString().slice(0, 7);
   const everybody = ticked ?? (now ? !!now.all_sources : listed);
 
   async function save(values: Values) {

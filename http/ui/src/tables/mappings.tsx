@@ -1,3 +1,4 @@
+import { hospitalLabel } from "../api/hospitals";
 import { call, orMissing, read, v1 } from "../api/http";
 import type { Mapping, Table } from "../api/types";
 import { readVersion, type Version } from "../api/version";
@@ -10,7 +11,7 @@ import { ListCard } from "../widgets/list";
 import { putSettings } from "./checks";
 import { RememberedColumns, Renames } from "./remembered";
 
-export const sourceLabel = (source: string) => (source === "*" ? t.tables.anyHospital : source);
+export const sourceLabel = (source: string) => (source === "*" ? t.tables.anyHospital : hospitalLabel(source));
 
 export const Mappings = ({ table }: { table: Table }) => (
   <>
@@ -26,15 +27,15 @@ function SetMappings({ table }: { table: Table }) {
   /** A hospital's first mapping starts from the fallback, which it replaces. */
   async function addName({ source, header, column }: Values) {
     const version = await readVersion<Mapping | null>({ path: pathOf(source || "*"), optional: true });
-    const { columns, options } = version.stored ?? (await read<Mapping>(pathOf("*")).catch(orMissing)) ?? {};
-    await putSettings(version, { columns: { ...columns, [header]: column || null }, options });
+    const { columns, options, tests } = version.stored ?? (await read<Mapping>(pathOf("*")).catch(orMissing)) ?? {};
+    await putSettings(version, { columns: { ...columns, [header]: column || null }, options, tests });
     mappings.reload();
   }
 
   async function setOptions(values: Values, version: Version<Mapping>) {
-    const { columns, options } = version.stored;
+    const { columns, options, tests } = version.stored;
     const given = Object.entries({ ...options, ...values }).filter(([, value]) => value);
-    await putSettings(version, { columns, options: Object.fromEntries(given) });
+    await putSettings(version, { columns, tests, options: Object.fromEntries(given) });
     mappings.reload();
   }
 

@@ -1,3 +1,4 @@
+import { hospitalLabel } from "../api/hospitals";
 import { call, v1 } from "../api/http";
 import type { Mapping, Table } from "../api/types";
 import { formatTime } from "../lib/format";
@@ -29,7 +30,7 @@ export function RememberedColumns({ table: { name } }: { table: Table }) {
       value={{ ...all, data: rows }}
       empty={text.none}
       columns={[
-        [t.deliveries.hospital, (row) => row.source],
+        [t.deliveries.hospital, (row) => hospitalLabel(row.source)],
         [text.headings, (row) => row.header.join(", ")],
         [t.tables.columns, (row) => <Renames columns={row.columns} />],
         [text.confirmed, (row) => [row.by, formatTime(row.at)].filter(Boolean).join(", ")],

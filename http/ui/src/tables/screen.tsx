@@ -1,7 +1,8 @@
 import { firstDashboard } from "../api/dashboard";
 import { read, readAll, v1 } from "../api/http";
-import { can } from "../api/me";
+import { can, manages } from "../api/me";
 import type { Delivery, Table } from "../api/types";
+import { takesDeliveries } from "../charts/attendance";
 import { deliveryColumns, DeliveryHistory } from "../deliveries/history";
 import { formatBytes, formatCount, formatTime } from "../lib/format";
 import { useList, useLoad, useTables } from "../state/load";
@@ -15,7 +16,9 @@ import { Await, Badge } from "../widgets/notice";
 import { Attached } from "./attached";
 import { Checks } from "./checks";
 import { Expectations } from "./expectations";
+import { Key } from "./key";
 import { Mappings } from "./mappings";
+import { Patients } from "./patients";
 import { Storage } from "./storage";
 import { Template } from "./template";
 import { Undoable } from "./undo";
@@ -121,6 +124,15 @@ function TableDetails({ name }: { name: string }) {
             tabs={[
               !!table.attached && ["files", attachedText.title, <Attached table={table} reload={value.reload} />],
               ["template", t.tables.template, <Template table={table} reload={value.reload} />],
+              manages(table) &&
+                !table.opt_out_list && [
+                  "patients",
+                  t.tables.patients,
+                  <>
+                    <Patients table={table} reload={value.reload} />
+                    {takesDeliveries(table) && <Key table={table} reload={value.reload} />}
+                  </>,
+                ],
               ["mappings", t.tables.mappings, <Mappings table={table} />],
               !table.reference && ["checks", t.tables.checks, <Checks table={name} />],
               !table.reference && ["expected", t.tables.expectedFiles, <Expectations table={name} />],

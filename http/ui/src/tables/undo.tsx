@@ -1,4 +1,5 @@
 import { selectRows } from "../api/sql";
+import { announce } from "../api/warnings";
 import { formatCount, formatTime } from "../lib/format";
 import { useLoad } from "../state/load";
 import { linkTo } from "../state/route";
@@ -27,8 +28,8 @@ export function Undoable({ reload }: { reload(): void }) {
   if (!steps.data?.length) return null;
 
   async function undo(sql: string) {
-    const { warning } = await selectRows({ sql });
-    notify(warning || t.tables.undone);
+    announce((await selectRows({ sql })).warnings);
+    notify(t.tables.undone);
     steps.reload();
     reload();
   }

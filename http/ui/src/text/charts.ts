@@ -99,6 +99,11 @@ export const charts = {
     (whiskers ? ` Whiskers: ${within(between(...whiskers))}.` : ""),
   tails: (bins: string[]) => `Grey collects the outliers: ${list(bins)}.`,
   withoutValue: (n: number) => `Without a value: ${t.rows(n)}.`,
+  unfinished: (period: string) => `${period} (unfinished)`,
+  unfinishedPeriods: (latest: string[], more: number) =>
+    `Unfinished, with data for only a part: ${list(more ? [...latest, `${number(more)} earlier`] : latest)}.`,
+  intervals: "Lines are 95% confidence intervals, and n counts the results. Hospitals differ in their patients, too.",
+  withCount: (figure: string, count: string) => `${figure} (n = ${count})`,
   ownAxes: "Each chart has its own axis of values.",
   notLogarithmic: "The scale is linear, because some values are zero or negative.",
   clickAMark: "Click the chart to filter or break it down.",

@@ -28,7 +28,8 @@ export const reminderText = {
   days: "Days from the due date, such as -3, 1, 14",
   note: "At 08:00 on each of these days, the contacts of the hospitals that have not delivered get a mail.",
   notify: "If any hospital is reminded, also notify these mail addresses and webhooks",
-  runNow: "This writes to the hospitals that have not delivered the latest period, even if they were reminded before.",
+  runNow:
+    "This writes to every hospital that has an overdue file, even if it was reminded before, and lists all that it owes.",
   badDays: "Write the days as whole numbers. -3 is three days before the due date.",
   when: (table: string, days: number[]) => `Reminders for ${table}, ${days.join(", ")} days from the due date`,
   owing: (n: number) => `${count(n, "hospital")} had not delivered`,

@@ -11,13 +11,18 @@ export const measure = {
   proposed: "These columns are proposed from the data. Check them and save.",
   noProposal: "No columns look like a test and its value. Choose them yourself; the value must be a number.",
   roles: {
+    time: "Time of sampling",
     test: "Test",
+    name: "Name of the test",
     value: "Value",
     unit: "Unit",
     ref_low: "Lower reference limit",
     ref_high: "Upper reference limit",
   },
   none: "None",
+  zone: "Time zone",
+  zoneNote: "Questions count days and months in this zone, and times that name no other are read in it.",
+  zoneLater: "The times that are loaded already stay as they were read.",
   save: "Save",
   saved: "The columns are saved",
 

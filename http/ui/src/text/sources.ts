@@ -6,6 +6,9 @@ export const sources = {
     "This decides the cells that can be read in two ways. Empty a field to forget it. Loaded rows stay as they are.",
   notationOf: (column: string, basis?: string) => (basis ? `${column} (${basis})` : column),
   unknown: "Not known",
+  exports: "Its files hold",
+  periodic: "One month each",
+  rolling: "Several months, rolling or cumulative",
   show: "Show or change",
   markSeen: "Mark as seen",
   seen: (by: string, at: string) => `Marked as seen${by && ` by ${by}`}, ${at}.`,
@@ -21,4 +24,16 @@ export const wide = {
   code: "Code of the test",
   unit: "Unit of the test",
   undecided: (heading: string) => `Choose what "${heading}" is.`,
+};
+
+export const resultText = {
+  counts: { new: "New", unchanged: "Unchanged", amended: "Amended", withdrawn: "Withdrawn" },
+  rare: { outdated: "Newer version known", repeated: "Repeated in the file" },
+  looked: (from: string, to: string) => `Earlier versions of its results were looked for from ${from} to ${to}.`,
+  merged: "Its rows by month",
+  undoEffect: "Earlier versions of its results count again. A rolling export is undone in all its months.",
+  setKey: "Give the table a key",
+  approveReused: (n: number) =>
+    `Keys that now name another patient: ${n.toLocaleString("en")}. If you approve, the earlier patients' results ` +
+    "under these keys no longer count. If the laboratory reuses its numbers, decline and extend the key instead.",
 };

@@ -1,22 +1,16 @@
 import { useLayoutEffect, useState } from "preact/hooks";
+import { type Hospital, hospitalNames, knownHospitals, readHospitals } from "../api/hospitals";
 import { call, v1 } from "../api/http";
+import { same } from "../api/names";
 import { formatTime } from "../lib/format";
 import { splitList, unique } from "../lib/lists";
-import { useList } from "../state/load";
+import { useLoad } from "../state/load";
 import { invitationText, pickerText } from "../text/hospitals";
 import { Input, openCopyDialog } from "./form";
 import { Notice } from "./notice";
 
-export interface Hospital {
-  source: string;
-  name?: string;
-  contacts?: string[];
-  first_period?: string;
-  last_period?: string;
-}
-
 /** The hospitals of the list that the user may see. It is empty if there is none. */
-export const useHospitals = () => useList<Hospital>(v1`/sources`);
+export const useHospitals = () => useLoad(readHospitals, []);
 
 /** Drops case, blanks, punctuation and leading zeros, as the server does when it questions a code. */
 export const foldCode = (code: string) =>
@@ -45,7 +39,7 @@ export function HospitalInput(props: {
   several?: boolean;
   onChange?: (value: string) => void;
 }) {
-  const list = useHospitals().data ?? [];
+  const list = useHospitals().data ?? knownHospitals.value;
   const [text, setText] = useState(props.value ?? "");
   const [typing, setTyping] = useState(false);
   const [sought, setSought] = useState({ text: "", added: false });
@@ -60,7 +54,8 @@ export function HospitalInput(props: {
     props.several ? unique(splitList(typed).flatMap(unpack)) : [typed.trim()].filter(Boolean);
 
   function finish(codes: string[]) {
-    const value = unique(codes).join(", ");
+    const codeOf = (typed: string) => (!known.has(typed) && list.find((h) => same(h.name, typed))?.source) || typed;
+    const value = unique(codes.map(codeOf)).join(", ");
     setText(value);
     setTyping(false);
     props.onChange?.(value);
@@ -89,6 +84,7 @@ export function HospitalInput(props: {
         onInput={(typed) => (setText(typed), setTyping(true))}
         onChange={(typed) => finish(codesIn(typed))}
       />
+      {!props.several && known.has(text) && <span class="muted check">{hospitalNames.value.get(text)}</span>}
       {props.several && list.length > 0 && (
         <Input
           label={pickerText.add}

@@ -52,9 +52,12 @@ export function NoTables() {
       title={t.widgets.noTables}
       actions={
         steward && (
-          <a class="button primary" href={linkTo("new-table")}>
-            {t.widgets.firstTable}
-          </a>
+          <>
+            <a class="button primary" href={linkTo("new-table")}>
+              {t.widgets.firstTable}
+            </a>
+            <a href={linkTo("setup")}>{t.widgets.whatRemains}</a>
+          </>
         )
       }
     >

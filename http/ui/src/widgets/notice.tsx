@@ -1,6 +1,8 @@
 import type { ComponentChildren } from "preact";
 import { problemOf } from "../api/http";
+import type { Warning } from "../api/types";
 import { sentence } from "../lib/format";
+import { unique } from "../lib/lists";
 import type { Loading } from "../state/load";
 import { t } from "../text/en";
 
@@ -74,3 +76,22 @@ export function Progress(props: { label: string; done?: number; total?: number; 
     </div>
   );
 }
+
+/** What is true, but calls for nothing. */
+export function Notes({ notes }: { notes: string[] }) {
+  const all = unique(notes.filter(Boolean));
+  return all.length ? (
+    <details class="notes">
+      <summary>{t.widgets.notes(all.length)}</summary>
+      <ul>
+        {all.map((note) => (
+          <li>{sentence(note)}</li>
+        ))}
+      </ul>
+    </details>
+  ) : null;
+}
+
+/** Warnings in the server's words, for whoever has written a statement or changed a rule. */
+export const Verbatim = ({ warnings = [] }: { warnings?: Warning[] }) =>
+  unique(warnings.map(({ message }) => sentence(message))).map((text) => <Notice tone="warn">{text}</Notice>);

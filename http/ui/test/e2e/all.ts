@@ -30,5 +30,7 @@ import "./dashboards";
 import "./erasures";
 import "./exposure";
 import "./undo";
+import "./platform";
+import "./demo";
 import "./operator";
 import "./coverage";

@@ -12,7 +12,7 @@ story("an analyst asks, charts and downloads", "analyst1", async (p) => {
   await p.click(/^Glucose/);
   await p.choose("Break it down by", "taken");
   await p.confirm();
-  await p.see("WHERE `test` = 'Glucose'");
+  await p.seeSQL("WHERE `test` = 'Glucose'");
 
   await p.page.goBack();
   await p.see("4 rows");
@@ -28,7 +28,7 @@ story("an analyst asks, charts and downloads", "analyst1", async (p) => {
   await p.choose("Chart type", "Single number");
   await p.see("only the first 1 of");
 
-  const sql = await p.page.innerText("pre");
+  const sql = await p.askedSQL();
   const expected = async (format: string) =>
     Buffer.from(await (await api("POST", `/sql?format=${format}&download=result`, sql)).arrayBuffer());
   ok((await p.download("Download Excel")).equals(await expected("xlsx")));
@@ -38,6 +38,7 @@ story("an analyst asks, charts and downloads", "analyst1", async (p) => {
   await p.click("Column summary");
   await p.see("VARCHAR");
   await p.inspect("summary");
+  await p.page.getByText("Show the SQL").click();
   await p.click("Open in the editor");
   await p.click("Explain");
   await p.see("Scan labs");
@@ -55,8 +56,8 @@ story("each filter counts what SQL counts", "analyst1", async (p) => {
   ]) {
     await p.choose("Filter column", column);
     await p.choose("Condition", condition);
-    await p.fill({ Value: value });
-    await p.field("Value").blur();
+    if (column === "patient") await p.pick(value);
+    else await p.fill({ Value: value }).then(() => p.field("Value").blur());
     await p.seeFigure(await scalar(`SELECT COUNT(*) FROM labs WHERE ${where}`));
   }
   await p.click("Show the rows themselves");
@@ -71,13 +72,11 @@ story("a column with many values is searched while typing", "analyst1", async (p
   await p.click("+ Add grouping");
   await p.choose("Group by", "patient");
   await p.click("Show the highest first");
-  await p.see("ORDER BY `row_count` DESC");
+  await p.seeSQL("ORDER BY `row_count` DESC");
 
   await p.click("+ Add filter");
-  await p.page.locator("datalist").waitFor({ state: "attached" });
-  await p.fill({ Value: "077" });
-  const offered = () =>
-    p.page.locator("datalist option").evaluateAll((all: HTMLOptionElement[]) => all.map((o) => o.value));
+  await p.fill({ "Search values": "077" });
+  const offered = () => p.page.locator(".choices span").allInnerTexts();
   await eventually("the matches", async () => String(await offered()) === "0077,0777,0778,0779");
 });
 
@@ -89,7 +88,7 @@ story("a saved chart refreshes, and a link runs with the viewer's rights", "anal
   await p.click("Save chart");
   await p.confirm({ Title: "All results" });
 
-  await p.click("Saved charts");
+  await p.go("Saved charts");
   await p.see("As of");
   await deliver("Lakeview", 1, 300);
   await p.seeFigure(before + 300);
@@ -103,7 +102,7 @@ story("a saved chart refreshes, and a link runs with the viewer's rights", "anal
 });
 
 story("the editor helps, shows exact values and loses nothing", "analyst1", async (p) => {
-  await p.click("SQL");
+  await p.go("SQL");
   await p.see("Reads up to");
   await p.run("SELECT 'é', valeu FROM labs");
   equal(await p.page.innerText(".mistake"), "valeu");
@@ -144,7 +143,7 @@ story("the editor helps, shows exact values and loses nothing", "analyst1", asyn
   await p.see(/^42$/);
   await p.click("Sign out");
   await p.signIn("analyst1");
-  await p.click("SQL");
+  await p.go("SQL");
   await p.see("half a thought");
 
   await p.fill({ "Search history": "valeu" });
@@ -158,7 +157,7 @@ story("slow queries leave room for others, and Stop reaches the server", "analys
   const crowd = await Promise.all(range(8).map(slow));
   await eventually("four to run", async () => (await states()).filter((s: string) => s === "RUNNING").length === 4);
 
-  await p.click("SQL");
+  await p.go("SQL");
   await p.run("SELECT 6 * 7");
   await p.see(/^42$/);
   ok((await states()).includes("QUEUED"));

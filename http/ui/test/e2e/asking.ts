@@ -3,6 +3,7 @@
 import { deepEqual, doesNotMatch, equal, ok } from "node:assert/strict";
 import { range } from "../../src/lib/lists";
 import { api, eventually, PASSWORD } from "./cluster";
+import { isFocused } from "./keys";
 import { type Person, story } from "./person";
 import { MARKUP } from "./watch";
 
@@ -21,7 +22,7 @@ async function expectAnswer(p: Person, byHand: string) {
     expected.flat().some((cell) => Number(cell) > 0),
     `a test needs rows: ${byHand}`,
   );
-  const shown = async () => rowsOf(await p.page.locator("pre").last().innerText());
+  const shown = async () => rowsOf(await p.askedSQL());
   await eventually(byHand, async () => JSON.stringify(await shown()) === JSON.stringify(expected)).catch(async () =>
     deepEqual(await shown(), expected),
   );
@@ -88,7 +89,7 @@ story("the share of abnormal HbA1c by hospital and quarter takes two clicks", "a
       100.0 * SUM(${ABNORMAL}) / COUNT(${counted}), COUNT(${ABNORMAL}), SUM((${ABNORMAL}) IS NULL)
     FROM panels WHERE ${A1C} AND ${monthsAgo("taken")} < 24 GROUP BY 1, 2 ORDER BY 1, 2`;
   await expectAnswer(p, share(ABNORMAL));
-  doesNotMatch(await p.page.locator("pre").last().innerText(), /20\d\d/, "the months must stay relative");
+  doesNotMatch(await p.askedSQL(), /20\d\d/, "the months must stay relative");
   await p.page.locator(".picture").getByText("Share outside the reference range (%)").first().waitFor();
   equal(await p.field("Chart type").inputValue(), "line");
   await p.see("HbA1c: share outside the reference range by hospital and quarter, last 24 months");
@@ -126,8 +127,7 @@ story("shares take any condition", "asker", async (p) => {
   await p.choose("Compare with", "high");
   await p.click("+ Add condition");
   await p.choose("Filter column", "unit");
-  await p.page.locator("select").getByText("U/L").waitFor({ state: "attached" });
-  await p.choose("Value", "U/L");
+  await p.pick("U/L");
   await p.choose("Rows must meet", "any condition");
   const known = "unit = 'U/L' OR value + high IS NOT NULL";
   await expectAnswer(
@@ -221,7 +221,8 @@ story("values are searched on the server, and names neither double nor lose rows
   await p.fill({ "Search values": `P01, P02, ${MARKUP}` });
   await p.control("Add these 3 as typed").press("Enter");
   await expectAnswer(p, `${named} WHERE patient IN ('P159', 'P01', 'P02') GROUP BY 1 ORDER BY 1`);
-  equal(await p.page.evaluate(() => document.activeElement!.textContent), `P159, P01, P02, ${MARKUP}`);
+  await p.see(`P159, P01, P02, ${MARKUP}`);
+  ok(await isFocused(p.field("Search values")));
 
   await p.click("Remove: Names from another table 1");
   await expectAnswer(
@@ -259,6 +260,13 @@ story("a reported limit is outside a range only if it certainly is", "asker", as
   await p.openAfresh("ask?table=panel_limits"); // Ask is the start page, and has listed the tables already
   await p.choose("Calculation", "Share of rows where");
   await expectAnswer(p, "SELECT 40, 5, 0");
+  await p.choose("Calculation", "Number of rows where");
+  for (const [condition, rows] of Object.entries({ "is above": 1, "is at least": 2, is: 1, "is at most": 3 })) {
+    await p.choose("Condition", condition);
+    await enter(p, "Value", "10");
+    await expectAnswer(p, `SELECT ${rows}`);
+    deepEqual(await p.warnings().then((all) => all.filter((text) => text.includes("limits"))), []);
+  }
 });
 
 story("a view of another database can be asked, and a damaged link says so", "asker", async (p) => {

@@ -13,7 +13,7 @@ story("an auditor asks who read, who could see, and who was turned away", "audit
   const refusal = "SELECT 1 FROM assay.audit WHERE user_name = 'operator1' AND error_code = 'unknown-table'";
   await eventually("the refusal", async () => (await (await api("POST", "/sql", refusal, 1)).json()).rows.length);
 
-  await p.click("Audit log");
+  await p.go("Audit log");
   await p.choose("Question", "Who was turned away?");
   await p.see(/^unknown-table$/);
   await p.choose("Question", "Which rules changed?");

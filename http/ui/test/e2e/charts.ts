@@ -212,7 +212,7 @@ story("exports carry title, legend and warnings, and markup stays text in them",
     `SELECT ${MONTH} AS month, CONCAT('${MARKUP}', CHAR(1 USING utf8mb4), hospital) AS \`${MARKUP}z\`, ` +
       "AVG(value) AS mean FROM panel WHERE hospital < 'H003' GROUP BY 1, 2",
   );
-  const warning = await p.page.locator(".notice.warn").first().innerText();
+  const warning = await p.page.locator(".notice.warn p").first().innerText();
   match(warning, /unit/);
 
   await p.page.getByText("Titles, unit and scale").click();

@@ -71,8 +71,24 @@ export async function startCluster() {
   }
 }
 
+/** Nodes that are no part of the cluster. */
+export const loners: { url: string; child: ChildProcess }[] = [];
+
+/** Runs "assay serve" or "assay demo" in an empty directory. */
+export async function startAlone(command: string, ...flags: string[]) {
+  const [http, log] = [await freeAddress(), openSync(join(scratch, `${command}.log`), "w")];
+  const args = [command, `--data=${command}`, `--http=${http}`, ...flags];
+  const node = {
+    url: `http://${http}`,
+    child: spawn(binary, args, { cwd: scratch, env: {}, stdio: ["ignore", log, log] }),
+  };
+  loners.push(node);
+  await eventually(command, async () => (await fetch(`${node.url}/readyz`)).ok);
+  return node;
+}
+
 export function stopCluster() {
-  for (const { child } of nodes) child.kill("SIGKILL");
+  for (const { child } of [...nodes, ...loners]) child.kill("SIGKILL");
   rmSync(scratch, { recursive: true, force: true, maxRetries: 10 });
 }
 

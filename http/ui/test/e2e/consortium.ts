@@ -29,7 +29,7 @@ async function forAll(work: (code: string) => Promise<unknown>) {
 }
 
 const cell = (p: Person, source: string, state: string) =>
-  p.page.getByRole("link", { name: new RegExp(`^${source}, .*${state}`) }).first();
+  p.page.getByRole("link", { name: new RegExp(`${source}\\), .*${state}`) }).first();
 
 story("a steward imports the hospitals, and expects them all", "steward1", async (p) => {
   await api("POST", "/sql", "CREATE TABLE panel (sample TEXT, n INT)");
@@ -96,9 +96,9 @@ story(
 
     await cell(p, "H001", "Unusual").focus();
     await p.page.keyboard.press("Control+End");
-    await p.page.locator('a:focus[aria-label^="H200"]').waitFor();
+    await p.page.locator('a:focus[aria-label*="H200"]').waitFor();
     await p.page.keyboard.press("ArrowUp");
-    await p.page.locator('a:focus[aria-label^="H199"]').waitFor();
+    await p.page.locator('a:focus[aria-label*="H199"]').waitFor();
     await p.page.keyboard.press("Enter");
     await eventually("the month", async () =>
       p.page.url().endsWith(`#/month?table=panel&source=H199&period=${month(2)}`),
@@ -125,7 +125,8 @@ story("an analyst is told what an answer lacks, and keeps the complete hospitals
   );
   await p.see("1 of 200 hospitals has delivered");
   await p.see(/^7196$/);
-  await p.field("Keep only the hospitals that delivered throughout").click();
+  await p.click("Keep only the hospitals that delivered throughout");
+  await p.page.getByText("1 note").click();
   await p.see("This answer keeps the 1 of 200 hospitals");
   await p.see(/^7001$/);
 });

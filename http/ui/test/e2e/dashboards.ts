@@ -90,7 +90,7 @@ story("an analyst builds a chart without SQL, adds it to a dashboard and shares 
   await p.open("ask?table=chemistry");
   await p.click("Share outside the range");
   await tick(p, /4548-4/);
-  await p.page.locator("pre").getByText("4548-4").waitFor();
+  await p.seeSQL("4548-4");
   await p.page.locator(".picture svg").first().waitFor();
   await p.click("Add to dashboard");
   await p.fill({ Title: MARKUP, "Title of the dashboard": MARKUP });
@@ -135,24 +135,23 @@ story("one click makes a dashboard that filters, drills and refreshes", "curator
   await card(p, "Completeness")
     .getByText(/^(≈\s)?94\.4/)
     .waitFor();
+  await p.settled();
+  match(String(await p.warnings()), /^2 of 3 hospitals.*Alder/);
+  equal((await p.warnings()).length, 1);
   await card(p, "Volume")
-    .getByText(/^Incomplete/)
+    .getByText(/^Unfinished/)
     .waitFor();
-  await p.page.locator(".remark").getByText(/Alder/).waitFor(); // once, above all cards
   await p.inspect("dashboard");
-  if (process.env.ASSAY_E2E_SHOTS) {
-    await p.page.pdf({ path: "../../.tools/e2e/dashboard.pdf", preferCSSPageSize: true });
-  }
 
-  await p.field("Keep only the hospitals that delivered throughout").check();
+  await p.click("Keep only the hospitals that delivered throughout");
   await seeFigure(results, await countOf(`${A1C} AND _source <> 'Alder'`));
   await p.click("Reset filters");
 
   // The unit follows the test and the hospital.
   await p.click(/^Test:/);
-  await p.fill({ Search: MARKUP });
+  await p.fill({ "Search values": MARKUP });
   await p.see("No value matches");
-  await p.fill({ Search: "gluc" });
+  await p.fill({ "Search values": "gluc" });
   await tick(p, /^Glucose/);
   await card(p, "Percentiles over time").getByText("Value (mg/dL)").waitFor();
   await p.inspect("dashboard-filter");
@@ -172,7 +171,7 @@ story("one click makes a dashboard that filters, drills and refreshes", "curator
   await p.page.reload();
   const chosen = `test = '2345-7' AND _source = 'Cedar' AND _period >= '${month(5)}' AND \`${MARKUP}\` = '${MARKUP}'`;
   await seeFigure(results, await countOf(chosen));
-  await card(p, "Completeness").getByText(`Not filtered by ${MARKUP}, which its tables lack`).waitFor();
+  await card(p, "Completeness").getByText(`Not filtered by Test and ${MARKUP}`).waitFor();
 
   await byHospital.getByRole("button", { name: /^Cedar/ }).click();
   await p.click("Show rows");

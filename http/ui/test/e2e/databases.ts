@@ -25,13 +25,16 @@ story("a member brings a code list and asks about it", "researcher", async (p) =
   await p.click("Create a table from a file");
   await p.drop("codes.csv", "code,weight\nGLU,1\nCRP,2\nHIV,3\n");
   await p.click("Create table");
+  await p.see("No column is chosen as the patient's");
+  await p.page.getByLabel(/^Protect patients/).uncheck();
+  await p.click("Create table");
   await p.click(/^Load /);
   await eventually("the rows", async () => (await scalar("SELECT COUNT(*) FROM `study-a`.codes")) === 3);
   await p.see(/^Loaded\./);
 
   await p.click("Ask");
   await p.seeFigure(3);
-  await p.click("SQL");
+  await p.go("SQL");
   await p.field("SQL editor").press("ControlOrMeta+Enter");
   await p.see("HIV");
   await api("DELETE", "/databases/study-a");

@@ -11,6 +11,7 @@ story("a template renames, omits and accepts odd cells", "root", async (p) => {
   await p.choose("Dates", "DD/MM/YYYY");
   await p.choose("Store by month of (speeds up large tables)", "Tag");
   await p.fill({ "Table name": "odd", "Name: Wert": "crp", "Name: Tag": "taken on", "Name: Notiz": "" });
+  for (const box of [/^Protect patients/, /^Hold doubtful/]) await p.page.getByLabel(box).uncheck();
   await p.click("Create table");
 
   await p.fill({ Hospital: "Lakeview" });
@@ -28,7 +29,7 @@ story("a template renames, omits and accepts odd cells", "root", async (p) => {
 });
 
 story("the editor handles variables, empty results and rare types", "root", async (p) => {
-  await p.click("SQL");
+  await p.go("SQL");
   for (const sql of ["SET @n = 41", "CREATE TABLE unused (n INT)"]) {
     await p.run(sql);
     await p.click("Run");
@@ -73,7 +74,7 @@ story("the editor handles variables, empty results and rare types", "root", asyn
 });
 
 story("a scatter plot draws all points that share an x", "root", async (p) => {
-  await p.click("SQL");
+  await p.go("SQL");
   await p.run("SELECT * FROM (VALUES (1, 1), (1, 2), (1, 3), (2, 4), (2, 5), (2, 6)) AS v (x, y)");
   await p.click("Chart");
   await eventually("six points", async () => (await p.page.locator(".picture circle").count()) === 6);

@@ -26,6 +26,7 @@ story("somebody with the right, who sees no table, erases a patient", "auditor1"
   const record = (request: Request) => urls.push(request.url(), p.page.url());
   p.page.on("request", record);
   await p.page.reload();
+  await press(p, "Audit log");
   await press(p, "Erasures");
   await p.drop("people.csv", `Patient;Hospital\r\nZX81;Northside\r\n${MARKUP};\r\n`);
   await eventually("the list", () => p.field("Identifiers, one per line").inputValue());

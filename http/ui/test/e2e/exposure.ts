@@ -12,7 +12,7 @@ story("an auditor sees who reaches patients' rows", "auditor1", async (p) => {
   await sql("GRANT SELECT ON exposed TO analyst");
   await sql("GRANT SELECT ON exposed_total TO analyst");
   await p.page.reload();
-  await p.click("Exposure");
+  await p.go("Exposure");
   await p.see("patient (hash), n");
   await p.inspect("exposure");
 

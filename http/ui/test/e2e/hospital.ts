@@ -29,7 +29,7 @@ story("a clerk sends a dirty file and corrects its rejects", "clerk", async (p) 
   const rejects = String(await p.download("Download rejected rows"));
   await p.click("Send a new file for this month"); // the wrong button
   await p.drop("fixed.csv", rejects.replace("32.01.", "31.01.").replace("4,2o", "4,20"));
-  await p.see("This month already has 399 rows");
+
   await p.click(/^These are corrections/);
   await p.click("Load 2 rows");
   await p.see("corrects an earlier delivery");
@@ -46,7 +46,7 @@ story("a clerk is warned of the wrong file", "clerk", async (p) => {
 
   await p.click("Discard file");
   await p.drop("few.csv", labFile(1, 100).replace("patient", "Fall"));
-  await p.see("headings differ");
+  await p.see("file's headings differ");
   await p.inspect("headings");
   await p.click("Use these columns");
   await p.see("Load 100 rows");

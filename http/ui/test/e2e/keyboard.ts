@@ -61,7 +61,7 @@ keyboardStory("an analyst asks, drills down and writes SQL by keyboard", "analys
   await press(p, /^Urea/);
   await pick(p, "Break it down by", "patient");
   await press(p, "Show only this");
-  await p.see("WHERE `test` = 'Urea'");
+  await p.seeSQL("WHERE `test` = 'Urea'");
 
   await press(p, "Table");
   await tabTo(p, p.field("Result rows"));

@@ -29,6 +29,7 @@ story("markup in files and table settings stays text", "root", async (p) => {
   await p.drop("notes.csv", `${MARKUP},n\n${MARKUP},1\nb,2\n`);
   await p.field("Table name").waitFor();
   await misread(p);
+  for (const box of [/^Protect patients/, /^Hold doubtful/]) await p.page.getByLabel(box).uncheck();
   await p.fill({ "Table name": TABLE, "Name: n": MARKUP, "Unit: n": MARKUP });
   await p.click("Create table");
   await p.page.getByRole("alert").getByText(MARKUP).waitFor(); // two columns of that name
@@ -107,7 +108,7 @@ story("markup in questions, statements and charts stays text", "root", async (p)
   await p.click("Save chart");
   await p.confirm({ Title: MARKUP });
 
-  await p.click("SQL");
+  await p.go("SQL");
   await p.run(`DELETE FROM \`${TABLE}\` WHERE n = 2 -- ${MARKUP}`);
   await p.click("Run");
   await p.see("The statement ran");
@@ -121,7 +122,7 @@ story("markup in questions, statements and charts stays text", "root", async (p)
   await p.page.locator(".grid td").getByText(MARKUP).first().waitFor();
   await p.click("Save chart");
   await p.confirm({ Title: MARKUP });
-  await p.click("Saved charts");
+  await p.go("Saved charts");
   await p.page.locator(".picture svg").first().waitFor();
   await expectText(p, "saved");
 });
@@ -155,7 +156,7 @@ story("markup in users, roles and tokens stays text", "root", async (p) => {
 
   await p.click("Sign out");
   await p.signIn(user);
-  await p.click("Audit log");
+  await p.go("Audit log");
   await p.fill({ User: user });
   await p.page.keyboard.press("Enter");
   await p.page.locator(".grid td").getByText(user).first().waitFor();

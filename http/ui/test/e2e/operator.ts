@@ -4,7 +4,7 @@ import { ENDLESS } from "./data";
 import { story } from "./person";
 
 story("an auditor finds the clerk's work", "auditor1", async (p) => {
-  await p.click("Audit log");
+  await p.go("Audit log");
   await p.fill({ User: "clerk" });
   await p.page.keyboard.press("Enter");
   await p.see(/^clerk$/);

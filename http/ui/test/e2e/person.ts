@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { type Browser, type BrowserContext, chromium, type Page } from "playwright-core";
 import { serveFromDisk } from "./assets";
-import { eventually, nodes, PASSWORD, PATIENCE_MS, scratch } from "./cluster";
+import { eventually, loners, nodes, PASSWORD, PATIENCE_MS, scratch } from "./cluster";
 import { fields, type Sighting, watch } from "./watch";
 
 const SHOTS = "../../.tools/e2e";
@@ -45,7 +45,8 @@ export async function startBrowser() {
   tab.on("console", (line) => /Content.Security.Policy|Trusted/.test(line.text()) && person.faults.push(line.text()));
   tab.on("request", (request) => {
     const url = request.url();
-    if (!url.startsWith("data:") && !nodes.some((node) => url.startsWith(node.url))) person.faults.push(url);
+    if (!url.startsWith("data:") && ![...nodes, ...loners].some((node) => url.startsWith(node.url)))
+      person.faults.push(url);
   });
 }
 
@@ -85,6 +86,32 @@ export class Person {
 
   /** Unlike see, this also finds a toast that has already gone. */
   notified = (text: string) => eventually(text, async () => this.toasts.some((toast) => toast.includes(text)));
+
+  /** The SQL of Ask is folded away. */
+  askedSQL = async () => (await this.page.locator("pre.generated").textContent())!;
+  seeSQL = (part: string) => eventually(part, async () => (await this.askedSQL()).includes(part));
+  warnings = () => this.page.locator(".notice.warn").allInnerTexts();
+
+  /** Opens a screen through the menu, in whichever section it is. */
+  async go(screen: string) {
+    const link = this.page.locator("header nav, nav.section").getByRole("link", { name: screen, exact: true }).first();
+    await this.page
+      .locator("header nav [aria-current=true]")
+      .or(this.page.locator("main[data-screen=account]"))
+      .waitFor();
+    for (const entry of await this.page.locator("header nav a").all()) {
+      if (await link.count()) break;
+      await entry.click();
+      await entry.and(this.page.locator("[aria-current=true]")).waitFor();
+    }
+    await link.click();
+  }
+
+  /** Searches the open value picker, and chooses a value. */
+  async pick(part: string, name: string | RegExp = part) {
+    await this.fill({ "Search values": part });
+    await this.page.locator(".picker").last().getByText(name, { exact: true }).click();
+  }
 
   /** Loads the console anew. A reload right after open can get the URL that the start page is still writing. */
   async openAfresh(screen: string) {
@@ -142,6 +169,7 @@ export class Person {
   async inspect(name: string) {
     const { page } = this;
     await this.settled();
+    ok((await page.locator("header nav a").count()) <= 6, "a menu has at most six entries");
     if (!(await page.evaluate("!!window.axe"))) await page.evaluate(AXE);
 
     for (const colorScheme of ["dark", "light"] as const) {

@@ -13,7 +13,8 @@ story("a steward brings a list of codes, and then its next version", "steward1",
 
   await p.click("Send a file");
   await p.drop("codes.csv", "code,name\nGLU,Glucose\nCL,Chloride\nCA,Calcium\n");
-  await p.see("The list has 2 rows");
+  await p.see("The list already has 2 rows");
+  await p.page.getByLabel(/^Replace them/).check();
   await p.inspect("reference");
   await p.click("Replace the whole list with 3 rows");
   await p.see("stored safely");

@@ -5,7 +5,7 @@ import { MARKUP } from "./watch";
 
 story("a steward schedules a statement, runs it, pauses it and sees it fail", "steward1", async (p) => {
   await api("POST", "/sql", "CREATE TABLE ticks (period TEXT)");
-  await p.click("Schedules");
+  await p.go("Schedules");
   await p.click("New schedule");
   await p.page.locator("dialog textarea").waitFor();
   const fields = await p.page.locator("dialog input:not([type=number])").all();

@@ -59,7 +59,10 @@ story("a steward defines a table from a file", "steward1", async (p) => {
   await p.click("Create a table from a file");
   await p.drop("first.csv", labFile(1, 50));
   await p.fill({ "Table name": "labs", "Unit: value": "mmol/l" });
-  await p.inspect("new-table");
+  // The stories of this cluster start from a plain table, and add what they are about.
+  for (const role of ["Patient number", "Test", "Value"]) await p.choose(role, "None");
+  for (const box of [/^Protect patients/, /^Hold doubtful/, /pending/]) await p.page.getByLabel(box).uncheck();
+  await p.choose("Type: value", "number · DECIMAL(18,2)");
   await p.click("Create table");
   await p.notified("The table is ready");
 

@@ -47,7 +47,7 @@ story("a steward lets old months go cold, and deletes the oldest after a dry run
     .locator(".badge", { hasText: /^Cold$/ })
     .waitFor();
 
-  await p.click("SQL");
+  await p.go("SQL");
   await p.run("EXPLAIN SELECT ward, n FROM visits");
   await p.see(/cold=1\b/);
 });

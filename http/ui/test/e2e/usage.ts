@@ -11,7 +11,7 @@ story("an administrator sets a budget, and sees who has used what", "root", asyn
   await p.run("SELECT n FROM readings");
   await p.see("From the cache");
 
-  await p.click("Usage");
+  await p.go("Usage");
   await p.page.getByRole("cell", { name: "root" }).waitFor();
   await p.inspect("usage");
   await p.click("By role");
@@ -33,7 +33,7 @@ story("an analyst meets a budget", "thrifty", async (p) => {
   await p.open("sql");
   await p.run("SELECT n FROM readings");
   await p.see(/1 of 1 bytes are left.*renews at/);
-  await p.click("Usage");
+  await p.go("Usage");
   await p.see(/^Your limits: 1\sB read per day/);
   await p.page.getByRole("row", { name: /^thrifty \d+ \d+ [1-9]/ }).waitFor(); // the first screen has asked too
   await api("DELETE", "/tables/readings");

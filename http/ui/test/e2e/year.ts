@@ -74,7 +74,7 @@ story("a clerk sends a year in one file and fixes three cells without leaving th
     "labor.csv",
     HEADER + range(12).reduce((all, i) => all + lines(2025, i + 1) + (faults[i + 1] ?? ""), ""),
   );
-  await p.see("headings differ");
+  await p.see("file's headings differ");
   await p.inspect("year-headings");
   await p.click("Use these columns");
   await p.see("Load 12 months, 240 rows");
@@ -143,7 +143,10 @@ story("an archive replaces a month only knowingly, and goes on after a failure",
   await p.click("Load it as one delivery per month");
   await p.see("Load 1 month, 20 rows");
   await p.see("README.txt");
-  await p.page.locator("tr", { hasText: "2024/January.csv" }).getByLabel("Replace the 20 rows").check();
+  await p.page
+    .locator("tr", { hasText: "2024/January.csv" })
+    .getByLabel(/^Replace them/)
+    .check();
   await p.inspect("year-archive");
   await p.click("Load 2 months, 45 rows");
   await p.see("Received so far: November 2023, January 2024, March 2024");
@@ -179,7 +182,8 @@ story("a month's page tells its story, and mends it", "archivist", async (p) => 
   await p.open("month?table=assays&source=Seeklinik&period=2025-12");
   await p.see("Jan 10, 2026");
   await p.drop("few.csv", HEADER + lines(2025, 12, 3));
-  await p.click(/^(Load|Replace the whole month with) 3 rows/);
+  await p.page.getByLabel(/^Replace them/).check();
+  await p.click("Replace the whole month with 3 rows");
   await p.see("held until a data steward");
 });
 

@@ -1,0 +1,88 @@
+// Learns which months a chart's table has, with the reader's rights.
+
+import type { Origin } from "../api/derived";
+import { knownHospitals } from "../api/hospitals";
+import { read, v1 } from "../api/http";
+import { quoteTable, quoteText, same } from "../api/names";
+import { fixesColumn } from "../api/statement";
+import { probe, shared } from "../api/turns";
+import type { Query, Statement, Table } from "../api/types";
+import { isMonth } from "../lib/format";
+import { groupBy, unique } from "../lib/lists";
+import { charts } from "../text/charts";
+import { type Data, groupsOf } from "./data";
+import { calendarOf, isTime } from "./time";
+import { type Attendance, monthsBetween, unfinishedIn } from "./unfinished";
+
+export const takesDeliveries = (table: Table) => !table.reference && !table.materialized && !table.attached;
+
+export const tablesOf = (query: Query, tables: Table[]) =>
+  tables.filter(({ name }) => query.tables?.some((used) => same(used, name)));
+
+export const attendanceOf = (table: Table) =>
+  shared(["attendance", table.name, table.rows, table.deliveries], () => readAttendance(table));
+
+async function readAttendance(table: Table): Promise<Attendance> {
+  type Grid = { periods: string[]; sources: { source: string; cells: string }[] };
+  const grid = await read<Grid>(v1`/tables/${table.name}/grid`);
+  let slots = grid.sources.flatMap(({ source, cells }) => grid.periods.map((period, i) => [source, period, cells[i]]));
+  if (!slots.length && table.partial) {
+    // Under opt-outs a reader is not told of deliveries, but sees their rows.
+    const sql = `SELECT _source, _period, '0' FROM ${quoteTable(table)} GROUP BY 1, 2`;
+    slots = (await probe({ sql })) as string[][];
+  }
+
+  const monthsWith = (some: string[][], state: RegExp) =>
+    unique(some.filter(([, period, cell]) => isMonth(period) && state.test(cell)).map(([, period]) => period)).sort();
+  const months = monthsWith(slots, /[\da-f]/);
+  const sources = [...groupBy(slots, ([source]) => source)].map(([source, own]) => {
+    const loaded = monthsWith(own, /[\da-f]/);
+    const left = knownHospitals.value.find((each) => each.source === source)?.last_period;
+    const skipped = monthsBetween(loaded[0], left ? loaded.at(-1) : months.at(-1)).filter(
+      (month) => !loaded.includes(month),
+    );
+    return { source, loaded, gaps: [...skipped, ...monthsWith(own, /[mhw]/)] };
+  });
+  return { months, sources };
+}
+
+/** Keeps the hospitals that a statement is about, as far as its filters and its text tell. */
+function narrowed({ months, sources }: Attendance, { sql, filters = [], completeOnly }: Statement): Attendance {
+  const chosen = filters.find(({ column, name }) => column === "_source" && !sql.includes(`:${name}`))?.values;
+  const written = fixesColumn(sql, "_source") ? sources.filter(({ source }) => sql.includes(quoteText(source))) : [];
+  const asked = (written.length ? written : sources).filter(({ source }) => !chosen?.length || chosen.includes(source));
+  return { months, sources: completeOnly ? [] : asked };
+}
+
+const MAX_LISTED = 4;
+
+/** Marks the unfinished periods of a chart, and says so below it. */
+export async function withUnfinished(data: Data, { query, statement }: Origin, tables: Table[]): Promise<Data> {
+  const { kind, spec } = data.layout;
+  const cellsOf = (i: number) => unique(data.rows.map((row) => row[i])).filter((cell) => cell !== null);
+  const at = groupsOf(data.layout).find((i) => isTime(cellsOf(i), data.columns[i]));
+  const used = tablesOf(query, tables).filter(({ reference }) => !reference);
+  if (at === undefined || !used.length || ["scatter", "number"].includes(kind)) return data;
+
+  const none = { months: [], sources: [] };
+  const table = used.find(takesDeliveries);
+  const attendance = table ? await attendanceOf(table).catch(() => none) : none; // _period may be hidden
+  const periods = (statement.filters ?? []).filter(({ column }) => column === "_period");
+  const windows = [spec.window ?? "", ...periods.map(({ from, to }) => `${from ?? ""}..${to ?? ""}`)];
+  const column = data.columns[at];
+  const unfinished = unfinishedIn(
+    cellsOf(at).sort(),
+    column.name,
+    narrowed(attendance, statement),
+    windows,
+    Date.now(),
+  );
+  if (!unfinished.length) return data;
+
+  const labels = unfinished.slice(-MAX_LISTED).map(calendarOf(cellsOf(at), column.name).label);
+  return {
+    ...data,
+    columns: data.columns.with(at, { ...column, unfinished }),
+    captions: [...data.captions, charts.unfinishedPeriods(labels, unfinished.length - labels.length)],
+  };
+}

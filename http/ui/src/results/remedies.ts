@@ -1,0 +1,50 @@
+import { can, manages } from "../api/me";
+import type { Table, Warning } from "../api/types";
+import { attendanceOf, takesDeliveries } from "../charts/attendance";
+import type { Remedies, Remedy } from "../charts/warnings";
+import { linkTo, navigate, setParams } from "../state/route";
+import { completeText, expectationText } from "../text/hospitals";
+import { warningText } from "../text/names";
+
+/**
+ * Adds the remedies that any page can offer to its own. `keep` narrows the page to some hospitals: the server cannot
+ * leave out those whose deliveries it may not name to the reader.
+ */
+export function usualRemedies(
+  warnings: Warning[],
+  used: Table[],
+  own: Remedies = {},
+  keep?: (hospitals: string[]) => void,
+): Remedies {
+  const table = used.find(takesDeliveries);
+  const open = (screen: string, tab?: string) => () => navigate(linkTo(screen, { table: table?.name, tab }));
+  const map: Remedy | false = !!table?.measure && manages(table) && [warningText.mapUnits, open("tests", "units")];
+  const named = warnings.some(({ code, message }) => code === "incomplete" && /^\d/.test(message));
+  const steward = can("manage", "approve");
+  const clerk = !steward && can("load") && !!table?.partial;
+
+  async function keepComplete() {
+    const { months, sources } = await attendanceOf(table!);
+    const complete = sources.filter(({ loaded }) => loaded.length === months.length);
+    if (!complete.length) throw new Error(warningText.noneComplete);
+    keep!(complete.map(({ source }) => source));
+  }
+
+  return {
+    ...own,
+    incomplete: [
+      named &&
+        !clerk &&
+        !warnings.some(({ message }) => message.startsWith("0 of")) && [
+          completeText.only,
+          () => setParams({ complete_only: "true" }),
+        ],
+      !named && keep && table && [completeText.only, keepComplete],
+      steward && [expectationText.openGrid, open("hospitals")],
+      clerk && [warningText.sendMissing, open("deliveries")],
+    ],
+    "mixed-units": [...(own["mixed-units"] ?? []), map],
+    "unmapped-results": [map],
+    "other-units": [...(own["other-units"] ?? []), map],
+  };
+}

@@ -1,0 +1,225 @@
+import { useLayoutEffect, useState } from "preact/hooks";
+import type { Measure } from "../api/types";
+import { isNumeric, isTemporal } from "../lib/values";
+import { timeZones } from "../lib/zone";
+import { recall, remember } from "../state/storage";
+import { KeyFields } from "../tables/key";
+import { ROLES } from "../tables/roles";
+import { typeChoices } from "../tables/template";
+import { t } from "../text/en";
+import { measure } from "../text/measure";
+import { setupText } from "../text/setup";
+import { Checkbox, type Choice, Form, Input, Select } from "../widgets/form";
+import { List } from "../widgets/list";
+
+interface Planned {
+  heading: string;
+  name: string;
+  type: string;
+  unit?: string;
+  odd_cells?: boolean;
+}
+
+/** All that is decided about a new table. It refers to columns by their headings. */
+export interface Blueprint {
+  columns: Planned[];
+  patient?: string;
+  key?: string[];
+  measure?: Partial<Measure>;
+  partition_by_month?: string;
+  reference?: boolean;
+  shared_patient_numbers?: boolean;
+  unprotected?: boolean;
+  load_doubtful?: boolean;
+}
+
+interface Props {
+  /** Names the file and how it is read. What was typed for it survives a reload; it holds no cell. */
+  draftOf: string;
+  name: string;
+  proposed: Blueprint;
+  create(name: string, plan: Blueprint): Promise<void>;
+}
+
+interface Editing {
+  plan: Blueprint;
+  change(changes: Partial<Blueprint>): void;
+}
+
+export function BlueprintForm({ draftOf, name, proposed, create }: Props) {
+  const fresh = { draftOf, name, plan: proposed };
+  const [draft, setDraft] = useState(() => {
+    const kept = recall("blueprint", fresh, sessionStorage);
+    return kept.draftOf === draftOf ? kept : fresh;
+  });
+  useLayoutEffect(() => remember("blueprint", draft, sessionStorage), [draft]);
+
+  const { plan } = draft;
+  const change: Editing["change"] = (changes) => setDraft((old) => ({ ...old, plan: { ...old.plan, ...changes } }));
+  const omitted = plan.columns.filter(({ name }) => !name).map(({ heading }) => heading);
+  async function submit() {
+    const columns = plan.columns.map((column) => ({ ...column, name: column.name.trim() }));
+    await create(draft.name.trim(), {
+      ...plan,
+      columns,
+      ...(plan.reference && { measure: undefined, key: undefined }),
+    });
+    remember("blueprint", null, sessionStorage);
+  }
+
+  return (
+    <Form verb={t.tables.createTable} action={submit}>
+      <Input
+        label={t.tables.tableName}
+        value={draft.name}
+        required
+        onInput={(name) => setDraft((old) => ({ ...old, name }))}
+      />
+      <Checkbox label={t.tables.isReference} on={plan.reference} onChange={(reference) => change({ reference })} />
+      <Roles plan={plan} change={change} />
+      <Safeguards plan={plan} change={change} />
+      {omitted.length > 0 && <p>{setupText.leftOut(omitted)}</p>}
+      <Types plan={plan} change={change} />
+      <Select
+        label={t.tables.partition}
+        value={plan.partition_by_month ?? ""}
+        onChange={(partition_by_month) => change({ partition_by_month })}
+        choices={[
+          ["", t.tables.noColumn],
+          ...plan.columns.filter(({ type }) => isTemporal(type)).map(({ heading }) => heading),
+        ]}
+      />
+    </Form>
+  );
+}
+
+function Roles({ plan, change }: Editing) {
+  const headings = plan.columns.map(({ heading }) => heading);
+  const choices: Choice[] = [["", measure.none], ...headings];
+  /** A column that gets a role also gets a type with room for it. */
+  const typed = (heading: string, type: string, more = {}) =>
+    plan.columns.map((c) => (c.heading === heading ? { ...c, type, name: c.name || heading, ...more } : c));
+
+  return (
+    <fieldset class="stack">
+      <legend class="unseen">{setupText.roles}</legend>
+      <div class="row">
+        <Select
+          label={setupText.patient}
+          value={plan.patient ?? ""}
+          choices={choices}
+          onChange={(patient) => change({ patient, columns: typed(patient, "VARCHAR") })}
+        />
+        {!plan.reference &&
+          ROLES.map(({ role, roomy }) => (
+            <Select
+              label={measure.roles[role]}
+              value={plan.measure?.[role] ?? ""}
+              choices={choices}
+              onChange={(heading) =>
+                change({
+                  measure: { ...plan.measure, [role]: heading },
+                  columns: typed(heading, roomy, role === "value" ? { odd_cells: true } : {}),
+                })
+              }
+            />
+          ))}
+      </div>
+      {!plan.reference && <KeyFields columns={headings} value={plan.key ?? []} onChange={(key) => change({ key })} />}
+      {!plan.reference && plan.measure?.value && (
+        <>
+          <div class="row">
+            <Select
+              label={measure.zone}
+              value={plan.measure.time_zone}
+              choices={timeZones()}
+              onChange={(time_zone) => change({ measure: { ...plan.measure, time_zone } })}
+            />
+          </div>
+          <small class="muted">{measure.zoneNote}</small>
+        </>
+      )}
+    </fieldset>
+  );
+}
+
+function Safeguards({ plan, change }: Editing) {
+  return (
+    <div>
+      {(!plan.reference || plan.patient) && (
+        <Checkbox label={setupText.protect} on={!plan.unprotected} onChange={(on) => change({ unprotected: !on })} />
+      )}
+      {!plan.reference && (
+        <Checkbox label={setupText.hold} on={!plan.load_doubtful} onChange={(on) => change({ load_doubtful: !on })} />
+      )}
+      {!plan.reference && plan.patient && (
+        <Checkbox
+          label={setupText.sharedNumbers}
+          on={plan.shared_patient_numbers}
+          onChange={(on) => change({ shared_patient_numbers: on })}
+        />
+      )}
+    </div>
+  );
+}
+
+function Types({ plan: { columns }, change }: Editing) {
+  const set = (i: number, changes: Partial<Planned>) =>
+    change({ columns: columns.with(i, { ...columns[i], ...changes }) });
+  return (
+    <List
+      label={t.tables.columns}
+      items={columns}
+      step={Infinity}
+      columns={[
+        [t.tables.inTheFile, (c) => c.heading],
+        [
+          t.tables.nameOrOmit,
+          (c, i) => (
+            <Input
+              hideLabel
+              label={`${t.tables.name}: ${c.heading}`}
+              value={c.name}
+              onInput={(name) => set(i, { name })}
+            />
+          ),
+        ],
+        [
+          t.tables.type,
+          (c, i) => (
+            <Select
+              hideLabel
+              label={`${t.tables.type}: ${c.heading}`}
+              value={c.type}
+              choices={typeChoices(c.type)}
+              onChange={(type) => set(i, { type })}
+            />
+          ),
+        ],
+        [
+          t.tables.unit,
+          (c, i) =>
+            isNumeric(c.type) && (
+              <Input
+                hideLabel
+                label={`${t.tables.unit}: ${c.heading}`}
+                value={c.unit}
+                onInput={(unit) => set(i, { unit })}
+              />
+            ),
+        ],
+        [
+          t.tables.oddCells,
+          (c, i) =>
+            c.type !== "VARCHAR" && (
+              <Checkbox
+                label={isNumeric(c.type) ? t.tables.oddExamples : t.tables.oddWord}
+                on={c.odd_cells}
+                onChange={(odd_cells) => set(i, { odd_cells })}
+              />
+            ),
+        ],
+      ]}
+    />
+  );
+}

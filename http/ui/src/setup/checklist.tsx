@@ -1,0 +1,74 @@
+import { can, setUpUsers } from "../api/me";
+import { type SetupStep, useChecklist } from "../cluster/checklist";
+import { manualPage, sentence } from "../lib/format";
+import { linkTo } from "../state/route";
+import { t } from "../text/en";
+import { setupText } from "../text/setup";
+import { Action } from "../widgets/form";
+import { Card, Page } from "../widgets/layout";
+import { List } from "../widgets/list";
+import { Await } from "../widgets/notice";
+
+/** The steps that the console can do. The others are settings of the nodes. */
+const SCREENS: Record<string, string> = {
+  hospitals: linkTo("hospitals", { tab: "list" }),
+  table: linkTo("tables"),
+  expectations: linkTo("hospitals"),
+};
+const PAGES: Record<string, string> = {
+  tls: "security.md",
+  mail: "schedules.md#send-a-notice",
+  mirror: "mirror.md",
+  restore: "backups.md#rehearse-a-restore",
+};
+
+function NextStep({ step }: SetupStep) {
+  const label = setupText.steps[step]?.[1];
+  if (step === "users") return <Action run={setUpUsers}>{label}</Action>;
+  if (PAGES[step])
+    return (
+      <a class="button" href={manualPage(PAGES[step])} target="_blank" rel="noreferrer">
+        {label}
+      </a>
+    );
+  return SCREENS[step] && can("manage") ? (
+    <a class="button" href={SCREENS[step]}>
+      {label}
+    </a>
+  ) : null;
+}
+
+export function ChecklistScreen() {
+  return (
+    <Page title={setupText.checklist}>
+      <Await value={useChecklist()}>
+        {(steps) => (
+          <Card title={setupText.progress(steps.filter(({ done }) => done).length, steps.length)}>
+            <List
+              label={setupText.checklist}
+              items={steps}
+              actions={(step) => !step.done && <NextStep {...step} />}
+              columns={[
+                [setupText.step, ({ step }) => <b>{setupText.steps[step]?.[0] ?? step}</b>],
+                [
+                  t.deliveries.status,
+                  ({ done }) => (
+                    <span class={`badge ${done ? "good" : "info"}`}>{done ? setupText.done : setupText.open}</span>
+                  ),
+                ],
+                [
+                  setupText.state,
+                  (each) => (
+                    <div>
+                      {sentence(each.what)}.{PAGES[each.step] && each.do && <p class="muted">{sentence(each.do)}.</p>}
+                    </div>
+                  ),
+                ],
+              ]}
+            />
+          </Card>
+        )}
+      </Await>
+    </Page>
+  );
+}

@@ -1,0 +1,91 @@
+import { call, read, readAll, v1 } from "../api/http";
+import { createsIn, type Identity, me } from "../api/me";
+import type { Table } from "../api/types";
+import { FileStep } from "../send/file";
+import { FilePreview, readingOptions } from "../send/preview";
+import { useList, useLoad } from "../state/load";
+import { linkTo, linkWith, redirect, route } from "../state/route";
+import { notify } from "../state/toast";
+import { t } from "../text/en";
+import { Select } from "../widgets/form";
+import { Card, Page } from "../widgets/layout";
+import { Await } from "../widgets/notice";
+import { type Blueprint, BlueprintForm } from "./blueprint";
+
+export function NewTableScreen() {
+  return (
+    <Page title={t.tables.newTable}>
+      <p class="muted">{t.tables.intro}</p>
+      <Await value={useList<{ name: string }>(v1`/databases`)}>
+        {(all) => <Steps databases={all.map(({ name }) => name).filter(createsIn)} />}
+      </Await>
+    </Page>
+  );
+}
+
+function Steps({ databases }: { databases: string[] }) {
+  const first = databases.includes("assay") ? "assay" : (databases[0] ?? "assay");
+  const { database = first } = route.value.params;
+  const prefix = database === "assay" ? "" : `${database}.`;
+  return (
+    <>
+      {databases.some((name) => name !== "assay") && (
+        <div class="row">
+          <Select
+            label={t.databases.database}
+            value={database}
+            choices={databases}
+            onChange={(database) => redirect(linkWith({ database }))}
+          />
+        </div>
+      )}
+      <FileStep>
+        {([{ id, filename = "" }]) => <Proposal id={id} prefix={prefix} name={tableNameOf(filename)} />}
+      </FileStep>
+    </>
+  );
+}
+
+/** "Lab results 2025-01.csv.gz" becomes "lab_results". */
+const tableNameOf = (file: string) =>
+  file
+    .split(".")[0]
+    .toLowerCase()
+    .match(/\p{L}+/gu)
+    ?.join("_") ?? "";
+
+function Proposal({ id, prefix, name }: { id: string; prefix: string; name: string }) {
+  const options = readingOptions();
+  const proposal = useLoad(async () => {
+    const [plan, tables] = await Promise.all([
+      read<Blueprint>(v1`/uploads/${id}/blueprint`, options),
+      readAll<Table>(v1`/tables`),
+    ]);
+    // The first table of results decides the platform's zone.
+    const zones = tables.flatMap(({ measure }) => (measure?.time ? (measure.time_zone ?? "UTC") : []));
+    const time_zone =
+      zones.find((zone) => zone !== "UTC") ?? zones[0] ?? Intl.DateTimeFormat().resolvedOptions().timeZone;
+    return { ...plan, measure: { time_zone, ...plan.measure } };
+  }, [id, options]);
+
+  async function create(typed: string, plan: Blueprint) {
+    const table = typed.startsWith(prefix) ? typed : prefix + typed;
+    await call("POST", v1`/tables/${table}/blueprint`, { body: plan });
+    me.value = await read<Identity>(v1`/me`); // patients bring their screens into the menu
+    notify(t.tables.created);
+    redirect(linkTo("send", { ...route.value.params, table }));
+  }
+
+  return (
+    <>
+      <Card title={t.tables.proposedTemplate}>
+        <Await value={proposal}>
+          {(plan) => (
+            <BlueprintForm draftOf={JSON.stringify([id, options])} name={name} proposed={plan} create={create} />
+          )}
+        </Await>
+      </Card>
+      <FilePreview id={id} refused={!!proposal.error} />
+    </>
+  );
+}

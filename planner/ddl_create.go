@@ -32,6 +32,9 @@ func (d *ddlHandler) createFrom(n *sqlparse.CreateTable, t schema.Table, old *sc
 	if err != nil {
 		return nil, d.exec.withPosition(err, n.Pos, 1050)
 	}
+	if err := p.CheckStudy(def); err != nil {
+		return nil, err
+	}
 	store.SpreadID(def)
 	d.exec.keepTableID(def)
 	if !rebuildsProtected(p, old, def, tree) && !p.ProtectCopy(def) && old != nil && old.Private {

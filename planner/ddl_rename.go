@@ -119,6 +119,11 @@ func (d *ddlHandler) netRenamings(n *sqlparse.RenameTables) (list []access.Renam
 		if err := checkNewName(to.Name); err != nil {
 			return nil, s.withPosition(err, to.Pos, 1050)
 		}
+		study := s.guard.Rights().Policy().StudyOf(r.Table.Database)
+		if study != nil && r.Table.FromProtected && !strings.HasPrefix(strings.ToLower(to.Name), study.Name+".") {
+			return nil, s.errorf(to.Pos, errs.Denied, "leaves-study", 1142,
+				"%q must stay in its study's database, where refusals and the end reach it", from.Name)
+		}
 		moved[strings.ToLower(to.Name)] = access.Renaming{Table: r.Table, Name: to.Name}
 	}
 

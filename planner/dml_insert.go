@@ -28,6 +28,9 @@ func (d *dmlHandler) insert(n *sqlparse.Insert) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
+	if err := p.CheckStudy(next); err != nil {
+		return nil, err
+	}
 
 	in := &Insertion{Table: t, Expect: t.Version, Statement: info}
 	p.ProtectCopy(next)

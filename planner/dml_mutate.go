@@ -91,6 +91,9 @@ func (d *dmlHandler) mutate(m *mutation) (*Result, error) {
 		return nil, err
 	}
 
+	if err := d.exec.storing().CheckStudy(t); err != nil {
+		return nil, err
+	}
 	d.exec.storing().WarnOfSharedCopy(t)
 	found, res, err := m.findAffected()
 	if res != nil || err != nil {

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/assaydb/assay/planner/bind"
+	"github.com/assaydb/assay/planner/cohort"
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/storage/errs"
 )
@@ -39,6 +40,11 @@ func (s *execution) prepareFilters(stmt sqlparse.Statement) (sqlparse.Statement,
 	req := *s.req
 	req.Filters, req.Params = nil, map[string]any{}
 	for _, f := range s.req.Filters {
+		if f.Column == cohort.FilterColumn && f.Restricts() {
+			if err := s.resolveCohorts(&f); err != nil {
+				return nil, err
+			}
+		}
 		params := f.parameters()
 		mentioned := func(p sqlparse.Param) bool { _, ok := params[p.Name]; return ok }
 		if slices.ContainsFunc(s.needs.Named, mentioned) {
@@ -173,7 +179,7 @@ func (r *Request) boundFilters() (list []*bind.Filter) {
 // appendFilters adds what a query is asked beside its text to a cache key.
 func (r *Request) appendFilters(b []byte) []byte {
 	for _, f := range r.Filters {
-		b = fmt.Appendf(b, "|%q %q %q %t %q %q", f.Column, f.Table, f.Values, f.Null, f.From, f.To)
+		b = fmt.Appendf(b, "|%q %q %q %t %q %q %q", f.Column, f.Table, f.Values, f.Null, f.From, f.To, f.People)
 	}
 	if r.RowsBehind != nil {
 		b = append(b, '^')

@@ -36,6 +36,10 @@ func (s *execution) bindQuery(b *bind.Binder, q sqlparse.Query) (logical.Node, e
 		return nil, err
 	}
 	s.warnOfBareNumbers(tree)
+	s.warnOfUnchosenStudy()
+	if b.OnDoubt != nil {
+		s.doubtExtracts()
+	}
 	if s.req.Caller != nil {
 		tree = s.guard.ConcealFrom(s.guard.Rights().Policy().For(*s.req.Caller), tree)
 	}

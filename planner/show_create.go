@@ -8,15 +8,17 @@ import (
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/planner/system"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/tables"
 	"github.com/assaydb/assay/storage/schema"
 )
 
 // createText returns the CREATE TABLE statement for t. The codec and any attached location appear as comments. In
 // MySQL's dialect the statement also runs on MySQL and MariaDB, which skip the keys.
-func createText(t *schema.Table, mysql bool) string {
+func createText(t *schema.Table, about tables.Entry, mysql bool) string {
 	columns := make([]string, len(t.Columns))
 	for i, c := range t.Columns {
 		columns[i] = fmt.Sprintf("  `%s` %s", c.Name, declaration(c, mysql))
+		columns[i] += commentClause(" COMMENT ", about.Columns[c.Name])
 	}
 	if t.HasKey() && !mysql {
 		columns = append(columns, "  "+primaryKeyClause(t))
@@ -27,6 +29,7 @@ func createText(t *schema.Table, mysql bool) string {
 	if mysql {
 		text += " DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_bin"
 	}
+	text += commentClause(" COMMENT=", about.Comment)
 	if t.IsAttached() {
 		return fmt.Sprintf("%s /* %s */", text, strings.ReplaceAll(t.Describe(), "*/", "* /"))
 	}
@@ -36,6 +39,14 @@ func createText(t *schema.Table, mysql bool) string {
 		text += fmt.Sprintf(" /* codec: %s */", t.Codec)
 	}
 	return text
+}
+
+// commentClause keeps to one line, as the tools that parse the statement expect.
+func commentClause(keyword, comment string) string {
+	if comment == "" {
+		return ""
+	}
+	return keyword + strings.NewReplacer("\n", `\n`, "\r", `\r`).Replace(schema.QuoteText(comment))
 }
 
 func tableKeywords(t *schema.Table, mysql bool) string {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/system"
+	"github.com/assaydb/assay/raft/tables"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -48,7 +49,8 @@ func (h *showHandler) showStatus(database string) *logical.Values {
 			total(k.Rows), total(k.Bytes/max(k.Rows, 1)), total(k.Bytes), intValue(0), intValue(0),
 			intValue(0), none,
 			never, never, never, schema.TextValue("utf8mb4_bin"), none, schema.TextValue(""),
-			schema.TextValue(t.Describe()), total(k.Segments), total(k.Deliveries)))
+			schema.TextValue(cmp.Or(tables.EntryOf(h.snap, t).Comment, t.Describe())),
+			total(k.Segments), total(k.Deliveries)))
 	}
 	return v
 }
@@ -66,7 +68,7 @@ func (h *showHandler) showColumns(t *schema.Table, full bool) *logical.Values {
 		v = textTable(strings.Fields("Field Type Collation Null Key Default Extra Privileges Comment"))
 	}
 
-	privileges := h.guard.ColumnPrivileges(t)
+	privileges, comments := h.guard.ColumnPrivileges(t), tables.EntryOf(h.snap, t).Columns
 	for _, c := range t.Columns {
 		key, collation := "", ""
 		if slices.Contains(t.SortBy, c.ID) {
@@ -85,7 +87,7 @@ func (h *showHandler) showColumns(t *schema.Table, full bool) *logical.Values {
 		row := textValues(c.Name, system.ColumnType(c.Type, h.mysql), "YES", key, "", "")
 		row[4] = system.ShownDefault(c)
 		if full {
-			row = append(slices.Insert(row, 2, textOrNull(collation)), textValues(privileges, "")...)
+			row = append(slices.Insert(row, 2, textOrNull(collation)), textValues(privileges, comments[c.Name])...)
 		}
 		v.Rows = append(v.Rows, row)
 	}

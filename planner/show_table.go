@@ -8,6 +8,7 @@ import (
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/planner/system"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/tables"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -77,7 +78,8 @@ func (h *showHandler) showDefinition(n *sqlparse.Show, t *schema.Table) (*logica
 			sqlparse.Errorf(h.sql, n.Pos, errs.Meaning, "not-a-view", 1347, "%q is a table, not a view", t.Name).
 				WithHint("use SHOW CREATE TABLE")
 	case sqlparse.ShowCreateTable:
-		return textTable([]string{"Table", "Create Table"}, []string{t.LocalName(), createText(t, h.mysql)}), nil
+		text := createText(t, tables.EntryOf(h.snap, t), h.mysql)
+		return textTable([]string{"Table", "Create Table"}, []string{t.LocalName(), text}), nil
 	case sqlparse.ShowIndexes:
 		return showIndexes(), nil
 	case sqlparse.ShowColumns:

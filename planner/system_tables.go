@@ -7,6 +7,7 @@ import (
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/planner/system"
+	"github.com/assaydb/assay/raft/tables"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -149,6 +150,10 @@ type informationCatalog struct {
 
 func (c informationCatalog) Privileges() []system.Privilege {
 	return accounts.Privileges(c.Rights(), c.VisibleTables())
+}
+
+func (c informationCatalog) Entry(t *schema.Table) tables.Entry {
+	return tables.EntryOf(c.tables.snap, t)
 }
 
 func (c informationCatalog) Partitions(t *schema.Table) (list []system.Partition) {

@@ -34,7 +34,7 @@ func TestEveryFieldOfADefinitionIsExported(t *testing.T) {
 			"Traits Database Owner Private Reference Definer Summary Held Subject Untraced Release " +
 			"Protection Protected ProtectedAt Retyped Revealing WasNumeric CopyOf FromProtected OptOutList Key",
 		new(access.User):      "ID Name PasswordHash External Certificate Disabled Attributes ValidUntil" + holdings,
-		new(access.Role):      "Name Builtin RequireSSO" + holdings,
+		new(access.Role):      "Name Builtin RequireSSO Study" + holdings,
 		new(access.Grant):     "Right Table Columns Sources OwnSources Database Below",
 		new(access.RowPolicy): "Name Table Conditions Audience To Except Restrictive Using Reads",
 		new(access.Mask):      "Name Table Column Masking Method Length Label Keyed Audience To Except PerSource",

@@ -17,6 +17,7 @@ var helpSections = []struct{ title, commands string }{
 	{"Get started", "demo serve ui login logout whoami"},
 	{"Deliver files", "load sniff pseudonym delivery inbox job"},
 	{"Query", "sql dashboard endpoint schedule usage"},
+	{"Share", "dictionary cohort study comparison"},
 	{"Look after tables and hospitals", "table source coverage measure erase erasure export apply"},
 	{"Control access", "user owner token session limit audit"},
 	{"Operate a cluster", "cluster node raft cert doctor backup restore mirror verify repair rebalance"},

@@ -43,7 +43,7 @@ var innerFloors = map[string][]string{
 		"protection",
 	},
 	"planner": {
-		"person tablefunc",
+		"cohort person tablefunc",
 		"admission fragment logical operator/spill resultcache sessions sqlparse/internal/lex sqlparse/script temporary",
 		"bind/doubt bind/quotient completeness lineage operator physical portion sqlparse/internal/bridge system",
 		"bind/units operator/groupkey operator/join sqlparse statistics",
@@ -68,9 +68,9 @@ var innerFloors = map[string][]string{
 		"blueprint inbox upload",
 	},
 	"node": {
-		"checklist mirror/lakeview notice",
+		"checklist comparison dictionary mirror/lakeview notice",
 		"backup bootstrap certs compact config liveness mirror rejoin remote repair schedule share tiering upkeep",
-		"admin erase gossip graft peer remote/remotetest",
+		"admin erase gossip graft peer remote/remotetest study",
 		". peer/peertest",
 	},
 	"http": {
@@ -89,7 +89,7 @@ var innerFloors = map[string][]string{
 	},
 	"cmd": {
 		"assay/internal/cli assay/internal/demo",
-		"assay/internal/accesscmd assay/internal/benchcmd assay/internal/definitions",
+		"assay/internal/accesscmd assay/internal/benchcmd assay/internal/definitions assay/internal/studycmd",
 		"assay release testrun",
 	},
 }

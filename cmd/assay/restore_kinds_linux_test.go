@@ -190,6 +190,13 @@ func kindCases() map[string]kindCase {
 		"definition/inbox": definitionCase("inbox", "inboxes",
 			`{"location":"$FILES","pattern":"first/{source}.csv","table":"t_@"}`, `"paused":true`),
 		"definition/dashboard": definitionCase("dashboard", "dashboards", `{"title":"first","cards":[]}`, "first"),
+		"definition/cohort":    definitionCase("cohort", "cohorts", `{"title":"first","criteria":[{"table":"people"}]}`, "first"),
+		"dictionary":           settingCase("dictionary", `{"open":true}`, `{"columns":{"test":"code"}}`, "{}"),
+		"study": definitionCase("study", "studies",
+			`{"purpose":"first","end":"2999-01-01","tables":[{"table":"people","columns":["n"]}]}`, ""),
+		"study-rules": {
+			change: `PUT /v1/study-rules {"require_consent":true}`, show: "GET /v1/study-rules", listed: "study-rules platform",
+		},
 
 		"view":              viewCase("VIEW", "v_@"),
 		"definer view":      granted(viewCase("SQL SECURITY DEFINER VIEW", "g_@"), "SELECT ON g_@", ""),
@@ -210,6 +217,7 @@ func TestRestoreWalksTheKinds(t *testing.T) {
 	}
 
 	c := newRestorable(t, "ada", "holder_changed", "holder_removed")
+	c.do("CREATE TABLE people (patient TEXT, n INT) SUBJECT (patient) PROTECTED")
 	names := []string{"changed", "removed"}
 	for _, name := range names {
 		const file = "/load?source=H1&period=2025-01 patient,test,value,unit\nP1,GLU,5,mg\n"

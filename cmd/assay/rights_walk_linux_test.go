@@ -32,6 +32,8 @@ type patientWalk struct {
 	shown    map[string]bool // the kinds of cells that an explicit step has opened
 	hashes   map[string]string
 
+	study walkStudy
+
 	moments []string        // for at=
 	unseen  map[string]bool // ids of rows that had left labs when otto was last granted it
 	serial  int
@@ -56,6 +58,9 @@ func TestRightsOutlastUpkeep(t *testing.T) {
 			w := newPatientWalk(t, seed)
 			for range steps {
 				w.step(t)
+				if w.protected {
+					w.stepOfStudy()
+				}
 				w.moments = append(w.moments, time.Now().UTC().Format(time.RFC3339Nano))
 				if w.check(t); t.Failed() && *rightsBinary == "" { // a release goes on, to show all its leaks
 					t.Fatal("after\n" + strings.Join(w.trail, "\n"))
@@ -73,7 +78,8 @@ func newPatientWalk(t *testing.T, seed int) *patientWalk {
 		bin:     cmp.Or(*rightsBinary, binary(t)), mirror: "file://" + t.TempDir(), files: t.TempDir(),
 	}
 	c.serve(t, t.TempDir(), c.mirror)
-	c.addUsers("ada DEFAULT ROLE analyst", "sam DEFAULT ROLE steward", "dana", "otto")
+	c.addUsers("ada DEFAULT ROLE analyst", "sam DEFAULT ROLE steward", "dana", "otto", "rita",
+		"clerk DEFAULT ROLE hospital ATTRIBUTE source = 'H2'")
 	w := &patientWalk{
 		restorable: c, r: rand.New(rand.NewPCG(uint64(seed), 3)), protected: seed%2 == 1 && *rightsBinary == "",
 		optedOut: map[string]bool{}, erased: map[string]bool{}, shown: map[string]bool{}, hashes: map[string]string{},
@@ -94,6 +100,15 @@ func newPatientWalk(t *testing.T, seed int) *patientWalk {
 	}
 	w.grantReaders()
 	w.load("labs")
+	if w.protected {
+		w.do("PUT /v1/sources/H1 {}", "PUT /v1/sources/H2 {}")
+		w.study.ever = map[string]bool{}
+		w.applyForStudy("H1", "H2")
+		w.approveStudy()
+		if len(w.rows("rita", "", "SELECT * FROM labs")) == 0 {
+			t.Fatalf("the study reads nothing: %q", w.trail)
+		}
+	}
 	w.do("assay backup create --wait")
 	return w
 }
@@ -321,9 +336,10 @@ func (w *patientWalk) rows(user, at, query string) []modelRow {
 func (w *patientWalk) check(t *testing.T) {
 	exposed := w.rows("sam", "", "SELECT * FROM assay.exposure")
 	present := w.rows("root", "", "SELECT id FROM labs")
-	for _, user := range []string{"ada", "dana", "otto"} {
+	for _, user := range []string{"ada", "dana", "otto", "rita"} {
 		for _, listed := range w.rows(user, "", "SELECT CONCAT(table_schema, '.', table_name) AS name "+
-			"FROM information_schema.tables WHERE table_schema <> 'information_schema'") {
+			"FROM information_schema.tables WHERE table_schema <> 'information_schema' "+
+			"AND table_name NOT LIKE 'extract%deliveries%'") {
 			object := strings.TrimPrefix(listed["name"], "assay.")
 			now := w.rows(user, "", "SELECT * FROM "+object)
 			for _, row := range append(w.rows(user, oneOf(w.r, w.moments...), "SELECT * FROM "+object), now...) {
@@ -364,6 +380,9 @@ func (w *patientWalk) leakIn(user, object string, row modelRow) string {
 		if kind := secretCell.FindString(cell); kind != "" && !w.shown[kind] {
 			return "a hidden cell"
 		}
+	}
+	if user == "rita" {
+		return w.leakOfStudy(object, who, row)
 	}
 	if hash := row["patient"]; hash != "" {
 		if cmp.Or(w.hashes[hash], who) != who || cmp.Or(w.hashes[who], hash) != hash {

@@ -9,6 +9,7 @@ import (
 	"github.com/assaydb/assay/cmd/assay/internal/accesscmd"
 	"github.com/assaydb/assay/cmd/assay/internal/benchcmd"
 	"github.com/assaydb/assay/cmd/assay/internal/cli"
+	"github.com/assaydb/assay/cmd/assay/internal/studycmd"
 )
 
 func rootCommand(term cli.Terminal) *cobra.Command {
@@ -24,7 +25,7 @@ both the server (assay serve) and the client (assay load, assay sql, ...).
 
 Client commands connect to ASSAY_URL, which may list several nodes separated by commas, and
 authenticate with ASSAY_TOKEN, the credentials saved by assay login, or the PEM files
-ASSAY_CLIENT_CERT and ASSAY_CLIENT_KEY.`,
+ASSAY_CLIENT_CERT and ASSAY_CLIENT_KEY. ASSAY_STUDY chooses one of your studies.`,
 		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
 
@@ -44,6 +45,10 @@ ASSAY_CLIENT_CERT and ASSAY_CLIENT_KEY.`,
 		pseudonymCmd{term}.command(),
 		tableCmd{term, remote}.command(),
 		measureCmd{term, remote}.command(),
+		studycmd.Dictionary(term, remote),
+		studycmd.Cohort(term, remote),
+		studycmd.Study(term, remote),
+		studycmd.Comparison(term, remote),
 		deliveryCmd{term, remote}.command(),
 		jobCmd{term, remote}.command(),
 		coverageCmd{term, remote}.command(),

@@ -63,6 +63,8 @@ func triggerText(s *client.Schedule) string {
 	switch {
 	case s.OnDelivery != "":
 		return "when a delivery to " + s.OnDelivery + " changes"
+	case s.Compare != "":
+		return "a period of " + s.Compare + " closes"
 	case s.Remind != "":
 		return reminderText(s)
 	case s.OnPeriodComplete != "":

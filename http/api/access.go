@@ -23,7 +23,9 @@ type Me struct {
 	// Erasures is set if the caller may erase people, and a table has a subject or somebody was erased.
 	Erasures bool `json:"erasures,omitempty"`
 	// Exposure says that the caller may read assay.exposure, and that some table is about people.
-	Exposure bool `json:"exposure,omitempty"`
+	Exposure bool     `json:"exposure,omitempty"`
+	Research bool     `json:"research,omitempty"` // the caller finds a table about patients
+	Studies  []string `json:"studies,omitempty"`  // the running ones of which it is a member
 }
 
 // User is a person or program with an account.

@@ -9,6 +9,7 @@ const (
 	EstimateHeader     = "Assay-Estimate"
 	CacheHeader        = "Assay-Cache"
 	SessionHeader      = "Assay-Session"
+	StudyHeader        = "Assay-Study"   // the request has only the role of this study
 	DialectHeader      = "Assay-Dialect" // replaces the user's, for a program that writes its own SQL
 	WarningHeader      = "Assay-Warning" // also a trailer
 )

@@ -34,6 +34,7 @@ type Identity struct {
 	Session string    `json:"session,omitempty"` // ID of the session, if any
 	Expires time.Time `json:"expires,omitzero"`
 	Origin  Origin    `json:"origin"`
+	Role    string    `json:"role,omitempty"` // of the study in which the request works
 }
 
 // Principal returns the subject of permission checks.
@@ -44,14 +45,18 @@ func (id Identity) Principal() access.Principal {
 	case TokenFile:
 		return access.Unrestricted(id.Name)
 	}
-	return access.Principal{Name: id.Name, UserID: id.UserID, Scope: id.Scope}
+	p := access.Principal{Name: id.Name, UserID: id.UserID, Scope: id.Scope}
+	if id.Role != "" {
+		p.ActiveRoles = []string{id.Role}
+	}
+	return p
 }
 
 // Scoped reports whether a token narrows the user's rights.
 func (id Identity) Scoped() bool { return !id.Scope.IsZero() }
 
 // CacheKey is equal for identities that may be given each other's responses.
-func (id Identity) CacheKey() string { return fmt.Sprintf("%q %q", id.owner(), id.Scope) }
+func (id Identity) CacheKey() string { return fmt.Sprintf("%q %q %q", id.owner(), id.Scope, id.Role) }
 
 // owner is the same for all identities of one user, and for all file tokens with one name.
 func (id Identity) owner() string { return id.Principal().Owner() }

@@ -32,6 +32,8 @@ type Client struct {
 	OnWarning func(text string)
 	// Dialect, if set, replaces the user's default dialect. A program that writes its own SQL should set it.
 	Dialect string
+	// Study, if set, names the study in which a member works.
+	Study string
 }
 
 // New returns a client for the server at base, such as http://127.0.0.1:8080. Given several comma-separated addresses,
@@ -116,6 +118,9 @@ const maxErrorBytes = 16 << 20
 func (c *Client) do(req *http.Request) (*http.Response, error) {
 	if c.token != "" {
 		req.Header.Set("Authorization", "Bearer "+c.token)
+	}
+	if c.Study != "" {
+		req.Header.Set(api.StudyHeader, c.Study)
 	}
 	if c.Dialect != "" {
 		req.Header.Set(api.DialectHeader, c.Dialect)

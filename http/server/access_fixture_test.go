@@ -201,6 +201,19 @@ func (c *consortium) create(kind string) string {
 		c.administer("POST /v1/sql CREATE FUNCTION " + name + "() RETURN 1")
 	case "dashboard":
 		c.as("h1").expect("PUT /v1/dashboards/"+name+` {"cards":[{"sql":"SELECT COUNT(*) FROM labs"}]}`, 201, "")
+	case "people", "cohort", "study", "mistyped":
+		c.administer("POST /v1/sql CREATE TABLE IF NOT EXISTS people (patient TEXT, test TEXT, value INT) "+
+			"SUBJECT (patient) PROTECTED", `PUT /v1/tables/people/measure {"test":"test","value":"value"}`)
+		switch kind {
+		case "cohort":
+			c.as("h1").expect("PUT /v1/cohorts/"+name+` {"criteria":[{"table":"people"}]}`, 201, "")
+		case "study", "mistyped":
+			hospital := map[string]string{"study": "H1", "mistyped": "HI"}[kind]
+			c.administer("PUT /v1/sources/H1 {}", "PUT /v1/studies/"+name+`?owner=h1 {"purpose":"p","end":"2999-01-01",`+
+				`"members":["h1"],"hospitals":["`+hospital+`"],"tables":[{"table":"people","columns":["test"]}]}`)
+		default:
+			return kind
+		}
 	case "hospital":
 		c.administer("PUT /v1/sources/H1 {}")
 		return "H1"

@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"slices"
 
+	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/http/server/gate"
 	"github.com/assaydb/assay/http/server/problem"
 	"github.com/assaydb/assay/planner/quota"
@@ -27,6 +28,9 @@ func (s *Server) admit(rt route, state *requestState, r *http.Request) error {
 		return err
 	}
 
+	if err == nil {
+		state.identity, err = s.deps.Auth.InStudy(state.identity, r.Header.Get(api.StudyHeader))
+	}
 	var principal access.Principal
 	if err == nil {
 		principal = state.identity.Principal()

@@ -205,6 +205,8 @@ type Schedules interface {
 	Delete(ctx context.Context, name string, pre saved.Precondition) error
 	SetPaused(ctx context.Context, name string, paused bool) (schedule.View, error)
 	RunNow(ctx context.Context, name, source, period string) (schedule.Run, error)
+	Compares(t *schema.Table) bool
+	SetComparison(ctx context.Context, t *schema.Table, on bool) error
 	// Runs lists the waiting runs and the history, newest first.
 	Runs(ctx context.Context, name string) ([]schedule.Run, error)
 	// Metric returns a count; handle_schedules.go lists the names.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"net/http"
 	"slices"
+	"strings"
 
 	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/http/auth"
@@ -65,6 +66,14 @@ func (h accountHandlers) me(w http.ResponseWriter, r *http.Request) error {
 	}
 	reviews := rights.Can(access.Manage) == nil || rights.Can(access.Audit) == nil
 	me.Exposure = reviews && slices.ContainsFunc(snap.Tables(), (*schema.Table).IsAboutPeople)
+	for _, role := range me.Roles {
+		if rights.Policy().StudyOf(role) != nil {
+			me.Studies = append(me.Studies, strings.TrimPrefix(role, access.StudyPrefix))
+		}
+	}
+	me.Research = slices.ContainsFunc(snap.Tables(), func(t *schema.Table) bool {
+		return t.HasSubject() && rights.SeesTable(t) || readerOf(r, h.catalog).FindsOpen(t)
+	})
 	me.Erasures = rights.Can(access.Erase) == nil && h.usesErasure(r.Context(), snap.Tables())
 	return writeJSON(w, http.StatusOK, me)
 }

@@ -13,6 +13,7 @@ func (s *Server) routes() []route {
 	lister := clusterLister{node: s.cfg.Node, relay: s.relay}
 	sql := sqlHandlers{engine: d.Engine, files: s.files, metrics: s.metrics}
 	endpoints := endpointHandlers{auth: d.Auth, store: saved.Endpoints(d.Auth.Store()), sql: sql}
+	studies := studyHandlers{access: d.Auth.Store(), engine: d.Engine}
 
 	all := slices.Concat(
 		sql.routes(),
@@ -30,6 +31,11 @@ func (s *Server) routes() []route {
 		standardHandlers{catalog: d.Catalog, loader: d.Loader, sql: sql}.routes(),
 		savedHandlers{saved.Store{Access: d.Auth.Store(), Snapshot: d.Catalog.Snapshot}}.routes(),
 		dashboardHandlers{store: saved.DashboardsIn(d.Auth.Store()), catalog: d.Catalog, engine: d.Engine}.routes(),
+		dictionaryHandlers{catalog: d.Catalog, engine: d.Engine}.routes(),
+		cohortHandlers{studies, d.Catalog, sql}.routes(),
+		studies.routes(),
+		extractHandlers{studies}.routes(),
+		comparisonHandlers{d.Catalog, d.Auth.Store(), d.Engine, d.Schedules}.routes(),
 		retypeHandlers{loader: d.Loader, jobs: d.Jobs, loads: s.loads}.routes(),
 		columnHandlers{catalog: d.Catalog, engine: d.Engine}.routes(),
 		segmentHandlers{catalog: d.Catalog}.routes(),

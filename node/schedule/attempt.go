@@ -115,6 +115,9 @@ func (a *attempt) perform(ctx context.Context) error {
 	if a.def.Body.Remind != "" {
 		return a.remind(ctx)
 	}
+	if a.def.Body.Compare != "" {
+		return a.compare(ctx)
+	}
 	if !a.run.Executed {
 		if t, ok := a.cfg.Catalog.Snapshot().Table(a.def.Body.table()); ok && a.def.Body.Cron == "" {
 			a.catchUp(ctx, t.ID)

@@ -152,7 +152,7 @@ func (a *attempt) debts(
 
 // remind writes to the contacts of the hospitals that owe files. Each attempt looks again, so a hospital that has
 // delivered meanwhile is spared.
-func (a *attempt) remind(ctx context.Context) (failure error) {
+func (a *attempt) remind(ctx context.Context) error {
 	snap, rights := a.cfg.Catalog.Snapshot(), a.access.Rights(ctx)
 	table, e, err := remindedTable(&a.def.Body, snap, rights)
 	if err != nil {
@@ -166,8 +166,18 @@ func (a *attempt) remind(ctx context.Context) (failure error) {
 	a.run.Rows = int64(len(owing))
 	a.run.Warnings = slices.DeleteFunc(a.run.Warnings, func(code string) bool { return code != loginRefused })
 	a.run.Executed = true // later reminders need not wait for a mail server's retries
-	viewer, denied := sources.NewViewer(snap, rights), error(nil)
-	for _, code := range slices.Sorted(maps.Keys(owing)) {
+	return a.mailContacts(ctx, slices.Sorted(maps.Keys(owing)), func(s sources.Source) notice.Notice {
+		return a.reminder(table.Name, s, owing[s.Code], e)
+	})
+}
+
+// mailContacts writes to the contacts of some hospitals, and then to the schedule's own destinations.
+func (a *attempt) mailContacts(
+	ctx context.Context, codes []string, write func(sources.Source) notice.Notice,
+) (failure error) {
+	snap := a.cfg.Catalog.Snapshot()
+	viewer, denied := sources.NewViewer(snap, a.access.Rights(ctx)), error(nil)
+	for _, code := range codes {
 		entry, _ := sources.Get(snap, code)
 		entry, _ = viewer.Show(entry)
 		if len(entry.Addresses()) == 0 {
@@ -179,7 +189,7 @@ func (a *attempt) remind(ctx context.Context) (failure error) {
 				a.warn("destination-denied")
 				continue
 			}
-			err := a.sendReminder(ctx, code, to, a.reminder(table.Name, entry, owing[code], e))
+			err := a.sendReminder(ctx, code, to, write(entry))
 			if hasCode(err, "run-taken-over") || ctx.Err() != nil {
 				return cmp.Or(err, ctx.Err())
 			}
@@ -187,7 +197,7 @@ func (a *attempt) remind(ctx context.Context) (failure error) {
 		}
 	}
 
-	if len(owing) > 0 && len(a.def.Body.Notify) > 0 {
+	if len(codes) > 0 && len(a.def.Body.Notify) > 0 {
 		failure = firstFailure(failure, a.notify(ctx))
 	}
 	if a.run.Notified == 0 {

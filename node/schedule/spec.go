@@ -16,8 +16,8 @@ import (
 	"github.com/assaydb/assay/storage/expr"
 )
 
-// Spec says when a schedule is due and what it does. It has exactly one of Cron, OnDelivery, OnPeriodComplete and
-// Remind. A query may have a File, destinations to Notify, or both.
+// Spec says when a schedule is due and what it does. It has exactly one of Cron, OnDelivery, OnPeriodComplete,
+// Remind and Compare. A query may have a File, destinations to Notify, or both.
 type Spec struct {
 	Description string `json:"description,omitempty"`
 
@@ -30,6 +30,10 @@ type Spec struct {
 	// hospitals that owe a period, at 08:00 on each of RemindDays, which count from the due date: -3 is before it.
 	Remind     string `json:"remind,omitempty"`
 	RemindDays []int  `json:"remind_days,omitempty"`
+
+	// Compare names a table with expectations, whose hospitals are compared whenever a period closes; see package
+	// comparison. Their contacts then get a mail.
+	Compare string `json:"compare,omitempty"`
 
 	SQL      string   `json:"sql,omitempty"`
 	Database string   `json:"database,omitempty"` // of unqualified names
@@ -58,7 +62,7 @@ func (s *Spec) qualify(database, table string) string {
 
 // table returns the catalog's name for the trigger's table.
 func (s *Spec) table() string {
-	name := cmp.Or(s.OnDelivery, s.OnPeriodComplete, s.Remind)
+	name := cmp.Or(s.OnDelivery, s.OnPeriodComplete, s.Remind, s.Compare)
 	if database, table, ok := strings.Cut(name, "."); ok {
 		return s.qualify(database, table)
 	}
@@ -103,6 +107,9 @@ func (s *Scheduler) Check(ctx context.Context, spec *Spec) error {
 	if spec.Remind != "" {
 		return s.checkMail(spec)
 	}
+	if spec.Compare != "" {
+		return s.checkComparison(ctx, spec)
+	}
 	if err := spec.checkStatement(); err != nil {
 		return err
 	}
@@ -123,13 +130,14 @@ func (s *Scheduler) Check(ctx context.Context, spec *Spec) error {
 }
 
 func (s *Scheduler) checkTrigger(ctx context.Context, spec *Spec) error {
-	triggers := slices.DeleteFunc([]string{spec.Cron, spec.OnDelivery, spec.OnPeriodComplete, spec.Remind},
+	triggers := slices.DeleteFunc(
+		[]string{spec.Cron, spec.OnDelivery, spec.OnPeriodComplete, spec.Remind, spec.Compare},
 		func(text string) bool { return text == "" })
 	switch _, err := spec.zone(); {
 	case err != nil:
 		return err
 	case len(triggers) != 1:
-		return errBadSpec("a schedule needs exactly one of cron, on_delivery, on_period_complete and remind")
+		return errBadSpec("a schedule needs exactly one of cron, on_delivery, on_period_complete, remind and compare")
 	case spec.Remind == "" && len(spec.RemindDays) > 0:
 		return errBadSpec("remind_days needs remind")
 	case spec.Remind != "" && spec.checkReminder() != nil:

@@ -44,6 +44,9 @@ func (s *Spec) triggerKey() [4]string {
 	if s.Remind != "" {
 		return [4]string{"remind", s.Database, s.Remind}
 	}
+	if s.Compare != "" {
+		return [4]string{"compare", s.Database, s.Compare}
+	}
 	return [4]string{"", s.Database, s.OnDelivery, s.OnPeriodComplete}
 }
 
@@ -112,6 +115,9 @@ func (t trigger) start() (err error) {
 		_, err = t.watched()
 	default:
 		c.Complete, err = t.completePeriods()
+		if t.spec.Compare != "" && len(c.Complete) > 0 { // so that it begins with the latest
+			c.Complete = c.Complete[:len(c.Complete)-1]
+		}
 	}
 
 	if err == nil {
@@ -201,6 +207,9 @@ func (t trigger) followPeriods() error {
 	}
 	doc, _ := t.snap.Document(coverage.Kind, table.ID, "")
 	settings := checksum(doc.Body) + uint32(sources.Version(t.snap))
+	if t.spec.Compare != "" { // a period can close with a day
+		settings += uint32(t.now.YearDay())
+	}
 	if t.Problem == nil && settings == t.Cursor.Expected && len(t.events(table)) == 0 || !t.hasRoom() {
 		return nil
 	}
@@ -226,7 +235,8 @@ func (t trigger) followPeriods() error {
 	return nil
 }
 
-// completePeriods lists, in order, the periods for which every expected source has a live delivery.
+// completePeriods lists, in order, the periods for which every expected source has a live delivery, and those
+// for which a comparison has stopped waiting.
 func (t trigger) completePeriods() (periods []string, _ error) {
 	table, err := t.watched()
 	if err != nil {
@@ -241,12 +251,17 @@ func (t trigger) completePeriods() (periods []string, _ error) {
 		return nil, err
 	}
 
+	settled := map[string]int{}
 	loaded, wanted := map[string]int{}, expected.ExpectedCounter(t.snap, table.ID)
 	for slot := range slots {
 		if slot.State == coverage.Loaded && !slot.Is(coverage.Unexpected) {
 			loaded[slot.Period]++
-			if loaded[slot.Period] == wanted(slot.Period) {
-				periods = append(periods, slot.Period)
+			if t.isSettled(slot) {
+				settled[slot.Period]++
+			}
+			n := wanted(slot.Period)
+			if loaded[slot.Period] == n || 100*settled[slot.Period] >= closingPercent*n {
+				periods = slices.Compact(append(periods, slot.Period))
 			}
 		}
 	}

@@ -23,6 +23,10 @@ type Filter struct {
 	Values   []string // the column is one of these,
 	Null     bool     // or NULL
 	From, To string   // inclusive bounds; "" is none
+
+	// People, if set, takes the place of those: a query whose column "person" has the _subject of the rows to keep.
+	People     string
+	CheckTable func(*schema.Table) error // refuses one whose people have other keys
 }
 
 // Restricts reports whether the filter has a condition.
@@ -62,6 +66,12 @@ func (b *tableBinder) bindFiltered(t *sqlparse.TableName) (logical.Node, *scope,
 	}
 
 	for _, f := range filters {
+		if f.choosesPeople() {
+			if n, err = b.keepPeople(f, name, n, s, t.Pos); err != nil {
+				return nil, nil, err
+			}
+			continue
+		}
 		at := b.filteredColumn(s, name, f.Column, isSystem)
 		if at < 0 && f.concerns(name) && b.holdsFacts(name) {
 			b.totals.missed = append(b.totals.missed, missedTable{f, name})

@@ -14,8 +14,11 @@ import (
 
 // namesSubject reports whether a scan gets the column _subject. Only a statement that can mean it pays for it.
 func (b *tableBinder) namesSubject(t *schema.Table, a Access) bool {
-	return (t.HasSubject() || a.Subject != nil) && t.Column(schema.VirtualSubject) < 0 && !a.AsList &&
-		strings.Contains(strings.ToLower(b.report.SQL), schema.VirtualSubject)
+	if !t.HasSubject() && a.Subject == nil || t.Column(schema.VirtualSubject) >= 0 || a.AsList {
+		return false
+	}
+	return strings.Contains(strings.ToLower(b.report.SQL), schema.VirtualSubject) ||
+		slices.ContainsFunc(b.catalog.filters, (*Filter).choosesPeople)
 }
 
 func (b *tableBinder) addSubject(p *logical.Project, s *scope, alias string, a Access) {

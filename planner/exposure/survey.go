@@ -9,6 +9,7 @@ import (
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/saved"
 	"github.com/assaydb/assay/raft/summary"
+	"github.com/assaydb/assay/storage/schema"
 )
 
 // Survey lists the ways under one version of the catalog. It is not safe for concurrent use.
@@ -54,6 +55,14 @@ func (s *Survey) Rows(names ...string) []Row {
 
 	slices.SortFunc(s.rows, func(a, b Row) int { return slices.Compare(a.Texts(), b.Texts()) })
 	return slices.Compact(s.rows)
+}
+
+// Of returns what a role with one grant on a table reads of it. It needs no Bind.
+func (s *Survey) Of(role string, t *schema.Table) Row {
+	if rights, err := s.Policy.ForName(role); err == nil && rights.Table(t).Readable {
+		return s.describe(t, rights.Table(t).Parts[0])
+	}
+	return Row{Identifier: absent}
 }
 
 // outside is the kind of those who need no account.

@@ -107,7 +107,8 @@ func (t *Tracer) WithCarriedSource(rows logical.Node, identifier Column) logical
 
 // Unkeyed appends to some rows the identifier and the source from which a key in clear was made, or returns nil.
 func (t *Tracer) Unkeyed(rows logical.Node, key Column) logical.Node {
-	identifier := func(from leaf) expr.Expr { return person.Identifier(from.table) }
+	// It is canonical, since a group whose rows spell it differently would carry nothing.
+	identifier := func(from leaf) expr.Expr { return person.Key(person.Identifier(from.table), nil) }
 	if rows = (&carrier{Tracer: t, people: key.of, value: identifier}).carry(rows); rows == nil {
 		return nil
 	}

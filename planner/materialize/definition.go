@@ -48,6 +48,9 @@ func (r *Refresh) define() error {
 // an administrator can let such a view go on.
 func (r *Refresh) protect() error {
 	t := &r.Table
+	if err := r.path.CheckStudy(t); err != nil {
+		return err
+	}
 	source := r.path.ProtectedSource(t)
 	r.after.Protected = source != ""
 	if source == "" || r.Before.Protected {

@@ -8,6 +8,7 @@ type ColumnDef struct {
 
 	Default   string // an expression in MySQL's dialect, or ""
 	Collation string // in lower case, or ""
+	Comment   *string
 }
 
 // Layout is the partitioning and sort order of a new table, as SHOW CREATE TABLE prints them:
@@ -27,6 +28,7 @@ type CreateTable struct {
 	Replace     bool
 	Temporary   bool
 	Reference   bool
+	Comment     *string
 	Like        *TableName // the table whose definition is copied
 	Columns     []ColumnDef
 	Layout
@@ -66,6 +68,7 @@ type AlterTable struct {
 	Name     string
 	IfExists bool
 	Actions  []AlterAction
+	Comment  *string
 
 	Key       *Key     // nil unless the statement concerns it
 	Reference *bool    // SET or UNSET REFERENCE; nil for neither

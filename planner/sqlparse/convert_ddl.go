@@ -68,12 +68,18 @@ func (c *statementConverter) tableClauses(spec *vt.TableSpec, out *CreateTable) 
 	}
 
 	for _, o := range spec.Options {
+		if isComment(o) {
+			out.Comment = &o.Value.Val
+			continue
+		}
 		if o.String == "utf8mb4" || o.String == "utf8mb4_bin" {
 			continue // true of every table
 		}
 		out.Ignored = append(out.Ignored, strings.ToUpper(o.Name))
 	}
 }
+
+func isComment(o *vt.TableOption) bool { return strings.EqualFold(o.Name, "comment") && o.Value != nil }
 
 func (c *statementConverter) columnDef(n *vt.ColumnDefinition, ignored *[]string) ColumnDef {
 	out := ColumnDef{Pos: c.loc.visit(n.Name.String()), Name: n.Name.String(), Type: columnType(n.Type)}
@@ -100,7 +106,9 @@ func (c *statementConverter) columnDef(n *vt.ColumnDefinition, ignored *[]string
 	ignoreIf(o.KeyOpt != 0, "the key (duplicates are accepted)")
 	ignoreIf(o.Null != nil && !*o.Null, "NOT NULL")
 	ignoreIf(o.OnUpdate != nil, "ON UPDATE")
-	ignoreIf(o.Comment != nil, "COMMENT")
+	if o.Comment != nil {
+		out.Comment = &o.Comment.Val
+	}
 	out.Default, out.Collation = c.defaultText(o.Default), strings.ToLower(strings.Trim(o.Collate, "'"))
 	return out
 }
@@ -150,6 +158,10 @@ func (c *statementConverter) alterTable(n *vt.AlterTable) Statement {
 	out.Pos = c.loc.qualified(out.Database, out.Name)
 	var ignored []string
 	for _, o := range n.AlterOptions {
+		if options, ok := o.(vt.TableOptions); ok && len(options) == 1 && isComment(options[0]) {
+			out.Comment = &options[0].Value.Val
+			continue
+		}
 		switch o := o.(type) {
 		case *vt.AddColumns:
 			if o.First || o.After != nil {
@@ -189,7 +201,7 @@ func (c *statementConverter) alterTable(n *vt.AlterTable) Statement {
 	}
 
 	out.Reference = c.reference
-	if len(out.Actions) == 0 && out.Reference == nil {
+	if len(out.Actions) == 0 && out.Reference == nil && out.Comment == nil {
 		c.loc.unsupportedAt(out.Pos, "this form of ALTER TABLE",
 			"ADD COLUMN, MODIFY COLUMN, RENAME COLUMN and DROP COLUMN are supported")
 	}

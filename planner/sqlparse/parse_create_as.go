@@ -17,6 +17,7 @@ func (p *scriptParser) createFromQuery() (Statement, error) {
 		return nil, nil
 	}
 
+	var comment *string
 	from, ignored := p.at, []string(nil)
 	if p.skipIndexes(strings.Contains(strings.ToUpper(s.Text[s.Tokens[0].End:s.Tokens[tableAt].Start]), "TEMP")) {
 		ignored = append(ignored, "INDEX and keys (duplicates are accepted)")
@@ -27,6 +28,10 @@ func (p *scriptParser) createFromQuery() (Statement, error) {
 			break
 		}
 		p.accept("=")
+		if option == "COMMENT" {
+			comment = new(p.text())
+			continue
+		}
 		p.name()
 		ignored = append(ignored, option)
 	}
@@ -45,7 +50,9 @@ func (p *scriptParser) createFromQuery() (Statement, error) {
 	case p.at == from || next != vt.AS && next != vt.SELECT:
 		return nil, nil
 	}
-	return parseEdited(s, string(text), func(n *CreateTable) { n.Ignored = append(n.Ignored, ignored...) })
+	return parseEdited(s, string(text), func(n *CreateTable) {
+		n.Ignored, n.Comment = append(n.Ignored, ignored...), comment
+	})
 }
 
 // skipIndexes skips a list in parentheses if it has nothing but indexes.

@@ -1,9 +1,13 @@
 package store
 
 import (
+	"cmp"
 	"fmt"
 
+	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/summary"
+	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -18,7 +22,7 @@ func (p *Path) ProtectedSource(into *schema.Table) string {
 		if today, ok := p.Guard.Today().LastDefinition(t.ID); ok {
 			t = summary.WithPrivacy(p.Guard.Today(), policy, today)
 		}
-		if t.ID != into.ID && (!read.Whole || policy.Protects(t) ||
+		if t.ID != into.ID && !p.staysInStudy(t, into) && (!read.Whole || policy.Protects(t) ||
 			policy.HasUsers() && t.Database != "" && t.Database != into.Database) {
 			return t.Name
 		}
@@ -28,6 +32,31 @@ func (p *Path) ProtectedSource(into *schema.Table) string {
 		return p.Reads().SystemTable
 	}
 	return ""
+}
+
+// staysInStudy reports whether into belongs to a study, all of whose members see what its author sees of t.
+func (p *Path) staysInStudy(t, into *schema.Table) bool {
+	role := p.policy().StudyOf(into.Database)
+	if role == nil || p.Author == "" || catalog.IsComputed(into) { // that would follow its owner's later rights
+		return false
+	}
+	shared, own := p.policy().For(access.StudyPrincipal("", role.Name)).Table(t), p.Guard.Rights().Table(t)
+	if t.OptOutList || t.ID == role.Study.Cohort.ID {
+		return !own.Readable // then only the rules have read it
+	}
+	return shared.Readable && own.Readable && shared.Covers(own)
+}
+
+// CheckStudy keeps what was read through a study in its database, where refusals and its end reach it.
+func (p *Path) CheckStudy(into *schema.Table) error {
+	for _, read := range p.Reads().Tables {
+		t, _ := p.Guard.Today().LastDefinition(read.Table.ID)
+		if study := p.Guard.Rights().StudyThrough(cmp.Or(t, read.Table)); study != "" && study != into.Database {
+			return errs.New(errs.Denied, "leaves-study", "what you read through %s cannot be stored in %s", study,
+				into.Name).WithHint("store it in the database %s, or choose another study with SET ROLE", study)
+		}
+	}
+	return nil
 }
 
 // ProtectCopy runs once the source of a write is bound. It makes a table without rows or rules private, and reports
@@ -58,6 +87,11 @@ func (p *Path) WarnOfSharedCopy(into *schema.Table) {
 
 // WarnOfPrivateCopy says why a table has become private.
 func (p *Path) WarnOfPrivateCopy(source string, into *schema.Table) {
+	if role := p.policy().StudyOf(into.Database); role != nil && !catalog.IsComputed(into) {
+		p.Warn("private-table", fmt.Sprintf("table %s is private, because you see more of %s than the study does; "+
+			"to share it with the members, make it after SET ROLE %s", into.Name, source, role.Name))
+		return
+	}
 	p.Warn("private-table", fmt.Sprintf("table %s is private, because it is made from protected data in %s; "+
 		"an administrator can share it with GRANT SELECT ON %[1]s TO name", into.Name, source))
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/assaydb/assay/planner/logical"
+	"github.com/assaydb/assay/raft/tables"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -15,6 +16,7 @@ type Catalog interface {
 	Databases() []string
 	VisibleTables() []*schema.Table
 	Views() []View
+	Entry(t *schema.Table) tables.Entry
 	// TableSize returns false if the size is unknown or would reveal hidden data.
 	TableSize(t *schema.Table) (rows, bytes int64, ok bool)
 	VirtualColumns(t *schema.Table) []schema.Column
@@ -67,7 +69,7 @@ func schemataRows(cat Catalog) (rows [][]schema.Value) {
 func tableRows(cat Catalog) (rows [][]schema.Value) {
 	for _, t := range cat.VisibleTables() {
 		row := textRow("def", t.DatabaseName(), t.LocalName(), "BASE TABLE", "Assay", PartitionText(t), SortText(t),
-			string(t.Codec), t.Describe(), "utf8mb4_bin", "")
+			string(t.Codec), cmp.Or(cat.Entry(t).Comment, t.Describe()), "utf8mb4_bin", "")
 		count, bytes := schema.NullValue(schema.TypeInt64), schema.NullValue(schema.TypeInt64)
 		if n, size, ok := cat.TableSize(t); ok {
 			count, bytes = schema.IntValue(schema.TypeInt64, n), schema.IntValue(schema.TypeInt64, size)
@@ -99,10 +101,10 @@ func viewRows(cat Catalog) (rows [][]schema.Value) {
 func columnRows(cat Catalog) (rows [][]schema.Value) {
 	mysql := cat.MySQLDialect()
 	add := func(t *schema.Table, virtual []schema.Column) {
-		privileges := cat.ColumnPrivileges(t)
+		privileges, comments := cat.ColumnPrivileges(t), cat.Entry(t).Columns
 		for i, c := range slices.Concat(t.Columns, virtual) {
 			c.Type = ShownType(c)
-			rows = append(rows, columnRow(t, c, int64(i+1), ColumnType(c.Type, mysql), privileges))
+			rows = append(rows, columnRow(t, c, int64(i+1), ColumnType(c.Type, mysql), privileges, comments[c.Name]))
 		}
 	}
 
@@ -119,7 +121,7 @@ func columnRows(cat Catalog) (rows [][]schema.Value) {
 	return rows
 }
 
-func columnRow(t *schema.Table, c schema.Column, ordinal int64, columnType, privileges string) []schema.Value {
+func columnRow(t *schema.Table, c schema.Column, ordinal int64, columnType, privileges, comment string) []schema.Value {
 	extra := ""
 	if ordinal > int64(len(t.Columns)) {
 		extra = "VIRTUAL GENERATED INVISIBLE"
@@ -143,7 +145,7 @@ func columnRow(t *schema.Table, c schema.Column, ordinal int64, columnType, priv
 	}
 
 	row = append(row, schema.IntValue(schema.TypeInt64, ordinal), precision, scale, length, digits, ShownDefault(c))
-	row = append(append(row, textRow("", "")...), charset, collation)
+	row = append(append(row, textRow("", comment)...), charset, collation)
 	return append(row, schema.TextValue(privileges), schema.TextValue(""), length)
 }
 

@@ -28,6 +28,8 @@ type Role struct {
 	Builtin    bool   `json:"-"`                     // it holds no roles, and comes with grants
 	RequireSSO bool   `json:"require_sso,omitempty"` // its members must sign in through the identity provider
 	Holdings
+
+	Study *StudyTerms `json:"study,omitempty"` // never modified in place
 }
 
 // Holdings are what a user or role was given directly.

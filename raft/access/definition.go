@@ -18,6 +18,8 @@ const (
 	Function DefinitionKind = "function" // a named expression; outside assay its name is database.name
 	// A Dashboard is shared by its owner, since its cards run with the rights of their reader.
 	Dashboard DefinitionKind = "dashboard"
+	// A Cohort is never granted: whoever may read its tables may use it.
+	Cohort DefinitionKind = "cohort"
 	// An Inbox is never granted; see package inbox.
 	Inbox DefinitionKind = "inbox"
 )

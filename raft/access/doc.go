@@ -8,7 +8,7 @@
 // a user's parts, except a hospital's own rows. A [TableView] is the union of the parts.
 //
 // A protected table implies rules of its own (protected.go), and a reader's history of a table about people begins
-// where their sight of it last widened (sight.go).
+// where their sight of it last widened (sight.go). The role of a study implies rules too (study.go).
 //
 // Reusing a name never widens access. What allows is bound to an ID: a grant ends with its table or column, and a
 // credential with its user. What restricts is bound to the name as well: a row policy or mask also applies to a

@@ -21,12 +21,25 @@ type Edit struct {
 	snap   *catalog.Snapshot
 	policy Policy
 
-	records  []catalog.Record // of databases and quotas
-	tokensOf []string         // IDs of the users whose API tokens end
+	records  []catalog.Record // of databases, quotas and studies
+	expected []catalog.Record
+	tokensOf []string // IDs of the users whose API tokens end
 }
 
 // Policy returns the policy with the changes so far, for lookups by name. It needs no right.
 func (e *Edit) Policy() *Policy { return &e.policy }
+
+// Snapshot returns the catalog on which the edit is made.
+func (e *Edit) Snapshot() *catalog.Snapshot { return e.snap }
+
+// PutRecords stores other records with the edit, which runs again if they change first. It needs no right.
+func (e *Edit) PutRecords(records ...catalog.Record) {
+	for _, r := range records {
+		e.records = append(e.records, r)
+		r.Body, _ = e.snap.Records(r.Kind).Get(r.Name)
+		e.expected = append(e.expected, r)
+	}
+}
 
 // checkAdministrator refuses an edit after which nobody could administer the cluster.
 func (e *Edit) checkAdministrator(before *Policy) error {
@@ -132,6 +145,9 @@ func (e *Edit) storeUser(u User, mapped []string) error {
 		if err != nil {
 			return err
 		}
+		if role.Study != nil {
+			return errStudyRole(role)
+		}
 		roles = append(roles, role.Name)
 	}
 	u.Roles, u.LocalRoles = union(roles), nil
@@ -184,6 +200,9 @@ func (e *Edit) DropRole(name string) error {
 	}
 	if role.Builtin {
 		return errBuiltin(role)
+	}
+	if role.Study != nil {
+		return errStudyRole(role)
 	}
 	if err := e.policy.checkRoleUnused(name); err != nil {
 		return err

@@ -140,7 +140,7 @@ func (e *Edit) setQuota(q catalog.Quota, maxBytes int64) error {
 // command returns what stores the edit. It fails if the databases change first, so no grant outlives its database.
 func (e *Edit) command() (*catalog.WriteRecords, error) {
 	cmd, err := e.policy.changes()
-	cmd.Put = append(cmd.Put, e.records...)
+	cmd.Put, cmd.Expect = append(cmd.Put, e.records...), e.expected
 	cmd.Versions = append(cmd.Versions,
 		catalog.KindVersion{Kind: catalog.DatabaseKind, Version: e.snap.Records(catalog.DatabaseKind).Version()})
 	return cmd, err

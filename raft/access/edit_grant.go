@@ -63,6 +63,9 @@ func (e *Edit) GrantRoleUntil(name, to string, until time.Time) error {
 	if err != nil {
 		return err
 	}
+	if role.Study != nil {
+		return errStudyRole(role)
+	}
 	if e.policy.inherits([]string{name}, to, time.Time{}) {
 		return errs.New(errs.Conflict, "role-cycle", "role %q would hold itself through %q", to, name)
 	}
@@ -93,6 +96,9 @@ func (e *Edit) RevokeRole(name, from string) error {
 		return err
 	}
 
+	if role.Study != nil {
+		return errStudyRole(role)
+	}
 	if !slices.Contains(h.Roles, role.Name) {
 		return errNotGranted("role "+role.Name, from)
 	}

@@ -68,6 +68,9 @@ func (p *Policy) sortedEnds() (ends []time.Time) {
 	for _, it := range p.roles.items {
 		ends = slices.AppendSeq(ends, maps.Values(it.value.RolesUntil))
 	}
+	for _, role := range p.studies {
+		ends = append(ends, role.Study.End)
+	}
 
 	ends = slices.DeleteFunc(ends, time.Time.IsZero)
 	slices.SortFunc(ends, time.Time.Compare)

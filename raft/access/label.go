@@ -54,12 +54,7 @@ func (p *Policy) HashKey(label string) string {
 
 // LabelOf reverses HashKey for the labels that are in use.
 func (p *Policy) LabelOf(key string) (label string, ok bool) {
-	labels := subject.OwnLabels()
-	for _, m := range p.Masks() {
-		if m.Method == MaskHash {
-			labels = append(labels, m.Label)
-		}
-	}
+	labels := append(subject.OwnLabels(), p.HashLabels()...)
 	at := slices.IndexFunc(labels, func(label string) bool { return p.HashKey(label) == key })
 	return labels[max(at, 0)], at >= 0
 }

@@ -31,6 +31,7 @@ type Policy struct {
 	policiesByID    map[uint32][]*RowPolicy
 	masksByID       map[uint32][]*Mask
 	networkLimits   []NetworkLimit
+	studies         []*Role
 	ends            []time.Time // of users and memberships, in order
 }
 
@@ -77,6 +78,7 @@ func (p *Policy) checkKinds(records catalog.Records) error {
 }
 
 func (p *Policy) buildIndexes() {
+	p.studies = slices.DeleteFunc(p.Roles(), func(r *Role) bool { return r.Study == nil })
 	p.ends = p.sortedEnds()
 	p.usersByID = make(map[string]*User, len(p.users.items))
 	for _, it := range p.users.items {

@@ -20,6 +20,7 @@ type Principal struct {
 	Delegate bool
 
 	unrestricted, open bool
+	study              string // see StudyPrincipal
 }
 
 // Unrestricted returns a principal with all rights, for a token from a token file or for the node's own work.

@@ -26,11 +26,13 @@ func (r *Rights) mayKeep(g HeldGrant, t *schema.Table) bool {
 func (b *partBuilder) keepsTable() bool { return b.manages || b.isSteward() || b.sendsRows() }
 
 // isSteward reports whether the chain looks after the platform's tables, and not just after its own.
-func (b *partBuilder) isSteward() bool { return len(b.grantsIn(b.chain, Manage, nil)) > 0 }
+func (b *partBuilder) isSteward() bool {
+	return b.kind != studyRows && len(b.grantsIn(b.chain, Manage, nil)) > 0
+}
 
 // sendsRows reports whether the part has only rows of the sources that its chain delivers.
 func (b *partBuilder) sendsRows() bool {
-	if b.kind == hospitalSources || b.kind == allSources {
+	if b.kind == hospitalSources || b.kind >= allSources {
 		return b.kind == hospitalSources
 	}
 	loads := b.grantsIn(b.chain, Load, b.current())

@@ -39,9 +39,14 @@ func (p *Policy) For(principal Principal) *Rights {
 	r := &Rights{policy: p, principal: principal, at: time.Now()}
 	if principal.unrestricted || principal.open && !p.HasUsers() {
 		r.activate(Administrator)
+	} else if role := p.StudyOf(principal.study); role != nil && !hasEnded(role.Study.End, r.at) && p.damage == nil {
+		r.user = &User{Name: role.Name}
+		r.activate(role.Name)
 	} else if u, ok := p.UserByID(principal.UserID); ok && u.EnabledAt(r.at) && p.damage == nil {
 		r.user = u
-		r.activate(slices.Concat(u.RolesAt(r.at), principal.Roles)...)
+		isOfStudy := func(role string) bool { return p.StudyOf(role) != nil }
+		given := slices.DeleteFunc(slices.Concat(u.RolesAt(r.at), principal.Roles), isOfStudy)
+		r.activate(append(given, p.studyRolesOf(u, r.at)...)...)
 		if len(p.ends) > 0 {
 			r.lapsed = without(p.expand(nil, slices.Concat(u.Roles, principal.Roles), time.Time{}), r.roles...)
 		}

@@ -170,6 +170,9 @@ func (r RowRule) predicate() string {
 	for _, m := range r.Matches {
 		p.Conditions = append(p.Conditions, Condition{Column: Ref{Name: m.Column.Name}, Not: m.Not, Values: m.Values})
 	}
+	if len(p.Conditions) > 0 && p.Using != "" { // a study's
+		return p.Predicate() + " AND " + p.Using
+	}
 	return p.Predicate()
 }
 

@@ -21,6 +21,7 @@ type Part struct {
 	Hidden   map[uint32]bool    // by column ID
 	Masks    map[uint32]Masking // by column ID
 	OptOuts  bool               `json:",omitempty"` // it lacks those on the platform's opt-out list
+	Study    string             `json:",omitempty"` // the role whose terms have shaped it
 
 	reasons []Reason
 }
@@ -109,6 +110,7 @@ const (
 	ownSources
 	listedSources
 	allSources
+	studyRows // whatever the terms of a study leave
 )
 
 func kindOf(g HeldGrant) grantKind {
@@ -134,10 +136,14 @@ type partBuilder struct {
 }
 
 func (b *viewBuilder) partBuilders(c chain) (list []*partBuilder) {
-	var byKind [allSources + 1][]HeldGrant
+	var byKind [studyRows + 1][]HeldGrant
 	for _, g := range b.grantsIn(c, Select, b.current()) {
 		if b.principal.Scope.narrow(Select, b.reachOf(g.Grant)).isAny() {
-			byKind[kindOf(g)] = append(byKind[kindOf(g)], g)
+			kind := kindOf(g)
+			if b.studyBehind(g) != nil {
+				kind = studyRows
+			}
+			byKind[kind] = append(byKind[kind], g)
 		}
 	}
 
@@ -147,6 +153,7 @@ func (b *viewBuilder) partBuilders(c chain) (list []*partBuilder) {
 			continue
 		}
 		next := &partBuilder{b, c, grantKind(kind), selects, manages, Part{Through: c[min(1, len(c)-1)].name}}
+		next.manages = manages && next.kind != studyRows
 		if b.current().IsClosed() && !next.keepsTable() {
 			next.selects = slices.DeleteFunc(selects, func(g HeldGrant) bool { return g.Table.ID == 0 })
 		}
@@ -168,7 +175,8 @@ func (b *partBuilder) build() (Part, error) {
 	}
 
 	b.applyGrants()
-	if err := cmp.Or(b.checkClosed(), b.applyRowPolicies(), b.applyMasks(), b.applyProtection()); err != nil {
+	err := cmp.Or(b.checkClosed(), b.applyRowPolicies(), b.applyMasks(), b.applyStudy(), b.applyProtection())
+	if err != nil {
 		return Part{}, err
 	}
 	if !slices.ContainsFunc(b.table.Columns, func(c schema.Column) bool { return !b.part.Hidden[c.ID] }) {
@@ -187,7 +195,7 @@ func (b *partBuilder) because(subject, effect, format string, args ...any) {
 func (b *partBuilder) hide(column uint32) { b.part.Hidden = withEntry(b.part.Hidden, column, true) }
 
 func (b *partBuilder) applyGrants() {
-	granting, allColumns, granted := reach{all: b.kind == allSources}, false, map[string]bool{}
+	granting, allColumns, granted := reach{all: b.kind >= allSources}, false, map[string]bool{}
 	for _, held := range b.selects {
 		if g, ok := held.Current(b.table); ok {
 			granting.sources = union(granting.sources, b.reachOf(held.Grant).sources)

@@ -24,6 +24,8 @@ type TableView struct {
 	Hidden   map[uint32]bool    // the columns that no part shows, by ID, including virtual columns
 	Masks    map[uint32]Masking // the other columns that are masked, or NULL, in at least some visible rows
 	Reasons  []Reason           // set by [Rights.Explain]
+
+	OtherStudies []string // the roles of the user's studies that would show other rows, if they were chosen
 }
 
 // Reason names a rule that shaped a TableView.
@@ -94,7 +96,10 @@ func (b *viewBuilder) build() TableView {
 	if err != nil {
 		return Refused(err)
 	}
-	return viewOfParts(b.table, parts)
+	parts, others := b.chooseStudy(parts)
+	view := viewOfParts(b.table, parts)
+	view.OtherStudies = others
+	return view
 }
 
 // OwnSources returns just the part that shows some sources without any row policy, if there is one.
@@ -156,9 +161,12 @@ func (b *viewBuilder) parts() (parts []Part, _ error) {
 	for _, c := range b.chains {
 		for _, candidate := range b.partBuilders(c) {
 			part, err := candidate.build()
-			if err != nil {
+			switch {
+			case err != nil:
 				refusals = append(refusals, err)
-			} else if !part.isCoveredBy(parts) {
+			case part.Study != "" && slices.Equal(b.principal.ActiveRoles, []string{part.Study}):
+				return []Part{part}, nil // without what was granted to the user by name
+			case !part.isCoveredBy(parts):
 				parts = append(slices.DeleteFunc(parts, part.covers), part)
 			}
 		}

@@ -93,6 +93,11 @@ const (
 	DrillKind           = "drill"
 	SightKind           = "sight"
 	VacatedKind         = "vacated-name"
+	DictionaryKind      = "dictionary"
+	StudyKind           = "study"
+	StudyRulesKind      = "study-rules"
+	ExtractKind         = "extract"
+	ComparisonKind      = "comparison"
 	// DefinitionPrefix starts the name of each kind of the class Definition.
 	DefinitionPrefix = "definition/"
 )
@@ -103,11 +108,14 @@ var kinds = []Kind{
 	{Name: DatabaseKind, Level: LevelFailClosed, Export: "database"},
 	{Name: QuotaKind, Level: LevelFailClosed, Export: "database source"},
 	{Name: SourceKind, Level: LevelFailClosed, Export: "hospital"},
+	{Name: StudyKind, Level: LevelKinds, Export: "study"},
+	{Name: StudyRulesKind, Level: LevelKinds, Export: "study_rules"},
 
 	{Name: ChecksKind, Scope: TableScope, Level: LevelBase, Export: "checks"},
 	{Name: ExpectationsKind, Scope: TableScope, Level: LevelBase, Export: "expectations"},
 	{Name: MappingKind, Scope: TableScope, Level: LevelBase, Export: "mapping"},
 	{Name: UnitsKind, Scope: TableScope, Level: LevelBase, Export: "units"},
+	{Name: DictionaryKind, Scope: TableScope, Level: LevelBase, Export: "dictionary"},
 	{Name: MeasureKind, Scope: TableScope, Level: LevelFailClosed, Export: "measure"},
 	{Name: StandardKind, Scope: TableScope, Level: LevelFailClosed, Export: "standard"},
 	{Name: LifecycleKind, Scope: TableScope, Level: LevelFailClosed, Export: "lifecycle"},
@@ -120,6 +128,7 @@ var kinds = []Kind{
 		Pausable: true,
 	},
 	{Name: DefinitionPrefix + "dashboard", Class: Definition, Level: LevelFailClosed, Export: "dashboard"},
+	{Name: DefinitionPrefix + "cohort", Class: Definition, Level: LevelKinds, Export: "cohort"},
 	{Name: DefinitionPrefix + "inbox", Class: Definition, Level: LevelKinds, Export: "inbox", Pausable: true},
 
 	{Name: TokenKind, Class: Credential, Level: LevelUsers},
@@ -136,6 +145,7 @@ var kinds = []Kind{
 	{Name: AuditRuleKind, Class: Log, Level: LevelUsers},
 	{Name: SightKind, Class: Log, Level: LevelUsers},
 	{Name: VacatedKind, Class: Log, Level: LevelFailClosed},
+	{Name: ComparisonKind, Class: Log, Level: LevelKinds},
 	{Name: UsageKind, Class: Log, Level: LevelUsers},
 
 	{Name: ErasedKind, Class: Erasure, Level: LevelFailClosed},
@@ -155,6 +165,7 @@ var kinds = []Kind{
 	{Name: JobKind, Class: State, Level: LevelKinds},
 	{Name: JobPieceKind, Class: State, Level: LevelKinds},
 	{Name: JobClaimKind, Class: State, Level: LevelKinds},
+	{Name: ExtractKind, Class: State, Level: LevelKinds},
 	{Name: LostKind, Class: State, Level: LevelUsers},
 	{Name: DrillKind, Class: State, Level: LevelKinds},
 	{Name: formatKind, Class: State, Level: LevelUsers},

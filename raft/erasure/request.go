@@ -136,11 +136,7 @@ func hashLabels(tables []*schema.Table, policy *access.Policy) (labels []string)
 			labels = append(labels, subject.ProtectedLabel)
 		}
 	}
-	for _, m := range policy.Masks() { // a study may load an extract that it has downloaded
-		if m.Method == access.MaskHash {
-			labels = append(labels, m.Label)
-		}
-	}
+	labels = append(labels, policy.HashLabels()...) // a study may load an extract that it has downloaded
 	slices.Sort(labels)
 	return slices.Compact(labels)
 }

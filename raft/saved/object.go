@@ -74,7 +74,7 @@ func (h Header) Object() Object {
 func ObjectOfDefinition(policy *access.Policy, d Definition[json.RawMessage]) Object {
 	o := d.Object()
 	switch d.Kind {
-	case access.Dashboard:
+	case access.Dashboard, access.Cohort:
 	case access.Function:
 		o.Vouched = d.onlyAdministratorsChange(policy) && len(policy.DefinitionGrantees(d.DefinitionRef)) == 0
 	case access.Endpoint:

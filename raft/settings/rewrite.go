@@ -28,6 +28,7 @@ var rewriters = map[string]rewriter{
 	catalog.ExpectationsKind: nil,
 	catalog.PublicationKind:  nil,
 	catalog.StandardKind:     nil,
+	catalog.DictionaryKind:   rewriteDictionary,
 	catalog.LifecycleKind:    rewriteLifecycle,
 	catalog.MappingKind:      rewriteMapping,
 	catalog.MeasureKind:      rewriteMeasure,
@@ -110,6 +111,14 @@ func rewriteUnits(m *Move, units object) (lost []string) {
 		}
 	}
 	return lost
+}
+
+// rewriteDictionary reports no loss, since a comment is expected to go with its column.
+func rewriteDictionary(m *Move, entry object) []string {
+	comments := member[object](entry, "columns")
+	rewriteUnits(m, comments) // both are keyed by column
+	setMember(entry, "columns", comments)
+	return nil
 }
 
 // rewriteMeasure keeps the earlier IDs of a role within one table, since they serve its earlier versions.

@@ -33,7 +33,7 @@ func (c Column) HasTraits() bool { return c.ColumnTraits != ColumnTraits{} }
 
 // SetConstantDefault makes a value, given as its text, the default.
 func (c *ColumnTraits) SetConstantDefault(text string) {
-	c.Default = "'" + strings.NewReplacer(`'`, `''`, `\`, `\\`).Replace(text) + "'"
+	c.Default = QuoteText(text)
 }
 
 // ConstantDefault is the inverse of SetConstantDefault. It reports false if the default is computed, or missing.

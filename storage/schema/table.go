@@ -218,3 +218,14 @@ func CheckReserved(name string) error {
 	}
 	return nil
 }
+
+// SQLName returns the name with its database, quoted for a statement.
+func (t *Table) SQLName() string { return QuoteName(t.DatabaseName()) + "." + QuoteName(t.LocalName()) }
+
+// QuoteName returns a name as SQL.
+func QuoteName(name string) string { return "`" + strings.ReplaceAll(name, "`", "``") + "`" }
+
+// QuoteText returns a text as a literal of MySQL's dialect.
+func QuoteText(text string) string {
+	return "'" + strings.NewReplacer(`'`, `''`, `\`, `\\`).Replace(text) + "'"
+}

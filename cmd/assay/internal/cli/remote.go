@@ -32,6 +32,7 @@ func (r *Remote) ClientWith(token string) (*client.Client, error) {
 		return nil, err
 	}
 	c.Dialect = "mysql" // of the SQL that commands write themselves
+	c.Study = r.Env("ASSAY_STUDY")
 
 	certFile := r.Env("ASSAY_CLIENT_CERT")
 	if certFile == "" {

@@ -64,6 +64,7 @@ func kinds() []kind {
 		{name: "table", required: "name columns", blank: blank[table], hasData: true, showsData: true},
 		{name: "column", hasData: true, showsData: true},
 		{name: "units", required: "table units", blank: blank[units]},
+		{name: "dictionary", required: "table", blank: blank[dictionaryEntry]},
 		{name: "measure", required: "table test value", blank: blank[declaration]},
 		{name: "standard", required: "table mapping view", blank: blank[standard], showsData: true},
 		{name: "lifecycle", required: "table", blank: blank[tiers]},
@@ -86,6 +87,9 @@ func kinds() []kind {
 		},
 		{name: "endpoint", required: "name sql", blank: blank[endpoint], showsData: true, afterRights: true},
 		{name: "dashboard", required: "name", blank: blank[dashboard], afterRights: true},
+		{name: "cohort", required: "name criteria", blank: blank[savedCohort], afterRights: true},
+		{name: "study_rules", required: "require_consent", blank: blank[studyRules]},
+		{name: "study", required: "name purpose tables members end", blank: blank[application], hasData: true},
 		{name: "grant", stage: rights},
 		{name: "schedule", stage: work, required: "name", blank: blank[schedule], showsData: true},
 		{

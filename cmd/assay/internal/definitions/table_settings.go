@@ -33,7 +33,8 @@ func readTableSettings(ctx context.Context, c *cluster, name string, into set) e
 	}
 	mappings, err := list[mapping](ctx, c, of.path("mappings"))
 	err = cmp.Or(err, c.get(ctx, of.path("units"), &u.Units), c.get(ctx, of.path("lifecycle"), &t.Limits),
-		c.get(ctx, of.path("checks"), &limits), readMeasure(ctx, c, of, into), readStandard(ctx, c, of, into))
+		c.get(ctx, of.path("checks"), &limits), readMeasure(ctx, c, of, into), readStandard(ctx, c, of, into),
+		readDictionary(ctx, c, of, into))
 	if err != nil {
 		return err
 	}

@@ -38,6 +38,9 @@ func (t *Tour) Run(ctx context.Context) (dashboard string, err error) {
 	if err := t.runQueries(ctx); err != nil {
 		return "", err
 	}
+	if err := t.share(ctx); err != nil {
+		return "", err
+	}
 	first, err := t.Client.FirstDashboard(ctx, "labs")
 	if err != nil {
 		return "", fmt.Errorf("make the dashboard: %w", err)

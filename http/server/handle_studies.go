@@ -1,0 +1,241 @@
+package server
+
+import (
+	"cmp"
+	"net/http"
+	"slices"
+	"strings"
+
+	"github.com/assaydb/assay/http/api"
+	"github.com/assaydb/assay/http/server/gate"
+	"github.com/assaydb/assay/http/server/trail"
+	"github.com/assaydb/assay/node/study"
+	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/raft/saved"
+)
+
+// studyHandlers serves studies, from their application to their end.
+type studyHandlers struct {
+	access *access.Store
+	engine Engine
+}
+
+// studyDecision names the version that its sender has reviewed.
+type studyDecision struct {
+	Version uint64 `json:"version"`
+	Reason  string `json:"reason,omitempty"` // of a rejection
+}
+
+func (h studyHandlers) routes() []route {
+	return []route{
+		{
+			method: "GET", path: "/v1/studies", handle: h.list,
+			id: "listStudies", tag: "studies",
+			summary: "List the studies that concern the caller or its hospital",
+			rule:    gate.SignedIn, audit: trail.Refusals,
+			params:    pageParams(),
+			request:   noBody(),
+			responses: okJSON[api.Page[study.View]]("a page of studies"),
+		},
+		{
+			method: "GET", path: "/v1/studies/{name}", handle: h.get,
+			id: "getStudy", tag: "studies",
+			summary: "Get a study",
+			rule:    gate.SignedIn, audit: trail.Refusals,
+			request:   noBody(),
+			responses: okJSON[study.View]("the study"),
+		},
+		{
+			method: "PUT", path: "/v1/studies/{name}", handle: h.put,
+			id: "putStudy", tag: "studies",
+			summary: "Apply for a study, or change one",
+			rule:    gate.SignedIn, audit: trail.Ahead,
+			params:  []string{"owner"},
+			headers: []string{"If-None-Match"},
+			request: jsonBody[study.View](),
+			responses: []response{
+				{200, jsonBody[study.View](), "it was changed"}, {201, jsonBody[study.View](), "it was created"},
+			},
+		},
+		{
+			method: "DELETE", path: "/v1/studies/{name}", handle: h.remove,
+			id: "deleteStudy", tag: "studies",
+			summary: "Remove a study that is not running, with its tables and extracts",
+			rule:    gate.SignedIn, audit: trail.Ahead,
+			request:   noBody(),
+			responses: []response{{204, noBody(), "removed"}},
+		},
+		{
+			method: "GET", path: "/v1/studies/{name}/review", handle: h.review,
+			id: "reviewStudy", tag: "studies",
+			summary: "Show what approving a study would expose",
+			rule:    gate.Needs(access.Manage), audit: trail.Delegated,
+			request:   noBody(),
+			responses: okJSON[study.Review]("its columns, rows and patients"),
+		},
+		{
+			method: "POST", path: "/v1/studies/{name}/count", handle: h.thenGet(h.count),
+			id: "countStudy", tag: "studies",
+			summary: "Return the number of a study's patients to its applicant, as a release",
+			rule:    gate.Needs(access.Manage), audit: trail.Ahead,
+			request:   noBody(),
+			responses: okJSON[study.View]("the study"),
+		},
+		{
+			method: "POST", path: "/v1/studies/{name}/approve", handle: h.thenGet(h.decide),
+			id: "approveStudy", tag: "studies",
+			summary: "Approve a study, or renew its cohort",
+			rule:    gate.Needs(access.Manage), audit: trail.Ahead,
+			request:   jsonBody[studyDecision](),
+			responses: okJSON[study.View]("the study"),
+		},
+		{
+			method: "POST", path: "/v1/studies/{name}/reject", handle: h.thenGet(h.decide),
+			id: "rejectStudy", tag: "studies",
+			summary: "Reject an application",
+			rule:    gate.Needs(access.Manage), audit: trail.Ahead,
+			request:   jsonBody[studyDecision](),
+			responses: okJSON[study.View]("the study"),
+		},
+		{
+			method: "POST", path: "/v1/studies/{name}/end", handle: h.thenGet(h.end),
+			id: "endStudy", tag: "studies",
+			summary: "End a study now",
+			rule:    gate.SignedIn, audit: trail.Urgent,
+			request:   noBody(),
+			responses: okJSON[study.View]("the study"),
+		},
+		{
+			method: "PUT", path: "/v1/studies/{name}/answers/{source}", handle: h.thenGet(h.answer),
+			id: "answerStudy", tag: "studies",
+			summary: "Consent to a study, or decline it, for a hospital",
+			rule:    gate.SignedIn, audit: trail.Ahead,
+			request:   jsonBody[study.Reply](),
+			responses: okJSON[study.View]("the study"),
+		},
+		{
+			method: "GET", path: "/v1/study-rules", handle: h.getRules,
+			id: "getStudyRules", tag: "studies",
+			summary: "Get whether studies need the hospitals' consent",
+			rule:    gate.SignedIn, audit: trail.Refusals,
+			request:   noBody(),
+			responses: okJSON[study.Rules]("the rules"),
+		},
+		{
+			method: "PUT", path: "/v1/study-rules", handle: h.putRules,
+			id: "putStudyRules", tag: "studies",
+			summary: "Say whether studies need the hospitals' consent",
+			rule:    gate.Needs(access.Manage), audit: trail.Ahead,
+			request:   jsonBody[study.Rules](),
+			responses: okJSON[study.Rules]("the rules"),
+		},
+	}
+}
+
+func (h studyHandlers) studies(r *http.Request) study.Studies {
+	return study.Studies{Access: h.access, Run: runnerOf(r, h.engine)}
+}
+
+func (h studyHandlers) list(w http.ResponseWriter, r *http.Request) error {
+	all := slices.Values(h.studies(r).List(r.Context()))
+	return writePage(w, r, all, func(v study.View) string { return v.Name }, asIs)
+}
+
+func (h studyHandlers) get(w http.ResponseWriter, r *http.Request) error {
+	return h.show(w, r, http.StatusOK)
+}
+
+func (h studyHandlers) show(w http.ResponseWriter, r *http.Request, status int) error {
+	v, err := h.studies(r).Get(r.Context(), r.PathValue("name"))
+	if err != nil {
+		return err
+	}
+	return writeJSON(w, status, v)
+}
+
+func statusOfPut(created bool) int {
+	if created {
+		return http.StatusCreated
+	}
+	return http.StatusOK
+}
+
+func (h studyHandlers) put(w http.ResponseWriter, r *http.Request) error {
+	var body study.View
+	if err := readJSON(r, &body); err != nil {
+		return err
+	}
+	name, pre := r.PathValue("name"), study.Precondition{New: preconditionOf(r).IfNoneMatch == "*"}
+	if strings.EqualFold(cmp.Or(body.Name, name), name) { // otherwise it is a copy
+		pre.Version = body.Version
+	}
+	created, err := h.studies(r).Put(saved.WithOwner(r.Context(), paramsOf(r).text("owner")), name, body.Spec, pre)
+	if err != nil {
+		return err
+	}
+	return h.show(w, r, statusOfPut(created))
+}
+
+func (h studyHandlers) remove(w http.ResponseWriter, r *http.Request) error {
+	return writeDone(w, h.studies(r).Remove(r.Context(), r.PathValue("name")))
+}
+
+func (h studyHandlers) review(w http.ResponseWriter, r *http.Request) error {
+	review, err := h.studies(r).Review(r.Context(), r.PathValue("name"))
+	if err != nil {
+		return err
+	}
+	return writeJSON(w, http.StatusOK, review)
+}
+
+// thenGet answers with the study that a step has changed.
+func (h studyHandlers) thenGet(step func(r *http.Request, name string) error) handlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) error {
+		if err := step(r, r.PathValue("name")); err != nil {
+			return err
+		}
+		return h.get(w, r)
+	}
+}
+
+func (h studyHandlers) count(r *http.Request, name string) error {
+	return h.studies(r).ReturnCount(r.Context(), name)
+}
+
+func (h studyHandlers) end(r *http.Request, name string) error {
+	return h.studies(r).End(r.Context(), name)
+}
+
+func (h studyHandlers) decide(r *http.Request, name string) error {
+	var d studyDecision
+	if err := readJSON(r, &d); err != nil {
+		return err
+	}
+	if strings.HasSuffix(r.URL.Path, "/approve") {
+		return h.studies(r).Approve(r.Context(), name, d.Version)
+	}
+	return h.studies(r).Reject(r.Context(), name, d.Version, d.Reason)
+}
+
+func (h studyHandlers) answer(r *http.Request, name string) error {
+	var reply study.Reply
+	if err := readJSON(r, &reply); err != nil {
+		return err
+	}
+	return h.studies(r).Answer(r.Context(), name, r.PathValue("source"), reply)
+}
+
+func (h studyHandlers) getRules(w http.ResponseWriter, _ *http.Request) error {
+	return writeJSON(w, http.StatusOK, study.RulesOf(h.access.Catalog().Snapshot()))
+}
+
+func (h studyHandlers) putRules(w http.ResponseWriter, r *http.Request) error {
+	var rules study.Rules
+	if err := readJSON(r, &rules); err != nil {
+		return err
+	}
+	if err := h.studies(r).SetRules(r.Context(), rules); err != nil {
+		return err
+	}
+	return h.getRules(w, r)
+}

@@ -1,0 +1,155 @@
+package study
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/assaydb/assay/planner"
+	"github.com/assaydb/assay/planner/cohort"
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// CohortCount says how many patients remain after each criterion, of those whom the caller reads.
+type CohortCount struct {
+	Remaining []int64           `json:"remaining"`
+	SQL       string            `json:"sql"`
+	Warnings  []planner.Warning `json:"warnings"`
+}
+
+// CountCohort counts a cohort exactly.
+func (s Studies) CountCohort(ctx context.Context, c cohort.Cohort) (CohortCount, error) {
+	reader := s.reader(ctx)
+	plan, err := reader.Compile(c)
+	if err != nil {
+		return CohortCount{}, err
+	}
+	if err := reader.CheckReadable(plan); err != nil {
+		return CohortCount{}, err
+	}
+	return s.count(ctx, c, plan)
+}
+
+func (s Studies) count(ctx context.Context, c cohort.Cohort, plan *cohort.Plan) (CohortCount, error) {
+	count := CohortCount{SQL: plan.SQL(), Warnings: []planner.Warning{}}
+	rows, warnings, err := s.Run.Rows(ctx, &planner.Request{SQL: plan.CountSQL(), ReadOnly: true})
+	if err != nil {
+		return count, withoutSQL(err)
+	}
+	for _, n := range rows[0] {
+		count.Remaining = append(count.Remaining, n.I)
+	}
+
+	// The criteria have settled these, or doubtTests says it more exactly.
+	settled := []string{"masked-column", "words-as-null", "limits-as-values", "mixed-units", "unmapped-results"}
+	for _, w := range warnings {
+		if !slices.Contains(settled, w.Code) {
+			count.Warnings = append(count.Warnings, planner.Warning{Code: w.Code, Message: w.Message})
+		}
+	}
+	for i, criterion := range c.Criteria {
+		if len(criterion.Tests) == 0 {
+			continue
+		}
+		pairs, _, err := s.Run.Rows(ctx, &planner.Request{SQL: plan.UnitsSQL(i), ReadOnly: true})
+		if err != nil {
+			return count, withoutSQL(err)
+		}
+		count.Warnings = append(count.Warnings, doubtTests(i+1, criterion, pairs)...)
+		if criterion.Standard {
+			if err := s.doubtMapping(ctx, &count, plan, i); err != nil {
+				return count, withoutSQL(err)
+			}
+		}
+	}
+	return count, nil
+}
+
+// doubtMapping warns if some hospital may have sent a criterion's standard tests under codes that are not mapped.
+func (s Studies) doubtMapping(ctx context.Context, count *CohortCount, plan *cohort.Plan, criterion int) error {
+	const code = "unmapped-results"
+	isUnmapped := func(w planner.Warning) bool { return w.Code == code }
+	if slices.ContainsFunc(count.Warnings, isUnmapped) {
+		return nil
+	}
+	mapped, warnings, err := s.Run.Rows(ctx, &planner.Request{SQL: plan.MappedSQL(criterion), ReadOnly: true})
+	if err == nil && mapped[0][0].I > 0 && slices.ContainsFunc(warnings, isUnmapped) {
+		count.Warnings = append(count.Warnings, planner.Warning{Code: code, Message: fmt.Sprintf(
+			"criterion %d does not look at results whose codes are not mapped yet; a steward can map them",
+			criterion+1)})
+	}
+	return err
+}
+
+// withoutSQL keeps an error from pointing into a statement that its reader did not write.
+func withoutSQL(err error) error {
+	if e := errs.As(err); e != nil {
+		e.SQL = nil
+	}
+	return err
+}
+
+// doubtTests compares a criterion with the pairs of test and unit that its table has.
+func doubtTests(number int, c cohort.Criterion, pairs [][]schema.Value) (warnings []planner.Warning) {
+	missing, others := slices.Clone(c.Tests), []string(nil)
+	for _, pair := range pairs {
+		missing = slices.DeleteFunc(missing, func(test string) bool { return test == pair[0].S })
+		if c.Unit != nil && pair[1].S != *c.Unit {
+			others = append(others, pair[1].S)
+		}
+	}
+	if len(missing) > 0 {
+		warnings = append(warnings, planner.Warning{Code: "unknown-test", Message: fmt.Sprintf(
+			"criterion %d: there is no result of %s; look its code up in the dictionary", number, listed(missing))})
+	}
+	if len(others) > 0 {
+		warnings = append(warnings, planner.Warning{Code: "other-units", Message: fmt.Sprintf(
+			"criterion %d does not look at the results in %s; a steward can map them to one standard unit", number,
+			listed(distinct(others)))})
+	}
+	return warnings
+}
+
+func listed(texts []string) string {
+	const most = 5
+	return strings.ReplaceAll(strings.Trim(fmt.Sprintf("%.40q", texts[:min(len(texts), most)]), "[]"), `" "`, `", "`)
+}
+
+// Count is a number of patients as a release gives it.
+type Count struct {
+	Release  string `json:"release"`
+	Patients *int64 `json:"patients"` // rounded; null if they are too few to be shown
+
+	Warnings []planner.Warning `json:"warnings,omitempty"`
+}
+
+// ReleaseCohort counts a cohort as a new release of the database assay.
+func (s Studies) ReleaseCohort(ctx context.Context, c cohort.Cohort, name string) (*Count, error) {
+	exact, err := s.CountCohort(ctx, c)
+	if err := cmp.Or(err, schema.ValidateName("release", name)); err != nil {
+		return nil, err
+	}
+	count, err := s.release(ctx, name, exact.SQL)
+	if err == nil {
+		count.Warnings = exact.Warnings
+	}
+	return count, err
+}
+
+// release counts the patients in the column "person" of a query.
+func (s Studies) release(ctx context.Context, name, people string) (*Count, error) {
+	quoted := schema.QuoteName(name)
+	sql := "CREATE RELEASE " + quoted + " AS SELECT COUNT(DISTINCT person) AS patients FROM (" + people + ") AS cohort"
+	if err := s.execute(ctx, &planner.Request{SQL: sql}); err != nil {
+		return nil, withoutSQL(err)
+	}
+	rows, _, err := s.Run.Rows(ctx, &planner.Request{SQL: "SELECT patients FROM " + quoted, ReadOnly: true})
+	count := &Count{Release: name}
+	if len(rows) > 0 {
+		count.Patients = &rows[0][0].I
+	}
+	return count, err
+}

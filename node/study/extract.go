@@ -1,0 +1,304 @@
+package study
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/assaydb/assay/node/dictionary"
+	"github.com/assaydb/assay/planner"
+	"github.com/assaydb/assay/planner/cohort"
+	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/measure"
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+const maxExtracts = 50 // of one study
+
+// Extract is a study's rows as they were at one time.
+type Extract struct {
+	Name       string    `json:"name"`
+	KeptAt     time.Time `json:"kept_at"`
+	By         string    `json:"by"`
+	Definition Spec      `json:"definition"`
+	Parts      []Part    `json:"parts"`
+
+	Dictionary []dictionary.Table `json:"dictionary,omitempty"`
+	Changed    string             `json:"changed,omitempty"` // how it differs from what was kept
+}
+
+// Part is one table of an extract, and one file of its download.
+type Part struct {
+	File   string `json:"file"`
+	Table  string `json:"table"`
+	Rows   int64  `json:"rows"`
+	SHA256 string `json:"sha256"` // of the file
+
+	RowsNow   *int64 `json:"rows_now,omitempty"`
+	SHA256Now string `json:"sha256_now,omitempty"` // in a download
+}
+
+func (o opened) checkMember() error {
+	if !o.isRunning() || !o.isMemberOf(o.Approved) {
+		return errDenied("only the members of an approved study have its extracts, and only until its end")
+	}
+	return nil
+}
+
+// asMember returns a study, and a context with the rights of its role alone: a member may have others.
+func (s Studies) asMember(ctx context.Context, name string) (opened, context.Context, error) {
+	o, err := s.open(ctx, name)
+	if err != nil {
+		return o, nil, err
+	}
+	return o, access.WithPrincipal(ctx, access.StudyPrincipal(o.Rights.Principal().Name, o.database())), o.checkMember()
+}
+
+func (o opened) extracts() (list []Extract) {
+	for _, body := range o.Snap.Records(catalog.ExtractKind).Prefix(o.Name + "/") {
+		var e Extract
+		if json.Unmarshal([]byte(body), &e) == nil {
+			list = append(list, e)
+		}
+	}
+	return list
+}
+
+func (o opened) extract(name string) (Extract, error) {
+	if err := checkName(strings.ToLower(name)); err != nil {
+		return Extract{}, err
+	}
+	for _, e := range o.extracts() {
+		if strings.EqualFold(e.Name, name) {
+			return e, nil
+		}
+	}
+	return Extract{}, errs.New(errs.NotFound, "unknown-extract", "study %q has no extract %.70q", o.Name, name)
+}
+
+func (o opened) checkNewExtract(name string) error {
+	if _, err := o.extract(name); err == nil || len(o.extracts()) >= maxExtracts {
+		return errs.New(errs.Conflict, "extract-exists", "a study keeps up to %d extracts, each under its own name",
+			maxExtracts).WithHint("choose another name than %q, or remove one", name)
+	}
+	return checkName(name)
+}
+
+// unfinished returns the tables of an extract that is being made, or was when a node stopped.
+func (o opened) unfinished(name string) (e Extract) {
+	role := o.Rights.Policy().StudyOf(o.database())
+	for _, t := range o.Snap.DefinitionsIn(o.database()) {
+		if role == nil || !access.IsKeptByStudy(t) || !strings.HasPrefix(t.Name, o.database()+".extract_"+name+"_") {
+			continue
+		}
+		if _, recorded := role.Study.Extracts[t.ID]; !recorded {
+			e.Parts = append(e.Parts, Part{Table: t.Name})
+		}
+	}
+	return e
+}
+
+func (o opened) checkNotBegun(name string) error {
+	if len(o.unfinished(name).Parts) > 0 {
+		return errs.New(errs.Conflict, "extract-exists", "extract %q is being made, or was interrupted", name).
+			WithHint("wait, choose another name, or run: assay study extract remove %s %s", o.Name, name)
+	}
+	return nil
+}
+
+// Keep makes an extract of all that a study reads.
+func (s Studies) Keep(ctx context.Context, study, name string) (Extract, error) {
+	o, role, err := s.asMember(ctx, study)
+	if name = strings.ToLower(name); err == nil {
+		err = cmp.Or(o.checkNewExtract(name), o.checkNotBegun(name))
+	}
+	if err != nil {
+		return Extract{}, err
+	}
+
+	now := decisionOf(o.Rights, "")
+	k := &keeper{Studies: s, study: o, role: s.reader(role), tag: suffix()}
+	k.extract = Extract{Name: name, KeptAt: now.At, By: now.By, Definition: o.Approved.Spec}
+	if err = k.copyTables(role); err == nil {
+		err = s.update(ctx, study, k.grant)
+	}
+	for i := 0; err == nil && i < len(k.extract.Parts); i++ {
+		part := &k.extract.Parts[i]
+		part.Rows, part.SHA256, err = s.writePart(role, io.Discard, part)
+	}
+	if err != nil {
+		s.dropParts(ctx, k.extract)
+		return Extract{}, withoutSQL(err)
+	}
+	return k.extract, s.update(ctx, study, k.record)
+}
+
+// keeper makes one extract.
+type keeper struct {
+	Studies
+	study   opened
+	role    cohort.Reader
+	extract Extract
+	tag     string // tells its tables from those that members have made
+}
+
+func (k *keeper) copyTables(ctx context.Context) error {
+	var deliveries []string
+	for _, t := range k.role.Snap.Tables() {
+		view := k.role.Rights.Table(t)
+		if !view.Readable || view.Parts[0].Study == "" {
+			continue
+		}
+		read := &planner.Footprint{}
+		if err := k.add(ctx, t.Name, k.rowsOf(t, view.Hidden), read); err != nil {
+			return err
+		}
+		k.extract.Dictionary = append(k.extract.Dictionary, dictionary.Describe(k.role.Snap, t, view.Hidden))
+
+		copied := k.extract.Parts[len(k.extract.Parts)-1].Table
+		deliveries = append(deliveries, fmt.Sprintf(
+			"SELECT table_name, source, period, delivery_id, loaded_at, sha256 "+
+				"FROM assay.deliveries AS d WHERE table_name = %s AND added_index <= %d AND "+
+				"(removed_index IS NULL OR removed_index > %[2]d) AND EXISTS (SELECT 1 FROM %s AS e WHERE "+
+				"COALESCE(e._source_, '') = COALESCE(d.source, '') AND COALESCE(e._period_, '') = COALESCE(d.period, ''))",
+			schema.QuoteText(t.Name), read.Index(), copied))
+	}
+	if len(deliveries) < len(k.study.Approved.Tables) {
+		return errDenied("study %q can no longer read all its tables", k.study.Name).
+			WithHint("after a table was rebuilt, a steward must approve the study again")
+	}
+	return k.add(asPlatform(ctx), "_deliveries", strings.Join(deliveries, " UNION ALL "), nil)
+}
+
+// rowsOf returns the query for a table's rows. It has their standard values too, since a mapping can change.
+func (k *keeper) rowsOf(t *schema.Table, hidden map[uint32]bool) string {
+	var columns []string
+	for _, c := range t.WithoutCarried().Columns {
+		if !hidden[c.ID] && (!t.Identifies(c.ID) || c.ID == t.Subject.Column) {
+			columns = append(columns, schema.QuoteName(c.Name))
+		}
+	}
+	from := t.SQLName()
+	clashes := func(c schema.Column) bool { return measure.IsStandardColumn(c.Name) }
+	if results, _ := k.role.Results(t); results.Standard && !slices.ContainsFunc(t.Columns, clashes) {
+		from, columns = results.From, append(columns, measure.CodeColumn, measure.ValueColumn, "unit_std")
+	}
+	return fmt.Sprintf("SELECT %s, _source AS %s, _period AS _period_ FROM %s", strings.Join(columns, ", "),
+		access.CopiedSourceColumn, from)
+}
+
+// add stores a query's rows. The table is private and has no owner, since the context's principal is no user.
+func (k *keeper) add(ctx context.Context, name, query string, read *planner.Footprint) error {
+	plain := strings.Map(func(r rune) rune {
+		if plainName.MatchString(string(r)) {
+			return r
+		}
+		return '_'
+	}, strings.ToLower(name))
+	if slices.ContainsFunc(k.extract.Parts, func(p Part) bool { return p.File == plain+".csv" }) {
+		plain += "_" + suffix()
+	}
+	part := Part{File: plain + ".csv"}
+	part.Table = fmt.Sprintf("%s.extract_%s_%.60s", k.study.database(), k.extract.Name, strings.TrimPrefix(plain, "_"))
+	if _, taken := k.Access.Catalog().Snapshot().Table(part.Table); taken {
+		part.Table += "_" + k.tag
+	}
+
+	err := k.execute(ctx, &planner.Request{SQL: "CREATE TABLE " + part.Table + " AS " + query, Footprint: read})
+	if err == nil {
+		k.extract.Parts = append(k.extract.Parts, part)
+	}
+	return err
+}
+
+func (k *keeper) grant(c *change) error {
+	err := cmp.Or(c.checkMember(), c.checkVersion(k.study.Version))
+	for _, part := range k.extract.Parts {
+		err = cmp.Or(err, c.edit.Grant(access.Privilege{Right: access.Select, Table: part.Table}, c.database()))
+	}
+	return err
+}
+
+func (k *keeper) record(c *change) error {
+	rows := map[uint32]int64{}
+	maps.Copy(rows, c.terms.Extracts)
+	for _, part := range k.extract.Parts {
+		if t, ok := c.Snap.Table(part.Table); ok {
+			rows[t.ID] = part.Rows
+		}
+	}
+	c.terms.Extracts = rows
+	c.records = []catalog.Record{
+		{Kind: catalog.ExtractKind, Name: c.Name + "/" + k.extract.Name, Body: marshal(k.extract)},
+	}
+	return c.checkNewExtract(k.extract.Name)
+}
+
+func (s Studies) dropParts(ctx context.Context, e Extract) {
+	for _, part := range e.Parts {
+		s.dropTables(ctx, part.Table)
+	}
+}
+
+// Extracts lists a study's extracts, with what they have lost.
+func (s Studies) Extracts(ctx context.Context, study string) ([]Extract, error) {
+	o, role, err := s.asMember(ctx, study)
+	if err != nil {
+		return nil, err
+	}
+	list := o.extracts()
+	for i, e := range list {
+		for j, part := range e.Parts {
+			count := &planner.Request{SQL: "SELECT COUNT(*) FROM " + part.Table, ReadOnly: true}
+			rows, _, err := s.Run.Rows(role, count)
+			if e.Parts[j].RowsNow = new(int64); err == nil {
+				*e.Parts[j].RowsNow = rows[0][0].I
+			} else if !errs.Is(err, errs.NotFound) {
+				return nil, withoutSQL(err)
+			}
+		}
+		list[i].describeChange()
+	}
+	return list, nil
+}
+
+func (e *Extract) describeChange() {
+	var changes []string
+	for _, p := range e.Parts {
+		if *p.RowsNow != p.Rows || cmp.Or(p.SHA256Now, p.SHA256) != p.SHA256 {
+			changes = append(changes, fmt.Sprintf("%s has %d of its %d rows", p.File, *p.RowsNow, p.Rows))
+		}
+	}
+	if len(changes) > 0 {
+		e.Changed = strings.Join(changes, ", and ") +
+			": since it was kept, a patient has opted out or was erased, or a hospital has left the study"
+	}
+}
+
+// RemoveExtract deletes an extract, for the study's applicant or a steward.
+func (s Studies) RemoveExtract(ctx context.Context, study, name string) error {
+	var e Extract
+	err := s.update(ctx, study, func(c *change) (err error) {
+		if !c.mayEdit() {
+			return errDenied("only a study's applicant or a steward can remove an extract")
+		}
+		if e = c.unfinished(strings.ToLower(name)); len(e.Parts) > 0 {
+			return nil
+		}
+		e, err = c.extract(name)
+		c.records = []catalog.Record{{Kind: catalog.ExtractKind, Name: c.Name + "/" + e.Name}}
+		return err
+	})
+	if err == nil {
+		s.dropParts(ctx, e)
+	}
+	return err
+}

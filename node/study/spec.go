@@ -1,0 +1,199 @@
+package study
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/assaydb/assay/ingest/calendar"
+	"github.com/assaydb/assay/planner/cohort"
+	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/raft/measure"
+	"github.com/assaydb/assay/raft/sources"
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// Spec is the definition of a study.
+type Spec struct {
+	Purpose   string         `json:"purpose"`
+	Cohort    *cohort.Cohort `json:"cohort,omitempty"`    // default: all patients
+	Hospitals []string       `json:"hospitals,omitempty"` // default: all
+	From      string         `json:"from,omitempty"`      // first and last period
+	To        string         `json:"to,omitempty"`
+	Tables    []Table        `json:"tables"`
+	Members   []string       `json:"members"` // default: those so far, or the applicant
+	End       string         `json:"end"`     // a day or a time, as after VALID UNTIL
+}
+
+// Table names the columns that a study reads. Each row also has its patient's pseudonym, its hospital and its period.
+type Table struct {
+	Name    string   `json:"table"`
+	Columns []string `json:"columns"`
+}
+
+const (
+	maxTables   = 20
+	renamedHint = "look it up in the dictionary; if it was renamed, put the study again with the new name"
+)
+
+func errBad(format string, args ...any) *errs.Error {
+	return errs.New(errs.Meaning, "bad-study", format, args...)
+}
+
+func (s *Spec) end() time.Time {
+	end, _ := access.ParseEnd(s.End) // it has been checked
+	return end
+}
+
+// lastPeriod returns the text that no period of the study exceeds. "2025~" is above "2025-12".
+func (s *Spec) lastPeriod() string { return s.To + "~" }
+
+func (s *Spec) asks(source string) bool {
+	return len(s.Hospitals) == 0 || slices.Contains(s.Hospitals, source)
+}
+
+// normalized checks a spec, and returns it with all names as the catalog spells them.
+func (s Spec) normalized(r cohort.Reader) (*Spec, error) {
+	s.Purpose, s.From, s.To = strings.TrimSpace(s.Purpose), calendar.Canonical(s.From), calendar.Canonical(s.To)
+	s.Hospitals = distinct(s.Hospitals)
+	isPeriod := func(text string) bool {
+		_, ok := calendar.Parse(text)
+		return ok || text == ""
+	}
+	switch end, err := access.ParseEnd(s.End); {
+	case s.Purpose == "":
+		return nil, errBad("a study needs a purpose, which the stewards and hospitals read")
+	case err != nil || end.IsZero():
+		return nil, errBad("a study needs an end, such as 2030-01-01")
+	case !isPeriod(s.From) || !isPeriod(s.To) || s.From > s.lastPeriod():
+		return nil, errBad("from and to must be periods such as 2025-01, in order")
+	case len(s.Tables) == 0 || len(s.Tables) > maxTables:
+		return nil, errBad("a study needs 1 to %d tables", maxTables)
+	}
+
+	s.Members = slices.Clone(s.Members)
+	if len(s.Members) == 0 && r.Rights.Policy().HasUsers() {
+		s.Members = []string{r.Rights.Principal().Name}
+	}
+	for i, name := range s.Members {
+		u, ok := r.Rights.Policy().User(name)
+		if !ok {
+			return nil, errs.New(errs.NotFound, "unknown-user", "there is no user %.130q", name).
+				WithHint("each member needs an account, which needs no role")
+		}
+		s.Members[i] = u.Name
+	}
+	s.Members = distinct(s.Members)
+	return &s, s.normalizeTables(r)
+}
+
+func (s *Spec) normalizeTables(r cohort.Reader) error {
+	var all []*schema.Table
+	s.Tables = slices.Clone(s.Tables)
+	for i, asked := range s.Tables {
+		t, hidden, err := r.Table(asked.Name)
+		if err != nil {
+			return errs.As(err).WithHint(renamedHint)
+		}
+		if slices.ContainsFunc(all, func(other *schema.Table) bool { return other.ID == t.ID }) {
+			return errBad("table %q is listed twice", t.Name)
+		}
+		if s.Tables[i], err = asked.normalized(r, t, hidden); err != nil {
+			return err
+		}
+		all = append(all, t)
+	}
+
+	if s.Cohort != nil {
+		plan, err := r.Compile(*s.Cohort)
+		if err != nil {
+			return err
+		}
+		all = append(all, plan.Tables...)
+	}
+	for _, t := range all {
+		switch {
+		case !t.Protected || !t.HasSubject() || t.Subject.Hashes != "":
+			return errBad("a study needs protected tables, and %q is none", t.Name).
+				WithHint("a steward can run ALTER TABLE %s SET PROTECTED", t.Name)
+		case t.Subject.PerSource != all[0].Subject.PerSource:
+			return errBad("tables %q and %q do not have the same subject", all[0].Name, t.Name)
+		}
+	}
+	return nil
+}
+
+// normalized adds the subject, and the test and unit without which a value would mean nothing.
+func (a Table) normalized(r cohort.Reader, t *schema.Table, hidden map[uint32]bool) (Table, error) {
+	chosen := map[int]bool{t.ColumnByID(t.Subject.Column): true}
+	for _, name := range a.Columns {
+		switch at := t.Column(name); {
+		case at < 0 && (name == schema.VirtualSource || name == schema.VirtualPeriod):
+		case at < 0 || hidden[t.Columns[at].ID] || t.Columns[at].IsCarried():
+			return a, errs.New(errs.Meaning, "unknown-column", "table %q has no column %.130q", t.Name, name).
+				WithHint(renamedHint)
+		case t.Reveals(t.Columns[at].ID):
+			return a, errBad("column %q of %q holds identifiers, and would undo the pseudonyms", name, t.Name)
+		default:
+			chosen[at] = true
+		}
+	}
+	if m, ok := measure.Of(r.Snap, t); ok && chosen[t.Column(m.Value)] {
+		chosen[t.Column(m.Test)], chosen[t.Column(m.Unit)] = true, true
+	}
+	if len(a.Columns) == 0 {
+		return a, errBad("name the columns of %q that the study needs", t.Name)
+	}
+
+	out := Table{Name: t.Name}
+	for at, c := range t.Columns {
+		if chosen[at] {
+			out.Columns = append(out.Columns, c.Name)
+		}
+	}
+	return out, nil
+}
+
+// unknownHospitals returns those that are neither on the platform's list nor have delivered.
+func (s *Spec) unknownHospitals(r cohort.Reader) []string {
+	known := map[string]bool{}
+	for _, asked := range s.Tables {
+		if t, ok := r.Snap.Table(asked.Name); ok {
+			for d := range r.Snap.Deliveries(t.ID) {
+				known[d.Source] = true
+			}
+		}
+	}
+	return slices.DeleteFunc(slices.Clone(s.Hospitals), func(code string) bool {
+		_, listed := sources.Get(r.Snap, code)
+		return listed || known[code]
+	})
+}
+
+// coversUse reports whether other asks for no more of any hospital's rows, and for the same purpose. s may be nil.
+func (s *Spec) coversUse(other *Spec) bool {
+	isNew := func(t Table) bool {
+		return !slices.ContainsFunc(s.Tables, func(had Table) bool {
+			return had.Name == t.Name && containsAll(had.Columns, t.Columns)
+		})
+	}
+	return s != nil && s.Purpose == other.Purpose && s.criteria() == other.criteria() &&
+		s.From <= other.From && s.lastPeriod() >= other.lastPeriod() && !other.end().After(s.end()) &&
+		!slices.ContainsFunc(other.Tables, isNew)
+}
+
+// covers reports whether other is nowhere wider, members apart.
+func (s *Spec) covers(other *Spec) bool {
+	return s.coversUse(other) &&
+		(len(s.Hospitals) == 0 || len(other.Hospitals) > 0 && containsAll(s.Hospitals, other.Hospitals))
+}
+
+func (s *Spec) criteria() string { return marshal(cmp.Or(s.Cohort, &cohort.Cohort{}).Criteria) }
+
+func containsAll(all, some []string) bool {
+	return !slices.ContainsFunc(some, func(text string) bool { return !slices.Contains(all, text) })
+}
+
+func distinct(list []string) []string { return slices.Compact(slices.Sorted(slices.Values(list))) }

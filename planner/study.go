@@ -1,0 +1,97 @@
+package planner
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/assaydb/assay/planner/bind/doubt"
+	"github.com/assaydb/assay/planner/cohort"
+	"github.com/assaydb/assay/planner/logical"
+	"github.com/assaydb/assay/planner/sqlparse"
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// resolveCohorts turns a filter that names saved cohorts into one for the patients of any of them.
+func (s *execution) resolveCohorts(f *Filter) error {
+	if len(f.Values) == 0 || s.accounts == nil {
+		return errs.New(errs.Invalid, "bad-filter", "a filter on %s takes the names of cohorts", cohort.FilterColumn)
+	}
+	reader := cohort.Reader{Snap: s.guard.Today(), Rights: s.guard.Rights(), Zone: s.req.Zone}
+	var queries []string
+	var base *schema.Table
+	for _, name := range f.Values {
+		d, err := reader.Saved(s.accounts, name)
+		if err != nil {
+			return err
+		}
+		plan, err := reader.Compile(d.Body)
+		if err == nil {
+			first := plan.Tables[0]
+			err = cmp.Or(reader.CheckReadable(plan), reader.CheckSamePeople(cmp.Or(base, first), first))
+		}
+		if err != nil {
+			return err
+		}
+		queries, base = append(queries, "SELECT person FROM ("+plan.SQL()+") AS cohort"), plan.Tables[0]
+	}
+	f.People = strings.Join(queries, " UNION ALL ")
+	f.CheckTable = func(t *schema.Table) error { return reader.CheckSamePeople(base, t) }
+	return nil
+}
+
+// warnOfUnchosenStudy speaks up if a member of a study may have meant other rows, or meets two sets of pseudonyms.
+func (s *execution) warnOfUnchosenStudy() {
+	rights, through := s.guard.Rights(), map[string]bool{}
+	if !rights.IsInStudy() {
+		return
+	}
+	warn := func(format string, args ...any) {
+		s.warnOnce(Warning{Code: "study-not-chosen", Message: fmt.Sprintf(format, args...) +
+			"; choose a study at the top of the console, with ASSAY_STUDY, or with SET ROLE"})
+	}
+	for _, read := range s.footprint.reads {
+		t, ok := s.guard.Today().TableByID(read.Table.ID)
+		if !ok || !t.HasSubject() || !t.HoldsProtected() || !rights.Table(t).Readable {
+			continue
+		}
+		study := rights.StudyThrough(t)
+		through[study] = true
+		if others := rights.Table(t).OtherStudies; len(others) > 0 {
+			warn("%s is read through %s, and not through %s", t.Name, cmp.Or(study, "your own rights"),
+				strings.Join(others, " or "))
+		}
+	}
+	if len(through) > 1 {
+		warn("these tables are not read through one study, so their patients have different pseudonyms")
+	}
+}
+
+// doubtExtracts warns the reader of a study's extract that has lost rows.
+func (s *execution) doubtExtracts() {
+	for _, read := range slices.Clone(s.footprint.reads) {
+		t := read.Table
+		role := s.guard.Rights().Policy().StudyOf(t.Database)
+		if role == nil || role.Study.Extracts[t.ID] == 0 {
+			continue
+		}
+		kept := role.Study.Extracts[t.ID]
+		stmt, _ := sqlparse.Parse(fmt.Sprintf("SELECT TRUE FROM %s HAVING COUNT(*) < %d", t.SQLName(), kept))
+		q, ok := stmt.(sqlparse.Query)
+		if !ok {
+			continue
+		}
+		if probe, err := s.newBinder().Bind(q); err == nil { // a granted view may read it for somebody who cannot
+			s.doubts = append(s.doubts, doubt.Doubt{
+				Code: "extract-changed", Stages: [][]logical.Node{{probe}},
+				Message: fmt.Sprintf("%s has fewer than the %d rows with which it was kept: a patient has opted out "+
+					"or was erased, or a hospital has left the study", t.Name, kept),
+			})
+		}
+	}
+}
+
+// Index returns the catalog index at which the statement has read its rows.
+func (f *Footprint) Index() uint64 { return f.snap.Index() }

@@ -13,7 +13,7 @@ const FLOORS = [
   "names",
   "charts deliveries",
   "cluster results send",
-  "access ask endpoints erasures saved schedules tables",
+  "access ask endpoints erasures research saved schedules tables",
   "hospitals measure setup sql",
   "shell",
   ".",

@@ -36,6 +36,9 @@ export function signIn() {
   location.replace("/signin");
 }
 
+/** The study in which this tab works, if its user has chosen one. */
+export const working = { study: "" };
+
 interface Options {
   params?: Params;
   body?: unknown;
@@ -50,7 +53,13 @@ export async function request(method: string, path: string, options: Options = {
     method,
     body: options.body instanceof Blob ? options.body : JSON.stringify(options.body),
     // The console writes MySQL, whatever the user's dialect. What the user writes names its own.
-    headers: { "Content-Type": "application/json", "Assay-Dialect": "mysql", ...activityHeader(), ...options.headers },
+    headers: {
+      "Content-Type": "application/json",
+      "Assay-Dialect": "mysql",
+      ...(working.study && { "Assay-Study": working.study }),
+      ...activityHeader(),
+      ...options.headers,
+    },
     signal: options.abort,
   }).catch(() => {
     throw new ApiError({ code: "offline", status: 503, detail: t.api.offline });

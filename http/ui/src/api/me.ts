@@ -21,6 +21,10 @@ export interface Identity {
   /** The user may erase people, and a table has a subject or somebody was erased. */
   erasures?: boolean;
   exposure?: boolean;
+  /** The user finds a table about patients. */
+  research?: boolean;
+  /** The running studies of which the user is a member. */
+  studies?: string[];
   roles: string[];
   rights: string[];
   grants: Grant[];
@@ -32,6 +36,13 @@ export interface Identity {
 export const me = signal<Identity>({ name: "", method: "", roles: [], rights: [], grants: [] });
 
 export const can = (...rights: string[]) => rights.some((right) => me.value.rights.includes(right));
+
+/** Reports whether the user holds these rights only in the databases of their studies. */
+export function onlyInStudies(...rights: string[]): boolean {
+  const { grants, studies = [] } = me.value;
+  const held = grants.filter((g) => rights.includes(g.right ?? ""));
+  return held.length > 0 && held.every((g) => studies.some((name) => g.table === `study_${name}.*`));
+}
 
 /** Returns the sources for which the user may load a table, or null for all. */
 export function loadableSources({ name, database }: Pick<Table, "name" | "database">): string[] | null {

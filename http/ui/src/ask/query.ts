@@ -218,10 +218,11 @@ export function toSQL(asked: Question, scope: Scope): string {
   const used = usedColumns(question);
   const positions = outputs.flatMap((output, i) => ("group" in output ? [i + 1] : [])).join(", ");
   const sorted = (outputs.length ? outputs : rowFields(scope)).some(({ name }) => name === sort);
+  const among = scope.cohort ? [`_subject IN (\n${scope.cohort.sql})`] : [];
 
   const clauses = {
     FROM: fromSQL(scope, (column) => !outputs.length || used.includes(column)),
-    WHERE: filters.map((filter) => conditionSQL(scope, filter)).join("\n  AND "),
+    WHERE: [...filters.map((filter) => conditionSQL(scope, filter)), ...among].join("\n  AND "),
     "GROUP BY": positions,
     "ORDER BY": sorted ? quoteName(sort) + (descending ? " DESC" : "") : positions,
     LIMIT: Math.min(Number.MAX_SAFE_INTEGER, Math.max(0, Math.floor(Number(limit)))),

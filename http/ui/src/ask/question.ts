@@ -55,6 +55,8 @@ export interface Question {
   groups: Group[];
   names?: Lookup[];
   mixUnits?: boolean;
+  /** The name of a saved cohort, whose patients it is about. */
+  cohort?: string;
   /** The test, value, unit and range mean their standard, where they are mapped. */
   standard?: boolean;
   sort?: string;
@@ -88,6 +90,8 @@ export interface Scope {
   standard?: boolean;
   /** Whether some deliveries cover a quarter or a week. The SQL for periods is much shorter if none does. */
   oddPeriods?: boolean;
+  /** The question's cohort. Its SQL goes into the statement, and so into whatever is saved from that. */
+  cohort?: { title: string; sql: string };
 }
 
 export { localName, quoteName, quoteTable, quoteText } from "../api/names";

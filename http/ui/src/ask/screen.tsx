@@ -1,13 +1,16 @@
 import { useLayoutEffect } from "preact/hooks";
+import type { SavedCohort } from "../api/cohorts";
 import { hospitalLabel } from "../api/hospitals";
 import { read, v1 } from "../api/http";
 import { cellLabel } from "../charts/labels";
 import type { Picked } from "../charts/spec";
+import { CohortSelect } from "../names/cohort";
 import { LiveResult } from "../results/result";
 import { useLoad } from "../state/load";
 import { linkTo, linkWith, navigate, redirect, route } from "../state/route";
 import { words } from "../text/ask";
 import { t } from "../text/en";
+import { cohortText } from "../text/research";
 import { Checkbox, openForm, Select, type Values } from "../widgets/form";
 import { NoTables, Page } from "../widgets/layout";
 import { Await, Notice } from "../widgets/notice";
@@ -76,14 +79,27 @@ function Workspace({ all, scope, question }: { all: Relation[]; scope: Scope; qu
     async (abort) => (waits ? fit(question, scope, abort) : undefined),
     [name, waits && toSQL(question, scope), waits && question],
   );
-  const answer = (shown: Question, oddPeriods?: boolean) => (
-    <Answer scope={{ ...scope, oddPeriods }} question={question} fitted={shown} units={units} onChange={ask} />
-  );
+  const cohort = useLoad(async () => {
+    const saved = question.cohort && (await read<SavedCohort>(v1`/cohorts/${question.cohort}`, { table: name }));
+    return saved ? { title: saved.title || saved.name, sql: saved.sql! } : undefined;
+  }, [name, question.cohort]);
+  function answer(shown: Question, oddPeriods?: boolean) {
+    const among = (cohort: Scope["cohort"]) => (
+      <Answer
+        scope={{ ...scope, oddPeriods, cohort }}
+        question={question}
+        fitted={shown}
+        units={units}
+        onChange={ask}
+      />
+    );
+    return question.cohort ? <Await value={cohort}>{among}</Await> : among(undefined);
+  }
   const editing = { scope, question, onChange: ask };
 
   return (
     <>
-      <Starters {...editing} />
+      <Starters {...editing} onChange={(next) => ask({ ...next, cohort: question.cohort })} />
       <div class="split asking">
         <div class="stack">
           <MixedTests {...editing} />
@@ -110,6 +126,12 @@ function Workspace({ all, scope, question }: { all: Relation[]; scope: Scope; qu
               onChange={(on) => ask({ ...question, standard: on || undefined })}
             />
           )}
+          {scope.table.subject && (
+            <CohortSelect
+              value={question.cohort}
+              onChange={(name) => ask({ ...question, cohort: name || undefined })}
+            />
+          )}
           <Builder key={name} {...editing} />
         </div>
       </div>
@@ -129,7 +151,8 @@ interface AnswerProps {
 function Answer({ scope, question, fitted, units, onChange }: AnswerProps) {
   const sql = toSQL(fitted, scope);
   const outputs = outputsOf(fitted, scope);
-  const title = titleOf(fitted, scope);
+  const asked = titleOf(fitted, scope);
+  const title = scope.cohort ? cohortText.within(asked, scope.cohort.title) : asked;
 
   function drill(picked: Picked[]) {
     const keys = picked.flatMap(({ index, value, label }) => {

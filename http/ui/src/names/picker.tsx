@@ -17,6 +17,8 @@ interface Props {
   label: string;
   /** Without one, values can only be typed. */
   source?: ValueSource;
+  /** All values, in place of a source. */
+  known?: Found[];
   chosen: Found[];
   /** Exactly one is chosen. */
   one?: boolean;
@@ -27,15 +29,17 @@ const shown = ({ value, name }: Found) => valueLabel(value, name);
 const byLabel = (a: Found, b: Found) => shown(a).localeCompare(shown(b), t.locale, { numeric: true });
 
 /** Values of a column, ticked in a list that is searched on the server by code and by name. */
-export function ValuePicker({ label, source, chosen, one, onChange }: Props) {
+export function ValuePicker({ label, source, known: all = [], chosen, one, onChange }: Props) {
   const id = useId();
   const [part, setPart] = useState("");
   const { data, error, reload } = useLoad(
     async (abort) => {
       if (part) await sleep(TYPING_PAUSE_MS);
-      return source ? findValues(source, part, MAX_LISTED + 1, abort) : [];
+      return source
+        ? findValues(source, part, MAX_LISTED + 1, abort)
+        : all.filter((each) => shown(each).toLowerCase().includes(part.toLowerCase()));
     },
-    [source, part],
+    [source, all, part],
   );
 
   // The old list stays while the next one loads, and a value stays when its tick goes: the focus may be on either.

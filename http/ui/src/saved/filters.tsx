@@ -1,8 +1,10 @@
 import { useState } from "preact/hooks";
+import { COHORT_COLUMN } from "../api/cohorts";
 import { type DashboardFilter, slugOf } from "../api/dashboard";
 import { same } from "../api/names";
 import type { Table } from "../api/types";
 import { type Cell, isNumeric, isTemporal } from "../lib/values";
+import { CohortSelect } from "../names/cohort";
 import { ValuePicker } from "../names/picker";
 import { findValues, valueLabel, type ValueSource } from "../names/values";
 import { useLoad } from "../state/load";
@@ -44,6 +46,7 @@ const storedFilters = (chosen: Chosen[]) =>
 export function FilterBar(props: BarProps) {
   const { chosen, columns, onEdit } = props;
   const [added, setAdded] = useState("");
+  const cohort = chosen.find(({ column }) => column === COHORT_COLUMN);
   const inURL = [...chosen.map(({ name }) => name), "complete_only"].filter((name) =>
     Object.hasOwn(route.value.params, name),
   );
@@ -85,9 +88,20 @@ export function FilterBar(props: BarProps) {
 
   return (
     <div class="row middle filter-bar" role="group" aria-label={words.filters}>
-      {chosen.map((filter) => (
-        <Control key={filter.name} {...props} filter={filter} fresh={filter.name === added} />
-      ))}
+      <CohortSelect
+        hideLabel
+        value={cohort?.choice.join(", ")}
+        onChange={(name) =>
+          setParams(
+            cohort && !isExtra(cohort) ? choose(chosen, cohort, name ? [name] : []) : { [EXTRA + COHORT_COLUMN]: name },
+          )
+        }
+      />
+      {chosen
+        .filter((filter) => filter !== cohort)
+        .map((filter) => (
+          <Control key={filter.name} {...props} filter={filter} fresh={filter.name === added} />
+        ))}
       {free.length > 0 && (
         <button class="quiet no-print" onClick={() => openForm(words.addFilterTitle, words.apply, fields, add)}>
           {words.addFilter}

@@ -10,6 +10,7 @@ export interface Spec {
   on_period_complete?: string;
   time_zone?: string;
   remind?: string;
+  compare?: string;
   remind_days?: number[];
   sql?: string;
   database?: string;

@@ -6,6 +6,7 @@ import { useList, useLoad } from "../state/load";
 import { linkTo, navigate, route } from "../state/route";
 import { t } from "../text/en";
 import { reminderText } from "../text/hospitals";
+import { peersText } from "../text/research";
 import { warningText } from "../text/names";
 import { Action, Confirm, Input, type Values } from "../widgets/form";
 import { Card, Facts, Page } from "../widgets/layout";
@@ -17,6 +18,7 @@ import { type Run, type Schedule, triggerOf, valuesOf } from "./schedule";
 const REFRESH_MS = 2000;
 
 function whenText(s: Schedule) {
+  if (s.compare) return peersText.when(s.compare);
   if (s.remind) return reminderText.when(s.remind, s.remind_days ?? []);
   return s.cron ? `${s.cron} (${s.time_zone ?? "UTC"})` : `${t.schedules.triggers[triggerOf(s)]}: ${s[triggerOf(s)]}`;
 }
@@ -128,7 +130,7 @@ function Definition({ schedule: s }: { schedule: Schedule }) {
           !!s.notify && [t.schedules.notify, s.notify.join(", ")],
         ]}
       />
-      {s.sql ? <pre>{s.sql}</pre> : <p class="muted">{reminderText.note}</p>}
+      {s.sql ? <pre>{s.sql}</pre> : <p class="muted">{s.compare ? peersText.onNote : reminderText.note}</p>}
     </Card>
   );
 }
@@ -141,7 +143,7 @@ function Actions({ schedule: s, changed }: { schedule: Schedule; changed(): void
   return (
     <>
       <Confirm primary verb={t.schedules.runNow} run={(values) => post("run", values)}>
-        {s.sql ? <pre>{s.sql}</pre> : <p>{reminderText.runNow}</p>}
+        {s.sql ? <pre>{s.sql}</pre> : <p>{s.compare ? peersText.onNote : reminderText.runNow}</p>}
         {valuesOf(s).map((name) => (
           <Input name={name} label={t.schedules[name]} required />
         ))}
@@ -149,7 +151,7 @@ function Actions({ schedule: s, changed }: { schedule: Schedule; changed(): void
       <Action run={() => post(s.paused ? "resume" : "pause")}>
         {s.paused ? t.schedules.resume : t.schedules.pause}
       </Action>
-      <Action run={() => openEditor(changed, s)}>{t.schedules.edit}</Action>
+      {!s.compare && <Action run={() => openEditor(changed, s)}>{t.schedules.edit}</Action>}
       <Confirm verb={t.tables.delete} run={remove}>
         <p>{t.schedules.deleteNote}</p>
       </Confirm>

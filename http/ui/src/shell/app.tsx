@@ -1,7 +1,7 @@
 import { useEffect, useErrorBoundary, useLayoutEffect, useRef } from "preact/hooks";
 import { readHospitals } from "../api/hospitals";
 import { call, read, v1 } from "../api/http";
-import { can, type Identity, me, setUpUsers } from "../api/me";
+import { can, me, setUpUsers } from "../api/me";
 import { pendingWarnings } from "../api/warnings";
 import { manualPage } from "../lib/format";
 import { useLoad } from "../state/load";
@@ -13,11 +13,12 @@ import { Action } from "../widgets/form";
 import { Page } from "../widgets/layout";
 import { Await, Failure, Verbatim } from "../widgets/notice";
 import { announceSignOut, claimBrowser } from "./owner";
-import { menuSections, screens } from "./screens";
+import { mayOpen, menuSections, screens } from "./screens";
+import { readIdentity, StudyChoice } from "./study";
 
 export function App() {
   const identity = useLoad(async () => {
-    me.value = await read<Identity>(v1`/me`);
+    me.value = await readIdentity();
     claimBrowser(me.value.name);
     await learnNames();
     return me.value;
@@ -53,9 +54,9 @@ function Shell() {
   const name = route.value.screen;
   const current = screens.get(name)?.parent ?? name;
   const section = menu.find((names) => names.includes(current)) ?? [];
-  const link = (key: string, isCurrent: boolean) => (
+  const link = (key: string, isCurrent: boolean, label?: string) => (
     <a href={linkTo(key)} aria-current={isCurrent}>
-      {screens.get(key)!.label}
+      {label ?? screens.get(key)!.label}
     </a>
   );
   const main = useRef<HTMLElement>(null);
@@ -73,8 +74,11 @@ function Shell() {
         <a class="brand" href="#/">
           Assay
         </a>
-        <nav aria-label={t.shell.mainMenu}>{menu.map((names) => link(names[0], names === section))}</nav>
+        <nav aria-label={t.shell.mainMenu}>
+          {menu.map((names) => link(names[0], names === section, screens.get(names[0])!.section))}
+        </nav>
         <div class="row">
+          <StudyChoice />
           <a href={manualPage("console.md")} target="_blank" rel="noreferrer">
             {t.shell.manual}
           </a>
@@ -111,7 +115,7 @@ function CurrentScreen({ name }: { name: string }) {
   const [crash, recover] = useErrorBoundary();
   useEffect(recover, [route.value]);
 
-  if (!screen || (screen.rights.length && !can(...screen.rights))) {
+  if (!screen || !mayOpen(screen)) {
     return (
       <Page title={t.shell.notAvailable}>
         <p>{t.shell.noSuchPage}</p>

@@ -1,5 +1,5 @@
 import type { ComponentChildren } from "preact";
-import { can, me } from "../api/me";
+import { can, me, onlyInStudies } from "../api/me";
 import { DeliveriesScreen } from "../deliveries/screen";
 import { t } from "../text/en";
 
@@ -10,13 +10,23 @@ interface Screen {
   /** Its name in the menu, or the screen that it belongs to. */
   label?: string;
   parent?: string;
+  /** The name of its section, if that is another. */
+  section?: string;
   /** Keeps the entry out of the menu while the feature is not in use. */
   unused?(): boolean;
 }
 
 const managing = () => import("./managing");
 const analyzing = () => import("./analyzing");
+const researching = () => import("./researching");
 const cards = () => import("./dashboards");
+
+const research = (name: keyof Awaited<ReturnType<typeof researching>>, place: Partial<Screen>): Screen => ({
+  rights: [],
+  unused: () => !me.value.research,
+  load: async () => (await researching())[name],
+  ...place,
+});
 
 export const screens = new Map<string, Screen>(
   Object.entries({
@@ -57,6 +67,14 @@ export const screens = new Map<string, Screen>(
       rights: ["select"],
       load: async () => (await import("../schedules/screen")).SchedulesScreen,
     },
+    dictionary: research("DictionaryScreen", { label: t.shell.dictionary, section: t.shell.research }),
+    cohorts: research("CohortsScreen", { label: t.shell.cohorts }),
+    cohort: research("CohortScreen", { parent: "cohorts" }),
+    patient: research("PatientScreen", { parent: "cohorts", rights: ["select"] }),
+    studies: research("StudiesScreen", { label: t.shell.studies }),
+    study: research("StudyScreen", { parent: "studies" }),
+    apply: research("ApplyScreen", { parent: "studies" }),
+    peers: research("PeersScreen", { label: t.shell.peers, rights: ["load"] }),
     cluster: { label: t.shell.cluster, rights: ["operate"], load: async () => (await managing()).ClusterScreen },
     setup: {
       label: t.shell.setUp,
@@ -92,15 +110,30 @@ const SECTIONS = [
   ["tables"],
   ["ask", "sql", "endpoints", "schedules"],
   ["dashboards", "charts"],
+  ["dictionary", "cohorts", "studies", "peers"],
   ["users", "audit", "exposure", "erasures"],
   ["cluster", "setup"],
 ];
 
+/** A study's members make tables, but these screens are not about them. */
+const OF_THE_PLATFORM = ["hospitals", "deliveries", "peers", "setup", "exposure"];
+
+const MAX_ENTRIES = 6;
+
+export const mayOpen = ({ rights }: Screen) => !rights.length || can(...rights);
+
 export function menuSections(): string[][] {
-  const offered = (name: string) => can(...screens.get(name)!.rights) && !screens.get(name)!.unused?.();
+  function offered(name: string) {
+    const screen = screens.get(name)!;
+    return (
+      mayOpen(screen) && !screen.unused?.() && !(OF_THE_PLATFORM.includes(name) && onlyInStudies(...screen.rights))
+    );
+  }
   // Usage is one's own for a reader, and everybody's for those who watch over the platform.
   const home = can("operate") ? "cluster" : can("audit") ? "users" : "ask";
-  return SECTIONS.map((names) => (names[0] === home ? [...names, "usage"] : names).filter(offered)).filter(
+  const sections = SECTIONS.map((names) => (names[0] === home ? [...names, "usage"] : names).filter(offered)).filter(
     (names) => names.length,
   );
+  // An administrator has them all, and finds the tables beside the hospitals.
+  return sections.length > MAX_ENTRIES ? [sections.slice(0, 2).flat(), ...sections.slice(2)] : sections;
 }

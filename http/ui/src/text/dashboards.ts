@@ -70,6 +70,7 @@ export const words = {
 
   filters: "Filters",
   columns: new Map([
+    ["_cohort", "Cohort"],
     ["_source", "Hospital"],
     ["_period", "Period"],
   ]),

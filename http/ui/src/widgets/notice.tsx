@@ -50,10 +50,10 @@ export function Await<T>({ value, children }: { value: Loading<T>; children: (da
 }
 
 const tones: Record<Tone, string[]> = {
-  good: ["loaded", "live", "ready", "healthy", "succeeded", "active"],
+  good: ["loaded", "live", "ready", "healthy", "succeeded", "active", "approved"],
   warn: ["late", "with_rejects", "draining", "drained", "degraded", "retrying", "expired", "set_aside"],
   bad: ["missing", "rejected", "failed", "unreachable", "not ready", "down", "failing"],
-  info: ["held", "loading", "running", "busy", "cold", "partly_cold"],
+  info: ["held", "loading", "running", "busy", "cold", "partly_cold", "applied"],
 };
 
 export const toneOf = (state: string) => (Object.keys(tones) as Tone[]).find((tone) => tones[tone].includes(state));

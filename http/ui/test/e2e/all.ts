@@ -31,6 +31,7 @@ import "./erasures";
 import "./exposure";
 import "./undo";
 import "./platform";
+import "./studies";
 import "./demo";
 import "./operator";
 import "./coverage";

@@ -1,0 +1,94 @@
+import type { Cohort } from "../api/cohorts";
+import { read, v1 } from "../api/http";
+import type { Table, Warning } from "../api/types";
+import { withName } from "../lib/format";
+import { useLoad } from "../state/load";
+
+export interface Span {
+  first_period?: string;
+  last_period?: string;
+}
+
+export interface Test extends Span {
+  test: string;
+  names: string[];
+  units: string[];
+}
+
+export interface Entry extends Span {
+  table: string;
+  comment?: string;
+  readable: boolean;
+  protected?: boolean;
+  subject?: string;
+  columns: { name: string; type: string; comment?: string }[];
+  measure?: Table["measure"];
+  standard?: boolean;
+  tests: Test[];
+  problem?: string;
+}
+
+export const searchDictionary = async (q = "") => (await read<{ tables: Entry[] }>(v1`/dictionary`, { q })).tables;
+
+/** The entries of the tables that are about patients, those of results first. */
+export const usePatientTables = () =>
+  useLoad(async () => (await searchDictionary()).filter(({ subject }) => subject).sort(mostTestsFirst), []);
+
+export const mostTestsFirst = (a: Entry, b: Entry) => b.tests.length - a.tests.length;
+
+export const testLabel = (code: string, entry?: Entry) =>
+  withName(code, entry?.tests.find(({ test }) => test === code)?.names[0]);
+
+export interface CohortCount {
+  remaining: number[];
+  sql: string;
+  warnings: Warning[];
+}
+
+export interface Count {
+  release: string;
+  patients: number | null;
+}
+
+export interface Spec {
+  purpose: string;
+  cohort?: Cohort;
+  hospitals?: string[];
+  from?: string;
+  to?: string;
+  tables: { table: string; columns: string[] }[];
+  members: string[] | null;
+  end: string;
+}
+
+interface Decision {
+  by: string;
+  at: string;
+  reason?: string;
+}
+
+export interface Study extends Spec {
+  name: string;
+  version: number;
+  state: "applied" | "rejected" | "approved" | "ended";
+  applicant?: string;
+  database?: string;
+  in_force?: Spec;
+  decision?: Decision;
+  count?: Count;
+  needs_consent?: boolean;
+  answers?: { source: string; answer: "consents" | "declines" | "none"; own?: boolean; decision?: Decision }[];
+  may?: ("edit" | "decide" | "end" | "remove" | "work")[];
+}
+
+/** Turns what somebody has typed into a name that needs no quotes. */
+export const plainName = (text: string) =>
+  text
+    .normalize("NFKD")
+    .toLowerCase()
+    .replace(/\p{M}/gu, "")
+    .match(/[a-z0-9]+/g)
+    ?.join("_")
+    .slice(0, 40) ?? text;
+
+export const ONLY_NEW = { "If-None-Match": "*" };

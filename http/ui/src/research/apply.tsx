@@ -1,0 +1,131 @@
+import { useState } from "preact/hooks";
+import { call, read, v1 } from "../api/http";
+import { me } from "../api/me";
+import { splitList } from "../lib/lists";
+import { cohortChoice, useCohorts } from "../names/cohort";
+import { useLoad } from "../state/load";
+import { linkTo, navigate, route } from "../state/route";
+import { recall, remember } from "../state/storage";
+import { cohortText, dictionaryText, studyText as text } from "../text/research";
+import { Checkbox, type Choice, Form, Input, Select, TextArea, type Values } from "../widgets/form";
+import { Page } from "../widgets/layout";
+import { Await } from "../widgets/notice";
+import { type Entry, ONLY_NEW, plainName, type Study, usePatientTables } from "./api";
+import { criteriaInURL } from "./cohort";
+import { criterionInWords } from "./words";
+
+/** No saved cohort has this name. */
+const GIVEN = "*";
+
+export function ApplyScreen() {
+  const { name } = route.value.params;
+  const tables = usePatientTables();
+  const study = useLoad(async () => (name ? read<Study>(v1`/studies/${name}`) : null), [name]);
+  const entries = tables.data?.filter((entry) => entry.protected) ?? [];
+  const form = (old: Study | null) => (
+    <Application key={old?.version} old={old} entries={entries} reload={study.reload} />
+  );
+  return (
+    <Page title={name ?? text.apply}>
+      <Await value={tables}>{() => (entries.length ? <Await value={study}>{form}</Await> : text.noTables)}</Await>
+    </Page>
+  );
+}
+
+const boxOf = (table: string, column: string) => JSON.stringify([table, column]);
+
+/** A new application starts with the columns that make up a result, and no others. */
+function initialValues(old: Study | null, [{ table, measure }]: Entry[]): Values {
+  const tables = old?.tables ?? [{ table, columns: Object.values(measure ?? {}) }];
+  return {
+    ...Object.fromEntries(tables.flatMap((t) => t.columns.map((column) => [boxOf(t.table, column), "on"]))),
+    purpose: old?.purpose ?? "",
+    hospitals: old?.hospitals?.join(", ") ?? "",
+    from: old?.from ?? "",
+    to: old?.to ?? "",
+    members: old?.members?.join(", ") ?? me.value.name,
+    end: old?.end.slice(0, 10) ?? "",
+  };
+}
+
+function Application({ old, entries, reload }: { old: Study | null; entries: Entry[]; reload(): void }) {
+  const draft = `application.${old?.name}.${old?.version}`;
+  const [start] = useState(() => recall<Values | null>(draft, null, sessionStorage) ?? initialValues(old, entries));
+  const given = old?.cohort ?? (criteriaInURL() && { criteria: criteriaInURL()! });
+  const [chosen, setChosen] = useState(start.cohort ?? (given ? GIVEN : ""));
+  const saved = useCohorts().data ?? [];
+  const cohort = chosen === GIVEN ? given : saved.find(({ name }) => name === chosen);
+
+  async function send(values: Values) {
+    if (chosen && !cohort) throw new Error(text.chooseCohort);
+    const name = old?.name ?? plainName(values.name);
+    const tables = entries.map(({ table, columns }) => ({
+      table,
+      columns: columns.map((column) => column.name).filter((column) => values[boxOf(table, column)]),
+    }));
+    const { purpose, from, to, end } = values;
+    const body = {
+      purpose,
+      from,
+      to,
+      end,
+      cohort: cohort && { title: cohort.title, criteria: cohort.criteria },
+      hospitals: splitList(values.hospitals),
+      tables: tables.filter(({ columns }) => columns.length),
+      members: splitList(values.members),
+      version: old?.version,
+    };
+    await call("PUT", v1`/studies/${name}`, { body, headers: old ? {} : ONLY_NEW });
+    remember(draft, null, sessionStorage);
+    navigate(linkTo("study", { name }));
+  }
+  const keepDraft = ({ target }: Event) =>
+    remember(draft, Object.fromEntries(new FormData((target as HTMLInputElement).form!)), sessionStorage);
+  const field = (name: string, label: string) => ({ name, label, value: start[name] });
+  const own: Choice[] = given ? [[GIVEN, text.theseCriteria]] : [];
+
+  return (
+    <div class="card" onInput={keepDraft}>
+      <Form verb={old ? cohortText.save : text.send} action={send} reload={reload}>
+        {old ? <p>{text.changeNote}</p> : <Input {...field("name", text.name)} required />}
+        <TextArea {...field("purpose", text.purpose)} />
+        <Select
+          name="cohort"
+          label={text.patients}
+          value={chosen}
+          choices={[...own, ["", cohortText.allPatients], ...saved.map(cohortChoice)]}
+          onChange={setChosen}
+        />
+        {cohort && (
+          <ol>
+            {cohort.criteria.map((c) => (
+              <li>{criterionInWords(c, entries)}</li>
+            ))}
+          </ol>
+        )}
+        {entries.map(({ table, columns, subject }) => (
+          <div class="stack" role="group" aria-label={dictionaryText.columnsOf(table)}>
+            <h2>{dictionaryText.columnsOf(table)}</h2>
+            <div class="row">
+              {columns
+                .filter(({ name }) => name !== subject)
+                .map(({ name }) => (
+                  <Checkbox name={boxOf(table, name)} label={name} on={!!start[boxOf(table, name)]} />
+                ))}
+            </div>
+          </div>
+        ))}
+        <small class="muted">{text.always}</small>
+        <div class="row">
+          <Input {...field("hospitals", text.hospitalsField)} />
+          <Input {...field("from", text.from)} />
+          <Input {...field("to", text.to)} />
+        </div>
+        <div class="row">
+          <Input {...field("members", text.membersField)} />
+          <Input {...field("end", text.end)} type="date" required />
+        </div>
+      </Form>
+    </div>
+  );
+}

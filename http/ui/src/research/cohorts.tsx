@@ -1,0 +1,34 @@
+import { useCohorts } from "../names/cohort";
+import { linkTo } from "../state/route";
+import { t } from "../text/en";
+import { cohortText as text, patientText } from "../text/research";
+import { Page } from "../widgets/layout";
+import { ListCard } from "../widgets/list";
+import { criterionInWords } from "./words";
+
+export function CohortsScreen() {
+  const actions = (
+    <>
+      <a class="button" href={linkTo("patient")}>
+        {patientText.title}
+      </a>
+      <a class="button primary" href={linkTo("cohort")}>
+        {text.create}
+      </a>
+    </>
+  );
+  return (
+    <Page title={t.shell.cohorts} actions={actions}>
+      <p>{text.intro}</p>
+      <ListCard
+        label={text.saved}
+        value={useCohorts()}
+        columns={[
+          [text.cohort, ({ name, title }) => <a href={linkTo("cohort", { name })}>{title || name}</a>],
+          [text.criteria, ({ criteria }) => criteria.map((c) => <div>{criterionInWords(c)}</div>)],
+          [text.owner, ({ owner }) => owner],
+        ]}
+      />
+    </Page>
+  );
+}

@@ -1,0 +1,53 @@
+import { call, v1 } from "../api/http";
+import { formatTime } from "../lib/format";
+import { useList } from "../state/load";
+import { cohortText, studyText as text } from "../text/research";
+import { Confirm, Input } from "../widgets/form";
+import { ListCard } from "../widgets/list";
+import { Notice } from "../widgets/notice";
+import { plainName, type Study } from "./api";
+
+interface Extract {
+  name: string;
+  kept_at: string;
+  by: string;
+  parts: { table: string }[];
+  changed?: string;
+}
+
+export function Extracts({ name: study, database = "", may }: Study) {
+  const extracts = useList<Extract>(v1`/studies/${study}/extracts`);
+  const path = (name: string) => v1`/studies/${study}/extracts/${name}`;
+  return (
+    <>
+      <p>{text.work(database)}</p>
+      <ListCard
+        label={text.extracts}
+        value={extracts}
+        tools={
+          <Confirm verb={text.keep} run={({ name }) => call("PUT", path(plainName(name))).then(extracts.reload)}>
+            <p>{text.keepNote}</p>
+            <Input name="name" label={cohortText.name} required />
+          </Confirm>
+        }
+        columns={[
+          [cohortText.name, ({ name, parts }) => [name, parts.map(({ table }) => <div class="muted">{table}</div>)]],
+          [text.kept, ({ kept_at, by }) => `${formatTime(kept_at)}, ${by}`],
+          [text.state, ({ changed }) => (changed ? <Notice tone="warn">{changed}</Notice> : text.unchanged)],
+        ]}
+        actions={({ name }) => (
+          <>
+            <a class="button" href={path(name)} download>
+              {text.download}
+            </a>
+            {may?.includes("edit") && (
+              <Confirm verb={cohortText.delete} run={() => call("DELETE", path(name)).then(extracts.reload)}>
+                {text.deleteNote}
+              </Confirm>
+            )}
+          </>
+        )}
+      />
+    </>
+  );
+}

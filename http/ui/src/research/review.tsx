@@ -1,0 +1,83 @@
+import { useEffect } from "preact/hooks";
+import { hospitalLabel } from "../api/hospitals";
+import { call, read, v1 } from "../api/http";
+import { formatCount } from "../lib/format";
+import { useLoad } from "../state/load";
+import { studyText as text } from "../text/research";
+import { Action, Confirm, Input } from "../widgets/form";
+import { Card } from "../widgets/layout";
+import { List } from "../widgets/list";
+import { Await, Verbatim } from "../widgets/notice";
+import type { CohortCount, Study } from "./api";
+
+interface Exposure {
+  version: number;
+  tables: {
+    table: string;
+    columns: string;
+    at_most?: boolean;
+    hospitals: { source: string; patients: number; rows: number; awaits_consent?: boolean }[];
+  }[];
+  kept?: { table: string; columns: string }[];
+  cohort?: CohortCount;
+}
+
+/** A steward approves only the version whose exposure is on the page. */
+export function Review({ study, changed }: { study: Study; changed(): void }) {
+  const { name, version, state, members, end } = study;
+  const review = useLoad(() => read<Exposure>(v1`/studies/${name}/review`), [name, version]);
+  useEffect(() => void (review.data && review.data.version !== version && changed()), [review.data]);
+  const decide = (step: string, reason?: string) =>
+    call("POST", v1`/studies/${name}/${step}`, { body: { version, reason } }).then(changed);
+
+  const actions = (
+    <>
+      {!study.count && state === "applied" && (
+        <Action run={() => call("POST", v1`/studies/${name}/count`).then(changed)}>{text.returnCount}</Action>
+      )}
+      {state === "applied" && (
+        <Confirm verb={text.reject} run={({ reason }) => decide("reject", reason)}>
+          <Input name="reason" label={text.reason} required />
+        </Confirm>
+      )}
+      {review.data && (
+        <Confirm
+          primary={state === "applied"}
+          verb={state === "approved" ? text.renew : text.approve}
+          run={() => decide("approve")}
+        >
+          {text.approveNote(members?.join(", ") ?? text.members, end)}
+        </Confirm>
+      )}
+    </>
+  );
+  return (
+    <Card title={text.exposes} actions={actions}>
+      <Verbatim warnings={review.data?.cohort?.warnings} />
+      <Await value={review}>
+        {({ tables }) =>
+          tables.map(({ table, columns, hospitals, at_most }) => (
+            <>
+              <p>
+                {text.shows(table, columns)} {at_most && text.atMost}
+              </p>
+              <List
+                label={table}
+                items={hospitals}
+                empty={text.noRows}
+                columns={[
+                  [text.hospital, (h) => hospitalLabel(h.source) + (h.awaits_consent ? `, ${text.awaitsConsent}` : "")],
+                  [text.patients, ({ patients }) => formatCount(patients)],
+                  [text.rows, ({ rows }) => formatCount(rows)],
+                ]}
+              />
+            </>
+          ))
+        }
+      </Await>
+      {review.data?.kept?.map(({ table, columns }) => (
+        <p>{text.keptSoFar(table, columns)}</p>
+      ))}
+    </Card>
+  );
+}

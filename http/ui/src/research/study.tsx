@@ -1,0 +1,141 @@
+import { useEffect } from "preact/hooks";
+import { hospitalLabel } from "../api/hospitals";
+import { call, read, v1 } from "../api/http";
+import { type Identity, me } from "../api/me";
+import { formatPeriod, formatTime } from "../lib/format";
+import { useLoad } from "../state/load";
+import { linkTo, navigate, route } from "../state/route";
+import { cohortText, dictionaryText, studyText as text } from "../text/research";
+import { Action, Confirm, Input } from "../widgets/form";
+import { Card, Facts, Page } from "../widgets/layout";
+import { List } from "../widgets/list";
+import { Await, Badge } from "../widgets/notice";
+import { type Spec, type Study, usePatientTables } from "./api";
+import { Extracts } from "./extracts";
+import { Review } from "./review";
+import { criterionInWords } from "./words";
+
+interface Props {
+  study: Study;
+  changed(): void;
+}
+
+export function StudyScreen() {
+  const { name = "" } = route.value.params;
+  const study = useLoad(() => read<Study>(v1`/studies/${name}`), [name]);
+  // An approval or an end changes what a member's menu offers.
+  useEffect(
+    () =>
+      void read<Identity>(v1`/me`).then(
+        (now) => (me.value = now),
+        () => {},
+      ),
+    [study.data?.state],
+  );
+  return (
+    <Page title={name} actions={study.data && <Steps study={study.data} changed={study.reload} />}>
+      <Await value={study}>{(data) => <Details study={data} changed={study.reload} />}</Await>
+    </Page>
+  );
+}
+
+function Steps({ study: { name, may = [] }, changed }: Props) {
+  const path = v1`/studies/${name}`;
+  return (
+    <>
+      {may.includes("edit") && (
+        <a class="button" href={linkTo("apply", { name })}>
+          {text.change}
+        </a>
+      )}
+      {may.includes("end") && (
+        <Confirm verb={text.endNow} run={() => call("POST", `${path}/end`).then(changed)}>
+          {text.endNote}
+        </Confirm>
+      )}
+      {may.includes("remove") && (
+        <Confirm verb={cohortText.delete} run={() => call("DELETE", path).then(() => navigate(linkTo("studies")))}>
+          {text.removeNote}
+        </Confirm>
+      )}
+    </>
+  );
+}
+
+function Details(props: Props) {
+  const { study } = props;
+  const { state, decision, may = [], count } = study;
+  const decided = state === "rejected" ? text.rejected : text.approved;
+  return (
+    <>
+      <div class="row middle">
+        <Badge state={state} />
+        <span class="muted">
+          {decision ? text.decided(decided, decision.by, formatTime(decision.at)) : text.waiting}
+        </span>
+        {decision?.reason}
+        {count && <strong>{cohortText.about(count.patients)}</strong>}
+      </div>
+      <Definition title={text.definition} spec={study} />
+      {study.in_force && <Definition title={text.inForce} spec={study.in_force} />}
+      {may.includes("decide") && state !== "ended" && <Review {...props} />}
+      {may.includes("work") && <Extracts {...study} />}
+      <Answers {...props} />
+    </>
+  );
+}
+
+function Definition({ title, spec }: { title: string; spec: Spec }) {
+  const { purpose, cohort, hospitals, from, to, tables, members, end } = spec;
+  const entries = usePatientTables().data;
+  const month = (period?: string) => (period ? formatPeriod(period) : "…");
+  const criteria = cohort?.criteria.map((c, i) => <div>{`${i + 1}. ${criterionInWords(c, entries)}`}</div>);
+  return (
+    <Card title={title}>
+      <p>{purpose}</p>
+      <Facts items={[[text.patients, criteria ?? cohortText.allPatients]]} />
+      <Facts items={tables.map(({ table, columns }) => [dictionaryText.columnsOf(table), columns.join(", ")])} />
+      <small class="muted">{text.always}</small>
+      <Facts
+        items={[
+          [text.hospitals, hospitals?.map(hospitalLabel).join(", ") ?? text.allOfThem],
+          [text.periods, from || to ? dictionaryText.span(month(from), month(to)) : text.allOfThem],
+          [text.members, members?.join(", ")],
+          [text.end, end.slice(0, 10)],
+        ]}
+      />
+    </Card>
+  );
+}
+
+function Answers({ study: { name, version, answers = [], needs_consent }, changed }: Props) {
+  const reply = (source: string, answer: string, reason?: string) =>
+    call("PUT", v1`/studies/${name}/answers/${source}`, { body: { answer, version, reason } }).then(changed);
+  return (
+    <Card title={text.answers}>
+      <p class="muted">{needs_consent ? text.optIn : text.optOut}</p>
+      <List
+        label={text.answers}
+        items={answers}
+        columns={[
+          [text.hospital, ({ source }) => hospitalLabel(source)],
+          [text.answer, ({ answer }) => text.answerWords[answer]],
+          [text.reason, ({ decision }) => decision?.reason],
+        ]}
+        actions={({ own, source, answer }) =>
+          own && (
+            <>
+              {answer !== "consents" && <Action run={() => reply(source, "consents")}>{text.consent}</Action>}
+              {answer !== "declines" && (
+                <Confirm verb={text.decline} run={({ reason }) => reply(source, "declines", reason)}>
+                  <p>{text.declineNote}</p>
+                  <Input name="reason" label={text.reason} />
+                </Confirm>
+              )}
+            </>
+          )
+        }
+      />
+    </Card>
+  );
+}

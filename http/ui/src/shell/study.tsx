@@ -1,0 +1,33 @@
+// Each study has its own pseudonyms, so a member who has other roles too works in one at a time.
+
+import { read, v1, working } from "../api/http";
+import { type Identity, me } from "../api/me";
+import { t } from "../text/en";
+import { Select } from "../widgets/form";
+
+const keyOf = ({ name }: Identity) => `assay.study.${name}`;
+
+/** Returns the user as they are in the study that this tab has chosen, while that runs. */
+export async function readIdentity(): Promise<Identity> {
+  const user = await read<Identity>(v1`/me`);
+  working.study = user.studies?.find((name) => name === sessionStorage.getItem(keyOf(user))) ?? "";
+  return working.study ? read<Identity>(v1`/me`) : user;
+}
+
+export function StudyChoice() {
+  const { studies = [] } = me.value;
+  if (!studies.length) return null;
+  function choose(name: string) {
+    sessionStorage.setItem(keyOf(me.value), name);
+    location.reload();
+  }
+  return (
+    <Select
+      hideLabel
+      label={t.shell.workIn}
+      value={working.study}
+      choices={[["", t.shell.noStudy], ...studies]}
+      onChange={choose}
+    />
+  );
+}

@@ -230,6 +230,9 @@ func (op *keyedCommands) addExchange(req *supersede.Request, before, after []*ca
 		}
 
 		req.Arriving = append(req.Arriving, supersede.Rows{Delivery: d, Segments: op.after.RowsOf(d.ID)})
+		if d.Export != "" && !slices.Contains(req.Export, d.Export) { // its months arrive together
+			req.Export = append(req.Export, d.Export)
+		}
 		isInserted := d.Options == statementOptions() && d.Changed.IsZero() && !op.before.References(d.ID)
 		if isInserted && len(d.Replaced) == 0 {
 			req.Cause = supersede.Statement

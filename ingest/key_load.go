@@ -126,7 +126,10 @@ func (c *conversion) compareKeys(ctx context.Context) (err error) {
 	req := ld.loader.keyRequest(snap, t, supersede.Load)
 	req.Ignored = slices.Collect(maps.Keys(c.constants))
 	own := &catalog.Delivery{ID: ld.id, Source: ld.req.Source, Period: ld.req.Period, LoadedAt: check.loadedAt}
-	own.Export = ld.exportPeriod()
+	own.Export, own.SHA256 = ld.exportPeriod(), ld.sha
+	if ld.req.isRolling() {
+		req.Export = append([]string{own.Export}, ld.req.part.months...)
+	}
 	req.Arriving = []supersede.Rows{{Delivery: own, Spool: c.unshelved}}
 	for _, d := range live {
 		switch {
@@ -196,6 +199,11 @@ func (c *conversion) describeResults(r *Receipt) (hold string) {
 	if n := check.Undeleted; n > 0 {
 		r.Losses = append(r.Losses, r.lossOf("undeleted", n, "this file brings back %s that a DELETE or UPDATE had "+
 			"removed; if that still applies, run the statement again", plural.Count(n, "result")))
+	}
+	if n := check.Divided; n > 0 {
+		r.Losses = append(r.Losses, r.lossOf("repeated_keys", n, "this export has %s under dates of several months, "+
+			"and the row of the latest month counts; if that is wrong, send it with one row for each result",
+			plural.Count(n, "result")))
 	}
 	if _, dated := calendar.Parse(r.Period); check.Outdated > 0 && !dated {
 		r.warn("files with a calendar period come first, and have other versions of %s; to amend them, send this "+

@@ -179,15 +179,19 @@ func (s *splitting) planRolling(snap *catalog.Snapshot, t *schema.Table) {
 			newest = period
 		}
 	}
+	var months []string
 	for _, p := range s.parts {
 		month, dated := calendar.Parse(p.Period)
+		if dated {
+			months = append(months, p.Period)
+		}
 		plausible := dated && (month.First().Before(time.Now()) || newest == "") // a year may be mistyped
 		if plausible && supersede.ComparePeriods(p.Period, newest) > 0 {
 			newest = p.Period
 		}
 	}
 	for _, p := range s.parts {
-		p.export = cmp.Or(s.export, newest)
+		p.export, p.months = cmp.Or(s.export, newest), months
 		p.LeftOut = p.LeftOut || lifecycle.CheckKept(snap, t, p.Period) != nil
 		if p.survey != nil {
 			p.survey.rejectLines = 0

@@ -27,9 +27,10 @@ import (
 type part struct {
 	Part
 	survey     *survey
-	groups     []int  // indexes into survey.groups; nil for the whole file
-	err        error  // why it cannot be loaded
-	export     string // the period of the rolling export that it is a month of
+	groups     []int    // indexes into survey.groups; nil for the whole file
+	err        error    // why it cannot be loaded
+	export     string   // the period of the rolling export that it is a month of
+	months     []string // all those of that export
 	mayReplace func(period string) bool
 }
 

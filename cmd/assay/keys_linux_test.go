@@ -164,6 +164,23 @@ func TestHeldExportIsDecidedWhole(t *testing.T) {
 	n.has("A=1 B=1")
 }
 
+func TestExportCorrectsADate(t *testing.T) {
+	n := newKeyedNode(t, keyedTable)
+	n.load("2025-11&exports=cumulative", "A,P1,2025-02-09,1,F B,P1,2025-02-05,1,F C,P1,2025-11-05,1,F")
+	r := n.load("2025-12", "A,P1,2025-07-02,2,C B,P1,2025-02-05,1,F C,P1,2023-11-05,2,C")
+	if r.Results.Counts != (supersede.Counts{Amended: 2, Unchanged: 1}) {
+		t.Errorf("%+v", r.Results)
+	}
+	n.has("A=2 B=1 C=2")
+	n.act("revert", r)
+	n.has("A=1 B=1 C=1")
+
+	n.act("approve", n.load("2025-12", "C,P2,2021-11-05,3,C"))
+	n.has("A=1 B=1 C=3")
+	n.says(keyedLoad("2026-01", "D,P1,2020-01-05,1,P D,P1,2026-01-05,2,F"), "1 result under dates of several months")
+	n.has("A=1 B=1 C=3 D=2")
+}
+
 func TestKeyIsAddedLater(t *testing.T) {
 	n := newKeyedNode(t, keyedColumns+") SUBJECT (patient)")
 	n.load("2025-01", "A,P1,2025-01-31,1,F B,P2,2025-01-05,0,F B,P2,2025-01-05,1,F C,P3,2025-01-05,1,F")

@@ -46,6 +46,10 @@ type Request struct {
 	Arriving, Leaving []Rows
 	Staying           []*catalog.Delivery // their segments in Leaving do not stay
 	Ignored           []int               // columns whose change amends nothing
+
+	// Export has the period of a rolling export and those of its months. A result whose date was corrected may have
+	// been in any of them.
+	Export []string
 }
 
 // Counts classifies the rows of a file. The first six add up to them.
@@ -78,6 +82,7 @@ type Comparison struct {
 	Counts
 	Periods []string // of the staying deliveries within reach
 	Apart   int64    // versions that both count, because they are beyond each other's reach
+	Divided int64    // keys that another month of the same export has too
 
 	req        Request
 	inputs     []*input // by position
@@ -85,6 +90,8 @@ type Comparison struct {
 	marks      marks
 	footprints footprints
 	lost       *catalog.Delivery // it leaves, and its keys cannot be read
+	nearOnly   bool              // Request.Export does not widen the reach
+	passedOver bool              // a delivery was left out for that
 }
 
 type role uint8
@@ -112,7 +119,17 @@ type input struct {
 
 // Compare decides where the rows of a source belong after a change.
 func Compare(ctx context.Context, req Request) (*Comparison, error) {
-	c := &Comparison{req: req, footprints: footprints{snap: req.Snapshot, table: req.Table}}
+	// Most months of an export find all their results nearby, and need not read the keys of the others.
+	c, err := newComparison(ctx, req, req.Cause == Load)
+	if err != nil || !c.passedOver || c.New+c.Withdrawn == 0 {
+		return c, err
+	}
+	c.Close()
+	return newComparison(ctx, req, false)
+}
+
+func newComparison(ctx context.Context, req Request, nearOnly bool) (*Comparison, error) {
+	c := &Comparison{req: req, nearOnly: nearOnly, footprints: footprints{snap: req.Snapshot, table: req.Table}}
 	c.marks.dir = req.Sort.TempDir
 	c.marks.sorter = c.newSorter(1, 1)
 

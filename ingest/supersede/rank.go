@@ -222,6 +222,10 @@ func (c *Comparison) count(versions []version) {
 		c.compare(line, compareSubject)
 	}
 	if stays >= 0 {
+		if d := versions[stays].delivery; d.Export != "" && d.SHA256 == line.delivery.SHA256 &&
+			d.Period != line.delivery.Period {
+			c.Divided++
+		}
 		// The patient of a version that this file replaces has been accepted already.
 		if replaced := slices.IndexFunc(versions, func(v version) bool { return v.role == leaving }); replaced >= 0 {
 			stays = replaced

@@ -117,7 +117,7 @@ func (r *keyReader) collectStaying(ctx context.Context) error {
 
 	for _, d := range r.req.Staying {
 		reaches := func(rows Rows) bool { return r.footprints.of(rows.Delivery).reaches(r.footprints.of(d)) }
-		if r.req.Cause != Statement && !slices.ContainsFunc(changing, reaches) {
+		if r.req.Cause != Statement && !slices.ContainsFunc(changing, reaches) && !r.exportReaches(d) {
 			continue
 		}
 		r.Periods = append(r.Periods, d.Period)
@@ -140,6 +140,14 @@ func (r *keyReader) collectStaying(ctx context.Context) error {
 	slices.Sort(r.Periods)
 	r.Periods = slices.Compact(r.Periods)
 	return nil
+}
+
+func (r *keyReader) exportReaches(d *catalog.Delivery) bool {
+	reaches := slices.ContainsFunc(r.req.Export, func(period string) bool {
+		return r.footprints.of(&catalog.Delivery{Source: d.Source, Period: period}).reaches(r.footprints.of(d))
+	})
+	r.passedOver = r.passedOver || reaches && r.nearOnly
+	return reaches && !r.nearOnly
 }
 
 func (r *keyReader) collectMatches(b *cursor) error {

@@ -82,6 +82,9 @@ func (c *conversion) judge(ctx context.Context, r *Receipt) (hold string) {
 	if reused != "" && !slices.Contains(reasons, reused) {
 		reasons = slices.Insert(reasons, 0, reused)
 	}
+	if len(reasons) == 0 && c.ld.req.isRolling() {
+		return c.ld.req.part.heldFor
+	}
 	return truncate(strings.Join(reasons, "; "), catalog.MaxReasonBytes)
 }
 

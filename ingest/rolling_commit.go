@@ -100,6 +100,15 @@ func (s *splitting) tryMonths(ctx context.Context, out *Split) (*Split, error) {
 		}
 	}
 
+	if s.holdTogether(out) {
+		for _, f := range out.Files {
+			if f.Receipt != nil && !f.Receipt.Duplicate {
+				s.loader.discard(t.ID, f.Receipt.DeliveryID)
+			}
+		}
+		return s.tryMonths(ctx, &Split{NotRead: out.NotRead})
+	}
+
 	read := []keyOutcome{{Source: s.req.Source, Version: before.SourceVersions(t.ID)[s.req.Source]}}
 	if len(preview.commits) > 0 {
 		err = ld.commitMonths(ctx, s.loader.supersession(ctx, t, ld.started, read, preview.commits...), out)
@@ -119,6 +128,28 @@ func (s *splitting) tryMonths(ctx context.Context, out *Split) (*Split, error) {
 		return nil, err
 	}
 	return out, nil
+}
+
+// holdTogether reports whether only some months were held. It then has all held when they are loaded again, so that
+// nothing of a rejected file counts.
+func (s *splitting) holdTogether(out *Split) bool {
+	reason, someLive := "", false
+	for _, f := range out.Files {
+		switch r := f.Receipt; {
+		case r == nil || r.Duplicate && r.State != StateHeld:
+		case r.State == StateHeld:
+			reason = truncate("in the rows of "+r.Period+": "+r.HeldFor, catalog.MaxReasonBytes)
+		default:
+			someLive = true
+		}
+	}
+	if reason == "" || !someLive || s.parts[0].heldFor != "" {
+		return false
+	}
+	for _, p := range s.parts {
+		p.heldFor = reason
+	}
+	return true
 }
 
 // commitMonths proposes the command, and completes the receipts. ld.id must be that of one of the months.

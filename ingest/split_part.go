@@ -31,6 +31,7 @@ type part struct {
 	err        error    // why it cannot be loaded
 	export     string   // the period of the rolling export that it is a month of
 	months     []string // all those of that export
+	heldFor    string   // why that export is held
 	mayReplace func(period string) bool
 }
 

@@ -181,6 +181,22 @@ func TestExportCorrectsADate(t *testing.T) {
 	n.has("A=1 B=1 C=3 D=2")
 }
 
+func TestOneMonthHoldsItsExport(t *testing.T) {
+	n := newKeyedNode(t, keyedTable)
+	n.load("2025-02&exports=rolling", "A,P1,2025-01-05,1,F B,P1,2025-02-05,1,F")
+	const file = "A,P1,2025-01-05,2,C B,P2,2025-02-05,2,F C,P1,2025-03-05,2,F"
+	n.says(keyedLoad("2025-03&rehearse=1", file), `"reused":1`)
+	n.act("reject", n.load("2025-03", file))
+	n.has("A=1 B=1")
+	held := n.load("2025-03", file)
+	n.says(keyedLoad("2025-03", file), `"duplicate":true`)
+	n.has("A=1 B=1")
+	n.act("approve", held)
+	n.has("A=2 B=2 C=2")
+	n.act("revert", held)
+	n.has("A=1 B=1")
+}
+
 func TestKeyIsAddedLater(t *testing.T) {
 	n := newKeyedNode(t, keyedColumns+") SUBJECT (patient)")
 	n.load("2025-01", "A,P1,2025-01-31,1,F B,P2,2025-01-05,0,F B,P2,2025-01-05,1,F C,P3,2025-01-05,1,F")

@@ -197,6 +197,14 @@ func TestOneMonthHoldsItsExport(t *testing.T) {
 	n.has("A=1 B=1")
 }
 
+func TestPaddedKeyIsTheSame(t *testing.T) {
+	n := newKeyedNode(t, keyedTable)
+	for i, key := range []string{"A", "A  ", "A", "  A", "A"} {
+		n.says(keyedLoad(month(i), "")+fmt.Sprintf("%s,P1,,%d,F\n\" \",P1,,1,F\n", key, i), `"rejected":1`)
+		n.says("POST /v1/sql?format=csv SELECT COUNT(*), SUM(value) FROM labs", fmt.Sprintf(`\s1,%d\s`, i))
+	}
+}
+
 func TestKeyIsAddedLater(t *testing.T) {
 	n := newKeyedNode(t, keyedColumns+") SUBJECT (patient)")
 	n.load("2025-01", "A,P1,2025-01-31,1,F B,P2,2025-01-05,0,F B,P2,2025-01-05,1,F C,P3,2025-01-05,1,F")

@@ -80,7 +80,7 @@ func (h *keyHasher) hash(columns []*batch.Vector, row int) xxh3.Uint128 {
 			continue
 		}
 
-		text := v.Bytes(row)
+		text := bytes.Trim(v.Bytes(row), " ") // one export pads its numbers, and the next does not
 		if h.folds[i] {
 			text = bytes.ToLower(text)
 		}

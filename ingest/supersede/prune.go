@@ -6,6 +6,7 @@ import (
 	"context"
 	"math/bits"
 	"slices"
+	"strings"
 
 	"github.com/zeebo/xxh3"
 
@@ -121,9 +122,20 @@ func (r *keyRange) rulesOut(ctx context.Context, seg *schema.Segment) bool {
 	for i, wanted := range r.bounds {
 		has, ok := described.Bound(r.table.Columns[r.ordinals[i]].ID)
 		usable := ok && has.Min.Type == wanted.Min.Type && !has.Min.Null && !has.Max.Null && !wanted.Min.Null
-		if usable && (has.Max.Compare(wanted.Min) < 0 || has.Min.Compare(wanted.Max) > 0) {
+		usable = usable && keepsOrder(has.Min) && keepsOrder(wanted.Min)
+		if usable && (has.Max.Compare(unpadded(wanted.Min)) < 0 || unpadded(has.Min).Compare(wanted.Max) > 0) {
 			return true
 		}
 	}
 	return false
+}
+
+// keepsOrder reports whether a range with this minimum still bounds its keys once they have lost their padding.
+func keepsOrder(least schema.Value) bool {
+	return !least.Type.IsText() || least.S >= "!" && !strings.ContainsFunc(least.S, func(r rune) bool { return r < ' ' })
+}
+
+func unpadded(v schema.Value) schema.Value {
+	v.S = strings.TrimRight(v.S, " ")
+	return v
 }

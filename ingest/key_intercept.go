@@ -200,6 +200,9 @@ func (op *keyedCommands) compareHere(ctx context.Context, task keyTask) (outcome
 		if len(req.Arriving)+len(req.Leaving) == 0 {
 			continue
 		}
+		if req.Cause == supersede.Statement && len(req.Leaving) == 0 {
+			req.Staying = append(req.Staying, op.ofNamedSources(ctx, req.Table, task.Source)...)
+		}
 
 		out, err := op.loader.compareAndMove(ctx, &task, req)
 		if err != nil {
@@ -209,6 +212,20 @@ func (op *keyedCommands) compareHere(ctx context.Context, task keyTask) (outcome
 		outcomes = append(outcomes, out)
 	}
 	return outcomes, nil
+}
+
+// ofNamedSources returns the further deliveries whose keys an INSERT must not repeat. It names no source, so its row
+// may be a result of any. There are none if a refusal could tell the caller of a hidden row.
+func (op *keyedCommands) ofNamedSources(ctx context.Context, t *schema.Table, own string) (all []*catalog.Delivery) {
+	if own != "" || op.loader.recovering || op.loader.caller(ctx).Whole(t) != nil {
+		return nil
+	}
+	for source, deliveries := range op.after.LiveDeliveries(op.id) {
+		if source != own {
+			all = append(all, deliveries...)
+		}
+	}
+	return all
 }
 
 func (op *keyedCommands) addExchange(req *supersede.Request, before, after []*catalog.Delivery) {

@@ -205,6 +205,14 @@ func TestPaddedKeyIsTheSame(t *testing.T) {
 	}
 }
 
+func TestInsertRefusesALoadedKey(t *testing.T) {
+	n := newKeyedNode(t, keyedTable)
+	n.load("2025-01", "A,P1,2025-01-05,1,F B,P1,2025-01-05,1,X")
+	n.says("POST /v1/sql INSERT INTO labs (id, value) VALUES ('C', 2), ('A', 2)", "duplicate-key")
+	n.sql("INSERT INTO labs (id, value) VALUES ('B', 2), ('C', 2)")
+	n.has("A=1 B=2 C=2")
+}
+
 func TestKeyIsAddedLater(t *testing.T) {
 	n := newKeyedNode(t, keyedColumns+") SUBJECT (patient)")
 	n.load("2025-01", "A,P1,2025-01-31,1,F B,P2,2025-01-05,0,F B,P2,2025-01-05,1,F C,P3,2025-01-05,1,F")

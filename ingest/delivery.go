@@ -159,6 +159,9 @@ func (l *Loader) revert(ctx context.Context, delivery schema.ID) (*Receipt, erro
 	if err := l.checkNoErasure(d.Table); err != nil && len(d.Replaced) > 0 {
 		return nil, err
 	}
+	if err := l.checkUnchanged(ctx, table, d); err != nil {
+		return nil, err
+	}
 
 	failpoint.Hit("revert/proposing")
 	res, err := l.revertExport(ctx, table, d)

@@ -9,6 +9,7 @@ import (
 	"github.com/assaydb/assay/ingest/supersede"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/pieces"
+	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -114,4 +115,21 @@ func (l *Loader) withDeletedKeys(versions []*version, outcomes []keyOutcome) (al
 		outcomes[i].Moved = nil
 	}
 	return all, nil
+}
+
+// checkUnchanged explains why a file cannot be reverted after a statement. With a key that comes as a surprise, since
+// a DELETE also changes the deliveries that have earlier versions.
+func (l *Loader) checkUnchanged(ctx context.Context, t *schema.Table, d *catalog.Delivery) error {
+	if d.Removed == 0 || !t.HasKey() {
+		return nil
+	}
+	snap := l.cfg.Catalog.Snapshot()
+	for _, now := range snap.Slot(d.Table, d.Source, d.Period) {
+		_, hidden := l.caller(ctx).Delivery(now.ID)
+		if hidden == nil && now.SHA256 == d.SHA256 && now.LoadedAt == d.LoadedAt && snap.UndoesStatement(now) {
+			return errs.New(errs.Conflict, "not-in-force", "a statement has changed the rows of delivery %s", d.ID).
+				WithHint("send a corrected file, or undo that first with: assay delivery revert %s", now.ID)
+		}
+	}
+	return nil
 }

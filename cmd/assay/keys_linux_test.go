@@ -213,6 +213,21 @@ func TestInsertRefusesALoadedKey(t *testing.T) {
 	n.has("A=1 B=2 C=2")
 }
 
+func TestRevertAfterDeleteHasAWayOut(t *testing.T) {
+	n := newKeyedNode(t, keyedTable)
+	n.load("2025-01", "A,P1,2025-01-05,1,F B,P1,2025-01-05,1,F")
+	february := n.load("2025-02", "A,P1,2025-01-05,2,C B,P1,2025-01-05,2,C")
+	n.sql("DELETE FROM labs WHERE id = 'A'")
+	refusal := n.ask(n.admin, "POST /v1/deliveries/"+february.DeliveryID.String()+"/revert").Body
+	advice := regexp.MustCompile(`assay delivery revert ([\w-]+)`).FindStringSubmatch(refusal)
+	if advice == nil {
+		t.Fatal(refusal)
+	}
+	n.must("POST /v1/deliveries/" + advice[1] + "/revert")
+	n.act("revert", february)
+	n.has("B=1")
+}
+
 func TestKeyIsAddedLater(t *testing.T) {
 	n := newKeyedNode(t, keyedColumns+") SUBJECT (patient)")
 	n.load("2025-01", "A,P1,2025-01-31,1,F B,P2,2025-01-05,0,F B,P2,2025-01-05,1,F C,P3,2025-01-05,1,F")

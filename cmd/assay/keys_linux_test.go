@@ -200,7 +200,8 @@ func TestOneMonthHoldsItsExport(t *testing.T) {
 func TestPaddedKeyIsTheSame(t *testing.T) {
 	n := newKeyedNode(t, keyedTable)
 	for i, key := range []string{"A", "A  ", "A", "  A", "A"} {
-		n.says(keyedLoad(month(i), "")+fmt.Sprintf("%s,P1,,%d,F\n\" \",P1,,1,F\n", key, i), `"rejected":1`)
+		header := keyedLoad(month(i)+"&max_rejects=1", "")
+		n.says(header+fmt.Sprintf("%s,P1,,%d,F\n\" \",P1,,1,F\n", key, i), `"rejected":1`)
 		n.says("POST /v1/sql?format=csv SELECT COUNT(*), SUM(value) FROM labs", fmt.Sprintf(`\s1,%d\s`, i))
 	}
 }
@@ -226,6 +227,14 @@ func TestRevertAfterDeleteHasAWayOut(t *testing.T) {
 	n.must("POST /v1/deliveries/" + advice[1] + "/revert")
 	n.act("revert", february)
 	n.has("B=1")
+}
+
+func TestKeylessRowsGetAdviceThatWorks(t *testing.T) {
+	n := newKeyedNode(t, keyedTable)
+	const file = "A,P1,2025-01-05,1,F ,P1,2025-01-05,1,F"
+	n.says(keyedLoad("2025-01", file), `by column:.*key needs one.*--set max_rejects=1 `)
+	n.load("2025-01&max_rejects=1", file)
+	n.has("A=1")
 }
 
 func TestKeyIsAddedLater(t *testing.T) {

@@ -60,7 +60,7 @@ func (d *Diagnosis) Examine(ch *csvscan.Chunk, rejects []convert.Reject) {
 	rejected := *ch
 	rejected.Records = nil
 	for _, r := range rejects {
-		if r.Column < 0 || len(d.plan.Types) > MaxColumns {
+		if r.Column < 0 || r.Reason == convert.NoKey || len(d.plan.Types) > MaxColumns {
 			d.count(ch, r)
 		} else {
 			rejected.Records = append(rejected.Records, ch.Records[r.Record])

@@ -46,7 +46,8 @@ func TestHistoriesWithKeys(t *testing.T) {
 					h.urls = append(h.urls, m.url)
 				}
 			}
-			h.run([]string{"", "ORDER BY (value)", "PARTITION BY (month(taken))", ""}[seed%4], !testing.Short() && seed%3 != 0)
+			cold := !testing.Short() && seed%3 != 0
+			h.run([]string{"", "ORDER BY (value)", "PARTITION BY (month(taken))", ""}[seed%4], cold)
 		})
 	}
 }

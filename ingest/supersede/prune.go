@@ -132,7 +132,8 @@ func (r *keyRange) rulesOut(ctx context.Context, seg *schema.Segment) bool {
 
 // keepsOrder reports whether a range with this minimum still bounds its keys once they have lost their padding.
 func keepsOrder(least schema.Value) bool {
-	return !least.Type.IsText() || least.S >= "!" && !strings.ContainsFunc(least.S, func(r rune) bool { return r < ' ' })
+	return !least.Type.IsText() ||
+		least.S >= "!" && !strings.ContainsFunc(least.S, func(r rune) bool { return r < ' ' })
 }
 
 func unpadded(v schema.Value) schema.Value {

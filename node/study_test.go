@@ -147,6 +147,8 @@ func TestStudiesDoNotMix(t *testing.T) {
 	chosen, _ := access.PrincipalFrom(ana.ctx)
 	chosen.ActiveRoles = []string{"study_a"}
 	ana.ctx = access.WithPrincipal(ana.ctx, chosen)
+	_, err = s.studies().Keep(ana.ctx, "a", "x")
+	s.must(err)
 	ana.sql("CREATE TABLE study_a.shared AS SELECT * FROM labs")
 	dana.expect("SELECT COUNT(*) FROM study_a.shared", ana.sql("SELECT COUNT(*) FROM labs").rows, "")
 }

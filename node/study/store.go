@@ -158,7 +158,7 @@ func (s Studies) update(ctx context.Context, name string, fn func(*change) error
 func (Studies) edit(name string, fn func(*change) error) func(*access.Edit) error {
 	return func(e *access.Edit) error {
 		r, err := load(e.Snapshot(), name)
-		if err := cmp.Or(err, saved.CanDefine(e.Actor())); err != nil {
+		if err := cmp.Or(err, saved.CanDescribe(e.Actor())); err != nil {
 			return err
 		}
 		c := &change{opened: opened{r, cohort.Reader{Snap: e.Snapshot(), Rights: e.Actor()}}, edit: e}

@@ -78,7 +78,16 @@ func CanDefine(r *access.Rights) error {
 		return r.Can(access.Select)
 	case !p.Scope.IsZero() || p.ActiveRoles != nil || p.Delegate:
 		return errs.New(errs.Denied, "access-denied", "what you save has all your rights, which this session lacks").
-			WithHint("use a token without a scope, and SET ROLE ALL")
+			WithHint("use a token without a scope, choose no study, and SET ROLE ALL")
 	}
 	return nil
+}
+
+// CanDescribe is CanDefine for what never runs with its owner's rights, and so can be saved while a study is chosen.
+func CanDescribe(r *access.Rights) error {
+	if p := r.Principal(); p.ActiveRoles != nil {
+		p.ActiveRoles = nil
+		r = r.Policy().For(p)
+	}
+	return CanDefine(r)
 }

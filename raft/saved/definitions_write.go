@@ -79,7 +79,11 @@ func (s Definitions[B]) NextHeader(ctx context.Context, name string) (Header, er
 func (s Definitions[B]) openForPut(
 	ctx context.Context, r *access.Rights, name, stored string, pre Precondition,
 ) (d Definition[B], err error) {
-	if err := CanDefine(r); err != nil {
+	check := CanDefine
+	if s.Kind == access.Cohort || s.Kind == access.Dashboard {
+		check = CanDescribe
+	}
+	if err := check(r); err != nil {
 		return d, err
 	}
 	if stored == "" {

@@ -3,6 +3,8 @@ package node_test
 import (
 	"strings"
 	"testing"
+
+	"github.com/assaydb/assay/ingest"
 )
 
 // warnsOf checks for each statement whether it has a warning, also when the answer is cached.
@@ -111,4 +113,58 @@ func TestWarningsFollowTheRows(t *testing.T) {
 	s.warnsOf("limits-as-values", map[string]bool{potassium: true, potassium + " AND patient <> 'P9'": false})
 	s.sql("DELETE FROM labs WHERE patient = 'P9'")
 	s.warnsOf("limits-as-values", map[string]bool{potassium: false})
+}
+
+func TestRankingAcrossUnitsWarns(t *testing.T) {
+	const glucose = "SELECT patient, value FROM labs WHERE test = 'GLU' "
+	openQuietSite(t, nil).withResults().warnsOf("mixed-units", map[string]bool{
+		glucose + "ORDER BY value DESC LIMIT 1":                                true,
+		glucose + "ORDER BY value NULLS LAST LIMIT 1":                          true,
+		glucose + "QUALIFY RANK() OVER (ORDER BY value) = 1":                   true,
+		glucose + "QUALIFY RANK() OVER (PARTITION BY unit ORDER BY value) = 1": false,
+		glucose + "AND _source = 'H2' ORDER BY value LIMIT 1":                  false,
+		glucose + "ORDER BY patient LIMIT 1":                                   false,
+		glucose + "ORDER BY value":                                             false,
+		glucose + "LIMIT 1":                                                    false,
+	})
+}
+
+func TestOnlyAPickedLimitWarns(t *testing.T) {
+	s := openQuietSite(t, nil)
+	s.sql("CREATE TABLE r (p INT, t INT, v INT, v__comparator TEXT)",
+		"INSERT INTO r VALUES (1, 1, '>60'), (1, 2, 70), (2, 1, 65)")
+	s.warnsOf("limits-as-values", map[string]bool{
+		"SELECT p, ARG_MAX(v, t) FROM r GROUP BY p":                      false,
+		"SELECT p, ARG_MIN(v, t) FROM r GROUP BY p":                      true,
+		"SELECT ARG_MAX(v, v) FROM r":                                    true,
+		"SELECT ARG_MAX(v, t), AVG(v) FROM r":                            true,
+		"SELECT ARG_MIN(v, t) FROM r GROUP BY p ORDER BY 1 DESC LIMIT 1": true,
+	})
+}
+
+func TestStandardViewWarnsOfTheMasksInUse(t *testing.T) {
+	s := openQuietSite(t, nil).withResults().withUsers()
+	s.sql("ALTER TABLE labs SET SUBJECT (patient) PER SOURCE", "ALTER TABLE labs SET PROTECTED",
+		"GRANT SELECT ON labs TO ana")
+	s.as("ana").warnsOf("masked-column", map[string]bool{
+		"SELECT code_std, AVG(value_std) FROM labs_standard GROUP BY 1": false,
+		"SELECT MIN(patient) FROM labs_standard":                        true,
+		"SELECT _subject FROM labs_standard":                            true,
+		"SELECT * FROM labs_standard":                                   true,
+	})
+}
+
+func TestLoadChecksTimes(t *testing.T) {
+	s := openQuietSite(t, nil)
+	s.sql("CREATE TABLE draws (id INT, drawn TIME)")
+	s.deliver("draws", "H1", "2025-01", "id,drawn\n1,7:30\n2,\"\"\n3,NA\n4, 26:00:01\n")
+	_, err := s.node.Loader().Load(s.ctx, &ingest.Request{
+		Table: "draws", Source: "H2", Period: "2025-01", Body: strings.NewReader("id,drawn\n5,soon\n6,7:61\n"),
+	})
+	if err == nil || !strings.Contains(err.Error(), "HH:MM") {
+		t.Errorf("got %v, want a refusal that says how to write a time", err)
+	}
+	if a := s.sql("SELECT * FROM draws"); a.rows != "1,07:30:00 | 2,NULL | 3,NULL | 4,26:00:01" || a.warnings != "" {
+		t.Errorf("got %+v", a)
+	}
 }

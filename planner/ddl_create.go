@@ -61,7 +61,7 @@ func (d *ddlHandler) bindContent(
 	if n.Query == nil {
 		rows, err = p.Binder.ProjectOntoTable(&logical.Values{}, store.WithoutTraits(t), nil, n.Pos)
 	} else {
-		rows, ordinals, err = p.BindNew(store.Source{Query: n.Query, Pos: n.Pos}, t)
+		rows, ordinals, err = p.BindNew(store.Source{Query: n.Query, Pos: n.Pos, Collation: n.Collation}, t)
 	}
 	if err != nil {
 		return nil, nil, err
@@ -191,15 +191,8 @@ func (d *ddlHandler) declare(n *sqlparse.CreateTable) (schema.Table, error) {
 		return t, err
 	}
 
-	p := d.exec.storing()
-	for _, c := range n.Columns {
-		column, err := p.Declare(c)
-		if err != nil {
-			return t, err
-		}
-		t.Columns = append(t.Columns, column)
-	}
-	return t, nil
+	t.Columns, err = d.exec.storing().DeclareAll(n)
+	return t, err
 }
 
 // copyDefinition gives t the columns and layout of another table, as far as the principal sees them.

@@ -23,8 +23,11 @@ const (
 // probingBinder is executingBinder for a tree whose plan will decide on its doubts.
 func (s *execution) probingBinder() *bind.Binder {
 	b := s.executingBinder()
-	if !b.PlanOnly && s.footprint.Kind != "refresh view" {
-		b.OnDoubt = func(d doubt.Doubt) { s.doubts = append(s.doubts, d) }
+	if !b.PlanOnly {
+		b.OnRefusal = func(d doubt.Doubt) { s.doubts = append(s.doubts, d) }
+	}
+	if s.footprint.Kind != "refresh view" {
+		b.OnDoubt = b.OnRefusal
 	}
 	return b
 }

@@ -13,7 +13,7 @@ import (
 )
 
 // A storing is a way to keep a query's rows under a name. Its statements have QUERY in place of the query. A release is
-// none: it takes only counts of patients, and rounds them.
+// none: it takes only counts of patients, and rounds them. See compareReleases.
 type storing struct {
 	name, kind string
 	statements []string
@@ -49,7 +49,7 @@ func (s *storer) run(ctx context.Context, sql string) (*result, error) {
 func (a *assay) checkStored(ctx context.Context, q query, direct *result) verdict {
 	s := &storer{engine: a.node.Engine(), zone: q.zone(), connection: &planner.Connection{}}
 	defer s.engine.Connect(s.connection)()
-	defer s.dropAll(ctx)
+	defer s.dropAll(ctx, storings())
 
 	for _, way := range storings() {
 		for _, statement := range way.statements {
@@ -60,6 +60,9 @@ func (a *assay) checkStored(ctx context.Context, q query, direct *result) verdic
 	}
 
 	detail, err := s.compare(ctx, direct)
+	if err == nil && detail == "" {
+		detail, err = s.compareReleases(ctx, direct.fields)
+	}
 	if err != nil {
 		return verdict{fault: storingRefused, detail: err.Error()}
 	} else if detail != "" {
@@ -68,8 +71,8 @@ func (a *assay) checkStored(ctx context.Context, q query, direct *result) verdic
 	return verdict{}
 }
 
-func (s *storer) dropAll(ctx context.Context) {
-	for _, way := range storings() {
+func (s *storer) dropAll(ctx context.Context, ways []storing) {
+	for _, way := range ways {
 		_, _ = s.run(ctx, "DROP "+way.kind+" IF EXISTS "+way.name) // or else the next CREATE fails
 	}
 }
@@ -87,9 +90,14 @@ func (s *storer) compare(ctx context.Context, direct *result) (difference string
 		return "", err
 	}
 
-	for _, question := range furtherQuestions(created.fields) {
+	return s.askAll(ctx, created.fields, storings())
+}
+
+// askAll compares the answers of some copies with those of the first.
+func (s *storer) askAll(ctx context.Context, fields []batch.Field, ways []storing) (difference string, _ error) {
+	for _, question := range furtherQuestions(fields) {
 		var want *result
-		for _, way := range storings() {
+		for _, way := range ways {
 			got, err := s.run(ctx, question+way.name)
 			if err != nil {
 				return "", err

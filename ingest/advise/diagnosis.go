@@ -124,7 +124,7 @@ func (d *Diagnosis) examineColumn(ch *csvscan.Chunk, column int) {
 // badCells converts one column on its own.
 func (d *Diagnosis) badCells(ch *csvscan.Chunk, column int, form convert.Form) []convert.Reject {
 	plan := *d.plan
-	plan.Key = nil
+	plan.Key, plan.Times = nil, nil
 	plan.Types, plan.Fields = plan.Types[column:column+1], plan.Fields[column:column+1]
 	plan.Forms, plan.Companions = []convert.Form{form}, nil
 	return convert.NewConverter(&plan, convert.NewDictionaries(&plan, true), nil).Convert(ch, nil).Rejects

@@ -182,6 +182,9 @@ func (c *Converter) column(ch *csvscan.Chunk, rows []rowRef, j int) (*batch.Vect
 	if c.readers[j].form.Signs {
 		return c.signs(ch, cells, j)
 	}
+	if slices.Contains(c.plan.Times, j) {
+		return c.times(ch, cells, j)
+	}
 	if v, bad, ok := c.coded(ch.Data, cells, j); ok {
 		return v, bad
 	}

@@ -88,6 +88,7 @@ type Plan struct {
 	Forms      []Form        // per column, or nil
 	Companions []Companion   // required by Form.Comparator and Form.KeepText
 	Key        []int         // the columns that a row must not leave empty
+	Times      []int         // the VARCHAR columns that hold the text of a TIME
 	Width      int           // fields per record
 }
 

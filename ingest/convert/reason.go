@@ -39,6 +39,7 @@ const (
 	NotSign
 	OtherNotation
 	NoKey
+	NotTime
 
 	storeNull // not an error: the cell is NULL
 )
@@ -59,6 +60,7 @@ var reasonText = [...]string{
 	TooFine:      "is finer than microseconds",
 	YearRange:    "is outside the years 1 to 9999",
 	NoKey:        "is empty or no value, but the table's key needs one",
+	NotTime:      "is not a time written HH:MM or HH:MM:SS",
 	NotJSON:      "is not JSON",
 	FieldsFew:    "the record has fewer fields than the header",
 	FieldsMany:   "the record has more fields than the header",

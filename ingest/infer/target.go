@@ -78,8 +78,11 @@ func (t *Target) Plan(file *dialect.File) (*convert.Plan, error) {
 	}
 
 	p := &convert.Plan{Rules: rules, Fields: t.Fields, Forms: t.Forms, Width: file.Width}
-	for _, c := range t.Table.Columns {
+	for i, c := range t.Table.Columns {
 		p.Types = append(p.Types, c.Type)
+		if c.Type == schema.TypeVarchar && c.Duration.Type().Kind == schema.Time {
+			p.Times = append(p.Times, i)
+		}
 	}
 
 	p.Key = slices.DeleteFunc(t.Table.KeyOrdinals(), func(i int) bool { return t.Fields[i] < 0 })

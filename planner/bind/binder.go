@@ -53,6 +53,8 @@ type Binder struct {
 
 	// OnDoubt, unless nil, gets the warnings that hold only for some data. Its caller runs their probes.
 	OnDoubt func(doubt.Doubt)
+	// OnRefusal gets the doubts that have a Refusal. If it is nil, they are not raised.
+	OnRefusal func(doubt.Doubt)
 
 	// Filters restrict the tables of the query that Bind is given. Each must have a condition.
 	Filters []*Filter
@@ -153,6 +155,7 @@ func (b *Binder) begin(enclosingViews ...string) *queryBinder {
 			missing:   b.Missing,
 		},
 		onDoubt:    b.OnDoubt,
+		onRefusal:  b.OnRefusal,
 		defaults:   map[schema.Column]schema.Value{},
 		seed:       b.Seed,
 		run:        b.Run,

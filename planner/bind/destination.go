@@ -3,11 +3,9 @@ package bind
 import (
 	"slices"
 
-	"github.com/assaydb/assay/planner/bind/doubt"
 	"github.com/assaydb/assay/planner/bind/reported"
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/sqlparse"
-	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -73,30 +71,7 @@ func (d *Destination) checkLimit(column int, value expr.Expr) error {
 	if !c.Type.IsNumeric() || !reported.IsLimit(value) || d.Table.Companion(column, schema.ComparatorRole) >= 0 {
 		return nil
 	}
-	return d.errNoComparator(c)
-}
-
-func (d *Destination) errNoComparator(c schema.Column) error {
-	return errs.New(errs.Meaning, "bad-cast", "column %q is %s and has no companion for the sign", c.Name, c.Type).
-		WithHint("ALTER TABLE %s ADD COLUMN %s TEXT", quoteTable(d.Table),
-			reported.QuoteName(schema.ComparatorRole.Name(c.Name)))
-}
-
-// guardLimits has a write refused if one of its rows is a limit whose sign would have no place. Later readers would
-// take >60 for a measurement of 60.
-func (st *statement) guardLimits(rows logical.Node, d *Destination) {
-	if !d.exists || !st.totals.companions || st.companions.mayHold == nil || st.onDoubt == nil {
-		return
-	}
-	for _, i := range reported.WithoutSigns(rows, st.companions) {
-		c := d.Table.Columns[d.Columns[i]]
-		if !c.Type.IsNumeric() || d.Table.Companion(d.Columns[i], schema.ComparatorRole) >= 0 {
-			continue
-		}
-		if probe := reported.FindLimit(rows, i, st.companions); probe != nil {
-			st.raise([]doubt.Doubt{{Refusal: d.errNoComparator(c), Stages: [][]logical.Node{{probe}}}})
-		}
-	}
+	return d.errNoCompanion(c, schema.ComparatorRole)
 }
 
 // split divides a value among a column and its companions, and returns the parts with their ordinals in the table.
@@ -123,7 +98,7 @@ func (st *statement) withCompanions(rows logical.Node, d *Destination) (_ logica
 	if err := st.addCompanions(rows, d); err != nil {
 		return nil, nil, err
 	}
-	st.guardLimits(rows, d)
+	st.guardResults(rows, d)
 
 	columns = slices.Clone(d.Columns)
 	if slices.ContainsFunc(d.Table.Columns, d.Table.IsCompanion) {

@@ -22,6 +22,8 @@ type resolver struct {
 
 	collations *collations
 	functions  *function.Binder
+
+	passedOn passedColumns
 }
 
 // outerQuery is a query that encloses the one being bound. Names that are not found locally are looked up in it.
@@ -92,7 +94,11 @@ func (r *resolver) resolveColumn(s *scope, c *sqlparse.Column) (expr.Expr, error
 // read returns the value of a column in scope.
 func (r *resolver) read(s *scope, i int, name string, p sqlparse.Pos) (expr.Expr, error) {
 	col := s.cols[i]
-	warnOfMask(r.report, col, p)
+	if mask := r.passedOn[p]; mask != nil {
+		*mask = col.mask
+	} else {
+		warnOfMask(r.report, col, p)
+	}
 	e := &expr.Column{Index: s.original(i), Name: name, Typ: col.typ}
 	r.positions[e] = p
 	if col.duration != "" {

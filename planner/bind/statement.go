@@ -35,7 +35,9 @@ type statement struct {
 	onUnqualified func(sqlparse.Pos)                                   // see Binder
 	temporary     func(database, name string) (*logical.Values, error) // likewise; nil within a stored view
 
-	onDoubt func(doubt.Doubt) // see Binder
+	onDoubt, onRefusal func(doubt.Doubt) // see Binder
+
+	passedOn passedColumns // of a standard view
 
 	outermost sqlparse.Query // the query whose origins are wanted
 	origins   []Origin
@@ -87,6 +89,8 @@ type statementTotals struct {
 	stores   bool  // the select lists that are being bound go into a table
 	planOnly bool  // see Binder
 	volatile *bool // see Binder
+
+	viewMasks map[*schema.Table][]string // for each column of a standard view; see passedColumns
 }
 
 func (t *statementTotals) markVolatile() {

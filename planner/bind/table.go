@@ -138,6 +138,9 @@ func (b *tableBinder) bindView(v *schema.Table, t *sqlparse.TableName, alias str
 		s.addColumn(alias, v.Columns[i].Name, f.Type, measure.IsImplicit(v.Columns[i]))
 		s.cols[i].denied, s.cols[i].collation = f.Name == deniedColumn, b.totals.collations.column(n, i)
 	}
+	for i, mask := range b.totals.viewMasks[v] {
+		s.cols[i].mask = mask
+	}
 	return n, s, nil
 }
 

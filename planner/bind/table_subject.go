@@ -27,7 +27,7 @@ func (b *tableBinder) addSubject(p *logical.Project, s *scope, alias string, a A
 
 	c := &s.cols[len(s.cols)-1]
 	c.denied = a.Subject == nil
-	if !b.stored { // a standard view selects it for all its readers
+	if !b.stored || b.passedOn != nil { // any other view would warn all its readers
 		c.mask = a.SubjectMask
 	}
 	c.collation.name = byBytes // p1 and P1 are two people

@@ -135,6 +135,7 @@ func (b *viewBinder) bindDefinition(
 
 	stmt, err := sqlparse.Parse(v.View.Query)
 	if q, ok := stmt.(sqlparse.Query); ok && err == nil {
+		nested.passedOn = b.totals.deferMasks(v, q)
 		n, err = b.bindNested(nested, &cat, q)
 	}
 	if err == nil {

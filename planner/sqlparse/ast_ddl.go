@@ -35,7 +35,8 @@ type CreateTable struct {
 	Key       Key
 	Subject   *Subject
 	Protected bool
-	Query     Query // AS SELECT; its columns are added to the declared ones
+	Collation string // of the text columns that name none; in lower case
+	Query     Query  // AS SELECT; its columns are added to the declared ones
 	Ignored   []string
 }
 

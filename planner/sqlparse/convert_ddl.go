@@ -75,6 +75,10 @@ func (c *statementConverter) tableClauses(spec *vt.TableSpec, out *CreateTable) 
 		if o.String == "utf8mb4" || o.String == "utf8mb4_bin" {
 			continue // true of every table
 		}
+		if strings.EqualFold(o.Name, "COLLATE") {
+			out.Collation = collationName(o.String)
+			continue
+		}
 		out.Ignored = append(out.Ignored, strings.ToUpper(o.Name))
 	}
 }
@@ -109,9 +113,11 @@ func (c *statementConverter) columnDef(n *vt.ColumnDefinition, ignored *[]string
 	if o.Comment != nil {
 		out.Comment = &o.Comment.Val
 	}
-	out.Default, out.Collation = c.defaultText(o.Default), strings.ToLower(strings.Trim(o.Collate, "'"))
+	out.Default, out.Collation = c.defaultText(o.Default), collationName(o.Collate)
 	return out
 }
+
+func collationName(written string) string { return strings.ToLower(strings.Trim(written, "'\"`")) }
 
 // defaultText returns the SQL of a column's default, or "" for NULL.
 func (c *statementConverter) defaultText(e vt.Expr) string {

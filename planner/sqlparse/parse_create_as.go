@@ -18,7 +18,7 @@ func (p *scriptParser) createFromQuery() (Statement, error) {
 	}
 
 	var comment *string
-	from, ignored := p.at, []string(nil)
+	from, ignored, collation := p.at, []string(nil), ""
 	if p.skipIndexes(strings.Contains(strings.ToUpper(s.Text[s.Tokens[0].End:s.Tokens[tableAt].Start]), "TEMP")) {
 		ignored = append(ignored, "INDEX and keys (duplicates are accepted)")
 	}
@@ -32,8 +32,12 @@ func (p *scriptParser) createFromQuery() (Statement, error) {
 			comment = new(p.text())
 			continue
 		}
+		if option == "COLLATE" {
+			collation = collationName(s.RawAt(p.at))
+		} else {
+			ignored = append(ignored, option)
+		}
 		p.name()
-		ignored = append(ignored, option)
 	}
 
 	text, last := []byte(s.Text), len(s.Tokens)-1
@@ -51,7 +55,7 @@ func (p *scriptParser) createFromQuery() (Statement, error) {
 		return nil, nil
 	}
 	return parseEdited(s, string(text), func(n *CreateTable) {
-		n.Ignored, n.Comment = append(n.Ignored, ignored...), comment
+		n.Ignored, n.Comment, n.Collation = append(n.Ignored, ignored...), comment, collation
 	})
 }
 

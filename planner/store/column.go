@@ -35,6 +35,34 @@ func (p *Path) Declare(def sqlparse.ColumnDef) (schema.Column, error) {
 	return c, nil
 }
 
+// inheritCollation gives a column the collation of its table, if it is plain text and has none. One that compares bytes
+// is not recorded, so that a session's default still applies.
+func inheritCollation(c *schema.Column, name string) {
+	_, role := schema.SplitCompanionName(c.Name)
+	ignores, _ := expr.IgnoresCase(name)
+	if ignores && c.Type == schema.TypeVarchar && c.Collation == "" && c.Duration == "" && role == "" {
+		c.Collation = name
+	}
+}
+
+// DeclareAll returns the columns that CREATE TABLE lists.
+func (p *Path) DeclareAll(n *sqlparse.CreateTable) (columns []schema.Column, _ error) {
+	if _, err := expr.IgnoresCase(n.Collation); err != nil && n.Collation != "" {
+		p.Warn("clause-ignored", fmt.Sprintf("table %q compares bytes, not by %s", n.Name, n.Collation))
+	}
+	for _, def := range n.Columns {
+		c, err := p.Declare(def)
+		if err != nil {
+			return nil, err
+		}
+		if def.Collation == "" && !strings.Contains(def.Type, "BINARY") && !strings.Contains(def.Type, "BLOB") {
+			inheritCollation(&c, n.Collation)
+		}
+		columns = append(columns, c)
+	}
+	return columns, nil
+}
+
 // SetDefault accepts a default that has no value here, such as a dump's zero date. Only a write that needs it fails.
 func (p *Path) SetDefault(c *schema.Column, text string) {
 	if c.Default = text; text == "" {

@@ -20,6 +20,8 @@ type Source struct {
 	Names []string     // replace the query's own, unless empty
 	Pos   sqlparse.Pos // for errors
 
+	Collation string // for the text columns to which the query gives none
+
 	// Earlier is the table's last definition, if its rows stay beside the new ones. Equal values must then be stored
 	// alike, even if an earlier release has kept less of them.
 	Earlier *schema.Table
@@ -100,6 +102,7 @@ func (p *Path) addColumns(from Source, t *schema.Table, fields []schema.Column) 
 		at := t.Column(f.Name)
 		if at < 0 {
 			at, f.Type = len(t.Columns), from.typeOf(f)
+			inheritCollation(&f, from.Collation)
 			t.Columns = append(t.Columns, f)
 		}
 		if seen[at] {

@@ -33,7 +33,8 @@ func (b *Binder) ToDuration(x expr.Expr, d schema.Duration) (expr.Expr, error) {
 	return b.expandSQL(body[d.Type().Kind], []string{"x"}, text)
 }
 
-// ReadDuration returns the value of such a column. A file can put any text into a TIME, which is NULL with a warning.
+// ReadDuration returns the value of such a column. Below format level 4 a file can put any text into a TIME, which is
+// NULL with a warning.
 func (b *Binder) ReadDuration(column expr.Expr, d schema.Duration) (expr.Expr, error) {
 	if d.Type().Kind == schema.Time {
 		return expr.NewCall("time", column)

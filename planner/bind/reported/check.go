@@ -35,7 +35,10 @@ type origin struct {
 	role     schema.Role
 	base     bool
 	computed bool // the value has lost the companion on its way
+	picked   bool // by ARG_MIN or ARG_MAX
 }
+
+func (o origin) samePart(other origin) bool { return o.part == other.part }
 
 type finding struct {
 	origin
@@ -46,6 +49,7 @@ type finding struct {
 type checker struct {
 	findings []finding
 	handled  map[part]bool // read by a condition, a grouping key or an aggregate
+	ranked   []origin      // they decide which rows a top N or a window takes
 }
 
 // Check returns a doubt for each column of a resolved plan that is used without a companion that may hold values.
@@ -71,6 +75,7 @@ func Check(n logical.Node, output Use, tables Tables) []doubt.Doubt {
 		}
 		c.handled[f.part] = true // one warning is enough
 		if len(out) < maxDoubts && tables.MayHold(f.scan, f.column) {
+			f.picked = f.picked && !slices.ContainsFunc(c.ranked, f.samePart)
 			out = append(out, f.doubt(n, columns, tables))
 		}
 	}
@@ -87,24 +92,34 @@ func (f finding) doubt(root logical.Node, columns [][]origin, tables Tables) dou
 		}
 		return doubt.NewRows(t, doubt.Where(n, "is not null", f.column), []int{base})
 	}), doubt.Any)
-	if !d.Early || f.use != Returned {
-		return d
-	}
 
-	// A query that only shows its first rows is its own best probe.
-	var probes []logical.Node
+	switch {
+	case d.Early && f.use == Returned: // a query that only shows its first rows is its own best probe
+		if probes := f.inOutput(root, columns, tables); probes != nil {
+			d.Stages, d.Early = [][]logical.Node{probes}, false
+		}
+	case f.picked && f.use >= Returned && len(d.Stages) > 0: // the rows that were not picked change nothing
+		if probes := f.inOutput(root, columns, tables); probes != nil {
+			d.Stages = append(d.Stages, probes)
+		}
+	}
+	return d
+}
+
+// inOutput returns probes for a limit or word in the answer itself, or nil if one may get lost on its way. They keep
+// all columns, since those break ties.
+func (f finding) inOutput(root logical.Node, columns [][]origin, tables Tables) (probes []logical.Node) {
 	for i, origins := range columns {
-		if slices.ContainsFunc(origins, func(o origin) bool { return o.part == f.part }) {
+		if slices.ContainsFunc(origins, f.samePart) {
 			finder := tracer{tables: tables, role: f.role}
-			wide, at := finder.trace(root, i)
+			wide, at := finder.traceAligned(root, i)
 			if at < 0 || finder.lost {
-				return d
+				return nil
 			}
 			probes = append(probes, doubt.Where(wide, "is not null", at))
 		}
 	}
-	d.Stages, d.Early = [][]logical.Node{probes}, false
-	return d
+	return probes
 }
 
 // maxDoubts bounds the work for SUMMARIZE of a wide table.
@@ -120,6 +135,10 @@ func (c *checker) visit(n logical.Node) [][]origin {
 	var in [][]origin
 	for _, input := range n.Inputs() {
 		in = append(in, c.visit(input)...)
+	}
+
+	for _, column := range doubt.RankedBy(n) {
+		c.ranked = append(c.ranked, in[column]...)
 	}
 
 	out := make([][]origin, len(n.Fields()))
@@ -193,10 +212,13 @@ func (c *checker) visitCall(name string, distinct bool, args []expr.Expr, in [][
 	picksRow := name == "" || name == "any_value" || name == "arg_min" || name == "arg_max"
 	for i, e := range args {
 		if picksRow && i == 0 {
-			result = c.origins(e, in)
+			result = slices.Clone(c.origins(e, in))
 		} else {
 			c.use(e, use, in)
 		}
+	}
+	for i := range result {
+		result[i].picked = result[i].picked || name == "arg_min" || name == "arg_max"
 	}
 	return result
 }

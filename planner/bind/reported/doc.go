@@ -13,6 +13,7 @@
 //	pick.go       the companions of ARG_MAX, LAG and the like; align.go keeps the parts of one result together
 //	rounding.go   the sign of a limit that is rounded
 //	check.go      Check; warning.go has its messages
+//	dropped.go    probes for the signs and words that a write would lose
 //
 // Only package bind calls it. It has no state and no goroutines.
 package reported

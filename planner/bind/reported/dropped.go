@@ -6,11 +6,12 @@ import (
 	"github.com/assaydb/assay/planner/bind/doubt"
 	"github.com/assaydb/assay/planner/bind/literal"
 	"github.com/assaydb/assay/planner/logical"
+	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// WithoutSigns returns the columns of a resolved plan that may hold limits whose signs it neither tests nor returns.
-func WithoutSigns(n logical.Node, tables Tables) (out []int) {
+// Overlooked returns the columns of a resolved plan that may have a sign or word which it neither tests nor returns.
+func Overlooked(n logical.Node, role schema.Role, tables Tables) (out []int) {
 	c := checker{handled: map[part]bool{}}
 	columns := c.visit(n)
 	for _, o := range slices.Concat(columns...) {
@@ -20,7 +21,7 @@ func WithoutSigns(n logical.Node, tables Tables) (out []int) {
 	}
 
 	overlooked := func(o origin) bool {
-		return o.role == schema.ComparatorRole && !c.handled[o.part] && tables.MayHold(o.scan, o.column)
+		return o.role == role && !c.handled[o.part] && tables.MayHold(o.scan, o.column)
 	}
 	for i, origins := range columns {
 		if slices.ContainsFunc(origins, overlooked) {
@@ -30,20 +31,61 @@ func WithoutSigns(n logical.Node, tables Tables) (out []int) {
 	return out
 }
 
-// FindLimit returns a probe for exactly those rows of a resolved plan in which a column is a limit. It returns nil if
-// the column is computed in a way that has no sign, as a mean is.
-func FindLimit(n logical.Node, column int, tables Tables) logical.Node {
-	finder := tracer{tables: tables, role: schema.ComparatorRole}
-	rows, at := finder.trace(n, column)
+// Find returns a probe for exactly those rows of a resolved plan in which a column has a sign or word. It returns nil
+// if the column is computed in a way that has none, as a mean is.
+func Find(n logical.Node, column int, role schema.Role, tables Tables) logical.Node {
+	finder := tracer{tables: tables, role: role}
+	rows, at := finder.traceAligned(n, column)
 	if at < 0 {
-		return nil
-	}
-	rows, err := Align(rows, tables)
-	if err != nil { // the plan itself fails in the same way
 		return nil
 	}
 	for _, measured := range []string{"=", ""} {
 		rows = doubt.Where(rows, "<>", at, literal.Text(measured))
 	}
 	return doubt.Any(rows)
+}
+
+// mergedMark stands for a sign or word that was left behind when duplicates were removed.
+const mergedMark = "\x1e"
+
+// FindMerged is Find for the signs or words that DISTINCT or UNION has left behind.
+func FindMerged(n logical.Node, column int, role schema.Role, tables Tables) logical.Node {
+	finder := tracer{tables: tables, role: role, marksMerged: true}
+	rows, at := finder.traceAligned(n, column)
+	if at < 0 || !finder.merged {
+		return nil
+	}
+	return doubt.Any(doubt.Where(rows, "=", at, literal.Text(mergedMark)))
+}
+
+// traceAligned is trace for a probe, which must pick the rows that its query does.
+func (t *tracer) traceAligned(n logical.Node, column int) (logical.Node, int) {
+	rows, at := t.trace(n, column)
+	if at < 0 {
+		return n, -1
+	}
+	rows, err := Align(rows, t.tables)
+	if err != nil { // the plan itself fails in the same way
+		return n, -1
+	}
+	return rows, at
+}
+
+// markMerged gives the mergedMark to the groups in which some row has a companion. The groups stay as they are.
+func (t *tracer) markMerged(groups logical.Aggregate, input logical.Node, companion expr.Expr) (logical.Node, int) {
+	meant := t.call("nullif", t.call("nullif", companion, literal.Text("=")), literal.Text(""))
+	marked := t.call("if", t.call("is null", meant), nullText(), literal.Text(mergedMark))
+	mark, err := logical.ResolveCall("min", marked)
+	if err != nil {
+		panic("BUG: MIN of a text does not resolve")
+	}
+	groups.Input, groups.Calls, t.merged = input, append(slices.Clip(groups.Calls), mark), true
+	return &groups, len(groups.Fields()) - 1
+}
+
+// onlyRemovesDuplicates also recognizes DISTINCT under a collation, which shows the first spelling of each text.
+func onlyRemovesDuplicates(n *logical.Aggregate) bool {
+	return n.Sets == nil && !slices.ContainsFunc(n.Calls, func(c logical.Call) bool {
+		return c.Spec.Name != "min" || !c.Spec.Result.IsText()
+	})
 }

@@ -19,6 +19,8 @@ type tracer struct {
 	steps  int
 
 	marksLost bool // see markLost
+
+	marksMerged, merged bool // whether to call markMerged, and whether that has happened
 }
 
 // maxSteps bounds a trace, which forks at every CASE of every nested query.
@@ -40,6 +42,11 @@ func (t *tracer) trace(n logical.Node, column int) (logical.Node, int) {
 		return n, -1
 	case *logical.Scan:
 		return t.traceScan(n, column)
+	case *logical.Barrier:
+		if t.marksMerged && n.View != "" { // its reader must not learn what it has left behind
+			t.marksMerged = false
+			defer func() { t.marksMerged = true }()
+		}
 	case *logical.Project:
 		return t.traceProject(n, column)
 	case *logical.Generate:
@@ -67,6 +74,10 @@ func (t *tracer) passThrough(n logical.Node, column int) (logical.Node, int) {
 	at := c.Index
 	switch n := n.(type) {
 	case *logical.Distinct:
+		if at >= in.first && t.marksMerged {
+			all := logical.Identity(n)
+			return t.markMerged(logical.Aggregate{Keys: all.Exprs, Names: all.Names}, in.nodes[0], c)
+		}
 		if at >= in.first { // one more column would give other rows
 			t.lost = true
 			return n, -1
@@ -192,6 +203,9 @@ func (t *tracer) traceAggregate(n *logical.Aggregate, column int) (logical.Node,
 	if column < len(n.Keys) {
 		e := t.carry(n.Keys[column], in, nil)
 		at := indexOf(n.Keys, e)
+		if e != nil && at < 0 && t.marksMerged && onlyRemovesDuplicates(n) {
+			return t.markMerged(*n, in.nodes[0], e)
+		}
 		t.lost = t.lost || e != nil && at < 0
 		return n, at
 	}

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/assaydb/assay/planner/bind/doubt"
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/storage/expr"
 )
@@ -60,6 +61,14 @@ func (r *rows) compare(a, b expr.Expr) (found []mixture) {
 		}
 	}
 	return found
+}
+
+// checkRanking checks a top N or a window over rows that agree in known. No later condition can settle the unit, since
+// rows in other units have taken their places by then.
+func (c *checker) checkRanking(n logical.Node, in rows, known []origin) {
+	for _, column := range doubt.RankedBy(n) {
+		c.mixtures = append(c.mixtures, settle(in.withNumber(&expr.Column{Index: column}), known)...)
+	}
 }
 
 func (r *rows) withNumber(e expr.Expr) (found []mixture) {

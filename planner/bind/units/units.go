@@ -98,6 +98,9 @@ func (c *checker) visit(n logical.Node) rows {
 		in.compared = settle(in.compared, c.visitAggregate(n, in, out.columns))
 	case *logical.Window:
 		c.visitWindow(n, in, out.columns)
+	case *logical.Sort:
+		c.checkRanking(n, in, in.fixed)
+		copy(out.columns, in.columns)
 	default:
 		for _, condition := range logical.Expressions(n) {
 			in.restrict(condition)
@@ -256,6 +259,7 @@ func (c *checker) visitWindow(n *logical.Window, in rows, out [][]origin) {
 	for _, key := range n.Partition {
 		known = append(known, in.columns[key]...)
 	}
+	c.checkRanking(n, in, known)
 	for i, call := range n.Calls {
 		name := "any_value" // LAG and the like pick one row
 		if call.Spec.Aggregate != nil {

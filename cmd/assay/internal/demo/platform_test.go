@@ -93,3 +93,26 @@ func TestResultsArePlausible(t *testing.T) {
 		t.Errorf("%.0f%% of results are normal", 100*normal)
 	}
 }
+
+func TestNoTestVanishesOrDoublesByChance(t *testing.T) {
+	const tests = 17
+	for i := range minHospitals {
+		h, before := newHospital(i, 2026), map[string]float64{}
+		for m := range 120 {
+			month, values := time.Date(2026, time.Month(m), 1, 0, 0, 0, 0, time.UTC), map[string][]float64{}
+			for _, r := range results(h, month, rowsPerFile/2) {
+				value, _ := strconv.ParseFloat(strings.TrimPrefix(r[colValue], "<"), 64)
+				values[r[colTest]] = append(values[r[colTest]], value)
+			}
+			if len(values) != tests {
+				t.Fatalf("%s has %d tests in %s", h.Code, len(values), period(month))
+			}
+			for test, all := range values {
+				was, is := before[test], median(all)
+				if before[test] = is; was > 0 && len(all) >= 5 && max(was/is, is/was) >= 2 {
+					t.Errorf("%s, %s: the median of %s goes from %v to %v", h.Code, period(month), test, was, is)
+				}
+			}
+		}
+	}
+}

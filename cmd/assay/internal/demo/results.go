@@ -66,24 +66,56 @@ func drawSeverity(rng *rand.Rand, probability float64) float64 {
 	return 0.4 + 0.6*(rng.Float64()+rng.Float64())
 }
 
+// result is a row whose value is not yet rounded and flagged.
+type result struct {
+	visit   []string // the cells before colTest
+	patient *patient
+	test    *analyte
+	value   float64
+}
+
+// steadyingFactors returns for each test the factor, mostly 1, that keeps its median near the usual one. The files are
+// far smaller than real ones, and among hundreds the median of five troponins would double by chance.
+func steadyingFactors(drawn []result) map[*analyte]float64 {
+	const lowest, highest = 0.85, 1.45 // times the median of a healthy woman
+	values, factors := map[*analyte][]float64{}, map[*analyte]float64{}
+	for _, r := range drawn {
+		values[r.test] = append(values[r.test], r.value)
+	}
+	for a, all := range values {
+		m := median(all)
+		factors[a] = min(max(m, lowest*a.median), highest*a.median) / m
+	}
+	return factors
+}
+
+func median(values []float64) float64 {
+	slices.Sort(values)
+	return (values[(len(values)-1)/2] + values[len(values)/2]) / 2
+}
+
 // results returns n rows of a hospital's month, in the order of collection.
 func results(h *Hospital, month time.Time, n int) [][]string {
 	rng := rand.New(rand.NewPCG(h.seed, uint64(month.Year()*12+int(month.Month()))))
 	menu := h.menu(month)
 
-	var rows [][]string
-	for len(rows) < n {
-		rows = appendVisit(rows, h, menu, month, rng)
+	var drawn []result
+	for len(drawn) < n {
+		drawn = appendVisit(drawn, h, menu, month, rng)
 	}
-	rows = rows[:n]
+	factors, rows := steadyingFactors(drawn[:n]), make([][]string, n)
+	for i, r := range drawn[:n] {
+		rows[i] = slices.Concat(r.visit, r.test.report(r.patient, r.value*factors[r.test]))
+	}
 	slices.SortStableFunc(rows, func(a, b []string) int {
 		return slices.Compare(a[colCollected:colTest], b[colCollected:colTest])
 	})
 	return rows
 }
 
-// appendVisit appends the results of one blood draw.
-func appendVisit(rows [][]string, h *Hospital, menu []panel, month time.Time, rng *rand.Rand) [][]string {
+// appendVisit appends the results of one blood draw. The first has every test, so that none is new in a later month.
+func appendVisit(rows []result, h *Hospital, menu []panel, month time.Time, rng *rand.Rand) []result {
+	isFirst := len(rows) == 0
 	p := newPatient(h, rng.IntN(patientsPerHospital))
 	day := month.AddDate(0, 0, rng.IntN(month.AddDate(0, 1, -1).Day()))
 	setting, minute, acuity := "outpatient", 7*60+rng.IntN(8*60), 0.2
@@ -113,25 +145,31 @@ func appendVisit(rows [][]string, h *Hospital, menu []panel, month time.Time, rn
 			share *= 3
 		}
 
-		ordered := rng.Float64() < share
-		for _, a := range panel.analytes {
+		ordered := rng.Float64() < share || isFirst
+		for i := range panel.analytes {
+			a := &panel.analytes[i]
 			deviation := 0.8*setPoints.NormFloat64() + 0.15*biases.NormFloat64()
 			if ordered {
-				rows = append(rows, slices.Concat(visit, a.report(&p, deviation+0.6*rng.NormFloat64())))
+				rows = append(rows, result{visit, &p, a, a.valueOf(&p, deviation+0.6*rng.NormFloat64())})
 			}
 		}
 	}
 	return rows
 }
 
-// report returns the cells from colTest on. The deviation from the median counts standard deviations.
-func (a analyte) report(p *patient, deviation float64) []string {
+// valueOf returns a patient's value. The deviation from the median counts standard deviations.
+func (a analyte) valueOf(p *patient, deviation float64) float64 {
 	value := a.median * math.Exp(a.spread*deviation)
 	for c, severity := range p.severity {
 		if severity > 0 && a.shifts[condition(c)] > 0 {
 			value *= math.Pow(a.shifts[condition(c)], severity)
 		}
 	}
+	return value
+}
+
+// report returns the cells from colTest on.
+func (a analyte) report(p *patient, value float64) []string {
 	value = a.round(value)
 
 	reference := a.reference

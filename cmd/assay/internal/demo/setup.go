@@ -7,9 +7,7 @@ import (
 	"io"
 	"net/http"
 	"net/url"
-	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/assaydb/assay/http/client"
@@ -130,23 +128,9 @@ func (t *Tour) send(ctx context.Context, receipts []*client.Receipt, chosen func
 				if receipts[i], err = t.load(ctx, "labs", f.Name(), slot, f.CSV()); err != nil {
 					return err
 				}
-				if err := t.clearChance(ctx, f, receipts[i]); err != nil {
-					return err
-				}
 			}
 			return nil
 		})
 	}
 	return group.Wait()
-}
-
-// clearChance does a steward's part for a file without an accident. Among hundreds of small files, the median of five
-// troponins doubles by chance now and then, and which file that is depends on the day on which the demo runs.
-func (t *Tour) clearChance(ctx context.Context, f File, r *client.Receipt) error {
-	planted := f.cut || f.Month.Equal(f.Hospital.changedIn)
-	breaches := slices.ContainsFunc(r.Warnings, func(w string) bool { return strings.Contains(w, "(compared with") })
-	if planted || !breaches {
-		return nil
-	}
-	return t.Client.Call(ctx, http.MethodPost, "/v1/deliveries/"+r.DeliveryID+"/seen", nil, nil)
 }

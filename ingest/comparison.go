@@ -21,7 +21,7 @@ import (
 
 // Comparison compares a delivery with its source's previous period.
 type Comparison struct {
-	Delivery    schema.ID    `json:"delivery_id"` // the earlier delivery
+	Delivery    schema.ID    `json:"delivery_id"` // the earlier delivery; zero if that was only rehearsed
 	Period      string       `json:"period"`
 	Rows        int64        `json:"rows"`
 	Differences []Difference `json:"differences"` // breaches of the table's checks
@@ -100,10 +100,7 @@ func (c *conversion) compareWithPrevious(ctx context.Context, snap *catalog.Snap
 	}
 
 	found, nearest := c.compareTests(ctx, snap, r)
-	if r.Comparison == nil && nearest != nil {
-		r.Comparison = &Comparison{Delivery: nearest[0].ID, Period: nearest[0].Period, Rows: acceptedIn(nearest)}
-	}
-	if r.Comparison == nil {
+	if r.Comparison = cmp.Or(r.Comparison, nearest); r.Comparison == nil {
 		return
 	}
 

@@ -34,10 +34,10 @@ type storedReceipt struct {
 func (s storedReceipt) encode(w io.Writer) error { return json.NewEncoder(w).Encode(s) }
 
 // compareTests compares each test of the delivery with the nearest period of its source that has the test. It returns
-// the nearest period's deliveries too.
+// the nearest period too.
 func (c *conversion) compareTests(
 	ctx context.Context, snap *catalog.Snapshot, r *Receipt,
-) (found []Difference, nearest []*catalog.Delivery) {
+) (found []Difference, nearest *Comparison) {
 	if c.tests = c.totals.Tests.Summary(); c.tests == nil {
 		return nil, nil
 	}
@@ -47,6 +47,16 @@ func (c *conversion) compareTests(
 
 	past := &pastTests{loader: c.ld.loader, snap: snap, columns: c.tests.Columns}
 	periods, judge := c.otherPeriods(snap, r), drift.NewJudge(c.tests)
+	if len(periods) > 0 {
+		nearest = &Comparison{Delivery: periods[0][0].ID, Period: periods[0][0].Period, Rows: acceptedIn(periods[0])}
+	}
+	if p := c.ld.req.part; p != nil && r.Rehearsal {
+		p.tests = c.tests
+		for _, earlier := range p.rehearsedBefore(r, periods) {
+			judge.Compare(earlier.period, []*drift.Summary{earlier.tests})
+			nearest = cmp.Or(nearest, &Comparison{Period: earlier.period, Rows: earlier.rows})
+		}
+	}
 	for _, deliveries := range periods {
 		if judge.Settled() {
 			break
@@ -62,10 +72,7 @@ func (c *conversion) compareTests(
 	for _, f := range judge.Findings() {
 		found = append(found, describeFinding(f, c.target.Table, c.tests.Columns))
 	}
-	if len(periods) == 0 {
-		return nil, nil
-	}
-	return found, periods[0]
+	return found, nearest
 }
 
 // otherPeriods groups the source's live deliveries by period, without those that this one replaces. The nearest period

@@ -26,6 +26,8 @@ type Split struct {
 	Duplicates int           `json:"duplicates"`
 	Failed     int           `json:"failed"`
 	NotRead    []string      `json:"not_read,omitempty"` // documents, and sheets with another header
+
+	rehearsed []Rehearsed
 }
 
 // PartOutcome has a receipt or a problem, unless the sender left the part out.
@@ -114,7 +116,10 @@ func (l *Loader) split(ctx context.Context, req *Request, opts *SplitOptions, ro
 	out := &Split{NotRead: listing.NotRead}
 	var first error
 	for _, p := range s.parts {
+		p.after = slices.Concat(opts.After, out.rehearsed)
 		outcome := s.load(ctx, p)
+		out.noteRehearsed(p, outcome.Receipt)
+		p.after, p.tests = nil, nil
 		out.add(outcome)
 		if outcome.Err != nil && first == nil {
 			first = fmt.Errorf("%s: %w", outcome.Name, outcome.Err)

@@ -394,7 +394,7 @@ func commitValues(r *http.Request) (map[string]string, error) {
 }
 
 func commitParams() []string {
-	return slices.Concat([]string{"table"}, ingest.RequestParameters(), ingest.SplitParameters())
+	return slices.Concat([]string{"table", "after_uploads"}, ingest.RequestParameters(), ingest.SplitParameters())
 }
 
 // listedUpload documents an item of the cluster-wide list; see clusterLister.

@@ -5,6 +5,7 @@ import (
 	"io"
 	"os"
 	"strconv"
+	"strings"
 
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/job"
@@ -42,16 +43,35 @@ func (s *Store) loadSplit(
 	}
 
 	req.Body = io.NewSectionReader(data, 0, u.Length)
+	opts.After = s.rehearsedBefore(u)
 	split, err := s.cfg.Loader.LoadSplit(ctx, req, opts)
 	if split == nil {
 		return nil, err
 	}
+
+	s.mu.Lock()
+	u.rehearsed = split.Rehearsed()
+	s.mu.Unlock()
 
 	parts := abridge(split)
 	if err != nil || req.Rehearse || len(parts) == 0 {
 		return split, err
 	}
 	return split, s.markLoaded(u, parts[len(parts)-1], parts...)
+}
+
+// rehearsedBefore returns what the same user has rehearsed in the uploads that after_uploads= names. It passes over one
+// that is gone or on another node, since the load compares the periods in any case.
+func (s *Store) rehearsedBefore(u *upload) (parts []ingest.Rehearsed) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for id, other := range s.uploads {
+		named := strings.Contains(u.Commit.Params["after_uploads"], id.String())
+		if named && other != u && other.Commit != nil && other.Commit.By.UserID == u.Commit.By.UserID {
+			parts = append(parts, other.rehearsed...)
+		}
+	}
+	return parts
 }
 
 // abridge drops what grows with the table's width, so that the outcome fits into a job. It returns the deliveries.

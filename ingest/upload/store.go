@@ -95,6 +95,7 @@ type upload struct {
 	busy      chan struct{} // the write lock
 	interrupt func()        // aborts the append that holds busy
 	removed   bool
+	rehearsed []ingest.Rehearsed // by its latest job
 }
 
 // Upload is a snapshot of an upload.

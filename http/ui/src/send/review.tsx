@@ -51,7 +51,9 @@ function paramsOf({ table, source, slot }: Props, id: string, omitted: string[] 
   return { ...common, source, split_column, append, periods: JSON.stringify(periods) };
 }
 
-/** Checks every upload. A change to one file does not check the others again. */
+const MONTHS_COMPARED = 12;
+
+/** Checks every upload against those of earlier months. A change to one file does not check these again. */
 function useChecks(props: Props) {
   const { uploads, table, slot } = props;
   const [progress, setProgress] = useState<{ label: string; done?: number; total?: number }>({
@@ -61,21 +63,27 @@ function useChecks(props: Props) {
   const known = useRef(new Map<string, Split>());
   const { data, error } = useLoad(
     async (abort) => {
-      const all: [StoredUpload, Split][] = [];
-      for (const upload of uploads) {
-        const label = uploads.length > 1 ? text.checking(all.length, uploads.length) : t.send.checkingEveryRow;
-        const report = (job?: Job) => setProgress({ label, done: job?.bytes, total: job?.bytes_total });
-        const params = paramsOf(props, upload.id);
-        const key = JSON.stringify([upload.id, params, round]);
-        report();
-        const split =
-          known.current.get(key) ??
-          (await (slot ? checkWhole(upload, table, params, abort, report) : checkSplit(upload.id, params, abort)));
-        abort.throwIfAborted();
-        known.current.set(key, split);
-        all.push([upload, split]);
+      async function check(queue: StoredUpload[]) {
+        const all: [StoredUpload, Split][] = [];
+        for (const upload of queue) {
+          const label = uploads.length > 1 ? text.checking(all.length, uploads.length) : t.send.checkingEveryRow;
+          const report = (job?: Job) => setProgress({ label, done: job?.bytes, total: job?.bytes_total });
+          const earlier = all.slice(-MONTHS_COMPARED).map(([{ id }]) => id);
+          const params = { ...paramsOf(props, upload.id), after_uploads: earlier.join() || undefined };
+          const key = JSON.stringify([upload.id, params, earlier.map((id) => chosenMonths()[id]), round]);
+          report();
+          const split =
+            known.current.get(key) ??
+            (await (slot ? checkWhole(upload, table, params, abort, report) : checkSplit(upload.id, params, abort)));
+          abort.throwIfAborted();
+          known.current.set(key, split);
+          all.push([upload, split]);
+        }
+        return all;
       }
-      return all;
+      // Only a check tells the months. If the files were in their order already, nothing is checked twice.
+      const first = await check(uploads);
+      return check(unique([...rowsOf(first).map(({ upload }) => upload), ...uploads]));
     },
     [uploads.map(({ id }) => [id, paramsOf(props, id)]), round],
   );

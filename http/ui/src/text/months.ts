@@ -36,7 +36,7 @@ export const batch = {
   superseded: "You sent exactly these rows before, and a later file has replaced them.",
   check: "Check this",
   needsAnswer: "Needs your answer",
-  comparedLater: "These months are compared with one another as they load.",
+  comparedLater: "The sizes of these months are compared with one another as they load.",
   undecided: "Add or replace?",
   has: (n: number, list: boolean) =>
     `${list ? "The list" : "This month"} already has ${count(n, "row")}. What should this file do?`,

@@ -62,7 +62,7 @@ func (h tableHandlers) blueprintRoute() route {
 	}
 }
 
-// setUp checks all of a blueprint before it creates anything.
+// setUp checks all of a blueprint before it creates anything. Repeating it finishes one that was interrupted.
 func (h tableHandlers) setUp(w http.ResponseWriter, r *http.Request) error {
 	var b blueprint.Blueprint
 	if err := readJSON(r, &b); err != nil {
@@ -79,7 +79,9 @@ func (h tableHandlers) setUp(w http.ResponseWriter, r *http.Request) error {
 
 	name, def := r.PathValue("t"), b.Definition()
 	taken := errs.New(errs.Conflict, "table-exists", "%q already exists", name)
-	if _, exists := h.catalog.Snapshot().Table(name); exists {
+	snap := h.catalog.Snapshot()
+	begun, exists := snap.Table(name)
+	if exists && !b.Unfinished(snap, begun) {
 		return taken
 	}
 	def.Owner = callerOf(r).Principal().UserID
@@ -93,8 +95,10 @@ func (h tableHandlers) setUp(w http.ResponseWriter, r *http.Request) error {
 		return h.protect(w, r, t)
 	}
 	ctx := context.WithoutCancel(r.Context()) // a closed tab must not leave a table without its checks
-	if _, err := tables.Put(ctx, h.catalog, name, def); err != nil {
-		return err
+	if !exists {
+		if _, err := tables.Put(ctx, h.catalog, name, def); err != nil {
+			return err
+		}
 	}
 
 	t, ok := h.catalog.Snapshot().Table(name)
@@ -102,7 +106,7 @@ func (h tableHandlers) setUp(w http.ResponseWriter, r *http.Request) error {
 		return errs.New(errs.Conflict, "table-dropped", "table %q was dropped concurrently", name)
 	}
 	if err := b.Settle(ctx, h.catalog, t); err != nil {
-		return fmt.Errorf("table %q lacks some of its settings, so drop it and start again: %w", name, err)
+		return fmt.Errorf("table %q lacks some of its settings, so repeat its set-up: %w", name, err)
 	}
 	return writeJSON(w, http.StatusCreated, describeTable(r, h.catalog.Snapshot(), t))
 }

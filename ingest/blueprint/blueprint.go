@@ -3,6 +3,7 @@ package blueprint
 import (
 	"context"
 	"encoding/json"
+	"slices"
 	"strings"
 
 	"github.com/assaydb/assay/ingest"
@@ -105,13 +106,12 @@ func (b *Blueprint) Definition() *tables.Definition {
 	return def
 }
 
-// Settle gives the new table of a resolved blueprint its settings.
-func (b *Blueprint) Settle(ctx context.Context, cat tables.Catalog, t *schema.Table) error {
-	var docs []catalog.Document
+// documents returns the settings of a resolved blueprint, except for its measure.
+func (b *Blueprint) documents(snap *catalog.Snapshot) (docs []catalog.Document) {
 	if !b.LoadDoubtful && !b.Reference {
 		checks := ingest.DefaultChecks()
 		checks.OnBreach = "hold"
-		checks.HoldWarnings = cat.Snapshot().Level() >= catalog.LevelKinds // an older node would not know it
+		checks.HoldWarnings = snap.Level() >= catalog.LevelKinds // an older node would not know it
 		docs = append(docs, catalog.Document{Kind: catalog.ChecksKind, Body: checks.Body()})
 	}
 
@@ -135,8 +135,38 @@ func (b *Blueprint) Settle(ctx context.Context, cat tables.Catalog, t *schema.Ta
 		body, _ := json.Marshal(units) // strings always encode
 		docs = append(docs, catalog.Document{Kind: catalog.UnitsKind, Body: string(body)})
 	}
+	return docs
+}
 
-	for _, doc := range docs {
+// lacking returns those of the documents that a table does not have.
+func (b *Blueprint) lacking(snap *catalog.Snapshot, t *schema.Table) []catalog.Document {
+	return slices.DeleteFunc(b.documents(snap), func(doc catalog.Document) bool {
+		_, has := snap.Document(doc.Kind, t.ID, "")
+		return has
+	})
+}
+
+// Unfinished reports whether t is what an interrupted set-up of the resolved blueprint leaves: its table, without files
+// and without the last of its settings.
+func (b *Blueprint) Unfinished(snap *catalog.Snapshot, t *schema.Table) bool {
+	for range snap.Deliveries(t.ID) {
+		return false
+	}
+	if _, declared := measure.Of(snap, t); declared || !b.HasMeasure() && len(b.lacking(snap, t)) == 0 {
+		return false
+	}
+	want, err := tables.New(t.Name)
+	if err != nil || b.Definition().Apply(&want) != nil {
+		return false
+	}
+	alike := func(x, y schema.Column) bool { return x.ID == y.ID && x.Name == y.Name && x.Type == y.Type }
+	return slices.EqualFunc(want.Columns, t.Columns, alike) && slices.Equal(want.PartitionBy, t.PartitionBy) &&
+		want.Subject == t.Subject && want.Key == t.Key && want.Protected == t.Protected && want.Reference == t.Reference
+}
+
+// Settle gives the table of a resolved blueprint the settings that it lacks.
+func (b *Blueprint) Settle(ctx context.Context, cat tables.Catalog, t *schema.Table) error {
+	for _, doc := range b.lacking(cat.Snapshot(), t) {
 		doc.Table = t.ID
 		if err := tables.PutDocument(ctx, cat, doc); err != nil {
 			return err

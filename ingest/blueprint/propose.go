@@ -23,7 +23,7 @@ var (
 	resultNumber = regexp.MustCompile(`(result(at|ado)?|observation|^obs|measurement|labevent|ergebnis)` +
 		`(id|identifier|no|nr|number|nummer|key|uid)$`)
 	sampleNumber = regexp.MustCompile(`(sample|specimen|accession|proben?)(id|no|nr|number|nummer)$|^accession$`)
-	anyNumber    = regexp.MustCompile(`(?i:(^|[^a-z])(id|no|nr|code)|nummer)$|[a-z](Id|ID|No|Nr)$`)
+	anyNumber    = regexp.MustCompile(`(?i:(^|[^a-z])(id|no|nr|code)|nummer|postcode|zip(code)?|plz)$|[a-z](Id|ID|No|Nr)$`)
 	personalText = regexp.MustCompile(`^(patient(en)?|pat|first|last|given|family|full|sur|vor|nach)name$|` +
 		`^(patient)?(address|street|phone|telephone|email|ssn|adresse|anschrift|telefon)$`)
 
@@ -62,6 +62,7 @@ func Propose(file *ingest.Sniffed) *Blueprint {
 		b.Measure = measure.Columns{}
 	}
 	b.Key = b.proposeKey(file)
+	b.omitBareName(file)
 
 	if c := b.Column(b.Measure.Time); c != nil && c.Type.Kind == schema.Date {
 		b.Measure.TimeZone = "UTC" // in another, a day would begin on the one before for those who ask in UTC
@@ -72,6 +73,28 @@ func Propose(file *ingest.Sniffed) *Blueprint {
 
 func identifies(name string) bool {
 	return personalText.MatchString(name) || patientAlone.MatchString(name) || patientNumber.MatchString(name)
+}
+
+// omitBareName leaves out a column that is called just "name", if it goes with the patients rather than the tests.
+func (b *Blueprint) omitBareName(file *ingest.Sniffed) {
+	at := slices.IndexFunc(b.Columns, func(c Column) bool { return bare(c.Heading) == "name" })
+	test := slices.IndexFunc(b.Columns, func(c Column) bool { return c.Heading == b.Measure.Test })
+	if b.Patient == "" || at < 0 || test < 0 || at == test {
+		return
+	}
+	patient := slices.IndexFunc(b.Columns, func(c Column) bool { return c.Heading == b.Patient })
+	if variants(file, at, patient) < variants(file, at, test) {
+		b.Columns[at].Name = ""
+	}
+}
+
+// variants counts the further values that a column has beside one value of another.
+func variants(file *ingest.Sniffed, column, by int) int {
+	cells, groups, pairs := cellsOf(file, column), map[string]bool{}, map[[2]string]bool{}
+	for row, group := range cellsOf(file, by) {
+		groups[group], pairs[[2]string{group, cells[row]}] = true, true
+	}
+	return len(pairs) - len(groups)
 }
 
 // find returns the first heading that matches, or "".

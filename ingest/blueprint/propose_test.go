@@ -18,7 +18,8 @@ func TestProposals(t *testing.T) {
 		"Pat.-Nr.;Nachname;Probennummer;Entnahme;Analyt;Wert;Einheit\n" +
 			"007;A;11;01/02/2025;K;4,2;mmol/l\n007;A;11;01/02/2025;HIV;negativ;\n": "Pat.-Nr. [Probennummer Analyt] " +
 			"{Analyt Wert Einheit    Entnahme UTC} -Nachname",
-		"id,MRN,name,test,result\n1,5,A,K,4.1\n2,6,B,K,4.2\n":       "MRN [] {test result      }",
+		"id,MRN,name,test,result\n1,5,A,K,4.1\n2,6,B,K,4.2\n":       "MRN [] {test result      } -name",
+		"MRN,name,test,result\n5,Kalium,K,4.1\n5,Urea,U,9.2\n":      "MRN [] {test result      }",
 		"SampleID,PatientID,test,value\n1,5,GLU,4.1\n1,5,GLU,9.2\n": "PatientID [] {test value      }",
 		"code,weight\nGLU,1.5\nK,2.5\n":                             " [] {       }",
 	} {

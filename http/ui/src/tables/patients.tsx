@@ -11,10 +11,14 @@ import { setupText } from "../text/setup";
 import { Checkbox, Confirm, EditForm, Select, type Values } from "../widgets/form";
 import { Card } from "../widgets/layout";
 import { putSettings } from "./checks";
+import { ROLES } from "./roles";
 
-/** Columns with such names identify a person, whatever becomes of the patient's number. */
-const IDENTIFYING =
-  /^name$|(pat\w*|first|last|given|family|full|sur|vor|nach)[ _]?name|birth|dob|geburt|address|phone|mail|mrn|ssn|^pat(ient)?[ _]?(id|no|nr|number)/i;
+/** No list has all names of what identifies a person, so only the result and these columns are ticked. */
+const HARMLESS =
+  /^(sex|gender|geschlecht|age|alter|setting|(abnormal|result)?[ _]?(flag|status)|method|material|loinc([ _]?code)?|(specimen|sample)[ _]?type)$/i;
+
+const isHarmless = ({ measure }: Table, column: string) =>
+  HARMLESS.test(column) || ROLES.some(({ role }) => measure?.[role] === column);
 
 export function Patients({ table, reload }: { table: Table; reload(): void }) {
   const save = ({ column, shared, protect }: Values, version: Version<Table>) =>
@@ -84,7 +88,7 @@ function LetAnalystsIn({ table }: { table: Table }) {
       <p>{setupText.letInNote}</p>
       <div>
         {others.map((name, i) => (
-          <Checkbox name={String(i)} label={name} on={name === table.measure?.name || !IDENTIFYING.test(name)} />
+          <Checkbox name={String(i)} label={name} on={isHarmless(table, name)} />
         ))}
       </div>
     </Confirm>

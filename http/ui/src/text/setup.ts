@@ -16,7 +16,8 @@ export const setupText = {
   readersNote: "Hospitals read their own rows, and stewards all. An administrator must let anybody else in.",
   unprotected: "This table is not protected. Whoever may read its database reads it, unless a rule says otherwise.",
   letIn: "Let analysts read it",
-  letInNote: "They get pseudonyms for the patients, and these columns as they are. Leave out what identifies a person.",
+  letInNote:
+    "They get pseudonyms for the patients, and these columns as they are. Tick nothing that can identify a person, such as a case number or a comment.",
   noColumns: "Tick at least one column.",
   granted: "Analysts can now read the table.",
 

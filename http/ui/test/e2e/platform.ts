@@ -108,6 +108,7 @@ story("an empty node gets its people, its hospitals and a safe table", null, asy
 
   await p.open("tables?table=labs&tab=patients");
   await p.click("Let analysts read it");
+  equal(await p.field("result_id").isChecked(), false, "it leads to the patient in the hospital's own system");
   await p.confirm();
   await p.see("identifier: pseudonym");
   await p.inspect("patients");
@@ -235,6 +236,24 @@ platformStory("a clerk adds late results, is stopped at a jump, and loses no typ
   await p.see('Test "HbA1c (4548-4)"');
   await p.inspect("review-jump");
   await p.click("Discard file");
+
+  // A new test has no stored month to differ from. The files come in the wrong order.
+  const ferritin = (month: string, tens: string) => ({
+    name: `export-${tens}.csv`,
+    mimeType: "text/csv",
+    buffer: Buffer.from(
+      fileOf("B", "2025-12")
+        .replace(/^(?=\d)/gm, `70${tens}`)
+        .replaceAll("2025-12", month)
+        .replaceAll("4548-4,HbA1c,", `FER,Ferritin,${tens}`),
+    ),
+  });
+  await p.page.locator("input[type=file]").setInputFiles([ferritin("2023-02", "1"), ferritin("2023-01", "9")]);
+  await p.page
+    .locator("tr", { hasText: "export-1.csv" })
+    .getByText(/median.*January 2023/)
+    .waitFor();
+  await p.click(/^Discard/);
 
   const late = (id: number, day: string) =>
     `${id},771000,Doe,1950-06-17,2025-03-${day} 08:30:00,4548-4,HbA1c,5.014,%,4.0,5.6\n`;

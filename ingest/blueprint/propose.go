@@ -23,7 +23,8 @@ var (
 	resultNumber = regexp.MustCompile(`(result(at|ado)?|observation|^obs|measurement|labevent|ergebnis)` +
 		`(id|identifier|no|nr|number|nummer|key|uid)$`)
 	sampleNumber = regexp.MustCompile(`(sample|specimen|accession|proben?)(id|no|nr|number|nummer)$|^accession$`)
-	anyNumber    = regexp.MustCompile(`(?i:(^|[^a-z])(id|no|nr|code)|nummer|postcode|zip(code)?|plz)$|[a-z](Id|ID|No|Nr)$`)
+	anyNumber    = regexp.MustCompile(`(?i:(^|[^a-z])(id|no|nr|code)|nummer|postcode|zip(code)?|plz)$|` +
+		`[a-z](Id|ID|No|Nr)$`)
 	personalText = regexp.MustCompile(`^(patient(en)?|pat|first|last|given|family|full|sur|vor|nach)name$|` +
 		`^(patient)?(address|street|phone|telephone|email|ssn|adresse|anschrift|telefon)$`)
 

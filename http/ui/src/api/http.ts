@@ -69,12 +69,18 @@ export async function request(method: string, path: string, options: Options = {
 
   const { status } = response;
   if (status === 401) signIn();
-  throw new ApiError(
-    await response
-      .json()
-      .catch(() => ({ code: "", status, detail: status === 413 ? t.api.proxyLimit : `HTTP ${status}` })),
-    response.headers,
-  );
+  const problem = await response
+    .json()
+    .catch(() => ({ code: "", status, detail: status === 413 ? t.api.proxyLimit : `HTTP ${status}` }));
+  // Once the chosen study has ended, every request is refused. A fresh page starts without it, and without its rows.
+  if (
+    working.study &&
+    problem.code === "role-not-granted" &&
+    problem.detail.includes("running study") &&
+    path !== "/v1/me"
+  )
+    location.reload();
+  throw new ApiError(problem, response.headers);
 }
 
 export async function call<T>(method: string, path: string, options?: Options): Promise<T> {

@@ -9,6 +9,7 @@ const keyOf = ({ name }: Identity) => `assay.study.${name}`;
 
 /** Returns the user as they are in the study that this tab has chosen, while that runs. */
 export async function readIdentity(): Promise<Identity> {
+  working.study = "";
   const user = await read<Identity>(v1`/me`);
   working.study = user.studies?.find((name) => name === sessionStorage.getItem(keyOf(user))) ?? "";
   return working.study ? read<Identity>(v1`/me`) : user;

@@ -101,7 +101,8 @@ func (r *reader) filterStep(step, lo int, b *batch.Batch) ([]int32, error) {
 		return r.programs[step].Filter(b)
 	}
 
-	rows, exact := b.Sel, false
+	var exact bool
+	rows := b.Sel
 	if rows == nil {
 		rows = kernel.FirstRows(b.Len)
 	}

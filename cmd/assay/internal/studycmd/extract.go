@@ -60,9 +60,8 @@ func (r run) download() error {
 	if err != nil {
 		return cmp.Or(err, os.Remove(f.Name()))
 	}
-	defer archive.Close()
 	if changed, err := fs.ReadFile(archive, "CHANGED.txt"); err == nil {
 		fmt.Fprintf(r.Err, "warning: %s\n", changed)
 	}
-	return nil
+	return archive.Close()
 }

@@ -74,6 +74,11 @@ func operations() []stepwise {
 			hits:   map[string]int{"draft/file-written": 3, "draft/file-synced": 3, "draft/table-synced": 2},
 		},
 		{
+			name: "amend", steps: []string{"keys/", "load/propos"}, prepare: prepareKey,
+			act: loads("2025-02", lines(110, manyRows), 201), rows: lines(100, manyRows+10),
+			states: "2025-01 live, 2025-02 live",
+		},
+		{
 			name: "insert", steps: []string{"statement/", "catalog/"}, prepare: prepareTable,
 			act:  execute("INSERT INTO labs VALUES ('A', 1), ('A', 2), ('A', 1 + 2)"),
 			rows: lines(1, 3), states: " live",
@@ -282,6 +287,15 @@ func prepareTable(t *testing.T, s *subject) {
 		`{"columns":[{"name":"name","type":"VARCHAR"},{"name":"n","type":"BIGINT"}]}`); status != 201 {
 		t.Fatalf("%d: %s", status, text)
 	}
+}
+
+func prepareKey(t *testing.T, s *subject) {
+	t.Helper()
+	if status, text := send(t, "POST", s.base+"/v1/sql",
+		"CREATE TABLE labs (name TEXT, n BIGINT, PRIMARY KEY (n))"); status != 200 {
+		t.Fatalf("%d: %s", status, text)
+	}
+	s.prepared(t, loads("2025-01", lines(100, manyRows), 201))
 }
 
 func prepareChange(t *testing.T, s *subject) {

@@ -34,6 +34,7 @@ var Names = []string{
 	"load/read-back",
 	"load/side-files",
 	"load/sealed",
+	"keys/moved",
 	"load/proposing",
 	"load/proposed",
 	"load/answering",

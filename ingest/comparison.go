@@ -29,7 +29,7 @@ type Comparison struct {
 
 // Difference is one breach of a check.
 type Difference struct {
-	Check  string `json:"check"` // rows, nulls, codes, range, scale; unit, median; replaced_rows, _days, _changes
+	Check  string `json:"check"` // rows, nulls, codes, range, scale, zeros; unit, median; replaced_...
 	Column string `json:"column,omitempty"`
 	Test   string `json:"test,omitempty"`   // of a unit or median
 	Period string `json:"period,omitempty"` // with which that test was compared
@@ -74,7 +74,8 @@ func (c *conversion) judge(ctx context.Context, r *Receipt) (hold string) {
 			reasons = append(reasons, c.ld.wide.unmapped)
 		}
 		for _, d := range r.breaches() {
-			if d.Check != scaleCheck { // it is newer than the table's choice
+			isNewer := d.Check == scaleCheck || d.Check == zerosCheck && !c.target.Table.Protected
+			if !isNewer { // than the table's choice
 				reasons = append(reasons, d.Text)
 			}
 		}
@@ -279,7 +280,9 @@ func (c *comparer) all(rowsBefore, rowsNow int64) []Difference {
 			continue // new columns have their own warning, and words count as the NULLs of their result
 		}
 		c.nulls(old, col)
-		if base < 0 && c.table.Columns[i].ID != c.table.Subject.Column {
+		if c.table.Columns[i].ID == c.table.Subject.Column {
+			c.lostZeros(col.Name)
+		} else if base < 0 {
 			c.newCodes(old, col, c.codes[i])
 			c.ranges(old, col, c.sample.of(i))
 		}

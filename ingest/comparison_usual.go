@@ -126,6 +126,8 @@ type valueSample struct {
 	rows    int
 	halved  int // so often; every row has a chance of 1 in 2^halved
 	next    int // the row to take, counted from the start of the next batch
+
+	identifiers padding
 }
 
 func (s *valueSample) add(b *batch.Batch) {

@@ -267,6 +267,7 @@ func (c *conversion) nextBatch(ctx context.Context) (*batch.Batch, error) {
 		c.list.Add(chunk.Result.Batch)
 		if c.target.Version != 0 || c.ld.req.Source != "" { // otherwise nothing is ever compared with it
 			c.sample.add(chunk.Result.Batch)
+			c.sample.identifiers.add(c.target.Table, chunk.Result.Batch)
 		}
 		if c.corrections != nil {
 			c.corrections.Observe(chunk.AsSent())

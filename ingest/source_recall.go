@@ -132,6 +132,7 @@ func (ld *load) priors() map[string]infer.Prior {
 func (c *conversion) nextRecord(r *Receipt) *StoredRecord {
 	m := &c.ld.memory
 	next := &StoredRecord{Edit: m.record.Edit, Usual: m.record.Usual, Scales: c.sample.scales(r)}
+	next.PaddedTo = c.sample.identifiers.width()
 	if len(m.mapped) > 0 {
 		next.Mapped = m.mapped
 	}

@@ -54,6 +54,8 @@ type StoredRecord struct {
 
 	Mapped map[string]string `json:"mapped,omitempty"` // the options that the file got from the mapping
 	Scales map[string]Scale  `json:"scales,omitempty"` // of its columns
+
+	PaddedTo int `json:"padded_to,omitempty"` // the digits of its patients' numbers, if zeros fill them
 }
 
 func notationFrom(f convert.Form, t schema.Type, basis string) Notation {

@@ -9,7 +9,11 @@ export function parseRoute(hash: string) {
 }
 
 export const route = signal(parseRoute(location.hash));
-addEventListener("hashchange", () => (route.value = parseRoute(location.hash)));
+const isBehind = () => JSON.stringify(parseRoute(location.hash)) !== JSON.stringify(route.value);
+
+// Following a link fires popstate too. hashchange would come later, even after keys that were pressed since.
+addEventListener("popstate", () => (route.value = parseRoute(location.hash)));
+addEventListener("hashchange", () => isBehind() && (route.value = parseRoute(location.hash)));
 
 export const linkTo = (screen: string, params?: Params) => `#/${screen}${queryString(params)}`;
 
@@ -23,8 +27,8 @@ export function navigate(hash: string) {
 
 /** Navigates without adding a step for Back. */
 export function redirect(hash: string) {
-  // hashchange fires late. If the user has just followed a link, the old screen must not pull them back.
-  if (JSON.stringify(parseRoute(location.hash)) !== JSON.stringify(route.value)) return;
+  // If the user has just followed a link, the old screen must not pull them back.
+  if (isBehind()) return;
 
   history.replaceState(null, "", hash);
   route.value = parseRoute(hash);

@@ -10,7 +10,7 @@ export const shownDialog = () => current.value;
 export const openDialog = (title: string, body: ComponentChildren) => void (current.value = { title, body });
 export const closeDialog = () => document.querySelector("dialog")?.close();
 export const focusFirstField = () => document.querySelector<HTMLElement>("dialog :is(input, select)")?.focus();
-addEventListener("hashchange", closeDialog);
+addEventListener("popstate", closeDialog);
 
 export function Overlays() {
   const element = useRef<HTMLDialogElement>(null);

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 
 	"github.com/assaydb/assay/node/mirror"
@@ -21,7 +22,7 @@ type racingStore struct{ object.Store }
 type race struct {
 	prefix        string
 	before, after func()
-	done          bool
+	done          atomic.Bool
 }
 
 func (r *race) in(ctx context.Context) context.Context {
@@ -30,10 +31,9 @@ func (r *race) in(ctx context.Context) context.Context {
 
 func startRace(ctx context.Context, key string) (finish func()) {
 	r, _ := ctx.Value(racingStore{}).(*race)
-	if r == nil || r.done || !strings.HasPrefix(key, r.prefix) {
+	if r == nil || !strings.HasPrefix(key, r.prefix) || r.done.Swap(true) {
 		return func() {}
 	}
-	r.done = true
 	r.before()
 	return r.after
 }
@@ -67,8 +67,8 @@ func TestReadersFollowMovingSegments(t *testing.T) {
 	revert := func() { c.propose(&catalog.RevertDelivery{Delivery: second.ID, At: c.clock}); c.wait(m) }
 
 	r := &race{prefix: "live/", before: replace, after: revert}
-	if keys := damagedKeys(r.in(t.Context()), t, m); len(keys) > 0 || !r.done {
-		t.Errorf("damaged: %v; raced: %t", keys, r.done)
+	if keys := damagedKeys(r.in(t.Context()), t, m); len(keys) > 0 || !r.done.Load() {
+		t.Errorf("damaged: %v; raced: %t", keys, r.done.Load())
 	}
 
 	seg := slices.Collect(c.Snapshot().SegmentsOf(first.ID))[0]
@@ -77,8 +77,9 @@ func TestReadersFollowMovingSegments(t *testing.T) {
 		{prefix: "live/", before: func() {}, after: replace}, // found, but gone before the download
 	} {
 		var got bytes.Buffer
-		if err := m.Fetch(r.in(t.Context()), seg, &got); err != nil || int64(got.Len()) != seg.Bytes || !r.done {
-			t.Errorf("fetched %d of %d bytes: %v; raced: %t", got.Len(), seg.Bytes, err, r.done)
+		err := m.Fetch(r.in(t.Context()), seg, &got)
+		if err != nil || int64(got.Len()) != seg.Bytes || !r.done.Load() {
+			t.Errorf("fetched %d of %d bytes: %v; raced: %t", got.Len(), seg.Bytes, err, r.done.Load())
 		}
 	}
 	c.check(s)

@@ -117,7 +117,7 @@ func (c *Credential) record(body string) catalog.Record {
 // get returns a credential, which may have expired, or nil.
 func (s *Service) get(kind Kind, id string) *Credential {
 	body, _ := s.cfg.Catalog.Snapshot().Records(string(kind)).Get(id)
-	return decodeCredential(kind, id, body)
+	return s.decoded.decode(kind, id, body)
 }
 
 // find is like get, but also finds what another node created a moment ago.

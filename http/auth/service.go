@@ -54,6 +54,7 @@ type Service struct {
 	view      catalogView
 	passwords passwordChecker
 	setup     setupCode
+	decoded   credentialCache
 	renewing  sync.Map // IDs of the sessions whose renewal is being written
 
 	deviceStarts throttle.Lanes // by client, so that parallel requests cannot exceed its limit

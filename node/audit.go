@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 
 	"github.com/assaydb/assay/raft/audit"
+	"github.com/assaydb/assay/raft/groupcommit"
 	"github.com/assaydb/assay/storage/object"
 )
 
@@ -16,9 +17,11 @@ const restoredAuditDir = "restored-audit"
 func (n *Node) AuditLog() *audit.Log { return n.audit }
 
 func (n *Node) openAudit(context.Context) error {
+	n.commits = groupcommit.Start(n.catalog, &n.failures)
 	cfg := audit.Config{
 		Node:     n.settings.NodeID,
 		Catalog:  n.catalog,
+		Writer:   n.commits,
 		Literals: n.settings.AuditLiterals == "on",
 		Logger:   n.log.With("part", "audit"),
 		Failures: &n.failures,

@@ -39,6 +39,7 @@ import (
 	"github.com/assaydb/assay/raft/audit"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/consensus"
+	"github.com/assaydb/assay/raft/groupcommit"
 	"github.com/assaydb/assay/raft/pieces"
 	"github.com/assaydb/assay/raft/usage"
 	"github.com/assaydb/assay/storage"
@@ -80,6 +81,7 @@ type Node struct {
 	mirror        *runningMirror
 	audit         *audit.Log
 	usage         *usage.Ledger
+	commits       *groupcommit.Writer
 	loader        *ingest.Loader
 	interceptor   atomic.Pointer[ingest.Loader] // loader, for the goroutines that start before it
 	grant         *operator.Grant               // shared by all queries
@@ -316,7 +318,7 @@ func (n *Node) openEngine(context.Context) error {
 	env := operator.Env{
 		Storage: n.store, Memory: n.grant, TempDir: n.path(spillDir), Parallelism: threads, Logger: log,
 	}
-	n.usage = usage.Open(n.settings.NodeID, n.catalog, &n.failures)
+	n.usage = usage.Open(n.settings.NodeID, n.catalog, n.commits)
 	n.engine = planner.New(planner.Config{
 		CheckDefinition: n.checkDefinition,
 		Local:           func() []catalog.Record { return n.inboxes.LocalDefinitions() }, // opened later
@@ -363,6 +365,7 @@ func (n *Node) Close() error {
 	}
 	n.usage.Close()
 	n.audit.Close()
+	n.commits.Close()
 	if n.mirror != nil {
 		if n.audit.Active() {
 			n.mirror.drain(n.catalog.Snapshot().Index())

@@ -20,6 +20,21 @@ type trail struct {
 	exec   *execution
 	entry  audit.Entry
 	action *audit.Action // nil unless the statement reads data or changes something
+	read   *audit.Action // action, if the statement's rows must wait for it
+}
+
+// beforeReservation queues the entry of a query that is fully planned, so that it shares the reservation's commit.
+func (t *trail) beforeReservation() {
+	if t != nil && t.readsUnlogged() {
+		t.describe(true)
+		t.read = t.exec.audit.Enqueue(t.exec.ctx, t.entry)
+		t.action = t.read
+	}
+}
+
+func (t *trail) readsUnlogged() bool {
+	f := t.exec.footprint
+	return t.action == nil && len(f.trees) > 0 && slices.ContainsFunc(f.Tables, holdsData)
 }
 
 // beforeChange logs a statement that is about to change something.
@@ -44,21 +59,22 @@ func (t *trail) follow(ctx context.Context, res *Result, err error) (*Result, er
 	if t == nil {
 		return res, err
 	}
-	t.describe(err == nil)
-
-	var read *audit.Action
-	if t.action == nil && len(t.exec.footprint.trees) > 0 && slices.ContainsFunc(t.entry.Tables, holdsData) {
-		read = t.exec.audit.Begin(ctx, t.entry)
-		t.action = read
+	if t.read == nil {
+		t.describe(err == nil)
 	}
+	if t.readsUnlogged() {
+		t.read = t.exec.audit.Begin(ctx, t.entry)
+		t.action = t.read
+	}
+
 	if err != nil {
-		err = cmp.Or(read.Wait(ctx), err) // the message may quote a value
+		err = cmp.Or(t.read.Wait(ctx), err) // the message may quote a value
 		t.end(0, 0, access.ConcealIf(t.exec.footprint.conceals(err), err))
 		return nil, err
 	}
 
 	_, computed := res.source.(*constantRows)
-	res.audited = &auditedRows{rowSource: res.source, trail: t, read: read}
+	res.audited = &auditedRows{rowSource: res.source, trail: t, read: t.read}
 	res.source = res.audited
 	if computed { // SELECT INTO returns its values in the session, without a call of Next
 		if err := res.AwaitAudit(ctx); err != nil {

@@ -45,6 +45,9 @@ func (s *execution) startQuery(plan *physical.Plan) (_ *Result, err error) {
 		res.source = &deferredRows{exec: s, plan: plan}
 		return res, nil
 	}
+	if s.meter.unreserved(plan.Bytes) > 0 {
+		s.trail.beforeReservation()
+	}
 	res.source, err = s.startPlan(plan)
 	return res, err
 }

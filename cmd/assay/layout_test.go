@@ -36,7 +36,7 @@ var innerFloors = map[string][]string{
 	"raft": {
 		"access/password btree catalog/packed logstore",
 		"catalog",
-		"access catalog/catalogtest consensus loss placement tables",
+		"access catalog/catalogtest consensus groupcommit loss placement tables",
 		"access/fair access/permit audit erasure measure sources usage",
 		"pieces saved",
 		"settings summary",

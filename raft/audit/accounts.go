@@ -48,7 +48,7 @@ func (w watched) Propose(ctx context.Context, cmd catalog.Command) (catalog.Resu
 				w.log.Record(ctx, e, nil)
 			}
 		}
-		w.log.queue.hurry()
+		w.log.commits.Flush()
 	}
 	return res, err
 }

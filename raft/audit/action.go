@@ -17,6 +17,15 @@ type Action struct {
 
 // Begin starts to write a Started entry and returns at once. It returns nil if the log is not active.
 func (l *Log) Begin(ctx context.Context, e Entry) *Action {
+	a := l.Enqueue(ctx, e)
+	if a != nil {
+		l.commits.Flush()
+	}
+	return a
+}
+
+// Enqueue is Begin for a caller that is about to cause a commit anyway, which the entry then shares.
+func (l *Log) Enqueue(ctx context.Context, e Entry) *Action {
 	if !l.Active() {
 		return nil
 	}
@@ -26,7 +35,7 @@ func (l *Log) Begin(ctx context.Context, e Entry) *Action {
 
 	a := &Action{Entry: l.attribute(ctx, e), log: l}
 	a.group = l.queue.add(a.Entry)
-	l.queue.hurry()
+	l.commits.Request()
 	return a
 }
 
@@ -65,7 +74,9 @@ func (l *Log) await(ctx context.Context, g *group) error {
 	case <-g.committed:
 		return nil
 	default:
-		l.queue.hurryFor(g)
+	}
+	if !l.queue.isTaken(g) {
+		l.commits.Flush()
 	}
 
 	select {

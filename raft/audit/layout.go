@@ -23,7 +23,7 @@ type position struct {
 	Dropped int64  `json:"dropped,omitempty"` // in the sealed position: the entries up to this one were discarded
 
 	Latest   time.Time `json:"latest,omitzero"` // no entry so far is later
-	Commands uint64    `json:"commands"`        // how often the record was written
+	Commands uint64    `json:"commands"`        // that wrote the record; see groupcommit.Batch
 }
 
 // chain is the part of one node's log that a catalog snapshot holds.

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/raft/groupcommit"
 	"github.com/assaydb/assay/storage/loop"
 	"github.com/assaydb/assay/storage/object"
 )
@@ -31,15 +32,18 @@ type Config struct {
 	FileBytes int64         // of the entries in a sealed file; default 1 MiB
 	Timeout   time.Duration // how long an action waits for its entry; default 15 s
 
-	Failures *loop.Failures // optional
+	Failures *loop.Failures      // optional
+	Writer   *groupcommit.Writer // of Catalog; nil: the log runs one of its own
 }
 
 // Log is a node's audit log. It is safe for concurrent use.
 type Log struct {
-	cfg      Config
-	policies access.Cache
-	queue    queue
-	repeats  repeats
+	cfg       Config
+	policies  access.Cache
+	queue     queue
+	repeats   repeats
+	commits   *groupcommit.Member
+	ownWriter *groupcommit.Writer // nil if the Config has one
 
 	reconciled atomic.Pointer[reconciledState] // the latest in which the log had every rule
 
@@ -54,8 +58,12 @@ func Open(cfg Config) *Log {
 	cfg.FileBytes, cfg.Timeout = cmp.Or(cfg.FileBytes, 1<<20), cmp.Or(cfg.Timeout, 15*time.Second)
 
 	ctx, stop := context.WithCancel(context.Background())
-	l := &Log{cfg: cfg, stop: stop, queue: queue{wake: make(chan struct{}, 1)}}
-	l.running.Go(func() { l.runWriter(ctx) })
+	l := &Log{cfg: cfg, stop: stop}
+	if cfg.Writer == nil {
+		l.ownWriter = groupcommit.Start(cfg.Catalog, cfg.Failures)
+	}
+	l.commits = cmp.Or(cfg.Writer, l.ownWriter).Join(loop.Audit, l.nextBatch)
+	l.running.Go(func() { l.runTimers(ctx) })
 	l.running.Go(func() { l.runSealer(ctx) })
 	l.running.Go(func() { l.runReconciler(ctx) })
 	return l
@@ -75,6 +83,7 @@ func (l *Log) Close() {
 	}
 	l.stop()
 	l.running.Wait()
+	l.ownWriter.Close()
 }
 
 // Active reports whether entries are recorded.

@@ -283,7 +283,9 @@ func TestOldFilesAreSkippedUnlessClockWentBack(t *testing.T) {
 	withCluster(t, func(t *testing.T, c *cluster) {
 		l, future := c.open(Config{Node: "n1"}), now().Add(time.Hour)
 		c.check(c.write(l, 50))
-		l.commit(t.Context(), []Entry{{Time: future}})
+		var cmd catalog.WriteRecords
+		c.check((&batch{log: l, entries: []Entry{{Time: future}}}).AppendTo(&cmd, c.Snapshot(), true))
+		c.put(cmd.Put...)
 		c.check(c.write(l, 20))
 		c.check(l.seal(t.Context()))
 		if n := len(c.entries(l, future)); n < 21 || n > 40 {

@@ -20,8 +20,6 @@ type group struct {
 
 // queue holds the groups that are not committed yet. Entries that arrive during one commit share the next.
 type queue struct {
-	wake chan struct{}
-
 	mu     sync.Mutex
 	groups []*group
 	lost   int64 // entries for which there was no room
@@ -49,20 +47,11 @@ func (q *queue) add(e Entry) *group {
 
 func now() time.Time { return time.Now().UTC().Truncate(time.Microsecond) }
 
-func (q *queue) hurry() {
-	select {
-	case q.wake <- struct{}{}:
-	default:
-	}
-}
-
-// hurryFor wakes the writer unless it already has the group.
-func (q *queue) hurryFor(g *group) {
+// isTaken reports whether the writer has a group.
+func (q *queue) isTaken(g *group) bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	if !g.taken {
-		q.hurry()
-	}
+	return g.taken
 }
 
 // len counts the entries of all groups.
@@ -85,19 +74,21 @@ func (q *queue) last() *group {
 	return q.groups[len(q.groups)-1]
 }
 
-// take returns all groups. They stay queued until finish.
-func (q *queue) take() []*group {
+// take returns the oldest group, or nil, and whether more follow. It stays queued until finish.
+func (q *queue) take() (g *group, more bool) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	for _, g := range q.groups {
-		g.taken = true
+	n := len(q.groups)
+	if n == 0 {
+		return nil, false
 	}
 
-	if n := len(q.groups); n > 0 && q.lost > 0 {
+	if q.lost > 0 {
 		gap := Entry{Time: now(), Action: "write audit entries", Outcome: Failed, Code: "queue-full", Count: q.lost}
 		q.groups[n-1].entries, q.lost = append(q.groups[n-1].entries, gap), 0
 	}
-	return slices.Clone(q.groups)
+	q.groups[0].taken = true
+	return q.groups[0], n > 1
 }
 
 // finish marks the oldest group as committed.

@@ -26,7 +26,14 @@ const (
 )
 
 func (l *Log) backlogged() bool {
-	return chainOf(l.cfg.Catalog.Snapshot(), l.cfg.Node).unsealedBytes() >= maxBacklog*l.cfg.FileBytes
+	c := chainOf(l.cfg.Catalog.Snapshot(), l.cfg.Node)
+	head, _ := c.head()
+	return l.isFull(c, head)
+}
+
+func (l *Log) isFull(c chain, head position) bool {
+	sealed, _ := c.sealed()
+	return head.Bytes-sealed.Bytes >= maxBacklog*l.cfg.FileBytes
 }
 
 // Backlog returns how many of this node's entries await their commit, and the share of its room in the catalog that

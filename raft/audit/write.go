@@ -7,16 +7,15 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/raft/catalog"
-	"github.com/assaydb/assay/storage/loop"
+	"github.com/assaydb/assay/raft/groupcommit"
 )
 
 const (
 	flushEvery  = 250 * time.Millisecond // for entries that nobody waits for
-	retryAfter  = 50 * time.Millisecond
-	recordBytes = 64 << 10 // a larger group is split into several records
+	recordBytes = 64 << 10               // a larger group is split into several records
 )
 
-func (l *Log) runWriter(ctx context.Context) {
+func (l *Log) runTimers(ctx context.Context) {
 	flush, summary := time.Tick(flushEvery), time.Tick(repeatWindow)
 	for {
 		select {
@@ -25,55 +24,62 @@ func (l *Log) runWriter(ctx context.Context) {
 		case <-summary:
 			l.summarize()
 		case <-flush:
-		case <-l.queue.wake:
 		}
-
-		for _, g := range l.queue.take() {
-			if !l.commit(ctx, g.entries) {
-				return
-			}
-			l.queue.finish()
-		}
+		l.commits.Flush()
 	}
 }
 
-// commit appends entries exactly once, retrying until ctx is done. A proposal that reported an error may still be
-// applied, so each one expects the old head, and finding the new head counts as success.
-func (l *Log) commit(ctx context.Context, entries []Entry) bool {
-	defer l.cfg.Failures.Report(ctx, loop.Audit, nil)
-	var proposed position
-	for attempt := 1; ; attempt++ {
-		c := chainOf(l.cfg.Catalog.Snapshot(), l.cfg.Node)
-		if head, _ := c.head(); proposed.Seq > 0 && head.Hash == proposed.Hash {
-			return true
-		}
-
-		var err error
-		if l.backlogged() {
-			err = l.errUnavailable()
-		} else {
-			var cmd *catalog.WriteRecords
-			cmd, proposed = c.extend(entries)
-			if _, err = l.cfg.Catalog.Propose(ctx, cmd); err == nil {
-				return true
-			}
-		}
-		l.cfg.Failures.Report(ctx, loop.Audit, err)
-		if attempt == 2 {
-			l.cfg.Logger.Warn("the audit log cannot be written; retrying", "error", err)
-		}
-
-		if !loop.Sleep(ctx, retryAfter*time.Duration(min(attempt, 10))) {
-			return false
-		}
-	}
+// batch is the oldest group on its way into the catalog. It implements groupcommit.Batch.
+type batch struct {
+	log      *Log
+	entries  []Entry
+	proposed position // the head after the latest attempt
+	attempts int
 }
 
-// extend returns the command that appends entries, and the resulting head.
-func (c chain) extend(entries []Entry) (*catalog.WriteRecords, position) {
+func (l *Log) nextBatch() groupcommit.Batch {
+	g, more := l.queue.take()
+	if g == nil {
+		return nil
+	}
+	if more {
+		l.commits.Flush()
+	}
+	return &batch{log: l, entries: g.entries}
+}
+
+func (b *batch) AppendTo(cmd *catalog.WriteRecords, snap *catalog.Snapshot, first bool) error {
+	c := chainOf(snap, b.log.cfg.Node)
 	head, stored := c.head()
-	cmd := &catalog.WriteRecords{Expect: []catalog.Record{stored}}
+	if b.log.isFull(c, head) {
+		return b.log.errUnavailable()
+	}
 
+	b.proposed = c.extend(cmd, head, b.entries)
+	if first {
+		b.proposed.Commands++
+	}
+	cmd.Expect = append(cmd.Expect, stored)
+	cmd.Put = append(cmd.Put, record(stored.Name, marshal(b.proposed)))
+	return nil
+}
+
+func (b *batch) IsIn(snap *catalog.Snapshot) bool {
+	head, _ := chainOf(snap, b.log.cfg.Node).head()
+	return b.proposed.Seq > 0 && head.Hash == b.proposed.Hash
+}
+
+func (b *batch) Attempted(err error) {
+	b.attempts++
+	if err == nil {
+		b.log.queue.finish()
+	} else if b.attempts == 2 {
+		b.log.cfg.Logger.Warn("the audit log cannot be written; retrying", "error", err)
+	}
+}
+
+// extend adds the records of entries that follow head to a command, and returns the new head.
+func (c chain) extend(cmd *catalog.WriteRecords, head position, entries []Entry) position {
 	for len(entries) > 0 {
 		name := fmt.Sprintf("%s%016d", c.entryPrefix(), head.Seq+1)
 		var lines strings.Builder
@@ -93,8 +99,5 @@ func (c chain) extend(entries []Entry) (*catalog.WriteRecords, position) {
 		}
 		cmd.Put = append(cmd.Put, record(name, lines.String()))
 	}
-
-	head.Commands++
-	cmd.Put = append(cmd.Put, record(stored.Name, marshal(head)))
-	return cmd, head
+	return head
 }

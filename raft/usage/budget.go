@@ -2,11 +2,15 @@ package usage
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"hash/crc32"
 	"math/rand/v2"
 	"strings"
+	"sync/atomic"
 	"time"
+
+	"golang.org/x/sync/semaphore"
 
 	"github.com/assaydb/assay/raft/access"
 )
@@ -17,8 +21,20 @@ const (
 	PerMonth = "scan_bytes_per_month"
 )
 
-// maxCollisions bounds how often a reservation gives way to those of other nodes.
-const maxCollisions = 8
+// A reservation gives way to those of other nodes up to maxCollisions times, for up to maxBackoff each.
+const (
+	maxCollisions = 8
+	maxBackoff    = 50 * time.Millisecond
+)
+
+// lane orders the reservations of some users on this node. Those that fit side by side share it, and so their commit.
+// Near the end of a budget each takes the whole lane, or all would be refused for the sake of each other.
+type lane struct {
+	turns *semaphore.Weighted
+	bytes atomic.Int64 // of the reservations that share it now
+}
+
+const wholeLane = 1 << 30
 
 // Exceeded is the error of a reservation that does not fit.
 type Exceeded struct {
@@ -46,37 +62,64 @@ func (l *Ledger) Reserve(ctx context.Context, key Key, limits access.Limits, byt
 		return nil
 	}
 
-	// A user's reservations on one node take turns, so they can collide only with those on other nodes.
-	lane := l.lanes[crc32.ChecksumIEEE([]byte(key.Owner))%uint32(len(l.lanes))]
-	select {
-	case lane <- struct{}{}:
-		defer func() { <-lane }()
-	case <-ctx.Done():
+	in := &l.lanes[crc32.ChecksumIEEE([]byte(key.Owner))%uint32(len(l.lanes))]
+	if err := l.reserveShared(ctx, in, key, limits, bytes); !isExceeded(err) {
+		return err
+	}
+	return l.reserveAlone(ctx, in, key, limits, bytes)
+}
+
+func isExceeded(err error) bool {
+	_, ok := errors.AsType[*Exceeded](err)
+	return ok
+}
+
+// reserveShared may refuse what would fit, since it counts the whole lane's reservations, and some of them twice.
+func (l *Ledger) reserveShared(ctx context.Context, in *lane, key Key, limits access.Limits, bytes int64) error {
+	if in.turns.Acquire(ctx, 1) != nil {
 		return context.Cause(ctx)
 	}
+	defer in.turns.Release(1)
+
+	together := in.bytes.Add(bytes)
+	defer in.bytes.Add(-bytes)
+	if err := l.Check(key, limits, together); err != nil {
+		return err
+	}
+	return l.commitReservation(ctx, key, limits, bytes)
+}
+
+// reserveAlone can collide only with reservations on other nodes.
+func (l *Ledger) reserveAlone(ctx context.Context, in *lane, key Key, limits access.Limits, bytes int64) error {
+	if in.turns.Acquire(ctx, wholeLane) != nil {
+		return context.Cause(ctx)
+	}
+	defer in.turns.Release(wholeLane)
 
 	for collisions := 0; ; collisions++ {
 		if err := l.checkLatest(ctx, key, limits, bytes); err != nil {
 			return err
 		}
-
-		l.add(key, Counts{Reserved: bytes})
-		if err := l.flush(ctx, commitTimeout); err != nil {
-			l.add(key, Counts{Reserved: -bytes})
+		if err := l.commitReservation(ctx, key, limits, bytes); !isExceeded(err) || collisions == maxCollisions {
 			return err
 		}
-		err := l.Check(key, limits, 0)
-		if err == nil {
-			return nil
-		}
-
-		// Another node has reserved meanwhile. It may give way too, so one more try may succeed.
-		l.Settle(ctx, key, Counts{}, bytes)
-		if collisions == maxCollisions {
-			return err
-		}
-		time.Sleep(rand.N(retryAfter))
+		time.Sleep(rand.N(maxBackoff)) // the other node may give way too, so one more try may succeed
 	}
+}
+
+// commitReservation reserves bytes, and takes that back if others have reserved too much meanwhile.
+func (l *Ledger) commitReservation(ctx context.Context, key Key, limits access.Limits, bytes int64) error {
+	l.add(key, Counts{Reserved: bytes})
+	if err := l.flush(ctx, commitTimeout); err != nil {
+		l.add(key, Counts{Reserved: -bytes})
+		return err
+	}
+
+	err := l.Check(key, limits, 0)
+	if err != nil {
+		l.Settle(ctx, key, Counts{}, bytes)
+	}
+	return err
 }
 
 // checkLatest is Check, but does not refuse for lack of a refund that has yet to reach this node.
@@ -116,10 +159,10 @@ func (l *Ledger) Check(key Key, limits access.Limits, bytes int64) error {
 		}
 
 		e.Left, e.Withheld = e.Value, key.Withheld
-		for _, body := range records.Prefix(ownerPrefix(key.Owner) + budget.days) {
-			row := decodeRow(body)
-			e.Left -= row.Scanned + row.Reserved
-			e.Withheld = e.Withheld || row.Withheld
+		for name, body := range records.Prefix(ownerPrefix(key.Owner) + budget.days) {
+			c := l.charges.of(name, body)
+			e.Left -= c.bytes
+			e.Withheld = e.Withheld || c.withheld
 		}
 		if bytes > e.Left {
 			e.User, e.Left = key.User, max(e.Left, 0)

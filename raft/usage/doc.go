@@ -2,15 +2,14 @@
 //
 // Each node writes catalog records of its own, so writers never conflict:
 //
-//	head/n1                             "812 7QX…": how many commands the node has written, and a nonce of the last
+//	head/n1                             "812 7QX…": how many commands the ledger has counted, and a nonce of the last
 //	day/user:4f…/2025-03-01/n1/9c…      {"user":"ada","roles":"analyst","queries":17,"scanned":52000}
 //
 // A reservation raises the node's counter, waits for the commit, and then sums the counters of all nodes. Of two
 // concurrent reservations the later one sees the earlier, so together they cannot exceed a budget. A node that dies
 // leaves its reservations standing: a crash overcharges, but never overspends.
 //
-// A reservation is a command of its own rather than a part of the audit log's first entry. That entry is written once,
-// while the query already runs, whereas each round of a recursive query must reserve before it reads.
+// Concurrent reservations and refunds share their command, also with audit entries; see package groupcommit.
 //
 // A Ledger is safe for concurrent use, and runs one goroutine. A nil *Ledger counts and refuses nothing.
 package usage

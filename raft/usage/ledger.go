@@ -6,7 +6,10 @@ import (
 	"sync"
 	"time"
 
+	"golang.org/x/sync/semaphore"
+
 	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/raft/groupcommit"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/loop"
 )
@@ -21,30 +24,32 @@ const (
 type Ledger struct {
 	node     string
 	catalog  access.Catalog
-	failures *loop.Failures
+	commits  *groupcommit.Member
 	policies access.Cache
-	lanes    [64]chan struct{} // mutexes by a hash of the owner; see Reserve
+	lanes    [64]lane // by a hash of the owner
+	charges  chargeCache
+	swept    string // there are no rows before this day; only nextBatch uses it
 
 	mu      sync.Mutex
 	pending map[Key]Counts
 	written chan struct{} // closed once pending is committed
 
-	wake    chan struct{}
 	stop    context.CancelFunc
 	running sync.WaitGroup
 }
 
-// Open starts a ledger, which must be closed.
-func Open(node string, cat access.Catalog, failures *loop.Failures) *Ledger {
+// Open starts a ledger, which must be closed before its writer.
+func Open(node string, cat access.Catalog, writer *groupcommit.Writer) *Ledger {
 	ctx, stop := context.WithCancel(context.Background())
 	l := &Ledger{
-		node: node, catalog: cat, failures: failures, stop: stop,
-		pending: map[Key]Counts{}, written: make(chan struct{}), wake: make(chan struct{}, 1),
+		node: node, catalog: cat, stop: stop,
+		pending: map[Key]Counts{}, written: make(chan struct{}),
 	}
 	for i := range l.lanes {
-		l.lanes[i] = make(chan struct{}, 1)
+		l.lanes[i].turns = semaphore.NewWeighted(wholeLane)
 	}
-	l.running.Go(func() { l.runWriter(ctx) })
+	l.commits = writer.Join(loop.Usage, l.nextBatch)
+	l.running.Go(func() { l.runTimer(ctx) })
 	return l
 }
 
@@ -121,10 +126,8 @@ func (l *Ledger) flush(ctx context.Context, timeout time.Duration) error {
 	written := l.written
 	l.mu.Unlock()
 
-	select {
-	case l.wake <- struct{}{}:
-	default:
-	}
+	l.commits.Request()
+	l.commits.Flush()
 	select {
 	case <-written:
 		return nil

@@ -14,6 +14,7 @@ import (
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/catalog/catalogtest"
+	"github.com/assaydb/assay/raft/groupcommit"
 	"github.com/assaydb/assay/raft/usage"
 	"github.com/assaydb/assay/storage/errs"
 )
@@ -48,8 +49,14 @@ func withUser(t *testing.T) *flakyCatalog {
 	return c
 }
 
+func writer(t *testing.T, c access.Catalog) *groupcommit.Writer {
+	w := groupcommit.Start(c, nil)
+	t.Cleanup(w.Close)
+	return w
+}
+
 func open(t *testing.T, node string, c access.Catalog) *usage.Ledger {
-	l := usage.Open(node, c, nil)
+	l := usage.Open(node, c, writer(t, c))
 	t.Cleanup(l.Close)
 	return l
 }
@@ -111,7 +118,7 @@ func TestBudgetsRenewAndRowsExpire(t *testing.T) {
 			{101, 7, ""},
 		} {
 			time.Sleep(time.Duration(step.days) * 24 * time.Hour)
-			l := usage.Open("n1", c, nil) // each step is a restart, and leaves its reservation behind
+			l := usage.Open("n1", c, writer(t, c)) // each step is a restart, and leaves its reservation behind
 			got := ""
 			if e, ok := errors.AsType[*usage.Exceeded](l.Reserve(t.Context(), today(), limits, step.bytes)); ok {
 				got = fmt.Sprint(e.Limit, " ", e.Left, " ", usage.DayOf(e.Renews))

@@ -89,7 +89,7 @@ func record(name, body string) catalog.Record {
 	return catalog.Record{Kind: RecordKind, Name: name, Body: body}
 }
 
-// Commands returns how far counting has advanced the catalog index.
+// Commands returns how far counting has advanced the catalog index, beyond the commands of the audit log.
 func Commands(snap *catalog.Snapshot) (n uint64) {
 	for _, head := range snap.Records(RecordKind).Prefix(headPrefix) {
 		n += commandsOf(head)

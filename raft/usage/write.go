@@ -4,78 +4,79 @@ import (
 	"context"
 	"crypto/rand"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/groupcommit"
 	"github.com/assaydb/assay/storage/loop"
 )
 
 const (
 	flushEvery = time.Second // for counts that nobody waits for
-	retryAfter = 50 * time.Millisecond
-	maxExpired = 4096 // rows that one command deletes
+	maxExpired = 4096        // rows that one command deletes
 )
 
-func (l *Ledger) runWriter(ctx context.Context) {
-	tick := time.Tick(flushEvery)
-	swept := "" // there are no rows before this day
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-tick:
-		case <-l.wake:
-		}
-
-		oldest := DayOf(time.Now().AddDate(0, 0, -keptDays))
-		changes, written := l.takePending(oldest)
-		if len(changes) > 0 {
-			var expired []catalog.Record
-			if swept != oldest {
-				expired = l.rowsBefore(oldest)
-			}
-			if len(expired) < maxExpired {
-				swept = oldest
-			}
-			if !l.commit(ctx, changes, expired) {
-				return
-			}
-		}
-		close(written)
+func (l *Ledger) runTimer(ctx context.Context) {
+	for loop.Sleep(ctx, flushEvery) {
+		l.commits.Flush()
 	}
 }
 
-// commit applies changes exactly once, retrying until ctx is done. A proposal that reported an error may still be
-// applied, so each one expects the old head, and finding the new head counts as success.
-func (l *Ledger) commit(ctx context.Context, changes map[Key]Counts, expired []catalog.Record) bool {
-	defer l.failures.Report(ctx, loop.Usage, nil)
-	name, proposed, nonce := headPrefix+l.node, "", rand.Text()
-	for attempt := 1; ; attempt++ {
-		records := l.catalog.Snapshot().Records(RecordKind)
-		head, ok := records.Get(name)
-		if ok && head == proposed {
-			return true
-		}
+// batch is the changes of one commit. It implements groupcommit.Batch.
+type batch struct {
+	node    string
+	nonce   string
+	changes map[Key]Counts
+	expired []catalog.Record
+	written chan struct{}
+}
 
-		proposed = fmt.Sprint(commandsOf(head)+1, " ", nonce)
-		cmd := &catalog.WriteRecords{
-			Expect: []catalog.Record{record(name, head)},
-			Put:    append([]catalog.Record{record(name, proposed)}, expired...),
-		}
-		for key, change := range changes {
-			row := key.recordName(l.node)
-			body, _ := records.Get(row)
-			cmd.Put = append(cmd.Put, record(row, Row{key, decodeRow(body).Plus(change)}.encode()))
-		}
-		_, err := l.catalog.Propose(ctx, cmd)
-		if err == nil {
-			return true
-		}
+func (l *Ledger) nextBatch() groupcommit.Batch {
+	oldest := DayOf(time.Now().AddDate(0, 0, -keptDays))
+	changes, written := l.takePending(oldest)
+	if len(changes) == 0 {
+		close(written)
+		return nil
+	}
 
-		l.failures.Report(ctx, loop.Usage, err)
-		if !loop.Sleep(ctx, retryAfter*time.Duration(min(attempt, 10))) {
-			return false
-		}
+	b := &batch{node: l.node, nonce: rand.Text(), changes: changes, written: written}
+	if l.swept != oldest {
+		b.expired = l.rowsBefore(oldest)
+	}
+	if len(b.expired) < maxExpired {
+		l.swept = oldest
+	}
+	return b
+}
+
+func (b *batch) AppendTo(cmd *catalog.WriteRecords, snap *catalog.Snapshot, first bool) error {
+	name, records := headPrefix+b.node, snap.Records(RecordKind)
+	head, _ := records.Get(name)
+	commands := commandsOf(head)
+	if first {
+		commands++
+	}
+	cmd.Expect = append(cmd.Expect, record(name, head))
+	cmd.Put = append(cmd.Put, record(name, fmt.Sprint(commands, " ", b.nonce)))
+
+	cmd.Put = append(cmd.Put, b.expired...)
+	for key, change := range b.changes {
+		row := key.recordName(b.node)
+		body, _ := records.Get(row)
+		cmd.Put = append(cmd.Put, record(row, Row{key, decodeRow(body).Plus(change)}.encode()))
+	}
+	return nil
+}
+
+func (b *batch) IsIn(snap *catalog.Snapshot) bool {
+	head, _ := snap.Records(RecordKind).Get(headPrefix + b.node)
+	return strings.HasSuffix(head, b.nonce)
+}
+
+func (b *batch) Attempted(err error) {
+	if err == nil {
+		close(b.written)
 	}
 }
 

@@ -3,6 +3,7 @@ package source
 import (
 	"bytes"
 	"mime"
+	"slices"
 	"strings"
 
 	"github.com/assaydb/assay/storage/errs"
@@ -88,6 +89,10 @@ func detectFormat(head []byte) (Format, error) {
 		return CSV, nil
 	}
 
+	// Text may have control characters, even as its delimiter, but it has others too. Ctrl-Z ends an empty DOS file.
+	if head[0] != 0x1a && !slices.ContainsFunc(head, func(c byte) bool { return c > ' ' && c != 0x7f }) {
+		return "", unsupportedError("binary data")
+	}
 	if err := checkDocument(head); err != nil {
 		return "", err
 	}

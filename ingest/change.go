@@ -139,8 +139,8 @@ func (l *Loader) change(ctx context.Context, a *Alteration) (*catalog.Change, er
 	if err := l.writeVersions(ctx, snap, a.Table, versions); err != nil {
 		return nil, err
 	}
-	if a.ChangesKeys {
-		return l.commitWithKeys(ctx, a.Table, rows, versions, started)
+	if a.Table.HasKey() {
+		return l.commitWithKeys(ctx, a, rows, versions, started)
 	}
 	cmd, err := l.completeChange(ctx, a.Table, rows, versions)
 	if err != nil {

@@ -225,7 +225,10 @@ func (ld *load) delivery(target *infer.Target, r *Receipt) catalog.Delivery {
 		RecordsIn: r.RecordsIn, WideLines: r.WideLines, Accepted: r.Accepted, Rejected: r.Rejected,
 		Excluded: r.Excluded, Screened: ld.screened(target.Table),
 		Blank: r.Blank, Header: r.Header, LoadedAt: r.LoadedAt.UnixMicro(),
-		Upkeep: catalog.Upkeep{Export: ld.exportPeriod()},
+		Upkeep: catalog.Upkeep{
+			Export:     ld.exportPeriod(),
+			Reinstates: target.Table.HasKey() && (ld.req.reinstates() || ld.inserts != nil),
+		},
 		Ledger: catalog.Ledger{
 			Text:     r.Ledger.Text,
 			Accepted: r.Ledger.Accepted,

@@ -49,6 +49,9 @@ func (c *conversion) losses(ctx context.Context, snap *catalog.Snapshot, old []*
 		add("replaced_days", had, had-lost, "this file has no rows for %d of the %s in the delivery that it replaces",
 			lost, plural.Count(had, "day"))
 	}
+	if t := c.target.Table; t.HasKey() && !t.Reference { // its deletions hold; see keyCheck.describeStatements
+		return all
+	}
 	if n := c.ld.loader.countEdits(ctx, old); n > 0 {
 		add("replaced_changes", n, 0, "this file replaces rows that were changed since their load, which undoes %s "+
 			"(UPDATE, DELETE or INSERT)", plural.Count(n, "statement"))

@@ -159,9 +159,6 @@ func (l *Loader) revert(ctx context.Context, delivery schema.ID) (*Receipt, erro
 	if err := l.checkNoErasure(d.Table); err != nil && len(d.Replaced) > 0 {
 		return nil, err
 	}
-	if err := l.checkUnchanged(ctx, table, d); err != nil {
-		return nil, err
-	}
 
 	failpoint.Hit("revert/proposing")
 	res, err := l.revertExport(ctx, table, d)
@@ -174,6 +171,9 @@ func (l *Loader) revert(ctx context.Context, delivery schema.ID) (*Receipt, erro
 	r, err := l.readReceipt(ctx, res.Delivery)
 	if err != nil { // the revert stands regardless
 		r = l.summary(res.Delivery)
+	}
+	if res.Delivery.ID != d.ID && table.HasKey() { // its statements have gone with it
+		r.fromCatalog(l.cfg.Catalog.Snapshot().FirstVersion(d))
 	}
 	r.CatalogIndex = res.Index
 	r.Redact(caller)

@@ -12,7 +12,9 @@ import (
 
 	"github.com/assaydb/assay/ingest/sink"
 	"github.com/assaydb/assay/ingest/supersede"
+	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/loss"
 	"github.com/assaydb/assay/raft/pieces"
 	"github.com/assaydb/assay/raft/tables"
 	"github.com/assaydb/assay/storage/errs"
@@ -200,8 +202,9 @@ func (op *keyedCommands) compareHere(ctx context.Context, task keyTask) (outcome
 		if len(req.Arriving)+len(req.Leaving) == 0 {
 			continue
 		}
-		if req.Cause == supersede.Statement && len(req.Leaving) == 0 {
-			req.Staying = append(req.Staying, op.ofNamedSources(ctx, req.Table, task.Source)...)
+		if task.Cause == supersede.Exchange {
+			op.addForeign(ctx, &req, task.Source, after)
+			op.approveReused(ctx, &task)
 		}
 
 		out, err := op.loader.compareAndMove(ctx, &task, req)
@@ -214,18 +217,62 @@ func (op *keyedCommands) compareHere(ctx context.Context, task keyTask) (outcome
 	return outcomes, nil
 }
 
-// ofNamedSources returns the further deliveries whose keys an INSERT must not repeat. It names no source, so its row
-// may be a result of any. There are none if a refusal could tell the caller of a hidden row.
-func (op *keyedCommands) ofNamedSources(ctx context.Context, t *schema.Table, own string) (all []*catalog.Delivery) {
-	if own != "" || op.loader.recovering || op.loader.caller(ctx).Whole(t) != nil {
-		return nil
+// restores reports whether the commands bring stored rows back at somebody's request.
+func (op *keyedCommands) restores() bool {
+	switch c := op.commands[0].(type) {
+	case *catalog.RevertDelivery:
+		change, _ := op.before.Change(c.Delivery)
+		return change.Statement != loss.EmptyStatement // which healing reverts
+	case *catalog.Undo:
+		return true
 	}
-	for source, deliveries := range op.after.LiveDeliveries(op.id) {
-		if source != own {
-			all = append(all, deliveries...)
+	return false
+}
+
+// addForeign adds the rows of other sources that an INSERT or a revert must not double. It leaves out those of which a
+// refusal would tell the caller too much, and those that return in the same step.
+func (op *keyedCommands) addForeign(
+	ctx context.Context, req *supersede.Request, source string, live map[string][]*catalog.Delivery,
+) {
+	if op.loader.recovering || req.Cause != supersede.Statement && !op.restores() {
+		return
+	}
+	inserts := slices.ContainsFunc(req.Arriving, func(rows supersede.Rows) bool { return isInserted(rows.Delivery) })
+	if source == "" && !inserts {
+		return
+	}
+	isVisible := op.loader.caller(ctx).DeliveryFilter(req.Table)
+	req.Foreign = rowsOfAll(op.after, slices.DeleteFunc(foreignTo(source, live), func(d *catalog.Delivery) bool {
+		was, known := op.before.Delivery(d.ID)
+		return !isVisible(d.Source) || !known || was.Removed != 0
+	}))
+}
+
+// approveReused tells a task how many keys it may give to another patient.
+func (op *keyedCommands) approveReused(ctx context.Context, task *keyTask) {
+	l := op.loader
+	_, decides := op.commands[0].(*catalog.DecideDelivery)
+	isRepair := l.recovering || !decides && !op.restores()
+	task.AllowReused = isRepair ||
+		tables.ApprovesReused(ctx) && l.caller(ctx).CanSource(access.Approve, task.Table.Def, task.Source) == nil
+
+	task.howToApprove = "have a steward repeat this step with --approve-reused (over HTTP, approve_reused=1)"
+	if _, undoes := op.commands[0].(*catalog.Undo); undoes {
+		task.howToApprove = "revert the files that were loaded since, and send them again after the UNDO"
+	}
+
+	// To approve a delivery is to approve what its receipt tells, but not what has been loaded since.
+	for _, cmd := range op.commands {
+		c, isDecision := cmd.(*catalog.DecideDelivery)
+		if !isDecision || !c.Approve {
+			continue
+		}
+		if h, held := op.before.Held(c.Delivery); held {
+			if r, err := l.decodeReceipt(ctx, &h.Delivery); err == nil && r.Results != nil {
+				task.knownReused += r.Results.Reused
+			}
 		}
 	}
-	return all
 }
 
 func (op *keyedCommands) addExchange(req *supersede.Request, before, after []*catalog.Delivery) {
@@ -250,8 +297,8 @@ func (op *keyedCommands) addExchange(req *supersede.Request, before, after []*ca
 		if d.Export != "" && !slices.Contains(req.Export, d.Export) { // its months arrive together
 			req.Export = append(req.Export, d.Export)
 		}
-		isInserted := d.Options == statementOptions() && d.Changed.IsZero() && !op.before.References(d.ID)
-		if isInserted && len(d.Replaced) == 0 {
+		inserts := isInserted(d) && d.Changed.IsZero() && !op.before.References(d.ID)
+		if inserts && len(d.Replaced) == 0 {
 			req.Cause = supersede.Statement
 		}
 	}

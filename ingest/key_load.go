@@ -40,6 +40,9 @@ type keyCheck struct {
 	loadedAt int64
 	alone    bool // it was compared with no other delivery; see Loader.Intercept
 	outcome  keyOutcome
+
+	replaces    bool
+	lacksSource bool // other files of the table have one
 }
 
 // checkKeyColumns refuses a file all of whose rows would be rejected.
@@ -120,14 +123,17 @@ func (c *conversion) compareKeys(ctx context.Context) (err error) {
 	}
 	_, offline := ld.loader.cfg.Store.(noStore)
 	check := &keyCheck{snap: snap, alone: ld.heals != nil || ld.loader.recovering || offline}
-	live := snap.LiveDeliveries(t.ID)[ld.req.Source]
+	bySource := snap.LiveDeliveries(t.ID)
+	live := bySource[ld.req.Source]
 	check.loadedAt = laterThan(live)
 
 	req := ld.loader.keyRequest(snap, t, supersede.Load)
 	req.Ignored = slices.Collect(maps.Keys(c.constants))
 	own := &catalog.Delivery{ID: ld.id, Source: ld.req.Source, Period: ld.req.Period, LoadedAt: check.loadedAt}
 	own.Export, own.SHA256 = ld.exportPeriod(), ld.sha
+	own.Reinstates = ld.req.reinstates()
 	if ld.req.isRolling() {
+		req.LastLines = ld.req.part.survey.lastLines
 		req.Export = append([]string{own.Export}, ld.req.part.months...)
 	}
 	req.Arriving = []supersede.Rows{{Delivery: own, Spool: c.unshelved}}
@@ -140,6 +146,17 @@ func (c *conversion) compareKeys(ctx context.Context) (err error) {
 			req.Staying = append(req.Staying, d)
 		}
 	}
+
+	if ld.req.Source != "" && !check.alone {
+		req.Foreign = rowsOfAll(snap, foreignTo(ld.req.Source, bySource))
+		req.ForeignIsHidden = len(req.Foreign) > 0 && !ld.sender.SeesDelivery(t, "")
+	}
+	for source := range bySource {
+		if ld.req.Source == "" && source != "" && ld.sender.SeesDelivery(t, source) {
+			check.lacksSource = true
+		}
+	}
+	check.replaces = len(req.Leaving) > 0
 
 	if check.Comparison, err = supersede.Compare(ctx, req); err != nil {
 		return ld.loader.unlessOvertaken(snap, t.ID, err)
@@ -191,27 +208,24 @@ func (c *conversion) describeResults(r *Receipt) (hold string) {
 	}
 
 	key := strings.Join(t.KeyNames(), ", ")
-	if n := check.Repeated; losesMany(n, r.Accepted) {
+	if n := check.Repeated - check.Divided; losesMany(n, r.Accepted) {
 		r.Losses = append(r.Losses, r.lossOf("repeated_keys", n, "%d of %d rows do not count, because later rows of "+
 			"this file have the same key (%s); if they are other results, the key needs more columns",
 			n, r.Accepted, key))
 	}
-	if n := check.Undeleted; n > 0 {
-		r.Losses = append(r.Losses, r.lossOf("undeleted", n, "this file brings back %s that a DELETE or UPDATE had "+
-			"removed; if that still applies, run the statement again", plural.Count(n, "result")))
-	}
+	check.describeStatements(r)
 	if n := check.Divided; n > 0 {
-		r.Losses = append(r.Losses, r.lossOf("repeated_keys", n, "this export has %s under dates of several months, "+
-			"and the row of the latest month counts; if that is wrong, send it with one row for each result",
-			plural.Count(n, "result")))
+		r.Losses = append(r.Losses, r.lossOf("repeated_keys", n, "this export has results under dates of several "+
+			"months; the last line of each counts, which leaves out %s here; if they are other results, the key (%s) "+
+			"needs more columns", plural.Count(n, "row"), key))
+	}
+	if check.lacksSource {
+		r.warn("this file names no source, so its keys were not compared with any source's; if it has the results " +
+			"of one, revert it and send it with source=")
 	}
 	if _, dated := calendar.Parse(r.Period); check.Outdated > 0 && !dated {
 		r.warn("files with a calendar period come first, and have other versions of %s; to amend them, send this "+
 			"file with period= and mode=append", plural.Count(check.Outdated, "result"))
-	}
-	if check.Amended > 0 && slices.ContainsFunc(check.Moves(), check.supersedesUpdate) {
-		r.warn("this file amends results of a delivery that an UPDATE has changed, and may undo that; if the " +
-			"statement still applies, run it again")
 	}
 	if check.Reused == 0 || c.ld.heals != nil || c.ld.loader.recovering {
 		return ""
@@ -223,9 +237,34 @@ func (c *conversion) describeResults(r *Receipt) (hold string) {
 	return hold
 }
 
-func (check *keyCheck) supersedesUpdate(m *supersede.Move) bool {
-	isUpdate := func(c catalog.Change) bool { return c.Kind == "update" }
-	return slices.ContainsFunc(editsOf(check.snap, m.Delivery), isUpdate)
+// describeStatements tells where the file meets the work of a DELETE, UPDATE or INSERT.
+func (check *keyCheck) describeStatements(r *Receipt) {
+	if n := check.StillDeleted; n > 0 {
+		text := describeStillDeleted(n)
+		if check.replaces { // the sender may mean to start the period afresh
+			r.warn("%s", text)
+		} else { // a cumulative source repeats it for ever
+			r.Notes = append(r.Notes, text)
+		}
+	}
+	if n := check.Undeleted; n > 0 {
+		r.Losses = append(r.Losses, r.lossOf("undeleted", n, "this file brings back %s that a DELETE had removed; if "+
+			"that still applies, run the statement again", plural.Count(n, "result")))
+	}
+	if n := check.Overwritten; n > 0 {
+		r.Losses = append(r.Losses, r.lossOf("overwritten", n, "this file overwrites %s that an UPDATE has changed; "+
+			"if that still applies, run the statement again", plural.Count(n, "result")))
+	}
+	if n := check.AlsoInserted; n > 0 {
+		r.Losses = append(r.Losses, r.lossOf("also_inserted", n, "this file has %s that an INSERT has added too, and "+
+			"both rows count; %s", plural.Count(n, "result"), adviceOnInserted))
+	}
+}
+
+func describeStillDeleted(n int64) string {
+	return fmt.Sprintf("this file repeats %s, which %s deleted; to bring a result back, send its line in a file of "+
+		"its own, for the latest period, with force=1 and mode=append",
+		plural.Count(n, "deleted result"), plural.Pick(n, "stays", "stay"))
 }
 
 // adviseOnDates takes the warning about rows outside the period. Known results keep their dates, and need none.

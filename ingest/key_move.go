@@ -1,6 +1,7 @@
 package ingest
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"math/rand/v2"
@@ -27,8 +28,14 @@ type keyTask struct {
 	Cause  supersede.Cause   `json:"cause"`
 	Ack    Ack               `json:"ack,omitempty"`
 
-	Edits       []keyEdit `json:"edits,omitempty"`        // of a statement; without any, all deliveries arrive
+	Edits       []keyEdit `json:"edits,omitempty"` // of a statement; without any, all deliveries arrive
+	Updates     bool      `json:"updates,omitempty"`
+	SetsKeys    bool      `json:"sets_keys,omitempty"`    // Edits then includes those of foreign deliveries
 	AllowReused bool      `json:"allow_reused,omitempty"` // keys may name several patients
+
+	// Of a task that runs where it was made.
+	knownReused  int64 // so many keys may in any case
+	howToApprove string
 }
 
 // keyOutcome is the result of a keyTask.
@@ -83,14 +90,21 @@ func (l *Loader) compareAndMove(ctx context.Context, task *keyTask, req supersed
 	}
 	defer c.Close()
 
-	if c.Reused > 0 && !task.AllowReused {
-		return keyOutcome{}, errs.New(errs.Conflict, "reused-keys",
-			"in source %q, the key (%s) of %s names more than one patient; nothing was changed",
-			task.Source, strings.Join(req.Table.KeyNames(), ", "), plural.Count(c.Reused, "result")).
-			WithHint("if the laboratory reuses its numbers, add the patient or the date to the key; if the later " +
-				"rows correct the patient, end ALTER TABLE with APPROVE REUSED")
+	if c.Reused > task.knownReused && !task.AllowReused {
+		return keyOutcome{}, task.errReused(c.Reused)
+	}
+	if c.AlsoInserted > 0 {
+		return keyOutcome{}, errAlsoInserted(c.AlsoInserted)
 	}
 	return l.writeMoves(ctx, req.Snapshot, task, c)
+}
+
+func (task *keyTask) errReused(results int64) error {
+	return errs.New(errs.Conflict, "reused-keys",
+		"in source %q, the key (%s) of %s names more than one patient; nothing was changed",
+		task.Source, strings.Join(task.Table.Def.KeyNames(), ", "), plural.Count(results, "result")).
+		WithHint("if the laboratory reuses its numbers, add the patient or the date to the key; if the later rows "+
+			"correct the patient, %s", cmp.Or(task.howToApprove, "end ALTER TABLE with APPROVE REUSED"))
 }
 
 // writeMoves writes, seals and replicates the segments that a comparison calls for.

@@ -9,7 +9,6 @@ import (
 	"github.com/assaydb/assay/ingest/supersede"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/pieces"
-	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -22,13 +21,24 @@ type keyEdit struct {
 }
 
 func (task *keyTask) addEdits(req *supersede.Request, live []*catalog.Delivery) error {
-	req.Staying = live
+	snap := req.Snapshot
+	req.Staying, req.Updates = live, task.Updates
+	if task.SetsKeys {
+		req.Foreign = rowsOfAll(snap, foreignTo(task.Source, snap.LiveDeliveries(req.Table.ID)))
+	}
+
 	for _, e := range task.Edits {
+		replaced, shared := e.Basis.Split(snap.RowsOf(e.Original))
+		isEdited := func(rows supersede.Rows) bool { return rows.Delivery.ID == e.Original }
+		if i := slices.IndexFunc(req.Foreign, isEdited); i >= 0 {
+			req.Foreign[i].Segments = append(shared, e.New...)
+			continue
+		}
+
 		i := slices.IndexFunc(live, func(d *catalog.Delivery) bool { return d.ID == e.Original })
 		if i < 0 {
 			return catalog.ErrSegmentsChanged(e.Original)
 		}
-		replaced, _ := e.Basis.Split(req.Snapshot.RowsOf(e.Original))
 		req.Leaving = append(req.Leaving, supersede.Rows{Delivery: live[i], Segments: replaced})
 		req.Arriving = append(req.Arriving, supersede.Rows{Delivery: live[i], Segments: e.New})
 	}
@@ -49,17 +59,18 @@ func hasShelves(snap *catalog.Snapshot, d *catalog.Delivery) bool {
 		slices.ContainsFunc(snap.RowsOf(d.ID), func(s schema.Segment) bool { return s.IsShelved() })
 }
 
-// commitWithKeys commits a statement that may add or remove keys. Its versions have their rows, but no receipts yet.
+// commitWithKeys commits a statement together with its tombstones. Its versions have their rows, but no receipts yet.
 // The earlier versions of a deleted result become a part of the statement, so that reverting it restores them too.
 func (l *Loader) commitWithKeys(
-	ctx context.Context, t *schema.Table, rows catalog.ChangeRows, versions []*version, started time.Time,
+	ctx context.Context, a *Alteration, rows catalog.ChangeRows, versions []*version, started time.Time,
 ) (*catalog.Change, error) {
+	t := a.Table
 	for attempt := 1; ; attempt++ {
-		outcomes, err := l.steps.keys.Map(ctx, "comparing keys", editPieces(t, versions))
+		outcomes, err := l.steps.keys.Map(ctx, "comparing keys", editPieces(a, versions))
 		if err != nil {
 			return nil, err
 		}
-		all, err := l.withDeletedKeys(versions, outcomes)
+		all, err := l.withTombstones(versions, outcomes)
 		if err != nil {
 			return nil, err
 		}
@@ -75,21 +86,27 @@ func (l *Loader) commitWithKeys(
 	}
 }
 
-func editPieces(t *schema.Table, versions []*version) (all []pieces.Piece[keyTask]) {
-	bySource := map[string][]keyEdit{}
+func editPieces(a *Alteration, versions []*version) (all []pieces.Piece[keyTask]) {
+	near := map[string]schema.ID{}
 	for _, v := range versions {
-		bySource[v.of.Source] = append(bySource[v.of.Source], keyEdit{v.of.ID, v.ID, v.basis, v.Segments})
+		near[v.of.Source] = v.of.ID
 	}
-	for _, source := range slices.Sorted(maps.Keys(bySource)) {
-		edits := bySource[source]
-		task := keyTask{Table: catalog.TableText{Def: t}, Source: source, Cause: supersede.Statement, Edits: edits}
-		all = append(all, pieces.Piece[keyTask]{Input: task, Fresh: true, Near: edits[0].Original})
+	for _, source := range slices.Sorted(maps.Keys(near)) {
+		task := keyTask{Table: catalog.TableText{Def: a.Table}, Source: source, Cause: supersede.Statement}
+		task.Updates = a.Kind == "update"
+		task.SetsKeys = task.Updates && a.ChangesKeys
+		for _, v := range versions {
+			if v.of.Source == source || task.SetsKeys && isForeign(v.of, source) {
+				task.Edits = append(task.Edits, keyEdit{v.of.ID, v.ID, v.basis, v.Segments})
+			}
+		}
+		all = append(all, pieces.Piece[keyTask]{Input: task, Fresh: true, Near: near[source]})
 	}
 	return all
 }
 
-// withDeletedKeys takes the moves out of the outcomes, and returns copies of the versions that include them.
-func (l *Loader) withDeletedKeys(versions []*version, outcomes []keyOutcome) (all []*version, err error) {
+// withTombstones takes the moves out of the outcomes, and returns copies of the versions that include them.
+func (l *Loader) withTombstones(versions []*version, outcomes []keyOutcome) (all []*version, err error) {
 	byOriginal := map[schema.ID]*version{}
 	for _, v := range versions {
 		all = append(all, new(*v))
@@ -115,21 +132,4 @@ func (l *Loader) withDeletedKeys(versions []*version, outcomes []keyOutcome) (al
 		outcomes[i].Moved = nil
 	}
 	return all, nil
-}
-
-// checkUnchanged explains why a file cannot be reverted after a statement. With a key that comes as a surprise, since
-// a DELETE also changes the deliveries that have earlier versions.
-func (l *Loader) checkUnchanged(ctx context.Context, t *schema.Table, d *catalog.Delivery) error {
-	if d.Removed == 0 || !t.HasKey() {
-		return nil
-	}
-	snap := l.cfg.Catalog.Snapshot()
-	for _, now := range snap.Slot(d.Table, d.Source, d.Period) {
-		_, hidden := l.caller(ctx).Delivery(now.ID)
-		if hidden == nil && now.SHA256 == d.SHA256 && now.LoadedAt == d.LoadedAt && snap.UndoesStatement(now) {
-			return errs.New(errs.Conflict, "not-in-force", "a statement has changed the rows of delivery %s", d.ID).
-				WithHint("send a corrected file, or undo that first with: assay delivery revert %s", now.ID)
-		}
-	}
-	return nil
 }

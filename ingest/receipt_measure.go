@@ -21,7 +21,7 @@ func (ld *load) measure(
 ) (*Receipt, map[uint32]int64, error) {
 	totals, sizes := sink.NewTotals(t), map[uint32]int64{}
 	files := map[string]*segment.StatsFile{}
-	segments = schema.WithoutDeleted(segments)
+	segments = schema.WithoutTombstones(segments)
 	readAll := true
 	for i := range segments {
 		seg := &segments[i]
@@ -132,7 +132,7 @@ func (r *Receipt) followSegments(snap *catalog.Snapshot, d *catalog.Delivery) {
 	}
 	r.Accepted, r.Deleted = d.Accepted, d.Deleted
 	r.Excluded, r.Segments = d.Excluded, []ReceiptSegment{}
-	for _, s := range schema.WithoutDeleted(RowsOf(snap, d.ID)) {
+	for _, s := range schema.WithoutTombstones(RowsOf(snap, d.ID)) {
 		r.Segments = append(r.Segments, ReceiptSegment{ID: s.ID, Rows: s.LiveRows(), Bytes: s.Bytes, SHA256: s.SHA256})
 	}
 }

@@ -74,6 +74,8 @@ type Request struct {
 	onReject func(*reject.Record)     // sees every reject of a rehearsal
 	part     *part                    // set by Loader.LoadSplit, which has read Body
 
+	appendsAnyway bool // Mode is that of a rolling export, not the sender's
+
 	params map[string]string // as given to ParseRequest; repeated in proposed commands
 }
 
@@ -140,3 +142,6 @@ func (r *Request) named() bool { return r.Source != "" || r.Period != "" }
 func (r *Request) replaces() bool {
 	return r.Mode == ModeReplace || r.Mode == ModeDefault && r.named() && r.Amends.IsZero()
 }
+
+// reinstates reports whether the sender wants rows to count that a statement has deleted or updated.
+func (r *Request) reinstates() bool { return r.Force && !r.replaces() && !r.appendsAnyway }

@@ -139,6 +139,9 @@ func (r *Receipt) addMonth(o *Receipt) {
 	r.Problems = append(r.Problems, o.Problems...)
 	r.FirstRejects = append(r.FirstRejects, o.FirstRejects...)
 	r.FirstRejects = r.FirstRejects[:min(len(r.FirstRejects), reject.MaxFirst)]
+	if o.Results != nil && o.Results.StillDeleted > 0 {
+		r.Notes = append(r.Notes, o.Period+": "+describeStillDeleted(o.Results.StillDeleted))
+	}
 	for _, warning := range o.Warnings {
 		if !slices.Contains(r.Warnings, warning) {
 			r.warn("%s: %s", o.Period, warning)
@@ -155,6 +158,7 @@ func (s *splitting) beginRolling() error {
 		return dialect.BadOption("period", s.req.Period, "the month or day of a rolling export, such as 2025-01")
 	}
 	s.rolling, s.export = true, calendar.Canonical(s.req.Period)
+	s.req.appendsAnyway = s.req.Mode != ModeAppend
 	s.req.Period, s.req.Mode = "", ModeAppend
 	return nil
 }
@@ -217,8 +221,8 @@ func isOtherMonth(d, of *catalog.Delivery) bool {
 		d.Options == of.Options
 }
 
-// revertExport reverts a delivery together with the other months of its file. Where a statement has changed a month,
-// reverting that month undoes the statement, as for any delivery.
+// revertExport reverts a delivery together with the other months of its file. Reverting the version that a
+// statement has written undoes the statement there, as for any delivery.
 func (l *Loader) revertExport(ctx context.Context, t *schema.Table, d *catalog.Delivery) (catalog.Result, error) {
 	snap := l.cfg.Catalog.Snapshot()
 	if d.Export == "" || t == nil || snap.UndoesStatement(d) {
@@ -228,13 +232,11 @@ func (l *Loader) revertExport(ctx context.Context, t *schema.Table, d *catalog.D
 	now := time.Now().UnixMicro()
 	commands := []catalog.Command{&catalog.RevertDelivery{Delivery: d.ID, At: now}}
 	for _, other := range snap.WithBytes(d.Table, d.SHA256) {
-		if other.Removed != 0 || !isOtherMonth(other, d) {
+		if other.Removed != 0 || !isOtherMonth(other, snap.LastVersion(d)) {
 			continue
 		}
 		if snap.UndoesStatement(other) {
-			return catalog.Result{}, errs.New(errs.Conflict, "export-changed",
-				"a statement has changed the rows that this export has for %s", other.Period).
-				WithHint("send a corrected export, or undo that first with: assay delivery revert %s", other.ID)
+			other = snap.FirstVersion(other)
 		}
 		commands = append(commands, &catalog.RevertDelivery{Delivery: other.ID, At: now})
 	}

@@ -4,10 +4,15 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"slices"
 	"sync/atomic"
 
+	"github.com/assaydb/assay/ingest/calendar"
+	"github.com/assaydb/assay/ingest/slots"
+	"github.com/assaydb/assay/ingest/supersede"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/tables"
+	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"
 )
 
@@ -76,6 +81,11 @@ func (s *splitting) tryMonths(ctx context.Context, out *Split) (*Split, error) {
 		return nil, tables.ErrNoKey(s.req.Table, "a rolling export")
 	}
 	s.planRolling(before, t)
+	for _, sv := range s.surveys {
+		if err := sv.findLastLines(ctx, before, s.opts.Unit); err != nil {
+			return nil, err
+		}
+	}
 
 	preview := &previewCatalog{}
 	preview.snap.Store(before)
@@ -128,6 +138,36 @@ func (s *splitting) tryMonths(ctx context.Context, out *Split) (*Split, error) {
 		return nil, err
 	}
 	return out, nil
+}
+
+// findLastLines converts the whole file once, since a rejected line repeats nothing.
+func (sv *survey) findLastLines(ctx context.Context, snap *catalog.Snapshot, unit calendar.Unit) error {
+	sv.lastLines.Close()
+	sv.lastLines = nil
+	if sv.err != nil || sv.groups == nil || len(sv.groups) == 2 && sv.groups[0].records == 0 {
+		return nil
+	}
+	file, target, err := sv.ld.openTarget(ctx, snap, &sv.evidence)
+	if err != nil {
+		return err
+	}
+	defer file.Close()
+
+	t := target.Table
+	keyHasPeriod := slices.Contains(t.KeyOrdinals(), t.Column(sv.ld.req.Options.PeriodColumn))
+	if date := t.Column(sv.column); date < 0 || keyHasPeriod || slices.Contains(t.KeyOrdinals(), date) {
+		return nil
+	}
+	c, err := sv.ld.newConversion(file, target)
+	if err != nil {
+		return err
+	}
+	dater := slots.Dater{Unit: unit, Zone: c.config.Plan.Rules.Zone}
+	sv.lastLines = supersede.NewLastLines(sv.ld.loader.cfg.sort(), sv.column, dater)
+	if err := c.dryRun(ctx, func(b *batch.Batch) error { return sv.lastLines.Add(t, b) }); err != nil {
+		return err
+	}
+	return sv.lastLines.Finish(ctx)
 }
 
 // holdTogether reports whether only some months were held. It then has all held when they are loaded again, so that

@@ -17,6 +17,7 @@ import (
 	"github.com/assaydb/assay/ingest/infer"
 	"github.com/assaydb/assay/ingest/rows"
 	"github.com/assaydb/assay/ingest/slots"
+	"github.com/assaydb/assay/ingest/supersede"
 	"github.com/assaydb/assay/ingest/unpack"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
@@ -37,7 +38,8 @@ type survey struct {
 	groups     []*dateGroup // by first appearance, after the undated one
 	membership *os.File     // two bytes per record: the index of its group
 
-	rejectLines int64 // in the earlier months of a rolling export
+	lastLines   *supersede.LastLines // of a rolling export with several months
+	rejectLines int64                // in the earlier months of a rolling export
 }
 
 // dateGroup is the records of a file that are dated in one period.
@@ -49,6 +51,7 @@ type dateGroup struct {
 }
 
 func (sv *survey) close() {
+	sv.lastLines.Close()
 	if sv.ld != nil {
 		sv.ld.close()
 	}

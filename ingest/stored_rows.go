@@ -39,7 +39,7 @@ func liveSegments(snap *catalog.Snapshot, d *catalog.Delivery, enough int64) (se
 	if now, ok := snap.Delivery(d.ID); !ok || now.Removed != 0 {
 		return nil
 	}
-	for _, s := range schema.WithoutDeleted(snap.RowsOf(d.ID)) {
+	for _, s := range schema.WithoutTombstones(snap.RowsOf(d.ID)) {
 		enough -= s.LiveRows()
 		if segments = append(segments, s); enough <= 0 {
 			break

@@ -105,13 +105,15 @@ func (dc deliveryCmd) showCommand() *cobra.Command {
 }
 
 func (dc deliveryCmd) revertCommand() *cobra.Command {
-	return &cobra.Command{
+	var reused reusedFlag
+	cmd := &cobra.Command{
 		Use:   "revert ID",
 		Short: "Revert a delivery and restore the one it replaced",
 		Args:  cobra.ExactArgs(1),
 		RunE: dc.remote.Run(func(ctx context.Context, c *client.Client, args []string) error {
 			var r client.Receipt
-			if err := c.Call(ctx, http.MethodPost, deliveryPath(args[0])+"/revert", nil, &r); err != nil {
+			path := deliveryPath(args[0]) + "/revert" + reused.query()
+			if err := c.Call(ctx, http.MethodPost, path, nil, &r); err != nil {
 				return err
 			}
 
@@ -123,6 +125,21 @@ func (dc deliveryCmd) revertCommand() *cobra.Command {
 			return err
 		}),
 	}
+	reused.addTo(cmd)
+	return cmd
+}
+
+type reusedFlag struct{ approves bool }
+
+func (f *reusedFlag) addTo(cmd *cobra.Command) {
+	cmd.Flags().BoolVar(&f.approves, "approve-reused", false, "proceed even if a key then names another patient")
+}
+
+func (f *reusedFlag) query() string {
+	if f.approves {
+		return "?approve_reused=1"
+	}
+	return ""
 }
 
 func (dc deliveryCmd) rejectsCommand() *cobra.Command {
@@ -173,12 +190,16 @@ with 'assay load FILE --table T --amends ID'.`,
 func (dc deliveryCmd) decideCommand(verb, short, done string) *cobra.Command {
 	var reason string
 	cmd := &cobra.Command{Use: verb + " ID", Short: short, Args: cobra.ExactArgs(1)}
+	var reused reusedFlag
+	if verb == "approve" {
+		reused.addTo(cmd)
+	}
 	if verb == "reject" {
 		cmd.Flags().StringVar(&reason, "reason", "", "reason to record with the decision")
 	}
 
 	cmd.RunE = dc.remote.Run(func(ctx context.Context, c *client.Client, args []string) error {
-		path := deliveryPath(args[0]) + "/" + verb
+		path := deliveryPath(args[0]) + "/" + verb + reused.query()
 		if reason != "" {
 			path += "?reason=" + url.QueryEscape(reason)
 		}

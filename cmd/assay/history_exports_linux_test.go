@@ -10,7 +10,11 @@ type trueResult struct {
 	sample, test, patient string
 	month, day, value     int
 	withdrawn             bool
-	deleted               bool // in the model, by a statement
+
+	// In the model.
+	deleted    bool
+	suppressed bool // it is deleted only as a repeat or an earlier version of such a row
+	added      int  // to its value, by an UPDATE
 }
 
 func (r trueResult) key() string { return r.sample + "|" + r.test }
@@ -68,6 +72,9 @@ func (l *laboratory) workOneMonth(r *rand.Rand) {
 		if r.IntN(12) == 0 { // a preliminary line
 			e.rows = append(e.rows, result)
 			e.rows[len(e.rows)-1].value++
+			if l.rolls() && r.IntN(2) == 0 { // under the date of the export
+				e.rows[len(e.rows)-1].month = month
+			}
 		}
 		e.rows = append(e.rows, result)
 	}

@@ -23,8 +23,8 @@ import (
 )
 
 // TestHistoriesWithKeys has laboratories export their true results in every style, late and amended, while a steward
-// reverts, deletes, erases, retypes and compacts. After each step the table, live/ and the Iceberg view must equal a
-// model that follows from the live files alone.
+// reverts, changes, erases, retypes and compacts. After each step the table, live/ and the Iceberg view must equal a
+// model that follows from the live files and the statements.
 func TestHistoriesWithKeys(t *testing.T) {
 	t.Parallel()
 	count := uint64(1)
@@ -81,8 +81,8 @@ func (h *keyedHistory) run(layout string, cold bool) {
 
 	steps := slices.Concat(
 		slices.Repeat([]func(){h.send, h.send, h.sendTwo, h.revert, h.replace}, max(3, testtier.Scaled(8))),
-		slices.Repeat([]func(){h.correct, h.compact, h.delete, h.deleteAndUndo}, 2),
-		[]func(){h.erase, h.erase, h.retype, h.dropAndAddKey})
+		slices.Repeat([]func(){h.correct, h.compact, h.delete, h.deleteAndUndo, h.update}, 2),
+		[]func(){h.erase, h.erase, h.retype, h.dropAndAddKey, h.reuse, h.reuseAndErase, h.insert, h.reinstate})
 	h.rand.Shuffle(len(steps), func(i, j int) { steps[i], steps[j] = steps[j], steps[i] })
 	for i, step := range append([]func(){h.sendTwo, h.sendTwo}, steps...) {
 		step()
@@ -118,14 +118,15 @@ func (h *keyedHistory) must(request string) string {
 // model returns the latest version of each result by source and key, even if it is withdrawn or deleted.
 func (h *keyedHistory) model() map[string]trueResult {
 	latest := map[string]trueResult{}
-	byPeriod := func(a, b *labExport) int { return a.month - b.month }
-	for _, e := range slices.SortedStableFunc(slices.Values(h.files), byPeriod) {
-		for _, r := range e.rows {
-			if e.live && !slices.Contains(h.erased, r.patient) {
+	for _, e := range h.liveFiles() {
+		for key, line := range e.lastLines() {
+			r, was := *line, latest[e.lab.name+"|"+key]
+			overruled := was.added != 0 && was.value == r.value && !r.withdrawn
+			if !overruled && !slices.Contains(h.erased, r.patient) {
 				if !e.lab.rolls() {
 					r.month = e.month
 				}
-				latest[e.lab.name+"|"+r.key()] = r
+				latest[e.lab.name+"|"+key] = r
 			}
 		}
 	}
@@ -147,7 +148,7 @@ func (h *keyedHistory) load(n *sampleNode, e *labExport, parameters, body string
 	request := fmt.Sprintf("PUT /v1/tables/labs/load?source=%s&period=%s%s", e.lab.name, month(e.month), parameters)
 	h.t.Log(request)
 	got := n.ask("", request+" "+body)
-	if got.Status > http.StatusCreated || json.Unmarshal([]byte(got.Body), &r) != nil || r.Results == nil {
+	if got.Status > http.StatusAccepted || json.Unmarshal([]byte(got.Body), &r) != nil || r.Results == nil {
 		h.t.Errorf("%d %s", got.Status, got.Body)
 		r.Results = &ingest.Results{}
 	}
@@ -167,6 +168,7 @@ func (h *keyedHistory) deliver(e *labExport) {
 	tried := h.load(h.node(), e, "&rehearse=1", e.csv())
 	r := h.load(h.node(), e, "", e.csv())
 	h.files = append(h.files, e)
+	h.exchange(e.replaced, e)
 
 	n := r.Results.Counts
 	sum := n.New + n.Unchanged + n.Amended + n.Withdrawn + n.Outdated + n.Repeated
@@ -186,6 +188,7 @@ func (h *keyedHistory) sendTwo() {
 		loads.Go(func() { h.load(n, e, "", e.csv()) })
 	}
 	loads.Wait()
+	h.exchange(nil, h.files[len(h.files)-2:]...)
 }
 
 // pick returns a live file, or nil.
@@ -202,10 +205,7 @@ func (h *keyedHistory) pick(alsoFinal bool) *labExport {
 func (h *keyedHistory) revert() {
 	if e := h.pick(false); e != nil {
 		h.must("POST /v1/deliveries/" + e.id + "/revert")
-		e.live = false
-		for _, old := range e.replaced {
-			old.live = true
-		}
+		h.exchange([]*labExport{e}, e.replaced...)
 	}
 }
 
@@ -217,17 +217,17 @@ func (h *keyedHistory) replace() {
 	}
 	e := &labExport{lab: old.lab, month: old.month}
 	for i, r := range old.rows {
-		if r.deleted = false; i == len(old.rows)-1 || h.rand.IntN(3) > 0 {
+		if r.deleted, r.suppressed = false, false; i == len(old.rows)-1 || h.rand.IntN(3) > 0 {
 			e.rows = append(e.rows, r)
 		}
 	}
 	e.rows[0].value = 1000 + len(h.files)
-	h.deliver(e)
 	for _, o := range h.files {
-		if o != e && o.live && o.lab == e.lab && o.month == e.month && !e.lab.rolls() {
-			o.live, e.replaced = false, append(e.replaced, o)
+		if o.live && o.lab == e.lab && o.month == e.month && !e.lab.rolls() {
+			e.replaced = append(e.replaced, o)
 		}
 	}
+	h.deliver(e)
 }
 
 // correct sends a row without its key, and mends it after another file has come.
@@ -240,20 +240,22 @@ func (h *keyedHistory) correct() {
 		h.t.Fatalf("%d rows were rejected", r.Rejected)
 	}
 	e.rows, h.files = slices.Delete(e.rows, at, at+1), append(h.files, e)
+	h.exchange(nil, e)
 
 	h.deliver(h.next(e.lab))
 	h.load(h.node(), mended, "&amends="+e.id, mended.csv())
 	h.files = append(h.files, mended)
+	h.exchange(nil, mended)
 }
 
 func (h *keyedHistory) delete() {
-	rest, before := h.rand.IntN(15), h.model()
-	h.must(fmt.Sprintf("POST /v1/sql DELETE FROM labs WHERE value %% 15 = %d", rest))
+	rest, before := h.rand.IntN(6), h.model()
+	h.must(fmt.Sprintf("POST /v1/sql DELETE FROM labs WHERE value %% 6 = %d", rest))
 	for _, e := range h.files {
 		for i, r := range e.rows {
 			now, ok := before[e.lab.name+"|"+r.key()]
-			if e.live && ok && !now.withdrawn && !now.deleted && now.value%15 == rest {
-				e.rows[i].deleted, e.final = true, true
+			if e.live && ok && !now.withdrawn && !now.deleted && now.value%6 == rest {
+				e.rows[i].deleted = true
 			}
 		}
 	}
@@ -273,7 +275,7 @@ func (h *keyedHistory) deleteAndUndo() {
 }
 
 func (h *keyedHistory) erase() {
-	patient := oneOf(h.rand, oneOf(h.rand, h.files...).rows...).patient
+	patient := oneOf(h.rand, oneOf(h.rand, append(h.liveFiles(), h.files[0])...).rows...).patient
 	h.t.Log("erase", patient)
 	eraseAndSettle(h.t, h.urls[0], patient)
 	h.erased = append(h.erased, patient)
@@ -303,7 +305,7 @@ func (h *keyedHistory) check() {
 	var want []string
 	for key, r := range h.model() {
 		if !r.withdrawn && !r.deleted {
-			want = append(want, fmt.Sprintf("%s|%d|%s", key, r.value, month(r.month)))
+			want = append(want, fmt.Sprintf("%s|%d|%s", key, r.value+r.added, month(r.month)))
 		}
 	}
 	slices.Sort(want)

@@ -65,6 +65,12 @@ func Results(r *ingest.Receipt) []string {
 	if n.Repeated > 0 {
 		counts += fmt.Sprintf(", %d repeated in later lines", n.Repeated)
 	}
+	if n.StillDeleted > 0 {
+		counts += fmt.Sprintf("; %d still deleted", n.StillDeleted)
+	}
+	if n.StillUpdated > 0 {
+		counts += fmt.Sprintf("; %d still as updated", n.StillUpdated)
+	}
 
 	lines := []string{counts, "looked at all periods"}
 	if n.From != "" {

@@ -39,10 +39,11 @@ func (h changeHandlers) routes() []route {
 			responses: okJSON[api.Change]("the change"),
 		},
 		{
-			method: "POST", path: "/v1/changes/{id}/revert", handle: h.revert,
+			method: "POST", path: "/v1/changes/{id}/revert", handle: approvingReused(h.revert),
 			id: "revertChange", tag: "deliveries",
 			summary: "Undo a DELETE or UPDATE statement",
 			rule:    gate.Needs(access.Delete, access.Update, access.Manage), audit: trail.Ahead,
+			params:    []string{"approve_reused"},
 			request:   noBody(),
 			responses: okJSON[api.Change]("the change"),
 		},

@@ -15,6 +15,7 @@ import (
 	"github.com/assaydb/assay/ingest/lifecycle"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/tables"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -46,18 +47,20 @@ func (h deliveryHandlers) routes() []route {
 			responses: okJSON[deliveryResponse]("the receipt"),
 		},
 		{
-			method: "POST", path: "/v1/deliveries/{id}/revert", handle: h.revert,
+			method: "POST", path: "/v1/deliveries/{id}/revert", handle: approvingReused(h.revert),
 			id: "revertDelivery", tag: "deliveries",
 			summary: "Revert a delivery and restore the one it replaced",
 			rule:    gate.Needs(access.Load), audit: trail.Ahead,
+			params:    []string{"approve_reused"},
 			request:   noBody(),
 			responses: okJSON[ingest.Receipt]("the receipt of the reverted delivery"),
 		},
 		{
-			method: "POST", path: "/v1/deliveries/{id}/approve", handle: h.approve,
+			method: "POST", path: "/v1/deliveries/{id}/approve", handle: approvingReused(h.approve),
 			id: "approveDelivery", tag: "slots",
 			summary: "Approve a held delivery",
 			rule:    gate.Needs(access.Approve), audit: trail.Ahead,
+			params:    []string{"approve_reused"},
 			request:   noBody(),
 			responses: okJSON[ingest.Receipt]("the receipt"),
 		},
@@ -180,6 +183,18 @@ type deliveryResponse struct {
 	*ingest.Receipt
 	State      string     `json:"state"`
 	Superseded *schema.ID `json:"superseded_by,omitempty"`
+}
+
+// approvingReused passes the parameter approve_reused on to the loader, which checks the right.
+func approvingReused(next handlerFunc) handlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) error {
+		q := paramsOf(r)
+		approves := q.flag("approve_reused")
+		if q.err != nil {
+			return q.err
+		}
+		return next(w, r.WithContext(tables.ApprovingReused(r.Context(), approves)))
+	}
 }
 
 func (h deliveryHandlers) revert(w http.ResponseWriter, r *http.Request) error {

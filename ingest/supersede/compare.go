@@ -46,10 +46,17 @@ type Request struct {
 	Arriving, Leaving []Rows
 	Staying           []*catalog.Delivery // their segments in Leaving do not stay
 	Ignored           []int               // columns whose change amends nothing
+	Updates           bool                // the Statement is an UPDATE
+
+	// Foreign has rows of other sources that may be the same results, since inserted rows name no source. They never
+	// move. If they are hidden from the caller, only one that names the same patient is counted.
+	Foreign         []Rows
+	ForeignIsHidden bool
 
 	// Export has the period of a rolling export and those of its months. A result whose date was corrected may have
 	// been in any of them.
-	Export []string
+	Export    []string
+	LastLines *LastLines // of that export; may be nil
 }
 
 // Counts classifies the rows of a file. The first six add up to them.
@@ -61,8 +68,12 @@ type Counts struct {
 	Outdated  int64 `json:"outdated"` // a later period has the result with other values
 	Repeated  int64 `json:"repeated"` // a later line has the result
 
-	Reused    int64 `json:"reused"`    // keys that name more than one patient
-	Undeleted int64 `json:"undeleted"` // new results that a statement had deleted
+	Reused       int64 `json:"reused"`        // keys that name more than one patient
+	Undeleted    int64 `json:"undeleted"`     // new results that a statement had deleted
+	StillDeleted int64 `json:"still_deleted"` // unchanged results that stay deleted
+	StillUpdated int64 `json:"still_updated"` // unchanged results that keep the cells of an UPDATE
+	Overwritten  int64 `json:"overwritten"`   // results that lose the cells of an UPDATE
+	AlsoInserted int64 `json:"also_inserted"` // results that now count beside an inserted row with their key
 }
 
 // Add adds other counts.
@@ -75,6 +86,10 @@ func (c *Counts) Add(o Counts) {
 	c.Repeated += o.Repeated
 	c.Reused += o.Reused
 	c.Undeleted += o.Undeleted
+	c.StillDeleted += o.StillDeleted
+	c.StillUpdated += o.StillUpdated
+	c.Overwritten += o.Overwritten
+	c.AlsoInserted += o.AlsoInserted
 }
 
 // Comparison is the outcome of Compare. It must be closed.
@@ -82,16 +97,17 @@ type Comparison struct {
 	Counts
 	Periods []string // of the staying deliveries within reach
 	Apart   int64    // versions that both count, because they are beyond each other's reach
-	Divided int64    // keys that another month of the same export has too
+	Divided int64    // rows whose key another month of the same export has too
 
 	req        Request
 	inputs     []*input // by position
 	rows       int64    // of all inputs
 	marks      marks
 	footprints footprints
-	lost       *catalog.Delivery // it leaves, and its keys cannot be read
-	nearOnly   bool              // Request.Export does not widen the reach
-	passedOver bool              // a delivery was left out for that
+	lost       *catalog.Delivery   // it leaves, and its keys cannot be read
+	erased     []*catalog.Delivery // that stay, and may have lost a row that superseded another patient's; lowest first
+	nearOnly   bool                // Request.Export does not widen the reach
+	passedOver bool                // a delivery was left out for that
 }
 
 type role uint8
@@ -100,6 +116,7 @@ const (
 	staying role = iota
 	arriving
 	leaving
+	foreign
 )
 
 // input is a segment or a spool. The rows of all inputs are numbered consecutively, by their position.
@@ -130,8 +147,7 @@ func Compare(ctx context.Context, req Request) (*Comparison, error) {
 
 func newComparison(ctx context.Context, req Request, nearOnly bool) (*Comparison, error) {
 	c := &Comparison{req: req, nearOnly: nearOnly, footprints: footprints{snap: req.Snapshot, table: req.Table}}
-	c.marks.dir = req.Sort.TempDir
-	c.marks.sorter = c.newSorter(1, 1)
+	c.marks = c.newMarks()
 
 	var err error
 	if req.Table.HasKey() {
@@ -141,9 +157,6 @@ func newComparison(ctx context.Context, req Request, nearOnly bool) (*Comparison
 	}
 	if err == nil {
 		err = c.marks.finish(ctx)
-	}
-	if err == nil {
-		err = c.compareContents(ctx)
 	}
 	if err != nil {
 		c.Close()
@@ -191,7 +204,7 @@ func (c *Comparison) inputAt(position int64) *input {
 func (c *Comparison) clearShelves() {
 	for _, rows := range c.req.Arriving {
 		for _, in := range c.addInputs(rows, arriving) {
-			if in.shelf == schema.Current || in.shelf == schema.Deleted {
+			if in.shelf == schema.Current || isOutOfPlay(in.shelf) {
 				continue
 			}
 			in.moves[schema.Current] = in.segment.Rows

@@ -7,92 +7,105 @@ import (
 
 	"github.com/zeebo/xxh3"
 
+	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/subject"
 )
 
-// compareContents counts the results that are unchanged, and the keys that name several patients. Its tuples are the
-// two halves of a key's hash, a hash of the row or of its subject, and the mark that says which.
-func (c *Comparison) compareContents(ctx context.Context) error {
-	sorter := c.newSorter(4, 2)
-	defer sorter.close()
-	for _, in := range c.inputs {
-		if in.compared {
-			if err := c.hashContents(ctx, in, sorter); err != nil {
-				return err
-			}
-		}
+// hashMatches takes the tuples of a keyReader, and adds those of keys with several versions to out, extended by the
+// hashes of the row's cells and of its patient. Any other key is decided at once.
+func (c *Comparison) hashMatches(ctx context.Context, keys, out *tupleSorter) error {
+	wanted := c.newMarks()
+	defer wanted.close()
+	want := func(t tuple) {
+		c.inputAt(t[2] / 2).compared = true
+		wanted.add(t[2]/2, isWanted|mark(t[2]%2)*withdrawsResult)
 	}
 
-	var seen struct {
-		key             [2]int64
-		values, subject int64
-		reused          bool
+	var last tuple
+	var isAlone bool
+	single := make([]version, 1)
+	endKey := func() error {
+		if !isAlone {
+			return nil
+		}
+		single[0] = c.versionOf(last)
+		return c.decide(ctx, single)
 	}
-	blank := seen
-	return sorter.each(ctx, func(t tuple) error {
-		if key := [2]int64(t[:2]); key != seen.key {
-			seen = blank
-			seen.key = key
+	err := keys.each(ctx, func(t tuple) error {
+		if [2]int64(t[:2]) != [2]int64(last[:2]) {
+			err := endKey()
+			last, isAlone = t, true
+			return err
 		}
-		switch hash, how := t[2], mark(t[3]); {
-		case how == compareSubject:
-			if seen.subject != 0 && seen.subject != hash && !seen.reused {
-				c.Reused++
-				seen.reused = true
-			}
-			seen.subject = hash
-		case hash != seen.values:
-			seen.values = hash
-		case how&isOutdated != 0:
-			c.Outdated--
-			c.Unchanged++
-		default:
-			c.Amended--
-			c.Unchanged++
+		if isAlone {
+			want(last)
 		}
+		want(t)
+		isAlone = false
 		return nil
+	})
+	if err == nil {
+		err = cmp.Or(endKey(), wanted.finish(ctx))
+	}
+
+	values := c.comparedColumns()
+	for _, in := range c.inputs {
+		if in.compared && err == nil {
+			err = c.hashContents(ctx, in, values, &wanted, out)
+		}
+	}
+	return err
+}
+
+// comparedColumns returns none if no decision depends on the cells.
+func (c *Comparison) comparedColumns() []int {
+	recordsStatement := func(in *input) bool { return in.compared && isOutOfPlay(in.shelf) }
+	mayRule := c.req.Cause != Statement && (len(c.erased) > 0 || slices.ContainsFunc(c.inputs, recordsStatement))
+	if c.req.Cause != Load && !c.req.Updates && !mayRule {
+		return nil
+	}
+	return slices.DeleteFunc(allColumns(c.req.Table), func(i int) bool { return slices.Contains(c.req.Ignored, i) })
+}
+
+func (c *Comparison) hashContents(ctx context.Context, in *input, values []int, wanted *marks, out *tupleSorter) error {
+	keys, patients := newKeyHasher(c.req.Table), patientHasher{ordinals: identifyingColumns(c.req.Table)}
+	var cells []byte
+	return c.req.eachBatch(ctx, in, slices.Concat(keys.ordinals, patients.ordinals, values), func(b *cursor) error {
+		marks, err := wanted.of(b.positions)
+		for row, m := range marks {
+			if m == 0 {
+				continue
+			}
+			cells = cells[:0]
+			for _, at := range values {
+				cells = appendCell(cells, b.columns[at], row)
+			}
+			key, position := keys.hash(b.columns, row), 2*b.positions[row]+int64(m/withdrawsResult)
+			out.add(tuple{int64(key.Hi), int64(key.Lo), position, nonzeroHash(cells), patients.hash(b.columns, row)})
+		}
+		return cmp.Or(err, out.err)
 	})
 }
 
-func (c *Comparison) hashContents(ctx context.Context, in *input, sorter *tupleSorter) error {
-	t := c.req.Table
-	hasher, identifiers := newKeyHasher(t), identifyingColumns(t)
-	var values []int
-	if c.req.Cause == Load {
-		values = slices.DeleteFunc(allColumns(t), func(i int) bool { return slices.Contains(c.req.Ignored, i) })
-	}
+func nonzeroHash(text []byte) int64 { return int64(xxh3.Hash(text) | 1) }
 
-	var buf []byte
-	return c.req.eachBatch(ctx, in, slices.Concat(hasher.ordinals, identifiers, values), func(b *cursor) error {
-		marks, err := c.marks.of(b.positions)
-		for row, m := range marks {
-			if m&(compareValues|compareSubject) == 0 {
-				continue
-			}
-			key := hasher.hash(b.columns, row)
-			add := func(text []byte, how mark) {
-				sorter.add(tuple{int64(key.Hi), int64(key.Lo), int64(xxh3.Hash(text) | 1), int64(how)})
-			}
+type patientHasher struct {
+	ordinals []int
+	buf      []byte
+}
 
-			if m&compareValues != 0 {
-				buf = buf[:0]
-				for _, at := range values {
-					buf = appendCell(buf, b.columns[at], row)
-				}
-				add(buf, m&(compareValues|isOutdated))
-			}
-			for _, at := range identifiers {
-				if v := b.columns[at]; m&compareSubject != 0 && !v.IsNull(row) {
-					buf = v.Value(row).AppendText(buf[:0])
-					if person := subject.Canonical(buf); len(person) > 0 {
-						add(person, compareSubject)
-					}
-				}
+// hash returns 0 if the row names nobody.
+func (h *patientHasher) hash(columns []*batch.Vector, row int) int64 {
+	for _, at := range h.ordinals {
+		if v := columns[at]; !v.IsNull(row) {
+			h.buf = v.Value(row).AppendText(h.buf[:0])
+			if person := subject.Canonical(h.buf); len(person) > 0 {
+				return nonzeroHash(person)
 			}
 		}
-		return cmp.Or(err, sorter.err)
-	})
+	}
+	return 0
 }
 
 func identifyingColumns(t *schema.Table) []int {

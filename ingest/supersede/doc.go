@@ -4,8 +4,10 @@
 // which rows belong on another shelf (see schema.Shelf), and the [Counts] for a receipt. It works in three passes:
 //
 //	read.go      hash the keys, and sort the hashes externally
+//	contents.go  hash the cells of the versions that have met
 //	rank.go      rank the versions of each key, and mark the rows that move
-//	contents.go  compare the cells of the versions that have met
+//
+// The last pass applies earlier statements (ruling.go), compares patients (patients.go) and counts (count.go).
 //
 // For a table without a key, a [Sample] tells whether it needs one.
 //

@@ -64,13 +64,20 @@ type footprint struct {
 	dated   bool // it has a calendar period; any other slot is within reach of all
 	own     span
 	near    spans // the periods within reach
-	spans   spans
 	changed bool
+	storedFootprint
+}
+
+type storedFootprint struct {
+	Spans spans `json:"spans,omitempty"`
+	// Reassigned has the load times of the deliveries in which a key has changed or lost its patient. Their superseded
+	// rows must be read, since they tell what their successors do not.
+	Reassigned []int64 `json:"reassigned,omitempty"`
 }
 
 func (f *footprint) add(s span) {
-	if f.dated && !f.spans.covers(s) {
-		f.spans, f.changed = f.spans.with(s), true
+	if f.dated && !f.Spans.covers(s) {
+		f.Spans, f.changed = f.Spans.with(s), true
 	}
 }
 
@@ -79,7 +86,7 @@ func (f *footprint) addDates(v *batch.Vector) {
 	const secondsPerDay = 24 * 60 * 60
 	for row := 0; row < v.Len && f.dated; row++ {
 		day := dayAt(v, row)
-		if isOwn := f.own[0] <= day && day < f.own[1]; !isOwn && !v.IsNull(row) && !f.spans.covers(span{day, day + 1}) {
+		if isOwn := f.own[0] <= day && day < f.own[1]; !isOwn && !v.IsNull(row) && !f.Spans.covers(span{day, day + 1}) {
 			p := calendar.Containing(time.Unix(day*secondsPerDay, 0).UTC(), f.period.Unit())
 			f.add(spanOf(p, p))
 		}
@@ -87,7 +94,7 @@ func (f *footprint) addDates(v *batch.Vector) {
 }
 
 func (f *footprint) reaches(o *footprint) bool {
-	return !f.dated || !o.dated || f.near.meets(o.spans) || f.spans.meets(o.spans)
+	return !f.dated || !o.dated || f.near.meets(o.Spans) || f.Spans.meets(o.Spans)
 }
 
 // footprints are those of one source.
@@ -103,11 +110,11 @@ func (all *footprints) of(d *catalog.Delivery) *footprint {
 	}
 
 	f := &footprint{name: d.Source + "\n" + d.Period, near: spans{{math.MinInt64, math.MaxInt64}}}
+	stored, _ := all.snap.Document(catalog.FootprintKind, all.table.ID, f.name)
+	_ = json.Unmarshal([]byte(stored.Body), &f.storedFootprint) // a slot that keeps to its period has none
 	if f.period, f.dated = calendar.Parse(d.Period); f.dated {
-		stored, _ := all.snap.Document(catalog.FootprintKind, all.table.ID, f.name)
-		_ = json.Unmarshal([]byte(stored.Body), &f.spans) // a slot that keeps to its period has none
 		f.own = spanOf(f.period, f.period)
-		f.spans = f.spans.with(f.own)
+		f.Spans = f.Spans.with(f.own)
 		if reach := all.table.Key.Reach; reach != schema.ReachAll {
 			f.near = spans{spanOf(f.period.Add(-reach), f.period.Add(reach))}
 		}
@@ -119,10 +126,20 @@ func (all *footprints) of(d *catalog.Delivery) *footprint {
 	return f
 }
 
+func (all *footprints) isReassigned(d *catalog.Delivery) bool {
+	return slices.Contains(all.of(d).Reassigned, d.LoadedAt)
+}
+
+func (all *footprints) markReassigned(d *catalog.Delivery) {
+	if f := all.of(d); !all.isReassigned(d) {
+		f.Reassigned, f.changed = append(f.Reassigned, d.LoadedAt), true
+	}
+}
+
 func (all *footprints) changed() (docs []catalog.Document) {
 	for _, period := range slices.Sorted(maps.Keys(all.byPeriod)) {
 		if f := all.byPeriod[period]; f.changed {
-			body, _ := json.Marshal(f.spans) // cannot fail for numbers
+			body, _ := json.Marshal(f.storedFootprint) // cannot fail for numbers
 			docs = append(docs, catalog.Document{Name: f.name, Body: string(body)})
 		}
 	}

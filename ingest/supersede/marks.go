@@ -13,11 +13,10 @@ import (
 // mark says what is to be done with a row. Most have none.
 type mark = byte
 
+// The marks of the rows whose cells must be hashed. Those of moveTo are collected apart from them.
 const (
-	moveMask       mark = 7 // the new shelf, plus 1
-	compareValues  mark = 8
-	compareSubject mark = 16
-	isOutdated     mark = 32 // the row counts as outdated, not as amended, if its values differ
+	isWanted        mark = 1
+	withdrawsResult mark = 2
 )
 
 func moveTo(s schema.Shelf) mark { return mark(s) + 1 }
@@ -28,6 +27,10 @@ type marks struct {
 	sorter *tupleSorter // nil once finished
 	file   *os.File     // nil if there are none
 	buf    []byte
+}
+
+func (c *Comparison) newMarks() marks {
+	return marks{dir: c.req.Sort.TempDir, sorter: newTupleSorter(c.req.Sort, 1, 1)}
 }
 
 func (m *marks) add(position int64, what mark) { m.sorter.add(tuple{position<<8 | int64(what)}) }

@@ -160,7 +160,7 @@ func (w *mover) divide(b *cursor) (*batch.Batch, error) {
 		unmarked = dropped
 	}
 	return w.shelver.divide(&batch.Batch{Len: len(marks), Cols: b.columns}, func(row int) schema.Shelf {
-		if to := marks[row] & moveMask; to != 0 {
+		if to := marks[row]; to != 0 {
 			return schema.Shelf(to - 1)
 		}
 		return unmarked

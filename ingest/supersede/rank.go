@@ -39,27 +39,59 @@ type version struct {
 	*input
 	position  int64
 	withdraws bool
+
+	// Hashes, which are 0 if the key has no other version.
+	values   int64
+	patient  int64 // also 0 if it names nobody
+	original int64 // its values before an UPDATE, if there was one
+
+	deletedLines   []int64      // the values of its file's other deleted rows with the key
+	earlierPatient int64        // that an earlier line of its file names
+	disputed       bool         // an earlier line of its file names another patient
+	ruled          schema.Shelf // Overruled or Suppressed if it belongs there
+	counts         bool         // once the change is made
+}
+
+func (c *Comparison) versionOf(t tuple) version {
+	return version{input: c.inputAt(t[2] / 2), position: t[2] / 2, withdraws: t[2]%2 == 1, values: t[3], patient: t[4]}
+}
+
+// find returns the highest version that passes a test, or nil.
+func find(versions []version, test func(*version) bool) *version {
+	for i := range versions {
+		if test(&versions[i]) {
+			return &versions[i]
+		}
+	}
+	return nil
 }
 
 // rankAll decides on the versions of each key.
-func (c *Comparison) rankAll(ctx context.Context, sorter *tupleSorter) error {
+func (c *Comparison) rankAll(ctx context.Context, keys *tupleSorter) error {
 	ranked := slices.SortedFunc(slices.Values(c.inputs), func(a, b *input) int { return Order(a.delivery, b.delivery) })
 	for i := 1; i < len(ranked); i++ {
 		ranked[i].rank = ranked[i-1].rank + Order(ranked[i].delivery, ranked[i-1].delivery)
 	}
+	c.findErased()
+
+	matches := newTupleSorter(c.req.Sort, 5, 2)
+	defer matches.close()
+	if err := c.hashMatches(ctx, keys, matches); err != nil {
+		return err
+	}
 
 	var key [2]int64
 	var versions []version
-	err := sorter.each(ctx, func(t tuple) (err error) {
+	err := matches.each(ctx, func(t tuple) (err error) {
 		if [2]int64(t[:2]) != key {
 			err = c.decide(ctx, versions)
 			key, versions = [2]int64(t[:2]), versions[:0]
 		}
-		v := version{c.inputAt(t[2] / 2), t[2] / 2, t[2]%2 == 1}
+		v := c.versionOf(t)
 
 		// A wrong key may be in millions of lines, so the earlier ones of an input are settled at once.
 		if n := len(versions); n > 1 && versions[n-2].input == v.input && c.req.Cause != Statement {
-			c.repeat(versions[n-2])
+			c.repeat(versions[n-2], &versions[n-1])
 			versions = slices.Delete(versions, n-2, n-1)
 		}
 		versions = append(versions, v)
@@ -72,21 +104,69 @@ func (c *Comparison) rankAll(ctx context.Context, sorter *tupleSorter) error {
 }
 
 func (c *Comparison) decide(ctx context.Context, versions []version) error {
+	own := len(versions)
+	for own > 0 && versions[own-1].role == foreign { // they have the last positions
+		own--
+	}
+	versions, others := versions[:own], versions[own:]
 	slices.SortFunc(versions, func(a, b version) int {
-		return cmp.Or(b.rank-a.rank, int(a.shelf)-int(b.shelf), cmp.Compare(b.position, a.position))
+		return cmp.Or(b.rank-a.rank, int(b.role)-int(a.role), int(a.shelf)-int(b.shelf),
+			cmp.Compare(b.position, a.position))
 	})
+	if c.req.Cause == Statement {
+		return c.decideStatement(ctx, versions, len(others))
+	}
 
-	switch c.req.Cause {
-	case Statement:
-		return c.decideStatement(ctx, versions)
-	case NewKey, NewRules:
+	versions = c.onePerDelivery(versions)
+	if c.req.Cause == NewKey || c.req.Cause == NewRules {
 		c.decideWithinReach(versions)
-		return nil
-	case Load:
+	} else if len(versions) > 0 {
+		c.decideResult(versions)
+		c.countInserted(versions, others)
+	}
+	return nil
+}
+
+func (c *Comparison) decideResult(versions []version) {
+	c.applyRulings(versions)
+	c.place(versions)
+	if c.isReused(versions) {
+		c.Reused++
+	}
+	if c.req.Cause == Load {
 		c.count(versions)
 	}
-	c.place(versions)
-	return nil
+}
+
+// onePerDelivery shelves the rows that a later line repeats, and joins each updated row with its tombstone.
+func (c *Comparison) onePerDelivery(versions []version) []version {
+	heads := versions[:0]
+	for _, v := range versions {
+		if v.shelf == schema.Repeated && (c.req.Cause != NewKey || hasLastLine(versions, v.delivery)) {
+			continue
+		}
+		if v.shelf == schema.Updated {
+			v.original = v.values
+		}
+
+		last := len(heads) - 1
+		switch {
+		case last < 0 || heads[last].delivery != v.delivery || v.role == staying && !isOutOfPlay(v.shelf):
+			heads = append(heads, v)
+		case v.shelf == schema.Updated:
+			heads[last].original = v.values
+		default:
+			c.repeat(v, &heads[last])
+		}
+	}
+	return heads
+}
+
+// hasLastLine reports whether any month of d's export has the row for which a repeated one was shelved.
+func hasLastLine(versions []version, d *catalog.Delivery) bool {
+	return d.Export != "" && slices.ContainsFunc(versions, func(v version) bool {
+		return v.delivery.SHA256 == d.SHA256 && v.shelf != schema.Repeated
+	})
 }
 
 // decideWithinReach keeps versions apart that their loads would not have compared.
@@ -100,13 +180,7 @@ func (c *Comparison) decideWithinReach(versions []version) {
 			}
 			c.Apart++
 		}
-
-		for _, v := range versions[first:end] {
-			if end-first > 1 && (v.shelf == schema.Current || v == versions[first]) {
-				c.compare(v, compareSubject)
-			}
-		}
-		c.place(versions[first:end])
+		c.decideResult(versions[first:end])
 		first = end
 	}
 }
@@ -117,32 +191,42 @@ func (c *Comparison) place(versions []version) {
 	var above *version
 	arrived, left := false, false
 	// If even the highest was superseded, an erasure or retention has removed its successor, and nothing returns.
-	orphaned := len(versions) > 0 && versions[0].role == leaving && versions[0].shelf == schema.Superseded &&
-		c.lost == nil
-	for i, v := range versions {
+	orphaned := versions[0].role == leaving && versions[0].shelf == schema.Superseded && c.lost == nil
+	for i := range versions {
+		v := &versions[i]
+		released := isRuled(v.shelf) && !isRuled(v.ruled)
+		enters := v.role == arriving || released
+		to := v.shelf
 		switch {
 		case v.role == leaving:
-			left = true
+			left = left || v.shelf != schema.Overruled
 			continue
-		case v.shelf == schema.Deleted, v.role == staying && v.shelf == schema.Repeated:
-		case above != nil && above.delivery == v.delivery && v.role == arriving:
-			c.repeat(v)
+		case v.ruled == schema.Overruled: // it supersedes nothing
+			c.move(*v, v.ruled)
+			continue
+		case v.shelf.IsTombstone():
+		case v.ruled == schema.Suppressed:
+			to = v.ruled
 		case v.withdraws:
-			c.move(v, schema.Withdrawn)
-		case above == nil && !orphaned && c.mayCount(v, left, versions[i+1:]):
-			c.move(v, schema.Current)
-		case above != nil && (arrived || v.role == arriving):
-			c.move(v, schema.Superseded)
-		default:
-			if v.shelf == schema.Current { // nothing above has superseded it
-				above = nil
-			}
+			to = schema.Withdrawn
+		case above == nil && (released || !orphaned && c.mayCount(*v, left, versions[i+1:])):
+			to = schema.Current
+		case above != nil && (arrived || enters):
+			to = schema.Superseded
+		case v.shelf == schema.Current: // nothing above has superseded it
+			above = nil
 		}
+		c.move(*v, to)
+		v.counts = to == schema.Current
 
 		if above != nil {
 			c.link(above.delivery, v.delivery)
+			if above.patient != v.patient {
+				c.footprints.markReassigned(above.delivery)
+				c.footprints.markReassigned(v.delivery)
+			}
 		}
-		above, arrived = &versions[i], arrived || v.role == arriving
+		above, arrived = v, arrived || enters
 	}
 }
 
@@ -163,73 +247,24 @@ func (c *Comparison) link(later, earlier *catalog.Delivery) {
 }
 
 // repeat shelves a row whose key is in a later line of its file too.
-func (c *Comparison) repeat(v version) {
-	if v.role != arriving || v.shelf == schema.Deleted || v.shelf == schema.Repeated {
+func (c *Comparison) repeat(v version, later *version) {
+	const maxDeletedLines = 64     // a wrong key may have millions
+	if v.shelf == schema.Deleted { // that shelf does not tell which line had counted
+		lines := slices.Concat(v.deletedLines, []int64{v.values}, later.deletedLines)
+		later.deletedLines = lines[:min(len(lines), maxDeletedLines)]
+	}
+	if v.role != arriving || isOutOfPlay(v.shelf) || v.shelf == schema.Repeated {
 		return
 	}
 	c.Repeated++
 	c.move(v, schema.Repeated)
-	if c.req.Cause != Exchange {
-		c.compare(v, compareSubject)
-	}
+	later.disputed = later.disputed || v.disputed || areOthers(v.named(), later.named())
+	later.earlierPatient = cmp.Or(later.earlierPatient, v.named())
 }
 
 func (c *Comparison) move(v version, to schema.Shelf) {
 	if to != v.shelf {
 		v.moves[to]++
 		c.marks.add(v.position, moveTo(to))
-	}
-}
-
-func (c *Comparison) compare(v version, how mark) {
-	if v.shelf != schema.Deleted && (how != compareSubject || c.req.Table.HasSubject()) {
-		v.compared = true
-		c.marks.add(v.position, how)
-	}
-}
-
-// count classifies a file's last line with a key. compareContents then finds those that are unchanged.
-func (c *Comparison) count(versions []version) {
-	at := slices.IndexFunc(versions, func(v version) bool { return v.role == arriving })
-	if at < 0 {
-		return
-	}
-	line := versions[at]
-	before := slices.IndexFunc(versions, func(v version) bool { return v.role != arriving })
-	stays := slices.IndexFunc(versions, func(v version) bool { return v.role == staying })
-
-	switch {
-	case stays >= 0 && stays < at:
-		c.Outdated++
-		c.compare(line, compareValues|isOutdated)
-		c.compare(versions[stays], compareValues|isOutdated)
-	case line.withdraws && before >= 0 && versions[before].withdraws:
-		c.Unchanged++
-	case line.withdraws:
-		c.Withdrawn++
-	case before < 0:
-		c.New++
-	case versions[before].shelf == schema.Deleted:
-		c.New++
-		c.Undeleted++
-	default:
-		c.Amended++
-		c.compare(line, compareValues)
-		c.compare(versions[before], compareValues)
-	}
-
-	if len(versions) > 1 {
-		c.compare(line, compareSubject)
-	}
-	if stays >= 0 {
-		if d := versions[stays].delivery; d.Export != "" && d.SHA256 == line.delivery.SHA256 &&
-			d.Period != line.delivery.Period {
-			c.Divided++
-		}
-		// The patient of a version that this file replaces has been accepted already.
-		if replaced := slices.IndexFunc(versions, func(v version) bool { return v.role == leaving }); replaced >= 0 {
-			stays = replaced
-		}
-		c.compare(versions[stays], compareSubject)
 	}
 }

@@ -36,9 +36,9 @@ func (c *Comparison) compareKeys(ctx context.Context) error {
 		c.addInputs(rows, leaving)
 	}
 
-	t, filterBytes := c.req.Table, c.req.Sort.MemoryBytes/6
+	t, filterBytes := c.req.Table, c.req.Sort.MemoryBytes/8
 	r := keyReader{
-		Comparison: c, hasher: newKeyHasher(t), status: statusOf(t), sorter: c.newSorter(3, 2),
+		Comparison: c, hasher: newKeyHasher(t), status: statusOf(t), sorter: newTupleSorter(c.req.Sort, 3, 2),
 		touched: newKeyFilter(c.rows, filterBytes), several: newKeyFilter(c.rows, filterBytes),
 		bounds: newKeyRange(c.req.Store, t),
 	}
@@ -47,6 +47,9 @@ func (c *Comparison) compareKeys(ctx context.Context) error {
 	changing, err := r.survey(ctx)
 	if err == nil && c.rows > 0 {
 		err = r.collectStaying(ctx)
+	}
+	if err == nil && len(changing) > 0 {
+		err = r.collectForeign(ctx)
 	}
 	for i := 0; i < len(changing) && err == nil; i++ {
 		err = r.collectChanging(ctx, changing[i])
@@ -89,7 +92,7 @@ func (r *keyReader) survey(ctx context.Context) (readable []*input, _ error) {
 func (r *keyReader) surveyKeys(b *cursor) error {
 	for _, h := range r.hasher.all(b) {
 		switch ok := !isMissing(h); {
-		case !ok && b.in.role == arriving && b.in.shelf != schema.Deleted:
+		case !ok && b.in.role == arriving && !isOutOfPlay(b.in.shelf):
 			return r.errMissingKey(b.in.delivery)
 		case ok && r.touched.add(h):
 			r.several.add(h)
@@ -123,7 +126,7 @@ func (r *keyReader) collectStaying(ctx context.Context) error {
 		r.Periods = append(r.Periods, d.Period)
 
 		// What is superseded stays so when later rows are only added. That is most of a cumulative source.
-		onlyLater := len(r.req.Leaving) == 0 &&
+		onlyLater := len(r.req.Leaving) == 0 && !r.footprints.isReassigned(d) &&
 			!slices.ContainsFunc(changing, func(rows Rows) bool { return Order(rows.Delivery, d) < 0 })
 		segments := slices.DeleteFunc(r.req.Snapshot.RowsOf(d.ID), func(s schema.Segment) bool {
 			settled := onlyLater && (s.Shelf() == schema.Superseded || s.Shelf() == schema.Repeated)
@@ -139,6 +142,21 @@ func (r *keyReader) collectStaying(ctx context.Context) error {
 	}
 	slices.Sort(r.Periods)
 	r.Periods = slices.Compact(r.Periods)
+	return nil
+}
+
+func (r *keyReader) collectForeign(ctx context.Context) error {
+	for _, rows := range r.req.Foreign {
+		rows.Segments = slices.DeleteFunc(slices.Clone(rows.Segments), func(s schema.Segment) bool {
+			return s.IsShelved() || r.bounds.rulesOut(ctx, &s)
+		})
+		for _, in := range r.addInputs(rows, foreign) {
+			err := r.req.eachBatch(ctx, in, r.hasher.ordinals, r.collectMatches)
+			if err != nil && !loss.Confirmed(err) {
+				return fmt.Errorf("read the keys of other sources: %w", err)
+			}
+		}
+	}
 	return nil
 }
 
@@ -166,10 +184,22 @@ func (r *keyReader) collectChanging(ctx context.Context, in *input) error {
 		ordinals = append(ordinals, r.status.column)
 	}
 
+	last := r.req.LastLines.readerFor(r.req.Table, in)
+	if last != nil {
+		ordinals = slices.Concat(ordinals, last.ordinals())
+	}
+
 	ordinary := in.role == arriving && in.shelf == schema.Current
 	return r.req.eachBatch(ctx, in, ordinals, func(b *cursor) error {
 		withdraws := r.status.withdraws(b.columns, len(b.positions))
 		for row, h := range r.hasher.all(b) {
+			if last != nil {
+				if repeated, err := r.yieldToLastLine(last, b, row, h); err != nil {
+					return err
+				} else if repeated {
+					continue
+				}
+			}
 			if ordinary && !withdraws[row] && !r.several.mayHave(h) {
 				r.New++
 			} else if !isMissing(h) {

@@ -40,29 +40,14 @@ func (s *shelver) divide(b *batch.Batch, shelfOf func(row int) schema.Shelf) (*b
 		if len(rows[shelf]) == 0 {
 			continue
 		}
-		part := on(shelf)
-		if shelf == schema.Deleted {
-			s.blank(part)
-		}
 		if s.spools[shelf] == nil {
 			s.spools[shelf] = NewSpool(s.dir, s.table)
 		}
-		if err := s.spools[shelf].Add(part); err != nil {
+		if err := s.spools[shelf].Add(on(shelf)); err != nil {
 			return nil, err
 		}
 	}
 	return on(schema.Current), nil
-}
-
-// blank leaves of deleted rows their keys, and what an erasure needs to find them.
-func (s *shelver) blank(b *batch.Batch) {
-	t := s.table
-	kept := append(t.Key.ColumnIDs(), t.Subject.SourceColumn)
-	for i, c := range t.Columns {
-		if !slices.Contains(kept, c.ID) && !t.Identifies(c.ID) && !c.IsCarried() {
-			b.Cols[i] = batch.NewConst(schema.NullValue(c.Type), b.Len)
-		}
-	}
 }
 
 // write passes each shelf's rows through track, and into the draft.

@@ -5,12 +5,13 @@ import (
 	"slices"
 
 	"github.com/assaydb/assay/ingest/extsort"
+	"github.com/assaydb/assay/ingest/sink"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/schema"
 )
 
 // tuple is a row of a tupleSorter. Those of a narrower one end in zeros.
-type tuple [4]int64
+type tuple [5]int64
 
 // tupleSorter sorts tuples of numbers by their first ones. An error is kept for each.
 type tupleSorter struct {
@@ -19,12 +20,11 @@ type tupleSorter struct {
 	err     error
 }
 
-// newSorter gives each sort a third of the memory: two run at once, beside the filter of keys.
-func (c *Comparison) newSorter(width, keys int) *tupleSorter {
-	cfg := c.req.Sort
+// newTupleSorter gives each sort a quarter of the memory: three run at once, beside the filters of keys.
+func newTupleSorter(cfg sink.Config, width, keys int) *tupleSorter {
 	return &tupleSorter{pending: make([][]int64, width), sorter: extsort.New(extsort.Config{
 		Types: slices.Repeat([]schema.Type{schema.TypeInt64}, width), Keys: []int{0, 1}[:keys],
-		MemoryBytes: cfg.MemoryBytes / 3, Dir: cfg.TempDir, Serial: cfg.Serial,
+		MemoryBytes: cfg.MemoryBytes / 4, Dir: cfg.TempDir, Serial: cfg.Serial,
 	})}
 }
 

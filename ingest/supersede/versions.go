@@ -12,7 +12,7 @@ import (
 
 // Version is one stored row of a result.
 type Version struct {
-	State    string    `json:"state"` // current, withdrawn, superseded, deleted or repeated
+	State    string    `json:"state"` // see schema.Shelf
 	Source   string    `json:"source"`
 	Period   string    `json:"period"`
 	Delivery schema.ID `json:"delivery_id"`

@@ -121,6 +121,9 @@ func (m *Mirror) markDirtyLocked(c catalog.Command) {
 		m.markDirtyLocked(&c.Moves)
 		for _, inner := range c.Commands {
 			m.markDirtyLocked(catalog.Unwrap(inner))
+			if _, reverts := inner.(*catalog.RevertDelivery); reverts { // it may retire a later version than it names
+				m.full = true
+			}
 		}
 	case *catalog.ReloadDelivery:
 		m.markDirtyLocked(&c.Rows)

@@ -150,7 +150,7 @@ func checkSegments(id schema.ID, segments []schema.Segment, def *schema.Table) (
 				def.Name).
 				WithHint("an attached table does not accept loads; drop it first, or use another name")
 		}
-		if seg.Shelf() != schema.Deleted {
+		if !seg.Shelf().IsTombstone() {
 			rows += seg.Rows
 		}
 	}

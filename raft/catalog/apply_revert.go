@@ -30,20 +30,51 @@ func (c *RevertDelivery) apply(s *state) (Result, error) {
 		return Result{}, err
 	}
 
+	return c.exchange(s, k, restored), nil
+}
+
+// applyWithStatements also withdraws a file whose rows statements have changed since. A table with a key needs that,
+// since a DELETE there changes every delivery that has a version of the result.
+func (c *RevertDelivery) applyWithStatements(s *state) (Result, error) {
+	head := s.head()
+	d, ok := head.Delivery(c.Delivery)
+	if !ok || d.Compaction || d.Removed == 0 || head.UndoesStatement(d) {
+		return c.apply(s)
+	}
+	k, e, now, _ := s.find(head.LastVersion(d).ID)
+	if e.removed != 0 || !s.tableIsLive(k.table) {
+		return c.apply(s)
+	}
+
+	if by := head.Amendments(now.ID); len(by) > 0 {
+		return Result{}, errAmended(d, by[0])
+	}
+	restored, err := s.predecessors(head.FirstVersion(d))
+	if err != nil {
+		return Result{}, err
+	}
+	return c.exchange(s, k, restored), nil
+}
+
+func (c *RevertDelivery) exchange(s *state, k entryKey, restored []entryKey) Result {
+	e, d := s.mustGet(k)
 	at := s.advance(c.At)
 	s.retire(k, e, d, 0, at)
 	for _, old := range restored {
 		s.restore(old)
 	}
-	return Result{Delivery: s.withLifecycle(d, k, &e, interval{e.added, s.index})}, nil
+	return Result{Delivery: s.withLifecycle(d, k, &e, interval{e.added, s.index})}
+}
+
+func errAmended(d, by *Delivery) error {
+	return errs.New(errs.Conflict, "amended", "delivery %s is amended by %s, which is still live", d.ID, by.ID).
+		WithHint("revert the amendment first, or load a corrected file into the slot")
 }
 
 // planRevert returns the deliveries that reverting d restores. It fails if d has live amendments.
 func (s *state) planRevert(d *Delivery) (restored []entryKey, err error) {
 	if by := s.orphanedAmendments(d); len(by) > 0 {
-		return nil,
-			errs.New(errs.Conflict, "amended", "delivery %s is amended by %s, which is still live", d.ID, by[0].ID).
-				WithHint("revert the amendment first, or load a corrected file into the slot")
+		return nil, errAmended(d, by[0])
 	}
 	return s.predecessors(s.beforeFinalChanges(d))
 }
@@ -106,4 +137,27 @@ func (s *state) restore(k entryKey) {
 // UndoesStatement reports whether reverting d leaves its file loaded.
 func (s *Snapshot) UndoesStatement(d *Delivery) bool {
 	return !s.state.beforeFinalChanges(d).Changed.IsZero()
+}
+
+// FirstVersion returns the delivery as it was loaded, before any change.
+func (s *Snapshot) FirstVersion(d *Delivery) *Delivery {
+	for !d.Changed.IsZero() && len(d.Replaced) == 1 {
+		original, ok := s.Delivery(d.Replaced[0])
+		if !ok {
+			break
+		}
+		d = original
+	}
+	return d
+}
+
+// LastVersion returns the delivery after all changes that have not been undone.
+func (s *Snapshot) LastVersion(d *Delivery) *Delivery {
+	for {
+		next, ok := s.Delivery(d.Superseded)
+		if !ok || next.Changed.IsZero() {
+			return d
+		}
+		d = next
+	}
 }

@@ -173,6 +173,7 @@ func (op *changeOp) addRewrite(f *Rewrite, seen map[schema.ID]bool) error {
 
 	d := *old
 	d.Upkeep = Upkeep{Borrows: lent != nil, ErasedAt: old.ErasedAt, Moved: op.supersedes, Export: old.Export}
+	d.Reinstates = old.Reinstates
 	d.Unsettled = old.Unsettled && d.Moved // it has a copy of the receipt
 	if lent != nil {
 		d.Rows = lent.current

@@ -143,7 +143,7 @@ func (b *Basis) planLoan(s *state, original schema.ID) (*loan, error) {
 	for _, seg := range shared {
 		l.hosts = append(l.hosts, seg.Delivery)
 		l.segments[seg.ID] = true
-		if seg.Shelf() != schema.Deleted {
+		if !seg.Shelf().IsTombstone() {
 			l.rows += seg.LiveRows()
 		}
 		if !seg.IsShelved() {

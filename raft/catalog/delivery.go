@@ -56,6 +56,8 @@ type Upkeep struct {
 	Shelves bool   // some of its own segments are on shelves
 	Moved   bool   // it is a version of SupersedeKind
 	Export  string // the period of the rolling export of which it is one month
+
+	Reinstates bool // its rows count even if they repeat what a statement has deleted or updated
 }
 
 // HasFiles reports whether the entry's directory is still needed.

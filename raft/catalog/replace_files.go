@@ -274,7 +274,7 @@ func (op *patchOp) patchEntry(p *Patch) {
 			}
 			for _, v := range versions {
 				if version, ok := btree.Get(&s.ids, idKey(v.Delivery)); ok && !compacted {
-					if old.Shelf() != schema.Deleted {
+					if !old.Shelf().IsTombstone() {
 						gone[version] += rows
 					}
 					if !old.IsShelved() {

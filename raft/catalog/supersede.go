@@ -118,8 +118,11 @@ func (c *Supersede) run(s *state) (res Result, _ error) {
 	defer func() { s.sharesIndex = nested }()
 	for i, inner := range c.Commands {
 		apply := inner.apply
-		if month, ok := inner.(*Supersede); ok { // c's own check covers it
-			apply = month.run
+		switch inner := inner.(type) {
+		case *Supersede: // c's own check covers it
+			apply = inner.run
+		case *RevertDelivery:
+			apply = inner.applyWithStatements
 		}
 		out, err := apply(s)
 		if err != nil || out.Duplicate && len(c.Commands) == 1 {

@@ -82,7 +82,7 @@ func (d *Delivery) wireExtension(w *wire.Codec) {
 	}
 	if kept {
 		rolling := d.Export != ""
-		w.Flags(&d.Lends, &d.Borrows, &d.Unsettled, &d.Shelves, &d.Moved, &rolling)
+		w.Flags(&d.Lends, &d.Borrows, &d.Unsettled, &d.Shelves, &d.Moved, &rolling, &d.Reinstates)
 		if rolling {
 			if w.String(&d.Export); d.Export == "" {
 				w.Failf("an export without a period")

@@ -107,7 +107,7 @@ func ErrNoKey(table, what string) error {
 
 type approvalKey struct{}
 
-// ApprovingReused returns a context in which a new key supersedes results even if their patients differ.
+// ApprovingReused returns a context in which results are superseded even if their patients differ.
 func ApprovingReused(ctx context.Context, approve bool) context.Context {
 	return context.WithValue(ctx, approvalKey{}, approve)
 }

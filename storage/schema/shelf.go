@@ -11,15 +11,23 @@ const (
 	Current    Shelf = iota // on no shelf: the row counts
 	Withdrawn               // its status withdraws the result
 	Superseded              // a later delivery has the result
-	Deleted                 // only the key and the subject are left, so that no earlier version counts
+	Overruled               // it repeats the cells that an UPDATE has changed, and the updated row counts instead
+	Suppressed              // it repeats a deleted result, or is an earlier version of one
+	Deleted                 // a tombstone: no earlier version counts, and no repeat
+	Updated                 // a tombstone: the row as it was before its first UPDATE
 	Repeated                // a later line of its file has the result
 	NumShelves
 )
 
 // String returns the shelf's name, which is stored.
 func (s Shelf) String() string {
-	return [...]string{"current", "withdrawn", "superseded", "deleted", "repeated"}[s]
+	return [...]string{
+		"current", "withdrawn", "superseded", "overruled", "suppressed", "deleted", "updated", "repeated",
+	}[s]
 }
+
+// IsTombstone reports whether the shelf's rows only record a statement, and are not among a delivery's accepted ones.
+func (s Shelf) IsTombstone() bool { return s == Deleted || s == Updated }
 
 // Partition returns the partition of a shelf other than Current. No column has its type, and no cell its first byte.
 func (s Shelf) Partition() []Value {
@@ -45,7 +53,7 @@ func (s *Segment) Shelf() Shelf { return ShelfOf(s.Partition) }
 // IsShelved reports whether the segment's rows do not count.
 func (s *Segment) IsShelved() bool { return s.Shelf() != Current }
 
-// WithoutDeleted returns the segments whose rows are among a delivery's accepted ones.
-func WithoutDeleted(segments []Segment) []Segment {
-	return slices.DeleteFunc(slices.Clone(segments), func(s Segment) bool { return s.Shelf() == Deleted })
+// WithoutTombstones returns the segments whose rows are among a delivery's accepted ones.
+func WithoutTombstones(segments []Segment) []Segment {
+	return slices.DeleteFunc(slices.Clone(segments), func(s Segment) bool { return s.Shelf().IsTombstone() })
 }

@@ -105,6 +105,23 @@ func TestChanceMovesNoMedian(t *testing.T) {
 	}
 }
 
+func TestFiveResultsTellAUnitFromChance(t *testing.T) {
+	r, random := newResultsRig(t), rand.New(rand.NewPCG(1, 1))
+	for month := range 6 {
+		var lines strings.Builder
+		for test := range 200 {
+			for range 5 + test%2 {
+				spread := 0.3 + float64(test)/200 // from that of glucose to that of CRP
+				fmt.Fprintf(&lines, "T%d,%.2f,mg/L\n", test, math.Exp(1+spread*random.NormFloat64()))
+			}
+		}
+		lines.WriteString(resultLines("A1C", 5, 5.4, "%") + resultLines("GLU", 5, 99, "mg/dL"))
+		r.wantFindings(fmt.Sprint("source=A&period=2025-0", month+1), lines.String(), "")
+	}
+	r.wantFindings("source=A&period=2025-07", resultLines("A1C", 5, 36, "%")+resultLines("GLU", 5, 5.5, "mg/dL"),
+		"A1C median 5.4>36 since 2025-06; GLU median 99>5.5 since 2025-06")
+}
+
 func TestChecksReadDeliveriesFromBeforeTheDeclaration(t *testing.T) {
 	r := newRig(t, 0)
 	r.mustSend("labs", resultHeader+resultLines("7", 30, 99, "1")+resultLines("8", 30, 4, "2"),

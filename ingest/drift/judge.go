@@ -13,6 +13,10 @@ const (
 	minZ        = 4 // standard errors between the medians
 	zOfQuartile = 0.6745
 	medianError = 1.2533 // standard error of the median of normal values, relative to that of their mean
+
+	// Fewer than fewValues can lie close together by chance, so their spread gets a margin: 0.3 for five, 0.1 for ten.
+	unseenSpread = 2
+	fewValues    = 20
 )
 
 // Finding is a series that differs from the past.
@@ -36,6 +40,7 @@ type pending struct {
 	unitKnown bool
 	compared  bool
 	jump      *Finding
+	spreads   []float64 // in the periods beyond that of the jump
 }
 
 // NewJudge returns a Judge for a delivery.
@@ -60,6 +65,9 @@ func (j *Judge) Settled() bool {
 func (c *pending) settled() bool {
 	if c.otherUnit != nil && c.main {
 		return true
+	}
+	if c.jump != nil {
+		return min(c.Count, c.jump.Before.Count) >= fewValues
 	}
 	return c.unitKnown && (c.compared || c.Count < minValues)
 }
@@ -87,10 +95,14 @@ func (j *Judge) Compare(period string, deliveries []*Summary) {
 
 		before, hasUnit := byKey[c.Key]
 		switch {
+		case c.jump != nil:
+			if before.Quartiles[1] != 0 {
+				c.spreads = append(c.spreads, before.spread())
+			}
 		case hasUnit:
 			c.unitKnown, c.otherUnit = true, nil
 			c.compared = min(c.Count, before.Count) >= minValues
-			if c.compared && jumped(before, c.Series) {
+			if c.compared && jumped(before, c.Series, 0) {
 				c.jump = &Finding{Now: c.Series, Before: before, Period: period}
 			}
 		case !c.unitKnown && c.otherUnit == nil:
@@ -105,16 +117,24 @@ func (j *Judge) Findings() []Finding {
 	for _, c := range j.cases {
 		if c.otherUnit != nil {
 			units = append(units, *c.otherUnit)
-		} else if c.jump != nil {
+		} else if c.jump != nil && jumped(c.jump.Before, c.Series, c.usualSpread()) {
 			jumps = append(jumps, *c.jump)
 		}
 	}
 	return append(units, jumps...)
 }
 
+// usualSpread is the median of the spreads, or 0.
+func (c *pending) usualSpread() float64 {
+	if len(c.spreads) == 0 {
+		return 0
+	}
+	return slices.Sorted(slices.Values(c.spreads))[len(c.spreads)/2]
+}
+
 // jumped reports whether the median has at least halved or doubled, and neither chance nor another mix of patients is a
 // likely cause. A change of unit multiplies, so all of it is worked out on logarithms.
-func jumped(before, now Series) bool {
+func jumped(before, now Series, usualSpread float64) bool {
 	a, b := before.Quartiles, now.Quartiles
 	ratio := float64(b[1]) / float64(a[1])
 	if !(ratio > 0) || math.IsInf(ratio, 0) { // zero, or another sign: no factor explains that
@@ -126,17 +146,24 @@ func jumped(before, now Series) bool {
 	if ratio < minRatio || ratio < clearRatio && !apart {
 		return false
 	}
-	return math.Log(ratio) >= minZ*math.Hypot(before.standardError(), now.standardError())
+
+	n, m := float64(min(before.Count, maxSample/2)), float64(min(now.Count, maxSample/2))
+	was, is := before.spread(), now.spread()
+	if fewest := min(n, m); fewest < fewValues {
+		// Neither chance nor a factor changes the true spread, so the widest estimate serves for both sides.
+		was = max(was, is, usualSpread) + unseenSpread*(1/fewest-1.0/fewValues)
+		is = was
+	}
+	return math.Log(ratio) >= minZ*medianError*math.Sqrt(was*was/n+is*is/m)
 }
 
-// standardError estimates that of the logarithm of the median, which is not 0.
-func (s Series) standardError() float64 {
+// spread estimates the standard deviation of the logarithms. The median must not be 0.
+func (s Series) spread() float64 {
 	var spread, sides float64
 	for _, q := range []float32{s.Quartiles[0], s.Quartiles[2]} {
 		if ratio := float64(q) / float64(s.Quartiles[1]); ratio > 0 {
 			spread, sides = spread+math.Abs(math.Log(ratio)), sides+1
 		}
 	}
-	sampled := float64(min(s.Count, maxSample/2))
-	return medianError * spread / sides / zOfQuartile / math.Sqrt(sampled)
+	return spread / sides / zOfQuartile
 }

@@ -10,9 +10,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/assaydb/assay/ingest/calendar"
 	"github.com/assaydb/assay/ingest/source"
-	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/measure"
 	"github.com/assaydb/assay/storage/plural"
@@ -58,6 +56,9 @@ func (c *conversion) judge(ctx context.Context, r *Receipt) (hold string) {
 		r.warn("the table's checks could not be read, so the default ones were used; set them again")
 	}
 	c.compareWithPrevious(ctx, snap, checks, r)
+	if p := c.ld.req.part; p != nil && r.Rehearsal {
+		p.rehearsed = c.asRehearsed(r)
+	}
 	c.warnOfLosses(ctx, snap, r, checks.holds())
 	c.proposeKey(ctx, snap, r)
 	reused := c.describeResults(r)
@@ -95,7 +96,7 @@ func (c *conversion) compareWithPrevious(ctx context.Context, snap *catalog.Snap
 		var err error
 		if r.Comparison, err = c.compareColumns(ctx, snap, checks, prev, r); err != nil {
 			c.ld.loader.cfg.Logger.Warn("cannot compare delivery with the previous period",
-				"delivery", c.ld.id, "with", prev.ID, "error", err)
+				"delivery", c.ld.id, "with", prev.id(), "error", err)
 			r.warn("the delivery was not compared with the previous period, whose receipt could not be read")
 		}
 	}
@@ -121,10 +122,10 @@ func (c *conversion) compareWithPrevious(ctx context.Context, snap *catalog.Snap
 
 // compareColumns compares the number of rows, and each column as a whole.
 func (c *conversion) compareColumns(
-	ctx context.Context, snap *catalog.Snapshot, checks Checks, prev *catalog.Delivery, r *Receipt,
+	ctx context.Context, snap *catalog.Snapshot, checks Checks, prev *pastPeriod, r *Receipt,
 ) (*Comparison, error) {
 	ld, table := c.ld, c.target.Table
-	before, err := ld.loader.readReceipt(ctx, prev)
+	before, err := prev.receipt(ctx, ld.loader)
 	if err != nil {
 		return nil, err
 	}
@@ -133,91 +134,15 @@ func (c *conversion) compareColumns(
 	if ld.req.isRolling() && is > 0 { // it may begin or end on any day, and what it lacks stays
 		is = was
 	} else if !ld.req.replaces() && r.Period != "" { // a part of a period: what counts is the total
-		was = acceptedIn(snap.Slot(table.ID, prev.Source, prev.Period))
+		was = prev.rows
 		is += acceptedIn(snap.Slot(table.ID, r.Source, r.Period))
 	}
 
 	differences := &comparer{checks: checks, before: before, now: r, codes: c.totals.Profile.Values()}
 	differences.measure, _ = measure.Of(snap, table)
 	differences.table, differences.sample = table, &c.sample
-	differences.older = c.receiptsBefore(ctx, snap, prev)
-	return &Comparison{Delivery: prev.ID, Period: prev.Period, Rows: was, Differences: differences.all(was, is)}, nil
-}
-
-// receiptsBefore iterates over the receipts of the periods before prev, latest first. It reads each receipt when it is
-// first needed, and ends at one that cannot be read.
-func (c *conversion) receiptsBefore(
-	ctx context.Context, snap *catalog.Snapshot, prev *catalog.Delivery,
-) iter.Seq[*Receipt] {
-	var read []*Receipt
-	readNext := func() bool {
-		if prev != nil {
-			prev = c.ld.loader.previousOf(snap, &c.ld.sender, c.target.Table, prev.Source, prev.Period)
-		}
-		if prev == nil {
-			return false
-		}
-		older, err := c.ld.loader.readReceipt(ctx, prev)
-		if err != nil {
-			prev = nil
-			return false
-		}
-		read = append(read, older)
-		return true
-	}
-
-	return func(yield func(*Receipt) bool) {
-		for i := range maxPeriodsBack - 1 {
-			if i == len(read) && !readNext() || !yield(read[i]) {
-				return
-			}
-		}
-	}
-}
-
-// baseline returns the delivery to compare with, or nil. Normally only a delivery that replaces a calendar period has
-// one. A sender who needs somebody else's approval cannot avoid that by appending, or by naming no such period.
-func (c *conversion) baseline(snap *catalog.Snapshot, r *Receipt, checks Checks) *catalog.Delivery {
-	ld, table := c.ld, c.target.Table
-	if !ld.req.Amends.IsZero() {
-		return nil
-	}
-
-	supervised := checks.holds() && ld.sender.CanSource(access.Approve, table, r.Source) != nil
-	isFirst := len(snap.Slot(table.ID, r.Source, r.Period)) == 0
-	switch _, dated := calendar.Parse(r.Period); {
-	case dated && (supervised || ld.req.replaces() || ld.req.isRolling() && isFirst):
-		return ld.loader.previousOf(snap, &ld.sender, table, r.Source, r.Period)
-	case supervised:
-		return latestOf(snap, table.ID, r.Source)
-	}
-	return nil
-}
-
-// latestOf finds the first live delivery of the calendar period that a source loaded last.
-func latestOf(snap *catalog.Snapshot, table uint32, source string) (latest *catalog.Delivery) {
-	for d := range snap.Deliveries(table) {
-		if d.Source != source || !d.LiveAt(snap.Index()) || latest != nil && d.Added < latest.Added {
-			continue
-		}
-		if _, dated := calendar.Parse(d.Period); dated {
-			latest = d
-		}
-	}
-
-	if latest != nil {
-		if all := snap.Slot(table, source, latest.Period); len(all) > 0 {
-			return all[0]
-		}
-	}
-	return latest
-}
-
-func acceptedIn(deliveries []*catalog.Delivery) (rows int64) {
-	for _, d := range deliveries {
-		rows += d.Accepted
-	}
-	return rows
+	differences.older = c.receiptsBefore(ctx, snap, r, prev)
+	return &Comparison{Delivery: prev.id(), Period: prev.name, Rows: was, Differences: differences.all(was, is)}, nil
 }
 
 func truncate(s string, most int) string {
@@ -225,24 +150,6 @@ func truncate(s string, most int) string {
 		return s
 	}
 	return string(source.TrimPartialRune([]byte(s[:most-3]))) + "..."
-}
-
-// previousOf finds the live delivery of the source's latest earlier period.
-func (l *Loader) previousOf(
-	snap *catalog.Snapshot, s *sender, table *schema.Table, source, period string,
-) *catalog.Delivery {
-	p, ok := calendar.Parse(period)
-	if !ok {
-		return nil
-	}
-	for range maxPeriodsBack {
-		p = p.Add(-1)
-		slot, _ := l.periods.Resolve(snap, table.ID, source, p.String(), s.loadableSources(table))
-		if all := snap.Slot(table.ID, slot.Source, slot.Period); len(all) > 0 {
-			return all[0] // amendments and appended files come after it
-		}
-	}
-	return nil
 }
 
 // comparer collects the differences between two receipts.

@@ -50,12 +50,9 @@ func (c *conversion) compareTests(
 	if len(periods) > 0 {
 		nearest = &Comparison{Delivery: periods[0][0].ID, Period: periods[0][0].Period, Rows: acceptedIn(periods[0])}
 	}
-	if p := c.ld.req.part; p != nil && r.Rehearsal {
-		p.tests = c.tests
-		for _, earlier := range p.rehearsedBefore(r, periods) {
-			judge.Compare(earlier.period, []*drift.Summary{earlier.tests})
-			nearest = cmp.Or(nearest, &Comparison{Period: earlier.period, Rows: earlier.rows})
-		}
+	for _, earlier := range c.rehearsedTests(r, periods) {
+		judge.Compare(earlier.receipt.Period, []*drift.Summary{earlier.tests})
+		nearest = cmp.Or(nearest, &Comparison{Period: earlier.receipt.Period, Rows: earlier.receipt.Accepted})
 	}
 	for _, deliveries := range periods {
 		if judge.Settled() {

@@ -95,7 +95,7 @@ func (s *splitting) tryMonths(ctx context.Context, out *Split) (*Split, error) {
 	months.loader.cfg.Catalog = &mappingGuard{Catalog: preview, loader: months.loader}
 
 	for _, p := range s.parts {
-		outcome := months.load(ctx, p)
+		outcome := months.loadAfter(ctx, p, out)
 		if e := errs.As(outcome.Err); e != nil && e.Code == "too-many-rejects" {
 			e.Detail = fmt.Sprintf("in the rows of %s: %s", p.Period, e.Detail)
 		}

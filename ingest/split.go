@@ -116,10 +116,7 @@ func (l *Loader) split(ctx context.Context, req *Request, opts *SplitOptions, ro
 	out := &Split{NotRead: listing.NotRead}
 	var first error
 	for _, p := range s.parts {
-		p.after = slices.Concat(opts.After, out.rehearsed)
-		outcome := s.load(ctx, p)
-		out.noteRehearsed(p, outcome.Receipt)
-		p.after, p.tests = nil, nil
+		outcome := s.loadAfter(ctx, p, out)
 		out.add(outcome)
 		if outcome.Err != nil && first == nil {
 			first = fmt.Errorf("%s: %w", outcome.Name, outcome.Err)

@@ -13,7 +13,6 @@ import (
 	"slices"
 
 	"github.com/assaydb/assay/ingest/calendar"
-	"github.com/assaydb/assay/ingest/drift"
 	"github.com/assaydb/assay/ingest/lifecycle"
 	"github.com/assaydb/assay/ingest/naming"
 	"github.com/assaydb/assay/ingest/rows"
@@ -35,8 +34,8 @@ type part struct {
 	heldFor    string   // why that export is held
 	mayReplace func(period string) bool
 
-	after []Rehearsed    // the parts that were rehearsed before it
-	tests *drift.Summary // set by its rehearsal
+	after     []Rehearsed // the parts that were rehearsed before it
+	rehearsed *Rehearsed  // set by its rehearsal
 }
 
 // Cut is a receipt's record that its delivery has only some rows of the file. Lines are counted in the whole file.

@@ -188,7 +188,8 @@ func (c *conversion) distributable() bool {
 	listFits := c.screen == nil || c.ld.erased.Len() <= distribute.MaxErased
 	// A worker of an earlier release would ignore these forms.
 	isRecent := func(f convert.Form) bool { return f.Placeholders || f.Signs || f.RejectStrays }
-	if c.ld.snapshot().Level() < catalog.LevelKinds && slices.ContainsFunc(c.target.Forms, isRecent) {
+	needsRecent := c.file.Dialect.RoundPlaces || slices.ContainsFunc(c.target.Forms, isRecent)
+	if c.ld.snapshot().Level() < catalog.LevelKinds && needsRecent {
 		return false
 	}
 	return hasWorkers && !needsAllRows && listFits && distribute.Supports(c.file, c.target)

@@ -72,7 +72,7 @@ func (m *Mapping) validate() error {
 
 // Level returns the format level at which every node understands the mapping.
 func (m *Mapping) Level() catalog.Level {
-	if m.Options["decimals"] != "" || len(m.Tests) > 0 {
+	if m.Options["decimals"]+m.Options["places"] != "" || len(m.Tests) > 0 {
 		return catalog.LevelKinds
 	}
 	for _, name := range []string{"header_join", "backslashes", "hidden", "merged", "subseconds", "odd_cells"} {
@@ -163,6 +163,9 @@ func (ld *load) applyDefaults(ctx context.Context, snap *catalog.Snapshot, t *sc
 			return err
 		}
 		ld.input.Corrections = true
+		if ld.amended.Dialect.RoundPlaces {
+			req.Options.FillFrom(&dialect.Options{Places: "round"})
+		}
 		if ld.amended.Dialect.CutSubseconds {
 			req.Options.FillFrom(&dialect.Options{Subseconds: "cut"})
 		}
@@ -192,6 +195,10 @@ func (ld *load) applyDefaults(ctx context.Context, snap *catalog.Snapshot, t *sc
 
 	ld.options = req.Options.Digest()
 	ld.input.Options = req.Options.Options
+	// Rounding goes with the table's types, so it also holds for a source that has a mapping of its own.
+	if general, _ := mappingFor(snap, t, ""); general != nil {
+		ld.input.Options.Places = cmp.Or(ld.input.Options.Places, general.Options["places"])
+	}
 	ld.input.Verbatim = req.Options.TextTypes
 	ld.input.Limits = ld.loader.cfg.Text
 	ld.input.Table = t

@@ -15,7 +15,7 @@ func RequestParameters() []string {
 		"amends", "filename", "date_formats", "tz", "quoted_null",
 		"spool", "reference", "template", "columns", "source_column", "period_column", "sheet", "member", "remember",
 		"header_rows", "row_names", "ragged", "trim", "filler",
-		"header_join", "backslashes", "hidden", "merged", "subseconds", "odd_cells", "decimals", "exports",
+		"header_join", "backslashes", "hidden", "merged", "subseconds", "odd_cells", "decimals", "exports", "places",
 	}
 }
 
@@ -25,7 +25,7 @@ func DialectParameters() []string {
 		"format", "delimiter", "quote", "escape", "header", "null", "encoding", "date_format", "timestamp_format",
 		"decimal", "thousands", "skip", "trailer", "types", "sheet", "member", "date_formats", "tz", "quoted_null",
 		"header_rows", "row_names", "ragged", "trim", "filler",
-		"header_join", "backslashes", "hidden", "merged", "subseconds", "odd_cells", "decimals",
+		"header_join", "backslashes", "hidden", "merged", "subseconds", "odd_cells", "decimals", "places",
 	}
 }
 

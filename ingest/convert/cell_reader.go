@@ -53,6 +53,10 @@ func retry[T any](r *cellReader, cell []byte, parse func([]byte) (T, Reason), wh
 		}
 	}
 	r.summary = nil
+	places := max(int(r.typ.Scale), maxWidenedScale)
+	if rounded := r.classifier.round(cell, places); rounded != nil && r.typ.IsExact() {
+		cell = rounded
+	}
 
 	var n numeral
 	comparator, digits := cutComparator(cell)

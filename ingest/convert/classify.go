@@ -14,6 +14,7 @@ type cellInfo struct {
 	digits  struct{ whole, scale uint8 }
 	marker  uint8 // 1 + index in markers, or 0
 	date    dateReading
+	rounded bool
 }
 
 // markers are the words that commonly replace a result. Receipts quote only these, never a file's own text, which may
@@ -104,6 +105,11 @@ func (k *classifier) classify(cell []byte, quoted bool) cellInfo {
 			date.classes |= info.classes
 			return date
 		}
+	}
+	if rounded := k.round(cell, maxWidenedScale); rounded != nil {
+		number, _ := k.number(rounded, k.rules.Typed && !quoted)
+		number.rounded = true
+		return number
 	}
 	if number, ok := k.number(cell, k.rules.Typed && !quoted); ok {
 		return number

@@ -91,6 +91,7 @@ func (d *decider) decideNumbers() {
 	d.setSeparators(n, point)
 	d.handleCodes()
 	d.keepComparators()
+	d.noteRounded()
 	d.keepOddCells(odd)
 
 	if bare := e.Classes[traitBareExponent]; bare.Count > 0 && !d.target.Declared && !d.target.Type.IsExact() {

@@ -1,5 +1,5 @@
 // Package convert infers column types and turns scanned cells into typed vectors. A value is stored exactly or not at
-// all: nothing is rounded or truncated.
+// all: nothing is rounded or truncated, unless the [Rules] ask for it.
 //
 //	cell -> class (classify.go) -> Evidence (evidence.go) -> Decision (decide*.go) -> Plan -> vector (converter.go)
 //

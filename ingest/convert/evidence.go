@@ -87,6 +87,7 @@ type Evidence struct {
 
 	TwoWay  Sample `json:"two_way,omitzero"`  // the first cell that has two readings
 	Witness Sample `json:"witness,omitzero"`  // the first that proves a decimal comma, or the day first
+	Rounded Sample `json:"rounded,omitzero"`  // the first that Rules.RoundPlaces changes
 	Bare    bool   `json:"bare,omitempty"`    // some number has no quotes
 	Precise bool   `json:"precise,omitempty"` // some fraction has digits that a DOUBLE would lose
 
@@ -213,6 +214,7 @@ func (e *Evidence) merge(other *Evidence, lineOffset int64) {
 	e.nulls += other.nulls
 	e.TwoWay.merge(other.TwoWay, lineOffset)
 	e.Witness.merge(other.Witness, lineOffset)
+	e.Rounded.merge(other.Rounded, lineOffset)
 	e.Bare, e.Precise = e.Bare || other.Bare, e.Precise || other.Precise
 	e.shortDates = append(e.shortDates, other.shortDates...)
 	e.TwoWayWhole = max(e.TwoWayWhole, other.TwoWayWhole)

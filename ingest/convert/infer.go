@@ -162,6 +162,9 @@ func (e *Evidence) add(info cellInfo, cell []byte, line int64) {
 		}
 	}
 
+	if info.rounded && e.Rounded.Cell == "" {
+		e.Rounded = Sample{string(trim(cell)), line}
+	}
 	if info.classes.has(traitCensored) && e.Limits != several {
 		e.Limits.add(varietyOf(cell))
 	}

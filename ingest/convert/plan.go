@@ -34,6 +34,7 @@ type Rules struct {
 	Ends    bool // records end with a delimiter, so one extra empty field is ignored
 
 	CutSubseconds bool // digits below a microsecond are dropped instead of rejected
+	RoundPlaces   bool // numbers with more than maxWidenedScale places are rounded instead of rejected
 }
 
 func (r *Rules) point() byte { return cmp.Or(r.Point, '.') }

@@ -23,7 +23,7 @@ const (
 	quotedNullAll   = "all"   // those and ""
 )
 
-// applyCellOptions applies tz=, date_formats=, subseconds=, odd_cells= and quoted_null=.
+// applyCellOptions applies tz=, date_formats=, subseconds=, places=, odd_cells= and quoted_null=.
 func (o *Options) applyCellOptions(d *Dialect) error {
 	if _, err := expr.Location(o.TimeZone); err != nil {
 		return BadOption("tz", o.TimeZone, "a zone such as Europe/Vienna or +01:00")
@@ -40,6 +40,7 @@ func (o *Options) applyCellOptions(d *Dialect) error {
 	d.QuotedNull = cmp.Or(o.QuotedNull, d.QuotedNull)
 	_, err := parseDateFormats(o.DateFormats)
 	return cmp.Or(err, applyChoice("subseconds", o.Subseconds, "refuse", "cut", &d.CutSubseconds),
+		applyChoice("places", o.Places, "exact", "round", &d.RoundPlaces),
 		applyChoice("odd_cells", o.OddCells, "check", "keep", &d.KeepOddCells))
 }
 

@@ -39,6 +39,7 @@ type Dialect struct {
 	Backslashes   *bool `json:"backslashes,omitempty"`
 	LoadHidden    bool  `json:"load_hidden,omitempty"`
 	FillMerged    bool  `json:"fill_merged,omitempty"`
+	RoundPlaces   bool  `json:"round_places,omitempty"`
 	CutSubseconds bool  `json:"cut_subseconds,omitempty"`
 	KeepOddCells  bool  `json:"keep_odd_cells,omitempty"`
 }

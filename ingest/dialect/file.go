@@ -159,7 +159,9 @@ func (f *File) EmptyLinesAreNull() bool {
 // Rules returns the file-wide rules for converting cells.
 func (f *File) Rules() (convert.Rules, error) {
 	d := &f.Dialect
-	r := convert.Rules{MaxCell: f.Limits.CellBytes, Typed: d.Format != "", CutSubseconds: d.CutSubseconds}
+	r := convert.Rules{
+		MaxCell: f.Limits.CellBytes, Typed: d.Format != "", CutSubseconds: d.CutSubseconds, RoundPlaces: d.RoundPlaces,
+	}
 	if d.TimeZone != "" {
 		zone, err := expr.Location(d.TimeZone)
 		if err != nil {

@@ -94,7 +94,7 @@ func OpenParquet(ctx context.Context, spool *os.File, cfg Config) (*File, error)
 		mapping: cfg.Rename,
 	}
 	o := &cfg.Options
-	cells := Options{TimeZone: o.TimeZone, Subseconds: o.Subseconds, OddCells: o.OddCells}
+	cells := Options{TimeZone: o.TimeZone, Subseconds: o.Subseconds, Places: o.Places, OddCells: o.OddCells}
 	if err := cells.applyCellOptions(&f.Dialect); err != nil {
 		return nil, err
 	}

@@ -31,6 +31,7 @@ type Options struct {
 	Backslashes string // "1" or "0": whether \N is NULL and \t a tab
 	Hidden      string // "load" loads the hidden columns of a sheet
 	Merged      string // "fill" repeats a value that is merged down
+	Places      string // "round" rounds numbers to ten decimal places
 	Subseconds  string // "cut" drops digits below a microsecond
 	OddCells    string // "keep" stores them in the text companion, however many they are
 
@@ -216,6 +217,7 @@ func (o *Options) fields() map[string]*string {
 		"backslashes":      &o.Backslashes,
 		"hidden":           &o.Hidden,
 		"merged":           &o.Merged,
+		"places":           &o.Places,
 		"subseconds":       &o.Subseconds,
 		"odd_cells":        &o.OddCells,
 	}

@@ -208,6 +208,22 @@ func TestIncompleteTellsOnlyWhatTheReaderMayKnow(t *testing.T) {
 	s.expect("CREATE USER h02 ATTRIBUTE source = 'h-02'", "", `did you mean "H2"?`)
 }
 
+func TestOptOutsHideTheRowsOfAFileButNotItsArrival(t *testing.T) {
+	s := openQuietSite(t, nil).withGaps().withUsers()
+	s.deliverMonth("H9", "2024-01", 1)
+	s.sql("ALTER TABLE results SET SUBJECT (site) PER SOURCE", "ALTER TABLE results SET PROTECTED",
+		"GRANT SELECT ON results TO ana")
+
+	const slots = "SELECT COUNT(*), COUNT_IF(state = 'loaded'), COUNT(row_count), COUNT(unusual) FROM assay.coverage " +
+		"WHERE table_name = 'results'"
+	s.expect(slots, "10,7,10,10", "")
+	s.as("ana").expect(slots, "9,6,0,0", "")
+	s.as("ana").expectGaps(countResults, "1 of 3 hospitals")
+
+	s.sql("CREATE ROW POLICY some ON results AS RESTRICTIVE TO ana USING (value > 0)")
+	s.as("ana").expect(slots, "0,0,0,0", "")
+}
+
 func TestCompleteOnly(t *testing.T) {
 	s := openQuietSite(t, nil).withGaps()
 	s.expectComplete(bySource, "H1,3", "keeps the 1 of 3 hospitals that delivered to results throughout")

@@ -24,8 +24,9 @@ import (
 // What a reader is told of a source's missing deliveries follows from its rights:
 //
 //	it could find them by grouping the table              counts, codes and periods
+//	it lacks only those on the platform's opt-out list    likewise
 //	the answer has all of the source's rows, unnamed      only that something is missing
-//	an opt-out or a cohort hides some of its people       likewise
+//	a policy or a cohort hides some of its people         likewise
 //	another policy may hide some of the source's rows     nothing: they might be all that was delivered
 
 // Coverage compares deliveries with expectations; *coverage.Tracker is one. It must be safe for concurrent use.
@@ -226,13 +227,13 @@ func (c *coverFinder) coverOf(snap *catalog.Snapshot, t *schema.Table) *tableCov
 }
 
 // namedSources returns a test for the sources of which the caller may learn what they have delivered. Beyond
-// CoverageFilter, it recognizes row policies that show whole sources.
+// AttendanceFilter, it recognizes row policies that show whole sources.
 func (s *execution) namedSources(t *schema.Table) func(source string) bool {
 	today, live := s.guard.Today().TableByID(t.ID)
 	if !live {
 		return func(string) bool { return false }
 	}
-	reported := s.meter.payer.CoverageFilter(today)
+	reported := s.meter.payer.AttendanceFilter(today)
 	if reported(anySource) {
 		return func(string) bool { return true }
 	}

@@ -27,23 +27,29 @@ func (s *systemTables) sourceRows() (rows [][]schema.Value) {
 func (s *systemTables) fillCoverage(v *logical.Values, tables []*schema.Table) error {
 	var names []string
 	var reports []iter.Seq[sources.Slot]
+	var detailed []func(source string) bool
 	for _, t := range tables {
 		today, live := s.guard.Today().TableByID(t.ID)
 		if s.coverage == nil || !live || t.Reference || t.Summary || t.Release || t.IsAttached() {
 			continue
 		}
-		slots, err := s.coverage.Slots(s.snap, t, s.guard.Rights().CoverageFilter(today), time.UnixMicro(s.env.Now))
+		slots, err := s.coverage.Slots(s.snap, t, s.guard.Rights().AttendanceFilter(today), time.UnixMicro(s.env.Now))
 		if err != nil {
 			return err
 		}
 		names, reports = append(names, t.Name), append(reports, slots)
+		detailed = append(detailed, s.guard.Rights().CoverageFilter(today))
 		v.FeedRows += s.snap.Totals(t.ID).Deliveries + 1
 	}
 
 	v.Feed = func(_ context.Context, yield func([]schema.Value) error) error {
 		for i, slots := range reports {
 			for slot := range slots {
-				if err := yield(coverageRow(names[i], slot)); err != nil {
+				inDetail := detailed[i](slot.Source)
+				if !inDetail && !slot.Expected { // it might consist of one hidden patient's rows
+					continue
+				}
+				if err := yield(coverageRow(names[i], slot, inDetail)); err != nil {
 					return err
 				}
 			}
@@ -53,15 +59,23 @@ func (s *systemTables) fillCoverage(v *logical.Values, tables []*schema.Table) e
 	return nil
 }
 
-func coverageRow(table string, s sources.Slot) []schema.Value {
+// coverageRow gives what depends on the rows of a file only in detail.
+func coverageRow(table string, s sources.Slot, inDetail bool) []schema.Value {
 	timeOrNull := func(at *time.Time) schema.Value {
 		if at == nil {
 			return schema.NullValue(schema.TypeTimestamp)
 		}
 		return schema.IntValue(schema.TypeTimestamp, at.UnixMicro())
 	}
+	detail := func(v schema.Value) schema.Value {
+		if !inDetail {
+			return schema.NullValue(v.Type)
+		}
+		return v
+	}
 	return slices.Concat(textValues(table, s.Source, s.Period, s.State), []schema.Value{
-		schema.BoolValue(s.Expected), schema.BoolValue(s.Late), schema.BoolValue(s.Held), schema.BoolValue(s.Unusual),
-		timeOrNull(s.Due), timeOrNull(s.Loaded), intValue(s.Rows), intValue(s.Rejected),
+		schema.BoolValue(s.Expected), schema.BoolValue(s.Late), schema.BoolValue(s.Held),
+		detail(schema.BoolValue(s.Unusual)), timeOrNull(s.Due),
+		detail(timeOrNull(s.Loaded)), detail(intValue(s.Rows)), detail(intValue(s.Rejected)),
 	})
 }

@@ -1,6 +1,10 @@
 package access
 
-import "github.com/assaydb/assay/storage/schema"
+import (
+	"slices"
+
+	"github.com/assaydb/assay/storage/schema"
+)
 
 // SeesDelivery reports whether the principal may see the deliveries of a source, with their receipts.
 func (r *Rights) SeesDelivery(t *schema.Table, source string) bool {
@@ -16,9 +20,24 @@ func (r *Rights) DeliveryFilter(t *schema.Table) func(source string) bool {
 // CoverageFilter returns a test for the sources of which the principal may learn the delivered periods and their
 // numbers of rows, as it could by grouping the table.
 func (r *Rights) CoverageFilter(t *schema.Table) func(source string) bool {
-	return r.sourceFilter(t, func(p Part) bool {
-		return p.ShowsInClear(schema.VirtualSourceID) && p.ShowsInClear(schema.VirtualPeriodID)
-	})
+	return r.sourceFilter(t, Part.showsSlots)
+}
+
+// AttendanceFilter returns a test for the sources of which the principal may learn whether their files have arrived.
+// Unlike CoverageFilter it holds under opt-outs, which a number of rows would give away, and an arrival does not.
+func (r *Rights) AttendanceFilter(t *schema.Table) func(source string) bool {
+	covered, parts := r.CoverageFilter(t), r.Table(t).Parts
+	return func(source string) bool {
+		return covered(source) || slices.ContainsFunc(parts, func(p Part) bool {
+			p.OptOuts = false
+			reaches := len(p.Sources) == 0 || slices.Contains(p.Sources, source)
+			return reaches && p.hasWholeDeliveries() && p.showsSlots()
+		})
+	}
+}
+
+func (p Part) showsSlots() bool {
+	return p.ShowsInClear(schema.VirtualSourceID) && p.ShowsInClear(schema.VirtualPeriodID)
 }
 
 // RawLineFilter returns a test for the sources whose rejected and skipped lines the principal may read. They hold what

@@ -206,3 +206,19 @@ func TestCompanionsStayOneValue(t *testing.T) {
 		}
 	}
 }
+
+func TestPercentileSign(t *testing.T) {
+	s := openQuietSite(t, nil)
+	for i, typ := range []string{"DECIMAL(18,4)", "DECIMAL(38,10)", "DOUBLE", "INT"} {
+		table := "limits_" + "abcd"[i:i+1]
+		s.sql("CREATE TABLE "+table+" (g INT, x "+typ+", x__comparator TEXT)",
+			"INSERT INTO "+table+" (g, x) VALUES (1, '<5'), (1, '<5'), (1, 6), (1, 7), (1, '>9'), (1, NULL), "+
+				"(2, '>1'), (2, 2), (2, '<=3'), (3, '<5'), (3, 5), (3, 5)")
+		signs := "SELECT g, PERCENTILE_SIGN(x, 0.3), PERCENTILE_SIGN(x, 0.5), PERCENTILE_SIGN(x, 0.8) FROM " + table
+		s.expect(signs+" GROUP BY g", "1,<=,=,>= | 2,?,?,? | 3,<=,=,=", "")
+
+		s.expectGaps("SELECT MEDIAN(x) FROM "+table, "limits-as-values")
+		s.expectGaps("SELECT MEDIAN(x), PERCENTILE_SIGN(x, 0.5) FROM " + table)
+		s.expectGaps("SELECT AVG(x), MEDIAN(x), PERCENTILE_SIGN(x, 0.5) FROM "+table, "limits-as-values")
+	}
+}

@@ -71,6 +71,10 @@ func shorthands() []shorthand {
 				return w.jsonList("{", w.newCall("json_member", x...), sqlparse.OrderItem{Expr: x[0]}, "}")
 			},
 		},
+		{
+			name: "percentile_sign", args: "column, fraction", arity: 2, expand: callRewriter.percentileSign,
+			doc: "how the true percentile compares with PERCENTILE_CONT if results are limits: =, <=, >=, or ?",
+		},
 	}
 }
 

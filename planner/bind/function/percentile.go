@@ -46,3 +46,22 @@ func expandPercentile(e *sqlparse.Call) sqlparse.Expr {
 	out.OrderBy = nil
 	return out
 }
+
+// percentileSign moves the limits as far out as they may lie, and looks whether the percentile follows. Of <5, <5, 6,
+// 7 and 9, the median stays 6, but the lower quartile falls, so it is only known to be at most 5.
+func (w callRewriter) percentileSign(args []sqlparse.Expr) sqlparse.Expr {
+	x, fraction := args[0], args[1]
+	zero := w.newLiteral("0", sqlparse.IntegerLiteral)
+	percentile := func(of sqlparse.Expr) sqlparse.Expr { return w.newAggregate("percentile_cont", of, fraction) }
+	follows := func(direction, staysWithin string, far sqlparse.Expr) sqlparse.Expr {
+		moved := w.newCall("if", w.newCall("=", w.newCall(staysWithin, x, far), zero), far, x)
+		return w.newCall(direction, percentile(moved), percentile(x))
+	}
+	sign := func(text string) sqlparse.Expr { return w.newLiteral(text, sqlparse.StringLiteral) }
+
+	far := w.newLiteral("99999999999999", sqlparse.IntegerLiteral) // beyond any result, and still a DECIMAL(18,4)
+	falls, rises := follows("<", "certainly_above", w.newCall("-", zero, far)), follows(">", "certainly_below", far)
+	return w.newCall("if", falls,
+		w.newCall("if", rises, sign("?"), sign("<=")),
+		w.newCall("if", rises, sign(">="), sign("=")))
+}

@@ -198,9 +198,30 @@ func (c *checker) visitAggregate(n *logical.Aggregate, in, out [][]origin) {
 		c.use(key, grouped, in)
 		out[i] = c.origins(key, in)
 	}
+	signed := signsOfPercentiles(n, in)
+	isSigned := func(f finding) bool { return slices.ContainsFunc(signed, f.samePart) }
 	for i, call := range n.Calls {
+		known := len(c.findings)
 		out[n.FirstCallColumn()+i] = c.visitCall(call.Spec.Name, call.Spec.Distinct, call.Args, in)
+		if isPercentile(call.Spec.Name) {
+			c.findings = append(c.findings[:known], slices.DeleteFunc(c.findings[known:], isSigned)...)
+		}
 	}
+}
+
+func isPercentile(name string) bool { return name == "percentile_cont" || name == "median" }
+
+// signsOfPercentiles returns the comparators that PERCENTILE_SIGN reads. That settles the percentiles beside it, but
+// not a mean.
+func signsOfPercentiles(n *logical.Aggregate, in [][]origin) (signs []origin) {
+	for _, call := range n.Calls {
+		if isPercentile(call.Spec.Name) {
+			for _, i := range expr.Columns(call.Args[0]) {
+				signs = merge(signs, in[i])
+			}
+		}
+	}
+	return slices.DeleteFunc(signs, func(o origin) bool { return o.base || o.role != schema.ComparatorRole })
 }
 
 // visitCall handles an aggregate, or with an empty name another window function.

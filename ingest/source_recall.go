@@ -88,7 +88,7 @@ func (ld *load) applyRecord() {
 	slices.Sort(m.notes)
 	input.Options.FillFrom(&usual)
 	if input.Table != nil && ld.amended == nil {
-		input.Options.TimeZone = cmp.Or(input.Options.TimeZone, measure.ZoneOf(ld.snapshot(), input.Table.ID))
+		input.Options.TimeZone = cmp.Or(input.Options.TimeZone, measure.ZoneOfFiles(ld.snapshot(), input.Table.ID))
 	}
 
 	input.Usual = dialect.Usual{Charset: m.record.Options["encoding"], DateFormats: map[string]string{}}

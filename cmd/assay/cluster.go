@@ -28,6 +28,7 @@ func (cc clusterCmd) command() *cobra.Command {
 	return cli.Group("cluster", "Show cluster status, change settings, finish an upgrade, run a local demo cluster",
 		cc.statusCommand(),
 		cc.setCommand(),
+		cc.timeZoneCommand(),
 		cc.upgradeCommand(),
 		cc.demoCommand(),
 	)

@@ -37,6 +37,7 @@ var innerFloors = map[string][]string{
 		"access/password btree catalog/packed logstore",
 		"catalog",
 		"access catalog/catalogtest consensus groupcommit loss placement tables",
+		"platform",
 		"access/fair access/permit audit erasure measure sources usage",
 		"pieces saved",
 		"settings summary",

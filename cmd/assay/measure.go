@@ -87,7 +87,7 @@ func measureFlags(c *measure.Columns) []roleFlag {
 		{"unit", &c.Unit, "column with the unit"},
 		{"ref-low", &c.RefLow, "column with the lower reference limit"},
 		{"ref-high", &c.RefHigh, "column with the upper reference limit"},
-		{"time-zone", &c.TimeZone, "zone of times that name none, and of the console's days and months"},
+		{"time-zone", &c.TimeZone, `zone of the table's times and days, or "platform" for the platform's`},
 	}
 }
 

@@ -239,7 +239,8 @@ var systemTableNotes = map[string]string{
 	"sources": "One row for each [hospital on the list](hospitals.md). `contacts` is NULL unless you may see them.",
 	"coverage": "One row for each source and period that is " +
 		"[expected or delivered](hospitals.md#see-who-has-delivered). " +
-		"`state` is `loaded`, `missing`, `held` or `expected`, which means not yet due.",
+		"`state` is `loaded`, `missing`, `held` or `expected`, which means not yet due. " +
+		"Under opt-outs you get only the expected ones, without what describes their rows.",
 	"segments": "One row for each live Parquet file of a table.",
 	"usage":    "What each user has read on each day; [Costs](costs.md#see-who-reads-what) explains the columns.",
 }

@@ -194,6 +194,9 @@ func kindCases() map[string]kindCase {
 		"dictionary":           settingCase("dictionary", `{"open":true}`, `{"columns":{"test":"code"}}`, "{}"),
 		"study": definitionCase("study", "studies",
 			`{"purpose":"first","end":"2999-01-01","tables":[{"table":"people","columns":["n"]}]}`, ""),
+		"platform": {
+			change: `PUT /v1/platform {"time_zone":"Asia/Tokyo"}`, show: "GET /v1/platform", listed: "platform settings",
+		},
 		"study-rules": {
 			change: `PUT /v1/study-rules {"require_consent":true}`, show: "GET /v1/study-rules", listed: "study-rules platform",
 		},

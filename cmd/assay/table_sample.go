@@ -10,10 +10,10 @@ import (
 	"strings"
 
 	"github.com/assaydb/assay/cmd/assay/internal/cli"
-	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/http/client"
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/blueprint"
+	"github.com/assaydb/assay/raft/measure"
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 )
@@ -107,14 +107,9 @@ func (tc tableCmd) createFromSample(ctx context.Context, c *client.Client, name 
 	if err != nil {
 		return err
 	}
-	others, err := client.List[api.Table](ctx, c, "/v1/tables")
+	zone, err := platformZone(ctx, c)
 	if err != nil {
 		return err
-	}
-	for _, t := range others {
-		if t.Measure != nil {
-			b.Measure.TimeZone = cmp.Or(b.Measure.TimeZone, t.Measure.TimeZone)
-		}
 	}
 	if err := tc.printBlueprint(b); err != nil {
 		return err
@@ -140,8 +135,9 @@ func (tc tableCmd) createFromSample(ctx context.Context, c *client.Client, name 
 	if b.LoadDoubtful {
 		doubtful = "loaded"
 	}
-	zone := "UTC"
-	if b.HasMeasure() {
+	if !b.HasMeasure() {
+		zone = "UTC"
+	} else if b.Measure.TimeZone != measure.PlatformZone {
 		zone = cmp.Or(b.Measure.TimeZone, zone)
 	}
 	_, err = fmt.Fprintf(tc.term.Out, "table %s %s created: %s, doubtful files are %s, times are in %s\n",

@@ -6,6 +6,7 @@ import (
 
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/platform"
 )
 
 // locator returns where the definition of a request is stored. It is false if that belongs to a missing table.
@@ -36,6 +37,7 @@ func definitionAddresses() map[string]locator {
 		"/v1/grants":                  fixedAt(access.PolicyAddress()),
 		"/v1/grants/revoke":           fixedAt(access.PolicyAddress()),
 		"/v1/limits":                  fixedAt(access.PolicyAddress()),
+		"/v1/platform":                fixedAt(catalog.Address{Kind: catalog.PlatformKind, Name: platform.RecordName}),
 		"/v1/quotas":                  fixedAt(catalog.Address{Kind: catalog.QuotaKind, List: true}),
 		"/v1/sources":                 fixedAt(catalog.Address{Kind: catalog.SourceKind, List: true}),
 	}

@@ -105,6 +105,7 @@ func (h tableHandlers) setUp(w http.ResponseWriter, r *http.Request) error {
 	if !ok {
 		return errs.New(errs.Conflict, "table-dropped", "table %q was dropped concurrently", name)
 	}
+	b.SetsPlatform = callerOf(r).Can(access.Manage) == nil
 	if err := b.Settle(ctx, h.catalog, t); err != nil {
 		return fmt.Errorf("table %q lacks some of its settings, so repeat its set-up: %w", name, err)
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/assaydb/assay/node/study"
 	"github.com/assaydb/assay/planner/cohort"
 	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/raft/measure"
 	"github.com/assaydb/assay/raft/saved"
 	"github.com/assaydb/assay/storage/errs"
 )
@@ -206,7 +207,7 @@ func (h cohortHandlers) patient(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	req.SQL, req.Zone = results.History(), cmp.Or(req.Zone, results.TimeZone)
+	req.SQL, req.Zone = results.History(), cmp.Or(req.Zone, measure.ZoneOf(h.catalog.Snapshot(), t.ID))
 	req.Params["patient"] = strings.TrimSpace(body.Subject)
 	format, err := negotiateFormat(r, paramsOf(r))
 	if err != nil {

@@ -77,6 +77,7 @@ func describeResults(r *http.Request, snap *catalog.Snapshot, t *schema.Table) (
 		return results, measure.ErrUndeclared(t)
 	}
 	results.Measure = *shown.Measure
+	results.Zone = measure.ZoneOf(snap, t.ID)
 	results.Patients = shown.Subject != nil && shown.Subject.Column != ""
 	if shown.Standard != nil {
 		results.Standard, _ = snap.View(shown.Standard.View)

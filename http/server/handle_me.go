@@ -2,6 +2,7 @@ package server
 
 import (
 	"context"
+	"encoding/base64"
 	"net/http"
 	"slices"
 	"strings"
@@ -23,6 +24,14 @@ func (h accountHandlers) meRoutes() []route {
 			rule:    gate.Anybody, audit: trail.Refusals,
 			request:   noBody(),
 			responses: okJSON[api.Me]("the caller"),
+		},
+		{
+			method: "GET", path: "/v1/me/draft-key", handle: h.draftKey,
+			id: "getDraftKey", tag: "access",
+			summary: "Get the key with which the console encrypts the caller's drafts and history",
+			rule:    gate.SignedIn, audit: trail.Refusals,
+			request:   noBody(),
+			responses: okJSON[draftKeyResponse]("the key"),
 		},
 		{
 			method: "PUT", path: "/v1/me/password", handle: h.changePassword,
@@ -76,6 +85,16 @@ func (h accountHandlers) me(w http.ResponseWriter, r *http.Request) error {
 	})
 	me.Erasures = rights.Can(access.Erase) == nil && h.usesErasure(r.Context(), snap.Tables())
 	return writeJSON(w, http.StatusOK, me)
+}
+
+type draftKeyResponse struct {
+	DraftKey string `json:"draft_key"` // in base64
+}
+
+func (accountHandlers) draftKey(w http.ResponseWriter, r *http.Request) error {
+	w.Header().Set("Cache-Control", "no-store")
+	key := callerOf(r).DraftKey("console")
+	return writeJSON(w, http.StatusOK, draftKeyResponse{base64.StdEncoding.EncodeToString(key)})
 }
 
 // usesErasure answers for the console, whose user may have the right to erase and yet see no table.

@@ -69,7 +69,7 @@ func (h queryHandlers) routes() []route {
 			id: "getResults", tag: "queries", nodeLocal: relay.Queries,
 			summary: "Get the result of a background query; supports Range and If-None-Match",
 			rule:    gate.SignedIn, audit: trail.Download,
-			params:    []string{"format", "download", "offset", "limit"},
+			params:    []string{"format", "download", "offset", "limit", "tz"},
 			headers:   []string{"Range", "If-Range", "If-None-Match"},
 			request:   noBody(),
 			responses: rangedResponses(),
@@ -191,7 +191,7 @@ func (h queryHandlers) results(w http.ResponseWriter, r *http.Request) error {
 	}
 
 	defuse := q.text("download") != ""
-	f, err := h.queries.OpenResult(r.Context(), v, format, defuse)
+	f, err := h.queries.OpenResult(r.Context(), v, format, defuse, q.text("tz"))
 	if err != nil {
 		return err
 	}
@@ -220,7 +220,7 @@ func (h queryHandlers) window(w http.ResponseWriter, r *http.Request, v backgrou
 		return errs.New(errs.Invalid, "bad-parameter", "offset and limit need format=arrow")
 	}
 
-	f, err := h.queries.OpenResult(r.Context(), v, format, false)
+	f, err := h.queries.OpenResult(r.Context(), v, format, false, "")
 	if err != nil {
 		return err
 	}

@@ -66,6 +66,7 @@ func (s *Server) routes() []route {
 			jobs:   d.Jobs, catalog: d.Catalog, access: d.Auth.Store(), lister: lister, drained: s.drained,
 		}.routes(),
 		checklistHandlers{cluster: d.Cluster, access: d.Auth.Store(), cfg: s.cfg}.routes(),
+		platformHandlers{catalog: d.Catalog}.routes(),
 		configHandlers{cluster: d.Cluster, cfg: s.cfg, relay: s.relay}.routes(),
 		accountHandlers{
 			auth: d.Auth, oidc: d.OIDC, catalog: d.Catalog, publicURL: s.cfg.PublicURL,

@@ -9,6 +9,7 @@ import (
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/measure"
+	"github.com/assaydb/assay/raft/platform"
 	"github.com/assaydb/assay/raft/tables"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
@@ -30,6 +31,8 @@ type Blueprint struct {
 	SharedNumbers bool `json:"shared_patient_numbers,omitempty"` // a patient has one number at all hospitals
 	Unprotected   bool `json:"unprotected,omitempty"`
 	LoadDoubtful  bool `json:"load_doubtful,omitempty"` // a file with a warning counts without approval
+
+	SetsPlatform bool `json:"-"` // its author may change the platform's settings
 }
 
 // Column is one of the sample file.
@@ -128,7 +131,10 @@ func (b *Blueprint) documents(snap *catalog.Snapshot) (docs []catalog.Document) 
 			units[c.Name] = c.Unit
 		}
 	}
-	if len(mapping.Columns) > 0 {
+	if !b.Reference && snap.Level() >= catalog.LevelKinds {
+		mapping.Options = map[string]string{"places": "round"} // a spreadsheet writes 5.1 as 5.1000000000000005
+	}
+	if len(mapping.Columns)+len(mapping.Options) > 0 {
 		docs = append(docs, catalog.Document{Kind: catalog.MappingKind, Body: mapping.Encode()})
 	}
 	if len(units) > 0 {
@@ -175,5 +181,24 @@ func (b *Blueprint) Settle(ctx context.Context, cat tables.Catalog, t *schema.Ta
 	if !b.HasMeasure() {
 		return nil
 	}
+	if err := b.settleZone(ctx, cat); err != nil {
+		return err
+	}
 	return measure.Declare(ctx, cat, t, b.Measure)
+}
+
+// settleZone gives the table's zone to a platform that has none, and lets the table follow the platform if they agree.
+// UTC always stays the table's own, because that is how dates without a time keep their day.
+func (b *Blueprint) settleZone(ctx context.Context, cat tables.Catalog) error {
+	settings, zone := platform.Of(cat.Snapshot()), b.Measure.TimeZone
+	switch {
+	case zone == "UTC", zone == measure.PlatformZone:
+	case zone == "", zone == settings.TimeZone:
+		b.Measure.TimeZone = measure.PlatformZone
+	case settings.TimeZone == "" && b.SetsPlatform:
+		settings.TimeZone = zone
+		b.Measure.TimeZone = measure.PlatformZone
+		return platform.Set(ctx, cat, settings)
+	}
+	return nil
 }

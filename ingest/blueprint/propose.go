@@ -36,7 +36,7 @@ func bare(heading string) string {
 	return notAlphanumeric.ReplaceAllString(strings.ToLower(heading), "")
 }
 
-// Propose returns the blueprint that suits a file. The platform's zone, if it has one, is for the caller to fill in.
+// Propose returns the blueprint that suits a file.
 func Propose(file *ingest.Sniffed) *Blueprint {
 	b := &Blueprint{}
 	for i, c := range file.Columns {

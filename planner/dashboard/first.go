@@ -17,6 +17,7 @@ type Results struct {
 	Table    *schema.Table
 	Columns  []schema.Column // those that the author may read, with the types of their masks
 	Measure  measure.Columns
+	Zone     string        // in which its days are counted; empty for UTC
 	Standard *schema.Table // the table's standard view, if anything is mapped
 	Patients bool          // the author can count them
 	Expects  bool          // deliveries are expected, so some can be missing
@@ -68,6 +69,7 @@ func fillRows(cards []saved.Card) {
 type writer struct {
 	Results
 	delivered bool   // its rows have a hospital and a period
+	limits    bool   // a value can be a limit, such as <0.5
 	date      string // the column that gives the time axis, unless the periods do
 	names     *strings.Replacer
 }
@@ -82,6 +84,7 @@ func newWriter(r Results) *writer {
 	}
 	m := r.Measure
 	w := &writer{Results: r, delivered: !t.Reference && !t.Summary && !t.Release && !t.IsAttached()}
+	w.limits = w.column(schema.ComparatorRole.Name(local.Value)) != nil
 	if !w.delivered || r.Periods == 1 && !r.Expects { // ten years may have come in one file
 		w.date = cmp.Or(m.Time, w.dateColumn())
 	}
@@ -134,10 +137,10 @@ func (w *writer) column(name string) *schema.Column {
 
 // localTime returns the date column in the table's time zone.
 func (w *writer) localTime() string {
-	if c := w.column(w.date); c == nil || c.Type.Kind != schema.Timestamp || w.Measure.TimeZone == "" {
+	if c := w.column(w.date); c == nil || c.Type.Kind != schema.Timestamp || w.Zone == "" {
 		return quote(w.date)
 	}
-	return "CONVERT_TZ(" + quote(w.date) + ", 'UTC', " + literal(w.Measure.TimeZone) + ")"
+	return "CONVERT_TZ(" + quote(w.date) + ", 'UTC', " + literal(w.Zone) + ")"
 }
 
 // dateColumn prefers a column that the table is partitioned by.
@@ -230,6 +233,19 @@ const (
 		"MEDIAN({value}) AS median,\n  PERCENTILE_CONT({value}, 0.75) AS p75, PERCENTILE_CONT({value}, 0.95) AS p95"
 )
 
+// sign selects whether a percentile is only a bound. The console shows a column with this suffix as part of its number.
+func (w *writer) sign(name, fraction string) string {
+	if !w.limits {
+		return ""
+	}
+	return ",\n  PERCENTILE_SIGN({value}, " + fraction + ") AS " + name + "__sign"
+}
+
+func (w *writer) allSigns() string {
+	return w.sign("p5", "0.05") + w.sign("p25", "0.25") + w.sign("median", "0.5") + w.sign("p75", "0.75") +
+		w.sign("p95", "0.95")
+}
+
 // chart returns a card of half the page's width. A spec holds settings and their values in turn.
 func chart(title, sql string, ignores []string, spec ...string) saved.Card {
 	settings := map[string]string{"z": "-1", "facet": "-1"}
@@ -253,13 +269,14 @@ func (w *writer) inUnit(card saved.Card, title string) saved.Card {
 // spread has the cards that show values.
 func (w *writer) spread() []saved.Card {
 	if !w.hasTime() {
-		sql := "SELECT {kind},\n  " + percentiles + "\nFROM {table}\nWHERE {numeric}\nGROUP BY {kind}"
+		sql := "SELECT {kind},\n  " + percentiles + w.allSigns() +
+			"\nFROM {table}\nWHERE {numeric}\nGROUP BY {kind}"
 		box := chart("Percentiles", sql, nil, "chart", "box", "x", "0", "y", "p5,p25,median,p75,p95")
 		return []saved.Card{w.inUnit(box, "Value")}
 	}
 
 	cards := []saved.Card{w.inUnit(chart("Percentiles over time",
-		"SELECT {period} AS period,\n  "+percentiles+",\n  {kind}\n"+
+		"SELECT {period} AS period,\n  "+percentiles+",\n  {kind}"+w.allSigns()+"\n"+
 			"FROM {table}\nWHERE {numeric}\nGROUP BY 1, {kind}\nORDER BY 1",
 		nil, "chart", "band", "x", "0", "y", "1,2,3,4,5"), "Value")}
 	if !w.delivered {
@@ -271,7 +288,7 @@ func (w *writer) spread() []saved.Card {
 			"  WHERE :hospital IS NULL OR _source IN (:hospital)\n  GROUP BY 1 ORDER BY COUNT(*) DESC, 1 LIMIT 1\n)\n"+
 			"SELECT {period} AS period,\n"+
 			"  IF(_source = (SELECT code FROM chosen), _source, 'All others') AS compared_hospital,\n"+
-			"  MEDIAN({value}) AS median, {kind}\n"+
+			"  MEDIAN({value}) AS median, {kind}"+w.sign("median", "0.5")+"\n"+
 			"FROM {table}\nWHERE {numeric}\nGROUP BY 1, 2, {kind}\nORDER BY 1, 2",
 		nil, "chart", "line", "x", "0", "z", "1", "y", "2"), "Median")
 	versus.Text = "The chosen hospital, or else the one with the most results."
@@ -327,7 +344,7 @@ func (w *writer) units() []saved.Card {
 	return []saved.Card{{
 		Kind: saved.CardTable, Title: "Units of this test", Ignores: w.anyUnit(), Width: gridColumns / 2, Height: 2,
 		Labels: map[string]string{w.Measure.Test: "Test", w.Measure.Unit: "Unit", "results": "Numeric results"},
-		SQL: "SELECT {kind}, COUNT(*) AS results,\n  " + percentiles +
+		SQL: "SELECT {kind}, COUNT(*) AS results,\n  " + percentiles + w.allSigns() +
 			"\nFROM {table}\nWHERE {numeric}\nGROUP BY {kind}\nORDER BY 3 DESC, 1, 2",
 	}}
 }

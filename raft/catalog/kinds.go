@@ -96,6 +96,7 @@ const (
 	DictionaryKind      = "dictionary"
 	StudyKind           = "study"
 	StudyRulesKind      = "study-rules"
+	PlatformKind        = "platform"
 	ExtractKind         = "extract"
 	ComparisonKind      = "comparison"
 	// DefinitionPrefix starts the name of each kind of the class Definition.
@@ -110,6 +111,7 @@ var kinds = []Kind{
 	{Name: SourceKind, Level: LevelFailClosed, Export: "hospital"},
 	{Name: StudyKind, Level: LevelKinds, Export: "study"},
 	{Name: StudyRulesKind, Level: LevelKinds, Export: "study_rules"},
+	{Name: PlatformKind, Level: LevelKinds, Export: "platform"},
 
 	{Name: ChecksKind, Scope: TableScope, Level: LevelBase, Export: "checks"},
 	{Name: ExpectationsKind, Scope: TableScope, Level: LevelBase, Export: "expectations"},

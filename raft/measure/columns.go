@@ -7,9 +7,9 @@ import (
 	"slices"
 
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/platform"
 	"github.com/assaydb/assay/raft/tables"
 	"github.com/assaydb/assay/storage/errs"
-	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -26,8 +26,7 @@ type Columns struct {
 	Name    string `json:"name,omitempty"` // of the test, as people call it
 	Time    string `json:"time,omitempty"` // of sampling
 
-	// TimeZone is that in which the console counts days, and loads read the times for which nothing else names one.
-	// Declaring without it keeps the present one.
+	// TimeZone is the table's own, or PlatformZone; see zone.go. Declaring without it keeps the present one.
 	TimeZone string `json:"time_zone,omitempty"`
 }
 
@@ -106,20 +105,16 @@ func storedIDs(snap Snapshot, table uint32) columnIDs {
 	return ids
 }
 
-// ZoneOf returns a table's time zone, or "" for UTC. It holds even if the table has lost its test or value.
-func ZoneOf(snap Snapshot, table uint32) (zone string) {
-	_ = json.Unmarshal(storedMembers(snap, table)[ZoneMember], &zone) // most have none
-	return zone
-}
-
 func (ids columnIDs) store(ctx context.Context, cat tables.Catalog, table uint32, zone string) error {
 	members := map[string]any{}
 	for name, list := range ids {
 		members[name] = list
 	}
-	if zone != "" && zone != "UTC" {
+	isOld := cat.Snapshot().Level() < catalog.LevelKinds
+	meansUTC := zone == "UTC" || zone == PlatformZone // below that level, the platform has no zone
+	if zone != "" && (!isOld || !meansUTC) {
 		members[ZoneMember] = zone
-		if cat.Snapshot().Level() < catalog.LevelKinds { // an older node would read times as UTC
+		if isOld { // an older node would read times as UTC
 			if _, err := cat.Propose(ctx, catalog.RaiseLevel(catalog.LevelKinds)); err != nil {
 				return err
 			}
@@ -145,7 +140,7 @@ func Of(snap Snapshot, t *schema.Table) (c Columns, ok bool) {
 			*r.column = column.Name
 		}
 	}
-	c.TimeZone = ZoneOf(snap, t.ID)
+	c.TimeZone = declaredZone(snap, t.ID)
 	return c.Without(t, nil)
 }
 
@@ -175,8 +170,8 @@ func (c Columns) Check(t *schema.Table) error {
 }
 
 func (c Columns) identify(t *schema.Table) (columnIDs, error) {
-	if _, err := expr.Location(cmp.Or(c.TimeZone, "UTC")); err != nil {
-		return nil, errs.New(errs.Meaning, "bad-measure", "%.70q is no time zone such as Europe/Vienna", c.TimeZone)
+	if err := platform.CheckZone(c.TimeZone); err != nil && c.TimeZone != PlatformZone {
+		return nil, err
 	}
 
 	ids, roleOf := columnIDs{}, map[int]string{}
@@ -214,7 +209,7 @@ func Declare(ctx context.Context, cat tables.Catalog, t *schema.Table, c Columns
 	if err != nil {
 		return err
 	}
-	if err := ids.store(ctx, cat, t.ID, cmp.Or(c.TimeZone, ZoneOf(cat.Snapshot(), t.ID))); err != nil {
+	if err := ids.store(ctx, cat, t.ID, cmp.Or(c.TimeZone, declaredZone(cat.Snapshot(), t.ID))); err != nil {
 		return err
 	}
 	return renewView(ctx, cat, t)
@@ -241,7 +236,7 @@ func FollowRetype(ctx context.Context, cat tables.Catalog, old, next *schema.Tab
 	for name, list := range ids {
 		if at := slices.Index(list, was); at >= 0 && was != is {
 			ids[name] = append(list[:at+1], is)
-			return ids.store(ctx, cat, old.ID, ZoneOf(cat.Snapshot(), old.ID))
+			return ids.store(ctx, cat, old.ID, declaredZone(cat.Snapshot(), old.ID))
 		}
 	}
 	return nil

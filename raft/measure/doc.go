@@ -1,6 +1,7 @@
 // Package measure says what the columns of a table of results mean, and makes the results comparable.
 //
 //	columns.go    Columns: which column holds the test, the value, the unit and the reference range
+//	zone.go       the time zone of a table, which is usually the platform's
 //	propose.go    Propose guesses them from a sample of rows
 //	standard.go   Standard: the table's mapping table, and the view that applies it
 //	mapping.go    the rows of a mapping table, and the rules that they must obey

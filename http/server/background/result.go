@@ -2,6 +2,7 @@ package background
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -47,13 +48,24 @@ func (c *limitedWriter) Write(p []byte) (int, error) {
 }
 
 // OpenResult opens a result in the given format. Each format is encoded to a file on first use, so that Range and ETag
-// refer to stable bytes.
-func (r *Runner) OpenResult(ctx context.Context, status Status, format encode.Format, defuse bool) (*os.File, error) {
-	name := r.path(status.ID, "result"+format.Extension())
+// refer to stable bytes. A format that has local times gets those of tz, or else of the query.
+func (r *Runner) OpenResult(
+	ctx context.Context, status Status, format encode.Format, defuse bool, tz string,
+) (*os.File, error) {
+	zone, err := expr.Location(cmp.Or(tz, status.Zone))
+	if err != nil {
+		return nil, errs.New(errs.Invalid, "bad-parameter", "tz=%q is not a known time zone", tz)
+	}
+	stem := "result"
+	if tz != "" {
+		stem = fmt.Sprintf("zoned-%x", tz)
+	}
+
+	name := r.path(status.ID, stem+format.Extension())
 	if format == encode.Arrow {
 		name = r.path(status.ID, resultFile)
 	} else if defuse {
-		name = r.path(status.ID, "result.defused"+format.Extension())
+		name = r.path(status.ID, stem+".defused"+format.Extension())
 	}
 	if f, err := os.Open(name); err == nil {
 		return f, nil
@@ -68,9 +80,11 @@ func (r *Runner) OpenResult(ctx context.Context, status Status, format encode.Fo
 		return f, nil
 	}
 
-	zone, err := expr.Location(status.Zone)
-	if err != nil {
-		return nil, err
+	if tz != "" { // one copy in each of 600 zones would fill the disk
+		others, _ := filepath.Glob(r.path(status.ID, "zoned-*"+format.Extension()))
+		for _, other := range others {
+			_ = os.Remove(other) // it expires with the result anyway
+		}
 	}
 	opts := encode.Options{Defuse: defuse, Zone: zone, TempDir: filepath.Dir(name)}
 	tmp := name + "." + schema.NewID().String() + ".tmp"

@@ -58,6 +58,7 @@ func kinds() []kind {
 		{name: "attached_table", required: "name location columns", blank: blank[attachedTable], showsData: true},
 		{name: "cluster", required: "replicas", blank: blank[clusterSettings]},
 		{name: "source", required: "name max_storage_bytes", blank: blank[source]},
+		{name: "platform", required: "time_zone", blank: blank[platformSettings]},
 		{name: "hospital", required: "source", blank: blank[hospital]},
 		{name: "role", required: "name", blank: blank[role]},
 		{name: "user", required: "name", blank: blank[user]},

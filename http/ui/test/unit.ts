@@ -2,11 +2,11 @@ import { deepEqual, doesNotMatch, equal, ok } from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { fixesColumn, holdsPassword, indexAtByte, isQuery, parameterNames, reachesLimit } from "../src/api/statement";
-import { monthsBetween, unfinishedIn } from "../src/charts/unfinished";
+import { absentFrom, monthsBetween, unfinishedIn } from "../src/charts/unfinished";
 import { reasonInWords, remarksOf } from "../src/deliveries/words";
 import { formatDuration, formatFigure } from "../src/lib/format";
 import { cellText } from "../src/lib/values";
-import { startOfDay } from "../src/lib/zone";
+import { localTime, startOfDay } from "../src/lib/zone";
 import "./ask";
 import "./editor";
 import "./charts";
@@ -86,6 +86,27 @@ test("a period is unfinished if it lacks a month, a file or its end", () => {
   deepEqual(marked("2025-12", [], "..2025-08"), ["2025-Q3"]);
   deepEqual(marked("2025-12", [], "", "2025-12-20"), ["2025-Q4"]);
   deepEqual(marked("2025-11", [], "", "2026-02-15", ["1950", "1960", "2025"]), []);
+});
+
+test("a month without any row is marked, unless its files are there", () => {
+  const absent = (loaded: string[], gaps: string[], window = "") =>
+    absentFrom(
+      ["2025-02", "2025-04"],
+      "month",
+      { months: loaded, sources: [{ source: "A", loaded, gaps }] },
+      [window],
+      0,
+    );
+  deepEqual(absent(monthsBetween("2025-01", "2025-06"), ["2025-05"]), []);
+  deepEqual(absent([], []), ["2025-03-01"]);
+  const owed = ["2025-01", "2025-03", "2025-05", "2025-08"];
+  deepEqual(absent(["2025-02", "2025-04"], owed), ["2025-01-01", "2025-03-01", "2025-05-01"]);
+  deepEqual(absent(["2025-02", "2025-04"], owed, "2025-02..2025-04"), ["2025-03-01"]);
+});
+
+test("a time is shown by the clocks of its zone", () => {
+  equal(localTime("2025-02-28 15:00:00.000001", "Asia/Tokyo"), "2025-03-01 00:00:00.000001");
+  equal(localTime("2025-03-30 01:00:00", "Europe/Vienna"), "2025-03-30 03:00:00");
 });
 
 test("a card's own choice of a column is noticed", () => {

@@ -17,6 +17,7 @@ async function changePassword({ again, ...body }: Values) {
 function forgetQueries() {
   remember("history", null);
   remember("draft", null);
+  remember("typed", null, sessionStorage);
 }
 
 export function AccountScreen() {

@@ -35,6 +35,10 @@ export interface Column {
   /** The console adds these to a result: what its codes are called, and which of its periods lack data. */
   names?: Names;
   unfinished?: string[];
+  /** The periods that should have rows, and have none. */
+  absent?: string[];
+  /** The zone in which its timestamps are shown. The cells stay in UTC. */
+  zone?: string;
 }
 
 interface AttachOptions {

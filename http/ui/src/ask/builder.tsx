@@ -22,7 +22,9 @@ export function Builder(props: { scope: Scope; question: Question; onChange(ques
   const tests = question.filters.filter((filter) => picksTests(scope, filter) && isComplete(filter, scope.table));
   const units = useLoad((abort) => unitsAsked(tests, scope, abort), [tests, scope.standard]).data ?? [];
   const sortable = outputs.length
-    ? outputs.map((output): Choice => [output.name, outputLabel(scope, output, outputs)])
+    ? outputs
+        .filter(({ role }) => role !== "sign")
+        .map((output): Choice => [output.name, outputLabel(scope, output, outputs)])
     : rowFields(scope).map(({ name }): Choice => [name, columnLabel(scope, name)]);
   const sort = sortable.find(([name]) => name === question.sort)?.[0] ?? "";
 

@@ -3,11 +3,13 @@
 //   SELECT DATE_FORMAT(`taken`, '%Y-%m') AS `taken_month`, AVG(`value`) AS `avg_value`
 //   FROM `labs` WHERE `test` = 'GLU' GROUP BY 1 ORDER BY 1
 
+import { SIGN_SUFFIX } from "../lib/signs";
 import { asText, columnSQL, conditionSQL, groupSQL } from "./condition";
 import {
   codeOf,
   COMPARISONS,
   completed,
+  fieldOf,
   fieldsOf,
   type Filter,
   freeName,
@@ -41,12 +43,19 @@ const rangeNames = { outside: "outside_range", inside: "within_range", high: "ab
 /** A column of the result. Those that are known and unknown say how many rows a share rests on. */
 export type Output = { name: string; sql: string } & (
   | { role: "group" | "unit"; group: Group }
-  | { role: "measure" | "known" | "unknown" | "from" | "to" | "basis"; measure: Measure }
+  | { role: "measure" | "known" | "unknown" | "from" | "to" | "basis" | "sign"; measure: Measure }
 );
 
 function whereSQL(scope: Scope, { where = [], any }: Measure): string {
   return where.map((filter) => conditionSQL(scope, filter, "share")).join(any ? " OR " : " AND ");
 }
+
+const fractionOf = ({ fn, percent = DEFAULT_PERCENTILE }: Measure) =>
+  fn === "median" ? "0.5" : (percent / 100).toFixed(12).replace(/\.?0+$/, "");
+
+/** Reports whether a measure is a percentile that results such as "<5" can turn into a bound. */
+const needsSign = (scope: Scope, { fn, column }: Measure) =>
+  ["median", "percentile", "spread"].includes(fn) && !!fieldOf(scope, `${column}__comparator`);
 
 function measureOutput(scope: Scope, measure: Measure): Output {
   const { fn, column, where = [], percent = DEFAULT_PERCENTILE } = measure;
@@ -58,8 +67,10 @@ function measureOutput(scope: Scope, measure: Measure): Output {
   if (ofPeople) return output(fn === "patients" ? fn : `distinct_${column}`, "COUNT(DISTINCT `_subject`)");
   if (fn === "distinct") return output(`distinct_${column}`, `COUNT(DISTINCT ${argument})`);
   if (fn === "percentile" || fn === "spread") {
-    const fraction = (percent / 100).toFixed(12).replace(/\.?0+$/, "");
-    return output(`p${percent}_${column}`.replace(/^(p\d+)\./, "$1_"), `PERCENTILE_CONT(${argument}, ${fraction})`);
+    return output(
+      `p${percent}_${column}`.replace(/^(p\d+)\./, "$1_"),
+      `PERCENTILE_CONT(${argument}, ${fractionOf(measure)})`,
+    );
   }
   if (fn !== "share" && fn !== "matching") return output(`${fn}_${column}`, `${aggregates[fn]}(${argument})`);
 
@@ -103,8 +114,10 @@ function intervalSQL(scope: Scope, measure: Measure): string[] {
     measure.fn === "avg"
       ? `1.96 * STDDEV_SAMP(${x})`
       : `1.58 * (PERCENTILE_CONT(${x}, 0.75) - PERCENTILE_CONT(${x}, 0.25))`;
+  const quartiles = needsSign(scope, measure) ? [0.25, 0.5, 0.75] : [];
+  const unknown = [`COUNT(${x}) < ${FEWEST_VALUES}`, ...quartiles.map((q) => `PERCENTILE_SIGN(${x}, ${q}) <> '='`)];
   return around(
-    (sign) => `IF(COUNT(${x}) < ${FEWEST_VALUES}, NULL, ${centre} ${sign} ${spread} / SQRT(COUNT(${x})))`,
+    (sign) => `IF(${unknown.join(" OR ")}, NULL, ${centre} ${sign} ${spread} / SQRT(COUNT(${x})))`,
     `COUNT(${x})`,
   );
 }
@@ -149,6 +162,13 @@ export function outputsOf(asked: Question, scope: Scope): Output[] {
     intervalSQL(scope, measures[0]).forEach((sql, i) =>
       add({ role: roles[i], measure: measures[0], name: `interval_${roles[i]}`, sql }),
     );
+  }
+
+  for (const output of [...outputs]) {
+    if (output.role !== "measure" || !needsSign(scope, output.measure)) continue;
+    const { measure, name } = output;
+    const sql = `PERCENTILE_SIGN(${columnSQL(scope, measure.column)}, ${fractionOf(measure)})`;
+    add({ role: "sign", measure, name: name + SIGN_SUFFIX, sql });
   }
   return outputs;
 }

@@ -5,6 +5,7 @@
 import { quoteTable, tableSQL } from "../api/names";
 import type { Column, Table } from "../api/types";
 import { type Cell, isNumeric, isTemporal } from "../lib/values";
+import { zoneOfTable } from "../lib/zone";
 import type { Lookup } from "../names/lookup";
 
 export const STEPS = ["hour", "day", "week", "month", "quarter", "year"] as const;
@@ -110,7 +111,7 @@ export function storedName(scope: Scope, column: string): string {
   return ((role && standardOf(scope)?.measure[role]) ?? base) + companion;
 }
 
-export const zoneOf = ({ table }: Scope) => table.measure?.time_zone;
+export const zoneOf = ({ table }: Scope) => zoneOfTable(table);
 
 export const isOneOf = <T extends string>(all: readonly T[], word: unknown): word is T => all.includes(word as T);
 

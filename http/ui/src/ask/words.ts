@@ -84,7 +84,7 @@ export function outputLabel(scope: Scope, output: Output, all: Output[]): string
 
   const { fn, percent } = output.measure;
   const spreadAlone = all.every((each) => !("measure" in each) || each.measure.column === output.measure.column);
-  if (fn === "spread" && spreadAlone) return words.rank(percent!);
+  if (fn === "spread" && spreadAlone && output.role !== "sign") return words.rank(percent!);
 
   const label = measureLabel(scope, output.measure);
   if (output.role === "measure") return fn === "share" ? words.inPercent(label) : label;

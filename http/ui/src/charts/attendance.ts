@@ -8,11 +8,11 @@ import { fixesColumn } from "../api/statement";
 import { probe, shared } from "../api/turns";
 import type { Query, Statement, Table } from "../api/types";
 import { isMonth } from "../lib/format";
-import { groupBy, unique } from "../lib/lists";
+import { extent, groupBy, runsOf, unique } from "../lib/lists";
 import { charts } from "../text/charts";
 import { type Data, groupsOf } from "./data";
 import { calendarOf, isTime } from "./time";
-import { type Attendance, monthsBetween, unfinishedIn } from "./unfinished";
+import { absentFrom, type Attendance, monthsBetween, unfinishedIn } from "./unfinished";
 
 export const takesDeliveries = (table: Table) => !table.reference && !table.materialized && !table.attached;
 
@@ -27,8 +27,10 @@ async function readAttendance(table: Table): Promise<Attendance> {
   const grid = await read<Grid>(v1`/tables/${table.name}/grid`);
   let slots = grid.sources.flatMap(({ source, cells }) => grid.periods.map((period, i) => [source, period, cells[i]]));
   if (!slots.length && table.partial) {
-    // Under opt-outs a reader is not told of deliveries, but sees their rows.
-    const sql = `SELECT _source, _period, '0' FROM ${quoteTable(table)} GROUP BY 1, 2`;
+    // Under opt-outs a reader gets no grid, but sees the rows and what is owed.
+    const sql = `SELECT _source, _period, '0' FROM ${quoteTable(table)} GROUP BY 1, 2
+      UNION ALL SELECT source, period, 'm' FROM assay.coverage
+      WHERE table_name = ${quoteText(table.name)} AND state IN ('missing', 'held')`;
     slots = (await probe({ sql })) as string[][];
   }
 
@@ -56,6 +58,14 @@ function narrowed({ months, sources }: Attendance, { sql, filters = [], complete
 
 const MAX_LISTED = 4;
 
+/** Spells periods. Three or more in a row become a range. */
+function inRuns(periods: string[], { place, label }: ReturnType<typeof calendarOf>): string[] {
+  return runsOf(periods, place).flatMap((run) => {
+    const labels = run.map(label);
+    return labels.length > 2 ? charts.periodRange(labels[0], labels.at(-1)!) : labels;
+  });
+}
+
 /** Marks the unfinished periods of a chart, and says so below it. */
 export async function withUnfinished(data: Data, { query, statement }: Origin, tables: Table[]): Promise<Data> {
   const { kind, spec } = data.layout;
@@ -70,19 +80,29 @@ export async function withUnfinished(data: Data, { query, statement }: Origin, t
   const periods = (statement.filters ?? []).filter(({ column }) => column === "_period");
   const windows = [spec.window ?? "", ...periods.map(({ from, to }) => `${from ?? ""}..${to ?? ""}`)];
   const column = data.columns[at];
-  const unfinished = unfinishedIn(
-    cellsOf(at).sort(),
-    column.name,
-    narrowed(attendance, statement),
-    windows,
-    Date.now(),
-  );
-  if (!unfinished.length) return data;
+  const cells = cellsOf(at).sort();
+  const asked = narrowed(attendance, statement);
+  const unfinished = unfinishedIn(cells, column.name, asked, windows, Date.now());
 
-  const labels = unfinished.slice(-MAX_LISTED).map(calendarOf(cellsOf(at), column.name).label);
+  // Without this warning, no owed month passes the statement's conditions, and the axis need not reach any.
+  const lacksFiles = query.warnings?.some(({ code }) => code === "incomplete");
+  const { place } = calendarOf(cells, column.name);
+  const [low, high] = extent(cells.map(place));
+  const absent = absentFrom(cells, column.name, asked, windows, Date.now()).filter(
+    (day) => lacksFiles || (low < place(day) && place(day) < high),
+  );
+
+  const caption = (periods: string[], say: (latest: string[], more: number) => string) => {
+    const labels = inRuns(periods, calendarOf(cells, column.name));
+    return labels.length ? [say(labels.slice(-MAX_LISTED), Math.max(0, labels.length - MAX_LISTED))] : [];
+  };
   return {
     ...data,
-    columns: data.columns.with(at, { ...column, unfinished }),
-    captions: [...data.captions, charts.unfinishedPeriods(labels, unfinished.length - labels.length)],
+    columns: data.columns.with(at, { ...column, unfinished, absent }),
+    captions: [
+      ...data.captions,
+      ...caption(unfinished, charts.unfinishedPeriods),
+      ...caption(absent, charts.absentPeriods),
+    ],
   };
 }

@@ -4,6 +4,7 @@ import type { Column } from "../api/types";
 import { withName } from "../lib/format";
 import { extent, groupBy, unique } from "../lib/lists";
 import { type Cell, isNumeric } from "../lib/values";
+import { localTime } from "../lib/zone";
 import { charts } from "../text/charts";
 import { type Bins, edgeOf, roundNumbers } from "./bins";
 import { cellLabel, type Measure, tickLabels, toNumber } from "./labels";
@@ -34,21 +35,30 @@ export const slotsOf = ({ low, high, step }: Axis) => Math.round((high - low) / 
 
 const collator = new Intl.Collator(undefined, { numeric: true });
 
+const calendarIn = (cells: string[], column: Column) =>
+  isTime(cells, column)
+    ? calendarOf(
+        cells.map((cell) => localTime(cell, column.zone)),
+        column.name,
+      )
+    : undefined;
+
 /** Spells the values of a column. A name that two of them share is followed by the code. */
-function labeller(cells: string[], { names, unfinished }: Column, calendar?: { label(cell: string): string }) {
+function labeller(cells: string[], { names, unfinished, zone }: Column, calendar?: { label(cell: string): string }) {
   const namesakes = groupBy(names ? cells : [], (cell) => names!.get(cell));
   return (cell: Cell): string => {
     const name = names?.get(cell);
     if (cell === null || !(name || calendar)) return cellLabel(cell);
     if (name) return namesakes.get(name)?.length === 1 ? name : withName(cell, name);
-    return unfinished?.includes(cell) ? charts.unfinished(calendar!.label(cell)) : calendar!.label(cell);
+    const label = calendar!.label(localTime(cell, zone));
+    return unfinished?.includes(cell) ? charts.unfinished(label) : label;
   };
 }
 
 /** Sorts the distinct values of a column by time, size or alphabet, with NULL last. */
 export function ordered(cells: Cell[], column: Column): { values: Cell[]; label(cell: Cell): string } {
   const filled = unique(cells).filter((cell) => cell !== null);
-  const calendar = isTime(filled, column) ? calendarOf(filled, column.name) : undefined;
+  const calendar = calendarIn(filled, column);
   const place = calendar?.place ?? (isNumeric(column.type) ? Number : undefined);
   const places = new Map(filled.map((cell) => [cell, place?.(cell) ?? 0]));
   const spelled = (cell: string) => column.names?.get(cell) ?? cell;
@@ -89,10 +99,15 @@ function numberTicks(low: number, high: number, pixels: number, whole: boolean, 
 /** Returns an axis on which distance has a meaning, if the column holds times or numbers. */
 export function continuousAxis(cells: Cell[], column: Column): Axis | undefined {
   const filled = unique(cells).filter((cell) => cell !== null);
-  const calendar = isTime(filled, column) ? calendarOf(filled, column.name) : undefined;
+  const calendar = calendarIn(filled, column);
   if (!filled.length || column.names?.size || !(calendar || isNumeric(column.type))) return undefined;
 
-  const places = new Map<Cell, number>(filled.map((cell) => [cell, (calendar?.place ?? toNumber)(cell)]));
+  const places = new Map<Cell, number>(
+    [...filled, ...(column.absent ?? [])].map((cell) => [
+      cell,
+      (calendar?.place ?? toNumber)(localTime(cell, column.zone)),
+    ]),
+  );
   const all = [...places.values()];
   const [low, high] = extent(all);
   if (filled.length > 1 && low === high) return undefined; // they differ by less than a double or a millisecond

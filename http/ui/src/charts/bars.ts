@@ -3,6 +3,7 @@
 import * as Plot from "@observablehq/plot";
 import { formatCount } from "../lib/format";
 import { groupBy } from "../lib/lists";
+import { signAt } from "../lib/signs";
 import { charts } from "../text/charts";
 import { slotsOf } from "./axis";
 import { channels, colorOf, type Extent, type Marks, ROW_PIXELS, type Size, SMALL_TEXT } from "./frame";
@@ -36,7 +37,7 @@ const reachable = (scene: Scene, count: number) => (extent: Extent) =>
     : { ...extent, along: [extent.point.at - 0.5, extent.point.at + 0.5] as [number, number] };
 
 function figureOf({ point: { row, measures, interval } }: Extent) {
-  const figure = shortLabel(row[measures[0].index], measures[0]);
+  const figure = signAt(row, measures[0].sign) + shortLabel(row[measures[0].index], measures[0]);
   return interval ? charts.withCount(figure, formatCount(interval[2])) : figure;
 }
 

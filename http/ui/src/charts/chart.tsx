@@ -8,7 +8,9 @@ import { isSelect, reachesLimit } from "../api/statement";
 import type { Query, Statement, Table, Warning } from "../api/types";
 import { fileName, formatTime } from "../lib/format";
 import { unique } from "../lib/lists";
+import { isSign, signColumn, signAt } from "../lib/signs";
 import { isNumeric } from "../lib/values";
+import { localTime } from "../lib/zone";
 import { useLoad } from "../state/load";
 import { charts } from "../text/charts";
 import { t } from "../text/en";
@@ -123,6 +125,7 @@ function Loaded(props: Props & { data: Data; warnings: string[] }) {
         {kind === "pivot" && <Pivot data={data} title={title} onPick={onPick} />}
         {scene && <Picture scene={scene} title={title} height={height} onPick={onPick} />}
       </div>
+      {kind === "pivot" && data.captions.length > 0 && <small class="muted">{data.captions.join(" ")}</small>}
       {scene && (
         <div class="row spread chart-foot">
           <small class="muted">
@@ -187,16 +190,21 @@ function Numbers({ scene }: { scene: Scene }) {
 
 /** Every column of the first row. */
 function Figures({ data: { columns, rows, titles, measures, layout } }: { data: Data }) {
-  const items = columns.map(({ type, names }, i): [string, ComponentChildren] => {
+  const items = columns.map(({ type, names, zone }, i): [string, ComponentChildren] => {
     const cell = rows[0][i];
     const measure = measures.find(({ index }) => index === i) ?? { percent: false, unit: "" };
     const title = (columns.length === 1 && layout.spec.ytitle) || titles[i];
-    if (!isNumeric(type) || cell === null) return [title, names?.get(cell) ?? cellLabel(cell)];
-    return [title, <span title={exactLabel(cell, measure)}>{withUnit(shortLabel(cell, measure), measure)}</span>];
+    if (!isNumeric(type) || cell === null) return [title, names?.get(cell) ?? cellLabel(localTime(cell, zone))];
+    return [
+      title,
+      <span title={exactLabel(cell, measure)}>
+        {signAt(rows[0], signColumn(columns, i)) + withUnit(shortLabel(cell, measure), measure)}
+      </span>,
+    ];
   });
   return (
     <div class="single">
-      <Facts large items={items} />
+      <Facts large items={items.filter((_, i) => !isSign(columns, i))} />
     </div>
   );
 }

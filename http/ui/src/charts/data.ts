@@ -2,6 +2,7 @@
 
 import type { Rows } from "../api/arrow";
 import { unique } from "../lib/lists";
+import { signColumn } from "../lib/signs";
 import type { Cell } from "../lib/values";
 import { charts } from "../text/charts";
 import { type Axis, binAxis } from "./axis";
@@ -52,6 +53,7 @@ export function dataOf({ columns, rows }: Rows, layout: Layout, names: Record<st
   const measures = layout.ys.map((index, i) => ({
     index,
     label: titles[index],
+    sign: signColumn(columns, index),
     percent: settingOf(layout, "format", i) === "percent",
     unit: settingOf(layout, "unit", i),
   }));
@@ -62,7 +64,7 @@ export function dataOf({ columns, rows }: Rows, layout: Layout, names: Record<st
   const [of, ...parts] = (layout.spec.interval ?? "").split(",").map(Number);
   const ranked = layout.kind === "bar" && !isComputed(layout) && String(layout.ys) === String(of);
   if (!ranked || parts.length !== 3 || !parts.every((i) => columns[i])) return data;
-  const bounds = parts.slice(0, 2).map((index) => ({ ...measures[0], index, label: titles[index] }));
+  const bounds = parts.slice(0, 2).map((index) => ({ ...measures[0], index, label: titles[index], sign: -1 }));
   return {
     ...data,
     intervals: true,

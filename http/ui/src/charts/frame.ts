@@ -1,7 +1,8 @@
 // One panel as a plot: its two axes and its reference range, around the marks of some kind of chart.
 
 import * as Plot from "@observablehq/plot";
-import { range } from "../lib/lists";
+import { range, runsOf } from "../lib/lists";
+import { signAt } from "../lib/signs";
 import type { Axis } from "./axis";
 import { roundNumbers } from "./bins";
 import { tickLabels } from "./labels";
@@ -131,14 +132,33 @@ function referenceMarks({ reference, upright, kind }: Scene): Plot.Markish[] {
 
 /** Veils the marks of unfinished periods. */
 function unfinishedMarks({ unfinished, axis: { step } }: Scene): Plot.Markish[] {
-  const slot = { x1: (at: number) => at - step / 2, x2: (at: number) => at + step / 2, className: "unfinished" };
+  const runs = runsOf(
+    unfinished.toSorted((a, b) => a - b),
+    Number,
+  );
+  const slot = {
+    x1: (run: number[]) => run[0] - step / 2,
+    x2: (run: number[]) => run.at(-1)! + step / 2,
+    className: "unfinished",
+  };
   const edge = { stroke: GREY, strokeDasharray: "2 3" };
   return unfinished.length
     ? [
-        Plot.rect(unfinished, { ...slot, fill: PAPER, fillOpacity: 0.4 }),
-        Plot.rect(unfinished, { ...slot, fill: GREY, fillOpacity: 0.15, ...(unfinished.length < 13 && edge) }),
+        Plot.rect(runs, { ...slot, fill: PAPER, fillOpacity: 0.4 }),
+        Plot.rect(runs, { ...slot, fill: GREY, fillOpacity: 0.15, ...(runs.length < 13 && edge) }),
       ]
     : [];
+}
+
+/** Puts its sign on each percentile that is only a bound. */
+function boundMarks({ upright }: Scene, extents: Extent[]): Plot.Markish {
+  const bounds = extents.flatMap(({ point: { row, measures, values }, along }) =>
+    measures
+      .map(({ sign }, i) => ({ at: (along[0] + along[1]) / 2, value: values[i], text: signAt(row, sign).trim() }))
+      .filter(({ text }) => text),
+  );
+  const [x, y] = upright ? ["at", "value"] : ["value", "at"];
+  return bounds.length ? Plot.text(bounds, { x, y, text: "text", fill: INK, stroke: PAPER, className: "bound" }) : null;
 }
 
 /** Runs Plot, and finds the pixels of the extents. */
@@ -196,6 +216,7 @@ function uprightFrame(scene: Scene, panel: Panel, { width, height }: Size, { mar
       titleMark(scene.axisTitle, width - marginLeft, { frameAnchor: "bottom", dy: marginBottom - 3 }),
       referenceMarks(scene),
       marks,
+      boundMarks(scene, extents),
       unfinishedMarks(scene),
       ticks.some(({ at }) => at === 0) ? Plot.ruleY([0], { stroke: GREY }) : null,
     ],
@@ -239,6 +260,7 @@ function rowFrame(scene: Scene, panel: Panel, { width }: Size, given: Marks): Pl
       titleMark(panel.valueTitle, width - marginLeft, { frameAnchor: "bottom", dy: marginBottom - 3 }),
       referenceMarks(scene),
       marks,
+      scene.kind === "bar" ? null : boundMarks(scene, extents),
       low <= 0 && high >= 0 ? Plot.ruleX([0], { stroke: GREY }) : null,
     ],
   };

@@ -1,5 +1,6 @@
 import * as Plot from "@observablehq/plot";
 import { range } from "../lib/lists";
+import { signAt } from "../lib/signs";
 import { charts } from "../text/charts";
 import { type Axis, slotsOf } from "./axis";
 import { binsFor, edgeOf, intervalOf, type Spread } from "./bins";
@@ -102,7 +103,8 @@ export function heatMap(scene: Scene, panel: Panel, size: Size): Plotted {
   const filled = cells.filter(({ point }) => Number.isFinite(point.values[0]));
   const empty = emptySlots(scene, filled);
   const colors = ({ point }: Extent) => classes.colorsOf(point.values[0]);
-  const figureOf = ({ point }: Extent) => shortLabel(point.row[panel.measure.index], panel.measure);
+  const figureOf = ({ point }: Extent) =>
+    signAt(point.row, panel.measure.sign) + shortLabel(point.row[panel.measure.index], panel.measure);
   const legible = rowPixels === ROW_PIXELS && cellPixels > 20 && widest(filled.map(figureOf)) < cellPixels;
 
   // The title of the columns is centred above them, unless that of the rows is in its way.

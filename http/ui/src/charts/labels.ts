@@ -19,6 +19,8 @@ export interface Measure {
   label: string;
   percent: boolean;
   unit: string;
+  /** The column that says where it is only a bound. */
+  sign?: number;
 }
 
 type Style = Pick<Measure, "percent" | "unit">;

@@ -1,6 +1,7 @@
 // Gets the rows that a chart draws: those of the result, or figures that the server computes from all of them.
 
 import { type Origin, resultTable, selectFrom } from "../api/derived";
+import { quoteText } from "../api/names";
 import { readRows } from "../api/sql";
 import type { Warning } from "../api/types";
 import { range, unique } from "../lib/lists";
@@ -41,7 +42,8 @@ export async function findBins(
   });
 }
 
-export function spanSQL(span: (typeof SPANS)[number], column: string): string {
+export function spanSQL(span: (typeof SPANS)[number], time: string, zone?: string): string {
+  const column = zone ? `CONVERT_TZ(${time}, 'UTC', ${quoteText(zone)})` : time;
   if (span === "quarter") return `CONCAT(DATE_FORMAT(${column}, '%Y-Q'), QUARTER(${column}))`;
   return `DATE_FORMAT(${column}, '${{ day: "%Y-%m-%d", month: "%Y-%m", year: "%Y" }[span]}')`;
 }
@@ -68,7 +70,7 @@ async function aggregate(origin: Origin, data: Data, figures: [title: string, sq
   const dated = keys.filter((i) => isTemporal(columns[i].type));
   for (const i of keys) {
     const span = dated.includes(i) && (await spanOf(origin, layout, i, abort));
-    inputs.push(`${span ? spanSQL(span, `c${i}`) : `c${i}`} AS k${i}`);
+    inputs.push(`${span ? spanSQL(span, `c${i}`, columns[i].zone) : `c${i}`} AS k${i}`);
     if (!span) continue;
     columns[i] = { name: span, type: "VARCHAR" };
     titles[i] = charts.spanned(titles[i], span);
@@ -107,15 +109,45 @@ async function aggregate(origin: Origin, data: Data, figures: [title: string, sq
   };
 }
 
+/** If some values are limits, asks again with the signs of the measures, which are percentiles. */
+async function withSigns(
+  origin: Origin,
+  data: Data,
+  figures: [string, string][],
+  percentiles: [column: number, percent: number][],
+  abort: AbortSignal,
+): Promise<[Data, signs: number[]]> {
+  const bare = await aggregate(origin, data, figures, abort);
+  if (!percentiles.length || !bare.warnings?.some(({ code }) => code === "limits-as-values")) return [bare, []];
+
+  const signs = percentiles.map(([i, percent]): [string, string] => ["", `PERCENTILE_SIGN(c${i}, ${percent / 100})`]);
+  // A computed value has lost its sign and is refused. The warning then stays.
+  const signed = await aggregate(origin, data, [...figures, ...signs], abort).catch(() => undefined);
+  return signed ? [signed, signs.map((_, i) => origin.width + figures.length + i)] : [bare, []];
+}
+
 async function combined(origin: Origin, data: Data, abort: AbortSignal): Promise<Data> {
   const name = combinerOf(data.layout)!;
   const measures = name === "count" ? [plain(-1, charts.rows)] : data.measures;
   const figures = measures.map(({ index, label }): [string, string] =>
     name === "count" ? [label, "COUNT(*)"] : [charts.combinedOf(name, label), `${name}(c${index})`],
   );
+  const medians = name === "median" ? measures : [];
+  const [answer, signs] = await withSigns(
+    origin,
+    data,
+    figures,
+    medians.map(({ index }) => [index, 50]),
+    abort,
+  );
   return {
-    ...(await aggregate(origin, data, figures, abort)),
-    measures: measures.map((measure, i) => ({ ...measure, index: origin.width + i, label: figures[i][0] })),
+    ...answer,
+    measures: measures.map((measure, i) => ({
+      ...measure,
+      index: origin.width + i,
+      label: figures[i][0],
+      sign: signs[i],
+    })),
   };
 }
 
@@ -128,10 +160,18 @@ async function percentiles(origin: Origin, data: Data, abort: AbortSignal): Prom
     [charts.highest, `MAX(${column})`],
     [charts.values, `COUNT(${column})`],
   ];
-  const all = figures.map(([label], i) => ({ ...measure, index: origin.width + i, label }));
+  const ranks = [...PERCENTILES, 0, 100];
+  const [answer, signs] = await withSigns(
+    origin,
+    data,
+    figures,
+    ranks.map((p) => [measure.index, p]),
+    abort,
+  );
+  const all = figures.map(([label], i) => ({ ...measure, index: origin.width + i, label, sign: signs[i] }));
   const count = all.pop()!;
   return {
-    ...(await aggregate(origin, data, figures, abort)),
+    ...answer,
     subject: measure.label,
     measures: all.slice(0, PERCENTILES.length),
     details: [...all.slice(PERCENTILES.length), plain(count.index, count.label)],

@@ -1,4 +1,5 @@
 import { unique } from "../lib/lists";
+import { signAt } from "../lib/signs";
 import type { Cell } from "../lib/values";
 import { charts } from "../text/charts";
 import { Notice } from "../widgets/notice";
@@ -72,7 +73,7 @@ export function Pivot({ data, title, onPick }: { data: Data; title: string; onPi
     return measures.map((measure) => {
       if (!row) return <td />;
       const cell = row[measure.index] ?? null;
-      const text = cell === null ? "–" : shortLabel(cell, measure);
+      const text = cell === null ? "–" : signAt(row, measure.sign) + shortLabel(cell, measure);
       return (
         <td class={row.includes(undefined) ? "number total" : "number"} title={exactLabel(cell, measure)}>
           {picked.length ? (

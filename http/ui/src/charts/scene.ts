@@ -2,6 +2,7 @@
 
 import { sentence } from "../lib/format";
 import { extent, groupBy, unique } from "../lib/lists";
+import { signAt } from "../lib/signs";
 import type { Cell } from "../lib/values";
 import { charts } from "../text/charts";
 import { type Axis, categoryAxis, continuousAxis, ordered, slotsOf, slottedAxis } from "./axis";
@@ -254,7 +255,7 @@ function describe(data: Data, { axis, across, colors, facets }: Places, { row, m
   const facts: [string, string][] = [];
   for (const i of others) facts.push([data.titles[i], cellLabel(row[i])]);
   for (const measure of [...measures, ...data.details])
-    facts.push([measure.label, exactLabel(row[measure.index], measure)]);
+    facts.push([measure.label, signAt(row, measure.sign) + exactLabel(row[measure.index], measure)]);
   if (showsShares(data)) facts.push([charts.share, shortLabel(String(values[0] || 0), { percent: true, unit: "" })]);
   return { heading: parts.filter(Boolean).join(" · "), facts };
 }
@@ -285,6 +286,7 @@ export function sceneOf(given: Data): Scene | string {
 
   const unplaced = countUnplaced(data, places);
   if (unplaced) caveats.push(charts.omitted(unplaced));
+  if (data.rows.some((row) => measures.some(({ sign }) => signAt(row, sign)))) captions.push(charts.bounds);
   if (kind === "box") captions.push(boxCaption(measures));
   if (across && values.length < drafts.flat().length * slotsOf(axis) * slotsOf(across))
     captions.push(charts.emptyCells);
@@ -303,6 +305,7 @@ export function sceneOf(given: Data): Scene | string {
     return some.map((draft, i) => ({ ...draft, ...rangeOf(scale, own ? reached[i] : reached.flat(), draft.measure) }));
   });
 
+  const { unfinished = [], absent = [] } = data.columns[x] ?? {};
   const by = [x, z, facet].filter((i) => i >= 0).map((i) => (i === x && spec.xtitle) || titles[i]);
   return {
     ...scale,
@@ -314,7 +317,7 @@ export function sceneOf(given: Data): Scene | string {
     axisTitle: spec.xtitle ?? titles[x] ?? "",
     upright: !across && (!axis.categories || !["bar", "stack", "box"].includes(kind)),
     across,
-    unfinished: data.columns[x]?.unfinished?.map(axis.place) ?? [],
+    unfinished: [...unfinished, ...absent].map(axis.place),
     series: together ? measures.map(({ label }) => label) : colors.values.map((cell) => colors.label(cell as Cell)),
     seriesTitle: titles[z] ?? "",
     focus: z >= 0 && places.focused === z ? places.seriesOf(spec.focus!) : -1,

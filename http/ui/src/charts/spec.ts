@@ -1,6 +1,7 @@
 import type { Rows } from "../api/arrow";
 import type { Params } from "../api/http";
 import { range, unique } from "../lib/lists";
+import { isSign } from "../lib/signs";
 import { type Cell, isNumeric } from "../lib/values";
 import { isTime } from "./time";
 
@@ -132,7 +133,7 @@ function percentilesOf({ columns }: Rows, numbers: number[]): number[] {
 /** What the columns of a result seem to be. The first `keys` of them are groups even if they are numbers. */
 function survey(data: Rows, keys: number) {
   const { columns, rows } = data;
-  const all = range(columns.length);
+  const all = range(columns.length).filter((i) => !isSign(columns, i));
   const cellsOf = (i: number) => rows.map((row) => row[i]);
   const times = all.filter((i) => isTime(cellsOf(i), columns[i]));
   const numeric = all.filter((i) => i >= keys && isNumeric(columns[i].type));

@@ -118,6 +118,8 @@ export function calendarOf(cells: string[], name: string) {
     periodic: ["quarter", "month", "week"].includes(grain),
     instants: grain === "instant",
     place: (cell: string) => toPlace(parse(cell)[0]),
+    /** The first day of the period at a place. */
+    dayAt: (at: number) => isoText(toMs(at), 10),
     /** When a period begins and ends, in milliseconds. */
     span: (cell: string) => [0, 1].map((n) => toMs(toPlace(parse(cell)[0]) + n)),
     label: (cell: string) =>

@@ -1,7 +1,7 @@
 // A quarter of which two months have arrived looks like a fall. This finds such periods.
 
 import { addMonths } from "../lib/format";
-import { unique } from "../lib/lists";
+import { extent, range, unique } from "../lib/lists";
 import { calendarOf, isTime } from "./time";
 
 /** Which months a table has. A gap is one that a hospital owes, or has skipped. */
@@ -11,6 +11,9 @@ export interface Attendance {
 }
 
 const MAX_MONTHS = 1200;
+const MAX_PERIODS = 4000;
+
+const spanOf = (month: string) => [Date.parse(month), Date.parse(addMonths(month, 1))];
 
 export function monthsBetween(first = "", last = ""): string[] {
   const all = [];
@@ -43,7 +46,6 @@ export function unfinishedIn(
   const calendar = calendarOf(cells, name);
   if (calendar.instants) return [];
 
-  const spanOf = (month: string) => [Date.parse(month), Date.parse(addMonths(month, 1))];
   const [first, end] = months.length ? [spanOf(months[0])[0], spanOf(months.at(-1)!)[1]] : [NaN, NaN];
   const spans = cells.map(calendar.span);
   // Years of birth do not follow the deliveries.
@@ -57,4 +59,47 @@ export function unfinishedIn(
     const [from, to] = spans[i];
     return cuts.some((at) => from < at && at < to) || gaps.some((gap) => gap[0] < to && from < gap[1]);
   });
+}
+
+/**
+ * Returns the first days of the periods that a column lacks, unless all their files are there and just have no such row.
+ * Beyond its ends, these are only the adjoining periods that are owed and for which nothing has arrived: any other may
+ * be left out by the statement itself.
+ */
+export function absentFrom(
+  cells: string[],
+  name: string,
+  { sources }: Attendance,
+  windows: string[],
+  now: number,
+): string[] {
+  const { instants, periodic, place, span, dayAt } = calendarOf(cells, name);
+  const [low, high] = extent(cells.map(place));
+  if (instants || high - low > MAX_PERIODS) return [];
+
+  const touches = (months: string[]) => {
+    const spans = unique(months).map(spanOf);
+    return (at: number) => {
+      const [from, to] = span(dayAt(at));
+      return spans.some((month) => month[0] < to && from < month[1]);
+    };
+  };
+  const isOwed = touches(sources.flatMap(({ gaps }) => gaps));
+  const hasFile = touches(sources.flatMap(({ loaded }) => loaded));
+  const isAsked = (at: number) => {
+    const [from, to] = span(dayAt(at));
+    return windows.map((window) => boundsOf(window, now)).every((bounds) => bounds[0] < to && from < bounds[1]);
+  };
+  const adjoins = (at: number) => isOwed(at) && !hasFile(at) && isAsked(at);
+
+  let [first, last] = [low, high];
+  while (adjoins(first - 1)) first--;
+  while (adjoins(last + 1)) last++;
+
+  const present = new Set(cells.map((cell) => dayAt(place(cell))));
+  return range(Math.round(last - first) + 1)
+    .map((i) => first + i)
+    .filter((at) => (periodic ? isOwed(at) || !hasFile(at) : isOwed(at) && !hasFile(at)))
+    .map(dayAt)
+    .filter((day) => !present.has(day));
 }

@@ -5,7 +5,7 @@ import { formatPeriod } from "../lib/format";
 import { unique } from "../lib/lists";
 import { useLoad } from "../state/load";
 import { linkTo } from "../state/route";
-import { seal, unseal } from "../state/sealed";
+import { inTab, seal, unseal } from "../state/sealed";
 import { t } from "../text/en";
 import { cells as text } from "../text/months";
 import { Form } from "../widgets/form";
@@ -44,7 +44,9 @@ export function Corrections({ deliveries, onSaved }: { deliveries: Correctable[]
     const all = [];
     for (const of of deliveries)
       all.push({ of, ...(await read<Page>(v1`/deliveries/${of.delivery_id}/corrections`, { limit: ROWS_AT_ONCE })) });
-    const kept = await Promise.all(all.map(({ of, draft_key }) => unseal<typeof drafts>(of.delivery_id, draft_key)));
+    const kept = await Promise.all(
+      all.map(({ of, draft_key }) => unseal<typeof drafts>(inTab(of.delivery_id), draft_key)),
+    );
     setDrafts((typed) => Object.assign({}, ...kept, typed));
     return all.filter(({ items }) => items.length);
   }, versions);
@@ -54,7 +56,7 @@ export function Corrections({ deliveries, onSaved }: { deliveries: Correctable[]
     const writes = (open.data ?? []).map(({ of, items, draft_key }) => {
       const own = items.map((row) => keyOf(of, row)).filter((key) => drafts[key]);
       return seal(
-        of.delivery_id,
+        inTab(of.delivery_id),
         draft_key,
         own.length ? Object.fromEntries(own.map((key) => [key, drafts[key]])) : null,
       );

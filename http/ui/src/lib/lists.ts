@@ -23,3 +23,13 @@ export function groupBy<T, K>(items: T[], keyOf: (item: T) => K): Map<K, T[]> {
   }
   return groups;
 }
+
+/** Divides sorted items into runs whose places follow one another in steps of 1. */
+export function runsOf<T>(items: T[], place: (item: T) => number): T[][] {
+  const runs: T[][] = [];
+  items.forEach((item, i) => {
+    if (!i || Math.round(place(item) - place(items[i - 1])) !== 1) runs.push([]);
+    runs.at(-1)!.push(item);
+  });
+  return runs;
+}

@@ -1,10 +1,9 @@
 import { orMissing, read, v1 } from "../api/http";
 import type { Measure, Table } from "../api/types";
 import type { Version } from "../api/version";
-import { timeZones } from "../lib/zone";
 import { useLoad } from "../state/load";
 import { notify } from "../state/toast";
-import { ROLES } from "../tables/roles";
+import { ROLES, zoneChoices } from "../tables/roles";
 import { measure } from "../text/measure";
 import { type Choice, Editing, Form, Select, type Values } from "../widgets/form";
 import { Card } from "../widgets/layout";
@@ -56,7 +55,12 @@ function RolesForm(props: {
                 />
               );
             })}
-            <Select name="time_zone" label={measure.zone} value={columns?.time_zone ?? "UTC"} choices={timeZones()} />
+            <Select
+              name="time_zone"
+              label={measure.zone}
+              value={columns?.time_zone ?? ""}
+              choices={columns?.time_zone ? zoneChoices() : [["", measure.noZone], ...zoneChoices()]}
+            />
           </div>
           <small class="muted">
             {measure.zoneNote} {table.rows > 0 && measure.zoneLater}

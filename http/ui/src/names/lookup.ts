@@ -7,7 +7,9 @@ import { quoteName, quoteTable, quoteText, same, tableSQL } from "../api/names";
 import { probe, shared } from "../api/turns";
 import type { Names, Query, Table } from "../api/types";
 import type { Cell } from "../lib/values";
+import { zoneOfTable } from "../lib/zone";
 import { useLoad } from "../state/load";
+import { route } from "../state/route";
 import { findValues, valueLabel } from "./values";
 
 /** Gives the codes in a column the names that another table has for them. */
@@ -101,11 +103,23 @@ export async function namesFor(table: string, column: string, tables: Results[])
 }
 
 /** Gives the columns of a result that hold hospitals or tests their names. The cells stay codes. */
-export async function withNames(head: Rows, { origins = [] }: Query, tables: Table[]): Promise<Rows> {
+export async function withNames(
+  head: Rows,
+  { origins = [], tables: used = [] }: Query,
+  tables: Table[],
+): Promise<Rows> {
   const columns = head.columns.map(async (each, i) => {
     const { table = "", column = "" } = origins[i] ?? {};
     const isHospital = each.type === "VARCHAR" && /(^|_)(hospital|source)$/i.test(each.name);
-    return { ...each, names: await namesFor(table, isHospital ? "_source" : column, tables) };
+    // In SQL that a person wrote, a computed time may be a local one already.
+    const { screen } = route.value;
+    const isInstant = each.type === "TIMESTAMP" && screen !== "sql" && (screen === "ask" || !!column);
+    const results = (table ? [table] : used).map((name) => resultsNamed(name, tables)).find(Boolean);
+    return {
+      ...each,
+      zone: isInstant ? zoneOfTable(results) : undefined,
+      names: await namesFor(table, isHospital ? "_source" : column, tables),
+    };
   });
   return { ...head, columns: await Promise.all(columns) };
 }

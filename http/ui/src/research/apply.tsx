@@ -50,7 +50,7 @@ function initialValues(old: Study | null, [{ table, measure }]: Entry[]): Values
 
 function Application({ old, entries, reload }: { old: Study | null; entries: Entry[]; reload(): void }) {
   const draft = `application.${old?.name}.${old?.version}`;
-  const [start] = useState(() => recall<Values | null>(draft, null, sessionStorage) ?? initialValues(old, entries));
+  const [start] = useState(() => recall<Values | null>(draft, null) ?? initialValues(old, entries));
   const given = old?.cohort ?? (criteriaInURL() && { criteria: criteriaInURL()! });
   const [chosen, setChosen] = useState(start.cohort ?? (given ? GIVEN : ""));
   const saved = useCohorts().data ?? [];

@@ -3,6 +3,7 @@ import { call, v1 } from "../api/http";
 import type { Warning } from "../api/types";
 import { withName } from "../lib/format";
 import { extent, groupBy } from "../lib/lists";
+import { zoneOfTable } from "../lib/zone";
 import { useLoad } from "../state/load";
 import { linkTo, navigate, route, setParams } from "../state/route";
 import { t } from "../text/en";
@@ -41,7 +42,7 @@ async function readResults({ table, measure }: Entry, who: string) {
     v1`/tables/${table}/patient-results`,
     { params: { format: "json" }, body: { subject: who }, showsWarnings: true },
   );
-  const timeZone = measure?.time_zone ?? "UTC";
+  const timeZone = zoneOfTable({ measure }) ?? "UTC";
   const results = rows.map((row): Result => {
     const [test, name, unit, time, result, low, high, flag] = row.map((cell) => `${cell ?? ""}`);
     const at = Date.parse(time);

@@ -2,6 +2,7 @@ import type { Rows } from "../api/arrow";
 import { request, v1 } from "../api/http";
 import type { Query, Statement } from "../api/types";
 import { fileName } from "../lib/format";
+import { unique } from "../lib/lists";
 import { t } from "../text/en";
 import { closeDialog, openDialog } from "../widgets/dialog";
 import { Action } from "../widgets/form";
@@ -27,8 +28,10 @@ export function nameOf({ sql }: Statement, { columns }: Rows): string {
   return [table, ...(columns.length > 4 ? [] : columns.map(({ name }) => name))].join(" ");
 }
 
-async function save(query: Query, name: string, format: string) {
-  const href = v1`/queries/${query.id}/results?format=${format}&download=${fileName(name)}`;
+async function save(query: Query, name: string, format: string, zone?: string) {
+  const href =
+    v1`/queries/${query.id}/results?format=${format}&download=${fileName(name)}` +
+    (zone ? `&tz=${encodeURIComponent(zone)}` : "");
   // The browser would hide why a download fails, so ask for one byte first.
   await request("GET", href, { headers: { Range: query.rows ? "bytes=0-0" : "" } });
   Object.assign(document.createElement("a"), { href, download: "" }).click();
@@ -36,19 +39,31 @@ async function save(query: Query, name: string, format: string) {
 }
 
 /** Downloads all rows of the result on the screen, in the order shown. */
-export function Download({ rows, stored, name }: { rows: number; stored(): Promise<Query>; name: string }) {
+export function Download({
+  rows,
+  head,
+  stored,
+  name,
+}: {
+  rows: number;
+  head: Rows;
+  stored(): Promise<Query>;
+  name: string;
+}) {
   const [[best, label], ...others] = Object.entries(formats).slice(rows > EXCEL_ROWS ? 1 : 0);
+  const zones = unique(head.columns.filter(({ type }) => type === "TIMESTAMP").map(({ zone }) => zone));
+  const zone = zones.length === 1 ? zones[0] : undefined;
   const menu = (
     <div class="row">
       {others.map(([format, label]) => (
-        <Action run={async () => save(await stored(), name, format)}>{label}</Action>
+        <Action run={async () => save(await stored(), name, format, zone)}>{label}</Action>
       ))}
     </div>
   );
 
   return (
     <div class="joined">
-      <Action primary run={async () => save(await stored(), name, best)}>
+      <Action primary run={async () => save(await stored(), name, best, zone)}>
         {t.results.download(label)}
       </Action>
       <button

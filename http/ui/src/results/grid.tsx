@@ -7,7 +7,9 @@ import { sleep } from "../api/http";
 import { readRows } from "../api/sql";
 import type { Column, Query } from "../api/types";
 import { range, unique } from "../lib/lists";
+import { isSign, signColumn, signAt } from "../lib/signs";
 import { type Cell, isNumeric } from "../lib/values";
+import { localTime } from "../lib/zone";
 import { useLoad } from "../state/load";
 import { charts } from "../text/charts";
 import { t } from "../text/en";
@@ -62,7 +64,7 @@ interface Props {
 }
 
 function Heading({ sorting: { head, order, toggle }, labels = {}, index }: Props & { index: number }) {
-  const { name: column, type } = head.columns[index];
+  const { name: column, type, zone = "UTC" } = head.columns[index];
   const name = Object.hasOwn(labels, column) ? labels[column] : column;
   const width = useMemo(() => Math.min(40, Math.max(4, ...head.rows.map((row) => row[index]?.length ?? 0))), [head]);
   const direction = order?.column === index ? (order.descending ? "descending" : "ascending") : undefined;
@@ -70,7 +72,7 @@ function Heading({ sorting: { head, order, toggle }, labels = {}, index }: Props
     <>
       {name}
       {direction && <span aria-hidden="true">{order!.descending ? " ▼" : " ▲"}</span>}
-      <small>{type === "TIMESTAMP" ? `${type} · UTC` : type}</small>
+      <small>{type === "TIMESTAMP" ? `${type} · ${zone}` : type}</small>
     </>
   );
   return (
@@ -131,9 +133,9 @@ export function SortedGrid({ sorting, labels }: Props) {
               <thead>
                 <tr aria-rowindex={1}>
                   <th class="number position">{t.results.row}</th>
-                  {head.columns.map((_, i) => (
-                    <Heading sorting={sorting} labels={labels} index={i} />
-                  ))}
+                  {head.columns.map(
+                    (_, i) => !isSign(head.columns, i) && <Heading sorting={sorting} labels={labels} index={i} />,
+                  )}
                 </tr>
               </thead>
               <tbody>
@@ -163,14 +165,18 @@ function GridRow({ index, cells, columns }: { index: number; cells?: Cell[]; col
       <th scope="row" class="number position">
         {index + 1}
       </th>
-      {columns.map(({ type, names }, i) => (
-        <td class={isNumeric(type) ? "number" : ""}>
-          {cells ? (cells[i]?.replace(/\r\n?|\n/g, "↵") ?? <i class="muted">NULL</i>) : "…"}
-          {cells && (names?.get(cells[i]) ?? cells[i]) !== cells[i] && (
-            <span class="muted"> {names!.get(cells[i])}</span>
-          )}
-        </td>
-      ))}
+      {columns.map(
+        ({ type, names, zone }, i) =>
+          !isSign(columns, i) && (
+            <td class={isNumeric(type) ? "number" : ""}>
+              {cells && signAt(cells, signColumn(columns, i))}
+              {cells ? (localTime(cells[i], zone)?.replace(/\r\n?|\n/g, "↵") ?? <i class="muted">NULL</i>) : "…"}
+              {cells && (names?.get(cells[i]) ?? cells[i]) !== cells[i] && (
+                <span class="muted"> {names!.get(cells[i])}</span>
+              )}
+            </td>
+          ),
+      )}
     </tr>
   );
 }

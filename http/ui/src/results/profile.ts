@@ -8,6 +8,7 @@ import { findBins, spanBetween, spanSQL } from "../charts/load";
 import type { Layout } from "../charts/spec";
 import { groupBy } from "../lib/lists";
 import { type Cell, isNumeric, isTemporal } from "../lib/values";
+import { localTime } from "../lib/zone";
 import { charts } from "../text/charts";
 
 /** A column, with its row of SUMMARIZE. */
@@ -84,7 +85,7 @@ export async function profilesOf(origin: Origin, columns: Summarized[], abort: A
       { name: charts.rows, type: "BIGINT" },
     ];
     const describe = (rows: Counted[]) => dataOf({ columns: pair, rows }, layoutFor("bar", 0, 1), { [span]: name });
-    return { column, sql: spanSQL(span, `c${index}`), describe };
+    return { column, sql: spanSQL(span, `c${index}`, column.zone), describe };
   });
 
   const counts = await count(
@@ -98,7 +99,7 @@ export async function profilesOf(origin: Origin, columns: Summarized[], abort: A
   return columns.map((column, i) => {
     const k = distributions.findIndex((each) => each.column === column);
     return {
-      top: counts[i].map(([value, n]) => [value, Number(n)]),
+      top: counts[i].map(([value, n]) => [localTime(value, column.zone), Number(n)]),
       distribution: distributions[k]?.describe(counts[columns.length + k]),
     };
   });

@@ -8,7 +8,7 @@ import { warningText } from "../text/names";
 
 /**
  * Adds the remedies that any page can offer to its own. `keep` narrows the page to some hospitals: the server cannot
- * leave out those whose deliveries it may not name to the reader.
+ * leave out those whose deliveries it may not name to the reader, and would keep none if all owe the latest month.
  */
 export function usualRemedies(
   warnings: Warning[],
@@ -20,6 +20,8 @@ export function usualRemedies(
   const open = (screen: string, tab?: string) => () => navigate(linkTo(screen, { table: table?.name, tab }));
   const map: Remedy | false = !!table?.measure && manages(table) && [warningText.mapUnits, open("tests", "units")];
   const named = warnings.some(({ code, message }) => code === "incomplete" && /^\d/.test(message));
+  const someComplete = named && !warnings.some(({ message }) => message.startsWith("0 of"));
+  const alone = warnings.some(({ message }) => message.startsWith("0 of 1 "));
   const steward = can("manage", "approve");
   const clerk = !steward && can("load") && !!table?.partial;
 
@@ -33,13 +35,8 @@ export function usualRemedies(
   return {
     ...own,
     incomplete: [
-      named &&
-        !clerk &&
-        !warnings.some(({ message }) => message.startsWith("0 of")) && [
-          completeText.only,
-          () => setParams({ complete_only: "true" }),
-        ],
-      !named && keep && table && [completeText.only, keepComplete],
+      !clerk && someComplete && [completeText.only, () => setParams({ complete_only: "true" })],
+      !alone && !someComplete && keep && table && [completeText.only, keepComplete],
       steward && [expectationText.openGrid, open("hospitals")],
       clerk && [warningText.sendMissing, open("deliveries")],
     ],

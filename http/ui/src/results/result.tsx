@@ -11,6 +11,7 @@ import { ChartControls } from "../charts/controls";
 import { chartSpec, type ChartSpec, pickSpec } from "../charts/spec";
 import { type Remedies, Warnings, withDerived } from "../charts/warnings";
 import { formatBytes, sentence } from "../lib/format";
+import { isSign } from "../lib/signs";
 import type { Cell } from "../lib/values";
 import { withNames } from "../names/lookup";
 import { useLoad } from "../state/load";
@@ -147,11 +148,16 @@ function Finished(props: Props & { query: Query; head: Rows; tables: Table[] }) 
 
   return (
     <Card
-      title={t.results.size(query.rows, head.columns.length)}
+      title={t.results.size(query.rows, head.columns.filter((_, i) => !isSign(head.columns, i)).length)}
       actions={
         <>
           {can("select") && <Sharing {...props} spec={spec} />}
-          <Download rows={query.rows} stored={sorting.stored} name={props.title ?? nameOf(statement, head)} />
+          <Download
+            head={head}
+            rows={query.rows}
+            stored={sorting.stored}
+            name={props.title ?? nameOf(statement, head)}
+          />
         </>
       }
     >

@@ -7,6 +7,7 @@ import { Picture } from "../charts/picture";
 import { sceneOf } from "../charts/scene";
 import { extremesInWords, formatCount, formatFigure } from "../lib/format";
 import { range } from "../lib/lists";
+import { localTime } from "../lib/zone";
 import { useLoad } from "../state/load";
 import { charts } from "../text/charts";
 import { t } from "../text/en";
@@ -44,7 +45,7 @@ export function Summary({
         const all = rows.map((row, index) => ({
           ...columns[index],
           index,
-          facts: Object.fromEntries(statistics.map(({ name }, i) => [name, row[i]])),
+          facts: Object.fromEntries(statistics.map(({ name }, i) => [name, localTime(row[i], columns[index].zone)])),
         }));
         return (
           <>

@@ -10,7 +10,9 @@ import { type ChartSpec, hasNumbers, layoutOf, type Picked } from "../charts/spe
 import { filteredColumn, missedTable } from "../charts/warnings";
 import { formatFigure } from "../lib/format";
 import { unique } from "../lib/lists";
+import { isSign, signColumn, signAt } from "../lib/signs";
 import { isNumeric } from "../lib/values";
+import { localTime } from "../lib/zone";
 import { valueLabel } from "../names/values";
 import { Download } from "../results/download";
 import { useSorting } from "../results/sorting";
@@ -100,7 +102,9 @@ export function QueryCard(props: CardProps) {
         {words.openQuestion}
       </a>
       {props.moreActions}
-      {outcome && <Download rows={outcome.query.rows} stored={async () => outcome.query} name={name} />}
+      {outcome && (
+        <Download head={outcome.head} rows={outcome.query.rows} stored={async () => outcome.query} name={name} />
+      )}
     </Popover>
   );
 
@@ -160,7 +164,7 @@ function paramsWithoutFilters(card: DashboardCard, chosen: Chosen[] = []) {
   return { ...card.params, ...Object.fromEntries(given) };
 }
 
-/** Whoever reads a table under opt-outs is not told of its deliveries. */
+/** Whoever reads a table under a row policy is not told of its deliveries. */
 const lacksCoverage = ({ query, head }: Outcome, tables: Table[]) =>
   query.tables?.includes("assay.coverage") &&
   head.rows.flat().every((cell) => cell === null) &&
@@ -207,7 +211,9 @@ function Cells({ outcome: { query, head }, card, name, onPick }: CellsProps) {
   const { columns } = head;
   const { order, toggle, head: sorted } = useSorting({ query, head });
   const layout = useMemo(() => layoutOf(head, card.chart ?? {}), [head, card.chart]);
-  const keys = columns.flatMap((column, i) => (!isNumeric(column.type) || layout.labels.includes(i) ? [i] : []));
+  const keys = columns.flatMap((column, i) =>
+    (!isNumeric(column.type) && !isSign(columns, i)) || layout.labels.includes(i) ? [i] : [],
+  );
   const rows = sorted.rows.slice(0, MAX_TABLE_ROWS);
   if (!rows.length) return <p class="muted">{words.noRows}</p>;
 
@@ -219,37 +225,43 @@ function Cells({ outcome: { query, head }, card, name, onPick }: CellsProps) {
         <table class="cells">
           <thead>
             <tr>
-              {columns.map(({ name }, i) => (
-                <th
-                  class={align(i)}
-                  aria-sort={order?.column !== i ? undefined : order.descending ? "descending" : "ascending"}
-                >
-                  {toggle ? <button onClick={() => toggle(i)}>{titleOf(name)}</button> : titleOf(name)}
-                </th>
-              ))}
+              {columns.map(
+                ({ name }, i) =>
+                  !isSign(columns, i) && (
+                    <th
+                      class={align(i)}
+                      aria-sort={order?.column !== i ? undefined : order.descending ? "descending" : "ascending"}
+                    >
+                      {toggle ? <button onClick={() => toggle(i)}>{titleOf(name)}</button> : titleOf(name)}
+                    </th>
+                  ),
+              )}
             </tr>
           </thead>
           <tbody>
             {rows.map((row) => (
               <tr>
-                {row.map((cell, i) => (
-                  <td class={align(i)} title={keys.includes(i) ? undefined : (cell ?? undefined)}>
-                    {i === keys[0] ? (
-                      <button
-                        class="quiet"
-                        onClick={() =>
-                          onPick(keys.map((index) => ({ index, name: columns[index].name, value: row[index] })))
-                        }
-                      >
-                        {valueLabel(cell, columns[i].names?.get(cell))}
-                      </button>
-                    ) : keys.includes(i) || cell === null ? (
-                      valueLabel(cell, columns[i].names?.get(cell))
-                    ) : (
-                      formatFigure(cell)
-                    )}
-                  </td>
-                ))}
+                {row.map(
+                  (cell, i) =>
+                    !isSign(columns, i) && (
+                      <td class={align(i)} title={keys.includes(i) ? undefined : (cell ?? undefined)}>
+                        {i === keys[0] ? (
+                          <button
+                            class="quiet"
+                            onClick={() =>
+                              onPick(keys.map((index) => ({ index, name: columns[index].name, value: row[index] })))
+                            }
+                          >
+                            {valueLabel(localTime(cell, columns[i].zone), columns[i].names?.get(cell))}
+                          </button>
+                        ) : keys.includes(i) || cell === null ? (
+                          valueLabel(localTime(cell, columns[i].zone), columns[i].names?.get(cell))
+                        ) : (
+                          signAt(row, signColumn(columns, i)) + formatFigure(cell)
+                        )}
+                      </td>
+                    ),
+                )}
               </tr>
             ))}
           </tbody>

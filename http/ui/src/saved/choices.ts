@@ -6,6 +6,7 @@ import { quoteName, same, tableSQL } from "../api/names";
 import { shared } from "../api/turns";
 import type { Column, Table } from "../api/types";
 import { takesDeliveries } from "../charts/attendance";
+import { zoneOfTable } from "../lib/zone";
 import { namesBeside, namesFor, resultsNamed } from "../names/lookup";
 import { findValues, type ValueSource } from "../names/values";
 import { useLoad } from "../state/load";
@@ -60,8 +61,11 @@ export function sourceOf(
 export function inZone(filter: Chosen, tables: Table[]): Chosen {
   const has = ({ columns }: Table) =>
     columns.some(({ name, type }) => same(name, filter.column) && type === "TIMESTAMP");
-  const table = filter.table ? resultsNamed(filter.table, tables.filter(has)) : tables.find(has);
-  return { ...filter, zone: table?.measure?.time_zone };
+  const table = filter.table
+    ? (resultsNamed(filter.table, tables.filter(has)) ??
+      tables.filter(has).find(({ name }) => same(name, filter.table!)))
+    : tables.find(has);
+  return { ...filter, zone: table && zoneOfTable(table) };
 }
 
 const isOpen = ({ kind, choice }: Chosen) => kind === "one" && !choice.length;

@@ -47,7 +47,7 @@ export const openDashboard = ({ name }: Dashboard) => navigate(linkTo("dashboard
 /** A draft outlives a reload or a look at another screen, but not the tab. */
 function useDraft(name: string) {
   const key = `dashboard-draft.${name.toLowerCase()}`;
-  const state = useState(() => recall<Draft | null>(key, null, sessionStorage));
+  const state = useState(() => recall<Draft | null>(key, null));
   useEffect(() => remember(key, state[0], sessionStorage), [state[0]]);
   const forget = () => remember(key, null, sessionStorage);
   return [...state, forget] as const;

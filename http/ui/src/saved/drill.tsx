@@ -90,7 +90,7 @@ function RowsBehind({ title, statement }: { title: string; statement: Statement 
           <>
             <div class="row spread">
               <p>{t.results.size(query.rows, head.columns.length)}</p>
-              <Download rows={query.rows} stored={async () => query} name={title} />
+              <Download head={head} rows={query.rows} stored={async () => query} name={title} />
             </div>
             {query.rows === MAX_ROWS_BEHIND && <Notice tone="warn">{words.moreRows(query.rows)}</Notice>}
             <Warnings warnings={query.warnings ?? []} />

@@ -1,10 +1,9 @@
 import { useLayoutEffect, useState } from "preact/hooks";
 import type { Measure } from "../api/types";
 import { isNumeric, isTemporal } from "../lib/values";
-import { timeZones } from "../lib/zone";
 import { recall, remember } from "../state/storage";
 import { KeyFields } from "../tables/key";
-import { ROLES } from "../tables/roles";
+import { ROLES, zoneChoices } from "../tables/roles";
 import { typeChoices } from "../tables/template";
 import { t } from "../text/en";
 import { measure } from "../text/measure";
@@ -49,7 +48,7 @@ interface Editing {
 export function BlueprintForm({ draftOf, name, proposed, create }: Props) {
   const fresh = { draftOf, name, plan: proposed };
   const [draft, setDraft] = useState(() => {
-    const kept = recall("blueprint", fresh, sessionStorage);
+    const kept = recall("blueprint", fresh);
     return kept.draftOf === draftOf ? kept : fresh;
   });
   useLayoutEffect(() => remember("blueprint", draft, sessionStorage), [draft]);
@@ -132,7 +131,7 @@ function Roles({ plan, change }: Editing) {
             <Select
               label={measure.zone}
               value={plan.measure.time_zone}
-              choices={timeZones()}
+              choices={zoneChoices()}
               onChange={(time_zone) => change({ measure: { ...plan.measure, time_zone } })}
             />
           </div>

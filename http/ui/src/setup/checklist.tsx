@@ -1,4 +1,4 @@
-import { can, setUpUsers } from "../api/me";
+import { can, createsIn, setUpUsers } from "../api/me";
 import { type SetupStep, useChecklist } from "../cluster/checklist";
 import { manualPage, sentence } from "../lib/format";
 import { linkTo } from "../state/route";
@@ -8,6 +8,7 @@ import { Action } from "../widgets/form";
 import { Card, Page } from "../widgets/layout";
 import { List } from "../widgets/list";
 import { Await } from "../widgets/notice";
+import { PlatformZone } from "./zone";
 
 /** The steps that the console can do. The others are settings of the nodes. */
 const SCREENS: Record<string, string> = {
@@ -69,6 +70,7 @@ export function ChecklistScreen() {
           </Card>
         )}
       </Await>
+      {createsIn("assay") && <PlatformZone />}
     </Page>
   );
 }

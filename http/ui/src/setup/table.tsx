@@ -1,6 +1,7 @@
-import { call, read, readAll, v1 } from "../api/http";
+import { call, read, v1 } from "../api/http";
 import { createsIn, type Identity, me } from "../api/me";
-import type { Table } from "../api/types";
+import { readPlatform } from "../api/platform";
+import { PLATFORM_ZONE, platformZone } from "../lib/zone";
 import { FileStep } from "../send/file";
 import { FilePreview, readingOptions } from "../send/preview";
 import { useList, useLoad } from "../state/load";
@@ -57,14 +58,10 @@ const tableNameOf = (file: string) =>
 function Proposal({ id, prefix, name }: { id: string; prefix: string; name: string }) {
   const options = readingOptions();
   const proposal = useLoad(async () => {
-    const [plan, tables] = await Promise.all([
-      read<Blueprint>(v1`/uploads/${id}/blueprint`, options),
-      readAll<Table>(v1`/tables`),
-    ]);
+    const [plan] = await Promise.all([read<Blueprint>(v1`/uploads/${id}/blueprint`, options), readPlatform()]);
     // The first table of results decides the platform's zone.
-    const zones = tables.flatMap(({ measure }) => (measure?.time ? (measure.time_zone ?? "UTC") : []));
-    const time_zone =
-      zones.find((zone) => zone !== "UTC") ?? zones[0] ?? Intl.DateTimeFormat().resolvedOptions().timeZone;
+    const here = Intl.DateTimeFormat().resolvedOptions().timeZone;
+    const time_zone = platformZone.value || here === "UTC" ? PLATFORM_ZONE : here;
     return { ...plan, measure: { time_zone, ...plan.measure } };
   }, [id, options]);
 

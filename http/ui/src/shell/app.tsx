@@ -2,11 +2,13 @@ import { useEffect, useErrorBoundary, useLayoutEffect, useRef } from "preact/hoo
 import { readHospitals } from "../api/hospitals";
 import { call, read, v1 } from "../api/http";
 import { can, me, setUpUsers } from "../api/me";
+import { readPlatform } from "../api/platform";
 import { pendingWarnings } from "../api/warnings";
 import { manualPage } from "../lib/format";
 import { useLoad } from "../state/load";
 import { linkTo, redirect, route } from "../state/route";
 import { forgetSealed } from "../state/sealed";
+import { openStorage } from "../state/storage";
 import { t } from "../text/en";
 import { Overlays } from "../widgets/dialog";
 import { Action } from "../widgets/form";
@@ -20,7 +22,7 @@ export function App() {
   const identity = useLoad(async () => {
     me.value = await readIdentity();
     claimBrowser(me.value.name);
-    await learnNames();
+    await Promise.all([learnNames(), readPlatform(), openStorage()]);
     return me.value;
   }, []);
   if (identity.data) return <Shell />;
@@ -37,7 +39,7 @@ const learnNames = () => can("select", "load", "manage", "approve") && readHospi
 
 async function signOut() {
   await call("POST", v1`/auth/logout`);
-  forgetSealed();
+  await forgetSealed();
   announceSignOut();
   location.assign("/signin");
 }
@@ -64,6 +66,7 @@ function Shell() {
   useLayoutEffect(() => {
     if (!name) void startPage(menu[0]?.[0] ?? "account").then((link) => route.value.screen || redirect(link));
     void learnNames();
+    void readPlatform();
     main.current?.focus();
     scrollTo(0, 0);
   }, [name]);

@@ -1,46 +1,50 @@
-import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import { useLayoutEffect, useState } from "preact/hooks";
 import { holdsPassword } from "../api/statement";
 import { linkWith, redirect, route } from "../state/route";
-import { recall, remember } from "../state/storage";
+import { parseJSON, recall, remember } from "../state/storage";
+import type { Values } from "../widgets/form";
 import { addToHistory, readHistory } from "./history";
 
-const URL_DELAY_MS = 300; // browsers limit how often a page may change its URL
+interface Draft {
+  text: string;
+  /** Of its parameters. */
+  values?: Values;
+}
 
-/** Each key press reaches storage. The URL follows a moment later, and gives every tab its own text. */
+function keepInHistory(sql: string) {
+  if (sql && !readHistory().some((entry) => entry.sql === sql)) addToHistory({ sql });
+}
+
+/**
+ * Each key press reaches storage, where every tab has its own text. A link can bring a statement, but what is typed
+ * never goes into the URL, because the browser's history would keep it in the clear.
+ */
 export function useSqlDraft(example: string) {
-  const { q } = route.value.params;
-  const [text, setText] = useState(() => {
-    const typed = recall<{ q?: string; text: string } | null>("typed", null, sessionStorage);
-    return typed && typed.q === q ? typed.text : (q ?? recall("draft", example));
-  });
+  const { q, params } = route.value.params;
+  const linked = q === undefined ? undefined : { text: q, values: parseJSON<Values>(params, {}) };
+  const [draft, setDraft] = useState(() => linked ?? recall<Draft>("typed", { text: recall("draft", example) }));
+  useLayoutEffect(() => linked && setDraft(linked), [q, params]);
 
-  useLayoutEffect(() => () => remember("typed", null, sessionStorage), []); // it only bridges a reload
-
-  const seen = useRef(q);
-  useLayoutEffect(() => {
-    if (q !== seen.current && q !== undefined) setText(q); // a link, or Back
-    seen.current = q;
-  }, [q]);
-
-  useLayoutEffect(() => {
-    const timer = setTimeout(() => {
-      if (holdsPassword(text) || route.value.screen !== "sql" || route.value.params.q !== q) return;
-      redirect(linkWith({ q: text }));
-      remember("typed", null, sessionStorage);
-    }, URL_DELAY_MS);
-    return () => clearTimeout(timer);
-  }, [text, q]);
-
-  function edit(next: string) {
-    setText(next);
-    if (next === text || holdsPassword(next)) return;
+  function change(next: Draft) {
+    setDraft(next);
+    if (linked) redirect(linkWith({ q: "", params: "" }));
+    if (holdsPassword(next.text)) return;
 
     // The stored draft may come from another tab, or from before a link was opened.
-    const sql = recall("draft", "");
-    if (sql && sql !== text && !readHistory().some((entry) => entry.sql === sql)) addToHistory({ sql });
-    remember("draft", next);
-    remember("typed", { q, text: next }, sessionStorage);
+    if (recall("draft", "") !== draft.text) keepInHistory(recall("draft", ""));
+    remember("draft", next.text);
+    remember("typed", next, sessionStorage);
   }
 
-  return [text, edit] as const;
+  return {
+    text: draft.text,
+    values: draft.values ?? {},
+    edit: (text: string) => text !== draft.text && change({ ...draft, text }),
+    setValues: (values: Values) => change({ ...draft, values }),
+    /** Shows another statement, and keeps the present one in the history. */
+    replace(text: string, values?: Values) {
+      keepInHistory(recall("draft", ""));
+      change({ text, values });
+    },
+  };
 }

@@ -40,7 +40,13 @@ export function addToHistory(statement: Statement, id?: string) {
     );
 }
 
-export function QueryHistory({ entries }: { entries: Entry[] }) {
+export function QueryHistory({
+  entries,
+  onOpen,
+}: {
+  entries: Entry[];
+  onOpen(sql: string, params: Entry["params"]): void;
+}) {
   const [search, setSearch] = useState("");
   const found = entries.filter(
     ({ sql }, i, all) => sql !== all[i - 1]?.sql && sql.toLowerCase().includes(search.toLowerCase()),
@@ -51,7 +57,7 @@ export function QueryHistory({ entries }: { entries: Entry[] }) {
       <Input type="search" label={t.sql.searchHistory} onInput={setSearch} />
       <div class="history">
         {found.map(({ sql, params, at }) => (
-          <a href={linkTo("sql", { q: sql, params: JSON.stringify(params) })}>
+          <a href={linkTo("sql")} onClick={() => onOpen(sql, params)}>
             <code>{sql}</code>
             <small class="muted">{formatTime(at)}</small>
           </a>

@@ -1,9 +1,9 @@
-import { useEffect, useMemo, useState } from "preact/hooks";
+import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import { decodeRows } from "../api/arrow";
 import { problemOf, read, sleep, v1 } from "../api/http";
 import { me } from "../api/me";
 import { postStatement, releaseQuery, startQuery } from "../api/sql";
-import { holdsPassword, indexAtByte, isQuery, parameterNames } from "../api/statement";
+import { indexAtByte, isQuery, parameterNames } from "../api/statement";
 import type { Query, Statement } from "../api/types";
 import { quoteTable, type Relation } from "../ask/question";
 import { useRelations } from "../ask/relations";
@@ -11,7 +11,7 @@ import { formatBytes, sentence } from "../lib/format";
 import { SmallResult, StoredResult } from "../results/result";
 import { useLoad } from "../state/load";
 import { linkWith, redirect, route, setParams } from "../state/route";
-import { parseJSON, recall, remember } from "../state/storage";
+import { recall, remember } from "../state/storage";
 import { t } from "../text/en";
 import { words } from "../text/sql";
 import { openDialog } from "../widgets/dialog";
@@ -94,18 +94,18 @@ function targetOf(text: string, selection: Span) {
 function statementOf(sql: string, values: Values) {
   const given = parameterNames(sql).filter((name) => Object.hasOwn(values, name));
   const params = Object.fromEntries(given.map((name) => [name, values[name]]));
-  return { sql: inDialect(sql), params, session: recall("session", "", sessionStorage) };
+  return { sql: inDialect(sql), params, session: recall("session", "") };
 }
 
 function Workbench({ tables, onWrite }: { tables: Relation[]; onWrite(): void }) {
-  const [text, edit] = useSqlDraft(sampleQuery(tables[0]));
+  const { text, values, edit, setValues, replace } = useSqlDraft(sampleQuery(tables[0]));
   const [selection, setSelection] = useState<Span>({ from: 0, to: 0 });
   const [latest, setLatest] = useState<(Statement & { id: string }) | null>(null); // in case storage is full
   const [refused, setRefused] = useState<(Statement & { error: unknown }) | null>(null);
+  const shown = useRef(route.value.params.run);
   const vocabulary = useLoad(readVocabulary, []); // without it, completion still has tables and keywords
 
   const { span, several, sql, verb } = useMemo(() => targetOf(text, selection), [text, selection]);
-  const values = parseJSON<Values>(route.value.params.params, {});
   const names = parameterNames(sql);
   const statement = statementOf(sql, values);
   const { params } = statement;
@@ -123,7 +123,7 @@ function Workbench({ tables, onWrite }: { tables: Relation[]; onWrite(): void })
     vocabulary.reload();
   }
 
-  async function start(written: string, all = text, show = setParams) {
+  async function start(written: string, show = setParams) {
     const sent = statementOf(written, values);
     setRefused(null);
     if (!isQuery(written)) return confirmWrite(sent, afterWrite);
@@ -133,7 +133,8 @@ function Workbench({ tables, onWrite }: { tables: Relation[]; onWrite(): void })
       const id = await startQuery(sent);
       addToHistory(sent, id);
       setLatest({ ...sent, id });
-      show({ run: id, complete_only: "", q: holdsPassword(all) ? "" : all });
+      shown.current = id;
+      show({ run: id, complete_only: "" });
     } catch (error) {
       setRefused({ ...sent, error });
     }
@@ -144,11 +145,18 @@ function Workbench({ tables, onWrite }: { tables: Relation[]; onWrite(): void })
   useEffect(() => {
     if (run !== "now") return;
     redirect(linkWith({ run: "" }));
-    if (isQuery(q)) start(q, q, (params) => redirect(linkWith(params)));
+    if (isQuery(q)) start(q, (params) => redirect(linkWith(params)));
   }, [run]);
 
   const entries = readHistory();
   const ran = [latest, ...entries].find((entry) => entry?.id && entry.id === route.value.params.run);
+
+  // Back leads to an earlier result, which brings its statement along.
+  useEffect(() => {
+    const returned = ran && run === route.value.params.run && run !== shown.current;
+    if (returned && !q) replace(text.includes(ran.sql) ? text : ran.sql, ran.params);
+    if (returned) shown.current = run;
+  }, [run]);
 
   // Once a statement has been run, its error stands below, with the hint.
   const failure = refused && !isOutdated(refused, sql, values) ? refused.error : undefined;
@@ -164,7 +172,7 @@ function Workbench({ tables, onWrite }: { tables: Relation[]; onWrite(): void })
             vocabulary={{ tables, functions: [], reserved: [], ...vocabulary.data }}
             current={several ? span : undefined}
             mistake={mistake}
-            onRun={(all, selection) => start(targetOf(all, selection).sql, all)}
+            onRun={(all, selection) => start(targetOf(all, selection).sql)}
             onChange={(next, span) => {
               edit(next);
               setSelection(span);
@@ -176,7 +184,7 @@ function Workbench({ tables, onWrite }: { tables: Relation[]; onWrite(): void })
                 key={name}
                 label={name}
                 value={params[name]}
-                onInput={(value) => redirect(linkWith({ params: JSON.stringify({ ...values, [name]: value }) }))}
+                onInput={(value) => setValues({ ...values, [name]: value })}
               />
             ))}
           </div>
@@ -199,7 +207,7 @@ function Workbench({ tables, onWrite }: { tables: Relation[]; onWrite(): void })
       </div>
       <div class="stack">
         <Catalog tables={tables} />
-        <QueryHistory entries={entries} />
+        <QueryHistory entries={entries} onOpen={replace} />
       </div>
     </div>
   );

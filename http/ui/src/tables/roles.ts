@@ -1,5 +1,7 @@
 import { isNumeric, isTemporal } from "../lib/values";
-import type { measure } from "../text/measure";
+import { PLATFORM_ZONE, platformZone, timeZones } from "../lib/zone";
+import { measure } from "../text/measure";
+import type { Choice } from "../widgets/form";
 
 const holdsCodes = (type: string) => /^(VARCHAR|\w*INT\b)/.test(type);
 
@@ -20,4 +22,9 @@ export const ROLES: {
   { role: "unit", ...CODE },
   { role: "ref_low", ...NUMBER },
   { role: "ref_high", ...NUMBER },
+];
+
+export const zoneChoices = (): Choice[] => [
+  [PLATFORM_ZONE, measure.platformZone(platformZone.value || "UTC")],
+  ...timeZones(),
 ];

@@ -166,6 +166,7 @@ export const words = {
   unknown: "Rows where unknown",
   from: "95% interval from",
   to: "95% interval to",
+  sign: "Exact or a bound",
   basis: "Results counted",
   about: (heading: string, measure: string) => `${heading}: ${measure}`,
   rowsOf: (table: string) => `Rows of ${table}`,

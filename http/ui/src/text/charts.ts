@@ -100,8 +100,13 @@ export const charts = {
   tails: (bins: string[]) => `Grey collects the outliers: ${list(bins)}.`,
   withoutValue: (n: number) => `Without a value: ${t.rows(n)}.`,
   unfinished: (period: string) => `${period} (unfinished)`,
+  bounds:
+    'Where results such as "<5" leave a percentile open, it is at most (≤) or at least (≥) as shown, or unknown (?).',
+  periodRange: (first: string, last: string) => `${first} to ${last}`,
+  absentPeriods: (latest: string[], more: number) =>
+    `No data at all: ${list(more ? [...latest, "earlier ones"] : latest)}.`,
   unfinishedPeriods: (latest: string[], more: number) =>
-    `Unfinished, with data for only a part: ${list(more ? [...latest, `${number(more)} earlier`] : latest)}.`,
+    `Unfinished, with data for only a part: ${list(more ? [...latest, "earlier ones"] : latest)}.`,
   intervals: "Lines are 95% confidence intervals, and n counts the results. Hospitals differ in their patients, too.",
   withCount: (figure: string, count: string) => `${figure} (n = ${count})`,
   ownAxes: "Each chart has its own axis of values.",

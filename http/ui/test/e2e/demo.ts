@@ -1,7 +1,32 @@
 import { deepEqual, equal } from "node:assert/strict";
 import type { Slot } from "../../src/deliveries/calendar";
 import { eventually, logOf, startAlone } from "./cluster";
-import { story } from "./person";
+import { type Person, story } from "./person";
+
+/** The README shows answers after their warning's remedy. */
+async function photographForReadme(p: Person) {
+  async function photograph(name: string, height: number) {
+    await p.page.setViewportSize({ width: 1280, height });
+    await p.page.mouse.move(0, 0);
+    await p.page.waitForTimeout(1000); // charts follow the new size
+    await p.settled();
+    await eventually("a calm page", async () => !(await p.page.locator(".notice").count()));
+    await p.page.screenshot({ path: `../../.tools/e2e/readme/${name}-light.png`, caret: "initial" });
+  }
+  await p.click("Keep only the hospitals that delivered throughout");
+  await photograph("dashboard", 1276);
+
+  const q = JSON.stringify({
+    filters: [{ column: "test", op: "oneOf", values: ["GLU"], labels: ["Glucose"] }],
+    measures: [{ fn: "spread", column: "value" }],
+    groups: [{ column: "collected_at", by: "month" }],
+    standard: true,
+  });
+  await p.open(`ask?${new URLSearchParams({ table: "labs", q, complete_only: "true" })}`);
+  await photograph("ask", 800);
+  await p.open(`deliveries?table=labs&source=H07&year=${new Date().getFullYear() - 1}`);
+  await photograph("deliveries", 800);
+}
 
 story("the demo marks exactly its planted faults, and its dashboard prints whole", null, async (p) => {
   const node = await startAlone("demo", `--rows=${process.env.ASSAY_E2E_SHOTS ? 500_000 : 101_000}`);
@@ -36,5 +61,6 @@ story("the demo marks exactly its planted faults, and its dashboard prints whole
     .evaluateAll((all) => all.filter((box) => box.scrollHeight > box.clientHeight + 2).map((box) => box.textContent));
   await p.page.emulateMedia({ media: null });
   deepEqual(cut, []);
+  if (process.env.ASSAY_E2E_SHOTS) await photographForReadme(p);
   node.child.kill("SIGKILL");
 });

@@ -115,6 +115,9 @@ story("an empty node gets its people, its hospitals and a safe table", null, asy
   await p.click("Dismiss");
   await p.go("Set-up");
   await p.see("4 of 8 steps");
+  equal(await p.field("Time zone").inputValue(), "America/New_York");
+  await p.click("Save");
+  await p.notified("The time zone is saved");
 });
 
 async function askForLowGlucose(p: Person) {
@@ -173,6 +176,12 @@ platformStory("the analyst gets the counts of the files, and no patient number",
   await p.click("Show the rows themselves");
   await p.page.locator(".grid td").first().waitFor();
   doesNotMatch(await p.page.innerText("main"), /\b771\d{3}\b|Doe|1950-06/);
+  await p.see("TIMESTAMP · America/New_York");
+  await p.see(/ 08:30:00$/);
+  await p.photograph("ask-rows");
+  const [asked, workbook] = await Promise.all([p.page.waitForRequest(/format=xlsx/), p.download("Download Excel")]);
+  const inZone = async (tz: string) => (await p.page.request.get(asked.url().replace(/tz=.*/, `tz=${tz}`))).body();
+  deepEqual([workbook.equals(await inZone("UTC")), workbook.equals(await inZone("America/New_York"))], [false, true]);
 
   await p.go("Ask");
   await askForLowGlucose(p);
@@ -203,12 +212,33 @@ platformStory("the analyst gets the counts of the files, and no patient number",
   await p.click("Keep only the hospitals that delivered throughout");
   await p.seeSQL("IN ('A', 'B')");
 
+  const question = {
+    filters: [
+      { column: "_source", op: "is", value: "C" },
+      { column: "test_code", op: "is", value: "2345-7" },
+    ],
+    measures: [{ fn: "spread", column: "value" }],
+    groups: [{ column: "collected_at", by: "month" }],
+  };
+  await p.open(`ask?${new URLSearchParams({ table: "labs", q: JSON.stringify(question) })}`);
+  await p.see("No data at all: May 2025");
+  await p.page.locator(".picture .unfinished rect").first().waitFor();
+  await p.page.locator(".picture .bound").getByText("≤").first().waitFor();
+  doesNotMatch(String(await p.warnings()), /limits/);
+  await p.inspect("ask-bounds");
+  await p.click("Table");
+  await p.see(/^≤ 2\./);
+  await p.photograph("ask-bounds-table");
+
   await p.go("Dashboards");
   await p.click("labs: overview");
   await p.settled();
-  await p.click("Show these results");
-  await p.see("12 rows");
-  await p.click("Close");
+  await tile(p, "Completeness")
+    .getByText(/^\d+(\.\d)?%$/)
+    .waitFor();
+  await tile(p, "Percentiles over time").locator(".bound").waitFor();
+  doesNotMatch(String(await p.warnings()), /limits/);
+  await p.photograph("dashboard-bounds");
   await p.click(/^Test:/);
   await p.pick("hba", "HbA1c (4548-4)"); // it has no mapping
   await p.page.keyboard.press("Escape");
@@ -216,6 +246,33 @@ platformStory("the analyst gets the counts of the files, and no patient number",
   await p.inspect("dashboard-analyst");
   await tile(p, "Low glucose").getByText(String(LOW), { exact: true }).waitFor();
   await tile(p, "Low glucose").getByText("Not filtered by Test").waitFor();
+});
+
+platformStory("a statement survives in the browser, where only its author can read it", "root", async (p) => {
+  await p.page.evaluate(() => sessionStorage.clear());
+  await p.page.evaluate(() => localStorage.setItem("assay.draft.root", '"SELECT 771001"')); // by an earlier release
+  await p.page.reload();
+  await p.go("SQL");
+  await p.see("771001");
+  await p.run("SELECT 771002");
+  await p.see("1 row, 1 column");
+  await p.run("SELECT 771003, 1");
+  await p.see("1 row, 2 columns");
+  await p.page.goBack();
+  await p.field("SQL editor").getByText("771002").waitFor();
+  await p.write("SELECT 771004, :code");
+  await p.fill({ code: "771005" });
+
+  await p.page.context().clearCookies();
+  await p.page.reload();
+  await p.see("Password or token");
+  doesNotMatch(await p.page.evaluate(() => JSON.stringify([sessionStorage, localStorage])), /77100\d|SELECT/);
+  await p.signIn("root");
+  await p.field("SQL editor").getByText("771004").waitFor();
+  equal(await p.field("code").inputValue(), "771005");
+  await p.click(/^SELECT 771003/);
+  await p.field("SQL editor").getByText("771003").waitFor();
+  doesNotMatch(p.page.url(), /SELECT/);
 });
 
 platformStory("a clerk adds late results, is stopped at a jump, and loses no typing", "sender", async (p) => {
@@ -256,7 +313,7 @@ platformStory("a clerk adds late results, is stopped at a jump, and loses no typ
   await p.click(/^Discard/);
 
   const late = (id: number, day: string) =>
-    `${id},771000,Doe,1950-06-17,2025-03-${day} 08:30:00,4548-4,HbA1c,5.014,%,4.0,5.6\n`;
+    `${id},771000,Doe,1950-06-17,2025-03-${day} 08:30:00,4548-4,HbA1c,5.0140000000000002,%,4.0,5.6\n`;
   await p.drop("late.csv", HEADER + late(5000, "11") + late(5001, "12"));
   await p.see("This removes 40 rows, and leaves 2");
   equal(await p.control(/^Load /).count(), 0);

@@ -102,12 +102,21 @@ func (c *conversion) compareWithPrevious(ctx context.Context, snap *catalog.Snap
 	}
 
 	found, nearest := c.compareTests(ctx, snap, r)
-	if r.Comparison = cmp.Or(r.Comparison, nearest); r.Comparison == nil {
+	if r.Comparison = cmp.Or(r.Comparison, nearest); r.Comparison != nil {
+		r.Comparison.Differences = append(append([]Difference{}, found...), r.Comparison.Differences...)
+	}
+	if p := c.ld.req.part; c.ld.req.isRolling() {
+		// When its months are loaded again to be held together, they no longer see one another.
+		if p.heldFor == "" {
+			p.compared = r.Comparison
+		}
+		r.Comparison = p.compared
+	}
+	if r.Comparison == nil {
 		return
 	}
 
-	all := append(append([]Difference{}, found...), r.Comparison.Differences...)
-	r.Comparison.Differences = all
+	all := r.Comparison.Differences
 	for _, d := range all[:min(len(all), maxDifferences)] {
 		if period := cmp.Or(d.Period, r.Comparison.Period); d.Test != "" && d.Period == "" {
 			r.warn("%s", d.Text)

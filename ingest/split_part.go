@@ -35,6 +35,7 @@ type part struct {
 	mayReplace func(period string) bool
 
 	after     []Rehearsed // the parts that were rehearsed before it
+	compared  *Comparison // of a rolling export's month, before all were held
 	rehearsed *Rehearsed  // set by its rehearsal
 }
 

@@ -184,7 +184,7 @@ chromium:
 
 screenshots: ## renew the pictures in the README
 	ASSAY_E2E_SHOTS=1 $(SUBMAKE) e2e
-	cp .tools/e2e/readme/*.png .tools/e2e/cluster-dark.png docs/images
+	cp .tools/e2e/readme/*.png docs/images
 
 $(CONSOLE): http/ui/package-lock.json
 	cd http/ui && npm ci --no-audit --no-fund --loglevel=error && touch node_modules/.installed

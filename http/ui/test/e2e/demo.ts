@@ -23,9 +23,11 @@ async function photographForReadme(p: Person) {
     standard: true,
   });
   await p.open(`ask?${new URLSearchParams({ table: "labs", q, complete_only: "true" })}`);
-  await photograph("ask", 800);
+  await photograph("ask", 930);
   await p.open(`deliveries?table=labs&source=H07&year=${new Date().getFullYear() - 1}`);
   await photograph("deliveries", 800);
+  await p.open("hospitals?table=labs");
+  await photograph("hospitals", 800);
 }
 
 story("the demo marks exactly its planted faults, and its dashboard prints whole", null, async (p) => {

@@ -35,7 +35,8 @@ type Config struct {
 // Tracks returns all track names in run order.
 func Tracks() []string {
 	return []string{
-		"same", "own", "wide", "cardinality", "tpch", "ssb", "groupby", "join", "untuned", "untuned-same", "load",
+		"same", "own", "wide", "cardinality", "tpch", "ssb", "groupby", "join", "untuned", "untuned-same",
+		"patients", "load",
 	}
 }
 
@@ -102,6 +103,8 @@ func (c *Config) suite() workload.Suite {
 		return workload.Joins()
 	case "untuned", "untuned-same":
 		return workload.Untuned()
+	case "patients":
+		return workload.Patients()
 	case longData:
 		return workload.Vitals()
 	}
@@ -124,6 +127,7 @@ func (c *Config) setDefaults() {
 	if c.Rows == 0 {
 		c.Rows = map[string]int64{
 			"wide": 1e6, "cardinality": 15e6, "groupby": 10e6, "join": 10e6, "untuned": 8e6, "untuned-same": 8e6,
+			"patients": 8e6,
 		}[c.Track]
 	}
 	if c.Rows == 0 {

@@ -61,6 +61,9 @@ func (r *runner) plan() (dir string, write writeFunc, files map[string][]string,
 		return r.planFlat("join", datagen.Joins(c.Rows, c.Seed))
 	case "untuned", "untuned-same":
 		return r.planFlat("visits", datagen.Visits(c.Rows, c.Seed))
+	case "patients":
+		history := datagen.History{Results: c.Rows, Seed: c.Seed}
+		return c.historyDir(), history.WriteFiles, c.historyFiles(datagen.Delivery.Path), nil
 	case longData:
 		return r.planFlat("vitals", datagen.Vitals(c.Rows, c.Seed))
 	}

@@ -28,15 +28,24 @@ func (r *runner) runOwnLayout(ctx context.Context, files map[string][]string) er
 	return r.runQueries(ctx)
 }
 
-// load loads all tables and records the time, memory and disk space used.
 func (r *runner) load(ctx context.Context, e engine.Engine, tables []workload.Table, files map[string][]string) error {
+	return r.recordLoad(ctx, e, tables, func() error {
+		for _, t := range tables {
+			if err := e.Load(ctx, t, files[t.Name]); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+}
+
+// recordLoad loads and compacts tables, and records the time, memory and disk space used.
+func (r *runner) recordLoad(ctx context.Context, e engine.Engine, tables []workload.Table, load func() error) error {
 	entry := r.engineReport(e)
 	engine.ResetPeak(e.PID())
 	cpu, start := engine.ProcessCPU(e.PID()), time.Now()
-	for _, t := range tables {
-		if err := e.Load(ctx, t, files[t.Name]); err != nil {
-			return err
-		}
+	if err := load(); err != nil {
+		return err
 	}
 
 	loaded := time.Since(start)

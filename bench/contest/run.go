@@ -93,6 +93,8 @@ func (r *runner) runTrack(ctx context.Context) error {
 	switch r.cfg.Track {
 	case "same", "untuned-same":
 		return r.runSameFile(ctx, files)
+	case "patients":
+		return r.runPatients(ctx)
 	case "load":
 		return r.runLoadTrack(ctx)
 	}

@@ -20,6 +20,9 @@ type Config struct {
 	GracePeriod time.Duration // grace period after it; requests still pending then count as unanswered
 	Seed        uint64
 
+	// Stop ends a closed loop before its duration is over. It may be nil.
+	Stop <-chan struct{}
+
 	// Cold skips the warm-up and visits every (hospital, month) pair before repeating one.
 	Cold       bool
 	Hospitals  int
@@ -98,6 +101,9 @@ func Run(ctx context.Context, cfg Config, executor Executor) (*Result, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
+	if cfg.Stop != nil {
+		cfg.Duration = min(cfg.Duration, time.Since(r.from))
+	}
 	return r.recorder.result(r.from, time.Now()), nil
 }
 
@@ -159,6 +165,11 @@ func (r *driver) closedLoop(ctx context.Context) {
 		work.Go(func() {
 			for ctx.Err() == nil && time.Now().Before(r.until) {
 				r.send(ctx, scheduledRequest{time.Now(), r.next()})
+				select {
+				case <-r.cfg.Stop:
+					return
+				default:
+				}
 			}
 		})
 	}

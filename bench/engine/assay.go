@@ -28,6 +28,7 @@ type Assay struct {
 
 	server *server
 	client *client.Client
+	token  string
 }
 
 // Name is workload.Assay.
@@ -50,7 +51,18 @@ func (a *Assay) Start(ctx context.Context) error {
 	if a.server, err = startServer(ctx, a.Binary, append(args, a.Flags...)); err != nil {
 		return err
 	}
-	a.client, err = client.New(a.server.url, "")
+	a.client, err = client.New(a.server.url, a.token)
+	return err
+}
+
+// URL returns the address of the running server.
+func (a *Assay) URL() string { return a.server.url }
+
+// SignIn makes all further requests with a token.
+func (a *Assay) SignIn(token string) (err error) {
+	a.client.Close()
+	a.token = token
+	a.client, err = client.New(a.server.url, token)
 	return err
 }
 
@@ -115,8 +127,13 @@ func (a *Assay) create(ctx context.Context, t workload.Table, opts LoadOptions) 
 
 func (a *Assay) send(ctx context.Context, table, file string) error {
 	period, source := filepath.Base(file), filepath.Base(filepath.Dir(file))
-	r, err := a.client.Load(ctx, client.Upload{
-		Table: table, Name: filepath.Base(file), Values: url.Values{"source": {source}, "period": {period}},
+	return Upload(ctx, a.client, table, file, url.Values{"source": {source}, "period": {period}})
+}
+
+// Upload loads a file, and fails if a row is rejected.
+func Upload(ctx context.Context, c *client.Client, table, file string, options url.Values) error {
+	r, err := c.Load(ctx, client.Upload{
+		Table: table, Name: filepath.Base(file), Values: options,
 		Open: func() (io.ReadCloser, error) { return os.Open(file) },
 	})
 	if err != nil {

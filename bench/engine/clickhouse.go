@@ -75,16 +75,20 @@ func batches(paths []string) func(func(string) bool) {
 	return func(yield func(string) bool) {
 		for len(paths) > 0 {
 			n := min(len(paths), 100)
-			pattern := paths[0]
-			if n > 1 {
-				pattern = "{" + strings.Join(paths[:n], ",") + "}"
-			}
-			if !yield(pattern) {
+			if !yield(glob(paths[:n])) {
 				return
 			}
 			paths = paths[n:]
 		}
 	}
+}
+
+// glob returns the pattern for some absolute paths. One that began with a brace would be relative, and match nothing.
+func glob(paths []string) string {
+	if len(paths) == 1 {
+		return paths[0]
+	}
+	return "/{" + strings.ReplaceAll(strings.Join(paths, ",")[1:], ",/", ",") + "}"
 }
 
 // Compact merges all parts, which a server does in the background.
@@ -103,11 +107,7 @@ func (c *ClickHouse) Attach(_ context.Context, t workload.Table, files []string)
 	if err != nil {
 		return err
 	}
-	pattern := paths[0]
-	if len(paths) > 1 {
-		pattern = "{" + strings.Join(paths, ",") + "}"
-	}
-	return c.Exec(fmt.Sprintf("CREATE VIEW %s AS SELECT * FROM file(%s, 'Parquet')", t.Name, sqlString(pattern)))
+	return c.Exec(fmt.Sprintf("CREATE VIEW %s AS SELECT * FROM file(%s, 'Parquet')", t.Name, sqlString(glob(paths))))
 }
 
 // Bytes returns the size of the active parts.

@@ -26,7 +26,19 @@ type Result struct {
 	Engines  []Engine  `json:"engines"`
 	Queries  []Query   `json:"queries"`
 	Score    *Score    `json:"score,omitempty"`
+	Readers  []Readers `json:"readers,omitempty"`
 	Notes    []string  `json:"notes,omitempty"`
+}
+
+// Readers is a run of concurrent clients against Assay.
+type Readers struct {
+	Setting   string  `json:"setting"` // what else the node did
+	Clients   int     `json:"clients"`
+	Seconds   float64 `json:"seconds"`
+	PerSecond float64 `json:"answers_per_second"`
+	MedianMS  float64 `json:"median_ms"`
+	P99MS     float64 `json:"p99_ms"`
+	Errors    int64   `json:"errors"`
 }
 
 // Machine describes the benchmark host.

@@ -137,6 +137,11 @@ func (r *Result) summaryLines() []string {
 			lines = append(lines, fmt.Sprintf("%s %s: %s", q.Name, q.State, q.Detail))
 		}
 	}
+	for _, run := range r.Readers {
+		lines = append(lines, fmt.Sprintf("%d readers %s, for %.1f s: %.1f answers a second, median %.0f ms, "+
+			"slowest hundredth %.0f ms, %s", run.Clients, run.Setting, run.Seconds, run.PerSecond, run.MedianMS,
+			run.P99MS, plural.Count(run.Errors, "error")))
+	}
 	return append(append(lines, r.footprintLines()...), append([]string{"cold: " + r.Cold}, r.Notes...)...)
 }
 

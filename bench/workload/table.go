@@ -53,6 +53,9 @@ func (c Column) clickHouseType() string {
 		typ = strings.Replace(c.Type, "DECIMAL", "Decimal", 1)
 	}
 
+	if c.Name == "born" {
+		typ = "Date32" // Date begins in 1970
+	}
 	if c.Nullable {
 		typ = fmt.Sprintf("Nullable(%s)", typ)
 	}

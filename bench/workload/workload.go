@@ -63,7 +63,7 @@ func queries(own, duckdb, clickhouse string) []Query {
 	return out
 }
 
-// parse reads "-- Q01" labels (any letter and two digits), each followed by a one-line statement.
+// parse reads "-- Q01" labels (any letter and two digits), each followed by a statement.
 func parse(text string) (byName map[string]string, names []string) {
 	byName = map[string]string{}
 	name := ""
@@ -75,7 +75,7 @@ func parse(text string) (byName map[string]string, names []string) {
 			continue
 		}
 		if line != "" && !strings.HasPrefix(line, "--") {
-			byName[name] = strings.TrimSuffix(line, ";")
+			byName[name] = strings.TrimSpace(byName[name] + " " + strings.TrimSuffix(line, ";"))
 		}
 	}
 	return byName, names

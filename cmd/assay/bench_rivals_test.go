@@ -59,7 +59,7 @@ func TestBenchRivals(t *testing.T) {
 
 	for track, queries := range map[string]int{
 		"same": 24, "own": 24, "wide": 28, "cardinality": 12, "tpch": 22, "ssb": 13, "load": 6,
-		"groupby": 10, "join": 5, "untuned": 15, "untuned-same": 15,
+		"groupby": 10, "join": 5, "untuned": 15, "untuned-same": 15, "patients": 25,
 	} {
 		checkResult(t, results, track, queries)
 	}

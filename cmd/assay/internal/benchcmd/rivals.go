@@ -47,6 +47,9 @@ Tracks:
   join         like own, with db-benchmark's 5 joins (J01 to J05)
   untuned      like own, with 15 ordinary queries over a table without a sort key (U01 to U15)
   untuned-same like same, with that table and those queries
+  patients     a study's member reads protected results, stays and drugs: the cookbook (C01 to C06),
+               cohorts (K01 to K03), a dashboard (D01 to D06) and histories (P01 to P10); then 32
+               readers of that dashboard, alone and beside a month's loads
   load         time until a CSV is durable, verified and queryable, against DuckDB's COPY to Parquet
                (L01 to L03 LabBench, L04 wide, L05 untuned, L06 long data)
 
@@ -62,7 +65,7 @@ and ratios are capped at 10 in means.`,
 	fl.StringSliceVar(&f.tracks, "track", []string{"same", "own"},
 		"tracks to run: "+strings.Join(contest.Tracks(), " ")+", or all")
 	fl.Int64Var(&f.cfg.Rows, "rows", 0,
-		"rows of data (default 2 million; wide 1, untuned 8, groupby and join 10, cardinality 15;"+
+		"rows of data (default 2 million; wide 1, untuned and patients 8, groupby and join 10, cardinality 15;"+
 			" tpch and ssb by scale)")
 	fl.Float64Var(&f.cfg.Scale, "scale", 0, "scale factor for tpch and ssb; 1 is 6 million order lines (default 1)")
 	fl.Int64Var(&f.cfg.Keys, "keys", 0, "distinct keys in the cardinality track (default two thirds of the rows)")

@@ -1,0 +1,76 @@
+package workload
+
+import (
+	_ "embed"
+	"fmt"
+	"strings"
+)
+
+//go:embed patients.sql
+var patients string
+
+// outerNulls has ClickHouse pad an outer join with NULL, and not with zeros.
+const outerNulls = " SETTINGS join_use_nulls = 1"
+
+// Patients asks what the member of a study asks. Its tables have the columns of the hospitals' files.
+func Patients() Suite {
+	all := queries(patients, "", "")
+	for i, q := range all {
+		all[i].DuckDB = respell(q.DuckDB, DuckDB)
+		all[i].ClickHouse = respell(q.ClickHouse, ClickHouse) + outerNulls
+	}
+	return Suite{Queries: all, Tables: []Table{
+		unsorted("labs", `patient VARCHAR, result_id VARCHAR, sample VARCHAR, sex few, born DATE, taken TIMESTAMP,
+			reported TIMESTAMP, test few, value DECIMAL(18;4), value__comparator few null, unit few,
+			ref_low DECIMAL(18;4), ref_high DECIMAL(18;4)`),
+		unsorted("drugs", "patient VARCHAR, drug few, dose INTEGER, given TIMESTAMP"),
+		unsorted("stays", `patient VARCHAR, stay VARCHAR, ward few, diagnosis few, admitted TIMESTAMP,
+			discharged TIMESTAMP`),
+	}}
+}
+
+// PatientLists returns the mapping and the opt-outs, as the rivals store them.
+func PatientLists() []Table {
+	return []Table{
+		unsorted("labs_mapping", "test few, unit few, code few, standard_unit few, factor DOUBLE, offset DOUBLE"),
+		unsorted("opt_outs", "source VARCHAR, patient VARCHAR"),
+	}
+}
+
+// Keyed returns how the rivals store a table of Patients: with Assay's virtual columns in place of the number.
+func (t Table) Keyed() Table {
+	virtual := parseColumns("_source few, _period few, _subject VARCHAR")
+	return Table{Name: "all_" + t.Name, Columns: append(virtual, t.Columns[1:]...)}
+}
+
+// StudyCohort defines the study's patients, who are about three quarters of all.
+const StudyCohort = `{"criteria": [{"table": "labs", "tests": ["CREA", "P-crea"]}]}`
+
+// StudyViews returns the statements that show a rival the rows of the study under Assay's names. They spare it what
+// they can: it computes no pseudonym, has one list for the cohort and the opt-outs, and converts in floating point.
+func StudyViews(engine string) []string {
+	options, list, settings := "", "(SELECT _subject FROM cohort)", ""
+	if engine == ClickHouse {
+		options, list, settings = "ENGINE = Set", "cohort", outerNulls
+	}
+	statements := []string{
+		"CREATE TABLE cohort (_subject VARCHAR) " + options,
+		`INSERT INTO cohort SELECT DISTINCT _subject FROM all_labs
+		WHERE test IN ('CREA', 'P-crea') AND _subject NOT IN (SELECT source || '/' || patient FROM opt_outs)`,
+	}
+	tables := Patients().Tables
+	for _, t := range tables {
+		statements = append(statements,
+			fmt.Sprintf("CREATE VIEW %s AS SELECT * FROM all_%[1]s WHERE _subject IN %s", t.Name, list))
+	}
+
+	var delivered []string
+	for _, c := range tables[0].Keyed().Columns {
+		delivered = append(delivered, fmt.Sprintf("r.%s AS %[1]s", c.Name))
+	}
+	return append(statements, "CREATE VIEW labs_standard AS SELECT "+strings.Join(delivered, ", ")+`,
+		m.code AS code_std, m.standard_unit AS unit_std, CAST(r.value AS DOUBLE) * m.factor + m."offset" AS value_std,
+		COALESCE(m.code, r.test) AS code_best, COALESCE(m.standard_unit, r.unit) AS unit_best,
+		CAST(r.value AS DOUBLE) * COALESCE(m.factor, 1) + COALESCE(m."offset", 0) AS value_best
+		FROM labs r LEFT JOIN labs_mapping m ON m.test = r.test AND m.unit = r.unit`+settings)
+}

@@ -1,0 +1,42 @@
+package workload
+
+import (
+	"cmp"
+	"regexp"
+	"strings"
+)
+
+// respell writes the calls of the suite Patients that a rival lacks, or means otherwise, in its own words.
+func respell(sql, engine string) string {
+	for _, call := range []struct{ own, duckDB, clickHouse string }{
+		{
+			"CERTAINLY_ABOVE(?, ?)",
+			"($1 > $2 AND COALESCE(value__comparator, '=') NOT IN ('<', '<=') OR $1 = $2 AND value__comparator = '>')",
+			"",
+		},
+		{
+			"CERTAINLY_BELOW(?, ?)",
+			"($1 < $2 AND COALESCE(value__comparator, '=') NOT IN ('>', '>=') OR $1 = $2 AND value__comparator = '<')",
+			"",
+		},
+		{"value_best__comparator", "value__comparator", ""},
+		{"PERCENTILE_CONT(?, ?)", "quantile_cont($1, $2)", "quantileExactInclusive($2)($1)"},
+		{"MEDIAN(?)", "$0", "quantileExactInclusive(0.5)($1)"},
+		{"COUNT_IF(", "$0", "countIf("},
+		{"DATEDIFF(?, ?)", "date_diff('day', $2, $1)", ""},
+		{"TIMESTAMPDIFF(YEAR, ?, ?)", "date_part('year', age($2, $1))", "age('year', $1, $2)"},
+		{"UNIX_TIMESTAMP(?)", "CAST(epoch($1) AS BIGINT)", "toUnixTimestamp($1)"},
+		{"REGR_SLOPE(?, ?)", "$0", "covarPop($1, $2) / varPop($2)"},
+		{"RANGE INTERVAL 48 HOUR", "$0", "RANGE 172800"},
+		{" DIV ", " // ", "$0"},
+	} {
+		const operand = `([\w.]+(?:\(\w+\))?)`
+		pattern := regexp.MustCompile(strings.ReplaceAll(regexp.QuoteMeta(call.own), `\?`, operand))
+		words := call.duckDB
+		if engine == ClickHouse {
+			words = cmp.Or(call.clickHouse, words)
+		}
+		sql = pattern.ReplaceAllString(sql, words)
+	}
+	return sql
+}

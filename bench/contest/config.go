@@ -21,6 +21,7 @@ type Config struct {
 	Threads int
 	Queries []string // names; none means all
 	Engines []string // names; Assay needs Binary, the rivals Modules
+	Without []string // optimizations to time each query without, one at a time
 	Cold    bool
 	Split   bool // one CSV per hospital and month instead of a single file
 

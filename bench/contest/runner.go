@@ -62,7 +62,6 @@ func (r *runner) measureQuery(ctx context.Context, q workload.Query, out *report
 	if err != nil || out.State != report.StateOK {
 		return err
 	}
-	defer r.recordPeakMemory(out)
 
 	for range r.cfg.Runs {
 		for _, e := range supported {
@@ -71,6 +70,13 @@ func (r *runner) measureQuery(ctx context.Context, q workload.Query, out *report
 				return fmt.Errorf("%s: %w", e.Name(), err)
 			}
 			out.Times[e.Name()].Add(t.WallMS, t.CPUMS, t.ServerMS)
+		}
+	}
+	r.recordPeakMemory(out)
+
+	for _, e := range supported {
+		if e.Name() == workload.Assay && len(r.cfg.Without) > 0 {
+			return r.measureSwitches(ctx, e, q, out)
 		}
 	}
 	return nil

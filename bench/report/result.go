@@ -107,6 +107,8 @@ type Query struct {
 	Ratio    float64 `json:"ratio,omitempty"`
 	CPURatio float64 `json:"cpu_ratio,omitempty"`
 	Fastest  string  `json:"fastest_rival,omitempty"`
+	// Gains has, by optimization, Assay's CPU time without it divided by that with it.
+	Gains map[string]float64 `json:"gains,omitempty"`
 }
 
 // Time holds one engine's timings for one query.

@@ -137,12 +137,30 @@ func (r *Result) summaryLines() []string {
 			lines = append(lines, fmt.Sprintf("%s %s: %s", q.Name, q.State, q.Detail))
 		}
 	}
+	lines = append(lines, r.gainLines()...)
 	for _, run := range r.Readers {
 		lines = append(lines, fmt.Sprintf("%d readers %s, for %.1f s: %.1f answers a second, median %.0f ms, "+
 			"slowest hundredth %.0f ms, %s", run.Clients, run.Setting, run.Seconds, run.PerSecond, run.MedianMS,
 			run.P99MS, plural.Count(run.Errors, "error")))
 	}
 	return append(append(lines, r.footprintLines()...), append([]string{"cold: " + r.Cold}, r.Notes...)...)
+}
+
+// gainLines names the query in which each optimization earns most.
+func (r *Result) gainLines() (lines []string) {
+	best := map[string]Query{}
+	for _, q := range r.Queries {
+		for name, gain := range q.Gains {
+			if gain > best[name].Gains[name] {
+				best[name] = q
+			}
+		}
+	}
+	for name, q := range best {
+		lines = append(lines, fmt.Sprintf("largest gain from %s: %.2f in %s", name, q.Gains[name], q.Name))
+	}
+	slices.Sort(lines)
+	return lines
 }
 
 // footprintLines compares the engines' disk and memory use.

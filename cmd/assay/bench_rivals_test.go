@@ -92,8 +92,11 @@ func checkResult(t *testing.T, dir, track string, queries int) {
 		t.Errorf("%s: %d queries, %d engines", track, len(r.Queries), len(r.Engines))
 	}
 
+	if track == "patients" && (len(r.Readers) != 2 || r.Readers[1].PerSecond <= 0) {
+		t.Errorf("the dashboard's readers: %+v", r.Readers)
+	}
 	for _, q := range r.Queries {
-		if q.State == report.StateDiffers {
+		if q.State != report.StateOK {
 			t.Errorf("%s %s: %s", track, q.Name, q.Detail)
 		}
 		for engine, time := range q.Times {
@@ -112,7 +115,7 @@ func checkResult(t *testing.T, dir, track string, queries int) {
 func TestBenchRivalsAlone(t *testing.T) {
 	out, stderr, err := bench(t, []string{"PATH=" + t.TempDir()}, "rivals", "--track", "own", "--rows",
 		"2000", "--runs",
-		"2", "--queries", "q01,Q05", "-o", "json")
+		"2", "--queries", "q01,Q05", "--without", "pruning", "-o", "json")
 	if err != nil {
 		t.Fatalf("%v\n%s", err, stderr)
 	}
@@ -125,7 +128,7 @@ func TestBenchRivalsAlone(t *testing.T) {
 		t.Fatal(err)
 	}
 	if len(r.Queries) != 2 || len(r.Queries[0].Times["assay"].HotMS) != 2 || r.Score != nil ||
-		r.Engines[1].Missing == "" {
+		r.Engines[1].Missing == "" || r.Queries[1].Gains["pruning"] <= 0 {
 		t.Errorf("result %+v", r)
 	}
 	if own := r.Engines[0]; own.Bytes == 0 || own.Load == nil {

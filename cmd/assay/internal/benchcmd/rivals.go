@@ -74,6 +74,7 @@ and ratios are capped at 10 in means.`,
 	fl.IntVar(&f.cfg.Threads, "threads", 0, "threads per engine (default one per CPU)")
 	fl.StringSliceVar(&f.cfg.Queries, "queries", nil, "queries to run, such as Q01,Q06 (default all)")
 	fl.StringSliceVar(&f.cfg.Engines, "engines", contest.Engines(), "engines to run")
+	fl.StringSliceVar(&f.cfg.Without, "without", nil, "also time Assay without each of these optimizations")
 	fl.BoolVar(&f.cfg.Cold, "cold", false, "also run each query on a restarted engine with an empty page cache")
 	fl.BoolVar(&f.cfg.Split, "split", false, "use one CSV per hospital and month instead of a single file")
 	fl.StringVar(&f.cfg.Work, "work", "", "scratch directory to keep; its CSVs are reused (default a temporary one)")

@@ -86,6 +86,7 @@ func nearestQuestions() []question {
 				"n FROM results) x WHERE n = 1"},
 			{"not exists", "SELECT SUM(v) FROM results r WHERE NOT EXISTS (SELECT 1" + nearResult + ")"},
 			{"unmatched", "SELECT SUM(r.v)" + selfPairs + " WHERE o.patient IS NULL"},
+			{"unmatched by another column", "SELECT SUM(r.v)" + selfPairs + " WHERE o.id IS NULL"},
 			{"count", "SELECT SUM(v) FROM results r WHERE (SELECT COUNT(*)" + nearResult + ") = 0"},
 		}},
 	}

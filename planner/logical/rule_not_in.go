@@ -7,7 +7,7 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// maxRepeatedNodes bounds the inputs that ruleNotIn repeats, since a chain of NOT INs would double the plan at each.
+// maxRepeatedNodes bounds the inputs that a rule repeats, since a chain of NOT INs would double the plan at each.
 const maxRepeatedNodes = 100
 
 // ruleNotIn makes the operands of a NOT IN keys of a hash join, where they are several or the subquery is correlated.

@@ -6,9 +6,11 @@ import (
 	"github.com/assaydb/assay/storage/expr"
 )
 
-// ruleUnmatched turns a LEFT JOIN b ON a.k = b.k WHERE b.k IS NULL into an anti join, which builds no pairs. It applies
-// if ON compares the tested column, so that no match has a NULL there.
-func ruleUnmatched(n Node, _ *expr.Env) Node {
+// ruleUnmatched turns a LEFT JOIN b ON a.k = b.k WHERE b.k IS NULL into an anti join, which builds no pairs.
+//
+// Unless ON compares the tested column, a match may have a NULL there too, and an inner join with just those rows of b
+// must add them. That pays under an inequality, where the pairs grow with the square of a key's rows.
+func ruleUnmatched(n Node, env *expr.Env) Node {
 	return BottomUp(n, func(n Node) Node {
 		f, ok := n.(*Filter)
 		if !ok {
@@ -20,26 +22,46 @@ func ruleUnmatched(n Node, _ *expr.Env) Node {
 		}
 		conds := expr.Conjuncts(f.Cond)
 		at := slices.IndexFunc(conds, func(c expr.Expr) bool { return rejectsMatches(c, j) })
+		rows := appendNulls(&Join{Kind: AntiJoin, Left: j.Left, Right: j.Right, On: j.On}, j.Right.Fields())
 		if at < 0 {
-			return n
+			at = slices.IndexFunc(conds, func(c expr.Expr) bool { return testedForNull(c, j) != nil })
+			if at < 0 || !hasInequality(j) || j.Nearest != nil || ExceedsSize(j, maxRepeatedNodes) {
+				return n
+			}
+			nulls := push(j.Right, ShiftColumns(conds[at], -columnCount(j.Left)), env)
+			rows = &Union{Branches: []Node{rows, &Join{Kind: InnerJoin, Left: j.Left, Right: nulls, On: j.On}}}
 		}
 
-		padded := appendNulls(&Join{Kind: AntiJoin, Left: j.Left, Right: j.Right, On: j.On}, j.Right.Fields())
 		if rest := And(slices.Concat(conds[:at], conds[at+1:])...); rest != nil {
-			return &Filter{padded, rest}
+			return &Filter{rows, rest}
 		}
-		return padded
+		return rows
 	})
 }
 
-func rejectsMatches(cond expr.Expr, j *Join) bool {
-	test, ok := cond.(*expr.Call)
-	if !ok || test.Name != "is null" {
-		return false
+// testedForNull returns the column of a join's right side that a condition requires to be NULL, or nil.
+func testedForNull(cond expr.Expr, j *Join) *expr.Column {
+	if test, ok := cond.(*expr.Call); ok && test.Name == "is null" {
+		if column, ok := test.Operands[0].(*expr.Column); ok && column.Index >= columnCount(j.Left) {
+			return column
+		}
 	}
-	column, ok := test.Operands[0].(*expr.Column)
-	return ok && slices.ContainsFunc(expr.Conjuncts(j.On), func(e expr.Expr) bool {
+	return nil
+}
+
+func rejectsMatches(cond expr.Expr, j *Join) bool {
+	column := testedForNull(cond, j)
+	return column != nil && slices.ContainsFunc(expr.Conjuncts(j.On), func(e expr.Expr) bool {
 		c, ok := asCrossComparison(e, columnCount(j.Left))
 		return ok && c.Name != "<=>" && refersTo(c.right(), column)
+	})
+}
+
+// hasInequality reports whether a join's sides meet in anything but equalities.
+func hasInequality(j *Join) bool {
+	return slices.ContainsFunc(expr.Conjuncts(j.On), func(e expr.Expr) bool {
+		c, ok := asCrossComparison(e, columnCount(j.Left))
+		equality := ok && (c.Name == "=" || c.Name == "<=>")
+		return !equality && Sides(e, columnCount(j.Left)) == LeftSide|RightSide
 	})
 }

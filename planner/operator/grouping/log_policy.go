@@ -8,6 +8,7 @@ import (
 
 	"github.com/assaydb/assay/planner/operator/groupkey"
 	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/schema"
 )
 
 const (
@@ -20,6 +21,10 @@ const (
 	denseBits = 18
 	// minRowsPerGroup is how often hashed codes must repeat to beat a log.
 	minRowsPerGroup = 8
+	// minRowsPerLookup is the length from which runs of a key spare most cache misses.
+	minRowsPerLookup = 3
+	// maxUnloggedBytes bounds a table that logsDearly.
+	maxUnloggedBytes = 48 << 20
 	// minPredictGroups is the number of groups below which logging never starts early.
 	minPredictGroups = 1 << 12
 	// minLogRows is the scan size below which a log does not pay.
@@ -37,7 +42,7 @@ func (t *aggTable) shouldLog(b *batch.Batch) bool {
 		return false
 	case debug.LogGroups > 0:
 		return t.groups >= debug.LogGroups
-	case t.inRuns || t.groups < minPredictGroups || t.isPivot(b):
+	case t.inRuns || t.groups < minPredictGroups || t.isPivot(b) || t.logsDearly():
 		return false
 	}
 
@@ -51,6 +56,20 @@ func (t *aggTable) shouldLog(b *batch.Batch) bool {
 	}
 	perWorker := float64(cmp.Or(rows, math.MaxInt32)) * a.in.Stats.Selectivity() / float64(len(a.in.Workers))
 	return max(float64(t.groups), t.growth.groupsAfter(perWorker)) >= keys
+}
+
+// logsDearly reports whether copying each row would cost more than the cache misses that it saves. A fraction makes a
+// wide key. A patient's rows come in runs, and unlike those of an order, most runs find their group.
+func (t *aggTable) logsDearly() bool {
+	const maxNewGroupsPerRun = 0.6
+	recurs := t.rowsPerLookup >= minRowsPerLookup && t.growth.share*float64(t.rowsPerLookup) < maxNewGroupsPerRun
+	return (recurs || slices.Contains(t.agg.keyTypes, schema.TypeBinary)) &&
+		t.memBytes() < maxUnloggedBytes && !slices.ContainsFunc(t.states, isDivisible)
+}
+
+// hasManyGroups reports whether a lookup may cost more than comparing a key with the one before it.
+func (t *aggTable) hasManyGroups() bool {
+	return t.keys != nil && t.groups >= cmp.Or(t.agg.rt.Env.Debug.LogGroups/2, minPredictGroups/4)
 }
 
 // isPivot reports whether many arguments are mostly NULL, as in MAX(CASE WHEN code = 'HB' THEN value END), ... A log,

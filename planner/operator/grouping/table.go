@@ -35,6 +35,8 @@ type aggTable struct {
 	sorter         accum.GroupSorter
 	keyRuns        groupkey.Runs
 	inRuns         bool // the last batch had runs of equal keys, which are cheaper to aggregate than to log
+	repeats        accum.RepeatFilter
+	rowsPerLookup  int // in the last batch
 	keyCols        []*batch.Vector
 	argCols        []*batch.Vector
 	sel, selGroups []int32

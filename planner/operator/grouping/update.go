@@ -18,10 +18,33 @@ func selectColumns(dst []*batch.Vector, b *batch.Batch, ordinals []int) []*batch
 // assignGroups finds the group of every selected row.
 func (t *aggTable) assignGroups(b *batch.Batch, rows *accum.Rows) {
 	t.gids = sizedGroups(t.gids, rows.Len)
-	t.keys = t.keys.Intern(t.gids, t.keyCols, b.Sel)
+	if !t.internRepeats(rows) {
+		t.keys = t.keys.Intern(t.gids, t.keyCols, b.Sel)
+	}
 	if t.detectRuns(rows); rows.Groups != nil && t.shouldCluster(b) {
 		t.cluster(rows)
 	}
+}
+
+// internRepeats looks adjacent equal keys up once, and reports false if that does not pay.
+func (t *aggTable) internRepeats(rows *accum.Rows) bool {
+	t.rowsPerLookup = 1
+	if _, direct := groupkey.CodeBits(t.keys, logGroups); direct || !t.hasManyGroups() || t.agg.rt.Env.Debug.KeepRepeats {
+		return false
+	}
+	heads, cols := t.repeats.Drop(rows, t.keyCols)
+	if heads == rows {
+		return false
+	}
+
+	wayKeyRepeats.Hit()
+	t.keys, t.rowsPerLookup = t.keys.Intern(t.gids[:heads.Len], cols, nil), rows.Len/heads.Len
+	run, starts := heads.Len-1, t.repeats.Kept()
+	for k := rows.Len - 1; k >= 0; k-- { // backward, so that the groups [7 3] can become [7 7 3 3] in place
+		t.gids[k] = t.gids[run]
+		run -= int(starts[k])
+	}
+	return true
 }
 
 func sizedGroups(s []int32, n int) []int32 {

@@ -12,6 +12,8 @@ var (
 	wayHashLog           = ways.Taken("row log: by hash")
 	wayHashLogLate       = ways.EnteredLate("row log: by hash")
 	wayHashLogSpilled    = ways.Merged("row log: by hash", "spill")
+	wayPivotFolded       = ways.Taken("aggregation: sparse rows of a group folded")
+	wayKeyRepeats        = ways.Taken("aggregation: one lookup for adjacent equal keys")
 	wayLogWithWeights    = ways.Merged("row log: either", "weighted rows")
 	wayDenseLog          = ways.Taken("row log: by number")
 	wayDenseLogLate      = ways.EnteredLate("row log: by number")

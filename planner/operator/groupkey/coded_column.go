@@ -44,7 +44,7 @@ func (c *codedColumn) load(v *batch.Vector, sel []int32, n int) bool {
 		return true
 	}
 	if c.values == nil && c.digits == nil && c.typ.Class() != schema.ClassInt64 {
-		if v.Enc == batch.Numbered {
+		if hasCommonFormat(v) {
 			wayIdentifierCodes.Hit()
 			c.digits = v.Digits
 		} else {

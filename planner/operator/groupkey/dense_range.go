@@ -40,7 +40,7 @@ func (k *Keys) FindDenseRange(v *batch.Vector, b *batch.Batch, groups int, scanR
 	switch {
 	case k.debug.NoNumbers || len(k.types) != 1:
 		return nil
-	case v.Enc == batch.Numbered:
+	case hasCommonFormat(v):
 		f.digits, f.base = v.Digits, 0
 	case v.Type.Class() != schema.ClassInt64:
 		return nil
@@ -67,6 +67,8 @@ func (f *DenseRange) Offsets(dst []uint32, v *batch.Vector, sel []int32) (inside
 	switch {
 	case hasFormat(v, f.digits):
 		inside = writeOffsets(f, dst, v.N, rows)
+	case v.Enc == batch.Numbered: // a text has only one format
+		kernel.Fill(dst, Outside)
 	case f.digits != nil:
 		v = v.Flatten()
 		inside = writeOffsets(f, dst, f.parse(v, rows), kernel.FirstRows(len(rows)))

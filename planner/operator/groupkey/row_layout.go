@@ -2,6 +2,7 @@ package groupkey
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/kernel/intern"
@@ -95,7 +96,7 @@ func (k *Keys) fitSpan(v *batch.Vector) intern.Span {
 	switch {
 	case v.Type.Class() != schema.ClassBytes || k.debug.NoTextSpans:
 		return intern.Span{Words: 2}
-	case v.Enc == batch.Numbered:
+	case hasCommonFormat(v):
 		wayIdentifierKeys.Hit()
 		return intern.Span{Words: 1, Digits: v.Digits}
 	}
@@ -117,4 +118,10 @@ func (k *Keys) fitSpan(v *batch.Vector) intern.Span {
 	words := 1 + slices.Index(costs[:], slices.Min(costs[:]))
 	wayInlineTexts.HitIf(words > 2)
 	return intern.Span{Words: words}
+}
+
+// hasCommonFormat reports whether v holds identifiers whose format later batches are likely to share. The key of a
+// person, such as H1/P7, has another for each source.
+func hasCommonFormat(v *batch.Vector) bool {
+	return v.Enc == batch.Numbered && !strings.Contains(v.Digits.Prefix, "/")
 }

@@ -36,21 +36,12 @@ func (f *RepeatFilter) Bytes() int64 {
 // Drop returns the rows that differ from their predecessor in their group or a column, as new columns without a
 // selection. If under half of the rows repeat, it returns its arguments.
 func (f *RepeatFilter) Drop(r *Rows, cols []*batch.Vector) (*Rows, []*batch.Vector) {
-	if f.Off || r.Len < minRepeatRows {
-		return r, cols
-	}
-	if f.skip > 0 {
-		f.skip--
-		return r, cols
-	}
-	if !f.markChanges(r, cols) {
-		f.pause = min(2*f.pause+1, maxRepeatPause)
-		f.skip = f.pause
+	if !f.Mark(r, cols) {
 		return r, cols
 	}
 
 	wayRepeats.Hit()
-	f.pause, f.kept = 0, kernel.Compact(f.kept[:0], kernel.FirstRows(r.Len), f.changed)
+	f.kept = kernel.Compact(f.kept[:0], kernel.FirstRows(r.Len), f.changed)
 	groups, run := f.out.Groups[:0], 0
 	for i := 0; (r.Groups != nil || r.Runs != nil) && i < len(f.kept); i++ {
 		groups = append(groups, r.Group(int(f.kept[i]), &run))
@@ -69,7 +60,25 @@ func (f *RepeatFilter) Drop(r *Rows, cols []*batch.Vector) (*Rows, []*batch.Vect
 	return &f.out, out
 }
 
-// Kept follows a Drop that applied. It returns 1 for each input row that was kept, and 0 for the others.
+// Mark reports whether Drop would apply, and copies nothing.
+func (f *RepeatFilter) Mark(r *Rows, cols []*batch.Vector) bool {
+	if f.Off || r.Len < minRepeatRows {
+		return false
+	}
+	if f.skip > 0 {
+		f.skip--
+		return false
+	}
+	if !f.markChanges(r, cols) {
+		f.pause = min(2*f.pause+1, maxRepeatPause)
+		f.skip = f.pause
+		return false
+	}
+	f.pause = 0
+	return true
+}
+
+// Kept follows a Drop or Mark that applied. It returns 1 for each input row that was kept, and 0 for the others.
 func (f *RepeatFilter) Kept() []byte { return f.changed }
 
 // markChanges marks the rows to keep, and reports whether they are few enough.

@@ -108,9 +108,7 @@ func (s *execution) mayFind(b *bind.Binder, tree logical.Node, budget int64) boo
 
 // runProbe leaves no trace in the statement's warnings, figures or audit entry, and is not charged.
 func (s *execution) runProbe(b *bind.Binder, tree logical.Node, budget int64) (found, ran bool) {
-	probe, read := *s, &s.footprint.read
-	probe.footprint, probe.trail = new(*s.footprint), nil
-	probe.env = &expr.Env{Zone: s.env.Zone, Now: s.env.Now}
+	probe, read := s.untraced(), &s.footprint.read
 	plan, err := probe.optimize(b, tree)
 	if err != nil || plan.Bytes > budget || !s.affords(plan) {
 		return false, false
@@ -128,11 +126,24 @@ func (s *execution) runProbe(b *bind.Binder, tree logical.Node, budget int64) (f
 	return found, err == nil
 }
 
+// untraced returns a copy of the statement, whose plans leave no trace in it.
+func (s *execution) untraced() *execution {
+	out := *s
+	out.footprint, out.trail = new(*s.footprint), nil
+	out.env = &expr.Env{Zone: s.env.Zone, Now: s.env.Now}
+	return &out
+}
+
 // versionOfRows changes whenever a scan could return other rows.
 func (s *execution) versionOfRows(scan *logical.Scan) string {
+	return fmt.Sprintln(s.footprint.read.rules, s.req.Zone, s.versionOfTable(scan))
+}
+
+// versionOfTable is versionOfRows for a plan that is the same for all readers and time zones.
+func (s *execution) versionOfTable(scan *logical.Scan) string {
 	f := s.footprint
 	snap := cmp.Or(f.snapshotOf(scanRead{Scan: scan, today: scan.Version == f.today.Index()}), s.snap)
-	return fmt.Sprintln(f.read.rules, s.req.Zone, scan.Table.Version, f.today.PatchedAt(scan.Table.ID),
+	return fmt.Sprintln(f.today.Epoch(), scan.Table.Version, f.today.PatchedAt(scan.Table.ID),
 		physical.LastChange(scan, snap, f.zone))
 }
 

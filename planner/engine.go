@@ -8,6 +8,7 @@ import (
 	"github.com/assaydb/assay/planner/admission"
 	"github.com/assaydb/assay/planner/bind/doubt"
 	"github.com/assaydb/assay/planner/fragment"
+	"github.com/assaydb/assay/planner/lookup"
 	"github.com/assaydb/assay/planner/operator"
 	"github.com/assaydb/assay/planner/resultcache"
 	"github.com/assaydb/assay/planner/statistics"
@@ -95,6 +96,7 @@ type Engine struct {
 	optOuts    OptOuts
 	erased     erasure.Cache
 	probed     doubt.Memory
+	lookups    lookup.Cache
 	retired    func(*catalog.Snapshot, *catalog.Delivery) bool
 	writer     Writer
 	peers      Peers

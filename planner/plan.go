@@ -64,6 +64,8 @@ func (s *execution) optimize(b *bind.Binder, tree logical.Node) (_ *physical.Pla
 	})
 	if debug.NoRules {
 		rules = logical.RequiredRules()
+	} else if !debug.NoLookups {
+		tree, rules = s.inlineLookups(b, tree, rules)
 	}
 
 	if s.footprint.restricted {
@@ -76,9 +78,7 @@ func (s *execution) optimize(b *bind.Binder, tree logical.Node) (_ *physical.Pla
 		return nil, err
 	}
 	tree = s.keepComplete(tree)
-	if s.req.Footprint != nil || s.trail != nil {
-		s.footprint.snap, s.footprint.trees = s.snap, append(s.footprint.trees, tree)
-	}
+	s.recordTree(tree)
 
 	tables := systemTables{
 		snap:      s.snap,
@@ -143,6 +143,12 @@ func (s *execution) optimize(b *bind.Binder, tree logical.Node) (_ *physical.Pla
 		return s.buildPhysical(tree, opts)
 	}
 	return plan, err
+}
+
+func (s *execution) recordTree(tree logical.Node) {
+	if s.req.Footprint != nil || s.trail != nil {
+		s.footprint.snap, s.footprint.trees = s.snap, append(s.footprint.trees, tree)
+	}
 }
 
 // buildPhysical plans tree, inlining common subplans and replanning until all that remain are worthwhile.

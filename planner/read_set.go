@@ -146,9 +146,10 @@ func (f *Footprint) addScans(n logical.Node) {
 	case *logical.Values:
 		f.read.system = f.read.system || n.Source != ""
 	case *logical.Scan:
-		if bare := person.WithoutSets(n.RowFilter); bare != n.RowFilter {
+		rowFilter, filter := withoutTables(person.WithoutSets(n.RowFilter)), withoutTables(n.Filter)
+		if rowFilter != n.RowFilter || filter != n.Filter {
 			n = new(*n)
-			n.RowFilter = bare
+			n.RowFilter, n.Filter = rowFilter, filter
 		}
 		if len(f.read.scans) >= maxDistinctScans {
 			n = &logical.Scan{Table: n.Table, Version: n.Version}

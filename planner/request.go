@@ -100,6 +100,7 @@ type Debug struct {
 	NoShare      bool  `disable:"common_subplans"`   // recompute common subplans for each reader
 	NoSplitSums  bool  `disable:"constant_divisors"` // divide every row of SUM(x / 3)
 	NoCheapTests bool  `disable:"cheap_tests"`       // see expr.Simplify
+	NoLookups    bool  `disable:"lookups"`           // join mapping tables and cohorts
 	NoRules      bool  `disable:"rules"`             // apply only the rewrites that execution needs
 }
 

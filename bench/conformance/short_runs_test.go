@@ -67,6 +67,32 @@ func TestResultsOfPanels(t *testing.T) {
 		t.Error("no runs were logged")
 	}
 
+	// So does folding the sparse rows of a pivot, and counting equal rows before their fractions are computed.
+	const pivot = "MAX(IF(qty < 25, price, NULL)), SUM(IF(qty > 80, x, NULL)), COUNT(IF(qty % 5 = 0, note, NULL)), " +
+		"MIN(IF(qty = 50, note, NULL)), AVG(IF(qty < 25, price * qty, NULL)) FROM t "
+	const means = " FROM t JOIN (SELECT ward, AVG(qty) AS m FROM t GROUP BY ward) w USING (ward) "
+	for way, queries := range map[string][]string{
+		"sparse rows of a group": {
+			"SELECT ord, " + pivot + "GROUP BY 1", "SELECT mrn, ward, " + pivot + "WHERE qty <> 30 GROUP BY 1, 2",
+		},
+		"fractions once": {
+			"SELECT ward, SUM((qty - m) * (qty - m)), AVG(ABS(qty - m)), COUNT(*), MAX(qty / m)" + means + "GROUP BY 1",
+			"SELECT SUM(qty / m), COUNT(*), STDDEV(qty - m)" + means + "WHERE qty > 3 * m",
+		},
+	} {
+		before := wayNamed(way).Hits()
+		for _, sql := range queries {
+			same(sql, "SET STATEMENT assay_disable = 'runs, eager' FOR "+sql)
+		}
+		if wayNamed(way).Hits() == before {
+			t.Errorf("no query took the way %q", way)
+		}
+	}
+
+	// A later row whose tested column is NULL counts as a match, and is returned once for each.
+	const later = "SELECT a.id, b.id FROM t a LEFT JOIN t b ON b.ord = a.ord AND b.qty > a.qty WHERE a.id < 900 AND "
+	same(later+"b.price IS NULL", later+"COALESCE(b.price, -99) = -99")
+
 	// Products have a 128-bit type. Their percentiles and counts are those of a plain ordering and grouping.
 	for _, key := range []string{"ward", "mrn"} {
 		for _, rows := range []string{" FROM t WHERE price IS NOT NULL", " FROM t WHERE price < 1000"} {

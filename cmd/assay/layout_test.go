@@ -23,7 +23,7 @@ var floors = map[string]int{
 // lower floors. "." is the directory's own package.
 var innerFloors = map[string][]string{
 	"storage": {
-		"decimal errs failpoint plural prefetch segment/parquetmeta subject testtier vfs ways wire",
+		"conversion decimal errs failpoint plural prefetch segment/parquetmeta subject testtier vfs ways wire",
 		"bytesize durable expr/dfa expr/jsondoc expr/like iceberg loop object schema",
 		"batch diskspace rangecache object/objecttest segment/compression",
 		"kernel kernel/intern kernel/sortkey segment/encoding storagetest",
@@ -46,7 +46,7 @@ var innerFloors = map[string][]string{
 	"planner": {
 		"cohort person tablefunc",
 		"admission fragment logical operator/spill resultcache sessions sqlparse/internal/lex sqlparse/script temporary",
-		"bind/doubt bind/quotient completeness lineage operator physical portion sqlparse/internal/bridge system",
+		"bind/doubt bind/quotient completeness lineage lookup operator physical portion sqlparse/internal/bridge system",
 		"bind/units operator/groupkey operator/join sqlparse statistics",
 		"bind/diag operator/grouping operator/sorting",
 		"bind/literal operator/pipeline",

@@ -1,61 +1,205 @@
 package logical
 
 import (
+	"maps"
 	"slices"
 
 	"github.com/assaydb/assay/storage/expr"
 )
 
-// rulePseudonyms groups and counts by the texts behind pseudonyms, which are equal just if their pseudonyms are. A
-// pseudonym is then computed once for each group, or never.
-func rulePseudonyms(n Node, _ *expr.Env) Node { return hashLate(n, false) }
+// rulePseudonyms joins, groups, partitions and counts by the texts behind pseudonyms, which are equal just if their
+// pseudonyms are. A pseudonym is then computed where something needs its value, or never.
+func rulePseudonyms(n Node, _ *expr.Env) Node { return hashLate(n, false).hashed() }
 
-// hashLate takes whether the order of n's rows is lost above it. Groups can come in the order of their keys, which
-// would rank the patients by their numbers.
-func hashLate(n Node, reordered bool) Node {
-	below := reordered
+// unhashed is a plan of which some columns hold the text behind a pseudonym.
+type unhashed struct {
+	Node
+	secrets map[int]expr.Expr // of those columns
+}
+
+// hashLate takes whether the order of n's rows is lost above it. Groups, partitions and matches can come in the order
+// of their keys, which would rank the patients by their numbers.
+func hashLate(n Node, reordered bool) unhashed {
 	switch n := n.(type) {
-	case *Sort:
-		below = true
+	case *Project:
+		in := hashLate(n.Input, reordered)
+		out := &Project{in.Node, in.restoreAll(n.Exprs), n.Names}
+		return unhashed{out, deferHashes(out.Exprs, reordered)}
+	case *Filter:
+		in := hashLate(n.Input, reordered)
+		return unhashed{&Filter{in.Node, in.restore(n.Cond)}, in.secrets}
+	case *Barrier:
+		if n.View == "" { // EXPLAIN must not show what a view computes
+			in := hashLate(n.Input, reordered)
+			return unhashed{&Barrier{Input: in.Node}, in.secrets}
+		}
 	case *Aggregate:
-		below = below || len(n.Keys) == 0
+		return hashAboveGroups(n, reordered)
+	case *Window:
+		return hashAboveWindow(n, reordered)
+	case *Join:
+		return hashAboveJoin(n, reordered)
+	case *Sort:
+		reordered = reordered || n.Ties == 0
 	}
-	n = MapInputs(n, func(in Node) Node { return hashLate(in, below) })
-	a, ok := n.(*Aggregate) // MapInputs has copied it
-	if !ok {
-		return n
-	}
+	return unhashed{Node: MapInputs(n, func(in Node) Node { return hashLate(in, reordered).hashed() })}
+}
 
-	a.Calls = slices.Clone(a.Calls)
-	for i, c := range a.Calls {
-		if c.Spec.Name != "count" {
-			continue
-		}
-		a.Calls[i].Args = slices.Clone(c.Args)
-		for k, arg := range c.Args {
-			if isPseudonym(arg) {
-				a.Calls[i].Args[k] = arg.Args()[0]
-			}
+// deferHashes replaces the pseudonyms in a list by their texts if that is allowed, and returns their secrets.
+func deferHashes(list []expr.Expr, allowed bool) map[int]expr.Expr {
+	secrets := map[int]expr.Expr{}
+	for i, e := range list {
+		if allowed && isPseudonym(e) {
+			list[i], secrets[i] = e.Args()[0], e.Args()[1]
 		}
 	}
-	if !reordered || !slices.ContainsFunc(a.Keys, isPseudonym) {
-		return a
-	}
-
-	out := Identity(a)
-	a.Keys = slices.Clone(a.Keys)
-	for i, key := range a.Keys {
-		if isPseudonym(key) {
-			text, secret := key.Args()[0], key.Args()[1]
-			a.Keys[i] = text
-			operands := []expr.Expr{out.Exprs[i], secret}
-			out.Exprs[i] = &expr.Call{Name: expr.KeyedHash, Operands: operands, Typ: key.Type()}
-		}
-	}
-	return out
+	return secrets
 }
 
 func isPseudonym(e expr.Expr) bool {
 	call, ok := e.(*expr.Call)
-	return ok && call.Name == expr.KeyedHash && call.Operands[0].Type() == call.Typ
+	if !ok || call.Name != expr.KeyedHash || call.Operands[0].Type() != call.Typ {
+		return false
+	}
+	secret, constant := call.Operands[1].(*expr.Literal)
+	return constant && !secret.Value.Null
+}
+
+// restore returns what an expression over the original columns is over those of u.
+func (u unhashed) restore(e expr.Expr) expr.Expr {
+	if e == nil || len(u.secrets) == 0 {
+		return e
+	}
+	return expr.Rewrite(e, func(x expr.Expr) expr.Expr {
+		if c, ok := x.(*expr.Column); ok && u.secrets[c.Index] != nil {
+			return &expr.Call{Name: expr.KeyedHash, Operands: []expr.Expr{c, u.secrets[c.Index]}, Typ: c.Typ}
+		}
+		return withoutHashes(x)
+	})
+}
+
+func (u unhashed) restoreAll(list []expr.Expr) []expr.Expr {
+	out := make([]expr.Expr, len(list))
+	for i, e := range list {
+		out[i] = u.restore(e)
+	}
+	return out
+}
+
+// withoutHashes tests texts in place of their pseudonyms, where the outcome is the same.
+func withoutHashes(e expr.Expr) expr.Expr {
+	call, ok := e.(*expr.Call)
+	if !ok || !slices.Contains([]string{"=", "<>", "<=>", "is null", "is not null"}, call.Name) {
+		return e
+	}
+	out := &expr.Call{Name: call.Name, Typ: call.Typ}
+	for _, operand := range call.Operands {
+		if !isPseudonym(operand) || !expr.Equal(operand.Args()[1], call.Operands[0].Args()[1]) {
+			return e
+		}
+		out.Operands = append(out.Operands, operand.Args()[0])
+	}
+	return out
+}
+
+// hash computes the pseudonyms of some columns.
+func (u unhashed) hash(needed func(column int) bool) unhashed {
+	now, later := map[int]expr.Expr{}, map[int]expr.Expr{}
+	for column, secret := range u.secrets {
+		if needed(column) {
+			now[column] = secret
+		} else {
+			later[column] = secret
+		}
+	}
+	if len(now) == 0 {
+		return u
+	}
+
+	p := Identity(u.Node)
+	p.Exprs = unhashed{secrets: now}.restoreAll(p.Exprs)
+	if below, ok := u.Node.(*Project); ok {
+		p.Input, p.Exprs = below.Input, substituteAll(p.Exprs, below.Exprs)
+	}
+	return unhashed{p, later}
+}
+
+func (u unhashed) hashed() Node { return u.hash(func(int) bool { return true }).Node }
+
+func hashAboveGroups(n *Aggregate, reordered bool) unhashed {
+	in := hashLate(n.Input, reordered || len(n.Keys) == 0)
+	out := &Aggregate{in.Node, in.restoreAll(n.Keys), n.Names, slices.Clone(n.Calls), n.Sets}
+	for i, c := range out.Calls {
+		out.Calls[i].Args = in.restoreAll(c.Args)
+		deferHashes(out.Calls[i].Args, c.Spec.Name == "count")
+	}
+	return unhashed{out, deferHashes(out.Keys, reordered)}
+}
+
+func hashAboveWindow(n *Window, reordered bool) unhashed {
+	below := hashLate(n.Input, reordered)
+	in := below.hash(func(column int) bool {
+		isArgument := slices.ContainsFunc(n.Calls, func(c WindowCall) bool { return slices.Contains(c.Args, column) })
+		return isArgument || sortsBy(n.SortKeys(), column) && !slices.Contains(n.Partition, column)
+	})
+	if len(in.secrets) < len(below.secrets) && IsJoinTree(n.Input) {
+		return unhashed{Node: n} // a hash in between would hide that only the nearest matches are needed
+	}
+	return unhashed{n.WithInput(in.Node), in.secrets}
+}
+
+func sortsBy(keys []SortKey, column int) bool {
+	return slices.ContainsFunc(keys, func(k SortKey) bool { return k.Column == column })
+}
+
+// hashAboveJoin hashes below the join what its condition would have to hash for each pair, and what chooses among the
+// nearest rows.
+func hashAboveJoin(n *Join, reordered bool) unhashed {
+	left, right, width := hashLate(n.Left, reordered), hashLate(n.Right, reordered), columnCount(n.Left)
+	right = right.hash(func(column int) bool { return sortsBy(n.Nearest, column) && !equatesColumn(n, width+column) })
+	for {
+		both := unhashed{secrets: map[int]expr.Expr{}}
+		maps.Copy(both.secrets, left.secrets)
+		for column, secret := range right.secrets {
+			both.secrets[width+column] = secret
+		}
+		on := both.restore(n.On)
+		if needed := both.hashedIn(on); len(needed) > 0 {
+			left = left.hash(func(column int) bool { return slices.Contains(needed, column) })
+			right = right.hash(func(column int) bool { return slices.Contains(needed, width+column) })
+			continue
+		}
+
+		if both.Node = n.With(left.Node, right.Node, on); !n.Kind.OutputsRight() {
+			both.secrets = left.secrets
+		}
+		return both
+	}
+}
+
+// hashedIn lists the columns of u whose pseudonyms a restored expression computes.
+func (u unhashed) hashedIn(e expr.Expr) (columns []int) {
+	if e == nil || len(u.secrets) == 0 {
+		return nil
+	}
+	for _, operand := range e.Args() {
+		if c, ok := operand.(*expr.Column); ok && u.secrets[c.Index] != nil && isPseudonym(e) {
+			columns = append(columns, c.Index)
+		}
+		columns = append(columns, u.hashedIn(operand)...)
+	}
+	return columns
+}
+
+// equatesColumn reports whether all matches of a left row agree in a column of the right side.
+func equatesColumn(n *Join, column int) bool {
+	return n.On != nil && slices.ContainsFunc(expr.Conjuncts(n.On), func(term expr.Expr) bool {
+		call, ok := term.(*expr.Call)
+		for i := 0; ok && call.Name == "=" && i < 2; i++ {
+			if c, ok := call.Operands[i].(*expr.Column); ok && c.Index == column {
+				return Sides(call.Operands[1-i], columnCount(n.Left))&RightSide == 0
+			}
+		}
+		return false
+	})
 }

@@ -75,10 +75,14 @@ func pushScan(n *Scan, cond expr.Expr, env *expr.Env) Node {
 
 // pushProject moves conjuncts below the projection unless substitution makes them too large.
 func pushProject(n *Project, cond expr.Expr, env *expr.Env) Node {
+	for _, c := range expr.Conjuncts(cond) {
+		n = narrowToCodes(n, c, env)
+	}
+
 	var below, above []expr.Expr
 	for _, c := range expr.Conjuncts(cond) {
 		if s, ok := substituteBounded(c, n.Exprs); ok {
-			below = append(below, s)
+			below = append(below, withoutHashes(s))
 		} else {
 			above = append(above, c)
 		}

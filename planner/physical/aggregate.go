@@ -28,7 +28,7 @@ func (b *builder) planAggregate(n *logical.Aggregate) (subplan, error) {
 	agg, rows := fragment.Aggregate{Mode: fragment.Complete}, guessGroups(p.rows, len(n.Keys))
 	agg.Input, agg.Keys, agg.Calls = aggregateInputs(p.node, n)
 	b.addGroupingWork(agg.Input, agg.Keys, p.rows)
-	if n.Sets == nil {
+	if n.Sets == nil && !b.countRepeats(&agg) {
 		if states := b.eagerAggregate(&agg); states != nil {
 			return b.mergePartials(&agg, subplan{node: states, distributed: p.distributed, rows: rows}), nil
 		}

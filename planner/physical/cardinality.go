@@ -1,6 +1,7 @@
 package physical
 
 import (
+	"cmp"
 	"math"
 	"slices"
 
@@ -112,4 +113,32 @@ func (b *builder) distinctGroups(in fragment.Node, keys []int) float64 {
 		out *= float64(s.Distinct)
 	}
 	return out
+}
+
+// rowsPerCombination estimates how many rows of a table agree in some columns, or returns 0. Each further column counts
+// less, since they tend to depend on each other, as a unit does on its test. It includes hidden rows, so it may only
+// choose between plans that compute the same values.
+func (b *builder) rowsPerCombination(t *schema.Table, columns []uint32) float64 {
+	totals, groups := b.snap.Totals(t.ID), 1.0
+	var distinct []float64
+	for _, id := range columns {
+		switch {
+		case id == schema.VirtualSourceID || id == schema.VirtualPeriodID || id == schema.VirtualDeliveryID:
+			groups = float64(totals.Deliveries)
+		case id >= schema.VirtualSourceID || b.opts.Column == nil:
+			return 0
+		default:
+			stats, ok := b.opts.Column(t, id)
+			if !ok {
+				return 0
+			}
+			distinct = append(distinct, float64(stats.Distinct))
+		}
+	}
+
+	slices.SortFunc(distinct, func(a, b float64) int { return cmp.Compare(b, a) })
+	for i, n := range distinct {
+		groups *= math.Pow(n, math.Pow(0.25, float64(i)))
+	}
+	return float64(totals.Rows) / max(groups, 1)
 }

@@ -1,8 +1,6 @@
 package physical
 
 import (
-	"cmp"
-	"math"
 	"slices"
 	"strconv"
 
@@ -98,7 +96,7 @@ func (b *builder) groupBelowLookups(n *logical.Aggregate) logical.Node {
 		return nil
 	}
 	chain := flatten(n.Input)
-	if chain == nil || !slices.ContainsFunc(chain.steps, func(s lookupStep) bool { return s.join != nil }) {
+	if chain == nil {
 		return nil
 	}
 
@@ -107,6 +105,17 @@ func (b *builder) groupBelowLookups(n *logical.Aggregate) logical.Node {
 	for _, step := range chain.steps {
 		r.groupBy(step.cond)
 		needed = needed || step.join != nil && step.join.Kind == logical.AsofJoin
+	}
+	for _, key := range r.keys {
+		needed = r.groupByMappings(key) || needed
+	}
+	for _, call := range n.Calls {
+		for _, e := range substituteColumns(call.Args, chain.output) {
+			needed = r.groupByMappings(e) || needed
+		}
+	}
+	if !needed && !slices.ContainsFunc(chain.steps, func(s lookupStep) bool { return s.join != nil }) {
+		return nil
 	}
 	for _, key := range r.keys {
 		r.groupBy(key)
@@ -356,36 +365,29 @@ func (r *linearRewrite) fail() expr.Expr {
 	return zero()
 }
 
-// shrinks estimates whether the lower aggregation at least halves the rows. Each further key counts less, since the
-// keys of a lookup tend to depend on each other, as a unit does on its test.
+// shrinks estimates whether the lower aggregation at least halves the rows.
 func (r *linearRewrite) shrinks() bool {
 	scan := r.chain.scan
-	if r.b.opts.Column == nil || scan.RowFilter != nil {
-		return false
-	}
-
-	totals, groups := r.b.forScan(scan).snap.Totals(scan.Table.ID), 1.0
-	var distinct []float64
+	var ids []uint32
 	for _, column := range r.grouped {
-		switch id := scan.Columns[column]; {
-		case id == schema.VirtualSourceID || id == schema.VirtualPeriodID || id == schema.VirtualDeliveryID:
-			groups = float64(totals.Deliveries)
-		case id >= schema.VirtualSourceID || scan.Fields()[column].Type.Kind == schema.Double: // -0 groups with 0
+		if scan.Fields()[column].Type.Kind == schema.Double { // -0 groups with 0
 			return false
-		default:
-			stats, ok := r.b.opts.Column(scan.Table, id)
-			if !ok {
-				return false
-			}
-			distinct = append(distinct, float64(stats.Distinct))
 		}
+		ids = append(ids, scan.Columns[column])
 	}
+	return len(ids) > 0 && r.b.forScan(scan).rowsPerCombination(scan.Table, ids) >= 2
+}
 
-	slices.SortFunc(distinct, func(a, b float64) int { return cmp.Compare(b, a) })
-	for i, n := range distinct {
-		groups *= math.Pow(n, math.Pow(0.25, float64(i)))
+// groupByMappings groups by the keys of the lookups that have taken the place of joins, and reports whether e has any.
+func (r *linearRewrite) groupByMappings(e expr.Expr) (found bool) {
+	if name, _, _ := expr.AsMapped(e); name != "" {
+		r.groupBy(e)
+		return true
 	}
-	return len(r.grouped) > 0 && 2*groups <= float64(totals.Rows)
+	for _, operand := range e.Args() {
+		found = r.groupByMappings(operand) || found
+	}
+	return found
 }
 
 // assemble puts the lower aggregation in the place of the scan, and the other two on top of the chain.

@@ -15,6 +15,7 @@ const (
 	defaultSelectivity = 1.0 / 3
 	equalSelectivity   = 1.0 / 10
 	patternSelectivity = 1.0 / 8
+	optOutSelectivity  = 1.0 / 100
 )
 
 // selectivity estimates the fraction of n's rows that pass cond. It assumes uniform, independent columns.
@@ -29,6 +30,9 @@ func (b *builder) selectivity(n fragment.Node, cond expr.Expr) float64 {
 type inputStats func(column int) (ColumnStats, bool)
 
 func (stats inputStats) selectivity(cond expr.Expr) float64 {
+	if isImplied(cond) {
+		return 1
+	}
 	switch x := cond.(type) {
 	case *expr.Logic:
 		return stats.logicSelectivity(x)
@@ -53,6 +57,19 @@ func (stats inputStats) selectivity(cond expr.Expr) float64 {
 		return 1
 	}
 	return defaultSelectivity
+}
+
+// isImplied reports whether nearly all rows pass a condition if they pass those beside it. One on a standard code or
+// unit comes with one on the local tests, and nearly every row names somebody.
+func isImplied(cond expr.Expr) bool {
+	if cond == nil || len(cond.Args()) == 0 {
+		return false
+	}
+	operand := cond.Args()[0]
+	name, _, _ := expr.AsMapped(operand)
+	key, _ := operand.(*expr.Call)
+	test, _ := cond.(*expr.Call)
+	return name != "" || key != nil && key.Name == expr.SubjectKey && test != nil && test.Name == "is not null"
 }
 
 func (stats inputStats) logicSelectivity(x *expr.Logic) float64 {
@@ -126,6 +143,9 @@ func boundOf(e expr.Expr) (column int, lower bool) {
 }
 
 func (stats inputStats) callSelectivity(x *expr.Call) float64 {
+	if x.Name == expr.IsListed {
+		return optOutSelectivity
+	}
 	if x.Name == "like" {
 		return stats.likeSelectivity(x)
 	}

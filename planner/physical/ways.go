@@ -9,6 +9,7 @@ var (
 	wayEager         = ways.Taken("plan: pre-aggregation below a join")
 	wayEagerOuter    = ways.Taken("plan: pre-aggregation below a left join")
 	wayEagerLinear   = ways.Taken("plan: totals converted after a lookup")
+	wayRepeats       = ways.Taken("plan: fractions once for equal rows")
 	wayDistinctBuild = ways.Taken("plan: distinct rows for a semi or anti join")
 	wayUnionStates   = ways.Taken("plan: partial aggregation in the branches of a union")
 	wayExpandedRows  = ways.Taken("plan: grouping sets over repeated rows")

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/assaydb/assay/storage/conversion"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -56,12 +57,9 @@ func NewRow(v []schema.Value) Row {
 	}
 }
 
-// periodEnd sorts after every character of a period, so that the last period 2024 includes 2024-12.
-const periodEnd = "~"
-
 // covers reports whether a period, which is not before the row's first, is not after its last.
 func (r *Row) covers(period string) bool {
-	return r.LastPeriod == "" || period <= r.LastPeriod+periodEnd
+	return r.LastPeriod == "" || period <= r.LastPeriod+conversion.PeriodEnd
 }
 
 func (r *Row) key() string { return fmt.Sprintf("test %q in unit %q", r.Test, r.Unit) }
@@ -133,7 +131,7 @@ type overlapFinder struct {
 func (f *overlapFinder) add(r *Row) bool {
 	reaches := func(earlier *Row) bool { return earlier != nil && earlier.covers(r.FirstPeriod) }
 	later := func(earlier *Row) *Row {
-		if earlier != nil && earlier.covers(r.LastPeriod+periodEnd) { // an empty last period becomes the greatest
+		if earlier != nil && earlier.covers(r.LastPeriod+conversion.PeriodEnd) { // an empty one becomes the greatest
 			return earlier
 		}
 		return r

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/assaydb/assay/storage/conversion"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -27,7 +28,7 @@ func (s Scope) query(format, test string, conditions ...string) Query {
 	}
 	limit(test+" =", "test", s.Test, "")
 	limit("r._period >=", "first", s.From, "")
-	limit("r._period <=", "last", s.To, periodEnd)
+	limit("r._period <=", "last", s.To, conversion.PeriodEnd)
 
 	before, after, _ := strings.Cut(format, whereMark)
 	q.SQL = before + "WHERE " + strings.Join(conditions, " AND ") + after

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/assaydb/assay/storage/conversion"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -14,6 +15,7 @@ import (
 const (
 	CodeColumn  = "code_std"
 	ValueColumn = "value_std"
+	UnitColumn  = "unit_std"
 	// LikelyColumn is implicit. It has the code that the mapping gives the test in other units, sources or periods, if
 	// there is just one.
 	LikelyColumn = "code_std__likely"
@@ -37,7 +39,7 @@ func (c Columns) InStandardView() Columns {
 	return c
 }
 
-var standardColumns = []string{CodeColumn, ValueColumn, "unit_std", "ref_low_std", "ref_high_std"}
+var standardColumns = []string{CodeColumn, ValueColumn, UnitColumn, "ref_low_std", "ref_high_std"}
 
 // IsStandardColumn reports whether a column of a standard view is NULL for the results that are not mapped.
 func IsStandardColumn(name string) bool {
@@ -74,6 +76,8 @@ func (v *viewColumns) addImplicit(sql, name string) {
 // An ASOF join finds at most one row, so not even a faulty mapping table can double a result. There is one join for the
 // rows that name a source and one for the others, because then both can look up their keys by hash. A third finds the
 // results that have a standard code and its unit already.
+//
+// Most queries run without these joins. So planner/lookup must recognize this text, and conversion.Map agree with it.
 func defineView(
 	t, mapping *schema.Table, c Columns, hidden map[uint32]bool, implicit bool,
 ) (*schema.View, []schema.Column) {
@@ -105,7 +109,7 @@ func defineView(
 	v.add(code, schema.Column{Name: CodeColumn, Type: schema.TypeVarchar})
 	convert(c.Value, ValueColumn)
 	v.add(fmt.Sprintf("IF(COALESCE(own.code, common.code) IS NULL, %s, %s)", ifMapped("NULLIF(known.unit, '')"),
-		mapped("standard_unit")), schema.Column{Name: "unit_std", Type: schema.TypeVarchar})
+		mapped("standard_unit")), schema.Column{Name: UnitColumn, Type: schema.TypeVarchar})
 	for _, limit := range [][2]string{{c.RefLow, "ref_low_std"}, {c.RefHigh, "ref_high_std"}} {
 		if limit[0] != "" && !hidden[t.Columns[t.Column(limit[0])].ID] {
 			convert(limit[0], limit[1])
@@ -186,7 +190,7 @@ func lookup(t, mapping *schema.Table, c Columns, alias, condition string) string
   FROM %s WHERE %s
 ) AS %s ON %[5]s.test = %s AND %[5]s.unit = %[7]s AND COALESCE(r._period, '') >= %[5]s.first_period
   AND (%[5]s.last_period IS NULL OR r._period <= %[5]s.last_period)`,
-		periodEnd, quote("offset"), quoteTable(mapping), condition, alias, asText(t, "r.", c.Test), unitKey(t, c))
+		conversion.PeriodEnd, quote("offset"), quoteTable(mapping), condition, alias, asText(t, "r.", c.Test), unitKey(t, c))
 }
 
 func asText(t *schema.Table, qualifier, column string) string {

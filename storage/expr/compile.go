@@ -2,6 +2,7 @@ package expr
 
 import (
 	"time"
+	"unsafe"
 
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"
@@ -199,7 +200,7 @@ func compileNode(e Expr, env *Env) (node, error) {
 	case *Column:
 		return columnNode(x.Index), nil
 	case *Literal:
-		return &literalNode{v: batch.NewConst(x.Value, 1)}, nil
+		return newLiteralNode(x.Value), nil
 	case *Case:
 		return compileCase(x, env)
 	case *Logic:
@@ -304,8 +305,10 @@ func withKernel(c *Call, n *rowNode, env *Env) node {
 		if like := newLikeNode(c, n); like != nil {
 			return like
 		}
-	case c.Name == IsListed:
-		return listedNode{n}
+	case c.Name == IsListed || c.Name == InCohort:
+		return listedNode{n, c.Name == InCohort}
+	case isMapped(c.Name):
+		return &mappedNode{rowNode: n}
 	case c.Name == SubjectKey:
 		return &subjectKeyNode{rowNode: n}
 	case c.Name == "upper" || c.Name == "lower":
@@ -338,6 +341,18 @@ func (n columnNode) eval(b *batch.Batch, _ []int32) (*batch.Vector, error) { ret
 type literalNode struct {
 	v   *batch.Vector
 	out batch.Vector
+}
+
+// maxCopiedLiteral is the size beyond which all programs share the bytes of a constant, such as a cohort.
+const maxCopiedLiteral = 1 << 12
+
+func newLiteralNode(v schema.Value) *literalNode {
+	if len(v.S) <= maxCopiedLiteral {
+		return &literalNode{v: batch.NewConst(v, 1)}
+	}
+	shared := batch.NewConst(schema.Value{Type: v.Type}, 1)
+	shared.Data, shared.Off[1] = unsafe.Slice(unsafe.StringData(v.S), len(v.S)), uint32(len(v.S))
+	return &literalNode{v: shared}
 }
 
 func (n *literalNode) eval(b *batch.Batch, _ []int32) (*batch.Vector, error) {

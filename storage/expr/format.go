@@ -70,11 +70,16 @@ func formatCall(b *strings.Builder, x *Call) {
 	if body := unseal(x); body != nil {
 		x = &Call{Name: "sealed", Operands: []Expr{body}}
 	}
+	if isMapped(x.Name) {
+		x = &Call{Name: x.Name, Operands: x.Operands[:2]}
+	}
 	switch x.Name {
 	case KeyedHash:
 		x = &Call{Name: "hash", Operands: x.Operands[:1]}
 	case IsListed:
 		x = &Call{Name: "opted out", Operands: x.Operands[:1]}
+	case InCohort:
+		x = &Call{Name: x.Name, Operands: x.Operands[:1]}
 	case RandomDraw:
 		x = &Call{Name: "rand"}
 	case RowKey:

@@ -80,6 +80,7 @@ func buildRegistry() {
 		textPartFunctions(), textSetFunctions(), patternFunctions(), timePartFunctions(), timeFunctions(),
 		timeTextFunctions(), timePatternFunctions(), hashFunctions(), jsonFunctions(),
 		subqueryFunctions(), intervalFunctions(), maskFunctions(), subjectFunctions(),
+		conversionFunctions(),
 		randomFunctions(), collationFunctions(), warnFunctions(), normalFunctions(), numberTextFunctions(),
 	}
 	registry.byName = map[string]*function{}
@@ -117,11 +118,11 @@ func internal(name string) bool {
 	switch name {
 	case "elapsed", "interval_add", "interval_part", "write date", "read date", "is time",
 		"as_double", "as_integer", "one row", "year_month", KeyedHash, UTCYear, UTCText,
-		CanonicalIdentifier, PlainNumber, SubjectKey, IsListed,
+		CanonicalIdentifier, PlainNumber, SubjectKey, IsListed, InCohort,
 		RowKey, RandomDraw, FirstDraw, CollationKey, CollationLetters, WarnIf, writeNumber:
 		return true
 	}
-	return false
+	return isMapped(name)
 }
 
 // IsFunction reports whether the name, in any case, is in the function table.

@@ -11,6 +11,7 @@ const (
 	PlainNumber         = "plain number"
 	SubjectKey          = "subject key" // of an identifier, and perhaps a source; NULL if it names nobody
 	IsListed            = "is listed"   // of an identifier, a source and a subject.Set, which Format omits
+	InCohort            = "in cohort"   // likewise with a subject.Cohort; false if an operand is NULL
 )
 
 func subjectFunctions() []*function {
@@ -29,6 +30,7 @@ func subjectFunctions() []*function {
 		define(SubjectKey, "The key of a person.", NullCustom, text, 1, 2, stateless(subjectKey)),
 		define(IsListed, "Whether a person may be in a set.", NullCustom, schema.TypeBoolean, 3, 3,
 			stateless(isListed)),
+		define(InCohort, "Whether a person is in a cohort.", NullCustom, schema.TypeBoolean, 3, 3, stateless(inCohort)),
 	}
 }
 
@@ -56,6 +58,11 @@ func subjectKey(r *row) error {
 // isListed is true for everybody if the set is NULL, so that a plan whose set was never filled in shows nobody.
 func isListed(r *row) error {
 	r.setBool(r.null(2) || subject.Set(r.text(2)).Has(r.textOrEmpty(1), subject.Canonical(r.textOrEmpty(0))))
+	return nil
+}
+
+func inCohort(r *row) error {
+	r.setBool(!r.null(0) && !r.null(1) && subject.Cohort(r.textOrEmpty(2)).Has(r.text(1), subject.Canonical(r.text(0))))
 	return nil
 }
 

@@ -15,7 +15,7 @@ var infallibleFunctions = []string{
 	"length", "char_length", "instr", "locate", "find_in_set", "strcmp", "starts_with", "ends_with", "contains",
 	"lower", "upper", "left", "right", "substring", "substring_index", "trim", "ltrim", "rtrim",
 	"elapsed", "interval_part", RowKey, RandomDraw, CollationLetters, CollationKey,
-	CanonicalIdentifier, PlainNumber, SubjectKey, IsListed, KeyedHash,
+	CanonicalIdentifier, PlainNumber, SubjectKey, IsListed, InCohort, KeyedHash,
 }
 
 // Infallible reports whether e is known to give no error (by overflow, for example) and no warning for any row. Every
@@ -46,7 +46,7 @@ func Leakproof(e Expr) bool {
 		switch x := x.(type) {
 		case *Call:
 			buildsText := x.Typ.Class() == schema.ClassBytes && x.Name != "coalesce" && !makesFraction(x) &&
-				!isPseudonym(x)
+				!isPseudonym(x) && !mapsStoredCells(x)
 			provokable = provokable || buildsText || x.Name == "like" && !areLiterals(x.Operands[1:])
 		case *Cast:
 			provokable = provokable || x.To.Class() == schema.ClassBytes && x.To != x.Operand.Type()
@@ -89,7 +89,7 @@ func isInfallibleCall(c *Call) bool {
 		fractionPrefix + "truncate":
 		return cannotOverflow(c) || fitsType(c)
 	}
-	return slices.Contains(infallibleFunctions, c.Name) || isTimeField(c.Name) || isSmallFraction(c)
+	return slices.Contains(infallibleFunctions, c.Name) || isTimeField(c.Name) || isSmallFraction(c) || isMapped(c.Name)
 }
 
 func isInfallibleCast(c *Cast) bool {

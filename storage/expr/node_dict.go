@@ -60,6 +60,9 @@ func dictionaryNode(e Expr, n node, env *Env) node {
 	case 1:
 		return &dictNode{inner: n, typ: e.Type(), col: cols[0], speculation: env.speculation}
 	case 2:
+		if CarriesTable(e) { // most pairs of a test and a unit never occur
+			return n
+		}
 		return newPairNode(e, n, cols, env)
 	}
 	return n

@@ -1,14 +1,19 @@
 package expr
 
 import (
+	"bytes"
+
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/kernel"
 	"github.com/assaydb/assay/storage/subject"
 )
 
-// listedNode computes IsListed for a constant set without a call for each row. It runs on every row that a reader of a
-// protected table scans.
-type listedNode struct{ *rowNode }
+// listedNode computes IsListed or InCohort for a constant set without a call for each row. It runs on every row that a
+// reader of a protected table scans.
+type listedNode struct {
+	*rowNode
+	cohort bool
+}
 
 func (n listedNode) eval(b *batch.Batch, rows []int32) (*batch.Vector, error) {
 	identifiers, sources, err := evalBoth(n.args[0], n.args[1], b, rows)
@@ -27,19 +32,46 @@ func (n listedNode) eval(b *batch.Batch, rows []int32) (*batch.Vector, error) {
 		return n.evalWith(b, rows, identifiers, sources, members)
 	}
 
-	set, out, in := subject.Set(members.Bytes(0)), n.buf.reset(n.typ, b.Len), bindCell(identifiers)
+	out := n.buf.reset(n.typ, b.Len)
 	clear(out.I)
 	if rows == nil {
 		rows = kernel.FirstRows(b.Len)
 	}
+	if n.cohort {
+		findInCohort(out.I, members.Bytes(0), bindCell(identifiers), sources, rows)
+	} else {
+		findInSet(out.I, members.Bytes(0), bindCell(identifiers), sources, rows)
+	}
+	return out, nil
+}
+
+func findInSet(found []int64, set subject.Set, in cell, sources *batch.Vector, rows []int32) {
 	for _, i := range rows {
 		if !in.move(int(i)) {
 			continue
 		}
 		identifier := subject.Canonical(in.vec.Data[in.vec.Off[in.k]:in.vec.Off[in.k+1]])
 		if set.Has(nil, identifier) && (sources.IsNull(int(i)) || set.Has(sources.Bytes(int(i)), identifier)) {
-			out.I[i] = 1
+			found[i] = 1
 		}
 	}
-	return out, nil
+}
+
+// findInCohort looks up the adjacent rows of one patient once, as the results of a sample are.
+func findInCohort(found []int64, cohort subject.Cohort, in cell, sources *batch.Vector, rows []int32) {
+	last := int32(-1)
+	for _, i := range rows {
+		if in.null(int(i)) || sources.IsNull(int(i)) {
+			continue
+		}
+		identifier := in.textAt(i)
+		repeats := last >= 0 && bytes.Equal(identifier, in.textAt(last)) &&
+			(sources.Enc == batch.Const || bytes.Equal(sources.Bytes(int(i)), sources.Bytes(int(last))))
+		if repeats {
+			found[i] = found[last]
+		} else if cohort.Has(sources.Bytes(int(i)), subject.Canonical(identifier)) {
+			found[i] = 1
+		}
+		last = i
+	}
 }

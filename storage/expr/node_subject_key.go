@@ -4,6 +4,7 @@ import (
 	"bytes"
 
 	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/kernel"
 	"github.com/assaydb/assay/storage/subject"
 )
 
@@ -30,8 +31,66 @@ func (n *subjectKeyNode) eval(b *batch.Batch, rows []int32) (_ *batch.Vector, er
 		return &n.out, nil
 	case len(n.args) == 1 && areCanonical(identifiers):
 		return identifiers, nil
+	case len(n.args) == 2 && (n.vecs[1].Enc == batch.Const || n.vecs[1].Enc == batch.Dict) && identifiers.Enc != batch.Const:
+		if out := n.prefixed(rows); out != nil {
+			return out, nil
+		}
 	}
 	return n.evalWith(b, rows, n.vecs...)
+}
+
+// prefixed writes each source in front of its identifiers. It returns nil if the keys are too long.
+func (n *subjectKeyNode) prefixed(rows []int32) *batch.Vector {
+	v, sources := n.vecs[0], bindCell(n.vecs[1])
+	if v.Enc != batch.Dict {
+		v = v.Flatten()
+	}
+	if rows == nil {
+		rows = kernel.FirstRows(v.Len)
+	}
+
+	in, out := bindCell(v), n.buf.reset(n.typ, v.Len)
+	off, data := resize(out.Off, v.Len+1), out.Data
+	var prefix [16]byte // n.text, if it fits
+	source, done := -2, int32(0)
+	for _, row := range rows {
+		for ; done <= row; done++ {
+			off[done] = uint32(len(data))
+		}
+		if !sources.move(int(row)) {
+			sources.k = -1
+		}
+		if sources.k != source {
+			source, n.text = sources.k, append(n.text[:0], '/')
+			if source >= 0 {
+				n.text = subject.AppendKey(n.text[:0], sources.textAt(row), nil)
+			}
+			copy(prefix[:], n.text)
+		}
+
+		identifier, at := in.textAt(row), len(data)
+		if !subject.IsPlain(identifier) {
+			identifier = subject.Canonical(identifier)
+		}
+		switch {
+		case len(identifier) == 0 || in.null(int(row)):
+			n.buf.setNull(out, int(row))
+		case len(n.text) <= 16 && len(identifier) <= 16 && cap(identifier) >= 16 && cap(data)-at >= 32:
+			// Two moves of a fixed size need no call. What they write too much is cut off.
+			*(*[16]byte)(data[at : at+16]) = prefix
+			at += len(n.text)
+			*(*[16]byte)(data[at : at+16]) = [16]byte(identifier[:16])
+			data = data[:at+len(identifier)]
+		default:
+			if data = append(append(data, n.text...), identifier...); len(data) > MaxTextBytes {
+				return nil
+			}
+		}
+	}
+	kernel.Fill(off[done:], uint32(len(data)))
+	out.Off, out.Data = off, data
+	n.buf.retainText(out)
+	return out
 }
 
 // chooseDigits finds the format of the keys, if they have one: at source H1, that of P007 becomes that of H1/P007.

@@ -173,6 +173,9 @@ func (p *pruner) call(c *Call) outcomes {
 
 	switch c.Name {
 	case "is null", "is not null":
+		if p.namesSomebody(c.Operands[0]) {
+			return negateIf(c.Name == "is null", outcomes{maybeTrue: true})
+		}
 		r, ok := p.rangeOf(c.Operands[0])
 		if !ok {
 			return anything
@@ -184,6 +187,16 @@ func (p *pruner) call(c *Call) outcomes {
 		return p.like(c)
 	}
 	return p.test(c)
+}
+
+// namesSomebody reports whether e is the key of a person, and each identifier begins with a visible ASCII character.
+func (p *pruner) namesSomebody(e Expr) bool {
+	key, ok := e.(*Call)
+	if !ok || key.Name != SubjectKey || !Infallible(key) {
+		return false
+	}
+	r, ok := p.rangeOf(key.Operands[0])
+	return ok && r.hasValues && !r.nulls && r.min.S >= "!" && r.max.S < "\x7f"
 }
 
 func (p *pruner) nullSafeEqual(c *Call) outcomes {

@@ -69,7 +69,7 @@ func NewKeySet(values []int64, valid []byte) *KeySet {
 func NewTextKeySet(v *batch.Vector) *KeySet {
 	rows := SelectValid(nil, v.Valid, nil, v.Len)
 	hashes := make([]int64, len(rows))
-	hashTexts(hashes, v, rows)
+	hashTexts(hashes, v.Off, v.Data, rows)
 
 	s := NewKeySet(hashes, nil)
 	s.texts = v
@@ -97,15 +97,26 @@ func (s *KeySet) Numbers(format *batch.Digits) *KeySet {
 }
 
 // hashTexts hashes the listed rows. Identifiers are mostly of 8 to 16 bytes, which two words cover.
-func hashTexts(dst []int64, v *batch.Vector, rows []int32) {
+func hashTexts(dst []int64, off []uint32, data []byte, rows []int32) {
 	for i, r := range rows {
-		text := v.Data[v.Off[r]:v.Off[r+1]]
+		text := data[off[r]:off[r+1]]
 		if n := len(text); n >= 8 && n <= 16 {
 			dst[i] = int64(Combine(binary.LittleEndian.Uint64(text), binary.LittleEndian.Uint64(text[n-8:])))
 		} else {
 			dst[i] = int64(xxh3.Hash(text))
 		}
 	}
+}
+
+// HasText reports whether a text may be in a set of texts.
+func (s *KeySet) HasText(text []byte) bool {
+	var hash [1]int64
+	var found [1]byte
+	if !s.Empty() {
+		hashTexts(hash[:], []uint32{0, uint32(len(text))}, text, []int32{0})
+		s.test(found[:], hash[:])
+	}
+	return found[0] != 0
 }
 
 // bloomMasks holds words of four bits, since looking one up is cheaper than four shifts.
@@ -183,7 +194,7 @@ func (s *KeySet) Select(dst []int32, v *batch.Vector, rows []int32) []int32 {
 		keys := buf[:len(tile)]
 		switch {
 		case s.texts != nil:
-			hashTexts(keys, v, tile)
+			hashTexts(keys, v.Off, v.Data, tile)
 		case v.Enc == batch.Numbered:
 			for i, r := range tile {
 				keys[i] = int64(v.N[r])

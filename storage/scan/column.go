@@ -140,6 +140,8 @@ func (c *columnSource) window(lo, hi int, first int64) *batch.Vector {
 		return &v
 	case c.id == schema.RowPositionID:
 		return c.positions(first+int64(lo), hi-lo)
+	case c.parts != nil:
+		return c.parts.window(c.vec, lo, hi)
 	case lo == 0 && hi == c.vec.Len:
 		return c.vec
 	}

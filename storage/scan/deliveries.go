@@ -2,9 +2,11 @@ package scan
 
 import (
 	"bytes"
+	"slices"
 
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/kernel"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -52,10 +54,8 @@ func (m *partMapper) translate(v *batch.Vector) (*batch.Vector, error) {
 		if err := m.mapDictionary(v.Dict); err != nil {
 			return nil, err
 		}
-		m.out = m.out[:0]
-		for _, c := range v.Codes {
-			m.out = append(m.out, m.codes[c])
-		}
+		m.out = slices.Grow(m.out[:0], v.Len)[:v.Len]
+		kernel.Recode(m.out, m.codes, v)
 		return &batch.Vector{
 			Type:  v.Type,
 			Enc:   batch.Dict,
@@ -75,6 +75,15 @@ func (m *partMapper) translate(v *batch.Vector) (*batch.Vector, error) {
 		b.Text(text)
 	}
 	return b.Finish(), nil
+}
+
+// window returns rows [lo, hi) of a translated page, as a constant if they are one run.
+func (*partMapper) window(v *batch.Vector, lo, hi int) *batch.Vector {
+	ends := v.CodeRuns()
+	if run, _ := slices.BinarySearch(ends, int32(lo+1)); ends != nil && int(ends[run]) >= hi {
+		return batch.NewConst(v.Value(lo), hi-lo)
+	}
+	return v.Slice(lo, hi)
 }
 
 // mapDictionary builds the output dictionary. Entries must be distinct, so deliveries with equal values share one.

@@ -16,6 +16,7 @@ import (
 // At most one of Set and SetRange is called, before the first call of Reader.Next.
 type KeyFilter struct {
 	Column int // ordinal in Columns
+	People PeopleKeys
 	set    atomic.Pointer[kernel.KeySet]
 	values atomic.Pointer[[]schema.Value]
 	cond   atomic.Pointer[expr.Expr]
@@ -60,7 +61,8 @@ const (
 // observe counts a window's rows towards the trial. The filter must drop one row in eight, or one in two where it has
 // to hash each text.
 func (k *joinFilter) observe(v *batch.Vector, in, out int) {
-	if v.Enc == batch.Const || v.Enc == batch.Dict && v.Dict.Values.Len <= maxCheapEntries {
+	cheap := v.Enc == batch.Const || v.Enc == batch.Dict && v.Dict.Values.Len <= maxCheapEntries
+	if cheap && k.People == NoPeople {
 		return
 	}
 	if k.in, k.out = k.in+in, k.out+out; k.in <= joinFilterTrialRows {
@@ -114,6 +116,9 @@ func (r *reader) applyJoinFilter(k *joinFilter, lo, hi int, sel []int32) ([]int3
 
 // apply narrows a selection, in which nil means all rows. k.sel is never nil.
 func (k *joinFilter) apply(set *kernel.KeySet, v *batch.Vector, rows []int32) []int32 {
+	if k.People != NoPeople {
+		return k.applyPeople(set, v, rows)
+	}
 	wayJoinTexts.HitIf(v.Type.Class() == schema.ClassBytes)
 	if v.Enc == batch.Const {
 		if len(set.Select(k.sel[:0], v.Slice(0, 1), nil)) == 0 {
@@ -167,6 +172,9 @@ func (s *tableScan) excludesKeys(rows int64, bound columnBounds) bool {
 		}
 		if set.Empty() {
 			return true
+		}
+		if k.People != NoPeople {
+			continue
 		}
 		if b, ok := bound(k.Column); ok && !b.Min.Null && !b.Max.Null && !set.HasBetween(b.Min, b.Max) {
 			return true

@@ -12,8 +12,8 @@ import (
 	"github.com/assaydb/assay/storage/segment"
 )
 
-// Two tests of a patient cost more than most queries do, and every reader of a protected table repeats them: whether a
-// row is opted out, and whether it has a given pseudonym. So the page cache keeps marks beside the identifiers, from
+// Three tests of a patient cost more than most queries do, and every reader of a protected table repeats them: whether a
+// row is opted out, is in a cohort, or has a given pseudonym. So the page cache keeps marks beside the identifiers, from
 // which later scans answer them.
 
 // markedTest is such a step. It is immutable.
@@ -30,6 +30,9 @@ type markedTest interface {
 func asMarkedTest(e expr.Expr) markedTest {
 	if test := asOptOutTest(e); test != nil {
 		return test
+	}
+	if member := costlyCall(e, expr.InCohort); member != nil {
+		return cohortTest{member}
 	}
 	return asPseudonymTest(e)
 }
@@ -93,55 +96,55 @@ type markCursor struct {
 	sel    []int32
 }
 
-// filterStep evaluates one step on the window that starts at row lo of the page.
-func (r *reader) filterStep(step, lo int, b *batch.Batch) ([]int32, error) {
+// narrowByMarks applies the marks of a step to rows [lo, hi) of the page, and reports whether that settles it. The
+// identifiers are decoded only to compute marks.
+func (r *reader) narrowByMarks(step, lo, hi int, sel []int32) (_ []int32, settled bool, _ error) {
 	m, cursor := r.scan.steps[step].marked, &r.marks[step]
-	marks, ok := r.marksOf(m, cursor, lo, b)
-	if !ok {
-		return r.programs[step].Filter(b)
-	}
-
-	var exact bool
-	rows := b.Sel
-	if rows == nil {
-		rows = kernel.FirstRows(b.Len)
-	}
-	if cursor.sel, exact = m.narrow(cursor.sel[:0], rows, marks); exact || len(cursor.sel) == 0 {
-		return cursor.sel, nil
-	}
-	return r.programs[step].Filter(&batch.Batch{Cols: b.Cols, Len: b.Len, Sel: cursor.sel})
-}
-
-// sparseDivisor is the inverse of the share of a window below which its selected rows do not pay for marking it.
-const sparseDivisor = 4
-
-// marksOf finds or computes the marks of a window. It reports false if the rows must be tested one by one.
-func (r *reader) marksOf(m *markedStep, cursor *markCursor, lo int, b *batch.Batch) ([]int32, bool) {
 	if m == nil || r.preAgg.state != emitRows {
-		return nil, false
+		return sel, false, nil
 	}
 	source := r.sources[m.identifier]
 	if !source.stored || !source.chunk.CanMark() {
-		return nil, false
+		return sel, false, nil
 	}
 	if cursor.file != r.unit.file {
 		cursor.file, cursor.key = r.unit.file, m.keyIn(r.unit.file)
 	}
-	window := r.firstRow() + int64(lo)
-	if marks, ok := source.chunk.Marks(cursor.key, window); ok || sparseDivisor*b.NumSelected() < b.Len {
-		return marks, ok
+	rows, window := sel, r.firstRow()+int64(lo)
+	if rows == nil {
+		rows = kernel.FirstRows(hi - lo)
 	}
 
+	marks, ok := source.chunk.Marks(cursor.key, window)
+	if !ok {
+		if !source.chunk.EarnsMarks(cursor.key, window, len(rows), (hi-lo)/sparseDivisor) {
+			return sel, false, nil
+		}
+		if err := r.materializeStep(step, lo, hi); err != nil {
+			return nil, false, err
+		}
+		if marks, ok = r.computeMarks(m, cursor, hi-lo); !ok {
+			return sel, false, nil
+		}
+		source.chunk.Mark(cursor.key, window, marks)
+	}
+	cursor.sel, settled = m.narrow(cursor.sel[:0], rows, marks)
+	return cursor.sel, settled || len(cursor.sel) == 0, nil
+}
+
+// A window is marked once all scans together have asked about one of its rows in sparseDivisor.
+const sparseDivisor = 8
+
+// computeMarks leaves an error to the step itself.
+func (r *reader) computeMarks(m *markedStep, cursor *markCursor, rows int) ([]int32, bool) {
 	if cursor.costly == nil {
 		cursor.costly, _ = expr.Compile(m.call(), r.env) // it has compiled as a part of its step
 	}
-	values, err := cursor.costly.Eval(&batch.Batch{Cols: b.Cols, Len: b.Len})
-	if err != nil { // the step itself reports it
+	values, err := cursor.costly.Eval(&batch.Batch{Cols: r.cols, Len: rows})
+	if err != nil {
 		return nil, false
 	}
-	marks := m.mark(values)
-	source.chunk.Mark(cursor.key, window, marks)
-	return marks, true
+	return m.mark(values), true
 }
 
 // filtersOnText reports whether the predicate reads a column and cannot take it as batch.Numbered.

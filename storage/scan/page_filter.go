@@ -29,11 +29,17 @@ func (r *reader) filter(lo, hi int, sel []int32) ([]int32, error) {
 		if sampling {
 			begin = time.Now()
 		}
-		if err := r.materializeStep(i, lo, hi); err != nil {
+		got, settled, err := r.narrowByMarks(i, lo, hi, sel)
+		if err == nil && !settled {
+			err = r.materializeStep(i, lo, hi)
+		}
+		if err != nil {
 			return nil, err
 		}
 
-		got, err := r.filterStep(i, lo, &batch.Batch{Cols: r.cols, Len: hi - lo, Sel: sel})
+		if !settled {
+			got, err = r.programs[i].Filter(&batch.Batch{Cols: r.cols, Len: hi - lo, Sel: got})
+		}
 		if err != nil && k+1 < len(r.programs) && r.contextErr() == nil {
 			return r.filterRest(k, lo, hi, sel)
 		}

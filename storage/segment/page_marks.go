@@ -17,11 +17,12 @@ type rowMarks struct {
 type markSet struct {
 	key     MarkKey
 	windows map[int64][]int32 // by their first row
+	asked   map[int64]int     // rows of the windows that have no marks yet
 	bytes   int64
 }
 
 const (
-	maxMarkSets       = 4
+	maxMarkSets       = 16 // each study has its own
 	markOverheadBytes = 64
 )
 
@@ -48,22 +49,41 @@ func (r *ChunkReader) Marks(key MarkKey, window int64) (marks []int32, ok bool) 
 	return marks, ok
 }
 
+// EarnsMarks counts the rows of a window without marks that a scan asks about, and reports whether they are enough.
+func (r *ChunkReader) EarnsMarks(key MarkKey, window int64, rows, enough int) (earned bool) {
+	r.changeMarks(key, func(set *markSet) (growth int64) {
+		if set.asked[window] == 0 {
+			growth = markOverheadBytes
+		}
+		set.asked[window] += rows
+		earned = set.asked[window] >= enough
+		return growth
+	})
+	return earned
+}
+
 // Mark keeps some numbers about a window of rows while the chunk is cached. It takes ownership of marks.
 func (r *ChunkReader) Mark(key MarkKey, window int64, marks []int32) {
+	r.changeMarks(key, func(set *markSet) int64 {
+		if _, stored := set.windows[window]; stored {
+			return 0
+		}
+		set.windows[window] = marks
+		return int64(markOverheadBytes + 4*cap(marks))
+	})
+}
+
+func (r *ChunkReader) changeMarks(key MarkKey, change func(*markSet) (growth int64)) {
 	m, cache := &r.cached.marks, r.cached.cache
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	set := m.find(key)
 	if set == nil {
-		set = &markSet{key: key, windows: map[int64][]int32{}}
+		set = &markSet{key: key, windows: map[int64][]int32{}, asked: map[int64]int{}}
 		m.sets = append(m.sets, set)
 	}
-	if _, stored := set.windows[window]; stored {
-		return
-	}
 
-	growth := int64(markOverheadBytes + 4*cap(marks))
-	set.windows[window] = marks
+	growth := change(set)
 	set.bytes += growth
 	if len(m.sets) > maxMarkSets {
 		growth -= m.sets[0].bytes

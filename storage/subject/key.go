@@ -19,6 +19,19 @@ func AppendKey(dst, source, identifier []byte) []byte {
 	return append(append(dst, '/'), identifier...)
 }
 
+// IdentifierOf returns the part of a key that follows its source.
+func IdentifierOf(key []byte) []byte {
+	for i := 0; i < len(key); i++ {
+		switch key[i] {
+		case '\\':
+			i++
+		case '/':
+			return key[i+1:]
+		}
+	}
+	return nil
+}
+
 // Pseudonym is what a HASH mask with a secret shows for a key.
 func Pseudonym(secret, key string) string {
 	mac := hmac.New(sha256.New, []byte(secret))

@@ -223,6 +223,12 @@ func (j *hashJoin) prepare(ctx context.Context) error {
 }
 
 func (j *hashJoin) buildOrSpill(ctx context.Context) error {
+	if j.held != nil {
+		if err := j.lookAhead(ctx); err != nil {
+			return err
+		}
+	}
+
 	parts := make([]*collector, len(j.build.Workers))
 	err := j.rt.Parallel(len(parts), func(i int) error {
 		b, err := j.newCollector()

@@ -24,6 +24,7 @@ type hashJoin struct {
 	stats  *operator.Counters
 
 	filters       []KeyFilter // pushed into the scans of the probe side
+	held          []*heldRows // the workers of that side, if the join looks ahead
 	retained      []bool      // build columns to store even though no output pair uses them
 	storeNullKeys bool        // store build rows with a NULL key too
 	marksGroups   bool        // a swapped semi or anti join: a match marks all rows of its group

@@ -1,6 +1,8 @@
 package join
 
 import (
+	"sync"
+
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/kernel"
 	"github.com/assaydb/assay/storage/scan"
@@ -34,22 +36,30 @@ func (j *hashJoin) publishKeys() {
 			j.publishRange(f)
 			continue
 		}
+		f.publish(j.table.keys[f.Key], j.node.ProbeKeys[f.Key].Type())
+	}
+}
 
-		v := j.table.keys[f.Key]
-		var set *kernel.KeySet
-		switch {
-		case v.Type.Class() == schema.ClassInt64:
-			set = kernel.NewKeySet(v.I, v.Valid)
-		case v.Len <= maxFilterTexts:
-			set = kernel.NewTextKeySet(v)
-		default:
+// publish takes the keys as a flat vector, and the type of the column that is filtered.
+func (f KeyFilter) publish(v *batch.Vector, filtered schema.Type) {
+	integers := v.Type.Class() == schema.ClassInt64
+	if !integers && v.Len > maxFilterTexts {
+		return
+	}
+	set := sync.OnceValue(func() *kernel.KeySet {
+		if integers {
+			return kernel.NewKeySet(v.I, v.Valid)
+		}
+		return kernel.NewTextKeySet(v)
+	})
+	for _, s := range f.Scans {
+		if s.People != scan.NoPeople {
+			s.SetPeople(v)
 			continue
 		}
-		for _, s := range f.Scans {
-			s.Set(set)
-			if v.Len <= scan.MaxLookupKeys && v.Type == j.node.ProbeKeys[f.Key].Type() {
-				s.SetValues(valuesOf(v))
-			}
+		s.Set(set())
+		if v.Len <= scan.MaxLookupKeys && v.Type == filtered {
+			s.SetValues(valuesOf(v))
 		}
 	}
 }

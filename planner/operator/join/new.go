@@ -32,7 +32,8 @@ func CheckKeys(n *fragment.HashJoin) error {
 }
 
 // New returns the workers of a HashJoin node. used marks the output columns that are read, nil meaning all; the
-// others may come back NULL. The filters receive the keys of the build side, or of the probe side if ShouldSwap.
+// others may come back NULL. The filters receive the keys of the build side, or of the probe side if ShouldSwap or
+// LooksAhead.
 func New(
 	r *operator.Runtime, n *fragment.HashJoin, probe, build *operator.Pipe, used []bool, filters []KeyFilter,
 ) (*operator.Pipe, error) {
@@ -63,8 +64,11 @@ func New(
 		return j.swappedPipe()
 	}
 
+	if LooksAhead(n) && len(filters) > 0 {
+		j.holdProbeSide()
+	}
 	p := &operator.Pipe{Fields: j.fields, Stats: c}
-	for _, worker := range probe.Workers {
+	for _, worker := range j.probe.Workers {
 		w, err := j.newWorker(worker)
 		if err != nil {
 			return nil, err

@@ -7,6 +7,7 @@ var (
 	wayJoinRanges         = ways.Taken("join: groups sorted for inequalities")
 	wayJoinEnds           = ways.Taken("join: intervals that have ended are skipped")
 	wayJoinTimes          = ways.Taken("join: search for the nearest time")
+	wayJoinAhead          = ways.Taken("join: the keys of a small left side filter the right")
 	wayJoinArranged       = ways.Taken("join: rows arranged by group")
 	wayJoinRounds         = ways.Taken("join: further matches for unsatisfied rows")
 	wayJoinArray          = ways.Taken("join: integers in an array")

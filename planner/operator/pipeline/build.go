@@ -112,6 +112,8 @@ func (b *builder) buildJoin(n *fragment.HashJoin, above expr.Expr) (*operator.Pi
 	switch {
 	case join.ShouldSwap(b.rt, n):
 		filters = b.scans.pushKeyFilters(n.Build, n.BuildKeys, join.Ranges(b.rt, n, nil))
+	case join.LooksAhead(n):
+		filters = b.scans.pushKeyFilters(n.Build, n.BuildKeys, nil)
 	case n.Kind == fragment.InnerJoin || n.Kind == fragment.SemiJoin:
 		filters = b.scans.pushKeyFilters(n.Probe, n.ProbeKeys, join.Ranges(b.rt, n, above))
 	}

@@ -66,6 +66,8 @@ func (p *pushdown) pushKeyFilter(n fragment.Node, column int, f *join.KeyFilter)
 		}
 		if c, ok := x.Exprs[column].(*expr.Column); ok {
 			p.pushKeyFilter(x.Input, c.Index, f)
+		} else if key, ok := x.Exprs[column].(*expr.Call); ok && key.Name == expr.SubjectKey && f.Range == nil {
+			p.pushPeopleFilter(x.Input, key, f)
 		}
 	case *fragment.Aggregate:
 		if column < len(x.Keys) && resultsCannotFail(x) {
@@ -77,6 +79,25 @@ func (p *pushdown) pushKeyFilter(n fragment.Node, column int, f *join.KeyFilter)
 		}
 	case *fragment.HashJoin:
 		p.pushThroughJoin(x, column, f)
+	}
+}
+
+// pushPeopleFilter follows the identifier from which the key of a person is made.
+func (p *pushdown) pushPeopleFilter(n fragment.Node, key *expr.Call, f *join.KeyFilter) {
+	identifier, ok := key.Operands[0].(*expr.Column)
+	if !ok {
+		return
+	}
+	var below join.KeyFilter
+	p.pushKeyFilter(n, identifier.Index, &below)
+	for _, s := range below.Scans {
+		if s.People != scan.NoPeople { // the key of a key; a filter that gets no keys passes all rows
+			continue
+		}
+		if s.People = scan.SharedNumbers; len(key.Operands) > 1 {
+			s.People = scan.NumbersPerSource
+		}
+		f.Scans = append(f.Scans, s)
 	}
 }
 

@@ -1,0 +1,143 @@
+package conversion
+
+import (
+	"encoding/binary"
+	"iter"
+	"slices"
+	"sort"
+	"strings"
+)
+
+// Map is an encoded mapping table: its Traits, the number of its entries, the position of each, and the entries in the
+// order of their names. A text follows its length plus one, or is a 0 for NULL. No bytes make a method panic.
+type Map string
+
+const headerBytes = 8
+
+// PeriodEnd sorts after every character of a period, so that the last period 2024 includes 2024-12.
+const PeriodEnd = "~"
+
+// Traits says what some rule of a Map makes use of.
+type Traits uint32
+
+// The traits.
+const (
+	BySource Traits = 1 << iota
+	ByPeriod
+	WithOffsets
+)
+
+// Has reports whether some rule has a trait.
+func (m Map) Has(t Traits) bool { return Traits(m.at(0).number())&t != 0 }
+
+// Outcome has the columns that a standard view adds to a result.
+type Outcome struct {
+	Code, Unit         Text // NULL unless the result is mapped
+	Likely             Text
+	BestCode, BestUnit Text
+	Factor, Offset     int64 // One and 0 if no rule applies
+}
+
+// Convert looks a result up. A missing unit or source is empty.
+func (m Map) Convert(test Text, unit, source string, period Text) Outcome {
+	out := Outcome{BestCode: test, BestUnit: Text{unit, unit != ""}, Factor: One}
+	i, known := sort.Find(m.len(), func(i int) int { return strings.Compare(test.Value, m.start(i).text().Value) })
+	if !known || !test.Valid {
+		return out
+	}
+
+	e, rules := m.entry(i)
+	for r := range rules {
+		if r.Unit == unit && (r.Source == "" || r.Source == source) && r.covers(period) {
+			return Outcome{text(r.Code), r.StandardUnit, e.likely, text(r.Code), r.StandardUnit, r.Factor, r.Offset}
+		}
+	}
+	if out.Likely = e.likely; e.unit == text(unit) { // it is standard already
+		out.Code, out.Unit = test, out.BestUnit
+		return out
+	}
+	if e.likely.Valid {
+		out.BestCode = e.likely
+	}
+	out.BestUnit = text(strings.TrimLeft(unit+" (not mapped)", " "))
+	return out
+}
+
+func (r *Rule) covers(period Text) bool {
+	return period.Value >= r.FirstPeriod &&
+		(r.LastPeriod == "" || period.Valid && period.Value <= r.LastPeriod+PeriodEnd)
+}
+
+// Narrow returns the tests whose Outcome can have one of some codes, and the part of m that converts those tests.
+func (m Map) Narrow(codes []string) (tests []string, part Map) {
+	wanted := map[string]bool{}
+	for _, code := range codes {
+		wanted[code] = true
+	}
+
+	var entries []entry
+	tests = slices.Clone(codes)
+	for i := range m.len() {
+		e, rules := m.entry(i)
+		needed := wanted[e.name] || e.likely.Valid && wanted[e.likely.Value]
+		if !e.likely.Valid {
+			for r := range rules {
+				needed = needed || wanted[r.Code]
+			}
+		}
+		if needed {
+			e.rules = slices.Collect(rules)
+			entries, tests = append(entries, e), append(tests, e.name)
+		}
+	}
+	slices.Sort(tests)
+	return slices.Compact(tests), encode(entries)
+}
+
+func (m Map) len() int { return min(m.at(4).number(), len(m)/4) }
+
+func (m Map) start(entry int) *cursor { return m.at(m.at(headerBytes + 4*entry).number()) }
+
+// entry leaves the rules undecoded, since a test can have one for each hospital.
+func (m Map) entry(i int) (entry, iter.Seq[Rule]) {
+	head := m.start(i)
+	e := entry{name: head.text().Value, unit: head.text(), likely: head.text()}
+	return e, func(yield func(Rule) bool) {
+		c := *head
+		for n := c.number(); n > 0 && c.rest != ""; n-- {
+			r := Rule{
+				Source: c.text().Value, Unit: c.text().Value, FirstPeriod: c.text().Value, LastPeriod: c.text().Value,
+				Code: c.text().Value, StandardUnit: c.text(), Factor: c.integer(8), Offset: c.integer(8),
+			}
+			if !yield(r) {
+				return
+			}
+		}
+	}
+}
+
+// cursor reads zeros past the end.
+type cursor struct{ rest string }
+
+func (m Map) at(position int) *cursor { return &cursor{string(m[min(position, len(m)):])} }
+
+func (c *cursor) next(n int) string {
+	head := c.rest[:min(n, len(c.rest))]
+	c.rest = c.rest[len(head):]
+	return head
+}
+
+func (c *cursor) integer(size int) int64 {
+	var word [8]byte
+	copy(word[:], c.next(size))
+	return int64(binary.LittleEndian.Uint64(word[:]))
+}
+
+func (c *cursor) number() int { return int(c.integer(4)) }
+
+func (c *cursor) text() Text {
+	if size := c.number(); size > 0 {
+		return text(c.next(size - 1))
+	}
+	return Text{}
+}

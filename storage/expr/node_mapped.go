@@ -1,0 +1,156 @@
+package expr
+
+import (
+	"encoding/binary"
+	"math"
+
+	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/kernel"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// mappedNode searches a mapping table once for each combination of keys. Few combinations occur, since a test has one
+// or two units. Their results are remembered by the keys' texts, and in front of that by their dictionary codes.
+type mappedNode struct {
+	*rowNode
+	results *codebook
+	byText  map[string]int32 // codes in results; -1 is NULL
+	text    []byte
+
+	dicts     [mappedKeys]*batch.Dictionary // of the keys, while byCodes holds
+	constants [mappedKeys]schema.Value
+	byCodes   []mappedSlot // a direct-mapped cache
+
+	combined, codes []int32
+}
+
+type mappedSlot struct{ combined, result int32 }
+
+const (
+	mappedSlotBits = 12
+	maxMappedTexts = 1 << 16
+)
+
+func (n *mappedNode) eval(b *batch.Batch, rows []int32) (_ *batch.Vector, err error) {
+	for i, arg := range n.args[:mappedKeys] {
+		if n.vecs[i], err = arg.eval(b, rows); err != nil {
+			return nil, err
+		}
+		if v := n.vecs[i]; v.Enc != batch.Dict && v.Enc != batch.Const {
+			n.vecs[i] = v.Flatten()
+		}
+		n.r.in[i] = bindCell(n.vecs[i])
+	}
+	if n.byText == nil || len(n.byText) > maxMappedTexts {
+		n.results, n.byText = newCodebook(n.typ), map[string]int32{}
+		n.byCodes = make([]mappedSlot, 1<<mappedSlotBits)
+	}
+	if rows == nil {
+		rows = kernel.FirstRows(b.Len)
+	}
+
+	n.codes = resize(n.codes, b.Len)
+	clear(n.codes)
+	if !n.combine(b.Len, rows) {
+		for _, row := range rows {
+			n.codes[row] = n.resultOf(row)
+		}
+		return n.output(rows), nil
+	}
+
+	codes, combined, slots := n.codes, n.combined, (*[1 << mappedSlotBits]mappedSlot)(n.byCodes)
+	for _, row := range rows {
+		key := combined[row] + 1 // a free slot has 0
+		slot := &slots[uint32(key)*0x9e3779b1>>(32-mappedSlotBits)]
+		if slot.combined != key {
+			*slot = mappedSlot{key, n.resultOf(row)}
+		}
+		codes[row] = slot.result
+	}
+	return n.output(rows), nil
+}
+
+// combine numbers each row's combination as a pairNode does. It reports false if a key has no codes, or too many.
+func (n *mappedNode) combine(length int, rows []int32) bool {
+	n.combined = resize(n.combined, length)
+	clear(n.combined)
+	var dicts [mappedKeys]*batch.Dictionary
+	var constants [mappedKeys]schema.Value
+	stride := 1
+	for i, v := range n.vecs[:mappedKeys] {
+		if v.Enc == batch.Const {
+			constants[i] = v.Value(0)
+			continue
+		}
+		if v.Enc != batch.Dict || stride*(v.Dict.Values.Len+1) > math.MaxInt32 {
+			return false
+		}
+		if v.Valid != nil || 2*len(rows) > length {
+			addCodes(n.combined, v, int32(stride))
+		} else {
+			for _, row := range rows {
+				n.combined[row] += v.Codes[row] * int32(stride)
+			}
+		}
+		dicts[i] = v.Dict
+		stride *= v.Dict.Values.Len + 1
+	}
+	if dicts != n.dicts || constants != n.constants {
+		n.dicts, n.constants = dicts, constants
+		clear(n.byCodes)
+	}
+	return true
+}
+
+func (n *mappedNode) resultOf(row int32) int32 {
+	n.r.at, n.text = int(row), n.text[:0]
+	for i := range mappedKeys {
+		if n.r.in[i].move(int(row)) {
+			n.text = append(binary.AppendUvarint(n.text, uint64(len(n.r.text(i))+1)), n.r.text(i)...)
+		} else {
+			n.text = append(n.text, 0)
+		}
+	}
+	code, known := n.byText[string(n.text)]
+	if known {
+		return code
+	}
+
+	switch v := convertRow(n.call.(*Call), &n.r); {
+	case v.Null:
+		code = -1
+	case v.Type.IsText():
+		code = n.results.text([]byte(v.S))
+	default:
+		code = n.results.number(v.I)
+	}
+	n.byText[string(n.text)] = code
+	return code
+}
+
+func (n *mappedNode) output(rows []int32) *batch.Vector {
+	lowest, highest := int32(math.MaxInt32), int32(-1)
+	for _, row := range rows {
+		lowest, highest = min(lowest, n.codes[row]), max(highest, n.codes[row])
+	}
+	switch highest {
+	case -1:
+		return constant(schema.NullValue(n.typ), len(n.codes))
+	case lowest:
+		return constant(n.results.values.Value(int(lowest)), len(n.codes))
+	}
+
+	out := n.buf.reset(n.typ, len(n.codes))
+	if lowest < 0 {
+		out.Valid = n.buf.allValid(out.Len)
+		for i, code := range n.codes {
+			out.Valid[i], n.codes[i] = byte(boolInt(code >= 0)), max(code, 0)
+		}
+	}
+	if n.typ.IsText() {
+		out.Enc, out.Dict, out.Codes = batch.Dict, n.results.dictionary(), n.codes
+	} else {
+		batch.Take(out.I, n.results.values.I, n.codes)
+	}
+	return out
+}

@@ -13,7 +13,9 @@ import (
 
 // inlineLookups puts mapping tables into a bound tree, and adds the rule that does the same for cohorts. Nodes of
 // earlier releases lack the functions. A statement that stores rows keeps its joins, so that its pieces stay small.
-func (s *execution) inlineLookups(b *bind.Binder, tree logical.Node, rules []logical.Rule) (logical.Node, []logical.Rule) {
+func (s *execution) inlineLookups(
+	b *bind.Binder, tree logical.Node, rules []logical.Rule,
+) (logical.Node, []logical.Rule) {
 	if !s.footprint.read.isQuery && s.footprint.Kind != "explain" || s.guard.Today().Level() < catalog.LevelKinds {
 		return tree, rules
 	}

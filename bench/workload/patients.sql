@@ -85,7 +85,9 @@ FROM labs_standard WHERE code_best = 'GLU' AND value IS NOT NULL AND (ref_low IS
 GROUP BY 1 ORDER BY 2 DESC, 1;
 -- D04
 SELECT _period AS period, PERCENTILE_CONT(value_best, 0.05), PERCENTILE_CONT(value_best, 0.25), MEDIAN(value_best),
-  PERCENTILE_CONT(value_best, 0.75), PERCENTILE_CONT(value_best, 0.95), code_best, unit_best
+  PERCENTILE_CONT(value_best, 0.75), PERCENTILE_CONT(value_best, 0.95), code_best, unit_best,
+  PERCENTILE_SIGN(value_best, 0.05), PERCENTILE_SIGN(value_best, 0.25), PERCENTILE_SIGN(value_best, 0.5),
+  PERCENTILE_SIGN(value_best, 0.75), PERCENTILE_SIGN(value_best, 0.95)
 FROM labs_standard WHERE code_best = 'GLU' AND unit_best = 'mg/dL' AND value_best IS NOT NULL
 GROUP BY 1, code_best, unit_best ORDER BY 1;
 -- D05
@@ -93,7 +95,7 @@ WITH chosen AS (
   SELECT _source AS code FROM labs_standard WHERE code_best = 'GLU' AND unit_best = 'mg/dL'
   GROUP BY 1 ORDER BY COUNT(*) DESC, 1 LIMIT 1)
 SELECT _period AS period, IF(_source = (SELECT code FROM chosen), _source, 'All others') AS compared_hospital,
-  MEDIAN(value_best), code_best, unit_best
+  MEDIAN(value_best), code_best, unit_best, PERCENTILE_SIGN(value_best, 0.5)
 FROM labs_standard WHERE code_best = 'GLU' AND unit_best = 'mg/dL' AND value_best IS NOT NULL
 GROUP BY 1, 2, code_best, unit_best ORDER BY 1, 2;
 -- D06

@@ -2,6 +2,7 @@ package workload
 
 import (
 	"cmp"
+	"fmt"
 	"regexp"
 	"strings"
 )
@@ -21,6 +22,7 @@ func respell(sql, engine string) string {
 		},
 		{"value_best__comparator", "value__comparator", ""},
 		{"PERCENTILE_CONT(?, ?)", "quantile_cont($1, $2)", "quantileExactInclusive($2)($1)"},
+		{"PERCENTILE_SIGN(?, ?)", signOf("quantile_cont(%s, $2)"), signOf("quantileExactInclusive($2)(%s)")},
 		{"MEDIAN(?)", "$0", "quantileExactInclusive(0.5)($1)"},
 		{"COUNT_IF(", "$0", "countIf("},
 		{"DATEDIFF(?, ?)", "date_diff('day', $2, $1)", ""},
@@ -39,4 +41,13 @@ func respell(sql, engine string) string {
 		sql = pattern.ReplaceAllString(sql, words)
 	}
 	return sql
+}
+
+// signOf moves the limits far out, and looks whether a percentile follows.
+func signOf(percentile string) string {
+	follows := func(sign, far string) string {
+		moved := fmt.Sprintf("IF(value__comparator IN ('%s', '%[1]s='), %s, $1)", sign, far)
+		return fmt.Sprintf(percentile+" %s "+percentile, moved, sign, "$1")
+	}
+	return fmt.Sprintf("IF(%s, IF(%s, '?', '<='), IF(%[2]s, '>=', '='))", follows("<", "-1e14"), follows(">", "1e14"))
 }

@@ -190,7 +190,8 @@ func lookup(t, mapping *schema.Table, c Columns, alias, condition string) string
   FROM %s WHERE %s
 ) AS %s ON %[5]s.test = %s AND %[5]s.unit = %[7]s AND COALESCE(r._period, '') >= %[5]s.first_period
   AND (%[5]s.last_period IS NULL OR r._period <= %[5]s.last_period)`,
-		conversion.PeriodEnd, quote("offset"), quoteTable(mapping), condition, alias, asText(t, "r.", c.Test), unitKey(t, c))
+		conversion.PeriodEnd, quote("offset"), quoteTable(mapping), condition, alias,
+		asText(t, "r.", c.Test), unitKey(t, c))
 }
 
 func asText(t *schema.Table, qualifier, column string) string {

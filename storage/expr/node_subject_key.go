@@ -31,7 +31,8 @@ func (n *subjectKeyNode) eval(b *batch.Batch, rows []int32) (_ *batch.Vector, er
 		return &n.out, nil
 	case len(n.args) == 1 && areCanonical(identifiers):
 		return identifiers, nil
-	case len(n.args) == 2 && (n.vecs[1].Enc == batch.Const || n.vecs[1].Enc == batch.Dict) && identifiers.Enc != batch.Const:
+	case len(n.args) == 2 && (n.vecs[1].Enc == batch.Const || n.vecs[1].Enc == batch.Dict) &&
+		identifiers.Enc != batch.Const:
 		if out := n.prefixed(rows); out != nil {
 			return out, nil
 		}

@@ -12,9 +12,9 @@ import (
 	"github.com/assaydb/assay/storage/segment"
 )
 
-// Three tests of a patient cost more than most queries do, and every reader of a protected table repeats them: whether a
-// row is opted out, is in a cohort, or has a given pseudonym. So the page cache keeps marks beside the identifiers, from
-// which later scans answer them.
+// Three tests of a patient cost more than most queries do, and every reader of a protected table repeats them: whether
+// a row is opted out, is in a cohort, or has a given pseudonym. So the page cache keeps marks beside the identifiers,
+// from which later scans answer them.
 
 // markedTest is such a step. It is immutable.
 type markedTest interface {

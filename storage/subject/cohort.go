@@ -43,7 +43,8 @@ func (c Cohort) find(h xxh3.Uint128) (slot []byte, found bool) {
 	at := (h.Hi >> 32) * slots >> 32
 	for range slots {
 		slot = c[at*cohortSlotBytes:][:cohortSlotBytes]
-		if lo := binary.LittleEndian.Uint64(slot); lo == 0 || lo == h.Lo && binary.LittleEndian.Uint64(slot[8:]) == h.Hi {
+		lo := binary.LittleEndian.Uint64(slot)
+		if lo == 0 || lo == h.Lo && binary.LittleEndian.Uint64(slot[8:]) == h.Hi {
 			return slot, lo != 0
 		}
 		if at++; at == slots {

@@ -29,7 +29,8 @@ func (t *aggTable) assignGroups(b *batch.Batch, rows *accum.Rows) {
 // internRepeats looks adjacent equal keys up once, and reports false if that does not pay.
 func (t *aggTable) internRepeats(rows *accum.Rows) bool {
 	t.rowsPerLookup = 1
-	if _, direct := groupkey.CodeBits(t.keys, logGroups); direct || !t.hasManyGroups() || t.agg.rt.Env.Debug.KeepRepeats {
+	_, direct := groupkey.CodeBits(t.keys, logGroups)
+	if direct || !t.hasManyGroups() || t.agg.rt.Env.Debug.KeepRepeats {
 		return false
 	}
 	heads, cols := t.repeats.Drop(rows, t.keyCols)

@@ -38,6 +38,8 @@ type Scatter interface {
 	Run(ctx context.Context, p *fragment.Plan) (operator.Stream, error)
 	// Nodes returns the number of nodes available to a plan.
 	Nodes() int
+	// ReadsWholeSources reports whether it pays to give each source of some scans to one node.
+	ReadsWholeSources(scans []*fragment.Scan) bool
 }
 
 // Config configures an Engine. Catalog and Scatter are required.

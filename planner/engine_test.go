@@ -31,6 +31,8 @@ type canned struct {
 
 func (c *canned) Nodes() int { return c.nodes }
 
+func (*canned) ReadsWholeSources([]*fragment.Scan) bool { return false }
+
 func (c *canned) Run(ctx context.Context, p *fragment.Plan) (operator.Stream, error) {
 	return &canned{batches: c.batches, ctx: ctx, fields: p.Fields}, nil
 }

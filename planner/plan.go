@@ -5,9 +5,11 @@ import (
 	"slices"
 
 	"github.com/assaydb/assay/planner/bind"
+	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/physical"
 	"github.com/assaydb/assay/planner/sqlparse"
+	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/pieces"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -118,6 +120,7 @@ func (s *execution) optimize(b *bind.Binder, tree logical.Node) (_ *physical.Pla
 		ExactBytes:       s.meter.limits.HasBudget(),
 		Nodes:            s.scatter.Nodes(),
 		Exchange:         debug.Exchange,
+		WholeSources:     s.wholeSources(debug),
 	}
 	if s.statistics != nil {
 		opts.Column = func(t *schema.Table, column uint32) (physical.ColumnStats, bool) {
@@ -149,6 +152,14 @@ func (s *execution) recordTree(tree logical.Node) {
 	if s.req.Footprint != nil || s.trail != nil {
 		s.footprint.snap, s.footprint.trees = s.snap, append(s.footprint.trees, tree)
 	}
+}
+
+// wholeSources returns physical.Options.WholeSources. Below LevelKinds, some nodes may be unable to run such stages.
+func (s *execution) wholeSources(debug Debug) func([]*fragment.Scan) bool {
+	if debug.NoSources || s.guard.Today().Level() < catalog.LevelKinds {
+		return nil
+	}
+	return func(scans []*fragment.Scan) bool { return debug.AnySources || s.scatter.ReadsWholeSources(scans) }
 }
 
 // buildPhysical plans tree, inlining common subplans and replanning until all that remain are worthwhile.

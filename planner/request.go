@@ -92,8 +92,10 @@ type Debug struct {
 	// LazySegments is the segment count from which a scan is planned by partition. 0 selects the default.
 	LazySegments int64
 	Exchange     int64 // group count from which to shuffle; 0 is the default, -1 is never
-	NoReorder    bool  `disable:"join_order"`        // join in the order of the text
-	NoRowShuffle bool  `disable:"row_shuffle"`       // always group rows before they are shuffled
+	NoReorder    bool  `disable:"join_order"`    // join in the order of the text
+	NoRowShuffle bool  `disable:"row_shuffle"`   // always group rows before they are shuffled
+	NoSources    bool  `disable:"whole_sources"` // never give each source to one node to save an exchange
+	AnySources   bool  // do so wherever its segments are, and however large it is
 	NoEager      bool  `disable:"eager"`             // never group rows before a join, a union or sets
 	NoWindowJoin bool  `disable:"window_join"`       // never compute window totals by a second scan
 	NoTopN       bool  `disable:"top_n"`             // never add a top-N below a window or a join

@@ -55,11 +55,11 @@ func StartAssay(ctx context.Context, dir string, flags map[string]string) (*Assa
 }
 
 // Spread simulates a cluster over loopback HTTP. Each table gets one segment per node, each with the given number of
-// copies. With one copy, even small queries are distributed.
+// copies. With one copy, or with none as for cold segments, even small queries are distributed.
 func (a *Assay) Spread(nodes, copies int, spill string) error {
 	env := operator.Env{
 		Storage: a.Node.Store(), Memory: operator.NewGrant(1 << 30), TempDir: spill, Parallelism: 2,
-		Logger: slog.New(slog.DiscardHandler), Debug: operator.Debug{NoFusion: copies == 1},
+		Logger: slog.New(slog.DiscardHandler), Debug: operator.Debug{NoFusion: copies <= 1},
 	}
 	names := make([]string, nodes)
 	for i := range names {
@@ -80,7 +80,7 @@ func (a *Assay) Spread(nodes, copies int, spill string) error {
 	over := scatter.New(scatter.Config{Local: a.cluster.Local(0), Cluster: a.cluster.Members(0), Logger: env.Logger})
 	a.engine = planner.New(planner.Config{
 		Catalog: a.Node.Catalog(), Scatter: over, Writer: a.Node.Writer(), Access: a.Node.NewAccessStore(),
-		Statistics: a.Node.Store(),
+		Statistics: a.Node.Store(), OptOuts: a.Node.Loader(),
 	})
 	a.loads = nodes + 1
 	return nil

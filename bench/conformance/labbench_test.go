@@ -116,7 +116,8 @@ func TestLabBenchSpread(t *testing.T) {
 }
 
 // BenchmarkSpread compares LabBench's total CPU time on three nodes and on one, alternating in one process. Segments
-// have one replica, so every query is distributed. ASSAY_BENCH_ROWS sets the row count.
+// have one replica, so every query is distributed. Those about subjects also run with cold segments, of which any node
+// can read a whole source. ASSAY_BENCH_ROWS sets the row count.
 func BenchmarkSpread(b *testing.B) {
 	rows := int64(1_000_000)
 	if s := os.Getenv("ASSAY_BENCH_ROWS"); s != "" {
@@ -144,19 +145,23 @@ func BenchmarkSpread(b *testing.B) {
 		}
 		return engine.ProcessCPU(os.Getpid()) - begin
 	}
-	three := *a
-	if err := three.Spread(3, 1, b.TempDir()); err != nil {
-		b.Fatal(err)
+	cluster := func(copies int) *conformance.Assay {
+		three := *a
+		if err := three.Spread(3, copies, b.TempDir()); err != nil {
+			b.Fatal(err)
+		}
+		b.Cleanup(func() { three.Cluster().Close() })
+		return &three
 	}
-	defer three.Cluster().Close()
+	hot, cold := cluster(1), cluster(0)
 
 	var sums [2]time.Duration
-	for _, q := range slices.Concat(workload.LabBench(), largeStates, cohortJoins) {
-		b.Run(q.Name, func(b *testing.B) {
+	compare := func(name, sql string, three *conformance.Assay) {
+		b.Run(name, func(b *testing.B) {
 			var took [2][]time.Duration
 			for b.Loop() {
-				took[0] = append(took[0], ask(a, q.SQL))
-				took[1] = append(took[1], ask(&three, q.SQL))
+				took[0] = append(took[0], ask(a, sql))
+				took[1] = append(took[1], ask(three, sql))
 			}
 
 			var median [2]time.Duration
@@ -170,6 +175,14 @@ func BenchmarkSpread(b *testing.B) {
 			b.ReportMetric(float64(median[1])/1e6, "three-ms")
 			b.ReportMetric(float64(median[1])/float64(median[0]), "ratio")
 		})
+	}
+	for _, q := range slices.Concat(workload.LabBench(), largeStates, cohortJoins) {
+		compare(q.Name, q.SQL, hot)
+	}
+	ask(a, "ALTER TABLE labs SET SUBJECT (patient_id) PER SOURCE")
+	for _, q := range aboutSubjects {
+		compare("hot-"+q.Name, q.SQL, hot)
+		compare("cold-"+q.Name, q.SQL, cold)
 	}
 	b.Logf("all: one %s, three %s, ratio %.2f", sums[0], sums[1], float64(sums[1])/float64(sums[0]))
 }
@@ -201,4 +214,21 @@ var largeStates = []workload.Query{
 		"test_code ORDER BY collected_at) d FROM labs) x"},
 	{Name: "distinct-by-test", SQL: "SELECT test_code, COUNT(DISTINCT patient_id) FROM labs GROUP BY 1"},
 	{Name: "median-by-test", SQL: "SELECT hospital_id, test_code, MEDIAN(value) FROM labs GROUP BY 1, 2"},
+}
+
+const highResults = " FROM (SELECT _subject, collected_at FROM labs WHERE value > ref_high) h "
+
+// aboutSubjects need no exchange if each source is read by one node.
+var aboutSubjects = []workload.Query{
+	{Name: "subject-top", SQL: "SELECT _subject, COUNT(*) FROM labs GROUP BY 1 ORDER BY 2 DESC LIMIT 10"},
+	{Name: "subject-means", SQL: "SELECT MAX(n), MAX(m), MIN(t) FROM (SELECT COUNT(*) n, AVG(value) m, " +
+		"MAX(collected_at) t FROM labs GROUP BY _subject) x"},
+	{Name: "subject-medians", SQL: "SELECT MAX(m) FROM (SELECT MEDIAN(value) m FROM labs GROUP BY _subject) x"},
+	{Name: "subject-windows", SQL: "SELECT MAX(d) FROM (SELECT value - LAG(value) OVER (PARTITION BY _subject, " +
+		"test_code ORDER BY collected_at) d FROM labs) x"},
+	{Name: "subject-counts", SQL: "SELECT test_code, COUNT(DISTINCT _subject) FROM labs GROUP BY 1"},
+	{Name: "subject-exists", SQL: "SELECT COUNT(*)" + highResults +
+		"WHERE EXISTS (SELECT 1 FROM labs l WHERE l._subject = h._subject AND l.collected_at > h.collected_at)"},
+	{Name: "subject-asof", SQL: "SELECT SUM(value)" + highResults +
+		"ASOF JOIN labs l ON l._subject = h._subject AND l.collected_at < h.collected_at"},
 }

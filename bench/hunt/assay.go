@@ -99,6 +99,9 @@ func createTable(t *Table) string {
 	if t.Layout.OrderBy != "" {
 		sql += " ORDER BY (" + t.Layout.OrderBy + ")"
 	}
+	if t.hasSubject() {
+		sql += " SUBJECT (" + subjectColumn + ") PER SOURCE"
+	}
 	return sql
 }
 

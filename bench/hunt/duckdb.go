@@ -67,6 +67,9 @@ func (d *duckDB) load(t *Table, parquetDir string) error {
 		}
 		return c.Name + " " + duckType(c)
 	})
+	if t.hasSubject() {
+		columns += ", _source VARCHAR, _subject VARCHAR"
+	}
 	if err := d.run("CREATE OR REPLACE TABLE %s (%s)", t.Name, columns); err != nil {
 		return err
 	}
@@ -79,6 +82,10 @@ func (d *duckDB) load(t *Table, parquetDir string) error {
 			return err
 		}
 		sql := "INSERT INTO " + t.Name + " " + read
+		if t.hasSubject() {
+			virtual := fmt.Sprintf("'H%d', 'H%[1]d/' || NULLIF(TRIM(%s), '')", i, subjectColumn)
+			sql = "INSERT INTO " + t.Name + " SELECT *, " + virtual + " " + read
+		}
 		if t.Layout.Parquet != "" {
 			file := filepath.Join(parquetDir, fmt.Sprint(i, ".parquet"))
 			sql += fmt.Sprintf("; COPY (%s) TO %s (FORMAT parquet, %s)", read, quote(file), t.Layout.Parquet)

@@ -91,6 +91,8 @@ func (h *hunt) dataset(ctx context.Context, c *checker, seed uint64) error {
 	g := &generator{random: r, data: newDataset(r, rows)}
 	lab := newRandom(^seed)
 	tables := []Table{g.data.fact.table(r), g.data.dimension.table(r), newLab(lab)}
+	people := newRandom(mix(seed))
+	tables = append(tables, newPatientTable(people, "draws"), newPatientTable(people, "stays"))
 	if err := c.load(ctx, tables); err != nil {
 		return err
 	}
@@ -99,16 +101,19 @@ func (h *hunt) dataset(ctx context.Context, c *checker, seed uint64) error {
 	off := optimizations()
 	first := r.IntN(len(off))
 	queries := cmp.Or(h.Queries, min(max(2_000_000/rows, 30), 115))
-	for i := range queries + labQueries {
+	for i := range queries + labQueries + patientQueries {
 		name := fmt.Sprintf("seed-%d-query-%d", seed, i+1)
 		q, variant := g.query(), newVariant(r, off[(first+i)%len(off)], rows)
 		if rows > 100_000 && i%3 == 2 {
 			q, variant.MemoryBytes = g.holistic(), int64(r.magnitude(1<<20, max(1<<20, 12*rows)))
 		}
-		if i >= queries {
+		c.storing = i%(h.Unstored+1) == 0
+		if i >= queries+labQueries {
+			q, variant = patientQuery(people), patientVariant(people, variant)
+			c.storing = false // a copy may refuse to mix patients
+		} else if i >= queries {
 			q, variant = labQuery(lab), defaultVariant()
 		}
-		c.storing = i%(h.Unstored+1) == 0
 		v, err := c.check(ctx, q, variant)
 		if err != nil {
 			return fmt.Errorf("%s: %w", q.sql(), err)

@@ -224,6 +224,9 @@ type Capture struct {
 // Nodes returns the number of nodes to plan for.
 func (c *Capture) Nodes() int { return c.NodeCount }
 
+// ReadsWholeSources is false, as for hot segments in a large cluster.
+func (*Capture) ReadsWholeSources([]*fragment.Scan) bool { return false }
+
 // errCaptured aborts a statement once its plan is recorded.
 var errCaptured = errors.New("plan captured")
 

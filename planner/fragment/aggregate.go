@@ -21,6 +21,9 @@ type AggregateCall struct {
 	Args   []int // input ordinals; for Final the state columns follow from the position
 	Filter int   // input ordinal of a BOOLEAN that admits rows, -1 for none
 	Name   string
+	// Disjoint marks a COUNT(DISTINCT) whose values occur in no other task. Partial then emits its result, which is the
+	// state of a plain COUNT. The states of the other calls must not be accum.Divisible.
+	Disjoint bool
 }
 
 // Aggregate groups by the input columns Keys. Its output is the keys, then per call its result (Complete, Final) or its
@@ -48,7 +51,7 @@ func (n *Aggregate) Fields() []batch.Field {
 	}
 
 	for _, c := range n.Calls {
-		if n.Mode != Partial {
+		if n.Mode != Partial || c.Disjoint {
 			out = append(out, batch.Field{Name: c.Name, Type: c.Spec.Result})
 			continue
 		}

@@ -79,6 +79,12 @@ func (c *codec) wireFragment(f *Fragment) {
 	if f.Disabled != "" {
 		c.version = max(c.version, 5)
 	}
+	if f.BySource {
+		c.version = max(c.version, sourceVersion)
+	}
+	if c.version >= sourceVersion {
+		c.w.Bool(&f.BySource)
+	}
 	if c.version >= 5 {
 		c.w.String(&f.Disabled)
 	}

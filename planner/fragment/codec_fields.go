@@ -17,11 +17,13 @@ import (
 //   - Version 4 has the same layout. It marks fragments that weight values among constant columns, or that compute a
 //     median, whose state may hold counted values. All others are written as version 3, so older nodes can run them.
 //   - Version 5 added Disabled, and is written only if that is set.
+//   - Version 6 added BySource, disjoint counts and the estimates of joins, and is written only if BySource is set.
 const (
 	magic          = 0xA5
 	oldestVersion  = 1
 	defaultVersion = 3
-	newestVersion  = 5
+	sourceVersion  = 6
+	newestVersion  = 6
 )
 
 // Decoding limits. A fragment comes from another process and is not trusted.

@@ -28,6 +28,7 @@ const (
 	tagExpand
 	tagWindowFrames
 	tagGenerate
+	tagSetAside
 )
 
 // tagOf returns the tag of n, or 0 if it has none.
@@ -53,6 +54,8 @@ func tagOf(n Node) byte {
 		return tagUnion
 	case *Generate:
 		return tagGenerate
+	case *SetAside:
+		return tagSetAside
 	case *Expand:
 		return tagExpand
 	case *Sort:
@@ -112,6 +115,8 @@ func (c *codec) wireNode(p *Node) {
 		c.wireHashJoin(nodeAs[HashJoin](p))
 	case tagGenerate:
 		c.wireGenerate(nodeAs[Generate](p))
+	case tagSetAside:
+		c.wireSetAside(nodeAs[SetAside](p))
 	case tagExpand:
 		c.wireExpand(nodeAs[Expand](p))
 	case tagUnion:
@@ -128,6 +133,11 @@ func (c *codec) wireNode(p *Node) {
 func (c *codec) wireFilter(n *Filter) {
 	c.wireNode(&n.Input)
 	c.wireExpr(&n.Cond)
+}
+
+func (c *codec) wireSetAside(n *SetAside) {
+	c.wireNode(&n.Input)
+	c.wireExpr(&n.Key)
 }
 
 func (c *codec) wireProject(n *Project) {
@@ -149,6 +159,9 @@ func (c *codec) wireAggregate(n *Aggregate) {
 		c.wireOrdinals(&call.Args)
 		c.wireOrdinal(&call.Filter)
 		c.w.String(&call.Name)
+		if c.version >= sourceVersion {
+			c.w.Bool(&call.Disjoint)
+		}
 		if !c.w.Reading() && aggregate.IsPercentile(call.Spec) {
 			c.version = max(c.version, 4)
 		}
@@ -216,6 +229,10 @@ func (c *codec) wireHashJoin(n *HashJoin) {
 	c.wireOptionalExpr(&n.Cond)
 	if n.Kind == AsofJoin {
 		c.wireSortKeys(&n.Nearest)
+	}
+	if c.version >= sourceVersion {
+		wire.Varint(c.w, &n.ProbeRows)
+		wire.Varint(c.w, &n.BuildRows)
 	}
 }
 

@@ -20,6 +20,10 @@ type Fragment struct {
 	Root         Node
 	Output       Distribution
 	Buffers      []BufferRef // the exchange buffers it reads
+
+	// BySource says that each task must scan whole sources, the same in all its scans. In the reader of a common
+	// subplan it says that a task reads the rows of its own sources.
+	BySource bool
 }
 
 // Distribution says where a fragment's rows go.

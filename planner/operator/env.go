@@ -4,6 +4,8 @@ import (
 	"context"
 	"log/slog"
 
+	"github.com/assaydb/assay/planner/fragment"
+	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/scan"
 )
 
@@ -16,6 +18,9 @@ type Env struct {
 	Now         int64  // the value of NOW(), in microseconds since 1970
 	Logger      *slog.Logger
 	Debug       Debug
+
+	// SetAside takes over rows that a node sets aside. It must be safe for concurrent use.
+	SetAside func(*fragment.SetAside, *batch.Batch) error
 }
 
 // Scanner opens scans; *storage.Store is one.

@@ -52,6 +52,9 @@ func (s *fragmentStream) Next(ctx context.Context) (b *batch.Batch, err error) {
 	}
 
 	b, err = s.root.Workers[0].Next(s.rt.ctx)
+	if b == nil && err == nil {
+		err = s.rt.finishAsides()
+	}
 	if err != nil {
 		return nil, s.rt.cause(err)
 	}

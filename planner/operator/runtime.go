@@ -23,6 +23,7 @@ type Runtime struct {
 	Grant       *Grant
 	Spill       *spill.Dir
 	Distributed bool          // the fragment is one task of a stage that runs on several nodes
+	BySource    bool          // that task has whole sources, on both sides of its joins
 	Regrouped   fragment.Node // the root, if its rows go straight to an aggregation on other nodes
 
 	ctx      context.Context
@@ -31,6 +32,7 @@ type Runtime struct {
 	inputs   Inputs
 	disabled string
 	closers  []func() error
+	asides   [][]Operator // the workers of each SetAside, from the leaves up
 }
 
 // NewRuntime prepares to run f. It takes ownership of the inputs, even if it fails.
@@ -56,7 +58,7 @@ func NewRuntime(ctx context.Context, env Env, f *fragment.Fragment, inputs Input
 		disabled: f.Disabled,
 		Grant:    env.Memory.Child(f.MemoryLimit),
 	}
-	r.Distributed = f.Stage > 0
+	r.Distributed, r.BySource = f.Stage > 0, f.BySource
 	if f.Output.Grouped {
 		r.Regrouped = f.Root
 	}

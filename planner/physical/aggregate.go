@@ -32,6 +32,9 @@ func (b *builder) planAggregate(n *logical.Aggregate) (subplan, error) {
 		if states := b.eagerAggregate(&agg); states != nil {
 			return b.mergePartials(&agg, subplan{node: states, distributed: p.distributed, rows: rows}), nil
 		}
+		if grouped, ok := b.groupBySource(&agg, p, rows); ok {
+			return grouped, nil
+		}
 	}
 
 	if n.Sets != nil && !b.statesAreSmall(&agg, p.rows) {

@@ -118,6 +118,7 @@ func Build(n logical.Node, snap Snapshot, opts Options) (*Plan, error) {
 	b.addWork(b.plan.Bytes, byteWork)
 	b.plan.Plan = &fragment.Plan{Stages: b.stages, Fields: n.Fields(), Work: b.plan.work, Bytes: b.plan.Bytes}
 	b.finishCommonSubplans()
+	b.markStagesBySource()
 	return b.plan, nil
 }
 
@@ -135,6 +136,7 @@ func newBuilder(n logical.Node, snap Snapshot, opts Options, zone *time.Location
 		},
 	}
 	b.common, b.readers = map[int]*commonSubplan{}, map[int]*subplanReader{}
+	b.sourceKeys = map[tracedColumn]sourceKey{}
 	b.planInput = b.planNode
 	b.stages = []fragment.Fragment{b.newFragment(0)}
 	return b

@@ -19,6 +19,9 @@ type builder struct {
 	common  map[int]*commonSubplan // by logical.Shared group
 	readers map[int]*subplanReader // by reader stage
 
+	wholeScans []*fragment.Scan // those of the stages by source
+	sourceKeys map[tracedColumn]sourceKey
+
 	// planInput plans a child node. The per-operator planners recurse through it.
 	planInput func(logical.Node) (subplan, error)
 }

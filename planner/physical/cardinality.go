@@ -69,6 +69,8 @@ func (b *builder) columnStats(n fragment.Node, column int) (ColumnStats, bool) {
 			return b.opts.Column(x.Table, x.Columns[column])
 		case *fragment.Filter:
 			n = x.Input
+		case *fragment.SetAside:
+			n = x.Input
 		case *fragment.Sort:
 			n = x.Input
 		case *fragment.Project:

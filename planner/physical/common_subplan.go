@@ -153,7 +153,7 @@ func (b *builder) finishCommonSubplans() {
 
 	for stage, r := range b.readers {
 		b.plan.Shared[stage] = r.common.stage
-		if out := b.stages[stage].Output; out.Kind == fragment.Hash {
+		if out := b.stages[stage].Output; out.Kind == fragment.Hash && !b.stages[stage].BySource {
 			b.stages[r.common.stage].Output = out
 		}
 	}

@@ -20,6 +20,9 @@ func (p *Plan) Explain() []string {
 		}
 
 		where := "where the segments are"
+		if s.BySource {
+			where = "each source on one node"
+		}
 		switch {
 		case s.Stage == 0 || p.SharedNumber(s.Stage) > 0 && !p.isDistributed(s.Root):
 			where = "coordinator"
@@ -27,7 +30,7 @@ func (p *Plan) Explain() []string {
 			where += ", to every node"
 		case s.Output.Kind == fragment.Hash:
 			where += ", cut between nodes"
-		case p.readsShuffle(s.Root):
+		case p.readsShuffle(s.Root) && !s.BySource:
 			where = "a share on each node"
 		}
 
@@ -74,6 +77,8 @@ func (p *Plan) describe(n fragment.Node) string {
 		return p.describeScan(n)
 	case *fragment.Filter:
 		return "Filter " + expr.Format(n.Cond)
+	case *fragment.SetAside:
+		return "Set aside rows without " + expr.Format(n.Key)
 	case *fragment.Project:
 		list := make([]string, len(n.Exprs))
 		for i, e := range n.Exprs {
@@ -176,6 +181,9 @@ func describeAggregate(n *fragment.Aggregate) string {
 	}
 
 	for _, c := range n.Calls {
+		if c.Disjoint {
+			c.Name += " within sources"
+		}
 		calls = append(calls, c.Name)
 	}
 

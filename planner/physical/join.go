@@ -38,6 +38,9 @@ func (b *builder) hashJoin(kind fragment.JoinKind, probe, build subplan, on expr
 
 	b.addWork(rows, rowWork)
 	b.addWork(build.rows, buildWork)
+	if b.joinBySource(j, probe, build, on, width) {
+		return subplan{node: j, distributed: true, rows: rows}
+	}
 	if shuffled, keys := b.shuffleKeys(j, probe, build); shuffled {
 		j.Probe = b.shuffle(probe, keys[0]).node
 		j.Build = b.shuffle(build, keys[1]).node

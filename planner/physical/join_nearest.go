@@ -127,6 +127,7 @@ type estimate struct {
 func (b *builder) estimateAlone(n logical.Node, columns int) estimate {
 	opts := b.opts
 	opts.NoEager = true // or each level of subqueries would double the planning
+	opts.WholeSources = nil
 	alone := newBuilder(n, b.snap, opts, b.zone)
 	p, err := alone.planInput(n)
 	if err != nil {

@@ -41,6 +41,9 @@ type Options struct {
 	Nodes    int
 	Exchange int64
 
+	// WholeSources reports whether it pays to give each source of some scans to one node. If it is nil, no stage runs
+	// by source.
+	WholeSources func([]*fragment.Scan) bool
 	// IsCold reports whether a segment lives in the mirror alone, for EXPLAIN. It is nil if none does.
 	IsCold func(entry, segment schema.ID) bool
 

@@ -19,6 +19,9 @@ func (b *builder) gather(p subplan) subplan {
 		b.stages[r.Stage].Output = fragment.Distribution{}
 		return subplan{node: r, rows: p.rows}
 	}
+	if p.sortedBy != nil && b.runsBySource(p.node) {
+		return b.gatherSortedBySource(p)
+	}
 	return b.newStage(p)
 }
 

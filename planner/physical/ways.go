@@ -19,4 +19,8 @@ var (
 	wayReduction     = ways.Taken("plan: a join's input reduced by the other's keys")
 	wayLeftTopN      = ways.Taken("plan: top-N below a left join")
 	wayLazySegments  = ways.Taken("plan: segments listed lazily")
+	waySourceGroups  = ways.Taken("by source: groups")
+	waySourceCounts  = ways.Taken("by source: distinct counts")
+	waySourceWindows = ways.Taken("by source: windows")
+	waySourceJoins   = ways.Taken("by source: joins")
 )

@@ -26,14 +26,18 @@ func (b *builder) planWindow(n *logical.Window) (subplan, error) {
 		Peers:     len(n.Order),
 		First:     n.First,
 	}
+	bySource := b.colocate(p, n.Partition, 1) // a shuffle would bring all NULLs to one node too
 	if top := firstAsTopN(w); top != nil && !b.opts.NoTopN {
 		p.node, w.Input = top, top
-	} else if p.distributed && n.First.By != window.AllRows {
+	} else if p.distributed && bySource == nil && n.First.By != window.AllRows {
 		part := *w
 		p.node = &part
 	}
 
 	switch {
+	case bySource != nil:
+		waySourceWindows.Hit()
+		w.Input = bySource
 	case p.distributed && b.shouldShuffle(p.rows, len(n.Partition)):
 		p = b.shuffle(p, n.Partition)
 		w.Input = p.node

@@ -3,6 +3,7 @@ package scatter
 import (
 	"fmt"
 
+	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/planner/operator"
 )
 
@@ -19,7 +20,7 @@ func (r *stageRun) statsTree(name string) *operator.Stats {
 		return out
 	}
 
-	for _, in := range receives(r.f.Root, nil) {
+	for _, in := range fragment.Find[*fragment.Receive](r.f.Root) {
 		if r.q.plan.Origin(in.Stage) != in.Stage {
 			out.Inputs = append(out.Inputs, r.q.sharedStats(in.Stage))
 			continue
@@ -47,6 +48,9 @@ func (q *queryRun) sharedStats(stage int) *operator.Stats {
 	k := q.exchanges[of]
 	q.mu.Unlock()
 	name := fmt.Sprintf("Shared %d", number)
+	if number == 0 {
+		name = "Gather"
+	}
 	if k == nil {
 		return &operator.Stats{Name: name}
 	}

@@ -24,7 +24,7 @@ func (s *Scatter) Assign(ctx context.Context, p *fragment.Plan) (iter.Seq[Assign
 	return func(yield func(Assignment) bool) {
 		for k := range p.Stages {
 			f := &p.Stages[k]
-			if p.Origin(k) != k || !q.isDistributed(f) || len(receives(f.Root, nil)) > 0 {
+			if p.Origin(k) != k || !q.isDistributed(f) || len(fragment.Find[*fragment.Receive](f.Root)) > 0 {
 				continue
 			}
 			for t := range q.splitStage(ctx, f, false) {

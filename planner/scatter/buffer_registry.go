@@ -36,6 +36,9 @@ func (o *bufferRegistry) newCursor(k *fragment.BufferRef) (*bufferCursor, error)
 		return nil, errs.New(errs.NotFound, "rows-gone",
 			"exchange buffer %s not found: the query has ended or the node restarted", k.ID)
 	}
+	if aside := k.First - out.partitions; aside >= 0 && aside < len(out.asides) {
+		return &bufferCursor{buf: out.asides[aside], end: 1}, nil
+	}
 	if k.First < 0 || k.End > out.partitions || k.First > k.End {
 		return nil, errs.New(errs.Invalid, "bad-parts", "partitions %d to %d of %d are out of range",
 			k.First, k.End, out.partitions)

@@ -12,7 +12,7 @@ import (
 // A common subplan completes before any reader starts, and its rows stay until the query ends. So readers never wait
 // for each other, and one that stops early does not affect the rest.
 
-// subplanStream feeds all rows of a common subplan to a local operator.
+// subplanStream feeds all rows of a common subplan, or of another buffered stage, to a local operator.
 type subplanStream struct {
 	q          *queryRun
 	exchange   *exchangeStage
@@ -23,7 +23,7 @@ type subplanStream struct {
 }
 
 func (q *queryRun) newSubplanStream(stage int) *subplanStream {
-	wayShared.Hit()
+	wayShared.HitIf(q.plan.Origin(stage) != stage)
 	return &subplanStream{q: q, exchange: q.exchangeFor(stage), stage: stage}
 }
 

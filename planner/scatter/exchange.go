@@ -17,7 +17,7 @@ import (
 // awaitInputs completes every stage that f reads. A fragment is sent only after that, and fetching a buffer needs no
 // admission permit, so fragments never wait for each other and cannot deadlock.
 func (q *queryRun) awaitInputs(ctx context.Context, f *fragment.Fragment) error {
-	for _, r := range receives(f.Root, nil) {
+	for _, r := range fragment.Find[*fragment.Receive](f.Root) {
 		if err := q.exchangeFor(r.Stage).materialize(ctx); err != nil {
 			return err
 		}
@@ -42,6 +42,9 @@ func (ex *exchangeStage) compute(ctx context.Context) error {
 		}
 		return err
 	})
+	if err == nil && setsAside(ex.f) {
+		err = ex.runLastTask(ctx)
+	}
 	if err != nil {
 		return err
 	}
@@ -54,8 +57,9 @@ func (ex *exchangeStage) consolidate(ctx context.Context) error {
 	ex.mu.Lock()
 	defer ex.mu.Unlock()
 	var small, large []*taskOutput
+	apart := ex.shared && ex.f.BySource // a reader may ask for the rows of one bundle
 	for _, s := range ex.outputs {
-		if s.buffer != nil && s.buffer.frames == nil {
+		if s.buffer != nil && s.buffer.frames == nil && !apart {
 			small = append(small, s)
 		} else {
 			large = append(large, s)

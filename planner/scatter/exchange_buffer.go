@@ -5,7 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
+	"sync"
 
+	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/planner/operator"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"
@@ -33,9 +36,12 @@ type exchangeBuffer struct {
 	dir        string
 	// transient marks a buffer that keeps its original batches for as long as the grant allows.
 	transient bool
+	// asides have the rows of each SetAside of the fragment. They are addressed as further partitions.
+	asides []*exchangeBuffer
 
 	batches     []*batch.Batch
-	frames      [][]extent // by partition; nil while the output is small
+	frames      [][]extent     // by partition; nil while the output is small
+	writer      *shuffleWriter // of frames, until finish
 	rows        int64
 	inlineBytes int // of the texts in batches
 	bytes       int64
@@ -53,45 +59,78 @@ type extent struct {
 
 // fill reads a stream to its end.
 func (buf *exchangeBuffer) fill(ctx context.Context, in operator.Stream) error {
-	var w *shuffleWriter
 	for {
 		b, err := in.Next(ctx)
 		if err != nil {
 			return err
 		}
 		if b == nil {
-			break
+			return buf.finish()
 		}
 
-		buf.rows += int64(b.NumSelected())
-		if w == nil {
-			if own := operator.Retain(in, b); buf.tryRetain(own) {
-				buf.batches = append(buf.batches, own)
-				continue
-			}
+		if buf.frames == nil {
+			b = operator.Retain(in, b)
 		}
-		if w == nil {
-			w = buf.newWriter()
-			retained := buf.reserved
-			for _, x := range buf.batches {
-				if err := w.writeBatch(x); err != nil {
-					return err
-				}
-			}
-			buf.batches = nil
-			buf.grant.Release(retained)
-			buf.reserved -= retained
-		}
-
-		if err := w.writeBatch(b); err != nil {
+		if err := buf.add(b); err != nil {
 			return err
 		}
 	}
+}
 
-	if w == nil {
+// add stores a batch, which it may keep unless there are frames already.
+func (buf *exchangeBuffer) add(b *batch.Batch) error {
+	buf.rows += int64(b.NumSelected())
+	if buf.frames != nil {
+		return buf.writer.writeBatch(b)
+	}
+	if buf.batches = append(buf.batches, b); buf.tryRetain(b) {
 		return nil
 	}
-	return w.finish()
+
+	buf.writer = buf.newWriter()
+	retained := buf.reserved
+	for _, x := range buf.batches {
+		if err := buf.writer.writeBatch(x); err != nil {
+			return err
+		}
+	}
+	buf.batches = nil
+	buf.grant.Release(retained)
+	buf.reserved -= retained
+	return nil
+}
+
+// setAside returns the operator.Env.SetAside of a fragment with those nodes.
+func (buf *exchangeBuffer) setAside(nodes []*fragment.SetAside) func(*fragment.SetAside, *batch.Batch) error {
+	var mu sync.Mutex
+	return func(n *fragment.SetAside, b *batch.Batch) error {
+		mu.Lock()
+		defer mu.Unlock()
+		return buf.asides[slices.Index(nodes, n)].add(b)
+	}
+}
+
+func (buf *exchangeBuffer) finish() (err error) {
+	if buf.writer != nil {
+		err = buf.writer.finish()
+		buf.writer = nil
+	}
+	for _, aside := range buf.asides {
+		err = errors.Join(err, aside.finish())
+	}
+	return err
+}
+
+// kept returns the size of a buffer that must stay on its node, and zero for one whose batches are sent instead.
+func (buf *exchangeBuffer) kept() BufferSize {
+	size := BufferSize{Rows: buf.rows, Bytes: buf.bytes}
+	for _, aside := range buf.asides {
+		size.Rows, size.Bytes = size.Rows+aside.rows, size.Bytes+aside.bytes
+	}
+	if buf.frames == nil && size.Rows == buf.rows {
+		return BufferSize{}
+	}
+	return size
 }
 
 // tryRetain reports whether b can be stored without encoding, and reserves memory for it if required.
@@ -138,8 +177,12 @@ func (buf *exchangeBuffer) release() error {
 	}
 	buf.closed = true
 	buf.grant.Release(buf.reserved)
-	if buf.file == nil {
-		return nil
+	var err error
+	for _, aside := range buf.asides {
+		err = errors.Join(err, aside.release())
 	}
-	return errors.Join(buf.file.Close(), os.Remove(buf.file.Name()))
+	if buf.file == nil {
+		return err
+	}
+	return errors.Join(err, buf.file.Close(), os.Remove(buf.file.Name()))
 }

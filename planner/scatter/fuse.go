@@ -23,54 +23,20 @@ func fuse(p *fragment.Plan) *fragment.Plan {
 }
 
 func fuseNode(p *fragment.Plan, n fragment.Node) fragment.Node {
+	n = fragment.MapInputs(n, func(in fragment.Node) fragment.Node { return fuseNode(p, in) })
 	switch n := n.(type) {
 	case *fragment.Receive:
-		if p.Origin(n.Stage) != n.Stage {
-			return n
+		if p.Origin(n.Stage) == n.Stage {
+			return fuseNode(p, p.Stages[n.Stage].Root)
 		}
-		return fuseNode(p, p.Stages[n.Stage].Root)
-	case *fragment.Filter:
-		c := *n
-		c.Input = fuseNode(p, n.Input)
-		return &c
-	case *fragment.Project:
-		c := *n
-		c.Input = fuseNode(p, n.Input)
-		return &c
+	case *fragment.SetAside:
+		return n.Input
 	case *fragment.Sort:
-		c := *n
-		c.Input = fuseNode(p, n.Input)
-		return fuseTopN(&c)
+		return fuseTopN(n)
 	case *fragment.Window:
-		c := *n
-		c.Input = fuseNode(p, n.Input)
-		return fuseWindow(&c)
-	case *fragment.Limit:
-		c := *n
-		c.Input = fuseNode(p, n.Input)
-		return &c
+		return fuseWindow(n)
 	case *fragment.Aggregate:
-		c := *n
-		c.Input = fuseNode(p, n.Input)
-		return fuseAggregate(&c)
-	case *fragment.Generate:
-		c := *n
-		c.Input = fuseNode(p, n.Input)
-		return &c
-	case *fragment.Expand:
-		c := *n
-		c.Input = fuseNode(p, n.Input)
-		return &c
-	case *fragment.Union:
-		c := &fragment.Union{}
-		for _, b := range n.Branches {
-			c.Branches = append(c.Branches, fuseNode(p, b))
-		}
-		return c
-	case *fragment.HashJoin:
-		c := *n
-		c.Probe, c.Build = fuseNode(p, n.Probe), fuseNode(p, n.Build)
-		return &c
+		return fuseAggregate(n)
 	}
 	return n
 }
@@ -102,10 +68,10 @@ func fuseAggregate(n *fragment.Aggregate) fragment.Node {
 	return out
 }
 
-// fuseTopN drops a top-N with ties below an identical one.
+// fuseTopN drops a top-N below an identical one.
 func fuseTopN(n *fragment.Sort) fragment.Node {
-	if in, ok := n.Input.(*fragment.Sort); ok && n.Ties > 0 && in.Ties == n.Ties && in.Limit == n.Limit &&
-		in.Offset == 0 && slices.Equal(in.Keys, n.Keys) {
+	if in, ok := n.Input.(*fragment.Sort); ok && n.Limit >= 0 && in.Ties == n.Ties && in.Limit == n.Limit &&
+		in.Offset+n.Offset == 0 && slices.Equal(in.Keys, n.Keys) {
 		n.Input = in.Input
 	}
 	return n

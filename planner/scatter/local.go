@@ -38,7 +38,7 @@ func (l *Local) Run(ctx context.Context, f *fragment.Fragment) (operator.Stream,
 func (l *Local) runWithInputs(
 	ctx context.Context, f *fragment.Fragment, inputs operator.Inputs, memory *operator.Grant,
 ) (operator.Stream, error) {
-	for _, r := range receives(f.Root, nil) {
+	for _, r := range fragment.Find[*fragment.Receive](f.Root) {
 		if inputs[r.Stage] != nil {
 			continue
 		}
@@ -58,16 +58,26 @@ func (l *Local) runWithInputs(
 		env.Memory = memory
 	}
 
+	var out *exchangeBuffer
+	if !f.Output.ID.IsZero() {
+		out = l.newBuffer(nil, f.Output) // the fields of a fragment can be trusted only once it is built
+		env.SetAside = out.setAside(fragment.Find[*fragment.SetAside](f.Root))
+	}
 	s, err := pipeline.Run(ctx, env, f, inputs)
 	if err != nil {
 		return nil, err
 	}
 
 	n := &labeledStream{Stream: s, node: l.node}
-	if f.Output.ID.IsZero() {
+	if out == nil {
 		return n, nil
 	}
-	return &bufferingStream{labeledStream: n, local: l, to: f.Output}, nil
+
+	out.fields = s.Fields()
+	for _, aside := range fragment.Find[*fragment.SetAside](f.Root) {
+		out.asides = append(out.asides, l.newBuffer(aside.Fields(), fragment.Distribution{}))
+	}
+	return &bufferingStream{labeledStream: n, local: l, id: f.Output.ID, out: out}, nil
 }
 
 // Send writes part of an exchange buffer as frames, followed by the end marker.
@@ -103,20 +113,21 @@ func (l *Local) Send(ctx context.Context, k *fragment.BufferRef, to io.Writer) e
 type bufferingStream struct {
 	*labeledStream
 	local     *Local
-	to        fragment.Distribution
+	id        schema.ID
 	out       *exchangeBuffer
+	filled    bool
 	err       error
 	delivered int
 }
 
 func (k *bufferingStream) Next(ctx context.Context) (*batch.Batch, error) {
-	if k.out == nil && k.err == nil {
-		k.out = k.local.newBuffer(k.Fields(), k.to)
-		if k.err = k.out.fill(ctx, k.labeledStream); k.err == nil && k.out.frames != nil {
-			k.local.buffers.register(k.to.ID, k.out)
+	if !k.filled {
+		k.filled = true
+		if k.err = k.out.fill(ctx, k.labeledStream); k.err == nil && k.Buffered().Rows > 0 {
+			k.local.buffers.register(k.id, k.out)
 		}
 	}
-	if k.err != nil || k.out.frames != nil || k.delivered == len(k.out.batches) {
+	if k.err != nil || k.Buffered().Rows > 0 || k.delivered == len(k.out.batches) {
 		return nil, k.err
 	}
 	k.delivered++
@@ -126,20 +137,12 @@ func (k *bufferingStream) Next(ctx context.Context) (*batch.Batch, error) {
 // Stable implements operator.Lasting.
 func (k *bufferingStream) Stable() bool { return true }
 
-func (k *bufferingStream) Buffered() BufferSize {
-	if k.out == nil || k.out.frames == nil {
-		return BufferSize{}
-	}
-	return BufferSize{Rows: k.out.rows, Bytes: k.out.bytes}
-}
+func (k *bufferingStream) Buffered() BufferSize { return k.out.kept() }
 
 func (k *bufferingStream) Close() error {
 	err := k.labeledStream.Close()
-	if k.out != nil {
-		k.local.buffers.unregister(k.to.ID)
-		err = errors.Join(err, k.out.release())
-	}
-	return err
+	k.local.buffers.unregister(k.id)
+	return errors.Join(err, k.out.release())
 }
 
 func (l *Local) newBuffer(fields []batch.Field, to fragment.Distribution) *exchangeBuffer {

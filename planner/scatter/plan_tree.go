@@ -20,11 +20,13 @@ func checkPlan(p *fragment.Plan) error {
 	visit = func(k int) error {
 		open[k] = true
 		defer func() { open[k] = false }()
-		for _, r := range receives(p.Stages[k].Root, nil) {
+		for _, r := range fragment.Find[*fragment.Receive](p.Stages[k].Root) {
 			switch {
 			case r.Stage <= 0 || r.Stage >= len(p.Stages):
 				return errs.New(errs.Invalid, "bad-plan", "stage %d receives from stage %d of %d",
 					k, r.Stage, len(p.Stages))
+			case len(r.Keys) > 0 && p.Stages[r.Stage].BySource:
+				return errs.New(errs.Invalid, "bad-plan", "stage %d runs by source, and cannot be merged", r.Stage)
 			case used[r.Stage]:
 				return errs.New(errs.Invalid, "bad-plan", "stage %d has two receivers", r.Stage)
 			}
@@ -47,16 +49,6 @@ func checkPlan(p *fragment.Plan) error {
 		return nil
 	}
 	return visit(0)
-}
-
-func receives(n fragment.Node, to []*fragment.Receive) []*fragment.Receive {
-	if r, ok := n.(*fragment.Receive); ok {
-		return append(to, r)
-	}
-	for _, in := range n.Inputs() {
-		to = receives(in, to)
-	}
-	return to
 }
 
 // drivingLeaf returns the leaf that determines where a stage runs. It follows first inputs, so the probe side of a
@@ -118,45 +110,16 @@ func reduces(n fragment.Node) bool {
 
 // withLeaf returns a copy of n with its driving leaf replaced.
 func withLeaf(n, leaf fragment.Node) fragment.Node {
-	switch n := n.(type) {
-	case *fragment.Filter:
-		c := *n
-		c.Input = withLeaf(n.Input, leaf)
-		return &c
-	case *fragment.Project:
-		c := *n
-		c.Input = withLeaf(n.Input, leaf)
-		return &c
-	case *fragment.Sort:
-		c := *n
-		c.Input = withLeaf(n.Input, leaf)
-		return &c
-	case *fragment.Limit:
-		c := *n
-		c.Input = withLeaf(n.Input, leaf)
-		return &c
-	case *fragment.Aggregate:
-		c := *n
-		c.Input = withLeaf(n.Input, leaf)
-		return &c
-	case *fragment.Window:
-		c := *n
-		c.Input = withLeaf(n.Input, leaf)
-		return &c
-	case *fragment.Generate:
-		c := *n
-		c.Input = withLeaf(n.Input, leaf)
-		return &c
-	case *fragment.Expand:
-		c := *n
-		c.Input = withLeaf(n.Input, leaf)
-		return &c
-	case *fragment.HashJoin:
-		c := *n
-		c.Probe = withLeaf(n.Probe, leaf)
-		return &c
+	inputs := n.Inputs()
+	if len(inputs) == 0 {
+		return leaf
 	}
-	return leaf
+	return fragment.MapInputs(n, func(in fragment.Node) fragment.Node {
+		if in != inputs[0] {
+			return in
+		}
+		return withLeaf(in, leaf)
+	})
 }
 
 // scanSegments walks a scan's segments with their ordinals.

@@ -16,6 +16,8 @@ type queryRun struct {
 	nodes []Transport
 	sched scheduler
 
+	sources func() *sourceMap // for the stages by source
+
 	holdback *operator.Grant // for the rows of incomplete tasks
 
 	// runLocalStage lets an exchange run its stage on the coordinator, where it may open further exchanges.
@@ -43,6 +45,7 @@ func (s *Scatter) newQuery(p *fragment.Plan) *queryRun {
 		exchanges: map[int]*exchangeStage{},
 		holdback:  s.local.env.Memory.Child(holdbackBytes),
 	}
+	q.sources = sync.OnceValue(q.mapSources)
 	q.sched = scheduler{view: v, load: make([]int64, len(q.nodes)), used: make([]bool, len(q.nodes))}
 	for i, n := range q.nodes {
 		q.sched.load[i] = s.addLoad(n.Node(), 0)
@@ -91,9 +94,13 @@ func (q *queryRun) exchangeFor(stage int) *exchangeStage {
 
 // taskFragment builds the fragment to send for a task. Its input stages must be complete.
 func (q *queryRun) taskFragment(f *fragment.Fragment, t *task) *fragment.Fragment {
+	if f.BySource {
+		return q.sourceFragment(f, t)
+	}
+
 	out := *f
 	out.Root = t.root
-	for _, r := range receives(t.root, nil) {
+	for _, r := range fragment.Find[*fragment.Receive](t.root) {
 		k := q.exchangeFor(r.Stage)
 		first, end := 0, k.partitions
 		if r == t.root || r == drivingLeaf(t.root) || q.plan.Stages[r.Stage].Output.Kind == fragment.Hash {
@@ -149,6 +156,11 @@ type taskOutput struct {
 	buffer *exchangeBuffer
 }
 
+// partitions refers to a range of the buffer, as the input from a stage.
+func (s *taskOutput) partitions(stage, first, end int) fragment.BufferRef {
+	return fragment.BufferRef{Stage: stage, Node: s.ref.Node, ID: s.ref.ID, First: first, End: end}
+}
+
 func (ex *exchangeStage) addOutput(s *taskOutput) {
 	ex.mu.Lock()
 	defer ex.mu.Unlock()
@@ -162,11 +174,8 @@ func (ex *exchangeStage) bufferRefs(stage, first, end int) []fragment.BufferRef 
 	defer ex.mu.Unlock()
 	out := make([]fragment.BufferRef, 0, len(ex.outputs))
 	for i := range ex.outputs {
-		at := ex.outputs[(i+first*len(ex.outputs)/ex.partitions)%len(ex.outputs)].ref
-		at.Stage = stage
-		at.First = first
-		at.End = end
-		out = append(out, at)
+		at := ex.outputs[(i+first*len(ex.outputs)/ex.partitions)%len(ex.outputs)]
+		out = append(out, at.partitions(stage, first, end))
 	}
 	return out
 }

@@ -96,7 +96,7 @@ func (q *queryRun) cleanUp() error {
 // runOnCoordinator runs a stage in this process, streaming from its input stages.
 func (q *queryRun) runOnCoordinator(ctx context.Context, f *fragment.Fragment) (operator.Stream, error) {
 	inputs := operator.Inputs{}
-	for _, r := range receives(f.Root, nil) {
+	for _, r := range fragment.Find[*fragment.Receive](f.Root) {
 		in, err := q.openInput(ctx, r)
 		if err != nil {
 			for _, in := range inputs {
@@ -117,6 +117,8 @@ func (q *queryRun) openInput(ctx context.Context, r *fragment.Receive) (operator
 		return q.newSubplanStream(r.Stage), nil
 	case !q.isDistributed(f):
 		return q.runOnCoordinator(ctx, f)
+	case setsAside(f): // that takes exchange buffers
+		return q.newSubplanStream(r.Stage), nil
 	case len(r.Keys) > 0:
 		return q.newMergeStream(ctx, f), nil
 	}

@@ -67,10 +67,12 @@ func (s *scheduler) cost(n int) int64 {
 }
 
 // release subtracts a finished task from a node's load. A slow node thus gets less of the remaining work.
-func (s *scheduler) release(n int, bytes int64) {
+func (s *scheduler) release(n int, bytes int64) { s.charge(n, -bytes) }
+
+func (s *scheduler) charge(n int, bytes int64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.load[n] -= bytes
+	s.load[n] += bytes
 }
 
 // assignAnywhere assigns work without locality to the least loaded node.

@@ -40,8 +40,12 @@ const (
 	tasksPerDoubling = 32
 )
 
-// splitStage divides a stage into tasks, lazily. With onePerNode, each node gets at most one.
+// splitStage divides a stage into tasks, lazily. With onePerNode, each node gets at most one; the planner
+// never asks that of a stage by source.
 func (q *queryRun) splitStage(ctx context.Context, f *fragment.Fragment, onePerNode bool) iter.Seq[*task] {
+	if f.BySource {
+		return q.sourceTasks(f)
+	}
 	switch n := drivingLeaf(f.Root).(type) {
 	case *fragment.Scan:
 		return q.scanTasks(ctx, f, n, onePerNode)
@@ -116,13 +120,17 @@ func (s *taskBuilder) addSegment(scan *fragment.Scan, seg *schema.Segment, ordin
 	s.rows += seg.Rows
 }
 
-func (s *taskBuilder) buildTask(q *queryRun, f *fragment.Fragment, scan *fragment.Scan, node int) *task {
+func (s *taskBuilder) buildScan(scan *fragment.Scan) *fragment.Scan {
 	c := *scan
 	c.Source = nil
 	c.Segments = s.segments
 	c.Ordinal = s.ordinals
+	return &c
+}
+
+func (s *taskBuilder) buildTask(q *queryRun, f *fragment.Fragment, scan *fragment.Scan, node int) *task {
 	return &task{
-		root:     withLeaf(f.Root, &c),
+		root:     withLeaf(f.Root, s.buildScan(scan)),
 		node:     node,
 		bytes:    s.bytes,
 		segments: s.segments,

@@ -17,6 +17,10 @@ type task struct {
 	first, end int              // partition range of a shuffle task
 	tried      []bool           // by node, in the current round
 	rounds     int              // completed retry rounds
+
+	// A task of a stage by source has these instead of a root.
+	bundle int
+	scans  map[*fragment.Scan]taskBuilder
 }
 
 // maxRetryRounds is how often all nodes are retried after each has failed a task.

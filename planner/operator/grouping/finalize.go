@@ -3,7 +3,6 @@ package grouping
 import (
 	"sync/atomic"
 
-	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
 )
 
@@ -19,9 +18,9 @@ func (t *aggTable) hasParallelFinalize() bool {
 
 // finalize runs the states' deferred work in parallel.
 func (t *aggTable) finalize() error {
-	for _, st := range t.states {
+	for i, st := range t.states {
 		s, ok := st.(accum.Finalizer)
-		if _, resultOnly := st.(accum.ResultFinalizer); !ok || resultOnly && t.agg.node.Mode == fragment.Partial {
+		if _, resultOnly := st.(accum.ResultFinalizer); !ok || resultOnly && t.agg.emitsState(i) {
 			continue
 		}
 

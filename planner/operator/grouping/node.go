@@ -130,6 +130,17 @@ func (a *aggNode) checkWeights() error {
 // isFinal reports whether the input consists of partial states.
 func (a *aggNode) isFinal() bool { return a.node.Mode == fragment.Final }
 
+// emitsState reports whether the output has the partial state of a call instead of its result.
+func (a *aggNode) emitsState(call int) bool {
+	return a.node.Mode == fragment.Partial && !a.node.Calls[call].Disjoint
+}
+
+// maySplitGroups reports whether the output may have several rows for one group.
+func (a *aggNode) maySplitGroups() bool {
+	isDisjoint := func(c fragment.AggregateCall) bool { return c.Disjoint }
+	return a.node.Mode == fragment.Partial && !slices.ContainsFunc(a.node.Calls, isDisjoint)
+}
+
 func (a *aggNode) newState(spec aggregate.Spec) (accum.State, error) {
 	debug := &a.rt.Env.Debug
 	spec.NoEstimates, spec.NoSizeBands, spec.KeepRepeats = debug.NoEstimates, debug.NoSizeBands, debug.KeepRepeats
@@ -146,6 +157,8 @@ func maxScanRows(n fragment.Node) int64 {
 	for {
 		switch x := n.(type) {
 		case *fragment.Filter:
+			n = x.Input
+		case *fragment.SetAside:
 			n = x.Input
 		case *fragment.Project:
 			n = x.Input

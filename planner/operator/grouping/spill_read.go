@@ -5,7 +5,6 @@ import (
 	"context"
 	"slices"
 
-	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/planner/operator/spill"
 )
 
@@ -74,7 +73,7 @@ func (c *spillCursor) loadTable() (*aggTable, error) {
 
 	keys, divisible := len(l.from.keys[l.part]), slices.ContainsFunc(t.states, isDivisible)
 	large := keys <= 1 || keys <= fewGroups && divisible || l.from.level+1 >= maxSpillLevel
-	if full && large && divisible && a.node.Mode == fragment.Partial {
+	if full && large && divisible && a.maySplitGroups() {
 		wayAggSpillForward.Hit()
 		return t, nil // the final aggregation merges the rest of these groups
 	}

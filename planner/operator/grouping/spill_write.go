@@ -72,7 +72,18 @@ func (t *aggTable) spillPart(s *aggSpill, p int, groups []int32) error {
 // stateColumns returns the keys and part p of n of the states. An indivisible state goes entirely into part 0.
 func (t *aggTable) stateColumns(groups []int32, p, n int) ([]*batch.Vector, error) {
 	wayAggSpillParts.HitIf(n > 1)
-	var out []*batch.Vector
+	out := t.stateKeys(groups)
+	for i := range t.states {
+		cols, err := t.callState(i, groups, p, n)
+		if err != nil {
+			return nil, err
+		}
+		out = append(out, cols...)
+	}
+	return out, nil
+}
+
+func (t *aggTable) stateKeys(groups []int32) (out []*batch.Vector) {
 	for i := range t.agg.keyTypes {
 		v := t.keys.Emit(i, groups)
 		if v.Enc != batch.Numbered { // identifiers travel as numbers
@@ -80,28 +91,29 @@ func (t *aggTable) stateColumns(groups []int32, p, n int) ([]*batch.Vector, erro
 		}
 		out = append(out, v)
 	}
+	return out
+}
 
-	for i, st := range t.states {
-		types, err := aggregate.StateTypes(t.specs[i])
-		if err != nil {
-			return nil, err
-		}
-
-		var cols []*batch.Builder
-		for _, typ := range types {
-			cols = append(cols, batch.NewBuilder(typ, len(groups)))
-		}
-
-		if sp, ok := st.(accum.Divisible); ok && n > 1 {
-			sp.AppendPart(cols, groups, p, n)
-		} else if p == 0 {
-			st.AppendState(cols, groups)
-		} else if err := appendEmpty(t.specs[i], cols, len(groups)); err != nil {
-			return nil, err
-		}
-		out = append(out, operator.FinishAll(cols)...)
+// callState returns part p of n of one call's states.
+func (t *aggTable) callState(call int, groups []int32, p, n int) ([]*batch.Vector, error) {
+	types, err := aggregate.StateTypes(t.specs[call])
+	if err != nil {
+		return nil, err
 	}
-	return out, nil
+
+	var cols []*batch.Builder
+	for _, typ := range types {
+		cols = append(cols, batch.NewBuilder(typ, len(groups)))
+	}
+
+	if sp, ok := t.states[call].(accum.Divisible); ok && n > 1 {
+		sp.AppendPart(cols, groups, p, n)
+	} else if p == 0 {
+		t.states[call].AppendState(cols, groups)
+	} else if err := appendEmpty(t.specs[call], cols, len(groups)); err != nil {
+		return nil, err
+	}
+	return operator.FinishAll(cols), nil
 }
 
 // appendEmpty appends the state of n empty groups.

@@ -182,13 +182,7 @@ func (t *aggTable) release() {
 // outputColumns returns the keys of the listed groups and their results or partial states. Unused keys are NULL.
 func (t *aggTable) outputColumns(groups []int32) (out []*batch.Vector, err error) {
 	if t.agg.node.Mode == fragment.Partial {
-		out, err = t.stateColumns(groups, 0, 1)
-		if err == nil && t.agg.rt.Regrouped != fragment.Node(t.agg.node) { // joins and expressions need the texts
-			for c := range t.agg.keyTypes {
-				out[c] = out[c].Flatten()
-			}
-		}
-		return out, err
+		return t.partialColumns(groups)
 	}
 
 	out = make([]*batch.Vector, len(t.agg.keyTypes)+len(t.states))
@@ -198,6 +192,29 @@ func (t *aggTable) outputColumns(groups []int32) (out []*batch.Vector, err error
 		} else if out[c], err = t.resultColumn(c, groups); err != nil {
 			return nil, err
 		}
+	}
+	return out, nil
+}
+
+func (t *aggTable) partialColumns(groups []int32) (out []*batch.Vector, err error) {
+	out = t.stateKeys(groups)
+	if t.agg.rt.Regrouped != fragment.Node(t.agg.node) { // joins and expressions need the texts
+		for c := range out {
+			out[c] = out[c].Flatten()
+		}
+	}
+
+	for i := range t.states {
+		cols := make([]*batch.Vector, 1)
+		if t.agg.emitsState(i) {
+			cols, err = t.callState(i, groups, 0, 1)
+		} else {
+			cols[0], err = t.resultColumn(len(t.agg.keyTypes)+i, groups)
+		}
+		if err != nil {
+			return nil, err
+		}
+		out = append(out, cols...)
 	}
 	return out, nil
 }

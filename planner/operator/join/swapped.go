@@ -31,9 +31,10 @@ type swappedJoin struct {
 const minSwapRatio = 2
 
 // ShouldSwap reports whether a join runs with its sides swapped. A distributed join never does, since each node sees
-// only part of the other side.
+// only part of the other side, unless it has whole sources.
 func ShouldSwap(r *operator.Runtime, n *fragment.HashJoin) bool {
-	if r.Distributed || r.Env.Debug.NoTurnedJoins || n.Kind == fragment.InnerJoin || n.Kind == fragment.NotInJoin ||
+	partial := r.Distributed && !r.BySource
+	if partial || r.Env.Debug.NoTurnedJoins || n.Kind == fragment.InnerJoin || n.Kind == fragment.NotInJoin ||
 		n.Kind == fragment.AsofJoin {
 		return false
 	}

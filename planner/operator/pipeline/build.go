@@ -37,6 +37,8 @@ func (b *builder) build(n fragment.Node) (*operator.Pipe, error) {
 		return buildUnary(b, n, n.Input, operator.NewProject)
 	case *fragment.Generate:
 		return buildUnary(b, n, n.Input, operator.NewGenerate)
+	case *fragment.SetAside:
+		return buildUnary(b, n, n.Input, operator.NewSetAside)
 	case *fragment.Expand:
 		return buildUnary(b, n, n.Input, operator.NewExpand)
 	case *fragment.Window:

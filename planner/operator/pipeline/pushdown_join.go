@@ -73,6 +73,10 @@ func (p *pushdown) pushKeyFilter(n fragment.Node, column int, f *join.KeyFilter)
 		if column < len(x.Keys) && resultsCannotFail(x) {
 			p.pushKeyFilter(x.Input, x.Keys[column], f)
 		}
+	case *fragment.SetAside:
+		if x.IsKey(column) { // a row that fails by another column may have its partner in the last task
+			p.pushKeyFilter(x.Input, column, f)
+		}
 	case *fragment.Window:
 		if slices.Contains(x.Partition, column) && functionsCannotFail(x) {
 			p.pushKeyFilter(x.Input, column, f)

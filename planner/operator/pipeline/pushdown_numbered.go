@@ -54,6 +54,11 @@ func (p *pushdown) pushNumberedColumn(in fragment.Node, column int) {
 				return
 			}
 			in = x.Input
+		case *fragment.SetAside:
+			if !x.IsKey(column) && slices.Contains(expr.Columns(x.Key), column) {
+				return
+			}
+			in = x.Input
 		case *fragment.Project:
 			c, ok := passthroughColumn(withoutKey(x, column), column)
 			if !ok {

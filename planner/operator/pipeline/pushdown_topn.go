@@ -59,6 +59,8 @@ func followKeys(n fragment.Node, keys []expr.OrderKey, visit func(*fragment.Scan
 		if expr.Infallible(x.Cond) {
 			followKeys(x.Input, keys, visit)
 		}
+	case *fragment.SetAside:
+		followKeys(x.Input, keys, visit)
 	case *fragment.Union:
 		for _, branch := range x.Branches {
 			followKeys(branch, keys, visit)

@@ -120,6 +120,7 @@ func (s *execution) optimize(b *bind.Binder, tree logical.Node) (_ *physical.Pla
 		ExactBytes:       s.meter.limits.HasBudget(),
 		Nodes:            s.scatter.Nodes(),
 		Exchange:         debug.Exchange,
+		Upgraded:         s.guard.Today().Level() >= catalog.LevelKinds,
 		WholeSources:     s.wholeSources(debug),
 	}
 	if s.statistics != nil {
@@ -154,9 +155,9 @@ func (s *execution) recordTree(tree logical.Node) {
 	}
 }
 
-// wholeSources returns physical.Options.WholeSources. Below LevelKinds, some nodes may be unable to run such stages.
+// wholeSources returns physical.Options.WholeSources.
 func (s *execution) wholeSources(debug Debug) func([]*fragment.Scan) bool {
-	if debug.NoSources || s.guard.Today().Level() < catalog.LevelKinds {
+	if debug.NoSources {
 		return nil
 	}
 	return func(scans []*fragment.Scan) bool { return debug.AnySources || s.scatter.ReadsWholeSources(scans) }

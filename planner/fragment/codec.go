@@ -1,6 +1,8 @@
 package fragment
 
 import (
+	"slices"
+
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/wire"
 )
@@ -79,16 +81,24 @@ func (c *codec) wireFragment(f *Fragment) {
 	if f.Disabled != "" {
 		c.version = max(c.version, 5)
 	}
-	if f.BySource {
+	if !c.w.Reading() && (f.BySource || f.Output.ByNumber || hasColocatedJoin(f.Root)) {
 		c.version = max(c.version, sourceVersion)
 	}
 	if c.version >= sourceVersion {
 		c.w.Bool(&f.BySource)
+		c.w.Bool(&f.Output.ByNumber)
 	}
 	if c.version >= 5 {
 		c.w.String(&f.Disabled)
 	}
 	c.wireNode(&f.Root)
+}
+
+func hasColocatedJoin(n Node) bool {
+	if j, ok := n.(*HashJoin); ok && j.Colocated {
+		return true
+	}
+	return n != nil && slices.ContainsFunc(n.Inputs(), hasColocatedJoin)
 }
 
 func (c *codec) wireBufferRef(ref *BufferRef) {

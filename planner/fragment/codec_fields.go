@@ -17,7 +17,7 @@ import (
 //   - Version 4 has the same layout. It marks fragments that weight values among constant columns, or that compute a
 //     median, whose state may hold counted values. All others are written as version 3, so older nodes can run them.
 //   - Version 5 added Disabled, and is written only if that is set.
-//   - Version 6 added BySource, disjoint counts and the estimates of joins, and is written only if BySource is set.
+//   - Version 6 added BySource, ByNumber, disjoint counts and colocated joins, and is written only for those.
 const (
 	magic          = 0xA5
 	oldestVersion  = 1

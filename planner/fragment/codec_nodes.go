@@ -231,6 +231,9 @@ func (c *codec) wireHashJoin(n *HashJoin) {
 		c.wireSortKeys(&n.Nearest)
 	}
 	if c.version >= sourceVersion {
+		c.w.Bool(&n.Colocated)
+	}
+	if n.Colocated {
 		wire.Varint(c.w, &n.ProbeRows)
 		wire.Varint(c.w, &n.BuildRows)
 	}

@@ -32,6 +32,8 @@ type Distribution struct {
 	Keys []int // output ordinals, for Hash
 	// Grouped says that the receivers of a Hash only group by Keys, which may then be batch.Numbered.
 	Grouped bool
+	// ByNumber says that the first key is a text of many values, and is hashed as a prefix and a number.
+	ByNumber bool
 
 	// ID names the exchange buffer for the output, which is hashed by Keys into Parts partitions. It is assigned at run
 	// time. If it is zero, rows are streamed to the requester.

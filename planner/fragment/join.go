@@ -40,10 +40,10 @@ type HashJoin struct {
 	Cond                 expr.Expr // nil: none
 	Nearest              []SortKey // columns of Build; only in an AsofJoin
 
-	// ProbeRows and BuildRows are estimates, or 0 if unknown. They are encoded only in a fragment by source.
+	// ProbeRows and BuildRows are estimates, or 0 if unknown. They are encoded only with Colocated.
 	ProbeRows, BuildRows int64
-	// BySource says that Build has only the rows of the task's sources. It is not encoded.
-	BySource bool
+	// Colocated says that both sides are divided alike among the tasks, by source or by a shuffle.
+	Colocated bool
 }
 
 // Inputs returns the probe, then the build side.

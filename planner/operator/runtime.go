@@ -23,7 +23,6 @@ type Runtime struct {
 	Grant       *Grant
 	Spill       *spill.Dir
 	Distributed bool          // the fragment is one task of a stage that runs on several nodes
-	BySource    bool          // that task has whole sources, on both sides of its joins
 	Regrouped   fragment.Node // the root, if its rows go straight to an aggregation on other nodes
 
 	ctx      context.Context
@@ -58,7 +57,7 @@ func NewRuntime(ctx context.Context, env Env, f *fragment.Fragment, inputs Input
 		disabled: f.Disabled,
 		Grant:    env.Memory.Child(f.MemoryLimit),
 	}
-	r.Distributed, r.BySource = f.Stage > 0, f.BySource
+	r.Distributed = f.Stage > 0
 	if f.Output.Grouped {
 		r.Regrouped = f.Root
 	}

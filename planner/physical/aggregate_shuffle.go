@@ -1,10 +1,13 @@
 package physical
 
 import (
+	"cmp"
 	"math"
 	"slices"
 
 	"github.com/assaydb/assay/planner/fragment"
+	"github.com/assaydb/assay/storage/expr"
+	"github.com/assaydb/assay/storage/schema"
 )
 
 const (
@@ -29,7 +32,7 @@ func (b *builder) groupsAreTiny(agg *fragment.Aggregate, in subplan) bool {
 	var finest ColumnStats
 	combinations := 1.0
 	for _, key := range agg.Keys {
-		s, _ := b.columnStats(agg.Input, key)
+		s := b.keyStats(agg.Input, key)
 		combinations *= float64(max(s.Distinct, 1))
 		if s.Distinct > finest.Distinct {
 			finest = s
@@ -45,12 +48,36 @@ func (b *builder) groupsAreTiny(agg *fragment.Aggregate, in subplan) bool {
 	return perGroup < minRowsPerState || lists && perGroup < minRowsPerList
 }
 
+// keyStats is columnStats, except that a person's key counts as its identifier. It has at least as many values.
+func (b *builder) keyStats(in fragment.Node, column int) ColumnStats {
+	for p, ok := in.(*fragment.Project); ok; p, ok = in.(*fragment.Project) {
+		e := p.Exprs[column]
+		if key, isCall := e.(*expr.Call); isCall && key.Name == expr.SubjectKey {
+			e = key.Operands[0]
+		}
+		c, isColumn := e.(*expr.Column)
+		if !isColumn {
+			break
+		}
+		in, column = p.Input, c.Index
+	}
+	s, _ := b.columnStats(in, column)
+	return s
+}
+
 // groupAfterShuffle sends each row to the node of its group, which aggregates in one phase.
 func (b *builder) groupAfterShuffle(agg *fragment.Aggregate, rows, groups int64) subplan {
-	agg.Input = b.shuffle(subplan{node: agg.Input, rows: rows}, agg.Keys).node
+	finestFirst := slices.SortedStableFunc(slices.Values(agg.Keys), func(x, y int) int {
+		return cmp.Compare(b.keyStats(agg.Input, y).Distinct, b.keyStats(agg.Input, x).Distinct)
+	})
+	agg.Input = b.shuffle(subplan{node: agg.Input, rows: rows}, finestFirst).node
+
 	readsKey := func(c fragment.AggregateCall) bool {
 		return slices.ContainsFunc(c.Args, func(arg int) bool { return slices.Contains(agg.Keys, arg) })
 	}
-	b.stages[agg.Input.(*fragment.Receive).Stage].Output.Grouped = !slices.ContainsFunc(agg.Calls, readsKey)
+	out := &b.stages[agg.Input.(*fragment.Receive).Stage].Output
+	out.Grouped = !slices.ContainsFunc(agg.Calls, readsKey)
+	isText := agg.Input.Fields()[finestFirst[0]].Type.Kind == schema.Varchar
+	out.ByNumber = b.opts.Upgraded && out.Grouped && isText
 	return subplan{node: agg, distributed: true, rows: groups}
 }

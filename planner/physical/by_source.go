@@ -21,7 +21,7 @@ const (
 )
 
 func (b *builder) mayRunBySource(p subplan) bool {
-	return p.distributed && b.opts.Nodes > 1 && b.opts.WholeSources != nil
+	return p.distributed && b.opts.Nodes > 1 && b.opts.Upgraded && b.opts.WholeSources != nil
 }
 
 // claimSources decides that the rows of some subplans are computed by source, or returns false.
@@ -183,7 +183,7 @@ func (b *builder) joinBySource(j *fragment.HashJoin, probe, build subplan, on ex
 			}
 
 			waySourceJoins.Hit()
-			j.Build, j.BySource = build.node, true
+			j.Build, j.Colocated = build.node, true
 			if op == "<=>" {
 				j.Probe = withNullsTogether(j.Probe, left, leftKey)
 				j.Build = withNullsTogether(j.Build, right, rightKey)

@@ -44,6 +44,7 @@ func (b *builder) hashJoin(kind fragment.JoinKind, probe, build subplan, on expr
 	if shuffled, keys := b.shuffleKeys(j, probe, build); shuffled {
 		j.Probe = b.shuffle(probe, keys[0]).node
 		j.Build = b.shuffle(build, keys[1]).node
+		j.Colocated = b.opts.Upgraded
 		return subplan{node: j, distributed: true, rows: rows}
 	}
 
@@ -87,6 +88,9 @@ func (b *builder) shuffleKeys(j *fragment.HashJoin, probe, build subplan) (bool,
 	threshold := b.opts.Exchange
 	if threshold == 0 {
 		threshold = largeBuild
+		if probe.rows <= build.rows { // each node would build more rows than all of them probe
+			threshold /= 8
+		}
 	}
 	if b.opts.Nodes < 2 || threshold < 0 || build.rows < threshold {
 		return false, keys

@@ -100,7 +100,7 @@ func (b *builder) sourceKeyOfJoin(n *fragment.HashJoin, column int) sourceKey {
 	if column < width {
 		return b.sourceKeyOf(n.Probe, column)
 	}
-	if !n.BySource {
+	if !n.Colocated {
 		return sourceKey{}
 	}
 

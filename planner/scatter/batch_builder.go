@@ -30,6 +30,23 @@ func (p *batchBuilder) appendRows(b *batch.Batch, rows []int32) {
 	p.rows += len(rows)
 }
 
+// minNumberedRows is the size from which a frame is cheaper to end than to turn into texts.
+const minNumberedRows = 256
+
+// endsBefore reports whether some rows of b should begin a new frame: they do not fit, or their identifiers have
+// another format, as the keys of the next source's patients do.
+func (p *batchBuilder) endsBefore(b *batch.Batch, rows int) bool {
+	if p.rows < minNumberedRows {
+		return p.rows+rows > batch.MaxRows
+	}
+	for i, v := range b.Cols {
+		if to := &p.cols[i]; v.Enc == batch.Numbered && to.Enc == batch.Numbered && *v.Digits != *to.Digits {
+			return true
+		}
+	}
+	return p.rows+rows > batch.MaxRows
+}
+
 // finishBatch returns the accumulated rows, valid until the next append.
 func (p *batchBuilder) finishBatch() *batch.Batch {
 	b := &batch.Batch{Len: p.rows}
@@ -119,10 +136,23 @@ func addTexts(to, v *batch.Vector, rows []int32) {
 	}
 	var ends []uint32
 	to.Off, ends = extend(to.Off, len(rows))
-	data, texts, off := to.Data, v.Data, v.Off
+	texts, off, at := v.Data, v.Off, uint32(len(to.Data))
+	end := at
 	for k, r := range rows {
-		data = append(data, texts[off[r]:off[r+1]]...)
-		ends[k] = uint32(len(data))
+		end += off[r+1] - off[r]
+		ends[k] = end
 	}
-	to.Data = data
+
+	// A short text is copied as one block without a call. The next text overwrites the excess.
+	const block = 16
+	data, _ := extend(to.Data, int(end-at)+block)
+	for k, r := range rows {
+		if from := off[r]; ends[k]-at <= block && int(from)+block <= len(texts) {
+			*(*[block]byte)(data[at:]) = [block]byte(texts[from:])
+		} else {
+			copy(data[at:ends[k]], texts[from:])
+		}
+		at = ends[k]
+	}
+	to.Data = data[:end]
 }

@@ -53,7 +53,7 @@ func (r *bufferCursor) nextBatch() *batch.Batch {
 			return b
 		}
 		if r.partitioner == nil {
-			r.partitioner = &partitioner{keys: r.buf.keys, partitions: r.buf.partitions}
+			r.partitioner = r.buf.newPartitioner()
 		}
 
 		var selected []int32

@@ -170,7 +170,9 @@ func (ex *exchangeStage) drain(ctx context.Context, s operator.Stream, node stri
 
 // bufferLocally stores rows in an exchange buffer on this node.
 func (ex *exchangeStage) bufferLocally(ctx context.Context, rows []*batch.Batch) (*taskOutput, error) {
-	out := ex.q.local.newBuffer(ex.f.Root.Fields(), fragment.Distribution{Keys: ex.f.Output.Keys, Parts: ex.partitions})
+	to := ex.f.Output
+	to.Parts = ex.partitions
+	out := ex.q.local.newBuffer(ex.f.Root.Fields(), to)
 	s := &taskOutput{ref: fragment.BufferRef{Stage: ex.f.Stage, Node: ex.q.local.node, ID: schema.NewID()}, buffer: out}
 	for _, b := range rows {
 		s.size.Rows, s.size.Bytes = s.size.Rows+int64(b.NumSelected()), s.size.Bytes+b.MemBytes()

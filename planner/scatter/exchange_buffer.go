@@ -31,6 +31,7 @@ const (
 type exchangeBuffer struct {
 	fields     []batch.Field
 	keys       []int
+	byNumber   bool
 	partitions int
 	grant      *operator.Grant
 	dir        string

@@ -153,6 +153,7 @@ func (l *Local) newBuffer(fields []batch.Field, to fragment.Distribution) *excha
 	return &exchangeBuffer{
 		fields:     fields,
 		keys:       to.Keys,
+		byNumber:   to.ByNumber,
 		partitions: max(to.Parts, 1),
 		grant:      grant,
 		dir:        l.env.TempDir,

@@ -8,10 +8,15 @@ import (
 // partitioner maps rows to shuffle partitions. All nodes must agree on the mapping.
 type partitioner struct {
 	keys       []int
+	byNumber   bool // see fragment.Distribution
 	partitions int
 	hasher     kernel.Hasher
 	hashes     []uint64
 	rows       [][]int32
+}
+
+func (buf *exchangeBuffer) newPartitioner() *partitioner {
+	return &partitioner{keys: buf.keys, byNumber: buf.byNumber, partitions: buf.partitions}
 }
 
 // partitionOf rehashes first: operators partition by the top bits too, so the rows of one shuffle partition must not
@@ -36,7 +41,12 @@ func (p *partitioner) split(b *batch.Batch) [][]int32 {
 
 	clear(p.hashes[:b.Len])
 	for i, c := range p.keys {
-		p.hasher.Hash(p.hashes, b.Cols[c], nil, i > 0)
+		if i == 0 && p.byNumber {
+			wayByNumber.Hit()
+			hashIdentifiers(p.hashes[:b.Len], b.Cols[c])
+		} else {
+			p.hasher.Hash(p.hashes, b.Cols[c], nil, i > 0)
+		}
 	}
 
 	for r, h := range p.hashes[:b.Len] {

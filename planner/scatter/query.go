@@ -3,6 +3,7 @@ package scatter
 import (
 	"context"
 	"sync"
+	"time"
 
 	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/planner/operator"
@@ -85,11 +86,22 @@ func (q *queryRun) exchangeFor(stage int) *exchangeStage {
 			done:       make(chan struct{}),
 		}
 		if k.f.Output.Kind == fragment.Hash {
-			k.partitions = max(64, 4*len(q.nodes))
+			k.partitions = q.shufflePartitions()
 		}
 		q.exchanges[stage] = k
 	}
 	return k
+}
+
+// partitionWork is the estimated CPU time that justifies another partition: that of a few hundred thousand rows.
+const partitionWork = 30 * time.Millisecond
+
+// shufflePartitions is the same for all shuffles of a query, as the sides of a join need. Many partitions bound the
+// receivers' tasks, but the senders' rows then fill their frames in small pieces, and outside the CPU's cache.
+func (q *queryRun) shufflePartitions() int {
+	nodes := len(q.nodes)
+	perNode := 1 + int(q.plan.Work/partitionWork)/nodes
+	return min(nodes*perNode, max(64, 4*nodes))
 }
 
 // taskFragment builds the fragment to send for a task. Its input stages must be complete.
@@ -127,7 +139,7 @@ func (q *queryRun) newStageRun(f *fragment.Fragment) *stageRun {
 // exchangeStage is a stage whose output stays in exchange buffers on the producing nodes until the query ends. The next
 // stage fetches it from there. Small outputs are moved to the coordinator.
 //
-// In a GROUP BY over 3 nodes, each task hashes its partial groups into 64 partitions. When all tasks are complete,
+// In a GROUP BY over 3 nodes, each task may hash its partial groups into 64 partitions. When all tasks are complete,
 // three receivers fetch partitions 0-20, 21-41 and 42-63 from every buffer.
 type exchangeStage struct {
 	q          *queryRun

@@ -1,6 +1,10 @@
 package scatter
 
-import "github.com/assaydb/assay/storage/batch"
+import (
+	"slices"
+
+	"github.com/assaydb/assay/storage/batch"
+)
 
 // shuffleWriter partitions rows and encodes each partition into frames.
 type shuffleWriter struct {
@@ -10,22 +14,20 @@ type shuffleWriter struct {
 	pending     []batchBuilder
 	coders      []textCoder    // by column
 	flat        []batch.Vector // scratch, by column
-	partitioner partitioner
+	partitioner *partitioner
 }
 
 func (buf *exchangeBuffer) newWriter() *shuffleWriter {
 	wayExchange.Hit()
 	buf.frames = make([][]extent, buf.partitions)
 	pending := *builderPool.Get().(*[]batchBuilder)
-	if len(pending) != buf.partitions {
-		pending = make([]batchBuilder, buf.partitions)
-	}
+	pending = slices.Grow(pending[:0], buf.partitions)[:buf.partitions]
 	l := &shuffleWriter{
 		buf:         buf,
 		pending:     pending,
 		coders:      make([]textCoder, len(buf.fields)),
 		flat:        make([]batch.Vector, len(buf.fields)),
-		partitioner: partitioner{keys: buf.keys, partitions: buf.partitions},
+		partitioner: buf.newPartitioner(),
 	}
 	l.frames = batch.NewFrameWriter(l, buf.fields).WithoutBufferReuse()
 	return l
@@ -66,9 +68,15 @@ func (w *shuffleWriter) writeRows(p int, b *batch.Batch, rows []int32, rowBytes 
 		return err
 	}
 
-	if len(rows) > 0 {
-		w.pending[p].appendRows(b, rows)
+	if len(rows) == 0 {
+		return nil
 	}
+	if w.pending[p].endsBefore(b, len(rows)) {
+		if err := w.flush(p); err != nil {
+			return err
+		}
+	}
+	w.pending[p].appendRows(b, rows)
 	if n := w.pending[p].rows; n < frameRows && n*rowBytes < frameTextBytes {
 		return nil
 	}

@@ -31,9 +31,9 @@ type swappedJoin struct {
 const minSwapRatio = 2
 
 // ShouldSwap reports whether a join runs with its sides swapped. A distributed join never does, since each node sees
-// only part of the other side, unless it has whole sources.
+// only part of the other side, unless both are divided alike.
 func ShouldSwap(r *operator.Runtime, n *fragment.HashJoin) bool {
-	partial := r.Distributed && !r.BySource
+	partial := r.Distributed && !n.Colocated
 	if partial || r.Env.Debug.NoTurnedJoins || n.Kind == fragment.InnerJoin || n.Kind == fragment.NotInJoin ||
 		n.Kind == fragment.AsofJoin {
 		return false

@@ -197,8 +197,9 @@ func (m *sourceMap) bundle(queues [][]*sourceSet) {
 		}
 
 		rows, segments := int64(0), 0
-		for ; len(queues[next]) > 0 && rows < bundleRows && segments < maxTaskSegments; queues[next] = queues[next][1:] {
+		for len(queues[next]) > 0 && rows < bundleRows && segments < maxTaskSegments {
 			set := queues[next][0]
+			queues[next] = queues[next][1:]
 			set.bundle = len(m.nodes)
 			rows, segments = rows+set.rows, segments+set.segments
 		}

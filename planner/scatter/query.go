@@ -2,6 +2,7 @@ package scatter
 
 import (
 	"context"
+	"slices"
 	"sync"
 	"time"
 
@@ -100,8 +101,19 @@ const partitionWork = 30 * time.Millisecond
 // receivers' tasks, but the senders' rows then fill their frames in small pieces, and outside the CPU's cache.
 func (q *queryRun) shufflePartitions() int {
 	nodes := len(q.nodes)
+	most := max(64, 4*nodes)
+	if q.plan.Work == 0 || slices.ContainsFunc(q.plan.Stages, q.returnsShuffledRows) {
+		return most
+	}
 	perNode := 1 + int(q.plan.Work/partitionWork)/nodes
-	return min(nodes*perNode, max(64, 4*nodes))
+	return min(nodes*perNode, most)
+}
+
+// returnsShuffledRows reports whether the coordinator holds back about as many rows as each task of a stage reads.
+func (q *queryRun) returnsShuffledRows(f fragment.Fragment) bool {
+	_, receives := drivingLeaf(f.Root).(*fragment.Receive)
+	shuffled := receives && q.isDistributed(&f)
+	return shuffled && f.Output.Kind == fragment.Single && !reduces(f.Root)
 }
 
 // taskFragment builds the fragment to send for a task. Its input stages must be complete.

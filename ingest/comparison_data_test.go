@@ -120,7 +120,7 @@ func (s survey) replay(t *testing.T, hospitals []string) map[string]rate {
 	return rates
 }
 
-// TestChecksPerTestOnRealResults measures the rates that docs/results.md gives.
+// TestChecksPerTestOnRealResults measures the rates that docs/quality.md gives.
 func TestChecksPerTestOnRealResults(t *testing.T) {
 	testtier.Integration(t, "reads a public file outside the repository")
 	for _, hospitals := range []int{20, 200} {

@@ -10,7 +10,7 @@ import (
 	"github.com/assaydb/assay/storage/testtier"
 )
 
-// TestDocsClients runs each snippet of the clients page after the tutorial. A snippet's last word is its output.
+// TestDocsClients runs each snippet of the clients page on the practice node. A snippet's last word is its output.
 func TestDocsClients(t *testing.T) {
 	testtier.Integration(t, "needs outside clients")
 	pages := docPages(t)
@@ -27,11 +27,12 @@ func TestDocsClients(t *testing.T) {
 				t.Skipf("%s: %v; see `make clients` and the page", client.probe, err)
 			}
 
-			snippets := codeBlocks(pages["docs/clients.md"], client.language)
+			_, byURL, _ := strings.Cut(pages["docs/clients.md"], "## Query by URL")
+			snippets := codeBlocks(byURL, client.language)
 			if len(snippets) == 0 {
 				t.Fatal("the page has no snippet")
 			}
-			session := pages["docs/tutorial.md"]
+			session := pages["docs/concepts.md"]
 			for _, snippet := range snippets {
 				output := snippet[strings.LastIndex(snippet, " ")+1:]
 				hereDoc := "<<EOF\n" + strings.ReplaceAll(snippet, "$", `\$`) + "EOF\n"

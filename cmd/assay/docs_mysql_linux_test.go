@@ -12,10 +12,10 @@ import (
 	"github.com/assaydb/assay/planner/sqlparse/script"
 )
 
-// TestDocsMySQLStatements runs the examples of docs/statements.md that need a MySQL connection.
+// TestDocsMySQLStatements runs the examples of docs/clients.md that need a MySQL connection.
 func TestDocsMySQLStatements(t *testing.T) {
 	t.Parallel()
-	text, err := os.ReadFile("../../docs/statements.md")
+	text, err := os.ReadFile("../../docs/clients.md")
 	noError(t, err)
 	mysql.RegisterReaderHandler("march.csv", func() io.Reader { return strings.NewReader("test,value\nK,4.4\n") })
 	defer mysql.DeregisterReaderHandler("march.csv")
@@ -23,8 +23,9 @@ func TestDocsMySQLStatements(t *testing.T) {
 	n := startMySQL(t, 1, 1)
 	n.admin(t, "DROP TABLE labs", "CREATE TABLE labs AS SELECT 'K' AS test, 4.2 AS value")
 	c := n.connect(t, "root", "")
+	overMySQL, _, _ := strings.Cut(string(text), "## Query by URL")
 	var results []string
-	for _, block := range regexp.MustCompile("(?ms)^```sql\n(.*?)^```$").FindAllStringSubmatch(string(text), -1) {
+	for _, block := range regexp.MustCompile("(?ms)^```sql\n(.*?)^```$").FindAllStringSubmatch(overMySQL, -1) {
 		for _, statement := range script.Split(block[1], "") {
 			results = append(results, c.text(strings.Replace(statement, "INFILE '", "INFILE 'Reader::", 1)))
 		}

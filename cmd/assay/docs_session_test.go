@@ -14,6 +14,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 // An example is one command of a console block, with the output that the page shows for it.
@@ -47,29 +49,81 @@ func examplesOf(page string) []example {
 	return examples
 }
 
-// TestDocsSessions types the console blocks of each page into one shell in an empty directory. A page that starts no
-// node of its own continues the tutorial.
+// guides returns the four guides in the order in which a platform needs them.
+func guides() []string {
+	return []string{"docs/operator.md", "docs/steward.md", "docs/clerk.md", "docs/analyst.md"}
+}
+
+// TestDocsSessions runs its sessions one after the other, because they take the same ports.
 func TestDocsSessions(t *testing.T) {
 	t.Parallel()
+	t.Run("guides", followGuides)
+	t.Run("pages", runPages)
+	t.Run("walks", runWalks)
+}
+
+// followGuides follows the guides one after the other, each as its own reader.
+func followGuides(t *testing.T) {
+	// The shell stands in for systemd, and for the people who accept invitations and type passwords.
+	session := "```console\n" + `$ MIRROR=file://$PWD/mirror
+$ assay serve --data data --mirror $MIRROR > assay.log 2>&1 &
+$ typing() { command assay "$@" <<< 'correct horse'; }
+$ assay() { case "$*" in \
+    *--invite) command assay "$@"; typing user passwd $3 2> /dev/null;; \
+    login* | 'user add'*) typing "$@";; \
+    *) command assay "$@";; esac; }
+` + "```\n"
+	for _, name := range guides() {
+		session += readText(t, repoRoot+name)
+	}
+	runSession(t, session)
+}
+
+// runPages runs the examples of the other pages, on the practice node unless they start their own.
+func runPages(t *testing.T) {
+	pages := docPages(t)
+	for _, name := range guides() {
+		delete(pages, name)
+	}
+	runSessions(t, pages, "docs/concepts.md")
+}
+
+// runWalks runs longer walks through each feature, which are written like the manual's examples.
+func runWalks(t *testing.T) {
+	testtier.Integration(t, "takes over a minute")
+	names, err := filepath.Glob("testdata/sessions/*.md")
+	if err != nil || len(names) == 0 {
+		t.Fatalf("found %d sessions: %v", len(names), err)
+	}
+
+	pages := map[string]string{}
+	for _, name := range names {
+		pages[filepath.Base(name)] = readText(t, name)
+	}
+	runSessions(t, pages, "tutorial.md")
+}
+
+// runSessions runs each page that has examples. One that starts no node continues the page named first.
+func runSessions(t *testing.T, pages map[string]string, first string) {
+	for name, page := range pages {
+		if len(examplesOf(page)) == 0 {
+			continue
+		}
+		if !strings.Contains(page, "$ assay serve") {
+			page = pages[first] + page
+		}
+		t.Run(name, func(t *testing.T) { runSession(t, page) })
+	}
+}
+
+// runSession types the console blocks of a page into one shell in an empty directory.
+func runSession(t *testing.T, page string) {
 	for _, program := range []string{"bash", "curl"} {
 		if _, err := exec.LookPath(program); err != nil {
 			t.Skipf("%s is not installed", program)
 		}
 	}
 
-	pages := docPages(t)
-	for name, page := range pages {
-		if len(examplesOf(page)) == 0 {
-			continue
-		}
-		if !strings.Contains(page, "$ assay serve") {
-			page = pages["docs/tutorial.md"] + page
-		}
-		t.Run(name, func(t *testing.T) { runSession(t, page) })
-	}
-}
-
-func runSession(t *testing.T, page string) {
 	const separator = "--- end of command ---\n"
 	ports := unusedPorts(t)
 	examples := examplesOf(ports.Replace(page))

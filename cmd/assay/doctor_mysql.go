@@ -12,7 +12,7 @@ import (
 	"github.com/assaydb/assay/node/config"
 )
 
-// toolSettings says what to enter in each tool. docs/bi-tools.md has the details.
+// toolSettings says what to enter in each tool. docs/clients.md has the details.
 var toolSettings = []string{
 	"mysql, mariadb: mysql -h HOST -P PORT -u USER -p assay",
 	"Superset, SQLAlchemy, pandas: mysql://USER:PASSWORD@HOST:PORT/assay?charset=utf8mb4",

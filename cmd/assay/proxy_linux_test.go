@@ -33,8 +33,8 @@ func TestBehindProxies(t *testing.T) {
 
 	proxies := map[string]workbench{
 		"bare":    p.behind(nginx, bareNginx),
-		"nginx":   p.behind(nginx, manualBlocks(t, "proxies.md", "nginx")[0]),
-		"haproxy": p.behind(haproxy, manualBlocks(t, "proxies.md", "haproxy")[0]),
+		"nginx":   p.behind(nginx, manualBlocks(t, "operations.md", "nginx")[0]),
+		"haproxy": p.behind(haproxy, manualBlocks(t, "operations.md", "haproxy")[0]),
 	}
 	for name, w := range proxies {
 		t.Run(name, func(t *testing.T) {

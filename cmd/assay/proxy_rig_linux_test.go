@@ -79,7 +79,7 @@ func (w workbench) await(script, want string) {
 	awaitCode(w.t, func() error { return w.try(script, want) }, "")
 }
 
-// proxied is a cluster with TLS and the settings of docs/proxies.md.
+// proxied is a cluster with TLS and the settings of docs/operations.md.
 type proxied struct {
 	workbench
 	fleet *fleet

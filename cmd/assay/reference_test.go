@@ -219,30 +219,35 @@ func sqlRows(t *testing.T, c *client.Client, sql string) [][]string {
 
 // systemTableNotes says what the code cannot. A new table is listed without a note.
 var systemTableNotes = map[string]string{
-	"exposure":    "Each way in which a role or user [reaches patients' rows](patients.md#see-what-is-exposed). It is for stewards and auditors.",
-	"undoable":    "The destructive steps that you may [undo](statements.md#undo), newest first.",
-	"attachments": "What each [attached table](attaching.md) holds: its version, since when, and its options.",
+	"exposure": "Each way in which a role or user [reaches patients' rows](patients.md#see-what-is-exposed). It is for stewards and auditors.",
+	"undoable": "The destructive steps that you may [undo](statements.md#drop-and-undo), newest first.",
+	"attachments": "What each [attached table](engines.md#attach-files) holds: its version, since when, " +
+		"and its options.",
 
-	"audit": "One row for each entry of the [audit log](audit.md), which explains the columns. It needs the AUDIT right.",
-	"changes": "One row for each [DELETE, UPDATE](sql.md#changing-rows) or retype. `statement` has `?` for each " +
+	"audit": "One row for each entry of the [audit log](security.md#audit-log), which explains the " +
+		"columns. It needs the AUDIT right.",
+	"changes": "One row for each [DELETE, UPDATE](statements.md#changing-rows) or retype. " +
+		"`statement` has `?` for each " +
 		"literal, and `state` is `live` or `reverted`.",
-	"deliveries": "One row for each loaded file or INSERT, with the counts of its [receipt](corrections.md). `state` " +
+	"deliveries": "One row for each loaded file or INSERT, with the counts of its " +
+		"[receipt](loading.md#read-a-receipt). `state` " +
 		"is `live`, `superseded`, `reverted` or `retired`. Of the `rejected` lines, `amended` have been corrected " +
 		"and `open` have not.",
 	"metrics":    "A few totals of the catalog. The [metrics for Prometheus](metrics.md) are many more.",
 	"nodes":      "One row for each member of the cluster.",
 	"partitions": "One row for each partition of a table, with its size.",
 	"queries":    "The statements that are running on this node. You can end one with [KILL](statements.md#kill).",
-	"quotas":     "The [storage quotas](databases.md#limit-storage) of databases and sources, and how much is used.",
-	"rejects": "One row for each [rejected line](corrections.md), with its text in `raw`. Filter by `delivery_id`, " +
+	"quotas":     "The [storage quotas](tables.md#limit-storage) of databases and sources, and how much is used.",
+	"rejects": "One row for each [rejected line](loading.md#correct-rejected-lines), with its text in `raw`. " +
+		"Filter by `delivery_id`, " +
 		"`table_name`, `source` or `period`, or the query reads every file of rejects.",
-	"sources": "One row for each [hospital on the list](hospitals.md). `contacts` is NULL unless you may see them.",
+	"sources": "One row for each [hospital on the list](quality.md). `contacts` is NULL unless you may see them.",
 	"coverage": "One row for each source and period that is " +
-		"[expected or delivered](hospitals.md#see-who-has-delivered). " +
+		"[expected or delivered](quality.md#see-who-has-delivered). " +
 		"`state` is `loaded`, `missing`, `held` or `expected`, which means not yet due. " +
 		"Under opt-outs you get only the expected ones, without what describes their rows.",
 	"segments": "One row for each live Parquet file of a table.",
-	"usage":    "What each user has read on each day; [Costs](costs.md#see-who-reads-what) explains the columns.",
+	"usage":    "What each user has read on each day; [Usage](access.md#see-who-reads-what) explains the columns.",
 }
 
 func systemTablesPage(t *testing.T, c *client.Client, p *page) {

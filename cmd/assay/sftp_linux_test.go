@@ -6,14 +6,15 @@ import (
 	"testing"
 )
 
-// TestSFTPPage follows docs/sftp.md with OpenSSH. The accounts exist in a copy of /etc, and sshd opens no port.
+// TestSFTPPage follows docs/loading.md with OpenSSH. The accounts exist in a copy of /etc, and sshd opens no port.
 func TestSFTPPage(t *testing.T) {
 	notShort(t)
 	sshd := debianServer(t, "sshd")
 	if os.Getuid() != 0 {
 		t.Skip("a chroot needs root")
 	}
-	steps := manualBlocks(t, "sftp.md", "sh")
+	steps := manualBlocks(t, "loading.md", "sh")
+	steps = steps[len(steps)-4:] // SFTP is the last section
 	setUp, addInbox, addHospital, send := steps[0], steps[1], steps[2], steps[3]
 
 	w := newWorkbench(t).with("sshd=" + sshd)

@@ -2,7 +2,7 @@
 //
 // A Profile follows the rows of a load and keeps a bounded sample of the values of each test and unit. Its Summary has
 // their counts and quartiles, and is stored with the delivery. A Judge compares one Summary with those of other
-// periods, the nearest first. docs/results.md has the rules and their measured rates.
+// periods, the nearest first. docs/quality.md has the rules and their measured rates.
 //
 // The package runs no goroutines, and its types are for one goroutine at a time.
 package drift

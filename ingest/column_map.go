@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/ingest/jsonscan"
+	"github.com/assaydb/assay/ingest/loadoption"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -21,7 +21,7 @@ func parseColumnMap(text string) (ColumnMap, error) {
 	if text == "" {
 		return nil, nil
 	}
-	bad := dialect.BadOption("columns", text, "FILE_NAME:TABLE_NAME pairs separated by |, or a JSON object")
+	bad := loadoption.BadValue("columns", text, "FILE_NAME:TABLE_NAME pairs separated by |, or a JSON object")
 	m := ColumnMap{}
 	if text[0] == '{' {
 		if json.Unmarshal([]byte(text), &m) != nil {

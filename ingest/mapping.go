@@ -37,8 +37,8 @@ type storedMapping struct {
 	Mapping
 }
 
-// mappingOptions are the parameters that a mapping may declare.
-func mappingOptions() []string {
+// MappingOptions are the parameters that a mapping may declare.
+func MappingOptions() []string {
 	return append(DialectParameters(), "on_bad_row", "max_rejects", "source_column", "period_column")
 }
 
@@ -61,9 +61,9 @@ func (m *Mapping) validate() error {
 	}
 
 	for name := range m.Options {
-		if !slices.Contains(mappingOptions(), name) {
+		if !slices.Contains(MappingOptions(), name) {
 			return errs.New(errs.Invalid, "bad-mapping", "a mapping cannot declare %q", name).
-				WithHint("it may declare %s", strings.Join(mappingOptions(), ", "))
+				WithHint("it may declare %s", strings.Join(MappingOptions(), ", "))
 		}
 	}
 	_, err := ParseOptions(func(name string) string { return m.Options[name] })

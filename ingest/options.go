@@ -9,6 +9,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/assaydb/assay/ingest/dialect"
+	"github.com/assaydb/assay/ingest/loadoption"
 	"github.com/assaydb/assay/ingest/unpack"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
@@ -102,7 +103,7 @@ func (m MaxRejects) String() string {
 	return strconv.FormatFloat(m.percent(), 'g', -1, 64) + "%"
 }
 
-// ParseOptions parses the upload parameters that concern the file's content (see docs/loading.md). get returns "" for
+// ParseOptions parses the upload parameters that concern the file's content (see loadoption). get returns "" for
 // an absent parameter.
 func ParseOptions(get func(name string) string) (Options, error) {
 	o := Options{
@@ -117,26 +118,15 @@ func ParseOptions(get func(name string) string) (Options, error) {
 		return o, err
 	}
 
-	switch o.Exports = get("exports"); o.Exports {
-	case "", exportsPeriodic, exportsRolling, exportsCumulative:
-	default:
-		return o, dialect.BadOption("exports", o.Exports, "periodic, rolling or cumulative")
+	for _, name := range []string{"exports", "types", "on_bad_row"} {
+		if err := loadoption.Check(name, get(name)); err != nil {
+			return o, err
+		}
 	}
-
-	switch s := get("types"); s {
-	case "", "auto":
-	case "text":
-		o.TextTypes = true
-	default:
-		return o, dialect.BadOption("types", s, "auto or text")
-	}
-
-	switch s := get("on_bad_row"); s {
-	case "", "reject_row":
-	case "reject_file":
+	o.Exports = get("exports")
+	o.TextTypes = get("types") == "text"
+	if get("on_bad_row") == "reject_file" {
 		o.BadRow = RejectFile
-	default:
-		return o, dialect.BadOption("on_bad_row", s, "reject_row or reject_file")
 	}
 
 	if s := get("max_rejects"); s != "" {
@@ -156,21 +146,17 @@ func (o *Options) unpackConfig() unpack.Config {
 // ParseMode reads mode=replace|append.
 func ParseMode(s string) (Mode, error) {
 	switch s {
-	case "":
-		return ModeDefault, nil
 	case "replace":
 		return ModeReplace, nil
 	case "append":
 		return ModeAppend, nil
 	}
-	return 0, dialect.BadOption("mode", s, "replace or append")
+	return ModeDefault, loadoption.Check("mode", s)
 }
 
 // ParseAck reads ack=local|quorum|mirror.
 func ParseAck(s string) (Ack, error) {
 	switch s {
-	case "":
-		return AckDefault, nil
 	case "local":
 		return AckLocal, nil
 	case "quorum":
@@ -178,7 +164,7 @@ func ParseAck(s string) (Ack, error) {
 	case "mirror":
 		return AckMirror, nil
 	}
-	return 0, dialect.BadOption("ack", s, "local, quorum or mirror")
+	return AckDefault, loadoption.Check("ack", s)
 }
 
 // Digest identifies the options that affect a file's meaning. Reject limits are excluded: they decide whether a file is

@@ -2,31 +2,20 @@ package ingest
 
 import (
 	"github.com/assaydb/assay/ingest/dialect"
+	"github.com/assaydb/assay/ingest/loadoption"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
 
 // RequestParameters lists the parameters that ParseRequest reads.
 func RequestParameters() []string {
-	return []string{
-		"source", "period", "mode", "force", "on_bad_row", "max_rejects", "format", "delimiter", "quote", "escape",
-		"header", "null", "encoding",
-		"date_format", "timestamp_format", "decimal", "thousands", "skip", "trailer", "types", "ack", "rehearse",
-		"amends", "filename", "date_formats", "tz", "quoted_null",
-		"spool", "reference", "template", "columns", "source_column", "period_column", "sheet", "member", "remember",
-		"header_rows", "row_names", "ragged", "trim", "filler",
-		"header_join", "backslashes", "hidden", "merged", "subseconds", "odd_cells", "decimals", "exports", "places",
-	}
+	return loadoption.Names(loadoption.Delivery, loadoption.Rejects, loadoption.Columns,
+		loadoption.Layout, loadoption.Cells)
 }
 
 // DialectParameters lists the RequestParameters that describe how a file is written.
 func DialectParameters() []string {
-	return []string{
-		"format", "delimiter", "quote", "escape", "header", "null", "encoding", "date_format", "timestamp_format",
-		"decimal", "thousands", "skip", "trailer", "types", "sheet", "member", "date_formats", "tz", "quoted_null",
-		"header_rows", "row_names", "ragged", "trim", "filler",
-		"header_join", "backslashes", "hidden", "merged", "subseconds", "odd_cells", "decimals", "places",
-	}
+	return loadoption.Names(loadoption.Layout, loadoption.Cells)
 }
 
 // ParseRequest parses upload parameters from a URL, a form, a resumable upload or an inbox. get returns "" for an
@@ -80,6 +69,11 @@ func parseFlag(name, value string) (bool, error) {
 		return true, nil
 	}
 	return false, errs.New(errs.Invalid, "bad-parameter", "%s=%q is not 1 or 0", name, value)
+}
+
+// RetypeOptions lists the load options that a retype takes too.
+func RetypeOptions() []string {
+	return []string{"decimal", "thousands", "date_format", "timestamp_format", "tz", "null"}
 }
 
 // ParseRetypeRequest parses the parameters of a retype. The caller sets Table and By.

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/ingest/calendar"
-	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/ingest/lifecycle"
+	"github.com/assaydb/assay/ingest/loadoption"
 	"github.com/assaydb/assay/ingest/reject"
 	"github.com/assaydb/assay/ingest/supersede"
 	"github.com/assaydb/assay/raft/catalog"
@@ -155,7 +155,7 @@ func (r *Receipt) addMonth(o *Receipt) {
 // beginRolling keeps the request's period as that of the export. The parts replace nothing.
 func (s *splitting) beginRolling() error {
 	if _, dated := calendar.Parse(s.req.Period); !dated && s.req.Period != "" {
-		return dialect.BadOption("period", s.req.Period, "the month or day of a rolling export, such as 2025-01")
+		return loadoption.BadValue("period", s.req.Period, "the month or day of a rolling export, such as 2025-01")
 	}
 	s.rolling, s.export = true, calendar.Canonical(s.req.Period)
 	s.req.appendsAnyway = s.req.Mode != ModeAppend

@@ -14,6 +14,7 @@ import (
 	"github.com/assaydb/assay/ingest/unpack"
 	"github.com/assaydb/assay/raft/audit"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/remedy"
 )
 
 // MaxParts bounds the files of a split upload, and the periods that its rows may be dated in.
@@ -306,7 +307,7 @@ func (s *splitting) load(ctx context.Context, p *part) PartOutcome {
 	if out.Err = err; err == nil {
 		out.Receipt = receipt
 	} else if e := errs.As(err); e != nil {
-		out.Problem = &PartProblem{e.Code, e.Detail, e.Hint}
+		out.Problem = &PartProblem{e.Code, e.Detail, cmp.Or(e.Hint, remedy.For(e.Code))}
 	} else {
 		out.Problem = &PartProblem{Code: "internal", Detail: "internal error; see the server log for details"}
 		s.loader.cfg.Logger.Error("cannot load a part", "table", s.req.Table, "period", p.Period, "error", err)

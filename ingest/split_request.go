@@ -6,13 +6,13 @@ import (
 	"strings"
 
 	"github.com/assaydb/assay/ingest/calendar"
-	"github.com/assaydb/assay/ingest/dialect"
+	"github.com/assaydb/assay/ingest/loadoption"
 	"github.com/assaydb/assay/storage/errs"
 )
 
 // SplitParameters lists the parameters that ParseSplit reads.
 func SplitParameters() []string {
-	return []string{"split", "split_column", "periods", "replace", "append"}
+	return loadoption.Names(loadoption.Split)
 }
 
 // SplitOptions say how an upload is divided into one delivery per period.
@@ -37,12 +37,12 @@ func ParseSplit(req *Request, get func(name string) string) (*SplitOptions, erro
 	}
 
 	o := &SplitOptions{Unit: calendar.Unit(strings.ToLower(get("split"))), Column: get("split_column")}
-	units := []calendar.Unit{calendar.Year, calendar.Quarter, calendar.Month, calendar.Week, calendar.Day}
+	if err := loadoption.Check("split", string(o.Unit)); err != nil {
+		return nil, err
+	}
 	switch {
 	case o.Unit == "":
 		return nil, errs.New(errs.Invalid, "bad-parameter", "%s= needs split=", given[0]).WithHint("add split=month")
-	case !slices.Contains(units, o.Unit):
-		return nil, dialect.BadOption("split", get("split"), "month, quarter, year, week or day")
 	case req.Period != "" || !req.Amends.IsZero() || req.Reference:
 		return nil, errs.New(errs.Invalid, "bad-parameter",
 			"split= finds the periods itself, so it does not go with period=, amends= or reference=")
@@ -57,13 +57,13 @@ func ParseSplit(req *Request, get func(name string) string) (*SplitOptions, erro
 			if p, ok := calendar.Parse(period); ok {
 				*list = append(*list, p.String())
 			} else if period != "" {
-				return nil, dialect.BadOption(name, period, "periods separated by commas, such as 2025-01,2025-02")
+				return nil, loadoption.BadValue(name, period, "periods separated by commas, such as 2025-01,2025-02")
 			}
 		}
 	}
 	for _, period := range o.Append {
 		if slices.Contains(o.Replace, period) {
-			return nil, dialect.BadOption("append", period, "a period that replace= does not name too")
+			return nil, loadoption.BadValue("append", period, "a period that replace= does not name too")
 		}
 	}
 
@@ -78,7 +78,7 @@ func ParseSplit(req *Request, get func(name string) string) (*SplitOptions, erro
 // parsePeriods parses periods=, which is a list such as a.csv:2025-01|notes.txt: or a JSON object.
 func parsePeriods(text string) (map[string]string, error) {
 	periods := map[string]string{}
-	bad := dialect.BadOption("periods", text, "PART:PERIOD pairs separated by |, or a JSON object")
+	bad := loadoption.BadValue("periods", text, "PART:PERIOD pairs separated by |, or a JSON object")
 	if strings.HasPrefix(text, "{") {
 		if json.Unmarshal([]byte(text), &periods) != nil {
 			return nil, bad
@@ -98,7 +98,7 @@ func parsePeriods(text string) (map[string]string, error) {
 		if ok {
 			periods[name] = p.String()
 		} else if period != "" {
-			return nil, dialect.BadOption("periods", period, "periods such as 2025-01")
+			return nil, loadoption.BadValue("periods", period, "periods such as 2025-01")
 		}
 	}
 	return periods, nil

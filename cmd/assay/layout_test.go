@@ -23,7 +23,7 @@ var floors = map[string]int{
 // lower floors. "." is the directory's own package.
 var innerFloors = map[string][]string{
 	"storage": {
-		"conversion decimal errs failpoint plural prefetch segment/parquetmeta subject testtier vfs ways wire",
+		"conversion decimal errs failpoint plural prefetch remedy segment/parquetmeta subject testtier vfs ways wire",
 		"bytesize durable expr/dfa expr/jsondoc expr/like iceberg loop object schema",
 		"batch diskspace rangecache object/objecttest segment/compression",
 		"kernel kernel/intern kernel/sortkey segment/encoding storagetest",
@@ -59,7 +59,7 @@ var innerFloors = map[string][]string{
 		"dashboard encode endpoint quota",
 	},
 	"ingest": {
-		"calendar csvscan extsort job pollute source",
+		"calendar csvscan extsort job loadoption pollute source",
 		"convert drift jsonscan lake lifecycle naming parquetscan slots",
 		"coverage dialect retype sink",
 		"attach reject rows supersede",
@@ -75,7 +75,7 @@ var innerFloors = map[string][]string{
 		". peer/peertest",
 	},
 	"http": {
-		"api auth/sso limit mysql/infile mysql/protocol ui",
+		"api auth/sso limit manual mysql/infile mysql/protocol ui",
 		"auth report",
 		"client server/jsonschema server/problem server/relay",
 		"server/background server/download server/gate server/idempotency",
@@ -115,6 +115,7 @@ var owners = map[string][]string{
 	"go.yaml.in/yaml":                  {"cmd/assay/internal/definitions"},
 	"gonum.org/v1/plot":                {"bench/report"},
 	"github.com/HdrHistogram":          {"bench/drive"},
+	"github.com/yuin/goldmark":         {"http/manual"},
 	"simd/archsimd":                    {"storage/kernel"},
 }
 

@@ -23,9 +23,10 @@ func (h uploadHandlers) blueprintRoute() route {
 		id: "proposeTable", tag: "uploads", nodeLocal: relay.Uploads,
 		summary: "Propose a table for files like this one",
 		rule:    gate.Needs(access.Load), audit: trail.Ahead,
-		params:    ingest.DialectParameters(),
-		request:   noBody(),
-		responses: okJSON[blueprint.Blueprint]("the proposal"),
+		params:     ingest.DialectParameters(),
+		readsCells: true,
+		request:    noBody(),
+		responses:  okJSON[blueprint.Blueprint]("the proposal"),
 	}
 }
 

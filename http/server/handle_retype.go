@@ -3,6 +3,7 @@ package server
 import (
 	"fmt"
 	"net/http"
+	"slices"
 
 	"github.com/assaydb/assay/http/limit"
 	"github.com/assaydb/assay/http/server/gate"
@@ -24,11 +25,10 @@ func (h retypeHandlers) routes() []route {
 		id: "retypeColumn", tag: "tables",
 		summary: "Change a column's type by reading its stored cells and rejects again",
 		rule:    gate.Manages, audit: trail.Ahead,
-		params: []string{
-			"column", "type", "decimal", "thousands", "date_format", "timestamp_format", "tz", "null",
-			"force", "rehearse", "job",
-		},
-		request: noBody(),
+		params: slices.Concat([]string{"column", "type"}, ingest.RetypeOptions(),
+			[]string{"force", "rehearse", "job"}),
+		readsCells: true,
+		request:    noBody(),
 		responses: []response{
 			{200, jsonBody[ingest.Retyped](), "counts of the converted cells, and what could not be recovered"},
 			{202, jsonBody[jobResponse](), "with job=1, the job that has those as its result"},

@@ -98,9 +98,10 @@ func (h uploadHandlers) routes() []route {
 			id: "previewUpload", tag: "uploads", nodeLocal: relay.Uploads,
 			summary: "Preview the first MiB: dialect, columns, types and sample rows",
 			rule:    gate.Needs(access.Load), audit: trail.Ahead,
-			params:    ingest.DialectParameters(),
-			request:   noBody(),
-			responses: okJSON[ingest.Sniffed]("the preview"),
+			params:     ingest.DialectParameters(),
+			readsCells: true,
+			request:    noBody(),
+			responses:  okJSON[ingest.Sniffed]("the preview"),
 		},
 		h.blueprintRoute(),
 		{
@@ -108,9 +109,10 @@ func (h uploadHandlers) routes() []route {
 			id: "commitUpload", tag: "uploads", nodeLocal: relay.Uploads,
 			summary: "Start a job that loads a completed upload",
 			rule:    gate.Needs(access.Load), audit: trail.Ahead,
-			params:    commitParams(),
-			request:   noBody(),
-			responses: []response{{202, jsonBody[jobResponse](), "the job; a repeated request gets the same one"}},
+			params:     commitParams(),
+			readsCells: true,
+			request:    noBody(),
+			responses:  []response{{202, jsonBody[jobResponse](), "the job; a repeated request gets the same one"}},
 		},
 	}
 }

@@ -3,7 +3,6 @@ package server
 import (
 	"net/http"
 	"reflect"
-	"regexp"
 	"strconv"
 	"strings"
 
@@ -107,24 +106,14 @@ func describeContent(schemas jsonschema.Components, bodies ...*body) object {
 	return content
 }
 
-var pathParameter = regexp.MustCompile(`\{(\w+)\}`)
-
 func describeOperation(rt route, schemas jsonschema.Components) object {
 	params := append(describeRequestHeaders(rt), rt.typedParams...)
-	for _, m := range pathParameter.FindAllStringSubmatch(rt.path, -1) {
-		if rt.typedParams != nil {
-			break
-		}
-		params = append(params, object{
-			"name":     m[1],
-			"in":       "path",
-			"required": true,
-			"schema":   object{"type": "string"},
-		})
+	if rt.typedParams == nil {
+		params = append(params, describePathParameters(rt)...)
 	}
 
 	for _, name := range rt.params {
-		p := object{"name": name, "in": "query", "schema": object{"type": "string"}}
+		p := queryMeaning(rt, name).describe(name, "query")
 		if name == "param_" {
 			p = object{
 				"name":        "params",

@@ -5,7 +5,6 @@ import (
 	"net/http"
 	"slices"
 
-	"github.com/assaydb/assay/planner/encode"
 	"github.com/assaydb/assay/planner/endpoint"
 )
 
@@ -28,10 +27,8 @@ func (h endpointHandlers) callersRoutes(r *http.Request, fixed []route) []route 
 		typed.responses = append(okJSON[resultBody]("the rows"), response{304, noBody(), "unchanged"})
 
 		rt.id, rt.path = "download_"+d.Name, endpointPrefix+d.Name+".{format}"
-		rt.typedParams = append(slices.Clip(rt.typedParams), object{
-			"name": "format", "in": "path", "required": true,
-			"schema": object{"type": "string", "enum": encode.Formats()},
-		})
+		format := meaning{"the format of the rows", resultFormats()}
+		rt.typedParams = append(slices.Clip(rt.typedParams), format.describe("format", "path"))
 		routes = append(routes, typed, rt)
 	}
 	return routes
@@ -40,8 +37,9 @@ func (h endpointHandlers) callersRoutes(r *http.Request, fixed []route) []route 
 func describeParameters(d endpoint.Definition) (params []object) {
 	for _, p := range d.Body.Parameters {
 		params = append(params, object{
-			"name": "param_" + p.Name, "in": "query", "description": p.Description, "required": p.Default == nil,
-			"schema": endpoint.JSONSchema(d.Body, p),
+			"name": "param_" + p.Name, "in": "query", "required": p.Default == nil,
+			"description": cmp.Or(p.Description, "the value of :"+p.Name+" in the endpoint's query"),
+			"schema":      endpoint.JSONSchema(d.Body, p),
 		})
 	}
 	return params

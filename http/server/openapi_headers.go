@@ -18,7 +18,7 @@ func describeRequestHeaders(rt route) (params []object) {
 	}
 
 	for _, name := range names {
-		params = append(params, object{"name": name, "in": "header", "schema": object{"type": "string"}})
+		params = append(params, headerMeanings[name].describe(name, "header"))
 	}
 	return params
 }

@@ -154,3 +154,21 @@ func TestStoredResultHeaders(t *testing.T) {
 		t.Errorf("%+v", a)
 	}
 }
+
+func TestOpenAPIDescribesEveryParameter(t *testing.T) {
+	// Wherever these occur, their values are a list.
+	lists := strings.Fields("ack cache dialect dry_run filler for force format mode on_bad_row rehearse split state")
+	for path, item := range start(t, setup{}).openAPI(t).Paths.Map() {
+		for method, op := range item.Operations() {
+			for _, ref := range op.Parameters {
+				p := ref.Value
+				if len(strings.Fields(p.Description)) < 3 {
+					t.Errorf("%s %s: describe %s in openapi_meanings.go", method, path, p.Name)
+				}
+				if slices.Contains(lists, p.Name) && op.OperationID != "finishOIDC" && len(p.Schema.Value.Enum) < 2 {
+					t.Errorf("%s %s: %s lacks its values", method, path, p.Name)
+				}
+			}
+		}
+	}
+}

@@ -31,6 +31,7 @@ type route struct {
 	responses []response // other than problems
 
 	params      []string   // allowed URL parameters
+	readsCells  bool       // its params are options of a load, unless the operation gives one another meaning
 	headers     []string   // request headers specific to the route
 	public      bool       // needs no token, ignores unknown parameters and is served while draining
 	anonymous   bool       // needs no credentials and ignores unknown parameters, but is otherwise ordinary

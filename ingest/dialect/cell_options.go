@@ -10,6 +10,7 @@ import (
 
 	"github.com/assaydb/assay/ingest/convert"
 	"github.com/assaydb/assay/ingest/csvscan"
+	"github.com/assaydb/assay/ingest/loadoption"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
@@ -18,7 +19,6 @@ import (
 
 // The values of quoted_null, which says which quoted cells of text columns are NULL.
 const (
-	quotedNullNone  = "none"
 	quotedNullWords = "words" // the words of null=
 	quotedNullAll   = "all"   // those and ""
 )
@@ -26,22 +26,22 @@ const (
 // applyCellOptions applies tz=, date_formats=, subseconds=, places=, odd_cells= and quoted_null=.
 func (o *Options) applyCellOptions(d *Dialect) error {
 	if _, err := expr.Location(o.TimeZone); err != nil {
-		return BadOption("tz", o.TimeZone, "a zone such as Europe/Vienna or +01:00")
+		return loadoption.BadValue("tz", o.TimeZone, "a zone such as Europe/Vienna or +01:00")
 	}
-	if !slices.Contains([]string{"", quotedNullNone, quotedNullWords, quotedNullAll}, o.QuotedNull) {
-		return BadOption("quoted_null", o.QuotedNull, "none, words or all")
+	if err := loadoption.Check("quoted_null", o.QuotedNull); err != nil {
+		return err
 	}
 	if o.Decimals != "" && !decimalsList.MatchString(o.Decimals) {
-		return BadOption("decimals", o.Decimals, "column:. or column:, and | between several")
+		return loadoption.BadValue("decimals", o.Decimals, "column:. or column:, and | between several")
 	}
 	d.Decimals = cmp.Or(o.Decimals, d.Decimals)
 	d.TimeZone = cmp.Or(o.TimeZone, d.TimeZone)
 	d.DateFormats = cmp.Or(o.DateFormats, d.DateFormats)
 	d.QuotedNull = cmp.Or(o.QuotedNull, d.QuotedNull)
 	_, err := parseDateFormats(o.DateFormats)
-	return cmp.Or(err, applyChoice("subseconds", o.Subseconds, "refuse", "cut", &d.CutSubseconds),
-		applyChoice("places", o.Places, "exact", "round", &d.RoundPlaces),
-		applyChoice("odd_cells", o.OddCells, "check", "keep", &d.KeepOddCells))
+	return cmp.Or(err, applyChoice("subseconds", o.Subseconds, "cut", &d.CutSubseconds),
+		applyChoice("places", o.Places, "round", &d.RoundPlaces),
+		applyChoice("odd_cells", o.OddCells, "keep", &d.KeepOddCells))
 }
 
 var decimalsList = regexp.MustCompile(`^[^|]+:[.,](\|[^|]+:[.,])*$`)
@@ -73,7 +73,7 @@ func parseDateFormats(list string) (formats []columnFormat, err error) {
 	for item := range strings.SplitSeq(list, "|") {
 		column, text, ok := strings.Cut(item, ":")
 		if !ok {
-			return nil, BadOption("date_formats", list, "column:pattern, several separated by |")
+			return nil, loadoption.BadValue("date_formats", list, "column:pattern, several separated by |")
 		}
 		pattern, err := timefmt.Compile(text)
 		if err != nil {

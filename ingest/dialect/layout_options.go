@@ -3,6 +3,8 @@ package dialect
 import (
 	"cmp"
 	"strconv"
+
+	"github.com/assaydb/assay/ingest/loadoption"
 )
 
 // maxDeclaredHeaderRows bounds header_rows= and header_join=.
@@ -17,9 +19,9 @@ func (o *Options) applyLayout(d *Dialect) error {
 	}
 
 	return cmp.Or(err,
-		applyChoice("filler", o.Filler, "skip", "keep", &d.KeepFiller),
-		applyChoice("hidden", o.Hidden, "skip", "load", &d.LoadHidden),
-		applyChoice("merged", o.Merged, "first", "fill", &d.FillMerged),
+		applyChoice("filler", o.Filler, "keep", &d.KeepFiller),
+		applyChoice("hidden", o.Hidden, "load", &d.LoadHidden),
+		applyChoice("merged", o.Merged, "fill", &d.FillMerged),
 		applyFlag("header", o.Header, &d.Header), applyFlag("row_names", o.RowNames, &d.RowNames),
 		applyFlag("ragged", o.Ragged, &d.Ragged), applyFlag("trim", o.Trim, &d.Trim),
 		applyFlag("backslashes", o.Backslashes, &d.Backslashes))
@@ -39,22 +41,18 @@ func applyRows(name, value string, rows *int) error {
 	}
 	n, err := strconv.Atoi(value)
 	if err != nil || n < 1 || n > maxDeclaredHeaderRows {
-		return BadOption(name, value, "a number from 1 to "+strconv.Itoa(maxDeclaredHeaderRows))
+		return loadoption.BadValue(name, value, "a number from 1 to "+strconv.Itoa(maxDeclaredHeaderRows))
 	}
 	*rows = n
 	return nil
 }
 
-// applyChoice applies an option with two values.
-func applyChoice(name, value, usual, other string, chosen *bool) error {
-	switch value {
-	case "":
-	case usual, other:
-		*chosen = value == other
-	default:
-		return BadOption(name, value, usual+" or "+other)
+// applyChoice applies an option with two values, of which one sets chosen.
+func applyChoice(name, value, choice string, chosen *bool) error {
+	if value != "" {
+		*chosen = value == choice
 	}
-	return nil
+	return loadoption.Check(name, value)
 }
 
 func applyFlag(name, value string, flag **bool) error {
@@ -65,7 +63,7 @@ func applyFlag(name, value string, flag **bool) error {
 	case "0", "false":
 		*flag = new(bool)
 	default:
-		return BadOption(name, value, "1 or 0")
+		return loadoption.BadValue(name, value, "1 or 0")
 	}
 	return nil
 }

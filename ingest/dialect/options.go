@@ -6,8 +6,8 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/assaydb/assay/ingest/loadoption"
 	"github.com/assaydb/assay/ingest/source"
-	"github.com/assaydb/assay/storage/errs"
 )
 
 // Options is the sender's declaration of how a file is written. A zero value means "detect".
@@ -69,7 +69,7 @@ func (o *Options) Apply(d Dialect) (Dialect, error) {
 	case len(s) == 1 && s != "\n" && s != "\r" && s != `"` && s != "\x00" && s[0] < 0x80:
 		d.Delimiter = s
 	default:
-		return d, BadOption("delimiter", o.Delimiter, "one ASCII character such as , ; | or tab")
+		return d, loadoption.BadValue("delimiter", o.Delimiter, "one ASCII character such as , ; | or tab")
 	}
 
 	switch {
@@ -79,7 +79,7 @@ func (o *Options) Apply(d Dialect) (Dialect, error) {
 	case len(o.Quote) == 1 && o.Quote != d.Delimiter && o.Quote[0] >= ' ' && o.Quote[0] < 0x7f:
 		d.Quote = o.Quote
 	default:
-		return d, BadOption("quote", o.Quote, `one ASCII character that is not the delimiter, or none`)
+		return d, loadoption.BadValue("quote", o.Quote, `one ASCII character that is not the delimiter, or none`)
 	}
 
 	switch o.Escape {
@@ -88,11 +88,11 @@ func (o *Options) Apply(d Dialect) (Dialect, error) {
 		d.Escape = d.Quote
 	case `\`:
 		if d.Delimiter == `\` { // an escaped delimiter could open a quote in every line and close none
-			return d, BadOption("escape", o.Escape, "one that is not the delimiter")
+			return d, loadoption.BadValue("escape", o.Escape, "one that is not the delimiter")
 		}
 		d.Escape = `\`
 	default:
-		return d, BadOption("escape", o.Escape, `"" (doubled quotes) or \`)
+		return d, loadoption.BadValue("escape", o.Escape, `"" (doubled quotes) or \`)
 	}
 	return o.applyRest(d)
 }
@@ -102,13 +102,10 @@ func (o *Options) applyRest(d Dialect) (Dialect, error) {
 		return d, err
 	}
 
-	switch o.Decimal {
-	case "":
-	case ".", ",":
-		d.Decimal = o.Decimal
-	default:
-		return d, BadOption("decimal", o.Decimal, `. or ,`)
+	if err := loadoption.Check("decimal", o.Decimal); err != nil {
+		return d, err
 	}
+	d.Decimal = cmp.Or(o.Decimal, d.Decimal)
 
 	if err := o.applyThousands(&d); err != nil {
 		return d, err
@@ -144,8 +141,8 @@ func (o *Options) applyThousands(d *Dialect) error {
 		return nil
 	}
 
-	if len(mark) != 1 || !strings.Contains(".,' _", mark) {
-		return BadOption("thousands", o.Thousands, `. , ' _ space or none`)
+	if err := loadoption.Check("thousands", mark); err != nil {
+		return err
 	}
 
 	point := d.Decimal
@@ -154,7 +151,7 @@ func (o *Options) applyThousands(d *Dialect) error {
 	}
 	if mark == point {
 		if o.Decimal != "" {
-			return BadOption("thousands", o.Thousands, "a mark that is not the decimal point")
+			return loadoption.BadValue("thousands", o.Thousands, "a mark that is not the decimal point")
 		}
 		d.Decimal = "." // thousands=. implies a decimal comma
 		if mark == "." {
@@ -170,23 +167,18 @@ func (o *Options) applySkip(d *Dialect) error {
 	if o.Skip != "" {
 		n, err := strconv.Atoi(o.Skip)
 		if err != nil || n < 0 || n > MaxPreamble {
-			return BadOption("skip", o.Skip, "a number of lines from 0 to "+strconv.Itoa(MaxPreamble))
+			return loadoption.BadValue("skip", o.Skip, "a number of lines from 0 to "+strconv.Itoa(MaxPreamble))
 		}
 		d.Skip = n
 	}
 	if o.Trailer != "" {
 		n, err := strconv.Atoi(o.Trailer)
 		if err != nil || n < 0 || n > MaxTrailer {
-			return BadOption("trailer", o.Trailer, "a number of records from 0 to "+strconv.Itoa(MaxTrailer))
+			return loadoption.BadValue("trailer", o.Trailer, "a number of records from 0 to "+strconv.Itoa(MaxTrailer))
 		}
 		d.Trailer = &n
 	}
 	return nil
-}
-
-// BadOption returns the error for an invalid parameter value.
-func BadOption(name, value, want string) error {
-	return errs.New(errs.Invalid, "bad-parameter", "%s=%q is not known", name, value).WithHint("use %s", want)
 }
 
 // fields maps parameter names to the string options.

@@ -1,0 +1,257 @@
+package loadoption
+
+// The values of an option that is on or off.
+var (
+	oneOrZero   = []string{"1", "0"}
+	trueOrFalse = []string{"true", "false"}
+)
+
+var table = []Option{
+	{
+		Name: "source", Group: Delivery, Example: "H0042",
+		Meaning: "the sender of the data, usually a hospital's code",
+	},
+	{
+		Name: "period", Group: Delivery, Example: "2025-01",
+		Meaning: "the month, quarter, year, week or day that the file covers",
+	},
+	{
+		Name: "mode", Group: Delivery, Values: []string{"replace", "append"}, Default: "replace if a slot is given",
+		Meaning: "whether the file replaces what its slot holds, or is added to it",
+	},
+	{
+		Name: "rehearse", Group: Delivery, Values: oneOrZero, Aliases: trueOrFalse,
+		Meaning: "check the file and give the receipt or the error, but store nothing",
+	},
+	{
+		Name: "force", Group: Delivery, Values: oneOrZero, Aliases: trueOrFalse,
+		Meaning: "load a file that a newer one has replaced, or that is live in another period",
+	},
+	{
+		Name: "exports", Group: Delivery, Values: []string{"periodic", "rolling", "cumulative"},
+		Default: "as the source's record says",
+		Meaning: "whether the source's files hold one period each, or repeat earlier ones; it is remembered, and " +
+			"repeating needs a key",
+	},
+	{
+		Name: "reference", Group: Delivery, Values: oneOrZero, Aliases: trueOrFalse,
+		Meaning: "make a new table a reference table, such as a list of codes",
+	},
+	{
+		Name: "ack", Group: Delivery, Values: []string{"local", "quorum", "mirror"}, Default: "quorum in a cluster",
+		Meaning: "where the rows must be before the receipt is sent: on this node, on two nodes, or in the mirror",
+	},
+	{
+		Name: "filename", Group: Delivery, Example: "labs.csv",
+		Meaning: "the name of the file, for the receipt and for finding its period",
+	},
+	{
+		Name: "spool", Group: Delivery, Values: oneOrZero, Aliases: trueOrFalse,
+		Meaning: "examine the whole file before converting any of it, which answers the error mixed-notation",
+	},
+
+	{
+		Name: "on_bad_row", Group: Rejects, Values: []string{"reject_row", "reject_file"}, Default: "reject_row",
+		Meaning: "whether a faulty record is set aside, or refuses the whole file",
+	},
+	{
+		Name: "max_rejects", Group: Rejects, Example: "0.1%", Default: "1%, or 3 in a small file",
+		Meaning: "the percentage or number of records that may be rejected; beyond it, nothing is loaded",
+	},
+	{
+		Name: "amends", Group: Rejects, Example: "0194f3a2-7c1e-7b30-9d42-5e6f708192a3",
+		Meaning: "the ID of the delivery whose rejected lines this file corrects",
+	},
+
+	{
+		Name: "columns", Group: Columns, Example: "PatNr:patient_id|Note:", Default: "the source's mapping",
+		Meaning: "the column that each heading fills; an empty name leaves it out",
+	},
+	{
+		Name: "remember", Group: Columns, Values: oneOrZero, Aliases: trueOrFalse,
+		Meaning: "apply the given columns to this source's later files with the same headings",
+	},
+	{
+		Name: "template", Group: Columns, Example: "zip:VARCHAR,value:DECIMAL(9,2)",
+		Meaning: "for a new table, the types of some columns, or the name of a table to copy",
+	},
+	{
+		Name: "source_column", Group: Columns, Example: "hospital",
+		Meaning: "a column to fill with the source",
+	},
+	{
+		Name: "period_column", Group: Columns, Example: "month",
+		Meaning: "a column to fill with the period; a DATE gets its first day",
+	},
+
+	{
+		Name: "format", Group: Layout, Values: []string{"csv", "jsonl", "parquet", "xlsx", "zip"},
+		Aliases: []string{"auto", "ndjson", "jsonlines"},
+		Default: "detected",
+		Meaning: "the format of the file",
+	},
+	{
+		Name: "encoding", Group: Layout, Example: "windows-1250", Default: "detected",
+		Meaning: "the character set or code page of a text file",
+	},
+	{
+		Name: "member", Group: Layout, Example: "*.csv",
+		Meaning: "the file in a ZIP archive, by name or glob",
+	},
+	{
+		Name: "sheet", Group: Layout, Example: "Results", Default: "the first with data",
+		Meaning: "the sheet of a workbook, by name, number or glob",
+	},
+	{
+		Name: "delimiter", Group: Layout, Example: ";", Default: "detected",
+		Meaning: "the ASCII character between cells, or the word tab",
+	},
+	{
+		Name: "quote", Group: Layout, Example: "'", Default: "detected",
+		Meaning: "the ASCII character around quoted cells, or the word none",
+	},
+	{
+		Name: "escape", Group: Layout, Example: "\\", Default: "detected",
+		Meaning: "how a quote inside a quoted cell is written: \"\" for doubled, or a backslash",
+	},
+	{
+		Name: "backslashes", Group: Layout, Values: oneOrZero, Aliases: trueOrFalse, Default: "detected",
+		Meaning: "read \\N as NULL, and \\t, \\n and \\r as tab and line ends",
+	},
+	{
+		Name: "header", Group: Layout, Values: oneOrZero, Aliases: trueOrFalse, Default: "detected",
+		Meaning: "whether the first record holds the headings",
+	},
+	{
+		Name: "header_rows", Group: Layout, Example: "2", Default: "detected",
+		Meaning: "the number of rows in the header, up to 20; those that are not joined are skipped",
+	},
+	{
+		Name: "header_join", Group: Layout, Example: "2", Default: "detected",
+		Meaning: "the number of header rows whose names are joined, as when groups stand above the headings",
+	},
+	{
+		Name: "skip", Group: Layout, Example: "3", Default: "detected",
+		Meaning: "the number of lines above the header, up to 1,000",
+	},
+	{
+		Name: "trailer", Group: Layout, Example: "1", Default: "detected",
+		Meaning: "the number of records at the end that are no data, up to 20",
+	},
+	{
+		Name: "row_names", Group: Layout, Values: oneOrZero, Aliases: trueOrFalse, Default: "detected",
+		Meaning: "whether the header lacks a name for the first cell, as R writes it",
+	},
+	{
+		Name: "ragged", Group: Layout, Values: oneOrZero, Aliases: trueOrFalse, Default: "detected",
+		Meaning: "whether a record may lack its last cells, or end with surplus delimiters",
+	},
+	{
+		Name: "trim", Group: Layout, Values: oneOrZero, Aliases: trueOrFalse, Default: "detected",
+		Meaning: "whether spaces around cells and quotes are ignored",
+	},
+	{
+		Name: "filler", Group: Layout, Values: []string{"skip", "keep"}, Default: "skip",
+		Meaning: "what becomes of repeated headers, records without a value, and a sheet's rows of sums",
+	},
+	{
+		Name: "hidden", Group: Layout, Values: []string{"skip", "load"}, Default: "skip",
+		Meaning: "what becomes of a sheet's hidden columns that the table or mapping lacks",
+	},
+	{
+		Name: "merged", Group: Layout, Values: []string{"first", "fill"}, Default: "first",
+		Meaning: "whether the value of merged cells counts for their first row, or is repeated downwards",
+	},
+
+	{
+		Name: "types", Group: Cells, Values: []string{"auto", "text"}, Default: "auto",
+		Meaning: "whether new columns get the type that fits, or keep their text exactly as written",
+	},
+	{
+		Name: "decimal", Group: Cells, Values: []string{".", ","}, Default: "detected",
+		Meaning: "the decimal separator of every column",
+	},
+	{
+		Name: "decimals", Group: Cells, Example: "ph:.|weight:,",
+		Meaning: "a decimal separator for each named column",
+	},
+	{
+		Name: "thousands", Group: Cells, Values: []string{".", ",", "'", "_", "space", "none"}, Aliases: []string{" "},
+		Default: "detected",
+		Meaning: "the thousands separator of every column",
+	},
+	{
+		Name: "places", Group: Cells, Values: []string{"exact", "round"}, Default: "exact",
+		Meaning: "whether a number with more than ten decimal places may be rounded, by at most 0.01%",
+	},
+	{
+		Name: "date_format", Group: Cells, Example: "%d.%m.%Y", Default: "detected",
+		Meaning: "the format of dates, as for STR_TO_DATE or strftime, or like DD.MM.YYYY",
+	},
+	{
+		Name: "timestamp_format", Group: Cells, Example: "%d.%m.%Y %H:%i", Default: "detected",
+		Meaning: "the format of dates with a time",
+	},
+	{
+		Name: "date_formats", Group: Cells, Example: "born:%d/%m/%y|seen:%Y%m%d",
+		Meaning: "a format for each named column",
+	},
+	{
+		Name: "tz", Group: Cells, Example: "Europe/Vienna", Default: "the source's or the table's, or else UTC",
+		Meaning: "the time zone or offset of times that name none",
+	},
+	{
+		Name: "subseconds", Group: Cells, Values: []string{"refuse", "cut"}, Default: "refuse",
+		Meaning: "whether digits below a microsecond reject the record, or are dropped",
+	},
+	{
+		Name: "null", Group: Cells, Example: "NA,-",
+		Meaning: "the words that mean NULL, separated by commas",
+	},
+	{
+		Name: "quoted_null", Group: Cells, Values: []string{"none", "words", "all"},
+		Default: "none, unless the file quotes everything",
+		Meaning: "which quoted cells are NULL in a text column: none, the words for NULL, or those and the empty " +
+			"cell",
+	},
+	{
+		Name: "odd_cells", Group: Cells, Values: []string{"check", "keep"}, Default: "check",
+		Meaning: "whether words in a column of numbers or dates are rejected if they suggest a misread file, or are" +
+			" always stored in its text companion",
+	},
+
+	{
+		Name: "split", Group: Split, Values: []string{"month", "quarter", "year", "week", "day"},
+		Meaning: "load one delivery for each period of this length, found in names or in the rows' dates",
+	},
+	{
+		Name: "split_column", Group: Split, Example: "taken",
+		Meaning: "with split: divide all rows by the dates of this column, whatever the names say",
+	},
+	{
+		Name: "periods", Group: Split, Example: "a.csv:2025-01|old.csv:",
+		Meaning: "with split: the period of each named part; an empty one leaves it out",
+	},
+	{
+		Name: "replace", Group: Split, Example: "2025-01,2025-02",
+		Meaning: "with split: the periods whose deliveries may be replaced",
+	},
+	{
+		Name: "append", Group: Split, Example: "2025-03",
+		Meaning: "with split: the periods to which their rows are added",
+	},
+
+	{
+		Name: "pattern", Group: Route, Example: "{source}/{period}.csv*",
+		Meaning: "in a direct load: where the end of each file's path has the source and the period",
+	},
+	{
+		Name: "table", Group: Route, Example: "labs",
+		Meaning: "in the commit of a resumable upload: the table to load into",
+	},
+	{
+		Name: "after_uploads", Group: Route, Example: "ID,ID",
+		Meaning: "in the rehearsal of a resumable upload with split: uploads that you have rehearsed on the same " +
+			"node, with whose earlier periods it is compared too",
+	},
+}

@@ -2,7 +2,8 @@
 
 import { hospitalNames } from "../api/hospitals";
 import type { Warning } from "../api/types";
-import { formatPeriod, manualPage, sentence } from "../lib/format";
+import { formatPeriod, sentence } from "../lib/format";
+import { WARNINGS_PAGE } from "../lib/manual";
 import { groupBy, unique } from "../lib/lists";
 import { route } from "../state/route";
 import { warningText } from "../text/names";
@@ -100,7 +101,7 @@ export function Warnings({ warnings, remedies = {}, notes = [], cardsWith, filte
                 </Action>
               )}
               {!offered.length && !advice.length && (
-                <a class="button" href={manualPage("sql.md#warnings")} target="_blank" rel="noreferrer">
+                <a class="button" href={WARNINGS_PAGE} target="_blank" rel="noreferrer">
                   {warningText.help}
                 </a>
               )}

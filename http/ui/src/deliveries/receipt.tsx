@@ -1,14 +1,14 @@
 import { hospitalLabel } from "../api/hospitals";
-import { call, type Params, read, readAll, v1 } from "../api/http";
+import { ApiError, call, type Params, problemOf, read, readAll, v1 } from "../api/http";
 import { can } from "../api/me";
 import type { Delivery, Job, Receipt } from "../api/types";
-import { formatPeriod, formatTime } from "../lib/format";
+import { formatPeriod, formatTime, sentence } from "../lib/format";
 import { useLoad } from "../state/load";
 import { linkTo, route } from "../state/route";
 import { t } from "../text/en";
 import { month } from "../text/months";
 import { resultText, sources } from "../text/sources";
-import { Action, Confirm, Input } from "../widgets/form";
+import { Action, Confirm, Input, openForm } from "../widgets/form";
 import { Card, Facts, Page } from "../widgets/layout";
 import { Await, Notice, toneOf } from "../widgets/notice";
 import { Corrections } from "./corrections";
@@ -123,9 +123,30 @@ interface Acting {
   reload(): void;
 }
 
+/** Takes a step. If it is refused because keys would name another patient, a steward is asked whether they may. */
+async function act(path: string, reload: () => void, params?: Params) {
+  try {
+    await call("POST", path, { params });
+    reload();
+  } catch (error) {
+    const problem = problemOf(error);
+    if (problem.code !== "reused-keys") throw error;
+    if (!can("approve")) throw new ApiError({ ...problem, hint: resultText.reusedNeedsSteward });
+    const question = (
+      <>
+        <Notice tone="warn">{sentence(problem.detail)}</Notice>
+        <p>{resultText.reusedEffect}</p>
+      </>
+    );
+    openForm(resultText.reusedTitle, resultText.acceptReused, question, () =>
+      call("POST", path, { params: { ...params, approve_reused: 1 } }).then(reload),
+    );
+  }
+}
+
 export function Undo({ delivery: { delivery_id: id, accepted, results }, reload }: Acting) {
   return (
-    <Confirm verb={t.deliveries.undoDelivery} run={() => call("POST", v1`/deliveries/${id}/revert`).then(reload)}>
+    <Confirm verb={t.deliveries.undoDelivery} run={() => act(v1`/deliveries/${id}/revert`, reload)}>
       <p>{t.deliveries.undoEffect(accepted)}</p>
       {results && <p>{resultText.undoEffect}</p>}
     </Confirm>
@@ -134,7 +155,7 @@ export function Undo({ delivery: { delivery_id: id, accepted, results }, reload 
 
 export function Decision({ delivery, reload }: Acting) {
   const decide = (verb: string, params?: Params) =>
-    call("POST", v1`/deliveries/${delivery.delivery_id}/${verb}`, { params }).then(reload);
+    act(v1`/deliveries/${delivery.delivery_id}/${verb}`, reload, params);
   return (
     <div class="row no-print">
       {delivery.results?.reused ? (

@@ -88,5 +88,3 @@ export function fileName(title: string): string {
 
 /** Spells a code with its name, if it has one: "Glucose (2345-7)". */
 export const withName = (code: string, name?: string) => (name && name !== code ? `${name} (${code})` : code);
-
-export const manualPage = (page: string) => `https://github.com/assaydb/assay/blob/main/docs/${page}`;

@@ -8,7 +8,7 @@ import { t } from "../text/en";
 import { batch } from "../text/months";
 import { sources } from "../text/sources";
 import { List } from "../widgets/list";
-import { Await, Notes, Notice } from "../widgets/notice";
+import { Await, ErrorHelp, Notes, Notice } from "../widgets/notice";
 
 interface Props {
   problem: Problem;
@@ -55,6 +55,7 @@ export function Refusal(props: Props) {
       )}
       {(status >= 429 || !code) && props.retry && <button onClick={props.retry}>{t.widgets.tryAgain}</button>}
       {code !== "too-many-rejects" && <Notes notes={[detail, hint]} />}
+      <ErrorHelp code={code} />
     </>
   );
 }

@@ -1,6 +1,7 @@
 import { can, createsIn, setUpUsers } from "../api/me";
 import { type SetupStep, useChecklist } from "../cluster/checklist";
-import { manualPage, sentence } from "../lib/format";
+import { sentence } from "../lib/format";
+import { SETUP_PAGES } from "../lib/manual";
 import { linkTo } from "../state/route";
 import { t } from "../text/en";
 import { setupText } from "../text/setup";
@@ -16,19 +17,13 @@ const SCREENS: Record<string, string> = {
   table: linkTo("tables"),
   expectations: linkTo("hospitals"),
 };
-const PAGES: Record<string, string> = {
-  tls: "security.md",
-  mail: "schedules.md#send-a-notice",
-  mirror: "mirror.md",
-  restore: "backups.md#rehearse-a-restore",
-};
 
 function NextStep({ step }: SetupStep) {
   const label = setupText.steps[step]?.[1];
   if (step === "users") return <Action run={setUpUsers}>{label}</Action>;
-  if (PAGES[step])
+  if (SETUP_PAGES[step])
     return (
-      <a class="button" href={manualPage(PAGES[step])} target="_blank" rel="noreferrer">
+      <a class="button" href={SETUP_PAGES[step]} target="_blank" rel="noreferrer">
         {label}
       </a>
     );
@@ -61,7 +56,8 @@ export function ChecklistScreen() {
                   setupText.state,
                   (each) => (
                     <div>
-                      {sentence(each.what)}.{PAGES[each.step] && each.do && <p class="muted">{sentence(each.do)}.</p>}
+                      {sentence(each.what)}.
+                      {SETUP_PAGES[each.step] && each.do && <p class="muted">{sentence(each.do)}.</p>}
                     </div>
                   ),
                 ],

@@ -4,7 +4,7 @@ import { call, read, v1 } from "../api/http";
 import { can, me, setUpUsers } from "../api/me";
 import { readPlatform } from "../api/platform";
 import { pendingWarnings } from "../api/warnings";
-import { manualPage } from "../lib/format";
+import { CONTENTS_PAGE, SCREEN_PAGES } from "../lib/manual";
 import { useLoad } from "../state/load";
 import { linkTo, redirect, route } from "../state/route";
 import { forgetSealed } from "../state/sealed";
@@ -82,7 +82,7 @@ function Shell() {
         </nav>
         <div class="row">
           <StudyChoice />
-          <a href={manualPage("console.md")} target="_blank" rel="noreferrer">
+          <a href={SCREEN_PAGES[name] ?? SCREEN_PAGES[current] ?? CONTENTS_PAGE} target="_blank" rel="noreferrer">
             {t.shell.manual}
           </a>
           <a href={linkTo("account")}>{me.value.name || t.shell.settings}</a>

@@ -120,6 +120,7 @@ export const t = {
     notes: (n: number) => count(n, "note"),
     dismiss: "Dismiss",
     whatRemains: "See what else remains to be set up",
+    aboutError: "About this error",
     tryAgain: "Try again",
     loading: "Loading…",
     copied: "Copied.",

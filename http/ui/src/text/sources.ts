@@ -28,11 +28,26 @@ export const wide = {
 
 export const resultText = {
   counts: { new: "New", unchanged: "Unchanged", amended: "Amended", withdrawn: "Withdrawn" },
-  rare: { outdated: "Newer version known", repeated: "Repeated in the file" },
+  rare: {
+    outdated: "Newer version known",
+    repeated: "Repeated in the file",
+    reused: "Now of another patient",
+    still_deleted: "Still deleted",
+    still_updated: "Still as corrected",
+    undeleted: "Back after deletion",
+    overwritten: "Correction overwritten",
+    also_inserted: "Also added by hand",
+  },
   looked: (from: string, to: string) => `Earlier versions of its results were looked for from ${from} to ${to}.`,
   merged: "Its rows by month",
   undoEffect: "Earlier versions of its results count again. A rolling export is undone in all its months.",
   setKey: "Give the table a key",
+  reusedTitle: "Keys name more than one patient",
+  reusedEffect:
+    "Accept only if the later rows correct the patient: the earlier patients' results under these keys then no " +
+    "longer count. If the laboratory reuses its numbers, close this and add the date or the patient to the key.",
+  acceptReused: "Accept the other patients",
+  reusedNeedsSteward: "Ask a steward to take this step.",
   approveReused: (n: number) =>
     `Keys that now name another patient: ${n.toLocaleString("en")}. If you approve, the earlier patients' results ` +
     "under these keys no longer count. If the laboratory reuses its numbers, decline and extend the key instead.",

@@ -287,7 +287,7 @@ async function closeAfter(action: () => unknown) {
 export function openForm(title: string, verb: string, body: ComponentChildren, action: (values: Values) => unknown) {
   openDialog(
     title,
-    <Form verb={verb} action={(values) => closeAfter(() => action(values))}>
+    <Form key={title} verb={verb} action={(values) => closeAfter(() => action(values))}>
       {body}
     </Form>,
   );

@@ -3,6 +3,7 @@ import { problemOf } from "../api/http";
 import type { Warning } from "../api/types";
 import { sentence } from "../lib/format";
 import { unique } from "../lib/lists";
+import { errorPage } from "../lib/manual";
 import type { Loading } from "../state/load";
 import { t } from "../text/en";
 
@@ -16,6 +17,18 @@ export function Notice({ tone, children }: { tone: Tone; children: ComponentChil
   );
 }
 
+/** Opens another tab, so that a form or a chosen file is not lost. */
+export function ErrorHelp({ code }: { code: string }) {
+  if (!code || ["canceled", "offline"].includes(code)) return null; // offline, the manual is out of reach too
+  return (
+    <p class="no-print">
+      <a href={errorPage(code)} target="_blank" rel="noreferrer">
+        {t.widgets.aboutError}
+      </a>
+    </p>
+  );
+}
+
 export function Failure({ error, retry }: { error: unknown; retry?: () => void }) {
   if (!error) return null;
   const { code, detail, hint, suggestions } = problemOf(error);
@@ -24,6 +37,7 @@ export function Failure({ error, retry }: { error: unknown; retry?: () => void }
       <p>{sentence(detail)}</p>
       {hint && <p>{sentence(hint)}</p>}
       {suggestions && <p>{t.widgets.didYouMean(suggestions)}</p>}
+      <ErrorHelp code={code} />
       {retry && (
         <button type="button" onClick={retry}>
           {t.widgets.tryAgain}

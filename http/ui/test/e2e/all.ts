@@ -30,6 +30,8 @@ import "./dashboards";
 import "./erasures";
 import "./exposure";
 import "./undo";
+import "./reused";
+import "./manual";
 import "./platform";
 import "./studies";
 import "./demo";

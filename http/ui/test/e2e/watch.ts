@@ -10,6 +10,7 @@ export type Sighting = "image" | "toast" | "pointer" | keyof typeof fields;
 
 /** Runs in every page. It sees what comes and goes between two steps of a test. */
 function observe(markup: string) {
+  if (location.pathname.startsWith("/docs")) return; // the manual has pictures, and a Go test of its search field
   const { sighted } = window as unknown as { sighted(kind: Sighting, text: string): void };
   const known = new WeakSet<Element>();
   const isText = (input: HTMLInputElement) => ["text", "search"].includes(input.type) && !input.readOnly;

@@ -6,3 +6,30 @@
 // (its servers), bench (data and harness), cmd (the binary). A folder imports only from floors below its own; a test in
 // cmd/assay holds that. Only the package http/client is a stable API.
 package assay
+
+import (
+	"embed"
+	"io/fs"
+	"strings"
+)
+
+// Release is the number of the release that this source is, or leads up to. The Makefile reads it.
+const Release = "0.4"
+
+// Numbered returns a node's version for a message. The first three releases know only their commits.
+func Numbered(version string) string {
+	for commit, number := range map[string]string{"dd5cbab": "0.1", "4f39800": "0.2", "c01a61c": "0.3"} {
+		if strings.HasPrefix(version, commit) {
+			return number
+		}
+	}
+	return version
+}
+
+//go:embed README.md LICENSE docs/*.md docs/images
+//go:embed bench/*.md bench/*.sh bench/*.sql bench/drive/*.sql bench/results/*.json bench/results/*.svg
+var manual embed.FS
+
+// Manual returns the pages of the manual and the files that they link to, by their paths in the repository. It is
+// here because a package can embed only what lies below it.
+func Manual() fs.FS { return manual }

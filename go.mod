@@ -42,6 +42,7 @@ require (
 	github.com/twmb/avro v1.9.1
 	github.com/vbauerster/mpb/v8 v8.9.3
 	github.com/wneessen/go-mail v0.8.1
+	github.com/yuin/goldmark v1.8.7
 	github.com/zeebo/xxh3 v1.1.0
 	github.com/zitadel/oidc/v3 v3.45.1
 	go.etcd.io/bbolt v1.5.0

@@ -4,6 +4,7 @@ import (
 	"runtime/debug"
 	"testing"
 
+	"github.com/assaydb/assay"
 	"github.com/assaydb/assay/node/config"
 )
 
@@ -49,9 +50,10 @@ func TestModuleSettings(t *testing.T) {
 func TestVersionOf(t *testing.T) {
 	for _, c := range []struct{ linked, module, want string }{
 		{"1.2.3", "v1.0.0", "1.2.3"},
-		{unknownVersion, "v1.0.0", "v1.0.0"},
-		{unknownVersion, "(devel)", unknownVersion},
-		{unknownVersion, "", unknownVersion},
+		{assay.Release, "v1.0.0", "v1.0.0"},
+		{assay.Release, "(devel)", assay.Release},
+		{assay.Release, "v0.0.0-20270101180000-2be532801234+dirty", assay.Release},
+		{assay.Release, "", assay.Release},
 	} {
 		if got := versionOf(c.linked, &debug.BuildInfo{Main: debug.Module{Version: c.module}}); got != c.want {
 			t.Errorf("%+v: got %q", c, got)

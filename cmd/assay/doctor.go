@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/assaydb/assay"
 	"github.com/assaydb/assay/cmd/assay/internal/cli"
 	"github.com/assaydb/assay/http/client"
 	"github.com/assaydb/assay/node/admin"
@@ -209,7 +210,7 @@ func checkVersions(nodes []admin.Node) finding {
 	for _, n := range nodes {
 		if n.Report != nil && n.Version != version {
 			return failed("versions", "use the same version everywhere", "node %s runs %s, but this binary is %s",
-				n.ID, n.Version, version)
+				n.ID, assay.Numbered(n.Version), version)
 		}
 	}
 	return passed("versions", "all nodes run %s", version)

@@ -14,7 +14,7 @@ import (
 
 // helpSections lists the top-level commands by task, in the order of "assay --help".
 var helpSections = []struct{ title, commands string }{
-	{"Get started", "demo serve ui login logout whoami"},
+	{"Get started", "docs demo serve ui login logout whoami"},
 	{"Deliver files", "load sniff pseudonym delivery inbox job"},
 	{"Query", "sql dashboard endpoint schedule usage"},
 	{"Share", "dictionary cohort study comparison"},

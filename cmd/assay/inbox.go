@@ -99,8 +99,7 @@ is loaded exactly once, into the slot that the pattern extracts from the key.`,
 	fl.StringVar(&v.Settle,
 		"settle", "", "how long an object must be unchanged before loading (default 10s for directories)")
 	fl.StringVar(&owner, "owner", "", "user with whose rights it loads (default: its present owner, or you)")
-	fl.StringArrayVar(&options, "set", nil,
-		"load parameter as NAME=VALUE; names: "+strings.Join(ingest.RequestParameters(), " "))
+	addSetFlag(cmd, &options, ingest.RequestParameters())
 	cmd.MarkFlagRequired("table")   //nolint:errcheck // the flag exists
 	cmd.MarkFlagRequired("pattern") //nolint:errcheck // the flag exists
 

@@ -14,6 +14,7 @@ import (
 
 	"github.com/assaydb/assay/cmd/assay/internal/cli"
 	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/loadoption"
 	"github.com/assaydb/assay/ingest/naming"
 )
 
@@ -81,34 +82,10 @@ or seems to hold an identifier elsewhere, none of that file is sent. See 'assay 
 
 	fl := cmd.Flags()
 	fl.StringVarP(&f.table, "table", "t", "", "table to load into (required)")
-	fl.StringVar(&f.source, "source", "", "sender of the data, such as a hospital")
-	fl.StringVar(&f.period, "period", "", "period that the data covers, such as 2025-01")
-	fl.StringVar(&f.mode, "mode", "", "replace or append (default replace if a slot is given)")
-	fl.StringVar(&f.ack, "ack", "", "durability required before the receipt: local, quorum or mirror")
-	fl.StringVar(&f.onBadRow, "on-bad-row", "", "reject_row or reject_file")
-	fl.StringVar(&f.maxRejects, "max-rejects",
-		"", "maximum rejected rows, as a percentage or count: 0.1%, 250 (default 1%, or 3 in a small file)")
-	fl.StringVar(&f.types, "types", "", "auto, or text to keep every column of a new table as text")
-	containerFlags(cmd, &f.sheet, &f.member)
-	fl.StringVar(&f.template, "template", "", "define a new table by NAME:TYPE,... or like another table")
-	fl.StringVar(&f.columns, "columns", "", "map headers to columns, such as 'PatNr:patient_id|Unwanted:'")
-	fl.StringVar(&f.sourceColumn, "source-column", "", "column to fill with the source")
-	fl.StringVar(&f.periodColumn, "period-column", "", "column to fill with the period")
-	fl.StringArrayVar(&f.options, "set", nil, "override detection: "+strings.Join(ingest.DialectParameters(), "= ")+"=")
-	fl.BoolVar(&f.reference, "reference", false, "make a new table a reference table, such as a list of codes")
-	fl.BoolVar(&f.force, "force", false, "load content that was superseded or is live in another period")
-	fl.StringVar(&f.amends, "amends", "", "ID of the delivery whose rejected lines this file corrects")
-	fl.BoolVar(&f.rehearse, "rehearse", false, "validate the load without committing it")
+	f.optionFlags().add(cmd)
+	addSetFlag(cmd, &f.options, ingest.RequestParameters())
+	fl.StringVar(&f.pattern, "pattern", "", loadoption.Named("pattern").Help())
 	fl.BoolVar(&f.resume, "resume", false, "upload in chunks and continue an interrupted attempt")
-	fl.StringVar(&f.pattern,
-		"pattern", "", "derive the slot from the end of each path, such as '{source}/{period}.csv*'")
-	fl.StringVar(&f.exports, "exports", "", "rolling, cumulative or periodic; it is remembered for the source")
-	fl.StringVar(&f.split, "split", "", "load one delivery per month, quarter, year, week or day")
-	fl.StringVar(&f.splitColumn, "split-column", "", "with --split: divide all rows by the dates of this column")
-	fl.StringVar(&f.periods, "periods", "", "with --split: set or leave out parts, such as 'a.csv:2025-01|old.csv:'")
-	fl.StringVar(&f.replace, "replace", "", "with --split: periods that may be replaced, such as 2025-01,2025-02")
-	fl.StringVar(&f.add, "append", "", "with --split: periods to which their rows are added")
-	fl.BoolVar(&f.remember, "remember", false, "apply --columns to this source's later files with the same header")
 	fl.IntVar(&f.parallel, "parallel", 4, "number of files to send in parallel")
 	fl.StringVar(&f.rejects, "rejects", "", "write the rejected records to this file as CSV")
 	fl.StringVarP(&f.output, "output", "o", "table", "receipt format: table (a summary), text (in full) or json")
@@ -117,63 +94,38 @@ or seems to hold an identifier elsewhere, none of that file is sent. See 'assay 
 	return cmd
 }
 
-func containerFlags(cmd *cobra.Command, sheet, member *string) {
-	cmd.Flags().StringVar(sheet, "sheet", "", "sheet of a workbook, by name or number (default the first with data)")
-	cmd.Flags().StringVar(member, "member", "", "file in a ZIP archive, by name or glob")
+func (f *loadFlags) optionFlags() optionFlags {
+	return optionFlags{
+		texts: map[string]*string{
+			"source":        &f.source,
+			"period":        &f.period,
+			"mode":          &f.mode,
+			"ack":           &f.ack,
+			"on_bad_row":    &f.onBadRow,
+			"max_rejects":   &f.maxRejects,
+			"types":         &f.types,
+			"amends":        &f.amends,
+			"sheet":         &f.sheet,
+			"member":        &f.member,
+			"template":      &f.template,
+			"columns":       &f.columns,
+			"source_column": &f.sourceColumn,
+			"period_column": &f.periodColumn,
+			"exports":       &f.exports,
+			"split":         &f.split,
+			"split_column":  &f.splitColumn,
+			"periods":       &f.periods,
+			"replace":       &f.replace,
+			"append":        &f.add,
+		},
+		switches: map[string]*bool{
+			"reference": &f.reference, "remember": &f.remember, "force": &f.force, "rehearse": &f.rehearse,
+		},
+	}
 }
 
 // values returns the URL parameters of the load.
-func (f *loadFlags) values() (url.Values, error) {
-	v := url.Values{}
-	for name, text := range map[string]string{
-		"source":        f.source,
-		"period":        f.period,
-		"mode":          f.mode,
-		"ack":           f.ack,
-		"on_bad_row":    f.onBadRow,
-		"max_rejects":   f.maxRejects,
-		"types":         f.types,
-		"amends":        f.amends,
-		"sheet":         f.sheet,
-		"member":        f.member,
-		"template":      f.template,
-		"columns":       f.columns,
-		"source_column": f.sourceColumn,
-		"period_column": f.periodColumn,
-		"exports":       f.exports,
-		"split":         f.split,
-		"split_column":  f.splitColumn,
-		"periods":       f.periods,
-		"replace":       f.replace,
-		"append":        f.add,
-	} {
-		if text != "" {
-			v.Set(name, text)
-		}
-	}
-
-	for _, o := range f.options {
-		name, text, ok := strings.Cut(o, "=")
-		if !ok {
-			return nil, cli.Usagef("--set %q is not NAME=VALUE", o)
-		}
-		v.Set(name, text)
-	}
-
-	if f.reference {
-		v.Set("reference", "1")
-	}
-	if f.remember {
-		v.Set("remember", "1")
-	}
-	if f.force {
-		v.Set("force", "1")
-	}
-	if f.rehearse {
-		v.Set("rehearse", "1")
-	}
-	return v, nil
-}
+func (f *loadFlags) values() (url.Values, error) { return f.optionFlags().values(f.options) }
 
 func (lc loadCmd) run(ctx context.Context, f *loadFlags, args []string) error {
 	if f.output != "text" && cli.CheckFormat(f.output) != nil {

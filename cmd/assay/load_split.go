@@ -63,6 +63,7 @@ func (l *batchLoad) reportPart(ctx context.Context, file api.FileResult) error {
 	case p != nil:
 		status := cmp.Or(p.Status, http.StatusUnprocessableEntity) // a job gives none for its parts
 		cause := &client.Problem{Status: status, Code: p.Code, Detail: p.Detail, Hint: p.Hint}
+		cause.Docs = api.ErrorDocs(p.Code)
 		l.fail(fmt.Errorf("%s: %w", name, cause))
 		return nil
 	case file.Receipt == nil:

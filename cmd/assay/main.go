@@ -14,11 +14,12 @@ import (
 
 	_ "golang.org/x/crypto/x509roots/fallback" // the image has no certificate authorities with which to check S3
 
+	"github.com/assaydb/assay"
 	"github.com/assaydb/assay/cmd/assay/internal/cli"
 )
 
-// version is set by the linker, or else by main.
-var version = unknownVersion
+// version may be replaced by the linker, or by main.
+var version = assay.Release
 
 func main() {
 	if info, ok := debug.ReadBuildInfo(); ok {

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/assaydb/assay"
 	"github.com/assaydb/assay/cmd/assay/internal/cli"
 	"github.com/assaydb/assay/http/client"
 	"github.com/assaydb/assay/node/admin"
@@ -64,7 +65,7 @@ func printNodes(term cli.Terminal, format string, all []admin.Node) error {
 		}
 
 		return []any{
-			n.ID, n.State, raftText(&n), n.Role, r.Version, n.Behind,
+			n.ID, n.State, raftText(&n), n.Role, assay.Numbered(r.Version), n.Behind,
 			filesText(r.Held), r.Files.Missing.Files, freeText(r.Disk), orDash(n.Zone), orDash(n.HTTP), level,
 		}
 	})

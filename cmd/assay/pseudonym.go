@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/assaydb/assay/cmd/assay/internal/cli"
+	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/pseudonym"
 )
 
@@ -126,9 +127,9 @@ func (pc pseudonymCmd) previewCommand() *cobra.Command {
 		Args:  cobra.ExactArgs(1),
 	}
 	f.pseudonyms.add(cmd)
-	containerFlags(cmd, &f.sheet, &f.member)
+	optionFlags{texts: map[string]*string{"sheet": &f.sheet, "member": &f.member}}.add(cmd)
 	cmd.Flags().StringVar(&f.columns, "columns", "", "map headers to columns, as for 'assay load'")
-	cmd.Flags().StringArrayVar(&f.options, "set", nil, "override detection, as for 'assay load'")
+	addSetFlag(cmd, &f.options, ingest.DialectParameters())
 	cmd.MarkFlagRequired("pseudonymize") //nolint:errcheck // the flag exists
 
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {

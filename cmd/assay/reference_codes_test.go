@@ -104,6 +104,7 @@ func (f *codeFinder) index(file *ast.File) {
 				case !ok || n.Tok != token.CONST:
 				case file.Name.Name == "errs":
 					f.kinds = append(f.kinds, v.Names[0].Name)
+				case v.Names[0].Name == "code": // local to a function, and mistaken for every variable of that name
 				case len(v.Values) == 1:
 					f.constants[file.Name.Name+"."+v.Names[0].Name] = v.Values[0]
 				}
@@ -196,6 +197,9 @@ func (f *codeFinder) texts(e ast.Expr) []string {
 	all := []string{f.text(e)}
 	if variable, ok := e.(*ast.Ident); ok {
 		ast.Inspect(f.body, func(n ast.Node) bool {
+			if v, ok := n.(*ast.ValueSpec); ok && len(v.Values) == 1 && v.Names[0].Name == variable.Name {
+				all = append(all, f.text(v.Values[0]))
+			}
 			if assignment, ok := n.(*ast.AssignStmt); ok && len(assignment.Lhs) == len(assignment.Rhs) {
 				for i, target := range assignment.Lhs {
 					if nameOf(target) == variable.Name {

@@ -20,6 +20,7 @@ import (
 	"github.com/assaydb/assay/cmd/assay/internal/cli"
 	"github.com/assaydb/assay/http/client"
 	"github.com/assaydb/assay/http/server/problem"
+	"github.com/assaydb/assay/ingest/loadoption"
 	"github.com/assaydb/assay/node/config"
 	"github.com/assaydb/assay/storage/errs"
 )
@@ -35,7 +36,7 @@ func TestReferencePages(t *testing.T) {
 
 	for name, generate := range map[string]func(*testing.T, *client.Client, *page){
 		"commands": commandsPage, "settings": settingsPage, "metrics": metricsPage,
-		"system-tables": systemTablesPage, "errors": errorsPage,
+		"system-tables": systemTablesPage, "errors": errorsPage, "load-options": loadOptionsPage,
 	} {
 		p := &page{}
 		p.printf("<!-- Generated from the code by `make reference`. Do not edit. -->\n\n")
@@ -116,6 +117,9 @@ func describeCommand(p *page, cmd *cobra.Command, level string) {
 		p.table("flag", "default", "meaning")
 		cmd.LocalFlags().VisitAll(func(f *pflag.Flag) { describeFlag(p, f) })
 	}
+	if cmd.Annotations[setOptionsKey] != "" {
+		p.printf("\n[Load options](load-options.md) explains what `--set` takes.\n")
+	}
 	for _, child := range cmd.Commands() {
 		describeCommand(p, child, "###")
 	}
@@ -132,6 +136,42 @@ func describeFlag(p *page, f *pflag.Flag) {
 	}
 	if !f.Hidden {
 		p.row(codeSpan(name), codeSpan(fallback), prose(usage))
+	}
+}
+
+func loadOptionsPage(_ *testing.T, _ *client.Client, p *page) {
+	p.printf("%s", strings.ReplaceAll(`# Load options
+
+Most files need only ~source~ and ~period~, because Assay detects the rest. Give an option when a receipt or an error
+asks for it. [Loading](loading.md) explains the rules.
+
+| where | example |
+|---|---|
+| the command line | ~assay load labs.csv --table labs --set tz=Europe/Vienna~, or the option's own flag |
+| a URL, or a field of a form | ~PUT /v1/tables/labs/load?tz=Europe/Vienna~ |
+| a MySQL client | ~LOAD DATA LOCAL INFILE 'labs.csv' INTO TABLE labs SET @tz = 'Europe/Vienna'~ |
+
+An inbox and a MySQL client take all but the last two groups. A source's mapping and ~assay sniff~ take the options of
+layout and cells.
+`, "~", "`"))
+
+	load := loadCmd{}.command()
+	var group loadoption.Group
+	for _, o := range loadoption.All() {
+		if o.Group != group {
+			group = o.Group
+			p.printf("\n## %s\n", group)
+			p.table("option", "meaning", "values", "default")
+		}
+		values := "such as " + codeSpan(o.Example)
+		if o.Values != nil {
+			values = codeSpan(strings.Join(o.Values, "` `"))
+		}
+		meaning := prose(o.Meaning)
+		if flag := flagOfOption(o.Name); load.Flag(flag) != nil {
+			meaning += " (`--" + flag + "`)"
+		}
+		p.row(codeSpan(o.Name), meaning, values, prose(o.Default))
 	}
 }
 
@@ -293,6 +333,8 @@ var builtMessages = map[string]string{
 	"mixed-units":        "a value is aggregated or compared across units",
 	"unmapped-results":   "results that are not mapped are left out",
 	"no-row-policy":      "the table has row policies, and none shows you any rows",
+	"not-positive":       "a geometric mean leaves out a value that is 0 or negative",
+	"shown-as-zero":      "a value that is not zero is shown as zero",
 	"object-archived":    "the store has archived the object",
 	"object-region":      "the bucket is in another region",
 	"oidc-no-role":       "single sign-on gave you no role",
@@ -314,8 +356,7 @@ without an HTTP status.
 ## Errors
 `, "`code`")
 
-	uses, kinds, err := findCodes("../..")
-	noError(t, err)
+	uses, kinds := codeUses(t)
 	statuses := map[string]string{}
 	for value, kind := range kinds {
 		general := problem.From(errs.New(errs.Kind(value), "", "any"))
@@ -342,15 +383,11 @@ without an HTTP status.
 		}
 	}
 
-	p.table("code", "HTTP", "message", "hint")
+	p.table("code", "HTTP", "message", "what to do")
 	for _, code := range slices.Sorted(maps.Keys(errors)) {
 		status := distinct(errors[code], func(u codeUse) string { return statuses[u.kind] })
-		hints := distinct(errors[code], func(u codeUse) string { return u.hint })
-		if hints = slices.DeleteFunc(hints, func(hint string) bool { return !isSentence(hint) }); len(hints) > 1 {
-			hints = nil // each belongs to its own message
-		}
 		if len(status) > 0 || warnings[code] == nil {
-			p.row(codeSpan(code), strings.Join(status, ", "), messagesOf(errors[code]), prose(strings.Join(hints, "")))
+			p.row(codeSpan(code), strings.Join(status, ", "), messagesOf(errors[code]), adviceOn(code, errors[code]))
 		}
 	}
 

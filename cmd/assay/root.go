@@ -71,11 +71,13 @@ ASSAY_CLIENT_CERT and ASSAY_CLIENT_KEY. ASSAY_STUDY chooses one of your studies.
 		maintenance.verifyCommand(),
 		maintenance.repairCommand(),
 		maintenance.rebalanceCommand(),
+		docsCmd{term}.command(),
 		versionCommand(term),
 		benchcmd.New(term, remote, version),
 	)
 	root.AddCommand(accesscmd.Commands(term, remote)...)
 	groupCommands(root)
+	linkHelp(root, term)
 	root.SetVersionTemplate("assay {{.Version}}\n")
 	return root
 }
@@ -105,7 +107,7 @@ func run(ctx context.Context, args []string, term cli.Terminal) int {
 	case code == exitInterrupted:
 		fmt.Fprintln(term.Err, "assay: interrupted")
 	default:
-		fmt.Fprintf(term.Err, "assay: %s\n", err)
+		fmt.Fprint(term.Err, explainError(err, firstServer(root, term)))
 	}
 	return code
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/assaydb/assay/http/report"
 	"github.com/assaydb/assay/http/server"
 	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/loadoption"
 	"github.com/assaydb/assay/storage/plural"
 )
 
@@ -47,16 +48,15 @@ file is the output of 'assay table show T -o json' or GET /v1/tables/T.`,
 		RunE: func(cmd *cobra.Command, args []string) error { return sc.run(cmd.Context(), args[0], f) },
 	}
 	cli.FormatFlag(cmd, &f.format)
-	containerFlags(cmd, &f.sheet, &f.member)
+	optionFlags{texts: map[string]*string{"sheet": &f.sheet, "member": &f.member}}.add(cmd)
+	addSetFlag(cmd, &f.options, ingest.DialectParameters())
 
 	fl := cmd.Flags()
-	fl.StringArrayVar(&f.options, "set", nil, "override detection: "+strings.Join(ingest.DialectParameters(), "= ")+"=")
 	fl.StringVar(&f.against, "against", "", "JSON table definition to rehearse a load against")
 	fl.StringVar(&f.mapping, "mapping", "", "with --against: the source's mapping as JSON")
-	fl.StringVar(&f.source, "source", "", "with --against: sender of the data")
-	fl.StringVar(&f.onBadRow, "on-bad-row", "", "with --against: reject_row or reject_file")
-	fl.StringVar(&f.maxRejects, "max-rejects",
-		"", "with --against: maximum rejected rows, as a percentage or count (default 1%)")
+	fl.StringVar(&f.source, "source", "", "with --against: "+loadoption.Named("source").Help())
+	fl.StringVar(&f.onBadRow, "on-bad-row", "", "with --against: "+loadoption.Named("on_bad_row").Help())
+	fl.StringVar(&f.maxRejects, "max-rejects", "", "with --against: "+loadoption.Named("max_rejects").Help())
 	return cmd
 }
 

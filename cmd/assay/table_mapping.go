@@ -100,7 +100,7 @@ func (mc mappingCmd) setCommand() *cobra.Command {
 		Args:    cobra.ExactArgs(2),
 	}
 	cmd.Flags().StringVar(&columns, "columns", "", "map headers to columns, such as 'PatNr:patient_id|Unwanted:'")
-	cmd.Flags().StringArrayVar(&options, "set", nil, "an option of every load, as NAME=VALUE")
+	addSetFlag(cmd, &options, ingest.MappingOptions())
 	cmd.Flags().StringVar(&tests, "tests", "",
 		"the headings of a wide file with their units, such as 'K:mmol/L|pH', or JSON")
 	cmd.MarkFlagsOneRequired("columns", "set", "tests")

@@ -31,8 +31,7 @@ Deliveries that were replaced before the change can no longer be restored by a r
   assay table retype labs taken DATE --set date_format=%d/%m/%Y`,
 	}
 	fl := cmd.Flags()
-	fl.StringArrayVar(&options, "set", nil,
-		"notation of the cells: decimal= thousands= date_format= timestamp_format= tz= null=")
+	addSetFlag(cmd, &options, ingest.RetypeOptions())
 	fl.BoolVar(&force, "force", false, "drop leading zeros, and proceed even if most cells do not fit")
 	fl.BoolVar(&rehearse, "rehearse", false, "count the cells without changing anything")
 	fl.BoolVar(&asJob, "job", false, "run as a job, which shows its progress and outlasts this command and any node")

@@ -2,25 +2,40 @@ package main
 
 import (
 	"fmt"
+	"regexp"
 	"runtime"
 	"runtime/debug"
+	"strings"
 
+	"github.com/assaydb/assay"
 	"github.com/assaydb/assay/cmd/assay/internal/cli"
 	"github.com/spf13/cobra"
 )
 
-const unknownVersion = "unknown"
+// pseudoVersion is what the go command makes up for a commit without a tag.
+var pseudoVersion = regexp.MustCompile(`\d{14}-[0-9a-f]{12}`)
 
-// versionOf prefers the linker's version to that of the module, which go install and go build record.
+// versionOf returns the linker's version, or else the tag that go install recorded, or else the release's number.
 func versionOf(linked string, info *debug.BuildInfo) string {
-	if module := info.Main.Version; linked == unknownVersion && module != "" && module != "(devel)" {
+	module := info.Main.Version
+	isTag := strings.HasPrefix(module, "v") && !pseudoVersion.MatchString(module)
+	if linked == assay.Release && isTag {
 		return module
 	}
 	return linked
 }
 
+// describeVersion adds the commit if the build recorded it, because all commits between two releases share a number.
 func describeVersion() string {
-	return fmt.Sprintf("%s %s/%s %s", version, runtime.GOOS, runtime.GOARCH, runtime.Version())
+	text := fmt.Sprintf("%s %s/%s %s", version, runtime.GOOS, runtime.GOARCH, runtime.Version())
+	if info, ok := debug.ReadBuildInfo(); ok {
+		for _, setting := range info.Settings {
+			if setting.Key == "vcs.revision" {
+				text += fmt.Sprintf(" commit %.8s", setting.Value)
+			}
+		}
+	}
+	return text
 }
 
 func versionCommand(term cli.Terminal) *cobra.Command {

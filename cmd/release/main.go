@@ -20,6 +20,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/assaydb/assay"
 )
 
 const allPlatforms = "linux/amd64 linux/arm64 darwin/amd64 darwin/arm64 windows/amd64 windows/arm64"
@@ -40,7 +42,7 @@ type platform struct{ os, arch string }
 
 func main() {
 	r := &release{}
-	flag.StringVar(&r.version, "version", "", "the version, such as 1.2.3 or v1.2.3-rc.1")
+	flag.StringVar(&r.version, "version", assay.Release, "the version, such as 1.2.3 or v1.2.3-rc.1")
 	flag.StringVar(&r.dist, "dist", "dist", "the directory to write to")
 	flag.StringVar(&r.goTool, "go", "go", "the go command")
 	flag.StringVar(&r.nfpm, "nfpm", "nfpm", "the nfpm command, which builds the packages")

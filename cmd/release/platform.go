@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -11,6 +12,8 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+
+	"github.com/assaydb/assay"
 )
 
 // writePlatform builds one binary, and writes everything that contains or describes it.
@@ -96,13 +99,21 @@ func accompanyingFiles() (tree, error) {
 		"completions/assay.fish": {data: fish.Bytes()},
 		"completions/assay.ps1":  {data: powershell.Bytes()},
 	}
-	return files, errors.Join(err, files.read("LICENSE", "LICENSE"), files.read("README.md", "README.md"))
+	return files, errors.Join(err, fs.WalkDir(assay.Manual(), ".", func(name string, e fs.DirEntry, err error) error {
+		if err != nil || e.IsDir() {
+			return err
+		}
+		return files.read(name, name)
+	}))
 }
 
 // writePackages runs nfpm in a directory with the files, under the names that they have in the archive.
 func (r *release) writePackages(p platform, files tree) error {
 	dir := filepath.Join(r.work, p.arch)
 	if err := os.CopyFS(filepath.Join(dir, "package"), os.DirFS("deploy/package")); err != nil {
+		return err
+	}
+	if err := os.CopyFS(filepath.Join(dir, "manual"), assay.Manual()); err != nil {
 		return err
 	}
 	if err := files.extract(dir); err != nil {

@@ -100,3 +100,13 @@ func TestNoticesCoverEveryComponent(t *testing.T) {
 		}
 	}
 }
+
+func TestArchivesHoldTheManual(t *testing.T) {
+	t.Chdir("../..")
+	files, err := accompanyingFiles()
+	for _, name := range []string{"LICENSE", "README.md", "docs/README.md", "docs/install.md", "bench/README.md"} {
+		if err != nil || len(files[name].data) == 0 {
+			t.Errorf("%s is missing: %v", name, err)
+		}
+	}
+}

@@ -12,6 +12,7 @@ description: |-
   Columnar storage and query cluster for medical test results
   Hospitals upload CSV files over HTTP, and analysts query them with SQL.
   This package holds the server and its command-line client.
+  To read the manual, run "assay docs".
 
 rpm:
   buildhost: localhost # the default is the machine's name
@@ -41,6 +42,7 @@ contents:
   - {src: deploy/monitoring/prometheus.yml, dst: /usr/share/assay/prometheus.yml, file_info: {mode: 0644}}
   - {src: NOTICES, dst: /usr/share/assay/NOTICES, file_info: {mode: 0644}}
   - {src: sbom.cdx.json, dst: /usr/share/assay/sbom.cdx.json, file_info: {mode: 0644}}
+  - {src: manual/, dst: /usr/share/doc/assay, file_info: {mode: 0644}}
   - {src: LICENSE, dst: /usr/share/doc/assay/copyright, packager: deb, file_info: {mode: 0644}}
   - {src: LICENSE, dst: /usr/share/licenses/assay/LICENSE, packager: rpm, type: license, file_info: {mode: 0644}}
 

@@ -19,3 +19,4 @@ if [ -d /run/systemd/system ]; then
 	fi
 fi
 echo "Review /etc/assay/assay.toml, then start Assay: systemctl enable --now assay"
+echo "To read the manual first, run: assay docs. A running node serves it at /docs."

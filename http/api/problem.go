@@ -14,6 +14,7 @@ type Problem struct {
 	Detail      string         `json:"detail"`
 	Code        string         `json:"code"` // stable, unlike Detail
 	Hint        string         `json:"hint,omitempty"`
+	Docs        string         `json:"docs,omitempty"` // the path of the code's entry in the server's manual
 	SQL         *errs.SQLPos   `json:"sql,omitempty"`
 	Suggestions []string       `json:"suggestions,omitempty"`
 	MySQL       *MySQLCode     `json:"mysql,omitempty"`
@@ -22,6 +23,9 @@ type Problem struct {
 
 	*FormResult // set if a multi-file form failed
 }
+
+// ErrorDocs returns the path at which a server explains an error code.
+func ErrorDocs(code string) string { return "/docs/errors#" + code }
 
 // MySQLCode identifies the equivalent MySQL error.
 type MySQLCode struct {

@@ -34,6 +34,9 @@ func Refusal(p *api.Problem) string {
 	if p.Hint != "" {
 		steps = append(steps, p.Hint)
 	}
+	if p.Docs != "" {
+		steps = append(steps, "see "+p.Docs+" on this server")
+	}
 
 	text := fmt.Sprintf("failed: %s (%d)\n", p.Code, p.Status) +
 		section("Why", strings.Split(strings.TrimSpace(p.Detail), "\n")) +

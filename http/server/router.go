@@ -10,6 +10,7 @@ import (
 	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/http/server/problem"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/remedy"
 	"github.com/labstack/echo/v4"
 )
 
@@ -89,6 +90,7 @@ func writeUnrouted(w http.ResponseWriter, r *http.Request, err error) {
 			Code:   "method-not-allowed",
 			Detail: method.Error(),
 		}
+		p.Hint, p.Docs = remedy.For(p.Code), api.ErrorDocs(p.Code)
 		w.Write(append(api.MustMarshal(p), '\n')) //nolint:errcheck // the client has disconnected
 		return
 	}

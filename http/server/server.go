@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/http/limit"
+	"github.com/assaydb/assay/http/manual"
 	"github.com/assaydb/assay/http/server/background"
 	"github.com/assaydb/assay/http/server/download"
 	"github.com/assaydb/assay/http/server/idempotency"
@@ -84,7 +85,7 @@ func New(cfg Config, deps Dependencies) (*Server, error) {
 	// ReadTimeout and WriteTimeout would limit the total duration of uploads and results. requestState and
 	// idleTimeoutBody set a deadline per write and read instead.
 	s.http = &http.Server{
-		Handler:           s.withBodyDeadline(ui.Handler(s.withOrigins(newRouter(s.routes(), s.wrap)))),
+		Handler:           s.withBodyDeadline(manual.Handler(ui.Handler(s.withOrigins(newRouter(s.routes(), s.wrap))))),
 		ReadHeaderTimeout: cfg.HeaderTimeout,
 		IdleTimeout:       idleTimeout,
 		MaxHeaderBytes:    maxHeaderBytes,

@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/assaydb/assay/http/manual"
 	"github.com/assaydb/assay/http/server/problem"
 	"github.com/assaydb/assay/http/ui"
 	"github.com/assaydb/assay/storage/errs"
@@ -29,7 +30,7 @@ func Starting(l *net.TCPListener, tlsConfig *tls.Config) (end func()) {
 				WithHint("try again in a few seconds, or use another node"))
 		}),
 	}
-	s.Handler = ui.Handler(s.Handler)
+	s.Handler = manual.Handler(ui.Handler(s.Handler))
 
 	done := make(chan struct{})
 	go func() {

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/assaydb/assay"
 	"github.com/assaydb/assay/node/schedule"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/loss"
@@ -279,8 +280,8 @@ func (c *Cluster) checkSchedules() {
 func (c *Cluster) checkVersions() {
 	var all []string
 	for _, n := range c.Members {
-		if n.Report != nil && !slices.Contains(all, n.Version) {
-			all = append(all, n.Version)
+		if n.Report != nil && !slices.Contains(all, assay.Numbered(n.Version)) {
+			all = append(all, assay.Numbered(n.Version))
 		}
 	}
 	if len(all) > 1 {

@@ -3,6 +3,7 @@
 package problem
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -16,6 +17,7 @@ import (
 	"github.com/assaydb/assay/planner/quota"
 	"github.com/assaydb/assay/raft/usage"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/remedy"
 )
 
 // StatusClientClosed is nginx's status for a request that the client abandoned.
@@ -100,6 +102,13 @@ func Classify(err error) error {
 // not the caller's.
 func From(err error) api.Problem {
 	err = Classify(err)
+	p := describe(err)
+	p.Hint = cmp.Or(p.Hint, remedy.For(p.Code), remedy.For(mappingOf(errs.KindOf(err)).code))
+	p.Docs = api.ErrorDocs(p.Code)
+	return p
+}
+
+func describe(err error) api.Problem {
 	m := mappingOf(errs.KindOf(err))
 	p := api.Problem{Type: "about:blank", Title: titleOf(m.status), Status: m.status, Code: m.code}
 	e := errs.As(err)

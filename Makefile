@@ -1,7 +1,7 @@
 # Start with `make demo` or `make test`. Everything installs into this directory and the Go cache, without root.
 
 GO        ?= go
-VERSION   ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo unknown)
+VERSION   ?= $(shell sed -n 's/^const Release = "\(.*\)"/\1/p' doc.go)
 TOOLS     := $(CURDIR)/.tools/bin
 RIVALS    := bench/rival/node_modules/.installed
 FUZZTIME  ?= 30s
@@ -88,6 +88,7 @@ FULLTEST   = $(TESTRUN) $(if $(STRICT),-allow-skips $(SKIPS)) $(1) -- -vet=off -
 # BRIEF=1, as in CI, leaves out the tests of .ci/long-tests, and `make integration` runs only what `make test` skipped.
 LEAVEOUT   = $(if $(BRIEF),-skip "$$(sed -n 's/^$(1) //p' .ci/long-tests | paste -sd'|')")
 REMAINING  = $(call FULLTEST,$(if $(BRIEF),-skipped-in .tools/test/test.json)) $(call LEAVEOUT,integration)
+WITH_TOOLS = PATH="$$PATH:/usr/sbin" ASSAY_MYSQL_TOOLS=$(MYSQLTOOLS)
 SUBMAKE    = $(MAKE) --no-print-directory
 OR_SKIP    = $(if $(STRICT),,|| echo "not every tool could be installed: the tests that need one will skip")
 
@@ -100,7 +101,7 @@ test: ## the short tests of every part; needs only Go
 
 integration: ## every test at full size, with outside servers, drivers, rivals and a browser; installs 3 GB
 	@$(SUBMAKE) -k tools $(OR_SKIP)
-	PATH="$$PATH:/usr/sbin" ASSAY_MYSQL_TOOLS=$(MYSQLTOOLS) $(REMAINING) -parallel $(OVERLAP) -timeout 50m $(if $(BRIEF),,./...)
+	$(WITH_TOOLS) $(REMAINING) -parallel $(OVERLAP) -timeout 50m $(if $(BRIEF),,./...)
 	@if [ -n "$(STRICT)" ] || { command -v npm > /dev/null && [ -n "$$(http/ui/test/browser.sh)" ]; }; then $(SUBMAKE) e2e; \
 	else echo "Skipped: the console's browser tests need npm and Chromium"; fi
 
@@ -115,6 +116,7 @@ downloads: mariadb chromium drivers $(RIVALS) $(GARAGE) .tools/servers
 mariadb:
 	.ci/apt-install mariadb-server-core mariadb-client
 
+# By commit: 0.1 is dd5cbab, 0.2 is 4f39800, and 0.3 is c01a61c.
 RELEASES ?= c01a61c
 releases: $(RELEASES:%=.tools/releases/%/assay)
 
@@ -127,11 +129,22 @@ releases: $(RELEASES:%=.tools/releases/%/assay)
 upgrade-test: releases ## build the last release from git, and upgrade three of its nodes under load, with users
 	$(FULLTEST) -timeout 20m -run '^TestUpgrade' ./cmd/assay
 
-release-check: ## what does not fit CI: every test at full size, Superset, Spark, Trino, the older releases, deployments, fuzzing and make soak; takes hours
-	mkdir -p .tools && sed '/\[release-check]/,/^$$/d' .ci/allowed-skips > .tools/release-skips
-	$(SUBMAKE) STRICT=1 SKIPS=.tools/release-skips RELEASES='dd5cbab 4f39800 c01a61c' tools upgrade-test clients engines deploy-test
-	$(SUBMAKE) STRICT=1 integration race
-	$(SUBMAKE) fuzz soak
+release-check: ## the steps of .ci/release-steps that have not passed at this commit; STEP=name runs just that one
+	@.ci/release-check $(STEP)
+
+.PHONY: release-status full-packages full-commands
+release-status: ## which steps of release-check have passed, and at which commit
+	@.ci/release-check --status
+
+# The Go tests of `make integration`, without those of upgrade-test, clients, engines and deploy-test.
+full-packages: tools
+	$(WITH_TOOLS) $(FULLTEST) -parallel $(OVERLAP) -timeout 50m -skip '^TestDeploy' $$($(GO) list ./... | grep -v '/cmd/assay$$')
+
+full-commands: tools
+	$(WITH_TOOLS) $(FULLTEST) -parallel $(OVERLAP) -timeout 90m -skip '^Test(Upgrade|MySQL(Clients|Tools)|DocsClients|Engines)' ./cmd/assay
+
+.tools/release-skips: .ci/allowed-skips
+	mkdir -p .tools && sed '/\[release-check]/,/^$$/d' $< > $@
 
 quick: ## the short tests of packages changed since BASE (default HEAD), plus the layout and docs checks
 	GO="$(GO)" .ci/quick $(BASE)
@@ -242,7 +255,7 @@ bench-compare: $(BENCHSTAT) ## compare Go benchmarks of BASE=rev and the working
 	GO="$(GO)" BENCHSTAT=$(BENCHSTAT) BENCHTIME=$(BENCHTIME) BENCHCOUNT=$(BENCHCOUNT) BENCH='$(BENCH)' bench/compare.sh "$(BASE)" $(BENCHPKG)
 
 .PHONY: reference
-reference: ## regenerate the pages of commands, settings, metrics, system tables and error codes
+reference: ## regenerate the pages of commands, load options, settings, metrics, system tables and error codes
 	$(GO) test -pgo=off -vet=off -count=1 -run '^TestReferencePages$$' ./cmd/assay -rewrite-reference
 
 functions: ## regenerate docs/functions.md

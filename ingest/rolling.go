@@ -23,7 +23,6 @@ import (
 
 // The values of the option exports.
 const (
-	exportsPeriodic   = "periodic"
 	exportsRolling    = "rolling"
 	exportsCumulative = "cumulative"
 )

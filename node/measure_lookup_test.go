@@ -63,3 +63,13 @@ func TestLookupsAgreeWithTheViewsJoins(t *testing.T) {
 		}
 	}
 }
+
+func TestStandardViewDoublesNoResultUnderACollation(t *testing.T) {
+	s := openQuietSite(t, nil)
+	s.sql("CREATE TABLE labs (patient TEXT, test TEXT COLLATE utf8mb4_general_ci, value INT, unit TEXT)")
+	s.deliver("labs", "H1", "2025-01", resultColumns+"P1,Urea,1,g\nP2,UREA,20,mg\nP3,K,4,g\n")
+	s.standardize(usualColumns)
+	s.sql(addMapping + "(NULL, 'Urea', 'g', NULL, NULL, 'urea', 'mg', 1000, NULL)")
+	s.expect("SELECT COUNT(*) FROM labs_standard", "3", "")
+	s.expect("SELECT SUM(value_best) = 1020 FROM labs_standard WHERE HEX(code_best) = HEX('urea')", "true", "")
+}

@@ -167,11 +167,17 @@ func (v *viewColumns) addBest(t *schema.Table, c Columns, hidden map[uint32]bool
 
 // lookupName joins the results, r, with what the mapping knows of their test: as a standard code, or as a local one.
 func lookupName(t, mapping *schema.Table, c Columns) string {
+	name, code, group := "name", "name", "name"
+	if collation := t.Columns[t.Column(c.Test)].Collation; collation != "" {
+		// The join compares under that collation, so a group each for NA and na would double the results.
+		name, code = "MIN(entries.name) AS name", "IF(entries.unit IS NULL, NULL, entries.name)"
+		group = "entries.name COLLATE " + collation
+	}
 	return fmt.Sprintf(`LEFT JOIN (
-  SELECT name, MIN(unit) AS unit, MIN(name) AS code, IF(MIN(code) = MAX(code), MIN(code), NULL) AS likely
+  SELECT %s, MIN(unit) AS unit, MIN(%s) AS code, IF(MIN(code) = MAX(code), MIN(code), NULL) AS likely
   FROM (SELECT code AS name, COALESCE(standard_unit, '') AS unit, code FROM %s
-    UNION ALL SELECT test, NULL, code FROM %[1]s) AS entries GROUP BY name
-) AS known ON known.name = %s`, quoteTable(mapping), asText(t, "r.", c.Test))
+    UNION ALL SELECT test, NULL, code FROM %[3]s) AS entries GROUP BY %s
+) AS known ON known.name = %s`, name, code, quoteTable(mapping), group, asText(t, "r.", c.Test))
 }
 
 // unitKey returns the unit of a result, r, as the lookups compare it.

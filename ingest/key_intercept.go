@@ -248,7 +248,7 @@ func (op *keyedCommands) addForeign(
 	}))
 }
 
-// approveReused tells a task how many keys it may give to another patient.
+// approveReused tells a task how many keys it may give to another patient, and what else a steward has seen.
 func (op *keyedCommands) approveReused(ctx context.Context, task *keyTask) {
 	l := op.loader
 	_, decides := op.commands[0].(*catalog.DecideDelivery)
@@ -269,10 +269,17 @@ func (op *keyedCommands) approveReused(ctx context.Context, task *keyTask) {
 		}
 		if h, held := op.before.Held(c.Delivery); held {
 			if r, err := l.decodeReceipt(ctx, &h.Delivery); err == nil && r.Results != nil {
-				task.knownReused += r.Results.Reused
+				task.told.Add(r.Results.Counts)
 			}
+			task.staleReceipt = task.staleReceipt || hasStatementSince(op.before, &h.Delivery)
 		}
 	}
+}
+
+func hasStatementSince(snap *catalog.Snapshot, d *catalog.Delivery) bool {
+	return slices.ContainsFunc(snap.Changes(d.Table), func(c catalog.Change) bool {
+		return !c.IsFinal() && c.At >= d.LoadedAt
+	})
 }
 
 func (op *keyedCommands) addExchange(req *supersede.Request, before, after []*catalog.Delivery) {

@@ -147,6 +147,9 @@ func (c *conversion) compareKeys(ctx context.Context) (err error) {
 		}
 	}
 
+	if !check.alone {
+		req.Departed = rowsOfAll(snap, snap.Departed(t.ID, ld.req.Source))
+	}
 	if ld.req.Source != "" && !check.alone {
 		req.Foreign = rowsOfAll(snap, foreignTo(ld.req.Source, bySource))
 		req.ForeignIsHidden = len(req.Foreign) > 0 && !ld.sender.SeesDelivery(t, "")

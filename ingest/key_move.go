@@ -34,7 +34,8 @@ type keyTask struct {
 	AllowReused bool      `json:"allow_reused,omitempty"` // keys may name several patients
 
 	// Of a task that runs where it was made.
-	knownReused  int64 // so many keys may in any case
+	told         supersede.Counts // by the receipts of the deliveries that it approves
+	staleReceipt bool             // a statement has changed the table since one of them was held
 	howToApprove string
 }
 
@@ -90,8 +91,14 @@ func (l *Loader) compareAndMove(ctx context.Context, task *keyTask, req supersed
 	}
 	defer c.Close()
 
-	if c.Reused > task.knownReused && !task.AllowReused {
-		return keyOutcome{}, task.errReused(c.Reused)
+	if c.Reused > task.told.Reused && !task.AllowReused {
+		return keyOutcome{}, task.errReused(c)
+	}
+	untold := max(c.Undeleted-task.told.Undeleted, 0) + max(c.Overwritten-task.told.Overwritten, 0)
+	if task.staleReceipt && untold > 0 {
+		return keyOutcome{}, errs.New(errs.Conflict, "stale-receipt", "the file would undo a DELETE or UPDATE of %s "+
+			"that ran while it was held; nothing was changed", plural.Count(untold, "result")).
+			WithHint("reject the delivery and send the file again, so that its receipt tells what it does now")
 	}
 	if c.AlsoInserted > 0 {
 		return keyOutcome{}, errAlsoInserted(c.AlsoInserted)
@@ -99,10 +106,16 @@ func (l *Loader) compareAndMove(ctx context.Context, task *keyTask, req supersed
 	return l.writeMoves(ctx, req.Snapshot, task, c)
 }
 
-func (task *keyTask) errReused(results int64) error {
+func (task *keyTask) errReused(c *supersede.Comparison) error {
+	if c.Revived > 0 {
+		return errs.New(errs.Conflict, "reused-keys", "in source %q, %s would count under another patient than "+
+			"last, and %d may be an erased patient's; nothing was changed",
+			task.Source, plural.Count(c.Reused, "result"), c.Revived).
+			WithHint("to go on all the same, %s", task.howToApprove)
+	}
 	return errs.New(errs.Conflict, "reused-keys",
 		"in source %q, the key (%s) of %s names more than one patient; nothing was changed",
-		task.Source, strings.Join(task.Table.Def.KeyNames(), ", "), plural.Count(results, "result")).
+		task.Source, strings.Join(task.Table.Def.KeyNames(), ", "), plural.Count(c.Reused, "result")).
 		WithHint("if the laboratory reuses its numbers, add the patient or the date to the key; if the later rows "+
 			"correct the patient, %s", cmp.Or(task.howToApprove, "end ALTER TABLE with APPROVE REUSED"))
 }

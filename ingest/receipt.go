@@ -275,6 +275,9 @@ func (c *conversion) addWarnings(r *Receipt) {
 	c.adviseWiderTypes(r)
 	if r.Excluded > 0 {
 		r.warn("%s", describeExcluded(r.Excluded, "record"))
+		if req.isRolling() { // each export repeats them, and would be held for it
+			c.target.Weigh(convert.Routine, r.Warnings[len(r.Warnings)-1])
+		}
 	}
 	if req.Options.MaxRejects.tolerates(r.RejectLines, r.RecordsIn) {
 		r.warn("%d of %d records %s rejected and not loaded: more than 1%%, but a small file may have up to %d "+

@@ -141,6 +141,9 @@ func (r *Receipt) addMonth(o *Receipt) {
 	if o.Results != nil && o.Results.StillDeleted > 0 {
 		r.Notes = append(r.Notes, o.Period+": "+describeStillDeleted(o.Results.StillDeleted))
 	}
+	if o.Excluded > 0 {
+		r.Notes = append(r.Notes, o.Period+": "+describeExcluded(o.Excluded, "record"))
+	}
 	for _, warning := range o.Warnings {
 		if !slices.Contains(r.Warnings, warning) {
 			r.warn("%s: %s", o.Period, warning)

@@ -94,3 +94,18 @@ func TestKeyGivesAClerkNoMoreRights(t *testing.T) {
 	n.says(fmt.Sprintf("POST /v1/deliveries/%s/revert?approve_reused=1", replacement.DeliveryID), "reused-keys")
 	n.counts("2025-03", "I,P1,,3,F J,,,3,F K,P1,,3,F", supersede.Counts{New: 3, AlsoInserted: 1})
 }
+
+func TestKeyOfAResultThatWasGivenToAnErasedPatient(t *testing.T) {
+	n := newKeyedNode(t, keyedTable)
+	const rows = "A,P1,2025-01-05,1,F B,P2,2025-01-05,1,F C,P1,2025-01-05,1,F D,P1,2025-01-05,1,F "
+	january := n.load("2025-01&exports=cumulative", rows)
+	n.sql("UPDATE labs SET patient = 'P2' WHERE id = 'A'")
+	eraseAndSettle(t, n.url, "P2")
+
+	r := n.load("2025-02", rows+"E,P1,2025-02-05,2,F")
+	if r.Excluded != 1 || len(r.Warnings) > 0 {
+		t.Errorf("%d excluded; a warning would hold every export from now on: %q", r.Excluded, r.Warnings)
+	}
+	n.has("C=1 D=1 E=2")
+	n.needsApproval(fmt.Sprintf("POST /v1/deliveries/%s/revert", january.DeliveryID))
+}

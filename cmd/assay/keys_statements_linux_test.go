@@ -145,3 +145,37 @@ func TestKeyInSeveralMonthsOfAnExport(t *testing.T) {
 	n.act("approve", n.counts("2025-10&exports=rolling", reused, supersede.Counts{New: 1, Repeated: 1, Reused: 1}))
 	n.has("A=2")
 }
+
+func TestKeyTellsOfADeletionThatLeftWithItsFile(t *testing.T) {
+	eachKindOfExport(t, func(n *keyedNode) {
+		const rows = "A,P1,2025-01-05,1,F B,P1,2025-01-05,1,F "
+		january := n.load("2025-01", rows+"C,P1,2025-01-05,1,F")
+		n.must(n.change("DELETE FROM labs WHERE id = 'B'"))
+		n.sql("DELETE FROM labs WHERE id <> 'B'")
+		n.act("revert", january)
+		n.sql("ALTER TABLE labs ADD COLUMN ward VARCHAR")
+		n.must(`PUT /v1/tables/labs {"policy":{"columns":"add"}}`)
+		n.counts("2025-01", rows+"C,P2,2025-01-05,1,F", supersede.Counts{New: 3, Undeleted: 1})
+		n.counts("2025-02", rows+"D,P1,2025-02-05,1,F", supersede.Counts{New: 1, Unchanged: 2})
+		n.must("POST /v1/tables/labs/retype?column=value&type=VARCHAR")
+		n.counts("2025-03", rows+"E,P1,2025-03-05,1,F", supersede.Counts{New: 1, Unchanged: 2})
+	})
+}
+
+func TestKeyedApprovalUndoesNoStatementUnseen(t *testing.T) {
+	eachKindOfExport(t, func(n *keyedNode) {
+		const rows = "A,P1,2025-01-05,2,C B,P1,2025-01-05,2,C C,P2,2025-02-05,2,C"
+		n.load("2025-01", "A,P1,2025-01-05,1,F B,P1,2025-01-05,1,F C,P1,2025-01-05,1,F D,P1,2025-01-05,1,F")
+		held := n.load("2025-02", rows)
+		n.sql("DELETE FROM labs WHERE id = 'A'")
+		n.sql("UPDATE labs SET value = 9 WHERE id = 'B'")
+		n.says("POST /v1/deliveries/"+held.DeliveryID.String()+"/approve", "UPDATE of 2 results")
+		n.has("B=9 C=1 D=1")
+
+		n.act("reject", held)
+		held = n.counts("2025-02", rows, supersede.Counts{New: 1, Amended: 2, Reused: 1, Undeleted: 1, Overwritten: 1})
+		n.sql("DELETE FROM labs WHERE id = 'D'")
+		n.act("approve", held)
+		n.has("A=2 B=2 C=2")
+	})
+}

@@ -53,6 +53,10 @@ type Request struct {
 	Foreign         []Rows
 	ForeignIsHidden bool
 
+	// Departed has the source's files that were reverted or replaced. Their deletions no longer hold, but a Load that
+	// brings such a result back must tell.
+	Departed []Rows
+
 	// Export has the period of a rolling export and those of its months. A result whose date was corrected may have
 	// been in any of them.
 	Export    []string
@@ -98,6 +102,7 @@ type Comparison struct {
 	Periods []string // of the staying deliveries within reach
 	Apart   int64    // versions that both count, because they are beyond each other's reach
 	Divided int64    // rows whose key another month of the same export has too
+	Revived int64    // of Reused, those whose latest version may have been erased
 
 	req        Request
 	inputs     []*input // by position
@@ -117,6 +122,7 @@ const (
 	arriving
 	leaving
 	foreign
+	departed
 )
 
 // input is a segment or a spool. The rows of all inputs are numbered consecutively, by their position.

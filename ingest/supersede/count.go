@@ -47,6 +47,15 @@ func (c *Comparison) count(versions []version) {
 	}
 }
 
+// countLapsed notes a new result whose deletion has left the table together with its file.
+func (c *Comparison) countLapsed(versions, tombstones []version) {
+	line := &versions[0]
+	isSame := func(o *version) bool { return !areOthers(o.patient, line.patient) }
+	if len(versions) == 1 && line.role == arriving && line.counts && find(tombstones, isSame) != nil {
+		c.Undeleted++
+	}
+}
+
 // countInserted notes a result that begins to count beside a row of another source, one of the two being inserted.
 func (c *Comparison) countInserted(versions, others []version) {
 	if len(others) == 0 {

@@ -50,7 +50,7 @@ func (c *Comparison) isReused(versions []version) bool {
 			return true
 		}
 	}
-	return c.mayPassErased(versions)
+	return false
 }
 
 // An erasure leaves no tombstone. It takes all versions of a result, unless they name different patients. Then those
@@ -117,4 +117,17 @@ func (c *Comparison) mayPassErased(versions []version) bool {
 	}
 	erased := c.erasedAbove(returns)
 	return erased != nil && Order(erased, versions[0].delivery) < 0
+}
+
+// mayUndoErased reports whether a result returns as it was before an UPDATE whose own row is gone. That row may have
+// been given to another patient, who was then erased.
+func mayUndoErased(versions []version) bool {
+	for i, v := range versions {
+		mayBeErased := v.shelf == schema.Updated && v.delivery.ErasedAt != 0
+		if mayBeErased && v.role == leaving && counterpart(versions, i) == nil {
+			returns := func(o *version) bool { return o.counts && o.shelf != schema.Current }
+			return find(versions, returns) != nil
+		}
+	}
+	return false
 }

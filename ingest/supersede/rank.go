@@ -103,12 +103,18 @@ func (c *Comparison) rankAll(ctx context.Context, keys *tupleSorter) error {
 	return c.decide(ctx, versions)
 }
 
-func (c *Comparison) decide(ctx context.Context, versions []version) error {
-	own := len(versions)
-	for own > 0 && versions[own-1].role == foreign { // they have the last positions
-		own--
+// cutLast splits off the versions of the role that has the last positions.
+func cutLast(versions []version, r role) (rest, last []version) {
+	n := len(versions)
+	for n > 0 && versions[n-1].role == r {
+		n--
 	}
-	versions, others := versions[:own], versions[own:]
+	return versions[:n], versions[n:]
+}
+
+func (c *Comparison) decide(ctx context.Context, versions []version) error {
+	versions, tombstones := cutLast(versions, departed)
+	versions, others := cutLast(versions, foreign)
 	slices.SortFunc(versions, func(a, b version) int {
 		return cmp.Or(b.rank-a.rank, int(b.role)-int(a.role), int(a.shelf)-int(b.shelf),
 			cmp.Compare(b.position, a.position))
@@ -123,6 +129,7 @@ func (c *Comparison) decide(ctx context.Context, versions []version) error {
 	} else if len(versions) > 0 {
 		c.decideResult(versions)
 		c.countInserted(versions, others)
+		c.countLapsed(versions, tombstones)
 	}
 	return nil
 }
@@ -130,10 +137,13 @@ func (c *Comparison) decide(ctx context.Context, versions []version) error {
 func (c *Comparison) decideResult(versions []version) {
 	c.applyRulings(versions)
 	c.place(versions)
-	if c.isReused(versions) {
+	if c.mayPassErased(versions) || mayUndoErased(versions) {
+		c.Revived++
+		c.Reused++
+	} else if c.isReused(versions) {
 		c.Reused++
 	}
-	if c.req.Cause == Load {
+	if c.req.Cause == Load || c.req.Cause == Exchange {
 		c.count(versions)
 	}
 }

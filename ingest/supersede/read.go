@@ -49,7 +49,10 @@ func (c *Comparison) compareKeys(ctx context.Context) error {
 		err = r.collectStaying(ctx)
 	}
 	if err == nil && len(changing) > 0 {
-		err = r.collectForeign(ctx)
+		err = r.collectOthers(ctx, c.req.Foreign, foreign, func(s schema.Shelf) bool { return s == schema.Current })
+	}
+	if err == nil {
+		err = r.collectOthers(ctx, c.req.Departed, departed, isDeleted)
 	}
 	for i := 0; i < len(changing) && err == nil; i++ {
 		err = r.collectChanging(ctx, changing[i])
@@ -145,15 +148,16 @@ func (r *keyReader) collectStaying(ctx context.Context) error {
 	return nil
 }
 
-func (r *keyReader) collectForeign(ctx context.Context) error {
-	for _, rows := range r.req.Foreign {
+// collectOthers reads some shelves of deliveries whose rows never move.
+func (r *keyReader) collectOthers(ctx context.Context, all []Rows, as role, wanted func(schema.Shelf) bool) error {
+	for _, rows := range all {
 		rows.Segments = slices.DeleteFunc(slices.Clone(rows.Segments), func(s schema.Segment) bool {
-			return s.IsShelved() || r.bounds.rulesOut(ctx, &s)
+			return !wanted(s.Shelf()) || r.bounds.rulesOut(ctx, &s)
 		})
-		for _, in := range r.addInputs(rows, foreign) {
+		for _, in := range r.addInputs(rows, as) {
 			err := r.req.eachBatch(ctx, in, r.hasher.ordinals, r.collectMatches)
 			if err != nil && !loss.Confirmed(err) {
-				return fmt.Errorf("read the keys of other sources: %w", err)
+				return fmt.Errorf("read the keys of other deliveries: %w", err)
 			}
 		}
 	}

@@ -207,6 +207,17 @@ func (s *Snapshot) LiveDeliveries(table uint32) map[string][]*Delivery {
 	return bySource
 }
 
+// Departed returns the last versions of a source's reverted and replaced files, while their rows can still be read.
+func (s *Snapshot) Departed(table uint32, source string) (all []*Delivery) {
+	for d := range s.entriesOf(table, func(e *entry) bool { return e.removed != 0 && !e.purged && !e.compaction }) {
+		isLast := d.Source == source && s.LastVersion(s.FirstVersion(d)).ID == d.ID
+		if isLast && !s.state.retypedSince(table, d.Removed) {
+			all = append(all, d)
+		}
+	}
+	return all
+}
+
 // AfterMoves returns the ID of the version that stands for a delivery whose rows have been moved, or else id.
 func (s *Snapshot) AfterMoves(id schema.ID) schema.ID {
 	for d, ok := s.Delivery(id); ok; {

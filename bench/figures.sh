@@ -1,0 +1,50 @@
+#!/usr/bin/env bash
+# Measures the figures of bench/README.md, which takes over an hour and needs an idle machine. Each step writes
+# DIR/STEP.txt and is left out if that exists, so the script can be interrupted and run again.
+# Usage, after make build rivals s3server mariadb: bench/figures.sh DIR [STEP...]
+set -euo pipefail
+mkdir -p "$1"
+out=$(realpath "$1") wanted=" ${*:2} " failed=0
+cd "$(dirname "$0")/.."
+
+[ -e "$out/version" ] || bin/assay version > "$out/version"
+bin/assay version | cmp -s - "$out/version" || { echo "$out has the figures of another build" >&2; exit 2; }
+
+step() { # NAME COMMAND...
+	[[ ! -e $out/$1.txt && ($wanted = '  ' || $wanted = *" $1 "*) ]] || return 0
+	echo "$1: ${*:2}"
+	if "${@:2}" > "$out/$1.partial" 2>&1; then
+		mv "$out/$1.partial" "$out/$1.txt"
+	else
+		echo "$1 failed; see $out/$1.partial" >&2
+		failed=1
+	fi
+}
+track() { step "$1" bin/assay bench rivals --track "$1" --runs 3 --out "$out" "${@:2}"; }
+gobench() { step "$1" go test -pgo=off -vet=off -timeout 1h -run - "./$2" -bench "$3" -benchtime "$4"; }
+
+track patients
+track own --rows 16000000 --cold
+track same --rows 16000000 --cold
+track load --rows 4000000 --engines assay,duckdb
+for name in tpch ssb groupby join; do track $name --engines assay,duckdb; done
+track untuned
+track untuned-same
+track wide --runs 9
+track cardinality --runs 2
+
+ASSAY_BENCH_ROWS=4000000 gobench nodes bench/conformance Spread 3x
+gobench idioms bench/conformance 'JoinsInTime|AsofJoin|StarBeside|WithMeans' 1x
+gobench losses bench/conformance KnownLosses 2x
+gobench switches bench/conformance Switches 3x
+gobench access bench/permissions 'LabBench|ListPolicy|Protected|Key' 10x
+gobench small cmd/assay 'TinyQuery' 8x
+gobench cache cmd/assay 'CacheHit|History$' 300x
+gobench upkeep node 'StandardView|Erasure' 10x
+gobench summaries node SummaryRefresh 1x
+gobench loads ingest 'ChecksPerTest|AmendingMonth|TenYears' 3x
+ASSAY_SOAK=1m step buckets go test -pgo=off -vet=off -count=1 -v -run 'TestSoak(DistantBucket|ColdQueries)' ./cmd/assay
+step mysql bench/mysql.sh bin/assay 2000000
+step hunt bin/assay bench hunt --only speed --seed 7712 --tables 4 --rows 1000000 --runs 2 --shrink 0
+step cliffs bin/assay bench hunt --only cliffs --seed 7721 --tables 1 --runs 2
+exit $failed

@@ -22,9 +22,28 @@ func KeepDigits(n logical.Node) logical.Node {
 
 	out := topProjection(n)
 	for _, c := range columns {
-		out.Exprs[c] = &expr.Cast{Operand: out.Exprs[c], To: expr.WidenScale(out.Exprs[c].Type(), StoredScale)}
+		shown := expr.DisplayType(out.Exprs[c].Type())
+		stored := expr.WidenScale(shown, StoredScale)
+		room := stored.Precision - stored.Scale
+		if shown.Precision-shown.Scale > room && !isDivided(n, c) && storedDigits(n) > room {
+			stored = shown // a mean needs as many digits before the point as its column has
+		}
+		out.Exprs[c] = &expr.Cast{Operand: out.Exprs[c], To: stored}
 	}
 	return out
+}
+
+// storedDigits returns the most digits before the point that a decimal column of the tables below n has.
+func storedDigits(n logical.Node) (most uint8) {
+	for _, in := range n.Inputs() {
+		most = max(most, storedDigits(in))
+	}
+	if _, ok := n.(*logical.Scan); ok {
+		for _, f := range n.Fields() {
+			most = max(most, f.Type.Precision-f.Type.Scale)
+		}
+	}
+	return most
 }
 
 // WarnOfZeros makes a query warn if it shows a division as 0 that is not. A plain AVG is left alone, since its exact

@@ -84,6 +84,9 @@ func (cc coverageCmd) printSlots(format string, all []coverage.Slot) error {
 	}
 
 	err := cli.PrintList(cc.term, format, all, header, func(s coverage.Slot) []any {
+		if s.Due != nil { // a file is late from that midnight, so the day before is its last
+			s.Due = new(s.Due.AddDate(0, 0, -1))
+		}
 		return []any{
 			s.Table, s.Period, s.Source, s.State, strings.Join(s.Marks, ","), s.Rows, s.Rejected, dateText(s.Due),
 			dateText(s.Loaded),

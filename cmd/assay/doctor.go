@@ -55,7 +55,7 @@ start.
 
 Each check prints one line, with advice if it fails. The exit code is 1 if any check fails.
 The checklist of the set-up follows. What remains there has the state todo, and is no failure.`,
-		Example: `  assay doctor --config /etc/assay.toml
+		Example: `  assay doctor --config /etc/assay/assay.toml
   assay doctor --data ./data --url http://127.0.0.1:8080`,
 	}
 	cli.FormatFlag(cmd, &format)

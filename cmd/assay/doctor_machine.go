@@ -71,7 +71,8 @@ func checkDisk(data string, minFree int64) []finding {
 
 	switch {
 	case err != nil:
-		return []finding{space, failed("durable writes", "grant this user write access", "%s", err)}
+		const remedy = "run this as the node's user, who alone should be able to write there"
+		return []finding{space, failed("durable writes", remedy, "%s", err)}
 	case took > slowSync:
 		return []finding{
 			space, failed("durable writes", "use a local SSD; fsync is slow or unreliable on network file systems",

@@ -32,7 +32,7 @@ func (sc serveCmd) command() *cobra.Command {
 		Long: `Run a node. Every flag can also be set as an environment variable (--node-id is ASSAY_NODE_ID) or in
 the --config file (node_id = "n1"). Flags override the environment, which overrides the file.`,
 		Example: `  assay serve --data ./assay-data
-  assay serve --config /etc/assay.toml`,
+  assay serve --config /etc/assay/assay.toml`,
 	}
 	file := cmd.Flags().String("config", "", "TOML configuration file")
 	for _, f := range config.Flags() {

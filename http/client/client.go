@@ -7,6 +7,7 @@ package client
 import (
 	"bytes"
 	"context"
+	"crypto/x509"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -140,6 +141,9 @@ func (c *Client) sendOnce(req *http.Request, base string) (*http.Response, error
 		if errors.As(err, &ue) {
 			err = ue.Err
 		}
+		if errors.As(err, new(x509.UnknownAuthorityError)) {
+			err = fmt.Errorf("%w (if the cluster has its own, set SSL_CERT_FILE to its ca.crt)", err)
+		}
 		return nil, &Unreachable{Base: base, Err: err}
 	}
 
@@ -152,6 +156,10 @@ func (c *Client) sendOnce(req *http.Request, base string) (*http.Response, error
 	raw, _ := io.ReadAll(io.LimitReader(resp.Body, maxErrorBytes))
 	if json.Unmarshal(raw, p) != nil {
 		p.Detail, p.Hint = "", proxyHint(resp.StatusCode)
+		if bytes.Contains(raw, []byte("HTTP request to an HTTPS server")) { // the words of Go's server
+			p.Detail = base + " takes only connections with TLS"
+			p.Hint = "set ASSAY_URL to the node's https:// address; sudo keeps it only with -E"
+		}
 	}
 
 	p.Status, p.outcome = resp.StatusCode, raw

@@ -7,8 +7,9 @@ mkdir -p "$1"
 out=$(realpath "$1") wanted=" ${*:2} " failed=0
 cd "$(dirname "$0")/.."
 
-[ -e "$out/version" ] || bin/assay version > "$out/version"
-bin/assay version | cmp -s - "$out/version" || { echo "$out has the figures of another build" >&2; exit 2; }
+build="$(git rev-parse --short HEAD) $(cksum < bin/assay)"
+[ -e "$out/build" ] || echo "$build" > "$out/build"
+[ "$build" = "$(cat "$out/build")" ] || { echo "$out has the figures of another build" >&2; exit 2; }
 
 step() { # NAME COMMAND...
 	[[ ! -e $out/$1.txt && ($wanted = '  ' || $wanted = *" $1 "*) ]] || return 0

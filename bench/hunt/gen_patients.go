@@ -53,6 +53,10 @@ func patientVariant(r random, v Variant) Variant {
 
 // patientQuery chains steps, each of which reads earlier ones and has the columns s (a source), p (a patient), n and v.
 func patientQuery(r random) query {
+	if r.percent(10) {
+		return deviationQuery(r)
+	}
+
 	var steps []string
 	add := func(sql string) { steps = append(steps, fmt.Sprintf("r%d (s, p, n, v) AS (%s)", len(steps), sql)) }
 	for _, table := range []string{"stays", "draws"} {
@@ -90,4 +94,15 @@ func patientStep(r random, a, b string) string {
 		"SELECT s, p, n, (SELECT "+oneOf(r, "COUNT(*)", "MAX(b.v)")+others+oneOf(r, ")", " AND b.n < a.n)")+from,
 		"SELECT a.s, "+side("p")+"a.n, b.n"+from+" ASOF "+oneOf(r, "", "LEFT ")+
 			"JOIN (SELECT * FROM "+b+" WHERE n IS NOT NULL) b ON a.p = b.p AND a.n > b.n WHERE a.n IS NOT NULL")
+}
+
+// deviationQuery aggregates over a joined mean. The few values repeat, so equal rows are counted first.
+func deviationQuery(r random) query {
+	const mean = " CROSS JOIN (SELECT AVG(v) AS m FROM stays) b"
+	const means = " JOIN (SELECT v % 3 AS k, AVG(id) AS m FROM stays WHERE id < 7 GROUP BY 1) b ON a.v % 4 = b.k"
+	term := oneOf(r, "(a.v - m) * (a.v - m)", "ABS(a.v - m)", "a.v * m")
+	return query("SELECT " + oneOf(r, "a.region", "a.v", "a.v % 2") + " AS x1, " + oneOf(r, "SUM", "AVG", "MAX") +
+		"(" + term + ") AS " + approxPrefix + "2" +
+		optional(", COUNT("+oneOf(r, "*", "m", "DISTINCT a.v")+") AS x3") +
+		" FROM draws a" + oneOf(r, mean, means, " LEFT"+means) + " GROUP BY 1")
 }

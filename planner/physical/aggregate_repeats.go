@@ -10,8 +10,9 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// minRepeats is how often a row must be expected to occur for counting to beat a long division in each.
-const minRepeats = 8
+// How often a row must occur for counting to beat a long division in each. A group costs as much as four divisions, so
+// the second bound keeps the loss small if the expectation is wrong.
+const minLikelyRepeats, minCertainRepeats = 8, 3
 
 // countRepeats has an aggregation over a joined fraction, such as SUM((value - mean) * (value - mean)), compute once
 // for all equal rows, and weigh the result by their number. Measurements have few digits, so they repeat. It reports
@@ -64,7 +65,8 @@ func (b *builder) rowsRepeat(n fragment.Node) bool {
 	case *fragment.HashJoin:
 		return b.rowsRepeat(n.Probe)
 	case *fragment.Scan:
-		return b.rowsPerCombination(n.Table, n.Columns[:n.Output]) >= minRepeats
+		return b.rowsPerCombination(n.Table, n.Columns[:n.Output], dependentColumns) >= minLikelyRepeats &&
+			b.rowsPerCombination(n.Table, n.Columns[:n.Output], independentColumns) >= minCertainRepeats
 	}
 	return false
 }

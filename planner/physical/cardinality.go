@@ -117,10 +117,15 @@ func (b *builder) distinctGroups(in fragment.Node, keys []int) float64 {
 	return out
 }
 
-// rowsPerCombination estimates how many rows of a table agree in some columns, or returns 0. Each further column counts
-// less, since they tend to depend on each other, as a unit does on its test. It includes hidden rows, so it may only
-// choose between plans that compute the same values.
-func (b *builder) rowsPerCombination(t *schema.Table, columns []uint32) float64 {
+// How much each further column adds to the number of combinations, as a factor of its exponent.
+const (
+	dependentColumns   = 0.25 // as they tend to be, like a unit and its test
+	independentColumns = 1
+)
+
+// rowsPerCombination estimates how many rows of a table agree in some columns, or returns 0. It includes hidden rows,
+// so it may only choose between plans that compute the same values.
+func (b *builder) rowsPerCombination(t *schema.Table, columns []uint32, independence float64) float64 {
 	totals, groups := b.snap.Totals(t.ID), 1.0
 	var distinct []float64
 	for _, id := range columns {
@@ -140,7 +145,7 @@ func (b *builder) rowsPerCombination(t *schema.Table, columns []uint32) float64 
 
 	slices.SortFunc(distinct, func(a, b float64) int { return cmp.Compare(b, a) })
 	for i, n := range distinct {
-		groups *= math.Pow(n, math.Pow(0.25, float64(i)))
+		groups *= math.Pow(n, math.Pow(independence, float64(i)))
 	}
 	return float64(totals.Rows) / max(groups, 1)
 }

@@ -375,7 +375,7 @@ func (r *linearRewrite) shrinks() bool {
 		}
 		ids = append(ids, scan.Columns[column])
 	}
-	return len(ids) > 0 && r.b.forScan(scan).rowsPerCombination(scan.Table, ids) >= 2
+	return len(ids) > 0 && r.b.forScan(scan).rowsPerCombination(scan.Table, ids, dependentColumns) >= 2
 }
 
 // groupByMappings groups by the keys of the lookups that have taken the place of joins, and reports whether e has any.

@@ -131,6 +131,8 @@ func TestStandardViewObeysRights(t *testing.T) {
 	s.as("ana").expect(values, "9.0", "")
 	s.sql("CREATE MASK ON labs (value) TO ana USING NULL")
 	s.as("ana").expect(values, "NULL", "")
+	s.sql("CREATE MASK ON labs_mapping (factor) TO ana USING NULL")
+	s.as("ana").refuses(values, "access-denied")
 
 	flagged := s.deliver("labs", "H2", "2025-02", resultColumns+"P3,GLU,7,mmol/L\n")
 	if len(flagged.Comparison.Differences) == 0 {

@@ -130,6 +130,9 @@ func (b *tableBinder) bindView(v *schema.Table, t *sqlparse.TableName, alias str
 	if hidden {
 		return nil, nil, b.notFound(t)
 	}
+	if err == nil {
+		err = b.catalog.checkMappingUnmasked(v)
+	}
 	if err != nil {
 		return nil, nil, err
 	}

@@ -3,6 +3,7 @@ package bind
 import (
 	"github.com/assaydb/assay/planner/bind/units"
 	"github.com/assaydb/assay/raft/measure"
+	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -15,6 +16,29 @@ func (cat *catalog) currentView(v *schema.Table) *schema.Table {
 	return measure.CurrentView(snap, v, func(t *schema.Table) map[uint32]bool {
 		return cat.policy.View(v).Reader.Access(t).Hidden
 	})
+}
+
+// checkMappingUnmasked refuses a standard view that would convert wrongly: a NULL factor means 1, and a NULL source
+// means every hospital.
+func (cat *catalog) checkMappingUnmasked(v *schema.Table) error {
+	snap, ok := cat.snapshot.(measure.Snapshot)
+	if !ok {
+		return nil
+	}
+	mapping, ok := measure.MappingBehind(snap, v)
+	if !ok {
+		return nil
+	}
+
+	masks := cat.policy.View(v).Reader.Access(mapping).Masks
+	for _, c := range measure.MappingColumns() {
+		if at := mapping.Column(c.Name); at >= 0 && masks[mapping.Columns[at].ID] != nil {
+			return errs.New(errs.Denied, "access-denied", "view %q cannot convert, because column %q of its mapping "+
+				"is masked", v.Name, c.Name).
+				WithHint("ask a steward to drop that mask, or read the results as delivered")
+		}
+	}
+	return nil
 }
 
 // noteUnits records what the columns of a table mean, for package units. A reader who cannot group by the unit is

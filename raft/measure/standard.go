@@ -231,3 +231,13 @@ func CurrentView(snap Snapshot, v *schema.Table, hidden func(*schema.Table) map[
 	now.View, now.Columns = defineView(t, mapping, columns, hidden(t), true)
 	return &now
 }
+
+// MappingBehind returns the mapping table of v, if that is a standard view.
+func MappingBehind(snap Snapshot, v *schema.Table) (*schema.Table, bool) {
+	t := resultsOf(snap, v)
+	if t == nil {
+		return nil, false
+	}
+	l, _ := linkOf(snap, t.ID)
+	return snap.TableByID(l.Mapping)
+}

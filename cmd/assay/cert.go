@@ -85,6 +85,9 @@ gossip.key is one line of 32 random bytes in base64, identical on all nodes.`,
 			fmt.Fprintf(cc.term.Out, "node %s: copy %s to it and start it with --node-id %s --certs DIR\n",
 				n.ID, filepath.Join(dir, n.ID), n.ID)
 		}
+		if created && len(nodes) == 1 {
+			fmt.Fprintln(cc.term.Out, "a single server needs only node.crt and node.key, as tls_cert and tls_key")
+		}
 		return nil
 	}
 	return cmd

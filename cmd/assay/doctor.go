@@ -88,6 +88,7 @@ func (dc doctorCmd) runChecks(ctx context.Context, file, data string) []finding 
 	if settings != nil {
 		all = append(all, checkDisk(settings.Data, settings.MinFreeDisk)...)
 		all = append(all, checkCertificates(settings)...)
+		all = append(all, checkServerCertificate(settings, time.Now())...)
 		all = append(all, checkAddress(ctx, settings)...)
 		all = append(all, checkTokenFile(settings.TokenFile)...)
 	}

@@ -3,6 +3,7 @@ package main
 import (
 	"cmp"
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"net"
@@ -134,6 +135,25 @@ func checkCertificates(s *config.Settings) []finding {
 		}
 	}
 	return all
+}
+
+// checkServerCertificate checks the one that clients see.
+func checkServerCertificate(s *config.Settings, now time.Time) []finding {
+	const check, notice = "tls_cert", 14 * 24 * time.Hour // automatic renewals come earlier
+	if s.TLSCert == "" {
+		return nil
+	}
+	pair, err := tls.LoadX509KeyPair(s.TLSCert, s.TLSKey)
+	if err != nil {
+		return []finding{failed(check, "set tls_cert and tls_key to a matching pair that this user can read", "%s", err)}
+	}
+
+	from, until := pair.Leaf.NotBefore, pair.Leaf.NotAfter
+	if now.Before(from) || until.Sub(now) < min(notice, until.Sub(from)/4) {
+		return []finding{failed(check, "renew it, unless the clock is wrong", "%s is valid only from %s to %s",
+			s.TLSCert, from.Format(time.DateOnly), until.Format(time.DateOnly))}
+	}
+	return []finding{passed(check, "%s is valid until %s", s.TLSCert, until.Format(time.DateOnly))}
 }
 
 // checkAddress reports the address that a cluster node would publish.

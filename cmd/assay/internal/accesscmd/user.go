@@ -131,6 +131,10 @@ func (c commands) createUser(ctx context.Context, server *client.Client, req api
 		return err
 	}
 	fmt.Fprintf(c.term.Err, "created user %s (roles: %s)\n", user.Name, cell(user.Roles))
+	if slices.Contains(user.Roles, access.Hospital) && len(user.Attributes[access.SourceAttribute]) == 0 {
+		fmt.Fprintf(c.term.Err, "warning: this user can send for no hospital yet; run assay user set %s --source CODE\n",
+			user.Name)
+	}
 
 	if status.Open {
 		return c.loginAs(ctx, server, req.Name, *req.Password)

@@ -26,6 +26,9 @@ race-servers race-packages: export CGO_ENABLED = 1
 # Property tests draw the same cases in every run, so that a change is not refused by chance. `make soak` draws others.
 export RAPID_SEED ?= $(SEED)
 
+# No test may find the credentials of the machine that it runs on.
+export AWS_EC2_METADATA_DISABLED := true
+
 GOFUMPT      := $(TOOLS)/gofumpt-v0.12.0
 GOLANGCI     := $(TOOLS)/golangci-lint-v2.15.0
 VERSITYGW    := $(TOOLS)/versitygw
@@ -56,12 +59,14 @@ deploy-test: $(NFPM) deploy-tools ## build a release, and try its packages, imag
 	PATH="$(DEPLOYTOOLS)/conda/bin:$(DEPLOYTOOLS)/prometheus/usr/bin:$$PATH:/usr/sbin" \
 		ASSAY_DEPLOY_TOOLS=$(DEPLOYTOOLS) ASSAY_NFPM=$(NFPM) $(FULLTEST) -timeout 60m -run '^TestDeploy' ./cmd/release
 
+$(DEPLOYTOOLS)/conda/.installed:
+	$(CONDA) -p $(@D) kubernetes-helm=4.2 kubernetes-server=1.34 kubernetes-client=1.34 etcd opentofu=1.11 \
+		terraform-provider-aws=6.46 docker-compose
+	touch $@
+
 # The package prometheus is only unpacked, because installing it would start a server.
-deploy-tools:
+deploy-tools: $(DEPLOYTOOLS)/conda/.installed
 	.ci/apt-install debootstrap iproute2 openssl qemu-user-static rpm systemd umoci
-	mkdir -p $(DEPLOYTOOLS)
-	[ -d $(DEPLOYTOOLS)/conda ] || $(CONDA) -p $(DEPLOYTOOLS)/conda kubernetes-helm=4.2 kubernetes-server=1.34 \
-		kubernetes-client=1.34 etcd opentofu=1.11 terraform-provider-aws=6.46 docker-compose
 	cd $(DEPLOYTOOLS) && { [ -d prometheus ] || { apt-get download prometheus && dpkg -x prometheus_*.deb prometheus; }; }
 	cd $(DEPLOYTOOLS) && { [ -d debian ] || { rm -rf debian.new && \
 		PATH="$$PATH:/usr/sbin" debootstrap --variant=minbase bookworm debian.new > debootstrap.log && mv debian.new debian; }; }
@@ -272,9 +277,12 @@ soak: build ## long fault tests for SOAKTIME (10m; cluster faults and power cuts
 ENGINES ?= $(CURDIR)/.tools/engines
 
 .PHONY: engines
-engines: rivals $(VERSITYGW) ## read the mirror and its catalog with Spark, Trino and PyIceberg, too, attach what they write, and confirm Athena's dialect; installs 3 GB with micromamba
-	[ -d $(ENGINES) ] || micromamba create -y -p $(ENGINES) -c conda-forge pyspark=4.1 pyiceberg=0.11 pyarrow trino-server=434
+engines: rivals $(VERSITYGW) $(ENGINES)/.installed ## read the mirror and its catalog with Spark, Trino and PyIceberg, too, attach what they write, and confirm Athena's dialect; installs 3 GB with micromamba
 	ASSAY_ENGINES=$(ENGINES) $(FULLTEST) -timeout 30m -run '^TestEngines' ./cmd/assay
+
+$(ENGINES)/.installed:
+	$(CONDA) -p $(@D) pyspark=4.1 pyiceberg=0.11 pyarrow trino-server=434
+	touch $@
 
 check: ## what CI runs: test, lint, race and integration, with STRICT=1 and BRIEF=1
 	.ci/run

@@ -28,7 +28,7 @@ async function each(ask, sql, queries) {
 // duckdb answers with the engine's own values, whose toString is its text form.
 async function duckdb({ setup = [], sql, queries }) {
   const { DuckDBInstance } = await import('@duckdb/node-api');
-  const instance = await DuckDBInstance.create(':memory:');
+  const instance = await DuckDBInstance.create(':memory:', { autoinstall_known_extensions: 'false' });
   const connection = await instance.connect();
   for (const statement of setup) {
     await connection.run(statement);

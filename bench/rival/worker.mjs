@@ -25,7 +25,8 @@ const text = (value) => (value === null || value === undefined ? null : String(v
 
 async function duckdb() {
   const { DuckDBInstance, version } = require('@duckdb/node-api');
-  const instance = await DuckDBInstance.create(join(folder, 'bench.duckdb'), { threads });
+  const settings = { threads, autoinstall_known_extensions: 'false' };
+  const instance = await DuckDBInstance.create(join(folder, 'bench.duckdb'), settings);
   const connection = await instance.connect();
   await connection.run("SET TimeZone='UTC'");
   await connection.run("SET default_null_order='nulls_first_on_asc_last_on_desc'");

@@ -125,7 +125,7 @@ func latestOf(snap *catalog.Snapshot, table uint32, source string) *pastPeriod {
 		if d.Source != source || !d.LiveAt(snap.Index()) || latest != nil && d.Added < latest.Added {
 			continue
 		}
-		if _, dated := calendar.Parse(d.Period); dated {
+		if _, dated := calendar.Parse(d.Period); dated && !d.KeepsDeletions() {
 			latest = d
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"time"
 
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/loss"
@@ -148,11 +149,17 @@ func (l *Loader) revert(ctx context.Context, delivery schema.ID) (*Receipt, erro
 		return nil, err
 	}
 
-	d, err := l.find(delivery)
+	d, held, err := l.lookup(delivery)
 	if err != nil {
 		return nil, err
 	}
-	table, _ := l.cfg.Catalog.Snapshot().TableByID(d.Table)
+	if held != nil { // whoever may take a live file back need not wait for a steward to decline this one
+		return l.decide(ctx, &catalog.DecideDelivery{
+			Delivery: delivery, Reason: "it was withdrawn", By: caller.Principal().Name, At: time.Now().UnixMicro(),
+		})
+	}
+	before := l.cfg.Catalog.Snapshot()
+	table, _ := before.TableByID(d.Table)
 	if err := catalog.CheckNotSummary(table); err != nil { // the catalog allows it, for a restore that lacks files
 		return nil, err
 	}
@@ -174,6 +181,9 @@ func (l *Loader) revert(ctx context.Context, delivery schema.ID) (*Receipt, erro
 	}
 	if res.Delivery.ID != d.ID && table.HasKey() { // its statements have gone with it
 		r.fromCatalog(l.cfg.Catalog.Snapshot().FirstVersion(d))
+	}
+	if table.HasKey() {
+		r.tellOfStatements(before, l.cfg.Catalog.Snapshot(), d)
 	}
 	r.CatalogIndex = res.Index
 	r.Redact(caller)

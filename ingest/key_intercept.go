@@ -207,9 +207,14 @@ func (op *keyedCommands) compareHere(ctx context.Context, task keyTask) (outcome
 			op.approveReused(ctx, &task)
 		}
 
+		var taken []*catalog.Delivery
+		req.Staying, taken = takeDeletionsBack(req.Staying, req.Arriving)
 		out, err := op.loader.compareAndMove(ctx, &task, req)
 		if err != nil {
 			return nil, op.loader.unlessOvertaken(op.before, op.id, err)
+		}
+		for _, d := range taken {
+			out.endDeletions(d)
 		}
 		out.Version = versions[task.Source]
 		outcomes = append(outcomes, out)
@@ -309,7 +314,15 @@ func (op *keyedCommands) addExchange(req *supersede.Request, before, after []*ca
 			req.Cause = supersede.Statement
 		}
 	}
-	req.Leaving = rowsOfAll(op.before, slices.DeleteFunc(before, func(d *catalog.Delivery) bool { return !gone[d.ID] }))
+
+	for _, d := range slices.DeleteFunc(before, func(d *catalog.Delivery) bool { return !gone[d.ID] }) {
+		isSameFile := func(o supersede.Rows) bool {
+			return o.Delivery.LoadedAt == d.LoadedAt && o.Delivery.Period == d.Period
+		}
+		rows := leavingRows(op.before, req.Table, d)
+		rows.Outlasted = rows.Outlasted && !slices.ContainsFunc(req.Arriving, isSameFile)
+		req.Leaving = append(req.Leaving, rows)
+	}
 }
 
 func (op *keyedCommands) warnOfRedefinition(ctx context.Context, t *schema.Table, outcomes []keyOutcome) {
@@ -320,9 +333,13 @@ func (op *keyedCommands) warnOfRedefinition(ctx context.Context, t *schema.Table
 		warn("rows-superseded", "table %q had %s, and now has %d", t.Name, plural.Count(was, "row"), is)
 	}
 
-	var repeated, apart int64
+	var repeated, apart, suppressed int64
 	for _, o := range outcomes {
-		repeated, apart = repeated+o.Repeated, apart+o.Apart
+		repeated, apart, suppressed = repeated+o.Repeated, apart+o.Apart, suppressed+o.Suppressed
+	}
+	if suppressed > 0 {
+		warn("rows-superseded", "%s stayed out for having the former key of a deleted result; if they are other "+
+			"results, revert their files and send them again", plural.Count(suppressed, "row"))
 	}
 	if repeated > 0 && sink.Sorts(t) {
 		warn("line-order-unknown", "%s had the key of another in the same file; the table does not keep the order of "+

@@ -41,7 +41,8 @@ type keyCheck struct {
 	alone    bool // it was compared with no other delivery; see Loader.Intercept
 	outcome  keyOutcome
 
-	replaces    bool
+	replaces    bool // a live file, or one that was reverted after a DELETE
+	rolls       bool
 	lacksSource bool // other files of the table have one
 }
 
@@ -141,15 +142,12 @@ func (c *conversion) compareKeys(ctx context.Context) (err error) {
 		switch {
 		case check.alone:
 		case ld.req.replaces() && (d.Named && d.Slot() == ld.req.slot() || t.Reference && !ld.req.named()):
-			req.Leaving = append(req.Leaving, supersede.Rows{Delivery: d, Segments: snap.RowsOf(d.ID)})
+			req.Leaving = append(req.Leaving, leavingRows(snap, t, d))
 		default:
 			req.Staying = append(req.Staying, d)
 		}
 	}
 
-	if !check.alone {
-		req.Departed = rowsOfAll(snap, snap.Departed(t.ID, ld.req.Source))
-	}
 	if ld.req.Source != "" && !check.alone {
 		req.Foreign = rowsOfAll(snap, foreignTo(ld.req.Source, bySource))
 		req.ForeignIsHidden = len(req.Foreign) > 0 && !ld.sender.SeesDelivery(t, "")
@@ -159,7 +157,10 @@ func (c *conversion) compareKeys(ctx context.Context) (err error) {
 			check.lacksSource = true
 		}
 	}
-	check.replaces = len(req.Leaving) > 0
+	check.replaces = len(req.Leaving) > 0 || slices.ContainsFunc(live, func(d *catalog.Delivery) bool {
+		return d.KeepsDeletions() && d.Period == own.Period && d.Export == own.Export
+	})
+	check.rolls = ld.req.isRolling()
 
 	if check.Comparison, err = supersede.Compare(ctx, req); err != nil {
 		return ld.loader.unlessOvertaken(snap, t.ID, err)
@@ -236,6 +237,10 @@ func (c *conversion) describeResults(r *Receipt) (hold string) {
 	hold = fmt.Sprintf("the key (%s) of %s names another patient than before; approve the delivery if it corrects "+
 		"the patient, and reject it and add a column to the key if the laboratory reuses its numbers",
 		key, plural.Count(check.Reused, "result"))
+	if check.Revived == check.Reused {
+		hold = fmt.Sprintf("this file brings back %s that may have been erased or deleted under another patient or "+
+			"key; approve the delivery if that is right", plural.Count(check.Revived, "result"))
+	}
 	r.warn("%s", hold)
 	return hold
 }
@@ -244,11 +249,16 @@ func (c *conversion) describeResults(r *Receipt) (hold string) {
 func (check *keyCheck) describeStatements(r *Receipt) {
 	if n := check.StillDeleted; n > 0 {
 		text := describeStillDeleted(n)
-		if check.replaces { // the sender may mean to start the period afresh
+		if check.replaces || !check.rolls && 2*n > r.Accepted { // the sender may mean to start afresh
 			r.warn("%s", text)
 		} else { // a cumulative source repeats it for ever
 			r.Notes = append(r.Notes, text)
 		}
+	}
+	if d := check.OutrankedBy; d != nil {
+		r.warn("%s of this file stayed out, because of a DELETE in a file for %s that has since been reverted or "+
+			"replaced; if that file had the wrong period, have a steward revert delivery %s",
+			plural.Count(check.Outranked, "result"), cmp.Or(d.Export, d.Period), d.ID)
 	}
 	if n := check.Undeleted; n > 0 {
 		r.Losses = append(r.Losses, r.lossOf("undeleted", n, "this file brings back %s that a DELETE had removed; if "+
@@ -266,7 +276,8 @@ func (check *keyCheck) describeStatements(r *Receipt) {
 
 func describeStillDeleted(n int64) string {
 	return fmt.Sprintf("this file repeats %s, which %s deleted; to bring a result back, send its line in a file of "+
-		"its own, for the latest period, with force=1 and mode=append",
+		"its own, for the latest period, with force=1 and mode=append; for all of them, have a steward revert the "+
+		"DELETE, or the delivery in the state deletions",
 		plural.Count(n, "deleted result"), plural.Pick(n, "stays", "stay"))
 }
 

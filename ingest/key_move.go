@@ -47,6 +47,10 @@ type keyOutcome struct {
 	Footprints []catalog.Document `json:"footprints"`
 	Repeated   int64              `json:"repeated"`
 	Apart      int64              `json:"apart"`
+	Suppressed int64              `json:"suppressed"`
+
+	// These keep the deletions of files that leave, or hand them back. Such a task runs where it was made.
+	deletions []catalog.Command
 }
 
 // moved is the next version of a delivery, or for a statement a further part of it.
@@ -108,8 +112,8 @@ func (l *Loader) compareAndMove(ctx context.Context, task *keyTask, req supersed
 
 func (task *keyTask) errReused(c *supersede.Comparison) error {
 	if c.Revived > 0 {
-		return errs.New(errs.Conflict, "reused-keys", "in source %q, %s would count under another patient than "+
-			"last, and %d may be an erased patient's; nothing was changed",
+		return errs.New(errs.Conflict, "reused-keys", "in source %q, %s would count under another patient or key "+
+			"than last, and %d may have been erased or deleted; nothing was changed",
 			task.Source, plural.Count(c.Reused, "result"), c.Revived).
 			WithHint("to go on all the same, %s", task.howToApprove)
 	}
@@ -125,12 +129,23 @@ func (l *Loader) writeMoves(
 	ctx context.Context, snap *catalog.Snapshot, task *keyTask, c *supersede.Comparison,
 ) (keyOutcome, error) {
 	out := keyOutcome{Source: task.Source, Footprints: c.Footprints(), Repeated: c.Repeated, Apart: c.Apart}
+	out.Suppressed = c.Suppressed
 	for _, m := range c.Moves() {
 		next, err := l.writeMove(ctx, snap, task, c, m)
 		if err != nil {
 			return out, fmt.Errorf("rewrite delivery %s: %w", m.Delivery.ID, err)
 		}
 		out.Moved = append(out.Moved, next)
+	}
+	for _, file := range c.Outlasted() {
+		commit, err := l.keepDeletions(ctx, task, c, file)
+		if err != nil {
+			return out, fmt.Errorf("keep the deletions of delivery %s: %w", file.ID, err)
+		}
+		if stale, ok := keptDeletionsOf(snap, file); ok { // a restore has brought the file back
+			out.endDeletions(stale)
+		}
+		out.deletions = append(out.deletions, commit)
 	}
 	failpoint.Hit("keys/moved")
 	return out, nil
@@ -204,6 +219,7 @@ func (l *Loader) supersession(
 
 	for _, o := range outcomes {
 		whole.Read[o.Source] = o.Version
+		whole.Commands = slices.Concat(whole.Commands, o.deletions)
 		whole.Footprints = append(whole.Footprints, o.Footprints...)
 		for _, m := range o.Moved {
 			rows.Change.Rows += m.Rows

@@ -77,6 +77,7 @@ type Receipt struct {
 	Fixed        []string              `json:"fixed,omitempty"`         // what a table's first load decided
 	Warnings     []string              `json:"warnings"`                // values or rows may be wrong
 	Notes        []string              `json:"notes,omitempty"`         // how the file was read
+	Aftermath    []string              `json:"aftermath,omitempty"`     // of a revert, for earlier statements
 	Record       *StoredRecord         `json:"source_record,omitempty"` // as of this delivery
 	Seen         *Seen                 `json:"seen,omitempty"`          // a steward has looked at the breaches
 

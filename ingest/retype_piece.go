@@ -117,7 +117,7 @@ func (op *retyping) unexamined() (wave []pieces.Piece[retypeTask]) {
 			}
 			wave = append(wave, p)
 		}
-		if d.Source != "" && e.Proves {
+		if d.Source != "" && e.Proves && !d.KeepsDeletions() {
 			bySource[d.Source] = *e.Form
 		}
 	}

@@ -89,7 +89,7 @@ func (l *Loader) latestFile(
 	var files []*catalog.Delivery
 	inTurn, ofStatement := 0, statementOptions()
 	for d := range snap.Deliveries(table) {
-		isFile := d.Amends.IsZero() && d.Options != ofStatement && d.RecordsIn > 0
+		isFile := d.Amends.IsZero() && d.Options != ofStatement && d.RecordsIn > 0 && !d.KeepsDeletions()
 		if d.Source != source || d.Removed != 0 || !isFile {
 			continue
 		}

@@ -40,6 +40,8 @@ func (s *systemTables) deliveryHead(t *schema.Table, d *catalog.Delivery) []sche
 		} else if s.retired != nil && s.retired(s.snap, d) {
 			state = "retired"
 		}
+	} else if d.KeepsDeletions() {
+		state = "deletions"
 	}
 	return []schema.Value{
 		schema.TextValue(d.ID.String()), schema.TextValue(t.Name), schema.TextValue(d.Source),

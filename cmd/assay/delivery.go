@@ -108,7 +108,7 @@ func (dc deliveryCmd) revertCommand() *cobra.Command {
 	var reused reusedFlag
 	cmd := &cobra.Command{
 		Use:   "revert ID",
-		Short: "Revert a delivery and restore the one it replaced",
+		Short: "Revert a delivery and restore the one it replaced, or withdraw a held one",
 		Args:  cobra.ExactArgs(1),
 		RunE: dc.remote.Run(func(ctx context.Context, c *client.Client, args []string) error {
 			var r client.Receipt
@@ -118,8 +118,13 @@ func (dc deliveryCmd) revertCommand() *cobra.Command {
 			}
 
 			back := "it had not replaced anything"
-			if r.Replaced != nil {
+			if r.State == "rejected" {
+				back = "it had never counted, and can no longer be approved"
+			} else if r.Replaced != nil {
 				back = *r.Replaced + " is live again"
+			}
+			for _, note := range r.Aftermath {
+				back += "\nnote: " + note
 			}
 			_, err := fmt.Fprintf(dc.term.Out, "delivery %s reverted; %s\n", args[0], back)
 			return err

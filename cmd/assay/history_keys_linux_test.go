@@ -118,7 +118,7 @@ func (h *keyedHistory) must(request string) string {
 // model returns the latest version of each result by source and key, even if it is withdrawn or deleted.
 func (h *keyedHistory) model() map[string]trueResult {
 	latest := map[string]trueResult{}
-	for _, e := range h.liveFiles() {
+	for _, e := range h.rankedFiles() {
 		for key, line := range e.lastLines() {
 			r, was := *line, latest[e.lab.name+"|"+key]
 			overruled := was.added != 0 && was.value == r.value && !r.withdrawn
@@ -165,14 +165,6 @@ func (h *keyedHistory) deliver(e *labExport) {
 			fresh[r.key()] = true
 		}
 	}
-	lapsed := map[string]bool{} // these are told as undeleted while the history has their tombstones
-	for _, old := range h.files {
-		for _, r := range old.rows {
-			if old.lab == e.lab && fresh[r.key()] && (r.deleted || r.suppressed) {
-				lapsed[r.key()] = true
-			}
-		}
-	}
 	tried := h.load(h.node(), e, "&rehearse=1", e.csv())
 	r := h.load(h.node(), e, "", e.csv())
 	h.files = append(h.files, e)
@@ -180,8 +172,7 @@ func (h *keyedHistory) deliver(e *labExport) {
 
 	n := r.Results.Counts
 	sum := n.New + n.Unchanged + n.Amended + n.Withdrawn + n.Outdated + n.Repeated
-	told := len(fresh) - int(n.New-n.Undeleted)
-	if n != tried.Results.Counts || sum != r.Accepted || told < 0 || told > len(lapsed) {
+	if n != tried.Results.Counts || sum != r.Accepted || int(n.New-n.Undeleted) != len(fresh) {
 		h.t.Fatalf("%d accepted and %d new: %+v; the dry run said %+v", r.Accepted, len(fresh), n, tried.Results)
 	}
 }

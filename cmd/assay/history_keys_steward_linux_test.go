@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -10,18 +11,24 @@ import (
 
 // The steps of TestHistoriesWithKeys in which files meet a steward's decisions.
 
-// liveFiles returns the lowest first.
-func (h *keyedHistory) liveFiles() []*labExport {
-	live := slices.DeleteFunc(slices.Clone(h.files), func(e *labExport) bool { return !e.live })
-	slices.SortStableFunc(live, func(a, b *labExport) int { return a.month - b.month })
-	return live
+// rankedFiles returns the lowest first.
+func (h *keyedHistory) rankedFiles() []*labExport {
+	return slices.SortedStableFunc(slices.Values(h.files), func(a, b *labExport) int { return a.month - b.month })
 }
+
+func (h *keyedHistory) liveFiles() []*labExport {
+	return slices.DeleteFunc(h.rankedFiles(), func(e *labExport) bool { return !e.live })
+}
+
+// stands reports whether a line has a bearing on the table. A deletion outlasts its file.
+func (e *labExport) stands(r *trueResult) bool { return e.live || r.deleted && !r.suppressed }
 
 func (e *labExport) lastLines() map[string]*trueResult {
 	last := map[string]*trueResult{}
 	for i, r := range e.rows {
 		last[r.key()] = &e.rows[i]
 	}
+	maps.DeleteFunc(last, func(_ string, r *trueResult) bool { return !e.stands(r) })
 	return last
 }
 
@@ -36,12 +43,23 @@ func (h *keyedHistory) exchange(leaving []*labExport, arriving ...*labExport) {
 	for _, e := range arriving {
 		e.live = true
 	}
+	freeValues := map[string][]int{}
+	for _, e := range leaving {
+		for key, r := range e.lastLines() {
+			if !r.deleted && !r.withdrawn {
+				freeValues[key] = append(freeValues[key], r.value)
+			}
+		}
+	}
+
 	lab := slices.Concat(leaving, arriving)[0].lab
 	deletedValues, below := map[string][]int{}, map[string][]*trueResult{}
-	for _, e := range slices.DeleteFunc(h.liveFiles(), func(e *labExport) bool { return e.lab != lab }) {
-		e.live = !slices.Contains(leaving, e)
-		for key, r := range e.lastLines() {
-			if slices.Contains(arriving, e) && slices.Contains(deletedValues[key], r.value) {
+	for _, e := range slices.DeleteFunc(h.rankedFiles(), func(e *labExport) bool { return e.lab != lab }) {
+		lines := e.lastLines()
+		e.live = e.live && !slices.Contains(leaving, e)
+		for key, r := range lines {
+			repeats := slices.Contains(deletedValues[key], r.value) && !slices.Contains(freeValues[key], r.value)
+			if slices.Contains(arriving, e) && repeats {
 				r.suppress()
 			}
 			for _, line := range e.rows {
@@ -54,7 +72,7 @@ func (h *keyedHistory) exchange(leaving []*labExport, arriving ...*labExport) {
 			}
 
 			isRecorded := r.suppressed && slices.ContainsFunc(below[key], func(o *trueResult) bool { return o.deleted })
-			if e.live {
+			if e.stands(r) {
 				below[key] = append(below[key], r)
 			} else if r.deleted && !isRecorded {
 				for _, earlier := range below[key] {
@@ -71,7 +89,7 @@ func (h *keyedHistory) update() {
 	h.deliver(h.next(lab))
 	out := h.must("POST /v1/sql?format=csv UPDATE labs SET value = value + 5000 WHERE _source = '" + lab.name + "'")
 	updated := map[string]*trueResult{}
-	for _, e := range h.liveFiles() {
+	for _, e := range h.rankedFiles() {
 		for key, r := range e.lastLines() {
 			if e.lab == lab {
 				updated[key] = r

@@ -86,11 +86,7 @@ func TestKeyGivesAClerkNoMoreRights(t *testing.T) {
 	n.load("2025-01", "A,P1,,1,F")
 	n.sql("INSERT INTO labs (id, patient) VALUES ('I', 'P1'), ('J', 'P9'), ('K', NULL)")
 
-	const password = " IDENTIFIED BY '" + samplePassword + "'"
-	n.sql("CREATE USER root" + password + " DEFAULT ROLE administrator")
-	n.admin = "root"
-	n.sql("CREATE USER clerk" + password + " DEFAULT ROLE hospital ATTRIBUTE source = ('H1')")
-	n.admin = "clerk"
+	n.becomeClerk()
 	n.says(fmt.Sprintf("POST /v1/deliveries/%s/revert?approve_reused=1", replacement.DeliveryID), "reused-keys")
 	n.counts("2025-03", "I,P1,,3,F J,,,3,F K,P1,,3,F", supersede.Counts{New: 3, AlsoInserted: 1})
 }

@@ -146,22 +146,6 @@ func TestKeyInSeveralMonthsOfAnExport(t *testing.T) {
 	n.has("A=2")
 }
 
-func TestKeyTellsOfADeletionThatLeftWithItsFile(t *testing.T) {
-	eachKindOfExport(t, func(n *keyedNode) {
-		const rows = "A,P1,2025-01-05,1,F B,P1,2025-01-05,1,F "
-		january := n.load("2025-01", rows+"C,P1,2025-01-05,1,F")
-		n.must(n.change("DELETE FROM labs WHERE id = 'B'"))
-		n.sql("DELETE FROM labs WHERE id <> 'B'")
-		n.act("revert", january)
-		n.sql("ALTER TABLE labs ADD COLUMN ward VARCHAR")
-		n.must(`PUT /v1/tables/labs {"policy":{"columns":"add"}}`)
-		n.counts("2025-01", rows+"C,P2,2025-01-05,1,F", supersede.Counts{New: 3, Undeleted: 1})
-		n.counts("2025-02", rows+"D,P1,2025-02-05,1,F", supersede.Counts{New: 1, Unchanged: 2})
-		n.must("POST /v1/tables/labs/retype?column=value&type=VARCHAR")
-		n.counts("2025-03", rows+"E,P1,2025-03-05,1,F", supersede.Counts{New: 1, Unchanged: 2})
-	})
-}
-
 func TestKeyedApprovalUndoesNoStatementUnseen(t *testing.T) {
 	eachKindOfExport(t, func(n *keyedNode) {
 		const rows = "A,P1,2025-01-05,2,C B,P1,2025-01-05,2,C C,P2,2025-02-05,2,C"

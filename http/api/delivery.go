@@ -12,7 +12,7 @@ type Delivery struct {
 	Table      string        `json:"table"`
 	Source     string        `json:"source"`
 	Period     string        `json:"period"`
-	State      string        `json:"state"` // live, superseded, reverted, retired, held or rejected
+	State      string        `json:"state"` // live, superseded, reverted, retired, held, rejected or deletions
 	SHA256     schema.Digest `json:"sha256"`
 	BytesIn    int64         `json:"bytes_in"`
 	RecordsIn  int64         `json:"records_in"`

@@ -45,7 +45,8 @@ type Receipt struct {
 	HeldFor      string   `json:"held_for"`
 	Warnings     []string `json:"warnings"`
 	Notes        []string `json:"notes,omitempty"`
-	Fixed        []string `json:"fixed,omitempty"` // what a table's first load decided
+	Fixed        []string `json:"fixed,omitempty"`     // what a table's first load decided
+	Aftermath    []string `json:"aftermath,omitempty"` // of a revert, for earlier statements
 	Raw          []byte   `json:"-"`
 }
 

@@ -111,9 +111,12 @@ func TestHold(t *testing.T) {
 		}
 	}
 
-	if a := r.send(t, "POST", path+"/revert", ""); a.status < 400 {
+	if a := r.send(t, "POST", path+"/revert", ""); !strings.Contains(a.body, `"state":"rejected"`) ||
+		r.send(t, "POST", path+"/approve", "").code() != "already-rejected" {
 		t.Errorf("revert of what is held: %d %s", a.status, a.body)
 	}
+
+	path = "/v1/deliveries/" + r.put(t, slot+"2025-02", codes(10, "A"), http.StatusAccepted).ID
 	if a := r.send(t, "POST", path+"/approve", ""); a.status != 200 || strings.Contains(a.body, `"state"`) ||
 		r.count(t, "labs") != "110" {
 		t.Errorf("approve: %d %s", a.status, a.body)

@@ -49,7 +49,7 @@ func (h deliveryHandlers) routes() []route {
 		{
 			method: "POST", path: "/v1/deliveries/{id}/revert", handle: approvingReused(h.revert),
 			id: "revertDelivery", tag: "deliveries",
-			summary: "Revert a delivery and restore the one it replaced",
+			summary: "Revert a delivery and restore the one it replaced, or withdraw a held one",
 			rule:    gate.Needs(access.Load), audit: trail.Ahead,
 			params:    []string{"approve_reused"},
 			request:   noBody(),
@@ -287,6 +287,8 @@ func describeDelivery(table string, snap *catalog.Snapshot, d *catalog.Delivery)
 		} else if lifecycle.IsRetired(snap, d) {
 			v.State = "retired"
 		}
+	} else if d.KeepsDeletions() {
+		v.State = "deletions"
 	}
 	return v
 }

@@ -89,7 +89,7 @@ var queryMeanings = map[string]meaning{
 	"exportGrid state":   {"only the hospitals that have a slot in this state", coverage.GridStates()},
 	"listDeliveries state": {
 		"only the deliveries in this state",
-		[]string{"live", "superseded", "reverted", "retired", "held", "rejected"},
+		[]string{"live", "superseded", "reverted", "retired", "held", "rejected", "deletions"},
 	},
 	"listJobs state": {
 		"only the jobs in this state",

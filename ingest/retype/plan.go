@@ -125,6 +125,10 @@ func (p *Plan) tryConversion(ctx context.Context, r *reading) error {
 
 func (p *Plan) refusal(delivery schema.ID, why convert.Reason) error {
 	reason, hint := why.String(), "choose a wider type, declare the notation, or UPDATE those rows first"
+	if slices.ContainsFunc(p.Segments, func(s schema.Segment) bool { return s.IsShelved() }) {
+		hint = "choose a wider type, or declare the notation; a key also keeps superseded, updated and deleted rows, " +
+			"which go only when their delivery is reverted"
+	}
 	if why == convert.IsCode {
 		reason, hint = "has a leading zero or plus sign, which a number would lose", "force=1 accepts that loss"
 	}

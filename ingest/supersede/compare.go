@@ -33,6 +33,8 @@ type Rows struct {
 	Delivery *catalog.Delivery
 	Segments []schema.Segment
 	Spool    *Spool // instead of Segments, in the order of their lines
+
+	Outlasted bool // they leave, but their deletions stay; see Comparison.Outlasted
 }
 
 // Request describes a change to one source.
@@ -52,10 +54,6 @@ type Request struct {
 	// move. If they are hidden from the caller, only one that names the same patient is counted.
 	Foreign         []Rows
 	ForeignIsHidden bool
-
-	// Departed has the source's files that were reverted or replaced. Their deletions no longer hold, but a Load that
-	// brings such a result back must tell.
-	Departed []Rows
 
 	// Export has the period of a rolling export and those of its months. A result whose date was corrected may have
 	// been in any of them.
@@ -102,12 +100,17 @@ type Comparison struct {
 	Periods []string // of the staying deliveries within reach
 	Apart   int64    // versions that both count, because they are beyond each other's reach
 	Divided int64    // rows whose key another month of the same export has too
-	Revived int64    // of Reused, those whose latest version may have been erased
+	Revived int64    // of Reused, those whose latest version may have been erased or deleted
+
+	Suppressed  int64             // rows that stay out, because their result was deleted under the former key
+	Outranked   int64             // lines that do not count, because their result was deleted in a later file that has left
+	OutrankedBy *catalog.Delivery // which keeps such a deletion
 
 	req        Request
 	inputs     []*input // by position
 	rows       int64    // of all inputs
 	marks      marks
+	settled    marks // rows that have moved before the keys are compared
 	footprints footprints
 	lost       *catalog.Delivery   // it leaves, and its keys cannot be read
 	erased     []*catalog.Delivery // that stay, and may have lost a row that superseded another patient's; lowest first
@@ -122,7 +125,6 @@ const (
 	arriving
 	leaving
 	foreign
-	departed
 )
 
 // input is a segment or a spool. The rows of all inputs are numbered consecutively, by their position.
@@ -131,6 +133,7 @@ type input struct {
 	segment  schema.Segment
 	spool    *Spool
 	retained bool // a sort keeps the batches of the spool
+	outlasts bool // its tombstones are kept, although their file leaves
 	role     role
 	shelf    schema.Shelf
 	first    int64 // position
@@ -155,11 +158,15 @@ func newComparison(ctx context.Context, req Request, nearOnly bool) (*Comparison
 	c := &Comparison{req: req, nearOnly: nearOnly, footprints: footprints{snap: req.Snapshot, table: req.Table}}
 	c.marks = c.newMarks()
 
-	var err error
-	if req.Table.HasKey() {
+	for _, rows := range req.Arriving {
+		c.addInputs(rows, arriving)
+	}
+
+	err := c.suppressUnderFormerKey(ctx)
+	if err == nil && req.Table.HasKey() {
 		err = c.compareKeys(ctx)
-	} else {
-		c.clearShelves()
+	} else if err == nil {
+		err = c.clearShelves(ctx)
 	}
 	if err == nil {
 		err = c.marks.finish(ctx)
@@ -175,6 +182,7 @@ func newComparison(ctx context.Context, req Request, nearOnly bool) (*Comparison
 func (c *Comparison) Close() {
 	if c != nil {
 		c.marks.close()
+		c.settled.close()
 	}
 }
 
@@ -189,6 +197,7 @@ func (c *Comparison) addInputs(rows Rows, r role) []*input {
 	}
 	for _, s := range rows.Segments {
 		in := &input{delivery: rows.Delivery, segment: s, role: r, shelf: s.Shelf(), first: c.rows}
+		in.outlasts = rows.Outlasted && in.shelf.IsTombstone()
 		c.inputs = append(c.inputs, in)
 		c.rows += s.Rows
 	}
@@ -205,18 +214,4 @@ func (c *Comparison) inputAt(position int64) *input {
 		}
 	}
 	return c.inputs[lo]
-}
-
-func (c *Comparison) clearShelves() {
-	for _, rows := range c.req.Arriving {
-		for _, in := range c.addInputs(rows, arriving) {
-			if in.shelf == schema.Current || isOutOfPlay(in.shelf) {
-				continue
-			}
-			in.moves[schema.Current] = in.segment.Rows
-			for row := range in.segment.Rows {
-				c.marks.add(in.first+row, moveTo(schema.Current))
-			}
-		}
-	}
 }

@@ -13,6 +13,10 @@ func (c *Comparison) count(versions []version) {
 	before := find(versions, func(v *version) bool { return v.role != arriving && v.shelf != schema.Overruled })
 	stays := find(versions, func(v *version) bool { return v.role == staying && v.ruled != schema.Overruled })
 	isLate := stays != nil && stays.rank > line.rank
+	if isLate && stays.delivery.KeepsDeletions() {
+		c.Outranked++
+		c.OutrankedBy = stays.delivery
+	}
 
 	switch {
 	case isLate && line.values != stays.values && line.values != stays.original:
@@ -44,15 +48,6 @@ func (c *Comparison) count(versions []version) {
 	wasUpdated := before != nil && before.original != 0 && !isDeleted(before.shelf)
 	if wasUpdated && now != nil && (now.values != before.values || before.shelf == schema.Updated) {
 		c.Overwritten++
-	}
-}
-
-// countLapsed notes a new result whose deletion has left the table together with its file.
-func (c *Comparison) countLapsed(versions, tombstones []version) {
-	line := &versions[0]
-	isSame := func(o *version) bool { return !areOthers(o.patient, line.patient) }
-	if len(versions) == 1 && line.role == arriving && line.counts && find(tombstones, isSame) != nil {
-		c.Undeleted++
 	}
 }
 

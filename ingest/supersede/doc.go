@@ -8,6 +8,7 @@
 //	rank.go      rank the versions of each key, and mark the rows that move
 //
 // The last pass applies earlier statements (ruling.go), compares patients (patients.go) and counts (count.go).
+// A deletion outlasts its file (deletions.go) and its key (former_key.go).
 //
 // For a table without a key, a [Sample] tells whether it needs one.
 //

@@ -64,12 +64,15 @@ func (m *marks) finish(ctx context.Context) error {
 
 // of returns the marks of some ascending positions. They are valid until the next call.
 func (m *marks) of(positions []int64) ([]mark, error) {
+	if m.file == nil {
+		m.buf = append(m.buf[:0], make([]byte, len(positions))...)
+		return m.buf, nil
+	}
+
 	first := positions[0]
 	m.buf = append(m.buf[:0], make([]byte, positions[len(positions)-1]-first+1)...)
-	if m.file != nil {
-		if _, err := m.file.ReadAt(m.buf, first); err != nil && err != io.EOF {
-			return nil, fmt.Errorf("read spool: %w", err)
-		}
+	if _, err := m.file.ReadAt(m.buf, first); err != nil && err != io.EOF {
+		return nil, fmt.Errorf("read spool: %w", err)
 	}
 	for i, position := range positions {
 		m.buf[i] = m.buf[position-first]

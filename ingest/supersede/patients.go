@@ -19,6 +19,11 @@ func (v *version) hasPatient() bool {
 	return v.named() != 0 && !isOutOfPlay(v.shelf) && !isRuled(v.shelf) && !isRuled(v.ruled)
 }
 
+// isUndeleted reports whether the change ends the deletion that had suppressed a row.
+func (v *version) isUndeleted() bool {
+	return v.role == staying && v.shelf == schema.Suppressed && !isRuled(v.ruled)
+}
+
 // isReused reports whether a change gives a key to another patient in a way that no steward has approved yet.
 func (c *Comparison) isReused(versions []version) bool {
 	if c.req.Cause != Exchange && find(versions, func(v *version) bool { return v.disputed }) != nil {
@@ -38,13 +43,14 @@ func (c *Comparison) isReused(versions []version) bool {
 	for i := range versions {
 		v := &versions[i]
 		was := counterpart(versions, i)
-		isNew := v.role == arriving && (was == nil || was.shelf.IsTombstone())
-		if !isNew || owner == nil || !v.hasPatient() || v.named() == owner.named() {
+		isNew := v.role == arriving && (was == nil || was.shelf.IsTombstone()) && v.hasPatient()
+		if !isNew && !v.isUndeleted() || owner == nil || !areOthers(v.named(), owner.named()) {
 			continue
 		}
 		approved := func(o *version) bool {
 			restates := v.rank < owner.rank || o.role == leaving && c.req.Cause == Exchange
-			return o.role != arriving && !o.shelf.IsTombstone() && o.patient == v.named() && restates
+			wasKnown := o.role != arriving && !o.shelf.IsTombstone() && !o.isUndeleted()
+			return wasKnown && o.patient == v.named() && restates
 		}
 		if find(versions, approved) == nil {
 			return true
@@ -119,12 +125,12 @@ func (c *Comparison) mayPassErased(versions []version) bool {
 	return erased != nil && Order(erased, versions[0].delivery) < 0
 }
 
-// mayUndoErased reports whether a result returns as it was before an UPDATE whose own row is gone. That row may have
-// been given to another patient, who was then erased.
-func mayUndoErased(versions []version) bool {
+// mayUndoRemoval reports whether a result returns as it was before an UPDATE whose own row is gone. That row may have
+// been given to another patient, who was then erased, or another key, under which it was deleted.
+func mayUndoRemoval(versions []version) bool {
 	for i, v := range versions {
-		mayBeErased := v.shelf == schema.Updated && v.delivery.ErasedAt != 0
-		if mayBeErased && v.role == leaving && counterpart(versions, i) == nil {
+		mayBeRemoved := v.shelf == schema.Updated && (v.delivery.ErasedAt != 0 || v.delivery.Deleted > 0)
+		if mayBeRemoved && v.role == leaving && counterpart(versions, i) == nil {
 			returns := func(o *version) bool { return o.counts && o.shelf != schema.Current }
 			return find(versions, returns) != nil
 		}

@@ -103,18 +103,17 @@ func (c *Comparison) rankAll(ctx context.Context, keys *tupleSorter) error {
 	return c.decide(ctx, versions)
 }
 
-// cutLast splits off the versions of the role that has the last positions.
-func cutLast(versions []version, r role) (rest, last []version) {
+// cutForeign splits off the versions of other sources, which have the last positions.
+func cutForeign(versions []version) (own, others []version) {
 	n := len(versions)
-	for n > 0 && versions[n-1].role == r {
+	for n > 0 && versions[n-1].role == foreign {
 		n--
 	}
 	return versions[:n], versions[n:]
 }
 
 func (c *Comparison) decide(ctx context.Context, versions []version) error {
-	versions, tombstones := cutLast(versions, departed)
-	versions, others := cutLast(versions, foreign)
+	versions, others := cutForeign(versions)
 	slices.SortFunc(versions, func(a, b version) int {
 		return cmp.Or(b.rank-a.rank, int(b.role)-int(a.role), int(a.shelf)-int(b.shelf),
 			cmp.Compare(b.position, a.position))
@@ -123,13 +122,15 @@ func (c *Comparison) decide(ctx context.Context, versions []version) error {
 		return c.decideStatement(ctx, versions, len(others))
 	}
 
-	versions = c.onePerDelivery(versions)
+	versions, wasUpdated := applyKeptDeletions(c.onePerDelivery(versions))
 	if c.req.Cause == NewKey || c.req.Cause == NewRules {
 		c.decideWithinReach(versions)
 	} else if len(versions) > 0 {
 		c.decideResult(versions)
 		c.countInserted(versions, others)
-		c.countLapsed(versions, tombstones)
+		if only := versions[0]; wasUpdated && len(versions) == 1 && only.role == arriving && only.counts {
+			c.Overwritten++ // it may have been deleted under another key
+		}
 	}
 	return nil
 }
@@ -137,7 +138,7 @@ func (c *Comparison) decide(ctx context.Context, versions []version) error {
 func (c *Comparison) decideResult(versions []version) {
 	c.applyRulings(versions)
 	c.place(versions)
-	if c.mayPassErased(versions) || mayUndoErased(versions) {
+	if c.mayPassErased(versions) || mayUndoRemoval(versions) {
 		c.Revived++
 		c.Reused++
 	} else if c.isReused(versions) {
@@ -258,8 +259,8 @@ func (c *Comparison) link(later, earlier *catalog.Delivery) {
 
 // repeat shelves a row whose key is in a later line of its file too.
 func (c *Comparison) repeat(v version, later *version) {
-	const maxDeletedLines = 64     // a wrong key may have millions
-	if v.shelf == schema.Deleted { // that shelf does not tell which line had counted
+	const maxDeletedLines = 64 // a wrong key may have millions
+	if isDeleted(v.shelf) {    // those shelves do not tell which line had counted
 		lines := slices.Concat(v.deletedLines, []int64{v.values}, later.deletedLines)
 		later.deletedLines = lines[:min(len(lines), maxDeletedLines)]
 	}

@@ -29,9 +29,6 @@ type keyReader struct {
 }
 
 func (c *Comparison) compareKeys(ctx context.Context) error {
-	for _, rows := range c.req.Arriving {
-		c.addInputs(rows, arriving)
-	}
 	for _, rows := range c.req.Leaving {
 		c.addInputs(rows, leaving)
 	}
@@ -49,10 +46,7 @@ func (c *Comparison) compareKeys(ctx context.Context) error {
 		err = r.collectStaying(ctx)
 	}
 	if err == nil && len(changing) > 0 {
-		err = r.collectOthers(ctx, c.req.Foreign, foreign, func(s schema.Shelf) bool { return s == schema.Current })
-	}
-	if err == nil {
-		err = r.collectOthers(ctx, c.req.Departed, departed, isDeleted)
+		err = r.collectForeign(ctx)
 	}
 	for i := 0; i < len(changing) && err == nil; i++ {
 		err = r.collectChanging(ctx, changing[i])
@@ -80,6 +74,7 @@ func (r *keyReader) survey(ctx context.Context) (readable []*input, _ error) {
 			r.bounds.add(b.columns)
 			return r.surveyKeys(b)
 		})
+		in.outlasts = in.outlasts && err == nil
 		switch mayBeLost := r.req.Cause == Load || r.req.Cause == Exchange; {
 		case err == nil:
 			readable = append(readable, in)
@@ -93,9 +88,13 @@ func (r *keyReader) survey(ctx context.Context) (readable []*input, _ error) {
 }
 
 func (r *keyReader) surveyKeys(b *cursor) error {
-	for _, h := range r.hasher.all(b) {
+	settled, err := r.settled.of(b.positions)
+	if err != nil {
+		return err
+	}
+	for row, h := range r.hasher.all(b) {
 		switch ok := !isMissing(h); {
-		case !ok && b.in.role == arriving && !isOutOfPlay(b.in.shelf):
+		case !ok && b.in.role == arriving && !isOutOfPlay(b.in.shelf) && settled[row] == 0:
 			return r.errMissingKey(b.in.delivery)
 		case ok && r.touched.add(h):
 			r.several.add(h)
@@ -137,7 +136,11 @@ func (r *keyReader) collectStaying(ctx context.Context) error {
 		})
 		for _, in := range r.addInputs(Rows{Delivery: d, Segments: segments}, staying) {
 			// Two lost months must not keep each other from being sent again.
-			err := r.req.eachBatch(ctx, in, r.hasher.ordinals, r.collectMatches)
+			err := r.collectMatches(ctx, in)
+			if loss.Confirmed(err) && d.KeepsDeletions() {
+				return errs.New(errs.Conflict, "deletions-lost", "the deletions of period %q are lost", d.Period).
+					WithHint("have a steward revert delivery %s, and repeat the DELETE after the load", d.ID)
+			}
 			if err != nil && (r.lost == nil || !loss.Confirmed(err)) {
 				return fmt.Errorf("read the keys of period %q: %w", d.Period, err)
 			}
@@ -148,14 +151,13 @@ func (r *keyReader) collectStaying(ctx context.Context) error {
 	return nil
 }
 
-// collectOthers reads some shelves of deliveries whose rows never move.
-func (r *keyReader) collectOthers(ctx context.Context, all []Rows, as role, wanted func(schema.Shelf) bool) error {
-	for _, rows := range all {
+func (r *keyReader) collectForeign(ctx context.Context) error {
+	for _, rows := range r.req.Foreign {
 		rows.Segments = slices.DeleteFunc(slices.Clone(rows.Segments), func(s schema.Segment) bool {
-			return !wanted(s.Shelf()) || r.bounds.rulesOut(ctx, &s)
+			return s.IsShelved() || r.bounds.rulesOut(ctx, &s)
 		})
-		for _, in := range r.addInputs(rows, as) {
-			err := r.req.eachBatch(ctx, in, r.hasher.ordinals, r.collectMatches)
+		for _, in := range r.addInputs(rows, foreign) {
+			err := r.collectMatches(ctx, in)
 			if err != nil && !loss.Confirmed(err) {
 				return fmt.Errorf("read the keys of other deliveries: %w", err)
 			}
@@ -172,22 +174,37 @@ func (r *keyReader) exportReaches(d *catalog.Delivery) bool {
 	return reaches && !r.nearOnly
 }
 
-func (r *keyReader) collectMatches(b *cursor) error {
-	for row, h := range r.hasher.all(b) {
-		if !isMissing(h) && (r.touched.mayHave(h) || r.lost != nil) {
-			r.several.add(h)
-			r.collect(h, b.positions[row], b.in.shelf == schema.Withdrawn)
-		}
+func (r *keyReader) keyAndStatus() []int {
+	if r.status.column < 0 {
+		return r.hasher.ordinals
 	}
-	return r.sorter.err
+	return append(slices.Clone(r.hasher.ordinals), r.status.column)
+}
+
+func (r *keyReader) collectMatches(ctx context.Context, in *input) error {
+	ordinals := r.hasher.ordinals
+	readsStatus := in.shelf == schema.Suppressed // any other shelf tells whether its rows withdraw
+	if readsStatus {
+		ordinals = r.keyAndStatus()
+	}
+
+	return r.req.eachBatch(ctx, in, ordinals, func(b *cursor) error {
+		var withdraws []bool
+		if readsStatus {
+			withdraws = r.status.withdraws(b.columns, len(b.positions))
+		}
+		for row, h := range r.hasher.all(b) {
+			if !isMissing(h) && (r.touched.mayHave(h) || r.lost != nil) {
+				r.several.add(h)
+				r.collect(h, b.positions[row], in.shelf == schema.Withdrawn || readsStatus && withdraws[row])
+			}
+		}
+		return r.sorter.err
+	})
 }
 
 func (r *keyReader) collectChanging(ctx context.Context, in *input) error {
-	ordinals := slices.Clone(r.hasher.ordinals)
-	if r.status.column >= 0 {
-		ordinals = append(ordinals, r.status.column)
-	}
-
+	ordinals := r.keyAndStatus()
 	last := r.req.LastLines.readerFor(r.req.Table, in)
 	if last != nil {
 		ordinals = slices.Concat(ordinals, last.ordinals())
@@ -195,8 +212,15 @@ func (r *keyReader) collectChanging(ctx context.Context, in *input) error {
 
 	ordinary := in.role == arriving && in.shelf == schema.Current
 	return r.req.eachBatch(ctx, in, ordinals, func(b *cursor) error {
+		settled, err := r.settled.of(b.positions)
+		if err != nil {
+			return err
+		}
 		withdraws := r.status.withdraws(b.columns, len(b.positions))
 		for row, h := range r.hasher.all(b) {
+			if settled[row] != 0 {
+				continue
+			}
 			if last != nil {
 				if repeated, err := r.yieldToLastLine(last, b, row, h); err != nil {
 					return err

@@ -52,9 +52,11 @@ func (c *Comparison) applyRulings(versions []version) {
 		v, other := &versions[i], counterpart(versions, i)
 		changedBelow = changedBelow || v.role != staying
 		if v.role == leaving {
-			if other == nil && (isDeleted(v.shelf) || isDeleted(v.ruled)) { // for the file that replaces it
+			switch {
+			case other != nil || v.delivery.KeepsDeletions():
+			case isDeleted(v.shelf) || isDeleted(v.ruled): // for the file that replaces it
 				r.extend(schema.Suppressed, v)
-			} else if other == nil && v.delivery.Reinstates && c.req.Cause == Load {
+			case v.delivery.Reinstates && c.req.Cause == Load:
 				r = ruling{}
 			}
 			continue
@@ -70,7 +72,7 @@ func (c *Comparison) applyRulings(versions []version) {
 			v.ruled = was
 		case was == schema.Overruled && !changedBelow:
 			v.ruled = was
-		case isRuled(was), other == nil && c.isSubjectTo(v, &r):
+		case isRuled(was), other == nil && c.isSubjectTo(v, &r) && !wasReinstated(versions, v):
 			v.ruled = r.shelf
 		}
 
@@ -94,6 +96,14 @@ func (c *Comparison) isSubjectTo(v *version, r *ruling) bool {
 	return applies && v.role == arriving && v.original == 0 && !v.delivery.Reinstates && r.covers(v)
 }
 
+// wasReinstated reports whether v takes the place of an equal row that no ruling had taken.
+func wasReinstated(versions []version, v *version) bool {
+	return slices.ContainsFunc(versions, func(o version) bool {
+		isFree := o.shelf == schema.Current || o.shelf == schema.Superseded
+		return o.role == leaving && isFree && o.values == v.values && o.delivery.Period == v.delivery.Period
+	})
+}
+
 // hasReturned reports whether a deletion was undone while a suppressed row was held or replaced.
 func hasReturned(versions []version, v *version) bool {
 	return v.role == arriving && slices.ContainsFunc(versions, func(o version) bool {
@@ -110,6 +120,10 @@ func handOverDeletions(versions []version) (undeletes bool) {
 		}
 		if other := counterpart(versions, i); other != nil {
 			undeletes = undeletes || v.shelf == schema.Deleted && other.shelf != schema.Deleted
+			continue
+		}
+		if v.delivery.KeepsDeletions() {
+			undeletes = true
 			continue
 		}
 

@@ -103,7 +103,7 @@ func sizeOf(segments []schema.Segment, files []File) (n int64) {
 func (c *CommitDelivery) checkQuotas(s *state, def *schema.Table) error {
 	d := &c.Delivery
 	emptiesSlot := c.Replace && d.BytesIn == 0 && d.Accepted == 0
-	if emptiesSlot || def.IsAttached() {
+	if emptiesSlot || d.KeepsDeletions() || def.IsAttached() {
 		return nil
 	}
 	return s.head().CheckQuotas(def.Database, d.Source, sizeOf(c.Segments, d.Files), d.LoadedAt)

@@ -39,7 +39,8 @@ func (s *Snapshot) ErrExpired() error {
 // eachChange visits the index and time of every remembered change to a table, in no order.
 func (s *Snapshot) eachChange(visit func(index uint64, at int64)) {
 	for d := range s.AllDeliveries() {
-		if first := s.firstAdded(d); first > 0 && d.Changed.IsZero() { // a rewrite has the time of its original
+		isLoad := d.Changed.IsZero() && !d.KeepsDeletions() // any other has the time of its original
+		if first := s.firstAdded(d); first > 0 && isLoad {
 			visit(first, d.LoadedAt)
 		}
 	}

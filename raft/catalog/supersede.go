@@ -1,6 +1,8 @@
 package catalog
 
 import (
+	"crypto/sha256"
+	"fmt"
 	"maps"
 	"slices"
 
@@ -207,16 +209,22 @@ func (s *Snapshot) LiveDeliveries(table uint32) map[string][]*Delivery {
 	return bySource
 }
 
-// Departed returns the last versions of a source's reverted and replaced files, while their rows can still be read.
-func (s *Snapshot) Departed(table uint32, source string) (all []*Delivery) {
-	for d := range s.entriesOf(table, func(e *entry) bool { return e.removed != 0 && !e.purged && !e.compaction }) {
-		isLast := d.Source == source && s.LastVersion(s.FirstVersion(d)).ID == d.ID
-		if isLast && !s.state.retypedSince(table, d.Removed) {
-			all = append(all, d)
-		}
+// deletionsOptions is stored in place of a digest of options, whose length it has.
+const deletionsOptions = "the deletions of a departed file"
+
+// DeletionsOf begins the delivery that keeps the tombstones of a file which is reverted or replaced. It is the same for
+// all versions of the file, and in no named slot, so no load replaces it.
+func DeletionsOf(file *Delivery) Delivery {
+	return Delivery{
+		Table: file.Table, Source: file.Source, Period: file.Period, LoadedAt: file.LoadedAt, Append: true,
+		SHA256:  sha256.Sum256(fmt.Appendf(nil, "%s %q %q %d", file.SHA256, file.Source, file.Period, file.LoadedAt)),
+		Options: schema.Digest([]byte(deletionsOptions)),
+		Upkeep:  Upkeep{Export: file.Export, Shelves: true},
 	}
-	return all
 }
+
+// KeepsDeletions reports whether d stems from DeletionsOf. Nobody has sent it, and none of its rows counts.
+func (d *Delivery) KeepsDeletions() bool { return string(d.Options[:]) == deletionsOptions }
 
 // AfterMoves returns the ID of the version that stands for a delivery whose rows have been moved, or else id.
 func (s *Snapshot) AfterMoves(id schema.ID) schema.ID {

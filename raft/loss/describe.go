@@ -41,6 +41,7 @@ type Delivery struct {
 	Index     uint64        `json:"catalog_index"`
 	State     string        `json:"state"`
 	Statement string        `json:"statement,omitempty"` // if Undone
+	Deletions bool          `json:"deletions,omitempty"` // it is no file; see catalog.DeletionsOf
 }
 
 // String names the slot and the file.
@@ -48,6 +49,9 @@ func (d Delivery) String() string {
 	slot := "table " + d.Table
 	if d.Source+d.Period != "" {
 		slot += fmt.Sprintf(", source %q, period %q", d.Source, d.Period)
+	}
+	if d.Deletions {
+		return fmt.Sprintf("%s (no file: delivery %s kept deletions; revert it, and repeat the DELETE)", slot, d.ID)
 	}
 	if d.Append {
 		slot += ", mode=append"
@@ -92,7 +96,7 @@ func Describe(view *catalog.Snapshot, lost []storage.Replica) []Delivery {
 func NewDelivery(t *schema.Table, d *catalog.Delivery, state string) Delivery {
 	return Delivery{
 		ID: d.ID, Table: t.Name, Source: d.Source, Period: d.Period, SHA256: d.SHA256, Rows: d.Rows, Append: d.Append,
-		Index: d.Added, State: state,
+		Index: d.Added, State: state, Deletions: d.KeepsDeletions(),
 	}
 }
 

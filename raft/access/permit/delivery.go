@@ -64,6 +64,9 @@ func (c Caller) Revert(id schema.ID) error {
 	if err := c.CanSource(access.Load, t, d.Source); err != nil || !live {
 		return err
 	}
+	if d.KeepsDeletions() {
+		return c.Rewrite(t, string(access.Delete))
+	}
 
 	for ok := true; ok && !d.Changed.IsZero() && len(d.Replaced) > 0; d, ok = c.snap.Delivery(d.Replaced[0]) {
 		change, _ := c.snap.Change(d.Changed)

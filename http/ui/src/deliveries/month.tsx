@@ -15,7 +15,7 @@ import { formatDue, type Slot } from "./calendar";
 import { Corrections } from "./corrections";
 import { Expected } from "./expected";
 import { Remarks } from "./findings";
-import { Decision, MarkSeen, Undo } from "./receipt";
+import { Decision, EndDeletions, MarkSeen, Undo } from "./receipt";
 import { HowItWrites } from "./record";
 import { rowsThatCount } from "./words";
 
@@ -138,7 +138,7 @@ interface Reloading {
 }
 
 function titleOf({ delivery, receipt }: Entry) {
-  if (delivery.change || receipt?.statement) return text.statement;
+  if (delivery.change || receipt?.statement || delivery.state === "deletions") return text.statement;
   if (!delivery.amends) return [receipt?.filename, receipt?.member].filter(Boolean).join(" › ") || text.file;
   return receipt?.filename ? `${text.correction}: ${receipt.filename}` : text.correction;
 }
@@ -158,7 +158,7 @@ function Event({ delivery, receipt, sends, reload }: Entry & Reloading & { sends
       <div class="row spread">
         <div>
           <b>{titleOf({ delivery, receipt })}</b> <Badge state={state} />
-          <p class="muted">{facts.filter(Boolean).join(" · ")}</p>
+          <p class="muted">{state === "deletions" ? t.outcomes.deletions : facts.filter(Boolean).join(" · ")}</p>
         </div>
         <div class="row no-print">
           {receipt && (
@@ -176,7 +176,8 @@ function Event({ delivery, receipt, sends, reload }: Entry & Reloading & { sends
       {receipt && (state === "live" || state === "held") && (
         <Remarks receipt={receipt} remedies={state === "live" && <MarkSeen receipt={receipt} reload={reload} />} />
       )}
-      {state === "held" && can("approve") && (
+      {state === "deletions" && <EndDeletions delivery={delivery} reload={reload} />}
+      {state === "held" && (sends || can("approve")) && (
         <Decision delivery={{ ...delivery, results: receipt?.results }} reload={reload} />
       )}
     </li>

@@ -74,7 +74,8 @@ function Details({ receipt, reload }: Props) {
           receipt={receipt}
           remedies={state === "live" && !receipt.months && <MarkSeen receipt={receipt} reload={reload} />}
         />
-        {state === "held" && can("approve") && <Decision delivery={receipt} reload={reload} />}
+        {state === "held" && <Decision delivery={receipt} reload={reload} />}
+        {state === "deletions" && <EndDeletions delivery={receipt} reload={reload} />}
         {receipt.seen && <p class="muted">{sources.seen(receipt.seen.by ?? "", formatTime(receipt.seen.at))}</p>}
       </Card>
       {editable && (
@@ -153,9 +154,30 @@ export function Undo({ delivery: { delivery_id: id, accepted, results }, reload 
   );
 }
 
+export function EndDeletions({ delivery: { delivery_id: id }, reload }: Acting) {
+  if (!can("delete")) return null;
+  return (
+    <div class="row no-print">
+      <Confirm verb={resultText.endDeletions} run={() => act(v1`/deliveries/${id}/revert`, reload)}>
+        <p>{resultText.endDeletionsEffect}</p>
+      </Confirm>
+    </div>
+  );
+}
+
 export function Decision({ delivery, reload }: Acting) {
   const decide = (verb: string, params?: Params) =>
     act(v1`/deliveries/${delivery.delivery_id}/${verb}`, reload, params);
+  if (!can("approve", "load")) return null;
+  if (!can("approve")) {
+    return (
+      <div class="row no-print">
+        <Confirm verb={t.deliveries.undoDelivery} run={() => decide("revert")}>
+          <p>{t.deliveries.withdrawEffect}</p>
+        </Confirm>
+      </div>
+    );
+  }
   return (
     <div class="row no-print">
       {delivery.results?.reused ? (

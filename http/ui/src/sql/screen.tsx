@@ -71,7 +71,8 @@ function resetSession() {
 }
 
 function confirmWrite(statement: Statement, onWrite: () => void) {
-  openForm(t.sql.confirmWrite, t.sql.run, <pre>{statement.sql}</pre>, async () => {
+  const title = /^\s*SET\b/i.test(statement.sql) ? t.sql.confirmSet : t.sql.confirmWrite;
+  openForm(title, t.sql.run, <pre>{statement.sql}</pre>, async () => {
     addToHistory(statement);
     const response = await postStatement(v1`/sql`, statement, { format: "arrow" });
     remember("session", response.headers.get("Assay-Session") ?? statement.session, sessionStorage);

@@ -24,6 +24,7 @@ export const t = {
     superseded: "Replaced",
     reverted: "Undone",
     retired: "Retired",
+    deletions: "Deletions",
     ready: "Ready",
     "not ready": "Not ready",
     draining: "Draining",
@@ -45,6 +46,7 @@ export const t = {
     rejected: "Declined. Its rows do not count.",
     superseded: "Replaced by a later delivery. These rows no longer count.",
     reverted: "Undone. These rows no longer count.",
+    deletions: "This is no file. It keeps results deleted whose file was replaced or undone.",
     retired: "Retired, because the table no longer keeps this period. These rows no longer count.",
   }),
   /** Why a row was rejected, by a phrase of the server's reason. */
@@ -259,7 +261,7 @@ export const t = {
     wrongMonth: (month: string, from: string, to: string) =>
       `No row lies in ${month}: the dates run from ${from} to ${to}. Is this the right file and month?`,
     emptyDiffers: (column: string, now: string, before: string, month: string) =>
-      `The column ${column} is empty in ${now} of the rows. In ${month} it was ${before}.`,
+      `The column ${column} has no value in ${now} of the rows. In ${month} it was ${before}.`,
     columnMissing: (column: string) => `The file has no column ${column}, so it stays empty in every row.`,
     footerSkipped: (n: number) => `Skipped as a footer: ${count(n, "line")} at the end. Check that this is no data.`,
     guessedEncoding: "The file was read as Windows-1252. Check that letters such as ä and é look right.",
@@ -293,6 +295,7 @@ export const t = {
     backToTheCalendar: "Back to the calendar",
     replace: "Send a new file for this month",
     undoDelivery: "Undo delivery",
+    withdrawEffect: "This withdraws the file, so that no steward can approve it.",
     undoEffect: (n: number) =>
       `This withdraws ${count(n, "row")}. If the file replaced another, that one counts again.`,
     correctTheRejectedRows: "Correct the rejected rows",
@@ -593,6 +596,7 @@ export const t = {
     searchHistory: "Search history",
     estimate: (bytes: string, read: number, all: number) =>
       `Reads up to ${bytes} in ${number(read)} of ${count(all, "segment")}`,
+    confirmSet: "This statement changes a setting",
     confirmWrite: "This statement may change data",
     run: "Run",
     theStatementRan: "The statement ran",

@@ -40,7 +40,12 @@ export const resultText = {
   },
   looked: (from: string, to: string) => `Earlier versions of its results were looked for from ${from} to ${to}.`,
   merged: "Its rows by month",
-  undoEffect: "Earlier versions of its results count again. A rolling export is undone in all its months.",
+  undoEffect:
+    "Earlier versions of its results count again. Deleted results stay deleted, but changes made with UPDATE " +
+    "leave with the file. A rolling export is undone in all its months.",
+  endDeletions: "End these deletions",
+  endDeletionsEffect:
+    "These results count again wherever a live or later file has them, unless they were deleted in other files too.",
   setKey: "Give the table a key",
   reusedTitle: "Keys name more than one patient",
   reusedEffect:

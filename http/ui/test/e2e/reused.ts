@@ -41,5 +41,15 @@ story("a receipt counts the results that statements have changed", "steward1", a
   await sql("INSERT INTO keyed VALUES ('G', 'P5', 5)");
   await p.openAfresh(await load("2025-06", "E,P5,5 F,P5,5 G,P5,5"));
   for (const label of ["Still deleted", "Still as corrected", "Also added by hand"]) await p.see(label);
+});
+
+story("a steward ends the deletions of a replaced file", "steward1", async (p) => {
+  await load("2025-05", "E,P5,5 H,P5,5");
+  await p.openAfresh("month?table=keyed&source=Northside&period=2025-05");
+  await p.see("It keeps results deleted");
+  await p.inspect("kept-deletions");
+  await p.click("End these deletions");
+  await p.confirm();
+  await p.see("Undone");
   await sql("DROP TABLE keyed");
 });

@@ -42,8 +42,9 @@ gobench access bench/permissions 'LabBench|ListPolicy|Protected|Key' 10x
 gobench small cmd/assay 'TinyQuery' 8x
 gobench cache cmd/assay 'CacheHit|History$' 300x
 gobench upkeep node 'StandardView|Erasure' 10x
-gobench summaries node SummaryRefresh 1x
-gobench loads ingest 'ChecksPerTest|AmendingMonth|TenYears' 3x
+gobench summaries node SummaryRefresh 21x
+gobench loads ingest 'ChecksPerTest|AmendingMonth' 5x
+gobench years ingest TenYears 1x
 ASSAY_SOAK=1m step buckets go test -pgo=off -vet=off -count=1 -v -run 'TestSoak(DistantBucket|ColdQueries)' ./cmd/assay
 step mysql bench/mysql.sh bin/assay 2000000
 step hunt bin/assay bench hunt --only speed --seed 7712 --tables 4 --rows 1000000 --runs 2 --shrink 0

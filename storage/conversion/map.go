@@ -2,7 +2,6 @@ package conversion
 
 import (
 	"encoding/binary"
-	"iter"
 	"slices"
 	"sort"
 	"strings"
@@ -41,13 +40,15 @@ type Outcome struct {
 // Convert looks a result up. A missing unit or source is empty.
 func (m Map) Convert(test Text, unit, source string, period Text) Outcome {
 	out := Outcome{BestCode: test, BestUnit: Text{unit, unit != ""}, Factor: One}
-	i, known := sort.Find(m.len(), func(i int) int { return strings.Compare(test.Value, m.start(i).text().Value) })
+	i, known := sort.Find(m.len(), func(i int) int {
+		return strings.Compare(test.Value, m.at(m.position(i)).text().Value)
+	})
 	if !known || !test.Valid {
 		return out
 	}
 
 	e, rules := m.entry(i)
-	for r := range rules {
+	for r := range rules.all {
 		if r.Unit == unit && (r.Source == "" || r.Source == source) && r.covers(period) {
 			return Outcome{text(r.Code), r.StandardUnit, e.likely, text(r.Code), r.StandardUnit, r.Factor, r.Offset}
 		}
@@ -81,12 +82,12 @@ func (m Map) Narrow(codes []string) (tests []string, part Map) {
 		e, rules := m.entry(i)
 		needed := wanted[e.name] || e.likely.Valid && wanted[e.likely.Value]
 		if !e.likely.Valid {
-			for r := range rules {
+			for r := range rules.all {
 				needed = needed || wanted[r.Code]
 			}
 		}
 		if needed {
-			e.rules = slices.Collect(rules)
+			e.rules = slices.Collect(rules.all)
 			entries, tests = append(entries, e), append(tests, e.name)
 		}
 	}
@@ -96,22 +97,26 @@ func (m Map) Narrow(codes []string) (tests []string, part Map) {
 
 func (m Map) len() int { return min(m.at(4).number(), len(m)/4) }
 
-func (m Map) start(entry int) *cursor { return m.at(m.at(headerBytes + 4*entry).number()) }
+func (m Map) position(entry int) int { return m.at(headerBytes + 4*entry).number() }
 
 // entry leaves the rules undecoded, since a test can have one for each hospital.
-func (m Map) entry(i int) (entry, iter.Seq[Rule]) {
-	head := m.start(i)
-	e := entry{name: head.text().Value, unit: head.text(), likely: head.text()}
-	return e, func(yield func(Rule) bool) {
-		c := *head
-		for n := c.number(); n > 0 && c.rest != ""; n-- {
-			r := Rule{
-				Source: c.text().Value, Unit: c.text().Value, FirstPeriod: c.text().Value, LastPeriod: c.text().Value,
-				Code: c.text().Value, StandardUnit: c.text(), Factor: c.integer(8), Offset: c.integer(8),
-			}
-			if !yield(r) {
-				return
-			}
+func (m Map) entry(i int) (entry, encodedRules) {
+	c := m.at(m.position(i))
+	e := entry{name: c.text().Value, unit: c.text(), likely: c.text()}
+	return e, encodedRules(c.rest)
+}
+
+type encodedRules string
+
+func (rules encodedRules) all(yield func(Rule) bool) {
+	c := cursor{string(rules)}
+	for n := c.number(); n > 0 && c.rest != ""; n-- {
+		r := Rule{
+			Source: c.text().Value, Unit: c.text().Value, FirstPeriod: c.text().Value, LastPeriod: c.text().Value,
+			Code: c.text().Value, StandardUnit: c.text(), Factor: c.integer(), Offset: c.integer(),
+		}
+		if !yield(r) {
+			return
 		}
 	}
 }
@@ -127,13 +132,17 @@ func (c *cursor) next(n int) string {
 	return head
 }
 
-func (c *cursor) integer(size int) int64 {
-	var word [8]byte
-	copy(word[:], c.next(size))
-	return int64(binary.LittleEndian.Uint64(word[:]))
+func (c *cursor) number() int {
+	if len(c.rest) < 4 {
+		c.rest = ""
+		return 0
+	}
+	n := binary.LittleEndian.Uint32([]byte(c.rest[:4]))
+	c.rest = c.rest[4:]
+	return int(n)
 }
 
-func (c *cursor) number() int { return int(c.integer(4)) }
+func (c *cursor) integer() int64 { return int64(c.number()) | int64(c.number())<<32 }
 
 func (c *cursor) text() Text {
 	if size := c.number(); size > 0 {

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Measures the figures of bench/README.md, which takes over an hour and needs an idle machine. Each step writes
+# Measures the figures of bench/README.md, which takes about 45 minutes and needs an idle machine. Each step writes
 # DIR/STEP.txt and is left out if that exists, so the script can be interrupted and run again.
 # Usage, after make build rivals s3server mariadb: bench/figures.sh DIR [STEP...]
 set -euo pipefail

@@ -145,7 +145,7 @@ func checkServerCertificate(s *config.Settings, now time.Time) []finding {
 	}
 	pair, err := tls.LoadX509KeyPair(s.TLSCert, s.TLSKey)
 	if err != nil {
-		return []finding{failed(check, "set tls_cert and tls_key to a matching pair that this user can read", "%s", err)}
+		return []finding{failed(check, "set tls_cert and tls_key to a matching pair that you can read", "%s", err)}
 	}
 
 	from, until := pair.Leaf.NotBefore, pair.Leaf.NotAfter

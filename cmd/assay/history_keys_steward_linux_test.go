@@ -145,9 +145,22 @@ func (s *straggler) add(patient string, value int, isHeld bool, parameters strin
 func (s *straggler) revertAll() {
 	for _, e := range slices.Backward(s.sent) {
 		s.check()
-		s.must("POST /v1/deliveries/" + e.id + "/revert")
+		request := "POST /v1/deliveries/" + e.id + "/revert"
+		if s.mayPassErased(e) {
+			request += "?approve_reused=1"
+		}
+		s.must(request)
 		e.live = false
 	}
+}
+
+// mayPassErased reports whether the period was sent again with an erased patient. Nothing stored then tells whether
+// the result was that patient's in between, so its earlier version returns only with approval.
+func (s *straggler) mayPassErased(e *labExport) bool {
+	isErased := func(r trueResult) bool { return slices.Contains(s.erased, r.patient) }
+	return slices.ContainsFunc(s.liveFiles(), func(o *labExport) bool {
+		return o.lab == e.lab && o.month == e.month && len(o.replaced) > 0 && slices.ContainsFunc(o.rows, isErased)
+	})
 }
 
 func (h *keyedHistory) reuse() {

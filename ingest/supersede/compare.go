@@ -103,7 +103,7 @@ type Comparison struct {
 	Revived int64    // of Reused, those whose latest version may have been erased or deleted
 
 	Suppressed  int64             // rows that stay out, because their result was deleted under the former key
-	Outranked   int64             // lines that do not count, because their result was deleted in a later file that has left
+	Outranked   int64             // lines whose result was deleted in a later file that has left
 	OutrankedBy *catalog.Delivery // which keeps such a deletion
 
 	req        Request

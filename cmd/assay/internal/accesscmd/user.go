@@ -132,7 +132,7 @@ func (c commands) createUser(ctx context.Context, server *client.Client, req api
 	}
 	fmt.Fprintf(c.term.Err, "created user %s (roles: %s)\n", user.Name, cell(user.Roles))
 	if slices.Contains(user.Roles, access.Hospital) && len(user.Attributes[access.SourceAttribute]) == 0 {
-		fmt.Fprintf(c.term.Err, "warning: this user can send for no hospital yet; run assay user set %s --source CODE\n",
+		fmt.Fprintf(c.term.Err, "warning: this user has no hospital yet; run assay user set %s --source CODE\n",
 			user.Name)
 	}
 

@@ -12,6 +12,7 @@ import (
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/pollute"
 	"github.com/assaydb/assay/ingest/reject"
+	"github.com/assaydb/assay/storage/errs"
 )
 
 var rewrite = flag.Bool("rewrite", false, "write the golden files anew")
@@ -73,6 +74,14 @@ func TestCorpus(t *testing.T) {
 		name := fmt.Sprintf("t%d", i)
 		if c.Declared != "" {
 			r.create(name, strings.Split(c.Declared, ", "), nil, nil)
+		}
+
+		if strings.Contains(c.Name, "ambiguous commas + semicolons") { // there, 2,017 may well be a fraction
+			_, err := r.load(name, string(c.Data), caseOptions(&c))
+			if e := errs.As(err); e == nil || e.Code != "ambiguous-file" {
+				t.Errorf("%d %s: %v, want a question", i, c.Name, err)
+			}
+			c.Options["decimals"] = "amount:."
 		}
 
 		rec, err := r.load(name, string(c.Data), caseOptions(&c))

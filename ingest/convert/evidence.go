@@ -122,7 +122,7 @@ func (e *Evidence) tally(c class) int64 {
 	if n := e.count(c); n < exactTally {
 		return n
 	}
-	most := e.count(classNumber) - e.count(traitComma) - e.count(traitCommaOrGroup)
+	most := e.count(classNumber) - e.sum(traitComma, traitCommaOrGroup, traitPointGroupsOnly).Count
 	if e.has(traitComma) { // from the first one on, every cell was counted
 		most -= e.sum(traitInteger, traitPoint, traitPointOrGroup).Count - e.count(c)
 	}

@@ -49,13 +49,19 @@ func TestSizeAndOrderChangeNoDecision(t *testing.T) {
 
 		types := []schema.Type{{}, {}, schema.TypeInt64, schema.TypeDate, schema.TypeVarchar}
 		target := convert.Target{Type: types[r.IntN(len(types))], Guarded: true, Text: convert.Availability(r.IntN(2))}
-		want, _ := decideByChunks(t, [][]string{small}, target)
-		got, sieved := decideByChunks(t, large, target)
-		if got.Type != want.Type || got.Form != want.Form || got.Natural != want.Natural {
-			t.Fatalf("%q into %+v: %s %#v, but sorted and repeated %s %#v",
-				small, target, want.Type, want.Form, got.Type, got.Form)
+		compare := func(shuffled []string, sorted [][]string) (sieved bool) {
+			want, _ := decideByChunks(t, [][]string{shuffled}, target)
+			got, sieved := decideByChunks(t, sorted, target)
+			if got.Type != want.Type || got.Form != want.Form || got.Natural != want.Natural {
+				t.Fatalf("%q into %+v: %s %#v, but sorted into %d runs %s %#v",
+					small, target, want.Type, want.Form, len(sorted), got.Type, got.Form)
+			}
+			return sieved
 		}
-		if sieved {
+		compare(small, [][]string{slices.Sorted(slices.Values(small))})
+
+		// Up to three cells may be one slip of the finger, so size must not matter from four on.
+		if compare(slices.Repeat(small, 4), large) {
 			reached++
 		}
 	}

@@ -1,6 +1,7 @@
 package ingest
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -154,8 +155,9 @@ func (l *Loader) revert(ctx context.Context, delivery schema.ID) (*Receipt, erro
 		return nil, err
 	}
 	if held != nil { // whoever may take a live file back need not wait for a steward to decline this one
+		by := caller.Principal().Name
 		return l.decide(ctx, &catalog.DecideDelivery{
-			Delivery: delivery, Reason: "it was withdrawn", By: caller.Principal().Name, At: time.Now().UnixMicro(),
+			Delivery: delivery, Reason: "withdrawn by " + cmp.Or(by, "its sender"), By: by, At: time.Now().UnixMicro(),
 		})
 	}
 	before := l.cfg.Catalog.Snapshot()
@@ -179,10 +181,10 @@ func (l *Loader) revert(ctx context.Context, delivery schema.ID) (*Receipt, erro
 	if err != nil { // the revert stands regardless
 		r = l.summary(res.Delivery)
 	}
-	if res.Delivery.ID != d.ID && table.HasKey() { // its statements have gone with it
+	if !before.UndoesStatement(d) { // its later versions have gone with it
 		r.fromCatalog(l.cfg.Catalog.Snapshot().FirstVersion(d))
 	}
-	if table.HasKey() {
+	if before.HadKey(d.Table) {
 		r.tellOfStatements(before, l.cfg.Catalog.Snapshot(), d)
 	}
 	r.CatalogIndex = res.Index

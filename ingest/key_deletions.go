@@ -82,9 +82,10 @@ func rowsOn(shelf schema.Shelf, segments []schema.Segment) (rows int64) {
 	return rows
 }
 
-// receiptOfDeletions keeps of the file's receipt only the notation, which a retype needs.
+// receiptOfDeletions keeps of the file's receipt only its name and the notation, which a retype needs.
 func (l *Loader) receiptOfDeletions(d *catalog.Delivery, file *Receipt) *Receipt {
 	r := l.summary(d)
+	r.KeepsDeletions, r.FileName = true, file.FileName
 	r.Dialect, r.DecimalDeclared, r.Mapping = file.Dialect, file.DecimalDeclared, file.Mapping
 	r.Changes = slices.DeleteFunc(file.Changes, func(c ReceiptChange) bool { return c.Kind != catalog.RetypeKind })
 	for _, c := range file.Columns {
@@ -99,12 +100,6 @@ func (l *Loader) receiptOfDeletions(d *catalog.Delivery, file *Receipt) *Receipt
 	r.Notes = []string{"this is no file: it keeps results deleted whose file was reverted or replaced; if a steward " +
 		"reverts it, they count again where a live file has them, unless the DELETE changed other files too"}
 	return r
-}
-
-func keptDeletionsOf(snap *catalog.Snapshot, file *catalog.Delivery) (*catalog.Delivery, bool) {
-	probe := catalog.DeletionsOf(file)
-	d, ok := snap.Find(file.Table, probe.Slot(), probe.SHA256, probe.Options)
-	return d, ok && d.Removed == 0
 }
 
 func (o *keyOutcome) endDeletions(kept *catalog.Delivery) {
@@ -129,7 +124,11 @@ func takeDeletionsBack(staying []*catalog.Delivery, arriving []supersede.Rows) (
 
 // tellOfStatements adds to the receipt of a revert what has become of the statements that changed the file.
 func (r *Receipt) tellOfStatements(before, after *catalog.Snapshot, file *catalog.Delivery) {
-	if before.UndoesStatement(file) || file.KeepsDeletions() {
+	if file.KeepsDeletions() {
+		r.Aftermath = []string{"its deleted results may count again; repeat the DELETE for those that should not"}
+		return
+	}
+	if before.UndoesStatement(file) {
 		return
 	}
 
@@ -140,7 +139,7 @@ func (r *Receipt) tellOfStatements(before, after *catalog.Snapshot, file *catalo
 		}
 		updated += rowsOn(schema.Updated, before.RowsOf(d.ID))
 
-		if kept, ok := keptDeletionsOf(after, d); ok {
+		if kept, ok := after.KeptDeletionsOf(d); ok {
 			r.Aftermath = append(r.Aftermath, fmt.Sprintf("the DELETE of %s still holds if a file repeats %s; to end "+
 				"it for this file, have a steward revert delivery %s",
 				plural.Count(kept.Deleted, "row"), plural.Pick(kept.Deleted, "it", "them"), kept.ID))

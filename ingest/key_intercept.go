@@ -333,9 +333,14 @@ func (op *keyedCommands) warnOfRedefinition(ctx context.Context, t *schema.Table
 		warn("rows-superseded", "table %q had %s, and now has %d", t.Name, plural.Count(was, "row"), is)
 	}
 
-	var repeated, apart, suppressed int64
+	var repeated, apart, suppressed, undeleted int64
 	for _, o := range outcomes {
-		repeated, apart, suppressed = repeated+o.Repeated, apart+o.Apart, suppressed+o.Suppressed
+		repeated, apart = repeated+o.Repeated, apart+o.Apart
+		suppressed, undeleted = suppressed+o.Suppressed, undeleted+o.Undeleted
+	}
+	if undeleted > 0 {
+		warn("rows-undeleted", "a later file has brought back %s that a DELETE had removed; if that still applies, "+
+			"run the statement again", plural.Count(undeleted, "result"))
 	}
 	if suppressed > 0 {
 		warn("rows-superseded", "%s stayed out for having the former key of a deleted result; if they are other "+

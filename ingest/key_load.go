@@ -257,7 +257,7 @@ func (check *keyCheck) describeStatements(r *Receipt) {
 	}
 	if d := check.OutrankedBy; d != nil {
 		r.warn("%s of this file stayed out, because of a DELETE in a file for %s that has since been reverted or "+
-			"replaced; if that file had the wrong period, have a steward revert delivery %s",
+			"replaced; if that DELETE only cleared a wrong period, have a steward revert delivery %s",
 			plural.Count(check.Outranked, "result"), cmp.Or(d.Export, d.Period), d.ID)
 	}
 	if n := check.Undeleted; n > 0 {
@@ -276,8 +276,8 @@ func (check *keyCheck) describeStatements(r *Receipt) {
 
 func describeStillDeleted(n int64) string {
 	return fmt.Sprintf("this file repeats %s, which %s deleted; to bring a result back, send its line in a file of "+
-		"its own, for the latest period, with force=1 and mode=append; for all of them, have a steward revert the "+
-		"DELETE, or the delivery in the state deletions",
+		"its own, for the latest period, with force=1 and mode=append; if the DELETE was a mistake, a steward can "+
+		"revert it, or the delivery in the state deletions if there is one",
 		plural.Count(n, "deleted result"), plural.Pick(n, "stays", "stay"))
 }
 

@@ -48,6 +48,7 @@ type keyOutcome struct {
 	Repeated   int64              `json:"repeated"`
 	Apart      int64              `json:"apart"`
 	Suppressed int64              `json:"suppressed"`
+	Undeleted  int64              `json:"undeleted"`
 
 	// These keep the deletions of files that leave, or hand them back. Such a task runs where it was made.
 	deletions []catalog.Command
@@ -129,7 +130,7 @@ func (l *Loader) writeMoves(
 	ctx context.Context, snap *catalog.Snapshot, task *keyTask, c *supersede.Comparison,
 ) (keyOutcome, error) {
 	out := keyOutcome{Source: task.Source, Footprints: c.Footprints(), Repeated: c.Repeated, Apart: c.Apart}
-	out.Suppressed = c.Suppressed
+	out.Suppressed, out.Undeleted = c.Suppressed, c.Undeleted
 	for _, m := range c.Moves() {
 		next, err := l.writeMove(ctx, snap, task, c, m)
 		if err != nil {
@@ -139,10 +140,12 @@ func (l *Loader) writeMoves(
 	}
 	for _, file := range c.Outlasted() {
 		commit, err := l.keepDeletions(ctx, task, c, file)
-		if err != nil {
+		if loss.Confirmed(err) { // a file whose rows are lost must be able to leave
+			continue
+		} else if err != nil {
 			return out, fmt.Errorf("keep the deletions of delivery %s: %w", file.ID, err)
 		}
-		if stale, ok := keptDeletionsOf(snap, file); ok { // a restore has brought the file back
+		if stale, ok := snap.KeptDeletionsOf(file); ok { // a restore has brought the file back
 			out.endDeletions(stale)
 		}
 		out.deletions = append(out.deletions, commit)

@@ -83,6 +83,7 @@ type Receipt struct {
 
 	Remembered      bool `json:"columns_remembered,omitempty"` // Mapping was confirmed with an earlier file
 	DecimalDeclared bool `json:"decimal_declared,omitempty"`   // Dialect.Decimal is not just the default
+	KeepsDeletions  bool `json:"keeps_deletions,omitempty"`    // of a file that has left
 	LinesWithheld   bool `json:"lines_withheld,omitempty"`     // the reader may not see rejected and skipped lines
 }
 

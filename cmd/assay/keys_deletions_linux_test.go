@@ -113,6 +113,20 @@ func TestKeyedDeletionOutlastsItsKey(t *testing.T) {
 	}
 }
 
+func TestKeyedDeletionWhileTheKeyIsDropped(t *testing.T) {
+	n := newKeyedNode(t, keyedTable)
+	january := n.load("2025-01", "A,P1,,1,F B,P1,,1,F")
+	undo := n.change("DELETE FROM labs")
+	n.sql("ALTER TABLE labs DROP PRIMARY KEY")
+	n.says(fmt.Sprintf("POST /v1/deliveries/%s/revert", january.DeliveryID), `"replaced":null`)
+	n.says(undo, "deletions, revert delivery")
+
+	n.load("2025-02", "B,P1,,1,F")
+	n.says("POST /v1/sql ALTER TABLE labs ADD PRIMARY KEY (id)", "brought back 1 result")
+	n.load("2025-01", "A,P1,,1,F")
+	n.has("B=1")
+}
+
 func TestKeyedDeletionUnderAnotherKey(t *testing.T) {
 	eachKindOfExport(t, func(n *keyedNode) {
 		const a = "A,P1,2025-01-05,1,F "

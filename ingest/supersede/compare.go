@@ -161,6 +161,9 @@ func newComparison(ctx context.Context, req Request, nearOnly bool) (*Comparison
 	for _, rows := range req.Arriving {
 		c.addInputs(rows, arriving)
 	}
+	for _, rows := range req.Leaving {
+		c.addInputs(rows, leaving)
+	}
 
 	err := c.suppressUnderFormerKey(ctx)
 	if err == nil && req.Table.HasKey() {

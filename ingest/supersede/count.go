@@ -51,6 +51,15 @@ func (c *Comparison) count(versions []version) {
 	}
 }
 
+// countUndeleted notes a repeat of a deleted row that came while the table had no key.
+func (c *Comparison) countUndeleted(versions []version) {
+	top := &versions[0]
+	isRepeated := func(v *version) bool { return isDeleted(v.shelf) && v.values == top.values }
+	if top.counts && !top.delivery.Reinstates && find(versions, isRepeated) != nil {
+		c.Undeleted++
+	}
+}
+
 // countInserted notes a result that begins to count beside a row of another source, one of the two being inserted.
 func (c *Comparison) countInserted(versions, others []version) {
 	if len(others) == 0 {

@@ -82,7 +82,7 @@ func (c *Comparison) collectFromDeleted(ctx context.Context, former *schema.Tabl
 // clearShelves lets all rows count that no statement has removed.
 func (c *Comparison) clearShelves(ctx context.Context) error {
 	for _, in := range c.inputs {
-		if in.shelf == schema.Current || isOutOfPlay(in.shelf) {
+		if in.role == leaving || in.shelf == schema.Current || isOutOfPlay(in.shelf) {
 			continue
 		}
 		err := c.req.eachBatch(ctx, in, nil, func(b *cursor) error {

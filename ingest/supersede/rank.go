@@ -146,6 +146,8 @@ func (c *Comparison) decideResult(versions []version) {
 	}
 	if c.req.Cause == Load || c.req.Cause == Exchange {
 		c.count(versions)
+	} else if c.req.Cause == NewKey {
+		c.countUndeleted(versions)
 	}
 }
 

@@ -29,10 +29,6 @@ type keyReader struct {
 }
 
 func (c *Comparison) compareKeys(ctx context.Context) error {
-	for _, rows := range c.req.Leaving {
-		c.addInputs(rows, leaving)
-	}
-
 	t, filterBytes := c.req.Table, c.req.Sort.MemoryBytes/8
 	r := keyReader{
 		Comparison: c, hasher: newKeyHasher(t), status: statusOf(t), sorter: newTupleSorter(c.req.Sort, 3, 2),

@@ -252,6 +252,11 @@ func (s *state) revertChange(c Change, now int64) (Result, error) {
 	for i, k := range rewrites {
 		_, written := s.mustGet(k)
 		k, e, d, _ := s.find(s.head().AfterMoves(written.ID))
+		d.Table = k.table
+		if kept, ok := s.head().KeptDeletionsOf(d); ok && e.removed != 0 {
+			return Result{}, errs.New(errs.Conflict, "not-in-force", "a file that the statement changed has left").
+				WithHint("to end that file's deletions, revert delivery %s", kept.ID)
+		}
 		if rewrites[i] = k; e.removed != 0 {
 			return Result{}, errs.New(errs.Conflict, "not-in-force",
 				"delivery %s, written by the statement, is no longer live", d.ID).

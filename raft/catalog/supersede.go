@@ -223,6 +223,13 @@ func DeletionsOf(file *Delivery) Delivery {
 	}
 }
 
+// KeptDeletionsOf returns that delivery if it is live.
+func (s *Snapshot) KeptDeletionsOf(file *Delivery) (*Delivery, bool) {
+	probe := DeletionsOf(file)
+	d, ok := s.Find(file.Table, probe.Slot(), probe.SHA256, probe.Options)
+	return d, ok && d.Removed == 0
+}
+
 // KeepsDeletions reports whether d stems from DeletionsOf. Nobody has sent it, and none of its rows counts.
 func (d *Delivery) KeepsDeletions() bool { return string(d.Options[:]) == deletionsOptions }
 

@@ -103,6 +103,8 @@ export interface Delivery {
   change?: string;
   open: number;
   superseded_rows?: number;
+  sha256: string;
+  replaced: string[];
   loaded_at: string;
   amends?: string;
 }
@@ -113,9 +115,10 @@ export interface Dialect {
   delimiter: string;
 }
 
-export interface Receipt extends Omit<Delivery, "state" | "open"> {
+export interface Receipt extends Omit<Delivery, "state" | "open" | "replaced"> {
   state?: string;
-  sha256: string;
+  changes?: { kind: string }[];
+  keeps_deletions?: boolean;
   filename?: string;
   sent_by?: string;
   statement?: { by?: string };

@@ -15,14 +15,16 @@ import { formatDue, type Slot } from "./calendar";
 import { Corrections } from "./corrections";
 import { Expected } from "./expected";
 import { Remarks } from "./findings";
-import { Decision, EndDeletions, MarkSeen, Undo } from "./receipt";
+import { Decision, EndDeletions, MarkSeen, outcomeOf, Undo } from "./receipt";
 import { HowItWrites } from "./record";
+import { lastVersion, undoTarget } from "./versions";
 import { rowsThatCount } from "./words";
 
 interface Entry {
   delivery: Delivery;
   /** Absent if it is past retention, or needs a right that the reader lacks. */
   receipt?: Receipt;
+  undo?: string;
 }
 
 interface Story {
@@ -40,14 +42,14 @@ async function readStory(table: string, source: string, period: string): Promise
 
   const entries = await Promise.all(
     all
-      .filter((delivery) => delivery.source === source)
+      .filter((delivery) => delivery.source === source && lastVersion(delivery, all) === delivery)
       .sort((a, b) => Date.parse(b.loaded_at) - Date.parse(a.loaded_at))
       .map(async (delivery) => {
         const receipt = await read<Receipt>(v1`/deliveries/${delivery.delivery_id}`).catch((error) => {
           if (![403, 404, 410].includes(problemOf(error).status ?? 0)) throw error;
           return undefined;
         });
-        return { delivery, receipt };
+        return { delivery, receipt, undo: undoTarget(delivery, all, receipt) };
       }),
   );
   return { table: definition, slot: slots.find((slot) => slot.source === source), entries };
@@ -138,18 +140,20 @@ interface Reloading {
 }
 
 function titleOf({ delivery, receipt }: Entry) {
-  if (delivery.change || receipt?.statement || delivery.state === "deletions") return text.statement;
+  if (receipt?.keeps_deletions) return text.deletions(receipt.deleted ?? 0, receipt.filename);
+  if (receipt?.statement) return text.statement;
   if (!delivery.amends) return [receipt?.filename, receipt?.member].filter(Boolean).join(" › ") || text.file;
   return receipt?.filename ? `${text.correction}: ${receipt.filename}` : text.correction;
 }
 
-function Event({ delivery, receipt, sends, reload }: Entry & Reloading & { sends: boolean }) {
+function Event({ delivery, receipt, undo, sends, reload }: Entry & Reloading & { sends: boolean }) {
   const { state, accepted, rejected, change, loaded_at } = delivery;
   const sender = receipt?.sent_by ?? receipt?.statement?.by;
   const facts = [
     text.counts(accepted, rejected),
     receipt?.cut && text.partOfFile(receipt.cut.file_records, receipt.cut.column),
-    !change && sender && text.by(sender),
+    change && text.changedSince,
+    sender && text.by(sender),
     formatTime(loaded_at),
   ];
 
@@ -158,7 +162,7 @@ function Event({ delivery, receipt, sends, reload }: Entry & Reloading & { sends
       <div class="row spread">
         <div>
           <b>{titleOf({ delivery, receipt })}</b> <Badge state={state} />
-          <p class="muted">{state === "deletions" ? t.outcomes.deletions : facts.filter(Boolean).join(" · ")}</p>
+          <p class="muted">{receipt?.keeps_deletions ? outcomeOf(receipt) : facts.filter(Boolean).join(" · ")}</p>
         </div>
         <div class="row no-print">
           {receipt && (
@@ -166,8 +170,8 @@ function Event({ delivery, receipt, sends, reload }: Entry & Reloading & { sends
               {t.deliveries.receipt}
             </a>
           )}
-          {sends && state === "live" && !change && (
-            <Undo delivery={{ ...delivery, results: receipt?.results }} reload={reload} />
+          {sends && state === "live" && undo && (
+            <Undo delivery={{ ...delivery, delivery_id: undo, results: receipt?.results }} reload={reload} />
           )}
         </div>
       </div>

@@ -13,20 +13,26 @@ import { Card, Facts, Page } from "../widgets/layout";
 import { Await, Notice, toneOf } from "../widgets/notice";
 import { Corrections } from "./corrections";
 import { Findings, Understood } from "./findings";
+import { lastVersion, undoTarget } from "./versions";
+
+type Shown = Receipt & { undo?: string };
 
 /** A receipt does not say whether it was replaced or undone since; the list of deliveries does. */
-async function readReceipt(id: string): Promise<Receipt> {
+async function readReceipt(id: string): Promise<Shown> {
   const receipt = await read<Receipt>(v1`/deliveries/${id}`);
   const { table, source, period } = receipt;
   const siblings = await readAll<Delivery>(v1`/tables/${table}/deliveries`, { source, period });
-  return {
-    ...receipt,
-    state: siblings.find((d) => [id, receipt.delivery_id].includes(d.delivery_id))?.state ?? receipt.state,
-  };
+  const listed = siblings.find((d) => [id, receipt.delivery_id].includes(d.delivery_id));
+  if (!listed) return { ...receipt, undo: receipt.changes ? undefined : receipt.delivery_id };
+
+  const last = lastVersion(listed, siblings);
+  const now =
+    last !== listed && last.state === "live" ? await read<Receipt>(v1`/deliveries/${last.delivery_id}`) : receipt;
+  return { ...now, state: last.state, undo: undoTarget(last, siblings, now) };
 }
 
 /** Each month of a rolling export has its receipt. Only the job has the file's totals, for as long as it is kept. */
-async function readExport(id: string, job: string): Promise<Receipt> {
+async function readExport(id: string, job: string): Promise<Shown> {
   const [own, finished] = await Promise.all([readReceipt(id), read<Job<Receipt>>(v1`/jobs/${job}`).catch(() => null)]);
   const whole = finished?.result;
   if (!whole?.months) return own;
@@ -34,7 +40,7 @@ async function readExport(id: string, job: string): Promise<Receipt> {
     whole.months.filter((part) => part.rejected).map((part) => read<Receipt>(v1`/deliveries/${part.delivery_id}`)),
   );
   const amended = flawed.reduce((n, part) => n + part.amended, 0);
-  return { ...whole, period: "", state: own.state, held_for: own.held_for, amended };
+  return { ...whole, period: "", state: own.state, held_for: own.held_for, undo: own.undo, amended };
 }
 
 export function ReceiptScreen() {
@@ -48,9 +54,12 @@ export function ReceiptScreen() {
 }
 
 interface Props {
-  receipt: Receipt;
+  receipt: Shown;
   reload(): void;
 }
+
+export const outcomeOf = ({ state = "", keeps_deletions }: Receipt) =>
+  keeps_deletions && state !== "deletions" ? resultText.deletionsEnded : t.outcomes[state];
 
 function Details({ receipt, reload }: Props) {
   const { table, source, period, state = "", amends } = receipt;
@@ -64,16 +73,20 @@ function Details({ receipt, reload }: Props) {
       >
         {state && (
           <Notice tone={open > 0 ? "warn" : (toneOf(state) ?? "info")}>
-            <b>{t.outcomes[state]}</b>
+            <b>{outcomeOf(receipt)}</b>
             {open > 0 && <p>{t.deliveries.stillOpen(open)}</p>}
             {state === "rejected" && <p>{receipt.held_for}</p>}
           </Notice>
         )}
         {amends && <a href={linkTo("receipt", { id: amends })}>{t.deliveries.corrects}</a>}
-        <Findings
-          receipt={receipt}
-          remedies={state === "live" && !receipt.months && <MarkSeen receipt={receipt} reload={reload} />}
-        />
+        {receipt.keeps_deletions ? (
+          <p>{month.deletions(receipt.deleted ?? 0, receipt.filename)}</p>
+        ) : (
+          <Findings
+            receipt={receipt}
+            remedies={state === "live" && !receipt.months && <MarkSeen receipt={receipt} reload={reload} />}
+          />
+        )}
         {state === "held" && <Decision delivery={receipt} reload={reload} />}
         {state === "deletions" && <EndDeletions delivery={receipt} reload={reload} />}
         {receipt.seen && <p class="muted">{sources.seen(receipt.seen.by ?? "", formatTime(receipt.seen.at))}</p>}
@@ -92,10 +105,10 @@ function Details({ receipt, reload }: Props) {
             !!receipt.sent_by && [t.deliveries.sentBy, receipt.sent_by],
             [t.deliveries.received, formatTime(receipt.loaded_at)],
             [t.deliveries.deliveryNumber, <code>{receipt.delivery_id}</code>],
-            [t.deliveries.checksum, <code>{receipt.sha256}</code>],
+            !receipt.keeps_deletions && [t.deliveries.checksum, <code>{receipt.sha256}</code>],
           ]}
         />
-        <Understood file={receipt} />
+        {!receipt.keeps_deletions && <Understood file={receipt} />}
       </Card>
       {can("load") && (
         <div class="row no-print">
@@ -107,7 +120,7 @@ function Details({ receipt, reload }: Props) {
               {t.deliveries.replace}
             </a>
           )}
-          {editable && <Undo delivery={receipt} reload={reload} />}
+          {editable && receipt.undo && <Undo delivery={{ ...receipt, delivery_id: receipt.undo }} reload={reload} />}
         </div>
       )}
     </>

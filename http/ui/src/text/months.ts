@@ -96,6 +96,8 @@ export const month = {
   file: "File",
   correction: "Correction",
   statement: "SQL statement",
+  changedSince: "changed since",
+  deletions: (n: number, file = "an earlier file") => `${count(n, "row")} deleted from ${file}`,
   by: (name: string) => `sent by ${name}`,
   partOfFile: (rows: number, column: string) => `this month's part of ${count(rows, "row")}, by "${column}"`,
   counts: (accepted: number, rejected: number) =>

@@ -43,6 +43,7 @@ export const resultText = {
   undoEffect:
     "Earlier versions of its results count again. Deleted results stay deleted, but changes made with UPDATE " +
     "leave with the file. A rolling export is undone in all its months.",
+  deletionsEnded: "These deletions no longer hold.",
   endDeletions: "End these deletions",
   endDeletionsEffect:
     "These results count again wherever a live or later file has them, unless they were deleted in other files too.",

@@ -50,6 +50,17 @@ story("a steward ends the deletions of a replaced file", "steward1", async (p) =
   await p.inspect("kept-deletions");
   await p.click("End these deletions");
   await p.confirm();
-  await p.see("Undone");
+  await p.see("These deletions no longer hold.");
+});
+
+story("undoing a file leaves its deletions", "steward1", async (p) => {
+  const receipt = await load("2025-07", "J,P7,7 K,P7,7");
+  await sql("DELETE FROM keyed WHERE id = 'J'");
+  await p.openAfresh(receipt);
+  await p.click("Undo delivery");
+  await p.confirm();
+  await p.see("Undone. These rows no longer count.");
+  await p.openAfresh("month?table=keyed&source=Northside&period=2025-07");
+  await p.see("1 row deleted from an earlier file");
   await sql("DROP TABLE keyed");
 });

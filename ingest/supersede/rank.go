@@ -144,9 +144,10 @@ func (c *Comparison) decideResult(versions []version) {
 	} else if c.isReused(versions) {
 		c.Reused++
 	}
-	if c.req.Cause == Load || c.req.Cause == Exchange {
+	switch c.req.Cause {
+	case Load, Exchange:
 		c.count(versions)
-	} else if c.req.Cause == NewKey {
+	case NewKey:
 		c.countUndeleted(versions)
 	}
 }

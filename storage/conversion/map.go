@@ -35,6 +35,22 @@ type Outcome struct {
 	Likely             Text
 	BestCode, BestUnit Text
 	Factor, Offset     int64 // One and 0 if no rule applies
+	Periods            Span  // for which it is the same; meaningless if the period is NULL
+}
+
+// Span is the periods from From up to but without Until, which is empty if they have no end.
+type Span struct{ From, Until string }
+
+// Has reports whether a period is in s.
+func (s Span) Has(period string) bool { return period >= s.From && (s.Until == "" || period < s.Until) }
+
+// cut keeps the side of a border on which a period lies. An empty border cuts nothing off.
+func (s *Span) cut(border, period string) {
+	if period >= border {
+		s.From = max(s.From, border)
+	} else if s.Until == "" || border < s.Until {
+		s.Until = border
+	}
 }
 
 // Convert looks a result up. A missing unit or source is empty.
@@ -49,8 +65,15 @@ func (m Map) Convert(test Text, unit, source string, period Text) Outcome {
 
 	e, rules := m.entry(i)
 	for r := range rules.all {
-		if r.Unit == unit && (r.Source == "" || r.Source == source) && r.covers(period) {
-			return Outcome{text(r.Code), r.StandardUnit, e.likely, text(r.Code), r.StandardUnit, r.Factor, r.Offset}
+		if r.Unit != unit || r.Source != "" && r.Source != source {
+			continue
+		}
+		covered := r.periods()
+		out.Periods.cut(covered.From, period.Value)
+		out.Periods.cut(covered.Until, period.Value)
+		if covered.Has(period.Value) && (period.Valid || covered.Until == "") {
+			code := text(r.Code)
+			return Outcome{code, r.StandardUnit, e.likely, code, r.StandardUnit, r.Factor, r.Offset, out.Periods}
 		}
 	}
 	if out.Likely = e.likely; e.unit == text(unit) { // it is standard already
@@ -64,9 +87,11 @@ func (m Map) Convert(test Text, unit, source string, period Text) Outcome {
 	return out
 }
 
-func (r *Rule) covers(period Text) bool {
-	return period.Value >= r.FirstPeriod &&
-		(r.LastPeriod == "" || period.Valid && period.Value <= r.LastPeriod+PeriodEnd)
+func (r *Rule) periods() Span {
+	if r.LastPeriod == "" {
+		return Span{From: r.FirstPeriod}
+	}
+	return Span{r.FirstPeriod, r.LastPeriod + PeriodEnd + "\x00"} // the least text after its end
 }
 
 // Narrow returns the tests whose Outcome can have one of some codes, and the part of m that converts those tests.

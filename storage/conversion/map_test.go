@@ -54,3 +54,29 @@ func FuzzMap(f *testing.F) {
 		}
 	})
 }
+
+func TestAnOutcomeHoldsThroughoutItsSpan(t *testing.T) {
+	m, decided := conversion.Build([]conversion.Rule{
+		{Test: "K", LastPeriod: "2023", Code: "early"},
+		{Test: "K", FirstPeriod: "2024-03", Code: "late"},
+		{Source: "H2", Test: "K", FirstPeriod: "2023-12", LastPeriod: "2024-01", Code: "winter"},
+		{Source: "H2", Test: "K", FirstPeriod: "2025", LastPeriod: "2025", Code: "one year"},
+	})
+	if !decided {
+		t.Fatal("the rules overlap")
+	}
+	periods := []string{
+		"", "2023", "2023-11", "2023-12", "2023~", "2024", "2024-01", "2024-01-31", "2024-02", "2024-03", "2024-12",
+		"2025", "2025-12", "2026-01",
+	}
+	for _, source := range []string{"H1", "H2"} {
+		for _, period := range periods {
+			found := m.Convert(text("K"), "", source, text(period))
+			for _, other := range periods {
+				if got := m.Convert(text("K"), "", source, text(other)); found.Periods.Has(other) != (got == found) {
+					t.Errorf("%s: %s gives %v, and %s gives %v", source, period, found, other, got)
+				}
+			}
+		}
+	}
+}

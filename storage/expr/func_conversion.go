@@ -21,6 +21,7 @@ const (
 
 	mappedPrefix = "mapped "
 	mappedKeys   = 4 // the operands before the map
+	periodKey    = 3
 )
 
 func isMapped(name string) bool { return strings.HasPrefix(name, mappedPrefix) }
@@ -49,7 +50,7 @@ func NewMapped(name string, keys [mappedKeys]Expr, m conversion.Map) Expr {
 		keys[2] = &Literal{schema.TextValue("")}
 	}
 	if !m.Has(conversion.ByPeriod) {
-		keys[3] = &Literal{schema.TextValue("")}
+		keys[periodKey] = &Literal{schema.TextValue("")}
 	}
 	return &Call{Name: name, Operands: append(keys[:], &Literal{schema.TextValue(string(m))}), Typ: zero.Type}
 }
@@ -85,17 +86,18 @@ func mappedValue(name string, o conversion.Outcome) schema.Value {
 	return schema.Value{Type: schema.TypeVarchar, S: text.Value, Null: !text.Valid}
 }
 
-func convertRow(c *Call, r *row) schema.Value {
+func convertRow(c *Call, r *row) (schema.Value, conversion.Span) {
 	key := func(n int) conversion.Text {
 		return conversion.Text{Value: string(r.textOrEmpty(n)), Valid: !r.null(n)}
 	}
 	name, _, m := AsMapped(c)
-	return mappedValue(name, m.Convert(key(0), key(1).Value, key(2).Value, key(3)))
+	outcome := m.Convert(key(0), key(1).Value, key(2).Value, key(periodKey))
+	return mappedValue(name, outcome), outcome.Periods
 }
 
 func mappedRow(c *Call, _ *Env) (rowFunc, error) {
 	return func(r *row) error {
-		switch v := convertRow(c, r); {
+		switch v, _ := convertRow(c, r); {
 		case v.Null:
 		case v.Type.IsText():
 			r.setText(v.S)

@@ -5,16 +5,19 @@ import (
 	"math"
 
 	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/conversion"
 	"github.com/assaydb/assay/storage/kernel"
 	"github.com/assaydb/assay/storage/schema"
 )
 
 // mappedNode searches a mapping table once for each combination of keys. Few combinations occur, since a test has one
 // or two units. Their results are remembered by the keys' texts, and in front of that by their dictionary codes.
+// Rules seldom change, so one search serves a span of periods.
 type mappedNode struct {
 	*rowNode
 	results *codebook
-	byText  map[string]int32 // codes in results; -1 is NULL
+	byText  map[string]*mappedSpan // by the keys, of whose period it has only whether it is NULL
+	spans   int
 	text    []byte
 
 	dicts     [mappedKeys]*batch.Dictionary // of the keys, while byCodes holds
@@ -24,11 +27,17 @@ type mappedNode struct {
 	combined, codes []int32
 }
 
+type mappedSpan struct {
+	periods conversion.Span
+	result  int32 // a code in results; -1 is NULL
+	next    *mappedSpan
+}
+
 type mappedSlot struct{ combined, result int32 }
 
 const (
 	mappedSlotBits = 12
-	maxMappedTexts = 1 << 16
+	maxMappedSpans = 1 << 16
 )
 
 func (n *mappedNode) eval(b *batch.Batch, rows []int32) (_ *batch.Vector, err error) {
@@ -41,8 +50,8 @@ func (n *mappedNode) eval(b *batch.Batch, rows []int32) (_ *batch.Vector, err er
 		}
 		n.r.in[i] = bindCell(n.vecs[i])
 	}
-	if n.byText == nil || len(n.byText) > maxMappedTexts {
-		n.results, n.byText = newCodebook(n.typ), map[string]int32{}
+	if n.byText == nil || n.spans > maxMappedSpans {
+		n.results, n.byText, n.spans = newCodebook(n.typ), map[string]*mappedSpan{}, 0
 		n.byCodes = make([]mappedSlot, 1<<mappedSlotBits)
 	}
 	if rows == nil {
@@ -104,19 +113,27 @@ func (n *mappedNode) combine(length int, rows []int32) bool {
 
 func (n *mappedNode) resultOf(row int32) int32 {
 	n.r.at, n.text = int(row), n.text[:0]
-	for i := range mappedKeys {
+	for i := range periodKey {
 		if n.r.in[i].move(int(row)) {
 			n.text = append(binary.AppendUvarint(n.text, uint64(len(n.r.text(i))+1)), n.r.text(i)...)
 		} else {
 			n.text = append(n.text, 0)
 		}
 	}
-	code, known := n.byText[string(n.text)]
-	if known {
-		return code
+	var period []byte
+	if n.r.in[periodKey].move(int(row)) {
+		period, n.text = n.r.text(periodKey), append(n.text, 1)
+	}
+	known := n.byText[string(n.text)]
+	for span := known; span != nil; span = span.next {
+		if span.periods.Has(string(period)) {
+			return span.result
+		}
 	}
 
-	switch v := convertRow(n.call.(*Call), &n.r); {
+	var code int32
+	v, periods := convertRow(n.call.(*Call), &n.r)
+	switch {
 	case v.Null:
 		code = -1
 	case v.Type.IsText():
@@ -124,7 +141,8 @@ func (n *mappedNode) resultOf(row int32) int32 {
 	default:
 		code = n.results.number(v.I)
 	}
-	n.byText[string(n.text)] = code
+	n.byText[string(n.text)] = &mappedSpan{periods, code, known}
+	n.spans++
 	return code
 }
 

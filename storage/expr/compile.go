@@ -311,6 +311,8 @@ func withKernel(c *Call, n *rowNode, env *Env) node {
 		return &mappedNode{rowNode: n}
 	case c.Name == SubjectKey:
 		return &subjectKeyNode{rowNode: n}
+	case c.Name == CanonicalIdentifier:
+		return n.withColumnFunc(keepCanonical)
 	case c.Name == "upper" || c.Name == "lower":
 		return n.withColumnFunc(letterCaseKernel(c.Name == "upper"))
 	case c.Name == "concat":

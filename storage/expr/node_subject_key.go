@@ -127,3 +127,22 @@ func areCanonical(v *batch.Vector) bool {
 	}
 	return true
 }
+
+// keepCanonical is the kernel of CanonicalIdentifier, which changes nothing in most columns.
+func keepCanonical(in *kernelNode) *batch.Vector {
+	v := in.args[0]
+	if v.Enc != batch.Flat {
+		return nil
+	}
+	rows := in.rows
+	if rows == nil {
+		rows = kernel.FirstRows(v.Len)
+	}
+	for _, row := range rows {
+		cell := v.Data[v.Off[row]:v.Off[row+1]]
+		if !subject.IsPlain(cell) && !bytes.Equal(subject.Canonical(cell), cell) {
+			return nil
+		}
+	}
+	return v
+}

@@ -51,6 +51,8 @@ func (b *exprBinder) dispatchExpr(c clause, e sqlparse.Expr) (expr.Expr, error) 
 		return b.bindColumn(c, e)
 	case *listTest:
 		return b.subqueries.bindListTest(c, e)
+	case *unpaddedSubject:
+		return b.bindUnpaddedSubject(c, e)
 	case *StoredValue:
 		return b.bindStoredValue(c, e)
 	case *defaultValue:

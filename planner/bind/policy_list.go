@@ -49,7 +49,7 @@ func (c *Conditions) matchPeople(e sqlparse.Expr, s stance) sqlparse.Expr {
 	case *sqlparse.Not:
 		return &sqlparse.Not{Pos: x.Pos, Operand: c.matchPeople(x.Operand, stance{!s.sure, s.pinned})}
 	}
-	if in, _ := c.asIn(e); in != nil {
+	if in, _ := c.asIn(e); in != nil || c.namesPeople(e) {
 		return cmp.Or(c.asListTest(e, s, false), e)
 	}
 
@@ -68,11 +68,11 @@ func (c *Conditions) matchPeople(e sqlparse.Expr, s stance) sqlparse.Expr {
 	return e
 }
 
-// asListTest returns nil unless e looks the table's people up in a subquery.
+// asListTest returns nil unless e looks the table's people up in a subquery, or hides some by name.
 func (c *Conditions) asListTest(e sqlparse.Expr, s stance, definite bool) sqlparse.Expr {
 	in, fromExists := c.asIn(e)
 	if in == nil {
-		return nil
+		return c.asNamedTest(e, s)
 	}
 	operands := []sqlparse.Expr{in.Operand}
 	if row, ok := in.Operand.(*sqlparse.Tuple); ok {

@@ -13,6 +13,7 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/subject"
 )
 
 // rowsOfParts returns the predicate for the rows of each part, or nil for one that has all.
@@ -46,7 +47,7 @@ func (r *Resolver) predicates(c *bind.Conditions, rules []access.RowRule) (list 
 	for _, rule := range rules {
 		var terms []expr.Expr
 		for _, m := range rule.Matches {
-			terms = append(terms, matchExpr(person.Column(c.Table, m.Column.ID), m.Values, m.Not))
+			terms = append(terms, matchColumn(c.Table, m))
 		}
 
 		if rule.Policy.Using != "" {
@@ -114,12 +115,25 @@ func anyOf(alternatives []expr.Expr) expr.Expr {
 
 func noRows() expr.Expr { return &expr.Literal{Value: schema.BoolValue(false)} }
 
+// matchColumn ignores the padding of the identifiers that a rule hides.
+func matchColumn(t *schema.Table, m access.Match) expr.Expr {
+	column := person.Column(t, m.Column.ID)
+	if !m.Not || m.Column.ID != t.Subject.Column || column.Typ.Kind != schema.Varchar {
+		return matchExpr(column, m.Values, m.Not)
+	}
+	identifiers := make([]string, len(m.Values))
+	for i, value := range m.Values {
+		identifiers[i] = string(subject.Canonical([]byte(value)))
+	}
+	return matchExpr(person.Canonical(column), identifiers, true)
+}
+
 // matchExpr converts the values, never the column, so it cannot fail on a row. A value that does not fit the column's
 // type matches nothing; in a list of exclusions it hides every row, since its intent is unknown.
-func matchExpr(column *expr.Column, texts []string, not bool) expr.Expr {
+func matchExpr(column expr.Expr, texts []string, not bool) expr.Expr {
 	in := &expr.In{Operand: column, Negate: not}
 	for _, text := range texts {
-		if v, ok := ParseValue(text, column.Typ); ok {
+		if v, ok := ParseValue(text, column.Type()); ok {
 			in.List = append(in.List, v)
 		} else if not {
 			return noRows()

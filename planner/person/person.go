@@ -81,6 +81,9 @@ func Text(identifier expr.Expr) expr.Expr {
 	return text
 }
 
+// Canonical returns an identifier of text without its padding.
+func Canonical(identifier expr.Expr) expr.Expr { return textCall(expr.CanonicalIdentifier, identifier) }
+
 // Comparable returns forms of a row's identifier and of a list's that are equal if they match.
 //
 // A numeric column has lost its zeros, so its 7 is the list's 007. A numeric list has lost them too, and its 7 may mean

@@ -46,6 +46,16 @@ func TestApprovalsAndRevertsGoOnDuringAnErasure(t *testing.T) {
 	s.expect("SELECT patient FROM labs", "P2 | P3 | P5 | P6", "")
 }
 
+func TestErasureReportsHeldRowsWithoutASource(t *testing.T) {
+	s := openSite(t, nil).withLabs()
+	s.sql("ALTER TABLE labs SET SUBJECT (patient) PER SOURCE")
+	s.putDocument("labs", "checks", `{"hold_warnings":true}`)
+	if r := s.deliver("labs", "", "", "patient,test\nP1,K\nP5,K\n"); r.HeldFor == "" {
+		t.Fatal("the file is not held")
+	}
+	s.expectBeyondReach(s.erase("P1@H1"), "rows without a source", "labs (1 row)")
+}
+
 func TestLongGoneQueryNodeClearsItself(t *testing.T) {
 	dir, data := t.TempDir(), t.TempDir()
 	authority, _, err := certs.NewAuthority(dir)

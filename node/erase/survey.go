@@ -101,7 +101,11 @@ func (f *findings) addTo(j *erasure.Job) {
 	j.NobodyMatched = len(j.Tables) == 0
 }
 
-func (f *findings) noteElsewhere(source string, rows int64) {
+// noteSpared counts the rows of a delivery that stay, although they may be those of a listed person.
+func (f *findings) noteSpared(o *outcome, delivery schema.ID, source string) {
+	f.nameless += o.Nameless[delivery]
+	f.unattributed += o.Unattributed[delivery]
+	rows := o.Elsewhere[delivery]
 	if rows == 0 {
 		return
 	}
@@ -234,10 +238,8 @@ func (s *survey) taintedParts(snap *catalog.Snapshot, f *findings, seg *schema.S
 	}
 	for _, p := range seg.Parts {
 		if p.Live && seg.Removed == 0 {
-			f.nameless += o.Nameless[p.StoredID()]
 			f.counts.Rows += o.Rows[p.StoredID()]
-			f.noteElsewhere(p.Source, o.Elsewhere[p.StoredID()])
-			f.unattributed += o.Unattributed[p.StoredID()]
+			f.noteSpared(o, p.StoredID(), p.Source)
 		}
 		d, ok := snap.Delivery(p.Delivery)
 		hit := o.Rows[p.StoredID()] > 0
@@ -360,7 +362,11 @@ func (s *survey) lookAtWaiting(
 			f.unreadable = errUnreadable(t, seg)
 			return nil //nolint:nilerr // the report names it, and the other deliveries go on
 		}
-		if s.segments[seg.ID] = o; o != nil && len(o.Rows) > 0 {
+		if s.segments[seg.ID] = o; o == nil {
+			continue
+		}
+		f.noteSpared(o, d.ID, d.Source)
+		if len(o.Rows) > 0 {
 			hit = append(hit, *seg)
 			rows += o.Rows[d.ID]
 			f.positions = append(f.positions, o.Positions...)

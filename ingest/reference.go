@@ -15,7 +15,8 @@ func (r *Request) checkReference(table *schema.Table) error {
 			WithHint("to make it one, run: ALTER TABLE %s SET REFERENCE", table.Name)
 	case r.Mode == ModeReplace && !r.named():
 		return errs.New(errs.Invalid, "no-slot", "mode=replace needs a slot to replace").
-			WithHint("name source= or period=, or use mode=append")
+			WithHint("name source= or period=, or use mode=append; a list is replaced whole after "+
+				"ALTER TABLE %s SET REFERENCE", r.Table)
 	}
 	return nil
 }

@@ -71,6 +71,12 @@ func (ld *load) matchTable(
 		return t, nil
 	}
 
+	if cause.Code == "no-column" && ld.mayLackHeader(table, file, m.matches) {
+		cause.Detail += ", and its first line looks like a record" + ld.noteOfBetterTable(file)
+		return nil, cause.WithHint("add a first line that names the columns, or declare header=0; if that line is " +
+			"the header, declare header=1")
+	}
+
 	lenient := *table
 	if table.EffectivePolicy().Columns != schema.ColumnsAdd {
 		lenient.Policy.Columns = schema.ColumnsIgnore
@@ -85,6 +91,16 @@ func (ld *load) matchTable(
 		return nil, cause
 	}
 	return nil, m
+}
+
+// mayLackHeader reports whether a mapping of the file's first line may lose a record. In a list of people that would be
+// an opt-out, so a digit is enough.
+func (ld *load) mayLackHeader(table *schema.Table, file *dialect.File, matches []advise.Match) bool {
+	if !file.HeaderIsGuessed() || slices.ContainsFunc(matches, func(m advise.Match) bool { return m.ByName }) {
+		return false
+	}
+	return file.HeaderIsDoubtful() ||
+		ld.followList(table) != nil && strings.ContainsAny(strings.Join(file.Headings, ""), "0123456789")
 }
 
 // mismatches describes the fields that have no column, and the columns that nothing fills.

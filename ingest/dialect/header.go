@@ -80,6 +80,19 @@ func (g *detector) checkFirstRecord(first *csvscan.Record) error {
 	return nil
 }
 
+const doubtfulHeader = "this line was read as the header, although some of its cells look like data"
+
+// HeaderIsGuessed reports whether the first record was taken for the header by its looks alone.
+func (f *File) HeaderIsGuessed() bool {
+	return f.HasHeader &&
+		slices.ContainsFunc(f.Evidence, func(e Evidence) bool { return e.What == "header" && e.Confidence < certain })
+}
+
+// HeaderIsDoubtful reports whether a guessed header resembles the records below it.
+func (f *File) HeaderIsDoubtful() bool {
+	return slices.ContainsFunc(f.Evidence, func(e Evidence) bool { return e.Why == doubtfulHeader })
+}
+
 func (g *detector) decideHeader(r *reading) error {
 	first := r.first()
 	if g.joinedRows > 0 {
@@ -110,8 +123,7 @@ func (g *detector) decideHeader(r *reading) error {
 		g.decide("header", "0", first.line, "header=1",
 			"no header was found: this line has the same types as those below it, and was read as data")
 	case matches > 0 || conflicts < 2 && r.resemblesData(first):
-		g.decide("header", "1", first.line, "header=0",
-			"this line was read as the header, although some of its cells look like data")
+		g.decide("header", "1", first.line, "header=0", doubtfulHeader)
 	case first.filled == len(first.cells) && first.distinct() && !first.hasValues():
 		g.explain("header", "1", 0.8, first.line,
 			"the cells are all different, and the lines behind are typed otherwise or text as well")

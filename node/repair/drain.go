@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net/http"
+	"slices"
 	"strconv"
 
 	"github.com/assaydb/assay/storage"
@@ -53,6 +54,8 @@ func (r *Repair) remaining(ctx context.Context, index uint64) (*Remaining, error
 	m := &Remaining{Loads: r.cfg.Store.Drafts()}
 	r.reconcile()
 	files, _, _ := r.replicas.listSurplus(-1)
+	// The index keeps such files until the next full reconciliation, but their holders will never fetch them.
+	files = slices.DeleteFunc(files, func(c storage.Replica) bool { return !r.needsHolders(&c) })
 	m.Index = r.replicas.reconciledIndex()
 	place := r.rules.Load()
 	for i := range files {

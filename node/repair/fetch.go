@@ -28,7 +28,7 @@ func (r *Repair) fetchLoop(ctx context.Context) {
 
 		err := r.fetch(ctx, &c)
 		if err != nil && ctx.Err() == nil {
-			if !isReferenced(r.cfg.Catalog.Snapshot(), &c) || r.replicas.isCold(&c) {
+			if !r.needsHolders(&c) {
 				r.replicas.remove(&c)
 				continue
 			}

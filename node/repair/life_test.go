@@ -227,6 +227,31 @@ func TestDrainEndsWhenAllHasMoved(t *testing.T) {
 	})
 }
 
+func TestDrainWaitsForNoFileThatIsPurgedMeanwhile(t *testing.T) {
+	inWorld(t, 3, 10, func(*repair.Config) {}, func(t *testing.T, w *world) {
+		w.nodes["n1"].halt(false)
+		w.setState("n3", catalog.MemberDraining)
+		isDrained := func() bool {
+			time.Sleep(time.Minute)
+			left, err := w.nodes["n2"].repair.Remaining(t.Context(), "n3", w.log.Snapshot().Index())
+			if err != nil {
+				t.Fatal(err)
+			}
+			return left.None()
+		}
+		if isDrained() {
+			t.Fatal("the drain ended although n1 lacks files")
+		}
+
+		w.apply(&catalog.DropTable{Name: w.table.Name, At: time.Now().UnixMicro()})
+		w.apply(&catalog.PurgeExpired{Now: time.Now().AddDate(1, 0, 0).UnixMicro()})
+		w.nodes["n1"].start()
+		if !isDrained() {
+			t.Error("the drain waits for files that nobody will fetch")
+		}
+	})
+}
+
 func TestPlanOfARemoval(t *testing.T) {
 	room := int64(1 << 30)
 	inWorld(t, 3, 8, func(c *repair.Config) { c.Free = func() int64 { return room } }, func(t *testing.T, w *world) {

@@ -138,6 +138,11 @@ func (s *reconcileState) scanTable(replicas *replicaIndex, view *catalog.Snapsho
 	}
 }
 
+// needsHolders is false for a file that has been purged or has gone cold.
+func (r *Repair) needsHolders(c *storage.Replica) bool {
+	return isReferenced(r.cfg.Catalog.Snapshot(), c) && !r.replicas.isCold(c)
+}
+
 // isReferenced reports whether the catalog still needs a file.
 func isReferenced(view *catalog.Snapshot, c *storage.Replica) bool {
 	d, ok := view.Delivery(c.Delivery)

@@ -109,7 +109,7 @@ def trino(bare=False):
     if bare:
         headers["X-Trino-Catalog"] = "system"
 
-    def ask(sql):
+    def ask(sql, tries=30):
         rows, url, body = [], f"http://127.0.0.1:{port}/v1/statement", sql.encode()
         while url:
             with urllib.request.urlopen(urllib.request.Request(url, body, headers)) as response:
@@ -117,6 +117,10 @@ def trino(bare=False):
                 if setting := response.headers["X-Trino-Set-Session"]:
                     headers["X-Trino-Session"] = setting
             if "error" in page:
+                # Trino takes queries some seconds before its node has announced the catalogs.
+                if page["error"]["message"] == "No nodes available to run query" and tries > 1:
+                    time.sleep(1)
+                    return ask(sql, tries - 1)
                 raise RuntimeError(page["error"]["message"])
             rows, url, body = rows + page.get("data", []), page.get("nextUri"), None
         return rows

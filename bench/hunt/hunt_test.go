@@ -80,23 +80,6 @@ func TestCases(t *testing.T) {
 	}
 }
 
-func TestOnlyAQuotientThatCannotFitIsNotStored(t *testing.T) {
-	c := testChecker(t)
-	for rows, exempt := range map[int]bool{10: false, 12: true} {
-		v, err := c.replay(t.Context(), Case{
-			Difference: storingRefused, Variant: defaultVariant(),
-			SQL: "SELECT AVG(x1) AS approx_x2 FROM (SELECT SUM(id) AS x1 FROM t) q",
-			Tables: []Table{{
-				Name: "t", Columns: []Column{{Name: "id", Type: "BIGINT"}},
-				Deliveries: [][]string{slices.Repeat([]string{"9000000000000000000"}, rows)},
-			}},
-		})
-		if err != nil || v.fault != "" || strings.HasPrefix(v.exemption, "not stored") != exempt {
-			t.Errorf("%d rows: %+v, %v", rows, v, err)
-		}
-	}
-}
-
 // The oracle is made wrong for one value among 10,000; the case that is written must hold just that row.
 func TestDifferenceIsShrunkAndWritten(t *testing.T) {
 	testtier.Integration(t, "takes long")

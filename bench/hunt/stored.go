@@ -9,7 +9,6 @@ import (
 
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/storage/batch"
-	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -55,9 +54,6 @@ func (a *assay) checkStored(ctx context.Context, q query, direct *result) verdic
 	for _, way := range storings() {
 		for _, statement := range way.statements {
 			if _, err := s.run(ctx, strings.Replace(statement, "QUERY", q.sql(), 1)); err != nil {
-				if exceedsStoredQuotient(err, direct) {
-					return verdict{exemption: "not stored, a quotient of more than 20 whole digits"}
-				}
 				return verdict{fault: storingRefused, detail: err.Error()}
 			}
 		}
@@ -73,23 +69,6 @@ func (a *assay) checkStored(ctx context.Context, q query, direct *result) verdic
 		return verdict{fault: storedDiffers, detail: detail}
 	}
 	return verdict{}
-}
-
-// exceedsStoredQuotient reports whether a refusal is right, because the result has a value that does not fit beside the
-// decimals which a new column keeps of a quotient.
-func exceedsStoredQuotient(err error, direct *result) bool {
-	if e := errs.As(err); e == nil || e.Code != "out-of-range" || !strings.HasPrefix(e.Detail, "DECIMAL(38,18) ") {
-		return false
-	}
-	for _, row := range direct.rows {
-		for i, cell := range strings.Split(row, "\t") {
-			whole, _, _ := strings.Cut(strings.TrimPrefix(cell, "-"), ".")
-			if t := direct.fields[i].Type; t.Kind == schema.Decimal && t.Scale > 0 && len(whole) > 38-18 {
-				return true
-			}
-		}
-	}
-	return false
 }
 
 func (s *storer) dropAll(ctx context.Context, ways []storing) {

@@ -18,6 +18,13 @@ type Quirk func(w http.ResponseWriter, r *http.Request, next http.Handler)
 // Mock starts an in-memory S3 server, for responses that real servers give too rarely to test.
 func Mock(t *testing.T, quirks ...Quirk) (endpoint, bucket string) {
 	t.Helper()
+	server := httptest.NewServer(mockHandler(t, quirks))
+	t.Cleanup(server.Close)
+	return server.URL, testBucket
+}
+
+func mockHandler(t *testing.T, quirks []Quirk) http.Handler {
+	t.Helper()
 	backend := s3mem.New()
 	must(t, backend.CreateBucket(testBucket))
 
@@ -26,10 +33,7 @@ func Mock(t *testing.T, quirks ...Quirk) (endpoint, bucket string) {
 		next := handler
 		handler = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { quirk(w, r, next) })
 	}
-
-	server := httptest.NewServer(handler)
-	t.Cleanup(server.Close)
-	return server.URL, testBucket
+	return handler
 }
 
 // IgnoreConditions overwrites objects despite If-None-Match.

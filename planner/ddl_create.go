@@ -9,6 +9,7 @@ import (
 	"github.com/assaydb/assay/planner/store"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/tableid"
 	"github.com/assaydb/assay/raft/tables"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
@@ -35,7 +36,7 @@ func (d *ddlHandler) createFrom(n *sqlparse.CreateTable, t schema.Table, old *sc
 	if err := p.CheckStudy(def); err != nil {
 		return nil, err
 	}
-	store.SpreadID(def)
+	def.ID = tableid.Spread(d.exec.snap)
 	d.exec.keepTableID(def)
 	if !rebuildsProtected(p, old, def, tree) && !p.ProtectCopy(def) && old != nil && old.Private {
 		def.Private, def.Owner = true, old.Owner

@@ -24,7 +24,7 @@ var floors = map[string]int{
 var innerFloors = map[string][]string{
 	"storage": {
 		"conversion decimal errs failpoint plural prefetch remedy segment/parquetmeta subject testtier vfs ways wire",
-		"bytesize durable expr/dfa expr/jsondoc expr/like iceberg loop object schema",
+		"bytesize durable expr/dfa expr/jsondoc expr/like iceberg loop object schema storedjson",
 		"batch diskspace rangecache object/objecttest segment/compression",
 		"kernel kernel/intern kernel/sortkey segment/encoding storagetest",
 		"timefmt",
@@ -36,7 +36,7 @@ var innerFloors = map[string][]string{
 	"raft": {
 		"access/password btree catalog/packed logstore",
 		"catalog",
-		"access catalog/catalogtest consensus groupcommit loss placement tables",
+		"access catalog/catalogtest consensus groupcommit loss placement tableid tables",
 		"platform",
 		"access/fair access/permit audit erasure measure sources usage",
 		"pieces saved",

@@ -8,6 +8,7 @@ import (
 	"github.com/assaydb/assay/planner/store"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/tableid"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -33,7 +34,7 @@ func (r *Refresh) define() error {
 		return err
 	}
 	if !exists {
-		store.SpreadID(def)
+		def.ID = tableid.Spread(snap)
 	}
 	for _, name := range []string{schema.VirtualPeriod, schema.VirtualSource} {
 		if i := def.Column(catalog.StoredName(name)); i >= 0 {

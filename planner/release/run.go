@@ -11,6 +11,7 @@ import (
 	"github.com/assaydb/assay/planner/store"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/summary"
+	"github.com/assaydb/assay/raft/tableid"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
@@ -86,7 +87,7 @@ func (r *Run) define(q *Query) error {
 		return err
 	}
 	if isNew {
-		store.SpreadID(def)
+		def.ID = tableid.Spread(r.path.Snap)
 	}
 	r.cmd.Table = *def
 	return nil

@@ -2,7 +2,6 @@ package store
 
 import (
 	"math"
-	"math/rand/v2"
 	"slices"
 
 	"github.com/assaydb/assay/storage/schema"
@@ -24,10 +23,6 @@ func NumberColumns(t *schema.Table) *schema.Table {
 	}
 	return &def
 }
-
-// SpreadID moves the ID of a new table away from the next free one. A concurrent CREATE TABLE would claim that, and
-// waste the rows that were written under it.
-func SpreadID(def *schema.Table) { def.ID += 1 + rand.Uint32N(1<<12) }
 
 const decimalDigits = 38
 

@@ -4,12 +4,12 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"math/rand/v2"
 	"slices"
 	"strings"
 
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/tableid"
 	"github.com/assaydb/assay/raft/tables"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -134,11 +134,11 @@ func lacksRules(policy *access.Policy, earlier, t *schema.Table) bool {
 // the rules from its first moment.
 func CopyRules(ctx context.Context, store *access.Store, from, to *schema.Table) error {
 	if to.ID == 0 {
-		def, err := store.Catalog().Snapshot().Define(to, 0)
-		if err != nil {
+		snap := store.Catalog().Snapshot()
+		if _, err := snap.Define(to, 0); err != nil {
 			return err
 		}
-		to.ID = def.ID + 1 + rand.Uint32N(1<<12) // a concurrent CREATE TABLE takes the next one
+		to.ID = tableid.Spread(snap)
 	}
 	return store.Update(ctx, func(e *access.Edit) error {
 		e.CopyRules(from, to)

@@ -23,7 +23,7 @@ const (
 func checkSenderLevel(snap *catalog.Snapshot, node, header string) error {
 	version, _ := strconv.Atoi(header)
 	supported := catalog.SupportedLevel(version)
-	if supported >= catalog.MaxLevel || supported >= snap.Level() {
+	if supported.Covers(catalog.MaxLevel) || supported.Covers(snap.Level()) {
 		return nil
 	}
 	return errs.New(errs.Conflict, "release-too-old",

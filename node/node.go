@@ -159,7 +159,7 @@ func (n *Node) openStore(context.Context) (err error) {
 		RangeCacheBytes: n.cacheLimit,
 		Unreadable:      n.suspect,
 		RollRows:        n.segmentRows,
-		FiltersSubjects: func() bool { return n.catalog.Snapshot().Level() >= catalog.LevelKinds }, // opened later
+		FiltersSubjects: func() bool { return n.catalog.Snapshot().Has(catalog.CapSubjectFilters) }, // opened later
 	})
 	return err
 }

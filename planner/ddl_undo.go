@@ -98,7 +98,7 @@ func (d *ddlHandler) undo(n *sqlparse.Undo) (*Result, error) {
 
 func (d *ddlHandler) findStep(n *sqlparse.Undo) (undoableStep, error) {
 	hint := "assay.undoable lists the steps that you may undo; they last for retain-history"
-	if d.exec.guard.Today().Level() < catalog.LevelKinds {
+	if !d.exec.guard.Today().Has(catalog.CapUndo) {
 		hint = "steps are recorded only after assay cluster upgrade; read the rows with FOR TIMESTAMP AS OF, " +
 			"or restore a backup"
 	}

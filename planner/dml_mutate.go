@@ -289,7 +289,7 @@ func (m *mutation) findAffected() ([]affectedDelivery, *Result, error) {
 			out[position[id]].segments[hit] = true
 		}
 
-		if len(out) > catalog.MaxRewrites && m.exec.snap.Level() < catalog.LevelKinds {
+		if len(out) > catalog.MaxRewrites && !m.exec.snap.Has(catalog.CapCommandParts) {
 			return nil, nil, m.exec.errorf(m.name.Pos, errs.Limit, "too-many-deliveries", 0,
 				"the rows span more than %d deliveries, the limit for one statement", catalog.MaxRewrites).
 				WithHint("name a source or a range of periods in WHERE, and repeat for the rest")

@@ -16,7 +16,7 @@ import (
 func (s *execution) inlineLookups(
 	b *bind.Binder, tree logical.Node, rules []logical.Rule,
 ) (logical.Node, []logical.Rule) {
-	if !s.footprint.read.isQuery && s.footprint.Kind != "explain" || s.guard.Today().Level() < catalog.LevelKinds {
+	if !s.footprint.read.isQuery && s.footprint.Kind != "explain" || !s.guard.Today().Has(catalog.CapInlineLookups) {
 		return tree, rules
 	}
 	in := &lookup.Inliner{Tables: lookupTables{s, b}, Cache: &s.lookups}

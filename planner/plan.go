@@ -120,7 +120,7 @@ func (s *execution) optimize(b *bind.Binder, tree logical.Node) (_ *physical.Pla
 		ExactBytes:       s.meter.limits.HasBudget(),
 		Nodes:            s.scatter.Nodes(),
 		Exchange:         debug.Exchange,
-		Upgraded:         s.guard.Today().Level() >= catalog.LevelKinds,
+		Upgraded:         s.guard.Today().Has(catalog.CapColocatedPlans),
 		WholeSources:     s.wholeSources(debug),
 	}
 	if s.statistics != nil {

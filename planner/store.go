@@ -61,7 +61,8 @@ func (st storingStatement) HasOlderNode() bool {
 	cluster, ok := st.exec.catalog.(interface {
 		CheckLevel(context.Context, catalog.Level) error
 	})
-	return ok && errors.Is(cluster.CheckLevel(st.exec.ctx, catalog.LevelKinds), catalog.ErrOlderMember)
+	needed := catalog.CapCarriedSubjects.Level()
+	return ok && errors.Is(cluster.CheckLevel(st.exec.ctx, needed), catalog.ErrOlderMember)
 }
 
 func (st storingStatement) Warn(code, message string) {

@@ -56,7 +56,7 @@ func levelText(c *admin.Cluster) string {
 		return "format level: not reported by the release of the node that answered"
 	}
 	text := fmt.Sprintf("format level %d", c.Level)
-	if supported := c.SupportedLevel(); supported > c.Level {
+	if supported := c.SupportedLevel(); !c.Level.Covers(supported) {
 		text += fmt.Sprintf("; every node supports level %d (see 'assay cluster upgrade --help')", supported)
 	}
 	return text

@@ -79,8 +79,9 @@ func (h checkHandlers) put(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 
-	if c.HoldWarnings && h.catalog.Snapshot().Level() < catalog.LevelKinds { // an older node would not hold the file
-		if _, err := h.catalog.Propose(r.Context(), catalog.RaiseLevel(catalog.LevelKinds)); err != nil {
+	if c.HoldWarnings { // an older node would not hold the file
+		err := catalog.Require(r.Context(), h.catalog.Snapshot(), h.catalog.Propose, catalog.CapHoldWarnings)
+		if err != nil {
 			return err
 		}
 	}

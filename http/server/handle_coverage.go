@@ -102,7 +102,7 @@ func (h coverageHandlers) putExpectations(w http.ResponseWriter, r *http.Request
 	}
 
 	if e.AllSources { // the last release would find no source in it
-		if err := h.access.RequireLevel(r.Context(), catalog.LevelFailClosed); err != nil {
+		if err := h.access.Require(r.Context(), catalog.CapExpectAllSources); err != nil {
 			return err
 		}
 	}

@@ -120,10 +120,9 @@ func (h mappingHandlers) put(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 
-	if level := m.Level(); level > h.catalog.Snapshot().Level() {
-		if _, err := h.catalog.Propose(r.Context(), catalog.RaiseLevel(level)); err != nil {
-			return err
-		}
+	needs := catalog.Capability(m.Level())
+	if err := catalog.Require(r.Context(), h.catalog.Snapshot(), h.catalog.Propose, needs); err != nil {
+		return err
 	}
 
 	d := catalog.Document{Kind: ingest.MappingKind, Table: t.ID, Name: sourceOf(r), Body: m.Encode()}

@@ -123,7 +123,7 @@ func (a *attachment) findTable() error {
 	}
 
 	// What earlier releases could do must not raise the format level.
-	a.recorded = snap.Level() >= catalog.LevelFailClosed || a.choices.needsRecord()
+	a.recorded = snap.Has(catalog.CapAttachOptions) || a.choices.needsRecord()
 	if !a.recorded {
 		a.fixed = a.old
 	}

@@ -114,7 +114,7 @@ func (b *Blueprint) documents(snap *catalog.Snapshot) (docs []catalog.Document) 
 	if !b.LoadDoubtful && !b.Reference {
 		checks := ingest.DefaultChecks()
 		checks.OnBreach = "hold"
-		checks.HoldWarnings = snap.Level() >= catalog.LevelKinds // an older node would not know it
+		checks.HoldWarnings = snap.Has(catalog.CapHoldWarnings) // an older node would not know it
 		docs = append(docs, catalog.Document{Kind: catalog.ChecksKind, Body: checks.Body()})
 	}
 
@@ -131,7 +131,7 @@ func (b *Blueprint) documents(snap *catalog.Snapshot) (docs []catalog.Document) 
 			units[c.Name] = c.Unit
 		}
 	}
-	if !b.Reference && snap.Level() >= catalog.LevelKinds {
+	if !b.Reference && snap.Has(catalog.CapValueMappings) {
 		mapping.Options = map[string]string{"places": "round"} // a spreadsheet writes 5.1 as 5.1000000000000005
 	}
 	if len(mapping.Columns)+len(mapping.Options) > 0 {

@@ -82,7 +82,7 @@ func OpenInboxes(cfg Settings) (*Inboxes, error) {
 func (b *Inboxes) snapshot() *catalog.Snapshot { return b.cfg.Access.Catalog().Snapshot() }
 
 // InCatalog reports whether the format level lets inboxes live in the catalog.
-func (b *Inboxes) InCatalog() bool { return b.snapshot().Level() >= catalog.LevelKinds }
+func (b *Inboxes) InCatalog() bool { return b.snapshot().Has(catalog.CapCatalogInboxes) }
 
 func (b *Inboxes) follow() {
 	var tidied uint64 // a version of the definitions

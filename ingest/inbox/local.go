@@ -26,7 +26,7 @@ const (
 	objectsDir  = "objects"
 )
 
-// localInbox is an inbox below catalog.LevelKinds: a directory on one node, as earlier releases read it.
+// localInbox is an inbox without catalog.CapCatalogInboxes: a directory on one node, as earlier releases read it.
 type localInbox struct {
 	entry
 	progress *fileProgress

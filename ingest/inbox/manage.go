@@ -193,7 +193,7 @@ func (b *Inboxes) store(ctx context.Context, e *entry) (err error) {
 	isLocal := !b.InCatalog() || old != nil && !old.inCatalog()
 	switch {
 	case isLocal && (e.Body.Paused || e.Body.Checksums): // earlier releases would ignore either
-		if err := b.cfg.Access.RequireLevel(ctx, catalog.LevelKinds); err != nil {
+		if err := b.cfg.Access.Require(ctx, catalog.CapCatalogInboxes); err != nil {
 			return err
 		}
 		return errs.New(errs.Conflict, "records-changed", "the inbox is moving into the catalog").WithHint("try again")

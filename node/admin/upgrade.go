@@ -28,7 +28,7 @@ func (c *Cluster) SupportedLevel() (level catalog.Level) {
 		if n.Report == nil {
 			return 0
 		}
-		if i == 0 || n.MaxLevel < level {
+		if i == 0 || !n.MaxLevel.Covers(level) {
 			level = n.MaxLevel
 		}
 	}

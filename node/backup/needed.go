@@ -35,7 +35,7 @@ func writeNeeded(w io.Writer, snap *catalog.Snapshot) error {
 	}
 	for _, f := range loss.HeldFiles(snap) {
 		id := f.PlacementKey()
-		if snap.Level() >= catalog.LevelKinds { // an erasure may replace single files
+		if snap.Has(catalog.CapEraseInPlace) { // an erasure may replace single files
 			id = f.Key()
 		}
 		if err == nil {

@@ -31,7 +31,7 @@ func (p Platform) RecordDrill(ctx context.Context, store *access.Store, from str
 	case p.Mirror == "" || placeOf(from) != placeOf(p.Mirror):
 		return errs.New(errs.Conflict, "drill-not-recorded", "the restore was not from this cluster's mirror").
 			WithHint("assay cluster status shows its location")
-	case p.Snap.Level() < catalog.LevelKinds: // a tick must not close the way back to the last release
+	case !p.Snap.Has(catalog.CapDrillRecords): // a tick must not close the way back to the last release
 		return errs.New(errs.Conflict, "drill-not-recorded", "recording a rehearsal needs format level 4").
 			WithHint("raise it with assay cluster upgrade")
 	}

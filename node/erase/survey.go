@@ -47,7 +47,7 @@ type findings struct {
 	segments  []schema.Segment // to patch
 	heldAs    []*schema.Table  // the definitions of the held deliveries among them
 	unsettled []schema.ID      // entries whose side files must be rewritten
-	live      []schema.ID      // deliveries to rewrite whole, below catalog.LevelKinds
+	live      []schema.ID      // deliveries to rewrite whole, without catalog.CapEraseInPlace
 	held      []heldRows       // likewise
 	purge     []schema.ID      // see catalog.PurgeErased.Entries
 	texts     []catalog.Redaction

@@ -109,7 +109,7 @@ func (m *Mirror) beat(ctx context.Context, timeout time.Duration, stopped bool) 
 	m.ownership.pulse.Store(new(h.Pulse))
 
 	// Nothing depends on these two.
-	if m.cfg.Catalog.Snapshot().Level() < catalog.LevelKinds { // an earlier release could restore this mirror
+	if !m.cfg.Catalog.Snapshot().Has(catalog.CapNumberedHeartbeats) { // an earlier release could restore this mirror
 		_ = putJSON(ctx, m.cfg.Objects, legacyHeartbeatKey, h)
 	}
 	for _, old := range listed {

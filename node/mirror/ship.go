@@ -28,7 +28,7 @@ const (
 
 // shipsBatches reports whether every release that may restore this mirror reads them.
 func (m *Mirror) shipsBatches() bool {
-	return m.cfg.Catalog.Snapshot().Level() >= catalog.LevelFailClosed
+	return m.cfg.Catalog.Snapshot().Has(catalog.CapMirrorBatches)
 }
 
 // ship updates the mirrored catalog, with log entries while they are contiguous and otherwise with a snapshot.

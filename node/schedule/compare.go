@@ -76,7 +76,7 @@ func (s *Scheduler) checkComparison(ctx context.Context, spec *Spec) error {
 	if _, _, err := s.comparer(ctx, spec); err != nil {
 		return err
 	}
-	return s.access.RequireLevel(ctx, catalog.LevelKinds)
+	return s.access.Require(ctx, catalog.CapComparisonSchedules)
 }
 
 // isSettled reports whether a loaded slot has waited long enough for the others of its period. That counts from its

@@ -47,7 +47,8 @@ func (p *Path) InheritSubject(into *schema.Table, rows logical.Node) (logical.No
 	// An earlier release shows carried columns, so it must never meet a person whom the query did not select.
 	unreadable := func(t *schema.Table) bool {
 		a := p.Guard.Access(t)
-		return p.Snap.Level() >= catalog.LevelKinds && (a.Hidden[t.Subject.Column] || a.Masks[t.Subject.Column] != nil)
+		concealed := a.Hidden[t.Subject.Column] || a.Masks[t.Subject.Column] != nil
+		return concealed && p.Snap.Has(catalog.CapCarriedSubjects)
 	}
 	rows, gaps := p.Tracer().Store(into, rows, lineage.Cargo{
 		Wanted:  func(t *schema.Table) bool { return into.FromProtected || unreadable(t) },
@@ -88,7 +89,7 @@ func (p *Path) withhold(into *schema.Table, revealing []schema.Column) {
 func (p *Path) noteOrigin(into *schema.Table) {
 	for _, read := range p.Reads().Tables {
 		t, ok := p.Guard.Today().LastDefinition(read.Table.ID)
-		if !ok || !t.IsAboutPeople() || p.Snap.Level() < catalog.LevelKinds {
+		if !ok || !t.IsAboutPeople() || !p.Snap.Has(catalog.CapCarriedSubjects) {
 			continue
 		}
 		into.WasNumeric = into.WasNumeric || t.Protected && t.LostZeros()
@@ -115,7 +116,7 @@ func (p *Path) placeCarried(into *schema.Table, name string) int {
 	// A table that takes the hospitals' files keeps its columns, as does a view that an earlier release may refresh.
 	source, sole := p.Snap.SoleSource(into.ID, 0)
 	takesFiles := !into.Summary && (source != "" || !sole)
-	if into.Summary && p.Snap.Level() < catalog.LevelKinds || takesFiles || len(into.Columns) >= schema.MaxColumns {
+	if into.Summary && !p.Snap.Has(catalog.CapCarriedSubjects) || takesFiles || len(into.Columns) >= schema.MaxColumns {
 		return -1
 	}
 	if p.HasOlderNode() { // it would show the column, and expect a value for it in each INSERT

@@ -68,7 +68,7 @@ func (e *Edit) chooseForm(m *Mask) error {
 	keyed, known := e.formOf(m.Label)
 	switch {
 	case m.PerSource == nil:
-		m.Keyed = keyed || !known && e.snap.Level() >= catalog.LevelKinds
+		m.Keyed = keyed || !known && e.snap.Has(catalog.CapPersonRules)
 	case known && keyed != *m.PerSource:
 		return errs.New(errs.Conflict, "label-in-use", "that would change the values of %s", m.Masking).
 			WithHint("use HASH with a new label")

@@ -9,7 +9,7 @@ import (
 )
 
 // The records as release 4f39800 knows them. It would ignore any other member, so a record that does not decode into
-// these types needs LevelFailClosed. They never change.
+// these types needs catalog.CapStrictAccess. They never change.
 type (
 	level2Limits struct {
 		Requests any `json:"requests_per_second"`
@@ -49,11 +49,7 @@ func exceedsLevel2(r catalog.Record) bool {
 		slices.ContainsFunc(old.Grants, isNew)
 }
 
-// RequireLevel raises the cluster's format level if it is lower. That fails while a member runs an older release.
-func (s *Store) RequireLevel(ctx context.Context, level catalog.Level) error {
-	if s.catalog.Snapshot().Level() >= level {
-		return nil
-	}
-	_, err := s.catalog.Propose(ctx, catalog.RaiseLevel(level))
-	return err
+// Require calls catalog.Require on the store's catalog.
+func (s *Store) Require(ctx context.Context, c catalog.Capability) error {
+	return catalog.Require(ctx, s.catalog.Snapshot(), s.catalog.Propose, c)
 }

@@ -30,9 +30,9 @@ func (r *Restoration) Records() ([]catalog.Record, catalog.Level, error) {
 		return nil, 0, r.now.damage
 	}
 	if slices.ContainsFunc(cmd.Put, exceedsLevel2) {
-		return cmd.Put, catalog.LevelFailClosed, err
+		return cmd.Put, catalog.CapStrictAccess.Level(), err
 	}
-	return cmd.Put, catalog.LevelBase, err
+	return cmd.Put, catalog.CapBase.Level(), err
 }
 
 // Revive takes in a table or view that was dropped after the backup, and returns the grants that have ended with it.

@@ -63,7 +63,7 @@ func appendBaseline(cmd *catalog.WriteRecords, snap *catalog.Snapshot) bool {
 		return r.Kind == recordKind && r.Body != old
 	})
 	if b := baselineOf(snap); changes && !b.Final {
-		b.Final, b.Edit = snap.Level() >= catalog.LevelKinds, snap.Index()
+		b.Final, b.Edit = snap.Has(catalog.CapFinalBaseline), snap.Index()
 		cmd.Put = append(cmd.Put, sightRecord(baselineName, b))
 	}
 	return changes

@@ -89,12 +89,12 @@ func (s *Store) tryUpdate(ctx context.Context, fn func(*Edit) error) error {
 	}
 
 	if slices.ContainsFunc(cmd.Put, exceedsLevel3) {
-		if err := s.RequireLevel(ctx, catalog.LevelKinds); err != nil {
+		if err := s.Require(ctx, catalog.CapPersonRules); err != nil {
 			return err
 		}
 	}
 	if slices.ContainsFunc(cmd.Put, exceedsLevel2) {
-		if err := s.RequireLevel(ctx, catalog.LevelFailClosed); err != nil {
+		if err := s.Require(ctx, catalog.CapStrictAccess); err != nil {
 			return err
 		}
 	}

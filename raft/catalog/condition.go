@@ -43,7 +43,7 @@ func (g *ConditionGate) Propose(
 	if !ok || !cond.Address.isWrittenBy(c) {
 		return propose(ctx, c)
 	}
-	if cond.Enforced && cond.Address.Table != 0 && snapshot().Level() < LevelKinds {
+	if cond.Enforced && cond.Address.Table != 0 && !snapshot().Has(CapConditionalDocuments) {
 		g.turn.Lock()
 		defer g.turn.Unlock()
 	}
@@ -98,7 +98,7 @@ func (a Address) expectIn(c Command, snap *Snapshot) {
 
 	switch c := c.(type) {
 	case *PutDocument:
-		if snap.Level() >= LevelKinds {
+		if snap.Has(CapConditionalDocuments) {
 			c.Expect = new(snap.bodiesAt(a)[a.Name])
 		}
 	case *DropTable:

@@ -1,6 +1,7 @@
 package catalog
 
 import (
+	"context"
 	"errors"
 	"slices"
 	"strconv"
@@ -22,12 +23,132 @@ const (
 	LevelUsers
 	// LevelFailClosed guarantees that no member skips a command or ignores an access rule that it does not know.
 	LevelFailClosed
-	// LevelKinds adds what release c01a61c does not know, such as inboxes in the catalog.
+	// LevelKinds adds keys, jobs, protected tables and many kinds of records: release e1ae121c.
 	LevelKinds
+	// LevelFive adds whatever release e1ae121c would misread or ignore.
+	LevelFive
 
 	// MaxLevel is the highest level that this release supports.
-	MaxLevel = LevelKinds
+	MaxLevel = LevelFive
 )
+
+// Capability is a feature that a cluster may use from some format level on. Other packages ask for a capability by its
+// name, and never name a level. The value is that level, so capabilities of one level are equal.
+type Capability Level
+
+// CapBase is what every release can do.
+const CapBase = Capability(LevelBase)
+
+// The capabilities of LevelUsers.
+const (
+	// CapRecords allows cluster-wide records, such as idempotency keys and the list of lost files.
+	CapRecords = Capability(LevelUsers)
+	// CapRetype allows changing a column's type.
+	CapRetype = Capability(LevelUsers)
+	// CapCanonicalPeriods allows one spelling for each period of a slot.
+	CapCanonicalPeriods = Capability(LevelUsers)
+)
+
+// The capabilities of LevelFailClosed.
+const (
+	// CapLevelFence allows the level in Raft's messages, which shuts out an older node.
+	CapLevelFence = Capability(LevelFailClosed)
+	// CapStrictAccess allows access rules with members or rights that release 0.2 would ignore.
+	CapStrictAccess = Capability(LevelFailClosed)
+	// CapViewOwners allows an owner for every view.
+	CapViewOwners = Capability(LevelFailClosed)
+	// CapAttachOptions allows the options and contents of an attached table in its definition.
+	CapAttachOptions = Capability(LevelFailClosed)
+	// CapExpectAllSources allows expecting a delivery from every listed hospital.
+	CapExpectAllSources = Capability(LevelFailClosed)
+	// CapLayoutMappings allows mappings with JSON paths, sheet patterns and options such as header_join.
+	CapLayoutMappings = Capability(LevelFailClosed)
+	// CapPublication allows withholding a table from other engines.
+	CapPublication = Capability(LevelFailClosed)
+	// CapMirrorBatches allows several commands in one object of the mirrored log.
+	CapMirrorBatches = Capability(LevelFailClosed)
+)
+
+// The capabilities of LevelKinds.
+const (
+	// CapKeys allows tables with a key, whose amended results replace earlier versions.
+	CapKeys = Capability(LevelKinds)
+	// CapSegmentChanges allows rewriting single segments of a delivery.
+	CapSegmentChanges = Capability(LevelKinds)
+	// CapCommandParts allows commands in parts, which may rewrite more than MaxRewrites deliveries.
+	CapCommandParts = Capability(LevelKinds)
+	// CapColdRewrites allows rewriting cold segments straight into the mirror.
+	CapColdRewrites = Capability(LevelKinds)
+	// CapEraseInPlace allows erasures that replace single files in every version of a table.
+	CapEraseInPlace = Capability(LevelKinds)
+	// CapSubjectFilters allows a filter of subjects in each segment.
+	CapSubjectFilters = Capability(LevelKinds)
+	// CapReload allows loading a lost delivery again from its file.
+	CapReload = Capability(LevelKinds)
+	// CapJobs allows jobs in pieces, with their progress in the catalog.
+	CapJobs = Capability(LevelKinds)
+	// CapUndo allows recording destructive steps, so that they can be undone.
+	CapUndo = Capability(LevelKinds)
+	// CapSourceRecords allows the record of the options and notations of a source's files.
+	CapSourceRecords = Capability(LevelKinds)
+	// CapCellForms allows sending workers a file with rounding, placeholders, signs or stray cells.
+	CapCellForms = Capability(LevelKinds)
+	// CapValueMappings allows mappings of tests, decimals and places.
+	CapValueMappings = Capability(LevelKinds)
+	// CapHoldWarnings allows holding a file because of its warnings.
+	CapHoldWarnings = Capability(LevelKinds)
+	// CapCatalogInboxes allows inboxes in the catalog, which can be paused and can verify checksums.
+	CapCatalogInboxes = Capability(LevelKinds)
+	// CapComparisonSchedules allows schedules that compare the sources of a period.
+	CapComparisonSchedules = Capability(LevelKinds)
+	// CapCronSteps means that every node counts */2 as a star in the days of a schedule.
+	CapCronSteps = Capability(LevelKinds)
+	// CapConditionalDocuments allows storing a document only if it is unchanged.
+	CapConditionalDocuments = Capability(LevelKinds)
+	// CapAtomicSettings allows a table's settings in the command that defines the table.
+	CapAtomicSettings = Capability(LevelKinds)
+	// CapColumnTraits allows the traits of columns in a table's definition.
+	CapColumnTraits = Capability(LevelKinds)
+	// CapMeasureZones allows the time zone of a measure.
+	CapMeasureZones = Capability(LevelKinds)
+	// CapPersonRules allows access rules that release 0.3 would refuse, such as keyed pseudonyms.
+	CapPersonRules = Capability(LevelKinds)
+	// CapFinalBaseline allows a baseline of what users could see that later edits leave alone.
+	CapFinalBaseline = Capability(LevelKinds)
+	// CapCarriedSubjects allows copies that carry the subject and origin of their rows.
+	CapCarriedSubjects = Capability(LevelKinds)
+	// CapInlineLookups allows lookups that are inlined into a query as functions.
+	CapInlineLookups = Capability(LevelKinds)
+	// CapColocatedPlans allows fragments of version 6, which join and group by source.
+	CapColocatedPlans = Capability(LevelKinds)
+	// CapNumberedHeartbeats allows the mirror's heartbeats without the single object that release 0.3 reads.
+	CapNumberedHeartbeats = Capability(LevelKinds)
+	// CapDrillRecords allows the record of a rehearsed restore.
+	CapDrillRecords = Capability(LevelKinds)
+)
+
+// Level returns the lowest level that has the capability.
+func (c Capability) Level() Level { return Level(c) }
+
+// Has reports whether a cluster at this level may use a capability.
+func (l Level) Has(c Capability) bool { return l.Covers(c.Level()) }
+
+// Covers reports whether l has every capability of another level. It is for the code that negotiates levels between
+// nodes, directories and releases. A feature asks Has.
+func (l Level) Covers(other Level) bool { return l >= other }
+
+// Has reports whether the cluster may use a capability now, even if the snapshot is historical.
+func (s *Snapshot) Has(c Capability) bool { return s.Level().Has(c) }
+
+// Require raises the cluster's level unless snap already has the capability. That fails while a member runs an older
+// release. Call it before the first write of a feature that a user has asked for, and never for ordinary work.
+func Require(ctx context.Context, snap *Snapshot, propose Proposer, c Capability) error {
+	if snap.Has(c) {
+		return nil
+	}
+	_, err := propose(ctx, RaiseLevel(c.Level()))
+	return err
+}
 
 // CommandVersion returns the latest command version of a level. From LevelUsers on, each level adds one version.
 func (l Level) CommandVersion() int {

@@ -189,6 +189,7 @@ var newestFrame = [snapshotVersion + 1]frameKind{
 	6: frameReplicas,
 	7: frameReplicas,
 	8: frameReplicas,
+	9: frameReplicas,
 }
 
 // kindOf maps a stored frame kind to the current numbering, or to 0 if the file's version does not have it.

@@ -70,7 +70,7 @@ type Undoable struct{ Command Command }
 
 // MakeUndoable wraps a destructive command, unless that would raise the format level.
 func (s *Snapshot) MakeUndoable(c Command) Command {
-	if _, destructive := s.state.stepOf(c); destructive && s.Level() >= LevelKinds {
+	if _, destructive := s.state.stepOf(c); destructive && s.Has(CapUndo) {
 		return &Undoable{c}
 	}
 	return c

@@ -32,13 +32,13 @@ func (l *Log) RaiseLevel(ctx context.Context, to catalog.Level) error {
 }
 
 func (l *Log) hasLevel(level catalog.Level) bool {
-	return level <= catalog.LevelBase || level <= l.Snapshot().Level()
+	return catalog.LevelBase.Covers(level) || l.Snapshot().Level().Covers(level)
 }
 
 // CheckLevel returns nil if the cluster has a format level, or if every member answers that it supports it. Otherwise
 // the code is "upgrade-incomplete", and the error wraps catalog.ErrOlderMember if a member is known to be too old.
 func (l *Log) CheckLevel(ctx context.Context, level catalog.Level) error {
-	if level > catalog.MaxLevel {
+	if !catalog.MaxLevel.Covers(level) {
 		return catalog.ErrLevelUnsupported("the request", level)
 	}
 	if l.hasLevel(level) || l.conf.Network == nil {
@@ -57,7 +57,7 @@ func (l *Log) CheckLevel(ctx context.Context, level catalog.Level) error {
 				silent[i] = errs.New(errs.Conflict, codeUpgradeIncomplete,
 					"every node must support format level %d, but node %s is unreachable: %w", level, m.ID, err).
 					WithHint("start that node, or remove it if it is lost, then try again")
-			} else if supported < level {
+			} else if !supported.Covers(level) {
 				older[i] = errs.New(errs.Conflict, codeUpgradeIncomplete,
 					"every node must support format level %d, but node %s %w, which supports up to %d",
 					level, m.ID, catalog.ErrOlderMember, supported).WithHint("upgrade every node, then try again")

@@ -15,7 +15,7 @@ const fencedProtocol raft.ProtocolVersion = 1000 // plus the level
 
 // fence returns the header for an RPC that carries entries or a snapshot.
 func (t *clusterTransport) fence(h raft.RPCHeader) raft.RPCHeader {
-	if level := t.log.identity.markedLevel(); level >= catalog.LevelFailClosed {
+	if level := t.log.identity.markedLevel(); level.Has(catalog.CapLevelFence) {
 		h.ProtocolVersion = fencedProtocol + raft.ProtocolVersion(level)
 	}
 	return h
@@ -35,7 +35,7 @@ func (t *clusterTransport) unfence(rpc raft.RPC) error {
 	}
 
 	level := catalog.Level(h.ProtocolVersion - fencedProtocol)
-	if level > catalog.MaxLevel {
+	if !catalog.MaxLevel.Covers(level) {
 		err := catalog.ErrLevelUnsupported("the cluster", level)
 		t.log.cancel(err)
 		return err

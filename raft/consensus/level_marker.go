@@ -33,7 +33,7 @@ func readOwner(disk *logstore.Store, dir string) (string, catalog.Level, error) 
 
 	number, _ := strconv.ParseUint(match[2], 10, 8) // saturates
 	level := catalog.Level(number)
-	if level > catalog.MaxLevel {
+	if !catalog.MaxLevel.Covers(level) {
 		err = catalog.ErrLevelUnsupported("directory "+dir, level)
 	}
 	return match[1], level, err
@@ -48,12 +48,12 @@ func (i *identity) markedLevel() catalog.Level {
 func (i *identity) markLevel(level catalog.Level) error {
 	i.marking.Lock()
 	defer i.marking.Unlock()
-	if level <= i.markedLevel() {
+	if i.markedLevel().Covers(level) {
 		return nil
 	}
 
 	marker := usersMarker
-	if level > catalog.LevelUsers {
+	if level.Has(catalog.CapLevelFence) {
 		marker = fmt.Sprintf(levelMarker, level)
 	}
 	if err := i.disk.Set(nodeKey, []byte(i.node+marker)); err != nil {

@@ -14,7 +14,7 @@ import (
 
 // Entry is one form of an erased identifier: as it was given, as a number, or as a pseudonym.
 type Entry struct {
-	Probe uint64 `json:"f,omitempty"` // for the filters of segments, masked by the key; 0 below LevelKinds
+	Probe uint64 `json:"f,omitempty"` // for the filters of segments, masked by the key; 0 without InPlace
 
 	Tag    uint32 `json:"t"` // a cheap hash, so that few cells need the HMAC
 	MAC    []byte `json:"m"`

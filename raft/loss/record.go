@@ -73,7 +73,7 @@ func Update(view *catalog.Snapshot, lost []*schema.Segment, isHealed func(*schem
 		}
 	}
 
-	if len(cmd.Put) == 0 || view.Level() < catalog.LevelUsers {
+	if len(cmd.Put) == 0 || !view.Has(catalog.CapRecords) {
 		return nil
 	}
 	cmd.Put = cmd.Put[:min(len(cmd.Put), maxRecords)]

@@ -6,7 +6,7 @@
 // or writes files that the function commits at its end.
 //
 // [Runner.Start] leaves a job to the leader. [Runner.Do] runs one in the caller's goroutine, and records it only if it
-// takes a while. Below catalog.LevelKinds nothing is recorded.
+// takes a while. Without catalog.CapJobs nothing is recorded.
 //
 // The catalog's log is never rewritten, so whatever may name a person stays out of it; see private.go.
 //

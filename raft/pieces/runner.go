@@ -88,7 +88,7 @@ func (r *Runner) Define(kind string, drive Driver) {
 
 // Records reports whether the cluster's format level has jobs.
 func (r *Runner) Records() bool {
-	return r.cfg.Catalog != nil && r.cfg.Catalog.Snapshot().Level() >= catalog.LevelKinds
+	return r.cfg.Catalog != nil && r.cfg.Catalog.Snapshot().Has(catalog.CapJobs)
 }
 
 // maxDetached bounds the jobs that the leader drives at once.

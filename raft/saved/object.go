@@ -86,12 +86,12 @@ func ObjectOfDefinition(policy *access.Policy, d Definition[json.RawMessage]) Ob
 	return o
 }
 
-// Local returns the definitions that a node keeps outside the catalog: its inboxes below catalog.LevelKinds.
+// Local returns the definitions that a node keeps outside the catalog: its inboxes without catalog.CapCatalogInboxes.
 type Local func() []catalog.Record
 
 // AddTo returns a snapshot that has them too, for naming what a change affects. l may be nil.
 func (l Local) AddTo(snap *catalog.Snapshot) *catalog.Snapshot {
-	if l == nil || snap.Level() >= catalog.LevelKinds {
+	if l == nil || snap.Has(catalog.CapCatalogInboxes) {
 		return snap
 	}
 	if with, err := snap.After(&catalog.WriteRecords{Put: l()}); err == nil {

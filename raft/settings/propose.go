@@ -35,7 +35,7 @@ func (m *Move) Propose(
 	for attempt := 1; ; attempt++ {
 		snap := cat.Snapshot()
 		put, _ := m.plan(snap)
-		if snap.Level() < catalog.LevelKinds {
+		if !snap.Has(catalog.CapAtomicSettings) {
 			if len(put) == 0 || m.isCommitted(snap) { // by a rival, whose settings must not move twice
 				return cat.Propose(ctx, command(nil))
 			}

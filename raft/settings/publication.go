@@ -33,8 +33,8 @@ func IsPublished(snap *catalog.Snapshot, t *schema.Table) bool {
 	return !IsUnpublished(snap, t.ID) && !t.IsAttached() && !IsWithheld(t)
 }
 
-// An embargo is a record that stands in for the document below catalog.LevelKinds, where a table must exist before it
-// can get one.
+// An embargo is a record that stands in for the document without catalog.CapAtomicSettings, where a table must exist
+// before it can get one.
 func embargo(table uint32, body string) catalog.Record {
 	return catalog.Record{Kind: catalog.EmbargoKind, Name: strconv.FormatUint(uint64(table), 10), Body: body}
 }

@@ -47,7 +47,7 @@ type AsideTraits struct {
 // that. Call Store after the commit.
 func SetTraitsAside(snap *catalog.Snapshot, t *schema.Table) AsideTraits {
 	aside := AsideTraits{t.Name, map[string]schema.ColumnTraits{}}
-	if snap.Level() >= catalog.LevelKinds {
+	if snap.Has(catalog.CapColumnTraits) {
 		return aside
 	}
 

@@ -74,7 +74,7 @@ func (p *Plan) mayFenceEmptyColumns(ctx context.Context) (bool, error) {
 		return o.kind() == "user" && !strings.EqualFold(o.label(), p.cluster.me.Name)
 	})
 	err := p.cluster.get(ctx, "/v1/cluster", &status)
-	return hasReaders && status.Level >= catalog.LevelFailClosed, err
+	return hasReaders && status.Level.Has(catalog.CapStrictAccess), err
 }
 
 // A pause keeps a schedule from running its old query with its owner's new rights. A rehearsal's never run.

@@ -76,6 +76,7 @@ func (c *Cluster) check() {
 	}
 
 	c.checkVoters()
+	c.checkZones()
 	c.checkReplicas()
 	c.checkMirror()
 	c.checkBackground()
@@ -102,11 +103,15 @@ func (c *Cluster) healthySummary() string {
 
 func (c *Cluster) countStorageNodes() (n int) {
 	for _, m := range c.Members {
-		if m.Role != catalog.RoleQuery && m.State != stateDraining && m.State != stateDrained {
+		if m.storesSegments() {
 			n++
 		}
 	}
 	return n
+}
+
+func (n *Node) storesSegments() bool {
+	return n.Role != catalog.RoleQuery && n.State != stateDraining && n.State != stateDrained
 }
 
 func (c *Cluster) checkVoters() {
@@ -277,14 +282,18 @@ func (c *Cluster) checkSchedules() {
 	}
 }
 
-func (c *Cluster) checkVersions() {
-	var all []string
+// versions returns the releases that the reachable nodes run.
+func (c *Cluster) versions() (all []string) {
 	for _, n := range c.Members {
 		if n.Report != nil && !slices.Contains(all, assay.Numbered(n.Version)) {
 			all = append(all, assay.Numbered(n.Version))
 		}
 	}
-	if len(all) > 1 {
+	return all
+}
+
+func (c *Cluster) checkVersions() {
+	if all := c.versions(); len(all) > 1 {
 		slices.Sort(all)
 		c.add(healthy, "", "upgrade the older nodes when convenient", "the nodes run versions %s",
 			strings.Join(all, " and "))

@@ -14,6 +14,15 @@ func TestHealth(t *testing.T) {
 	node := func(id string) Node {
 		return Node{ID: id, State: stateReady, Role: "all", Voter: true, Report: &Report{Version: "v1", Clock: now}}
 	}
+	inZones := func(zones ...string) func(*Cluster) { // three voters and a fourth node
+		return func(c *Cluster) {
+			c.Members = append(c.Members, node("n4"))
+			c.Members[3].Voter = false
+			for i, zone := range zones {
+				c.Members[i].Zone = zone
+			}
+		}
+	}
 	for name, c := range map[string]struct {
 		change func(c *Cluster)
 		state  string
@@ -24,7 +33,14 @@ func TestHealth(t *testing.T) {
 			func(c *Cluster) { lose(c, 1); lose(c, 2) }, down,
 			"only 1 of 3 voting nodes answer and 2 are needed: start n2 or n3; until then queries go on",
 		},
-		"no leader": {func(c *Cluster) { c.Leader = "" }, down, "the catalog has no leader: wait"},
+		"no leader":    {func(c *Cluster) { c.Leader = "" }, down, "the catalog has no leader: wait"},
+		"crowded zone": {inZones("a", "b", "a", "c"), busy, "zone a has 2 of the 3 votes, and nothing can be loaded"},
+		"spread votes": {inZones("a", "b", "c", "a"), healthy, "healthy: 4 nodes"},
+		"two zones":    {inZones("a", "b", "a", "b"), healthy, "healthy: 4 nodes"},
+		"crowded zone in an upgrade": {
+			func(c *Cluster) { inZones("a", "b", "a", "c")(c); c.Members[3].Version = "v2" }, healthy,
+			"if it fails: finish the upgrade",
+		},
 		"one gone": {
 			func(c *Cluster) { lose(c, 2) }, degraded,
 			"node n3 does not answer (no connection): start it again, or if it is gone for good: assay node remove " +

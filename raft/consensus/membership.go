@@ -223,6 +223,7 @@ func (ms *membership) serverStates(leaving string) []serverState {
 		mayVote := m.Role != catalog.RoleQuery && (m.State == catalog.MemberActive || staying < 3)
 		servers = append(servers, serverState{
 			id:       id,
+			zone:     m.Zone,
 			voter:    server.Suffrage == raft.Voter,
 			self:     self,
 			member:   member,

@@ -1,10 +1,14 @@
 package consensus
 
-import "slices"
+import (
+	"cmp"
+	"slices"
+)
 
 // serverState is one node as planVoters sees it.
 type serverState struct {
 	id       string
+	zone     string
 	member   bool // in the catalog
 	voter    bool
 	self     bool // the leader
@@ -56,7 +60,7 @@ func planVoters(servers []serverState) step {
 		}
 
 		switch {
-		case s.voter && s.eligible && !s.lost:
+		case s.isGoodVoter():
 			good++
 		case s.voter:
 			unfit = append(unfit, s)
@@ -72,15 +76,21 @@ func planVoters(servers []serverState) step {
 	}
 
 	want := targetVoters(eligible)
+	if want == 5 && !canSpread(servers, 5) && canSpread(servers, 3) {
+		want = 3 // in the zones a, a, a, b and c, three voters outlive any zone, and five do not
+	}
+
 	grows := len(unfit) > 0 || voters%2 == 0 || len(candidates) >= 2
 	next := step{}
 	switch {
 	case good < want && len(candidates) > 0 && grows:
-		return step{promote, candidates[0].id}
+		return step{promote, bestCandidate(servers, candidates).id}
 	case len(unfit) > 0:
 		next = demoteUnfit(servers, unfit, good, want)
 	case voters > want:
 		next = demoteExtra(servers)
+	case voters == want:
+		next = spreadVoters(servers, candidates)
 	}
 
 	if next.action == demote && !hasQuorumWithout(servers, next.id) {
@@ -142,17 +152,16 @@ func demotionRank(s serverState) int {
 	return 2
 }
 
-// demoteExtra demotes an unreachable voter, or else the follower with the highest ID.
+// demoteExtra demotes an unreachable voter, or else the follower with the highest ID in the zone with the most votes.
 func demoteExtra(servers []serverState) step {
-	var last serverState
-	for _, s := range servers {
-		if s.voter && !s.self && (last.id == "" || demotionRank(s) < demotionRank(last) ||
-			demotionRank(s) == demotionRank(last) && s.id > last.id) {
-			last = s
-		}
-	}
-	if last.id == "" {
+	followers := slices.DeleteFunc(slices.Clone(servers), func(s serverState) bool { return !s.voter || s.self })
+	if len(followers) == 0 {
 		return step{}
 	}
-	return step{demote, last.id}
+
+	votes := countByDomain(servers, serverState.isVoter)
+	first := slices.MinFunc(followers, func(a, b serverState) int {
+		return cmp.Or(demotionRank(a)-demotionRank(b), votes[b.domain()]-votes[a.domain()], cmp.Compare(b.id, a.id))
+	})
+	return step{demote, first.id}
 }

@@ -58,6 +58,7 @@ func TestVoterPlanConverges(t *testing.T) {
 			s.lost, s.ready = !s.up && flip("lost"), s.up && flip("ready")
 			s.eligible = s.member && flip("wanted")
 			s.leaving = !s.member
+			s.zone = rapid.SampledFrom([]string{"", "a", "b", "c"}).Draw(t, "zone")
 		}
 
 		servers[0].voter, servers[0].self, servers[0].up, servers[0].ready, servers[0].lost = true, true,
@@ -98,6 +99,40 @@ func TestVotesOfHealthyClusters(t *testing.T) {
 			t.Errorf("%d nodes, the leader drained: %+v", n, servers)
 		}
 	}
+}
+
+// With three zones or more, any one can fail in the end, whichever nodes voted at first. No move gives that up midway.
+func TestVotesSpreadOverZones(t *testing.T) {
+	outlivesAnyZone := func(servers []serverState) bool {
+		for _, n := range countByDomain(servers, serverState.isVoter) {
+			if 2*n >= voters(servers) {
+				return false
+			}
+		}
+		return true
+	}
+	rapid.Check(t, func(t *rapid.T) {
+		more := rapid.SliceOfN(rapid.SampledFrom([]string{"a", "a", "b", "c", "d", ""}), 0, 9).Draw(t, "zones")
+		zones := rapid.Permutation(append(more, "a", "b", "c")).Draw(t, "order")
+		var servers []serverState
+		for i, zone := range zones {
+			servers = append(servers, serverState{
+				id: fmt.Sprintf("n%02d", i), zone: zone, member: true, eligible: true, up: true, ready: true,
+				voter: i < targetVoters(len(zones)), self: i == 0,
+			})
+		}
+
+		for range 10 {
+			wasSafe := outlivesAnyZone(servers)
+			servers = apply(t, servers, planVoters(servers))
+			if wasSafe && !outlivesAnyZone(servers) {
+				t.Fatalf("a step made the quorum depend on one zone: %+v", servers)
+			}
+		}
+		if !outlivesAnyZone(servers) || planVoters(servers).action != noAction {
+			t.Fatalf("the votes are not spread: %+v", servers)
+		}
+	})
 }
 
 // A lost voter is demoted only once it can be replaced.

@@ -52,13 +52,21 @@ type Page struct {
 
 // Each calls fn for every object under prefix.
 func Each(ctx context.Context, s Store, prefix string, fn func(Info) error) error {
-	for cursor := ""; ; {
+	return EachBetween(ctx, s, prefix, "", "", fn)
+}
+
+// EachBetween is Each for the keys above after, up to and including last. An empty bound is no bound.
+func EachBetween(ctx context.Context, s Store, prefix, after, last string, fn func(Info) error) error {
+	for cursor := after; ; {
 		page, err := s.List(ctx, prefix, cursor)
 		if err != nil {
 			return err
 		}
 
 		for _, item := range page.Items {
+			if last != "" && item.Key > last {
+				return nil
+			}
 			if err := fn(item); err != nil {
 				return err
 			}

@@ -20,6 +20,7 @@ import (
 )
 
 // A query gives a range 1, 2, 4 and then 8 seconds to begin. The store's own retries would take minutes to give up.
+// These waits do not run out while the store asks to slow down.
 const (
 	firstRangeWait = time.Second
 	rangeAttempts  = 4
@@ -90,9 +91,9 @@ func (r *Reader) readRange(ctx context.Context, key string, p []byte, offset int
 func (r *Reader) tryRange(ctx context.Context, key string, p []byte, offset int64, wait time.Duration) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	late := time.AfterFunc(wait, cancel)
+	stop := r.afterSilence(wait, cancel)
 	body, err := r.Objects.GetRange(ctx, key, offset, int64(len(p)))
-	if inTime := late.Stop(); !inTime {
+	if inTime := stop(); !inTime {
 		if err == nil {
 			body.Close()
 		}
@@ -109,6 +110,28 @@ func (r *Reader) tryRange(ctx context.Context, key string, p []byte, offset int6
 			key, r.Objects, offset+int64(len(p)))
 	}
 	return err
+}
+
+// afterSilence calls giveUp once wait has passed since this call, and also since the store last showed that it is only
+// throttling. stop ends the watch, and reports whether that was in time.
+func (r *Reader) afterSilence(wait time.Duration, giveUp func()) (stop func() bool) {
+	stopped, inTime := make(chan struct{}), make(chan bool)
+	go func() {
+		for silence := time.Duration(0); silence < wait; silence = time.Since(object.ThrottledAt(r.Objects)) {
+			select {
+			case <-time.After(wait - silence):
+			case <-stopped:
+				inTime <- true
+				return
+			}
+		}
+		giveUp()
+		inTime <- false
+	}()
+	return func() bool {
+		close(stopped)
+		return <-inTime
+	}
 }
 
 // liveListing remembers the keys in live/, or in one table's part of it.

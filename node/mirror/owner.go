@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"io"
 	"slices"
 	"strings"
 	"sync"
@@ -208,9 +209,24 @@ func Owner(ctx context.Context, s object.Store) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	var b strings.Builder
-	err = r.download(ctx, ownerKey, min(info.Bytes, maxOwnerBytes), &b)
-	return b.String(), err
+
+	// A range would queue behind the scans while the store throttles, and all writes wait for this check.
+	owner := make([]byte, min(info.Bytes, maxOwnerBytes))
+	err = retry(ctx, func() error {
+		body, err := s.Get(ctx, ownerKey)
+		if err != nil {
+			return err
+		}
+		defer body.Close()
+		if _, err := io.ReadFull(body, owner); err != nil {
+			return errs.New(errs.Unavailable, "object-short", "read object %q: %w", ownerKey, err)
+		}
+		return nil
+	})
+	if err != nil {
+		return "", err
+	}
+	return string(owner), nil
 }
 
 const maxOwnerBytes = 256

@@ -21,6 +21,7 @@ type S3 struct {
 	bucket   string
 	prefix   string // with a slash at the end, or empty
 	idle     idleLimit
+	throttle *throttle
 }
 
 var _ Store = (*S3)(nil)

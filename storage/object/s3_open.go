@@ -52,8 +52,10 @@ func OpenS3(ctx context.Context, c S3Config) (*S3, error) {
 	}
 
 	keys := &renewable{options: c.options(), provider: base.Credentials}
+	throttle := &throttle{patience: c.MaxBackoff}
 	client := s3.NewFromConfig(base, c.apply, func(o *s3.Options) {
 		o.Retryer = c.retryer(keys)
+		o.APIOptions = append(o.APIOptions, throttle.register)
 		if o.Credentials != nil {
 			o.Credentials = keys
 		}
@@ -69,6 +71,7 @@ func OpenS3(ctx context.Context, c S3Config) (*S3, error) {
 		bucket:   c.Bucket,
 		prefix:   c.Prefix,
 		idle:     idleLimit(c.IdleTimeout),
+		throttle: throttle,
 	}, nil
 }
 

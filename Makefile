@@ -121,8 +121,8 @@ downloads: mariadb chromium drivers $(RIVALS) $(GARAGE) .tools/servers
 mariadb:
 	.ci/apt-install mariadb-server-core mariadb-client
 
-# By commit: 0.1 is dd5cbab, 0.2 is 4f39800, and 0.3 is c01a61c.
-RELEASES ?= c01a61c
+# By commit: 0.1 is dd5cbab, 0.2 is 4f39800, 0.3 is c01a61c, and 0.4 is e1ae121c.
+RELEASES ?= c01a61c e1ae121c
 releases: $(RELEASES:%=.tools/releases/%/assay)
 
 # Built like the tests, so that the Go cache has most dependencies.
@@ -131,7 +131,7 @@ releases: $(RELEASES:%=.tools/releases/%/assay)
 	cd $(@D)/source && $(GO) build -ldflags '-s -w -X main.version=$*' -o ../assay ./cmd/assay
 	rm -r $(@D)/source $(@D)/source.tar
 
-upgrade-test: releases ## build the last release from git, and upgrade three of its nodes under load, with users
+upgrade-test: releases ## build RELEASES from git, and upgrade three nodes of the last one under load, with users
 	$(FULLTEST) -timeout 20m -run '^TestUpgrade' ./cmd/assay
 
 release-check: ## the steps of .ci/release-steps that have not passed at this commit; STEP=name runs just that one

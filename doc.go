@@ -14,7 +14,7 @@ import (
 )
 
 // Release is the number of the release that this source is, or leads up to. The Makefile reads it.
-const Release = "0.4"
+const Release = "0.5"
 
 // Numbered returns a node's version for a message. The first three releases know only their commits.
 func Numbered(version string) string {

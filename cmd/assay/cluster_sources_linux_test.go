@@ -6,11 +6,11 @@ import (
 	"testing"
 )
 
-// Stages run by source only once no node can be of the last release. They also serve writes, and outlast a node.
+// Stages run by source only once no node can be of release 0.3. They also serve writes, and outlast a node.
 func TestClusterGroupsPatientsBySource(t *testing.T) {
 	notShort(t)
 	flags := []string{"--replicas", "3", "--compact", "off", "--mirror", "none"}
-	f := newFleet(t, 3, site{release: lastRelease().binary(t), flags: flags})
+	f := newFleet(t, 3, site{release: level3Release().binary(t), flags: flags})
 	c := &tenants{t: t, urls: strings.Split(f.urls(), ",")}
 	c.sql(createMonthlyLabs)
 	for i := range 12 {

@@ -145,7 +145,7 @@ func (c *clinic) awaitSuccess(path string) {
 	})
 }
 
-// plant uses only what the last release could do.
+// plant uses only what release 0.3 could do.
 func (c *clinic) plant() {
 	c.load(201, "source=H2&period=2025-01", "patient,test,value\nP1,GLU,1\nP7,K,2\n")
 	c.load(201, "source=H1&period=2025-01", plantedFile(1, 20))
@@ -371,9 +371,9 @@ func TestErasureReachesEveryFile(t *testing.T) {
 	}
 }
 
-func TestErasureOfTheLastReleasesTable(t *testing.T) {
+func TestErasureOfALevel3Table(t *testing.T) {
 	notShort(t)
-	c := newClinic(t, lastRelease().binary(t))
+	c := newClinic(t, level3Release().binary(t))
 	c.oldLevel = true
 	c.sql(createLabs)
 	c.plant()

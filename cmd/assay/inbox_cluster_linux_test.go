@@ -10,9 +10,9 @@ import (
 	"github.com/assaydb/assay/storage/object/objecttest"
 )
 
-// The inboxes of the last release work in a mixed cluster, migrate at the raise, and then outlive their node.
+// The inboxes of release 0.3 work in a mixed cluster, migrate at the raise, and then outlive their node.
 func TestUpgradeMovesInboxesIntoTheCatalog(t *testing.T) {
-	old := lastRelease().binary(t)
+	old := level3Release().binary(t)
 	objecttest.UseCredentials(t)
 	endpoint, bucket := objecttest.Mock(t)
 	location, base := "s3://"+bucket+"/in?endpoint="+endpoint, t.TempDir()+"/site"
@@ -48,7 +48,7 @@ func TestUpgradeMovesInboxesIntoTheCatalog(t *testing.T) {
 		m.p.stop()
 		m.bin = f.bin
 		m.start()
-		f.wantLevel(lastRelease().level)
+		f.wantLevel(level3Release().level)
 		deliver()
 		wantAll(f.members...)
 	}

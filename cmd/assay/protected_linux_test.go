@@ -84,9 +84,9 @@ func TestCopiesObeyALongListOnEveryNode(t *testing.T) {
 	expectListed(t, c.send(2, "sam", "GET /v1/q/people.csv", "").body, "Q2")
 }
 
-// Nodes of the last release must find the columns that a copy's query has selected, and no others.
+// Nodes of release 0.3 must find the columns that a copy's query has selected, and no others.
 func TestUpgradeKeepsCopiesUsableOnOldNodes(t *testing.T) {
-	old := lastRelease().binary(t)
+	old := level3Release().binary(t)
 	t.Parallel()
 	f := newFleet(t, 3, site{release: old, flags: []string{"--replicas", "1"}})
 	sql := func(node int, text string) string {
@@ -106,7 +106,7 @@ func TestUpgradeKeepsCopiesUsableOnOldNodes(t *testing.T) {
 	sql(0, "CREATE TABLE copied AS SELECT patient FROM labs; CREATE TABLE gone LIKE labs; DROP TABLE gone")
 	sql(1, "INSERT INTO copied SELECT patient FROM labs")
 	expectListed(t, sql(2, "SELECT DISTINCT * FROM copied"), "patient\nP1\n")
-	f.wantLevel(lastRelease().level)
+	f.wantLevel(level3Release().level)
 }
 
 func TestRefreshAddsNoColumnBesideMasks(t *testing.T) {

@@ -27,8 +27,12 @@ type release struct {
 func releases() []release {
 	return []release{
 		{"dd5cbab", catalog.LevelBase}, {"4f39800", catalog.LevelUsers}, {"c01a61c", catalog.LevelFailClosed},
+		{"e1ae121c", catalog.LevelKinds},
 	}
 }
+
+// level3Release is release 0.3, for the tests of what changes at format level 4.
+func level3Release() release { return releases()[2] }
 
 func (r release) path(extension string) string { return "testdata/releases/" + r.commit + extension }
 
@@ -52,6 +56,9 @@ func (r release) unpack(t *testing.T) (data string, answers []exchange) {
 	data = filepath.Join(t.TempDir(), "data")
 	noError(t, os.CopyFS(data, archive))
 	if r.hasInbox() {
+		dropSamples(t, data)
+	}
+	if r.hasLocalInbox() {
 		relocateSampleInbox(t, data)
 	}
 
@@ -225,6 +232,41 @@ func (n *sampleNode) workAtLevel3(data string) (answers []exchange) {
 	return answers
 }
 
+// workAtLevel4 changes what release e1ae121c has added, and returns answers that show the changes.
+func (n *sampleNode) workAtLevel4() []exchange {
+	n.t.Helper()
+	// R1 is amended. R4 was deleted and K6 erased by the release, and neither may come back.
+	n.loadKeyed("H1", 3, "R1,K1,2025-01-11,GLU,20.0,C", "R4,K4,2025-01-14,GLU,9.0,F", "R9,K6,2025-03-01,GLU,1.0,F")
+	n.must(askCSV + "UPDATE keyed SET value = 30 WHERE result_id = 'R7' AND _source = 'H1'")
+	n.must(askCSV + "INSERT INTO opt_outs VALUES ('H1', 'K2')")
+	n.must(askCSV + "DELETE FROM keyed WHERE result_id = 'R8' AND _source = 'H1'")
+	n.must(askCSV + "UNDO DROP TABLE mistake")
+	n.must("PUT /v1/tables/vacated/load?source=H1&period=2025-01 patient,n\nV1,1\n")
+	mentions(n.t, n.must(askCSV+"SHOW CREATE TABLE vacated"), "PROTECTED")
+
+	const values = askCSV + "SELECT value FROM keyed WHERE _source = 'H1' ORDER BY 1"
+	answers := []exchange{
+		{n.admin, values, http.StatusOK, "value\n4.8\n10.0\n20.0\n30.0\n"},
+		{"reader", values, http.StatusOK, "value\n20.0\n30.0\n"},
+		{n.admin, askCSV + "SELECT a FROM mistake", http.StatusOK, "a\n1\n"},
+	}
+	n.wantAnswers(answers)
+	return answers
+}
+
+// work changes the sample data with the features that the release has, and returns answers that show the changes.
+func (r release) work(n *sampleNode, data string) []exchange {
+	n.t.Helper()
+	changed := n.workAsUsual()
+	if r.level >= catalog.LevelFailClosed {
+		changed = append(changed, n.workAtLevel3(data)...)
+	}
+	if r.level >= catalog.LevelKinds {
+		changed = append(changed, n.workAtLevel4()...)
+	}
+	return changed
+}
+
 // TestReleaseData opens a whole data directory of each release, works with it, upgrades it and restores its backup.
 func TestReleaseData(t *testing.T) {
 	t.Parallel()
@@ -244,10 +286,7 @@ func TestReleaseData(t *testing.T) {
 				t.Error("the audit log is not intact")
 			}
 
-			changed := n.workAsUsual()
-			if r.hasInbox() {
-				changed = append(changed, n.workAtLevel3(data)...)
-			}
+			changed := r.work(n, data)
 			n.wantLevel(r.level)
 			n.must("POST /v1/cluster/upgrade")
 			n.kill()

@@ -21,6 +21,10 @@ const askSampleObjects = "GET /v1/inboxes/drop/objects"
 
 func (r release) hasInbox() bool { return r.level >= catalog.LevelFailClosed }
 
+// hasLocalInbox reports whether the release keeps its inbox in files. An inbox in the catalog cannot be relocated
+// before the node starts, so it misses its directory until putSampleInbox is sent.
+func (r release) hasLocalInbox() bool { return r.hasInbox() && !r.level.Has(catalog.CapCatalogInboxes) }
+
 func sampleInboxDir(data string) string { return data + "-in" }
 
 func putSampleInbox(data string) string {
@@ -67,7 +71,6 @@ func (n *sampleNode) sampleObject(key string) inbox.Object {
 
 // relocateSampleInbox points a recorded inbox at a new directory with the same files.
 func relocateSampleInbox(t *testing.T, data string) {
-	dropSamples(t, data)
 	path := filepath.Join(data, "inboxes", "drop", "spec.inbox")
 	version, spec, err := durable.Read(path, "inbox")
 	noError(t, err)
@@ -88,7 +91,7 @@ func (n *sampleNode) wantInboxMigrated(data string) {
 
 func TestInboxIsNamedByWhatStopsIt(t *testing.T) {
 	t.Parallel()
-	r := release{"c01a61c", catalog.LevelFailClosed}
+	r := level3Release()
 	for _, level := range []catalog.Level{r.level, catalog.MaxLevel} {
 		data, _ := r.unpack(t)
 		n := r.serve(t, binary(t), data)

@@ -55,6 +55,15 @@ func (r release) record(t *testing.T) {
 			answers = append(answers, n.ask("member", askCSV+"SELECT "+query))
 		}
 	}
+	if r.level >= catalog.LevelKinds {
+		questions = append(questions, n.fillResearch()...)
+		for _, user := range []string{"reader", "applicant", "clerk", "member"} {
+			answers = append(answers, n.ask(user, "GET /v1/studies/sugar/extracts"),
+				n.ask(user, askCSV+"SELECT _source, patient, value FROM keyed ORDER BY 1, 3"),
+				n.ask(user, askCSV+"SELECT patient, peak FROM study_sugar.peaks ORDER BY 1"),
+				n.ask(user, askCSV+"SELECT COUNT(*), SUM(value) FROM study_sugar.extract_paper_keyed"))
+		}
+	}
 	for _, request := range questions {
 		answers = append(answers, exchange{n.admin, request, http.StatusOK, n.must(request)})
 	}
@@ -142,18 +151,23 @@ func (n *sampleNode) fillUsers() []string {
 	}
 }
 
-// fillPlatform uses what catalog.LevelFailClosed adds, and returns requests that read it.
-func (n *sampleNode) fillPlatform() []string {
+// commandLine returns a function that runs the node's binary as a user, with optional lines of standard input.
+func (n *sampleNode) commandLine(user string) func(line string, input ...string) {
 	var credential struct{ Token string }
-	noError(n.t, json.Unmarshal([]byte(n.must(`POST /v1/tokens {"name":"sample"}`)), &credential))
-	run := func(line string) {
+	noError(n.t, json.Unmarshal([]byte(n.ask(user, `POST /v1/tokens {"name":"sample"}`).Body), &credential))
+	return func(line string, input ...string) {
 		cmd := exec.Command(n.cmd.Path, strings.Fields(line)...)
 		cmd.Env = append(os.Environ(), "ASSAY_URL="+n.url, "ASSAY_TOKEN="+credential.Token)
+		cmd.Stdin = strings.NewReader(strings.Join(input, "\n"))
 		if out, err := cmd.CombinedOutput(); err != nil {
 			n.t.Fatalf("assay %s: %v: %s", line, err, out)
 		}
 	}
+}
 
+// fillPlatform uses what catalog.LevelFailClosed adds, and returns requests that read it.
+func (n *sampleNode) fillPlatform() []string {
+	run := n.commandLine(n.admin)
 	n.must(askCSV + "CREATE TABLE results (patient VARCHAR, test VARCHAR, value DECIMAL(9,2), unit VARCHAR)")
 	n.must(askCSV + "ALTER TABLE results SET SUBJECT (patient) PER SOURCE")
 	for month := 1; month <= 2; month++ {
@@ -208,5 +222,68 @@ func (n *sampleNode) fillPlatform() []string {
 		askCSV + "SELECT twice(a) FROM second_name", askCSV + "SHOW DATABASES", askCSV + "SHOW GRANTS FOR trial",
 		"GET /v1/tables/results/units", "GET /v1/tables/results/checks", "GET /v1/tables/results/measure",
 		"GET /v1/endpoints/counts", "GET /v1/schedules/weekly", "GET /v1/dashboards/page",
+	}
+}
+
+// loadKeyed sends one month of results to the table keyed.
+func (n *sampleNode) loadKeyed(source string, month int, rows ...string) {
+	n.t.Helper()
+	csv := "result_id,patient,taken,test,value,status\n" + strings.Join(rows, "\n") + "\n"
+	n.must(fmt.Sprintf("PUT /v1/tables/keyed/load?source=%s&period=2025-%02d %s", source, month, csv))
+}
+
+// fillResearch uses what catalog.LevelKinds adds, and returns requests that read it.
+func (n *sampleNode) fillResearch() []string {
+	const password = " IDENTIFIED BY '" + samplePassword + "'"
+	run := n.commandLine(n.admin)
+	n.must(askCSV + "CREATE TABLE keyed (result_id VARCHAR, patient VARCHAR, taken DATE COMMENT 'Day of sampling', " +
+		"test VARCHAR, value DECIMAL(9,1), status VARCHAR DEFAULT 'F', PRIMARY KEY (result_id)) " +
+		"SUBJECT (patient) PER SOURCE PROTECTED WITHDRAWN WHEN status IN ('X')")
+
+	// Both hospitals use the same numbers. H1 then amends R2 and withdraws R3, and H2 sends a rolling export.
+	var january []string
+	for i := 1; i <= 8; i++ {
+		january = append(january, fmt.Sprintf("R%d,K%[1]d,2025-01-1%[1]d,GLU,%d.0,F", i, 5+i))
+	}
+	n.loadKeyed("H1", 1, january...)
+	n.loadKeyed("H2", 1, january...)
+	n.loadKeyed("H1", 2, "R2,K2,2025-01-12,GLU,4.8,C", "R3,K3,2025-01-13,GLU,8.0,X")
+	run("table mapping record keyed H2 --set exports=rolling")
+	n.loadKeyed("H2", 2, "R8,K8,2025-01-18,GLU,13.5,C", "R9,K1,2025-02-03,GLU,4.4,F")
+
+	for _, statement := range []string{
+		"DELETE FROM keyed WHERE result_id = 'R4' AND _source = 'H1'",
+		"INSERT INTO opt_outs VALUES ('H1', 'K5')",
+		"CREATE USER reader" + password,
+		"CREATE USER applicant" + password,
+		"GRANT SELECT ON keyed TO reader",
+		"CREATE TABLE halves AS SELECT value / 2 AS half FROM keyed",
+		"CREATE TABLE mistake AS SELECT 1 AS a",
+		"DROP TABLE mistake",
+		"CREATE TABLE vacated (patient VARCHAR, n INT) SUBJECT (patient) PER SOURCE PROTECTED",
+		"DROP TABLE vacated",
+	} {
+		n.must(askCSV + statement)
+	}
+	run("erase K6 --source H1 --yes")
+	run("measure set keyed --test test --value value")
+	run("dictionary open keyed")
+	n.must(`PUT /v1/tables/codes/checks {"on_breach":"hold","hold_warnings":true}`)
+
+	const cohort = `{"criteria":[{"table":"keyed","tests":["GLU"],"above":7}]}`
+	run("cohort put high -", cohort)
+	apply := n.commandLine("applicant")
+	apply("study put sugar -", `{"purpose":"How high does glucose rise?","end":"2199-01-01","cohort":`+cohort+
+		`,"tables":[{"table":"keyed","columns":["test","value"]}]}`)
+	run("study approve sugar 1")
+	apply("study extract keep sugar paper")
+	apply("sql", "CREATE TABLE study_sugar.peaks AS SELECT patient, MAX(value) AS peak FROM keyed GROUP BY 1")
+
+	return []string{
+		askCSV + "SELECT _source, _period, keyed.* FROM keyed ORDER BY _source, result_id",
+		askCSV + "SHOW CREATE TABLE keyed", askCSV + "SELECT * FROM opt_outs", askCSV + "SELECT * FROM halves ORDER BY 1",
+		askCSV + "SELECT way, object, identifier, opt_outs FROM assay.exposure WHERE grantee = 'reader' ORDER BY 1, 2",
+		"GET /v1/tables/keyed/deliveries", "GET /v1/tables/codes/checks",
+		"GET /v1/cohorts/high", "GET /v1/studies/sugar",
 	}
 }

@@ -4,6 +4,9 @@ import (
 	"fmt"
 	"net/http"
 	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -176,17 +179,14 @@ func TestUpgradeCanBeUndone(t *testing.T) {
 					askCSV+"CREATE USER root IDENTIFIED BY '"+samplePassword+"' DEFAULT ROLE administrator")
 			}
 
-			if r.hasInbox() {
+			if r.hasLocalInbox() {
 				raises = append(raises, "POST /v1/inboxes/drop/pause")
 			}
 
 			for _, raise := range raises {
 				data, _ := r.unpack(t)
 				n := r.serve(t, bin, data)
-				changed := n.workAsUsual()
-				if r.hasInbox() {
-					changed = append(changed, n.workAtLevel3(data)...)
-				}
+				changed := r.work(n, data)
 				n.wantLevel(r.level)
 				n.stop()
 				n = r.serve(t, old, data)
@@ -204,4 +204,35 @@ func TestUpgradeCanBeUndone(t *testing.T) {
 			}
 		})
 	}
+}
+
+// After the raise, the last release must refuse the mirror rather than restore the part that it can read. A backup from
+// before the raise is the way back.
+func TestUpgradeIsUndoneByABackup(t *testing.T) {
+	r := lastRelease()
+	old, bin := r.binary(t), binary(t)
+	t.Parallel()
+	data, answers := r.unpack(t)
+	n := r.serve(t, bin, data)
+	n.runJob("/v1/backups")
+	n.must("POST /v1/cluster/upgrade")
+	n.must("PUT /v1/tables/labs/load?source=H1&period=2025-01&ack=mirror " + sampleMonth(7, 1, 50))
+	n.stop()
+
+	restore := func(bin string, flags ...string) (dir string, _ error) {
+		dir = filepath.Join(t.TempDir(), "restored")
+		args := append([]string{"restore", "--from", "file://" + data + "/mirror", "--data", dir}, flags...)
+		if out, err := exec.Command(bin, args...).CombinedOutput(); err != nil {
+			return dir, fmt.Errorf("%w: %s", err, out)
+		}
+		return dir, nil
+	}
+	_, err := restore(old)
+	wantShutOut(t, err, r.refusal())
+
+	restored, err := restore(bin, "--backup", "latest")
+	noError(t, err)
+	n = r.serve(t, old, restored)
+	n.wantLevel(r.level)
+	n.wantAnswers(slices.DeleteFunc(answers, func(e exchange) bool { return e.Request == askSampleObjects }))
 }

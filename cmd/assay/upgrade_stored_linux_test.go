@@ -8,7 +8,7 @@ import (
 
 // Neither refreshing a rounded summary nor declaring a default may close the way back.
 func TestUpgradeRefreshesRoundedSummaries(t *testing.T) {
-	old, data := lastRelease().binary(t), t.TempDir()
+	old, data := level3Release().binary(t), t.TempDir()
 	t.Parallel()
 	p := serve(t, old, data)
 	want := func(sql, part string) {

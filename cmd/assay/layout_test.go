@@ -34,7 +34,7 @@ var innerFloors = map[string][]string{
 		". kernel/window",
 	},
 	"raft": {
-		"access/password btree catalog/packed logstore",
+		"access/password btree catalog/packed jsontypes/measure jsontypes/saved logstore",
 		"catalog",
 		"access catalog/catalogtest consensus groupcommit loss placement tableid tables",
 		"platform",
@@ -196,6 +196,27 @@ func TestLayoutDependencyOwners(t *testing.T) {
 			}
 			if im == "C" {
 				t.Errorf("%s uses cgo, which the product does not", s.path)
+			}
+		}
+	}
+}
+
+// clientDependencies is all that a program gets by importing http/client, beside the standard library.
+var clientDependencies = []string{
+	"http/api", "raft/jsontypes/measure", "raft/jsontypes/saved",
+	"storage/decimal", "storage/errs", "storage/schema", "storage/subject",
+	"github.com/google/uuid", "github.com/zeebo/xxh3", "golang.org/x/text/unicode/norm",
+}
+
+func TestLayoutClientImportsNoServer(t *testing.T) {
+	for _, s := range productSources(t) {
+		if s.dir != "http/client" && !slices.Contains(clientDependencies, s.dir) {
+			continue
+		}
+		for _, im := range s.imports {
+			isStandard := !strings.Contains(top(im), ".")
+			if !isStandard && !slices.Contains(clientDependencies, strings.TrimPrefix(im, module+"/")) {
+				t.Errorf("%s imports %s, which every user of http/client would have to compile", s.path, im)
 			}
 		}
 	}

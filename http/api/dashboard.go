@@ -3,7 +3,7 @@ package api
 import (
 	"time"
 
-	"github.com/assaydb/assay/raft/saved"
+	"github.com/assaydb/assay/raft/jsontypes/saved"
 )
 
 // Dashboard is a page of cards. A PUT accepts what a GET returned: it reads the members of saved.Dashboard, takes

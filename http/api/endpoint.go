@@ -3,7 +3,7 @@ package api
 import (
 	"time"
 
-	"github.com/assaydb/assay/raft/saved"
+	"github.com/assaydb/assay/raft/jsontypes/saved"
 )
 
 // Endpoint is a stored query with a URL. A PUT reads only the members of saved.Endpoint, and ignores the others so that

@@ -3,7 +3,7 @@ package api
 import (
 	"time"
 
-	"github.com/assaydb/assay/raft/measure"
+	"github.com/assaydb/assay/raft/jsontypes/measure"
 	"github.com/assaydb/assay/storage/schema"
 )
 

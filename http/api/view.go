@@ -1,6 +1,6 @@
 package api
 
-import "github.com/assaydb/assay/raft/saved"
+import "github.com/assaydb/assay/raft/jsontypes/saved"
 
 // View is the definition of a view or a materialized view.
 type View struct {

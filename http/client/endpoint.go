@@ -9,7 +9,7 @@ import (
 	"net/url"
 
 	"github.com/assaydb/assay/http/api"
-	"github.com/assaydb/assay/raft/saved"
+	"github.com/assaydb/assay/raft/jsontypes/saved"
 )
 
 func endpointPath(name string) string { return "/v1/endpoints/" + url.PathEscape(name) }

@@ -12,6 +12,7 @@ import (
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/blueprint"
 	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/raft/measure"
 	"github.com/assaydb/assay/raft/tables"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
@@ -90,7 +91,7 @@ func (h tableHandlers) setUp(w http.ResponseWriter, r *http.Request) error {
 		if t.ID != 0 {
 			return taken
 		}
-		if err := b.Measure.Check(t); err != nil && b.HasMeasure() {
+		if err := measure.Check(b.Measure, t); err != nil && b.HasMeasure() {
 			return err
 		}
 		return h.protect(w, r, t)

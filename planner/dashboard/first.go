@@ -78,7 +78,7 @@ func quote(name string) string { return "`" + strings.ReplaceAll(name, "`", "``"
 
 func newWriter(r Results) *writer {
 	t, from, local := r.Table, cmp.Or(r.Standard, r.Table), r.Measure
-	r.Measure.Name = local.LikelyName(r.Columns)
+	r.Measure.Name = measure.LikelyName(local, r.Columns)
 	if r.Standard != nil {
 		r.Measure = r.Measure.InStandardView()
 	}

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/jsontypes/measure"
 	"github.com/assaydb/assay/raft/platform"
 	"github.com/assaydb/assay/raft/tables"
 	"github.com/assaydb/assay/storage/errs"
@@ -16,47 +17,15 @@ import (
 // Kind is the kind of catalog document that stores a table's Columns.
 const Kind = catalog.MeasureKind
 
-// Columns names the columns that make up a result. Only Test and Value are required.
-type Columns struct {
-	Test    string `json:"test"`
-	Value   string `json:"value"`
-	Unit    string `json:"unit,omitempty"`
-	RefLow  string `json:"ref_low,omitempty"`
-	RefHigh string `json:"ref_high,omitempty"`
-	Name    string `json:"name,omitempty"` // of the test, as people call it
-	Time    string `json:"time,omitempty"` // of sampling
+// Columns names the columns that make up a result.
+type Columns = measure.Columns
 
-	// TimeZone is the table's own, or PlatformZone; see zone.go. Declaring without it keeps the present one.
-	TimeZone string `json:"time_zone,omitempty"`
-}
-
-// A role is one member of Columns.
-type role struct {
-	name     string
-	column   *string
-	required bool
-	numeric  bool
-	temporal bool // if neither, it holds codes
-}
-
-// roles is all that storing, resolving and validating know about the members.
-func (c *Columns) roles() []role {
-	return []role{
-		{name: "test", column: &c.Test, required: true},
-		{name: "value", column: &c.Value, required: true, numeric: true},
-		{name: "unit", column: &c.Unit},
-		{name: "ref_low", column: &c.RefLow, numeric: true},
-		{name: "ref_high", column: &c.RefHigh, numeric: true},
-		{name: "name", column: &c.Name},
-		{name: "time", column: &c.Time, temporal: true},
-	}
-}
-
-func (r role) accepts(t schema.Type) bool {
-	if r.numeric {
+// suits reports whether a column of a type can have a role.
+func suits(r measure.Role, t schema.Type) bool {
+	if r.Numeric {
 		return t.IsNumeric()
 	}
-	if r.temporal {
+	if r.Temporal {
 		return t.IsTemporal()
 	}
 	return holdsCodes(t)
@@ -64,7 +33,7 @@ func (r role) accepts(t schema.Type) bool {
 
 // Accepts reports whether a column of a type can have a role, such as "value".
 func Accepts(name string, t schema.Type) bool {
-	return slices.ContainsFunc(new(Columns).roles(), func(r role) bool { return r.name == name && r.accepts(t) })
+	return slices.ContainsFunc(new(Columns).Roles(), func(r measure.Role) bool { return r.Name == name && suits(r, t) })
 }
 
 func holdsCodes(t schema.Type) bool { return t.Kind == schema.Varchar || t.IsInteger() }
@@ -131,30 +100,17 @@ func Of(snap Snapshot, t *schema.Table) (c Columns, ok bool) {
 		return c, false
 	}
 
-	for _, r := range c.roles() {
-		at := slices.IndexFunc(ids[r.name], func(id uint32) bool { return t.ColumnByID(id) >= 0 })
+	for _, r := range c.Roles() {
+		at := slices.IndexFunc(ids[r.Name], func(id uint32) bool { return t.ColumnByID(id) >= 0 })
 		if at < 0 {
 			continue
 		}
-		if column := t.Columns[t.ColumnByID(ids[r.name][at])]; r.accepts(column.Type) {
-			*r.column = column.Name
+		if column := t.Columns[t.ColumnByID(ids[r.Name][at])]; suits(r, column.Type) {
+			*r.Column = column.Name
 		}
 	}
 	c.TimeZone = declaredZone(snap, t.ID)
 	return c.Without(t, nil)
-}
-
-// Without leaves out the columns that are hidden, by ID. It reports whether the required ones remain.
-func (c Columns) Without(t *schema.Table, hidden map[uint32]bool) (Columns, bool) {
-	for _, r := range c.roles() {
-		if i := t.Column(*r.column); i < 0 || hidden[t.Columns[i].ID] {
-			*r.column = ""
-		}
-		if r.required && *r.column == "" {
-			return Columns{}, false
-		}
-	}
-	return c, true
 }
 
 // ErrUndeclared reports that a table has no declaration.
@@ -164,48 +120,48 @@ func ErrUndeclared(t *schema.Table) error {
 }
 
 // Check returns why a table cannot have the declaration, or nil.
-func (c Columns) Check(t *schema.Table) error {
-	_, err := c.identify(t)
+func Check(c Columns, t *schema.Table) error {
+	_, err := identify(c, t)
 	return err
 }
 
-func (c Columns) identify(t *schema.Table) (columnIDs, error) {
+func identify(c Columns, t *schema.Table) (columnIDs, error) {
 	if err := platform.CheckZone(c.TimeZone); err != nil && c.TimeZone != PlatformZone {
 		return nil, err
 	}
 
 	ids, roleOf := columnIDs{}, map[int]string{}
-	for _, r := range c.roles() {
-		i := t.Column(*r.column)
+	for _, r := range c.Roles() {
+		i := t.Column(*r.Column)
 		switch {
-		case *r.column == "" && r.required:
-			return nil, errs.New(errs.Meaning, "bad-measure", "%s is required", r.name)
-		case *r.column == "":
+		case *r.Column == "" && r.Required:
+			return nil, errs.New(errs.Meaning, "bad-measure", "%s is required", r.Name)
+		case *r.Column == "":
 			continue
 		case i < 0:
-			return nil, errs.New(errs.Meaning, "unknown-column", "table %q has no column %q", t.Name, *r.column)
+			return nil, errs.New(errs.Meaning, "unknown-column", "table %q has no column %q", t.Name, *r.Column)
 		case roleOf[i] != "":
 			return nil, errs.New(errs.Meaning, "bad-measure", "column %q cannot be both %s and %s",
-				*r.column, roleOf[i], r.name)
-		case r.numeric && !r.accepts(t.Columns[i].Type):
+				*r.Column, roleOf[i], r.Name)
+		case r.Numeric && !suits(r, t.Columns[i].Type):
 			return nil, errs.New(errs.Meaning, "bad-measure", "%s must be a number, but column %q is %s",
-				r.name, *r.column, t.Columns[i].Type).
+				r.Name, *r.Column, t.Columns[i].Type).
 				WithHint("assay table retype converts it, and keeps limits and words in companion columns")
-		case r.temporal && !r.accepts(t.Columns[i].Type):
+		case r.Temporal && !suits(r, t.Columns[i].Type):
 			return nil, errs.New(errs.Meaning, "bad-measure", "%s must be a date or a timestamp, but column %q is %s",
-				r.name, *r.column, t.Columns[i].Type)
-		case !r.accepts(t.Columns[i].Type):
+				r.Name, *r.Column, t.Columns[i].Type)
+		case !suits(r, t.Columns[i].Type):
 			return nil, errs.New(errs.Meaning, "bad-measure", "%s must be text or an integer, but column %q is %s",
-				r.name, *r.column, t.Columns[i].Type)
+				r.Name, *r.Column, t.Columns[i].Type)
 		}
-		ids[r.name], roleOf[i] = []uint32{t.Columns[i].ID}, r.name
+		ids[r.Name], roleOf[i] = []uint32{t.Columns[i].ID}, r.Name
 	}
 	return ids, nil
 }
 
 // Declare validates and stores the declaration of a table.
 func Declare(ctx context.Context, cat tables.Catalog, t *schema.Table, c Columns) error {
-	ids, err := c.identify(t)
+	ids, err := identify(c, t)
 	if err != nil {
 		return err
 	}

@@ -109,7 +109,7 @@ func Propose(sample []Sampled) (c Columns, ok bool) {
 func IsPersonalDate(column string) bool { return personalDate.MatchString(column) }
 
 // LikelyName returns the column that spells out the tests: the declared one, or else one that is named so.
-func (c Columns) LikelyName(columns []schema.Column) string {
+func LikelyName(c Columns, columns []schema.Column) string {
 	for _, column := range columns {
 		if c.Name == "" && column.Name != c.Test && column.Type.IsText() && testName.MatchString(column.Name) {
 			return column.Name

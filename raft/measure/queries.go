@@ -38,7 +38,7 @@ func (s Scope) query(format, test string, conditions ...string) Query {
 // whereMark stands for the WHERE clause. No name can contain it.
 const whereMark = "/where/"
 
-func (c Columns) unitSQL(t *schema.Table) string {
+func unitSQL(c Columns, t *schema.Table) string {
 	if c.Unit == "" {
 		return "CAST(NULL AS CHAR)"
 	}
@@ -47,7 +47,7 @@ func (c Columns) unitSQL(t *schema.Table) string {
 
 // Tests lists the tests of a table, the most frequent first.
 func Tests(t *schema.Table, c Columns, s Scope) Query {
-	return tests(t, asText(t, "r.", c.Test), c.unitSQL(t), s)
+	return tests(t, asText(t, "r.", c.Test), unitSQL(c, t), s)
 }
 
 // StandardTests is Tests for the standard codes of a table's view.
@@ -63,7 +63,7 @@ func tests(from *schema.Table, test, unit string, s Scope) Query {
 
 // Distribution gives the quartiles of each test by source and unit, and the 5th and 95th percentile.
 func Distribution(t *schema.Table, c Columns, s Scope) Query {
-	return distribution(t, asText(t, "r.", c.Test), c.unitSQL(t), "r."+quote(c.Value), s)
+	return distribution(t, asText(t, "r.", c.Test), unitSQL(c, t), "r."+quote(c.Value), s)
 }
 
 // StandardDistribution is Distribution for the standard codes and values of a table's view.
@@ -88,7 +88,7 @@ func Unmapped(t, view *schema.Table, c Columns, s Scope) Query {
 	return s.query(fmt.Sprintf("SELECT %s AS test, %s AS unit, COUNT(*) AS results, "+
 		"COUNT(DISTINCT r._source) AS sources, MIN(r._source) AS first_source, MIN(r._period) AS first_period, "+
 		"MAX(r._period) AS last_period FROM %s AS r %s GROUP BY 1, 2 ORDER BY 3 DESC, 1, 2",
-		test, c.unitSQL(t), quoteTable(view), whereMark), test, "r.code_std IS NULL", test+" IS NOT NULL")
+		test, unitSQL(c, t), quoteTable(view), whereMark), test, "r.code_std IS NULL", test+" IS NOT NULL")
 }
 
 // Limits of the sample for Propose.

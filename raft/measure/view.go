@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/assaydb/assay/raft/jsontypes/measure"
 	"github.com/assaydb/assay/storage/conversion"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -22,22 +23,10 @@ const (
 
 	// These are implicit too. They have the standard where a result is mapped, and else what was delivered, so that a
 	// mapping of a few tests hides none of the others.
-	BestCodeColumn  = "code_best"
-	BestValueColumn = "value_best"
-	BestUnitColumn  = "unit_best"
+	BestCodeColumn  = measure.BestCodeColumn
+	BestValueColumn = measure.BestValueColumn
+	BestUnitColumn  = measure.BestUnitColumn
 )
-
-// InStandardView returns the columns that have the same roles in the table's standard view.
-func (c Columns) InStandardView() Columns {
-	c.Test, c.Value, c.Unit = BestCodeColumn, BestValueColumn, BestUnitColumn
-	if c.RefLow != "" {
-		c.RefLow = "ref_low_best"
-	}
-	if c.RefHigh != "" {
-		c.RefHigh = "ref_high_best"
-	}
-	return c
-}
 
 var standardColumns = []string{CodeColumn, ValueColumn, UnitColumn, "ref_low_std", "ref_high_std"}
 

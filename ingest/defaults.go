@@ -15,7 +15,11 @@ import (
 // addDefaults gives the columns that a file lacks their defaults. An empty cell stays NULL, as an inserted NULL does.
 func (values constants) addDefaults(snap *catalog.Snapshot, t *infer.Target) error {
 	env := &expr.Env{Now: time.Now().UnixMicro()}
-	for i, c := range tables.WithColumnTraits(snap, t.Table).Columns {
+	withTraits, err := tables.WithColumnTraits(snap, t.Table)
+	if err != nil {
+		return err
+	}
+	for i, c := range withTraits.Columns {
 		if _, filled := values[i]; filled || c.Default == "" || t.Fields[i] >= 0 || t.Table.IsCompanion(c) {
 			continue
 		}

@@ -43,6 +43,8 @@ const (
 
 // load is one delivery in progress.
 type load struct {
+	tableZone string // in which the table reads times that name no zone
+
 	cold bool // its segments go to the mirror alone
 
 	loader   *Loader

@@ -13,9 +13,12 @@ import (
 
 // protectNew gives a table that a load creates the protection of its template and of its name. A load writes no rules,
 // so where the table would need some, it becomes private.
-func (ld *load) protectNew(snap *catalog.Snapshot, t *infer.Target) {
+func (ld *load) protectNew(snap *catalog.Snapshot, t *infer.Target) error {
 	policy := ld.sender.Policy()
-	in := protection.Inherit(snap, policy, t.Table, t.Table.Name)
+	in, err := protection.Inherit(snap, policy, t.Table, t.Table.Name)
+	if err != nil {
+		return err
+	}
 	if in.Warning != "" {
 		t.Warnings = append(t.Warnings, in.Warning)
 	}
@@ -34,6 +37,7 @@ func (ld *load) protectNew(snap *catalog.Snapshot, t *infer.Target) {
 	case !t.Table.Protected:
 		ld.protectLookalike(snap, t)
 	}
+	return nil
 }
 
 // protectLookalike makes a new table private if it has the columns of a protected one. The sender has probably mistyped

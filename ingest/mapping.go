@@ -13,6 +13,7 @@ import (
 	"github.com/assaydb/assay/ingest/jsonscan"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/measure"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -202,6 +203,11 @@ func (ld *load) applyDefaults(ctx context.Context, snap *catalog.Snapshot, t *sc
 	ld.input.Verbatim = req.Options.TextTypes
 	ld.input.Limits = ld.loader.cfg.Text
 	ld.input.Table = t
+	if t != nil {
+		if ld.tableZone, err = measure.ZoneOfFiles(snap, t); err != nil {
+			return err
+		}
+	}
 	ld.applyRecord()
 	return ld.applyTemplate(snap, t)
 }

@@ -198,7 +198,7 @@ func (s *splitting) planRolling(snap *catalog.Snapshot, t *schema.Table) {
 	}
 	for _, p := range s.parts {
 		p.export, p.months = cmp.Or(s.export, newest), months
-		p.LeftOut = p.LeftOut || lifecycle.CheckKept(snap, t, p.Period) != nil
+		p.LeftOut = p.LeftOut || errs.Is(lifecycle.CheckKept(snap, t, p.Period), errs.Conflict)
 		if p.survey != nil {
 			p.survey.rejectLines = 0
 		}

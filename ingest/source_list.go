@@ -109,7 +109,10 @@ func ReadSourceList(
 		read := sourceIn(record.cells, fields)
 		i, seen := at[read.Code]
 		if !seen {
-			stored, _ := sources.Get(snap, read.Code)
+			stored, _, err := sources.Get(snap, read.Code)
+			if err != nil {
+				return nil, nil, err
+			}
 			i, list = len(list), append(list, withoutFields(stored, fields))
 			at[read.Code] = i
 		}

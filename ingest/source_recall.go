@@ -15,7 +15,6 @@ import (
 	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/ingest/infer"
 	"github.com/assaydb/assay/ingest/source"
-	"github.com/assaydb/assay/raft/measure"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -88,7 +87,7 @@ func (ld *load) applyRecord() {
 	slices.Sort(m.notes)
 	input.Options.FillFrom(&usual)
 	if input.Table != nil && ld.amended == nil {
-		input.Options.TimeZone = cmp.Or(input.Options.TimeZone, measure.ZoneOfFiles(ld.snapshot(), input.Table.ID))
+		input.Options.TimeZone = cmp.Or(input.Options.TimeZone, ld.tableZone)
 	}
 
 	input.Usual = dialect.Usual{Charset: m.record.Options["encoding"], DateFormats: map[string]string{}}

@@ -53,7 +53,9 @@ func (ld *load) inferredTarget(
 	if t.Version == 0 {
 		t.Table.ID = ld.newTableID(snap)
 		t.Table.Reference = ld.req.Reference
-		ld.protectNew(snap, t)
+		if err := ld.protectNew(snap, t); err != nil {
+			return nil, err
+		}
 		warnOfDot(t)
 	}
 	return t, nil

@@ -30,7 +30,11 @@ func (d *ddlHandler) alterTable(n *sqlparse.AlterTable) (*Result, error) {
 		return d.exec.constantResult(&logical.Values{}), nil
 	}
 
-	t, err := d.applyActions(tables.WithColumnTraits(d.exec.snap, old), n)
+	withTraits, err := tables.WithColumnTraits(d.exec.snap, old)
+	if err != nil {
+		return nil, err
+	}
+	t, err := d.applyActions(withTraits, n)
 	if err != nil {
 		return nil, err
 	}

@@ -13,6 +13,13 @@ import (
 
 // storeComments follows the commit of a statement, which stands whatever happens here.
 func (s *execution) storeComments(stmt sqlparse.Statement) {
+	if err := s.putComments(stmt); err != nil {
+		s.addWarning(Warning{Code: "clause-ignored", Message: "the comments were not stored: " + err.Error()})
+	}
+}
+
+// putComments merges the comments of a statement into its table's dictionary entry.
+func (s *execution) putComments(stmt sqlparse.Statement) (err error) {
 	var name string
 	var comment *string
 	var columns []sqlparse.ColumnDef
@@ -23,7 +30,9 @@ func (s *execution) storeComments(stmt sqlparse.Statement) {
 		if n.Like != nil {
 			database := cmp.Or(n.Like.Database, s.req.CurrentDatabase())
 			if from, ok := s.snap.Table(catalog.TableName(database, n.Like.Name)); ok {
-				model = tables.EntryOf(s.snap, from)
+				if model, err = tables.EntryOf(s.snap, from); err != nil {
+					return err
+				}
 			}
 		}
 	case *sqlparse.AlterTable:
@@ -36,10 +45,13 @@ func (s *execution) storeComments(stmt sqlparse.Statement) {
 	snap := s.catalog.Snapshot()
 	t, ok := snap.Table(name)
 	if !ok || comment == nil && len(columns) == 0 && model.IsZero() {
-		return
+		return nil
 	}
 
-	entry := tables.EntryOf(snap, t)
+	entry, err := tables.EntryOf(snap, t)
+	if err != nil {
+		return err
+	}
 	entry.Comment = *cmp.Or(comment, new(cmp.Or(model.Comment, entry.Comment)))
 	maps.Copy(entry.Columns, model.Columns)
 	maps.DeleteFunc(entry.Columns, func(column, _ string) bool { return t.Column(column) < 0 })
@@ -48,7 +60,5 @@ func (s *execution) storeComments(stmt sqlparse.Statement) {
 			entry.Columns[t.Columns[at].Name] = *c.Comment
 		}
 	}
-	if err := tables.PutEntry(context.WithoutCancel(s.ctx), s.catalog, t, entry); err != nil {
-		s.addWarning(Warning{Code: "clause-ignored", Message: "the comments were not stored: " + err.Error()})
-	}
+	return tables.PutEntry(context.WithoutCancel(s.ctx), s.catalog, t, entry)
 }

@@ -100,7 +100,10 @@ func (d *ddlHandler) copyRules(from, to *schema.Table) error {
 
 // inheritName completes a table that is about to take a name.
 func (d *ddlHandler) inheritName(t *schema.Table, name string) error {
-	in := protection.Inherit(d.exec.snap, d.exec.guard.Rights().Policy(), t, name)
+	in, err := protection.Inherit(d.exec.snap, d.exec.guard.Rights().Policy(), t, name)
+	if err != nil {
+		return err
+	}
 	if in.Warning != "" {
 		d.exec.warnOnce(Warning{Code: protection.InheritedCode, Message: in.Warning})
 	}

@@ -2,7 +2,6 @@ package planner
 
 import (
 	"cmp"
-	"encoding/json"
 	"errors"
 	"slices"
 	"strings"
@@ -113,9 +112,8 @@ type references struct {
 func (s *execution) dependentDefinitions(snap *catalog.Snapshot) (all []dependent) {
 	snap = s.local.AddTo(snap)
 	for _, kind := range catalog.Kinds(catalog.ClusterScope, catalog.Definition) {
-		for _, record := range snap.Records(kind.Name).Prefix("") {
-			var d saved.Definition[references]
-			if json.Unmarshal([]byte(record), &d) != nil || !s.mayKnowOf(&d, snap) {
+		for d := range saved.Intact[references](snap, kind.Name) {
+			if !s.mayKnowOf(&d, snap) {
 				continue
 			}
 			reader := anyReader()

@@ -158,7 +158,11 @@ func (m *mutation) bindAssignments() error {
 	}
 
 	q := &sqlparse.Select{Pos: m.name.Pos, From: []sqlparse.TableExpr{&m.name}, Where: m.where}
-	into := bind.NewDestination(tables.WithColumnTraits(m.exec.snap, m.table))
+	withTraits, err := tables.WithColumnTraits(m.exec.snap, m.table)
+	if err != nil {
+		return err
+	}
+	into := bind.NewDestination(withTraits)
 	var columns []*schema.Column
 	var values []sqlparse.Expr
 	for _, set := range m.set {
@@ -185,7 +189,7 @@ func (m *mutation) bindAssignments() error {
 		return nil
 	}
 
-	err := b.BindAssigned(q, into, func(tree logical.Node) error {
+	err = b.BindAssigned(q, into, func(tree logical.Node) error {
 		err := b.CheckAssignable(tree.Fields(), columns, m.name.Pos)
 		m.warnOfOldValues(b, tree, columns, q.Items)
 		m.gaps = m.exec.storing().TraceAssignments(into.Table, tree, columns)

@@ -49,7 +49,7 @@ func (h *showHandler) showStatus(database string) *logical.Values {
 			total(k.Rows), total(k.Bytes/max(k.Rows, 1)), total(k.Bytes), intValue(0), intValue(0),
 			intValue(0), none,
 			never, never, never, schema.TextValue("utf8mb4_bin"), none, schema.TextValue(""),
-			schema.TextValue(cmp.Or(tables.EntryOf(h.snap, t).Comment, t.Describe())),
+			schema.TextValue(cmp.Or(tables.ListedEntry(h.snap, t).Comment, t.Describe())),
 			total(k.Segments), total(k.Deliveries)))
 	}
 	return v
@@ -68,7 +68,7 @@ func (h *showHandler) showColumns(t *schema.Table, full bool) *logical.Values {
 		v = textTable(strings.Fields("Field Type Collation Null Key Default Extra Privileges Comment"))
 	}
 
-	privileges, comments := h.guard.ColumnPrivileges(t), tables.EntryOf(h.snap, t).Columns
+	privileges, comments := h.guard.ColumnPrivileges(t), tables.ListedEntry(h.snap, t).Columns
 	for _, c := range t.Columns {
 		key, collation := "", ""
 		if slices.Contains(t.SortBy, c.ID) {

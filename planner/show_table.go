@@ -78,7 +78,11 @@ func (h *showHandler) showDefinition(n *sqlparse.Show, t *schema.Table) (*logica
 			sqlparse.Errorf(h.sql, n.Pos, errs.Meaning, "not-a-view", 1347, "%q is a table, not a view", t.Name).
 				WithHint("use SHOW CREATE TABLE")
 	case sqlparse.ShowCreateTable:
-		text := createText(t, tables.EntryOf(h.snap, t), h.mysql)
+		entry, err := tables.EntryOf(h.snap, t)
+		if err != nil {
+			return nil, err
+		}
+		text := createText(t, entry, h.mysql)
 		return textTable([]string{"Table", "Create Table"}, []string{t.LocalName(), text}), nil
 	case sqlparse.ShowIndexes:
 		return showIndexes(), nil

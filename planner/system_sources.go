@@ -12,15 +12,16 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-func (s *systemTables) sourceRows() (rows [][]schema.Value) {
+func (s *systemTables) fillSources(v *logical.Values) error {
 	today := s.guard.Today()
-	for _, entry := range sources.NewViewer(today, s.guard.Rights()).List(today) {
-		rows = append(rows, []schema.Value{
+	list, err := sources.NewViewer(today, s.guard.Rights()).List(today)
+	for _, entry := range list {
+		v.Rows = append(v.Rows, []schema.Value{
 			schema.TextValue(entry.Code), textOrNull(entry.Name), textOrNull(strings.Join(entry.Contacts, "; ")),
 			textOrNull(entry.FirstPeriod), textOrNull(entry.LastPeriod),
 		})
 	}
-	return rows
+	return err
 }
 
 // fillCoverage fills assay.coverage. It streams, because a table can have a million slots.

@@ -48,6 +48,9 @@ func (s *systemTables) systemRows(b *bind.Binder, v *logical.Values) error {
 	if v.Source == system.Usage {
 		return s.fillUsage(v)
 	}
+	if v.Source == system.Sources {
+		return s.fillSources(v)
+	}
 	if v.Source == system.Coverage {
 		return s.fillCoverage(v, b.VisibleTables())
 	}
@@ -115,8 +118,6 @@ func (s *systemTables) catalogRows(b *bind.Binder, v *logical.Values) bool {
 		v.Rows = s.deliveryRows(b.VisibleTables())
 	case system.Changes:
 		v.Rows = s.changeRows(b.UnrestrictedTables())
-	case system.Sources:
-		v.Rows = s.sourceRows()
 	case system.Quotas:
 		v.Rows = s.quotaRows()
 	case system.Attachments:
@@ -153,7 +154,7 @@ func (c informationCatalog) Privileges() []system.Privilege {
 }
 
 func (c informationCatalog) Entry(t *schema.Table) tables.Entry {
-	return tables.EntryOf(c.tables.snap, t)
+	return tables.ListedEntry(c.tables.snap, t)
 }
 
 func (c informationCatalog) Partitions(t *schema.Table) (list []system.Partition) {

@@ -24,7 +24,8 @@ var floors = map[string]int{
 var innerFloors = map[string][]string{
 	"storage": {
 		"conversion decimal errs failpoint plural prefetch remedy segment/parquetmeta subject testtier vfs ways wire",
-		"bytesize durable expr/dfa expr/jsondoc expr/like iceberg loop object schema storedjson",
+		"storedjson",
+		"bytesize durable expr/dfa expr/jsondoc expr/like iceberg loop object schema",
 		"batch diskspace rangecache object/objecttest segment/compression",
 		"kernel kernel/intern kernel/sortkey segment/encoding storagetest",
 		"timefmt",
@@ -204,7 +205,7 @@ func TestLayoutDependencyOwners(t *testing.T) {
 // clientDependencies is all that a program gets by importing http/client, beside the standard library.
 var clientDependencies = []string{
 	"http/api", "raft/jsontypes/measure", "raft/jsontypes/saved",
-	"storage/decimal", "storage/errs", "storage/schema", "storage/subject",
+	"storage/decimal", "storage/errs", "storage/schema", "storage/storedjson", "storage/subject",
 	"github.com/google/uuid", "github.com/zeebo/xxh3", "golang.org/x/text/unicode/norm",
 }
 
@@ -265,6 +266,26 @@ func TestLayoutLineWidth(t *testing.T) {
 			if !slices.ContainsFunc(unbreakable.FindAllString(line, -1), cannotFit) {
 				t.Errorf("%s:%d is %d columns wide, limit %d (a tab counts as 4)", s.path, i+1, width(line), maxColumns)
 			}
+		}
+	}
+}
+
+// A reader that drops the error of decoding takes a damaged record for an absent one.
+func TestLayoutNoDecodingErrorIsDropped(t *testing.T) {
+	dropped := regexp.MustCompile(`(?m)^\s*(_ = )?(json\.Unmarshal|storedjson\.Decode)\(.*\)( //.*)?$|` +
+		`json\.Unmarshal\(\[\]byte\((body|record|\w+\.Body)\), \S+\) [!=]= nil`)
+	validatedBefore := []string{
+		"ingest/exclude/lines.go", "planner/encode/xlsx.go", "storage/expr/jsondoc/scan.go", "storage/schema/json_traits.go",
+	}
+	for _, s := range productSources(t) {
+		if s.dir == "ingest" {
+			continue
+		}
+		if !strings.Contains(s.text, "json.") || slices.Contains(validatedBefore, s.path) {
+			continue
+		}
+		for _, line := range dropped.FindAllString(s.text, -1) {
+			t.Errorf("%s must handle the error of storedjson.Decode: %s", s.path, strings.TrimSpace(line))
 		}
 	}
 }

@@ -207,7 +207,11 @@ func (h cohortHandlers) patient(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	req.SQL, req.Zone = results.History(), cmp.Or(req.Zone, measure.ZoneOf(h.catalog.Snapshot(), t.ID))
+	zone, err := measure.ZoneOf(h.catalog.Snapshot(), t)
+	if err != nil {
+		return err
+	}
+	req.SQL, req.Zone = results.History(), cmp.Or(req.Zone, zone)
 	req.Params["patient"] = strings.TrimSpace(body.Subject)
 	format, err := negotiateFormat(r, paramsOf(r))
 	if err != nil {

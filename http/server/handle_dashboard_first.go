@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"net/http"
 	"reflect"
 	"slices"
@@ -69,15 +70,19 @@ func (h dashboardHandlers) first(w http.ResponseWriter, r *http.Request) error {
 // describeResults uses only what the caller may know of the table.
 func describeResults(r *http.Request, snap *catalog.Snapshot, t *schema.Table) (dashboard.Results, error) {
 	c, results := callerOf(r), dashboard.Results{Table: t}
-	if err := c.CanAny(access.Select); err != nil {
+	if err := cmp.Or(c.CanAny(access.Select), measure.CheckStored(snap, t)); err != nil {
 		return results, err
 	}
 	shown := describeTable(r, snap, t)
 	if shown.Measure == nil {
-		return results, measure.ErrUndeclared(t)
+		return results, measure.ErrUndeclared(snap, t)
+	}
+	zone, err := measure.ZoneOf(snap, t)
+	if err != nil {
+		return results, err
 	}
 	results.Measure = *shown.Measure
-	results.Zone = measure.ZoneOf(snap, t.ID)
+	results.Zone = zone
 	results.Patients = shown.Subject != nil && shown.Subject.Column != ""
 	if shown.Standard != nil {
 		results.Standard, _ = snap.View(shown.Standard.View)

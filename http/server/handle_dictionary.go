@@ -74,7 +74,11 @@ func (h dictionaryHandlers) get(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	return writeJSON(w, http.StatusOK, tables.EntryOf(snap, t))
+	entry, err := tables.EntryOf(snap, t)
+	if err != nil {
+		return err
+	}
+	return writeJSON(w, http.StatusOK, entry)
 }
 
 func (h dictionaryHandlers) put(w http.ResponseWriter, r *http.Request) error {

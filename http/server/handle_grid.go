@@ -89,7 +89,10 @@ func (h coverageHandlers) exportGrid(w http.ResponseWriter, r *http.Request) err
 	lines := [][]string{slices.Concat(
 		[]string{"source", "name", "contacts", "last_loaded", "silent_months"}, coverage.GridStates(), grid.Periods)}
 	for _, row := range grid.Rows {
-		entry, _ := sources.Get(snap, row.Source)
+		entry, _, err := sources.Get(snap, row.Source)
+		if err != nil {
+			return err
+		}
 		entry, _ = viewer.Show(entry)
 		line := []string{row.Source, row.Name, strings.Join(entry.Contacts, "; "), row.LastLoaded}
 		for _, n := range []int{row.SilentMonths, row.Missing, row.Late, row.Held, row.Rejects, row.Unusual} {

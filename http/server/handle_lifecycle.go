@@ -43,7 +43,10 @@ func (h lifecycleHandlers) get(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	rule, _ := lifecycle.Of(snap, t.ID)
+	rule, err := lifecycle.Of(snap, t.ID)
+	if err != nil {
+		return err
+	}
 	return writeJSON(w, http.StatusOK, lifecycle.Survey(snap, t.ID, rule, time.Now()))
 }
 

@@ -75,7 +75,7 @@ func (h measureHandlers) get(w http.ResponseWriter, r *http.Request) error {
 
 	c := visibleMeasure(r, snap, t)
 	if c == nil {
-		return measure.ErrUndeclared(t)
+		return measure.ErrUndeclared(snap, t)
 	}
 	return writeJSON(w, http.StatusOK, c)
 }

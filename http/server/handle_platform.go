@@ -35,7 +35,11 @@ func (h platformHandlers) routes() []route {
 }
 
 func (h platformHandlers) get(w http.ResponseWriter, _ *http.Request) error {
-	return writeJSON(w, http.StatusOK, platform.Of(h.catalog.Snapshot()))
+	settings, err := platform.Of(h.catalog.Snapshot())
+	if err != nil {
+		return err
+	}
+	return writeJSON(w, http.StatusOK, settings)
 }
 
 func (h platformHandlers) put(w http.ResponseWriter, r *http.Request) error {

@@ -55,7 +55,11 @@ func (h savedHandlers) routes() []route {
 
 func (h savedHandlers) list(w http.ResponseWriter, r *http.Request) error {
 	key := func(q saved.Query) string { return fmt.Sprint(q.CreatedAt.UnixNano(), q.ID) }
-	return writePage(w, r, slices.Values(h.store.Charts(r.Context())), key, asIs)
+	charts, err := h.store.Charts(r.Context())
+	if err != nil {
+		return err
+	}
+	return writePage(w, r, slices.Values(charts), key, asIs)
 }
 
 func (h savedHandlers) add(w http.ResponseWriter, r *http.Request) error {

@@ -85,19 +85,27 @@ func (h sourceHandlers) routes() []route {
 	}
 }
 
-func (h sourceHandlers) visible(r *http.Request) []sources.Source {
+func (h sourceHandlers) visible(r *http.Request) ([]sources.Source, error) {
 	snap := h.access.Catalog().Snapshot()
 	return sources.NewViewer(snap, callerOf(r).Rights).List(snap)
 }
 
 func (h sourceHandlers) list(w http.ResponseWriter, r *http.Request) error {
-	return writePage(w, r, slices.Values(h.visible(r)),
+	list, err := h.visible(r)
+	if err != nil {
+		return err
+	}
+	return writePage(w, r, slices.Values(list),
 		func(s sources.Source) string { return s.Code }, func(s sources.Source) any { return api.Source(s) })
 }
 
 func (h sourceHandlers) export(w http.ResponseWriter, r *http.Request) error {
+	list, err := h.visible(r)
+	if err != nil {
+		return err
+	}
 	rows := [][]string{{"source", "name", "contacts", "first_period", "last_period"}}
-	for _, s := range h.visible(r) {
+	for _, s := range list {
 		rows = append(rows, []string{s.Code, s.Name, strings.Join(s.Contacts, "; "), s.FirstPeriod, s.LastPeriod})
 	}
 	return writeSpreadsheetCSV(w, "hospitals", rows)
@@ -112,10 +120,13 @@ func writeSpreadsheetCSV(w http.ResponseWriter, name string, rows [][]string) er
 
 func (h sourceHandlers) get(w http.ResponseWriter, r *http.Request) error {
 	snap := h.access.Catalog().Snapshot()
-	entry, listed := sources.Get(snap, r.PathValue("source"))
+	entry, listed, err := sources.Get(snap, r.PathValue("source"))
 	entry, visible := sources.NewViewer(snap, callerOf(r).Rights).Show(entry)
 	if !listed || !visible {
 		return access.ConcealIf(listed, sources.ErrUnknown(entry.Code))
+	}
+	if err != nil {
+		return err
 	}
 	return writeJSON(w, http.StatusOK, api.Source(entry))
 }
@@ -181,7 +192,9 @@ func (h sourceHandlers) importFile(w http.ResponseWriter, r *http.Request) error
 	out := api.SourceImport{Warnings: orEmpty(append(warnings, sources.QuestionTwins(snap, list)...))}
 	var changes []sources.Source
 	for _, entry := range list {
-		switch old, listed := sources.Get(snap, entry.Code); {
+		switch old, listed, err := sources.Get(snap, entry.Code); {
+		case err != nil:
+			return err
 		case !listed:
 			out.Added++
 		case !reflect.DeepEqual(old, entry):

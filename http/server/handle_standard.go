@@ -70,7 +70,7 @@ func (h standardHandlers) routes() []route {
 func visibleStandard(r *http.Request, snap *catalog.Snapshot, t *schema.Table) (measure.Standard, error) {
 	s, ok := measure.StandardOf(snap, t)
 	if mapping, exists := snap.Table(s.Mapping); !ok || !exists || !callerOf(r).SeesTable(mapping) {
-		return s, measure.ErrNoStandard(t)
+		return s, measure.ErrNoStandard(snap, t)
 	}
 	return s, nil
 }
@@ -170,7 +170,7 @@ func (h standardHandlers) report(build reportBuilder) handlerFunc {
 		}
 		columns := visibleMeasure(r, snap, t)
 		if columns == nil {
-			return measure.ErrUndeclared(t)
+			return measure.ErrUndeclared(snap, t)
 		}
 
 		q := paramsOf(r)
@@ -200,7 +200,7 @@ func (r reportRequest) view() (*schema.Table, error) {
 	if view, ok := r.snap.View(s.View); ok && err == nil {
 		return view, nil
 	}
-	return nil, measure.ErrNoStandard(r.table)
+	return nil, measure.ErrNoStandard(r.snap, r.table)
 }
 
 func testsReport(r reportRequest) (measure.Query, error) {

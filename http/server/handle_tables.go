@@ -21,6 +21,7 @@ import (
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/protection"
 	"github.com/assaydb/assay/raft/saved"
+	"github.com/assaydb/assay/raft/settings"
 	"github.com/assaydb/assay/raft/tables"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
@@ -137,6 +138,9 @@ func (h tableHandlers) get(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+	if err := settings.CheckStored(snap, t); err != nil {
+		return err
+	}
 	return writeJSON(w, http.StatusOK, describeTable(r, snap, t))
 }
 
@@ -213,7 +217,11 @@ func (h tableHandlers) drop(w http.ResponseWriter, r *http.Request) error {
 func (h tableHandlers) protect(w http.ResponseWriter, r *http.Request, t *schema.Table) error {
 	var in protection.Inheritance
 	if t.ID == 0 {
-		in = protection.Inherit(h.catalog.Snapshot(), h.access.Policy(), t, t.Name)
+		var err error
+		in, err = protection.Inherit(h.catalog.Snapshot(), h.access.Policy(), t, t.Name)
+		if err != nil {
+			return err
+		}
 	}
 	if in.Warning != "" {
 		setAccessWarnings(w, []sqlparse.Warning{{Code: protection.InheritedCode, Message: in.Warning}})
@@ -311,7 +319,8 @@ func describeTable(r *http.Request, snap *catalog.Snapshot, t *schema.Table) api
 	}
 
 	v.ColumnTraits = map[string]schema.ColumnTraits{}
-	for _, c := range tables.WithColumnTraits(snap, t).Columns {
+	withTraits, _ := tables.WithColumnTraits(snap, t) // a damaged table must not fail a list; get reports it
+	for _, c := range withTraits.Columns {
 		v.Columns = append(v.Columns, api.Column{Name: c.Name, Type: c.Type})
 		if c.HasTraits() {
 			v.ColumnTraits[c.Name] = c.ColumnTraits

@@ -1,7 +1,6 @@
 package server
 
 import (
-	"encoding/json"
 	"net/http"
 	"slices"
 
@@ -12,6 +11,7 @@ import (
 	"github.com/assaydb/assay/raft/tables"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/storedjson"
 )
 
 const (
@@ -51,7 +51,7 @@ func (h unitHandlers) get(w http.ResponseWriter, r *http.Request) error {
 
 	stored, visible := api.Units{}, api.Units{}
 	if doc, ok := snap.Document(unitsKind, t.ID, ""); ok {
-		if err := json.Unmarshal([]byte(doc.Body), &stored); err != nil {
+		if err := storedjson.Decode(doc.Body, &stored, "the units of table %q", t.Name); err != nil {
 			return err
 		}
 	}

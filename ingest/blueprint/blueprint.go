@@ -158,6 +158,9 @@ func (b *Blueprint) Unfinished(snap *catalog.Snapshot, t *schema.Table) bool {
 	for range snap.Deliveries(t.ID) {
 		return false
 	}
+	if measure.CheckStored(snap, t) != nil {
+		return false
+	}
 	if _, declared := measure.Of(snap, t); declared || !b.HasMeasure() && len(b.lacking(snap, t)) == 0 {
 		return false
 	}
@@ -190,7 +193,12 @@ func (b *Blueprint) Settle(ctx context.Context, cat tables.Catalog, t *schema.Ta
 // settleZone gives the table's zone to a platform that has none, and lets the table follow the platform if they agree.
 // UTC always stays the table's own, because that is how dates without a time keep their day.
 func (b *Blueprint) settleZone(ctx context.Context, cat tables.Catalog) error {
-	settings, zone := platform.Of(cat.Snapshot()), b.Measure.TimeZone
+	settings, err := platform.Of(cat.Snapshot())
+	if err != nil {
+		return err
+	}
+
+	zone := b.Measure.TimeZone
 	switch {
 	case zone == "UTC", zone == measure.PlatformZone:
 	case zone == "", zone == settings.TimeZone:

@@ -95,7 +95,10 @@ func NewGrid(snap *catalog.Snapshot, t *schema.Table, sees func(string) bool, no
 	g.Periods = g.Periods[dropped:]
 	hasList := len(sources.Codes(snap)) > 0
 	for _, source := range slices.Sorted(maps.Keys(cells)) {
-		entry, listed := sources.Get(snap, source)
+		entry, listed, err := sources.Get(snap, source)
+		if err != nil {
+			return nil, err
+		}
 		row := GridRow{Source: source, Name: entry.Name, Unlisted: hasList && !listed}
 		row.fill(g.Periods, cells[source], dropped)
 		g.Rows = append(g.Rows, row)

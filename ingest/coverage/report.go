@@ -80,8 +80,13 @@ func Report(snap *catalog.Snapshot, t *schema.Table, e *Expectation, now time.Ti
 		}
 	}
 
+	rule, err := lifecycle.Of(snap, t.ID)
+	if err != nil {
+		return nil, err
+	}
+
 	have := totalsBySlot(snap, t.ID)
-	if rule, _ := lifecycle.Of(snap, t.ID); !rule.KeptFrom.IsZero() { // a retired period is not missing
+	if !rule.KeptFrom.IsZero() { // a retired period is not missing
 		periods = slices.DeleteFunc(periods, func(p calendar.Period) bool { return rule.HasRetired(p.String()) })
 		maps.DeleteFunc(have, func(n slotName, _ *slotTotals) bool { return rule.HasRetired(n.period) })
 	}

@@ -20,7 +20,10 @@ type span struct{ first, end time.Time }
 // counts from that delivery, or the gaps in between would pass as complete.
 func spansOf(snap *catalog.Snapshot, loaded iter.Seq[slotName]) map[string]span {
 	spans := map[string]span{}
-	for _, s := range sources.All(snap) {
+	for s, err := range sources.All(snap) {
+		if err != nil {
+			continue // without a span, every period is expected of the source
+		}
 		var active span
 		if p, ok := calendar.Parse(s.FirstPeriod); ok {
 			active.first = p.First()
@@ -114,12 +117,15 @@ func (e *Expectation) ExpectedCounter(snap *catalog.Snapshot, table uint32) func
 }
 
 // Owing lists the sources from which a period is expected, and that have sent nothing for it that is live or held.
-func (e *Expectation) Owing(snap *catalog.Snapshot, t *schema.Table, p calendar.Period) (owing []string) {
+func (e *Expectation) Owing(snap *catalog.Snapshot, t *schema.Table, p calendar.Period) (owing []string, _ error) {
 	from, _ := calendar.Parse(e.Periods.From)
 	last, bounded := calendar.Parse(e.Periods.To)
-	rule, _ := lifecycle.Of(snap, t.ID)
+	rule, err := lifecycle.Of(snap, t.ID)
+	if err != nil {
+		return nil, err
+	}
 	if p.First().Before(from.First()) || bounded && p.First().After(last.First()) || rule.HasRetired(p.String()) {
-		return nil
+		return nil, nil
 	}
 
 	have := totalsBySlot(snap, t.ID)
@@ -130,7 +136,7 @@ func (e *Expectation) Owing(snap *catalog.Snapshot, t *schema.Table, p calendar.
 			owing = append(owing, source)
 		}
 	}
-	return owing
+	return owing, nil
 }
 
 // Overdue returns the missing periods of each source that has any, oldest first.

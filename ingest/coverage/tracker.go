@@ -63,7 +63,7 @@ func (k *Tracker) Attendance(
 
 	outdated := now.Before(tr.built) || !now.Before(tr.until)
 	if tr.live == nil || tr.epoch != snap.Epoch() || tr.version != version {
-		_, rule := lifecycle.Of(snap, t.ID)
+		rule := lifecycle.Stored(snap, t.ID)
 		held, current := heldSlots(snap, t.ID), settings{doc.Body, rule, sources.Version(snap)}
 		changed := tr.follow(k.newest(), snap, t.ID)
 		outdated = outdated || changed || current != tr.settings || !slices.Equal(held, tr.held)
@@ -140,7 +140,7 @@ func (tr *tracked) build(snap *catalog.Snapshot, t *schema.Table, now time.Time)
 	}
 
 	a := &sources.Attendance{}
-	rule, _ := lifecycle.Of(snap, t.ID)
+	rule, _ := lifecycle.Of(snap, t.ID) // a damaged rule excuses no missing period, and the report shows the error
 	for _, p := range periods {
 		if !p.First().After(now) && !rule.HasRetired(p.String()) {
 			a.Periods = append(a.Periods,

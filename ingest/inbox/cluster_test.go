@@ -221,3 +221,30 @@ func TestCatalogHoldsLittleAndNoCells(t *testing.T) {
 		}
 	})
 }
+
+func TestFileWithADamagedRecordIsLoadedOnlyOnRequest(t *testing.T) {
+	for _, level := range []catalog.Level{catalog.LevelFailClosed, catalog.MaxLevel} {
+		synctest.Test(t, func(t *testing.T) {
+			c := newCluster(t)
+			c.apply(catalog.RaiseLevel(level))
+			n1 := c.start("n1")
+			c.watch(n1, "lab", "a", "H1")
+			c.want(n1, 1, "lab n1 active 1 0")
+			n1.Close()
+
+			for name := range c.Snapshot().Records(catalog.InboxObjectKind).Prefix("") {
+				c.apply(&catalog.WriteRecords{Put: []catalog.Record{{Kind: catalog.InboxObjectKind, Name: name, Body: "{"}}})
+			}
+			files, _ := filepath.Glob(filepath.Join(c.root, "n1/lab/objects/*"))
+			for _, file := range files {
+				c.must(os.WriteFile(file, []byte("{"), 0o600))
+			}
+			n1 = c.start("n1")
+			c.want(n1, 1, "lab n1 active 0 1")
+
+			_, err := n1.Revive(t.Context(), "lab", "H1.csv", "")
+			c.must(err)
+			c.want(n1, 2, "lab n1 active 1 0")
+		})
+	}
+}

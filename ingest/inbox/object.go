@@ -37,7 +37,8 @@ type Object struct {
 
 	Source string `json:"-"` // set by Inboxes.Objects
 
-	wanted bool // to be loaded even if its content was withdrawn
+	wanted bool        // to be loaded even if its content was withdrawn
+	damage *errs.Error // why its record cannot be read
 }
 
 func newObject(i object.Info, state string) Object {

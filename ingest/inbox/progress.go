@@ -13,7 +13,9 @@ import (
 
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/storedjson"
 )
 
 // progress holds the records of one inbox's objects. It is safe for concurrent use.
@@ -63,17 +65,19 @@ func encodeObject(o Object) (string, error) {
 	return string(text), err
 }
 
-// decodeObject fails for a missing record too.
+// decodeObject reports false for an absent record, and for a damaged one, whose Object has only its damage.
 func decodeObject(record string) (Object, bool) {
 	var s storedObject
-	err := json.Unmarshal([]byte(record), &s)
+	if err := storedjson.Decode(record, &s, "the inbox's record of this file"); err != nil {
+		return Object{damage: errs.As(err)}, false
+	}
 	if s.RawKey != nil {
 		s.Key = string(s.RawKey)
 	}
 	return Object{
 		Key: s.Key, Bytes: s.Bytes, Modified: s.Modified, ETag: s.ETag, State: s.State, Tries: s.Tries, Next: s.Next,
 		Code: s.Code, Tried: s.Tried, Delivery: s.Delivery, wanted: s.Wanted,
-	}, err == nil
+	}, record != ""
 }
 
 // catalogProgress is the progress of an inbox in the catalog. It saves only while the entry is current.

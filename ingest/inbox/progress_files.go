@@ -22,7 +22,8 @@ const (
 
 // fileProgress is a directory with a file for each object.
 type fileProgress struct {
-	dir string
+	dir     string
+	damaged map[string]bool // the names of the records that could not be read at the start
 
 	mu      sync.Mutex
 	objects map[string]Object
@@ -37,11 +38,11 @@ func openFileProgress(dir string, log *slog.Logger) (*fileProgress, error) {
 		return nil, err
 	}
 
-	p := &fileProgress{dir: dir, objects: map[string]Object{}}
+	p := &fileProgress{dir: dir, damaged: map[string]bool{}, objects: map[string]Object{}}
 	for _, name := range names {
 		o, err := readObject(filepath.Join(dir, name+recordSuffix))
 		if err != nil {
-			// The object will be loaded again, and the catalog will recognize the duplicate.
+			p.damaged[name] = true
 			log.Warn("a record of an inbox cannot be read", "record", name, "error", err)
 			continue
 		}
@@ -54,6 +55,9 @@ func (p *fileProgress) get(key string) (Object, bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	o, ok := p.objects[key]
+	if !ok && p.damaged[hashOf(key)] {
+		o.damage = errs.New(errs.Corrupt, "bad-record", "the inbox's record of this file cannot be read")
+	}
 	return o, ok
 }
 

@@ -84,7 +84,8 @@ func (r *reconciliation) objects() (put []catalog.Record) {
 
 	for _, name := range slices.Sorted(maps.Keys(records)) {
 		o, ok := decodeObject(records[name])
-		if !ok {
+		if !ok { // the next scan must find the damage, or it would take the file for a new one
+			put = append(put, catalog.Record{Kind: catalog.InboxObjectKind, Name: name, Body: records[name]})
 			continue
 		}
 		before, _ := own.Get(name)

@@ -112,6 +112,9 @@ func (w *Watch) Scan(ctx context.Context) error {
 		if err := ctx.Err(); err != nil {
 			return err
 		}
+		if err := w.markDeadIfDamaged(ctx, info); err != nil {
+			return err
+		}
 		if o, due := w.due(info); due {
 			if err := w.load(ctx, o); err != nil {
 				return err
@@ -206,6 +209,18 @@ func (w *Watch) lastListing() listing {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.listed
+}
+
+// markDeadIfDamaged leaves a file whose record cannot be read to the inbox's owner. Loading it as a new file could
+// bring back rows that were reverted or replaced.
+func (w *Watch) markDeadIfDamaged(ctx context.Context, i object.Info) error {
+	recorded, _ := w.progress.get(i.Key)
+	if recorded.damage == nil {
+		return nil
+	}
+	dead := newObject(i, Dead)
+	dead.Code, dead.Error = recorded.damage.Code, recorded.damage.Detail+"; retry it if it should be loaded"
+	return w.progress.save(ctx, dead)
 }
 
 // due reports whether an object should be loaded now.

@@ -12,7 +12,7 @@ import (
 // AfterRestore returns the rule for a table of a backup, given its newest rule. That was confirmed for other rows, so a
 // retention that could retire restored ones waits to be set again. What has been retired follows the backup.
 func AfterRestore(backup *catalog.Snapshot, table uint32, newest Rule, now time.Time) Rule {
-	r, _ := Of(backup, table)
+	r, _ := Of(backup, table) // a damaged rule has confirmed nothing, so the newest retention waits
 	if reflect.DeepEqual(r.Limits, newest.Limits) && reflect.DeepEqual(r.Unconfirmed, newest.Unconfirmed) {
 		return r
 	}
@@ -41,7 +41,7 @@ func (r *Report) ConfirmFlags() string {
 // UnconfirmedIn names the tables whose retention waits since a restore.
 func UnconfirmedIn(snap *catalog.Snapshot) (names []string) {
 	for _, t := range snap.Tables() {
-		if r, _ := Of(snap, t.ID); r.Unconfirmed != nil {
+		if r, err := Of(snap, t.ID); err == nil && r.Unconfirmed != nil {
 			names = append(names, t.Name)
 		}
 	}

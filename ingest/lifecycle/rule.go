@@ -2,6 +2,7 @@ package lifecycle
 
 import (
 	"encoding/json"
+	"fmt"
 	"maps"
 	"slices"
 	"time"
@@ -10,6 +11,7 @@ import (
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/storedjson"
 )
 
 // Limits is what an operator sets. Without a limit, all periods stay.
@@ -50,13 +52,26 @@ func (r *Rule) Keep(from time.Time, index uint64) {
 	r.KeptFrom = from
 }
 
-// Of returns a table's rule, and its stored text. Both are zero if none was ever set.
-func Of(snap *catalog.Snapshot, table uint32) (r Rule, stored string) {
-	doc, _ := snap.Document(catalog.LifecycleKind, table, "")
-	if json.Unmarshal([]byte(doc.Body), &r) != nil {
-		return Rule{}, doc.Body
+// Of returns a table's rule, which is zero if none was ever set, and with an error.
+func Of(snap *catalog.Snapshot, table uint32) (r Rule, _ error) {
+	stored := Stored(snap, table)
+	if stored == "" {
+		return r, nil
 	}
-	return r, doc.Body
+	name := fmt.Sprint(table)
+	if t, ok := snap.LastDefinition(table); ok {
+		name = t.Name
+	}
+	if err := storedjson.Decode(stored, &r, "the lifecycle of table %q", name); err != nil {
+		return Rule{}, errs.As(err).WithHint("ask a steward to set it again with PUT /v1/tables/{t}/lifecycle")
+	}
+	return r, nil
+}
+
+// Stored returns the text of a table's rule, or "" if none was ever set.
+func Stored(snap *catalog.Snapshot, table uint32) string {
+	doc, _ := snap.Document(catalog.LifecycleKind, table, "")
+	return doc.Body
 }
 
 // Body returns the text to store.
@@ -180,22 +195,24 @@ func endsBy(period string, day time.Time) bool {
 // HasRetired reports whether retention has passed a period.
 func (r Rule) HasRetired(period string) bool { return endsBy(period, r.KeptFrom) }
 
-// IsRetired reports whether a delivery has left with its period.
+// IsRetired reports whether a delivery has left with its period. While the rule is damaged, every removed delivery
+// counts as retired, which keeps its rejected lines out of reach.
 func IsRetired(snap *catalog.Snapshot, d *catalog.Delivery) bool {
 	if d.Removed == 0 {
 		return false
 	}
-	r, _ := Of(snap, d.Table)
-	return r.HasRetired(d.Period) || slices.ContainsFunc(r.Earlier, func(e Retirement) bool {
+	r, err := Of(snap, d.Table)
+	return err != nil || r.HasRetired(d.Period) || slices.ContainsFunc(r.Earlier, func(e Retirement) bool {
 		return d.Removed <= e.Index && endsBy(d.Period, e.KeptFrom)
 	})
 }
 
-// CheckKept refuses a period that retention would retire as soon as it is loaded.
+// CheckKept refuses a period that retention would retire as soon as it is loaded, with an error of kind
+// errs.Conflict. Any other error means that the rule is damaged.
 func CheckKept(snap *catalog.Snapshot, t *schema.Table, period string) error {
-	r, _ := Of(snap, t.ID)
-	if !r.HasRetired(period) {
-		return nil
+	r, err := Of(snap, t.ID)
+	if err != nil || !r.HasRetired(period) {
+		return err
 	}
 	return errs.New(errs.Conflict, "period-retired", "table %q keeps no period before %s; nothing was loaded",
 		t.Name, calendar.Containing(r.KeptFrom, r.Unit)).

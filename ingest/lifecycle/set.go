@@ -21,7 +21,7 @@ func Propose(snap *catalog.Snapshot, t *schema.Table, l Limits, now time.Time) (
 		l.Unit = usualUnit(snap, t.ID)
 	}
 
-	r, _ := Of(snap, t.ID)
+	r, _ := Of(snap, t.ID) // the new limits replace a damaged rule
 	r.Limits, r.Since = l, snap.Index()
 	r.Unconfirmed = nil
 	r.Keep(r.Horizons(snap, t.ID, now).Kept, snap.Index())
@@ -73,7 +73,7 @@ func (l Limits) validate(t *schema.Table) error {
 
 // usualUnit returns the unit that a table's rule has, or else that of most deliveries.
 func usualUnit(snap *catalog.Snapshot, table uint32) calendar.Unit {
-	if r, _ := Of(snap, table); r.IsSet() || r.Unconfirmed != nil {
+	if r, err := Of(snap, table); err == nil && (r.IsSet() || r.Unconfirmed != nil) {
 		return r.Unit
 	}
 	deliveries := map[calendar.Unit]int{}

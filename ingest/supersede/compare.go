@@ -171,6 +171,11 @@ func newComparison(ctx context.Context, req Request, nearOnly bool) (*Comparison
 	} else if err == nil {
 		err = c.clearShelves(ctx)
 	}
+	// With a damaged footprint, the comparison may have missed a version. A new key reads every delivery anyway, and
+	// replaces the footprint.
+	if err == nil && req.Cause != NewKey {
+		err = c.footprints.damage
+	}
 	if err == nil {
 		err = c.marks.finish(ctx)
 	}

@@ -11,7 +11,9 @@ import (
 	"github.com/assaydb/assay/ingest/calendar"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/storedjson"
 )
 
 // The footprint of a slot is its own period, those in which its rows are dated, and those whose results it supersedes.
@@ -102,6 +104,7 @@ type footprints struct {
 	snap     *catalog.Snapshot
 	table    *schema.Table
 	byPeriod map[string]*footprint
+	damage   error // of a document that could not be read
 }
 
 func (all *footprints) of(d *catalog.Delivery) *footprint {
@@ -111,7 +114,13 @@ func (all *footprints) of(d *catalog.Delivery) *footprint {
 
 	f := &footprint{name: d.Source + "\n" + d.Period, near: spans{{math.MinInt64, math.MaxInt64}}}
 	stored, _ := all.snap.Document(catalog.FootprintKind, all.table.ID, f.name)
-	_ = json.Unmarshal([]byte(stored.Body), &f.storedFootprint) // a slot that keeps to its period has none
+	// A slot that keeps to its period has no document.
+	err := storedjson.Decode(stored.Body, &f.storedFootprint, "the record of what period %q has amended", d.Period)
+	if err != nil {
+		all.damage = errs.As(err).WithHint("ask a steward to drop the table's key and add it again")
+		f.storedFootprint = storedFootprint{}
+		f.changed = true
+	}
 	if f.period, f.dated = calendar.Parse(d.Period); f.dated {
 		f.own = spanOf(f.period, f.period)
 		f.Spans = f.Spans.with(f.own)

@@ -69,6 +69,7 @@ type Cluster struct {
 	Failing []schedule.Failing `json:"failing,omitempty"` // schedules and materialized views
 
 	waitingInboxes, waitingRetention []string
+	damagedSettings                  []*errs.Error
 
 	standalone bool     // this node cannot have peers
 	hasUsers   bool     // so that queries are logged
@@ -100,6 +101,7 @@ func (a *Admin) Cluster(ctx context.Context) *Cluster {
 
 		waitingInboxes:   inbox.WaitingIn(view),
 		waitingRetention: lifecycle.UnconfirmedIn(view),
+		damagedSettings:  damagedSettingsIn(view),
 	}
 	for _, n := range c.Members {
 		if n.Report == nil {

@@ -80,6 +80,7 @@ func (c *Cluster) check() {
 	c.checkReplicas()
 	c.checkMirror()
 	c.checkBackground()
+	c.checkSettings()
 	c.checkWaiting()
 	c.checkSchedules()
 	c.checkVersions()

@@ -67,7 +67,8 @@ func (p Platform) table() Step {
 	var open []string
 	protected := false
 	for _, t := range p.Tables {
-		_, hasResults := measure.Of(p.Snap, t)
+		_, declared := measure.Of(p.Snap, t)
+		hasResults := declared || measure.CheckStored(p.Snap, t) != nil
 		isSource := !t.Private && !t.Reference && !catalog.IsComputed(t)
 		if t.Protected {
 			protected = true

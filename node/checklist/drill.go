@@ -9,6 +9,7 @@ import (
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/storedjson"
 )
 
 // drill is the record of the latest rehearsed restore. A restore only reads the mirror, so the cluster must be told.
@@ -46,9 +47,12 @@ func (p Platform) RecordDrill(ctx context.Context, store *access.Store, from str
 func (p Platform) restore() Step {
 	var d drill
 	body, _ := p.Snap.Records(catalog.DrillKind).Get(latestDrill)
-	ofThisMirror := json.Unmarshal([]byte(body), &d) == nil && d.Mirror == placeOf(p.Mirror)
+	const rehearse = "run assay restore --from MIRROR --data DIR --rehearsal"
+	if err := storedjson.Decode(body, &d, "the record of the last rehearsal"); err != nil {
+		return Step{Name: "restore", What: err.Error(), Do: rehearse}
+	}
+	ofThisMirror := body != "" && d.Mirror == placeOf(p.Mirror)
 	return step("restore", ofThisMirror && p.Now.Before(d.At.AddDate(1, 0, 0)),
 		"a restore was rehearsed on "+d.At.Format(time.DateOnly),
-		"no restore from this mirror was rehearsed within a year",
-		"run assay restore --from MIRROR --data DIR --rehearsal")
+		"no restore from this mirror was rehearsed within a year", rehearse)
 }

@@ -156,7 +156,7 @@ func (c *Compactor) compactChanged(ctx context.Context, after uint64) error {
 		}
 
 		r := &pass{Compactor: c, after: after, background: true}
-		_, rule := lifecycle.Of(c.cfg.Catalog.Snapshot(), t.ID)
+		rule := lifecycle.Stored(c.cfg.Catalog.Snapshot(), t.ID)
 		if rule != c.rules[t.ID] {
 			r.after = 0 // a new rule may split segments that have not changed
 		}
@@ -243,8 +243,8 @@ func (r *pass) choose(snap *catalog.Snapshot, table uint32, groups []catalog.Seg
 }
 
 func keepsPeriodsApart(snap *catalog.Snapshot, table uint32) bool {
-	rule, _ := lifecycle.Of(snap, table)
-	return rule.IsSet()
+	rule, err := lifecycle.Of(snap, table)
+	return err != nil || rule.IsSet() // a damaged rule may have limits
 }
 
 // compactPartition runs jobs until none is left. After a conflict it replans from a fresh snapshot.

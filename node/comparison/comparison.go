@@ -17,6 +17,7 @@ import (
 	"github.com/assaydb/assay/raft/measure"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/storedjson"
 )
 
 // Limits of a cell, and of a period, which every node holds in memory.
@@ -56,7 +57,7 @@ type Comparer struct {
 // Check refuses a table that cannot be compared, and a principal that does not read all its rows.
 func (c Comparer) Check(rights *access.Rights) error {
 	if _, ok := measure.Of(c.Snap, c.Table); !ok {
-		return measure.ErrUndeclared(c.Table)
+		return measure.ErrUndeclared(c.Snap, c.Table)
 	}
 	if !c.Table.HasSubject() {
 		return errs.New(errs.Meaning, "bad-subject", "table %q has no subject, so its patients cannot be counted",
@@ -79,22 +80,26 @@ func (c Comparer) firstName() catalog.Record {
 
 func (c Comparer) prefix() string { return c.firstName().Body + "/" }
 
-func (c Comparer) stored(period string) (r Report, ok bool) {
-	body, _ := c.Snap.Records(catalog.ComparisonKind).Get(c.prefix() + period)
-	err := json.Unmarshal([]byte(body), &r)
-	return r, err == nil
+// stored returns a period's report. A damaged one is never computed again, since the difference between two reports of
+// a period could reveal the figures of one hospital.
+func (c Comparer) stored(period string) (r Report, exists bool, _ error) {
+	body, exists := c.Snap.Records(catalog.ComparisonKind).Get(c.prefix() + period)
+	if err := storedjson.Decode(body, &r, "the comparison of %s", period); err != nil {
+		return Report{}, true, errs.As(err).WithHint("choose another period, since each is computed only once")
+	}
+	return r, exists, nil
 }
 
 // Has reports whether a period was computed before the snapshot.
 func (c Comparer) Has(period calendar.Period) bool {
-	_, ok := c.stored(period.String())
+	_, ok := c.Snap.Records(catalog.ComparisonKind).Get(c.prefix() + period.String())
 	return ok
 }
 
 // Compute stores a period's quartiles unless it has some, and returns them. It reads as the context's principal.
 func (c Comparer) Compute(ctx context.Context, period calendar.Period) (Report, error) {
-	if r, ok := c.stored(period.String()); ok {
-		return r, nil
+	if r, exists, err := c.stored(period.String()); exists {
+		return r, err
 	}
 	figures, err := c.figures(ctx, period, "")
 	r := Report{Period: period.String(), ComputedAt: time.Now().UTC().Truncate(time.Second), Cells: pool(figures)}
@@ -166,7 +171,10 @@ func (c Comparer) Report(ctx context.Context, period, source string) (Report, er
 	if period == "" && len(periods) > 0 {
 		period = periods[len(periods)-1]
 	}
-	r, _ := c.stored(calendar.Canonical(period))
+	r, _, err := c.stored(calendar.Canonical(period))
+	if err != nil {
+		return r, err
+	}
 	r.Source, r.Periods, r.Cells = source, periods, append([]Cell{}, r.Cells...)
 	computed, ok := calendar.Parse(r.Period)
 	if !ok || source == "" {

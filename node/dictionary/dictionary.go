@@ -130,7 +130,7 @@ func (d Dictionary) Entry(ctx context.Context, name string) (Table, error) {
 
 // Describe returns the part of an entry that needs no rows.
 func Describe(snap *catalog.Snapshot, t *schema.Table, hidden map[uint32]bool) Table {
-	written := tables.EntryOf(snap, t)
+	written := tables.ListedEntry(snap, t)
 	entry := Table{Name: t.Name, Comment: written.Comment, Open: written.Open, Protected: t.Protected, Tests: []Test{}}
 	for _, c := range catalog.Shown(t).WithoutCarried().Columns {
 		if hidden[c.ID] || t.IsCompanion(c) {
@@ -156,7 +156,7 @@ func (d Dictionary) addTests(ctx context.Context, entry *Table, t *schema.Table,
 	results, undeclared := d.Results(t)
 	if undeclared != nil {
 		entry.Span = d.deliveredSpan(t)
-		return nil //nolint:nilerr // it has no tests
+		return measure.CheckStored(d.Snap, t) // without a declaration, it has no tests
 	}
 	if declared, _ := measure.Of(d.Snap, t); results.Standard { // HIV is still found once it is mapped to 7917-8
 		results.Name = cmp.Or(results.Name, declared.Test)
@@ -203,7 +203,7 @@ func (d Dictionary) deliveredSpan(t *schema.Table) (span Span) {
 
 // CheckOpening refuses to open an entry for anybody but a steward: a study's members manage their own tables too.
 func CheckOpening(r cohort.Reader, t *schema.Table, next tables.Entry) error {
-	if !next.Open || tables.EntryOf(r.Snap, t).Open {
+	if !next.Open || tables.ListedEntry(r.Snap, t).Open {
 		return nil
 	}
 	return r.Rights.Can(access.Manage)

@@ -2,7 +2,6 @@ package erase
 
 import (
 	"context"
-	"encoding/json"
 	"slices"
 	"strconv"
 	"strings"
@@ -18,6 +17,7 @@ import (
 	"github.com/assaydb/assay/storage/failpoint"
 	"github.com/assaydb/assay/storage/loop"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/storedjson"
 	"github.com/google/uuid"
 )
 
@@ -64,7 +64,9 @@ func (l *leftover) untilFor(j *erasure.Job) time.Time {
 
 func sweptBy(snap *catalog.Snapshot, node string) (s swept) {
 	body, _ := snap.Records(sweptKind).Get(node)
-	_ = json.Unmarshal([]byte(body), &s) // without a record, it has swept nothing
+	if storedjson.Decode(body, &s, "a sweep") != nil {
+		return swept{} // erasures wait until the node has swept again, which replaces the record
+	}
 	return s
 }
 

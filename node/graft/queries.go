@@ -2,7 +2,6 @@ package graft
 
 import (
 	"cmp"
-	"encoding/json"
 	"fmt"
 	"maps"
 	"slices"
@@ -14,6 +13,7 @@ import (
 	"github.com/assaydb/assay/raft/saved"
 	"github.com/assaydb/assay/raft/summary"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/storedjson"
 )
 
 // key names a table, a view or a definition, in lower case.
@@ -43,7 +43,8 @@ func queriesOf(snap *catalog.Snapshot) queries {
 	}
 	for _, t := range snap.Tables() {
 		var d summary.Definition
-		if doc, ok := snap.Document(catalog.SummaryKind, t.ID, ""); ok && json.Unmarshal([]byte(doc.Body), &d) == nil {
+		doc, ok := snap.Document(catalog.SummaryKind, t.ID, "")
+		if ok && storedjson.Decode(doc.Body, &d, "a summary") == nil { // a damaged one cannot be refreshed
 			all[tableKey(t.Name)] = tableQuery(t, d.Query, d.Database)
 		}
 	}
@@ -70,7 +71,9 @@ func definitionQuery(k catalog.Kind, record string) *query {
 		Notify                          []string
 		Paused                          bool
 	}]
-	_ = json.Unmarshal([]byte(record), &d) // one that cannot be read cannot run
+	if storedjson.Decode(record, &d, "a definition") != nil { // it cannot run, so it reads nothing
+		return &query{effect: record, usableBy: d.UsableBy}
+	}
 
 	text, database := d.Body.SQL, d.Body.Database
 	if d.Kind == access.Function {

@@ -1,6 +1,7 @@
 package graft
 
 import (
+	"cmp"
 	"strconv"
 	"strings"
 
@@ -45,7 +46,9 @@ func (p *plan) revive(then *schema.Table) {
 		t.def.Owner, t.def.Private = last.Owner, true
 	}
 	if successor == nil && !isRule { // it may have been protected after the backup, and purged since
-		protection.Recall(p.newest, t.def)
+		if err := protection.Recall(p.newest, t.def); err != nil {
+			detail += "; protected, because the record of its last protection is damaged"
+		}
 	}
 	if p.needsPrivacy(t) {
 		t.def.Private = true
@@ -68,9 +71,9 @@ func (p *plan) wasSetAside(t *schema.Table) bool {
 
 // needsPrivacy reports whether not even the grants on its whole database may reach a revived table or view.
 func (p *plan) needsPrivacy(t *restoredTable) bool {
-	was, _ := p.backup.Database(t.def.Database)
-	is, exists := p.newest.Database(t.def.Database)
-	otherDatabase := exists && was != is
+	was, _, backupErr := p.backup.Database(t.def.Database)
+	is, exists, newestErr := p.newest.Database(t.def.Database)
+	otherDatabase := exists && was != is || cmp.Or(backupErr, newestErr) != nil // a damaged record may be of another
 	hasOwnersRights := t.def.Definer || catalog.IsComputed(t.def)
 	return t.def.Private || otherDatabase || hasOwnersRights || t.rules != nil && t.rules.Private
 }

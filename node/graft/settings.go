@@ -13,6 +13,7 @@ import (
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/settings"
 	"github.com/assaydb/assay/storage/plural"
+	"github.com/assaydb/assay/storage/storedjson"
 )
 
 func (p *plan) putDocument(kind string, table uint32, name, body string) {
@@ -79,8 +80,10 @@ func (p *plan) fit(d catalog.Document, t *restoredTable) string {
 // later statement may have converted.
 func (p *plan) unitsOf(t *restoredTable, was, is string) string {
 	old, units := map[string]string{}, map[string]string{}
-	_ = json.Unmarshal([]byte(was), &old) // both may be empty
-	_ = json.Unmarshal([]byte(is), &units)
+	if cmp.Or(storedjson.Decode(was, &old, "the units"), storedjson.Decode(is, &units, "the units")) != nil {
+		p.noteTable(t.def, Waiting, "its units are damaged in the backup or the newest state", "set them again")
+		return is
+	}
 
 	for i, c := range t.then.Columns {
 		name, unit := t.def.Columns[i].Name, old[c.Name]
@@ -117,9 +120,14 @@ func (p *plan) mustUnpublish(t *restoredTable) bool {
 }
 
 func (p *plan) lifecycleOf(t *restoredTable, was string) string {
-	newest, stored := lifecycle.Of(p.newest, cmp.Or(t.rules, t.then).ID)
+	stored := lifecycle.Stored(p.newest, cmp.Or(t.rules, t.then).ID)
 	if t.rules == nil || stored == "" {
 		return was
+	}
+	newest, err := lifecycle.Of(p.newest, t.rules.ID)
+	if err != nil { // the backup's rule might retire periods that the newest one keeps
+		p.noteTable(t.def, Waiting, "its lifecycle is damaged", "set it again")
+		return stored
 	}
 
 	rule := lifecycle.AfterRestore(p.backup, t.then.ID, newest, time.Now())

@@ -12,6 +12,7 @@ import (
 	"github.com/assaydb/assay/storage/loop"
 	"github.com/assaydb/assay/storage/object"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/storedjson"
 )
 
 // Inquiry says what Check looks at. It is part of the peer protocol, like Findings.
@@ -235,8 +236,9 @@ func (m *Mirror) noteVerified(ctx context.Context) {
 
 // readVerified returns zero if the time is unknown.
 func readVerified(ctx context.Context, s object.Store) (at time.Time) {
-	if text, err := readObject(ctx, s, verifiedKey); err == nil {
-		_ = json.Unmarshal(text, &at)
+	text, err := readObject(ctx, s, verifiedKey)
+	if err != nil || storedjson.Decode(text, &at, "the time of the last check") != nil {
+		return time.Time{} // the next check replaces the object
 	}
 	return at
 }

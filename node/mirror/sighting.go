@@ -10,6 +10,7 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/loop"
 	"github.com/assaydb/assay/storage/object"
+	"github.com/assaydb/assay/storage/storedjson"
 )
 
 // Sighting is a mirror's heartbeat as it was at some time of the local clock.
@@ -56,7 +57,10 @@ func (s *Sighting) readNewest(ctx context.Context, objects object.Store) error {
 
 // last returns the latest writer's heartbeat. A damaged one says nothing, not even that it has stopped.
 func (s Sighting) last() (h heartbeat) {
-	_ = json.Unmarshal([]byte(s.Heartbeat[strings.LastIndexByte(s.Heartbeat, '\n')+1:]), &h)
+	lastLine := s.Heartbeat[strings.LastIndexByte(s.Heartbeat, '\n')+1:]
+	if storedjson.Decode(lastLine, &h, "the heartbeat") != nil {
+		return heartbeat{}
+	}
 	return h
 }
 

@@ -1,7 +1,6 @@
 package schedule
 
 import (
-	"encoding/json"
 	"fmt"
 	"strings"
 	"time"
@@ -9,15 +8,15 @@ import (
 	cron "github.com/netresearch/go-cron"
 
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/saved"
 )
 
 // Release c01a61c did not count */2 as a star, so it ran "0 6 */2 * MON" on all odd days and on all Mondays.
 
 // ChangedDays describes the schedules that release c01a61c would run on other days.
 func ChangedDays(snap *catalog.Snapshot) (warnings []string) {
-	for _, body := range snap.Records(definitionKind.RecordKind()).Prefix("") {
-		var d definition
-		if json.Unmarshal([]byte(body), &d) == nil && d.Body.hasChangedDays() {
+	for d := range saved.Intact[Spec](snap, definitionKind.RecordKind()) {
+		if d.Body.hasChangedDays() {
 			warnings = append(warnings, fmt.Sprintf("schedule %s (%s) now runs only when both its day and its weekday "+
 				"match, as in crontab; to run it when either does, write a range for the star, such as 1-31/2",
 				d.Name, d.Body.Cron))

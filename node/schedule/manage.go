@@ -3,7 +3,6 @@ package schedule
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"slices"
 	"time"
 
@@ -12,6 +11,7 @@ import (
 	"github.com/assaydb/assay/raft/saved"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/storedjson"
 )
 
 // View is a schedule with its status. Only its owner and administrators see it.
@@ -173,7 +173,7 @@ func (s *Scheduler) Runs(ctx context.Context, name string) (runs []Run, _ error)
 	}
 	for _, body := range snap.Records(historyKind).Prefix(d.ID + "/") {
 		var r Run
-		err = cmp.Or(err, json.Unmarshal([]byte(body), &r))
+		err = cmp.Or(err, storedjson.Decode(body, &r, "a run of schedule %q", name))
 		runs = append(runs, r)
 	}
 	slices.SortFunc(runs, func(a, b Run) int { return cmp.Compare(b.Number, a.Number) })

@@ -142,7 +142,11 @@ func (a *attempt) debts(
 
 	a.run.Period = period.String()
 	debts := map[string][]calendar.Period{}
-	for _, code := range e.Owing(snap, table, period) {
+	owing, err := e.Owing(snap, table, period)
+	if err != nil {
+		return nil, err
+	}
+	for _, code := range owing {
 		debts[code] = append(slices.DeleteFunc(overdue[code], func(p calendar.Period) bool {
 			return p.String() == a.run.Period
 		}), period)
@@ -178,7 +182,11 @@ func (a *attempt) mailContacts(
 	snap := a.cfg.Catalog.Snapshot()
 	viewer, denied := sources.NewViewer(snap, a.access.Rights(ctx)), error(nil)
 	for _, code := range codes {
-		entry, _ := sources.Get(snap, code)
+		entry, _, err := sources.Get(snap, code)
+		if err != nil {
+			failure = firstFailure(failure, err)
+			continue
+		}
 		entry, _ = viewer.Show(entry)
 		if len(entry.Addresses()) == 0 {
 			a.warn("no-contact")

@@ -1,12 +1,12 @@
 package schedule
 
 import (
-	"encoding/json"
 	"reflect"
 	"slices"
 
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/saved"
 )
 
 // AfterRestore returns the records that fit the schedules' progress to a backup which gets the newest definitions. It
@@ -44,11 +44,8 @@ func AfterRestore(backup, newest *catalog.Snapshot) (put, pause []catalog.Record
 
 func definitionsIn(snap *catalog.Snapshot) map[string]definition {
 	byID := map[string]definition{}
-	for _, body := range snap.Records(definitionKind.RecordKind()).Prefix("") {
-		var d definition
-		if json.Unmarshal([]byte(body), &d) == nil {
-			byID[d.ID] = d
-		}
+	for d := range saved.Intact[Spec](snap, definitionKind.RecordKind()) {
+		byID[d.ID] = d
 	}
 	return byID
 }

@@ -3,7 +3,6 @@ package study
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"fmt"
 	"io"
 	"maps"
@@ -19,6 +18,7 @@ import (
 	"github.com/assaydb/assay/raft/measure"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/storedjson"
 )
 
 const maxExtracts = 50 // of one study
@@ -62,34 +62,61 @@ func (s Studies) asMember(ctx context.Context, name string) (opened, context.Con
 	return o, access.WithPrincipal(ctx, access.StudyPrincipal(o.Rights.Principal().Name, o.database())), o.checkMember()
 }
 
-func (o opened) extracts() (list []Extract) {
-	for _, body := range o.Snap.Records(catalog.ExtractKind).Prefix(o.Name + "/") {
-		var e Extract
-		if json.Unmarshal([]byte(body), &e) == nil {
-			list = append(list, e)
+func (o opened) extracts() (list []Extract, _ error) {
+	for key := range o.Snap.Records(catalog.ExtractKind).Prefix(o.Name + "/") {
+		e, err := o.extract(strings.TrimPrefix(key, o.Name+"/"))
+		if err != nil {
+			return nil, err
 		}
+		list = append(list, e)
 	}
-	return list
+	return list, nil
 }
 
-func (o opened) extract(name string) (Extract, error) {
+func (o opened) extract(name string) (e Extract, _ error) {
 	if err := checkName(strings.ToLower(name)); err != nil {
-		return Extract{}, err
+		return e, err
 	}
-	for _, e := range o.extracts() {
-		if strings.EqualFold(e.Name, name) {
-			return e, nil
-		}
+	body, exists := o.Snap.Records(catalog.ExtractKind).Get(o.Name + "/" + strings.ToLower(name))
+	if !exists {
+		return e, errs.New(errs.NotFound, "unknown-extract", "study %q has no extract %.70q", o.Name, name)
 	}
-	return Extract{}, errs.New(errs.NotFound, "unknown-extract", "study %q has no extract %.70q", o.Name, name)
+	if err := storedjson.Decode(body, &e, "extract %q of study %q", name, o.Name); err != nil {
+		return Extract{}, errs.As(err).WithHint("remove the extract")
+	}
+	return e, nil
 }
 
 func (o opened) checkNewExtract(name string) error {
-	if _, err := o.extract(name); err == nil || len(o.extracts()) >= maxExtracts {
+	all, err := o.extracts()
+	if err != nil {
+		return err
+	}
+	if _, err := o.extract(name); err == nil || len(all) >= maxExtracts {
 		return errs.New(errs.Conflict, "extract-exists", "a study keeps up to %d extracts, each under its own name",
 			maxExtracts).WithHint("choose another name than %q, or remove one", name)
 	}
 	return checkName(name)
+}
+
+// extractFromTables finds the parts of an extract whose record is damaged, by the names of their tables.
+func (o opened) extractFromTables(name string) Extract {
+	// The names of the tables of "a_b" begin like those of "a", so the parts of intact extracts must be spared.
+	ofOthers := map[string]bool{}
+	for key := range o.Snap.Records(catalog.ExtractKind).Prefix(o.Name + "/") {
+		other, _ := o.extract(strings.TrimPrefix(key, o.Name+"/")) // a damaged extract has no parts
+		for _, part := range other.Parts {
+			ofOthers[part.Table] = true
+		}
+	}
+
+	e, prefix := Extract{Name: name}, o.database()+".extract_"+name+"_"
+	for _, t := range o.Snap.DefinitionsIn(o.database()) {
+		if access.IsKeptByStudy(t) && strings.HasPrefix(t.Name, prefix) && !ofOthers[t.Name] {
+			e.Parts = append(e.Parts, Part{Table: t.Name})
+		}
+	}
+	return e
 }
 
 // unfinished returns the tables of an extract that is being made, or was when a node stopped.
@@ -254,7 +281,10 @@ func (s Studies) Extracts(ctx context.Context, study string) ([]Extract, error) 
 	if err != nil {
 		return nil, err
 	}
-	list := o.extracts()
+	list, err := o.extracts()
+	if err != nil {
+		return nil, err
+	}
 	for i, e := range list {
 		for j, part := range e.Parts {
 			count := &planner.Request{SQL: "SELECT COUNT(*) FROM " + part.Table, ReadOnly: true}
@@ -294,6 +324,9 @@ func (s Studies) RemoveExtract(ctx context.Context, study, name string) error {
 			return nil
 		}
 		e, err = c.extract(name)
+		if errs.Is(err, errs.Corrupt) {
+			e, err = c.extractFromTables(strings.ToLower(name)), nil
+		}
 		c.records = []catalog.Record{{Kind: catalog.ExtractKind, Name: c.Name + "/" + e.Name}}
 		return err
 	})

@@ -140,6 +140,9 @@ func (a Table) normalized(r cohort.Reader, t *schema.Table, hidden map[uint32]bo
 			chosen[at] = true
 		}
 	}
+	if err := measure.CheckStored(r.Snap, t); err != nil {
+		return a, err
+	}
 	if m, ok := measure.Of(r.Snap, t); ok && chosen[t.Column(m.Value)] {
 		chosen[t.Column(m.Test)], chosen[t.Column(m.Unit)] = true, true
 	}
@@ -167,8 +170,7 @@ func (s *Spec) unknownHospitals(r cohort.Reader) []string {
 		}
 	}
 	return slices.DeleteFunc(slices.Clone(s.Hospitals), func(code string) bool {
-		_, listed := sources.Get(r.Snap, code)
-		return listed || known[code]
+		return sources.IsListed(r.Snap, code) || known[code]
 	})
 }
 

@@ -39,7 +39,12 @@ type move struct {
 
 func (c *cooler) round(ctx context.Context, view *catalog.Snapshot) (planning time.Duration, failed error) {
 	for _, t := range view.Tables() {
-		rule, stored := lifecycle.Of(view, t.ID)
+		rule, err := lifecycle.Of(view, t.ID)
+		if err != nil {
+			failed = errors.Join(failed, err)
+			continue
+		}
+		stored := lifecycle.Stored(view, t.ID)
 		if stored == "" {
 			continue
 		}

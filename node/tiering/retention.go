@@ -30,7 +30,12 @@ func (r *retirer) round(ctx context.Context, view *catalog.Snapshot) (planning t
 		return 0, nil
 	}
 	for _, t := range view.Tables() {
-		rule, stored := lifecycle.Of(view, t.ID)
+		rule, err := lifecycle.Of(view, t.ID)
+		if err != nil {
+			failed = errors.Join(failed, err)
+			continue
+		}
+		stored := lifecycle.Stored(view, t.ID)
 		idle := rule.KeepPeriods == nil && len(view.Steps(t.ID)) == 0
 		if idle || stored == "" || rule.Unconfirmed != nil || t.Reference {
 			continue

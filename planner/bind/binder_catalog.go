@@ -27,7 +27,8 @@ func (b *Binder) VisibleTables() []*schema.Table {
 	cat := b.newCatalog()
 	tables := cat.visibleTables()
 	for i, t := range tables {
-		tables[i] = cat.policy.Access(t).describe(cat.withTraits(t))
+		withTraits, _ := cat.withTraits(t) // a damaged table must not fail a list; Describe reports it
+		tables[i] = cat.policy.Access(t).describe(withTraits)
 	}
 	return tables
 }
@@ -68,7 +69,11 @@ func (b *Binder) Describe(t *sqlparse.TableName) (*schema.Table, error) {
 		if err != nil {
 			return nil, err
 		}
-		return access.describe(b.newCatalog().withTraits(table)), nil
+		withTraits, err := b.newCatalog().withTraits(table)
+		if err != nil {
+			return nil, err
+		}
+		return access.describe(withTraits), nil
 	}
 
 	n, _, err := b.newTableBinder().bindTableName(t)

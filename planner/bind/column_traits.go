@@ -17,11 +17,11 @@ import (
 const bytesCollation = "utf8mb4_bin"
 
 // withTraits returns a table with all traits of its columns.
-func (cat *catalog) withTraits(t *schema.Table) *schema.Table {
+func (cat *catalog) withTraits(t *schema.Table) (*schema.Table, error) {
 	if snap, ok := cat.snapshot.(tables.Documents); ok {
 		return tables.WithColumnTraits(snap, t)
 	}
-	return t
+	return t, nil
 }
 
 // applyTraits lets a scope read the text of a table as what it stands for. Row policies and masks see the bare text.

@@ -91,10 +91,16 @@ func (b *tableBinder) bindInDatabase(database string, t *sqlparse.TableName) (lo
 		b.report.WarnOnce(t.Pos, "no-row-policy", access.Warning)
 	}
 	b.totals.companions = b.totals.companions || slices.ContainsFunc(table.Columns, table.IsCompanion)
-	b.noteUnits(table, access)
+	if err := b.noteUnits(table, access); err != nil {
+		return nil, nil, err
+	}
+	withTraits, err := b.catalog.withTraits(table)
+	if err != nil {
+		return nil, nil, err
+	}
 	n, s, err := b.newScan(table, access, alias, t.Rewritten)
 	if err == nil {
-		b.applyTraits(s, b.catalog.withTraits(table), access)
+		b.applyTraits(s, withTraits, access)
 	}
 	return n, s, err
 }

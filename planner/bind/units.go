@@ -43,10 +43,10 @@ func (cat *catalog) checkMappingUnmasked(v *schema.Table) error {
 
 // noteUnits records what the columns of a table mean, for package units. A reader who cannot group by the unit is
 // not told to, and so does not learn of a hidden column.
-func (b *tableBinder) noteUnits(t *schema.Table, a Access) {
+func (b *tableBinder) noteUnits(t *schema.Table, a Access) error {
 	snap, ok := b.catalog.snapshot.(measure.Snapshot)
 	if !ok {
-		return
+		return nil
 	}
 	if b.totals.units == nil {
 		b.totals.units = map[*schema.Table]units.Meaning{}
@@ -60,4 +60,5 @@ func (b *tableBinder) noteUnits(t *schema.Table, a Access) {
 	} else if measure.IsMapping(snap, t) {
 		b.totals.units[t] = units.Meaning{Mapping: true}
 	}
+	return measure.CheckStored(snap, t)
 }

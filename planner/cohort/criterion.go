@@ -45,7 +45,11 @@ func (r Reader) resolve(c Criterion, number int) (_ *step, err error) {
 		return nil, errBad("times and days_apart cannot be negative, and a list may have %d values", maxValues)
 	}
 
-	s.zones = [2]string{cmp.Or(r.Zone, "UTC"), cmp.Or(measure.ZoneOf(r.Snap, t.ID), "UTC")}
+	zone, err := measure.ZoneOf(r.Snap, t)
+	if err != nil {
+		return nil, err
+	}
+	s.zones = [2]string{cmp.Or(r.Zone, "UTC"), cmp.Or(zone, "UTC")}
 	declared, _ := measure.Of(r.Snap, t)
 	s.Time, s.results.From = cmp.Or(c.Time, declared.Time, onlyTime(t, s.hidden)), t.SQLName()
 	if c.comparesResults() {

@@ -33,7 +33,7 @@ func (r Reader) Table(name string) (_ *schema.Table, hidden map[uint32]bool, _ e
 
 // FindsOpen reports whether a table's entry in the dictionary is open to the reader, whatever its rights on the rows.
 func (r Reader) FindsOpen(t *schema.Table) bool {
-	return r.Rights.Active() && r.Rights.Principal().Scope.IsZero() && tables.EntryOf(r.Snap, t).Open
+	return r.Rights.Active() && r.Rights.Principal().Scope.IsZero() && tables.ListedEntry(r.Snap, t).Open
 }
 
 // CheckSamePeople refuses two tables in which one patient would not have the same _subject for the reader.

@@ -31,7 +31,7 @@ func (r Reader) results(t *schema.Table, hidden map[uint32]bool, standard bool) 
 	c, _ := measure.Of(r.Snap, t)
 	c, ok := c.Without(t, hidden)
 	if !ok {
-		return Results{}, measure.ErrUndeclared(t)
+		return Results{}, measure.ErrUndeclared(r.Snap, t)
 	}
 	if c.Time == "" {
 		c.Time = onlyTime(t, hidden)
@@ -43,7 +43,7 @@ func (r Reader) results(t *schema.Table, hidden map[uint32]bool, standard bool) 
 	s, _ := measure.StandardOf(r.Snap, t)
 	view, ok := r.Snap.View(s.View)
 	if !ok {
-		return Results{}, measure.ErrNoStandard(t)
+		return Results{}, measure.ErrNoStandard(r.Snap, t)
 	}
 	return Results{c.InStandardView(), view.SQLName(), true}, nil
 }

@@ -2,7 +2,6 @@ package exposure
 
 import (
 	"cmp"
-	"encoding/json"
 	"slices"
 	"strings"
 
@@ -32,9 +31,8 @@ type stored struct {
 }
 
 func (s *Survey) definitions(kind access.DefinitionKind) (all []saved.Definition[stored]) {
-	for _, record := range s.Snap.Records(kind.RecordKind()).Prefix("") {
-		var d saved.Definition[stored]
-		if json.Unmarshal([]byte(record), &d) == nil && d.Body.SQL != "" {
+	for d := range saved.Intact[stored](s.Snap, kind.RecordKind()) {
+		if d.Body.SQL != "" {
 			all = append(all, d)
 		}
 	}

@@ -72,7 +72,11 @@ func (p *Path) BindComputed(from Source, t *schema.Table) (logical.Node, error) 
 
 // BindInsert plans the rows of an INSERT. next is t with any companions that they need, and gives their layout.
 func (p *Path) BindInsert(n *sqlparse.Insert, t *schema.Table) (rows logical.Node, next *schema.Table, err error) {
-	into := bind.NewDestination(tables.WithColumnTraits(p.Snap, t))
+	withTraits, err := tables.WithColumnTraits(p.Snap, t)
+	if err != nil {
+		return nil, nil, err
+	}
+	into := bind.NewDestination(withTraits)
 	rows, err = p.Binder.BindInsert(n, into)
 	next = NumberColumns(into.Table)
 	copy(next.Columns, t.Columns) // what was set aside stays there

@@ -1,12 +1,12 @@
 package access
 
 import (
-	"encoding/json"
 	"slices"
 	"strings"
 
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/storedjson"
 )
 
 // DefinitionKind is a kind of named definition, in the singular; see package saved. The values are stored.
@@ -68,9 +68,12 @@ func (e *Edit) GrantDefinition(kind DefinitionKind, name, to string) error {
 	}
 
 	var ref DefinitionRef
-	body, _ := e.snap.Records(kind.RecordKind()).Get(fold(name))
-	if json.Unmarshal([]byte(body), &ref) != nil {
+	body, exists := e.snap.Records(kind.RecordKind()).Get(fold(name))
+	if !exists {
 		return kind.ErrUnknown(name)
+	}
+	if err := storedjson.Decode(body, &ref, "%s %q", kind, name); err != nil {
+		return err
 	}
 	if !slices.Contains(h.Definitions, ref) {
 		h.Definitions = append(slices.DeleteFunc(slices.Clone(h.Definitions), isDefinition(kind, name)), ref)
@@ -127,7 +130,8 @@ func (e *Edit) ForgetDefinition(ref DefinitionRef) {
 func (e *Edit) dropFunctions(database string) {
 	for name, body := range e.snap.Records(Function.RecordKind()).Prefix(database + ".") {
 		var ref DefinitionRef
-		if json.Unmarshal([]byte(body), &ref) == nil {
+		// The grants of a damaged function stay. They name its ID, which no later function gets.
+		if storedjson.Decode(body, &ref, "a function") == nil {
 			e.ForgetDefinition(ref)
 		}
 		e.records = append(e.records, catalog.Record{Kind: Function.RecordKind(), Name: name})

@@ -2,13 +2,13 @@ package access
 
 import (
 	"context"
-	"encoding/json"
 	"slices"
 	"unicode/utf8"
 
 	"github.com/assaydb/assay/raft/access/password"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/storedjson"
 )
 
 // TokenKind is the kind of the catalog records that hold API tokens.
@@ -70,7 +70,8 @@ func (e *Edit) appendRevocations(cmd *catalog.WriteRecords, rules PasswordRules)
 				UserID string `json:"user_id"`
 			} `json:"identity"`
 		}
-		if json.Unmarshal([]byte(body), &token) == nil && slices.Contains(owners, token.Identity.UserID) {
+		isDamaged := storedjson.Decode(body, &token, "a token") != nil // it may be theirs, and signs nobody in
+		if isDamaged || slices.Contains(owners, token.Identity.UserID) {
 			cmd.Put = append(cmd.Put, catalog.Record{Kind: TokenKind, Name: id})
 		}
 	}

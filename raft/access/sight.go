@@ -8,6 +8,7 @@ import (
 
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/storedjson"
 )
 
 // A table is often cleaned before it is shared, and rules are written for what it holds then. So a reader's history of
@@ -49,8 +50,9 @@ type baseline struct {
 // baselineOf moves the stored baseline up to the policy's last change, if that has left no notes.
 func baselineOf(snap *catalog.Snapshot) (b baseline) {
 	notes, edited := snap.Records(catalog.SightKind), snap.Records(recordKind).Version()
-	body, _ := notes.Get(baselineName)
-	if json.Unmarshal([]byte(body), &b) != nil || !b.Final && notes.Version() < edited {
+	body, exists := notes.Get(baselineName)
+	isUnknown := !exists || storedjson.Decode(body, &b, "the baseline") != nil // the last change hides the most history
+	if isUnknown || !b.Final && notes.Version() < edited {
 		b.moment = momentOf(snap, edited)
 	}
 	return b
@@ -76,7 +78,8 @@ func sightRecord(name string, v any) catalog.Record {
 
 func widenings(snap *catalog.Snapshot, userID string) map[uint32]moment {
 	byTable := map[uint32]moment{}
-	if body, ok := snap.Records(catalog.SightKind).Get(userID); ok && json.Unmarshal([]byte(body), &byTable) != nil {
+	body, _ := snap.Records(catalog.SightKind).Get(userID)
+	if storedjson.Decode(body, &byTable, "the widenings") != nil { // any right may have widened just now
 		byTable[0] = momentOf(snap, snap.Index())
 	}
 	return byTable

@@ -10,6 +10,7 @@ import (
 
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/storedjson"
 )
 
 const (
@@ -106,6 +107,8 @@ func describeCredential(body string) string {
 
 func fieldsOf(body string) map[string]json.RawMessage {
 	fields := map[string]json.RawMessage{}
-	json.Unmarshal([]byte(body), &fields) //nolint:errcheck // an absent record has no fields
+	if storedjson.Decode(body, &fields, "a rule") != nil { // the text may hold a secret, so only the damage is logged
+		return map[string]json.RawMessage{"damaged": json.RawMessage("true")}
+	}
 	return fields
 }

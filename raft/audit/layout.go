@@ -1,13 +1,13 @@
 package audit
 
 import (
-	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/storedjson"
 )
 
 const (
@@ -58,8 +58,8 @@ func (c chain) sealed() (position, catalog.Record) { return c.position("sealed/"
 
 func (c chain) position(prefix string) (p position, stored catalog.Record) {
 	body, _ := c.records.Get(prefix + c.node)
-	if json.Unmarshal([]byte(body), &p) != nil {
-		p = position{} // a new chain, or damage that readers will report
+	if storedjson.Decode(body, &p, "a position") != nil {
+		p = position{} // logging must go on, and readers report the break in the chain
 	}
 	return p, record(prefix+c.node, body)
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/storedjson"
 )
 
 // maxRuleBytes keeps an entry with two versions of a rule within a catalog record.
@@ -57,7 +58,9 @@ func recordRule(policy *access.Policy, r catalog.Record) (_ ruleKey, text string
 		return key, ruleText(r.Body), key.noun != ""
 	case k.Class == catalog.Definition && r.Body != "":
 		var ref access.DefinitionRef
-		json.Unmarshal([]byte(r.Body), &ref) //nolint:errcheck // a damaged one is logged under the record's name
+		if storedjson.Decode(r.Body, &ref, "a definition") != nil {
+			ref = access.DefinitionRef{} // it is logged under the record's name
+		}
 		key.object = cmp.Or(ref.Name, r.Name)
 		return key, definitionText(policy, ref, r.Body), true
 	case k.Class == catalog.Definition, k.Class == catalog.Rule:

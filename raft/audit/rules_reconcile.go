@@ -2,12 +2,12 @@ package audit
 
 import (
 	"context"
-	"encoding/json"
 	"strings"
 	"time"
 
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/loop"
+	"github.com/assaydb/assay/storage/storedjson"
 )
 
 // A rule can be missing from the log: it is older than the log, a node of an earlier release changed it, its node died
@@ -46,8 +46,8 @@ func loggedRules(snap *catalog.Snapshot) map[ruleKey]string {
 	rules := map[ruleKey]string{}
 	for _, body := range snap.Records(loggedKind).Prefix("") {
 		var r loggedRule
-		if json.Unmarshal([]byte(body), &r) != nil {
-			continue
+		if storedjson.Decode(body, &r, "a logged rule") != nil {
+			continue // the rule is logged again, which replaces this record
 		}
 		if sealed, _ := chainOf(snap, r.Node).sealed(); r.Seq > sealed.Dropped {
 			rules[ruleKey{r.Noun, r.Object}] = r.Text

@@ -1,12 +1,12 @@
 package catalog
 
 import (
-	"encoding/json"
 	"strings"
 
 	"github.com/assaydb/assay/raft/btree"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/storedjson"
 	"github.com/assaydb/assay/storage/wire"
 )
 
@@ -39,9 +39,10 @@ func TableName(database, table string) string {
 }
 
 // Database looks up a database other than assay.
-func (s *Snapshot) Database(name string) (d Database, exists bool) {
+func (s *Snapshot) Database(name string) (d Database, exists bool, err error) {
 	body, exists := s.Records(DatabaseKind).Get(strings.ToLower(name))
-	return d, exists && json.Unmarshal([]byte(body), &d) == nil
+	err = storedjson.Decode(body, &d, "database %q", name)
+	return d, exists, err
 }
 
 // HasDatabase reports whether a database other than assay exists.
@@ -96,8 +97,9 @@ func (s *Snapshot) InDroppedDatabase(table uint32) bool {
 	if !ok || !e.dropped || e.def.Database == "" {
 		return false
 	}
-	d, exists := s.Database(e.def.Database)
-	return !exists || e.removed <= d.After
+	d, exists, err := s.Database(e.def.Database)
+	mayBeAnother := err != nil || e.removed <= d.After
+	return !exists || mayBeAnother
 }
 
 // placeInDatabase sets the database of a new table from its name.

@@ -1,11 +1,11 @@
 package catalog
 
 import (
-	"encoding/json"
 	"slices"
 	"time"
 
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/storedjson"
 	"github.com/assaydb/assay/storage/wire"
 )
 
@@ -30,7 +30,9 @@ type Claim struct {
 func (s *Snapshot) Claims() (all []Claim) {
 	for _, body := range s.Records(JobClaimKind).Prefix("") {
 		var c Claim
-		_ = json.Unmarshal([]byte(body), &c) // the zero time keeps everything
+		if storedjson.Decode(body, &c, "a claim") != nil {
+			c = Claim{} // the zero time keeps every file until the job ends
+		}
 		all = append(all, c)
 	}
 	return all

@@ -1,7 +1,6 @@
 package measure
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"slices"
@@ -12,6 +11,7 @@ import (
 	"github.com/assaydb/assay/raft/tables"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/storedjson"
 )
 
 // Kind is the kind of catalog document that stores a table's Columns.
@@ -52,26 +52,44 @@ type columnIDs map[string][]uint32
 // ZoneMember is the one member of the stored form that is no role.
 const ZoneMember = "time_zone"
 
-func storedMembers(snap Snapshot, table uint32) (members map[string]json.RawMessage) {
-	if doc, ok := snap.Document(Kind, table, ""); !ok || json.Unmarshal([]byte(doc.Body), &members) != nil {
-		return nil
+// readDeclaration decodes a table's document. ids is nil if there is none. The zone holds even if the table has lost
+// its test or value.
+func readDeclaration(snap Snapshot, t *schema.Table) (ids columnIDs, zone string, err error) {
+	const what = "the measure of table %q"
+	doc, exists := snap.Document(Kind, t.ID, "")
+	if !exists {
+		return nil, "", nil
 	}
-	return members
-}
+	var members map[string]json.RawMessage
+	if err := storedjson.Decode(doc.Body, &members, what, t.Name); err != nil {
+		return nil, "", err
+	}
 
-func storedIDs(snap Snapshot, table uint32) columnIDs {
-	members := storedMembers(snap, table)
-	if members == nil {
-		return nil
-	}
-	ids := columnIDs{}
-	for name, text := range members {
+	ids = columnIDs{}
+	for _, r := range new(Columns).Roles() {
 		var list []uint32
-		if json.Unmarshal(text, &list) == nil {
-			ids[name] = list
+		if err := storedjson.Decode(members[r.Name], &list, what, t.Name); err != nil {
+			return nil, "", err
+		}
+		if list != nil {
+			ids[r.Name] = list
 		}
 	}
-	return ids
+	err = storedjson.Decode(members[ZoneMember], &zone, what, t.Name)
+	return ids, zone, err
+}
+
+// CheckStored fails if a table's declaration, or its link to a mapping table, is damaged.
+//
+// Of and StandardOf also serve lists of tables, which one damaged table must not fail, so they only report false. Work
+// on a single table must get the error: from CheckStored as every query does, from ZoneOfFiles as every load does, or
+// by refusing with ErrUndeclared or ErrNoStandard.
+func CheckStored(snap Snapshot, t *schema.Table) error {
+	if _, _, err := readDeclaration(snap, t); err != nil {
+		return err
+	}
+	_, err := linkOf(snap, t)
+	return err
 }
 
 func (ids columnIDs) store(ctx context.Context, cat tables.Catalog, table uint32, zone string) error {
@@ -93,10 +111,10 @@ func (ids columnIDs) store(ctx context.Context, cat tables.Catalog, table uint32
 }
 
 // Of returns the declaration of a table under its present names. A column that was dropped, or whose type no longer
-// suits its role, is left out. Without its test or value, the table has no declaration.
+// suits its role, is left out. Without its test or value, the table has no declaration. See also CheckStored.
 func Of(snap Snapshot, t *schema.Table) (c Columns, ok bool) {
-	ids := storedIDs(snap, t.ID)
-	if ids == nil {
+	ids, zone, err := readDeclaration(snap, t)
+	if err != nil || ids == nil {
 		return c, false
 	}
 
@@ -109,12 +127,15 @@ func Of(snap Snapshot, t *schema.Table) (c Columns, ok bool) {
 			*r.Column = column.Name
 		}
 	}
-	c.TimeZone = declaredZone(snap, t.ID)
+	c.TimeZone = zone
 	return c.Without(t, nil)
 }
 
-// ErrUndeclared reports that a table has no declaration.
-func ErrUndeclared(t *schema.Table) error {
+// ErrUndeclared reports that a table has no declaration, or a damaged one.
+func ErrUndeclared(snap Snapshot, t *schema.Table) error {
+	if _, _, err := readDeclaration(snap, t); err != nil {
+		return err
+	}
 	return errs.New(errs.NotFound, "no-measure", "table %q has not declared its test and value columns", t.Name).
 		WithHint("declare them with assay measure set, or PUT /v1/tables/{t}/measure")
 }
@@ -165,7 +186,12 @@ func Declare(ctx context.Context, cat tables.Catalog, t *schema.Table, c Columns
 	if err != nil {
 		return err
 	}
-	if err := ids.store(ctx, cat, t.ID, cmp.Or(c.TimeZone, declaredZone(cat.Snapshot(), t.ID))); err != nil {
+	if c.TimeZone == "" {
+		if _, c.TimeZone, err = readDeclaration(cat.Snapshot(), t); err != nil {
+			return errs.As(err).WithHint("declare it again together with its time zone")
+		}
+	}
+	if err := ids.store(ctx, cat, t.ID, c.TimeZone); err != nil {
 		return err
 	}
 	return renewView(ctx, cat, t)
@@ -174,8 +200,8 @@ func Declare(ctx context.Context, cat tables.Catalog, t *schema.Table, c Columns
 // Undeclare removes the declaration of a table.
 func Undeclare(ctx context.Context, cat tables.Catalog, t *schema.Table) error {
 	snap := cat.Snapshot()
-	if storedIDs(snap, t.ID) == nil {
-		return ErrUndeclared(t)
+	if _, exists := snap.Document(Kind, t.ID, ""); !exists {
+		return ErrUndeclared(snap, t)
 	}
 	if s, ok := StandardOf(snap, t); ok && s.View != "" {
 		return errs.New(errs.Conflict, "measure-in-use", "view %q needs the declaration of table %q", s.View, t.Name).
@@ -188,11 +214,14 @@ func Undeclare(ctx context.Context, cat tables.Catalog, t *schema.Table) error {
 // crash can separate the two, and has no effect while the old column exists.
 func FollowRetype(ctx context.Context, cat tables.Catalog, old, next *schema.Table, column string) error {
 	was, is := old.Columns[old.Column(column)].ID, next.Columns[next.Column(column)].ID
-	ids := storedIDs(cat.Snapshot(), old.ID)
+	ids, zone, err := readDeclaration(cat.Snapshot(), old)
+	if err != nil {
+		return err
+	}
 	for name, list := range ids {
 		if at := slices.Index(list, was); at >= 0 && was != is {
 			ids[name] = append(list[:at+1], is)
-			return ids.store(ctx, cat, old.ID, declaredZone(cat.Snapshot(), old.ID))
+			return ids.store(ctx, cat, old.ID, zone)
 		}
 	}
 	return nil

@@ -12,6 +12,7 @@ import (
 	"github.com/assaydb/assay/raft/tables"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/storedjson"
 )
 
 // StandardKind is the kind of catalog document that links a table to its mapping table and view.
@@ -29,9 +30,13 @@ type link struct {
 	View    uint32 `json:"view"`
 }
 
-func linkOf(snap Snapshot, table uint32) (l link, ok bool) {
-	doc, ok := snap.Document(StandardKind, table, "")
-	return l, ok && json.Unmarshal([]byte(doc.Body), &l) == nil
+// linkOf returns the zero link, which matches no table, if there is none or it is damaged; see CheckStored.
+func linkOf(snap Snapshot, t *schema.Table) (l link, _ error) {
+	doc, _ := snap.Document(StandardKind, t.ID, "")
+	if err := storedjson.Decode(doc.Body, &l, "the standard of table %q", t.Name); err != nil {
+		return link{}, err
+	}
+	return l, nil
 }
 
 // generated begins the query of a standard view. Whoever replaces the view without it has made an ordinary view.
@@ -45,7 +50,7 @@ func followsTable(v *schema.Table) bool { return IsGenerated(v.View.Query) && !v
 
 // StandardOf returns the present names of a table's mapping table and view.
 func StandardOf(snap *catalog.Snapshot, t *schema.Table) (s Standard, ok bool) {
-	l, _ := linkOf(snap, t.ID)
+	l, _ := linkOf(snap, t)
 	mapping, ok := snap.TableByID(l.Mapping)
 	if !ok {
 		return s, false
@@ -60,8 +65,11 @@ func StandardOf(snap *catalog.Snapshot, t *schema.Table) (s Standard, ok bool) {
 	return s, true
 }
 
-// ErrNoStandard reports that a table has no mapping table and view.
-func ErrNoStandard(t *schema.Table) error {
+// ErrNoStandard reports that a table has no mapping table and view, or a damaged link to them.
+func ErrNoStandard(snap Snapshot, t *schema.Table) error {
+	if _, err := linkOf(snap, t); err != nil {
+		return err
+	}
 	return errs.New(errs.NotFound, "no-standard", "table %q has no mapping table with a standard view", t.Name).
 		WithHint("create them with assay measure standardize, or PUT /v1/tables/{t}/standard")
 }
@@ -69,7 +77,7 @@ func ErrNoStandard(t *schema.Table) error {
 // IsMapping reports whether a table is the mapping table of another.
 func IsMapping(snap Snapshot, t *schema.Table) bool {
 	return t.Column("test") >= 0 && slices.ContainsFunc(snap.Tables(), func(results *schema.Table) bool {
-		l, _ := linkOf(snap, results.ID)
+		l, _ := linkOf(snap, results)
 		return l.Mapping == t.ID
 	})
 }
@@ -83,7 +91,7 @@ func FollowMapping(snap Snapshot, old, next *schema.Table) (links []catalog.Docu
 		return nil, err
 	}
 	for _, t := range snap.Tables() {
-		if l, _ := linkOf(snap, t.ID); l.Mapping == old.ID {
+		if l, _ := linkOf(snap, t); l.Mapping == old.ID {
 			body, _ := json.Marshal(link{Mapping: next.ID, View: l.View}) // two numbers
 			links = append(links, catalog.Document{Kind: StandardKind, Table: t.ID, Body: string(body)})
 		}
@@ -105,7 +113,7 @@ func (s Standard) WithDefaults(snap *catalog.Snapshot, t *schema.Table) Standard
 func Standardize(ctx context.Context, cat tables.Catalog, t *schema.Table, s Standard, owner string) error {
 	snap := cat.Snapshot()
 	if _, ok := Of(snap, t); !ok {
-		return ErrUndeclared(t)
+		return ErrUndeclared(snap, t)
 	}
 	if err := s.checkNames(snap, t); err != nil {
 		return err
@@ -119,7 +127,7 @@ func Standardize(ctx context.Context, cat tables.Catalog, t *schema.Table, s Sta
 	}
 	mapping, ok := cat.Snapshot().Table(s.Mapping)
 	if !ok {
-		return ErrNoStandard(t)
+		return ErrNoStandard(snap, t)
 	}
 
 	view, err := putView(ctx, cat, t, mapping, s.View, owner)
@@ -151,9 +159,10 @@ func (s Standard) checkNames(snap *catalog.Snapshot, t *schema.Table) error {
 
 // Unstandardize drops a table's standard view. The mapping table stays, as an ordinary table.
 func Unstandardize(ctx context.Context, cat tables.Catalog, t *schema.Table) error {
-	s, ok := StandardOf(cat.Snapshot(), t)
-	if !ok {
-		return ErrNoStandard(t)
+	snap := cat.Snapshot()
+	s, ok := StandardOf(snap, t)
+	if _, damage := linkOf(snap, t); !ok && damage == nil { // a damaged link is deleted
+		return ErrNoStandard(snap, t)
 	}
 	if s.View != "" {
 		if err := tables.Drop(ctx, cat, s.View); err != nil {
@@ -182,7 +191,7 @@ func putView(
 	snap := cat.Snapshot()
 	columns, ok := Of(snap, t)
 	if !ok {
-		return nil, ErrUndeclared(t)
+		return nil, ErrUndeclared(snap, t)
 	}
 
 	cmd := &catalog.PutTable{At: time.Now().UnixMicro()}
@@ -206,7 +215,7 @@ func resultsOf(snap Snapshot, v *schema.Table) *schema.Table {
 		return nil
 	}
 	for _, t := range snap.Tables() {
-		if l, _ := linkOf(snap, t.ID); l.View == v.ID {
+		if l, _ := linkOf(snap, t); l.View == v.ID {
 			return t
 		}
 	}
@@ -220,7 +229,7 @@ func CurrentView(snap Snapshot, v *schema.Table, hidden func(*schema.Table) map[
 	if t == nil {
 		return v
 	}
-	l, _ := linkOf(snap, t.ID)
+	l, _ := linkOf(snap, t)
 	mapping, hasMapping := snap.TableByID(l.Mapping)
 	columns, declared := Of(snap, t)
 	if !hasMapping || !declared {
@@ -238,6 +247,6 @@ func MappingBehind(snap Snapshot, v *schema.Table) (*schema.Table, bool) {
 	if t == nil {
 		return nil, false
 	}
-	l, _ := linkOf(snap, t.ID)
+	l, _ := linkOf(snap, t)
 	return snap.TableByID(l.Mapping)
 }

@@ -2,10 +2,10 @@ package measure
 
 import (
 	"cmp"
-	"encoding/json"
 
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/platform"
+	"github.com/assaydb/assay/storage/schema"
 )
 
 // A table opts in to having its files read in the platform's zone, so that choosing one changes no existing load:
@@ -18,28 +18,33 @@ import (
 // PlatformZone is the Columns.TimeZone of a table that follows the platform.
 const PlatformZone = "platform"
 
-// declaredZone holds even if the table has lost its test or value.
-func declaredZone(snap Snapshot, table uint32) (zone string) {
-	_ = json.Unmarshal(storedMembers(snap, table)[ZoneMember], &zone) // most have none
-	return zone
-}
-
 // ZoneOf returns the zone in which a table's days are counted, or "" for UTC.
-func ZoneOf(snap *catalog.Snapshot, table uint32) string {
-	return resolveZone(snap, cmp.Or(declaredZone(snap, table), PlatformZone))
+func ZoneOf(snap *catalog.Snapshot, t *schema.Table) (string, error) {
+	return resolveZone(snap, t, PlatformZone)
 }
 
 // ZoneOfFiles returns the zone in which loads read the times for which nothing else names one, or "" for UTC.
-func ZoneOfFiles(snap *catalog.Snapshot, table uint32) string {
-	return resolveZone(snap, declaredZone(snap, table))
+func ZoneOfFiles(snap *catalog.Snapshot, t *schema.Table) (string, error) {
+	return resolveZone(snap, t, "UTC")
 }
 
-func resolveZone(snap *catalog.Snapshot, zone string) string {
+// resolveZone returns the zone that a table declares, or else the fallback.
+func resolveZone(snap *catalog.Snapshot, t *schema.Table, fallback string) (string, error) {
+	_, zone, err := readDeclaration(snap, t)
+	if err != nil {
+		return "", err
+	}
+
+	zone = cmp.Or(zone, fallback)
 	if zone == PlatformZone {
-		zone = platform.Of(snap).TimeZone
+		settings, err := platform.Of(snap)
+		if err != nil {
+			return "", err
+		}
+		zone = settings.TimeZone
 	}
 	if zone == "UTC" {
-		return ""
+		return "", nil
 	}
-	return zone
+	return zone, nil
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/storedjson"
 )
 
 // Spec describes a job.
@@ -125,19 +126,31 @@ func jsonRecord(kind, name string, v any) catalog.Record {
 	return catalog.Record{Kind: kind, Name: name, Body: string(body)}
 }
 
+// damagedKind is the Spec.Kind of a job whose record cannot be read.
+const damagedKind = "damaged"
+
+// decodeJob returns the zero Job for an absent record. A damaged record becomes a job that has failed with that error:
+// its driver stops, whoever waits for it learns why, and trim clears up after it.
+func decodeJob(name, body string) (j Job) {
+	if err := storedjson.Decode(body, &j, "job %s", name); err != nil {
+		id, _ := schema.ParseID(name) // records are named after IDs
+		unknown := time.Unix(0, 0).UTC()
+		j = Job{ID: id, Spec: Spec{Kind: damagedKind}, Started: unknown, Ended: unknown}
+		j.Failure = FailureOf(errs.As(err).WithHint("start it again"))
+	}
+	return j
+}
+
 func jobIn(snap *catalog.Snapshot, id schema.ID) (j Job, stored catalog.Record, ok bool) {
 	stored = catalog.Record{Kind: catalog.JobKind, Name: id.String()}
 	stored.Body, ok = snap.Records(catalog.JobKind).Get(stored.Name)
-	return j, stored, ok && json.Unmarshal([]byte(stored.Body), &j) == nil
+	return decodeJob(stored.Name, stored.Body), stored, ok
 }
 
 // jobsIn returns the jobs, oldest first.
 func jobsIn(snap *catalog.Snapshot) (all []Job) {
-	for _, body := range snap.Records(catalog.JobKind).Prefix("") {
-		var j Job
-		if json.Unmarshal([]byte(body), &j) == nil {
-			all = append(all, j)
-		}
+	for name, body := range snap.Records(catalog.JobKind).Prefix("") {
+		all = append(all, decodeJob(name, body))
 	}
 	return all
 }

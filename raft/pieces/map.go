@@ -160,9 +160,11 @@ func (m *mapping[In, Out]) runPiece(ctx context.Context, node string, p Piece[In
 	}
 
 	name := m.job.pieceName(m.name, key)
-	if !p.Fresh && m.job.recall(name, &out) {
-		m.count(p.Bytes, "", false)
-		return out, nil
+	if !p.Fresh {
+		if found, err := m.job.recall(name, &out); found {
+			m.count(p.Bytes, "", false)
+			return out, err
+		}
 	}
 	if out, node, err = m.runSomewhere(ctx, node, p); err != nil {
 		return out, err

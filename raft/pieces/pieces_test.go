@@ -144,3 +144,51 @@ func TestLargeCommandIsAssembled(t *testing.T) {
 		t.Errorf("applied: %t, parts left: %t, error: %v", applied, left, err)
 	}
 }
+
+func TestJobWithADamagedRecordFails(t *testing.T) {
+	for _, damaged := range []struct{ kind, body string }{
+		{catalog.JobKind, ""}, {catalog.JobPieceKind, `"remembered"`}, {catalog.JobPieceKind, "7"},
+	} {
+		l := newLog(t)
+		start := func() (_ *pieces.Runner, stop func()) {
+			r := pieces.New(pieces.Config{Node: "n1", Catalog: l, Dir: t.TempDir()})
+			step := pieces.NewStep(r, "step", func(_ context.Context, n int) (int, error) { return n, nil })
+			r.Define("endless", func(ctx context.Context, _ json.RawMessage) (any, error) {
+				pieces.Remember(ctx, "name", "remembered")
+				err := step.Each(ctx, "first", []pieces.Piece[int]{{Input: 7}}, func(_, _ int, err error) error { return err })
+				if err != nil {
+					return nil, err
+				}
+				<-ctx.Done()
+				return nil, ctx.Err()
+			})
+			ctx, cancel := context.WithCancel(t.Context())
+			var running sync.WaitGroup
+			running.Go(func() { r.Run(ctx) })
+			return r, func() { cancel(); running.Wait() }
+		}
+		r, stop := start()
+		j, err := r.Start(t.Context(), pieces.Spec{Kind: "endless"}, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		await(t, r, j.ID, func(j pieces.Job) bool { return j.Done == 1 })
+		stop()
+
+		put := []catalog.Record{{Kind: catalog.JobClaimKind, Name: j.ID.String(), Body: "{"}}
+		for name, body := range l.Snapshot().Records(damaged.kind).Prefix("") {
+			if strings.HasPrefix(body, damaged.body) {
+				put = append(put, catalog.Record{Kind: damaged.kind, Name: name, Body: "{"})
+			}
+		}
+		if _, err := l.Propose(t.Context(), &catalog.WriteRecords{Put: put}); err != nil {
+			t.Fatal(err)
+		}
+		r, stop = start()
+		j = await(t, r, j.ID, func(j pieces.Job) bool { return ended(j) && len(l.Snapshot().Claims()) == 0 })
+		stop()
+		if !errs.Is(j.Failure.Err(), errs.Corrupt) {
+			t.Errorf("%v: the job ends with %v", damaged, j.Failure)
+		}
+	}
+}

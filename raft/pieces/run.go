@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"crypto/sha256"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
@@ -17,6 +16,7 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/loop"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/storedjson"
 )
 
 const (
@@ -34,6 +34,8 @@ type Run struct {
 	job    Job // as it began
 	began  time.Time
 	salt   []byte // keeps the names of pieces from being tested against guesses
+
+	stop context.CancelCauseFunc // cancels the context of the work
 
 	saving   sync.Mutex
 	recorded atomic.Bool
@@ -116,6 +118,7 @@ func (run *Run) execute(parent context.Context, work func(context.Context) (any,
 	}
 
 	ctx, stop := context.WithCancelCause(context.WithValue(parent, runKey{}, run))
+	run.stop = stop
 	var watcher sync.WaitGroup
 	watcher.Go(func() { stop(run.watch(ctx)) })
 	result, err := work(ctx)
@@ -294,10 +297,14 @@ func (run *Run) DeriveID(name string) schema.ID {
 	return id
 }
 
-// Remember returns the value that the job first passed under a name.
+// Remember returns the value that the job first passed under a name. If its record is damaged, Remember cancels the
+// job's context with that error, because the job cannot go on as it began.
 func Remember[T any](ctx context.Context, name string, value T) T {
 	run := Of(ctx)
-	if name = run.pieceName("value", []byte(name)); !run.recall(name, &value) {
+	name = run.pieceName("value", []byte(name))
+	if found, err := run.recall(name, &value); err != nil {
+		run.stop(err)
+	} else if !found {
 		run.store(name, value, value)
 	}
 	return value
@@ -308,14 +315,14 @@ func (run *Run) pieceName(step string, key []byte) string {
 	return fmt.Sprintf("%s/%x", run.job.ID, sum[:12])
 }
 
-func (run *Run) recall(name string, into any) bool {
+func (run *Run) recall(name string, into any) (found bool, _ error) {
 	run.mu.Lock()
 	body, ok := run.results[name]
 	run.mu.Unlock()
 	if !ok && run.job.Runs > 1 {
-		body, ok = run.runner.cfg.Catalog.Snapshot().Records(catalog.JobPieceKind).Get(name)
+		body, _ = run.runner.cfg.Catalog.Snapshot().Records(catalog.JobPieceKind).Get(name)
 	}
-	return ok && json.Unmarshal([]byte(body), into) == nil
+	return body != "", storedjson.Decode(body, into, "the progress of job %s", run.job.ID)
 }
 
 // store keeps a result for this attempt, and its public form, unless that is nil, for later ones.

@@ -137,6 +137,9 @@ func (r *Runner) trim(ctx context.Context, snap *catalog.Snapshot, jobs []Job) e
 			continue
 		}
 		obsolete = append(obsolete, piecesOf(snap, j.ID)...)
+		if _, claims := snap.Records(catalog.JobClaimKind).Get(j.ID.String()); claims && j.Kind == damagedKind {
+			obsolete = append(obsolete, catalog.Record{Kind: catalog.JobClaimKind, Name: j.ID.String()})
+		}
 		if ended[j.Kind]++; ended[j.Kind] > maxHistory {
 			obsolete = append(obsolete, catalog.Record{Kind: catalog.JobKind, Name: j.ID.String()})
 		}

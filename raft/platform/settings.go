@@ -9,6 +9,7 @@ import (
 	"github.com/assaydb/assay/raft/tables"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/expr"
+	"github.com/assaydb/assay/storage/storedjson"
 )
 
 // RecordName is that of the only record of catalog.PlatformKind.
@@ -21,10 +22,10 @@ type Settings struct {
 }
 
 // Of returns the settings.
-func Of(snap *catalog.Snapshot) (s Settings) {
+func Of(snap *catalog.Snapshot) (s Settings, err error) {
 	body, _ := snap.Records(catalog.PlatformKind).Get(RecordName)
-	_ = json.Unmarshal([]byte(body), &s) // there may be none
-	return s
+	err = storedjson.Decode(body, &s, "the platform's time zone")
+	return s, err
 }
 
 // CheckZone accepts the empty text, and the zones that browsers know too.

@@ -11,7 +11,9 @@ import (
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/tableid"
 	"github.com/assaydb/assay/raft/tables"
+	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/storedjson"
 )
 
 // Hospitals send their files to a name. Whichever table takes the name next gets those files, so it gets the subject
@@ -63,16 +65,40 @@ type Inheritance struct {
 // InheritedCode is the code of Inheritance.Warning.
 const InheritedCode = "protection-inherited"
 
-// Inherit completes t, whose columns must have IDs, from the table that has a name or had it last.
-func Inherit(snap *catalog.Snapshot, policy *access.Policy, t *schema.Table, name string) (in Inheritance) {
-	var v vacancy
+// vacancyOfName describes the table that has a name or had it last. The result is zero if there is nothing to inherit.
+func vacancyOfName(snap *catalog.Snapshot, name string) (v vacancy, _ error) {
 	if holder, taken := snap.Table(name); taken && !leavesNothing(holder) {
-		v = vacancyOf(holder)
-	} else if body, _ := snap.Records(catalog.VacatedKind).Get(strings.ToLower(name)); body != "" {
-		_ = json.Unmarshal([]byte(body), &v) // Vacate has written it
+		return vacancyOf(holder), nil
 	}
-	if v.Table == 0 || v.Table == t.ID || t.IsView() {
-		return in
+
+	body, _ := snap.Records(catalog.VacatedKind).Get(strings.ToLower(name))
+	err := storedjson.Decode(body, &v, "the protection of the earlier table %q", name)
+	if err == nil && body != "" && v.Table == 0 {
+		err = errs.New(errs.Corrupt, "bad-record", "the protection of the earlier table %q names no table", name)
+	}
+	if err != nil {
+		return vacancy{}, errs.As(err).
+			WithHint("ask a steward to create the table with CREATE TABLE ... SUBJECT (column) PROTECTED")
+	}
+	return v, nil
+}
+
+// Inherit completes t, whose columns must have IDs, from the table that has a name or had it last.
+//
+// If the record of that table is damaged, only a table with its own subject and protection may take the name. Vacate
+// replaces the record when that table leaves the name in turn.
+func Inherit(snap *catalog.Snapshot, policy *access.Policy, t *schema.Table, name string) (in Inheritance, _ error) {
+	if t.IsView() {
+		return in, nil
+	}
+	v, err := vacancyOfName(snap, name)
+	if errs.Is(err, errs.Corrupt) && t.Protected && t.HasSubject() {
+		in.Warning = fmt.Sprintf("the record of the earlier table %s is damaged; if that table was renamed, give this "+
+			"one its masks and row policies before you grant it", name)
+		return in, nil
+	}
+	if err != nil || v.Table == 0 || v.Table == t.ID {
+		return in, err
 	}
 
 	var got []string
@@ -99,15 +125,20 @@ func Inherit(snap *catalog.Snapshot, policy *access.Policy, t *schema.Table, nam
 		in.Warning = fmt.Sprintf("with the name of the earlier table %s, this one gets %s", name,
 			strings.Join(got, " and "))
 	}
-	return in
+	return in, nil
 }
 
-// Recall gives a table from a backup the subject and the protection with which its name was left.
-func Recall(newest *catalog.Snapshot, t *schema.Table) {
+// Recall gives a table from a backup the subject and the protection with which its name was left. A damaged record
+// must not stop a restore, so Recall then protects the table, and returns the error for the restore's report.
+func Recall(newest *catalog.Snapshot, t *schema.Table) error {
 	namesake := *t
 	namesake.ID = 0
-	Inherit(newest, new(access.Cache).Policy(newest), &namesake, t.Name)
+	_, err := Inherit(newest, new(access.Cache).Policy(newest), &namesake, t.Name)
+	if err != nil {
+		namesake.SetProtected(true)
+	}
 	t.Traits = namesake.Traits
+	return err
 }
 
 // predecessor returns a table under its last name, which has its rules even after it was dropped and purged.

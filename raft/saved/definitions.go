@@ -2,11 +2,12 @@ package saved
 
 import (
 	"context"
-	"encoding/json"
+	"iter"
 
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/storedjson"
 )
 
 // Definitions stores the definitions of one kind, whose body B is encoded as JSON. Names are case-insensitive. Methods
@@ -25,7 +26,9 @@ func (s Definitions[B]) Version() uint64 { return s.records().Version() }
 
 // headerOf reads what it can, so that rights are known even if the body is not understood.
 func headerOf(record string) (h Header) {
-	_ = json.Unmarshal([]byte(record), &h) // a damaged header names no owner, which leaves it to administrators
+	if storedjson.Decode(record, &h, "a definition") != nil {
+		h.Owner = Owner{} // which leaves it to administrators
+	}
 	return h
 }
 
@@ -76,4 +79,19 @@ func (s Definitions[B]) List(ctx context.Context) (list []Definition[B]) {
 		}
 	}
 	return list
+}
+
+// Intact yields the definitions in the records of a kind, whoever owns them. B may be a part of their body.
+//
+// It is for surveys of what definitions read and do, and leaves out a damaged definition because that does nothing:
+// Definitions reports the damage to whoever opens or runs it.
+func Intact[B any](snap *catalog.Snapshot, recordKind string) iter.Seq[Definition[B]] {
+	return func(yield func(Definition[B]) bool) {
+		for _, record := range snap.Records(recordKind).Prefix("") {
+			var d Definition[B]
+			if storedjson.Decode(record, &d, "a definition") == nil && !yield(d) {
+				return
+			}
+		}
+	}
 }

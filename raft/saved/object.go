@@ -106,11 +106,8 @@ func Objects(snap *catalog.Snapshot, policy *access.Policy) (all []Object) {
 		all = append(all, ObjectOf(policy, t))
 	}
 	for _, kind := range catalog.Kinds(catalog.ClusterScope, catalog.Definition) {
-		for _, record := range snap.Records(kind.Name).Prefix("") {
-			var d Definition[json.RawMessage]
-			if json.Unmarshal([]byte(record), &d) == nil {
-				all = append(all, ObjectOfDefinition(policy, d))
-			}
+		for d := range Intact[json.RawMessage](snap, kind.Name) {
+			all = append(all, ObjectOfDefinition(policy, d))
 		}
 	}
 	return slices.DeleteFunc(all, func(o Object) bool { return o.Owner.UserID == "" })

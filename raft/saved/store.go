@@ -1,6 +1,7 @@
 package saved
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"crypto/sha256"
@@ -13,6 +14,7 @@ import (
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/storedjson"
 )
 
 // Limits. Every node holds the records in memory.
@@ -41,34 +43,38 @@ func prefixOf(owner string) string {
 	return hex.EncodeToString(sum[:2])
 }
 
-func decode(body string) (r record, ok bool) {
-	err := json.Unmarshal([]byte(body), &r)
-	return r, err == nil
+func decode(id, body string) (r record, _ error) {
+	if err := storedjson.Decode(body, &r, "saved query %s", id); err != nil {
+		return record{}, errs.As(err).WithHint("ask an administrator to send DELETE /v1/saved/%s", id)
+	}
+	return r, nil
 }
 
-// owned returns an owner's charts or links, oldest first.
-func owned(snap *catalog.Snapshot, owner string, charts bool) (list []Query) {
-	for _, body := range snap.Records(kind).Prefix(prefixOf(owner)) {
-		if r, ok := decode(body); ok && r.Owner == owner && (r.Title != "") == charts {
+// owned returns an owner's charts or links, oldest first, and the error of the first damaged record.
+func owned(snap *catalog.Snapshot, owner string, charts bool) (list []Query, damage error) {
+	for id, body := range snap.Records(kind).Prefix(prefixOf(owner)) {
+		r, err := decode(id, body)
+		damage = cmp.Or(damage, err)
+		if err == nil && r.Owner == owner && (r.Title != "") == charts {
 			list = append(list, r.Query)
 		}
 	}
 	slices.SortStableFunc(list, func(a, b Query) int { return a.CreatedAt.Compare(b.CreatedAt) })
-	return list
+	return list, damage
 }
 
 // Charts returns the caller's charts, oldest first.
-func (s Store) Charts(ctx context.Context) []Query {
+func (s Store) Charts(ctx context.Context) ([]Query, error) {
 	return owned(s.Snapshot(), s.Access.Rights(ctx).Principal().Owner(), true)
 }
 
 func (s Store) find(id string) (record, error) {
-	body, _ := s.Snapshot().Records(kind).Get(id)
-	r, ok := decode(body)
+	body, ok := s.Snapshot().Records(kind).Get(id)
 	if !ok {
-		return r, errs.New(errs.NotFound, "unknown-saved-query", "this link or chart does not exist, or was deleted")
+		return record{}, errs.New(errs.NotFound, "unknown-saved-query",
+			"this link or chart does not exist, or was deleted")
 	}
-	return r, nil
+	return decode(id, body)
 }
 
 // Get returns anybody's query.
@@ -77,10 +83,12 @@ func (s Store) Get(id string) (Query, error) {
 	return r.Query, err
 }
 
-// Delete removes one of the caller's queries. Administrators may remove any.
+// Delete removes one of the caller's queries. Administrators may remove any, even a damaged one.
 func (s Store) Delete(ctx context.Context, id string) error {
 	r, err := s.find(id)
-	if rights := s.Access.Rights(ctx); err == nil && r.Owner != rights.Principal().Owner() {
+	rights := s.Access.Rights(ctx)
+	isAnothers := err == nil && r.Owner != rights.Principal().Owner()
+	if isAnothers || errs.Is(err, errs.Corrupt) {
 		err = rights.Can(access.Administer)
 	}
 	if err != nil {
@@ -117,7 +125,8 @@ func (s Store) insert(ctx context.Context, r record) error {
 	if err != nil {
 		return err
 	}
-	if own := owned(snap, r.Owner, r.Title != ""); len(own) >= MaxPerOwner {
+	own, _ := owned(snap, r.Owner, r.Title != "") // a damaged record counts only against the total size
+	if len(own) >= MaxPerOwner {
 		if r.Title != "" {
 			return errs.New(errs.Limit, "too-many-saved-queries", "you already have %d saved charts", len(own)).
 				WithHint("delete one first")
@@ -142,7 +151,7 @@ func (s Store) makeRoom(snap *catalog.Snapshot, size int) (deletions []catalog.R
 		if size <= maxTotalBytes {
 			break
 		}
-		r, _ := decode(body)
+		r, _ := decode(id, body) // a damaged record names no user, so it stays
 		if _, exists := s.Access.Policy().UserByID(r.UserID); r.UserID != "" && !exists {
 			deletions, size = append(deletions, catalog.Record{Kind: kind, Name: id}), size-len(body)
 		}

@@ -1,6 +1,7 @@
 package settings
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -11,6 +12,7 @@ import (
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/measure"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/storedjson"
 )
 
 // Rewrite returns a setting of the definition from as it must read for the definition to, which may be an earlier or a
@@ -20,7 +22,7 @@ func Rewrite(d catalog.Document, from, to *schema.Table) (_ catalog.Document, lo
 }
 
 // A rewriter changes a body in place, and empties it to delete the setting. It names the parts that it has left out.
-type rewriter func(m *Move, body object) (lost []string)
+type rewriter func(m *rewriting, body object) (lost []string)
 
 // rewriters has every kind of setting, with nil for one that does not depend on the definition.
 var rewriters = map[string]rewriter{
@@ -37,15 +39,28 @@ var rewriters = map[string]rewriter{
 	catalog.UnitsKind:        rewriteUnits,
 }
 
+// rewriting is a Move while it rewrites one setting.
+type rewriting struct {
+	*Move
+	damage error // of the first member that did not decode
+}
+
+// rewrite returns a damaged setting unchanged, so that its readers go on reporting the damage. Rewriting the readable
+// part would make it look intact.
 func (m *Move) rewrite(d catalog.Document) (_ catalog.Document, lost []string) {
 	d.Table = m.To.ID
 	var body object
-	if rewriters[d.Kind] == nil || json.Unmarshal([]byte(d.Body), &body) != nil {
-		return d, nil // whoever reads a damaged one reports that
+	if rewriters[d.Kind] == nil || storedjson.Decode(d.Body, &body, "a setting") != nil || body == nil {
+		return d, nil
 	}
 
 	before := maps.Clone(body)
-	if parts := rewriters[d.Kind](m, body); len(parts) > 0 {
+	r := &rewriting{Move: m}
+	parts := rewriters[d.Kind](r, body)
+	if r.damage != nil {
+		return d, nil
+	}
+	if len(parts) > 0 {
 		lost = []string{fmt.Sprintf("%s (%s)", describe(d), strings.Join(parts, ", "))}
 	}
 	switch {
@@ -70,13 +85,13 @@ func describe(d catalog.Document) string {
 // object is a JSON object whose members stay as they were written until they are set.
 type object map[string]json.RawMessage
 
-func member[T any](o object, name string) (value T) {
-	_ = json.Unmarshal(o[name], &value) // zero if it is absent
+func member[T any](m *rewriting, o object, name string) (value T) {
+	m.damage = cmp.Or(m.damage, storedjson.Decode(o[name], &value, "member %q", name))
 	return value
 }
 
-func setMember[T any](o object, name string, value T) {
-	if !reflect.DeepEqual(member[T](o, name), value) {
+func setMember[T any](m *rewriting, o object, name string, value T) {
+	if !reflect.DeepEqual(member[T](m, o, name), value) {
 		o[name] = marshal(value)
 	}
 }
@@ -89,15 +104,15 @@ func marshal(value any) []byte {
 	return text
 }
 
-// HasUnit reports whether a unit is set for a column.
+// HasUnit reports whether a unit is set for a column, or may be because the units are damaged.
 func HasUnit(snap *catalog.Snapshot, t *schema.Table, c schema.Column) bool {
 	var units map[string]string
 	d, _ := snap.Document(catalog.UnitsKind, t.ID, "")
-	return json.Unmarshal([]byte(d.Body), &units) == nil && units[c.Name] != ""
+	return storedjson.Decode(d.Body, &units, "the units") != nil || units[c.Name] != ""
 }
 
 // rewriteUnits also forgets the names that earlier releases have left behind, which a namesake would inherit.
-func rewriteUnits(m *Move, units object) (lost []string) {
+func rewriteUnits(m *rewriting, units object) (lost []string) {
 	old := maps.Clone(units)
 	clear(units)
 	for _, c := range m.From.Columns {
@@ -114,20 +129,20 @@ func rewriteUnits(m *Move, units object) (lost []string) {
 }
 
 // rewriteDictionary reports no loss, since a comment is expected to go with its column.
-func rewriteDictionary(m *Move, entry object) []string {
-	comments := member[object](entry, "columns")
+func rewriteDictionary(m *rewriting, entry object) []string {
+	comments := member[object](m, entry, "columns")
 	rewriteUnits(m, comments) // both are keyed by column
-	setMember(entry, "columns", comments)
+	setMember(m, entry, "columns", comments)
 	return nil
 }
 
 // rewriteMeasure keeps the earlier IDs of a role within one table, since they serve its earlier versions.
-func rewriteMeasure(m *Move, roles object) (lost []string) {
+func rewriteMeasure(m *rewriting, roles object) (lost []string) {
 	for _, role := range slices.Sorted(maps.Keys(roles)) {
 		if role == measure.ZoneMember {
 			continue
 		}
-		ids := member[[]uint32](roles, role)
+		ids := member[[]uint32](m, roles, role)
 		if m.replaces() {
 			delete(roles, role)
 		}
@@ -140,11 +155,11 @@ func rewriteMeasure(m *Move, roles object) (lost []string) {
 		next, ok := m.Successor(was.ID)
 		switch {
 		case ok && m.replaces():
-			setMember(roles, role, []uint32{next.ID})
+			setMember(m, roles, role, []uint32{next.ID})
 		case ok && !slices.Contains(ids, next.ID):
-			setMember(roles, role, []uint32{next.ID})
+			setMember(m, roles, role, []uint32{next.ID})
 		case !ok && m.goesBack():
-			setMember(roles, role, slices.DeleteFunc(ids, func(id uint32) bool { return id >= m.To.NextColumn }))
+			setMember(m, roles, role, slices.DeleteFunc(ids, func(id uint32) bool { return id >= m.To.NextColumn }))
 		}
 		if suits := ok && measure.Accepts(role, next.Type); !suits && measure.Accepts(role, was.Type) {
 			lost = append(lost, "column "+was.Name+" as its "+role)
@@ -153,9 +168,9 @@ func rewriteMeasure(m *Move, roles object) (lost []string) {
 	return lost
 }
 
-func rewriteLifecycle(m *Move, rule object) (lost []string) {
+func rewriteLifecycle(m *rewriting, rule object) (lost []string) {
 	becomesReference := m.replaces() && m.To.Reference
-	if !becomesReference || member[*int](rule, "keep_periods") == nil {
+	if !becomesReference || member[*int](m, rule, "keep_periods") == nil {
 		return nil
 	}
 	delete(rule, "keep_periods")

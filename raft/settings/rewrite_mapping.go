@@ -74,9 +74,9 @@ func (m *Move) rewriteColumnMap(columns columnMap) (lost []string) {
 	return lost
 }
 
-func rewriteMapping(m *Move, body object) (lost []string) {
-	columns, options := columnMap{}, member[map[string]string](body, "options")
-	maps.Copy(columns, member[columnMap](body, "columns"))
+func rewriteMapping(m *rewriting, body object) (lost []string) {
+	columns, options := columnMap{}, member[map[string]string](m, body, "options")
+	maps.Copy(columns, member[columnMap](m, body, "columns"))
 
 	for _, option := range []string{"date_formats", "decimals"} { // both list columns in the same way
 		if list := options[option]; list != "" {
@@ -86,7 +86,7 @@ func rewriteMapping(m *Move, body object) (lost []string) {
 	if len(columns) > 0 {
 		m.addDisplaced(columns, func(string) bool { return true })
 		lost = m.rewriteColumnMap(columns)
-		setMember(body, "columns", columns)
+		setMember(m, body, "columns", columns)
 	}
 
 	for _, option := range []string{"source_column", "period_column"} {
@@ -100,16 +100,16 @@ func rewriteMapping(m *Move, body object) (lost []string) {
 			delete(options, option)
 		}
 	}
-	setMember(body, "options", options)
+	setMember(m, body, "options", options)
 
-	if tests := member[map[string]object](body, "tests"); len(tests) > 0 {
+	if tests := member[map[string]object](m, body, "tests"); len(tests) > 0 {
 		for _, heading := range slices.Sorted(maps.Keys(tests)) {
-			beside := member[columnMap](tests[heading], "columns")
+			beside := member[columnMap](m, tests[heading], "columns")
 			lost = append(lost, m.rewriteColumnMap(beside)...)
 			maps.DeleteFunc(beside, func(_ string, to *string) bool { return to == nil })
-			setMember(tests[heading], "columns", beside)
+			setMember(m, tests[heading], "columns", beside)
 		}
-		setMember(body, "tests", tests)
+		setMember(m, body, "tests", tests)
 	}
 	return lost
 }
@@ -139,13 +139,13 @@ func (m *Move) rewriteDateFormats(list string, columns columnMap) string {
 }
 
 // rewriteRemembered forgets a header as a whole, since its sender has confirmed it as a whole.
-func rewriteRemembered(m *Move, body object) (lost []string) {
+func rewriteRemembered(m *rewriting, body object) (lost []string) {
 	var kept []object
-	for _, header := range member[[]object](body, "headers") {
-		columns, nextColumn := member[columnMap](header, "columns"), member[uint32](header, "next_column")
+	for _, header := range member[[]object](m, body, "headers") {
+		columns, nextColumn := member[columnMap](m, header, "columns"), member[uint32](m, header, "next_column")
 		m.addDisplaced(columns, func(name string) bool {
 			is := func(heading string) bool { return strings.EqualFold(strings.TrimSpace(heading), name) }
-			return slices.ContainsFunc(member[[]string](header, "header"), is)
+			return slices.ContainsFunc(member[[]string](m, header, "header"), is)
 		})
 
 		missing := m.rewriteColumnMap(columns)
@@ -154,13 +154,13 @@ func rewriteRemembered(m *Move, body object) (lost []string) {
 			nextColumn = m.To.NextColumn
 		}
 		if lost = append(lost, missing...); len(missing) == 0 {
-			setMember(header, "columns", columns)
-			setMember(header, "next_column", min(nextColumn, m.To.NextColumn))
+			setMember(m, header, "columns", columns)
+			setMember(m, header, "next_column", min(nextColumn, m.To.NextColumn))
 			kept = append(kept, header)
 		}
 	}
 
-	if setMember(body, "headers", kept); kept == nil {
+	if setMember(m, body, "headers", kept); kept == nil {
 		clear(body)
 	}
 	slices.Sort(lost)
@@ -183,13 +183,13 @@ func (m *Move) gainedColumns(columns columnMap, nextColumn uint32) (gained []str
 }
 
 // rewriteSourceRecord moves the notation of each column to its successor.
-func rewriteSourceRecord(m *Move, body object) (lost []string) {
-	notation := member[object](body, "notation")
+func rewriteSourceRecord(m *rewriting, body object) (lost []string) {
+	notation := member[object](m, body, "notation")
 	lost = rewriteUnits(m, notation) // both are keyed by column
-	setMember(body, "notation", notation)
-	if kept := member[object](body, "kept"); kept != nil {
+	setMember(m, body, "notation", notation)
+	if kept := member[object](m, body, "kept"); kept != nil {
 		rewriteSourceRecord(m, kept) // nobody has set it, so nobody is told what it loses
-		setMember(body, "kept", kept)
+		setMember(m, body, "kept", kept)
 	}
 	return lost
 }

@@ -64,6 +64,11 @@ func TestRewrite(t *testing.T) {
 		{"remembered-columns", remembered, other, `{"headers":[{"columns":{"X":"a"},"next_column":4}]}`, false},
 		{"remembered-columns", remembered, namesake, ``, true},
 		{"remembered-columns", `{"headers":[{"columns":{"c":null},"next_column":3}]}`, other, ``, true},
+		// A damaged setting stays as it is.
+		{"units", `{"a":`, swapped, `{"a":`, false},
+		{"remembered-columns", `{"headers":7}`, swapped, `{"headers":7}`, false},
+		{"measure", `{"test":"a","value":[2]}`, other, `{"test":"a","value":[2]}`, false},
+
 		{"measure", `{"test":[1],"value":[2]}`, other, `{"test":[3],"value":[2]}`, false},
 		{"measure", `{"test":[1],"value":[2]}`, namesake, `{"test":[1],"value":[2]}`, true},
 		{"measure", `{"test":[1],"value":[2]}`, earlier, `{"test":[1],"value":[]}`, true},

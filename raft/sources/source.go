@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"iter"
 	"regexp"
 	"slices"
 	"strings"
@@ -13,6 +14,7 @@ import (
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/storedjson"
 )
 
 // Kind is the kind of catalog record that stores a Source, under its code.
@@ -75,24 +77,36 @@ func (s *Source) Addresses() (list []string) {
 	return list
 }
 
-func decode(code, body string) (s Source) {
-	_ = json.Unmarshal([]byte(body), &s) // the code alone still says that it is listed
-	s.Code = code
-	return s
-}
-
-// Get returns the entry with a code.
-func Get(snap *catalog.Snapshot, code string) (Source, bool) {
-	body, ok := snap.Records(Kind).Get(code)
-	return decode(code, body), ok
-}
-
-// All returns the list, sorted by code.
-func All(snap *catalog.Snapshot) (list []Source) {
-	for code, body := range snap.Records(Kind).Prefix("") {
-		list = append(list, decode(code, body))
+func decode(code, body string) (s Source, _ error) {
+	if err := storedjson.Decode(body, &s, "hospital %q", code); err != nil {
+		return Source{Code: code}, errs.As(err).WithHint("ask a steward to remove it from the list, and add it again")
 	}
-	return list
+	s.Code = code
+	return s, nil
+}
+
+// Get returns the entry with a code. A damaged entry is listed, and has only its code.
+func Get(snap *catalog.Snapshot, code string) (s Source, listed bool, err error) {
+	body, listed := snap.Records(Kind).Get(code)
+	s, err = decode(code, body)
+	return s, listed, err
+}
+
+// IsListed reports whether the list has a code.
+func IsListed(snap *catalog.Snapshot, code string) bool {
+	_, listed := snap.Records(Kind).Get(code)
+	return listed
+}
+
+// All yields the entries in the order of their codes. A damaged entry has only its code, and comes with its error.
+func All(snap *catalog.Snapshot) iter.Seq2[Source, error] {
+	return func(yield func(Source, error) bool) {
+		for code, body := range snap.Records(Kind).Prefix("") {
+			if !yield(decode(code, body)) {
+				return
+			}
+		}
+	}
 }
 
 // Codes returns the codes of the list, sorted.
@@ -152,7 +166,7 @@ func Delete(ctx context.Context, store *access.Store, code string) error {
 	if err := cmp.Or(CanEdit(store.Rights(ctx)), store.Catalog().Barrier(ctx)); err != nil {
 		return err
 	}
-	if _, ok := Get(store.Catalog().Snapshot(), code); !ok {
+	if !IsListed(store.Catalog().Snapshot(), code) {
 		return ErrUnknown(code)
 	}
 	return store.Write(ctx, &catalog.WriteRecords{Put: []catalog.Record{{Kind: Kind, Name: code}}})

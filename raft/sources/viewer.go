@@ -64,14 +64,19 @@ func (v *Viewer) Show(s Source) (_ Source, visible bool) {
 		v.readsAll && len(v.expected) == 0 && !slices.ContainsFunc(v.others, hides)
 }
 
-// List returns what the principal may see of the list.
-func (v *Viewer) List(snap *catalog.Snapshot) (list []Source) {
-	for _, s := range All(snap) {
-		if shown, ok := v.Show(s); ok {
-			list = append(list, shown)
+// List returns what the principal may see of the list. It fails if one of those entries is damaged.
+func (v *Viewer) List(snap *catalog.Snapshot) (list []Source, _ error) {
+	for s, err := range All(snap) {
+		shown, visible := v.Show(s)
+		if !visible {
+			continue
 		}
+		if err != nil {
+			return nil, err
+		}
+		list = append(list, shown)
 	}
-	return list
+	return list, nil
 }
 
 func passesAny(filters []func(string) bool, code string) bool {

@@ -10,6 +10,7 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/storedjson"
 )
 
 // Below format level 4 a definition cannot hold the traits of its columns. Earlier releases accepted DEFAULT, COLLATE
@@ -21,12 +22,21 @@ type Documents interface {
 	Document(kind string, table uint32, name string) (catalog.Document, bool)
 }
 
+// readAsideTraits returns the traits in a table's document by column ID, or nil if it has no document.
+func readAsideTraits(snap Documents, t *schema.Table) (byID map[uint32]schema.ColumnTraits, _ error) {
+	doc, _ := snap.Document(catalog.ColumnTraitsKind, t.ID, "")
+	if err := storedjson.Decode(doc.Body, &byID, "the defaults and collations of table %q", t.Name); err != nil {
+		return nil, errs.As(err).WithHint("ask a steward to send column_traits with PUT /v1/tables/{t}")
+	}
+	return byID, nil
+}
+
 // WithColumnTraits returns t, or a copy that has the traits which were set aside. Committing that raises the level.
-func WithColumnTraits(snap Documents, t *schema.Table) *schema.Table {
-	var byID map[uint32]schema.ColumnTraits
-	doc, ok := snap.Document(catalog.ColumnTraitsKind, t.ID, "")
-	if !ok || json.Unmarshal([]byte(doc.Body), &byID) != nil {
-		return t
+// If the traits are damaged, it returns t with the error.
+func WithColumnTraits(snap Documents, t *schema.Table) (*schema.Table, error) {
+	byID, err := readAsideTraits(snap, t)
+	if byID == nil {
+		return t, err
 	}
 
 	out := *t
@@ -34,7 +44,7 @@ func WithColumnTraits(snap Documents, t *schema.Table) *schema.Table {
 	for i, c := range t.Columns {
 		out.Columns[i].ColumnTraits = cmp.Or(c.ColumnTraits, byID[c.ID])
 	}
-	return &out
+	return &out, nil
 }
 
 // AsideTraits are the traits that a definition cannot hold. The zero value stands for no table.
@@ -89,9 +99,10 @@ func (a AsideTraits) Store(ctx context.Context, cat Catalog) error {
 
 // KeepDefault follows the commit of a retype, which gives a column a new ID. before is the table as it was.
 func KeepDefault(ctx context.Context, cat Catalog, before, after *schema.Table, column string) error {
-	var byID map[uint32]schema.ColumnTraits
-	doc, _ := cat.Snapshot().Document(catalog.ColumnTraitsKind, before.ID, "")
-	_ = json.Unmarshal([]byte(doc.Body), &byID) // mostly there is none
+	byID, err := readAsideTraits(cat.Snapshot(), before)
+	if err != nil {
+		return err
+	}
 	value := byID[before.Columns[before.Column(column)].ID].Default
 	if value == "" {
 		return nil
@@ -99,7 +110,7 @@ func KeepDefault(ctx context.Context, cat Catalog, before, after *schema.Table, 
 
 	byID[after.Columns[after.Column(column)].ID] = schema.ColumnTraits{Default: value}
 	body, _ := json.Marshal(byID)
-	doc.Body = string(body)
+	doc := catalog.Document{Kind: catalog.ColumnTraitsKind, Table: before.ID, Body: string(body)}
 	return PutDocument(ctx, cat, doc)
 }
 

@@ -8,6 +8,7 @@ import (
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/storedjson"
 )
 
 // maxCommentLength is MySQL's limit for a table, in characters.
@@ -22,15 +23,28 @@ type Entry struct {
 }
 
 // EntryOf returns a table's entry, whose Columns is not nil and has only columns of t.
-func EntryOf(snap Documents, t *schema.Table) (e Entry) {
+func EntryOf(snap Documents, t *schema.Table) (e Entry, _ error) {
 	doc, _ := snap.Document(catalog.DictionaryKind, t.ID, "")
-	_ = json.Unmarshal([]byte(doc.Body), &e) // most tables have none
+	if err := storedjson.Decode(doc.Body, &e, "the dictionary entry of table %q", t.Name); err != nil {
+		return Entry{}, err
+	}
+
 	stored := e.Columns
 	e.Columns = map[string]string{}
 	for _, c := range t.Columns {
 		if stored[c.Name] != "" {
 			e.Columns[c.Name] = stored[c.Name]
 		}
+	}
+	return e, nil
+}
+
+// ListedEntry is EntryOf for lists, which one damaged entry must not fail. Such an entry is closed, and its comment
+// reports the damage.
+func ListedEntry(snap Documents, t *schema.Table) Entry {
+	e, err := EntryOf(snap, t)
+	if err != nil {
+		return Entry{Comment: "(its dictionary entry is damaged)"}
 	}
 	return e
 }

@@ -25,7 +25,11 @@ func Put(ctx context.Context, cat Catalog, name string, def *Definition) (create
 	snap := cat.Snapshot()
 	old, exists := snap.Table(name)
 	if exists {
-		cmd.Table, cmd.Expect = *WithColumnTraits(snap, old), old.Version
+		withTraits, err := WithColumnTraits(snap, old)
+		if err != nil && def.ColumnTraits == nil { // traits that are given replace the damaged ones
+			return false, err
+		}
+		cmd.Table, cmd.Expect = *withTraits, old.Version
 	} else if snap.NamesUnknownDatabase(name) { // it was dropped since the caller was authorized
 		database, _, _ := strings.Cut(name, ".")
 		return false, catalog.ErrUnknownDatabase(database)

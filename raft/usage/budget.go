@@ -160,7 +160,10 @@ func (l *Ledger) Check(key Key, limits access.Limits, bytes int64) error {
 
 		e.Left, e.Withheld = e.Value, key.Withheld
 		for name, body := range records.Prefix(ownerPrefix(key.Owner) + budget.days) {
-			c := l.charges.of(name, body)
+			c, err := l.charges.of(name, body)
+			if err != nil {
+				return err
+			}
 			e.Left -= c.bytes
 			e.Withheld = e.Withheld || c.withheld
 		}

@@ -19,17 +19,20 @@ type chargeCache struct {
 	byName map[string]charge
 }
 
-func (c *chargeCache) of(name, body string) charge {
+func (c *chargeCache) of(name, body string) (charge, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if known := c.byName[name]; known.body == body {
-		return known
+		return known, nil
 	}
 
 	if c.byName == nil || len(c.byName) >= maxCachedCharges {
 		c.byName = map[string]charge{}
 	}
-	row := decodeRow(body)
+	row, err := decodeRow(name, body)
+	if err != nil {
+		return charge{}, err
+	}
 	c.byName[name] = charge{body, row.Scanned + row.Reserved, row.Withheld}
-	return c.byName[name]
+	return c.byName[name], nil
 }

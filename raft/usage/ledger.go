@@ -103,8 +103,9 @@ func (l *Ledger) Rows(ctx context.Context, owner string) (rows []Row, _ error) {
 	if owner != "" {
 		prefix = ownerPrefix(owner)
 	}
-	for _, body := range l.catalog.Snapshot().Records(RecordKind).Prefix(prefix) {
-		rows = append(rows, decodeRow(body))
+	for name, body := range l.catalog.Snapshot().Records(RecordKind).Prefix(prefix) {
+		row, _ := decodeRow(name, body) // a damaged row is listed as such
+		rows = append(rows, row)
 	}
 	return rows, nil
 }

@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/storedjson"
 )
 
 const (
@@ -72,9 +74,17 @@ func parseName(name string) (day, node string, ok bool) {
 	return parts[2], node, err == nil
 }
 
-func decodeRow(body string) (r Row) {
-	json.Unmarshal([]byte(body), &r) //nolint:errcheck // an absent record counts nothing
-	return r
+// damagedUser is the Key.User of a row that cannot be read.
+const damagedUser = "(damaged record)"
+
+// decodeRow returns the zero Row for an absent record. A damaged one has only its day and damagedUser.
+func decodeRow(name, body string) (r Row, _ error) {
+	day, _, _ := parseName(name)
+	if err := storedjson.Decode(body, &r, "the usage of %s", day); err != nil {
+		return Row{Key: Key{Day: day, User: damagedUser}},
+			errs.As(err).WithHint("ask an administrator to lift your budget until it renews")
+	}
+	return r, nil
 }
 
 func (r Row) encode() string {

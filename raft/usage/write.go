@@ -64,7 +64,11 @@ func (b *batch) AppendTo(cmd *catalog.WriteRecords, snap *catalog.Snapshot, firs
 	for key, change := range b.changes {
 		row := key.recordName(b.node)
 		body, _ := records.Get(row)
-		cmd.Put = append(cmd.Put, record(row, Row{key, decodeRow(body).Plus(change)}.encode()))
+		before, err := decodeRow(row, body)
+		if err != nil {
+			continue // overwriting it would renew the budget, and failing would stop the other users of the command
+		}
+		cmd.Put = append(cmd.Put, record(row, Row{key, before.Plus(change)}.encode()))
 	}
 	return nil
 }

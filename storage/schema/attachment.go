@@ -1,7 +1,6 @@
 package schema
 
 import (
-	"encoding/json"
 	"time"
 
 	"github.com/assaydb/assay/storage/errs"
@@ -33,8 +32,8 @@ type Held struct {
 
 // AttachOptions returns the options of an attached table, and whether they were recorded.
 func (t *Table) AttachOptions() (o AttachOptions, recorded bool) {
-	err := json.Unmarshal([]byte(t.Held.Options), &o)
-	return o, err == nil
+	decodeTrait(t.Held.Options, &o)
+	return o, t.Held.Options != ""
 }
 
 // FormatParquet is the format of attached files that no table format, such as Delta Lake, manages.

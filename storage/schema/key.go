@@ -29,7 +29,7 @@ func (t *Table) HasKey() bool { return t != nil && t.Key.Columns != "" }
 
 // ColumnIDs returns Columns.
 func (k Key) ColumnIDs() (ids []uint32) {
-	_ = json.Unmarshal([]byte(k.Columns), &ids) // empty without a key
+	decodeTrait(k.Columns, &ids)
 	return ids
 }
 
@@ -41,7 +41,7 @@ func (k *Key) SetColumnIDs(ids []uint32) {
 
 // WithdrawnValues returns Withdrawn.
 func (k Key) WithdrawnValues() (values []string) {
-	_ = json.Unmarshal([]byte(k.Withdrawn), &values) // empty without a status
+	decodeTrait(k.Withdrawn, &values)
 	return values
 }
 

@@ -68,7 +68,7 @@ func (t *Table) IsAboutPeople() bool {
 // FirstIDs returns Retyped.
 func (p Protection) FirstIDs() map[uint32]uint32 {
 	ids := map[uint32]uint32{}
-	_ = json.Unmarshal([]byte(p.Retyped), &ids) // empty without any
+	decodeTrait(p.Retyped, &ids)
 	return ids
 }
 
@@ -95,6 +95,6 @@ func (p *Protection) NoteRevealing(column uint32) {
 }
 
 func (p Protection) revealing() (ids []uint32) {
-	_ = json.Unmarshal([]byte(p.Revealing), &ids) // empty without any
+	decodeTrait(p.Revealing, &ids)
 	return ids
 }

@@ -62,7 +62,7 @@ func (t *Table) HasSubject() bool { return t.Subject.Column != 0 }
 
 // HashLabels returns the labels in Hashes. That of a plain HASH is empty.
 func (s Subject) HashLabels() (labels []string) {
-	_ = json.Unmarshal([]byte(s.Hashes), &labels) // empty without any
+	decodeTrait(s.Hashes, &labels)
 	return labels
 }
 

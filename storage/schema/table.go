@@ -161,6 +161,9 @@ func (t *Table) Validate() error {
 		}
 	}
 
+	if err := t.validateJSONTraits(); err != nil {
+		return err
+	}
 	if t.IsView() {
 		return t.validateView()
 	}

@@ -16,6 +16,7 @@ import (
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/storedjson"
 )
 
 // Table reduces a table's description to what the caller may see. If rows are hidden, the totals cover only the
@@ -102,10 +103,14 @@ func Job(c permit.Caller, j job.Job) (_ job.Job, visible bool) {
 	return j, operates || c.Owns(j.Owner)
 }
 
-// loadResult reduces the receipt in a job, which was made for its sender's rights at that time.
+// loadResult reduces the receipt in a job, which was made for its sender's rights at that time. A damaged receipt
+// cannot be reduced, so it is withheld.
 func loadResult(c permit.Caller, result json.RawMessage) json.RawMessage {
 	var split ingest.Split
-	if json.Unmarshal(result, &split) == nil && len(split.Files) > 0 {
+	if err := storedjson.Decode(result, &split, "a receipt"); len(split.Files) > 0 {
+		if err != nil {
+			return nil
+		}
 		for i, part := range split.Files {
 			if part.Receipt != nil && !reduceReceipt(c, part.Receipt) {
 				split.Files[i].Receipt = nil
@@ -115,7 +120,10 @@ func loadResult(c permit.Caller, result json.RawMessage) json.RawMessage {
 	}
 
 	var receipt ingest.Receipt
-	if json.Unmarshal(result, &receipt) != nil || receipt.DeliveryID.IsZero() {
+	if storedjson.Decode(result, &receipt, "a receipt") != nil {
+		return nil
+	}
+	if receipt.DeliveryID.IsZero() {
 		return result
 	}
 	if !reduceReceipt(c, &receipt) {

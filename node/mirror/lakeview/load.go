@@ -79,6 +79,9 @@ func (t *table) loadVersion(ctx context.Context, version int64, files map[string
 	if err != nil {
 		return err
 	}
+	if _, err := renumberedIn(m); err != nil {
+		return err
+	}
 	manifests, err := m.CurrentSnapshot().ReadManifests(t.opener(ctx))
 	if err != nil {
 		return err

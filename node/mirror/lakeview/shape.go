@@ -8,6 +8,7 @@ import (
 	"github.com/assaydb/assay/storage/iceberg"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/segment"
+	"github.com/assaydb/assay/storage/storedjson"
 )
 
 // shape is a table's definition together with the IDs of its Iceberg fields.
@@ -19,10 +20,19 @@ type shape struct {
 	renumbered map[uint32]int // by column ID
 }
 
+// renumberedIn returns the field IDs that differ from their column IDs, or nil.
+func renumberedIn(m *iceberg.Metadata) (ids map[uint32]int, err error) {
+	err = storedjson.Decode(m.Properties[fieldIDsKey], &ids, "the Iceberg property %s", fieldIDsKey)
+	return ids, err
+}
+
 // nextShape returns the shape with which def can follow the schemas in m.
-func nextShape(m *iceberg.Metadata, def *schema.Table) shape {
-	before, next := shape{Table: def}, shape{def, map[uint32]int{}}
-	_ = json.Unmarshal([]byte(m.Properties[fieldIDsKey]), &before.renumbered) // absent until a column is renumbered
+func nextShape(m *iceberg.Metadata, def *schema.Table) (shape, error) {
+	renumbered, err := renumberedIn(m)
+	if err != nil {
+		return shape{}, err
+	}
+	before, next := shape{def, renumbered}, shape{def, map[uint32]int{}}
 
 	current, last := typesByID(m.CurrentSchema()), m.LastColumnID
 	for _, c := range def.Columns {
@@ -35,7 +45,7 @@ func nextShape(m *iceberg.Metadata, def *schema.Table) shape {
 			next.renumbered[c.ID] = id
 		}
 	}
-	return next
+	return next, nil
 }
 
 func typesByID(s *iceberg.Schema) map[int]iceberg.Type {

@@ -24,7 +24,11 @@ func (t *table) apply(ctx context.Context, view *catalog.Snapshot, c change) err
 		return nil // not created yet
 	}
 
-	def, old := nextShape(t.metadata, stored), t.metadata.CurrentSchema()
+	def, err := nextShape(t.metadata, stored)
+	if err != nil {
+		return err
+	}
+	old := t.metadata.CurrentSchema()
 	_, sameEpoch := catalogIndex(t.metadata.CurrentSnapshot(), view)
 	altered := old == nil || !slices.Equal(old.Fields, def.fields())
 	replaceAll := altered && (!sameEpoch || !def.keepsFilesOf(old)) // a restore can bring columns back

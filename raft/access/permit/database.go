@@ -28,8 +28,9 @@ func (c Caller) Excludes(table string) bool {
 
 // ExcludesSince is Excludes for work that began at a time, perhaps in an earlier database of the same name.
 func (c Caller) ExcludesSince(table string, began time.Time) bool {
-	d, _ := c.snap.Database(c.snap.DatabaseOf(table))
-	return c.Excludes(table) || d.CreatedAt > max(0, began.UnixMicro()) && c.Can(access.Administer) != nil
+	d, _, err := c.snap.Database(c.snap.DatabaseOf(table))
+	mayBeAnother := err != nil || d.CreatedAt > max(0, began.UnixMicro())
+	return c.Excludes(table) || mayBeAnother && c.Can(access.Administer) != nil
 }
 
 // TableName returns the catalog's name for a table that a request may name with the database assay.

@@ -7,6 +7,7 @@ import (
 	"github.com/assaydb/assay/planner/operator"
 	"github.com/assaydb/assay/planner/physical"
 	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/plural"
 )
@@ -54,7 +55,7 @@ func checkRows(returned, limit int64) error {
 	if limit <= 0 || returned <= limit {
 		return nil
 	}
-	return errs.New(errs.Limit, "row-limit-exceeded", "the result has more than %s (max_rows)",
+	return errs.New(errs.Limit, errcode.RowLimitExceeded, "the result has more than %s (max_rows)",
 		plural.Count(limit, "row")).WithHint("add LIMIT, aggregate, or raise max_rows")
 }
 

@@ -5,6 +5,7 @@ import (
 
 	"github.com/assaydb/assay/planner/bind/literal"
 	"github.com/assaydb/assay/planner/logical"
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 )
 
@@ -22,7 +23,8 @@ func checkRestrictedBytes(estimate, limit int64) error {
 	if limit <= 0 || estimate <= limit {
 		return nil
 	}
-	return errs.New(errs.Limit, "scan-limit-exceeded", "the query would read more than the allowed %d bytes", limit).
+	return errs.New(errs.Limit, errcode.ScanLimitExceeded,
+		"the query would read more than the allowed %d bytes", limit).
 		WithHint("filter on a partition or sort column, or name fewer columns")
 }
 

@@ -9,6 +9,7 @@ import (
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/physical"
 	"github.com/assaydb/assay/raft/usage"
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/plural"
 	"github.com/assaydb/assay/storage/schema"
@@ -42,7 +43,7 @@ func (s *execution) checkMaxBytes(next Estimate) error {
 	if limit <= 0 || all.Bytes <= limit {
 		return nil
 	}
-	e := errs.New(errs.Limit, "scan-limit-exceeded",
+	e := errs.New(errs.Limit, errcode.ScanLimitExceeded,
 		"the query would read up to %d bytes of %s, and %d are allowed (max_bytes)",
 		all.Bytes, plural.Count(all.Segments, "segment"), limit).
 		WithHint("filter on a partition or sort column, name fewer columns, or raise max_bytes")
@@ -56,7 +57,7 @@ func (s *execution) checkQueryBudget(next Estimate) error {
 	if limit == 0 || next.Bytes <= limit {
 		return nil
 	}
-	return s.refuseScan(errs.Limit, "scan-limit-exceeded", next,
+	return s.refuseScan(errs.Limit, errcode.ScanLimitExceeded, next,
 		fmt.Errorf("user %q may read %d bytes in one query (MAX_SCAN_BYTES_PER_QUERY)", s.caller().Name, limit))
 }
 

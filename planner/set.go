@@ -7,6 +7,7 @@ import (
 	"github.com/assaydb/assay/planner/sessions"
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/plural"
@@ -47,7 +48,7 @@ func (s *execution) settingExpr(x sqlparse.Setting) (sqlparse.Expr, error) {
 	word, _ := x.Value.(*sqlparse.Column)
 	switch {
 	case x.Value == nil && x.User:
-		return nil, s.errorf(x.Pos, errs.Invalid, "syntax-error", 1064, "@%s has no default", x.Name).
+		return nil, s.errorf(x.Pos, errs.Invalid, errcode.SyntaxError, 1064, "@%s has no default", x.Name).
 			WithHint("write SET @%s = NULL", x.Name)
 	case x.Value == nil:
 		return &sqlparse.Literal{Pos: x.Pos, Kind: sqlparse.NullLiteral}, nil

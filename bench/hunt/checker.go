@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/assaydb/assay/bench/rival"
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 )
 
@@ -145,7 +146,7 @@ func (c *checker) check(ctx context.Context, q query, v Variant) (out verdict, e
 // "".
 func documentedLimit(err error) string {
 	e := errs.As(err)
-	if e == nil || e.Code != "memory-limit-exceeded" {
+	if e == nil || e.Code != errcode.MemoryLimitExceeded {
 		return ""
 	}
 	for _, limit := range []string{"a partition of a window", "a join without an equality", "the same key"} {

@@ -9,6 +9,7 @@ import (
 	"github.com/assaydb/assay/cmd/assay/internal/cli"
 	"github.com/assaydb/assay/http/client"
 	"github.com/assaydb/assay/node/admin"
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/spf13/cobra"
 )
 
@@ -28,7 +29,7 @@ This cannot be undone: earlier releases can then neither join the cluster nor op
 	cmd.RunE = cc.remote.Run(func(ctx context.Context, c *client.Client, _ []string) error {
 		var v admin.Upgraded
 		err := c.Call(ctx, http.MethodPost, "/v1/cluster/upgrade", nil, &v)
-		if e, ok := errors.AsType[*client.Problem](err); ok && e.Code == "no-route" {
+		if e, ok := errors.AsType[*client.Problem](err); ok && e.Code == errcode.NoRoute {
 			e.Status, e.Code = http.StatusConflict, "upgrade-incomplete"
 			e.Detail, e.Hint = "the node that answered runs an older release", "upgrade every node, then try again"
 		}

@@ -24,7 +24,7 @@ var floors = map[string]int{
 var innerFloors = map[string][]string{
 	"storage": {
 		"conversion decimal errs failpoint plural prefetch remedy segment/parquetmeta subject testtier vfs ways wire",
-		"storedjson",
+		"errcode storedjson",
 		"bytesize durable expr/dfa expr/jsondoc expr/like iceberg loop object schema",
 		"batch diskspace rangecache object/objecttest segment/compression",
 		"kernel kernel/intern kernel/sortkey segment/encoding storagetest",

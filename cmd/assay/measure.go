@@ -13,6 +13,7 @@ import (
 	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/http/client"
 	"github.com/assaydb/assay/raft/measure"
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/spf13/cobra"
 )
 
@@ -48,7 +49,7 @@ func (mc measureCmd) showCommand() *cobra.Command {
 		var columns measure.Columns
 		path := tablePath(args[0]) + "/measure"
 		err := c.Call(ctx, http.MethodGet, path, nil, &columns)
-		if p, ok := errors.AsType[*client.Problem](err); ok && p.Code == "no-measure" {
+		if p, ok := errors.AsType[*client.Problem](err); ok && p.Code == errcode.NoMeasure {
 			if err = c.Call(ctx, http.MethodGet, path+"/proposal", nil, &columns); err == nil {
 				fmt.Fprintf(mc.term.Err, "this is a proposal; to accept it, run: assay measure set %s\n", args[0])
 			}

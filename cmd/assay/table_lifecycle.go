@@ -14,6 +14,7 @@ import (
 	"github.com/assaydb/assay/ingest/calendar"
 	"github.com/assaydb/assay/ingest/lifecycle"
 	"github.com/assaydb/assay/storage/bytesize"
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/plural"
 	"github.com/spf13/cobra"
 )
@@ -75,7 +76,7 @@ func (f *lifecycleFlags) send(ctx context.Context, c *client.Client, path string
 
 	query := url.Values{"dry_run": {strconv.FormatBool(f.dryRun)}, "confirm": {f.confirm}}
 	err := c.Call(ctx, http.MethodPut, path+"?"+query.Encode(), limits, &next)
-	if p, ok := errors.AsType[*client.Problem](err); ok && p.Code == "retention-unconfirmed" {
+	if p, ok := errors.AsType[*client.Problem](err); ok && p.Code == errcode.RetentionUnconfirmed {
 		p.Hint = "run it with --dry-run to see what would go"
 	}
 	return &next, err

@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"strings"
 
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 )
 
@@ -81,7 +82,8 @@ func (s *Service) VerifyCertificate(ctx context.Context, cert *x509.Certificate,
 	name := cert.Subject.CommonName
 	user, ok := s.cfg.Store.Policy().UserByCertificate(name)
 	if !ok || name == "" {
-		return Identity{}, errs.New(errs.Unauthed, "no-token", "the client certificate %q belongs to no user", name).
+		return Identity{}, errs.New(errs.Unauthed, errcode.NoToken,
+			"the client certificate %q belongs to no user", name).
 			WithHint("send a token as well, or assign it with assay user set NAME --certificate")
 	}
 	claimed.Name = user.Name

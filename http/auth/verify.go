@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 )
 
@@ -204,15 +205,16 @@ func (s *Service) neededInOutage(id Identity) bool {
 }
 
 func errNoCredentials() error {
-	return errs.New(errs.Unauthed, "no-token", "this server requires a bearer token or a sign-in").
+	return errs.New(errs.Unauthed, errcode.NoToken, "this server requires a bearer token or a sign-in").
 		WithHint("run assay login, set ASSAY_TOKEN, or send the header Authorization: Bearer TOKEN")
 }
 
 // IsUnknownToken reports whether err says that no valid token was presented.
-func IsUnknownToken(err error) bool { return errs.As(err) != nil && errs.As(err).Code == "bad-token" }
+func IsUnknownToken(err error) bool { return errcode.Is(err, errcode.BadToken) }
 
 func errBadToken() error {
-	return errs.New(errs.Unauthed, "bad-token", "invalid bearer token").WithHint("it may have expired or been revoked")
+	return errs.New(errs.Unauthed, errcode.BadToken,
+		"invalid bearer token").WithHint("it may have expired or been revoked")
 }
 
 func errSessionEnded() error {

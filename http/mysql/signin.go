@@ -15,6 +15,7 @@ import (
 	"github.com/assaydb/assay/planner/system"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/audit"
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 )
 
@@ -84,7 +85,7 @@ func (c *connection) authenticate(ctx context.Context) (auth.Identity, error) {
 	open := users.IsOpen(ctx)
 	secret, err := c.wire.AskPassword(login, !open)
 	if err != nil {
-		return c.refuse(ctx, errs.New(errs.Unauthed, "bad-token", "neither a valid token nor a password: %w", err))
+		return c.refuse(ctx, errs.New(errs.Unauthed, errcode.BadToken, "neither a valid token nor a password: %w", err))
 	}
 	if secret == "" && !open && from.Secure && len(login.TLS.VerifiedChains) > 0 {
 		id, err := users.VerifyCertificate(ctx, login.TLS.VerifiedChains[0][0], from)

@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"github.com/assaydb/assay/http/api"
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 )
 
@@ -45,15 +46,16 @@ func decodeJSON(text []byte, into any) error {
 			return e
 		}
 		if e, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
-			return errs.New(errs.Invalid, "bad-json", "the JSON body cannot be read at byte %d: %s must be %s, not %s",
+			return errs.New(errs.Invalid, errcode.BadJSON,
+				"the JSON body cannot be read at byte %d: %s must be %s, not %s",
 				e.Offset, cmp.Or(e.Field, "it"), jsonTypeOf(e.Type), describeJSONValue(e.Value))
 		}
-		return errs.New(errs.Invalid, "bad-json", "the JSON body cannot be read at byte %d: %s",
+		return errs.New(errs.Invalid, errcode.BadJSON, "the JSON body cannot be read at byte %d: %s",
 			d.InputOffset(), strings.TrimPrefix(err.Error(), "json: "))
 	}
 
 	if d.More() {
-		return errs.New(errs.Invalid, "bad-json", "there is text after the JSON value at byte %d", d.InputOffset())
+		return errs.New(errs.Invalid, errcode.BadJSON, "there is text after the JSON value at byte %d", d.InputOffset())
 	}
 	return nil
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/assaydb/assay/planner/accounts"
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 )
 
@@ -94,7 +95,7 @@ func readAccountJSON(r *http.Request, into any) error {
 // hintFields adds the fields of a request, which is a pointer to a struct, to the error of decoding it.
 func hintFields(err error, request any) error {
 	e := errs.As(err)
-	if e == nil || e.Code != "bad-json" {
+	if e == nil || e.Code != errcode.BadJSON {
 		return err
 	}
 

@@ -12,6 +12,7 @@ import (
 	"github.com/assaydb/assay/planner/dashboard"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/saved"
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 )
 
@@ -108,7 +109,7 @@ func (h dashboardHandlers) get(w http.ResponseWriter, r *http.Request) error {
 func (h dashboardHandlers) put(w http.ResponseWriter, r *http.Request) error {
 	var body api.Dashboard
 	if err := readJSON(r, &body); err != nil {
-		if e := errs.As(err); e != nil && e.Code == "bad-json" {
+		if e := errs.As(err); e != nil && e.Code == errcode.BadJSON {
 			return e.WithHint("the fields are title, description, filters and cards; see /v1/openapi.json for theirs")
 		}
 		return err

@@ -13,6 +13,7 @@ import (
 	"github.com/assaydb/assay/planner/endpoint"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/saved"
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 )
 
@@ -96,7 +97,7 @@ func (h endpointHandlers) put(w http.ResponseWriter, r *http.Request) error {
 		Dialect string `json:"dialect"`
 	}
 	if err := readJSON(r, &body); err != nil {
-		if e := errs.As(err); e != nil && e.Code == "bad-json" {
+		if e := errs.As(err); e != nil && e.Code == errcode.BadJSON {
 			return e.WithHint("the fields are sql, description, run_as, database, tz, dialect and parameters; " +
 				"those of a parameter are name, type, description, default, allowed and list")
 		}

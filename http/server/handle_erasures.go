@@ -10,6 +10,7 @@ import (
 	"github.com/assaydb/assay/http/server/trail"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/erasure"
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/plural"
 )
@@ -92,7 +93,7 @@ func readErasureRequest(r *http.Request) (subjects []erasure.Subject, dryRun boo
 	var req api.ErasureRequest
 	// The decoder's error may quote an identifier, as in {"P17": "H1"}. It also overlooks text after a stray brace.
 	if decodeJSON(body, &req) != nil || !json.Valid(body) {
-		return nil, false, errs.New(errs.Invalid, "bad-json", "the JSON body is not a request for an erasure").
+		return nil, false, errs.New(errs.Invalid, errcode.BadJSON, "the JSON body is not a request for an erasure").
 			WithHint(`send {"subjects": [{"identifier": "text", "source": "text"}], "dry_run": true or false}, ` +
 				"and no other members")
 	}

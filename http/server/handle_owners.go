@@ -11,6 +11,7 @@ import (
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/saved"
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 )
 
@@ -69,7 +70,7 @@ func (h ownerHandlers) put(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	if change.Owner == "" {
-		return errs.New(errs.Invalid, "bad-json", "owner is required")
+		return errs.New(errs.Invalid, errcode.BadJSON, "owner is required")
 	}
 	o := saved.Object{Kind: r.PathValue("kind"), Name: r.PathValue("name")}
 	if kinds := saved.ObjectKinds(); !slices.Contains(kinds, o.Kind) {

@@ -13,6 +13,7 @@ import (
 	"github.com/assaydb/assay/node/mirror/lakeview"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/settings"
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -122,7 +123,7 @@ func (h publicationHandlers) put(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	if change.Published == nil {
-		return errs.New(errs.Invalid, "bad-json", "published is required").
+		return errs.New(errs.Invalid, errcode.BadJSON, "published is required").
 			WithHint(`send {"published":true} or {"published":false}`)
 	}
 

@@ -8,6 +8,7 @@ import (
 	"github.com/assaydb/assay/http/server/gate"
 	"github.com/assaydb/assay/http/server/problem"
 	"github.com/assaydb/assay/http/server/trail"
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 )
 
@@ -36,7 +37,7 @@ func icebergRefusals() []route {
 
 // refuseIcebergRead covers views, credentials and scan plans, for which 404 is what a client expects.
 func refuseIcebergRead(_ http.ResponseWriter, r *http.Request) error {
-	return errs.New(errs.NotFound, "no-route", "no endpoint at %q", r.URL.Path).
+	return errs.New(errs.NotFound, errcode.NoRoute, "no endpoint at %q", r.URL.Path).
 		WithHint("the catalog's URI ends in %s, and %[1]s/v1/config lists its endpoints", icebergPrefix)
 }
 

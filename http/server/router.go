@@ -9,6 +9,7 @@ import (
 
 	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/http/server/problem"
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/remedy"
 	"github.com/labstack/echo/v4"
@@ -65,7 +66,7 @@ func unmatched(err error, r *http.Request) error {
 	if he, ok := err.(*echo.HTTPError); ok { //nolint:errorlint // echo returns its own sentinel unwrapped
 		switch he.Code {
 		case http.StatusNotFound:
-			e := errs.New(errs.NotFound, "no-route", "no endpoint at %q", r.URL.Path)
+			e := errs.New(errs.NotFound, errcode.NoRoute, "no endpoint at %q", r.URL.Path)
 			if short := strings.TrimRight(r.URL.Path, "/"); short != r.URL.Path && short != "" {
 				return e.WithHint("remove the trailing slash").Suggest(short)
 			}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/planner"
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/expr"
 )
@@ -114,7 +115,7 @@ func parseStatement(r *http.Request, q *urlParams) (*planner.Request, error) {
 		return nil, errs.New(errs.Invalid, "empty-statement", "there is no SQL in the request").
 			WithHint("send it as the body of a POST, or as ?q= of a GET")
 	case len(req.SQL) > maxSQLBytes:
-		return nil, errs.New(errs.TooLarge, "statement-too-long", "the statement is %d bytes long; the limit is %d",
+		return nil, errs.New(errs.TooLarge, errcode.StatementTooLong, "the statement is %d bytes long; the limit is %d",
 			len(req.SQL), maxSQLBytes)
 	}
 	return req, nil

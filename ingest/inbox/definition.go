@@ -9,6 +9,7 @@ import (
 	"github.com/assaydb/assay/raft/access/permit"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/saved"
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 )
 
@@ -98,8 +99,7 @@ func (e *entry) ifUnchanged(put ...catalog.Record) *catalog.WriteRecords {
 }
 
 func lostRace(err error) bool {
-	e := errs.As(err)
-	return e != nil && e.Code == "records-changed"
+	return errcode.Is(err, errcode.RecordsChanged)
 }
 
 // encode is for values that always have a JSON form. An Object has none if its file claims a year beyond 9999.

@@ -14,6 +14,7 @@ import (
 	"github.com/assaydb/assay/raft/access/permit"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/saved"
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/failpoint"
 	"github.com/assaydb/assay/storage/schema"
@@ -196,7 +197,8 @@ func (b *Inboxes) store(ctx context.Context, e *entry) (err error) {
 		if err := b.cfg.Access.Require(ctx, catalog.CapCatalogInboxes); err != nil {
 			return err
 		}
-		return errs.New(errs.Conflict, "records-changed", "the inbox is moving into the catalog").WithHint("try again")
+		return errs.New(errs.Conflict, errcode.RecordsChanged,
+			"the inbox is moving into the catalog").WithHint("try again")
 	case isLocal:
 		err = b.writeLocal(e)
 	default:

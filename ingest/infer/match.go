@@ -8,6 +8,7 @@ import (
 
 	"github.com/assaydb/assay/ingest/convert"
 	"github.com/assaydb/assay/ingest/dialect"
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/plural"
 	"github.com/assaydb/assay/storage/schema"
@@ -54,7 +55,8 @@ func (t *Target) match(file *dialect.File) (extra []int, err error) {
 	}
 
 	if matched == 0 {
-		e := errs.New(errs.Meaning, "no-column", "the file's column names differ from those of table %q", t.Table.Name)
+		e := errs.New(errs.Meaning, errcode.NoColumn,
+			"the file's column names differ from those of table %q", t.Table.Name)
 		if file.Dialect.Format != "" {
 			return nil, e.WithHint("give the columns the table's names, or name them in a mapping")
 		}

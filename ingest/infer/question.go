@@ -7,6 +7,7 @@ import (
 
 	"github.com/assaydb/assay/ingest/convert"
 	"github.com/assaydb/assay/ingest/dialect"
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 )
 
@@ -23,7 +24,7 @@ func Ask(question string, readings ...Reading) *errs.Error {
 		lines = append(lines, fmt.Sprintf("\n  %s=%s -> %s", r.Option, r.Value, r.Effect))
 		options = append(options, r.Option+"="+r.Value)
 	}
-	return errs.New(errs.Meaning, "ambiguous-file", "%s; nothing was loaded%s", question, strings.Join(lines, "")).
+	return errs.New(errs.Meaning, errcode.AmbiguousFile, "%s; nothing was loaded%s", question, strings.Join(lines, "")).
 		WithHint("send the file again with %s", strings.Join(options, " or "))
 }
 

@@ -8,6 +8,7 @@ import (
 	"github.com/assaydb/assay/ingest/calendar"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/tables"
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -35,7 +36,7 @@ func Set(ctx context.Context, cat tables.Catalog, t *schema.Table, l Limits, con
 		return nil, err
 	}
 	if confirm != report.Confirm && report.Confirm != "" {
-		return nil, errs.New(errs.Conflict, "retention-unconfirmed",
+		return nil, errs.New(errs.Conflict, errcode.RetentionUnconfirmed,
 			"keep_periods=%d would retire periods of table %q that no dry run has shown; nothing was changed",
 			*l.KeepPeriods, t.Name).
 			WithHint("send it with dry_run=1 to see what would go, then with the confirm= of that answer")

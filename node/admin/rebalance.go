@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/node/repair"
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/loop"
 )
@@ -23,7 +24,7 @@ func (a *Admin) Rebalance(ctx context.Context, report func(done, total int64)) (
 		for _, n := range a.members(ctx, a.cfg.Catalog.Snapshot()) {
 			switch {
 			case n.Report == nil:
-				return nil, errs.New(errs.Unavailable, "node-unreachable", "node %s does not answer: %s",
+				return nil, errs.New(errs.Unavailable, errcode.NodeUnreachable, "node %s does not answer: %s",
 					n.ID, n.Problem).WithHint("start it again, or remove it")
 			case n.Files.Error != "":
 				return nil, errs.New(errs.Unavailable, "copies-stuck",

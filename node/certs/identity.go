@@ -12,6 +12,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/loop"
 )
@@ -197,7 +198,7 @@ func (i *Identity) verifyPeer(cs tls.ConnectionState, usage x509.ExtKeyUsage, wa
 		return err
 	}
 	if want != "" && node != want {
-		return errs.New(errs.Unavailable, "wrong-node", "node %s answers there, not node %s", node, want)
+		return errs.New(errs.Unavailable, errcode.WrongNode, "node %s answers there, not node %s", node, want)
 	}
 	return nil
 }

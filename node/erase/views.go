@@ -7,6 +7,7 @@ import (
 
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/summary"
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -49,9 +50,9 @@ func (c *clearing) clearViews(ctx context.Context, changed []uint32) (stale []st
 		switch err := c.cfg.Refresh(ctx, t); {
 		case err == nil:
 		case ctx.Err() != nil, errs.Is(err, errs.Unavailable), errs.Is(err, errs.Busy), errs.Is(err, errs.DiskFull),
-			errs.As(err) != nil && errs.As(err).Code == "summary-changed":
+			errcode.Is(err, errcode.SummaryChanged):
 			// The message of a query may quote a cell.
-			return nil, errs.New(errs.Unavailable, "summary-changed", "%q could not be refreshed just now", t.Name)
+			return nil, errs.New(errs.Unavailable, errcode.SummaryChanged, "%q could not be refreshed just now", t.Name)
 		default:
 			stale = append(stale, t.Name)
 		}

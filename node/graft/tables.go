@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/plural"
 	"github.com/assaydb/assay/storage/schema"
@@ -139,7 +140,7 @@ func (p *plan) isClaimed(name string) bool { return p.names[strings.ToLower(name
 // takeWhole takes a table or view with its rows. then may be nil.
 func (p *plan) takeWhole(then, now *schema.Table) error {
 	if then == nil && liveDefinition(p.backup, now.ID) != nil {
-		return errs.New(errs.Conflict, "table-id-taken", "table %d is another one in the later state", now.ID)
+		return errs.New(errs.Conflict, errcode.TableIDTaken, "table %d is another one in the later state", now.ID)
 	}
 	p.claim(now)
 	if reflect.DeepEqual(then, now) && p.hasSameContents(now.ID) {

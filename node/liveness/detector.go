@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/loop"
 )
@@ -149,7 +150,7 @@ func (d *Detector) ping(ctx context.Context, node string) bool {
 		return true
 	}
 	e := errs.As(err)
-	return ctx.Err() == nil && e != nil && e.Code != "node-unreachable" && e.Code != "wrong-node"
+	return ctx.Err() == nil && e != nil && e.Code != errcode.NodeUnreachable && e.Code != errcode.WrongNode
 }
 
 // withRunningTimeout is context.WithTimeout counted in ticks that this process observes. A node that was itself paused

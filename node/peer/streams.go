@@ -7,6 +7,7 @@ import (
 	"net"
 	"time"
 
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 )
 
@@ -28,13 +29,13 @@ func (s *Streams) Dial(ctx context.Context, node, address string) (net.Conn, err
 	}
 	if !s.n.isMember(ctx, c.node) {
 		c.Close()
-		return nil, errs.New(errs.Unavailable, "wrong-node", "node %s answers at %s, and it is not a member",
+		return nil, errs.New(errs.Unavailable, errcode.WrongNode, "node %s answers at %s, and it is not a member",
 			c.node, address)
 	}
 
 	if err := s.exchangePreface(ctx, c); err != nil {
 		c.Close()
-		return nil, errs.New(errs.Unavailable, "node-unreachable",
+		return nil, errs.New(errs.Unavailable, errcode.NodeUnreachable,
 			"node %s at %s refused a Raft stream from node %s: %w",
 			c.node, address, s.n.cfg.Identity.Node(), explainAlert(err))
 	}

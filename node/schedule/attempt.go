@@ -12,6 +12,7 @@ import (
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/audit"
 	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 )
 
@@ -78,7 +79,7 @@ func (a *attempt) save(ctx context.Context, also func(*progress)) error {
 	return a.update(ctx, a.def.DefinitionRef, func(_ *definition, p *progress) error {
 		i := slices.IndexFunc(p.Open, func(r openRun) bool { return r.ID == a.run.ID && r.Attempts == a.run.Attempts })
 		if i < 0 {
-			return errs.New(errs.Conflict, "run-taken-over", "another node has taken over run %s", a.run.ID)
+			return errs.New(errs.Conflict, errcode.RunTakenOver, "another node has taken over run %s", a.run.ID)
 		}
 
 		p.Open[i] = a.run
@@ -144,7 +145,7 @@ func (a *attempt) execute(ctx context.Context) error {
 	req := a.def.Body.request(&a.run.Run)
 	req.Footprint = &planner.Footprint{}
 	res, err := a.cfg.Engine.Query(ctx, req)
-	if hasCode(err, "idempotency-key-reused") || hasCode(err, "change-reverted") {
+	if errcode.Is(err, errcode.IdempotencyKeyReused, errcode.ChangeReverted) {
 		return nil // an earlier attempt took effect, and the statement was edited or undone since
 	}
 	if err != nil {

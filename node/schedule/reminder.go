@@ -17,6 +17,7 @@ import (
 	"github.com/assaydb/assay/raft/access/permit"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/sources"
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -198,7 +199,7 @@ func (a *attempt) mailContacts(
 				continue
 			}
 			err := a.sendReminder(ctx, code, to, write(entry))
-			if hasCode(err, "run-taken-over") || ctx.Err() != nil {
+			if errcode.Is(err, errcode.RunTakenOver) || ctx.Err() != nil {
 				return cmp.Or(err, ctx.Err())
 			}
 			failure = firstFailure(failure, err)

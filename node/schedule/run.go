@@ -84,7 +84,5 @@ func failureOf(err error) *Failure {
 	return &Failure{e.Code, strings.ToValidUTF8(text[:min(len(text), maxMessageBytes)], "")}
 }
 
-func hasCode(err error, code string) bool { return errs.As(err) != nil && errs.As(err).Code == code }
-
 // backoff returns the pause after a number of failures: 1, 4, 16 seconds and so on, up to an hour.
 func backoff(failures int) time.Duration { return min(time.Second<<min(2*(failures-1), 12), time.Hour) }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/assaydb/assay/node/notice"
 	"github.com/assaydb/assay/raft/audit"
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 )
 
@@ -56,7 +57,7 @@ func errLoginRefused(reason string) error {
 		"--smtp-password-file, then run the schedule again", reason)
 }
 
-func isFinal(failure error) bool { return hasCode(failure, loginRefused) }
+func isFinal(failure error) bool { return errcode.Is(failure, loginRefused) }
 
 // firstFailure prefers a failure that is worth a retry, so that a refused password does not end that of a webhook.
 func firstFailure(earlier, later error) error {

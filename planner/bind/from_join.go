@@ -8,6 +8,7 @@ import (
 	"github.com/assaydb/assay/planner/decorrelate"
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/sqlparse"
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
@@ -144,7 +145,8 @@ func (b *joinBinder) joinCondition(
 	}
 
 	if j.Kind != sqlparse.InnerJoin && len(conds) == 0 && !j.Natural {
-		return nil, nil, b.report.Errorf(j.Pos, errs.Invalid, "syntax-error", 1064, "an outer join needs ON or USING")
+		return nil, nil, b.report.Errorf(j.Pos, errs.Invalid, errcode.SyntaxError,
+			1064, "an outer join needs ON or USING")
 	}
 	return logical.And(conds...), pairs, nil
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/sqlparse"
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/expr"
 )
@@ -93,12 +94,12 @@ func (s *selectBinder) overAggregate(e expr.Expr, p sqlparse.Pos, where string) 
 		p = q
 	}
 	if len(s.keys) == 0 {
-		return nil, s.report.Errorf(p, errs.Meaning, "not-grouped", 1140,
+		return nil, s.report.Errorf(p, errs.Meaning, errcode.NotGrouped, 1140,
 			"%s mixes column %q with an aggregate but there is no GROUP BY", where, ungrouped.Name).
 			WithHint("add GROUP BY %s, or ANY_VALUE(%s)", ungrouped.Name, ungrouped.Name)
 	}
 
-	return nil, s.report.Errorf(p, errs.Meaning, "not-grouped", 1055,
+	return nil, s.report.Errorf(p, errs.Meaning, errcode.NotGrouped, 1055,
 		"%s uses column %q, which is neither grouped nor in an aggregate", where, ungrouped.Name).
 		WithHint("add it to GROUP BY, or write ANY_VALUE(%s)", ungrouped.Name)
 }

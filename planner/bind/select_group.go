@@ -5,6 +5,7 @@ import (
 
 	"github.com/assaydb/assay/planner/bind/literal"
 	"github.com/assaydb/assay/planner/logical"
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
@@ -101,7 +102,7 @@ func (s *selectBinder) resolveGroupings() error {
 		for _, a := range g.args {
 			k := s.findKey(a)
 			if k < 0 {
-				return s.report.Errorf(g.pos, errs.Meaning, "not-grouped", 3602,
+				return s.report.Errorf(g.pos, errs.Meaning, errcode.NotGrouped, 3602,
 					"GROUPING refers to %s, which is not in GROUP BY", expr.Format(a))
 			}
 			g.keys = append(g.keys, k)

@@ -14,6 +14,7 @@ import (
 	"github.com/assaydb/assay/raft/measure"
 	"github.com/assaydb/assay/raft/saved"
 	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
@@ -38,7 +39,8 @@ func (b *viewBinder) expandView(v *schema.Table, p sqlparse.Pos) (n logical.Node
 	name := strings.ToLower(v.Name)
 	switch {
 	case slices.Contains(b.viewStack, name):
-		return nil, false, b.report.Errorf(p, errs.Meaning, "view-recursion", 1462, "view %q reads itself through %s",
+		return nil, false, b.report.Errorf(p, errs.Meaning, errcode.ViewRecursion,
+			1462, "view %q reads itself through %s",
 			v.Name, strings.Join(b.viewStack, ", "))
 	case len(b.viewStack) >= maxViews:
 		return nil, false, b.report.Errorf(p, errs.TooLarge, "too-deep", 3064, "more than %d views are nested",
@@ -84,7 +86,7 @@ func (b *viewBinder) bindAsOwner(v *schema.Table, access ViewAccess, p sqlparse.
 
 	access.Author = allowAll{} // the owner may have seen clear text when it was written, and no reader is warned
 	n, hidden, err := (&viewBinder{&st, &cat, b.bindNested}).bindDefinition(v, access, p)
-	if e := errs.As(err); e != nil && e.Code == "hash-compared" {
+	if e := errs.As(err); e != nil && e.Code == errcode.HashCompared {
 		return nil, b.report.Errorf(p, errs.Denied, e.Code, 1356,
 			"view %q would compare its owner's hashes with clear text", v.Name).
 			WithHint("somebody who sees the column in clear must own it")
@@ -186,7 +188,7 @@ const deniedColumn = "/denied/"
 // the user has.
 func (b *viewBinder) wrapViewError(err error, v *schema.Table, p sqlparse.Pos) error {
 	e := errs.As(err)
-	if e == nil || e.Code == "view-recursion" && strings.HasPrefix(e.Detail, "view ") {
+	if e == nil || e.Code == errcode.ViewRecursion && strings.HasPrefix(e.Detail, "view ") {
 		return err
 	}
 	out := *e

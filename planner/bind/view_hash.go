@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/assaydb/assay/planner/logical"
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
@@ -168,7 +169,7 @@ func isClearValue(v schema.Value) bool {
 
 func (c *hashChecker) compare(h hashing) {
 	if h.key == mixedKeys && h.unexpected != "" {
-		c.err = errs.New(errs.Denied, "hash-compared", "it would compare your hashes of column %q with clear text",
+		c.err = errs.New(errs.Denied, errcode.HashCompared, "it would compare your hashes of column %q with clear text",
 			h.unexpected).
 			WithHint("ask its author for a view with SQL SECURITY DEFINER, or for a row policy with a list")
 	}

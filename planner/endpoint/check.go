@@ -9,6 +9,7 @@ import (
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/raft/saved"
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
@@ -51,7 +52,7 @@ func Check(ctx context.Context, engine Engine, e *saved.Endpoint) error {
 			samples[p.Name] = nil
 		}
 	}
-	if fault := errs.As(describe(ctx, engine, e, samples)); fault != nil && fault.Code == "not-grouped" {
+	if fault := errs.As(describe(ctx, engine, e, samples)); fault != nil && fault.Code == errcode.NotGrouped {
 		return fault
 	}
 	return nil

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/assaydb/assay/planner/sqlparse"
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 )
 
@@ -23,7 +24,7 @@ func (c *Call) conceal(err error) error {
 
 func isAboutLimits(e *errs.Error) bool {
 	return slices.Contains([]errs.Kind{errs.Busy, errs.Timeout, errs.Canceled}, e.Kind) ||
-		e.Code == "scan-limit-exceeded" || e.Code == "row-limit-exceeded"
+		e.Code == errcode.ScanLimitExceeded || e.Code == errcode.RowLimitExceeded
 }
 
 // blameValue recognizes a value that has its declared type but does not fit its place, such as -1 in LIMIT :n.

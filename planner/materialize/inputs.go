@@ -7,6 +7,7 @@ import (
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/store"
 	"github.com/assaydb/assay/raft/summary"
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -30,7 +31,7 @@ func (r *Refresh) bindQuery() (logical.Node, error) {
 	r.after = summary.State{Definition: r.Before.Definition, Grain: summary.Whole, Functions: read.Functions}
 	tables := r.recordInputs(inputs)
 	if summary.DependsOn(p.Snap, r.after.Inputs, r.Table.ID) {
-		return nil, errs.New(errs.Meaning, "view-recursion", "materialized view %q reads itself", r.Table.Name)
+		return nil, errs.New(errs.Meaning, errcode.ViewRecursion, "materialized view %q reads itself", r.Table.Name)
 	}
 
 	// A recursive CTE has run by now, and is no longer in the tree.

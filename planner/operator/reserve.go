@@ -1,6 +1,9 @@
 package operator
 
-import "github.com/assaydb/assay/storage/errs"
+import (
+	"github.com/assaydb/assay/storage/errcode"
+	"github.com/assaydb/assay/storage/errs"
+)
 
 // A blocking operator keeps its memory while the operators above it consume its rows, and cannot be made to spill then.
 // So that one which just fits does not starve the others, each operator is entitled to a share of the query's limit
@@ -44,14 +47,14 @@ func (r *Runtime) Release(op *Counters, n int64) {
 // MemoryExceeded returns the error for a failed Require. what names the data, and need is its minimum size.
 func (r *Runtime) MemoryExceeded(what string, need int64, hint string) error {
 	if limit := r.Grant.Limit(); need > limit {
-		return errs.New(errs.Limit, "memory-limit-exceeded",
+		return errs.New(errs.Limit, errcode.MemoryLimitExceeded,
 			"%s cannot be spilled and needs more than the query's memory of %d bytes", what, limit).
 			WithHint("raise --query-memory, or %s", hint)
 	}
 	if err := r.MemoryInUse(what); err != nil {
 		return err
 	}
-	return errs.New(errs.Limit, "memory-limit-exceeded",
+	return errs.New(errs.Limit, errcode.MemoryLimitExceeded,
 		"%s cannot be spilled and needs at least %d bytes, but the rest of the query holds that memory", what, need).
 		WithHint("raise --memory, or %s", hint)
 }

@@ -3,6 +3,7 @@ package sqlparse
 import (
 	"github.com/assaydb/assay/planner/sqlparse/internal/bridge"
 	"github.com/assaydb/assay/planner/sqlparse/internal/lex"
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 )
 
@@ -18,7 +19,7 @@ func ParseWith(text string, options Options) (Statement, error) {
 // ParseNeeds is ParseWith that also returns the statement's parameters, variables and warnings.
 func ParseNeeds(text string, options Options) (Statement, Needs, error) {
 	if len(text) > lex.MaxTextBytes {
-		return nil, Needs{}, errs.New(errs.TooLarge, "statement-too-long",
+		return nil, Needs{}, errs.New(errs.TooLarge, errcode.StatementTooLong,
 			"the statement has %d bytes, at most %d are allowed", len(text), lex.MaxTextBytes)
 	}
 

@@ -4,6 +4,7 @@ import (
 	"regexp"
 	"strings"
 
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 )
 
@@ -55,7 +56,7 @@ func RedactError(err error, text string) error {
 	out.SQL, pos.Excerpt = &pos, ""
 	if pos.Offset+pos.Length > at {
 		pos.Length = 1
-		if e.Code == "syntax-error" && strings.Contains(e.Detail, `"`) {
+		if e.Code == errcode.SyntaxError && strings.Contains(e.Detail, `"`) {
 			out.Detail, out.Hint, out.Suggestions, out.Cause = "syntax error", "", nil, nil
 		}
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/assaydb/assay/raft/btree"
 	"github.com/assaydb/assay/raft/catalog/packed"
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/plural"
 	"github.com/assaydb/assay/storage/schema"
@@ -74,7 +75,7 @@ func (s *state) definitionAfter(c *CommitDelivery, current *schema.Table, exists
 	case c.Table != nil:
 		def, err := s.define(c.Table, c.Expect)
 		if err == nil && c.Delivery.Table != 0 && c.Delivery.Table != def.ID {
-			err = errs.New(errs.Conflict, "table-changed", "the delivery was written for table %d, %q is table %d",
+			err = errs.New(errs.Conflict, errcode.TableChanged, "the delivery was written for table %d, %q is table %d",
 				c.Delivery.Table, def.Name, def.ID)
 		}
 		return def, err
@@ -115,7 +116,7 @@ func (s *state) checkCommit(c *CommitDelivery, d *Delivery, def *schema.Table) e
 		return errs.New(errs.Conflict, "delivery-exists", "delivery %s already exists", d.ID)
 	}
 	if c.StartedAt < s.lastCommit-orphanAge {
-		return errs.New(errs.Conflict, "stale-load", "the load began at %s, more than 24 hours before the newest "+
+		return errs.New(errs.Conflict, errcode.StaleLoad, "the load began at %s, more than 24 hours before the newest "+
 			"commit (%s): its files may have been removed as orphans",
 			formatMicros(c.StartedAt), formatMicros(s.lastCommit)).
 			WithHint("load the file again; if the load only just started, check this node's clock")

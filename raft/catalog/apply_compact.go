@@ -3,6 +3,7 @@ package catalog
 import (
 	"github.com/assaydb/assay/raft/btree"
 	"github.com/assaydb/assay/raft/catalog/packed"
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/plural"
 	"github.com/assaydb/assay/storage/schema"
@@ -61,7 +62,7 @@ func (op *compactOp) check() error {
 	}
 
 	if op.cmd.StartedAt < op.state.lastCommit-orphanAge {
-		return errs.New(errs.Conflict, "stale-load", "the compaction began at %s, more than 24 hours before the "+
+		return errs.New(errs.Conflict, errcode.StaleLoad, "the compaction began at %s, more than 24 hours before the "+
 			"newest commit (%s): its files may have been removed as orphans",
 			formatMicros(op.cmd.StartedAt), formatMicros(op.state.lastCommit))
 	}

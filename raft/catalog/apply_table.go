@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/assaydb/assay/raft/btree"
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -76,7 +77,8 @@ func (s *state) defineNew(def *schema.Table) error {
 		def.ID = s.nextTable
 	}
 	if _, taken := s.tables.byID(def.ID, s.index); taken || def.ID == math.MaxUint32 {
-		return errs.New(errs.Conflict, "table-id-taken", "table %q cannot have id %d: it is taken", def.Name, def.ID).
+		return errs.New(errs.Conflict, errcode.TableIDTaken,
+			"table %q cannot have id %d: it is taken", def.Name, def.ID).
 			WithHint("try again with the next free id, %d", s.nextTable)
 	}
 	if err := s.placeInDatabase(def); err != nil {
@@ -191,7 +193,7 @@ func errUnknownTable(name string) error {
 }
 
 func errTableChanged(t *schema.Table, expect uint32) error {
-	return errs.New(errs.Conflict, "table-changed", "table %q is at version %d, but the change expects version %d",
+	return errs.New(errs.Conflict, errcode.TableChanged, "table %q is at version %d, but the change expects version %d",
 		t.Name, t.Version, expect).
 		WithHint("read the table again and repeat the change")
 }

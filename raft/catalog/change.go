@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/assaydb/assay/raft/btree"
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/plural"
 	"github.com/assaydb/assay/storage/schema"
@@ -130,11 +131,11 @@ func (op *changeOp) check() error {
 			MaxStatementBytes, MaxRewrites, len(op.cmd.Rewrites))
 	}
 	if _, taken := op.state.findChange(c.ID); taken || op.state.isDelivery(c.ID) {
-		return errs.New(errs.Conflict, "change-exists", "change or delivery %s already exists", c.ID)
+		return errs.New(errs.Conflict, errcode.ChangeExists, "change or delivery %s already exists", c.ID)
 	}
 
 	if op.cmd.StartedAt < op.state.lastCommit-orphanAge {
-		return errs.New(errs.Conflict, "stale-load", "the statement began at %s, more than 24 hours before the "+
+		return errs.New(errs.Conflict, errcode.StaleLoad, "the statement began at %s, more than 24 hours before the "+
 			"newest commit (%s): its files may have been removed as orphans",
 			formatMicros(op.cmd.StartedAt), formatMicros(op.state.lastCommit))
 	}
@@ -145,7 +146,8 @@ func (op *changeOp) check() error {
 func (op *changeOp) addRewrite(f *Rewrite, seen map[schema.ID]bool) error {
 	k, e, old, ok := op.state.find(f.Original)
 	if !ok || k.table != op.cmd.Change.Table || e.compaction || e.removed != 0 || seen[f.Original] {
-		return errs.New(errs.Conflict, "rows-changed", "delivery %s, which the statement changes, is no longer live",
+		return errs.New(errs.Conflict, errcode.RowsChanged,
+			"delivery %s, which the statement changes, is no longer live",
 			f.Original).
 			WithHint("run the statement again")
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/assaydb/assay/raft/catalog/packed"
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/wire"
@@ -42,7 +43,7 @@ func (b *Basis) wire(w *wire.Codec) {
 
 // ErrSegmentsChanged refuses work on files that have been replaced. It can be planned again.
 func ErrSegmentsChanged(entry schema.ID) error {
-	return errs.New(errs.Conflict, "rows-changed", "the files of %s were replaced meanwhile", entry).
+	return errs.New(errs.Conflict, errcode.RowsChanged, "the files of %s were replaced meanwhile", entry).
 		WithHint("run the statement again")
 }
 

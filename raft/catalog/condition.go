@@ -5,6 +5,7 @@ import (
 	"context"
 	"sync"
 
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 )
 
@@ -25,7 +26,7 @@ func WithCondition(ctx context.Context, c *Condition) context.Context {
 
 // ErrDefinitionChanged reports that a change was meant for another version of something.
 func ErrDefinitionChanged(what string) error {
-	return errs.New(errs.Conflict, "definition-changed", "%s was changed or deleted meanwhile", what).
+	return errs.New(errs.Conflict, errcode.DefinitionChanged, "%s was changed or deleted meanwhile", what).
 		WithHint("read it again")
 }
 

@@ -5,6 +5,7 @@ import (
 
 	"github.com/assaydb/assay/raft/btree"
 	"github.com/assaydb/assay/raft/catalog/packed"
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/wire"
@@ -34,7 +35,7 @@ func (c *EraseRetained) apply(s *state) (Result, error) {
 		return Result{}, nil
 	}
 	if !t.dropped {
-		return Result{}, errs.New(errs.Conflict, "rows-changed", "the history of table %q has changed", t.def.Name)
+		return Result{}, errs.New(errs.Conflict, errcode.RowsChanged, "the history of table %q has changed", t.def.Name)
 	}
 
 	s.advance(c.At)

@@ -6,6 +6,7 @@ import (
 
 	"github.com/assaydb/assay/raft/btree"
 	"github.com/assaydb/assay/raft/catalog/packed"
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/wire"
@@ -120,7 +121,7 @@ func (c *HoldDelivery) apply(s *state) (Result, error) {
 	d := c.Commit.Delivery
 	current, exists := s.targetTable(&c.Commit)
 	if !exists || c.Commit.Table != nil && c.Commit.Expect == 0 {
-		return Result{}, errs.New(errs.Conflict, "table-changed",
+		return Result{}, errs.New(errs.Conflict, errcode.TableChanged,
 			"the table for which the delivery was to be held does not exist or was dropped")
 	}
 
@@ -267,7 +268,7 @@ func (s *state) approve(h *Held, at int64) (Result, error) {
 // checkCompatible verifies that the held rows are valid under the table's current definition. Columns may have been
 // added, but existing types and the partitioning must be unchanged.
 func (h *Held) checkCompatible(now *schema.Table) error {
-	changed := errs.New(errs.Conflict, "table-changed", "table %q was altered since delivery %s was held",
+	changed := errs.New(errs.Conflict, errcode.TableChanged, "table %q was altered since delivery %s was held",
 		now.Name, h.id()).WithHint("reject it and load the file again")
 	if !slices.Equal(h.table.PartitionBy, now.PartitionBy) {
 		return changed

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/assaydb/assay/raft/btree"
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/wire"
 )
@@ -107,7 +108,8 @@ func (c *WriteRecords) check(s *state) error {
 }
 
 func errRecordsChanged(kind string) error {
-	return errs.New(errs.Conflict, "records-changed", "the %s records changed concurrently", kind).WithHint("try again")
+	return errs.New(errs.Conflict, errcode.RecordsChanged,
+		"the %s records changed concurrently", kind).WithHint("try again")
 }
 
 // maxWriteAttempts is generous because a writer only loses to another that has succeeded.
@@ -118,7 +120,7 @@ const maxWriteAttempts = 100
 func RetryOnConflict(attempt func() error) (err error) {
 	for range maxWriteAttempts {
 		err = attempt()
-		if e := errs.As(err); e == nil || e.Code != "records-changed" {
+		if e := errs.As(err); e == nil || e.Code != errcode.RecordsChanged {
 			break
 		}
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/assaydb/assay/raft/btree"
 	"github.com/assaydb/assay/raft/catalog/packed"
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/wire"
@@ -121,7 +122,7 @@ func (c *RefreshSummary) definition(s *state) (*schema.Table, error) {
 	case !ok || old.ID != c.Table.ID || !IsComputed(old):
 		return nil, errUnknownTable(c.Table.Name)
 	case old.Version != c.Expect || s.head().LastRefresh(old.ID).Committed != c.After:
-		return nil, errs.New(errs.Conflict, "summary-changed", "%q was refreshed concurrently", old.Name).
+		return nil, errs.New(errs.Conflict, errcode.SummaryChanged, "%q was refreshed concurrently", old.Name).
 			WithHint("try again")
 	case c.Table.Version == c.Expect:
 		return old, nil

@@ -8,6 +8,7 @@ import (
 
 	"github.com/assaydb/assay/raft/btree"
 	"github.com/assaydb/assay/raft/catalog/packed"
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/wire"
@@ -80,7 +81,7 @@ type patchOp struct {
 func (c *ReplaceFiles) apply(s *state) (Result, error) {
 	t, exists := s.tables.byID(c.Change.Table, s.index)
 	if _, claimed := s.head().Records(JobClaimKind).Get(c.Job.String()); !exists || !claimed {
-		return Result{}, errs.New(errs.Conflict, "rows-changed", "job %s or its table has ended", c.Job)
+		return Result{}, errs.New(errs.Conflict, errcode.RowsChanged, "job %s or its table has ended", c.Job)
 	}
 	op := patchOp{state: s, def: t.def, erases: c.Change.Kind == EraseKind, change: c.Change}
 	seen := map[schema.ID]bool{}

@@ -3,6 +3,7 @@ package catalog
 import (
 	"github.com/zeebo/xxh3"
 
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/wire"
 )
@@ -74,7 +75,7 @@ func (c *SettingsChange) check(s *state, old, next uint32) error {
 		current = current && (d.Table == next || survives)
 	}
 	if !current {
-		return errs.New(errs.Conflict, "settings-changed", "the table's settings changed concurrently").
+		return errs.New(errs.Conflict, errcode.SettingsChanged, "the table's settings changed concurrently").
 			WithHint("try again")
 	}
 	return nil

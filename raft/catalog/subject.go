@@ -6,6 +6,7 @@ import (
 
 	"github.com/assaydb/assay/raft/btree"
 	"github.com/assaydb/assay/raft/catalog/packed"
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -23,7 +24,8 @@ func (s *state) checkScreened(d *Delivery, def *schema.Table) error {
 
 // ErrErasedMeanwhile refuses a write that began before an erasure. Its code makes a spooled load convert again.
 func ErrErasedMeanwhile() error {
-	return errs.New(errs.Conflict, "table-changed", "an erasure began while the rows were written; nothing was stored").
+	return errs.New(errs.Conflict, errcode.TableChanged,
+		"an erasure began while the rows were written; nothing was stored").
 		WithHint("send the file or the statement again")
 }
 

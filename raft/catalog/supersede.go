@@ -9,6 +9,7 @@ import (
 	"github.com/zeebo/xxh3"
 
 	"github.com/assaydb/assay/raft/btree"
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/wire"
@@ -109,7 +110,8 @@ func (c *Supersede) checkRead(s *state) error {
 		current = current && now[source] == version
 	}
 	if !current {
-		return errs.New(errs.Conflict, "rows-changed", "the deliveries of the source changed while its keys were read").
+		return errs.New(errs.Conflict, errcode.RowsChanged,
+			"the deliveries of the source changed while its keys were read").
 			WithHint("try again")
 	}
 	return nil

@@ -4,14 +4,15 @@ import (
 	"errors"
 	"net"
 
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 )
 
 const (
-	codeNoLeader = "no-leader"
+	codeNoLeader = errcode.NoLeader
 	codeBusy     = "busy"
 	codeClosing  = "closing"
-	codeUnknown  = "outcome-unknown"
+	codeUnknown  = errcode.OutcomeUnknown
 
 	codeUpgradeIncomplete = "upgrade-incomplete"
 )

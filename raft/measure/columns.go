@@ -9,6 +9,7 @@ import (
 	"github.com/assaydb/assay/raft/jsontypes/measure"
 	"github.com/assaydb/assay/raft/platform"
 	"github.com/assaydb/assay/raft/tables"
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/storedjson"
@@ -136,7 +137,7 @@ func ErrUndeclared(snap Snapshot, t *schema.Table) error {
 	if _, _, err := readDeclaration(snap, t); err != nil {
 		return err
 	}
-	return errs.New(errs.NotFound, "no-measure", "table %q has not declared its test and value columns", t.Name).
+	return errs.New(errs.NotFound, errcode.NoMeasure, "table %q has not declared its test and value columns", t.Name).
 		WithHint("declare them with assay measure set, or PUT /v1/tables/{t}/measure")
 }
 

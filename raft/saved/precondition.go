@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 )
 
@@ -35,7 +36,7 @@ func (p Precondition) Check(etag string, exists bool, what string) error {
 	case p.IfMatch != "" && !matches(p.IfMatch):
 		return catalog.ErrDefinitionChanged(what)
 	case matches(p.IfNoneMatch):
-		return errs.New(errs.Conflict, "definition-exists", "%s already exists", what).
+		return errs.New(errs.Conflict, errcode.DefinitionExists, "%s already exists", what).
 			WithHint("choose another name")
 	}
 	return nil
@@ -44,5 +45,5 @@ func (p Precondition) Check(etag string, exists bool, what string) error {
 // PreconditionFailed reports whether err says that a Precondition did not hold.
 func PreconditionFailed(err error) bool {
 	e := errs.As(err)
-	return e != nil && (e.Code == "definition-changed" || e.Code == "definition-exists")
+	return e != nil && (e.Code == errcode.DefinitionChanged || e.Code == errcode.DefinitionExists)
 }

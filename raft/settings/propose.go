@@ -9,6 +9,7 @@ import (
 
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/tables"
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/loop"
@@ -43,7 +44,7 @@ func (m *Move) Propose(
 		}
 
 		res, err := cat.Propose(ctx, command(snap.ChangeSettings(m.From.ID, put)))
-		if e := errs.As(err); e == nil || e.Code != "settings-changed" {
+		if e := errs.As(err); e == nil || e.Code != errcode.SettingsChanged {
 			return res, err
 		}
 		if attempt == maxAttempts || !loop.Sleep(ctx, retryPause) {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 )
 
@@ -96,6 +97,6 @@ func digest(parts ...string) string {
 }
 
 func errOtherParameters() error {
-	return errs.New(errs.Meaning, "idempotency-key-reused",
+	return errs.New(errs.Meaning, errcode.IdempotencyKeyReused,
 		"this Idempotency-Key was already used with different parameters")
 }

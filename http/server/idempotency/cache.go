@@ -16,6 +16,7 @@ import (
 
 	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/http/server/problem"
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 )
 
@@ -98,7 +99,7 @@ func (old *reply) replay(w http.ResponseWriter, body *hashingBody) error {
 			return err
 		}
 		if got := body.fingerprint(); got == nil || *got != *old.request {
-			return errs.New(errs.Meaning, "idempotency-key-reused",
+			return errs.New(errs.Meaning, errcode.IdempotencyKeyReused,
 				"this Idempotency-Key was already used with a different body")
 		}
 	}

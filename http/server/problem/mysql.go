@@ -4,6 +4,7 @@ import (
 	"cmp"
 
 	"github.com/assaydb/assay/http/api"
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 )
 
@@ -34,7 +35,7 @@ func defaultErrno(e *errs.Error) int {
 		return 1021
 	case e.Code == "draining":
 		return 1053
-	case e.Code == "statement-too-long":
+	case e.Code == errcode.StatementTooLong:
 		return 1153
 	}
 	return 1105

@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 )
 
@@ -34,7 +35,8 @@ func (rl *Relay) Forward(w http.ResponseWriter, r *http.Request, node string) er
 		if r.Context().Err() != nil {
 			return r.Context().Err()
 		}
-		return errs.New(errs.Unavailable, "node-unreachable", "the resource is on node %s, which is not responding: %w",
+		return errs.New(errs.Unavailable, errcode.NodeUnreachable,
+			"the resource is on node %s, which is not responding: %w",
 			node, err).
 			WithHint("try again, or check assay cluster status")
 	}

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 )
 
@@ -58,7 +59,7 @@ func (rl *Relay) Owner(ctx context.Context, kind Kind, name string) (string, err
 	case found != "" && kind != Inboxes:
 		rl.owners.set(key, found)
 	case found == "" && len(unreachable) > 0:
-		return "", errs.New(errs.Unavailable, "node-unreachable",
+		return "", errs.New(errs.Unavailable, errcode.NodeUnreachable,
 			"%s was not found on any reachable node, and %s did not respond", key, nodeList(unreachable)).
 			WithHint("try again, or check assay cluster status")
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/assaydb/assay/raft/access/permit"
 	"github.com/assaydb/assay/raft/audit"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -98,7 +99,7 @@ func (q *Request) End(r *http.Request, id auth.Identity, status int, bytes int64
 	}
 }
 
-func lacksCredentials(err error) bool { return errs.As(err) != nil && errs.As(err).Code == "no-token" }
+func lacksCredentials(err error) bool { return errcode.Is(err, errcode.NoToken) }
 
 func isRefusal(err error) bool { return errs.Is(err, errs.Denied) || access.IsConcealed(err) }
 

@@ -5,6 +5,7 @@ import (
 
 	vt "vitess.io/vitess/go/vt/sqlparser"
 
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 )
 
@@ -49,7 +50,7 @@ func (s *Source) CheckLength() error {
 			code++
 		}
 		if code > MaxCodeTokens {
-			return errs.New(errs.TooLarge, "statement-too-long",
+			return errs.New(errs.TooLarge, errcode.StatementTooLong,
 				"the statement has more than %d tokens besides the constants of VALUES and IN", MaxCodeTokens).
 				WithHint("put the data into a temporary table, and join that")
 		}

@@ -53,7 +53,12 @@ func (d *ddlHandler) protectNew(n *sqlparse.CreateTable, t *schema.Table) error 
 	if err := d.protectLike(n.Like, t); err != nil {
 		return err
 	}
-	if err := d.inheritName(t, t.Name); err != nil {
+	err := d.inheritName(t, t.Name) // first, since the subject that PROTECTED needs may come with the name
+	if errs.Is(err, errs.Corrupt) && n.Protected {
+		t.SetProtected(true) // a table with its own subject and protection may take a name whose record is damaged
+		err = d.inheritName(t, t.Name)
+	}
+	if err != nil {
 		return err
 	}
 	if n.Protected {

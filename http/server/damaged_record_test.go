@@ -16,7 +16,7 @@ func TestDamagedRecordIsAnErrorWithAWayOut(t *testing.T) {
 		declare   = "PUT" + labs + `/measure {"test":"site","value":"crp","time_zone":"platform"}`
 	)
 	c := newConsortium(t, setup{})
-	c.administer(declare)
+	c.administer(`PUT /v1/platform {"time_zone":"Europe/Vienna"}`, declare)
 	table, _ := c.parts.Catalog.Snapshot().Table("labs")
 
 	for _, damaged := range []struct {
@@ -29,7 +29,7 @@ func TestDamagedRecordIsAnErrorWithAWayOut(t *testing.T) {
 		{catalog.StandardKind, "", []string{query}, "DELETE" + labs + "/standard"},
 		{catalog.MeasureKind, "", []string{"PUT" + labs + `/measure {"test":"site","value":"crp"}`}, "DELETE" + labs + "/measure"},
 		{catalog.StandardKind, "", []string{"GET" + labs + "/standard"}, "PUT" + labs + "/standard"},
-		{catalog.LifecycleKind, "", []string{load, "GET" + labs + "/lifecycle", "GET" + labs + "/coverage"}, "PUT" + labs + "/lifecycle {}"},
+		{catalog.LifecycleKind, "", []string{load, "GET" + labs + "/lifecycle", "GET /v1/coverage?table=labs"}, "PUT" + labs + "/lifecycle {}"},
 		{catalog.UnitsKind, "", []string{"GET" + labs + "/units"}, "PUT" + labs + `/units {"crp":"mg/L"}`},
 		{catalog.DictionaryKind, "", []string{"GET" + labs + "/dictionary", sql + "SHOW CREATE TABLE labs"}, "PUT" + labs + "/dictionary {}"},
 		{

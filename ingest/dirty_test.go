@@ -2,6 +2,7 @@ package ingest_test
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -326,6 +327,11 @@ func TestDirtyFiles(t *testing.T) {
 // TestAnyTableComesBack writes random tables of text as CSV and reads them back, with every layout and little memory.
 func TestAnyTableComesBack(t *testing.T) {
 	cell := rapid.StringOfN(rapid.SampledFrom([]rune("ab1,\";\n\r\té ")), 0, 6, -1)
+	// By default, a row that consists mostly of the columns' names may be refused as the header of a second table.
+	namesColumns := func(row []string) bool {
+		isOther := func(cell string) bool { return !slices.Contains([]string{"a", "b"}, strings.Trim(cell, " \t\r\n\"")) }
+		return len(slices.DeleteFunc(slices.Clone(row), isOther)) >= 2
+	}
 	n := 0
 	r := newRig(t, 4000)
 	rapid.Check(t, func(t *rapid.T) {
@@ -343,8 +349,17 @@ func TestAnyTableComesBack(t *testing.T) {
 		r.create(name, []string{"a VARCHAR", "b VARCHAR", "c VARCHAR"}, partition, sort)
 		var in strings.Builder
 		in.WriteString("a,b,c\n")
-		want := map[string]int{}
+		filler := rapid.SampledFrom([]string{"", "keep"}).Draw(t, "filler")
+		want, total := map[string]int{}, len(rows)
 		for _, row := range rows {
+			// By default, these lines are skipped. A row of quoted blanks is data in either case.
+			if line := rapid.SampledFrom([]string{"", "", "a,b,c", " , , "}).Draw(t, "filler line"); line != "" {
+				in.WriteString(line + "\n")
+				if filler == "keep" {
+					want[strings.ReplaceAll(line, ",", "\x00")]++
+					total++
+				}
+			}
 			for i, c := range row {
 				in.WriteString([]string{"", ",", ","}[i] + `"` + strings.ReplaceAll(c, `"`, `""`) + `"`)
 			}
@@ -352,10 +367,13 @@ func TestAnyTableComesBack(t *testing.T) {
 			want[strings.Join(row, "\x00")]++
 		}
 
-		// Random cells can look like units, a second header or a footer.
+		// Random cells can look like units or a footer.
 		rec, err := r.load(name, in.String(), opt(func(o *ingest.Options) {
-			o.HeaderRows, o.Filler, o.Trailer = "1", "keep", "0"
+			o.HeaderRows, o.Filler, o.Trailer = "1", filler, "0"
 		}))
+		if e := errs.As(err); e != nil && e.Code == "bad-header" && filler == "" && slices.ContainsFunc(rows, namesColumns) {
+			return
+		}
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -375,8 +393,8 @@ func TestAnyTableComesBack(t *testing.T) {
 			}
 		}
 
-		if rec.Accepted != int64(len(rows)) {
-			t.Fatalf("%d accepted of %d", rec.Accepted, len(rows))
+		if rec.Accepted != int64(total) {
+			t.Fatalf("%d accepted of %d", rec.Accepted, total)
 		}
 	})
 }

@@ -11,7 +11,6 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -19,6 +18,7 @@ import (
 
 	"github.com/parquet-go/parquet-go"
 
+	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/storage/iceberg"
 	"github.com/assaydb/assay/storage/testtier"
 )
@@ -72,6 +72,34 @@ func queryRows(t *testing.T, base, sql string) [][]string {
 	return rows
 }
 
+// writersOf returns a function that finds the version of a live delivery which wrote its rows into a segment. Other
+// engines see that version in _delivery, because a change does not rewrite the segments that it spares.
+func writersOf(t *testing.T, base, table string) func(segment, delivery string) string {
+	previous := map[string]string{}
+	for _, row := range queryRows(t, base, "SELECT n.delivery_id, o.delivery_id FROM assay.deliveries o "+
+		"JOIN assay.deliveries n ON n.delivery_id = o.superseded_by WHERE n.change_id IS NOT NULL")[1:] {
+		previous[row[0]] = row[1]
+	}
+
+	var segments api.Page[api.Segment]
+	_, text := get(t, base+"/v1/tables/"+table+"/segments?limit=1000")
+	noError(t, json.Unmarshal([]byte(text), &segments))
+	entries := map[string]string{} // the delivery or compaction that made each segment
+	for _, s := range segments.Items {
+		entries[s.ID.String()] = s.Delivery.String()
+	}
+
+	return func(segment, delivery string) string {
+		if entries[segment] == "" {
+			t.Fatalf("segment %s is not listed", segment)
+		}
+		for delivery > entries[segment] && previous[delivery] != "" { // IDs sort by their time
+			delivery = previous[delivery]
+		}
+		return delivery
+	}
+}
+
 // compareWithView requires that the catalog leads to Assay's columns and rows, in a mirror that is a directory.
 func compareWithView(t *testing.T, base, table, after string) {
 	t.Helper()
@@ -86,36 +114,51 @@ func compareWithView(t *testing.T, base, table, after string) {
 		header = append(header, f.Name)
 	}
 	got := []string{strings.Join(header, "|")}
+	writer := writersOf(t, base, table)
 	open := func(uri string) (io.ReadCloser, error) { return os.Open(strings.TrimPrefix(uri, "file://")) }
 	noError(t, m.CurrentSnapshot().Files(open, func(e iceberg.Entry) error {
-		got = append(got, readByFieldID(t, strings.TrimPrefix(e.File.Path, "file://"), fields)...)
+		segment, _, isRewritten := strings.Cut(filepath.Base(e.File.Path), "_")
+		for _, row := range readByFieldID(t, strings.TrimPrefix(e.File.Path, "file://"), fields) {
+			// A file that the mirror had to rewrite names the version that was live when the mirror got to it. That
+			// may be later than the segment's writer, but never earlier. A plain copy must name exactly the writer.
+			cells := strings.Split(row, "|")
+			if delivery := &cells[len(cells)-3]; isRewritten {
+				*delivery = writer(segment, *delivery)
+			}
+			got = append(got, strings.Join(cells, "|"))
+		}
 		return nil
 	}))
 
-	for _, row := range queryRows(t, base, "SELECT *, _delivery, _source, _period FROM "+table) {
-		want = append(want, strings.Join(row, "|"))
-	}
-	// A segment that a change has spared goes on naming the version that wrote it.
-	previous := map[string]string{}
-	for _, row := range queryRows(t, base, "SELECT n.delivery_id, o.delivery_id FROM assay.deliveries o "+
-		"JOIN assay.deliveries n ON n.delivery_id = o.superseded_by WHERE n.change_id IS NOT NULL")[1:] {
-		previous["|"+row[0]+"|"] = "|" + row[1] + "|"
-	}
-	original := func(id string) string {
-		for previous[id] != "" {
-			id = previous[id]
+	for i, row := range queryRows(t, base, "SELECT _segment, "+table+".*, _delivery, _source, _period FROM "+table) {
+		if delivery := &row[len(row)-3]; i > 0 {
+			*delivery = writer(row[0], *delivery)
 		}
-		return id
-	}
-	version := regexp.MustCompile(`\|[0-9a-f-]{36}\|`)
-	for _, rows := range [][]string{got, want} {
-		for i, row := range rows {
-			rows[i] = version.ReplaceAllStringFunc(row, original)
-		}
+		want = append(want, strings.Join(row[1:], "|"))
 	}
 	slices.Sort(got)
 	if slices.Sort(want); !slices.Equal(got, want) {
 		t.Fatalf("after %s the view has\n%q\nwant\n%q", after, got, want)
+	}
+}
+
+func TestIcebergShowsTheVersionThatWroteASegment(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	p := serve(t, binary(t), filepath.Join(dir, "data"), "--compact", "off", "--mirror", "file://"+dir+"/mirror")
+	w := &lakeWalk{bucket: &bucket{t: t, p: p}, t: t}
+	w.sql("CREATE TABLE labs (ward INT, n INT) PARTITION BY (ward)")
+	versions := []string{w.send(t, "labs", "source=H1&period=2025-01", "ward,n\n0,5\n1,5\n2,5\n").DeliveryID}
+	for ward := 1; ward <= 2; ward++ {
+		compareWithView(t, p.url, "labs", w.sql("UPDATE labs SET n = 6 WHERE ward = %d", ward))
+		versions = append(versions, queryRows(t, p.url, "SELECT _delivery FROM labs")[1][0])
+	}
+
+	writer := writersOf(t, p.url, "labs")
+	for ward, row := range queryRows(t, p.url, "SELECT _segment, _delivery FROM labs ORDER BY ward")[1:] {
+		if seen := writer(row[0], row[1]); row[1] != versions[2] || seen != versions[ward] {
+			t.Errorf("ward %d is of %s in Assay and of %s elsewhere; the versions are %s", ward, row[1], seen, versions)
+		}
 	}
 }
 

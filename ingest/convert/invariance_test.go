@@ -60,7 +60,7 @@ func TestSizeAndOrderChangeNoDecision(t *testing.T) {
 		}
 		compare(small, [][]string{slices.Sorted(slices.Values(small))})
 
-		// Up to three cells may be one slip of the finger, so size must not matter from four on.
+		// Up to three cells may be one slip of the finger, so size must not matter from four on. The next test has those.
 		if compare(slices.Repeat(small, 4), large) {
 			reached++
 		}
@@ -68,6 +68,43 @@ func TestSizeAndOrderChangeNoDecision(t *testing.T) {
 	if reached < testtier.Scaled(300) {
 		t.Errorf("only %d columns were sieved", reached)
 	}
+}
+
+// Up to three odd cells prove no notation for their column, wherever they stand. They are rejected, or the sender is
+// asked. From four on they prove it.
+func TestUpToThreeOddCellsProveNothing(t *testing.T) {
+	const usualCells = 60
+	for _, c := range []struct{ usual, odd, upToThree, fromFour string }{
+		{"1.5", "1,234", "1.5 rejected", "1.5 1234.0"},
+		{"1,5", "1.234", "1.5 rejected", "1.5 1234.0"},
+		{"1,5e-3", "1.234", "0.0015 rejected", "0.0015 1234"},
+		{"1.234", "1,234", "1.234 rejected", "1.234 1,234"}, // two notations: the column stays text
+		{"01/02/2025", "13/01/2025", "question", "2025-02-01 2025-01-13"},
+	} {
+		for n, want := range map[int]string{1: c.upToThree, 2: c.upToThree, 3: c.upToThree, 4: c.fromFour} {
+			for _, at := range []int{0, usualCells / 2, usualCells} {
+				cells := slices.Insert(slices.Repeat([]string{c.usual}, usualCells), at, slices.Repeat([]string{c.odd}, n)...)
+				d, _ := decideByChunks(t, slices.Collect(slices.Chunk(cells, 16)), convert.Target{Guarded: true})
+				got := "question"
+				if d.Question == nil {
+					got = convertCell(t, d, c.usual) + " " + convertCell(t, d, c.odd)
+				}
+				if got != want {
+					t.Errorf("%d of %q at row %d among %q: %s, want %s", n, c.odd, at, c.usual, got, want)
+				}
+			}
+		}
+	}
+}
+
+// convertCell returns the value of a cell under a decision, or "rejected".
+func convertCell(t *testing.T, d convert.Decision, cell string) string {
+	p := &convert.Plan{Types: []schema.Type{d.Type}, Forms: []convert.Form{d.Form}, Fields: []int{0}, Width: 1}
+	out := convert.NewConverter(p, nil, nil).Convert(chunkOfColumns(t, [][]string{{cell}}), nil)
+	if len(out.Rejects) > 0 {
+		return "rejected"
+	}
+	return out.Batch.Cols[0].Value(0).String()
 }
 
 func FuzzSieveMissesNoValue(f *testing.F) {

@@ -385,7 +385,7 @@ func TestFunctionsAgainstTwin(t *testing.T) {
 			l, typ := drawLayout(r), argTypes[r.IntN(len(argTypes))]
 			s, err := window.Resolve(d.Name, typ, number(r, d), drawFrame(r, l.desc))
 			if err != nil {
-				continue // a distance beyond the type is only for frames by value
+				t.Fatalf("%s of %s over %+v: %v", d.Name, typ, s.Frame, err)
 			}
 
 			s.IgnoreNulls, s.FromLast = d.Nulls && r.IntN(2) == 0, d.Name == "nth_value" && r.IntN(2) == 0
@@ -406,6 +406,7 @@ func TestFunctionsAgainstTwin(t *testing.T) {
 func TestAggregatesAgainstTwin(t *testing.T) {
 	r := rand.New(rand.NewPCG(2, 1))
 	for _, d := range aggregate.Functions() {
+		checked := 0
 		for _, typ := range argTypes {
 			for _, distinct := range []bool{false, d.Distinct} {
 				var params []schema.Value
@@ -432,12 +433,16 @@ func TestAggregatesAgainstTwin(t *testing.T) {
 					}
 					args = append(args, l.values(f)...)
 					l.check(t, &s, args)
+					checked++
 					if r.IntN(4) == 0 {
 						s.StatesOnly = true
 						l.check(t, &s, args)
 					}
 				}
 			}
+		}
+		if checked == 0 {
+			t.Errorf("%s was never checked", d.Name)
 		}
 	}
 

@@ -10,6 +10,7 @@ import (
 
 	"github.com/assaydb/assay/ingest/advise"
 	"github.com/assaydb/assay/ingest/infer"
+	"github.com/assaydb/assay/ingest/stored"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/plural"
@@ -59,7 +60,7 @@ func (c *conversion) withCommand(e *errs.Error, fixes map[string]string) error {
 	default:
 		first = "to keep the rejected records, " + mend + "; without them, "
 	}
-	if had := acceptedIn(c.replacedDeliveries(c.ld.snapshot())); remaining > 0 && len(remedy.Alterations) == 0 &&
+	if had := stored.AcceptedRows(c.replacedDeliveries(c.ld.snapshot())); remaining > 0 && len(remedy.Alterations) == 0 &&
 		losesMany(had-(records-remaining), had) {
 		first, remaining = fmt.Sprintf("first %s, since its good records are too few to replace the period's %s; then ",
 			mend, plural.Count(had, "row")), 0
@@ -125,7 +126,7 @@ func (ld *load) alterTemplate(remedy *advise.Remedy) {
 func (c *conversion) adviseWiderTypes(r *Receipt) {
 	for _, a := range c.diagnosis.Remedy(r.RecordsIn).Alterations {
 		if !a.Add {
-			r.warn("column %q rejected values that another type would hold; to load them, run: %s",
+			r.Warn("column %q rejected values that another type would hold; to load them, run: %s",
 				a.Column, a.Command(c.target.Table))
 		}
 	}
@@ -157,7 +158,7 @@ func (c *conversion) adviseRetypes(r *Receipt) {
 		r.Warnings = slices.DeleteFunc(r.Warnings, func(w string) bool { // the advice that was just followed
 			return strings.Contains(w, strconv.Quote(a.Column)) && strings.Contains(w, "declare")
 		})
-		r.warn("column %q is already text, so the declared notation changed nothing; to convert it, run: %s",
+		r.Warn("column %q is already text, so the declared notation changed nothing; to convert it, run: %s",
 			a.Column, a.Command(table))
 	}
 }

@@ -26,7 +26,7 @@ func (ld *load) inheritFromAmended(ctx context.Context, snap *catalog.Snapshot, 
 	}
 
 	var err error
-	if ld.amended, err = ld.loader.readReceipt(ctx, d); err != nil {
+	if ld.amended, err = ld.loader.receipts().Read(ctx, d); err != nil {
 		return err
 	}
 
@@ -88,12 +88,4 @@ func (ld *load) inheritCellOptions(was *dialect.Dialect) {
 		declared.Decimal = ","
 	}
 	ld.req.Options.FillFrom(&declared)
-}
-
-// addAmendments adds the delivery's live corrections to its receipt.
-func (r *Receipt) addAmendments(snap *catalog.Snapshot, d *catalog.Delivery) {
-	r.Amended, r.AmendedBy = snap.Amended(d), nil
-	for _, a := range snap.Amendments(d.ID) {
-		r.AmendedBy = append(r.AmendedBy, a.ID)
-	}
 }

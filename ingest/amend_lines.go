@@ -5,11 +5,10 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
-	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/ingest/reject"
+	"github.com/assaydb/assay/ingest/stored"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/loss"
 	"github.com/assaydb/assay/storage/errs"
@@ -19,29 +18,13 @@ import (
 // Each amendment lists the lines that it corrects in its receipt. A line is open unless a live amendment lists it, so a
 // revert reopens it without any bookkeeping, and the catalog needs nothing that earlier releases lack.
 
-// rejectedLines is the number of records that may correct the delivery.
-func (r *Receipt) rejectedLines() int64 { return max(r.RejectLines, r.Rejected) }
-
-func (r *Receipt) origin() *reject.Origin {
-	ownsName := slices.ContainsFunc(r.Columns, func(c ReceiptColumn) bool {
-		return strings.EqualFold(c.Name, dialect.ErrorColumn)
-	})
-	origin := &reject.Origin{Dialect: &r.Dialect, Header: r.HeaderLine, Labeled: r.Amends != nil && !ownsName}
-	for _, c := range r.Columns {
-		if base, _ := schema.SplitCompanionName(c.Name); base == "" {
-			origin.Width++
-		}
-	}
-	return origin
-}
-
 func (l *Loader) readAmendments(ctx context.Context, deliveries []*catalog.Delivery) (reject.Amendments, error) {
 	var all reject.Amendments
 	for _, d := range deliveries {
 		if d.RecordsIn == 0 {
 			continue
 		}
-		r, err := l.receiptOrSummary(ctx, d)
+		r, err := l.receipts().ReadOrSummary(ctx, d)
 		if err != nil {
 			return nil, err
 		}
@@ -82,7 +65,7 @@ func (c *conversion) checkAmended(ctx context.Context, snap *catalog.Snapshot) e
 // checkAmendedCount refuses more corrections than there are open lines: the excess would be new records.
 func (c *conversion) checkAmendedCount(others []*catalog.Delivery) error {
 	a := c.ld.amended
-	open := a.rejectedLines()
+	open := a.RejectedLines()
 	for _, other := range others {
 		open -= other.Lines()
 	}
@@ -115,11 +98,11 @@ func (c *conversion) tieCorrections(ctx context.Context, others []*catalog.Deliv
 		warnUnchecked("did not record which lines it corrected", earlier[i].ID)
 	}
 
-	d, err := l.find(a.DeliveryID)
+	d, err := stored.Find(l.cfg.Catalog.Snapshot(), a.DeliveryID)
 	if err != nil {
 		return err
 	}
-	rejects, err := l.openRejects(ctx, d)
+	rejects, err := l.receipts().OpenRejects(ctx, d)
 	if loss.Confirmed(err) {
 		warnUnchecked("has lost its rejects", d.ID)
 		return nil
@@ -128,7 +111,7 @@ func (c *conversion) tieCorrections(ctx context.Context, others []*catalog.Deliv
 	}
 	defer rejects.Close()
 
-	lines, warnings, err := c.corrections.Tie(rejects, a.origin(), earlier)
+	lines, warnings, err := c.corrections.Tie(rejects, a.Origin(), earlier)
 	c.corrected = lines
 	c.target.Warnings = append(c.target.Warnings, warnings...)
 	return err

@@ -4,12 +4,13 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"io"
-	"slices"
 	"time"
 
 	"github.com/assaydb/assay/ingest/infer"
+	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/ingest/reject"
+	"github.com/assaydb/assay/ingest/source"
+	"github.com/assaydb/assay/ingest/stored"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/erasure"
 	"github.com/assaydb/assay/raft/pieces"
@@ -44,15 +45,6 @@ type AlteredPart struct {
 
 	// Open returns the delivery's rows after the statement, in any order, with the table's columns.
 	Open func(context.Context) (rows func(context.Context) (*batch.Batch, error), end func() error, err error)
-}
-
-// ReceiptChange records a statement that changed a delivery's rows after the load.
-type ReceiptChange struct {
-	ID   schema.ID `json:"id"`
-	Kind string    `json:"kind"`
-	At   time.Time `json:"at"`
-	Gone int64     `json:"deleted_rows"`
-	*StatementNote
 }
 
 // changeID derives the change's ID from the idempotency key, if there is one.
@@ -107,13 +99,13 @@ func (l *Loader) change(ctx context.Context, a *Alteration) (*catalog.Change, er
 		ID:        a.changeID(),
 		Table:     a.Table.ID,
 		Kind:      a.Kind,
-		Statement: truncate(a.digestComment()+l.cfg.WithoutLiterals(a.Text), catalog.MaxStatementBytes),
-		By:        truncate(a.By, catalog.MaxReasonBytes),
+		Statement: source.Truncate(a.digestComment()+l.cfg.WithoutLiterals(a.Text), catalog.MaxStatementBytes),
+		By:        source.Truncate(a.By, catalog.MaxReasonBytes),
 		Rows:      a.Rows,
 	}}
 	snap := cmp.Or(a.Snapshot, l.cfg.Catalog.Snapshot())
-	note := ReceiptChange{
-		ID: rows.Change.ID, Kind: a.Kind, StatementNote: newNote(l.cfg.WithoutLiterals(a.Text), a.By),
+	note := receipt.Change{
+		ID: rows.Change.ID, Kind: a.Kind, StatementNote: receipt.NewNote(l.cfg.WithoutLiterals(a.Text), a.By),
 	}
 	var versions []*version
 	for _, p := range a.Parts {
@@ -130,7 +122,7 @@ func (l *Loader) change(ctx context.Context, a *Alteration) (*catalog.Change, er
 		}
 		if v.query != nil && snap.Level() >= catalog.LevelKinds {
 			v.basis = snap.BasisFor(d, p.Hits)
-		} else if hasShelves(snap, d) {
+		} else if stored.HasShelves(snap, d) {
 			v.basis = snap.BasisFor(d, currentSegments(snap, d))
 		}
 		versions = append(versions, v)
@@ -241,7 +233,7 @@ func (l *Loader) findChange(id schema.ID, err error) (*catalog.Change, bool) {
 // rewrite describes the new version of a delivery.
 type rewrite struct {
 	Delivery schema.ID                    `json:"delivery"`
-	Change   ReceiptChange                `json:"change"`
+	Change   receipt.Change               `json:"change"`
 	Forms    map[string]*infer.ColumnForm `json:"forms,omitempty"`   // of the columns that were read again
 	Screens  bool                         `json:"screens,omitempty"` // a row may get the identifier of an erased person
 	Cold     bool                         `json:"cold,omitempty"`
@@ -266,9 +258,9 @@ func errErasedSubject(rows int64) error {
 // describe turns the receipt of the new rows into that of the new version.
 func (rw *rewrite) describe(r, original *Receipt, old *catalog.Delivery, table *schema.Table) {
 	rw.Change.At = r.LoadedAt
-	r.inherit(original, rw.Change)
+	r.Inherit(original, rw.Change)
 	if original.Record != nil {
-		r.Record = new(original.recordFor(old, table)) // its columns may have been renamed
+		r.Record = new(original.RecordFor(old, table)) // its columns may have been renamed
 	}
 	for name, form := range rw.Forms {
 		r.Columns[table.Column(name)].Form = form
@@ -287,11 +279,11 @@ func (ld *load) stageFinal(ctx context.Context, kind string, sealed *storage.Sea
 func (l *Loader) rewriteDelivery(
 	ctx context.Context, table *schema.Table, rw rewrite, rows storage.Stream,
 ) (*catalog.Rewrite, error) {
-	old, err := l.find(rw.Delivery)
+	old, err := stored.Find(l.cfg.Catalog.Snapshot(), rw.Delivery)
 	if err != nil {
 		return nil, err
 	}
-	original, err := l.receiptOrSummary(ctx, old)
+	original, err := l.receipts().ReadOrSummary(ctx, old)
 	if err != nil {
 		return nil, err
 	}
@@ -331,45 +323,12 @@ func (l *Loader) rewriteDelivery(
 	}, nil
 }
 
-// inherit turns r into the receipt of a rewritten delivery. The facts about the original upload are preserved.
-func (r *Receipt) inherit(was *Receipt, c ReceiptChange) {
-	now := *was
-	now.DeliveryID, now.Accepted, now.Segments = r.DeliveryID, r.Accepted, r.Segments
-	for i := range r.Columns {
-		for j := range was.Columns {
-			if was.Columns[j].Name == r.Columns[i].Name {
-				r.Columns[i].Form = was.Columns[j].Form
-				if k := slices.IndexFunc(was.Columns[j].Evidence, provesPoint); k >= 0 {
-					r.Columns[i].Evidence = was.Columns[j].Evidence[k : k+1]
-				}
-			}
-		}
-	}
-
-	now.Columns, now.Duplicate, now.Comparison = r.Columns, false, nil
-	now.Deleted += c.Gone
-	now.Changes = append(now.Changes[:len(now.Changes):len(now.Changes)], c)
-	*r = now
-}
-
 // copyRejects copies a delivery's rejects file into the draft of its new version.
 func (l *Loader) copyRejects(ctx context.Context, old *catalog.Delivery, draft *storage.Draft) error {
 	if old.Rejected == 0 {
 		return nil
 	}
-	return l.copySideFile(ctx, old, reject.FileName, draft)
-}
-
-func (l *Loader) copySideFile(ctx context.Context, old *catalog.Delivery, name string, draft *storage.Draft) error {
-	from, err := l.openSideFile(ctx, old, name)
-	if err != nil {
-		return err
-	}
-	defer from.Close()
-	return draft.File(name, func(out io.Writer) error {
-		_, err := io.Copy(out, from)
-		return err
-	})
+	return l.receipts().CopyFile(ctx, old, reject.FileName, draft)
 }
 
 // RevertChange restores every delivery that a statement changed.

@@ -2,15 +2,13 @@ package ingest
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
-	"io"
-	"slices"
 	"time"
 
-	"github.com/assaydb/assay/ingest/coverage"
 	"github.com/assaydb/assay/ingest/infer"
+	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/ingest/reject"
+	"github.com/assaydb/assay/ingest/stored"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/errs"
@@ -56,23 +54,23 @@ func (c *conversion) commitDraft(ctx context.Context) (*Receipt, error) {
 	}
 	failpoint.Hit("load/read-back")
 
-	receipt := c.receipt()
-	receipt.addSegments(segments, c.target.Table)
-	c.warnOfMaskedColumns(receipt)
-	if err := c.checkList(ctx, receipt); err != nil {
+	r := c.receipt()
+	r.AddSegments(segments, c.target.Table)
+	c.warnOfMaskedColumns(r)
+	if err := c.checkList(ctx, r); err != nil {
 		return nil, err
 	}
-	hold := c.screen.Scrub(c.judge(ctx, receipt))
-	receipt.scrub(c.lines, c.target.Table)
+	hold := c.screen.Scrub(c.judge(ctx, r))
+	r.Scrub(c.lines, c.target.Table)
 	if c.rejects.Count > 0 {
 		if err := c.draft.File(reject.FileName, c.rejects.CopyTo); err != nil {
 			return nil, fmt.Errorf("store rejects: %w", err)
 		}
 	}
-	if err := c.draft.File(receiptFile, storedReceipt{receipt, c.tests}.encode); err != nil {
+	if err := c.draft.File(receipt.FileName, receipt.File{Receipt: r, Tests: c.tests}.Encode); err != nil {
 		return nil, err
 	}
-	if err := markBreaches(c.draft, receipt); err != nil {
+	if err := receipt.MarkBreaches(c.draft, r); err != nil {
 		return nil, err
 	}
 	failpoint.Hit("load/side-files")
@@ -98,26 +96,11 @@ func (c *conversion) commitDraft(ctx context.Context) (*Receipt, error) {
 		return nil, err
 	}
 	c.reportPhase(PhaseCommit)
-	receipt, err = ld.propose(ctx, c.target, sealed, receipt, hold)
+	r, err = ld.propose(ctx, c.target, sealed, r, hold)
 	if refusal := c.withdrawIfOvertaken(ctx, checkedAt); refusal != nil {
 		return nil, refusal
 	}
-	return receipt, err
-}
-
-// markBreaches adds the file by which coverage knows an unusual delivery.
-func markBreaches(draft *storage.Draft, r *Receipt) error {
-	if len(r.breaches()) == 0 {
-		return nil
-	}
-
-	var checks []string
-	for _, d := range r.breaches() {
-		if !slices.Contains(checks, d.Check) {
-			checks = append(checks, d.Check)
-		}
-	}
-	return draft.File(coverage.BreachFile, func(w io.Writer) error { return json.NewEncoder(w).Encode(checks) })
+	return r, err
 }
 
 // propose commits the delivery, or holds it for approval if hold gives a reason. After a lost response it consults the
@@ -131,7 +114,7 @@ func (ld *load) propose(
 
 	cmd := ld.command(target, r, sealed.Segments)
 	describeFiles(&cmd.Delivery, target.Table, sealed)
-	if err := ld.loader.checkStillUntyped(ctx, cmd.Table); err != nil {
+	if err := ld.loader.receipts().CheckStillUntyped(ctx, cmd.Table); err != nil {
 		return nil, err
 	}
 	if err := ld.screenAgain(ctx, target.Table, cmd); err != nil {
@@ -178,7 +161,7 @@ func (ld *load) propose(
 
 // acknowledge completes the receipt of a committed delivery once it meets the ack level.
 func (ld *load) acknowledge(ctx context.Context, d *catalog.Delivery, r *Receipt) (*Receipt, error) {
-	r.fromCatalog(d)
+	r.SetCommit(d)
 	if err := ld.awaitDurableCommit(ctx, d); err != nil {
 		return nil, err
 	}
@@ -218,26 +201,13 @@ func (ld *load) proposeCommit(ctx context.Context, cmd *catalog.CommitDelivery) 
 
 // delivery builds the catalog record, except for the details of its files.
 func (ld *load) delivery(target *infer.Target, r *Receipt) catalog.Delivery {
-	return catalog.Delivery{
-		ID: ld.id, Table: target.Table.ID, Source: r.Source, Period: r.Period, Named: ld.req.named(), SHA256: r.SHA256,
-		Options: ld.options,
-		Append:  ld.req.Mode == ModeAppend || !ld.req.Amends.IsZero(), Amends: ld.req.Amends, BytesIn: r.BytesIn,
-		RecordsIn: r.RecordsIn, WideLines: r.WideLines, Accepted: r.Accepted, Rejected: r.Rejected,
-		Excluded: r.Excluded, Screened: ld.screened(target.Table),
-		Blank: r.Blank, Header: r.Header, LoadedAt: r.LoadedAt.UnixMicro(),
-		Upkeep: catalog.Upkeep{
-			Export:     ld.exportPeriod(),
-			Reinstates: target.Table.HasKey() && (ld.req.reinstates() || ld.inserts != nil),
-		},
-		Ledger: catalog.Ledger{
-			Text:     r.Ledger.Text,
-			Accepted: r.Ledger.Accepted,
-			Rejected: r.Ledger.Rejected,
-			Skipped:  r.Ledger.Skipped,
-			Preamble: r.Preamble,
-			Trailer:  r.Trailer,
-		},
-	}
+	d := r.Delivery(target.Table.ID)
+	d.Options, d.Amends = ld.options, ld.req.Amends
+	d.Append = ld.req.Mode == ModeAppend || !ld.req.Amends.IsZero()
+	d.Screened = ld.screened(target.Table)
+	d.Export = ld.exportPeriod()
+	d.Reinstates = target.Table.HasKey() && (ld.req.reinstates() || ld.inserts != nil)
+	return d
 }
 
 // describeFiles adds the sizes and checksums of the sealed files to a delivery.
@@ -266,7 +236,7 @@ func (ld *load) findCommitted(err error) (*catalog.Delivery, bool) {
 	defer tick.Stop()
 
 	for {
-		if d, err := ld.loader.find(ld.id); err == nil {
+		if d, err := stored.Find(ld.loader.cfg.Catalog.Snapshot(), ld.id); err == nil {
 			return d, true
 		}
 		if e := errs.As(err); e == nil || e.Code != "outcome-unknown" {

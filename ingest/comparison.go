@@ -10,31 +10,14 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/ingest/source"
+	"github.com/assaydb/assay/ingest/stored"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/measure"
 	"github.com/assaydb/assay/storage/plural"
 	"github.com/assaydb/assay/storage/schema"
 )
-
-// Comparison compares a delivery with its source's previous period.
-type Comparison struct {
-	Delivery    schema.ID    `json:"delivery_id"` // the earlier delivery; zero if that was only rehearsed
-	Period      string       `json:"period"`
-	Rows        int64        `json:"rows"`
-	Differences []Difference `json:"differences"` // breaches of the table's checks
-}
-
-// Difference is one breach of a check.
-type Difference struct {
-	Check  string `json:"check"` // rows, nulls, codes, range, scale, zeros; unit, median; replaced_...
-	Column string `json:"column,omitempty"`
-	Test   string `json:"test,omitempty"`   // of a unit or median
-	Period string `json:"period,omitempty"` // with which that test was compared
-	Before string `json:"before"`
-	Now    string `json:"now"`
-	Text   string `json:"text"`
-}
 
 const (
 	maxPeriodsBack = 12  // how many periods to search for a previous delivery
@@ -44,16 +27,12 @@ const (
 	mixedTestsWidths = 100 // by how many widths the values of all tests together may leave their range
 )
 
-func (r *Receipt) breaches() []Difference {
-	return slices.Concat(r.Losses, cmp.Or(r.Comparison, &Comparison{}).Differences)
-}
-
 // judge adds the comparisons to a receipt and returns the reason to hold the delivery, if any.
 func (c *conversion) judge(ctx context.Context, r *Receipt) (hold string) {
 	snap := c.ld.snapshot()
 	checks, _, err := ChecksOf(snap, c.target.Table.ID)
 	if err != nil {
-		r.warn("the table's checks could not be read, so the default ones were used; set them again")
+		r.Warn("the table's checks could not be read, so the default ones were used; set them again")
 	}
 	c.compareWithPrevious(ctx, snap, checks, r)
 	if p := c.ld.req.part; p != nil && r.Rehearsal {
@@ -68,13 +47,13 @@ func (c *conversion) judge(ctx context.Context, r *Receipt) (hold string) {
 	case !c.ld.req.Amends.IsZero(): // if held, it would leave its lines open, and a second one could double them
 	case checks.HoldWarnings:
 		for _, warning := range r.Warnings {
-			reasons = append(reasons, r.withoutCells(warning)) // more people see the reason than the file's lines
+			reasons = append(reasons, r.WithoutCells(warning)) // more people see the reason than the file's lines
 		}
 	case checks.OnBreach == "hold":
 		if c.ld.wide.unmapped != "" && c.measured.Value != 0 { // it would fill its slot without one result
 			reasons = append(reasons, c.ld.wide.unmapped)
 		}
-		for _, d := range r.breaches() {
+		for _, d := range r.Breaches() {
 			isNewer := d.Check == scaleCheck || d.Check == zerosCheck && !c.target.Table.Protected
 			if !isNewer { // than the table's choice
 				reasons = append(reasons, d.Text)
@@ -87,7 +66,7 @@ func (c *conversion) judge(ctx context.Context, r *Receipt) (hold string) {
 	if len(reasons) == 0 && c.ld.req.isRolling() {
 		return c.ld.req.part.heldFor
 	}
-	return truncate(strings.Join(reasons, "; "), catalog.MaxReasonBytes)
+	return source.Truncate(strings.Join(reasons, "; "), catalog.MaxReasonBytes)
 }
 
 // compareWithPrevious compares a delivery with its source's other periods. A failure to do so is only a warning.
@@ -97,13 +76,13 @@ func (c *conversion) compareWithPrevious(ctx context.Context, snap *catalog.Snap
 		if r.Comparison, err = c.compareColumns(ctx, snap, checks, prev, r); err != nil {
 			c.ld.loader.cfg.Logger.Warn("cannot compare delivery with the previous period",
 				"delivery", c.ld.id, "with", prev.id(), "error", err)
-			r.warn("the delivery was not compared with the previous period, whose receipt could not be read")
+			r.Warn("the delivery was not compared with the previous period, whose receipt could not be read")
 		}
 	}
 
 	found, nearest := c.compareTests(ctx, snap, r)
 	if r.Comparison = cmp.Or(r.Comparison, nearest); r.Comparison != nil {
-		r.Comparison.Differences = append(append([]Difference{}, found...), r.Comparison.Differences...)
+		r.Comparison.Differences = append(append([]receipt.Difference{}, found...), r.Comparison.Differences...)
 	}
 	if p := c.ld.req.part; c.ld.req.isRolling() {
 		// When its months are loaded again to be held together, they no longer see one another.
@@ -119,20 +98,20 @@ func (c *conversion) compareWithPrevious(ctx context.Context, snap *catalog.Snap
 	all := r.Comparison.Differences
 	for _, d := range all[:min(len(all), maxDifferences)] {
 		if period := cmp.Or(d.Period, r.Comparison.Period); d.Test != "" && d.Period == "" {
-			r.warn("%s", d.Text)
+			r.Warn("%s", d.Text)
 		} else {
-			r.warn("%s (compared with period %s)", d.Text, period)
+			r.Warn("%s (compared with period %s)", d.Text, period)
 		}
 	}
 	if more := len(all) - maxDifferences; more > 0 {
-		r.warn("the receipt's comparison lists %s", plural.Count(more, "further difference"))
+		r.Warn("the receipt's comparison lists %s", plural.Count(more, "further difference"))
 	}
 }
 
 // compareColumns compares the number of rows, and each column as a whole.
 func (c *conversion) compareColumns(
 	ctx context.Context, snap *catalog.Snapshot, checks Checks, prev *pastPeriod, r *Receipt,
-) (*Comparison, error) {
+) (*receipt.Comparison, error) {
 	ld, table := c.ld, c.target.Table
 	before, err := prev.receipt(ctx, ld.loader)
 	if err != nil {
@@ -144,21 +123,14 @@ func (c *conversion) compareColumns(
 		is = was
 	} else if !ld.req.replaces() && r.Period != "" { // a part of a period: what counts is the total
 		was = prev.rows
-		is += acceptedIn(snap.Slot(table.ID, r.Source, r.Period))
+		is += stored.AcceptedRows(snap.Slot(table.ID, r.Source, r.Period))
 	}
 
 	differences := &comparer{checks: checks, before: before, now: r, codes: c.totals.Profile.Values()}
 	differences.measure, _ = measure.Of(snap, table)
 	differences.table, differences.sample = table, &c.sample
 	differences.older = c.receiptsBefore(ctx, snap, r, prev)
-	return &Comparison{Delivery: prev.id(), Period: prev.name, Rows: was, Differences: differences.all(was, is)}, nil
-}
-
-func truncate(s string, most int) string {
-	if len(s) <= most {
-		return s
-	}
-	return string(source.TrimPartialRune([]byte(s[:most-3]))) + "..."
+	return &receipt.Comparison{Delivery: prev.id(), Period: prev.name, Rows: was, Differences: differences.all(was, is)}, nil
 }
 
 // comparer collects the differences between two receipts.
@@ -169,21 +141,21 @@ type comparer struct {
 	measure     measure.Columns
 	table       *schema.Table
 	sample      *valueSample
-	out         []Difference
+	out         []receipt.Difference
 
 	older iter.Seq[*Receipt] // of the periods before the previous one, latest first
 }
 
-func (c *comparer) add(d Difference) {
+func (c *comparer) add(d receipt.Difference) {
 	if len(c.out) < maxDifferences {
 		c.out = append(c.out, d)
 	}
 }
 
-func (c *comparer) all(rowsBefore, rowsNow int64) []Difference {
-	c.out = []Difference{}
+func (c *comparer) all(rowsBefore, rowsNow int64) []receipt.Difference {
+	c.out = []receipt.Difference{}
 	c.rows(rowsBefore, rowsNow)
-	earlier := map[string]*ReceiptColumn{}
+	earlier := map[string]*receipt.Column{}
 	for i := range c.before.Columns {
 		earlier[strings.ToLower(c.before.Columns[i].Name)] = &c.before.Columns[i]
 	}
@@ -211,20 +183,20 @@ func (c *comparer) rows(was, is int64) {
 		return
 	}
 	if change := float64(is-was) / float64(was); math.Abs(change) > c.checks.RowsChange && !c.usualRows(is) {
-		c.add(Difference{
+		c.add(receipt.Difference{
 			Check: "rows", Before: strconv.FormatInt(was, 10), Now: strconv.FormatInt(is, 10),
 			Text: fmt.Sprintf("%d rows, %d before (%+.0f %%)", is, was, 100*change),
 		})
 	}
 }
 
-func (c *comparer) nulls(old, col *ReceiptColumn) {
+func (c *comparer) nulls(old, col *receipt.Column) {
 	if c.checks.NullsChange == 0 || c.before.Accepted == 0 || c.now.Accepted == 0 {
 		return
 	}
 	was, is := float64(old.Nulls)/float64(c.before.Accepted), float64(col.Nulls)/float64(c.now.Accepted)
 	if math.Abs(is-was) > c.checks.NullsChange && !c.usualNulls(col.Name, is) {
-		c.add(Difference{
+		c.add(receipt.Difference{
 			Check: "nulls", Column: col.Name, Before: percent(was), Now: percent(is),
 			Text: fmt.Sprintf("column %q is NULL in %s of the rows, %s before", col.Name, percent(is), percent(was)),
 		})
@@ -233,7 +205,7 @@ func (c *comparer) nulls(old, col *ReceiptColumn) {
 
 func percent(share float64) string { return strconv.FormatFloat(100*share, 'f', 1, 64) + " %" }
 
-func (c *comparer) newCodes(old, col *ReceiptColumn, seen []string) {
+func (c *comparer) newCodes(old, col *receipt.Column, seen []string) {
 	// Where the table names its test column, only that has codes. Units are checked per test.
 	isOther := c.measure.Test != "" && col.Name != c.measure.Test || col.Name == c.measure.Unit
 	if !c.checks.NewCodes || len(old.Codes) == 0 || seen == nil || isOther {
@@ -274,13 +246,13 @@ func (c *comparer) newCodes(old, col *ReceiptColumn, seen []string) {
 		text += fmt.Sprintf(" and %d more", more)
 	}
 
-	c.add(Difference{
+	c.add(receipt.Difference{
 		Check: "codes", Column: col.Name, Before: fmt.Sprintf("%d distinct", old.Codes.Len()), Now: text,
 		Text: fmt.Sprintf("column %q has values that it did not have before: %s", col.Name, text),
 	})
 }
 
-func (c *comparer) ranges(old, col *ReceiptColumn, sample []float64) {
+func (c *comparer) ranges(old, col *receipt.Column, sample []float64) {
 	if !c.checks.Ranges || old.Min == "" || col.Min == "" {
 		return
 	}
@@ -310,7 +282,7 @@ func (c *comparer) ranges(old, col *ReceiptColumn, sample []float64) {
 		return
 	}
 
-	c.add(Difference{
+	c.add(receipt.Difference{
 		Check: "range", Column: col.Name, Before: old.Min + " to " + old.Max, Now: col.Min + " to " + col.Max,
 		Text: fmt.Sprintf("column %q ranges from %s to %s, %s to %s before",
 			col.Name, col.Min, col.Max, old.Min, old.Max),
@@ -326,7 +298,7 @@ func shrank(lo, hi, from, to float64, values int64) bool {
 	return bothFell && (values >= manyValues || values >= fewValues && to < lo)
 }
 
-func bounds(c *ReceiptColumn) (lo, hi float64, ok bool) {
+func bounds(c *receipt.Column) (lo, hi float64, ok bool) {
 	lo, err := strconv.ParseFloat(c.Min, 64)
 	if err != nil {
 		return 0, 0, false

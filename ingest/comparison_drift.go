@@ -5,7 +5,6 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"io"
 	"math"
 	"slices"
 	"strconv"
@@ -13,6 +12,8 @@ import (
 
 	"github.com/assaydb/assay/ingest/calendar"
 	"github.com/assaydb/assay/ingest/drift"
+	"github.com/assaydb/assay/ingest/receipt"
+	"github.com/assaydb/assay/ingest/stored"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -24,35 +25,26 @@ const (
 	maxPastRows       = 4_000_000 // of one such delivery
 )
 
-// storedReceipt is the content of a receipt file. The summary is no part of a Receipt, so no client ever gets it, and
-// it ends with the rows that it describes when a statement rewrites the delivery.
-type storedReceipt struct {
-	*Receipt
-	Tests *drift.Summary `json:"test_summary,omitempty"`
-}
-
-func (s storedReceipt) encode(w io.Writer) error { return json.NewEncoder(w).Encode(s) }
-
 // compareTests compares each test of the delivery with the nearest period of its source that has the test. It returns
 // the nearest period too.
 func (c *conversion) compareTests(
 	ctx context.Context, snap *catalog.Snapshot, r *Receipt,
-) (found []Difference, nearest *Comparison) {
+) (found []receipt.Difference, nearest *receipt.Comparison) {
 	if c.tests = c.totals.Tests.Summary(); c.tests == nil {
 		return nil, nil
 	}
 	if c.tests.Overflow {
-		r.warn("the file has more than %d pairs of test and unit; the others were not checked", drift.MaxSeries)
+		r.Warn("the file has more than %d pairs of test and unit; the others were not checked", drift.MaxSeries)
 	}
 
 	past := &pastTests{loader: c.ld.loader, snap: snap, columns: c.tests.Columns}
 	periods, judge := c.otherPeriods(snap, r), drift.NewJudge(c.tests)
 	if len(periods) > 0 {
-		nearest = &Comparison{Delivery: periods[0][0].ID, Period: periods[0][0].Period, Rows: acceptedIn(periods[0])}
+		nearest = &receipt.Comparison{Delivery: periods[0][0].ID, Period: periods[0][0].Period, Rows: stored.AcceptedRows(periods[0])}
 	}
 	for _, earlier := range c.rehearsedTests(r, periods) {
 		judge.Compare(earlier.receipt.Period, []*drift.Summary{earlier.tests})
-		nearest = cmp.Or(nearest, &Comparison{Period: earlier.receipt.Period, Rows: earlier.receipt.Accepted})
+		nearest = cmp.Or(nearest, &receipt.Comparison{Period: earlier.receipt.Period, Rows: earlier.receipt.Accepted})
 	}
 	for _, deliveries := range periods {
 		if judge.Settled() {
@@ -61,7 +53,7 @@ func (c *conversion) compareTests(
 		summaries, err := past.summaries(ctx, deliveries)
 		if err != nil {
 			c.ld.loader.cfg.Logger.Warn("cannot compare the tests of a delivery", "delivery", c.ld.id, "error", err)
-			r.warn("the tests were not compared with period %s, which could not be read", deliveries[0].Period)
+			r.Warn("the tests were not compared with period %s, which could not be read", deliveries[0].Period)
 		}
 		judge.Compare(deliveries[0].Period, summaries)
 	}
@@ -134,7 +126,7 @@ func (p *pastTests) summaries(ctx context.Context, deliveries []*catalog.Deliver
 
 // summary reads the rows of a delivery that has none: it is older than the declaration, or was rewritten since.
 func (p *pastTests) summary(ctx context.Context, d *catalog.Delivery) (*drift.Summary, error) {
-	f, err := p.loader.openSideFile(ctx, d, receiptFile)
+	f, err := p.loader.receipts().OpenFile(ctx, d, receipt.FileName)
 	if err != nil {
 		return nil, err
 	}
@@ -169,14 +161,14 @@ func (p *pastTests) scan(ctx context.Context, d *catalog.Delivery) (*drift.Summa
 	if profile == nil {
 		return nil, nil
 	}
-	if err := p.loader.readRows(ctx, table, ids, liveSegments(p.snap, d, maxPastRows), profile.Add); err != nil {
+	if err := p.loader.rows().Read(ctx, table, ids, stored.LiveSegments(p.snap, d, maxPastRows), profile.Add); err != nil {
 		return nil, err
 	}
 	return profile.Summary(), nil
 }
 
-func describeFinding(f drift.Finding, t *schema.Table, columns drift.Columns) Difference {
-	d := Difference{Test: f.Now.Test, Period: f.Period}
+func describeFinding(f drift.Finding, t *schema.Table, columns drift.Columns) receipt.Difference {
+	d := receipt.Difference{Test: f.Now.Test, Period: f.Period}
 	if f.NewUnit() {
 		d.Check, d.Column = "unit", t.Columns[t.ColumnByID(columns.Unit)].Name
 		d.Before, d.Now = f.Before.Unit, f.Now.Unit

@@ -12,6 +12,7 @@ import (
 
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/drift"
+	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/measure"
 	"github.com/assaydb/assay/raft/tables"
@@ -142,7 +143,7 @@ func TestFindingsHoldADelivery(t *testing.T) {
 		"")
 	got := r.wantFindings("source=A&period=2025-02", resultLines("GLU", 30, 5.5, "mg/dL"),
 		"GLU median 99>5.5 since 2025-01")
-	if got.State != ingest.StateHeld || !strings.Contains(got.HeldFor, `test "GLU"`) {
+	if got.State != receipt.StateHeld || !strings.Contains(got.HeldFor, `test "GLU"`) {
 		t.Errorf("state %q, held for %q", got.State, got.HeldFor)
 	}
 	r.wantFindings("source=A&period=2025-03", resultLines("GLU", 31, 99, "mg/dL"), "") // what is held is not the past

@@ -4,6 +4,7 @@ import (
 	"regexp"
 	"strings"
 
+	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/ingest/sink"
 )
 
@@ -41,7 +42,7 @@ func namesUnit(column string) bool {
 }
 
 // holdsIdentifiers reports whether new values are the rule in a text column, as far as the earlier periods tell.
-func (c *comparer) holdsIdentifiers(old, col *ReceiptColumn) bool {
+func (c *comparer) holdsIdentifiers(old, col *receipt.Column) bool {
 	if old.Name == c.measure.Test {
 		return false
 	}
@@ -70,7 +71,7 @@ func (c *comparer) holdsIdentifiers(old, col *ReceiptColumn) bool {
 }
 
 // codesOf returns the codes of the column with a name, if it has any.
-func codesOf(columns []ReceiptColumn, name string) (codes sink.CodeSet) {
+func codesOf(columns []receipt.Column, name string) (codes sink.CodeSet) {
 	for _, col := range columns {
 		if col.Name == name {
 			return col.Codes
@@ -81,7 +82,7 @@ func codesOf(columns []ReceiptColumn, name string) (codes sink.CodeSet) {
 
 // countsOn reports whether an integer column looks like a running number: it has moved up, and is about as wide as it
 // was. Another unit would have stretched it.
-func (c *comparer) countsOn(old, col *ReceiptColumn) bool {
+func (c *comparer) countsOn(old, col *receipt.Column) bool {
 	if !col.Type.IsInteger() || col.Name == c.measure.Value {
 		return false
 	}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strconv"
 
+	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/subject"
@@ -46,9 +47,9 @@ func (p *padding) width() int {
 }
 
 func (c *comparer) lostZeros(column string) {
-	was, now := cmp.Or(c.before.Record, &StoredRecord{}).PaddedTo, c.sample.identifiers
+	was, now := cmp.Or(c.before.Record, &receipt.StoredRecord{}).PaddedTo, c.sample.identifiers
 	if !now.hasZeros && 0 < now.shortest && now.shortest < was {
-		c.add(Difference{
+		c.add(receipt.Difference{
 			Check: zerosCheck, Column: column, Before: strconv.Itoa(was), Now: strconv.Itoa(now.shortest),
 			Text: fmt.Sprintf("the numbers in column %q had %d digits and have lost their leading zeros, so they "+
 				"name other patients; export the file again, and do not save it from a spreadsheet", column, was),

@@ -5,6 +5,7 @@ import (
 	"iter"
 
 	"github.com/assaydb/assay/ingest/calendar"
+	"github.com/assaydb/assay/ingest/stored"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/schema"
@@ -24,7 +25,7 @@ func storedPeriod(slot []*catalog.Delivery) *pastPeriod {
 	if len(slot) == 0 {
 		return nil
 	}
-	return &pastPeriod{name: slot[0].Period, rows: acceptedIn(slot), stored: slot[0]}
+	return &pastPeriod{name: slot[0].Period, rows: stored.AcceptedRows(slot), stored: slot[0]}
 }
 
 func (p *pastPeriod) id() schema.ID {
@@ -38,7 +39,7 @@ func (p *pastPeriod) receipt(ctx context.Context, l *Loader) (*Receipt, error) {
 	if p.stored == nil {
 		return p.rehearsed, nil
 	}
-	return l.readReceipt(ctx, p.stored)
+	return l.receipts().Read(ctx, p.stored)
 }
 
 // periodBefore finds the latest period of r's source before another, as it will be when r is loaded, or nil.
@@ -137,11 +138,4 @@ func latestOf(snap *catalog.Snapshot, table uint32, source string) *pastPeriod {
 		return past
 	}
 	return &pastPeriod{name: latest.Period, stored: latest}
-}
-
-func acceptedIn(deliveries []*catalog.Delivery) (rows int64) {
-	for _, d := range deliveries {
-		rows += d.Accepted
-	}
-	return rows
 }

@@ -6,7 +6,9 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/ingest/slots"
+	"github.com/assaydb/assay/ingest/stored"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/plural"
 	"github.com/assaydb/assay/storage/schema"
@@ -35,15 +37,15 @@ func (c *conversion) replacedDeliveries(snap *catalog.Snapshot) (all []*catalog.
 func losesMany(lost, of int64) bool { return 2*lost > of || lost > 2 && 10*lost > of }
 
 // losses compares the file with the deliveries that it replaces.
-func (c *conversion) losses(ctx context.Context, snap *catalog.Snapshot, old []*catalog.Delivery) (all []Difference) {
+func (c *conversion) losses(ctx context.Context, snap *catalog.Snapshot, old []*catalog.Delivery) (all []receipt.Difference) {
 	add := func(check string, before, now int64, format string, args ...any) {
-		all = append(all, Difference{
+		all = append(all, receipt.Difference{
 			Check: check, Before: strconv.FormatInt(before, 10), Now: strconv.FormatInt(now, 10),
 			Text: fmt.Sprintf(format, args...),
 		})
 	}
 
-	if was, is := acceptedIn(old), c.totals.Rows; losesMany(was-is, was) {
+	if was, is := stored.AcceptedRows(old), c.totals.Rows; losesMany(was-is, was) {
 		add("replaced_rows", was, is, "this file has %s, and replaces %d", plural.Count(is, "row"), was)
 	} else if lost, had := c.lostDays(ctx, snap, old); losesMany(lost, had) {
 		add("replaced_days", had, had-lost, "this file has no rows for %d of the %s in the delivery that it replaces",
@@ -79,7 +81,7 @@ func (c *conversion) lostDays(ctx context.Context, snap *catalog.Snapshot, old [
 		if d.SHA256 == c.ld.sha { // the same records, read in another zone or order
 			continue
 		}
-		err := c.ld.loader.readRows(ctx, table, []uint32{column.ID}, liveSegments(snap, d, maxPastRows), check.Observe)
+		err := c.ld.loader.rows().Read(ctx, table, []uint32{column.ID}, stored.LiveSegments(snap, d, maxPastRows), check.Observe)
 		if err != nil { // a damaged delivery must stay replaceable
 			c.ld.loader.cfg.Logger.Warn("cannot read the days of a replaced delivery", "delivery", d.ID, "error", err)
 		}
@@ -92,13 +94,13 @@ func (c *conversion) lostDays(ctx context.Context, snap *catalog.Snapshot, old [
 func (l *Loader) countEdits(ctx context.Context, deliveries []*catalog.Delivery) int64 {
 	edits := map[schema.ID]bool{}
 	for _, d := range deliveries {
-		if d.Options == statementOptions() && d.Accepted > 0 {
+		if d.Options == stored.StatementOptions() && d.Accepted > 0 {
 			edits[d.ID] = true
 		}
 		if d.Changed.IsZero() {
 			continue
 		}
-		r, err := l.decodeReceipt(ctx, d)
+		r, err := l.receipts().Decode(ctx, d)
 		if err != nil {
 			continue // its files are lost, and this load mends that
 		}

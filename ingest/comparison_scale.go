@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -17,11 +18,8 @@ const (
 	minScaleSteps  = 5 // a factor of 5.7
 )
 
-// Scale is the size of a column's median and upper quartile, in steps of √2. That is too coarse to tell of a cell.
-type Scale [2]int
-
 // scales returns the Scale of each column with enough fractions. Integers are mostly codes and numbers of things.
-func (s *valueSample) scales(r *Receipt) (all map[string]Scale) {
+func (s *valueSample) scales(r *Receipt) (all map[string]receipt.Scale) {
 	if s.offered < r.Accepted { // other nodes have converted the rest, which in a sorted file is of other tests
 		return nil
 	}
@@ -33,30 +31,23 @@ func (s *valueSample) scales(r *Receipt) (all map[string]Scale) {
 		slices.Sort(values)
 		steps := func(x float64) int { return int(math.Round(2 * math.Log2(x))) }
 		if all == nil {
-			all = map[string]Scale{}
+			all = map[string]receipt.Scale{}
 		}
-		all[c.Name] = Scale{steps(values[len(values)/2]), steps(values[3*len(values)/4])}
+		all[c.Name] = receipt.Scale{steps(values[len(values)/2]), steps(values[3*len(values)/4])}
 	}
 	return all
 }
 
-func (r *Receipt) scaleOf(column string) (s Scale, known bool) {
-	if r.Record != nil {
-		s, known = r.Record.Scales[column]
-	}
-	return s, known
-}
-
 // shift returns by how many steps a column has moved since the last period that has its Scale, or 0 if that is few.
 func (c *comparer) shift(column string) int {
-	now, known := c.now.scaleOf(column)
+	now, known := c.now.ScaleOf(column)
 	if !known || column == c.measure.Value { // each of its tests has checks of its own
 		return 0
 	}
-	before, known := c.before.scaleOf(column)
+	before, known := c.before.ScaleOf(column)
 	if !known && c.before.Accepted < sporadicRows {
 		for r := range c.older {
-			if before, known = r.scaleOf(column); known {
+			if before, known = r.ScaleOf(column); known {
 				break
 			}
 		}
@@ -69,9 +60,9 @@ func (c *comparer) shift(column string) int {
 	return (median + upper) / 2
 }
 
-func describeShift(column string, steps int) Difference {
+func describeShift(column string, steps int) receipt.Difference {
 	factor := strconv.FormatFloat(math.Exp2(math.Abs(float64(steps))/2), 'f', 0, 64)
-	d, how := Difference{Check: scaleCheck, Column: column, Before: "1", Now: factor}, "larger"
+	d, how := receipt.Difference{Check: scaleCheck, Column: column, Before: "1", Now: factor}, "larger"
 	if steps < 0 {
 		d.Before, d.Now, how = d.Now, d.Before, "smaller"
 	}

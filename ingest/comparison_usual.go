@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/assaydb/assay/ingest/calendar"
+	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -81,7 +82,7 @@ func (c *comparer) usualRows(now int64) bool {
 func (c *comparer) usualNulls(column string, share float64) bool {
 	alike := 0
 	for r := range c.older {
-		i := slices.IndexFunc(r.Columns, func(old ReceiptColumn) bool { return old.Name == column })
+		i := slices.IndexFunc(r.Columns, func(old receipt.Column) bool { return old.Name == column })
 		if i >= 0 && math.Abs(float64(r.Columns[i].Nulls)/float64(r.Accepted)-share) <= c.checks.NullsChange/2 {
 			alike++
 		}
@@ -94,7 +95,7 @@ var nines = regexp.MustCompile(`^9{3,}(\.[09]*)?$`)
 
 // onlyOutliers reports whether few values have left the old range. Some very ill patients stretch it, whereas another
 // unit moves many values. A placeholder such as 999 or -1 is no outlier.
-func (c *comparer) onlyOutliers(old, col *ReceiptColumn, sample []float64) bool {
+func (c *comparer) onlyOutliers(old, col *receipt.Column, sample []float64) bool {
 	lo, hi, _ := bounds(old)
 	from, to, _ := bounds(col)
 	if len(sample) == 0 || from < 0 && lo >= 0 || nines.MatchString(col.Max) {

@@ -145,7 +145,7 @@ func (ld *load) newConversion(file *dialect.File, target *infer.Target) (*conver
 		c.config.Select = ld.req.part.selector()
 	}
 	if ld.amended != nil {
-		c.corrections = reject.NewCorrections(file, target.Table, plan, ld.amended.rejectedLines())
+		c.corrections = reject.NewCorrections(file, target.Table, plan, ld.amended.RejectedLines())
 	}
 	if c.repeats = ld.sampleForRepeats(target); target.Table.HasKey() {
 		c.unshelved = supersede.NewSpool(ld.loader.cfg.TempDir, target.Table)

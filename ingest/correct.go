@@ -11,6 +11,7 @@ import (
 	"github.com/assaydb/assay/ingest/lifecycle"
 	"github.com/assaydb/assay/ingest/reject"
 	"github.com/assaydb/assay/ingest/source"
+	"github.com/assaydb/assay/ingest/stored"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
@@ -69,7 +70,7 @@ func (l *Loader) eachRow(
 	if err != nil {
 		return nil, err
 	}
-	rejects, err := l.openRejects(ctx, d)
+	rejects, err := l.receipts().OpenRejects(ctx, d)
 	if err != nil {
 		return nil, err
 	}
@@ -89,7 +90,7 @@ func (l *Loader) eachRow(
 
 // editorOf names the fields as an amendment will: by the delivery's own columns= and the source's mapping.
 func (l *Loader) editorOf(ctx context.Context, d *catalog.Delivery) (*reject.Editor, error) {
-	r, err := l.readReceipt(ctx, d)
+	r, err := l.receipts().Read(ctx, d)
 	if err != nil {
 		return nil, err
 	}
@@ -110,7 +111,7 @@ func (l *Loader) newEditor(d *catalog.Delivery, r *Receipt) (*reject.Editor, err
 	}
 
 	byPosition := r.HeaderLine == "" && r.Dialect.Format == "" && len(columns) == 0
-	return reject.NewEditor(r.origin(), func(name string, field int) string {
+	return reject.NewEditor(r.Origin(), func(name string, field int) string {
 		if byPosition && field < len(r.Columns) {
 			return r.Columns[field].Name
 		}
@@ -130,7 +131,7 @@ func (l *Loader) Correct(ctx context.Context, delivery schema.ID, edits []reject
 	if err != nil {
 		return nil, err
 	}
-	d, held, err := l.lookup(delivery)
+	d, held, err := stored.Lookup(l.cfg.Catalog.Snapshot(), delivery)
 	if err != nil {
 		return nil, err
 	}

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -33,21 +34,21 @@ func (l *Loader) DoubtfulDeliveries(ctx context.Context, t *schema.Table) ([]Dou
 	all := []Doubtful{}
 	for _, source := range slices.Sorted(maps.Keys(bySource)) {
 		deliveries := bySource[source]
-		notations, habits := make([]map[string]Notation, len(deliveries)), habitCounts{}
+		notations, habits := make([]map[string]receipt.Notation, len(deliveries)), habitCounts{}
 		for i, d := range deliveries {
-			r, err := l.decodeReceipt(ctx, d)
+			r, err := l.receipts().Decode(ctx, d)
 			if ctx.Err() != nil {
 				return nil, classify(ctx, ctx.Err())
 			} else if err != nil {
 				continue // the status reports lost files
 			}
-			notations[i] = r.notationsInUse(d, t)
+			notations[i] = notationsInUse(r, d, t)
 			if source != "" { // those without one may come from anyone
 				habits.add(notations[i])
 			}
 		}
 		for i, d := range deliveries {
-			if reasons := habits.doubts(notations[i]); len(reasons) > 0 && seenOf(snap, d) == nil {
+			if reasons := habits.doubts(notations[i]); len(reasons) > 0 && receipt.SeenOf(snap, d) == nil {
 				all = append(all, Doubtful{d.ID, d.Source, d.Period, reasons})
 			}
 		}
@@ -56,54 +57,54 @@ func (l *Loader) DoubtfulDeliveries(ctx context.Context, t *schema.Table) ([]Dou
 }
 
 // notationsInUse tells how the columns were read, by their present names. Following a declaration counts as one.
-func (r *Receipt) notationsInUse(d *catalog.Delivery, t *schema.Table) map[string]Notation {
-	used := r.notations(basisUnconfirmed)
-	for name, recorded := range cmp.Or(r.Record, &StoredRecord{}).Notation {
-		if recorded.Basis == basisDeclared && recorded.habit() == used[name].habit() {
+func notationsInUse(r *Receipt, d *catalog.Delivery, t *schema.Table) map[string]receipt.Notation {
+	used := r.Notations(receipt.BasisUnconfirmed)
+	for name, recorded := range cmp.Or(r.Record, &receipt.StoredRecord{}).Notation {
+		if recorded.Basis == receipt.BasisDeclared && habitOf(recorded) == habitOf(used[name]) {
 			used[name] = recorded
 		}
 	}
-	read := Receipt{Columns: r.Columns, Record: &StoredRecord{Habits: Habits{Notation: used}}}
-	return read.recordFor(d, t).Notation
+	read := Receipt{Columns: r.Columns, Record: &receipt.StoredRecord{Habits: receipt.Habits{Notation: used}}}
+	return read.RecordFor(d, t).Notation
 }
 
 // habit leaves out the thousands mark, which only large values show.
-func (n Notation) habit() string {
-	return Notation{Decimal: n.Decimal, DateFormat: n.DateFormat}.String()
+func habitOf(n receipt.Notation) string {
+	return receipt.Notation{Decimal: n.Decimal, DateFormat: n.DateFormat}.String()
 }
 
-func (n Notation) hasUndeclaredThousands() bool {
-	return n.Basis != basisDeclared && (n.Thousands == "." || n.Thousands == ",")
+func hasUndeclaredThousands(n receipt.Notation) bool {
+	return n.Basis != receipt.BasisDeclared && (n.Thousands == "." || n.Thousands == ",")
 }
 
 // habitCounts counts a source's deliveries by column and habit.
 type habitCounts map[string]map[string]int
 
-func (h habitCounts) add(notations map[string]Notation) {
+func (h habitCounts) add(notations map[string]receipt.Notation) {
 	for column, n := range notations {
 		if h[column] == nil {
 			h[column] = map[string]int{}
 		}
-		if !n.hasUndeclaredThousands() { // months that inherited a wrong one must not outvote the sound ones
-			h[column][n.habit()]++
+		if !hasUndeclaredThousands(n) { // months that inherited a wrong one must not outvote the sound ones
+			h[column][habitOf(n)]++
 		}
 	}
 }
 
-func (h habitCounts) doubts(notations map[string]Notation) (reasons []string) {
+func (h habitCounts) doubts(notations map[string]receipt.Notation) (reasons []string) {
 	for _, column := range slices.Sorted(maps.Keys(notations)) {
 		n, counts := notations[column], h[column]
 		others := slices.DeleteFunc(slices.Sorted(maps.Keys(counts)), func(habit string) bool {
-			return habit == n.habit() || counts[habit] < counts[n.habit()]
+			return habit == habitOf(n) || counts[habit] < counts[habitOf(n)]
 		})
 		switch {
-		case n.Basis == basisDeclared:
-		case n.hasUndeclaredThousands():
+		case n.Basis == receipt.BasisDeclared:
+		case hasUndeclaredThousands(n):
 			reasons = append(reasons, fmt.Sprintf("column %q was read with thousands=%s, which nobody declared",
 				column, n.Thousands))
 		case len(others) > 0:
 			reasons = append(reasons, fmt.Sprintf("column %q was read with %s, and with %s in others of its source",
-				column, n.habit(), others[0]))
+				column, habitOf(n), others[0]))
 		}
 	}
 	return reasons

@@ -11,6 +11,7 @@ import (
 
 	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/ingest/infer"
+	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/loss"
 	"github.com/assaydb/assay/storage/errs"
@@ -35,7 +36,7 @@ func (c *conversion) adoptEquivalent(ctx context.Context, snap *catalog.Snapshot
 			continue
 		}
 
-		before, err := ld.loader.readReceipt(ctx, d)
+		before, err := ld.loader.receipts().Read(ctx, d)
 		same := d.Removed == 0 && d.RecordsIn == c.reader.Counts.Records // all there is to compare if it is lost
 		if err == nil {
 			same = sameRows(before, c.receipt()) || ld.restatesLayout(c.file, d, before)
@@ -69,8 +70,8 @@ func sameRows(before, now *Receipt) bool {
 	a.Trailer, b.Trailer = nil, nil // the number of records covers it
 	sameDialect := reflect.DeepEqual(a, b)
 
-	return !slices.ContainsFunc(now.Columns, func(c ReceiptColumn) bool {
-		i := slices.IndexFunc(before.Columns, func(o ReceiptColumn) bool { return o.Name == c.Name })
+	return !slices.ContainsFunc(now.Columns, func(c receipt.Column) bool {
+		i := slices.IndexFunc(before.Columns, func(o receipt.Column) bool { return o.Name == c.Name })
 		if i < 0 {
 			return c.Nulls != now.Accepted
 		}
@@ -85,7 +86,7 @@ func sameRows(before, now *Receipt) bool {
 }
 
 // timeFormats returns the formats of dates and timestamps that were proven or declared for a column.
-func timeFormats(d dialect.Dialect, c ReceiptColumn) [2]string {
+func timeFormats(d dialect.Dialect, c receipt.Column) [2]string {
 	form := cmp.Or(c.Form, &infer.ColumnForm{})
 	return [2]string{cmp.Or(form.DateFormat, d.DateFormat), cmp.Or(form.TimestampFormat, d.TimestampFormat)}
 }
@@ -122,11 +123,11 @@ func (ld *load) distinguishReading(ctx context.Context, snap *catalog.Snapshot, 
 		return nil
 	}
 
-	before, err := ld.loader.receiptOrSummary(ctx, d)
+	before, err := ld.loader.receipts().ReadOrSummary(ctx, d)
 	if err != nil {
 		return err
 	}
-	grouped := slices.ContainsFunc(before.Columns, func(c ReceiptColumn) bool {
+	grouped := slices.ContainsFunc(before.Columns, func(c receipt.Column) bool {
 		return c.Form != nil && c.Form.Thousands != ""
 	})
 	was := &before.Dialect
@@ -181,7 +182,7 @@ func (ld *load) findIdentical(ctx context.Context, snap *catalog.Snapshot, t *sc
 			r.Rehearsal = ld.req.Rehearse
 		}
 		if r != nil && ld.readOtherwise && len(r.Changes) == 0 {
-			r.warn("the file was loaded with other options; to have it read anew, send it again after: "+
+			r.Warn("the file was loaded with other options; to have it read anew, send it again after: "+
 				"assay delivery revert %s", r.DeliveryID)
 		}
 		return r, err
@@ -199,7 +200,7 @@ func (ld *load) confirmDuplicate(ctx context.Context, d *catalog.Delivery, table
 	if err := ld.ensureDurable(ctx, d); err != nil {
 		return nil, err
 	}
-	return ld.loader.duplicateReceipt(ctx, d, table)
+	return ld.loader.receipts().Duplicate(ctx, d, table)
 }
 
 // restatesLayout reports whether the load differs from a delivery of the same bytes only by declaring the layout that

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/ingest/exclude"
+	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/ingest/reject"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/erasure"
@@ -37,16 +38,16 @@ func (l *Loader) FindMentions(
 	if screen == nil || len(d.Files) == 0 {
 		return m, nil
 	}
-	stored, err := l.decodeReceipt(ctx, d)
+	stored, err := l.receipts().Decode(ctx, d)
 	if loss.Confirmed(err) {
-		stored = l.summary(d)
+		stored = l.receipts().Summary(d)
 	} else if err != nil {
 		return m, err
 	}
 
 	lines := l.linesOf(screen, t, d, stored)
-	m.Receipt = stored.scrub(lines, t)
-	err = l.withRejects(ctx, d, func(rejects *reject.Reader) error {
+	m.Receipt = stored.Scrub(lines, t)
+	err = l.receipts().WithRejects(ctx, d, func(rejects *reject.Reader) error {
 		return rejects.Each(func(r *reject.Record) error {
 			if lines.Blank(r) {
 				m.Rejects++
@@ -71,29 +72,14 @@ func (l *Loader) linesOf(screen *exclude.Screen, t *schema.Table, d *catalog.Del
 	return lines
 }
 
-// withRejects calls read unless the delivery has no rejects, or has lost them.
-func (l *Loader) withRejects(ctx context.Context, d *catalog.Delivery, read func(*reject.Reader) error) error {
-	if _, ok := d.File(reject.FileName); !ok {
-		return nil
-	}
-	rejects, err := l.openRejects(ctx, d)
-	if loss.Confirmed(err) {
-		return nil
-	} else if err != nil {
-		return err
-	}
-	defer rejects.Close()
-	return read(rejects)
-}
-
 // RewriteWithout writes a live or held delivery anew, without the listed people. segments are those with its rows.
 // It serves clusters below catalog.LevelKinds; see PatchSegments.
 func (l *Loader) RewriteWithout(
 	ctx context.Context, list *erasure.List, t *schema.Table,
 	id schema.ID, segments []schema.Segment, c *catalog.Change,
 ) (written *catalog.Rewrite, err error) {
-	note := ReceiptChange{ID: c.ID, Kind: catalog.EraseKind, StatementNote: newNote("", c.By)}
-	err = l.scanRows(ctx, t, segments, func(rows storage.Stream) (err error) {
+	note := receipt.Change{ID: c.ID, Kind: catalog.EraseKind, StatementNote: receipt.NewNote("", c.By)}
+	err = l.rows().Stream(ctx, t, segments, func(rows storage.Stream) (err error) {
 		written, err = l.rewriteDelivery(ctx, t, rewrite{Delivery: id, Change: note, erases: list}, rows)
 		return err
 	})
@@ -110,9 +96,9 @@ func (ld *load) finishErased(
 	}
 	r.Comparison = was.Comparison // the file stays as unusual as it was
 	lines := ld.loader.linesOf(ld.screen(t), t, old, was)
-	r.scrub(lines, t)
+	r.Scrub(lines, t)
 
-	return cmp.Or(markBreaches(draft, r), ld.loader.withRejects(ctx, old, func(rejects *reject.Reader) error {
+	return cmp.Or(receipt.MarkBreaches(draft, r), ld.loader.receipts().WithRejects(ctx, old, func(rejects *reject.Reader) error {
 		return draft.File(reject.FileName, func(w io.Writer) error {
 			return rejects.Rewrite(w, func(r *reject.Record) { lines.Blank(r) })
 		})

@@ -5,11 +5,11 @@ import (
 	"errors"
 
 	"github.com/assaydb/assay/ingest/exclude"
+	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/erasure"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/expr"
-	"github.com/assaydb/assay/storage/plural"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -72,13 +72,9 @@ func (l *Loader) heldInPlaceOf(ctx context.Context, id schema.ID) schema.ID {
 	return id
 }
 
-func describeExcluded(n int64, noun string) string {
-	return plural.Count(n, noun) + " of erased people " + plural.Pick(n, "is", "are") + " left out"
-}
-
 // warnOfExcluded tells the author of a statement that not all of its rows were stored.
 func warnOfExcluded(ctx context.Context, rows int64) {
 	if rows > 0 {
-		expr.WarningsOf(ctx).Add(expr.Warning{Code: "erased-rows-excluded", Message: describeExcluded(rows, "row")})
+		expr.WarningsOf(ctx).Add(expr.Warning{Code: "erased-rows-excluded", Message: receipt.DescribeExcluded(rows, "row")})
 	}
 }

@@ -4,11 +4,11 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"io/fs"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/assaydb/assay/ingest/stored"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/loss"
 	"github.com/assaydb/assay/storage"
@@ -189,43 +189,11 @@ func (ld *load) proposeHealing(ctx context.Context, commit *catalog.CommitDelive
 		return nil, ld.explain(err)
 	}
 
-	d, err := ld.loader.find(ld.id)
+	d, err := stored.Find(ld.loader.cfg.Catalog.Snapshot(), ld.id)
 	if err != nil {
 		return nil, err
 	}
 	return ld.acknowledge(ctx, d, r)
-}
-
-// errEmptied reports a side file of an emptied delivery as lost; see loss.Confirmed.
-func errEmptied(d *catalog.Delivery) error {
-	return errs.New(errs.NotFound, "segment-lost", "a restore emptied delivery %s: %w", d.ID, fs.ErrNotExist).
-		WithHint("send its file again, or replace its slot")
-}
-
-// receiptOrSummary is readReceipt for work that can proceed if the receipt is lost.
-func (l *Loader) receiptOrSummary(ctx context.Context, d *catalog.Delivery) (*Receipt, error) {
-	r, err := l.readReceipt(ctx, d)
-	if loss.Confirmed(err) {
-		return l.summary(d), nil
-	}
-	return r, err
-}
-
-// summary returns the part of a receipt that the catalog records.
-func (l *Loader) summary(d *catalog.Delivery) *Receipt {
-	r := &Receipt{
-		DeliveryID: d.ID, Source: d.Source, Period: d.Period, SHA256: d.SHA256, BytesIn: d.BytesIn,
-		RecordsIn: d.RecordsIn, Accepted: d.Accepted, Rejected: d.Rejected, Deleted: d.Deleted, Excluded: d.Excluded,
-		Blank: d.Blank, Header: d.Header, Preamble: d.Ledger.Preamble, Trailer: d.Ledger.Trailer,
-		Ledger:   ByteLedger{d.Ledger.Text, d.Ledger.Accepted, d.Ledger.Rejected, d.Ledger.Skipped},
-		LoadedAt: time.UnixMicro(d.LoadedAt).UTC(), Columns: []ReceiptColumn{}, Segments: []ReceiptSegment{},
-		Warnings: []string{"the original receipt is unavailable; these counts come from the catalog"},
-	}
-	if t, ok := l.cfg.Catalog.Snapshot().TableByID(d.Table); ok {
-		r.Table = t.Name
-	}
-	r.fromCatalog(d)
-	return r
 }
 
 // proposeRevert reverts d. Reverting a healed delivery brings its lost version back, so that is reverted as well.
@@ -248,7 +216,7 @@ func (l *Loader) proposeRevert(ctx context.Context, d *catalog.Delivery) (catalo
 	if err != nil {
 		return res, err
 	}
-	lost, err := l.find(l.AfterMoves(ctx, original.Delivery.ID))
+	lost, err := stored.Find(l.cfg.Catalog.Snapshot(), l.AfterMoves(ctx, original.Delivery.ID))
 	if err != nil {
 		return res, err
 	}

@@ -6,17 +6,12 @@ import (
 	"slices"
 	"time"
 
+	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/failpoint"
 	"github.com/assaydb/assay/storage/schema"
-)
-
-// The states of a delivery that has never been live.
-const (
-	StateHeld     = "held"
-	StateRejected = "rejected"
 )
 
 // proposeHold stores the commit command in the catalog, to be applied on approval. Until then no index or total
@@ -51,7 +46,7 @@ func (ld *load) proposeHold(
 		return ld.confirmDuplicate(ctx, res.Delivery, r.Table)
 	}
 
-	r.State, r.HeldFor, r.CatalogIndex = StateHeld, reason, res.Index
+	r.State, r.HeldFor, r.CatalogIndex = receipt.StateHeld, reason, res.Index
 	ld.loader.cfg.Logger.Info("delivery held", "delivery", ld.id, "table", r.Table, "rows", r.Accepted,
 		"rejected", r.Rejected, "bytes", r.BytesIn)
 	return r, nil
@@ -79,7 +74,7 @@ func (l *Loader) checkApproval(ctx context.Context, delivery schema.ID) error {
 	if err := l.checkNoErasure(h.Delivery.Table); err != nil {
 		return err
 	}
-	if err := l.checkStillUntyped(ctx, h.NewDefinition()); err != nil {
+	if err := l.receipts().CheckStillUntyped(ctx, h.NewDefinition()); err != nil {
 		return err
 	}
 	if err := l.verifyHeld(ctx, h); err != nil {

@@ -5,7 +5,9 @@ import (
 	"crypto/sha256"
 
 	"github.com/assaydb/assay/ingest/infer"
+	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/ingest/sink"
+	"github.com/assaydb/assay/ingest/stored"
 	"github.com/assaydb/assay/ingest/supersede"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/pieces"
@@ -42,13 +44,10 @@ func (s *Statement) identity(id schema.ID) schema.Digest {
 	return sha256.Sum256([]byte("key\x00" + s.By + "\x00" + s.Key))
 }
 
-// statementOptions stands in for the options digest of rows that were never parsed.
-func statementOptions() schema.Digest { return sha256.Sum256([]byte("rows of a statement")) }
-
 // newStatement starts a load for a statement's rows.
 func (l *Loader) newStatement(table, source, period string) (*load, error) {
 	ld, err := l.newLoad(Request{Table: table, Source: source, Period: period, Mode: ModeAppend})
-	ld.options = statementOptions()
+	ld.options = stored.StatementOptions()
 	if err == nil {
 		ld.erased, err = l.erased.List(ld.snapshot())
 	}
@@ -109,12 +108,12 @@ func (l *Loader) Repeated(ctx context.Context, table string, s *Statement) (*Rec
 	}
 
 	probe := s.identity(schema.ID{})
-	d, ok := l.cfg.Catalog.Snapshot().Find(t.ID, catalog.Slot{}, probe, statementOptions())
+	d, ok := l.cfg.Catalog.Snapshot().Find(t.ID, catalog.Slot{}, probe, stored.StatementOptions())
 	if !ok || d.Removed != 0 {
 		return nil, nil
 	}
 
-	r, err := l.duplicateReceipt(ctx, d, t.Name)
+	r, err := l.receipts().Duplicate(ctx, d, t.Name)
 	if err == nil && r.Statement != nil && !s.madeNote(r.Statement) {
 		return nil, errs.New(errs.Meaning, "idempotency-key-reused",
 			"the key was used for another statement, which made delivery %s", d.ID).
@@ -146,12 +145,12 @@ func (ld *load) storeRows(
 		return nil, nil, err
 	}
 
-	r := ld.newReceipt(target, totals)
-	r.addSegments(segments, target.Table)
+	r := receipt.New(ld.identity(), target, totals)
+	r.AddSegments(segments, target.Table)
 	if err := complete(r, draft); err != nil {
 		return nil, nil, err
 	}
-	if err := draft.File(receiptFile, r.encode); err != nil {
+	if err := draft.File(receipt.FileName, r.Encode); err != nil {
 		return nil, nil, err
 	}
 

@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/ingest/infer"
+	"github.com/assaydb/assay/ingest/receipt"
+	"github.com/assaydb/assay/ingest/stored"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/pieces"
 	"github.com/assaydb/assay/storage"
@@ -89,7 +91,7 @@ func (ld *load) insertInPieces(
 		return nil, nil
 	}
 
-	r, sizes, err := ld.measure(ctx, t, sum.Segments)
+	r, sizes, err := ld.loader.receipts().Measure(ctx, ld.identity(), t, sum.Segments)
 	if err != nil {
 		return nil, err
 	}
@@ -98,7 +100,7 @@ func (ld *load) insertInPieces(
 	if err := ld.checkWrittenEntries(ctx, t, sum.Segments, r); err != nil {
 		return nil, err
 	}
-	sealed, err := ld.join(ctx, ld.id, t, nil, func(d *storage.Draft) error { return d.File(receiptFile, r.encode) })
+	sealed, err := ld.join(ctx, ld.id, t, nil, func(d *storage.Draft) error { return d.File(receipt.FileName, r.Encode) })
 	if err != nil {
 		return nil, err
 	}
@@ -171,8 +173,8 @@ func (ld *load) checkWrittenEntries(ctx context.Context, t *schema.Table, segmen
 		columns = append(columns, c.ID)
 	}
 	for _, seg := range segments {
-		seg.Parts = StoredParts(seg.Parts)
-		if err := ld.loader.readRows(ctx, t, columns, []schema.Segment{seg}, list.Add); err != nil {
+		seg.Parts = stored.AllParts(seg.Parts)
+		if err := ld.loader.rows().Read(ctx, t, columns, []schema.Segment{seg}, list.Add); err != nil {
 			return err
 		}
 	}

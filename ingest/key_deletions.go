@@ -6,7 +6,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/ingest/sink"
+	"github.com/assaydb/assay/ingest/stored"
 	"github.com/assaydb/assay/ingest/supersede"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage"
@@ -21,7 +23,7 @@ import (
 func leavingRows(snap *catalog.Snapshot, t *schema.Table, d *catalog.Delivery) supersede.Rows {
 	isList := t.Reference || t.OptOutList
 	return supersede.Rows{
-		Delivery: d, Segments: snap.RowsOf(d.ID), Outlasted: !isList && !isInserted(d) && !d.KeepsDeletions(),
+		Delivery: d, Segments: snap.RowsOf(d.ID), Outlasted: !isList && !stored.IsInserted(d) && !d.KeepsDeletions(),
 	}
 }
 
@@ -30,7 +32,7 @@ func (l *Loader) keepDeletions(
 	ctx context.Context, task *keyTask, c *supersede.Comparison, file *catalog.Delivery,
 ) (*catalog.CommitDelivery, error) {
 	t, d := task.Table.Def, catalog.DeletionsOf(file)
-	original, err := l.receiptOrSummary(ctx, file)
+	original, err := l.receipts().ReadOrSummary(ctx, file)
 	if err != nil {
 		return nil, err
 	}
@@ -57,7 +59,7 @@ func (l *Loader) keepDeletions(
 		}
 		d.Deleted = rowsOn(schema.Deleted, segments)
 		d.RecordsIn = d.Deleted
-		return draft.File(receiptFile, l.receiptOfDeletions(&d, original).encode)
+		return draft.File(receipt.FileName, l.receiptOfDeletions(&d, original).Encode)
 	})
 	if err != nil {
 		return nil, err
@@ -84,15 +86,13 @@ func rowsOn(shelf schema.Shelf, segments []schema.Segment) (rows int64) {
 
 // receiptOfDeletions keeps of the file's receipt only its name and the notation, which a retype needs.
 func (l *Loader) receiptOfDeletions(d *catalog.Delivery, file *Receipt) *Receipt {
-	r := l.summary(d)
+	r := l.receipts().Summary(d)
 	r.KeepsDeletions, r.FileName = true, file.FileName
 	r.Dialect, r.DecimalDeclared, r.Mapping = file.Dialect, file.DecimalDeclared, file.Mapping
-	r.Changes = slices.DeleteFunc(file.Changes, func(c ReceiptChange) bool { return c.Kind != catalog.RetypeKind })
+	r.Changes = slices.DeleteFunc(file.Changes, func(c receipt.Change) bool { return c.Kind != catalog.RetypeKind })
 	for _, c := range file.Columns {
-		kept := ReceiptColumn{Name: c.Name, Type: c.Type, Form: c.Form}
-		if i := slices.IndexFunc(c.Evidence, provesPoint); i >= 0 {
-			kept.Evidence = c.Evidence[i : i+1]
-		}
+		kept := receipt.Column{Name: c.Name, Type: c.Type, Form: c.Form}
+		kept.Evidence = c.ProofOfPoint()
 		r.Columns = append(r.Columns, kept)
 	}
 
@@ -123,7 +123,7 @@ func takeDeletionsBack(staying []*catalog.Delivery, arriving []supersede.Rows) (
 }
 
 // tellOfStatements adds to the receipt of a revert what has become of the statements that changed the file.
-func (r *Receipt) tellOfStatements(before, after *catalog.Snapshot, file *catalog.Delivery) {
+func tellOfStatements(r *Receipt, before, after *catalog.Snapshot, file *catalog.Delivery) {
 	if file.KeepsDeletions() {
 		r.Aftermath = []string{"its deleted results may count again; repeat the DELETE for those that should not"}
 		return

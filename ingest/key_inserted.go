@@ -1,6 +1,7 @@
 package ingest
 
 import (
+	"github.com/assaydb/assay/ingest/stored"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/plural"
@@ -11,11 +12,9 @@ import (
 
 const adviceOnInserted = "have a steward delete the inserted row of each, which has _source = ''"
 
-func isInserted(d *catalog.Delivery) bool { return d.Options == statementOptions() }
-
 // isForeign reports whether a delivery of another source may have the results of this one.
 func isForeign(d *catalog.Delivery, source string) bool {
-	return d.Source != source && (source == "" || isInserted(d))
+	return d.Source != source && (source == "" || stored.IsInserted(d))
 }
 
 func foreignTo(source string, live map[string][]*catalog.Delivery) (all []*catalog.Delivery) {

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/ingest/sink"
+	"github.com/assaydb/assay/ingest/stored"
 	"github.com/assaydb/assay/ingest/supersede"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
@@ -242,7 +243,7 @@ func (op *keyedCommands) addForeign(
 	if op.loader.recovering || req.Cause != supersede.Statement && !op.restores() {
 		return
 	}
-	inserts := slices.ContainsFunc(req.Arriving, func(rows supersede.Rows) bool { return isInserted(rows.Delivery) })
+	inserts := slices.ContainsFunc(req.Arriving, func(rows supersede.Rows) bool { return stored.IsInserted(rows.Delivery) })
 	if source == "" && !inserts {
 		return
 	}
@@ -273,7 +274,7 @@ func (op *keyedCommands) approveReused(ctx context.Context, task *keyTask) {
 			continue
 		}
 		if h, held := op.before.Held(c.Delivery); held {
-			if r, err := l.decodeReceipt(ctx, &h.Delivery); err == nil && r.Results != nil {
+			if r, err := l.receipts().Decode(ctx, &h.Delivery); err == nil && r.Results != nil {
 				task.told.Add(r.Results.Counts)
 			}
 			task.staleReceipt = task.staleReceipt || hasStatementSince(op.before, &h.Delivery)
@@ -309,7 +310,7 @@ func (op *keyedCommands) addExchange(req *supersede.Request, before, after []*ca
 		if d.Export != "" && !slices.Contains(req.Export, d.Export) { // its months arrive together
 			req.Export = append(req.Export, d.Export)
 		}
-		inserts := isInserted(d) && d.Changed.IsZero() && !op.before.References(d.ID)
+		inserts := stored.IsInserted(d) && d.Changed.IsZero() && !op.before.References(d.ID)
 		if inserts && len(d.Replaced) == 0 {
 			req.Cause = supersede.Statement
 		}

@@ -7,12 +7,12 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
 	"github.com/assaydb/assay/ingest/calendar"
 	"github.com/assaydb/assay/ingest/naming"
+	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/ingest/slots"
 	"github.com/assaydb/assay/ingest/supersede"
 	"github.com/assaydb/assay/raft/catalog"
@@ -23,15 +23,6 @@ import (
 
 // A load into a table with a key converts into a spool. Only when its turn has come does it compare the keys with
 // those of its source, write each row to its shelf, and write new versions of the deliveries that lose or regain rows.
-
-// Results is what a delivery did to the results of its source when it was loaded.
-type Results struct {
-	supersede.Counts
-	Reach   int      `json:"reach"`                 // in periods; -1 for all
-	From    string   `json:"looked_from,omitempty"` // it also looked at the periods of its dates
-	To      string   `json:"looked_to,omitempty"`
-	Periods []string `json:"periods"` // with whose deliveries it was compared
-}
 
 // keyCheck is one comparison of a load's keys.
 type keyCheck struct {
@@ -205,7 +196,7 @@ func (c *conversion) describeResults(r *Receipt) (hold string) {
 		return ""
 	}
 	r.LoadedAt = time.UnixMicro(check.loadedAt).UTC()
-	r.Results = &Results{Counts: check.Counts, Reach: schema.ReachAll, Periods: append([]string{}, check.Periods...)}
+	r.Results = &receipt.Results{Counts: check.Counts, Reach: schema.ReachAll, Periods: append([]string{}, check.Periods...)}
 	if p, ok := calendar.Parse(r.Period); ok && t.Key.Reach != schema.ReachAll {
 		r.Results.Reach = t.Key.Reach
 		r.Results.From, r.Results.To = p.Add(-t.Key.Reach).String(), p.Add(t.Key.Reach).String()
@@ -213,22 +204,22 @@ func (c *conversion) describeResults(r *Receipt) (hold string) {
 
 	key := strings.Join(t.KeyNames(), ", ")
 	if n := check.Repeated - check.Divided; losesMany(n, r.Accepted) {
-		r.Losses = append(r.Losses, r.lossOf("repeated_keys", n, "%d of %d rows do not count, because later rows of "+
+		r.AddLoss("repeated_keys", n, "%d of %d rows do not count, because later rows of "+
 			"this file have the same key (%s); if they are other results, the key needs more columns",
-			n, r.Accepted, key))
+			n, r.Accepted, key)
 	}
 	check.describeStatements(r)
 	if n := check.Divided; n > 0 {
-		r.Losses = append(r.Losses, r.lossOf("repeated_keys", n, "this export has results under dates of several "+
+		r.AddLoss("repeated_keys", n, "this export has results under dates of several "+
 			"months; the last line of each counts, which leaves out %s here; if they are other results, the key (%s) "+
-			"needs more columns", plural.Count(n, "row"), key))
+			"needs more columns", plural.Count(n, "row"), key)
 	}
 	if check.lacksSource {
-		r.warn("this file names no source, so its keys were not compared with any source's; if it has the results " +
+		r.Warn("this file names no source, so its keys were not compared with any source's; if it has the results " +
 			"of one, revert it and send it with source=")
 	}
 	if _, dated := calendar.Parse(r.Period); check.Outdated > 0 && !dated {
-		r.warn("files with a calendar period come first, and have other versions of %s; to amend them, send this "+
+		r.Warn("files with a calendar period come first, and have other versions of %s; to amend them, send this "+
 			"file with period= and mode=append", plural.Count(check.Outdated, "result"))
 	}
 	if check.Reused == 0 || c.ld.heals != nil || c.ld.loader.recovering {
@@ -241,44 +232,37 @@ func (c *conversion) describeResults(r *Receipt) (hold string) {
 		hold = fmt.Sprintf("this file brings back %s that may have been erased or deleted under another patient or "+
 			"key; approve the delivery if that is right", plural.Count(check.Revived, "result"))
 	}
-	r.warn("%s", hold)
+	r.Warn("%s", hold)
 	return hold
 }
 
 // describeStatements tells where the file meets the work of a DELETE, UPDATE or INSERT.
 func (check *keyCheck) describeStatements(r *Receipt) {
 	if n := check.StillDeleted; n > 0 {
-		text := describeStillDeleted(n)
+		text := receipt.DescribeStillDeleted(n)
 		if check.replaces || !check.rolls && 2*n > r.Accepted { // the sender may mean to start afresh
-			r.warn("%s", text)
+			r.Warn("%s", text)
 		} else { // a cumulative source repeats it for ever
 			r.Notes = append(r.Notes, text)
 		}
 	}
 	if d := check.OutrankedBy; d != nil {
-		r.warn("%s of this file stayed out, because of a DELETE in a file for %s that has since been reverted or "+
+		r.Warn("%s of this file stayed out, because of a DELETE in a file for %s that has since been reverted or "+
 			"replaced; if that DELETE only cleared a wrong period, have a steward revert delivery %s",
 			plural.Count(check.Outranked, "result"), cmp.Or(d.Export, d.Period), d.ID)
 	}
 	if n := check.Undeleted; n > 0 {
-		r.Losses = append(r.Losses, r.lossOf("undeleted", n, "this file brings back %s that a DELETE had removed; if "+
-			"that still applies, run the statement again", plural.Count(n, "result")))
+		r.AddLoss("undeleted", n, "this file brings back %s that a DELETE had removed; if "+
+			"that still applies, run the statement again", plural.Count(n, "result"))
 	}
 	if n := check.Overwritten; n > 0 {
-		r.Losses = append(r.Losses, r.lossOf("overwritten", n, "this file overwrites %s that an UPDATE has changed; "+
-			"if that still applies, run the statement again", plural.Count(n, "result")))
+		r.AddLoss("overwritten", n, "this file overwrites %s that an UPDATE has changed; "+
+			"if that still applies, run the statement again", plural.Count(n, "result"))
 	}
 	if n := check.AlsoInserted; n > 0 {
-		r.Losses = append(r.Losses, r.lossOf("also_inserted", n, "this file has %s that an INSERT has added too, and "+
-			"both rows count; %s", plural.Count(n, "result"), adviceOnInserted))
+		r.AddLoss("also_inserted", n, "this file has %s that an INSERT has added too, and "+
+			"both rows count; %s", plural.Count(n, "result"), adviceOnInserted)
 	}
-}
-
-func describeStillDeleted(n int64) string {
-	return fmt.Sprintf("this file repeats %s, which %s deleted; to bring a result back, send its line in a file of "+
-		"its own, for the latest period, with force=1 and mode=append; if the DELETE was a mistake, a steward can "+
-		"revert it, or the delivery in the state deletions if there is one",
-		plural.Count(n, "deleted result"), plural.Pick(n, "stays", "stay"))
 }
 
 // adviseOnDates takes the warning about rows outside the period. Known results keep their dates, and need none.
@@ -293,12 +277,6 @@ func (c *conversion) adviseOnDates(outside *slots.Outside, warning string) strin
 	}
 	warning, _, _ = strings.Cut(warning, ", or send each period")
 	return warning + "; if the source's files cover several months, revert this one and send it with exports=rolling"
-}
-
-// lossOf warns of a breach, and returns it.
-func (r *Receipt) lossOf(check string, rows int64, format string, args ...any) Difference {
-	r.warn(format, args...)
-	return Difference{Check: check, Before: "0", Now: strconv.FormatInt(rows, 10), Text: fmt.Sprintf(format, args...)}
 }
 
 // moveOthers writes the versions of the other deliveries.

@@ -9,6 +9,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/assaydb/assay/ingest/receipt"
+	"github.com/assaydb/assay/ingest/source"
 	"github.com/assaydb/assay/ingest/supersede"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/loss"
@@ -196,9 +198,9 @@ func (l *Loader) copySideFiles(ctx context.Context, d *catalog.Delivery, draft *
 		if loss.IsStatistics(name) {
 			continue
 		}
-		err := l.copySideFile(ctx, d, name, draft)
-		if loss.Confirmed(err) && name == receiptFile {
-			err = draft.File(name, l.summary(d).encode)
+		err := l.receipts().CopyFile(ctx, d, name, draft)
+		if loss.Confirmed(err) && name == receipt.FileName {
+			err = draft.File(name, l.receipts().Summary(d).Encode)
 		}
 		if err != nil {
 			return err
@@ -216,7 +218,7 @@ func (l *Loader) supersession(
 	rows.Expect = t.Version
 	rows.Change = catalog.Change{
 		ID: schema.NewID(), Table: t.ID, Kind: catalog.SupersedeKind, Statement: "results were superseded or restored",
-		By: truncate(l.caller(ctx).Principal().Name, catalog.MaxReasonBytes),
+		By: source.Truncate(l.caller(ctx).Principal().Name, catalog.MaxReasonBytes),
 	}
 	l.timestamp(ctx, rows, started)
 

@@ -47,7 +47,7 @@ func (c *conversion) proposeKey(ctx context.Context, snap *catalog.Snapshot, r *
 		ld.loader.cfg.Logger.Warn("cannot look for repeated results", "delivery", ld.id, "error", err)
 	}
 	if r.ProposedKey = key; rows > 0 {
-		r.warn("this file repeats at least %s of the source's other files, and each counts twice; to count a result "+
+		r.Warn("this file repeats at least %s of the source's other files, and each counts twice; to count a result "+
 			"once, have a steward check and run: ALTER TABLE %s ADD PRIMARY KEY (`%s`)",
 			plural.Count(rows, "result"), naming.QuoteTable(t), strings.Join(key, "`, `"))
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/assaydb/assay/ingest/stored"
 	"github.com/assaydb/assay/ingest/supersede"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/pieces"
@@ -52,11 +53,6 @@ func currentSegments(snap *catalog.Snapshot, d *catalog.Delivery) map[schema.ID]
 		current[s.ID] = !s.IsShelved()
 	}
 	return current
-}
-
-func hasShelves(snap *catalog.Snapshot, d *catalog.Delivery) bool {
-	return (d.Shelves || d.Borrows) &&
-		slices.ContainsFunc(snap.RowsOf(d.ID), func(s schema.Segment) bool { return s.IsShelved() })
 }
 
 // commitWithKeys commits a statement together with its tombstones. Its versions have their rows, but no receipts yet.
@@ -119,7 +115,7 @@ func (l *Loader) withTombstones(versions []*version, outcomes []keyOutcome) (all
 			if v == nil {
 				v = &version{inParts: true, rewrite: rewrite{Delivery: m.Original, Change: versions[0].rewrite.Change}}
 				v.basis.Patched, v.rewrite.Change.Gone = m.Basis.Patched, 0
-				if v.of, err = l.find(m.Original); err != nil {
+				if v.of, err = stored.Find(l.cfg.Catalog.Snapshot(), m.Original); err != nil {
 					return nil, err
 				}
 				all = append(all, v)

@@ -19,12 +19,12 @@ import (
 
 // OptOuts returns the platform's opt-out list for a table that obeys it; see roster.OptOuts.Set.
 func (l *Loader) OptOuts(ctx context.Context, today *catalog.Snapshot, t *schema.Table) (string, error) {
-	return l.optOuts.Set(ctx, l.readRows, today, l.policies.Policy(today), t)
+	return l.optOuts.Set(ctx, l.rows().Read, today, l.policies.Policy(today), t)
 }
 
 // ListCovers compares two versions of a list; see roster.Reader.Covers.
 func (l *Loader) ListCovers(ctx context.Context, all, some *catalog.Snapshot, list uint32, columns []uint32) bool {
-	return roster.Reader(l.readRows).Covers(ctx, all, some, list, columns)
+	return roster.Reader(l.rows().Read).Covers(ctx, all, some, list, columns)
 }
 
 // CheckListsSurvive refuses a new type for a column if an opt-out would no longer match it.
@@ -34,7 +34,7 @@ func (l *Loader) CheckListsSurvive(
 	if !c.Type.IsExact() || to.Class() != schema.ClassBytes || snap.Totals(t.ID).Rows == 0 {
 		return nil
 	}
-	return roster.Reader(l.readRows).CheckAsText(ctx, snap, l.policies.Policy(snap), t, c)
+	return roster.Reader(l.rows().Read).CheckAsText(ctx, snap, l.policies.Policy(snap), t, c)
 }
 
 // followList returns nil unless the table is a list of people.
@@ -49,7 +49,7 @@ func (ld *load) countEntries(ctx context.Context, change *roster.Change, t *sche
 	replaces := func(slot catalog.Slot) bool {
 		return req.replaces() && (!req.named() || slot.Source == req.Source && calendar.Same(slot.Period, req.Period))
 	}
-	if r.List, err = change.Compare(ctx, ld.loader.readRows, snap, ld.sender.Rights, replaces); err != nil {
+	if r.List, err = change.Compare(ctx, ld.loader.rows().Read, snap, ld.sender.Rights, replaces); err != nil {
 		if !loss.Confirmed(err) {
 			return err
 		}
@@ -57,7 +57,7 @@ func (ld *load) countEntries(ctx context.Context, change *roster.Change, t *sche
 		return nil
 	}
 	if ld.keepsList(t) {
-		r.List.Unmatched = change.Unmatched(ctx, ld.loader.readRows, snap, ld.sender.Rights)
+		r.List.Unmatched = change.Unmatched(ctx, ld.loader.rows().Read, snap, ld.sender.Rights)
 	}
 	return nil
 }
@@ -90,7 +90,7 @@ func (c *conversion) checkList(ctx context.Context, r *Receipt) error {
 		}
 	}
 	if r.List != nil {
-		r.describeList(c.list.Hides)
+		describeList(r, c.list.Hides)
 	}
 	return nil
 }
@@ -123,7 +123,7 @@ func (c *conversion) flawOfList(r *Receipt, removes bool) string {
 	return ""
 }
 
-func (r *Receipt) describeList(hides bool) {
+func describeList(r *Receipt, hides bool) {
 	text := fmt.Sprintf("entries of the list: %d added, %d removed", r.List.Added, r.List.Removed)
 	if r.List.Unmatched != nil {
 		text += fmt.Sprintf(", %d %s nobody", *r.List.Unmatched, plural.Pick(*r.List.Unmatched, "matches", "match"))
@@ -139,7 +139,7 @@ func (r *Receipt) describeList(hides bool) {
 	if advice == "" {
 		r.Notes = append(r.Notes, text)
 	} else {
-		r.warn("%s%s", text, advice)
+		r.Warn("%s%s", text, advice)
 	}
 }
 

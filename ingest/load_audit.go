@@ -35,7 +35,7 @@ func (l *Loader) audited(ctx context.Context, req *Request, load func() (*Receip
 
 	if action != nil && r != nil {
 		action.Rows, action.Bytes = r.Accepted, r.BytesIn
-		action.Source, action.Detail = r.Source, r.auditDetail(before)
+		action.Source, action.Detail = r.Source, auditDetail(r, before)
 		if r.Duplicate {
 			action.Rows, action.Detail = 0, "duplicate"
 		}
@@ -53,7 +53,7 @@ func (l *Loader) audited(ctx context.Context, req *Request, load func() (*Receip
 }
 
 // auditDetail gives the state of a load and what it changes about the table, which is nil if the load made it.
-func (r *Receipt) auditDetail(before *schema.Table) string {
+func auditDetail(r *Receipt, before *schema.Table) string {
 	if before == nil {
 		return r.State
 	}

@@ -12,12 +12,14 @@ import (
 	"github.com/assaydb/assay/ingest/attach"
 	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/ingest/distribute"
+	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/ingest/retype"
 	"github.com/assaydb/assay/ingest/roster"
 	"github.com/assaydb/assay/ingest/rows"
 	"github.com/assaydb/assay/ingest/sink"
 	"github.com/assaydb/assay/ingest/slots"
 	"github.com/assaydb/assay/ingest/source"
+	"github.com/assaydb/assay/ingest/stored"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/audit"
 	"github.com/assaydb/assay/raft/catalog"
@@ -215,3 +217,9 @@ func (l *Loader) checkLevel(ctx context.Context, level catalog.Level) error {
 	}
 	return l.cfg.Cluster.CheckLevel(ctx, level)
 }
+
+func (l *Loader) receipts() receipt.Reader {
+	return receipt.Reader{Store: l.cfg.Store, Snapshot: l.cfg.Catalog.Snapshot, WithoutLiterals: l.cfg.WithoutLiterals}
+}
+
+func (l *Loader) rows() stored.Rows { return stored.Rows{Store: l.cfg.Store} }

@@ -52,7 +52,7 @@ func (c *conversion) warnOfMaskedColumns(r *Receipt) {
 		return
 	}
 	for _, column := range c.ld.loader.unruledColumns(c.target.Table) {
-		r.warn("the table has masks or row policies, so its readers get NULL for the new column %q until an "+
+		r.Warn("the table has masks or row policies, so its readers get NULL for the new column %q until an "+
 			"administrator runs DROP MASK %s ON %s (`%[1]s`)", column.Name, access.NewColumnMask, c.target.Table.Name)
 	}
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/assaydb/assay/ingest/exclude"
 	"github.com/assaydb/assay/ingest/sink"
+	"github.com/assaydb/assay/ingest/stored"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/erasure"
 	"github.com/assaydb/assay/raft/loss"
@@ -111,7 +112,7 @@ func (l *Loader) PatchSegments(
 	var all []pieces.Piece[patchTask]
 	for _, b := range runner.Cut(l.cfg.Catalog.Snapshot(), segments, size) {
 		for i := range b.Segments {
-			b.Segments[i].Parts = StoredParts(b.Segments[i].Parts)
+			b.Segments[i].Parts = stored.AllParts(b.Segments[i].Parts)
 		}
 		all = append(all, pieces.Piece[patchTask]{
 			Input: patchTask{purpose, b.Segments}, Fresh: true, Bytes: b.Bytes, Near: b.Near,
@@ -135,16 +136,6 @@ func (l *Loader) PatchSegments(
 		return err
 	})
 	return replaced, damaged, cmp.Or(err, w.commit(ctx))
-}
-
-// StoredParts returns parts with which a scan reads all rows, as the file has them.
-func StoredParts(parts []schema.Part) (stored []schema.Part) {
-	for _, p := range parts {
-		stored = append(stored, schema.Part{
-			Delivery: p.StoredID(), Source: p.Source, Period: p.Period, Rows: p.Rows, Live: true,
-		})
-	}
-	return stored
 }
 
 func (l *Loader) patchPiece(ctx context.Context, task patchTask) (swaps []swapped, _ error) {
@@ -188,7 +179,7 @@ func (l *Loader) patchSegment(ctx context.Context, purpose Patching, seg schema.
 	}
 
 	sealed, err := ld.join(ctx, seg.Delivery, t, segment.LabelsOf(seg), func(draft *storage.Draft) error {
-		return l.scanRows(ctx, &flat, []schema.Segment{seg}, func(rows storage.Stream) error {
+		return l.rows().Stream(ctx, &flat, []schema.Segment{seg}, func(rows storage.Stream) error {
 			totals := sink.NewTotals(t)
 			rows = totals.Track(exclude.FromStored(purpose.List, t, rows, &totals.Excluded))
 			if err := draft.Write(ctx, partition, rows); err != nil {

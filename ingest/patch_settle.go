@@ -8,7 +8,9 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/ingest/exclude"
+	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/ingest/reject"
+	"github.com/assaydb/assay/ingest/stored"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/loss"
 	"github.com/assaydb/assay/raft/pieces"
@@ -49,7 +51,7 @@ func (l *Loader) settlePiece(ctx context.Context, task settleTask) (p catalog.Pa
 			own = append(own, *seg)
 		}
 	} else if h, held := snap.Held(task.Entry); held {
-		d, own = &h.Delivery, RowsOf(snap, task.Entry)
+		d, own = &h.Delivery, stored.Segments(snap, task.Entry)
 	} else {
 		return p, catalog.ErrSegmentsChanged(task.Entry)
 	}
@@ -64,7 +66,7 @@ func (l *Loader) settlePiece(ctx context.Context, task settleTask) (p catalog.Pa
 		if p.Files, err = l.trimStatistics(ctx, d, own, draft, successors); err != nil {
 			return err
 		}
-		if _, hasReceipt := d.File(receiptFile); !hasReceipt {
+		if _, hasReceipt := d.File(receipt.FileName); !hasReceipt {
 			return nil
 		}
 		return ld.reviseReceipt(ctx, snap, task, d, draft)
@@ -122,9 +124,9 @@ func (ld *load) reviseReceipt(
 	ctx context.Context, snap *catalog.Snapshot, task settleTask, d *catalog.Delivery, draft *storage.Draft,
 ) error {
 	l, t := ld.loader, task.Readings[0].Def
-	r, err := l.decodeReceipt(ctx, d)
+	r, err := l.receipts().Decode(ctx, d)
 	if loss.Confirmed(err) {
-		r = l.summary(d)
+		r = l.receipts().Summary(d)
 	} else if err != nil {
 		return err
 	}
@@ -139,21 +141,21 @@ func (ld *load) reviseReceipt(
 		}
 	}
 	if d.Added != 0 { // the rows of a held delivery were never live
-		r.Changes = append(r.Changes, ReceiptChange{
+		r.Changes = append(r.Changes, receipt.Change{
 			ID: erasureOf(snap, d), Kind: catalog.EraseKind, At: time.Now().UTC().Truncate(time.Microsecond),
 			Gone:          gone,
-			StatementNote: newNote("", task.By),
+			StatementNote: receipt.NewNote("", task.By),
 		})
 	}
-	r.followSegments(snap, d)
+	r.FollowSegments(snap, d)
 	r.Segments = nil
 
 	lines := l.linesOf(exclude.New(task.List, t, d.Source), t, d, r)
-	r.scrub(lines, t)
-	if err := draft.File(receiptFile, r.encode); err != nil || lines == nil {
+	r.Scrub(lines, t)
+	if err := draft.File(receipt.FileName, r.Encode); err != nil || lines == nil {
 		return err
 	}
-	return l.withRejects(ctx, d, func(rejects *reject.Reader) error {
+	return l.receipts().WithRejects(ctx, d, func(rejects *reject.Reader) error {
 		return draft.File(reject.FileName, func(w io.Writer) error {
 			return rejects.Rewrite(w, func(r *reject.Record) { lines.Blank(r) })
 		})
@@ -179,7 +181,7 @@ func (ld *load) measureAgain(
 		withSubject.Subject = t.Subject
 		t = &withSubject
 	}
-	now, _, err := ld.measure(ctx, t, RowsOf(snap, d.ID))
+	now, _, err := ld.loader.receipts().Measure(ctx, ld.identity(), t, stored.Segments(snap, d.ID))
 	if errs.Is(err, errs.Corrupt) && !isOutage(err) {
 		now = &Receipt{}
 	} else if err != nil {
@@ -191,14 +193,12 @@ func (ld *load) measureAgain(
 		if len(d.ColumnBytes) == len(r.Columns) {
 			at = t.ColumnByID(d.ColumnBytes[i].Column)
 		}
-		c := ReceiptColumn{Type: was.Type}
+		c := receipt.Column{Type: was.Type}
 		if at >= 0 && at < len(now.Columns) {
 			c = now.Columns[at]
 		}
 		c.Name, c.Form = was.Name, was.Form
-		if k := slices.IndexFunc(was.Evidence, provesPoint); k >= 0 {
-			c.Evidence = was.Evidence[k : k+1]
-		}
+		c.Evidence = was.ProofOfPoint()
 		r.Columns[i] = c
 	}
 	return nil

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/assaydb/assay/ingest/sink"
+	"github.com/assaydb/assay/ingest/stored"
 	"github.com/assaydb/assay/ingest/supersede"
 	"github.com/assaydb/assay/raft/access/permit"
 	"github.com/assaydb/assay/raft/catalog"
@@ -80,7 +81,7 @@ func (l *Loader) readPiece(
 	case from.Frames != nil:
 		return none, consume(readFrames(t, from.Frames))
 	case from.open == nil:
-		return none, consume(noRows)
+		return none, consume(stored.NoRows)
 	}
 	rows, end, err := from.open(ctx)
 	if err != nil {
@@ -162,7 +163,7 @@ func (l *Loader) writePart(ctx context.Context, task writeTask, rows storage.Str
 	t, rw := task.Table.Def, cmp.Or(task.Rewrite, &rewrite{Screens: true})
 	old := &catalog.Delivery{}
 	if task.Rewrite != nil {
-		if old, err = l.find(rw.Delivery); err != nil {
+		if old, err = stored.Find(l.cfg.Catalog.Snapshot(), rw.Delivery); err != nil {
 			return out, err
 		}
 	}

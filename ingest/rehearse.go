@@ -3,6 +3,7 @@ package ingest
 import (
 	"context"
 
+	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/ingest/sink"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/schema"
@@ -14,9 +15,9 @@ func (c *conversion) rehearse(ctx context.Context) (*Receipt, error) {
 	defer c.unshelved.Close()
 	defer c.ld.endKeyCheck()
 	partitions := sink.NewPartitionCounter(c.target.Table)
-	bounds := emptyBounds(c.target.Table)
+	bounds := receipt.EmptyBounds(c.target.Table)
 	count := func(b *batch.Batch) error {
-		widenBounds(bounds, b)
+		receipt.WidenBounds(bounds, b)
 		partitions.Add(b)
 		if c.unshelved != nil {
 			if err := c.unshelved.Add(b); err != nil {
@@ -43,13 +44,13 @@ func (c *conversion) rehearse(ctx context.Context) (*Receipt, error) {
 
 	r := c.receipt()
 	r.Rehearsal = true
-	r.setRanges([]schema.Segment{{Rows: c.totals.Rows, Bounds: bounds}}, c.target.Table)
+	r.SetRanges([]schema.Segment{{Rows: c.totals.Rows, Bounds: bounds}}, c.target.Table)
 	c.warnOfMaskedColumns(r)
 	if err := c.checkList(ctx, r); err != nil {
 		return nil, err
 	}
 	if hold := c.judge(ctx, r); hold != "" {
-		r.State, r.HeldFor = StateHeld, hold
+		r.State, r.HeldFor = receipt.StateHeld, hold
 	}
 	return r, c.rehearseCommit(r)
 }

@@ -29,7 +29,7 @@ func (l *Loader) EachReject(ctx context.Context, d *catalog.Delivery, fn func(Re
 	if lifecycle.IsRetired(l.cfg.Catalog.Snapshot(), d) {
 		return nil
 	}
-	rejects, err := l.openRejects(ctx, d)
+	rejects, err := l.receipts().OpenRejects(ctx, d)
 	if err != nil {
 		return err
 	}
@@ -62,7 +62,7 @@ func (l *Loader) streamRejects(
 		return nil, errs.New(errs.Gone, "purged", "period %q is retired, and its rejects with it", d.Period)
 	}
 
-	rejects, err := l.openRejects(ctx, d)
+	rejects, err := l.receipts().OpenRejects(ctx, d)
 	if err != nil {
 		return nil, err
 	}
@@ -74,17 +74,6 @@ func (l *Loader) streamRejects(
 		in.CloseWithError(err)
 	}()
 	return out, nil
-}
-
-func (l *Loader) openRejects(ctx context.Context, d *catalog.Delivery) (*reject.Reader, error) {
-	f, err := l.openSideFile(ctx, d, reject.FileName)
-	if errs.Is(err, errs.NotFound) && d.Rejected == 0 {
-		return reject.Empty(), nil
-	}
-	if err != nil {
-		return nil, err
-	}
-	return reject.NewReader(f)
 }
 
 func (l *Loader) resend(
@@ -100,6 +89,6 @@ func (l *Loader) resend(
 	}
 	return l.streamRejects(ctx, delivery, func(r *reject.Reader, w io.Writer) error {
 		wanted := func(rec *reject.Record) bool { return include(rec) && earlier.IsOpen(rec) }
-		return r.Resend(w, receipt.origin(), wanted)
+		return r.Resend(w, receipt.Origin(), wanted)
 	})
 }

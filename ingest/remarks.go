@@ -67,7 +67,7 @@ func (c *conversion) warnOfMissingResults(r *Receipt) {
 	t := c.target
 	for _, id := range []uint32{c.measured.Test, c.measured.Value} {
 		if i := t.Table.ColumnByID(id); i >= 0 && t.Fields[i] < 0 {
-			r.warn("without column %q, the rows of this file count as no results; name it with columns=",
+			r.Warn("without column %q, the rows of this file count as no results; name it with columns=",
 				t.Table.Columns[i].Name)
 		}
 	}
@@ -78,17 +78,17 @@ func (c *conversion) warnOfOtherUnits(r *Receipt) {
 	if c.ld.memory.previous == nil {
 		return
 	}
-	before, now := c.ld.memory.previous.subheadings(), r.subheadings()
+	before, now := subheadings(c.ld.memory.previous), subheadings(r)
 	for _, name := range slices.Sorted(maps.Keys(now)) {
 		if was, known := before[name]; known && !strings.EqualFold(was, now[name]) {
-			r.warn("the line below the header has changed for column %q, from %q to %q; if that is its unit, the "+
+			r.Warn("the line below the header has changed for column %q, from %q to %q; if that is its unit, the "+
 				"values cannot be compared with earlier ones", name, was, now[name])
 		}
 	}
 }
 
 // subheadings returns the skipped cells below each heading.
-func (r *Receipt) subheadings() map[string]string {
+func subheadings(r *Receipt) map[string]string {
 	cells := func(line string) []string {
 		reader := csv.NewReader(strings.NewReader(line))
 		reader.Comma, reader.LazyQuotes = rune(r.Dialect.Delimiter[0]), true

@@ -164,12 +164,12 @@ func (ld *load) remember(ctx context.Context, r *Receipt) {
 	const notRemembered = "the columns were not remembered, because "
 	for from := range columns {
 		if strings.HasPrefix(from, jsonscan.PathPrefix) {
-			r.warn(notRemembered + "paths are needed before the header is known; store them as a mapping")
+			r.Warn(notRemembered + "paths are needed before the header is known; store them as a mapping")
 			return
 		}
 	}
 	if req.Source == "" || len(ld.headings) == 0 {
-		r.warn(notRemembered + "that needs a source, and a file with a header")
+		r.Warn(notRemembered + "that needs a source, and a file with a header")
 		return
 	}
 
@@ -185,7 +185,7 @@ func (ld *load) remember(ctx context.Context, r *Receipt) {
 
 	body, err := json.Marshal(rememberedDocument{rememberedVersion, known[:min(len(known), maxRemembered)]})
 	if len(body) > maxRememberedBytes {
-		r.warn(notRemembered + "the header is too long; store them as a mapping")
+		r.Warn(notRemembered + "the header is too long; store them as a mapping")
 		return
 	}
 	if err == nil {
@@ -194,6 +194,6 @@ func (ld *load) remember(ctx context.Context, r *Receipt) {
 	}
 	if err != nil {
 		ld.loader.cfg.Logger.Warn("cannot remember the columns", "delivery", ld.id, "error", err)
-		r.warn(notRemembered + "the catalog did not answer; send them again with the next file")
+		r.Warn(notRemembered + "the catalog did not answer; send them again with the next file")
 	}
 }

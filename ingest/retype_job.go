@@ -8,14 +8,17 @@ import (
 	"slices"
 	"time"
 
+	"github.com/zeebo/xxh3"
+
 	"github.com/assaydb/assay/ingest/infer"
+	"github.com/assaydb/assay/ingest/receipt"
+	"github.com/assaydb/assay/ingest/source"
 	"github.com/assaydb/assay/raft/access/permit"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/pieces"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/loop"
 	"github.com/assaydb/assay/storage/schema"
-	"github.com/zeebo/xxh3"
 )
 
 // A retype goes in rounds, each of which rewrites what has been loaded during the one before. Once a round is short,
@@ -139,9 +142,9 @@ func (op *retyping) rewrite(ctx context.Context) (*catalog.ChangeSegments, error
 	change := catalog.Change{
 		ID: retypeID(ctx), Table: def.ID, Kind: catalog.RetypeKind, Rows: r.Rows,
 		Statement: fmt.Sprintf("%s%s to %s", retypePrefix(r.Column), r.From, r.To),
-		By:        truncate(op.req.By, catalog.MaxReasonBytes),
+		By:        source.Truncate(op.req.By, catalog.MaxReasonBytes),
 	}
-	note := ReceiptChange{ID: change.ID, Kind: change.Kind, StatementNote: newNote(change.Statement, change.By)}
+	note := receipt.Change{ID: change.ID, Kind: change.Kind, StatementNote: receipt.NewNote(change.Statement, change.By)}
 
 	var missing []*version
 	for _, d := range op.live {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/assaydb/assay/ingest/convert"
 	"github.com/assaydb/assay/ingest/dialect"
+	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/ingest/retype"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/schema"
@@ -43,18 +44,18 @@ func (op *retyping) notation(d *catalog.Delivery, r *Receipt) (n retype.Notation
 }
 
 // receiptColumn finds the column in a receipt, under the name that it had then. It is zero if it did not exist.
-func (op *retyping) receiptColumn(d *catalog.Delivery, r *Receipt) ReceiptColumn {
+func (op *retyping) receiptColumn(d *catalog.Delivery, r *Receipt) receipt.Column {
 	id := op.table.Columns[op.table.Column(op.req.Column)].ID
 	i := slices.IndexFunc(d.ColumnBytes, func(c catalog.ColumnBytes) bool { return c.Column == id })
 	if i < 0 || len(d.ColumnBytes) != len(r.Columns) {
-		return ReceiptColumn{}
+		return receipt.Column{}
 	}
 	return r.Columns[i]
 }
 
 // storedType returns the latest type other than text that a delivery's values have had, or else the present one.
 // 1,234 that was a number in between is now 1.234, whatever its sender declared.
-func (op *retyping) storedType(r *Receipt, column ReceiptColumn) schema.Type {
+func (op *retyping) storedType(r *Receipt, column receipt.Column) schema.Type {
 	now := op.result.From
 	if !now.IsText() {
 		return now
@@ -116,26 +117,21 @@ func declaredNotation(r *Receipt, column string) (convert.Form, error) {
 
 // notationOf returns the notation that a delivery proved or declared for its columns of the same kind as typ.
 func notationOf(r *Receipt, typ schema.Type) convert.Form {
-	priors := priorsOf(r)
+	priors := r.Priors()
 	for _, c := range r.Columns {
 		switch f := priors[c.Name].Form; {
 		case typ.IsNumeric() && f.Point != 0, typ.IsTemporal() && cmp.Or(f.Date, f.Stamp) != nil:
 			return f
-		case typ.IsNumeric() && slices.ContainsFunc(c.Evidence, provesPoint):
+		case typ.IsNumeric() && c.ProofOfPoint() != nil:
 			return convert.Form{Point: '.'}
 		}
 	}
 	return convert.Form{}
 }
 
-// provesPoint recognizes the only record of a proven decimal point, which needs no form.
-func provesPoint(e dialect.Evidence) bool {
-	return e.What == "decimal" && e.Value == "." && e.Confidence >= 1
-}
-
 // keepSendersNotation returns form with the notation under which a column was loaded. The source's next file inherits
 // it, and must not inherit that of cells rebuilt from stored values.
-func keepSendersNotation(form convert.Form, column ReceiptColumn) (convert.Form, error) {
+func keepSendersNotation(form convert.Form, column receipt.Column) (convert.Form, error) {
 	was, err := column.Form.Parse()
 	form.Point, form.Thousands = was.Point, was.Thousands
 	if was.Date != nil || was.Stamp != nil {

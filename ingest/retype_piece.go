@@ -9,6 +9,7 @@ import (
 	"github.com/assaydb/assay/ingest/infer"
 	"github.com/assaydb/assay/ingest/reject"
 	"github.com/assaydb/assay/ingest/retype"
+	"github.com/assaydb/assay/ingest/stored"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/pieces"
 	"github.com/assaydb/assay/storage"
@@ -143,10 +144,10 @@ func (l *Loader) openColumn(ctx context.Context, task *retypeTask) (c *columnRea
 	}
 	c.plan.AllowCodes, c.plan.Segments = req.Force, l.cfg.Catalog.Snapshot().RowsOf(task.Delivery)
 
-	if c.delivery, err = l.find(task.Delivery); err != nil || c.delivery.Purged {
+	if c.delivery, err = stored.Find(l.cfg.Catalog.Snapshot(), task.Delivery); err != nil || c.delivery.Purged {
 		return nil, catalog.ErrDeliveriesChanged(t)
 	}
-	if c.receipt, err = l.readReceipt(ctx, c.delivery); err != nil {
+	if c.receipt, err = l.receipts().Read(ctx, c.delivery); err != nil {
 		return nil, err
 	}
 	if c.known, err = c.notation(c.delivery, c.receipt); err != nil {

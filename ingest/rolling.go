@@ -10,7 +10,7 @@ import (
 	"github.com/assaydb/assay/ingest/calendar"
 	"github.com/assaydb/assay/ingest/lifecycle"
 	"github.com/assaydb/assay/ingest/loadoption"
-	"github.com/assaydb/assay/ingest/reject"
+	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/ingest/supersede"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
@@ -28,16 +28,6 @@ const (
 )
 
 func rolls(exports string) bool { return exports == exportsRolling || exports == exportsCumulative }
-
-// Month is one delivery of a rolling export.
-type Month struct {
-	Period     string    `json:"period"`
-	DeliveryID schema.ID `json:"delivery_id"`
-	Accepted   int64     `json:"accepted"`
-	Rejected   int64     `json:"rejected"`
-	State      string    `json:"state,omitempty"`
-	Results    *Results  `json:"results,omitempty"`
-}
 
 // isRolling reports whether a request or its source's record calls the file a rolling export.
 func (l *Loader) isRolling(ctx context.Context, req *Request) bool {
@@ -72,7 +62,7 @@ func (l *Loader) loadRolling(ctx context.Context, req *Request, opts *SplitOptio
 	if len(months) == 0 {
 		return nil, nil, errs.New(errs.Conflict, "period-retired", "table %q keeps no month of the file", req.Table)
 	}
-	r := sumOfMonths(months)
+	r := receipt.SumOfMonths(months)
 	if retired > 0 {
 		r.Notes = append(r.Notes, fmt.Sprintf("left out %s of months that the table no longer keeps",
 			plural.Count(retired, "record")))
@@ -80,78 +70,13 @@ func (l *Loader) loadRolling(ctx context.Context, req *Request, opts *SplitOptio
 	last := months[len(months)-1].Period
 	isLater := func(period string) bool { return supersede.ComparePeriods(period, last) > 0 }
 	if req.Period == "" && r.Results.Amended > 0 && slices.ContainsFunc(r.Results.Periods, isLater) {
-		r.warn("this export ends in %s, before others of its source, yet its values count as the newest; if it is an "+
+		r.Warn("this export ends in %s, before others of its source, yet its values count as the newest; if it is an "+
 			"old one, revert it and send it with period=%[1]s", last)
 	}
 	if len(split.NotRead) > 0 {
 		r.Notes = append(r.Notes, "not read: "+abridge(split.NotRead))
 	}
 	return r, split, nil
-}
-
-func sumOfMonths(months []*Receipt) *Receipt {
-	main := months[len(months)-1]
-	if i := slices.IndexFunc(months, func(r *Receipt) bool { return r.State == StateHeld }); i >= 0 {
-		main = months[i]
-	}
-	sum := *main
-	sum.Cut = nil
-	sum.Results = &Results{Periods: []string{}}
-	for _, r := range months {
-		sum.Months = append(sum.Months, Month{r.Period, r.DeliveryID, r.Accepted, r.Rejected, r.State, r.Results})
-		if r.Results != nil {
-			sum.Results.add(r.Results)
-		}
-		if r != main {
-			sum.addMonth(r)
-		}
-	}
-	return &sum
-}
-
-func (r *Results) add(later *Results) {
-	r.Add(later.Counts)
-	r.Reach = later.Reach
-	r.From, r.To = cmp.Or(r.From, later.From), later.To
-	r.Periods = slices.Compact(slices.Sorted(slices.Values(append(r.Periods, later.Periods...))))
-	r.Periods = append([]string{}, r.Periods...)
-}
-
-func (r *Receipt) addMonth(o *Receipt) {
-	r.RecordsIn += o.RecordsIn
-	r.WideLines += o.WideLines
-	r.Accepted += o.Accepted
-	r.Rejected += o.Rejected
-	r.RejectLines += o.RejectLines
-	r.Excluded += o.Excluded
-	r.Deleted += o.Deleted
-	r.Duplicate = r.Duplicate && o.Duplicate
-	r.CatalogIndex = max(r.CatalogIndex, o.CatalogIndex)
-	if o.SHA256 == r.SHA256 {
-		r.Ledger.Accepted += o.Ledger.Accepted
-		r.Ledger.Rejected += o.Ledger.Rejected
-		r.Ledger.Skipped -= o.Ledger.Accepted + o.Ledger.Rejected
-	}
-
-	r.Segments = append(r.Segments, o.Segments...)
-	r.Losses = append(r.Losses, o.Losses...)
-	r.Problems = append(r.Problems, o.Problems...)
-	r.FirstRejects = append(r.FirstRejects, o.FirstRejects...)
-	r.FirstRejects = r.FirstRejects[:min(len(r.FirstRejects), reject.MaxFirst)]
-	if o.Results != nil && o.Results.StillDeleted > 0 {
-		r.Notes = append(r.Notes, o.Period+": "+describeStillDeleted(o.Results.StillDeleted))
-	}
-	if o.Excluded > 0 {
-		r.Notes = append(r.Notes, o.Period+": "+describeExcluded(o.Excluded, "record"))
-	}
-	for _, warning := range o.Warnings {
-		if !slices.Contains(r.Warnings, warning) {
-			r.warn("%s: %s", o.Period, warning)
-		}
-	}
-	if o.Rejected > 0 && !o.Rehearsal {
-		r.warn("%s: correct its %s in delivery %s", o.Period, plural.Count(o.Rejected, "reject"), o.DeliveryID)
-	}
 }
 
 // beginRolling keeps the request's period as that of the export. The parts replace nothing.

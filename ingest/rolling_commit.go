@@ -8,7 +8,9 @@ import (
 	"sync/atomic"
 
 	"github.com/assaydb/assay/ingest/calendar"
+	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/ingest/slots"
+	"github.com/assaydb/assay/ingest/source"
 	"github.com/assaydb/assay/ingest/supersede"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/tables"
@@ -176,9 +178,9 @@ func (s *splitting) holdTogether(out *Split) bool {
 	reason, someLive := "", false
 	for _, f := range out.Files {
 		switch r := f.Receipt; {
-		case r == nil || r.Duplicate && r.State != StateHeld:
-		case r.State == StateHeld:
-			reason = truncate("in the rows of "+r.Period+": "+r.HeldFor, catalog.MaxReasonBytes)
+		case r == nil || r.Duplicate && r.State != receipt.StateHeld:
+		case r.State == receipt.StateHeld:
+			reason = source.Truncate("in the rows of "+r.Period+": "+r.HeldFor, catalog.MaxReasonBytes)
 		default:
 			someLive = true
 		}

@@ -10,7 +10,9 @@ import (
 
 	"github.com/assaydb/assay/ingest/calendar"
 	"github.com/assaydb/assay/ingest/infer"
+	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/ingest/slots"
+	"github.com/assaydb/assay/ingest/stored"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/sources"
 	"github.com/assaydb/assay/storage"
@@ -116,11 +118,11 @@ func (ld *load) reconcileSlots(ctx context.Context, r *Receipt) {
 	for _, slot := range ld.stale {
 		prefix := fmt.Sprintf("the same period was also loaded as source %q, period %q", slot.Source, slot.Period)
 		if !ld.req.replaces() || r.State != "" {
-			r.warn("%s; both count until a load replaces the period", prefix)
+			r.Warn("%s; both count until a load replaces the period", prefix)
 		} else if id, err := ld.emptySlot(ctx, table, slot); err != nil {
-			r.warn("%s, and could not be replaced (%v); send the file again", prefix, err)
+			r.Warn("%s, and could not be replaced (%v); send the file again", prefix, err)
 		} else {
-			r.warn("%s; the empty delivery %s replaced those rows", prefix, id)
+			r.Warn("%s; the empty delivery %s replaced those rows", prefix, id)
 		}
 	}
 }
@@ -131,13 +133,13 @@ func (ld *load) emptySlot(ctx context.Context, table *schema.Table, slot catalog
 	if err != nil {
 		return schema.ID{}, err
 	}
-	statement := Statement{Text: replacedPrefix + ld.req.Period}
-	empty.sha, empty.options = statement.identity(empty.id), statementOptions()
+	statement := Statement{Text: receipt.ReplacedPrefix + ld.req.Period}
+	empty.sha, empty.options = statement.identity(empty.id), stored.StatementOptions()
 
 	target := &infer.Target{Table: table, Version: table.Version}
 	noRows := func(context.Context) (*batch.Batch, error) { return nil, nil }
 	sealed, r, err := empty.storeRows(ctx, target, noRows, func(r *Receipt, _ *storage.Draft) error {
-		r.Statement = newNote(statement.Text, "")
+		r.Statement = receipt.NewNote(statement.Text, "")
 		return nil
 	})
 	if err == nil {

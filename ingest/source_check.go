@@ -1,6 +1,7 @@
 package ingest
 
 import (
+	"github.com/assaydb/assay/ingest/source"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/batch"
@@ -50,7 +51,7 @@ func (c sourceCheck) verify(b *batch.Batch) error {
 			if v := b.Cols[i].Value(row); !v.Null && v.Compare(want) != 0 {
 				return errs.New(errs.Denied, "foreign-source",
 					"column %q has %q, but the file is for source %q; nothing was loaded",
-					c.table.Columns[i].Name, truncate(v.String(), MaxSlotNameBytes), c.source).
+					c.table.Columns[i].Name, source.Truncate(v.String(), MaxSlotNameBytes), c.source).
 					WithHint("send only that source's rows")
 			}
 		}

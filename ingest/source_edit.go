@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/assaydb/assay/ingest/dialect"
+	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/tables"
 	"github.com/assaydb/assay/storage/errs"
@@ -45,7 +46,7 @@ func (l *Loader) EditSourceRecord(ctx context.Context, e RecordEdit) error {
 
 	// This goes first, since it fails if another edit has won, and raises the level to one that any mapping can use.
 	_, old := recordDocumentOf(snap, e.Table, e.Source)
-	doc := recordDocument{Habits: Habits{e.Options, notation}, Edit: schema.NewID().String()}
+	doc := recordDocument{Habits: receipt.Habits{Options: e.Options, Notation: notation}, Edit: schema.NewID().String()}
 	if err = l.saveRecordDocument(ctx, e.Table, e.Source, old, doc); err == nil && remaps {
 		mapping := catalog.Document{Kind: MappingKind, Table: e.Table.ID, Name: e.Source, Body: e.Mapping.Encode()}
 		err = tables.PutDocument(ctx, cat, mapping)
@@ -82,20 +83,20 @@ func errOverruled(option, value string) error {
 }
 
 // notation returns the edit's notation as it is stored. What differs from before is declared.
-func (e *RecordEdit) notation(before SourceRecord) (map[string]Notation, error) {
-	all, mapped := map[string]Notation{}, cmp.Or(e.Mapping, before.Mapping, &Mapping{}).Options
+func (e *RecordEdit) notation(before SourceRecord) (map[string]receipt.Notation, error) {
+	all, mapped := map[string]receipt.Notation{}, cmp.Or(e.Mapping, before.Mapping, &Mapping{}).Options
 	for name, n := range e.Notation {
-		_, err := n.form()
+		_, err := n.Form()
 		if err = cmp.Or(err, (&dialect.Options{Decimal: n.Decimal, Thousands: n.Thousands}).Validate()); err != nil {
 			return nil, err
 		}
 		at := e.Table.Column(name)
-		if at < 0 || n.isEmpty() || len(n.Thousands) > 1 {
+		if at < 0 || n.IsEmpty() || len(n.Thousands) > 1 {
 			return nil, errs.New(errs.Invalid, "bad-source-record", "the notation of %q cannot be recorded", name).
 				WithHint("name a column of the table, and give it a decimal or a date_format")
 		}
 		if n != before.Notation[name] {
-			n.Basis = basisDeclared
+			n.Basis = receipt.BasisDeclared
 			for option, value := range map[string]string{"decimal": n.Decimal, "date_format": n.DateFormat} {
 				if value != "" && mapped[option] != "" && value != mapped[option] {
 					return nil, errOverruled(option, mapped[option])

@@ -7,16 +7,17 @@ import (
 	"slices"
 	"time"
 
+	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/schema"
 )
 
 // recordDocument is what the catalog holds of a source's habits.
 type recordDocument struct {
-	Habits        // as a person last edited them
-	Edit   string `json:"edit,omitempty"`
+	receipt.Habits        // as a person last edited them
+	Edit           string `json:"edit,omitempty"`
 	// Kept is what files have made of them since. It counts when the source has no live file.
-	Kept *Habits `json:"kept,omitempty"`
+	Kept *receipt.Habits `json:"kept,omitempty"`
 }
 
 func recordDocumentOf(snap *catalog.Snapshot, t *schema.Table, source string) (doc recordDocument, body string) {
@@ -42,13 +43,13 @@ func (l *Loader) saveRecordDocument(
 
 // lasting returns the habits without which a file could be read otherwise, so that a source of plain files needs no
 // document. It leaves out the sheet, whose name may be a person's, since no erasure searches the catalog.
-func (h Habits) lasting() Habits {
-	h = Habits{maps.Clone(h.Options), maps.Clone(h.Notation)}
+func lasting(h receipt.Habits) receipt.Habits {
+	h = receipt.Habits{Options: maps.Clone(h.Options), Notation: maps.Clone(h.Notation)}
 	maps.DeleteFunc(h.Options, func(name, _ string) bool {
 		return name == "sheet" || !slices.Contains(recalledOptions, name)
 	})
-	maps.DeleteFunc(h.Notation, func(_ string, n Notation) bool {
-		return n == Notation{Decimal: ".", Basis: n.Basis} && n.Basis != basisDeclared
+	maps.DeleteFunc(h.Notation, func(_ string, n receipt.Notation) bool {
+		return n == receipt.Notation{Decimal: ".", Basis: n.Basis} && n.Basis != receipt.BasisDeclared
 	})
 	return h
 }
@@ -79,9 +80,9 @@ func (l *Loader) keepHabitsOfLiveFiles(ctx context.Context, reverted *catalog.De
 }
 
 // keep writes only when the habits have changed. After a failure, the source's next file does it.
-func (l *Loader) keep(ctx context.Context, snap *catalog.Snapshot, t *schema.Table, source string, r StoredRecord) {
+func (l *Loader) keep(ctx context.Context, snap *catalog.Snapshot, t *schema.Table, source string, r receipt.StoredRecord) {
 	doc, body := recordDocumentOf(snap, t, source)
-	old, next := doc.lasting(), r.lasting()
+	old, next := lasting(doc.Habits), lasting(r.Habits)
 	if doc.Kept != nil {
 		old = *doc.Kept
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/assaydb/assay/ingest/convert"
 	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/ingest/infer"
+	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/ingest/source"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -32,7 +33,7 @@ var (
 
 // memory is what a load knows of its source.
 type memory struct {
-	record     StoredRecord
+	record     receipt.StoredRecord
 	previous   *Receipt          // of the source's latest file, or nil
 	declared   map[string]string // by the request itself
 	mapped     map[string]string // by the mapping, in place of the request
@@ -92,7 +93,7 @@ func (ld *load) applyRecord() {
 
 	input.Usual = dialect.Usual{Charset: m.record.Options["encoding"], DateFormats: map[string]string{}}
 	for column, n := range m.record.Notation {
-		if form, err := n.form(); err == nil && form.Date != nil && !convert.IsInferable(form.Date) {
+		if form, err := n.Form(); err == nil && form.Date != nil && !convert.IsInferable(form.Date) {
 			input.Usual.DateFormats[strings.ToLower(column)] = n.DateFormat
 		}
 	}
@@ -101,8 +102,8 @@ func (ld *load) applyRecord() {
 // priors returns what decides the cells with two readings. Corrections are read like their delivery.
 func (ld *load) priors() map[string]infer.Prior {
 	if ld.amended != nil {
-		priors := priorsOf(ld.amended)
-		for name, n := range ld.amended.notations("") {
+		priors := ld.amended.Priors()
+		for name, n := range ld.amended.Notations("") {
 			if p := priors[name]; n.Decimal != "" {
 				p.Form.Point = n.Decimal[0]
 				priors[name] = p
@@ -112,15 +113,15 @@ func (ld *load) priors() map[string]infer.Prior {
 	}
 
 	priors := map[string]infer.Prior{}
-	for name, p := range priorsOf(ld.memory.previous) {
+	for name, p := range ld.memory.previous.Priors() {
 		p.Form = convert.Form{NullWords: p.Form.NullWords} // its notation may have been a guess
 		priors[name] = p
 	}
 	for name, n := range ld.memory.record.Notation {
-		if form, err := n.form(); err == nil {
+		if form, err := n.Form(); err == nil {
 			p := priors[name]
 			form.NullWords = p.Form.NullWords
-			p.Form, p.Unconfirmed = form, n.Basis == basisUnconfirmed
+			p.Form, p.Unconfirmed = form, n.Basis == receipt.BasisUnconfirmed
 			priors[name] = p
 		}
 	}
@@ -128,14 +129,14 @@ func (ld *load) priors() map[string]infer.Prior {
 }
 
 // nextRecord returns the source's record with what this file adds.
-func (c *conversion) nextRecord(r *Receipt) *StoredRecord {
+func (c *conversion) nextRecord(r *Receipt) *receipt.StoredRecord {
 	m := &c.ld.memory
-	next := &StoredRecord{Edit: m.record.Edit, Usual: m.record.Usual, Scales: c.sample.scales(r)}
+	next := &receipt.StoredRecord{Edit: m.record.Edit, Usual: m.record.Usual, Scales: c.sample.scales(r)}
 	next.PaddedTo = c.sample.identifiers.width()
 	if len(m.mapped) > 0 {
 		next.Mapped = m.mapped
 	}
-	next.Habits = Habits{map[string]string{}, map[string]Notation{}}
+	next.Habits = receipt.Habits{Options: map[string]string{}, Notation: map[string]receipt.Notation{}}
 	for _, name := range recalledOptions {
 		if m.mapped[name] == "" {
 			next.Options[name] = cmp.Or(m.declared[name], m.record.Options[name])
@@ -154,16 +155,16 @@ func (c *conversion) nextRecord(r *Receipt) *StoredRecord {
 
 	maps.Copy(next.Notation, m.record.Notation)
 	for _, column := range r.Columns {
-		n, old := notationFrom(c.target.Proven[column.Name], column.Type, basisProved), next.Notation[column.Name]
-		if n.isEmpty() || !r.showsNotation(column) {
+		n, old := receipt.NotationFrom(c.target.Proven[column.Name], column.Type, receipt.BasisProved), next.Notation[column.Name]
+		if n.IsEmpty() || !r.ShowsNotation(column) {
 			continue
 		}
-		if n.Decimal == old.Decimal && n.DateFormat == old.DateFormat && old.Basis != basisUnconfirmed {
+		if n.Decimal == old.Decimal && n.DateFormat == old.DateFormat && old.Basis != receipt.BasisUnconfirmed {
 			n.Thousands, n.Basis = cmp.Or(n.Thousands, old.Thousands), old.Basis
 		}
 		usual, recalled := c.ld.input.Usual.DateFormats[strings.ToLower(column.Name)]
-		if r.declares(column) && (!recalled || usual != n.DateFormat) {
-			n.Basis = basisDeclared
+		if r.Declares(column) && (!recalled || usual != n.DateFormat) {
+			n.Basis = receipt.BasisDeclared
 		}
 		next.Notation[column.Name] = n
 	}
@@ -175,37 +176,37 @@ func (c *conversion) remarkOnRecord(r *Receipt) {
 	m := &c.ld.memory
 	r.Notes = append(r.Notes, m.notes...)
 	if m.unreadable && c.ld.heals == nil {
-		r.warn("the source's last receipt could not be read; check that no option, such as tz=, is missing")
+		r.Warn("the source's last receipt could not be read; check that no option, such as tz=, is missing")
 	}
 
 	given := c.ld.input.Options.Parameters()
 	for _, name := range slices.Concat(recalledOptions, watchedOptions) {
 		value, mappedBefore := m.record.Options[name], m.record.Mapped[name]
 		switch isWatched := name == "encoding" || slices.Contains(watchedOptions, name); {
-		case value != "" && m.mapped[name] != "" && r.readWithout(name, value):
-			r.warn("the source's last file was sent with %s=%s, and this one was read with %[1]s=%[3]s, as its "+
+		case value != "" && m.mapped[name] != "" && readWithout(r, name, value):
+			r.Warn("the source's last file was sent with %s=%s, and this one was read with %[1]s=%[3]s, as its "+
 				"mapping says; if that is wrong, send the file again with the option, and have the mapping changed",
 				name, value, m.mapped[name])
 		case given[name] != "":
-		case value == "" && mappedBefore != "" && r.readWithout(name, mappedBefore):
-			r.warn("the source's last file was read with %s=%s, which its mapping no longer says; if it still "+
+		case value == "" && mappedBefore != "" && readWithout(r, name, mappedBefore):
+			r.Warn("the source's last file was read with %s=%s, which its mapping no longer says; if it still "+
 				"applies, send the file again with it", name, mappedBefore)
-		case value != "" && isWatched && r.readWithout(name, value):
-			r.warn("the source's last file was sent with %s=%s, and this one was read without; if it still applies, "+
+		case value != "" && isWatched && readWithout(r, name, value):
+			r.Warn("the source's last file was sent with %s=%s, and this one was read without; if it still applies, "+
 				"send the file again with it", name, value)
 		}
 	}
 }
 
 // readWithout reports whether an option could have changed how a file was read.
-func (r *Receipt) readWithout(name, value string) bool {
+func readWithout(r *Receipt, name, value string) bool {
 	switch {
 	case name == "encoding":
 		usual, _ := source.ParseCharset(value) // it has loaded a file
 		return r.Dialect.Charset != "" && !strings.HasPrefix(r.Dialect.Charset, "utf") &&
 			r.Dialect.Charset != string(usual)
 	case name == "tz":
-		hasTime := func(c ReceiptColumn) bool { return c.Type.Kind == schema.Timestamp }
+		hasTime := func(c receipt.Column) bool { return c.Type.Kind == schema.Timestamp }
 		return value != cmp.Or(r.Dialect.TimeZone, "UTC") && slices.ContainsFunc(r.Columns, hasTime)
 	case r.Dialect.Format != "":
 		return false

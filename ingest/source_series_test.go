@@ -19,6 +19,7 @@ import (
 	"github.com/zeebo/xxh3"
 
 	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/testtier"
 )
@@ -215,7 +216,7 @@ func TestRecordHoldsNoGuess(t *testing.T) {
 	want("{map[] map[]}")
 
 	edit := ingest.RecordEdit{Table: table, Source: "A"}
-	edit.Notation = map[string]ingest.Notation{"D": {DateFormat: "%m/%d/%Y"}}
+	edit.Notation = map[string]receipt.Notation{"D": {DateFormat: "%m/%d/%Y"}}
 	must(0, r.loader.EditSourceRecord(t.Context(), edit))
 	r.mustSend("t", "v,d\n0.5,03/04/2025\n", "source=A&period=3")
 	r.wantRows("t", "0.500,2025-03-04|1.250,2025-02-01")
@@ -240,7 +241,7 @@ func TestReplacementIsCompared(t *testing.T) {
 		must(r.loader.Revert(t.Context(), got.DeliveryID))
 
 		r.putDocument(catalog.Document{Kind: catalog.ChecksKind, Body: `{"on_breach":"hold"}`})
-		if got := r.mustSend("t", file+"b,\n", january); got.State != ingest.StateHeld || len(r.rows("t")) != 19 {
+		if got := r.mustSend("t", file+"b,\n", january); got.State != receipt.StateHeld || len(r.rows("t")) != 19 {
 			t.Errorf("%s is not held: %q", check, got.Warnings)
 		}
 	}

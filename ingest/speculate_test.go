@@ -14,6 +14,7 @@ import (
 
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/pollute"
+	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/ingest/reject"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/schema"
@@ -60,7 +61,7 @@ func outcome(r *rig, table string, rec *ingest.Receipt, err error) string {
 	rejects := r.rejects(rec.DeliveryID, reject.CSV)
 	x := *rec
 	x.DeliveryID, x.LoadedAt = schema.ID{}, x.LoadedAt.Truncate(1<<62)
-	x.Segments = append([]ingest.ReceiptSegment(nil), x.Segments...)
+	x.Segments = append([]receipt.Segment(nil), x.Segments...)
 	for i := range x.Segments {
 		// the id is in the file
 		x.Segments[i].ID, x.Segments[i].SHA256, x.Segments[i].Bytes = schema.ID{}, schema.Digest{}, 0

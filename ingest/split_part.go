@@ -15,8 +15,10 @@ import (
 	"github.com/assaydb/assay/ingest/calendar"
 	"github.com/assaydb/assay/ingest/lifecycle"
 	"github.com/assaydb/assay/ingest/naming"
+	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/ingest/rows"
 	"github.com/assaydb/assay/ingest/slots"
+	"github.com/assaydb/assay/ingest/stored"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/plural"
@@ -34,16 +36,9 @@ type part struct {
 	heldFor    string   // why that export is held
 	mayReplace func(period string) bool
 
-	after     []Rehearsed // the parts that were rehearsed before it
-	compared  *Comparison // of a rolling export's month, before all were held
-	rehearsed *Rehearsed  // set by its rehearsal
-}
-
-// Cut is a receipt's record that its delivery has only some rows of the file. Lines are counted in the whole file.
-type Cut struct {
-	Column  string        `json:"column"`
-	Records int64         `json:"file_records"`
-	SHA256  schema.Digest `json:"file_sha256"`
+	after     []Rehearsed         // the parts that were rehearsed before it
+	compared  *receipt.Comparison // of a rolling export's month, before all were held
+	rehearsed *Rehearsed          // set by its rehearsal
 }
 
 // undatedName ends the name of the part whose rows have no date.
@@ -209,7 +204,7 @@ func (ld *load) recognizeWholeFile(ctx context.Context, snap *catalog.Snapshot, 
 	}
 
 	// Without the receipt, the period counts as having other rows, and is kept.
-	if r, err := ld.loader.readReceipt(ctx, slot[0]); err == nil && r.AsCut != nil && *r.AsCut == ld.sha {
+	if r, err := ld.loader.receipts().Read(ctx, slot[0]); err == nil && r.AsCut != nil && *r.AsCut == ld.sha {
 		ld.sha = slot[0].SHA256
 	}
 }
@@ -229,14 +224,14 @@ func (p *part) selector() rows.Selector {
 // describeCut adds to a receipt how its rows were chosen.
 func (p *part) describeCut(r *Receipt) {
 	sv := p.survey
-	r.Cut = &Cut{Column: sv.column, Records: sv.evidence.Counts.Lines(), SHA256: sv.ld.sha}
+	r.Cut = &receipt.Cut{Column: sv.column, Records: sv.evidence.Counts.Lines(), SHA256: sv.ld.sha}
 
 	var guessed int64
 	for _, i := range p.groups {
 		guessed += sv.groups[i].guessed
 	}
 	if guessed > 0 {
-		r.warn("%s no readable date, and %s kept with the period of the row above",
+		r.Warn("%s no readable date, and %s kept with the period of the row above",
 			plural.Count(guessed, "rejected row")+plural.Pick(guessed, " has", " have"),
 			plural.Pick(guessed, "is", "are"))
 	}
@@ -293,5 +288,5 @@ func (c *conversion) existingRows(snap *catalog.Snapshot) *int64 {
 	if len(existing) == 0 {
 		return nil
 	}
-	return new(acceptedIn(existing))
+	return new(stored.AcceptedRows(existing))
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/assaydb/assay/ingest/calendar"
 	"github.com/assaydb/assay/ingest/drift"
+	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/raft/catalog"
 )
 
@@ -37,7 +38,7 @@ func (s *splitting) loadAfter(ctx context.Context, p *part, out *Split) PartOutc
 
 // noteRehearsed leaves out a part that would be held, since that does not count.
 func (s *Split) noteRehearsed(p *part, r *Receipt) {
-	if r == nil || r.State == StateHeld || p.rehearsed == nil {
+	if r == nil || r.State == receipt.StateHeld || p.rehearsed == nil {
 		return
 	}
 	s.rehearsed = append(s.rehearsed, *p.rehearsed)

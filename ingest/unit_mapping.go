@@ -122,7 +122,7 @@ func (l *Loader) mappingProblems(ctx context.Context, snap *catalog.Snapshot, ta
 	}
 	var rows []measure.Row
 	values := make([]schema.Value, len(columns))
-	err = l.readRows(ctx, t, columns, segments, func(b *batch.Batch) {
+	err = l.rows().Read(ctx, t, columns, segments, func(b *batch.Batch) {
 		for row := range b.Len {
 			for i := range values {
 				values[i] = b.Cols[i].Value(row)

@@ -3,6 +3,7 @@ package ingest
 import (
 	"context"
 
+	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/ingest/source"
 	"github.com/assaydb/assay/storage/errs"
 )
@@ -80,9 +81,9 @@ func (c *conversion) checkConservation() error {
 	return nil
 }
 
-func (c *conversion) byteLedger() ByteLedger {
+func (c *conversion) byteLedger() receipt.ByteLedger {
 	text, records := c.file.BaseOffset+c.reader.Counts.Bytes, c.reader.Counts.RecordBytes
-	return ByteLedger{
+	return receipt.ByteLedger{
 		Text:     text,
 		Accepted: records - c.rejects.Bytes,
 		Rejected: c.rejects.Bytes,

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/assaydb/assay/ingest/receipt"
+	"github.com/assaydb/assay/ingest/stored"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/pieces"
 	"github.com/assaydb/assay/storage"
@@ -98,7 +100,7 @@ func (l *Loader) cutVersion(
 		}
 		batches = []pieces.Batch{whole}
 	}
-	shelved := hasShelves(snap, v.of)
+	shelved := stored.HasShelves(snap, v.of)
 	if shelved {
 		batches = byShelf(batches)
 	}
@@ -183,11 +185,11 @@ func (l *Loader) describeVersions(ctx context.Context, t *schema.Table, versions
 
 func (l *Loader) describeVersion(ctx context.Context, task describeTask) (out written, _ error) {
 	t, rw := task.Table.Def, &task.Rewrite
-	old, err := l.find(rw.Delivery)
+	old, err := stored.Find(l.cfg.Catalog.Snapshot(), rw.Delivery)
 	if err != nil {
 		return out, err
 	}
-	original, err := l.receiptOrSummary(ctx, old)
+	original, err := l.receipts().ReadOrSummary(ctx, old)
 	if err != nil {
 		return out, err
 	}
@@ -201,18 +203,18 @@ func (l *Loader) describeVersion(ctx context.Context, task describeTask) (out wr
 	}
 
 	ld.id = task.Into
-	r, sizes, err := ld.measure(ctx, t, append(shared, task.New...))
+	r, sizes, err := ld.loader.receipts().Measure(ctx, ld.identity(), t, append(shared, task.New...))
 	if err != nil {
 		return out, err
 	}
 	if len(shared) > 0 {
 		r.Segments = nil // see followSegments
 	}
-	r.keepCodes(original)
+	r.KeepCodes(original)
 	rw.describe(r, original, old, t)
 
 	sealed, err := ld.join(ctx, task.Into, t, nil, func(draft *storage.Draft) error {
-		return cmp.Or(draft.File(receiptFile, r.encode), l.copyRejects(ctx, old, draft))
+		return cmp.Or(draft.File(receipt.FileName, r.Encode), l.copyRejects(ctx, old, draft))
 	})
 	if err != nil {
 		return out, err

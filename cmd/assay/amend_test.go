@@ -40,7 +40,7 @@ func TestRejectsComeBackCorrected(t *testing.T) {
 	in := "Nr;Wert;Bemerkung\n1;1,5;a\n2;2,5 mg;b\nx;3,5;c\n"
 	status, text := put(t, n.url, "labs", "H1", "2025-01", []byte(in))
 	var r struct {
-		receipt
+		briefReceipt
 		Rejected int64 `json:"rejected"`
 	}
 	if err := json.Unmarshal([]byte(text), &r); err != nil || status != 201 || r.Accepted != 1 || r.Rejected != 2 {

@@ -15,7 +15,7 @@ import (
 // damageFixture is a data directory with two tables, a replaced slot, rejects and a mirror.
 type damageFixture struct {
 	bin, data string
-	receipt   receipt // of the delivery with rejects
+	receipt   briefReceipt // of the delivery with rejects
 	results   []string
 }
 
@@ -29,7 +29,7 @@ func newDamageFixture(t *testing.T) *damageFixture {
 	t.Helper()
 	d := &damageFixture{bin: binary(t), data: filepath.Join(t.TempDir(), "data")}
 	p := serve(t, d.bin, d.data)
-	load := func(table, source, body string) (r receipt) {
+	load := func(table, source, body string) (r briefReceipt) {
 		status, text := put(t, p.url, table, source, "2025-01", []byte(body))
 		if status != http.StatusCreated || json.Unmarshal([]byte(text), &r) != nil {
 			t.Fatalf("load: status %d: %s", status, text)

@@ -38,7 +38,7 @@ func TestSameFileFromManyClients(t *testing.T) {
 				defer resp.Body.Close()
 
 				text, _ := io.ReadAll(resp.Body)
-				var r receipt
+				var r briefReceipt
 				if err := json.Unmarshal(text, &r); err != nil || resp.StatusCode/100 != 2 ||
 					r.Duplicate != (resp.StatusCode == http.StatusOK) || r.Accepted != want.Rows {
 					t.Errorf("status %d: %s", resp.StatusCode, text)
@@ -90,7 +90,7 @@ func TestLostReply(t *testing.T) {
 
 	conn.Close()
 	status, text := put(t, n.url, "lost", "H1", "p", body)
-	var r receipt
+	var r briefReceipt
 	if err := json.Unmarshal([]byte(text), &r); err != nil || status != http.StatusOK || !r.Duplicate ||
 		r.Accepted != 3000 {
 		t.Errorf("sent again: status %d: %s", status, text)

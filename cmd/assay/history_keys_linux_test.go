@@ -150,7 +150,7 @@ func (h *keyedHistory) load(n *sampleNode, e *labExport, parameters, body string
 	got := n.ask("", request+" "+body)
 	if got.Status > http.StatusAccepted || json.Unmarshal([]byte(got.Body), &r) != nil || r.Results == nil {
 		h.t.Errorf("%d %s", got.Status, got.Body)
-		r.Results = &ingest.Results{}
+		r.Results = &receipt.Results{}
 	}
 	e.id, e.live = r.DeliveryID.String(), !r.Rehearsal
 	return r

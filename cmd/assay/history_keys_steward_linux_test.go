@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/receipt"
 )
 
 // The steps of TestHistoriesWithKeys in which files meet a steward's decisions.
@@ -127,7 +127,7 @@ func (h *keyedHistory) straggler() *straggler {
 }
 
 // add sends the result for the next period, and approves the file if it must be held.
-func (s *straggler) add(patient string, value int, isHeld bool, parameters string) (*labExport, ingest.Results) {
+func (s *straggler) add(patient string, value int, isHeld bool, parameters string) (*labExport, receipt.Results) {
 	s.result.patient, s.result.value = patient, value
 	e := &labExport{lab: s.lab, month: len(s.sent), rows: []trueResult{s.result}}
 	r := s.load(s.node(), e, "&mode=append"+parameters, e.csv()+strings.Repeat("\n", len(s.sent))) // no duplicate

@@ -87,8 +87,8 @@ func (l *ledger) next() int {
 	return l.serial
 }
 
-// receipt has the fields that tests check.
-type receipt struct {
+// briefReceipt has the fields that tests check.
+type briefReceipt struct {
 	DeliveryID string `json:"delivery_id"`
 	Duplicate  bool   `json:"duplicate"`
 	Accepted   int64  `json:"accepted"`
@@ -97,12 +97,12 @@ type receipt struct {
 
 // run sends an operation and reports whether it was acknowledged. Anything but success or a dropped connection is an
 // error.
-func (l *ledger) run(base string, op *operation) (r receipt, ok bool, err error) {
+func (l *ledger) run(base string, op *operation) (r briefReceipt, ok bool, err error) {
 	return l.runWithin(context.Background(), base, op)
 }
 
 // runWithin is run for servers that may hang.
-func (l *ledger) runWithin(ctx context.Context, base string, op *operation) (r receipt, ok bool, err error) {
+func (l *ledger) runWithin(ctx context.Context, base string, op *operation) (r briefReceipt, ok bool, err error) {
 	l.mu.Lock()
 	l.flying[op.at], l.touched[op.at.table] = op, true
 	l.mu.Unlock()

@@ -33,7 +33,7 @@ func newBucket(t *testing.T) *bucket {
 	return b
 }
 
-func (b *bucket) send(t *testing.T, table, query, body string) (r receipt) {
+func (b *bucket) send(t *testing.T, table, query, body string) (r briefReceipt) {
 	t.Helper()
 	resp, err := http.Post(b.p.url+"/v1/tables/"+table+"/load?"+query, "text/csv", strings.NewReader(body))
 	if err != nil {

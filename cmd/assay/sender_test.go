@@ -16,10 +16,10 @@ type sender struct {
 }
 
 // do sends one operation and reports whether to continue.
-func (c *sender) do(op *operation) (receipt, bool) {
+func (c *sender) do(op *operation) (briefReceipt, bool) {
 	select {
 	case <-c.stop:
-		return receipt{}, false
+		return briefReceipt{}, false
 	default:
 	}
 	r, ok, err := c.run(c.base, op)

@@ -11,7 +11,7 @@ import (
 
 	"github.com/assaydb/assay/cmd/assay/internal/cli"
 	"github.com/assaydb/assay/http/client"
-	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/receipt"
 )
 
 func (mc mappingCmd) recordCommand() *cobra.Command {
@@ -45,10 +45,10 @@ func (mc mappingCmd) recordCommand() *cobra.Command {
 
 func editRecord(ctx context.Context, c *client.Client, path string, options, notations []string) error {
 	var record struct {
-		ingest.Habits
+		receipt.Habits
 		Version string `json:"version"`
 	}
-	record.Options, record.Notation = map[string]string{}, map[string]ingest.Notation{}
+	record.Options, record.Notation = map[string]string{}, map[string]receipt.Notation{}
 	if err := c.Call(ctx, http.MethodGet, path, nil, &record); err != nil {
 		return err
 	}
@@ -65,9 +65,9 @@ func editRecord(ctx context.Context, c *client.Client, path string, options, not
 		case value == "":
 			delete(record.Notation, name)
 		case len(value) == 1:
-			record.Notation[name] = ingest.Notation{Decimal: value}
+			record.Notation[name] = receipt.Notation{Decimal: value}
 		default:
-			record.Notation[name] = ingest.Notation{DateFormat: value}
+			record.Notation[name] = receipt.Notation{DateFormat: value}
 		}
 	}
 	return c.Call(ctx, http.MethodPut, path, record, nil)

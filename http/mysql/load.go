@@ -12,6 +12,7 @@ import (
 	"github.com/assaydb/assay/http/mysql/protocol"
 	"github.com/assaydb/assay/http/report"
 	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/raft/access"
@@ -125,7 +126,7 @@ func (c *connection) checkLoad(ctx context.Context, stmt *sqlparse.LoadData) (*i
 func (c *connection) sendReceipt(r *ingest.Receipt) {
 	c.conditions = nil
 	affected := r.Accepted
-	if r.Duplicate || r.Rehearsal || r.State == ingest.StateHeld {
+	if r.Duplicate || r.Rehearsal || r.State == receipt.StateHeld {
 		affected = 0
 		c.addCondition("Warning", 0, strings.TrimSuffix(report.Summary(r)+"; "+r.HeldFor, "; "))
 	}

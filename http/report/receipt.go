@@ -8,6 +8,7 @@ import (
 	"unicode"
 
 	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/ingest/reject"
 	"github.com/assaydb/assay/storage/plural"
 )
@@ -16,9 +17,9 @@ import (
 func Summary(r *ingest.Receipt) string {
 	what, leftOut := "loaded", LeftOut(r.Rejected, r.Excluded)
 	switch {
-	case r.Rehearsal && r.State == ingest.StateHeld:
+	case r.Rehearsal && r.State == receipt.StateHeld:
 		what = "would hold for approval"
-	case r.State == ingest.StateHeld:
+	case r.State == receipt.StateHeld:
 		what = "held for approval:"
 	case !isCurrent(r):
 		what = r.State + ", not visible:"
@@ -194,7 +195,7 @@ func nextSteps(r *ingest.Receipt) []string {
 		return []string{"Nothing was loaded, and the deleted rows are still gone. Check the warnings."}
 	case r.Rehearsal:
 		return []string{"Nothing was stored. To load the file, send it again without rehearse."}
-	case r.State == ingest.StateHeld:
+	case r.State == receipt.StateHeld:
 		return []string{
 			"The rows are not visible yet: " + r.HeldFor,
 			"To accept them: assay delivery approve " + id,

@@ -13,6 +13,7 @@ import (
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/calendar"
 	"github.com/assaydb/assay/ingest/lifecycle"
+	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/tables"
@@ -125,9 +126,9 @@ func allDeliveries(snap *catalog.Snapshot, t *schema.Table) iter.Seq[api.Deliver
 	return func(yield func(api.Delivery) bool) {
 		for _, h := range slices.Backward(snap.HeldOf(t.ID)) {
 			v := describeDelivery(t.Name, snap, &h.Delivery)
-			v.State, v.Open = ingest.StateHeld, h.Delivery.Rejected
+			v.State, v.Open = receipt.StateHeld, h.Delivery.Rejected
 			if h.Rejected {
-				v.State = ingest.StateRejected
+				v.State = receipt.StateRejected
 			}
 			if !yield(v) {
 				return

@@ -13,6 +13,7 @@ import (
 	"github.com/assaydb/assay/http/server/trail"
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/naming"
+	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/ingest/source"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/storage/errs"
@@ -167,11 +168,11 @@ func applyPattern(q *urlParams, name string) error {
 }
 
 // receiptStatus returns the HTTP status of a successful load.
-func receiptStatus(receipt *ingest.Receipt) int {
+func receiptStatus(r *ingest.Receipt) int {
 	switch {
-	case receipt.Duplicate || receipt.Rehearsal:
+	case r.Duplicate || r.Rehearsal:
 		return http.StatusOK
-	case receipt.State == ingest.StateHeld:
+	case r.State == receipt.StateHeld:
 		return http.StatusAccepted
 	}
 	return http.StatusCreated

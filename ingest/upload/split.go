@@ -9,6 +9,7 @@ import (
 
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/job"
+	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -78,7 +79,7 @@ func (s *Store) rehearsedBefore(u *upload) (parts []ingest.Rehearsed) {
 func abridge(split *ingest.Split) (deliveries []schema.ID) {
 	for _, part := range split.Files {
 		if r := part.Receipt; r != nil {
-			r.Columns, r.Segments = []ingest.ReceiptColumn{}, []ingest.ReceiptSegment{}
+			r.Columns, r.Segments = []receipt.Column{}, []receipt.Segment{}
 			deliveries = append(deliveries, r.DeliveryID)
 		}
 	}

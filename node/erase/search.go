@@ -7,14 +7,16 @@ import (
 	"runtime"
 	"slices"
 
+	"golang.org/x/sync/errgroup"
+
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/exclude"
+	"github.com/assaydb/assay/ingest/stored"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/erasure"
 	"github.com/assaydb/assay/raft/loss"
 	"github.com/assaydb/assay/raft/pieces"
 	"github.com/assaydb/assay/storage/schema"
-	"golang.org/x/sync/errgroup"
 )
 
 // With filters of subjects, a search reads a few kilobytes of most segments, so its pieces can be large.
@@ -109,7 +111,7 @@ func (s *survey) searchAll(
 			Input: req, Key: fmt.Sprint(key, b.IDs()), Bytes: b.Bytes / searchBytesFactor, Near: b.Near,
 		}
 		for _, seg := range b.Segments {
-			seg.Parts = ingest.StoredParts(seg.Parts)
+			seg.Parts = stored.AllParts(seg.Parts)
 			p.Input.Segments = append(p.Input.Segments, seg)
 			p.Fresh = p.Fresh || s.segments[seg.ID] != nil // it was unreadable
 		}

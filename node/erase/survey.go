@@ -7,6 +7,7 @@ import (
 
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/exclude"
+	"github.com/assaydb/assay/ingest/stored"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/erasure"
 	"github.com/assaydb/assay/storage/errs"
@@ -347,7 +348,7 @@ func (s *survey) lookAtHeld(ctx context.Context, snap *catalog.Snapshot, f *find
 func (s *survey) lookAtWaiting(
 	ctx context.Context, snap *catalog.Snapshot, f *findings, t *schema.Table, d *catalog.Delivery,
 ) (err error) {
-	segments, rows := ingest.RowsOf(snap, d.ID), int64(0)
+	segments, rows := stored.Segments(snap, d.ID), int64(0)
 	var hit []schema.Segment
 	for i := range segments {
 		seg := &segments[i]

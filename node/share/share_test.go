@@ -10,7 +10,10 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"go.uber.org/goleak"
+
 	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/node/peer"
 	"github.com/assaydb/assay/node/peer/peertest"
 	"github.com/assaydb/assay/node/share"
@@ -18,7 +21,6 @@ import (
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
-	"go.uber.org/goleak"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -96,7 +98,7 @@ func open(t *testing.T, ids ...string) map[string]*node {
 }
 
 // load creates a table from a file and returns the receipt's columns.
-func (n *node) load(t *testing.T, l *ingest.Loader, table, text string) []ingest.ReceiptColumn {
+func (n *node) load(t *testing.T, l *ingest.Loader, table, text string) []receipt.Column {
 	t.Helper()
 	def := schema.Table{
 		Name: table, Codec: schema.CodecZstd, NextColumn: 3,

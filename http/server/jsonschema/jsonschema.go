@@ -63,7 +63,7 @@ func (c Components) reference(t reflect.Type) Schema {
 		return Schema{"type": "object", "properties": c.properties(t)}
 	}
 
-	name := strings.TrimPrefix(t.String(), "api.")
+	name := cmp.Or(publishedNames[t.String()], strings.TrimPrefix(t.String(), "api."))
 	if c[name] == nil {
 		c[name] = Schema{"type": "object"} // first, since the type may be recursive
 		c[name]["properties"] = c.properties(t)

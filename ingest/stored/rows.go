@@ -1,24 +1,31 @@
-package ingest
+package stored
 
 import (
 	"cmp"
 	"context"
 
-	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/scan"
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// readRows passes some columns of the live rows in some segments to consume, in batches without a selection.
-func (l *Loader) readRows(
+// Scanner reads segments; *storage.Store implements it.
+type Scanner interface {
+	Scan(ctx context.Context, req *scan.Request) (scan.Scan, error)
+}
+
+// Rows reads the live rows of segments.
+type Rows struct{ Store Scanner }
+
+// Read passes the given columns to consume, in batches without a selection. A batch is valid only during the call.
+func (r Rows) Read(
 	ctx context.Context, t *schema.Table, columns []uint32, segments []schema.Segment, consume func(*batch.Batch),
 ) error {
 	if len(segments) == 0 {
 		return nil
 	}
-	running, err := l.cfg.Store.Scan(ctx, &scan.Request{
+	running, err := r.Store.Scan(ctx, &scan.Request{
 		Table: t, Columns: columns, Output: len(columns), Segments: segments,
 	})
 	if err != nil {
@@ -34,27 +41,13 @@ func (l *Loader) readRows(
 	}
 }
 
-// liveSegments returns the segments that hold a live delivery's rows, until they have enough.
-func liveSegments(snap *catalog.Snapshot, d *catalog.Delivery, enough int64) (segments []schema.Segment) {
-	if now, ok := snap.Delivery(d.ID); !ok || now.Removed != 0 {
-		return nil
-	}
-	for _, s := range schema.WithoutTombstones(snap.RowsOf(d.ID)) {
-		enough -= s.LiveRows()
-		if segments = append(segments, s); enough <= 0 {
-			break
-		}
-	}
-	return segments
-}
-
-// scanRows passes all columns of the live rows in some segments to consume, followed by any virtual ones.
-func (l *Loader) scanRows(
+// Stream calls consume once, with a stream of all columns of t, followed by the given virtual columns.
+func (r Rows) Stream(
 	ctx context.Context, t *schema.Table, segments []schema.Segment, consume func(storage.Stream) error,
 	virtual ...uint32,
 ) error {
 	if len(segments) == 0 {
-		return consume(noRows)
+		return consume(NoRows)
 	}
 	req := &scan.Request{Table: t, Segments: segments, Output: len(t.Columns) + len(virtual)}
 	for _, c := range t.Columns {
@@ -62,11 +55,12 @@ func (l *Loader) scanRows(
 	}
 	req.Columns = append(req.Columns, virtual...)
 
-	running, err := l.cfg.Store.Scan(ctx, req)
+	running, err := r.Store.Scan(ctx, req)
 	if err != nil {
 		return err
 	}
 	return cmp.Or(consume(running.Reader().Next), running.Close())
 }
 
-func noRows(context.Context) (*batch.Batch, error) { return nil, nil }
+// NoRows is the empty storage.Stream.
+func NoRows(context.Context) (*batch.Batch, error) { return nil, nil }

@@ -1,4 +1,4 @@
-package ingest
+package receipt
 
 import (
 	"context"
@@ -9,7 +9,7 @@ import (
 )
 
 // Audit checks a delivery's counts in the catalog against its receipt, its sealed segments and its rejects file.
-func (l *Loader) Audit(ctx context.Context, d *catalog.Delivery) error {
+func (rd Reader) Audit(ctx context.Context, d *catalog.Delivery) error {
 	if d.Purged {
 		return nil
 	}
@@ -17,7 +17,7 @@ func (l *Loader) Audit(ctx context.Context, d *catalog.Delivery) error {
 	unbalanced := func(format string, args ...any) error {
 		return errs.New(errs.Corrupt, "ledger", "delivery "+d.ID.String()+": "+format, args...)
 	}
-	r, err := l.readReceipt(ctx, d)
+	r, err := rd.Read(ctx, d)
 	if err != nil {
 		return err
 	}
@@ -41,11 +41,11 @@ func (l *Loader) Audit(ctx context.Context, d *catalog.Delivery) error {
 	if d.Rejected == 0 {
 		return nil
 	}
-	return l.auditRejects(ctx, d, unbalanced)
+	return rd.auditRejects(ctx, d, unbalanced)
 }
 
-func (l *Loader) auditRejects(ctx context.Context, d *catalog.Delivery, unbalanced func(string, ...any) error) error {
-	rejects, err := l.openRejects(ctx, d) // EachReject hides those of a retired period, which are still stored
+func (rd Reader) auditRejects(ctx context.Context, d *catalog.Delivery, unbalanced func(string, ...any) error) error {
+	rejects, err := rd.OpenRejects(ctx, d)
 	if err != nil {
 		return err
 	}

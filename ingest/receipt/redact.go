@@ -1,4 +1,4 @@
-package ingest
+package receipt
 
 import (
 	"regexp"
@@ -10,10 +10,11 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// Redact removes what a reader who may see the delivery may still not learn.
+// Redact removes what the caller may not learn although it may see the delivery: hidden columns, the file's lines and
+// the text of statements.
 func (r *Receipt) Redact(c permit.Caller) {
 	r.CatalogIndex = c.Index(r.CatalogIndex)
-	r.Columns = slices.DeleteFunc(slices.Clone(r.Columns), func(column ReceiptColumn) bool {
+	r.Columns = slices.DeleteFunc(slices.Clone(r.Columns), func(column Column) bool {
 		return schema.Column{Name: column.Name}.IsCarried() || c.HidesFormerColumn(r.DeliveryID, column.Name)
 	})
 	// A rehearsal is not found, nor is a delivery that is newer than its sender's snapshot.
@@ -38,7 +39,7 @@ func (n *StatementNote) redact(withText bool) {
 	switch {
 	case n == nil:
 	case withText:
-		*n = *newNote(n.Text, n.By)
+		*n = *NewNote(n.Text, n.By)
 	default:
 		*n = StatementNote{By: n.By}
 	}
@@ -52,25 +53,25 @@ func (r *Receipt) withholdLines() {
 	r.HeaderLine = "" // it may be a record that was taken for a header
 
 	for i, note := range r.Notes {
-		r.Notes[i] = r.withoutCells(note)
+		r.Notes[i] = r.WithoutCells(note)
 	}
 	for i, warning := range r.Warnings {
-		r.Warnings[i] = r.withoutCells(warning)
+		r.Warnings[i] = r.WithoutCells(warning)
 	}
 	for _, column := range r.Columns {
 		for i, e := range column.Evidence {
-			column.Evidence[i].Why = r.withoutCells(e.Why)
+			column.Evidence[i].Why = r.WithoutCells(e.Why)
 		}
 	}
 }
 
 var quotedText = regexp.MustCompile(`"([^"\\]|\\.)*"?`)
 
-// withoutCells empties the quotations in a message, except for the names of the table and its columns.
-func (r *Receipt) withoutCells(message string) string {
+// WithoutCells empties the quotations in a message, except for the names of the table and its columns.
+func (r *Receipt) WithoutCells(message string) string {
 	return quotedText.ReplaceAllStringFunc(message, func(quoted string) string {
 		text, _ := strconv.Unquote(quoted)
-		if text == r.Table || slices.ContainsFunc(r.Columns, func(c ReceiptColumn) bool { return c.Name == text }) {
+		if text == r.Table || slices.ContainsFunc(r.Columns, func(c Column) bool { return c.Name == text }) {
 			return quoted
 		}
 		return `"..."`

@@ -1,4 +1,4 @@
-package ingest
+package receipt
 
 import (
 	"context"
@@ -6,6 +6,7 @@ import (
 
 	"github.com/assaydb/assay/ingest/infer"
 	"github.com/assaydb/assay/ingest/sink"
+	"github.com/assaydb/assay/ingest/stored"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/loss"
 	"github.com/assaydb/assay/storage"
@@ -14,12 +15,13 @@ import (
 	"github.com/assaydb/assay/storage/segment"
 )
 
-// measure returns the receipt of a load of the live rows in some segments, and the stored bytes of their columns. It
-// takes a segment's figures from its statistics where those still apply, and reads the others.
-func (ld *load) measure(
-	ctx context.Context, t *schema.Table, segments []schema.Segment,
+// Measure is New for rows that are already stored in segments. It also returns the stored bytes of each column, by
+// column ID. It takes a segment's figures from its statistics file where they still apply, and otherwise reads its rows.
+func (rd Reader) Measure(
+	ctx context.Context, d *catalog.Delivery, t *schema.Table, segments []schema.Segment,
 ) (*Receipt, map[uint32]int64, error) {
-	totals, sizes := sink.NewTotals(t), map[uint32]int64{}
+	totals := sink.NewTotals(t)
+	sizes := map[uint32]int64{}
 	files := map[string]*segment.StatsFile{}
 	segments = schema.WithoutTombstones(segments)
 	readAll := true
@@ -27,30 +29,32 @@ func (ld *load) measure(
 		seg := &segments[i]
 		name := seg.Delivery.String() + seg.StatsFile()
 		if _, tried := files[name]; !tried {
-			files[name], _ = ld.loader.cfg.Store.Stats(ctx, seg) // the rows stand in for them
+			files[name], _ = rd.Store.Stats(ctx, seg) // without statistics, the rows are read
 		}
 		info, sameColumns := statisticsOf(files[name], seg.ID, t)
 		for _, c := range info.Columns {
 			sizes[c.Column] += c.Bytes * seg.LiveRows() / max(seg.Rows, 1)
 		}
 
-		if sameColumns && len(seg.Parts) == 1 {
+		if sameColumns && len(seg.Parts) == 1 { // a compacted segment's statistics cover other deliveries too
 			readAll = false
 			totals.AddStatistics(info)
 			seg.Bounds = info.Bounds()
 			continue
 		}
-		bounds, err := ld.loader.measureRows(ctx, t, *seg, totals)
+		bounds, err := rd.measureRows(ctx, t, *seg, totals)
 		if err != nil && !loss.Confirmed(err) { // lost rows must not keep others from changing
 			return nil, nil, err
 		}
 		seg.Bounds = bounds
 	}
 
-	r := ld.newReceipt(&infer.Target{Table: t}, totals)
-	r.addSegments(segments, t)
-	for i := 0; i < len(r.Columns) && !readAll; i++ {
-		r.Columns[i].Codes = nil
+	r := New(d, &infer.Target{Table: t}, totals)
+	r.AddSegments(segments, t)
+	if !readAll { // statistics list no codes, so the sets would be incomplete
+		for i := range r.Columns {
+			r.Columns[i].Codes = nil
+		}
 	}
 	return r, sizes, nil
 }
@@ -70,22 +74,24 @@ func statisticsOf(file *segment.StatsFile, id schema.ID, t *schema.Table) (_ *se
 }
 
 // measureRows adds a segment's live rows to totals, and returns the bounds of their numbers.
-func (l *Loader) measureRows(
+func (rd Reader) measureRows(
 	ctx context.Context, t *schema.Table, seg schema.Segment, totals *sink.Totals,
 ) ([]schema.Bound, error) {
-	bounds := emptyBounds(t)
-	return bounds, l.scanRows(ctx, t, []schema.Segment{seg}, func(rows storage.Stream) error {
+	bounds := EmptyBounds(t)
+	reader := stored.Rows{Store: rd.Store}
+	return bounds, reader.Stream(ctx, t, []schema.Segment{seg}, func(rows storage.Stream) error {
 		for rows = totals.Track(rows); ; {
 			b, err := rows(ctx)
 			if b == nil {
 				return err
 			}
-			widenBounds(bounds, b)
+			WidenBounds(bounds, b)
 		}
 	})
 }
 
-func emptyBounds(t *schema.Table) []schema.Bound {
+// EmptyBounds returns a bound without values for each column of t.
+func EmptyBounds(t *schema.Table) []schema.Bound {
 	bounds := make([]schema.Bound, len(t.Columns))
 	for i, c := range t.Columns {
 		bounds[i] = schema.Bound{Column: c.ID, Min: schema.NullValue(c.Type), Max: schema.NullValue(c.Type)}
@@ -93,8 +99,8 @@ func emptyBounds(t *schema.Table) []schema.Bound {
 	return bounds
 }
 
-// widenBounds makes the bounds of the numeric columns hold a batch.
-func widenBounds(bounds []schema.Bound, b *batch.Batch) {
+// WidenBounds extends the bounds of the numeric columns to the values of a batch.
+func WidenBounds(bounds []schema.Bound, b *batch.Batch) {
 	for i := range bounds {
 		if bounds[i].Min.Type.IsNumeric() {
 			widenBound(&bounds[i], b.Cols[i])
@@ -112,44 +118,4 @@ func widenBound(b *schema.Bound, column *batch.Vector) {
 			b.Max = v
 		}
 	}
-}
-
-// keepCodes takes from an earlier receipt the codes that measure could not tell, for the next period's comparison.
-func (r *Receipt) keepCodes(was *Receipt) {
-	for i := range r.Columns {
-		for _, c := range was.Columns {
-			if now := &r.Columns[i]; c.Name == now.Name && c.Type == now.Type && now.Codes == nil {
-				now.Codes = c.Codes
-			}
-		}
-	}
-}
-
-// followSegments takes the counts and the segments from the catalog, if those have changed without the receipt.
-func (r *Receipt) followSegments(snap *catalog.Snapshot, d *catalog.Delivery) {
-	if !d.Borrows && !d.Moved && d.Patched == 0 {
-		return
-	}
-	r.Accepted, r.Deleted = d.Accepted, d.Deleted
-	r.Excluded, r.Segments = d.Excluded, []ReceiptSegment{}
-	for _, s := range schema.WithoutTombstones(RowsOf(snap, d.ID)) {
-		r.Segments = append(r.Segments, ReceiptSegment{ID: s.ID, Rows: s.LiveRows(), Bytes: s.Bytes, SHA256: s.SHA256})
-	}
-}
-
-// RowsOf is catalog.Snapshot.RowsOf for a delivery that may be held.
-func RowsOf(snap *catalog.Snapshot, id schema.ID) []schema.Segment {
-	if _, committed := snap.Delivery(id); committed {
-		return snap.RowsOf(id)
-	}
-	h, held := snap.Held(id)
-	if !held {
-		return nil
-	}
-	for i := range h.Segments {
-		seg, d := &h.Segments[i], &h.Delivery
-		seg.Table, seg.Delivery = d.Table, d.ID
-		seg.Parts = []schema.Part{{Delivery: d.ID, Source: d.Source, Period: d.Period, Rows: seg.Rows, Live: true}}
-	}
-	return h.Segments
 }

@@ -1,4 +1,4 @@
-package ingest
+package receipt
 
 import (
 	"slices"
@@ -8,8 +8,8 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// scrub removes listed people from every text of a receipt, and reports whether there were any.
-func (r *Receipt) scrub(lines *exclude.Lines, t *schema.Table) (changed bool) {
+// Scrub removes erased patients from every text of a receipt, and reports whether it found any. lines may be nil.
+func (r *Receipt) Scrub(lines *exclude.Lines, t *schema.Table) (changed bool) {
 	if lines == nil {
 		return false
 	}
@@ -36,13 +36,14 @@ func (r *Receipt) scrub(lines *exclude.Lines, t *schema.Table) (changed bool) {
 	}
 	for _, note := range r.statements() {
 		if lines.Scrub(note.Text) != note.Text { // an earlier release stored the literals
-			*note, changed = *newNote(lines.Scrub(note.Text), note.By), true
+			*note, changed = *NewNote(lines.Scrub(note.Text), note.By), true
 		}
 	}
 	return changed
 }
 
-// dropRangeOfIdentifiers removes a finding, from before the table had its subject, that begins or ends with somebody.
+// dropRangeOfIdentifiers removes a finding on the range of the subject column if an erased patient's number is one of
+// its ends. Only a receipt from before the table named its subject has such a finding.
 func (r *Receipt) dropRangeOfIdentifiers(lines *exclude.Lines, t *schema.Table) (dropped bool) {
 	if r.Comparison == nil {
 		return false

@@ -1,0 +1,91 @@
+package receipt
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/assaydb/assay/ingest/reject"
+	"github.com/assaydb/assay/storage/plural"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// Month is one delivery of a rolling export.
+type Month struct {
+	Period     string    `json:"period"`
+	DeliveryID schema.ID `json:"delivery_id"`
+	Accepted   int64     `json:"accepted"`
+	Rejected   int64     `json:"rejected"`
+	State      string    `json:"state,omitempty"`
+	Results    *Results  `json:"results,omitempty"`
+}
+
+// SumOfMonths returns the receipt of a whole rolling export. It names the first held month, or else the latest month,
+// and has the counts and warnings of all. months is in calendar order, and not empty.
+func SumOfMonths(months []*Receipt) *Receipt {
+	main := months[len(months)-1]
+	if i := slices.IndexFunc(months, func(r *Receipt) bool { return r.State == StateHeld }); i >= 0 {
+		main = months[i]
+	}
+	sum := *main
+	sum.Cut = nil
+	sum.Results = &Results{Periods: []string{}}
+	for _, r := range months {
+		sum.Months = append(sum.Months, Month{
+			Period: r.Period, DeliveryID: r.DeliveryID, Accepted: r.Accepted, Rejected: r.Rejected, State: r.State,
+			Results: r.Results,
+		})
+		if r.Results != nil {
+			sum.Results.add(r.Results)
+		}
+		if r != main {
+			sum.addMonth(r)
+		}
+	}
+	return &sum
+}
+
+func (r *Results) add(later *Results) {
+	r.Add(later.Counts)
+	r.Reach = later.Reach
+	r.From = cmp.Or(r.From, later.From)
+	r.To = later.To
+	r.Periods = slices.Compact(slices.Sorted(slices.Values(append(r.Periods, later.Periods...))))
+	r.Periods = append([]string{}, r.Periods...)
+}
+
+func (r *Receipt) addMonth(o *Receipt) {
+	r.RecordsIn += o.RecordsIn
+	r.WideLines += o.WideLines
+	r.Accepted += o.Accepted
+	r.Rejected += o.Rejected
+	r.RejectLines += o.RejectLines
+	r.Excluded += o.Excluded
+	r.Deleted += o.Deleted
+	r.Duplicate = r.Duplicate && o.Duplicate
+	r.CatalogIndex = max(r.CatalogIndex, o.CatalogIndex)
+	if o.SHA256 == r.SHA256 { // each month has counted the lines of the other months as skipped
+		r.Ledger.Accepted += o.Ledger.Accepted
+		r.Ledger.Rejected += o.Ledger.Rejected
+		r.Ledger.Skipped -= o.Ledger.Accepted + o.Ledger.Rejected
+	}
+
+	r.Segments = append(r.Segments, o.Segments...)
+	r.Losses = append(r.Losses, o.Losses...)
+	r.Problems = append(r.Problems, o.Problems...)
+	r.FirstRejects = append(r.FirstRejects, o.FirstRejects...)
+	r.FirstRejects = r.FirstRejects[:min(len(r.FirstRejects), reject.MaxFirst)]
+	if o.Results != nil && o.Results.StillDeleted > 0 {
+		r.Notes = append(r.Notes, o.Period+": "+DescribeStillDeleted(o.Results.StillDeleted))
+	}
+	if o.Excluded > 0 {
+		r.Notes = append(r.Notes, o.Period+": "+DescribeExcluded(o.Excluded, "record"))
+	}
+	for _, warning := range o.Warnings {
+		if !slices.Contains(r.Warnings, warning) {
+			r.Warn("%s: %s", o.Period, warning)
+		}
+	}
+	if o.Rejected > 0 && !o.Rehearsal {
+		r.Warn("%s: correct its %s in delivery %s", o.Period, plural.Count(o.Rejected, "reject"), o.DeliveryID)
+	}
+}

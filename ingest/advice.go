@@ -32,7 +32,7 @@ func (c *conversion) withCommand(e *errs.Error, fixes map[string]string) error {
 		mend = "follow the notes or correct the file"
 	}
 
-	c.diagnosis.PointProven = c.target.ProvesPoint() || c.ld.memory.declared["decimal"] == "." && c.totals.Rows > 0
+	c.diagnosis.PointProven = c.target.ProvesPoint() || c.ld.memory.Declared["decimal"] == "." && c.totals.Rows > 0
 	remedy := c.diagnosis.Remedy(records)
 	if c.target.Version == 0 {
 		c.ld.alterTemplate(&remedy)

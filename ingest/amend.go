@@ -5,6 +5,7 @@ import (
 
 	"github.com/assaydb/assay/ingest/calendar"
 	"github.com/assaydb/assay/ingest/dialect"
+	"github.com/assaydb/assay/ingest/profile"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
@@ -30,8 +31,8 @@ func (ld *load) inheritFromAmended(ctx context.Context, snap *catalog.Snapshot, 
 		return err
 	}
 
-	inherited := Mapping{Options: ld.amended.Mapping}
-	if err := inherited.applyTo(&r.Options); err != nil {
+	inherited := &profile.Mapping{Options: ld.amended.Mapping}
+	if err := r.Options.applyMapping(inherited); err != nil {
 		return err
 	}
 

@@ -7,8 +7,8 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/ingest/lifecycle"
+	"github.com/assaydb/assay/ingest/profile"
 	"github.com/assaydb/assay/ingest/reject"
 	"github.com/assaydb/assay/ingest/source"
 	"github.com/assaydb/assay/ingest/stored"
@@ -94,34 +94,7 @@ func (l *Loader) editorOf(ctx context.Context, d *catalog.Delivery) (*reject.Edi
 	if err != nil {
 		return nil, err
 	}
-	return l.newEditor(d, r)
-}
-
-func (l *Loader) newEditor(d *catalog.Delivery, r *Receipt) (*reject.Editor, error) {
-	columns, err := parseColumnMap(r.Mapping["columns"])
-	if err != nil {
-		return nil, err
-	}
-	snap := l.cfg.Catalog.Snapshot()
-	table, _ := snap.TableByID(d.Table)
-	if mapping, err := mappingFor(snap, table, d.Source); err != nil {
-		return nil, err
-	} else if mapping != nil {
-		columns = columns.over(mapping.Columns)
-	}
-
-	byPosition := r.HeaderLine == "" && r.Dialect.Format == "" && len(columns) == 0
-	return reject.NewEditor(r.Origin(), func(name string, field int) string {
-		if byPosition && field < len(r.Columns) {
-			return r.Columns[field].Name
-		}
-		for from, to := range columns {
-			if dialect.SameName(from, name) {
-				return *cmp.Or(to, new(string))
-			}
-		}
-		return name
-	}), nil
+	return profile.RejectEditor(l.cfg.Catalog.Snapshot(), d, r)
 }
 
 // Correct edits rejected lines and loads them as one amendment, so each is tied to its line and counts once. A line

@@ -67,7 +67,7 @@ func (l *Loader) revert(ctx context.Context, delivery schema.ID) (*Receipt, erro
 	}
 
 	failpoint.Hit("revert/proposed")
-	l.keepHabitsOfLiveFiles(ctx, d)
+	l.records().ForgetReverted(ctx, d)
 	r, err := l.receipts().Read(ctx, res.Delivery)
 	if err != nil { // the revert stands regardless
 		r = l.receipts().Summary(res.Delivery)

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/ingest/exclude"
+	"github.com/assaydb/assay/ingest/profile"
 	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/ingest/reject"
 	"github.com/assaydb/assay/raft/catalog"
@@ -62,7 +63,7 @@ func (l *Loader) FindMentions(
 func (l *Loader) linesOf(screen *exclude.Screen, t *schema.Table, d *catalog.Delivery, r *Receipt) *exclude.Lines {
 	var editor *reject.Editor
 	if r.Dialect.Delimiter != "" || r.Dialect.Format != "" { // a statement has no dialect
-		editor, _ = l.newEditor(d, r) // without one, every cell counts
+		editor, _ = profile.RejectEditor(l.cfg.Catalog.Snapshot(), d, r) // without one, every cell counts
 	}
 	lines := screen.Lines(editor)
 	at := slices.IndexFunc(d.ColumnBytes, func(c catalog.ColumnBytes) bool { return c.Column == t.Subject.Column })

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/profile"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
@@ -126,7 +127,7 @@ func (r *rig) mapping(table, source, text string) {
 	}
 	def, _ := r.log.Snapshot().Table(table)
 	cmd := &catalog.PutDocument{
-		Document: catalog.Document{Kind: ingest.MappingKind, Table: def.ID, Name: source, Body: m.Encode()}, At: 1,
+		Document: catalog.Document{Kind: profile.MappingKind, Table: def.ID, Name: source, Body: m.Encode()}, At: 1,
 	}
 	if _, err := r.log.Propose(context.Background(), cmd); err != nil {
 		r.t.Fatal(err)

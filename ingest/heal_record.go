@@ -19,7 +19,7 @@ func (ld *load) recallLostRecord(ctx context.Context, t *schema.Table) bool {
 	if err != nil {
 		return false // checkHealingOptions warns
 	}
-	ld.memory.record, ld.memory.previous, ld.memory.notes = before.RecordFor(ld.heals, t), before, nil
+	ld.memory.Record, ld.memory.Previous, ld.memory.Notes = before.RecordFor(ld.heals, t), before, nil
 	ld.input = ld.input.Reread(ld.req.Options.Options, before.Dialect.Charset)
 	ld.applyRecord()
 	return true
@@ -36,8 +36,8 @@ func (c *conversion) checkHealingOptions(ctx context.Context) error {
 		return errs.New(errs.Conflict, "lost-and-changed",
 			"delivery %s is lost, and its source's options have changed since it was loaded", ld.heals.ID).
 			WithHint("send the file with spool=1, which reads it as it was read then")
-	case len(ld.memory.notes) > 0:
-		c.target.Warnings = append(c.target.Warnings, "the file was "+strings.Join(ld.memory.notes, ", and ")+
+	case len(ld.memory.Notes) > 0:
+		c.target.Warnings = append(c.target.Warnings, "the file was "+strings.Join(ld.memory.Notes, ", and ")+
 			"; if its first load had other options, send it again with those")
 	}
 	return nil

@@ -13,6 +13,7 @@ import (
 	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/ingest/infer"
 	"github.com/assaydb/assay/ingest/lifecycle"
+	"github.com/assaydb/assay/ingest/profile"
 	"github.com/assaydb/assay/ingest/source"
 	"github.com/assaydb/assay/ingest/unpack"
 	"github.com/assaydb/assay/raft/catalog"
@@ -67,7 +68,7 @@ type load struct {
 	notes   []string       // warnings about the request itself
 	stale   []catalog.Slot // other spellings of the slot that have live data
 	history *history       // of the table, cached per snapshot
-	memory  memory         // of the source
+	memory  profile.Memory // of the source
 	wide    wideReading
 	keys    *keyCheck // while it commits to a table with a key
 
@@ -109,7 +110,7 @@ func (l *Loader) runLoad(ctx context.Context, req *Request) (*Receipt, error) {
 		return nil, classify(ctx, err)
 	}
 	if req.part == nil { // a split chooses the sheets itself
-		ld.memory.declared["sheet"] = req.Options.Sheet
+		ld.memory.Declared["sheet"] = req.Options.Sheet
 	}
 	defer ld.close()
 
@@ -144,9 +145,9 @@ func (ld *load) unpack(ctx context.Context) (*unpack.Body, error) {
 func (ld *load) unpackConfig() (unpack.Config, error) {
 	snap, opts := ld.snapshot(), ld.req.Options
 	table, _ := snap.Table(ld.req.Table)
-	mapping, err := mappingFor(snap, table, ld.req.Source)
+	mapping, err := profile.MappingFor(snap, table, ld.req.Source)
 	if mapping != nil {
-		err = mapping.applyTo(&opts)
+		err = opts.applyMapping(mapping)
 	}
 	if err != nil {
 		return unpack.Config{}, err
@@ -154,9 +155,9 @@ func (ld *load) unpackConfig() (unpack.Config, error) {
 
 	cfg := opts.unpackConfig()
 	cfg.Table, cfg.TextLimits = table, ld.loader.cfg.Text
-	cfg.UsualSheet = ld.memory.record.Options["sheet"]
+	cfg.UsualSheet = ld.memory.Record.Options["sheet"]
 	if mapping != nil {
-		cfg.Rename = opts.Columns.over(mapping.Columns)
+		cfg.Rename = opts.Columns.Over(mapping.Columns)
 	}
 	if table == nil && ld.req.Template != "" {
 		if cfg.Table, err = ld.sender.templateOf(snap, ld.req); err != nil {

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/assaydb/assay/ingest/infer"
+	"github.com/assaydb/assay/ingest/profile"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/protection"
 	"github.com/assaydb/assay/storage/schema"
@@ -81,13 +82,13 @@ func (ld *load) resembles(snap *catalog.Snapshot, created, other *schema.Table) 
 		return shared > 1 && 3*shared >= 2*max(len(ours), len(theirs))
 	}
 
-	mapping, _ := mappingFor(snap, other, ld.req.Source) // a damaged one must not fail the loads of other tables
+	mapping, _ := profile.MappingFor(snap, other, ld.req.Source) // a damaged one must not fail the loads of other tables
 	return matches(baseNames(created, nil)) || mapping != nil && matches(baseNames(created, mapping.Columns))
 }
 
 // baseNames returns a table's column names after renaming, in lower case and without companions.
-func baseNames(t *schema.Table, rename ColumnMap) map[string]bool {
-	renamed := ColumnMap{}
+func baseNames(t *schema.Table, rename profile.ColumnMap) map[string]bool {
+	renamed := profile.ColumnMap{}
 	for from, to := range rename {
 		renamed[strings.ToLower(from)] = to
 	}

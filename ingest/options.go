@@ -1,15 +1,17 @@
 package ingest
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"encoding/json"
+	"fmt"
+	"maps"
 	"strconv"
 	"strings"
-	"unicode"
-	"unicode/utf8"
 
 	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/ingest/loadoption"
+	"github.com/assaydb/assay/ingest/profile"
 	"github.com/assaydb/assay/ingest/unpack"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
@@ -28,9 +30,9 @@ type Options struct {
 	BadRow     BadRow
 	MaxRejects MaxRejects
 
-	Columns      ColumnMap // overrides the source's mapping
-	SourceColumn string    // a column to fill with Request.Source
-	PeriodColumn string    // a column to fill with Request.Period
+	Columns      profile.ColumnMap // overrides the source's mapping
+	SourceColumn string            // a column to fill with Request.Source
+	PeriodColumn string            // a column to fill with Request.Period
 
 	mapping string // the applied column mapping, which is part of the content's identity
 }
@@ -114,7 +116,7 @@ func ParseOptions(get func(name string) string) (Options, error) {
 		PeriodColumn: get("period_column"),
 	}
 	var err error
-	if o.Columns, err = parseColumnMap(get("columns")); err != nil {
+	if o.Columns, err = profile.ParseColumnMap(get("columns")); err != nil {
 		return o, err
 	}
 
@@ -193,7 +195,42 @@ func (o *Options) Digest() schema.Digest {
 	return schema.Digest(sha256.Sum256(text))
 }
 
-// printable reports whether s is UTF-8 without control characters.
-func printable(s string) bool {
-	return utf8.ValidString(s) && !strings.ContainsFunc(s, unicode.IsControl)
+// applyMapping fills in the options that the upload leaves undeclared.
+func (o *Options) applyMapping(m *profile.Mapping) error {
+	more, err := ParseOptions(func(name string) string { return m.Options[name] })
+	if err != nil {
+		return fmt.Errorf("the mapping of the source: %w", err)
+	}
+
+	o.fillFrom(&more)
+	return nil
+}
+
+// fillFrom copies the options that o leaves undeclared from defaults.
+func (o *Options) fillFrom(defaults *Options) {
+	o.FillFrom(&defaults.Options)
+	o.Columns = o.Columns.Over(defaults.Columns)
+	o.Member, o.Sheet = cmp.Or(o.Member, defaults.Member), cmp.Or(o.Sheet, defaults.Sheet)
+	o.SourceColumn = cmp.Or(o.SourceColumn, defaults.SourceColumn)
+	o.PeriodColumn = cmp.Or(o.PeriodColumn, defaults.PeriodColumn)
+	o.TextTypes = o.TextTypes || defaults.TextTypes
+	if o.BadRow == RejectRow {
+		o.BadRow = defaults.BadRow
+	}
+	if !o.MaxRejects.Set && !o.MaxRejects.Counted {
+		o.MaxRejects = defaults.MaxRejects
+	}
+}
+
+// columnParams returns the parameters that assign columns, or nil. Corrections inherit them through the receipt.
+func (o *Options) columnParams() map[string]string {
+	params := map[string]string{
+		"columns":       o.Columns.String(),
+		"source_column": o.SourceColumn,
+		"period_column": o.PeriodColumn,
+	}
+	if maps.DeleteFunc(params, func(_, value string) bool { return value == "" }); len(params) == 0 {
+		return nil
+	}
+	return params
 }

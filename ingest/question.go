@@ -25,7 +25,7 @@ func (ld *load) answerFromPeriod(t *infer.Target) (answered bool) {
 		if format := q.Within(period.First(), period.End()); format != nil {
 			ld.input.Usual.DateFormats[strings.ToLower(q.Column)] = format.String()
 			ld.answered = true
-			ld.memory.notes = append(ld.memory.notes, fmt.Sprintf("column %q was read with date_format=%s, which "+
+			ld.memory.Notes = append(ld.memory.Notes, fmt.Sprintf("column %q was read with date_format=%s, which "+
 				"alone puts its dates into the period", q.Column, format))
 		}
 	}
@@ -66,7 +66,7 @@ func (ld *load) askOfHeadings(file *dialect.File) error {
 	}
 
 	reading := func(column func(infer.MovedHeading) string) infer.Reading {
-		columns := ld.req.Options.Columns.over(nil)
+		columns := ld.req.Options.Columns.Over(nil)
 		for _, h := range moved {
 			columns[h.Numbered] = new(column(h))
 		}

@@ -54,10 +54,12 @@ func (c *conversion) receipt() *Receipt {
 		r.Fixed = req.fixedChoices(c.target.Table, c.totals)
 	}
 	if req.Source != "" && req.Amends.IsZero() {
-		r.Record = c.nextRecord(r)
+		r.Record = c.ld.memory.NextRecord(r, &c.ld.input, c.target.Proven)
+		r.Record.Scales = c.sample.scales(r)
+		r.Record.PaddedTo = c.sample.identifiers.width()
 	}
 	c.addWarnings(r)
-	c.remarkOnRecord(r)
+	c.ld.memory.Remark(r, &c.ld.input, c.ld.heals != nil)
 	c.warnOfMissingResults(r)
 	c.warnOfOtherUnits(r)
 	c.sortRemarks(r)
@@ -115,7 +117,7 @@ func (c *conversion) addWarnings(r *Receipt) {
 	if n := r.Trailer; n > 0 && req.Options.Trailer == "" {
 		r.Warn("the last %s set aside as a trailer; declare trailer=0 if that is wrong",
 			plural.Pick(n, "record was", fmt.Sprintf("%d records were", n)))
-		if previous := c.ld.memory.previous; previous != nil && previous.Trailer >= n {
+		if previous := c.ld.memory.Previous; previous != nil && previous.Trailer >= n {
 			c.target.Weigh(convert.Routine, r.Warnings[len(r.Warnings)-1])
 		}
 	}

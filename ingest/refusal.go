@@ -10,6 +10,7 @@ import (
 	"github.com/assaydb/assay/ingest/advise"
 	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/ingest/infer"
+	"github.com/assaydb/assay/ingest/profile"
 	"github.com/assaydb/assay/ingest/rows"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
@@ -23,9 +24,9 @@ import (
 type headerMismatch struct {
 	cause   *errs.Error
 	matches []advise.Match
-	columns ColumnMap     // the request's own, plus the proposal
-	ignored []string      // fields for which there is no column
-	target  *infer.Target // under the proposal
+	columns profile.ColumnMap // the request's own, plus the proposal
+	ignored []string          // fields for which there is no column
+	target  *infer.Target     // under the proposal
 }
 
 func (m *headerMismatch) Error() string { return m.cause.Error() }
@@ -45,7 +46,7 @@ func (ld *load) matchTable(
 		return t, err
 	}
 
-	m := &headerMismatch{cause: cause, columns: ld.req.Options.Columns.over(nil)}
+	m := &headerMismatch{cause: cause, columns: ld.req.Options.Columns.Over(nil)}
 	unmatched, unfilled := mismatches(table, file, evidence)
 	m.matches = advise.ProposeMapping(unmatched, unfilled, refused)
 	renamed := *file
@@ -58,7 +59,7 @@ func (ld *load) matchTable(
 		switch {
 		case !refused:
 			t.Warnings, ld.wide.unmapped = append([]string{note}, t.Warnings...), note
-		case !fitsLongFile(resultColumns(snap, table).Test, m.matches, unmatched):
+		case !fitsLongFile(profile.ResultColumns(snap, table).Test, m.matches, unmatched):
 			cause.Detail += ld.noteOfBetterTable(file)
 			return nil, cause.WithHint("%s; otherwise name the two with columns=", note)
 		}
@@ -187,15 +188,12 @@ func (ld *load) betterTable(file *dialect.File) (best *schema.Table) {
 			continue
 		}
 
-		var known ColumnMap
-		if mapping, _ := mappingFor(snap, t, ld.req.Source); mapping != nil {
+		var known profile.ColumnMap
+		if mapping, _ := profile.MappingFor(snap, t, ld.req.Source); mapping != nil {
 			known = mapping.Columns
 		}
-		for _, s := range rememberedOf(snap, t, ld.req.Source) {
-			if sameHeader(s.Header, file.Headings) {
-				known = s.Columns.over(known)
-			}
-		}
+		confirmed, _ := profile.RememberedColumns(snap, t, ld.req.Source, file.Headings)
+		known = confirmed.Over(known)
 		unknown := func(name string) bool {
 			_, mapped := known[name]
 			return !mapped && t.Column(strings.TrimSpace(name)) < 0

@@ -9,6 +9,7 @@ import (
 	"os"
 	"time"
 
+	"github.com/assaydb/assay/ingest/profile"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/errs"
@@ -20,8 +21,8 @@ import (
 // TableState describes a remote table well enough to predict the outcome of a load.
 type TableState struct {
 	Table   schema.Table
-	Rows    int64    // live rows; if there are any, only exact widening is allowed
-	Mapping *Mapping // the source's mapping, or nil
+	Rows    int64            // live rows; if there are any, only exact widening is allowed
+	Mapping *profile.Mapping // the source's mapping, or nil
 }
 
 // RehearseOffline rehearses a load without a server, by running the real code over an in-memory catalog. It cannot
@@ -69,7 +70,7 @@ func (c *memoryCatalog) build(ctx context.Context, st *TableState, source string
 
 	t := res.Table
 	if st.Mapping != nil {
-		d := catalog.Document{Kind: MappingKind, Table: t.ID, Name: source, Body: st.Mapping.Encode()}
+		d := catalog.Document{Kind: profile.MappingKind, Table: t.ID, Name: source, Body: st.Mapping.Encode()}
 		if _, err := c.Propose(ctx, &catalog.PutDocument{Document: d, At: 1}); err != nil {
 			return err
 		}

@@ -21,7 +21,7 @@ func (c *conversion) sortRemarks(r *Receipt) {
 	t := c.target
 	t.Weigh(convert.Unusual, slices.Concat(c.file.Warnings, c.file.CharsetWarnings(), c.ld.body.Warnings,
 		c.reader.Findings().Repairs)...)
-	known := c.ld.memory.record.Usual
+	known := c.ld.memory.Record.Usual
 	if amended := c.ld.amended; amended != nil && amended.Record != nil {
 		known = amended.Record.Usual
 	}
@@ -75,10 +75,10 @@ func (c *conversion) warnOfMissingResults(r *Receipt) {
 
 // warnOfOtherUnits compares the line below the header with that of the source's last file, since it is not stored.
 func (c *conversion) warnOfOtherUnits(r *Receipt) {
-	if c.ld.memory.previous == nil {
+	if c.ld.memory.Previous == nil {
 		return
 	}
-	before, now := subheadings(c.ld.memory.previous), subheadings(r)
+	before, now := subheadings(c.ld.memory.Previous), subheadings(r)
 	for _, name := range slices.Sorted(maps.Keys(now)) {
 		if was, known := before[name]; known && !strings.EqualFold(was, now[name]) {
 			r.Warn("the line below the header has changed for column %q, from %q to %q; if that is its unit, the "+

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/profile"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
@@ -48,7 +48,7 @@ func TestColumnsAreRememberedPerSourceAndHeader(t *testing.T) {
 	wider.Columns = append(wider.Columns[:3:3], schema.Column{Name: "notiz", Type: schema.TypeVarchar})
 	must(r.log.Propose(t.Context(), &catalog.PutTable{Table: wider, Expect: table.Version, At: 2}))
 	refused("Nr,Wert,Notiz\ng,7,x\n", "source=A&period=2025-06")
-	if len(r.log.Snapshot().Documents(ingest.RememberedKind, table.ID)) != 1 {
+	if len(r.log.Snapshot().Documents(profile.RememberedKind, table.ID)) != 1 {
 		t.Error("there is not one document")
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"io"
 
 	"github.com/assaydb/assay/ingest/reject"
+	"github.com/assaydb/assay/ingest/source"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
@@ -130,7 +131,7 @@ func validateSlotName(what, v string) error {
 		return errs.New(errs.Invalid, "bad-"+what, "%s is %d bytes long, at most %d are allowed",
 			what, len(v), MaxSlotNameBytes)
 	}
-	if !printable(v) {
+	if !source.IsPrintable(v) {
 		return errs.New(errs.Invalid, "bad-"+what, "%s %q is not printable UTF-8", what, v)
 	}
 	return nil

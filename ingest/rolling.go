@@ -10,6 +10,7 @@ import (
 	"github.com/assaydb/assay/ingest/calendar"
 	"github.com/assaydb/assay/ingest/lifecycle"
 	"github.com/assaydb/assay/ingest/loadoption"
+	"github.com/assaydb/assay/ingest/profile"
 	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/ingest/supersede"
 	"github.com/assaydb/assay/raft/catalog"
@@ -21,14 +22,6 @@ import (
 // A rolling or cumulative export is split by month, and each part is appended to its month, where its keys supersede
 // the earlier versions. All parts have the digest of the whole file, by which they are found together.
 
-// The values of the option exports.
-const (
-	exportsRolling    = "rolling"
-	exportsCumulative = "cumulative"
-)
-
-func rolls(exports string) bool { return exports == exportsRolling || exports == exportsCumulative }
-
 // isRolling reports whether a request or its source's record calls the file a rolling export.
 func (l *Loader) isRolling(ctx context.Context, req *Request) bool {
 	if req.part != nil || !req.Amends.IsZero() {
@@ -37,10 +30,10 @@ func (l *Loader) isRolling(ctx context.Context, req *Request) bool {
 	snap := l.cfg.Catalog.Snapshot()
 	t, _ := snap.Table(req.Table)
 	if req.Options.Exports != "" || req.Source == "" || !t.HasKey() {
-		return rolls(req.Options.Exports)
+		return profile.Rolls(req.Options.Exports)
 	}
-	record, _, _ := l.recordOf(ctx, snap, t, req.Source) // the load warns if it cannot be read
-	return rolls(record.Options["exports"]) && l.caller(ctx).Load(req.Table, req.Source, req.Amends) == nil
+	record, _, _ := l.records().Learned(ctx, snap, t, req.Source) // the load warns if it cannot be read
+	return profile.Rolls(record.Options["exports"]) && l.caller(ctx).Load(req.Table, req.Source, req.Amends) == nil
 }
 
 // loadRolling returns the receipt of the latest month with the totals of the file, and those of all months.

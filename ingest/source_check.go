@@ -1,6 +1,7 @@
 package ingest
 
 import (
+	"github.com/assaydb/assay/ingest/profile"
 	"github.com/assaydb/assay/ingest/source"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
@@ -25,7 +26,7 @@ func (s *sender) newSourceCheck(snap *catalog.Snapshot, t *schema.Table, source 
 
 	names := s.SourceColumns(t)
 	for _, name := range []string{"", source} {
-		m, err := mappingFor(snap, t, name)
+		m, err := profile.MappingFor(snap, t, name)
 		if err != nil {
 			return check, err
 		}

@@ -19,6 +19,7 @@ import (
 	"github.com/zeebo/xxh3"
 
 	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/profile"
 	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/testtier"
@@ -215,7 +216,7 @@ func TestRecordHoldsNoGuess(t *testing.T) {
 	must(r.loader.Revert(t.Context(), mistake.DeliveryID))
 	want("{map[] map[]}")
 
-	edit := ingest.RecordEdit{Table: table, Source: "A"}
+	edit := profile.RecordEdit{Table: table, Source: "A"}
 	edit.Notation = map[string]receipt.Notation{"D": {DateFormat: "%m/%d/%Y"}}
 	must(0, r.loader.EditSourceRecord(t.Context(), edit))
 	r.mustSend("t", "v,d\n0.5,03/04/2025\n", "source=A&period=3")

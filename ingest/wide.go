@@ -4,95 +4,17 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
 	"github.com/assaydb/assay/ingest/advise"
 	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/ingest/infer"
+	"github.com/assaydb/assay/ingest/profile"
 	"github.com/assaydb/assay/raft/catalog"
-	"github.com/assaydb/assay/raft/measure"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
-
-// Tests names the headings of a wide file under which each cell is one result.
-type Tests map[string]Test
-
-// Test describes the results under one heading.
-type Test struct {
-	Code    string            `json:"code,omitempty"` // default: the heading
-	Unit    string            `json:"unit,omitempty"`
-	Columns map[string]string `json:"columns,omitempty"` // its further headings, such as a flag's, and their columns
-}
-
-func (all Tests) validate() error {
-	bad := func(format string, args ...any) error { return errs.New(errs.Invalid, "bad-mapping", format, args...) }
-	if len(all) > dialect.MaxTests {
-		return bad("a mapping may name %d tests", dialect.MaxTests)
-	}
-	seen := map[string]bool{"": true}
-	for heading, t := range all {
-		key := dialect.HeadingKey(heading)
-		if seen[key] || !printable(key+t.Code+t.Unit) {
-			return bad("the test %q is empty, is named twice or has a control character", heading)
-		}
-		seen[key] = true
-
-		columns := ColumnMap{}
-		for from, to := range t.Columns {
-			columns[from] = &to
-		}
-		if err := columns.validate(); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// resultColumns returns the columns that the table declares for its results, or else the usual names.
-func resultColumns(snap *catalog.Snapshot, t *schema.Table) measure.Columns {
-	c, _ := measure.Of(snap, t)
-	return measure.Columns{Test: cmp.Or(c.Test, "test"), Value: cmp.Or(c.Value, "value"), Unit: cmp.Or(c.Unit, "unit")}
-}
-
-// CheckAgainst refuses tests for which a table has no columns.
-func (all Tests) CheckAgainst(snap *catalog.Snapshot, table *schema.Table) error {
-	_, err := all.resolve(snap, table)
-	return err
-}
-
-func (all Tests) resolve(snap *catalog.Snapshot, table *schema.Table) (tests []dialect.Test, _ error) {
-	result := resultColumns(snap, table)
-	for _, heading := range slices.Sorted(maps.Keys(all)) {
-		given := all[heading]
-		t := dialect.Test{
-			Heading: heading, Value: result.Value, Beside: map[string]string{},
-			Fixed: map[string]string{result.Test: cmp.Or(given.Code, strings.TrimSpace(heading))},
-		}
-		if given.Unit != "" {
-			t.Fixed[result.Unit] = given.Unit
-		}
-		for from, column := range given.Columns {
-			if t.Beside[column] = from; strings.EqualFold(column, result.Value) {
-				return nil, errs.New(errs.Meaning, "bad-mapping", "%q must be a test of its own to give values", from)
-			}
-		}
-
-		needed := slices.Concat([]string{t.Value},
-			slices.Sorted(maps.Keys(t.Fixed)), slices.Sorted(maps.Keys(t.Beside)))
-		for _, column := range needed {
-			if table.Column(column) < 0 {
-				return nil, errs.New(errs.Meaning, "bad-mapping", "the test %q needs column %q, which table %q lacks",
-					heading, column, table.Name).
-					WithHint("add it, or name the table's test, value and unit columns with assay measure set")
-			}
-		}
-		tests = append(tests, t)
-	}
-	return tests, nil
-}
 
 // wideReading is what a load knows of a source with wide files. Their first pass reads them as they were sent.
 type wideReading struct {
@@ -125,7 +47,7 @@ func (ld *load) beginUnpivot(ctx context.Context, snap *catalog.Snapshot, eviden
 func (ld *load) unpivot(sent *dialect.File) (*dialect.File, error) {
 	file, err := sent.Unpivot(ld.wide.tests)
 	if err == nil && file.Wide != nil {
-		result := resultColumns(ld.snapshot(), ld.input.Table)
+		result := profile.ResultColumns(ld.snapshot(), ld.input.Table)
 		strays := slices.DeleteFunc(file.Wide.Shared(), func(name string) bool {
 			displaced := strings.EqualFold(name, result.Value) || strings.EqualFold(name, result.Test)
 			return ld.input.Table.Column(name) >= 0 && !displaced
@@ -151,7 +73,7 @@ func (ld *load) checkTestsAgree(file *dialect.File, t *infer.Target) error {
 	}
 	column := t.Table.Column(ld.wide.tests[0].Value)
 	mark := string(t.Forms[column].Thousands)
-	if mark != "." && mark != "," || ld.memory.record.Notation[t.Table.Columns[column].Name].Thousands == mark {
+	if mark != "." && mark != "," || ld.memory.Record.Notation[t.Table.Columns[column].Name].Thousands == mark {
 		return nil
 	}
 
@@ -170,7 +92,7 @@ func (ld *load) checkTestsAgree(file *dialect.File, t *infer.Target) error {
 
 // noteOfWideFile points to the mapping if a file has neither of a table's test and value columns.
 func (ld *load) noteOfWideFile(table *schema.Table, file *dialect.File) string {
-	result := resultColumns(ld.snapshot(), table)
+	result := profile.ResultColumns(ld.snapshot(), table)
 	fields, unfilled := infer.Unmatched(table, file)
 	lacks := func(name string) bool { return slices.Contains(unfilled, table.Column(name)) }
 	if len(fields) == 0 || !lacks(result.Test) || !lacks(result.Value) {

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/profile"
 	"github.com/assaydb/assay/ingest/reject"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/testtier"
@@ -25,7 +26,7 @@ const (
 
 func (r *rig) mapWide(mapping string) {
 	r.putDocument(catalog.Document{
-		Kind: ingest.MappingKind, Body: must(ingest.ParseMapping([]byte(mapping))).Encode(),
+		Kind: profile.MappingKind, Body: must(ingest.ParseMapping([]byte(mapping))).Encode(),
 	})
 }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/cockroachdb/datadriven"
 
 	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/profile"
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/raft/erasure"
 )
@@ -80,7 +81,7 @@ func (db *database) send(ctx context.Context, table, options, csv string) (strin
 		Force: o.Has("force"), FromInbox: o.Has("inbox"),
 	}
 	if o.Has("columns") {
-		req.Options.Columns = ingest.ColumnMap{}
+		req.Options.Columns = profile.ColumnMap{}
 		for pair := range strings.SplitSeq(o.Get("columns"), "|") {
 			heading, column, _ := strings.Cut(pair, ":")
 			req.Options.Columns[heading] = &column

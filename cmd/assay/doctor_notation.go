@@ -6,7 +6,7 @@ import (
 
 	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/http/client"
-	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/profile"
 )
 
 // checkNotation lists the live deliveries whose numbers or dates may have been misread.
@@ -17,7 +17,7 @@ func checkNotation(ctx context.Context, c *client.Client) (all []finding) {
 	}
 
 	for _, t := range visible {
-		doubtful, err := client.List[ingest.Doubtful](ctx, c, tablePath(t.Name)+"/doubtful-deliveries")
+		doubtful, err := client.List[profile.Doubtful](ctx, c, tablePath(t.Name)+"/doubtful-deliveries")
 		if err != nil {
 			all = append(all, skipped("notation", "table %s: %s", t.Name, err))
 		}

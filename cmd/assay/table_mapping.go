@@ -14,6 +14,7 @@ import (
 	"github.com/assaydb/assay/cmd/assay/internal/cli"
 	"github.com/assaydb/assay/http/client"
 	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/profile"
 )
 
 // mappingCmd implements "assay table mapping".
@@ -26,7 +27,7 @@ type mappingCmd struct {
 type listedMapping struct {
 	Source string `json:"source"`
 	Kind   string `json:"kind"` // set or remembered
-	ingest.Mapping
+	profile.Mapping
 	Header []string `json:"header,omitempty"`
 	By     string   `json:"by,omitempty"`
 }
@@ -61,14 +62,14 @@ func (mc mappingCmd) listCommand() *cobra.Command {
 
 		remembered, err := client.List[struct {
 			Source  string
-			Headers []ingest.Remembered
+			Headers []profile.Remembered
 		}](ctx, c, tablePath(args[0])+"/remembered-columns")
 		if err != nil {
 			return err
 		}
 		for _, of := range remembered {
 			for _, r := range of.Headers {
-				m := ingest.Mapping{Columns: r.Columns}
+				m := profile.Mapping{Columns: r.Columns}
 				all = append(all, listedMapping{of.Source, "remembered", m, r.Header, r.By})
 			}
 		}
@@ -100,7 +101,7 @@ func (mc mappingCmd) setCommand() *cobra.Command {
 		Args:    cobra.ExactArgs(2),
 	}
 	cmd.Flags().StringVar(&columns, "columns", "", "map headers to columns, such as 'PatNr:patient_id|Unwanted:'")
-	addSetFlag(cmd, &options, ingest.MappingOptions())
+	addSetFlag(cmd, &options, profile.MappingOptions())
 	cmd.Flags().StringVar(&tests, "tests", "",
 		"the headings of a wide file with their units, such as 'K:mmol/L|pH', or JSON")
 	cmd.MarkFlagsOneRequired("columns", "set", "tests")
@@ -110,7 +111,7 @@ func (mc mappingCmd) setCommand() *cobra.Command {
 		if err != nil {
 			return cli.Usage(err)
 		}
-		m := ingest.Mapping{Columns: parsed.Columns, Options: map[string]string{}}
+		m := profile.Mapping{Columns: parsed.Columns, Options: map[string]string{}}
 		if m.Tests, err = parseTests(tests); err != nil {
 			return cli.Usagef("--tests: %w", err)
 		}
@@ -132,7 +133,7 @@ func (mc mappingCmd) setCommand() *cobra.Command {
 	return cmd
 }
 
-func parseTests(text string) (ingest.Tests, error) {
+func parseTests(text string) (profile.Tests, error) {
 	if strings.HasPrefix(strings.TrimSpace(text), "{") {
 		m, err := ingest.ParseMapping([]byte(`{"tests":` + text + "}"))
 		if err != nil {
@@ -140,10 +141,10 @@ func parseTests(text string) (ingest.Tests, error) {
 		}
 		return m.Tests, nil
 	}
-	tests := ingest.Tests{}
+	tests := profile.Tests{}
 	for _, item := range strings.FieldsFunc(text, func(r rune) bool { return r == '|' }) {
 		heading, unit, _ := strings.Cut(item, ":")
-		tests[heading] = ingest.Test{Unit: strings.TrimSpace(unit)}
+		tests[heading] = profile.Test{Unit: strings.TrimSpace(unit)}
 	}
 	return tests, nil
 }

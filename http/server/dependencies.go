@@ -13,6 +13,7 @@ import (
 	"github.com/assaydb/assay/ingest/attach"
 	"github.com/assaydb/assay/ingest/inbox"
 	"github.com/assaydb/assay/ingest/job"
+	"github.com/assaydb/assay/ingest/profile"
 	"github.com/assaydb/assay/ingest/reject"
 	"github.com/assaydb/assay/ingest/upload"
 	"github.com/assaydb/assay/node/admin"
@@ -52,9 +53,9 @@ type Loader interface {
 	Approve(ctx context.Context, delivery schema.ID, by string) (*ingest.Receipt, error)
 	Reject(ctx context.Context, delivery schema.ID, reason, by string) (*ingest.Receipt, error)
 	MarkSeen(ctx context.Context, delivery schema.ID, by string) (*ingest.Receipt, error)
-	DoubtfulDeliveries(ctx context.Context, t *schema.Table) ([]ingest.Doubtful, error)
-	SourceRecord(ctx context.Context, t *schema.Table, source string) (ingest.SourceRecord, error)
-	EditSourceRecord(ctx context.Context, edit ingest.RecordEdit) error
+	DoubtfulDeliveries(ctx context.Context, t *schema.Table) ([]profile.Doubtful, error)
+	SourceRecord(ctx context.Context, t *schema.Table, source string) (profile.SourceRecord, error)
+	EditSourceRecord(ctx context.Context, edit profile.RecordEdit) error
 	Receipt(ctx context.Context, delivery schema.ID) (*ingest.Receipt, error)
 	Rejects(ctx context.Context, delivery schema.ID, format reject.Format) (io.ReadCloser, error)
 	// Resend returns a delivery's rejected lines verbatim, prefixed with an error column.

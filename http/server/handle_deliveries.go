@@ -13,6 +13,7 @@ import (
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/calendar"
 	"github.com/assaydb/assay/ingest/lifecycle"
+	"github.com/assaydb/assay/ingest/profile"
 	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
@@ -80,7 +81,7 @@ func (h deliveryHandlers) routes() []route {
 			rule:    gate.SeesTable, audit: trail.Refusals,
 			params:    pageParams(),
 			request:   noBody(),
-			responses: okJSON[api.Page[ingest.Doubtful]]("a page of deliveries"),
+			responses: okJSON[api.Page[profile.Doubtful]]("a page of deliveries"),
 		},
 		{
 			method: "POST", path: "/v1/deliveries/{id}/reject", handle: h.reject,
@@ -258,7 +259,7 @@ func (h deliveryHandlers) listDoubtful(w http.ResponseWriter, r *http.Request) e
 	if err != nil {
 		return err
 	}
-	return writePage(w, r, slices.Values(all), func(d ingest.Doubtful) string { return d.Delivery.String() }, asIs)
+	return writePage(w, r, slices.Values(all), func(d profile.Doubtful) string { return d.Delivery.String() }, asIs)
 }
 
 func describeDelivery(table string, snap *catalog.Snapshot, d *catalog.Delivery) api.Delivery {

@@ -8,6 +8,7 @@ import (
 	"github.com/assaydb/assay/http/server/gate"
 	"github.com/assaydb/assay/http/server/trail"
 	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/profile"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/access/permit"
 	"github.com/assaydb/assay/raft/catalog"
@@ -45,7 +46,7 @@ func (h mappingHandlers) routes() []route {
 			id: "putMapping", tag: "load",
 			summary: "Set a source's column mapping and load options",
 			rule:    gate.Manages, audit: trail.Ahead,
-			request:   jsonBody[ingest.Mapping](),
+			request:   jsonBody[profile.Mapping](),
 			responses: okJSON[mappingResponse]("the mapping"),
 		},
 		{
@@ -67,7 +68,7 @@ func (h mappingHandlers) list(w http.ResponseWriter, r *http.Request) error {
 
 	sees := mappingFilter(callerOf(r), t)
 	var views []mappingResponse
-	for _, d := range snap.Documents(ingest.MappingKind, t.ID) {
+	for _, d := range snap.Documents(profile.MappingKind, t.ID) {
 		if !sees(d.Name) {
 			continue
 		}
@@ -88,7 +89,7 @@ func (h mappingHandlers) get(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 
-	d, ok := snap.Document(ingest.MappingKind, t.ID, sourceOf(r))
+	d, ok := snap.Document(profile.MappingKind, t.ID, sourceOf(r))
 	if !ok || !mappingFilter(callerOf(r), t)(d.Name) {
 		return errs.New(errs.NotFound, "unknown-mapping", "table %q has no mapping for source %q",
 			t.Name, r.PathValue("source"))
@@ -125,7 +126,7 @@ func (h mappingHandlers) put(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 
-	d := catalog.Document{Kind: ingest.MappingKind, Table: t.ID, Name: sourceOf(r), Body: m.Encode()}
+	d := catalog.Document{Kind: profile.MappingKind, Table: t.ID, Name: sourceOf(r), Body: m.Encode()}
 	if err := tables.PutDocument(r.Context(), h.catalog, d); err != nil {
 		return err
 	}
@@ -138,7 +139,7 @@ func (h mappingHandlers) remove(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 
-	return writeDone(w, tables.DeleteDocument(r.Context(), h.catalog, ingest.MappingKind, t.ID, sourceOf(r)))
+	return writeDone(w, tables.DeleteDocument(r.Context(), h.catalog, profile.MappingKind, t.ID, sourceOf(r)))
 }
 
 // anySource names the default mapping, used by sources that have none of their own.
@@ -148,7 +149,7 @@ const anySource = "*"
 type mappingResponse struct {
 	Table  string `json:"table"`
 	Source string `json:"source"`
-	*ingest.Mapping
+	*profile.Mapping
 }
 
 func sourceOf(r *http.Request) string {
@@ -159,7 +160,7 @@ func sourceOf(r *http.Request) string {
 }
 
 func describeMapping(table string, d catalog.Document) (mappingResponse, error) {
-	m, err := ingest.DecodeMapping(d.Body)
+	m, err := profile.DecodeMapping(d.Body)
 	if d.Name == "" {
 		d.Name = anySource
 	}

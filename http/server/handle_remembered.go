@@ -7,7 +7,7 @@ import (
 	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/http/server/gate"
 	"github.com/assaydb/assay/http/server/trail"
-	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/profile"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/access/permit"
 	"github.com/assaydb/assay/raft/tables"
@@ -21,9 +21,9 @@ type rememberedHandlers struct {
 
 // rememberedResponse is what one source has confirmed, newest first.
 type rememberedResponse struct {
-	Table   string              `json:"table"`
-	Source  string              `json:"source"`
-	Headers []ingest.Remembered `json:"headers"`
+	Table   string               `json:"table"`
+	Source  string               `json:"source"`
+	Headers []profile.Remembered `json:"headers"`
 }
 
 func (h rememberedHandlers) routes() []route {
@@ -64,11 +64,11 @@ func (h rememberedHandlers) list(w http.ResponseWriter, r *http.Request) error {
 	}
 
 	var all []rememberedResponse
-	for _, d := range snap.Documents(ingest.RememberedKind, t.ID) {
+	for _, d := range snap.Documents(profile.RememberedKind, t.ID) {
 		if mayHandleColumns(callerOf(r), t, d.Name) != nil {
 			continue
 		}
-		headers, err := ingest.DecodeRemembered(d.Body)
+		headers, err := profile.DecodeRemembered(d.Body)
 		if err != nil {
 			return err
 		}
@@ -86,5 +86,5 @@ func (h rememberedHandlers) forget(w http.ResponseWriter, r *http.Request) error
 	if err := mayHandleColumns(callerOf(r), t, source); err != nil {
 		return err
 	}
-	return writeDone(w, tables.DeleteDocument(r.Context(), h.catalog, ingest.RememberedKind, t.ID, source))
+	return writeDone(w, tables.DeleteDocument(r.Context(), h.catalog, profile.RememberedKind, t.ID, source))
 }

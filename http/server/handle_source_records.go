@@ -5,7 +5,7 @@ import (
 
 	"github.com/assaydb/assay/http/server/gate"
 	"github.com/assaydb/assay/http/server/trail"
-	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/profile"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -19,7 +19,7 @@ type sourceRecordHandlers struct {
 type sourceRecordResponse struct {
 	Table  string `json:"table,omitempty"`
 	Source string `json:"source,omitempty"`
-	ingest.SourceRecord
+	profile.SourceRecord
 }
 
 func (h sourceRecordHandlers) routes() []route {
@@ -73,7 +73,7 @@ func (h sourceRecordHandlers) put(w http.ResponseWriter, r *http.Request) error 
 	if err := readJSON(r, &next); err != nil {
 		return err
 	}
-	edit := ingest.RecordEdit{
+	edit := profile.RecordEdit{
 		SourceRecord: next.SourceRecord, Table: t, Source: r.PathValue("source"),
 		MayMap: func() error { return gate.Manages(callerOf(r), t.Name) },
 	}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/profile"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/measure"
 	"github.com/assaydb/assay/raft/platform"
@@ -118,7 +119,7 @@ func (b *Blueprint) documents(snap *catalog.Snapshot) (docs []catalog.Document) 
 		docs = append(docs, catalog.Document{Kind: catalog.ChecksKind, Body: checks.Body()})
 	}
 
-	units, mapping := map[string]string{}, ingest.Mapping{Columns: ingest.ColumnMap{}}
+	units, mapping := map[string]string{}, profile.Mapping{Columns: profile.ColumnMap{}}
 	for _, c := range b.Columns {
 		if c.Name == "" {
 			mapping.Columns[c.Heading] = nil

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/profile"
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
@@ -28,7 +29,7 @@ func Request(stmt *sqlparse.LoadData, zone *time.Location) (*ingest.Request, err
 		return nil, err
 	}
 
-	columns := ingest.ColumnMap{}
+	columns := profile.ColumnMap{}
 	for i, name := range stmt.Columns {
 		field := "col_" + strconv.Itoa(i+1)
 		if columns[field] = nil; name != "" {

@@ -13,6 +13,7 @@ import (
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/coverage"
 	"github.com/assaydb/assay/ingest/lifecycle"
+	"github.com/assaydb/assay/ingest/profile"
 )
 
 // ofTable is what the settings of a table have in common.
@@ -154,7 +155,7 @@ func (e *expectations) drop(ctx context.Context, c *cluster) error {
 type mapping struct {
 	ofTable
 	Source string `json:"source"`
-	ingest.Mapping
+	profile.Mapping
 }
 
 func (*mapping) kind() string    { return "mapping" }

@@ -1,4 +1,4 @@
-package ingest
+package profile
 
 import (
 	"cmp"
@@ -31,93 +31,81 @@ var (
 	}
 )
 
-// memory is what a load knows of its source.
-type memory struct {
-	record     receipt.StoredRecord
-	previous   *Receipt          // of the source's latest file, or nil
-	declared   map[string]string // by the request itself
-	mapped     map[string]string // by the mapping, in place of the request
-	notes      []string          // on the options that the request did not have
-	unreadable bool
-}
-
 func isRecorded(option string) bool {
 	return slices.Contains(recalledOptions, option) || slices.Contains(watchedOptions, option)
 }
 
-func checkCharset(name string) error {
-	_, err := source.ParseCharset(name)
-	return err
+// Rolls reports whether a value of the option exports says that each file of a source covers several months.
+func Rolls(exports string) bool { return exports == "rolling" || exports == "cumulative" }
+
+// Memory is what one load knows of its source. A load without a source has one with only Declared.
+type Memory struct {
+	Record   receipt.StoredRecord
+	Previous *receipt.Receipt  // of the source's latest file, or nil
+	Declared map[string]string // the options of the request itself
+	Notes    []string          // for the receipt: the options that came from the record
+
+	mapped     map[string]string // the options that came from the mapping
+	unreadable bool              // the latest receipt could not be read, so Record may be out of date
 }
 
-// recallSource reads the record. Loads without a source may come from anyone, and have none.
-func (ld *load) recallSource(ctx context.Context) {
-	m, snap := &ld.memory, ld.snapshot()
-	m.declared = ld.req.Options.Parameters()
-	m.declared["exports"] = ld.req.Options.Exports
-	table, exists := snap.Table(ld.req.Table)
-	if !exists || ld.req.Source == "" || !ld.req.Amends.IsZero() {
-		return
+// Recall returns the memory for a load whose request declares the given options.
+func (rs Records) Recall(ctx context.Context, t *schema.Table, source string, declared map[string]string) Memory {
+	record, previous, err := rs.Learned(ctx, rs.Receipts.Snapshot(), t, source)
+	if err != nil {
+		rs.Logger.Warn("cannot read the source's record", "table", t.Name, "source", source, "error", err)
 	}
-
-	var err error
-	if m.record, m.previous, err = ld.loader.recordOf(ctx, snap, table, ld.req.Source); err != nil {
-		ld.loader.cfg.Logger.Warn("cannot read the source's record", "delivery", ld.id, "error", err)
-		m.unreadable = true
-	}
+	return Memory{Record: record, Previous: previous, Declared: declared, unreadable: err != nil}
 }
 
-// applyRecord completes how the file is opened. The content's identity stays that of the request, so that a file which
-// is sent twice is a duplicate whatever the source has declared in between.
-func (ld *load) applyRecord() {
-	m, input := &ld.memory, &ld.input
+// Apply fills in the options that neither the request nor the mapping has put into input. They are no part of the
+// content's identity, so a file that is sent twice is a duplicate whatever the source has declared in between.
+func (m *Memory) Apply(input *dialect.Config) {
 	given := input.Options.Parameters()
 	m.mapped = maps.Clone(given)
-	maps.DeleteFunc(m.mapped, func(name, _ string) bool { return m.declared[name] != "" || !isRecorded(name) })
+	maps.DeleteFunc(m.mapped, func(name, _ string) bool { return m.Declared[name] != "" || !isRecorded(name) })
 
 	usual := dialect.ParseOptions(func(name string) string {
 		applies := name == "tz" || name == "subseconds" ||
 			(name == "null" || name == "quoted_null" || name == "thousands") && input.Format != source.Parquet
-		if !applies || given[name] != "" || m.record.Options[name] == "" {
+		if !applies || given[name] != "" || m.Record.Options[name] == "" {
 			return ""
 		}
-		m.notes = append(m.notes, fmt.Sprintf("read with %s=%s, as this source's record says",
-			name, m.record.Options[name]))
-		return m.record.Options[name]
+		m.Notes = append(m.Notes, fmt.Sprintf("read with %s=%s, as this source's record says",
+			name, m.Record.Options[name]))
+		return m.Record.Options[name]
 	})
-	slices.Sort(m.notes)
+	slices.Sort(m.Notes)
 	input.Options.FillFrom(&usual)
-	if input.Table != nil && ld.amended == nil {
-		input.Options.TimeZone = cmp.Or(input.Options.TimeZone, ld.tableZone)
-	}
 
-	input.Usual = dialect.Usual{Charset: m.record.Options["encoding"], DateFormats: map[string]string{}}
-	for column, n := range m.record.Notation {
+	input.Usual = dialect.Usual{Charset: m.Record.Options["encoding"], DateFormats: map[string]string{}}
+	for column, n := range m.Record.Notation {
 		if form, err := n.Form(); err == nil && form.Date != nil && !convert.IsInferable(form.Date) {
 			input.Usual.DateFormats[strings.ToLower(column)] = n.DateFormat
 		}
 	}
 }
 
-// priors returns what decides the cells with two readings. Corrections are read like their delivery.
-func (ld *load) priors() map[string]infer.Prior {
-	if ld.amended != nil {
-		priors := ld.amended.Priors()
-		for name, n := range ld.amended.Notations("") {
-			if p := priors[name]; n.Decimal != "" {
-				p.Form.Point = n.Decimal[0]
-				priors[name] = p
-			}
+// PriorsOfCorrections is Memory.Priors for corrected lines, which are read like the delivery that rejected them.
+func PriorsOfCorrections(amended *receipt.Receipt) map[string]infer.Prior {
+	priors := amended.Priors()
+	for name, n := range amended.Notations("") {
+		if p := priors[name]; n.Decimal != "" {
+			p.Form.Point = n.Decimal[0]
+			priors[name] = p
 		}
-		return priors
 	}
+	return priors
+}
 
+// Priors returns, by column, the notation that decides a cell with two readings, such as 1,234 or 03/04/2025.
+func (m *Memory) Priors() map[string]infer.Prior {
 	priors := map[string]infer.Prior{}
-	for name, p := range ld.memory.previous.Priors() {
+	for name, p := range m.Previous.Priors() {
 		p.Form = convert.Form{NullWords: p.Form.NullWords} // its notation may have been a guess
 		priors[name] = p
 	}
-	for name, n := range ld.memory.record.Notation {
+	for name, n := range m.Record.Notation {
 		if form, err := n.Form(); err == nil {
 			p := priors[name]
 			form.NullWords = p.Form.NullWords
@@ -128,24 +116,25 @@ func (ld *load) priors() map[string]infer.Prior {
 	return priors
 }
 
-// nextRecord returns the source's record with what this file adds.
-func (c *conversion) nextRecord(r *Receipt) *receipt.StoredRecord {
-	m := &c.ld.memory
-	next := &receipt.StoredRecord{Edit: m.record.Edit, Usual: m.record.Usual, Scales: c.sample.scales(r)}
-	next.PaddedTo = c.sample.identifiers.width()
+// NextRecord returns the source's record with what a file adds. r is the file's receipt, input is how it was opened,
+// and proven has the forms that its cells have proved, by column.
+func (m *Memory) NextRecord(
+	r *receipt.Receipt, input *dialect.Config, proven map[string]convert.Form,
+) *receipt.StoredRecord {
+	next := &receipt.StoredRecord{Edit: m.Record.Edit, Usual: m.Record.Usual}
 	if len(m.mapped) > 0 {
 		next.Mapped = m.mapped
 	}
 	next.Habits = receipt.Habits{Options: map[string]string{}, Notation: map[string]receipt.Notation{}}
 	for _, name := range recalledOptions {
 		if m.mapped[name] == "" {
-			next.Options[name] = cmp.Or(m.declared[name], m.record.Options[name])
+			next.Options[name] = cmp.Or(m.Declared[name], m.Record.Options[name])
 		}
 	}
 	for _, name := range watchedOptions {
-		next.Options[name] = m.declared[name]
+		next.Options[name] = m.Declared[name]
 	}
-	if m.declared["sheet"] != "" { // by name, since a position may shift
+	if m.Declared["sheet"] != "" { // by name, since a position may shift
 		next.Options["sheet"] = r.Sheet
 	}
 	if !strings.EqualFold(next.Options["thousands"], "none") {
@@ -153,16 +142,18 @@ func (c *conversion) nextRecord(r *Receipt) *receipt.StoredRecord {
 	}
 	maps.DeleteFunc(next.Options, func(_, value string) bool { return value == "" })
 
-	maps.Copy(next.Notation, m.record.Notation)
+	maps.Copy(next.Notation, m.Record.Notation)
 	for _, column := range r.Columns {
-		n, old := receipt.NotationFrom(c.target.Proven[column.Name], column.Type, receipt.BasisProved), next.Notation[column.Name]
+		n := receipt.NotationFrom(proven[column.Name], column.Type, receipt.BasisProved)
+		old := next.Notation[column.Name]
 		if n.IsEmpty() || !r.ShowsNotation(column) {
 			continue
 		}
 		if n.Decimal == old.Decimal && n.DateFormat == old.DateFormat && old.Basis != receipt.BasisUnconfirmed {
-			n.Thousands, n.Basis = cmp.Or(n.Thousands, old.Thousands), old.Basis
+			n.Thousands = cmp.Or(n.Thousands, old.Thousands)
+			n.Basis = old.Basis
 		}
-		usual, recalled := c.ld.input.Usual.DateFormats[strings.ToLower(column.Name)]
+		usual, recalled := input.Usual.DateFormats[strings.ToLower(column.Name)]
 		if r.Declares(column) && (!recalled || usual != n.DateFormat) {
 			n.Basis = receipt.BasisDeclared
 		}
@@ -171,17 +162,17 @@ func (c *conversion) nextRecord(r *Receipt) *receipt.StoredRecord {
 	return next
 }
 
-// remarkOnRecord says which options came from the record, and warns of those that the sender may have forgotten.
-func (c *conversion) remarkOnRecord(r *Receipt) {
-	m := &c.ld.memory
-	r.Notes = append(r.Notes, m.notes...)
-	if m.unreadable && c.ld.heals == nil {
+// Remark says on a receipt which options came from the record, and warns of options that the sender may have forgotten.
+// A load that heals a lost delivery gets no warning of an unreadable record, since it is about to replace that receipt.
+func (m *Memory) Remark(r *receipt.Receipt, input *dialect.Config, heals bool) {
+	r.Notes = append(r.Notes, m.Notes...)
+	if m.unreadable && !heals {
 		r.Warn("the source's last receipt could not be read; check that no option, such as tz=, is missing")
 	}
 
-	given := c.ld.input.Options.Parameters()
+	given := input.Options.Parameters()
 	for _, name := range slices.Concat(recalledOptions, watchedOptions) {
-		value, mappedBefore := m.record.Options[name], m.record.Mapped[name]
+		value, mappedBefore := m.Record.Options[name], m.Record.Mapped[name]
 		switch isWatched := name == "encoding" || slices.Contains(watchedOptions, name); {
 		case value != "" && m.mapped[name] != "" && readWithout(r, name, value):
 			r.Warn("the source's last file was sent with %s=%s, and this one was read with %[1]s=%[3]s, as its "+
@@ -199,7 +190,7 @@ func (c *conversion) remarkOnRecord(r *Receipt) {
 }
 
 // readWithout reports whether an option could have changed how a file was read.
-func readWithout(r *Receipt, name, value string) bool {
+func readWithout(r *receipt.Receipt, name, value string) bool {
 	switch {
 	case name == "encoding":
 		usual, _ := source.ParseCharset(value) // it has loaded a file

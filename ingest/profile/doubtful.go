@@ -1,4 +1,4 @@
-package ingest
+package profile
 
 import (
 	"cmp"
@@ -20,10 +20,12 @@ type Doubtful struct {
 	Reasons  []string  `json:"reasons"`
 }
 
-// DoubtfulDeliveries lists those with an undeclared thousands mark, or with another notation than most of their
-// source. It reads the receipts of all live deliveries that the caller sees, and no rows.
-func (l *Loader) DoubtfulDeliveries(ctx context.Context, t *schema.Table) ([]Doubtful, error) {
-	snap, sees := l.cfg.Catalog.Snapshot(), l.caller(ctx).DeliveryFilter(t)
+// DoubtfulDeliveries lists the live deliveries that were read with an undeclared thousands mark, or with another
+// notation than most files of their source. It reads the receipts of the sources that sees accepts, and no rows.
+func (rs Records) DoubtfulDeliveries(
+	ctx context.Context, t *schema.Table, sees func(source string) bool,
+) ([]Doubtful, error) {
+	snap := rs.Receipts.Snapshot()
 	bySource := map[string][]*catalog.Delivery{}
 	for d := range snap.Deliveries(t.ID) {
 		if d.Removed == 0 && d.Rows > 0 && len(d.Files) > 0 && sees(d.Source) {
@@ -34,16 +36,17 @@ func (l *Loader) DoubtfulDeliveries(ctx context.Context, t *schema.Table) ([]Dou
 	all := []Doubtful{}
 	for _, source := range slices.Sorted(maps.Keys(bySource)) {
 		deliveries := bySource[source]
-		notations, habits := make([]map[string]receipt.Notation, len(deliveries)), habitCounts{}
+		notations := make([]map[string]receipt.Notation, len(deliveries))
+		habits := habitCounts{}
 		for i, d := range deliveries {
-			r, err := l.receipts().Decode(ctx, d)
+			r, err := rs.Receipts.Decode(ctx, d)
 			if ctx.Err() != nil {
-				return nil, classify(ctx, ctx.Err())
+				return nil, ctx.Err()
 			} else if err != nil {
 				continue // the status reports lost files
 			}
 			notations[i] = notationsInUse(r, d, t)
-			if source != "" { // those without one may come from anyone
+			if source != "" { // files without a source may come from anyone
 				habits.add(notations[i])
 			}
 		}
@@ -56,19 +59,20 @@ func (l *Loader) DoubtfulDeliveries(ctx context.Context, t *schema.Table) ([]Dou
 	return all, nil
 }
 
-// notationsInUse tells how the columns were read, by their present names. Following a declaration counts as one.
-func notationsInUse(r *Receipt, d *catalog.Delivery, t *schema.Table) map[string]receipt.Notation {
+// notationsInUse returns how the columns were read, by their present names. A notation that follows an earlier
+// declaration of the source counts as declared.
+func notationsInUse(r *receipt.Receipt, d *catalog.Delivery, t *schema.Table) map[string]receipt.Notation {
 	used := r.Notations(receipt.BasisUnconfirmed)
 	for name, recorded := range cmp.Or(r.Record, &receipt.StoredRecord{}).Notation {
 		if recorded.Basis == receipt.BasisDeclared && habitOf(recorded) == habitOf(used[name]) {
 			used[name] = recorded
 		}
 	}
-	read := Receipt{Columns: r.Columns, Record: &receipt.StoredRecord{Habits: receipt.Habits{Notation: used}}}
+	read := receipt.Receipt{Columns: r.Columns, Record: &receipt.StoredRecord{Habits: receipt.Habits{Notation: used}}}
 	return read.RecordFor(d, t).Notation
 }
 
-// habit leaves out the thousands mark, which only large values show.
+// habitOf names a notation without its thousands mark, which only large values show.
 func habitOf(n receipt.Notation) string {
 	return receipt.Notation{Decimal: n.Decimal, DateFormat: n.DateFormat}.String()
 }

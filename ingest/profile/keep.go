@@ -1,4 +1,4 @@
-package ingest
+package profile
 
 import (
 	"context"
@@ -16,7 +16,7 @@ import (
 type recordDocument struct {
 	receipt.Habits        // as a person last edited them
 	Edit           string `json:"edit,omitempty"`
-	// Kept is what files have made of them since. It counts when the source has no live file.
+	// Kept is the habits as later files have changed them. It applies when the source has no live file.
 	Kept *receipt.Habits `json:"kept,omitempty"`
 }
 
@@ -27,14 +27,14 @@ func recordDocumentOf(snap *catalog.Snapshot, t *schema.Table, source string) (d
 }
 
 // saveRecordDocument replaces the document whose body was old.
-func (l *Loader) saveRecordDocument(
+func (rs Records) saveRecordDocument(
 	ctx context.Context, t *schema.Table, source, old string, doc recordDocument,
 ) error {
 	body, err := json.Marshal(doc)
 	if err != nil {
 		return err
 	}
-	_, err = l.cfg.Catalog.Propose(ctx, &catalog.PutDocument{
+	_, err = rs.Propose(ctx, &catalog.PutDocument{
 		Document: catalog.Document{Kind: catalog.SourceRecordKind, Table: t.ID, Name: source, Body: string(body)},
 		Expect:   &old, At: time.Now().UnixMicro(),
 	})
@@ -54,33 +54,10 @@ func lasting(h receipt.Habits) receipt.Habits {
 	return h
 }
 
-// keepHabits copies the record of a committed load to the catalog.
-func (ld *load) keepHabits(ctx context.Context, r *Receipt) {
-	snap := ld.snapshot()
-	t, exists := snap.Table(ld.req.Table)
-	if exists && r.Record != nil && !ld.req.Rehearse && !r.Duplicate && r.State == "" && ld.heals == nil {
-		ld.loader.keep(ctx, snap, t, ld.req.Source, *r.Record)
-	}
-}
-
-// keepHabitsOfLiveFiles takes out of that copy what a reverted delivery has added.
-func (l *Loader) keepHabitsOfLiveFiles(ctx context.Context, reverted *catalog.Delivery) {
-	snap := l.cfg.Catalog.Snapshot()
-	t, exists := snap.TableByID(reverted.Table)
-	if !exists || reverted.Source == "" {
-		return
-	}
-	record, latest, err := l.recordOf(ctx, snap, t, reverted.Source)
-	if doc, _ := recordDocumentOf(snap, t, reverted.Source); latest == nil {
-		record.Habits = doc.Habits
-	}
-	if err == nil {
-		l.keep(ctx, snap, t, reverted.Source, record)
-	}
-}
-
-// keep writes only when the habits have changed. After a failure, the source's next file does it.
-func (l *Loader) keep(ctx context.Context, snap *catalog.Snapshot, t *schema.Table, source string, r receipt.StoredRecord) {
+// KeepHabits copies the habits of a committed load to the catalog, so that they outlast the source's files. It writes
+// only if they have changed. A failure is only logged, since the source's next file tries again.
+func (rs Records) KeepHabits(ctx context.Context, t *schema.Table, source string, r receipt.StoredRecord) {
+	snap := rs.Receipts.Snapshot()
 	doc, body := recordDocumentOf(snap, t, source)
 	old, next := lasting(doc.Habits), lasting(r.Habits)
 	if doc.Kept != nil {
@@ -91,7 +68,23 @@ func (l *Loader) keep(ctx context.Context, snap *catalog.Snapshot, t *schema.Tab
 		return
 	}
 	doc.Kept = &next
-	if err := l.saveRecordDocument(ctx, t, source, body, doc); err != nil {
-		l.cfg.Logger.Info("cannot copy the source's record", "table", t.Name, "source", source, "error", err)
+	if err := rs.saveRecordDocument(ctx, t, source, body, doc); err != nil {
+		rs.Logger.Info("cannot copy the source's record", "table", t.Name, "source", source, "error", err)
+	}
+}
+
+// ForgetReverted takes out of the catalog's copy of the habits what a reverted delivery has added.
+func (rs Records) ForgetReverted(ctx context.Context, reverted *catalog.Delivery) {
+	snap := rs.Receipts.Snapshot()
+	t, exists := snap.TableByID(reverted.Table)
+	if !exists || reverted.Source == "" {
+		return
+	}
+	record, latest, err := rs.Learned(ctx, snap, t, reverted.Source)
+	if doc, _ := recordDocumentOf(snap, t, reverted.Source); latest == nil {
+		record.Habits = doc.Habits
+	}
+	if err == nil {
+		rs.KeepHabits(ctx, t, reverted.Source, record)
 	}
 }

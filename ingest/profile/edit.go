@@ -1,4 +1,4 @@
-package ingest
+package profile
 
 import (
 	"cmp"
@@ -8,6 +8,7 @@ import (
 
 	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/ingest/receipt"
+	"github.com/assaydb/assay/ingest/source"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/tables"
 	"github.com/assaydb/assay/storage/errs"
@@ -22,10 +23,10 @@ type RecordEdit struct {
 	MayMap func() error // is asked if the mapping changes
 }
 
-// EditSourceRecord checks all of an edit, and then saves it. The caller checks who may handle the record.
-func (l *Loader) EditSourceRecord(ctx context.Context, e RecordEdit) error {
-	cat, snap := l.cfg.Catalog, l.cfg.Catalog.Snapshot()
-	before, err := l.sourceRecordIn(ctx, snap, e.Table, e.Source)
+// Edit checks all of an edit, and then saves it.
+func (rs Records) Edit(ctx context.Context, e RecordEdit) error {
+	snap := rs.Receipts.Snapshot()
+	before, err := rs.Get(ctx, snap, e.Table, e.Source)
 	if err != nil {
 		return err
 	}
@@ -35,29 +36,31 @@ func (l *Loader) EditSourceRecord(ctx context.Context, e RecordEdit) error {
 
 	remaps := e.Mapping != nil && (before.Mapping == nil || e.Mapping.Encode() != before.Mapping.Encode())
 	if remaps {
-		if err := cmp.Or(e.MayMap(), e.Mapping.validate(), e.Mapping.Tests.CheckAgainst(snap, e.Table)); err != nil {
+		err := cmp.Or(e.MayMap(), e.Mapping.validate(rs.CheckOptions), e.Mapping.Tests.CheckAgainst(snap, e.Table))
+		if err != nil {
 			return err
 		}
 	}
 	notation, err := e.notation(before)
-	if err := cmp.Or(e.checkOptions(before), err, e.checkHeaders(before)); err != nil {
+	if err := cmp.Or(e.checkOptions(before, rs.CheckOptions), err, e.checkHeaders(before)); err != nil {
 		return err
 	}
 
-	// This goes first, since it fails if another edit has won, and raises the level to one that any mapping can use.
+	// The habits go first: their command fails if another edit has won, and raises the format level to one that any
+	// mapping can use.
 	_, old := recordDocumentOf(snap, e.Table, e.Source)
 	doc := recordDocument{Habits: receipt.Habits{Options: e.Options, Notation: notation}, Edit: schema.NewID().String()}
-	if err = l.saveRecordDocument(ctx, e.Table, e.Source, old, doc); err == nil && remaps {
+	if err = rs.saveRecordDocument(ctx, e.Table, e.Source, old, doc); err == nil && remaps {
 		mapping := catalog.Document{Kind: MappingKind, Table: e.Table.ID, Name: e.Source, Body: e.Mapping.Encode()}
-		err = tables.PutDocument(ctx, cat, mapping)
+		err = rs.putDocument(ctx, mapping)
 	}
 	if err == nil && e.Headers != nil && len(e.Headers) < len(before.Headers) {
-		err = tables.DeleteDocument(ctx, cat, RememberedKind, e.Table.ID, e.Source)
+		err = rs.putDocument(ctx, catalog.Document{Kind: RememberedKind, Table: e.Table.ID, Name: e.Source})
 	}
 	return err
 }
 
-func (e *RecordEdit) checkOptions(before SourceRecord) error {
+func (e *RecordEdit) checkOptions(before SourceRecord, checkValues OptionCheck) error {
 	mapped := cmp.Or(e.Mapping, before.Mapping, &Mapping{}).Options
 	for name, value := range e.Options {
 		isNotation := name == "thousands" && value != "" && !strings.EqualFold(value, "none")
@@ -69,11 +72,11 @@ func (e *RecordEdit) checkOptions(before SourceRecord) error {
 			return errOverruled(name, mapped[name])
 		}
 	}
-	if exports := e.Options["exports"]; rolls(exports) && exports != before.Options["exports"] && !e.Table.HasKey() {
+	if exports := e.Options["exports"]; Rolls(exports) && exports != before.Options["exports"] && !e.Table.HasKey() {
 		return tables.ErrNoKey(e.Table.Name, "exports="+exports)
 	}
-	_, err := ParseOptions(func(name string) string { return e.Options[name] })
-	return cmp.Or(err, checkCharset(e.Options["encoding"]), validateSlotName("source", e.Source))
+	_, badCharset := source.ParseCharset(e.Options["encoding"])
+	return cmp.Or(checkValues(e.Options), badCharset)
 }
 
 // errOverruled refuses an edit that would have no effect.
@@ -84,7 +87,8 @@ func errOverruled(option, value string) error {
 
 // notation returns the edit's notation as it is stored. What differs from before is declared.
 func (e *RecordEdit) notation(before SourceRecord) (map[string]receipt.Notation, error) {
-	all, mapped := map[string]receipt.Notation{}, cmp.Or(e.Mapping, before.Mapping, &Mapping{}).Options
+	all := map[string]receipt.Notation{}
+	mapped := cmp.Or(e.Mapping, before.Mapping, &Mapping{}).Options
 	for name, n := range e.Notation {
 		_, err := n.Form()
 		if err = cmp.Or(err, (&dialect.Options{Decimal: n.Decimal, Thousands: n.Thousands}).Validate()); err != nil {
@@ -110,7 +114,7 @@ func (e *RecordEdit) notation(before SourceRecord) (map[string]receipt.Notation,
 
 func (e *RecordEdit) checkHeaders(before SourceRecord) error {
 	same := func(a, b Remembered) bool {
-		return sameHeader(a.Header, b.Header) && a.Columns.json() == b.Columns.json()
+		return sameHeader(a.Header, b.Header) && a.Columns.JSON() == b.Columns.JSON()
 	}
 	if len(e.Headers) > 0 && !slices.EqualFunc(e.Headers, before.Headers, same) {
 		return errs.New(errs.Invalid, "bad-source-record", "headers are confirmed with a file, and cannot be edited").

@@ -1,4 +1,4 @@
-package ingest
+package profile
 
 import (
 	"cmp"
@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/ingest/jsonscan"
 	"github.com/assaydb/assay/ingest/loadoption"
 	"github.com/assaydb/assay/storage/errs"
@@ -16,8 +17,8 @@ import (
 // ColumnMap maps a file's column names to a table's. A nil value leaves the column out.
 type ColumnMap map[string]*string
 
-// parseColumnMap parses columns=, which is a list such as PatNr:patient_id|Notiz: or a JSON object.
-func parseColumnMap(text string) (ColumnMap, error) {
+// ParseColumnMap parses columns=, which is a list such as PatNr:patient_id|Notiz: or a JSON object.
+func ParseColumnMap(text string) (ColumnMap, error) {
 	if text == "" {
 		return nil, nil
 	}
@@ -27,7 +28,7 @@ func parseColumnMap(text string) (ColumnMap, error) {
 		if json.Unmarshal([]byte(text), &m) != nil {
 			return nil, bad
 		}
-		return m, m.validate()
+		return m, m.Validate()
 	}
 
 	for pair := range strings.SplitSeq(text, "|") {
@@ -39,27 +40,29 @@ func parseColumnMap(text string) (ColumnMap, error) {
 			return nil, bad
 		}
 		m[from] = nil
-		if to = strings.TrimSpace(to); to != "" {
+		to = strings.TrimSpace(to)
+		if to != "" {
 			m[from] = &to
 		}
 	}
-	return m, m.validate()
+	return m, m.Validate()
 }
 
-// String is the inverse of parseColumnMap.
+// String is the inverse of ParseColumnMap.
 func (m ColumnMap) String() string {
 	var pairs []string
 	for _, from := range slices.Sorted(maps.Keys(m)) {
 		to := *cmp.Or(m[from], new(string))
 		if strings.ContainsAny(from+to, ":|{") {
-			return m.json()
+			return m.JSON()
 		}
 		pairs = append(pairs, from+":"+to)
 	}
 	return strings.Join(pairs, "|")
 }
 
-func (m ColumnMap) json() string {
+// JSON returns the map with sorted keys, so equal maps give equal texts. It is part of a delivery's identity.
+func (m ColumnMap) JSON() string {
 	text, err := json.Marshal(m)
 	if err != nil {
 		panic("BUG: ingest: a column map does not marshal: " + err.Error())
@@ -67,7 +70,8 @@ func (m ColumnMap) json() string {
 	return string(text)
 }
 
-func (m ColumnMap) validate() error {
+// Validate refuses bad paths and column names, and two fields for one column.
+func (m ColumnMap) Validate() error {
 	sources := map[string]string{}
 	for _, from := range slices.Sorted(maps.Keys(m)) {
 		to := m[from]
@@ -89,8 +93,8 @@ func (m ColumnMap) validate() error {
 	return nil
 }
 
-// over returns a copy of m, plus the defaults for names that m does not mention.
-func (m ColumnMap) over(defaults ColumnMap) ColumnMap {
+// Over returns a copy of m, plus the defaults for names that m does not mention.
+func (m ColumnMap) Over(defaults ColumnMap) ColumnMap {
 	merged := ColumnMap{}
 	maps.Copy(merged, defaults)
 	for from, to := range m {
@@ -100,15 +104,13 @@ func (m ColumnMap) over(defaults ColumnMap) ColumnMap {
 	return merged
 }
 
-// columnParams returns the parameters that assign columns, or nil. Corrections inherit them through the receipt.
-func (o *Options) columnParams() map[string]string {
-	params := map[string]string{
-		"columns":       o.Columns.String(),
-		"source_column": o.SourceColumn,
-		"period_column": o.PeriodColumn,
-	}
-	if maps.DeleteFunc(params, func(_, value string) bool { return value == "" }); len(params) == 0 {
-		return nil
-	}
-	return params
+// Within returns the entries that concern a header. The columns= of a batch of files may cover several headers.
+func (m ColumnMap) Within(header []string) ColumnMap {
+	header = slices.Concat(header, dialect.NumberedHeadings(header))
+	concerned := maps.Clone(m)
+	maps.DeleteFunc(concerned, func(from string, _ *string) bool {
+		names := func(name string) bool { return dialect.SameName(from, name) }
+		return !strings.HasPrefix(from, jsonscan.PathPrefix) && !slices.ContainsFunc(header, names)
+	})
+	return concerned
 }

@@ -1,0 +1,146 @@
+package profile
+
+import (
+	"context"
+	"encoding/json"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/assaydb/assay/ingest/jsonscan"
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// RememberedKind is the kind of catalog document that stores a source's Remembered columns, under the source's name.
+// A node of an earlier release ignores it, and asks for the columns again as it always did.
+const RememberedKind = catalog.RememberedKind
+
+const (
+	rememberedVersion = 1
+	// maxRemembered bounds the headers per table and source. The oldest is forgotten first.
+	maxRemembered = 8
+	// maxRememberedBytes bounds their document, which every node keeps in memory.
+	maxRememberedBytes = 64 << 10
+)
+
+// Remembered is the columns= that a sender confirmed for files with one header. Unlike a Mapping it needs no right to
+// manage the table: it does only what the sender could ask for with every file.
+type Remembered struct {
+	Header  []string  `json:"header"`
+	Columns ColumnMap `json:"columns"`
+	By      string    `json:"by,omitempty"`
+	At      time.Time `json:"at"`
+}
+
+type storedRemembered struct {
+	Remembered
+	NextColumn uint32 `json:"next_column"` // of the table at that time
+}
+
+type rememberedDocument struct {
+	Version int                `json:"version"`
+	Headers []storedRemembered `json:"headers"` // newest first
+}
+
+func decodeRemembered(body string) ([]storedRemembered, error) {
+	var doc rememberedDocument
+	if err := json.Unmarshal([]byte(body), &doc); err != nil || doc.Version != rememberedVersion {
+		return nil, errs.New(errs.Corrupt, "bad-mapping", "remembered columns of version %d cannot be read: %v",
+			doc.Version, err)
+	}
+	return doc.Headers, nil
+}
+
+// DecodeRemembered reads a document of RememberedKind.
+func DecodeRemembered(body string) (all []Remembered, err error) {
+	stored, err := decodeRemembered(body)
+	for _, s := range stored {
+		all = append(all, s.Remembered)
+	}
+	return all, err
+}
+
+// rememberedOf returns nothing for a damaged document: the sender is then asked again, and the answer replaces it.
+func rememberedOf(snap *catalog.Snapshot, t *schema.Table, source string) []storedRemembered {
+	d, ok := snap.Document(RememberedKind, t.ID, source)
+	if !ok {
+		return nil
+	}
+	all, _ := decodeRemembered(d.Body)
+	return all
+}
+
+// sameHeader ignores order, case and surrounding spaces, as the matching of columns does.
+func sameHeader(a, b []string) bool {
+	normalized := func(names []string) (out []string) {
+		for _, name := range names {
+			out = append(out, strings.ToLower(strings.TrimSpace(name)))
+		}
+		if sorted := slices.Compact(slices.Sorted(slices.Values(out))); len(sorted) == len(out) {
+			return sorted
+		}
+		return out // only their order tells repeated headings apart
+	}
+	return len(a) == len(b) && slices.Equal(normalized(a), normalized(b))
+}
+
+// fits reports whether the table still has the columns, and has not gained one for a field that is left out.
+func (s *storedRemembered) fits(t *schema.Table) bool {
+	for from, to := range s.Columns {
+		if to != nil && t.Column(*to) < 0 {
+			return false
+		}
+		if i := t.Column(from); i >= 0 && t.Columns[i].ID >= s.NextColumn {
+			return false
+		}
+	}
+	return true
+}
+
+// RememberedColumns returns the columns that a source has confirmed for a header, or nil. fit is false if the table has
+// changed since in a way that calls for a new confirmation.
+func RememberedColumns(snap *catalog.Snapshot, t *schema.Table, source string, header []string) (_ ColumnMap, fit bool) {
+	for _, s := range rememberedOf(snap, t, source) {
+		if sameHeader(s.Header, header) {
+			return s.Columns, s.fits(t)
+		}
+	}
+	return nil, false
+}
+
+// Remember stores the columns that a sender has confirmed, in place of any for the same header. If it cannot, it
+// returns the reason in words for the sender.
+func (rs Records) Remember(ctx context.Context, t *schema.Table, source string, confirmed Remembered) (obstacle string) {
+	for from := range confirmed.Columns {
+		if strings.HasPrefix(from, jsonscan.PathPrefix) {
+			return "paths are needed before the header is known; store them as a mapping"
+		}
+	}
+	if source == "" || len(confirmed.Header) == 0 {
+		return "that needs a source, and a file with a header"
+	}
+
+	known := rememberedOf(rs.Receipts.Snapshot(), t, source)
+	hasHeader := func(s storedRemembered) bool { return sameHeader(s.Header, confirmed.Header) }
+	i := slices.IndexFunc(known, hasHeader)
+	if i >= 0 && known[i].Columns.JSON() == confirmed.Columns.JSON() && known[i].fits(t) {
+		return ""
+	}
+
+	known = slices.DeleteFunc(known, hasHeader)
+	known = slices.Insert(known, 0, storedRemembered{confirmed, t.NextColumn})
+	body, err := json.Marshal(rememberedDocument{rememberedVersion, known[:min(len(known), maxRemembered)]})
+	if len(body) > maxRememberedBytes {
+		return "the header is too long; store them as a mapping"
+	}
+	if err == nil {
+		err = rs.putDocument(ctx, catalog.Document{Kind: RememberedKind, Table: t.ID, Name: source, Body: string(body)})
+	}
+	if err != nil {
+		rs.Logger.Warn("cannot remember the columns", "table", t.Name, "source", source, "error", err)
+		return "the catalog did not answer; send them again with the next file"
+	}
+	return ""
+}

@@ -1,0 +1,151 @@
+package ingest
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"github.com/assaydb/assay/ingest/dialect"
+	"github.com/assaydb/assay/ingest/infer"
+	"github.com/assaydb/assay/ingest/profile"
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// This file connects the Loader and its loads to package profile.
+
+func (l *Loader) records() profile.Records {
+	return profile.Records{
+		Receipts: l.receipts(), Propose: l.cfg.Catalog.Propose, CheckOptions: checkOptions, Logger: l.cfg.Logger,
+	}
+}
+
+func checkOptions(options map[string]string) error {
+	_, err := ParseOptions(func(name string) string { return options[name] })
+	return err
+}
+
+// ParseMapping parses and validates a mapping sent by a client.
+func ParseMapping(text []byte) (*profile.Mapping, error) {
+	return profile.ParseMapping(text, checkOptions)
+}
+
+// SourceRecord returns what is known of a source. The caller checks who may see it.
+func (l *Loader) SourceRecord(ctx context.Context, t *schema.Table, source string) (profile.SourceRecord, error) {
+	return l.records().Get(ctx, l.cfg.Catalog.Snapshot(), t, source)
+}
+
+// EditSourceRecord checks all of an edit, and then saves it. The caller checks who may handle the record.
+func (l *Loader) EditSourceRecord(ctx context.Context, e profile.RecordEdit) error {
+	if err := validateSlotName("source", e.Source); err != nil {
+		return err
+	}
+	return l.records().Edit(ctx, e)
+}
+
+// DoubtfulDeliveries lists the deliveries that the caller sees and whose numbers or dates may have been misread.
+func (l *Loader) DoubtfulDeliveries(ctx context.Context, t *schema.Table) ([]profile.Doubtful, error) {
+	all, err := l.records().DoubtfulDeliveries(ctx, t, l.caller(ctx).DeliveryFilter(t))
+	return all, classify(ctx, err)
+}
+
+// recallSource reads the record. Loads without a source may come from anyone, and have none.
+func (ld *load) recallSource(ctx context.Context) {
+	declared := ld.req.Options.Parameters()
+	declared["exports"] = ld.req.Options.Exports
+	ld.memory.Declared = declared
+
+	table, exists := ld.snapshot().Table(ld.req.Table)
+	if !exists || ld.req.Source == "" || !ld.req.Amends.IsZero() {
+		return
+	}
+
+	ld.memory = ld.loader.records().Recall(ctx, table, ld.req.Source, declared)
+}
+
+// applyRecord completes how the file is opened, from the source's record and then from the table's time zone.
+func (ld *load) applyRecord() {
+	input := &ld.input
+	ld.memory.Apply(input)
+	if input.Table != nil && ld.amended == nil {
+		input.Options.TimeZone = cmp.Or(input.Options.TimeZone, ld.tableZone)
+	}
+}
+
+func (ld *load) priors() map[string]infer.Prior {
+	if ld.amended != nil {
+		return profile.PriorsOfCorrections(ld.amended)
+	}
+	return ld.memory.Priors()
+}
+
+// rememberedFor returns the columns that the source has confirmed for the file's header, unless the request maps
+// some of its fields itself.
+func (ld *load) rememberedFor(snap *catalog.Snapshot, file *dialect.File) profile.ColumnMap {
+	table, exists := snap.Table(ld.req.Table)
+	if !exists || len(ld.req.Options.Columns.Within(file.Headings)) > 0 || ld.amended != nil ||
+		ld.recalled {
+		return nil
+	}
+	if columns, fit := profile.RememberedColumns(snap, table, ld.req.Source, file.Headings); fit {
+		return columns
+	}
+	return nil
+}
+
+// recall makes the remembered columns those of the request. If it reports true, the file must be opened again.
+func (ld *load) recall(snap *catalog.Snapshot, file *dialect.File) bool {
+	columns := ld.rememberedFor(snap, file)
+	merged := columns.Over(ld.input.Rename)
+	if len(columns) == 0 || merged.Validate() != nil {
+		return false
+	}
+
+	o := &ld.req.Options
+	o.Columns = columns
+	o.mapping = merged.JSON()
+	ld.input.Rename = merged
+	ld.options = o.Digest()
+	ld.recalled = true
+	return true
+}
+
+// remember stores the columns of a successful load. The load stands whatever happens here.
+func (ld *load) remember(ctx context.Context, r *Receipt) {
+	req, snap := ld.req, ld.snapshot()
+	table, exists := snap.Table(req.Table)
+	// The answer to a question about repeated headings is kept like any other.
+	isAnswer := req.Source != "" && slices.ContainsFunc(dialect.NumberedHeadings(ld.headings), func(name string) bool {
+		return req.Options.Columns[name] != nil
+	})
+	if !req.Remember && !isAnswer || req.Rehearse || !exists || ld.recalled || ld.amended != nil {
+		return
+	}
+	columns := req.Options.Columns
+	if len(ld.headings) > 0 {
+		columns = columns.Within(ld.headings)
+	}
+	if len(columns) == 0 {
+		return
+	}
+
+	confirmed := profile.Remembered{
+		Header: ld.headings, Columns: columns, By: ld.sender.Principal().Name,
+		At: time.Now().UTC().Truncate(time.Second),
+	}
+	if obstacle := ld.loader.records().Remember(ctx, table, req.Source, confirmed); obstacle != "" {
+		r.Warn("the columns were not remembered, because %s", obstacle)
+	}
+}
+
+// keepHabits copies the record of a committed load to the catalog.
+func (ld *load) keepHabits(ctx context.Context, r *Receipt) {
+	snap := ld.snapshot()
+	t, exists := snap.Table(ld.req.Table)
+	isLive := !ld.req.Rehearse && r.State == ""
+	isNew := !r.Duplicate && ld.heals == nil
+	if exists && isLive && isNew && r.Record != nil {
+		ld.loader.records().KeepHabits(ctx, t, ld.req.Source, *r.Record)
+	}
+}

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/assaydb/assay/ingest/advise"
+	"github.com/assaydb/assay/ingest/check"
 	"github.com/assaydb/assay/ingest/infer"
 	"github.com/assaydb/assay/ingest/stored"
 	"github.com/assaydb/assay/raft/catalog"
@@ -61,7 +62,7 @@ func (c *conversion) withCommand(e *errs.Error, fixes map[string]string) error {
 		first = "to keep the rejected records, " + mend + "; without them, "
 	}
 	if had := stored.AcceptedRows(c.replacedDeliveries(c.ld.snapshot())); remaining > 0 && len(remedy.Alterations) == 0 &&
-		losesMany(had-(records-remaining), had) {
+		check.LosesMany(had-(records-remaining), had) {
 		first, remaining = fmt.Sprintf("first %s, since its good records are too few to replace the period's %s; then ",
 			mend, plural.Count(had, "row")), 0
 	}

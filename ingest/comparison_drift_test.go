@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/check"
 	"github.com/assaydb/assay/ingest/drift"
 	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/raft/catalog"
@@ -135,9 +136,9 @@ func TestChecksReadDeliveriesFromBeforeTheDeclaration(t *testing.T) {
 func TestFindingsHoldADelivery(t *testing.T) {
 	r := newResultsRig(t)
 	table, _ := r.log.Snapshot().Table("labs")
-	checks := ingest.Checks{OnBreach: "hold"}
+	checks := check.Checks{OnBreach: "hold"}
 	must(0, tables.PutDocument(t.Context(), r.log,
-		catalog.Document{Kind: ingest.ChecksKind, Table: table.ID, Body: checks.Body()}))
+		catalog.Document{Kind: check.ChecksKind, Table: table.ID, Body: checks.Body()}))
 
 	first := r.wantFindings("source=A&period=2025-01&max_rejects=9", resultLines("GLU", 30, 99, "mg/dL")+"GLU,5,a,b\n",
 		"")

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/assaydb/assay/ingest/advise"
+	"github.com/assaydb/assay/ingest/check"
 	"github.com/assaydb/assay/ingest/convert"
 	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/ingest/distribute"
@@ -44,9 +45,9 @@ type conversion struct {
 	list      *roster.Change  // nil unless the table is a list of people
 	totals    *sink.Totals
 	measured  drift.Columns
-	sample    valueSample
+	sample    check.Sample
 	repeats   *supersede.Sample // may be nil
-	tests     *drift.Summary    // set by compareTests
+	tests     *drift.Summary    // set by judge
 	complete  bool              // the whole file was read
 
 	rejects   reject.Log
@@ -267,8 +268,7 @@ func (c *conversion) nextBatch(ctx context.Context) (*batch.Batch, error) {
 		c.repeats.Add(chunk.Result.Batch, c.totals.Dates.CellsOutside() > outside)
 		c.list.Add(chunk.Result.Batch)
 		if c.target.Version != 0 || c.ld.req.Source != "" { // otherwise nothing is ever compared with it
-			c.sample.add(chunk.Result.Batch)
-			c.sample.identifiers.add(c.target.Table, chunk.Result.Batch)
+			c.sample.Add(c.target.Table, chunk.Result.Batch)
 		}
 		if c.corrections != nil {
 			c.corrections.Observe(chunk.AsSent())

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/ingest/calendar"
+	"github.com/assaydb/assay/ingest/check"
 	"github.com/assaydb/assay/ingest/naming"
 	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/ingest/slots"
@@ -191,46 +192,46 @@ func laterThan(deliveries []*catalog.Delivery) int64 {
 
 // describeResults completes a receipt, and returns the reason to hold its delivery, if any.
 func (c *conversion) describeResults(r *Receipt) (hold string) {
-	check, t := c.ld.keys, c.target.Table
-	if check == nil {
+	keys, t := c.ld.keys, c.target.Table
+	if keys == nil {
 		return ""
 	}
-	r.LoadedAt = time.UnixMicro(check.loadedAt).UTC()
-	r.Results = &receipt.Results{Counts: check.Counts, Reach: schema.ReachAll, Periods: append([]string{}, check.Periods...)}
+	r.LoadedAt = time.UnixMicro(keys.loadedAt).UTC()
+	r.Results = &receipt.Results{Counts: keys.Counts, Reach: schema.ReachAll, Periods: append([]string{}, keys.Periods...)}
 	if p, ok := calendar.Parse(r.Period); ok && t.Key.Reach != schema.ReachAll {
 		r.Results.Reach = t.Key.Reach
 		r.Results.From, r.Results.To = p.Add(-t.Key.Reach).String(), p.Add(t.Key.Reach).String()
 	}
 
 	key := strings.Join(t.KeyNames(), ", ")
-	if n := check.Repeated - check.Divided; losesMany(n, r.Accepted) {
+	if n := keys.Repeated - keys.Divided; check.LosesMany(n, r.Accepted) {
 		r.AddLoss("repeated_keys", n, "%d of %d rows do not count, because later rows of "+
 			"this file have the same key (%s); if they are other results, the key needs more columns",
 			n, r.Accepted, key)
 	}
-	check.describeStatements(r)
-	if n := check.Divided; n > 0 {
+	keys.describeStatements(r)
+	if n := keys.Divided; n > 0 {
 		r.AddLoss("repeated_keys", n, "this export has results under dates of several "+
 			"months; the last line of each counts, which leaves out %s here; if they are other results, the key (%s) "+
 			"needs more columns", plural.Count(n, "row"), key)
 	}
-	if check.lacksSource {
+	if keys.lacksSource {
 		r.Warn("this file names no source, so its keys were not compared with any source's; if it has the results " +
 			"of one, revert it and send it with source=")
 	}
-	if _, dated := calendar.Parse(r.Period); check.Outdated > 0 && !dated {
+	if _, dated := calendar.Parse(r.Period); keys.Outdated > 0 && !dated {
 		r.Warn("files with a calendar period come first, and have other versions of %s; to amend them, send this "+
-			"file with period= and mode=append", plural.Count(check.Outdated, "result"))
+			"file with period= and mode=append", plural.Count(keys.Outdated, "result"))
 	}
-	if check.Reused == 0 || c.ld.heals != nil || c.ld.loader.recovering {
+	if keys.Reused == 0 || c.ld.heals != nil || c.ld.loader.recovering {
 		return ""
 	}
 	hold = fmt.Sprintf("the key (%s) of %s names another patient than before; approve the delivery if it corrects "+
 		"the patient, and reject it and add a column to the key if the laboratory reuses its numbers",
-		key, plural.Count(check.Reused, "result"))
-	if check.Revived == check.Reused {
+		key, plural.Count(keys.Reused, "result"))
+	if keys.Revived == keys.Reused {
 		hold = fmt.Sprintf("this file brings back %s that may have been erased or deleted under another patient or "+
-			"key; approve the delivery if that is right", plural.Count(check.Revived, "result"))
+			"key; approve the delivery if that is right", plural.Count(keys.Revived, "result"))
 	}
 	r.Warn("%s", hold)
 	return hold

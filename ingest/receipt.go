@@ -55,8 +55,8 @@ func (c *conversion) receipt() *Receipt {
 	}
 	if req.Source != "" && req.Amends.IsZero() {
 		r.Record = c.ld.memory.NextRecord(r, &c.ld.input, c.target.Proven)
-		r.Record.Scales = c.sample.scales(r)
-		r.Record.PaddedTo = c.sample.identifiers.width()
+		r.Record.Scales = c.sample.Scales(r)
+		r.Record.PaddedTo = c.sample.PaddedTo()
 	}
 	c.addWarnings(r)
 	c.ld.memory.Remark(r, &c.ld.input, c.ld.heals != nil)

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/assaydb/assay/ingest/check"
 	"github.com/assaydb/assay/ingest/unpack"
 	"github.com/assaydb/assay/raft/audit"
 	"github.com/assaydb/assay/storage/errs"
@@ -28,7 +29,7 @@ type Split struct {
 	Failed     int           `json:"failed"`
 	NotRead    []string      `json:"not_read,omitempty"` // documents, and sheets with another header
 
-	rehearsed []Rehearsed
+	rehearsed []check.Rehearsed
 }
 
 // PartOutcome has a receipt or a problem, unless the sender left the part out.

@@ -13,6 +13,7 @@ import (
 	"slices"
 
 	"github.com/assaydb/assay/ingest/calendar"
+	"github.com/assaydb/assay/ingest/check"
 	"github.com/assaydb/assay/ingest/lifecycle"
 	"github.com/assaydb/assay/ingest/naming"
 	"github.com/assaydb/assay/ingest/receipt"
@@ -36,9 +37,9 @@ type part struct {
 	heldFor    string   // why that export is held
 	mayReplace func(period string) bool
 
-	after     []Rehearsed         // the parts that were rehearsed before it
+	after     []check.Rehearsed   // the parts that were rehearsed before it
 	compared  *receipt.Comparison // of a rolling export's month, before all were held
-	rehearsed *Rehearsed          // set by its rehearsal
+	rehearsed *check.Rehearsed    // set by its rehearsal
 }
 
 // undatedName ends the name of the part whose rows have no date.
@@ -248,7 +249,7 @@ func (c *conversion) checkPart(ctx context.Context, snap *catalog.Snapshot) erro
 	if p.ExistingRows = c.existingRows(snap); p.ExistingRows != nil && req.replaces() && !p.mayReplace(p.Period) {
 		e := errs.New(errs.Conflict, "period-loaded", "period %s already has a delivery of %s, which was kept",
 			p.Period, plural.Count(*p.ExistingRows, "row"))
-		if lost := c.losses(ctx, snap, c.replacedDeliveries(snap)); len(lost) > 0 {
+		if lost := c.fileToCheck(snap).Losses(ctx, c.replacedDeliveries(snap)); len(lost) > 0 {
 			return e.WithHint("replacing it would lose data (%s); send the whole period as a file of its own, or only "+
 				"its new rows with mode=append; a table with a key can merge them, with exports=rolling", lost[0].Text)
 		}

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/assaydb/assay/ingest/calendar"
+	"github.com/assaydb/assay/ingest/check"
 	"github.com/assaydb/assay/ingest/loadoption"
 	"github.com/assaydb/assay/storage/errs"
 )
@@ -22,7 +23,7 @@ type SplitOptions struct {
 	Periods map[string]string // by name of a part: its period, or "" to leave it out
 	Replace []string          // periods that may be replaced, besides all under ModeReplace
 	Append  []string          // periods to which their parts are added, whatever the mode
-	After   []Rehearsed       // of the uploads that will be loaded before this one; only a rehearsal looks at them
+	After   []check.Rehearsed // of the uploads that will be loaded before this one; only a rehearsal looks at them
 
 	// Taken, unless nil, is shared by the uploads of one batch, so that none replaces a period that another has just
 	// filled. It maps source and period to the name of the part.

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/check"
 	"github.com/assaydb/assay/node"
 	"github.com/assaydb/assay/node/config"
 	"github.com/assaydb/assay/planner"
@@ -328,9 +329,9 @@ func TestRestoreFetchesHeldDeliveries(t *testing.T) {
 		return receipt.DeliveryID
 	}
 	r.exec("CREATE TABLE t (a BIGINT)")
-	checks := ingest.Checks{RowsChange: 0.5, OnBreach: "hold"}
+	checks := check.Checks{RowsChange: 0.5, OnBreach: "hold"}
 	_, err := r.n.Catalog().Propose(t.Context(), &catalog.PutDocument{
-		Document: catalog.Document{Kind: ingest.ChecksKind, Table: r.table(), Body: checks.Body()},
+		Document: catalog.Document{Kind: check.ChecksKind, Table: r.table(), Body: checks.Body()},
 	})
 	r.must(err)
 	load("2025-01", 1)

@@ -5,7 +5,7 @@ import (
 
 	"github.com/assaydb/assay/http/server/gate"
 	"github.com/assaydb/assay/http/server/trail"
-	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/check"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/tables"
 )
@@ -30,11 +30,11 @@ func (h checkHandlers) routes() []route {
 			id: "putChecks", tag: "slots",
 			summary: "Set the checks, and whether a failed check holds the delivery",
 			rule:    gate.Manages, audit: trail.Ahead,
-			request:   jsonBody[ingest.Checks](),
+			request:   jsonBody[check.Checks](),
 			responses: okJSON[checksResponse]("the checks"),
 		},
 		{
-			method: "DELETE", path: "/v1/tables/{t}/checks", handle: deleteDocument(h.catalog, ingest.ChecksKind),
+			method: "DELETE", path: "/v1/tables/{t}/checks", handle: deleteDocument(h.catalog, check.ChecksKind),
 			id: "deleteChecks", tag: "slots",
 			summary: "Reset the checks to their defaults",
 			rule:    gate.Manages, audit: trail.Ahead,
@@ -46,7 +46,7 @@ func (h checkHandlers) routes() []route {
 
 // checksResponse is a table's checks, and whether they are the defaults.
 type checksResponse struct {
-	ingest.Checks
+	check.Checks
 	Default bool `json:"default"`
 }
 
@@ -56,7 +56,7 @@ func (h checkHandlers) get(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 
-	c, own, err := ingest.ChecksOf(snap, t.ID)
+	c, own, err := check.Of(snap, t.ID)
 	if err != nil {
 		return err
 	}
@@ -70,7 +70,7 @@ func (h checkHandlers) put(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 
-	c := ingest.DefaultChecks()
+	c := check.Defaults()
 	if err := readJSON(r, &c); err != nil {
 		return err
 	}
@@ -85,7 +85,7 @@ func (h checkHandlers) put(w http.ResponseWriter, r *http.Request) error {
 			return err
 		}
 	}
-	doc := catalog.Document{Kind: ingest.ChecksKind, Table: t.ID, Body: c.Body()}
+	doc := catalog.Document{Kind: check.ChecksKind, Table: t.ID, Body: c.Body()}
 	if err := tables.PutDocument(r.Context(), h.catalog, doc); err != nil {
 		return err
 	}

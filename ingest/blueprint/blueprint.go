@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/check"
 	"github.com/assaydb/assay/ingest/profile"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/measure"
@@ -113,7 +113,7 @@ func (b *Blueprint) Definition() *tables.Definition {
 // documents returns the settings of a resolved blueprint, except for its measure.
 func (b *Blueprint) documents(snap *catalog.Snapshot) (docs []catalog.Document) {
 	if !b.LoadDoubtful && !b.Reference {
-		checks := ingest.DefaultChecks()
+		checks := check.Defaults()
 		checks.OnBreach = "hold"
 		checks.HoldWarnings = snap.Has(catalog.CapHoldWarnings) // an older node would not know it
 		docs = append(docs, catalog.Document{Kind: catalog.ChecksKind, Body: checks.Body()})

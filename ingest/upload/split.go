@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/check"
 	"github.com/assaydb/assay/ingest/job"
 	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/storage/errs"
@@ -63,7 +64,7 @@ func (s *Store) loadSplit(
 
 // rehearsedBefore returns what the same user has rehearsed in the uploads that after_uploads= names. It passes over one
 // that is gone or on another node, since the load compares the periods in any case.
-func (s *Store) rehearsedBefore(u *upload) (parts []ingest.Rehearsed) {
+func (s *Store) rehearsedBefore(u *upload) (parts []check.Rehearsed) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for id, other := range s.uploads {

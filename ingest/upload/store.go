@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/check"
 	"github.com/assaydb/assay/ingest/job"
 	"github.com/assaydb/assay/raft/access/fair"
 	"github.com/assaydb/assay/raft/access/permit"
@@ -95,7 +96,7 @@ type upload struct {
 	busy      chan struct{} // the write lock
 	interrupt func()        // aborts the append that holds busy
 	removed   bool
-	rehearsed []ingest.Rehearsed // by its latest job
+	rehearsed []check.Rehearsed // by its latest job
 }
 
 // Upload is a snapshot of an upload.

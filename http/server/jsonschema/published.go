@@ -3,6 +3,7 @@ package jsonschema
 // publishedNames maps Go types to the names under which a release has published their schemas. Generated clients name
 // their classes after the schemas, so a type that moves to another package keeps its name here. It is never modified.
 var publishedNames = map[string]string{
+	"check.Checks":          "ingest.Checks",
 	"profile.Doubtful":      "ingest.Doubtful",
 	"profile.Mapping":       "ingest.Mapping",
 	"profile.Remembered":    "ingest.Remembered",

@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"github.com/assaydb/assay/http/api"
-	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/check"
 	"github.com/assaydb/assay/ingest/coverage"
 	"github.com/assaydb/assay/ingest/lifecycle"
 	"github.com/assaydb/assay/ingest/profile"
@@ -29,7 +29,7 @@ func readTableSettings(ctx context.Context, c *cluster, name string, into set) e
 	of := ofTable{name}
 	u, t, e := &units{ofTable: of}, &tiers{ofTable: of}, &expectations{ofTable: of}
 	var limits struct {
-		ingest.Checks
+		check.Checks
 		Default bool
 	}
 	mappings, err := list[mapping](ctx, c, of.path("mappings"))
@@ -124,10 +124,10 @@ func (t *tiers) drop(ctx context.Context, c *cluster) error {
 
 type checks struct {
 	ofTable
-	ingest.Checks
+	check.Checks
 }
 
-func defaultChecks() definition { return &checks{Checks: ingest.DefaultChecks()} }
+func defaultChecks() definition { return &checks{Checks: check.Defaults()} }
 
 func (*checks) kind() string { return "checks" }
 

@@ -1,7 +1,6 @@
-package ingest
+package check
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"iter"
@@ -11,139 +10,55 @@ import (
 	"strings"
 
 	"github.com/assaydb/assay/ingest/receipt"
-	"github.com/assaydb/assay/ingest/source"
 	"github.com/assaydb/assay/ingest/stored"
-	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/measure"
-	"github.com/assaydb/assay/storage/plural"
 	"github.com/assaydb/assay/storage/schema"
 )
 
 const (
-	maxPeriodsBack = 12  // how many periods to search for a previous delivery
-	maxDifferences = 100 // warnings, and differences of whole columns
-	maxNewCodes    = 5   // codes listed per difference
-
-	mixedTestsWidths = 100 // by how many widths the values of all tests together may leave their range
+	maxNewCodes      = 5   // codes listed per difference
+	mixedTestsWidths = 100 // by how many widths of their old range the values of all tests together may leave it
 )
 
-// judge adds the comparisons to a receipt and returns the reason to hold the delivery, if any.
-func (c *conversion) judge(ctx context.Context, r *Receipt) (hold string) {
-	snap := c.ld.snapshot()
-	checks, _, err := ChecksOf(snap, c.target.Table.ID)
-	if err != nil {
-		r.Warn("the table's checks could not be read, so the default ones were used; set them again")
-	}
-	c.compareWithPrevious(ctx, snap, checks, r)
-	if p := c.ld.req.part; p != nil && r.Rehearsal {
-		p.rehearsed = c.asRehearsed(r)
-	}
-	c.warnOfLosses(ctx, snap, r, checks.holds())
-	c.proposeKey(ctx, snap, r)
-	reused := c.describeResults(r)
-
-	var reasons []string
-	switch {
-	case !c.ld.req.Amends.IsZero(): // if held, it would leave its lines open, and a second one could double them
-	case checks.HoldWarnings:
-		for _, warning := range r.Warnings {
-			reasons = append(reasons, r.WithoutCells(warning)) // more people see the reason than the file's lines
-		}
-	case checks.OnBreach == "hold":
-		if c.ld.wide.unmapped != "" && c.measured.Value != 0 { // it would fill its slot without one result
-			reasons = append(reasons, c.ld.wide.unmapped)
-		}
-		for _, d := range r.Breaches() {
-			isNewer := d.Check == scaleCheck || d.Check == zerosCheck && !c.target.Table.Protected
-			if !isNewer { // than the table's choice
-				reasons = append(reasons, d.Text)
-			}
-		}
-	}
-	if reused != "" && !slices.Contains(reasons, reused) {
-		reasons = slices.Insert(reasons, 0, reused)
-	}
-	if len(reasons) == 0 && c.ld.req.isRolling() {
-		return c.ld.req.part.heldFor
-	}
-	return source.Truncate(strings.Join(reasons, "; "), catalog.MaxReasonBytes)
-}
-
-// compareWithPrevious compares a delivery with its source's other periods. A failure to do so is only a warning.
-func (c *conversion) compareWithPrevious(ctx context.Context, snap *catalog.Snapshot, checks Checks, r *Receipt) {
-	if prev := c.baseline(snap, r, checks); prev != nil {
-		var err error
-		if r.Comparison, err = c.compareColumns(ctx, snap, checks, prev, r); err != nil {
-			c.ld.loader.cfg.Logger.Warn("cannot compare delivery with the previous period",
-				"delivery", c.ld.id, "with", prev.id(), "error", err)
-			r.Warn("the delivery was not compared with the previous period, whose receipt could not be read")
-		}
-	}
-
-	found, nearest := c.compareTests(ctx, snap, r)
-	if r.Comparison = cmp.Or(r.Comparison, nearest); r.Comparison != nil {
-		r.Comparison.Differences = append(append([]receipt.Difference{}, found...), r.Comparison.Differences...)
-	}
-	if p := c.ld.req.part; c.ld.req.isRolling() {
-		// When its months are loaded again to be held together, they no longer see one another.
-		if p.heldFor == "" {
-			p.compared = r.Comparison
-		}
-		r.Comparison = p.compared
-	}
-	if r.Comparison == nil {
-		return
-	}
-
-	all := r.Comparison.Differences
-	for _, d := range all[:min(len(all), maxDifferences)] {
-		if period := cmp.Or(d.Period, r.Comparison.Period); d.Test != "" && d.Period == "" {
-			r.Warn("%s", d.Text)
-		} else {
-			r.Warn("%s (compared with period %s)", d.Text, period)
-		}
-	}
-	if more := len(all) - maxDifferences; more > 0 {
-		r.Warn("the receipt's comparison lists %s", plural.Count(more, "further difference"))
-	}
-}
-
 // compareColumns compares the number of rows, and each column as a whole.
-func (c *conversion) compareColumns(
-	ctx context.Context, snap *catalog.Snapshot, checks Checks, prev *pastPeriod, r *Receipt,
+func (f *File) compareColumns(
+	ctx context.Context, checks Checks, prev *pastPeriod, r *receipt.Receipt,
 ) (*receipt.Comparison, error) {
-	ld, table := c.ld, c.target.Table
-	before, err := prev.receipt(ctx, ld.loader)
+	table := f.Table
+	before, err := prev.receipt(ctx, f.Receipts)
 	if err != nil {
 		return nil, err
 	}
 
 	was, is := before.Accepted, r.Accepted
-	if ld.req.isRolling() && is > 0 { // it may begin or end on any day, and what it lacks stays
+	if f.Rolling && is > 0 { // an export may begin or end on any day, and the rows that it lacks stay
 		is = was
-	} else if !ld.req.replaces() && r.Period != "" { // a part of a period: what counts is the total
+	} else if !f.Replaces && r.Period != "" { // a part of a period: what counts is the total
 		was = prev.rows
-		is += stored.AcceptedRows(snap.Slot(table.ID, r.Source, r.Period))
+		is += stored.AcceptedRows(f.Snapshot.Slot(table.ID, r.Source, r.Period))
 	}
 
-	differences := &comparer{checks: checks, before: before, now: r, codes: c.totals.Profile.Values()}
-	differences.measure, _ = measure.Of(snap, table)
-	differences.table, differences.sample = table, &c.sample
-	differences.older = c.receiptsBefore(ctx, snap, r, prev)
-	return &receipt.Comparison{Delivery: prev.id(), Period: prev.name, Rows: was, Differences: differences.all(was, is)}, nil
+	differences := &comparer{
+		checks: checks, table: table, before: before, now: r,
+		codes: f.Totals.Profile.Values(), sample: f.Sample, older: f.receiptsBefore(ctx, r, prev),
+	}
+	differences.measure, _ = measure.Of(f.Snapshot, table)
+	return &receipt.Comparison{
+		Delivery: prev.id(), Period: prev.name, Rows: was, Differences: differences.all(was, is),
+	}, nil
 }
 
 // comparer collects the differences between two receipts.
 type comparer struct {
 	checks      Checks
-	before, now *Receipt
+	before, now *receipt.Receipt
 	codes       [][]string
 	measure     measure.Columns
 	table       *schema.Table
-	sample      *valueSample
+	sample      *Sample
 	out         []receipt.Difference
 
-	older iter.Seq[*Receipt] // of the periods before the previous one, latest first
+	older iter.Seq[*receipt.Receipt] // of the periods before the previous one, latest first
 }
 
 func (c *comparer) add(d receipt.Difference) {
@@ -205,8 +120,10 @@ func (c *comparer) nulls(old, col *receipt.Column) {
 
 func percent(share float64) string { return strconv.FormatFloat(100*share, 'f', 1, 64) + " %" }
 
+// newCodes flags the values of a text column that no earlier period had. seen has the column's distinct values, or is
+// nil if they are too many.
 func (c *comparer) newCodes(old, col *receipt.Column, seen []string) {
-	// Where the table names its test column, only that has codes. Units are checked per test.
+	// Where the table names its test column, only that column has codes. Units are checked per test.
 	isOther := c.measure.Test != "" && col.Name != c.measure.Test || col.Name == c.measure.Unit
 	if !c.checks.NewCodes || len(old.Codes) == 0 || seen == nil || isOther {
 		return
@@ -229,7 +146,8 @@ func (c *comparer) newCodes(old, col *receipt.Column, seen []string) {
 	// A rare code, such as the flag of a critical value, skips months.
 	for r := range c.older {
 		if codes := codesOf(r.Columns, old.Name); len(codes) > 0 {
-			if fresh = slices.DeleteFunc(fresh, codes.Contains); len(fresh) == 0 {
+			fresh = slices.DeleteFunc(fresh, codes.Contains)
+			if len(fresh) == 0 {
 				return
 			}
 		}
@@ -252,6 +170,8 @@ func (c *comparer) newCodes(old, col *receipt.Column, seen []string) {
 	})
 }
 
+// ranges flags a numeric column that has left its earlier range by more than the range's width, or whose values have
+// changed their size as under another unit. After 3 to 7, anything from -1 to 11 passes.
 func (c *comparer) ranges(old, col *receipt.Column, sample []float64) {
 	if !c.checks.Ranges || old.Min == "" || col.Min == "" {
 		return
@@ -260,7 +180,7 @@ func (c *comparer) ranges(old, col *receipt.Column, sample []float64) {
 	lo, hi, ok := bounds(old)
 	from, to, fine := bounds(col)
 	width := hi - lo
-	if !ok || !fine || width <= 0 || c.countsOn(old, col) {
+	if !ok || !fine || width <= 0 || c.isRunningNumber(old, col) {
 		return
 	}
 	values := min(c.before.Accepted-old.Nulls, c.now.Accepted-col.Nulls)
@@ -275,7 +195,8 @@ func (c *comparer) ranges(old, col *receipt.Column, sample []float64) {
 		rescaled = false
 		width *= mixedTestsWidths
 	}
-	if !rescaled && (from >= lo-width && to <= hi+width || shift == 0 && c.onlyOutliers(old, col, sample)) {
+	staysNear := from >= lo-width && to <= hi+width
+	if !rescaled && (staysNear || shift == 0 && c.onlyOutliers(old, col, sample)) {
 		if shift != 0 {
 			c.add(describeShift(col.Name, shift))
 		}

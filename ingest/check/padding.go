@@ -1,4 +1,4 @@
-package ingest
+package check
 
 import (
 	"cmp"
@@ -38,8 +38,9 @@ func (p *padding) add(t *schema.Table, b *batch.Batch) {
 	}
 }
 
-// width returns the number of digits to which zeros fill them all, or 0.
-func (p *padding) width() int {
+// PaddedTo returns the number of digits to which leading zeros fill all sampled patient numbers, or 0.
+func (s *Sample) PaddedTo() int {
+	p := &s.identifiers
 	if p.hasZeros && p.shortest == p.longest {
 		return p.longest
 	}
@@ -47,7 +48,8 @@ func (p *padding) width() int {
 }
 
 func (c *comparer) lostZeros(column string) {
-	was, now := cmp.Or(c.before.Record, &receipt.StoredRecord{}).PaddedTo, c.sample.identifiers
+	was := cmp.Or(c.before.Record, &receipt.StoredRecord{}).PaddedTo
+	now := c.sample.identifiers
 	if !now.hasZeros && 0 < now.shortest && now.shortest < was {
 		c.add(receipt.Difference{
 			Check: zerosCheck, Column: column, Before: strconv.Itoa(was), Now: strconv.Itoa(now.shortest),

@@ -1,4 +1,4 @@
-package ingest
+package check
 
 import (
 	"fmt"
@@ -18,8 +18,8 @@ const (
 	minScaleSteps  = 5 // a factor of 5.7
 )
 
-// scales returns the Scale of each column with enough fractions. Integers are mostly codes and numbers of things.
-func (s *valueSample) scales(r *Receipt) (all map[string]receipt.Scale) {
+// Scales returns the scale of each column with enough fractions. Integers are mostly codes and counts, and have none.
+func (s *Sample) Scales(r *receipt.Receipt) (all map[string]receipt.Scale) {
 	if s.offered < r.Accepted { // other nodes have converted the rest, which in a sorted file is of other tests
 		return nil
 	}
@@ -38,7 +38,8 @@ func (s *valueSample) scales(r *Receipt) (all map[string]receipt.Scale) {
 	return all
 }
 
-// shift returns by how many steps a column has moved since the last period that has its Scale, or 0 if that is few.
+// shift returns by how many steps a column's scale has moved since the last period that recorded one. It returns 0
+// unless the median and the upper quartile have both moved far, and in the same direction.
 func (c *comparer) shift(column string) int {
 	now, known := c.now.ScaleOf(column)
 	if !known || column == c.measure.Value { // each of its tests has checks of its own
@@ -47,7 +48,8 @@ func (c *comparer) shift(column string) int {
 	before, known := c.before.ScaleOf(column)
 	if !known && c.before.Accepted < sporadicRows {
 		for r := range c.older {
-			if before, known = r.ScaleOf(column); known {
+			before, known = r.ScaleOf(column)
+			if known {
 				break
 			}
 		}

@@ -1,4 +1,4 @@
-package ingest
+package check
 
 import (
 	"cmp"
@@ -25,24 +25,27 @@ const (
 	maxPastRows       = 4_000_000 // of one such delivery
 )
 
-// compareTests compares each test of the delivery with the nearest period of its source that has the test. It returns
-// the nearest period too.
-func (c *conversion) compareTests(
-	ctx context.Context, snap *catalog.Snapshot, r *Receipt,
+// compareTests compares each test of the file with the nearest period of its source that has the test. It also returns
+// the nearest period of all, as a Comparison without differences.
+func (f *File) compareTests(
+	ctx context.Context, r *receipt.Receipt,
 ) (found []receipt.Difference, nearest *receipt.Comparison) {
-	if c.tests = c.totals.Tests.Summary(); c.tests == nil {
+	if f.Tests == nil {
 		return nil, nil
 	}
-	if c.tests.Overflow {
+	if f.Tests.Overflow {
 		r.Warn("the file has more than %d pairs of test and unit; the others were not checked", drift.MaxSeries)
 	}
 
-	past := &pastTests{loader: c.ld.loader, snap: snap, columns: c.tests.Columns}
-	periods, judge := c.otherPeriods(snap, r), drift.NewJudge(c.tests)
+	past := &pastTests{receipts: f.Receipts, snap: f.Snapshot, columns: f.Tests.Columns}
+	periods := f.otherPeriods(r)
+	judge := drift.NewJudge(f.Tests)
 	if len(periods) > 0 {
-		nearest = &receipt.Comparison{Delivery: periods[0][0].ID, Period: periods[0][0].Period, Rows: stored.AcceptedRows(periods[0])}
+		nearest = &receipt.Comparison{
+			Delivery: periods[0][0].ID, Period: periods[0][0].Period, Rows: stored.AcceptedRows(periods[0]),
+		}
 	}
-	for _, earlier := range c.rehearsedTests(r, periods) {
+	for _, earlier := range f.rehearsedTests(r, periods) {
 		judge.Compare(earlier.receipt.Period, []*drift.Summary{earlier.tests})
 		nearest = cmp.Or(nearest, &receipt.Comparison{Period: earlier.receipt.Period, Rows: earlier.receipt.Accepted})
 	}
@@ -52,37 +55,39 @@ func (c *conversion) compareTests(
 		}
 		summaries, err := past.summaries(ctx, deliveries)
 		if err != nil {
-			c.ld.loader.cfg.Logger.Warn("cannot compare the tests of a delivery", "delivery", c.ld.id, "error", err)
+			f.Logger.Warn("cannot compare the tests of a delivery", "delivery", r.DeliveryID, "error", err)
 			r.Warn("the tests were not compared with period %s, which could not be read", deliveries[0].Period)
 		}
 		judge.Compare(deliveries[0].Period, summaries)
 	}
 
-	for _, f := range judge.Findings() {
-		found = append(found, describeFinding(f, c.target.Table, c.tests.Columns))
+	for _, finding := range judge.Findings() {
+		found = append(found, describeFinding(finding, f.Table, f.Tests.Columns))
 	}
 	return found, nearest
 }
 
-// otherPeriods groups the source's live deliveries by period, without those that this one replaces. The nearest period
-// is first, whether earlier or later, since months are not always sent in order. Other names follow, the latest first.
-func (c *conversion) otherPeriods(snap *catalog.Snapshot, r *Receipt) (periods [][]*catalog.Delivery) {
+// otherPeriods groups the source's live deliveries by period, except for the deliveries that the file replaces. The
+// nearest period is first, whether earlier or later, since months are not always sent in order. Periods that are not
+// calendar periods follow, the latest first.
+func (f *File) otherPeriods(r *receipt.Receipt) (periods [][]*catalog.Delivery) {
 	type candidate struct {
 		*catalog.Delivery
 		distance time.Duration
 	}
 	own, dated := calendar.Parse(r.Period)
-	replaces := c.ld.req.replaces() && c.ld.req.Amends.IsZero()
+	replaces := f.Replaces && !f.Corrects
 
 	var all []candidate
-	for d := range snap.Deliveries(c.target.Table.ID) {
-		if d.Source != r.Source || !d.LiveAt(snap.Index()) || d.Accepted == 0 {
+	for d := range f.Snapshot.Deliveries(f.Table.ID) {
+		if d.Source != r.Source || !d.LiveAt(f.Snapshot.Index()) || d.Accepted == 0 {
 			continue
 		}
 		distance := time.Duration(math.MaxInt64)
 		switch p, ok := calendar.Parse(d.Period); {
 		case calendar.Same(d.Period, r.Period):
-			if distance = -1; replaces {
+			distance = -1
+			if replaces {
 				continue
 			}
 		case ok && dated && p.First().Before(own.First()):
@@ -98,7 +103,7 @@ func (c *conversion) otherPeriods(snap *catalog.Snapshot, r *Receipt) (periods [
 		at := slices.IndexFunc(periods, func(p []*catalog.Delivery) bool { return p[0].Period == d.Period })
 		if at >= 0 {
 			periods[at] = append(periods[at], d.Delivery)
-		} else if len(periods) < maxPeriodsBack {
+		} else if len(periods) < MaxPeriodsBack {
 			periods = append(periods, []*catalog.Delivery{d.Delivery})
 		}
 	}
@@ -107,13 +112,13 @@ func (c *conversion) otherPeriods(snap *catalog.Snapshot, r *Receipt) (periods [
 
 // pastTests reads the summaries of stored deliveries.
 type pastTests struct {
-	loader  *Loader
-	snap    *catalog.Snapshot
-	columns drift.Columns
-	scans   int
+	receipts receipt.Reader
+	snap     *catalog.Snapshot
+	columns  drift.Columns
+	scans    int
 }
 
-// summaries returns those that it could read, and the first error.
+// summaries returns the summaries that it could read, and the first error.
 func (p *pastTests) summaries(ctx context.Context, deliveries []*catalog.Delivery) (all []*drift.Summary, err error) {
 	for _, d := range deliveries {
 		s, failure := p.summary(ctx, d)
@@ -124,24 +129,26 @@ func (p *pastTests) summaries(ctx context.Context, deliveries []*catalog.Deliver
 	return all, err
 }
 
-// summary reads the rows of a delivery that has none: it is older than the declaration, or was rewritten since.
+// summary returns the summary in a delivery's receipt file. If the delivery is older than the table's declaration of
+// tests, or was rewritten since, it has none, and its rows are read instead.
 func (p *pastTests) summary(ctx context.Context, d *catalog.Delivery) (*drift.Summary, error) {
-	f, err := p.loader.receipts().OpenFile(ctx, d, receipt.FileName)
+	f, err := p.receipts.OpenFile(ctx, d, receipt.FileName)
 	if err != nil {
 		return nil, err
 	}
 	defer f.Close()
-	var stored struct {
+	var file struct {
 		Tests *drift.Summary `json:"test_summary"`
 	}
-	if err := json.NewDecoder(f).Decode(&stored); err != nil {
+	if err := json.NewDecoder(f).Decode(&file); err != nil {
 		return nil, err
 	}
-	if stored.Tests != nil && stored.Tests.Columns == p.columns {
-		return stored.Tests, nil
+	if file.Tests != nil && file.Tests.Columns == p.columns {
+		return file.Tests, nil
 	}
 
-	if p.scans++; p.scans > maxPastScans {
+	p.scans++
+	if p.scans > maxPastScans {
 		return nil, nil
 	}
 	return p.scan(ctx, d)
@@ -161,7 +168,8 @@ func (p *pastTests) scan(ctx context.Context, d *catalog.Delivery) (*drift.Summa
 	if profile == nil {
 		return nil, nil
 	}
-	if err := p.loader.rows().Read(ctx, table, ids, stored.LiveSegments(p.snap, d, maxPastRows), profile.Add); err != nil {
+	reader := stored.Rows{Store: p.receipts.Store}
+	if err := reader.Read(ctx, table, ids, stored.LiveSegments(p.snap, d, maxPastRows), profile.Add); err != nil {
 		return nil, err
 	}
 	return profile.Summary(), nil
@@ -170,13 +178,15 @@ func (p *pastTests) scan(ctx context.Context, d *catalog.Delivery) (*drift.Summa
 func describeFinding(f drift.Finding, t *schema.Table, columns drift.Columns) receipt.Difference {
 	d := receipt.Difference{Test: f.Now.Test, Period: f.Period}
 	if f.NewUnit() {
-		d.Check, d.Column = "unit", t.Columns[t.ColumnByID(columns.Unit)].Name
+		d.Check = "unit"
+		d.Column = t.Columns[t.ColumnByID(columns.Unit)].Name
 		d.Before, d.Now = f.Before.Unit, f.Now.Unit
 		d.Text = fmt.Sprintf("test %q has %s, and had %s before", d.Test, unitInWords(d.Now), unitInWords(d.Before))
 		return d
 	}
 
-	d.Check, d.Column = "median", t.Columns[t.ColumnByID(columns.Value)].Name
+	d.Check = "median"
+	d.Column = t.Columns[t.ColumnByID(columns.Value)].Name
 	d.Before, d.Now = fourDigits(f.Before.Quartiles[1]), fourDigits(f.Now.Quartiles[1])
 	d.Text = fmt.Sprintf("test %q has a median of %s, and had %s before", d.Test, d.Now, d.Before)
 	if f.Now.Unit != "" {

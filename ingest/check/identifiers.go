@@ -1,4 +1,4 @@
-package ingest
+package check
 
 import (
 	"regexp"
@@ -8,8 +8,8 @@ import (
 	"github.com/assaydb/assay/ingest/sink"
 )
 
-// Every file brings new patients, samples and orders. A warning of that would teach senders to ignore warnings, and
-// would quote the numbers. So the checks of codes and ranges pass over the columns that behave like identifiers.
+// Every file brings new patients, samples and orders. A warning about them would teach senders to ignore warnings, and
+// would quote the numbers. So the checks of codes and ranges skip the columns that behave like identifiers.
 
 // minRepeats is how often the values of a column must occur, on average, before a new one is a surprise.
 const minRepeats = 3
@@ -27,7 +27,7 @@ var (
 	keyName = regexp.MustCompile(`(?i:[ _.-]id|subjid)$|[a-z]I[dD]$`)
 	// resultName matches the columns whose words are results or remarks.
 	resultName = regexp.MustCompile(`(?i)^(result|value|wert|ergebnis|befund|comment|note)s?$|(or|st)resc?$`)
-	// bareName matches those of them that can also name a kind, such as the specimen "serum", or the result itself.
+	// bareName matches the identifier names that can also head a kind, such as the specimen "serum", or a result.
 	bareName = regexp.MustCompile(`(?i)^(sample|specimen|order|encounter|visit|case|admission|result|measurement|` +
 		`observation)$`)
 )
@@ -56,7 +56,8 @@ func (c *comparer) holdsIdentifiers(old, col *receipt.Column) bool {
 	}
 
 	// Patients come and go a few at a time. A change of code system would replace most values.
-	came, went := col.Codes.CountMissingFrom(old.Codes), old.Codes.CountMissingFrom(col.Codes)
+	came := col.Codes.CountMissingFrom(old.Codes)
+	went := old.Codes.CountMissingFrom(col.Codes)
 	if distinct >= manyCodes && min(came, went) > 1 && 2*went <= distinct && !namesUnit(col.Name) {
 		return true
 	}
@@ -80,9 +81,9 @@ func codesOf(columns []receipt.Column, name string) (codes sink.CodeSet) {
 	return codes
 }
 
-// countsOn reports whether an integer column looks like a running number: it has moved up, and is about as wide as it
-// was. Another unit would have stretched it.
-func (c *comparer) countsOn(old, col *receipt.Column) bool {
+// isRunningNumber reports whether an integer column looks like a counter: its range has moved up, and is about as wide
+// as it was. Another unit would have stretched the range.
+func (c *comparer) isRunningNumber(old, col *receipt.Column) bool {
 	if !col.Type.IsInteger() || col.Name == c.measure.Value {
 		return false
 	}

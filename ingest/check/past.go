@@ -1,12 +1,12 @@
-package ingest
+package check
 
 import (
 	"context"
 	"iter"
 
 	"github.com/assaydb/assay/ingest/calendar"
+	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/ingest/stored"
-	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -17,7 +17,7 @@ type pastPeriod struct {
 	name      string
 	rows      int64 // of all its files
 	stored    *catalog.Delivery
-	rehearsed *Receipt
+	rehearsed *receipt.Receipt
 }
 
 // storedPeriod returns nil for an empty slot.
@@ -35,24 +35,26 @@ func (p *pastPeriod) id() schema.ID {
 	return p.stored.ID
 }
 
-func (p *pastPeriod) receipt(ctx context.Context, l *Loader) (*Receipt, error) {
+func (p *pastPeriod) receipt(ctx context.Context, receipts receipt.Reader) (*receipt.Receipt, error) {
 	if p.stored == nil {
 		return p.rehearsed, nil
 	}
-	return l.receipts().Read(ctx, p.stored)
+	return receipts.Read(ctx, p.stored)
 }
 
-// periodBefore finds the latest period of r's source before another, as it will be when r is loaded, or nil.
-func (c *conversion) periodBefore(snap *catalog.Snapshot, r *Receipt, period string) *pastPeriod {
+// periodBefore finds the latest period of r's source that precedes the given period and has a file, or nil. In a
+// rehearsal, the parts that would have been loaded by now count too.
+func (f *File) periodBefore(r *receipt.Receipt, period string) *pastPeriod {
 	p, ok := calendar.Parse(period)
 	if !ok {
 		return nil
 	}
-	table, rehearsed := c.target.Table, c.rehearsedBefore(r)
-	for range maxPeriodsBack {
+	table := f.Table
+	rehearsed := f.rehearsedBefore(r)
+	for range MaxPeriodsBack {
 		p = p.Add(-1)
-		slot, _ := c.ld.loader.periods.Resolve(snap, table.ID, r.Source, p.String(), c.ld.sender.loadableSources(table))
-		past := storedPeriod(snap.Slot(table.ID, slot.Source, slot.Period))
+		slot := f.SlotOf(p.String())
+		past := storedPeriod(f.Snapshot.Slot(table.ID, slot.Source, slot.Period))
 		for _, e := range rehearsed {
 			if !calendar.Same(e.receipt.Period, slot.Period) {
 				continue
@@ -71,18 +73,18 @@ func (c *conversion) periodBefore(snap *catalog.Snapshot, r *Receipt, period str
 
 // receiptsBefore iterates over the receipts of the periods before prev, latest first. It reads each receipt when it is
 // first needed, and ends at one that cannot be read.
-func (c *conversion) receiptsBefore(
-	ctx context.Context, snap *catalog.Snapshot, r *Receipt, prev *pastPeriod,
-) iter.Seq[*Receipt] {
-	var read []*Receipt
+func (f *File) receiptsBefore(
+	ctx context.Context, r *receipt.Receipt, prev *pastPeriod,
+) iter.Seq[*receipt.Receipt] {
+	var read []*receipt.Receipt
 	readNext := func() bool {
 		if prev != nil {
-			prev = c.periodBefore(snap, r, prev.name)
+			prev = f.periodBefore(r, prev.name)
 		}
 		if prev == nil {
 			return false
 		}
-		older, err := prev.receipt(ctx, c.ld.loader)
+		older, err := prev.receipt(ctx, f.Receipts)
 		if err != nil {
 			prev = nil
 			return false
@@ -91,8 +93,8 @@ func (c *conversion) receiptsBefore(
 		return true
 	}
 
-	return func(yield func(*Receipt) bool) {
-		for i := range maxPeriodsBack - 1 {
+	return func(yield func(*receipt.Receipt) bool) {
+		for i := range MaxPeriodsBack - 1 {
 			if i == len(read) && !readNext() || !yield(read[i]) {
 				return
 			}
@@ -100,21 +102,21 @@ func (c *conversion) receiptsBefore(
 	}
 }
 
-// baseline returns the period to compare with, or nil. Normally only a delivery that replaces a calendar period has
-// one. A sender who needs somebody else's approval cannot avoid that by appending, or by naming no such period.
-func (c *conversion) baseline(snap *catalog.Snapshot, r *Receipt, checks Checks) *pastPeriod {
-	ld, table := c.ld, c.target.Table
-	if !ld.req.Amends.IsZero() {
+// baseline returns the period to compare with, or nil. Normally only a file that replaces a calendar period has one. A
+// sender who needs somebody else's approval cannot avoid the comparison by appending, or by naming no such period.
+func (f *File) baseline(r *receipt.Receipt, checks Checks) *pastPeriod {
+	table := f.Table
+	if f.Corrects {
 		return nil
 	}
 
-	supervised := checks.holds() && ld.sender.CanSource(access.Approve, table, r.Source) != nil
-	isFirst := len(snap.Slot(table.ID, r.Source, r.Period)) == 0
+	supervised := checks.Holds() && !f.MayApprove
+	isFirst := len(f.Snapshot.Slot(table.ID, r.Source, r.Period)) == 0
 	switch _, dated := calendar.Parse(r.Period); {
-	case dated && (supervised || ld.req.replaces() || ld.req.isRolling() && isFirst):
-		return c.periodBefore(snap, r, r.Period)
+	case dated && (supervised || f.Replaces || f.Rolling && isFirst):
+		return f.periodBefore(r, r.Period)
 	case supervised:
-		return latestOf(snap, table.ID, r.Source)
+		return latestOf(f.Snapshot, table.ID, r.Source)
 	}
 	return nil
 }

@@ -1,10 +1,12 @@
-package ingest
+package check
 
 import (
 	"encoding/json"
 
+	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/schema"
 )
 
 // ChecksKind is the kind of catalog document that stores a table's Checks.
@@ -21,12 +23,13 @@ type Checks struct {
 	HoldWarnings bool `json:"hold_warnings,omitempty"` // hold a file for any warning, not only for a breach
 }
 
-// DefaultChecks returns the checks for tables that have none. They only warn.
-func DefaultChecks() Checks {
+// Defaults returns the checks for tables that have none. They only warn.
+func Defaults() Checks {
 	return Checks{RowsChange: 0.5, NullsChange: 0.2, NewCodes: true, Ranges: true, OnBreach: "warn"}
 }
 
-func (c *Checks) holds() bool { return c.OnBreach == "hold" || c.HoldWarnings }
+// Holds reports whether a finding can hold a delivery for approval.
+func (c *Checks) Holds() bool { return c.OnBreach == "hold" || c.HoldWarnings }
 
 // Validate rejects out-of-range settings.
 func (c *Checks) Validate() error {
@@ -50,9 +53,9 @@ func (c *Checks) Body() string {
 	return string(text)
 }
 
-// ChecksOf returns a table's checks. own is false if they are the defaults.
-func ChecksOf(snap *catalog.Snapshot, table uint32) (c Checks, own bool, err error) {
-	c = DefaultChecks()
+// Of returns a table's checks. own is false if they are the defaults.
+func Of(snap *catalog.Snapshot, table uint32) (c Checks, own bool, err error) {
+	c = Defaults()
 	doc, ok := snap.Document(ChecksKind, table, "")
 	if !ok {
 		return c, false, nil
@@ -61,4 +64,23 @@ func ChecksOf(snap *catalog.Snapshot, table uint32) (c Checks, own bool, err err
 		return c, true, errs.New(errs.Corrupt, "bad-checks", "the table's checks cannot be read: %w", err)
 	}
 	return c, true, nil
+}
+
+// ReasonsToHold returns the findings on a receipt for which the checks hold a delivery to table t.
+func (c *Checks) ReasonsToHold(r *receipt.Receipt, t *schema.Table) (reasons []string) {
+	switch {
+	case c.HoldWarnings:
+		for _, warning := range r.Warnings {
+			reasons = append(reasons, r.WithoutCells(warning)) // more people see the reason than the file's lines
+		}
+	case c.OnBreach == "hold":
+		for _, d := range r.Breaches() {
+			// These two checks are newer than on_breach=hold, and must not hold files that used to load.
+			onlyWarns := d.Check == scaleCheck || d.Check == zerosCheck && !t.Protected
+			if !onlyWarns {
+				reasons = append(reasons, d.Text)
+			}
+		}
+	}
+	return reasons
 }

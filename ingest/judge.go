@@ -1,0 +1,101 @@
+package ingest
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/assaydb/assay/ingest/check"
+	"github.com/assaydb/assay/ingest/source"
+	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/raft/catalog"
+)
+
+// fileToCheck describes a finished conversion to package check.
+func (c *conversion) fileToCheck(snap *catalog.Snapshot) *check.File {
+	ld, req, table := c.ld, c.ld.req, c.target.Table
+	f := &check.File{
+		Table: table, Period: req.Period, SHA256: ld.sha, Zone: c.config.Plan.Rules.Zone,
+		Totals: c.totals, Sample: &c.sample, Tests: c.tests,
+		Replaces: req.replaces(), Corrects: !req.Amends.IsZero(), Rolling: req.isRolling(),
+		MayApprove: ld.sender.CanSource(access.Approve, table, req.Source) == nil,
+		Snapshot:   snap, Receipts: ld.loader.receipts(), Logger: ld.loader.cfg.Logger,
+	}
+	f.SlotOf = func(period string) catalog.Slot {
+		slot, _ := ld.loader.periods.Resolve(snap, table.ID, req.Source, period, ld.sender.loadableSources(table))
+		return slot
+	}
+	if req.part != nil {
+		f.Rehearsed = req.part.after
+	}
+	return f
+}
+
+// judge adds the comparisons to a receipt and returns the reason to hold the delivery, if any.
+func (c *conversion) judge(ctx context.Context, r *Receipt) (hold string) {
+	snap, part := c.ld.snapshot(), c.ld.req.part
+	checks, _, err := check.Of(snap, c.target.Table.ID)
+	if err != nil {
+		r.Warn("the table's checks could not be read, so the default ones were used; set them again")
+	}
+
+	c.tests = c.totals.Tests.Summary()
+	file := c.fileToCheck(snap)
+	r.Comparison = file.Compare(ctx, checks, r)
+	if file.Rolling {
+		// When an export's months are loaded again to be held together, they no longer see one another.
+		if part.heldFor == "" {
+			part.compared = r.Comparison
+		}
+		r.Comparison = part.compared
+	}
+	check.WarnOfDifferences(r)
+	if part != nil && r.Rehearsal {
+		part.rehearsed = file.AsRehearsed(r)
+	}
+
+	file.WarnOfLosses(ctx, checks, c.replacedDeliveries(snap), r)
+	c.proposeKey(ctx, snap, r)
+	reusedKeys := c.describeResults(r)
+
+	reasons := c.reasonsToHold(checks, r)
+	if reusedKeys != "" && !slices.Contains(reasons, reusedKeys) {
+		reasons = slices.Insert(reasons, 0, reusedKeys)
+	}
+	if len(reasons) == 0 && file.Rolling {
+		return part.heldFor
+	}
+	return source.Truncate(strings.Join(reasons, "; "), catalog.MaxReasonBytes)
+}
+
+func (c *conversion) reasonsToHold(checks check.Checks, r *Receipt) []string {
+	if !c.ld.req.Amends.IsZero() { // a held correction would leave its lines open, and a second one could double them
+		return nil
+	}
+
+	reasons := checks.ReasonsToHold(r, c.target.Table)
+	hasNoResults := c.ld.wide.unmapped != "" && c.measured.Value != 0
+	if hasNoResults && checks.OnBreach == "hold" && !checks.HoldWarnings { // HoldWarnings has listed it already
+		reasons = slices.Insert(reasons, 0, c.ld.wide.unmapped)
+	}
+	return reasons
+}
+
+// replacedDeliveries lists the live deliveries whose place this load takes.
+func (c *conversion) replacedDeliveries(snap *catalog.Snapshot) (all []*catalog.Delivery) {
+	req, table := c.ld.req, c.target.Table
+	switch {
+	case !req.replaces() || c.ld.heals != nil:
+	case req.named():
+		for _, slot := range append([]catalog.Slot{req.slot()}, c.ld.stale...) {
+			all = append(all, snap.Slot(table.ID, slot.Source, slot.Period)...)
+		}
+	case table.Reference:
+		for d := range snap.Deliveries(table.ID) {
+			if d.Removed == 0 {
+				all = append(all, new(*d))
+			}
+		}
+	}
+	return all
+}

@@ -13,29 +13,15 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// caller returns the context's principal with the rights that it has now.
-func (l *Loader) caller(ctx context.Context) permit.Caller {
-	snap := l.cfg.Catalog.Snapshot()
-	principal, _ := access.PrincipalFrom(ctx)
-	return permit.New(l.policies.Policy(snap).For(principal), snap)
-}
-
 // CanImport checks that the context's principal may run an inbox.
-func (l *Loader) CanImport(ctx context.Context) error { return l.caller(ctx).Import() }
+func (l *Loader) CanImport(ctx context.Context) error { return l.writer.Caller(ctx).Import() }
 
 // authorize checks the request's table and source. It runs before the body is read, and again before the commit, when
 // the source is final and a right may have been revoked.
-func (l *Loader) authorize(ctx context.Context, ld *load) error {
-	ld.sender.Caller = l.caller(ctx)
-	ld.sender.standsIn = l.recovering && ld.sender.Policy().HasUsers()
-	if ld.replaces != nil {
-		if err := ld.sender.Define(ld.replaces.From.Name); err != nil {
-			return err
-		}
-	}
-	if ld.inserts != nil {
-		return ld.sender.Insert(ld.inserts)
-	}
+func (ld *load) authorize(ctx context.Context) error {
+	ld.sender.Caller = ld.writer.Caller(ctx)
+	ld.sender.standsIn = ld.req.recoversRejects() && ld.sender.Policy().HasUsers()
+
 	if err := ld.sender.Load(ld.req.Table, ld.req.Source, ld.req.Amends); err != nil {
 		return err
 	}

@@ -61,8 +61,8 @@ func (c *conversion) withCommand(e *errs.Error, fixes map[string]string) error {
 	default:
 		first = "to keep the rejected records, " + mend + "; without them, "
 	}
-	if had := stored.AcceptedRows(c.replacedDeliveries(c.ld.snapshot())); remaining > 0 && len(remedy.Alterations) == 0 &&
-		check.LosesMany(had-(records-remaining), had) {
+	had := stored.AcceptedRows(c.replacedDeliveries(c.ld.snapshot()))
+	if remaining > 0 && len(remedy.Alterations) == 0 && check.LosesMany(had-(records-remaining), had) {
 		first, remaining = fmt.Sprintf("first %s, since its good records are too few to replace the period's %s; then ",
 			mend, plural.Count(had, "row")), 0
 	}

@@ -27,7 +27,7 @@ func (ld *load) inheritFromAmended(ctx context.Context, snap *catalog.Snapshot, 
 	}
 
 	var err error
-	if ld.amended, err = ld.loader.receipts().Read(ctx, d); err != nil {
+	if ld.amended, err = ld.writer.Receipts().Read(ctx, d); err != nil {
 		return err
 	}
 

@@ -9,6 +9,7 @@ import (
 
 	"github.com/assaydb/assay/ingest/reject"
 	"github.com/assaydb/assay/ingest/stored"
+	"github.com/assaydb/assay/ingest/txn"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/loss"
 	"github.com/assaydb/assay/storage/errs"
@@ -17,21 +18,6 @@ import (
 
 // Each amendment lists the lines that it corrects in its receipt. A line is open unless a live amendment lists it, so a
 // revert reopens it without any bookkeeping, and the catalog needs nothing that earlier releases lack.
-
-func (l *Loader) readAmendments(ctx context.Context, deliveries []*catalog.Delivery) (reject.Amendments, error) {
-	var all reject.Amendments
-	for _, d := range deliveries {
-		if d.RecordsIn == 0 {
-			continue
-		}
-		r, err := l.receipts().ReadOrSummary(ctx, d)
-		if err != nil {
-			return nil, err
-		}
-		all = append(all, reject.Amendment{ID: d.ID, Lines: r.Corrects})
-	}
-	return all, nil
-}
 
 // commitKey is equal for the loads that must be checked against each other: those of the same bytes, and the
 // corrections of one delivery.
@@ -80,7 +66,7 @@ func (c *conversion) checkAmendedCount(others []*catalog.Delivery) error {
 }
 
 func (c *conversion) tieCorrections(ctx context.Context, others []*catalog.Delivery) error {
-	l, a := c.ld.loader, c.ld.amended
+	receipts, a := c.ld.writer.Receipts(), c.ld.amended
 	warnUnchecked := func(why string, id schema.ID) {
 		c.target.Warnings = append(c.target.Warnings,
 			fmt.Sprintf("delivery %s %s, so check that no line was corrected twice", id, why))
@@ -90,7 +76,7 @@ func (c *conversion) tieCorrections(ctx context.Context, others []*catalog.Deliv
 		return nil
 	}
 
-	earlier, err := l.readAmendments(ctx, others)
+	earlier, err := receipts.Amendments(ctx, others)
 	if err != nil {
 		return err
 	}
@@ -98,11 +84,11 @@ func (c *conversion) tieCorrections(ctx context.Context, others []*catalog.Deliv
 		warnUnchecked("did not record which lines it corrected", earlier[i].ID)
 	}
 
-	d, err := stored.Find(l.cfg.Catalog.Snapshot(), a.DeliveryID)
+	d, err := stored.Find(c.ld.snapshot(), a.DeliveryID)
 	if err != nil {
 		return err
 	}
-	rejects, err := l.receipts().OpenRejects(ctx, d)
+	rejects, err := receipts.OpenRejects(ctx, d)
 	if loss.Confirmed(err) {
 		warnUnchecked("has lost its rejects", d.ID)
 		return nil
@@ -130,14 +116,14 @@ func (c *conversion) withdrawIfOvertaken(ctx context.Context, checkedAt uint64) 
 		return nil
 	}
 
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 3*outcomeTimeout)
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 3*txn.OutcomeTimeout)
 	defer cancel()
 	refusal := c.checkOverlap(ctx, before)
 	if refusal == nil {
 		return nil
 	}
 	undo := &catalog.RevertDelivery{Delivery: ld.id, At: time.Now().UnixMicro()}
-	if _, err := ld.loader.cfg.Catalog.Propose(ctx, undo); err != nil {
+	if _, err := ld.begin().Commit(ctx, undo); err != nil {
 		return errs.New(errs.Unavailable, "amends-repeated",
 			"delivery %s may repeat a simultaneous correction, and could not be withdrawn: %w", ld.id, err).
 			WithHint("run: assay delivery revert %s", ld.id)
@@ -146,7 +132,7 @@ func (c *conversion) withdrawIfOvertaken(ctx context.Context, checkedAt uint64) 
 }
 
 func (c *conversion) checkOverlap(ctx context.Context, others []*catalog.Delivery) error {
-	earlier, err := c.ld.loader.readAmendments(ctx, others)
+	earlier, err := c.ld.writer.Receipts().Amendments(ctx, others)
 	if err != nil {
 		return err
 	}

@@ -27,7 +27,7 @@ func (l *Loader) RefreshRequest(ctx context.Context, table string) (*attach.Requ
 		return nil, err
 	}
 
-	caller := l.caller(ctx)
+	caller := l.writer.Caller(ctx)
 	t, err := caller.Table(table)
 	if err != nil {
 		return nil, err
@@ -41,7 +41,7 @@ func (l *Loader) RefreshRequest(ctx context.Context, table string) (*attach.Requ
 }
 
 func (l *Loader) checkAttach(ctx context.Context, table string) error {
-	caller := l.caller(ctx)
+	caller := l.writer.Caller(ctx)
 	if err := cmp.Or(caller.Import(), caller.Define(table)); err != nil {
 		return err
 	}
@@ -57,7 +57,7 @@ func (l *Loader) attach(ctx context.Context, request func() (*attach.Request, er
 		if err != nil {
 			return nil, err
 		}
-		result, err := attach.Attach(ctx, l.cfg.Catalog, l.cfg.Files, req)
+		result, err := attach.Attach(ctx, l.committer, l.cfg.Files, req)
 		if attempt == maxAttempts || !tableChanged(err) {
 			return result, err
 		}

@@ -12,14 +12,15 @@ import (
 	"github.com/assaydb/assay/ingest/drift"
 	"github.com/assaydb/assay/ingest/exclude"
 	"github.com/assaydb/assay/ingest/infer"
+	"github.com/assaydb/assay/ingest/keys"
 	"github.com/assaydb/assay/ingest/reject"
 	"github.com/assaydb/assay/ingest/roster"
 	"github.com/assaydb/assay/ingest/rows"
 	"github.com/assaydb/assay/ingest/sink"
 	"github.com/assaydb/assay/ingest/slots"
 	"github.com/assaydb/assay/ingest/supersede"
+	"github.com/assaydb/assay/ingest/write"
 	"github.com/assaydb/assay/raft/catalog"
-	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/batch"
 )
 
@@ -35,15 +36,19 @@ type conversion struct {
 	stream      *stream // nil unless the target rests on the head of a declared table's file
 	observer    observer
 	distributor distribute.Distributor
-	draft       *storage.Draft
-	unshelved   *supersede.Spool // nil unless the table has a key
+	intake      *write.Intake
+	draft       *write.Draft
+
+	// These are for a table with a key.
+	unshelved *supersede.Spool     // the rows, until their keys are compared
+	keys      *keys.FileComparison // during an attempt to commit
+	moves     keys.Outcome         // of the same attempt
 
 	constants constants
 	sources   sourceCheck
-	screen    *exclude.Screen // nil if no erased person can be in the file
-	lines     *exclude.Lines  // likewise
-	list      *roster.Change  // nil unless the table is a list of people
-	totals    *sink.Totals
+	lines     *exclude.Lines // nil if no erased person can be in the file
+	list      *roster.Change // nil unless the table is a list of people
+	totals    *sink.Totals   // of intake
 	measured  drift.Columns
 	sample    check.Sample
 	repeats   *supersede.Sample // may be nil
@@ -121,7 +126,8 @@ func (ld *load) newConversion(file *dialect.File, target *infer.Target) (*conver
 	if err != nil {
 		return nil, err
 	}
-	if ld.erased, err = ld.loader.erased.List(ld.snapshot()); err != nil {
+	intake, err := ld.writer.NewIntake(target.Table, ld.req.Source)
+	if err != nil {
 		return nil, err
 	}
 
@@ -129,7 +135,8 @@ func (ld *load) newConversion(file *dialect.File, target *infer.Target) (*conver
 		ld: ld, file: file, target: target,
 		config:      rows.Config{Plan: plan, Debug: ld.loader.cfg.Debug.rows()},
 		distributor: distribute.Local{},
-		totals:      sink.NewTotals(target.Table),
+		intake:      intake,
+		totals:      intake.Totals,
 		constants:   constants,
 		sources:     sources,
 		list:        ld.followList(target.Table),
@@ -139,8 +146,8 @@ func (ld *load) newConversion(file *dialect.File, target *infer.Target) (*conver
 	c.totals.Dates = slots.NewDateCheck(ld.req.Period, target.Table, plan.Fields, plan.Rules.Zone)
 	c.measured = drift.ColumnsOf(ld.snapshot(), target.Table)
 	c.totals.Tests = drift.NewProfile(target.Table, c.measured)
-	if c.screen = ld.screen(target.Table); c.screen != nil {
-		c.lines = c.screen.Lines(c.editor())
+	if c.intake.Screen != nil {
+		c.lines = c.intake.Screen.Lines(c.editor())
 	}
 	if ld.req.isCut() {
 		c.config.Select = ld.req.part.selector()
@@ -156,19 +163,17 @@ func (ld *load) newConversion(file *dialect.File, target *infer.Target) (*conver
 
 // beginDraft creates the draft and, if other nodes can contribute to it, their coordinator.
 func (c *conversion) beginDraft(ctx context.Context, s state) (err error) {
-	ld, cfg := c.ld, &c.ld.loader.cfg
-	opts := ld.draftOptions()
-	if s == speculative && !sink.Defers(c.target.Table) {
-		opts.OnDurable = ld.withinQuotas(nil) // do not replicate segments that a later cell may invalidate
-	}
-	if c.draft, err = cfg.Store.Begin(ctx, ld.id, c.target.Table, opts); err != nil || !c.distributable() {
+	ld := c.ld
+	spec := c.draftSpec()
+	spec.Speculative = s == speculative && !sink.Defers(c.target.Table)
+	if c.draft, err = ld.writer.Begin(ctx, spec); err != nil || !c.distributable() {
 		return err
 	}
 
 	c.distributor, err = distribute.NewCoordinator(ctx, ld.loader.distribution(), distribute.Load{
 		Delivery: ld.id, Source: ld.req.Source, Period: ld.req.Period,
-		File: c.file, Target: c.target, Draft: c.draft, Spool: ld.spool, Measured: c.measured,
-		Speculative: s == speculative || c.stream != nil, Erased: ld.erased,
+		File: c.file, Target: c.target, Draft: c.draft.Files, Spool: ld.spool, Measured: c.measured,
+		Speculative: s == speculative || c.stream != nil, Erased: c.intake.Erased,
 	})
 	if err != nil {
 		c.draft.Abort()
@@ -176,21 +181,23 @@ func (c *conversion) beginDraft(ctx context.Context, s state) (err error) {
 	return err
 }
 
-func (ld *load) draftOptions() storage.DraftOptions {
-	return storage.DraftOptions{
-		Source: ld.req.Source, Period: ld.req.Period, OnDurable: ld.withinQuotas(ld.replicateEarly()),
+func (c *conversion) draftSpec() write.Spec {
+	ld := c.ld
+	return write.Spec{
+		Table: c.target.Table, ID: ld.id, Source: ld.req.Source, Period: ld.req.Period,
+		Intake: c.intake, Quota: ld.quota(), Durability: ld.durability,
 	}
 }
 
 func (c *conversion) distributable() bool {
-	hasWorkers := c.ld.loader.cfg.Workers != nil && c.ld.clustered && c.file.Wide == nil
+	hasWorkers := c.ld.loader.cfg.Workers != nil && c.ld.durability.Clustered && c.file.Wide == nil
 	needsAllRows := len(c.constants)+len(c.sources.columns) > 0 || c.corrections != nil || c.ld.req.isCut() ||
 		c.list != nil || c.unshelved != nil
-	listFits := c.screen == nil || c.ld.erased.Len() <= distribute.MaxErased
+	listFits := c.intake.Screen == nil || c.intake.Erased.Len() <= distribute.MaxErased
 	// A worker of an earlier release would ignore these forms.
 	isRecent := func(f convert.Form) bool { return f.Placeholders || f.Signs || f.RejectStrays }
 	needsRecent := c.file.Dialect.RoundPlaces || slices.ContainsFunc(c.target.Forms, isRecent)
-	if c.ld.snapshot().Level() < catalog.LevelKinds && needsRecent {
+	if !c.ld.snapshot().Has(catalog.CapCellForms) && needsRecent {
 		return false
 	}
 	return hasWorkers && !needsAllRows && listFits && distribute.Supports(c.file, c.target)
@@ -223,7 +230,7 @@ func (c *conversion) write(ctx context.Context) (err error) {
 	if c.unshelved != nil {
 		err = c.spoolRows(ctx)
 	} else {
-		err = sink.Write(ctx, c.ld.loader.cfg.sort(), c.draft, c.target.Table, c.nextBatch)
+		err = sink.Write(ctx, c.ld.writer.Sort, c.draft.Files, c.target.Table, c.nextBatch)
 	}
 	if err != nil {
 		return err
@@ -262,9 +269,8 @@ func (c *conversion) nextBatch(ctx context.Context) (*batch.Batch, error) {
 		if err := c.sources.verify(chunk.Result.Batch); err != nil {
 			return nil, err
 		}
-		c.totals.Excluded += c.screen.Converted(chunk.Result)
 		outside := c.totals.Dates.CellsOutside()
-		c.totals.AddConverted(chunk.Result)
+		c.intake.AddConverted(chunk.Result)
 		c.repeats.Add(chunk.Result.Batch, c.totals.Dates.CellsOutside() > outside)
 		c.list.Add(chunk.Result.Batch)
 		if c.target.Version != 0 || c.ld.req.Source != "" { // otherwise nothing is ever compared with it
@@ -285,7 +291,7 @@ func (c *conversion) nextBatch(ctx context.Context) (*batch.Batch, error) {
 
 func (c *conversion) endInput(ctx context.Context) error {
 	if c.reader.OffloadedBytes() > 0 {
-		c.draft.ExpectRemote() // must precede the end of any partition
+		c.draft.Files.ExpectRemote() // must precede the end of any partition
 		return nil
 	}
 

@@ -3,6 +3,7 @@ package ingest
 import (
 	"context"
 
+	"github.com/assaydb/assay/ingest/write"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/batch"
@@ -26,12 +27,12 @@ func (l *Loader) Convert(
 	if err := cat.build(ctx, st, ""); err != nil {
 		return nil, err
 	}
-	private := &Loader{cfg: Config{
+	private := assemble(Config{
 		Catalog: cat, Store: noStore{}, TempDir: l.cfg.TempDir, MemoryBytes: l.cfg.MemoryBytes, Limits: l.cfg.Limits,
 		Text: l.cfg.Text, Logger: l.cfg.Logger, Reserve: l.cfg.Reserve,
-	}}
+	})
 
 	r := *req
-	r.Table, r.Rehearse, r.Ack, r.consume = t.Name, true, AckLocal, consume
+	r.Table, r.Rehearse, r.Ack, r.consume = t.Name, true, write.AckLocal, consume
 	return private.runLoad(access.WithPrincipal(ctx, access.Unrestricted("")), &r)
 }

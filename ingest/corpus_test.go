@@ -15,7 +15,7 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 )
 
-var rewrite = flag.Bool("rewrite", false, "write the golden files anew")
+var rewriteGolden = flag.Bool("rewrite", false, "write the golden files anew")
 
 // wholeCorpus is every polluted file.
 func wholeCorpus() []pollute.Case { return append(pollute.Corpus(), pollute.Objects()...) }
@@ -34,7 +34,7 @@ func TestCorpusIsTheStoredOne(t *testing.T) {
 		got.WriteString(expected(&c) + "\n")
 	}
 
-	if *rewrite {
+	if *rewriteGolden {
 		if err := os.WriteFile("testdata/corpus.txt", []byte(got.String()), 0o644); err != nil {
 			t.Fatal(err)
 		}

@@ -33,7 +33,7 @@ type Corrected struct {
 func (l *Loader) OpenRows(
 	ctx context.Context, delivery schema.ID, after int64, limit int,
 ) (rows []reject.Row, more bool, err error) {
-	earlier, err := l.readAmendments(ctx, l.cfg.Catalog.Snapshot().Amendments(delivery))
+	earlier, err := l.writer.Receipts().Amendments(ctx, l.cfg.Catalog.Snapshot().Amendments(delivery))
 	if err != nil {
 		return nil, false, err
 	}
@@ -55,7 +55,7 @@ func (l *Loader) OpenRows(
 func (l *Loader) eachRow(
 	ctx context.Context, delivery schema.ID, wanted func(*reject.Record) bool, visit func(_ reject.Row, bytesSoFar int),
 ) (*reject.Editor, error) {
-	d, err := l.caller(ctx).RawLines(delivery)
+	d, err := l.writer.Caller(ctx).RawLines(delivery)
 	if err != nil {
 		return nil, err
 	}
@@ -70,7 +70,7 @@ func (l *Loader) eachRow(
 	if err != nil {
 		return nil, err
 	}
-	rejects, err := l.receipts().OpenRejects(ctx, d)
+	rejects, err := l.writer.Receipts().OpenRejects(ctx, d)
 	if err != nil {
 		return nil, err
 	}
@@ -90,7 +90,7 @@ func (l *Loader) eachRow(
 
 // editorOf names the fields as an amendment will: by the delivery's own columns= and the source's mapping.
 func (l *Loader) editorOf(ctx context.Context, d *catalog.Delivery) (*reject.Editor, error) {
-	r, err := l.receipts().Read(ctx, d)
+	r, err := l.writer.Receipts().Read(ctx, d)
 	if err != nil {
 		return nil, err
 	}

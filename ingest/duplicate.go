@@ -36,7 +36,7 @@ func (c *conversion) adoptEquivalent(ctx context.Context, snap *catalog.Snapshot
 			continue
 		}
 
-		before, err := ld.loader.receipts().Read(ctx, d)
+		before, err := ld.writer.Receipts().Read(ctx, d)
 		same := d.Removed == 0 && d.RecordsIn == c.reader.Counts.Records // all there is to compare if it is lost
 		if err == nil {
 			same = sameRows(before, c.receipt()) || ld.restatesLayout(c.file, d, before)
@@ -123,7 +123,7 @@ func (ld *load) distinguishReading(ctx context.Context, snap *catalog.Snapshot, 
 		return nil
 	}
 
-	before, err := ld.loader.receipts().ReadOrSummary(ctx, d)
+	before, err := ld.writer.Receipts().ReadOrSummary(ctx, d)
 	if err != nil {
 		return err
 	}
@@ -197,10 +197,13 @@ func (ld *load) distinguishFrom(d *catalog.Delivery) {
 
 // confirmDuplicate returns the receipt of identical live content, once that is as durable as this request demands.
 func (ld *load) confirmDuplicate(ctx context.Context, d *catalog.Delivery, table string) (*Receipt, error) {
-	if err := ld.ensureDurable(ctx, d); err != nil {
+	if err := ld.writer.EnsureReplicated(ctx, ld.durability, d); err != nil {
 		return nil, err
 	}
-	return ld.loader.receipts().Duplicate(ctx, d, table)
+	if err := ld.awaitDurableCommit(ctx, d); err != nil {
+		return nil, err
+	}
+	return ld.writer.Receipts().Duplicate(ctx, d, table)
 }
 
 // restatesLayout reports whether the load differs from a delivery of the same bytes only by declaring the layout that

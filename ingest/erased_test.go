@@ -28,7 +28,7 @@ func TestDistributedLoadLeavesErasedPeopleOut(t *testing.T) {
 		t.Fatalf("%d parts were converted elsewhere: %+v", others.parts.Load(), got)
 	}
 	d, _ := r.log.Snapshot().Delivery(got.DeliveryID)
-	if m := must(r.loader.FindMentions(t.Context(), req.List, &def, d)); m.Any() {
+	if m := must(r.loader.Writer().FindMentions(t.Context(), req.List, &def, d)); m.Any() {
 		t.Errorf("the receipt and the rejects have %+v", m)
 	}
 }

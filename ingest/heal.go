@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/ingest/stored"
+	"github.com/assaydb/assay/ingest/txn"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/loss"
 	"github.com/assaydb/assay/storage"
@@ -97,7 +98,7 @@ func lostStatements(snap *catalog.Snapshot, d *catalog.Delivery) string {
 func (c *conversion) canReload(snap *catalog.Snapshot, d *catalog.Delivery) bool {
 	sameRejects := c.rejects.Count == d.Rejected || c.rejects.Count < d.Rejected && c.totals.Excluded > d.Excluded
 	erased := slices.ContainsFunc(editsOf(snap, d), func(c catalog.Change) bool { return c.Kind == catalog.EraseKind })
-	return snap.Level() >= catalog.LevelKinds && !c.target.Changed && c.reader.Counts.Records == d.RecordsIn &&
+	return snap.Has(catalog.CapReload) && !c.target.Changed && c.reader.Counts.Records == d.RecordsIn &&
 		sameRejects && (!erased || c.target.Table.HasSubject())
 }
 
@@ -158,7 +159,9 @@ func (ld *load) succeedEmptied(snap *catalog.Snapshot) {
 }
 
 // proposeHealing commits a load as the rewrite of the lost delivery.
-func (ld *load) proposeHealing(ctx context.Context, commit *catalog.CommitDelivery, r *Receipt) (*Receipt, error) {
+func (ld *load) proposeHealing(
+	ctx context.Context, tx *txn.Tx, commit *catalog.CommitDelivery, r *Receipt,
+) (*Receipt, error) {
 	cmd := &catalog.ChangeRows{
 		Expect: commit.Expect,
 		Change: catalog.Change{
@@ -176,51 +179,23 @@ func (ld *load) proposeHealing(ctx context.Context, commit *catalog.CommitDelive
 	} else if loss.IsEmptied(ld.snapshot(), ld.heals) { // a rewrite cannot add rows, so it starts from the lost version
 		cmd.Rewrites[0].Original = ld.heals.Replaced[0]
 		undo := &catalog.RevertDelivery{Delivery: ld.heals.Changed, At: time.Now().UnixMicro()}
-		if _, err := ld.loader.cfg.Catalog.Propose(ctx, undo); err != nil {
-			return nil, ld.explain(err)
+		if _, err := ld.begin().Commit(ctx, undo); err != nil {
+			return nil, txn.Explain(err, ld.id)
 		}
 	}
 
-	if _, err := ld.loader.proposeChange(ctx, whole, cmd, r.Table, ld.started); err != nil {
+	change := txn.Change{Command: whole, Rows: cmd, Table: r.Table, Started: ld.started}
+	if _, err := tx.CommitChange(ctx, change); err != nil {
 		now, ok := ld.snapshot().Find(ld.heals.Table, ld.heals.Slot(), ld.sha, ld.options)
 		if ok && now.Removed == 0 && now.ID != ld.heals.ID && now.ID != cmd.Rewrites[0].Original { // healed elsewhere
 			return ld.confirmDuplicate(ctx, now, r.Table)
 		}
-		return nil, ld.explain(err)
+		return nil, txn.Explain(err, ld.id)
 	}
 
-	d, err := stored.Find(ld.loader.cfg.Catalog.Snapshot(), ld.id)
+	d, err := stored.Find(ld.snapshot(), ld.id)
 	if err != nil {
 		return nil, err
 	}
 	return ld.acknowledge(ctx, d, r)
-}
-
-// proposeRevert reverts d. Reverting a healed delivery brings its lost version back, so that is reverted as well.
-func (l *Loader) proposeRevert(ctx context.Context, d *catalog.Delivery) (catalog.Result, error) {
-	snap, cmd := l.cfg.Catalog.Snapshot(), &catalog.RevertDelivery{Delivery: d.ID, At: time.Now().UnixMicro()}
-	if d = snap.BeforeMoves(d); !loss.IsHealed(snap, d) {
-		return l.cfg.Catalog.Propose(ctx, cmd)
-	}
-
-	after, err := snap.After(cmd)
-	if err != nil {
-		return catalog.Result{}, err
-	}
-	original, err := after.DryRun(&catalog.RevertDelivery{Delivery: d.Replaced[0], At: cmd.At})
-	if err != nil {
-		return catalog.Result{}, err
-	}
-
-	res, err := l.cfg.Catalog.Propose(ctx, cmd)
-	if err != nil {
-		return res, err
-	}
-	lost, err := stored.Find(l.cfg.Catalog.Snapshot(), l.AfterMoves(ctx, original.Delivery.ID))
-	if err != nil {
-		return res, err
-	}
-	last, err := l.proposeRevert(ctx, lost)
-	res.Index = last.Index
-	return res, err
 }

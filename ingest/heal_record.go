@@ -15,7 +15,7 @@ func (ld *load) recallLostRecord(ctx context.Context, t *schema.Table) bool {
 	if !ld.healsByRecord() {
 		return false
 	}
-	before, err := ld.loader.receipts().Decode(ctx, ld.heals)
+	before, err := ld.writer.Receipts().Decode(ctx, ld.heals)
 	if err != nil {
 		return false // checkHealingOptions warns
 	}
@@ -28,7 +28,7 @@ func (ld *load) recallLostRecord(ctx context.Context, t *schema.Table) bool {
 // checkHealingOptions covers the files that were converted before their lost delivery was known, and lost receipts.
 func (c *conversion) checkHealingOptions(ctx context.Context) error {
 	ld, now := c.ld, &c.file.Dialect
-	before, err := ld.loader.receipts().Decode(ctx, ld.heals)
+	before, err := ld.writer.Receipts().Decode(ctx, ld.heals)
 	switch {
 	case err == nil && before.Dialect.TimeZone == now.TimeZone && slices.Equal(before.Dialect.Null, now.Null):
 	case err == nil && sameRows(before, c.receipt()):

@@ -23,9 +23,9 @@ type history struct {
 
 func (ld *load) newHistory(ctx context.Context, snap *catalog.Snapshot, table *schema.Table) *history {
 	h := &history{snap: snap, table: table, empty: true, priors: ld.priors()}
-	caller := ld.loader.caller(ctx)
+	caller := ld.writer.Caller(ctx)
 	h.hidden, h.policy = caller.Whole(table) != nil, caller.Policy()
-	h.columns = ld.loader.receipts().Columns(ctx, snap, table.ID)
+	h.columns = ld.writer.Receipts().Columns(ctx, snap, table.ID)
 	for d := range snap.Deliveries(table.ID) {
 		if d.Rows > 0 && !d.Purged {
 			h.empty = false

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/ingest/receipt"
+	"github.com/assaydb/assay/ingest/txn"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/errs"
@@ -17,27 +18,24 @@ import (
 // proposeHold stores the commit command in the catalog, to be applied on approval. Until then no index or total
 // includes the delivery, so no query can see it by mistake.
 func (ld *load) proposeHold(
-	ctx context.Context, cmd *catalog.CommitDelivery, r *Receipt, reason string,
+	ctx context.Context, tx *txn.Tx, cmd *catalog.CommitDelivery, r *Receipt, reason string,
 ) (*Receipt, error) {
 	failpoint.Hit("hold/proposing")
-	res, err := ld.loader.cfg.Catalog.Propose(ctx, &catalog.HoldDelivery{
+	res, err := tx.Commit(ctx, &catalog.HoldDelivery{
 		Commit: *cmd,
 		Reason: reason,
 		At:     r.LoadedAt.UnixMicro(),
 	})
 	failpoint.Hit("hold/proposed")
 	if err != nil {
-		if d, ok := ld.findCommitted(err); ok {
-			res, err = catalog.Result{Delivery: d, Held: true}, nil
-		}
+		res, err = tx.ResolveDelivery(ctx, err, cmd.Delivery.Table, ld.id)
 	}
 
 	switch {
 	case err != nil:
-		ld.loader.discardOverQuota(err, cmd.Delivery.Table, ld.id)
-		return nil, ld.explain(err)
+		return nil, err
 	case res.Duplicate && res.Held:
-		first, err := ld.loader.Receipt(ctx, res.Delivery.ID)
+		first, err := ld.writer.Receipts().ForCaller(ctx, ld.writer.Caller(ctx), res.Delivery.ID)
 		if err == nil {
 			first.Duplicate = true
 		}
@@ -47,15 +45,17 @@ func (ld *load) proposeHold(
 	}
 
 	r.State, r.HeldFor, r.CatalogIndex = receipt.StateHeld, reason, res.Index
-	ld.loader.cfg.Logger.Info("delivery held", "delivery", ld.id, "table", r.Table, "rows", r.Accepted,
-		"rejected", r.Rejected, "bytes", r.BytesIn)
+	if ld.req.within == nil {
+		ld.loader.cfg.Logger.Info("delivery held", "delivery", ld.id, "table", r.Table, "rows", r.Accepted,
+			"rejected", r.Rejected, "bytes", r.BytesIn)
+	}
 	return r, nil
 }
 
 // Approve verifies a held delivery's files and commits it.
 func (l *Loader) Approve(ctx context.Context, delivery schema.ID, by string) (*Receipt, error) {
 	delivery = l.heldInPlaceOf(ctx, delivery)
-	if err := l.caller(ctx).Decide(delivery); err != nil {
+	if err := l.writer.Caller(ctx).Decide(delivery); err != nil {
 		return nil, err
 	}
 
@@ -71,16 +71,16 @@ func (l *Loader) checkApproval(ctx context.Context, delivery schema.ID) error {
 	if !ok || h.Rejected {
 		return nil
 	}
-	if err := l.checkNoErasure(h.Delivery.Table); err != nil {
+	if err := l.rewriter.CheckNoErasure(h.Delivery.Table); err != nil {
 		return err
 	}
-	if err := l.receipts().CheckStillUntyped(ctx, h.NewDefinition()); err != nil {
+	if err := l.writer.Receipts().CheckStillUntyped(ctx, h.NewDefinition()); err != nil {
 		return err
 	}
 	if err := l.verifyHeld(ctx, h); err != nil {
 		return err
 	}
-	return l.maskNewColumns(ctx, h.NewDefinition())
+	return l.maskNewColumns(ctx, l.writer.Snapshot(), h.NewDefinition())
 }
 
 // verifyHeld checks a held delivery's files, which may be old and are not mirrored yet.
@@ -120,7 +120,7 @@ func (l *Loader) verifyHeld(ctx context.Context, h *catalog.Held) (err error) {
 // Reject discards a held delivery's rows. Its record and the reason are retained.
 func (l *Loader) Reject(ctx context.Context, delivery schema.ID, reason, by string) (*Receipt, error) {
 	delivery = l.heldInPlaceOf(ctx, delivery)
-	if err := l.caller(ctx).Decide(delivery); err != nil {
+	if err := l.writer.Caller(ctx).Decide(delivery); err != nil {
 		return nil, err
 	}
 
@@ -145,7 +145,15 @@ func (l *Loader) decide(ctx context.Context, cmd *catalog.DecideDelivery) (*Rece
 		return nil, err
 	}
 	if r.CatalogIndex == 0 {
-		r.CatalogIndex = l.caller(ctx).Index(res.Index)
+		r.CatalogIndex = l.writer.Caller(ctx).Index(res.Index)
 	}
 	return r, nil
+}
+
+// heldInPlaceOf lets a steward decide by the ID on the sender's receipt, after an erasure has rewritten the delivery.
+func (l *Loader) heldInPlaceOf(ctx context.Context, id schema.ID) schema.ID {
+	if next := l.cfg.Catalog.Snapshot().HeldInPlaceOf(id); next != id && l.writer.Caller(ctx).Decide(next) == nil {
+		return next
+	}
+	return id
 }

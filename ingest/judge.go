@@ -19,10 +19,10 @@ func (c *conversion) fileToCheck(snap *catalog.Snapshot) *check.File {
 		Totals: c.totals, Sample: &c.sample, Tests: c.tests,
 		Replaces: req.replaces(), Corrects: !req.Amends.IsZero(), Rolling: req.isRolling(),
 		MayApprove: ld.sender.CanSource(access.Approve, table, req.Source) == nil,
-		Snapshot:   snap, Receipts: ld.loader.receipts(), Logger: ld.loader.cfg.Logger,
+		Snapshot:   snap, Receipts: ld.writer.Receipts(), Logger: ld.loader.cfg.Logger,
 	}
 	f.SlotOf = func(period string) catalog.Slot {
-		slot, _ := ld.loader.periods.Resolve(snap, table.ID, req.Source, period, ld.sender.loadableSources(table))
+		slot, _ := ld.periods().Resolve(snap, table.ID, req.Source, period, ld.sender.loadableSources(table))
 		return slot
 	}
 	if req.part != nil {

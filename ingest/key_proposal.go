@@ -31,7 +31,7 @@ func (c *conversion) proposeKey(ctx context.Context, snap *catalog.Snapshot, r *
 	if c.repeats == nil || ld.heals != nil || !ld.sender.DeliveryFilter(t)(r.Source) {
 		return
 	}
-	req, replaced := ld.loader.keyRequest(snap, t, supersede.Load), c.replacedDeliveries(snap)
+	req, replaced := ld.loader.committer.Keys().Request(snap, t, supersede.Load), c.replacedDeliveries(snap)
 	for d := range snap.Deliveries(t.ID) {
 		isReplaced := func(o *catalog.Delivery) bool { return o.ID == d.ID }
 		if d.Source != r.Source || d.Removed != 0 || d.SHA256 == r.SHA256 || slices.ContainsFunc(replaced, isReplaced) {

@@ -19,6 +19,7 @@ import (
 
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/supersede"
+	"github.com/assaydb/assay/ingest/write"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/tables"
 	"github.com/assaydb/assay/storage"
@@ -82,7 +83,7 @@ func (s *scanLog) Scan(ctx context.Context, req *scan.Request) (scan.Scan, error
 	return s.Store.Scan(ctx, req)
 }
 
-func (r *rig) anotherLoader(store ingest.Store) *rig {
+func (r *rig) anotherLoader(store write.Store) *rig {
 	other := *r
 	var err error
 	if other.loader, err = ingest.New(ingest.Config{Store: store, Catalog: r.log, TempDir: r.t.TempDir()}); err != nil {

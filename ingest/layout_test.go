@@ -296,7 +296,7 @@ func TestRejectsKeepTheirLayout(t *testing.T) {
 			t.Fatal(err)
 		}
 		req.Table = "t"
-		if _, err := r.loader.Retype(t.Context(), req); err != nil {
+		if _, err := r.loader.Rewriter().Retype(t.Context(), req); err != nil {
 			t.Fatal(name, err)
 		}
 		if got := strings.Join(r.sorted("t"), " "); got != `["x" "1.0" "NULL"] ["y" "2.5" "NULL"] ["z" "3.0" "NULL"]` {

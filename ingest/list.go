@@ -10,7 +10,6 @@ import (
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/loss"
 	"github.com/assaydb/assay/storage/errs"
-	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/plural"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -19,28 +18,18 @@ import (
 
 // OptOuts returns the platform's opt-out list for a table that obeys it; see roster.OptOuts.Set.
 func (l *Loader) OptOuts(ctx context.Context, today *catalog.Snapshot, t *schema.Table) (string, error) {
-	return l.optOuts.Set(ctx, l.rows().Read, today, l.policies.Policy(today), t)
+	return l.optOuts.Set(ctx, l.writer.Rows().Read, today, l.writer.Policy(today), t)
 }
 
 // ListCovers compares two versions of a list; see roster.Reader.Covers.
 func (l *Loader) ListCovers(ctx context.Context, all, some *catalog.Snapshot, list uint32, columns []uint32) bool {
-	return roster.Reader(l.rows().Read).Covers(ctx, all, some, list, columns)
-}
-
-// CheckListsSurvive refuses a new type for a column if an opt-out would no longer match it.
-func (l *Loader) CheckListsSurvive(
-	ctx context.Context, snap *catalog.Snapshot, t *schema.Table, c schema.Column, to schema.Type,
-) error {
-	if !c.Type.IsExact() || to.Class() != schema.ClassBytes || snap.Totals(t.ID).Rows == 0 {
-		return nil
-	}
-	return roster.Reader(l.rows().Read).CheckAsText(ctx, snap, l.policies.Policy(snap), t, c)
+	return roster.Reader(l.writer.Rows().Read).Covers(ctx, all, some, list, columns)
 }
 
 // followList returns nil unless the table is a list of people.
 func (ld *load) followList(t *schema.Table) *roster.Change {
 	snap := ld.snapshot()
-	return roster.NewChange(snap, ld.loader.policies.Policy(snap), t, ld.req.Source)
+	return roster.NewChange(snap, ld.writer.Policy(snap), t, ld.req.Source)
 }
 
 // countEntries says on a receipt what its delivery does to a list.
@@ -49,7 +38,7 @@ func (ld *load) countEntries(ctx context.Context, change *roster.Change, t *sche
 	replaces := func(slot catalog.Slot) bool {
 		return req.replaces() && (!req.named() || slot.Source == req.Source && calendar.Same(slot.Period, req.Period))
 	}
-	if r.List, err = change.Compare(ctx, ld.loader.rows().Read, snap, ld.sender.Rights, replaces); err != nil {
+	if r.List, err = change.Compare(ctx, ld.writer.Rows().Read, snap, ld.sender.Rights, replaces); err != nil {
 		if !loss.Confirmed(err) {
 			return err
 		}
@@ -57,7 +46,7 @@ func (ld *load) countEntries(ctx context.Context, change *roster.Change, t *sche
 		return nil
 	}
 	if ld.keepsList(t) {
-		r.List.Unmatched = change.Unmatched(ctx, ld.loader.rows().Read, snap, ld.sender.Rights)
+		r.List.Unmatched = change.Unmatched(ctx, ld.writer.Rows().Read, snap, ld.sender.Rights)
 	}
 	return nil
 }
@@ -131,7 +120,7 @@ func describeList(r *Receipt, hides bool) {
 
 	var advice string
 	if r.List.Unmatched != nil && *r.List.Unmatched > 0 {
-		advice += "; " + unmatchedAdvice
+		advice += "; " + roster.UnmatchedAdvice
 	}
 	if hides && r.List.Removed > 0 {
 		advice += "; those who were removed are no longer hidden"
@@ -143,23 +132,9 @@ func describeList(r *Receipt, hides bool) {
 	}
 }
 
-const unmatchedAdvice = "check the source, the case and leading zeros"
-
-// checkInsertedEntries is checkList for an INSERT, which removes nothing.
-func (ld *load) checkInsertedEntries(ctx context.Context, change *roster.Change, t *schema.Table, r *Receipt) error {
-	if change == nil {
-		return nil
-	}
-	if t.OptOutList && change.Nameless > 0 {
-		return errs.New(errs.Meaning, "list-incomplete", "each entry of %q needs its %s", t.Name,
-			schema.OptOutIdentifier)
-	}
-	if err := ld.countEntries(ctx, change, t, r); err != nil || r.List == nil {
-		return err
-	}
-	if n := r.List.Unmatched; n != nil && *n > 0 {
-		expr.WarningsOf(ctx).Add(expr.Warning{Code: "entries-unmatched", Message: fmt.Sprintf("%d of the entries %s "+
-			"nobody so far; %s", *n, plural.Pick(*n, "matches", "match"), unmatchedAdvice)})
-	}
-	return nil
+// CheckListsSurvive refuses a new type for a column if an opt-out would no longer match it.
+func (l *Loader) CheckListsSurvive(
+	ctx context.Context, snap *catalog.Snapshot, t *schema.Table, c schema.Column, to schema.Type,
+) error {
+	return l.rewriter.CheckListsSurvive(ctx, snap, t, c, to)
 }

@@ -3,10 +3,8 @@ package ingest
 import (
 	"cmp"
 	"context"
-	"errors"
 	"io"
 	"os"
-	"syscall"
 	"time"
 
 	"github.com/assaydb/assay/ingest/convert"
@@ -16,9 +14,8 @@ import (
 	"github.com/assaydb/assay/ingest/profile"
 	"github.com/assaydb/assay/ingest/source"
 	"github.com/assaydb/assay/ingest/unpack"
+	"github.com/assaydb/assay/ingest/write"
 	"github.com/assaydb/assay/raft/catalog"
-	"github.com/assaydb/assay/raft/erasure"
-	"github.com/assaydb/assay/raft/settings"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/failpoint"
 	"github.com/assaydb/assay/storage/schema"
@@ -42,20 +39,15 @@ const (
 	speculative
 )
 
-// load is one delivery in progress.
+// load is one file on its way to a delivery.
 type load struct {
-	tableZone string // in which the table reads times that name no zone
-
-	cold bool // its segments go to the mirror alone
-
-	loader   *Loader
-	req      *Request
-	id       schema.ID
-	started  time.Time
-	sender   sender
-	inserts  *schema.Table  // of INSERT, CREATE TABLE AS or a refresh
-	replaces *settings.Move // of CREATE OR REPLACE TABLE
-	erased   *erasure.List  // whom it leaves out; may be nil
+	loader     *Loader
+	writer     *write.Writer // it sees the enclosing transaction, if there is one
+	req        *Request
+	id         schema.ID
+	started    time.Time
+	sender     sender
+	durability write.Durability
 
 	state       state
 	speculation speculation // meaningful in the speculative state only
@@ -70,7 +62,6 @@ type load struct {
 	history *history       // of the table, cached per snapshot
 	memory  profile.Memory // of the source
 	wide    wideReading
-	keys    *keyCheck // while it commits to a table with a key
 
 	// The content's identity; sha is known once the body has been read.
 	sha     schema.Digest
@@ -78,9 +69,7 @@ type load struct {
 	heals   *catalog.Delivery // the live delivery of this content, if its files are lost
 	reloads bool              // the rows differ from those of heals
 
-	ack       Ack  // never AckDefault
-	clustered bool // other nodes store segments too
-	early     *earlyReplicas
+	tableZone string // in which the table reads times that name no zone
 
 	progress progressReporter
 	evidence *infer.Evidence // with which the file was last matched to a table
@@ -98,8 +87,8 @@ func (l *Loader) runLoad(ctx context.Context, req *Request) (*Receipt, error) {
 	}
 	ld, err := l.newLoad(*req)
 	if err == nil {
-		ld.req.Amends = l.AfterMoves(ctx, req.Amends)
-		err = l.authorize(ctx, ld)
+		ld.req.Amends = ld.writer.Receipts().AfterMoves(ld.writer.Caller(ctx), req.Amends)
+		err = ld.authorize(ctx)
 	}
 	if err != nil {
 		return nil, err
@@ -107,7 +96,7 @@ func (l *Loader) runLoad(ctx context.Context, req *Request) (*Receipt, error) {
 	if req.part != nil {
 		ld.body = req.part.survey.ld.body
 	} else if ld.body, err = ld.unpack(ctx); err != nil {
-		return nil, classify(ctx, err)
+		return nil, write.Classify(ctx, err)
 	}
 	if req.part == nil { // a split chooses the sheets itself
 		ld.memory.Declared["sheet"] = req.Options.Sheet
@@ -122,14 +111,22 @@ func (l *Loader) runLoad(ctx context.Context, req *Request) (*Receipt, error) {
 	}
 	ld.body.Explain(err)
 	ld.sender.conclude(r, err)
-	return r, classify(ctx, err)
+	return r, write.Classify(ctx, err)
 }
 
 // newLoad takes the request by value, because the load fills in its defaults.
 func (l *Loader) newLoad(req Request) (*load, error) {
-	ld := &load{loader: l, req: &req, id: schema.NewID(), started: time.Now()}
+	durability, err := l.writer.Durability(req.Ack)
+	if err != nil {
+		return nil, err
+	}
+
+	ld := &load{
+		loader: l, writer: l.writerFor(&req), req: &req,
+		id: schema.NewID(), started: time.Now(), durability: durability,
+	}
 	ld.progress.callback = req.Progress
-	return ld, ld.decideAck()
+	return ld, nil
 }
 
 func (ld *load) unpack(ctx context.Context) (*unpack.Body, error) {
@@ -174,7 +171,7 @@ func (ld *load) close() {
 		removeSpool(ld.spool)
 	}
 	ld.body.Close()
-	ld.loader.tableIDs.release(ld.tableID)
+	ld.loader.tableIDs.Release(ld.tableID)
 }
 
 // largeSpoolBytes is the size from which a receipt does not wait for the kernel to free the spool, at 0.1 s per GB.
@@ -189,8 +186,6 @@ func removeSpool(f *os.File) {
 	f.Close()
 }
 
-func (ld *load) snapshot() *catalog.Snapshot { return ld.loader.cfg.Catalog.Snapshot() }
-
 func (ld *load) run(ctx context.Context) (*Receipt, error) {
 	if ld.req.part != nil {
 		return ld.runPart(ctx)
@@ -202,8 +197,8 @@ func (ld *load) run(ctx context.Context) (*Receipt, error) {
 
 	// JSON Lines reveals its keys only at the end, and Parquet is read from the end, so both need the spool.
 	table, exists := snap.Table(ld.req.Table)
-	if exists && !evolves(table) && ld.input.Format == source.CSV && !ld.req.Spool && ld.wide.tests == nil &&
-		!ld.loader.isRetyping(snap, table) {
+	inOnePass := exists && !evolves(table) && ld.input.Format == source.CSV && !ld.req.Spool && ld.wide.tests == nil
+	if inOnePass && (ld.req.recoversRejects() || !ld.loader.rewriter.IsRetyping(snap, table)) {
 		ld.state = declared
 		return ld.runDeclared(ctx, snap)
 	}
@@ -231,7 +226,7 @@ func (ld *load) prepare(ctx context.Context) (_ *catalog.Snapshot, err error) {
 	if err := ld.applyDefaults(ctx, snap, table); err != nil {
 		return nil, err
 	}
-	if err := ld.checkQuotasEarly(1); err != nil {
+	if err := ld.writer.CheckQuota(ld.quota(), 1); err != nil {
 		return nil, err
 	}
 	if exists {
@@ -311,7 +306,7 @@ func (ld *load) commitSpool(ctx context.Context, evidence *infer.Evidence) (*Rec
 // attempt derives the target from the evidence and the current table, and commits the file under it.
 func (ld *load) attempt(ctx context.Context, evidence **infer.Evidence) (*Receipt, error) {
 	snap := ld.snapshot()
-	if err := ld.loader.authorize(ctx, ld); err != nil { // a private table may have taken the name during the upload
+	if err := ld.authorize(ctx); err != nil { // a private table may have taken the name during the upload
 		return nil, err
 	}
 
@@ -391,20 +386,4 @@ func tableChanged(err error) bool {
 		return false
 	}
 	return e.Code == "table-changed" || e.Code == "table-exists" || e.Code == "table-id-taken"
-}
-
-// classify assigns a kind to errors from the operating system or the context.
-func classify(ctx context.Context, err error) error {
-	switch {
-	case err == nil || errs.KindOf(err) != errs.Internal:
-		return err
-	case errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT):
-		return errs.New(errs.DiskFull, "disk-full", "no space left for the upload: %w", err).
-			WithHint("free space and send the file again; DROP and DELETE free it only after --retain-history")
-	case errors.Is(ctx.Err(), context.DeadlineExceeded):
-		return errs.New(errs.Timeout, "timeout", "the upload took too long: %w", err)
-	case ctx.Err() != nil:
-		return errs.New(errs.Canceled, "canceled", "the upload was canceled: %w", err)
-	}
-	return err
 }

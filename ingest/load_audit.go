@@ -27,7 +27,7 @@ func (l *Loader) audited(ctx context.Context, req *Request, load func() (*Receip
 		entry.Action = "rehearse load"
 	}
 
-	before, _ := l.cfg.Catalog.Snapshot().Table(req.Table)
+	before, _ := l.writerFor(req).Snapshot().Table(req.Table)
 	action := l.cfg.AuditLog.Begin(ctx, entry)
 	if err = action.Wait(ctx); err == nil {
 		r, err = load()

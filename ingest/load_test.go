@@ -14,6 +14,7 @@ import (
 
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/reject"
+	"github.com/assaydb/assay/ingest/write"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
 )
@@ -308,7 +309,7 @@ func TestRefusedRequests(t *testing.T) {
 		change func(*ingest.Request)
 		code   string
 	}{
-		"mirror":    {func(q *ingest.Request) { q.Ack = ingest.AckMirror }, "no-mirror"},
+		"mirror":    {func(q *ingest.Request) { q.Ack = write.AckMirror }, "no-mirror"},
 		"no slot":   {func(q *ingest.Request) { q.Mode = ingest.ModeReplace }, "no-slot"},
 		"bad table": {func(q *ingest.Request) { q.Table = "a/b" }, "bad-name"},
 		"source":    {func(q *ingest.Request) { q.Source = "a\nb" }, "bad-source"},

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"iter"
 	"log/slog"
 	"os"
 	"path/filepath"
@@ -12,56 +11,23 @@ import (
 	"github.com/assaydb/assay/ingest/attach"
 	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/ingest/distribute"
-	"github.com/assaydb/assay/ingest/receipt"
-	"github.com/assaydb/assay/ingest/retype"
+	"github.com/assaydb/assay/ingest/rewrite"
 	"github.com/assaydb/assay/ingest/roster"
 	"github.com/assaydb/assay/ingest/rows"
 	"github.com/assaydb/assay/ingest/sink"
 	"github.com/assaydb/assay/ingest/slots"
 	"github.com/assaydb/assay/ingest/source"
-	"github.com/assaydb/assay/ingest/stored"
+	"github.com/assaydb/assay/ingest/txn"
+	"github.com/assaydb/assay/ingest/write"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/audit"
 	"github.com/assaydb/assay/raft/catalog"
-	"github.com/assaydb/assay/raft/erasure"
 	"github.com/assaydb/assay/raft/pieces"
+	"github.com/assaydb/assay/raft/tableid"
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/diskspace"
-	"github.com/assaydb/assay/storage/scan"
 	"github.com/assaydb/assay/storage/schema"
-	"github.com/assaydb/assay/storage/segment"
 )
-
-// Store stores deliveries; *storage.Store implements it.
-type Store interface {
-	retype.Scanner
-	Begin(ctx context.Context, id schema.ID, table *schema.Table, opts storage.DraftOptions) (*storage.Draft, error)
-	OpenFile(ctx context.Context, table uint32, delivery schema.ID, ref storage.FileRef) (io.ReadCloser, error)
-	Verify(ctx context.Context, segments iter.Seq[*schema.Segment], found func(*schema.Segment, error)) error
-	HasReplica(c storage.Replica) bool
-	Ensure(ctx context.Context, seg *schema.Segment) error
-	EnsureFile(ctx context.Context, table uint32, delivery schema.ID, ref storage.FileRef) error
-	RemoveDelivery(table uint32, delivery schema.ID) error
-	DropReplica(ctx context.Context, c storage.Replica) error
-	Stats(ctx context.Context, seg *schema.Segment) (*segment.StatsFile, error)
-	scan.SegmentOpener
-}
-
-// Catalog is the replicated catalog; *consensus.Log implements it.
-type Catalog interface {
-	Snapshot() *catalog.Snapshot
-	Propose(ctx context.Context, c catalog.Command) (catalog.Result, error)
-}
-
-// Mirror makes deliveries durable in the object store.
-type Mirror interface {
-	// Stage returns once a sealed delivery's files are durable in the mirror.
-	Stage(ctx context.Context, sealed *storage.Sealed) error
-	// Announce tries to record a committed delivery's name, so that a restore can list it as lost.
-	Announce(ctx context.Context, d *catalog.Delivery)
-	// WaitCommand returns once the mirror has the catalog up to index, and the files that were added at that index.
-	WaitCommand(ctx context.Context, index uint64) error
-}
 
 // Cluster identifies this node and asks its peers.
 type Cluster interface {
@@ -77,21 +43,21 @@ type Config struct {
 	// RunPlan computes a part of a statement's rows. It is needed if a statement has a pieces.Query.
 	RunPlan pieces.PlanRunner
 	// CutParts divides the rows of a materialized view that has so many columns.
-	CutParts func(rows storage.Stream, width int) SummaryParts
+	CutParts func(rows storage.Stream, width int) rewrite.SummaryParts
 	// KeepsCold says that Mirror can be the only copy of a segment.
 	KeepsCold bool
 
-	Store          Store
-	Catalog        Catalog
+	Store          write.Store
+	Catalog        txn.Catalog
 	Access         *access.Store      // for the masks on new columns; nil writes them to Catalog, unaudited
 	Files          attach.Surveyor    // nil disables Attach
-	Mirror         Mirror             // nil disables ack=mirror
-	Copies         Copies             // nil on a single node
+	Mirror         write.Mirror       // nil disables ack=mirror
+	Copies         write.Copies       // nil on a single node
 	Cluster        Cluster            // nil on a single node
 	Workers        distribute.Workers // nil disables distributed loads
 	DistributeFrom int64              // bytes converted locally before distributing; 0 selects the default
 	RunBytes       int64              // bytes per request to a worker; 0 selects the default
-	Ack            Ack                // for requests without one; AckDefault is quorum if replicated, else local
+	Ack            write.Ack          // for requests without one; AckDefault is quorum if replicated, else local
 	TempDir        string             // for spools and sort runs; New removes leftovers
 	MemoryBytes    int64              // sort buffer of one load; 0 means DefaultMemoryBytes
 	Limits         source.Limits
@@ -132,17 +98,16 @@ const (
 
 // Loader loads uploads into tables, with the rights of each context's access.Principal. It is safe for concurrent use.
 type Loader struct {
-	cfg      Config
-	worker   *distribute.Worker
-	steps    steps
-	tableIDs tableIDs
+	cfg       Config
+	writer    *write.Writer
+	committer *txn.Committer
+	rewriter  *rewrite.Rewriter
+	worker    *distribute.Worker
+
+	tableIDs tableid.Allocator
 	periods  slots.Index
 	commits  slots.Locks
-	policies access.Cache
-	erased   erasure.Cache
 	optOuts  roster.OptOuts
-
-	recovering bool // it reloads rejects for a retype
 }
 
 // New returns a Loader and removes the files that an earlier process left in TempDir.
@@ -178,15 +143,46 @@ func New(cfg Config) (*Loader, error) {
 			}
 		}
 	}
-	worker := &distribute.Worker{Store: cfg.Store, Sort: cfg.sort(), Debug: cfg.Debug.rows()}
-	l := &Loader{cfg: cfg, worker: worker}
-	if cat, ok := cfg.Catalog.(access.Catalog); ok && cfg.Access == nil {
-		l.cfg.Access = access.NewStore(cat)
-	}
-	l.cfg.Catalog = &mappingGuard{Catalog: cfg.Catalog, loader: l}
-	l.registerSteps()
-	return l, nil
+	return assemble(cfg), nil
 }
+
+// assemble connects the parts of ingest, the lowest first.
+func assemble(cfg Config) *Loader {
+	if cat, ok := cfg.Catalog.(access.Catalog); ok && cfg.Access == nil {
+		cfg.Access = access.NewStore(cat)
+	}
+	if cfg.Pieces == nil {
+		cfg.Pieces = pieces.New(pieces.Config{})
+	}
+	l := &Loader{cfg: cfg, worker: &distribute.Worker{Store: cfg.Store, Sort: cfg.sort(), Debug: cfg.Debug.rows()}}
+
+	l.writer = write.New(write.Config{
+		Store: cfg.Store, Snapshot: cfg.Catalog.Snapshot, Sort: cfg.sort(),
+		Mirror: cfg.Mirror, Copies: cfg.Copies, Ack: cfg.Ack, Transient: cfg.Transient, KeepsCold: cfg.KeepsCold,
+		WithoutLiterals: cfg.WithoutLiterals, Logger: cfg.Logger,
+	})
+
+	commits := txn.Config{Catalog: cfg.Catalog, Writer: l.writer, Pieces: cfg.Pieces}
+	if cfg.Cluster != nil {
+		commits.CheckLevel = cfg.Cluster.CheckLevel
+	}
+	l.committer = txn.New(commits)
+
+	l.rewriter = rewrite.New(rewrite.Config{
+		Writer: l.writer, Committer: l.committer, Pieces: cfg.Pieces,
+		RunPlan: cfg.RunPlan, CutParts: cfg.CutParts, LoadRejects: l.loadRejects,
+	})
+	return l
+}
+
+// Writer returns the node's writer of rows.
+func (l *Loader) Writer() *write.Writer { return l.writer }
+
+// Committer returns what commits the node's changes of tables and their rows.
+func (l *Loader) Committer() *txn.Committer { return l.committer }
+
+// Rewriter returns what carries out the node's statements, retypes and erasures.
+func (l *Loader) Rewriter() *rewrite.Rewriter { return l.rewriter }
 
 func (c *Config) sort() sink.Config {
 	return sink.Config{MemoryBytes: c.MemoryBytes, TempDir: c.TempDir, Serial: c.Debug.SerialSort}
@@ -208,18 +204,5 @@ func (l *Loader) distribution() distribute.Config {
 
 // ConvertRun converts part of another node's upload. See distribute.Worker.Serve.
 func (l *Loader) ConvertRun(ctx context.Context, request io.ReadCloser, response io.Writer) error {
-	return classify(ctx, l.worker.Serve(ctx, request, response))
+	return write.Classify(ctx, l.worker.Serve(ctx, request, response))
 }
-
-func (l *Loader) checkLevel(ctx context.Context, level catalog.Level) error {
-	if l.cfg.Cluster == nil {
-		return nil
-	}
-	return l.cfg.Cluster.CheckLevel(ctx, level)
-}
-
-func (l *Loader) receipts() receipt.Reader {
-	return receipt.Reader{Store: l.cfg.Store, Snapshot: l.cfg.Catalog.Snapshot, WithoutLiterals: l.cfg.WithoutLiterals}
-}
-
-func (l *Loader) rows() stored.Rows { return stored.Rows{Store: l.cfg.Store} }

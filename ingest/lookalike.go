@@ -82,7 +82,8 @@ func (ld *load) resembles(snap *catalog.Snapshot, created, other *schema.Table) 
 		return shared > 1 && 3*shared >= 2*max(len(ours), len(theirs))
 	}
 
-	mapping, _ := profile.MappingFor(snap, other, ld.req.Source) // a damaged one must not fail the loads of other tables
+	// A damaged mapping must not fail the loads of other tables.
+	mapping, _ := profile.MappingFor(snap, other, ld.req.Source)
 	return matches(baseNames(created, nil)) || mapping != nil && matches(baseNames(created, mapping.Columns))
 }
 

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/write"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/errs"
@@ -40,7 +41,7 @@ func TestAckMirror(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	mirrored := func(q *ingest.Request) { q.Ack = ingest.AckMirror }
+	mirrored := func(q *ingest.Request) { q.Ack = write.AckMirror }
 	_, err = r.load("t", "a\n1\n", mirrored)
 	wantCode(t, err, errs.Unavailable, "mirror-late")
 	m.err = nil

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -12,13 +13,12 @@ import (
 // them, so each gets a mask before it exists.
 
 // unruledColumns returns those that a definition would add. next may be nil.
-func (l *Loader) unruledColumns(next *schema.Table) (added []schema.Column) {
+func (l *Loader) unruledColumns(snap *catalog.Snapshot, next *schema.Table) (added []schema.Column) {
 	if next == nil {
 		return nil
 	}
-	snap := l.cfg.Catalog.Snapshot()
 	t, ok := snap.TableByID(next.ID)
-	if !ok || !opensNewColumns(l.policies.Policy(snap), t) {
+	if !ok || !opensNewColumns(l.writer.Policy(snap), t) {
 		return nil
 	}
 	for _, c := range next.Columns {
@@ -30,8 +30,8 @@ func (l *Loader) unruledColumns(next *schema.Table) (added []schema.Column) {
 }
 
 // maskNewColumns must precede the commit of a definition. If that fails, the masks stay for the file's next attempt.
-func (l *Loader) maskNewColumns(ctx context.Context, next *schema.Table) error {
-	added := l.unruledColumns(next)
+func (l *Loader) maskNewColumns(ctx context.Context, snap *catalog.Snapshot, next *schema.Table) error {
+	added := l.unruledColumns(snap, next)
 	switch {
 	case len(added) == 0:
 		return nil
@@ -51,7 +51,7 @@ func (c *conversion) warnOfMaskedColumns(r *Receipt) {
 	if r.Source == "" {
 		return
 	}
-	for _, column := range c.ld.loader.unruledColumns(c.target.Table) {
+	for _, column := range c.ld.loader.unruledColumns(c.ld.snapshot(), c.target.Table) {
 		r.Warn("the table has masks or row policies, so its readers get NULL for the new column %q until an "+
 			"administrator runs DROP MASK %s ON %s (`%[1]s`)", column.Name, access.NewColumnMask, c.target.Table.Name)
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/assaydb/assay/ingest/loadoption"
 	"github.com/assaydb/assay/ingest/profile"
 	"github.com/assaydb/assay/ingest/unpack"
+	"github.com/assaydb/assay/ingest/write"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -157,16 +158,16 @@ func ParseMode(s string) (Mode, error) {
 }
 
 // ParseAck reads ack=local|quorum|mirror.
-func ParseAck(s string) (Ack, error) {
+func ParseAck(s string) (write.Ack, error) {
 	switch s {
 	case "local":
-		return AckLocal, nil
+		return write.AckLocal, nil
 	case "quorum":
-		return AckQuorum, nil
+		return write.AckQuorum, nil
 	case "mirror":
-		return AckMirror, nil
+		return write.AckMirror, nil
 	}
-	return AckDefault, loadoption.Check("ack", s)
+	return write.AckDefault, loadoption.Check("ack", s)
 }
 
 // Digest identifies the options that affect a file's meaning. Reject limits are excluded: they decide whether a file is

@@ -3,6 +3,7 @@ package ingest
 import (
 	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/ingest/loadoption"
+	"github.com/assaydb/assay/ingest/rewrite"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -71,14 +72,9 @@ func parseFlag(name, value string) (bool, error) {
 	return false, errs.New(errs.Invalid, "bad-parameter", "%s=%q is not 1 or 0", name, value)
 }
 
-// RetypeOptions lists the load options that a retype takes too.
-func RetypeOptions() []string {
-	return []string{"decimal", "thousands", "date_format", "timestamp_format", "tz", "null"}
-}
-
 // ParseRetypeRequest parses the parameters of a retype. The caller sets Table and By.
-func ParseRetypeRequest(get func(name string) string) (req *RetypeRequest, err error) {
-	req = &RetypeRequest{Column: get("column"), Options: dialect.ParseOptions(get)}
+func ParseRetypeRequest(get func(name string) string) (req *rewrite.RetypeRequest, err error) {
+	req = &rewrite.RetypeRequest{Column: get("column"), Options: dialect.ParseOptions(get)}
 	if req.Column == "" || get("type") == "" {
 		return nil, errs.New(errs.Invalid, "bad-parameter", "column and type are required")
 	}

@@ -94,7 +94,7 @@ func (ld *load) duplicateDespite(ctx context.Context, t *schema.Table, refusal e
 	defer file.Close()
 
 	for _, d := range ld.snapshot().FindBytes(t.ID, ld.req.slot(), ld.sha) {
-		before, err := ld.loader.receipts().Read(ctx, d)
+		before, err := ld.writer.Receipts().Read(ctx, d)
 		if err == nil && d.Removed == 0 && ld.heals == nil && ld.restatesLayout(file, d, before) {
 			return ld.confirmDuplicate(ctx, d, t.Name)
 		}

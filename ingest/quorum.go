@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/assaydb/assay/ingest/txn"
 	"github.com/assaydb/assay/storage/errs"
 )
 
@@ -43,14 +44,8 @@ func (ld *load) runWithQuorum(ctx context.Context) (*Receipt, error) {
 	if e := errs.As(err); err == nil || e != nil && (e.Code == "outcome-unknown" || e.Code == "mirror-late") {
 		return r, err
 	}
-	if isCutOff(ctx) {
+	if txn.IsCutOff(ctx) {
 		err = context.Cause(ctx)
 	}
 	return r, err
-}
-
-// isCutOff reports whether runWithQuorum abandoned the load.
-func isCutOff(ctx context.Context) bool {
-	e := errs.As(context.Cause(ctx))
-	return e != nil && e.Code == "no-leader"
 }

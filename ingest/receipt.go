@@ -16,15 +16,11 @@ import (
 // Receipt is the result of a load.
 type Receipt = receipt.Receipt
 
-// identity returns what a receipt takes from the load.
-func (ld *load) identity() *catalog.Delivery {
-	return &catalog.Delivery{ID: ld.id, Source: ld.req.Source, Period: ld.req.Period, SHA256: ld.sha}
-}
-
 // receipt describes a finished conversion, except for its segments.
 func (c *conversion) receipt() *Receipt {
 	req, counts := c.ld.req, &c.reader.Counts
-	r := receipt.New(c.ld.identity(), c.target, c.totals)
+	identity := &catalog.Delivery{ID: c.ld.id, Source: req.Source, Period: req.Period, SHA256: c.ld.sha}
+	r := receipt.New(identity, c.target, c.totals)
 	r.BytesIn, r.RecordsIn = c.ld.body.Bytes(), counts.Records
 	if c.file.Wide != nil {
 		r.WideLines = counts.Lines()

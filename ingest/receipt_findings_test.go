@@ -9,17 +9,18 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/rewrite"
 	"github.com/assaydb/assay/storage/batch"
 )
 
 func (r *rig) deleteRowsOf(of *ingest.Receipt) {
 	table, _ := r.log.Snapshot().Table(of.Table)
-	part := ingest.AlteredPart{Delivery: of.DeliveryID, Gone: of.Accepted}
+	part := rewrite.AlteredPart{Delivery: of.DeliveryID, Gone: of.Accepted}
 	part.Open = func(context.Context) (func(context.Context) (*batch.Batch, error), func() error, error) {
 		return func(context.Context) (*batch.Batch, error) { return nil, nil }, func() error { return nil }, nil
 	}
-	must(r.loader.Change(r.t.Context(), &ingest.Alteration{
-		Table: table, Kind: "delete", Parts: []ingest.AlteredPart{part},
+	must(r.loader.Rewriter().Change(r.t.Context(), &rewrite.Alteration{
+		Table: table, Kind: "delete", Parts: []rewrite.AlteredPart{part},
 	}))
 }
 

@@ -1,6 +1,8 @@
 package ingest
 
 import (
+	"context"
+
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
@@ -29,4 +31,9 @@ func (c *conversion) warnOfLongerList(snap *catalog.Snapshot) {
 			" added to the rows that the table has; if it is a "+
 			"new version of the whole list, send it again with mode=replace (mode=append silences this warning)")
 	}
+}
+
+// CheckMapping returns why an existing table cannot map tests and units, or nil.
+func (l *Loader) CheckMapping(ctx context.Context, t *schema.Table) error {
+	return l.committer.CheckMapping(ctx, t)
 }

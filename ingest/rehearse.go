@@ -5,6 +5,7 @@ import (
 
 	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/ingest/sink"
+	"github.com/assaydb/assay/ingest/txn"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -13,7 +14,7 @@ import (
 // on a catalog snapshot.
 func (c *conversion) rehearse(ctx context.Context) (*Receipt, error) {
 	defer c.unshelved.Close()
-	defer c.ld.endKeyCheck()
+	defer c.endComparison(nil)
 	partitions := sink.NewPartitionCounter(c.target.Table)
 	bounds := receipt.EmptyBounds(c.target.Table)
 	count := func(b *batch.Batch) error {
@@ -63,10 +64,10 @@ func (c *conversion) rehearseCommit(r *Receipt) error {
 		one.Partition = append(one.Partition, schema.NullValue(p.ResultType(t.Columns[t.ColumnByID(p.Column)].Type)))
 	}
 
-	cmd := c.ld.command(c.target, r, []schema.Segment{one})
+	cmd := c.command(r, []schema.Segment{one})
 	res, err := c.ld.snapshot().DryRun(cmd)
 	if err != nil {
-		return c.ld.explain(err)
+		return txn.Explain(err, c.ld.id)
 	}
 	if n := len(res.Delivery.Replaced); n > 0 {
 		r.Replaced = &res.Delivery.Replaced[n-1]

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/ingest/profile"
+	"github.com/assaydb/assay/ingest/write"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/errs"
@@ -46,7 +47,7 @@ func RehearseOffline(ctx context.Context, st *TableState, req *Request) (*Receip
 	}
 
 	r := *req
-	r.Table, r.Rehearse, r.Ack = st.Table.Name, true, AckLocal
+	r.Table, r.Rehearse, r.Ack = st.Table.Name, true, write.AckLocal
 	return l.Load(ctx, &r)
 }
 

@@ -9,19 +9,19 @@ import (
 	"github.com/assaydb/assay/ingest/lifecycle"
 	"github.com/assaydb/assay/ingest/reject"
 	"github.com/assaydb/assay/raft/catalog"
-	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
 
 // Rejects returns a delivery's rejected records. The caller must close the reader. Without rejects the output is empty,
 // except for the CSV header.
 func (l *Loader) Rejects(ctx context.Context, delivery schema.ID, format reject.Format) (io.ReadCloser, error) {
-	return l.streamRejects(ctx, delivery, func(r *reject.Reader, w io.Writer) error { return r.Export(w, format) })
+	export := func(r *reject.Reader, w io.Writer) error { return r.Export(w, format) }
+	return l.writer.Receipts().StreamRejects(ctx, l.writer.Caller(ctx), delivery, export)
 }
 
 // Resend returns a delivery's open rejects in the sender's dialect, to be corrected and loaded with Request.Amends.
 func (l *Loader) Resend(ctx context.Context, delivery schema.ID) (io.ReadCloser, error) {
-	return l.resend(ctx, delivery, func(*reject.Record) bool { return true })
+	return l.writer.Receipts().Resend(ctx, l.writer.Caller(ctx), delivery, func(*reject.Record) bool { return true })
 }
 
 // EachReject calls fn for every rejected record of a delivery, in file order. Invalid UTF-8 is passed as Base64.
@@ -29,7 +29,7 @@ func (l *Loader) EachReject(ctx context.Context, d *catalog.Delivery, fn func(Re
 	if lifecycle.IsRetired(l.cfg.Catalog.Snapshot(), d) {
 		return nil
 	}
-	rejects, err := l.receipts().OpenRejects(ctx, d)
+	rejects, err := l.writer.Receipts().OpenRejects(ctx, d)
 	if err != nil {
 		return err
 	}
@@ -48,47 +48,4 @@ type RejectRecord = struct {
 	Line, ByteOffset    int64
 	Column, Reason, Raw string
 	RawBytes            int64
-}
-
-// streamRejects runs write in a goroutine, which ends when the returned reader is drained or closed.
-func (l *Loader) streamRejects(
-	ctx context.Context, delivery schema.ID, write func(*reject.Reader, io.Writer) error,
-) (io.ReadCloser, error) {
-	d, err := l.caller(ctx).RawLines(delivery)
-	if err != nil {
-		return nil, err
-	}
-	if lifecycle.IsRetired(l.cfg.Catalog.Snapshot(), d) {
-		return nil, errs.New(errs.Gone, "purged", "period %q is retired, and its rejects with it", d.Period)
-	}
-
-	rejects, err := l.receipts().OpenRejects(ctx, d)
-	if err != nil {
-		return nil, err
-	}
-
-	out, in := io.Pipe()
-	go func() {
-		err := write(rejects, in)
-		rejects.Close()
-		in.CloseWithError(err)
-	}()
-	return out, nil
-}
-
-func (l *Loader) resend(
-	ctx context.Context, delivery schema.ID, include func(*reject.Record) bool,
-) (io.ReadCloser, error) {
-	receipt, err := l.Receipt(ctx, delivery)
-	if err != nil {
-		return nil, err
-	}
-	earlier, err := l.readAmendments(ctx, l.cfg.Catalog.Snapshot().Amendments(delivery))
-	if err != nil {
-		return nil, err
-	}
-	return l.streamRejects(ctx, delivery, func(r *reject.Reader, w io.Writer) error {
-		wanted := func(rec *reject.Record) bool { return include(rec) && earlier.IsOpen(rec) }
-		return r.Resend(w, receipt.Origin(), wanted)
-	})
 }

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/write"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/errs"
@@ -110,19 +111,19 @@ func TestAcks(t *testing.T) {
 		others, wanted int
 		err            error
 		mirror         bool
-		ack            ingest.Ack
+		ack            write.Ack
 		code           string // of the error
 		sent, mirrored bool
 	}{
 		"default, alone":                 {wanted: 2},
 		"default, one copy":              {others: 2, wanted: 1},
 		"default":                        {others: 2, wanted: 2, sent: true},
-		"local":                          {others: 2, wanted: 2, ack: ingest.AckLocal},
-		"quorum, alone, no mirror":       {wanted: 2, ack: ingest.AckQuorum, code: "no-mirror"},
-		"quorum, alone":                  {wanted: 2, ack: ingest.AckQuorum, mirror: true, mirrored: true},
+		"local":                          {others: 2, wanted: 2, ack: write.AckLocal},
+		"quorum, alone, no mirror":       {wanted: 2, ack: write.AckQuorum, code: "no-mirror"},
+		"quorum, alone":                  {wanted: 2, ack: write.AckQuorum, mirror: true, mirrored: true},
 		"quorum, all others down":        {others: 2, wanted: 2, err: down, code: "no-second-node"},
 		"quorum, others down, mirror up": {others: 2, wanted: 2, err: down, mirror: true, sent: true, mirrored: true},
-		"mirror":                         {others: 2, wanted: 2, ack: ingest.AckMirror, mirror: true, mirrored: true},
+		"mirror":                         {others: 2, wanted: 2, ack: write.AckMirror, mirror: true, mirrored: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			r, n, m := newRig(t, 0), newNeighbours(c.others, c.wanted), &fakeMirror{}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/assaydb/assay/ingest/reject"
 	"github.com/assaydb/assay/ingest/source"
+	"github.com/assaydb/assay/ingest/write"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
@@ -18,17 +19,6 @@ const (
 	ModeDefault Mode = iota // replace when the slot is named, else append
 	ModeReplace
 	ModeAppend
-)
-
-// Ack is the durability required before a receipt is returned.
-type Ack uint8
-
-// The ack levels, weakest first.
-const (
-	AckDefault Ack = iota // use Config.Ack
-	AckLocal              // this node's disk
-	AckQuorum             // two nodes, or the object store
-	AckMirror             // the object store
 )
 
 // BadRow is the policy for rows that cannot be loaded.
@@ -56,7 +46,7 @@ type Request struct {
 	Mode      Mode
 	Force     bool      // load even if the same content was superseded
 	Amends    schema.ID // the delivery whose rejects this upload corrects, if any
-	Ack       Ack
+	Ack       write.Ack
 	Rehearse  bool // check everything, commit nothing
 	FromInbox bool // whoever has put the file there is not the principal
 	Spool     bool // keep the whole file until it is examined, even for a declared table
@@ -74,6 +64,7 @@ type Request struct {
 	consume  func(*batch.Batch) error // receives the rows of a rehearsal; see Loader.Convert
 	onReject func(*reject.Record)     // sees every reject of a rehearsal
 	part     *part                    // set by Loader.LoadSplit, which has read Body
+	within   *enclosingTx             // nil if the load commits to the catalog itself
 
 	appendsAnyway bool // Mode is that of a rolling export, not the sender's
 

@@ -6,17 +6,18 @@ import (
 	"testing"
 
 	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/rewrite"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/batch"
 )
 
-func (r *rig) retype(query string) (*ingest.Retyped, error) {
+func (r *rig) retype(query string) (*rewrite.Retyped, error) {
 	req := must(ingest.ParseRetypeRequest(must(url.ParseQuery(query)).Get))
 	req.Table = "t"
-	return r.loader.Retype(context.Background(), req)
+	return r.loader.Rewriter().Retype(context.Background(), req)
 }
 
-func (r *rig) mustRetype(query string) *ingest.Retyped {
+func (r *rig) mustRetype(query string) *rewrite.Retyped {
 	r.t.Helper()
 	result, err := r.retype(query)
 	if err != nil {
@@ -94,12 +95,12 @@ func TestRetypeKeepsRowsDeleted(t *testing.T) {
 	const file = "k,n\na,1\na,x\na,3\n"
 	r := newRig(t, 0)
 	table := r.create("t", []string{"k VARCHAR", "n INT"}, nil, nil)
-	part := ingest.AlteredPart{Delivery: r.mustSend("t", file, "source=A").DeliveryID, Gone: 2}
+	part := rewrite.AlteredPart{Delivery: r.mustSend("t", file, "source=A").DeliveryID, Gone: 2}
 	part.Open = func(context.Context) (func(context.Context) (*batch.Batch, error), func() error, error) {
 		return func(context.Context) (*batch.Batch, error) { return nil, nil }, func() error { return nil }, nil
 	}
-	must(r.loader.Change(t.Context(), &ingest.Alteration{
-		Table: table, Kind: "delete", Parts: []ingest.AlteredPart{part},
+	must(r.loader.Rewriter().Change(t.Context(), &rewrite.Alteration{
+		Table: table, Kind: "delete", Parts: []rewrite.AlteredPart{part},
 	}))
 
 	wantMention(t, r.mustRetype("column=n&type=VARCHAR").Warnings, "DELETE or UPDATE")
@@ -119,7 +120,7 @@ func TestRetypeWithLoadsAndReverts(t *testing.T) {
 	result := r.mustRetype("column=n&type=INT")
 	r.wantRows("t", "a,2|b,3")
 
-	_, err := r.loader.RevertChange(t.Context(), result.Change)
+	_, err := r.loader.Rewriter().RevertChange(t.Context(), result.Change)
 	_ = wantRefusal(t, err, "retyped")
 	_, err = r.loader.Revert(t.Context(), r.log.Snapshot().Slot(table.ID, "A", "")[0].ID)
 	_ = wantRefusal(t, err, "retyped")

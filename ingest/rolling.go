@@ -10,6 +10,7 @@ import (
 	"github.com/assaydb/assay/ingest/calendar"
 	"github.com/assaydb/assay/ingest/lifecycle"
 	"github.com/assaydb/assay/ingest/loadoption"
+	"github.com/assaydb/assay/ingest/naming"
 	"github.com/assaydb/assay/ingest/profile"
 	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/ingest/supersede"
@@ -33,7 +34,8 @@ func (l *Loader) isRolling(ctx context.Context, req *Request) bool {
 		return profile.Rolls(req.Options.Exports)
 	}
 	record, _, _ := l.records().Learned(ctx, snap, t, req.Source) // the load warns if it cannot be read
-	return profile.Rolls(record.Options["exports"]) && l.caller(ctx).Load(req.Table, req.Source, req.Amends) == nil
+	return profile.Rolls(record.Options["exports"]) &&
+		l.writer.Caller(ctx).Load(req.Table, req.Source, req.Amends) == nil
 }
 
 // loadRolling returns the receipt of the latest month with the totals of the file, and those of all months.
@@ -67,7 +69,7 @@ func (l *Loader) loadRolling(ctx context.Context, req *Request, opts *SplitOptio
 			"old one, revert it and send it with period=%[1]s", last)
 	}
 	if len(split.NotRead) > 0 {
-		r.Notes = append(r.Notes, "not read: "+abridge(split.NotRead))
+		r.Notes = append(r.Notes, "not read: "+naming.Abridge(split.NotRead))
 	}
 	return r, split, nil
 }
@@ -141,31 +143,6 @@ func isOtherMonth(d, of *catalog.Delivery) bool {
 		d.Options == of.Options
 }
 
-// revertExport reverts a delivery together with the other months of its file. Reverting the version that a
-// statement has written undoes the statement there, as for any delivery.
-func (l *Loader) revertExport(ctx context.Context, t *schema.Table, d *catalog.Delivery) (catalog.Result, error) {
-	snap := l.cfg.Catalog.Snapshot()
-	if d.Export == "" || t == nil || snap.UndoesStatement(d) {
-		return l.proposeRevert(ctx, d)
-	}
-
-	now := time.Now().UnixMicro()
-	commands := []catalog.Command{&catalog.RevertDelivery{Delivery: d.ID, At: now}}
-	for _, other := range snap.WithBytes(d.Table, d.SHA256) {
-		if other.Removed != 0 || !isOtherMonth(other, snap.LastVersion(d)) {
-			continue
-		}
-		if snap.UndoesStatement(other) {
-			other = snap.FirstVersion(other)
-		}
-		commands = append(commands, &catalog.RevertDelivery{Delivery: other.ID, At: now})
-	}
-	for _, id := range l.otherHeldMonths(d) {
-		commands = append(commands, &catalog.DecideDelivery{Delivery: id, Reason: "its export was reverted", At: now})
-	}
-	return l.proposeWithKeys(ctx, t, l.cfg.Catalog.Propose, commands...)
-}
-
 // otherHeldMonths lists the other deliveries of a rolling export that await approval.
 func (l *Loader) otherHeldMonths(d *catalog.Delivery) (ids []schema.ID) {
 	if d.Export == "" {
@@ -184,7 +161,7 @@ func (l *Loader) proposeDecision(ctx context.Context, cmd *catalog.DecideDeliver
 	snap := l.cfg.Catalog.Snapshot()
 	h, held := snap.Held(cmd.Delivery)
 	if !held || h.Rejected || h.Delivery.Export == "" {
-		return l.cfg.Catalog.Propose(ctx, cmd)
+		return l.committer.Propose(ctx, cmd)
 	}
 
 	commands := []catalog.Command{cmd}
@@ -198,5 +175,8 @@ func (l *Loader) proposeDecision(ctx context.Context, cmd *catalog.DecideDeliver
 		other.Delivery = id
 		commands = append(commands, &other)
 	}
-	return l.proposeWithKeys(ctx, h.Definition(), l.cfg.Catalog.Propose, commands...)
+
+	tx := l.committer.Begin()
+	tx.CompareKeysOf(h.Definition())
+	return tx.Commit(ctx, commands...)
 }

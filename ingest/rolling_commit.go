@@ -3,61 +3,29 @@ package ingest
 import (
 	"context"
 	"fmt"
-	"log/slog"
 	"slices"
-	"sync/atomic"
 
 	"github.com/assaydb/assay/ingest/calendar"
+	"github.com/assaydb/assay/ingest/keys"
 	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/ingest/slots"
 	"github.com/assaydb/assay/ingest/source"
 	"github.com/assaydb/assay/ingest/supersede"
+	"github.com/assaydb/assay/ingest/txn"
+	"github.com/assaydb/assay/ingest/write"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/tables"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/schema"
 )
 
-// The months of a rolling export are ordinary loads into a preview of the catalog. One command then commits them all.
-
-// previewCatalog applies commands to a private copy, and collects them.
-type previewCatalog struct {
-	snap      atomic.Pointer[catalog.Snapshot]
-	commits   []catalog.Command
-	documents []catalog.Command // what the loads remember for their source
-}
-
-func (c *previewCatalog) Snapshot() *catalog.Snapshot { return c.snap.Load() }
-
-func (c *previewCatalog) Propose(_ context.Context, cmd catalog.Command) (catalog.Result, error) {
-	res, err := c.Snapshot().DryRun(cmd)
-	if err != nil || res.Duplicate {
-		return res, err
-	}
-	next, err := c.Snapshot().After(cmd)
-	c.snap.Store(next)
-	if _, isDocument := cmd.(*catalog.PutDocument); isDocument {
-		c.documents = append(c.documents, cmd)
-	} else {
-		c.commits = append(c.commits, cmd)
-	}
-	return res, err
-}
-
-// previewing returns a loader that writes and replicates files as l does, but only proposes to cat.
-func (l *Loader) previewing(cat Catalog) *Loader {
-	loader := &Loader{cfg: l.cfg, worker: l.worker}
-	loader.cfg.Catalog, loader.cfg.Logger = cat, slog.New(slog.DiscardHandler)
-	if loader.cfg.Mirror != nil {
-		loader.cfg.Mirror = stagingMirror{loader.cfg.Mirror}
-	}
-	return loader
-}
+// The months of a rolling export are ordinary loads into one transaction, which then commits them all.
 
 // loadMonths loads all parts of a rolling export, or none.
 func (s *splitting) loadMonths(ctx context.Context, notRead []string) (*Split, error) {
 	if !s.req.Rehearse {
-		release, err := s.loader.awaitTurn(ctx, &s.req)
+		release, err := s.loader.commits.Acquire(ctx, s.req.Table, turnOf(s.req.Source))
 		if err != nil {
 			return nil, err
 		}
@@ -66,8 +34,8 @@ func (s *splitting) loadMonths(ctx context.Context, notRead []string) (*Split, e
 
 	for attempt := 1; ; attempt++ {
 		out, err := s.tryMonths(ctx, &Split{NotRead: notRead})
-		if again := tableChanged(err) && attempt < maxAttempts; !again && !awaitNextAttempt(ctx, err, attempt) {
-			return out, classify(ctx, err)
+		if again := tableChanged(err) && attempt < maxAttempts; !again && !keys.AwaitNextAttempt(ctx, err, attempt) {
+			return out, write.Classify(ctx, err)
 		}
 	}
 }
@@ -89,12 +57,9 @@ func (s *splitting) tryMonths(ctx context.Context, out *Split) (*Split, error) {
 		}
 	}
 
-	preview := &previewCatalog{}
-	preview.snap.Store(before)
+	tx := s.loader.committer.BeginAt(before)
 	months := *s
-	months.loader = s.loader.previewing(preview)
-	months.loader.cfg.AuditLog = nil // the file has one entry
-	months.loader.cfg.Catalog = &mappingGuard{Catalog: preview, loader: months.loader}
+	months.req.within = &enclosingTx{Tx: tx}
 
 	for _, p := range s.parts {
 		outcome := months.loadAfter(ctx, p, out)
@@ -102,7 +67,7 @@ func (s *splitting) tryMonths(ctx context.Context, out *Split) (*Split, error) {
 			e.Detail = fmt.Sprintf("in the rows of %s: %s", p.Period, e.Detail)
 		}
 		if outcome.Err != nil {
-			return nil, s.loader.unlessOvertaken(before, t.ID, outcome.Err)
+			return nil, s.loader.committer.Keys().BlameErasure(before, t.ID, outcome.Err)
 		}
 		if out.add(outcome); outcome.Receipt != nil {
 			p.survey.rejectLines += outcome.Receipt.RejectLines
@@ -115,29 +80,29 @@ func (s *splitting) tryMonths(ctx context.Context, out *Split) (*Split, error) {
 	if s.holdTogether(out) {
 		for _, f := range out.Files {
 			if f.Receipt != nil && !f.Receipt.Duplicate {
-				s.loader.discard(t.ID, f.Receipt.DeliveryID)
+				s.loader.writer.Discard(t.ID, f.Receipt.DeliveryID)
 			}
 		}
 		return s.tryMonths(ctx, &Split{NotRead: out.NotRead})
 	}
 
-	read := []keyOutcome{{Source: s.req.Source, Version: before.SourceVersions(t.ID)[s.req.Source]}}
-	if len(preview.commits) > 0 {
-		err = ld.commitMonths(ctx, s.loader.supersession(ctx, t, ld.started, read, preview.commits...), out)
+	// Each month has brought its own moves. What is left to check is that the source has not changed meanwhile.
+	read := keys.Outcome{Source: s.req.Source, Version: before.SourceVersions(t.ID)[s.req.Source]}
+	tx.SetCompared(t, ld.started, read)
+	if err := ld.commitMonths(ctx, tx, t, out); err != nil {
+		return nil, err
 	}
-	for i := 0; i < len(preview.documents) && err == nil; i++ {
-		_, _ = s.loader.cfg.Catalog.Propose(ctx, preview.documents[i]) // or the source's next file does it
-	}
+	tx.ProposeFollowUps(ctx)
+
 	for _, f := range out.Files {
-		if f.Receipt == nil || err != nil {
+		if f.Receipt == nil {
 			continue
 		}
 		if d, committed := ld.snapshot().Delivery(f.Receipt.DeliveryID); committed {
-			err = ld.awaitDurableCommit(ctx, d)
+			if err := ld.awaitDurableCommit(ctx, d); err != nil {
+				return nil, err
+			}
 		}
-	}
-	if err != nil {
-		return nil, err
 	}
 	return out, nil
 }
@@ -194,20 +159,21 @@ func (s *splitting) holdTogether(out *Split) bool {
 	return true
 }
 
-// commitMonths proposes the command, and completes the receipts. ld.id must be that of one of the months.
-func (ld *load) commitMonths(ctx context.Context, whole *catalog.Supersede, out *Split) error {
+// commitMonths commits the transaction, and completes the receipts. ld.id must be that of one of the months.
+func (ld *load) commitMonths(ctx context.Context, tx *txn.Tx, t *schema.Table, out *Split) error {
+	if len(tx.Commands()) == 0 { // a rehearsal, or every month is a duplicate
+		return nil
+	}
 	l := ld.loader
-	l.awaitRetype(ctx, whole.Moves.Rows.Change.Table)
-	if err := l.authorize(ctx, ld); err != nil {
+	l.rewriter.AwaitRetype(ctx, t.ID)
+	if err := ld.authorize(ctx); err != nil {
 		return err
 	}
-	res, err := l.cfg.Catalog.Propose(ctx, whole)
+	res, err := tx.Commit(ctx)
 	if err != nil {
-		d, committed := ld.findCommitted(err)
-		if !committed {
-			return ld.explain(err)
+		if res, err = tx.ResolveDelivery(ctx, err, t.ID, ld.id); err != nil {
+			return err
 		}
-		res.Index = d.Added
 	}
 
 	for _, f := range out.Files {

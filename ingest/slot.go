@@ -9,14 +9,9 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/ingest/calendar"
-	"github.com/assaydb/assay/ingest/infer"
-	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/ingest/slots"
-	"github.com/assaydb/assay/ingest/stored"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/sources"
-	"github.com/assaydb/assay/storage"
-	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/plural"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -44,7 +39,7 @@ func (ld *load) resolveSlot(ctx context.Context, snap *catalog.Snapshot, table *
 			"spelling replaces this delivery; write it like 2025-01", req.Period))
 	case calendrical:
 		id := cmp.Or(table, &schema.Table{}).ID
-		slot, stale := ld.loader.periods.Resolve(snap, id, req.Source, req.Period, ld.sender.loadableSources(table))
+		slot, stale := ld.periods().Resolve(snap, id, req.Source, req.Period, ld.sender.loadableSources(table))
 		respelled := slot != req.slot() && len(snap.Slot(id, slot.Source, slot.Period)) == 0
 		if respelled && ld.loader.hasOlderMember(ctx) {
 			return // it would store the sender's next correction as spelled, in a second slot
@@ -58,7 +53,7 @@ func (ld *load) resolveSlot(ctx context.Context, snap *catalog.Snapshot, table *
 func (l *Loader) hasOlderMember(ctx context.Context) bool {
 	ctx, cancel := context.WithTimeout(ctx, time.Second)
 	defer cancel()
-	return errors.Is(l.checkLevel(ctx, catalog.LevelUsers), catalog.ErrOlderMember)
+	return errors.Is(l.committer.CheckCapability(ctx, catalog.CapCanonicalPeriods), catalog.ErrOlderMember)
 }
 
 // checkSlot refuses, or warns about, a load that would count rows twice.
@@ -108,7 +103,7 @@ func (ld *load) reconcileSlots(ctx context.Context, r *Receipt) {
 		return
 	}
 
-	if ld.clustered && !r.Duplicate { // another node may have committed the same bytes since checkSlot
+	if ld.durability.Clustered && !r.Duplicate { // another node may have committed the same bytes since checkSlot
 		warning, _ := slots.CheckContent(snap, table.ID, ld.req.slot(), ld.sha, true, ld.sender.DeliveryFilter(table))
 		if warning != "" && !slices.Contains(r.Warnings, warning) {
 			r.Warnings = append(r.Warnings, warning)
@@ -119,31 +114,10 @@ func (ld *load) reconcileSlots(ctx context.Context, r *Receipt) {
 		prefix := fmt.Sprintf("the same period was also loaded as source %q, period %q", slot.Source, slot.Period)
 		if !ld.req.replaces() || r.State != "" {
 			r.Warn("%s; both count until a load replaces the period", prefix)
-		} else if id, err := ld.emptySlot(ctx, table, slot); err != nil {
+		} else if id, err := ld.loader.rewriter.EmptySlot(ctx, table, slot, ld.req.Period, ld.durability); err != nil {
 			r.Warn("%s, and could not be replaced (%v); send the file again", prefix, err)
 		} else {
 			r.Warn("%s; the empty delivery %s replaced those rows", prefix, id)
 		}
 	}
-}
-
-// emptySlot replaces a slot's deliveries with one that has no rows. A revert would restore their predecessors instead.
-func (ld *load) emptySlot(ctx context.Context, table *schema.Table, slot catalog.Slot) (schema.ID, error) {
-	empty, err := ld.loader.newLoad(Request{Table: table.Name, Source: slot.Source, Period: slot.Period, Ack: ld.ack})
-	if err != nil {
-		return schema.ID{}, err
-	}
-	statement := Statement{Text: receipt.ReplacedPrefix + ld.req.Period}
-	empty.sha, empty.options = statement.identity(empty.id), stored.StatementOptions()
-
-	target := &infer.Target{Table: table, Version: table.Version}
-	noRows := func(context.Context) (*batch.Batch, error) { return nil, nil }
-	sealed, r, err := empty.storeRows(ctx, target, noRows, func(r *Receipt, _ *storage.Draft) error {
-		r.Statement = receipt.NewNote(statement.Text, "")
-		return nil
-	})
-	if err == nil {
-		_, err = empty.propose(ctx, target, sealed, r, "")
-	}
-	return empty.id, err
 }

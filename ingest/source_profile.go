@@ -9,6 +9,7 @@ import (
 	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/ingest/infer"
 	"github.com/assaydb/assay/ingest/profile"
+	"github.com/assaydb/assay/ingest/write"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -17,8 +18,20 @@ import (
 
 func (l *Loader) records() profile.Records {
 	return profile.Records{
-		Receipts: l.receipts(), Propose: l.cfg.Catalog.Propose, CheckOptions: checkOptions, Logger: l.cfg.Logger,
+		Receipts: l.writer.Receipts(), Propose: l.committer.Propose, CheckOptions: checkOptions, Logger: l.cfg.Logger,
 	}
+}
+
+// records is Loader.records as the load sees them.
+func (ld *load) records() profile.Records {
+	records := ld.loader.records()
+	if tx := ld.req.within; tx != nil {
+		records.Receipts = ld.writer.Receipts()
+		records.Propose = func(_ context.Context, cmd catalog.Command) (catalog.Result, error) {
+			return tx.FollowUp(cmd)
+		}
+	}
+	return records
 }
 
 func checkOptions(options map[string]string) error {
@@ -46,8 +59,8 @@ func (l *Loader) EditSourceRecord(ctx context.Context, e profile.RecordEdit) err
 
 // DoubtfulDeliveries lists the deliveries that the caller sees and whose numbers or dates may have been misread.
 func (l *Loader) DoubtfulDeliveries(ctx context.Context, t *schema.Table) ([]profile.Doubtful, error) {
-	all, err := l.records().DoubtfulDeliveries(ctx, t, l.caller(ctx).DeliveryFilter(t))
-	return all, classify(ctx, err)
+	all, err := l.records().DoubtfulDeliveries(ctx, t, l.writer.Caller(ctx).DeliveryFilter(t))
+	return all, write.Classify(ctx, err)
 }
 
 // recallSource reads the record. Loads without a source may come from anyone, and have none.
@@ -61,7 +74,7 @@ func (ld *load) recallSource(ctx context.Context) {
 		return
 	}
 
-	ld.memory = ld.loader.records().Recall(ctx, table, ld.req.Source, declared)
+	ld.memory = ld.records().Recall(ctx, table, ld.req.Source, declared)
 }
 
 // applyRecord completes how the file is opened, from the source's record and then from the table's time zone.
@@ -134,7 +147,7 @@ func (ld *load) remember(ctx context.Context, r *Receipt) {
 		Header: ld.headings, Columns: columns, By: ld.sender.Principal().Name,
 		At: time.Now().UTC().Truncate(time.Second),
 	}
-	if obstacle := ld.loader.records().Remember(ctx, table, req.Source, confirmed); obstacle != "" {
+	if obstacle := ld.records().Remember(ctx, table, req.Source, confirmed); obstacle != "" {
 		r.Warn("the columns were not remembered, because %s", obstacle)
 	}
 }
@@ -146,6 +159,6 @@ func (ld *load) keepHabits(ctx context.Context, r *Receipt) {
 	isLive := !ld.req.Rehearse && r.State == ""
 	isNew := !r.Duplicate && ld.heals == nil
 	if exists && isLive && isNew && r.Record != nil {
-		ld.loader.records().KeepHabits(ctx, t, ld.req.Source, *r.Record)
+		ld.records().KeepHabits(ctx, t, ld.req.Source, *r.Record)
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/assaydb/assay/ingest/infer"
 	"github.com/assaydb/assay/ingest/rows"
 	"github.com/assaydb/assay/ingest/source"
+	"github.com/assaydb/assay/ingest/write"
 	"github.com/assaydb/assay/raft/access/permit"
 	"github.com/assaydb/assay/raft/catalog"
 )
@@ -76,7 +77,7 @@ func (ld *load) runSpeculation(ctx context.Context) (*infer.Evidence, error) {
 			"reason", permit.Loggable(err))
 		c.abort()
 		defer ld.discardSpeculation() // not earlier: the offloaded runs must still be examined
-		if isOverQuota(err) {
+		if write.IsOverQuota(err) {
 			return nil, err // wider types would need no less room
 		}
 		if err := s.collector.Drain(c.reader, func() { ld.reportInspection(c.reader, s.collector) }); err != nil {

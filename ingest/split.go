@@ -12,7 +12,9 @@ import (
 	"strings"
 
 	"github.com/assaydb/assay/ingest/check"
+	"github.com/assaydb/assay/ingest/naming"
 	"github.com/assaydb/assay/ingest/unpack"
+	"github.com/assaydb/assay/ingest/write"
 	"github.com/assaydb/assay/raft/audit"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/remedy"
@@ -107,7 +109,7 @@ func (l *Loader) split(ctx context.Context, req *Request, opts *SplitOptions, ro
 		err = s.plan(ctx, listing.Items)
 	}
 	if err != nil {
-		err = classify(ctx, err)
+		err = write.Classify(ctx, err)
 		s.auditRefusal(ctx, err)
 		return nil, err
 	}
@@ -195,7 +197,7 @@ func (s *splitting) newLoad(ctx context.Context) (*load, error) {
 		return nil, err
 	}
 	ld.req.Rehearse, ld.req.Mode = true, ModeDefault
-	if err := s.loader.authorize(ctx, ld); err != nil {
+	if err := ld.authorize(ctx); err != nil {
 		return nil, err
 	}
 	if table, ok := ld.snapshot().Table(s.req.Table); ok && table.Reference {
@@ -218,7 +220,7 @@ func (s *splitting) plan(ctx context.Context, items []unpack.Item) error {
 		if err := s.examine(ctx, sv); errs.Is(err, errs.TooLarge) || ctx.Err() != nil {
 			return cmp.Or(err, ctx.Err())
 		} else if err != nil {
-			sv.err = classify(ctx, err)
+			sv.err = write.Classify(ctx, err)
 			s.auditRefusal(ctx, sv.err)
 		}
 		s.parts = append(s.parts, s.divide(sv, len(items) == 1)...)
@@ -283,7 +285,7 @@ func (s *splitting) checkNames() error {
 	for _, name := range slices.Sorted(maps.Keys(s.opts.Periods)) {
 		if !slices.Contains(names, name) && s.opts.Taken == nil {
 			return errs.New(errs.Meaning, "unknown-part", "periods= names %q, which is no part of the upload", name).
-				WithHint("its parts are %s", abridge(names))
+				WithHint("its parts are %s", naming.Abridge(names))
 		}
 	}
 	return nil
@@ -301,7 +303,12 @@ func (s *splitting) load(ctx context.Context, p *part) PartOutcome {
 		p.mayReplace = func(period string) bool {
 			return s.req.Mode == ModeReplace || slices.Contains(s.opts.Replace, period)
 		}
-		receipt, err = s.loader.Load(ctx, &req)
+		req.within = s.req.within
+		if s.rolling { // the whole file has one entry in the audit log
+			receipt, err = s.loader.runLoad(ctx, &req)
+		} else {
+			receipt, err = s.loader.Load(ctx, &req)
+		}
 	}
 
 	out := PartOutcome{Name: strings.Join(p.Names, " + "), Part: p.Part}

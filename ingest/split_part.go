@@ -158,7 +158,7 @@ func (ld *load) runPart(ctx context.Context) (*Receipt, error) {
 			return nil, err
 		}
 	}
-	if err := ld.checkQuotasEarly(1); err != nil {
+	if err := ld.writer.CheckQuota(ld.quota(), 1); err != nil {
 		return nil, err
 	}
 	return ld.commitSpool(ctx, p.survey.evidence)
@@ -205,7 +205,7 @@ func (ld *load) recognizeWholeFile(ctx context.Context, snap *catalog.Snapshot, 
 	}
 
 	// Without the receipt, the period counts as having other rows, and is kept.
-	if r, err := ld.loader.receipts().Read(ctx, slot[0]); err == nil && r.AsCut != nil && *r.AsCut == ld.sha {
+	if r, err := ld.writer.Receipts().Read(ctx, slot[0]); err == nil && r.AsCut != nil && *r.AsCut == ld.sha {
 		ld.sha = slot[0].SHA256
 	}
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/assaydb/assay/ingest/calendar"
 	"github.com/assaydb/assay/ingest/convert"
 	"github.com/assaydb/assay/ingest/infer"
+	"github.com/assaydb/assay/ingest/naming"
 	"github.com/assaydb/assay/ingest/rows"
 	"github.com/assaydb/assay/ingest/slots"
 	"github.com/assaydb/assay/ingest/supersede"
@@ -107,7 +108,8 @@ func (sv *survey) findDates(ctx context.Context, target *infer.Target, opts *Spl
 		i := target.Table.Column(opts.Column)
 		if i < 0 || target.Fields[i] < 0 {
 			return errs.New(errs.Meaning, "unknown-column", "split_column=: the file has no column %q", opts.Column).
-				WithHint("name it as the table does; the dates are in: %s", cmp.Or(abridge(sv.candidates), "none"))
+				WithHint("name it as the table does; the dates are in: %s",
+					cmp.Or(naming.Abridge(sv.candidates), "none"))
 		}
 		columns = []int{i}
 	}

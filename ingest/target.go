@@ -51,7 +51,7 @@ func (ld *load) inferredTarget(
 		t.Table.Policy = table.Policy // of the confined copy, which must not be stored
 	}
 	if t.Version == 0 {
-		t.Table.ID = ld.newTableID(snap)
+		t.Table.ID = ld.newTableID()
 		t.Table.Reference = ld.req.Reference
 		if err := ld.protectNew(snap, t); err != nil {
 			return nil, err
@@ -91,4 +91,15 @@ func (ld *load) evolve(
 		ld.history = ld.newHistory(ctx, snap, table)
 	}
 	return infer.Evolve(snap, table, ld.history, file, evidence, ld.req.Options.TextTypes)
+}
+
+// newTableID returns the ID of the table that this load creates. It stays the same unless another table takes it.
+func (ld *load) newTableID() uint32 {
+	l := ld.loader
+	var self string
+	if l.cfg.Cluster != nil {
+		self = l.cfg.Cluster.Self()
+	}
+	ld.tableID = l.tableIDs.Reserve(l.cfg.Catalog, self, ld.tableID)
+	return ld.tableID
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/ingest/infer"
+	"github.com/assaydb/assay/ingest/naming"
 	"github.com/assaydb/assay/ingest/sink"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
@@ -120,9 +121,6 @@ func (ld *load) templateTarget(
 	return t, err
 }
 
-// maxListedColumns bounds the columns named in one message.
-const maxListedColumns = 50
-
 // fixedChoices lists what the first load of a table decides for all later ones, and how to change it.
 func (r *Request) fixedChoices(t *schema.Table, totals *sink.Totals) []string {
 	var types, empty []string
@@ -136,25 +134,18 @@ func (r *Request) fixedChoices(t *schema.Table, totals *sink.Totals) []string {
 	creates := r.tense("creates", "would create")
 	fixed := []string{
 		fmt.Sprintf("this load %s table %q; its column types %s fixed for all sources: %s",
-			creates, t.Name, r.tense("are now", "would be"), abridge(types)),
+			creates, t.Name, r.tense("are now", "would be"), naming.Abridge(types)),
 		fmt.Sprintf("later files can at most widen a type; to change one, run: assay table retype %s COLUMN TYPE",
 			t.Name),
 		"later files are matched by these column names; other headers need columns= or a mapping",
 	}
 	if len(empty) > 0 {
-		fixed = append(fixed, "these columns had no values and are text: "+abridge(empty))
+		fixed = append(fixed, "these columns had no values and are text: "+naming.Abridge(empty))
 	}
 	if t.Reference {
-		fixed[0] = fmt.Sprintf("this load %s reference table %q: %s", creates, t.Name, abridge(types))
+		fixed[0] = fmt.Sprintf("this load %s reference table %q: %s", creates, t.Name, naming.Abridge(types))
 	} else if len(t.PartitionBy) == 0 {
 		fixed = append(fixed, "the table has no partitions, which cannot be added once it has rows")
 	}
 	return fixed
-}
-
-func abridge(items []string) string {
-	if more := len(items) - maxListedColumns; more > 0 {
-		return fmt.Sprintf("%s and %d more", strings.Join(items[:maxListedColumns], ", "), more)
-	}
-	return strings.Join(items, ", ")
 }

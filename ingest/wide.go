@@ -10,6 +10,7 @@ import (
 	"github.com/assaydb/assay/ingest/advise"
 	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/ingest/infer"
+	"github.com/assaydb/assay/ingest/naming"
 	"github.com/assaydb/assay/ingest/profile"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
@@ -54,7 +55,7 @@ func (ld *load) unpivot(sent *dialect.File) (*dialect.File, error) {
 		})
 		if len(strays) > 0 {
 			err = errs.New(errs.Meaning, "unknown-column", "the source's mapping does not say what these headings of "+
-				"the wide file are: %s; nothing was loaded", abridge(strays)).
+				"the wide file are: %s; nothing was loaded", naming.Abridge(strays)).
 				WithHint("a steward adds a new test to the mapping; give any other heading its column with columns=")
 		}
 	}

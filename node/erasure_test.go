@@ -101,7 +101,7 @@ func TestErasureSparesEverybodyElse(t *testing.T) {
 	// Every file keeps its ID and its predecessor, and can still be withdrawn.
 	labs, _ := s.node.Catalog().Snapshot().Table("labs")
 	rewritten := s.node.Catalog().Snapshot().Slot(labs.ID, "H1", "2025-01")[0]
-	_, err = s.node.Loader().RevertChange(s.ctx, s.node.Catalog().Snapshot().Changes(labs.ID)[0].ID)
+	_, err = s.node.Rewriter().RevertChange(s.ctx, s.node.Catalog().Snapshot().Changes(labs.ID)[0].ID)
 	s.expectCode(err, "history-expired")
 	for _, id := range []schema.ID{spared.DeliveryID, rewritten.ID} {
 		_, err = s.node.Loader().Revert(s.ctx, id)

@@ -11,8 +11,8 @@ import (
 
 // interceptCommand is the catalog's Intercept. What is proposed before the loader exists concerns no rows.
 func (n *Node) interceptCommand(ctx context.Context, c catalog.Command, next catalog.Proposer) (catalog.Result, error) {
-	if loader := n.interceptor.Load(); loader != nil {
-		return loader.Intercept(ctx, c, next)
+	if loader := n.interceptor.Load(); loader != nil && n.catalog.Snapshot().KeyedTable(c) != nil {
+		return loader.Committer().Propose(ctx, c)
 	}
 	return next(ctx, c)
 }
@@ -24,7 +24,7 @@ func (n *Node) compareStaleKeys(ctx context.Context) {
 		if pause = time.Second; !n.catalog.IsLeader() {
 			continue
 		}
-		err := n.loader.CompareStaleKeys(ctx)
+		err := n.loader.Committer().CompareStaleKeys(ctx)
 		if n.failures.Report(ctx, loop.Keys, err); err != nil {
 			pause = time.Minute
 		}

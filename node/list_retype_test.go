@@ -3,7 +3,7 @@ package node_test
 import (
 	"testing"
 
-	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/rewrite"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -14,8 +14,8 @@ func TestRetypeLiftsNoOptOut(t *testing.T) {
 		"CREATE ROW POLICY optout ON stays AS RESTRICTIVE TO ana USING (patient NOT IN TABLE optout)")
 	s.as("ana").expect("SELECT patient FROM stays", "8", "")
 
-	_, err := s.node.Loader().Retype(s.ctx,
-		&ingest.RetypeRequest{Table: "stays", Column: "patient", Type: schema.TypeVarchar})
+	_, err := s.node.Rewriter().Retype(s.ctx,
+		&rewrite.RetypeRequest{Table: "stays", Column: "patient", Type: schema.TypeVarchar})
 	s.expectCode(err, "list-padded")
 
 	const retype = "ALTER TABLE stays MODIFY patient TEXT"

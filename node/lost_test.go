@@ -13,6 +13,8 @@ import (
 
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/check"
+	"github.com/assaydb/assay/ingest/rewrite"
+	"github.com/assaydb/assay/ingest/write"
 	"github.com/assaydb/assay/node"
 	"github.com/assaydb/assay/node/config"
 	"github.com/assaydb/assay/planner"
@@ -57,7 +59,7 @@ func (r *lossRig) open() {
 func (r *lossRig) request(source string, value int) *ingest.Request {
 	source, appends := strings.CutSuffix(source, "+")
 	req := &ingest.Request{
-		Table: "t", Source: source, Period: "p", Ack: ingest.AckMirror,
+		Table: "t", Source: source, Period: "p", Ack: write.AckMirror,
 		Body: strings.NewReader(fmt.Sprintf("a\n%d\n", value)),
 	}
 	if appends {
@@ -307,7 +309,7 @@ func TestRestoreAfterRewrites(t *testing.T) {
 	r.send("a", "a\n10\n11\n", schema.ID{})
 	r.load("b", 20)
 	gone := slices.Concat(r.filesOf("a"), r.filesOf("b"))
-	_, err := r.n.Loader().Retype(t.Context(), &ingest.RetypeRequest{Table: "t", Column: "a", Type: schema.TypeVarchar})
+	_, err := r.n.Rewriter().Retype(t.Context(), &rewrite.RetypeRequest{Table: "t", Column: "a", Type: schema.TypeVarchar})
 	r.must(err)
 	_, err = r.n.Compact(t.Context(), r.table(), nil)
 	r.must(err)

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/rewrite"
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/raft/measure"
 	"github.com/assaydb/assay/storage/schema"
@@ -73,7 +74,7 @@ func TestStandardViewFollowsItsTable(t *testing.T) {
 		"RENAME TABLE labs_mapping TO units")
 	for _, name := range []string{"DECIMAL(12,3)", "DOUBLE"} {
 		typ, _ := schema.ParseType(name)
-		_, err := s.node.Loader().Retype(s.ctx, &ingest.RetypeRequest{Table: "labs", Column: "result", Type: typ})
+		_, err := s.node.Rewriter().Retype(s.ctx, &rewrite.RetypeRequest{Table: "labs", Column: "result", Type: typ})
 		s.must(err)
 	}
 	s.expect(glucose, "19.5", "")

@@ -19,6 +19,7 @@ import (
 	"github.com/assaydb/assay/ingest/inbox"
 	"github.com/assaydb/assay/ingest/job"
 	"github.com/assaydb/assay/ingest/lifecycle"
+	"github.com/assaydb/assay/ingest/rewrite"
 	"github.com/assaydb/assay/ingest/source"
 	"github.com/assaydb/assay/ingest/upload"
 	"github.com/assaydb/assay/node/backup"
@@ -397,6 +398,9 @@ func (n *Node) Engine() *planner.Engine { return n.engine }
 
 // Loader returns the delivery loader.
 func (n *Node) Loader() *ingest.Loader { return n.loader }
+
+// Rewriter returns what carries out statements, retypes and erasures.
+func (n *Node) Rewriter() *rewrite.Rewriter { return n.loader.Rewriter() }
 
 // Jobs returns the job registry.
 func (n *Node) Jobs() *job.Registry { return n.jobs }

@@ -6,7 +6,8 @@ import (
 	"os"
 	"time"
 
-	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/rewrite"
+	"github.com/assaydb/assay/ingest/txn"
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/planner/store"
 	"github.com/assaydb/assay/raft/pieces"
@@ -31,7 +32,7 @@ func (n *Node) openPieces(context.Context) error {
 	}
 
 	n.pieces = pieces.New(cfg)
-	n.pieces.Define(ingest.StatementJob, n.driveStatement)
+	n.pieces.Define(txn.StatementJob, n.driveStatement)
 	n.defineVerify()
 	if n.peers != nil {
 		n.peers.port.Handle("POST "+pieces.Path, n.pieces.Serve)
@@ -48,7 +49,9 @@ func (n *Node) runPlan(ctx context.Context, plan []byte, consume func(storage.St
 	return n.engine.RunPlan(ctx, plan, consume)
 }
 
-func cutParts(rows storage.Stream, width int) ingest.SummaryParts { return store.NewParts(rows, width) }
+func cutParts(rows storage.Stream, width int) rewrite.SummaryParts {
+	return store.NewParts(rows, width)
+}
 
 // maxStatementAttempts bounds how often a job plans its statement anew, because a load or another change came first.
 const maxStatementAttempts = 10
@@ -63,7 +66,7 @@ func (n *Node) driveStatement(ctx context.Context, input json.RawMessage) (resul
 
 	for range maxStatementAttempts {
 		result, err = n.engine.RunJob(ctx, &statement)
-		if !ingest.CanBePlannedAgain(err) && !errs.Is(err, errs.Unavailable) || !loop.Sleep(ctx, time.Second) {
+		if !rewrite.CanBePlannedAgain(err) && !errs.Is(err, errs.Unavailable) || !loop.Sleep(ctx, time.Second) {
 			break
 		}
 	}

@@ -6,7 +6,8 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/rewrite"
+	"github.com/assaydb/assay/ingest/txn"
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/raft/access/permit"
 	"github.com/assaydb/assay/raft/pieces"
@@ -30,7 +31,7 @@ func (s site) startJob(kind string, input any) schema.ID {
 func (s site) startStatement(sql string) schema.ID {
 	statement, err := planner.NewJobStatement(s.ctx, s.node.Engine().Query, planner.Request{SQL: sql})
 	s.must(err)
-	return s.startJob(ingest.StatementJob, statement)
+	return s.startJob(txn.StatementJob, statement)
 }
 
 func (s site) awaitJob(id schema.ID) error {
@@ -44,7 +45,7 @@ func (s site) revertChange(a answer) {
 	text, _, _ := strings.Cut(a.rows, ",")
 	id, err := schema.ParseID(text)
 	s.must(err)
-	_, err = s.node.Loader().RevertChange(s.ctx, id)
+	_, err = s.node.Rewriter().RevertChange(s.ctx, id)
 	s.must(err)
 }
 
@@ -75,10 +76,10 @@ func TestJobSparesATableThatTookTheName(t *testing.T) {
 		s.startStatement("CREATE TABLE copied AS SELECT * FROM labs"),
 	}
 	to, _ := schema.ParseType("DECIMAL(9,1)")
-	req := &ingest.RetypeRequest{Table: "labs", Column: "value", Type: to}
-	_, err := s.node.Loader().CheckRetype(s.ctx, req)
+	req := &rewrite.RetypeRequest{Table: "labs", Column: "value", Type: to}
+	_, err := s.node.Rewriter().CheckRetype(s.ctx, req)
 	s.must(err)
-	retype := s.startJob(ingest.RetypeJob, req)
+	retype := s.startJob(rewrite.RetypeJob, req)
 	s.sql("RENAME TABLE labs TO earlier", "RENAME TABLE rebuilt TO labs")
 
 	s.inBackground(s.node.Pieces().Run)

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/write"
 	"github.com/assaydb/assay/node"
 	"github.com/assaydb/assay/node/backup"
 	"github.com/assaydb/assay/node/config"
@@ -44,7 +45,7 @@ func TestRestoreBackup(t *testing.T) {
 		t.Helper()
 		body := fmt.Sprintf("a\n%d\n", value)
 		if _, err := n.Loader().Load(t.Context(), &ingest.Request{
-			Table: "t", Source: "s", Period: "p", Body: strings.NewReader(body), Ack: ingest.AckMirror,
+			Table: "t", Source: "s", Period: "p", Body: strings.NewReader(body), Ack: write.AckMirror,
 		}); err != nil {
 			t.Fatal(err)
 		}

@@ -9,9 +9,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/assaydb/assay/ingest"
-	"github.com/assaydb/assay/storage/schema"
 	"golang.org/x/sync/errgroup"
+
+	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/rewrite"
+	"github.com/assaydb/assay/storage/schema"
 )
 
 // Two hundred hospitals pass 24,000 deliveries in their tenth year. Without ASSAY_SOAK the table is small.
@@ -49,7 +51,7 @@ func TestSoakRetypeWhileLoadsArrive(t *testing.T) {
 	var done atomic.Bool
 	beside := loadWhile(func() bool { time.Sleep(time.Duration(deliveries) * 10 * time.Microsecond); return !done.Load() })
 	to, _ := schema.ParseType("DECIMAL(9,1)")
-	r, err := s.node.Loader().Retype(s.ctx, &ingest.RetypeRequest{Table: "labs", Column: "value", Type: to})
+	r, err := s.node.Rewriter().Retype(s.ctx, &rewrite.RetypeRequest{Table: "labs", Column: "value", Type: to})
 	done.Store(true)
 	s.must(cmp.Or(err, beside.Wait()))
 

@@ -84,7 +84,7 @@ func (w *segmentWalk) step() string {
 		return "load"
 	case n < 4 && len(w.undo) > 0:
 		last := w.undo[len(w.undo)-1]
-		_, err := w.node.Loader().RevertChange(w.ctx, last.id)
+		_, err := w.node.Rewriter().RevertChange(w.ctx, last.id)
 		w.must(err)
 		w.rows, w.undo = last.before, w.undo[:len(w.undo)-1]
 		return "revert"

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/rewrite"
 	"github.com/assaydb/assay/node/schedule"
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/raft/catalog"
@@ -82,7 +83,7 @@ func TestSummaryIsWrittenOnlyByItsRefresh(t *testing.T) {
 	s.expectCode(err, "materialized-view")
 	_, err = loader.Revert(s.ctx, january)
 	s.expectCode(err, "materialized-view")
-	_, err = loader.Retype(s.ctx, &ingest.RetypeRequest{Table: "monthly", Column: "n"})
+	_, err = loader.Rewriter().Retype(s.ctx, &rewrite.RetypeRequest{Table: "monthly", Column: "n"})
 	s.expectCode(err, "materialized-view")
 
 	_, err = s.node.Catalog().Propose(s.ctx, &catalog.RevertDelivery{Delivery: january}) // as a restore may

@@ -4,17 +4,21 @@ import (
 	"context"
 
 	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/rewrite"
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/planner/store"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/pieces"
 )
 
-// writer routes SQL writes through the loader, so that their rows are accounted for like an upload's.
-type writer struct{ loader *ingest.Loader }
+// writer routes SQL writes through ingest, so that their rows are accounted for like an upload's.
+type writer struct {
+	loader   *ingest.Loader
+	rewriter *rewrite.Rewriter
+}
 
 // Writer returns the engine's write path.
-func (n *Node) Writer() planner.Writer { return writer{n.loader} }
+func (n *Node) Writer() planner.Writer { return writer{n.loader, n.Rewriter()} }
 
 func written(r *ingest.Receipt, err error) (*planner.Written, error) {
 	if r == nil || err != nil {
@@ -24,36 +28,36 @@ func written(r *ingest.Receipt, err error) (*planner.Written, error) {
 }
 
 func (w writer) Repeated(ctx context.Context, table string, s *planner.Statement) (*planner.Written, error) {
-	return written(w.loader.Repeated(ctx, table, (*ingest.Statement)(s)))
+	return written(w.rewriter.Repeated(ctx, table, (*rewrite.Statement)(s)))
 }
 
 func (w writer) Insert(ctx context.Context, in *planner.Insertion) (*planner.Written, error) {
-	return written(w.loader.Insert(ctx, &ingest.Insertion{
+	return written(w.rewriter.Insert(ctx, &rewrite.Insertion{
 		Table:     in.Table,
 		Expect:    in.Expect,
 		Replaces:  in.Replaces,
 		Rows:      in.Rows,
 		Query:     in.Query,
-		Statement: ingest.Statement(in.Statement),
+		Statement: rewrite.Statement(in.Statement),
 	}))
 }
 
 func (w writer) Changed(s *planner.Statement) (*catalog.Change, error) {
-	return w.loader.Changed((*ingest.Statement)(s))
+	return w.rewriter.Changed((*rewrite.Statement)(s))
 }
 
 func (w writer) Change(ctx context.Context, a *planner.Alteration) (*catalog.Change, error) {
-	out := &ingest.Alteration{Table: a.Table, Kind: a.Kind, Rows: a.Rows, Statement: ingest.Statement(a.Statement)}
+	out := &rewrite.Alteration{Table: a.Table, Kind: a.Kind, Rows: a.Rows, Statement: rewrite.Statement(a.Statement)}
 	out.Query, out.SetsSubject = a.Query, a.SetsSubject
 	out.Snapshot, out.ChangesKeys = a.Snapshot, a.ChangesKeys
 	for _, p := range a.Parts {
-		out.Parts = append(out.Parts, ingest.AlteredPart(p))
+		out.Parts = append(out.Parts, rewrite.AlteredPart(p))
 	}
-	return w.loader.Change(ctx, out)
+	return w.rewriter.Change(ctx, out)
 }
 
 func (w writer) Refresh(ctx context.Context, cmd *catalog.RefreshSummary, parts *store.Parts) (uint64, error) {
-	return w.loader.Refresh(ctx, cmd, parts)
+	return w.rewriter.Refresh(ctx, cmd, parts)
 }
 
 func (w writer) Reattach(ctx context.Context, table string, dryRun bool) (*planner.Reattached, error) {
@@ -77,5 +81,5 @@ func (w writer) Reattach(ctx context.Context, table string, dryRun bool) (*plann
 }
 
 func (w writer) RefreshPeriods(ctx context.Context, cmd *catalog.RefreshSummary, q *pieces.Query) (uint64, error) {
-	return w.loader.RefreshPeriods(ctx, cmd, q)
+	return w.rewriter.RefreshPeriods(ctx, cmd, q)
 }

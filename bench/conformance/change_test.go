@@ -59,7 +59,7 @@ func TestDeleteLifecycle(t *testing.T) {
 	if err := a.Node.Loader().Audit(t.Context(), d); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := a.Node.Loader().RevertChange(t.Context(), again.Changes[0].ID); err != nil || count(0) != "3" {
+	if _, err := a.Node.Rewriter().RevertChange(t.Context(), again.Changes[0].ID); err != nil || count(0) != "3" {
 		t.Fatalf("%s rows after the revert, %v", count(0), err)
 	}
 	if r := load(); !r.Duplicate || r.DeliveryID != first.DeliveryID {

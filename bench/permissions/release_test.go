@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/rewrite"
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/raft/tables"
 	"github.com/assaydb/assay/storage/schema"
@@ -210,7 +211,7 @@ func TestNothingElseWritesARelease(t *testing.T) {
 	}
 	ctx, loader := db.as("token"), db.node.Loader()
 	refused(loader.Load(ctx, &ingest.Request{Table: "r", Body: strings.NewReader("test,n\nK,1\n")}))
-	refused(loader.Retype(ctx, &ingest.RetypeRequest{Table: "r", Column: "n", Type: schema.TypeVarchar}))
+	refused(loader.Rewriter().Retype(ctx, &rewrite.RetypeRequest{Table: "r", Column: "n", Type: schema.TypeVarchar}))
 	refused(tables.Put(ctx, db.node.Catalog(), "r", &tables.Definition{Reference: new(true)}))
 	for d := range db.node.Catalog().Snapshot().Deliveries(db.table("r").ID) {
 		refused(loader.Revert(ctx, d.ID))

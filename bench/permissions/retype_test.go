@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/rewrite"
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -14,8 +14,8 @@ func TestRetypeWarnsOfEndedGrants(t *testing.T) {
 	db.must("CREATE USER ana", "CREATE ROLE study", "CREATE USER sam", "GRANT ROLE steward TO sam",
 		"GRANT SELECT (site, ward) ON labs TO ana, study")
 	warnings := func(user string, rehearse bool) string {
-		req := &ingest.RetypeRequest{Table: "labs", Column: "ward", Type: schema.TypeInt64, Rehearse: rehearse}
-		result, err := db.node.Loader().Retype(db.as(user), req)
+		req := &rewrite.RetypeRequest{Table: "labs", Column: "ward", Type: schema.TypeInt64, Rehearse: rehearse}
+		result, err := db.node.Rewriter().Retype(db.as(user), req)
 		if err != nil {
 			t.Fatal(err)
 		}

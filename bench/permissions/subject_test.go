@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/rewrite"
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/raft/tables"
 	"github.com/assaydb/assay/storage/schema"
@@ -25,8 +26,8 @@ func TestSubjectSurvivesLoadsAndRetypes(t *testing.T) {
 	db.must("ALTER TABLE visits SET SUBJECT (patient) PER SOURCE")
 	db.load("visits", "H2", "patient,n,more\n50000000000,1.5,a\n6,2.5,b\n")
 
-	retype := &ingest.RetypeRequest{Table: "visits", Column: "patient", Type: schema.TypeVarchar}
-	if _, err := db.node.Loader().Retype(db.as("token"), retype); err != nil {
+	retype := &rewrite.RetypeRequest{Table: "visits", Column: "patient", Type: schema.TypeVarchar}
+	if _, err := db.node.Rewriter().Retype(db.as("token"), retype); err != nil {
 		t.Fatal(err)
 	}
 	load := &ingest.Request{Table: "later", Template: "visits", Body: strings.NewReader("patient,n,more\nA,1,a\n")}

@@ -58,7 +58,6 @@ func levelUses(t *testing.T, text string) (named, compared []string) {
 func TestLayoutOnlyTheCatalogComparesLevels(t *testing.T) {
 	exempt := []string{
 		"raft/catalog", "raft/catalog/catalogtest",
-		"ingest",
 	}
 	for _, s := range productSources(t) {
 		if slices.Contains(exempt, s.dir) || !strings.Contains(s.text, "Level") {

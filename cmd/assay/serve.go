@@ -190,6 +190,7 @@ func newServer(n *node.Node, identities *auth.Service, s *config.Settings, log *
 		Auth:    identities,
 		Logger:  log.With("part", "http"),
 
+		Rewriter:  n.Rewriter(),
 		Schedules: n.Scheduler(),
 		Erasures:  n.Erasures(),
 	}

@@ -10,7 +10,7 @@ import (
 
 	"github.com/assaydb/assay/cmd/assay/internal/cli"
 	"github.com/assaydb/assay/http/client"
-	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/rewrite"
 	"github.com/assaydb/assay/storage/plural"
 )
 
@@ -31,7 +31,7 @@ Deliveries that were replaced before the change can no longer be restored by a r
   assay table retype labs taken DATE --set date_format=%d/%m/%Y`,
 	}
 	fl := cmd.Flags()
-	addSetFlag(cmd, &options, ingest.RetypeOptions())
+	addSetFlag(cmd, &options, rewrite.RetypeOptions())
 	fl.BoolVar(&force, "force", false, "drop leading zeros, and proceed even if most cells do not fit")
 	fl.BoolVar(&rehearse, "rehearse", false, "count the cells without changing anything")
 	fl.BoolVar(&asJob, "job", false, "run as a job, which shows its progress and outlasts this command and any node")
@@ -59,7 +59,7 @@ Deliveries that were replaced before the change can no longer be restored by a r
 	return cmd
 }
 
-func retypeSummary(r *ingest.Retyped) string {
+func retypeSummary(r *rewrite.Retyped) string {
 	counts := plural.Count(r.Values, "value") + " in " + plural.Count(r.Deliveries, "delivery")
 	switch {
 	case r.Unchanged:
@@ -73,7 +73,7 @@ func retypeSummary(r *ingest.Retyped) string {
 
 func (tc tableCmd) retype(
 	ctx context.Context, c *client.Client, path string, asJob bool,
-) (r ingest.Retyped, err error) {
+) (r rewrite.Retyped, err error) {
 	if !asJob {
 		err = c.Call(ctx, http.MethodPost, path, nil, &r)
 		return r, err

@@ -13,13 +13,13 @@ import (
 
 	"github.com/assaydb/assay/cmd/assay/internal/cli"
 	"github.com/assaydb/assay/http/client"
-	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/keys"
 	"github.com/assaydb/assay/ingest/supersede"
 	"github.com/assaydb/assay/storage/schema"
 )
 
 func (tc tableCmd) versionsCommand() *cobra.Command {
-	var req ingest.VersionsRequest
+	var req keys.VersionsRequest
 	var format string
 	cmd := &cobra.Command{
 		Use:     "versions TABLE KEY...",
@@ -31,7 +31,7 @@ func (tc tableCmd) versionsCommand() *cobra.Command {
 	cli.FormatFlag(cmd, &format)
 
 	cmd.RunE = tc.remote.Run(func(ctx context.Context, c *client.Client, args []string) error {
-		var found ingest.Versions
+		var found keys.Versions
 		req.Key = args[1:]
 		if err := c.Call(ctx, http.MethodPost, tablePath(args[0])+"/versions", req, &found); err != nil {
 			return err

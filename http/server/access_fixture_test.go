@@ -11,6 +11,7 @@ import (
 	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/http/server/gate"
 	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/rewrite"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/saved"
 	"github.com/assaydb/assay/storage/batch"
@@ -163,9 +164,9 @@ func (c *consortium) erase(delivery, statement string) (change string) {
 	}
 
 	ctx := access.WithPrincipal(c.t.Context(), access.Unrestricted("test"))
-	done, err := c.parts.Loader.(*ingest.Loader).Change(ctx, &ingest.Alteration{
-		Table: table, Kind: "delete", Rows: 1, Statement: ingest.Statement{Text: statement},
-		Parts: []ingest.AlteredPart{{Delivery: id, Gone: 1, Open: open}},
+	done, err := c.parts.Loader.(*ingest.Loader).Rewriter().Change(ctx, &rewrite.Alteration{
+		Table: table, Kind: "delete", Rows: 1, Statement: rewrite.Statement{Text: statement},
+		Parts: []rewrite.AlteredPart{{Delivery: id, Gone: 1, Open: open}},
 	})
 	if err != nil {
 		c.t.Fatal(err)

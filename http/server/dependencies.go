@@ -13,8 +13,10 @@ import (
 	"github.com/assaydb/assay/ingest/attach"
 	"github.com/assaydb/assay/ingest/inbox"
 	"github.com/assaydb/assay/ingest/job"
+	"github.com/assaydb/assay/ingest/keys"
 	"github.com/assaydb/assay/ingest/profile"
 	"github.com/assaydb/assay/ingest/reject"
+	"github.com/assaydb/assay/ingest/rewrite"
 	"github.com/assaydb/assay/ingest/upload"
 	"github.com/assaydb/assay/node/admin"
 	"github.com/assaydb/assay/node/compact"
@@ -43,13 +45,11 @@ type Engine interface {
 // Loader loads files and manages the resulting deliveries. It is safe for concurrent use.
 type Loader interface {
 	Load(ctx context.Context, req *ingest.Request) (*ingest.Receipt, error)
-	// LoadSplit returns the outcome of every part beside the first error.
-	Versions(ctx context.Context, table string, of ingest.VersionsRequest) (*ingest.Versions, error)
+	Versions(ctx context.Context, table string, of keys.VersionsRequest) (*keys.Versions, error)
 	AfterMoves(ctx context.Context, delivery schema.ID) schema.ID
+	// LoadSplit returns the outcome of every part beside the first error.
 	LoadSplit(ctx context.Context, req *ingest.Request, opts *ingest.SplitOptions) (*ingest.Split, error)
 	Revert(ctx context.Context, delivery schema.ID) (*ingest.Receipt, error)
-	// RevertChange undoes a DELETE or UPDATE.
-	RevertChange(ctx context.Context, change schema.ID) (*catalog.Change, error)
 	Approve(ctx context.Context, delivery schema.ID, by string) (*ingest.Receipt, error)
 	Reject(ctx context.Context, delivery schema.ID, reason, by string) (*ingest.Receipt, error)
 	MarkSeen(ctx context.Context, delivery schema.ID, by string) (*ingest.Receipt, error)
@@ -63,15 +63,21 @@ type Loader interface {
 	// OpenRows lists the rejected lines that are still to be corrected, and Correct edits and loads some of them.
 	OpenRows(ctx context.Context, delivery schema.ID, after int64, limit int) (_ []reject.Row, more bool, _ error)
 	Correct(ctx context.Context, delivery schema.ID, edits []reject.Edit) (*ingest.Corrected, error)
-	// Retype changes the type of a column.
-	Retype(ctx context.Context, req *ingest.RetypeRequest) (*ingest.Retyped, error)
-	CheckRetype(ctx context.Context, req *ingest.RetypeRequest) (pieces.Spec, error)
-	CheckFilters(ctx context.Context, table string) (*schema.Table, error)
 	// CheckMapping returns why a table cannot map tests and units, or nil.
 	CheckMapping(ctx context.Context, t *schema.Table) error
 	// Attach creates a table from external Parquet files without copying them.
 	Attach(ctx context.Context, req *attach.Request) (*attach.Result, error)
 	Reattach(ctx context.Context, table string) (*attach.Result, error)
+}
+
+// Rewriter changes stored rows. It is safe for concurrent use.
+type Rewriter interface {
+	// RevertChange undoes a DELETE or UPDATE.
+	RevertChange(ctx context.Context, change schema.ID) (*catalog.Change, error)
+	// Retype changes the type of a column.
+	Retype(ctx context.Context, req *rewrite.RetypeRequest) (*rewrite.Retyped, error)
+	CheckRetype(ctx context.Context, req *rewrite.RetypeRequest) (pieces.Spec, error)
+	CheckFilters(ctx context.Context, table string) (*schema.Table, error)
 }
 
 // Catalog provides snapshots and accepts commands. Handlers write to it only through raft/tables.
@@ -239,6 +245,7 @@ type Dependencies struct {
 	OIDC    *sso.Provider // nil without an identity provider
 	Logger  *slog.Logger
 
+	Rewriter  Rewriter
 	Schedules Schedules
 	Erasures  Erasures
 }

@@ -15,8 +15,8 @@ import (
 
 // changeHandlers serves the history of DELETE and UPDATE statements.
 type changeHandlers struct {
-	catalog Catalog
-	loader  Loader
+	catalog  Catalog
+	rewriter Rewriter
 }
 
 func (h changeHandlers) routes() []route {
@@ -82,7 +82,7 @@ func (h changeHandlers) revert(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 
-	c, err := h.loader.RevertChange(r.Context(), id)
+	c, err := h.rewriter.RevertChange(r.Context(), id)
 	if err != nil {
 		return err
 	}

@@ -14,8 +14,8 @@ import (
 	"github.com/assaydb/assay/http/server/problem"
 	"github.com/assaydb/assay/http/server/relay"
 	"github.com/assaydb/assay/http/server/trail"
-	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/job"
+	"github.com/assaydb/assay/ingest/txn"
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/access/permit"
@@ -272,7 +272,7 @@ func (h jobHandlers) startStatement(w http.ResponseWriter, r *http.Request) erro
 	if err != nil {
 		return err
 	}
-	return startInPieces(w, r, h.jobs, pieces.Spec{Kind: ingest.StatementJob, Private: true}, statement)
+	return startInPieces(w, r, h.jobs, pieces.Spec{Kind: txn.StatementJob, Private: true}, statement)
 }
 
 func startInPieces(w http.ResponseWriter, r *http.Request, jobs Jobs, spec pieces.Spec, input any) error {

@@ -9,14 +9,15 @@ import (
 	"github.com/assaydb/assay/http/server/gate"
 	"github.com/assaydb/assay/http/server/trail"
 	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/rewrite"
 	"github.com/assaydb/assay/raft/pieces"
 )
 
 // retypeHandlers serves changes of a column's type.
 type retypeHandlers struct {
-	loader Loader
-	loads  *limit.Semaphore
-	jobs   Jobs
+	rewriter Rewriter
+	loads    *limit.Semaphore
+	jobs     Jobs
 }
 
 func (h retypeHandlers) routes() []route {
@@ -25,12 +26,12 @@ func (h retypeHandlers) routes() []route {
 		id: "retypeColumn", tag: "tables",
 		summary: "Change a column's type by reading its stored cells and rejects again",
 		rule:    gate.Manages, audit: trail.Ahead,
-		params: slices.Concat([]string{"column", "type"}, ingest.RetypeOptions(),
+		params: slices.Concat([]string{"column", "type"}, rewrite.RetypeOptions(),
 			[]string{"force", "rehearse", "job"}),
 		readsCells: true,
 		request:    noBody(),
 		responses: []response{
-			{200, jsonBody[ingest.Retyped](), "counts of the converted cells, and what could not be recovered"},
+			{200, jsonBody[rewrite.Retyped](), "counts of the converted cells, and what could not be recovered"},
 			{202, jsonBody[jobResponse](), "with job=1, the job that has those as its result"},
 		},
 	}, {
@@ -44,12 +45,12 @@ func (h retypeHandlers) routes() []route {
 }
 
 func (h retypeHandlers) addFilters(w http.ResponseWriter, r *http.Request) error {
-	t, err := h.loader.CheckFilters(r.Context(), r.PathValue("t"))
+	t, err := h.rewriter.CheckFilters(r.Context(), r.PathValue("t"))
 	if err != nil {
 		return err
 	}
 	return startInPieces(w, r, h.jobs, pieces.Spec{
-		Kind: ingest.FilterJob, Subject: map[string]string{"table": t.Name}, Key: fmt.Sprint(ingest.FilterJob, t.ID),
+		Kind: rewrite.FilterJob, Subject: map[string]string{"table": t.Name}, Key: fmt.Sprint(rewrite.FilterJob, t.ID),
 	}, t.ID)
 }
 
@@ -61,7 +62,7 @@ func (h retypeHandlers) retype(w http.ResponseWriter, r *http.Request) error {
 	req.Table, req.By = r.PathValue("t"), principalOf(r)
 
 	if req.Job {
-		spec, err := h.loader.CheckRetype(r.Context(), req)
+		spec, err := h.rewriter.CheckRetype(r.Context(), req)
 		if err != nil {
 			return err
 		}
@@ -74,7 +75,7 @@ func (h retypeHandlers) retype(w http.ResponseWriter, r *http.Request) error {
 	}
 	defer release()
 
-	result, err := h.loader.Retype(r.Context(), req)
+	result, err := h.rewriter.Retype(r.Context(), req)
 	if err != nil {
 		return err
 	}

@@ -13,8 +13,8 @@ import (
 	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/http/server/gate"
 	"github.com/assaydb/assay/http/server/trail"
-	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/job"
+	"github.com/assaydb/assay/ingest/keys"
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/access/permit"
@@ -99,8 +99,8 @@ func (h tableHandlers) routes() []route {
 			id: "listResultVersions", tag: "tables",
 			summary: "List the versions of one result; the key is in the body, since it may name a patient",
 			rule:    gate.Manages, audit: trail.Ahead,
-			request:   jsonBody[ingest.VersionsRequest](),
-			responses: okJSON[ingest.Versions]("the versions, the latest first"),
+			request:   jsonBody[keys.VersionsRequest](),
+			responses: okJSON[keys.Versions]("the versions, the latest first"),
 		},
 		{
 			method: "GET", path: "/v1/tables/{t}/ddl", handle: h.ddl,
@@ -267,7 +267,7 @@ func (h tableHandlers) compact(w http.ResponseWriter, r *http.Request) error {
 }
 
 func (h tableHandlers) versions(w http.ResponseWriter, r *http.Request) error {
-	var body ingest.VersionsRequest
+	var body keys.VersionsRequest
 	if err := readJSON(r, &body); err != nil {
 		return err
 	}

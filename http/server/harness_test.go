@@ -250,7 +250,7 @@ func openParts(t *testing.T, with *setup, log *slog.Logger) server.Dependencies 
 	})
 	return server.Dependencies{
 		Engine: engine, Loader: loader, Catalog: cat, Node: stubNode{}, Cluster: stubAdmin{}, Jobs: jobs,
-		Uploads: uploads, Inboxes: inboxes, Erasures: &stubErasures{}, Logger: log,
+		Uploads: uploads, Inboxes: inboxes, Erasures: &stubErasures{}, Rewriter: loader.Rewriter(), Logger: log,
 		Schedules: schedule.New(schedule.Config{
 			Catalog: cat, Engine: engine, Notices: &notice.Sender{}, Now: time.Now, Logger: log,
 		}),

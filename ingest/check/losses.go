@@ -64,7 +64,8 @@ func (f *File) lostDays(ctx context.Context, old []*catalog.Delivery) (lost, had
 		if d.SHA256 == f.SHA256 { // the same records, read in another zone or order
 			continue
 		}
-		err := reader.Read(ctx, table, []uint32{column.ID}, stored.LiveSegments(f.Snapshot, d, maxPastRows), dates.Observe)
+		segments := stored.LiveSegments(f.Snapshot, d, maxPastRows)
+		err := reader.Read(ctx, table, []uint32{column.ID}, segments, dates.Observe)
 		if err != nil { // a damaged delivery must stay replaceable
 			f.Logger.Warn("cannot read the days of a replaced delivery", "delivery", d.ID, "error", err)
 		}

@@ -4,7 +4,7 @@
 //
 //	mapping.go, wide.go   a steward's [Mapping] of headings to columns, with default options
 //	remembered.go         the columns= that a sender has confirmed for one header
-//	record.go, keep.go    the habits that the source's files have declared or proved: time zone, decimal mark and so on
+//	record.go, keep.go    the habits that the source's files have declared or proved, such as a time zone
 //
 // The first two are documents in the catalog. The habits travel in the receipts, so they are committed and reverted
 // with the rows; a document holds only a person's edit (edit.go), and a copy for a source without a live file.

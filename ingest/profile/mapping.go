@@ -73,25 +73,25 @@ func (m *Mapping) validate(checkOptions OptionCheck) error {
 	return checkOptions(m.Options)
 }
 
-// Level returns the format level at which every node understands the mapping.
-func (m *Mapping) Level() catalog.Level {
+// Needs returns the capability without which a node would misread the mapping.
+func (m *Mapping) Needs() catalog.Capability {
 	if m.Options["decimals"]+m.Options["places"] != "" || len(m.Tests) > 0 {
-		return catalog.LevelKinds
+		return catalog.CapValueMappings
 	}
 	for _, name := range []string{"header_join", "backslashes", "hidden", "merged", "subseconds", "odd_cells"} {
 		if m.Options[name] != "" {
-			return catalog.LevelFailClosed
+			return catalog.CapLayoutMappings
 		}
 	}
 	for name := range m.Columns {
 		if strings.HasPrefix(name, jsonscan.PathPrefix) {
-			return catalog.LevelFailClosed
+			return catalog.CapLayoutMappings
 		}
 	}
 	if strings.ContainsAny(m.Options["sheet"], "*?[") {
-		return catalog.LevelFailClosed
+		return catalog.CapLayoutMappings
 	}
-	return catalog.LevelBase
+	return catalog.CapBase
 }
 
 // Encode returns the JSON stored in the catalog.

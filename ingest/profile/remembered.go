@@ -101,7 +101,9 @@ func (s *storedRemembered) fits(t *schema.Table) bool {
 
 // RememberedColumns returns the columns that a source has confirmed for a header, or nil. fit is false if the table has
 // changed since in a way that calls for a new confirmation.
-func RememberedColumns(snap *catalog.Snapshot, t *schema.Table, source string, header []string) (_ ColumnMap, fit bool) {
+func RememberedColumns(
+	snap *catalog.Snapshot, t *schema.Table, source string, header []string,
+) (_ ColumnMap, fit bool) {
 	for _, s := range rememberedOf(snap, t, source) {
 		if sameHeader(s.Header, header) {
 			return s.Columns, s.fits(t)
@@ -112,7 +114,9 @@ func RememberedColumns(snap *catalog.Snapshot, t *schema.Table, source string, h
 
 // Remember stores the columns that a sender has confirmed, in place of any for the same header. If it cannot, it
 // returns the reason in words for the sender.
-func (rs Records) Remember(ctx context.Context, t *schema.Table, source string, confirmed Remembered) (obstacle string) {
+func (rs Records) Remember(
+	ctx context.Context, t *schema.Table, source string, confirmed Remembered,
+) (obstacle string) {
 	for from := range confirmed.Columns {
 		if strings.HasPrefix(from, jsonscan.PathPrefix) {
 			return "paths are needed before the header is known; store them as a mapping"

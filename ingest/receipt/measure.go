@@ -16,7 +16,8 @@ import (
 )
 
 // Measure is New for rows that are already stored in segments. It also returns the stored bytes of each column, by
-// column ID. It takes a segment's figures from its statistics file where they still apply, and otherwise reads its rows.
+// column ID. It takes a segment's figures from its statistics file where they still apply, and otherwise reads its
+// rows.
 func (rd Reader) Measure(
 	ctx context.Context, d *catalog.Delivery, t *schema.Table, segments []schema.Segment,
 ) (*Receipt, map[uint32]int64, error) {

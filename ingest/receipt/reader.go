@@ -27,7 +27,8 @@ type Store interface {
 	Stats(ctx context.Context, seg *schema.Segment) (*segment.StatsFile, error)
 }
 
-// Reader reads the side files of deliveries. Only ForCaller checks rights. It is safe for concurrent use.
+// Reader reads the side files of deliveries. Only the methods that take a caller check rights. It is
+// safe for concurrent use.
 type Reader struct {
 	Store Store
 	// Snapshot returns the newest catalog, or the catalog as a transaction sees it.
@@ -232,4 +233,15 @@ func (rd Reader) CopyFile(ctx context.Context, old *catalog.Delivery, name strin
 		_, err := io.Copy(out, from)
 		return err
 	})
+}
+
+// AfterMoves returns the version that stands for a delivery some of whose results were superseded, if the caller may
+// know of it, or else id. So the ID on a receipt keeps working.
+func (rd Reader) AfterMoves(caller permit.Caller, id schema.ID) schema.ID {
+	if next := rd.Snapshot().AfterMoves(id); next != id {
+		if _, err := caller.Delivery(next); err == nil {
+			return next
+		}
+	}
+	return id
 }

@@ -145,3 +145,6 @@ func (c *Change) isSendersOwn(p access.Part, target protection.Target) bool {
 	return p.CoversRows(access.Part{Sources: []string{c.sender}}) && len(p.Sources) > 0 &&
 		p.ShowsInClear(target.Identifier)
 }
+
+// UnmatchedAdvice says what to do about entries that match nobody.
+const UnmatchedAdvice = "check the source, the case and leading zeros"

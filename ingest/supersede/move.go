@@ -60,8 +60,10 @@ func (c *Comparison) WriteSpool(ctx context.Context, draft *storage.Draft) error
 	return w.shelver.write(ctx, draft, untracked)
 }
 
-// WriteMove fills a draft with the rows of the replaced segments, which include m.Hits, and verifies it.
-func (c *Comparison) WriteMove(ctx context.Context, m *Move, replaced []schema.Segment, draft *storage.Draft) error {
+// WriteMove fills a draft with the rows of the replaced segments, which include m.Hits, and adds them to totals.
+func (c *Comparison) WriteMove(
+	ctx context.Context, m *Move, replaced []schema.Segment, draft *storage.Draft, totals *sink.Totals,
+) error {
 	inputs := slices.Clone(m.inputs)
 	for _, s := range replaced {
 		if !m.Hits[s.ID] { // no position from c.rows on has a mark
@@ -69,7 +71,7 @@ func (c *Comparison) WriteMove(ctx context.Context, m *Move, replaced []schema.S
 		}
 	}
 
-	w, totals := c.newMover(), sink.NewTotals(c.req.Table)
+	w := c.newMover()
 	defer w.close()
 	var err error
 	if m.promotes || c.req.Cause == Statement {
@@ -79,9 +81,6 @@ func (c *Comparison) WriteMove(ctx context.Context, m *Move, replaced []schema.S
 	}
 	if err == nil {
 		err = w.shelver.write(ctx, draft, totals.Sum)
-	}
-	if err == nil {
-		_, err = totals.Verify(ctx, m.Delivery.ID, draft)
 	}
 	return err
 }

@@ -9,7 +9,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/rewrite"
+	"github.com/assaydb/assay/ingest/write"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/erasure"
 	"github.com/assaydb/assay/raft/pieces"
@@ -255,11 +256,11 @@ func (c *clearing) round(ctx context.Context, snap *catalog.Snapshot, f *finding
 		return c.rewriteLive(ctx, snap, f)
 	case len(f.held) > 0:
 		h := f.held[0]
-		rewrite, err := c.rewrite(ctx, h.table, h.id, h.segments, &catalog.Change{})
+		version, err := c.rewrite(ctx, h.table, h.id, h.segments, &catalog.Change{})
 		if err != nil {
 			return err
 		}
-		return c.purge(ctx, &catalog.PurgeErased{Table: f.table.ID, Held: []catalog.Rewrite{*rewrite}})
+		return c.purge(ctx, &catalog.PurgeErased{Table: f.table.ID, Held: []catalog.Rewrite{*version}})
 	}
 
 	began := time.Now()
@@ -292,9 +293,9 @@ func (c *clearing) rewriteLive(ctx context.Context, snap *catalog.Snapshot, f *f
 	var rewrites []catalog.Rewrite
 	var failed error
 	for _, id := range f.live {
-		rewrite, err := c.rewrite(ctx, f.table, id, snap.RowsOf(id), &change)
+		version, err := c.rewrite(ctx, f.table, id, snap.RowsOf(id), &change)
 		if err == nil {
-			rewrites = append(rewrites, *rewrite)
+			rewrites = append(rewrites, *version)
 		}
 		failed = cmp.Or(failed, err) // one damaged delivery must not keep the people in the others
 		if len(rewrites) == rewritesPerRound || time.Since(began) > roundTime || ctx.Err() != nil ||
@@ -306,7 +307,7 @@ func (c *clearing) rewriteLive(ctx context.Context, snap *catalog.Snapshot, f *f
 		return failed
 	}
 
-	err := c.cfg.Loader.CommitErased(ctx, f.table, change, rewrites, began)
+	err := c.cfg.Rewriter.CommitErased(ctx, f.table, change, rewrites, began)
 	if errs.Is(err, errs.Conflict) {
 		for _, r := range rewrites {
 			if !c.cfg.Catalog.Snapshot().References(r.ID) {
@@ -320,12 +321,12 @@ func (c *clearing) rewriteLive(ctx context.Context, snap *catalog.Snapshot, f *f
 func (c *clearing) rewrite(
 	ctx context.Context, t *schema.Table, id schema.ID, segments []schema.Segment, change *catalog.Change,
 ) (*catalog.Rewrite, error) {
-	rewrite, err := c.cfg.Loader.RewriteWithout(ctx, c.list, t, id, segments, change)
+	version, err := c.cfg.Rewriter.RewriteWithout(ctx, c.list, t, id, segments, change)
 	if err != nil {
 		return nil, fmt.Errorf("rewrite delivery %s: %w", id, err)
 	}
-	c.surveyOf(t.ID).mentions[sideFiles{rewrite.ID, catalog.ReceiptFile}] = ingest.Mentions{}
-	return rewrite, nil
+	c.surveyOf(t.ID).mentions[sideFiles{version.ID, catalog.ReceiptFile}] = write.Mentions{}
+	return version, nil
 }
 
 // patch replaces the segments that hold somebody or, once there are none, the side files.
@@ -334,21 +335,21 @@ func (c *clearing) patch(ctx context.Context, snap *catalog.Snapshot, f *finding
 		return err
 	}
 	s := c.surveyOf(f.table.ID)
-	purpose := ingest.NewPatching(c.list, c.by, append(readingsOf(snap, f.table), f.heldAs...)...)
+	purpose := rewrite.NewPatching(c.list, c.by, append(readingsOf(snap, f.table), f.heldAs...)...)
 	if len(f.segments) > 0 {
-		_, damaged, err := c.cfg.Loader.PatchSegments(ctx, purpose, f.segments)
+		_, damaged, err := c.cfg.Rewriter.PatchSegments(ctx, purpose, f.segments)
 		maps.Copy(damaged, s.damaged)
 		s.damaged = damaged
 		return err
 	}
 
 	failpoint.Hit("erase/purging") // the side files still describe the old segments
-	err := c.cfg.Loader.Settle(ctx, purpose, f.unsettled)
+	err := c.cfg.Rewriter.PatchSideFiles(ctx, purpose, f.unsettled)
 	for _, id := range f.unsettled { // what has replaced a mention may look like one
 		if d, ok := c.cfg.Catalog.Snapshot().Delivery(id); ok && err == nil {
-			s.mentions[sideFilesOf(d)] = ingest.Mentions{}
+			s.mentions[sideFilesOf(d)] = write.Mentions{}
 		} else if h, ok := c.cfg.Catalog.Snapshot().Held(id); ok && err == nil {
-			s.mentions[sideFilesOf(&h.Delivery)] = ingest.Mentions{}
+			s.mentions[sideFilesOf(&h.Delivery)] = write.Mentions{}
 		}
 	}
 	return err

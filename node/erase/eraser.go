@@ -7,7 +7,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/rewrite"
+	"github.com/assaydb/assay/ingest/write"
 	"github.com/assaydb/assay/node/backup"
 	"github.com/assaydb/assay/node/compact"
 	"github.com/assaydb/assay/node/mirror"
@@ -35,7 +36,8 @@ type Config struct {
 	Node      string
 	Catalog   Catalog
 	Store     *storage.Store
-	Loader    *ingest.Loader
+	Writer    *write.Writer
+	Rewriter  *rewrite.Rewriter
 	Compactor *compact.Compactor
 	Local     Local
 	Logger    *slog.Logger

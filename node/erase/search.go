@@ -9,9 +9,9 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/exclude"
 	"github.com/assaydb/assay/ingest/stored"
+	"github.com/assaydb/assay/ingest/write"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/erasure"
 	"github.com/assaydb/assay/raft/loss"
@@ -35,8 +35,8 @@ type search struct {
 
 // searched has only the segments and deliveries of which there is anything to report.
 type searched struct {
-	Segments map[schema.ID]*outcome        `json:"segments,omitempty"`
-	Mentions map[schema.ID]ingest.Mentions `json:"mentions,omitempty"`
+	Segments map[schema.ID]*outcome       `json:"segments,omitempty"`
+	Mentions map[schema.ID]write.Mentions `json:"mentions,omitempty"`
 }
 
 // Public implements pieces.Confidential. Only that nobody is there may be recorded.
@@ -142,10 +142,10 @@ func (s *survey) searchAll(
 }
 
 func (e *Eraser) searchHere(ctx context.Context, req search) (searched, error) {
-	found := searched{map[schema.ID]*outcome{}, map[schema.ID]ingest.Mentions{}}
+	found := searched{map[schema.ID]*outcome{}, map[schema.ID]write.Mentions{}}
 	for _, id := range req.Deliveries {
 		if d, ok := e.cfg.Catalog.Snapshot().Delivery(id); ok && !d.Purged {
-			m, err := e.cfg.Loader.FindMentions(ctx, req.List, req.Readings[0], d)
+			m, err := e.cfg.Writer.FindMentions(ctx, req.List, req.Readings[0], d)
 			if err != nil {
 				return found, err
 			} else if m.Any() || len(m.Positions) > 0 {

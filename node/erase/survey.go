@@ -5,9 +5,10 @@ import (
 	"iter"
 	"slices"
 
-	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/exclude"
+	"github.com/assaydb/assay/ingest/rewrite"
 	"github.com/assaydb/assay/ingest/stored"
+	"github.com/assaydb/assay/ingest/write"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/erasure"
 	"github.com/assaydb/assay/storage/errs"
@@ -20,7 +21,7 @@ type survey struct {
 	list     *erasure.List
 	subject  schema.Subject
 	segments map[schema.ID]*outcome // nil for those that hold nobody
-	mentions map[sideFiles]ingest.Mentions
+	mentions map[sideFiles]write.Mentions
 	damaged  map[schema.ID]error // segments whose rewrite has failed, although they could be searched
 
 	// outdatedAt is set for a materialized view: whatever it had retired by this index was computed with the people.
@@ -39,7 +40,7 @@ func sideFilesOf(d *catalog.Delivery) sideFiles {
 }
 
 func (e *Eraser) newSurvey(list *erasure.List) *survey {
-	return &survey{eraser: e, list: list, segments: map[schema.ID]*outcome{}, mentions: map[sideFiles]ingest.Mentions{}}
+	return &survey{eraser: e, list: list, segments: map[schema.ID]*outcome{}, mentions: map[sideFiles]write.Mentions{}}
 }
 
 // findings is the work that one state of a table calls for.
@@ -158,7 +159,7 @@ func (s *survey) look(ctx context.Context, snap *catalog.Snapshot, t *schema.Tab
 	}
 
 	f := &findings{table: t, counts: erasure.Table{Name: t.Name}, merged: map[schema.ID][]schema.Value{}}
-	f.hits, f.unsettled = map[schema.ID]bool{}, ingest.Unsettled(snap, t.ID)
+	f.hits, f.unsettled = map[schema.ID]bool{}, rewrite.Unsettled(snap, t.ID)
 	if _, exists := snap.TableByID(t.ID); !exists {
 		f.counts.Name += " (dropped)"
 	}
@@ -263,10 +264,10 @@ func errUnreadable(t *schema.Table, seg *schema.Segment) error {
 
 func (s *survey) mentionsOf(
 	ctx context.Context, f *findings, t *schema.Table, d *catalog.Delivery,
-) (m ingest.Mentions, err error) {
+) (m write.Mentions, err error) {
 	m, seen := s.mentions[sideFilesOf(d)]
 	if !seen {
-		if m, err = s.eraser.cfg.Loader.FindMentions(ctx, s.list, t, d); err != nil {
+		if m, err = s.eraser.cfg.Writer.FindMentions(ctx, s.list, t, d); err != nil {
 			return m, err
 		}
 		s.mentions[sideFilesOf(d)] = m
@@ -393,7 +394,7 @@ func (s *survey) lookAtWaiting(
 }
 
 // settle notes a delivery whose side files mention somebody, unless it is unsettled anyway.
-func (f *findings) settle(d *catalog.Delivery, m ingest.Mentions) {
+func (f *findings) settle(d *catalog.Delivery, m write.Mentions) {
 	if m.Any() && !d.Unsettled {
 		f.unsettled = append(f.unsettled, d.ID)
 	}

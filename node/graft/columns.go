@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/assaydb/assay/ingest"
+	"github.com/assaydb/assay/ingest/rewrite"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/measure"
 	"github.com/assaydb/assay/storage/schema"
@@ -71,7 +71,7 @@ func (p *plan) laterColumn(t *restoredTable, c schema.Column) (schema.Column, bo
 func (p *plan) lastID(t *restoredTable, c schema.Column) uint32 {
 	retypes := func(change catalog.Change) bool {
 		_, inBackup := p.backup.Change(change.ID)
-		return !inBackup && ingest.Retypes(change, c.Name)
+		return !inBackup && rewrite.Retypes(change, c.Name)
 	}
 	for _, version := range slices.Backward(p.newest.Definitions(t.rules.ID)) {
 		at, namesake := version.ColumnByID(c.ID), version.Column(c.Name)

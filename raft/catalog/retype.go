@@ -128,6 +128,12 @@ func errRetyped() error {
 
 // After returns the snapshot that applying c would produce, without changing the catalog.
 func (s *Snapshot) After(c Command) (*Snapshot, error) {
+	after, _, err := s.Preview(c)
+	return after, err
+}
+
+// Preview is After and DryRun in one: it returns both the snapshot after a command and the command's result.
+func (s *Snapshot) Preview(c Command) (*Snapshot, Result, error) {
 	next := s.state.fork()
 	// Each preview in a chain needs a generation of its own, so that its forks copy on write.
 	generation := uint64(forkGeneration)
@@ -135,8 +141,8 @@ func (s *Snapshot) After(c Command) (*Snapshot, error) {
 		generation = s.state.generation
 	}
 	next.setGeneration(generation - 1)
-	_, err := next.apply(c)
-	return next.head(), err
+	res, err := next.apply(c)
+	return next.head(), res, err
 }
 
 // ErrDeliveriesChanged refuses a retype that lacks some deliveries.

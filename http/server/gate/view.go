@@ -8,6 +8,8 @@ import (
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/inbox"
 	"github.com/assaydb/assay/ingest/job"
+	"github.com/assaydb/assay/ingest/rewrite"
+	"github.com/assaydb/assay/ingest/txn"
 	"github.com/assaydb/assay/ingest/upload"
 	"github.com/assaydb/assay/planner/guard"
 	"github.com/assaydb/assay/planner/sqlparse"
@@ -81,7 +83,7 @@ func Job(c permit.Caller, j job.Job) (_ job.Job, visible bool) {
 		}
 		return j, operates
 	}
-	if j.Kind == ingest.StatementJob || j.Kind == ingest.RefreshJob || j.Kind == ingest.RetypeJob {
+	if j.Kind == txn.StatementJob || j.Kind == rewrite.RefreshJob || j.Kind == rewrite.RetypeJob {
 		return statementJob(c, j, operates)
 	}
 	if j.Kind == "verify" || j.Kind == "repair" { // its table does not make it a steward's

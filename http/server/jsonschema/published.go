@@ -4,6 +4,8 @@ package jsonschema
 // their classes after the schemas, so a type that moves to another package keeps its name here. It is never modified.
 var publishedNames = map[string]string{
 	"check.Checks":          "ingest.Checks",
+	"keys.Versions":         "ingest.Versions",
+	"keys.VersionsRequest":  "ingest.VersionsRequest",
 	"profile.Doubtful":      "ingest.Doubtful",
 	"profile.Mapping":       "ingest.Mapping",
 	"profile.Remembered":    "ingest.Remembered",
@@ -23,4 +25,5 @@ var publishedNames = map[string]string{
 	"receipt.Segment":       "ingest.ReceiptSegment",
 	"receipt.StatementNote": "ingest.StatementNote",
 	"receipt.StoredRecord":  "ingest.StoredRecord",
+	"rewrite.Retyped":       "ingest.Retyped",
 }

@@ -1,0 +1,134 @@
+package ingest
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/assaydb/assay/ingest/keys"
+	"github.com/assaydb/assay/ingest/stored"
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/loss"
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/failpoint"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// Revert withdraws a delivery, restores the ones it replaced, and returns its receipt.
+func (l *Loader) Revert(ctx context.Context, delivery schema.ID) (*Receipt, error) {
+	for {
+		id := l.AfterMoves(ctx, delivery)
+		r, err := l.revert(ctx, id)
+		if !errs.Is(err, errs.Conflict) || l.AfterMoves(ctx, delivery) == id { // or a load has just moved its rows
+			return r, err
+		}
+	}
+}
+
+func (l *Loader) revert(ctx context.Context, delivery schema.ID) (*Receipt, error) {
+	caller := l.writer.Caller(ctx)
+	if err := caller.Revert(delivery); err != nil {
+		return nil, err
+	}
+
+	d, held, err := stored.Lookup(l.cfg.Catalog.Snapshot(), delivery)
+	if err != nil {
+		return nil, err
+	}
+	if held != nil { // whoever may take a live file back need not wait for a steward to decline this one
+		by := caller.Principal().Name
+		return l.decide(ctx, &catalog.DecideDelivery{
+			Delivery: delivery, Reason: "withdrawn by " + cmp.Or(by, "its sender"), By: by, At: time.Now().UnixMicro(),
+		})
+	}
+	before := l.cfg.Catalog.Snapshot()
+	table, _ := before.TableByID(d.Table)
+	if err := catalog.CheckNotSummary(table); err != nil { // the catalog allows it, for a restore that lacks files
+		return nil, err
+	}
+	if err := l.rewriter.CheckNoErasure(d.Table); err != nil && len(d.Replaced) > 0 {
+		return nil, err
+	}
+
+	failpoint.Hit("revert/proposing")
+	res, err := l.revertExport(ctx, table, d)
+	if err != nil {
+		return nil, fmt.Errorf("revert delivery %s: %w", delivery, err)
+	}
+
+	failpoint.Hit("revert/proposed")
+	l.records().ForgetReverted(ctx, d)
+	r, err := l.writer.Receipts().Read(ctx, res.Delivery)
+	if err != nil { // the revert stands regardless
+		r = l.writer.Receipts().Summary(res.Delivery)
+	}
+	if !before.UndoesStatement(d) { // its later versions have gone with it
+		r.SetCommit(l.cfg.Catalog.Snapshot().FirstVersion(d))
+	}
+	if before.HadKey(d.Table) {
+		keys.DescribeRevert(r, before, l.cfg.Catalog.Snapshot(), d)
+	}
+	r.CatalogIndex = res.Index
+	r.Redact(caller)
+	return r, nil
+}
+
+// revertExport reverts a delivery together with the other months of its file. Reverting the version that a
+// statement has written undoes the statement there, as for any delivery.
+func (l *Loader) revertExport(ctx context.Context, t *schema.Table, d *catalog.Delivery) (catalog.Result, error) {
+	snap := l.cfg.Catalog.Snapshot()
+	if d.Export == "" || t == nil || snap.UndoesStatement(d) {
+		return l.proposeRevert(ctx, d)
+	}
+
+	now := time.Now().UnixMicro()
+	commands := []catalog.Command{&catalog.RevertDelivery{Delivery: d.ID, At: now}}
+	for _, other := range snap.WithBytes(d.Table, d.SHA256) {
+		if other.Removed != 0 || !isOtherMonth(other, snap.LastVersion(d)) {
+			continue
+		}
+		if snap.UndoesStatement(other) {
+			other = snap.FirstVersion(other)
+		}
+		commands = append(commands, &catalog.RevertDelivery{Delivery: other.ID, At: now})
+	}
+	for _, id := range l.otherHeldMonths(d) {
+		commands = append(commands, &catalog.DecideDelivery{Delivery: id, Reason: "its export was reverted", At: now})
+	}
+
+	tx := l.committer.Begin()
+	tx.CompareKeysOf(t)
+	return tx.Commit(ctx, commands...)
+}
+
+// proposeRevert reverts d. Reverting a healed delivery brings its lost version back, so that is reverted as well.
+func (l *Loader) proposeRevert(ctx context.Context, d *catalog.Delivery) (catalog.Result, error) {
+	snap := l.cfg.Catalog.Snapshot()
+	cmd := &catalog.RevertDelivery{Delivery: d.ID, At: time.Now().UnixMicro()}
+	d = snap.BeforeMoves(d)
+	if !loss.IsHealed(snap, d) {
+		return l.committer.Propose(ctx, cmd)
+	}
+
+	after, err := snap.After(cmd)
+	if err != nil {
+		return catalog.Result{}, err
+	}
+	original, err := after.DryRun(&catalog.RevertDelivery{Delivery: d.Replaced[0], At: cmd.At})
+	if err != nil {
+		return catalog.Result{}, err
+	}
+
+	res, err := l.committer.Propose(ctx, cmd)
+	if err != nil {
+		return res, err
+	}
+	lost, err := stored.Find(l.cfg.Catalog.Snapshot(), l.AfterMoves(ctx, original.Delivery.ID))
+	if err != nil {
+		return res, err
+	}
+	last, err := l.proposeRevert(ctx, lost)
+	res.Index = last.Index
+	return res, err
+}

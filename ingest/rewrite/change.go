@@ -1,0 +1,165 @@
+package rewrite
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/assaydb/assay/ingest/receipt"
+	"github.com/assaydb/assay/ingest/source"
+	"github.com/assaydb/assay/ingest/stored"
+	"github.com/assaydb/assay/ingest/txn"
+	"github.com/assaydb/assay/ingest/write"
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/pieces"
+	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// Alteration is an UPDATE or DELETE whose rows the planner has found.
+type Alteration struct {
+	Table *schema.Table
+	Kind  string // "delete" or "update"
+	Rows  int64  // deleted or updated
+	Parts []AlteredPart
+	// Query computes the new rows on any node. If it is nil, this node writes the rows of AlteredPart.Open.
+	Query       *pieces.Query
+	SetsSubject bool              // the statement may give a row to another person
+	ChangesKeys bool              // it may add or remove keys
+	Snapshot    *catalog.Snapshot // that the statement has read; nil for the newest
+	Statement
+}
+
+// AlteredPart is a statement's effect on one delivery.
+type AlteredPart struct {
+	Delivery schema.ID
+	Gone     int64              // rows deleted
+	Hits     map[schema.ID]bool // the segments with deleted or updated rows
+
+	// Open returns the delivery's rows after the statement, in any order, with the table's columns.
+	Open func(context.Context) (rows func(context.Context) (*batch.Batch, error), end func() error, err error)
+}
+
+// Change rewrites the segments that a statement hits and commits them all with one command. On any error except
+// "outcome-unknown", nothing was changed.
+func (rw *Rewriter) Change(ctx context.Context, a *Alteration) (*catalog.Change, error) {
+	if err := rw.writer.Caller(ctx).Rewrite(a.Table, a.Kind); err != nil {
+		return nil, err
+	}
+
+	var c *catalog.Change
+	err := rw.cfg.Pieces.Do(ctx, txn.JobOfStatement(ctx, a.Table), func(ctx context.Context) (err error) {
+		c, err = rw.change(ctx, a)
+		return err
+	})
+	return c, write.Classify(ctx, err)
+}
+
+func (rw *Rewriter) change(ctx context.Context, a *Alteration) (*catalog.Change, error) {
+	started := time.Now()
+	rows := catalog.ChangeRows{Expect: a.Table.Version, Change: catalog.Change{
+		ID:        a.changeID(),
+		Table:     a.Table.ID,
+		Kind:      a.Kind,
+		Statement: source.Truncate(a.digestComment()+rw.writer.WithoutLiterals(a.Text), catalog.MaxStatementBytes),
+		By:        source.Truncate(a.By, catalog.MaxReasonBytes),
+		Rows:      a.Rows,
+	}}
+	snap := cmp.Or(a.Snapshot, rw.writer.Snapshot())
+	versions, err := rw.planVersions(snap, a, rows.Change.ID)
+	if err != nil {
+		return nil, err
+	}
+
+	if err := rw.writeVersions(ctx, snap, a.Table, versions); err != nil {
+		return nil, err
+	}
+	if a.Table.HasKey() {
+		return rw.commitWithKeys(ctx, a, rows, versions, started)
+	}
+	cmd, err := rw.completeChange(ctx, a.Table, rows, versions)
+	if err != nil {
+		return nil, err
+	}
+	return rw.commitVersions(ctx, rw.cfg.Committer.Begin(), cmd, a.Table, started)
+}
+
+// planVersions decides, for each delivery that a statement hits, where the new rows come from and which segments they
+// replace.
+func (rw *Rewriter) planVersions(snap *catalog.Snapshot, a *Alteration, change schema.ID) ([]*version, error) {
+	note := receipt.NewNote(rw.writer.WithoutLiterals(a.Text), a.By)
+	var versions []*version
+	for _, p := range a.Parts {
+		d, ok := snap.Delivery(p.Delivery)
+		if !ok {
+			return nil, errs.New(errs.NotFound, "unknown-delivery", "there is no delivery %s", p.Delivery)
+		}
+		v := &version{of: d, spec: versionSpec{
+			Delivery: d.ID, Screens: a.SetsSubject,
+			Change: receipt.Change{ID: change, Kind: a.Kind, Gone: p.Gone, StatementNote: note},
+		}}
+
+		if a.Query == nil {
+			v.rows.open = p.Open
+		} else if p.Gone < d.Rows { // otherwise no row is left
+			v.query = a.Query
+		}
+
+		switch {
+		case v.query != nil && snap.Has(catalog.CapSegmentChanges):
+			v.basis = snap.BasisFor(d, p.Hits)
+		case stored.HasShelves(snap, d): // the statement has not read the shelved rows, so their segments stay
+			v.basis = snap.BasisFor(d, currentSegments(snap, d))
+		default: // all segments are replaced
+			v.basis = catalog.Basis{Patched: d.Patched}
+		}
+		versions = append(versions, v)
+	}
+	return versions, nil
+}
+
+// currentSegments returns the segments of a delivery whose rows count, which are the ones that a statement reads.
+func currentSegments(snap *catalog.Snapshot, d *catalog.Delivery) map[schema.ID]bool {
+	current := map[schema.ID]bool{}
+	for _, s := range snap.RowsOf(d.ID) {
+		current[s.ID] = !s.IsShelved()
+	}
+	return current
+}
+
+// completeChange writes the receipts of a statement's versions, and returns its command.
+func (rw *Rewriter) completeChange(
+	ctx context.Context, t *schema.Table, rows catalog.ChangeRows, versions []*version,
+) (*catalog.ChangeSegments, error) {
+	if err := rw.describeVersions(ctx, t, versions); err != nil {
+		return nil, err
+	}
+	cmd := &catalog.ChangeSegments{Rows: rows}
+	for _, v := range versions {
+		v.addTo(cmd)
+	}
+	return cmd, rw.writer.Caller(ctx).Rewrite(t, rows.Change.Kind) // the right may have been revoked since
+}
+
+// RevertChange restores every delivery that a statement changed.
+func (rw *Rewriter) RevertChange(ctx context.Context, change schema.ID) (*catalog.Change, error) {
+	if err := rw.writer.Caller(ctx).RevertChange(change); err != nil {
+		return nil, err
+	}
+	stored, _ := rw.writer.Snapshot().Change(change)
+	if stored.Kind == catalog.SupersedeKind {
+		return nil, errs.New(errs.Conflict, "follows-from-key", "change %s follows from the table's key", change).
+			WithHint("revert the delivery that superseded the results")
+	}
+	if err := rw.CheckNoErasure(stored.Table); err != nil {
+		return nil, err
+	}
+
+	res, err := rw.cfg.Committer.Propose(ctx, &catalog.RevertDelivery{Delivery: change, At: time.Now().UnixMicro()})
+	if err != nil {
+		return nil, fmt.Errorf("revert change %s: %w", change, err)
+	}
+	return res.Change, nil
+}

@@ -1,0 +1,86 @@
+package txn
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/pieces"
+)
+
+// Commit commits the transaction's commands, followed by last, and returns the result of the first. Its errors are
+// those of consensus.Log.Propose, and it may be called again after a refusal.
+//
+// Unlike Apply, it does not try last on the transaction's snapshot: this node may lag behind, and would then refuse a
+// command that the catalog accepts.
+//
+// The catalog has one command that holds several, catalog.Supersede, and that names a table. So a transaction with
+// several commands needs SetCompared or CompareKeysOf.
+func (tx *Tx) Commit(ctx context.Context, last ...catalog.Command) (catalog.Result, error) {
+	commands := slices.Concat(tx.commands, last)
+	switch {
+	case len(commands) == 0:
+		return catalog.Result{}, nil
+	case tx.compared != nil:
+		return tx.propose(ctx, tx.supersede(ctx, tx.compared, commands))
+	case tx.keyed != nil:
+		return tx.compareAndPropose(ctx, tx.keyed, commands)
+	case len(commands) > 1:
+		return catalog.Result{}, errors.New("BUG: a transaction has several commands, and names no table")
+	case tx.outer != nil && tx.outer.defersChecks:
+		return tx.outer.Apply(commands[0])
+	}
+	return tx.commitOne(ctx, commands[0])
+}
+
+// commitOne compares keys if the command calls for that.
+func (tx *Tx) commitOne(ctx context.Context, cmd catalog.Command) (catalog.Result, error) {
+	snapshot := tx.destination().Snapshot
+	t := snapshot().KeyedTable(cmd)
+	if t == nil {
+		return tx.propose(ctx, cmd)
+	}
+
+	// The log will only see a Supersede, in which it would not find the definition that an If-Match is about.
+	withKeys := func(ctx context.Context, cmd catalog.Command) (catalog.Result, error) {
+		return tx.compareAndPropose(ctx, t, []catalog.Command{cmd})
+	}
+	return tx.committer.conditions.Propose(ctx, cmd, snapshot, withKeys)
+}
+
+// propose checks a mapping table, and hands the finished command to the outer transaction or the catalog.
+func (tx *Tx) propose(ctx context.Context, cmd catalog.Command) (_ catalog.Result, err error) {
+	w := tx.destination()
+	if t := changedMappingTable(w.Snapshot(), cmd); t != nil {
+		tx.committer.mappings.Lock()
+		defer tx.committer.mappings.Unlock()
+		if err := checkMappingChange(ctx, w, t.ID, cmd); err != nil {
+			return catalog.Result{}, err
+		}
+	}
+	if tx.outer != nil {
+		return tx.outer.Apply(cmd)
+	}
+
+	switch cmd.(type) {
+	case *catalog.Supersede, *catalog.ChangeSegments: // these grow with the table, and may not fit into one log entry
+		if cmd, err = pieces.Of(ctx).Stage(ctx, cmd); err != nil {
+			return catalog.Result{}, err
+		}
+	}
+	return tx.committer.cfg.Catalog.Propose(ctx, cmd)
+}
+
+// StartedAt converts the time at which the writing of files began to the catalog's clock. The catalog refuses files
+// that are old enough to have been removed as orphans. Time under the claim of ctx's job does not count.
+func StartedAt(ctx context.Context, snap *catalog.Snapshot, started time.Time) int64 {
+	return snap.StartTime(time.Now(), pieces.Of(ctx).Unclaimed(started))
+}
+
+// Stamp sets the times of a change that is about to be committed.
+func Stamp(ctx context.Context, snap *catalog.Snapshot, change *catalog.ChangeRows, started time.Time) {
+	change.Change.At = time.Now().UnixMicro()
+	change.StartedAt = StartedAt(ctx, snap, started)
+}

@@ -170,7 +170,7 @@ func (n *Node) CheckTiering() error {
 
 func (n *Node) openTiering(context.Context) error {
 	cfg := tiering.Config{
-		Catalog: n.catalog, Store: n.store, Audit: n.audit, Logger: n.log.With("part", "tiering"),
+		Catalog: n.Catalog(), Store: n.store, Audit: n.audit, Logger: n.log.With("part", "tiering"),
 		IsLeader: n.catalog.IsLeader, Owns: n.ownsEntry, Moved: n.followMove, Failures: &n.failures,
 		ClockInDoubt: func() bool { _, lead := n.clock.Read(); return lead > 0 },
 		Shortage: func() int64 {

@@ -15,7 +15,7 @@ func (n *Node) Erasures() *erase.Eraser { return n.eraser }
 func (n *Node) openEraser(ctx context.Context) error {
 	cfg := erase.Config{
 		Node:      n.settings.NodeID,
-		Catalog:   n.catalog,
+		Catalog:   n.Catalog(),
 		Store:     n.store,
 		Writer:    n.loader.Writer(),
 		Rewriter:  n.Rewriter(),

@@ -84,8 +84,7 @@ type Node struct {
 	usage         *usage.Ledger
 	commits       *groupcommit.Writer
 	loader        *ingest.Loader
-	interceptor   atomic.Pointer[ingest.Loader] // loader, for the goroutines that start before it
-	grant         *operator.Grant               // shared by all queries
+	grant         *operator.Grant // shared by all queries
 	engine        *planner.Engine
 	jobs          *job.Registry
 	pieces        *pieces.Runner
@@ -133,8 +132,8 @@ func (n *Node) open(ctx context.Context) (*Node, error) {
 	for _, step := range []func(context.Context) error{
 		n.openDataDir, n.prepareTakeover, n.openPeers, n.openStore, n.openCatalog, n.openUpkeep, n.openPieces,
 		n.openMirror, n.openMirrorReaders, n.takeOverMirror, n.openReplicas, n.startMirror,
-		n.openAudit, n.logRestore, n.openTiering,
-		n.openJobs, n.openLoader, n.openUploads, n.openEngine, n.openCompactor, n.openScheduler,
+		n.openAudit, n.logRestore, n.openJobs, n.openLoader,
+		n.openTiering, n.openUploads, n.openEngine, n.openCompactor, n.openScheduler,
 		n.openInboxes, n.openEraser,
 	} {
 		if err := step(ctx); err != nil {
@@ -243,7 +242,7 @@ func (n *Node) openLoader(context.Context) (err error) {
 		Fetcher:  n.losses.fetcher,
 		Examine:  n.isLost,
 		Catalog:  n.catalog,
-		Access:   n.NewAccessStore(),
+		Access:   access.NewStore(n.audit.Watched()), // it only adds masks
 		TempDir:  n.path(ingestDir),
 		Logger:   n.log.With("part", "ingest"),
 		AuditLog: n.audit,
@@ -279,7 +278,6 @@ func (n *Node) openLoader(context.Context) (err error) {
 	if n.loader, err = ingest.New(cfg); err != nil {
 		return err
 	}
-	n.interceptor.Store(n.loader)
 	if n.peers != nil {
 		share.NewServer(n.loader, 0).Register(n.peers.port.Handle)
 	}
@@ -326,7 +324,7 @@ func (n *Node) openEngine(context.Context) error {
 
 		Access:     n.NewAccessStore(),
 		Audit:      n.audit,
-		Catalog:    n.catalog,
+		Catalog:    n.Catalog(),
 		Usage:      n.usage,
 		Statistics: n.store,
 		Rejects:    n.loader,
@@ -411,12 +409,9 @@ func (n *Node) Uploads() *upload.Store { return n.uploads }
 // Store returns the local segment store.
 func (n *Node) Store() *storage.Store { return n.store }
 
-// Catalog returns this node's replica of the catalog.
-func (n *Node) Catalog() *consensus.Log { return n.catalog }
-
 // NewAccessStore returns a store for the cluster's users and their rights.
 func (n *Node) NewAccessStore() *access.Store {
-	store := access.NewStore(n.audit.Watched())
+	store := access.NewStore(n.audit.Watch(n.Catalog()))
 	store.Passwords = access.PasswordRules{
 		MinCharacters: n.settings.PasswordMinLength, RevokeTokens: n.settings.PasswordResetTokens == "revoke",
 	}

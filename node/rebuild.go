@@ -29,7 +29,6 @@ func (n *Node) startCatalog(ctx context.Context) error {
 		Logger:        n.log.With("part", "raft"),
 		Failures:      &n.failures,
 		BeforeCommand: n.complete.clear,
-		Intercept:     n.interceptCommand,
 		BeforePropose: n.admitCommand,
 		AfterPropose:  n.awaitRemoval,
 		MaxLogBytes:   n.maxLogBytes,

@@ -53,7 +53,7 @@ func newSimulation(s site, start time.Time, cfg notice.Config) *simulation {
 
 // elect starts a scheduler that remembers nothing, and makes it the leader.
 func (sim *simulation) elect() *member {
-	m := &member{Log: sim.node.Catalog(), sim: sim}
+	m := &member{Log: sim.node.Catalog().Log, sim: sim}
 	m.scheduler = schedule.New(schedule.Config{
 		Node: "n", Catalog: m, Engine: m, Audit: sim.node.AuditLog(), Notices: sim.notices,
 		PublicURL: "https://assay.test", ExportRoots: []string{sim.exports}, TempDir: sim.node.ResultDir(),

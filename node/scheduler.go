@@ -29,7 +29,7 @@ func (n *Node) openScheduler(context.Context) error {
 	n.drill.Store(n.restored.mayBeDrill())
 	n.scheduler = schedule.New(schedule.Config{
 		Node:        s.NodeID,
-		Catalog:     n.catalog,
+		Catalog:     n.Catalog(),
 		Engine:      n.engine,
 		Audit:       n.audit,
 		Notices:     notices,

@@ -40,7 +40,13 @@ func (tx *Tx) commitOne(ctx context.Context, cmd catalog.Command) (catalog.Resul
 	snapshot := tx.destination().Snapshot
 	t := snapshot().KeyedTable(cmd)
 	if t == nil {
-		return tx.propose(ctx, cmd)
+		res, err := tx.propose(ctx, cmd)
+		if errors.Is(err, catalog.ErrKeysNotCompared) { // the table has got its key this very moment
+			t = snapshot().KeyedTable(cmd)
+		}
+		if t == nil {
+			return res, err
+		}
 	}
 
 	// The log will only see a Supersede, in which it would not find the definition that an If-Match is about.
@@ -53,6 +59,10 @@ func (tx *Tx) commitOne(ctx context.Context, cmd catalog.Command) (catalog.Resul
 // propose checks a mapping table, and hands the finished command to the outer transaction or the catalog.
 func (tx *Tx) propose(ctx context.Context, cmd catalog.Command) (_ catalog.Result, err error) {
 	w := tx.destination()
+	// The log checks this too, but it does not look into a nested or staged command.
+	if err := w.Snapshot().CheckKeysCompared(cmd); err != nil {
+		return catalog.Result{}, err
+	}
 	if t := changedMappingTable(w.Snapshot(), cmd); t != nil {
 		tx.committer.mappings.Lock()
 		defer tx.committer.mappings.Unlock()

@@ -1,4 +1,5 @@
-// Package txn commits changes of rows to the catalog. It is the only code that does.
+// Package txn commits changes of rows to the catalog. The catalog's log refuses a change to a table with a key that has
+// not come this way; see catalog.Snapshot.CheckKeysCompared.
 //
 // A [Tx] is a list of commands and the snapshot after them. [Tx.Commit] makes all of them take effect at one index of
 // the catalog, or none. It takes three steps:

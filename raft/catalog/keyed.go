@@ -1,6 +1,8 @@
 package catalog
 
 import (
+	"errors"
+	"fmt"
 	"slices"
 
 	"github.com/assaydb/assay/storage/schema"
@@ -9,7 +11,8 @@ import (
 // KeyedTable returns the table whose keys must be compared before a command is committed, or nil. Such a command
 // changes the table's key or its live deliveries, and must be proposed within a Supersede.
 //
-// Retention and erasure need no comparison, since they bring no earlier version of a result back.
+// Retention and erasure need no comparison, since they bring no earlier version of a result back. For an UPDATE or
+// DELETE it would come too late; see CheckKeysCompared.
 func (s *Snapshot) KeyedTable(cmd Command) *schema.Table {
 	id := s.ChangedTable(cmd)
 	switch c := cmd.(type) {
@@ -87,4 +90,24 @@ func (s *Snapshot) ChangedTable(cmd Command) uint32 {
 		}
 	}
 	return 0
+}
+
+// ErrKeysNotCompared is wrapped by the refusal of CheckKeysCompared.
+var ErrKeysNotCompared = errors.New("its keys were not compared")
+
+// CheckKeysCompared refuses a command that belongs within a Supersede. It is for proposers: the machine applies such a
+// command, and marks its sources with StaleKeysKind.
+func (s *Snapshot) CheckKeysCompared(cmd Command) error {
+	t := s.KeyedTable(cmd)
+
+	// An UPDATE or DELETE has to compare its keys itself. One that has read an earlier definition is refused for that.
+	if c, isChange := cmd.(*ChangeSegments); isChange && t == nil {
+		if now, ok := s.TableByID(c.Rows.Change.Table); ok && now.HasKey() && now.Version == c.Rows.Expect {
+			t = now
+		}
+	}
+	if t == nil {
+		return nil
+	}
+	return fmt.Errorf("BUG: a %T would change table %q, and %w", cmd, t.Name, ErrKeysNotCompared)
 }

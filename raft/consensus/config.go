@@ -58,9 +58,6 @@ type Config struct {
 	// BeforeCommand, if set, runs before commands are written to the local log. An error aborts the write.
 	BeforeCommand func() error
 
-	// Intercept, if set, gets each command in place of propose, so that it can add what must be atomic with it.
-	Intercept func(ctx context.Context, c catalog.Command, propose catalog.Proposer) (catalog.Result, error)
-
 	// BeforePropose, if set, can refuse a command that this node is about to propose.
 	BeforePropose func(ctx context.Context, c catalog.Command, before *catalog.Snapshot) error
 

@@ -66,7 +66,7 @@ var innerFloors = map[string][]string{
 		"attach reject rows supersede",
 		"advise exclude infer roster",
 		"distribute receipt unpack",
-		"check profile",
+		"check profile sourcelist",
 		"write",
 		"keys",
 		"txn",

@@ -11,8 +11,8 @@ import (
 	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/http/server/gate"
 	"github.com/assaydb/assay/http/server/trail"
-	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/coverage"
+	"github.com/assaydb/assay/ingest/sourcelist"
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/planner/encode"
 	"github.com/assaydb/assay/raft/access"
@@ -185,7 +185,7 @@ func (h sourceHandlers) importFile(w http.ResponseWriter, r *http.Request) error
 	}
 
 	snap := h.access.Catalog().Snapshot()
-	list, warnings, err := ingest.ReadSourceList(r.Context(), snap, bytes.NewReader(file))
+	list, warnings, err := sourcelist.Read(r.Context(), snap, bytes.NewReader(file))
 	if err != nil {
 		return err
 	}

@@ -1,4 +1,4 @@
-package ingest
+package sourcelist
 
 import (
 	"context"
@@ -84,10 +84,10 @@ func listFields(names []string) ([]listField, error) {
 	return fields, nil
 }
 
-// ReadSourceList reads hospitals from CSV or a workbook, in any convention that a load accepts. It returns their
+// Read reads hospitals from CSV or a workbook, in any convention that a load accepts. It returns their
 // entries as they should be stored: what the file has no column for stays as it is in snap. Several lines with one code
 // add up their contacts.
-func ReadSourceList(
+func Read(
 	ctx context.Context, snap *catalog.Snapshot, r io.Reader,
 ) (list []sources.Source, warnings []string, _ error) {
 	names, records, err := readTextTable(ctx, r)
@@ -113,7 +113,8 @@ func ReadSourceList(
 			if err != nil {
 				return nil, nil, err
 			}
-			i, list = len(list), append(list, withoutFields(stored, fields))
+			i = len(list)
+			list = append(list, withoutFields(stored, fields))
 			at[read.Code] = i
 		}
 
@@ -131,7 +132,8 @@ func ReadSourceList(
 
 func sourceIn(cells []string, fields []listField) (s sources.Source) {
 	for i, cell := range cells[:min(len(cells), len(fields))] {
-		if cell = strings.TrimSpace(cell); strings.HasPrefix(cell, "'") && spreadsheet.NeedsApostrophe([]byte(cell)) {
+		cell = strings.TrimSpace(cell)
+		if strings.HasPrefix(cell, "'") && spreadsheet.NeedsApostrophe([]byte(cell)) {
 			cell = cell[1:] // an export has defused it
 		}
 		switch fields[i] {

@@ -1,4 +1,4 @@
-package ingest
+package sourcelist
 
 import (
 	"context"
@@ -23,14 +23,14 @@ const maxTextTableBytes = 32 << 20
 
 // readTextTable reads a small file with a header as a load would, but converts nothing.
 func readTextTable(ctx context.Context, r io.Reader) (names []string, all []textRow, _ error) {
-	opts := Options{TextTypes: true, Options: dialect.Options{Header: "1", Trailer: "0"}}
-	body, err := unpack.Open(ctx, r, opts.unpackConfig())
+	opts := dialect.Options{Header: "1", Trailer: "0"}
+	body, err := unpack.Open(ctx, r, unpack.Config{Options: opts, Verbatim: true})
 	if err != nil {
 		return nil, nil, err
 	}
 	defer body.Close()
 
-	format, err := body.PickFormat(&opts.Options)
+	format, err := body.PickFormat(&opts)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -38,7 +38,7 @@ func readTextTable(ctx context.Context, r io.Reader) (names []string, all []text
 		return nil, nil, errs.New(errs.MediaType, "bad-content-type", "send CSV or an Excel workbook")
 	}
 	file, err := dialect.Open(source.NewReadAhead(ctx, body, io.Discard),
-		dialect.Config{Options: opts.Options, Format: format, Verbatim: true, Container: body.Container})
+		dialect.Config{Options: opts, Format: format, Verbatim: true, Container: body.Container})
 	if err != nil {
 		return nil, nil, err
 	}

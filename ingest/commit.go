@@ -58,7 +58,11 @@ func (c *conversion) commitDraft(ctx context.Context) (*Receipt, error) {
 	if err := c.checkList(ctx, r); err != nil {
 		return nil, err
 	}
-	hold := c.intake.Screen.Scrub(c.judge(ctx, r))
+	hold, err := c.judge(ctx, r)
+	if err != nil {
+		return nil, err
+	}
+	hold = c.intake.Screen.Scrub(hold)
 	r.Scrub(c.lines, c.target.Table)
 	sealed, err := c.seal(ctx, r)
 	if err != nil {

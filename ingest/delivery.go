@@ -59,7 +59,8 @@ func (l *Loader) MarkSeen(ctx context.Context, delivery schema.ID, by string) (*
 	case held != nil || d.Removed != 0:
 		return nil, errs.New(errs.Conflict, "not-live", "delivery %s is not live", delivery).
 			WithHint("mark the delivery that is live for its source and period; approve or reject a held one")
-	case receipt.SeenOf(l.cfg.Catalog.Snapshot(), d) != nil:
+	}
+	if seen, err := receipt.SeenOf(l.writer.Snapshot(), d); err == nil && seen != nil { // a damaged mark is replaced
 		return l.Receipt(ctx, delivery)
 	}
 

@@ -32,11 +32,11 @@ func (c *conversion) fileToCheck(snap *catalog.Snapshot) *check.File {
 }
 
 // judge adds the comparisons to a receipt and returns the reason to hold the delivery, if any.
-func (c *conversion) judge(ctx context.Context, r *Receipt) (hold string) {
+func (c *conversion) judge(ctx context.Context, r *Receipt) (hold string, _ error) {
 	snap, part := c.ld.snapshot(), c.ld.req.part
 	checks, _, err := check.Of(snap, c.target.Table.ID)
-	if err != nil {
-		r.Warn("the table's checks could not be read, so the default ones were used; set them again")
+	if err != nil { // the defaults would let a file through that the table's own checks hold
+		return "", err
 	}
 
 	c.tests = c.totals.Tests.Summary()
@@ -63,9 +63,9 @@ func (c *conversion) judge(ctx context.Context, r *Receipt) (hold string) {
 		reasons = slices.Insert(reasons, 0, reusedKeys)
 	}
 	if len(reasons) == 0 && file.Rolling {
-		return part.heldFor
+		return part.heldFor, nil
 	}
-	return source.Truncate(strings.Join(reasons, "; "), catalog.MaxReasonBytes)
+	return source.Truncate(strings.Join(reasons, "; "), catalog.MaxReasonBytes), nil
 }
 
 func (c *conversion) reasonsToHold(checks check.Checks, r *Receipt) []string {

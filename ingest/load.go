@@ -130,7 +130,9 @@ func (l *Loader) newLoad(req Request) (*load, error) {
 }
 
 func (ld *load) unpack(ctx context.Context) (*unpack.Body, error) {
-	ld.recallSource(ctx)
+	if err := ld.recallSource(ctx); err != nil {
+		return nil, err
+	}
 	cfg, err := ld.unpackConfig()
 	if err != nil {
 		return nil, err

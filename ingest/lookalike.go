@@ -82,8 +82,10 @@ func (ld *load) resembles(snap *catalog.Snapshot, created, other *schema.Table) 
 		return shared > 1 && 3*shared >= 2*max(len(ours), len(theirs))
 	}
 
-	// A damaged mapping must not fail the loads of other tables.
-	mapping, _ := profile.MappingFor(snap, other, ld.req.Source)
+	mapping, err := profile.MappingFor(snap, other, ld.req.Source)
+	if err != nil { // a damaged mapping could translate any names, but must not fail the loads of other tables
+		return true
+	}
 	return matches(baseNames(created, nil)) || mapping != nil && matches(baseNames(created, mapping.Columns))
 }
 

@@ -188,11 +188,15 @@ func (ld *load) betterTable(file *dialect.File) (best *schema.Table) {
 			continue
 		}
 
+		mapping, badMapping := profile.MappingFor(snap, t, ld.req.Source)
+		confirmed, badColumns := profile.RememberedColumns(snap, t, ld.req.Source, file.Headings)
+		if badMapping != nil || badColumns != nil { // that table would refuse the file
+			continue
+		}
 		var known profile.ColumnMap
-		if mapping, _ := profile.MappingFor(snap, t, ld.req.Source); mapping != nil {
+		if mapping != nil {
 			known = mapping.Columns
 		}
-		confirmed, _ := profile.RememberedColumns(snap, t, ld.req.Source, file.Headings)
 		known = confirmed.Over(known)
 		unknown := func(name string) bool {
 			_, mapped := known[name]

@@ -50,7 +50,11 @@ func (c *conversion) rehearse(ctx context.Context) (*Receipt, error) {
 	if err := c.checkList(ctx, r); err != nil {
 		return nil, err
 	}
-	if hold := c.judge(ctx, r); hold != "" {
+	hold, err := c.judge(ctx, r)
+	if err != nil {
+		return nil, err
+	}
+	if hold != "" {
 		r.State, r.HeldFor = receipt.StateHeld, hold
 	}
 	return r, c.rehearseCommit(r)

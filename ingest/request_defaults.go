@@ -56,7 +56,11 @@ func (ld *load) applyDefaults(ctx context.Context, snap *catalog.Snapshot, t *sc
 	ld.options = req.Options.Digest()
 	ld.input.Options = req.Options.Options
 	// Rounding goes with the table's types, so it also holds for a source that has a mapping of its own.
-	if general, _ := profile.MappingFor(snap, t, ""); general != nil {
+	general, err := profile.MappingFor(snap, t, "")
+	if err != nil {
+		return err
+	}
+	if general != nil {
 		ld.input.Options.Places = cmp.Or(ld.input.Options.Places, general.Options["places"])
 	}
 	ld.input.Verbatim = req.Options.TextTypes

@@ -64,17 +64,17 @@ func (l *Loader) DoubtfulDeliveries(ctx context.Context, t *schema.Table) ([]pro
 }
 
 // recallSource reads the record. Loads without a source may come from anyone, and have none.
-func (ld *load) recallSource(ctx context.Context) {
+func (ld *load) recallSource(ctx context.Context) (err error) {
 	declared := ld.req.Options.Parameters()
 	declared["exports"] = ld.req.Options.Exports
 	ld.memory.Declared = declared
 
 	table, exists := ld.snapshot().Table(ld.req.Table)
 	if !exists || ld.req.Source == "" || !ld.req.Amends.IsZero() {
-		return
+		return nil
 	}
-
-	ld.memory = ld.records().Recall(ctx, table, ld.req.Source, declared)
+	ld.memory, err = ld.records().Recall(ctx, table, ld.req.Source, declared)
+	return err
 }
 
 // applyRecord completes how the file is opened, from the source's record and then from the table's time zone.
@@ -101,10 +101,7 @@ func (ld *load) rememberedFor(snap *catalog.Snapshot, file *dialect.File) profil
 		ld.recalled {
 		return nil
 	}
-	if columns, fit := profile.RememberedColumns(snap, table, ld.req.Source, file.Headings); fit {
-		return columns
-	}
-	return nil
+	return ld.memory.ConfirmedColumns(table, file.Headings)
 }
 
 // recall makes the remembered columns those of the request. If it reports true, the file must be opened again.

@@ -7,6 +7,7 @@ import (
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/storedjson"
 )
 
 // ChecksKind is the kind of catalog document that stores a table's Checks.
@@ -60,8 +61,8 @@ func Of(snap *catalog.Snapshot, table uint32) (c Checks, own bool, err error) {
 	if !ok {
 		return c, false, nil
 	}
-	if err := json.Unmarshal([]byte(doc.Body), &c); err != nil {
-		return c, true, errs.New(errs.Corrupt, "bad-checks", "the table's checks cannot be read: %w", err)
+	if err := storedjson.Decode(doc.Body, &c, "the table's checks"); err != nil {
+		return Defaults(), true, errs.As(err).WithHint("have a steward set the table's checks again")
 	}
 	return c, true, nil
 }

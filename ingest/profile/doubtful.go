@@ -51,7 +51,11 @@ func (rs Records) DoubtfulDeliveries(
 			}
 		}
 		for i, d := range deliveries {
-			if reasons := habits.doubts(notations[i]); len(reasons) > 0 && receipt.SeenOf(snap, d) == nil {
+			seen, err := receipt.SeenOf(snap, d)
+			if err != nil {
+				return nil, err
+			}
+			if reasons := habits.doubts(notations[i]); len(reasons) > 0 && seen == nil {
 				all = append(all, Doubtful{d.ID, d.Source, d.Period, reasons})
 			}
 		}

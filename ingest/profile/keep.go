@@ -4,12 +4,15 @@ import (
 	"context"
 	"encoding/json"
 	"maps"
+	"net/url"
 	"slices"
 	"time"
 
 	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/storedjson"
 )
 
 // recordDocument is what the catalog holds of a source's habits.
@@ -20,10 +23,17 @@ type recordDocument struct {
 	Kept *receipt.Habits `json:"kept,omitempty"`
 }
 
-func recordDocumentOf(snap *catalog.Snapshot, t *schema.Table, source string) (doc recordDocument, body string) {
-	stored, _ := snap.Document(catalog.SourceRecordKind, t.ID, source)
-	_ = json.Unmarshal([]byte(stored.Body), &doc) // most sources have none
-	return doc, stored.Body
+// recordDocumentOf returns a source's document, which is empty for most sources, and its stored body, even if that is
+// damaged.
+func recordDocumentOf(
+	snap *catalog.Snapshot, t *schema.Table, source string,
+) (doc recordDocument, body string, _ error) {
+	found, _ := snap.Document(catalog.SourceRecordKind, t.ID, source)
+	if err := storedjson.Decode(found.Body, &doc, "the record of source %q", source); err != nil {
+		return recordDocument{}, found.Body, errs.As(err).WithHint("replace it with PUT /v1/tables/%s/sources/%s",
+			url.PathEscape(t.Name), url.PathEscape(source))
+	}
+	return doc, found.Body, nil
 }
 
 // saveRecordDocument replaces the document whose body was old.
@@ -58,7 +68,12 @@ func lasting(h receipt.Habits) receipt.Habits {
 // only if they have changed. A failure is only logged, since the source's next file tries again.
 func (rs Records) KeepHabits(ctx context.Context, t *schema.Table, source string, r receipt.StoredRecord) {
 	snap := rs.Receipts.Snapshot()
-	doc, body := recordDocumentOf(snap, t, source)
+	doc, body, err := recordDocumentOf(snap, t, source)
+	if err != nil {
+		rs.Logger.Warn("cannot copy the source's record", "table", t.Name, "source", source, "error", err)
+		return
+	}
+
 	old, next := lasting(doc.Habits), lasting(r.Habits)
 	if doc.Kept != nil {
 		old = *doc.Kept
@@ -81,10 +96,11 @@ func (rs Records) ForgetReverted(ctx context.Context, reverted *catalog.Delivery
 		return
 	}
 	record, latest, err := rs.Learned(ctx, snap, t, reverted.Source)
-	if doc, _ := recordDocumentOf(snap, t, reverted.Source); latest == nil {
+	doc, _, damage := recordDocumentOf(snap, t, reverted.Source)
+	if latest == nil {
 		record.Habits = doc.Habits
 	}
-	if err == nil {
+	if err == nil && damage == nil {
 		rs.KeepHabits(ctx, t, reverted.Source, record)
 	}
 }

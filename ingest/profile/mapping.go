@@ -15,6 +15,7 @@ import (
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/storedjson"
 )
 
 // MappingKind is the kind of catalog document that stores a Mapping. The document is named after the source.
@@ -106,9 +107,11 @@ func (m *Mapping) Encode() string {
 // DecodeMapping is the inverse of Encode.
 func DecodeMapping(body string) (*Mapping, error) {
 	var s storedMapping
-	if err := json.Unmarshal([]byte(body), &s); err != nil || s.Version != mappingVersion {
-		return nil, errs.New(errs.Corrupt, "bad-mapping", "a stored mapping of version %d cannot be read: %v",
-			s.Version, err)
+	if err := storedjson.Decode(body, &s, "a stored mapping"); err != nil {
+		return nil, err
+	}
+	if s.Version != mappingVersion {
+		return nil, errs.New(errs.Corrupt, "bad-mapping", "a stored mapping of version %d cannot be read", s.Version)
 	}
 	return &s.Mapping, nil
 }

@@ -45,17 +45,31 @@ type Memory struct {
 	Declared map[string]string // the options of the request itself
 	Notes    []string          // for the receipt: the options that came from the record
 
-	mapped     map[string]string // the options that came from the mapping
-	unreadable bool              // the latest receipt could not be read, so Record may be out of date
+	headers    []storedRemembered // with the columns that the source has confirmed for them
+	mapped     map[string]string  // the options that came from the mapping
+	unreadable bool               // the latest receipt could not be read, so Record may be out of date
 }
 
-// Recall returns the memory for a load whose request declares the given options.
-func (rs Records) Recall(ctx context.Context, t *schema.Table, source string, declared map[string]string) Memory {
-	record, previous, err := rs.Learned(ctx, rs.Receipts.Snapshot(), t, source)
+// Recall returns the memory for a load whose request declares the given options. It fails if a document of the source
+// is damaged, since the file could be misread without it. A lost receipt only causes a warning, because sending a file
+// again is how that is mended.
+func (rs Records) Recall(
+	ctx context.Context, t *schema.Table, source string, declared map[string]string,
+) (Memory, error) {
+	snap := rs.Receipts.Snapshot()
+	if _, _, err := recordDocumentOf(snap, t, source); err != nil {
+		return Memory{}, err
+	}
+	headers, err := rememberedOf(snap, t, source)
+	if err != nil {
+		return Memory{}, err
+	}
+
+	record, previous, err := rs.Learned(ctx, snap, t, source)
 	if err != nil {
 		rs.Logger.Warn("cannot read the source's record", "table", t.Name, "source", source, "error", err)
 	}
-	return Memory{Record: record, Previous: previous, Declared: declared, unreadable: err != nil}
+	return Memory{Record: record, Previous: previous, Declared: declared, headers: headers, unreadable: err != nil}, nil
 }
 
 // Apply fills in the options that neither the request nor the mapping has put into input. They are no part of the

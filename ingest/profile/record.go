@@ -45,9 +45,14 @@ func (rs Records) Get(
 		return record, err
 	}
 
+	headers, err := rememberedOf(snap, t, source)
+	if err != nil {
+		return record, err
+	}
 	decisive := []any{record.Habits, record.Mapping}
-	for _, s := range rememberedOf(snap, t, source) {
-		record.Headers, decisive = append(record.Headers, s.Remembered), append(decisive, s.Header, s.Columns)
+	for _, s := range headers {
+		record.Headers = append(record.Headers, s.Remembered)
+		decisive = append(decisive, s.Header, s.Columns)
 	}
 	text, err := json.Marshal(decisive)
 	record.Version = fmt.Sprintf("%.8x", sha256.Sum256(text))
@@ -59,11 +64,15 @@ func (rs Records) Get(
 func (rs Records) Learned(
 	ctx context.Context, snap *catalog.Snapshot, t *schema.Table, source string,
 ) (record receipt.StoredRecord, _ *receipt.Receipt, _ error) {
+	doc, _, err := recordDocumentOf(snap, t, source)
+	if err != nil {
+		return record, nil, err
+	}
 	d, r, err := rs.latestFile(ctx, snap, t.ID, source)
 	if r != nil {
 		record = r.RecordFor(d, t)
 	}
-	switch doc, _ := recordDocumentOf(snap, t, source); {
+	switch {
 	case r == nil && doc.Kept != nil:
 		record.Habits, record.Edit = *doc.Kept, doc.Edit
 	case doc.Edit != "" && doc.Edit != record.Edit: // a person has edited the record after the latest file

@@ -3,6 +3,7 @@ package profile
 import (
 	"context"
 	"encoding/json"
+	"net/url"
 	"slices"
 	"strings"
 	"time"
@@ -11,6 +12,7 @@ import (
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/storedjson"
 )
 
 // RememberedKind is the kind of catalog document that stores a source's Remembered columns, under the source's name.
@@ -46,9 +48,12 @@ type rememberedDocument struct {
 
 func decodeRemembered(body string) ([]storedRemembered, error) {
 	var doc rememberedDocument
-	if err := json.Unmarshal([]byte(body), &doc); err != nil || doc.Version != rememberedVersion {
-		return nil, errs.New(errs.Corrupt, "bad-mapping", "remembered columns of version %d cannot be read: %v",
-			doc.Version, err)
+	if err := storedjson.Decode(body, &doc, "the source's remembered columns"); err != nil {
+		return nil, err
+	}
+	if doc.Version != rememberedVersion {
+		return nil, errs.New(errs.Corrupt, "bad-mapping", "remembered columns of version %d cannot be read",
+			doc.Version)
 	}
 	return doc.Headers, nil
 }
@@ -62,14 +67,17 @@ func DecodeRemembered(body string) (all []Remembered, err error) {
 	return all, err
 }
 
-// rememberedOf returns nothing for a damaged document: the sender is then asked again, and the answer replaces it.
-func rememberedOf(snap *catalog.Snapshot, t *schema.Table, source string) []storedRemembered {
+func rememberedOf(snap *catalog.Snapshot, t *schema.Table, source string) ([]storedRemembered, error) {
 	d, ok := snap.Document(RememberedKind, t.ID, source)
 	if !ok {
-		return nil
+		return nil, nil
 	}
-	all, _ := decodeRemembered(d.Body)
-	return all
+	all, err := decodeRemembered(d.Body)
+	if err != nil {
+		return nil, errs.As(err).WithHint("forget them with DELETE /v1/tables/%s/remembered-columns/%s, and send "+
+			"the file with columns= and remember=1", url.PathEscape(t.Name), url.PathEscape(source))
+	}
+	return all, nil
 }
 
 // sameHeader ignores order, case and surrounding spaces, as the matching of columns does.
@@ -99,17 +107,26 @@ func (s *storedRemembered) fits(t *schema.Table) bool {
 	return true
 }
 
-// RememberedColumns returns the columns that a source has confirmed for a header, or nil. fit is false if the table has
-// changed since in a way that calls for a new confirmation.
-func RememberedColumns(
-	snap *catalog.Snapshot, t *schema.Table, source string, header []string,
-) (_ ColumnMap, fit bool) {
-	for _, s := range rememberedOf(snap, t, source) {
+// RememberedColumns returns the columns that a source has confirmed for a header, or nil.
+func RememberedColumns(snap *catalog.Snapshot, t *schema.Table, source string, header []string) (ColumnMap, error) {
+	all, err := rememberedOf(snap, t, source)
+	for _, s := range all {
 		if sameHeader(s.Header, header) {
-			return s.Columns, s.fits(t)
+			return s.Columns, nil
 		}
 	}
-	return nil, false
+	return nil, err
+}
+
+// ConfirmedColumns is RememberedColumns for a load. It returns nil if the table has changed since in a way that calls
+// for a new confirmation.
+func (m *Memory) ConfirmedColumns(t *schema.Table, header []string) ColumnMap {
+	for _, s := range m.headers {
+		if sameHeader(s.Header, header) && s.fits(t) {
+			return s.Columns
+		}
+	}
+	return nil
 }
 
 // Remember stores the columns that a sender has confirmed, in place of any for the same header. If it cannot, it
@@ -126,7 +143,10 @@ func (rs Records) Remember(
 		return "that needs a source, and a file with a header"
 	}
 
-	known := rememberedOf(rs.Receipts.Snapshot(), t, source)
+	known, err := rememberedOf(rs.Receipts.Snapshot(), t, source)
+	if err != nil {
+		return "the columns that were remembered before cannot be read"
+	}
 	hasHeader := func(s storedRemembered) bool { return sameHeader(s.Header, confirmed.Header) }
 	i := slices.IndexFunc(known, hasHeader)
 	if i >= 0 && known[i].Columns.JSON() == confirmed.Columns.JSON() && known[i].fits(t) {

@@ -13,8 +13,10 @@ import (
 	"github.com/assaydb/assay/ingest/supersede"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage"
+	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/plural"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/storedjson"
 )
 
 // Comparison compares a delivery with its source's previous period.
@@ -79,12 +81,12 @@ type Seen struct {
 }
 
 // SeenOf returns a steward's mark on a delivery, or nil.
-func SeenOf(snap *catalog.Snapshot, d *catalog.Delivery) (seen *Seen) {
-	doc, ok := snap.Document(catalog.SeenKind, d.Table, d.ID.String())
-	if !ok || json.Unmarshal([]byte(doc.Body), &seen) != nil {
-		return nil
+func SeenOf(snap *catalog.Snapshot, d *catalog.Delivery) (seen *Seen, _ error) {
+	doc, _ := snap.Document(catalog.SeenKind, d.Table, d.ID.String())
+	if err := storedjson.Decode(doc.Body, &seen, "the steward's mark on delivery %s", d.ID); err != nil {
+		return nil, errs.As(err).WithHint("have a steward mark it again: assay delivery seen %s", d.ID)
 	}
-	return seen
+	return seen, nil
 }
 
 // DescribeExcluded says that n rows or records of erased people were not stored.

@@ -72,7 +72,7 @@ var innerFloors = map[string][]string{
 		"txn",
 		"rewrite",
 		". pseudonym",
-		"blueprint inbox upload",
+		"blueprint inbox ingesttest upload",
 	},
 	"node": {
 		"checklist comparison dictionary mirror/lakeview notice",
@@ -283,14 +283,27 @@ func TestLayoutNoDecodingErrorIsDropped(t *testing.T) {
 		"ingest/exclude/lines.go", "planner/encode/xlsx.go", "storage/expr/jsondoc/scan.go", "storage/schema/json_traits.go",
 	}
 	for _, s := range productSources(t) {
-		if s.dir == "ingest" {
-			continue
-		}
 		if !strings.Contains(s.text, "json.") || slices.Contains(validatedBefore, s.path) {
 			continue
 		}
 		for _, line := range dropped.FindAllString(s.text, -1) {
 			t.Errorf("%s must handle the error of storedjson.Decode: %s", s.path, strings.TrimSpace(line))
+		}
+	}
+}
+
+// TestLayoutOneWriter keeps the drafting and the committing of rows in one package each.
+func TestLayoutOneWriter(t *testing.T) {
+	for call, allowed := range map[string][]string{
+		// A worker of a distributed load hands its segments to the load's draft, and seals nothing.
+		"Store.Begin(":       {"ingest/write", "ingest/distribute"},
+		"Catalog.Propose(":   {"ingest/txn"},
+		"catalog.Supersede{": {"ingest/txn"},
+	} {
+		for _, s := range productSources(t) {
+			if top(s.dir) == "ingest" && strings.Contains(s.text, call) && !slices.Contains(allowed, s.dir) {
+				t.Errorf("%s has %s, which belongs to %s", s.path, call, allowed[0])
+			}
 		}
 	}
 }

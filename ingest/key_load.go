@@ -12,6 +12,7 @@ import (
 	"github.com/assaydb/assay/ingest/slots"
 	"github.com/assaydb/assay/ingest/txn"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -115,7 +116,7 @@ func (c *conversion) compareKeys(ctx context.Context) (err error) {
 	}
 	t, snap := c.target.Table, c.ld.snapshot()
 	if now, ok := snap.TableByID(t.ID); ok && now.Version != c.target.Version { // its rows may have other columns
-		return errs.New(errs.Conflict, "table-changed", "table %q was altered during the load", t.Name).
+		return errs.New(errs.Conflict, errcode.TableChanged, "table %q was altered during the load", t.Name).
 			WithHint("send the file again")
 	}
 

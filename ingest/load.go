@@ -16,6 +16,7 @@ import (
 	"github.com/assaydb/assay/ingest/unpack"
 	"github.com/assaydb/assay/ingest/write"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/failpoint"
 	"github.com/assaydb/assay/storage/schema"
@@ -387,5 +388,5 @@ func tableChanged(err error) bool {
 	if e == nil || e.Kind != errs.Conflict {
 		return false
 	}
-	return e.Code == "table-changed" || e.Code == "table-exists" || e.Code == "table-id-taken"
+	return e.Code == errcode.TableChanged || e.Code == "table-exists" || e.Code == errcode.TableIDTaken
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/assaydb/assay/ingest/calendar"
 	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/ingest/infer"
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -84,7 +85,7 @@ func (ld *load) askOfHeadings(file *dialect.File) error {
 // duplicateDespite spares the sender a question about a file that is loaded already, and only has its layout declared
 // this time. It returns other errors unchanged.
 func (ld *load) duplicateDespite(ctx context.Context, t *schema.Table, refusal error) (*Receipt, error) {
-	if e := errs.As(refusal); t == nil || e == nil || e.Code != "ambiguous-file" || ld.req.Rehearse {
+	if e := errs.As(refusal); t == nil || e == nil || e.Code != errcode.AmbiguousFile || ld.req.Rehearse {
 		return nil, refusal
 	}
 	file, err := ld.openSpool(ctx)

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/ingest/txn"
-	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/errcode"
 )
 
 // A load is abandoned if the quorum disappears during its first quorumWatch, so that the sender can turn to another
@@ -41,7 +41,7 @@ func (ld *load) runWithQuorum(ctx context.Context) (*Receipt, error) {
 	}()
 
 	r, err := ld.run(ctx)
-	if e := errs.As(err); err == nil || e != nil && (e.Code == "outcome-unknown" || e.Code == "mirror-late") {
+	if err == nil || errcode.Is(err, errcode.OutcomeUnknown, "mirror-late") {
 		return r, err
 	}
 	if txn.IsCutOff(ctx) {

@@ -15,6 +15,7 @@ import (
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/plural"
 	"github.com/assaydb/assay/storage/schema"
@@ -40,7 +41,7 @@ func (ld *load) matchTable(
 	ld.evidence, ld.wide.unmapped = evidence, ""
 	t, err := ld.evolve(ctx, snap, table, file, evidence)
 	cause := errs.As(err)
-	refused := cause != nil && (cause.Code == "no-column" || cause.Code == "unknown-column")
+	refused := cause != nil && (cause.Code == errcode.NoColumn || cause.Code == "unknown-column")
 	fields, columns := infer.Unmatched(table, file)
 	if len(fields) == 0 || !refused && (err != nil || len(columns) == 0) {
 		return t, err
@@ -72,7 +73,7 @@ func (ld *load) matchTable(
 		return t, nil
 	}
 
-	if cause.Code == "no-column" && ld.mayLackHeader(table, file, m.matches) {
+	if cause.Code == errcode.NoColumn && ld.mayLackHeader(table, file, m.matches) {
 		cause.Detail += ", and its first line looks like a record" + ld.noteOfBetterTable(file)
 		return nil, cause.WithHint("add a first line that names the columns, or declare header=0; if that line is " +
 			"the header, declare header=1")

@@ -13,6 +13,7 @@ import (
 	"github.com/assaydb/assay/ingest/naming"
 	"github.com/assaydb/assay/ingest/profile"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -83,8 +84,8 @@ func (ld *load) checkTestsAgree(file *dialect.File, t *infer.Target) error {
 		point := cmp.Or(alone.Forms[i].Point, cmp.Or(file.Dialect.Decimal, ".")[0])
 		hasFractions := c.Type.Scale >= 3 && string(point) == mark
 		if file.Wide.IsValue(alone.Fields[i]) && (inDoubt || hasFractions) {
-			return errs.New(errs.Meaning, "ambiguous-file", "beside the other tests, a value of %q like 1%s234 would "+
-				"be 1234; nothing was loaded", c.Name, mark).
+			return errs.New(errs.Meaning, errcode.AmbiguousFile, "beside the other tests, a value of %q like 1%s234 "+
+				"would be 1234; nothing was loaded", c.Name, mark).
 				WithHint("write all tests with one decimal separator, or declare thousands=%s if that is meant", mark)
 		}
 	}

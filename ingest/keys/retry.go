@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/loop"
 )
@@ -15,8 +16,7 @@ const maxAttempts = 50
 
 // IsOvertaken reports whether a commit was refused because the rows that it had read have changed.
 func IsOvertaken(err error) bool {
-	e := errs.As(err)
-	return e != nil && e.Code == "rows-changed"
+	return errcode.Is(err, errcode.RowsChanged)
 }
 
 // AwaitNextAttempt reports whether to compare again after an attempt, counted from 1, has ended with err. It pauses for
@@ -29,7 +29,7 @@ func AwaitNextAttempt(ctx context.Context, err error, attempt int) bool {
 // has replaced files of the table since. Unlike other changes, an erasure deletes the old files at once.
 func (k *Comparer) BlameErasure(snap *catalog.Snapshot, table uint32, err error) error {
 	if err != nil && k.writer.Snapshot().PatchedAt(table) > snap.PatchedAt(table) {
-		return errs.New(errs.Conflict, "rows-changed", "an erasure changed the table while its keys were read").
+		return errs.New(errs.Conflict, errcode.RowsChanged, "an erasure changed the table while its keys were read").
 			WithHint("try again")
 	}
 	return err

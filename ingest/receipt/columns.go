@@ -9,6 +9,7 @@ import (
 	"github.com/assaydb/assay/ingest/convert"
 	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -114,7 +115,7 @@ func (rd Reader) CheckStillUntyped(ctx context.Context, def *schema.Table) error
 		next := def.Columns[i]
 		getsType := c.Type == schema.TypeVarchar && next.ID == c.ID && next.Type != c.Type
 		if getsType && !columns.Untyped(c.ID) {
-			return errs.New(errs.Conflict, "table-changed", "column %q has received text since the file was read",
+			return errs.New(errs.Conflict, errcode.TableChanged, "column %q has received text since the file was read",
 				c.Name).WithHint("send the file again")
 		}
 	}

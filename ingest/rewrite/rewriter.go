@@ -9,7 +9,7 @@ import (
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/pieces"
 	"github.com/assaydb/assay/storage"
-	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -71,6 +71,5 @@ func New(cfg Config) *Rewriter {
 
 // CanBePlannedAgain reports whether a change has failed only because another came first.
 func CanBePlannedAgain(err error) bool {
-	e := errs.As(err)
-	return e != nil && (e.Code == "rows-changed" || e.Code == "table-changed" || e.Code == "change-exists")
+	return errcode.Is(err, errcode.RowsChanged, errcode.TableChanged, errcode.ChangeExists)
 }

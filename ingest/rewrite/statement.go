@@ -12,6 +12,7 @@ import (
 	"github.com/assaydb/assay/ingest/source"
 	"github.com/assaydb/assay/ingest/stored"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -96,7 +97,7 @@ func (rw *Rewriter) Repeated(ctx context.Context, table string, s *Statement) (*
 
 	r, err := rw.writer.Receipts().Duplicate(ctx, d, t.Name)
 	if err == nil && r.Statement != nil && !s.madeNote(r.Statement) {
-		return nil, errs.New(errs.Meaning, "idempotency-key-reused",
+		return nil, errs.New(errs.Meaning, errcode.IdempotencyKeyReused,
 			"the key was used for another statement, which made delivery %s", d.ID).
 			WithHint("use a new key for each statement")
 	}
@@ -114,11 +115,11 @@ func (rw *Rewriter) Changed(s *Statement) (*catalog.Change, error) {
 	case !ok:
 		return nil, nil
 	case !s.madeChange(&c):
-		return nil, errs.New(errs.Meaning, "idempotency-key-reused",
+		return nil, errs.New(errs.Meaning, errcode.IdempotencyKeyReused,
 			"the key was used for another statement, which made change %s", c.ID).
 			WithHint("use a new key for each statement")
 	case c.Reverted != 0:
-		return nil, errs.New(errs.Conflict, "change-reverted",
+		return nil, errs.New(errs.Conflict, errcode.ChangeReverted,
 			"the statement with this key was done as change %s and reverted since", c.ID).
 			WithHint("use a new key to do it once more")
 	}

@@ -12,7 +12,7 @@ import (
 	"github.com/assaydb/assay/ingest/write"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/pieces"
-	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/loop"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -200,7 +200,7 @@ func (rw *Rewriter) commitVersions(
 
 	for deadline := time.Now().Add(leaderTimeout); ; {
 		c, err := tx.CommitChange(ctx, change)
-		if e := errs.As(err); e == nil || e.Code != "no-leader" {
+		if !errcode.Is(err, errcode.NoLeader) {
 			return c, err
 		}
 		if time.Now().After(deadline) || !loop.Sleep(ctx, leaderInterval) {

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/failpoint"
 )
@@ -44,7 +45,7 @@ func (tx *Tx) CommitChange(ctx context.Context, c Change) (*catalog.Change, erro
 		return &committed, nil
 	}
 
-	if e := errs.As(err); e != nil && e.Code == "outcome-unknown" {
+	if e := errs.As(err); e != nil && e.Code == errcode.OutcomeUnknown {
 		return nil, errs.New(errs.Unavailable, e.Code, "it is not known whether change %s was made: %w",
 			change.ID, err).WithHint("look for it in assay.changes before you run the statement again")
 	}

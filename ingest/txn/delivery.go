@@ -8,6 +8,7 @@ import (
 	"github.com/assaydb/assay/ingest/stored"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/settings"
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/failpoint"
 	"github.com/assaydb/assay/storage/schema"
@@ -27,7 +28,7 @@ func (tx *Tx) CommitDelivery(ctx context.Context, d Delivery) (catalog.Result, e
 	res, err := tx.commitDelivery(ctx, d)
 
 	// The files may look too old only because a node with a fast clock has committed in the meantime.
-	if e := errs.As(err); e != nil && e.Code == "stale-load" {
+	if errcode.Is(err, errcode.StaleLoad) {
 		if at := StartedAt(ctx, tx.destination().Snapshot(), d.Started); at > cmd.StartedAt {
 			cmd.StartedAt = at
 			res, err = tx.commitDelivery(ctx, d)
@@ -83,10 +84,10 @@ func Explain(err error, id schema.ID) error {
 	switch {
 	case e == nil:
 		return fmt.Errorf("commit delivery %s: %w", id, err)
-	case e.Code == "outcome-unknown":
+	case e.Code == errcode.OutcomeUnknown:
 		return errs.New(errs.Unavailable, e.Code, "it is not known whether delivery %s was committed: %w", id, err).
 			WithHint("send the same bytes again: they are never loaded twice")
-	case e.Code == "table-changed" && e.Hint == "":
+	case e.Code == errcode.TableChanged && e.Hint == "":
 		return errs.New(errs.Conflict, e.Code, "%w", err).
 			WithHint("the table was altered during the load: send the file again")
 	}

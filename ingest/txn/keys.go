@@ -10,6 +10,7 @@ import (
 	"github.com/assaydb/assay/ingest/write"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/tables"
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -89,7 +90,7 @@ func (tx *Tx) compareAndPropose(
 func (tx *Tx) attempt(ctx context.Context, change *keys.Change, started time.Time) (catalog.Result, error) {
 	t, exists := change.After.TableByID(change.Table)
 	if !exists {
-		return catalog.Result{}, errs.New(errs.Conflict, "table-changed", "the table was replaced meanwhile")
+		return catalog.Result{}, errs.New(errs.Conflict, errcode.TableChanged, "the table was replaced meanwhile")
 	}
 	comparer := tx.committer.keys.With(tx.destination())
 	outcomes, err := comparer.CompareChange(ctx, change)

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 )
 
@@ -22,7 +23,7 @@ func tookEffect(err error, isCommitted func() bool) bool {
 		return false
 	}
 
-	mayStillArrive := e != nil && e.Code == "outcome-unknown"
+	mayStillArrive := errcode.Is(err, errcode.OutcomeUnknown)
 	for deadline := time.Now().Add(OutcomeTimeout); !isCommitted(); time.Sleep(outcomePollInterval) {
 		if !mayStillArrive || time.Now().After(deadline) {
 			return false
@@ -33,6 +34,5 @@ func tookEffect(err error, isCommitted func() bool) bool {
 
 // IsCutOff reports whether ctx was canceled because this node has lost the cluster's quorum.
 func IsCutOff(ctx context.Context) bool {
-	e := errs.As(context.Cause(ctx))
-	return e != nil && e.Code == "no-leader"
+	return errcode.Is(context.Cause(ctx), errcode.NoLeader)
 }

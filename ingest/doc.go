@@ -1,10 +1,23 @@
-// Package ingest turns an upload into sealed segments, one catalog command and a Receipt.
+// Package ingest takes a file to its receipt: it turns an upload into sealed segments and one catalog command.
 //
-//	open (source) -> dialect -> types (infer) -> rows -> segments (sink) -> commit
+// Start with [Loader], [Request] and [Receipt], and then follow a load:
 //
-// Each stage is a package; this one connects them and commits. Start with Loader, Request and Receipt, then read
-// load.go. A load guarantees that each record is accepted, rejected or excluded by an erasure, and that the rows read
-// back from disk hash to the rows converted. Otherwise it commits nothing. A receipt later counts deleted ones apart.
+//	load.go         authorize, and open the upload              source, unpack, dialect; profile recalls the source
+//	inspect.go      examine the cells, and choose the types     infer
+//	conversion.go   convert the records, and fill a draft       rows, convert, reject; write
+//	validate.go     count the rejects, and spot a duplicate     slots
+//	key_load.go     compare the keys, if the table has one      keys
+//	receipt.go      describe the file                           receipt
+//	judge.go        compare it with its source's past           check
+//	commit.go       seal, replicate, and commit or hold it      write, txn
+//
+// The other files vary that path (split.go, rolling.go, amend.go, heal.go, rehearse.go), or handle a file's delivery
+// afterwards (hold.go, revert.go, correct.go). Only a file creates a load. The rows of statements, retypes, erasures
+// and materialized views belong to package rewrite, which shares the writer and the transaction; [New] connects them
+// all.
+//
+// A load guarantees that each record is accepted, rejected or excluded by an erasure, and that the rows read back from
+// disk hash to the rows converted. Otherwise it commits nothing.
 //
 // A load runs a reader, a scanner and a few converters, all of which have stopped when Load returns. Callers must limit
 // concurrent loads, since each may use Config.MemoryBytes.

@@ -96,7 +96,7 @@ func (n *Node) examine(ctx context.Context, q mirror.Inquiry, suspects []*schema
 
 	if q.List { // the leader runs an earlier release
 		view := n.catalog.Snapshot()
-		has, err := mirror.Contents(ctx, n.mirror.objects)
+		has, err := mirror.Contents(ctx, n.mirror.objects, view)
 		if err != nil {
 			return found, err
 		}

@@ -165,7 +165,7 @@ func (r *recovery) countSegments(ctx context.Context) (err error) {
 func (r *recovery) listLost(ctx context.Context, local *storage.Inventory) (err error) {
 	mirrored := func(loss.File) bool { return false }
 	if r.objects != nil {
-		if mirrored, err = mirror.Contents(ctx, r.objects); err != nil {
+		if mirrored, err = mirror.Contents(ctx, r.objects, r.machine.Snapshot()); err != nil {
 			return fmt.Errorf("list the mirror %s (--mirror none skips this): %w", r.out.Mirror, err)
 		}
 	}

@@ -49,6 +49,7 @@ type checks struct {
 const (
 	checkPath = "/mirror/check"
 	// settleTime is how long a check waits for a leader, and then for the transfers that outlast their pass.
+	// It does not limit the listing or the pass, which grow with the store.
 	settleTime = 30 * time.Second
 )
 

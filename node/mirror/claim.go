@@ -236,7 +236,7 @@ func (m *Mirror) confirmClaim(ctx context.Context) (*heldClaim, []heartbeat, err
 	return nil, nil, cmp.Or(m.Claim(ctx), errLapsed())
 }
 
-// confirmTimeout outlasts a change of leaders.
+// confirmTimeout outlasts a change of leaders. The new one ships the log before it has listed the segments.
 const confirmTimeout = 30 * time.Second
 
 // Confirm is Claim without trust in earlier answers. It must precede each deletion. A follower asks the leader.
@@ -267,7 +267,7 @@ func (m *Mirror) AwaitVerdict(ctx context.Context, storeAnswers bool) {
 	}
 
 	// A follower can compare the history itself. Whether its whole cluster is a copy, only the leader finds out.
-	sh, err := listShipped(ctx, m.cfg.Objects)
+	sh, err := m.listShipped(ctx)
 	if err == nil {
 		_, _, err = m.compareHistory(ctx, &sh)
 	}

@@ -50,7 +50,7 @@ const leaderPollInterval = 250 * time.Millisecond
 // waitRetryInterval is how often WaitIndex retries while no node is reconciling.
 const waitRetryInterval = 200 * time.Millisecond
 
-// statusPollInterval is how often a follower fetches the leader's status.
+// statusPollInterval is how often a follower fetches the leader's status: 20 requests a second on 100 nodes.
 const statusPollInterval = 5 * time.Second
 
 // maxStatusAge is how long status polls may fail before Status reports an error.
@@ -184,7 +184,13 @@ func (m *Mirror) pollLeaderStatus(ctx context.Context, before time.Time) time.Ti
 func (m *Mirror) resetForTerm() {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.inventory, m.opened, m.shipped, m.historyChecked = nil, make(chan struct{}), shippedCatalog{}, false
+	m.latestInventory.Store(nil)
+	m.inventory, m.inventoried = nil, make(chan struct{})
+	m.isOpen, m.opened = false, make(chan struct{})
+	m.shipped = shippedCatalog{}
+	m.historyChecked, m.hasShipped = false, false
+	m.cleanUpErr = nil
+	clear(m.loads)
 	m.dirty, m.full, m.unreachable = map[schema.ID]bool{}, true, map[schema.ID]time.Time{}
 	m.pending, m.needSnapshot, m.markedIndex = nil, false, 0
 	m.examinedIndex, m.behind, m.arrivals = 0, nil, nil

@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/loss"
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/errs"
@@ -25,7 +26,7 @@ const (
 	firstRangeWait = time.Second
 	rangeAttempts  = 4
 	outageMemory   = time.Second // for which other reads fail at once
-	listingMemory  = time.Minute
+	listingMemory  = time.Minute // from the end of a listing, so it also serves one of millions of keys
 )
 
 // outage is a recent failure of the store as a whole.
@@ -139,7 +140,7 @@ type liveListing struct {
 	mu     sync.Mutex
 	prefix string
 	at     time.Time
-	keys   map[schema.ID]string
+	keys   *inventory
 }
 
 // searchLive finds a segment whose path the catalog cannot derive, as after the renaming of a partition column.
@@ -156,23 +157,21 @@ func (r *Reader) searchLive(ctx context.Context, s *schema.Segment) (string, err
 	// The catalog of a backup may know the table by a name that it no longer has in the mirror.
 	for _, prefix := range []string{LivePrefix(t.Name), livePrefix} {
 		if l.prefix != prefix && l.prefix != livePrefix || time.Since(l.at) > listingMemory {
-			if err := l.refresh(ctx, r.Objects, prefix); err != nil {
+			if err := l.refresh(ctx, r.Objects, r.View(), prefix); err != nil {
 				return "", err
 			}
 		}
-		if key, ok := l.keys[s.ID]; ok {
-			return key, nil
+		if copies := l.keys.allCopies(s.ID); len(copies) > 0 {
+			return copies[0].Key, nil
 		}
 	}
 	return "", errNotMirrored(r.Objects, s)
 }
 
-func (l *liveListing) refresh(ctx context.Context, objects object.Store, prefix string) error {
-	keys := map[schema.ID]string{}
-	err := object.Each(ctx, objects, prefix, func(i object.Info) error {
-		if id, ok := segmentOf(i.Key); ok {
-			keys[id] = i.Key
-		}
+func (l *liveListing) refresh(ctx context.Context, objects object.Store, view *catalog.Snapshot, prefix string) error {
+	keys := newInventory()
+	err := object.EachParallel(ctx, objects, prefix, sampleKeys(view), func(i object.Info) error {
+		keys.add(i)
 		return nil
 	})
 	if err == nil {

@@ -34,6 +34,7 @@ type executor struct {
 	spareFor  time.Duration // see Mirror.spareTime
 	catalog   Catalog
 	parallel  int // transfers per member
+	transfers int // of all members
 	log       *slog.Logger
 }
 
@@ -51,6 +52,7 @@ func (m *Mirror) newExecutor() *executor {
 		spareFor:  m.spareTime(),
 		catalog:   m.cfg.Catalog,
 		parallel:  m.cfg.Parallel,
+		transfers: m.concurrency(),
 		log:       m.log,
 	}
 }
@@ -58,7 +60,7 @@ func (m *Mirror) newExecutor() *executor {
 // execute applies the plan, and records in it what fails.
 func (e *executor) execute(ctx context.Context, p *plan) {
 	// Side files go first, so that a restore finds the receipt of every delivery whose rows it finds.
-	runAll(ctx, e.concurrency(), p.files, func(f fileStep) {
+	runAll(ctx, e.transfers, p.files, func(f fileStep) {
 		name := fileKey(f.delivery.ID, f.file.Name)
 		err := e.stalls.attempt(ctx, name, f.file.Bytes, func(ctx context.Context) error {
 			return e.putFile(ctx, p.view, f)
@@ -67,7 +69,7 @@ func (e *executor) execute(ctx context.Context, p *plan) {
 	})
 
 	e.stageRemainders(ctx, p)
-	runAll(ctx, e.concurrency(), p.evictions, func(s step) {
+	runAll(ctx, e.transfers, p.evictions, func(s step) {
 		if e.runStep(ctx, p, s, e.evict) != nil {
 			p.block(s)
 		}
@@ -75,7 +77,7 @@ func (e *executor) execute(ctx context.Context, p *plan) {
 	e.evictRemainders(ctx, p)
 
 	waiting := e.placeRemainders(ctx, p, p.remainders)
-	runAll(ctx, e.concurrency(), p.additions, func(s step) {
+	runAll(ctx, e.transfers, p.additions, func(s step) {
 		if !p.isBlocked(s) {
 			e.runStep(ctx, p, s, e.add) //nolint:errcheck // it is in the plan
 			return
@@ -94,7 +96,7 @@ func (e *executor) execute(ctx context.Context, p *plan) {
 		return d.segment != nil &&
 			(p.failed[d.segment.Delivery] != nil || !slices.Contains(e.inventory.completeCopies(d.segment), d.keeper))
 	})
-	runAll(ctx, e.parallel, p.deletes, func(d deletion) { e.runDeletion(ctx, p, d) })
+	runAll(ctx, e.transfers, p.deletes, func(d deletion) { e.runDeletion(ctx, p, d) })
 }
 
 func (e *executor) runDeletion(ctx context.Context, p *plan, d deletion) {
@@ -136,11 +138,11 @@ func (e *executor) recordOutcome(p *plan, delivery schema.ID, name string, err e
 }
 
 // concurrency returns the limit on transfers across all members.
-func (e *executor) concurrency() int {
-	if e.peers == nil {
-		return e.parallel
+func (m *Mirror) concurrency() int {
+	if m.peers == nil {
+		return m.cfg.Parallel
 	}
-	return e.parallel * max(1, len(e.peers.members()))
+	return m.cfg.Parallel * max(1, len(m.peers.members()))
 }
 
 // evict removes a segment from live/ after ensuring that another copy exists. If there is no intact one, the object in

@@ -1,11 +1,14 @@
 package mirror
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"sync"
 	"time"
 
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/object"
 )
 
 // A process can be paused between deciding to delete an object and deleting it. When it wakes, its timers have not
@@ -25,11 +28,54 @@ func (m *Mirror) fence(ctx context.Context) error {
 	return ctx.Err()
 }
 
-func (m *Mirror) deleteFenced(ctx context.Context, key string) error {
-	if err := m.fence(ctx); err != nil {
-		return err
+// deleteFenced deletes objects, in batches if the store has them. Each request follows a fence of its own. It returns
+// the keys that may be left, and one of their errors.
+func (m *Mirror) deleteFenced(ctx context.Context, keys []string) (failed []string, firstErr error) {
+	for len(keys) > 0 {
+		batch := keys[:min(len(keys), object.MaxBatchKeys)]
+		refused, err := m.deleteBatch(ctx, batch)
+		if errors.Is(err, errors.ErrUnsupported) {
+			refused, err = m.deleteSingly(ctx, batch)
+		}
+		if err != nil {
+			return append(failed, keys...), err
+		}
+
+		for key, err := range refused {
+			failed = append(failed, key)
+			firstErr = cmp.Or(firstErr, err)
+		}
+		keys = keys[len(batch):]
 	}
-	return m.cfg.Objects.Delete(ctx, key)
+	return failed, firstErr
+}
+
+func (m *Mirror) deleteBatch(ctx context.Context, keys []string) (refused map[string]error, _ error) {
+	store, hasBatches := m.cfg.Objects.(object.BatchDeleter)
+	if !hasBatches || len(keys) == 1 {
+		return nil, errors.ErrUnsupported
+	}
+	if err := m.fence(ctx); err != nil {
+		return nil, err
+	}
+	return store.DeleteBatch(ctx, keys)
+}
+
+func (m *Mirror) deleteSingly(ctx context.Context, keys []string) (map[string]error, error) {
+	var mu sync.Mutex
+	refused := map[string]error{}
+	runAll(ctx, movesPerTransfer*m.cfg.Parallel, keys, func(key string) {
+		err := m.fence(ctx)
+		if err == nil {
+			err = m.cfg.Objects.Delete(ctx, key)
+		}
+		if err != nil {
+			mu.Lock()
+			defer mu.Unlock()
+			refused[key] = err
+		}
+	})
+	return refused, ctx.Err()
 }
 
 // spareTime is how long a cold segment that returns to live/ keeps its copy in kept/. No fence stops a request that is

@@ -106,7 +106,7 @@ func (r *Reader) FetchFile(ctx context.Context, _ uint32, delivery schema.ID, na
 	return r.download(ctx, key, info.Bytes, w)
 }
 
-// Retry limits for downloads.
+// Retry limits for one download. Throttling uses up no attempt, so they hold when 100 nodes fetch at once.
 const (
 	fetchAttempts   = 8
 	fetchMaxBackoff = 2 * time.Second

@@ -33,7 +33,8 @@ func (m *Mirror) learnFromLeader(ctx context.Context, s Status) {
 	}
 }
 
-// compareEvery is how often a follower looks for the leader's heartbeat, once it has found several.
+// compareEvery is how often a follower looks for the leader's heartbeat, once it has found several. On 100
+// nodes that makes about five requests a second.
 const compareEvery = time.Minute
 
 // storeComparison tells the leader's store from a copy of it, which has the same owner but gets no heartbeats.

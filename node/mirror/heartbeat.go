@@ -36,7 +36,7 @@ type Pulse struct {
 }
 
 const (
-	heartbeatInterval = 4 * time.Second
+	heartbeatInterval = 4 * time.Second // only the leader beats, however many nodes there are
 	// silenceLimit is how long a living cluster may miss its heartbeat, which includes electing a leader.
 	silenceLimit = 15 * time.Second
 	// beatsPerKey is for stores that limit the versions of a key. A key for each beat would leave so many delete

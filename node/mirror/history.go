@@ -92,7 +92,7 @@ func (m *Mirror) commandAt(ctx context.Context, index uint64) (command []byte, _
 
 // checkDescent must precede a claim. Where the commands cannot be compared, it asks who can have written the newest.
 func (m *Mirror) checkDescent(ctx context.Context, seen Sighting) error {
-	sh, err := listShipped(ctx, m.cfg.Objects)
+	sh, err := m.listShipped(ctx)
 	if err != nil {
 		return fmt.Errorf("list the mirrored catalog: %w", err)
 	}

@@ -1,25 +1,22 @@
 package mirror
 
 import (
-	"context"
-	"path"
 	"slices"
-	"strings"
 	"sync"
 	"time"
+	"unique"
 
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/object"
 	"github.com/assaydb/assay/storage/schema"
-	"golang.org/x/sync/errgroup"
 )
 
 // inventory tracks the contents of the object store: one listing plus the writes and deletes made since.
 type inventory struct {
 	mu       sync.Mutex
-	segments map[schema.ID]map[string]object.Info // by segment ID, then object key
-	files    map[schema.ID]map[string]int64       // by delivery: side files and their sizes
-	modified map[schema.ID]time.Time              // by delivery: newest side file
+	segments objectTable
+	files    objectTable // side files, by delivery
+	listings uint32      // counts the refreshes
 	watches  map[*watch]bool
 	summed   map[schema.ID]uint64     // by delivery: the patch after which its list of checksums was written
 	proven   map[string]schema.Digest // of copies, as the store has computed them
@@ -30,9 +27,8 @@ type inventory struct {
 
 func newInventory() *inventory {
 	return &inventory{
-		segments: map[schema.ID]map[string]object.Info{},
-		files:    map[schema.ID]map[string]int64{},
-		modified: map[schema.ID]time.Time{},
+		segments: newObjectTable(),
+		files:    newObjectTable(),
 		watches:  map[*watch]bool{},
 		summed:   map[schema.ID]uint64{},
 		proven:   map[string]schema.Digest{},
@@ -41,23 +37,26 @@ func newInventory() *inventory {
 	}
 }
 
-// listInventory lists all prefixes concurrently. A list request returns only 1,000 objects, and loads with ack=mirror
-// wait for the listing after every leader change.
-func listInventory(ctx context.Context, s object.Store) (*inventory, error) {
-	inv := newInventory()
-	parts, ctx := errgroup.WithContext(ctx)
-	for _, prefix := range []string{livePrefix, keptPrefix, stagingPrefix, deliveriesPrefix} {
-		parts.Go(func() error {
-			return object.Each(ctx, s, prefix, func(i object.Info) error {
-				if strings.HasPrefix(i.Key, damagedPrefix) {
-					i.Bytes = unknownSize
-				}
-				inv.add(i)
-				return nil
-			})
-		})
+func (inv *inventory) tableOf(form keyForm) objectTable {
+	if form == sideFileKey {
+		return inv.files
 	}
-	return inv, parts.Wait()
+	return inv.segments
+}
+
+func (inv *inventory) findLocked(key string) (packedObject, bool) {
+	id, text, form, _ := splitKey(key)
+	return inv.tableOf(form).find(id, text)
+}
+
+// size returns how many segments and deliveries have objects. A nil inventory has none.
+func (inv *inventory) size() int {
+	if inv == nil {
+		return 0
+	}
+	inv.mu.Lock()
+	defer inv.mu.Unlock()
+	return len(inv.segments.first) + len(inv.files.first)
 }
 
 // add records an object. Keys outside the mirror's layout are ignored.
@@ -69,21 +68,15 @@ func (inv *inventory) add(i object.Info) {
 
 func (inv *inventory) addLocked(i object.Info) {
 	inv.touchLocked(i.Key)
-	if strings.HasPrefix(i.Key, deliveriesPrefix) {
-		if id, err := schema.ParseID(path.Base(path.Dir(i.Key))); err == nil {
-			setNested(inv.files, id, path.Base(i.Key), i.Bytes)
-			if i.Modified.After(inv.modified[id]) {
-				inv.modified[id] = i.Modified
-			}
-		}
+	id, text, form, inLayout := splitKey(i.Key)
+	if !inLayout {
 		return
 	}
 
-	if id, ok := segmentOf(i.Key); ok {
-		setNested(inv.segments, id, i.Key, i)
-		if isRemainder(id) {
-			setNested(inv.remainders, remainderStem(id), i.Key, true)
-		}
+	o := packedObject{text: unique.Make(text), form: form, bytes: i.Bytes, modifiedMicros: i.Modified.UnixMicro()}
+	inv.tableOf(form).put(id, o)
+	if form != sideFileKey && isRemainder(id) {
+		setNested(inv.remainders, remainderStem(id), i.Key, true)
 	}
 }
 
@@ -102,18 +95,8 @@ func (inv *inventory) remove(key string) {
 
 func (inv *inventory) removeLocked(key string) {
 	inv.touchLocked(key)
-	if strings.HasPrefix(key, deliveriesPrefix) {
-		if id, err := schema.ParseID(path.Base(path.Dir(key))); err == nil {
-			if delete(inv.files[id], path.Base(key)); len(inv.files[id]) == 0 {
-				delete(inv.files, id)
-				delete(inv.modified, id)
-			}
-		}
-		return
-	}
-
-	if id, ok := segmentOf(key); ok {
-		deleteNested(inv.segments, id, key)
+	if id, text, form, inLayout := splitKey(key); inLayout {
+		inv.tableOf(form).remove(id, text)
 		deleteNested(inv.remainders, remainderStem(id), key)
 	}
 }
@@ -128,9 +111,9 @@ func deleteNested[V any](m map[schema.ID]map[string]V, id schema.ID, key string)
 func (inv *inventory) completeCopies(s *schema.Segment) (keys []string) {
 	inv.mu.Lock()
 	defer inv.mu.Unlock()
-	for key, i := range inv.segments[s.ID] {
-		if i.Bytes == s.Bytes {
-			keys = append(keys, key)
+	for o := range inv.segments.of(s.ID) {
+		if o.bytes == s.Bytes {
+			keys = append(keys, o.key(s.ID))
 		}
 	}
 	return keys
@@ -140,8 +123,8 @@ func (inv *inventory) completeCopies(s *schema.Segment) (keys []string) {
 func (inv *inventory) allCopies(id schema.ID) (items []object.Info) {
 	inv.mu.Lock()
 	defer inv.mu.Unlock()
-	for _, i := range inv.segments[id] {
-		items = append(items, i)
+	for o := range inv.segments.of(id) {
+		items = append(items, o.info(id))
 	}
 	return items
 }
@@ -149,16 +132,15 @@ func (inv *inventory) allCopies(id schema.ID) (items []object.Info) {
 func (inv *inventory) hasFile(delivery schema.ID, name string, bytes int64) bool {
 	inv.mu.Lock()
 	defer inv.mu.Unlock()
-	n, ok := inv.files[delivery][name]
-	return ok && n == bytes
+	o, ok := inv.files.find(delivery, name)
+	return ok && o.bytes == bytes
 }
 
 // expect remembers that a segment's object may come to exist.
 func (inv *inventory) expect(key string) {
 	inv.mu.Lock()
 	defer inv.mu.Unlock()
-	id, _ := segmentOf(key)
-	if _, known := inv.segments[id][key]; !known {
+	if _, known := inv.findLocked(key); !known {
 		inv.addLocked(object.Info{Key: key, Bytes: unknownSize, Modified: time.Now()})
 	}
 }
@@ -181,8 +163,33 @@ func (inv *inventory) invalidate(key string) {
 }
 
 func (inv *inventory) invalidateLocked(key string) {
-	id, _ := segmentOf(key)
-	inv.addLocked(object.Info{Key: key, Bytes: unknownSize, Modified: inv.segments[id][key].Modified})
+	o, _ := inv.findLocked(key)
+	inv.addLocked(object.Info{Key: key, Bytes: unknownSize, Modified: o.modified()})
+}
+
+// invalidateUnchanged invalidates an object unless it is gone or was written again, and reports whether it did.
+func (inv *inventory) invalidateUnchanged(key string, written time.Time) bool {
+	inv.mu.Lock()
+	defer inv.mu.Unlock()
+	if o, known := inv.findLocked(key); !known || !o.modified().Equal(written) {
+		return false
+	}
+	inv.invalidateLocked(key)
+	return true
+}
+
+// renew keeps an object from expiring, even if a plan has already chosen it. It returns false for an object that is
+// damaged, or is being written or deleted.
+func (inv *inventory) renew(key string) bool {
+	inv.mu.Lock()
+	defer inv.mu.Unlock()
+	id, text, form, _ := splitKey(key)
+	o, known := inv.tableOf(form).find(id, text)
+	if known {
+		o.modifiedMicros = time.Now().UnixMicro()
+		inv.tableOf(form).put(id, o)
+	}
+	return o.bytes != unknownSize
 }
 
 // watch detects writes and deletes of one key. Both are recorded in the inventory before they reach the store, so a
@@ -229,7 +236,8 @@ func (inv *inventory) invalidateUntouched(w *watch) bool {
 func (inv *inventory) hasSums(d *catalog.Delivery, sums string) bool {
 	inv.mu.Lock()
 	defer inv.mu.Unlock()
-	return inv.files[d.ID][sumsFile] == int64(len(sums)) && inv.summed[d.ID] == d.Patched
+	o, _ := inv.files.find(d.ID, sumsFile)
+	return o.bytes == int64(len(sums)) && inv.summed[d.ID] == d.Patched
 }
 
 func (inv *inventory) noteSums(d *catalog.Delivery) {

@@ -4,18 +4,31 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"iter"
-	"path"
-	"strings"
 	"time"
 
 	"github.com/assaydb/assay/storage/loop"
 	"github.com/assaydb/assay/storage/object"
-	"github.com/assaydb/assay/storage/schema"
 )
 
+// listFirst builds the inventory of a term.
+func (m *Mirror) listFirst(ctx context.Context) error {
+	inv := newInventory()
+	m.latestInventory.Store(inv)
+	stopLane := m.startExpressLane(ctx)
+	defer stopLane()
+	if err := listObjects(ctx, m.cfg.Objects, m.cfg.Catalog.Snapshot(), inv.addUnlessKnown); err != nil {
+		return fmt.Errorf("list the mirror: %w", err)
+	}
+
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.inventory = inv
+	close(m.inventoried)
+	return nil
+}
+
 // runListings lists the store at a fixed interval, however busy the passes are. They go on meanwhile, since a listing
-// of millions of objects takes minutes.
+// of millions of objects takes long.
 func (m *Mirror) runListings(ctx context.Context) {
 	defer m.cfg.Failures.ReportItem(ctx, loop.MirrorUpkeep, "listing", nil)
 	tick := time.NewTicker(min(m.cfg.FullEvery, heartbeatInterval))
@@ -51,9 +64,9 @@ func (m *Mirror) relist(ctx context.Context, v *verification) error {
 	}
 
 	began := time.Now()
-	err := v.inventory.refresh(func() (*inventory, error) {
-		listed, err := listInventory(ctx, m.cfg.Objects)
-		return listed, cmp.Or(err, m.checkPresent(ctx))
+	err := v.inventory.refresh(func(visit func(object.Info)) error {
+		err := listObjects(ctx, m.cfg.Objects, m.cfg.Catalog.Snapshot(), visit)
+		return cmp.Or(err, m.checkPresent(ctx))
 	})
 	if err == nil {
 		err = v.checkCatalogPresent(ctx)
@@ -88,7 +101,7 @@ func (v *verification) checkCatalogPresent(ctx context.Context) error {
 	}
 	v.m.mu.Unlock()
 
-	sh, err := listShipped(ctx, v.m.cfg.Objects)
+	sh, err := v.m.listShipped(ctx)
 	if err != nil {
 		return err
 	}
@@ -105,64 +118,4 @@ func (v *verification) checkCatalogPresent(ctx context.Context) error {
 		}
 	}
 	return nil
-}
-
-// refresh takes over a new listing, except for the keys that were written or deleted while it was made, and those whose
-// contents are in doubt. Only one may run at a time.
-func (inv *inventory) refresh(list func() (*inventory, error)) error {
-	skip := map[string]bool{}
-	inv.mu.Lock()
-	inv.touched = skip
-	inv.mu.Unlock()
-	listed, err := list()
-
-	inv.mu.Lock()
-	defer inv.mu.Unlock()
-	if inv.touched = nil; err != nil {
-		return err
-	}
-	for known := range inv.allLocked() {
-		switch size, exists := listed.sizeLocked(known.Key); {
-		case known.Bytes == unknownSize:
-			skip[known.Key] = true
-		case !skip[known.Key] && (!exists || size != known.Bytes):
-			inv.removeLocked(known.Key)
-		}
-	}
-	for i := range listed.allLocked() {
-		if _, known := inv.sizeLocked(i.Key); !known && !skip[i.Key] {
-			inv.addLocked(i)
-		}
-	}
-	return nil
-}
-
-func (inv *inventory) allLocked() iter.Seq[object.Info] {
-	return func(yield func(object.Info) bool) {
-		for _, places := range inv.segments {
-			for _, i := range places {
-				if !yield(i) {
-					return
-				}
-			}
-		}
-		for id, files := range inv.files {
-			for name, bytes := range files {
-				if !yield(object.Info{Key: fileKey(id, name), Bytes: bytes, Modified: inv.modified[id]}) {
-					return
-				}
-			}
-		}
-	}
-}
-
-func (inv *inventory) sizeLocked(key string) (bytes int64, exists bool) {
-	if strings.HasPrefix(key, deliveriesPrefix) {
-		id, _ := schema.ParseID(path.Base(path.Dir(key)))
-		bytes, exists = inv.files[id][path.Base(key)]
-		return bytes, exists
-	}
-	id, _ := segmentOf(key)
-	i, exists := inv.segments[id][key]
-	return i.Bytes, exists
 }

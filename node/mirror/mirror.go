@@ -17,7 +17,8 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// Defaults of Config.
+// Defaults of Config. Parallel is per member, so 100 nodes run 400 transfers, and snapshots grow rarer as the catalog
+// grows. An hourly listing of 7 million segments averages two requests a second.
 const (
 	DefaultParallel      = 4
 	DefaultSnapshotEvery = 1000
@@ -81,9 +82,14 @@ type Mirror struct {
 	migration    migration
 	stalls       stalls
 	mover        mover
+	deleter      deleter
+	logUpkeepDue chan struct{}
 	transferring atomic.Bool // a pass runs its steps
 	read         *pieces.Step[[]lakeview.Object, map[string]string]
 	peers        *peerClient // nil on a standalone node
+
+	// latestInventory records this node's uploads. Unlike inventory, it exists during the first listing.
+	latestInventory atomic.Pointer[inventory]
 
 	mu           sync.Mutex
 	dirty        map[schema.ID]bool // deliveries to compare; ignored while full is set
@@ -98,7 +104,9 @@ type Mirror struct {
 	lingering    bool               // a timer will wake Run for commands that nobody waits for
 	progress
 	inventory        *inventory    // nil until the first listing
-	opened           chan struct{} // closed after the first listing
+	inventoried      chan struct{} // closed after the first listing
+	opened           chan struct{} // closed once shipped is known
+	isOpen           bool          // the same; accessed only by Run
 	shipped          shippedCatalog
 	historyChecked   bool                    // checkHistory passed; accessed only by Run
 	unreachable      map[schema.ID]time.Time // deliveries with files on unreachable members, and since when
@@ -123,7 +131,9 @@ func New(cfg Config) *Mirror {
 		wake:        make(chan struct{}, 1),
 		dirty:       map[schema.ID]bool{},
 		full:        true,
-		progress:    progress{changed: make(chan struct{})},
+		progress:    progress{changed: make(chan struct{}), loads: map[uint64]bool{}},
+		deleter:     deleter{wake: make(chan struct{}, 1)},
+		inventoried: make(chan struct{}),
 		dequeued:    make(chan struct{}),
 		opened:      make(chan struct{}),
 		unreachable: map[schema.ID]time.Time{},
@@ -138,12 +148,13 @@ func New(cfg Config) *Mirror {
 		objects:   cfg.Objects,
 		source:    cfg.Source,
 		semaphore: make(chan struct{}, cfg.Parallel),
-		inventory: m.currentInventory,
+		inventory: m.latestInventory.Load,
 	}
 	if cfg.Cluster != nil {
 		m.peers = &peerClient{cluster: cfg.Cluster, catalog: cfg.Catalog}
 	}
 	m.stalls.minBackoff, m.stalls.maxBackoff, m.stalls.due = cfg.MinBackoff, cfg.MaxBackoff, m.scheduleRetry
+	m.stalls.transfers = m.concurrency
 	m.migration.mirror, m.notices.mirror = m, m
 	m.iceberg = m.newIcebergView()
 	m.read = pieces.NewStep(cfg.Pieces, "verify-objects", m.readObjects)
@@ -209,6 +220,10 @@ func (m *Mirror) reconcileLoop(ctx context.Context) error {
 	follower.Go(func() { m.runListings(ctx) })
 	m.mover.reset()
 	follower.Go(func() { m.runMoves(ctx) })
+	m.deleter.replace(nil)
+	follower.Go(func() { m.runDeletions(ctx) })
+	m.logUpkeepDue = make(chan struct{}, 1) // a token of an earlier term would precede the check of the history
+	follower.Go(func() { m.runLogUpkeep(ctx) })
 	if m.cfg.Location != "" {
 		follower.Go(func() { m.iceberg.Run(ctx) })
 	}
@@ -317,7 +332,7 @@ func signal(c chan<- struct{}) {
 func (m *Mirror) listed() <-chan struct{} {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	return m.opened
+	return m.inventoried
 }
 
 func (m *Mirror) currentInventory() *inventory {

@@ -96,7 +96,7 @@ func (g *migration) postpone(p *plan) {
 
 const (
 	layoutPath          = "/mirror/hive-paths"
-	layoutProbeTimeout  = time.Second
+	layoutProbeTimeout  = time.Second // for all members, which the leader asks at once
 	layoutProbeInterval = time.Minute
 )
 

@@ -16,8 +16,12 @@ import (
 // stay short. Each segment belongs to one of the two at a time: a pass takes it out of the queue before it plans for
 // it, and plans around one that is being moved. The queue is only a cache of plans, so a new leader simply plans again.
 
-// movesPerTransfer is how many moves run for each of Config.Parallel. They are the store's work, not this node's.
+// movesPerTransfer is how many moves run for each transfer of a pass. They are the store's work, not this node's.
 const movesPerTransfer = 4
+
+// maxMoves ends their growth with the members. A move takes five requests and about a second, so these move 7 million
+// segments in 15 hours, with a tenth of the requests that S3 admits.
+const maxMoves = 128
 
 // mover is safe for concurrent use.
 type mover struct {
@@ -40,6 +44,7 @@ type move struct {
 	evicts, running bool
 	awaited         bool // a pass has planned around it
 	executor        *executor
+	surplus         []string // if set, the segment is in its place, and these copies are to be deleted
 }
 
 func (q *mover) reset() {
@@ -125,6 +130,38 @@ func (q *mover) takeOver(p *plan, e *executor) {
 	p.evictions = slices.DeleteFunc(p.evictions, func(s step) bool { return take(s, true) })
 	p.additions = slices.DeleteFunc(p.additions, func(s step) bool { return take(s, false) })
 	p.deletes = slices.DeleteFunc(p.deletes, func(d deletion) bool { return d.segment != nil && taken[d.segment.ID] })
+	q.takeOverSurplus(p, e)
+}
+
+// takeOverSurplus queues the deletion of surplus copies, if there are more than a pass deletes at once. They cannot go
+// in batches, because the copy that stays is checked first. Deliveries with other steps in the plan stay with the pass.
+func (q *mover) takeOverSurplus(p *plan, e *executor) {
+	hasSteps := map[schema.ID]bool{}
+	for _, s := range slices.Concat(p.evictions, p.additions) {
+		hasSteps[s.segment.Delivery] = true
+	}
+
+	moves := map[schema.ID]*move{}
+	for _, d := range p.deletes {
+		s := d.segment
+		staysWithPass := s == nil || hasSteps[s.Delivery] || p.failed[s.Delivery] != nil
+		if staysWithPass || e.stalls.outcome(s.ID.String()) != nil {
+			continue
+		}
+		if moves[s.ID] == nil {
+			moves[s.ID] = &move{step: step{segment: *s, slot: slot{table: s.Table}, key: d.keeper}, executor: e}
+		}
+		moves[s.ID].surplus = append(moves[s.ID].surplus, d.key)
+	}
+	if len(moves) <= e.parallel {
+		return
+	}
+
+	taken := map[schema.ID]bool{}
+	for id, mv := range moves {
+		taken[id] = slices.Contains(e.inventory.completeCopies(&mv.segment), mv.key) && q.add(mv)
+	}
+	p.deletes = slices.DeleteFunc(p.deletes, func(d deletion) bool { return d.segment != nil && taken[d.segment.ID] })
 }
 
 // awaitsEviction reports whether an addition may have to follow an eviction, which only a pass can see to.
@@ -192,7 +229,7 @@ func (m *Mirror) runMoves(ctx context.Context) {
 	defer moves.Wait()
 	var running atomic.Int64
 	for ctx.Err() == nil {
-		limit := int64(movesPerTransfer * m.cfg.Parallel)
+		limit := int64(min(movesPerTransfer*m.concurrency(), maxMoves))
 		if m.transferring.Load() {
 			limit = 1
 		}
@@ -214,12 +251,28 @@ func (m *Mirror) runMoves(ctx context.Context) {
 	}
 }
 
-func (m *Mirror) runMove(ctx context.Context, mv *move) {
-	run := mv.executor.add
-	if mv.evicts {
-		run = mv.executor.evict
+func (mv *move) run(ctx context.Context) error {
+	e := mv.executor
+	switch {
+	case mv.evicts:
+		return e.evict(ctx, mv.step)
+	case len(mv.surplus) == 0:
+		return e.add(ctx, mv.step)
 	}
-	err := run(ctx, mv.step)
+
+	for _, key := range mv.surplus {
+		if !slices.Contains(e.inventory.completeCopies(&mv.segment), mv.key) { // found damaged since it was queued
+			return errBadCopy(key, mv.key)
+		}
+		if err := e.deleteCopy(ctx, &mv.segment, key, mv.key); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (m *Mirror) runMove(ctx context.Context, mv *move) {
+	err := mv.run(ctx)
 
 	m.mu.Lock()
 	defer m.mu.Unlock()

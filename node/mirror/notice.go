@@ -7,7 +7,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"slices"
 	"sync/atomic"
 	"time"
 
@@ -22,6 +21,7 @@ import (
 // file again. The loading node writes it: that costs one request, whatever the log's backlog, and needs no leader.
 const noticeKeyFormat = noticesPrefix + "%020d-%020d.json" // epoch, index
 
+// These hold for one node, whatever the cluster. A sweep finds only a minute's loads, and deletes them in batches.
 const (
 	noticeTimeout = 5 * time.Second // the longest that a failing store delays a load
 	noticeBacklog = 64              // writes that may be in flight while the store fails
@@ -33,7 +33,7 @@ type notices struct {
 	mirror   *Mirror
 	failing  atomic.Bool // the last write failed or was late
 	inFlight atomic.Int64
-	swept    time.Time // accessed only by cleanUp, which never runs twice at once
+	swept    time.Time // accessed only by runLogUpkeep
 }
 
 // Announce writes a notice of a committed delivery. Loads must outlast a store's outage, so a failure is only logged.
@@ -113,7 +113,7 @@ func (n *notices) sweep(ctx context.Context, epoch uint64) {
 
 	covered, _, err := listNotices(ctx, m.cfg.Objects, epoch, m.tail())
 	if err == nil {
-		err = forEachParallel(ctx, m.cfg.Parallel, slices.Values(covered), m.deleteFenced)
+		_, err = m.deleteFenced(ctx, covered)
 	}
 	m.cfg.Failures.ReportItem(ctx, loop.MirrorUpkeep, "notices", err)
 	if err != nil && ctx.Err() == nil {

@@ -23,7 +23,7 @@ const storeClockSlack = 15 * time.Minute
 // OrphansUntil lists the store, and returns when the grace period ends for the objects written by a given time
 // that neither the catalog nor a backup needs. It returns zero if there are none. Only the leader may call it.
 func (m *Mirror) OrphansUntil(ctx context.Context, writtenBy time.Time) (until time.Time, _ error) {
-	inv, err := listInventory(ctx, m.cfg.Objects)
+	inv, err := listInventory(ctx, m.cfg.Objects, m.cfg.Catalog.Snapshot())
 	if err != nil {
 		return until, fmt.Errorf("list the mirror: %w", err)
 	}
@@ -71,18 +71,17 @@ func (m *Mirror) orphansIn(inv *inventory) (written map[schema.ID]time.Time, own
 	}
 
 	written, owners = map[schema.ID]time.Time{}, map[schema.ID]schema.ID{}
-	for id, places := range inv.segments {
-		for _, i := range places {
-			if !known[id] && i.Modified.After(written[id]) {
-				written[id] = i.Modified
-			}
+	for id := range inv.segments.first {
+		if !known[id] {
+			written[id] = inv.segments.lastModified(id)
 		}
 	}
-	for id, at := range inv.modified {
+	for id := range inv.files.first {
 		d, _ := view.Delivery(id)
-		for name := range inv.files[id] {
+		for o := range inv.files.of(id) {
+			name := o.text.Value()
 			if file := fileID(id, name); isOrphanFile(d, name) && !known[file] {
-				written[file], owners[file] = at, id
+				written[file], owners[file] = inv.files.lastModified(id), id
 			}
 		}
 	}

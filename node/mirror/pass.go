@@ -3,7 +3,6 @@ package mirror
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -20,11 +19,15 @@ func (m *Mirror) runPass(ctx context.Context) error {
 	if err == nil {
 		err = m.checkHistory(ctx)
 	}
+	if err == nil && m.inventory == nil {
+		err = m.listFirst(ctx)
+	}
 	if err != nil {
 		m.finishPass(err, 0)
 		return err
 	}
 
+	stopLane := m.startExpressLane(ctx)
 	work, full, marked := m.drainDirty()
 	view := m.cfg.Catalog.Snapshot() // after drainDirty, so that it includes every marked change
 	compared := deliveriesOf(view, work, full)
@@ -33,13 +36,16 @@ func (m *Mirror) runPass(ctx context.Context) error {
 	}
 	p := m.makePlan(ctx, view, compared)
 	m.migration.postpone(p)
+	var expired map[string]time.Time
 	if full {
 		marked = view.Index() // everything in the view is compared
 		p.addOrphans(m.inventory, knownSegments(view), view.OrphanClock(m.cfg.Now()), m.cfg.Grace)
-		m.planOrphanDeletes(ctx, p)
+		expired = m.unneededOrphans(ctx, p)
 	}
 
 	m.mover.takeOver(p, m.newExecutor())
+	stopLane()
+
 	if p.size() > 0 {
 		m.beginSteps(p)
 		stopShipping := m.shipConcurrently(ctx)
@@ -48,6 +54,9 @@ func (m *Mirror) runPass(ctx context.Context) error {
 		m.transferring.Store(false)
 		signal(m.mover.wake)
 		stopShipping()
+	}
+	if full {
+		m.deleter.replace(expired)
 	}
 	if full || len(work) > 0 {
 		m.recordSkipped(p, compared, full)
@@ -59,23 +68,9 @@ func (m *Mirror) runPass(ctx context.Context) error {
 		m.finishPass(err, 0)
 		return err
 	}
-	m.cleanUp(ctx, view.Epoch())
+	signal(m.logUpkeepDue)
 	m.finishPass(nil, min(marked, m.tail()))
 	return nil
-}
-
-// cleanUp deletes obsolete parts of the log, and notices. Nothing depends on its success.
-func (m *Mirror) cleanUp(ctx context.Context, epoch uint64) {
-	err := m.stalls.attempt(ctx, logPrefix, 0, func(ctx context.Context) error {
-		m.notices.sweep(ctx, epoch)
-		return m.prune(ctx)
-	})
-	if errors.Is(err, errInProgress) {
-		return
-	}
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	m.cleanUpErr = err
 }
 
 func (m *Mirror) tail() uint64 {
@@ -84,18 +79,13 @@ func (m *Mirror) tail() uint64 {
 	return m.shipped.tail
 }
 
-// open checks the owner and, the first time, lists the store.
+// open checks the owner and, the first time, reads what the store has of the catalog.
 func (m *Mirror) open(ctx context.Context) error {
-	if err := m.Claim(ctx); err != nil || m.inventory != nil {
+	if err := m.Claim(ctx); err != nil || m.isOpen {
 		return err
 	}
 
-	inv, err := listInventory(ctx, m.cfg.Objects)
-	if err != nil {
-		return fmt.Errorf("list the mirror: %w", err)
-	}
-
-	sh, err := listShipped(ctx, m.cfg.Objects)
+	sh, err := m.listShipped(ctx)
 	if err != nil {
 		return fmt.Errorf("list the mirrored catalog: %w", err)
 	}
@@ -124,12 +114,10 @@ func (m *Mirror) open(ctx context.Context) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.checks.verifiedAt = verified
-	m.inventory, m.shipped, m.needSnapshot = inv, sh, epoch != m.cfg.Catalog.Snapshot().Epoch()
-	select {
-	case <-m.opened:
-	default:
-		close(m.opened)
-	}
+	m.shipped = sh
+	m.needSnapshot = epoch != m.cfg.Catalog.Snapshot().Epoch()
+	m.isOpen = true
+	close(m.opened)
 	return nil
 }
 

@@ -112,6 +112,7 @@ type cachedFailure struct {
 	err   error
 }
 
+// failureTTL holds for each node, so a dead zone costs one round of timeouts in that time, however many files it has.
 const failureTTL = 10 * time.Second
 
 func (s *failureCache) record(node string, err error) {

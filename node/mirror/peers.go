@@ -32,6 +32,7 @@ const (
 	waitPath   = "/mirror/wait"
 )
 
+// A request names one file, and a poll belongs to one waiting load, so neither limit depends on the cluster's size.
 const (
 	stageVersion         = 1
 	maxStageRequestBytes = 4 << 10

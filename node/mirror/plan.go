@@ -1,6 +1,7 @@
 package mirror
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"maps"
@@ -19,17 +20,18 @@ import (
 type plan struct {
 	view          *catalog.Snapshot
 	mover         *mover
+	deleter       *deleter
 	evictions     []step // out of live/, into kept/
 	additions     []step // into live/ or kept/, from another key or from disk
 	files         []fileStep
 	deletes       []deletion
-	expired       map[schema.ID][]string  // orphan keys past the grace period, by segment or fileID
-	owners        map[schema.ID]schema.ID // the deliveries of those side files
-	blockedSlots  map[slot]bool           // slots with a failed eviction
-	blockedTables map[uint32]bool         // tables where evicting a merged segment failed
-	damaged       []*schema.Segment       // files with no intact copy; guarded by mu
-	unreachable   []schema.ID             // deliveries with files on unreachable members; guarded by mu
-	failed        map[schema.ID]error     // by delivery, or the zero ID for orphans; guarded by mu
+	expired       map[schema.ID][]packedObject // orphans past the grace period, by segment or fileID
+	owners        map[schema.ID]schema.ID      // the deliveries of those side files
+	blockedSlots  map[slot]bool                // slots with a failed eviction
+	blockedTables map[uint32]bool              // tables where evicting a merged segment failed
+	damaged       []*schema.Segment            // files with no intact copy; guarded by mu
+	unreachable   []schema.ID                  // deliveries with files on unreachable members; guarded by mu
+	failed        map[schema.ID]error          // by delivery, or the zero ID for orphans; guarded by mu
 	mu            sync.Mutex
 	bytes         int64
 
@@ -44,7 +46,7 @@ type plan struct {
 // deletion removes an object that is no longer needed.
 type deletion struct {
 	key     string
-	segment *schema.Segment // of which it is a surplus copy; nil for an orphan
+	segment *schema.Segment // of which it is a surplus copy; nil for a remainder
 	keeper  string          // the key of the copy that stays
 }
 
@@ -121,9 +123,10 @@ func (m *Mirror) makePlan(ctx context.Context, view *catalog.Snapshot, deliverie
 		spareFor:        m.spareTime(),
 		view:            view,
 		mover:           &m.mover,
+		deleter:         &m.deleter,
 		blockedSlots:    map[slot]bool{},
 		blockedTables:   map[uint32]bool{},
-		expired:         map[schema.ID][]string{},
+		expired:         map[schema.ID][]packedObject{},
 		failed:          map[schema.ID]error{},
 		owners:          map[schema.ID]schema.ID{},
 		knownRemainders: map[schema.ID]bool{},
@@ -160,22 +163,40 @@ func (p *plan) addDelivery(inv *inventory, d *catalog.Delivery) {
 	}
 
 	for _, f := range d.Files {
-		if !inv.hasFile(d.ID, f.Name, f.Bytes) {
+		if p.reclaim(d.ID, fileKey(d.ID, f.Name)) && !inv.hasFile(d.ID, f.Name, f.Bytes) {
 			p.files = append(p.files, fileStep{d, f})
 			p.bytes += f.Bytes
 		}
 	}
 
+	if !p.reclaim(d.ID, fileKey(d.ID, sumsFile)) {
+		return
+	}
 	if sums := sumsOf(p.view, d); len(sums) > 0 && !inv.hasSums(d, sums) {
 		p.files = append(p.files, fileStep{d, catalog.File{Name: sumsFile}})
 	}
 }
 
+// reclaim keeps the deleter away from an object of a delivery. If it is too late, the delivery waits for a later pass.
+func (p *plan) reclaim(delivery schema.ID, key string) bool {
+	inTime := p.deleter.reclaim(key)
+	if !inTime {
+		p.fail(delivery, errInProgress)
+	}
+	return inTime
+}
+
 // addSegment plans moving a segment to its destination and deleting all other copies.
 func (p *plan) addSegment(inv *inventory, st step) {
 	s, want := &st.segment, st.key
-	var moving bool
-	if st.queued, moving = p.mover.reclaim(s.ID); moving {
+	var busy bool
+	st.queued, busy = p.mover.reclaim(s.ID)
+	for _, i := range inv.allCopies(s.ID) {
+		if !p.deleter.reclaim(i.Key) {
+			busy = true
+		}
+	}
+	if busy {
 		if p.fail(s.Delivery, errInProgress); want == keptKey(s) {
 			p.block(st)
 		}
@@ -241,54 +262,62 @@ func (p *plan) keepsSpare(s *schema.Segment, written time.Time) bool {
 func (p *plan) addOrphans(inv *inventory, known map[schema.ID]bool, now time.Time, grace time.Duration) {
 	inv.mu.Lock()
 	defer inv.mu.Unlock()
-	for id, places := range inv.segments {
+	for id := range inv.segments.first {
 		if known[id] || p.knownRemainders[id] {
 			continue
 		}
 		_, moving := p.mover.reclaim(id)
-		for key, i := range places {
+		for o := range inv.segments.of(id) {
+			i := o.info(id)
 			if moving {
 				p.fail(schema.ID{}, errInProgress)
 				p.block(p.orphanStep(id, i))
-			} else if strings.HasPrefix(key, livePrefix) {
+			} else if strings.HasPrefix(i.Key, livePrefix) {
 				p.evictions = append(p.evictions, p.orphanStep(id, i))
 			} else if now.Sub(i.Modified) > grace {
-				p.expired[id] = append(p.expired[id], key)
+				p.expired[id] = append(p.expired[id], o)
 			}
 		}
 	}
 
-	for id, files := range inv.files {
+	for id := range inv.files.first {
+		if now.Sub(inv.files.lastModified(id)) <= grace {
+			continue
+		}
 		d, _ := p.view.Delivery(id)
-		for name := range files {
-			if now.Sub(inv.modified[id]) > grace && isOrphanFile(d, name) {
-				p.expired[fileID(id, name)], p.owners[fileID(id, name)] = []string{fileKey(id, name)}, id
+		for o := range inv.files.of(id) {
+			if name := o.text.Value(); isOrphanFile(d, name) {
+				p.expired[fileID(id, name)] = []packedObject{o}
+				p.owners[fileID(id, name)] = id
 			}
 		}
 	}
 }
 
-// planOrphanDeletes schedules the deletion of expired orphans, except those retained by Config.Needed. If Needed fails,
-// all are retained.
-func (m *Mirror) planOrphanDeletes(ctx context.Context, p *plan) {
+// unneededOrphans returns the keys of expired orphans and when they were written, except those retained by
+// Config.Needed. If Needed fails, all are retained.
+func (m *Mirror) unneededOrphans(ctx context.Context, p *plan) map[string]time.Time {
 	var err error
 	defer func() { m.cfg.Failures.ReportItem(ctx, loop.MirrorUpkeep, "expired files", err) }()
 	if len(p.expired) == 0 {
-		return
+		return nil
 	}
 
 	needed, err := m.needed(ctx, maps.Keys(p.expired), p.owners)
 	if err != nil {
 		m.log.Warn("files past retention stay in the mirror, since it is not known whether a backup needs them",
 			"error", err)
-		return
+		return nil
 	}
 
-	for id, keys := range p.expired {
-		for _, key := range keys {
-			if !needed[id] {
-				p.deletes = append(p.deletes, deletion{key: key})
-			}
+	unneeded := map[string]time.Time{}
+	for id, objects := range p.expired {
+		if needed[id] {
+			continue
+		}
+		for _, o := range objects {
+			unneeded[o.key(cmp.Or(p.owners[id], id))] = o.modified()
 		}
 	}
+	return unneeded
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -18,6 +19,8 @@ type progress struct {
 	behind        map[schema.ID]lag // by delivery, or the zero ID for orphans
 	arrivals      []arrival         // the commands after mirroredIndex, oldest first
 	changed       chan struct{}     // closed and replaced whenever something has advanced
+	loads         map[uint64]bool   // by index after examinedIndex: whether the express lane has secured it
+	hasShipped    bool              // in this term, so the log in the store is this catalog's
 
 	passes       int64
 	steps        int // of the running pass, or of the last one while deliveries are behind
@@ -43,7 +46,8 @@ type arrival struct {
 	bytes int64
 }
 
-// maxArrivals bounds the memory during an outage. Later commands then seem older than they are.
+// maxArrivals bounds the memory during an outage. Later commands then seem older than they are. Arrivals
+// grow with time, and not with the cluster: these last for over an hour.
 const maxArrivals = 4096
 
 func (p *progress) recordArrivalLocked(index uint64, c catalog.Command) {
@@ -56,6 +60,7 @@ func (p *progress) recordArrivalLocked(index uint64, c catalog.Command) {
 	last := &p.arrivals[len(p.arrivals)-1]
 	last.index = index
 	if commit, ok := c.(*catalog.CommitDelivery); ok {
+		p.noteLoadLocked(index)
 		last.files += len(commit.Segments) + len(commit.Delivery.Files)
 		for i := range commit.Segments {
 			last.bytes += commit.Segments[i].Bytes
@@ -121,7 +126,11 @@ func (m *Mirror) finishPass(err error, examined uint64) {
 	defer m.mu.Unlock()
 	m.passes++
 	m.passErr, m.examinedIndex = err, max(m.examinedIndex, examined)
-	if moving, _ := m.mover.backlog(); len(m.behind)+moving == 0 && !m.moved {
+	maps.DeleteFunc(m.loads, func(index uint64, _ bool) bool { return index <= m.examinedIndex })
+
+	moving, _ := m.mover.backlog()
+	deleting, _ := m.deleter.backlog()
+	if len(m.behind)+moving+deleting == 0 && !m.moved {
 		m.mirroredIndex = max(m.mirroredIndex, m.examinedIndex)
 		m.arrivals = slices.DeleteFunc(m.arrivals, func(a arrival) bool { return a.index <= m.mirroredIndex })
 	}

@@ -242,7 +242,7 @@ func (r *Relocation) checkComplete(ctx context.Context, view *catalog.Snapshot) 
 		return errBadCopy(r.FromURL, r.ToURL)
 	}
 
-	has, err := Contents(ctx, r.To)
+	has, err := Contents(ctx, r.To, view)
 	if err != nil {
 		return err
 	}

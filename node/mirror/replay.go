@@ -16,7 +16,9 @@ import (
 )
 
 const (
-	logReaders = 16 // log objects are small, so their time is the store's latency
+	// logReaders is high because log objects are small, so their time is the store's latency. A snapshot of 1 GB is
+	// followed by up to 130,000 of them, which take under four minutes.
+	logReaders = 64
 	// replayAttempts allows for a running cluster, which may prune or add objects between two requests.
 	replayAttempts = 3
 )

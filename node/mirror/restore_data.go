@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/loss"
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/errs"
@@ -16,7 +17,7 @@ import (
 // restoreData fetches the catalog's files, including superseded ones, and withdraws the deliveries whose rows never
 // reached the mirror.
 func (r *restorer) restoreData(ctx context.Context) (err error) {
-	if r.inventory, err = listInventory(ctx, r.cfg.Objects); err != nil {
+	if r.inventory, err = listInventory(ctx, r.cfg.Objects, r.machine.Snapshot()); err != nil {
 		return err
 	}
 
@@ -190,8 +191,8 @@ func (r *restorer) receive(ctx context.Context, c storage.Replica, key string) e
 	return nil
 }
 
-// Contents lists a mirror and returns a test for whether it has a file.
-func Contents(ctx context.Context, s object.Store) (has func(loss.File) bool, err error) {
-	inv, err := listInventory(ctx, s)
+// Contents lists a mirror and returns a test for whether it has a file of a catalog.
+func Contents(ctx context.Context, s object.Store, view *catalog.Snapshot) (has func(loss.File) bool, err error) {
+	inv, err := listInventory(ctx, s, view)
 	return func(f loss.File) bool { return len(inv.keysOf(f)) > 0 }, err
 }

@@ -20,10 +20,12 @@ import (
 const retainedSnapshots = 3
 
 const (
+	// maxBatchBytes ends a batch, but admits one command of any size. It holds maxPending commands of 8 KiB.
 	maxBatchBytes = 8 << 20
 	// batchTimeout ends a write before a restored cluster may take the mirror over; see ownerCheckInterval.
 	batchTimeout = 8 * time.Second
-	maxPruned    = 35 // objects per pass, for which loads wait
+	// A snapshot of up to smallSnapshotBytes takes about as long as a batch, so the log may wait for it.
+	smallSnapshotBytes = 1 << 20
 )
 
 // shipsBatches reports whether every release that may restore this mirror reads them.
@@ -33,6 +35,20 @@ func (m *Mirror) shipsBatches() bool {
 
 // ship updates the mirrored catalog, with log entries while they are contiguous and otherwise with a snapshot.
 func (m *Mirror) ship(ctx context.Context) error {
+	if err := m.shipPending(ctx); err != nil {
+		return err
+	}
+
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if !m.hasShipped {
+		m.hasShipped = true
+		m.broadcastLocked()
+	}
+	return nil
+}
+
+func (m *Mirror) shipPending(ctx context.Context) error {
 	for target := m.cfg.Catalog.Snapshot().Index(); ; {
 		batch, snapshot := m.nextBatch()
 		switch {
@@ -52,13 +68,18 @@ func (m *Mirror) ship(ctx context.Context) error {
 const shipInterval = 50 * time.Millisecond
 
 // shipConcurrently ships the log until stop is called, so that a restore can name the deliveries whose files were still
-// in transit. It gives up on an error; the pass ships once more at its end and reports that outcome.
+// in transit. It only retries after an error; the pass ships once more at its end and reports that outcome.
 func (m *Mirror) shipConcurrently(ctx context.Context) (stop func()) {
 	running, cancel := context.WithCancel(ctx)
 	var shipper sync.WaitGroup
 	shipper.Go(func() {
-		for m.ship(ctx) == nil {
-			if !loop.Sleep(running, shipInterval) {
+		for pause := shipInterval; ; {
+			if m.ship(ctx) == nil {
+				pause = shipInterval
+			} else {
+				pause = min(2*pause, m.cfg.MaxBackoff)
+			}
+			if !loop.Sleep(running, pause) {
 				return
 			}
 		}
@@ -77,8 +98,8 @@ func (m *Mirror) nextBatch() (batch []logEntry, snapshot bool) {
 	switch {
 	case len(sh.snapshots) == 0, m.needSnapshot, len(m.pending) > 0 && m.pending[0].index != sh.tail+1:
 		return nil, true
-	case sh.tail-sh.snapshots[len(sh.snapshots)-1] >= uint64(m.cfg.SnapshotEvery) && sh.logWeight >= sh.bytes:
-		return nil, true // so snapshots at most double the traffic, however large the catalog is
+	case m.isSnapshotDueLocked() && sh.bytes <= smallSnapshotBytes: // otherwise see shipLargeSnapshot
+		return nil, true
 	case !batches: // one entry takes about as long as a MiB of snapshot
 		return m.pending[:min(len(m.pending), 1)], len(m.pending) >= 32+int(sh.bytes>>20)
 	}
@@ -88,6 +109,16 @@ func (m *Mirror) nextBatch() (batch []logEntry, snapshot bool) {
 		bytes += len(m.pending[n].command)
 	}
 	return m.pending[:n], false
+}
+
+// isSnapshotDueLocked waits until the log outweighs the last snapshot. Snapshots thus at most double the traffic,
+// however large the catalog is.
+func (m *Mirror) isSnapshotDueLocked() bool {
+	sh := &m.shipped
+	if len(sh.snapshots) == 0 {
+		return false
+	}
+	return sh.tail >= sh.snapshots[len(sh.snapshots)-1]+uint64(m.cfg.SnapshotEvery) && sh.logWeight >= sh.bytes
 }
 
 func (m *Mirror) dequeueShippedLocked() {
@@ -122,8 +153,22 @@ func (m *Mirror) shipBatch(ctx context.Context, batch []logEntry) error {
 	return nil
 }
 
-// shipSnapshot streams the whole catalog and reads it back.
+// shipSnapshot writes a snapshot in place of the commands that are pending.
 func (m *Mirror) shipSnapshot(ctx context.Context, view *catalog.Snapshot) error {
+	if err := m.uploadSnapshot(ctx, view); err != nil {
+		return err
+	}
+
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.shipped.tail, m.needSnapshot = view.Index(), false
+	m.broadcastLocked()
+	m.dequeueShippedLocked()
+	return nil
+}
+
+// uploadSnapshot streams the whole catalog and reads it back.
+func (m *Mirror) uploadSnapshot(ctx context.Context, view *catalog.Snapshot) error {
 	if err := m.Claim(ctx); err != nil {
 		return err
 	}
@@ -144,52 +189,14 @@ func (m *Mirror) shipSnapshot(ctx context.Context, view *catalog.Snapshot) error
 
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.shipped.tail, m.shipped.bytes, m.needSnapshot = view.Index(), int64(*size), false
-	m.shipped.logWeight = 0
-	m.broadcastLocked()
-	m.dequeueShippedLocked()
-	m.shipped.snapshots = append(
-		slices.DeleteFunc(m.shipped.snapshots, func(i uint64) bool { return i == view.Index() }), view.Index())
+	sh := &m.shipped
+	sh.bytes, sh.logWeight = int64(*size), 0
+	if at, known := slices.BinarySearch(sh.snapshots, view.Index()); !known {
+		sh.snapshots = slices.Insert(sh.snapshots, at, view.Index())
+	}
 	return nil
 }
 
 type byteCount int64
 
 func (n *byteCount) Write(p []byte) (int, error) { *n += byteCount(len(p)); return len(p), nil }
-
-// prune removes old snapshots and the log that only they need. It leaves what exceeds maxPruned to the next pass.
-func (m *Mirror) prune(ctx context.Context) error {
-	for range maxPruned {
-		key, ok := m.nextObsolete()
-		if !ok {
-			return nil
-		}
-		if err := m.deleteFenced(ctx, key); err != nil {
-			return err
-		}
-
-		m.mu.Lock()
-		if sh := &m.shipped; len(sh.log) > 0 && sh.log[0].key() == key {
-			sh.log = sh.log[1:]
-		} else {
-			sh.snapshots = slices.DeleteFunc(sh.snapshots, func(i uint64) bool { return snapshotKey(i) == key })
-		}
-		m.mu.Unlock()
-	}
-	m.notify()
-	return nil
-}
-
-// nextObsolete returns the key of a catalog object that is no longer needed.
-func (m *Mirror) nextObsolete() (key string, ok bool) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	sh := &m.shipped
-	if n := len(sh.snapshots); n > retainedSnapshots || n > 1 && sh.snapshots[0] <= sh.damagedUpTo && !m.needSnapshot {
-		return snapshotKey(sh.snapshots[0]), true
-	}
-	if len(sh.log) > 0 && len(sh.snapshots) > 0 && sh.log[0].last <= sh.snapshots[0] {
-		return sh.log[0].key(), true
-	}
-	return "", false
-}

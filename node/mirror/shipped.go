@@ -29,7 +29,29 @@ func (s *shippedCatalog) extend(o logObject) {
 	s.logWeight += o.bytes + objectWeight
 }
 
-func listShipped(ctx context.Context, s object.Store) (sh shippedCatalog, err error) {
+func listShipped(ctx context.Context, s object.Store) (shippedCatalog, error) {
+	return listShippedNear(ctx, s, 0)
+}
+
+func (m *Mirror) listShipped(ctx context.Context) (shippedCatalog, error) {
+	return listShippedNear(ctx, m.cfg.Objects, m.cfg.Catalog.Snapshot().Index())
+}
+
+// maxLogRanges bounds the requests for a log that ends long before the expected index.
+const maxLogRanges = 128
+
+// logSplits cuts the log between two indexes into ranges. A catalog of 1 GB keeps up to 400,000 log objects (see
+// objectWeight), which a new leader must list before it may write.
+func logSplits(first, last uint64) (keys []string) {
+	step := max(keysPerRange, (last-min(first, last))/maxLogRanges)
+	for index := first + step; index < last; index += step {
+		keys = append(keys, logObject{first: index, last: index}.key())
+	}
+	return keys
+}
+
+// listShippedNear is faster if it is told about where the log ends.
+func listShippedNear(ctx context.Context, s object.Store, end uint64) (sh shippedCatalog, err error) {
 	err = object.Each(ctx, s, snapshotsPrefix, func(i object.Info) error {
 		if n, ok := indexOf(i.Key); ok {
 			sh.snapshots, sh.bytes, sh.tail = append(sh.snapshots, n), i.Bytes, n
@@ -40,7 +62,11 @@ func listShipped(ctx context.Context, s object.Store) (sh shippedCatalog, err er
 		return sh, err
 	}
 
-	err = object.Each(ctx, s, logPrefix, func(i object.Info) error {
+	var splits []string
+	if len(sh.snapshots) > 0 {
+		splits = logSplits(sh.snapshots[0], end)
+	}
+	err = object.EachParallel(ctx, s, logPrefix, splits, func(i object.Info) error {
 		if o, ok := parseLogObject(i); ok {
 			sh.log = append(sh.log, o)
 		}

@@ -13,6 +13,7 @@ const (
 	patience      = 2 * time.Second
 	patienceBytes = 8 << 20
 	// maxDetached bounds the steps that outlast their pass. Beyond it the store is slow as a whole, and passes wait.
+	// A large cluster may detach as many as it runs at once, so that the uploads of a hung zone cannot use them up.
 	maxDetached = 16
 )
 
@@ -24,7 +25,8 @@ var errInProgress = errors.New("still in progress")
 // around it. It is safe for concurrent use.
 type stalls struct {
 	minBackoff, maxBackoff time.Duration
-	due                    func() // called when a step is worth planning again
+	due                    func()     // called when a step is worth planning again
+	transfers              func() int // how many steps a pass runs at once; optional
 
 	mu       sync.Mutex
 	byName   map[string]*stall
@@ -78,9 +80,14 @@ func (s *stalls) outcome(name string) error {
 }
 
 func (s *stalls) detach(name string, done <-chan error) bool {
+	limit := maxDetached
+	if s.transfers != nil {
+		limit = max(limit, s.transfers())
+	}
+
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.detached == maxDetached {
+	if s.detached >= limit {
 		return false
 	}
 

@@ -1,6 +1,7 @@
 package mirror
 
 import (
+	"cmp"
 	"errors"
 	"slices"
 	"time"
@@ -55,7 +56,8 @@ func (m *Mirror) Status() Status {
 		ListedAt: m.checks.listedAt.UTC(), VerifiedAt: m.checks.verifiedAt,
 	}
 	s.IcebergIndex, s.IcebergError = m.iceberg.Status()
-	if err := m.problemLocked(); err != nil {
+	_, deleteErr := m.deleter.backlog()
+	if err := cmp.Or(m.problemLocked(), deleteErr); err != nil {
 		s.Error, s.Advice = err.Error(), hintOf(err)
 	}
 	for _, f := range m.damaged {
@@ -86,10 +88,11 @@ func (m *Mirror) measureBacklogLocked(s *Status) {
 	s.Objects, s.Bytes = max(s.Objects, m.steps), max(s.Bytes, m.stepBytes)
 
 	moving, bytes := m.mover.backlog()
-	s.Objects, s.Bytes = s.Objects+moving, s.Bytes+bytes
+	deleting, _ := m.deleter.backlog()
+	s.Objects, s.Bytes = s.Objects+moving+deleting, s.Bytes+bytes
 
-	// What only waits for the mover is safe in the mirror, however long that takes.
-	safe := moving > 0
+	// What only waits for the mover or the deleter is safe in the mirror, however long that takes.
+	safe := moving+deleting > 0
 	for _, l := range m.behind {
 		safe = safe && l.secured && errors.Is(l.err, errInProgress)
 	}

@@ -19,7 +19,7 @@ type uploader struct {
 	objects   object.Store
 	source    Source
 	semaphore chan struct{}     // limits segment uploads by the leader and uploads it requests
-	inventory func() *inventory // returns nil until the store has been listed
+	inventory func() *inventory // returns nil until the first listing begins
 }
 
 func (u *uploader) upload(ctx context.Context, s schema.Segment, key string) error {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/assaydb/assay/node/mirror/lakeview"
@@ -98,7 +99,7 @@ func (v *verification) confirm(
 	return nil
 }
 
-// listWait is how long Verify waits for the first listing, so that it does not fail right after startup.
+// listWait is how long Verify waits for the first listing to advance, so that it does not fail right after startup.
 const listWait = 30 * time.Second
 
 // awaitListing returns the inventory. A follower lists the store itself and leaves repairs to the leader.
@@ -110,19 +111,25 @@ func (m *Mirror) awaitListing(ctx context.Context) (*inventory, error) {
 		}
 	}
 	if !m.IsActive() {
-		return listInventory(ctx, m.cfg.Objects)
+		return listInventory(ctx, m.cfg.Objects, m.cfg.Catalog.Snapshot())
 	}
-	select {
-	case <-m.listed():
-		if inv := m.currentInventory(); inv != nil {
-			return inv, nil
+	for known := 0; ; {
+		select {
+		case <-m.listed():
+			if inv := m.currentInventory(); inv != nil {
+				return inv, nil
+			}
+			return listInventory(ctx, m.cfg.Objects, m.cfg.Catalog.Snapshot()) // a new term has discarded it
+		case <-ctx.Done():
+			return nil, ctx.Err()
+		case <-time.After(listWait):
 		}
-		return listInventory(ctx, m.cfg.Objects) // a new term has discarded it
-	case <-ctx.Done():
-		return nil, ctx.Err()
-	case <-time.After(listWait):
-		return nil, errs.New(errs.Unavailable, "mirror-not-listed", "the mirror %s has not been read yet",
-			m.cfg.Objects).WithHint("try again once it responds")
+
+		before := known
+		if known = m.latestInventory.Load().size(); known <= before {
+			return nil, errs.New(errs.Unavailable, "mirror-not-listed", "the mirror %s has not been read yet",
+				m.cfg.Objects).WithHint("try again once it responds")
+		}
 	}
 }
 
@@ -203,9 +210,15 @@ func (v *verification) checkCatalog(ctx context.Context) error {
 		}
 	}
 
-	for _, o := range log {
-		_, err := readLogObject(ctx, v.m.cfg.Objects, o)
-		if err := v.reportCatalogError(o.key(), o.last, err); err != nil {
+	var reporting sync.Mutex
+	for chunk := range slices.Chunk(log, logReaders) { // so that an outage ends it early
+		err := forEachParallel(ctx, logReaders, slices.Values(chunk), func(ctx context.Context, o logObject) error {
+			_, err := readLogObject(ctx, v.m.cfg.Objects, o)
+			reporting.Lock()
+			defer reporting.Unlock()
+			return v.reportCatalogError(o.key(), o.last, err)
+		})
+		if err != nil {
 			return err
 		}
 	}
@@ -216,7 +229,7 @@ func (v *verification) reportCatalogError(key string, index uint64, err error) e
 	if err == nil || !errs.Is(err, errs.Corrupt) && !errs.Is(err, errs.NotFound) {
 		return err
 	}
-	if obsolete, _ := v.m.nextObsolete(); errs.Is(err, errs.NotFound) && (key == obsolete || !v.tracksPasses()) {
+	if errs.Is(err, errs.NotFound) && (slices.Contains(v.m.nextObsolete(), key) || !v.tracksPasses()) {
 		return nil // pruned by this node or by a later leader
 	}
 	if v.m.markCatalogDamaged(key, index) {

@@ -16,7 +16,7 @@ import (
 )
 
 // Objects fall into buckets by their names, so a bucket means the same to the next leader, whatever has arrived or
-// moved meanwhile.
+// moved meanwhile. With 7 million segments, the most buckets have about 100 each.
 const minBuckets, maxBuckets = 128, 1 << 16
 
 // findSuspects has the nodes read the objects of some entries and tables. It returns what is wrong, by key.

@@ -44,6 +44,9 @@ func (m *Mirror) waitLocal(ctx context.Context, index uint64, need scope) error 
 	// One wake-up is enough. A command that is not queued yet will not linger, because it is awaited.
 	m.mu.Lock()
 	m.awaitedIndex = max(m.awaitedIndex, index)
+	if need == ownFiles {
+		m.noteLoadLocked(index)
+	}
 	if m.examinedIndex < index {
 		m.notify()
 	}
@@ -80,13 +83,16 @@ func (m *Mirror) confirmForWaiter(ctx context.Context, need scope) error {
 }
 
 func (m *Mirror) hasLocked(index uint64, need scope) (bool, error) {
+	hasLog := m.hasShipped && m.shipped.tail >= index
 	switch {
 	case m.mirroredIndex >= index:
 		return true, nil
-	case need == logOnly: // until the first pass, the log in the store may be another history's
-		return m.examinedIndex > 0 && m.shipped.tail >= index, nil
-	case need != ownFiles || m.examinedIndex < index:
+	case need == logOnly:
+		return hasLog, nil
+	case need != ownFiles:
 		return false, nil
+	case m.examinedIndex < index:
+		return hasLog && m.loads[index], nil
 	}
 
 	secured := true

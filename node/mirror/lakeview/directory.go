@@ -63,8 +63,13 @@ func (d directory) put(ctx context.Context, name string, data []byte) error {
 }
 
 func (d directory) delete(ctx context.Context, names ...string) error {
-	return d.parallel(ctx, len(names), func(ctx context.Context, i int) error {
-		return d.retry(ctx, func() error { return d.cfg.Delete(ctx, d.prefix+names[i]) })
+	keys := make([]string, len(names))
+	for i, name := range names {
+		keys[i] = d.prefix + name
+	}
+	return d.retry(ctx, func() (err error) {
+		keys, err = d.cfg.Delete(ctx, keys)
+		return err
 	})
 }
 

@@ -34,13 +34,16 @@ type Mirror interface {
 	Related(view *catalog.Snapshot, id schema.ID) []*catalog.Delivery
 }
 
+// DeleteFunc deletes objects. It returns the keys that may be left, and one of their errors.
+type DeleteFunc func(ctx context.Context, keys []string) (failed []string, _ error)
+
 // Config configures a View. It has no defaults.
 type Config struct {
 	Objects    object.Store
-	Location   string                                      // URL of Objects
-	Disabled   func() bool                                 // delete the view, which would otherwise go stale
-	Delete     func(ctx context.Context, key string) error // only while this node is the writer
-	Now        func() time.Time                            // by which snapshots expire
+	Location   string           // URL of Objects
+	Disabled   func() bool      // delete the view, which would otherwise go stale
+	Delete     DeleteFunc       // only while this node is the writer
+	Now        func() time.Time // by which snapshots expire
 	Catalog    Catalog
 	Mirror     Mirror
 	Logger     *slog.Logger

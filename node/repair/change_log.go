@@ -15,8 +15,9 @@ type change struct {
 // changeLog stores the recent changes of a replicaIndex, so that reports can be incremental.
 type changeLog struct {
 	cursor
-	changes []change // the newest, up to cursor.version
-	changed signal
+	changes  []change // the newest, up to cursor.version
+	changed  signal   // of a file or of the rule
+	advanced signal   // of anything, even of the catalog index alone
 }
 
 // cursor is a position in a node's changeLog.
@@ -27,7 +28,14 @@ type cursor struct {
 	index       uint64 // catalog index of the last reconciliation
 }
 
-// maxChanges bounds the log. A peer that falls further behind gets a full report.
+// precedes reports whether c is an earlier position than other in the same log.
+func (c cursor) precedes(other cursor) bool {
+	isEarlier := c.version < other.version || c.version == other.version && c.index < other.index
+	return c.incarnation == other.incarnation && isEarlier
+}
+
+// maxChanges bounds the log. A peer that falls further behind gets a full report. With 7 million segments on
+// 100 nodes, that is at most 140,000 replicas or 2.4 MB, and only a new rule changes so many at once.
 const maxChanges = 1 << 16
 
 func newChangeLog() changeLog { return changeLog{cursor: cursor{incarnation: rand.Uint64()}} }
@@ -38,13 +46,17 @@ func (n *changeLog) add(key schema.ID, s state) {
 	}
 	n.changes = append(n.changes, change{key, s})
 	n.version++
+	n.advanced.broadcast()
 	n.changed.broadcast()
 }
 
 func (n *changeLog) setReconciled(fingerprint, index uint64) {
+	if n.fingerprint != fingerprint {
+		n.changed.broadcast()
+	}
 	if n.fingerprint != fingerprint || n.index != index {
 		n.fingerprint, n.index = fingerprint, index
-		n.changed.broadcast()
+		n.advanced.broadcast()
 	}
 }
 
@@ -65,25 +77,36 @@ type report struct {
 	changes          []change
 }
 
-// report returns the changes after a cursor. If the cursor is current, it returns instead a channel that is closed on
-// the next change.
-func (b *replicaIndex) report(since cursor) (r report, fresh <-chan struct{}) {
+// nextChange returns nil if there is news since a cursor, and otherwise a channel that is closed when there is. A new
+// catalog index alone, as each user's query causes, is news only with followIndex.
+func (b *replicaIndex) nextChange(since cursor, followIndex bool) <-chan struct{} {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if since == b.log.cursor {
-		return r, b.log.changed.wait()
+	news := &b.log.advanced
+	if !followIndex {
+		news = &b.log.changed
+		since.index = b.log.index
 	}
+	if since != b.log.cursor {
+		return nil
+	}
+	return news.wait()
+}
 
+// report returns the changes after a cursor.
+func (b *replicaIndex) report(since cursor) (r report) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
 	r = report{cursor: b.log.cursor, missing: b.totals[missing], surplus: b.totals[surplus]}
 	missed, ok := b.log.since(since)
 	if ok {
 		r.changes = append(r.changes, missed...)
-		return r, nil
+		return r
 	}
 
 	r.full = true
 	for key, e := range b.entries {
 		r.changes = append(r.changes, change{key, e.state})
 	}
-	return r, nil
+	return r
 }

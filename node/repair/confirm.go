@@ -12,7 +12,8 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// confirmBatch is the maximum number of files per confirmation request.
+// confirmBatch is the maximum number of files per confirmation request. A node with 140,000 replicas and 99 peers
+// confirms its drain in 14,000 small requests, which is little beside copying them.
 const confirmBatch = 1000
 
 // confirmItem identifies a file in a confirmation request.

@@ -15,11 +15,11 @@ import (
 	"github.com/assaydb/assay/storage/loop"
 )
 
-// downloadTries limits consecutive attempts that make no progress.
+// downloadTries limits consecutive attempts that make no progress, so it does not depend on the size of a file.
 const downloadTries = 3
 
 // failoverTimeout is how long a peer may be silent before the next source is tried. The kernel of a hung process still
-// accepts connections, so no error would arrive.
+// accepts connections, so no error would arrive. Holders and the mirror come first, so more nodes add no waits.
 const failoverTimeout = 500 * time.Millisecond
 
 // download copies a peer's file to w, resuming after broken connections. It never switches peers, so a checksum

@@ -10,6 +10,7 @@ import (
 	"github.com/assaydb/assay/storage/loop"
 )
 
+// A pass looks only at this node's surplus, and its pause grows with its duration, so reports of 99 peers add no work.
 const (
 	minEvictInterval  = time.Second
 	idleEvictInterval = 30 * time.Second // files can become idle without any event

@@ -36,6 +36,8 @@ func (o *peerReports) apply(node string, r *report) {
 	defer o.mu.Unlock()
 	m := o.byNode[node]
 	switch {
+	case m != nil && r.precedes(m.cursor):
+		return // Plan polls beside the poller, so reports can overtake each other
 	case r.full:
 		m = &peerState{states: map[schema.ID]state{}}
 		o.byNode[node] = m
@@ -159,22 +161,32 @@ func (r *Repair) runPollers(ctx context.Context) {
 func (r *Repair) pollLoop(ctx context.Context, node string) {
 	defer r.peers.remove(node)
 	for wait := minBackoff; ctx.Err() == nil; {
-		err := r.poll(ctx, node)
+		err := r.poll(ctx, node, false)
 		if err == nil {
 			wait = minBackoff
 			continue
 		}
 		r.log.Debug("cannot poll peer report", "node", node, "error", err)
 		r.sleepUntilGossip(ctx, wait)
-		wait = min(2*wait, maxPollBackoff)
+		wait = min(2*wait, maxPollBackoff*r.pollSlowdown())
 	}
 }
 
+// These hold for up to pollGroup members; see pollSlowdown.
 const (
 	maxPollBackoff = 15 * time.Second
 	pollTimeout    = 20 * time.Second // how long a long poll waits for a change
 	debounceDelay  = 200 * time.Millisecond
 )
+
+const pollGroup = 10
+
+// pollSlowdown is the factor by which the intervals of polls grow with the cluster. Every node polls every other, yet
+// makes at most one request in two seconds while idle, and about 50 a second while all nodes repair. The price on 100
+// nodes is that a report is 2 s old. TCP's keep-alive still finds a dead peer within seconds.
+func (r *Repair) pollSlowdown() time.Duration {
+	return time.Duration(1 + (len(r.rules.Load().members)-1)/pollGroup)
+}
 
 // sleepUntilGossip sleeps for d, or until a peer goes up or down.
 func (r *Repair) sleepUntilGossip(ctx context.Context, d time.Duration) {
@@ -188,13 +200,17 @@ func (r *Repair) sleepUntilGossip(ctx context.Context, d time.Duration) {
 	}
 }
 
-// poll makes one long poll for a peer's report.
-func (r *Repair) poll(ctx context.Context, node string) error {
-	ctx, cancel := context.WithTimeout(ctx, pollTimeout+callTimeout)
+// poll makes one long poll for a peer's report. With followIndex it also ends when only the catalog index advances.
+func (r *Repair) poll(ctx context.Context, node string, followIndex bool) error {
+	wait := pollTimeout * r.pollSlowdown()
+	ctx, cancel := context.WithTimeout(ctx, wait+callTimeout)
 	defer cancel()
 	c := r.peers.cursor(node)
 	url := fmt.Sprintf("%s?run=%d&version=%d&mark=%d&index=%d",
 		reportPath, c.incarnation, c.version, c.fingerprint, c.index)
+	if !followIndex {
+		url += "&wait=" + wait.String()
+	}
 	resp, err := r.call(ctx, node, http.MethodGet, url, nil)
 	if err != nil {
 		return err

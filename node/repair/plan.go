@@ -2,12 +2,15 @@ package repair
 
 import (
 	"cmp"
+	"context"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/placement"
 	"github.com/assaydb/assay/storage"
+	"github.com/assaydb/assay/storage/loop"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -34,7 +37,7 @@ type Target struct {
 // planExamples is how many lost files are named.
 const planExamples = 10
 
-// planTimeout is how long Plan waits for live peers to report on the newest deliveries.
+// planTimeout is how long Plan waits for live peers to report on the newest deliveries. It asks all at once.
 const planTimeout = 3 * time.Second
 
 // Plan scans the whole catalog for the files that would move if a member left. Unreported replicas count as absent,
@@ -140,21 +143,21 @@ func (p *planBuilder) hasReported(node string, index uint64) bool {
 	return node == p.repair.cfg.Node || p.repair.peers.index(node) >= index
 }
 
-// awaitReports waits until every live peer has reported on index, or until the timeout.
+// awaitReports asks every live peer until it has reported on index, or until the timeout.
 func (r *Repair) awaitReports(index uint64, timeout time.Duration) {
-	late := time.NewTimer(timeout)
-	defer late.Stop()
-	for {
-		changed := r.peers.changed()
-		if !slices.ContainsFunc(r.livePeers(), func(id string) bool { return r.peers.index(id) < index }) {
-			return
-		}
-		select {
-		case <-changed:
-		case <-late.C:
-			return
-		}
+	ctx, cancel := context.WithTimeout(context.Background(), timeout)
+	defer cancel()
+	var polls sync.WaitGroup
+	for _, node := range r.livePeers() {
+		polls.Go(func() {
+			for r.peers.index(node) < index && ctx.Err() == nil {
+				if r.poll(ctx, node, true) != nil {
+					loop.Sleep(ctx, debounceDelay)
+				}
+			}
+		})
 	}
+	polls.Wait()
 }
 
 func (p *planBuilder) targets() {

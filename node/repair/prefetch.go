@@ -7,6 +7,8 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
+// Prefetching is only a hint, and what exceeds these limits is read where it lies. At 70 MB a segment, they stand for
+// 4.6 TB and 290 GB, so the cache is the tighter limit.
 const (
 	maxPrefetchTracked = 1 << 16 // requested segments to remember
 	maxPrefetchQueued  = 1 << 12

@@ -57,7 +57,8 @@ type Config struct {
 	Failures *loop.Failures // optional
 }
 
-// DefaultParallel is the default of Config.Parallel.
+// DefaultParallel is the default of Config.Parallel. It holds for each node, and a lost node's replicas spread over
+// its peers, so repair gets faster as the cluster grows.
 const DefaultParallel = 4
 
 // Fetching a small file is dominated by fsync latency, so small files get more concurrency.
@@ -67,6 +68,8 @@ const (
 )
 
 const (
+	// A full reconciliation sends no request. It hashes each segment with each member, which for 7 million and 100
+	// takes some seconds of one core. The other limits concern single requests.
 	fullReconcileInterval = time.Hour
 	minBackoff            = time.Second // doubles after each failure
 	maxBackoff            = 2 * time.Minute
@@ -135,7 +138,7 @@ func New(cfg Config) (*Repair, error) {
 		limit:          rate.NewLimiter(rate.Inf, limitBurst),
 		catalogChanged: make(chan struct{}, 1),
 		membersChanged: make(chan struct{}, 1),
-		suspects:       make(chan storage.Replica, 64),
+		suspects:       make(chan storage.Replica, 64), // damage is rare, and a peer that meets it reports again
 		largeFetches:   make(chan struct{}, cfg.Parallel),
 		prefetch: prefetchQueue{
 			requested: map[schema.ID]bool{},

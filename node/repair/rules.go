@@ -22,7 +22,9 @@ type rule struct {
 	fingerprint uint64
 }
 
-const maxRuleHistory = 8
+// maxRuleHistory covers a third of 100 nodes joining or leaving one by one while a peer makes one full reconciliation.
+// A peer with an older rule is taken to follow the current one, which costs only a fetch from the wrong node.
+const maxRuleHistory = 64
 
 func (r *ruleHistory) current() rule { return r.known[0] }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 )
 
+// These concern one file and its few holders, whatever the size of the cluster.
 const (
 	stallTimeout       = 3 * time.Second // time without progress before hedging to another node
 	sendGrace          = 2 * time.Second // extra time for other holders after the first success

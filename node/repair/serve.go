@@ -119,33 +119,38 @@ func receiveURL(c *storage.Replica) string {
 	return fmt.Sprintf("%s?bytes=%d&sha256=%s", fileURL(copyPath, c), c.Bytes, c.SHA256)
 }
 
-// serveReport serves a long poll for changes to the replica index.
+// serveReport serves a long poll for changes to the replica index. With wait=, it lasts that long unless a file or the
+// rule changes. Without, as from Plan or from release 0.4, any new catalog index ends it.
 func (r *Repair) serveReport(w http.ResponseWriter, req *http.Request) error {
 	since, err := cursorOf(req.URL.Query())
 	if err != nil {
 		return err
 	}
 
-	rep, fresh := r.replicas.report(since)
-	if fresh != nil {
-		wait := time.NewTimer(pollTimeout)
-		defer wait.Stop()
+	timeout, debounce := pollTimeout, debounceDelay
+	wait := req.URL.Query().Get("wait")
+	if wait != "" {
+		if timeout, err = time.ParseDuration(wait); err != nil {
+			return errs.New(errs.Invalid, "bad-cursor", "wait=%q is not a duration", wait)
+		}
+		debounce *= r.pollSlowdown()
+	}
+
+	if news := r.replicas.nextChange(since, wait == ""); news != nil {
 		select {
-		case <-fresh:
-		case <-wait.C:
-			w.WriteHeader(http.StatusNoContent)
-			return nil
+		case <-news:
+			loop.Sleep(req.Context(), debounce) // batch a burst of changes
+		case <-time.After(timeout):
 		case <-req.Context().Done():
 			return req.Context().Err()
 		}
-
-		loop.Sleep(req.Context(), debounceDelay) // batch a burst of changes
-		if rep, fresh = r.replicas.report(since); fresh != nil {
-			w.WriteHeader(http.StatusNoContent)
-			return nil
-		}
 	}
 
+	rep := r.replicas.report(since)
+	if rep.cursor == since {
+		w.WriteHeader(http.StatusNoContent)
+		return nil
+	}
 	rep.free = r.cfg.Free()
 	w.Header().Set("Content-Type", "application/octet-stream")
 	_, err = w.Write(rep.append(nil))

@@ -11,7 +11,8 @@ import (
 	"golang.org/x/sync/errgroup"
 )
 
-// stageParallel limits concurrent uploads per delivery. Small files mostly wait for the peer's disk.
+// stageParallel limits concurrent uploads per delivery. Small files mostly wait for the peer's disk, and that many
+// large ones fill this node's link, however many peers there are.
 const stageParallel = 16
 
 // Stage sends all files of a sealed delivery before its commit (see Send). Without other members that hold segments it

@@ -5,7 +5,8 @@ import (
 	"time"
 )
 
-// stallPenalty is how long a stalled peer is skipped, so that not every load waits for its disk.
+// stallPenalty is how long a stalled peer is skipped, so that not every load waits for its disk. Each node finds out
+// by itself, and in a larger cluster fewer of its files go to that peer.
 const stallPenalty = 30 * time.Second
 
 // stalledPeers tracks peers that appear alive but make no progress on transfers.

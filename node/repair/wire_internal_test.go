@@ -97,8 +97,8 @@ func TestIncrementalReports(t *testing.T) {
 	b := newReplicaIndex("n1", &storage.Inventory{})
 	often, seldom := newPeerReports(""), newPeerReports("")
 	hear := func(o *peerReports) bool {
-		r, fresh := b.report(o.cursor("n1"))
-		if fresh == nil {
+		r := b.report(o.cursor("n1"))
+		if b.nextChange(o.cursor("n1"), false) == nil {
 			o.apply("n1", &r)
 		}
 		return r.full
@@ -125,7 +125,16 @@ func TestIncrementalReports(t *testing.T) {
 		len(x.states) != len(b.entries) || x.missing != b.totals[missing] {
 		t.Fatalf("%d, %d and %d files are not settled", len(x.states), len(y.states), len(b.entries))
 	}
-	if _, fresh := b.report(often.cursor("n1")); fresh == nil {
+	if b.nextChange(often.cursor("n1"), true) == nil {
 		t.Fatal("there is always something new")
+	}
+}
+
+func TestOvertakenReportIsIgnored(t *testing.T) {
+	o, key := newPeerReports(""), schema.ID{1}
+	o.apply("n1", &report{cursor: cursor{incarnation: 1, version: 2}, full: true})
+	o.apply("n1", &report{cursor: cursor{incarnation: 1, version: 1}, changes: []change{{key, missing}}})
+	if peer := o.byNode["n1"]; peer.version != 2 || len(peer.states) > 0 {
+		t.Errorf("got %+v", peer)
 	}
 }

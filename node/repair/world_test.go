@@ -13,6 +13,7 @@ import (
 	"path/filepath"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -41,6 +42,7 @@ type world struct {
 	lag   int           // how much later than the leader a node may apply a command, in milliseconds
 	trip  int           // how long a call may be under way, in milliseconds
 
+	calls  atomic.Int64
 	config func(*repair.Config)
 }
 
@@ -297,6 +299,7 @@ var errLine = errs.New(errs.Unavailable, "node-unreachable", "the line is dead")
 // Call implements repair.Caller: as package peer does it, over a line that loses requests, replies and the ends of
 // bodies, and turns bits.
 func (n *node) Call(ctx context.Context, to string, req *http.Request) (*http.Response, error) {
+	n.calls.Add(1)
 	n.mu.Lock()
 	other := n.nodes[to]
 	up := other != nil && other.stop != nil && n.stop != nil

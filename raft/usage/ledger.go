@@ -28,7 +28,11 @@ type Ledger struct {
 	policies access.Cache
 	lanes    [64]lane // by a hash of the owner
 	charges  chargeCache
-	swept    string // there are no rows before this day; only nextBatch uses it
+
+	// Only the writer's goroutine uses these.
+	swept   string    // there are no rows before this day
+	merged  string    // this node has no rows of its own before this day
+	mergeAt time.Time // of the next attempt, after a failure
 
 	mu      sync.Mutex
 	pending map[Key]Counts

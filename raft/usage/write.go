@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/rand"
 	"fmt"
+	mathrand "math/rand/v2"
 	"strings"
 	"time"
 
@@ -25,27 +26,37 @@ func (l *Ledger) runTimer(ctx context.Context) {
 
 // batch is the changes of one commit. It implements groupcommit.Batch.
 type batch struct {
+	ledger  *Ledger
 	node    string
 	nonce   string
 	changes map[Key]Counts
 	expired []catalog.Record
+	merges  []Key
 	written chan struct{}
 }
 
 func (l *Ledger) nextBatch() groupcommit.Batch {
-	oldest := DayOf(time.Now().AddDate(0, 0, -keptDays))
+	oldest := DayOf(l.safeNow().AddDate(0, 0, -keptDays))
 	changes, written := l.takePending(oldest)
 	if len(changes) == 0 {
 		close(written)
 		return nil
 	}
 
-	b := &batch{node: l.node, nonce: rand.Text(), changes: changes, written: written}
+	b := &batch{ledger: l, node: l.node, nonce: rand.Text(), changes: changes, written: written}
 	if l.swept != oldest {
 		b.expired = l.rowsBefore(oldest)
 	}
 	if len(b.expired) < maxExpired {
 		l.swept = oldest
+	}
+
+	if today := DayOf(l.safeNow()); l.merged != today && time.Now().After(l.mergeAt) {
+		var complete bool
+		b.merges, complete = l.rowsToMerge(oldest, today, changes)
+		if complete {
+			l.merged = today
+		}
 	}
 	return b
 }
@@ -61,6 +72,7 @@ func (b *batch) AppendTo(cmd *catalog.WriteRecords, snap *catalog.Snapshot, firs
 	cmd.Put = append(cmd.Put, record(name, fmt.Sprint(commands, " ", b.nonce)))
 
 	cmd.Put = append(cmd.Put, b.expired...)
+	b.appendMerges(cmd, records)
 	for key, change := range b.changes {
 		row := key.recordName(b.node)
 		body, _ := records.Get(row)
@@ -81,6 +93,10 @@ func (b *batch) IsIn(snap *catalog.Snapshot) bool {
 func (b *batch) Attempted(err error) {
 	if err == nil {
 		close(b.written)
+	} else if len(b.merges) > 0 { // reservations wait for this batch, so it must not collide again
+		b.merges = nil
+		b.ledger.merged = ""
+		b.ledger.mergeAt = time.Now().Add(mathrand.N(maxMergePause))
 	}
 }
 

@@ -30,7 +30,8 @@ func newDirectory(cfg *Config, table string) directory {
 func (d directory) uri(name string) string   { return d.location + "/" + name }
 func (d directory) nameOf(uri string) string { return strings.TrimPrefix(uri, d.location+"/") }
 
-// requestAttempts is how often a request is tried before the table has to be loaded again.
+// requestAttempts is how often a request is tried before the table has to be loaded again. The store's client waits
+// out throttling within each attempt.
 const requestAttempts = 6
 
 func (d directory) retry(ctx context.Context, request func() error) error {

@@ -10,7 +10,8 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// maxBacklog is how many commands the view replays one by one. Earlier ones share a snapshot.
+// maxBacklog is how many commands the view replays one by one. Earlier ones share a snapshot, so a larger
+// backlog loses only steps of the view's history.
 const maxBacklog = 1000
 
 // change is the effect of one command on one table.

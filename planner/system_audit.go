@@ -33,12 +33,13 @@ func (s *execution) fillAudit(v *logical.Values) (err error) {
 	v.FeedRows, _ = view.Count()
 	v.Feed = func(ctx context.Context, yield func([]schema.Value) error) error {
 		var newest []time.Time // of the rows that surely pass cond, oldest first
+		var reads readValuesCache
 		return view.Each(ctx, since, func(e *audit.Entry) error {
 			if top > 0 && len(newest) == top && e.Time.Before(newest[0]) && e.Latest.Before(newest[0]) {
 				return audit.ErrSkipNode
 			}
 
-			row := auditRow(e)
+			row := auditRow(e, reads.of(e))
 			if top > 0 && surelyPasses(cond, s.env.Zone, row) {
 				at, _ := slices.BinarySearchFunc(newest, e.Time, time.Time.Compare)
 				newest = slices.Insert(newest, at, e.Time)
@@ -100,8 +101,12 @@ func withAuditTop(n logical.Node, column int, top int64, cond expr.Expr) logical
 	return n
 }
 
-func auditRow(e *audit.Entry) []schema.Value {
-	row := []schema.Value{schema.IntValue(schema.TypeTimestamp, e.Time.UnixMicro())}
+// auditColumns is the width of assay.audit.
+const auditColumns = 31
+
+func auditRow(e *audit.Entry, reads []schema.Value) []schema.Value {
+	row := make([]schema.Value, 0, auditColumns)
+	row = append(row, schema.IntValue(schema.TypeTimestamp, e.Time.UnixMicro()))
 	for _, text := range []string{
 		e.User, e.Action, e.Outcome, e.Code, strings.Join(e.Tables, ","), strings.Join(e.Deliveries, ","),
 		e.Object, e.Detail, e.Method, e.Credential, e.Address, e.Protocol, e.Program, e.ID, e.Node, e.Hash,
@@ -111,8 +116,46 @@ func auditRow(e *audit.Entry) []schema.Value {
 	for _, n := range []int64{e.Seq, int64(e.Policy), e.Rows, e.Bytes, max(e.Count, 1)} {
 		row = append(row, intValue(n))
 	}
-	return append(append(row, readValues(e)...), textOrNull(e.AsOf),
+	return append(append(row, reads...), textOrNull(e.AsOf),
 		textOrNull(e.Rule.Name), textOrNull(e.Rule.Before), textOrNull(e.Rule.After))
+}
+
+// maxReadValuesBytes bounds a readValuesCache. It holds 500 different reads of 2,000 hospitals.
+const maxReadValuesBytes = 16 << 20
+
+// readValuesCache builds the texts of a shared list of sources once, and not for each of millions of entries.
+type readValuesCache struct {
+	byReads map[string][]schema.Value
+	bytes   int
+}
+
+// of is readValues. The result must not be modified.
+func (c *readValuesCache) of(e *audit.Entry) []schema.Value {
+	if !slices.ContainsFunc(e.Reads, func(r audit.Read) bool { return r.SourceList != "" }) {
+		return readValues(e)
+	}
+
+	abridged := slices.Clone(e.Reads)
+	for i, r := range abridged {
+		if r.SourceList != "" {
+			abridged[i].Sources = nil
+		}
+	}
+	key, _ := json.Marshal(abridged) // they were read from JSON
+	key = append(key, e.Source...)
+	if values, known := c.byReads[string(key)]; known {
+		return values
+	}
+
+	if c.byReads == nil || c.bytes > maxReadValuesBytes {
+		*c = readValuesCache{byReads: map[string][]schema.Value{}}
+	}
+	values := readValues(e)
+	c.byReads[string(key)] = values
+	for _, v := range values {
+		c.bytes += len(v.S)
+	}
+	return values
 }
 
 // readValues returns sources, column_names, masked_columns and table_reads.
@@ -129,7 +172,11 @@ func readValues(e *audit.Entry) []schema.Value {
 
 	var byTable []byte
 	if len(e.Reads) > 0 {
-		byTable, _ = json.Marshal(e.Reads) // they were read from JSON
+		reads := slices.Clone(e.Reads)
+		for i := range reads {
+			reads[i].SourceList = ""
+		}
+		byTable, _ = json.Marshal(reads) // they were read from JSON
 	}
 	list := func(texts []string) schema.Value { return textOrNull(strings.Join(texts, ",")) }
 	return []schema.Value{list(e.Sources()), list(columns), list(masked), textOrNull(string(byTable))}

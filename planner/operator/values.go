@@ -72,6 +72,10 @@ func (v *valuesOp) Next(context.Context) (*batch.Batch, error) {
 
 	b := &batch.Batch{Len: len(rows)}
 	for i, t := range v.node.Types {
+		if v.node.Feed != nil && hasLongTexts(rows, i) {
+			b.Cols = append(b.Cols, dictionaryOfTexts(t, rows, i))
+			continue
+		}
 		col := batch.NewBuilder(t, len(rows))
 		for _, row := range rows {
 			col.Value(row[i])
@@ -80,6 +84,44 @@ func (v *valuesOp) Next(context.Context) (*batch.Batch, error) {
 	}
 	v.stats.CountOutput(b)
 	return b, nil
+}
+
+// longTextBytes is the average length from which a feed's texts get a dictionary. The audit log repeats a list of 2,000
+// hospitals in most rows, which is then copied and searched once for each batch.
+const longTextBytes = 256
+
+func hasLongTexts(rows [][]schema.Value, column int) bool {
+	bytes := 0
+	for _, row := range rows {
+		if !row[column].Null {
+			bytes += len(row[column].S)
+		}
+	}
+	return bytes >= longTextBytes*len(rows)
+}
+
+// dictionaryOfTexts encodes a column that has at least one text.
+func dictionaryOfTexts(t schema.Type, rows [][]schema.Value, column int) *batch.Vector {
+	v := &batch.Vector{Type: t, Enc: batch.Dict, Len: len(rows), Codes: make([]int32, len(rows))}
+	entries, codes := batch.NewBuilder(t, 0), map[string]int32{}
+	valid := make([]byte, len(rows))
+	for i, row := range rows {
+		text := row[column]
+		if text.Null {
+			v.Valid = valid
+			continue
+		}
+
+		code, known := codes[text.S]
+		if !known {
+			code = int32(len(codes))
+			codes[text.S] = code
+			entries.Value(text)
+		}
+		v.Codes[i], valid[i] = code, 1
+	}
+	v.Dict = &batch.Dictionary{Values: entries.Finish()}
+	return v
 }
 
 // maxFeedBytes bounds the text in one batch from a feed, whose rows may be wide.

@@ -13,7 +13,8 @@
 // list of files. A restored backup continues the chains of the newest state.
 //
 // Besides who did what, an [Entry] says what was [Read], or has a [Rule] before and after a change. A hash covers the
-// bytes of its line, so releases verify each other's entries whatever members those have.
+// bytes of its line, so releases verify each other's entries whatever members those have. Entries share long lists
+// of sources; see source_lists.go.
 //
 // A nil *Log records nothing, and neither does a nil *Action.
 package audit

@@ -16,6 +16,9 @@ type Read struct {
 	Columns []string `json:"columns,omitempty"`
 	Masked  []string `json:"masked,omitempty"` // those of Columns of which it saw no value in clear
 	Sources []string `json:"sources,omitempty"`
+
+	// SourceList is the hash of Sources if the log shares them among entries, which must then not modify them.
+	SourceList string `json:"source_list,omitempty"`
 }
 
 // Sources lists the sources whose data the entry concerns.
@@ -42,7 +45,7 @@ func clipReads(reads []Read) []Read {
 		}
 		reads = slices.Clone(reads)
 		for i, r := range reads {
-			reads[i] = Read{r.Table, clip(r.Columns), clip(r.Masked), clip(r.Sources)}
+			reads[i] = Read{Table: r.Table, Columns: clip(r.Columns), Masked: clip(r.Masked), Sources: clip(r.Sources)}
 		}
 	}
 	return reads

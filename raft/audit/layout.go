@@ -24,6 +24,8 @@ type position struct {
 
 	Latest   time.Time `json:"latest,omitzero"` // no entry so far is later
 	Commands uint64    `json:"commands"`        // that wrote the record; see groupcommit.Batch
+
+	SpanBytes int64 `json:"span_bytes,omitempty"` // at the head: of the open span, to which the next entries may refer
 }
 
 // chain is the part of one node's log that a catalog snapshot holds.

@@ -45,6 +45,8 @@ type Log struct {
 	commits   *groupcommit.Member
 	ownWriter *groupcommit.Writer // nil if the Config has one
 
+	span span // only the writer's goroutine uses it
+
 	reconciled atomic.Pointer[reconciledState] // the latest in which the log had every rule
 
 	stop    context.CancelFunc

@@ -205,7 +205,9 @@ func TestVerifyFindsTampering(t *testing.T) {
 		}
 
 		c.check(object.Each(ctx, c.mirror, filePrefix, func(file object.Info) error {
-			text, err := l.readFile(ctx, "n1", file.Key)
+			packed, err := l.fetchFile(ctx, "n1", file.Key)
+			c.check(err)
+			text, err := unpackFile("n1", file.Key, packed)
 			c.check(err)
 			for _, forged := range forgeries(text) {
 				c.check(l.upload(ctx, file.Key, []byte(forged)))

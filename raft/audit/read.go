@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/assaydb/assay/storage/errs"
@@ -15,7 +16,7 @@ import (
 )
 
 const (
-	maxFileBytes = 16 << 20 // far more than a sealed file holds
+	maxFileBytes = 16 << 20 // more than a sealed file holds
 	codeBroken   = "audit-broken"
 )
 
@@ -55,8 +56,8 @@ func (v *View) Count() (kept, dropped int64) {
 // ErrSkipNode is returned by the function of Each to skip the earlier entries of that node.
 var ErrSkipNode = errors.New("skip this node's earlier entries")
 
-// Each calls fn for each node's entries, newest first, and fails where a chain is broken. It holds one file in memory
-// at a time, and skips the files whose entries are all older than since.
+// Each calls fn for each node's entries, newest first, and fails where a chain is broken. It reads a bounded number of
+// files ahead, and skips the files whose entries are all older than since.
 func (v *View) Each(ctx context.Context, since time.Time, fn func(*Entry) error) error {
 	for _, c := range v.chains {
 		if err := v.log.walk(ctx, c, since, fn); err != nil && !errors.Is(err, ErrSkipNode) {
@@ -67,15 +68,10 @@ func (v *View) Each(ctx context.Context, since time.Time, fn func(*Entry) error)
 }
 
 func (l *Log) walk(ctx context.Context, c chain, since time.Time, fn func(*Entry) error) error {
-	var bodies []string
-	for _, body := range c.records.Prefix(c.entryPrefix()) {
-		bodies = append(bodies, body)
-	}
-
 	head, _ := c.head()
-	w := walker{node: c.node, next: head, visit: fn}
-	for _, body := range slices.Backward(bodies) {
-		if err := w.read(body, "the catalog"); err != nil {
+	w := walker{node: c.node, next: head, visit: fn, held: heldEntries{lacking: map[string][]*Read{}}}
+	for _, s := range slices.Backward(slices.Collect(c.spans)) {
+		if err := w.read(decodeSpans(s.lines()), "the catalog"); err != nil {
 			return err
 		}
 	}
@@ -85,9 +81,14 @@ func (l *Log) walk(ctx context.Context, c chain, since time.Time, fn func(*Entry
 		return errBroken(c.node, "entry %d is missing from the catalog", max(w.next.Seq, sealed.Seq))
 	}
 
-	for w.next.Seq > sealed.Dropped && !w.next.Latest.Before(since) {
+	files := l.newFileReader(ctx, c.node)
+	defer files.close()
+	for w.next.Seq > sealed.Dropped {
+		if w.next.Latest.Before(since) && len(w.held.entries) == 0 {
+			break
+		}
 		key := c.fileKey(w.next)
-		lines, err := l.readFile(ctx, c.node, key)
+		lines, err := files.read(key)
 		if err != nil {
 			return err
 		}
@@ -95,7 +96,7 @@ func (l *Log) walk(ctx context.Context, c chain, since time.Time, fn func(*Entry
 			return err
 		}
 	}
-	return nil
+	return w.visitAll(w.held.release())
 }
 
 // walker checks a chain from its end.
@@ -103,12 +104,21 @@ type walker struct {
 	node  string
 	next  position // of the entry that it expects
 	visit func(*Entry) error
+	held  heldEntries
 }
 
-func (w *walker) read(lines, place string) error {
-	for lines != "" {
-		start := lastLineStart(lines)
-		e, intact := decode(lines[start:])
+func (w *walker) visitAll(entries []*Entry) error {
+	for _, e := range entries {
+		if err := w.visit(e); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (w *walker) read(lines []decodedLine, place string) error {
+	for i := range slices.Backward(lines) {
+		e, intact := &lines[i].Entry, lines[i].intact
 		switch {
 		case intact && e.Seq != w.next.Seq:
 			return errBroken(w.node, "entry %d was removed or moved: %s has entry %d in its place",
@@ -117,18 +127,18 @@ func (w *walker) read(lines, place string) error {
 			return errBroken(w.node, "entry %d in %s was changed", w.next.Seq, place)
 		}
 
-		lines, w.next = lines[:start], position{Seq: e.Seq - 1, Hash: e.Prev, Latest: e.Time}
+		w.next = position{Seq: e.Seq - 1, Hash: e.Prev, Latest: e.Time}
 		if e.Latest.After(e.Time) {
 			w.next.Latest = e.Latest
 		}
-		if err := w.visit(&e); err != nil {
+		if err := w.visitAll(w.held.add(e)); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (l *Log) readFile(ctx context.Context, node, key string) (string, error) {
+func (l *Log) fetchFile(ctx context.Context, node, key string) ([]byte, error) {
 	for _, store := range []object.Store{l.cfg.Restored, l.cfg.Mirror} {
 		if store == nil {
 			continue
@@ -137,20 +147,23 @@ func (l *Log) readFile(ctx context.Context, node, key string) (string, error) {
 		if errs.Is(err, errs.NotFound) {
 			continue
 		} else if err != nil {
-			return "", fmt.Errorf("read the audit log from the mirror: %w", err)
+			return nil, fmt.Errorf("read the audit log from the mirror: %w", err)
 		}
-
-		var lines []byte
-		r, err := gzip.NewReader(bytes.NewReader(packed))
-		if err == nil {
-			lines, err = io.ReadAll(io.LimitReader(r, maxFileBytes))
-		}
-		if err != nil || len(lines) == 0 {
-			return "", errBroken(node, "%s is damaged or truncated", key)
-		}
-		return string(lines), nil
+		return packed, nil
 	}
-	return "", errBroken(node, "entries were removed: the mirror has no %s", key)
+	return nil, errBroken(node, "entries were removed: the mirror has no %s", key)
+}
+
+func unpackFile(node, key string, packed []byte) (string, error) {
+	var lines strings.Builder
+	r, err := gzip.NewReader(bytes.NewReader(packed))
+	if err == nil {
+		_, err = io.Copy(&lines, io.LimitReader(r, maxFileBytes))
+	}
+	if err != nil || lines.Len() == 0 {
+		return "", errBroken(node, "%s is damaged or truncated", key)
+	}
+	return lines.String(), nil
 }
 
 func download(ctx context.Context, store object.Store, key string) ([]byte, error) {

@@ -18,6 +18,11 @@ import (
 const (
 	keptWithoutMirror = 32  // older entries are discarded
 	maxBacklog        = 128 // nothing more is written
+
+	// Every node holds all chains, so an outage of the mirror must not add 128 files for each of 100 nodes. Once all
+	// have maxClusterBacklog together, which lasts a week at 100,000 queries a day, each has room only for minBacklog.
+	maxClusterBacklog = 1024
+	minBacklog        = maxSpanFiles + 2 // more than can wait for a span to end
 )
 
 const (
@@ -25,15 +30,21 @@ const (
 	sealTimeout = time.Minute
 )
 
-func (l *Log) backlogged() bool {
-	c := chainOf(l.cfg.Catalog.Snapshot(), l.cfg.Node)
-	head, _ := c.head()
-	return l.isFull(c, head)
-}
+func (l *Log) backlogged() bool { return l.fill(chainOf(l.cfg.Catalog.Snapshot(), l.cfg.Node)) >= 1 }
 
-func (l *Log) isFull(c chain, head position) bool {
-	sealed, _ := c.sealed()
-	return head.Bytes-sealed.Bytes >= maxBacklog*l.cfg.FileBytes
+// fill returns the share of its room in the catalog that a chain takes.
+func (l *Log) fill(c chain) float64 {
+	inFiles := func(c chain) float64 { return float64(c.unsealedBytes()) / float64(l.cfg.FileBytes) }
+	own := inFiles(c)
+	if l.cfg.Mirror == nil || own < minBacklog {
+		return own / maxBacklog
+	}
+
+	var total float64
+	for name := range c.records.Prefix("head/") {
+		total += inFiles(chain{strings.TrimPrefix(name, "head/"), c.records})
+	}
+	return max(own/maxBacklog, total/maxClusterBacklog)
 }
 
 // Backlog returns how many of this node's entries await their commit, and the share of its room in the catalog that
@@ -42,8 +53,7 @@ func (l *Log) Backlog() (queued int, fill float64) {
 	if l == nil {
 		return 0, 0
 	}
-	unsealed := chainOf(l.cfg.Catalog.Snapshot(), l.cfg.Node).unsealedBytes()
-	return l.queue.len(), float64(unsealed) / float64(maxBacklog*l.cfg.FileBytes)
+	return l.queue.len(), l.fill(chainOf(l.cfg.Catalog.Snapshot(), l.cfg.Node))
 }
 
 func (l *Log) runSealer(ctx context.Context) {
@@ -79,7 +89,7 @@ func (l *Log) seal(ctx context.Context) (failed error) {
 	}
 
 	for _, c := range chainsOf(l.cfg.Catalog.Snapshot()) {
-		for ; c.unsealedBytes() >= keep; c = chainOf(l.cfg.Catalog.Snapshot(), c.node) {
+		for ; c.hasFileToSeal(keep, l.cfg.FileBytes); c = chainOf(l.cfg.Catalog.Snapshot(), c.node) {
 			if err := l.sealFile(ctx, c); err != nil {
 				failed = errors.Join(failed, err)
 				break
@@ -87,6 +97,14 @@ func (l *Log) seal(ctx context.Context) (failed error) {
 		}
 	}
 	return failed
+}
+
+// hasFileToSeal reports whether a chain has at least keep bytes in the catalog, of which a file's worth precede the
+// span that is still being written.
+func (c chain) hasFileToSeal(keep, fileBytes int64) bool {
+	head, _ := c.head()
+	unsealed := c.unsealedBytes()
+	return unsealed >= keep && unsealed-head.SpanBytes >= fileBytes
 }
 
 // sealFile seals the oldest entries. Where a file ends depends only on the chain, so a retry or a second leader writes
@@ -100,16 +118,21 @@ func (l *Log) sealFile(ctx context.Context, c chain) error {
 	var lines bytes.Buffer
 	var last Entry
 	var intact bool
-	for name, body := range c.records.Prefix(c.entryPrefix()) {
+	for s := range c.spans {
+		body := s.lines()
 		lines.WriteString(body)
-		cmd.Put = append(cmd.Put, record(name, ""))
+		for _, name := range s.names {
+			cmd.Put = append(cmd.Put, record(name, ""))
+		}
 		if int64(lines.Len()) >= l.cfg.FileBytes {
 			if last, intact = decode(body[lastLineStart(body):]); intact {
 				break
 			}
 		}
 	}
-	if !intact {
+	head, _ := c.head()
+	endsInOpenSpan := head.SpanBytes > 0 && last.Seq == head.Seq
+	if !intact || endsInOpenSpan {
 		return errBroken(c.node, "entries after %d are missing or damaged", end.Seq)
 	}
 

@@ -34,7 +34,10 @@ type batch struct {
 	log      *Log
 	entries  []Entry
 	proposed position // the head after the latest attempt
+	span     span     // at that head
 	attempts int
+
+	sharesLists bool // decided once, so that all attempts lead to the same hash
 }
 
 func (l *Log) nextBatch() groupcommit.Batch {
@@ -45,17 +48,18 @@ func (l *Log) nextBatch() groupcommit.Batch {
 	if more {
 		l.commits.Flush()
 	}
-	return &batch{log: l, entries: g.entries}
+	sharesLists := l.cfg.Catalog.Snapshot().Has(catalog.CapAuditSourceLists)
+	return &batch{log: l, entries: g.entries, sharesLists: sharesLists}
 }
 
 func (b *batch) AppendTo(cmd *catalog.WriteRecords, snap *catalog.Snapshot, first bool) error {
 	c := chainOf(snap, b.log.cfg.Node)
 	head, stored := c.head()
-	if b.log.isFull(c, head) {
+	if b.log.fill(c) >= 1 {
 		return b.log.errUnavailable()
 	}
 
-	b.proposed = c.extend(cmd, head, b.entries)
+	b.proposed = b.extend(cmd, c, head)
 	if first {
 		b.proposed.Commands++
 	}
@@ -72,6 +76,7 @@ func (b *batch) IsIn(snap *catalog.Snapshot) bool {
 func (b *batch) Attempted(err error) {
 	b.attempts++
 	if err == nil {
+		b.log.span = b.span
 		b.log.queue.finish()
 	} else if b.attempts == 2 {
 		b.log.cfg.Logger.Warn("the audit log cannot be written; retrying", "error", err)
@@ -79,9 +84,14 @@ func (b *batch) Attempted(err error) {
 }
 
 // extend adds the records of entries that follow head to a command, and returns the new head.
-func (c chain) extend(cmd *catalog.WriteRecords, head position, entries []Entry) position {
-	for len(entries) > 0 {
+func (b *batch) extend(cmd *catalog.WriteRecords, c chain, head position) position {
+	b.span = b.log.span.resumedAt(head)
+	for entries := b.entries; len(entries) > 0; {
 		name := fmt.Sprintf("%s%016d", c.entryPrefix(), head.Seq+1)
+		if b.span.isOpen() {
+			name += continuesSpan
+		}
+
 		var lines strings.Builder
 		for ; len(entries) > 0 && lines.Len() < recordBytes; entries = entries[1:] {
 			e := entries[0]
@@ -92,12 +102,21 @@ func (c chain) extend(cmd *catalog.WriteRecords, head position, entries []Entry)
 				head.Latest = e.Time
 			}
 
+			var hasNewList bool
+			if b.sharesLists {
+				e.Reads, hasNewList = b.span.share(e.Reads)
+			}
 			line, hash := e.encode()
+			b.span.countLine(line, hasNewList)
 			lines.WriteString(line)
 			appendLoggedRule(cmd, &e)
 			head.Seq, head.Hash, head.Bytes = e.Seq, hash, head.Bytes+int64(len(line))
 		}
 		cmd.Put = append(cmd.Put, record(name, lines.String()))
+		b.span.endRecord(b.log.cfg.FileBytes)
 	}
+
+	b.span.headHash = head.Hash
+	head.SpanBytes = b.span.bytes
 	return head
 }

@@ -127,6 +127,12 @@ const (
 	CapDrillRecords = Capability(LevelKinds)
 )
 
+// The capabilities of LevelFive.
+const (
+	// CapAuditSourceLists allows audit entries that refer to an earlier entry's list of sources.
+	CapAuditSourceLists = Capability(LevelFive)
+)
+
 // Level returns the lowest level that has the capability.
 func (c Capability) Level() Level { return Level(c) }
 

@@ -19,7 +19,7 @@ import (
 type deleter struct {
 	mu      sync.Mutex
 	queued  map[string]time.Time // by key: when the object was written
-	running map[string]time.Time
+	running map[string]bool
 	awaited bool  // a pass has planned around a running deletion
 	err     error // of the last batch
 	wake    chan struct{}
@@ -37,23 +37,28 @@ func (q *deleter) reclaim(key string) bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	delete(q.queued, key)
-	_, running := q.running[key]
+	running := q.running[key]
 	q.awaited = q.awaited || running
 	return !running
 }
 
 // beginBatch returns the keys to delete next. They stay queued until finishBatch, so that failed ones are retried.
-func (q *deleter) beginBatch() map[string]time.Time {
+// From here on the inventory does not count them as copies.
+func (q *deleter) beginBatch(inv *inventory) []string {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	q.running = map[string]time.Time{}
+	q.running = map[string]bool{}
 	for key, written := range q.queued {
-		q.running[key] = written
+		if !inv.invalidateUnchanged(key, written) {
+			delete(q.queued, key)
+			continue
+		}
+		q.running[key] = true
 		if len(q.running) == object.MaxBatchKeys {
 			break
 		}
 	}
-	return maps.Clone(q.running)
+	return slices.Sorted(maps.Keys(q.running))
 }
 
 // finishBatch reports whether a pass waits for the batch.
@@ -91,15 +96,15 @@ func (q *deleter) backlog() (objects int, _ error) {
 func (m *Mirror) runDeletions(ctx context.Context) {
 	m.runUpkeep(ctx, m.deleter.wake, func() error {
 		for ctx.Err() == nil {
-			batch := m.deleter.beginBatch()
-			if len(batch) == 0 {
+			if left, _ := m.deleter.backlog(); left == 0 {
 				break
 			}
-			failed, err := m.deleteExpired(ctx, maps.Clone(batch))
+			batch := m.deleter.beginBatch(m.currentInventory())
+			failed, err := m.deleteExpired(ctx, batch)
 			if m.deleter.finishBatch(failed, err) {
 				m.scheduleRetry()
 			}
-			if len(failed) == len(batch) { // a few locked objects must not slow the others down
+			if err != nil && len(failed) == len(batch) { // a few locked objects must not slow the others down
 				return err
 			}
 			m.notify() // a pass publishes the progress
@@ -108,17 +113,13 @@ func (m *Mirror) runDeletions(ctx context.Context) {
 	})
 }
 
-// deleteExpired skips the objects that were written again since they were queued. It modifies batch.
-func (m *Mirror) deleteExpired(ctx context.Context, batch map[string]time.Time) (failed []string, err error) {
+func (m *Mirror) deleteExpired(ctx context.Context, keys []string) (failed []string, err error) {
+	failed, err = m.deleteFenced(ctx, keys)
 	inv := m.currentInventory()
-	maps.DeleteFunc(batch, func(key string, written time.Time) bool { return !inv.invalidateUnchanged(key, written) })
-
-	failed, err = m.deleteFenced(ctx, slices.Sorted(maps.Keys(batch)))
-	for _, key := range failed {
-		delete(batch, key)
-	}
-	for key := range batch {
-		inv.remove(key)
+	for _, key := range keys {
+		if !slices.Contains(failed, key) {
+			inv.remove(key)
+		}
 	}
 	return failed, err
 }

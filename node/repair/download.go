@@ -19,7 +19,7 @@ import (
 const downloadTries = 3
 
 // failoverTimeout is how long a peer may be silent before the next source is tried. The kernel of a hung process still
-// accepts connections, so no error would arrive. Holders and the mirror come first, so more nodes add no waits.
+// accepts connections, so no error would arrive. A silent peer is remembered, so it costs this once in stallPenalty.
 const failoverTimeout = 500 * time.Millisecond
 
 // download copies a peer's file to w, resuming after broken connections. It never switches peers, so a checksum

@@ -1,11 +1,15 @@
 package repair_test
 
 import (
+	"context"
 	"io"
+	"sync/atomic"
 	"testing"
 	"time"
 
+	"github.com/assaydb/assay/node/repair"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/schema"
 )
 
 // Times in these tests are simulated.
@@ -43,6 +47,47 @@ func TestFileIsLostOnlyIfEveryPeerResponds(t *testing.T) {
 		w.nodes["n2"].halt(false)
 		if err := n.repair.Fetch(t.Context(), f.segment(), io.Discard); !errs.Is(err, errs.Unavailable) {
 			t.Errorf("with a peer down: %v", err)
+		}
+	})
+}
+
+// silentMirror never responds.
+type silentMirror struct{ calls atomic.Int64 }
+
+func (m *silentMirror) Fetch(ctx context.Context, _ *schema.Segment, _ io.Writer) error {
+	m.calls.Add(1)
+	<-ctx.Done()
+	return ctx.Err()
+}
+
+func (m *silentMirror) FetchFile(ctx context.Context, _ uint32, _ schema.ID, _ string, w io.Writer) error {
+	return m.Fetch(ctx, nil, w)
+}
+
+// After a load with ack=local, the holders look for its files before the loading node has reported them.
+func TestSilentMirrorHoldsUpNoFetch(t *testing.T) {
+	mirror := &silentMirror{}
+	inWorld(t, 3, 0, nil, func(t *testing.T, w *world) {
+		w.config = func(c *repair.Config) { c.Mirror = mirror }
+		for _, n := range w.nodes {
+			n.halt(false)
+			n.start()
+		}
+
+		for _, hangsBriefly := range []bool{false, true} {
+			time.Sleep(time.Minute)
+			loader := w.nodes["n3"]
+			w.do(func() { loader.paused = hangsBriefly })
+			if err := w.load(loader, 20, false); err != nil {
+				t.Fatal(err)
+			}
+			time.Sleep(time.Second)
+			w.do(func() { loader.paused = false })
+
+			w.settle()
+			if asked := mirror.calls.Load() > 0; asked != hangsBriefly {
+				t.Errorf("the loading node hung: %t; the mirror was asked: %t", hangsBriefly, asked)
+			}
 		}
 	})
 }

@@ -6,6 +6,7 @@ import (
 	"iter"
 	"math/rand/v2"
 	"slices"
+	"time"
 
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/errs"
@@ -24,9 +25,11 @@ var (
 	_ storage.Fetcher      = source{}
 )
 
-// sources yields the responsive peers that appear to have a file, then the mirror, then all other peers, since gossip
-// and reports may be stale. A peer that is silent for failoverTimeout is passed over. If no other source has the file
-// and gossip still considers that peer alive, it comes up again as a last resort.
+// sources yields the responsive peers that appear to have a file, then the other responsive ones, since reports may be
+// stale, then the mirror, and then the rest. Asking 99 peers costs less than a miss in the mirror, which lists it.
+//
+// A source that stays silent is passed over. If no other has the file, it comes up again as a last resort, unless
+// gossip considers it dead.
 func (r *Repair) sources(c *storage.Replica) iter.Seq[source] {
 	return func(yield func(source) bool) {
 		rules, key, place := r.rules.Load(), c.Key(), c.PlacementKey()
@@ -46,9 +49,14 @@ func (r *Repair) sources(c *storage.Replica) iter.Seq[source] {
 		}
 
 		rand.Shuffle(len(likely), func(i, j int) { likely[i], likely[j] = likely[j], likely[i] })
-		if r.cfg.Mirror != nil {
+		switch {
+		case r.cfg.Mirror == nil:
+		case r.replicas.isCold(c): // no peer has a reason to have it
 			likely = append(likely, "")
+		default:
+			unlikely = append(unlikely, "")
 		}
+
 		var deferred []string
 		for _, node := range slices.Concat(likely, unlikely, slow, dead) {
 			if !yield(source{r, node, &deferred}) {
@@ -56,6 +64,8 @@ func (r *Repair) sources(c *storage.Replica) iter.Seq[source] {
 			}
 		}
 
+		// The mirror goes last. Gossip vouches for a slow peer, but nothing does for a silent store.
+		slices.SortStableFunc(deferred, func(a, b string) int { return boolToInt(a == "") - boolToInt(b == "") })
 		for _, node := range deferred {
 			if !yield(source{repair: r, node: node}) {
 				return
@@ -124,7 +134,9 @@ func (c *countingWriter) Write(p []byte) (int, error) {
 // Fetch writes a segment's bytes.
 func (s source) Fetch(ctx context.Context, seg *schema.Segment, w io.Writer) error {
 	if s.node == "" {
-		return s.repair.cfg.Mirror.Fetch(ctx, seg, w)
+		return s.fromMirror(ctx, w, func(ctx context.Context, w io.Writer) error {
+			return s.repair.cfg.Mirror.Fetch(ctx, seg, w)
+		})
 	}
 	c := storage.SegmentReplica(seg)
 	return s.download(ctx, &c, w)
@@ -133,9 +145,51 @@ func (s source) Fetch(ctx context.Context, seg *schema.Segment, w io.Writer) err
 // FetchFile writes a side file's bytes.
 func (s source) FetchFile(ctx context.Context, table uint32, delivery schema.ID, name string, w io.Writer) error {
 	if s.node == "" {
-		return s.repair.cfg.Mirror.FetchFile(ctx, table, delivery, name, w)
+		return s.fromMirror(ctx, w, func(ctx context.Context, w io.Writer) error {
+			return s.repair.cfg.Mirror.FetchFile(ctx, table, delivery, name, w)
+		})
 	}
 	return s.download(ctx, &storage.Replica{Table: table, Delivery: delivery, File: name}, w)
+}
+
+// mirrorFailoverTimeout is how long the mirror may take to begin a file while some peers have yet to answer. It allows
+// for looking under several keys. The store's own retries would take half an hour to give up.
+const mirrorFailoverTimeout = 3 * time.Second
+
+// fromMirror runs a fetch from the mirror, and defers it like that from a silent peer if it does not begin in time.
+func (s source) fromMirror(ctx context.Context, w io.Writer, fetch func(context.Context, io.Writer) error) error {
+	if s.deferred == nil {
+		return fetch(ctx, w)
+	}
+
+	attempt, cancel := context.WithCancel(ctx)
+	defer cancel()
+	out := &firstByteWriter{w: w, late: time.AfterFunc(mirrorFailoverTimeout, cancel)}
+	defer out.late.Stop()
+
+	err := fetch(attempt, out)
+	wasLate := !out.begun && !out.late.Stop()
+	if err == nil || !wasLate {
+		return err
+	}
+	*s.deferred = append(*s.deferred, s.node)
+	return errs.New(errs.NotFound, "deferred", "%s will be tried last: it does not respond", s)
+}
+
+// firstByteWriter stops a timer at its first write. If the timer has fired by then, it writes nothing.
+type firstByteWriter struct {
+	w     io.Writer
+	late  *time.Timer
+	begun bool
+}
+
+// Write implements io.Writer.
+func (w *firstByteWriter) Write(p []byte) (int, error) {
+	if !w.begun && !w.late.Stop() {
+		return 0, context.Canceled
+	}
+	w.begun = true
+	return w.w.Write(p)
 }
 
 // String names the source in messages.

@@ -316,6 +316,7 @@ func (n *Node) openEngine(context.Context) error {
 	n.grant = operator.NewGrant(n.memoryLimit() / 2)
 	env := operator.Env{
 		Storage: n.store, Memory: n.grant, TempDir: n.path(spillDir), Parallelism: threads, Logger: log,
+		DiskReserve: n.reserve,
 	}
 	n.usage = usage.Open(n.settings.NodeID, n.catalog, n.commits)
 	n.engine = planner.New(planner.Config{

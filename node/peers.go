@@ -72,7 +72,7 @@ func (n *Node) openPeers(ctx context.Context) (err error) {
 	p.port, err = peer.Listen(peer.Config{
 		Listen: n.settings.Peer, Advertise: advertise, Identity: p.identity, Logger: n.log.With("part", "peer"),
 		Known: p.accepts, Vouches: p.isMember,
-		Members: p.otherMembers, Address: p.address,
+		Members: p.otherMembers, Address: p.address, RaftPath: raftPath,
 	})
 	if err != nil {
 		return err

@@ -84,20 +84,12 @@ func (n *Network) handshake(raw net.Conn) (*conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	if n.open.Add(1) > int64(n.cfg.Limits.Connections) {
-		n.open.Add(-1)
-		return nil, errs.New(errs.Busy, "too-many-connections", "%d connections are open already, which is the limit",
-			n.cfg.Limits.Connections)
-	}
 
 	r := n.remote(node)
 	c := n.newConn(t, raw, r)
-	c.overLimit = r.open.Add(1) > int64(n.cfg.Limits.PerNode)
-	unwatch := c.onClose
-	c.onClose = func() {
-		unwatch()
-		r.open.Add(-1)
-		n.open.Add(-1)
+	if err := n.countConnection(c, r); err != nil {
+		c.Close()
+		return nil, err
 	}
 	return c, nil
 }
@@ -112,7 +104,11 @@ func (n *Network) newConn(t *tls.Conn, raw net.Conn, r *remote) *conn {
 // route passes c to Raft or to the HTTP server, depending on its first bytes.
 func (n *Network) route(c *conn) error {
 	// A client may dial before it has a request, so the idle timeout applies here.
-	if err := c.SetReadDeadline(time.Now().Add(n.cfg.Limits.Idle)); err != nil {
+	wait := n.cfg.Limits.Idle
+	if c.overLimit != nil {
+		wait = n.cfg.Limits.Handshake
+	}
+	if err := c.SetReadDeadline(time.Now().Add(wait)); err != nil {
 		return err
 	}
 
@@ -121,9 +117,6 @@ func (n *Network) route(c *conn) error {
 		return err
 	}
 	if string(first[:]) == preface {
-		if c.overLimit {
-			return errors.New("it has too many connections")
-		}
 		return n.raft.admit(c)
 	}
 

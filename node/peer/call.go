@@ -14,6 +14,8 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 )
 
+// maxIdleConns covers the leases and fragments of 16 queries; beyond it a call only pays for a handshake. The other
+// values concern one connection, whatever the size of the cluster.
 const (
 	dialTimeout  = 5 * time.Second
 	maxIdleConns = 64               // per node

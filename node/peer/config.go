@@ -26,12 +26,20 @@ type Config struct {
 	// Address returns a node's peer address, from the catalog or, before it has joined, from gossip.
 	Address func(node string) (string, bool)
 
+	// RaftPath is the prefix of Raft's own calls, such as forwarded commands. Like its streams, they are exempt from
+	// the limits on connections.
+	RaftPath string
+
 	Limits Limits
 }
 
 // Limits bounds the resources that peers can consume. Zero selects the default, given in parentheses.
+//
+// What one node opens to another depends on its concurrent queries, not on their size or on the number of nodes: each
+// takes a lease, and two fragments for each running stage. PerNode is ten times what 16 queries need. Handshakes lets
+// each of 100 nodes dial ten connections at the same moment.
 type Limits struct {
-	Connections int           // inbound, in total (4096)
+	Connections int           // inbound, in total (4096, and 128 for each member)
 	PerNode     int           // inbound, per node (512); the excess gets a Busy error
 	Handshakes  int           // concurrent handshakes (1024); the excess waits in the listen backlog
 	Handshake   time.Duration // timeout for TLS and for a request header (10 s)
@@ -43,7 +51,7 @@ func (l *Limits) setDefaults() {
 	for _, n := range []struct {
 		at       *int
 		fallback int
-	}{{&l.Connections, 4096}, {&l.PerNode, 512}, {&l.Handshakes, 1024}} {
+	}{{&l.PerNode, 512}, {&l.Handshakes, 1024}} {
 		if *n.at == 0 {
 			*n.at = n.fallback
 		}

@@ -18,7 +18,7 @@ type conn struct {
 	count      *counters
 	peeked     []byte      // consumed by route, replayed by Read
 	readClosed atomic.Bool // an unread body remains, so no more requests are read
-	overLimit  bool        // exceeds Limits.PerNode: gets an error and is closed
+	overLimit  error       // set if it exceeds a limit on connections; it then serves only Raft
 	reset      bool        // Close discards unsent data
 	onClose    func()
 	once       sync.Once

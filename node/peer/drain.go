@@ -6,6 +6,7 @@ import (
 	"time"
 )
 
+// These bound the work for one request. Exceeding them only costs its connection.
 const (
 	drainTimeout  = 50 * time.Millisecond // the caller may await the response before sending more
 	maxDrainBytes = 256 << 10

@@ -9,7 +9,8 @@ import (
 	"time"
 )
 
-// pollInterval bounds the delay in noticing a lost connection.
+// pollInterval bounds the delay in noticing a lost connection. A poll makes one system call for each connection, so
+// at a microsecond each the 17,000 that 100 nodes may open take 2% of a core.
 const pollInterval = time.Second
 
 // monitor detects failures that reads and writes would report late or never: a peer that closed the connection behind

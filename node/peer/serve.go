@@ -14,6 +14,7 @@ import (
 // HandlerFunc serves a call from another node. See the package documentation for error handling.
 type HandlerFunc = func(w http.ResponseWriter, r *http.Request) error
 
+// maxHeaderBytes does not grow with the cluster: lists travel in bodies, or in batches of a few KB.
 const maxHeaderBytes = 64 << 10
 
 type callerKey struct{}
@@ -71,7 +72,7 @@ func (n *Network) serve(w http.ResponseWriter, r *http.Request) {
 	if err := http.NewResponseController(w).EnableFullDuplex(); err != nil {
 		n.log.Error("BUG: the connection does not support full duplex", "error", err)
 	}
-	if c.overLimit || time.Since(c.created) > n.cfg.Limits.Age {
+	if c.overLimit != nil || time.Since(c.created) > n.cfg.Limits.Age {
 		w.Header().Set("Connection", "close")
 	}
 	ctx, cancel := context.WithCancel(r.Context())
@@ -122,10 +123,8 @@ func (n *Network) dispatch(a *invocation, r *http.Request, c *conn) {
 		}
 	}()
 
-	if c.overLimit {
-		a.err = errs.New(errs.Busy, "too-many-connections",
-			"node %s has %d connections open to node %s, which is the limit",
-			c.node, n.cfg.Limits.PerNode, n.cfg.Identity.Node())
+	if c.overLimit != nil && !n.isRaftCall(r) {
+		a.err = c.overLimit
 		return
 	}
 	if _, pattern := n.mux.Handler(r); pattern != "" {

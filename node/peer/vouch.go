@@ -10,6 +10,8 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 )
 
+// All members are asked at once, and only about a node that the catalog lacks. Among 100 nodes, one such node causes at
+// most 50 lookups a second on each member.
 const (
 	vouchPath    = "/peer/known"
 	vouchTimeout = 3 * time.Second

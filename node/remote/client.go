@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"strconv"
 	"time"
 
 	"github.com/assaydb/assay/planner/fragment"
@@ -24,7 +25,8 @@ type Caller interface {
 	Call(ctx context.Context, node string, r *http.Request) (*http.Response, error)
 }
 
-// A node sends heartbeats while it runs a fragment. The client gives up after defaultIdleTimeout of silence.
+// A node sends heartbeats while it runs a fragment. The client gives up after defaultIdleTimeout of silence. Neither
+// depends on how long the fragment takes.
 const (
 	heartbeatInterval  = time.Second
 	defaultIdleTimeout = 6 * heartbeatInterval
@@ -61,7 +63,15 @@ func (t transport) Run(ctx context.Context, f *fragment.Fragment) (operator.Stre
 	}
 
 	s := &stream{node: t.node, fields: f.Root.Fields(), idleTimeout: t.client.idleTimeout}
-	if err := t.client.open(ctx, s, http.MethodPost, "/fragments?warnings", body); err != nil {
+	path := "/fragments?warnings"
+	if !f.Lease.IsZero() {
+		s.leased = true
+		path += "&lease=" + f.Lease.String()
+		for _, stage := range f.Broadcasts {
+			path += "&broadcast=" + strconv.Itoa(stage)
+		}
+	}
+	if err := t.client.open(ctx, s, http.MethodPost, path, body); err != nil {
 		return nil, err
 	}
 
@@ -111,6 +121,7 @@ func (c *Client) open(ctx context.Context, s *stream, method, path string, body 
 type stream struct {
 	node      string
 	fields    []batch.Field
+	leased    bool // a lease keeps the exchange buffer alive, so the response ends
 	untagged  bool // bare frames without section tags
 	remaining int  // buffers after the current one
 
@@ -197,15 +208,17 @@ func (s *stream) readBatch(idle *time.Timer) (*batch.Batch, error) {
 	return s.frames.Next()
 }
 
+func (s *stream) classify(err error) error { return classify(s.ctx, s.node, err) }
+
 // classify marks transport errors as Unavailable, so that they are not blamed on the query.
-func (s *stream) classify(err error) error {
-	if s.ctx.Err() != nil {
-		return context.Cause(s.ctx)
+func classify(ctx context.Context, node string, err error) error {
+	if ctx.Err() != nil {
+		return context.Cause(ctx)
 	}
 	if errs.As(err) != nil {
 		return err
 	}
-	return errs.New(errs.Unavailable, "node-unreachable", "the connection to node %s broke: %w", s.node, err)
+	return errs.New(errs.Unavailable, "node-unreachable", "the connection to node %s broke: %w", node, err)
 }
 
 // Buffered returns the size of the exchange buffer left on the node.
@@ -216,8 +229,11 @@ func (s *stream) Stats() *operator.Stats { return s.summary.Stats }
 
 // Close aborts the connection, unless the response was fully read and pins no exchange buffer.
 func (s *stream) Close() error {
-	if s.eof && s.summary.Left.Rows == 0 && s.remaining == 0 {
+	pinsBuffer := s.summary.Left.Rows > 0 && !s.leased
+	if s.eof && !pinsBuffer && s.remaining == 0 {
+		idle := time.AfterFunc(s.idleTimeout, func() { s.cancel(nil) })
 		_, _ = io.Copy(io.Discard, s.in) // drain, so that the connection can be reused
+		idle.Stop()
 	}
 	s.cancel(errs.New(errs.Canceled, "canceled", "the query was closed"))
 	if s.body != nil {

@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"net/http"
 	"strconv"
+	"sync"
 	"time"
 
 	"github.com/assaydb/assay/planner/admission"
@@ -18,9 +19,13 @@ import (
 )
 
 // Limits bounds the work a node does for its peers. Zero selects the default.
+//
+// MaxFragments protects one node, whatever the cluster's size. MaxQueue has room for two fragments from each of 16
+// queries on 100 coordinators. A fragment that is refused goes to the other nodes that store its segments. The largest
+// fragment is a sort of a node's 70,000 segments, for each of which FragmentBytes leaves 7 KB.
 type Limits struct {
 	MaxFragments  int           // running at once; default 32
-	MaxQueue      int           // fragments awaiting admission; default 1024
+	MaxQueue      int           // fragments awaiting admission; default 4096
 	QueueWait     time.Duration // timeout for initial admission; default 10 s
 	FragmentBytes int64         // encoded size, including constant rows; default 512 MiB
 }
@@ -30,7 +35,7 @@ func (l Limits) withDefaults() Limits {
 		l.MaxFragments = 32
 	}
 	if l.MaxQueue <= 0 {
-		l.MaxQueue = 1024
+		l.MaxQueue = 4096
 	}
 	if l.QueueWait <= 0 {
 		l.QueueWait = 10 * time.Second
@@ -56,6 +61,7 @@ type Server struct {
 	limits Limits
 	queue  *admission.Queue
 	log    *slog.Logger
+	leases sync.Map // *heldLease by the text of its ID
 }
 
 // NewServer returns a Server.
@@ -68,7 +74,7 @@ func NewServer(c ServerConfig) *Server {
 		Running: l.MaxFragments, Waiting: l.MaxQueue, Wait: l.QueueWait,
 		Busy: func() error {
 			return admission.Refused("too-many-fragments",
-				"the limit of concurrent query fragments (%d) is reached on node %s (max_fragments)",
+				"the limit of concurrent query fragments (%d) is reached on node %s",
 				l.MaxFragments, c.Local.Node())
 		},
 	})}
@@ -78,6 +84,9 @@ func NewServer(c ServerConfig) *Server {
 func (s *Server) Register(handle func(pattern string, h func(w http.ResponseWriter, r *http.Request) error)) {
 	handle("POST /fragments", s.handleFragment)
 	handle("GET /kept/{id}", s.handleFetch)
+	handle("GET /leases/{id}", s.handleLease)
+	handle("DELETE /leases/{id}", s.handleEndLease)
+	handle("DELETE /leases/{id}/{resource}/{stage}", s.handleRelease)
 }
 
 // shortFragmentBytes is the largest scan that the admission queue treats as short.
@@ -94,6 +103,9 @@ func (s *Server) handleFragment(w http.ResponseWriter, r *http.Request) error {
 
 	f, err := fragment.Decode(body)
 	if err != nil {
+		return err
+	}
+	if err := readLeaseParameters(f, r.URL.Query()); err != nil {
 		return err
 	}
 
@@ -136,10 +148,11 @@ func (s *Server) handleFragment(w http.ResponseWriter, r *http.Request) error {
 			if k, ok := rows.(scatter.BufferedStream); ok {
 				end.Left = k.Buffered()
 			}
-			if err := out.writeSummary(end); err != nil || end.Left.Rows == 0 {
+			pinsBuffer := end.Left.Rows > 0 && f.Lease.IsZero()
+			if err := out.writeSummary(end); err != nil || !pinsBuffer {
 				return s.abortOnError(ctx, err)
 			}
-			<-ctx.Done() // the exchange buffer lives as long as the connection
+			<-ctx.Done() // without a lease, the exchange buffer lives as long as the connection
 			return nil
 		}
 

@@ -34,7 +34,7 @@ const (
 	sectionWarnings = 'W'
 )
 
-// maxSection bounds the JSON of a section.
+// maxSection bounds the JSON of a section. Statistics grow with the operators of a fragment, not with its segments.
 const maxSection = 16 << 20
 
 // summary is the payload of sectionDone.

@@ -24,6 +24,11 @@ type Fragment struct {
 	// BySource says that each task must scan whole sources, the same in all its scans. In the reader of a common
 	// subplan it says that a task reads the rows of its own sources.
 	BySource bool
+
+	// Lease names the state that the query's fragments share on a node. Broadcasts lists the input stages whose rows
+	// are the same for all tasks of this stage. Both are set at run time and sent beside the encoded fragment.
+	Lease      schema.ID
+	Broadcasts []int
 }
 
 // Distribution says where a fragment's rows go.

@@ -6,16 +6,18 @@ import (
 
 	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/diskspace"
 	"github.com/assaydb/assay/storage/scan"
 )
 
 // Env holds the node's resources that a fragment may use.
 type Env struct {
 	Storage     Scanner
-	Memory      *Grant // the query's memory grant; nil means unlimited
-	TempDir     string // parent of the query's spill directory; "" disables spilling
-	Parallelism int    // goroutines per pipeline; less than one means one
-	Now         int64  // the value of NOW(), in microseconds since 1970
+	Memory      *Grant             // the query's memory grant; nil means unlimited
+	TempDir     string             // parent of the query's spill directory; "" disables spilling
+	DiskReserve *diskspace.Reserve // free space that spill files leave alone; may be nil
+	Parallelism int                // goroutines per pipeline; less than one means one
+	Now         int64              // the value of NOW(), in microseconds since 1970
 	Logger      *slog.Logger
 	Debug       Debug
 

@@ -63,7 +63,7 @@ func NewRuntime(ctx context.Context, env Env, f *fragment.Fragment, inputs Input
 	}
 	r.ctx, r.cancel = context.WithCancelCause(ctx)
 	r.ExprEnv.Stop, r.ExprEnv.Warnings = r.Err, expr.WarningsOf(ctx)
-	r.Spill = spill.NewDir(env.TempDir, f.Query)
+	r.Spill = spill.NewDir(env.TempDir, f.Query, env.DiskReserve)
 	return r, nil
 }
 

@@ -18,14 +18,17 @@ func joinKind(k logical.JoinKind) fragment.JoinKind {
 // planNotIn uses a null-aware hash join if the operands are hashable, and otherwise tests every pair.
 func (b *builder) planNotIn(left, right subplan, on expr.Expr, width int) (subplan, error) {
 	if probe, _, rest := splitJoinKeys(on, width); len(probe) == 1 && rest == nil {
-		return b.hashJoin(fragment.NotInJoin, left, right, on, width), nil
+		return b.hashJoin(fragment.NotInJoin, left, right, right.rows, on, width), nil
 	}
 	open, err := expr.NewCall("is not false", on)
-	return b.hashJoin(fragment.AntiJoin, left, right, open, width), err
+	return b.hashJoin(fragment.AntiJoin, left, right, right.rows, open, width), err
 }
 
 // hashJoin broadcasts the build side to the nodes of the probe side, or shuffles both sides if they are large.
-func (b *builder) hashJoin(kind fragment.JoinKind, probe, build subplan, on expr.Expr, width int) subplan {
+// buildRows is the best estimate of the build side.
+func (b *builder) hashJoin(
+	kind fragment.JoinKind, probe, build subplan, buildRows int64, on expr.Expr, width int,
+) subplan {
 	j := &fragment.HashJoin{Kind: kind, Probe: probe.node}
 	j.ProbeKeys, j.BuildKeys, j.Cond = splitJoinKeys(on, width)
 	rows := probe.rows
@@ -41,9 +44,9 @@ func (b *builder) hashJoin(kind fragment.JoinKind, probe, build subplan, on expr
 	if b.joinBySource(j, probe, build, on, width) {
 		return subplan{node: j, distributed: true, rows: rows}
 	}
-	if shuffled, keys := b.shuffleKeys(j, probe, build); shuffled {
-		j.Probe = b.shuffle(probe, keys[0]).node
-		j.Build = b.shuffle(build, keys[1]).node
+	if probeKeys, buildKeys := b.shuffleKeys(j, probe, build, buildRows); probeKeys != nil {
+		j.Probe = b.shuffleBy(probe, probeKeys)
+		j.Build = b.shuffleBy(build, buildKeys)
 		j.Colocated = b.opts.Upgraded
 		return subplan{node: j, distributed: true, rows: rows}
 	}
@@ -76,42 +79,6 @@ func keyByProbeTests(j *fragment.HashJoin, width int) {
 		j.ProbeKeys, j.BuildKeys = []expr.Expr{passes}, []expr.Expr{&expr.Literal{Value: schema.BoolValue(true)}}
 		j.Cond = logical.And(rest...)
 	}
-}
-
-// largeBuild is the build side size, in rows, from which a shuffle join is considered.
-const largeBuild = 1 << 20
-
-// shuffleKeys reports whether shuffling both sides is cheaper than a broadcast, and returns the probe and build columns
-// to hash.
-func (b *builder) shuffleKeys(j *fragment.HashJoin, probe, build subplan) (bool, [2][]int) {
-	var keys [2][]int
-	threshold := b.opts.Exchange
-	if threshold == 0 {
-		threshold = largeBuild
-		if probe.rows <= build.rows { // each node would build more rows than all of them probe
-			threshold /= 8
-		}
-	}
-	if b.opts.Nodes < 2 || threshold < 0 || build.rows < threshold {
-		return false, keys
-	}
-	if !probe.distributed || !build.distributed || len(j.ProbeKeys) == 0 || j.Kind == fragment.NotInJoin {
-		return false, keys
-	}
-
-	if b.opts.Exchange == 0 && build.rows*int64(b.opts.Nodes-1) < probe.rows {
-		return false, keys
-	}
-
-	for i := range j.ProbeKeys {
-		p, isP := j.ProbeKeys[i].(*expr.Column)
-		q, isQ := j.BuildKeys[i].(*expr.Column)
-		if !isP || !isQ || p.Typ != q.Typ {
-			return false, keys
-		}
-		keys[0], keys[1] = append(keys[0], p.Index), append(keys[1], q.Index)
-	}
-	return true, keys
 }
 
 // splitJoinKeys splits a condition into equalities between the two sides and the rest.

@@ -129,7 +129,7 @@ func (g *joinGraph) buildTree(o *joinTree) (*joinedPlan, error) {
 	if kind == logical.NotInJoin {
 		out.subplan, err = g.b.planNotIn(probe.subplan, build.subplan, on, width)
 	} else {
-		out.subplan = g.b.hashJoin(joinKind(kind), probe.subplan, build.subplan, on, width)
+		out.subplan = g.b.hashJoin(joinKind(kind), probe.subplan, build.subplan, int64(build.rows), on, width)
 	}
 	if !kind.OutputsRight() {
 		out.columns = probe.columns

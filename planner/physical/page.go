@@ -40,7 +40,7 @@ func (b *builder) pickPage(p subplan, n *logical.Sort, s *fragment.Scan) (subpla
 	same, err := expr.NewCall("=", own, expr.Remap(own, func(int) int { return s.Output }))
 	rest := *n
 	rest.Offset = 0
-	return b.hashJoin(fragment.SemiJoin, p, positions, same, s.Output), &rest, err
+	return b.hashJoin(fragment.SemiJoin, p, positions, positions.rows, same, s.Output), &rest, err
 }
 
 // clipScan makes a scan without a filter return only the rows that a sort by position keeps, or as few more as the

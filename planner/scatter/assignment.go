@@ -28,7 +28,11 @@ func (s *Scatter) Assign(ctx context.Context, p *fragment.Plan) (iter.Seq[Assign
 				continue
 			}
 			for t := range q.splitStage(ctx, f, false) {
-				if !yield(Assignment{t.node, len(t.segments), t.bytes}) {
+				a := Assignment{Node: t.node, Bytes: t.bytes}
+				for _, part := range t.scans {
+					a.Segments += len(part.segments)
+				}
+				if !yield(a) {
 					return
 				}
 			}

@@ -38,6 +38,7 @@ func (r *bufferCursor) advance() (*batch.Batch, []byte, error) {
 
 		x.b = make([]byte, x.size)
 		if _, err := r.buf.file.ReadAt(x.b, x.at); err != nil {
+			r.buf.readFailed.Store(true)
 			return nil, nil, fmt.Errorf("read spill file: %w", err)
 		}
 		return nil, x.b, nil

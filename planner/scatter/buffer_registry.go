@@ -28,6 +28,13 @@ func (o *bufferRegistry) unregister(id schema.ID) {
 	delete(o.byID, id)
 }
 
+// isReadable reports whether a buffer is here and, as far as is known, can be read.
+func (o *bufferRegistry) isReadable(id schema.ID) bool {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	return o.byID[id] != nil && !o.byID[id].readFailed.Load()
+}
+
 func (o *bufferRegistry) newCursor(k *fragment.BufferRef) (*bufferCursor, error) {
 	o.mu.Lock()
 	out := o.byID[k.ID]

@@ -19,7 +19,9 @@ const (
 	maxHomeSkew = 1.1
 	// bundleRows is the size up to which a task takes further sources.
 	bundleRows = 1 << 19
-	// A stage by source lists all its segments before it starts, and a source's must fit in one fragment.
+	// A stage by source lists all its segments before it starts, and a source's must fit in one fragment. A larger
+	// query is shuffled instead. Of 7 million segments, one of 2,000 sources has 3,500 on average, and one month of ten
+	// years has 58,000.
 	maxListedSegments = 1 << 18
 	maxSourceSegments = 1 << 15
 )

@@ -22,31 +22,24 @@ func (q *queryRun) sourceTasks(f *fragment.Fragment) iter.Seq[*task] {
 	m := q.sources()
 	var tasks []*task
 	for bundle, node := range m.nodes {
-		tasks = append(tasks, q.newSourceTask(bundle, node))
+		tasks = append(tasks, &task{bundle: bundle, node: node})
 	}
 	if !setsAside(f) {
-		tasks = append(tasks, q.newSourceTask(lastBundle, 0))
+		tasks = append(tasks, &task{bundle: lastBundle})
 	}
 
 	for _, scan := range fragment.Find[*fragment.Scan](f.Root) {
-		parts, read := make([]taskBuilder, len(m.nodes)), scanFraction(scan)
+		read := scanFraction(scan)
 		for seg, ordinal := range scanSegments(scan) {
-			bundle := m.sets[firstSource(seg)].bundle
-			parts[bundle].addSegment(scan, seg, ordinal)
-			tasks[bundle].bytes += read.scale(seg.Bytes)
-		}
-		for bundle, part := range parts {
-			t := tasks[bundle]
-			t.scans[scan] = part
-			if len(part.segments) > len(t.segments) {
-				t.segments = part.segments
-			}
+			t := tasks[m.sets[firstSource(seg)].bundle]
+			t.addSegment(scan, seg, ordinal)
+			t.bytes += read.scale(seg.Bytes)
 		}
 	}
 
 	return func(yield func(*task) bool) {
 		for _, t := range tasks {
-			if q.addBufferedInput(f, t) || len(t.segments) > 0 {
+			if q.addBufferedInput(f, t) || len(t.scans) > 0 {
 				q.sched.charge(t.node, t.bytes)
 				if !yield(t) {
 					return
@@ -54,10 +47,6 @@ func (q *queryRun) sourceTasks(f *fragment.Fragment) iter.Seq[*task] {
 			}
 		}
 	}
-}
-
-func (q *queryRun) newSourceTask(bundle, node int) *task {
-	return &task{bundle: bundle, node: node, scans: map[*fragment.Scan]taskBuilder{}, tried: make([]bool, len(q.nodes))}
 }
 
 // readsBySource reports whether each task reads only its own bundle's rows through r.
@@ -71,7 +60,7 @@ func (q *queryRun) addBufferedInput(f *fragment.Fragment, t *task) (found bool) 
 		if !q.readsBySource(r) {
 			continue
 		}
-		if out := q.exchangeFor(r.Stage).outputOf(t.bundle); out != nil {
+		for _, out := range q.exchangeFor(r.Stage).outputsOf(t.bundle) {
 			t.bytes += out.size.Bytes
 			found = true
 		}
@@ -79,25 +68,16 @@ func (q *queryRun) addBufferedInput(f *fragment.Fragment, t *task) (found bool) 
 	return found
 }
 
-// outputOf returns nil if the bundle had no task.
-func (ex *exchangeStage) outputOf(bundle int) *taskOutput {
-	ex.mu.Lock()
-	defer ex.mu.Unlock()
-	for _, out := range ex.outputs {
-		if out.task != nil && out.task.bundle == bundle {
-			return out
-		}
-	}
-	return nil
+// outputsOf returns the buffers with a bundle's rows: none if it had no task, and several if its task was split.
+func (ex *exchangeStage) outputsOf(bundle int) []*taskOutput {
+	return ex.findOutputs(func(o *taskOutput) bool { return len(o.tasks) > 0 && o.tasks[0].bundle == bundle })
 }
 
 // asideRefs locates the rows of the stage's k-th SetAside, as the input from a stage.
 func (ex *exchangeStage) asideRefs(k, stage int) (refs []fragment.BufferRef) {
-	ex.mu.Lock()
-	defer ex.mu.Unlock()
-	for _, out := range ex.outputs {
-		if out.stream != nil && out.task.bundle != lastBundle { // a task that sets rows aside keeps its buffer
-			refs = append(refs, out.partitions(stage, ex.partitions+k, ex.partitions+k+1))
+	for _, o := range ex.allOutputs() {
+		if !o.collected && o.tasks[0].bundle != lastBundle { // a task that sets rows aside keeps its buffer
+			refs = append(refs, ex.q.refTo(o, stage, ex.partitions+k, ex.partitions+k+1))
 		}
 	}
 	return refs
@@ -105,18 +85,19 @@ func (ex *exchangeStage) asideRefs(k, stage int) (refs []fragment.BufferRef) {
 
 // runLastTask computes the rows that the stage's other tasks have set aside.
 func (ex *exchangeStage) runLastTask(ctx context.Context) error {
-	t := ex.q.newSourceTask(lastBundle, 0)
+	t := &task{bundle: lastBundle}
 	if !ex.q.addBufferedInput(ex.f, t) && len(ex.asideRefs(0, 0)) == 0 {
 		return nil
 	}
 
 	_, buffered := ex.totalSize()
 	t.bytes += buffered
-	out, err := ex.runTask(ctx, t)
-	if err == nil {
-		ex.addOutput(out)
+	collector := &outputCollector{ex: ex}
+	defer collector.close()
+	if err := ex.runTask(ctx, t, collector); err != nil {
+		return err
 	}
-	return err
+	return ex.addCollected(collector)
 }
 
 // sourceFragment is taskFragment for a stage by source.
@@ -134,8 +115,7 @@ func (q *queryRun) sourceFragment(f *fragment.Fragment, t *task) *fragment.Fragm
 	bind = func(n fragment.Node) fragment.Node {
 		switch n := n.(type) {
 		case *fragment.Scan:
-			part := t.scans[n]
-			return part.buildScan(n)
+			return t.bindScan(n)
 		case *fragment.Receive:
 			return receive(n, q.bundleRefs(n, t.bundle))
 		case *fragment.SetAside:
@@ -148,6 +128,7 @@ func (q *queryRun) sourceFragment(f *fragment.Fragment, t *task) *fragment.Fragm
 		}
 		return fragment.MapInputs(n, bind)
 	}
+	out.Broadcasts = q.broadcastsOf(f)
 	out.Root = bind(f.Root)
 	return &out
 }
@@ -158,10 +139,11 @@ func (q *queryRun) bundleRefs(r *fragment.Receive, bundle int) []fragment.Buffer
 	if !q.readsBySource(r) { // a broadcast
 		return ex.bufferRefs(r.Stage, 0, ex.partitions)
 	}
-	if out := ex.outputOf(bundle); out != nil {
-		return []fragment.BufferRef{out.partitions(r.Stage, 0, ex.partitions)}
+	var refs []fragment.BufferRef
+	for _, o := range ex.outputsOf(bundle) {
+		refs = append(refs, q.refTo(o, r.Stage, 0, ex.partitions))
 	}
-	return nil
+	return refs
 }
 
 func noRows(like fragment.Node) *fragment.Values {

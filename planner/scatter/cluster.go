@@ -34,8 +34,8 @@ type Transport interface {
 }
 
 // BufferedStream is the stream of a fragment whose output may stay in an exchange buffer on its node. A small output is
-// streamed as usual. A large one yields no batches; the stream then reports the size of the buffer, which lives until
-// Close.
+// streamed as usual. A large one yields no batches; the stream then reports the size of the buffer, which lives as long
+// as the fragment's lease, or without one until Close.
 type BufferedStream interface {
 	operator.Stream
 	Buffered() BufferSize

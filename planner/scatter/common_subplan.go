@@ -3,23 +3,26 @@ package scatter
 import (
 	"context"
 	"errors"
+	"slices"
 
 	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/planner/operator"
 	"github.com/assaydb/assay/storage/batch"
 )
 
-// A common subplan completes before any reader starts, and its rows stay until the query ends. So readers never wait
-// for each other, and one that stops early does not affect the rest.
+// A common subplan completes before any reader starts, and its rows stay until the last has finished. So readers never
+// wait for each other, and one that stops early does not affect the rest.
 
 // subplanStream feeds all rows of a common subplan, or of another buffered stage, to a local operator.
 type subplanStream struct {
-	q          *queryRun
-	exchange   *exchangeStage
-	stage      int // the reader's alias stage
-	nextOutput int // index of the next task output
-	current    operator.Stream
-	fetched    *exchangeBuffer // local copy of a remote buffer
+	q        *queryRun
+	exchange *exchangeStage
+	stage    int // the reader's alias stage
+	started  bool
+	unread   []*taskOutput
+	losses   lossCounts
+	current  operator.Stream
+	fetched  *exchangeBuffer // local copy of a remote buffer
 }
 
 func (q *queryRun) newSubplanStream(stage int) *subplanStream {
@@ -48,7 +51,7 @@ func (s *subplanStream) Next(ctx context.Context) (*batch.Batch, error) {
 		if b != nil || err != nil {
 			return b, err
 		}
-		if err := s.Close(); err != nil {
+		if err := s.closeCurrent(); err != nil {
 			return nil, err
 		}
 	}
@@ -57,26 +60,32 @@ func (s *subplanStream) Next(ctx context.Context) (*batch.Batch, error) {
 // openNext opens the next buffer. A remote one is copied in full first, so that it can be recomputed if its node fails
 // midway.
 func (s *subplanStream) openNext(ctx context.Context) (more bool, err error) {
-	for losses := 0; ; losses++ {
-		at, ok := s.exchange.bufferAt(s.nextOutput)
-		if !ok {
-			return false, nil
+	if !s.started {
+		s.started = true
+		s.unread = s.exchange.allOutputs()
+	}
+
+	for len(s.unread) > 0 {
+		next := s.unread[0]
+		if next.lost.Load() {
+			if err := s.exchange.restore(ctx); err != nil {
+				return false, err
+			}
+			s.unread = slices.Concat(s.exchange.replacementsOf(next), s.unread[1:])
+			continue
 		}
 
-		err := s.fetch(ctx, at)
+		err := s.fetch(ctx, s.q.refTo(next, s.stage, 0, s.exchange.partitions))
 		if err == nil {
-			s.nextOutput++
+			s.unread = s.unread[1:]
 			return true, nil
 		}
-
-		lost := (*LostError)(nil)
-		if !errors.As(err, &lost) || losses == maxRecomputes || ctx.Err() != nil {
-			return false, err
-		}
-		if err := s.q.recompute(ctx, lost.Output); err != nil {
+		if ctx.Err() != nil || !s.q.reportLoss(err, &s.losses) {
 			return false, err
 		}
 	}
+	s.exchange.finishReader(s.stage, false)
+	return false, nil
 }
 
 func (s *subplanStream) fetch(ctx context.Context, at fragment.BufferRef) (err error) {
@@ -86,18 +95,17 @@ func (s *subplanStream) fetch(ctx context.Context, at fragment.BufferRef) (err e
 		return err
 	}
 
-	out := local.newBuffer(s.Fields(), fragment.Distribution{})
-	out.transient, out.grant = true, s.q.holdback
 	in := local.newFetchStream(s.Fields(), at)
-	if err := errors.Join(out.fill(ctx, in), in.Close()); err != nil {
-		return errors.Join(err, out.release())
+	defer func() { _ = in.Close() }() // the outcome is already known
+	if s.fetched, err = s.q.holdBack(ctx, in); err != nil {
+		return err
 	}
-	s.fetched, s.current = out, &bufferStream{&bufferCursor{buf: out, end: 1}, out.fields}
+	s.current = &bufferStream{&bufferCursor{buf: s.fetched, end: 1}, s.fetched.fields}
 	return nil
 }
 
-// Close releases the local copy. The subplan's buffers remain for other readers.
-func (s *subplanStream) Close() error {
+// closeCurrent releases the local copy of a buffer.
+func (s *subplanStream) closeCurrent() error {
 	var err error
 	if s.current != nil {
 		err = s.current.Close()
@@ -107,6 +115,12 @@ func (s *subplanStream) Close() error {
 	}
 	s.current, s.fetched = nil, nil
 	return err
+}
+
+// Close ends this reader. The subplan's buffers remain for the others.
+func (s *subplanStream) Close() error {
+	s.exchange.finishReader(s.stage, false)
+	return s.closeCurrent()
 }
 
 // Stats reports the subplan under its first reader only, so that nothing is counted twice.

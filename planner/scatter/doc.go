@@ -10,7 +10,11 @@
 //
 //   - gather.go holds back a task's rows until it completes, so a retry starts from scratch.
 //   - merge.go streams sorted rows, and a retry skips the rows already delivered.
-//   - exchange.go leaves rows in exchange buffers on their nodes and recomputes a buffer that is lost.
+//   - exchange.go leaves rows in exchange buffers on their nodes until their readers have finished (release.go).
+//     The buffers of a lost node are recomputed together (recompute.go).
+//
+// A task that moves is split among the nodes that store its segments (retry.go, placement.go). On each node, a query's
+// memory, buffers and join tables belong to one workspace (workspace.go), which the coordinator leases (lease.go).
 //
 // [Local] runs fragments in this process and owns its exchange buffers. [Loopback] is an in-process cluster for tests.
 // Goroutines start on the first Next and exit before Close returns.

@@ -1,18 +1,38 @@
 package scatter
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
-	"strings"
-
-	"golang.org/x/sync/errgroup"
+	"sync"
 
 	"github.com/assaydb/assay/planner/fragment"
-	"github.com/assaydb/assay/planner/operator"
-	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/schema"
 )
+
+// exchangeStage is a stage whose output stays in exchange buffers on the producing nodes until its readers have fetched
+// it from there. Small outputs are moved to the coordinator.
+//
+// In a GROUP BY over 3 nodes, each task may hash its partial groups into 64 partitions. When all tasks are complete,
+// three receivers fetch partitions 0-20, 21-41 and 42-63 from every buffer.
+type exchangeStage struct {
+	q          *queryRun
+	f          *fragment.Fragment
+	partitions int
+	run        *stageRun
+
+	once   sync.Once
+	err    error
+	shared bool          // several stages read it
+	done   chan struct{} // closed when a shared stage is complete
+
+	restoring [phases]gate // held while lost buffers are recomputed
+
+	mu      sync.Mutex
+	outputs []*taskOutput // sorted by node, so that a receiver can fetch many with one request
+	readers map[int]bool  // that have not finished; see readersOf
+}
 
 // awaitInputs completes every stage that f reads. A fragment is sent only after that, and fetching a buffer needs no
 // admission permit, so fragments never wait for each other and cannot deadlock.
@@ -34,227 +54,84 @@ func (ex *exchangeStage) compute(ctx context.Context) error {
 		return ex.computeOnCoordinator(ctx)
 	}
 
+	collector := &outputCollector{ex: ex}
+	defer collector.close()
 	err := ex.run.forEachTask(ctx, func(ctx context.Context, t *task, release func()) error {
 		defer release()
-		s, err := ex.runTask(ctx, t)
-		if err == nil {
-			ex.addOutput(s)
-		}
-		return err
+		return ex.runTask(ctx, t, collector)
 	})
+	if err == nil {
+		err = ex.addCollected(collector)
+	}
 	if err == nil && setsAside(ex.f) {
 		err = ex.runLastTask(ctx)
 	}
-	if err != nil {
-		return err
-	}
-	return ex.consolidate(ctx)
-}
-
-// consolidate reduces the requests per receiver: it merges the small local outputs and sorts the rest by node, so that
-// they can be fetched together.
-func (ex *exchangeStage) consolidate(ctx context.Context) error {
-	ex.mu.Lock()
-	defer ex.mu.Unlock()
-	var small, large []*taskOutput
-	apart := ex.shared && ex.f.BySource // a reader may ask for the rows of one bundle
-	for _, s := range ex.outputs {
-		if s.buffer != nil && s.buffer.frames == nil && !apart {
-			small = append(small, s)
-		} else {
-			large = append(large, s)
-		}
-	}
-
-	if len(small) > 1 || len(ex.outputs) == 0 { // an empty input still needs a buffer
-		merged, err := ex.mergeOutputs(ctx, small)
-		if err != nil {
-			return err
-		}
-		small = []*taskOutput{merged}
-	}
-
-	ex.outputs = append(large, small...)
-	slices.SortStableFunc(ex.outputs, func(a, b *taskOutput) int { return strings.Compare(a.ref.Node, b.ref.Node) })
-	return nil
-}
-
-// mergeOutputs combines several local outputs into one.
-func (ex *exchangeStage) mergeOutputs(ctx context.Context, list []*taskOutput) (*taskOutput, error) {
-	var all []*batch.Batch
-	for _, s := range list {
-		all = append(all, s.buffer.batches...)
-	}
-	merged, err := ex.bufferLocally(ctx, all)
-	if err != nil {
-		return nil, err
-	}
-	for _, s := range list {
-		err = errors.Join(err, s.release(ex.q))
-	}
-	return merged, err
+	ex.run.finishReading(true)
+	return err
 }
 
 // computeOnCoordinator runs a stage that scans nothing.
 func (ex *exchangeStage) computeOnCoordinator(ctx context.Context) error {
-	f := *ex.f
+	return ex.fillLocally(ctx, ex.f, ex.newLocalBuffer())
+}
+
+// runTask computes one task, and gives its output to a collector.
+func (ex *exchangeStage) runTask(ctx context.Context, t *task, to *outputCollector) error {
+	ex.q.excludeUnreliable(t)
+	runner := hedgedRunner[taskRowsOrBuffer]{stageRun: ex.run, try: ex.tryTask, discard: func(r taskRowsOrBuffer) {
+		if r.buffer != nil {
+			r.buffer.drop()
+		}
+	}}
+	results, err := runner.run(ctx, t)
+	for _, result := range results {
+		result.cancel()
+		ex.run.stats.add(result.value.stats)
+		if err == nil {
+			err = to.add(result.task, result.value)
+		}
+	}
+	return err
+}
+
+// tryTask runs a task on one node. Its buffer outlives ctx.
+func (ex *exchangeStage) tryTask(ctx context.Context, t *task, node int) (result taskRowsOrBuffer, err error) {
+	f := ex.q.taskFragment(ex.f, t)
 	f.Output.ID, f.Output.Parts = schema.NewID(), ex.partitions
-	s, err := ex.q.runLocalStage(ctx, &f)
+
+	// On a node without leases the buffer lives only as long as the stream, which must then survive ctx.
+	streamCtx, cancel := context.WithCancel(context.WithoutCancel(ctx))
+	stop := context.AfterFunc(ctx, cancel)
+	defer stop()
+	s, lease, err := ex.q.startFragment(streamCtx, node, f)
 	if err != nil {
-		return err
+		cancel()
+		return result, cmp.Or(context.Cause(ctx), err)
 	}
-	output, err := ex.drain(ctx, s, ex.q.local.node, f.Output.ID)
-	if err == nil {
-		ex.run.stats.add(s.Stats())
-		ex.addOutput(output)
+	closeStream := sync.OnceFunc(func() {
+		_ = s.Close() // the outcome is already known
+		cancel()
+	})
+
+	if result.rows, err = readAll(ctx, s); err != nil {
+		closeStream()
+		return result, cmp.Or(context.Cause(ctx), err)
 	}
-	return err
-}
-
-// runTask computes one task. Its buffer outlives ctx and stays until the query ends.
-func (ex *exchangeStage) runTask(ctx context.Context, t *task) (*taskOutput, error) {
-	done, err := runHedged(ctx, ex.run, t, func(ctx context.Context, node Transport) (*taskOutput, error) {
-		f := ex.q.taskFragment(ex.f, t)
-		f.Output.ID, f.Output.Parts = schema.NewID(), ex.partitions
-		bufferCtx, cancel := context.WithCancel(context.WithoutCancel(ctx))
-		stop := context.AfterFunc(ctx, cancel)
-		s, err := node.Run(bufferCtx, f)
-		if err != nil {
-			cancel()
-			return nil, err
-		}
-
-		output, err := ex.drain(ctx, s, node.Node(), f.Output.ID)
-		if err != nil || !stop() {
-			cancel()
-			return nil, errors.Join(err, context.Cause(ctx))
-		}
-
-		ex.run.stats.add(s.Stats())
-		output.cancel = cancel
-		return output, nil
-	}, func(s *taskOutput) { _ = s.release(ex.q) })
-	if err != nil {
-		return nil, err
+	result.stats = s.Stats()
+	buffered, ok := s.(BufferedStream)
+	if !ok || buffered.Buffered().Rows == 0 {
+		closeStream()
+		return result, nil
 	}
 
-	done.cancel()
-	done.value.task = t
-	return done.value, nil
-}
-
-// drain reads a BufferedStream to its end and returns the location of its rows.
-func (ex *exchangeStage) drain(ctx context.Context, s operator.Stream, node string, id schema.ID) (*taskOutput, error) {
-	var small []*batch.Batch
-	for {
-		b, err := s.Next(ctx)
-		if err != nil {
-			return nil, errors.Join(err, s.Close())
-		}
-		if b == nil {
-			break
-		}
-		small = append(small, operator.Retain(s, b))
+	result.buffer = &taskOutput{id: f.Output.ID, node: node, size: buffered.Buffered(), lease: lease}
+	if lease == nil {
+		result.buffer.unpin = closeStream
+	} else {
+		closeStream()
 	}
-
-	if buffered, ok := s.(BufferedStream); ok && buffered.Buffered().Rows > 0 {
-		return &taskOutput{
-			ref:    fragment.BufferRef{Stage: ex.f.Stage, Node: node, ID: id},
-			size:   buffered.Buffered(),
-			stream: s,
-		}, nil
-	}
-	output, err := ex.bufferLocally(ctx, small)
-	return output, errors.Join(err, s.Close())
-}
-
-// bufferLocally stores rows in an exchange buffer on this node.
-func (ex *exchangeStage) bufferLocally(ctx context.Context, rows []*batch.Batch) (*taskOutput, error) {
-	to := ex.f.Output
-	to.Parts = ex.partitions
-	out := ex.q.local.newBuffer(ex.f.Root.Fields(), to)
-	s := &taskOutput{ref: fragment.BufferRef{Stage: ex.f.Stage, Node: ex.q.local.node, ID: schema.NewID()}, buffer: out}
-	for _, b := range rows {
-		s.size.Rows, s.size.Bytes = s.size.Rows+int64(b.NumSelected()), s.size.Bytes+b.MemBytes()
-	}
-	if err := out.fill(ctx, &sliceStream{rows, out.fields}); err != nil {
-		return nil, errors.Join(err, out.release())
-	}
-	ex.q.local.buffers.register(s.ref.ID, out)
-	return s, nil
-}
-
-// recompute reruns the task whose buffer was lost. Concurrent callers share one rerun.
-func (q *queryRun) recompute(ctx context.Context, id schema.ID) error {
-	q.mu.Lock()
-	var all []*exchangeStage
-	for _, k := range q.exchanges {
-		all = append(all, k)
-	}
-	q.mu.Unlock()
-	for _, k := range all {
-		k.mu.Lock()
-		i := slices.IndexFunc(k.outputs, func(s *taskOutput) bool { return s.ref.ID == id })
-		var s *taskOutput
-		if i >= 0 {
-			s = k.outputs[i]
-		}
-		k.mu.Unlock()
-		if s != nil && s.task != nil {
-			return k.replaceOutput(ctx, s)
-		}
-	}
-	return nil // already replaced
-}
-
-func (ex *exchangeStage) replaceOutput(ctx context.Context, old *taskOutput) error {
-	old.recomputeMu.Lock()
-	defer old.recomputeMu.Unlock()
-	ex.mu.Lock()
-	i := slices.Index(ex.outputs, old)
-	ex.mu.Unlock()
-	if i < 0 {
-		return nil
-	}
-
-	t := *old.task
-	t.tried = make([]bool, len(ex.q.nodes))
-	for n, node := range ex.q.nodes {
-		t.tried[n] = node.Node() == old.ref.Node && len(ex.q.nodes) > 1
-	}
-
-	t.node = ex.q.nextNode(&t)
-	s, err := ex.runTask(ctx, &t)
-	if err != nil {
-		return err
-	}
-
-	ex.mu.Lock()
-	ex.outputs[i] = s
-	ex.mu.Unlock()
-	return old.release(ex.q)
-}
-
-func (s *taskOutput) release(q *queryRun) error {
-	if s.buffer != nil {
-		q.local.buffers.unregister(s.ref.ID)
-		return s.buffer.release()
-	}
-	if s.cancel != nil {
-		s.cancel()
-	}
-	return s.stream.Close()
-}
-
-func (ex *exchangeStage) releaseAll() error {
-	ex.mu.Lock()
-	defer ex.mu.Unlock()
-	var err error
-	for _, s := range ex.outputs {
-		err = errors.Join(err, s.release(ex.q))
-	}
-	ex.outputs = nil
-	return err
+	ex.q.trackOutput(result.buffer)
+	return result, nil
 }
 
 // materialize computes the stage once. A common subplan runs under the query's context, so a reader that gives up
@@ -286,60 +163,75 @@ func (ex *exchangeStage) materialize(ctx context.Context) error {
 func (ex *exchangeStage) materializeLocally(ctx context.Context) error {
 	f := *ex.f
 	f.Stage = 0 // stage 0 tells the operators that they see all rows
-	s, err := ex.q.runLocalStage(ctx, &f)
+	out := ex.q.workspace.newBuffer(f.Root.Fields(), fragment.Distribution{})
+	out.transient, out.grant = true, ex.q.subplanMemory
+	return ex.fillLocally(ctx, &f, out)
+}
+
+// fillLocally runs f on the coordinator, into the stage's only buffer.
+func (ex *exchangeStage) fillLocally(ctx context.Context, f *fragment.Fragment, out *exchangeBuffer) error {
+	s, err := ex.q.runLocalStage(ctx, f)
 	if err != nil {
 		return err
 	}
-
-	out := ex.q.local.newBuffer(s.Fields(), fragment.Distribution{})
-	out.transient, out.grant = true, ex.q.subplanMemory
 	if err := out.fill(ctx, s); err != nil {
 		return errors.Join(err, out.release(), s.Close())
 	}
-
 	ex.run.stats.add(s.Stats())
-	output := &taskOutput{
-		ref:    fragment.BufferRef{Stage: ex.f.Stage, Node: ex.q.local.node, ID: schema.NewID()},
-		buffer: out,
-		size:   BufferSize{Rows: out.rows, Bytes: out.reserved},
-	}
-	ex.q.local.buffers.register(output.ref.ID, out)
-	ex.addOutput(output)
+	ex.addOutputs(ex.publishLocally(out))
 	return s.Close()
 }
 
-// forEachTask waits for the stage's inputs and then calls do for each task, with bounded concurrency. The first error
-// cancels the rest. do must call release once the node is free for another task.
-func (r *stageRun) forEachTask(ctx context.Context, do func(ctx context.Context, t *task, release func()) error) error {
-	if err := r.q.awaitInputs(ctx, r.f); err != nil {
+func (ex *exchangeStage) addCollected(c *outputCollector) error {
+	if err := c.finish(); err != nil {
 		return err
 	}
-
-	g, ctx := errgroup.WithContext(ctx)
-	g.SetLimit(r.q.maxTasksInFlight())
-	semaphores := make([]chan struct{}, len(r.q.nodes))
-	for i := range semaphores {
-		semaphores[i] = make(chan struct{}, tasksPerNode)
-	}
-
-	for t := range r.q.splitStage(ctx, r.f, false) {
-		if ctx.Err() != nil {
-			break
-		}
-		g.Go(func() error {
-			select {
-			case semaphores[t.node] <- struct{}{}:
-			case <-ctx.Done():
-				return context.Cause(ctx)
-			}
-			return do(ctx, t, func() {
-				r.q.sched.release(t.node, t.bytes)
-				<-semaphores[t.node]
-			})
-		})
-	}
-	return g.Wait()
+	ex.addOutputs(c.outputs...)
+	return nil
 }
 
-// maxTasksInFlight bounds the running and queued tasks of a stage.
-func (q *queryRun) maxTasksInFlight() int { return tasksPerNode*len(q.nodes) + 2 }
+func (ex *exchangeStage) addOutputs(outputs ...*taskOutput) {
+	ex.mu.Lock()
+	defer ex.mu.Unlock()
+	ex.addOutputsLocked(outputs)
+}
+
+func (ex *exchangeStage) addOutputsLocked(outputs []*taskOutput) {
+	ex.outputs = append(ex.outputs, outputs...)
+	slices.SortStableFunc(ex.outputs, func(a, b *taskOutput) int { return cmp.Compare(a.node, b.node) })
+}
+
+func (ex *exchangeStage) allOutputs() []*taskOutput {
+	return ex.findOutputs(func(*taskOutput) bool { return true })
+}
+
+func (ex *exchangeStage) findOutputs(matches func(*taskOutput) bool) (found []*taskOutput) {
+	ex.mu.Lock()
+	defer ex.mu.Unlock()
+	for _, o := range ex.outputs {
+		if matches(o) {
+			found = append(found, o)
+		}
+	}
+	return found
+}
+
+// bufferRefs returns references to partitions [first, end) of every buffer. The list is rotated so that different
+// receivers start on different nodes.
+func (ex *exchangeStage) bufferRefs(stage, first, end int) []fragment.BufferRef {
+	outputs := ex.allOutputs()
+	start := first * len(outputs) / ex.partitions
+	refs := make([]fragment.BufferRef, len(outputs))
+	for i := range refs {
+		refs[i] = ex.q.refTo(outputs[(start+i)%len(outputs)], stage, first, end)
+	}
+	return refs
+}
+
+func (ex *exchangeStage) totalSize() (rows, bytes int64) {
+	for _, o := range ex.allOutputs() {
+		rows += o.size.Rows
+		bytes += o.size.Bytes
+	}
+	return rows, bytes
+}

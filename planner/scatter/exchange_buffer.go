@@ -3,25 +3,30 @@ package scatter
 import (
 	"context"
 	"errors"
-	"fmt"
+	"io"
 	"os"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/planner/operator"
+	"github.com/assaydb/assay/planner/operator/spill"
 	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/diskspace"
 	"github.com/assaydb/assay/storage/errs"
 )
 
 const (
-	// maxInlineRows is the largest task output that is sent to the coordinator instead of being buffered.
+	// maxInlineRows is the largest task output that is sent to the coordinator instead of being buffered. However many
+	// tasks send one, they share a buffer there that counts against the query and spills.
 	maxInlineRows = batch.MaxRows
 	// maxInlineBytes bounds it too, since one state of a median or a distinct count may hold millions of values.
 	maxInlineBytes = 4 << 20
 	// frameRows is the target number of rows per frame.
 	frameRows = batch.MaxRows / 2
-	// holdbackBytes bounds a query's memory for the rows of incomplete tasks. The excess spills.
+	// holdbackBytes bounds a query's memory for the rows of incomplete tasks. The excess spills, so the 200 tasks of
+	// 100 nodes need disk but no more memory.
 	holdbackBytes = 64 << 20
 )
 
@@ -35,6 +40,7 @@ type exchangeBuffer struct {
 	partitions int
 	grant      *operator.Grant
 	dir        string
+	reserve    *diskspace.Reserve
 	// transient marks a buffer that keeps its original batches for as long as the grant allows.
 	transient bool
 	// asides have the rows of each SetAside of the fragment. They are addressed as further partitions.
@@ -48,6 +54,9 @@ type exchangeBuffer struct {
 	bytes       int64
 	reserved    int64
 	file        *os.File
+	fileWriter  io.Writer
+	writeFailed bool
+	readFailed  atomic.Bool // of the file
 	fileSize    int64
 	closed      bool
 }
@@ -150,7 +159,8 @@ func (buf *exchangeBuffer) tryRetain(b *batch.Batch) bool {
 	return true
 }
 
-func (buf *exchangeBuffer) spill(frame []byte) error {
+func (buf *exchangeBuffer) spill(frame []byte) (err error) {
+	defer func() { buf.writeFailed = buf.writeFailed || err != nil }()
 	wayExchangeSpill.Hit()
 	if buf.file == nil {
 		if buf.dir == "" {
@@ -159,13 +169,14 @@ func (buf *exchangeBuffer) spill(frame []byte) error {
 		}
 		f, err := os.CreateTemp(buf.dir, "spill-kept-*")
 		if err != nil {
-			return fmt.Errorf("create spill file: %w", err)
+			return spill.DiskError("create spill file", err)
 		}
 		buf.file = f
+		buf.fileWriter = spill.Guard(f, buf.reserve)
 	}
 
-	if _, err := buf.file.WriteAt(frame, buf.fileSize); err != nil {
-		return fmt.Errorf("write spill file: %w", err)
+	if _, err := buf.fileWriter.Write(frame); err != nil {
+		return spill.DiskError("write spill file", err)
 	}
 	buf.fileSize += int64(len(frame))
 	return nil

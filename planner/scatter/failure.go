@@ -1,6 +1,7 @@
 package scatter
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -24,6 +25,9 @@ func (e *LostError) Unwrap() error { return e.Err }
 // isRetryable reports whether another node might succeed. Errors in the statement and exceeded limits are the same
 // everywhere.
 func isRetryable(err error) bool {
+	if errors.As(err, &coordinatorError{}) {
+		return false
+	}
 	e := errs.As(err)
 	if e != nil && e.Code == scan.CodeColdUnavailable {
 		return false
@@ -35,6 +39,17 @@ func isRetryable(err error) bool {
 	// During an upgrade, an older node refuses functions that it does not know with this code.
 	return e != nil && e.Code == "bad-expression"
 }
+
+// isUnreachable reports whether a node did not answer, as opposed to answering with an error.
+func isUnreachable(err error) bool {
+	e := errs.As(err)
+	return e != nil && (e.Code == "node-unreachable" || e.Code == "node-silent")
+}
+
+// coordinatorError is a failure of the coordinator while it receives a task's rows. No other node can avoid it.
+type coordinatorError struct{ error }
+
+func (e coordinatorError) Unwrap() error { return e.error }
 
 type failure struct {
 	node string
@@ -52,21 +67,30 @@ func (f failures) summarize(t *task) error {
 		}
 	}
 
-	last := f[len(f)-1].err
+	var last error
+	if len(f) > 0 {
+		last = f[len(f)-1].err
+	}
 	what := "a part of the query"
-	if n := len(t.segments); n > 0 {
-		what = "the part of the query that reads segment " + t.segments[0].ID.String()
+	segments := t.segments()
+	if n := len(segments); n > 0 {
+		what = "the part of the query that reads segment " + segments[0].ID.String()
 		if n > 1 {
 			what += fmt.Sprintf(" and %d more", n-1)
 		}
 	}
 
 	e := errs.New(errs.Unavailable, "no-node", "no node could run %s: %s", what, strings.Join(messages, "; "))
-	if k := errs.As(last); k != nil && (k.Kind == errs.Corrupt || k.Code == operator.CodeMemoryInUse) {
+	if k := errs.As(last); k != nil && keepsItsCode(k) {
 		e.Kind, e.Code = k.Kind, k.Code
 	}
 	e.Cause = silentCause{last}
 	return e.WithHint("check the listed nodes and try again")
+}
+
+// keepsItsCode reports whether a failure tells the user more than that no node was available.
+func keepsItsCode(e *errs.Error) bool {
+	return e.Kind == errs.Corrupt || e.Kind == errs.DiskFull || e.Code == operator.CodeMemoryInUse
 }
 
 // silentCause wraps a cause whose text is already part of the message.

@@ -24,10 +24,11 @@ type fetchStream struct {
 }
 
 // maxFetchAttempts is the number of consecutive failures after which a buffer counts as lost. Recomputing costs far
-// more than refetching.
+// more than refetching. The count starts again with every batch, so a long fetch is no more likely to reach it.
 const maxFetchAttempts = 4
 
-// maxBuffersPerFetch is the maximum number of buffers in one request.
+// maxBuffersPerFetch is the maximum number of buffers in one request. It keeps the URL under 3 KB. The 500 buffers that
+// a node has in the largest shuffle take eight requests.
 const maxBuffersPerFetch = 64
 
 func (s *fetchStream) Fields() []batch.Field { return s.fields }

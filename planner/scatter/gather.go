@@ -2,6 +2,7 @@ package scatter
 
 import (
 	"context"
+	"errors"
 	"sync"
 
 	"github.com/assaydb/assay/planner/fragment"
@@ -29,6 +30,7 @@ func (q *queryRun) newGatherStream(ctx context.Context, f *fragment.Fragment) *g
 func (g *gatherStream) produce() {
 	defer g.wg.Done()
 	defer close(g.queue)
+	defer g.finishReading(false)
 	if err := g.forEachTask(g.ctx, g.forwardTask); err != nil {
 		_ = g.send(g.ctx, batchOrError{err: err}) // fails only if the reader is gone
 	}
@@ -43,32 +45,57 @@ func (g *gatherStream) send(ctx context.Context, it batchOrError) error {
 	}
 }
 
+// heldRows is the complete output of a task.
+type heldRows struct {
+	buffer *exchangeBuffer
+	stats  *operator.Stats
+}
+
+// holdBack reads a stream to its end, into a buffer that the caller must release.
+func (q *queryRun) holdBack(ctx context.Context, in operator.Stream) (*exchangeBuffer, error) {
+	out := q.workspace.newBuffer(in.Fields(), fragment.Distribution{})
+	out.transient, out.grant = true, q.holdback
+	err := out.fill(ctx, in)
+	if err == nil {
+		return out, nil
+	}
+	if out.writeFailed {
+		err = coordinatorError{err}
+	}
+	return nil, errors.Join(err, out.release())
+}
+
+func (g *gatherStream) tryTask(ctx context.Context, t *task, node int) (heldRows, error) {
+	s, _, err := g.q.startFragment(ctx, node, g.q.taskFragment(g.f, t))
+	if err != nil {
+		return heldRows{}, err
+	}
+	defer func() { _ = s.Close() }() // the outcome is already known
+	buffer, err := g.q.holdBack(ctx, s)
+	return heldRows{buffer, s.Stats()}, err
+}
+
 // forwardTask runs a task to completion and then forwards its rows.
 func (g *gatherStream) forwardTask(ctx context.Context, t *task, release func()) error {
-	done, err := runHedged(ctx, g.stageRun, t, func(ctx context.Context, node Transport) (*exchangeBuffer, error) {
-		s, err := node.Run(ctx, g.q.taskFragment(g.f, t))
-		if err != nil {
-			return nil, err
-		}
-		defer func() { _ = s.Close() }() // the outcome is already known
-
-		out := g.q.local.newBuffer(s.Fields(), fragment.Distribution{})
-		out.transient, out.grant = true, g.q.holdback
-		if err := out.fill(ctx, s); err != nil {
-			_ = out.release()
-			return nil, err
-		}
-		g.stats.add(s.Stats())
-		return out, nil
-	}, func(out *exchangeBuffer) { _ = out.release() })
+	runner := hedgedRunner[heldRows]{stageRun: g.stageRun, try: g.tryTask, discard: func(h heldRows) {
+		_ = h.buffer.release() // a leftover file goes at the next start
+	}}
+	results, err := runner.run(ctx, t)
 	release()
-	if err != nil {
-		return err
-	}
+	defer runner.discardAll(results)
 
-	done.cancel()
-	defer func() { _ = done.value.release() }()
-	rows := bufferStream{&bufferCursor{buf: done.value, end: 1}, done.value.fields}
+	for _, result := range results {
+		result.cancel()
+		g.stats.add(result.value.stats)
+		if err == nil {
+			err = g.forwardRows(ctx, result.value.buffer)
+		}
+	}
+	return err
+}
+
+func (g *gatherStream) forwardRows(ctx context.Context, held *exchangeBuffer) error {
+	rows := bufferStream{&bufferCursor{buf: held, end: 1}, held.fields}
 	for {
 		b, err := rows.Next(ctx)
 		if b == nil || err != nil {

@@ -2,138 +2,190 @@ package scatter
 
 import (
 	"context"
-	"errors"
+	"slices"
+	"sync"
 	"time"
+
+	"golang.org/x/sync/errgroup"
 )
 
-// attemptResult is the outcome of running a task on one node. cancel releases what it still holds there.
-type attemptResult[T any] struct {
+// partsInFlight bounds the running parts of one split task. If a zone of three fails, each remaining node gets on
+// average this many parts beside its own tasks, whatever the size of the cluster. A node runs 24 long fragments.
+const partsInFlight = 8
+
+// taskResult is the outcome of running a task, or a part of it, on one node. cancel ends the context of that attempt.
+type taskResult[T any] struct {
 	value  T
+	task   *task
 	node   int
 	cancel context.CancelFunc
-	err    error
 }
 
-// maxRecomputes bounds the lost input buffers that are recomputed for one task.
-const maxRecomputes = 8
+// hedgedRunner runs the tasks of a stage, with retries and hedged requests.
+type hedgedRunner[T any] struct {
+	*stageRun
+	try     func(ctx context.Context, t *task, node int) (T, error)
+	discard func(T) // receives the values of the attempts that lose
+}
 
-// runHedged runs a task until one attempt succeeds. It retries on another node after a retryable failure and sends a
-// hedged request if the task becomes a straggler. The first success wins. The other attempts are canceled and awaited,
-// and discard receives any value they produced.
-func runHedged[T any](
-	ctx context.Context, r *stageRun, t *task, try func(context.Context, Transport) (T, error), discard func(T),
-) (attemptResult[T], error) {
-	a := &attempts[T]{
-		stage:   r,
-		task:    t,
-		try:     try,
-		results: make(chan attemptResult[T]),
-		running: map[int]context.CancelFunc{},
-	}
-	begin := time.Now()
+// run runs a task until one attempt succeeds. It retries after a retryable failure and sends a hedged request if the
+// task becomes a straggler. Either may split the task, and there is then a result for each part. The first complete
+// attempt wins; the others are canceled and awaited.
+func (r hedgedRunner[T]) run(ctx context.Context, t *task) ([]taskResult[T], error) {
+	a := &attempts[T]{runner: r, task: t, ended: make(chan *attempt[T])}
+	defer a.cancelAll()
 	tick := time.NewTicker(r.q.stragglerCheckInterval())
 	defer tick.Stop()
 
-	a.launch(ctx, t.node)
 	for {
-		select {
-		case x := <-a.results:
-			delete(a.running, x.node)
-			if x.err == nil {
-				a.cancelAll(discard)
-				r.latency.observe(t.bytes, time.Since(begin))
-				return x, nil
+		if len(a.running) == 0 {
+			if err := a.start(ctx); err != nil {
+				return nil, err
 			}
+		}
 
+		select {
+		case x := <-a.ended:
+			a.running = slices.DeleteFunc(a.running, func(other *attempt[T]) bool { return other == x })
+			if x.err == nil {
+				if !x.isSplit() {
+					r.latency.observe(t.bytes, time.Since(a.began))
+				}
+				return x.results, nil
+			}
 			x.cancel()
-			if err := a.retryAfter(ctx, x.node, x.err); err != nil {
-				a.cancelAll(discard)
-				return attemptResult[T]{}, err
+			if err := a.handleFailure(ctx, x); err != nil {
+				return nil, err
 			}
 		case <-tick.C:
-			if next := r.hedgeTarget(t, time.Since(begin), len(a.running)); next >= 0 {
-				a.launch(ctx, next)
+			if err := a.hedgeIfLate(ctx); err != nil {
+				return nil, err
 			}
 		case <-ctx.Done():
-			a.cancelAll(discard)
-			return attemptResult[T]{}, context.Cause(ctx)
+			return nil, context.Cause(ctx)
 		}
+	}
+}
+
+// runParts returns the results of all parts of a task, or of none. The first error cancels ctx.
+func (r hedgedRunner[T]) runParts(ctx context.Context, cancel func(), parts []*task) ([]taskResult[T], error) {
+	var g errgroup.Group
+	g.SetLimit(partsInFlight)
+	var failed sync.Once
+	results := make([][]taskResult[T], len(parts))
+	for i, part := range parts {
+		g.Go(func() (first error) {
+			var err error
+			results[i], err = r.run(ctx, part)
+			if err != nil {
+				failed.Do(func() { first = err }) // the other parts only report their cancellation
+				cancel()
+			}
+			return first
+		})
+	}
+
+	if err := g.Wait(); err != nil {
+		r.discardAll(slices.Concat(results...))
+		return nil, err
+	}
+	return slices.Concat(results...), nil
+}
+
+func (r hedgedRunner[T]) discardAll(results []taskResult[T]) {
+	for _, result := range results {
+		r.discard(result.value)
 	}
 }
 
 // attempts tracks the concurrent attempts at one task.
 type attempts[T any] struct {
-	stage *stageRun
-	task  *task
-	try   func(context.Context, Transport) (T, error)
-
-	results    chan attemptResult[T]
-	running    map[int]context.CancelFunc // by node
-	failed     failures
-	recomputes int
+	runner  hedgedRunner[T]
+	task    *task
+	began   time.Time
+	running []*attempt[T]
+	ended   chan *attempt[T]
 }
 
-func (a *attempts[T]) launch(ctx context.Context, node int) {
-	ctx, cancel := context.WithCancel(ctx)
-	a.task.tried[node] = true
-	a.running[node] = cancel
+// attempt is one execution of a whole task: on one node, or in parts that retry and hedge by themselves.
+type attempt[T any] struct {
+	parts  []*task
+	hedged bool
+	cancel context.CancelFunc
 
-	q := a.stage.q
+	results []taskResult[T]
+	err     error
+}
+
+func (x *attempt[T]) isSplit() bool { return len(x.parts) > 1 }
+
+// start launches an attempt while none is running.
+func (a *attempts[T]) start(ctx context.Context) error {
+	r, t := a.runner, a.task
+	if err := r.restoreInputs(ctx, t); err != nil {
+		return err
+	}
+
+	parts := []*task{t}
+	if t.retries.launched || t.retries.tried[t.node] || r.q.sched.isAvoided(t.node) {
+		var err error
+		if parts, err = r.placeRetry(ctx, t); err != nil {
+			return err
+		}
+	}
+	t.retries.launched = true
+	a.began = time.Now()
+	a.launch(ctx, &attempt[T]{parts: parts})
+	return nil
+}
+
+func (a *attempts[T]) launch(ctx context.Context, x *attempt[T]) {
+	ctx, x.cancel = context.WithCancel(ctx)
+	a.running = append(a.running, x)
+	if x.isSplit() {
+		go func() {
+			x.results, x.err = a.runner.runParts(ctx, x.cancel, x.parts)
+			a.ended <- x
+		}()
+		return
+	}
+
+	q, t := a.runner.q, a.task
+	node := x.parts[0].node
 	name := q.nodes[node].Node()
-	q.addLoad(name, a.task.bytes)
+	t.retries.markTried(node)
+	q.addLoad(name, t.bytes)
 	go func() {
-		value, err := a.try(ctx, q.nodes[node])
-		q.addLoad(name, -a.task.bytes)
-		a.results <- attemptResult[T]{value, node, cancel, err}
+		value, err := a.runner.try(ctx, t, node)
+		q.addLoad(name, -t.bytes)
+		x.err = err
+		if err == nil {
+			x.results = []taskResult[T]{{value, t, node, x.cancel}}
+		}
+		a.ended <- x
 	}()
 }
 
 // cancelAll cancels the running attempts and waits for them.
-func (a *attempts[T]) cancelAll(discard func(T)) {
-	for _, cancel := range a.running {
-		cancel()
+func (a *attempts[T]) cancelAll() {
+	for _, x := range a.running {
+		x.cancel()
 	}
 	for range a.running {
-		if x := <-a.results; x.err == nil {
-			discard(x.value)
-		}
+		a.runner.discardAll((<-a.ended).results)
 	}
 }
 
-// retryAfter handles a failed attempt. It returns nil if at least one attempt is running afterwards, and otherwise the
-// error that ends the task.
-func (a *attempts[T]) retryAfter(ctx context.Context, node int, cause error) error {
-	if ctx.Err() != nil || !isRetryable(cause) {
-		return cause
+// handleFailure returns nil if the task goes on after a failed attempt.
+func (a *attempts[T]) handleFailure(ctx context.Context, x *attempt[T]) error {
+	switch {
+	case !x.isSplit():
+		return a.runner.recordFailure(ctx, a.task, x.parts[0].node, x.err)
+	case x.hedged && isRetryable(x.err):
+		a.began = time.Now() // delays the next hedged request
+		return nil
 	}
-
-	q := a.stage.q
-	name := q.nodes[node].Node()
-	q.log.Warn("query task failed on a node", "query", a.stage.f.Query, "stage", a.stage.f.Stage, "node", name,
-		"error", cause)
-	a.failed = append(a.failed, failure{name, cause})
-
-	var lost *LostError
-	if errors.As(cause, &lost) && a.recomputes < maxRecomputes {
-		a.recomputes++
-		if err := q.recompute(ctx, lost.Output); err != nil {
-			return err
-		}
-		a.task.tried[node] = false // the input failed, not this node
-	}
-
-	switch next := q.nextNode(a.task); {
-	case next >= 0:
-		a.launch(ctx, next)
-	case len(a.running) > 0: // a hedged request may still succeed
-	case a.task.nextRound(ctx):
-		a.launch(ctx, q.nextNode(a.task))
-	case ctx.Err() != nil:
-		return context.Cause(ctx)
-	default:
-		return a.failed.summarize(a.task)
-	}
-	return nil
+	return x.err // the part has used up its own retries
 }
 
 // stragglerCheckInterval is how often a running task is considered for hedging.
@@ -141,39 +193,29 @@ func (s *Scatter) stragglerCheckInterval() time.Duration {
 	return max(s.hedgeDelay/8, time.Millisecond)
 }
 
-// hedgeTarget returns the node for a hedged request if the task is a straggler, or -1.
-func (r *stageRun) hedgeTarget(t *task, since time.Duration, running int) int {
-	late := float64(since) / float64(r.latency.hedgeAfter(t.bytes)) / float64(running)
-	if late <= 1 {
-		return -1
-	}
-	if next := r.q.nextNode(t); next >= 0 && r.latency.tryHedge(late > 4) {
-		return next
-	}
-	return -1
-}
-
-// nextNode returns the untried node that stores most of the task's segments, breaking ties by load. It returns -1 if
-// all have been tried.
-func (q *queryRun) nextNode(t *task) int {
-	stored := make([]int, len(q.nodes))
-	for i := range t.segments[:min(len(t.segments), 64)] {
-		for n := range stored {
-			if !t.tried[n] && q.sched.storesSegment(&t.segments[i], n) {
-				stored[n]++
-			}
-		}
+// hedgeIfLate sends a hedged request if the task is a straggler and other nodes store its segments.
+func (a *attempts[T]) hedgeIfLate(ctx context.Context) error {
+	latency := &a.runner.latency
+	late := float64(time.Since(a.began)) / float64(latency.hedgeAfter(a.task.bytes)) / float64(len(a.running))
+	if late <= 1 || slices.ContainsFunc(a.running, (*attempt[T]).isSplit) {
+		return nil
 	}
 
-	best, least := -1, int64(0)
-	for n := range q.nodes {
-		if t.tried[n] {
-			continue
-		}
-		if load := q.addLoad(q.nodes[n].Node(), 0); best < 0 || stored[n] > stored[best] ||
-			stored[n] == stored[best] && load < least {
-			best, least = n, load
-		}
+	for _, x := range a.running { // a lost input makes a task forget the nodes that it has tried
+		a.task.retries.markTried(x.parts[0].node)
 	}
-	return best
+	parts, downloads := a.runner.place(a.task)
+	if len(parts) == 0 || downloads || !latency.tryHedge(late > 4) {
+		return nil
+	}
+	if err := a.runner.restoreInputs(ctx, a.task); err != nil {
+		return err
+	}
+
+	for _, part := range parts {
+		part.retries.speculative = true
+		part.retries.rounds = 0
+	}
+	a.launch(ctx, &attempt[T]{parts: parts, hedged: true})
+	return nil
 }

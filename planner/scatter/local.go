@@ -1,12 +1,15 @@
 package scatter
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io"
+	"sync"
 
 	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/planner/operator"
+	"github.com/assaydb/assay/planner/operator/join"
 	"github.com/assaydb/assay/planner/operator/pipeline"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/schema"
@@ -18,30 +21,61 @@ type Local struct {
 	env     operator.Env
 	peers   Peers
 	buffers bufferRegistry
+
+	mu         sync.Mutex
+	workspaces map[schema.ID]*workspace
 }
 
 // NewLocal returns the Transport for this process. peers may be nil on a single node.
 func NewLocal(node string, env operator.Env, peers Peers) *Local {
-	return &Local{node: node, env: env, peers: peers, buffers: bufferRegistry{byID: map[schema.ID]*exchangeBuffer{}}}
+	return &Local{
+		node:       node,
+		env:        env,
+		peers:      peers,
+		buffers:    bufferRegistry{byID: map[schema.ID]*exchangeBuffer{}},
+		workspaces: map[schema.ID]*workspace{},
+	}
 }
 
 // Node returns the name.
 func (l *Local) Node() string { return l.node }
 
-// Run starts the fragment.
-func (l *Local) Run(ctx context.Context, f *fragment.Fragment) (operator.Stream, error) {
-	return l.runWithInputs(ctx, f, operator.Inputs{}, nil)
+// Lease implements LeasingTransport.
+func (l *Local) Lease(_ context.Context, id schema.ID, memoryLimit int64) (Lease, error) {
+	return l.openWorkspace(id, memoryLimit), nil
 }
 
-// runWithInputs starts a fragment. Stages missing from inputs are fetched from exchange buffers. memory is the parent
-// of the fragment's grant; nil selects the node's.
-func (l *Local) runWithInputs(
-	ctx context.Context, f *fragment.Fragment, inputs operator.Inputs, memory *operator.Grant,
-) (operator.Stream, error) {
+// Run starts the fragment. It fetches its inputs from exchange buffers.
+func (l *Local) Run(ctx context.Context, f *fragment.Fragment) (operator.Stream, error) {
+	// A coordinator of release 0.4 takes no lease. Its open streams keep the workspace alive instead.
+	w := l.openWorkspace(cmp.Or(f.Lease, f.Query), f.MemoryLimit)
+	env := w.env()
+	var out *exchangeBuffer
+	if !f.Output.ID.IsZero() {
+		out = w.newBuffer(nil, f.Output) // the fields of a fragment can be trusted only once it is built
+		env.SetAside = out.setAside(fragment.Find[*fragment.SetAside](f.Root))
+	}
+	s, err := l.startPipeline(ctx, env, f, l.fetchInputs(f), w.sharedTables(f))
+	if err != nil {
+		w.Close()
+		return nil, err
+	}
+
+	running := &taskStream{StableStream: s, workspace: w}
+	if out == nil {
+		return running, nil
+	}
+
+	out.fields = s.Fields()
+	for _, aside := range fragment.Find[*fragment.SetAside](f.Root) {
+		out.asides = append(out.asides, w.newBuffer(aside.Fields(), fragment.Distribution{}))
+	}
+	return &bufferingStream{taskStream: running, stage: f.Stage, id: f.Output.ID, out: out}, nil
+}
+
+func (l *Local) fetchInputs(f *fragment.Fragment) operator.Inputs {
+	inputs := operator.Inputs{}
 	for _, r := range fragment.Find[*fragment.Receive](f.Root) {
-		if inputs[r.Stage] != nil {
-			continue
-		}
 		in := l.newFetchStream(r.Output)
 		for _, k := range f.Buffers {
 			if k.Stage == r.Stage {
@@ -52,32 +86,29 @@ func (l *Local) runWithInputs(
 			inputs[r.Stage] = in
 		}
 	}
+	return inputs
+}
 
-	env := l.env
-	if memory != nil {
-		env.Memory = memory
-	}
-
-	var out *exchangeBuffer
-	if !f.Output.ID.IsZero() {
-		out = l.newBuffer(nil, f.Output) // the fields of a fragment can be trusted only once it is built
-		env.SetAside = out.setAside(fragment.Find[*fragment.SetAside](f.Root))
-	}
-	s, err := pipeline.Run(ctx, env, f, inputs)
+func (l *Local) startPipeline(
+	ctx context.Context, env operator.Env, f *fragment.Fragment, inputs operator.Inputs, tables *join.SharedTables,
+) (operator.StableStream, error) {
+	s, err := pipeline.RunTask(ctx, env, f, inputs, tables)
 	if err != nil {
 		return nil, err
 	}
+	return &labeledStream{Stream: s, node: l.node}, nil
+}
 
-	n := &labeledStream{Stream: s, node: l.node}
-	if out == nil {
-		return n, nil
-	}
+// taskStream uses a workspace until it is closed.
+type taskStream struct {
+	operator.StableStream
+	workspace *workspace
+	closed    sync.Once
+}
 
-	out.fields = s.Fields()
-	for _, aside := range fragment.Find[*fragment.SetAside](f.Root) {
-		out.asides = append(out.asides, l.newBuffer(aside.Fields(), fragment.Distribution{}))
-	}
-	return &bufferingStream{labeledStream: n, local: l, id: f.Output.ID, out: out}, nil
+func (s *taskStream) Close() error {
+	defer s.closed.Do(s.workspace.Close)
+	return s.StableStream.Close()
 }
 
 // Send writes part of an exchange buffer as frames, followed by the end marker.
@@ -111,11 +142,12 @@ func (l *Local) Send(ctx context.Context, k *fragment.BufferRef, to io.Writer) e
 
 // bufferingStream runs a fragment into an exchange buffer on the first Next. It returns a small output directly.
 type bufferingStream struct {
-	*labeledStream
-	local     *Local
+	*taskStream
+	stage     int
 	id        schema.ID
 	out       *exchangeBuffer
 	filled    bool
+	published bool // the workspace owns the buffer
 	err       error
 	delivered int
 }
@@ -123,8 +155,11 @@ type bufferingStream struct {
 func (k *bufferingStream) Next(ctx context.Context) (*batch.Batch, error) {
 	if !k.filled {
 		k.filled = true
-		if k.err = k.out.fill(ctx, k.labeledStream); k.err == nil && k.Buffered().Rows > 0 {
-			k.local.buffers.register(k.id, k.out)
+		k.err = k.out.fill(ctx, k.taskStream)
+		if k.err == nil && k.Buffered().Rows > 0 {
+			k.published = true
+			k.workspace.publishBuffer(k.stage, k.id, k.out)
+			k.err = k.StableStream.Close() // frees the operators' memory, even if this stream stays open
 		}
 	}
 	if k.err != nil || k.Buffered().Rows > 0 || k.delivered == len(k.out.batches) {
@@ -140,24 +175,11 @@ func (k *bufferingStream) Stable() bool { return true }
 func (k *bufferingStream) Buffered() BufferSize { return k.out.kept() }
 
 func (k *bufferingStream) Close() error {
-	err := k.labeledStream.Close()
-	k.local.buffers.unregister(k.id)
+	err := k.taskStream.Close()
+	if k.published {
+		return err
+	}
 	return errors.Join(err, k.out.release())
-}
-
-func (l *Local) newBuffer(fields []batch.Field, to fragment.Distribution) *exchangeBuffer {
-	grant := l.env.Memory
-	if l.env.Debug.SpillAlways {
-		grant = grant.Child(1)
-	}
-	return &exchangeBuffer{
-		fields:     fields,
-		keys:       to.Keys,
-		byNumber:   to.ByNumber,
-		partitions: max(to.Parts, 1),
-		grant:      grant,
-		dir:        l.env.TempDir,
-	}
 }
 
 func (l *Local) newFetchStream(fields []batch.Field, from ...fragment.BufferRef) *fetchStream {

@@ -12,7 +12,7 @@ import (
 // distributed only if that saves noticeable time or its data cannot be local.
 //
 // On 3 nodes with 2 cores each, 1.5 s of CPU work takes 750 ms locally and 250 ms distributed, which is the break-even
-// point.
+// point. The limits describe what one node does alone, so they do not grow with the cluster.
 const (
 	minDistributionGain = 500 * time.Millisecond
 	diskBytesPerSecond  = 1 << 30 // approximate

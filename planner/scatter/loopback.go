@@ -72,6 +72,10 @@ type loopbackTransport struct{ to *Local }
 
 func (t loopbackTransport) Node() string { return t.to.node }
 
+func (t loopbackTransport) Lease(ctx context.Context, id schema.ID, memoryLimit int64) (Lease, error) {
+	return t.to.Lease(ctx, id, memoryLimit)
+}
+
 func (t loopbackTransport) Run(ctx context.Context, f *fragment.Fragment) (operator.Stream, error) {
 	sent, err := fragment.Append(nil, f)
 	if err != nil {
@@ -83,6 +87,7 @@ func (t loopbackTransport) Run(ctx context.Context, f *fragment.Fragment) (opera
 		return nil, err
 	}
 
+	received.Lease, received.Broadcasts = f.Lease, f.Broadcasts
 	s, err := t.to.Run(ctx, received)
 	if err != nil {
 		return nil, err

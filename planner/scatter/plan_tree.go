@@ -108,6 +108,28 @@ func reduces(n fragment.Node) bool {
 	}
 }
 
+// isRowWise reports whether each output row derives from one scanned row, whichever other rows the task scans.
+func isRowWise(n fragment.Node) bool {
+	switch n.(type) {
+	case *fragment.Scan:
+		return true
+	case *fragment.Filter, *fragment.Project, *fragment.Generate, *fragment.Expand, *fragment.HashJoin:
+		return isRowWise(n.Inputs()[0])
+	}
+	return false
+}
+
+// keepsFirstRows reports whether a node only drops the rows beyond a limit, overall or in each window partition.
+func keepsFirstRows(n fragment.Node) bool {
+	switch n := n.(type) {
+	case *fragment.Sort:
+		return n.Offset == 0
+	case *fragment.Window:
+		return len(n.Calls) == 0
+	}
+	return false
+}
+
 // withLeaf returns a copy of n with its driving leaf replaced.
 func withLeaf(n, leaf fragment.Node) fragment.Node {
 	inputs := n.Inputs()

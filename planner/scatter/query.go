@@ -8,6 +8,7 @@ import (
 
 	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/planner/operator"
+	"github.com/assaydb/assay/storage/schema"
 )
 
 // queryRun is the execution of one plan on one view of the cluster.
@@ -20,14 +21,15 @@ type queryRun struct {
 
 	sources func() *sourceMap // for the stages by source
 
-	holdback *operator.Grant // for the rows of incomplete tasks
+	workspace *workspace      // on the coordinator
+	leases    []nodeLease     // by node
+	holdback  *operator.Grant // for the rows of incomplete tasks
 
 	// runLocalStage lets an exchange run its stage on the coordinator, where it may open further exchanges.
 	runLocalStage func(context.Context, *fragment.Fragment) (operator.Stream, error)
 
 	// Used only by plans with common subplans.
 	fused         bool            // everything runs in this process
-	memory        *operator.Grant // shared by all local stages; if nil, each has its own grant
 	subplanMemory *operator.Grant // for the buffered rows of common subplans
 	ctx           context.Context // governs their computation
 	cancel        context.CancelFunc
@@ -35,6 +37,8 @@ type queryRun struct {
 
 	mu        sync.Mutex
 	exchanges map[int]*exchangeStage
+	outputs   map[schema.ID]*taskOutput // all that there have been, since a reader may report one late
+	losses    lossCounts
 }
 
 func (s *Scatter) newQuery(p *fragment.Plan) *queryRun {
@@ -45,7 +49,6 @@ func (s *Scatter) newQuery(p *fragment.Plan) *queryRun {
 		view:      v,
 		nodes:     v.Nodes(),
 		exchanges: map[int]*exchangeStage{},
-		holdback:  s.local.env.Memory.Child(holdbackBytes),
 	}
 	q.sources = sync.OnceValue(q.mapSources)
 	q.sched = scheduler{view: v, load: make([]int64, len(q.nodes)), used: make([]bool, len(q.nodes))}
@@ -84,6 +87,7 @@ func (q *queryRun) exchangeFor(stage int) *exchangeStage {
 			partitions: 1,
 			run:        q.newStageRun(f),
 			shared:     q.plan.SharedNumber(stage) > 0,
+			readers:    q.readersOf(stage),
 			done:       make(chan struct{}),
 		}
 		if k.f.Output.Kind == fragment.Hash {
@@ -101,7 +105,7 @@ const partitionWork = 30 * time.Millisecond
 // receivers' tasks, but the senders' rows then fill their frames in small pieces, and outside the CPU's cache.
 func (q *queryRun) shufflePartitions() int {
 	nodes := len(q.nodes)
-	most := max(64, 4*nodes)
+	most := min(max(64, 4*nodes), fragment.MaxParts/2) // rows that are set aside take further numbers
 	if q.plan.Work == 0 || slices.ContainsFunc(q.plan.Stages, q.returnsShuffledRows) {
 		return most
 	}
@@ -123,12 +127,16 @@ func (q *queryRun) taskFragment(f *fragment.Fragment, t *task) *fragment.Fragmen
 	}
 
 	out := *f
-	out.Root = t.root
-	for _, r := range fragment.Find[*fragment.Receive](t.root) {
+	out.Broadcasts = q.broadcastsOf(f)
+	leaf := drivingLeaf(f.Root)
+	if scan, ok := leaf.(*fragment.Scan); ok {
+		out.Root = withLeaf(f.Root, t.bindScan(scan))
+	}
+	for _, r := range fragment.Find[*fragment.Receive](f.Root) {
 		k := q.exchangeFor(r.Stage)
 		first, end := 0, k.partitions
-		if r == t.root || r == drivingLeaf(t.root) || q.plan.Stages[r.Stage].Output.Kind == fragment.Hash {
-			// the last case is the build side of a shuffle join
+		if r == leaf || q.plan.Stages[r.Stage].Output.Kind == fragment.Hash {
+			// the second case is the build side of a shuffle join
 			first, end = t.first, t.end
 		}
 		out.Buffers = append(out.Buffers, k.bufferRefs(r.Stage, first, end)...)
@@ -136,7 +144,17 @@ func (q *queryRun) taskFragment(f *fragment.Fragment, t *task) *fragment.Fragmen
 	return &out
 }
 
-// newStageRun is the state shared by the tasks of one stage.
+// broadcastsOf returns the input stages of which every task of a distributed stage reads all rows.
+func (q *queryRun) broadcastsOf(f *fragment.Fragment) (stages []int) {
+	for _, r := range fragment.Find[*fragment.Receive](f.Root) {
+		if q.plan.Stages[r.Stage].Output.Kind == fragment.Broadcast && !q.readsBySource(r) {
+			stages = append(stages, r.Stage)
+		}
+	}
+	return stages
+}
+
+// stageRun is the state shared by the tasks of one stage.
 type stageRun struct {
 	q       *queryRun
 	f       *fragment.Fragment
@@ -146,81 +164,4 @@ type stageRun struct {
 
 func (q *queryRun) newStageRun(f *fragment.Fragment) *stageRun {
 	return &stageRun{q: q, f: f, latency: latencyTracker{initialDelay: q.hedgeDelay}}
-}
-
-// exchangeStage is a stage whose output stays in exchange buffers on the producing nodes until the query ends. The next
-// stage fetches it from there. Small outputs are moved to the coordinator.
-//
-// In a GROUP BY over 3 nodes, each task may hash its partial groups into 64 partitions. When all tasks are complete,
-// three receivers fetch partitions 0-20, 21-41 and 42-63 from every buffer.
-type exchangeStage struct {
-	q          *queryRun
-	f          *fragment.Fragment
-	partitions int
-	run        *stageRun
-
-	once   sync.Once
-	err    error
-	shared bool          // several stages read it
-	done   chan struct{} // closed when a shared stage is complete
-
-	mu      sync.Mutex
-	outputs []*taskOutput
-}
-
-// taskOutput locates the exchange buffer of one task.
-type taskOutput struct {
-	recomputeMu sync.Mutex // serializes recomputation
-
-	task   *task
-	ref    fragment.BufferRef
-	size   BufferSize
-	stream operator.Stream // keeps a remote buffer alive; nil for a local one
-	cancel context.CancelFunc
-	buffer *exchangeBuffer
-}
-
-// partitions refers to a range of the buffer, as the input from a stage.
-func (s *taskOutput) partitions(stage, first, end int) fragment.BufferRef {
-	return fragment.BufferRef{Stage: stage, Node: s.ref.Node, ID: s.ref.ID, First: first, End: end}
-}
-
-func (ex *exchangeStage) addOutput(s *taskOutput) {
-	ex.mu.Lock()
-	defer ex.mu.Unlock()
-	ex.outputs = append(ex.outputs, s)
-}
-
-// bufferRefs returns references to partitions [first, end) of every buffer. The list is rotated so that different
-// receivers start on different nodes.
-func (ex *exchangeStage) bufferRefs(stage, first, end int) []fragment.BufferRef {
-	ex.mu.Lock()
-	defer ex.mu.Unlock()
-	out := make([]fragment.BufferRef, 0, len(ex.outputs))
-	for i := range ex.outputs {
-		at := ex.outputs[(i+first*len(ex.outputs)/ex.partitions)%len(ex.outputs)]
-		out = append(out, at.partitions(stage, first, end))
-	}
-	return out
-}
-
-// bufferAt returns the current location of output i, or false past the end.
-func (ex *exchangeStage) bufferAt(i int) (fragment.BufferRef, bool) {
-	ex.mu.Lock()
-	defer ex.mu.Unlock()
-	if i >= len(ex.outputs) {
-		return fragment.BufferRef{}, false
-	}
-	at := ex.outputs[i].ref
-	at.First, at.End = 0, ex.partitions
-	return at, true
-}
-
-func (ex *exchangeStage) totalSize() (rows, bytes int64) {
-	ex.mu.Lock()
-	defer ex.mu.Unlock()
-	for _, s := range ex.outputs {
-		rows, bytes = rows+s.size.Rows, bytes+s.size.Bytes
-	}
-	return rows, bytes
 }

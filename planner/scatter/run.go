@@ -1,11 +1,14 @@
 package scatter
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"sync"
 
 	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/planner/operator"
+	"github.com/assaydb/assay/storage/schema"
 )
 
 // Run starts a plan. The stream must be closed; closing it, or cancelling ctx, stops every stage.
@@ -22,7 +25,7 @@ func (s *Scatter) Run(ctx context.Context, p *fragment.Plan) (operator.Stream, e
 
 func (q *queryRun) runFused(ctx context.Context) (out operator.Stream, err error) {
 	if q.plan = fuse(q.plan); len(q.plan.Shared) == 0 {
-		out, err = q.local.runWithInputs(ctx, &q.plan.Stages[0], nil, nil)
+		out, err = q.local.startPipeline(ctx, q.local.env, &q.plan.Stages[0], nil, nil)
 	} else {
 		q.fused = true
 		out, err = q.runStages(ctx)
@@ -58,39 +61,41 @@ func (n *localResult) Close() error {
 func (q *queryRun) runStages(ctx context.Context) (operator.Stream, error) {
 	q.runLocalStage = q.runOnCoordinator
 	q.ctx, q.cancel = context.WithCancel(ctx)
-	if len(q.plan.Shared) > 0 {
-		limit := q.plan.Stages[0].MemoryLimit
-		q.memory = q.local.env.Memory.Child(limit)
-		q.subplanMemory = q.memory.Child(limit / 2)
-	}
+	limit := q.plan.Stages[0].MemoryLimit
+	q.workspace = q.local.openWorkspace(schema.NewID(), limit) // one statement may run several plans under its own ID
+	q.holdback = q.workspace.memory.Child(min(holdbackBytes, cmp.Or(limit/bufferMemoryDivisor, holdbackBytes)))
+	q.subplanMemory = q.workspace.memory.Child(limit / 2)
+	q.leases = make([]nodeLease, len(q.nodes))
+	q.outputs = map[schema.ID]*taskOutput{}
+
 	s, err := q.runOnCoordinator(ctx, &q.plan.Stages[0])
 	if err != nil {
-		return nil, errors.Join(err, q.cleanUp())
+		q.cleanUp()
+		return nil, err
 	}
-	return &resultStream{s, q}, nil
+	return &resultStream{Stream: s, q: q}, nil
 }
 
 // resultStream releases the query's exchange buffers when it is closed.
 type resultStream struct {
 	operator.Stream
-	q *queryRun
+	q         *queryRun
+	cleanedUp sync.Once
 }
 
 func (a *resultStream) Close() error {
 	a.q.cancel()
-	return errors.Join(a.Stream.Close(), a.q.cleanUp())
+	defer a.cleanedUp.Do(a.q.cleanUp)
+	return a.Stream.Close()
 }
 
-func (q *queryRun) cleanUp() error {
+func (q *queryRun) cleanUp() {
 	q.cancel()
 	q.wg.Wait()
-	q.mu.Lock()
-	defer q.mu.Unlock()
-	var err error
-	for _, k := range q.exchanges {
-		err = errors.Join(err, k.releaseAll())
+	for _, o := range q.outputs {
+		o.drop()
 	}
-	return err
+	q.closeLeases()
 }
 
 // runOnCoordinator runs a stage in this process, streaming from its input stages.
@@ -106,7 +111,7 @@ func (q *queryRun) runOnCoordinator(ctx context.Context, f *fragment.Fragment) (
 		}
 		inputs[r.Stage] = in
 	}
-	return q.local.runWithInputs(ctx, f, inputs, q.memory)
+	return q.local.startPipeline(ctx, q.workspace.env(), f, inputs, nil)
 }
 
 // openInput returns the stream for a Receive. No work starts before its first Next.

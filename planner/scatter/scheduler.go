@@ -3,12 +3,20 @@ package scatter
 import (
 	"encoding/binary"
 	"sync"
+	"time"
 
 	"github.com/assaydb/assay/storage/schema"
 )
 
 // startupCostBytes is the cost of involving another node in a query, expressed as bytes read.
 const startupCostBytes = 4 << 20
+
+// A node that was unreachable gets work only if no other node stores the segments. After avoidFor it is tried again,
+// which costs a few failed calls if it is still down.
+const (
+	avoidFor         = 30 * time.Second
+	avoidedCostBytes = 1 << 60
+)
 
 // scheduler assigns each segment to the least loaded node that stores it.
 //
@@ -22,6 +30,7 @@ type scheduler struct {
 	load    []int64
 	used    []bool
 	holders []int
+	avoided map[int]time.Time // until when
 }
 
 func (s *scheduler) storesSegment(seg *schema.Segment, node int) bool {
@@ -61,9 +70,31 @@ func (s *scheduler) assignSegment(seg *schema.Segment, bytes int64) int {
 
 func (s *scheduler) cost(n int) int64 {
 	if n == 0 || s.used[n] {
-		return s.load[n]
+		return s.load[n] + s.penalty(n)
 	}
-	return s.load[n] + startupCostBytes
+	return s.load[n] + s.penalty(n) + startupCostBytes
+}
+
+func (s *scheduler) penalty(n int) int64 {
+	if until, ok := s.avoided[n]; ok && time.Now().Before(until) {
+		return avoidedCostBytes
+	}
+	return 0
+}
+
+func (s *scheduler) avoid(n int) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.avoided == nil {
+		s.avoided = map[int]time.Time{}
+	}
+	s.avoided[n] = time.Now().Add(avoidFor)
+}
+
+func (s *scheduler) isAvoided(n int) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.penalty(n) > 0
 }
 
 // release subtracts a finished task from a node's load. A slow node thus gets less of the remaining work.
@@ -81,7 +112,7 @@ func (s *scheduler) assignAnywhere(bytes int64) int {
 	defer s.mu.Unlock()
 	best := 0
 	for n := range s.load {
-		if s.load[n] < s.load[best] {
+		if s.load[n]+s.penalty(n) < s.load[best]+s.penalty(best) {
 			best = n
 		}
 	}

@@ -52,7 +52,8 @@ func (w *shuffleWriter) writeBatch(b *batch.Batch) error {
 }
 
 const (
-	// frameTextBytes is about the size of its texts at which a frame ends early.
+	// frameTextBytes is about the size of its texts at which a frame ends early. A task fills one frame for each
+	// partition, so the 400 partitions of 100 nodes hold at most 100 MiB of texts.
 	frameTextBytes = 256 << 10
 	// ownFrameBytes is the size from which a row is a frame of its own, which saves a copy.
 	ownFrameBytes = 16 << 10

@@ -26,6 +26,10 @@ func (p readFraction) scale(bytes int64) int64 { return int64(p * readFraction(b
 
 // Task sizes. They bound the work lost with a node. Tasks that do not aggregate are small, because their rows are held
 // back until they complete.
+//
+// With 7 million segments on 100 nodes, a node scans 70,000. Doubling reaches maxTaskSegments after about 500 tasks, so
+// a shuffle leaves about 50,000 buffers, of the million that a fragment can name. The other sizes describe one task or
+// one receiver, and do not depend on the cluster.
 const (
 	taskRows         = 1 << 19
 	blockingTaskRows = 1 << 28
@@ -48,93 +52,55 @@ func (q *queryRun) splitStage(ctx context.Context, f *fragment.Fragment, onePerN
 	}
 	switch n := drivingLeaf(f.Root).(type) {
 	case *fragment.Scan:
-		return q.scanTasks(ctx, f, n, onePerNode)
+		return q.scanTasks(ctx, f, n, scanSegments(n), onePerNode)
 	case *fragment.Receive:
 		return q.shuffleTasks(f, n, onePerNode)
 	}
 	return func(func(*task) bool) {}
 }
 
+// scanTasks divides some segments of a stage's driving scan.
 func (q *queryRun) scanTasks(
-	ctx context.Context, f *fragment.Fragment, scan *fragment.Scan, onePerNode bool,
+	ctx context.Context, f *fragment.Fragment, scan *fragment.Scan, segments iter.Seq2[*schema.Segment, int32],
+	onePerNode bool,
 ) iter.Seq[*task] {
 	maxRows := int64(taskRows)
 	if isBlocking(f.Root) {
 		maxRows = blockingTaskRows
 	}
+	leavesBuffers := f.Output.Kind != fragment.Single || q.plan.SharedNumber(f.Stage) > 0
 
 	return func(yield func(*task) bool) {
-		open, emitted := make([]*taskBuilder, len(q.nodes)), make([]int, len(q.nodes))
+		open, emitted := make([]*task, len(q.nodes)), make([]int, len(q.nodes))
 		maxSegments, read := make([]int, len(q.nodes)), scanFraction(scan)
-		for seg, ordinal := range scanSegments(scan) {
+		for seg, ordinal := range segments {
 			bytes := read.scale(seg.Bytes)
 			n := q.sched.assignSegment(seg, bytes)
 			if open[n] == nil {
-				open[n], maxSegments[n] = &taskBuilder{}, min(max(initialSegments/len(q.nodes), 16, 2*maxSegments[n]),
-					maxTaskSegments)
+				open[n] = &task{node: n}
+				maxSegments[n] = min(max(initialSegments/len(q.nodes), 16, 2*maxSegments[n]), maxTaskSegments)
 			}
 
-			open[n].addSegment(scan, seg, ordinal)
+			part := open[n].addSegment(scan, seg, ordinal)
 			open[n].bytes += bytes
-			if onePerNode ||
-				len(open[n].segments) < maxSegments[n] && open[n].rows < maxRows<<(emitted[n]/tasksPerDoubling) {
+			hasRoom := len(part.segments) < maxSegments[n] && part.rows < maxRows<<(emitted[n]/tasksPerDoubling)
+			if onePerNode || hasRoom {
 				continue
 			}
-			if f.Output.Kind == fragment.Hash {
+			if leavesBuffers {
 				emitted[n]++
 			}
-			if ctx.Err() != nil || !yield(open[n].buildTask(q, f, scan, n)) {
+			if ctx.Err() != nil || !yield(open[n]) {
 				return
 			}
 			open[n] = nil
 		}
 
-		for n, s := range open {
-			if s != nil && !yield(s.buildTask(q, f, scan, n)) {
+		for _, t := range open {
+			if t != nil && !yield(t) {
 				return
 			}
 		}
-	}
-}
-
-// taskBuilder collects the segments of a scan task.
-type taskBuilder struct {
-	segments    []schema.Segment
-	ordinals    []int32
-	rows, bytes int64
-}
-
-// addSegment adds a segment with only the bounds that the scan can use, which keeps the fragment small.
-func (s *taskBuilder) addSegment(scan *fragment.Scan, seg *schema.Segment, ordinal int32) {
-	slim := *seg
-	slim.Bounds = nil
-	slim.Added = 0
-	slim.Removed = 0
-	for _, c := range scan.Columns {
-		if b, ok := seg.Bound(c); ok {
-			slim.Bounds = append(slim.Bounds, b)
-		}
-	}
-	s.segments = append(s.segments, slim)
-	s.ordinals = append(s.ordinals, ordinal)
-	s.rows += seg.Rows
-}
-
-func (s *taskBuilder) buildScan(scan *fragment.Scan) *fragment.Scan {
-	c := *scan
-	c.Source = nil
-	c.Segments = s.segments
-	c.Ordinal = s.ordinals
-	return &c
-}
-
-func (s *taskBuilder) buildTask(q *queryRun, f *fragment.Fragment, scan *fragment.Scan, node int) *task {
-	return &task{
-		root:     withLeaf(f.Root, s.buildScan(scan)),
-		node:     node,
-		bytes:    s.bytes,
-		segments: s.segments,
-		tried:    make([]bool, len(q.nodes)),
 	}
 }
 
@@ -154,11 +120,9 @@ func (q *queryRun) shuffleTasks(f *fragment.Fragment, r *fragment.Receive, onePe
 
 		for i := range count {
 			t := &task{
-				root:  f.Root,
 				bytes: bytes / int64(count),
 				first: i * k.partitions / count,
 				end:   (i + 1) * k.partitions / count,
-				tried: make([]bool, len(q.nodes)),
 			}
 			if t.node = i; !onePerNode {
 				t.node = 0

@@ -20,6 +20,7 @@ type latencyTracker struct {
 }
 
 // latencySamples bounds the history. A stage may have 100,000 tasks, and each running one polls several times a second.
+// It covers the 200 tasks that 100 nodes run at once.
 const latencySamples = 256
 
 // A straggler takes stragglerFactor times the median. Below minTaskBytes the request overhead dominates, so no task

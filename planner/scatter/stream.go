@@ -9,9 +9,11 @@ import (
 )
 
 const (
-	// queueBatches is how many batches a stage may queue for the coordinator before backpressure applies.
+	// queueBatches is how many batches a stage may queue for the coordinator before backpressure applies. A merge has a
+	// queue for each node, so 100 nodes queue 400 batches.
 	queueBatches = 4
-	// tasksPerNode is a node's concurrency within a stage: one task computes while another is sent.
+	// tasksPerNode is a node's concurrency within a stage: one task computes while another is sent. The operators of a
+	// task use all the node's cores, and more nodes run more tasks.
 	tasksPerNode = 2
 )
 
@@ -34,28 +36,15 @@ func dequeue(ctx, sender context.Context, queue <-chan batchOrError) (*batch.Bat
 	return nil, errs.New(errs.Canceled, "canceled", "the query was closed")
 }
 
-// sliceStream streams batches from memory.
-type sliceStream struct {
-	rows   []*batch.Batch
-	fields []batch.Field
-}
-
-func (a *sliceStream) Fields() []batch.Field { return a.fields }
-
-func (a *sliceStream) Stats() *operator.Stats { return nil }
-
-func (a *sliceStream) Close() error { return nil }
-
-// Stable implements operator.Lasting.
-func (a *sliceStream) Stable() bool { return true }
-
-func (a *sliceStream) Next(context.Context) (*batch.Batch, error) {
-	if len(a.rows) == 0 {
-		return nil, nil
+// readAll returns the remaining batches of a stream.
+func readAll(ctx context.Context, s operator.Stream) (rows []*batch.Batch, err error) {
+	for {
+		b, err := s.Next(ctx)
+		if b == nil || err != nil {
+			return rows, err
+		}
+		rows = append(rows, operator.Retain(s, b))
 	}
-	b := a.rows[0]
-	a.rows = a.rows[1:]
-	return b, nil
 }
 
 // labeledStream adds the node's name to a stream's statistics.

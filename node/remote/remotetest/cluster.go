@@ -10,6 +10,7 @@ import (
 	"net"
 	"net/http"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -34,6 +35,7 @@ type Cluster struct {
 	members []*remote.Members
 	locals  []*scatter.Local
 	servers []*http.Server
+	open    []*atomic.Int64 // by node: the requests that it is serving
 	urls    map[string]string
 	client  http.Client
 	serving sync.WaitGroup
@@ -46,10 +48,15 @@ type Cluster struct {
 
 // New starts nodes that share env and its storage. Holders says which of them have a segment, by ordinal.
 func New(env operator.Env, holders func(*schema.Segment) []int, names ...string) (*Cluster, error) {
+	return NewWith(func(int) operator.Env { return env }, holders, names...)
+}
+
+// NewWith is New for nodes that each have resources of their own.
+func NewWith(envOf func(int) operator.Env, holders func(*schema.Segment) []int, names ...string) (*Cluster, error) {
 	c := &Cluster{urls: map[string]string{}, client: http.Client{Transport: &http.Transport{}}}
 	client := remote.NewClient(c).WithIdleTimeout(2 * time.Second)
-	for _, name := range names {
-		local := scatter.NewLocal(name, env, client)
+	for i, name := range names {
+		local := scatter.NewLocal(name, envOf(i), client)
 		c.locals = append(c.locals, local)
 		c.members = append(c.members, &remote.Members{Local: local, Client: client, Live: func() []string {
 			return names
@@ -75,6 +82,8 @@ type holdersFunc func(s *schema.Segment, to []int) []int
 func (h holdersFunc) Holders(s *schema.Segment, to []int) []int { return h(s, to) }
 
 func (c *Cluster) serve(name string, local *scatter.Local) error {
+	open := &atomic.Int64{}
+	c.open = append(c.open, open)
 	mux := http.NewServeMux()
 	s := remote.NewServer(remote.ServerConfig{
 		Local: local,
@@ -82,6 +91,8 @@ func (c *Cluster) serve(name string, local *scatter.Local) error {
 	})
 	s.Register(func(pattern string, h func(http.ResponseWriter, *http.Request) error) {
 		mux.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) {
+			open.Add(1)
+			defer open.Add(-1)
 			if err := h(w, r); err != nil {
 				w.WriteHeader(http.StatusInternalServerError)
 				e := &errs.Error{Kind: errs.KindOf(err), Detail: err.Error()}
@@ -118,7 +129,13 @@ func (c *Cluster) Inject(f func(node, path string) *Fault) {
 	c.fault, c.calls = f, 0
 }
 
-// Older makes the nodes imitate the previous release, which sends one exchange buffer per request.
+// Kill closes the port and the connections of node i. It stays among the live members, as it does just after a crash.
+func (c *Cluster) Kill(i int) error { return c.servers[i].Close() }
+
+// OpenRequests returns how many requests node i is serving. Each occupies a connection.
+func (c *Cluster) OpenRequests(i int) int { return int(c.open[i].Load()) }
+
+// Older makes the nodes imitate earlier releases, which have no leases and send one exchange buffer per request.
 func (c *Cluster) Older(yes bool) { c.older.Store(yes) }
 
 // Calls returns the number of calls since the last Inject.
@@ -138,8 +155,13 @@ func (c *Cluster) Call(ctx context.Context, node string, r *http.Request) (*http
 	}
 	c.mu.Unlock()
 	if c.older.Load() {
+		if strings.HasPrefix(r.URL.Path, "/leases/") {
+			return nil, errs.New(errs.NotFound, "no-such-call", "node %s has no handler for %s %s",
+				node, r.Method, r.URL.Path)
+		}
 		ask := r.URL.Query()
 		ask.Del("then")
+		ask.Del("lease")
 		r.URL.RawQuery = ask.Encode()
 	}
 

@@ -229,6 +229,22 @@ func (j *hashJoin) buildOrSpill(ctx context.Context) error {
 		}
 	}
 
+	build := j.buildTable
+	if j.shared != nil {
+		build = j.adoptOrBuild
+	}
+	parts, err := build(ctx)
+	if err != nil || j.spilled == nil {
+		return err
+	}
+
+	begin := time.Now()
+	defer func() { j.stats.Nanos.Add(int64(time.Since(begin))) }()
+	return j.spillAll(ctx, parts)
+}
+
+// buildTable drains the build side and sets j.table. If the rows have begun to spill, it returns the rest instead.
+func (j *hashJoin) buildTable(ctx context.Context) ([]*collector, error) {
 	parts := make([]*collector, len(j.build.Workers))
 	err := j.rt.Parallel(len(parts), func(i int) error {
 		b, err := j.newCollector()
@@ -238,20 +254,18 @@ func (j *hashJoin) buildOrSpill(ctx context.Context) error {
 		parts[i] = b
 		return b.drain(ctx, j.build.Workers[i])
 	})
-	if err != nil {
-		return err
+	if err != nil || j.spilled != nil {
+		return parts, err
 	}
 
 	begin := time.Now()
 	defer func() { j.stats.Nanos.Add(int64(time.Since(begin))) }()
-	if j.spilled != nil {
-		return j.spillAll(ctx, parts)
-	}
 	if j.table, err = j.newTable(parts); err != nil {
-		return err
+		return nil, err
 	}
+	j.summarizeKeys()
 	j.publishKeys()
-	return j.arrange(j.table)
+	return nil, j.arrange(j.table)
 }
 
 // newTable concatenates and indexes the rows that the workers collected.

@@ -36,6 +36,10 @@ type hashTable struct {
 	groupStart []int32     // the first row of each group in cols, plus a final sentinel
 	ranges     *rangeIndex // set if the rows of each group are sorted for the join's inequalities
 	times      []uint64    // in an ASOF join, by row of cols: ranks that ascend within each group
+
+	// For the filters of the probe side; see summarizeKeys.
+	keySets  []func() *kernel.KeySet // by key
+	extremes []extremes
 }
 
 // rowSplitter calls f for ranges that cover all rows of a table, possibly at the same time.

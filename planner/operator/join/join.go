@@ -29,6 +29,8 @@ type hashJoin struct {
 	storeNullKeys bool        // store build rows with a NULL key too
 	marksGroups   bool        // a swapped semi or anti join: a match marks all rows of its group
 
+	shared *sharedTable // set if other tasks have the same build side
+
 	once     sync.Once
 	err      error
 	table    *hashTable // set if the build side fits in memory

@@ -101,7 +101,8 @@ func (j *hashJoin) lookAhead(ctx context.Context) error {
 				keys.Add(h.rows.Cols[column.Index], nil)
 			}
 		}
-		f.publish(keys.FinishFlat(), j.node.BuildKeys[f.Key].Type())
+		flat := keys.FinishFlat()
+		f.publish(flat, lazyKeySet(flat), j.node.BuildKeys[f.Key].Type())
 	}
 	return nil
 }

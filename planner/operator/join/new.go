@@ -36,6 +36,7 @@ func CheckKeys(n *fragment.HashJoin) error {
 // LooksAhead.
 func New(
 	r *operator.Runtime, n *fragment.HashJoin, probe, build *operator.Pipe, used []bool, filters []KeyFilter,
+	shared *SharedTables,
 ) (*operator.Pipe, error) {
 	if err := checkColumns(n, len(probe.Fields), len(build.Fields)); err != nil {
 		return nil, err
@@ -64,6 +65,7 @@ func New(
 		return j.swappedPipe()
 	}
 
+	j.shared = shared.tableOf(n)
 	if LooksAhead(n) && len(filters) > 0 {
 		j.holdProbeSide()
 	}

@@ -3,6 +3,7 @@ package join
 import (
 	"iter"
 	"math"
+	"slices"
 
 	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/planner/operator"
@@ -107,16 +108,20 @@ func Ranges(r *operator.Runtime, n *fragment.HashJoin, above expr.Expr) (ranges 
 // maxRangeRows bounds the build rows whose range one goroutine finds. More rows seldom have a narrow one.
 const maxRangeRows = 1 << 14
 
+// extremes is the range of an expression over the rows of a table.
+type extremes struct {
+	of          expr.Expr
+	least, most schema.Value
+}
+
 // publishRange tells the scans that "time >= b.since" needs no time before the earliest b.since, and so on.
 func (j *hashJoin) publishRange(f KeyFilter) {
-	if j.table.rows > maxRangeRows {
-		return
-	}
 	c := f.Range
-	least, most, ok := j.rangeOf(c.build)
-	if !ok {
+	at := slices.IndexFunc(j.table.extremes, func(e extremes) bool { return expr.Equal(e.of, c.build) })
+	if at < 0 {
 		return
 	}
+	least, most := j.table.extremes[at].least, j.table.extremes[at].most
 
 	test := func(op string, v schema.Value) expr.Expr {
 		return &expr.Call{Name: op, Operands: []expr.Expr{c.probe, &expr.Literal{Value: v}}, Typ: schema.TypeBoolean}

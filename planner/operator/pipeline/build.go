@@ -18,6 +18,7 @@ type builder struct {
 	demands grouping.Demands
 	used    usedColumns
 	needed  neededBranches
+	tables  *join.SharedTables
 }
 
 func (b *builder) build(n fragment.Node) (*operator.Pipe, error) {
@@ -128,7 +129,7 @@ func (b *builder) buildJoin(n *fragment.HashJoin, above expr.Expr) (*operator.Pi
 	if err != nil {
 		return nil, err
 	}
-	return join.New(b.rt, n, probe, build, b.used[n], filters)
+	return join.New(b.rt, n, probe, build, b.used[n], filters, b.tables)
 }
 
 func (b *builder) buildSort(n *fragment.Sort) (*operator.Pipe, error) {

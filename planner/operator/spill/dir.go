@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"sync"
 
+	"github.com/assaydb/assay/storage/diskspace"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -22,15 +23,18 @@ const (
 
 // Dir is the directory for one query's spill files. It is created with the first file, and is safe for concurrent use.
 type Dir struct {
-	root  string
-	query schema.ID
-	mu    sync.Mutex
-	path  string
-	files []*File
+	root    string
+	query   schema.ID
+	reserve *diskspace.Reserve
+	mu      sync.Mutex
+	path    string
+	files   []*File
 }
 
 // NewDir returns the spill directory of a query below root. If root is empty, Create fails with errs.Limit.
-func NewDir(root string, query schema.ID) *Dir { return &Dir{root: root, query: query} }
+func NewDir(root string, query schema.ID, reserve *diskspace.Reserve) *Dir {
+	return &Dir{root: root, query: query, reserve: reserve}
+}
 
 // Create creates a spill file. The name is only a debugging aid and need not be unique.
 func (d *Dir) Create(name string) (*File, error) {
@@ -42,21 +46,21 @@ func (d *Dir) Create(name string) (*File, error) {
 	}
 	if d.path == "" {
 		if err := os.MkdirAll(d.root, 0o700); err != nil {
-			return nil, fmt.Errorf("create spill directory: %w", err)
+			return nil, DiskError("create spill directory", err)
 		}
 		p, err := os.MkdirTemp(d.root, dirPrefix+d.query.String()+"-")
 		if err != nil {
-			return nil, fmt.Errorf("create spill directory: %w", err)
+			return nil, DiskError("create spill directory", err)
 		}
 		d.path = p
 	}
 
 	f, err := os.Create(filepath.Join(d.path, fmt.Sprintf("%06d-%s", len(d.files), name)))
 	if err != nil {
-		return nil, fmt.Errorf("create spill file: %w", err)
+		return nil, DiskError("create spill file", err)
 	}
 
-	s := &File{f: f, w: bufio.NewWriterSize(f, bufferBytes)}
+	s := &File{f: f, w: bufio.NewWriterSize(Guard(f, d.reserve), bufferBytes)}
 	d.files = append(d.files, s)
 	return s, nil
 }

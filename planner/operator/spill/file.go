@@ -73,7 +73,7 @@ func (s *File) Write(b *batch.Batch, buf *Buffer) (int64, error) {
 }
 
 func writeError(err error) error {
-	return fmt.Errorf("write spill file: %w", err)
+	return DiskError("write spill file", err)
 }
 
 // Rewind ends writing and returns a reader positioned at the first frame.

@@ -1,0 +1,182 @@
+package remote_test
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/assaydb/assay/node/remote/remotetest"
+	"github.com/assaydb/assay/planner/fragment"
+	"github.com/assaydb/assay/planner/operator"
+	"github.com/assaydb/assay/storage/diskspace"
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// manySegments leaves about twelve buffers on each node.
+const manySegments = 432
+
+func TestQueryOutlivesANodeWithManyBuffers(t *testing.T) {
+	c := newTwelve(t)
+	c.check(shuffled(manySegments, 0), func() { c.kill(4) })
+	// The node stores a quarter of the segments, and each that it has scanned is scanned once more.
+	if again := c.scanned.Load() - manySegments; again == 0 || again > manySegments/4 {
+		t.Errorf("%d of %d segments were scanned again", again, manySegments)
+	}
+}
+
+func TestQueryOutlivesAZone(t *testing.T) {
+	// The coordinator reads a common subplan buffer by buffer, and another stage reads it by partitions.
+	var s stages
+	rows := scanOf(manySegments / 2)
+	s.add(rows, fragment.Hash, 0)
+	direct := s.add(rows, fragment.Single)
+	shared := s.plan(s.add(rows, fragment.Hash, 0))
+	shared.Shared = map[int]int{2: 1, 3: 1}
+	shared.Stages[0].Root = &fragment.Union{Branches: []fragment.Node{direct, shared.Stages[0].Root}}
+
+	for name, p := range map[string]*fragment.Plan{
+		"shuffle":                     shuffled(manySegments, 0),
+		"shuffle of a released stage": shuffled(manySegments/2, 0, 1),
+		"common subplan":              shared,
+		"broadcast join":              broadcastJoin(manySegments / 2),
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := newTwelve(t)
+			c.check(p, func() { c.kill(1, 4, 7, 10) })
+		})
+	}
+}
+
+func TestQueryOutlivesANodeWithoutLeases(t *testing.T) {
+	c := newTwelve(t)
+	c.Older(true)
+	c.check(shuffled(96, 0, 1), func() { c.kill(4) })
+}
+
+// A task that is retried or hedged must be split among the nodes that store its segments.
+func TestMovedTasksDownloadNothing(t *testing.T) {
+	groups := plans(t)["groups"]
+	widen(fragment.Find[*fragment.Scan](groups.Stages[1].Root)[0], 96)
+	bySource := shuffled(96)
+	bySource.Stages[1].BySource = true
+	segments := bySource.Stages[1].Root.(*fragment.Scan).Segments
+	for i := range segments {
+		segments[i].Rows = segmentRows
+		segments[i].Parts = []schema.Part{{Source: fmt.Sprint("h", i%48), Live: true}}
+	}
+
+	for name, p := range map[string]*fragment.Plan{
+		"groups": groups, "shuffle": shuffled(96, 0), "by source": bySource,
+		"sorted": new(stages).plan(sortedBy(scanOf(96), -1)),
+	} {
+		t.Run(name+" retried", func(t *testing.T) {
+			c := newTwelve(t)
+			c.kill(4, 5)
+			c.check(p, nil)
+		})
+		t.Run(name+" hedged", func(t *testing.T) {
+			c := newTwelve(t)
+			c.hedgeAfter(400 * time.Millisecond)
+			c.stalled.Store(4)
+			c.check(p, nil)
+		})
+	}
+}
+
+// A sorted stream breaks after some of its rows, and so do some of the parts that take over.
+func TestSortedStreamResumesInParts(t *testing.T) {
+	firstRows := new(stages).plan(sortedBy(sortedBy(scanOf(192), 30_000), -1))
+	firstRows.Stages[0].Root = &fragment.Limit{Input: firstRows.Stages[0].Root, Count: 30_000}
+	for name, p := range map[string]*fragment.Plan{
+		"all rows": new(stages).plan(sortedBy(scanOf(192), -1)), "first rows": firstRows,
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := newTwelve(t)
+			c.Inject(func(node, _ string) *remotetest.Fault {
+				if node == "n04" || node == "n05" {
+					return &remotetest.Fault{After: 170_000}
+				}
+				return nil
+			})
+			c.check(p, func() {
+				c.eventually("a task is resumed", func() bool { return c.scanned.Load() > 192 })
+			})
+		})
+	}
+}
+
+func TestOneLeaseForEachNode(t *testing.T) {
+	c := newTwelve(t)
+	c.check(shuffled(manySegments/2, 0), func() {
+		for i := 1; i < 12; i++ {
+			c.eventually("a paused query holds one connection", func() bool { return c.OpenRequests(i) == 1 })
+		}
+	})
+	for i := range 12 {
+		c.eventually("the lease ends with the query", func() bool { return c.OpenRequests(i) == 0 })
+	}
+}
+
+func TestBroadcastSideIsBuiltOnceOnEachNode(t *testing.T) {
+	var received func(*operator.Stats) int64
+	received = func(s *operator.Stats) (rows int64) {
+		if s.Name == "Receive" && s.Detail == "stage 1" {
+			rows = s.Rows
+		}
+		for _, in := range s.Inputs {
+			rows += received(in)
+		}
+		return rows
+	}
+
+	c := newTwelve(t)
+	if builds := received(c.check(broadcastJoin(144), nil)) / (6 * segmentRows); builds == 0 || builds > 12 {
+		t.Errorf("twelve nodes have built the table %d times", builds)
+	}
+	c.check(withMemory(broadcastJoin(48), 1<<20), nil) // a table that spills is not shared
+}
+
+func TestBuffersCountAgainstTheirQuery(t *testing.T) {
+	const limit = 256 << 10
+	c := newTwelve(t)
+	c.check(withMemory(shuffled(manySegments/2, 0), limit), nil)
+	for i, env := range c.envs {
+		if peak := env.Memory.Peak(); peak > limit {
+			t.Errorf("node %d has held %d bytes for a query that may use %d", i, peak, limit)
+		}
+	}
+}
+
+// The coordinator sorts the result, so all other stages have finished when the first row arrives.
+func TestBuffersGoWithTheirReaders(t *testing.T) {
+	for _, p := range []*fragment.Plan{shuffled(96, 0, 1), broadcastJoin(48)} {
+		c := newTwelve(t)
+		p.Stages[0].Root = sortedBy(p.Stages[0].Root, 10)
+		c.check(p, func() {
+			for _, env := range c.envs[1:] {
+				c.eventually("a node frees a finished stage", func() bool { return env.Memory.Used() == 0 })
+			}
+		})
+	}
+}
+
+func TestSpillsRespectTheDiskReserve(t *testing.T) {
+	fill := func(_ int, env *operator.Env) { env.DiskReserve = diskspace.NewReserve(env.TempDir, 1<<60) }
+	for name, p := range map[string]*fragment.Plan{
+		"exchange buffer": shuffled(48, 0), "held-back rows": shuffled(48),
+		"sort": new(stages).plan(sortedBy(scanOf(48), -1)),
+	} {
+		_, err := run(t.Context(), newTwelve(t, fill).scatter, withMemory(p, 32<<10))
+		if e := errs.As(err); e == nil || e.Kind != errs.DiskFull || e.Code != "disk-full" {
+			t.Errorf("%s: %v, want disk-full", name, err)
+		}
+	}
+
+	oneFull := newTwelve(t, func(node int, env *operator.Env) {
+		if node == 4 {
+			fill(node, env)
+		}
+	})
+	oneFull.check(withMemory(shuffled(48, 0), 32<<10), nil)
+}

@@ -1,0 +1,53 @@
+package scatter
+
+import (
+	"context"
+	"iter"
+
+	"golang.org/x/sync/errgroup"
+)
+
+// taskFunc runs a task. It must call release once the node is free for another task.
+type taskFunc func(ctx context.Context, t *task, release func()) error
+
+// forEachTask waits for the stage's inputs and then dispatches all its tasks.
+func (r *stageRun) forEachTask(ctx context.Context, do taskFunc) error {
+	if err := r.q.awaitInputs(ctx, r.f); err != nil {
+		return err
+	}
+	return r.dispatch(ctx, r.q.splitStage(ctx, r.f, false), do)
+}
+
+// dispatch calls do for each task, with bounded concurrency. The first error cancels the rest.
+func (r *stageRun) dispatch(caller context.Context, tasks iter.Seq[*task], do taskFunc) error {
+	g, ctx := errgroup.WithContext(caller)
+	g.SetLimit(r.q.maxTasksInFlight())
+	semaphores := make([]chan struct{}, len(r.q.nodes))
+	for i := range semaphores {
+		semaphores[i] = make(chan struct{}, tasksPerNode)
+	}
+
+	for t := range tasks {
+		if ctx.Err() != nil {
+			break
+		}
+		g.Go(func() error {
+			select {
+			case semaphores[t.node] <- struct{}{}:
+			case <-ctx.Done():
+				return context.Cause(ctx)
+			}
+			return do(ctx, t, func() {
+				r.q.sched.release(t.node, t.bytes)
+				<-semaphores[t.node]
+			})
+		})
+	}
+	if err := g.Wait(); err != nil {
+		return err
+	}
+	return context.Cause(caller) // a cancellation may have cut the list of tasks short
+}
+
+// maxTasksInFlight bounds the running and queued tasks of a stage.
+func (q *queryRun) maxTasksInFlight() int { return tasksPerNode*len(q.nodes) + 2 }

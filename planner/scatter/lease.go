@@ -1,0 +1,134 @@
+package scatter
+
+import (
+	"context"
+	"errors"
+	"sync"
+
+	"github.com/assaydb/assay/planner/fragment"
+	"github.com/assaydb/assay/planner/operator"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// LeasingTransport is a Transport to a node that may keep a query's state between fragments.
+type LeasingTransport interface {
+	Transport
+	// Lease makes the node keep what the fragments with that Fragment.Lease leave behind. ctx governs only the call.
+	// A node of release 0.4 or earlier yields errors.ErrUnsupported.
+	Lease(ctx context.Context, id schema.ID, memoryLimit int64) (Lease, error)
+}
+
+// Lease keeps the exchange buffers and join tables of one query alive on one node. It must be safe for concurrent use.
+type Lease interface {
+	// Release frees what a stage holds. It does not wait for the node; whatever it misses goes with the lease.
+	Release(what Resource, stage int)
+	// Broken reports whether the lease has ended by itself, as it does when its node dies.
+	Broken() bool
+	// Close ends the lease. It must be called exactly once.
+	Close()
+}
+
+// Resource is a kind of state that a lease holds. Its values are sent between nodes.
+type Resource string
+
+// The resources.
+const (
+	Buffers    Resource = "buffers" // the exchange buffers that a stage has written
+	JoinTables Resource = "tables"  // the hash tables that a stage has built from broadcast rows
+)
+
+// nodeLease is the coordinator's side of its lease with one node.
+type nodeLease struct {
+	opening gate
+
+	mu          sync.Mutex
+	lease       Lease // nil until a fragment needs it
+	unsupported bool
+	stages      map[int]bool // that may have left something on the node
+}
+
+// startFragment runs a fragment on a node. It returns the lease that holds the fragment's buffer. If there is none, the
+// buffer lives until the stream is closed.
+func (q *queryRun) startFragment(ctx context.Context, node int, f *fragment.Fragment) (operator.Stream, Lease, error) {
+	var lease Lease
+	f.Lease = q.workspace.id
+	if !f.Output.ID.IsZero() || len(f.Broadcasts) > 0 {
+		var err error
+		lease, err = q.leases[node].acquire(ctx, q.nodes[node], f)
+		if errors.Is(err, errors.ErrUnsupported) {
+			f.Lease = schema.ID{}
+		} else if err != nil {
+			return nil, nil, err
+		}
+	}
+	s, err := q.nodes[node].Run(ctx, f)
+	return s, lease, err
+}
+
+// acquire returns the lease for a fragment. It opens one on first use, and again after one has broken.
+func (n *nodeLease) acquire(ctx context.Context, node Transport, f *fragment.Fragment) (Lease, error) {
+	if err := n.opening.lock(ctx); err != nil {
+		return nil, err
+	}
+	defer n.opening.unlock()
+
+	lessor, leases := node.(LeasingTransport)
+	if !leases || n.unsupported {
+		return nil, errors.ErrUnsupported
+	}
+	lease := n.lease // only the holder of the gate writes it
+	if lease == nil || lease.Broken() {
+		n.close()
+		var err error
+		if lease, err = lessor.Lease(ctx, f.Lease, f.MemoryLimit); err != nil {
+			n.unsupported = errors.Is(err, errors.ErrUnsupported)
+			return nil, err
+		}
+	}
+
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	n.lease = lease
+	if n.stages == nil {
+		n.stages = map[int]bool{}
+	}
+	n.stages[f.Stage] = true
+	return lease, nil
+}
+
+func (n *nodeLease) release(what Resource, stage int) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if n.lease != nil && n.stages[stage] {
+		n.lease.Release(what, stage)
+	}
+}
+
+func (n *nodeLease) close() {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if n.lease != nil {
+		n.lease.Close()
+		n.lease = nil
+	}
+}
+
+// releaseEverywhere frees what a stage holds on all nodes.
+func (q *queryRun) releaseEverywhere(what Resource, stage int) {
+	q.workspace.Release(what, stage)
+	for i := range q.leases {
+		q.leases[i].release(what, stage)
+	}
+}
+
+// closeLeases ends all leases at once. No task may be running.
+func (q *queryRun) closeLeases() {
+	var closing sync.WaitGroup
+	for i := range q.leases {
+		if q.leases[i].lease != nil {
+			closing.Go(q.leases[i].close)
+		}
+	}
+	closing.Wait()
+	q.workspace.Close()
+}

@@ -86,6 +86,13 @@ func (a *Assay) Spread(nodes, copies int, spill string) error {
 	return nil
 }
 
+// WithEngine returns a copy of a that sends its statements to another engine. Only the original is closed.
+func (a *Assay) WithEngine(e *planner.Engine) *Assay {
+	other := *a
+	other.engine = e
+	return &other
+}
+
 // Cluster returns the cluster created by Spread.
 func (a *Assay) Cluster() *remotetest.Cluster { return a.cluster }
 

@@ -13,8 +13,6 @@ import (
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/node/remote/remotetest"
 	"github.com/assaydb/assay/planner"
-	"github.com/assaydb/assay/planner/operator"
-	"github.com/assaydb/assay/planner/scatter"
 	"github.com/assaydb/assay/raft/access"
 )
 
@@ -253,14 +251,7 @@ func TestWholeSourcesSurviveFaults(t *testing.T) {
 // A task that spills must still count each of its patients once.
 func TestWholeSourcesSpill(t *testing.T) {
 	h := newHospitals(t, 5000, 0)
-	env := operator.Env{
-		Storage: h.one.Node.Store(), Memory: operator.NewGrant(1 << 30), TempDir: t.TempDir(), Parallelism: 2,
-	}
-	nodes := scatter.NewLoopback(env, nil, "n1", "n2")
-	small := planner.New(planner.Config{
-		Catalog: h.one.Node.Catalog(), Scatter: scatter.New(scatter.Config{Local: nodes.Local(), Cluster: nodes}),
-		Limits: planner.Limits{MemoryBytes: 2 << 20},
-	})
+	small := h.engineOn(2, 2<<20)
 
 	const sql = "SELECT COUNT(DISTINCT _subject, REPEAT(patient, 30)) + SUM(v) FROM labs"
 	spills := wayNamed("aggregation spill: large group by value")

@@ -90,7 +90,7 @@ func nodeFields() []field {
 			"free space on the data disk below which the node reports a problem; 0: a tenth of the disk",
 			func(s *Settings) *int64 { return &s.MinFreeDisk }),
 		size("disk-reserve", "0", 1<<20,
-			"free space on the data disk that loads, replicas and caches leave to the catalog; 0: about 256MiB",
+			"free disk space that loads, replicas, caches and queries leave to the catalog; 0: about 256MiB",
 			func(s *Settings) *int64 { return &s.DiskReserve }),
 		size("cold-below-free", "0", 1<<20,
 			"free space on the data disk below which its oldest segments are left to the mirror; 0: never",

@@ -46,7 +46,7 @@ func (b *builder) shuffleKeys(
 	if b.opts.Nodes < 2 || b.opts.Exchange < 0 || !probe.distributed || j.Kind == fragment.NotInJoin {
 		return nil, nil
 	}
-	forced := b.opts.Exchange > 0 && build.rows >= b.opts.Exchange
+	forced := b.opts.Exchange > 0 && build.distributed && build.rows >= b.opts.Exchange
 	cheaper := b.opts.Exchange == 0 && b.shuffleIsCheaper(j, probe, build)
 	if !forced && !cheaper && !b.exceedsMemory(build.node.Fields(), buildRows) {
 		return nil, nil

@@ -230,8 +230,9 @@ func TestWholeSourcesSurviveFaults(t *testing.T) {
 	}
 	if !testing.Short() { // a straggler, which gets a hedged request
 		faults = append(faults, func(call int, _ string) *remotetest.Fault {
-			return map[bool]*remotetest.Fault{true: {Late: time.Second}}[call == 1]
+			return map[bool]*remotetest.Fault{true: {Late: time.Second}}[call == 3]
 		})
+		faults = append(faults, dies(7), dies(11)) // after the leases, while later stages fetch
 	}
 
 	for _, fault := range faults {

@@ -83,7 +83,7 @@ func (d *Detector) Call(ctx context.Context, node string, r *http.Request) (*htt
 }
 
 func errSilent(node string) error {
-	return errs.New(errs.Unavailable, "node-silent", "node %s stopped responding", node)
+	return errs.New(errs.Unavailable, errcode.NodeSilent, "node %s stopped responding", node)
 }
 
 // begin registers a call until its context ends.

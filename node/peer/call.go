@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/node/certs"
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 )
 
@@ -28,7 +29,8 @@ func (n *Network) newTransport(r *remote) *http.Transport {
 		DialContext: func(ctx context.Context, _, _ string) (net.Conn, error) {
 			address, ok := n.addressOf(r.node)
 			if !ok {
-				return nil, errs.New(errs.Unavailable, "node-unreachable", "no address of node %s is known", r.node)
+				return nil, errs.New(errs.Unavailable, errcode.NodeUnreachable,
+					"no address of node %s is known", r.node)
 			}
 			c, err := n.dial(ctx, r.node, address)
 			if err != nil {
@@ -59,7 +61,7 @@ func (n *Network) dial(ctx context.Context, want, address string) (*conn, error)
 	d := net.Dialer{KeepAliveConfig: keepAlive()}
 	raw, err := d.DialContext(ctx, "tcp", address)
 	if err != nil {
-		return nil, errs.New(errs.Unavailable, "node-unreachable", "connect to node %s: %w", want, err)
+		return nil, errs.New(errs.Unavailable, errcode.NodeUnreachable, "connect to node %s: %w", want, err)
 	}
 
 	t := tls.Client(raw, n.cfg.Identity.Client(want))
@@ -68,7 +70,7 @@ func (n *Network) dial(ctx context.Context, want, address string) (*conn, error)
 		if errs.As(err) != nil {
 			return nil, errs.New(errs.Unavailable, "wrong-node", "connect to node %s at %s: %w", want, address, err)
 		}
-		return nil, errs.New(errs.Unavailable, "node-unreachable", "connect to node %s at %s: %w",
+		return nil, errs.New(errs.Unavailable, errcode.NodeUnreachable, "connect to node %s at %s: %w",
 			want, address, explainAlert(err))
 	}
 
@@ -139,7 +141,8 @@ func (n *Network) callError(ctx context.Context, node string, err error) error {
 	case errs.As(err) != nil:
 		return err
 	}
-	return errs.New(errs.Unavailable, "node-unreachable", "lost the connection to node %s: %w", node, explainAlert(err))
+	return errs.New(errs.Unavailable, errcode.NodeUnreachable,
+		"lost the connection to node %s: %w", node, explainAlert(err))
 }
 
 // responseBody returns io.EOF only if the remote handler succeeded.

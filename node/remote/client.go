@@ -15,6 +15,7 @@ import (
 	"github.com/assaydb/assay/planner/operator"
 	"github.com/assaydb/assay/planner/scatter"
 	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/expr"
 )
@@ -147,7 +148,7 @@ func (s *stream) Next(ctx context.Context) (*batch.Batch, error) {
 	stop := context.AfterFunc(ctx, func() { s.cancel(context.Cause(ctx)) })
 	defer stop()
 	idle := time.AfterFunc(s.idleTimeout, func() {
-		s.cancel(errs.New(errs.Unavailable, "node-silent", "node %s stopped responding", s.node))
+		s.cancel(errs.New(errs.Unavailable, errcode.NodeSilent, "node %s stopped responding", s.node))
 	})
 	defer idle.Stop()
 
@@ -218,7 +219,7 @@ func classify(ctx context.Context, node string, err error) error {
 	if errs.As(err) != nil {
 		return err
 	}
-	return errs.New(errs.Unavailable, "node-unreachable", "the connection to node %s broke: %w", node, err)
+	return errs.New(errs.Unavailable, errcode.NodeUnreachable, "the connection to node %s broke: %w", node, err)
 }
 
 // Buffered returns the size of the exchange buffer left on the node.

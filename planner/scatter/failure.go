@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/assaydb/assay/planner/operator"
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/scan"
 	"github.com/assaydb/assay/storage/schema"
@@ -42,8 +43,7 @@ func isRetryable(err error) bool {
 
 // isUnreachable reports whether a node did not answer, as opposed to answering with an error.
 func isUnreachable(err error) bool {
-	e := errs.As(err)
-	return e != nil && (e.Code == "node-unreachable" || e.Code == "node-silent")
+	return errcode.Is(err, errcode.NodeUnreachable, errcode.NodeSilent)
 }
 
 // coordinatorError is a failure of the coordinator while it receives a task's rows. No other node can avoid it.

@@ -23,6 +23,7 @@ const (
 	NoMeasure            = "no-measure"
 	NoRoute              = "no-route"
 	NoToken              = "no-token"
+	NodeSilent           = "node-silent"
 	NodeUnreachable      = "node-unreachable"
 	NotGrouped           = "not-grouped"
 	OutcomeUnknown       = "outcome-unknown"

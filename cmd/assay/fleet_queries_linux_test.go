@@ -68,7 +68,9 @@ func coldQuery() knownQuery {
 
 // check runs the query on a node. If pause is not nil, it is called after the first row, while nothing is read.
 func (q knownQuery) check(m *member, pause func()) error {
-	client := http.Client{Timeout: 2 * healthyFor}
+	// Compressed, the whole answer would fit into the socket, and the query would end during the pause.
+	transport := &http.Transport{DisableCompression: true, DisableKeepAlives: true}
+	client := http.Client{Transport: transport, Timeout: 2 * healthyFor}
 	resp, err := client.Post(m.url+"/v1/sql?format=csv", "text/plain", strings.NewReader(distributed+q.sql))
 	if err != nil {
 		return err

@@ -142,7 +142,8 @@ func (c *conversion) propose(
 		return ld.proposeHold(ctx, tx, cmd, r, hold)
 	}
 
-	if ld.spool != nil && ld.req.within == nil { // a load without a spool could not convert again, so it goes first
+	// After a retype the file must be converted again, so only a load with a spool can afford to wait for one.
+	if ld.spool != nil && ld.req.within == nil {
 		ld.loader.rewriter.AwaitRetype(ctx, t.ID)
 	}
 	if r.Source != "" {

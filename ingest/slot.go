@@ -112,7 +112,8 @@ func (ld *load) reconcileSlots(ctx context.Context, r *Receipt) {
 
 	for _, slot := range ld.stale {
 		prefix := fmt.Sprintf("the same period was also loaded as source %q, period %q", slot.Source, slot.Period)
-		if !ld.req.replaces() || r.State != "" {
+		isLive := r.State == "" && ld.req.within == nil
+		if !ld.req.replaces() || !isLive {
 			r.Warn("%s; both count until a load replaces the period", prefix)
 		} else if id, err := ld.loader.rewriter.EmptySlot(ctx, table, slot, ld.req.Period, ld.durability); err != nil {
 			r.Warn("%s, and could not be replaced (%v); send the file again", prefix, err)

@@ -64,9 +64,11 @@ func (c *comparer) shift(column string) int {
 
 func describeShift(column string, steps int) receipt.Difference {
 	factor := strconv.FormatFloat(math.Exp2(math.Abs(float64(steps))/2), 'f', 0, 64)
-	d, how := receipt.Difference{Check: scaleCheck, Column: column, Before: "1", Now: factor}, "larger"
+	d := receipt.Difference{Check: scaleCheck, Column: column, Before: "1", Now: factor}
+	how := "larger"
 	if steps < 0 {
-		d.Before, d.Now, how = d.Now, d.Before, "smaller"
+		d.Before, d.Now = d.Now, d.Before
+		how = "smaller"
 	}
 	d.Text = fmt.Sprintf("most values of column %q are roughly %s times %s than before; check their unit",
 		column, factor, how)

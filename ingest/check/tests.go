@@ -160,7 +160,8 @@ func (p *pastTests) scan(ctx context.Context, d *catalog.Delivery) (*drift.Summa
 	var ids []uint32
 	for _, id := range []uint32{p.columns.Test, p.columns.Value, p.columns.Unit} {
 		if table != nil && table.ColumnByID(id) >= 0 {
-			read.Columns, ids = append(read.Columns, table.Columns[table.ColumnByID(id)]), append(ids, id)
+			read.Columns = append(read.Columns, table.Columns[table.ColumnByID(id)])
+			ids = append(ids, id)
 		}
 	}
 

@@ -104,7 +104,8 @@ func (c *comparer) onlyOutliers(old, col *receipt.Column, sample []float64) bool
 		lo, hi = c.widestRange(col.Name, lo, hi)
 	}
 
-	width, beyond := hi-lo, 0
+	width := hi - lo
+	beyond := 0
 	for _, x := range sample {
 		if x < lo-width || x > hi+width {
 			beyond++

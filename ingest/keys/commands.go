@@ -71,8 +71,8 @@ type changeComparison struct {
 	*Change
 }
 
-// attemptsPerReuse is for how many attempts the outcome of an unchanged source is reused. It cannot be for all, because
-// a compaction invalidates the outcome without changing the source's version.
+// The outcome of an unchanged source is reused for attemptsPerReuse attempts, and then computed again, because a
+// compaction invalidates the outcome without changing the source's version.
 const attemptsPerReuse = 4
 
 // compareAllSources shares the sources among the nodes. A further attempt repeats only the sources that have changed.

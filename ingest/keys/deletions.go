@@ -89,7 +89,8 @@ func rowsOn(shelf schema.Shelf, segments []schema.Segment) (rows int64) {
 // and the notation, which a retype needs.
 func (k *Comparer) receiptOfDeletions(d *catalog.Delivery, file *receipt.Receipt) *receipt.Receipt {
 	r := k.writer.Receipts().Summary(d)
-	r.KeepsDeletions, r.FileName = true, file.FileName
+	r.KeepsDeletions = true
+	r.FileName = file.FileName
 	r.Dialect = file.Dialect
 	r.DecimalDeclared = file.DecimalDeclared
 	r.Mapping = file.Mapping

@@ -41,7 +41,7 @@ type FileComparison struct {
 	lacksSource  bool // it names no source, although other files of the table do
 }
 
-// CompareFile compares the keys of a file with those that its source has in snap. It sets the delivery's LoadedAt,
+// CompareFile compares the keys of a file with the keys that its source has in snap. It sets the delivery's LoadedAt,
 // which ranks the file within its period, and writes nothing.
 func (k *Comparer) CompareFile(ctx context.Context, snap *catalog.Snapshot, f *File) (*FileComparison, error) {
 	t, own := f.Table, &f.Delivery

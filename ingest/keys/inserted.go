@@ -13,7 +13,8 @@ import (
 
 const adviceOnInserted = "have a steward delete the inserted row of each, which has _source = ''"
 
-// isForeign reports whether d is of another source than the given one, and may have that source's results all the same.
+// isForeign reports whether d belongs to another source, but may hold results of the given one. That is so if d was
+// inserted, or if the given source is the empty one, to which inserted rows belong.
 func isForeign(d *catalog.Delivery, source string) bool {
 	return d.Source != source && (source == "" || stored.IsInserted(d))
 }

@@ -56,7 +56,8 @@ func (k *Comparer) CompareStatement(ctx context.Context, s *Statement) ([]Outcom
 // addEdits describes a statement as an exchange: the segments that it replaces leave, and its new segments arrive.
 func (task *sourceTask) addEdits(req *supersede.Request, live []*catalog.Delivery) error {
 	snap := req.Snapshot
-	req.Staying, req.Updates = live, task.Updates
+	req.Staying = live
+	req.Updates = task.Updates
 	if task.SetsKeys {
 		req.Foreign = rowsOfAll(snap, foreignTo(task.Source, snap.LiveDeliveries(req.Table.ID)))
 	}

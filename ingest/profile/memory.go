@@ -123,7 +123,8 @@ func (m *Memory) Priors() map[string]infer.Prior {
 		if form, err := n.Form(); err == nil {
 			p := priors[name]
 			form.NullWords = p.Form.NullWords
-			p.Form, p.Unconfirmed = form, n.Basis == receipt.BasisUnconfirmed
+			p.Form = form
+			p.Unconfirmed = n.Basis == receipt.BasisUnconfirmed
 			priors[name] = p
 		}
 	}

@@ -143,7 +143,8 @@ func (rd Reader) Duplicate(ctx context.Context, d *catalog.Delivery, table strin
 	if err != nil {
 		return nil, err
 	}
-	r.Table, r.Duplicate = table, true
+	r.Table = table
+	r.Duplicate = true
 	r.Fixed = nil // this load creates nothing
 	r.warnOfDeletedRows()
 	return r, nil

@@ -48,7 +48,8 @@ func (r *Receipt) FollowSegments(snap *catalog.Snapshot, d *catalog.Delivery) {
 		return
 	}
 	r.Accepted, r.Deleted = d.Accepted, d.Deleted
-	r.Excluded, r.Segments = d.Excluded, []Segment{}
+	r.Excluded = d.Excluded
+	r.Segments = []Segment{}
 	for _, s := range schema.WithoutTombstones(stored.Segments(snap, d.ID)) {
 		r.Segments = append(r.Segments, Segment{ID: s.ID, Rows: s.LiveRows(), Bytes: s.Bytes, SHA256: s.SHA256})
 	}

@@ -97,7 +97,8 @@ func (w *patchBatch) commit(ctx context.Context) error {
 	if w.purpose.List != nil {
 		cmd.Change.Kind = catalog.EraseKind
 	}
-	w.patches, w.since = nil, time.Time{}
+	w.patches = nil
+	w.since = time.Time{}
 
 	failpoint.Hit("erase/rewritten")
 	_, err := w.cfg.Committer.Propose(ctx, cmd)

@@ -147,7 +147,8 @@ func (op *retyping) rewrite(ctx context.Context) (*catalog.ChangeSegments, error
 	for _, d := range op.live {
 		e := op.examined[d.ID]
 		task := e.task
-		task.Table.Def, task.Outputs = op.table, outputs
+		task.Table.Def = op.table
+		task.Outputs = outputs
 		task.Choice = e.Choice
 		if v := op.versions[d.ID]; v == nil || v.rows.Retype.key() != task.key() {
 			missing = append(missing, &version{

@@ -10,11 +10,11 @@ import (
 	"github.com/assaydb/assay/raft/pieces"
 )
 
-// Commit commits the transaction's commands, followed by last, and returns the result of the first. Its errors are
-// those of consensus.Log.Propose, and it may be called again after a refusal.
+// Commit commits the transaction's commands, followed by the given ones, and returns the result of the first. Its
+// errors are those of consensus.Log.Propose, and it may be called again after a refusal.
 //
-// Unlike Apply, it does not try last on the transaction's snapshot: this node may lag behind, and would then refuse a
-// command that the catalog accepts.
+// Unlike Apply, it does not try the given commands on the transaction's snapshot: this node may lag behind, and would
+// then refuse a command that the catalog accepts.
 //
 // The catalog has one command that holds several, catalog.Supersede, and that names a table. So a transaction with
 // several commands needs SetCompared or CompareKeysOf.

@@ -70,7 +70,11 @@ func (tx *Tx) ResolveDelivery(
 		}
 		return err == nil
 	}
-	if !IsCutOff(ctx) && tookEffect(failure, isCommitted) { // a node that is cut off would wait in vain
+	if IsCutOff(ctx) { // it would wait in vain, so it looks only once
+		if isCommitted() {
+			return res, nil
+		}
+	} else if tookEffect(failure, isCommitted) {
 		return res, nil
 	}
 

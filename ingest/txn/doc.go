@@ -1,5 +1,5 @@
-// Package txn commits changes of rows to the catalog. The catalog's log refuses a change to a table with a key that has
-// not come this way; see catalog.Snapshot.CheckKeysCompared.
+// Package txn commits changes of rows to the catalog. The catalog's log refuses a command whose keys should have been
+// compared here; see catalog.Snapshot.CheckKeysCompared.
 //
 // A [Tx] is a list of commands and the snapshot after them. [Tx.Commit] makes all of them take effect at one index of
 // the catalog, or none. It takes three steps:

@@ -18,7 +18,7 @@ type Spec struct {
 	Labels         segment.Labels // instead of Source and Period, if the rows are of several deliveries
 
 	Intake     *Intake    // nil screens the rows against everybody who has been erased so far
-	Quota      *Quota     // nil for a rewrite, which may be a DELETE and must pass in a full database
+	Quota      *Quota     // nil leaves the check to the commit, which lets a DELETE pass in a full database
 	Durability Durability // the zero value asks for the node's default
 
 	// Cold sends the segments to the mirror alone; see Writer.StaysCold.

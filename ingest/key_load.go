@@ -121,6 +121,11 @@ func (c *conversion) compareKeys(ctx context.Context) (err error) {
 	}
 
 	comparer := c.ld.loader.committer.Keys().With(c.ld.writer)
+	if c.ld.req.recoversRejects() {
+		if err := c.checkNoApprovalIsNeeded(ctx, comparer, snap); err != nil {
+			return err
+		}
+	}
 	if c.keys, err = comparer.CompareFile(ctx, snap, c.fileToCompare()); err != nil {
 		return err
 	}
@@ -128,6 +133,25 @@ func (c *conversion) compareKeys(ctx context.Context) (err error) {
 		return err
 	}
 	return c.keys.WriteRows(ctx, c.draft)
+}
+
+// checkNoApprovalIsNeeded refuses rejects that would give a result to another patient. A retype cannot hold them for a
+// steward, so they stay open.
+func (c *conversion) checkNoApprovalIsNeeded(
+	ctx context.Context, comparer *keys.Comparer, snap *catalog.Snapshot,
+) error {
+	file := c.fileToCompare()
+	file.Alone = false
+	comparison, err := comparer.CompareFile(ctx, snap, file)
+	if err != nil {
+		return err
+	}
+	defer comparison.Close()
+
+	if reason := comparison.ReasonToHold(); reason != "" {
+		return errs.New(errs.Meaning, "reused-keys", "%s", reason).WithHint("load the rejects with amends=")
+	}
+	return nil
 }
 
 // fileToCompare describes a finished conversion to package keys.

@@ -29,34 +29,43 @@ func (op *retyping) recoverRejects(ctx context.Context, cmd *catalog.ChangeSegme
 	}
 
 	ctx = access.WithPrincipal(ctx, access.Unrestricted(op.req.By)) // a retype does not need the right to load
-	var commits []catalog.CommitDelivery
+	// Without a key, an amendment does not depend on its source's other deliveries.
+	var sources map[string]uint64
+	if op.table.HasKey() {
+		sources = op.snap.SourceVersions(op.table.ID)
+	}
 
+	var commits []catalog.CommitDelivery
 	for _, rewrite := range cmd.Rows.Rewrites {
 		if !op.examined[rewrite.Original].Rejects || !op.mayRecover(rewrite) {
 			continue
 		}
-		if earlier, ok := op.recovered[rewrite.ID]; ok && earlier.isCurrent(retyped.Snapshot(), cmd.Retype) {
-			earlier.StartedAt = cmd.Rows.StartedAt
-			commits = append(commits, earlier.CommitDelivery)
-			continue
-		}
 
-		commit, err := op.reloadRejects(ctx, retyped.Begin(), rewrite.ID)
-		switch {
-		case errs.Is(err, errs.Meaning), errs.Is(err, errs.Denied): // a renamed column, or another source's row
-			// The refusal can quote the rejects, and the result is read without the right to load.
-			op.result.warn("the rejects of delivery %s were not recovered: %s; loading them with amends= shows why",
-				rewrite.ID, errs.As(err).Code)
-		case err != nil:
-			return err
-		case commit != nil:
-			commits = append(commits, *commit)
+		found, ok := op.recovered[rewrite.ID]
+		if ok && found.isCurrent(retyped.Snapshot(), cmd.Retype, sources) {
+			found.StartedAt = cmd.Rows.StartedAt
+		} else {
+			commit, err := op.reloadRejects(ctx, retyped.Begin(), rewrite.ID)
+			if err != nil {
+				return err
+			}
+			if commit == nil {
+				continue
+			}
+			found = recovery{CommitDelivery: *commit, sourceVersion: sources[commit.Delivery.Source]}
+			op.recovered[rewrite.ID] = found
+		}
+		commits = append(commits, found.CommitDelivery)
+
+		if op.table.HasKey() { // the next delivery's rejects may have one of these keys for another patient
+			if _, err := retyped.Apply(&found.CommitDelivery); err != nil {
+				return err
+			}
 		}
 	}
 
 	for _, commit := range commits {
 		d := &commit.Delivery
-		op.recovered[d.Amends] = recovery{commit}
 		if d.Rejected > 0 {
 			op.result.warn("%s of delivery %s still %s not fit",
 				plural.Count(d.Rejected, "reject"), d.Amends, plural.Pick(d.Rejected, "does", "do"))
@@ -94,8 +103,8 @@ func (op *retyping) mayRecover(rewrite catalog.Rewrite) bool {
 }
 
 // reloadRejects loads into tx the records that a delivery has rejected for a cell; malformed records fit no type. It
-// returns the load's command, or nil for a duplicate. The command becomes a part of the retype's, so tx is not
-// committed.
+// returns the load's command, or nil if the load is a duplicate or needs a person's attention. The command becomes a
+// part of the retype's, so tx is not committed.
 func (op *retyping) reloadRejects(ctx context.Context, tx *txn.Tx, id schema.ID) (*catalog.CommitDelivery, error) {
 	w := tx.Writer()
 	hasBadCell := func(r *reject.Record) bool { return r.Column != "" && r.RawBytes == 0 }
@@ -106,9 +115,16 @@ func (op *retyping) reloadRejects(ctx context.Context, tx *txn.Tx, id schema.ID)
 	defer file.Close()
 
 	tx.DeferChecks()
-	if err := op.cfg.LoadRejects(ctx, tx, op.table.Name, id, file); err != nil {
+	switch err := op.cfg.LoadRejects(ctx, tx, op.table.Name, id, file); {
+	case errs.Is(err, errs.Meaning), errs.Is(err, errs.Denied): // a renamed column, or another source's row
+		// The refusal can quote the rejects, and the result is read without the right to load.
+		op.result.warn("the rejects of delivery %s were not recovered: %s; loading them with amends= shows why",
+			id, errs.As(err).Code)
+		return nil, nil
+	case err != nil:
 		return nil, err
 	}
+
 	for _, cmd := range tx.Commands() {
 		if commit, ok := cmd.(*catalog.CommitDelivery); ok {
 			return commit, nil
@@ -118,10 +134,14 @@ func (op *retyping) reloadRejects(ctx context.Context, tx *txn.Tx, id schema.ID)
 }
 
 // recovery is an amendment that an earlier round has written.
-type recovery struct{ catalog.CommitDelivery }
+type recovery struct {
+	catalog.CommitDelivery
+	sourceVersion uint64 // with whose keys it was compared
+}
 
-// isCurrent reports whether the amendment can still be committed: the table is unchanged, and nobody was erased since.
-func (r *recovery) isCurrent(snap *catalog.Snapshot, t *schema.Table) bool {
+// isCurrent reports whether the amendment can still be committed: the table and the version of its source are
+// unchanged, and nobody was erased since.
+func (r *recovery) isCurrent(snap *catalog.Snapshot, t *schema.Table, sources map[string]uint64) bool {
 	isScreened := !t.HasSubject() || r.Delivery.Screened == snap.Records(catalog.ErasedKind).Version()
-	return r.Expect == t.Version && isScreened
+	return r.Expect == t.Version && r.sourceVersion == sources[r.Delivery.Source] && isScreened
 }

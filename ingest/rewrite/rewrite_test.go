@@ -2,6 +2,8 @@ package rewrite_test
 
 import (
 	"context"
+	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/assaydb/assay/ingest/ingesttest"
@@ -92,6 +94,26 @@ func TestRetypeCommitsItsRecoveredRejects(t *testing.T) {
 		}
 		if commits := s.Log.Snapshot().Index() - before; commits != 1 {
 			t.Errorf("key %v: %d commits", c.key, commits)
+		}
+	}
+}
+
+func TestRetypeGivesNoResultToAnotherPatient(t *testing.T) {
+	for _, c := range []struct{ name, january, want string }{
+		{"the key is stored", "1,p1,5.0 3,p3,7.0", "1,p1,5.00 2,p2,6.00 3,p3,7.00"},
+		{"the key is in another reject", "1,p1,5.75 3,p3,7.0", "1,p1,5.75 2,p2,6.00 3,p3,7.00"},
+	} {
+		s := ingesttest.New(t, "id")
+		s.Send("2025-01", c.january, "max_rejects=1")
+		s.Send("2025-02", "1,other,5.25 2,p2,6.0", "max_rejects=1")
+
+		req := &rewrite.RetypeRequest{Table: "labs", Column: "value", Type: ingesttest.Must(schema.ParseType("DECIMAL(9,2)"))}
+		result, err := s.Rewriter().Retype(t.Context(), req)
+		if err != nil || s.Rows() != c.want {
+			t.Errorf("%s: got %q: %v", c.name, s.Rows(), err)
+		}
+		if err == nil && !strings.Contains(fmt.Sprint(result.Warnings), "not recovered: reused-keys") {
+			t.Errorf("%s: warnings %q", c.name, result.Warnings)
 		}
 	}
 }

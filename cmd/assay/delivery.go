@@ -8,10 +8,13 @@ import (
 	"os"
 	"time"
 
+	"github.com/spf13/cobra"
+
 	"github.com/assaydb/assay/cmd/assay/internal/cli"
 	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/http/client"
-	"github.com/spf13/cobra"
+	"github.com/assaydb/assay/ingest/supersede"
+	"github.com/assaydb/assay/storage/plural"
 )
 
 // deliveryCmd implements "assay delivery".
@@ -111,7 +114,10 @@ func (dc deliveryCmd) revertCommand() *cobra.Command {
 		Short: "Revert a delivery and restore the one it replaced, or withdraw a held one",
 		Args:  cobra.ExactArgs(1),
 		RunE: dc.remote.Run(func(ctx context.Context, c *client.Client, args []string) error {
-			var r client.Receipt
+			var r struct {
+				client.Receipt
+				Results supersede.Counts `json:"results"`
+			}
 			path := deliveryPath(args[0]) + "/revert" + reused.query()
 			if err := c.Call(ctx, http.MethodPost, path, nil, &r); err != nil {
 				return err
@@ -122,6 +128,8 @@ func (dc deliveryCmd) revertCommand() *cobra.Command {
 				back = "it had never counted, and can no longer be approved"
 			} else if r.Replaced != nil {
 				back = *r.Replaced + " is live again"
+			} else if n := r.Results.Amended + r.Results.Withdrawn; n > 0 {
+				back = "it had amended or withdrawn " + plural.Count(n, "result") + ", and no longer does"
 			}
 			for _, note := range r.Aftermath {
 				back += "\nnote: " + note

@@ -80,5 +80,6 @@ func (task *sourceTask) errReused(c *supersede.Comparison) error {
 		"in source %q, the key (%s) of %s names more than one patient; nothing was changed",
 		task.Source, strings.Join(task.Table.Def.KeyNames(), ", "), plural.Count(c.Reused, "result")).
 		WithHint("if the laboratory reuses its numbers, add the patient or the date to the key; if the later rows "+
-			"correct the patient, %s", cmp.Or(task.howToApprove, "end ALTER TABLE with APPROVE REUSED"))
+			"correct the patient, %s",
+			cmp.Or(task.howToApprove, "end ALTER TABLE with APPROVE REUSED (in a definition, set key.approve_reused)"))
 }

@@ -20,6 +20,10 @@ type nodeState struct {
 	Epoch     uint64 `json:"epoch"`
 	StateHash string `json:"state_hash"`
 	Clock     int64  `json:"clock,omitempty"` // microseconds since 1970
+
+	// KeepsServers says that the node has a list of servers, and keeps it if a clusterState has none. Release 0.4 would
+	// forget it.
+	KeepsServers bool `json:"keeps_servers,omitempty"`
 }
 
 // clusterState is broadcast by the leader so that any node can report the cluster's status.
@@ -27,7 +31,7 @@ type clusterState struct {
 	Version  int      `json:"v"`
 	Leader   string   `json:"leader"`
 	Term     uint64   `json:"term"`
-	Servers  []Server `json:"servers"`
+	Servers  []Server `json:"servers"` // may be left out; see listSchedule
 	Diverged []string `json:"diverged,omitempty"`
 	Clock    int64    `json:"clock,omitempty"` // the median clock
 }
@@ -43,6 +47,9 @@ type clusterView struct {
 func (v *clusterView) set(state clusterState) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
+	if state.Servers == nil {
+		state.Servers = v.state.Servers
+	}
 	v.state, v.at = state, time.Now()
 }
 

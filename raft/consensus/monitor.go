@@ -1,14 +1,16 @@
 package consensus
 
 import (
+	"cmp"
 	"context"
 	"encoding/hex"
 	"encoding/json"
 	"sync"
 	"time"
 
-	"github.com/assaydb/assay/storage/errs"
 	"github.com/hashicorp/raft"
+
+	"github.com/assaydb/assay/storage/errs"
 )
 
 // monitor exchanges progress reports between the leader and the other nodes. They feed Status, the choice of voters,
@@ -20,12 +22,14 @@ type monitor struct {
 	snaps *snapshotStore
 	peers *peerTracker
 	view  clusterView
+	lists listSchedule
 }
 
 func (m *monitor) nodeState() nodeState {
 	local := m.fsm.catalog.Snapshot()
 	hash := local.StateHash()
 	applied := m.raft.AppliedIndex()
+	known, _ := m.view.latest()
 	return nodeState{
 		Version:   stateVersion,
 		Node:      m.conf.NodeID,
@@ -36,6 +40,8 @@ func (m *monitor) nodeState() nodeState {
 		Epoch:     local.Epoch(),
 		StateHash: hex.EncodeToString(hash[:]),
 		Clock:     time.Now().UnixMicro(),
+
+		KeepsServers: len(known.Servers) > 0,
 	}
 }
 
@@ -64,8 +70,11 @@ func (m *monitor) pollAll(ctx context.Context) {
 		Clock:    m.medianClock().UnixMicro(),
 	}
 	m.view.set(t)
-	body, err := json.Marshal(t)
-	if err != nil {
+	withoutServers := t
+	withoutServers.Servers = nil
+	whole, wholeErr := json.Marshal(t)
+	brief, briefErr := json.Marshal(withoutServers)
+	if err := cmp.Or(wholeErr, briefErr); err != nil {
 		m.conf.Logger.Error("BUG: cannot encode the cluster state", "error", err)
 		return
 	}
@@ -73,7 +82,12 @@ func (m *monitor) pollAll(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, m.conf.StateInterval)
 	defer cancel()
 	var wg sync.WaitGroup
-	for _, s := range t.Servers {
+	isDue := m.lists.next(t)
+	for i, s := range t.Servers {
+		body := whole
+		if report, ok := m.peers.lastReport(s.ID); ok && report.state.KeepsServers && !isDue[i] {
+			body = brief
+		}
 		if s.ID != m.conf.NodeID {
 			wg.Go(func() { m.poll(ctx, s.ID, body) })
 		}

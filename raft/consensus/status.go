@@ -28,7 +28,7 @@ type Status struct {
 	Snapshot                               uint64 // Raft index of the latest local snapshot
 	LastContact                            time.Time
 	Servers                                []Server
-	ServersAt                              time.Time // when the leader last reported Servers
+	ServersAt                              time.Time // when the leader last reported
 	Diverged                               []string  // nodes whose state hash differed from the leader's
 }
 

@@ -26,7 +26,9 @@ type release struct {
 // releases lists the releases, oldest first.
 func releases() []release {
 	return []release{
-		{"dd5cbab", catalog.LevelBase}, {"4f39800", catalog.LevelUsers}, {"c01a61c", catalog.LevelFailClosed},
+		{"dd5cbab", catalog.LevelBase},
+		{"4f39800", catalog.LevelUsers},
+		{"c01a61c", catalog.LevelFailClosed},
 		{"e1ae121c", catalog.LevelKinds},
 	}
 }

@@ -51,7 +51,8 @@ func TestCompareAFileWithTheOneItReplaces(t *testing.T) {
 	}{
 		{
 			"each kind of line", "A,P1,1,F;B,P1,1,F;C,P1,1,F", "A,P1,1,F;B,P1,2,F;C,P1,1,X;D,P1,1,F", nil,
-			"current current withdrawn current gone gone gone", Counts{Unchanged: 1, Amended: 1, Withdrawn: 1, New: 1},
+			"current current withdrawn current gone gone gone",
+			Counts{Unchanged: 1, Amended: 1, Withdrawn: 1, New: 1},
 		},
 		{"an ignored column", "A,P1,1,F", "A,P1,2,F", []int{2}, "current gone", Counts{Unchanged: 1}},
 		{"NULL is not empty text", "A,P1,NULL,F", "A,P1,,F", nil, "current gone", Counts{Amended: 1}},
@@ -59,7 +60,8 @@ func TestCompareAFileWithTheOneItReplaces(t *testing.T) {
 		{"no patient", "A,P1,1,F", "A,NULL,1,F", nil, "current gone", Counts{Amended: 1}},
 		{
 			"the first of many lines names another patient", "", "A,P2,1,F;A,NULL,2,F;A,NULL,3,F;A,P1,4,F", nil,
-			"repeated repeated repeated current", Counts{New: 1, Repeated: 3, Reused: 1},
+			"repeated repeated repeated current",
+			Counts{New: 1, Repeated: 3, Reused: 1},
 		},
 	} {
 		t.Run(want.name, func(t *testing.T) {

@@ -78,3 +78,27 @@ func TestBuildSideBeyondMemoryIsShuffled(t *testing.T) {
 		}
 	}
 }
+
+func TestNotInBeyondMemoryIsShuffled(t *testing.T) {
+	h := newHospitals(t, 8000, 0)
+	scarce := h.engineOn(3, 1<<20)
+	for name, test := range map[string]string{
+		"no NULL":               "n NOT IN (SELECT n + 3 FROM labs)",
+		"one NULL in the list":  "n NOT IN (SELECT NULLIF(n + 3, 2003) FROM labs)",
+		"NULL keys":             "NULLIF(n, 2000) NOT IN (SELECT n + 3 FROM labs)",
+		"NULL keys, empty list": "NULLIF(n, 2000) NOT IN (SELECT n FROM labs WHERE n + v <> v + n)",
+		"texts":                 "patient NOT IN (SELECT CONCAT('P000', n) FROM labs)",
+		"other types":           "n NOT IN (SELECT n * 1.5 FROM labs)",
+		"on the coordinator":    "n NOT IN (SELECT n FROM (SELECT n FROM labs ORDER BY n LIMIT 20000) first)",
+		"by source":             "n NOT IN (SELECT MIN(n) + 3 FROM labs GROUP BY _source, n)",
+	} {
+		for _, query := range []string{"SELECT COUNT(*), SUM(v) FROM labs WHERE %s", "SELECT v, COUNT(*) FROM labs WHERE %s GROUP BY v UNION ALL SELECT -1, 0"} {
+			sql := fmt.Sprintf(query, test)
+			h.compareOn(scarce, sql)
+			plan := strings.Join(h.ask(h.Context(), h.one.WithEngine(scarce), "EXPLAIN "+sql), "\n")
+			if !strings.Contains(strings.ToLower(plan), "anti") {
+				t.Errorf("%s: the list is not shuffled:\n%s", name, plan)
+			}
+		}
+	}
+}

@@ -30,13 +30,19 @@ func (b *builder) planShared(n *logical.Shared) (subplan, error) {
 		if err != nil {
 			return subplan{}, err
 		}
-		in.sortedBy = nil
-		p = &commonSubplan{subplan: in, work: b.workSoFar() - before}
-		b.addWork(in.rows, bufferWork)
-		p.stage = b.newStage(in).node.(*fragment.Receive).Stage
+		p = b.buffer(in, b.workSoFar()-before)
 		b.common[n.Group] = p
 	}
 	return b.addReader(p), nil
+}
+
+// buffer makes a subplan a stage that is computed once for several readers. work is what computing it costs.
+func (b *builder) buffer(in subplan, work time.Duration) *commonSubplan {
+	in.sortedBy = nil
+	p := &commonSubplan{subplan: in, work: work}
+	b.addWork(in.rows, bufferWork)
+	p.stage = b.newStage(in).node.(*fragment.Receive).Stage
+	return p
 }
 
 // workSoFar returns the CPU time estimated so far.

@@ -15,15 +15,6 @@ func joinKind(k logical.JoinKind) fragment.JoinKind {
 	}[k]
 }
 
-// planNotIn uses a null-aware hash join if the operands are hashable, and otherwise tests every pair.
-func (b *builder) planNotIn(left, right subplan, on expr.Expr, width int) (subplan, error) {
-	if probe, _, rest := splitJoinKeys(on, width); len(probe) == 1 && rest == nil {
-		return b.hashJoin(fragment.NotInJoin, left, right, right.rows, on, width), nil
-	}
-	open, err := expr.NewCall("is not false", on)
-	return b.hashJoin(fragment.AntiJoin, left, right, right.rows, open, width), err
-}
-
 // hashJoin broadcasts the build side to the nodes of the probe side, or shuffles both sides if they are large.
 // buildRows is the best estimate of the build side.
 func (b *builder) hashJoin(

@@ -127,7 +127,7 @@ func (g *joinGraph) buildTree(o *joinTree) (*joinedPlan, error) {
 	out := &joinedPlan{set: o.set, columns: slices.Concat(probe.columns, build.columns), rows: o.rows}
 	on = out.remap(on)
 	if kind == logical.NotInJoin {
-		out.subplan, err = g.b.planNotIn(probe.subplan, build.subplan, on, width)
+		out.subplan, err = g.b.planNotIn(probe.subplan, build.subplan, int64(build.rows), on, width)
 	} else {
 		out.subplan = g.b.hashJoin(joinKind(kind), probe.subplan, build.subplan, int64(build.rows), on, width)
 	}

@@ -42,7 +42,7 @@ func (b *builder) exceedsMemory(fields []batch.Field, rows int64) bool {
 func (b *builder) shuffleKeys(
 	j *fragment.HashJoin, probe, build subplan, buildRows int64,
 ) (probeKeys, buildKeys []expr.Expr) {
-	// NOT IN depends on whether any partition has a NULL, or any row at all.
+	// NOT IN depends on whether any partition has a NULL, or any row at all; see shuffledNotIn.
 	if b.opts.Nodes < 2 || b.opts.Exchange < 0 || !probe.distributed || j.Kind == fragment.NotInJoin {
 		return nil, nil
 	}

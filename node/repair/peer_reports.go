@@ -168,11 +168,11 @@ func (r *Repair) pollLoop(ctx context.Context, node string) {
 		}
 		r.log.Debug("cannot poll peer report", "node", node, "error", err)
 		r.sleepUntilGossip(ctx, wait)
-		wait = min(2*wait, maxPollBackoff*r.pollSlowdown())
+		wait = min(2*wait, r.scaledInterval(maxPollBackoff))
 	}
 }
 
-// These hold for up to pollGroup members; see pollSlowdown.
+// These hold for up to pollGroup members; see scaledInterval.
 const (
 	maxPollBackoff = 15 * time.Second
 	pollTimeout    = 20 * time.Second // how long a long poll waits for a change
@@ -181,11 +181,11 @@ const (
 
 const pollGroup = 10
 
-// pollSlowdown is the factor by which the intervals of polls grow with the cluster. Every node polls every other, yet
+// scaledInterval lengthens an interval of the polls as the cluster grows. Every node polls every other, yet
 // makes at most one request in two seconds while idle, and about 50 a second while all nodes repair. The price on 100
 // nodes is that a report is 2 s old. TCP's keep-alive still finds a dead peer within seconds.
-func (r *Repair) pollSlowdown() time.Duration {
-	return time.Duration(1 + (len(r.rules.Load().members)-1)/pollGroup)
+func (r *Repair) scaledInterval(interval time.Duration) time.Duration {
+	return interval * time.Duration(1+(len(r.rules.Load().members)-1)/pollGroup)
 }
 
 // sleepUntilGossip sleeps for d, or until a peer goes up or down.
@@ -202,7 +202,7 @@ func (r *Repair) sleepUntilGossip(ctx context.Context, d time.Duration) {
 
 // poll makes one long poll for a peer's report. With followIndex it also ends when only the catalog index advances.
 func (r *Repair) poll(ctx context.Context, node string, followIndex bool) error {
-	wait := pollTimeout * r.pollSlowdown()
+	wait := r.scaledInterval(pollTimeout)
 	ctx, cancel := context.WithTimeout(ctx, wait+callTimeout)
 	defer cancel()
 	c := r.peers.cursor(node)

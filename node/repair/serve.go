@@ -133,7 +133,7 @@ func (r *Repair) serveReport(w http.ResponseWriter, req *http.Request) error {
 		if timeout, err = time.ParseDuration(wait); err != nil {
 			return errs.New(errs.Invalid, "bad-cursor", "wait=%q is not a duration", wait)
 		}
-		debounce *= r.pollSlowdown()
+		debounce = r.scaledInterval(debounce)
 	}
 
 	if news := r.replicas.nextChange(since, wait == ""); news != nil {

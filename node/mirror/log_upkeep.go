@@ -79,6 +79,17 @@ func (m *Mirror) nextObsolete() (keys []string) {
 	return keys
 }
 
+// isObsolete reports whether prune may have deleted a snapshot or a log object that ends at index. nextObsolete alone
+// cannot tell, because it turns to the snapshots if one arrives while a batch of the log is being deleted.
+func (m *Mirror) isObsolete(key string, index uint64) bool {
+	if key == snapshotKey(index) {
+		return slices.Contains(m.nextObsolete(), key)
+	}
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return len(m.shipped.snapshots) > 0 && index <= m.shipped.snapshots[0]
+}
+
 // forgetPruned removes deleted objects from the shipped catalog. In the log, they are among the first n.
 func (m *Mirror) forgetPruned(deleted map[string]bool, n int) {
 	m.mu.Lock()

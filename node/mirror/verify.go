@@ -229,7 +229,7 @@ func (v *verification) reportCatalogError(key string, index uint64, err error) e
 	if err == nil || !errs.Is(err, errs.Corrupt) && !errs.Is(err, errs.NotFound) {
 		return err
 	}
-	if errs.Is(err, errs.NotFound) && (slices.Contains(v.m.nextObsolete(), key) || !v.tracksPasses()) {
+	if errs.Is(err, errs.NotFound) && (v.m.isObsolete(key, index) || !v.tracksPasses()) {
 		return nil // pruned by this node or by a later leader
 	}
 	if v.m.markCatalogDamaged(key, index) {

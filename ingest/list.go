@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/assaydb/assay/ingest/calendar"
 	"github.com/assaydb/assay/ingest/roster"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/loss"
+	"github.com/assaydb/assay/storage/calendar"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/plural"
 	"github.com/assaydb/assay/storage/schema"

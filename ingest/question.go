@@ -7,9 +7,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/assaydb/assay/ingest/calendar"
 	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/ingest/infer"
+	"github.com/assaydb/assay/storage/calendar"
 	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"

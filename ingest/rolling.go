@@ -7,7 +7,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/assaydb/assay/ingest/calendar"
 	"github.com/assaydb/assay/ingest/lifecycle"
 	"github.com/assaydb/assay/ingest/loadoption"
 	"github.com/assaydb/assay/ingest/naming"
@@ -15,6 +14,7 @@ import (
 	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/ingest/supersede"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/calendar"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/plural"
 	"github.com/assaydb/assay/storage/schema"

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/assaydb/assay/ingest/calendar"
 	"github.com/assaydb/assay/ingest/keys"
 	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/ingest/slots"
@@ -16,6 +15,7 @@ import (
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/tables"
 	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/calendar"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )

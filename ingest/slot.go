@@ -8,10 +8,10 @@ import (
 	"slices"
 	"time"
 
-	"github.com/assaydb/assay/ingest/calendar"
 	"github.com/assaydb/assay/ingest/slots"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/sources"
+	"github.com/assaydb/assay/storage/calendar"
 	"github.com/assaydb/assay/storage/plural"
 	"github.com/assaydb/assay/storage/schema"
 )

@@ -6,13 +6,13 @@ import (
 	"strings"
 	"time"
 
-	"github.com/assaydb/assay/ingest/calendar"
 	"github.com/assaydb/assay/ingest/convert"
 	"github.com/assaydb/assay/ingest/csvscan"
 	"github.com/assaydb/assay/ingest/extsort"
 	"github.com/assaydb/assay/ingest/infer"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/calendar"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )

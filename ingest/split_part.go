@@ -12,7 +12,6 @@ import (
 	"path"
 	"slices"
 
-	"github.com/assaydb/assay/ingest/calendar"
 	"github.com/assaydb/assay/ingest/check"
 	"github.com/assaydb/assay/ingest/lifecycle"
 	"github.com/assaydb/assay/ingest/naming"
@@ -21,6 +20,7 @@ import (
 	"github.com/assaydb/assay/ingest/slots"
 	"github.com/assaydb/assay/ingest/stored"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/calendar"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/plural"
 	"github.com/assaydb/assay/storage/schema"

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/assaydb/assay/ingest/calendar"
 	"github.com/assaydb/assay/ingest/check"
 	"github.com/assaydb/assay/ingest/loadoption"
+	"github.com/assaydb/assay/storage/calendar"
 	"github.com/assaydb/assay/storage/errs"
 )
 

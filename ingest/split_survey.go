@@ -12,7 +12,6 @@ import (
 	"os"
 	"slices"
 
-	"github.com/assaydb/assay/ingest/calendar"
 	"github.com/assaydb/assay/ingest/convert"
 	"github.com/assaydb/assay/ingest/infer"
 	"github.com/assaydb/assay/ingest/naming"
@@ -20,6 +19,7 @@ import (
 	"github.com/assaydb/assay/ingest/slots"
 	"github.com/assaydb/assay/ingest/supersede"
 	"github.com/assaydb/assay/ingest/unpack"
+	"github.com/assaydb/assay/storage/calendar"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )

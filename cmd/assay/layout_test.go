@@ -24,7 +24,7 @@ var floors = map[string]int{
 var innerFloors = map[string][]string{
 	"storage": {
 		"conversion decimal errs failpoint plural prefetch remedy segment/parquetmeta subject testtier vfs ways wire",
-		"errcode storedjson",
+		"calendar errcode storedjson",
 		"bytesize durable expr/dfa expr/jsondoc expr/like iceberg loop object schema",
 		"batch diskspace rangecache object/objecttest segment/compression",
 		"kernel kernel/intern kernel/sortkey segment/encoding storagetest",
@@ -60,7 +60,7 @@ var innerFloors = map[string][]string{
 		"dashboard encode endpoint quota",
 	},
 	"ingest": {
-		"calendar csvscan extsort job loadoption pollute source stored",
+		"csvscan extsort job loadoption pollute source stored",
 		"convert drift jsonscan lake lifecycle naming parquetscan slots",
 		"coverage dialect retype sink",
 		"attach reject rows supersede",

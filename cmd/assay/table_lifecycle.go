@@ -11,9 +11,9 @@ import (
 
 	"github.com/assaydb/assay/cmd/assay/internal/cli"
 	"github.com/assaydb/assay/http/client"
-	"github.com/assaydb/assay/ingest/calendar"
 	"github.com/assaydb/assay/ingest/lifecycle"
 	"github.com/assaydb/assay/storage/bytesize"
+	"github.com/assaydb/assay/storage/calendar"
 	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/plural"
 	"github.com/spf13/cobra"

@@ -11,13 +11,13 @@ import (
 	"github.com/assaydb/assay/http/server/gate"
 	"github.com/assaydb/assay/http/server/trail"
 	"github.com/assaydb/assay/ingest"
-	"github.com/assaydb/assay/ingest/calendar"
 	"github.com/assaydb/assay/ingest/lifecycle"
 	"github.com/assaydb/assay/ingest/profile"
 	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/tables"
+	"github.com/assaydb/assay/storage/calendar"
 	"github.com/assaydb/assay/storage/schema"
 )
 

@@ -16,7 +16,7 @@ import (
 	"github.com/assaydb/assay/http/report"
 	"github.com/assaydb/assay/http/server/problem"
 	"github.com/assaydb/assay/ingest"
-	"github.com/assaydb/assay/ingest/calendar"
+	"github.com/assaydb/assay/storage/calendar"
 	"github.com/assaydb/assay/storage/errs"
 )
 

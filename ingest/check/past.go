@@ -4,10 +4,10 @@ import (
 	"context"
 	"iter"
 
-	"github.com/assaydb/assay/ingest/calendar"
 	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/ingest/stored"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/calendar"
 	"github.com/assaydb/assay/storage/schema"
 )
 

@@ -4,10 +4,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/assaydb/assay/ingest/calendar"
 	"github.com/assaydb/assay/ingest/drift"
 	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/calendar"
 )
 
 // Rehearsed is a part that a rehearsal would have loaded. Later periods are compared with it, as they will be in the

@@ -10,11 +10,11 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/assaydb/assay/ingest/calendar"
 	"github.com/assaydb/assay/ingest/drift"
 	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/ingest/stored"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/calendar"
 	"github.com/assaydb/assay/storage/schema"
 )
 

@@ -5,8 +5,8 @@ import (
 	"regexp"
 	"slices"
 
-	"github.com/assaydb/assay/ingest/calendar"
 	"github.com/assaydb/assay/ingest/receipt"
+	"github.com/assaydb/assay/storage/calendar"
 )
 
 // A difference from the previous period is no breach if it is what the source has always done.

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/assaydb/assay/ingest/calendar"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/sources"
+	"github.com/assaydb/assay/storage/calendar"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )

@@ -6,10 +6,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/assaydb/assay/ingest/calendar"
 	"github.com/assaydb/assay/ingest/lifecycle"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/sources"
+	"github.com/assaydb/assay/storage/calendar"
 	"github.com/assaydb/assay/storage/schema"
 )
 

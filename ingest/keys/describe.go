@@ -6,9 +6,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/assaydb/assay/ingest/calendar"
 	"github.com/assaydb/assay/ingest/check"
 	"github.com/assaydb/assay/ingest/receipt"
+	"github.com/assaydb/assay/storage/calendar"
 	"github.com/assaydb/assay/storage/plural"
 	"github.com/assaydb/assay/storage/schema"
 )

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/assaydb/assay/ingest/calendar"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/tables"
+	"github.com/assaydb/assay/storage/calendar"
 	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/assaydb/assay/ingest/calendar"
+	"github.com/assaydb/assay/storage/calendar"
 	"github.com/assaydb/assay/storage/errs"
 )
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/assaydb/assay/ingest/calendar"
+	"github.com/assaydb/assay/storage/calendar"
 )
 
 // nameToken splits a name into numbers and words. A capital after a small letter begins a word, as in labsJan2025.

@@ -4,8 +4,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/assaydb/assay/ingest/calendar"
 	"github.com/assaydb/assay/ingest/naming"
+	"github.com/assaydb/assay/storage/calendar"
 )
 
 func TestFindPeriod(t *testing.T) {

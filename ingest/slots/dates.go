@@ -8,8 +8,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/assaydb/assay/ingest/calendar"
 	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/calendar"
 	"github.com/assaydb/assay/storage/plural"
 	"github.com/assaydb/assay/storage/schema"
 )

@@ -7,8 +7,8 @@ import (
 	"sync"
 	"unicode"
 
-	"github.com/assaydb/assay/ingest/calendar"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/calendar"
 	"github.com/assaydb/assay/storage/schema"
 )
 

@@ -3,8 +3,8 @@ package slots
 import (
 	"fmt"
 
-	"github.com/assaydb/assay/ingest/calendar"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/calendar"
 )
 
 // CheckOverlap warns if the source has rows in a period of another length that shares days with the slot's, as

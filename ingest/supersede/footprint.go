@@ -8,9 +8,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/assaydb/assay/ingest/calendar"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/calendar"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/storedjson"

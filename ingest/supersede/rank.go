@@ -7,8 +7,8 @@ import (
 	"math"
 	"slices"
 
-	"github.com/assaydb/assay/ingest/calendar"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/calendar"
 	"github.com/assaydb/assay/storage/schema"
 )
 

@@ -3,12 +3,12 @@ package txn
 import (
 	"context"
 
-	"github.com/assaydb/assay/ingest/calendar"
 	"github.com/assaydb/assay/ingest/stored"
 	"github.com/assaydb/assay/ingest/write"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/measure"
 	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/calendar"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )

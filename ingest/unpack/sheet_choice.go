@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/assaydb/assay/ingest/calendar"
 	"github.com/assaydb/assay/ingest/infer"
 	"github.com/assaydb/assay/ingest/naming"
+	"github.com/assaydb/assay/storage/calendar"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/plural"
 	"github.com/assaydb/assay/storage/spreadsheet"

@@ -10,11 +10,11 @@ import (
 	"strings"
 	"time"
 
-	"github.com/assaydb/assay/ingest/calendar"
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/measure"
+	"github.com/assaydb/assay/storage/calendar"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/storedjson"

@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/assaydb/assay/ingest/calendar"
 	"github.com/assaydb/assay/ingest/coverage"
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/planner/cohort"
+	"github.com/assaydb/assay/storage/calendar"
 	"github.com/assaydb/assay/storage/schema"
 )
 

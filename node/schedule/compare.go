@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/assaydb/assay/ingest/calendar"
 	"github.com/assaydb/assay/ingest/coverage"
 	"github.com/assaydb/assay/node/comparison"
 	"github.com/assaydb/assay/node/notice"
@@ -16,6 +15,7 @@ import (
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/saved"
 	"github.com/assaydb/assay/raft/sources"
+	"github.com/assaydb/assay/storage/calendar"
 	"github.com/assaydb/assay/storage/schema"
 )
 

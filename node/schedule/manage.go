@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/ingest"
-	"github.com/assaydb/assay/ingest/calendar"
 	"github.com/assaydb/assay/raft/saved"
+	"github.com/assaydb/assay/storage/calendar"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/storedjson"

@@ -6,11 +6,11 @@ import (
 	"strings"
 	"time"
 
-	"github.com/assaydb/assay/ingest/calendar"
 	"github.com/assaydb/assay/planner/cohort"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/measure"
 	"github.com/assaydb/assay/raft/sources"
+	"github.com/assaydb/assay/storage/calendar"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )

@@ -11,12 +11,12 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/assaydb/assay/ingest/calendar"
 	"github.com/assaydb/assay/ingest/lifecycle"
 	"github.com/assaydb/assay/node/tiering"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/catalog/catalogtest"
 	"github.com/assaydb/assay/storage"
+	"github.com/assaydb/assay/storage/calendar"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/storagetest"

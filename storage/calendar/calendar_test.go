@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/assaydb/assay/ingest/calendar"
+	"github.com/assaydb/assay/storage/calendar"
 )
 
 func TestPeriods(t *testing.T) {

@@ -43,27 +43,36 @@ func (s *Store) isOnlyCold(seg *schema.Segment, local error) bool {
 // openByRanges opens a segment in the cold store. There is no handle to share or release.
 func (s *Store) openByRanges(ctx context.Context, seg *schema.Segment) (*segment.File, func(), error) {
 	read, key := s.coldStore().Ranges(seg), rangecache.Key{Delivery: seg.Delivery, Segment: seg.ID}
-	file := &prefetch.Object{Pool: s.ahead, Context: ctx}
-	file.Fetch = func(ctx context.Context, p []byte, offset int64) (int, error) {
-		err := s.ranges.ReadAt(key, p, offset, func(p []byte, offset int64) error {
+	file, err := s.openRanges(ctx, seg, "in the mirror", func(ctx context.Context, p []byte, offset int64) error {
+		return s.ranges.ReadAt(key, p, offset, func(p []byte, offset int64) error {
 			err := read(ctx, p, offset)
 			if err == nil {
 				s.fetchedBytes.Add(int64(len(p)))
 			}
 			return err
 		})
-		if err != nil {
+	})
+	return file, func() {}, err
+}
+
+// openRanges opens a segment through a RangeReader. where names its place in errors.
+func (s *Store) openRanges(
+	ctx context.Context, seg *schema.Segment, where string, read RangeReader,
+) (*segment.File, error) {
+	file := &prefetch.Object{Pool: s.ahead, Context: ctx}
+	file.Fetch = func(ctx context.Context, p []byte, offset int64) (int, error) {
+		if err := read(ctx, p, offset); err != nil {
 			return 0, err
 		}
 		return len(p), nil
 	}
 
-	f, err := s.indexes.Open(ctx, file, seg.Bytes, seg.ID.String()+" in the mirror", seg.ID)
+	f, err := s.indexes.Open(ctx, file, seg.Bytes, seg.ID.String()+" "+where, seg.ID)
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	file.Context = nil // later reads belong to their scan
-	return f.WithPageCache(s.pages), func() {}, f.Check(seg)
+	return f.WithPageCache(s.pages), f.Check(seg)
 }
 
 // RangeCache returns the disk cache of cold segments.

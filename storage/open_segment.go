@@ -17,12 +17,22 @@ import (
 // ranges, and so is one for which the disk has no room. A segment that is removed in the meantime stays readable until
 // it is released.
 func (s *Store) OpenSegment(ctx context.Context, seg *schema.Segment) (*segment.File, func(), error) {
+	return s.openSegment(ctx, seg, false)
+}
+
+// openSegment with inPlace also reads the segments of other nodes by ranges.
+func (s *Store) openSegment(ctx context.Context, seg *schema.Segment, inPlace bool) (*segment.File, func(), error) {
 	if seg.Location != "" {
 		return s.openAttached(ctx, seg)
 	}
 
 	f, err := s.acquire(ctx, seg)
 	if err != nil && healable(err) && !s.isOnlyCold(seg, err) {
+		if inPlace {
+			if file := s.openRemote(ctx, seg, err); file != nil {
+				return file, func() {}, nil
+			}
+		}
 		if err = s.healSegment(ctx, seg, err); err == nil {
 			s.invalidate(seg.ID)
 			f, err = s.acquire(ctx, seg)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/netip"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -24,6 +25,7 @@ func TestLargeCluster(t *testing.T) {
 		name string
 		run  func(*testing.T)
 	}{
+		{"a shuffle needs few connections", f.checkConnections},
 		{"a join builds once on each node", f.checkJoinBuilds},
 		{"a throttled store fails no query", f.checkThrottledQueries},
 		{"a query outlives the leader's zone", f.checkZoneFailure},
@@ -38,6 +40,61 @@ func TestLargeCluster(t *testing.T) {
 		if !passed {
 			return // the next step depends on the state that this one leaves
 		}
+	}
+}
+
+// connectionsTo counts the established TCP connections from a member's process to the peer ports of other members.
+func (m *member) connectionsTo(t *testing.T, others []*member) (count int) {
+	process := fmt.Sprint("/proc/", m.p.cmd.Process.Pid)
+	descriptors, err := filepath.Glob(process + "/fd/*")
+	noError(t, err)
+	owned := map[string]bool{}
+	for _, descriptor := range descriptors {
+		if target, err := os.Readlink(descriptor); err == nil { // it may have been closed meanwhile
+			owned[target] = true
+		}
+	}
+	peerPorts := map[string]bool{}
+	for _, other := range others {
+		peerPorts[fmt.Sprintf("%04X", netip.MustParseAddrPort(other.peer).Port())] = true
+	}
+
+	sockets, err := os.ReadFile(process + "/net/tcp")
+	noError(t, err)
+	const remoteAddress, state, inode, established = 2, 3, 9, "01" // see proc_net(5)
+	for line := range strings.Lines(string(sockets)) {
+		fields := strings.Fields(line)
+		_, port, _ := strings.Cut(fields[remoteAddress], ":")
+		if fields[state] == established && peerPorts[port] && owned["socket:["+fields[inode]+"]"] {
+			count++
+		}
+	}
+	return count
+}
+
+// checkConnections pauses several queries, each of which has left 64 buffers on the nodes.
+func (f *largeFleet) checkConnections(t *testing.T) {
+	const queries, peers = 4, largeNodes - 1
+	coordinator := f.members[5]
+	before := coordinator.connectionsTo(t, f.members)
+
+	var during int
+	var pauseQueries func(left int)
+	pauseQueries = func(left int) {
+		if left == 0 {
+			during = coordinator.connectionsTo(t, f.members)
+			return
+		}
+		noError(t, twoShufflesQuery().check(coordinator, func() { pauseQueries(left - 1) }))
+	}
+	pauseQueries(queries)
+
+	// Each query holds a lease. The queries start in turn, so they share the pooled connections of their tasks and
+	// fetches: two of each for a peer, and as many again for hedged requests.
+	const pooled = 8
+	t.Logf("the coordinator had %d connections before the queries, and %d during them", before, during)
+	if during < peers || during-before > (queries+pooled)*peers {
+		t.Errorf("%d paused queries have taken %d more connections to %d peers", queries, during-before, peers)
 	}
 }
 

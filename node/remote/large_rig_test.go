@@ -48,6 +48,9 @@ func (s nodeStorage) Scan(ctx context.Context, req *scan.Request) (scan.Scan, er
 		<-ctx.Done()
 		return nil, ctx.Err()
 	}
+	if !req.InPlace {
+		s.cluster.t.Error("a task would download the segments that its node lacks")
+	}
 	for i := range req.Segments {
 		s.cluster.scanned.Add(1)
 		if !slices.Contains(holdersOf(&req.Segments[i]), s.node) {

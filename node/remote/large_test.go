@@ -2,6 +2,7 @@ package remote_test
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -130,11 +131,35 @@ func TestBroadcastSideIsBuiltOnceOnEachNode(t *testing.T) {
 		return rows
 	}
 
+	bySource := broadcastJoin(144)
+	bySource.Stages[2].BySource = true
+	nameSources(fragment.Find[*fragment.Scan](bySource.Stages[2].Root)[0], 48)
+
+	// Stage 4 reads the join's rows bundle by bundle, through the alias 3.
+	s := stages(slices.Clone(bySource.Stages[1:]))
+	shared := s.plan(s.add(s[1].Root, fragment.Single))
+	shared.Shared = map[int]int{3: 2}
+	shared.Stages[3].BySource = true
+	shared.Stages[4].BySource = true
+
+	const tooLittle = 1 << 20
 	c := newTwelve(t)
-	if builds := received(c.check(broadcastJoin(144), nil)) / (6 * segmentRows); builds == 0 || builds > 12 {
-		t.Errorf("twelve nodes have built the table %d times", builds)
+	for name, p := range map[string]*fragment.Plan{
+		"in memory":                    broadcastJoin(144),
+		"spilled":                      withMemory(broadcastJoin(144), tooLittle),
+		"spilled, by source":           withMemory(bySource, tooLittle),
+		"spilled, in a common subplan": withMemory(shared, tooLittle),
+	} {
+		if builds := received(c.check(p, nil)) / (6 * segmentRows); builds == 0 || builds > 12 {
+			t.Errorf("%s: twelve nodes have built the table %d times", name, builds)
+		}
 	}
-	c.check(withMemory(broadcastJoin(48), 1<<20), nil) // a table that spills is not shared
+}
+
+func nameSources(scan *fragment.Scan, sources int) {
+	for i := range scan.Segments {
+		scan.Segments[i].Parts = []schema.Part{{Source: fmt.Sprint("h", i%sources), Live: true}}
+	}
 }
 
 func TestBuffersCountAgainstTheirQuery(t *testing.T) {
@@ -159,6 +184,25 @@ func TestBuffersGoWithTheirReaders(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestCoordinatorsBuffersGoWithTheirReaders(t *testing.T) {
+	// The limit runs on the coordinator, and two shuffles follow it.
+	plan := func() *fragment.Plan {
+		var s stages
+		limited := &fragment.Limit{Input: s.add(scanOf(192), fragment.Single), Count: 1 << 30}
+		return withMemory(s.plan(s.add(s.add(limited, fragment.Hash, 0), fragment.Hash, 1)), 1<<20)
+	}
+
+	c := newTwelve(t)
+	sorted := plan()
+	sorted.Stages[0].Root = sortedBy(sorted.Stages[0].Root, 10)
+	c.check(sorted, func() {
+		c.eventually("all buffers are freed before the query ends", func() bool { return c.spillFiles() == 0 })
+	})
+
+	// Until then they are needed to recompute what a node has lost.
+	c.check(plan(), func() { c.kill(1, 4, 7, 10) })
 }
 
 func TestSpillsRespectTheDiskReserve(t *testing.T) {

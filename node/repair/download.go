@@ -1,6 +1,7 @@
 package repair
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -26,10 +27,16 @@ const failoverTimeout = 500 * time.Millisecond
 // mismatch identifies the bad replica.
 func (s source) download(ctx context.Context, c *storage.Replica, w io.Writer) error {
 	d := &download{source: s, c: c, size: -1}
+	return d.run(ctx, w)
+}
+
+// run writes the rest of the file or range to w.
+func (d *download) run(ctx context.Context, w io.Writer) error {
+	s := d.source
 	for tries := 0; ; {
 		before := d.offset
 		err := d.resume(ctx, w)
-		if err == nil && d.offset == d.size {
+		if err == nil && d.offset == cmp.Or(d.end, d.size) {
 			s.repair.slowSources.remove(s.node)
 			return nil
 		}
@@ -43,7 +50,7 @@ func (s source) download(ctx context.Context, c *storage.Replica, w io.Writer) e
 		}
 		hopeless := !s.repair.alive(s.node) || err != nil && !errs.Is(err, errs.Unavailable)
 		if tries++; tries == downloadTries || ctx.Err() != nil || hopeless {
-			return fmt.Errorf("fetch %s from %s, at byte %d: %w", c, s, d.offset, orTruncated(err))
+			return fmt.Errorf("fetch %s from %s, at byte %d: %w", d.c, s, d.offset, orTruncated(err))
 		}
 		loop.Sleep(ctx, debounceDelay)
 	}
@@ -72,6 +79,7 @@ type download struct {
 	source
 	c            *storage.Replica
 	offset, size int64       // size is -1 until the first response
+	end          int64       // of a range; 0 for the whole file
 	silent       atomic.Bool // the peer exceeded failoverTimeout
 }
 
@@ -111,7 +119,9 @@ func (d *download) request(ctx context.Context, w io.Writer) error {
 	if err != nil {
 		return err
 	}
-	if d.offset > 0 {
+	if d.end > 0 {
+		req.Header.Set("Range", fmt.Sprintf("bytes=%d-%d", d.offset, d.end-1))
+	} else if d.offset > 0 {
 		req.Header.Set("Range", fmt.Sprintf("bytes=%d-", d.offset))
 	}
 

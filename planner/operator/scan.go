@@ -43,6 +43,7 @@ func NewScan(r *Runtime, n *fragment.Scan, hints ScanHints) (*Pipe, error) {
 		Numbered:       hints.Numbered,
 		PreAggregation: n.PreAggregation,
 		Keys:           hints.Keys,
+		InPlace:        true,
 		Warnings:       r.ExprEnv.Warnings,
 		Disabled:       r.disabled,
 	}

@@ -6,35 +6,14 @@ import (
 	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/expr"
-	"github.com/assaydb/assay/storage/schema"
 )
 
 // largeBuild is the build side size, in rows, from which a shuffle join is considered.
 const largeBuild = 1 << 20
 
-// What a join reserves for a build row: its index entries, and two copies of each value. The length of a text is a
-// guess.
-const (
-	tableRowBytes = 48
-	numberBytes   = 2 * 8
-	textBytes     = 2 * 24
-)
-
-// exceedsMemory reports whether a hash table is too large to build on every node. It may take half of the query's
-// memory, which leaves the rest to exchange buffers and to the other operators.
+// exceedsMemory reports whether a hash table is too large to build on every node.
 func (b *builder) exceedsMemory(fields []batch.Field, rows int64) bool {
-	rowBytes := int64(tableRowBytes)
-	for _, f := range fields {
-		switch f.Type.Class() {
-		case schema.ClassBytes:
-			rowBytes += textBytes
-		case schema.ClassInt128:
-			rowBytes += 2 * numberBytes
-		default:
-			rowBytes += numberBytes
-		}
-	}
-	return b.opts.Memory > 0 && saturatingMul(rows, rowBytes) > b.opts.Memory/2
+	return fragment.TooLargeToBroadcast(saturatingMul(rows, fragment.BuildRowBytes(fields)), b.opts.Memory)
 }
 
 // shuffleKeys returns the keys by which to shuffle the two sides of a join, or nothing if the build side is broadcast.

@@ -18,11 +18,17 @@ const lastBundle = -1
 func setsAside(f *fragment.Fragment) bool { return len(fragment.Find[*fragment.SetAside](f.Root)) > 0 }
 
 // sourceTasks yields the tasks that have any input. It leaves out the last one if that must wait for the others.
-func (q *queryRun) sourceTasks(f *fragment.Fragment) iter.Seq[*task] {
+func (q *queryRun) sourceTasks(f *fragment.Fragment, onePerNode bool) iter.Seq[*task] {
 	m := q.sources()
 	var tasks []*task
+	byBundle := make([]*task, len(m.nodes))
+	newest := make([]*task, len(q.nodes))
 	for bundle, node := range m.nodes {
-		tasks = append(tasks, &task{bundle: bundle, node: node})
+		if !onePerNode || newest[node] == nil {
+			newest[node] = &task{bundle: bundle, node: node, allBundles: onePerNode}
+			tasks = append(tasks, newest[node])
+		}
+		byBundle[bundle] = newest[node]
 	}
 	if !setsAside(f) {
 		tasks = append(tasks, &task{bundle: lastBundle})
@@ -31,7 +37,7 @@ func (q *queryRun) sourceTasks(f *fragment.Fragment) iter.Seq[*task] {
 	for _, scan := range fragment.Find[*fragment.Scan](f.Root) {
 		read := scanFraction(scan)
 		for seg, ordinal := range scanSegments(scan) {
-			t := tasks[m.sets[firstSource(seg)].bundle]
+			t := byBundle[m.sets[firstSource(seg)].bundle]
 			t.addSegment(scan, seg, ordinal)
 			t.bytes += read.scale(seg.Bytes)
 		}
@@ -60,7 +66,7 @@ func (q *queryRun) addBufferedInput(f *fragment.Fragment, t *task) (found bool) 
 		if !q.readsBySource(r) {
 			continue
 		}
-		for _, out := range q.exchangeFor(r.Stage).outputsOf(t.bundle) {
+		for _, out := range q.exchangeFor(r.Stage).outputsOf(t) {
 			t.bytes += out.size.Bytes
 			found = true
 		}
@@ -68,9 +74,20 @@ func (q *queryRun) addBufferedInput(f *fragment.Fragment, t *task) (found bool) 
 	return found
 }
 
-// outputsOf returns the buffers with a bundle's rows: none if it had no task, and several if its task was split.
-func (ex *exchangeStage) outputsOf(bundle int) []*taskOutput {
-	return ex.findOutputs(func(o *taskOutput) bool { return len(o.tasks) > 0 && o.tasks[0].bundle == bundle })
+// outputsOf returns the buffers with the rows of a reader's bundles. A bundle has none if it had no task, and several
+// if its task was split.
+func (ex *exchangeStage) outputsOf(reader *task) []*taskOutput {
+	nodeOf := ex.q.sources().nodes
+	return ex.findOutputs(func(o *taskOutput) bool {
+		if len(o.tasks) == 0 {
+			return false
+		}
+		bundle := o.tasks[0].bundle
+		if reader.allBundles && bundle != lastBundle {
+			return nodeOf[bundle] == nodeOf[reader.bundle]
+		}
+		return bundle == reader.bundle
+	})
 }
 
 // asideRefs locates the rows of the stage's k-th SetAside, as the input from a stage.
@@ -117,7 +134,7 @@ func (q *queryRun) sourceFragment(f *fragment.Fragment, t *task) *fragment.Fragm
 		case *fragment.Scan:
 			return t.bindScan(n)
 		case *fragment.Receive:
-			return receive(n, q.bundleRefs(n, t.bundle))
+			return receive(n, q.bundleRefs(n, t))
 		case *fragment.SetAside:
 			if t.bundle == lastBundle {
 				k := slices.Index(asides, n)
@@ -134,13 +151,13 @@ func (q *queryRun) sourceFragment(f *fragment.Fragment, t *task) *fragment.Fragm
 }
 
 // bundleRefs locates what the task of a bundle reads through r.
-func (q *queryRun) bundleRefs(r *fragment.Receive, bundle int) []fragment.BufferRef {
+func (q *queryRun) bundleRefs(r *fragment.Receive, t *task) []fragment.BufferRef {
 	ex := q.exchangeFor(r.Stage)
 	if !q.readsBySource(r) { // a broadcast
 		return ex.bufferRefs(r.Stage, 0, ex.partitions)
 	}
 	var refs []fragment.BufferRef
-	for _, o := range ex.outputsOf(bundle) {
+	for _, o := range ex.outputsOf(t) {
 		refs = append(refs, q.refTo(o, r.Stage, 0, ex.partitions))
 	}
 	return refs

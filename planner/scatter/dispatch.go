@@ -15,7 +15,8 @@ func (r *stageRun) forEachTask(ctx context.Context, do taskFunc) error {
 	if err := r.q.awaitInputs(ctx, r.f); err != nil {
 		return err
 	}
-	return r.dispatch(ctx, r.q.splitStage(ctx, r.f, false), do)
+	r.onePerNode = r.q.needsOneTaskPerNode(r.f)
+	return r.dispatch(ctx, r.q.splitStage(ctx, r.f, r.onePerNode), do)
 }
 
 // dispatch calls do for each task, with bounded concurrency. The first error cancels the rest.

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/storage/schema"
@@ -27,11 +28,13 @@ type exchangeStage struct {
 	shared bool          // several stages read it
 	done   chan struct{} // closed when a shared stage is complete
 
+	computed  atomic.Bool  // all tasks of a distributed stage have ended; a common subplan may outlast its readers
 	restoring [phases]gate // held while lost buffers are recomputed
 
 	mu      sync.Mutex
 	outputs []*taskOutput // sorted by node, so that a receiver can fetch many with one request
 	readers map[int]bool  // that have not finished; see readersOf
+	mayRead map[int]bool  // those readers, and the finished ones that a failure could run again
 }
 
 // awaitInputs completes every stage that f reads. A fragment is sent only after that, and fetching a buffer needs no
@@ -67,6 +70,7 @@ func (ex *exchangeStage) compute(ctx context.Context) error {
 		err = ex.runLastTask(ctx)
 	}
 	ex.run.finishReading(true)
+	ex.computed.Store(true)
 	return err
 }
 

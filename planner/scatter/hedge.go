@@ -204,8 +204,8 @@ func (a *attempts[T]) hedgeIfLate(ctx context.Context) error {
 	for _, x := range a.running { // a lost input makes a task forget the nodes that it has tried
 		a.task.retries.markTried(x.parts[0].node)
 	}
-	parts, downloads := a.runner.place(a.task)
-	if len(parts) == 0 || downloads || !latency.tryHedge(late > 4) {
+	parts, readsRemotely := a.runner.place(a.task)
+	if len(parts) == 0 || readsRemotely || !latency.tryHedge(late > 4) {
 		return nil
 	}
 	if err := a.runner.restoreInputs(ctx, a.task); err != nil {

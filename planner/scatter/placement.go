@@ -11,9 +11,9 @@ import (
 // A task's segments are all on its first node, but among 100 nodes no other has more than a few percent of them. A task
 // that must move is therefore split among the other nodes that store its segments.
 
-// place divides a task among the nodes that it has not tried, and returns nothing if it has tried all. downloads
-// reports that some node would have to fetch a segment from another.
-func (r *stageRun) place(t *task) (parts []*task, downloads bool) {
+// place divides a task among the nodes that it has not tried, and returns nothing if it has tried all. readsRemotely
+// reports that some node would have to read ranges of a segment from another.
+func (r *stageRun) place(t *task) (parts []*task, readsRemotely bool) {
 	candidates := r.q.rankNodes(t.retries.tried)
 	if len(candidates) == 0 {
 		return nil, false
@@ -31,7 +31,10 @@ func (r *stageRun) place(t *task) (parts []*task, downloads bool) {
 
 	byNode := make([]*task, len(r.q.nodes))
 	addPart := func(node int) {
-		byNode[node] = &task{node: node, first: t.first, end: t.end, bundle: t.bundle, retries: t.retries.clone()}
+		byNode[node] = &task{
+			node: node, first: t.first, end: t.end, bundle: t.bundle, allBundles: t.allBundles,
+			retries: t.retries.clone(),
+		}
 		parts = append(parts, byNode[node])
 	}
 	if len(segments) == 0 {
@@ -47,7 +50,7 @@ func (r *stageRun) place(t *task) (parts []*task, downloads bool) {
 			var storesAll bool
 			node, storesAll = r.q.bestHolder(groups[key], candidates)
 			nodeOf[key] = node
-			downloads = downloads || !storesAll
+			readsRemotely = readsRemotely || !storesAll
 		}
 		if byNode[node] == nil {
 			addPart(node)
@@ -55,7 +58,7 @@ func (r *stageRun) place(t *task) (parts []*task, downloads bool) {
 		byNode[node].addSegment(seg.scan, seg.Segment, seg.ordinal)
 		byNode[node].bytes += int64(float64(t.bytes) * float64(seg.Bytes) / float64(max(totalBytes, 1)))
 	}
-	return parts, downloads
+	return parts, readsRemotely
 }
 
 // segmentGrouping returns a function that gives equal keys to the segments that must stay in one part of a task.

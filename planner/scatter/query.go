@@ -88,6 +88,7 @@ func (q *queryRun) exchangeFor(stage int) *exchangeStage {
 			run:        q.newStageRun(f),
 			shared:     q.plan.SharedNumber(stage) > 0,
 			readers:    q.readersOf(stage),
+			mayRead:    q.readersOf(stage),
 			done:       make(chan struct{}),
 		}
 		if k.f.Output.Kind == fragment.Hash {
@@ -160,6 +161,8 @@ type stageRun struct {
 	f       *fragment.Fragment
 	stats   stageStats
 	latency latencyTracker
+
+	onePerNode bool // see needsOneTaskPerNode; set before the first task starts
 }
 
 func (q *queryRun) newStageRun(f *fragment.Fragment) *stageRun {

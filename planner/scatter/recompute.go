@@ -20,7 +20,7 @@ const (
 	// neither the buffers nor the nodes that may be lost.
 	maxLossesPerNode = 8
 	// unreliableAfter is the number of losses after which a node gets no more buffers, even if others must then
-	// download its segments. Such a node runs fragments, but its peers cannot fetch from it.
+	// read its segments remotely. Such a node runs fragments, but its peers cannot fetch from it.
 	unreliableAfter = 2
 )
 
@@ -206,7 +206,7 @@ func (ex *exchangeStage) tasksToRecompute(ctx context.Context, lost []*taskOutpu
 			}
 		}
 	}
-	return slices.Collect(q.scanTasks(ctx, ex.f, scan, inOrder, false))
+	return slices.Collect(q.scanTasks(ctx, ex.f, scan, inOrder, ex.run.onePerNode))
 }
 
 // replaceOutputs exchanges each group for the outputs of its collector. It does so in one step, so that every reader

@@ -33,22 +33,42 @@ func (q *queryRun) readersOf(stage int) map[int]bool {
 	return readers
 }
 
-// finishReader frees the stage's buffers after its last reader. If a failure brings them back, they stay until the
-// query ends, so that the next failure does not recompute the whole stage again.
+// finishReader frees the stage's buffers once no reader needs them. When no reader can even run again, the stage will
+// never be recomputed, and so it has finished with its own inputs for good.
 func (ex *exchangeStage) finishReader(reader int, mayRerun bool) {
+	retired := ex.removeReader(reader, mayRerun)
+	if retired && ex.computed.Load() && ex.q.isDistributed(ex.f) {
+		ex.run.finishReading(false)
+	}
+}
+
+// removeReader reports whether the reader was the last one that could ever ask for the stage's rows.
+//
+// A distributed stage is freed as soon as its readers have finished. If a failure brings its buffers back, they stay
+// while a reader may run again, so that the next failure does not recompute the whole stage once more.
+//
+// A stage on the coordinator always stays that long. It sees its input in the order of arrival, so a LIMIT or a
+// ROW_NUMBER would give other rows a second time, which would not fit those that other readers already have.
+func (ex *exchangeStage) removeReader(reader int, mayRerun bool) (retired bool) {
 	ex.mu.Lock()
 	defer ex.mu.Unlock()
-	if mayRerun && !ex.q.isDistributed(ex.f) {
-		return // a stage on the coordinator has consumed its inputs, and cannot be recomputed
-	}
-	wasLast := len(ex.readers) == 1 && ex.readers[reader]
-	delete(ex.readers, reader)
-	if !wasLast {
-		return
+	allFinished := removeLast(ex.readers, reader)
+	if !mayRerun {
+		retired = removeLast(ex.mayRead, reader)
 	}
 
-	for _, o := range ex.outputs {
-		o.drop()
+	if retired || allFinished && ex.q.isDistributed(ex.f) {
+		for _, o := range ex.outputs {
+			o.drop()
+		}
+		ex.q.releaseEverywhere(Buffers, ex.f.Stage)
 	}
-	ex.q.releaseEverywhere(Buffers, ex.f.Stage)
+	return retired
+}
+
+// removeLast removes a reader from a set, and reports whether that has emptied the set.
+func removeLast(readers map[int]bool, reader int) bool {
+	wasLast := len(readers) == 1 && readers[reader]
+	delete(readers, reader)
+	return wasLast
 }

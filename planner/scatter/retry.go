@@ -82,9 +82,9 @@ func (r *stageRun) recordFailure(ctx context.Context, t *task, node int, cause e
 // placeRetry decides where a failed task runs next, or returns the error that ends it.
 func (r *stageRun) placeRetry(ctx context.Context, t *task) ([]*task, error) {
 	for {
-		// A node downloads all columns of a segment that it lacks, so the holders get a second chance before that.
-		parts, downloads := r.place(t)
-		if len(parts) > 0 && (!downloads || t.retries.rounds > 0) {
+		// Reading a segment from another node is slower, so the holders get a second chance before that.
+		parts, readsRemotely := r.place(t)
+		if len(parts) > 0 && (!readsRemotely || t.retries.rounds > 0) {
 			return parts, nil
 		}
 		if !t.retries.nextRound(ctx) {

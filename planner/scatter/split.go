@@ -44,11 +44,11 @@ const (
 	tasksPerDoubling = 32
 )
 
-// splitStage divides a stage into tasks, lazily. With onePerNode, each node gets at most one; the planner
-// never asks that of a stage by source.
+// splitStage divides a stage into tasks, lazily. With onePerNode, each node gets at most one, apart from the
+// last task of a stage by source.
 func (q *queryRun) splitStage(ctx context.Context, f *fragment.Fragment, onePerNode bool) iter.Seq[*task] {
 	if f.BySource {
-		return q.sourceTasks(f)
+		return q.sourceTasks(f, onePerNode)
 	}
 	switch n := drivingLeaf(f.Root).(type) {
 	case *fragment.Scan:

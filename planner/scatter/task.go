@@ -13,6 +13,7 @@ type task struct {
 	scans      map[*fragment.Scan]*scanPart // the segments that it reads
 	first, end int                          // partition range of a shuffle task
 	bundle     int                          // in a stage by source
+	allBundles bool                         // it also has the other bundles of that bundle's node
 
 	indivisible bool // it must not be split among nodes
 	retries     retryState

@@ -60,7 +60,7 @@ func (s *SharedTables) tableOf(n *fragment.HashJoin) *sharedTable {
 }
 
 // adoptOrBuild is buildTable for a shared table. If the task that builds it fails, is canceled or must spill, the next
-// task tries for itself.
+// task tries for itself. A coordinator that expects a spill sends each node only one task.
 func (j *hashJoin) adoptOrBuild(ctx context.Context) ([]*collector, error) {
 	select {
 	case j.shared.building <- struct{}{}:

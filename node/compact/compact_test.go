@@ -322,3 +322,25 @@ func TestBackgroundLeavesFullOutputsAlone(t *testing.T) {
 		t.Errorf("chose %+v", chosen)
 	}
 }
+
+func TestNoMergeForASmallGain(t *testing.T) {
+	groups := func(count int, rows int64) []catalog.SegmentGroup {
+		size := catalog.GroupSize{Segments: 1, Rows: rows, Bytes: 11 * rows}
+		return slices.Repeat([]catalog.SegmentGroup{{Live: size, Deliveries: 1}}, count)
+	}
+	for name, c := range map[string]struct {
+		groups               []catalog.SegmentGroup
+		background, onDemand int
+	}{
+		"large months":                 {groups(12, 2_000_000), 0, 2},
+		"small months":                 {groups(12, 300_000), 12, 12},
+		"a month and three amendments": {append(groups(1, 900_000), groups(3, 1000)...), 0, 4},
+		"a month and four amendments":  {append(groups(1, 900_000), groups(4, 1000)...), 4, 5},
+	} {
+		var p compact.Policy
+		background, onDemand := len(p.Choose(c.groups, false)), len(p.Choose(c.groups, true))
+		if background != c.background || onDemand != c.onDemand {
+			t.Errorf("%s: %d groups are merged in the background, and %d on demand", name, background, onDemand)
+		}
+	}
+}

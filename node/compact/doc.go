@@ -11,7 +11,7 @@
 // # Scheduling
 //
 // Background compaction is tiered. By default tiers are a factor of four apart, a job needs four groups, and segments
-// above half of compact-target are left alone. A row is thus rewritten about once per tier, at most six or seven times
+// above a quarter of compact-target are left alone. A row is thus rewritten about once per tier, at most six times
 // from 64 KiB to 128 MiB. A background job starts only when no query or load is running, and pauses 20 ms per batch
 // while one is. [Compactor.Table] ignores tiers and does not pause.
 //

@@ -26,6 +26,7 @@ const (
 	DefaultMaxInputs     = 1000
 	DefaultMaxDeliveries = 1000
 	tierBytes            = 64 << 10 // below this all sizes are one tier
+	cheapBytes           = 1 << 20  // below this a rewrite is too cheap to weigh
 )
 
 func (p Policy) withDefaults() Policy {
@@ -57,7 +58,7 @@ func (p Policy) Choose(groups []catalog.SegmentGroup, all bool) []catalog.Segmen
 		switch {
 		case s.Stale > 0 || s.HasPurged:
 			due = append(due, s)
-		case p.isSmall(s):
+		case p.isSmall(s, all):
 			small = append(small, s)
 		}
 	}
@@ -66,14 +67,18 @@ func (p Policy) Choose(groups []catalog.SegmentGroup, all bool) []catalog.Segmen
 		return p.limit(due)
 	}
 	if !all {
-		small = p.lowestTiers(small)
+		small = p.withoutDominant(p.lowestTiers(small))
 	}
 	if len(p.limit(small)) < len(small) { // several jobs, of which each should cover few periods
 		slices.SortStableFunc(small, func(a, b catalog.SegmentGroup) int {
 			return slices.Compare(a.Periods, b.Periods)
 		})
 	}
-	if small = p.limit(small); !p.improves(small) {
+	small = p.limit(small)
+	if len(small) > 2 && !p.improves(small) { // the last group may spill over into a second segment
+		small = small[:len(small)-1]
+	}
+	if !p.improves(small) {
 		return nil
 	}
 	return small
@@ -100,14 +105,19 @@ func (p Policy) ChooseByPeriod(groups []catalog.SegmentGroup, all bool) []catalo
 	return nil
 }
 
-// isSmall reports whether a group's segments average less than half the target size. The output of a compaction counts
-// as one segment: the writer ends segments early in a very wide table, and would do so again.
-func (p Policy) isSmall(s catalog.SegmentGroup) bool {
+// isSmall reports whether a group's segments average less than half the target size. A background merge is worth its
+// work only for smaller ones, of which FanIn fit into one segment. The output of a compaction counts as one segment:
+// the writer ends segments early in a very wide table, and would do so again.
+func (p Policy) isSmall(s catalog.SegmentGroup, onDemand bool) bool {
+	divisor := int64(p.FanIn)
+	if onDemand {
+		divisor = 2
+	}
 	n := int64(s.Live.Segments)
 	if s.Compaction {
 		n = min(n, 1)
 	}
-	return n > 0 && s.Live.Bytes < n*p.TargetBytes/2 && s.Live.Rows < n*p.TargetRows/2 &&
+	return n > 0 && s.Live.Bytes < n*p.TargetBytes/divisor && s.Live.Rows < n*p.TargetRows/divisor &&
 		s.Deliveries <= p.MaxDeliveries/2
 }
 
@@ -132,6 +142,20 @@ func (p Policy) lowestTiers(small []catalog.SegmentGroup) []catalog.SegmentGroup
 	return nil
 }
 
+// withoutDominant returns no groups if a large one has most of their bytes. It would otherwise be rewritten for every
+// few small deliveries. Those are merged with each other once there are enough of them.
+func (p Policy) withoutDominant(groups []catalog.SegmentGroup) []catalog.SegmentGroup {
+	var total, largest int64
+	for _, g := range groups {
+		total += g.Live.Bytes
+		largest = max(largest, g.Live.Bytes)
+	}
+	if largest > cheapBytes && largest > int64(p.FanIn)*(total-largest) {
+		return nil
+	}
+	return groups
+}
+
 // limit truncates list to one job's maximum input count and output size.
 func (p Policy) limit(list []catalog.SegmentGroup) []catalog.SegmentGroup {
 	bytes, rows, deliveries := int64(0), int64(0), 0
@@ -146,7 +170,7 @@ func (p Policy) limit(list []catalog.SegmentGroup) []catalog.SegmentGroup {
 	return list
 }
 
-// improves reports whether merging would reduce the segment count. It never rewrites the output of a compaction alone,
+// improves reports whether merging would halve the segment count. It never rewrites the output of a compaction alone,
 // so each merge leaves fewer groups or fewer unmerged deliveries, and merging comes to an end.
 func (p Policy) improves(list []catalog.SegmentGroup) bool {
 	if len(list) == 1 && list[0].Compaction {
@@ -157,7 +181,7 @@ func (p Policy) improves(list []catalog.SegmentGroup) bool {
 	for _, s := range list {
 		segments, rows, bytes = segments+s.Live.Segments, rows+s.Live.Rows, bytes+s.Live.Bytes
 	}
-	return int64(segments) > max(ceilDiv(rows, p.TargetRows), ceilDiv(bytes, p.TargetBytes))
+	return int64(segments) >= 2*max(1, ceilDiv(rows, p.TargetRows), ceilDiv(bytes, p.TargetBytes))
 }
 
 func ceilDiv(a, b int64) int64 { return (a + b - 1) / b }

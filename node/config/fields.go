@@ -199,7 +199,7 @@ func nodeFields() []field {
 			"interval between background compaction checks",
 			func(s *Settings) *time.Duration { return &s.CompactEvery }),
 		size("compact-target", "128MiB", 1<<10,
-			"target segment size; segments that reach half of it are no longer merged",
+			"target segment size; segments that reach a quarter of it are no longer merged in the background",
 			func(s *Settings) *int64 { return &s.CompactTarget }),
 		size("compact-memory", "128MiB", 1<<20,
 			"memory compaction may use for sorting before spilling to disk",

@@ -52,6 +52,9 @@ func (c *columnBuffer) finishDict() {
 		c.abandonDict()
 	}
 	c.internPending()
+	if c.hasManyAscendingTimes() {
+		c.abandonDict()
+	}
 
 	// Readers want numbers in order, and would translate every code on every cold read. Few codes translate quickly.
 	if c.dictEncoded && c.dict.Len() > len(kernel.SmallTable{}) {
@@ -60,6 +63,25 @@ func (c *columnBuffer) finishDict() {
 			encoding.Translate(c.codes, remap, c.codes)
 		}
 	}
+}
+
+// largeDictEntries is the size from which a dictionary takes more bytes than a page of plain values.
+const largeDictEntries = DefaultPageRows
+
+// hasManyAscendingTimes reports whether the chunk has a large dictionary of times that arrived nearly in order. Parquet
+// stores each entry in full, whereas the differences between such rows take a few bits.
+func (c *columnBuffer) hasManyAscendingTimes() bool {
+	if !c.dictEncoded || c.Type.Kind != schema.Timestamp || c.dict.Len() <= largeDictEntries {
+		return false
+	}
+	descents := 0
+	times := c.dict.Entries.I
+	for i := 1; i < len(c.codes); i++ {
+		if times[c.codes[i]] < times[c.codes[i-1]] {
+			descents++
+		}
+	}
+	return descents < len(c.codes)/1024 // each one makes the 128 differences of its block wide
 }
 
 // sortEntries returns a dictionary's entries in ascending order and the new code of each, which is nil if they are in

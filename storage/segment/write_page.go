@@ -27,6 +27,7 @@ type chunkEncoder struct {
 	pageRows int
 	protocol thrift.CompactProtocol
 
+	form    pageForm // of the current chunk
 	codes   codeStats
 	records compression.RecordCompressor
 	pages   []encodedPage
@@ -57,6 +58,10 @@ func (e *chunkEncoder) encode(c *columnBuffer) (*chunk, error) {
 	c.finishDict()
 	ch := &chunk{encoding: e.chooseEncoding(c)}
 	ch.Nulls = int64(c.rows - c.nonNullRows())
+	var err error
+	if e.form, err = e.chooseForm(c, ch.encoding); err != nil {
+		return nil, fmt.Errorf("column %q: %w", c.Name, err)
+	}
 	if err := e.encodePages(c, ch); err != nil {
 		return nil, fmt.Errorf("column %q: %w", c.Name, err)
 	}
@@ -154,7 +159,8 @@ func (e *chunkEncoder) encodePage(c *columnBuffer, kind encoding.Kind, row, end,
 
 	e.arena = append(encoding.Grow(e.arena, len(out)), out...)
 	p.raw = uint32(len(out))
-	if kind == encoding.DeltaLength && e.codec == compression.Zstd && from < to {
+	asRecords := kind == encoding.DeltaLength && e.codec == compression.Zstd && !e.form.searchMatches
+	if asRecords && from < to {
 		p.layout, p.textBytes = compression.DetectLayout(c.flat.Off, c.flat.Data, from, to),
 			int(c.flat.Off[to]-c.flat.Off[from])
 	}
@@ -169,6 +175,9 @@ func (e *chunkEncoder) encodeValues(c *columnBuffer, kind encoding.Kind, from, t
 	if kind == encoding.Dictionary {
 		out, err := e.values.EncodeCodes(c.codes[from:to])
 		return out, e.codes.addPage(c.codes[from:to]), err
+	}
+	if e.form.alignedDeltas {
+		return e.values.EncodeAlignedDeltas(c.flat.I[from:to]), extremesOfRange(c.flat, from, to), nil
 	}
 	out, err := e.values.Encode(kind, c.flat, from, to)
 	return out, extremesOfRange(c.flat, from, to), err

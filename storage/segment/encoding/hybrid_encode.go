@@ -22,7 +22,34 @@ func (e *Encoder) EncodeCodes(codes []int32) ([]byte, error) {
 
 	width := bits.Len32(uint32(all))
 	e.uniform, e.out = uniform, appendHybrid(append(e.out[:0], byte(width)), codes, uniform, width, packCodes)
+
+	// Groups of eight hide short runs, such as the six results of a sample with their patient and time. Runs decode
+	// more slowly than groups, so they must save half of the bytes.
+	runBytes := 1 + (width+7)/8
+	if hasFewRuns(codes, len(e.out)/2/runBytes) {
+		e.out = appendRuns(e.out[:1], codes, width)
+	}
 	return e.out, nil
+}
+
+// hasFewRuns reports whether codes has fewer than limit runs. It gives up early if the first codes have twice their
+// share of them.
+func hasFewRuns(codes []int32, limit int) bool {
+	const sample = 512
+	if len(codes) < sample || countRuns(codes[:sample])*len(codes) > 2*limit*sample {
+		return false
+	}
+	return countRuns(codes) < limit
+}
+
+func countRuns(codes []int32) int {
+	runs := 1
+	for i := 1; i < len(codes); i++ {
+		if codes[i] != codes[i-1] {
+			runs++
+		}
+	}
+	return runs
 }
 
 // EncodeLevels encodes definition levels, which for a flat optional column equal its validity.
@@ -58,7 +85,12 @@ func appendHybrid[T byte | int32](
 		}
 	}
 
-	for rest := values[8*len(uniform):]; len(rest) > 0; {
+	return appendRuns(dst, values[8*len(uniform):], width)
+}
+
+// appendRuns appends values without bit-packing any.
+func appendRuns[T byte | int32](dst []byte, values []T, width int) []byte {
+	for rest := values; len(rest) > 0; {
 		n := 1
 		for n < len(rest) && rest[n] == rest[0] {
 			n++

@@ -53,7 +53,7 @@ func (c *conversion) commitDraft(ctx context.Context) (*Receipt, error) {
 	failpoint.Hit("load/read-back")
 
 	r := c.receipt()
-	r.AddSegments(segments, c.target.Table)
+	r.AddSegments(schema.WithoutTombstones(segments), c.target.Table)
 	c.warnOfMaskedColumns(r)
 	if err := c.checkList(ctx, r); err != nil {
 		return nil, err

@@ -40,9 +40,10 @@ type conversion struct {
 	draft       *write.Draft
 
 	// These are for a table with a key.
-	unshelved *supersede.Spool     // the rows, until their keys are compared
-	keys      *keys.FileComparison // during an attempt to commit
-	moves     keys.Outcome         // of the same attempt
+	unshelved *supersede.Spool       // the rows, until their keys are compared
+	erased    *supersede.ErasedLines // the lines that were left out; may be nil
+	keys      *keys.FileComparison   // during an attempt to commit
+	moves     keys.Outcome           // of the same attempt
 
 	constants constants
 	sources   sourceCheck
@@ -158,6 +159,9 @@ func (ld *load) newConversion(file *dialect.File, target *infer.Target) (*conver
 	if c.repeats = ld.sampleForRepeats(target); target.Table.HasKey() {
 		c.unshelved = supersede.NewSpool(ld.loader.cfg.TempDir, target.Table)
 	}
+	if c.intake.Screen != nil {
+		c.erased = supersede.NewErasedLines(ld.loader.cfg.TempDir, target.Table)
+	}
 	return c, c.checkKeyColumns()
 }
 
@@ -217,6 +221,7 @@ func (c *conversion) abort() {
 	c.draft.Abort()
 	c.rejects.Close()
 	c.unshelved.Close()
+	c.erased.Close()
 }
 
 func (c *conversion) close() {
@@ -270,7 +275,9 @@ func (c *conversion) nextBatch(ctx context.Context) (*batch.Batch, error) {
 			return nil, err
 		}
 		outside := c.totals.Dates.CellsOutside()
-		c.intake.AddConverted(chunk.Result)
+		if err := c.screen(chunk.Result); err != nil {
+			return nil, err
+		}
 		c.repeats.Add(chunk.Result.Batch, c.totals.Dates.CellsOutside() > outside)
 		c.list.Add(chunk.Result.Batch)
 		if c.target.Version != 0 || c.ld.req.Source != "" { // otherwise nothing is ever compared with it

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/assaydb/assay/ingest/convert"
 	"github.com/assaydb/assay/ingest/keys"
 	"github.com/assaydb/assay/ingest/naming"
 	"github.com/assaydb/assay/ingest/slots"
@@ -31,6 +32,16 @@ func (c *conversion) checkKeyColumns() error {
 		}
 	}
 	return nil
+}
+
+// screen passes a chunk through the intake, and keeps the keys of the lines that it leaves out.
+func (c *conversion) screen(chunk *convert.Result) error {
+	lines, kept := chunk.Batch, c.totals.Rows
+	c.intake.AddConverted(chunk)
+	if c.erased == nil {
+		return nil
+	}
+	return c.erased.Add(lines, c.intake.Screen.Removed, kept)
 }
 
 // spoolRows takes the place of sink.Write.
@@ -159,7 +170,7 @@ func (c *conversion) fileToCompare() *keys.File {
 	ld, req, t := c.ld, c.ld.req, c.target.Table
 	_, offline := ld.writer.Store.(noStore)
 	f := &keys.File{
-		Table: t, Rows: c.unshelved, Ignored: slices.Collect(maps.Keys(c.constants)),
+		Table: t, Rows: c.unshelved, Erased: c.erased, Ignored: slices.Collect(maps.Keys(c.constants)),
 		Delivery: catalog.Delivery{
 			ID: ld.id, Source: req.Source, Period: req.Period, SHA256: ld.sha,
 			Upkeep: catalog.Upkeep{Export: ld.exportPeriod(), Reinstates: req.reinstates()},

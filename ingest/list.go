@@ -4,8 +4,10 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/assaydb/assay/ingest/roster"
+	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/loss"
 	"github.com/assaydb/assay/storage/calendar"
@@ -17,8 +19,13 @@ import (
 // A list of people fails closed: a slip in a file must not lift an opt-out.
 
 // OptOuts returns the platform's opt-out list for a table that obeys it; see roster.OptOuts.Set.
-func (l *Loader) OptOuts(ctx context.Context, today *catalog.Snapshot, t *schema.Table) (string, error) {
-	return l.optOuts.Set(ctx, l.writer.Rows().Read, today, l.writer.Policy(today), t)
+func (l *Loader) OptOuts(ctx context.Context, today *catalog.Snapshot, t *schema.Table, at uint64) (string, error) {
+	return l.optOuts.Set(ctx, l.writer.Lists(today), t, at)
+}
+
+// ReviewLists checks the lists of a new row policy for the context's principal; see roster.Lists.Review.
+func (l *Loader) ReviewLists(ctx context.Context, snap *catalog.Snapshot, p *access.RowPolicy) ([]string, error) {
+	return l.writer.Lists(snap).Review(ctx, l.writer.Caller(ctx).Rights, p)
 }
 
 // ListCovers compares two versions of a list; see roster.Reader.Covers.
@@ -28,8 +35,7 @@ func (l *Loader) ListCovers(ctx context.Context, all, some *catalog.Snapshot, li
 
 // followList returns nil unless the table is a list of people.
 func (ld *load) followList(t *schema.Table) *roster.Change {
-	snap := ld.snapshot()
-	return roster.NewChange(snap, ld.writer.Policy(snap), t, ld.req.Source)
+	return ld.writer.Lists(ld.snapshot()).NewChange(t, ld.req.Source)
 }
 
 // countEntries says on a receipt what its delivery does to a list.
@@ -67,6 +73,12 @@ func (c *conversion) checkList(ctx context.Context, r *Receipt) error {
 		return err
 	}
 
+	if c.lacksHeader(ctx) {
+		return errs.New(errs.Meaning, "list-incomplete", "table %q is a list of people, and the file lacks a header, "+
+			"so that its first entry was read as one; nothing was loaded", t.Name).
+			WithHint("send it with header=0, or with header=1 if the first line is no entry")
+	}
+
 	removes := r.List == nil || r.List.Removed > 0
 	if c.list.Hides && (removes || c.ld.keepsList(t)) {
 		if flaw := c.flawOfList(r, removes); flaw != "" {
@@ -77,11 +89,34 @@ func (c *conversion) checkList(ctx context.Context, r *Receipt) error {
 			return errs.New(errs.Conflict, "list-emptied", "table %q is an opt-out list, and a file without entries "+
 				"would lift those that it replaces", t.Name).WithHint("if that is meant, send it again with force=1")
 		}
+		if c.list.DropsCarried && !c.ld.req.Force {
+			return errs.New(errs.Conflict, "list-incomplete", "table %q has opt-outs that were carried over to a "+
+				"patient's other number, and the file lacks them; nothing was loaded", t.Name).
+				WithHint("add the entries WHERE _period = '%s' to the file, or lift them with force=1",
+					roster.CarriedPeriod)
+		}
 	}
 	if r.List != nil {
 		describeList(r, c.list.Hides)
 	}
 	return nil
+}
+
+// lacksHeader reports whether the heading above a file's identifiers is itself an entry.
+func (c *conversion) lacksHeader(ctx context.Context) bool {
+	t := c.target.Table
+	at := t.ColumnByID(c.list.Identifier)
+	field := c.target.Fields[at]
+	hasHeading := c.file.HasHeader && field >= 0 && field < len(c.file.Headings)
+	if !hasHeading || c.ld.req.Options.Header != "" || !c.ld.keepsList(t) {
+		return false
+	}
+
+	heading := c.file.Headings[field]
+	if strings.EqualFold(heading, t.Columns[at].Name) { // the usual case, which is not worth a search
+		return c.list.Resembles(heading)
+	}
+	return c.list.IsEntry(ctx, c.ld.writer.Rows().Read, c.ld.snapshot(), c.ld.sender.Rights, heading)
 }
 
 // flawOfList says how a file may have lost entries, or returns "". removes says that some are no longer in it.

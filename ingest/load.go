@@ -229,6 +229,9 @@ func (ld *load) prepare(ctx context.Context) (_ *catalog.Snapshot, err error) {
 	if err := ld.applyDefaults(ctx, snap, table); err != nil {
 		return nil, err
 	}
+	if err := ld.writer.CheckSource(ld.req.Source); err != nil {
+		return nil, err
+	}
 	if err := ld.writer.CheckQuota(ld.quota(), 1); err != nil {
 		return nil, err
 	}

@@ -64,6 +64,8 @@ type Config struct {
 	Text           dialect.Limits
 	AuditLog       *audit.Log // optional
 
+	// ListEffect says how a row policy uses a list. If it is nil, every list counts as hiding and admitting.
+	ListEffect access.ListClassifier
 	// WithoutLiterals returns a statement without its literals and comments. If it is nil, no text is recorded.
 	WithoutLiterals func(sql string) string
 	Logger          *slog.Logger
@@ -159,12 +161,15 @@ func assemble(cfg Config) *Loader {
 	l.writer = write.New(write.Config{
 		Store: cfg.Store, Snapshot: cfg.Catalog.Snapshot, Sort: cfg.sort(),
 		Mirror: cfg.Mirror, Copies: cfg.Copies, Ack: cfg.Ack, Transient: cfg.Transient, KeepsCold: cfg.KeepsCold,
-		WithoutLiterals: cfg.WithoutLiterals, Logger: cfg.Logger,
+		ListEffect: cfg.ListEffect, WithoutLiterals: cfg.WithoutLiterals, Logger: cfg.Logger,
 	})
 
 	commits := txn.Config{Catalog: cfg.Catalog, Writer: l.writer, Pieces: cfg.Pieces}
 	if cfg.Cluster != nil {
 		commits.CheckLevel = cfg.Cluster.CheckLevel
+	}
+	commits.BeforeExchange = func(ctx context.Context, t *schema.Table, cmd catalog.Command) error {
+		return l.rewriter.CarryOptOuts(ctx, t, cmd)
 	}
 	l.committer = txn.New(commits)
 

@@ -14,6 +14,7 @@ import (
 // on a catalog snapshot.
 func (c *conversion) rehearse(ctx context.Context) (*Receipt, error) {
 	defer c.unshelved.Close()
+	defer c.erased.Close()
 	defer c.endComparison(nil)
 	partitions := sink.NewPartitionCounter(c.target.Table)
 	bounds := receipt.EmptyBounds(c.target.Table)

@@ -129,6 +129,7 @@ func (sv *survey) findLastLines(ctx context.Context, snap *catalog.Snapshot, uni
 	if err != nil {
 		return err
 	}
+	defer c.erased.Close()
 	dater := slots.Dater{Unit: unit, Zone: c.config.Plan.Rules.Zone}
 	sv.lastLines = supersede.NewLastLines(sv.ld.loader.cfg.sort(), sv.column, dater)
 	if err := c.dryRun(ctx, func(b *batch.Batch) error { return sv.lastLines.Add(t, b) }); err != nil {

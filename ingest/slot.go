@@ -62,6 +62,9 @@ func (c *conversion) checkSlot(ctx context.Context, snap *catalog.Snapshot) erro
 	if !req.Amends.IsZero() {
 		return nil
 	}
+	if err := c.ld.writer.CheckSource(req.Source); err != nil { // a twin may have delivered during the conversion
+		return err
+	}
 	if table.Reference && !req.named() {
 		c.warnOfLongerList(snap)
 		return nil

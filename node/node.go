@@ -254,6 +254,7 @@ func (n *Node) openLoader(context.Context) (err error) {
 		RunPlan:         n.runPlan,
 		CutParts:        cutParts,
 		KeepsCold:       n.CheckTiering() == nil,
+		ListEffect:      sqlparse.ListEffect,
 		WithoutLiterals: sqlparse.WithoutLiterals,
 		Limits:          source.Limits{MaxBytes: n.settings.MaxDecoded, MaxRatio: int64(n.settings.MaxRatio)},
 		Text: dialect.Limits{

@@ -50,6 +50,7 @@ func (w writer) Change(ctx context.Context, a *planner.Alteration) (*catalog.Cha
 	out := &rewrite.Alteration{Table: a.Table, Kind: a.Kind, Rows: a.Rows, Statement: rewrite.Statement(a.Statement)}
 	out.Query, out.SetsSubject = a.Query, a.SetsSubject
 	out.Snapshot, out.ChangesKeys = a.Snapshot, a.ChangesKeys
+	out.Renumbering = a.Renumbering
 	for _, p := range a.Parts {
 		out.Parts = append(out.Parts, rewrite.AlteredPart(p))
 	}

@@ -10,6 +10,8 @@ import (
 	"github.com/assaydb/assay/planner/bind/literal"
 	"github.com/assaydb/assay/planner/resultcache"
 	"github.com/assaydb/assay/planner/sessions"
+	"github.com/assaydb/assay/raft/erasure"
+	"github.com/assaydb/assay/raft/sources"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -26,6 +28,8 @@ func (s *execution) cacheKey() (key resultcache.Key, size int) {
 	b = appendText(appendText(b, s.req.Zone), s.req.CurrentDatabase())
 	b = fmt.Appendf(b, "%v %d %d %t", s.options, s.req.At, s.req.AtTime.UnixMicro(), s.guard.ReadsPast())
 	b = fmt.Appendf(b, "%#v %t", s.principal, s.req.CompleteOnly)
+	// These hide rows without changing a table: the codes that count as one hospital, and the erased controls of pairs.
+	b = fmt.Appendf(b, " %d %d", sources.Version(s.snap), erasure.ChangedAt(s.snap))
 	if s.req.Caller != nil {
 		b = fmt.Appendf(b, " for %q", s.req.Caller.Owner())
 	}

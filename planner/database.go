@@ -38,6 +38,9 @@ func (s *execution) checkDatabase(name string, p sqlparse.Pos) error {
 // its tables. It returns the statement's kind.
 func (s *execution) authorize(stmt sqlparse.Statement) (string, error) {
 	unresolved := sqlparse.ResolveTargets(stmt, s.resolveTarget)
+	if _, ok := s.copyForSteward(stmt); ok {
+		unresolved = nil
+	}
 	if change, ok := stmt.(sqlparse.AccessChange); ok {
 		s.footprint.Subjects = change.Subjects()
 	}

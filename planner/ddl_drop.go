@@ -17,6 +17,9 @@ func (d *ddlHandler) dropTable(n *sqlparse.DropTable) (*Result, error) {
 	}
 
 	name := n.Tables[0]
+	if t, ok := d.exec.copyForSteward(n); ok {
+		return d.dropFound(t, name.Pos)
+	}
 	t, _, err := d.exec.newBinder().FindTable(name.Name, name.Pos)
 	if v, ok := d.exec.newBinder().FindView(name.Name); ok {
 		return nil, d.exec.errorf(name.Pos, errs.Meaning, "view", 1051, "%q is a view, not a table", v.Name).
@@ -34,13 +37,30 @@ func (d *ddlHandler) dropTable(n *sqlparse.DropTable) (*Result, error) {
 	if err := d.exec.guard.CanManage(t); err != nil {
 		return nil, d.exec.withPosition(err, name.Pos, 0)
 	}
+	return d.dropFound(t, name.Pos)
+}
 
+// copyForSteward returns the table of a study that a statement may drop without any right in its database. Stewards
+// answer for erasures, whose reports name the untraced copies as beyond reach.
+func (s *execution) copyForSteward(stmt sqlparse.Statement) (*schema.Table, bool) {
+	n, drops := stmt.(*sqlparse.DropTable)
+	if !drops || n.Release || len(n.Tables) != 1 || s.guard.Rights().Can(access.Manage) != nil {
+		return nil, false
+	}
+	t, exists := s.snap.Table(n.Tables[0].Name)
+	if !exists || s.guard.Rights().Policy().StudyOf(t.Database) == nil || access.IsKeptByStudy(t) {
+		return nil, false
+	}
+	return t, t.FromProtected && t.Untraced
+}
+
+func (d *ddlHandler) dropFound(t *schema.Table, at sqlparse.Pos) (*Result, error) {
 	d.warnOfDroppedList(t)
 	if err := d.vacate(t, false); err != nil {
 		return nil, err
 	}
 	res, err := d.propose(&catalog.DropTable{Name: t.Name, Expect: t.Version, At: d.exec.now().UnixMicro()})
-	return res, d.exec.withPosition(err, name.Pos, 1051)
+	return res, d.exec.withPosition(err, at, 1051)
 }
 
 func (d *ddlHandler) warnOfDroppedList(t *schema.Table) {

@@ -161,7 +161,8 @@ func rebuildsProtected(p *store.Path, old, next *schema.Table, rows logical.Node
 // checkNoOptOuts refuses to empty a list whose entries hide people.
 func (d *ddlHandler) checkNoOptOuts(t *schema.Table) error {
 	snap := d.exec.snap
-	if use, _ := protection.UseOf(snap, d.exec.guard.Rights().Policy(), t); !use.Hides || snap.Totals(t.ID).Rows == 0 {
+	use, _ := protection.UseOf(snap, d.exec.guard.Rights().Policy(), sqlparse.ListEffect, t)
+	if !use.Hides || snap.Totals(t.ID).Rows == 0 {
 		return nil
 	}
 	return errs.New(errs.Conflict, "list-emptied", "table %q is an opt-out list, and emptying it would show everybody "+

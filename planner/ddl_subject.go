@@ -25,6 +25,7 @@ func (d *ddlHandler) alterSubject(t *schema.Table, n *sqlparse.AlterTable) error
 	administrator := s.guard.Rights().Can(access.Administer) == nil
 	if administrator && t.Untraced && n.Subject.Column != "" {
 		t.Untraced = false
+		t.SetPatientColumns(nil)
 		s.addWarning(Warning{Code: "copy-traced", Message: "erasures no longer report " + t.Name + " as beyond " +
 			"reach, and rely on its subject to find all that it holds about a person"})
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/pieces"
+	"github.com/assaydb/assay/raft/protection"
 	"github.com/assaydb/assay/raft/tables"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"
@@ -106,7 +107,7 @@ func (d *dmlHandler) mutate(m *mutation) (*Result, error) {
 	if err := m.checkSigns(); err != nil {
 		return nil, err
 	}
-	d.exec.storing().WarnOfErasureGaps(t, m.gaps)
+	d.exec.storing().WarnOfErasureGaps(m.next, m.gaps)
 	if err := m.redefine(); err != nil {
 		return nil, d.exec.withPosition(err, m.name.Pos, 0)
 	}
@@ -114,6 +115,9 @@ func (d *dmlHandler) mutate(m *mutation) (*Result, error) {
 	out := &Alteration{
 		Table: m.next, Kind: m.kind, Statement: info, Snapshot: d.exec.snap, SetsSubject: m.setsSubject(),
 		ChangesKeys: m.changesKeys(),
+	}
+	if out.SetsSubject {
+		out.Renumbering = m.renumbering
 	}
 	if d.exec.canShare() {
 		out.Query = &pieces.Query{Plan: m.planPiece, Account: d.exec.account}
@@ -127,7 +131,8 @@ func (d *dmlHandler) mutate(m *mutation) (*Result, error) {
 		out.Parts = append(out.Parts, part)
 	}
 
-	done, err := d.writer.Change(d.exec.ctx, out)
+	ctx := protection.DeclaringMixUp(d.exec.ctx, d.exec.settings()[protection.MixUpVariable].I != 0)
+	done, err := d.writer.Change(ctx, out)
 	if err != nil {
 		return nil, d.exec.withPosition(err, m.name.Pos, 0)
 	}

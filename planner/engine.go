@@ -19,6 +19,7 @@ import (
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/erasure"
 	"github.com/assaydb/assay/raft/saved"
+	"github.com/assaydb/assay/raft/sources"
 	"github.com/assaydb/assay/raft/usage"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -97,11 +98,14 @@ type Engine struct {
 	coverage   Coverage
 	optOuts    OptOuts
 	erased     erasure.Cache
-	probed     doubt.Memory
-	lookups    lookup.Cache
-	retired    func(*catalog.Snapshot, *catalog.Delivery) bool
-	writer     Writer
-	peers      Peers
+
+	knownSources sources.Index
+
+	probed  doubt.Memory
+	lookups lookup.Cache
+	retired func(*catalog.Snapshot, *catalog.Delivery) bool
+	writer  Writer
+	peers   Peers
 
 	checkDefinition DefinitionCheck
 	local           saved.Local

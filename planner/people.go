@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/assaydb/assay/planner/accounts"
 	"github.com/assaydb/assay/planner/bind"
 	"github.com/assaydb/assay/planner/guard"
 	"github.com/assaydb/assay/planner/logical"
@@ -17,8 +18,9 @@ import (
 
 // OptOuts reads the platform's opt-out list, and other lists of people. It must be safe for concurrent use.
 type OptOuts interface {
+	accounts.ListReviewer
 	// OptOuts implements guard.People.OptOuts.
-	OptOuts(ctx context.Context, today *catalog.Snapshot, t *schema.Table) (set string, _ error)
+	OptOuts(ctx context.Context, today *catalog.Snapshot, t *schema.Table, at uint64) (set string, _ error)
 	// ListCovers implements guard.People.ListCovers.
 	ListCovers(ctx context.Context, all, some *catalog.Snapshot, list uint32, columns []uint32) bool
 	// CheckListsSurvive refuses a new type for a column if an opt-out would no longer match it.
@@ -27,10 +29,10 @@ type OptOuts interface {
 
 // newGuard returns the guard of a statement that may run.
 func (s *execution) newGuard(rights *access.Rights) *guard.Resolver {
-	people := guard.People{Erased: &s.erased}
+	people := guard.People{Erased: &s.erased, Sources: &s.knownSources}
 	if s.optOuts != nil {
-		people.OptOuts = func(today *catalog.Snapshot, t *schema.Table) (string, error) {
-			return s.optOuts.OptOuts(s.ctx, today, t)
+		people.OptOuts = func(today *catalog.Snapshot, t *schema.Table, at uint64) (string, error) {
+			return s.optOuts.OptOuts(s.ctx, today, t, at)
 		}
 		people.ListCovers = func(all, some *catalog.Snapshot, list uint32, columns []uint32) bool {
 			return s.optOuts.ListCovers(s.ctx, all, some, list, columns)

@@ -9,6 +9,7 @@ import (
 	"github.com/assaydb/assay/planner/bind"
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/planner/store"
+	"github.com/assaydb/assay/raft/protection"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -26,7 +27,7 @@ func (s *execution) applyOverrides() error {
 	}
 	allowed := []string{
 		"max_statement_time", "max_execution_time", "sql_select_limit", "div_precision_increment", disableVariable,
-		bind.CollationSetting, completeOnlyVariable, store.RevealVariable,
+		bind.CollationSetting, completeOnlyVariable, store.RevealVariable, protection.MixUpVariable,
 	}
 	setter := variableSetter{sql: s.req.SQL, onWarning: s.addWarning}
 	s.overridden = cmp.Or(s.overridden, s.session).Clone()

@@ -10,6 +10,7 @@ import (
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/planner/store"
 	"github.com/assaydb/assay/planner/system"
+	"github.com/assaydb/assay/raft/protection"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
@@ -69,7 +70,7 @@ func (s *variableSetter) checkFor(name string) variableCheck {
 	case "div_precision_increment":
 		return s.divisionDigits
 	case "autocommit", "transaction_read_only", "tx_read_only", "sql_safe_updates", completeOnlyVariable,
-		store.RevealVariable:
+		store.RevealVariable, protection.MixUpVariable:
 		return s.onOrOff
 	case "transaction_isolation", "tx_isolation":
 		return s.oneOf("READ-UNCOMMITTED", "READ-COMMITTED", "REPEATABLE-READ", "SERIALIZABLE")

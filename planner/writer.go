@@ -74,6 +74,9 @@ type Alteration struct {
 	SetsSubject bool
 	ChangesKeys bool
 	Snapshot    *catalog.Snapshot
+	// Renumbering is set with SetsSubject. It passes some columns of the matching rows to consume, followed by the same
+	// columns after the statement. The latter are missing if they would differ from run to run.
+	Renumbering func(columns []uint32, consume func(*batch.Batch)) error
 	Statement
 }
 

@@ -32,7 +32,7 @@ func TestEveryFieldOfADefinitionIsExported(t *testing.T) {
 	for value, considered := range map[any]string{
 		new(schema.Table): "ID Name Version Columns PartitionBy SortBy Codec NextColumn Inferred Policy Attached View " +
 			"Traits Database Owner Private Reference Definer Summary Held Subject Untraced Release " +
-			"Protection Protected ProtectedAt Retyped Revealing WasNumeric CopyOf FromProtected OptOutList Key",
+			"Protection Protected ProtectedAt Retyped Revealing WasNumeric CopyOf FromProtected Patients OptOutList Key",
 		new(access.User):      "ID Name PasswordHash External Certificate Disabled Attributes ValidUntil" + holdings,
 		new(access.Role):      "Name Builtin RequireSSO Study" + holdings,
 		new(access.Grant):     "Right Table Columns Sources OwnSources Database Below",

@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"net/url"
 	"os"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -142,17 +143,25 @@ func (dc deliveryCmd) revertCommand() *cobra.Command {
 	return cmd
 }
 
-type reusedFlag struct{ approves bool }
+type reusedFlag struct{ approves, mixUp bool }
 
 func (f *reusedFlag) addTo(cmd *cobra.Command) {
 	cmd.Flags().BoolVar(&f.approves, "approve-reused", false, "proceed even if a key then names another patient")
+	cmd.Flags().BoolVar(&f.mixUp, "mix-up", false, "rows that leave a patient who has opted out were somebody else's")
 }
 
 func (f *reusedFlag) query() string {
+	var set []string
 	if f.approves {
-		return "?approve_reused=1"
+		set = append(set, "approve_reused=1")
 	}
-	return ""
+	if f.mixUp {
+		set = append(set, "mix_up=1")
+	}
+	if len(set) == 0 {
+		return ""
+	}
+	return "?" + strings.Join(set, "&")
 }
 
 func (dc deliveryCmd) rejectsCommand() *cobra.Command {

@@ -22,6 +22,7 @@ type eraseCmd struct {
 type eraseFlags struct {
 	subjectFlags
 	dryRun, yes, noWait bool
+	twins               bool
 	format              string
 }
 
@@ -44,6 +45,7 @@ source. Unlike arguments, a file stays out of the shell's history.`,
 	cmd.Flags().BoolVar(&f.dryRun, "dry-run", false, "only show what would be erased")
 	cmd.Flags().BoolVarP(&f.yes, "yes", "y", false, "erase without asking")
 	cmd.Flags().BoolVar(&f.noWait, "no-wait", false, "return as soon as the erasure has started")
+	cmd.Flags().BoolVar(&f.twins, "twins", false, "also erase under the sources that differ only in case or blanks")
 	cli.FormatFlag(cmd, &f.format)
 
 	cmd.RunE = ec.remote.Run(func(ctx context.Context, c *client.Client, args []string) error {
@@ -62,6 +64,9 @@ func (ec eraseCmd) run(ctx context.Context, c *client.Client, f *eraseFlags, arg
 	list, err := f.read(ctx, ec.term, args)
 	if err != nil {
 		return err
+	}
+	for i := range list.subjects {
+		list.subjects[i].Twins = f.twins
 	}
 
 	// Even with --yes, since only a dry run reveals a mistyped identifier.

@@ -67,7 +67,7 @@ func TestKeyOfAnErasedPatientRestoresNobody(t *testing.T) {
 	eraseAndSettle(t, n.url, "P2")
 
 	march := n.load("2025-03", "A,P1,,3,F B,P1,,1,F E,P1,,3,F")
-	n.has("A=3 D=4 E=3")
+	n.has("D=4 E=3") // the erased results stay out under their earlier number, whatever their cells
 	n.act("revert", march)
 	n.has("D=4 E=1")
 	for _, rows := range []string{"A,P1,,1,F C,P1,,5,F D,P1,,1,F E,P1,,5,F", "D,P1,,1,F E,P1,,5,F"} {

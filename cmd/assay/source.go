@@ -8,6 +8,7 @@ import (
 	"io"
 	"net/http"
 	"os"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -82,6 +83,8 @@ func (sc sourceCmd) addCommand() *cobra.Command {
 	contacts := fl.StringArray("contact", nil, "a mail address, with a name or phone number if you like; repeatable")
 	first := fl.String("first", "", "first period that is expected from it; empty removes the bound")
 	last := fl.String("last", "", "last period that is expected from it; empty removes the bound")
+	distinct := fl.StringArray("distinct-from", nil,
+		"another hospital's code that differs only in case or blanks; repeatable, and empty removes all")
 
 	cmd.RunE = sc.remote.Run(func(ctx context.Context, c *client.Client, args []string) error {
 		s, err := c.Source(ctx, args[0])
@@ -96,6 +99,9 @@ func (sc sourceCmd) addCommand() *cobra.Command {
 			"contact": func() { s.Contacts = *contacts },
 			"first":   func() { s.FirstPeriod = *first },
 			"last":    func() { s.LastPeriod = *last },
+			"distinct-from": func() {
+				s.DistinctFrom = slices.DeleteFunc(*distinct, func(code string) bool { return code == "" })
+			},
 		} {
 			if fl.Changed(flag) {
 				change()

@@ -10,4 +10,6 @@ type ErasureRequest struct {
 type ErasureSubject struct {
 	Identifier string `json:"identifier"`
 	Source     string `json:"source,omitempty"` // required if any table has its subject PER SOURCE
+	// Twins confirms that the identifier means the same person in the sources that differ only in case or blanks.
+	Twins bool `json:"twins,omitempty"`
 }

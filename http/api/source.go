@@ -7,6 +7,10 @@ type Source struct {
 	Contacts    []string `json:"contacts,omitempty"` // left out for callers who may not see them
 	FirstPeriod string   `json:"first_period,omitempty"`
 	LastPeriod  string   `json:"last_period,omitempty"`
+
+	// DistinctFrom lists other hospitals whose codes differ from this one only in case or blanks. Only an
+	// administrator changes it. A PUT without it keeps it, and an empty list clears it.
+	DistinctFrom []string `json:"distinct_from,omitzero"`
 }
 
 // SourceImport is the outcome of importing a file of hospitals.

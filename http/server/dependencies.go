@@ -63,6 +63,8 @@ type Loader interface {
 	// OpenRows lists the rejected lines that are still to be corrected, and Correct edits and loads some of them.
 	OpenRows(ctx context.Context, delivery schema.ID, after int64, limit int) (_ []reject.Row, more bool, _ error)
 	Correct(ctx context.Context, delivery schema.ID, edits []reject.Edit) (*ingest.Corrected, error)
+	// ReviewLists implements accounts.ListReviewer.
+	ReviewLists(ctx context.Context, snap *catalog.Snapshot, p *access.RowPolicy) ([]string, error)
 	// CheckMapping returns why a table cannot map tests and units, or nil.
 	CheckMapping(ctx context.Context, t *schema.Table) error
 	// Attach creates a table from external Parquet files without copying them.

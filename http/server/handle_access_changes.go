@@ -85,7 +85,7 @@ func (b *accessBatch) add(ctx context.Context, c api.AccessChange) error {
 }
 
 func (b *accessBatch) run(ctx context.Context, stmt sqlparse.AccessChange) error {
-	change := &accounts.Change{Rights: b.edit.Actor(), Snapshot: b.snap}
+	change := &accounts.Change{Rights: b.edit.Actor(), Snapshot: b.snap, Lists: b.lists}
 	edit, err := change.Plan(ctx, stmt)
 	if err != nil {
 		return err

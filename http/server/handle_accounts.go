@@ -23,6 +23,7 @@ type accountHandlers struct {
 	auth      *auth.Service
 	oidc      *sso.Provider // nil if none is configured
 	catalog   Catalog
+	lists     accounts.ListReviewer
 	publicURL string       // without a trailing slash; empty: taken from each request
 	relay     *relay.Relay // nil on a standalone node
 	members   relay.Members

@@ -43,7 +43,7 @@ func (h changeHandlers) routes() []route {
 			id: "revertChange", tag: "deliveries",
 			summary: "Undo a DELETE or UPDATE statement",
 			rule:    gate.Needs(access.Delete, access.Update, access.Manage), audit: trail.Ahead,
-			params:    []string{"approve_reused"},
+			params:    []string{"approve_reused", "mix_up"},
 			request:   noBody(),
 			responses: okJSON[api.Change]("the change"),
 		},

@@ -16,6 +16,7 @@ import (
 	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/protection"
 	"github.com/assaydb/assay/raft/tables"
 	"github.com/assaydb/assay/storage/calendar"
 	"github.com/assaydb/assay/storage/schema"
@@ -53,7 +54,7 @@ func (h deliveryHandlers) routes() []route {
 			id: "revertDelivery", tag: "deliveries",
 			summary: "Revert a delivery and restore the one it replaced, or withdraw a held one",
 			rule:    gate.Needs(access.Load), audit: trail.Ahead,
-			params:    []string{"approve_reused"},
+			params:    []string{"approve_reused", "mix_up"},
 			request:   noBody(),
 			responses: okJSON[ingest.Receipt]("the receipt of the reverted delivery"),
 		},
@@ -62,7 +63,7 @@ func (h deliveryHandlers) routes() []route {
 			id: "approveDelivery", tag: "slots",
 			summary: "Approve a held delivery",
 			rule:    gate.Needs(access.Approve), audit: trail.Ahead,
-			params:    []string{"approve_reused"},
+			params:    []string{"approve_reused", "mix_up"},
 			request:   noBody(),
 			responses: okJSON[ingest.Receipt]("the receipt"),
 		},
@@ -187,15 +188,16 @@ type deliveryResponse struct {
 	Superseded *schema.ID `json:"superseded_by,omitempty"`
 }
 
-// approvingReused passes the parameter approve_reused on to the loader, which checks the right.
+// approvingReused passes the parameters approve_reused and mix_up on to the loader, which checks the right.
 func approvingReused(next handlerFunc) handlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) error {
 		q := paramsOf(r)
 		approves := q.flag("approve_reused")
+		ctx := protection.DeclaringMixUp(r.Context(), q.flag("mix_up"))
 		if q.err != nil {
 			return q.err
 		}
-		return next(w, r.WithContext(tables.ApprovingReused(r.Context(), approves)))
+		return next(w, r.WithContext(tables.ApprovingReused(ctx, approves)))
 	}
 }
 

@@ -2,6 +2,7 @@ package server
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"net/http"
 	"reflect"
@@ -143,6 +144,10 @@ func (h sourceHandlers) put(w http.ResponseWriter, r *http.Request) error {
 	}
 	entry := sources.Source(given)
 	entry.Code = code
+	if entry.DistinctFrom == nil {
+		old, _, _ := sources.Get(h.access.Catalog().Snapshot(), code) // a damaged entry is replaced
+		entry.DistinctFrom = old.DistinctFrom
+	}
 	if err := coverage.CheckSource(&entry); err != nil {
 		return err
 	}
@@ -206,7 +211,8 @@ func (h sourceHandlers) importFile(w http.ResponseWriter, r *http.Request) error
 		changes = append(changes, entry)
 	}
 
-	if err = sources.CheckRoom(snap, changes); err == nil && !dryRun && len(changes) > 0 {
+	err = cmp.Or(sources.CheckRoom(snap, changes), sources.CheckTwins(snap, callerOf(r).Rights, changes))
+	if err == nil && !dryRun && len(changes) > 0 {
 		err = sources.Put(r.Context(), h.access, changes...)
 	}
 	if err != nil {

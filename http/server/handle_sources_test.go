@@ -67,7 +67,12 @@ func TestCodesAreQuestioned(t *testing.T) {
 		t.Errorf("there is no list, but %s", a.body)
 	}
 
-	admin.expect("PUT /v1/sources/H1 {}", 200, "")
+	admin.expect("PUT /v1/sources/H1 {}", 409, "twin-source")
+	admin.expect("POST /v1/sources?dry_run=1 code\nX1\nx1\n", 409, "twin-source")
+	admin.expect(`PUT /v1/sources/H1 {"distinct_from":["h1"]}`, 200, "")
+	admin.expect("PUT /v1/sources/H1 {}", 200, "distinct_from")
+	admin.expect("POST /v1/sources code,name\nH1,One\n", 200, "")
+	admin.expect("GET /v1/sources/H1", 200, "distinct_from")
 	expectWarning(t, admin.expect("PUT /v1/sources/H01 {}", 200, ""), "nearly equals")
 	admin.expect("DELETE /v1/sources/H01", 204, "")
 	admin.expect(load+"H-01 "+labHeader+"x,b,1\n", 201, `did you mean \"H1\"?`)

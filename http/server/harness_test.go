@@ -208,6 +208,7 @@ func openParts(t *testing.T, with *setup, log *slog.Logger) server.Dependencies 
 
 	loader, err := ingest.New(ingest.Config{
 		Store: store, Catalog: cat, TempDir: filepath.Join(dir, "ingest"), Logger: log, AuditLog: with.auth.AuditLog,
+		ListEffect: sqlparse.ListEffect,
 		WithoutLiterals: func(sql string) string {
 			if with.keepLiterals != nil && with.keepLiterals.Load() {
 				return sql

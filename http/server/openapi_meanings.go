@@ -20,6 +20,10 @@ var queryMeanings = map[string]meaning{
 		"go on although keys then name another patient; it answers the error reused-keys",
 		switchValues,
 	},
+	"mix_up": {
+		"rows that leave a patient who has opted out were another patient's; it answers the error opt-out-unclear",
+		switchValues,
+	},
 	"at": {
 		text: "read the tables as of a catalog index, or of a time such as 2025-03-01T09:30:00Z",
 	},

@@ -69,7 +69,7 @@ func (s *Server) routes() []route {
 		platformHandlers{catalog: d.Catalog}.routes(),
 		configHandlers{cluster: d.Cluster, cfg: s.cfg, relay: s.relay}.routes(),
 		accountHandlers{
-			auth: d.Auth, oidc: d.OIDC, catalog: d.Catalog, publicURL: s.cfg.PublicURL,
+			auth: d.Auth, oidc: d.OIDC, catalog: d.Catalog, lists: d.Loader, publicURL: s.cfg.PublicURL,
 			relay: s.relay, members: d.Members, erasures: d.Erasures, inboxes: d.Inboxes, engine: d.Engine,
 		}.routes(),
 		healthHandlers{node: d.Node, metrics: s.metrics, leaving: &s.leaving}.routes(),

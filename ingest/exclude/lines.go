@@ -97,7 +97,7 @@ func (l *Lines) bySubjectCell(text string) (theirs, known bool) {
 		own, _ := l.editor.CellOf(text, l.table.Columns[l.table.ColumnByID(id)].Name)
 		source = cmp.Or(strings.TrimSpace(own), source)
 	}
-	return known && l.names(cell, source), known
+	return known && l.NamesAt(cell, source), known
 }
 
 var jsonEscapes = regexp.MustCompile(`(\\u[0-9a-fA-F]{4}|\\[/\\])+`)

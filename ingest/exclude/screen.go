@@ -18,6 +18,8 @@ import (
 type Screen struct {
 	// Positions collects erasure.Entry.Position of those who were recognized.
 	Positions map[int]bool
+	// Removed has the rows that were taken from the latest batch.
+	Removed []int32
 
 	list    *erasure.List
 	table   *schema.Table
@@ -28,6 +30,7 @@ type Screen struct {
 
 // New returns nil if the list cannot name anybody in a delivery from this source.
 func New(list *erasure.List, t *schema.Table, source string) *Screen {
+	source = strings.TrimSpace(source) // as in the key of a person
 	if !Concerns(list, t, source) {
 		return nil
 	}
@@ -94,6 +97,7 @@ func (s *Screen) remove(b *batch.Batch) (*batch.Batch, int64) {
 	if s == nil {
 		return b, 0
 	}
+	s.Removed = nil
 	b = b.Compact()
 	var sources *batch.Vector
 	if id := s.table.Subject.SourceColumn; id != 0 {
@@ -118,7 +122,9 @@ func (s *Screen) remove(b *batch.Batch) (*batch.Batch, int64) {
 
 	rest := &batch.Batch{Len: b.Len, Cols: slices.Clone(b.Cols), Sel: make([]int32, 0, b.Len)}
 	for row, drop := range listed {
-		if !drop {
+		if drop {
+			s.Removed = append(s.Removed, int32(row))
+		} else {
 			rest.Sel = append(rest.Sel, int32(row))
 		}
 	}
@@ -157,8 +163,9 @@ func (s *Screen) Scrub(text string) string {
 }
 
 // Names reports whether a whole cell is a listed identifier.
-func (s *Screen) Names(cell string) bool { return s.names(cell, s.source) }
+func (s *Screen) Names(cell string) bool { return s.NamesAt(cell, s.source) }
 
-func (s *Screen) names(cell, source string) bool {
+// NamesAt is Names for a row of a given source.
+func (s *Screen) NamesAt(cell, source string) bool {
 	return s.anyApplies(s.list.Find([]byte(cell), s.table.Columns[s.columns[0]].Type.IsNumeric()), source)
 }

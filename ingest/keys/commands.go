@@ -114,6 +114,7 @@ func (op *changeComparison) compareChangedSources(ctx context.Context, task sour
 		if task.Cause == supersede.Exchange {
 			op.addForeign(ctx, &req, task.Source, after)
 			op.approveReused(ctx, &task)
+			req.Ignored = op.periodColumns(ctx, &req)
 		}
 
 		var taken []*catalog.Delivery
@@ -169,6 +170,24 @@ func (op *changeComparison) addExchange(req *supersede.Request, before, after []
 		rows.Outlasted = rows.Outlasted && !slices.ContainsFunc(req.Arriving, isSameFile)
 		req.Leaving = append(req.Leaving, rows)
 	}
+}
+
+// periodColumns returns the columns that the loads of the exchanged files have filled with their period. A repeat of a
+// result differs in them, and is a repeat all the same.
+func (op *changeComparison) periodColumns(ctx context.Context, req *supersede.Request) (ordinals []int) {
+	if !op.restores() {
+		return nil
+	}
+	for _, rows := range slices.Concat(req.Arriving, req.Leaving) {
+		r, err := op.writer.Receipts().Decode(ctx, rows.Delivery)
+		if err != nil { // a file whose receipt is lost must be able to leave
+			continue
+		}
+		if at := req.Table.Column(r.Mapping["period_column"]); at >= 0 {
+			ordinals = append(ordinals, at)
+		}
+	}
+	return ordinals
 }
 
 // restores reports whether the commands bring stored rows back at somebody's request.

@@ -48,6 +48,17 @@ func (c *FileComparison) Describe(r *receipt.Receipt) {
 // ReasonToHold returns why a steward must approve the file, or "". A key that names another patient than before is
 // either a correction or a reused number, and only a person can tell which.
 func (c *FileComparison) ReasonToHold() string {
+	reason := c.describeReused()
+	if c.disowned == 0 {
+		return reason
+	}
+	erased := fmt.Sprintf("this file gives %s of another patient to a patient who was erased; approve the delivery to "+
+		"withdraw what it corrects, and reject it if the laboratory reuses its numbers",
+		plural.Count(c.disowned, "result"))
+	return strings.TrimSuffix(erased+"; "+reason, "; ")
+}
+
+func (c *FileComparison) describeReused() string {
 	if c.Reused == 0 {
 		return ""
 	}

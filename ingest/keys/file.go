@@ -5,9 +5,12 @@ import (
 	"slices"
 	"time"
 
+	"github.com/assaydb/assay/ingest/receipt"
+	"github.com/assaydb/assay/ingest/sink"
 	"github.com/assaydb/assay/ingest/supersede"
 	"github.com/assaydb/assay/ingest/write"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -16,7 +19,8 @@ type File struct {
 	Table    *schema.Table
 	Delivery catalog.Delivery // only ID, Source, Period, SHA256, Export and Reinstates are read
 	Rows     *supersede.Spool
-	Ignored  []int // the columns that the load fills itself, so that their change amends nothing
+	Erased   *supersede.ErasedLines // may be nil
+	Ignored  []int                  // the columns that the load fills itself, so that their change amends nothing
 
 	// Replaces reports whether the file takes the place of a live delivery of its source.
 	Replaces func(*catalog.Delivery) bool
@@ -34,6 +38,9 @@ type File struct {
 type FileComparison struct {
 	*supersede.Comparison
 	File *File
+
+	tombstones []*batch.Batch // for the results that the file gives to erased patients
+	disowned   int64          // their number
 
 	comparer     *Comparer
 	snap         *catalog.Snapshot
@@ -54,6 +61,9 @@ func (k *Comparer) CompareFile(ctx context.Context, snap *catalog.Snapshot, f *F
 	req.Export, req.LastLines = f.Export, f.LastLines
 	req.Arriving = []supersede.Rows{{Delivery: own, Spool: f.Rows}}
 	for _, d := range live {
+		if !f.Alone && d.Deleted > 0 && k.hadNumericKey(ctx, t, d) {
+			req.OnceNumeric = append(req.OnceNumeric, d)
+		}
 		switch {
 		case f.Alone:
 		case f.Replaces(d):
@@ -67,12 +77,17 @@ func (k *Comparer) CompareFile(ctx context.Context, snap *catalog.Snapshot, f *F
 		req.ForeignIsHidden = len(req.Foreign) > 0 && !f.SenderSees("")
 	}
 
+	tombstones, disowned, err := f.Erased.Compare(ctx, req)
+	if err != nil {
+		return nil, k.BlameErasure(snap, t.ID, err)
+	}
 	comparison, err := supersede.Compare(ctx, req)
 	if err != nil {
 		return nil, k.BlameErasure(snap, t.ID, err)
 	}
 
 	c := &FileComparison{Comparison: comparison, File: f, comparer: k, snap: snap}
+	c.tombstones, c.disowned = tombstones, disowned
 	c.startsAfresh = len(req.Leaving) > 0 || slices.ContainsFunc(live, func(d *catalog.Delivery) bool {
 		return d.KeepsDeletions() && d.Period == own.Period && d.Export == own.Export
 	})
@@ -82,6 +97,23 @@ func (k *Comparer) CompareFile(ctx context.Context, snap *catalog.Snapshot, f *F
 		}
 	}
 	return c, nil
+}
+
+// hadNumericKey reports whether a key column that is text today had another type when a delivery was stored.
+func (k *Comparer) hadNumericKey(ctx context.Context, t *schema.Table, d *catalog.Delivery) bool {
+	texts := slices.DeleteFunc(t.KeyOrdinals(), func(at int) bool { return !t.Columns[at].Type.IsText() })
+	if len(texts) == 0 {
+		return false
+	}
+	r, err := k.writer.Receipts().Decode(ctx, d)
+	if err != nil { // in doubt, deleted results stay out
+		return true
+	}
+
+	// A retype rewrites the receipt and notes the change. ALTER TABLE leaves the old type in it.
+	isRetype := func(c receipt.Change) bool { return c.Kind == catalog.RetypeKind }
+	wasNumeric := func(c receipt.Column) bool { return c.Type.IsNumeric() && slices.Contains(texts, t.Column(c.Name)) }
+	return slices.ContainsFunc(r.Changes, isRetype) || slices.ContainsFunc(r.Columns, wasNumeric)
 }
 
 // laterThan returns the time for a load, which must follow the source's earlier loads even if a clock is wrong.
@@ -95,7 +127,21 @@ func laterThan(deliveries []*catalog.Delivery) int64 {
 
 // WriteRows writes each row of the file to its shelf. The rows passed the draft's Intake when they were spooled.
 func (c *FileComparison) WriteRows(ctx context.Context, draft *write.Draft) error {
-	return c.WriteSpool(ctx, draft.Files)
+	draft.Totals.Tombstones = nil // of an earlier attempt
+	if err := c.WriteSpool(ctx, draft.Files); err != nil || c.disowned == 0 {
+		return err
+	}
+
+	// The file is held, so its tombstones take effect when its keys are compared again at the approval.
+	rest := c.tombstones
+	rows := func(context.Context) (next *batch.Batch, _ error) {
+		if len(rest) > 0 {
+			next, rest = rest[0], rest[1:]
+		}
+		return next, nil
+	}
+	draft.Totals.Tombstones = sink.NewTotals(c.File.Table)
+	return draft.Files.Write(ctx, schema.Deleted.Partition(), draft.Totals.Tombstones.Sum(rows))
 }
 
 // WriteMoves writes the next versions of the stored deliveries whose rows the file supersedes, or lets count again.

@@ -29,6 +29,9 @@ type Alteration struct {
 	SetsSubject bool              // the statement may give a row to another person
 	ChangesKeys bool              // it may add or remove keys
 	Snapshot    *catalog.Snapshot // that the statement has read; nil for the newest
+	// Renumbering is set with SetsSubject. It passes some columns of the matching rows to consume, followed by the same
+	// columns after the statement. The latter are missing if they would differ from run to run.
+	Renumbering func(columns []uint32, consume func(*batch.Batch)) error
 	Statement
 }
 
@@ -81,6 +84,9 @@ func (rw *Rewriter) change(ctx context.Context, a *Alteration) (*catalog.Change,
 	}
 	cmd, err := rw.completeChange(ctx, a.Table, rows, versions)
 	if err != nil {
+		return nil, err
+	}
+	if err := rw.carryThroughUpdate(ctx, a); err != nil {
 		return nil, err
 	}
 	return rw.commitVersions(ctx, rw.cfg.Committer.Begin(), cmd, a.Table, started)

@@ -38,6 +38,9 @@ func (rw *Rewriter) commitWithKeys(
 		if err != nil {
 			return nil, err
 		}
+		if err := rw.carryThroughUpdate(ctx, a); err != nil {
+			return nil, err
+		}
 
 		tx := rw.cfg.Committer.Begin()
 		tx.SetCompared(t, started, outcomes...)

@@ -17,8 +17,7 @@ import (
 
 // followList returns what counts the entries that an INSERT adds, or nil unless the table is a list of people.
 func (rw *Rewriter) followList(t *schema.Table) *roster.Change {
-	snap := rw.writer.Snapshot()
-	return roster.NewChange(snap, rw.writer.Policy(snap), t, "")
+	return rw.writer.Lists(rw.writer.Snapshot()).NewChange(t, "")
 }
 
 // checkInsertedEntries refuses an opt-out without an identifier, and counts the new entries on the receipt.
@@ -80,5 +79,5 @@ func (rw *Rewriter) CheckListsSurvive(
 	if !c.Type.IsExact() || to.Class() != schema.ClassBytes || snap.Totals(t.ID).Rows == 0 {
 		return nil
 	}
-	return roster.Reader(rw.writer.Rows().Read).CheckAsText(ctx, snap, rw.writer.Policy(snap), t, c)
+	return rw.writer.Lists(snap).CheckAsText(ctx, t, c)
 }

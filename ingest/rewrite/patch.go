@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/ingest/stored"
+	"github.com/assaydb/assay/ingest/supersede"
 	"github.com/assaydb/assay/ingest/write"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/erasure"
@@ -31,6 +32,8 @@ type Patching struct {
 	Definitions []catalog.TableText `json:"readings"`
 	List        *erasure.List       `json:"list,omitempty"` // the erased patients; nil only adds subject filters
 	By          string              `json:"by,omitempty"`
+	// Rows has, by segment, the positions of further rows to erase. All patches are then committed together.
+	Rows map[schema.ID][]int64 `json:"rows,omitempty"`
 }
 
 // NewPatching returns a Patching; definitions begins with the table's current one.
@@ -81,7 +84,7 @@ func (w *patchBatch) add(ctx context.Context, p catalog.Patch) error {
 
 	w.since = cmp.Or(w.since, time.Now())
 	interval := min(max(time.Since(pieces.Of(ctx).Started())/10, minPatchInterval), maxPatchInterval)
-	if len(w.patches) < maxPatches && time.Since(w.since) < interval {
+	if w.purpose.Rows != nil || len(w.patches) < maxPatches && time.Since(w.since) < interval {
 		return nil
 	}
 	return w.commit(ctx)
@@ -124,7 +127,11 @@ func (rw *Rewriter) PatchSegments(
 
 	w := &patchBatch{Rewriter: rw, purpose: purpose}
 	damaged = map[schema.ID]error{}
-	err := rw.steps.patch.Each(ctx, "rewriting", all, func(_ int, swaps []swapped, err error) error {
+	step := rw.steps.patch
+	if purpose.Rows != nil { // a node of release 0.4 would ignore them, but it declines a step that it does not know
+		step = rw.steps.patchRows
+	}
+	err := step.Each(ctx, "rewriting", all, func(_ int, swaps []swapped, err error) error {
 		for _, s := range swaps {
 			if s.Failure != nil {
 				damaged[s.Old] = s.Failure.Err()
@@ -139,6 +146,9 @@ func (rw *Rewriter) PatchSegments(
 		}
 		return err
 	})
+	if err != nil && purpose.Rows != nil {
+		return 0, damaged, err
+	}
 	return replaced, damaged, cmp.Or(err, w.commit(ctx))
 }
 
@@ -194,6 +204,9 @@ func (rw *Rewriter) patchSegment(
 	sealed, err := rw.writer.AddFiles(ctx, spec, func(draft *write.Draft) error {
 		return rw.writer.Rows().Stream(ctx, &unpartitioned, []schema.Segment{seg}, func(rows storage.Stream) error {
 			totals := draft.Totals
+			if positions := purpose.Rows[seg.ID]; positions != nil {
+				rows = supersede.EraseAt(t, seg.Shelf(), positions, rows, &totals.Excluded)
+			}
 			if err := draft.CopyStored(ctx, partition, rows); err != nil {
 				return err
 			}

@@ -40,6 +40,7 @@ type steps struct {
 	examine   *pieces.Step[retypeTask, examined]
 	refresh   *pieces.Step[refreshTask, refreshed]
 	patch     *pieces.Step[patchTask, []swapped]
+	patchRows *pieces.Step[patchTask, []swapped]
 	sideFiles *pieces.Step[sideFilesTask, catalog.Patch]
 }
 
@@ -62,6 +63,7 @@ func New(cfg Config) *Rewriter {
 		examine:   pieces.NewStep(cfg.Pieces, "examine-column", rw.examinePiece),
 		refresh:   pieces.NewStep(cfg.Pieces, "refresh-period", rw.refreshPiece),
 		patch:     pieces.NewStep(cfg.Pieces, "patch-segments", rw.patchPiece),
+		patchRows: pieces.NewStep(cfg.Pieces, "patch-rows", rw.patchPiece),
 		sideFiles: pieces.NewStep(cfg.Pieces, "settle-entry", rw.sideFilesPiece),
 	}
 	cfg.Pieces.Define(RetypeJob, rw.driveRetype)

@@ -5,9 +5,11 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/assaydb/assay/ingest/renumber"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/protection"
+	"github.com/assaydb/assay/raft/sources"
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/schema"
@@ -37,22 +39,26 @@ type Change struct {
 	Headings []string // of the delivered file
 	// Compare sets these if it finds a removed entry among the Headings, or with its two cells exchanged.
 	InHeader, Swapped bool
+	// DropsCarried is set by Compare if a removed entry had been carried over from another number of its patient.
+	DropsCarried bool
 
 	list    *schema.Table
 	sender  string
+	twins   *sources.Twins
 	entries map[entry]bool
 }
 
 // NewChange returns nil unless the table is a list of people. sender is the source of the delivery.
-func NewChange(snap *catalog.Snapshot, policy *access.Policy, list *schema.Table, sender string) *Change {
+func (l Lists) NewChange(list *schema.Table, sender string) *Change {
+	snap := l.Snap
 	if _, exists := snap.TableByID(list.ID); !exists || snap.Totals(list.ID).Rows > MaxEntries && !list.Reference {
 		return nil
 	}
-	use, isList := protection.UseOf(snap, policy, list)
+	use, isList := l.useOf(list)
 	if !isList || use.Identifier == 0 {
 		return nil
 	}
-	return &Change{ListUse: use, list: list, sender: sender, entries: map[entry]bool{}}
+	return &Change{ListUse: use, list: list, sender: sender, twins: l.Twins(), entries: map[entry]bool{}}
 }
 
 // Add takes a batch with the list's columns.
@@ -63,9 +69,9 @@ func (c *Change) Add(b *batch.Batch) {
 	b = b.Compact()
 	identifier, source := c.list.ColumnByID(c.Identifier), c.list.ColumnByID(c.Source)
 	for row := range b.Len {
-		e := entry{identifier: string(cell(b.Cols[identifier], row))}
+		e := entry{identifier: string(renumber.Cell(b.Cols[identifier], row))}
 		if source >= 0 {
-			e.source = string(cell(b.Cols[source], row))
+			e.source = string(renumber.Cell(b.Cols[source], row))
 		} else if c.Source != 0 {
 			e.source = c.sender
 		}
@@ -93,11 +99,14 @@ func (c *Change) Follow(rows storage.Stream) storage.Stream {
 func (c *Change) Compare(
 	ctx context.Context, read Reader, snap *catalog.Snapshot, rights *access.Rights, replaces func(catalog.Slot) bool,
 ) (*Counts, error) {
-	stays := map[entry]bool{}
+	stays, carried := map[entry]bool{}, map[entry]bool{}
 	whole := rights.ForUpkeep().Table(c.list).Whole()
 	err := read.each(ctx, snap, c.list, c.ListUse, func(e entry, slot catalog.Slot) {
 		if replaced := replaces(slot); whole || replaced {
 			stays[e] = stays[e] || !replaced
+		}
+		if slot.Period == CarriedPeriod {
+			carried[e] = true
 		}
 	})
 
@@ -107,6 +116,7 @@ func (c *Change) Compare(
 			counts.Added--
 		} else if !kept {
 			counts.Removed++
+			c.DropsCarried = c.DropsCarried || carried[e]
 			c.InHeader = c.InHeader || slices.Contains(c.Headings, e.identifier) && c.list.Column(e.identifier) < 0
 			c.Swapped = c.Swapped || c.entries[entry{e.identifier, e.source}]
 		}
@@ -121,6 +131,10 @@ func (c *Change) Unmatched(ctx context.Context, read Reader, snap *catalog.Snaps
 	}
 	s := &search{read: read, snap: snap, missing: maps.Clone(c.entries), budget: maxSearchedRows}
 	s.ofPlatform = c.list.OptOutList
+	s.twins = new(sources.Twins)
+	if c.Hides { // an entry admits nobody under another code
+		s.twins = c.twins
+	}
 	for _, target := range c.Targets {
 		view := rights.ForUpkeep().Table(target.Table)
 		own, _ := view.OwnSources(target.Table)

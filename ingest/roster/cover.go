@@ -7,6 +7,7 @@ import (
 
 	"github.com/zeebo/xxh3"
 
+	"github.com/assaydb/assay/ingest/renumber"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/schema"
@@ -34,7 +35,7 @@ func (read Reader) eachRow(
 		for row := range b.Len {
 			text = text[:0]
 			for _, v := range b.Cols {
-				value := cell(v, row)
+				value := renumber.Cell(v, row)
 				text = append(binary.AppendUvarint(text, uint64(len(value))), value...)
 			}
 			yield(xxh3.Hash128(text))

@@ -1,5 +1,6 @@
 // Package roster reads lists of people, such as cohorts and opt-outs.
 //
 // A [Change] follows the rows that a load or a statement brings to a list, and says what they do to it. [OptOuts] keeps
-// the platform's list in memory for the queries of a node. The package runs no goroutines.
+// the platform's list in memory for the queries of a node. A [Carry] keeps patients on their lists when their numbers
+// change. The package runs no goroutines.
 package roster

@@ -4,8 +4,11 @@ import (
 	"context"
 	"slices"
 
+	"github.com/assaydb/assay/ingest/renumber"
+	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/protection"
+	"github.com/assaydb/assay/raft/sources"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/subject"
@@ -16,19 +19,21 @@ type Reader func(
 	ctx context.Context, t *schema.Table, columns []uint32, segments []schema.Segment, consume func(*batch.Batch),
 ) error
 
+// Lists reads the lists of one snapshot.
+type Lists struct {
+	Read     Reader
+	Snap     *catalog.Snapshot
+	Policy   *access.Policy
+	Classify access.ListClassifier
+	Twins    func() *sources.Twins
+}
+
+func (l Lists) useOf(list *schema.Table) (protection.ListUse, bool) {
+	return protection.UseOf(l.Snap, l.Policy, l.Classify, list)
+}
+
 // entry is a person on a list. Its source is empty if it means those of all sources.
 type entry struct{ source, identifier string }
-
-// cell returns the canonical text of an identifier or a source, which is valid until the vector changes.
-func cell(v *batch.Vector, row int) []byte {
-	switch {
-	case v.IsNull(row):
-		return nil
-	case v.Type.Class() == schema.ClassBytes:
-		return subject.Canonical(v.Bytes(row))
-	}
-	return subject.PlainNumber(v.Value(row).AppendText(nil))
-}
 
 // each yields the entries of a list, with the slot in which each was delivered.
 func (read Reader) each(
@@ -43,9 +48,9 @@ func (read Reader) each(
 
 	return read(ctx, list, columns, segmentsOf(snap, list), func(b *batch.Batch) {
 		for row := range b.Len {
-			e := entry{identifier: string(cell(b.Cols[0], row))}
+			e := entry{identifier: string(renumber.Cell(b.Cols[0], row))}
 			if source >= 0 {
-				e.source = string(cell(b.Cols[source], row))
+				e.source = string(renumber.Cell(b.Cols[source], row))
 			}
 			if e.identifier != "" {
 				yield(e, catalog.Slot{Source: b.Cols[1].Value(row).S, Period: b.Cols[2].Value(row).S})

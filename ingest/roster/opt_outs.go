@@ -4,11 +4,14 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 
+	"github.com/assaydb/assay/ingest/renumber"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/protection"
+	"github.com/assaydb/assay/raft/sources"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/subject"
@@ -20,6 +23,9 @@ type OptOuts struct {
 	version [3]uint64  // the epoch, the list's ID and the version of its rows
 	entries []entry
 	sets    map[string]string // by forms
+	twins   *sources.Twins    // under whose codes entries are repeated
+
+	earlier earlierNumbers
 }
 
 // forms says how a table holds its people.
@@ -30,41 +36,71 @@ type forms struct {
 }
 
 // Set returns the list as the bytes of a subject.Set, in each form in which a table may hold its people.
-func (o *OptOuts) Set(
-	ctx context.Context, read Reader, snap *catalog.Snapshot, policy *access.Policy, t *schema.Table,
-) (string, error) {
-	list, ok := snap.OptOutList()
+// at is the catalog index that is read, or 0.
+func (o *OptOuts) Set(ctx context.Context, l Lists, t *schema.Table, at uint64) (string, error) {
+	list, ok := l.Snap.OptOutList()
 	if !ok {
 		return "", errs.New(errs.Conflict, "opt-out-list", "the opt-out list is missing")
 	}
-	version, f := [3]uint64{snap.Epoch(), uint64(list.ID), snap.RowsVersion(list.ID)}, formsOf(snap, policy, t)
-	key := fmt.Sprintf("%q %q %t", f.secrets, f.sources, f.numbers)
+	version, twins := [3]uint64{l.Snap.Epoch(), uint64(list.ID), l.Snap.RowsVersion(list.ID)}, l.Twins()
 
 	o.mu.Lock()
-	set, built := o.sets[key]
-	entries, current := o.entries, o.version == version
+	entries, sets := o.entries, o.sets
+	current := o.version == version && o.twins == twins
 	o.mu.Unlock()
-	if current && built {
-		return set, nil
-	}
-
 	if !current {
-		entries = nil
-		use, _ := protection.UseOf(snap, policy, list)
-		err := read.each(ctx, snap, list, use, func(e entry, _ catalog.Slot) { entries = append(entries, e) })
-		if err != nil {
+		use, _ := l.useOf(list)
+		var err error
+		if entries, err = l.entriesWithTwins(ctx, list, use); err != nil {
 			return "", fmt.Errorf("read the opt-out list: %w", err)
 		}
+		sets = map[string]string{}
+		o.mu.Lock()
+		o.version, o.twins = version, twins
+		o.entries, o.sets = entries, sets
+		o.mu.Unlock()
 	}
-	set = string(f.set(entries))
+
+	earlier, err := o.earlier.in(ctx, l, entries, t, at)
+	if err != nil {
+		return "", err
+	}
+	f := formsOf(l.Snap, l.Policy, t)
+	key := fmt.Sprintf("%q %q %t %d", f.secrets, f.sources, f.numbers, hashOf(earlier))
 
 	o.mu.Lock()
-	defer o.mu.Unlock()
-	if o.version != version {
-		o.version, o.entries, o.sets = version, entries, map[string]string{}
+	set, built := sets[key]
+	o.mu.Unlock()
+	if !built {
+		set = string(f.set(slices.Concat(entries, earlier)))
+		o.mu.Lock()
+		sets[key] = set
+		o.mu.Unlock()
 	}
-	o.sets[key] = set
 	return set, nil
+}
+
+// entriesWithTwins reads a list that hides people, and repeats each entry under the twins of its source.
+func (l Lists) entriesWithTwins(ctx context.Context, list *schema.Table, use protection.ListUse) ([]entry, error) {
+	var entries []entry
+	twins := l.Twins()
+	err := l.Read.each(ctx, l.Snap, list, use, func(e entry, _ catalog.Slot) {
+		for _, code := range twins.With(e.source) {
+			entries = append(entries, entry{strings.TrimSpace(code), e.identifier})
+		}
+	})
+	return entries, err
+}
+
+// listedIn returns a test for the patients of a table whom some entries hide.
+func listedIn(t *schema.Table, entries []entry) func(renumber.Patient) bool {
+	set := forms{numbers: t.LostZeros()}.set(entries)
+	return func(p renumber.Patient) bool {
+		if !t.Subject.PerSource {
+			p.Source = ""
+		}
+		return set.Has([]byte(p.Source), []byte(p.Identifier))
+	}
 }
 
 func formsOf(snap *catalog.Snapshot, policy *access.Policy, t *schema.Table) forms {
@@ -81,9 +117,11 @@ func formsOf(snap *catalog.Snapshot, policy *access.Policy, t *schema.Table) for
 		return f
 	}
 
+	// Nothing is carried for the second patient of a pair, or in a copy from before the protection.
+	needsKeys := len(labels) > 0 && (!carries || len(t.PatientColumns()) > 1)
 	for _, original := range snap.Tables() {
 		f.numbers = f.numbers || original.Protected && original.LostZeros()
-		if original.Subject.PerSource && len(labels) > 0 && !carries { // a copy from before the protection
+		if original.Subject.PerSource && needsKeys {
 			for slot := range snap.SlotsChanged(original.ID, 0) {
 				f.sources = append(f.sources, slot.Source)
 			}
@@ -105,9 +143,9 @@ func (f forms) set(entries []entry) subject.Set {
 }
 
 func (f forms) add(b *subject.SetBuilder, e entry) {
-	sources := f.sources
+	codes := f.sources
 	if e.source != "" {
-		sources = []string{e.source}
+		codes = []string{e.source}
 	}
 
 	b.Add(e.source, e.identifier)
@@ -116,7 +154,7 @@ func (f forms) add(b *subject.SetBuilder, e entry) {
 		if label == subject.CarriedLabel {
 			continue
 		}
-		for _, source := range sources {
+		for _, source := range codes {
 			b.Add("", subject.Under(label, secret, subject.Key(source, e.identifier)))
 		}
 	}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"slices"
 
-	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/protection"
 	"github.com/assaydb/assay/storage/errs"
@@ -13,18 +12,16 @@ import (
 
 // CheckAsText refuses to turn a numeric column into text if that would lift an opt-out: the entry 007 hides the number
 // 7, but not the text 7. The platform's list needs no check, since protected tables remember that they were numeric.
-func (read Reader) CheckAsText(
-	ctx context.Context, snap *catalog.Snapshot, policy *access.Policy, t *schema.Table, column schema.Column,
-) error {
+func (l Lists) CheckAsText(ctx context.Context, t *schema.Table, column schema.Column) error {
 	isColumn := func(c protection.Target) bool { return c.Table.ID == t.ID && c.Identifier == column.ID }
-	for _, list := range snap.Tables() {
-		use, _ := protection.UseOf(snap, policy, list)
+	for _, list := range l.Snap.Tables() {
+		use, _ := l.useOf(list)
 		if list.OptOutList || !use.Hides || use.Identifier == 0 || !slices.ContainsFunc(use.Targets, isColumn) {
 			continue
 		}
 
 		listed := map[entry]bool{}
-		if err := read.each(ctx, snap, list, use, func(e entry, _ catalog.Slot) { listed[e] = true }); err != nil {
+		if err := l.Read.each(ctx, l.Snap, list, use, func(e entry, _ catalog.Slot) { listed[e] = true }); err != nil {
 			return err
 		}
 		for e := range listed {

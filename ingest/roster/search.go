@@ -5,8 +5,10 @@ import (
 	"context"
 	"slices"
 
+	"github.com/assaydb/assay/ingest/renumber"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/protection"
+	"github.com/assaydb/assay/raft/sources"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -19,6 +21,7 @@ type search struct {
 	visible []string // the sources that may be searched; nil for all
 	budget  int64    // rows
 
+	twins      *sources.Twins
 	ofPlatform bool // the entries are for the platform's opt-out list
 }
 
@@ -26,34 +29,36 @@ type search struct {
 func (s *search) in(ctx context.Context, target protection.Target) bool {
 	t := target.Table
 	numeric := t.Columns[t.ColumnByID(target.Identifier)].Type.IsExact() || s.ofPlatform && t.LostZeros()
-	wanted, sources := map[string][]entry{}, map[string]bool{}
+	wanted, named := map[string][]entry{}, map[string]bool{}
 	for e := range s.missing {
 		wanted[e.identifier] = append(wanted[e.identifier], e)
 		if number := plainNumber(e.identifier); numeric && number != e.identifier {
 			wanted[number] = append(wanted[number], e)
 		}
-		sources[e.source] = true
+		for _, code := range s.twins.With(e.source) {
+			named[code] = true
+		}
 	}
 
 	perSource := t.Subject.PerSource || !t.HasSubject()
 	strikeOff := func(b *batch.Batch) {
 		for row := range b.Len {
-			for _, e := range wanted[string(cell(b.Cols[0], row))] {
-				source := cmp.Or(string(cell(b.Cols[1], row)), e.source)
-				if !perSource || e.source == "" || source == e.source {
+			for _, e := range wanted[string(renumber.Cell(b.Cols[0], row))] {
+				source := cmp.Or(string(renumber.Cell(b.Cols[1], row)), e.source)
+				if !perSource || e.source == "" || source == e.source || s.twins.Are(source, e.source) {
 					delete(s.missing, e)
 				}
 			}
 		}
 	}
 
-	anySource := sources[""] || !perSource || t.Subject.SourceColumn != 0
+	anySource := named[""] || !perSource || t.Subject.SourceColumn != 0
 	for stored := range s.snap.Segments(t.ID) {
 		seg := *stored
 		seg.Parts = slices.Clone(seg.Parts)
 		for i, p := range seg.Parts {
 			visible := s.visible == nil || slices.Contains(s.visible, p.Source)
-			seg.Parts[i].Live = p.Live && visible && (anySource || p.Source == "" || sources[p.Source])
+			seg.Parts[i].Live = p.Live && visible && (anySource || p.Source == "" || named[p.Source])
 		}
 		if len(s.missing) == 0 {
 			break

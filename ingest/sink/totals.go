@@ -25,6 +25,8 @@ type Totals struct {
 	Profile  *Profile
 	Dates    *slots.DateCheck // checks nothing unless it is replaced
 	Tests    *drift.Profile   // may be nil
+	// Tombstones has the rows of the draft that are no records of its file. It may be nil.
+	Tombstones *Totals
 
 	table *schema.Table
 }
@@ -96,6 +98,13 @@ func (t *Totals) addHashes(b *batch.Batch) {
 
 // Verify finishes a draft and checks the rows read back from disk against the totals. It returns the segments.
 func (t *Totals) Verify(ctx context.Context, delivery schema.ID, draft *storage.Draft) ([]schema.Segment, error) {
+	if extra := t.Tombstones; extra != nil {
+		all := NewTotals(t.table)
+		all.Add(t.Rows, t.Hashes, t.Nulls)
+		all.Add(extra.Rows, extra.Hashes, extra.Nulls)
+		return all.Verify(ctx, delivery, draft)
+	}
+
 	stored, err := draft.Finish(ctx)
 	if err != nil {
 		return nil, err

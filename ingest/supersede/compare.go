@@ -59,6 +59,11 @@ type Request struct {
 	// been in any of them.
 	Export    []string
 	LastLines *LastLines // of that export; may be nil
+
+	// OnceNumeric has, for a Load, the deliveries with deleted rows that were stored while a key of text was numeric.
+	OnceNumeric []*catalog.Delivery
+
+	erased *ErasedLines // set by ErasedLines.Compare
 }
 
 // Counts classifies the rows of a file. The first six add up to them.
@@ -166,6 +171,9 @@ func newComparison(ctx context.Context, req Request, nearOnly bool) (*Comparison
 	}
 
 	err := c.suppressUnderFormerKey(ctx)
+	if err == nil {
+		err = c.suppressPaddedRepeats(ctx)
+	}
 	if err == nil && req.Table.HasKey() {
 		err = c.compareKeys(ctx)
 	} else if err == nil {

@@ -71,7 +71,9 @@ func (c *Comparison) comparedColumns() []int {
 func (c *Comparison) hashContents(ctx context.Context, in *input, values []int, wanted *marks, out *tupleSorter) error {
 	keys, patients := newKeyHasher(c.req.Table), patientHasher{ordinals: identifyingColumns(c.req.Table)}
 	var cells []byte
-	return c.req.eachBatch(ctx, in, slices.Concat(keys.ordinals, patients.ordinals, values), func(b *cursor) error {
+	stubColumns := c.req.stubColumns(in, c.req.Table)
+	ordinals := slices.Concat(keys.ordinals, patients.ordinals, values, stubColumns)
+	return c.req.eachBatch(ctx, in, ordinals, func(b *cursor) error {
 		marks, err := wanted.of(b.positions)
 		for row, m := range marks {
 			if m == 0 {
@@ -82,7 +84,11 @@ func (c *Comparison) hashContents(ctx context.Context, in *input, values []int, 
 				cells = appendCell(cells, b.columns[at], row)
 			}
 			key, position := keys.hash(b.columns, row), 2*b.positions[row]+int64(m/withdrawsResult)
-			out.add(tuple{int64(key.Hi), int64(key.Lo), position, nonzeroHash(cells), patients.hash(b.columns, row)})
+			hash := nonzeroHash(cells)
+			if b.isStub(stubColumns, row) {
+				hash &^= 1 // see versionOf
+			}
+			out.add(tuple{int64(key.Hi), int64(key.Lo), position, hash, patients.hash(b.columns, row)})
 		}
 		return cmp.Or(err, out.err)
 	})

@@ -8,6 +8,7 @@ import (
 func (c *Comparison) count(versions []version) {
 	line := find(versions, func(v *version) bool { return v.role == arriving })
 	if line == nil {
+		c.countReleased(versions)
 		return
 	}
 	before := find(versions, func(v *version) bool { return v.role != arriving && v.shelf != schema.Overruled })
@@ -47,6 +48,13 @@ func (c *Comparison) count(versions []version) {
 	now := find(versions, func(v *version) bool { return v.counts })
 	wasUpdated := before != nil && before.original != 0 && !isDeleted(before.shelf)
 	if wasUpdated && now != nil && (now.values != before.values || before.shelf == schema.Updated) {
+		c.Overwritten++
+	}
+}
+
+// countReleased notes an updated row that leaves with its file, so that a repeat of its old cells counts in its place.
+func (c *Comparison) countReleased(versions []version) {
+	if find(versions, func(v *version) bool { return v.counts && v.shelf == schema.Overruled }) != nil {
 		c.Overwritten++
 	}
 }

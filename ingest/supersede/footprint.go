@@ -139,6 +139,12 @@ func (all *footprints) isReassigned(d *catalog.Delivery) bool {
 	return slices.Contains(all.of(d).Reassigned, d.LoadedAt)
 }
 
+// IsReassigned reports whether a key of a delivery may name another patient in another delivery.
+func IsReassigned(snap *catalog.Snapshot, t *schema.Table, d *catalog.Delivery) bool {
+	all := footprints{snap: snap, table: t}
+	return all.isReassigned(d) || all.damage != nil
+}
+
 func (all *footprints) markReassigned(d *catalog.Delivery) {
 	if f := all.of(d); !all.isReassigned(d) {
 		f.Reassigned, f.changed = append(f.Reassigned, d.LoadedAt), true

@@ -23,9 +23,17 @@ func separates(former, next *schema.Table) bool {
 // suppressUnderFormerKey moves those rows, and marks them in c.settled.
 func (c *Comparison) suppressUnderFormerKey(ctx context.Context) error {
 	former, _ := c.req.Snapshot.TableByID(c.req.Table.ID)
-	hasDeletions := slices.ContainsFunc(c.inputs, func(in *input) bool { return isDeleted(in.shelf) })
-	if c.req.Cause != NewKey || !hasDeletions || !former.HasKey() || !separates(former, c.req.Table) {
+	if c.req.Cause != NewKey || !former.HasKey() {
 		return nil
+	}
+	c.settled = c.newMarks()
+	stubs, err := c.suppressStubs(ctx, former)
+	if err != nil {
+		return err
+	}
+	hasDeletions := slices.ContainsFunc(c.inputs, func(in *input) bool { return isDeleted(in.shelf) })
+	if !hasDeletions || !separates(former, c.req.Table) {
+		return c.settled.finish(ctx)
 	}
 
 	sorter := newTupleSorter(c.req.Sort, 3, 2)
@@ -34,22 +42,26 @@ func (c *Comparison) suppressUnderFormerKey(ctx context.Context) error {
 		return err
 	}
 
-	c.settled = c.newMarks()
 	var deleted [2]int64 // the key, from a deleted version down to one that counts
-	err := sorter.each(ctx, func(t tuple) error {
+	err = sorter.each(ctx, func(t tuple) error {
 		switch key, in := [2]int64(t[:2]), c.inputAt(t[2]); {
 		case isDeleted(in.shelf):
 			deleted = key
 		case in.shelf == schema.Current:
 			deleted = [2]int64{}
-		case key == deleted && !isOutOfPlay(in.shelf):
-			c.move(version{input: in, position: t[2]}, schema.Suppressed)
+		case key == deleted && !isOutOfPlay(in.shelf) && !stubs[t[2]]:
+			c.settle(in, t[2])
 			c.Suppressed++
-			c.settled.add(t[2], moveTo(schema.Suppressed))
 		}
 		return nil
 	})
 	return cmp.Or(err, c.settled.finish(ctx))
+}
+
+// settle suppresses a row before the keys are compared.
+func (c *Comparison) settle(in *input, position int64) {
+	c.move(version{input: in, position: position}, schema.Suppressed)
+	c.settled.add(position, moveTo(schema.Suppressed))
 }
 
 // collectFromDeleted adds the keys and positions of the deleted rows and of those below them, the highest first.

@@ -59,8 +59,8 @@ func (c *Comparison) isReused(versions []version) bool {
 	return false
 }
 
-// An erasure leaves no tombstone. It takes all versions of a result, unless they name different patients. Then those
-// of the earlier patient remain as orphans: superseded, but by nothing.
+// An erasure leaves no tombstone. If the versions of a result name different patients, those of the earlier patient
+// remain as orphans: superseded, but by nothing. They are stubs (see erased_keys.go), or whole rows from release 0.4.
 
 func (c *Comparison) findErased() {
 	for _, d := range c.req.Staying {

@@ -39,6 +39,7 @@ type version struct {
 	*input
 	position  int64
 	withdraws bool
+	stub      bool // an erasure has left only its key and its patient
 
 	// Hashes, which are 0 if the key has no other version.
 	values   int64
@@ -53,7 +54,12 @@ type version struct {
 }
 
 func (c *Comparison) versionOf(t tuple) version {
-	return version{input: c.inputAt(t[2] / 2), position: t[2] / 2, withdraws: t[2]%2 == 1, values: t[3], patient: t[4]}
+	v := version{input: c.inputAt(t[2] / 2), position: t[2] / 2, withdraws: t[2]%2 == 1, values: t[3], patient: t[4]}
+	if v.values != 0 && v.values&1 == 0 { // hashes are odd, so a cleared bit can mark a stub
+		v.stub = true
+		v.values |= 1
+	}
+	return v
 }
 
 // find returns the highest version that passes a test, or nil.
@@ -91,7 +97,9 @@ func (c *Comparison) rankAll(ctx context.Context, keys *tupleSorter) error {
 
 		// A wrong key may be in millions of lines, so the earlier ones of an input are settled at once.
 		if n := len(versions); n > 1 && versions[n-2].input == v.input && c.req.Cause != Statement {
-			c.repeat(versions[n-2], &versions[n-1])
+			if c.req.erased == nil {
+				c.repeat(versions[n-2], &versions[n-1])
+			}
 			versions = slices.Delete(versions, n-2, n-1)
 		}
 		versions = append(versions, v)
@@ -118,6 +126,9 @@ func (c *Comparison) decide(ctx context.Context, versions []version) error {
 		return cmp.Or(b.rank-a.rank, int(b.role)-int(a.role), int(a.shelf)-int(b.shelf),
 			cmp.Compare(b.position, a.position))
 	})
+	if c.req.erased != nil {
+		return c.decideErased(versions)
+	}
 	if c.req.Cause == Statement {
 		return c.decideStatement(ctx, versions, len(others))
 	}

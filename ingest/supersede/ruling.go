@@ -12,8 +12,12 @@ import (
 // ruling is what statements have decided about the repeats of a result.
 type ruling struct {
 	shelf  schema.Shelf // where they go
-	values []int64
-	by     *version // nil if there is no ruling
+	values []int64      // hashes of cells and, for a stub, of its patient
+	by     *version     // nil if there is no ruling
+
+	// resumes says that the change lets the ruling reach rows that stay: its own row returns, or a version that had
+	// ended it leaves.
+	resumes bool
 }
 
 func (r *ruling) extend(shelf schema.Shelf, by *version) {
@@ -21,12 +25,18 @@ func (r *ruling) extend(shelf schema.Shelf, by *version) {
 		r.values = nil
 	}
 	r.shelf, r.by = shelf, by
+	if by.stub {
+		r.values = append(r.values, by.patient)
+	}
 	if r.values = append(r.values, by.original); shelf == schema.Suppressed {
 		r.values = append(append(r.values, by.values), by.deletedLines...)
 	}
 }
 
-func (r *ruling) covers(v *version) bool { return !v.withdraws && slices.Contains(r.values, v.values) }
+func (r *ruling) covers(v *version) bool {
+	repeatsStub := v.patient != 0 && slices.Contains(r.values, v.patient)
+	return !v.withdraws && (repeatsStub || slices.Contains(r.values, v.values))
+}
 
 func isRuled(s schema.Shelf) bool { return s == schema.Overruled || s == schema.Suppressed }
 
@@ -58,6 +68,8 @@ func (c *Comparison) applyRulings(versions []version) {
 				r.extend(schema.Suppressed, v)
 			case v.delivery.Reinstates && c.req.Cause == Load:
 				r = ruling{}
+			case !isRuled(v.shelf):
+				r.resumes = r.by != nil
 			}
 			continue
 		}
@@ -84,6 +96,7 @@ func (c *Comparison) applyRulings(versions []version) {
 			c.link(r.by.delivery, v.delivery)
 		case v.original != 0:
 			r.extend(schema.Overruled, v)
+			r.resumes = r.resumes || v.role == arriving && (other == nil || other.original == 0)
 		default:
 			r = ruling{}
 		}
@@ -93,7 +106,8 @@ func (c *Comparison) applyRulings(versions []version) {
 // isSubjectTo reports whether a ruling takes a row that is not on its shelf yet. A new key deletes nothing.
 func (c *Comparison) isSubjectTo(v *version, r *ruling) bool {
 	applies := c.req.Cause == Load || c.req.Cause == Exchange || r.shelf == schema.Overruled
-	return applies && v.role == arriving && v.original == 0 && !v.delivery.Reinstates && r.covers(v)
+	reaches := v.role == arriving || r.resumes && r.shelf == schema.Overruled
+	return applies && reaches && v.original == 0 && !v.delivery.Reinstates && r.covers(v)
 }
 
 // wasReinstated reports whether v takes the place of an equal row that no ruling had taken.

@@ -57,6 +57,9 @@ func Versions(ctx context.Context, req Request, key []schema.Value) ([]Version, 
 			err := eachMatch(in, hasher.ordinals, func(*cursor, int) { found = true })
 			if first := len(all); found && err == nil {
 				err = eachMatch(in, allColumns(t), func(b *cursor, row int) {
+					if b.isStub(req.stubColumns(in, t), row) {
+						return
+					}
 					all = slices.Insert(all, first, versionAt(t, b, row))
 					all = all[:min(len(all), MaxVersions)]
 				})

@@ -63,6 +63,9 @@ func (tx *Tx) propose(ctx context.Context, cmd catalog.Command) (_ catalog.Resul
 	if err := w.Snapshot().CheckKeysCompared(cmd); err != nil {
 		return catalog.Result{}, err
 	}
+	if err := tx.beforeExchange(ctx, cmd); err != nil {
+		return catalog.Result{}, err
+	}
 	if t := changedMappingTable(w.Snapshot(), cmd); t != nil {
 		tx.committer.mappings.Lock()
 		defer tx.committer.mappings.Unlock()
@@ -81,6 +84,21 @@ func (tx *Tx) propose(ctx context.Context, cmd catalog.Command) (_ catalog.Resul
 		}
 	}
 	return tx.committer.cfg.Catalog.Propose(ctx, cmd)
+}
+
+func (tx *Tx) beforeExchange(ctx context.Context, cmd catalog.Command) error {
+	hook := tx.committer.cfg.BeforeExchange
+	if hook == nil || tx.outer != nil {
+		return nil
+	}
+	switch catalog.Cause(cmd).(type) {
+	case *catalog.DecideDelivery, *catalog.RevertDelivery, *catalog.Undo:
+		snap := tx.committer.Snapshot()
+		if t, ok := snap.TableByID(snap.ChangedTable(cmd)); ok && t.HasSubject() {
+			return hook(ctx, t, cmd)
+		}
+	}
+	return nil
 }
 
 // StartedAt converts the time at which the writing of files began to the catalog's clock. The catalog refuses files

@@ -33,6 +33,17 @@ func (w *Writer) NewIntake(t *schema.Table, source string) (*Intake, error) {
 	return IntakeWithout(erased, t, source), nil
 }
 
+// CheckSource refuses a new source whose code is a twin of a known one. The source of an erased patient stays known,
+// even if all its deliveries have gone.
+func (w *Writer) CheckSource(source string) error {
+	snap := w.Snapshot()
+	erased, err := w.erased.List(snap)
+	if err != nil {
+		return err
+	}
+	return w.Twins().CheckNew(snap, source, erased.Sources()...)
+}
+
 // IntakeWithout returns an Intake that drops the patients on a list, which may be nil.
 func IntakeWithout(erased *erasure.List, t *schema.Table, source string) *Intake {
 	in := &Intake{Totals: sink.NewTotals(t), Erased: erased, Screen: exclude.New(erased, t, source)}

@@ -8,12 +8,14 @@ import (
 	"syscall"
 
 	"github.com/assaydb/assay/ingest/receipt"
+	"github.com/assaydb/assay/ingest/roster"
 	"github.com/assaydb/assay/ingest/sink"
 	"github.com/assaydb/assay/ingest/stored"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/access/permit"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/erasure"
+	"github.com/assaydb/assay/raft/sources"
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/scan"
@@ -48,6 +50,8 @@ type Config struct {
 	// KeepsCold says that Mirror can be the only copy of a segment.
 	KeepsCold bool
 
+	// ListEffect says how a row policy uses a list. If it is nil, every list counts as hiding and admitting.
+	ListEffect access.ListClassifier
 	// WithoutLiterals returns an SQL statement without its literals and comments.
 	WithoutLiterals func(sql string) string
 	Logger          *slog.Logger
@@ -59,11 +63,24 @@ type Writer struct {
 	Config
 	policies *access.Cache
 	erased   *erasure.Cache
+	twins    func() *sources.Twins
 }
 
 // New returns a Writer.
 func New(cfg Config) *Writer {
-	return &Writer{Config: cfg, policies: &access.Cache{}, erased: &erasure.Cache{}}
+	var index sources.Index
+	return &Writer{
+		Config: cfg, policies: &access.Cache{}, erased: &erasure.Cache{},
+		twins: func() *sources.Twins { return index.Twins(cfg.Snapshot()) },
+	}
+}
+
+// Twins returns the known sources as they are committed, even within a transaction.
+func (w *Writer) Twins() *sources.Twins { return w.twins() }
+
+// Lists returns a reader of the lists of people in a snapshot.
+func (w *Writer) Lists(snap *catalog.Snapshot) roster.Lists {
+	return roster.Lists{Read: w.Rows().Read, Snap: snap, Policy: w.Policy(snap), Classify: w.ListEffect, Twins: w.twins}
 }
 
 // At returns a Writer that reads the catalog from snapshot.

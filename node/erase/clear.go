@@ -337,7 +337,11 @@ func (c *clearing) patch(ctx context.Context, snap *catalog.Snapshot, f *finding
 	s := c.surveyOf(f.table.ID)
 	purpose := rewrite.NewPatching(c.list, c.by, append(readingsOf(snap, f.table), f.heldAs...)...)
 	if len(f.segments) > 0 {
-		_, damaged, err := c.cfg.Rewriter.PatchSegments(ctx, purpose, f.segments)
+		segments := f.segments
+		if len(f.earlier) > 0 {
+			segments, purpose.Rows = f.earlier, f.earlierRows
+		}
+		_, damaged, err := c.cfg.Rewriter.PatchSegments(ctx, purpose, segments)
 		maps.Copy(damaged, s.damaged)
 		s.damaged = damaged
 		return err

@@ -4,6 +4,7 @@
 // difference between that list and what is stored, so it needs no progress record and a new leader simply looks again:
 //
 //	survey.go, search.go   find the segments and side files that hold somebody
+//	renumbered.go          find the versions of their results that have another patient number
 //	clear.go               replace those files in every version; below level 4, rewrite or purge whole deliveries
 //	views.go               refresh the materialized views of those tables, and purge their history
 //	sweep.go               on every node: delete the purged files and stored results, and say so in the catalog

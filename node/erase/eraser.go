@@ -62,6 +62,8 @@ type Eraser struct {
 	policies access.Cache
 	search   *pieces.Step[search, searched]
 
+	searchEarlier *pieces.Step[earlierSearch, earlierFound]
+
 	// These belong to the leader's goroutine.
 	clearing  *clearing // kept after a failure, so that the next attempt need not search again
 	published uint64    // version of the list in the mirror
@@ -74,6 +76,7 @@ type Eraser struct {
 func New(cfg Config) *Eraser {
 	e := &Eraser{cfg: cfg}
 	e.search = pieces.NewStep(cfg.Pieces, "search-people", e.searchHere)
+	e.searchEarlier = pieces.NewStep(cfg.Pieces, "search-earlier-numbers", e.searchEarlierHere)
 	return e
 }
 

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -175,6 +176,20 @@ func addTables(l *placeList, snap *catalog.Snapshot, j *erasure.Job) {
 		l.beyond("unknown sources", "No delivery has the source that was given for "+
 			plural.Count(j.UnknownSources, "identifier")+". Check its spelling and case.")
 	}
+	var twins []string
+	for _, code := range j.SparedTwins {
+		twins = append(twins, strconv.Quote(code))
+	}
+	l.beyondIf("twin sources", twins, "These differ only in case or blanks from a source that was given, and keep "+
+		"their rows: %s. If they are the same hospital, erase with --twins (over HTTP, twins in each subject).")
+	if slices.ContainsFunc(j.Renumbered, snap.HadKey) {
+		l.beyond("keys of renumbered results", "A result's key stays with its earlier patient number, and without any "+
+			"other cell, so that a file which repeats it cannot bring it back. No query shows them.")
+	}
+	l.beyondIf("copies under an earlier number", copiesOf(snap, j.Renumbered), "Some erased results have had another "+
+		"patient number, under which these may still hold them: %s. Drop them, and make them again.")
+	l.beyondIf("versions under an earlier number", withRows(j.Unpaired), "An UPDATE has renumbered rows that cannot "+
+		"be told from other patients'. Their earlier versions stay until the history expires: %s.")
 	l.beyondIf("rows without an identifier", withRows(j.Nameless),
 		"Their subject is NULL, as when a file had it under another heading: %s.")
 	l.beyondIf("rows without a source", withRows(j.Unattributed),

@@ -28,10 +28,12 @@ func (e *Eraser) newJob(
 	}
 
 	author, _ := access.PrincipalFrom(ctx)
-	return snap, req, &erasure.Job{Labels: req.Labels, UnknownSources: req.UnknownSources, Report: erasure.Report{
+	j := &erasure.Job{Labels: req.Labels, UnknownSources: req.UnknownSources, SparedTwins: req.SparedTwins}
+	j.Report = erasure.Report{
 		By: author.Name, RequestedAt: time.Now().UTC().Truncate(time.Second), Subjects: len(subjects),
 		Tables: []erasure.Table{},
-	}}, nil
+	}
+	return snap, req, j, nil
 }
 
 // Plan returns what an erasure would remove, and changes nothing.

@@ -55,6 +55,10 @@ type findings struct {
 	texts     []catalog.Redaction
 	merged    map[schema.ID][]schema.Value // compactions to repeat, with their partitions
 
+	earlier     []schema.Segment      // to patch first, since they have versions under another number
+	earlierRows map[schema.ID][]int64 // the positions of those, by segment
+	unpaired    int64
+
 	hits         map[schema.ID]bool // the deliveries that hold somebody in segments
 	counts       erasure.Table
 	unattributed int64
@@ -94,6 +98,11 @@ func (f *findings) addTo(j *erasure.Job) {
 			(*counts)[f.table.Name] = rows
 		}
 	}
+	wasRenumbered := len(f.earlierRows) > 0 || f.unpaired > 0
+	if wasRenumbered && !slices.Contains(j.Renumbered, f.table.ID) {
+		j.Renumbered = append(j.Renumbered, f.table.ID)
+	}
+	note(&j.Unpaired, f.unpaired)
 	note(&j.Unattributed, f.unattributed)
 	note(&j.Nameless, f.nameless)
 	note(&j.Elsewhere, 0)
@@ -163,7 +172,11 @@ func (s *survey) look(ctx context.Context, snap *catalog.Snapshot, t *schema.Tab
 	if _, exists := snap.TableByID(t.ID); !exists {
 		f.counts.Name += " (dropped)"
 	}
-	if err := s.lookAtDeliveries(ctx, snap, f, s.lookAtSegments(snap, f)); err != nil {
+	tainted := s.lookAtSegments(snap, f)
+	if err := s.lookForEarlier(ctx, snap, f, tainted); err != nil {
+		return nil, err
+	}
+	if err := s.lookAtDeliveries(ctx, snap, f, tainted); err != nil {
 		return nil, err
 	}
 	for _, c := range snap.Changes(t.ID) {

@@ -14,6 +14,7 @@ import (
 	"github.com/assaydb/assay/planner/exposure"
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/raft/sources"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -100,6 +101,7 @@ func (p *proposal) hospitals() (conditions []string) {
 		conditions = append(conditions, "_source IN "+cohort.List(p.revision.Hospitals))
 	}
 	if declined := p.termsOf(&p.revision, access.StudyTerms{}).Declined; len(declined) > 0 {
+		declined = sources.TwinsIn(p.Snap).With(declined...)
 		conditions = append(conditions, "_source NOT IN "+cohort.List(declined))
 	}
 	return conditions

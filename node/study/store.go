@@ -15,6 +15,7 @@ import (
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/measure"
 	"github.com/assaydb/assay/raft/saved"
+	"github.com/assaydb/assay/raft/sources"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -237,7 +238,8 @@ func (c *change) leaving(next access.StudyTerms) []string {
 			}
 		}
 	}
-	return slices.DeleteFunc(distinct(before), func(s string) bool { return slices.Contains(next.Sources, s) })
+	staying := sources.TwinsIn(c.Snap).With(next.Sources...) // a twin that left would take its hospital with it
+	return slices.DeleteFunc(distinct(before), func(s string) bool { return slices.Contains(staying, s) })
 }
 
 // grant gives the role what the approved revision names, in place of what it had.

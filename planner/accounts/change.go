@@ -21,6 +21,7 @@ type Change struct {
 	Guesses  *throttle.Lanes // of current passwords, by caller
 
 	Passwords access.PasswordRules
+	Lists     ListReviewer // optional
 
 	Warnings []sqlparse.Warning // of the last run of the edit
 }
@@ -58,7 +59,10 @@ func (c *Change) steps(ctx context.Context, stmt sqlparse.AccessChange) ([]step,
 	case *sqlparse.Grant:
 		return c.grant(n), nil
 	case *sqlparse.PutRule:
-		return c.putRule(n), preparePolicy(c.Snapshot, n.RowPolicy)
+		if err := preparePolicy(c.Snapshot, n.RowPolicy); err != nil {
+			return nil, err
+		}
+		return c.putRule(ctx, n), nil
 	case *sqlparse.RefreshAccess:
 		return nil, nil
 	}
@@ -167,7 +171,7 @@ func (c *Change) grant(n *sqlparse.Grant) (steps []step) {
 	return steps
 }
 
-func (c *Change) putRule(n *sqlparse.PutRule) []step {
+func (c *Change) putRule(ctx context.Context, n *sqlparse.PutRule) []step {
 	if m := n.Mask; m != nil {
 		create := func(e *access.Edit) error { return e.CreateMask(*m) }
 		drop := func(e *access.Edit) error { return e.DropMask(m.Name, m.Table.Name, m.Column.Name) }
@@ -181,7 +185,7 @@ func (c *Change) putRule(n *sqlparse.PutRule) []step {
 		allowed = p.Except
 	}
 	create := sequence(func(e *access.Edit) error { return e.CreateRowPolicy(*p) },
-		c.warnOfRule(p.Table.Name, allowed), c.warnOfPolicy(p))
+		c.warnOfRule(p.Table.Name, allowed), c.warnOfPolicy(p), c.reviewLists(ctx, p))
 	drop := func(e *access.Edit) error { return e.DropRowPolicy(p.Name, p.Table.Name) }
 	return []step{c.warnOfOpenRows(p.Table.Name, c.createOrDrop(n, create, drop))}
 }

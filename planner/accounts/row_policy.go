@@ -2,6 +2,7 @@ package accounts
 
 import (
 	"cmp"
+	"context"
 	"strings"
 
 	"github.com/assaydb/assay/planner/bind"
@@ -105,4 +106,43 @@ func readsOf(snap *catalog.Snapshot, t *schema.Table, using string) (reads []acc
 		reads = append(reads, read)
 	}
 	return reads, nil
+}
+
+// ListReviewer reads the lists of a new row policy. It must be safe for concurrent use.
+type ListReviewer interface {
+	// ReviewLists warns of entries that match nobody, and refuses a list that has lost its first entry.
+	ReviewLists(ctx context.Context, snap *catalog.Snapshot, p *access.RowPolicy) (warnings []string, _ error)
+}
+
+// reviewLists reads a prepared policy's lists at once, so that other edits need not wait for the search. The step
+// reports the outcome.
+func (c *Change) reviewLists(ctx context.Context, p *access.RowPolicy) step {
+	if c.Lists == nil || len(p.Reads) == 0 || c.Rights.Can(access.Administer) != nil {
+		return sequence()
+	}
+	resolved := *p
+	resolved.Table = p.Reads[0].Table
+	warnings, err := c.Lists.ReviewLists(ctx, c.Snapshot, &resolved)
+	if computesIdentifiers(p.Using) { // the search compares the cells as they are stored
+		warnings = nil
+	}
+	return func(*access.Edit) error {
+		for _, text := range warnings {
+			c.warn("entries-unmatched", text)
+		}
+		return err
+	}
+}
+
+// computesIdentifiers reports whether a condition looks up something other than a column, such as UPPER(patient).
+func computesIdentifiers(using string) (found bool) {
+	text, _ := sqlparse.WithAttributes(using, nil) // the policy has been checked
+	condition, _, _ := sqlparse.ParseCondition(text)
+	sqlparse.Rewrite(condition, func(e sqlparse.Expr) sqlparse.Expr {
+		if in, ok := e.(*sqlparse.In); ok && in.Query != nil {
+			found = found || len(sqlparse.Mentions(in.Operand)) > 0
+		}
+		return e
+	})
+	return found
 }

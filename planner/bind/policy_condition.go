@@ -12,6 +12,7 @@ import (
 	"github.com/assaydb/assay/planner/sqlparse"
 	raftcatalog "github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/erasure"
+	"github.com/assaydb/assay/raft/sources"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
@@ -23,6 +24,7 @@ type Conditions struct {
 	Table  *schema.Table
 	Today  *raftcatalog.Snapshot
 	Erased *erasure.Cache
+	Twins  func() *sources.Twins // optional
 
 	// Doubt is set by Add. It says why a list admits nobody.
 	Doubt string

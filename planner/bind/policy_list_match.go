@@ -3,6 +3,8 @@ package bind
 import (
 	"fmt"
 	"slices"
+	"strings"
+	"unicode"
 
 	"github.com/assaydb/assay/planner/bind/literal"
 	"github.com/assaydb/assay/planner/decorrelate"
@@ -82,6 +84,11 @@ func (e *listTest) compareForms(q *decorrelate.Subquery, source int) {
 
 	q.Operands[source] = person.KnownSource(q.Operands[source])
 	listed.Exprs[source] = person.KnownSource(listed.Exprs[source])
+	if !e.sure && e.of.Twins != nil {
+		usual := e.of.Twins().Representatives()
+		q.Operands[source] = person.Respelled(q.Operands[source], usual)
+		listed.Exprs[source] = person.Respelled(listed.Exprs[source], usual)
+	}
 	if !e.sure || e.source >= 0 || e.of.Table.Subject.SourceColumn != 0 {
 		return
 	}
@@ -147,10 +154,34 @@ func (e *listTest) orInDoubt(test, identifier expr.Expr) (_ expr.Expr, err error
 		return test, nil
 	}
 
+	if test, err = e.orHeading(test, identifier); err != nil {
+		return nil, err
+	}
 	t := e.of.Table
 	erased, err := person.IsErasedFrom(e.of.Today, e.of.Erased, e.list, identifier, person.Source(t), t.HasSubject())
 	if erased == nil {
 		return test, err
 	}
 	return expr.NewLogic(expr.Or, test, erased)
+}
+
+// orHeading also hides the patient after whom the list's column is named. A file without a header leaves its first
+// entry there. A new policy refuses such a list, but one from an earlier release may read it.
+func (e *listTest) orHeading(test, identifier expr.Expr) (expr.Expr, error) {
+	items := e.Query.(*sqlparse.Select).Items
+	heading := e.list.Columns[0].Name
+	if column, ok := items[min(e.identifier, len(items)-1)].Expr.(*sqlparse.Column); ok {
+		if at := e.list.Column(column.Name); at >= 0 {
+			heading = e.list.Columns[at].Name
+		}
+	}
+	if !strings.ContainsFunc(heading, unicode.IsDigit) {
+		return test, nil
+	}
+
+	isFirst, err := expr.NewCall("<=>", person.Canonical(person.Text(identifier)), person.Constant(heading))
+	if err != nil {
+		return nil, err
+	}
+	return expr.NewLogic(expr.Or, test, isFirst)
 }

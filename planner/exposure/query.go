@@ -102,6 +102,9 @@ func (s *Survey) describeQuery(base Row, q Query, reader account) map[string]Row
 		concealed := followed && !read.Table.Untraced && reader.GetsPseudonymsFor(read.Table, read.Parts)
 		for _, origin := range s.originsOf(read.Table) {
 			for _, p := range read.Parts {
+				if s.isClosed(read.Table, p) {
+					continue
+				}
 				r, seen := cmp.Or(byOrigin[origin], base), s.describe(read.Table, p)
 				if concealed && seen.Identifier != absent {
 					seen.Identifier = pseudonym

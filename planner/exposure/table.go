@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/protection"
@@ -21,7 +22,7 @@ func (s *Survey) addTable(t *schema.Table, withOutside bool) {
 	for _, origin := range s.originsOf(t) {
 		for _, a := range s.accounts {
 			for _, p := range a.Table(t).Parts {
-				if !p.HasNoRows() {
+				if !p.HasNoRows() && !s.isClosed(t, p) {
 					r := s.describe(t, p)
 					r.Table, r.RightsOf = origin, cmp.Or(r.RightsOf, a.name)
 					s.add(a, r)
@@ -37,6 +38,10 @@ func (s *Survey) addTable(t *schema.Table, withOutside bool) {
 			s.add(account{name: "other engines", kind: outside}, r)
 		}
 	}
+}
+
+func (s *Survey) isClosed(t *schema.Table, p access.Part) bool {
+	return p.Closes && protection.CheckOpen(s.Snap, s.Policy, t, 0) != nil
 }
 
 // originsOf names the tables with a subject from which t has its rows. That may be t itself, or none.
@@ -102,6 +107,9 @@ func (s *Survey) addDropped(t *schema.Table) {
 			continue
 		}
 		for _, p := range a.TableAt(t, nil, true).Parts {
+			if s.isClosed(t, p) {
+				continue
+			}
 			r := s.describe(t, p)
 			r.Table, r.Way, r.RightsOf = cmp.Or(t.CopyOf, t.Name), "dropped table", a.name
 			s.add(a, r)
@@ -132,11 +140,15 @@ func (s *Survey) describe(t *schema.Table, p access.Part) Row {
 		s.describeRefresh(t, &r)
 	case t.CopyOf != "" && !s.takesFiles(t) || t.Untraced && !t.HasSubject() || t.Subject.Hashes != "":
 		r.Way = "copy"
-		if !t.HasSubject() {
+		if !t.HasSubject() && !p.Closes {
 			r.note("a stored total, or rows without their patients: it cannot obey opt-outs")
 		}
 	}
-	if t.Untraced && r.OptOuts == obeyed && !t.Summary {
+	switch {
+	case p.Closes:
+		r.OptOuts = obeyed
+		r.note("it cannot leave out one patient, so the next opt-out or erasure closes it")
+	case t.Untraced && r.OptOuts == obeyed && !t.Summary && t.PatientColumns() == nil:
 		r.note("opt-outs hide a patient's own rows, but not what other rows say about them")
 	}
 	if r.Way != "grant" && (t.Private || catalog.IsComputed(t)) {
@@ -156,7 +168,7 @@ func (s *Survey) describeRefresh(t *schema.Table, r *Row) {
 		if !ok || !in.List {
 			return false
 		}
-		use, _ := protection.UseOf(s.Snap, s.Policy, list)
+		use, _ := protection.UseOf(s.Snap, s.Policy, sqlparse.ListEffect, list)
 		return use.Hides
 	}
 
@@ -186,7 +198,8 @@ func identifierIn(t *schema.Table, p access.Part) string {
 
 func optOutsIn(p access.Part) string {
 	lacksList := func(rule access.RowRule) bool {
-		return !slices.ContainsFunc(rule.Policy.Lists(), rule.Policy.HidesBy)
+		hides := func(list access.Read) bool { return sqlparse.ListEffect(rule.Policy, list).Hides }
+		return !slices.ContainsFunc(rule.Policy.Lists(), hides)
 	}
 	switch {
 	case p.OptOuts:

@@ -64,6 +64,7 @@ func (r *Resolver) viewOf(t, today *schema.Table) access.TableView {
 	view := r.tableAt(t, today)
 	if today != nil && today.Version != t.Version && r.rights.Can(access.Administer) != nil {
 		view = view.Without(t, func(c schema.Column) bool { return r.wasPruned(today, c) })
+		view = r.withoutDroppedColumns(view, t, today)
 	}
 	if err := r.checkVouchers(t, today, view); err != nil {
 		return access.TableView{Refusal: err}

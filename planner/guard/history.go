@@ -41,9 +41,11 @@ func (r *Resolver) ReadsAllHistory(t *schema.Table) bool {
 	return r.InPast().At(max(r.today.Horizon(), 1)).tableAt(t, t).Whole()
 }
 
-// isSensitive reports whether a table has a subject or rules, or was made from one that has.
+// isSensitive reports whether a table has a subject, has or had rules, or was made from one that has.
 func (r *Resolver) isSensitive(t *schema.Table) bool {
-	sensitive := func(t *schema.Table) bool { return t.IsAboutPeople() || r.rights.Policy().Protects(t) }
+	sensitive := func(t *schema.Table) bool {
+		return t.IsAboutPeople() || r.rights.Policy().Protects(t) || access.WasRestricted(r.today, t)
+	}
 	return sensitive(t) || t.Summary && slices.ContainsFunc(summary.AllInputs(r.today, t), func(in summary.Input) bool {
 		source, ok := r.today.LastDefinition(in.ID)
 		return ok && sensitive(source)
@@ -61,4 +63,29 @@ func (r *Resolver) countsWithdrawn(t, today *schema.Table) bool {
 		return in.List && (t.Version != today.Version || r.today.RowsVersion(in.ID) > then.Read)
 	}
 	return then != r.today.LastRefresh(t.ID) && slices.ContainsFunc(summary.AllInputs(r.today, today), changed)
+}
+
+// withoutDroppedColumns takes from a reader's view of an earlier definition the columns that are gone today, if the
+// table has had rules. A mask must be dropped before its column, and cannot be put back afterwards.
+func (r *Resolver) withoutDroppedColumns(view access.TableView, t, today *schema.Table) access.TableView {
+	if r.rights.Holds(access.Manage, today) || !access.WasRestricted(r.today, today) {
+		return view
+	}
+	definitions := r.today.Definitions(t.ID)
+	return view.Without(t, func(c schema.Column) bool {
+		for _, next := range slices.Backward(definitions) {
+			if next.Version <= t.Version {
+				continue
+			}
+			at := next.ColumnByID(c.ID) // a rename keeps the ID, and a retype the name
+			if at < 0 {
+				at = next.Column(c.Name)
+			}
+			if at < 0 {
+				return true
+			}
+			c = next.Columns[at]
+		}
+		return false
+	})
 }

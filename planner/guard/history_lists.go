@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -11,14 +12,15 @@ import (
 // listsAdmitMore reports whether a cohort has gained an entry since the version that is read, or an opt-out list has
 // lost one. That widens a reader's sight without any change of the rules.
 func (r *Resolver) listsAdmitMore(view access.TableView) bool {
+	columns := []string{schema.OptOutSource, schema.OptOutIdentifier}
+	hides := access.ListEffect{Hides: true}
 	for _, p := range view.Parts {
-		if list, ok := r.today.OptOutList(); ok && p.OptOuts &&
-			r.listAdmitsMore(list.ID, []string{schema.OptOutSource, schema.OptOutIdentifier}, true) {
+		if list, ok := r.today.OptOutList(); ok && p.OptOuts && r.listAdmitsMore(list.ID, columns, hides) {
 			return true
 		}
 		for _, rule := range slices.Concat(p.AnyOf, p.AllOf) {
 			for _, list := range rule.Policy.Lists() {
-				if r.listAdmitsMore(list.Table.ID, list.Columns, rule.Policy.HidesBy(list)) {
+				if r.listAdmitsMore(list.Table.ID, list.Columns, sqlparse.ListEffect(rule.Policy, list)) {
 					return true
 				}
 			}
@@ -28,7 +30,7 @@ func (r *Resolver) listsAdmitMore(view access.TableView) bool {
 }
 
 // listAdmitsMore compares the columns that decide. In doubt, any change counts.
-func (r *Resolver) listAdmitsMore(id uint32, names []string, hides bool) bool {
+func (r *Resolver) listAdmitsMore(id uint32, names []string, effect access.ListEffect) bool {
 	list, ok := r.today.TableByID(id)
 	if !ok || r.today.RowsVersion(id) <= r.version {
 		return false
@@ -40,6 +42,9 @@ func (r *Resolver) listAdmitsMore(id uint32, names []string, hides bool) bool {
 	if _, existed := past.TableByID(id); !existed { // its policy is newer too, and an edit
 		return false
 	}
+	if effect.Hides && effect.Admits { // under COUNT, even a repeated entry matters
+		return true
+	}
 
 	var columns []uint32
 	for _, c := range slices.Concat(list.Columns, schema.VirtualColumns()) {
@@ -49,7 +54,7 @@ func (r *Resolver) listAdmitsMore(id uint32, names []string, hides bool) bool {
 		}
 	}
 	all, some := past, r.today
-	if hides {
+	if effect.Hides {
 		all, some = some, all
 	}
 	return r.people.ListCovers == nil || !r.people.ListCovers(all, some, id, columns)

@@ -10,6 +10,8 @@ import (
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/erasure"
+	"github.com/assaydb/assay/raft/protection"
+	"github.com/assaydb/assay/raft/sources"
 	"github.com/assaydb/assay/raft/summary"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/expr"
@@ -36,7 +38,8 @@ type tableVersion struct{ id, version uint32 }
 func New(rights *access.Rights, today *catalog.Snapshot) *Resolver {
 	return &Resolver{
 		rights: rights, today: today, seesIndex: rights.SeesIndex(today),
-		decisions: new(Decisions), derived: map[string]*Resolver{}, people: People{Erased: new(erasure.Cache)},
+		decisions: new(Decisions), derived: map[string]*Resolver{},
+		people: People{Erased: new(erasure.Cache), Sources: new(sources.Index)},
 	}
 }
 
@@ -92,13 +95,19 @@ func (r *Resolver) resolve(t *schema.Table) bind.Access {
 	}
 
 	a := bind.Access{Visible: true, Hidden: view.Hidden}
+	if slices.ContainsFunc(view.Parts, func(p access.Part) bool { return p.Closes }) {
+		if err := protection.CheckOpen(r.today, r.rights.Policy(), cmp.Or(today, t), r.version); err != nil {
+			return r.unreadable(t, err)
+		}
+		a.OptOuts, _ = r.today.OptOutList() // a new entry must end cached answers
+	}
 	t = t.WithSubjectOf(today)
 	if view.Whole() {
 		r.addSubject(&a, t, []access.Part{{}}, []expr.Expr{nil})
 		return a
 	}
 
-	a.Conditions = &bind.Conditions{Table: t, Today: r.today, Erased: r.people.Erased}
+	a.Conditions = &bind.Conditions{Table: t, Today: r.today, Erased: r.people.Erased, Twins: r.twins}
 	rows, err := r.rowsOfParts(a.Conditions, view.Parts)
 	if own, ok := view.OwnSources(t); err != nil && ok { // a hospital keeps its rows even if a list is gone
 		a.Warning = fmt.Sprintf("you see only your own sources: %v", err)

@@ -47,6 +47,9 @@ func (r *Resolver) predicates(c *bind.Conditions, rules []access.RowRule) (list 
 	for _, rule := range rules {
 		var terms []expr.Expr
 		for _, m := range rule.Matches {
+			if m.Not && r.rights.Policy().StudyOf(rule.Policy.Name) != nil { // the hospitals that have declined
+				m.Values = r.twins().With(m.Values...)
+			}
 			terms = append(terms, matchColumn(c.Table, m))
 		}
 

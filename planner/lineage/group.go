@@ -58,7 +58,7 @@ func aggregated(spec aggregate.Spec, args []Column) Column {
 	return out
 }
 
-func window(n *logical.Window, in []Column) []Column {
+func (t *Tracer) window(n *logical.Window, in []Column) []Column {
 	pick := func(ordinals []int) (columns []Column) {
 		for _, i := range ordinals {
 			columns = append(columns, in[i])
@@ -75,6 +75,10 @@ func window(n *logical.Window, in []Column) []Column {
 			c.Statistic = c.Statistic || personal && !partition.Identifies()
 		} else if len(call.Args) == 0 && call.Spec.Name != "ntile" { // a rank counts the rows before it
 			c.Statistic = personal && !partition.Identifies()
+		}
+		fromOtherRow := c.Identifies() || call.Spec.Aggregate == nil && c.Personal()
+		if fromOtherRow && !partition.Identifies() { // LAG(value) may be another patient's
+			c.about = union(c.about, t.newPerson(false))
 		}
 		c.about = union(c.about, partition.about)
 		in = append(in, c)

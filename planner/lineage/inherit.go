@@ -10,7 +10,9 @@ import (
 // Gaps say what an erasure cannot do with copied rows.
 type Gaps struct {
 	Untraced string // why it cannot follow them, or ""
-	NoSource bool   // it cannot tell which source's person they are about
+	// Patients has the columns that name everybody whom untraced rows are about. It is nil if some are not named.
+	Patients []uint32
+	NoSource bool // it cannot tell which source's person they are about
 }
 
 // Inherit updates the traits of a table that receives rows. columns describes them in the order of the table's
@@ -33,8 +35,30 @@ func (t *Tracer) Inherit(into *schema.Table, columns []Column) (gaps Gaps) {
 	}
 
 	gaps.Untraced = t.whyUntraced(into, identifier, columns)
+	gaps.Patients = t.patientColumns(into, identifier, columns)
 	into.Untraced = into.Untraced || gaps.Untraced != ""
 	return gaps
+}
+
+// patientColumns returns Gaps.Patients. Only the columns that spell patients as the subject does can be followed.
+func (t *Tracer) patientColumns(into *schema.Table, identifier Column, columns []Column) (ids []uint32) {
+	if identifier.Kind != Identifier || identifier.partial {
+		return nil
+	}
+	var named []somebody
+	for i, c := range columns {
+		if c.Kind == Identifier && !c.partial && !c.Mixed && slices.Equal(c.Labels, identifier.Labels) {
+			ids = append(ids, into.Columns[i].ID)
+			named = union(named, c.of)
+		}
+	}
+	for i, c := range columns {
+		listsSeveral := c.Identifies() && c.Statistic && !slices.Contains(ids, into.Columns[i].ID)
+		if listsSeveral || !t.covers(named, c.about) {
+			return nil
+		}
+	}
+	return ids
 }
 
 // chooseSubject takes the first identifier that the table can have as its subject, preferring one without gaps.

@@ -63,7 +63,7 @@ func (t *Tracer) node(n logical.Node, in []Column) []Column {
 	case *logical.Distinct:
 		return grouped(in, nil)
 	case *logical.Window:
-		return window(n, in)
+		return t.window(n, in)
 	case *logical.Generate:
 		arity := n.Generated() - n.Shift()
 		return append(slices.Repeat([]Column{computedFrom(in[:arity]...)}, n.Generated()), in[arity:]...)
@@ -102,7 +102,7 @@ func (t *Tracer) table(n logical.Node, table *schema.Table, ids []uint32) []Colu
 		t.leaves[n] = leaf{table, who, temporary}
 	}
 	about := who
-	if table.Untraced { // not all that a row says need be about its subject
+	if table.Untraced && len(table.PatientColumns()) != 1 { // not all that a row says need be about its subject
 		about = union(who, t.newPerson(false))
 	}
 

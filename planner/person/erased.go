@@ -30,10 +30,15 @@ func IsErasedFrom(
 		return nil, err
 	}
 	// An entry without a source was hiding the people of all sources. A reference table keeps those that nobody sent.
-	set, secret, digits := erased.AsOptOuts(func(source string) bool {
+	return IsErased(erased, identifier, source, func(source string) bool {
 		return !list.Subject.PerSource && thinned[source] && (source != "" || !list.Reference)
-	})
+	}), nil
+}
+
+// IsErased tests a person against the list of erased people. source may be nil; for everywhere, see List.AsOptOuts.
+func IsErased(erased *erasure.List, identifier, source expr.Expr, everywhere func(source string) bool) expr.Expr {
+	set, secret, digits := erased.AsOptOuts(everywhere)
 	length := &expr.Literal{Value: schema.IntValue(schema.TypeInt64, int64(digits))}
 	hashed := textCall("left", Pseudonym(Key(identifier, nil), secret), length)
-	return IsListed(hashed, source, Constant(string(set))), nil
+	return IsListed(hashed, source, Constant(string(set)))
 }

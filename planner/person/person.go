@@ -6,6 +6,7 @@ package person
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 
 	"github.com/assaydb/assay/storage/expr"
@@ -107,6 +108,19 @@ func KnownSource(source expr.Expr) expr.Expr {
 	return &expr.Case{
 		Whens: []expr.Expr{several}, Thens: []expr.Expr{Unknown()}, Else: Key(source, nil), Typ: schema.TypeVarchar,
 	}
+}
+
+// Respelled replaces the sources that are keys of a map with its values.
+func Respelled(source expr.Expr, spellings map[string]string) expr.Expr {
+	if len(spellings) == 0 {
+		return source
+	}
+	choice := &expr.Case{Else: source, Typ: schema.TypeVarchar}
+	for _, code := range slices.Sorted(maps.Keys(spellings)) {
+		choice.Whens = append(choice.Whens, &expr.In{Operand: source, List: []schema.Value{schema.TextValue(code)}})
+		choice.Thens = append(choice.Thens, Constant(spellings[code]))
+	}
+	return choice
 }
 
 // IsListed tests a person against a subject.Set. source may be nil.

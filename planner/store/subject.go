@@ -50,11 +50,19 @@ func (p *Path) InheritSubject(into *schema.Table, rows logical.Node) (logical.No
 		concealed := a.Hidden[t.Subject.Column] || a.Masks[t.Subject.Column] != nil
 		return concealed && p.Snap.Has(catalog.CapCarriedSubjects)
 	}
+	wasFollowed := !into.Untraced || into.Summary || into.PatientColumns() != nil
 	rows, gaps := p.Tracer().Store(into, rows, lineage.Cargo{
 		Wanted:  func(t *schema.Table) bool { return into.FromProtected || unreadable(t) },
 		OptOuts: into.FromProtected, Secret: p.policy().HashKey(subject.CarriedLabel),
 		Place: func(name string) int { return p.placeCarried(into, name) },
 	})
+	if gaps.Untraced != "" {
+		var followed []uint32
+		if wasFollowed && gaps.Patients != nil && into.FromProtected && p.Snap.Has(catalog.CapPatientColumns) {
+			followed = append(into.PatientColumns(), gaps.Patients...)
+		}
+		into.SetPatientColumns(followed)
+	}
 
 	// Whoever is granted a copy of identifiers in clear gets pseudonyms, as from the table itself.
 	inClear := len(revealing) > 0 || !into.Subject.IsPseudonymous()
@@ -134,8 +142,12 @@ func (p *Path) placeCarried(into *schema.Table, name string) int {
 // WarnOfErasureGaps says what an erasure will not be able to do with the copy.
 func (p *Path) WarnOfErasureGaps(into *schema.Table, gaps lineage.Gaps) {
 	if gaps.Untraced != "" {
-		p.Warn("untraced-copy", fmt.Sprintf("an erasure cannot follow these rows into %s, "+
-			"and will report the table as beyond reach: %s", into.Name, gaps.Untraced))
+		text := fmt.Sprintf("an erasure cannot follow these rows into %s, "+
+			"and will report the table as beyond reach: %s", into.Name, gaps.Untraced)
+		if into.HasUnnamedPatients() {
+			text += "; nor can an opt-out, so either one closes the table to its readers"
+		}
+		p.Warn("untraced-copy", text)
 	}
 	if gaps.NoSource {
 		p.Warn("subject-without-source", fmt.Sprintf("an erasure cannot tell whose rows "+
@@ -145,14 +157,20 @@ func (p *Path) WarnOfErasureGaps(into *schema.Table, gaps lineage.Gaps) {
 }
 
 // TraceAssignments marks a table in which UPDATE moves identifiers out of an erasure's sight. values has a column for
-// each of the assigned ones. An administrator may correct the subject column, as with TRIM.
+// each of the assigned ones. An administrator may correct the subject column, as with TRIM. So may a steward in a
+// protected table that is no copy, since opt-outs and erasures follow the new numbers.
 func (p *Path) TraceAssignments(t *schema.Table, values logical.Node, assigned []*schema.Column) lineage.Gaps {
-	administrator := p.Guard.Rights().Can(access.Administer) == nil
+	rights := p.Guard.Rights()
+	keepsOriginal := t.Protected && !t.FromProtected && rights.Can(access.Manage) == nil
+	mayCorrect := keepsOriginal || rights.Can(access.Administer) == nil
 	for i, c := range p.Tracer().Trace(values)[:len(assigned)] {
+		if c.Identifies() || slices.Contains(t.PatientColumns(), assigned[i].ID) {
+			t.SetPatientColumns(nil)
+		}
 		switch isSubject := t.Identifies(assigned[i].ID); {
 		case isSubject && c.Kind == lineage.Identifier:
 			t.Subject = t.Subject.WithHashLabels(c.Labels...)
-		case c.Identifies() && (!isSubject || !administrator) && !t.Untraced:
+		case c.Identifies() && (!isSubject || !mayCorrect) && !t.Untraced:
 			t.Untraced = true
 			return lineage.Gaps{Untraced: fmt.Sprintf("column %q is computed from identifiers", assigned[i].Name)}
 		}

@@ -66,6 +66,7 @@ func Variables() map[string]schema.Value {
 		"dialect":                  text(""), // the user's, or else mysql
 		"assay_collation":          text(""), // the user's, or else bytes
 		"assay_reveal_hidden":      number(0),
+		"assay_mix_up":             number(0),
 		"assay_complete_only":      number(0),
 		"assay_disable":            text(""),
 		"div_precision_increment":  number(4),

@@ -66,6 +66,7 @@ func (b *partBuilder) applyProtection() error {
 	today := b.current()
 	masks := today.Protected && !b.keepsTable()
 	b.part.OptOuts = (today.Protected || today.ObeysOptOuts()) && b.obeysOptOuts()
+	b.part.Closes = (today.HasUnnamedPatients() || b.table.HasUnnamedPatients() && today.Untraced) && b.obeysOptOuts()
 	if !masks && !b.part.OptOuts {
 		return nil
 	}

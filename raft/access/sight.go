@@ -2,8 +2,10 @@ package access
 
 import (
 	"encoding/json"
+	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/assaydb/assay/raft/catalog"
@@ -103,6 +105,12 @@ func (e *Edit) appendSights(cmd *catalog.WriteRecords) {
 		}
 	}
 
+	for _, t := range ruledAnew {
+		if before.HasRulesOn(t) {
+			cmd.Put = append(cmd.Put, sightRecord(formerRulesName(t), momentOf(e.snap, e.snap.Index())))
+		}
+	}
+
 	for _, u := range after.Users() {
 		then, now := before.For(u.Principal()), after.For(u.Principal())
 		tables := ruledAnew
@@ -118,6 +126,27 @@ func (e *Edit) appendSights(cmd *catalog.WriteRecords) {
 			cmd.Put = append(cmd.Put, catalog.Record{Kind: catalog.SightKind, Name: u.ID})
 		}
 	}
+}
+
+// formerRulesName names the record which says that a table has had other masks or row policies.
+func formerRulesName(t *schema.Table) string { return fmt.Sprint("rules of ", t.ID) }
+
+// WasRestricted reports whether rules have hidden a part of a table, even if it has none today.
+func WasRestricted(snap *catalog.Snapshot, t *schema.Table) bool {
+	notes := snap.Records(catalog.SightKind)
+	if _, noted := notes.Get(formerRulesName(t)); noted {
+		return true
+	}
+
+	// Release 0.4 has noted only whose sight widened when a rule was dropped. Thousands of records need not be decoded
+	// to find a key.
+	key := fmt.Sprintf(`"%d":`, t.ID)
+	for _, body := range notes.Prefix("") {
+		if strings.Contains(body, key) {
+			return true
+		}
+	}
+	return false
 }
 
 func widenedTables(then, now *Rights, tables []*schema.Table) (ids []uint32) {

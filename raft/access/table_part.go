@@ -22,6 +22,8 @@ type Part struct {
 	Masks    map[uint32]Masking // by column ID
 	OptOuts  bool               `json:",omitempty"` // it lacks those on the platform's opt-out list
 	Study    string             `json:",omitempty"` // the role whose terms have shaped it
+	// Closes says that the part must obey opt-outs, but that the table cannot leave out a single patient.
+	Closes bool `json:",omitempty"`
 
 	reasons []Reason
 }

@@ -129,6 +129,8 @@ const (
 
 // The capabilities of LevelFive.
 const (
+	// CapPatientColumns allows copies that name several columns of patients, all of which obey opt-outs.
+	CapPatientColumns = Capability(LevelFive)
 	// CapAuditSourceLists allows audit entries that refer to an earlier entry's list of sources.
 	CapAuditSourceLists = Capability(LevelFive)
 )

@@ -6,6 +6,8 @@ import (
 	"encoding/binary"
 	"encoding/hex"
 	"encoding/json"
+	"maps"
+	"slices"
 
 	"github.com/zeebo/xxh3"
 
@@ -93,6 +95,14 @@ func (l *List) Find(cell []byte, numeric bool) (found []*Entry) {
 
 // HasSource reports whether an entry has exactly this source, which may be empty.
 func (l *List) HasSource(source string) bool { return l != nil && l.sources[source] }
+
+// Sources returns the sources of the entries, in no order.
+func (l *List) Sources() []string {
+	if l == nil {
+		return nil
+	}
+	return slices.Collect(maps.Keys(l.sources))
+}
 
 // AsOptOuts returns the people as a set of the hexadecimal digits that begin their subject.Pseudonym under a secret.
 // everywhere says which sources' entries stand for the people of all sources.

@@ -32,6 +32,12 @@ type Job struct {
 	Labels []string `json:"labels,omitempty"`
 	// UnknownSources is that of the Request.
 	UnknownSources int `json:"unknown_sources,omitempty"`
+	// SparedTwins is that of the Request.
+	SparedTwins []string `json:"spared_twins,omitempty"`
+	// Renumbered has the IDs of the tables in which an erased result has had another patient number.
+	Renumbered []uint32 `json:"renumbered,omitempty"`
+	// Unpaired counts, by table, the earlier rows that may be versions of erased results or of other people's.
+	Unpaired map[string]int64 `json:"unpaired,omitempty"`
 	// Searched has the subjects at the time of the request, by table ID. An older backup may lack them.
 	Searched map[uint32]NamedSubject `json:"searched"`
 
@@ -124,6 +130,11 @@ func Cleared(snap *catalog.Snapshot) int {
 
 // ClearedRecord returns the record that sets Cleared.
 func ClearedRecord(number int) catalog.Record { return JSONRecord(progressKind, clearedName, number) }
+
+// ChangedAt returns the catalog index at which an erasure last began or cleared the tables, or 0.
+func ChangedAt(snap *catalog.Snapshot) uint64 {
+	return max(snap.Records(catalog.ErasedKind).Version(), snap.Records(progressKind).Version())
+}
 
 // IsRunning reports whether some table may still hold a listed person.
 func IsRunning(snap *catalog.Snapshot) bool { return Cleared(snap) < Requested(snap) }

@@ -13,6 +13,8 @@ const MaxSubjects = 10_000
 type Subject struct {
 	Identifier string `json:"identifier"`
 	Source     string `json:"source,omitempty"` // required if any table has its subject PER SOURCE
+	// Twins confirms that the identifier means the same person in the sources that differ only in case or blanks.
+	Twins bool `json:"twins,omitempty"`
 }
 
 // State is how far an erasure has come.

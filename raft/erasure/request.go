@@ -8,6 +8,7 @@ import (
 
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/sources"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/subject"
@@ -28,7 +29,8 @@ type Request struct {
 	List   *List
 	Labels []string // of the HASH masks whose pseudonyms the list has
 
-	UnknownSources int // subjects whose source may be misspelt
+	UnknownSources int      // subjects whose source may be misspelt
+	SparedTwins    []string // twins of the subjects' sources that the request does not cover
 }
 
 // NewRequest hashes the subjects in each form in which a table may hold them. Its errors quote none.
@@ -45,15 +47,16 @@ func NewRequest(snap *catalog.Snapshot, policy *access.Policy, subjects []Subjec
 	hasher := newList(keyOf(snap), nil)
 	hasher.probes = InPlace(snap)
 	var entries []Entry
-	for i, s := range subjects {
-		source := strings.TrimSpace(s.Source)
+	for _, s := range r.spellOut(sources.TwinsIn(snap), subjects) {
+		source := s.Source
 		add := func(text string, number bool) {
 			if shared {
-				e := Entry{Widened: mixed, Confined: source != "", Number: number, Position: i + 1}
+				e := Entry{Widened: mixed, Confined: source != "", Number: number, Position: s.position}
 				entries = append(entries, hasher.hashed(e, text))
 			}
 			if source != "" {
-				entries = append(entries, hasher.hashed(Entry{Source: source, Number: number, Position: i + 1}, text))
+				e := Entry{Source: source, Number: number, Position: s.position}
+				entries = append(entries, hasher.hashed(e, text))
 			}
 		}
 
@@ -67,12 +70,46 @@ func NewRequest(snap *catalog.Snapshot, policy *access.Policy, subjects []Subjec
 			add(subject.Under(label, secret, text), false)
 			if source != "" {
 				key := subject.Under(label, secret, subject.Key(source, text))
-				entries = append(entries, hasher.hashed(Entry{Keyed: true, Position: i + 1}, key))
+				entries = append(entries, hasher.hashed(Entry{Keyed: true, Position: s.position}, key))
 			}
 		}
 	}
 	r.List = newList(hasher.key, entries)
 	return r, nil
+}
+
+// requested is a subject under one code of its source.
+type requested struct {
+	Subject
+	position int // see Entry.Position
+}
+
+// spellOut repeats each subject for the twins of its source, if that is confirmed. It sets SparedTwins.
+func (r *Request) spellOut(twins *sources.Twins, subjects []Subject) (all []requested) {
+	covered := map[Subject]bool{}
+	for i, s := range subjects {
+		codes := []string{strings.TrimSpace(s.Source)}
+		if s.Twins {
+			for _, twin := range twins.Of(codes[0]) { // deliveries are chosen by the exact code, rows by the trimmed
+				codes = append(codes, twin, strings.TrimSpace(twin))
+			}
+		}
+		slices.Sort(codes)
+		for _, code := range slices.Compact(codes) {
+			person := Subject{Identifier: s.Identifier, Source: code}
+			covered[person] = true
+			all = append(all, requested{person, i + 1})
+		}
+	}
+
+	for _, s := range subjects {
+		for _, twin := range twins.Of(strings.TrimSpace(s.Source)) {
+			if !covered[Subject{Identifier: s.Identifier, Source: twin}] && !slices.Contains(r.SparedTwins, twin) {
+				r.SparedTwins = append(r.SparedTwins, twin)
+			}
+		}
+	}
+	return all
 }
 
 // Spelling is a stored cell that matched an entry without being its text. It exists only in memory and between nodes.

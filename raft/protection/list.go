@@ -13,7 +13,7 @@ import (
 
 // ListUse says what a table does as a list of people.
 type ListUse struct {
-	Hides bool // its entries keep people out of something, so losing one shows them
+	access.ListEffect // over all its uses
 
 	Identifier uint32   // the column of its entries; 0 if that is not known
 	Source     uint32   // the column of their sources, which may be virtual; 0 if they have none
@@ -28,8 +28,25 @@ type Target struct {
 	Identifier uint32
 }
 
-// UseOf reports false for a table that is no list of the platform, of a row policy or of a release.
-func UseOf(snap *catalog.Snapshot, policy *access.Policy, list *schema.Table) (use ListUse, isList bool) {
+// UseOf reports false for a table that is no list of the platform, of a row policy or of a release. If classify is nil,
+// each use in a policy counts as both hiding and admitting.
+func UseOf(
+	snap *catalog.Snapshot, policy *access.Policy, classify access.ListClassifier, list *schema.Table,
+) (use ListUse, isList bool) {
+	return useUnder(snap, policy.RowPolicies(), classify, list)
+}
+
+// UseIn returns what one policy, which need not be stored yet, does with a list. Its Targets have only that policy's
+// table.
+func UseIn(snap *catalog.Snapshot, rule *access.RowPolicy, classify access.ListClassifier, list *schema.Table) ListUse {
+	use, _ := useUnder(snap, []*access.RowPolicy{rule}, classify, list)
+	use.Targets = slices.DeleteFunc(use.Targets, func(t Target) bool { return t.Table.ID != rule.Table.ID })
+	return use
+}
+
+func useUnder(
+	snap *catalog.Snapshot, rules []*access.RowPolicy, classify access.ListClassifier, list *schema.Table,
+) (use ListUse, isList bool) {
 	use.Identifier = list.Subject.Column
 	if list.Subject.PerSource {
 		use.Source = list.Subject.SourceID()
@@ -40,9 +57,9 @@ func UseOf(snap *catalog.Snapshot, policy *access.Policy, list *schema.Table) (u
 		use.addTargets(snap, func(t *schema.Table) bool { return t.Protected && !isPrivateCopy(t) })
 	}
 
-	for _, rule := range policy.RowPolicies() {
+	for _, rule := range rules {
 		if rule.ReadsList(list.ID) {
-			use.addPolicy(snap, rule, list)
+			use.addPolicy(snap, rule, classify, list)
 			isList = true
 		}
 	}
@@ -58,11 +75,18 @@ func UseOf(snap *catalog.Snapshot, policy *access.Policy, list *schema.Table) (u
 	return use, isList
 }
 
-func (u *ListUse) addPolicy(snap *catalog.Snapshot, rule *access.RowPolicy, list *schema.Table) {
+func (u *ListUse) addPolicy(
+	snap *catalog.Snapshot, rule *access.RowPolicy, classify access.ListClassifier, list *schema.Table,
+) {
 	var read []string
 	for _, r := range rule.Lists() {
 		if r.Table.ID == list.ID {
-			u.Hides = u.Hides || rule.HidesBy(r)
+			effect := access.ListEffect{Hides: true, Admits: true}
+			if classify != nil {
+				effect = classify(rule, r)
+			}
+			u.Hides = u.Hides || effect.Hides
+			u.Admits = u.Admits || effect.Admits
 			read = append(read, r.Columns...)
 		}
 	}
@@ -112,6 +136,7 @@ func (u *ListUse) addReleases(snap *catalog.Snapshot, list *schema.Table) (obeye
 		for _, l := range release.Lists {
 			if l.ID == list.ID {
 				u.Hides, obeyed = u.Hides || !l.Only, true
+				u.Admits = u.Admits || l.Only
 			}
 		}
 	}

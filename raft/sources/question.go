@@ -2,6 +2,7 @@ package sources
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"unicode"
 
@@ -69,7 +70,7 @@ func QuestionTwins(snap *catalog.Snapshot, added []Source) (warnings []string) {
 		if _, known := snap.Records(Kind).Get(s.Code); known {
 			continue
 		}
-		if near, ok := listed[Fold(s.Code)]; ok {
+		if near, ok := listed[Fold(s.Code)]; ok && !slices.Contains(s.DistinctFrom, near) {
 			warnings = append(warnings, fmt.Sprintf("%q nearly equals %q; the two count as different hospitals",
 				s.Code, near))
 		}

@@ -36,6 +36,9 @@ type Source struct {
 	Contacts    []string `json:"contacts,omitempty"`     // free text; reminders go to the mail addresses in it
 	FirstPeriod string   `json:"first_period,omitempty"` // nothing is expected before it
 	LastPeriod  string   `json:"last_period,omitempty"`  // nor after it
+
+	// DistinctFrom lists other hospitals whose codes differ from this one only in case or blanks.
+	DistinctFrom []string `json:"distinct_from,omitempty"`
 }
 
 // Check validates all but the periods, which need the calendar.
@@ -46,7 +49,13 @@ func (s *Source) Check() error {
 	if len(s.Contacts) > MaxContacts {
 		return ErrBad("%.80q has %d contacts; %d are allowed", s.Code, len(s.Contacts), MaxContacts)
 	}
-	for _, text := range append([]string{s.Code, s.Name}, s.Contacts...) {
+	for _, other := range s.DistinctFrom {
+		isTwin := other != s.Code && twinKey(other) == twinKey(s.Code)
+		if !isTwin || other != strings.TrimSpace(other) {
+			return ErrBad("distinct_from takes codes that differ from %.80q only in case or inner blanks", s.Code)
+		}
+	}
+	for _, text := range slices.Concat([]string{s.Code, s.Name}, s.Contacts, s.DistinctFrom) {
 		if len(text) > maxTextBytes || !utf8.ValidString(text) || strings.ContainsFunc(text, unicode.IsControl) {
 			return ErrBad("the code, name and each contact of %.80q must be one line of at most %d bytes",
 				s.Code, maxTextBytes)
@@ -130,7 +139,8 @@ func Put(ctx context.Context, store *access.Store, list ...Source) error {
 	if err := CanEdit(store.Rights(ctx)); err != nil {
 		return err
 	}
-	if err := CheckRoom(store.Catalog().Snapshot(), list); err != nil {
+	snap := store.Catalog().Snapshot()
+	if err := cmp.Or(CheckRoom(snap, list), CheckTwins(snap, store.Rights(ctx), list)); err != nil {
 		return err
 	}
 

@@ -1,10 +1,12 @@
 package schema
 
 import (
+	"encoding/binary"
 	"encoding/hex"
 
-	"github.com/assaydb/assay/storage/errs"
 	"github.com/google/uuid"
+
+	"github.com/assaydb/assay/storage/errs"
 )
 
 // ID is a UUIDv7 that identifies a delivery, segment, query or job. IDs sort by creation time.
@@ -24,6 +26,9 @@ func ParseID(s string) (ID, error) {
 
 // String returns the usual text form.
 func (id ID) String() string { return uuid.UUID(id).String() }
+
+// UnixMicro returns when an ID from NewID was made, rounded down to a millisecond.
+func (id ID) UnixMicro() int64 { return int64(binary.BigEndian.Uint64(id[:])>>16) * 1000 }
 
 // IsZero reports whether id is unset.
 func (id ID) IsZero() bool { return id == ID{} }

@@ -18,6 +18,7 @@ func (t *Table) validateJSONTraits() error {
 		check(t.Key.Withdrawn, new([]string), "withdrawing values"),
 		check(t.Retyped, new(map[uint32]uint32), "retyped columns"),
 		check(t.Revealing, new([]uint32), "revealing columns"),
+		check(t.Patients, new([]uint32), "columns of patients"),
 		check(t.Subject.Hashes, new([]string), "pseudonym labels"),
 		check(t.Held.Options, new(AttachOptions), "attach options"),
 	)

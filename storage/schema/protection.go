@@ -22,6 +22,9 @@ type Protection struct {
 
 	CopyOf        string `json:"copy_of,omitempty"`        // the table with a subject from which it has its rows
 	FromProtected bool   `json:"from_protected,omitempty"` // some of them come from a protected table
+	// Patients lists, as JSON, the columns of an untraced copy that together name everybody whom a row is about. It is
+	// empty if there are no such columns, and always below format level 5.
+	Patients string `json:"patients,omitempty"`
 
 	OptOutList bool `json:"opt_out_list,omitempty"` // it is the platform's list
 }
@@ -63,6 +66,33 @@ func (t *Table) ObeysOptOuts() bool { return (t.Protected || t.FromProtected) &&
 // IsAboutPeople reports whether the table has a subject, or was made from one that has.
 func (t *Table) IsAboutPeople() bool {
 	return t.HasSubject() || t.Untraced || t.HoldsProtected() || t.CopyOf != ""
+}
+
+// PatientColumns returns Patients, or nil if one of the columns has been dropped or retyped.
+func (t *Table) PatientColumns() (ids []uint32) {
+	if t.Patients == "" {
+		return nil
+	}
+	decodeTrait(t.Patients, &ids)
+	if !t.HasSubject() || slices.ContainsFunc(ids, func(id uint32) bool { return t.ColumnByID(id) < 0 }) {
+		return nil
+	}
+	return ids
+}
+
+// SetPatientColumns sets Patients.
+func (p *Protection) SetPatientColumns(ids []uint32) {
+	p.Patients = ""
+	if len(ids) > 0 {
+		text, _ := json.Marshal(slices.Compact(slices.Sorted(slices.Values(ids)))) // cannot fail for numbers
+		p.Patients = string(text)
+	}
+}
+
+// HasUnnamedPatients reports whether the table has rows of protected patients whom no known column names. It cannot
+// leave out one of them.
+func (t *Table) HasUnnamedPatients() bool {
+	return t.Untraced && t.FromProtected && !t.Release && t.PatientColumns() == nil
 }
 
 // FirstIDs returns Retyped.

@@ -22,7 +22,11 @@ func (h *hospital) label() string        { return h.Code }
 func (*hospital) file() (string, string) { return "", "hospitals" }
 
 func (h *hospital) put(ctx context.Context, c *cluster, _ definition) error {
-	return c.put(ctx, route("sources", h.Code), h.Source)
+	entry := h.Source
+	if entry.DistinctFrom == nil { // without the member, the server would keep what it has
+		entry.DistinctFrom = []string{}
+	}
+	return c.put(ctx, route("sources", h.Code), entry)
 }
 
 func (h *hospital) drop(ctx context.Context, c *cluster) error {

@@ -1,0 +1,223 @@
+package renumber
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/zeebo/xxh3"
+
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/loss"
+	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/subject"
+)
+
+// Patient is a canonical identifier with the source of its row. The identifier is empty if the row names nobody.
+type Patient struct{ Source, Identifier string }
+
+// Finder follows some patients through one table.
+type Finder struct {
+	// Read is stored.Rows.Read.
+	Read   func(context.Context, *schema.Table, []uint32, []schema.Segment, func(*batch.Batch)) error
+	Snap   *catalog.Snapshot
+	Table  *schema.Table // it must have a subject
+	Wanted func(Patient) bool
+}
+
+// Cell returns the canonical text of an identifier or a source, which is valid until the vector changes.
+func Cell(v *batch.Vector, row int) []byte {
+	switch {
+	case v.IsNull(row):
+		return nil
+	case v.Type.Class() == schema.ClassBytes:
+		return subject.Canonical(v.Bytes(row))
+	}
+	return subject.PlainNumber(v.Value(row).AppendText(nil))
+}
+
+// PatientColumns returns the IDs of the columns that PatientAt reads: the subject, its companion for text, the column
+// of sources and _source. An ID is repeated in place of a column that the table lacks.
+func PatientColumns(t *schema.Table) []uint32 {
+	text := t.Subject.Column
+	if at := t.Companion(t.ColumnByID(text), schema.TextRole); at >= 0 {
+		text = t.Columns[at].ID
+	}
+	return []uint32{t.Subject.Column, text, t.Subject.SourceID(), schema.VirtualSourceID}
+}
+
+// PatientAt returns the patient of a row, given the vectors of PatientColumns.
+func PatientAt(columns []*batch.Vector, row int) Patient {
+	either := func(first, second *batch.Vector) string {
+		if first.IsNull(row) {
+			return string(Cell(second, row))
+		}
+		return string(Cell(first, row))
+	}
+	return Patient{Identifier: either(columns[0], columns[1]), Source: either(columns[2], columns[3])}
+}
+
+// row is what a Finder knows of a stored row.
+type row struct {
+	Patient
+	delivery *catalog.Delivery // nil in Locate
+	shelf    schema.Shelf
+	position int64
+	key      string // the cells of the table's key other than the subject
+
+	// These are set if the whole row was read.
+	cells   []uint64 // a hash for each column; 0 for the columns of the patient
+	content uint64   // of all cells
+	blank   bool     // only the key and the patient have values
+}
+
+// definitionOf returns the table as it was while a delivery was live, since a retype leaves retired rows as they are.
+func (f *Finder) definitionOf(d *catalog.Delivery) *schema.Table {
+	if d.Removed == 0 {
+		return f.Table
+	}
+	if past, err := f.Snap.At(max(d.Removed-1, f.Snap.Horizon())); err == nil {
+		if then, ok := past.TableByID(f.Table.ID); ok && then.WithSubjectOf(f.Table).HasSubject() {
+			return then.WithSubjectOf(f.Table)
+		}
+	}
+	return f.Table
+}
+
+// keyIn returns the columns that today's key has in a definition, except the subject. It is nil if one is missing.
+func (f *Finder) keyIn(t *schema.Table) (key []schema.Column) {
+	for _, ordinal := range f.Table.KeyOrdinals() {
+		c := f.Table.Columns[ordinal]
+		at := t.ColumnByID(c.ID)
+		if at < 0 {
+			at = t.Column(c.Name)
+		}
+		if at < 0 {
+			return nil
+		}
+		if c.ID != f.Table.Subject.Column {
+			c.ID = t.Columns[at].ID
+			key = append(key, c)
+		}
+	}
+	return key
+}
+
+func (f *Finder) keyHasSubject() bool {
+	return slices.Contains(f.Table.Key.ColumnIDs(), f.Table.Subject.Column)
+}
+
+// eachRow visits the rows of some segments under a definition. It skips a segment that is lost for good, which nobody
+// else can read either.
+func (f *Finder) eachRow(
+	ctx context.Context, t *schema.Table, segments []schema.Segment, whole bool, visit func(row),
+) error {
+	patient, key := PatientColumns(t), f.keyIn(t)
+	ids := append(slices.Clone(patient), schema.RowPositionID)
+	inKey := map[uint32]bool{}
+	for _, c := range key {
+		inKey[c.ID] = true
+	}
+	for _, c := range t.Columns {
+		if whole || inKey[c.ID] {
+			ids = append(ids, c.ID)
+		}
+	}
+	slices.Sort(ids)
+	ids = slices.Compact(ids)
+
+	for _, seg := range segments {
+		err := f.Read(ctx, t, ids, []schema.Segment{seg}, func(b *batch.Batch) {
+			byID := map[uint32]*batch.Vector{}
+			for i, id := range ids {
+				byID[id] = b.Cols[i].Flatten()
+			}
+			var who []*batch.Vector
+			for _, id := range patient {
+				who = append(who, byID[id])
+			}
+
+			for i := range b.Len {
+				r := row{Patient: PatientAt(who, i), shelf: seg.Shelf(), key: keyAt(key, byID, i)}
+				r.position = byID[schema.RowPositionID].Int64(i)
+				if whole {
+					r.hashCells(t, patient, inKey, byID, i)
+				}
+				visit(r)
+			}
+		})
+		if err != nil && !loss.Confirmed(err) {
+			return fmt.Errorf("follow the patients of segment %s: %w", seg.ID, err)
+		}
+	}
+	return nil
+}
+
+// keySeparator stands between the cells of a key.
+const keySeparator = "\x00"
+
+// keyAt spells a key as text, which outlasts a retype. Like package supersede, it ignores padding.
+func keyAt(key []schema.Column, byID map[uint32]*batch.Vector, i int) string {
+	cells := make([]string, len(key))
+	for at, c := range key {
+		if byID[c.ID].IsNull(i) {
+			return ""
+		}
+		cells[at] = strings.Trim(string(byID[c.ID].Value(i).AppendText(nil)), " ")
+		if strings.HasSuffix(c.Collation, "_ci") {
+			cells[at] = strings.ToLower(cells[at])
+		}
+	}
+	return strings.Join(cells, keySeparator)
+}
+
+func (r *row) hashCells(
+	t *schema.Table, patient []uint32, inKey map[uint32]bool, byID map[uint32]*batch.Vector, i int,
+) {
+	r.cells = make([]uint64, len(t.Columns))
+	r.blank = true
+	var text []byte
+	for at, c := range t.Columns {
+		if v := byID[c.ID]; !v.IsNull(i) && !slices.Contains(patient, c.ID) {
+			text = v.Value(i).AppendText(text[:0])
+			r.cells[at] = xxh3.HashSeed(text, uint64(c.ID))
+			r.content += r.cells[at] // a sum stays the same when an empty column is added
+			r.blank = r.blank && inKey[c.ID]
+		}
+	}
+}
+
+// eachRowOf visits the rows of some deliveries, on all shelves.
+func (f *Finder) eachRowOf(ctx context.Context, deliveries []*catalog.Delivery, whole bool, visit func(row)) error {
+	for _, d := range deliveries {
+		err := f.eachRow(ctx, f.definitionOf(d), f.Snap.RowsOf(d.ID), whole, func(r row) {
+			r.delivery = d
+			visit(r)
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// currentOnlyIn returns the segments with rows that count, unless other segments have the same stored rows.
+func currentOnlyIn(segments, others []schema.Segment) []schema.Segment {
+	identity := func(s schema.Segment) (id [2]schema.ID) {
+		for _, p := range s.Parts {
+			if p.Live {
+				id = [2]schema.ID{s.ID, p.StoredID()}
+			}
+		}
+		return id
+	}
+	shared := map[[2]schema.ID]bool{}
+	for _, s := range others {
+		shared[identity(s)] = true
+	}
+	return slices.DeleteFunc(slices.Clone(segments), func(s schema.Segment) bool {
+		return s.IsShelved() || shared[identity(s)]
+	})
+}

@@ -1,0 +1,128 @@
+package rewrite
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/assaydb/assay/ingest/receipt"
+	"github.com/assaydb/assay/ingest/renumber"
+	"github.com/assaydb/assay/ingest/roster"
+	"github.com/assaydb/assay/ingest/txn"
+	"github.com/assaydb/assay/ingest/write"
+	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/protection"
+	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/expr"
+	"github.com/assaydb/assay/storage/plural"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// An opt-out is carried over just before the commit that renumbers its rows. If that commit fails, the new entry stays
+// and hides too much. The other order could show the patient.
+
+// carryThroughUpdate carries opt-outs over to the numbers that a statement assigns.
+func (rw *Rewriter) carryThroughUpdate(ctx context.Context, a *Alteration) error {
+	if a.Renumbering == nil {
+		return nil
+	}
+	carries, err := rw.writer.Lists(rw.writer.Snapshot()).Carries(ctx, a.Table)
+	if err != nil || len(carries) == 0 {
+		return err
+	}
+
+	columns := renumber.PatientColumns(a.Table)
+	err = a.Renumbering(columns, func(b *batch.Batch) {
+		for row := range b.Len {
+			m := renumber.Move{From: renumber.PatientAt(b.Cols, row)}
+			if after := b.Cols[len(columns):]; len(after) > 0 {
+				m.To = renumber.PatientAt(after, row)
+			}
+			for _, c := range carries {
+				c.Add(m)
+			}
+		}
+	})
+	if err != nil {
+		return err
+	}
+	return rw.carry(ctx, carries, protection.DeclaresMixUp(ctx))
+}
+
+// CarryOptOuts is txn.Config.BeforeExchange. It carries opt-outs over to the numbers that results get when a delivery
+// is approved or reverted.
+func (rw *Rewriter) CarryOptOuts(ctx context.Context, t *schema.Table, cmd catalog.Command) error {
+	before := rw.writer.Snapshot()
+	carries, err := rw.writer.Lists(before).Carries(ctx, t)
+	if err != nil || len(carries) == 0 {
+		return err
+	}
+	after, _, err := before.Preview(cmd)
+	if err != nil {
+		return err
+	}
+
+	for _, c := range carries {
+		if err := c.Finder.Moves(ctx, after, c.Add); err != nil {
+			return err
+		}
+	}
+	mayDecide := rw.writer.Caller(ctx).Holds(access.Approve, t)
+	return rw.carry(ctx, carries, protection.DeclaresMixUp(ctx) && mayDecide)
+}
+
+// carry adds no entry unless every list can follow.
+func (rw *Rewriter) carry(ctx context.Context, carries []*roster.Carry, mixUp bool) (err error) {
+	entries := make([]*batch.Batch, len(carries))
+	for i, c := range carries {
+		if entries[i], err = c.Plan(ctx, mixUp); err != nil {
+			return err
+		}
+	}
+
+	for i, c := range carries {
+		if entries[i] == nil {
+			continue
+		}
+		if err := rw.appendEntries(ctx, c.List, entries[i]); err != nil {
+			return fmt.Errorf("carry opt-outs over in %q: %w", c.List.Name, err)
+		}
+		if rw.writer.Caller(ctx).Holds(access.Select, c.List) {
+			text := fmt.Sprintf("%s carried over to the patient's other number in %s; add the new entries to any file "+
+				"from which you load that list", plural.Count(entries[i].Len, "opt-out"), c.List.Name)
+			expr.WarningsOf(ctx).Add(expr.Warning{Code: "opt-out-carried", Message: text})
+		}
+	}
+	return nil
+}
+
+// appendEntries needs no right on the list, since it only keeps hidden what was hidden.
+func (rw *Rewriter) appendEntries(ctx context.Context, list *schema.Table, entries *batch.Batch) error {
+	started := time.Now()
+	durability, err := rw.writer.Durability(write.AckDefault)
+	if err != nil {
+		return err
+	}
+	rows := func(context.Context) (*batch.Batch, error) {
+		next := entries
+		entries = nil
+		return next, nil
+	}
+
+	spec := write.Spec{Table: list, ID: schema.NewID(), Period: roster.CarriedPeriod, Durability: durability}
+	d, err := rw.writer.WriteDelivery(ctx, spec, rows, func(r *receipt.Receipt, _ *write.Draft) error {
+		r.SHA256 = new(Statement).identity()
+		r.Statement = receipt.NewNote("carried over from another number", rw.writer.Caller(ctx).Principal().Name)
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+
+	cmd := commandFor(d)
+	cmd.Expect = list.Version
+	cmd.Delivery.Append = true
+	_, err = rw.commitDelivery(ctx, d, durability, txn.Delivery{Command: cmd, Started: started})
+	return err
+}

@@ -1,0 +1,145 @@
+package erase
+
+import (
+	"context"
+	"slices"
+
+	"github.com/assaydb/assay/ingest/exclude"
+	"github.com/assaydb/assay/ingest/renumber"
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/erasure"
+	"github.com/assaydb/assay/raft/pieces"
+	"github.com/assaydb/assay/storage/errcode"
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// A result may have versions under another patient number. Only the rows with the erased number lead to them, so they
+// go first, and all in one command: after a crash, the next leader finds either all of them or none.
+
+// earlierSearch asks for those versions in the deliveries of one source.
+type earlierSearch struct {
+	List   *erasure.List `json:"list"`
+	Table  uint32        `json:"table"`
+	Source string        `json:"source"`
+}
+
+type earlierFound struct {
+	Positions map[schema.ID][]int64 `json:"positions,omitempty"` // by segment
+	Unpaired  int64                 `json:"unpaired,omitempty"`
+}
+
+// lookForEarlier searches the sources in which somebody was found. It adds to tainted what must be purged instead of
+// patched.
+func (s *survey) lookForEarlier(
+	ctx context.Context, snap *catalog.Snapshot, f *findings, tainted map[schema.ID]bool,
+) error {
+	near := map[string]schema.ID{}
+	for id := range f.hits {
+		if d, ok := snap.Delivery(id); ok {
+			near[d.Source] = id
+		}
+	}
+	if len(near) == 0 {
+		return nil
+	}
+
+	var all []pieces.Piece[earlierSearch]
+	finder := renumber.Finder{Snap: snap, Table: f.table}
+	for source := range finder.Histories(func(source string) bool { return !near[source].IsZero() }) {
+		input := earlierSearch{List: s.list, Table: f.table.ID, Source: source}
+		all = append(all, pieces.Piece[earlierSearch]{Input: input, Fresh: true, Near: near[source]})
+	}
+	if len(all) == 0 {
+		return nil
+	}
+	answers, err := s.eraser.searchEarlier.Map(ctx, "searching earlier numbers", all)
+	if err != nil {
+		return err
+	}
+
+	f.earlierRows = map[schema.ID][]int64{}
+	for _, found := range answers {
+		f.unpaired += found.Unpaired
+		for id, positions := range found.Positions {
+			f.earlierRows[id] = append(f.earlierRows[id], positions...)
+		}
+	}
+	known := 0
+	for seg := range storedSegments(snap, f.table.ID) {
+		if f.earlierRows[seg.ID] == nil {
+			continue
+		}
+		known++
+		switch {
+		case s.damaged[seg.ID] != nil:
+			f.unreadable = errUnreadable(f.table, seg)
+		case erasure.InPlace(snap):
+			f.earlier = append(f.earlier, *seg)
+		default:
+			for _, p := range seg.Parts {
+				if d, ok := snap.Delivery(p.Delivery); ok && d.Removed != 0 {
+					tainted[d.ID] = true
+				}
+			}
+		}
+	}
+	if known < len(f.earlierRows) { // the nodes have read a later catalog, in which those rows were copied
+		return errs.New(errs.Conflict, errcode.RowsChanged, "table %q has changed during the search", f.table.Name)
+	}
+	return nil
+}
+
+func (e *Eraser) searchEarlierHere(ctx context.Context, req earlierSearch) (found earlierFound, _ error) {
+	snap := e.cfg.Catalog.Snapshot()
+	t, ok := snap.LastDefinition(req.Table)
+	if !ok || !t.HasSubject() {
+		return found, nil
+	}
+	screen := exclude.New(req.List, t, "")
+	finder := renumber.Finder{
+		Read: e.cfg.Writer.Rows().Read, Snap: snap, Table: t,
+		Wanted: func(p renumber.Patient) bool { return screen.NamesAt(p.Identifier, p.Source) },
+	}
+	history := finder.Histories(func(source string) bool { return source == req.Source })[req.Source]
+	if history == nil {
+		return found, nil
+	}
+	earlier, err := finder.Earlier(ctx, history)
+	if err != nil {
+		return found, err
+	}
+
+	found = earlierFound{Positions: map[schema.ID][]int64{}, Unpaired: earlier.Unpaired}
+	if len(earlier.Numbers) == 0 {
+		return found, nil
+	}
+	for seg := range storedSegments(snap, t.ID) {
+		positions, err := finder.Locate(ctx, earlier, *seg)
+		if err != nil {
+			return found, err
+		}
+		if len(positions) > 0 {
+			found.Positions[seg.ID] = positions
+		}
+	}
+	return found, nil
+}
+
+// copiesOf names the tables that may have rows of some others. Materialized views are refreshed instead.
+func copiesOf(snap *catalog.Snapshot, originals []uint32) (names []string) {
+	for _, t := range snap.Tables() {
+		isCopyOf := func(id uint32) bool {
+			original, ok := snap.LastDefinition(id)
+			if !ok || id == t.ID {
+				return false
+			}
+			// CopyOf names only the first table of a join, and does not follow a rename.
+			return t.CopyOf == original.Name || t.FromProtected && original.Protected
+		}
+		if t.HasSubject() && !catalog.IsComputed(t) && slices.ContainsFunc(originals, isCopyOf) {
+			names = append(names, t.Name)
+		}
+	}
+	return names
+}

@@ -1,0 +1,59 @@
+package sources
+
+import (
+	"maps"
+	"slices"
+	"sync"
+
+	"github.com/assaydb/assay/raft/catalog"
+)
+
+// Index follows the codes that are listed or have ever delivered, so that a query or a load need not decode every
+// delivery. The zero value is ready for concurrent use.
+type Index struct {
+	mu          sync.Mutex
+	epoch       uint64
+	index       uint64 // up to which delivered is complete
+	listVersion uint64
+	delivered   map[string]bool
+	twins       *Twins
+}
+
+// TwinsIn is Index.Twins for callers that seldom ask.
+func TwinsIn(snap *catalog.Snapshot) *Twins { return new(Index).Twins(snap) }
+
+// Twins returns the codes as of snap or a later snapshot. It returns the same pointer until they change. snap must be
+// committed, and no preview.
+func (x *Index) Twins(snap *catalog.Snapshot) *Twins {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	if x.twins == nil || x.epoch != snap.Epoch() {
+		x.epoch, x.index = snap.Epoch(), 0
+		x.delivered, x.twins = map[string]bool{}, nil
+	} else if snap.Index() <= x.index {
+		return x.twins
+	}
+
+	known := len(x.delivered)
+	for _, t := range append(snap.Tables(), snap.DroppedTables()...) {
+		for _, code := range heldSources(snap, t) {
+			x.delivered[code] = true
+		}
+		if x.index == 0 || snap.TableChanged(t.ID) > x.index {
+			for slot := range snap.SlotsChanged(t.ID, x.index) {
+				x.delivered[slot.Source] = true
+			}
+		}
+	}
+	x.index = snap.Index()
+
+	if x.twins == nil || len(x.delivered) > known || x.listVersion != Version(snap) {
+		var listed []Source
+		for s := range All(snap) { // a damaged entry declares nothing, so wishes cover its twins
+			listed = append(listed, s)
+		}
+		x.twins = NewTwins(slices.Collect(maps.Keys(x.delivered)), listed)
+		x.listVersion = Version(snap)
+	}
+	return x.twins
+}

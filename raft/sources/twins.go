@@ -1,0 +1,172 @@
+package sources
+
+import (
+	"maps"
+	"slices"
+	"strings"
+	"unicode"
+
+	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// Twins are codes that differ only in case or blanks, such as H1 and "h 1". They count as one hospital for its
+// patients' wishes, unless an administrator has declared them distinct. A value holds all known codes, and is
+// immutable. The zero value knows none.
+type Twins struct {
+	groups   map[string][]string // the known codes by twinKey, sorted
+	distinct map[[2]string]bool  // in both orders
+}
+
+func twinKey(code string) string {
+	return strings.Map(func(r rune) rune {
+		if unicode.IsSpace(r) || unicode.Is(unicode.Cf, r) { // Cf has the blanks without width
+			return -1
+		}
+		return unicode.ToLower(unicode.ToUpper(r))
+	}, code)
+}
+
+// NewTwins takes the codes that have delivered, and the list of hospitals.
+func NewTwins(delivered []string, listed []Source) *Twins {
+	t := &Twins{groups: map[string][]string{}, distinct: map[[2]string]bool{}}
+	codes := slices.Clone(delivered)
+	for _, s := range listed {
+		codes = append(codes, s.Code)
+		for _, other := range s.DistinctFrom {
+			t.distinct[[2]string{s.Code, other}] = true
+			t.distinct[[2]string{other, s.Code}] = true
+		}
+	}
+
+	slices.Sort(codes)
+	for _, code := range slices.Compact(codes) {
+		if key := twinKey(code); key != "" {
+			t.groups[key] = append(t.groups[key], code)
+		}
+	}
+	return t
+}
+
+// Are reports whether two codes, known or not, are twins.
+func (t *Twins) Are(a, b string) bool {
+	isDistinct := t.distinct[[2]string{strings.TrimSpace(a), strings.TrimSpace(b)}]
+	return a != b && !isDistinct && t.groups != nil && twinKey(a) == twinKey(b)
+}
+
+// Of returns the known twins of a code.
+func (t *Twins) Of(code string) (twins []string) {
+	for _, other := range t.groups[twinKey(code)] {
+		if t.Are(code, other) {
+			twins = append(twins, other)
+		}
+	}
+	return twins
+}
+
+// With returns some codes, followed by their known twins.
+func (t *Twins) With(codes ...string) []string {
+	all := slices.Clone(codes)
+	for _, code := range codes {
+		all = append(all, t.Of(code)...)
+	}
+	return all
+}
+
+// Pairs returns each pair of known twins once, in order.
+func (t *Twins) Pairs() (pairs [][2]string) {
+	for _, group := range t.groups {
+		for i, code := range group {
+			for _, other := range group[i+1:] {
+				if t.Are(code, other) {
+					pairs = append(pairs, [2]string{code, other})
+				}
+			}
+		}
+	}
+	slices.SortFunc(pairs, func(a, b [2]string) int { return slices.Compare(a[:], b[:]) })
+	return pairs
+}
+
+// Representatives maps the codes that have twins to one code of their group. All are without surrounding blanks.
+func (t *Twins) Representatives() map[string]string {
+	chosen := map[string]string{}
+	for _, pair := range t.Pairs() {
+		first := strings.TrimSpace(t.groups[twinKey(pair[0])][0])
+		chosen[strings.TrimSpace(pair[0])] = first
+		chosen[strings.TrimSpace(pair[1])] = first
+	}
+	return chosen
+}
+
+// CheckNew refuses a code that is not in use, if a twin of it is. A code is in use while it is listed or has a live or
+// held delivery, so reverting a mistyped first file frees the right code. The codes in reserved also count as twins in
+// use.
+func (t *Twins) CheckNew(snap *catalog.Snapshot, code string, reserved ...string) error {
+	twins := t.Of(code)
+	for _, other := range reserved {
+		if other != "" && t.Are(code, other) {
+			twins = append(twins, other)
+		}
+	}
+	if len(twins) == 0 || isInUse(snap, code) {
+		return nil
+	}
+
+	for _, known := range twins {
+		if !slices.Contains(reserved, known) && !isInUse(snap, known) {
+			continue
+		}
+		e := errs.New(errs.Conflict, "twin-source", "source %.80q differs only in case or blanks from the known "+
+			"source %.80q", code, known)
+		if strings.TrimSpace(code) == strings.TrimSpace(known) { // their patients would have the same keys
+			return e.WithHint("use %q", known)
+		}
+		return e.WithHint("use %q; if it is another hospital, an administrator can run: assay source add %q "+
+			"--distinct-from %[1]q", known, code)
+	}
+	return nil
+}
+
+func isInUse(snap *catalog.Snapshot, code string) bool {
+	return IsListed(snap, code) || slices.ContainsFunc(snap.Tables(), func(t *schema.Table) bool {
+		_, isLive := snap.SourceVersions(t.ID)[code]
+		return isLive || slices.Contains(heldSources(snap, t), code)
+	})
+}
+
+func heldSources(snap *catalog.Snapshot, t *schema.Table) (codes []string) {
+	for _, h := range snap.HeldOf(t.ID) {
+		if !h.Rejected {
+			codes = append(codes, h.Delivery.Source)
+		}
+	}
+	return codes
+}
+
+// CheckTwins refuses entries that would add a twin to the list, and lets only an administrator change which codes are
+// distinct.
+func CheckTwins(snap *catalog.Snapshot, rights *access.Rights, entries []Source) error {
+	for _, s := range entries {
+		old, _, _ := Get(snap, s.Code) // a damaged entry declares nothing
+		if !slices.Equal(old.DistinctFrom, s.DistinctFrom) {
+			if err := rights.Can(access.Administer); err != nil {
+				return err
+			}
+		}
+	}
+
+	twins := TwinsIn(snap)
+	maps.Copy(twins.distinct, NewTwins(nil, entries).distinct)
+	earlier := map[string][]string{}
+	for _, s := range entries {
+		key := twinKey(s.Code)
+		if err := twins.CheckNew(snap, s.Code, earlier[key]...); err != nil {
+			return err
+		}
+		earlier[key] = append(earlier[key], s.Code)
+	}
+	return nil
+}

@@ -178,7 +178,10 @@ func (h *keyedHistory) reuseAndErase() {
 	eraseAndSettle(h.t, h.urls[0], "Q3")
 	h.erased = append(h.erased, "Q3")
 	first.rows[0].suppress()
-	s.add(oneOf(h.rand, "Q1", "Q2"), 3, false, "")
+	again, _ := s.add(oneOf(h.rand, "Q1", "Q2"), 3, false, "")
+	if again.rows[0].patient == "Q1" { // the erased result under its earlier number, whose cells are no longer known
+		again.rows[0].suppress()
+	}
 	s.revertAll()
 }
 

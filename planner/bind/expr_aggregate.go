@@ -109,7 +109,7 @@ func (b *aggregateBinder) aggregateSpec(
 
 	spec, err = aggregate.Resolve(def.Name, logical.ExprTypes(values), distinct, params, order)
 	if err != nil {
-		return spec, nil, b.report.Locate(distinctHint(err, def), call.Pos)
+		return spec, nil, b.report.Locate(nameAsWritten(distinctHint(err, def), call, def), call.Pos)
 	}
 
 	for i, v := range values {
@@ -336,4 +336,17 @@ func (b *aggregateBinder) bindGrouping(c clause, e *sqlparse.Call) (expr.Expr, e
 	out := c.aggs.addGrouping(args, e.Pos)
 	b.names.positions[out] = e.Pos
 	return out, nil
+}
+
+// nameAsWritten makes an error about an aggregate name the alias that the statement has used.
+func nameAsWritten(err error, call *sqlparse.Call, def aggregate.Definition) error {
+	if e := errs.As(err); e != nil && slices.Contains(def.Aliases, call.Name) {
+		if rest, named := strings.CutPrefix(e.Detail, strings.ToUpper(def.Name)+" "); named {
+			if strings.HasPrefix(def.Name, "percentile") {
+				rest = strings.Replace(rest, "argument, not", "argument before its fraction, not", 1)
+			}
+			e.Detail = strings.ToUpper(call.Name) + " " + rest
+		}
+	}
+	return err
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/assaydb/assay/ingest/advise"
 	"github.com/assaydb/assay/ingest/check"
 	"github.com/assaydb/assay/ingest/infer"
+	"github.com/assaydb/assay/ingest/meaning"
 	"github.com/assaydb/assay/ingest/stored"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
@@ -20,7 +21,7 @@ import (
 
 // withCommand adds the command that would load the file to an error, for both curl and the command line. If that
 // command leaves records out, the way to keep them comes first.
-func (c *conversion) withCommand(e *errs.Error, fixes map[string]string) error {
+func (c *conversion) withCommand(e *errs.Error, fixes map[string]string) *errs.Error {
 	req, records := c.ld.req, c.reader.Counts.Lines()
 	if !c.complete {
 		return e.WithHint(
@@ -34,14 +35,17 @@ func (c *conversion) withCommand(e *errs.Error, fixes map[string]string) error {
 	}
 
 	c.diagnosis.PointProven = c.target.ProvesPoint() || c.ld.memory.Declared["decimal"] == "." && c.totals.Rows > 0
+	c.diagnosis.Codes = c.totals.Profile.Values()
+	c.diagnosis.HasTests = meaning.OfTable(c.ld.snapshot(), c.target.Table).Heading(meaning.Test) != ""
 	remedy := c.diagnosis.Remedy(records)
 	if c.target.Version == 0 {
 		c.ld.alterTemplate(&remedy)
 	}
-	params := map[string]string{}
-	for _, more := range []map[string]string{req.params, fixes, remedy.Options} {
-		maps.Copy(params, more)
+	params := req.paramsWith(fixes)
+	if len(remedy.Readings) > 0 && c.measured.Value != 0 {
+		return askForNotation(e, params, remedy.Readings, fixes != nil)
 	}
+	maps.Copy(params, remedy.Options)
 
 	var first string // what to do before the command
 	remaining := c.rejects.Lines - remedy.Recovered
@@ -73,8 +77,38 @@ func (c *conversion) withCommand(e *errs.Error, fixes map[string]string) error {
 		notes = append(notes, fmt.Sprintf("up to %s will be stored as rejected, to be corrected with amends=",
 			plural.Count(remaining, "line")))
 	}
-	e.Detail += formatNotes(notes) + "\nproposed URL parameters: " + advise.Query(params) + "\n"
+	if len(remedy.Readings) > 0 {
+		first = "check the option that is marked as a guess; if it is right, " + first
+	}
+	e.Detail += formatNotes(notes) + formatParams(params)
 	return e.WithHint("%sthis command loads the file: %s", first, advise.Command(req.FileName, req.Table, params))
+}
+
+// askForNotation leaves the choice between notations to the sender, since the wrong one would change results. A refusal
+// with a mapping keeps its proposal, and the question follows once that is accepted.
+func askForNotation(e *errs.Error, params map[string]string, choices []advise.Reading, hasMapping bool) *errs.Error {
+	var readings []infer.Reading
+	for _, r := range choices {
+		readings = append(readings, infer.Reading{Option: r.Option, Value: r.Value, Effect: r.Effect})
+	}
+	question := infer.Ask(fmt.Sprintf("column %q can be read in several ways", choices[0].Column), readings...)
+	if !hasMapping {
+		return question
+	}
+	e.Detail += formatParams(params)
+	return e.WithHint("beside columns=%s, %s", params["columns"], question.Hint)
+}
+
+// paramsWith returns the request's parameters, overridden by others.
+func (r *Request) paramsWith(others map[string]string) map[string]string {
+	params := map[string]string{}
+	maps.Copy(params, r.params)
+	maps.Copy(params, others)
+	return params
+}
+
+func formatParams(params map[string]string) string {
+	return "\nproposed URL parameters: " + advise.Query(params) + "\n"
 }
 
 func formatNotes(notes []string) string {

@@ -52,6 +52,8 @@ type conversion struct {
 	totals    *sink.Totals   // of intake
 	measured  drift.Columns
 	sample    check.Sample
+	roles     *check.Roles      // may be nil
+	months    *slots.Months     // nil unless the sender may have forgotten the period
 	repeats   *supersede.Sample // may be nil
 	tests     *drift.Summary    // set by judge
 	complete  bool              // the whole file was read
@@ -147,6 +149,10 @@ func (ld *load) newConversion(file *dialect.File, target *infer.Target) (*conver
 	c.totals.Dates = slots.NewDateCheck(ld.req.Period, target.Table, plan.Fields, plan.Rules.Zone)
 	c.measured = drift.ColumnsOf(ld.snapshot(), target.Table)
 	c.totals.Tests = drift.NewProfile(target.Table, c.measured)
+	c.roles = check.NewRoles(ld.snapshot(), target.Table, file, plan.Fields)
+	if ld.lacksPeriod(target.Table) {
+		c.months = slots.NewMonths(target.Table, plan.Fields, plan.Rules.Zone)
+	}
 	if c.intake.Screen != nil {
 		c.lines = c.intake.Screen.Lines(c.editor())
 	}
@@ -280,8 +286,10 @@ func (c *conversion) nextBatch(ctx context.Context) (*batch.Batch, error) {
 		}
 		c.repeats.Add(chunk.Result.Batch, c.totals.Dates.CellsOutside() > outside)
 		c.list.Add(chunk.Result.Batch)
+		c.roles.Add(&chunk.Chunk, chunk.Result)
+		c.months.Add(chunk.Result.Batch)
 		if c.target.Version != 0 || c.ld.req.Source != "" { // otherwise nothing is ever compared with it
-			c.sample.Add(c.target.Table, chunk.Result.Batch)
+			c.sample.Add(chunk.Result.Batch)
 		}
 		if c.corrections != nil {
 			c.corrections.Observe(chunk.AsSent())

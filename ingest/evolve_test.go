@@ -167,7 +167,7 @@ func TestMapping(t *testing.T) {
 	}
 
 	for _, bad := range []string{
-		`{"columns":{"a":"x","b":"X"}}`, `{"options":{"force":"1"}}`, `{"options":{"delimiter":"xx"}}`, `{"colums":{}}`,
+		`{"options":{"force":"1"}}`, `{"options":{"delimiter":"xx"}}`, `{"colums":{}}`,
 		`{"columns":{"a":""}}`,
 	} {
 		if _, err := ingest.ParseMapping([]byte(bad)); err == nil {

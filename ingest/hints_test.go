@@ -158,7 +158,7 @@ var hintCases = map[string]hintCase{
 	"header is data": {
 		file: "a,2023,2024\nb,1,2\nc,3,4\n", says: "header=0", set: "header=0", rows: "a,2023,2024|b,1,2|c,3,4",
 	},
-	"data is header": {file: "x,7\na,1\nb,2\n", says: "header=1", set: "header=1", rows: hintRows},
+	"data is header": {file: "x,7\na,1\nb,2\n", says: "header=1", drop: true, set: "header=1", rows: hintRows},
 	"units": {
 		columns: "v VARCHAR", file: "k,v\n---,---\na,1\nb,2\n", says: "header_rows=1", set: "header_rows=1",
 		rows: "---,---|" + hintRows,
@@ -284,6 +284,17 @@ var hintCases = map[string]hintCase{
 	"numbers in a text column": {
 		earlier: []string{"k,v\na,clotted\n", "source=B&header=1"}, file: "k,v\nb,9.5\nc,10\n",
 		says: "by alphabet", rows: "a,NULL,clotted|b,9.5,NULL|c,10.0,NULL",
+	},
+	"neither true nor false": {
+		earlier: []string{"k,v\na,TRUE\n", "source=B"}, file: "k,v\nb,UNK\nc,FALSE\n", says: "v VARCHAR",
+		rows: "a,true|b,UNK|c,FALSE",
+	},
+	"lakhs": {
+		file: "k;v\na;3,20,000\nb;1,10,00,000\nc;85,000\n", says: "thousands=", set: "thousands=,",
+		rows: "a,320000|b,11000000|c,85000",
+	},
+	"times of HL7": {
+		columns: "v TIMESTAMP", file: "k,v\na,20240201080500+0100\n", says: "date_formats=", rows: "a,2024-02-01T07:05:00Z",
 	},
 	"codes": {
 		earlier: []string{hintFile, "source=B"}, file: "k,v\nc,007\n", says: "v VARCHAR", rows: hintRows + "|c,007",

@@ -1,11 +1,13 @@
 package ingest
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
 
 	"github.com/assaydb/assay/ingest/check"
+	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/ingest/source"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
@@ -16,7 +18,8 @@ func (c *conversion) fileToCheck(snap *catalog.Snapshot) *check.File {
 	ld, req, table := c.ld, c.ld.req, c.target.Table
 	f := &check.File{
 		Table: table, Period: req.Period, SHA256: ld.sha, Zone: c.config.Plan.Rules.Zone,
-		Totals: c.totals, Sample: &c.sample, Tests: c.tests,
+		Totals: c.totals, Sample: &c.sample, Tests: c.tests, Roles: c.roles,
+		Record: ld.memory.Record, Approvals: &check.Approvals{Given: ld.memory.Record.Usual},
 		Replaces: req.replaces(), Corrects: !req.Amends.IsZero(), Rolling: req.isRolling(),
 		MayApprove: ld.sender.CanSource(access.Approve, table, req.Source) == nil,
 		Snapshot:   snap, Receipts: ld.writer.Receipts(), Logger: ld.loader.cfg.Logger,
@@ -27,6 +30,10 @@ func (c *conversion) fileToCheck(snap *catalog.Snapshot) *check.File {
 	}
 	if req.part != nil {
 		f.Rehearsed = req.part.after
+	}
+	if f.Rolling { // its months are approved together, and only the record of the last one is read
+		req.part.survey.approvals = cmp.Or(req.part.survey.approvals, f.Approvals)
+		f.Approvals = req.part.survey.approvals
 	}
 	return f
 }
@@ -55,17 +62,37 @@ func (c *conversion) judge(ctx context.Context, r *Receipt) (hold string, _ erro
 	}
 
 	file.WarnOfLosses(ctx, checks, c.replacedDeliveries(snap), r)
-	c.proposeKey(ctx, snap, r)
+	file.WarnOfRoles(r)
+	c.warnOfRepeats(ctx, snap, r)
 	reusedKeys := c.describeResults(r)
+	c.warnOfSharedKeys(file, r)
 
 	reasons := c.reasonsToHold(checks, r)
 	if reusedKeys != "" && !slices.Contains(reasons, reusedKeys) {
 		reasons = slices.Insert(reasons, 0, reusedKeys)
 	}
-	if len(reasons) == 0 && file.Rolling {
-		return part.heldFor, nil
+	hold = source.Truncate(strings.Join(reasons, "; "), catalog.MaxReasonBytes)
+	if hold == "" && file.Rolling {
+		hold = part.heldFor
 	}
-	return source.Truncate(strings.Join(reasons, "; "), catalog.MaxReasonBytes), nil
+	if hold != "" && r.Record != nil {
+		c.recordApprovals(r.Record, file.Approvals, checks)
+	}
+	return hold, nil
+}
+
+// recordApprovals adds to the record of a held file what its approval will confirm.
+func (c *conversion) recordApprovals(record *receipt.StoredRecord, approvals *check.Approvals, checks check.Checks) {
+	if !checks.HoldWarnings { // the steward is not asked about them
+		return
+	}
+	usual := slices.Concat(approvals.Asked, record.Usual)
+	record.Usual = usual[:min(len(usual), maxUsual)]
+	t := c.target
+	for _, u := range t.Unconfirmed {
+		i := t.Table.Column(u.Column)
+		record.Notation[u.Column] = receipt.NotationFrom(t.Forms[i], t.Table.Columns[i].Type, receipt.BasisDeclared)
+	}
 }
 
 func (c *conversion) reasonsToHold(checks check.Checks, r *Receipt) []string {

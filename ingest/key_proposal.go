@@ -5,29 +5,49 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/assaydb/assay/ingest/check"
 	"github.com/assaydb/assay/ingest/infer"
 	"github.com/assaydb/assay/ingest/naming"
 	"github.com/assaydb/assay/ingest/supersede"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/measure"
 	"github.com/assaydb/assay/storage/plural"
 )
 
 // maxRepeatDeliveries is how many of its source's latest deliveries a file is searched in.
 const maxRepeatDeliveries = 13
 
-// sampleForRepeats returns nil unless the file could repeat results of its source, and the table has no key.
+// sampleForRepeats returns nil unless the file could repeat results of its source without a key noticing it.
 func (ld *load) sampleForRepeats(target *infer.Target) *supersede.Sample {
 	t := target.Table
 	_, offline := ld.loader.cfg.Store.(noStore)
-	if t.HasKey() || t.Reference || target.Version == 0 || !ld.req.named() || !ld.req.Amends.IsZero() || offline {
+	if t.HasKey() && ld.columnsOfResult(target) == nil {
+		return nil
+	}
+	if t.Reference || target.Version == 0 || !ld.req.named() || !ld.req.Amends.IsZero() || offline {
 		return nil
 	}
 	return supersede.NewSample(t, target.Fields, ld.req.Period)
 }
 
-// proposeKey warns of a file that evidently repeats earlier results.
-func (c *conversion) proposeKey(ctx context.Context, snap *catalog.Snapshot, r *Receipt) {
+// columnsOfResult returns the ordinals of the patient, time, test and value, by which a result is recognized under
+// another number. It returns nil if the table or the file lacks one.
+func (ld *load) columnsOfResult(target *infer.Target) []int {
+	t := target.Table
+	m, _ := measure.Of(ld.snapshot(), t)
+	columns := []int{t.ColumnByID(t.Subject.Column), t.Column(m.Time), t.Column(m.Test), t.Column(m.Value)}
+	if slices.ContainsFunc(columns, func(i int) bool { return i < 0 || target.Fields[i] < 0 }) {
+		return nil
+	}
+	return columns
+}
+
+// warnOfRepeats warns of a file that evidently repeats earlier results, and proposes a key if the table has none.
+func (c *conversion) warnOfRepeats(ctx context.Context, snap *catalog.Snapshot, r *Receipt) {
 	ld, t := c.ld, c.target.Table
+	if c.keys != nil && c.keys.New == 0 {
+		return
+	}
 	if c.repeats == nil || ld.heals != nil || !ld.sender.DeliveryFilter(t)(r.Source) {
 		return
 	}
@@ -42,6 +62,11 @@ func (c *conversion) proposeKey(ctx context.Context, snap *catalog.Snapshot, r *
 		}
 	}
 
+	if t.HasKey() {
+		c.warnOfRenumbered(ctx, req, r)
+		return
+	}
+
 	rows, key, err := c.repeats.Repeats(ctx, req)
 	if err != nil {
 		ld.loader.cfg.Logger.Warn("cannot look for repeated results", "delivery", ld.id, "error", err)
@@ -50,5 +75,26 @@ func (c *conversion) proposeKey(ctx context.Context, snap *catalog.Snapshot, r *
 		r.Warn("this file repeats at least %s of the source's other files, and each counts twice; to count a result "+
 			"once, have a steward check and run: ALTER TABLE %s ADD PRIMARY KEY (`%s`)",
 			plural.Count(rows, "result"), naming.QuoteTable(t), strings.Join(key, "`, `"))
+	}
+}
+
+func (c *conversion) warnOfRenumbered(ctx context.Context, req supersede.Request, r *Receipt) {
+	n, err := c.repeats.Renumbered(ctx, req, c.ld.columnsOfResult(c.target))
+	if err != nil {
+		c.ld.loader.cfg.Logger.Warn("cannot look for repeated results", "delivery", c.ld.id, "error", err)
+	}
+	if n > 0 {
+		r.Warn("this file repeats at least %s of the source's other files under a new key (%s), with the same "+
+			"patient, time, test and value, and each counts twice; export them with their earlier numbers",
+			plural.Count(n, "result"), strings.Join(c.target.Table.KeyNames(), ", "))
+	}
+}
+
+// warnOfSharedKeys warns of different results under one key. The last one counts, but the order of lines proves little.
+func (c *conversion) warnOfSharedKeys(file *check.File, r *Receipt) {
+	if c.keys != nil && file.IsNews("shared key", c.keys.Differing) {
+		r.Warn("%s %s not count, because a later line has the same key (%s) and other cells; if these are "+
+			"different results, the key needs more columns", c.roles.Describe(c.keys.Differing, c.keys.FirstDiffering),
+			plural.Pick(c.keys.Differing, "does", "do"), strings.Join(c.target.Table.KeyNames(), ", "))
 	}
 }

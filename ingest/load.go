@@ -3,6 +3,7 @@ package ingest
 import (
 	"cmp"
 	"context"
+	"errors"
 	"io"
 	"os"
 	"time"
@@ -12,6 +13,7 @@ import (
 	"github.com/assaydb/assay/ingest/infer"
 	"github.com/assaydb/assay/ingest/lifecycle"
 	"github.com/assaydb/assay/ingest/profile"
+	"github.com/assaydb/assay/ingest/rows"
 	"github.com/assaydb/assay/ingest/source"
 	"github.com/assaydb/assay/ingest/unpack"
 	"github.com/assaydb/assay/ingest/write"
@@ -77,6 +79,9 @@ type load struct {
 
 	headings []string // the file's own names for its fields
 	recalled bool     // Options.Columns were remembered, not given
+
+	matched *schema.Table // the definition with which the file was last matched; nil for an inferred new table
+	isTrial bool          // the file is refused already, and is read under a proposed mapping
 
 	readOtherwise bool // see distinguishReading
 	answered      bool // see answerFromPeriod
@@ -264,12 +269,19 @@ func (ld *load) runDeclared(ctx context.Context, snap *catalog.Snapshot) (*Recei
 		return spoolInstead()
 	}
 	target, err := ld.headTarget(ctx, snap, file)
-	if err != nil {
-		return nil, ld.explainMismatch(ctx, file, err)
+	if _, mismatch := errors.AsType[*headerMismatch](err); mismatch { // a proposal is tried on the whole file
+		return spoolInstead()
+	} else if err != nil {
+		return nil, err
 	}
 	// Corrections are compared under their final forms.
 	if !target.Streamable || ld.amended != nil && !file.EndsInHead() {
 		return spoolInstead()
+	}
+	if err := ld.suggestMapping(file, target, func() ([][]string, error) {
+		return rows.Sample(ctx, file.Head())
+	}); err != nil {
+		return nil, err
 	}
 	body.Release()
 	c, err := ld.newConversion(file, target)
@@ -337,6 +349,9 @@ func (ld *load) attempt(ctx context.Context, evidence **infer.Evidence) (*Receip
 		return ld.duplicateDespite(ctx, table, err)
 	}
 	defer file.Close()
+	if err := ld.suggestMapping(file, target, func() ([][]string, error) { return ld.sampleSpool(ctx) }); err != nil {
+		return nil, err
+	}
 	target.Warnings = append(target.Warnings, (*evidence).Warnings...)
 	target.Weigh(convert.Unusual, (*evidence).Warnings...)
 
@@ -360,14 +375,17 @@ func (ld *load) openTarget(
 	}
 	ld.headings = file.Headings
 
-	insufficient := file.IsJSON() // which values may be nested depends on the columns
-	if !ld.recall(snap, file) {
+	var insufficient bool
+	if ld.recall(snap, file) {
+		// The columns decide which values may be nested, which cells are merged, and which have a known format.
+		insufficient = file.IsJSON() || dialect.HasMerges(ld.input.Rename) || len(ld.input.Usual.DateFormats) > 0
+	} else {
 		target, err := ld.inferredTarget(ctx, snap, file, *evidence)
 		if err != nil {
 			defer file.Close()
 			return nil, nil, ld.explainMismatch(ctx, file, err)
 		}
-		if insufficient = target.Partial || ld.answerFromPeriod(target); !insufficient {
+		if insufficient = target.Partial || ld.answerFromPeriod(target) || ld.beginRounding(target); !insufficient {
 			if err := ld.firstQuestion(file, target); err != nil {
 				file.Close()
 				return nil, nil, err

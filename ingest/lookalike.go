@@ -3,6 +3,7 @@ package ingest
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/assaydb/assay/ingest/infer"
@@ -32,11 +33,18 @@ func (ld *load) protectNew(snap *catalog.Snapshot, t *infer.Target) error {
 
 	switch {
 	case in.RulesOf != nil && ld.sender.SeesTable(in.RulesOf):
-		ld.makePrivate(t, "the protected table "+in.RulesOf.Name)
+		ld.makePrivate(t, "it has the columns of the protected table "+in.RulesOf.Name)
 	case in.RulesOf != nil:
-		ld.makePrivate(t, "a protected table")
+		ld.makePrivate(t, "it has the columns of a protected table")
 	case !t.Table.Protected:
 		ld.protectLookalike(snap, t)
+	}
+
+	// Whatever its headings are, a hospital's file has patients' numbers.
+	isOpen := !t.Table.Protected && !t.Table.Private
+	protectsPatients := func(other *schema.Table) bool { return other.Protected && !other.OptOutList }
+	if isOpen && ld.req.Source != "" && slices.ContainsFunc(snap.Tables(), protectsPatients) {
+		ld.makePrivate(t, "it comes from a hospital's file, and patients are protected here")
 	}
 	return nil
 }
@@ -57,19 +65,19 @@ func (ld *load) protectLookalike(snap *catalog.Snapshot, t *infer.Target) {
 		}
 	}
 	if original != "" {
-		ld.makePrivate(t, original)
+		ld.makePrivate(t, "it has the columns of "+original)
 	}
 }
 
-func (ld *load) makePrivate(t *infer.Target, original string) {
+func (ld *load) makePrivate(t *infer.Target, reason string) {
 	t.Table.Private, t.Table.Owner = true, ld.sender.Principal().UserID
-	t.Warnings = append(t.Warnings, fmt.Sprintf("the new table %s is private, because it has the columns of %s; "+
+	t.Warnings = append(t.Warnings, fmt.Sprintf("the new table %s is private, because %s; "+
 		"drop it if the name is mistyped, or have an administrator share it with GRANT SELECT ON %[1]s TO name",
-		t.Table.Name, original))
+		t.Table.Name, reason))
 }
 
 // resembles reports whether two tables share several column names, and two thirds of those of each. The new table may
-// have the names that the source's mapping for the other one translates.
+// have the names that the source's mapping, or any source's remembered columns, translate for the other one.
 func (ld *load) resembles(snap *catalog.Snapshot, created, other *schema.Table) bool {
 	theirs := baseNames(other, nil)
 	matches := func(ours map[string]bool) bool {
@@ -85,6 +93,13 @@ func (ld *load) resembles(snap *catalog.Snapshot, created, other *schema.Table) 
 	mapping, err := profile.MappingFor(snap, other, ld.req.Source)
 	if err != nil { // a damaged mapping could translate any names, but must not fail the loads of other tables
 		return true
+	}
+	for _, doc := range snap.Documents(profile.RememberedKind, other.ID) {
+		headers, err := profile.DecodeRemembered(doc.Body)
+		translates := func(h profile.Remembered) bool { return matches(baseNames(created, h.Columns)) }
+		if err != nil || slices.ContainsFunc(headers, translates) {
+			return true
+		}
 	}
 	return matches(baseNames(created, nil)) || mapping != nil && matches(baseNames(created, mapping.Columns))
 }

@@ -186,9 +186,10 @@ func (o *Options) Digest() schema.Digest {
 		Format  string `json:",omitempty"` // only if it overrides detection
 		Source  string `json:",omitempty"`
 		Period  string `json:",omitempty"`
+		Preset  string `json:",omitempty"`
 	}{
 		1, d, strings.ToLower(o.Charset), o.TextTypes, o.Decimal, o.Skip, o.Trailer, o.mapping, o.Format,
-		o.SourceColumn, o.PeriodColumn,
+		o.SourceColumn, o.PeriodColumn, o.Preset,
 	})
 	if err != nil {
 		panic("BUG: ingest: options do not marshal: " + err.Error())

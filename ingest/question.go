@@ -53,7 +53,21 @@ func (ld *load) firstQuestion(file *dialect.File, t *infer.Target) error {
 		}
 		return e
 	}
+	if ld.req.Ask && len(t.Unconfirmed) > 0 {
+		return t.Unconfirmed[0].Refusal(&ld.req.Options.Options)
+	}
 	return nil
+}
+
+// beginRounding lets an inferred table take computed values such as 6.699999999999999, unless the sender has declared
+// places=exact. If it reports true, the file must be examined again.
+func (ld *load) beginRounding(t *infer.Target) bool {
+	isDecided := ld.input.Options.Places != "" || ld.input.RoundPlaces || ld.req.recoversRejects()
+	if !t.NeedsRounding || !t.Table.Inferred || isDecided {
+		return false
+	}
+	ld.input.RoundPlaces = true
+	return true
 }
 
 func (ld *load) askOfHeadings(file *dialect.File) error {

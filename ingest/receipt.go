@@ -52,7 +52,7 @@ func (c *conversion) receipt() *Receipt {
 	if req.Source != "" && req.Amends.IsZero() {
 		r.Record = c.ld.memory.NextRecord(r, &c.ld.input, c.target.Proven)
 		r.Record.Scales = c.sample.Scales(r)
-		r.Record.PaddedTo = c.sample.PaddedTo()
+		r.Record.PaddedTo = c.roles.PaddedTo()
 	}
 	c.addWarnings(r)
 	c.ld.memory.Remark(r, &c.ld.input, c.ld.heals != nil)
@@ -97,6 +97,7 @@ func (c *conversion) addWarnings(r *Receipt) {
 	if warning = c.adviseOnDates(outside, warning); warning != "" {
 		r.Warnings = append(r.Warnings, warning)
 	}
+	c.warnOfMissingPeriod(r)
 	c.adviseWiderTypes(r)
 	if r.Excluded > 0 {
 		r.Warn("%s", receipt.DescribeExcluded(r.Excluded, "record"))

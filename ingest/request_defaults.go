@@ -5,7 +5,9 @@ import (
 	"context"
 
 	"github.com/assaydb/assay/ingest/dialect"
+	"github.com/assaydb/assay/ingest/meaning"
 	"github.com/assaydb/assay/ingest/profile"
+	"github.com/assaydb/assay/ingest/source"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/measure"
@@ -23,6 +25,7 @@ func (ld *load) applyDefaults(ctx context.Context, snap *catalog.Snapshot, t *sc
 			return err
 		}
 		ld.input.Corrections = true
+		req.Options.FillFrom(&dialect.Options{Preset: ld.amended.Dialect.Preset})
 		if ld.amended.Dialect.RoundPlaces {
 			req.Options.FillFrom(&dialect.Options{Places: "round"})
 		}
@@ -70,6 +73,13 @@ func (ld *load) applyDefaults(ctx context.Context, snap *catalog.Snapshot, t *sc
 		if ld.tableZone, err = measure.ZoneOfFiles(snap, t); err != nil {
 			return err
 		}
+	}
+	if t != nil && ld.input.Format == source.JSONLines {
+		// A table that takes unknown members has always loaded Observations as they are.
+		refusesMembers := t.EffectivePolicy().Columns == schema.ColumnsRefuse
+		_, hasMeasure := measure.Of(snap, t)
+		ld.input.Options.DetectPreset = hasMeasure && refusesMembers
+		ld.input.Roles = meaning.OfTable(snap, t)
 	}
 	ld.applyRecord()
 	return ld.applyTemplate(snap, t)

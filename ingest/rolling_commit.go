@@ -1,8 +1,8 @@
 package ingest
 
 import (
+	"cmp"
 	"context"
-	"fmt"
 	"slices"
 
 	"github.com/assaydb/assay/ingest/keys"
@@ -63,8 +63,8 @@ func (s *splitting) tryMonths(ctx context.Context, out *Split) (*Split, error) {
 
 	for _, p := range s.parts {
 		outcome := months.loadAfter(ctx, p, out)
-		if e := errs.As(outcome.Err); e != nil && e.Code == "too-many-rejects" {
-			e.Detail = fmt.Sprintf("in the rows of %s: %s", p.Period, e.Detail)
+		if e := errs.As(outcome.Err); e != nil && (e.Code == "too-many-rejects" || e.Code == "bad-row") {
+			outcome.Err = cmp.Or(p.survey.checkRejects(ctx, before), outcome.Err)
 		}
 		if outcome.Err != nil {
 			return nil, s.loader.committer.Keys().BlameErasure(before, t.ID, outcome.Err)
@@ -105,6 +105,23 @@ func (s *splitting) tryMonths(ctx context.Context, out *Split) (*Split, error) {
 		}
 	}
 	return out, nil
+}
+
+// checkRejects converts the whole file for its refusal, since the limit of a rolling export counts all months.
+func (sv *survey) checkRejects(ctx context.Context, snap *catalog.Snapshot) error {
+	file, target, err := sv.ld.openTarget(ctx, snap, &sv.evidence)
+	if err != nil {
+		return err
+	}
+	defer file.Close()
+	c, err := sv.ld.newConversion(file, target)
+	if err != nil {
+		return err
+	}
+	if err := c.dryRun(ctx, func(*batch.Batch) error { return nil }); err != nil {
+		return err
+	}
+	return c.checkRejects()
 }
 
 // findLastLines converts the whole file once, since a rejected line repeats nothing.

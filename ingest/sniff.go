@@ -129,6 +129,7 @@ func sniffPass(ctx context.Context, body io.Reader, cfg dialect.Config) (*Sniffe
 	if err != nil {
 		return nil, nil, err
 	}
+	s.Warnings = append(s.Warnings, file.PathWarnings()...)
 	s.Sample, err = sampler.Rows(file)
 	s.Sample = s.Sample[:min(int64(len(s.Sample)), s.Records)] // without the trailer
 	return s, file, err

@@ -76,6 +76,7 @@ var seriesCases = map[string]struct {
 	"large counts":         {files: []string{"w;v\n0,5;250.000\n1,5;98.000\n"}, row: "1.5,98000", warns: "became 1234"},
 	"commas among many whole numbers": {
 		files: []string{"k;v\n" + strings.Repeat("a;4,5\nb;2,5\nc;1.250\n"+strings.Repeat("d;7\n", 20), 300)}, row: "c,1250.0",
+		warns: "nothing confirms the thousands mark",
 	},
 	"a whole number among fractions": {
 		files: []string{"w;v\n" + numberedLines(100, 10, "0,5;1.#") + "0,5;1\n"}, asks: "decimals=v:.", row: "0.5,1.100",

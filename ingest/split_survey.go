@@ -12,6 +12,7 @@ import (
 	"os"
 	"slices"
 
+	"github.com/assaydb/assay/ingest/check"
 	"github.com/assaydb/assay/ingest/convert"
 	"github.com/assaydb/assay/ingest/infer"
 	"github.com/assaydb/assay/ingest/naming"
@@ -41,6 +42,7 @@ type survey struct {
 
 	lastLines   *supersede.LastLines // of a rolling export with several months
 	rejectLines int64                // in the earlier months of a rolling export
+	approvals   *check.Approvals     // that its months ask for
 }
 
 // dateGroup is the records of a file that are dated in one period.

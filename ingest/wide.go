@@ -7,9 +7,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/assaydb/assay/ingest/advise"
 	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/ingest/infer"
+	"github.com/assaydb/assay/ingest/meaning"
 	"github.com/assaydb/assay/ingest/naming"
 	"github.com/assaydb/assay/ingest/profile"
 	"github.com/assaydb/assay/raft/catalog"
@@ -104,17 +104,8 @@ func (ld *load) noteOfWideFile(table *schema.Table, file *dialect.File) string {
 		"those, in the console or with assay table mapping set --tests", result.Test, result.Value)
 }
 
-// fitsLongFile reports whether a proposal finds the column of tests, and a numeric column for each field of fractions.
-// For a wide file, it would take one test for the value, and lose the others.
-func fitsLongFile(test string, proposal []advise.Match, fields []advise.Column) bool {
-	i := slices.IndexFunc(proposal, func(m advise.Match) bool { return strings.EqualFold(m.Column.Name, test) })
-	if i < 0 || proposal[i].ByName {
-		return i >= 0
-	}
-	isLost := func(field advise.Column) bool {
-		kept := func(m advise.Match) bool { return m.Field.Position == field.Position && m.Column.Type.IsNumeric() }
-		return field.Type.Scale > 0 && !slices.ContainsFunc(proposal, kept)
-	}
-	return proposal[i].Field.Type.IsNumeric() == proposal[i].Column.Type.IsNumeric() &&
-		!slices.ContainsFunc(fields, isLost)
+// fitsLongFile reports whether a proposal finds the column of tests. For a wide file, it would take one test for the
+// value, and lose the others.
+func fitsLongFile(test string, proposal []meaning.Line) bool {
+	return slices.ContainsFunc(proposal, func(line meaning.Line) bool { return strings.EqualFold(line.Column, test) })
 }

@@ -1,11 +1,9 @@
 package main
 
 import (
-	"bufio"
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -111,21 +109,9 @@ func (ec eraseCmd) confirm(ctx context.Context, plan *client.Erasure, unmatched 
 	if err := printErasure(cli.Terminal{Out: ec.term.Err}, "table", plan, unmatched); err != nil {
 		return err
 	}
-	fmt.Fprintf(ec.term.Err, "\nErase %s? This cannot be undone. Type yes: ", countPeople(plan.Subjects))
-
-	answer := make(chan string, 1)
-	go func() { // a read cannot be interrupted
-		line, _ := bufio.NewReader(ec.term.In).ReadString('\n')
-		answer <- strings.TrimSpace(line)
-	}()
-
-	select {
-	case <-ctx.Done():
-		return ctx.Err()
-	case text := <-answer:
-		if !strings.EqualFold(text, "yes") {
-			return errors.New("nothing was erased; answer yes, or add --yes")
-		}
-		return nil
+	agreed, err := ec.term.Confirm(ctx, fmt.Sprintf("\nErase %s? This cannot be undone.", countPeople(plan.Subjects)))
+	if err == nil && !agreed {
+		return errors.New("nothing was erased; answer yes, or add --yes")
 	}
+	return err
 }

@@ -175,7 +175,7 @@ func (h *labHistory) sendAndCorrect() {
 	case 0:
 		f.cells[at].Taken += " 08:30"
 	case 1:
-		f.cells[at].Value = new("0" + source.point + "30000000000000004")
+		f.cells[at].Value = new("0" + source.point + "300000000000000000004") // no double, so it is not rounded
 	default:
 		f.cells[at].Value = new(map[string]string{".": "7,41", ",": "7.41"}[source.point])
 	}

@@ -60,7 +60,7 @@ var innerFloors = map[string][]string{
 		"dashboard encode endpoint quota",
 	},
 	"ingest": {
-		"csvscan extsort job loadoption pollute source stored",
+		"csvscan extsort job loadoption meaning pollute source stored",
 		"convert drift jsonscan lake lifecycle naming parquetscan slots",
 		"coverage dialect retype sink",
 		"attach reject rows supersede",

@@ -37,7 +37,7 @@ type loadFlags struct {
 	amends                      string
 	force, rehearse             bool
 	resume, reference           bool
-	remember                    bool
+	remember, yes               bool
 	split, splitColumn, exports string
 	periods, replace, add       string
 	pattern                     string
@@ -86,6 +86,7 @@ or seems to hold an identifier elsewhere, none of that file is sent. See 'assay 
 	addSetFlag(cmd, &f.options, ingest.RequestParameters())
 	fl.StringVar(&f.pattern, "pattern", "", loadoption.Named("pattern").Help())
 	fl.BoolVar(&f.resume, "resume", false, "upload in chunks and continue an interrupted attempt")
+	fl.BoolVar(&f.yes, "yes", false, "do not ask before a hospital's file creates a table")
 	fl.IntVar(&f.parallel, "parallel", 4, "number of files to send in parallel")
 	fl.StringVar(&f.rejects, "rejects", "", "write the rejected records to this file as CSV")
 	fl.StringVarP(&f.output, "output", "o", "table", "receipt format: table (a summary), text (in full) or json")
@@ -145,6 +146,10 @@ func (lc loadCmd) run(ctx context.Context, f *loadFlags, args []string) error {
 	c, err := lc.remote.Client()
 	if err != nil {
 		return cli.Usage(err)
+	}
+
+	if err := lc.confirmNewTable(ctx, c, f, files); err != nil {
+		return err
 	}
 
 	var rejects *rejectsFile

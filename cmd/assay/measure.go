@@ -6,15 +6,18 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/spf13/cobra"
 
 	"github.com/assaydb/assay/cmd/assay/internal/cli"
 	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/http/client"
 	"github.com/assaydb/assay/raft/measure"
+	"github.com/assaydb/assay/raft/sources"
 	"github.com/assaydb/assay/storage/errcode"
-	"github.com/spf13/cobra"
 )
 
 // measureCmd implements "assay measure".
@@ -220,10 +223,34 @@ func (mc measureCmd) mapCommand() *cobra.Command {
 		if err := c.Call(ctx, http.MethodPost, "/v1/sql?format=json", insertion(mapping, cells), nil); err != nil {
 			return err
 		}
+		mc.reportUnlisted(ctx, c, *cells["source"])
 		_, err := fmt.Fprintf(mc.term.Out, "added a row to %s\n", names.Mapping)
 		return err
 	})
 	return cmd
+}
+
+// reportUnlisted warns of a row for a source that is not on the list of hospitals, since it would map no result.
+func (mc measureCmd) reportUnlisted(ctx context.Context, c *client.Client, code string) {
+	if code == "" {
+		return
+	}
+	listed, err := c.Sources(ctx)
+	if err != nil {
+		fmt.Fprintf(mc.term.Err, "warning: source %q was not compared with the list of hospitals: %v\n", code, err)
+		return
+	}
+	if len(listed) == 0 || slices.ContainsFunc(listed, func(s api.Source) bool { return s.Code == code }) {
+		return
+	}
+	advice := "check the code"
+	for _, s := range listed {
+		if sources.Fold(s.Code) == sources.Fold(code) {
+			advice = fmt.Sprintf("did you mean %q?", s.Code)
+		}
+	}
+	fmt.Fprintf(mc.term.Err, "warning: source %q is not on the list of hospitals, so the row may map nothing; %s\n",
+		code, advice)
 }
 
 // insertion returns the body of a request that adds the cells that are not empty as a row.

@@ -21,7 +21,7 @@ import (
 // sampleFlags are those of "assay table create" that set a table up from a file.
 type sampleFlags struct {
 	set             *pflag.FlagSet
-	from            string
+	from, withdrawn string
 	reading         sniffFlags
 	key, keep, omit []string
 
@@ -41,7 +41,8 @@ func newSampleFlags(cmd *cobra.Command) *sampleFlags {
 	}
 	fl.StringSliceVar(&f.key, "key", nil, "columns that tell one result of a hospital from its others")
 	fl.StringSliceVar(&f.omit, "omit", nil, "columns of the sample to leave out")
-	fl.StringSliceVar(&f.keep, "keep", nil, "columns to keep although they are named like a name or an address")
+	fl.StringSliceVar(&f.keep, "keep", nil, "columns to keep as they are, even if they could identify a patient")
+	fl.StringVar(&f.withdrawn, "withdrawn-when", "", "COLUMN=VALUE,...: the statuses that withdraw a result")
 	fl.StringArrayVar(&f.reading.options, "set", nil, "NAME=VALUE: how to read the sample, as for assay sniff")
 	fl.BoolVar(&f.unprotected, "unprotected", false, "let readers see patients' numbers")
 	fl.BoolVar(&f.loadDoubtful, "load-doubtful", false, "let a file with a warning count without approval")
@@ -74,27 +75,44 @@ func (f *sampleFlags) propose(ctx context.Context) (*blueprint.Blueprint, error)
 		return nil, fmt.Errorf("read the sample: %w", err)
 	}
 	defer file.Close()
+	opts.DetectPreset = true
 	sniffed, err := ingest.Preview(ctx, file, true, blueprint.SampleBytes, opts)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", f.from, err)
 	}
 
-	b := blueprint.Propose(sniffed)
+	b := blueprint.Propose(sniffed, f.set.Lookup("patient").Value.String())
 	b.Unprotected, b.LoadDoubtful, b.SharedNumbers = f.unprotected, f.loadDoubtful, f.sharedNumbers
 	for _, role := range roleFlags(b) {
 		if flag := f.set.Lookup(role.name); flag.Changed {
 			*role.value = flag.Value.String()
+			if c := b.Column(*role.value); c != nil {
+				c.Keep()
+			}
 		}
 	}
 	if f.set.Changed("key") {
 		b.Key = f.key
+	}
+	for _, heading := range f.key {
+		if c := b.Column(heading); c != nil {
+			c.Keep()
+		}
+	}
+	if f.set.Changed("withdrawn-when") {
+		column, values, _ := strings.Cut(f.withdrawn, "=")
+		if column != "" && len(b.Key) == 0 {
+			return nil, cli.Usagef("--withdrawn-when needs a key; add --key")
+		}
+		b.Withdrawn = &blueprint.Withdrawn{Column: column, Values: strings.Split(values, ",")}
 	}
 	for _, heading := range slices.Concat(f.keep, f.omit) {
 		c := b.Column(heading)
 		if c == nil {
 			return nil, cli.Usagef("%s has no column %q", f.from, heading)
 		}
-		if c.Name = c.Heading; slices.Contains(f.omit, heading) {
+		c.Keep()
+		if slices.Contains(f.omit, heading) {
 			c.Name = ""
 		}
 	}
@@ -158,8 +176,16 @@ func (tc tableCmd) printBlueprint(b *blueprint.Blueprint) error {
 		if slices.ContainsFunc(b.Key, is) {
 			roles = append(roles, "key")
 		}
-		if c.Name == "" {
-			roles = append(roles, "left out")
+		switch w := b.Withdrawn; {
+		case c.Name == "":
+			roles = append(roles, strings.TrimSuffix("left out: "+c.Identifies, ": "))
+		case c.PartOf != "":
+			roles = append(roles, "part of "+c.PartOf)
+		case w != nil && is(w.Column) && len(b.Key) > 0:
+			roles = append(roles, "withdrawn when "+strings.Join(w.Values, ", "))
+		}
+		if c.Guess && len(roles) > 0 {
+			roles = append(roles, "a guess from values like "+strings.Join(c.Examples, " | "))
 		}
 		return []any{c.Heading, c.Type, strings.Join(roles, ", ")}
 	})

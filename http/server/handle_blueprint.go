@@ -12,6 +12,7 @@ import (
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/blueprint"
 	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/measure"
 	"github.com/assaydb/assay/raft/tables"
 	"github.com/assaydb/assay/storage/errs"
@@ -24,7 +25,7 @@ func (h uploadHandlers) blueprintRoute() route {
 		id: "proposeTable", tag: "uploads", nodeLocal: relay.Uploads,
 		summary: "Propose a table for files like this one",
 		rule:    gate.Needs(access.Load), audit: trail.Ahead,
-		params:     ingest.DialectParameters(),
+		params:     append(ingest.DialectParameters(), "patient_column"),
 		readsCells: true,
 		request:    noBody(),
 		responses:  okJSON[blueprint.Blueprint]("the proposal"),
@@ -46,11 +47,12 @@ func (h uploadHandlers) propose(w http.ResponseWriter, r *http.Request) error {
 	}
 	defer release()
 
+	opts.DetectPreset = true
 	file, err := h.uploads.Examine(r.Context(), id, blueprint.SampleBytes, opts)
 	if err != nil {
 		return err
 	}
-	return writeJSON(w, http.StatusOK, blueprint.Propose(file))
+	return writeJSON(w, http.StatusOK, blueprint.Propose(file, paramsOf(r).text("patient_column")))
 }
 
 func (h tableHandlers) blueprintRoute() route {
@@ -69,6 +71,9 @@ func (h tableHandlers) setUp(w http.ResponseWriter, r *http.Request) error {
 	var b blueprint.Blueprint
 	if err := readJSON(r, &b); err != nil {
 		return err
+	}
+	if !h.catalog.Snapshot().Has(catalog.CapMergedFields) {
+		b.KeepPartsApart()
 	}
 	if err := b.Resolve(); err != nil {
 		return err

@@ -5,6 +5,7 @@ import (
 
 	"github.com/assaydb/assay/http/server/gate"
 	"github.com/assaydb/assay/http/server/trail"
+	"github.com/assaydb/assay/ingest/meaning"
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/measure"
@@ -119,9 +120,9 @@ func (h measureHandlers) propose(w http.ResponseWriter, r *http.Request) error {
 	}
 	defer res.Close()
 
-	sample := make([]measure.Sampled, len(res.Fields))
+	sample := make([]meaning.Column, len(res.Fields))
 	for i, f := range res.Fields {
-		sample[i] = measure.Sampled{Name: f.Name, Type: f.Type}
+		sample[i] = meaning.Column{Heading: f.Name, Type: f.Type}
 	}
 	for {
 		b, err := res.Next(r.Context())
@@ -133,12 +134,16 @@ func (h measureHandlers) propose(w http.ResponseWriter, r *http.Request) error {
 		}
 		for i, column := range b.Compact().Cols {
 			for row := range column.Len {
-				sample[i].Values = append(sample[i].Values, column.Value(row))
+				var cell string
+				if !column.IsNull(row) {
+					cell = column.Value(row).String()
+				}
+				sample[i].Cells = append(sample[i].Cells, cell)
 			}
 		}
 	}
 
-	c, ok := measure.Propose(sample)
+	c, ok := meaning.Assign(sample, nil).Measure()
 	if !ok {
 		return errs.New(errs.NotFound, "no-proposal", "no columns of table %q look like a test and its value", t.Name).
 			WithHint("name them yourself; the value must be a numeric column")

@@ -27,7 +27,7 @@ func (h endpointHandlers) callersRoutes(r *http.Request, fixed []route) []route 
 		typed.responses = append(okJSON[resultBody]("the rows"), response{304, noBody(), "unchanged"})
 
 		rt.id, rt.path = "download_"+d.Name, endpointPrefix+d.Name+".{format}"
-		format := meaning{"the format of the rows", resultFormats()}
+		format := parameterMeaning{"the format of the rows", resultFormats()}
 		rt.typedParams = append(slices.Clip(rt.typedParams), format.describe("format", "path"))
 		routes = append(routes, typed, rt)
 	}

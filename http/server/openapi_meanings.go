@@ -10,7 +10,7 @@ var switchValues = []string{"1", "0", "true", "false"}
 
 // queryMeanings are by name, or by operation and name where that has a meaning of its own. The options of a load
 // are in package loadoption.
-var queryMeanings = map[string]meaning{
+var queryMeanings = map[string]parameterMeaning{
 	"all": {
 		"also list ordinary views, which do not run with their owner's rights",
 		switchValues,
@@ -71,6 +71,7 @@ var queryMeanings = map[string]meaning{
 	"pageSize":           {text: "the most items on a page"},
 	"pageToken":          {text: "where to go on: the next-page-token of the previous page"},
 	"parent":             {text: "list the namespaces below this one; databases have none"},
+	"patient_column":     {text: "the heading of the patient's number, if the proposal should not choose it"},
 	"period":             {text: "only this period, such as 2025-01"},
 	"runSchedule period": {text: "the period that the run is for, such as 2025-01"},
 	"q":                  {text: "the SQL statement, unless the body holds it"},
@@ -138,7 +139,7 @@ var queryMeanings = map[string]meaning{
 }
 
 // headerMeanings are by name.
-var headerMeanings = map[string]meaning{
+var headerMeanings = map[string]parameterMeaning{
 	"Assay-Dialect": {
 		"the SQL dialect of a program that writes its own statements",
 		[]string{"mysql", "athena"},
@@ -171,7 +172,7 @@ var headerMeanings = map[string]meaning{
 }
 
 // pathMeanings are by name, or by the preceding segment and the placeholder.
-var pathMeanings = map[string]meaning{
+var pathMeanings = map[string]parameterMeaning{
 	"access/{name}":     {text: "the user or role whose access is explained"},
 	"backups/{name}":    {text: "the name of the backup, or of a state that was set aside"},
 	"cohorts/{name}":    {text: "the name of the cohort"},

@@ -8,13 +8,13 @@ import (
 	"github.com/assaydb/assay/planner/encode"
 )
 
-// meaning explains a parameter.
-type meaning struct {
+// parameterMeaning explains a parameter.
+type parameterMeaning struct {
 	text   string
 	values []string // all that it takes, if they are a list
 }
 
-func (m meaning) describe(name, in string) object {
+func (m parameterMeaning) describe(name, in string) object {
 	schema := object{"type": "string"}
 	if len(m.values) > 0 {
 		schema["enum"] = m.values
@@ -26,7 +26,7 @@ func (m meaning) describe(name, in string) object {
 	return p
 }
 
-func queryMeaning(rt route, name string) meaning {
+func queryMeaning(rt route, name string) parameterMeaning {
 	if own, ok := queryMeanings[rt.id+" "+name]; ok {
 		return own
 	}
@@ -35,7 +35,7 @@ func queryMeaning(rt route, name string) meaning {
 		return queryMeanings[name]
 	}
 
-	m := meaning{option.Help(), slices.Concat(option.Values, option.Aliases)}
+	m := parameterMeaning{option.Help(), slices.Concat(option.Values, option.Aliases)}
 	if name == "format" && rt.readable {
 		m.text += "; table instead asks for the receipt in plain words"
 		m.values = append(m.values, "table")

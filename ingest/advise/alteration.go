@@ -63,7 +63,7 @@ func (m *misfits) add(cell string, why convert.Reason, t schema.Type, form conve
 	case why == convert.HasTime:
 		m.times++
 	case why == convert.OtherNotation: // the cell is at fault, not the type
-	case why == convert.IsCode, t.IsExact() && t.Scale == 0 && isIdentifier(cell):
+	case why == convert.IsCode, t.Kind == schema.Boolean, t.IsExact() && t.Scale == 0 && isIdentifier(cell):
 		m.codes++
 	case !t.IsNumeric() && !t.IsTemporal() || why == convert.Truncated:
 	case !strings.ContainsAny(cell, "0123456789"):
@@ -148,8 +148,7 @@ func (d *Diagnosis) addAlterations(r *Remedy, column schema.Column, m *misfits, 
 		}
 	}
 	addCompanion(convert.ComparatorRole, m.limits)
-	hasRoom := d.table.Column(convert.TextRole.Name(column.Name)) >= 0 ||
-		d.table.EffectivePolicy().Columns == schema.ColumnsAdd
+	hasRoom := d.table.Column(convert.TextRole.Name(column.Name)) >= 0 || convert.GainsCompanions(d.table)
 	switch {
 	case m.words+m.others > 0 && hasRoom && !d.file.Dialect.KeepOddCells:
 		r.Options["odd_cells"] = "keep"

@@ -23,12 +23,17 @@ type Diagnosis struct {
 	Problems reject.Problems
 	// PointProven rules out decimal=, as a remedy: it would turn the 1.234 beside a 1.5 into 1234.
 	PointProven bool
+	// Codes has the different values of each text column in the accepted rows, where they are few.
+	Codes [][]string
+	// HasTests rules out null=NA, which the source's record would also apply to next month's sodium.
+	HasTests bool
 
-	file     *dialect.File
-	table    *schema.Table
-	plan     *convert.Plan
-	columns  map[int]*columnState // the columns with bad cells
-	examined int64                // well-formed rejected records
+	file      *dialect.File
+	table     *schema.Table
+	plan      *convert.Plan
+	columns   map[int]*columnState // the columns with bad cells
+	examined  int64                // well-formed rejected records
+	textWords map[string]bool      // the placeholders that text columns have, in the chunks with rejects
 }
 
 // columnState counts a column's bad cells, and how many of them each remedy would leave.
@@ -52,7 +57,9 @@ const MaxColumns = 256
 
 // NewDiagnosis returns an empty diagnosis of a conversion.
 func NewDiagnosis(file *dialect.File, table *schema.Table, plan *convert.Plan) *Diagnosis {
-	return &Diagnosis{file: file, table: table, plan: plan, columns: map[int]*columnState{}}
+	return &Diagnosis{
+		file: file, table: table, plan: plan, columns: map[int]*columnState{}, textWords: map[string]bool{},
+	}
 }
 
 // Examine adds the rejects of a chunk.
@@ -74,6 +81,8 @@ func (d *Diagnosis) Examine(ch *csvscan.Chunk, rejects []convert.Reject) {
 	for column, field := range d.plan.Fields {
 		if field >= 0 && d.plan.Types[column] != schema.TypeVarchar {
 			d.examineColumn(&rejected, column)
+		} else if field >= 0 {
+			d.findPlaceholders(ch, field)
 		}
 	}
 }
@@ -151,10 +160,14 @@ func notationsFor(column schema.Column, base convert.Form) (list []notation) {
 
 	for _, text := range []string{
 		"%d/%m/%Y", "%m/%d/%Y", "%d.%m.%Y", "%d-%m-%Y", "%m-%d-%Y", "%Y%m%d",
-		"%d/%m/%y", "%m/%d/%y", "%d.%m.%y", "%d-%m-%y", "%d-%b-%y",
+		"%d/%m/%y", "%m/%d/%y", "%d.%m.%y", "%d-%m-%y", "%d-%b-%y", "%d%m%Y", "%m%d%Y",
+		"%Y%m%d%H%i", "%Y%m%d%H%i%s", "%Y%m%d%H%i%z", "%Y%m%d%H%i%s%z", "%Y%m%d %H%i", "%Y%m%dT%H%i%s",
 	} {
 		if pattern, err := timefmt.Compile(text); err == nil {
 			base.Date, base.Stamp = pattern, nil
+			if pattern.HasTime() {
+				base.Date, base.Stamp = nil, pattern
+			}
 			list = append(list, notation{option: "date_formats", value: column.Name + ":" + text, form: base})
 		}
 	}
@@ -164,8 +177,9 @@ func notationsFor(column schema.Column, base convert.Form) (list []notation) {
 // Remedy is a set of options that reads rejected cells.
 type Remedy struct {
 	Options   map[string]string
-	Recovered int64    // a lower bound on the records that are no longer rejected
-	Caveats   []string // choices that the file does not prove
+	Recovered int64     // a lower bound on the records that are no longer rejected
+	Caveats   []string  // choices that the file does not prove
+	Readings  []Reading // of the first column for which Options has a guess
 
 	Alterations []Alteration // for cells that no option reads
 	Kept        int64        // what they add to Recovered
@@ -181,6 +195,7 @@ func (d *Diagnosis) Remedy(records int64) Remedy {
 		if len(state.notations) > 0 {
 			state.misfits.others = 0 // numbers in another notation must not become text
 		}
+		d.dropHarmfulNullWords(column, state)
 		d.addAlterations(&r, d.table.Columns[column], &state.misfits, records)
 		if d.file.Parquet != nil {
 			continue // no option applies to its values
@@ -197,7 +212,7 @@ func (d *Diagnosis) Remedy(records int64) Remedy {
 			r.Options["subseconds"] = "cut"
 			r.Recovered += state.tooFine
 		}
-		d.addNotation(&r, state, records)
+		d.addNotation(&r, column, records)
 	}
 
 	if words, ok := r.Options["null"]; ok {
@@ -208,29 +223,36 @@ func (d *Diagnosis) Remedy(records int64) Remedy {
 	return r
 }
 
+// Reading is one of several notations that fit the cells of a column.
+type Reading struct{ Column, Option, Value, Effect string }
+
 // addNotation declares the notation that reads most of a column's bad cells. It requires most records to be affected,
 // since a declaration would break the cells written differently.
-func (d *Diagnosis) addNotation(r *Remedy, state *columnState, records int64) {
-	if len(state.notations) == 0 {
+func (d *Diagnosis) addNotation(r *Remedy, column int, records int64) {
+	notations := d.columns[column].notations
+	if len(notations) == 0 {
 		return
 	}
-	best := slices.MaxFunc(state.notations, func(a, b notation) int { return cmp.Compare(a.fixed, b.fixed) })
-	contradicts := best.option == "decimal" && (d.PointProven || r.Options["thousands"] != "") ||
-		best.option == "thousands" && r.Options["decimal"] != ""
-	if 2*best.fixed <= records || contradicts {
+	best := slices.MaxFunc(notations, func(a, b notation) int { return cmp.Compare(a.fixed, b.fixed) })
+	if 2*best.fixed <= records || best.option == "decimal" && d.PointProven {
 		return
 	}
 
-	for _, n := range state.notations {
-		if n != best && n.fixed == best.fixed {
-			r.Caveats = append(r.Caveats,
-				fmt.Sprintf("%s=%s is a guess: %s=%s fits too", best.option, best.value, n.option, n.value))
+	var readings []Reading
+	for _, n := range notations {
+		// A pattern with a time begins with the year, so all that fit give the same values.
+		if n == best || n.fixed == best.fixed && n.form.Stamp == nil {
+			readings = append(readings, d.readingOf(r, column, n))
 		}
 	}
-	if others := cmp.Or(r.Options[best.option], d.file.Dialect.DateFormats); best.option == "date_formats" &&
-		others != "" {
-		best.value = others + "|" + best.value
+	chosen := readings[0]
+	for _, other := range readings[1:] {
+		r.Caveats = append(r.Caveats,
+			fmt.Sprintf("%s=%s is a guess: %s=%s fits too", chosen.Option, chosen.Value, other.Option, other.Value))
 	}
-	r.Options[best.option] = best.value
+	if len(readings) > 1 && r.Readings == nil {
+		r.Readings = readings
+	}
+	r.Options[chosen.Option] = chosen.Value
 	r.Recovered += best.fixed
 }

@@ -28,10 +28,17 @@ type Blueprint struct {
 	Measure measure.Columns `json:"measure,omitzero"`
 	Monthly string          `json:"partition_by_month,omitempty"`
 
-	Reference     bool `json:"reference,omitempty"`              // it is a list, and takes no hospital's files
-	SharedNumbers bool `json:"shared_patient_numbers,omitempty"` // a patient has one number at all hospitals
-	Unprotected   bool `json:"unprotected,omitempty"`
-	LoadDoubtful  bool `json:"load_doubtful,omitempty"` // a file with a warning counts without approval
+	Withdrawn *Withdrawn `json:"withdrawn,omitempty"` // applies only with a key
+
+	// These make the table take its own sample.
+	KeepWords     bool `json:"keep_words,omitempty"`     // odd_cells=keep: few of the results are numbers
+	CutSubseconds bool `json:"cut_subseconds,omitempty"` // subseconds=cut
+
+	Reference      bool `json:"reference,omitempty"`              // it is a list, and takes no hospital's files
+	SharedNumbers  bool `json:"shared_patient_numbers,omitempty"` // a patient has one number at all hospitals
+	Unprotected    bool `json:"unprotected,omitempty"`
+	LoadDoubtful   bool `json:"load_doubtful,omitempty"`    // a file with a warning counts without approval
+	RejectOddCells bool `json:"reject_odd_cells,omitempty"` // only columns with OddCells accept them
 
 	SetsPlatform bool `json:"-"` // its author may change the platform's settings
 }
@@ -42,7 +49,54 @@ type Column struct {
 	Name     string      `json:"name"` // in the table; empty leaves it out
 	Type     schema.Type `json:"type"`
 	Unit     string      `json:"unit,omitempty"`
-	OddCells bool        `json:"odd_cells,omitempty"` // it also accepts limits and words, such as <0.5 and pending
+	OddCells bool        `json:"odd_cells,omitempty"` // it has companions for <0.5 and pending from the start
+	PartOf   string      `json:"part_of,omitempty"`   // the heading whose time of day or sign it holds
+
+	// These only explain a proposal.
+	Guess      bool     `json:"guess,omitempty"`      // its heading does not prove its role
+	Examples   []string `json:"examples,omitempty"`   // of a guess
+	Identifies string   `json:"identifies,omitempty"` // why it is left out
+}
+
+// Keep makes it a column of its own, as a person has decided.
+func (c *Column) Keep() {
+	*c = Column{Heading: c.Heading, Name: c.Heading, Type: c.Type, Unit: c.Unit, OddCells: c.OddCells}
+}
+
+// Withdrawn names the values of a status that withdraw a result.
+type Withdrawn struct {
+	Column string   `json:"column"`
+	Values []string `json:"values"`
+}
+
+// roles returns the members that refer to a column.
+func (b *Blueprint) roles() []*string {
+	m := &b.Measure
+	roles := []*string{&b.Patient, &b.Monthly, &m.Test, &m.Name, &m.Time, &m.Value, &m.Unit, &m.RefLow, &m.RefHigh}
+	for i := range b.Key {
+		roles = append(roles, &b.Key[i])
+	}
+	if b.Withdrawn != nil {
+		roles = append(roles, &b.Withdrawn.Column)
+	}
+	return roles
+}
+
+func (b *Blueprint) hasRole(heading string) bool {
+	return slices.ContainsFunc(b.roles(), func(role *string) bool { return strings.EqualFold(*role, heading) })
+}
+
+// KeepPartsApart gives a time of day and a sign columns of their own, for a cluster that cannot merge fields yet.
+func (b *Blueprint) KeepPartsApart() {
+	for i := range b.Columns {
+		c := &b.Columns[i]
+		if whole := b.Column(c.PartOf); whole != nil && c.Name != "" {
+			*c = Column{Heading: c.Heading, Name: c.Heading, Type: schema.TypeVarchar}
+			if whole.Type.IsNumeric() {
+				c.Name = schema.ComparatorRole.Name(whole.Name)
+			}
+		}
+	}
 }
 
 // Column returns the one with a heading, or nil.
@@ -65,12 +119,22 @@ func (b *Blueprint) Resolve() error {
 			WithHint("choose it, or switch the protection off if the table is not about patients")
 	}
 
-	m := &b.Measure
-	roles := []*string{&b.Patient, &b.Monthly, &m.Test, &m.Name, &m.Time, &m.Value, &m.Unit, &m.RefLow, &m.RefHigh}
-	for i := range b.Key {
-		roles = append(roles, &b.Key[i])
+	for i := range b.Columns {
+		c := &b.Columns[i]
+		if whole := b.Column(c.PartOf); whole != nil && c.Name != "" {
+			c.Name = whole.Name
+		} else {
+			c.PartOf = ""
+		}
 	}
-	for _, role := range roles {
+	if w := b.Withdrawn; w != nil {
+		status := b.Column(w.Column)
+		if len(b.Key) == 0 || w.Column == "" || status != nil && status.Name == "" {
+			b.Withdrawn = nil
+		}
+	}
+
+	for _, role := range b.roles() {
 		switch c := b.Column(*role); {
 		case *role == "":
 		case c == nil || c.Name == "":
@@ -85,20 +149,25 @@ func (b *Blueprint) Resolve() error {
 // Definition returns the table of a resolved blueprint.
 func (b *Blueprint) Definition() *tables.Definition {
 	def := &tables.Definition{Reference: &b.Reference, Policy: &tables.Policy{Widen: "yes"}}
+	isStrictValue := func(c Column) bool { return c.Name == b.Measure.Value && c.PartOf == "" && !c.OddCells }
+	if b.RejectOddCells || b.HasMeasure() && slices.ContainsFunc(b.Columns, isStrictValue) {
+		def.Policy.Columns = "refuse" // which then holds for companions too
+	}
 	for _, c := range b.Columns {
-		if c.Name == "" {
+		if c.Name == "" || c.PartOf != "" {
 			continue
 		}
 		def.Columns = append(def.Columns, schema.Column{Name: c.Name, Type: c.Type})
 		for _, role := range []schema.Role{schema.ComparatorRole, schema.TextRole} {
 			suits := c.Type.IsNumeric() || role == schema.TextRole && c.Type.TakesCompanions()
-			if c.OddCells && suits && b.Column(role.Name(c.Name)) == nil {
+			isGiven := func(other Column) bool { return strings.EqualFold(other.Name, role.Name(c.Name)) }
+			if c.OddCells && suits && !slices.ContainsFunc(b.Columns, isGiven) {
 				def.Columns = append(def.Columns, schema.Column{Name: role.Name(c.Name), Type: schema.TypeVarchar})
 			}
 		}
 	}
 	if len(b.Key) > 0 {
-		def.Key = &tables.Key{Columns: b.Key}
+		def.Key = &tables.Key{Columns: b.Key, Withdrawn: (*tables.Withdrawn)(b.Withdrawn)}
 	}
 	if b.Monthly != "" {
 		def.PartitionBy = []string{"month(" + b.Monthly + ")"}
@@ -119,13 +188,21 @@ func (b *Blueprint) documents(snap *catalog.Snapshot) (docs []catalog.Document) 
 		docs = append(docs, catalog.Document{Kind: catalog.ChecksKind, Body: checks.Body()})
 	}
 
-	units, mapping := map[string]string{}, profile.Mapping{Columns: profile.ColumnMap{}}
+	units := map[string]string{}
+	mapping := profile.Mapping{Columns: profile.ColumnMap{}, Options: map[string]string{}}
+	// Without a header, fields count by position unless the mapping names them.
+	skipsPositions := slices.ContainsFunc(b.Columns, func(c Column) bool {
+		return c.Name == "" && strings.HasPrefix(c.Heading, "col_")
+	})
 	for _, c := range b.Columns {
 		if c.Name == "" {
 			mapping.Columns[c.Heading] = nil
 			continue
 		}
-		if c.Heading != "" && c.Name != c.Heading {
+		if c.PartOf != "" { // only fields that the mapping names are merged
+			mapping.Columns[b.Column(c.PartOf).Heading] = &c.Name
+		}
+		if c.Heading != "" && (c.Name != c.Heading || skipsPositions) {
 			mapping.Columns[c.Heading] = &c.Name
 		}
 		if c.Unit != "" {
@@ -133,7 +210,13 @@ func (b *Blueprint) documents(snap *catalog.Snapshot) (docs []catalog.Document) 
 		}
 	}
 	if !b.Reference && snap.Has(catalog.CapValueMappings) {
-		mapping.Options = map[string]string{"places": "round"} // a spreadsheet writes 5.1 as 5.1000000000000005
+		mapping.Options["places"] = "round" // a spreadsheet writes 5.1 as 5.1000000000000005
+		if b.KeepWords {
+			mapping.Options["odd_cells"] = "keep"
+		}
+		if b.CutSubseconds {
+			mapping.Options["subseconds"] = "cut"
+		}
 	}
 	if len(mapping.Columns)+len(mapping.Options) > 0 {
 		docs = append(docs, catalog.Document{Kind: catalog.MappingKind, Body: mapping.Encode()})

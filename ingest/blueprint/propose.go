@@ -1,187 +1,190 @@
 package blueprint
 
 import (
-	"cmp"
 	"regexp"
 	"slices"
-	"strings"
 
 	"github.com/assaydb/assay/ingest"
-	"github.com/assaydb/assay/raft/measure"
+	"github.com/assaydb/assay/ingest/meaning"
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// Headings are matched in lower case, without blanks and punctuation.
-const numberSuffix = `(id|identifier|no|nr|num|number|nummer|numero|key|code|ref|uid)`
-
-var (
-	notAlphanumeric = regexp.MustCompile(`[^\pL\pN]+`)
-
-	patientNumber = regexp.MustCompile(`(patient(en)?|paciente|^pat|^pt|person|subject|participant|medicalrecord|nhs)` +
-		numberSuffix + `$|^(id|no|num)(patient|paciente)$|mrn$|^(pid|seqn|ipp|nhc|usubjid|subjid|pseudonym)$`)
-	patientAlone = regexp.MustCompile(`^(patient|paciente|pat|person|subject|participant)$`)
-	resultNumber = regexp.MustCompile(`(result(at|ado)?|observation|^obs|measurement|labevent|ergebnis)` +
-		`(id|identifier|no|nr|number|nummer|key|uid)$`)
-	sampleNumber = regexp.MustCompile(`(sample|specimen|accession|proben?)(id|no|nr|number|nummer)$|^accession$`)
-	anyNumber    = regexp.MustCompile(`(?i:(^|[^a-z])(id|no|nr|code)|nummer|postcode|zip(code)?|plz)$|` +
-		`[a-z](Id|ID|No|Nr)$`)
-	personalText = regexp.MustCompile(`^(patient(en)?|pat|first|last|given|family|full|sur|vor|nach)name$|` +
-		`^(patient)?(address|street|phone|telephone|email|ssn|adresse|anschrift|telefon)$`)
-
-	numberCell = regexp.MustCompile(`^[<>=≤≥ ]*-?[\d.,]+$`)
-	dateCell   = regexp.MustCompile(`^\d{1,4}[-./]\d\d?[-./]\d{2,4}($|[ T]\d)`)
-)
-
-func bare(heading string) string {
-	return notAlphanumeric.ReplaceAllString(strings.ToLower(heading), "")
-}
-
-// Propose returns the blueprint that suits a file.
-func Propose(file *ingest.Sniffed) *Blueprint {
+// Propose returns the blueprint that suits a file. patient is the heading of the patient's number, if a person has
+// chosen it.
+func Propose(file *ingest.Sniffed, patient string) *Blueprint {
 	b := &Blueprint{}
-	for i, c := range file.Columns {
-		b.Columns = append(b.Columns, Column{
-			Heading: c.Name, Name: c.Name, Type: likelyType(c, cellsOf(file, i)), OddCells: c.OddCells,
-		})
+	var headings []string
+	for _, c := range file.Columns {
+		headings = append(headings, c.Name)
+		b.Columns = append(b.Columns, Column{Heading: c.Name, Name: c.Name, Type: c.Type, OddCells: c.OddCells})
 	}
-	b.Patient = cmp.Or(b.find(patientNumber), b.find(patientAlone))
+	if c := b.Column(patient); c != nil {
+		patient = c.Heading
+	}
+	p := proposer{Blueprint: b, file: file, fields: meaning.Fields(headings, file.Rows)}
+	p.roles = meaning.Assign(p.fields, map[meaning.Role]string{meaning.Patient: patient})
 
-	var sample []measure.Sampled
+	b.Patient = p.roles.Named(meaning.Patient)
+	p.proposeMeasure()
+	p.proposeKey()
 	for i := range b.Columns {
-		c, name := &b.Columns[i], bare(b.Columns[i].Heading)
-		switch {
-		case c.Heading == b.Patient, resultNumber.MatchString(name), sampleNumber.MatchString(name):
-			c.Type = schema.TypeVarchar
-		case b.Patient != "" && identifies(name):
-			c.Name = "" // beside it, a pseudonym would protect nobody
-		default:
-			sample = append(sample, sampled(*c, cellsOf(file, i)))
-		}
+		p.proposeColumn(i)
 	}
-	b.Measure, _ = measure.Propose(sample)
-	if b.Patient+b.Measure.Time+b.Measure.Unit == "" { // a code with a number may be any list
-		b.Measure = measure.Columns{}
-	}
-	b.Key = b.proposeKey(file)
-	b.omitBareName(file)
-
-	if c := b.Column(b.Measure.Time); c != nil && c.Type.Kind == schema.Date {
+	if c := b.Column(b.Measure.Time); c != nil && c.Type.Kind == schema.Date && p.roles.Heading(meaning.Clock) == "" {
 		b.Measure.TimeZone = "UTC" // in another, a day would begin on the one before for those who ask in UTC
 	}
 	b.LeaveRoom()
 	return b
 }
 
-func identifies(name string) bool {
-	return personalText.MatchString(name) || patientAlone.MatchString(name) || patientNumber.MatchString(name)
+type proposer struct {
+	*Blueprint
+	file   *ingest.Sniffed
+	fields []meaning.Column
+	roles  *meaning.Assignment
 }
 
-// omitBareName leaves out a column that is called just "name", if it goes with the patients rather than the tests.
-func (b *Blueprint) omitBareName(file *ingest.Sniffed) {
-	at := slices.IndexFunc(b.Columns, func(c Column) bool { return bare(c.Heading) == "name" })
-	test := slices.IndexFunc(b.Columns, func(c Column) bool { return c.Heading == b.Measure.Test })
-	if b.Patient == "" || at < 0 || test < 0 || at == test {
+func (p *proposer) index(heading string) int {
+	return slices.IndexFunc(p.Columns, func(c Column) bool { return c.Heading == heading })
+}
+
+func (p *proposer) filledCells(column int) []string {
+	return slices.DeleteFunc(slices.Clone(p.fields[column].Cells), func(cell string) bool {
+		return cell == "" || meaning.IsPlaceholder(cell)
+	})
+}
+
+func (p *proposer) proposeMeasure() {
+	m, found := p.roles.Measure()
+	if !found || p.Patient+m.Time+m.Unit == "" { // a code with a number may be any list
 		return
 	}
-	patient := slices.IndexFunc(b.Columns, func(c Column) bool { return c.Heading == b.Patient })
-	if variants(file, at, patient) < variants(file, at, test) {
-		b.Columns[at].Name = ""
+	if m.Time != "" && !p.likelyType(p.index(m.Time)).IsTemporal() { // no load could read it
+		m.Time = ""
 	}
-}
+	p.Measure = m
 
-// variants counts the further values that a column has beside one value of another.
-func variants(file *ingest.Sniffed, column, by int) int {
-	cells, groups, pairs := cellsOf(file, column), map[string]bool{}, map[[2]string]bool{}
-	for row, group := range cellsOf(file, by) {
-		groups[group], pairs[[2]string{group, cells[row]}] = true, true
-	}
-	return len(pairs) - len(groups)
-}
-
-// find returns the first heading that matches, or "".
-func (b *Blueprint) find(pattern *regexp.Regexp) string {
-	for _, c := range b.Columns {
-		if pattern.MatchString(bare(c.Heading)) {
-			return c.Heading
+	for role, whole := range map[meaning.Role]string{meaning.Clock: m.Time, meaning.Sign: m.Value} {
+		if part := p.Column(p.roles.Heading(role)); part != nil && whole != "" {
+			part.Name, part.PartOf = whole, whole
 		}
 	}
-	return ""
-}
-
-func cellsOf(file *ingest.Sniffed, column int) []string {
-	cells := make([]string, len(file.Rows))
-	for i, row := range file.Rows {
-		if column < len(row) {
-			cells[i] = strings.TrimSpace(row[column])
+	for _, heading := range []string{m.Value, m.RefLow, m.RefHigh} {
+		if i := p.index(heading); i >= 0 && p.Columns[i].Type.IsText() && isMostlyUnreadable(p.filledCells(i)) {
+			p.KeepWords = true
 		}
 	}
-	return cells
 }
 
-func sampled(c Column, cells []string) measure.Sampled {
-	s := measure.Sampled{Name: c.Heading, Type: c.Type}
+var (
+	numberCell = regexp.MustCompile(`^[<>=≤≥ ]*-?[\d.,]+$`)
+	digitCell  = regexp.MustCompile(`\d`)
+	// dateCell matches the dates that a declared column reads, at least with the help of the file's period.
+	dateCell    = regexp.MustCompile(`^\d{1,4}[-./](\d\d?|\pL{3})[-./]\d{2,4}([ T][\d:.]+( ?[AP]M)?(Z|[-+][\d:]+)?)?$`)
+	compactCell = regexp.MustCompile(`^(19|20)\d{6}(\d{4}|\d{6})?$`)
+	timedCell   = regexp.MustCompile(`:|^\d{12}`)
+	tooFineCell = regexp.MustCompile(`:\d\d\.\d{7}`)
+)
+
+func count(cells []string, pattern *regexp.Regexp) (n int) {
 	for _, cell := range cells {
-		v := schema.TextValue(strings.ReplaceAll(cell, ",", "."))
-		v.Null = cell == ""
-		s.Values = append(s.Values, v)
+		if pattern.MatchString(cell) {
+			n++
+		}
 	}
-	return s
+	return n
 }
 
-// likelyType looks past what keeps a load from deciding: many words among the results, a limit of the range that this
-// file leaves empty, or dates that can be read in two ways.
-func likelyType(c ingest.SniffColumn, cells []string) schema.Type {
-	cells = slices.DeleteFunc(cells, func(cell string) bool { return cell == "" })
-	isNoDate := func(cell string) bool { return !dateCell.MatchString(cell) }
+// isMostlyUnreadable reports whether a load would take the cells of a numeric column for those of another.
+func isMostlyUnreadable(cells []string) bool {
+	numbers := count(cells, numberCell)
+	return 10*numbers < len(cells) || 2*numbers < count(cells, digitCell)
+}
+
+func (p *proposer) proposeColumn(i int) {
+	c := &p.Columns[i]
+	isText := c.Type.IsText()
+	c.Type = p.likelyType(i)
+	if c.Type.IsTemporal() && slices.ContainsFunc(p.fields[i].Cells, tooFineCell.MatchString) {
+		p.CutSubseconds = true
+	}
+
+	hasRole := c.PartOf != "" || p.hasRole(c.Heading)
+	if hasRole && p.roles.IsGuess(i) {
+		c.Guess = true
+		c.Examples = p.fields[i].Examples()
+	}
+	if isAboutPatients := p.Patient != "" || p.HasMeasure(); isAboutPatients && !hasRole {
+		c.Identifies = p.roles.Identifies(i, isText)
+	}
+	if c.Identifies != "" {
+		c.Name = ""
+	}
+}
+
+// likelyType looks past what keeps a load from deciding: many words among the results, or dates that can be read in
+// two ways or as numbers.
+func (p *proposer) likelyType(i int) schema.Type {
+	c, cells := p.file.Columns[i], p.filledCells(i)
+	has := func(roles ...meaning.Role) bool {
+		return slices.ContainsFunc(roles, func(role meaning.Role) bool { return p.roles.Named(role) == c.Name })
+	}
+	allMatch := func(pattern *regexp.Regexp) bool { return len(cells) > 0 && count(cells, pattern) == len(cells) }
+	isTime := c.Name == p.roles.Heading(meaning.Time)
 	companionOf, _ := schema.SplitCompanionName(c.Name)
+
 	switch {
-	case c.Type.IsInteger() && anyNumber.MatchString(c.Name):
+	case companionOf != "":
+	case has(meaning.Patient, meaning.ResultID, meaning.SampleID, meaning.Status):
 		return schema.TypeVarchar
-	case !c.Type.IsText() || companionOf != "":
-		return c.Type
-	case len(cells) > 0 && !slices.ContainsFunc(cells, isNoDate):
-		if strings.Contains(cells[0], ":") {
+	case isTime && (allMatch(compactCell) || c.Type.IsText() && allMatch(dateCell)):
+		if slices.ContainsFunc(cells, timedCell.MatchString) {
 			return schema.TypeTimestamp
 		}
 		return schema.TypeDate
-	case measure.NamesNumber(c.Name) && slices.ContainsFunc(cells, numberCell.MatchString):
-		return roomyNumber(c.Type)
-	case len(cells) == 0 && rangeLimit.MatchString(bare(c.Name)):
+	case c.Type.IsInteger() && meaning.NamesCode(c.Name):
+		return schema.TypeVarchar
+	case c.Type.IsText() && has(meaning.Value, meaning.Low, meaning.High) && !isMostlyUnreadable(cells):
 		return roomyNumber(c.Type)
 	}
 	return c.Type
 }
 
-var rangeLimit = regexp.MustCompile(`^(ref|reference|normal)?(range)?(low|lower|high|upper|min|max)$`)
-
 // proposeKey goes by names, because a wrong key drops results: a column that merely counts the lines is unique in one
 // file too. The sample can only speak against a key.
-func (b *Blueprint) proposeKey(file *ingest.Sniffed) []string {
-	result, test := b.find(resultNumber), b.Measure.Test
-	for _, key := range [][]string{{result}, {result, test}, {b.find(sampleNumber), test}} {
-		if !slices.Contains(key, "") && isUnique(file, key) {
-			return key
+func (p *proposer) proposeKey() {
+	result, sample := p.roles.Named(meaning.ResultID), p.roles.Named(meaning.SampleID)
+	test, time := p.Measure.Test, p.Measure.Time
+
+	// One repeat in fifty rows is tolerated, since a file may amend some of its own results. A longer key is better if
+	// it tells those apart, as the time does for the three values of a tolerance test.
+	fewest := len(p.file.Rows)/50 + 1
+	for _, key := range [][]string{{result}, {result, test}, {sample, test}, {sample, test, time}} {
+		if repeats, usable := p.repeatsOf(key); usable && repeats < fewest && (p.Key == nil || p.Key[0] == key[0]) {
+			p.Key, fewest = key, repeats
 		}
 	}
-	return nil
+	if status := p.roles.Heading(meaning.Status); status != "" {
+		p.Withdrawn = &Withdrawn{Column: status, Values: p.roles.Withdrawing()}
+	}
 }
 
-// isUnique tolerates one repeat in fifty rows, since a file may amend some of its own results.
-func isUnique(file *ingest.Sniffed, key []string) bool {
-	keys := make([]string, len(file.Rows))
-	for i, c := range file.Columns {
-		if !slices.Contains(key, c.Name) {
-			continue
+// repeatsOf counts the sampled rows that repeat a key. A key with an empty cell anywhere in the file is not usable.
+func (p *proposer) repeatsOf(key []string) (repeats int, usable bool) {
+	keys := make([]string, len(p.file.Rows))
+	for i, c := range p.Columns {
+		isOfKey := slices.Contains(key, c.Heading)
+		if isOfKey && (p.file.Columns[i].Nulls > 0 || slices.Contains(p.fields[i].Cells, "")) {
+			return 0, false
 		}
-		for row, cell := range cellsOf(file, i) {
-			if cell == "" {
-				return false
+		if isOfKey || slices.Contains(key, c.PartOf) {
+			for row, cell := range p.fields[i].Cells {
+				keys[row] += cell + "\x00"
 			}
-			keys[row] += cell + "\x00"
 		}
 	}
 	slices.Sort(keys)
-	return len(slices.Compact(keys)) >= len(file.Rows)-len(file.Rows)/50
+	return len(p.file.Rows) - len(slices.Compact(keys)), !slices.Contains(key, "")
 }
 
 // LeaveRoom gives each column a type that also holds what other hospitals send in its role.

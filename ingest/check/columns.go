@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/assaydb/assay/ingest/drift"
 	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/ingest/stored"
 	"github.com/assaydb/assay/raft/measure"
@@ -31,6 +32,9 @@ func (f *File) compareColumns(
 	}
 
 	was, is := before.Accepted, r.Accepted
+	if is < was { // the source has sent the rows of erased patients, though none is stored
+		is = min(is+r.Excluded, was)
+	}
 	if f.Rolling && is > 0 { // an export may begin or end on any day, and the rows that it lacks stay
 		is = was
 	} else if !f.Replaces && r.Period != "" { // a part of a period: what counts is the total
@@ -39,8 +43,9 @@ func (f *File) compareColumns(
 	}
 
 	differences := &comparer{
-		checks: checks, table: table, before: before, now: r,
+		checks: checks, table: table, before: before, now: r, roles: f.Roles,
 		codes: f.Totals.Profile.Values(), sample: f.Sample, older: f.receiptsBefore(ctx, r, prev),
+		tests: f.Tests, testsBefore: func() *drift.Summary { return f.testsOf(ctx, prev) },
 	}
 	differences.measure, _ = measure.Of(f.Snapshot, table)
 	return &receipt.Comparison{
@@ -56,7 +61,11 @@ type comparer struct {
 	measure     measure.Columns
 	table       *schema.Table
 	sample      *Sample
+	roles       *Roles
 	out         []receipt.Difference
+
+	tests       *drift.Summary
+	testsBefore func() *drift.Summary
 
 	older iter.Seq[*receipt.Receipt] // of the periods before the previous one, latest first
 }
@@ -164,6 +173,10 @@ func (c *comparer) newCodes(old, col *receipt.Column, seen []string) {
 		text += fmt.Sprintf(" and %d more", more)
 	}
 
+	if col.Name == c.measure.Test && c.checks.Holds() && c.areFurtherTests(fresh, old, col) {
+		c.now.Notes = append(c.now.Notes, fmt.Sprintf("column %q has new tests: %s", col.Name, text))
+		return
+	}
 	c.add(receipt.Difference{
 		Check: "codes", Column: col.Name, Before: fmt.Sprintf("%d distinct", old.Codes.Len()), Now: text,
 		Text: fmt.Sprintf("column %q has values that it did not have before: %s", col.Name, text),

@@ -7,8 +7,12 @@
 //
 //	past.go, rehearsed.go    find the periods to compare with
 //	columns.go               the number of rows, and each column's NULLs, codes and range
-//	scale.go, padding.go     the size of a column's values; leading zeros of patient numbers
+//	scale.go                 the size of a column's values
+//	roles.go, cells.go       rows that contradict the roles of their columns, from a source's first file on
+//	shape.go, days.go        identifiers that a program has respelled; a month that ends early
+//	approvals.go             findings that a steward has approved before
 //	tests.go                 each laboratory test's unit and median, with package drift
+//	new_tests.go             whether a new code is a further test, or a known one that was renamed
 //	losses.go                what the file lacks of the deliveries that it replaces
 //	usual.go, identifiers.go differences that are normal, and therefore no breach
 //

@@ -21,6 +21,7 @@ type File struct {
 	SHA256 schema.Digest
 	Totals *sink.Totals
 	Sample *Sample
+	Roles  *Roles
 	Tests  *drift.Summary // nil if the table declares no tests
 	Zone   *time.Location // in which the file's times were read
 
@@ -29,6 +30,9 @@ type File struct {
 	Rolling    bool        // it is one month of a rolling export
 	MayApprove bool        // its sender could approve it, if it were held
 	Rehearsed  []Rehearsed // the parts of the same upload that a rehearsal has passed so far
+
+	Record    receipt.StoredRecord // of its source, before this file
+	Approvals *Approvals
 
 	Snapshot *catalog.Snapshot
 	Receipts receipt.Reader
@@ -56,7 +60,7 @@ func (f *File) Compare(ctx context.Context, checks Checks, r *receipt.Receipt) *
 		}
 	}
 
-	ofTests, nearest := f.compareTests(ctx, r)
+	ofTests, nearest := f.compareTests(ctx, checks, r)
 	comparison = cmp.Or(comparison, nearest)
 	if comparison != nil {
 		comparison.Differences = append(append([]receipt.Difference{}, ofTests...), comparison.Differences...)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"iter"
 
+	"github.com/assaydb/assay/ingest/drift"
 	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/ingest/stored"
 	"github.com/assaydb/assay/raft/catalog"
@@ -18,6 +19,8 @@ type pastPeriod struct {
 	rows      int64 // of all its files
 	stored    *catalog.Delivery
 	rehearsed *receipt.Receipt
+
+	rehearsedTests *drift.Summary
 }
 
 // storedPeriod returns nil for an empty slot.
@@ -60,7 +63,7 @@ func (f *File) periodBefore(r *receipt.Receipt, period string) *pastPeriod {
 				continue
 			}
 			if past == nil || !e.adds {
-				past = &pastPeriod{name: e.receipt.Period, rehearsed: e.receipt}
+				past = &pastPeriod{name: e.receipt.Period, rehearsed: e.receipt, rehearsedTests: e.tests}
 			}
 			past.rows += e.receipt.Accepted
 		}

@@ -16,12 +16,10 @@ type Sample struct {
 	rows    int
 	halved  int // how often the sample was halved; every row has a chance of 1 in 2^halved
 	next    int // the row to take, counted from the start of the next batch
-
-	identifiers padding
 }
 
-// Add samples a batch with the columns of t.
-func (s *Sample) Add(t *schema.Table, b *batch.Batch) {
+// Add samples a batch.
+func (s *Sample) Add(b *batch.Batch) {
 	const maxRows, maxValues = 2048, 1 << 16
 	if s.columns == nil {
 		s.columns = make([][]float64, len(b.Cols))
@@ -41,7 +39,6 @@ func (s *Sample) Add(t *schema.Table, b *batch.Batch) {
 	}
 	s.next -= b.Len
 	s.offered += int64(b.Len)
-	s.identifiers.add(t, b)
 }
 
 // halve keeps one row of each pair.

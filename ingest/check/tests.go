@@ -28,7 +28,7 @@ const (
 // compareTests compares each test of the file with the nearest period of its source that has the test. It also returns
 // the nearest period of all, as a Comparison without differences.
 func (f *File) compareTests(
-	ctx context.Context, r *receipt.Receipt,
+	ctx context.Context, checks Checks, r *receipt.Receipt,
 ) (found []receipt.Difference, nearest *receipt.Comparison) {
 	if f.Tests == nil {
 		return nil, nil
@@ -39,7 +39,7 @@ func (f *File) compareTests(
 
 	past := &pastTests{receipts: f.Receipts, snap: f.Snapshot, columns: f.Tests.Columns}
 	periods := f.otherPeriods(r)
-	judge := drift.NewJudge(f.Tests)
+	judge := drift.NewJudge(f.Tests, checks.Holds() || slices.ContainsFunc(periods, f.isMarkedSeen))
 	if len(periods) > 0 {
 		nearest = &receipt.Comparison{
 			Delivery: periods[0][0].ID, Period: periods[0][0].Period, Rows: stored.AcceptedRows(periods[0]),
@@ -62,9 +62,21 @@ func (f *File) compareTests(
 	}
 
 	for _, finding := range judge.Findings() {
+		if finding.NewUnit() { // a rare unit may return after more periods than are compared
+			f.Approvals.Cover(fmt.Sprintf("unit %q", finding.Before.Key))
+			if f.Approvals.Cover(fmt.Sprintf("unit %q", finding.Now.Key)) {
+				continue
+			}
+		}
 		found = append(found, describeFinding(finding, f.Table, f.Tests.Columns))
 	}
 	return found, nearest
+}
+
+// isMarkedSeen reports whether a steward has accepted the breaches of a period's first file.
+func (f *File) isMarkedSeen(period []*catalog.Delivery) bool {
+	seen, err := receipt.SeenOf(f.Snapshot, period[0])
+	return err == nil && seen != nil
 }
 
 // otherPeriods groups the source's live deliveries by period, except for the deliveries that the file replaces. The

@@ -34,6 +34,13 @@ func (c *comparer) isSporadic() bool {
 	if max(c.before.Accepted, c.now.Accepted) >= sporadicRows {
 		return false
 	}
+	// With many tests and hardly two results of each, one period is enough to show it.
+	const manyTests = 8
+	tests := codesOf(c.before.Columns, c.measure.Test).Len()
+	if tests >= manyTests && c.before.Accepted < int64(2*tests) {
+		return true
+	}
+
 	past := append([]*receipt.Receipt{c.before}, slices.Collect(c.older)...)
 	rows, _ := c.pastRows()
 	median := float64(slices.Sorted(slices.Values(rows))[len(rows)/2])
@@ -116,5 +123,9 @@ func (c *comparer) onlyOutliers(old, col *receipt.Column, sample []float64) bool
 	}
 	isAbsurd := from < lo-mixedTestsWidths*width || to > hi+mixedTestsWidths*width
 	bothEndsRose := lo > 0 && from > 3*lo // as under a factor, even if the old range had an outlier itself
-	return !isAbsurd && !bothEndsRose && (100*beyond <= len(sample) || beyond <= 3 && 25*beyond <= len(sample))
+	areFew := 100*beyond <= len(sample) || beyond <= 3 && 25*beyond <= len(sample)
+	if col.Name == c.measure.RefLow || col.Name == c.measure.RefHigh { // rare tests bring limits of their own
+		areFew = 20*beyond <= len(sample)
+	}
+	return !isAbsurd && !bothEndsRose && areFew
 }

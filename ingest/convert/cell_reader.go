@@ -60,7 +60,7 @@ func retry[T any](r *cellReader, cell []byte, parse func([]byte) (T, Reason), wh
 
 	var n numeral
 	comparator, digits := cutComparator(cell)
-	if r.typ.IsNumeric() && n.scan(digits) && n.fits(r.form.Point, r.form.Thousands) {
+	if r.typ.IsNumeric() && n.scan(digits) && r.reads(&n) {
 		switch {
 		case r.form.RejectCodes && r.isCode(&n):
 			return x, IsCode
@@ -86,6 +86,11 @@ func retry[T any](r *cellReader, cell []byte, parse func([]byte) (T, Reason), wh
 	return x, refine(why, cell)
 }
 
+// reads reports whether a numeral is in the column's notation. Lakhs need a declared thousands mark.
+func (r *cellReader) reads(n *numeral) bool {
+	return n.fits(r.form.Point, r.form.Thousands) && (!n.lakhs || r.rules.Thousands == ',')
+}
+
 // isStray reports whether a cell that the column cannot read is a value in some other notation.
 func (r *cellReader) isStray(cell []byte) bool {
 	if r.typ.IsTemporal() {
@@ -94,7 +99,7 @@ func (r *cellReader) isStray(cell []byte) bool {
 	}
 	var n numeral
 	_, digits := cutComparator(cell)
-	return n.scan(digits) && !n.fits(r.form.Point, r.form.Thousands)
+	return n.scan(digits) && !n.lakhs && !n.fits(r.form.Point, r.form.Thousands)
 }
 
 func (r *cellReader) isCode(n *numeral) bool {

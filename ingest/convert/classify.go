@@ -215,7 +215,7 @@ const exactDigits = 15
 // accepts reports whether a numeral can be stored and agrees with a declared thousands separator.
 func (k *classifier) accepts(n *numeral) bool {
 	switch r := k.rules; {
-	case !n.storable():
+	case !n.storable(), n.lakhs && r.Thousands != ',': // 16,18,145 may be a list
 		return false
 	case n.group == 0 && !n.ambiguous: // with the other decimal separator it is a stray, not a word
 		return true

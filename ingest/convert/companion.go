@@ -26,6 +26,12 @@ type Companion struct {
 	Role         Role
 }
 
+// GainsCompanions reports whether a load may add companions to a table. One that widens its types makes room for limits
+// and words too, unless its policy says something else about columns.
+func GainsCompanions(t *schema.Table) bool {
+	return t.EffectivePolicy().Columns == schema.ColumnsAdd || t.Policy == schema.Policy{Widen: schema.WidenYes}
+}
+
 // companion builds a companion column from its converted base column.
 func (c *Converter) companion(ch *csvscan.Chunk, rows []rowRef, k Companion, base *batch.Vector) *batch.Vector {
 	v := &batch.Vector{Type: schema.TypeVarchar, Enc: batch.Flat, Len: len(rows)}

@@ -48,6 +48,11 @@ type Decision struct {
 	// Question is set if the cells can be read in two ways, and nothing decides. Type and Form then mean nothing.
 	Question *Question
 
+	// Thousands is set if cells like 1.234 were read as 1234, although nothing confirms the mark.
+	Thousands *UnconfirmedMark
+	// Places is the most decimal places among the cells of an existing exact column, if they are those of a double.
+	Places int
+
 	// Partial is set if the decision is a guess, because it depends on words that the sieve passed over.
 	Partial bool
 	// Natural is the type that the cells of a VARCHAR column would give to a new one.
@@ -105,6 +110,9 @@ func (n *Inference) Decide(targets []Target, lineOffset int64) []Decision {
 		e := &n.evidence[field]
 		d := decider{target: &targets[field], rules: &n.rules, field: field, file: file}
 		d.e.merge(e, -lineOffset)
+		if n.rules.Thousands != 0 && (d.e.Hint == LooksGrouped || d.e.Hint == LooksComma) {
+			d.e.Hint = LooksMixed // the option that these hints ask for has been given
+		}
 		d.out = Decision{Type: schema.TypeVarchar, Values: e.except().Count, Nulls: e.nulls, Cell: e.example}
 		if e.exampleLine > 0 {
 			d.out.Line = e.exampleLine + lineOffset

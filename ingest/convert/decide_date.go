@@ -39,6 +39,10 @@ func (d *decider) decideDates() {
 		return
 	}
 
+	if d.readsCompactDates() {
+		return
+	}
+
 	var order choice[dateOrder]
 	layout := -1
 	if e.has(classLocalDate) && !e.has(classDeclaredDate) {
@@ -48,6 +52,8 @@ func (d *decider) decideDates() {
 			if !isException(e.count(classLocalDate), e.count(classISODate)) {
 				if order.doubt != "" && (!d.isNew() || isException(e.words(), e.dates().Count)) {
 					d.askOrder(order.doubt, layout)
+				} else if d.target.Declared && hint == LooksDate {
+					d.askPeriod(layout)
 				}
 				d.unreadable(hint, e.inLayout(layout).Line)
 				return
@@ -174,4 +180,31 @@ func (d *decider) oddDates(layout int, order dateOrder) oddCells {
 		odd.strays = strays
 	}
 	return odd
+}
+
+// compactFormats has the formats of HL7 by their number of digits.
+var compactFormats = map[int]*timefmt.Pattern{
+	8: mustCompile("%Y%m%d"), 12: mustCompile("%Y%m%d%H%i"), 14: mustCompile("%Y%m%d%H%i%s"),
+}
+
+// readsCompactDates gives a declared column the form for cells like 202502010805, if most are such. No other order has
+// a valid month in their fifth and sixth digit.
+func (d *decider) readsCompactDates() bool {
+	e, format := &d.e, compactFormats[d.e.Whole]
+	onlyDigits := e.dates().Count == 0 && !e.hasFractions() && isException(e.words(), e.count(classNumber))
+	lacksCentury := leadingDigits([]byte(d.out.Cell)) == e.Whole && !startsWithCentury(d.out.Cell)
+	if !d.target.Declared || format == nil || !onlyDigits || lacksCentury || cmp.Or(d.rules.formats(d.field)) != nil {
+		return false
+	}
+
+	d.out.Type = schema.TypeDate
+	d.out.Form.Date = compactFormats[len("20250201")]
+	if format.HasTime() {
+		d.out.Type = schema.TypeTimestamp
+		d.out.Form.Stamp = format
+	}
+	d.warn("date_format", format.String(), e.Classes[classNumber].Line, "was read with the format %s", format)
+	d.weigh(Routine)
+	d.acceptNullWords()
+	return true
 }

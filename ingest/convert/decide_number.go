@@ -54,6 +54,13 @@ func (e *Evidence) hasIdentifiers() bool {
 		(n*10 > e.count(classNumber) || e.Identifiers == several && n*100 > e.count(classNumber))
 }
 
+var listCell = regexp.MustCompile(`^\d+(,\d+)+,\d\d?$`)
+
+// holdsLists reports whether cells such as 16,18,45 are too frequent to be mistyped decimal commas.
+func (e *Evidence) holdsLists() bool {
+	return e.has(traitComma) && !e.holdsResults() && 20*e.Lists.Count > e.count(traitComma)
+}
+
 // holdsBands reports whether limits name groups, as <18 and >65 do. A test rarely leaves its range often on both sides.
 func (e *Evidence) holdsBands() bool {
 	numbers := e.count(classNumber)
@@ -172,6 +179,8 @@ func (d *decider) looksLikeCodes() bool {
 	case d.isQuotedText():
 		text(e.Classes[classNumber], "digits in quotes, while the file's numbers have none; if these are no codes, "+
 			"change its type to DECIMAL")
+	case e.holdsLists():
+		text(e.Lists, "a list such as 16,18,45, so that 16,18 is no fraction")
 	case e.holdsBands():
 		d.unreadable(LooksMark, censored.Line)
 	case e.onlyGroups() && !d.groupsAreThousands():
@@ -267,13 +276,23 @@ func (d *decider) chooseNumberType(n notation) bool {
 // 0.30000000000000004, and would make products of everybody's earlier values overflow.
 const maxWidenedScale = 10
 
+// computedScale is more decimal places than any analyzer reports. Such values are computed, and may gain digits.
+const computedScale = 7
+
 // chooseExactType picks the narrowest type for the numbers that an existing column can be widened to hold.
 func (d *decider) chooseExactType(n notation, whole int) {
 	e, places := &d.e, d.e.Places
 	if e.has(n.ambiguousFraction) {
 		places |= placeBit(3)
 	}
-	scale := bits.Len64(places&(placeBit(maxWidenedScale+1)-1)|1) - 1
+	limit := maxWidenedScale
+	if d.target.Type.Scale >= computedScale { // as many as still let two values be multiplied
+		limit = max(limit, decimal.MaxDigits/2-max(whole, 1))
+	}
+	if most := bits.Len64(places) - 1; most > maxWidenedScale && !e.Precise && d.target.Type.IsExact() {
+		d.out.Places = most
+	}
+	scale := bits.Len64(places&(placeBit(limit+1)-1)|1) - 1
 
 	d.out.Whole = whole
 	switch {

@@ -2,7 +2,6 @@ package convert
 
 import (
 	"cmp"
-	"fmt"
 
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -193,6 +192,9 @@ func (d *decider) setSeparators(n notation, point choice[byte]) {
 	case e.has(traitApostropheGroups):
 		form.Thousands, grouped = '\'', e.Classes[traitApostropheGroups]
 	}
+	if form.Thousands == n.group && !d.confirmsThousands(n) {
+		d.out.Thousands = d.unconfirmedMark(n)
+	}
 	d.learnSeparators(n, point, grouped.Count)
 
 	note := Note{What: "decimal", Value: string(n.point), Line: point.line, Assumed: point.assumed, Weight: Routine}
@@ -201,14 +203,9 @@ func (d *decider) setSeparators(n notation, point choice[byte]) {
 		form.Point = n.point
 		note.Warn, note.Line = true, cmp.Or(point.line, grouped.Line)
 		why := cmp.Or(point.why, provenBy(n.point, grouped.Line).why)
-		if e.has(n.ambiguousGroup) && d.out.Proven.Thousands == 0 && !d.recordHasThousands(n.point) {
-			note.Weight = Unusual
-			option := "decimal="
-			if len(d.file.separated) > 1 { // which would break the other columns
-				option = "decimals=" + d.target.Name + ":"
-			}
-			why += fmt.Sprintf("; so a cell like 1%c234 became 1234: if it is a fraction, declare %s%[1]c",
-				n.group, option)
+		if d.out.Thousands != nil {
+			note.Weight = Serious
+			why += d.out.Thousands.warning()
 		}
 		d.note(note, "was read with %s, %s", form, why)
 	case d.target.Point != 0:
@@ -242,7 +239,7 @@ func (d *decider) learnSeparators(n notation, point choice[byte], grouped int64)
 		return
 	}
 	d.out.Proven.Point = n.point
-	if !lone(grouped, numbers) {
+	if d.out.Thousands == nil && (declared || !lone(grouped, numbers)) {
 		d.out.Proven.Thousands = d.out.Form.Thousands
 	}
 }

@@ -91,9 +91,10 @@ type Evidence struct {
 	Bare    bool   `json:"bare,omitempty"`    // some number has no quotes
 	Precise bool   `json:"precise,omitempty"` // some fraction has digits that a DOUBLE would lose
 
-	TwoWayWhole int       `json:"two_way_whole,omitempty"` // like Whole, of examined cells like 1.234
-	Hundreds    bool      `json:"hundreds,omitempty"`      // some examined number is like 987 or 987,5
-	DateParts   [2]uint16 `json:"date_parts,omitzero"`     // bits for the numbers in dates with two readings
+	Lists       Occurrence `json:"lists,omitzero"`          // words like 16,18,45
+	TwoWayWhole int        `json:"two_way_whole,omitempty"` // like Whole, of examined cells like 1.234
+	Hundreds    bool       `json:"hundreds,omitempty"`      // some examined number is like 987 or 987,5
+	DateParts   [2]uint16  `json:"date_parts,omitzero"`     // bits for the numbers in dates with two readings
 
 	nulls       int64
 	example     string // the latest cell that widened the evidence
@@ -207,6 +208,7 @@ func (e *Evidence) merge(other *Evidence, lineOffset int64) {
 	e.Whole = max(e.Whole, other.Whole)
 	e.Scale = [2]int{max(e.Scale[0], other.Scale[0]), max(e.Scale[1], other.Scale[1])}
 	e.Places |= other.Places
+	e.Lists.add(shifted(other.Lists))
 	e.PowerWhole = max(e.PowerWhole, other.PowerWhole)
 	e.Identifiers.add(other.Identifiers)
 	e.Limits.add(other.Limits)

@@ -162,6 +162,9 @@ func (e *Evidence) add(info cellInfo, cell []byte, line int64) {
 		}
 	}
 
+	if info.classes.has(classWord) && cell[0]-'0' <= 9 && listCell.Match(cell) {
+		e.Lists.add(Occurrence{1, line})
+	}
 	if info.rounded && e.Rounded.Cell == "" {
 		e.Rounded = Sample{string(trim(cell)), line}
 	}

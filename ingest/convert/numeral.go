@@ -18,6 +18,7 @@ type numeral struct {
 	whole, scale int    // digits before and after point
 	point, group byte   // 0 if absent
 	ambiguous    bool
+	lakhs        bool // grouped as in India: 2,50,000
 
 	negative, plus bool
 	unusualMinus   bool // U+2212, a dash or a trailing minus
@@ -39,7 +40,9 @@ func (n *numeral) scan(b []byte) bool {
 		if size == 0 {
 			break
 		}
-		if last != 0 && !n.addGroup(b, last, run) {
+		if last == ',' && separator == ',' && run == 2 && (n.lakhs || n.whole <= 2 && n.startsWithGroup(b)) {
+			n.group, n.lakhs = ',', true
+		} else if last != 0 && !n.addGroup(b, last, run) {
 			return false
 		}
 

@@ -114,7 +114,7 @@ func (d *decider) mixed(noun string, values int64, odd Occurrence) {
 
 func (d *decider) acceptNullWords() {
 	words := d.e.Classes[classNullWord]
-	if words.Count == 0 || d.target.Declared && d.target.Text != Present {
+	if words.Count == 0 || d.target.Declared && d.target.Text == Unavailable {
 		return
 	}
 	if d.rules.Typed && d.target.Type == schema.TypeDouble && d.e.nans() >= words.Count {

@@ -21,6 +21,8 @@ type Question struct {
 	Witnessed *timefmt.Pattern
 	// Optional says that the decision stands unless the period answers.
 	Optional bool
+	// ForPeriod says that the cells are unreadable unless the period answers, which needs no question to a person.
+	ForPeriod bool
 
 	// ShortYears says that the cells are dates with two-digit years.
 	ShortYears bool
@@ -60,6 +62,24 @@ func (d *decider) askOrder(why string, layout int) {
 	}
 	if q := d.out.Question; own.Count > 0 && !own.contradicted && bits.OnesCount16(months) == 1 {
 		q.Dates, q.Witnessed = []string{q.Cell}, dateLayouts[layout][own.value]
+	}
+}
+
+// askPeriod lets the period confirm the order under which all dates lie in one month, if no date proves any.
+func (d *decider) askPeriod(layout int) {
+	order, months, days := dayFirst, d.e.DateParts[1], d.e.DateParts[0]
+	if bits.OnesCount16(months) > 1 {
+		order, months, days = monthFirst, days, months
+	}
+	if bits.OnesCount16(months) != 1 || d.e.TwoWay.Cell == "" {
+		return
+	}
+	d.askOrder("", layout)
+	q := d.out.Question
+	q.Optional, q.ForPeriod = true, true
+	q.Dates = []string{q.Cell}
+	if bits.OnesCount16(days) > 1 {
+		q.Witnessed = dateLayouts[layout][order]
 	}
 }
 

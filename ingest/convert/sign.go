@@ -8,8 +8,8 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// signOf reads a cell of a comparator column that the file fills itself.
-func signOf(cell []byte) (sign string, ok bool) {
+// SignOf reads a cell of a comparator column that the file fills itself.
+func SignOf(cell []byte) (sign string, ok bool) {
 	if cell = trim(cell); len(cell) == 0 || isNullWord(cell) {
 		return "", true
 	}
@@ -32,7 +32,7 @@ func (c *Converter) signs(ch *csvscan.Chunk, cells []csvscan.Field, j int) (_ *b
 		Type: schema.TypeVarchar, Len: len(cells), Off: make([]uint32, len(cells)+1), Valid: make([]byte, len(cells)),
 	}
 	for i, f := range cells {
-		sign, ok := signOf(ch.Bytes(f))
+		sign, ok := SignOf(ch.Bytes(f))
 		if !ok && !c.plan.Rules.isNull(ch.Bytes(f)) {
 			c.fault(i, j, NotSign)
 			bad = true

@@ -116,6 +116,15 @@ type Chunk struct {
 	Origin *Chunk
 }
 
+// SetFault gives the record at an index a FaultCustom.
+func (c *Chunk) SetFault(record int, reason string) {
+	if c.FaultDetails == nil {
+		c.FaultDetails = map[int32]FaultDetail{}
+	}
+	c.FaultDetails[int32(record)] = FaultDetail{Reason: reason}
+	c.Records[record].Fault = FaultCustom
+}
+
 // LineOf returns the index in Origin of the line that a record comes from.
 func (c *Chunk) LineOf(r *Record) int {
 	return sort.Search(len(c.Origin.Records), func(i int) bool { return c.Origin.Records[i].Line >= r.Line })

@@ -46,9 +46,12 @@ func (o *Options) applyCellOptions(d *Dialect) error {
 
 var decimalsList = regexp.MustCompile(`^[^|]+:[.,](\|[^|]+:[.,])*$`)
 
+// TakesDecimals reports whether decimals= applies. The numbers of a sheet are all rendered with one separator.
+func (f *File) TakesDecimals() bool { return !f.container.Sheet }
+
 // DeclaredPoint returns the decimal separator that decimals= gives to a field, or 0.
 func (f *File) DeclaredPoint(field int) byte {
-	if f.Dialect.Decimals == "" || f.container.Sheet { // whose numbers are all rendered with one separator
+	if f.Dialect.Decimals == "" || !f.TakesDecimals() {
 		return 0
 	}
 	for item := range strings.SplitSeq(f.Dialect.Decimals, "|") {
@@ -133,6 +136,7 @@ func (f *File) addCellRules(r *convert.Rules) (err error) {
 func (f *File) detectCellOptions(cfg *Config) {
 	o, table := &cfg.Options, cfg.Table
 	f.addUsualFormats()
+	f.Dialect.RoundPlaces = f.Dialect.RoundPlaces || cfg.RoundPlaces
 
 	// Not in Apply, whose result must keep the digests of stored deliveries.
 	f.Dialect.NoThousands = strings.EqualFold(o.Thousands, "none")

@@ -22,6 +22,8 @@ func (f *File) StatedType(field int) (schema.Type, bool) {
 	switch {
 	case f.Wide != nil:
 		return f.Wide.statedType(field)
+	case f.IsMerged(field):
+		return schema.TypeVarchar, false
 	case f.Parquet != nil:
 		return f.Parquet.Columns()[field].Type, true
 	case field < len(f.container.Columns):
@@ -46,6 +48,9 @@ func (f *File) DataLine() int64 {
 // Wanted reports whether the mapping or the destination asks for a field of a CSV file. Fields that share a name
 // cannot be told apart, so all of them must be asked for.
 func (f *File) Wanted(field int) bool {
+	if f.isMergedAway(field) {
+		return true
+	}
 	if field >= f.Width || f.Ignores(field) {
 		return false
 	}

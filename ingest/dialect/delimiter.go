@@ -3,6 +3,7 @@ package dialect
 import (
 	"bytes"
 	"cmp"
+	"fmt"
 	"math"
 	"regexp"
 	"slices"
@@ -128,12 +129,41 @@ func (r *reading) spacesSeparate() bool {
 	return names > 1 && r.profile.typed() == 0 && 2*alike > len(body)
 }
 
+// ldtLine matches the start of a line of LDT and its relatives: its length in three digits, then a field's number.
+var ldtLine = regexp.MustCompile(`^(\d{3})\d{4}`)
+
+// otherFormat names what most lines of a single column look like if they are no single values, or returns "".
+func (r *reading) otherFormat() string {
+	body := r.body()
+	mostly := func(test func(record) bool) bool { return len(body) > 1 && 2*count(body, test) > len(body) }
+	statesItsLength := func(x record) bool {
+		m := ldtLine.FindStringSubmatch(x.raw)
+		return m != nil && m[1] == fmt.Sprintf("%03d", len(x.raw)+len("\r\n"))
+	}
+	hasSeveralCells := func(x record) bool {
+		words := newRecord(strings.Fields(x.raw))
+		isAligned := len(x.raw) == len(body[0].raw) || strings.Contains(strings.TrimSpace(x.raw), "  ")
+		return len(words.cells) > 2 && words.hasValues() && isAligned && !x.hasValues()
+	}
+	switch {
+	case mostly(statesItsLength):
+		return "LDT"
+	case mostly(hasSeveralCells):
+		return "a table with fixed widths"
+	}
+	return ""
+}
+
 func (g *detector) explainDelimiter(best *reading, ranked []candidate) {
 	delimiter, line, agree := best.dialect.Delimiter, best.first().line, best.widths[best.width]
 	switch {
 	case best.fit() == 0 && best.spacesSeparate():
 		g.decide("delimiter", delimiter, line, `delimiter=" "`,
 			"the file was read as one column, although spaces seem to separate several (fixed widths cannot be read)")
+	case best.fit() == 0 && best.otherFormat() != "":
+		g.explain("delimiter", delimiter, 0.5, line, "no delimiter splits the records: one column")
+		g.warn("the file was read as one column, but looks like %s, which cannot be read; export it as CSV",
+			best.otherFormat())
 	case best.fit() == 0:
 		g.explain("delimiter", delimiter, 0.5, line, "no delimiter splits the records consistently: one column")
 	case len(ranked) == 1:

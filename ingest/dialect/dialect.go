@@ -9,6 +9,7 @@ import (
 // Dialect describes how a file encodes its table.
 type Dialect struct {
 	Format          string   `json:"format,omitempty"` // jsonl or parquet; empty for CSV
+	Preset          string   `json:"preset,omitempty"`
 	Charset         string   `json:"charset"`
 	Delimiter       string   `json:"delimiter"`
 	Quote           string   `json:"quote"` // empty: no quoting

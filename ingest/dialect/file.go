@@ -53,6 +53,7 @@ type File struct {
 	Scanner Scanner
 	Parquet *parquetscan.Scanner // the Scanner, if the file is Parquet
 	json    *jsonscan.Scanner    // the Scanner, if the file is JSON Lines
+	fhir    *fhirScanner         // the Scanner instead, if its lines are read as FHIR Observations
 
 	input  *source.ReadAhead
 	head   []byte        // the first bytes to be scanned, until ReleaseHead
@@ -67,8 +68,9 @@ type File struct {
 	guarded   bool            // formulas may have an apostrophe
 
 	mapping map[string]*string
-	mapped  bool   // the mapping named at least one field
-	ignored []bool // per field; nil if none is
+	mapped  bool    // the mapping named at least one field
+	ignored []bool  // per field; nil if none is
+	merges  [][]int // the fields that fill one column; see merge.go
 
 	charsetDeclared bool
 	guessedUTF16    bool
@@ -188,8 +190,11 @@ func (f *File) Rules() (convert.Rules, error) {
 	return r, err
 }
 
-// Cells returns the fields of a CSV file's record as text.
+// Cells returns the fields of a record as text.
 func (f *File) Cells(ch *csvscan.Chunk, rec *csvscan.Record) []string {
+	if f.Dialect.Format != "" {
+		return cells(ch, rec, 0)
+	}
 	return cells(ch, rec, f.Dialect.CSV().Escape)
 }
 

@@ -34,10 +34,11 @@ func PickFormat(body *source.Reader, opts *Options) (source.Format, error) {
 	return declared, nil
 }
 
-// openJSON opens JSON Lines. keys come from an earlier pass and are nil on the first.
-func (f *File) openJSON(r io.Reader, charset source.Charset, opts *Options, keys []string) error {
+// openJSON opens JSON Lines. Its keys are known only if there was an earlier pass.
+func (f *File) openJSON(r io.Reader, known *Config) error {
+	opts, keys := &known.Options, known.keys
 	f.Dialect.Format = string(source.JSONLines)
-	chars, begun, err := f.decode(r, charset, opts)
+	chars, begun, err := f.decode(r, known.Charset, opts)
 	if err != nil {
 		return err
 	}
@@ -48,6 +49,10 @@ func (f *File) openJSON(r io.Reader, charset source.Charset, opts *Options, keys
 	f.Dialect.Charset = string(chars.Charset)
 	f.explainFormat(opts, "the first line begins with an object")
 	f.explainCharset(chars, opts)
+	if f.isFHIR(begun.head, known) {
+		f.openFHIR(begun, known)
+		return nil
+	}
 	cfg := jsonscan.Config{LineBytes: f.Limits.LineBytes, MaxKeys: f.Limits.Columns, Keys: keys, Nested: f.nesting}
 	f.paths = f.parsePaths()
 	cfg.Paths = f.paths

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/assaydb/assay/ingest/jsonscan"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -21,7 +22,9 @@ func (f *File) name(own []string) {
 	if f.HasHeader || f.Dialect.Format != "" {
 		f.Headings = own
 	}
-	f.Names = f.uniqueNames(f.rename(own))
+	names := f.rename(own)
+	f.findMerges(own, names)
+	f.Names = f.uniqueNames(names)
 }
 
 // rename applies the mapping to the field names.
@@ -71,6 +74,27 @@ func NumberedHeadings(headings []string) []string {
 	return out
 }
 
+// MappingNames returns the name by which a mapping addresses each field.
+func (f *File) MappingNames() []string {
+	names := slices.Clone(f.Names)
+	if f.Wide != nil {
+		return names
+	}
+	numbered := NumberedHeadings(f.Headings)
+	for field, heading := range f.Headings {
+		switch heading = cleanName(heading); {
+		case heading == "":
+		case !strings.HasSuffix(numbered[field], "#1") || slices.Contains(numbered, heading+"#2"):
+			names[field] = numbered[field]
+		case strings.HasPrefix(heading, jsonscan.PathPrefix):
+			names[field] = f.Headings[field]
+		default:
+			names[field] = heading
+		}
+	}
+	return names
+}
+
 // IsMappedByNumber reports whether the mapping names one of the NumberedHeadings.
 func (f *File) IsMappedByNumber(numbered string) bool {
 	return (&Config{Rename: f.mapping}).knows(numbered)
@@ -84,7 +108,7 @@ func (f *File) ignore(i, width int) {
 }
 
 // Ignores reports whether field i is left out of the load.
-func (f *File) Ignores(i int) bool { return f.ignored != nil && f.ignored[i] }
+func (f *File) Ignores(i int) bool { return f.ignored != nil && f.ignored[i] || f.isMergedAway(i) }
 
 // ignoreErrorColumn ignores a leading ErrorColumn, unless the table has a column of that name.
 func (f *File) ignoreErrorColumn(names []string, table *schema.Table) {

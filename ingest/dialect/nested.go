@@ -67,7 +67,8 @@ func (f *File) isNested(field int) bool {
 
 // NeedsReexamination reports whether a first pass over JSON Lines saw cells otherwise than the later ones will.
 func (f *File) NeedsReexamination() bool {
-	return f.json != nil && (f.Dialect.DateFormats != "" || len(f.usual.DateFormats) > 0 || f.json.AcceptedStrays())
+	dependsOnNames := f.Dialect.DateFormats != "" || len(f.usual.DateFormats) > 0 || f.MergesFields()
+	return f.json != nil && (dependsOnNames || f.json.AcceptedStrays())
 }
 
 // ignoreFlattened leaves out the keys that the mapping takes paths from, unless they are wanted whole too. It returns
@@ -92,11 +93,26 @@ func (f *File) ignoreFlattened(keys []string) []string {
 
 // PathWarnings names the paths of the mapping that led nowhere. The scan must have ended.
 func (f *File) PathWarnings() (warnings []string) {
+	if f.fhir != nil {
+		return f.fhir.warnings()
+	}
 	if f.json == nil {
 		return nil
 	}
-	for _, name := range f.json.UnmatchedPaths() {
+	unmatched := f.json.UnmatchedPaths()
+	for _, name := range unmatched {
+		if f.hasOtherSource(*f.mapping[name], unmatched) {
+			continue
+		}
 		warnings = append(warnings, fmt.Sprintf("no line has a value at the path %q", name))
 	}
 	return warnings
+}
+
+// hasOtherSource reports whether the mapping fills a column from a key of the file that is none of the given paths.
+func (f *File) hasOtherSource(column string, paths []string) bool {
+	return slices.ContainsFunc(f.json.Keys(), func(key string) bool {
+		to := f.mapping[key]
+		return to != nil && strings.EqualFold(*to, column) && !slices.Contains(paths, key)
+	})
 }

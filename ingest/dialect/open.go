@@ -6,6 +6,7 @@ import (
 	"os"
 	"strings"
 
+	"github.com/assaydb/assay/ingest/meaning"
 	"github.com/assaydb/assay/ingest/parquetscan"
 	"github.com/assaydb/assay/ingest/source"
 	"github.com/assaydb/assay/storage/schema"
@@ -20,8 +21,10 @@ type Config struct {
 	Rename      map[string]*string // field name to column name; nil ignores the field
 	Verbatim    bool               // types=text: a quoted cell is NULL only if an option says so
 	Corrections bool               // the file holds corrected rejects, so ErrorColumn may precede its fields
+	RoundPlaces bool               // as places=round does, but without being declared
 	Container   Container
 	Usual       Usual
+	Roles       *meaning.Assignment // of Table, for a preset; may be nil
 
 	// OnePassDir is set if a CSV file cannot be read again in a BetterCharset. The File then changes its charset on the
 	// way, for which it may need a temporary file in this directory; see AdoptLateCharset.
@@ -38,6 +41,10 @@ func (c Config) Pinned(earlier *File) Config {
 	c.Charset = source.Charset(earlier.Dialect.Charset)
 	switch c.Format {
 	case source.JSONLines:
+		c.Options.Preset, c.Options.DetectPreset = earlier.Dialect.Preset, false
+		if earlier.fhir != nil {
+			break
+		}
 		c.keys = append([]string{}, earlier.json.Keys()...)
 		c.documents = map[string]bool{}
 		for i, key := range c.keys {
@@ -65,7 +72,7 @@ func Open(input *source.ReadAhead, cfg Config) (*File, error) {
 
 	var err error
 	if cfg.Format == source.JSONLines {
-		err = f.openJSON(input, cfg.Charset, &cfg.Options, cfg.keys)
+		err = f.openJSON(input, &cfg)
 	} else {
 		err = f.openCSV(input, &cfg)
 	}
@@ -98,6 +105,7 @@ func OpenParquet(ctx context.Context, spool *os.File, cfg Config) (*File, error)
 	if err := cells.applyCellOptions(&f.Dialect); err != nil {
 		return nil, err
 	}
+	f.Dialect.RoundPlaces = f.Dialect.RoundPlaces || cfg.RoundPlaces
 	if f.Dialect.TimeZone != "" {
 		p.KeepWallClocks()
 	}

@@ -13,6 +13,7 @@ import (
 // Options is the sender's declaration of how a file is written. A zero value means "detect".
 type Options struct {
 	Format    string // csv, jsonl or parquet
+	Preset    string // PresetFHIR or "none"
 	Delimiter string // one byte, or "tab"
 	Quote     string // one byte, or "none"
 	Escape    string // `""` (doubled quotes) or `\`
@@ -36,6 +37,7 @@ type Options struct {
 	OddCells    string // "keep" stores them in the text companion, however many they are
 
 	EscapesResolved bool // the caller has dealt with escapes outside quotes, so none are detected
+	DetectPreset    bool // the file is meant for a table of results
 
 	Null            []string
 	DateFormat      string // such as %d.%m.%Y
@@ -185,6 +187,7 @@ func (o *Options) applySkip(d *Dialect) error {
 func (o *Options) fields() map[string]*string {
 	return map[string]*string{
 		"format":           &o.Format,
+		"preset":           &o.Preset,
 		"delimiter":        &o.Delimiter,
 		"quote":            &o.Quote,
 		"escape":           &o.Escape,
@@ -242,5 +245,5 @@ func (o *Options) Validate() error {
 		return err
 	}
 	_, err := o.Apply(Dialect{})
-	return err
+	return cmp.Or(err, loadoption.Check("preset", o.Preset))
 }

@@ -14,8 +14,14 @@ import (
 // A preview shows SampleRows of the rows that a sample keeps.
 const (
 	SampleRows = 10
-	keptRows   = 1000
+	keptRows   = 5000
+	keptCells  = 200_000
 )
+
+// IsFullSample reports whether enough rows have been kept to tell what their columns hold.
+func IsFullSample(rows [][]string) bool {
+	return len(rows) >= keptRows || len(rows) >= SampleRows && len(rows)*len(rows[0]) >= keptCells
+}
 
 // Sampler is a reader that retains the beginning of its input.
 type Sampler struct {
@@ -24,7 +30,7 @@ type Sampler struct {
 	all  bool
 }
 
-const samplerBytes = 64 << 10
+const samplerBytes = 1 << 20
 
 func (s *Sampler) Read(p []byte) (int, error) {
 	n, err := s.r.Read(p)
@@ -42,15 +48,15 @@ func (s *Sampler) csvRows(t *File) [][]string {
 		return out
 	}
 
-	text := bufio.NewReaderSize(chars, 4*samplerBytes)
-	head, _ := text.Peek(4 * samplerBytes)
+	text := bufio.NewReaderSize(chars, 4*len(s.head))
+	head, _ := text.Peek(4 * len(s.head))
 	_, n, ok := skipLines(head, int(t.BaseLine))
 	if _, err := text.Discard(n); err != nil || !ok {
 		return out
 	}
 
 	for ch, rec := range t.records(text) {
-		if out = append(out, cells(ch, rec, t.Dialect.CSV().Escape)); len(out) == keptRows {
+		if out = append(out, cells(ch, rec, t.Dialect.CSV().Escape)); IsFullSample(out) {
 			break
 		}
 	}
@@ -86,7 +92,7 @@ func FirstRows(s Scanner) [][]string {
 			if ch.Records[i].Fault == csvscan.NoFault {
 				out = append(out, cells(&ch, &ch.Records[i], 0))
 			}
-			if len(out) == keptRows {
+			if IsFullSample(out) {
 				return out
 			}
 		}
@@ -99,12 +105,15 @@ func NewSampler(r io.Reader) *Sampler { return &Sampler{r: r} }
 
 // Rows returns the first rows of a CSV or JSON Lines file that was read through the sampler.
 func (s *Sampler) Rows(f *File) ([][]string, error) {
-	if !f.IsJSON() {
+	if f.Dialect.Format == "" {
 		return s.csvRows(f), nil
 	}
 	chars, err := source.NewText(headReader(s.head, s.all), source.Charset(f.Dialect.Charset))
 	if err != nil {
 		return nil, err
+	}
+	if f.fhir != nil {
+		return FirstRows(f.newFHIRScanner(chars)), nil
 	}
 	cfg := jsonscan.Config{LineBytes: f.Limits.LineBytes, Keys: f.json.Keys(), Nested: f.nesting, Paths: f.paths}
 	return FirstRows(jsonscan.New(chars, cfg)), nil

@@ -66,6 +66,7 @@ func (f *File) Unpivot(tests []Test) (*File, error) {
 	long, w := *f, &Wide{Sent: f}
 	long.Wide, long.json, long.TrailingDelimiter = w, nil, false
 	long.Names, long.ignored = nil, nil
+	long.merges = nil
 	for field, name := range f.Names {
 		if !used[field] && !f.Ignores(field) {
 			w.shared, long.Names = append(w.shared, field), append(long.Names, name)

@@ -85,5 +85,6 @@ type Load struct {
 
 // Supports reports whether the protocol can describe the conversion of a file to a target.
 func Supports(file *dialect.File, _ *infer.Target) bool {
-	return file.Dialect.Format == "" && file.Width <= rows.WideColumns && !file.EmptyLinesAreNull()
+	return file.Dialect.Format == "" && file.Width <= rows.WideColumns && !file.EmptyLinesAreNull() &&
+		!file.MergesFields()
 }

@@ -34,7 +34,7 @@ type Judge struct{ cases []pending }
 // pending is what has been learned about one series.
 type pending struct {
 	Series
-	main bool // no other unit of its test has more values
+	main bool // no other unit of its test has more values, and earlier units are not approved
 
 	otherUnit *Finding // the test's main unit in the nearest period that has the test
 	unitKnown bool
@@ -43,14 +43,15 @@ type pending struct {
 	spreads   []float64 // in the periods beyond that of the jump
 }
 
-// NewJudge returns a Judge for a delivery.
-func NewJudge(now *Summary) *Judge {
+// NewJudge returns a Judge for a delivery. approved says that a steward has accepted the units of the other periods, so
+// that a test may return to any of them.
+func NewJudge(now *Summary, approved bool) *Judge {
 	j, most := &Judge{}, map[string]int64{}
 	for _, s := range now.Series {
 		most[s.Test] = max(most[s.Test], s.Count)
 	}
 	for _, s := range now.Series {
-		j.cases = append(j.cases, pending{Series: s, main: s.Count == most[s.Test]})
+		j.cases = append(j.cases, pending{Series: s, main: !approved && s.Count == most[s.Test]})
 	}
 	return j
 }

@@ -48,7 +48,7 @@ func (t *Target) availability(def *schema.Table) func(base string, role convert.
 			existing[strings.ToLower(c.Name)] = i
 		}
 	}
-	canAdd := def.EffectivePolicy().Columns == schema.ColumnsAdd && 3*len(def.Columns) <= schema.MaxColumns
+	canAdd := convert.GainsCompanions(def) && 3*len(def.Columns) <= schema.MaxColumns
 
 	return func(base string, role convert.Role) convert.Availability {
 		name := role.Name(base)

@@ -135,6 +135,12 @@ func (y *typing) apply(t *Target) error {
 			t.Weigh(n.Weight, describeNote(column.Name, n))
 		}
 		t.Proven[column.Name] = d.Proven
+		if d.Thousands != nil && d.Form.Thousands != 0 {
+			t.Unconfirmed = append(t.Unconfirmed, UnconfirmedMark{d.Thousands, column.Name})
+		}
+		if d.Places > int(column.Type.Scale) && y.widenable(*column) {
+			t.NeedsRounding = true
+		}
 		if d.Question != nil {
 			t.Questions = append(t.Questions, Question{d.Question, column.Name, targets[field].Type == schema.Type{}})
 			t.Streamable = false

@@ -58,3 +58,26 @@ func (q Question) Refusal(declared *dialect.Options) *errs.Error {
 	}
 	return Ask(fmt.Sprintf("column %q %s; see line %d", q.Column, q.Why, q.Line), readings...)
 }
+
+// UnconfirmedMark is a convert.UnconfirmedMark in a column.
+type UnconfirmedMark struct {
+	*convert.UnconfirmedMark
+	Column string
+}
+
+// Refusal asks whether the mark separates thousands.
+func (u UnconfirmedMark) Refusal(declared *dialect.Options) *errs.Error {
+	reading := func(option, effect string) Reading {
+		name, value, _ := strings.Cut(option, "=")
+		if name == "decimals" {
+			value = strings.TrimPrefix(declared.Decimals+"|"+value, "|")
+		}
+		return Reading{name, value, fmt.Sprintf(`"1%c234" is %s`, u.Mark, effect)}
+	}
+	fraction := "a fraction"
+	if u.Rejects {
+		fraction += ", to be corrected"
+	}
+	return Ask(fmt.Sprintf("column %q has cells like 1%c234, which may be thousands or fractions; see line %d",
+		u.Column, u.Mark, u.Line), reading(u.Confirm, "1234"), reading(u.Deny, fraction))
+}

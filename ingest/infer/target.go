@@ -21,9 +21,12 @@ type Target struct {
 	Forms    []convert.Form // per column; nil if no evidence was collected
 	Warnings []string
 
-	Weights   map[string]convert.Weight // of the Warnings; those that it lacks are serious
-	Proven    map[string]convert.Form   // by column; see convert.Decision
-	Questions []Question                // that must be answered before the target is used
+	Weights       map[string]convert.Weight // of the Warnings; those that it lacks are serious
+	Proven        map[string]convert.Form   // by column; see convert.Decision
+	Questions     []Question                // that must be answered before the target is used
+	Unconfirmed   []UnconfirmedMark
+	NeedsRounding bool // some computed values have more decimal places than their column can get
+
 	// Streamable is false if the target rests on the head of a file whose other cells may prove different forms.
 	Streamable bool
 	// Partial is set if the evidence does not suffice. That of Examine always does.
@@ -100,6 +103,7 @@ func (t *Target) Equal(other *Target) bool {
 	a, b := *t, *other
 	a.Warnings, a.evidence, a.Streamable = b.Warnings, b.evidence, b.Streamable
 	a.Weights, a.Proven, a.Questions = b.Weights, b.Proven, b.Questions
+	a.Unconfirmed, a.NeedsRounding = b.Unconfirmed, b.NeedsRounding
 	return reflect.DeepEqual(a, b)
 }
 

@@ -49,6 +49,10 @@ var table = []Option{
 		Name: "spool", Group: Delivery, Values: oneOrZero, Aliases: trueOrFalse,
 		Meaning: "examine the whole file before converting any of it, which answers the error mixed-notation",
 	},
+	{
+		Name: "ask", Group: Delivery, Values: oneOrZero, Aliases: trueOrFalse,
+		Meaning: "refuse the file with a question, instead of warning, if nothing confirms its thousands mark",
+	},
 
 	{
 		Name: "on_bad_row", Group: Rejects, Values: []string{"reject_row", "reject_file"}, Default: "reject_row",
@@ -89,6 +93,10 @@ var table = []Option{
 		Aliases: []string{"auto", "ndjson", "jsonlines"},
 		Default: "detected",
 		Meaning: "the format of the file",
+	},
+	{
+		Name: "preset", Group: Layout, Values: []string{"fhir", "none"}, Default: "detected for a table of results",
+		Meaning: "whether JSON Lines are read as FHIR Observations, with one result in each line",
 	},
 	{
 		Name: "encoding", Group: Layout, Example: "windows-1250", Default: "detected",

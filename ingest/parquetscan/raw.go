@@ -36,7 +36,7 @@ func (s *Scanner) appendValue(out, cell []byte, some bool, t schema.Type) []byte
 		return append(out, cell...)
 	case t.Class() == schema.ClassBytes || t.Kind == schema.Date || t.Kind == schema.Timestamp:
 		return appendJSON(out, cell)
-	case t.Kind == schema.Double && (string(cell) == "NaN" || cell[len(cell)-1] == 'f'): // JSON has no NaN or infinity
+	case !json.Valid(cell): // NaN, infinity, or a number that was merged with its sign
 		return appendJSON(out, cell)
 	}
 	return append(out, cell...)

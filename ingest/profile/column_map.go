@@ -14,7 +14,8 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// ColumnMap maps a file's column names to a table's. A nil value leaves the column out.
+// ColumnMap maps a file's column names to a table's. A nil value leaves the column out. Several names may fill one
+// column, as a date and its time of day do.
 type ColumnMap map[string]*string
 
 // ParseColumnMap parses columns=, which is a list such as PatNr:patient_id|Notiz: or a JSON object.
@@ -70,9 +71,8 @@ func (m ColumnMap) JSON() string {
 	return string(text)
 }
 
-// Validate refuses bad paths and column names, and two fields for one column.
+// Validate refuses bad paths and column names.
 func (m ColumnMap) Validate() error {
-	sources := map[string]string{}
 	for _, from := range slices.Sorted(maps.Keys(m)) {
 		to := m[from]
 		if _, ok := jsonscan.ParsePath(from); !ok && strings.HasPrefix(from, jsonscan.PathPrefix) {
@@ -84,11 +84,6 @@ func (m ColumnMap) Validate() error {
 		if err := schema.ValidateName("column", *to); err != nil {
 			return err
 		}
-		if other, taken := sources[strings.ToLower(*to)]; taken {
-			return errs.New(errs.Meaning, "bad-mapping", "the mapping maps both %q and %q to column %q",
-				other, from, *to)
-		}
-		sources[strings.ToLower(*to)] = from
 	}
 	return nil
 }

@@ -14,7 +14,7 @@ func TestParseColumnMap(t *testing.T) {
 	for text, want := range map[string]string{
 		"PatNr:patient|Notiz:": `{"Notiz":null,"PatNr":"patient"}`,
 		`{"a:b":"c"}`:          `{"a:b":"c"}`,
-		"a:x|b:X":              "",
+		"a:x|b:X":              `{"a":"x","b":"X"}`,
 		"no colon":             "",
 		`{"a":`:                "",
 	} {

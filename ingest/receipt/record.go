@@ -18,12 +18,26 @@ import (
 type StoredRecord struct {
 	Habits
 	Edit  string   `json:"edit,omitempty"`  // identifies the latest edit that it includes
-	Usual []string `json:"usual,omitempty"` // hashes of the remarks that the source often causes
+	Usual []string `json:"usual,omitempty"` // hashes of usual remarks and approved findings
 
 	Mapped map[string]string `json:"mapped,omitempty"` // the options that the file got from the mapping
 	Scales map[string]Scale  `json:"scales,omitempty"` // of its columns
 
 	PaddedTo int `json:"padded_to,omitempty"` // the digits of its patients' numbers, if zeros fill them
+
+	Shapes map[string]Shape `json:"shapes,omitempty"` // of its subject and key columns
+	Gaps   []int            `json:"gaps,omitempty"`   // the longest run of days without a result, by month
+}
+
+// Shape describes how a source writes the identifiers of a column. It reveals none of them.
+type Shape struct {
+	Patterns []string `json:"patterns,omitempty"` // such as A-9 for PAT-0017
+
+	// These describe the identifiers that are all digits.
+	Shortest    int  `json:"shortest,omitempty"`
+	Longest     int  `json:"longest,omitempty"`
+	Zeros       bool `json:"zeros,omitempty"` // some begin with a zero
+	MostlyZeros bool `json:"mostly_zeros,omitempty"`
 }
 
 // Habits is the part of a source's record that is learned from its files.

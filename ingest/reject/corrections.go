@@ -41,7 +41,8 @@ func NewCorrections(file *dialect.File, table *schema.Table, plan *convert.Plan,
 
 	c := &Corrections{file: file, hashers: make([]*cellHasher, file.Width), limit: rejectedLines}
 	for i, field := range fields {
-		if field >= 0 && c.hashers[field] == nil {
+		// A rejected line still has the cells of a merged field apart, so they cannot be compared.
+		if field >= 0 && c.hashers[field] == nil && !file.IsMerged(field) {
 			c.hashers[field] = newCellHasher(table.Columns[i], i, plan)
 		}
 	}

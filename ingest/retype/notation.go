@@ -144,7 +144,9 @@ func (p *Plan) decide(
 		Text:       convert.Present,
 	}}, 0)[0]
 	r.setForm(decision.Form, p.AllowCodes)
-	r.question = decision.Question
+	if q := decision.Question; q != nil && !q.ForPeriod {
+		r.question = q
+	}
 
 	supported = p.essence(formOf(rules)) != ""
 	for _, note := range decision.Notes {

@@ -24,6 +24,22 @@ func (s *DaySet) add(offset uint64, micros bool) {
 // Len counts the days.
 func (s DaySet) Len() int { return s.Without(DaySet{}) }
 
+// LongestGap returns the longest run of days that the set lacks in a period of some length. Of equal ones it returns
+// the last.
+func (s DaySet) LongestGap(length int) (first, days int) {
+	run := 0
+	for day := range length {
+		run++
+		if s[day/64]>>(day%64)&1 != 0 {
+			run = 0
+		}
+		if run >= days {
+			first, days = day+1-run, run
+		}
+	}
+	return first, days
+}
+
 // Without counts the days that another set lacks.
 func (s DaySet) Without(other DaySet) (n int) {
 	for i := range s {

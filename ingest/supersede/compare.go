@@ -107,6 +107,9 @@ type Comparison struct {
 	Divided int64    // rows whose key another month of the same export has too
 	Revived int64    // of Reused, those whose latest version may have been erased or deleted
 
+	Differing      int64   // of Repeated, those with other cells than the later line
+	FirstDiffering []int64 // the indexes of the first few among the rows of their file
+
 	Suppressed  int64             // rows that stay out, because their result was deleted under the former key
 	Outranked   int64             // lines whose result was deleted in a later file that has left
 	OutrankedBy *catalog.Delivery // which keeps such a deletion

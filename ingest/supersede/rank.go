@@ -282,6 +282,13 @@ func (c *Comparison) repeat(v version, later *version) {
 		return
 	}
 	c.Repeated++
+	if v.values != later.values {
+		const maxListed = 5
+		c.Differing++
+		c.FirstDiffering = append(c.FirstDiffering, v.position-v.first)
+		slices.Sort(c.FirstDiffering)
+		c.FirstDiffering = c.FirstDiffering[:min(len(c.FirstDiffering), maxListed)]
+	}
 	c.move(v, schema.Repeated)
 	later.disputed = later.disputed || v.disputed || areOthers(v.named(), later.named())
 	later.earlierPatient = cmp.Or(later.earlierPatient, v.named())

@@ -15,7 +15,7 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// Sample keeps some rows of a file for a table without a key, to tell whether earlier files had the same results. It
+// Sample keeps some rows of a file, to tell whether earlier files had the same results. It
 // takes the first rows, the last ones, and those dated outside the period: that is where exports overlap.
 type Sample struct {
 	table   *schema.Table
@@ -176,10 +176,7 @@ func (s *Sample) candidates() (keys [][]int) {
 // Repeats counts the sampled rows that the staying deliveries have too, and returns the key that finds the most. It
 // reads only segments that have one of their days.
 func (s *Sample) Repeats(ctx context.Context, req Request) (rows int, key []string, _ error) {
-	for row := 0; s.last != nil && row < s.last.Len; row++ {
-		s.take(s.last, row)
-	}
-	s.last = nil
+	s.takeLast()
 	segments := s.overlapping(req)
 	if len(segments) == 0 {
 		return 0, nil, nil
@@ -199,6 +196,41 @@ func (s *Sample) Repeats(ctx context.Context, req Request) (rows int, key []stri
 		}
 	}
 	return rows, key, nil
+}
+
+func (s *Sample) takeLast() {
+	for row := 0; s.last != nil && row < s.last.Len; row++ {
+		s.take(s.last, row)
+	}
+	s.last = nil
+}
+
+// Renumbered counts the sampled rows with a new key whose result, in the given columns, is stored under a key that the
+// sample lacks. A test that was run twice has both keys in the file, as has a result that is withdrawn and reissued.
+func (s *Sample) Renumbered(ctx context.Context, req Request, result []int) (rows int, _ error) {
+	s.takeLast()
+	key := s.table.KeyOrdinals()
+	key = slices.DeleteFunc(key, func(at int) bool { return !slices.Contains(s.columns, at) })
+	isStored, isElsewhere := map[uint64]bool{}, map[uint64]bool{} // by the sampled keys and results
+	for _, r := range s.rows {
+		isStored[r.hash(key)] = false
+	}
+
+	stored, read := make(sampledRow, len(s.table.Columns)), slices.Concat(key, result)
+	err := s.eachStored(ctx, req, s.overlapping(req), func(b *cursor, row int) {
+		stored.fill(b.columns, read, row)
+		if _, sampled := isStored[stored.hash(key)]; sampled {
+			isStored[stored.hash(key)] = true
+		} else if h := stored.hash(result); h != 0 {
+			isElsewhere[h] = true
+		}
+	})
+	for _, r := range s.rows {
+		if isElsewhere[r.hash(result)] && !isStored[r.hash(key)] {
+			rows++
+		}
+	}
+	return rows, err
 }
 
 func (s *Sample) overlapping(req Request) (segments []schema.Segment) {
@@ -226,30 +258,22 @@ func (s *Sample) mayOverlap(seg *schema.Segment) bool {
 
 var errEnough = errors.New("enough rows were read")
 
-func (s *Sample) countRepeats(ctx context.Context, req Request, segments []schema.Segment, key []int) (n int, _ error) {
-	byKey := map[uint64]sampledRow{}
-	for _, r := range s.rows {
-		byKey[r.hash(key)] = r
-	}
-	delete(byKey, 0)
-
-	stored, budget := make(sampledRow, len(s.table.Columns)), maxRowsRead
+// eachStored visits the rows of some segments that lie on a sampled day, until enough have been read.
+func (s *Sample) eachStored(
+	ctx context.Context, req Request, segments []schema.Segment, visit func(b *cursor, row int),
+) error {
+	budget := maxRowsRead
 	for _, seg := range segments {
 		err := req.eachBatch(ctx, &input{segment: seg}, s.columns, func(b *cursor) error {
 			for row := range b.positions {
-				if budget--; s.date >= 0 {
+				budget--
+				if s.date >= 0 {
 					if day := dayAt(b.columns[s.date], row); !s.days.covers(span{day, day + 1}) {
 						continue
 					}
 				}
 				budget -= maxRowsRead / maxRowsHashed
-				stored.fill(b.columns, key, row)
-				if sampled := byKey[stored.hash(key)]; sampled != nil {
-					if stored.fill(b.columns, s.columns, row); s.isSameResult(sampled, stored, key) {
-						n++
-						delete(byKey, stored.hash(key))
-					}
-				}
+				visit(b, row)
 			}
 			if budget < 0 {
 				return errEnough
@@ -259,10 +283,31 @@ func (s *Sample) countRepeats(ctx context.Context, req Request, segments []schem
 		if errors.Is(err, errEnough) {
 			break
 		} else if err != nil {
-			return 0, err
+			return err
 		}
 	}
-	return n, nil
+	return nil
+}
+
+func (s *Sample) countRepeats(ctx context.Context, req Request, segments []schema.Segment, key []int) (n int, _ error) {
+	byKey := map[uint64]sampledRow{}
+	for _, r := range s.rows {
+		byKey[r.hash(key)] = r
+	}
+	delete(byKey, 0)
+
+	stored := make(sampledRow, len(s.table.Columns))
+	err := s.eachStored(ctx, req, segments, func(b *cursor, row int) {
+		stored.fill(b.columns, key, row)
+		if sampled := byKey[stored.hash(key)]; sampled != nil {
+			stored.fill(b.columns, s.columns, row)
+			if s.isSameResult(sampled, stored, key) {
+				n++
+				delete(byKey, stored.hash(key))
+			}
+		}
+	})
+	return n, err
 }
 
 // isSameResult lets the values differ only if a number and the date agree. The patient and the test always must.

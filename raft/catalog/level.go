@@ -133,6 +133,8 @@ const (
 	CapPatientColumns = Capability(LevelFive)
 	// CapAuditSourceLists allows audit entries that refer to an earlier entry's list of sources.
 	CapAuditSourceLists = Capability(LevelFive)
+	// CapMergedFields allows mappings in which several headings fill one column, or which name a preset.
+	CapMergedFields = Capability(LevelFive)
 )
 
 // Level returns the lowest level that has the capability.

@@ -2,7 +2,7 @@
 //
 //	columns.go    Columns: which column holds the test, the value, the unit and the reference range
 //	zone.go       the time zone of a table, which is usually the platform's
-//	propose.go    Propose guesses them from a sample of rows
+//	names.go      recognizes dates of birth and the names of tests
 //	standard.go   Standard: the table's mapping table, and the view that applies it
 //	mapping.go    the rows of a mapping table, and the rules that they must obey
 //	queries.go    the SQL of the steward's reports

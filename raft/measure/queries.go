@@ -91,13 +91,13 @@ func Unmapped(t, view *schema.Table, c Columns, s Scope) Query {
 		test, unitSQL(c, t), quoteTable(view), whereMark), test, "r.code_std IS NULL", test+" IS NOT NULL")
 }
 
-// Limits of the sample for Propose.
+// Limits of the sample from which a measure is proposed.
 const (
 	sampleRows  = 20_000
 	sampleCells = 400_000
 )
 
-// Sample reads the rows for Propose.
+// Sample reads the rows from which a measure is proposed.
 func Sample(t *schema.Table) Query {
 	rows := min(sampleRows, sampleCells/len(t.Columns))
 	return Query{SQL: fmt.Sprintf("SELECT * FROM %s LIMIT %d", quoteTable(t), rows)}

@@ -1,0 +1,119 @@
+package check
+
+import (
+	"bytes"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/assaydb/assay/ingest/csvscan"
+	"github.com/assaydb/assay/ingest/dialect"
+	"github.com/assaydb/assay/ingest/meaning"
+	"github.com/assaydb/assay/ingest/receipt"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// cellChecks looks at cells as they were sent, for what the converted rows no longer show: a status in a field that is
+// left out, and a test whose code null= has emptied.
+type cellChecks struct {
+	file        *dialect.File
+	test, value int // fields, or -1
+	statuses    []*statusField
+	emptied     rowSet // by line
+}
+
+// statusField counts the values of a field that is named like the status of a result.
+type statusField struct {
+	field  int
+	column *schema.Column // nil if it is left out
+	values map[string]*statusCount
+}
+
+type statusCount struct {
+	rowSet    // by line
+	hasResult bool
+}
+
+func (r *Roles) newCellChecks(file *dialect.File, fields []int) cellChecks {
+	c := cellChecks{file: file, test: fields[r.test], value: fields[r.value]}
+	for field, name := range file.Names {
+		s := &statusField{field: field, values: map[string]*statusCount{}}
+		if i := slices.Index(fields, field); i >= 0 {
+			s.column = &r.table.Columns[i]
+		}
+		if s.withdrawsIn(r.table) || meaning.Names(name, meaning.Status) {
+			c.statuses = append(c.statuses, s)
+		}
+	}
+	if len(file.Dialect.Null) == 0 || file.Wide != nil {
+		c.test = -1
+	}
+	return c
+}
+
+func (s *statusField) withdrawsIn(t *schema.Table) bool {
+	return s.column != nil && s.column.ID == t.Key.Status
+}
+
+func (c *cellChecks) add(ch *csvscan.Chunk) {
+	if c.file == nil || c.test < 0 && len(c.statuses) == 0 {
+		return
+	}
+	for i := range ch.Records {
+		row, line := ch.Row(&ch.Records[i]), ch.Records[i].Line+c.file.BaseLine
+		if len(row) < c.file.Width || ch.Records[i].Fault != csvscan.NoFault {
+			continue
+		}
+		hasResult := c.value >= 0 && len(ch.Bytes(row[c.value])) > 0
+		if c.test >= 0 && hasResult && slices.Contains(c.file.Dialect.Null, string(ch.Bytes(row[c.test]))) {
+			c.emptied.add(line)
+		}
+		for _, s := range c.statuses {
+			s.add(bytes.TrimSpace(ch.Bytes(row[s.field])), line, hasResult)
+		}
+	}
+}
+
+func (s *statusField) add(cell []byte, line int64, hasResult bool) {
+	const maxValues, maxBytes = 1000, 80
+	count := s.values[string(cell)]
+	if count == nil {
+		if len(s.values) == maxValues || len(cell) > maxBytes {
+			return
+		}
+		count = &statusCount{}
+		s.values[string(cell)] = count
+	}
+	count.add(line)
+	count.hasResult = count.hasResult || hasResult
+}
+
+func (f *File) warnOfCells(r *receipt.Receipt) {
+	c, t := &f.Roles.cells, f.Table
+	if f.IsNews("no test", c.emptied.count) && f.Totals.Nulls[f.Roles.test] > 0 {
+		r.Warn("the word for a missing value has emptied column %q in %s; if it is the code of a test, as NA is of "+
+			"sodium, send the file with another null=", t.Columns[f.Roles.test].Name,
+			describeRows(c.emptied.count, c.emptied.first))
+	}
+
+	for _, s := range c.statuses {
+		name := c.file.Names[s.field]
+		cancelling := meaning.Cancelling(name, slices.Sorted(maps.Keys(s.values)))
+		for _, value := range cancelling[:min(len(cancelling), maxSubjects)] {
+			isListed := func(listed string) bool { return strings.EqualFold(strings.TrimSpace(listed), value) }
+			if s.withdrawsIn(t) && slices.ContainsFunc(t.Key.WithdrawnValues(), isListed) {
+				continue
+			}
+			count, fault := s.values[value], "status "+value
+			if !count.hasResult && f.Approvals.Cover(fault) || !f.IsNews(fault, count.count) {
+				continue
+			}
+			needs := "that value in WITHDRAWN WHEN"
+			if s.column == nil || !t.HasKey() {
+				needs = "a key, that column, and " + needs
+			}
+			r.Warn("the status %q in column %q seems to cancel %s, but withdraws nothing; for that, the table needs %s",
+				value, name, describeRows(count.count, count.first), needs)
+		}
+	}
+}

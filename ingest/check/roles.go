@@ -1,0 +1,172 @@
+package check
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/assaydb/assay/ingest/convert"
+	"github.com/assaydb/assay/ingest/csvscan"
+	"github.com/assaydb/assay/ingest/dialect"
+	"github.com/assaydb/assay/ingest/meaning"
+	"github.com/assaydb/assay/ingest/receipt"
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/measure"
+	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// Roles follows the rows of a file, and finds those that contradict what their columns mean. It needs no earlier file.
+// Like Sample, it sees only the rows that this node converts. A nil Roles finds nothing.
+type Roles struct {
+	table *schema.Table
+	lines lineIndex
+	rows  int64
+
+	test, value, time, low, high int   // ordinals, or -1
+	horizon                      int64 // the latest value of the time that is not in the future
+
+	ranges         int64 // rows with both limits
+	inverted       rowSet
+	invertedRanges map[string]bool // with their tests; up to maxSubjects
+	future         rowSet
+
+	identifiers []*identifiers
+	cells       cellChecks
+}
+
+// rowSet counts some rows, and has the indexes of the first few.
+type rowSet struct {
+	count int64
+	first []int64
+}
+
+const (
+	maxLines    = 5  // that a warning lists
+	maxSubjects = 32 // different ranges or statuses that are followed
+)
+
+func (s *rowSet) add(row int64) {
+	s.count++
+	if len(s.first) < maxLines {
+		s.first = append(s.first, row)
+	}
+}
+
+// NewRoles returns nil if the table has no measure, subject or key. fields has the field of each column, or -1.
+func NewRoles(snap *catalog.Snapshot, t *schema.Table, file *dialect.File, fields []int) *Roles {
+	m, hasMeasure := measure.Of(snap, t)
+	if t.Reference || !hasMeasure && !t.HasSubject() && !t.HasKey() {
+		return nil
+	}
+	r := &Roles{
+		table: t, lines: lineIndex{base: file.BaseLine}, invertedRanges: map[string]bool{},
+		test: t.Column(m.Test), value: t.Column(m.Value), time: t.Column(m.Time),
+		low: t.Column(m.RefLow), high: t.Column(m.RefHigh),
+	}
+	r.horizon = time.Now().AddDate(0, 0, 1).UnixMicro() // a file that is read in the wrong zone is less far ahead
+	if r.time >= 0 && t.Columns[r.time].Type.Kind == schema.Date {
+		r.horizon = schema.DayOf(r.horizon)
+	}
+
+	for i, c := range t.Columns {
+		isPatient := t.HasSubject() && c.ID == t.Subject.Column
+		isCode := i == r.test || c.Name == m.Unit || c.Name == m.Name
+		isKey := slices.Contains(t.KeyOrdinals(), i) && !isCode && !meaning.Names(c.Name, meaning.Test)
+		if (isPatient || isKey) && c.Type.IsText() && fields[i] >= 0 {
+			r.identifiers = append(r.identifiers, newIdentifiers(i, c.Name, isPatient))
+		}
+	}
+	if hasMeasure {
+		r.cells = r.newCellChecks(file, fields)
+	}
+	return r
+}
+
+// Add takes a chunk and its converted rows, from which erased patients have been removed.
+func (r *Roles) Add(ch *csvscan.Chunk, converted *convert.Result) {
+	if r == nil {
+		return
+	}
+	b := converted.Batch
+	r.lines.add(ch, converted, r.rows)
+	r.cells.add(ch)
+	if r.low >= 0 && r.high >= 0 {
+		r.addLimits(b)
+	}
+	if r.time >= 0 {
+		times := b.Cols[r.time]
+		for row := range b.Len {
+			if !times.IsNull(row) && times.Int64(row) > r.horizon {
+				r.future.add(r.rows + int64(row))
+			}
+		}
+	}
+	for _, ids := range r.identifiers {
+		ids.add(b.Cols[ids.ordinal], b.Len, r.rows)
+	}
+	r.rows += int64(b.Len)
+}
+
+func (r *Roles) addLimits(b *batch.Batch) {
+	low, high := b.Cols[r.low], b.Cols[r.high]
+	areAlike := low.Type == high.Type && low.Type.Class() == schema.ClassInt64
+	for row := range b.Len {
+		if low.IsNull(row) || high.IsNull(row) {
+			continue
+		}
+		r.ranges++
+		if areAlike && low.Int64(row) <= high.Int64(row) {
+			continue
+		}
+		if from, to := approximate(low, row), approximate(high, row); from > to {
+			r.inverted.add(r.rows + int64(row))
+			if len(r.invertedRanges) < maxSubjects {
+				r.invertedRanges[fmt.Sprintln("limits", b.Cols[r.test].Value(row), from, to)] = true
+			}
+		}
+	}
+}
+
+// LimitsAreSwapped reports whether the lower limit is above the upper one in most rows.
+func (r *Roles) LimitsAreSwapped() bool { return r != nil && 2*r.inverted.count > r.ranges }
+
+// Describe returns "3 rows (lines 2, 7, 9)" for a number of rows, and the indexes of the first ones among the accepted.
+func (r *Roles) Describe(count int64, first []int64) string {
+	var lines []int64
+	if r != nil {
+		lines = r.lines.of(first)
+	}
+	return describeRows(count, lines)
+}
+
+func (r *Roles) describe(s rowSet) string { return r.Describe(s.count, s.first) }
+
+// WarnOfRoles adds what the Roles have found to the file's receipt, and what later files are compared with to its
+// record. It must follow Compare.
+func (f *File) WarnOfRoles(r *receipt.Receipt) {
+	roles := f.Roles
+	if roles == nil {
+		return
+	}
+	name := func(ordinal int) string { return f.Table.Columns[ordinal].Name }
+
+	// A laboratory may write 40 to 0 for a range without an end. Swapped columns are never a habit.
+	mayBeHabit := !roles.LimitsAreSwapped() && len(roles.invertedRanges) < maxSubjects
+	if !mayBeHabit || !f.Approvals.Cover(slices.Sorted(maps.Keys(roles.invertedRanges))...) {
+		r.Warn("the lower limit in column %q is above the upper limit in column %q in %s; check whether the two "+
+			"are swapped", name(roles.low), name(roles.high), roles.describe(roles.inverted))
+	}
+	if f.IsNews("future", roles.future.count) {
+		r.Warn("column %q has a time in the future in %s; check the year, and the order of day and month",
+			name(roles.time), roles.describe(roles.future))
+	}
+	for _, ids := range roles.identifiers {
+		f.warnOfIdentifiers(r, ids)
+	}
+	f.warnOfCells(r)
+	if roles.time >= 0 {
+		f.warnOfMissingDays(r, name(roles.time))
+	}
+}

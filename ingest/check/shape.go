@@ -1,0 +1,245 @@
+package check
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/assaydb/assay/ingest/meaning"
+	"github.com/assaydb/assay/ingest/receipt"
+	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/subject"
+)
+
+// Identifiers are text, and text takes anything. A spreadsheet turns the patient 004400 into 4400, 4400.0 or 4.4E+03,
+// who is somebody else to counts, keys, opt-outs and erasures.
+
+const zerosCheck = "zeros"
+
+// identifiers describes the cells of the subject column, or of a column of the key.
+type identifiers struct {
+	ordinal   int
+	column    string
+	isPatient bool
+
+	placeholders, exponents, fractions rowSet
+
+	examined          int
+	patterns          map[string]int // see patternOf
+	shortest, longest int            // of the cells that are all digits
+	zeros             int            // those of them that begin with a zero
+	previous          []byte         // the cell that was last examined
+}
+
+func newIdentifiers(ordinal int, column string, isPatient bool) *identifiers {
+	return &identifiers{ordinal: ordinal, column: column, isPatient: isPatient, patterns: map[string]int{}}
+}
+
+var exponentCell = regexp.MustCompile(`^\d([.,]\d+[eE]\+?|[eE]\+)\d\d?$`)
+
+// add takes the rows of a batch, of which the first has the given index. It runs in the serial part of a load, so the
+// shape comes from a sample, and only cells that fail a quick test are compared with the known faults.
+func (ids *identifiers) add(v *batch.Vector, rows int, first int64) {
+	const allRows, step = 4096, 64
+	for row := range rows {
+		if v.IsNull(row) {
+			continue
+		}
+		cell, index := v.Bytes(row), first+int64(row)
+		if len(cell) == 0 || mayBeFaulty(cell) && ids.addFault(bytes.TrimSpace(cell), index) {
+			continue
+		}
+		if (index < allRows || index%step == 0) && !bytes.Equal(cell, ids.previous) {
+			ids.previous = append(ids.previous[:0], cell...)
+			ids.addShape(subject.Canonical(cell))
+		}
+	}
+}
+
+// mayBeFaulty is false for a cell that ends with three digits, as most identifiers do and no known fault does.
+func mayBeFaulty(cell []byte) bool {
+	const longestFault = len("1.2345678901234567E+19")
+	n := len(cell)
+	return n < 3 || n <= longestFault && (cell[n-1]-'0' > 9 || cell[n-2]-'0' > 9 || cell[n-3]-'0' > 9)
+}
+
+func (ids *identifiers) addFault(cell []byte, row int64) (isFaulty bool) {
+	whole, fraction, _ := bytes.Cut(cell, []byte("."))
+	switch {
+	case len(cell) <= len("undefined") && meaning.IsPlaceholder(string(cell)):
+		ids.placeholders.add(row)
+	case bytes.ContainsAny(cell, "+.,") && exponentCell.Match(cell):
+		ids.exponents.add(row)
+	case (string(fraction) == "0" || string(fraction) == "00") && subject.IsNumeral(whole):
+		ids.fractions.add(row)
+		ids.addShape(cell)
+	default:
+		return false
+	}
+	return true
+}
+
+func (ids *identifiers) addShape(cell []byte) {
+	pattern := patternOf(cell)
+	ids.examined++
+	if len(ids.patterns) < maxSubjects || ids.patterns[pattern] > 0 {
+		ids.patterns[pattern]++
+	}
+	if pattern != "9" {
+		return
+	}
+	ids.shortest = min(cmp.Or(ids.shortest, len(cell)), len(cell))
+	ids.longest = max(ids.longest, len(cell))
+	if cell[0] == '0' && len(cell) > 1 {
+		ids.zeros++
+	}
+}
+
+// patternOf writes each run of digits as 9, and of letters as A or a, so PAT-0017 is A-9. Hashes and UUIDs would each
+// have their own pattern, so they get a * and the kinds of characters that they have.
+func patternOf(cell []byte) string {
+	var runs []byte
+	for _, c := range cell {
+		switch {
+		case c-'0' <= 9:
+			c = '9'
+		case c-'a' < 26:
+			c = 'a'
+		case c-'A' < 26 || c >= 0x80:
+			c = 'A'
+		}
+		if len(runs) == 0 || runs[len(runs)-1] != c {
+			runs = append(runs, c)
+		}
+	}
+	const maxRuns = 10
+	if len(runs) > maxRuns || bytes.Contains(runs, []byte("9a")) || bytes.Contains(runs, []byte("9A")) {
+		slices.Sort(runs)
+		return "*" + string(slices.Compact(runs))
+	}
+	return string(runs)
+}
+
+// paddedTo returns the number of digits to which leading zeros fill all numbers, or 0.
+func (ids *identifiers) paddedTo() int {
+	if ids.zeros > 0 && ids.shortest == ids.longest {
+		return ids.longest
+	}
+	return 0
+}
+
+// PaddedTo returns the number of digits to which leading zeros fill all patient numbers, or 0.
+func (r *Roles) PaddedTo() int { return r.patients().paddedTo() }
+
+func (r *Roles) patients() *identifiers {
+	for i := 0; r != nil && i < len(r.identifiers); i++ {
+		if r.identifiers[i].isPatient {
+			return r.identifiers[i]
+		}
+	}
+	return &identifiers{}
+}
+
+const exportAgain = "export the file again, and do not save it from a spreadsheet"
+
+// lostZeros is the one change of shape that is also a breach, and that the receipts of release 0.4 can show.
+func (c *comparer) lostZeros(column string) {
+	was := cmp.Or(c.before.Record, &receipt.StoredRecord{}).PaddedTo
+	now := c.roles.patients()
+	if now.zeros == 0 && 0 < now.shortest && now.shortest < was {
+		c.add(receipt.Difference{
+			Check: zerosCheck, Column: column, Before: strconv.Itoa(was), Now: strconv.Itoa(now.shortest),
+			Text: fmt.Sprintf("the numbers in column %q had %d digits and have lost their leading zeros, so they "+
+				"name other patients; %s", column, was, exportAgain),
+		})
+	}
+}
+
+// shape returns what later files are compared with. The source's earlier patterns stay known.
+func (ids *identifiers) shape(before receipt.Shape) receipt.Shape {
+	s := before
+	s.Patterns = slices.Sorted(maps.Keys(ids.patterns))
+	for _, pattern := range before.Patterns {
+		if ids.patterns[pattern] == 0 && len(s.Patterns) < maxSubjects {
+			s.Patterns = append(s.Patterns, pattern)
+		}
+	}
+	if numbers := ids.patterns["9"]; numbers > 0 {
+		s.Shortest, s.Longest = ids.shortest, ids.longest
+		staysPadded := before.Zeros && s.Shortest == before.Longest // 0999 is followed by 1000
+		s.Zeros = ids.zeros > 0 || staysPadded
+		s.MostlyZeros = 2*ids.zeros > numbers
+	}
+	return s
+}
+
+// changeFrom says how the identifiers differ from the source's earlier ones, or returns "".
+func (ids *identifiers) changeFrom(before receipt.Shape) string {
+	var commonest string
+	unknown := 0
+	for _, pattern := range slices.Sorted(maps.Keys(ids.patterns)) {
+		if !slices.Contains(before.Patterns, pattern) {
+			unknown += ids.patterns[pattern]
+			if ids.patterns[pattern] > ids.patterns[commonest] {
+				commonest = pattern
+			}
+		}
+	}
+	wasUniform := len(before.Patterns) == 1 && !strings.HasPrefix(before.Patterns[0], "*")
+	wasFixed := before.Shortest == before.Longest
+	isMany := ids.patterns["9"] >= manyCodes
+
+	switch {
+	case len(before.Patterns) == 0:
+	case unknown > 2 && (2*unknown > ids.examined || wasUniform && 10*unknown > ids.examined):
+		return fmt.Sprintf("have changed their shape from %s to %s (9 stands for digits, A and a for letters)",
+			before.Patterns[0], commonest)
+	case ids.longest == 0 || before.Longest == 0:
+	case before.Zeros && wasFixed && ids.shortest < before.Shortest,
+		before.MostlyZeros && !wasFixed && ids.zeros == 0 && isMany:
+		return "have lost leading zeros"
+	case ids.paddedTo() > before.Shortest && (!before.Zeros || wasFixed):
+		return "have gained leading zeros"
+	case wasFixed && isMany && (ids.longest < before.Shortest-1 || ids.shortest > before.Longest+1):
+		return fmt.Sprintf("had %d digits and now have %d", before.Longest, ids.longest)
+	}
+	return ""
+}
+
+func (f *File) warnOfIdentifiers(r *receipt.Receipt, ids *identifiers) {
+	noun := "result"
+	if ids.isPatient {
+		noun = "patient"
+	}
+	if f.IsNews("placeholder in "+ids.column, ids.placeholders.count) {
+		r.Warn("column %q has a placeholder such as NULL or NA in %s, and each such word counts as one %s",
+			ids.column, f.Roles.describe(ids.placeholders), noun)
+	}
+	if f.IsNews("exponent in "+ids.column, ids.exponents.count) {
+		r.Warn("column %q has identifiers with an exponent, like 1.23457E+11, in %s, so digits are lost and "+
+			"different %ss become one; %s", ids.column, f.Roles.describe(ids.exponents), noun, exportAgain)
+	}
+
+	before := f.Record.Shapes[ids.column]
+	isBreach := func(d receipt.Difference) bool { return d.Check == zerosCheck && d.Column == ids.column }
+	switch change := ids.changeFrom(before); {
+	case ids.fractions.count > 0 && !f.Approvals.Cover("fraction in "+ids.column):
+		r.Warn("column %q has identifiers that end in .0 in %s, which name other %ss than the digits alone; %s",
+			ids.column, f.Roles.describe(ids.fractions), noun, exportAgain)
+	case change != "" && !slices.ContainsFunc(r.Breaches(), isBreach) && f.IsNews(ids.column+change, 1):
+		r.Warn("the identifiers in column %q %s, so a known %s counts twice; unless the source has changed its "+
+			"numbers, %s", ids.column, change, noun, exportAgain)
+	}
+
+	if r.Record != nil {
+		if r.Record.Shapes == nil {
+			r.Record.Shapes = map[string]receipt.Shape{}
+		}
+		r.Record.Shapes[ids.column] = ids.shape(before)
+	}
+}

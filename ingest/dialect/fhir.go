@@ -1,0 +1,174 @@
+package dialect
+
+import (
+	"fmt"
+	"io"
+	"maps"
+	"regexp"
+	"slices"
+
+	"github.com/assaydb/assay/ingest/csvscan"
+	"github.com/assaydb/assay/ingest/jsonscan"
+	"github.com/assaydb/assay/ingest/meaning"
+	"github.com/assaydb/assay/storage/plural"
+)
+
+// PresetFHIR is the value of preset= that reads each line as a FHIR Observation.
+const PresetFHIR = "fhir"
+
+// fhirFields lists the fields of such a file. Each takes the first of its paths that has a value.
+var fhirFields = []struct {
+	heading string
+	role    meaning.Role
+	paths   []string
+}{
+	{"result_id", meaning.ResultID, []string{"id", "identifier[0].value"}},
+	{"patient", meaning.Patient, []string{"subject.reference", "subject.identifier.value"}},
+	{"taken", meaning.Time, []string{"effectiveDateTime", "effectivePeriod.start", "effectiveInstant"}},
+	{"test", meaning.Test, []string{loincCoding + ".code", "code.coding[0].code", "code.text"}},
+	{"test_name", meaning.TestName, []string{loincCoding + ".display", "code.text", "code.coding[0].display"}},
+	{"value", meaning.Value, []string{
+		"valueQuantity.value", "valueInteger", "valueString", "valueBoolean", "valueCodeableConcept.text",
+		"valueCodeableConcept.coding[0].display", "valueCodeableConcept.coding[0].code",
+	}},
+	{"unit", meaning.Unit, []string{"valueQuantity.unit", "valueQuantity.code"}},
+	{"ref_low", meaning.Low, []string{"referenceRange[0].low.value"}},
+	{"ref_high", meaning.High, []string{"referenceRange[0].high.value"}},
+	{"status", meaning.Status, []string{"status"}},
+}
+
+const (
+	loincCoding    = "code.coding[system=http://loinc.org]"
+	fhirType       = "resourceType"
+	fhirComparator = "valueQuantity.comparator"
+)
+
+// fhirUnread has the results that do not fit into one cell.
+var fhirUnread = []string{
+	"component", "valueRange", "valueRatio", "valueSampledData", "valueTime", "valueDateTime", "valuePeriod",
+}
+
+var fhirObservation = regexp.MustCompile(`^\s*\{.*"resourceType"\s*:\s*"Observation"`)
+
+// isFHIR reports whether the preset applies. It is not detected if the table or the mapping deals with the members.
+func (f *File) isFHIR(head []byte, cfg *Config) bool {
+	if cfg.Options.Preset != "" || !cfg.Options.DetectPreset {
+		return cfg.Options.Preset == PresetFHIR
+	}
+	hasPaths := slices.ContainsFunc(f.parsePaths(), func(p jsonscan.Path) bool {
+		return p.Explicit() || p.StartsAt("code")
+	})
+	return !hasPaths && !cfg.knows(fhirType) && fhirObservation.Match(head)
+}
+
+// openFHIR gives the file the fields of fhirFields. Unless the mapping says otherwise, each fills the column that has
+// its role.
+func (f *File) openFHIR(r io.Reader, cfg *Config) {
+	f.Dialect.Preset = PresetFHIR
+	f.fhir = f.newFHIRScanner(r)
+	f.Scanner = f.fhir
+	f.Width = len(fhirFields)
+
+	f.mapping = map[string]*string{}
+	maps.Copy(f.mapping, cfg.Rename)
+	var headings []string
+	for _, field := range fhirFields {
+		headings = append(headings, field.heading)
+		if cfg.Roles == nil || (&Config{Rename: cfg.Rename}).knows(field.heading) {
+			continue
+		}
+		isEssential := slices.Contains([]meaning.Role{meaning.Patient, meaning.Test, meaning.Value}, field.role)
+		if column := cfg.Roles.Heading(field.role); column != "" {
+			f.mapping[field.heading] = &column
+		} else if !isEssential && !cfg.knows(field.heading) {
+			f.mapping[field.heading] = nil
+		}
+	}
+	f.name(headings)
+}
+
+// fhirScanner turns lines into records of fhirFields.
+type fhirScanner struct {
+	*jsonscan.Scanner
+	file   *File
+	places map[string]int // of each path among the fields of a line
+	unread csvscan.Occurrences
+}
+
+func (f *File) newFHIRScanner(r io.Reader) *fhirScanner {
+	names := append([]string{fhirType, fhirComparator}, fhirUnread...)
+	for _, field := range fhirFields {
+		names = append(names, field.paths...)
+	}
+	slices.Sort(names)
+
+	s := &fhirScanner{file: f, places: map[string]int{}}
+	cfg := jsonscan.Config{
+		LineBytes: f.Limits.LineBytes, MaxKeys: f.Limits.Columns, Point: f.Dialect.Decimal[0],
+		Nested: func(string) jsonscan.Nesting { return jsonscan.Accept },
+	}
+	for i, name := range slices.Compact(names) {
+		path, _ := jsonscan.ParsePath(jsonscan.PathPrefix + name) // they are constants
+		cfg.Paths = append(cfg.Paths, path)
+		cfg.Keys = append(cfg.Keys, path.Name)
+		s.places[name] = i
+	}
+	s.Scanner = jsonscan.New(r, cfg)
+	return s
+}
+
+// Next implements Scanner.
+func (s *fhirScanner) Next(ch *csvscan.Chunk) error {
+	if err := s.Scanner.Next(ch); err != nil {
+		return err
+	}
+	for i := range ch.Records {
+		if ch.Records[i].Fault != csvscan.NoFault {
+			continue
+		}
+		if fault := s.flatten(ch, &ch.Records[i]); fault != "" {
+			ch.SetFault(i, fault)
+		}
+	}
+	return nil
+}
+
+// flatten replaces the fields of a record, which has one for each path, or returns why it cannot.
+func (s *fhirScanner) flatten(ch *csvscan.Chunk, rec *csvscan.Record) (fault string) {
+	row := ch.Row(rec)
+	first := func(paths ...string) csvscan.Field {
+		for _, path := range paths {
+			if cell := row[s.places[path]]; len(ch.Bytes(cell)) > 0 {
+				return cell
+			}
+		}
+		return csvscan.Field{}
+	}
+	if string(ch.Bytes(first(fhirType))) != "Observation" {
+		return "the line is not a FHIR Observation"
+	}
+	if first(fhirUnread...) != (csvscan.Field{}) {
+		s.unread.Add(rec.Line)
+	}
+
+	cells := make([]csvscan.Field, len(fhirFields))
+	for i, field := range fhirFields {
+		cells[i] = first(field.paths...)
+		if field.role == meaning.Value {
+			var ok bool
+			if cells[i], ok = s.file.mergeCells(ch, cells[i], first(fhirComparator)); !ok {
+				return "the comparator is none of <, <=, >= and >"
+			}
+		}
+	}
+	rec.Fields = uint32(copy(row, cells))
+	return ""
+}
+
+func (s *fhirScanner) warnings() []string {
+	if s.unread.Count == 0 {
+		return nil
+	}
+	return []string{fmt.Sprintf("components, ranges, ratios and times are not read as values, which concerns %s; "+
+		"to load them, name their paths in a mapping", plural.Count(s.unread.Count, "Observation"))}
+}

@@ -1,0 +1,162 @@
+package meaning
+
+import (
+	"regexp"
+	"slices"
+)
+
+// minRows is the size of a sample from which repeated and unique values mean something.
+const minRows = 10
+
+var (
+	shortNumberCell = regexp.MustCompile(`^\d{1,3}$`)
+	longNumberCell  = regexp.MustCompile(`^\d{5,}$`)
+)
+
+// guessByValues fills the open roles with columns whose headings say nothing, and whose values are typical.
+func (a *Assignment) guessByValues() {
+	a.guess(Time, func(*column) bool { return true })
+	a.defaultTime()
+	a.findClock()
+	a.guess(Sign, func(c *column) bool { return c.share(signCell) == 1 })
+	a.guess(Unit, func(c *column) bool { return c.share(unitCell) > 0.4 })
+	a.guess(Status, func(c *column) bool { return c.mostly(statusCell) })
+	a.guessRange()
+	a.guess(Value, (*column).holdsFractions)
+	a.guess(Test, a.predictsValues)
+	a.guess(ResultID, (*column).numbersRows)
+	a.guess(Patient, a.recursLikePatients)
+}
+
+func (a *Assignment) guess(role Role, isTypical func(*column) bool) {
+	isClear := a.choose(role, func(c *column) float64 {
+		mayNameTests := role == Test && (aName | aLabel | aKind).hasAll(c.words.concepts)
+		if (c.words.saysNothing() || mayNameTests) && !c.isBlank() && c.suits(role) && isTypical(c) {
+			return 1
+		}
+		return 0
+	})
+	if isClear {
+		a.basis[role] = byValues
+	}
+}
+
+// defaultTime dates the results by another event, such as their report, if nothing tells when the samples were taken.
+func (a *Assignment) defaultTime() {
+	for _, c := range a.free() {
+		if a.holders[Time] == nil && !c.isBlank() && c.suits(Time) {
+			a.holders[Time] = c
+			a.basis[Time] = byDefault
+		}
+	}
+}
+
+func (a *Assignment) findClock() {
+	if date := a.holders[Time]; date != nil {
+		a.holders[Clock] = a.clockOf(date)
+	}
+}
+
+// clockOf returns the free column with the times of day that a column of dates lacks, or nil. Both headings must speak
+// of the same event, unless the file dates only one.
+func (a *Assignment) clockOf(date *column) *column {
+	if date.share(timedCell) > 0 {
+		return nil
+	}
+	event := func(c *column) concepts {
+		if c.words.hasAny(aSampling | aSample) {
+			return aSampling
+		}
+		return c.words.concepts &^ aTime
+	}
+	isOnlyDate := !slices.ContainsFunc(a.columns, func(c *column) bool {
+		return c != date && !c.isBlank() && c.suits(Time)
+	})
+	clocks := slices.DeleteFunc(a.free(), func(c *column) bool {
+		isSameEvent := event(c) == event(date) && slices.Equal(c.words.unknown, date.words.unknown)
+		isPlain := len(c.words.unknown) == 0 || len(date.words.unknown) > 0 // unlike "turnaround time"
+		isImplied := isOnlyDate && isPlain && (event(c) == noConcept || event(c)|event(date) == aSampling)
+		return !isSameEvent && !isImplied || !c.holdsClocks()
+	})
+	if len(clocks) != 1 {
+		return nil
+	}
+	return clocks[0]
+}
+
+// guessRange completes the value and its two limits, if exactly one choice of columns behaves like them.
+func (a *Assignment) guessRange() {
+	const maxCandidates = 8 // more numbers are those of a file with a column for each test
+	open := slices.DeleteFunc(a.free(), func(c *column) bool {
+		return !(aReference | aFrom | aTo).hasAll(c.words.concepts) || c.filled < minRows || !c.holdsNumbers()
+	})
+	if len(open) > maxCandidates {
+		return
+	}
+	candidates := func(role Role) []*column {
+		if a.holders[role] != nil {
+			return a.holders[role : role+1]
+		}
+		return open
+	}
+
+	var found []map[Role]*column
+	for _, low := range candidates(Low) {
+		for _, high := range candidates(High) {
+			for _, value := range candidates(Value) {
+				if isRange(low, high, value) {
+					found = append(found, map[Role]*column{Low: low, High: high, Value: value})
+				}
+			}
+		}
+	}
+	if len(found) != 1 {
+		return
+	}
+	for role, c := range found[0] {
+		if a.holders[role] == nil {
+			a.holders[role] = c
+			a.basis[role] = byValues
+		}
+	}
+}
+
+// isRange reports whether two columns enclose most values, and go with each other as the limits of tests do.
+func isRange(low, high, value *column) bool {
+	isOrdered := low.shareAbove(high) == 0 && high.shareAbove(low) > 0.9
+	if !isOrdered || low.shareAbove(value)+value.shareAbove(high) > 0.5 {
+		return false
+	}
+	further, lows := high.variants(low)
+	ranges := lows + further
+	return ranges <= 2*min(lows, len(high.counts)) && 2*ranges <= len(value.counts)
+}
+
+// numbersRows reports whether each row has an identifier of its own. A count of the lines would start again in the next
+// file, so it does not qualify.
+func (c *column) numbersRows() bool {
+	isUnique := len(c.counts) == len(c.Cells) && c.filled >= minRows
+	return isUnique && c.mostly(identifierCell) && !slices.Contains(c.numbers, 1) && !c.mostly(shortNumberCell)
+}
+
+// recursLikePatients tells the numbers of patients from those of samples, which have one time each, and from the codes
+// of wards, which are few.
+func (a *Assignment) recursLikePatients(c *column) bool {
+	if !c.mostly(identifierCell) || c.holdsNumbers() && !c.mostly(longNumberCell) || a.holders[Time] == nil {
+		return false
+	}
+	if len(c.Cells) < minRows {
+		return len(a.free()) == 1
+	}
+	returns, patients := a.holders[Time].variants(c)
+	return returns > 0 && patients >= 2*minRows && c.explains(a.holders[Value]) < 0.5
+}
+
+// predictsValues reports whether a column tells the size of the values, as a test does. So does a patient's name beside
+// their weights, but each patient has only one.
+func (a *Assignment) predictsValues(c *column) bool {
+	if patient := a.holders[Patient]; patient != nil && c.singlesOut(patient) {
+		return false
+	}
+	return c.explains(a.holders[Value]) > 0.5
+}

@@ -1,0 +1,301 @@
+package meaning
+
+import (
+	"math/bits"
+	"slices"
+
+	"github.com/assaydb/assay/raft/measure"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// Role is what a column contributes to a result.
+type Role uint8
+
+// The roles, in the order in which they are assigned.
+const (
+	NoRole Role = iota
+	Patient
+	ResultID
+	SampleID
+	Low
+	High
+	Time
+	Sign // of the value, in a column of its own
+	Value
+	Unit
+	Test
+	TestName
+	Status
+	Clock // the time of day, if Time has only the date
+	roleCount
+)
+
+// phrase is one way to name a role: with all concepts of needs, and with no others than those of allows.
+type phrase struct {
+	needs, allows concepts
+	score         float64
+}
+
+// sureScore is the score from which a heading names a role. Below it, the role is a guess.
+const sureScore = 0.5
+
+const (
+	ofResult  = aResult | anObservation | aTest
+	anyNumber = anID | aNumeral
+	ofLimit   = aReference | aValue | ofResult | anyNumber | anOriginal
+)
+
+var phrases = [roleCount][]phrase{
+	Patient: {
+		{aPatient | anID, aNumeral | aCode | aSite | anOriginal, 1},
+		{aPatient | aCode, noConcept, 0.9},
+		{aPatient, aReference, 0.7},
+	},
+	ResultID: {{aResult | anID, aNumeral | ofResult, 1}, {anObservation | anID, aNumeral, 1}},
+	SampleID: {{aSample | anID, aNumeral, 1}},
+	Low:      {{aLow | aReference, ofLimit, 1}, {aLow, ofLimit, 0.8}, {aFrom | aReference, ofLimit, 0.9}},
+	High:     {{aHigh | aReference, ofLimit, 1}, {aHigh, ofLimit, 0.8}, {aTo | aReference, ofLimit, 0.9}},
+	Time: {
+		{aSampling | aTime, aSample | ofResult | aFrom, 1},
+		{aSampling, aSample | ofResult | aFrom, 1},
+		{aSample | aTime, noConcept, 0.9},
+		{aTime, anObservation | aTest, 0.7},
+	},
+	Sign: {{aSign, aValue | ofResult | aCode, 1}},
+	Value: {
+		// The result as it was reported comes before its numeric copy, which lacks signs and words.
+		{aValue, ofResult | aReport | aSampling, 1},
+		{aResult, ofResult | aReport, 0.92},
+		{aValue | aNumeral, anID | ofResult, 0.85},
+		{aResult | aNumeral, anID | ofResult, 0.85},
+		{aValue, ofResult | anOriginal | aLabel, 0.75},
+		{aResult, ofResult | anOriginal | aLabel, 0.7},
+		{anObservation, noConcept, 0.6},
+	},
+	Unit: {{aUnit, aValue | ofResult | aCode | anID | anOriginal | aName | aLabel | aReference, 1}},
+	Test: {
+		{aTest | aCode, anyNumber | anObservation | anOriginal, 1},
+		{aTest, anyNumber | anObservation, 0.9},
+		{anObservation | aCode, anID | anOriginal, 0.9},
+		{aCode, noConcept, 0.7},
+		{aTest, aName | aLabel | aKind | anOrder | aCode, 0.65},
+		{anObservation, aName | aLabel | aKind, 0.55},
+	},
+	TestName: { // a bare "name" may be the patient's, and must never become the label of a test
+		{aTest | aName, aCode, 1},
+		{aTest | aLabel, aCode, 1},
+		{aCode | aName, noConcept, 0.8},
+		{aLabel, aCode | anObservation, 0.7},
+		{aTest, noConcept, 0.6},
+	},
+	Status: {
+		{aStatus | aResult, ofResult | aCode | aFlag, 1},
+		{aStatus, ofResult | aCode | aValue | aReport | anOrder | aSample, 0.9},
+		{aCancellation, ofResult | aFlag | aStatus, 0.7},
+	},
+}
+
+// score rates how well a heading names a role. It is 0 if a word speaks against the role.
+func (h *heading) score(role Role) (best float64) {
+	for _, p := range phrases[role] {
+		if h.hasAll(p.needs) && (p.needs | p.allows).hasAll(h.concepts) {
+			best = max(best, p.score-0.03*float64(bits.OnesCount64(uint64(h.concepts&^p.needs))))
+		}
+	}
+	switch {
+	case len(h.unknown) == 0:
+		return best
+	case role == Patient && !h.hasAny(anID), role == TestName: // patient_race is no patient
+		return 0
+	}
+	return best * 0.45
+}
+
+// Names reports whether the words of a heading suggest a role.
+func Names(text string, role Role) bool {
+	h := parseHeading(text)
+	return h.score(role) > 0
+}
+
+// suits reports whether the values of a column allow a role.
+func (c *column) suits(role Role) bool {
+	if c.isBlank() {
+		return true
+	}
+	switch role {
+	case Low, High:
+		return c.holdsNumbers()
+	case Value: // most results may be words
+		return c.holdsNumbers() || !c.isTyped() && c.share(numberCell) > 0
+	case Time:
+		return c.holdsDates() && !c.words.hasAny(aBirth) && !measure.IsPersonalDate(c.Heading)
+	case Sign:
+		return c.mostly(signCell) || c.filled == 0 && c.holdsCodes()
+	case Unit:
+		return c.holdsCodes() && (!c.holdsNumbers() || c.words.hasAny(anID|aCode))
+	case TestName:
+		return c.holdsCodes() && !c.holdsNumbers()
+	case Status: // "state" may be a part of an address
+		return !c.holdsFractions() && (c.words.letters != "state" || c.filled == 0 || c.mostly(statusCell))
+	case ResultID: // "result_num" may be the value
+		isQuantity := c.words.hasAny(aNumeral) && c.holdsNumbers() && !c.mostly(longNumberCell)
+		return c.holdsCodes() && (!isQuantity || len(c.counts) == c.filled)
+	}
+	return c.holdsCodes()
+}
+
+// Assignment gives roles to some columns.
+type Assignment struct {
+	columns []*column
+	holders [roleCount]*column
+	basis   [roleCount]basis
+}
+
+// basis says what a role rests on.
+type basis uint8
+
+const (
+	byWords     basis = iota // which the values bear out, or a declaration
+	bySomeWords              // the heading also has unknown ones
+	byValues
+	byDefault // another column is as likely, or the heading names something similar
+)
+
+// Assign finds the roles of columns. declared has the headings of the roles that are known.
+func Assign(columns []Column, declared map[Role]string) *Assignment {
+	return assign(examine(columns), declared)
+}
+
+func assign(columns []*column, declared map[Role]string) *Assignment {
+	a := &Assignment{columns: columns}
+	for role, text := range declared {
+		if i := slices.IndexFunc(columns, func(c *column) bool { return c.Heading == text }); i >= 0 {
+			a.holders[role] = columns[i]
+		}
+	}
+	for role := Patient; role < roleCount; role++ {
+		a.choose(role, func(c *column) float64 { return a.rate(c, role) })
+	}
+
+	// Headings that the values contradict prove nothing, and neither do those values.
+	if low, high := a.holders[Low], a.holders[High]; low != nil && high != nil && low.shareAbove(high) > 0.5 {
+		a.basis[Low], a.basis[High] = byDefault, byDefault
+	}
+	a.guessByValues()
+	return a
+}
+
+// rate is the score of a column's heading, plus what its values add.
+func (a *Assignment) rate(c *column, role Role) float64 {
+	score := c.words.score(role)
+	switch {
+	case score == 0 || !c.suits(role):
+		return 0
+	case c.isBlank():
+		return score / 2
+	case role == Test:
+		return score + c.explains(a.holders[Value])/2
+	case role == Value:
+		return score + c.share(numberCell)*float64(c.filled)/float64(max(len(c.Cells), 1))/3
+	case role == Unit:
+		return score + c.share(unitCell)
+	case role == Time && (c.Type.Kind == schema.Timestamp || c.share(timedCell) > 0):
+		return score + 0.05
+	}
+	return score
+}
+
+// choose gives an open role to the free column with the highest positive score, and reports whether it was the only
+// one with that score.
+func (a *Assignment) choose(role Role, score func(*column) float64) (isClear bool) {
+	if a.holders[role] != nil {
+		return false
+	}
+	var best, second float64
+	for _, c := range a.free() {
+		points := score(c)
+		second = max(second, min(points, best))
+		if points > best {
+			best = points
+			a.holders[role] = c
+		}
+	}
+
+	isClear = best-second > 0.02
+	switch {
+	case best == 0:
+	case !isClear:
+		a.basis[role] = byDefault
+	case a.holders[role].words.score(role) < sureScore:
+		a.basis[role] = bySomeWords
+	}
+	return isClear
+}
+
+// free returns the columns that have no role, and are no companions.
+func (a *Assignment) free() []*column {
+	return slices.DeleteFunc(slices.Clone(a.columns), func(c *column) bool {
+		base, _ := schema.SplitCompanionName(c.Heading)
+		return base != "" || a.roleOf(c) != NoRole
+	})
+}
+
+func (a *Assignment) roleOf(c *column) Role { return Role(max(slices.Index(a.holders[:], c), 0)) }
+
+// Heading returns the heading of the column that has a role, or "".
+func (a *Assignment) Heading(role Role) string {
+	if a.holders[role] == nil {
+		return ""
+	}
+	return a.holders[role].Heading
+}
+
+// Named is Heading, but returns "" if no word of the heading speaks for the role.
+func (a *Assignment) Named(role Role) string {
+	if c := a.holders[role]; c == nil || a.basis[role] != byWords && c.words.score(role) == 0 {
+		return ""
+	}
+	return a.Heading(role)
+}
+
+// IsGuess reports whether the column at an index has a role that a person should check.
+func (a *Assignment) IsGuess(index int) bool { return a.basis[a.roleOf(a.columns[index])] != byWords }
+
+// Measure returns the roles that make up a result, and whether a test and a value are among them.
+func (a *Assignment) Measure() (_ measure.Columns, found bool) {
+	if a.holders[Test] == nil || a.holders[Value] == nil {
+		return measure.Columns{}, false
+	}
+	return measure.Columns{
+		Test: a.Heading(Test), Name: a.Heading(TestName), Time: a.Heading(Time), Value: a.Heading(Value),
+		Unit: a.Heading(Unit), RefLow: a.Heading(Low), RefHigh: a.Heading(High),
+	}, true
+}
+
+// OfTable returns the roles of a table's columns: those that it declares, and those that their names say.
+func OfTable(snap measure.Snapshot, t *schema.Table) *Assignment {
+	m, _ := measure.Of(snap, t)
+	declared := map[Role]string{
+		Test: m.Test, TestName: m.Name, Time: m.Time, Value: m.Value, Unit: m.Unit, Low: m.RefLow, High: m.RefHigh,
+	}
+	var columns []Column
+	for _, c := range t.Columns {
+		columns = append(columns, Column{Heading: c.Name, Type: c.Type})
+		switch {
+		case t.HasSubject() && c.ID == t.Subject.Column:
+			declared[Patient] = c.Name
+		case t.HasKey() && c.ID == t.Key.Status:
+			declared[Status] = c.Name
+		case slices.Equal(t.KeyNames(), []string{c.Name}) && m.Value != "" && !Names(c.Name, SampleID):
+			declared[ResultID] = c.Name
+		}
+	}
+
+	a := Assign(columns, declared)
+	for role := range roleCount {
+		if a.basis[role] != byWords {
+			a.holders[role] = nil
+		}
+	}
+	return a
+}

@@ -112,6 +112,7 @@ export interface Delivery {
 export interface Dialect {
   format?: string;
   charset: string;
+  preset?: string;
   delimiter: string;
 }
 

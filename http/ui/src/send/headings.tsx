@@ -2,7 +2,9 @@ import type { Preview, Receipt, Table } from "../api/types";
 import { withoutCompanions } from "../deliveries/words";
 import { route, setParams } from "../state/route";
 import { t } from "../text/en";
-import { type Choice, Select } from "../widgets/form";
+import { Select } from "../widgets/form";
+import { formatMapping, parseMapping, withNamesakes } from "./mapping";
+import { LEFT_OUT } from "./proposal";
 
 /** Lets the sender say which column of the table an unknown header means. */
 export function HeaderMatching({
@@ -18,21 +20,24 @@ export function HeaderMatching({
   const unknown = withoutCompanions(preview.columns).filter(
     ({ name }) => !known.some((k) => k.toLowerCase() === name.toLowerCase()),
   );
-  const pairs = (route.value.params.columns ?? remembered?.mapping?.columns)?.split("|") ?? [];
+  const mapping = parseMapping(route.value.params.columns ?? remembered?.mapping?.columns);
+
+  function choose(heading: string, column: string) {
+    const headings = preview.columns.map(({ name }) => name);
+    const changed = { ...mapping, [heading]: column === LEFT_OUT ? null : column };
+    setParams({ columns: formatMapping(withNamesakes(changed, headings)) });
+  }
 
   return (
     <div class="row">
-      {unknown.map(({ name }) => {
-        const chosen = pairs.find((pair) => pair.startsWith(name + ":"));
-        return (
-          <Select
-            label={t.send.headerMeans(name)}
-            value={chosen ?? ""}
-            choices={[...known.map((k): Choice => [`${name}:${k}`, k]), [`${name}:`, t.send.notNeeded]]}
-            onChange={(pair) => setParams({ columns: [...pairs.filter((p) => p !== chosen), pair].join("|") })}
-          />
-        );
-      })}
+      {unknown.map(({ name }) => (
+        <Select
+          label={t.send.headerMeans(name)}
+          value={Object.hasOwn(mapping, name) ? (mapping[name] ?? LEFT_OUT) : ""}
+          choices={[...known, [LEFT_OUT, t.send.notNeeded]]}
+          onChange={(column) => choose(name, column)}
+        />
+      ))}
     </div>
   );
 }

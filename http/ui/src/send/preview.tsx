@@ -31,7 +31,11 @@ export const readingFields: [name: string, label: string, choices?: Choice[]][] 
       [",", "1,5"],
     ],
   ],
-  ["thousands", t.send.thousands, [",", ".", "'", " "].map((mark) => [mark, `1${mark}000`])],
+  [
+    "thousands",
+    t.send.thousands,
+    [...[",", ".", "'", " "].map((mark): Choice => [mark, `1${mark}000`]), ["none", "1000"]],
+  ],
   ["date_format", t.send.dates, ["DD.MM.YYYY", "DD/MM/YYYY", "MM/DD/YYYY", "YYYY-MM-DD", ...shortYears]],
   ["tz", t.send.timeZone, Intl.supportedValuesOf("timeZone")],
   ["null", t.send.nullWord],
@@ -63,6 +67,17 @@ export function ReadingFields({ values, onChange }: { values: Params; onChange?(
   );
 }
 
+export function usePreview(id: string, inside?: { member?: string; sheet?: string }, preset?: string) {
+  const options = readingOptions();
+  const params = {
+    ...options,
+    preset,
+    member: inside?.member ?? options.member,
+    sheet: inside?.sheet ?? options.sheet,
+  };
+  return useLoad(() => read<Preview>(v1`/uploads/${id}/preview`, params), [id, params]);
+}
+
 /** Shows the start of an upload. The receipt of a check knows better than the preview, so it wins. */
 export function FilePreview({
   id,
@@ -80,8 +95,7 @@ export function FilePreview({
   children?: (preview: Preview) => ComponentChildren;
 }) {
   const options = readingOptions();
-  const params = { ...options, member: inside?.member ?? options.member, sheet: inside?.sheet ?? options.sheet };
-  const value = useLoad(() => read<Preview>(v1`/uploads/${id}/preview`, params), [id, params]);
+  const value = usePreview(id, inside, receipt?.dialect.preset);
 
   return (
     <Card title={t.send.understood}>

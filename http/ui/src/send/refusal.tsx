@@ -1,4 +1,4 @@
-import type { Problem, Receipt } from "../api/types";
+import type { Problem, Receipt, Table } from "../api/types";
 import { Findings } from "../deliveries/findings";
 import { plainWords } from "../deliveries/words";
 import { formatPeriod, sentence } from "../lib/format";
@@ -7,11 +7,14 @@ import { linkWith } from "../state/route";
 import { t } from "../text/en";
 import { batch } from "../text/months";
 import { sources } from "../text/sources";
-import { List } from "../widgets/list";
 import { Await, ErrorHelp, Notes, Notice } from "../widgets/notice";
+import type { Row } from "./parts";
+import { ProposedColumns } from "./proposal";
 
 interface Props {
   problem: Problem;
+  row: Row;
+  table: Table;
   retry?(): void;
   /** Checks the file again, without a limit on rejected rows. */
   checkLeniently?(abort: AbortSignal): Promise<Receipt>;
@@ -23,7 +26,6 @@ export const isQuestion = ({ code }: Problem) => code === "ambiguous-file";
 /** Says why a file cannot be loaded, and offers the ways on. */
 export function Refusal(props: Props) {
   const { code, detail, hint = "", status = 0 } = props.problem;
-  const columns = new URLSearchParams(/^proposed URL parameters: (.*)/m.exec(detail)?.[1]).get("columns");
   const better = /^note: the file fits table "(.+?)" as it is/m.exec(detail)?.[1];
   if (isQuestion(props.problem)) return <Question {...props.problem} />;
   if (code === "several-members") {
@@ -43,8 +45,8 @@ export function Refusal(props: Props) {
         <Notice tone="warn">
           <a href={linkWith({ table: better, columns: "" })}>{t.send.fitsTable(better)}</a>
         </Notice>
-      ) : columns && isAboutHeadings(props.problem) ? (
-        <ProposedColumns columns={columns} guessed={detail.includes("(a guess")} />
+      ) : isAboutHeadings(props.problem) ? (
+        <ProposedColumns key={detail} detail={detail} row={props.row} table={props.table} />
       ) : (
         <Reason {...props.problem} />
       )}
@@ -119,29 +121,6 @@ function TooManyRejects({ problem, checkLeniently }: Props) {
           </>
         )}
       </Await>
-    </>
-  );
-}
-
-function ProposedColumns({ columns, guessed }: { columns: string; guessed: boolean }) {
-  return (
-    <>
-      <Notice tone="warn">
-        <b>{t.send.otherHeadings}</b>
-        <p>{guessed ? t.send.checkTheGuess : t.send.checkTheProposal}</p>
-      </Notice>
-      <List
-        label={t.tables.columns}
-        items={columns.split("|").map((pair) => /^(.*):(.*)$/s.exec(pair) ?? [])}
-        step={Infinity}
-        columns={[
-          [t.tables.inTheFile, (pair) => pair[1]],
-          [t.tables.columnOfTheTable, (pair) => pair[2] || t.send.notNeeded],
-        ]}
-      />
-      <a class="button primary" href={linkWith({ columns })}>
-        {t.send.useProposal}
-      </a>
     </>
   );
 }

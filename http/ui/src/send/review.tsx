@@ -41,7 +41,7 @@ const having = (rows: Row[], ...states: Row["state"][]) => rows.filter(({ state 
 /** The parameters of an upload's check and of its load. `omitted` names parts to leave out. */
 function paramsOf({ table, source, slot }: Props, id: string, omitted: string[] = []): Params {
   const { force, max_rejects, columns, split_column, append } = route.value.params;
-  const common = { ...readingOptions(), table: table.name, force, max_rejects, columns };
+  const common = { ...readingOptions(), table: table.name, force, max_rejects, columns, ask: 1 };
   if (slot?.amends) return { ...common, ...slot };
   if (slot) {
     const adds = modeOf(String(slot.period ?? "")) === "append";
@@ -184,7 +184,7 @@ export function Review(props: Props) {
           )
         ) : (
           <>
-            {misread?.problem && <Refusal problem={misread.problem} retry={again} />}
+            {misread?.problem && <Refusal problem={misread.problem} row={misread} table={table} retry={again} />}
             <Choices rows={unspent} />
             {rows.some(({ problem }) => !problem || !isAboutHeadings(problem)) && (
               <Months rows={rows} table={table} locked={loading} />
@@ -225,7 +225,7 @@ export function Review(props: Props) {
           {(preview) => (
             <>
               {source && mayBeWide && <WideFile preview={preview} table={table} source={source} saved={again} />}
-              {(sample.problem || columns || remembered) && (
+              {(sample.problem ? !isAboutHeadings(sample.problem) : columns || remembered) && (
                 <HeaderMatching preview={preview} table={table} remembered={remembered} />
               )}
             </>

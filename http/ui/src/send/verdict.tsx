@@ -83,7 +83,8 @@ export function Verdict({ row, table, common, ...ways }: Props) {
       ) : problem?.code === "no-period" ? (
         <span>{text.chooseMonth}</span>
       ) : (
-        problem && !(common && isAboutReading(problem)) && <Refusal problem={problem} {...ways} />
+        problem &&
+        !(common && isAboutReading(problem)) && <Refusal problem={problem} row={row} table={table} {...ways} />
       )}
     </div>
   );

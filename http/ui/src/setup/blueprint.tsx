@@ -1,6 +1,8 @@
 import { useLayoutEffect, useState } from "preact/hooks";
 import type { Measure } from "../api/types";
+import { splitList } from "../lib/lists";
 import { isNumeric, isTemporal } from "../lib/values";
+import { useLoad } from "../state/load";
 import { recall, remember } from "../state/storage";
 import { KeyFields } from "../tables/key";
 import { ROLES, zoneChoices } from "../tables/roles";
@@ -10,6 +12,7 @@ import { measure } from "../text/measure";
 import { setupText } from "../text/setup";
 import { Checkbox, type Choice, Form, Input, Select } from "../widgets/form";
 import { List } from "../widgets/list";
+import { Notice } from "../widgets/notice";
 
 interface Planned {
   heading: string;
@@ -17,6 +20,12 @@ interface Planned {
   type: string;
   unit?: string;
   odd_cells?: boolean;
+  /** The heading whose time of day or sign it holds. */
+  part_of?: string;
+  guess?: boolean;
+  examples?: string[];
+  /** Why it is left out. */
+  identifies?: string;
 }
 
 /** All that is decided about a new table. It refers to columns by their headings. */
@@ -30,6 +39,8 @@ export interface Blueprint {
   shared_patient_numbers?: boolean;
   unprotected?: boolean;
   load_doubtful?: boolean;
+  reject_odd_cells?: boolean;
+  withdrawn?: { column: string; values: string[] };
 }
 
 interface Props {
@@ -37,6 +48,8 @@ interface Props {
   draftOf: string;
   name: string;
   proposed: Blueprint;
+  /** Proposes again, for another column of patients. */
+  proposeFor(patient: string): Promise<Blueprint>;
   create(name: string, plan: Blueprint): Promise<void>;
 }
 
@@ -45,8 +58,9 @@ interface Editing {
   change(changes: Partial<Blueprint>): void;
 }
 
-export function BlueprintForm({ draftOf, name, proposed, create }: Props) {
-  const fresh = { draftOf, name, plan: proposed };
+export function BlueprintForm({ draftOf, name, proposed, proposeFor, create }: Props) {
+  const withoutCells = proposed.columns.map((column): Planned => ({ ...column, examples: undefined }));
+  const fresh = { draftOf, name, plan: { ...proposed, columns: withoutCells } };
   const [draft, setDraft] = useState(() => {
     const kept = recall("blueprint", fresh);
     return kept.draftOf === draftOf ? kept : fresh;
@@ -56,8 +70,27 @@ export function BlueprintForm({ draftOf, name, proposed, create }: Props) {
   const { plan } = draft;
   const change: Editing["change"] = (changes) => setDraft((old) => ({ ...old, plan: { ...old.plan, ...changes } }));
   const omitted = plan.columns.filter(({ name }) => !name).map(({ heading }) => heading);
+  const guesses = proposed.columns.filter(({ guess }) => guess);
+
+  // What identifies a patient depends on which column has the patients.
+  const screening = useLoad(
+    async (abort) => {
+      if (!plan.patient || plan.patient === proposed.patient) return true;
+      const { columns } = await proposeFor(plan.patient);
+      abort.throwIfAborted();
+      setDraft((old) => ({ ...old, plan: withoutIdentifying(old.plan, columns) }));
+      return true;
+    },
+    [plan.patient],
+  );
+
   async function submit() {
-    const columns = plan.columns.map((column) => ({ ...column, name: column.name.trim() }));
+    if (!screening.data) throw screening.error ?? new Error(setupText.stillScreening);
+    const columns = plan.columns.map((column) => ({
+      ...column,
+      name: column.name.trim(),
+      odd_cells: column.odd_cells && !plan.reject_odd_cells,
+    }));
     await create(draft.name.trim(), {
       ...plan,
       columns,
@@ -75,6 +108,13 @@ export function BlueprintForm({ draftOf, name, proposed, create }: Props) {
         onInput={(name) => setDraft((old) => ({ ...old, name }))}
       />
       <Checkbox label={t.tables.isReference} on={plan.reference} onChange={(reference) => change({ reference })} />
+      {guesses.length > 0 && (
+        <Notice tone="warn">
+          {guesses.map((c) => (
+            <p>{setupText.guessed(c.heading, c.examples ?? [])}</p>
+          ))}
+        </Notice>
+      )}
       <Roles plan={plan} change={change} />
       <Safeguards plan={plan} change={change} />
       {omitted.length > 0 && <p>{setupText.leftOut(omitted)}</p>}
@@ -92,12 +132,46 @@ export function BlueprintForm({ draftOf, name, proposed, create }: Props) {
   );
 }
 
+/** Leaves out what a new proposal does, unless it has a role or the steward has been told of it before. */
+function withoutIdentifying(plan: Blueprint, proposed: Planned[]): Blueprint {
+  const roles = [plan.patient, ...(plan.key ?? []), ...Object.values(plan.measure ?? {})];
+  const columns = plan.columns.map((column, i) => {
+    const { identifies } = proposed[i];
+    const isNew = identifies && !column.identifies && !roles.includes(column.heading);
+    return isNew ? { ...column, name: "", identifies } : column;
+  });
+  return { ...plan, columns };
+}
+
+function Withdrawal({ plan, change }: Editing) {
+  const { column = "", values = [] } = plan.withdrawn ?? {};
+  return (
+    <div class="row">
+      <Select
+        label={setupText.status}
+        value={column}
+        choices={[["", measure.none], ...plan.columns.map(({ heading }) => heading)]}
+        onChange={(column) => change({ withdrawn: { column, values } })}
+      />
+      {column && (
+        <Input
+          label={setupText.statuses}
+          value={values.join(", ")}
+          onChange={(text) => change({ withdrawn: { column, values: splitList(text) } })}
+        />
+      )}
+    </div>
+  );
+}
+
 function Roles({ plan, change }: Editing) {
   const headings = plan.columns.map(({ heading }) => heading);
   const choices: Choice[] = [["", measure.none], ...headings];
   /** A column that gets a role also gets a type with room for it. */
   const typed = (heading: string, type: string, more = {}) =>
-    plan.columns.map((c) => (c.heading === heading ? { ...c, type, name: c.name || heading, ...more } : c));
+    plan.columns.map((c) =>
+      c.heading === heading ? { ...c, type, name: (!c.part_of && c.name) || heading, part_of: undefined, ...more } : c,
+    );
 
   return (
     <fieldset class="stack">
@@ -125,6 +199,7 @@ function Roles({ plan, change }: Editing) {
           ))}
       </div>
       {!plan.reference && <KeyFields columns={headings} value={plan.key ?? []} onChange={(key) => change({ key })} />}
+      {!plan.reference && !!plan.key?.length && <Withdrawal plan={plan} change={change} />}
       {!plan.reference && plan.measure?.value && (
         <>
           <div class="row">
@@ -151,6 +226,11 @@ function Safeguards({ plan, change }: Editing) {
       {!plan.reference && (
         <Checkbox label={setupText.hold} on={!plan.load_doubtful} onChange={(on) => change({ load_doubtful: !on })} />
       )}
+      <Checkbox
+        label={t.tables.oddCells}
+        on={!plan.reject_odd_cells}
+        onChange={(on) => change({ reject_odd_cells: !on })}
+      />
       {!plan.reference && plan.patient && (
         <Checkbox
           label={setupText.sharedNumbers}
@@ -179,7 +259,7 @@ function Types({ plan: { columns }, change }: Editing) {
               hideLabel
               label={`${t.tables.name}: ${c.heading}`}
               value={c.name}
-              onInput={(name) => set(i, { name })}
+              onInput={(name) => set(i, { name, part_of: undefined })}
             />
           ),
         ],
@@ -208,15 +288,9 @@ function Types({ plan: { columns }, change }: Editing) {
             ),
         ],
         [
-          t.tables.oddCells,
-          (c, i) =>
-            c.type !== "VARCHAR" && (
-              <Checkbox
-                label={isNumeric(c.type) ? t.tables.oddExamples : t.tables.oddWord}
-                on={c.odd_cells}
-                onChange={(odd_cells) => set(i, { odd_cells })}
-              />
-            ),
+          setupText.remarks,
+          (c) =>
+            c.part_of ? setupText.partOf(c.part_of) : !c.name && c.identifies && setupText.whyLeftOut(c.identifies),
         ],
       ]}
     />

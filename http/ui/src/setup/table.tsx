@@ -57,8 +57,10 @@ const tableNameOf = (file: string) =>
 
 function Proposal({ id, prefix, name }: { id: string; prefix: string; name: string }) {
   const options = readingOptions();
+  const propose = (patient_column?: string) =>
+    read<Blueprint>(v1`/uploads/${id}/blueprint`, { ...options, patient_column });
   const proposal = useLoad(async () => {
-    const [plan] = await Promise.all([read<Blueprint>(v1`/uploads/${id}/blueprint`, options), readPlatform()]);
+    const [plan] = await Promise.all([propose(), readPlatform()]);
     // The first table of results decides the platform's zone.
     const here = Intl.DateTimeFormat().resolvedOptions().timeZone;
     const time_zone = platformZone.value || here === "UTC" ? PLATFORM_ZONE : here;
@@ -78,7 +80,13 @@ function Proposal({ id, prefix, name }: { id: string; prefix: string; name: stri
       <Card title={t.tables.proposedTemplate}>
         <Await value={proposal}>
           {(plan) => (
-            <BlueprintForm draftOf={JSON.stringify([id, options])} name={name} proposed={plan} create={create} />
+            <BlueprintForm
+              draftOf={JSON.stringify([id, options])}
+              name={name}
+              proposed={plan}
+              proposeFor={propose}
+              create={create}
+            />
           )}
         </Await>
       </Card>

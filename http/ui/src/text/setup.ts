@@ -10,6 +10,12 @@ export const setupText = {
   keyNote:
     "With a key, a result that comes again replaces its earlier version. It must tell all of a hospital's results apart.",
   leftOut: (headings: string[]) => `Left out: ${headings.join(", ")}. Give a column a name to keep it.`,
+  remarks: "Remarks",
+  stillScreening: "Assay is still looking for columns that identify patients. Try again in a moment.",
+  whyLeftOut: (reason: string) => `Left out: ${reason}`,
+  partOf: (heading: string) => `Joined with ${heading}`,
+  guessed: (heading: string, examples: string[]) =>
+    `What "${heading}" means is a guess. Its first values: ${examples.join(" · ") || "none"}`,
 
   patients: "Patients",
   readers: "Who may read it",

@@ -33,6 +33,7 @@ import "./undo";
 import "./reused";
 import "./manual";
 import "./platform";
+import "./advice";
 import "./studies";
 import "./demo";
 import "./operator";

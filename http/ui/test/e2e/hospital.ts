@@ -48,6 +48,7 @@ story("a clerk is warned of the wrong file", "clerk", async (p) => {
   await p.drop("few.csv", labFile(1, 100).replace("patient", "Fall"));
   await p.see("file's headings differ");
   await p.inspect("headings");
+  await p.choose('Your column "Fall" is', "patient");
   await p.click("Use these columns");
   await p.see("Load 100 rows");
   await p.choose('Your column "Fall" is', "not needed");

@@ -193,6 +193,7 @@ func (ids *identifiers) changeFrom(before receipt.Shape) string {
 	wasUniform := len(before.Patterns) == 1 && !strings.HasPrefix(before.Patterns[0], "*")
 	wasFixed := before.Shortest == before.Longest
 	isMany := ids.patterns["9"] >= manyCodes
+	mayBeCounter := !ids.isPatient && before.Longest < 6 // which grows, and is shorter in the files of past years
 
 	switch {
 	case len(before.Patterns) == 0:
@@ -205,7 +206,7 @@ func (ids *identifiers) changeFrom(before receipt.Shape) string {
 		return "have lost leading zeros"
 	case ids.paddedTo() > before.Shortest && (!before.Zeros || wasFixed):
 		return "have gained leading zeros"
-	case wasFixed && isMany && (ids.longest < before.Shortest-1 || ids.shortest > before.Longest+1):
+	case wasFixed && isMany && !mayBeCounter && (ids.longest < before.Shortest-1 || ids.shortest > before.Longest+1):
 		return fmt.Sprintf("had %d digits and now have %d", before.Longest, ids.longest)
 	}
 	return ""

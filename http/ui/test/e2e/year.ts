@@ -76,6 +76,7 @@ story("a clerk sends a year in one file and fixes three cells without leaving th
   );
   await p.see("file's headings differ");
   await p.inspect("year-headings");
+  await p.choose('Your column "Fall" is', "patient");
   await p.click("Use these columns");
   await p.see("Load 12 months, 240 rows");
   await p.page.getByText("2 rows rejected").click();

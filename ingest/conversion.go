@@ -45,6 +45,8 @@ type conversion struct {
 	keys      *keys.FileComparison   // during an attempt to commit
 	moves     keys.Outcome           // of the same attempt
 
+	numbering sink.LineCounter
+
 	constants constants
 	sources   sourceCheck
 	lines     *exclude.Lines // nil if no erased person can be in the file
@@ -298,6 +300,9 @@ func (c *conversion) nextBatch(ctx context.Context) (*batch.Batch, error) {
 			return nil, err
 		}
 		if b := chunk.Batch(sink.Sorts(c.target.Table) && c.unshelved == nil); b.Len > 0 {
+			if c.unshelved == nil { // a spool numbers its rows by itself
+				b = c.numbering.Number(c.target.Table, b, chunk.FirstLine()+c.file.BaseLine)
+			}
 			return b, nil
 		}
 	}

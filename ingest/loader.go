@@ -173,8 +173,9 @@ func assemble(cfg Config) *Loader {
 	}
 	l.committer = txn.New(commits)
 
+	disk, _ := cfg.Store.(rewrite.Disk) // a rehearsal without a server has none
 	l.rewriter = rewrite.New(rewrite.Config{
-		Writer: l.writer, Committer: l.committer, Pieces: cfg.Pieces,
+		Writer: l.writer, Committer: l.committer, Pieces: cfg.Pieces, Disk: disk,
 		RunPlan: cfg.RunPlan, CutParts: cfg.CutParts, LoadRejects: l.loadRejects,
 	})
 	return l

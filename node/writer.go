@@ -9,16 +9,18 @@ import (
 	"github.com/assaydb/assay/planner/store"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/pieces"
+	"github.com/assaydb/assay/storage/schema"
 )
 
 // writer routes SQL writes through ingest, so that their rows are accounted for like an upload's.
 type writer struct {
 	loader   *ingest.Loader
 	rewriter *rewrite.Rewriter
+	pieces   *pieces.Runner
 }
 
 // Writer returns the engine's write path.
-func (n *Node) Writer() planner.Writer { return writer{n.loader, n.Rewriter()} }
+func (n *Node) Writer() planner.Writer { return writer{n.loader, n.Rewriter(), n.pieces} }
 
 func written(r *ingest.Receipt, err error) (*planner.Written, error) {
 	if r == nil || err != nil {
@@ -83,4 +85,15 @@ func (w writer) Reattach(ctx context.Context, table string, dryRun bool) (*plann
 
 func (w writer) RefreshPeriods(ctx context.Context, cmd *catalog.RefreshSummary, q *pieces.Query) (uint64, error) {
 	return w.rewriter.RefreshPeriods(ctx, cmd, q)
+}
+
+func (w writer) PrepareSort(ctx context.Context, t *schema.Table, needsJob bool) (func() (schema.ID, error), error) {
+	if !needsJob {
+		return nil, w.rewriter.CheckSort(t)
+	}
+	spec, err := w.rewriter.SortSpec(ctx, t)
+	return func() (schema.ID, error) {
+		job, err := w.pieces.Start(ctx, spec, t.ID)
+		return job.ID, err
+	}, err
 }

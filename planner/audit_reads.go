@@ -144,7 +144,7 @@ func (t *trail) addScan(r *audit.Read, scan *logical.Scan) {
 	for _, i := range used {
 		id := scan.Columns[i]
 		visible, inClear := f.exposure.shows(scan.Table.ID, id)
-		if !visible || id == schema.RowPositionID {
+		if !visible || id == schema.RowPositionID || id == schema.RowLineID {
 			continue
 		}
 		name := logical.ColumnField(scan.Table, id).Name

@@ -43,6 +43,10 @@ func (d *ddlHandler) alterTable(n *sqlparse.AlterTable) (*Result, error) {
 	}
 
 	d.exec.storing().SetTraitsAside(&t)
+	if n.OrderBy != nil {
+		res, err := d.alterOrder(old, &t)
+		return res, d.exec.withPosition(err, n.Pos, 0)
+	}
 	res, err := d.alter(tables.ApprovingReused(d.exec.ctx, n.Key != nil && n.Key.ApproveReused), old, &t)
 	return res, d.exec.withPosition(err, n.Pos, 0)
 }
@@ -52,6 +56,10 @@ func (d *ddlHandler) applyActions(old *schema.Table, n *sqlparse.AlterTable) (sc
 	t := *old
 	if n.Key != nil {
 		err := d.applyKey(&t, n.Key, n.Pos)
+		return t, err
+	}
+	if n.OrderBy != nil {
+		err := d.applyOrder(&t, n)
 		return t, err
 	}
 	if n.Subject != nil {

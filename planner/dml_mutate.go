@@ -379,7 +379,9 @@ func (m *mutation) idLiteral(id schema.ID) sqlparse.Expr {
 // bindRewrite plans what becomes of the rows that pass part, or of all rows if that is nil.
 func (m *mutation) bindRewrite(b *bind.Binder, part sqlparse.Expr) (logical.Node, error) {
 	p := m.name.Pos
-	q := &sqlparse.Select{Pos: p, From: []sqlparse.TableExpr{&m.name}, Where: part}
+	from := m.name
+	from.WithLines = m.next.KeepsLines() && m.exec.snap.Has(catalog.CapSortedRewrites)
+	q := &sqlparse.Select{Pos: p, From: []sqlparse.TableExpr{&from}, Where: part}
 	if m.kind == "delete" {
 		q.Where = &sqlparse.Not{Pos: p, Operand: m.matchExpr()}
 		if part != nil {
@@ -389,12 +391,17 @@ func (m *mutation) bindRewrite(b *bind.Binder, part sqlparse.Expr) (logical.Node
 	for i, c := range m.next.Columns {
 		q.Items = append(q.Items, sqlparse.SelectItem{Pos: p, Expr: m.newValue(i), Alias: c.Name})
 	}
+	onto := *store.WithoutTraits(m.next)
+	if from.WithLines {
+		q.Items = append(q.Items, sqlparse.SelectItem{Pos: p, Expr: m.columnRef(bind.LineColumn)})
+		onto.Columns = append(slices.Clip(onto.Columns), schema.LineColumn())
+	}
 
 	tree, err := b.Bind(q)
 	if err != nil {
 		return nil, err
 	}
-	return b.ProjectOntoTable(tree, store.WithoutTraits(m.next), logical.Ordinals(0, len(m.next.Columns)), p)
+	return b.ProjectOntoTable(tree, &onto, logical.Ordinals(0, len(onto.Columns)), p)
 }
 
 // matchExpr returns the WHERE condition with NULL mapped to false.

@@ -175,7 +175,8 @@ func (h *temporaryHandler) truncate(t *temporaryTable) (*Result, error) {
 func (h *temporaryHandler) alter(t *temporaryTable, n *sqlparse.AlterTable) (*Result, error) {
 	s := h.exec
 	numbered := func(a sqlparse.AlterAction) bool { return a.Column.AutoIncrement }
-	if n.Reference != nil || n.Subject != nil || n.Protected != nil || slices.ContainsFunc(n.Actions, numbered) {
+	needsCatalog := n.Reference != nil || n.Subject != nil || n.Protected != nil || n.OrderBy != nil
+	if needsCatalog || slices.ContainsFunc(n.Actions, numbered) {
 		return nil, s.errorf(n.Pos, errs.Meaning, "unsupported-syntax", 1235,
 			"not supported: this form of ALTER TABLE on a temporary table")
 	}

@@ -29,6 +29,9 @@ type Writer interface {
 	// Reattach gives an attached table the files that its location has now. A dry run only checks the caller's rights,
 	// and returns nil.
 	Reattach(ctx context.Context, table string, dryRun bool) (*Reattached, error)
+	// PrepareSort checks that the stored rows may get the sort key of a definition. With needsJob, it returns a
+	// function that starts sorting them, to be called once the definition is committed.
+	PrepareSort(ctx context.Context, t *schema.Table, needsJob bool) (start func() (job schema.ID, _ error), _ error)
 }
 
 // Reattached is what an attached table holds after a refresh.

@@ -141,7 +141,7 @@ func (d *Draft) Write(
 type Stream = func(context.Context) (*batch.Batch, error)
 
 // WriteStreams is like Write, but every stream starts a new segment and is sorted on its own. If the rows belong to
-// several deliveries, each batch has an extra last column with the row's delivery ID as text.
+// several deliveries, each batch has an extra column with the row's delivery ID as text. schema.RowLineID may follow.
 func (d *Draft) WriteStreams(ctx context.Context, partition []schema.Value, streams iter.Seq[Stream]) error {
 	if err := d.checkState(drafting); err != nil {
 		return err

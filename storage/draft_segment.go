@@ -36,6 +36,7 @@ func newDraftSegment(d *Draft, id schema.ID, out *fileWriter) *draftSegment {
 		Parallel:     d.store.parallelism(),
 
 		PositiveFieldIDs: true,
+		Lines:            d.table.KeepsLines(),
 		Labels:           d.opts.Labels,
 	}
 	if allowed := d.store.cfg.FiltersSubjects; allowed != nil && allowed() {
@@ -57,7 +58,8 @@ func (s *draftSegment) full(c Config) bool {
 }
 
 func (s *draftSegment) write(b *batch.Batch) error {
-	if n := len(s.draft.table.Columns); len(b.Cols) > n {
+	columns, _ := segment.CutLines(s.draft.table, b.Cols)
+	if n := len(s.draft.table.Columns); len(columns) > n {
 		s.countDeliveryRows(b.Cols[n])
 	}
 	return s.writer.Write(b)

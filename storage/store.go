@@ -173,6 +173,9 @@ func (s *Store) SegmentPath(seg *schema.Segment) string {
 	return filepath.Join(s.dir.deliveryDir(seg.Table, seg.Delivery), SegmentFile(seg.ID))
 }
 
+// SpareBytes returns the free space that drafts may use, and false if that is unknown.
+func (s *Store) SpareBytes() (int64, bool) { return s.cfg.Reserve.Spare() }
+
 // PageCacheBytes returns the current size of the page cache.
 func (s *Store) PageCacheBytes() int64 { return s.pages.Bytes() }
 

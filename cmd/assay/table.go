@@ -34,6 +34,7 @@ func (tc tableCmd) command() *cobra.Command {
 		tc.attachCommand(), tc.refreshCommand(),
 		tc.compactCommand(),
 		tc.filterCommand(),
+		tc.sortCommand(),
 		tc.lifecycleCommand(),
 		tc.retypeCommand(),
 		tc.versionsCommand(),

@@ -152,3 +152,9 @@ type AttachWarning struct {
 
 // Units maps column names to units of measure. They are labels; no value is converted.
 type Units map[string]string
+
+// SortStatus says what would let queries skip more of a table.
+type SortStatus struct {
+	Recommended []string `json:"recommended,omitempty"` // a sort key for a table of results that has none
+	Unsorted    bool     `json:"unsorted"`              // some segments are from before the sort key
+}

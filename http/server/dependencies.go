@@ -79,6 +79,7 @@ type Rewriter interface {
 	// Retype changes the type of a column.
 	Retype(ctx context.Context, req *rewrite.RetypeRequest) (*rewrite.Retyped, error)
 	CheckRetype(ctx context.Context, req *rewrite.RetypeRequest) (pieces.Spec, error)
+	SortSpec(ctx context.Context, t *schema.Table) (pieces.Spec, error)
 	CheckFilters(ctx context.Context, table string) (*schema.Table, error)
 }
 

@@ -169,6 +169,9 @@ func (b *Blueprint) Definition() *tables.Definition {
 	if len(b.Key) > 0 {
 		def.Key = &tables.Key{Columns: b.Key, Withdrawn: (*tables.Withdrawn)(b.Withdrawn)}
 	}
+	if m := b.Measure; m.Test != "" && m.Test != b.Patient {
+		def.SortBy = measure.SortKey(m.Test, m.Time)
+	}
 	if b.Monthly != "" {
 		def.PartitionBy = []string{"month(" + b.Monthly + ")"}
 	}

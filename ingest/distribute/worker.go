@@ -91,6 +91,7 @@ type task struct {
 	rejects   reject.Log
 	screen    *exclude.Screen
 	lines     *exclude.Lines
+	numbering sink.LineCounter
 }
 
 // readTask reads a request up to its first span.
@@ -149,7 +150,7 @@ func (t *task) nextBatch(ctx context.Context) (*batch.Batch, error) {
 			}
 		}
 		if b := chunk.Batch(sink.Sorts(t.spec.Table)); b.Len > 0 {
-			return b, nil
+			return t.numbering.Number(t.spec.Table, b, chunk.FirstLine()), nil
 		}
 	}
 	return nil, ctx.Err()

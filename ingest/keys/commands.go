@@ -267,7 +267,7 @@ func (k *Comparer) WarnOfRedefinition(ctx context.Context, change *Change, outco
 
 	var repeated, apart, suppressed, undeleted int64
 	for _, o := range outcomes {
-		repeated += o.Repeated
+		repeated += o.Repeated - o.ByLine
 		apart += o.Apart
 		suppressed += o.Suppressed
 		undeleted += o.Undeleted
@@ -281,9 +281,9 @@ func (k *Comparer) WarnOfRedefinition(ctx context.Context, change *Change, outco
 			"results, revert their files and send them again", plural.Count(suppressed, "row"))
 	}
 	if repeated > 0 && sink.Sorts(t) {
-		warn("line-order-unknown", "%s had the key of another in the same file; the table does not keep the order of "+
-			"lines, so the last in its own order counts; to have the last line count, revert such a file and send it "+
-			"again", plural.Count(repeated, "row"))
+		warn("line-order-unknown", "%s had the key of another in the same file, which was stored without its line "+
+			"numbers; if the table was already sorted or partitioned then, the last line may not be the one that "+
+			"counts, so revert such a file and send it again", plural.Count(repeated, "row"))
 	}
 	if apart > 0 {
 		warn("beyond-reach", "%s had the key of another that is more than %d periods away, and both count; if they "+

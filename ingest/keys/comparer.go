@@ -35,6 +35,7 @@ type Outcome struct {
 
 	// These count rows for the warnings of a new key; see supersede.Comparison.
 	Repeated   int64 `json:"repeated"`
+	ByLine     int64 `json:"by_line,omitempty"`
 	Apart      int64 `json:"apart"`
 	Suppressed int64 `json:"suppressed"`
 	Undeleted  int64 `json:"undeleted"`

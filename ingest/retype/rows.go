@@ -21,12 +21,13 @@ type Scanner interface {
 	Scan(ctx context.Context, req *scan.Request) (scan.Scan, error)
 }
 
-// read passes some columns of one delivery's rows to consume.
-func (p *Plan) read(ctx context.Context, columns []int, consume func(storage.Stream) error) error {
-	req := &scan.Request{Table: p.old, Output: len(columns), Segments: p.Segments}
+// read passes some columns of one delivery's rows to consume, followed by some internal ones.
+func (p *Plan) read(ctx context.Context, columns []int, consume func(storage.Stream) error, internal ...uint32) error {
+	req := &scan.Request{Table: p.old, Output: len(columns) + len(internal), Segments: p.Segments}
 	for _, i := range columns {
 		req.Columns = append(req.Columns, p.old.Columns[i].ID)
 	}
+	req.Columns = append(req.Columns, internal...)
 
 	running, err := p.store.Scan(ctx, req)
 	if err != nil {
@@ -142,6 +143,10 @@ func (p *Plan) Rewrite(
 	}
 	converter := convert.NewConverter(p.conversion, nil, nil)
 	outputs := p.outputNames()
+	var lines []uint32
+	if def.KeepsLines() {
+		lines = append(lines, schema.RowLineID)
+	}
 
 	return p.read(ctx, all, func(next storage.Stream) error {
 		return write(func(ctx context.Context) (*batch.Batch, error) {
@@ -162,7 +167,8 @@ func (p *Plan) Rewrite(
 					out.Cols = append(out.Cols, converted.Cols[slices.Index(outputs, c.Name)])
 				}
 			}
+			out.Cols = append(out.Cols, b.Cols[len(all):]...)
 			return out, nil
 		})
-	})
+	}, lines...)
 }

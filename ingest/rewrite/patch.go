@@ -30,8 +30,9 @@ import (
 type Patching struct {
 	// Definitions holds the table's current schema, then each older schema with a different subject column.
 	Definitions []catalog.TableText `json:"readings"`
-	List        *erasure.List       `json:"list,omitempty"` // the erased patients; nil only adds subject filters
+	List        *erasure.List       `json:"list,omitempty"` // the erased patients; nil removes no row
 	By          string              `json:"by,omitempty"`
+	Sorts       bool                `json:"sorts,omitempty"` // the rows get the order of the sort key
 	// Rows has, by segment, the positions of further rows to erase. All patches are then committed together.
 	Rows map[schema.ID][]int64 `json:"rows,omitempty"`
 }
@@ -169,8 +170,8 @@ func (rw *Rewriter) patchPiece(ctx context.Context, task patchTask) (swaps []swa
 // isOutage reports whether a segment seems lost only because a node or the mirror is out of reach.
 func isOutage(err error) bool { return errs.As(err).Code == "segment-lost" && !loss.Confirmed(err) }
 
-// patchSegment copies the rows of a segment in their order, without the erased patients. Every new segment gets a
-// subject filter. The output is zero if only that filter was asked for, and the segment has or needs none.
+// patchSegment copies the rows of a segment without the erased patients. Every new segment gets a subject filter. The
+// output is zero if only that filter or an order was asked for, and the segment needs no change.
 func (rw *Rewriter) patchSegment(
 	ctx context.Context, purpose Patching, seg schema.Segment,
 ) (out write.Output, _ error) {
@@ -181,9 +182,19 @@ func (rw *Rewriter) patchSegment(
 	t := tableAsStored(file, purpose.Definitions)
 	filtered := file.FiltersSubjects(t.Subject.Column)
 	release()
-	if purpose.List == nil && (filtered || !t.HasSubject()) {
+	if current := purpose.Definitions[0].Def; purpose.Sorts {
+		t = withSortKeyOf(current, t)
+		if !catalog.PredatesSortKey(current, &seg) {
+			if sorted, err := rw.isSorted(ctx, t, seg); sorted || err != nil {
+				return out, err
+			}
+		}
+	} else if purpose.List == nil && (filtered || !t.HasSubject()) {
 		return out, nil
 	}
+
+	// The copy of an unsorted segment gets the bounds of the sort key, and would pass for sorted from then on.
+	sorts := purpose.Sorts || catalog.PredatesSortKey(t, &seg)
 
 	// The scan must not look at partitions and bounds, since the file may lack the columns that they are about.
 	unpartitioned := *t
@@ -207,7 +218,7 @@ func (rw *Rewriter) patchSegment(
 			if positions := purpose.Rows[seg.ID]; positions != nil {
 				rows = supersede.EraseAt(t, seg.Shelf(), positions, rows, &totals.Excluded)
 			}
-			if err := draft.CopyStored(ctx, partition, rows); err != nil {
+			if err := draft.CopyStored(ctx, partition, rows, sorts); err != nil {
 				return err
 			}
 			if totals.Rows+totals.Excluded != seg.Rows {
@@ -215,7 +226,7 @@ func (rw *Rewriter) patchSegment(
 					totals.Rows+totals.Excluded)
 			}
 			return nil
-		}, schema.VirtualDeliveryID, schema.VirtualSourceID)
+		}, schema.VirtualDeliveryID, schema.RowLineID, schema.VirtualSourceID)
 	})
 	if err != nil {
 		return out, err

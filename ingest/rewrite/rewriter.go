@@ -18,12 +18,19 @@ type Config struct {
 	Writer    *write.Writer
 	Committer *txn.Committer
 	Pieces    *pieces.Runner
+	Disk      Disk // optional
 	// RunPlan computes a part of a statement's rows. It is needed if a statement has a pieces.Query.
 	RunPlan pieces.PlanRunner
 	// CutParts divides the rows of a materialized view that has so many columns.
 	CutParts func(rows storage.Stream, width int) SummaryParts
 	// LoadRejects loads a file with rejected lines of a delivery as its correction, and commits it into tx.
 	LoadRejects func(ctx context.Context, tx *txn.Tx, table string, delivery schema.ID, file io.Reader) error
+}
+
+// Disk tells what this node stores and has room for; *storage.Store implements it.
+type Disk interface {
+	HasReplica(storage.Replica) bool
+	SpareBytes() (bytes int64, known bool)
 }
 
 // Rewriter changes stored rows, with the rights of each context's access.Principal. It is safe for concurrent use.
@@ -49,6 +56,7 @@ const (
 	RetypeJob  = "retype"
 	RefreshJob = "refresh"
 	FilterJob  = "subject-filter"
+	SortJob    = "sort"
 )
 
 // maxAttempts bounds how often a step is repeated because another commit came first.
@@ -68,6 +76,7 @@ func New(cfg Config) *Rewriter {
 	}
 	cfg.Pieces.Define(RetypeJob, rw.driveRetype)
 	cfg.Pieces.Define(FilterJob, rw.driveFilters)
+	cfg.Pieces.Define(SortJob, rw.driveSort)
 	return rw
 }
 

@@ -1,11 +1,8 @@
 package rewrite
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
-	"maps"
-	"slices"
 
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/pieces"
@@ -65,12 +62,8 @@ func (rw *Rewriter) addFilters(ctx context.Context, table uint32, out *Filtered)
 		segments = append(segments, *seg)
 	}
 
-	purpose := NewPatching(nil, "", t)
-	rewritten, damaged, err := rw.PatchSegments(ctx, purpose, segments)
+	rewritten, err := rw.patchAndSettle(ctx, NewPatching(nil, "", t), segments)
 	out.Segments = len(segments)
-	out.Rewritten = out.Rewritten + rewritten
-	if err == nil {
-		err = rw.PatchSideFiles(ctx, purpose, Unsettled(rw.writer.Snapshot(), table))
-	}
-	return cmp.Or(err, cmp.Or(slices.Collect(maps.Values(damaged))...))
+	out.Rewritten += rewritten
+	return err
 }

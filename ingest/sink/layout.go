@@ -10,12 +10,13 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// sortLayout describes the rows being sorted: the table's columns followed by computed partition values.
+// sortLayout describes the rows being sorted: the table's columns, any lines, and computed partition values.
 type sortLayout struct {
-	table *schema.Table
-	types []schema.Type
-	keys  []int
-	parts []int // ordinals of the partition values
+	table  *schema.Table
+	types  []schema.Type
+	stored int // the number of columns before the computed ones
+	keys   []int
+	parts  []int // ordinals of the partition values
 }
 
 func newSortLayout(t *schema.Table) *sortLayout {
@@ -23,6 +24,10 @@ func newSortLayout(t *schema.Table) *sortLayout {
 	for _, c := range t.Columns {
 		l.types = append(l.types, c.Type)
 	}
+	if t.KeepsLines() {
+		l.types = append(l.types, schema.TypeInt64)
+	}
+	l.stored = len(l.types)
 
 	for _, p := range t.PartitionBy {
 		at := t.ColumnByID(p.Column)
@@ -42,7 +47,7 @@ func newSortLayout(t *schema.Table) *sortLayout {
 
 // extend appends the computed partition values to a batch.
 func (l *sortLayout) extend(b *batch.Batch) *batch.Batch {
-	out := &batch.Batch{Len: b.Len, Cols: b.Cols}
+	out := WithLines(l.table, b)
 	for _, p := range l.table.PartitionBy {
 		if p.Kind != schema.Identity {
 			out.Cols = append(out.Cols, transform(p, b.Cols[l.table.ColumnByID(p.Column)]))

@@ -68,7 +68,7 @@ func (c *partitionSplitter) next(ctx context.Context, values []schema.Value) (*b
 	}
 
 	c.pos += n
-	stored := batch.Batch{Len: b.Len, Cols: b.Cols[:len(c.layout.table.Columns)]}
+	stored := batch.Batch{Len: b.Len, Cols: b.Cols[:c.layout.stored]}
 	return stored.Slice(lo, lo+n), nil
 }
 

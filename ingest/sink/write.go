@@ -25,7 +25,7 @@ func Sorts(t *schema.Table) bool { return Defers(t) || len(t.SortBy) > 0 }
 // Defers reports whether Write writes no segment of a table before the input has ended.
 func Defers(t *schema.Table) bool { return len(t.PartitionBy) > 0 }
 
-// Write writes all batches of a stream into a draft of table t.
+// Write writes all batches of a stream into a draft of table t. They may end with the column schema.RowLineID.
 func Write(ctx context.Context, cfg Config, draft *storage.Draft, t *schema.Table, next storage.Stream) error {
 	if !Sorts(t) {
 		return draft.Write(ctx, nil, next)

@@ -13,7 +13,7 @@ import (
 )
 
 // hashMatches takes the tuples of a keyReader, and adds those of keys with several versions to out, extended by the
-// hashes of the row's cells and of its patient. Any other key is decided at once.
+// hashes of the row's cells and of its patient, and by its line. Any other key is decided at once.
 func (c *Comparison) hashMatches(ctx context.Context, keys, out *tupleSorter) error {
 	wanted := c.newMarks()
 	defer wanted.close()
@@ -72,7 +72,7 @@ func (c *Comparison) hashContents(ctx context.Context, in *input, values []int, 
 	keys, patients := newKeyHasher(c.req.Table), patientHasher{ordinals: identifyingColumns(c.req.Table)}
 	var cells []byte
 	stubColumns := c.req.stubColumns(in, c.req.Table)
-	ordinals := slices.Concat(keys.ordinals, patients.ordinals, values, stubColumns)
+	ordinals := withLineOrdinal(c.req.Table, slices.Concat(keys.ordinals, patients.ordinals, values, stubColumns))
 	return c.req.eachBatch(ctx, in, ordinals, func(b *cursor) error {
 		marks, err := wanted.of(b.positions)
 		for row, m := range marks {
@@ -88,7 +88,7 @@ func (c *Comparison) hashContents(ctx context.Context, in *input, values []int, 
 			if b.isStub(stubColumns, row) {
 				hash &^= 1 // see versionOf
 			}
-			out.add(tuple{int64(key.Hi), int64(key.Lo), position, hash, patients.hash(b.columns, row)})
+			out.add(tuple{int64(key.Hi), int64(key.Lo), position, hash, patients.hash(b.columns, row), b.line(row)})
 		}
 		return cmp.Or(err, out.err)
 	})

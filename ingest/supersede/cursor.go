@@ -14,13 +14,15 @@ import (
 type cursor struct {
 	// Of the current batch, and valid until the next:
 	columns   []*batch.Vector // by ordinal; nil unless they are read
+	lines     *batch.Vector   // nil unless the ordinals include lineOrdinal
 	positions []int64         // ascending, and never empty
 
-	in       *input
-	ordinals []int
-	stream   storage.Stream
-	running  scan.Scan // nil for a spool
-	rows     int64
+	in         *input
+	ordinals   []int
+	readsLines bool
+	stream     storage.Stream
+	running    scan.Scan // nil for a spool
+	rows       int64
 }
 
 func allColumns(t *schema.Table) []int {
@@ -31,9 +33,24 @@ func allColumns(t *schema.Table) []int {
 	return all
 }
 
+// lineOrdinal asks a cursor for schema.RowLineID.
+const lineOrdinal = -1
+
+// withLineOrdinal adds lineOrdinal to some ordinals, if the table keeps lines.
+func withLineOrdinal(t *schema.Table, ordinals []int) []int {
+	if t.KeepsLines() {
+		return append(ordinals, lineOrdinal)
+	}
+	return ordinals
+}
+
 func openCursor(ctx context.Context, store Store, t *schema.Table, in *input, ordinals []int) (_ *cursor, err error) {
 	ordinals = slices.Compact(slices.Sorted(slices.Values(ordinals)))
-	c := &cursor{in: in, ordinals: ordinals, columns: make([]*batch.Vector, len(t.Columns))}
+	readsLines := slices.Contains(ordinals, lineOrdinal)
+	if readsLines {
+		ordinals = ordinals[1:]
+	}
+	c := &cursor{in: in, ordinals: ordinals, readsLines: readsLines, columns: make([]*batch.Vector, len(t.Columns))}
 	if in.spool != nil {
 		c.stream = in.spool.read(ordinals, in.retained)
 		return c, nil
@@ -44,6 +61,10 @@ func openCursor(ctx context.Context, store Store, t *schema.Table, in *input, or
 		req.Columns = append(req.Columns, t.Columns[at].ID)
 	}
 	req.Columns = append(req.Columns, schema.RowPositionID)
+	if readsLines {
+		req.Columns = append(req.Columns, schema.RowLineID)
+		req.Output++
+	}
 	if c.running, err = store.Scan(ctx, req); err != nil {
 		return nil, err
 	}
@@ -76,8 +97,30 @@ func (c *cursor) next(ctx context.Context) (more bool, _ error) {
 			c.positions[row] = c.in.first + inFile
 		}
 	}
+	if c.readsLines && c.running == nil { // a spool has the rows in the order of their lines
+		c.lines = &batch.Vector{Type: schema.TypeInt64, Len: b.Len, I: slices.Clone(c.positions)}
+	} else if c.readsLines {
+		c.lines = b.Cols[len(c.ordinals)+1].Flatten()
+	}
 	c.rows += int64(b.Len)
 	return true, nil
+}
+
+// wholeRows returns the current batch of a cursor that reads all columns, with any lines.
+func (c *cursor) wholeRows() *batch.Batch {
+	b := &batch.Batch{Len: len(c.positions), Cols: slices.Clone(c.columns)}
+	if c.readsLines {
+		b.Cols = append(b.Cols, c.lines)
+	}
+	return b
+}
+
+// line returns the line of a row in the current batch.
+func (c *cursor) line(row int) int64 {
+	if c.readsLines {
+		return c.lines.I[row]
+	}
+	return schema.PresumedLine(c.positions[row])
 }
 
 // close may be called on nil.

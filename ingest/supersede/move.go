@@ -73,8 +73,11 @@ func (c *Comparison) WriteMove(
 
 	w := c.newMover()
 	defer w.close()
+	isUnsorted := func(in *input) bool {
+		return in.shelf == schema.Current && catalog.PredatesSortKey(c.req.Table, &in.segment)
+	}
 	var err error
-	if m.promotes || c.req.Cause == Statement {
+	if m.promotes || c.req.Cause == Statement || slices.ContainsFunc(inputs, isUnsorted) {
 		err = sink.Write(ctx, c.req.Sort, draft, c.req.Table, totals.Track(w.currentRows(inputs...)))
 	} else {
 		err = w.writeInOrder(ctx, inputs, draft, totals)
@@ -126,10 +129,11 @@ func (w *mover) writeInOrder(ctx context.Context, inputs []*input, draft *storag
 // currentRows streams the rows that count, and passes the others to the shelver.
 func (w *mover) currentRows(inputs ...*input) storage.Stream {
 	t := w.req.Table
+	ordinals := withLineOrdinal(t, allColumns(t))
 	return func(ctx context.Context) (_ *batch.Batch, err error) {
 		for len(inputs) > 0 {
 			if w.open == nil {
-				if w.open, err = openCursor(ctx, w.req.Store, t, inputs[0], allColumns(t)); err != nil {
+				if w.open, err = openCursor(ctx, w.req.Store, t, inputs[0], ordinals); err != nil {
 					return nil, err
 				}
 			}
@@ -148,7 +152,7 @@ func (w *mover) currentRows(inputs ...*input) storage.Stream {
 
 func (w *mover) divide(b *cursor) (*batch.Batch, error) {
 	if b.in.spool != nil && b.in.moves == [schema.NumShelves]int64{} {
-		return &batch.Batch{Len: len(b.positions), Cols: slices.Clone(b.columns)}, nil
+		return b.wholeRows(), nil
 	}
 	marks, err := w.marks.of(b.positions)
 	if err != nil {
@@ -158,7 +162,7 @@ func (w *mover) divide(b *cursor) (*batch.Batch, error) {
 	if b.in.role == leaving {
 		unmarked = dropped
 	}
-	return w.shelver.divide(&batch.Batch{Len: len(marks), Cols: b.columns}, func(row int) schema.Shelf {
+	return w.shelver.divide(b.wholeRows(), func(row int) schema.Shelf {
 		if to := marks[row]; to != 0 {
 			return schema.Shelf(to - 1)
 		}

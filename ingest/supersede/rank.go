@@ -38,6 +38,7 @@ func ComparePeriods(a, b string) int {
 type version struct {
 	*input
 	position  int64
+	line      int64 // see schema.RowLineID; 0 if the key has no other version
 	withdraws bool
 	stub      bool // an erasure has left only its key and its patient
 
@@ -54,12 +55,22 @@ type version struct {
 }
 
 func (c *Comparison) versionOf(t tuple) version {
-	v := version{input: c.inputAt(t[2] / 2), position: t[2] / 2, withdraws: t[2]%2 == 1, values: t[3], patient: t[4]}
+	v := version{
+		input: c.inputAt(t[2] / 2), position: t[2] / 2, withdraws: t[2]%2 == 1, values: t[3], patient: t[4], line: t[5],
+	}
 	if v.values != 0 && v.values&1 == 0 { // hashes are odd, so a cleared bit can mark a stub
 		v.stub = true
 		v.values |= 1
 	}
 	return v
+}
+
+// compareLines orders two rows of one delivery as its file had them.
+func compareLines(a, b version) int {
+	if schema.IsPresumedLine(a.line) && schema.IsPresumedLine(b.line) && a.first != b.first {
+		return cmp.Compare(a.first, b.first) // such lines order only the rows of one segment
+	}
+	return cmp.Or(cmp.Compare(a.line, b.line), cmp.Compare(a.position, b.position))
 }
 
 // find returns the highest version that passes a test, or nil.
@@ -80,7 +91,7 @@ func (c *Comparison) rankAll(ctx context.Context, keys *tupleSorter) error {
 	}
 	c.findErased()
 
-	matches := newTupleSorter(c.req.Sort, 5, 2)
+	matches := newTupleSorter(c.req.Sort, 6, 2)
 	defer matches.close()
 	if err := c.hashMatches(ctx, keys, matches); err != nil {
 		return err
@@ -94,15 +105,16 @@ func (c *Comparison) rankAll(ctx context.Context, keys *tupleSorter) error {
 			key, versions = [2]int64(t[:2]), versions[:0]
 		}
 		v := c.versionOf(t)
-
-		// A wrong key may be in millions of lines, so the earlier ones of an input are settled at once.
-		if n := len(versions); n > 1 && versions[n-2].input == v.input && c.req.Cause != Statement {
-			if c.req.erased == nil {
-				c.repeat(versions[n-2], &versions[n-1])
-			}
-			versions = slices.Delete(versions, n-2, n-1)
-		}
 		versions = append(versions, v)
+
+		// A wrong key may be in millions of lines, so the earliest of three in one input is settled at once.
+		if at := len(versions) - 3; at >= 0 && versions[at].input == v.input && c.req.Cause != Statement {
+			slices.SortFunc(versions[at:], compareLines)
+			if c.req.erased == nil {
+				c.repeat(versions[at], &versions[at+1])
+			}
+			versions = slices.Delete(versions, at, at+1)
+		}
 		return err
 	})
 	if err != nil {
@@ -123,8 +135,7 @@ func cutForeign(versions []version) (own, others []version) {
 func (c *Comparison) decide(ctx context.Context, versions []version) error {
 	versions, others := cutForeign(versions)
 	slices.SortFunc(versions, func(a, b version) int {
-		return cmp.Or(b.rank-a.rank, int(b.role)-int(a.role), int(a.shelf)-int(b.shelf),
-			cmp.Compare(b.position, a.position))
+		return cmp.Or(b.rank-a.rank, int(b.role)-int(a.role), int(a.shelf)-int(b.shelf), compareLines(b, a))
 	})
 	if c.req.erased != nil {
 		return c.decideErased(versions)
@@ -288,6 +299,9 @@ func (c *Comparison) repeat(v version, later *version) {
 		c.FirstDiffering = append(c.FirstDiffering, v.position-v.first)
 		slices.Sort(c.FirstDiffering)
 		c.FirstDiffering = c.FirstDiffering[:min(len(c.FirstDiffering), maxListed)]
+	}
+	if !schema.IsPresumedLine(v.line) && !schema.IsPresumedLine(later.line) {
+		c.ByLine++
 	}
 	c.move(v, schema.Repeated)
 	later.disputed = later.disputed || v.disputed || areOthers(v.named(), later.named())

@@ -41,13 +41,22 @@ func (s *shelver) divide(b *batch.Batch, shelfOf func(row int) schema.Shelf) (*b
 			continue
 		}
 		if s.spools[shelf] == nil {
-			s.spools[shelf] = NewSpool(s.dir, s.table)
+			s.spools[shelf] = NewSpool(s.dir, s.spooledTable())
 		}
-		if err := s.spools[shelf].Add(on(shelf)); err != nil {
+		if err := s.spools[shelf].Add(sink.WithLines(s.table, on(shelf))); err != nil {
 			return nil, err
 		}
 	}
 	return on(schema.Current), nil
+}
+
+// spooledTable returns the table with its lines as a further column, if it keeps them.
+func (s *shelver) spooledTable() *schema.Table {
+	t := *s.table
+	if t.KeepsLines() {
+		t.Columns = append(slices.Clip(t.Columns), schema.LineColumn())
+	}
+	return &t
 }
 
 // write passes each shelf's rows through track, and into the draft.
@@ -56,7 +65,7 @@ func (s *shelver) write(ctx context.Context, draft *storage.Draft, track func(st
 		if spool == nil {
 			continue
 		}
-		rows := track(spool.read(allColumns(s.table), false))
+		rows := track(spool.read(allColumns(spool.table), false))
 		if err := draft.Write(ctx, schema.Shelf(shelf).Partition(), rows); err != nil {
 			return err
 		}

@@ -11,7 +11,7 @@ import (
 )
 
 // tuple is a row of a tupleSorter. Those of a narrower one end in zeros.
-type tuple [5]int64
+type tuple [6]int64
 
 // tupleSorter sorts tuples of numbers by their first ones. An error is kept for each.
 type tupleSorter struct {

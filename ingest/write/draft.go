@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/assaydb/assay/ingest/exclude"
+	"github.com/assaydb/assay/ingest/sink"
 	"github.com/assaydb/assay/ingest/supersede"
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/schema"
@@ -76,11 +77,16 @@ func (d *Draft) Write(ctx context.Context, shelf schema.Shelf, rows storage.Stre
 	return d.Files.Write(ctx, shelf.Partition(), rows)
 }
 
-// CopyStored screens the rows of a stored segment, and writes them to a partition in their order. A compacted segment
-// mixes sources, so each batch ends with the columns schema.VirtualDeliveryID and schema.VirtualSourceID.
-func (d *Draft) CopyStored(ctx context.Context, partition []schema.Value, rows storage.Stream) error {
-	rows = exclude.FromStored(d.Erased, d.spec.Table, rows, &d.Totals.Excluded)
-	return d.Files.Write(ctx, partition, d.Totals.Track(rows))
+// CopyStored screens the rows of a stored segment, and writes them to a partition, in their order unless sorts is set.
+// A compacted segment mixes sources, so each batch ends with the columns schema.VirtualDeliveryID, schema.RowLineID and
+// schema.VirtualSourceID.
+func (d *Draft) CopyStored(ctx context.Context, partition []schema.Value, rows storage.Stream, sorts bool) error {
+	rows = d.Totals.Track(exclude.FromStored(d.Erased, d.spec.Table, rows, &d.Totals.Excluded))
+	write := func(rows storage.Stream) error { return d.Files.Write(ctx, partition, rows) }
+	if sorts {
+		return sink.SortStored(ctx, d.writer.Sort, d.spec.Table, rows, write)
+	}
+	return write(rows)
 }
 
 // Verify ends the writing of rows, and returns the segments. It fails unless the rows read back from disk have the

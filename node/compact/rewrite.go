@@ -122,7 +122,7 @@ func (w *rewrite) open(ctx context.Context, want func(schema.Part) bool) (source
 		cfg.Types = append(cfg.Types, c.Type)
 	}
 
-	cfg.Types = append(cfg.Types, schema.TypeVarchar)
+	cfg.Types = append(cfg.Types, schema.TypeVarchar, schema.TypeInt64) // the delivery and the line
 	for _, id := range w.table.SortBy {
 		cfg.Keys = append(cfg.Keys, w.table.ColumnByID(id))
 	}
@@ -204,12 +204,15 @@ func (r *segmentSource) openNext(ctx context.Context) (more bool, err error) {
 		}
 
 		r.at++
-		req := &scan.Request{Table: r.w.table, Segments: []schema.Segment{seg}}
+		req := &scan.Request{Table: r.w.table, Segments: []schema.Segment{seg}, Ordinal: []int32{int32(r.at)}}
 		for _, c := range r.w.table.Columns {
 			req.Columns = append(req.Columns, c.ID)
 		}
 
 		req.Columns = append(req.Columns, schema.VirtualDeliveryID)
+		if r.w.table.KeepsLines() {
+			req.Columns = append(req.Columns, schema.RowLineID)
+		}
 		req.Output = len(req.Columns)
 		if r.scan, err = r.w.c.cfg.Store.Scan(ctx, req); err != nil {
 			return false, fmt.Errorf("read segment %s: %w", seg.ID, err)

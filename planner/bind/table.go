@@ -98,7 +98,7 @@ func (b *tableBinder) bindInDatabase(database string, t *sqlparse.TableName) (lo
 	if err != nil {
 		return nil, nil, err
 	}
-	n, s, err := b.newScan(table, access, alias, t.Rewritten)
+	n, s, err := b.newScan(table, access, alias, t)
 	if err == nil {
 		b.applyTraits(s, withTraits, access)
 	}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/assaydb/assay/planner/bind/literal"
 	"github.com/assaydb/assay/planner/logical"
+	"github.com/assaydb/assay/planner/sqlparse"
 	raftcatalog "github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
@@ -28,8 +29,9 @@ func fullScan(t *schema.Table, alias string) (*logical.Scan, *scope) {
 // column is therefore pushed down as a predicate on the mask. Hidden columns become NULL but stay in scope, so that
 // their names are refused instead of resolving to a column of an outer query.
 func (b *tableBinder) newScan(
-	t *schema.Table, a Access, alias string, rewritten bool,
+	t *schema.Table, a Access, alias string, name *sqlparse.TableName,
 ) (n logical.Node, _ *scope, err error) {
+	rewritten := name.Rewritten
 	var shown expr.Expr
 	if rewritten && a.Rewritable {
 		shown = a.RowFilter
@@ -39,6 +41,9 @@ func (b *tableBinder) newScan(
 	withSubject := b.namesSubject(t, a)
 
 	s, sc := fullScan(t, alias)
+	if name.WithLines {
+		addLines(s, sc, alias)
+	}
 	s.RowFilter, s.Version = a.RowFilter, b.catalog.version
 	b.totals.recordScan(s, a, b.catalog.borrowed)
 
@@ -73,6 +78,16 @@ func (b *tableBinder) newScan(
 		b.addSubject(p, sc, alias, a)
 	}
 	return hideCarried(p, sc, t, rewritten || a.AsList), sc, nil
+}
+
+// LineColumn is the carried column schema.RowLineID of a table that is read with sqlparse.TableName.WithLines.
+const LineColumn = "/line/"
+
+func addLines(scan *logical.Scan, s *scope, alias string) {
+	scan.Columns = append(scan.Columns, schema.RowLineID)
+	scan.Output++
+	s.addColumn(alias, LineColumn, schema.TypeInt64, true)
+	s.cols[len(s.cols)-1].denied = true
 }
 
 // recordScan keeps the rights with which a scan was bound. Within one statement, views can have different ones.

@@ -72,6 +72,7 @@ type AlterTable struct {
 	Comment  *string
 
 	Key       *Key     // nil unless the statement concerns it
+	OrderBy   []string // nil unless the statement concerns it; empty for UNSET ORDER
 	Reference *bool    // SET or UNSET REFERENCE; nil for neither
 	Subject   *Subject // SET or UNSET SUBJECT; nil for neither
 	Protected *bool    // SET or UNSET PROTECTED; nil for neither

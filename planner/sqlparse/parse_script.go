@@ -137,7 +137,15 @@ func (p *scriptParser) alter() Statement {
 			n.Protected = new(true)
 		}
 		return n
+	case p.accept("ORDER BY"):
+		n := &AlterTable{Pos: t.Pos, Database: t.Database, Name: t.Name, IfExists: ifExists}
+		for more := true; more; more = p.accept(",") { // MySQL writes the list without parentheses
+			n.OrderBy = append(n.OrderBy, p.parenthesized(p.name)...)
+		}
+		return n
 	case p.hasSeveralActions():
+	case p.accept("UNSET ORDER"):
+		return &AlterTable{Pos: t.Pos, Database: t.Database, Name: t.Name, IfExists: ifExists, OrderBy: []string{}}
 	case p.accept("SET PROTECTED"):
 		return &AlterTable{Pos: t.Pos, Database: t.Database, Name: t.Name, IfExists: ifExists, Protected: new(true)}
 	case p.accept("UNSET PROTECTED"):

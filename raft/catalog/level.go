@@ -131,6 +131,8 @@ const (
 const (
 	// CapPatientColumns allows copies that name several columns of patients, all of which obey opt-outs.
 	CapPatientColumns = Capability(LevelFive)
+	// CapSortedRewrites allows the job that sorts stored segments, and plans that read the lines of sorted rows.
+	CapSortedRewrites = Capability(LevelFive)
 	// CapAuditSourceLists allows audit entries that refer to an earlier entry's list of sources.
 	CapAuditSourceLists = Capability(LevelFive)
 	// CapMergedFields allows mappings in which several headings fill one column, or which name a preset.

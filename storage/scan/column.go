@@ -40,6 +40,13 @@ func (c *columnSource) reset(u *workUnit, opt Options) {
 	case c.id == schema.RowWeightID:
 		c.constant = unitWeight
 		return
+	case c.id == schema.RowLineID:
+		column := f.LinesOf(u.group)
+		if column < 0 {
+			return
+		}
+		c.storedType = c.typ
+		c.chunk.Reset(&u.view.File, u.group, column)
 	case isVirtual(c.id):
 		if c.id == schema.VirtualSegmentID || len(f.seg.Parts) == 1 {
 			text, _ := f.seg.VirtualValue(&f.seg.Parts[0], c.id)
@@ -139,7 +146,9 @@ func (c *columnSource) window(lo, hi int, first int64) *batch.Vector {
 		v.Len = hi - lo
 		return &v
 	case c.id == schema.RowPositionID:
-		return c.positions(first+int64(lo), hi-lo)
+		return c.ascending(c.unit.file.position(first+int64(lo)), hi-lo)
+	case c.id == schema.RowLineID && !c.stored:
+		return c.ascending(schema.PresumedLine(c.unit.file.position(first+int64(lo))), hi-lo)
 	case c.parts != nil:
 		return c.parts.window(c.vec, lo, hi)
 	case lo == 0 && hi == c.vec.Len:
@@ -148,10 +157,9 @@ func (c *columnSource) window(lo, hi int, first int64) *batch.Vector {
 	return c.vec.Slice(lo, hi)
 }
 
-// positions returns the positions of n rows.
-func (c *columnSource) positions(first int64, n int) *batch.Vector {
+// ascending returns n numbers that count up from base.
+func (c *columnSource) ascending(base int64, n int) *batch.Vector {
 	c.rows = c.rows[:0]
-	base := c.unit.file.position(first)
 	for i := range n {
 		c.rows = append(c.rows, base+int64(i))
 	}

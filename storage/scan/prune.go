@@ -134,7 +134,7 @@ func (s *tableScan) bound(
 	f *segmentFile, k int, rows int64, stats func(column int) (boundStats, bool),
 ) (schema.Bound, bool) {
 	c := s.columns[k]
-	if b, ok := f.seg.VirtualBound(c.id); ok || c.id == schema.RowPositionID || c.id == schema.RowWeightID {
+	if b, ok := f.seg.VirtualBound(c.id); ok || c.id >= schema.RowPositionID { // internal columns have no bounds
 		return b, ok
 	}
 

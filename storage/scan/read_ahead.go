@@ -145,7 +145,7 @@ func (s *tableScan) isRuledOut(u *workUnit, page int, chunks map[int]*segment.Ch
 // storedColumns returns the file's ordinals of those requested columns that it has.
 func (s *tableScan) storedColumns(f *segmentFile, columns []int) (stored []int) {
 	for _, k := range columns {
-		if id := s.columns[k].id; id < schema.VirtualSourceID && f.Column(id) >= 0 {
+		if id := s.columns[k].id; !isVirtual(id) && f.Column(id) >= 0 {
 			stored = append(stored, f.Column(id))
 		}
 	}

@@ -124,7 +124,7 @@ func requestedColumn(t *schema.Table, id uint32) (columnSpec, error) {
 	switch id {
 	case schema.VirtualSourceID, schema.VirtualPeriodID, schema.VirtualDeliveryID, schema.VirtualSegmentID:
 		return columnSpec{id, schema.TypeVarchar}, nil
-	case schema.RowPositionID, schema.RowWeightID:
+	case schema.RowPositionID, schema.RowWeightID, schema.RowLineID:
 		return columnSpec{id, schema.TypeInt64}, nil
 	}
 	i := t.ColumnByID(id)

@@ -23,7 +23,7 @@ const (
 )
 
 func (c *columnBuffer) wantsBloom() bool {
-	if c.sorted {
+	if c.sorted || c.ID == schema.RowLineID {
 		return false
 	}
 

@@ -183,7 +183,7 @@ func (f *File) Rows() int64 { return f.index.rows }
 func (f *File) ID() schema.ID { return f.index.segment }
 
 // Columns returns the stored columns: the table's columns at the time of writing, _delivery and any labels.
-func (f *File) Columns() []schema.Column { return f.index.columns }
+func (f *File) Columns() []schema.Column { return f.index.columns[:f.index.parquetColumns()] }
 
 // Column returns the ordinal of the column with the id, -1 when the file has none.
 func (f *File) Column(id uint32) int { return f.index.columnByID(id) }

@@ -12,6 +12,7 @@ import (
 //	"PAR1"
 //	for each row group:
 //		chunks: [dictionary page], data pages (V2)
+//		the chunk of lines                  Assay only, in sorted tables
 //		bloom filters
 //		entry counts                        Assay only
 //	filter of subjects                     Assay only, optional

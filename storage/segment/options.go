@@ -12,6 +12,9 @@ const (
 	// DefaultPageRows is the number of rows per page. It is the same in every column, so a page ordinal identifies the
 	// same rows in all of them.
 	DefaultPageRows = 16 << 10
+	// SortedPageRows replaces DefaultPageRows if the table has a sort key. A value of that key with a thousandth of 2
+	// million rows then lies in at most two of 245 pages.
+	SortedPageRows = 8 << 10
 )
 
 // Above wideTableColumns, per-column overhead of a few kilobytes outweighs the data. Such wide tables use row groups of
@@ -40,6 +43,7 @@ type Options struct {
 
 	Labels        Labels // if set, _source and _period follow _delivery
 	SubjectFilter uint32 // the column that gets a filter of subjects, or 0
+	Lines         bool   // store schema.RowLineID; see lines.go
 }
 
 func (o Options) withDefaults() Options {
@@ -54,6 +58,9 @@ func (o Options) withDefaults() Options {
 	}
 	if o.PageRows <= 0 {
 		o.PageRows = DefaultPageRows
+		if o.Table != nil && len(o.Table.SortBy) > 0 {
+			o.PageRows = SortedPageRows
+		}
 	}
 	o.Parallel = max(1, o.Parallel)
 	return o

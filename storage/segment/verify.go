@@ -26,8 +26,8 @@ func (f *File) HashColumns(ctx context.Context, parallel int) ([]schema.ColumnHa
 		return nil, 0, err
 	}
 
-	sums := make([]schema.ColumnHash, len(columns))
-	for i := range columns {
+	sums := make([]schema.ColumnHash, len(f.Columns()))
+	for i := range sums {
 		sums[i] = columns[i].Hash
 	}
 	return sums, f.index.rows, nil
@@ -65,7 +65,7 @@ func (f *File) hashColumns(ctx context.Context, parallel int, columns []ColumnSt
 	group, ctx := errgroup.WithContext(ctx)
 	for range max(1, parallel) {
 		group.Go(func() error {
-			h := &chunkHasher{sketches: len(columns) <= wideTableColumns+1+labelColumns}
+			h := &chunkHasher{sketches: len(f.Columns()) <= wideTableColumns+1+labelColumns}
 			for i := int(next.Add(1) - 1); i < len(columns)*len(f.index.groups); i = int(next.Add(1) - 1) {
 				if err := ctx.Err(); err != nil {
 					return err

@@ -17,9 +17,10 @@ import (
 //	dict    "Hb" "Na"
 type columnBuffer struct {
 	schema.Column
-	optional  bool
-	wideTable bool // see wideTableColumns
-	sorted    bool // leads the sort key, so its bounds make a bloom filter redundant
+	optional     bool
+	wideTable    bool // see wideTableColumns
+	sorted       bool // leads the sort key, so its bounds make a bloom filter redundant
+	readInSlices bool // see Writer.markSlices
 
 	rows        int
 	valid       []byte // per row; nil while no row is NULL
@@ -56,6 +57,9 @@ func (c *columnBuffer) reset() {
 	c.hadDict = len(c.codes) > 0
 	c.rows, c.valid, c.codes, c.source = 0, nil, c.codes[:0], nil
 	c.dictEncoded = encoding.PhysicalOf(c.Type) != encoding.Bool && c.plainFor == 0 // booleans take only one bit anyway
+	if c.ID == schema.RowLineID {                                                   // lines never repeat
+		c.dictEncoded = false
+	}
 	c.plainFor = max(0, c.plainFor-1)
 	c.dict.Reset(c.Type)
 	encoding.Truncate(c.flat)

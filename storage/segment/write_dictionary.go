@@ -1,6 +1,8 @@
 package segment
 
 import (
+	"slices"
+
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/kernel"
 	"github.com/assaydb/assay/storage/kernel/sortkey"
@@ -52,8 +54,9 @@ func (c *columnBuffer) finishDict() {
 		c.abandonDict()
 	}
 	c.internPending()
-	if c.hasManyAscendingTimes() {
+	if c.hasManyAscendingTimes() || c.dictBurdensSlices() {
 		c.abandonDict()
+		c.plainFor = 0 // the next row group may have other tests
 	}
 
 	// Readers want numbers in order, and would translate every code on every cold read. Few codes translate quickly.
@@ -82,6 +85,31 @@ func (c *columnBuffer) hasManyAscendingTimes() bool {
 		}
 	}
 	return descents < len(c.codes)/1024 // each one makes the 128 differences of its block wide
+}
+
+// markSlices tells the columns whether queries will read thin slices of the buffered row group, because it holds all
+// rows of some values of the leading sort column. That is known only of the results of patients, which are asked for
+// by test. Other tables keep the dictionaries that make their full scans fast.
+func (s *Writer) markSlices() {
+	lead := slices.IndexFunc(s.columns, func(c *columnBuffer) bool { return c.sorted })
+	if lead < 0 || !s.opt.Table.HasSubject() {
+		return
+	}
+	key := s.columns[lead]
+	key.shrink()
+	sliced := key.dictEncoded && key.dict.Len() > 2 // the first and the last may go on in other row groups
+	for _, c := range s.columns {
+		c.readInSlices = sliced && c != key
+	}
+}
+
+// dictBurdensSlices reports whether a query for a rare value of the sort key would spend most of its bytes on this
+// dictionary. Long texts keep theirs, since they would take far more space without it.
+func (c *columnBuffer) dictBurdensSlices() bool {
+	const maxEntries, shortTextBytes = SortedPageRows / 2, 40
+	entries := c.dict.Len()
+	isLarge := c.dictEncoded && entries > maxEntries
+	return c.readInSlices && isLarge && len(c.dict.Entries.Data) <= shortTextBytes*entries && c.canExpand()
 }
 
 // sortEntries returns a dictionary's entries in ascending order and the new code of each, which is nil if they are in

@@ -38,7 +38,7 @@ func (b *footerBuilder) writePageIndexes(w *hashingWriter) error {
 	}
 
 	for i, g := range b.index.groups {
-		for k, c := range g.chunks {
+		for k, c := range g.chunks[:b.index.parquetColumns()] {
 			if ci, ok := columnIndex(c); ok {
 				if err := b.write(w, &ci, &b.groups[i].Columns[k].ColumnIndexOffset,
 					&b.groups[i].Columns[k].ColumnIndexLength); err != nil {
@@ -49,7 +49,7 @@ func (b *footerBuilder) writePageIndexes(w *hashingWriter) error {
 	}
 
 	for i, g := range b.index.groups {
-		for k, c := range g.chunks {
+		for k, c := range g.chunks[:b.index.parquetColumns()] {
 			oi := offsetIndex(c)
 			if err := b.write(w, &oi, &b.groups[i].Columns[k].OffsetIndexOffset,
 				&b.groups[i].Columns[k].OffsetIndexLength); err != nil {
@@ -75,9 +75,9 @@ func (b *footerBuilder) footer() ([]byte, error) {
 	meta := format.FileMetaData{Version: 2, NumRows: b.index.rows, RowGroups: b.groups, CreatedBy: createdBy}
 	meta.Schema = append(meta.Schema, format.SchemaElement{
 		Name:        "assay",
-		NumChildren: thrift.New(int32(len(b.index.columns))),
+		NumChildren: thrift.New(int32(b.index.parquetColumns())),
 	})
-	for i, c := range b.index.columns {
+	for i, c := range b.index.columns[:b.index.parquetColumns()] {
 		if b.positiveFieldIDs && c.ID == schema.VirtualDeliveryID {
 			c.ID = DeliveryFieldID
 		} else if id, ok := b.fieldIDs[c.ID]; ok {
@@ -122,7 +122,7 @@ func (b *footerBuilder) rowGroup(i int) format.RowGroup {
 		FileOffset: g.chunks[0].Offset,
 		Columns:    make([]format.ColumnChunk, 0, len(g.chunks)),
 	}
-	for k, c := range g.chunks {
+	for k, c := range g.chunks[:b.index.parquetColumns()] {
 		out.Columns = append(out.Columns, b.columnChunk(g, b.index.columns[k], c))
 		out.TotalByteSize += c.raw
 		out.TotalCompressedSize += c.Bytes

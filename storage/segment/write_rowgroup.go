@@ -31,6 +31,7 @@ func (s *Writer) flush() error {
 	}
 
 	s.collectSubjects()
+	s.markSlices()
 	g := rowGroup{rows: int64(s.columns[0].rows), chunks: make([]*chunk, 0, len(s.columns))}
 	done := make([]encodedColumn, len(s.columns))
 	for lo := 0; lo < len(done); lo += encodeAtOnce {

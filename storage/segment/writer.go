@@ -21,7 +21,7 @@ import (
 type Writer struct {
 	opt      Options
 	out      *hashingWriter
-	columns  []*columnBuffer // the table's, then _delivery and the labels
+	columns  []*columnBuffer // the table's, then _delivery, the labels and the lines
 	labels   labeler
 	index    *index
 	encoders []*chunkEncoder // at least one
@@ -65,6 +65,9 @@ func NewWriter(w io.Writer, opt Options) *Writer {
 			s.addColumn(c, false)
 		}
 	}
+	if opt.Lines {
+		s.addColumn(schema.LineColumn(), true)
+	}
 
 	for range min(opt.Parallel, len(s.columns)) {
 		s.encoders = append(s.encoders, &chunkEncoder{
@@ -105,7 +108,7 @@ func (s *Writer) addColumn(c schema.Column, optional bool) {
 }
 
 // Write appends the selected rows of b and does not retain it. b has the table's columns in order, optionally followed
-// by _delivery, which compaction supplies.
+// by _delivery, which compaction supplies, and optionally by the lines.
 func (s *Writer) Write(b *batch.Batch) error {
 	if s.err != nil {
 		return s.err
@@ -135,13 +138,14 @@ func (s *Writer) Write(b *batch.Batch) error {
 // inputs checks the batch against the table and supplies _delivery and the labels.
 func (s *Writer) inputs(b *batch.Batch) ([]*batch.Vector, error) {
 	n := len(s.opt.Table.Columns)
-	if len(b.Cols) != n && (s.opt.Bare || len(b.Cols) != n+1) {
+	given, lines := CutLines(s.opt.Table, b.Cols)
+	if len(given) != n && (s.opt.Bare || len(given) != n+1) {
 		return nil, errs.New(errs.Internal, "segment-columns", "segment %s: a batch has %d columns, table %q has %d",
 			s.opt.ID, len(b.Cols), s.opt.Table.Name, n)
 	}
 
 	cols := make([]*batch.Vector, 0, len(s.columns))
-	for i, v := range b.Cols {
+	for i, v := range given {
 		if v.Type.Class() != s.columns[i].Type.Class() || v.Len != b.Len {
 			return nil, errs.New(errs.Internal, "segment-columns",
 				"segment %s: column %q has type %s and %d rows in a batch, want %s and %d",
@@ -159,6 +163,11 @@ func (s *Writer) inputs(b *batch.Batch) ([]*batch.Vector, error) {
 	if s.labels.of != nil {
 		source, period := s.labels.derive(cols[n])
 		cols = append(cols, source, period)
+	}
+	if s.opt.Lines && lines == nil {
+		cols = append(cols, NoLines(b.Len))
+	} else if s.opt.Lines {
+		cols = append(cols, lines.Flatten())
 	}
 	return cols, nil
 }

@@ -53,6 +53,7 @@ func LabTable(results []LabResult, sorted bool) (*schema.Table, *batch.Batch) {
 		{ID: 4, Name: "taken", Type: schema.TypeTimestamp},
 		{ID: 5, Name: "value", Type: schema.DecimalType(18, 4)},
 	}
+	t.Subject.Column = 2
 	if sorted {
 		t.SortBy = []uint32{3, 4}
 		results = slices.Clone(results)

@@ -24,6 +24,12 @@ func PruningBounds(t *schema.Table, bounds []schema.Bound) []schema.Bound {
 	return out
 }
 
+// LacksBound reports whether a segment has no bound on a column for which PruningBounds would keep one now.
+func LacksBound(t *schema.Table, seg *schema.Segment, column uint32) bool {
+	_, has := seg.Bound(column)
+	return !has && len(seg.Bounds) < maxBounds && usedForPruning(t, schema.Bound{Column: column})
+}
+
 func usedForPruning(t *schema.Table, b schema.Bound) bool {
 	byColumn := func(p schema.Transform) bool { return p.Column == b.Column }
 	i := t.ColumnByID(b.Column)

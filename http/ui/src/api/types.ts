@@ -70,6 +70,7 @@ export interface Table {
   subject?: { column?: string; per_source?: boolean };
   protected?: boolean;
   opt_out_list?: boolean;
+  sort_by?: string[];
   key?: { columns: string[]; withdrawn?: { column: string; values: string[] }; reach?: number };
 }
 

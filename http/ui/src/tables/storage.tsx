@@ -12,6 +12,7 @@ import { Edit, Input, openForm, type Values } from "../widgets/form";
 import { Card, Facts } from "../widgets/layout";
 import { List, type ListColumn } from "../widgets/list";
 import { Await, Badge, Notice } from "../widgets/notice";
+import { Order } from "./order";
 
 /** Null sets no limit. */
 interface Limits {
@@ -62,6 +63,7 @@ export function Storage({ table }: { table: Table }) {
   return (
     <>
       <Periods table={table} />
+      {manages(table) && !table.attached && !table.materialized && <Order table={table} />}
       <TablePublication table={table.name} changeable={manages(table) || can("operate")} />
     </>
   );

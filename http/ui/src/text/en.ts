@@ -459,6 +459,17 @@ export const t = {
     due: "Due, in days after the month ends",
   },
 
+  order: {
+    title: "Order of the rows",
+    asLoaded: "The rows are stored in the order in which they were sent.",
+    sortedBy: (columns: string[]) => `Each delivery is sorted by ${columns.join(", ")}.`,
+    whySort: "A question about one test reads all tests. In a sorted table it reads only that test.",
+    unsorted: "Some earlier deliveries are not sorted yet.",
+    sort: "Sort the table",
+    effect: (columns: string[]) =>
+      `A job sorts the stored rows by ${columns.join(", ")}, while questions and loads go on. The table may then take twice the space.`,
+    started: "Sorting has started.",
+  },
   storage: {
     title: "Storage",
     noLimits: "All periods are kept, and all are on disk.",

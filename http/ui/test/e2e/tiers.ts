@@ -78,3 +78,15 @@ story("an operator sees what is cold, and discards a state that was set aside", 
   await row(p, name).waitFor({ state: "detached" });
   await api("DELETE", "/tables/visits");
 });
+
+story("a steward sorts a table of results by test", "steward1", async (p) => {
+  await api("PUT", "/tables/unordered/load?source=Northside&period=2024-01", "test,value\nZINC,1.5\nALB,2.5\n");
+  await api("PUT", "/tables/unordered/measure", { test: "test", value: "value" });
+  await p.open("tables?table=unordered&tab=storage");
+  await p.see("A question about one test reads all tests");
+  await p.click("Sort the table");
+  await p.confirm({});
+  await p.see("Each delivery is sorted by test.");
+  await eventually("the sort", async () => (await scalar("SELECT test FROM unordered LIMIT 1")) === "ALB");
+  await api("DELETE", "/tables/unordered");
+});

@@ -37,7 +37,7 @@ type Config struct {
 func Tracks() []string {
 	return []string{
 		"same", "own", "wide", "cardinality", "tpch", "ssb", "groupby", "join", "untuned", "untuned-same",
-		"patients", "load",
+		"patients", sizeTrack, "load",
 	}
 }
 
@@ -106,6 +106,8 @@ func (c *Config) suite() workload.Suite {
 		return workload.Untuned()
 	case "patients":
 		return workload.Patients()
+	case sizeTrack:
+		return workload.SortedResults()
 	case longData:
 		return workload.Vitals()
 	}
@@ -128,7 +130,7 @@ func (c *Config) setDefaults() {
 	if c.Rows == 0 {
 		c.Rows = map[string]int64{
 			"wide": 1e6, "cardinality": 15e6, "groupby": 10e6, "join": 10e6, "untuned": 8e6, "untuned-same": 8e6,
-			"patients": 8e6,
+			"patients": 8e6, sizeTrack: 30e6,
 		}[c.Track]
 	}
 	if c.Rows == 0 {

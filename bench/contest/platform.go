@@ -117,17 +117,20 @@ func (p *platform) loadMonths(ctx context.Context, c *client.Client, first, end 
 	return nil
 }
 
-// joinStudy has a study of all columns approved. The engine's queries are then those of its member.
-func (p *platform) joinStudy(ctx context.Context) error {
+func (p *platform) createMember(ctx context.Context) error {
 	if err := p.send(ctx, p.administrator, statement("CREATE USER researcher")); err != nil {
 		return err
 	}
-	err := p.as(p.administrator, func(c *client.Client) error {
+	return p.as(p.administrator, func(c *client.Client) error {
 		credential, err := c.CreateToken(ctx, api.TokenRequest{User: "researcher"})
 		p.member = credential.Token
 		return err
 	})
-	if err != nil {
+}
+
+// joinStudy has a study of all columns approved. The engine's queries are then those of its member.
+func (p *platform) joinStudy(ctx context.Context) error {
+	if err := p.createMember(ctx); err != nil {
 		return err
 	}
 

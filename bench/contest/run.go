@@ -86,6 +86,9 @@ func (r *runner) stop() error {
 }
 
 func (r *runner) runTrack(ctx context.Context) error {
+	if r.cfg.Track == sizeTrack {
+		return r.runSize(ctx)
+	}
 	files, err := r.generateData(ctx)
 	if err != nil {
 		return err

@@ -87,7 +87,7 @@ func (h History) WriteFiles(ctx context.Context, dir string, workers int, _ Prog
 			return cmp.Or(
 				m.write(dir, "stays", "stay,ward,diagnosis,admitted,discharged", m.stays),
 				m.write(dir, "drugs", "drug,dose,given", m.drugs),
-				m.write(dir, "labs", "result_id,sample,sex,born,taken,reported,"+analyteHeader, m.results()),
+				m.write(dir, "labs", resultHeader, m.results()),
 			)
 		})
 	}
@@ -181,9 +181,7 @@ func (m *historyMonth) results() (rows []encounter) {
 		latest[s.patient] = s.second
 
 		person := mix(s.patient<<8 | uint64(m.Hospital))
-		born := time.Date(1930, 1, 1+int(person>>8%30_000), 0, 0, 0, 0, time.UTC)
-		common := word(coded(nil, "S", m.serial(n), 9), []string{"F", "M"}[person&1])
-		common = m.time(word(common, born.Format(time.DateOnly)), s.second)
+		common := m.time(appendSexAndBirth(coded(nil, "S", m.serial(n), 9), person), s.second)
 		for _, test := range s.tests {
 			cells := append(coded(nil, "R", m.serial(len(rows)), 9), common...)
 			cells = test.appendResult(m.time(cells, s.second+900+m.skewed(20_000)), m.sampler, person, m.Hospital%2)
@@ -191,6 +189,11 @@ func (m *historyMonth) results() (rows []encounter) {
 		}
 	}
 	return rows
+}
+
+func appendSexAndBirth(dst []byte, person uint64) []byte {
+	born := time.Date(1930, 1, 1+int(person>>8%30_000), 0, 0, 0, 0, time.UTC)
+	return word(word(dst, []string{"F", "M"}[person&1]), born.Format(time.DateOnly))
 }
 
 func (m *historyMonth) write(dir, table, header string, rows []encounter) error {

@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-const analyteHeader = "test,value,value__comparator,unit,ref_low,ref_high"
+const resultHeader = "result_id,sample,sex,born,taken,reported,test,value,value__comparator,unit,ref_low,ref_high"
 
 // analyte is a test of a History. Its numbers are hundredths of the standard unit.
 type analyte struct {
@@ -82,11 +82,16 @@ func (a analyte) appendResult(dst []byte, d sampler, person uint64, convention i
 func analyteMapping() []byte {
 	text := []byte("test,unit,code,standard_unit,factor,offset\n")
 	for _, panel := range analytePanels {
-		for _, a := range panel.tests {
-			for convention, factor := range []uint64{1e6, a.factor} {
-				text = fmt.Appendf(text, "%s,%s,%s,%s,%s0\n",
-					a.localCode(convention), a.units[convention], a.code, a.units[0], scaled(nil, factor, 6))
-			}
+		text = appendMapping(text, panel.tests)
+	}
+	return text
+}
+
+func appendMapping(text []byte, tests []analyte) []byte {
+	for _, a := range tests {
+		for convention, factor := range []uint64{1e6, a.factor} {
+			text = fmt.Appendf(text, "%s,%s,%s,%s,%s0\n",
+				a.localCode(convention), a.units[convention], a.code, a.units[0], scaled(nil, factor, 6))
 		}
 	}
 	return text

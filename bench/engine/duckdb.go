@@ -30,6 +30,9 @@ func (d *DuckDB) Load(_ context.Context, t workload.Table, files []string) error
 	if err := d.Exec(fmt.Sprintf("CREATE TABLE %s (%s)", t.Name, t.DuckDBColumns())); err != nil {
 		return err
 	}
+	if t.SortsDuckDB {
+		source += " ORDER BY " + strings.Join(t.OrderBy, ", ")
+	}
 	return d.Exec(fmt.Sprintf("INSERT INTO %s SELECT * FROM %s", t.Name, source))
 }
 

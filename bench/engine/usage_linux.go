@@ -47,6 +47,14 @@ func kilobytes(line []byte, key string) (int64, bool) {
 	return n << 10, err == nil
 }
 
+// BytesRead returns what a process has read from files and sockets, even from the page cache, or 0 if that is unknown.
+func BytesRead(pid int) (n int64) {
+	if text, err := os.ReadFile(fmt.Sprintf("/proc/%d/io", pid)); err == nil {
+		_, _ = fmt.Sscanf(string(text), "rchar: %d", &n) // n stays 0
+	}
+	return n
+}
+
 // ResetPeak resets a process's peak RSS, if the OS permits it.
 func ResetPeak(pid int) {
 	//nolint:errcheck // then the peak includes what was before

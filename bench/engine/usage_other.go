@@ -18,3 +18,6 @@ func ResetPeak(int) {}
 
 // Evict is not supported on this platform.
 func Evict(string) error { return errors.New("page cache eviction is not supported on this platform") }
+
+// BytesRead returns 0, since only Linux tells.
+func BytesRead(int) int64 { return 0 }

@@ -28,6 +28,8 @@ type Result struct {
 	Score    *Score    `json:"score,omitempty"`
 	Readers  []Readers `json:"readers,omitempty"`
 	Notes    []string  `json:"notes,omitempty"`
+
+	Activities []Activity `json:"activities,omitempty"`
 }
 
 // Readers is a run of concurrent clients against Assay.

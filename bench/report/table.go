@@ -22,6 +22,10 @@ func (r *Result) Table(w io.Writer) error {
 	if len(r.Queries) > 0 {
 		writeRows(t, r.queryRows())
 	}
+	if len(r.Activities) > 0 {
+		fmt.Fprintln(t)
+		writeRows(t, r.activityRows())
+	}
 	if err := t.Flush(); err != nil {
 		return err
 	}

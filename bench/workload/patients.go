@@ -3,6 +3,7 @@ package workload
 import (
 	_ "embed"
 	"fmt"
+	"slices"
 	"strings"
 )
 
@@ -40,7 +41,8 @@ func PatientLists() []Table {
 // Keyed returns how the rivals store a table of Patients: with Assay's virtual columns in place of the number.
 func (t Table) Keyed() Table {
 	virtual := parseColumns("_source few, _period few, _subject VARCHAR")
-	return Table{Name: "all_" + t.Name, Columns: append(virtual, t.Columns[1:]...)}
+	t.Name, t.Columns = "all_"+t.Name, append(virtual, t.Columns[1:]...)
+	return t
 }
 
 // StudyCohort defines the study's patients, who are about three quarters of all.
@@ -49,28 +51,58 @@ const StudyCohort = `{"criteria": [{"table": "labs", "tests": ["CREA", "P-crea"]
 // StudyViews returns the statements that show a rival the rows of the study under Assay's names. They spare it what
 // they can: it computes no pseudonym, has one list for the cohort and the opt-outs, and converts in floating point.
 func StudyViews(engine string) []string {
-	options, list, settings := "", "(SELECT _subject FROM cohort)", ""
+	options, list := "", "(SELECT _subject FROM cohort)"
 	if engine == ClickHouse {
-		options, list, settings = "ENGINE = Set", "cohort", outerNulls
+		options, list = "ENGINE = Set", "cohort"
 	}
 	statements := []string{
 		"CREATE TABLE cohort (_subject VARCHAR) " + options,
 		`INSERT INTO cohort SELECT DISTINCT _subject FROM all_labs
 		WHERE test IN ('CREA', 'P-crea') AND _subject NOT IN (SELECT source || '/' || patient FROM opt_outs)`,
 	}
-	tables := Patients().Tables
-	for _, t := range tables {
+	for _, t := range Patients().Tables {
 		statements = append(statements,
 			fmt.Sprintf("CREATE VIEW %s AS SELECT * FROM all_%[1]s WHERE _subject IN %s", t.Name, list))
 	}
+	return append(statements, standardView(engine))
+}
 
+// AnalystCohort has two criteria, in the codes of the standard view.
+const AnalystCohort = `{"criteria": [{"table": "labs", "tests": ["HBA1C"]}, {"table": "labs", "tests": ["CREA"]}]}`
+
+// SortedResults is the part of Patients that needs only the results, which all engines sort by test and time.
+func SortedResults() Suite {
+	s := Patients()
+	s.Tables = s.Tables[:1]
+	s.Tables[0].OrderBy = []string{"test", "taken"}
+	s.Tables[0].SortsDuckDB = true
+	s.Queries = slices.DeleteFunc(s.Queries, func(q Query) bool {
+		return q.Name[0] == 'P' || strings.Contains(q.SQL, "stays") || strings.Contains(q.SQL, "drugs")
+	})
+	return s
+}
+
+// AnalystViews is StudyViews for SortedResults, whose reader sees all who have not opted out.
+func AnalystViews(engine string) []string {
+	return []string{
+		`CREATE VIEW labs AS SELECT * FROM all_labs
+		WHERE _subject NOT IN (SELECT source || '/' || patient FROM opt_outs)`,
+		standardView(engine),
+	}
+}
+
+func standardView(engine string) string {
+	settings := ""
+	if engine == ClickHouse {
+		settings = outerNulls
+	}
 	var delivered []string
-	for _, c := range tables[0].Keyed().Columns {
+	for _, c := range Patients().Tables[0].Keyed().Columns {
 		delivered = append(delivered, fmt.Sprintf("r.%s AS %[1]s", c.Name))
 	}
-	return append(statements, "CREATE VIEW labs_standard AS SELECT "+strings.Join(delivered, ", ")+`,
+	return "CREATE VIEW labs_standard AS SELECT " + strings.Join(delivered, ", ") + `,
 		m.code AS code_std, m.standard_unit AS unit_std, CAST(r.value AS DOUBLE) * m.factor + m."offset" AS value_std,
 		COALESCE(m.code, r.test) AS code_best, COALESCE(m.standard_unit, r.unit) AS unit_best,
 		CAST(r.value AS DOUBLE) * COALESCE(m.factor, 1) + COALESCE(m."offset", 0) AS value_best
-		FROM labs r LEFT JOIN labs_mapping m ON m.test = r.test AND m.unit = r.unit`+settings)
+		FROM labs r LEFT JOIN labs_mapping m ON m.test = r.test AND m.unit = r.unit` + settings
 }

@@ -18,6 +18,8 @@ type Table struct {
 	Name    string
 	Columns []Column
 	OrderBy []string // sort key in Assay and ClickHouse; a DuckDB table has none
+
+	SortsDuckDB bool // DuckDB inserts the rows in that order
 }
 
 // DuckDBColumns returns the column list for DuckDB's CREATE TABLE.

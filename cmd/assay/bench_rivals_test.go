@@ -59,7 +59,7 @@ func TestBenchRivals(t *testing.T) {
 
 	for track, queries := range map[string]int{
 		"same": 24, "own": 24, "wide": 28, "cardinality": 12, "tpch": 22, "ssb": 13, "load": 6,
-		"groupby": 10, "join": 5, "untuned": 15, "untuned-same": 15, "patients": 25,
+		"groupby": 10, "join": 5, "untuned": 15, "untuned-same": 15, "patients": 25, "patients-size": 12,
 	} {
 		checkResult(t, results, track, queries)
 	}
@@ -92,6 +92,10 @@ func checkResult(t *testing.T, dir, track string, queries int) {
 		t.Errorf("%s: %d queries, %d engines", track, len(r.Queries), len(r.Engines))
 	}
 
+	const activities = 2 * (2 + 3*12) // two sizes, each with two loads and three rounds
+	if track == "patients-size" && len(r.Activities) != activities {
+		t.Errorf("%d activities, want %d", len(r.Activities), activities)
+	}
 	if track == "patients" && (len(r.Readers) != 2 || r.Readers[1].PerSecond <= 0) {
 		t.Errorf("the dashboard's readers: %+v", r.Readers)
 	}

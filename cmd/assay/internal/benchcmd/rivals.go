@@ -50,6 +50,10 @@ Tracks:
   patients     a study's member reads protected results, stays and drugs: the cookbook (C01 to C06),
                cohorts (K01 to K03), a dashboard (D01 to D06) and histories (P01 to P10); then 32
                readers of that dashboard, alone and beside a month's loads
+  patients-size
+               any number of results, streamed into a table that is set up from a sample. An analyst
+               opens dashboards, searches and counts a cohort, and again after a delivery and an
+               opt-out; also with a tenth of the rows, to show the growth
   load         time until a CSV is durable, verified and queryable, against DuckDB's COPY to Parquet
                (L01 to L03 LabBench, L04 wide, L05 untuned, L06 long data)
 
@@ -66,7 +70,7 @@ and ratios are capped at 10 in means.`,
 		"tracks to run: "+strings.Join(contest.Tracks(), " ")+", or all")
 	fl.Int64Var(&f.cfg.Rows, "rows", 0,
 		"rows of data (default 2 million; wide 1, untuned and patients 8, groupby and join 10, cardinality 15;"+
-			" tpch and ssb by scale)")
+			" patients-size 30; tpch and ssb by scale)")
 	fl.Float64Var(&f.cfg.Scale, "scale", 0, "scale factor for tpch and ssb; 1 is 6 million order lines (default 1)")
 	fl.Int64Var(&f.cfg.Keys, "keys", 0, "distinct keys in the cardinality track (default two thirds of the rows)")
 	fl.Uint64Var(&f.cfg.Seed, "seed", 1, "random seed")

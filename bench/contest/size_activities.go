@@ -1,0 +1,139 @@
+package contest
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/assaydb/assay/bench/datagen"
+	"github.com/assaydb/assay/bench/engine"
+	"github.com/assaydb/assay/bench/report"
+	"github.com/assaydb/assay/bench/workload"
+	"github.com/assaydb/assay/http/api"
+	"github.com/assaydb/assay/http/client"
+	"github.com/assaydb/assay/raft/saved"
+)
+
+const firstTime = "first"
+
+// measureAfterChanges repeats the activities after one more delivery, and after one more opt-out.
+func (p *sizedPlatform) measureAfterChanges(ctx context.Context) error {
+	next := datagen.Delivery{Month: datagen.HistoryMonths}
+	if err := p.measure("load", "one more delivery", func() error { return p.deliver(ctx, next) }); err != nil {
+		return err
+	}
+	if err := p.measureAll(ctx, "after a delivery"); err != nil {
+		return err
+	}
+
+	optOut := fmt.Sprintf("INSERT INTO opt_outs (source, patient) VALUES ('%s', '%s')",
+		next.Source(), p.labs.FrequentPatient())
+	if err := p.send(ctx, p.administrator, statement(optOut)); err != nil {
+		return err
+	}
+	return p.measureAll(ctx, "after an opt-out")
+}
+
+// measureAll does once what an analyst does. Opening the dashboard is the picker of tests and then one test's cards.
+func (p *sizedPlatform) measureAll(ctx context.Context, when string) error {
+	queries, err := p.run.cfg.selectedQueries()
+	if err != nil {
+		return err
+	}
+	type activity struct {
+		name string
+		do   func() error
+	}
+	send := func(r request) func() error { return func() error { return p.send(ctx, p.member, r) } }
+	activities := []activity{
+		{"picker of tests", send(statement(choicesOf("code_best", "labs_standard")))},
+		{"dashboard, common test", func() error { return p.showDashboard(ctx, datagen.CommonTest) }},
+		{"dashboard, rare test", func() error { return p.showDashboard(ctx, datagen.RareTest) }},
+		{"search", send(request{http.MethodGet, "/v1/dictionary?q=crea", nil})},
+		{"unmapped tests", send(request{http.MethodGet, "/v1/tables/labs/unmapped", nil})},
+		{"cohort", send(request{http.MethodPost, "/v1/cohort-counts", json.RawMessage(workload.AnalystCohort)})},
+		{"count by period", send(statement("SELECT _period, COUNT(*) FROM labs GROUP BY 1"))},
+	}
+	for _, q := range queries {
+		if strings.HasPrefix(q.Name, "C") {
+			activities = append(activities, activity{"cookbook " + q.Name, send(statement(q.SQL))})
+		}
+	}
+
+	for _, a := range activities {
+		if err := p.measure(a.name, when, a.do); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// choicesOf returns a query like that with which the console fills a filter.
+func choicesOf(column, table string) string {
+	return fmt.Sprintf("SELECT %s, COUNT(*) FROM %s WHERE %[1]s IS NOT NULL GROUP BY 1 ORDER BY 2 DESC, 1 LIMIT 100",
+		column, table)
+}
+
+// showDashboard fills the other filters and all cards of the first dashboard for one test.
+func (p *sizedPlatform) showDashboard(ctx context.Context, test string) error {
+	return p.as(p.member, func(c *client.Client) error {
+		var dashboard saved.Dashboard
+		if err := c.Call(ctx, http.MethodPost, "/v1/tables/labs/dashboard", nil, &dashboard); err != nil {
+			return err
+		}
+		if len(dashboard.Cards) == 0 {
+			return errors.New("the first dashboard has no cards")
+		}
+
+		chosen := map[string][]any{"test": {test}, "unit": {"mg/dL"}}
+		var filters []api.Filter
+		var statements []client.Statement
+		for i, f := range dashboard.Filters {
+			if i > 0 {
+				statements = append(statements, client.Statement{SQL: choicesOf(f.Column, f.Table), Filters: filters})
+			}
+			filters = append(filters,
+				api.Filter{Name: f.Name, Column: f.Column, Table: f.Table, Values: chosen[f.Name]})
+		}
+		for _, card := range dashboard.Cards {
+			obeyed := slices.DeleteFunc(slices.Clone(filters), func(f api.Filter) bool {
+				return slices.Contains(card.Ignores, f.Name)
+			})
+			statements = append(statements, client.Statement{SQL: card.SQL, Filters: obeyed})
+		}
+
+		for _, s := range statements {
+			s.Format = "json"
+			if _, err := c.Run(ctx, s, io.Discard); err != nil {
+				return fmt.Errorf("%s: %w", s.SQL, err)
+			}
+		}
+		return nil
+	})
+}
+
+// measure records what an activity costs the node.
+func (p *sizedPlatform) measure(name, when string, do func() error) error {
+	readBefore := engine.BytesRead(p.PID())
+	engine.ResetPeak(p.PID())
+	cpu, start := engine.ProcessCPU(p.PID()), time.Now()
+	if err := do(); err != nil {
+		return fmt.Errorf("%s, %s: %w", name, when, err)
+	}
+
+	a := report.Activity{
+		Name: name, When: when, Rows: p.labs.Results,
+		Seconds: time.Since(start).Seconds(), CPUSeconds: (engine.ProcessCPU(p.PID()) - cpu).Seconds(),
+	}
+	_, a.PeakBytes = engine.Memory(p.PID())
+	a.BytesRead = engine.BytesRead(p.PID()) - readBefore
+	p.run.result.Activities = append(p.run.result.Activities, a)
+	p.run.cfg.Logf("%d rows: %s, %s: CPU %.2f s", a.Rows, name, when, a.CPUSeconds)
+	return nil
+}

@@ -1,0 +1,170 @@
+package datagen
+
+import (
+	"bufio"
+	"fmt"
+	"io"
+	"iter"
+	"math/rand/v2"
+	"time"
+)
+
+// Laboratories is a year of results with the columns of a History, of any size. Each delivery is generated as it is
+// read. Beside the common panels there is a long tail of rare ones, and each file amends a hundredth of the month
+// before.
+type Laboratories struct {
+	Results int64 // about so many in the year
+	Seed    uint64
+}
+
+// The standard codes of the commonest test, with 7% of the results, and of one with about 0.05%.
+const (
+	CommonTest = "CREA"
+	RareTest   = "X120"
+)
+
+const (
+	tailPanels, tailPanelTests = 96, 6
+	unmappedPanels             = 2  // the rarest
+	tailPercent                = 45 // of the samples have one of those panels
+	resultsPerSample           = 8.6
+	resultsPerPatient          = 37
+	maxDeliveryResults         = 2_000_000
+	amendEvery, optOutEvery    = 100, 100
+)
+
+// Hospitals returns their number, which grows once each delivers maxDeliveryResults a month.
+func (l Laboratories) Hospitals() int {
+	return max(4, int((l.Results-1)/(HistoryMonths*maxDeliveryResults))+1)
+}
+
+// Year lists the deliveries in the order in which they arrive.
+func (l Laboratories) Year() (all []Delivery) {
+	for month := range HistoryMonths {
+		for hospital := range l.Hospitals() {
+			all = append(all, Delivery{hospital, month})
+		}
+	}
+	return all
+}
+
+func (l Laboratories) patients() uint64 {
+	return uint64(l.Results)/uint64(l.Hospitals())/resultsPerPatient + 2
+}
+
+func tailAnalytes() (tests []analyte) {
+	for n := range uint64(tailPanels * tailPanelTests) {
+		low := 20 + mix(n)%2000
+		tests = append(tests, analyte{fmt.Sprintf("X%03d", n), [2]string{"mg/dL", "mg/L"}, 100_000, low, 2 * low, 0})
+	}
+	return tests
+}
+
+// Mapping returns the mapping table as CSV.
+func (Laboratories) Mapping() []byte {
+	return appendMapping(analyteMapping(), tailAnalytes()[:(tailPanels-unmappedPanels)*tailPanelTests])
+}
+
+// OptOuts lists one patient in a hundred as CSV.
+func (l Laboratories) OptOuts() []byte {
+	text := []byte("source,patient\n")
+	for hospital := range l.Hospitals() {
+		for patient := uint64(1); patient < l.patients(); patient += optOutEvery {
+			text = fmt.Appendf(text, "%s,%s\n", Delivery{Hospital: hospital}.Source(), patientNumber(patient))
+		}
+	}
+	return text
+}
+
+// FrequentPatient returns the number of a patient who is not among the OptOuts.
+func (Laboratories) FrequentPatient() string { return patientNumber(0) }
+
+// WriteDelivery writes the file that a hospital sends.
+func (l Laboratories) WriteDelivery(w io.Writer, d Delivery) error {
+	return l.write(w, d, "patient", "", true)
+}
+
+// WriteKeyed writes the rows of a delivery that count at the end of the year, with the columns of Delivery.KeyedPath.
+func (l Laboratories) WriteKeyed(w io.Writer, d Delivery) error {
+	prefix := fmt.Sprintf("%s,%s,%[1]s/", d.Source(), d.Period())
+	return l.write(w, d, "_source,_period,_subject", prefix, d.Month == HistoryMonths-1)
+}
+
+func (l Laboratories) write(w io.Writer, d Delivery, heading, prefix string, withSuperseded bool) error {
+	out := bufio.NewWriterSize(w, 1<<20)
+	if _, err := out.WriteString(heading + "," + resultHeader + "\n"); err != nil {
+		return err
+	}
+
+	var lines []byte
+	for month := max(d.Month-1, 0); month <= d.Month; month++ {
+		for s := range l.samples(Delivery{d.Hospital, month}) {
+			isAmended := s.number%amendEvery == 0
+			wanted := isAmended
+			if month == d.Month {
+				wanted = !isAmended || withSuperseded
+			}
+			if !wanted {
+				continue
+			}
+			lines = s.appendLines(lines[:0], prefix, d)
+			if _, err := out.Write(lines); err != nil {
+				return err
+			}
+		}
+	}
+	return out.Flush()
+}
+
+// labSample is all that an amendment leaves as it was.
+type labSample struct {
+	number, firstResult, patient uint64
+	taken                        time.Time
+	tests                        []analyte
+	seed                         uint64
+}
+
+// samples yields the samples of a month in the order of time.
+func (l Laboratories) samples(d Delivery) iter.Seq[labSample] {
+	const seconds = 27 * 86_400
+	count := uint64(float64(l.Results)/float64(l.Hospitals()*HistoryMonths)/resultsPerSample) + 1
+	return func(yield func(labSample) bool) {
+		m := historyMonth{Delivery: d, sampler: sampler{rand.NewPCG(mix(l.Seed), mix(uint64(d.Hospital<<8|d.Month)))}}
+		tail, start := tailAnalytes(), d.start()
+		results := 0
+		for n := range count {
+			s := labSample{
+				number: m.serial(int(n)), firstResult: m.serial(results), patient: m.below(l.patients()),
+				taken: start.Add(time.Duration((n*seconds+m.below(seconds))/count) * time.Second),
+				tests: m.panels(), seed: m.rng.Uint64(),
+			}
+			if m.percent(20) { // the chronically ill come back
+				s.patient -= s.patient % 53
+			}
+			if m.percent(tailPercent) {
+				s.tests = append(s.tests, tail[m.skewed(tailPanels)*tailPanelTests:][:tailPanelTests]...)
+			}
+			results += len(s.tests)
+			if !yield(s) {
+				return
+			}
+		}
+	}
+}
+
+// appendLines draws other values in each delivery that has the sample.
+func (s labSample) appendLines(dst []byte, prefix string, in Delivery) []byte {
+	values := sampler{rand.NewPCG(s.seed, uint64(in.Month))}
+	person := mix(s.patient<<16 | uint64(in.Hospital))
+	reported := s.taken.Add(time.Duration(900+values.skewed(20_000)) * time.Second)
+
+	patient := word([]byte(prefix), patientNumber(s.patient))
+	common := appendSexAndBirth(coded(nil, "S", s.number, 9), person)
+	common = word(word(common, s.taken.Format(time.DateTime)), reported.Format(time.DateTime))
+	for k, test := range s.tests {
+		dst = coded(append(dst, patient...), "R", s.firstResult+uint64(k), 9)
+		dst = test.appendResult(append(dst, common...), values, person, in.Hospital%2)
+		dst[len(dst)-1] = '\n'
+	}
+	return dst
+}

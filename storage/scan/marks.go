@@ -14,7 +14,7 @@ import (
 
 // Three tests of a patient cost more than most queries do, and every reader of a protected table repeats them: whether
 // a row is opted out, is in a cohort, or has a given pseudonym. So the page cache keeps marks beside the identifiers,
-// from which later scans answer them.
+// from which later scans answer them. The marks of opt-outs outlast those pages, and changes at other sources.
 
 // markedTest is such a step. It is immutable.
 type markedTest interface {
@@ -52,9 +52,10 @@ func costlyCall(e expr.Expr, name string) *expr.Call {
 // markedStep is a markedTest within one scan.
 type markedStep struct {
 	markedTest
-	identifier int    // ordinal of the column that keeps the marks
-	plain      bool   // the test takes that column as it is, and so in any encoding
-	meaning    []byte // equal in all scans that compute the same marks
+	identifier int      // ordinal of the column that keeps the marks
+	plain      bool     // the test takes that column as it is, and so in any encoding
+	meaning    []byte   // equal in all scans that compute the same marks
+	optOuts    *OptOuts // if set, meaning leaves the set out
 }
 
 func (s *tableScan) newMarkedStep(e expr.Expr) *markedStep {
@@ -68,7 +69,15 @@ func (s *tableScan) newMarkedStep(e expr.Expr) *markedStep {
 	_, m.plain = operands[0].(*expr.Column)
 
 	last := len(operands) - 1
-	m.meaning = fmt.Append(nil, test.call().Name, s.zone, xxh3.HashString128(operands[last].(*expr.Literal).Value.S))
+	m.meaning = fmt.Append(nil, test.call().Name)
+	for _, k := range expr.Columns(test.call()) {
+		if s.columns[k].typ.IsTemporal() { // the text of a time depends on the zone
+			m.meaning = fmt.Append(m.meaning, s.zone)
+		}
+	}
+	if m.optOuts = OptOutsIn(test.call(), s.req.Columns); m.optOuts == nil {
+		m.meaning = fmt.Append(m.meaning, xxh3.HashString128(operands[last].(*expr.Literal).Value.S))
+	}
 	for _, operand := range operands[:last] {
 		withoutOrdinals := expr.Remap(operand, func(k int) int {
 			m.meaning = fmt.Appendf(m.meaning, "%d,", s.columns[k].id)
@@ -85,39 +94,59 @@ func (m *markedStep) keyIn(f *segmentFile) segment.MarkKey {
 	for i := range f.seg.Parts {
 		text = append(append(text, f.seg.Parts[i].Source...), 0)
 	}
+	if m.optOuts != nil {
+		text = m.optOuts.AppendState(text, f.seg)
+	}
 	return xxh3.Hash128(text).Bytes()
 }
 
 // markCursor is a reader's state for one markedStep.
 type markCursor struct {
-	file   *segmentFile
-	key    segment.MarkKey
-	costly *expr.Program // compiled on demand
-	sel    []int32
+	file     *segmentFile
+	key      segment.MarkKey
+	unit     *workUnit
+	store    segment.MarkStore // of unit
+	hasStore bool
+	costly   *expr.Program // compiled on demand
+	sel      []int32
+}
+
+// openMarks points the cursor of a marked step at the current row group, and reports whether that can have marks.
+func (r *reader) openMarks(step int) bool {
+	m, cursor := r.scan.steps[step].marked, &r.marks[step]
+	source := r.sources[m.identifier]
+	if !source.stored {
+		return false
+	}
+	if cursor.file != r.unit.file {
+		cursor.file, cursor.key = r.unit.file, m.keyIn(r.unit.file)
+	}
+	if cursor.unit != r.unit {
+		cursor.unit = r.unit
+		if m.hidesOptOuts() {
+			cursor.store, cursor.hasStore = source.chunk.HiddenRows()
+		} else {
+			cursor.store, cursor.hasStore = source.chunk.MarkStore()
+		}
+	}
+	return cursor.hasStore
 }
 
 // narrowByMarks applies the marks of a step to rows [lo, hi) of the page, and reports whether that settles it. The
 // identifiers are decoded only to compute marks.
 func (r *reader) narrowByMarks(step, lo, hi int, sel []int32) (_ []int32, settled bool, _ error) {
 	m, cursor := r.scan.steps[step].marked, &r.marks[step]
-	if m == nil || r.preAgg.state != emitRows {
+	if m == nil || r.preAgg.state != emitRows || !r.openMarks(step) {
 		return sel, false, nil
-	}
-	source := r.sources[m.identifier]
-	if !source.stored || !source.chunk.CanMark() {
-		return sel, false, nil
-	}
-	if cursor.file != r.unit.file {
-		cursor.file, cursor.key = r.unit.file, m.keyIn(r.unit.file)
 	}
 	rows, window := sel, r.firstRow()+int64(lo)
 	if rows == nil {
 		rows = kernel.FirstRows(hi - lo)
 	}
 
-	marks, ok := source.chunk.Marks(cursor.key, window)
+	marks, ok := cursor.store.Marks(cursor.key, window)
 	if !ok {
-		if !source.chunk.EarnsMarks(cursor.key, window, len(rows), (hi-lo)/sparseDivisor) {
+		if !cursor.store.EarnsMarks(cursor.key, window, len(rows), (hi-lo)/sparseDivisor) {
 			return sel, false, nil
 		}
 		if err := r.materializeStep(step, lo, hi); err != nil {
@@ -126,7 +155,7 @@ func (r *reader) narrowByMarks(step, lo, hi int, sel []int32) (_ []int32, settle
 		if marks, ok = r.computeMarks(m, cursor, hi-lo); !ok {
 			return sel, false, nil
 		}
-		source.chunk.Mark(cursor.key, window, marks)
+		cursor.store.Mark(cursor.key, window, marks)
 	}
 	cursor.sel, settled = m.narrow(cursor.sel[:0], rows, marks)
 	return cursor.sel, settled || len(cursor.sel) == 0, nil

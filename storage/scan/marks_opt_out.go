@@ -1,10 +1,14 @@
 package scan
 
 import (
+	"encoding/binary"
 	"slices"
+	"unsafe"
 
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/expr"
+	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/subject"
 )
 
 // optOutTest is NOT IsListed(identifier, source, set). Its marks are the listed rows.
@@ -32,6 +36,76 @@ func (optOutTest) mark(listed *batch.Vector) (rows []int32) {
 
 func (optOutTest) narrow(dst, rows, marks []int32) ([]int32, bool) {
 	return appendExcept(dst, rows, marks), true
+}
+
+func (m *markedStep) hidesOptOuts() bool {
+	_, is := m.markedTest.(optOutTest)
+	return is
+}
+
+// OptOuts is the set in a call of expr.IsListed.
+type OptOuts struct {
+	set      subject.Set
+	bySource bool // the call asks with the source of each row's delivery
+}
+
+// OptOutsIn returns nil unless e is such a call over the columns of a scan, with a set that knows its states.
+func OptOutsIn(e expr.Expr, columns []uint32) *OptOuts {
+	call := costlyCall(e, expr.IsListed)
+	if call == nil {
+		return nil
+	}
+	members := call.Operands[2].(*expr.Literal).Value.S
+	set := subject.Set(unsafe.Slice(unsafe.StringData(members), len(members))) // only read, and too large to copy
+	if _, known := set.StateOf(nil); !known {
+		return nil
+	}
+	source, isColumn := call.Operands[1].(*expr.Column)
+	return &OptOuts{set: set, bySource: isColumn && columns[source.Index] == schema.VirtualSourceID}
+}
+
+// AppendState appends bytes that change whenever the set may hide other rows of a segment.
+func (o *OptOuts) AppendState(dst []byte, seg *schema.Segment) []byte {
+	parts := seg.Parts
+	if !o.bySource || len(parts) == 0 {
+		parts = []schema.Part{{}} // an unknown source depends on the whole set
+	}
+	for i := range parts {
+		state, _ := o.set.StateOf([]byte(parts[i].Source))
+		for _, word := range state {
+			dst = binary.LittleEndian.AppendUint64(dst, word)
+		}
+	}
+	return dst
+}
+
+// countsWithoutHidden reports whether only opt-outs tell the rows of the row group apart, as in a count by period. The
+// row group is then one row, whose weight leaves out the hidden ones. visible is -1 until they have been marked.
+func (r *reader) countsWithoutHidden() (visible int64, counts bool) {
+	hidesOptOuts := func(s filterStep) bool { return s.marked != nil && s.marked.hidesOptOuts() }
+	step := slices.IndexFunc(r.scan.steps, hidesOptOuts)
+	if step < 0 || r.unit.allMatch || !r.scan.infallible || !r.openMarks(step) {
+		return 0, false
+	}
+	r.passed[r.scan.steps[step].conjuncts[0]] = true
+	if !r.findVaryingColumn() || r.preAgg.varying >= 0 {
+		clear(r.passed)
+		return 0, false
+	}
+
+	cursor := &r.marks[step]
+	rows, pageRows := r.unit.file.RowGroupRows(r.unit.group), int64(r.unit.file.PageRows())
+	visible = rows
+	for page := int64(0); page < rows; page += pageRows {
+		for window := page; window < min(page+pageRows, rows); window += batch.MaxRows {
+			hidden, marked := cursor.store.Marks(cursor.key, r.unit.firstRow+window)
+			if !marked {
+				return -1, true
+			}
+			visible -= int64(len(hidden))
+		}
+	}
+	return visible, true
 }
 
 // appendExcept appends the rows that are not among others. Both ascend.

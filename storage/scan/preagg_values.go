@@ -77,11 +77,19 @@ func (r *reader) chooseEmitMode() (*batch.Batch, error) {
 		return &r.out, nil
 	}
 
-	if !p.byValue || r.unit.file.anyRetired || !r.findVaryingColumn() {
+	if !p.byValue || r.unit.file.anyRetired {
 		return nil, nil
 	}
 
 	h := &segment.Histogram{Nulls: r.unit.file.RowGroupRows(r.unit.group)}
+	switch visible, counts := r.countsWithoutHidden(); {
+	case counts && visible < 0:
+		return nil, nil // reading the rows marks them for the next scan
+	case counts:
+		h.Nulls = visible
+	case !r.findVaryingColumn():
+		return nil, nil
+	}
 	if r.preAgg.varying >= 0 {
 		var err error
 		r.expectHistogram(r.preAgg.varying)
@@ -123,7 +131,7 @@ func (r *reader) findVaryingColumn() bool {
 	bound := func(k int) (schema.Bound, bool) { return r.outputBound(k, rows) }
 	if !r.unit.allMatch && r.scan.infallible && !r.scan.opt.NoFilterOrder {
 		for i, c := range r.scan.filter { // a conjunct that all rows pass needs no column
-			r.passed[i] = expr.Prune(c.expr, r.scan.zone, bound, rows) == expr.All
+			r.passed[i] = r.passed[i] || expr.Prune(c.expr, r.scan.zone, bound, rows) == expr.All
 		}
 	}
 

@@ -16,6 +16,9 @@ import (
 // Chunks are evicted in LRU order. To resist large scans, a nearly full cache admits only one new chunk in admitEvery.
 // Repeated scans of more data than the limit then still get hits, whereas plain LRU would always have just evicted the
 // chunk needed next.
+//
+// The rows that opt-outs hide are a thousandth of the size of the pages from which they are found. They have entries of
+// their own, which are always admitted, and which pages cannot evict while they take less than a quarter of the limit.
 type PageCache struct {
 	mu     sync.Mutex
 	limit  int64
@@ -23,10 +26,23 @@ type PageCache struct {
 	misses uint
 	chunks map[schema.ID]map[chunkKey]*list.Element
 	lru    *list.List // *cachedChunk, most recently used first
+
+	hiddenLRU  *list.List // the entries for hiddenRowsColumn
+	hiddenUsed int64      // part of used
 }
 
 // chunkKey identifies a chunk within its segment.
 type chunkKey struct{ group, column int32 }
+
+// hiddenRowsColumn is the column of the entry that has a row group's hidden rows.
+const hiddenRowsColumn = -1
+
+func (pc *PageCache) lruOf(key chunkKey) *list.List {
+	if key.column == hiddenRowsColumn {
+		return pc.hiddenLRU
+	}
+	return pc.lru
+}
 
 // cachedChunk is the cache entry of one chunk. Its fields are filled in as they are read.
 type cachedChunk struct {
@@ -60,7 +76,9 @@ const (
 
 // NewPageCache returns a cache of at most limit bytes. A limit of zero or less disables it.
 func NewPageCache(limit int64) *PageCache {
-	return &PageCache{limit: limit, chunks: map[schema.ID]map[chunkKey]*list.Element{}, lru: list.New()}
+	return &PageCache{
+		limit: limit, chunks: map[schema.ID]map[chunkKey]*list.Element{}, lru: list.New(), hiddenLRU: list.New(),
+	}
 }
 
 // chunk returns or creates the entry for a chunk of n pages. It returns nil if the chunk is not admitted.
@@ -72,10 +90,10 @@ func (pc *PageCache) chunk(id schema.ID, key chunkKey, n int) *cachedChunk {
 	pc.mu.Lock()
 	defer pc.mu.Unlock()
 	if e := pc.chunks[id][key]; e != nil {
-		pc.lru.MoveToFront(e)
+		pc.lruOf(key).MoveToFront(e)
 		return e.Value.(*cachedChunk)
 	}
-	if pc.used > pc.limit-pc.limit/16 {
+	if pc.used > pc.limit-pc.limit/16 && key.column != hiddenRowsColumn {
 		if pc.misses++; pc.misses%admitEvery != 0 {
 			return nil
 		}
@@ -92,7 +110,7 @@ func (pc *PageCache) chunk(id schema.ID, key chunkKey, n int) *cachedChunk {
 		pc.chunks[id] = map[chunkKey]*list.Element{}
 	}
 
-	pc.chunks[id][key] = pc.lru.PushFront(c)
+	pc.chunks[id][key] = pc.lruOf(key).PushFront(c)
 	pc.charge(c, int64(chunkOverheadBytes+n*pageOverheadBytes))
 	return c
 }
@@ -120,19 +138,31 @@ func (pc *PageCache) charge(c *cachedChunk, n int64) {
 	if c.evicted {
 		return
 	}
-	c.bytes += n
-	pc.used += n
-	for pc.used > pc.limit && pc.lru.Len() > 0 {
-		pc.evict(pc.lru.Back())
+	pc.resize(c, n)
+	for pc.used > pc.limit {
+		from := pc.lru
+		if pc.hiddenUsed > pc.limit/4 {
+			from = pc.hiddenLRU
+		}
+		pc.evict(from.Back())
+	}
+}
+
+func (pc *PageCache) resize(c *cachedChunk, growth int64) {
+	c.bytes += growth
+	pc.used += growth
+	if c.key.column == hiddenRowsColumn {
+		pc.hiddenUsed += growth
 	}
 }
 
 func (pc *PageCache) evict(e *list.Element) {
-	c := pc.lru.Remove(e).(*cachedChunk)
+	c := e.Value.(*cachedChunk)
+	pc.lruOf(c.key).Remove(e)
 	if delete(pc.chunks[c.id], c.key); len(pc.chunks[c.id]) == 0 {
 		delete(pc.chunks, c.id)
 	}
-	pc.used -= c.bytes
+	pc.resize(c, -c.bytes)
 	c.evicted = true
 }
 

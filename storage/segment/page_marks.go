@@ -23,6 +23,7 @@ type markSet struct {
 
 const (
 	maxMarkSets       = 16 // each study has its own
+	maxHiddenSets     = 4  // all readers share them, but a copy may have several columns of patients
 	markOverheadBytes = 64
 )
 
@@ -35,11 +36,29 @@ func (m *rowMarks) find(key MarkKey) *markSet {
 	return nil
 }
 
-// CanMark reports whether the page cache has admitted the chunk, which Marks and Mark require.
-func (r *ChunkReader) CanMark() bool { return r.cached != nil }
+// MarkStore keeps marks about the rows of one row group in the page cache.
+type MarkStore struct {
+	cached  *cachedChunk
+	maxSets int
+}
+
+// MarkStore returns the store beside the chunk's pages, or false if the page cache has not admitted the chunk.
+func (r *ChunkReader) MarkStore() (MarkStore, bool) {
+	return MarkStore{r.cached, maxMarkSets}, r.cached != nil
+}
+
+// HiddenRows returns the store for the rows that opt-outs hide, which outlasts the pages. It returns false if the
+// reader uses no page cache.
+func (r *ChunkReader) HiddenRows() (MarkStore, bool) {
+	if r.NoCache || r.FlatCodes {
+		return MarkStore{}, false
+	}
+	entry := r.file.pageCache.chunk(r.file.index.segment, chunkKey{int32(r.group), hiddenRowsColumn}, 0)
+	return MarkStore{entry, maxHiddenSets}, entry != nil
+}
 
 // Marks returns what Mark has stored. The caller must not modify it.
-func (r *ChunkReader) Marks(key MarkKey, window int64) (marks []int32, ok bool) {
+func (r MarkStore) Marks(key MarkKey, window int64) (marks []int32, ok bool) {
 	m := &r.cached.marks
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -50,7 +69,7 @@ func (r *ChunkReader) Marks(key MarkKey, window int64) (marks []int32, ok bool) 
 }
 
 // EarnsMarks counts the rows of a window without marks that a scan asks about, and reports whether they are enough.
-func (r *ChunkReader) EarnsMarks(key MarkKey, window int64, rows, enough int) (earned bool) {
+func (r MarkStore) EarnsMarks(key MarkKey, window int64, rows, enough int) (earned bool) {
 	r.changeMarks(key, func(set *markSet) (growth int64) {
 		if set.asked[window] == 0 {
 			growth = markOverheadBytes
@@ -63,7 +82,7 @@ func (r *ChunkReader) EarnsMarks(key MarkKey, window int64, rows, enough int) (e
 }
 
 // Mark keeps some numbers about a window of rows while the chunk is cached. It takes ownership of marks.
-func (r *ChunkReader) Mark(key MarkKey, window int64, marks []int32) {
+func (r MarkStore) Mark(key MarkKey, window int64, marks []int32) {
 	r.changeMarks(key, func(set *markSet) int64 {
 		if _, stored := set.windows[window]; stored {
 			return 0
@@ -73,7 +92,7 @@ func (r *ChunkReader) Mark(key MarkKey, window int64, marks []int32) {
 	})
 }
 
-func (r *ChunkReader) changeMarks(key MarkKey, change func(*markSet) (growth int64)) {
+func (r MarkStore) changeMarks(key MarkKey, change func(*markSet) (growth int64)) {
 	m, cache := &r.cached.marks, r.cached.cache
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -85,7 +104,7 @@ func (r *ChunkReader) changeMarks(key MarkKey, change func(*markSet) (growth int
 
 	growth := change(set)
 	set.bytes += growth
-	if len(m.sets) > maxMarkSets {
+	if len(m.sets) > r.maxSets {
 		growth -= m.sets[0].bytes
 		m.sets = slices.Delete(m.sets, 0, 1)
 	}

@@ -3,6 +3,7 @@ package subject
 import (
 	"bytes"
 	"encoding/binary"
+	"slices"
 
 	"github.com/zeebo/xxh3"
 )
@@ -25,12 +26,17 @@ const (
 )
 
 // SetBuilder collects the members of a Set. The zero value is ready.
-type SetBuilder struct{ hashes []uint64 }
+type SetBuilder struct {
+	hashes    []uint64
+	checksums map[string]uint64 // by source; see set_state.go
+}
 
 // Add adds a canonical identifier, with its source or without one.
 func (b *SetBuilder) Add(source, identifier string) {
 	h := xxh3.HashString(identifier)
-	b.hashes = append(b.hashes, h, xxh3.HashStringSeed(source, h))
+	member := xxh3.HashStringSeed(source, h)
+	b.hashes = append(b.hashes, h, member)
+	b.addToChecksums(source, member)
 }
 
 // Set returns the members so far, or nil if there are none.
@@ -38,8 +44,9 @@ func (b *SetBuilder) Set() Set {
 	if len(b.hashes) == 0 {
 		return nil
 	}
-	s := make(Set, len(b.hashes)*(2*slotBytes+filterBytes))
-	for _, h := range b.hashes {
+	hashes := slices.Concat(b.hashes, b.checksumSlots())
+	s := make(Set, len(hashes)*(2*slotBytes+filterBytes))
+	for _, h := range hashes {
 		at, _ := s.find(h)
 		binary.LittleEndian.PutUint64(s[at*slotBytes:], h|1)
 		s[s.filterAt(h)] |= 1 << (h & 7)

@@ -7,6 +7,8 @@ import (
 
 	"github.com/assaydb/assay/node/backup"
 	"github.com/assaydb/assay/node/config"
+	"github.com/assaydb/assay/planner/operator"
+	"github.com/assaydb/assay/planner/scatter"
 	"github.com/assaydb/assay/raft/pieces"
 )
 
@@ -34,4 +36,9 @@ func OpenAdjusted(settings *config.Settings, adjust ...func(*Node)) (*Node, erro
 		f(n)
 	}
 	return n.open(context.Background())
+}
+
+// ScatterConfig decides where queries run.
+func ScatterConfig(f func(operator.Env) scatter.Config) func(*Node) {
+	return func(n *Node) { n.scatterConfig = f }
 }

@@ -34,6 +34,7 @@ import (
 	"github.com/assaydb/assay/node/upkeep"
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/planner/operator"
+	"github.com/assaydb/assay/planner/scatter"
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/access/fair"
@@ -115,8 +116,11 @@ type Node struct {
 	startedMirror atomic.Pointer[runningMirror] // the running mirror, wherever it is
 	drill         atomic.Bool                   // see mayBeDrill
 
-	segmentRows int64 // only tests set it
-	soleFounder bool  // this start created a cluster without an election
+	soleFounder bool // this start created a cluster without an election
+
+	// Only tests set these.
+	segmentRows   int64
+	scatterConfig func(operator.Env) scatter.Config
 
 	stop context.CancelFunc
 	wg   sync.WaitGroup

@@ -13,6 +13,10 @@ import (
 
 // newScatter creates the scheduler that distributes queries over live members. A standalone node runs them locally.
 func (n *Node) newScatter(env operator.Env) *scatter.Scatter {
+	if n.scatterConfig != nil {
+		return scatter.New(n.scatterConfig(env))
+	}
+
 	log := n.log.With("part", "scatter")
 	if n.peers == nil {
 		return scatter.New(scatter.Config{Local: scatter.NewLocal(n.settings.NodeID, env, nil), Logger: log})

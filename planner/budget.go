@@ -80,7 +80,7 @@ func (s *execution) runPlan(plan *physical.Plan) (operator.Stream, error) {
 		return nil, err
 	}
 
-	stream, err := s.scatter.Run(s.ctx, plan.Plan)
+	stream, err := s.runReusing(s.ctx, plan.Plan)
 	if err != nil {
 		return nil, err
 	}

@@ -68,6 +68,7 @@ func (s *execution) runCached(q sqlparse.Query) (*Result, error) {
 	}
 
 	key, keyBytes := s.cacheKey()
+	s.resultKey = &key
 	for range maxCacheLookups {
 		entry, fill, own := s.results.Get(key)
 		if own {

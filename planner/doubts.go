@@ -149,7 +149,7 @@ func (s *execution) versionOfTable(scan *logical.Scan) string {
 
 func (s *execution) findsRow(plan *physical.Plan) (bool, error) {
 	ctx := expr.WithWarnings(s.ctx, &expr.Warnings{})
-	stream, err := s.scatter.Run(ctx, plan.Plan)
+	stream, err := s.runReusing(ctx, plan.Plan)
 	if err != nil {
 		return false, err
 	}

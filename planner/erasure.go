@@ -18,7 +18,7 @@ func (f *Footprint) checkNotErased(snap *catalog.Snapshot, scans []scanRead) err
 	return nil
 }
 
-// ForgetResults empties the result cache.
+// ForgetResults empties the result cache, with its partial aggregates.
 func (e *Engine) ForgetResults() { e.results.Clear() }
 
 // RunsSince reports whether a statement that began before t is still running.

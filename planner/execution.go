@@ -14,6 +14,7 @@ import (
 	"github.com/assaydb/assay/planner/guard"
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/physical"
+	"github.com/assaydb/assay/planner/resultcache"
 	"github.com/assaydb/assay/planner/sessions"
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/raft/access"
@@ -53,6 +54,8 @@ type execution struct {
 	doubts []doubt.Doubt      // that wait for the next plan
 	probes int                // run so far
 	aside  tables.AsideTraits // to be stored after the commit
+
+	resultKey *resultcache.Key // nil if the statement bypasses the result cache
 
 	planOnly bool // EXPLAIN without ANALYZE: nothing may run
 

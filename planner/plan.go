@@ -120,6 +120,7 @@ func (s *execution) optimize(b *bind.Binder, tree logical.Node) (_ *physical.Pla
 		ExactBytes:       s.meter.limits.HasBudget(),
 		Nodes:            s.scatter.Nodes(),
 		Exchange:         debug.Exchange,
+		Reuse:            s.reusesPartials(),
 		Upgraded:         s.guard.Today().Has(catalog.CapColocatedPlans),
 		WholeSources:     s.wholeSources(debug),
 	}

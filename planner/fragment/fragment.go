@@ -25,6 +25,10 @@ type Fragment struct {
 	// subplan it says that a task reads the rows of its own sources.
 	BySource bool
 
+	// Reusable says that the stage ends in small partial aggregates, which the coordinator may keep for the next run of
+	// the query. It is not encoded.
+	Reusable bool
+
 	// Lease names the state that the query's fragments share on a node. Broadcasts lists the input stages whose rows
 	// are the same for all tasks of this stage. Both are set at run time and sent beside the encoded fragment.
 	Lease      schema.ID

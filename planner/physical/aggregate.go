@@ -29,6 +29,9 @@ func (b *builder) planAggregate(n *logical.Aggregate) (subplan, error) {
 	agg.Input, agg.Keys, agg.Calls = aggregateInputs(p.node, n)
 	b.addGroupingWork(agg.Input, agg.Keys, p.rows)
 	if n.Sets == nil && !b.countRepeats(&agg) {
+		if reusable, ok := b.planReusable(&agg, p, rows); ok {
+			return reusable, nil
+		}
 		if states := b.eagerAggregate(&agg); states != nil {
 			return b.mergePartials(&agg, subplan{node: states, distributed: p.distributed, rows: rows}), nil
 		}

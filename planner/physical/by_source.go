@@ -124,8 +124,21 @@ func (b *builder) isJustSource(in fragment.Node, columns []int) bool {
 
 // countBySource adds up the distinct counts of the tasks, since no patient is in two of them.
 func (b *builder) countBySource(agg *fragment.Aggregate, groups int64) (_ subplan, ok bool) {
+	partial, final, ok := b.disjointCounts(agg)
+	if !ok || !b.claimSources(agg.Input) {
+		return subplan{}, false
+	}
+
+	waySourceCounts.Hit()
+	partial.Mode = fragment.Partial
+	b.allowPreAggregation(&partial)
+	return b.mergePartials(&final, subplan{node: &partial, distributed: true, rows: groups}), true
+}
+
+// disjointCounts returns the two phases of countBySource, or false if agg counts no patients or cannot run that way.
+func (b *builder) disjointCounts(agg *fragment.Aggregate) (partial, final fragment.Aggregate, ok bool) {
 	isKey := func(column int) bool { return b.sourceKeyOf(agg.Input, column).kind != noSourceKey }
-	partial, final := *agg, *agg
+	partial, final = *agg, *agg
 	partial.Calls, final.Calls = slices.Clone(agg.Calls), slices.Clone(agg.Calls)
 	plainCount, err := aggregate.Resolve("count", nil, false, nil, nil)
 	for i, c := range agg.Calls {
@@ -135,17 +148,10 @@ func (b *builder) countBySource(agg *fragment.Aggregate, groups int64) (_ subpla
 			final.Calls[i].Spec, final.Calls[i].Args = plainCount, nil
 			ok = ok || !b.isJustSource(agg.Input, c.Args)
 		case growsWithRows(c): // a task may have to send such a group in several parts
-			return subplan{}, false
+			return partial, final, false
 		}
 	}
-	if !ok || err != nil || !b.claimSources(agg.Input) {
-		return subplan{}, false
-	}
-
-	waySourceCounts.Hit()
-	partial.Mode = fragment.Partial
-	b.allowPreAggregation(&partial)
-	return b.mergePartials(&final, subplan{node: &partial, distributed: true, rows: groups}), true
+	return partial, final, ok && err == nil
 }
 
 func growsWithRows(c fragment.AggregateCall) bool {

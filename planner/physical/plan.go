@@ -41,6 +41,8 @@ type Options struct {
 	Nodes    int
 	Exchange int64
 
+	// Reuse says that the partial aggregates of the plan will be kept; see reusable.go.
+	Reuse bool
 	// Upgraded says that all nodes can run fragments of version 6.
 	Upgraded bool
 	// WholeSources reports whether it pays to give each source of some scans to one node. If it is nil, no stage runs

@@ -7,8 +7,8 @@ import (
 	"github.com/assaydb/assay/planner/operator"
 )
 
-// statsTree returns the per-node trees, followed by those of the exchanges they read.
-func (r *stageRun) statsTree(name string) *operator.Stats {
+// tasksStats returns the per-node trees.
+func (r *stageRun) tasksStats(name string) *operator.Stats {
 	out := &operator.Stats{Name: name}
 	r.stats.mu.Lock()
 	for _, s := range r.stats.nodes {
@@ -16,6 +16,12 @@ func (r *stageRun) statsTree(name string) *operator.Stats {
 		out.Inputs = append(out.Inputs, s)
 	}
 	r.stats.mu.Unlock()
+	return out
+}
+
+// statsTree returns the per-node trees, followed by those of the exchanges they read.
+func (r *stageRun) statsTree(name string) *operator.Stats {
+	out := r.tasksStats(name)
 	if !r.q.isDistributed(r.f) { // streamed inputs are already in its tree
 		return out
 	}

@@ -22,10 +22,10 @@ func (r *stageRun) forEachTask(ctx context.Context, do taskFunc) error {
 // dispatch calls do for each task, with bounded concurrency. The first error cancels the rest.
 func (r *stageRun) dispatch(caller context.Context, tasks iter.Seq[*task], do taskFunc) error {
 	g, ctx := errgroup.WithContext(caller)
-	g.SetLimit(r.q.maxTasksInFlight())
+	g.SetLimit(r.maxTasksInFlight())
 	semaphores := make([]chan struct{}, len(r.q.nodes))
 	for i := range semaphores {
-		semaphores[i] = make(chan struct{}, tasksPerNode)
+		semaphores[i] = make(chan struct{}, r.perNode)
 	}
 
 	for t := range tasks {
@@ -51,4 +51,4 @@ func (r *stageRun) dispatch(caller context.Context, tasks iter.Seq[*task], do ta
 }
 
 // maxTasksInFlight bounds the running and queued tasks of a stage.
-func (q *queryRun) maxTasksInFlight() int { return tasksPerNode*len(q.nodes) + 2 }
+func (r *stageRun) maxTasksInFlight() int { return r.perNode*len(r.q.nodes) + 2 }

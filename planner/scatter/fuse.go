@@ -8,12 +8,13 @@ import (
 
 // fuse collapses a plan that runs entirely in this process into one stage. Each Receive is replaced by its stage, and
 // two-phase operators become single-phase. Partial states are exact, so the result is the same. Only common subplans
-// remain separate stages.
-func fuse(p *fragment.Plan) *fragment.Plan {
+// and reusable stages, with their inputs, remain separate.
+func (q *queryRun) fuse() *fragment.Plan {
+	p := q.plan
 	out := *p
 	out.Stages = slices.Clone(p.Stages)
 	fuseStage := func(k int) {
-		out.Stages[k].Root, out.Stages[k].Output = fuseNode(p, p.Stages[k].Root), fragment.Distribution{}
+		out.Stages[k].Root, out.Stages[k].Output = q.fuseNode(p.Stages[k].Root), fragment.Distribution{}
 	}
 	fuseStage(0)
 	for _, k := range p.Shared {
@@ -22,12 +23,13 @@ func fuse(p *fragment.Plan) *fragment.Plan {
 	return &out
 }
 
-func fuseNode(p *fragment.Plan, n fragment.Node) fragment.Node {
-	n = fragment.MapInputs(n, func(in fragment.Node) fragment.Node { return fuseNode(p, in) })
+func (q *queryRun) fuseNode(n fragment.Node) fragment.Node {
+	p := q.plan
+	n = fragment.MapInputs(n, func(in fragment.Node) fragment.Node { return q.fuseNode(in) })
 	switch n := n.(type) {
 	case *fragment.Receive:
-		if p.Origin(n.Stage) == n.Stage {
-			return fuseNode(p, p.Stages[n.Stage].Root)
+		if p.Origin(n.Stage) == n.Stage && !q.reuses(n.Stage) {
+			return q.fuseNode(p.Stages[n.Stage].Root)
 		}
 	case *fragment.SetAside:
 		return n.Input

@@ -14,6 +14,7 @@ import (
 // a retry cannot produce duplicates.
 type gatherStream struct {
 	*stageRun
+	work   func(context.Context) error // sends all rows
 	ctx    context.Context
 	cancel context.CancelFunc
 	once   sync.Once
@@ -24,14 +25,14 @@ type gatherStream struct {
 func (q *queryRun) newGatherStream(ctx context.Context, f *fragment.Fragment) *gatherStream {
 	g := &gatherStream{stageRun: q.newStageRun(f), queue: make(chan batchOrError, queueBatches)}
 	g.ctx, g.cancel = context.WithCancel(ctx)
+	g.work = g.forwardTasks
 	return g
 }
 
 func (g *gatherStream) produce() {
 	defer g.wg.Done()
 	defer close(g.queue)
-	defer g.finishReading(false)
-	if err := g.forEachTask(g.ctx, g.forwardTask); err != nil {
+	if err := g.work(g.ctx); err != nil {
 		_ = g.send(g.ctx, batchOrError{err: err}) // fails only if the reader is gone
 	}
 }
@@ -65,19 +66,29 @@ func (q *queryRun) holdBack(ctx context.Context, in operator.Stream) (*exchangeB
 	return nil, errors.Join(err, out.release())
 }
 
-func (g *gatherStream) tryTask(ctx context.Context, t *task, node int) (heldRows, error) {
-	s, _, err := g.q.startFragment(ctx, node, g.q.taskFragment(g.f, t))
+func (r *stageRun) tryHeldBack(ctx context.Context, t *task, node int) (heldRows, error) {
+	s, _, err := r.q.startFragment(ctx, node, r.q.taskFragment(r.f, t))
 	if err != nil {
 		return heldRows{}, err
 	}
 	defer func() { _ = s.Close() }() // the outcome is already known
-	buffer, err := g.q.holdBack(ctx, s)
+	buffer, err := r.q.holdBack(ctx, s)
 	return heldRows{buffer, s.Stats()}, err
 }
 
-// forwardTask runs a task to completion and then forwards its rows.
-func (g *gatherStream) forwardTask(ctx context.Context, t *task, release func()) error {
-	runner := hedgedRunner[heldRows]{stageRun: g.stageRun, try: g.tryTask, discard: func(h heldRows) {
+func (g *gatherStream) forwardTasks(ctx context.Context) error {
+	defer g.finishReading(false)
+	return g.forEachTask(ctx, func(ctx context.Context, t *task, release func()) error {
+		forward := func(b *batch.Batch) error { return g.send(ctx, batchOrError{b: b}) }
+		return g.runHeldBack(ctx, g.stageRun, t, release, forward)
+	})
+}
+
+// runHeldBack runs a task of a stage to completion, and then forwards its rows.
+func (g *gatherStream) runHeldBack(
+	ctx context.Context, stage *stageRun, t *task, release func(), forward func(*batch.Batch) error,
+) error {
+	runner := hedgedRunner[heldRows]{stageRun: stage, try: stage.tryHeldBack, discard: func(h heldRows) {
 		_ = h.buffer.release() // a leftover file goes at the next start
 	}}
 	results, err := runner.run(ctx, t)
@@ -88,20 +99,20 @@ func (g *gatherStream) forwardTask(ctx context.Context, t *task, release func())
 		result.cancel()
 		g.stats.add(result.value.stats)
 		if err == nil {
-			err = g.forwardRows(ctx, result.value.buffer)
+			err = forwardRows(ctx, result.value.buffer, forward)
 		}
 	}
 	return err
 }
 
-func (g *gatherStream) forwardRows(ctx context.Context, held *exchangeBuffer) error {
+func forwardRows(ctx context.Context, held *exchangeBuffer, forward func(*batch.Batch) error) error {
 	rows := bufferStream{&bufferCursor{buf: held, end: 1}, held.fields}
 	for {
 		b, err := rows.Next(ctx)
 		if b == nil || err != nil {
 			return err
 		}
-		if err := g.send(ctx, batchOrError{b: b}); err != nil {
+		if err := forward(b); err != nil {
 			return err
 		}
 	}

@@ -19,7 +19,8 @@ type queryRun struct {
 	nodes []Transport
 	sched scheduler
 
-	sources func() *sourceMap // for the stages by source
+	sources  func() *sourceMap // for the stages by source
+	partials Partials          // for the reusable stages; may be nil
 
 	workspace *workspace      // on the coordinator
 	leases    []nodeLease     // by node
@@ -28,7 +29,7 @@ type queryRun struct {
 	// runLocalStage lets an exchange run its stage on the coordinator, where it may open further exchanges.
 	runLocalStage func(context.Context, *fragment.Fragment) (operator.Stream, error)
 
-	// Used only by plans with common subplans.
+	// Used only by plans with common subplans or reusable stages.
 	fused         bool            // everything runs in this process
 	subplanMemory *operator.Grant // for the buffered rows of common subplans
 	ctx           context.Context // governs their computation
@@ -161,10 +162,11 @@ type stageRun struct {
 	f       *fragment.Fragment
 	stats   stageStats
 	latency latencyTracker
+	perNode int // tasks that a node runs at once
 
 	onePerNode bool // see needsOneTaskPerNode; set before the first task starts
 }
 
 func (q *queryRun) newStageRun(f *fragment.Fragment) *stageRun {
-	return &stageRun{q: q, f: f, latency: latencyTracker{initialDelay: q.hedgeDelay}}
+	return &stageRun{q: q, f: f, perNode: tasksPerNode, latency: latencyTracker{initialDelay: q.hedgeDelay}}
 }

@@ -13,10 +13,16 @@ import (
 
 // Run starts a plan. The stream must be closed; closing it, or cancelling ctx, stops every stage.
 func (s *Scatter) Run(ctx context.Context, p *fragment.Plan) (operator.Stream, error) {
+	return s.RunReusing(ctx, p, nil)
+}
+
+// RunReusing is Run for a plan whose reusable stages keep their partial aggregates. partials may be nil.
+func (s *Scatter) RunReusing(ctx context.Context, p *fragment.Plan, partials Partials) (operator.Stream, error) {
 	if err := checkPlan(p); err != nil {
 		return nil, err
 	}
 	q := s.newQuery(p)
+	q.partials = partials
 	if q.shouldRunLocally() {
 		return q.runFused(ctx)
 	}
@@ -24,7 +30,8 @@ func (s *Scatter) Run(ctx context.Context, p *fragment.Plan) (operator.Stream, e
 }
 
 func (q *queryRun) runFused(ctx context.Context) (out operator.Stream, err error) {
-	if q.plan = fuse(q.plan); len(q.plan.Shared) == 0 {
+	q.plan = q.fuse()
+	if len(fragment.Find[*fragment.Receive](q.plan.Stages[0].Root)) == 0 {
 		out, err = q.local.startPipeline(ctx, q.local.env, &q.plan.Stages[0], nil, nil)
 	} else {
 		q.fused = true
@@ -120,6 +127,8 @@ func (q *queryRun) openInput(ctx context.Context, r *fragment.Receive) (operator
 	switch {
 	case q.plan.Origin(r.Stage) != r.Stage:
 		return q.newSubplanStream(r.Stage), nil
+	case q.reuses(r.Stage):
+		return q.newReuseStream(ctx, f), nil
 	case !q.isDistributed(f):
 		return q.runOnCoordinator(ctx, f)
 	case setsAside(f): // that takes exchange buffers

@@ -120,7 +120,7 @@ func (a *aggNode) checkWeights() error {
 			aggregateNames[a.node.Mode], a.node.Weight-1)
 	}
 	for _, c := range a.node.Calls {
-		if aggregate.WeightOf(c.Spec) == aggregate.WeightRefused {
+		if !aggregate.AcceptsWeights(c.Spec) {
 			return errs.New(errs.Invalid, "bad-fragment", "aggregate %s takes no weights", c.Spec.Name)
 		}
 	}

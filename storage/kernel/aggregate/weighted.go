@@ -49,6 +49,12 @@ func WeightOf(s Spec) Weight {
 	return WeightRefused
 }
 
+// AcceptsWeights reports whether this release can compute an aggregate from weighted rows. WeightOf leaves out the
+// percentiles of 128-bit decimals, which a node of release 0.4 would refuse.
+func AcceptsWeights(s Spec) bool {
+	return WeightOf(s) != WeightRefused || IsPercentile(s) && s.Args[0].Class() == schema.ClassInt128
+}
+
 // IsPercentile reports whether s is MEDIAN or a percentile, whose state stores every value.
 func IsPercentile(s Spec) bool {
 	return s.Name == "median" || s.Name == "percentile_cont" || s.Name == "percentile_disc"

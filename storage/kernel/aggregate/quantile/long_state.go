@@ -112,6 +112,7 @@ func (q *longState[T]) AppendPart(out []*batch.Builder, groups []int32, p, n int
 	for _, g := range groups {
 		values = values[:0]
 		q.eachLogged(g, p, n, func(x T) { values = append(values, x) })
+		q.eachCounted(g, p, n, func(x T) { values = append(values, x) })
 		if len(values) <= selectTiny { // so that tests can compare the bytes
 			slices.SortFunc(values, q.codec.Compare)
 		}

@@ -23,7 +23,7 @@ func newInterpolator(c Config) interpolator {
 func New(c Config) accum.State {
 	switch o := newInterpolator(c); c.Arg.Class() {
 	case schema.ClassInt128:
-		return newDecimalState(o, c.KeepWide)
+		return decimalState{newDecimalState(o, c.KeepWide)}
 	case schema.ClassBytes:
 		return newTextState(o)
 	default:

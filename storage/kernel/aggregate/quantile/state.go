@@ -262,10 +262,14 @@ func (s *selector[T]) selectFrom(g int32) (r result[T]) {
 	case others == r.n && len(q.others.spansOf(g)) == 1: // this selection loses no value, so it needs no copy
 		r.lo, r.hi = comparisonSelect(q.others.valuesOf(q.others.spansOf(g)[0]), k, q.codec.Compare)
 		return r
-	case others > 0: // such states count nothing
-		s.others = q.others.gather(accum.Resize(s.others, r.n)[:0], g)
+	case others > 0:
+		s.others = q.others.gather(accum.Resize(s.others, r.n-counted.rows)[:0], g)
 		q.eachInt(g, 0, 1, func(x int64) { s.others = append(s.others, q.fromInt(x)) })
-		r.lo, r.hi = comparisonSelect(s.others, k, q.codec.Compare)
+		if counted.rows > 0 {
+			r.lo, r.hi = q.selectMixed(s.others, counted, k)
+		} else {
+			r.lo, r.hi = comparisonSelect(s.others, k, q.codec.Compare)
+		}
 		return r
 	case wide > 0:
 		s.wide = q.wide.gather(accum.Resize(s.wide, narrow+wide)[:0], g)

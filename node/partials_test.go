@@ -86,7 +86,7 @@ func (l busyLabs) dashboard() (all []planner.Request) {
 		"SELECT code_best, COUNT(*) FROM labs_standard GROUP BY 1",
 		"SELECT code_best, unit_best, MIN(_period) FROM labs_standard GROUP BY 1, 2 " +
 			"HAVING COUNT(DISTINCT _subject) > 10",
-		"SELECT test, unit, COUNT(DISTINCT _source) FROM labs_standard WHERE code_std IS NULL GROUP BY 1, 2",
+		measure.Unmapped(t, view, l.columns(), measure.Scope{}).SQL,
 	} {
 		all = append(all, planner.Request{SQL: sql})
 	}

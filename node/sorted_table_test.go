@@ -43,13 +43,7 @@ func (s site) sortStored(order string) {
 	}
 	id, err := schema.ParseID(strings.Fields(started)[0])
 	s.must(err)
-	s.eventually("the job ends", func() bool {
-		job, _ := s.node.Pieces().Get(id)
-		if job.Failure != nil {
-			s.Fatal(job.Failure.Err())
-		}
-		return !job.Ended.IsZero()
-	})
+	s.must(s.awaitJob(id))
 }
 
 func TestLaterKeyFindsTheLastLineOfASortedTable(t *testing.T) {

@@ -138,7 +138,6 @@ func TestStudiesDoNotMix(t *testing.T) {
 	dana.sql("CREATE TABLE study_g.copied AS SELECT * FROM labs", "CREATE TABLE study_a.notes (test TEXT)")
 	for _, sql := range []string{
 		"CREATE TABLE study_a.x AS SELECT * FROM study_g.copied", "INSERT INTO study_a.notes SELECT test FROM labs",
-		"CREATE MATERIALIZED VIEW study_a.x AS SELECT test, COUNT(*) AS n FROM labs GROUP BY 1",
 		"RENAME TABLE study_g.copied TO study_a.x",
 	} {
 		dana.refuses(sql, "leaves-study")

@@ -1,6 +1,7 @@
 package planner
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -130,6 +131,7 @@ func (t *trail) reads() (list []audit.Read) {
 		r := byTable[name]
 		list = append(list, audit.Read{
 			Table: name, Columns: sortedSet(r.Columns), Masked: sortedSet(r.Masked), Sources: sortedSet(r.Sources),
+			Study: cmp.Or(r.Study, t.exec.studyOfTable(name)),
 		})
 	}
 	return list

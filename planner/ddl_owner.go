@@ -90,6 +90,7 @@ func (d *ddlHandler) handOverDefinition(n *sqlparse.AlterOwner, owner saved.Owne
 		return nil, s.withPosition(err, n.Object.Pos, 0)
 	}
 	res := s.constantResult(&logical.Values{})
+	owner.Study = def.Owner.Study
 	if def.Owner == owner {
 		return res, nil
 	}
@@ -98,14 +99,18 @@ func (d *ddlHandler) handOverDefinition(n *sqlparse.AlterOwner, owner saved.Owne
 	object := saved.ObjectOfDefinition(caller.Policy(), def)
 	if object.RunsAsOwner && s.checkDefinition != nil {
 		check := func(ctx context.Context) error { return s.checkDefinition(ctx, def.Kind, def.Body) }
-		err = s.checkNewOwner(object, func(o saved.Object) error { return o.TryAsOwner(s.ctx, caller, check) })
+		err = s.checkNewOwner(object, func(o saved.Object) error {
+			study, err := o.TryAsOwner(s.ctx, caller, false, check)
+			owner.Study = cmp.Or(study, owner.Study)
+			return err
+		})
 	}
 	s.warnOfNewRights(object, caller.Policy().DefinitionGrantees(def.DefinitionRef))
 	if err != nil || s.req.DryRun {
 		return res, err
 	}
 
-	_, _, err = store.Put(s.ctx, def.Name, def.Body, saved.Precondition{IfMatch: def.ETag()})
+	_, _, err = store.PutInStudy(s.ctx, def.Name, def.Body, owner.Study, saved.Precondition{IfMatch: def.ETag()})
 	res.CatalogIndex, res.Changed = s.catalog.Snapshot().Index(), true
 	return res, err
 }
@@ -133,6 +138,7 @@ func (d *ddlHandler) handOverTable(n *sqlparse.AlterOwner, owner saved.Owner) (*
 		return d.handOverRelease(&t)
 	case t.Definer:
 		def := summary.Definition{Query: t.View.Query, Database: t.DatabaseName()}
+		s.recordStudy(&t, def, false)
 		if err := s.checkNewQueryOwner(t, def, func(logical.Node) error { return nil }); err != nil {
 			return nil, err
 		}
@@ -170,6 +176,7 @@ func (d *ddlHandler) handOverRelease(t *schema.Table) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
+	s.recordStudy(t, state.Definition, false)
 	err = s.checkNewQueryOwner(*t, state.Definition, func(tree logical.Node) error {
 		p := s.storing()
 		q, err := release.Check(tree, p.Tracer())
@@ -239,6 +246,9 @@ func (s *execution) warnOfNewRights(o saved.Object, grantees []string) {
 	}
 	text := fmt.Sprintf("%s now runs with the rights of %s, so its results can hold all that %[2]s sees",
 		o, o.Owner.Name)
+	if o.Owner.Study.IsStudy() {
+		text += " in study " + o.Owner.Study.Name()
+	}
 	if len(grantees) > 0 {
 		text += "; it is granted to " + strings.Join(grantees, ", ")
 	}

@@ -119,10 +119,8 @@ func (d *ddlHandler) netRenamings(n *sqlparse.RenameTables) (list []access.Renam
 		if err := checkNewName(to.Name); err != nil {
 			return nil, s.withPosition(err, to.Pos, 1050)
 		}
-		study := s.guard.Rights().Policy().StudyOf(r.Table.Database)
-		if study != nil && r.Table.FromProtected && !strings.HasPrefix(strings.ToLower(to.Name), study.Name+".") {
-			return nil, s.errorf(to.Pos, errs.Denied, "leaves-study", 1142,
-				"%q must stay in its study's database, where refusals and the end reach it", from.Name)
+		if err := s.checkMoveAcrossStudies(r.Table, to); err != nil {
+			return nil, err
 		}
 		moved[strings.ToLower(to.Name)] = access.Renaming{Table: r.Table, Name: to.Name}
 	}
@@ -133,6 +131,23 @@ func (d *ddlHandler) netRenamings(n *sqlparse.RenameTables) (list []access.Renam
 		}
 	}
 	return list, nil
+}
+
+// checkMoveAcrossStudies keeps patients' rows, and what reads them with its owner's rights, from entering or leaving a
+// study's database under a new name.
+func (s *execution) checkMoveAcrossStudies(t *schema.Table, to sqlparse.TableName) error {
+	database, runsAsOwner := s.snap.DatabaseOf(to.Name), t.Definer || catalog.IsComputed(t)
+	switch {
+	case database == t.Database:
+	case s.guard.IsStudyDatabase(t.Database) && (t.FromProtected || runsAsOwner):
+		return s.errorf(to.Pos, errs.Denied, "leaves-study", 1142,
+			"%q must stay in its study's database, where refusals and the end reach it", t.Name)
+	case s.guard.IsStudyDatabase(database) && (t.IsAboutPeople() || runsAsOwner):
+		return s.errorf(to.Pos, errs.Denied, "exceeds-study", 1142,
+			"%q may hold more than the members of %s may read", t.Name, database).
+			WithHint("choose the study, and make it again there")
+	}
+	return nil
 }
 
 // findRenamable needs the rights to drop the table and to create one. Its renamer must also be able to read it, since

@@ -4,10 +4,12 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/assaydb/assay/planner/guard"
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/saved"
+	"github.com/assaydb/assay/raft/summary"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -59,11 +61,14 @@ func (d *ddlHandler) createView(n *sqlparse.CreateView) (*Result, error) {
 // defineViewFor binds a view with its owner's rights if it will be read with those, so that * means the same columns.
 func (d *ddlHandler) defineViewFor(n *sqlparse.CreateView, traits schema.Traits) (v *schema.Table, err error) {
 	s := d.exec
-	if !traits.Definer || traits.Owner == s.principal.UserID {
+	draft := &schema.Table{Name: n.Name, View: &schema.View{Query: n.Text}, Traits: traits}
+	hasCallersRights := traits.Owner == s.principal.UserID && s.guard.Rights().Policy().StudyOfObject(draft) == ""
+	if !traits.Definer || hasCallersRights {
+		defer func(caller *guard.Resolver) { s.guard = caller }(s.guard)
+		s.guard = s.guard.InDatabase(n.Database)
 		return d.defineView(n)
 	}
 
-	draft := &schema.Table{Name: n.Name, View: &schema.View{Query: n.Text}, Traits: traits}
 	err = s.withRightsOf(saved.ObjectOf(s.guard.Rights().Policy(), draft), func() error {
 		v, err = d.defineView(n)
 		return err
@@ -74,18 +79,19 @@ func (d *ddlHandler) defineViewFor(n *sqlparse.CreateView, traits schema.Traits)
 // defineView binds a view. Its stored text is read in its own database, so if another one is current, that is written
 // before each table that names none: under USE a, CREATE VIEW b.v AS SELECT * FROM t stores SELECT * FROM `a`.t.
 func (d *ddlHandler) defineView(n *sqlparse.CreateView) (*schema.Table, error) {
-	unqualified := map[int]bool{} // by offset
+	unqualified := map[int]string{} // the databases, by offset
 	b := d.exec.newBinder()
 	b.Params = nil // a view outlives the request and its parameters
-	b.OnUnqualified = func(p sqlparse.Pos) { unqualified[p.Offset] = true }
+	b.OnUnqualified = func(p sqlparse.Pos, database string) { unqualified[p.Offset] = database }
 	v, err := b.DefineView(n)
 	d.exec.warn(b.Warnings)
-	if err != nil || len(unqualified) == 0 || b.Use == v.DatabaseName() {
+	isElsewhere := func(database string) bool { return database != v.DatabaseName() }
+	if err != nil || !slices.ContainsFunc(slices.Collect(maps.Values(unqualified)), isElsewhere) {
 		return v, err
 	}
 
 	for _, at := range slices.Backward(slices.Sorted(maps.Keys(unqualified))) {
-		b.Text = b.Text[:at] + "`" + b.Use + "`." + b.Text[at:]
+		b.Text = b.Text[:at] + "`" + unqualified[at] + "`." + b.Text[at:]
 	}
 	clear(unqualified)
 
@@ -118,7 +124,7 @@ func (d *ddlHandler) viewTraits(n *sqlparse.CreateView, old *schema.Table) (t sc
 		return t, nil
 	}
 
-	if !s.principal.Scope.IsZero() || s.principal.ActiveRoles != nil {
+	if !saved.HasAllRights(s.guard.Rights()) {
 		return t, errs.New(errs.Denied, "access-denied",
 			"the view would have all your rights, which this session lacks").
 			WithHint("use a token without a scope, and SET ROLE ALL")
@@ -130,7 +136,13 @@ func (d *ddlHandler) viewTraits(n *sqlparse.CreateView, old *schema.Table) (t sc
 		shares = !old.Private && s.guard.Rights().Can(access.Administer) == nil
 	}
 	t.Definer, t.Private = true, !shares
-	return t, nil
+
+	draft := &schema.Table{Name: n.Name, Traits: t}
+	if old != nil {
+		draft.Study = old.Study
+	}
+	s.recordStudy(draft, summary.Definition{Query: n.Text, Database: s.req.CurrentDatabase()}, old != nil)
+	return draft.Traits, nil
 }
 
 // keepsOwner is false for an ordinary view, which has no rights of its own: its owner is whoever wrote its query, and

@@ -118,7 +118,7 @@ func (s *execution) dependentDefinitions(snap *catalog.Snapshot) (all []dependen
 			}
 			reader := anyReader()
 			if kind.Pausable || d.Body.RunAs == saved.RunAsOwner {
-				reader = d.Owner.Principal()
+				reader = d.Principal()
 			}
 			all = append(all, dependent{kind.Noun(), d.Name, s.checksOf(&d.Body, reader)})
 		}
@@ -223,7 +223,7 @@ func (s *execution) newProbe(snap *catalog.Snapshot, reader access.Principal, re
 	probe := &execution{
 		Engine: s.Engine, req: req, id: s.id, started: s.started, ctx: expr.WithWarnings(s.ctx, env.Warnings),
 		end: func() {}, snap: snap, env: env, planOnly: true, session: &sessions.State{},
-		principal: reader, guard: guard.New(policy.For(reader), snap), meter: &meter{},
+		principal: reader, guard: guard.New(policy.For(reader).InDatabase(req.Database), snap), meter: &meter{},
 	}
 	probe.footprint = &Footprint{zone: time.UTC, today: snap, guard: probe.guard}
 	probe.findPayer()

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/assaydb/assay/planner/sqlparse"
+	"github.com/assaydb/assay/raft/saved"
 	"github.com/assaydb/assay/storage/errs"
 )
 
@@ -40,6 +41,7 @@ func (e *Engine) Query(ctx context.Context, req *Request) (*Result, error) {
 		}
 	}
 
+	saved.ReportStudy(ctx, s.study)
 	s.warnOfLag()
 	s.warnOfReleases()
 	s.warnOfGaps()

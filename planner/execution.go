@@ -213,7 +213,7 @@ func (s *execution) newBinder() *bind.Binder {
 		Text: s.req.SQL, Tables: trackedTables{s.snap, s.footprint}, Policy: s.guard, Params: s.req.Params, Env: s.env,
 		SnapshotAt: s.tablesAsOf, MayHold: s.mayHold, Volatile: &s.footprint.read.volatile,
 		Principal: s.principal.Name, Roles: s.guard.Rights().ActiveRoles(), OnTable: s.footprint.addTable,
-		OnSystem: func(name string) { s.footprint.systemTable = name },
+		OnSystem: s.footprint.addSystemTable,
 		Auditor:  s.trail != nil && s.footprint.Kind == "select" && s.guard.Rights().Can(access.Audit) == nil,
 		Settings: s.effectiveSettings(), UserVariables: s.session.Variables, Missing: s.missing,
 		Seed: s.seed, OnFunction: s.footprint.addFunction,

@@ -12,6 +12,7 @@ import (
 	"github.com/assaydb/assay/planner/person"
 	"github.com/assaydb/assay/planner/physical"
 	"github.com/assaydb/assay/planner/store"
+	"github.com/assaydb/assay/planner/system"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -43,6 +44,9 @@ type Footprint struct {
 	exposure disclosure
 	guard    *guard.Resolver // nil if the statement did not parse
 
+	borrowed guard.Decisions // for the owner of the view that the statement computes
+
+	namesRejects      bool
 	personalRecursion bool // a recursive CTE has returned rows about people
 
 	changedRows *int64 // set by INSERT, UPDATE and DELETE
@@ -66,6 +70,11 @@ func (f *Footprint) addTable(t *schema.Table, a bind.Access) {
 	}
 	f.restricted = f.restricted || a.Visible && a.Refusal == nil && !a.Whole()
 	f.hidesRows = f.hidesRows || a.RowFilter != nil
+}
+
+func (f *Footprint) addSystemTable(name string) {
+	f.systemTable = name
+	f.namesRejects = f.namesRejects || name == system.Database+"."+system.Rejects
 }
 
 func (f *Footprint) addName(name string) {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/assaydb/assay/planner/sessions"
 	"github.com/assaydb/assay/planner/sqlparse"
+	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/pieces"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
@@ -67,6 +68,13 @@ func NewJobStatement(
 		AnsiQuotes: req.AnsiQuotes, ExplicitQuotes: req.ExplicitQuotes,
 		Dialect: cmp.Or(req.Dialect, SessionDialect(req.Session), req.DefaultDialect),
 		Tables:  req.Footprint.tableIDs(),
+	}
+	if p, _ := access.PrincipalFrom(ctx); p.ActiveRoles != nil { // the job's owner is stored without its chosen study
+		req.Session = cmp.Or(req.Session, &sessions.State{}).Clone()
+		req.Session.SetActiveRoles(p.ActiveRoles)
+		if err := req.Session.Pack(); err != nil {
+			return nil, err
+		}
 	}
 	if req.Session != nil {
 		j.Session = req.Session.Token()

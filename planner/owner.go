@@ -48,7 +48,10 @@ func (s *execution) withRightsOf(o saved.Object, fn func() error) error {
 		return err
 	}
 
-	defer func() { s.guard = caller }()
+	defer func() {
+		s.footprint.borrowed = s.footprint.borrowed.Merge(s.decisions())
+		s.guard = caller
+	}()
 	s.guard = s.newGuard(policy.For(o.Owner.Principal()))
 	return o.Owner.Explain(caller.Rights(), fn())
 }
@@ -57,5 +60,5 @@ func (s *execution) withRightsOf(o saved.Object, fn func() error) error {
 func actsForOwner(r *access.Rights, t *schema.Table) bool {
 	p := r.Principal()
 	return r.Can(access.Administer) == nil ||
-		t.Owner != "" && p.UserID == t.Owner && p.Scope.IsZero() && p.ActiveRoles == nil
+		t.Owner != "" && p.UserID == t.Owner && saved.HasAllRights(r)
 }

@@ -50,6 +50,9 @@ func (s *execution) bindQuery(b *bind.Binder, q sqlparse.Query) (logical.Node, e
 
 // planTree plans a bound tree, and decides on the warnings that depend on its rows.
 func (s *execution) planTree(b *bind.Binder, tree logical.Node) (*physical.Plan, error) {
+	if err := s.checkOneStudy(tree); err != nil {
+		return nil, err
+	}
 	plan, err := s.optimize(b, tree)
 	if err != nil {
 		return nil, err

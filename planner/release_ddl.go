@@ -93,6 +93,7 @@ func (s *execution) prepareCreateRelease(r *release.Run) (err error) {
 	}
 	r.Query = n.Query
 	r.State.Definition = summary.Definition{Query: n.Text, Zone: s.req.Zone, Database: s.req.CurrentDatabase()}
+	s.recordStudy(&r.Table, r.State.Definition, false)
 	s.warnOfSessionCollation() // a release cannot group under one
 	r.State.Rule = cmp.Or(n.Rule, release.DefaultRule)
 

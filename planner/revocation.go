@@ -101,6 +101,7 @@ func (f *Footprint) Basis() permit.Basis {
 	}
 
 	b := permit.Basis{Past: f.guard.Decisions(f.Tables).ReadPast(), System: f.systemTable != "" || f.Kind != "select"}
+	b.Study = f.guard.Rights().ChosenStudy()
 	for _, read := range f.reads {
 		if !slices.Contains(b.Tables, read.Table.ID) {
 			b.Tables = append(b.Tables, read.Table.ID)

@@ -43,5 +43,8 @@ func (s *execution) setRole(n *sqlparse.SetRole) (*Result, error) {
 	}
 	next := s.session.Clone()
 	next.SetActiveRoles(chosen)
+	if chosen == nil && !n.Default && s.guard.Rights().IsInStudy() {
+		next.ChooseAllRoles()
+	}
 	return s.saveSettings(next)
 }

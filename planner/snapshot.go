@@ -36,7 +36,11 @@ func (s *execution) pinNewest() {
 	s.snap = s.catalog.Snapshot()
 	s.footprint.today = s.snap
 	policy := s.policies.Policy(s.snap)
-	s.guard, s.footprint.PolicyVersion = s.newGuard(policy.For(s.principal)), policy.Version()
+	rights := policy.For(s.principal)
+	if !s.session.ChoseAllRoles() {
+		rights = rights.InDatabase(s.req.CurrentDatabase())
+	}
+	s.guard, s.footprint.PolicyVersion = s.newGuard(rights), policy.Version()
 	s.footprint.read.rules = s.guard.Rights().Stamp()
 	s.findPayer()
 	s.footprint.guard = s.guard

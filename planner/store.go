@@ -45,6 +45,7 @@ func (st storingStatement) Reads() store.Reads {
 	f := st.exec.footprint
 	out := store.Reads{
 		Tables: f.reads, SystemTable: f.systemTable,
+		Decisions: st.exec.decisions(), Rejects: f.namesRejects || len(f.exposure.rejects) > 0,
 		Volatile: f.read.volatile, Plans: st.exec.plans, PersonalRecursion: f.personalRecursion,
 	}
 	for _, d := range f.read.definitions {

@@ -87,7 +87,7 @@ func (s *execution) doubtExtracts() {
 			s.doubts = append(s.doubts, doubt.Doubt{
 				Code: "extract-changed", Stages: [][]logical.Node{{probe}},
 				Message: fmt.Sprintf("%s has fewer than the %d rows with which it was kept: a patient has opted out "+
-					"or was erased, or a hospital has left the study", t.Name, kept),
+					"or was erased, or the study has lost a hospital or a period", t.Name, kept),
 			})
 		}
 	}

@@ -49,6 +49,7 @@ func (d *ddlHandler) createSummary(n *sqlparse.CreateView) (*Result, error) {
 			Query: sqlparse.WithCollation(n.Text, s.caselessDefault()), Columns: n.Columns, Zone: s.req.Zone,
 			Database: s.req.CurrentDatabase(),
 		}
+		s.recordStudy(&r.Table, r.Before.Definition, t.Version > 0)
 		return s.runRefresh(r, s.req.SQL)
 	})
 }

@@ -10,7 +10,6 @@ import (
 	"github.com/assaydb/assay/planner/guard"
 	"github.com/assaydb/assay/planner/lineage"
 	"github.com/assaydb/assay/planner/sqlparse"
-	"github.com/assaydb/assay/planner/system"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/expr"
@@ -43,7 +42,7 @@ func (s *execution) bindStoredQuery(text, database string, as access.Principal) 
 
 	out.Reads = probe.guard.Decisions(probe.footprint.Tables).Reads()
 	out.Recursive = probe.footprint.personalRecursion
-	out.Rejects = probe.footprint.systemTable == system.Database+"."+system.Rejects
+	out.Rejects = probe.footprint.namesRejects
 	out.Identifies = err != nil || slices.ContainsFunc(probe.storing().Tracer().Trace(tree), lineage.Column.Identifies)
 	if err == nil {
 		for _, f := range tree.Fields() {

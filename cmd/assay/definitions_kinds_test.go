@@ -31,7 +31,7 @@ func TestEveryFieldOfADefinitionIsExported(t *testing.T) {
 	const holdings = " Holdings Roles Grants Limits RolesUntil Revoked LocalRoles Definitions"
 	for value, considered := range map[any]string{
 		new(schema.Table): "ID Name Version Columns PartitionBy SortBy Codec NextColumn Inferred Policy Attached View " +
-			"Traits Database Owner Private Reference Definer Summary Held Subject Untraced Release " +
+			"Traits Database Owner Private Reference Definer Summary Held Subject Untraced Release Study " +
 			"Protection Protected ProtectedAt Retyped Revealing WasNumeric CopyOf FromProtected Patients OptOutList Key",
 		new(access.User):      "ID Name PasswordHash External Certificate Disabled Attributes ValidUntil" + holdings,
 		new(access.Role):      "Name Builtin RequireSSO Study" + holdings,

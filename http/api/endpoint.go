@@ -13,6 +13,7 @@ type Endpoint struct {
 	saved.Endpoint
 	URL       string    `json:"url,omitempty"` // the path of its result in JSON
 	Owner     string    `json:"owner,omitempty"`
+	Study     string    `json:"study,omitempty"` // through which it reads with its owner's rights
 	Version   uint64    `json:"version,omitempty"`
 	CreatedAt time.Time `json:"created_at,omitzero"`
 	UpdatedAt time.Time `json:"updated_at,omitzero"`

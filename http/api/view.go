@@ -27,6 +27,7 @@ type Ownership struct {
 	Owner         string `json:"owner,omitempty"` // absent if that user was dropped
 	Administrator bool   `json:"administrator,omitempty"`
 	RunsAsOwner   bool   `json:"runs_as_owner,omitempty"` // it stops when its owner is dropped
+	Study         string `json:"study,omitempty"`         // through which it reads, and with which it stops
 	ETag          string `json:"etag,omitempty"`
 }
 

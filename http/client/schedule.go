@@ -38,6 +38,7 @@ type Schedule struct {
 	Name string `json:"name"`
 	ScheduleSpec
 	Owner     string    `json:"owner"`
+	Study     string    `json:"study,omitempty"` // through which it reads
 	Version   uint64    `json:"version"`
 	UpdatedAt time.Time `json:"updated_at"`
 

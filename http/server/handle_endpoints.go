@@ -110,11 +110,12 @@ func (h endpointHandlers) put(w http.ResponseWriter, r *http.Request) error {
 	if def.SQL, err = fixDialect(r, def.SQL, body.Dialect, old.Body.SQL); err != nil {
 		return err
 	}
-	if err := h.check(r, &def); err != nil {
+	study, err := h.check(r, &def)
+	if err != nil {
 		return err
 	}
 
-	d, created, err := h.store.Put(r.Context(), r.PathValue("name"), def, preconditionOf(r))
+	d, created, err := h.store.PutInStudy(r.Context(), r.PathValue("name"), def, study, preconditionOf(r))
 	if err != nil {
 		return err
 	}
@@ -125,12 +126,12 @@ func (h endpointHandlers) put(w http.ResponseWriter, r *http.Request) error {
 }
 
 // check validates an endpoint with its owner's rights if it runs with those, and otherwise with the caller's.
-func (h endpointHandlers) check(r *http.Request, e *saved.Endpoint) error {
+func (h endpointHandlers) check(r *http.Request, e *saved.Endpoint) (access.StudyRef, error) {
 	check := func(ctx context.Context) error { return endpoint.Check(ctx, h.sql.engine, e) }
 	if e.RunAs == saved.RunAsOwner {
 		return h.store.TryAsOwner(r.Context(), r.PathValue("name"), check)
 	}
-	return check(r.Context())
+	return "", check(r.Context())
 }
 
 func (h endpointHandlers) remove(w http.ResponseWriter, r *http.Request) error {
@@ -146,6 +147,9 @@ func showEndpoint(caller *access.Rights, d endpoint.Definition) api.Endpoint {
 	view := api.Endpoint{
 		Name: d.Name, Endpoint: d.Body, URL: endpointPrefix + d.Name + ".json",
 		Owner: d.Owner.Name, Version: d.Version, CreatedAt: d.CreatedAt, UpdatedAt: d.UpdatedAt,
+	}
+	if d.Body.RunAs == saved.RunAsOwner {
+		view.Study = d.Owner.Study.Name()
 	}
 	if d.ManagedBy(caller) {
 		view.GrantedTo = caller.Policy().DefinitionGrantees(d.DefinitionRef)

@@ -55,6 +55,9 @@ func (h ownerHandlers) list(r *http.Request) (items []keyedItem) {
 			continue
 		}
 		shown := api.Ownership{Kind: o.Kind, Name: o.Name, RunsAsOwner: o.RunsAsOwner, ETag: o.ETag(snap)}
+		if o.RunsAsOwner {
+			shown.Study = o.Owner.Study.Name()
+		}
 		if u, ok := policy.UserByID(o.Owner.UserID); ok {
 			shown.Owner, shown.Administrator = u.Name, policy.For(u.Principal()).Can(access.Administer) == nil
 		}

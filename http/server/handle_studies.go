@@ -26,6 +26,11 @@ type studyDecision struct {
 	Reason  string `json:"reason,omitempty"` // of a rejection
 }
 
+// studyApplicant names the member who takes a study over.
+type studyApplicant struct {
+	Applicant string `json:"applicant"`
+}
+
 func (h studyHandlers) routes() []route {
 	return []route{
 		{
@@ -103,6 +108,14 @@ func (h studyHandlers) routes() []route {
 			summary: "End a study now",
 			rule:    gate.SignedIn, audit: trail.Urgent,
 			request:   noBody(),
+			responses: okJSON[study.View]("the study"),
+		},
+		{
+			method: "PUT", path: "/v1/studies/{name}/applicant", handle: h.thenGet(h.handOver),
+			id: "handOverStudy", tag: "studies",
+			summary: "Make another member the applicant, who can change and end the study",
+			rule:    gate.SignedIn, audit: trail.Ahead,
+			request:   jsonBody[studyApplicant](),
 			responses: okJSON[study.View]("the study"),
 		},
 		{
@@ -204,6 +217,14 @@ func (h studyHandlers) count(r *http.Request, name string) error {
 
 func (h studyHandlers) end(r *http.Request, name string) error {
 	return h.studies(r).End(r.Context(), name)
+}
+
+func (h studyHandlers) handOver(r *http.Request, name string) error {
+	var next studyApplicant
+	if err := readJSON(r, &next); err != nil {
+		return err
+	}
+	return h.studies(r).HandOver(r.Context(), name, next.Applicant)
 }
 
 func (h studyHandlers) decide(r *http.Request, name string) error {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"reflect"
+	"slices"
 	"strings"
 	"time"
 
@@ -207,6 +208,14 @@ func (op *retyping) warnOfEndedLinks(ctx context.Context) {
 	}
 
 	names := caller.Policy().ColumnGrantees(op.table, op.plan.Table())
+	names = slices.DeleteFunc(names, func(name string) bool {
+		study := caller.Policy().StudyRefOf(name)
+		if study != "" && !caller.Policy().HasEnded(study) {
+			r.warn("study %q loses column %q with the retype, until a steward approves it again",
+				study.Name(), r.Column)
+		}
+		return study != ""
+	})
 	if len(names) == 0 {
 		return
 	}

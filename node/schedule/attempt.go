@@ -110,7 +110,7 @@ func (a *attempt) perform(ctx context.Context) error {
 	if err := cmp.Or(a.obstacle(), a.def.Object().CheckOwner(a.access.Policy())); err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(asOwner(ctx, a.def.Owner.Principal(), "schedule", a.def.Name), attemptTimeout)
+	ctx, cancel := context.WithTimeout(asOwner(ctx, a.def.Principal(), "schedule", a.def.Name), attemptTimeout)
 	defer cancel()
 
 	if a.def.Body.Remind != "" {

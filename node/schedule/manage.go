@@ -19,6 +19,7 @@ type View struct {
 	Name string `json:"name"`
 	Spec
 	Owner     string    `json:"owner"`
+	Study     string    `json:"study,omitempty"` // through which it reads
 	Version   uint64    `json:"version"`
 	UpdatedAt time.Time `json:"updated_at"`
 	ETag      string    `json:"-"`
@@ -34,7 +35,7 @@ func (s *Scheduler) viewOf(d *definition) View {
 	p, _, err := loadProgress(s.cfg.Catalog.Snapshot(), d.ID)
 	v := View{
 		Name: d.Name, Spec: d.Body, Owner: d.Owner.Name, Version: d.Version, UpdatedAt: d.UpdatedAt, ETag: d.ETag(),
-		State: "active", Error: cmp.Or(failureOf(err), p.failure()),
+		Study: d.Owner.Study.Name(), State: "active", Error: cmp.Or(failureOf(err), p.failure()),
 		NextRunAt: p.Cursor.Next, OpenRuns: len(p.Open), LastRun: p.Last,
 	}
 	switch {
@@ -66,11 +67,12 @@ func (s *Scheduler) Put(
 		return View{}, false, err
 	}
 	check := func(ctx context.Context) error { return s.Check(ctx, &spec) }
-	if err := s.definitions.TryAsOwner(ctx, name, check); err != nil {
+	study, err := s.definitions.TryAsOwner(ctx, name, check)
+	if err != nil {
 		return View{}, false, err
 	}
 
-	d, created, err := s.definitions.Put(ctx, name, spec, pre)
+	d, created, err := s.definitions.PutInStudy(ctx, name, spec, study, pre)
 	if err == nil {
 		err = s.advance(ctx, d.DefinitionRef)
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/summary"
+	"github.com/assaydb/assay/storage/errcode"
 )
 
 // The kinds of Failing.
@@ -22,6 +23,7 @@ type Failing struct {
 }
 
 // FailingIn lists the schedules and materialized views whose latest attempt failed. A pause takes one off the list.
+// What has stopped with its study is no failure.
 func FailingIn(snap *catalog.Snapshot) []Failing {
 	return slices.Concat(failingSchedules(snap), failingSummaries(snap))
 }
@@ -29,7 +31,7 @@ func FailingIn(snap *catalog.Snapshot) []Failing {
 func failingSchedules(snap *catalog.Snapshot) (list []Failing) {
 	for id := range snap.Records(progressKind).Prefix("") {
 		p, _, err := loadProgress(snap, id)
-		if f := cmp.Or(failureOf(err), p.failure()); f != nil && !p.Paused {
+		if f := cmp.Or(failureOf(err), p.failure()); f != nil && !p.Paused && f.Code != errcode.StudyEnded {
 			list = append(list, Failing{FailingSchedule, p.Name, f.Code})
 		}
 	}
@@ -39,7 +41,7 @@ func failingSchedules(snap *catalog.Snapshot) (list []Failing) {
 
 func failingSummaries(snap *catalog.Snapshot) (list []Failing) {
 	for _, t := range summariesIn(snap) {
-		if doc, ok := snap.Document(catalog.SummaryFailureKind, t.ID, ""); ok {
+		if doc, ok := snap.Document(catalog.SummaryFailureKind, t.ID, ""); ok && doc.Body != errcode.StudyEnded {
 			list = append(list, Failing{FailingSummary, t.Name, doc.Body})
 		}
 	}

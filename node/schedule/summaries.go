@@ -13,6 +13,7 @@ import (
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/saved"
 	"github.com/assaydb/assay/raft/summary"
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -69,7 +70,10 @@ func (s *Scheduler) needsRefresh(snap *catalog.Snapshot, t *schema.Table, w *wat
 		return false
 	}
 
-	_, failing := snap.Document(catalog.SummaryFailureKind, t.ID, "")
+	failure, failing := snap.Document(catalog.SummaryFailureKind, t.ID, "")
+	if failure.Body == errcode.StudyEnded && policy.HasEnded(policy.StudyOfObject(t)) {
+		return false
+	}
 	if lag := summary.LagOf(snap, policy, t, state); !failing && !lag.Urgent && (!state.Automatic || !lag.Behind()) {
 		w.currentAt, w.failures = snap.Index(), 0
 		return false

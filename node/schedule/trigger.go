@@ -68,7 +68,7 @@ func (s *Scheduler) follow(snap *catalog.Snapshot, d *definition, p *progress) {
 	}
 	p.Name, p.Version, p.Paused = d.Name, d.Version, d.Body.Paused
 
-	t := trigger{&d.Body, p, snap, s.access.Policy().For(d.Owner.Principal()), s.now()}
+	t := trigger{&d.Body, p, snap, s.access.Policy().For(d.Principal()), s.now()}
 	var err error
 	switch {
 	case p.Paused && (d.Body.byClock() || p.Cursor.Trigger == d.Body.triggerKey()): // a new one starts to watch

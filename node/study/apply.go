@@ -8,7 +8,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/saved"
 	"github.com/assaydb/assay/storage/errs"
@@ -48,7 +47,7 @@ func (o opened) checkVersion(version uint64) error {
 
 // Put applies for a study, or changes one. What only narrows an approved study holds at once.
 func (s Studies) Put(ctx context.Context, name string, spec Spec, pre Precondition) (created bool, _ error) {
-	err := s.Access.Update(ctx, s.edit(name, func(c *change) error {
+	edit := s.edit(name, func(c *change) error {
 		if created = c.ID == ""; created {
 			if err := c.begin(ctx); err != nil {
 				return err
@@ -61,6 +60,7 @@ func (s Studies) Put(ctx context.Context, name string, spec Spec, pre Preconditi
 		if !created && len(spec.Members) == 0 {
 			spec.Members = c.latest().Members
 		}
+		spec.Members = c.withApplicant(spec.Members)
 		if !created && c.isUnchanged(spec) {
 			return nil
 		}
@@ -69,7 +69,17 @@ func (s Studies) Put(ctx context.Context, name string, spec Spec, pre Preconditi
 			return err
 		}
 		return c.revise(next)
-	}))
+	})
+
+	if spec.namesTests() { // only an application that will be stored may raise the format level
+		if _, err := s.Access.Rehearse(ctx, edit); err != nil {
+			return false, err
+		}
+		if err := s.Access.Require(ctx, catalog.CapStudyContext); err != nil {
+			return false, err
+		}
+	}
+	err := s.Access.Update(ctx, edit)
 	return created, err
 }
 
@@ -116,6 +126,7 @@ func (c *change) revise(spec *Spec) error {
 	}
 
 	if isWithin(c.Approved) {
+		c.closeOutgrown(spec)
 		c.Approved.Spec, c.Approved.MemberIDs, c.Applied = next.Spec, next.MemberIDs, nil
 		return c.narrow()
 	}
@@ -258,30 +269,4 @@ func (r *record) usesAfterConsent(before Answer) []uint64 {
 
 func (o opened) isUnknown(source string) bool {
 	return len((&Spec{Tables: o.latest().Tables, Hospitals: []string{source}}).unknownHospitals(o.Reader)) > 0
-}
-
-// Rules hold for all studies of a platform.
-type Rules struct {
-	// RequireConsent gives the studies that are approved from now on only the rows of hospitals that have consented.
-	RequireConsent bool `json:"require_consent"`
-}
-
-const rulesName = "platform"
-
-// RulesOf returns the platform's rules.
-func RulesOf(snap *catalog.Snapshot) Rules {
-	_, stored := snap.Records(catalog.StudyRulesKind).Get(rulesName)
-	return Rules{RequireConsent: stored}
-}
-
-// SetRules replaces them. A steward can make them stricter, and only an administrator can undo that.
-func (s Studies) SetRules(ctx context.Context, rules Rules) error {
-	return s.Access.Update(ctx, func(e *access.Edit) error {
-		put, needed := catalog.Record{Kind: catalog.StudyRulesKind, Name: rulesName}, access.Administer
-		if rules.RequireConsent {
-			put.Body, needed = marshal(rules), access.Manage
-		}
-		e.PutRecords(put)
-		return e.Actor().Can(needed)
-	})
 }

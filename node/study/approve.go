@@ -11,7 +11,6 @@ import (
 
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/planner/cohort"
-	"github.com/assaydb/assay/planner/exposure"
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/sources"
@@ -110,10 +109,9 @@ func (p *proposal) hospitals() (conditions []string) {
 // rowsOf returns the FROM and WHERE of what the study would read of a table, if all hospitals that are asked consent.
 func (p *proposal) rowsOf(t *schema.Table) string {
 	conditions := append(p.hospitals(), "TRUE")
-	if v := p.revision; v.From+v.To != "" {
-		conditions = append(conditions,
-			"_period BETWEEN "+schema.QuoteText(v.From)+" AND "+schema.QuoteText(v.lastPeriod()))
-	}
+	terms := p.termsOf(&p.revision, access.StudyTerms{Tests: p.testsOf(&p.revision.Spec, nil)})
+	periodsAndTests, _ := terms.Conditions(t) // the column of the tests has just been found
+	conditions = append(conditions, periodsAndTests...)
 	if p.cohort != nil {
 		conditions = append(conditions, "_subject IN ("+p.cohort.SQL()+")")
 	}
@@ -126,109 +124,6 @@ func (s Studies) propose(ctx context.Context, name string) (*proposal, error) {
 		return nil, err
 	}
 	return o.propose()
-}
-
-// Review is what an approval would expose.
-type Review struct {
-	Version uint64       `json:"version"`
-	Tables  []Exposed    `json:"tables"`
-	Cohort  *CohortCount `json:"cohort,omitempty"`
-	Kept    []Kept       `json:"kept,omitempty"`
-}
-
-// Kept is a table or extract from an earlier approval, which all members would read too.
-type Kept struct {
-	Table   string `json:"table"`
-	Columns string `json:"columns"`
-}
-
-// Exposed is what members would read of one table. The counts are of today, without those who have opted out.
-type Exposed struct {
-	Table      string  `json:"table"`
-	Columns    string  `json:"columns"` // with their masks
-	Identifier string  `json:"identifier"`
-	OptOuts    string  `json:"opt_outs"`
-	Rules      string  `json:"rules"`
-	Hospitals  []Share `json:"hospitals"`
-	AtMost     bool    `json:"at_most,omitempty"` // row policies hide some of those rows
-}
-
-// Share is one hospital's part in that.
-type Share struct {
-	Source        string `json:"source"`
-	Patients      int64  `json:"patients"`
-	Rows          int64  `json:"rows"`
-	AwaitsConsent bool   `json:"awaits_consent,omitempty"`
-}
-
-// Review rehearses the approval of a study's latest definition.
-func (s Studies) Review(ctx context.Context, name string) (*Review, error) {
-	p, err := s.propose(ctx, name)
-	if err != nil {
-		return nil, err
-	}
-	cmd, err := s.Access.Rehearse(ctx, s.edit(name, func(c *change) error {
-		c.Approved = &p.revision
-		return cmp.Or(c.checkVersion(p.Version), c.grant())
-	}))
-	if err != nil {
-		return nil, err
-	}
-	cmd.Versions, cmd.Expect = nil, nil
-	after, err := p.Snap.After(cmd)
-	if err != nil {
-		return nil, err
-	}
-	survey := exposure.Survey{Snap: after, Policy: new(access.Cache).Policy(after)}
-	terms := survey.Policy.StudyOf(p.database()).Study
-	member := survey.Policy.For(access.StudyPrincipal("", p.database()))
-
-	judge := p.Rights.Principal()
-	judge.Delegate = true // so that opt-outs hold
-	ctx, review := access.WithPrincipal(ctx, judge), &Review{Version: p.Version}
-	for _, t := range p.tables {
-		way := survey.Of(p.database(), t)
-		exposed := Exposed{
-			t.Name, way.Columns, way.Identifier, way.OptOuts, way.Rows, []Share{}, hasPolicies(member, t),
-		}
-		sql := "SELECT _source, COUNT(DISTINCT _subject), COUNT(*)" + p.rowsOf(t) + " GROUP BY 1 ORDER BY 1"
-		rows, _, err := s.Run.Rows(ctx, &planner.Request{SQL: sql, ReadOnly: true})
-		if err != nil {
-			return nil, withoutSQL(err)
-		}
-		for _, row := range rows {
-			awaited := !terms.AllSources && !slices.Contains(terms.Sources, row[0].S)
-			exposed.Hospitals = append(exposed.Hospitals, Share{row[0].S, row[1].I, row[2].I, awaited})
-		}
-		review.Tables = append(review.Tables, exposed)
-	}
-	for _, t := range after.DefinitionsIn(p.database()) {
-		if t.FromProtected && member.Table(t).Readable {
-			review.Kept = append(review.Kept, Kept{t.Name, columnList(t)})
-		}
-	}
-	if p.cohort != nil {
-		review.Cohort = new(CohortCount)
-		*review.Cohort, err = s.count(ctx, *p.revision.Cohort, p.cohort)
-	}
-	return review, err
-}
-
-func hasPolicies(member *access.Rights, t *schema.Table) bool {
-	return slices.ContainsFunc(member.Table(t).Parts, func(p access.Part) bool {
-		return p.Filtered ||
-			slices.ContainsFunc(p.AllOf, func(r access.RowRule) bool { return r.Policy.Name != p.Study })
-	})
-}
-
-func columnList(t *schema.Table) string {
-	var names []string
-	for _, c := range t.WithoutCarried().Columns {
-		if !t.IsCompanion(c) {
-			names = append(names, c.Name)
-		}
-	}
-	return strings.Join(names, ", ")
 }
 
 // ReturnCount tells the applicant how many patients the study would have in its first table. Each definition is counted
@@ -279,6 +174,7 @@ func (s Studies) Approve(ctx context.Context, name string, version uint64) error
 		if err := cmp.Or(err, c.checkVersion(version)); err != nil {
 			return err
 		}
+		c.closeOutgrown(&again.revision.Spec)
 		c.Approved, c.Applied = &again.revision, nil
 		c.Approved.Decision = new(decisionOf(c.Rights, ""))
 		if c.Used = distinct(append(c.Used, c.Approved.Hospitals...)); len(c.Approved.Hospitals) == 0 {

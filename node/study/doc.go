@@ -7,7 +7,10 @@
 //	spec.go      what a study asks for, and when that is more than before
 //	store.go     the record, and the role that follows from it
 //	apply.go     applying, rejecting, ending, and the hospitals' answers
-//	approve.go   what a steward sees and decides
+//	applicant.go who may change a study
+//	review.go    what a steward sees; approve.go puts it in force
+//	narrow.go    what becomes of its tables when it gets less
+//	rules.go     the demand for consent; reconcile.go applies decisions that release 0.4 has left undone
 //	cohort.go    counting a cohort, also as a release
 //	extract.go   keeping an extract; download.go sends it
 //

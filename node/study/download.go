@@ -2,6 +2,7 @@ package study
 
 import (
 	"archive/zip"
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
@@ -33,6 +34,7 @@ func (s Studies) Download(ctx context.Context, study, name string) (func(io.Writ
 		return nil, err
 	}
 	e, err := o.extract(name)
+	err = cmp.Or(err, o.checkOpen(e))
 
 	// The rows are read as the member, whose budget and audit entry they are, and who may lose the right meanwhile.
 	member := o.Rights.Principal()

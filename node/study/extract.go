@@ -33,6 +33,7 @@ type Extract struct {
 
 	Dictionary []dictionary.Table `json:"dictionary,omitempty"`
 	Changed    string             `json:"changed,omitempty"` // how it differs from what was kept
+	Closed     bool               `json:"closed,omitempty"`  // by narrowing the study
 }
 
 // Part is one table of an extract, and one file of its download.
@@ -141,11 +142,32 @@ func (o opened) checkNotBegun(name string) error {
 	return nil
 }
 
+// checkWhole refuses an extract that would lack a part of its definition.
+func (o opened) checkWhole() error {
+	if lost := o.lost(); len(lost) > 0 {
+		return errDenied("study %q can no longer read %s", o.Name, listed(lost)).
+			WithHint("after a table was rebuilt or a column retyped, a steward must approve the study again")
+	}
+	return nil
+}
+
+// checkOpen refuses an extract of which narrowing the study has closed a part.
+func (o opened) checkOpen(e Extract) error {
+	for _, part := range e.Parts {
+		if t, ok := o.Snap.Table(part.Table); ok && o.Rights.Policy().IsOutgrown(t) {
+			return errs.New(errs.Denied, "study-narrowed",
+				"extract %q is closed, because it holds more than its study has been narrowed to", e.Name).
+				WithHint("keep a new extract, or have the wider study approved again")
+		}
+	}
+	return nil
+}
+
 // Keep makes an extract of all that a study reads.
 func (s Studies) Keep(ctx context.Context, study, name string) (Extract, error) {
 	o, role, err := s.asMember(ctx, study)
 	if name = strings.ToLower(name); err == nil {
-		err = cmp.Or(o.checkNewExtract(name), o.checkNotBegun(name))
+		err = cmp.Or(o.checkNewExtract(name), o.checkNotBegun(name), o.checkWhole())
 	}
 	if err != nil {
 		return Extract{}, err
@@ -198,10 +220,6 @@ func (k *keeper) copyTables(ctx context.Context) error {
 				"COALESCE(e._source_, '') = COALESCE(d.source, '') AND COALESCE(e._period_, '') = COALESCE(d.period, ''))",
 			schema.QuoteText(t.Name), read.Index(), copied))
 	}
-	if len(deliveries) < len(k.study.Approved.Tables) {
-		return errDenied("study %q can no longer read all its tables", k.study.Name).
-			WithHint("after a table was rebuilt, a steward must approve the study again")
-	}
 	return k.add(asPlatform(ctx), "_deliveries", strings.Join(deliveries, " UNION ALL "), nil)
 }
 
@@ -218,8 +236,8 @@ func (k *keeper) rowsOf(t *schema.Table, hidden map[uint32]bool) string {
 	if results, _ := k.role.Results(t); results.Standard && !slices.ContainsFunc(t.Columns, clashes) {
 		from, columns = results.From, append(columns, measure.CodeColumn, measure.ValueColumn, "unit_std")
 	}
-	return fmt.Sprintf("SELECT %s, _source AS %s, _period AS _period_ FROM %s", strings.Join(columns, ", "),
-		access.CopiedSourceColumn, from)
+	return fmt.Sprintf("SELECT %s, _source AS %s, _period AS %s FROM %s", strings.Join(columns, ", "),
+		access.CopiedSourceColumn, access.CopiedPeriodColumn, from)
 }
 
 // add stores a query's rows. The table is private and has no owner, since the context's principal is no user.
@@ -247,7 +265,7 @@ func (k *keeper) add(ctx context.Context, name, query string, read *planner.Foot
 }
 
 func (k *keeper) grant(c *change) error {
-	err := cmp.Or(c.checkMember(), c.checkVersion(k.study.Version))
+	err := cmp.Or(c.checkMember(), c.checkVersion(k.study.Version), c.checkWhole())
 	for _, part := range k.extract.Parts {
 		err = cmp.Or(err, c.edit.Grant(access.Privilege{Right: access.Select, Table: part.Table}, c.database()))
 	}
@@ -286,6 +304,10 @@ func (s Studies) Extracts(ctx context.Context, study string) ([]Extract, error) 
 		return nil, err
 	}
 	for i, e := range list {
+		if closed := errs.As(o.checkOpen(e)); closed != nil {
+			list[i].Changed, list[i].Closed = closed.Detail, true
+			continue
+		}
 		for j, part := range e.Parts {
 			count := &planner.Request{SQL: "SELECT COUNT(*) FROM " + part.Table, ReadOnly: true}
 			rows, _, err := s.Run.Rows(role, count)
@@ -309,7 +331,7 @@ func (e *Extract) describeChange() {
 	}
 	if len(changes) > 0 {
 		e.Changed = strings.Join(changes, ", and ") +
-			": since it was kept, a patient has opted out or was erased, or a hospital has left the study"
+			": since it was kept, a patient has opted out or was erased, or the study has lost a hospital or a period"
 	}
 }
 

@@ -31,6 +31,7 @@ type Spec struct {
 type Table struct {
 	Name    string   `json:"table"`
 	Columns []string `json:"columns"`
+	Tests   []string `json:"tests,omitempty"` // their codes as the hospitals deliver them; default: all
 }
 
 const (
@@ -47,8 +48,11 @@ func (s *Spec) end() time.Time {
 	return end
 }
 
-// lastPeriod returns the text that no period of the study exceeds. "2025~" is above "2025-12".
-func (s *Spec) lastPeriod() string { return s.To + "~" }
+// span returns the days of the study's periods.
+func (s *Spec) span() calendar.Span {
+	span, _ := calendar.ParseSpan(s.From, s.To) // it has been checked
+	return span
+}
 
 func (s *Spec) asks(source string) bool {
 	return len(s.Hospitals) == 0 || slices.Contains(s.Hospitals, source)
@@ -58,16 +62,13 @@ func (s *Spec) asks(source string) bool {
 func (s Spec) normalized(r cohort.Reader) (*Spec, error) {
 	s.Purpose, s.From, s.To = strings.TrimSpace(s.Purpose), calendar.Canonical(s.From), calendar.Canonical(s.To)
 	s.Hospitals = distinct(s.Hospitals)
-	isPeriod := func(text string) bool {
-		_, ok := calendar.Parse(text)
-		return ok || text == ""
-	}
+	_, isSpan := calendar.ParseSpan(s.From, s.To)
 	switch end, err := access.ParseEnd(s.End); {
 	case s.Purpose == "":
 		return nil, errBad("a study needs a purpose, which the stewards and hospitals read")
 	case err != nil || end.IsZero():
 		return nil, errBad("a study needs an end, such as 2030-01-01")
-	case !isPeriod(s.From) || !isPeriod(s.To) || s.From > s.lastPeriod():
+	case !isSpan:
 		return nil, errBad("from and to must be periods such as 2025-01, in order")
 	case len(s.Tables) == 0 || len(s.Tables) > maxTables:
 		return nil, errBad("a study needs 1 to %d tables", maxTables)
@@ -151,6 +152,17 @@ func (a Table) normalized(r cohort.Reader, t *schema.Table, hidden map[uint32]bo
 	}
 
 	out := Table{Name: t.Name}
+	for _, code := range a.Tests {
+		out.Tests = append(out.Tests, strings.TrimSpace(code))
+	}
+	out.Tests = distinct(out.Tests)
+	if len(out.Tests) > 0 {
+		m, ok := measure.Of(r.Snap, t)
+		if !ok {
+			return a, measure.ErrUndeclared(r.Snap, t)
+		}
+		chosen[t.Column(m.Test)] = true // the choice of rows gives it away in any case
+	}
 	for at, c := range t.Columns {
 		if chosen[at] {
 			out.Columns = append(out.Columns, c.Name)
@@ -176,14 +188,28 @@ func (s *Spec) unknownHospitals(r cohort.Reader) []string {
 
 // coversUse reports whether other asks for no more of any hospital's rows, and for the same purpose. s may be nil.
 func (s *Spec) coversUse(other *Spec) bool {
-	isNew := func(t Table) bool {
-		return !slices.ContainsFunc(s.Tables, func(had Table) bool {
-			return had.Name == t.Name && containsAll(had.Columns, t.Columns)
-		})
-	}
 	return s != nil && s.Purpose == other.Purpose && s.criteria() == other.criteria() &&
-		s.From <= other.From && s.lastPeriod() >= other.lastPeriod() && !other.end().After(s.end()) &&
-		!slices.ContainsFunc(other.Tables, isNew)
+		s.span().Covers(other.span()) && !other.end().After(s.end()) && s.coversTables(other)
+}
+
+// coversTables reports whether other has no further table, column or test.
+func (s *Spec) coversTables(other *Spec) bool {
+	return !slices.ContainsFunc(other.Tables, func(t Table) bool {
+		own, ok := s.table(t.Name)
+		hasTests := len(own.Tests) == 0 || len(t.Tests) > 0 && containsAll(own.Tests, t.Tests)
+		return !ok || !hasTests || !containsAll(own.Columns, t.Columns)
+	})
+}
+
+func (s *Spec) table(name string) (Table, bool) {
+	if at := slices.IndexFunc(s.Tables, func(t Table) bool { return t.Name == name }); at >= 0 {
+		return s.Tables[at], true
+	}
+	return Table{}, false
+}
+
+func (s *Spec) namesTests() bool {
+	return slices.ContainsFunc(s.Tables, func(t Table) bool { return len(t.Tests) > 0 })
 }
 
 // covers reports whether other is nowhere wider, members apart.

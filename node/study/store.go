@@ -158,29 +158,38 @@ func (s Studies) update(ctx context.Context, name string, fn func(*change) error
 // edit returns the edit that stores what fn makes of a study, with the role that follows from it.
 func (Studies) edit(name string, fn func(*change) error) func(*access.Edit) error {
 	return func(e *access.Edit) error {
-		r, err := load(e.Snapshot(), name)
-		if err := cmp.Or(err, saved.CanDescribe(e.Actor())); err != nil {
+		actor := e.Actor()
+		if err := saved.CanDescribe(actor); err != nil {
 			return err
-		}
-		c := &change{opened: opened{r, cohort.Reader{Snap: e.Snapshot(), Rights: e.Actor()}}, edit: e}
-		if role := e.Policy().StudyOf(r.database()); role != nil {
-			c.terms = *role.Study
 		}
 		e.ForStudy()
-		if err := fn(c); err != nil {
-			return err
-		}
-
-		put := catalog.Record{Kind: catalog.StudyKind, Name: r.Name}
-		if r.ID != "" {
-			put.Body = marshal(r)
-		}
-		e.PutRecords(append(c.records, put)...)
-		if r.ID == "" || r.Approved == nil {
-			return nil
-		}
-		return c.storeTerms()
+		return changeIn(e, actor, name, fn)
 	}
+}
+
+// changeIn changes one study within an edit, which may change several.
+func changeIn(e *access.Edit, actor *access.Rights, name string, fn func(*change) error) error {
+	r, err := load(e.Snapshot(), name)
+	if err != nil {
+		return err
+	}
+	c := &change{opened: opened{r, cohort.Reader{Snap: e.Snapshot(), Rights: actor}}, edit: e}
+	if role := e.Policy().StudyOf(r.database()); role != nil {
+		c.terms = *role.Study
+	}
+	if err := fn(c); err != nil {
+		return err
+	}
+
+	put := catalog.Record{Kind: catalog.StudyKind, Name: r.Name}
+	if r.ID != "" {
+		put.Body = marshal(r)
+	}
+	e.PutRecords(append(c.records, put)...)
+	if r.ID == "" || r.Approved == nil {
+		return nil
+	}
+	return c.storeTerms()
 }
 
 // termsOf completes some terms with what a revision and the hospitals' answers say.
@@ -188,7 +197,7 @@ func (r *record) termsOf(v *revision, t access.StudyTerms) access.StudyTerms {
 	t.Database, t.Label = r.database(), "study "+r.ID
 	t.Members, t.End = v.MemberIDs, v.end()
 	if t.From, t.To = v.From, ""; v.To != "" {
-		t.To = v.lastPeriod()
+		t.To = v.To + access.PeriodEnd
 	}
 
 	var consenting, declined []string
@@ -245,6 +254,7 @@ func (c *change) leaving(next access.StudyTerms) []string {
 // grant gives the role what the approved revision names, in place of what it had.
 func (c *change) grant() error {
 	role := c.database()
+	c.terms.Tests = c.testsOf(&c.Approved.Spec, nil)
 	if err := c.storeTerms(); err != nil {
 		return err
 	}
@@ -274,16 +284,23 @@ func (c *change) grantDatabase() (err error) {
 	return err
 }
 
-// narrow takes from the role what the approved revision no longer names. It grants nothing: a name may have passed to
-// another column since the approval.
-func (c *change) narrow() error {
-	return c.edit.KeepColumns(c.database(), func(table, column uint32) bool {
-		t, ok := c.Snap.TableByID(table)
-		return ok && slices.ContainsFunc(c.Approved.Tables, func(asked Table) bool {
-			at := t.ColumnByID(column)
-			return asked.Name == t.Name && (at < 0 || slices.Contains(asked.Columns, t.Columns[at].Name))
-		})
-	})
+// testsOf returns the terms for the tests of a definition that has been checked. A table keeps the column that it has
+// in approved, since the same codes in another column would choose other rows.
+func (o opened) testsOf(spec *Spec, approved []access.StudyTests) (list []access.StudyTests) {
+	for _, asked := range spec.Tables {
+		if len(asked.Tests) == 0 {
+			continue
+		}
+		t, _ := o.Snap.Table(asked.Name)
+		m, _ := measure.Of(o.Snap, t)
+		tests := access.StudyTests{Table: access.Ref{ID: t.ID, Name: t.Name}, Codes: asked.Tests}
+		tests.Column = access.Ref{ID: t.Columns[t.Column(m.Test)].ID, Name: m.Test}
+		if at := slices.IndexFunc(approved, func(a access.StudyTests) bool { return a.Table.ID == t.ID }); at >= 0 {
+			tests.Column = approved[at].Column
+		}
+		list = append(list, tests)
+	}
+	return list
 }
 
 // asPlatform returns a context for work that the caller may cause, but could not do. The audit log has its name.

@@ -30,6 +30,9 @@ type View struct {
 	Decision *Decision `json:"decision,omitempty"`
 	Count    *Count    `json:"count,omitempty"`
 
+	Lost   []string `json:"lost,omitempty"`   // approved tables and columns that it reads only after a new approval
+	Closed []string `json:"closed,omitempty"` // its own tables from before it was narrowed
+
 	NeedsConsent bool         `json:"needs_consent,omitempty"`
 	Answers      []AnswerView `json:"answers,omitempty"` // a hospital sees only its own
 	May          []string     `json:"may,omitempty"`     // edit, decide, end, remove, work
@@ -64,10 +67,11 @@ func (o opened) isSteward() bool {
 	})
 }
 
-func (o opened) mayEdit() bool { return o.is(o.Applicant.UserID) || o.isSteward() }
+func (o opened) mayEdit() bool { return o.isApplicant() || o.isSteward() }
 
 func (o opened) isInsider() bool {
-	return o.mayEdit() || o.isMemberOf(o.Applied) || o.isMemberOf(o.Approved) || o.Rights.Can(access.Audit) == nil
+	takesPart := o.is(o.Applicant.UserID) || o.isMemberOf(o.Applied) || o.isMemberOf(o.Approved)
+	return takesPart || o.isSteward() || o.Rights.Can(access.Audit) == nil
 }
 
 // ownSources lists the hospitals for which the caller delivers, as far as the study asks or has asked for their rows.
@@ -107,6 +111,9 @@ func (o opened) view() View {
 	}
 	if o.Applied != nil && o.isRunning() {
 		v.InForce = new(o.Approved.Spec)
+	}
+	if o.isInsider() && o.isRunning() {
+		v.Lost, v.Closed = o.lost(), o.closedTables()
 	}
 	if o.isInsider() {
 		v.Count = latest.Count

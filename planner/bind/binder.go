@@ -42,7 +42,7 @@ type Binder struct {
 	// OnFunction, unless nil, is called for each call of a stored function.
 	OnFunction func(*StoredFunction)
 	// OnUnqualified, unless nil, is called where Text names a table, view or function without its database.
-	OnUnqualified func(sqlparse.Pos)
+	OnUnqualified func(at sqlparse.Pos, foundIn string)
 
 	// Temporary, unless nil, returns the rows of the temporary table with a name of the catalog, or nil. It shadows a
 	// stored table, but not within a stored view.

@@ -85,6 +85,8 @@ type Policy interface {
 	Past(index uint64) Policy
 	// Databases lists those that the principal sees, without information_schema.
 	Databases() []string
+	// IsStudyDatabase reports whether a database is a study's.
+	IsStudyDatabase(name string) bool
 	// Function returns the stored function with a name of the catalog, or nil if the principal may call none.
 	Function(name string) (*StoredFunction, error)
 }
@@ -113,5 +115,7 @@ func (p allowAll) View(*schema.Table) ViewAccess {
 func (p allowAll) Past(uint64) Policy { return p }
 
 func (allowAll) Databases() []string { return []string{schema.DefaultDatabase} }
+
+func (allowAll) IsStudyDatabase(string) bool { return false }
 
 func (allowAll) Function(string) (*StoredFunction, error) { return nil, nil }

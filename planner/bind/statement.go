@@ -32,7 +32,7 @@ type statement struct {
 	viewStack  []string // views being expanded, outermost first
 	stored     bool     // the text is that of an existing view
 
-	onUnqualified func(sqlparse.Pos)                                   // see Binder
+	onUnqualified func(sqlparse.Pos, string)                           // see Binder
 	temporary     func(database, name string) (*logical.Values, error) // likewise; nil within a stored view
 
 	onDoubt, onRefusal func(doubt.Doubt) // see Binder

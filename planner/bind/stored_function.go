@@ -47,7 +47,7 @@ func (b *storedBinder) bindCall(c clause, e *sqlparse.Call) (expr.Expr, error) {
 		b.catalog.onFunction(f)
 	}
 	if e.Database == "" && b.onUnqualified != nil {
-		b.onUnqualified(e.Pos)
+		b.onUnqualified(e.Pos, b.session.database)
 	}
 	if err := b.checkCall(e, f); err != nil {
 		return nil, err

@@ -41,7 +41,7 @@ func (b *tableBinder) bindTableName(t *sqlparse.TableName) (logical.Node, *scope
 		return nil, nil, err
 	}
 	if t.Database == "" && b.onUnqualified != nil {
-		b.onUnqualified(t.Pos)
+		b.onUnqualified(t.Pos, b.databaseOf(t))
 	}
 
 	database := b.databaseOf(t)

@@ -16,7 +16,33 @@ import (
 
 // databaseOf returns the database in which a name is looked up, in lower case.
 func (b *tableBinder) databaseOf(t *sqlparse.TableName) string {
-	return strings.ToLower(cmp.Or(t.Database, b.session.database, system.Database))
+	database := strings.ToLower(cmp.Or(t.Database, b.session.database, system.Database))
+	if t.Database == "" && b.catalog.policy.IsStudyDatabase(database) && b.isOnlyInAssay(database, t.Name) {
+		return system.Database
+	}
+	return database
+}
+
+// isOnlyInAssay reports whether a database lacks a name that the reader sees in assay. Members connect to their study's
+// database, and find the platform's tables there under their usual names.
+func (b *tableBinder) isOnlyInAssay(database, name string) bool {
+	tables, local := b.catalog.snapshot, raftcatalog.TableName(database, name)
+	_, isTable := tables.Table(local)
+	_, isView := tables.View(local)
+	if isTable || isView {
+		return false
+	}
+	if b.temporary != nil {
+		if rows, err := b.temporary(database, local); rows != nil || err != nil {
+			return false
+		}
+	}
+
+	if t, ok := tables.Table(name); ok {
+		return b.catalog.policy.Access(t).Visible
+	}
+	v, ok := tables.View(name)
+	return ok && b.catalog.policy.View(v).Visible
 }
 
 // catalogName returns the name under which Tables would have a table. The table `a.b` of assay and the table b of a

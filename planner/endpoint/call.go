@@ -96,7 +96,7 @@ func (c *Call) refusedOption(req *planner.Request) string {
 // principal returns whose rights the query has.
 func (c *Call) principal() access.Principal {
 	if runsAsOwner(c.def) {
-		return c.def.Owner.Principal()
+		return c.def.Principal()
 	}
 
 	p := c.caller.Principal()

@@ -14,6 +14,11 @@ func (c *Call) conceal(err error) error {
 	switch {
 	case e == nil || !Conceals(c.caller, c.def) || isAboutLimits(e):
 		return err // the text of an unclassified error is never sent
+	case runsAsOwner(c.def) && c.caller.Policy().HasEnded(c.def.Owner.Study):
+		return c.def.Object().CheckOwner(c.caller.Policy())
+	case e.Code == errcode.StudyAmbiguous:
+		return errs.New(e.Kind, e.Code, "endpoint %q does not say through which study it reads", c.def.Name).
+			WithHint("%s", e.Hint)
 	case runsAsOwner(c.def) && slices.Contains([]errs.Kind{errs.Denied, errs.Unauthed, errs.NotFound}, e.Kind):
 		return errs.New(errs.Denied, "access-denied", "the owner of endpoint %q can no longer run it", c.def.Name).
 			WithHint("%s", c.def.Object().Remedy())

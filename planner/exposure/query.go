@@ -28,11 +28,14 @@ type stored struct {
 	File     string   `json:"file"`
 	Notify   []string `json:"notify"`
 	Paused   bool     `json:"paused"`
+
+	runsAs access.Principal
 }
 
 func (s *Survey) definitions(kind access.DefinitionKind) (all []saved.Definition[stored]) {
 	for d := range saved.Intact[stored](s.Snap, kind.RecordKind()) {
 		if d.Body.SQL != "" {
+			d.Body.runsAs = d.Principal()
 			all = append(all, d)
 		}
 	}
@@ -43,7 +46,7 @@ func (s *Survey) addViews() {
 	for _, v := range s.Snap.Views() {
 		if v.Definer {
 			reads := func(a account) bool { return a.Table(v).Readable }
-			query := stored{SQL: v.View.Query, Database: v.Database}
+			query := stored{SQL: v.View.Query, Database: v.Database, runsAs: saved.OwnerOf(s.Policy, v).Principal()}
 			s.addQuery(Row{Way: "view", Object: v.Name}, query, saved.OwnerOf(s.Policy, v), s.accountsThat(reads))
 		}
 	}
@@ -81,7 +84,7 @@ func (s *Survey) addQuery(base Row, query stored, owner saved.Owner, readers []a
 	if len(readers) == 0 {
 		return
 	}
-	q := s.Bind(query.SQL, query.Database, owner.Principal())
+	q := s.Bind(query.SQL, query.Database, query.runsAs)
 	base.RightsOf, base.Rows = ownerName(owner), "those of its query"
 	base.Columns = cmp.Or(strings.Join(q.Columns, ", "), base.Rows)
 	base.Identifier, base.OptOuts = absent, obeyed
@@ -113,6 +116,7 @@ func (s *Survey) describeQuery(base Row, q Query, reader account) map[string]Row
 				if q.Identifies {
 					r.Identifier = weaker(r.Identifier, seen.Identifier)
 				}
+				r.Through = cmp.Or(r.Through, p.Study)
 				r.note(seen.Note)
 				byOrigin[origin] = r
 			}

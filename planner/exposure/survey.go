@@ -28,6 +28,15 @@ type account struct {
 	*access.Rights
 }
 
+// partsOf returns what the account reads of a table, whichever of its studies it chooses.
+func (a account) partsOf(t *schema.Table) []access.Part {
+	parts := slices.Clip(a.Table(t).Parts)
+	for _, study := range a.Studies() {
+		parts = append(parts, a.InStudy(study).Table(t).Parts...)
+	}
+	return parts
+}
+
 // Rows returns those of the named users and roles, or of everybody if none is named.
 func (s *Survey) Rows(names ...string) []Row {
 	everybody := len(names) == 0

@@ -21,7 +21,7 @@ const allRows = "all"
 func (s *Survey) addTable(t *schema.Table, withOutside bool) {
 	for _, origin := range s.originsOf(t) {
 		for _, a := range s.accounts {
-			for _, p := range a.Table(t).Parts {
+			for _, p := range a.partsOf(t) {
 				if !p.HasNoRows() && !s.isClosed(t, p) {
 					r := s.describe(t, p)
 					r.Table, r.RightsOf = origin, cmp.Or(r.RightsOf, a.name)

@@ -17,6 +17,7 @@ type decision struct {
 	table     *schema.Table
 	past      bool
 	view      access.TableView
+	borrowed  bool
 }
 
 // Decisions are those on which a statement's result rests, including those for the owners of its views.
@@ -69,7 +70,7 @@ func (r *Resolver) viewOf(t, today *schema.Table) access.TableView {
 	if err := r.checkVouchers(t, today, view); err != nil {
 		return access.TableView{Refusal: err}
 	}
-	*r.decisions = append(*r.decisions, decision{r.rights.Principal(), t, r.past, view})
+	*r.decisions = append(*r.decisions, decision{r.rights.Principal(), t, r.past, view, r.borrowed})
 	return view
 }
 

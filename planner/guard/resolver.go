@@ -29,6 +29,7 @@ type Resolver struct {
 	past      bool
 	version   uint64 // the catalog index that is read; 0 for today's
 	people    People
+	borrowed  bool        // the rights are those of a view's owner
 	vouchers  []*Resolver // the authors of the views through which a delegate reads
 }
 

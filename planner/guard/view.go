@@ -1,6 +1,7 @@
 package guard
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/assaydb/assay/planner/bind"
@@ -29,12 +30,16 @@ func (r *Resolver) View(v *schema.Table) bind.ViewAccess {
 
 	switch today, live := r.today.View(v.Name); {
 	case !v.Definer:
+		reader := r.InDatabase(v.Database)
+		a.Reader = reader
 		if r.rights.Principal().Delegate && v.Owner != r.rights.Principal().UserID {
-			a.Reader = r.derive("vouched for by "+v.Owner, func(d *Resolver) {
-				d.vouchers = append(slices.Clip(r.vouchers), r.ownerOf(v))
+			a.Reader = reader.derive("vouched for by "+v.Owner, func(d *Resolver) {
+				d.vouchers = append(slices.Clip(r.vouchers), reader.ownerOf(v))
 			})
 		}
 	case a.Refusal != nil:
+	case r.rights.Policy().HasEnded(r.rights.Policy().StudyOfObject(v)):
+		a.Refusal = saved.ObjectOf(r.rights.Policy(), v).CheckOwner(r.rights.Policy())
 	case r.past || !live || today.ID != v.ID || today.Version != v.Version:
 		// An earlier version of the view, or of its list of patients, may show more than its owner means to today.
 		a.Refusal = errs.New(errs.Denied, "access-denied", "view %q has its owner's rights, and shows only the present",
@@ -48,9 +53,18 @@ func (r *Resolver) View(v *schema.Table) bind.ViewAccess {
 
 // ownerOf returns the Resolver of a view's owner.
 func (r *Resolver) ownerOf(v *schema.Table) *Resolver {
-	return r.derive("owner "+v.Owner, func(d *Resolver) {
-		d.rights = r.rights.Policy().For(saved.Owner{UserID: v.Owner}.Principal())
+	policy := r.rights.Policy()
+	owner := saved.Owner{UserID: v.Owner, Study: policy.StudyOfObject(v)}.Principal()
+	if !v.Definer { // its author only vouches for it, and does so in the reader's study if both are members
+		owner.Saved, owner.Study = false, ""
+	}
+	return r.derive(fmt.Sprintln("owner", v.Owner, owner.Saved, owner.Study), func(d *Resolver) {
+		d.rights = policy.For(owner)
+		if !v.Definer && d.rights.Can(access.Manage) != nil {
+			d.rights = d.rights.InDatabase(r.rights.ChosenStudy().Role())
+		}
 		d.past, d.vouchers = false, nil
+		d.borrowed = true
 	})
 }
 

@@ -53,6 +53,8 @@ func (p wardPolicy) Past(uint64) bind.Policy { return p }
 
 func (wardPolicy) Function(string) (*bind.StoredFunction, error) { return nil, nil }
 
+func (wardPolicy) IsStudyDatabase(string) bool { return false }
+
 func (wardPolicy) Databases() []string { return []string{schema.DefaultDatabase} }
 
 func (p wardPolicy) View(*schema.Table) bind.ViewAccess {

@@ -14,6 +14,7 @@ const (
 	ResultCharset  = "character_set_results" // likewise
 
 	activeRoles     = "active roles"     // separated by slashes, which no name contains
+	allRoles        = "all roles"        // see ChoseAllRoles
 	currentDatabase = "current database" // absent for assay
 	preparedIn      = "database of "     // followed by the name of a prepared statement; likewise
 	inTransaction   = "in_transaction"
@@ -74,9 +75,19 @@ func (s *State) ActiveRoles() []string {
 	return nil
 }
 
+// ChoseAllRoles reports whether a member has said SET ROLE ALL, after which no database chooses a study.
+func (s *State) ChoseAllRoles() bool {
+	_, chose := s.Settings[allRoles]
+	return chose
+}
+
+// ChooseAllRoles makes ChoseAllRoles true until the next SetActiveRoles.
+func (s *State) ChooseAllRoles() { s.Settings[allRoles] = schema.BoolValue(true) }
+
 // SetActiveRoles stores what ActiveRoles returns.
 func (s *State) SetActiveRoles(roles []string) {
 	delete(s.Settings, activeRoles)
+	delete(s.Settings, allRoles)
 	if roles != nil {
 		s.Settings[activeRoles] = schema.TextValue(strings.Join(roles, "/"))
 	}

@@ -146,6 +146,7 @@ func (*ShowAccess) statement() {}
 
 // SetRole is SET ROLE.
 type SetRole struct {
+	Default   bool // back to no choice, which implies AllExcept
 	AllExcept bool // Roles are those to switch off
 	Roles     []string
 }

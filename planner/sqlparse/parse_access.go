@@ -97,7 +97,9 @@ func (p *accessParser) statement() Statement {
 		return &RefreshAccess{}
 	case p.accept("SET ROLE ALL EXCEPT"):
 		return &SetRole{AllExcept: true, Roles: p.names()}
-	case p.accept("SET ROLE ALL", "SET ROLE DEFAULT"):
+	case p.accept("SET ROLE DEFAULT"):
+		return &SetRole{Default: true, AllExcept: true}
+	case p.accept("SET ROLE ALL"):
 		return &SetRole{AllExcept: true}
 	case p.accept("SET ROLE NONE"):
 		return &SetRole{}

@@ -55,7 +55,9 @@ type Rows = func(context.Context) (*batch.Batch, error)
 // Reads says where the rows of a statement come from. Its slices must not be modified.
 type Reads struct {
 	Tables      []TableRead
-	Definitions []uint32 // the IDs of all tables, lists and views, perhaps repeated
+	Decisions   guard.Decisions // what it sees of them
+	Rejects     bool            // it reads rejected lines
+	Definitions []uint32        // the IDs of all tables, lists and views, perhaps repeated
 	Functions   []summary.Function
 	SystemTable string // one of those that it named
 

@@ -1,13 +1,10 @@
 package store
 
 import (
-	"cmp"
 	"fmt"
 
-	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/summary"
-	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -16,6 +13,9 @@ import (
 
 // ProtectedSource names something that the statement has read and that the readers of into may not see, or returns "".
 func (p *Path) ProtectedSource(into *schema.Table) string {
+	if source := p.beyondStudy(into); source != "" {
+		return source
+	}
 	policy := p.policy()
 	for _, read := range p.Reads().Tables {
 		t := read.Table
@@ -32,31 +32,6 @@ func (p *Path) ProtectedSource(into *schema.Table) string {
 		return p.Reads().SystemTable
 	}
 	return ""
-}
-
-// staysInStudy reports whether into belongs to a study, all of whose members see what its author sees of t.
-func (p *Path) staysInStudy(t, into *schema.Table) bool {
-	role := p.policy().StudyOf(into.Database)
-	if role == nil || p.Author == "" || catalog.IsComputed(into) { // that would follow its owner's later rights
-		return false
-	}
-	shared, own := p.policy().For(access.StudyPrincipal("", role.Name)).Table(t), p.Guard.Rights().Table(t)
-	if t.OptOutList || t.ID == role.Study.Cohort.ID {
-		return !own.Readable // then only the rules have read it
-	}
-	return shared.Readable && own.Readable && shared.Covers(own)
-}
-
-// CheckStudy keeps what was read through a study in its database, where refusals and its end reach it.
-func (p *Path) CheckStudy(into *schema.Table) error {
-	for _, read := range p.Reads().Tables {
-		t, _ := p.Guard.Today().LastDefinition(read.Table.ID)
-		if study := p.Guard.Rights().StudyThrough(cmp.Or(t, read.Table)); study != "" && study != into.Database {
-			return errs.New(errs.Denied, "leaves-study", "what you read through %s cannot be stored in %s", study,
-				into.Name).WithHint("store it in the database %s, or choose another study with SET ROLE", study)
-		}
-	}
-	return nil
 }
 
 // ProtectCopy runs once the source of a write is bound. It makes a table without rows or rules private, and reports

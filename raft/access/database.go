@@ -11,6 +11,12 @@ import (
 // SeesDatabase reports whether a database exists for the principal: it is assay, or the principal has a right in it.
 func (r *Rights) SeesDatabase(snap *catalog.Snapshot, name string) bool {
 	name = catalog.DatabaseKey(name)
+	if r.policy.StudyOf(name) != nil && r.ChosenStudy() != "" && !r.principal.Saved {
+		// Choosing one study does not hide the others' databases: a member may be connected to one, or go there next.
+		unchosen := r.principal
+		unchosen.Study, unchosen.ActiveRoles = "", nil
+		r = r.policy.For(unchosen)
+	}
 	return name == "" || snap.HasDatabase(name) && (r.SeesTable(allTablesOf(name)) || r.held(Administer, nil).all ||
 		slices.ContainsFunc(snap.DefinitionsIn(name), r.SeesTable))
 }

@@ -23,6 +23,7 @@ type Policy struct {
 	masks       collection[Mask]
 	networks    collection[NetworkLimit]
 	secrets     collection[string]
+	studyNotes  studyNotes
 
 	// Indexes. An Edit does not maintain them.
 	usersByID       map[string]*User
@@ -45,6 +46,7 @@ func loadPolicy(snap *catalog.Snapshot, earlier *Policy) *Policy {
 		p.masks.load(records, "mask/", &earlier.masks),
 		p.networks.load(records, "network/", &earlier.networks),
 		p.secrets.load(records, "secret/", &earlier.secrets),
+		p.studyNotes.load(snap),
 	)
 	if err = cmp.Or(err, p.checkKinds(records)); err != nil {
 		p.damage = errs.New(errs.Corrupt, "corrupt-policy", "the access policy cannot be read: %w", err).

@@ -19,6 +19,14 @@ type Principal struct {
 	// replace a view that it reads must not gain those rights.
 	Delegate bool
 
+	// Study, unless empty, is the only way to the patients of protected tables. The other roles keep their other
+	// rights.
+	Study StudyRef
+	// Saved marks the owner of a saved object, which never picks a study by itself; see study_earlier.go.
+	Saved bool
+	// SavedAt is when that object was first saved, in Unix seconds, or 0 if that is not known.
+	SavedAt int64
+
 	unrestricted, open bool
 	study              string // see StudyPrincipal
 }

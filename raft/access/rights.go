@@ -22,6 +22,7 @@ type Rights struct {
 	grants    []HeldGrant // of the user and the active roles
 	active    bool
 
+	study  *Role   // that Principal.Study names
 	lapsed []*Role // whose membership has ended; they still restrict
 	upkeep bool    // see ForUpkeep
 }
@@ -36,6 +37,10 @@ type HeldGrant struct {
 
 // For returns the rights of a principal.
 func (p *Policy) For(principal Principal) *Rights {
+	if principal.Study.IsStudy() {
+		return p.forStudy(principal)
+	}
+
 	r := &Rights{policy: p, principal: principal, at: time.Now()}
 	if principal.unrestricted || principal.open && !p.HasUsers() {
 		r.activate(Administrator)
@@ -44,14 +49,18 @@ func (p *Policy) For(principal Principal) *Rights {
 		r.activate(role.Name)
 	} else if u, ok := p.UserByID(principal.UserID); ok && u.EnabledAt(r.at) && p.damage == nil {
 		r.user = u
-		isOfStudy := func(role string) bool { return p.StudyOf(role) != nil }
-		given := slices.DeleteFunc(slices.Concat(u.RolesAt(r.at), principal.Roles), isOfStudy)
-		r.activate(append(given, p.studyRolesOf(u, r.at)...)...)
+		r.activate(append(r.givenRoles(), r.unchosenStudies()...)...)
 		if len(p.ends) > 0 {
 			r.lapsed = without(p.expand(nil, slices.Concat(u.Roles, principal.Roles), time.Time{}), r.roles...)
 		}
 	}
 	return r
+}
+
+// givenRoles lists the roles that were granted to the user or that its provider reports. Neither can give a study's.
+func (r *Rights) givenRoles() []string {
+	isOfStudy := func(role string) bool { return r.policy.StudyOf(role) != nil }
+	return slices.DeleteFunc(slices.Concat(r.user.RolesAt(r.at), r.principal.Roles), isOfStudy)
 }
 
 // ForName returns the rights of a user, or of somebody who holds just the named role.

@@ -154,7 +154,16 @@ func widenedTables(then, now *Rights, tables []*schema.Table) (ids []uint32) {
 		return []uint32{0}
 	}
 	for _, t := range tables {
-		if now.Holds(Select, t) && !then.Table(t).Covers(now.Table(t)) {
+		widensInStudy := func(ref StudyRef) bool {
+			view := now.InStudy(ref).Table(t)
+			return !then.Table(t).Covers(view) && !then.InStudy(ref).Table(t).Covers(view)
+		}
+		if !now.Holds(Select, t) {
+			continue
+		}
+		view := now.Table(t)
+		widensByChoice := len(view.OtherStudies) > 0 && slices.ContainsFunc(now.Studies(), widensInStudy)
+		if widensByChoice || !then.Table(t).Covers(view) {
 			ids = append(ids, t.ID)
 		}
 	}

@@ -124,6 +124,7 @@ func (s *Store) Rehearse(ctx context.Context, fn func(*Edit) error) (*catalog.Wr
 
 	cmd, err := e.command()
 	e.appendSights(cmd)
+	e.appendEarlierWays(cmd)
 	e.appendRevocations(cmd, s.Passwords)
 	return cmd, err
 }

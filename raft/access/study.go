@@ -2,10 +2,12 @@ package access
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/assaydb/assay/storage/calendar"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/subject"
@@ -24,13 +26,25 @@ type StudyTerms struct {
 	AllSources bool     `json:"all_sources,omitempty"`
 	Sources    []string `json:"sources,omitempty"`
 	Declined   []string `json:"declined,omitempty"` // these sources are hidden in the study's own tables too
-	From       string   `json:"from,omitempty"`     // bounds on the text of _period
-	To         string   `json:"to,omitempty"`
+	From       string   `json:"from,omitempty"`     // the first period
+	To         string   `json:"to,omitempty"`       // the last period, followed by PeriodEnd
+
+	Tests []StudyTests `json:"tests,omitempty"` // needs catalog.CapStudyContext
 
 	// Closed lists the study's tables that may have rows of a source which has declined, and cannot tell which.
 	Closed []uint32 `json:"closed,omitempty"`
 	// Extracts has the number of rows with which each table of an extract was kept, by its ID.
 	Extracts map[uint32]int64 `json:"extracts,omitempty"`
+}
+
+// PeriodEnd follows StudyTerms.To, because release 0.4 compares periods as text and "2025~" is above "2025-12".
+const PeriodEnd = "~"
+
+// StudyTests limits a study to some tests of one table.
+type StudyTests struct {
+	Table  Ref      `json:"table"`
+	Column Ref      `json:"column"`
+	Codes  []string `json:"codes"`
 }
 
 // StudyPrefix stands before the name of a study in those of its role and database.
@@ -40,6 +54,7 @@ const StudyPrefix = "study_"
 const (
 	CohortColumn       = "patient"
 	CopiedSourceColumn = "_source_"
+	CopiedPeriodColumn = "_period_"
 )
 
 // StudyPrincipal returns a principal with the rights of a study's role alone, for the node's work on behalf of a user.
@@ -72,52 +87,11 @@ func (b *viewBuilder) studyBehind(g HeldGrant) *Role {
 	return role
 }
 
-// chooseStudy keeps a study's part from being mixed with any other: a patient would have two pseudonyms, and count
-// twice. What the user reads anyway comes first, then the oldest study, so that an approval changes no query's meaning.
-func (b *viewBuilder) chooseStudy(parts []Part) (kept []Part, others []string) {
-	isOfStudy := func(p Part) bool { return p.Study != "" }
-	if !slices.ContainsFunc(parts, isOfStudy) {
-		return parts, nil
-	}
-	if kept = slices.DeleteFunc(slices.Clone(parts), isOfStudy); len(kept) == 0 {
-		begin := func(p Part) time.Time { return b.policy.StudyOf(p.Study).Study.Begin }
-		kept = []Part{slices.MinFunc(parts, func(p, q Part) int {
-			return cmp.Or(begin(p).Compare(begin(q)), cmp.Compare(p.Study, q.Study))
-		})}
-	}
-	for _, p := range parts {
-		hasItsRows := func(k Part) bool { return k.Study == p.Study || k.Study == "" && k.CoversRows(p) }
-		if isOfStudy(p) && !slices.ContainsFunc(kept, hasItsRows) {
-			others = append(others, p.Study)
-		}
-	}
-	return kept, others
-}
-
-// IsInStudy reports whether the user is a member of a study that is running.
-func (r *Rights) IsInStudy() bool {
-	return slices.ContainsFunc(r.roles, func(role *Role) bool { return role.Study != nil })
-}
-
-// StudyThrough returns the role of the study to which the principal owes the patients' rows in a table, or "".
-func (r *Rights) StudyThrough(t *schema.Table) string {
-	if !r.IsInStudy() || !t.HoldsProtected() {
-		return ""
-	}
-	if role := r.policy.StudyOf(t.Database); role != nil && r.Can(Manage) != nil {
-		return role.Name
-	}
-	if view := r.Table(t); view.Readable {
-		return view.Parts[0].Study
-	}
-	return ""
-}
-
 // applyStudy narrows the part to the study's hospitals, periods and cohort, and gives it the study's pseudonyms.
 func (b *partBuilder) applyStudy() error {
 	role := b.studyBehind(b.selects[0])
 	if role == nil {
-		return b.applyRefusals()
+		return cmp.Or(b.applyNarrowing(), b.applyRefusals())
 	}
 	terms, t := role.Study, b.table.WithSubjectOf(b.current())
 	if !b.current().Protected || t.ColumnByID(t.Subject.Column) < 0 {
@@ -125,7 +99,12 @@ func (b *partBuilder) applyStudy() error {
 	}
 
 	identifier := t.Columns[t.ColumnByID(t.Subject.Column)]
-	rule := RowRule{Policy: terms.policyOn(t, identifier)}
+	conditions, fits := terms.Conditions(t)
+	if !fits {
+		return denied("study %q names tests, but table %q has lost their column", role.Name, t.Name).
+			WithHint("a steward must approve the study again")
+	}
+	rule := RowRule{Policy: terms.policyOn(t, identifier, conditions)}
 	source, _ := columnNamed(t, schema.VirtualSource)
 	if !terms.AllSources {
 		rule.Matches = append(rule.Matches, Match{Column: source, Values: terms.Sources})
@@ -144,15 +123,53 @@ func (b *partBuilder) applyStudy() error {
 	return nil
 }
 
-func (s *StudyTerms) policyOn(t *schema.Table, identifier schema.Column) *RowPolicy {
+// Conditions returns the SQL that keeps a table's rows to the study's periods and tests. It reports false if the table
+// lacks the column of the tests.
+func (s *StudyTerms) Conditions(t *schema.Table) (conditions []string, fits bool) {
+	if periods := s.periodCondition(schema.VirtualPeriod); periods != "" {
+		conditions = append(conditions, periods)
+	}
+	for _, tests := range s.Tests {
+		if tests.Table.ID != t.ID && tests.Table.Name != t.Name {
+			continue
+		}
+		column, ok := resolve(t, tests.Table, tests.Column)
+		if !ok {
+			return nil, false
+		}
+		conditions = append(conditions, TestCondition(column, tests.Codes...))
+	}
+	return conditions, true
+}
+
+// TestCondition returns the SQL that holds if a column has one of some codes.
+func TestCondition(column schema.Column, codes ...string) string {
+	operand := quoteName(column.Name)
+	if !column.Type.IsText() {
+		operand = "CAST(" + operand + " AS CHAR)"
+	}
+	return operand + " IN (" + join(codes, schema.QuoteText) + ")"
+}
+
+// periodCondition returns "" for a study of all periods.
+func (s *StudyTerms) periodCondition(column string) string {
+	if s.From == "" && s.To == "" {
+		return ""
+	}
+	span, ok := calendar.ParseSpan(s.From, strings.TrimSuffix(s.To, PeriodEnd))
+	if !ok {
+		return "FALSE"
+	}
+	var units []string
+	for _, r := range span.Ranges() {
+		units = append(units, fmt.Sprintf("%s BETWEEN '%s' AND '%s' AND %[1]s REGEXP '%[4]s'",
+			quoteName(column), r.First, r.Last, r.First.Unit().Pattern()))
+	}
+	return "(" + strings.Join(units, " OR ") + ")"
+}
+
+func (s *StudyTerms) policyOn(t *schema.Table, identifier schema.Column, terms []string) *RowPolicy {
 	p := &RowPolicy{Name: s.Database, Table: Ref{t.ID, t.Name}, Restrictive: true}
-	var terms []string
-	if s.From != "" {
-		terms = append(terms, "`_period` >= "+quoteText(s.From))
-	}
-	if s.To != "" {
-		terms = append(terms, "`_period` <= "+quoteText(s.To))
-	}
 	if _, list, ok := strings.Cut(s.Cohort.Name, "."); ok {
 		terms = append(terms, quoteName(identifier.Name)+" IN (SELECT "+CohortColumn+" FROM "+quoteName(s.Database)+
 			"."+quoteName(list)+" WHERE "+CohortColumn+" IS NOT NULL)")
@@ -167,6 +184,28 @@ func (b *partBuilder) restrict(rule RowRule) {
 		b.part.AllOf = append(b.part.AllOf, rule)
 		b.because("rows", "only if "+rule.predicate(), "STUDY %s", rule.Policy.Name)
 	}
+}
+
+// applyNarrowing keeps a study's own tables within what is approved today, for those who obey opt-outs.
+func (b *partBuilder) applyNarrowing() error {
+	today := b.current()
+	role := b.policy.StudyOf(today.Database)
+	hasPatients := today.FromProtected && !today.Release
+	if role == nil || !hasPatients || !b.obeysOptOuts() {
+		return nil
+	}
+	switch {
+	case hasEnded(role.Study.End, b.at): // the table may be granted to outsiders
+		return ErrStudyEnded(fmt.Sprintf("table %q", today.Name), role.Study.Ref())
+	case b.policy.IsOutgrown(today):
+		return errs.New(errs.Denied, "study-narrowed",
+			"table %q is closed, because it may hold more than its study has been narrowed to", today.Name).
+			WithHint("drop it and make it again, or have the wider study approved again")
+	case IsKeptByStudy(today) && b.table.Column(CopiedPeriodColumn) >= 0:
+		periods := role.Study.periodCondition(CopiedPeriodColumn)
+		b.restrict(RowRule{Policy: &RowPolicy{Name: role.Name, Restrictive: true, Using: periods}})
+	}
+	return nil
 }
 
 // applyRefusals takes the hospitals that have declined out of a study's own tables, for those who obey opt-outs.
@@ -252,6 +291,7 @@ func (e *Edit) DropStudy(name string) error {
 	if err := e.actor.Can(Administer); err != nil || e.policy.StudyOf(name) == nil {
 		return err
 	}
+	e.SetOutgrown(e.policy.StudyRefOf(name), nil)
 	e.policy.roles.remove(name)
 	e.forget(name)
 	return nil

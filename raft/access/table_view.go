@@ -62,11 +62,12 @@ func (r *Rights) Table(t *schema.Table) TableView { return r.TableAt(t, t, false
 func (r *Rights) SeesInPart(t *schema.Table) bool {
 	user := *r.ForUpkeep()
 	user.principal.Scope = Scope{}
-	if view := user.Table(t); view.Readable || r.principal.ActiveRoles == nil {
+	hasChosen := r.principal.ActiveRoles != nil || r.study != nil
+	if view := user.Table(t); view.Readable || !hasChosen {
 		return view.Readable && !view.Whole()
 	}
 
-	user.principal.ActiveRoles = nil
+	user.principal.ActiveRoles, user.principal.Study = nil, ""
 	return r.policy.For(user.principal).SeesInPart(t)
 }
 
@@ -157,15 +158,21 @@ func (b *viewBuilder) parts() (parts []Part, _ error) {
 		return nil, err
 	}
 
+	required, err := b.requiredStudy()
+	if err != nil {
+		return nil, err
+	}
+
 	var refusals []error
 	for _, c := range b.chains {
 		for _, candidate := range b.partBuilders(c) {
+			if !candidate.isThrough(required) {
+				continue
+			}
 			part, err := candidate.build()
 			switch {
 			case err != nil:
 				refusals = append(refusals, err)
-			case part.Study != "" && slices.Equal(b.principal.ActiveRoles, []string{part.Study}):
-				return []Part{part}, nil // without what was granted to the user by name
 			case !part.isCoveredBy(parts):
 				parts = append(slices.DeleteFunc(parts, part.covers), part)
 			}
@@ -177,6 +184,9 @@ func (b *viewBuilder) parts() (parts []Part, _ error) {
 		if len(parts) == 0 || errors.Is(err, errMisfit) && !slices.ContainsFunc(parts, Part.isWhole) {
 			return nil, err
 		}
+	}
+	if len(parts) == 0 && required.IsStudy() {
+		return nil, b.errOutsideStudy(required)
 	}
 	if len(parts) == 0 {
 		return nil, b.errNoColumn()

@@ -16,6 +16,7 @@ type Read struct {
 	Columns []string `json:"columns,omitempty"`
 	Masked  []string `json:"masked,omitempty"` // those of Columns of which it saw no value in clear
 	Sources []string `json:"sources,omitempty"`
+	Study   string   `json:"study,omitempty"` // the role of the study under whose approval it was read
 
 	// SourceList is the hash of Sources if the log shares them among entries, which must then not modify them.
 	SourceList string `json:"source_list,omitempty"`
@@ -46,6 +47,7 @@ func clipReads(reads []Read) []Read {
 		reads = slices.Clone(reads)
 		for i, r := range reads {
 			reads[i] = Read{Table: r.Table, Columns: clip(r.Columns), Masked: clip(r.Masked), Sources: clip(r.Sources)}
+			reads[i].Study = r.Study
 		}
 	}
 	return reads

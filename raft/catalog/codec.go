@@ -53,6 +53,9 @@ func Encode(c Command) []byte {
 
 // versionOf returns the oldest format version that can represent c.
 func versionOf(c Command) byte {
+	if recordsStudy(c) {
+		return byte(CapStudyContext.Level().CommandVersion())
+	}
 	if t := definitionIn(c); t != nil && slices.ContainsFunc(t.Columns, schema.Column.HasTraits) {
 		return byte(LevelKinds.CommandVersion())
 	}
@@ -168,4 +171,13 @@ func Decode(b []byte) (Command, error) {
 
 func errCorruptCommand(err error) error {
 	return errs.New(errs.Corrupt, "corrupt-command", "catalog command cannot be read: %w", err)
+}
+
+// recordsStudy reports whether a command defines a view or release with a study.
+func recordsStudy(c Command) bool {
+	t := definitionIn(c)
+	if refresh, ok := c.(*RefreshSummary); ok {
+		t = &refresh.Table
+	}
+	return t != nil && t.Study != ""
 }

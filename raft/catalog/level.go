@@ -137,6 +137,8 @@ const (
 	CapAuditSourceLists = Capability(LevelFive)
 	// CapMergedFields allows mappings in which several headings fill one column, or which name a preset.
 	CapMergedFields = Capability(LevelFive)
+	// CapStudyContext allows saved objects that record their study, and studies that name their tests.
+	CapStudyContext = Capability(LevelFive)
 )
 
 // Level returns the lowest level that has the capability.

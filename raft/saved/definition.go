@@ -22,6 +22,13 @@ type Header struct {
 	UpdatedAt time.Time `json:"updated_at"`
 }
 
+// Principal is Owner.Principal for running the definition.
+func (h Header) Principal() access.Principal {
+	p := h.Owner.Principal()
+	p.SavedAt = h.CreatedAt.Unix()
+	return p
+}
+
 func administers(r *access.Rights) bool { return r.Can(access.Administer) == nil }
 
 // UsableBy reports whether a principal may use the definition: its owner, its grantees and administrators may. To all
@@ -71,19 +78,26 @@ func (h Header) CanRewrite(r *access.Rights) error {
 	return nil
 }
 
-// CanDefine checks that a principal may own definitions. They have all of its user's rights and outlive its credential.
+// CanDefine checks that a principal may own definitions. They outlive its credential, and have all of its user's rights
+// within their study.
 func CanDefine(r *access.Rights) error {
 	switch p := r.Principal(); {
 	case !r.Active():
 		return r.Can(access.Select)
-	case !p.Scope.IsZero() || p.ActiveRoles != nil || p.Delegate:
+	case !HasAllRights(r) || p.Delegate:
 		return errs.New(errs.Denied, "access-denied", "what you save has all your rights, which this session lacks").
-			WithHint("use a token without a scope, choose no study, and SET ROLE ALL")
+			WithHint("use a token without a scope, and SET ROLE ALL")
 	}
 	return nil
 }
 
-// CanDescribe is CanDefine for what never runs with its owner's rights, and so can be saved while a study is chosen.
+// HasAllRights reports whether nothing but the choice of a study narrows the user's rights.
+func HasAllRights(r *access.Rights) bool {
+	p := r.Principal()
+	return p.Scope.IsZero() && (p.ActiveRoles == nil || r.ChosenStudy() != "")
+}
+
+// CanDescribe is CanDefine for what never runs with its owner's rights, and so can be saved after any SET ROLE.
 func CanDescribe(r *access.Rights) error {
 	if p := r.Principal(); p.ActiveRoles != nil {
 		p.ActiveRoles = nil

@@ -36,6 +36,14 @@ func CheckName(name string) error {
 // Put creates or replaces a definition; [NextOwner] says whose it is then. Repeating a Put changes nothing.
 func (s Definitions[B]) Put(
 	ctx context.Context, name string, body B, pre Precondition,
+) (_ Definition[B], created bool, _ error) {
+	return s.PutInStudy(ctx, name, body, "", pre)
+}
+
+// PutInStudy is Put for a definition that runs with its owner's rights, in the study that TryAsOwner has returned. An
+// empty study leaves the definition the one that it has.
+func (s Definitions[B]) PutInStudy(
+	ctx context.Context, name string, body B, study access.StudyRef, pre Precondition,
 ) (d Definition[B], created bool, err error) {
 	checkName := CheckName
 	if s.Kind == access.Function {
@@ -45,24 +53,44 @@ func (s Definitions[B]) Put(
 		return d, false, err
 	}
 
+	if study != "" {
+		if err := s.Access.Require(ctx, catalog.CapStudyContext); err != nil {
+			return d, false, err
+		}
+	}
+
 	err = s.write(ctx, name, func(e *access.Edit, stored string) (_ string, err error) {
 		created = stored == ""
 		if d, err = s.openForPut(ctx, e.Actor(), name, stored, pre); err != nil {
 			return "", err
 		}
-		d.Body = body
+		if !created && !sameJSON(d.Body, body) { // the owner of a granted one may only choose its study
+			if err := headerOf(stored).CanRewrite(e.Actor()); err != nil {
+				return "", err
+			}
+		}
+		d.Body, d.Owner.Study = body, cmp.Or(study, d.Owner.Study)
 		return s.encodeNext(&d, stored)
 	})
 	return d, created, err
 }
 
-// TryAsOwner runs the check of a body that the caller is about to Put, with the rights that it will run with.
-func (s Definitions[B]) TryAsOwner(ctx context.Context, name string, check func(context.Context) error) error {
+func sameJSON(a, b any) bool {
+	textA, errA := json.Marshal(a)
+	textB, errB := json.Marshal(b)
+	return errA == nil && errB == nil && string(textA) == string(textB)
+}
+
+// TryAsOwner runs the check of a body that the caller is about to Put, with the rights that it will run with. It
+// returns the study for PutInStudy.
+func (s Definitions[B]) TryAsOwner(
+	ctx context.Context, name string, check func(context.Context) error,
+) (access.StudyRef, error) {
 	h, err := s.NextHeader(ctx, name)
 	if err != nil {
-		return err
+		return "", err
 	}
-	return h.Object().TryAsOwner(ctx, s.Access.Rights(ctx), check)
+	return h.Object().TryAsOwner(ctx, s.Access.Rights(ctx), h.Version > 0, check)
 }
 
 // NextHeader checks that the caller may Put a definition, and returns its header with the owner that it would have.
@@ -93,7 +121,11 @@ func (s Definitions[B]) openForPut(
 	}
 
 	d, damage := s.decode(name, stored)
-	if err := cmp.Or(d.CanRewrite(r), damage, pre.CheckHeader(d.Header, s.describe(name))); err != nil {
+	refusal := d.CanRewrite(r)
+	if d.awaitsChoiceOf(r) {
+		refusal = nil
+	}
+	if err := cmp.Or(refusal, damage, pre.CheckHeader(d.Header, s.describe(name))); err != nil {
 		return d, err
 	}
 	d.Owner, err = NextOwner(ctx, r, &d.Owner)

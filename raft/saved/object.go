@@ -1,14 +1,12 @@
 package saved
 
 import (
-	"context"
 	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/assaydb/assay/raft/access"
-	"github.com/assaydb/assay/raft/audit"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
@@ -162,25 +160,21 @@ func (o Object) errNotManager() error {
 		WithHint("an administrator can hand it over with %s", o.AlterOwner("name"))
 }
 
-// CheckOwner refuses to run an object whose owner is gone. The remedy is no hint, since a run's history keeps none.
+// CheckOwner refuses to run an object whose owner is gone or whose study has ended. The remedy is no hint, since a
+// run's history keeps none.
 func (o Object) CheckOwner(policy *access.Policy) error {
 	if policy.For(o.Owner.Principal()).Active() {
 		return nil
 	}
+	if policy.HasEnded(o.Owner.Study) {
+		return access.ErrStudyEnded(o.String(), o.Owner.Study)
+	}
+
 	fate := "was dropped"
-	if _, exists := policy.UserByID(o.Owner.UserID); exists {
+	if u, exists := policy.UserByID(o.Owner.UserID); exists && policy.For(u.Principal()).Active() {
+		fate = fmt.Sprintf("is no member of its study %q", o.Owner.Study.Name())
+	} else if exists {
 		fate = "is locked or has expired"
 	}
 	return errs.New(errs.Denied, "owner-gone", "the owner of %s %s; %s", o, fate, o.Remedy())
-}
-
-// TryAsOwner runs a check of the object with its owner's rights. The audit log says who has caused it.
-func (o Object) TryAsOwner(ctx context.Context, caller *access.Rights, check func(context.Context) error) error {
-	if err := o.CheckOwner(caller.Policy()); err != nil {
-		return err
-	}
-	if p := caller.Principal(); p.UserID != o.Owner.UserID {
-		ctx = audit.WithProtocol(ctx, "check", "for "+p.Name)
-	}
-	return o.Owner.Explain(caller, check(access.WithPrincipal(ctx, o.Owner.Principal())))
 }

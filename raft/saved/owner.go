@@ -15,11 +15,14 @@ import (
 type Owner struct {
 	Name   string `json:"name,omitempty"`
 	UserID string `json:"user_id,omitempty"`
+
+	// Study is the only one through which the object reads. Storing it needs catalog.CapStudyContext.
+	Study access.StudyRef `json:"study,omitempty"`
 }
 
 // OwnerOf returns the owner of a table or view, which stores only the ID.
 func OwnerOf(policy *access.Policy, t *schema.Table) Owner {
-	o := Owner{UserID: t.Owner}
+	o := Owner{UserID: t.Owner, Study: policy.StudyOfObject(t)}
 	if u, ok := policy.UserByID(t.Owner); ok {
 		o.Name = u.Name
 	}
@@ -30,6 +33,7 @@ func OwnerOf(policy *access.Policy, t *schema.Table) Owner {
 func (o Owner) Principal() access.Principal {
 	p := access.OwnerPrincipal(o.Name, o.UserID)
 	p.Delegate = true
+	p.Saved, p.Study = true, o.Study
 	return p
 }
 
@@ -77,7 +81,11 @@ func NextOwner(ctx context.Context, caller *access.Rights, present *Owner) (Owne
 		return Owner{}, err
 	}
 	if u, ok := caller.Policy().User(name); ok {
-		return Owner{Name: u.Name, UserID: u.ID}, nil
+		next := Owner{Name: u.Name, UserID: u.ID}
+		if present != nil {
+			next.Study = present.Study // handing an object over does not take it out of its study
+		}
+		return next, nil
 	}
 	unknown := errs.New(errs.NotFound, "unknown-user", "there is no user %.130q", name)
 	if role, ok := caller.Policy().Role(name); ok {

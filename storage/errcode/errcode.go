@@ -36,6 +36,8 @@ const (
 	SettingsChanged      = "settings-changed"
 	StaleLoad            = "stale-load"
 	StatementTooLong     = "statement-too-long"
+	StudyAmbiguous       = "study-ambiguous"
+	StudyEnded           = "study-ended"
 	SummaryChanged       = "summary-changed"
 	SyntaxError          = "syntax-error"
 	TableChanged         = "table-changed"

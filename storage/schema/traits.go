@@ -23,6 +23,10 @@ type Traits struct {
 	Protection
 
 	Key Key `json:"key,omitzero"`
+
+	// Study is the access.StudyRef of a view or release with its owner's rights. It needs format level 5, and is empty
+	// in a study's database.
+	Study string `json:"study,omitempty"`
 }
 
 // DefaultDatabase is the name of the database whose tables have no Traits.Database.

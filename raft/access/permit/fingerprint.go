@@ -16,6 +16,8 @@ type Basis struct {
 	Past   bool     `json:"read_past,omitempty"`   // it has read an earlier version
 	System bool     `json:"read_system,omitempty"` // it describes the catalog, which any right can affect
 	Digest string   `json:"rights,omitempty"`      // set by [Caller.Seal]
+
+	Study access.StudyRef `json:"read_study,omitempty"` // in which the statement ran
 }
 
 // Seal returns the basis with the digest of the caller's rights, which is empty for a caller who is not a user.
@@ -25,6 +27,7 @@ func (c Caller) Seal(b Basis) Basis {
 		return b
 	}
 	p.Scope, p.ActiveRoles = access.Scope{}, nil // a wider credential of the same user may fetch the result
+	p.Study = b.Study
 	user := New(c.Policy().For(p), c.snap)
 
 	var tables []*schema.Table
@@ -102,9 +105,11 @@ func (c Caller) withViewOwners(tables []*schema.Table) []*access.Rights {
 	readers, known := []*access.Rights{c.Rights}, map[string]bool{"": true, c.Principal().UserID: true}
 	for i := 0; i < len(readers); i++ {
 		for _, v := range tables {
-			if v.Definer && !known[v.Owner] && readers[i].SeesTable(v) {
-				known[v.Owner] = true
-				readers = append(readers, c.Policy().For(access.OwnerPrincipal("", v.Owner)))
+			owner := access.OwnerPrincipal("", v.Owner)
+			owner.Saved, owner.Study = true, c.Policy().StudyOfObject(v)
+			if key := v.Owner + string(owner.Study); v.Definer && !known[key] && readers[i].SeesTable(v) {
+				known[key] = true
+				readers = append(readers, c.Policy().For(owner))
 			}
 		}
 	}

@@ -102,6 +102,10 @@ func readStudies(ctx context.Context, c *cluster, into set) error {
 	}
 	into.add(&rules).implied = !rules.RequireConsent
 
+	for _, o := range into { // it could not be applied before an approval
+		o.implied = o.implied || c.readsThroughStudy(o)
+	}
+
 	isGone := func(name string) bool { return into["user "+strings.ToLower(name)] == nil }
 	all, err := list[study.View](ctx, c, "/v1/studies")
 	for _, v := range all {
@@ -120,6 +124,17 @@ func readStudies(ctx context.Context, c *cluster, into set) error {
 		into.add(d).implied = len(d.Members) == 0
 	}
 	return err
+}
+
+// readsThroughStudy reports whether an object has recorded a study, or is a grant on one that has.
+func (c *cluster) readsThroughStudy(o *object) bool {
+	keys := []string{o.kind() + "/" + o.label()}
+	if g, ok := o.definition.(*grant); ok {
+		keys = []string{
+			"endpoint/" + g.Endpoint, "view/" + g.Table, "materialized_view/" + g.Table, "release/" + g.Table,
+		}
+	}
+	return slices.ContainsFunc(keys, func(key string) bool { return c.owners[key].Study != "" })
 }
 
 // belongsTo reports whether an object is a study's role or database, a grant to or on them, or in that database.
@@ -143,6 +158,9 @@ func (d *application) put(ctx context.Context, c *cluster, _ definition) error {
 	path := forOwner(route("studies", d.Name), d.Applicant)
 	if err := c.call(ctx, http.MethodPut, path, d.Spec, &stored); err != nil {
 		return err
+	}
+	if d.Applicant != "" && !strings.EqualFold(stored.Applicant, d.Applicant) {
+		c.warnf("study %s stays with its applicant %s; assay study hand-over changes that", d.Name, stored.Applicant)
 	}
 	for _, source := range d.Declined {
 		declines := func(a study.AnswerView) bool { return a.Source == source && a.Answer == "declines" }

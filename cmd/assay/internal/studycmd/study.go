@@ -12,6 +12,7 @@ import (
 	"github.com/assaydb/assay/cmd/assay/internal/cli"
 	"github.com/assaydb/assay/http/client"
 	"github.com/assaydb/assay/node/study"
+	"github.com/assaydb/assay/storage/plural"
 )
 
 // Study returns "assay study".
@@ -33,6 +34,7 @@ func Study(term cli.Terminal, remote *cli.Remote) *cobra.Command {
 			func(r run) error { return r.answer(study.Reply{Answer: "declines"}) }),
 		c.leaf("require-consent on|off", "Say whether studies need the hospitals' consent first", run.requireConsent),
 		c.extractCommands(),
+		c.leaf("hand-over NAME USER", "Make another member the applicant", run.handOver),
 		c.leaf("end NAME", "End a study now",
 			func(r run) error { return r.change(http.MethodPost, r.path("studies", "end"), nil) }),
 		c.confirmed("remove NAME", "Delete a study that is not running, with its tables and extracts",
@@ -63,6 +65,9 @@ func (r run) listStudies() error {
 		if in := v.InForce; in != nil {
 			rows = append(rows, []any{v.Name, "earlier", study.Approved, v.Applicant, in.End, plain(in.Purpose)})
 		}
+		if len(v.Lost) > 0 {
+			fmt.Fprintf(r.Err, "study %s needs a new approval to read %s\n", v.Name, plain(v.Lost...))
+		}
 		rows = append(rows, []any{v.Name, v.Version, v.State, v.Applicant, v.End, plain(v.Purpose)})
 	}
 	if r.format == "json" {
@@ -83,7 +88,19 @@ func (r run) change(method, path string, body any) error {
 	if v.InForce != nil {
 		state += "; what was approved before stays in force"
 	}
+	if len(v.Closed) > 0 {
+		fmt.Fprintf(r.Err, "closed, because the study was narrowed after they were made: %s\n", plain(v.Closed...))
+	}
 	return r.sayf("version %d of study %s %s", v.Version, v.Name, state)
+}
+
+func (r run) handOver() error {
+	var v study.View
+	body := map[string]string{"applicant": r.args[1]}
+	if err := r.call(http.MethodPut, r.path("studies", "applicant"), body, &v); err != nil {
+		return err
+	}
+	return r.sayf("%s is now the applicant of study %s", plain(v.Applicant), v.Name)
 }
 
 func (r run) putStudy() error {
@@ -115,6 +132,15 @@ func (r run) review() error {
 	var rows [][]any
 	for _, t := range review.Tables {
 		fmt.Fprintf(r.Err, "%s: %s, hospital and period\n", t.Table, t.Columns)
+		fmt.Fprintf(r.Err, "in all %s of %s\n", plural.Count(t.Total.Rows, "row"),
+			plural.Count(t.Total.Patients, "patient"))
+		for _, test := range t.Tests {
+			fmt.Fprintf(r.Err, "test %s: %s\n", plain(test.Test), plural.Count(test.Rows, "row"))
+		}
+		if len(t.Key) > 0 {
+			fmt.Fprintf(r.Err, "the key (%s) lets two studies match their rows; strike it unless it is needed\n",
+				plain(t.Key...))
+		}
 		if t.AtMost {
 			fmt.Fprintf(r.Err, "of these rows, only those with %s\n", t.Rules)
 		}
@@ -161,5 +187,12 @@ func (r run) requireConsent() error {
 	if r.args[0] != "on" && r.args[0] != "off" {
 		return cli.Usagef("say on or off")
 	}
-	return r.call(http.MethodPut, "/v1/study-rules", study.Rules{RequireConsent: r.args[0] == "on"}, nil)
+	rules := study.Rules{RequireConsent: r.args[0] == "on"}
+	if err := r.call(http.MethodPut, "/v1/study-rules", rules, nil); err != nil {
+		return err
+	}
+	if rules.RequireConsent {
+		return r.sayf("all studies, also the running ones, now get only the rows of hospitals that consent")
+	}
+	return r.sayf("new studies need no consent; those that were approved so far still do")
 }

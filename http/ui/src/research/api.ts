@@ -56,7 +56,7 @@ export interface Spec {
   hospitals?: string[];
   from?: string;
   to?: string;
-  tables: { table: string; columns: string[] }[];
+  tables: { table: string; columns: string[]; tests?: string[] }[];
   members: string[] | null;
   end: string;
 }
@@ -76,6 +76,8 @@ export interface Study extends Spec {
   in_force?: Spec;
   decision?: Decision;
   count?: Count;
+  lost?: string[];
+  closed?: string[];
   needs_consent?: boolean;
   answers?: { source: string; answer: "consents" | "declines" | "none"; own?: boolean; decision?: Decision }[];
   may?: ("edit" | "decide" | "end" | "remove" | "work")[];

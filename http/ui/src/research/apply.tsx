@@ -33,12 +33,14 @@ export function ApplyScreen() {
 }
 
 const boxOf = (table: string, column: string) => JSON.stringify([table, column]);
+const testsOf = (table: string) => JSON.stringify([table]);
 
 /** A new application starts with the columns that make up a result, and no others. */
 function initialValues(old: Study | null, [{ table, measure }]: Entry[]): Values {
   const tables = old?.tables ?? [{ table, columns: Object.values(measure ?? {}) }];
   return {
     ...Object.fromEntries(tables.flatMap((t) => t.columns.map((column) => [boxOf(t.table, column), "on"]))),
+    ...Object.fromEntries(old?.tables.map((t) => [testsOf(t.table), t.tests?.join("\n") ?? ""]) ?? []),
     purpose: old?.purpose ?? "",
     hospitals: old?.hospitals?.join(", ") ?? "",
     from: old?.from ?? "",
@@ -62,6 +64,7 @@ function Application({ old, entries, reload }: { old: Study | null; entries: Ent
     const tables = entries.map(({ table, columns }) => ({
       table,
       columns: columns.map((column) => column.name).filter((column) => values[boxOf(table, column)]),
+      tests: values[testsOf(table)]?.split("\n").filter((code) => code.trim()),
     }));
     const { purpose, from, to, end } = values;
     const body = {
@@ -103,7 +106,7 @@ function Application({ old, entries, reload }: { old: Study | null; entries: Ent
             ))}
           </ol>
         )}
-        {entries.map(({ table, columns, subject }) => (
+        {entries.map(({ table, columns, subject, measure }) => (
           <div class="stack" role="group" aria-label={dictionaryText.columnsOf(table)}>
             <h2>{dictionaryText.columnsOf(table)}</h2>
             <div class="row">
@@ -113,6 +116,7 @@ function Application({ old, entries, reload }: { old: Study | null; entries: Ent
                   <Checkbox name={boxOf(table, name)} label={name} on={!!start[boxOf(table, name)]} />
                 ))}
             </div>
+            {measure && <TextArea {...field(testsOf(table), text.testsField)} />}
           </div>
         ))}
         <small class="muted">{text.always}</small>

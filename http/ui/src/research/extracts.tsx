@@ -13,6 +13,7 @@ interface Extract {
   by: string;
   parts: { table: string }[];
   changed?: string;
+  closed?: boolean;
 }
 
 export function Extracts({ name: study, database = "", may }: Study) {
@@ -35,11 +36,13 @@ export function Extracts({ name: study, database = "", may }: Study) {
           [text.kept, ({ kept_at, by }) => `${formatTime(kept_at)}, ${by}`],
           [text.state, ({ changed }) => (changed ? <Notice tone="warn">{changed}</Notice> : text.unchanged)],
         ]}
-        actions={({ name }) => (
+        actions={({ name, closed }) => (
           <>
-            <a class="button" href={path(name)} download>
-              {text.download}
-            </a>
+            {!closed && (
+              <a class="button" href={path(name)} download>
+                {text.download}
+              </a>
+            )}
             {may?.includes("edit") && (
               <Confirm verb={cohortText.delete} run={() => call("DELETE", path(name)).then(extracts.reload)}>
                 {text.deleteNote}

@@ -5,9 +5,9 @@ import { formatCount } from "../lib/format";
 import { useLoad } from "../state/load";
 import { studyText as text } from "../text/research";
 import { Action, Confirm, Input } from "../widgets/form";
-import { Card } from "../widgets/layout";
+import { Card, Facts } from "../widgets/layout";
 import { List } from "../widgets/list";
-import { Await, Verbatim } from "../widgets/notice";
+import { Await, Notice, Verbatim } from "../widgets/notice";
 import type { CohortCount, Study } from "./api";
 
 interface Exposure {
@@ -16,6 +16,9 @@ interface Exposure {
     table: string;
     columns: string;
     at_most?: boolean;
+    total: { patients: number; rows: number };
+    tests?: { test: string; rows: number }[];
+    key?: string[];
     hospitals: { source: string; patients: number; rows: number; awaits_consent?: boolean }[];
   }[];
   kept?: { table: string; columns: string }[];
@@ -56,11 +59,19 @@ export function Review({ study, changed }: { study: Study; changed(): void }) {
       <Verbatim warnings={review.data?.cohort?.warnings} />
       <Await value={review}>
         {({ tables }) =>
-          tables.map(({ table, columns, hospitals, at_most }) => (
+          tables.map(({ table, columns, hospitals, at_most, total, tests, key }) => (
             <>
               <p>
                 {text.shows(table, columns)} {at_most && text.atMost}
               </p>
+              {key && <Notice tone="warn">{text.grantsKey(key.join(", "))}</Notice>}
+              <Facts
+                items={[
+                  [text.allPatients, formatCount(total.patients)],
+                  [text.allRows, formatCount(total.rows)],
+                ]}
+              />
+              {tests && <Facts items={tests.map(({ test, rows }) => [text.rowsOfTest(test), formatCount(rows)])} />}
               <List
                 label={table}
                 items={hospitals}

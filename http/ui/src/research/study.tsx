@@ -6,10 +6,10 @@ import { formatPeriod, formatTime } from "../lib/format";
 import { useLoad } from "../state/load";
 import { linkTo, navigate, route } from "../state/route";
 import { cohortText, dictionaryText, studyText as text } from "../text/research";
-import { Action, Confirm, Input } from "../widgets/form";
+import { Action, Confirm, Input, Select } from "../widgets/form";
 import { Card, Facts, Page } from "../widgets/layout";
 import { List } from "../widgets/list";
-import { Await, Badge } from "../widgets/notice";
+import { Await, Badge, Notice } from "../widgets/notice";
 import { type Spec, type Study, usePatientTables } from "./api";
 import { Extracts } from "./extracts";
 import { Review } from "./review";
@@ -39,14 +39,21 @@ export function StudyScreen() {
   );
 }
 
-function Steps({ study: { name, may = [] }, changed }: Props) {
+function Steps({ study: { name, may = [], applicant, members, in_force }, changed }: Props) {
   const path = v1`/studies/${name}`;
+  const others = (in_force?.members ?? members ?? []).filter((member) => member !== applicant);
   return (
     <>
       {may.includes("edit") && (
         <a class="button" href={linkTo("apply", { name })}>
           {text.change}
         </a>
+      )}
+      {may.includes("edit") && others.length > 0 && (
+        <Confirm verb={text.handOver} run={(body) => call("PUT", `${path}/applicant`, { body }).then(changed)}>
+          <p>{text.handOverNote}</p>
+          <Select name="applicant" label={text.applicant} choices={others} />
+        </Confirm>
       )}
       {may.includes("end") && (
         <Confirm verb={text.endNow} run={() => call("POST", `${path}/end`).then(changed)}>
@@ -76,6 +83,8 @@ function Details(props: Props) {
         {decision?.reason}
         {count && <strong>{cohortText.about(count.patients)}</strong>}
       </div>
+      {study.lost && <Notice tone="warn">{text.lost(study.lost.join(", "))}</Notice>}
+      {study.closed && <Notice tone="warn">{text.closed(study.closed.join(", "))}</Notice>}
       <Definition title={text.definition} spec={study} />
       {study.in_force && <Definition title={text.inForce} spec={study.in_force} />}
       {may.includes("decide") && state !== "ended" && <Review {...props} />}
@@ -95,6 +104,7 @@ function Definition({ title, spec }: { title: string; spec: Spec }) {
       <p>{purpose}</p>
       <Facts items={[[text.patients, criteria ?? cohortText.allPatients]]} />
       <Facts items={tables.map(({ table, columns }) => [dictionaryText.columnsOf(table), columns.join(", ")])} />
+      {tables.map(({ table, tests }) => tests && <Facts items={[[text.testsOf(table), tests.join(", ")]]} />)}
       <small class="muted">{text.always}</small>
       <Facts
         items={[

@@ -47,6 +47,7 @@ async function setUp() {
     sam: "DEFAULT ROLE steward",
     clerk: "DEFAULT ROLE hospital ATTRIBUTE source = 'H1'",
     dana: "",
+    mo: "",
   })) {
     await sql(`CREATE USER ${user} IDENTIFIED BY '${PASSWORD}' ${rest}`);
     credentials = { Authorization: `Basic ${btoa(`root:${PASSWORD}`)}` };
@@ -96,9 +97,11 @@ story("a study goes from a question to its end", null, async (p) => {
     "First month, such as 2025-01",
     "Last month",
     "Members, by user name",
+    "Codes of tests, one on each line (empty for all)",
   ];
   for (const value of [MARKUP, ""]) for (const label of [...texts, "Short name"]) await p.fill({ [label]: value });
   await p.fill({ "Short name": "Kidney", Purpose: `Diabetes ${MARKUP}`, "Access ends on": "2040-01-01" });
+  await p.fill({ [texts[3]]: "mo", [texts[4]]: "A1C\nCREA\n" });
   await p.page.reload(); // the draft survives
   await p.see("Have HbA1c (A1C) at least 6.5 %");
   await p.inspect("application");
@@ -119,6 +122,7 @@ story("a study goes from a question to its end", null, async (p) => {
   await p.click("Return a count");
   await p.see("About 45 patients");
   await p.see("labs: patient (hash), taken, test, name, value, unit, low, high, with");
+  await p.see("Rows of CREA");
   await p.inspect("study-review");
   await p.click("Approve");
   await p.confirm();
@@ -143,6 +147,20 @@ story("a study goes from a question to its end", null, async (p) => {
   await p.inspect("study-extracts");
   match((await p.download("Download")).toString("latin1"), /CHANGED\.txt/);
 
+  await p.click("Change");
+  await p.fill({ [texts[4]]: "A1C" });
+  await p.click("Save");
+  await p.see("These tables are closed");
+  await p.inspect("study-narrowed");
+  await p.click("Hand over");
+  await p.confirm();
+  await p.control("End now").waitFor({ state: "detached" });
+
+  await become(p, "mo");
+  const moInStudy = p.page.waitForResponse((r) => r.ok() && r.request().headers()["assay-study"] === "kidney");
+  await p.page.getByLabel("Work in").selectOption("kidney");
+  await moInStudy;
+  await p.open("study?name=kidney");
   await p.click("End now");
   await p.confirm();
   await p.see(/^Ended$/);

@@ -137,13 +137,25 @@ interface Acting {
   reload(): void;
 }
 
-/** Takes a step. If it is refused because keys would name another patient, a steward is asked whether they may. */
+/** Takes a step. If it would give results to another patient, or take them from an opt-out, a steward is asked. */
 async function act(path: string, reload: () => void, params?: Params) {
   try {
     await call("POST", path, { params });
     reload();
   } catch (error) {
     const problem = problemOf(error);
+    if (problem.code === "opt-out-unclear" && can("approve")) {
+      const question = (
+        <>
+          <Notice tone="warn">{sentence(problem.detail)}</Notice>
+          <p>{resultText.mixUpEffect}</p>
+        </>
+      );
+      openForm(resultText.mixUpTitle, resultText.acceptMixUp, question, () =>
+        act(path, reload, { ...params, mix_up: 1 }),
+      );
+      return;
+    }
     if (problem.code !== "reused-keys") throw error;
     if (!can("approve")) throw new ApiError({ ...problem, hint: resultText.reusedNeedsSteward });
     const question = (
@@ -153,7 +165,7 @@ async function act(path: string, reload: () => void, params?: Params) {
       </>
     );
     openForm(resultText.reusedTitle, resultText.acceptReused, question, () =>
-      call("POST", path, { params: { ...params, approve_reused: 1 } }).then(reload),
+      act(path, reload, { ...params, approve_reused: 1 }),
     );
   }
 }

@@ -6,7 +6,7 @@ import { call, v1 } from "../api/http";
 import { linkTo, navigate } from "../state/route";
 import { erasureText as text } from "../text/erasures";
 import { DropZone } from "../widgets/drop";
-import { Confirm, Form } from "../widgets/form";
+import { Checkbox, Confirm, Form, type Values } from "../widgets/form";
 import { HospitalInput } from "../widgets/hospital";
 import { Card } from "../widgets/layout";
 import { List } from "../widgets/list";
@@ -14,8 +14,8 @@ import { Failure, Notice } from "../widgets/notice";
 import { decodeList, parseList, type Person } from "./list";
 import { losesHistory, Places, type Report, Tables } from "./report";
 
-function erase(people: Person[], dryRun: boolean) {
-  const subjects = people.map(({ identifier, source }) => ({ identifier, source }));
+function erase(people: Person[], dryRun: boolean, twins = false) {
+  const subjects = people.map(({ identifier, source }) => ({ identifier, source, twins: twins || undefined }));
   return call<Report>("POST", v1`/erasures`, { body: { subjects, dry_run: dryRun } });
 }
 
@@ -80,7 +80,9 @@ function Plan({ people, report }: { people: Person[]; report: Report }) {
 
   const unmatched = new Set(report.unmatched?.map((position) => people[position - 1]));
   const shortened = report.tables.filter((table) => losesHistory(report, table)).map(({ table }) => table);
-  const run = async () => navigate(linkTo("erasures", { id: (await erase(people, false)).id }));
+  const hasTwins = report.places.some(({ place }) => place === "twin sources");
+  const run = async ({ twins }: Values) =>
+    navigate(linkTo("erasures", { id: (await erase(people, false, !!twins)).id }));
 
   return (
     <div ref={start}>
@@ -109,6 +111,7 @@ function Plan({ people, report }: { people: Person[]; report: Report }) {
           <Confirm primary verb={text.erase(report.subjects)} run={run}>
             <p>{text.effect(report.tables.reduce((sum, { rows }) => sum + rows, 0))}</p>
             {shortened.length > 0 && <p>{text.historyEffect(shortened)}</p>}
+            {hasTwins && <Checkbox name="twins" label={text.alsoTwins} />}
           </Confirm>
         </div>
       </Card>

@@ -23,6 +23,7 @@ export const erasureText = {
   badLine: (line: number) => `Line ${line} has no identifier, too many cells or a stray quote.`,
 
   plan: "What would be erased",
+  alsoTwins: "The twin sources are the same hospitals, so also erase these patients' rows there",
   nothingChanged: "Nothing has been changed yet.",
   readAs: "The list, as it was read",
   unmatched: (n: number) =>

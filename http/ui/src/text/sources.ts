@@ -48,6 +48,10 @@ export const resultText = {
   endDeletionsEffect:
     "These results count again wherever a live or later file has them, unless they were deleted in other files too.",
   setKey: "Give the table a key",
+  mixUpTitle: "Were these another patient's results?",
+  mixUpEffect:
+    "If it is the same person, cancel and add the new number to the list first. Otherwise readers will see these results.",
+  acceptMixUp: "They were another patient's",
   reusedTitle: "Keys name more than one patient",
   reusedEffect:
     "Accept only if the later rows correct the patient: the earlier patients' results under these keys then no " +

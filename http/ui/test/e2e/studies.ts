@@ -205,6 +205,20 @@ story("a cohort is counted, asked about and opened", null, async (p) => {
   await p.see(/^0 patients remain/);
 });
 
+story("a steward is asked before a result leaves an opt-out", null, async (p) => {
+  await sql("CREATE TABLE keyed (id TEXT, patient TEXT, PRIMARY KEY (id)) SUBJECT (patient) PER SOURCE PROTECTED");
+  await send("PUT", "/tables/keyed/load?source=H2&period=2025-01", "id,patient\nR1,P4\nR2,P4\n");
+  const held = JSON.parse(await send("PUT", "/tables/keyed/load?source=H2&period=2025-02", "id,patient\nR1,P5\n"));
+  await become(p, "sam");
+  await p.open(`receipt?id=${held.delivery_id}`);
+  await p.click("Approve");
+  await p.page.getByRole("dialog").getByRole("button", { name: "Approve" }).click();
+  await p.see("would no longer be hidden");
+  await p.inspect("mix-up");
+  await p.confirm();
+  match(await sql("SELECT patient FROM keyed WHERE id = 'R1'"), /P5/);
+});
+
 story("a hospital sees its figures beside those of all", null, async (p) => {
   await become(p, "sam");
   await p.go("Comparison");

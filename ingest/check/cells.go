@@ -2,7 +2,9 @@ package check
 
 import (
 	"bytes"
+	"cmp"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -19,7 +21,8 @@ type cellChecks struct {
 	file        *dialect.File
 	test, value int // fields, or -1
 	statuses    []*statusField
-	emptied     rowSet // by line
+	parts       []*statusField // that may change what the value or the time means, and are not joined to it
+	emptied     rowSet         // by line
 }
 
 // statusField counts the values of a field that is named like the status of a result.
@@ -44,6 +47,9 @@ func (r *Roles) newCellChecks(file *dialect.File, fields []int) cellChecks {
 		if s.withdrawsIn(r.table) || meaning.Names(name, meaning.Status) {
 			c.statuses = append(c.statuses, s)
 		}
+		if meridiemName.MatchString(name) || meaning.Names(name, meaning.Sign) && field != c.value {
+			c.parts = append(c.parts, s)
+		}
 	}
 	if len(file.Dialect.Null) == 0 || file.Wide != nil {
 		c.test = -1
@@ -56,9 +62,10 @@ func (s *statusField) withdrawsIn(t *schema.Table) bool {
 }
 
 func (c *cellChecks) add(ch *csvscan.Chunk) {
-	if c.file == nil || c.test < 0 && len(c.statuses) == 0 {
+	if c.file == nil || c.test < 0 && len(c.statuses)+len(c.parts) == 0 {
 		return
 	}
+	followed := slices.Concat(c.statuses, c.parts)
 	for i := range ch.Records {
 		row, line := ch.Row(&ch.Records[i]), ch.Records[i].Line+c.file.BaseLine
 		if len(row) < c.file.Width || ch.Records[i].Fault != csvscan.NoFault {
@@ -68,7 +75,7 @@ func (c *cellChecks) add(ch *csvscan.Chunk) {
 		if c.test >= 0 && hasResult && slices.Contains(c.file.Dialect.Null, string(ch.Bytes(row[c.test]))) {
 			c.emptied.add(line)
 		}
-		for _, s := range c.statuses {
+		for _, s := range followed {
 			s.add(bytes.TrimSpace(ch.Bytes(row[s.field])), line, hasResult)
 		}
 	}
@@ -96,7 +103,11 @@ func (f *File) warnOfCells(r *receipt.Receipt) {
 			describeRows(c.emptied.count, c.emptied.first))
 	}
 
+	for _, s := range c.parts {
+		f.warnOfPart(r, s)
+	}
 	for _, s := range c.statuses {
+		f.warnOfDone(r, s)
 		name := c.file.Names[s.field]
 		cancelling := meaning.Cancelling(name, slices.Sorted(maps.Keys(s.values)))
 		for _, value := range cancelling[:min(len(cancelling), maxSubjects)] {
@@ -114,6 +125,41 @@ func (f *File) warnOfCells(r *receipt.Receipt) {
 			}
 			r.Warn("the status %q in column %q seems to cancel %s, but withdraws nothing; for that, the table needs %s",
 				value, name, describeRows(count.count, count.first), needs)
+		}
+	}
+}
+
+// warnOfDone questions a letter that withdraws most of a file. In HL7, D means deleted; elsewhere it means done.
+func (f *File) warnOfDone(r *receipt.Receipt, s *statusField) {
+	if !s.withdrawsIn(f.Table) {
+		return
+	}
+	for _, letter := range f.Table.Key.WithdrawnValues() {
+		count := cmp.Or(s.values[letter], s.values[strings.ToLower(letter)], &statusCount{})
+		isUsual := count.count >= manyCodes && 2*count.count > f.Roles.rows
+		if len(letter) == 1 && isUsual && count.hasResult {
+			r.Warn("the status %q in column %q withdraws most of this file, %s; if this source means something else "+
+				"by it, take it out of WITHDRAWN WHEN", letter, s.column.Name, describeRows(count.count, count.first))
+		}
+	}
+}
+
+var meridiemName = regexp.MustCompile(`(?i)am[ _./-]?pm$|meridiem`)
+
+// warnOfPart speaks up if a field has a minus, a limit's sign or PM, which its value or time is stored without.
+func (f *File) warnOfPart(r *receipt.Receipt, s *statusField) {
+	name, changing := f.Roles.cells.file.Names[s.field], []string{"PM", "pm"}
+	if s.values["+"] != nil { // a dash alone may stand for an empty cell
+		changing = append(changing, "-")
+	}
+	if s.column != nil && meaning.MayNameStaff(name) {
+		changing = append(changing, "<", ">")
+	}
+	for _, value := range changing {
+		if count := s.values[value]; count != nil && f.IsNews("part "+name, count.count) {
+			r.Warn("column %q has %q in %s, but the value or time to which it belongs is stored without it; export "+
+				"both in one column", name, value, describeRows(count.count, count.first))
+			return
 		}
 	}
 }

@@ -217,6 +217,9 @@ func (f *File) warnOfIdentifiers(r *receipt.Receipt, ids *identifiers) {
 	if ids.isPatient {
 		noun = "patient"
 	}
+	if ids.isPatient && f.Roles.rows >= manyCodes && f.Totals.Nulls[ids.ordinal] == f.Roles.rows {
+		r.Warn("column %q is empty in every row, so no opt-out or erasure can reach these rows", ids.column)
+	}
 	if f.IsNews("placeholder in "+ids.column, ids.placeholders.count) {
 		r.Warn("column %q has a placeholder such as NULL or NA in %s, and each such word counts as one %s",
 			ids.column, f.Roles.describe(ids.placeholders), noun)

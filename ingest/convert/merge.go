@@ -37,6 +37,12 @@ func AppendMerged(dst, first, second []byte) (_ []byte, ok bool) {
 	return time.UnixMicro(clock.wall-clock.offset).In(zone).AppendFormat(dst, layout), true
 }
 
+// MayBeDay reports whether AppendMerged would add a time of day to a cell.
+func MayBeDay(cell []byte) bool {
+	_, mayBeDay := cutMidnight(cell)
+	return mayBeDay
+}
+
 // cutMidnight returns a date without the 00:00:00 that databases add. Whether it is a valid one is left to its column.
 func cutMidnight(cell []byte) (day []byte, mayBeDay bool) {
 	if colon := bytes.IndexByte(cell, ':'); colon >= 0 {

@@ -75,6 +75,8 @@ func (f *File) isMergedAway(field int) bool {
 func (f *File) MergeFields(ch *csvscan.Chunk) {
 	for _, group := range f.merges {
 		ch.Contiguous = false
+		f.padClocks(ch, group[0], group[1])
+		f.padClocks(ch, group[1], group[0])
 		for i := range ch.Records {
 			rec := &ch.Records[i]
 			isWellFormed := int(rec.Fields) == f.Width || f.TrailingDelimiter && int(rec.Fields) == f.Width+1
@@ -82,6 +84,34 @@ func (f *File) MergeFields(ch *csvscan.Chunk) {
 				ch.SetFault(i, fmt.Sprintf("the cells that fill column %q differ, and are neither a date with its "+
 					"time nor a number with its sign", f.Names[group[0]]))
 			}
+		}
+	}
+}
+
+// padClocks restores the leading zeros of times of day that were exported as numbers, if a field has those. Only the
+// other rows tell that 1530 is 00:15:30 beside 81100, and that 5 is 00:05 beside 811.
+func (f *File) padClocks(ch *csvscan.Chunk, clock, date int) {
+	var rows [][]csvscan.Field
+	var byPairs [4]int // the cells by their pairs of digits
+	for i := range ch.Records {
+		row := ch.Row(&ch.Records[i])
+		if len(row) < f.Width {
+			continue
+		}
+		cell := ch.Bytes(row[clock])
+		isNumber := len(cell) > 0 && len(cell) <= len("235959") && len(bytes.TrimLeft(cell, "0123456789")) == 0
+		if isNumber && convert.MayBeDay(ch.Bytes(row[date])) {
+			rows = append(rows, row)
+			byPairs[(len(cell)+1)/2]++
+		}
+	}
+
+	width := 2 * slices.Index(byPairs[:], slices.Max(byPairs[:]))
+	for _, row := range rows {
+		if cell := ch.Bytes(row[clock]); len(cell) < width-1 {
+			start := len(ch.Data)
+			ch.Data = fmt.Appendf(ch.Data, "%0*s", width, cell)
+			row[clock] = csvscan.NewField(start, len(ch.Data), row[clock].Quoted())
 		}
 	}
 }

@@ -1,6 +1,7 @@
 package meaning
 
 import (
+	"fmt"
 	"regexp"
 	"slices"
 )
@@ -53,8 +54,24 @@ func (a *Assignment) defaultTime() {
 
 func (a *Assignment) findClock() {
 	if date := a.holders[Time]; date != nil {
-		a.holders[Clock] = a.clockOf(date)
+		if clock := a.clockOf(date); clock != nil && clock.joins(date) {
+			a.holders[Clock] = clock
+		}
 	}
+}
+
+// joins reports whether each time of day has a date and can be added to it. Otherwise a table that joins the two would
+// reject rows of its own sample.
+func (c *column) joins(date *column) bool {
+	for row, cell := range c.Cells {
+		isClock := clockCell.MatchString(cell) || compactClockCell.MatchString(cell) ||
+			compactClockCell.MatchString(fmt.Sprintf("%06s", cell))
+		isEmpty := cell == "" || cell == "NULL" || cell == "NA"
+		if !isEmpty && (!isClock || date.Cells[row] == "") {
+			return false
+		}
+	}
+	return true
 }
 
 // clockOf returns the free column with the times of day that a column of dates lacks, or nil. Both headings must speak

@@ -1,6 +1,7 @@
 package meaning
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 
@@ -197,6 +198,12 @@ func (m *mapper) ask(field *column) {
 		}
 	}
 
+	for _, role := range []Role{Patient, Unit} {
+		if to := m.table.holders[role]; field.outranks(m.fieldOf(to), role) {
+			line.Choices = append(line.Choices, to.Heading)
+		}
+	}
+
 	// A part that is left out changes what the rest means.
 	time, value := m.table.holders[Time], m.table.holders[Value]
 	namesTime := field.words.hasAny(aTime) && !field.words.hasAny(aBirth)
@@ -225,6 +232,13 @@ func (m *mapper) ask(field *column) {
 		line.Examples = field.discreetExamples(NoRole)
 	}
 	m.lines[field] = line
+}
+
+// outranks reports whether a field suits the patient or the unit better than the one that has the column's name, which
+// may be nil. "patient" may hold names beside an "MRN", and "unit" the ward beside "result units".
+func (c *column) outranks(named *column, role Role) bool {
+	typical := map[Role]*regexp.Regexp{Patient: identifierCell, Unit: unitCell}[role]
+	return named != nil && c.words.score(role) >= sureScore && c.share(typical) > named.share(typical)+0.4
 }
 
 func (m *mapper) mayFill(field, to *column) bool {

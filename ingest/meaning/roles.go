@@ -3,6 +3,7 @@ package meaning
 import (
 	"math/bits"
 	"slices"
+	"strings"
 
 	"github.com/assaydb/assay/raft/measure"
 	"github.com/assaydb/assay/storage/schema"
@@ -117,10 +118,16 @@ func Names(text string, role Role) bool {
 	return h.score(role) > 0
 }
 
+// MayNameStaff reports whether a heading is a bare "operator", which is the sign of a value or who has run the test.
+func MayNameStaff(text string) bool {
+	h := parseHeading(text)
+	return h.concepts == aSign && strings.HasPrefix(h.letters, "op")
+}
+
 // suits reports whether the values of a column allow a role.
 func (c *column) suits(role Role) bool {
 	if c.isBlank() {
-		return true
+		return role != Sign || !MayNameStaff(c.Heading)
 	}
 	switch role {
 	case Low, High:
@@ -181,8 +188,35 @@ func assign(columns []*column, declared map[Role]string) *Assignment {
 	if low, high := a.holders[Low], a.holders[High]; low != nil && high != nil && low.shareAbove(high) > 0.5 {
 		a.basis[Low], a.basis[High] = byDefault, byDefault
 	}
+	a.matchValueToUnit(declared[Value] == "")
 	a.guessByValues()
 	return a
+}
+
+// matchValueToUnit handles a file that has each result twice, as it was reported and converted. A value must not get
+// the other one's unit.
+func (a *Assignment) matchValueToUnit(mayChange bool) {
+	value, unit := a.holders[Value], a.holders[Unit]
+	hasOtherUnit := slices.ContainsFunc(a.free(), func(c *column) bool { return c.words.hasAny(aUnit) && c.filled > 0 })
+	if value == nil || unit == nil || !hasOtherUnit {
+		return
+	}
+	goesWithUnit := func(c *column) bool {
+		return c.words.hasAny(anOriginal) == unit.words.hasAny(anOriginal) &&
+			slices.Equal(c.words.unknown, unit.words.unknown)
+	}
+	for _, other := range a.free() {
+		isConverted := other.words.score(Value) > 0 && other.shareAbove(value)+value.shareAbove(other) > 0.05
+		if !isConverted || goesWithUnit(value) {
+			continue
+		}
+		if mayChange && goesWithUnit(other) {
+			a.holders[Value], a.basis[Value] = other, byValues
+		} else {
+			a.basis[Unit] = byDefault
+		}
+		return
+	}
 }
 
 // rate is the score of a column's heading, plus what its values add.

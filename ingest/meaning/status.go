@@ -24,6 +24,9 @@ func Cancelling(heading string, values []string) (cancelling []string) {
 	isHL7 := slices.Contains(values, "F") // elsewhere D may mean "done"
 	for _, value := range values {
 		word := fold(value)
+		if word == "voided" && parseHeading(heading).hasAny(aSample) { // urine that was not taken by catheter
+			continue
+		}
 		isCoded := isHL7 && slices.Contains(hl7Cancellations, value) || isYesOrNo && yesWord.MatchString(word)
 		if isCoded || cancellingWord.MatchString(word) {
 			cancelling = append(cancelling, value)

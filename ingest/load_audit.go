@@ -14,7 +14,13 @@ import (
 func (l *Loader) Load(ctx context.Context, req *Request) (*Receipt, error) {
 	return l.audited(ctx, req, func() (*Receipt, error) {
 		if !l.isRolling(ctx, req) {
-			return l.runLoad(ctx, req)
+			r, err := l.runLoad(ctx, req)
+			if err == nil && r.List != nil {
+				if note := l.rewriter.ListMergedNumbers(ctx, r.DeliveryID); note != "" {
+					r.Warnings = append(r.Warnings, note)
+				}
+			}
+			return r, err
 		}
 		r, _, err := l.loadRolling(ctx, req, &SplitOptions{Unit: calendar.Month})
 		return r, err

@@ -426,3 +426,32 @@ func TestWishFollowsOnThreeNodes(t *testing.T) {
 	s.expectValues(past, "1 4 5")
 	s.expectNoVersions("R2")
 }
+
+func TestLaterOptOutListsTheMergedNumber(t *testing.T) {
+	for name, key := range wishKeys {
+		s := openQuietSite(t, nil).withWishes(key)
+		s.sql("UPDATE labs SET patient = 'P8' WHERE patient = 'P1'", "UPDATE labs SET patient = 'P9' WHERE id = 'R3'")
+		s.deliver("labs", "H1", "2025-02", wishColumns+"R5,P1,6\n")
+		if name == "none" {
+			s.deliver("opt_outs", "", "", "source,patient\nH1,P8\nH1,P9\n")
+		} else {
+			s.sql("INSERT INTO opt_outs VALUES ('H1', 'P8'), ('H1', 'P9')")
+		}
+		s.expect("SELECT patient FROM opt_outs", "P1 | P8 | P9", "") // P2 has kept a result
+		s.as("ana").expectValues("labs", "2 4 5")
+	}
+}
+
+func TestCohortFollowsChangedNumbers(t *testing.T) {
+	for _, subject := range []string{"(patient) PER SOURCE", "(patient)"} {
+		s, _ := openQuietSite(t, nil).withStudy(subject)
+		s.must(s.as("sam").approve())
+		s.sql("UPDATE labs SET patient = CONCAT('0', patient)")
+		s.as("dana").expect(rowsBySource, "H1,3 | H2,2", "")
+
+		swap := s.sql("UPDATE labs SET patient = IF(patient = '0P1', '0P2', '0P1') WHERE _source = 'H1'")
+		if !strings.Contains(swap.warnings, "cohort-outdated") {
+			t.Errorf("swapping two numbers warns of %q", swap.warnings)
+		}
+	}
+}

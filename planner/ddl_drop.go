@@ -41,7 +41,7 @@ func (d *ddlHandler) dropTable(n *sqlparse.DropTable) (*Result, error) {
 }
 
 // copyForSteward returns the table of a study that a statement may drop without any right in its database. Stewards
-// answer for erasures, whose reports name the untraced copies as beyond reach.
+// answer for erasures, whose reports name some copies as beyond reach.
 func (s *execution) copyForSteward(stmt sqlparse.Statement) (*schema.Table, bool) {
 	n, drops := stmt.(*sqlparse.DropTable)
 	if !drops || n.Release || len(n.Tables) != 1 || s.guard.Rights().Can(access.Manage) != nil {
@@ -51,7 +51,7 @@ func (s *execution) copyForSteward(stmt sqlparse.Statement) (*schema.Table, bool
 	if !exists || s.guard.Rights().Policy().StudyOf(t.Database) == nil || access.IsKeptByStudy(t) {
 		return nil, false
 	}
-	return t, t.FromProtected && t.Untraced
+	return t, t.FromProtected
 }
 
 func (d *ddlHandler) dropFound(t *schema.Table, at sqlparse.Pos) (*Result, error) {

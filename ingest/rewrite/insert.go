@@ -34,6 +34,11 @@ func (rw *Rewriter) Insert(ctx context.Context, in *Insertion) (*receipt.Receipt
 		r, err = rw.insert(ctx, in)
 		return err
 	})
+	if err == nil && r != nil {
+		if note := rw.ListMergedNumbers(ctx, r.DeliveryID); note != "" {
+			expr.WarningsOf(ctx).Add(expr.Warning{Code: "opt-out-carried", Message: note})
+		}
+	}
 	return r, write.Classify(ctx, err)
 }
 

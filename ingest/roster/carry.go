@@ -57,12 +57,16 @@ func (l Lists) Carries(ctx context.Context, t *schema.Table) (all []*Carry, _ er
 		if err != nil {
 			return nil, fmt.Errorf("read the list %q: %w", list.Name, err)
 		}
-		all = append(all, &Carry{
-			List: list, use: use, origins: map[renumber.Patient]*origin{},
-			Finder: renumber.Finder{Read: l.Read, Snap: l.Snap, Table: t, Wanted: listedIn(t, entries)},
-		})
+		all = append(all, l.newCarry(t, list, use, entries))
 	}
 	return all, nil
+}
+
+func (l Lists) newCarry(t, list *schema.Table, use protection.ListUse, entries []entry) *Carry {
+	return &Carry{
+		List: list, use: use, origins: map[renumber.Patient]*origin{},
+		Finder: renumber.Finder{Read: l.Read, Snap: l.Snap, Table: t, Wanted: listedIn(t, entries)},
+	}
 }
 
 // Add notes the move of one row.

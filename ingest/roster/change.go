@@ -161,4 +161,4 @@ func (c *Change) isSendersOwn(p access.Part, target protection.Target) bool {
 }
 
 // UnmatchedAdvice says what to do about entries that match nobody.
-const UnmatchedAdvice = "check the source, the case and leading zeros"
+const UnmatchedAdvice = "check the source, the case and leading zeros, and whether the number was changed"

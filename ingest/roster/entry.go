@@ -40,13 +40,21 @@ func (read Reader) each(
 	ctx context.Context, snap *catalog.Snapshot, list *schema.Table, use protection.ListUse,
 	yield func(entry, catalog.Slot),
 ) error {
+	return read.eachIn(ctx, segmentsOf(snap, list), list, use, yield)
+}
+
+// eachIn is each for some segments of the list.
+func (read Reader) eachIn(
+	ctx context.Context, segments []schema.Segment, list *schema.Table, use protection.ListUse,
+	yield func(entry, catalog.Slot),
+) error {
 	columns := []uint32{use.Identifier, schema.VirtualSourceID, schema.VirtualPeriodID}
 	if use.Source != 0 && !slices.Contains(columns, use.Source) {
 		columns = append(columns, use.Source)
 	}
 	source := slices.Index(columns, use.Source)
 
-	return read(ctx, list, columns, segmentsOf(snap, list), func(b *batch.Batch) {
+	return read(ctx, list, columns, segments, func(b *batch.Batch) {
 		for row := range b.Len {
 			e := entry{identifier: string(renumber.Cell(b.Cols[0], row))}
 			if source >= 0 {

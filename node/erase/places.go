@@ -187,7 +187,8 @@ func addTables(l *placeList, snap *catalog.Snapshot, j *erasure.Job) {
 			"other cell, so that a file which repeats it cannot bring it back. No query shows them.")
 	}
 	l.beyondIf("copies under an earlier number", copiesOf(snap, j.Renumbered), "Some erased results have had another "+
-		"patient number, under which these may still hold them: %s. Drop them, and make them again.")
+		"patient number, under which these may still hold them: %s. Drop them, or remove their extract, and make "+
+		"them again. A backup from before the change of number has these results too.")
 	l.beyondIf("versions under an earlier number", withRows(j.Unpaired), "An UPDATE has renumbered rows that cannot "+
 		"be told from other patients'. Their earlier versions stay until the history expires: %s.")
 	l.beyondIf("rows without an identifier", withRows(j.Nameless),

@@ -3,9 +3,11 @@ package erase
 import (
 	"context"
 	"slices"
+	"strings"
 
 	"github.com/assaydb/assay/ingest/exclude"
 	"github.com/assaydb/assay/ingest/renumber"
+	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/erasure"
 	"github.com/assaydb/assay/raft/pieces"
@@ -126,7 +128,8 @@ func (e *Eraser) searchEarlierHere(ctx context.Context, req earlierSearch) (foun
 	return found, nil
 }
 
-// copiesOf names the tables that may have rows of some others. Materialized views are refreshed instead.
+// copiesOf names the tables that may have rows of some others. Materialized views are refreshed instead, and a
+// study's cohort has no results.
 func copiesOf(snap *catalog.Snapshot, originals []uint32) (names []string) {
 	for _, t := range snap.Tables() {
 		isCopyOf := func(id uint32) bool {
@@ -137,7 +140,8 @@ func copiesOf(snap *catalog.Snapshot, originals []uint32) (names []string) {
 			// CopyOf names only the first table of a join, and does not follow a rename.
 			return t.CopyOf == original.Name || t.FromProtected && original.Protected
 		}
-		if t.HasSubject() && !catalog.IsComputed(t) && slices.ContainsFunc(originals, isCopyOf) {
+		isCohort := t.Reference && access.IsKeptByStudy(t) && strings.HasPrefix(t.Database, access.StudyPrefix)
+		if t.HasSubject() && !isCohort && !catalog.IsComputed(t) && slices.ContainsFunc(originals, isCopyOf) {
 			names = append(names, t.Name)
 		}
 	}

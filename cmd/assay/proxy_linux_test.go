@@ -97,7 +97,7 @@ func resultsPass(w workbench) {
 	w.expect(`assay sql -c "DROP TABLE IF EXISTS ${table}_chunks"`, "")
 
 	// Without the proxy, the same query shows that it does fail late.
-	w.expect(`! assay sql --url $DIRECT -o csv -c `+cut+` > cut.csv && test -s cut.csv`, "cut off")
+	w.expect(`! assay sql --url $DIRECT -o csv -c `+cut+` > cut.csv && test -s cut.csv`, "cut off and is incomplete: the query failed with")
 }
 
 func rollingRestartFailsNothing(p proxied, w workbench) {

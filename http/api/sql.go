@@ -25,5 +25,9 @@ const (
 // Its value is a random text. The result is followed by FooterMark, and then by an http.Header in JSON.
 const FooterHeader = "Assay-Footer"
 
+// ErrorFooter is the only member of the footer of a result that has failed. It has the error's code. The connection is
+// broken off all the same.
+const ErrorFooter = "Assay-Error"
+
 // FooterMark returns what separates a result from its footer, given the headers of the request.
 func FooterMark(request http.Header) []byte { return []byte("\x1e" + request.Get(FooterHeader)) }

@@ -51,3 +51,12 @@ func (s *footerSplitter) finish() (footer http.Header, err error) {
 	}
 	return footer, err
 }
+
+// errorCode returns the code with which a result that has broken off has failed, or "" if the node could not say.
+func (s *footerSplitter) errorCode() string {
+	var footer http.Header
+	if text, found := bytes.CutPrefix(s.kept, s.mark); !found || json.Unmarshal(text, &footer) != nil {
+		return ""
+	}
+	return footer.Get(api.ErrorFooter)
+}

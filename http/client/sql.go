@@ -140,6 +140,9 @@ func copyResult(ctx context.Context, w io.Writer, resp *http.Response, hasRows b
 		if ctx.Err() != nil {
 			return nil, ctx.Err()
 		}
+		if code := body.errorCode(); code != "" {
+			err = fmt.Errorf("the query failed with the error %s (%w)", code, err)
+		}
 		return nil, fmt.Errorf("the result was cut off and is incomplete: %w", err)
 	}
 

@@ -76,6 +76,7 @@ func (c *Cluster) check() {
 	}
 
 	c.checkVoters()
+	c.checkZoneNames()
 	c.checkZones()
 	c.checkReplicas()
 	c.checkMirror()

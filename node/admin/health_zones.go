@@ -1,5 +1,9 @@
 package admin
 
+import (
+	"strings"
+)
+
 // checkZones warns if the loss of one zone would leave no quorum. With fewer than three zones, no choice of voters
 // avoids that.
 func (c *Cluster) checkZones() {
@@ -47,4 +51,27 @@ func (c *Cluster) countFailureDomains() (domains int) {
 		seen[n.Zone] = true
 	}
 	return domains
+}
+
+// checkZoneNames warns of a node whose zone is probably missing or mistyped. It counts as a zone of its own, and so
+// draws votes and replicas to the site in which it really stands.
+func (c *Cluster) checkZoneNames() {
+	const do = "restart it with the --zone of its site, or losing that site can stop the cluster"
+	spellings := map[string]string{}
+	var without []string
+	for _, n := range c.Members {
+		folded := strings.ToLower(strings.TrimSpace(n.Zone))
+		switch first, known := spellings[folded]; {
+		case !n.storesSegments():
+		case folded == "":
+			without = append(without, n.ID)
+		case !known:
+			spellings[folded] = n.Zone
+		case first != n.Zone:
+			c.add(healthy, "", do, "node %s has the zone %q, which counts as another than %q", n.ID, n.Zone, first)
+		}
+	}
+	if len(without) > 0 && len(spellings) > 0 {
+		c.add(healthy, "", do, "node %s has no zone, although others have", without[0])
+	}
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/node/repair"
+	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -88,6 +89,33 @@ func TestSilentMirrorHoldsUpNoFetch(t *testing.T) {
 			if asked := mirror.calls.Load() > 0; asked != hangsBriefly {
 				t.Errorf("the loading node hung: %t; the mirror was asked: %t", hangsBriefly, asked)
 			}
+		}
+	})
+}
+
+// downMirror is a store that is down. Its fetches retry for ever, and its reads of ranges give up.
+type downMirror struct{ *silentMirror }
+
+func (downMirror) IsCold(*schema.Segment) bool { return false }
+
+func (downMirror) Ranges(*schema.Segment) storage.RangeReader {
+	return func(context.Context, []byte, int64) error {
+		return errs.New(errs.Unavailable, "store-unavailable", "down")
+	}
+}
+
+func TestLastResortReportsAStoreThatIsDown(t *testing.T) {
+	inWorld(t, 3, 0, nil, func(t *testing.T, w *world) {
+		w.config = func(c *repair.Config) { c.Mirror = downMirror{&silentMirror{}} }
+		n := w.nodes["n1"]
+		n.halt(false)
+		n.start()
+
+		ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
+		defer cancel()
+		err := n.repair.Fetch(ctx, &schema.Segment{ID: schema.NewID(), Table: 1, Bytes: 10}, io.Discard)
+		if !errs.Is(err, errs.Unavailable) || ctx.Err() != nil {
+			t.Errorf("a segment that no node has: %v", err)
 		}
 	})
 }

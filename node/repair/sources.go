@@ -134,6 +134,9 @@ func (c *countingWriter) Write(p []byte) (int, error) {
 // Fetch writes a segment's bytes.
 func (s source) Fetch(ctx context.Context, seg *schema.Segment, w io.Writer) error {
 	if s.node == "" {
+		if err := s.checkLastResort(ctx, seg); err != nil {
+			return err
+		}
 		return s.fromMirror(ctx, w, func(ctx context.Context, w io.Writer) error {
 			return s.repair.cfg.Mirror.Fetch(ctx, seg, w)
 		})
@@ -150,6 +153,21 @@ func (s source) FetchFile(ctx context.Context, table uint32, delivery schema.ID,
 		})
 	}
 	return s.download(ctx, &storage.Replica{Table: table, Delivery: delivery, File: name}, w)
+}
+
+// checkLastResort keeps a query from waiting for a store that is down once all peers have failed. Unlike a fetch, a
+// read of a range gives up on such a store, and still waits for one that only asks to slow down.
+func (s source) checkLastResort(ctx context.Context, seg *schema.Segment) error {
+	mirror, hasRanges := s.repair.cfg.Mirror.(storage.ColdStore)
+	if s.deferred != nil || !hasRanges {
+		return nil
+	}
+	if err := mirror.Ranges(seg)(ctx, make([]byte, 1), 0); errs.Is(err, errs.Unavailable) {
+		return errs.New(errs.Unavailable, "store-unavailable",
+			"no running node has it, and the mirror does not respond").
+			WithHint("start the stopped nodes, or bring the store back")
+	}
+	return nil
 }
 
 // mirrorFailoverTimeout is how long the mirror may take to begin a file while some peers have yet to answer. It allows

@@ -358,6 +358,8 @@ func TestPastOfADroppedColumnStaysHidden(t *testing.T) {
 	s.sql("ALTER TABLE labs DROP COLUMN born", "ALTER TABLE labs ADD COLUMN born DATE")
 
 	ana := s.as("ana")
+	ana.expect("SELECT * FROM "+masked, "1", "")
+	s.sql("DELETE FROM labs WHERE value = 1")
 	ana.refuses("SELECT * FROM "+masked, "access-denied")
 	ana.expect("SELECT * FROM "+between, "1", "")
 	s.sql("GRANT HISTORY ON labs TO ana")

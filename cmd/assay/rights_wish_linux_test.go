@@ -20,6 +20,7 @@ import (
 type wishWalk struct {
 	*patientWalk
 	keyed   bool
+	emptied []string            // the numbers whose last results have moved to another
 	copies  map[string][]string // whose each result was when the table was made
 	reports string              // of all erasures
 }
@@ -114,6 +115,7 @@ func (w *wishWalk) stepOfWishes() {
 		w.loadResults()
 	case n <= 2:
 		w.optedOut[who] = w.try("sam", fmt.Sprintf("INSERT INTO opt_outs VALUES ('%s', '%s')", source, patient))
+		w.adoptMergedNumbers()
 	case n == 3:
 		w.trail = append(w.trail, "erase "+who)
 		w.run("erase", patient, "--source", source, "--yes")
@@ -130,6 +132,18 @@ func (w *wishWalk) stepOfWishes() {
 		w.copies[name] = slices.Clone(w.people)
 	default:
 		w.renumber(who, w.number(source))
+	}
+}
+
+// adoptMergedNumbers learns which numbers an opt-out has listed with it. None of them may have kept a result.
+func (w *wishWalk) adoptMergedNumbers() {
+	for _, entry := range w.rows("sam", "", "SELECT CONCAT(source, '/', patient) AS who FROM opt_outs") {
+		if who := entry["who"]; !w.optedOut[who] {
+			w.optedOut[who] = true
+			if !slices.Contains(w.emptied, who) {
+				w.t.Errorf("%s is listed, and was never merged", who)
+			}
+		}
 	}
 }
 
@@ -163,6 +177,9 @@ func (w *wishWalk) renumber(from, to string) {
 
 	for _, id := range ids {
 		w.people[id] = to
+	}
+	if isWhole {
+		w.emptied = append(w.emptied, from)
 	}
 	if isWhole && (w.optedOut[from] || w.optedOut[to]) {
 		w.optedOut[from], w.optedOut[to] = true, true

@@ -32,7 +32,8 @@ func TestSubjectLists(t *testing.T) {
 	} {
 		c.flags.file = "-"
 		list, err := c.flags.read(t.Context(), cli.Terminal{In: strings.NewReader(c.text), Err: io.Discard}, nil)
-		if got := fmt.Sprint(list, err); !strings.Contains(got, c.want) {
+		got := strings.ReplaceAll(fmt.Sprint(list, err), " false}", "}") // no list confirms twins
+		if !strings.Contains(got, c.want) {
 			t.Errorf("%q: got %s, want %s", c.text, got, c.want)
 		}
 	}

@@ -1,6 +1,7 @@
 package blueprint_test
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -35,7 +36,7 @@ func TestRivalHeadingsAreAsked(t *testing.T) {
 
 func TestClocksOfASample(t *testing.T) {
 	for _, c := range [][3]string{ // most cells, that of the first day, and its time
-		{"705", "5", "2025-01-01 00:05"}, {"70500", "1530", "2025-01-01 00:15:30"}, {"07:05", "unknown", "2025-01-01"},
+		{"705", "5", "2025-01-01T00:05"}, {"70500", "1530", "2025-01-01T00:15:30"}, {"07:05", "unknown", "2025-01-01"},
 	} {
 		file := month(1, "taken", "date;time", "-01 07:05", "-01;"+c[1], " 07:05", ";"+c[0])
 		p := setUp(t, file)
@@ -50,8 +51,10 @@ func TestCellsThatChangeOthers(t *testing.T) {
 	setUp(t, month(1)).send(withColumns(1, "AMPM", "PM"), january+"&columns=AMPM:", "stored without it")
 
 	p := setUp(t, withColumns(1, "operator", ""))
-	p.send(withColumns(1, "operator", "jd"), january, "")
-	p.send(withColumns(2, "operator", "<"), february, "stored without it")
+	if _, err := p.try(withColumns(1, "operator", "jd"), january); !strings.Contains(fmt.Sprint(err), "columns=HEADING:") {
+		t.Errorf("staff in the column of signs: %v", err)
+	}
+	p.send(withColumns(1, "operator", "jd"), january+"&columns=operator:", "")
 
 	urine := month(1, ";status", ";specimen_status", "final", "voided")
 	p = setUp(t, urine)

@@ -146,14 +146,11 @@ func (f *File) warnOfDone(r *receipt.Receipt, s *statusField) {
 
 var meridiemName = regexp.MustCompile(`(?i)am[ _./-]?pm$|meridiem`)
 
-// warnOfPart speaks up if a field has a minus, a limit's sign or PM, which its value or time is stored without.
+// warnOfPart speaks up if a field has a minus or PM, which its value or time is stored without.
 func (f *File) warnOfPart(r *receipt.Receipt, s *statusField) {
 	name, changing := f.Roles.cells.file.Names[s.field], []string{"PM", "pm"}
 	if s.values["+"] != nil { // a dash alone may stand for an empty cell
 		changing = append(changing, "-")
-	}
-	if s.column != nil && meaning.MayNameStaff(name) {
-		changing = append(changing, "<", ">")
 	}
 	for _, value := range changing {
 		if count := s.values[value]; count != nil && f.IsNews("part "+name, count.count) {

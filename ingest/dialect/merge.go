@@ -82,7 +82,8 @@ func (f *File) MergeFields(ch *csvscan.Chunk) {
 			isWellFormed := int(rec.Fields) == f.Width || f.TrailingDelimiter && int(rec.Fields) == f.Width+1
 			if rec.Fault == csvscan.NoFault && isWellFormed && !f.mergeRow(ch, ch.Row(rec), group) {
 				ch.SetFault(i, fmt.Sprintf("the cells that fill column %q differ, and are neither a date with its "+
-					"time nor a number with its sign", f.Names[group[0]]))
+					"time nor a number with its sign; leave the wrong heading out with columns=HEADING:",
+					f.Names[group[0]]))
 			}
 		}
 	}

@@ -3,7 +3,6 @@ package meaning
 import (
 	"math/bits"
 	"slices"
-	"strings"
 
 	"github.com/assaydb/assay/raft/measure"
 	"github.com/assaydb/assay/storage/schema"
@@ -118,16 +117,10 @@ func Names(text string, role Role) bool {
 	return h.score(role) > 0
 }
 
-// MayNameStaff reports whether a heading is a bare "operator", which is the sign of a value or who has run the test.
-func MayNameStaff(text string) bool {
-	h := parseHeading(text)
-	return h.concepts == aSign && strings.HasPrefix(h.letters, "op")
-}
-
 // suits reports whether the values of a column allow a role.
 func (c *column) suits(role Role) bool {
 	if c.isBlank() {
-		return role != Sign || !MayNameStaff(c.Heading)
+		return true
 	}
 	switch role {
 	case Low, High:
@@ -187,6 +180,9 @@ func assign(columns []*column, declared map[Role]string) *Assignment {
 	// Headings that the values contradict prove nothing, and neither do those values.
 	if low, high := a.holders[Low], a.holders[High]; low != nil && high != nil && low.shareAbove(high) > 0.5 {
 		a.basis[Low], a.basis[High] = byDefault, byDefault
+	}
+	if sign := a.holders[Sign]; sign != nil && sign.isBlank() { // an "operator" may be whoever has run the test
+		a.basis[Sign] = max(a.basis[Sign], bySomeWords)
 	}
 	a.matchValueToUnit(declared[Value] == "")
 	a.guessByValues()

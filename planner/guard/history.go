@@ -25,6 +25,9 @@ func (r *Resolver) tableAt(t, today *schema.Table) access.TableView {
 		return r.rights.TableAt(t, today, false)
 	}
 
+	if r.hasOnlyLostColumns(t, today) {
+		return r.rights.TableAt(t, today, r.past)
+	}
 	if t.Summary && r.rights.Can(access.Manage) != nil && r.countsWithdrawn(t, today) {
 		return access.Refused(errs.New(errs.Denied, "access-denied", "that version of %q was computed before its "+
 			"lists or rules last changed, and may have people who have opted out since", t.Name).
@@ -34,6 +37,22 @@ func (r *Resolver) tableAt(t, today *schema.Table) access.TableView {
 		return r.rights.TableBeforeSight(t, today, r.past)
 	}
 	return r.rights.TableAt(t, today, r.past)
+}
+
+// hasOnlyLostColumns reports whether a table without any rule today has lost a column since the version that is read,
+// but none of its rows. Without that column, which viewOf takes away, the past then shows nothing but the present.
+func (r *Resolver) hasOnlyLostColumns(t, today *schema.Table) bool {
+	isGone := func(c schema.Column) bool { return today.ColumnByID(c.ID) < 0 }
+	isGuarded := today.Summary || today.IsAboutPeople() || r.rights.Policy().Protects(today)
+	if isGuarded || !slices.ContainsFunc(t.Columns, isGone) {
+		return false
+	}
+	for d := range r.today.Deliveries(t.ID) {
+		if d.Added <= r.version && r.version < d.Removed {
+			return false
+		}
+	}
+	return true
 }
 
 // ReadsAllHistory reports whether the principal may read every value of each version of a table.

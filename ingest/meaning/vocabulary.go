@@ -62,6 +62,8 @@ func (c concepts) hasAny(other concepts) bool { return c&other != 0 }
 
 // wordsByConcept is in lower case and without accents. It covers English, German, French, Spanish, Italian, Portuguese,
 // Dutch, Polish and the Nordic languages, and the names of OMOP, MIMIC and CDISC. A word may be in several lists.
+//
+//nolint:misspell // other languages
 var wordsByConcept = map[concepts]string{
 	noConcept: "of the as is de del della di do da du des der la le l d van s lab labor laboratory lis local loc " +
 		"performed mess measured meet utc obx ord",

@@ -49,7 +49,10 @@ func (x *Index) Twins(snap *catalog.Snapshot) *Twins {
 
 	if x.twins == nil || len(x.delivered) > known || x.listVersion != Version(snap) {
 		var listed []Source
-		for s := range All(snap) { // a damaged entry declares nothing, so wishes cover its twins
+		for s, err := range All(snap) {
+			if err != nil { // a damaged entry declares nothing, so wishes cover its twins
+				continue
+			}
 			listed = append(listed, s)
 		}
 		x.twins = NewTwins(slices.Collect(maps.Keys(x.delivered)), listed)

@@ -2,6 +2,7 @@ package planner
 
 import (
 	"errors"
+	"maps"
 	"slices"
 
 	"github.com/assaydb/assay/planner/bind"
@@ -179,10 +180,28 @@ func (s *execution) buildPhysical(tree logical.Node, opts physical.Options) (*ph
 		if len(plan.Inline) == 0 {
 			plan.ScansTwice = scansTwice
 			plan.Logical = first // what was inlined depends on the data
+			if len(plan.Broadcasts) > 0 {
+				plan.Replan = func(stage int) (*fragment.Plan, error) {
+					return s.replan(tree, opts, plan.Broadcasts[stage])
+				}
+			}
 			return plan, nil
 		}
 		tree = logical.Unshare(tree, plan.Inline)
 	}
+}
+
+// replan implements fragment.Plan.Replan. It returns nil for a join that cannot be shuffled, such as one without keys.
+func (s *execution) replan(tree logical.Node, opts physical.Options, side physical.BuildSide) (*fragment.Plan, error) {
+	if side == "" || slices.Contains(opts.Oversized, side) {
+		return nil, nil
+	}
+	opts.Oversized = append(slices.Clone(opts.Oversized), side)
+	plan, err := s.buildPhysical(tree, opts)
+	if err != nil || slices.Contains(slices.Collect(maps.Values(plan.Broadcasts)), side) {
+		return nil, err
+	}
+	return plan.Plan, nil
 }
 
 // admit acquires the statement's permit. One permit covers all the plans it runs.

@@ -102,3 +102,25 @@ func TestNotInBeyondMemoryIsShuffled(t *testing.T) {
 		}
 	}
 }
+
+// The planner expects few rows to pass these conditions, and all do.
+func TestUnderestimatedBuildSideIsShuffled(t *testing.T) {
+	h := newHospitals(t, 2000, 0)
+	scarce := h.engineOn(3, 1<<20)
+	const side = "(SELECT n, v FROM labs WHERE n - n = 0 AND n DIV 1000000 = 0 AND LENGTH(n) DIV 20 = 0) "
+	const join = " FROM labs a JOIN " + side + "b ON a.n = b.n"
+	for _, sql := range []string{
+		"SELECT COUNT(*), SUM(a.v * b.v)" + join,
+		"SELECT a.n, b.v" + join + " ORDER BY 1, 2 LIMIT 50",
+		"SELECT COUNT(*), SUM(c.v + b.v)" + join + " LEFT JOIN " + side + "c ON a.n + 1 = c.n",
+	} {
+		if !h.compareOn(scarce, sql) {
+			t.Errorf("%s is not planned as a broadcast", sql)
+		}
+		ran := strings.Join(h.ask(h.Context(), h.one.WithEngine(scarce), "EXPLAIN ANALYZE "+sql), "\n")
+		if strings.Count(ran, "Exchange rows=") != 2*strings.Count(sql, "JOIN") {
+			t.Errorf("not both sides of each join were shuffled:\n%s", ran)
+		}
+	}
+	h.compareOn(scarce, "SELECT -1 UNION ALL SELECT SUM(b.v)"+join)
+}

@@ -85,6 +85,9 @@ type Plan struct {
 	// Shared maps each reader stage to the common subplan that it aliases. It is not encoded: other nodes receive only
 	// fragments with buffer references.
 	Shared map[int]int
+
+	// Replan returns a plan with the same result that does not broadcast a stage, or nil. The field itself may be nil.
+	Replan func(oversized int) (*Plan, error)
 }
 
 // Origin returns the stage that computes a stage's rows: the aliased subplan for a reader, otherwise the stage itself.

@@ -43,6 +43,9 @@ func (b *builder) hashJoin(
 	}
 
 	j.Build = b.broadcast(build, probe.distributed).node
+	if probe.distributed && b.opts.Nodes > 1 {
+		b.noteBroadcast(j.Build, buildRows)
+	}
 	var node fragment.Node = j
 	if kind == fragment.InnerJoin && len(j.ProbeKeys) == 0 && j.Cond != nil && build.rows <= 1 {
 		// A cross join with one row is free, so filter in place instead of copying pairs.

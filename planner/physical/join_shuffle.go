@@ -1,6 +1,7 @@
 package physical
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/assaydb/assay/planner/fragment"
@@ -11,8 +12,26 @@ import (
 // largeBuild is the build side size, in rows, from which a shuffle join is considered.
 const largeBuild = 1 << 20
 
+// BuildSide identifies the build side of a join in all plans of one query, by its columns and its estimated rows.
+type BuildSide string
+
+func buildSideOf(fields []batch.Field, rows int64) BuildSide {
+	return BuildSide(fmt.Sprint(fields, rows))
+}
+
+// noteBroadcast adds a join's build side to Plan.Broadcasts.
+func (b *builder) noteBroadcast(build fragment.Node, rows int64) {
+	if b.plan.Broadcasts == nil {
+		b.plan.Broadcasts = map[int]BuildSide{}
+	}
+	b.plan.Broadcasts[build.(*fragment.Receive).Stage] = buildSideOf(build.Fields(), rows)
+}
+
 // exceedsMemory reports whether a hash table is too large to build on every node.
 func (b *builder) exceedsMemory(fields []batch.Field, rows int64) bool {
+	if len(b.opts.Oversized) > 0 && slices.Contains(b.opts.Oversized, buildSideOf(fields, rows)) {
+		return true
+	}
 	return fragment.TooLargeToBroadcast(saturatingMul(rows, fragment.BuildRowBytes(fields)), b.opts.Memory)
 }
 

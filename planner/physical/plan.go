@@ -40,6 +40,8 @@ type Options struct {
 	// selects the default and -1 disables shuffles.
 	Nodes    int
 	Exchange int64
+	// Oversized has the build sides that an earlier run has found too large to broadcast.
+	Oversized []BuildSide
 
 	// Reuse says that the partial aggregates of the plan will be kept; see reusable.go.
 	Reuse bool
@@ -82,6 +84,9 @@ type Plan struct {
 	// Inline lists the logical.Shared groups that are cheaper to recompute for each reader. The caller should inline
 	// them and plan again.
 	Inline []int
+
+	// Broadcasts has the build sides that go to every node, by their stage.
+	Broadcasts map[int]BuildSide
 }
 
 type scanCost struct{ bytes, segments, total int64 }

@@ -78,6 +78,7 @@ func (d *Division) Only(ids []schema.ID) *fragment.Plan {
 
 	plan := *d.plan
 	plan.Stages = slices.Clone(plan.Stages)
+	plan.Replan = nil // another plan would read the whole table
 	var replace func(fragment.Node) fragment.Node
 	replace = func(n fragment.Node) fragment.Node {
 		switch n := n.(type) {

@@ -45,6 +45,9 @@ func (q *queryRun) awaitInputs(ctx context.Context, f *fragment.Fragment) error 
 			return err
 		}
 	}
+	if stage, isOversized := q.oversizedBroadcast(f); isOversized && q.replanning != nil {
+		return q.replanning.avoidBroadcast(q.plan, stage)
+	}
 	return nil
 }
 

@@ -7,18 +7,29 @@ import (
 )
 
 // The planner shuffles a join whose build side it expects to exceed the query's memory. If it has underestimated that
-// side, the join spills, and tasks cannot share a spilled table. The coordinator knows the true size before it splits
-// the stage. It then gives each node one task, so that each still fetches and builds the side only once.
+// side, the coordinator learns the true size before the join begins, and starts the query again (replan.go). That
+// cannot help a join without keys, or a query that has returned rows. The join then spills, and tasks cannot share a
+// spilled table. So each node gets one task, and still fetches and builds the side only once.
 
-// needsOneTaskPerNode reports whether a stage must run that way. Its inputs must be complete.
-func (q *queryRun) needsOneTaskPerNode(f *fragment.Fragment) bool {
-	var tableBytes int64
+// oversizedBroadcast returns the largest side that is broadcast to a stage, if their hash tables together are too
+// large. The stage's inputs must be complete.
+func (q *queryRun) oversizedBroadcast(f *fragment.Fragment) (largest int, isOversized bool) {
+	var totalBytes, largestBytes int64
 	for _, stage := range q.broadcastsOf(f) {
 		side := q.exchangeFor(stage)
 		rows, bytes := side.totalSize()
-		tableBytes += max(rows*fragment.BuildRowBytes(side.f.Root.Fields()), 2*bytes) // texts may be long
+		tableBytes := max(rows*fragment.BuildRowBytes(side.f.Root.Fields()), 2*bytes) // texts may be long
+		totalBytes += tableBytes
+		if tableBytes > largestBytes {
+			largest, largestBytes = stage, tableBytes
+		}
 	}
-	if fragment.TooLargeToBroadcast(tableBytes, q.workspace.memory.Limit()) {
+	return largest, fragment.TooLargeToBroadcast(totalBytes, q.workspace.memory.Limit())
+}
+
+// needsOneTaskPerNode reports whether a stage must run that way. Its inputs must be complete.
+func (q *queryRun) needsOneTaskPerNode(f *fragment.Fragment) bool {
+	if _, isOversized := q.oversizedBroadcast(f); isOversized {
 		return true
 	}
 

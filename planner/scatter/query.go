@@ -22,6 +22,8 @@ type queryRun struct {
 	sources  func() *sourceMap // for the stages by source
 	partials Partials          // for the reusable stages; may be nil
 
+	replanning *replanningStream // nil if the plan is final
+
 	workspace *workspace      // on the coordinator
 	leases    []nodeLease     // by node
 	holdback  *operator.Grant // for the rows of incomplete tasks

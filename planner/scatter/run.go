@@ -26,6 +26,9 @@ func (s *Scatter) RunReusing(ctx context.Context, p *fragment.Plan, partials Par
 	if q.shouldRunLocally() {
 		return q.runFused(ctx)
 	}
+	if p.Replan != nil {
+		return q.runReplanning(ctx)
+	}
 	return q.runStages(ctx)
 }
 

@@ -151,7 +151,7 @@ func (ld *load) newConversion(file *dialect.File, target *infer.Target) (*conver
 	c.totals.Dates = slots.NewDateCheck(ld.req.Period, target.Table, plan.Fields, plan.Rules.Zone)
 	c.measured = drift.ColumnsOf(ld.snapshot(), target.Table)
 	c.totals.Tests = drift.NewProfile(target.Table, c.measured)
-	c.roles = check.NewRoles(ld.snapshot(), target.Table, file, plan.Fields)
+	c.roles = check.NewRoles(check.RoleColumnsOf(ld.snapshot(), target.Table), target.Table, file, plan.Fields)
 	if ld.lacksPeriod(target.Table) {
 		c.months = slots.NewMonths(target.Table, plan.Fields, plan.Rules.Zone)
 	}
@@ -185,7 +185,7 @@ func (c *conversion) beginDraft(ctx context.Context, s state) (err error) {
 	c.distributor, err = distribute.NewCoordinator(ctx, ld.loader.distribution(), distribute.Load{
 		Delivery: ld.id, Source: ld.req.Source, Period: ld.req.Period,
 		File: c.file, Target: c.target, Draft: c.draft.Files, Spool: ld.spool, Measured: c.measured,
-		Speculative: s == speculative || c.stream != nil, Erased: c.intake.Erased,
+		Speculative: s == speculative || c.stream != nil, Erased: c.intake.Erased, Roles: c.roles,
 	})
 	if err != nil {
 		c.draft.Abort()

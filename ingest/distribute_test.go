@@ -24,6 +24,7 @@ import (
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/reject"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/measure"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -380,5 +381,32 @@ func TestDistributedWideningKeepsTraits(t *testing.T) {
 	wantMention(t, r.table("t"), "v DECIMAL(18,2)")
 	if table, _ = r.log.Snapshot().Table("t"); !reflect.DeepEqual(table.Traits, def.Traits) {
 		t.Errorf("the traits became %+v", table.Traits)
+	}
+}
+
+func TestDistributedRowsAreChecked(t *testing.T) {
+	sound := numbered(0, 1000, "P1%03d,K,4,3,5,2025-01-05,final,"+strings.Repeat("x", 1000))
+	const faulty = "NULL,K,4,3,5,2025-01-05,final,\n1.2E+11,K,4,5,3,2205-01-05,cancelled,\n"
+	file := "patient,test,value,low,high,taken,status,note\n" + strings.Repeat(sound+faulty, 3)
+
+	alone, r, others := newRig(t, 0), newRig(t, 0), newCrew(t, "b", "c")
+	r.distributing(others)
+	for _, one := range []*rig{alone, r} {
+		one.create("t", []string{
+			"patient VARCHAR", "test VARCHAR", "value BIGINT", "low BIGINT", "high BIGINT", "taken DATE",
+			"status VARCHAR", "note VARCHAR",
+		}, nil, nil)
+		table, _ := one.log.Snapshot().Table("t")
+		def := *table
+		def.Subject.Column = def.Columns[0].ID
+		must(one.log.Propose(t.Context(), &catalog.PutTable{Table: def, Expect: table.Version, At: 1}))
+		one.declare("t", measure.Columns{Test: "test", Value: "value", Time: "taken", RefLow: "low", RefHigh: "high"})
+	}
+
+	want, got := alone.mustSend("t", file, "encoding=utf-8"), r.mustSend("t", file, "encoding=utf-8")
+	others.helping.Wait()
+	if others.parts.Load() == 0 || len(want.Warnings) != 5 || !slices.Equal(got.Warnings, want.Warnings) {
+		t.Errorf("with %d parts converted elsewhere, the warnings are\n%q\nand alone\n%q",
+			others.parts.Load(), got.Warnings, want.Warnings)
 	}
 }

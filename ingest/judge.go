@@ -11,6 +11,7 @@ import (
 	"github.com/assaydb/assay/ingest/source"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/calendar"
 )
 
 // fileToCheck describes a finished conversion to package check.
@@ -34,6 +35,7 @@ func (c *conversion) fileToCheck(snap *catalog.Snapshot) *check.File {
 	if f.Rolling { // its months are approved together, and only the record of the last one is read
 		req.part.survey.approvals = cmp.Or(req.part.survey.approvals, f.Approvals)
 		f.Approvals = req.part.survey.approvals
+		f.EndsExport = req.part.export == calendar.Canonical(req.Period)
 	}
 	return f
 }

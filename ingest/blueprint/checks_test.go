@@ -85,6 +85,14 @@ func TestRollingExports(t *testing.T) {
 		p.send(export(2, "^001012", "001011"), cumulative+february, "same key")
 		p.send(export(3, "^001012", "001011"), march, "")
 	})
+	t.Run("the last month ends early", func(t *testing.T) {
+		short := export(2, `^.*-02-(1[7-9]|2\d).*\n`, "")
+		for period, warning := range map[string]string{february: "no day after 2025-02-16", "period=2025-02-16": ""} {
+			p := setUp(t, month(1))
+			p.send(export(1), cumulative+january, "")
+			p.send(short, period, warning)
+		}
+	})
 	t.Run("the hint counts the rejects of all months", func(t *testing.T) {
 		r := setUp(t, month(1)).send(export(3, `^00\d0[1-4]1`, ""), cumulative+march, "correct its 4 rejects")
 		if r.Rejected != 12 {

@@ -22,7 +22,7 @@ type cellChecks struct {
 	test, value int // fields, or -1
 	statuses    []*statusField
 	parts       []*statusField // that may change what the value or the time means, and are not joined to it
-	emptied     rowSet         // by line
+	emptied     rowSet
 }
 
 // statusField counts the values of a field that is named like the status of a result.
@@ -33,8 +33,8 @@ type statusField struct {
 }
 
 type statusCount struct {
-	rowSet    // by line
-	hasResult bool
+	rowSet
+	HasResult bool `json:"has_result,omitempty"`
 }
 
 func (r *Roles) newCellChecks(file *dialect.File, fields []int) cellChecks {
@@ -92,15 +92,15 @@ func (s *statusField) add(cell []byte, line int64, hasResult bool) {
 		s.values[string(cell)] = count
 	}
 	count.add(line)
-	count.hasResult = count.hasResult || hasResult
+	count.HasResult = count.HasResult || hasResult
 }
 
 func (f *File) warnOfCells(r *receipt.Receipt) {
 	c, t := &f.Roles.cells, f.Table
-	if f.IsNews("no test", c.emptied.count) && f.Totals.Nulls[f.Roles.test] > 0 {
+	if f.IsNews("no test", c.emptied.Count) && f.Totals.Nulls[f.Roles.test] > 0 {
 		r.Warn("the word for a missing value has emptied column %q in %s; if it is the code of a test, as NA is of "+
 			"sodium, send the file with another null=", t.Columns[f.Roles.test].Name,
-			describeRows(c.emptied.count, c.emptied.first))
+			c.emptied.describe())
 	}
 
 	for _, s := range c.parts {
@@ -116,7 +116,7 @@ func (f *File) warnOfCells(r *receipt.Receipt) {
 				continue
 			}
 			count, fault := s.values[value], "status "+value
-			if !count.hasResult && f.Approvals.Cover(fault) || !f.IsNews(fault, count.count) {
+			if !count.HasResult && f.Approvals.Cover(fault) || !f.IsNews(fault, count.Count) {
 				continue
 			}
 			needs := "that value in WITHDRAWN WHEN"
@@ -124,7 +124,7 @@ func (f *File) warnOfCells(r *receipt.Receipt) {
 				needs = "a key, that column, and " + needs
 			}
 			r.Warn("the status %q in column %q seems to cancel %s, but withdraws nothing; for that, the table needs %s",
-				value, name, describeRows(count.count, count.first), needs)
+				value, name, count.describe(), needs)
 		}
 	}
 }
@@ -136,10 +136,10 @@ func (f *File) warnOfDone(r *receipt.Receipt, s *statusField) {
 	}
 	for _, letter := range f.Table.Key.WithdrawnValues() {
 		count := cmp.Or(s.values[letter], s.values[strings.ToLower(letter)], &statusCount{})
-		isUsual := count.count >= manyCodes && 2*count.count > f.Roles.rows
-		if len(letter) == 1 && isUsual && count.hasResult {
+		isUsual := count.Count >= manyCodes && 2*count.Count > f.Roles.rows
+		if len(letter) == 1 && isUsual && count.HasResult {
 			r.Warn("the status %q in column %q withdraws most of this file, %s; if this source means something else "+
-				"by it, take it out of WITHDRAWN WHEN", letter, s.column.Name, describeRows(count.count, count.first))
+				"by it, take it out of WITHDRAWN WHEN", letter, s.column.Name, count.describe())
 		}
 	}
 }
@@ -153,9 +153,9 @@ func (f *File) warnOfPart(r *receipt.Receipt, s *statusField) {
 		changing = append(changing, "-")
 	}
 	for _, value := range changing {
-		if count := s.values[value]; count != nil && f.IsNews("part "+name, count.count) {
+		if count := s.values[value]; count != nil && f.IsNews("part "+name, count.Count) {
 			r.Warn("column %q has %q in %s, but the value or time to which it belongs is stored without it; export "+
-				"both in one column", name, value, describeRows(count.count, count.first))
+				"both in one column", name, value, count.describe())
 			return
 		}
 	}

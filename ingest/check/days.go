@@ -21,7 +21,8 @@ func (f *File) warnOfMissingDays(r *receipt.Receipt, column string) {
 	r.Record.Gaps = usual
 	month, dated := calendar.Parse(f.Period)
 	days, _ := f.Totals.Dates.Days(column)
-	isWholeMonth := dated && month.Unit() == calendar.Month && f.Replaces && month.End().Before(time.Now())
+	isPastMonth := dated && month.Unit() == calendar.Month && month.End().Before(time.Now())
+	isWholeMonth := isPastMonth && (f.Replaces || f.EndsExport)
 	if !isWholeMonth || days.Len() == 0 || r.Excluded > r.Accepted {
 		return
 	}
@@ -46,6 +47,7 @@ func (f *File) warnOfMissingDays(r *receipt.Receipt, column string) {
 	case first+gap == length && chance < 2e-3:
 		r.Warn("the month ends early: column %q has no day after %s; check that the export covers the whole month",
 			column, date(first-1))
+	case f.Rolling: // it may begin in the middle of the month
 	case len(usual) > 0 && gap >= 7 && chance < 2e-4:
 		r.Warn("column %q has no day from %s to %s, unlike in the source's other months; check that the export "+
 			"covers the whole month", column, date(first), date(first+gap-1))

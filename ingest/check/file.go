@@ -28,6 +28,7 @@ type File struct {
 	Replaces   bool        // it takes the place of its slot's deliveries, if there are any
 	Corrects   bool        // it has corrected lines of another delivery
 	Rolling    bool        // it is one month of a rolling export
+	EndsExport bool        // that export should end with the last day of this month
 	MayApprove bool        // its sender could approve it, if it were held
 	Rehearsed  []Rehearsed // the parts of the same upload that a rehearsal has passed so far
 

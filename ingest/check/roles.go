@@ -18,11 +18,12 @@ import (
 )
 
 // Roles follows the rows of a file, and finds those that contradict what their columns mean. It needs no earlier file.
-// Like Sample, it sees only the rows that this node converts. A nil Roles finds nothing.
+// Other nodes report on the rows that they convert; see roles_partial.go. A nil Roles finds nothing.
 type Roles struct {
-	table *schema.Table
-	lines lineIndex
-	rows  int64
+	columns *RoleColumns
+	table   *schema.Table
+	lines   lineIndex
+	rows    int64
 
 	test, value, time, low, high int   // ordinals, or -1
 	horizon                      int64 // the latest value of the time that is not in the future
@@ -36,10 +37,10 @@ type Roles struct {
 	cells       cellChecks
 }
 
-// rowSet counts some rows, and has the indexes of the first few.
+// rowSet counts some rows, and has the lines of the first few.
 type rowSet struct {
-	count int64
-	first []int64
+	Count int64   `json:"count,omitempty"`
+	Lines []int64 `json:"lines,omitempty"`
 }
 
 const (
@@ -47,21 +48,52 @@ const (
 	maxSubjects = 32 // different ranges or statuses that are followed
 )
 
-func (s *rowSet) add(row int64) {
-	s.count++
-	if len(s.first) < maxLines {
-		s.first = append(s.first, row)
+func (s *rowSet) add(line int64) {
+	s.Count++
+	if len(s.Lines) < maxLines {
+		s.Lines = append(s.Lines, line)
 	}
 }
 
-// NewRoles returns nil if the table has no measure, subject or key. fields has the field of each column, or -1.
-func NewRoles(snap *catalog.Snapshot, t *schema.Table, file *dialect.File, fields []int) *Roles {
+// addRow takes the index of an accepted row.
+func (s *rowSet) addRow(row int64, lines *lineIndex) {
+	s.Count++
+	if s.Count <= maxLines {
+		s.Lines = slices.Compact(append(s.Lines, lines.of([]int64{row})...))
+	}
+}
+
+func (s *rowSet) describe() string { return describeRows(s.Count, s.Lines) }
+
+// RoleColumns names the columns of a table's measure. All are empty if it has only a subject or a key.
+type RoleColumns struct {
+	Test    string `json:"test,omitempty"`
+	Name    string `json:"name,omitempty"`
+	Value   string `json:"value,omitempty"`
+	Unit    string `json:"unit,omitempty"`
+	Time    string `json:"time,omitempty"`
+	RefLow  string `json:"ref_low,omitempty"`
+	RefHigh string `json:"ref_high,omitempty"`
+}
+
+// RoleColumnsOf returns nil if the table has no measure, subject or key.
+func RoleColumnsOf(snap *catalog.Snapshot, t *schema.Table) *RoleColumns {
 	m, hasMeasure := measure.Of(snap, t)
 	if t.Reference || !hasMeasure && !t.HasSubject() && !t.HasKey() {
 		return nil
 	}
+	return &RoleColumns{
+		Test: m.Test, Name: m.Name, Value: m.Value, Unit: m.Unit, Time: m.Time, RefLow: m.RefLow, RefHigh: m.RefHigh,
+	}
+}
+
+// NewRoles returns nil if m is nil. fields has the field of each column, or -1.
+func NewRoles(m *RoleColumns, t *schema.Table, file *dialect.File, fields []int) *Roles {
+	if m == nil {
+		return nil
+	}
 	r := &Roles{
-		table: t, lines: lineIndex{base: file.BaseLine}, invertedRanges: map[string]bool{},
+		columns: m, table: t, lines: lineIndex{base: file.BaseLine}, invertedRanges: map[string]bool{},
 		test: t.Column(m.Test), value: t.Column(m.Value), time: t.Column(m.Time),
 		low: t.Column(m.RefLow), high: t.Column(m.RefHigh),
 	}
@@ -75,10 +107,10 @@ func NewRoles(snap *catalog.Snapshot, t *schema.Table, file *dialect.File, field
 		isCode := i == r.test || c.Name == m.Unit || c.Name == m.Name
 		isKey := slices.Contains(t.KeyOrdinals(), i) && !isCode && !meaning.Names(c.Name, meaning.Test)
 		if (isPatient || isKey) && c.Type.IsText() && fields[i] >= 0 {
-			r.identifiers = append(r.identifiers, newIdentifiers(i, c.Name, isPatient))
+			r.identifiers = append(r.identifiers, newIdentifiers(i, c.Name, isPatient, &r.lines))
 		}
 	}
-	if hasMeasure {
+	if r.test >= 0 && r.value >= 0 {
 		r.cells = r.newCellChecks(file, fields)
 	}
 	return r
@@ -99,7 +131,7 @@ func (r *Roles) Add(ch *csvscan.Chunk, converted *convert.Result) {
 		times := b.Cols[r.time]
 		for row := range b.Len {
 			if !times.IsNull(row) && times.Int64(row) > r.horizon {
-				r.future.add(r.rows + int64(row))
+				r.future.addRow(r.rows+int64(row), &r.lines)
 			}
 		}
 	}
@@ -121,7 +153,7 @@ func (r *Roles) addLimits(b *batch.Batch) {
 			continue
 		}
 		if from, to := approximate(low, row), approximate(high, row); from > to {
-			r.inverted.add(r.rows + int64(row))
+			r.inverted.addRow(r.rows+int64(row), &r.lines)
 			if len(r.invertedRanges) < maxSubjects {
 				r.invertedRanges[fmt.Sprintln("limits", b.Cols[r.test].Value(row), from, to)] = true
 			}
@@ -130,7 +162,7 @@ func (r *Roles) addLimits(b *batch.Batch) {
 }
 
 // LimitsAreSwapped reports whether the lower limit is above the upper one in most rows.
-func (r *Roles) LimitsAreSwapped() bool { return r != nil && 2*r.inverted.count > r.ranges }
+func (r *Roles) LimitsAreSwapped() bool { return r != nil && 2*r.inverted.Count > r.ranges }
 
 // Describe returns "3 rows (lines 2, 7, 9)" for a number of rows, and the indexes of the first ones among the accepted.
 func (r *Roles) Describe(count int64, first []int64) string {
@@ -140,8 +172,6 @@ func (r *Roles) Describe(count int64, first []int64) string {
 	}
 	return describeRows(count, lines)
 }
-
-func (r *Roles) describe(s rowSet) string { return r.Describe(s.count, s.first) }
 
 // WarnOfRoles adds what the Roles have found to the file's receipt, and what later files are compared with to its
 // record. It must follow Compare.
@@ -156,11 +186,11 @@ func (f *File) WarnOfRoles(r *receipt.Receipt) {
 	mayBeHabit := !roles.LimitsAreSwapped() && len(roles.invertedRanges) < maxSubjects
 	if !mayBeHabit || !f.Approvals.Cover(slices.Sorted(maps.Keys(roles.invertedRanges))...) {
 		r.Warn("the lower limit in column %q is above the upper limit in column %q in %s; check whether the two "+
-			"are swapped", name(roles.low), name(roles.high), roles.describe(roles.inverted))
+			"are swapped", name(roles.low), name(roles.high), roles.inverted.describe())
 	}
-	if f.IsNews("future", roles.future.count) {
+	if f.IsNews("future", roles.future.Count) {
 		r.Warn("column %q has a time in the future in %s; check the year, and the order of day and month",
-			name(roles.time), roles.describe(roles.future))
+			name(roles.time), roles.future.describe())
 	}
 	for _, ids := range roles.identifiers {
 		f.warnOfIdentifiers(r, ids)

@@ -27,17 +27,27 @@ type identifiers struct {
 	column    string
 	isPatient bool
 
-	placeholders, exponents, fractions rowSet
-
-	examined          int
-	patterns          map[string]int // see patternOf
-	shortest, longest int            // of the cells that are all digits
-	zeros             int            // those of them that begin with a zero
-	previous          []byte         // the cell that was last examined
+	identifierCounts
+	lines    *lineIndex
+	previous []byte // the cell that was last examined
 }
 
-func newIdentifiers(ordinal int, column string, isPatient bool) *identifiers {
-	return &identifiers{ordinal: ordinal, column: column, isPatient: isPatient, patterns: map[string]int{}}
+type identifierCounts struct {
+	Placeholders rowSet `json:"placeholders"`
+	Exponents    rowSet `json:"exponents"`
+	Fractions    rowSet `json:"fractions"`
+
+	Examined int            `json:"examined"`
+	Patterns map[string]int `json:"patterns"` // see patternOf
+	Shortest int            `json:"shortest"` // of the cells that are all digits
+	Longest  int            `json:"longest"`
+	Zeros    int            `json:"zeros"` // those of them that begin with a zero
+}
+
+func newIdentifiers(ordinal int, column string, isPatient bool, lines *lineIndex) *identifiers {
+	ids := &identifiers{ordinal: ordinal, column: column, isPatient: isPatient, lines: lines}
+	ids.Patterns = map[string]int{}
+	return ids
 }
 
 var exponentCell = regexp.MustCompile(`^\d([.,]\d+[eE]\+?|[eE]\+)\d\d?$`)
@@ -72,11 +82,11 @@ func (ids *identifiers) addFault(cell []byte, row int64) (isFaulty bool) {
 	whole, fraction, _ := bytes.Cut(cell, []byte("."))
 	switch {
 	case len(cell) <= len("undefined") && meaning.IsPlaceholder(string(cell)):
-		ids.placeholders.add(row)
+		ids.Placeholders.addRow(row, ids.lines)
 	case bytes.ContainsAny(cell, "+.,") && exponentCell.Match(cell):
-		ids.exponents.add(row)
+		ids.Exponents.addRow(row, ids.lines)
 	case (string(fraction) == "0" || string(fraction) == "00") && subject.IsNumeral(whole):
-		ids.fractions.add(row)
+		ids.Fractions.addRow(row, ids.lines)
 		ids.addShape(cell)
 	default:
 		return false
@@ -86,17 +96,17 @@ func (ids *identifiers) addFault(cell []byte, row int64) (isFaulty bool) {
 
 func (ids *identifiers) addShape(cell []byte) {
 	pattern := patternOf(cell)
-	ids.examined++
-	if len(ids.patterns) < maxSubjects || ids.patterns[pattern] > 0 {
-		ids.patterns[pattern]++
+	ids.Examined++
+	if len(ids.Patterns) < maxSubjects || ids.Patterns[pattern] > 0 {
+		ids.Patterns[pattern]++
 	}
 	if pattern != "9" {
 		return
 	}
-	ids.shortest = min(cmp.Or(ids.shortest, len(cell)), len(cell))
-	ids.longest = max(ids.longest, len(cell))
+	ids.Shortest = min(cmp.Or(ids.Shortest, len(cell)), len(cell))
+	ids.Longest = max(ids.Longest, len(cell))
 	if cell[0] == '0' && len(cell) > 1 {
-		ids.zeros++
+		ids.Zeros++
 	}
 }
 
@@ -127,8 +137,8 @@ func patternOf(cell []byte) string {
 
 // paddedTo returns the number of digits to which leading zeros fill all numbers, or 0.
 func (ids *identifiers) paddedTo() int {
-	if ids.zeros > 0 && ids.shortest == ids.longest {
-		return ids.longest
+	if ids.Zeros > 0 && ids.Shortest == ids.Longest {
+		return ids.Longest
 	}
 	return 0
 }
@@ -151,9 +161,9 @@ const exportAgain = "export the file again, and do not save it from a spreadshee
 func (c *comparer) lostZeros(column string) {
 	was := cmp.Or(c.before.Record, &receipt.StoredRecord{}).PaddedTo
 	now := c.roles.patients()
-	if now.zeros == 0 && 0 < now.shortest && now.shortest < was {
+	if now.Zeros == 0 && 0 < now.Shortest && now.Shortest < was {
 		c.add(receipt.Difference{
-			Check: zerosCheck, Column: column, Before: strconv.Itoa(was), Now: strconv.Itoa(now.shortest),
+			Check: zerosCheck, Column: column, Before: strconv.Itoa(was), Now: strconv.Itoa(now.Shortest),
 			Text: fmt.Sprintf("the numbers in column %q had %d digits and have lost their leading zeros, so they "+
 				"name other patients; %s", column, was, exportAgain),
 		})
@@ -163,17 +173,17 @@ func (c *comparer) lostZeros(column string) {
 // shape returns what later files are compared with. The source's earlier patterns stay known.
 func (ids *identifiers) shape(before receipt.Shape) receipt.Shape {
 	s := before
-	s.Patterns = slices.Sorted(maps.Keys(ids.patterns))
+	s.Patterns = slices.Sorted(maps.Keys(ids.Patterns))
 	for _, pattern := range before.Patterns {
-		if ids.patterns[pattern] == 0 && len(s.Patterns) < maxSubjects {
+		if ids.Patterns[pattern] == 0 && len(s.Patterns) < maxSubjects {
 			s.Patterns = append(s.Patterns, pattern)
 		}
 	}
-	if numbers := ids.patterns["9"]; numbers > 0 {
-		s.Shortest, s.Longest = ids.shortest, ids.longest
+	if numbers := ids.Patterns["9"]; numbers > 0 {
+		s.Shortest, s.Longest = ids.Shortest, ids.Longest
 		staysPadded := before.Zeros && s.Shortest == before.Longest // 0999 is followed by 1000
-		s.Zeros = ids.zeros > 0 || staysPadded
-		s.MostlyZeros = 2*ids.zeros > numbers
+		s.Zeros = ids.Zeros > 0 || staysPadded
+		s.MostlyZeros = 2*ids.Zeros > numbers
 	}
 	return s
 }
@@ -182,32 +192,32 @@ func (ids *identifiers) shape(before receipt.Shape) receipt.Shape {
 func (ids *identifiers) changeFrom(before receipt.Shape) string {
 	var commonest string
 	unknown := 0
-	for _, pattern := range slices.Sorted(maps.Keys(ids.patterns)) {
+	for _, pattern := range slices.Sorted(maps.Keys(ids.Patterns)) {
 		if !slices.Contains(before.Patterns, pattern) {
-			unknown += ids.patterns[pattern]
-			if ids.patterns[pattern] > ids.patterns[commonest] {
+			unknown += ids.Patterns[pattern]
+			if ids.Patterns[pattern] > ids.Patterns[commonest] {
 				commonest = pattern
 			}
 		}
 	}
 	wasUniform := len(before.Patterns) == 1 && !strings.HasPrefix(before.Patterns[0], "*")
 	wasFixed := before.Shortest == before.Longest
-	isMany := ids.patterns["9"] >= manyCodes
+	isMany := ids.Patterns["9"] >= manyCodes
 	mayBeCounter := !ids.isPatient && before.Longest < 6 // which grows, and is shorter in the files of past years
 
 	switch {
 	case len(before.Patterns) == 0:
-	case unknown > 2 && (2*unknown > ids.examined || wasUniform && 10*unknown > ids.examined):
+	case unknown > 2 && (2*unknown > ids.Examined || wasUniform && 10*unknown > ids.Examined):
 		return fmt.Sprintf("have changed their shape from %s to %s (9 stands for digits, A and a for letters)",
 			before.Patterns[0], commonest)
-	case ids.longest == 0 || before.Longest == 0:
-	case before.Zeros && wasFixed && ids.shortest < before.Shortest,
-		before.MostlyZeros && !wasFixed && ids.zeros == 0 && isMany:
+	case ids.Longest == 0 || before.Longest == 0:
+	case before.Zeros && wasFixed && ids.Shortest < before.Shortest,
+		before.MostlyZeros && !wasFixed && ids.Zeros == 0 && isMany:
 		return "have lost leading zeros"
 	case ids.paddedTo() > before.Shortest && (!before.Zeros || wasFixed):
 		return "have gained leading zeros"
-	case wasFixed && isMany && !mayBeCounter && (ids.longest < before.Shortest-1 || ids.shortest > before.Longest+1):
-		return fmt.Sprintf("had %d digits and now have %d", before.Longest, ids.longest)
+	case wasFixed && isMany && !mayBeCounter && (ids.Longest < before.Shortest-1 || ids.Shortest > before.Longest+1):
+		return fmt.Sprintf("had %d digits and now have %d", before.Longest, ids.Longest)
 	}
 	return ""
 }
@@ -220,21 +230,21 @@ func (f *File) warnOfIdentifiers(r *receipt.Receipt, ids *identifiers) {
 	if ids.isPatient && f.Roles.rows >= manyCodes && f.Totals.Nulls[ids.ordinal] == f.Roles.rows {
 		r.Warn("column %q is empty in every row, so no opt-out or erasure can reach these rows", ids.column)
 	}
-	if f.IsNews("placeholder in "+ids.column, ids.placeholders.count) {
+	if f.IsNews("placeholder in "+ids.column, ids.Placeholders.Count) {
 		r.Warn("column %q has a placeholder such as NULL or NA in %s, and each such word counts as one %s",
-			ids.column, f.Roles.describe(ids.placeholders), noun)
+			ids.column, ids.Placeholders.describe(), noun)
 	}
-	if f.IsNews("exponent in "+ids.column, ids.exponents.count) {
+	if f.IsNews("exponent in "+ids.column, ids.Exponents.Count) {
 		r.Warn("column %q has identifiers with an exponent, like 1.23457E+11, in %s, so digits are lost and "+
-			"different %ss become one; %s", ids.column, f.Roles.describe(ids.exponents), noun, exportAgain)
+			"different %ss become one; %s", ids.column, ids.Exponents.describe(), noun, exportAgain)
 	}
 
 	before := f.Record.Shapes[ids.column]
 	isBreach := func(d receipt.Difference) bool { return d.Check == zerosCheck && d.Column == ids.column }
 	switch change := ids.changeFrom(before); {
-	case ids.fractions.count > 0 && !f.Approvals.Cover("fraction in "+ids.column):
+	case ids.Fractions.Count > 0 && !f.Approvals.Cover("fraction in "+ids.column):
 		r.Warn("column %q has identifiers that end in .0 in %s, which name other %ss than the digits alone; %s",
-			ids.column, f.Roles.describe(ids.fractions), noun, exportAgain)
+			ids.column, ids.Fractions.describe(), noun, exportAgain)
 	case change != "" && !slices.ContainsFunc(r.Breaches(), isBreach) && f.IsNews(ids.column+change, 1):
 		r.Warn("the identifiers in column %q %s, so a known %s counts twice; unless the source has changed its "+
 			"numbers, %s", ids.column, change, noun, exportAgain)

@@ -63,6 +63,9 @@ func (c *Coordinator) adopt(r *run, totals *sink.Totals, rejects *reject.Log) er
 	if err := res.check(r, len(totals.Hashes)); err != nil {
 		return err
 	}
+	if c.load.Roles != nil && res.Roles == nil { // the worker runs release 0.4
+		return errs.New(errs.Corrupt, "bad-part", "the result from node %s is incomplete", r.node)
+	}
 	if err := c.load.Draft.Adopt(res.written, res.files); err != nil {
 		return err
 	}
@@ -72,6 +75,7 @@ func (c *Coordinator) adopt(r *run, totals *sink.Totals, rejects *reject.Log) er
 	totals.Profile.Merge(res.Codes)
 	totals.Dates.Merge(res.Dates)
 	totals.Tests.Merge(res.Tests)
+	c.load.Roles.Merge(res.Roles)
 	rejects.Merge(&res.Rejects, res.rejects)
 	return nil
 }

@@ -168,6 +168,8 @@ func (c *Coordinator) await(r *run) {
 			c.cfg.Logger.Warn("worker failed; converting its run locally",
 				"delivery", c.load.Delivery, "node", r.node, "error", err)
 		}
+	} else if c.load.Roles != nil && res.Roles == nil { // its runs must be converted again; see adopt
+		c.failed[r.node] = true
 	} else if len(res.files) > maxRunSegments {
 		c.stopped = true
 	}

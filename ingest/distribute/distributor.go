@@ -5,6 +5,7 @@ import (
 	"log/slog"
 	"os"
 
+	"github.com/assaydb/assay/ingest/check"
 	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/ingest/drift"
 	"github.com/assaydb/assay/ingest/infer"
@@ -81,6 +82,7 @@ type Load struct {
 	Speculative    bool     // workers must report type evidence
 	Measured       drift.Columns
 	Erased         *erasure.List // whom to leave out; may be nil
+	Roles          *check.Roles  // Collect adds what the workers have found; may be nil
 }
 
 // Supports reports whether the protocol can describe the conversion of a file to a target.

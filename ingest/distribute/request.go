@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 
+	"github.com/assaydb/assay/ingest/check"
 	"github.com/assaydb/assay/ingest/csvscan"
 	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/ingest/drift"
@@ -49,6 +50,7 @@ type spec struct {
 	Infer    bool                `json:"infer,omitempty"` // the load is speculative: report type evidence
 	Measured drift.Columns       `json:"measured,omitzero"`
 	Erased   *erasure.List       `json:"erased,omitempty"`
+	Roles    *check.RoleColumns  `json:"roles,omitempty"`
 }
 
 func encodeSpec(load *Load) ([]byte, error) {
@@ -67,6 +69,7 @@ func encodeSpec(load *Load) ([]byte, error) {
 		Limits:   file.Limits,
 		Infer:    load.Speculative,
 		Measured: load.Measured,
+		Roles:    load.Roles.Columns(),
 	}
 	if exclude.Concerns(load.Erased, t.Table, load.Source) {
 		s.Erased = load.Erased

@@ -5,6 +5,7 @@ import (
 	"math"
 	"os"
 
+	"github.com/assaydb/assay/ingest/check"
 	"github.com/assaydb/assay/ingest/drift"
 	"github.com/assaydb/assay/ingest/infer"
 	"github.com/assaydb/assay/ingest/reject"
@@ -29,6 +30,7 @@ type result struct {
 	Evidence infer.Partial       `json:"heard,omitzero"`
 	Dates    []slots.DateCount   `json:"dates,omitempty"`
 	Tests    drift.Partial       `json:"tests,omitzero"`
+	Roles    *check.RolesPartial `json:"roles,omitempty"`
 
 	written []storage.Written
 	files   []*storage.ReceivedSegment
@@ -57,7 +59,7 @@ func newResult(t *task, draft *storage.Draft) *result {
 		Records: t.reader.Counts.Records, Span: t.reader.Counts.RecordBytes,
 		Rows: t.totals.Rows, Hashes: t.totals.Hashes, Nulls: t.totals.Nulls, Codes: t.totals.Profile.Values(),
 		Rejects: t.rejects.Summary, Evidence: t.collector.Partial(), Dates: t.totals.Dates.Counts,
-		Tests: t.totals.Tests.Partial(), Excluded: t.totals.Excluded,
+		Tests: t.totals.Tests.Partial(), Excluded: t.totals.Excluded, Roles: t.roles.Partial(),
 	}
 	for _, one := range draft.Written() {
 		out := wireSegment{Stats: one.Stats, Partition: []wireValue{}}

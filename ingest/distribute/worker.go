@@ -5,6 +5,7 @@ import (
 	"context"
 	"io"
 
+	"github.com/assaydb/assay/ingest/check"
 	"github.com/assaydb/assay/ingest/convert"
 	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/ingest/drift"
@@ -88,6 +89,7 @@ type task struct {
 	reader    *rows.Reader
 	collector *infer.Collector
 	totals    *sink.Totals
+	roles     *check.Roles
 	rejects   reject.Log
 	screen    *exclude.Screen
 	lines     *exclude.Lines
@@ -112,6 +114,7 @@ func readTask(request io.Reader) (*task, error) {
 	}
 	t.totals.Dates = slots.NewDateCheck(s.Period, s.Table, t.plan.Fields, t.plan.Rules.Zone)
 	t.totals.Tests = drift.NewProfile(s.Table, s.Measured)
+	t.roles = check.NewRoles(s.Roles, s.Table, file, t.plan.Fields)
 	if t.screen = exclude.New(s.Erased, s.Table, s.Source); t.screen != nil {
 		t.lines = t.screen.Lines(reject.EditorOf(file, s.Table, s.Fields))
 	}
@@ -142,6 +145,7 @@ func (t *task) nextBatch(ctx context.Context) (*batch.Batch, error) {
 
 		t.totals.Excluded += t.screen.Converted(chunk.Result)
 		t.totals.AddConverted(chunk.Result)
+		t.roles.Add(&chunk.Chunk, chunk.Result)
 		for _, r := range chunk.Result.Rejects {
 			record := reject.Describe(&chunk.Chunk, r, t.spec.Table, t.file, reject.MaxRawBytes)
 			t.lines.Blank(&record)

@@ -457,3 +457,24 @@ func TestCohortFollowsChangedNumbers(t *testing.T) {
 		}
 	}
 }
+
+func TestOptOutUnderTheOldNumberFollowsAMerge(t *testing.T) {
+	forEachKey(t, func(s site, key string) {
+		s.deliver("labs", "H1", "2025-02", wishColumns+"R6,P4,6\nR7,P4,7\nR8,P5,8\n")
+		s.sql("UPDATE labs SET patient = 'P8' WHERE patient = 'P1'",
+			"UPDATE labs SET patient = 'P9' WHERE patient IN ('P8', 'P3')",
+			"UPDATE labs SET patient = 'P7' WHERE id = 'R3'",    // P2 keeps a result
+			"UPDATE labs SET patient = id WHERE patient = 'P4'") // P4 was two people
+		s.must(s.update("UPDATE labs SET patient = 'P6' WHERE patient = 'P5'")())
+
+		s.sql("INSERT INTO opt_outs VALUES ('H1', 'P1'), ('H1', 'P2'), ('H1', 'P4')")
+		s.expect("SELECT patient FROM opt_outs", "P1 | P2 | P3 | P4 | P8 | P9", "")
+		s.as("ana").expectValues("labs", "3 5 6 7 8")
+
+		if key == "key" {
+			s.must(s.approveHeld(s.deliver("labs", "H2", "2025-02", wishColumns+"R2,P9,5\n")))
+			s.deliver("opt_outs", "", "2025-02", "source,patient\nH2,P2\n")
+			s.as("ana").expectValues("labs", "3 6 7 8")
+		}
+	})
+}

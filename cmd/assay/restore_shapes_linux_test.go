@@ -276,3 +276,23 @@ func TestUndoingARestoreRepeatsASwap(t *testing.T) {
 	c.expect("out", "SELECT * FROM labs ORDER BY 1", "value 50 70")
 	c.expect("root", "SELECT * FROM former ORDER BY 1", wholePeople)
 }
+
+func TestRestoreErasesResultsUnderAnEarlierNumber(t *testing.T) {
+	t.Parallel()
+	c := newRestorable(t)
+	keys := map[string]string{"plain": "", "keyed": ", PRIMARY KEY (id)", "paired": ", PRIMARY KEY (patient, id)"}
+	for table, key := range keys {
+		c.do("CREATE TABLE "+table+" (id TEXT, patient TEXT, value INT"+key+") SUBJECT (patient)",
+			"INSERT INTO "+table+" VALUES ('R1', 'P1', 1), ('R2', 'P2', 2), ('R3', 'P2', 3)")
+	}
+	c.do("assay backup create --wait")
+	for table := range keys {
+		c.do("UPDATE " + table + " SET patient = 'P9', value = 7 WHERE id = 'R2'")
+	}
+	c.do("assay erase P9 --yes")
+	c.restore(t, c.mirror)
+	for table := range keys {
+		c.do("INSERT INTO " + table + " VALUES ('R4', 'P2', 4)")
+		c.expect("root", "SELECT value FROM "+table+" ORDER BY 1", "value 1 3 4")
+	}
+}

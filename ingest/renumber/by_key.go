@@ -14,39 +14,10 @@ import (
 
 // earlierByKey adds the versions that share their key with a result of a wanted patient.
 func (f *Finder) earlierByKey(ctx context.Context, h *History, e *Earlier) error {
-	whole := f.keyHasSubject()
-	results := map[version][]row{}
-	err := f.eachRowOf(ctx, h.suspects, whole, func(r row) {
-		if id := resultOf(r, whole); id != (version{}) && f.Wanted(r.Patient) {
-			results[id] = nil
-		}
-	})
+	results, err := f.sharedResults(ctx, h)
 	if err != nil {
 		return err
 	}
-
-	// The other periods are read only for a result that has had two patients, which is rare.
-	others := slices.DeleteFunc(slices.Clone(h.all), func(d *catalog.Delivery) bool {
-		return slices.Contains(h.suspects, d)
-	})
-	for _, deliveries := range [][]*catalog.Delivery{h.suspects, others} {
-		if len(results) == 0 {
-			return nil
-		}
-		err := f.eachRowOf(ctx, deliveries, whole, func(r row) {
-			id := resultOf(r, whole)
-			if rows, ok := results[id]; ok {
-				results[id] = append(rows, r)
-			}
-		})
-		if err != nil {
-			return err
-		}
-		maps.DeleteFunc(results, func(_ version, rows []row) bool {
-			return !slices.ContainsFunc(rows, func(r row) bool { return !f.Wanted(r.Patient) })
-		})
-	}
-
 	for id, rows := range results {
 		former := f.formerPatients(rows)
 		for _, r := range rows {
@@ -56,6 +27,43 @@ func (f *Finder) earlierByKey(ctx context.Context, h *History, e *Earlier) error
 		}
 	}
 	return nil
+}
+
+// sharedResults returns all versions of the results that have had both a wanted patient and another one.
+func (f *Finder) sharedResults(ctx context.Context, h *History) (map[version][]row, error) {
+	whole := f.keyHasSubject()
+	results := map[version][]row{}
+	err := f.eachRowOf(ctx, h.suspects, whole, func(r row) {
+		if id := resultOf(r, whole); id != (version{}) && f.Wanted(r.Patient) {
+			results[id] = nil
+		}
+	})
+	if err != nil {
+		return nil, err
+	}
+
+	// The other periods are read only for a result that has had two patients, which is rare.
+	others := slices.DeleteFunc(slices.Clone(h.all), func(d *catalog.Delivery) bool {
+		return slices.Contains(h.suspects, d)
+	})
+	for _, deliveries := range [][]*catalog.Delivery{h.suspects, others} {
+		if len(results) == 0 {
+			return nil, nil
+		}
+		err := f.eachRowOf(ctx, deliveries, whole, func(r row) {
+			id := resultOf(r, whole)
+			if rows, ok := results[id]; ok {
+				results[id] = append(rows, r)
+			}
+		})
+		if err != nil {
+			return nil, err
+		}
+		maps.DeleteFunc(results, func(_ version, rows []row) bool {
+			return !slices.ContainsFunc(rows, func(r row) bool { return !f.Wanted(r.Patient) })
+		})
+	}
+	return results, nil
 }
 
 // resultOf returns what the versions of a result have in common. If the subject is a part of the key, the rest of the
@@ -75,12 +83,8 @@ func (f *Finder) formerPatients(rows []row) map[Patient]bool {
 		if !f.Wanted(wanted.Patient) {
 			continue
 		}
-		linked := slices.DeleteFunc(slices.Clone(rows), func(r row) bool { return !f.areLinked(r, wanted) })
-		// The last word may be in any period, such as one that repeats the corrected result.
-		related := slices.DeleteFunc(slices.Clone(rows), func(r row) bool {
-			return !slices.ContainsFunc(linked, func(o row) bool { return o.Patient == r.Patient })
-		})
-		if !f.Wanted(slices.MaxFunc(related, compareClaims).Patient) {
+		linked, owner := f.ownerOf(wanted, rows)
+		if !f.Wanted(owner) {
 			continue
 		}
 		for _, r := range linked {
@@ -94,6 +98,16 @@ func (f *Finder) formerPatients(rows []row) map[Patient]bool {
 		}
 	}
 	return former
+}
+
+// ownerOf picks the versions of one result out of the rows with its key, and returns the patient that it has had last.
+func (f *Finder) ownerOf(result row, rows []row) (linked []row, owner Patient) {
+	linked = slices.DeleteFunc(slices.Clone(rows), func(r row) bool { return !f.areLinked(r, result) })
+	// The last word may be in any period, such as one that repeats the corrected result.
+	related := slices.DeleteFunc(slices.Clone(rows), func(r row) bool {
+		return !slices.ContainsFunc(linked, func(o row) bool { return o.Patient == r.Patient })
+	})
+	return linked, slices.MaxFunc(related, compareClaims).Patient
 }
 
 // areLinked tells versions of one result from results that merely have one key, beyond each other's reach.

@@ -111,10 +111,11 @@ func split[K comparable](g group, keyBefore, keyAfter func(row) K) []group {
 
 // isPlain reports whether the group takes the rows of one patient to one patient.
 func (g group) isPlain() bool {
-	hasOnePatient := func(rows []row) bool {
-		return len(rows) > 0 && !slices.ContainsFunc(rows, func(r row) bool { return r.Patient != rows[0].Patient })
-	}
 	return len(g.before) == len(g.after) && hasOnePatient(g.before) && hasOnePatient(g.after)
+}
+
+func hasOnePatient(rows []row) bool {
+	return len(rows) > 0 && !slices.ContainsFunc(rows, func(r row) bool { return r.Patient != rows[0].Patient })
 }
 
 func countRows(rows []row, test func(row) bool) (n int) {
@@ -126,8 +127,10 @@ func countRows(rows []row, test func(row) bool) (n int) {
 	return n
 }
 
-// earlierByUpdate walks back through the UPDATEs of each file, the latest first.
-func (f *Finder) earlierByUpdate(ctx context.Context, h *History, e *Earlier) error {
+// eachUpdate visits the UPDATEs that are still in force, the latest first, with the delivery before and after each.
+func (f *Finder) eachUpdate(
+	ctx context.Context, h *History, visit func(old, updated *catalog.Delivery, changed []group),
+) error {
 	updates := slices.DeleteFunc(slices.Clone(h.suspects), func(d *catalog.Delivery) bool { return !f.isUpdate(d) })
 	slices.SortFunc(updates, func(a, b *catalog.Delivery) int {
 		first, _ := f.Snap.Change(a.Changed)
@@ -135,18 +138,25 @@ func (f *Finder) earlierByUpdate(ctx context.Context, h *History, e *Earlier) er
 		return cmp.Compare(second.Index, first.Index)
 	})
 
-	fates := map[schema.ID]map[version]bool{} // by file: whether a changed row has ended up with a wanted patient
 	for _, d := range updates {
 		old, ok := f.Snap.Delivery(d.Replaced[0])
 		if !ok || old.Purged || old.Superseded != d.ID { // it has expired, or the statement was reverted
 			continue
 		}
-		t := f.definitionOf(old)
-		groups, err := f.difference(ctx, t, f.Snap.RowsOf(old.ID), f.Snap.RowsOf(d.ID))
+		groups, err := f.difference(ctx, f.definitionOf(old), f.Snap.RowsOf(old.ID), f.Snap.RowsOf(d.ID))
 		if err != nil {
 			return err
 		}
+		visit(old, d, groups)
+	}
+	return nil
+}
 
+// earlierByUpdate walks back through the UPDATEs of each file.
+func (f *Finder) earlierByUpdate(ctx context.Context, h *History, e *Earlier) error {
+	fates := map[schema.ID]map[version]bool{} // by file: whether a changed row has ended up with a wanted patient
+	return f.eachUpdate(ctx, h, func(old, d *catalog.Delivery, groups []group) {
+		t := f.definitionOf(old)
 		file := f.Snap.FirstVersion(d).ID
 		later := fates[file]
 		endsWanted := func(r row) bool {
@@ -176,6 +186,5 @@ func (f *Finder) earlierByUpdate(ctx context.Context, h *History, e *Earlier) er
 				}
 			}
 		}
-	}
-	return nil
+	})
 }

@@ -4,6 +4,8 @@
 // ties the versions of a result together (by_key.go), and so does the difference between a delivery before and after an
 // UPDATE (by_update.go).
 //
-// A [Finder] looks back from some patients to the [Earlier] versions of their results, and ahead to the moves that a
-// commit would make. The package only reads, checks no rights, and runs no goroutines.
+// A [Finder] looks back from some patients to the [Earlier] versions of their results, ahead to the numbers that
+// they have become, and to the moves that a commit would make.
+//
+// The package only reads, checks no rights, and runs no goroutines.
 package renumber

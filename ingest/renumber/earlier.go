@@ -8,7 +8,6 @@ import (
 
 	"github.com/zeebo/xxh3"
 
-	"github.com/assaydb/assay/ingest/stored"
 	"github.com/assaydb/assay/ingest/supersede"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/schema"
@@ -117,34 +116,4 @@ func (e *Earlier) add(r row, t *schema.Table, v version, until uint64) {
 		e.definitions[slot] = map[uint32]*schema.Table{}
 	}
 	e.definitions[slot][t.Version] = t
-}
-
-// Locate returns the positions of earlier versions in a segment, live or not, that are still to be erased.
-func (f *Finder) Locate(ctx context.Context, e *Earlier, seg schema.Segment) (positions []int64, _ error) {
-	parts := stored.AllParts(seg.Parts)
-	for i, p := range parts {
-		if seg.Parts[i].Live && seg.Removed == 0 && !seg.IsShelved() { // these rows count, so none is an earlier one
-			continue
-		}
-		for _, t := range e.definitions[catalog.Slot{Source: p.Source, Period: p.Period}] {
-			one := seg
-			one.Parts = slices.Clone(parts)
-			for j := range one.Parts {
-				one.Parts[j].Live = j == i
-			}
-
-			err := f.eachRow(ctx, t, []schema.Segment{one}, true, func(r row) {
-				byKey := r.key != "" && e.versions[version{Patient: r.Patient, period: p.Period, key: r.key}]
-				byContent := e.versions[version{Patient: r.Patient, period: p.Period, content: r.content}]
-				isErased := r.blank && supersede.KeepsErasedKeys(r.shelf)
-				if (byKey || byContent) && !isErased {
-					positions = append(positions, r.position)
-				}
-			})
-			if err != nil {
-				return nil, err
-			}
-		}
-	}
-	return positions, nil
 }

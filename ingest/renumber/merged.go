@@ -9,13 +9,6 @@ import (
 // Merged lists the earlier numbers of the wanted patients that were left without any row, in the sources that pass a
 // test. Rows that have arrived under such a number since do not matter, because a hospital may go on using it.
 func (f *Finder) Merged(ctx context.Context, concerned func(source string) bool) ([]Patient, error) {
-	person := func(p Patient) Patient {
-		if !f.Table.Subject.PerSource {
-			p.Source = ""
-		}
-		return p
-	}
-
 	movedAt := map[Patient]uint64{}
 	for _, h := range f.Histories(concerned) {
 		earlier, err := f.Earlier(ctx, h)
@@ -24,25 +17,40 @@ func (f *Finder) Merged(ctx context.Context, concerned func(source string) bool)
 		}
 		for p, until := range earlier.Numbers {
 			if p.Identifier != "" {
-				movedAt[person(p)] = max(movedAt[person(p)], until)
+				movedAt[f.Person(p)] = max(movedAt[f.Person(p)], until)
 			}
 		}
 	}
+	err := f.keepEmptied(ctx, concerned, movedAt)
+	return slices.Collect(maps.Keys(movedAt)), err
+}
 
+// Person drops the source of a patient if the table's sources share their numbers.
+func (f *Finder) Person(p Patient) Patient {
+	if !f.Table.Subject.PerSource {
+		p.Source = ""
+	}
+	return p
+}
+
+// keepEmptied removes from movedAt the numbers that have kept a row from before that catalog index.
+func (f *Finder) keepEmptied(
+	ctx context.Context, concerned func(source string) bool, movedAt map[Patient]uint64,
+) error {
 	for source, deliveries := range f.Snap.LiveDeliveries(f.Table.ID) {
 		for _, d := range deliveries {
 			if len(movedAt) == 0 || !concerned(source) {
 				break
 			}
 			err := f.eachRow(ctx, f.Table, currentOnlyIn(f.Snap.RowsOf(d.ID), nil), false, func(r row) {
-				if at, moved := movedAt[person(r.Patient)]; moved && !f.Snap.LoadedAfter(d.ID, at) {
-					delete(movedAt, person(r.Patient))
+				if at, moved := movedAt[f.Person(r.Patient)]; moved && !f.Snap.LoadedAfter(d.ID, at) {
+					delete(movedAt, f.Person(r.Patient))
 				}
 			})
 			if err != nil {
-				return nil, err
+				return err
 			}
 		}
 	}
-	return slices.Collect(maps.Keys(movedAt)), nil
+	return nil
 }

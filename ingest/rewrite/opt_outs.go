@@ -79,7 +79,7 @@ func (rw *Rewriter) carryCohorts(ctx context.Context, cohorts []roster.CohortCar
 }
 
 // ListMergedNumbers follows a delivery to any table. If that is the platform's opt-out list, it adds the numbers that
-// were merged into the new entries, and returns what the sender should know, or "". The opt-outs themselves are stored
+// were merged with the new entries, and returns what the sender should know, or "". The opt-outs themselves are stored
 // first, so that they never wait for the hospitals' rows.
 func (rw *Rewriter) ListMergedNumbers(ctx context.Context, delivery schema.ID) (note string) {
 	snap := rw.writer.Snapshot()
@@ -93,7 +93,7 @@ func (rw *Rewriter) ListMergedNumbers(ctx context.Context, delivery schema.ID) (
 	}
 	switch {
 	case err != nil:
-		return "the entries hold, but these patients' earlier numbers could not be listed; add the entries again"
+		return "the entries hold, but these patients' other numbers could not be listed; add the entries again"
 	case entries != nil && rw.writer.Caller(ctx).Holds(access.Select, list):
 		return describeCarried(entries.Len, list)
 	}

@@ -71,7 +71,7 @@ func (l Lists) newCarry(t, list *schema.Table, use protection.ListUse, entries [
 
 // Add notes the move of one row.
 func (c *Carry) Add(m renumber.Move) {
-	from, to := c.person(m.From), c.person(m.To)
+	from, to := c.Finder.Person(m.From), c.Finder.Person(m.To)
 	if from == to || from.Identifier == "" || !c.Finder.Wanted(from) && !c.Finder.Wanted(to) {
 		return
 	}
@@ -85,13 +85,6 @@ func (c *Carry) Add(m renumber.Move) {
 	if !c.Finder.Wanted(to) {
 		o.key = cmp.Or(o.key, m.Key)
 	}
-}
-
-func (c *Carry) person(p renumber.Patient) renumber.Patient {
-	if !c.Finder.Table.Subject.PerSource {
-		p.Source = ""
-	}
-	return p
 }
 
 // Plan returns the entries to add, as rows of the list, or nil.
@@ -144,7 +137,7 @@ func (c *Carry) countRows(ctx context.Context) error {
 	anySource := named[""] || c.Finder.Table.Subject.SourceColumn != 0
 	concerned := func(source string) bool { return anySource || named[strings.TrimSpace(source)] }
 	return c.Finder.EachPatient(ctx, concerned, func(p renumber.Patient) {
-		if o := c.origins[c.person(p)]; o != nil {
+		if o := c.origins[c.Finder.Person(p)]; o != nil {
 			o.had++
 		}
 	})

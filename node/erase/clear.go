@@ -35,7 +35,8 @@ type clearing struct {
 	first, last int
 	by          string
 	list        *erasure.List
-	stored      int // how many of its entries the catalog has
+	stored      int  // how many of its entries the catalog has
+	hasResults  bool // the catalog has the entries of the renumbered results
 	surveys     map[uint32]*survey
 	unreadable  error
 }
@@ -169,11 +170,18 @@ func (c *clearing) count(ctx context.Context, snap *catalog.Snapshot, jobs []*er
 	if err != nil {
 		return nil, err
 	}
-	if more := c.list.Records(c.last, c.stored); len(more) > 0 {
+	more := c.list.Records(c.last, c.stored)
+	if !c.hasResults {
+		for _, f := range all {
+			more = append(more, erasure.ResultRecords(c.last, f.results)...)
+		}
+	}
+	if len(more) > 0 {
 		if _, err := c.cfg.Catalog.Propose(ctx, &catalog.WriteRecords{Put: more}); err != nil {
 			return nil, err
 		}
 		c.stored = c.list.Len()
+		c.hasResults = true
 	}
 
 	for _, j := range jobs {
@@ -244,7 +252,7 @@ func (c *clearing) clearTable(ctx context.Context, table uint32) error {
 // round takes the next step. A merged segment comes last, so that it is written once for all its deliveries.
 func (c *clearing) round(ctx context.Context, snap *catalog.Snapshot, f *findings) error {
 	switch {
-	case len(f.segments)+len(f.unsettled) > 0:
+	case f.needsPatch():
 		return c.patch(ctx, snap, f)
 	case slices.ContainsFunc(snap.Steps(f.table.ID), catalog.Step.EndsTable):
 		return c.purgeDropped(ctx, snap, f)
@@ -336,7 +344,7 @@ func (c *clearing) patch(ctx context.Context, snap *catalog.Snapshot, f *finding
 	}
 	s := c.surveyOf(f.table.ID)
 	purpose := rewrite.NewPatching(c.list, c.by, append(readingsOf(snap, f.table), f.heldAs...)...)
-	if len(f.segments) > 0 {
+	if len(f.earlier)+len(f.segments) > 0 {
 		segments := f.segments
 		if len(f.earlier) > 0 {
 			segments, purpose.Rows = f.earlier, f.earlierRows

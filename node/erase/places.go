@@ -188,7 +188,7 @@ func addTables(l *placeList, snap *catalog.Snapshot, j *erasure.Job) {
 	}
 	l.beyondIf("copies under an earlier number", copiesOf(snap, j.Renumbered), "Some erased results have had another "+
 		"patient number, under which these may still hold them: %s. Drop them, or remove their extract, and make "+
-		"them again. A backup from before the change of number has these results too.")
+		"them again.")
 	l.beyondIf("versions under an earlier number", withRows(j.Unpaired), "An UPDATE has renumbered rows that cannot "+
 		"be told from other patients'. Their earlier versions stay until the history expires: %s.")
 	l.beyondIf("rows without an identifier", withRows(j.Nameless),

@@ -17,7 +17,8 @@ import (
 )
 
 // A result may have versions under another patient number. Only the rows with the erased number lead to them, so they
-// go first, and all in one command: after a crash, the next leader finds either all of them or none.
+// go first, and all in one command: after a crash, the next leader finds either all of them or none. The list
+// keeps their hashes, by which they are found in a restored state that has no row with the erased number yet.
 
 // earlierSearch asks for those versions in the deliveries of one source.
 type earlierSearch struct {
@@ -29,6 +30,7 @@ type earlierSearch struct {
 type earlierFound struct {
 	Positions map[schema.ID][]int64 `json:"positions,omitempty"` // by segment
 	Unpaired  int64                 `json:"unpaired,omitempty"`
+	Results   []erasure.Entry       `json:"results,omitempty"` // that the list lacks
 }
 
 // lookForEarlier searches the sources in which somebody was found. It adds to tainted what must be purged instead of
@@ -42,13 +44,17 @@ func (s *survey) lookForEarlier(
 			near[d.Source] = id
 		}
 	}
-	if len(near) == 0 {
+	sources := s.list.SourcesOfResults(f.table.ID)
+	if len(near)+len(sources) == 0 {
 		return nil
 	}
 
 	var all []pieces.Piece[earlierSearch]
 	finder := renumber.Finder{Snap: snap, Table: f.table}
 	for source := range finder.Histories(func(source string) bool { return !near[source].IsZero() }) {
+		sources[source] = true
+	}
+	for source := range sources {
 		input := earlierSearch{List: s.list, Table: f.table.ID, Source: source}
 		all = append(all, pieces.Piece[earlierSearch]{Input: input, Fresh: true, Near: near[source]})
 	}
@@ -63,6 +69,7 @@ func (s *survey) lookForEarlier(
 	f.earlierRows = map[schema.ID][]int64{}
 	for _, found := range answers {
 		f.unpaired += found.Unpaired
+		f.results = append(f.results, found.Results...)
 		for id, positions := range found.Positions {
 			f.earlierRows[id] = append(f.earlierRows[id], positions...)
 		}
@@ -92,7 +99,7 @@ func (s *survey) lookForEarlier(
 	return nil
 }
 
-func (e *Eraser) searchEarlierHere(ctx context.Context, req earlierSearch) (found earlierFound, _ error) {
+func (e *Eraser) searchEarlierHere(ctx context.Context, req earlierSearch) (found earlierFound, err error) {
 	snap := e.cfg.Catalog.Snapshot()
 	t, ok := snap.LastDefinition(req.Table)
 	if !ok || !t.HasSubject() {
@@ -103,27 +110,42 @@ func (e *Eraser) searchEarlierHere(ctx context.Context, req earlierSearch) (foun
 		Read: e.cfg.Writer.Rows().Read, Snap: snap, Table: t,
 		Wanted: func(p renumber.Patient) bool { return screen.NamesAt(p.Identifier, p.Source) },
 	}
+	earlier := &renumber.Earlier{}
 	history := finder.Histories(func(source string) bool { return source == req.Source })[req.Source]
-	if history == nil {
-		return found, nil
-	}
-	earlier, err := finder.Earlier(ctx, history)
-	if err != nil {
-		return found, err
+	if history != nil {
+		if earlier, err = finder.Earlier(ctx, history); err != nil {
+			return found, err
+		}
 	}
 
 	found = earlierFound{Positions: map[schema.ID][]int64{}, Unpaired: earlier.Unpaired}
-	if len(earlier.Numbers) == 0 {
+	hasResults := req.List.SourcesOfResults(t.ID)[req.Source]
+	if len(earlier.Numbers) == 0 && !hasResults {
 		return found, nil
 	}
+	isListed := func(fingerprint string) bool { return req.List.HasResult(t.ID, fingerprint) }
+	var unlisted []string
 	for seg := range storedSegments(snap, t.ID) {
-		positions, err := finder.Locate(ctx, earlier, *seg)
+		positions, fingerprints, err := finder.Locate(ctx, earlier, *seg)
 		if err != nil {
 			return found, err
+		}
+		unlisted = append(unlisted, slices.DeleteFunc(fingerprints, isListed)...)
+		if hasResults {
+			listed, err := finder.Recognize(ctx, req.Source, *seg, isListed)
+			if err != nil {
+				return found, err
+			}
+			positions = append(positions, listed...)
 		}
 		if len(positions) > 0 {
 			found.Positions[seg.ID] = positions
 		}
+	}
+
+	slices.Sort(unlisted)
+	for _, fingerprint := range slices.Compact(unlisted) {
+		found.Results = append(found.Results, req.List.ResultEntry(t.ID, req.Source, fingerprint))
 	}
 	return found, nil
 }

@@ -58,6 +58,7 @@ type findings struct {
 	earlier     []schema.Segment      // to patch first, since they have versions under another number
 	earlierRows map[schema.ID][]int64 // the positions of those, by segment
 	unpaired    int64
+	results     []erasure.Entry // of those versions, to add to the list
 
 	hits         map[schema.ID]bool // the deliveries that hold somebody in segments
 	counts       erasure.Table
@@ -77,8 +78,10 @@ type heldRows struct {
 }
 
 func (f *findings) isClean() bool {
-	return len(f.segments)+len(f.unsettled)+len(f.live)+len(f.held)+len(f.purge)+len(f.texts)+len(f.merged) == 0
+	return !f.needsPatch() && len(f.live)+len(f.held)+len(f.purge)+len(f.texts)+len(f.merged) == 0
 }
+
+func (f *findings) needsPatch() bool { return len(f.earlier)+len(f.segments)+len(f.unsettled) > 0 }
 
 // addTo puts the findings into a job's report.
 func (f *findings) addTo(j *erasure.Job) {

@@ -28,6 +28,8 @@ type Entry struct {
 	Confined bool `json:"c,omitempty"`
 	// Keyed marks a form of the whole key, which means one person in whichever source it is found.
 	Keyed bool `json:"k,omitempty"`
+	// ResultOf is a table's ID if the entry stands for one of its results, and for no person; see results.go.
+	ResultOf uint32 `json:"r,omitempty"`
 
 	Position int `json:"p,omitempty"` // of its subject in the request, from 1; only in a dry run
 }
@@ -55,7 +57,9 @@ func newList(key []byte, entries []Entry) *List {
 	for i := range entries {
 		e := &entries[i]
 		l.byTag[e.Tag] = append(l.byTag[e.Tag], e)
-		l.sources[e.Source] = true
+		if e.ResultOf == 0 {
+			l.sources[e.Source] = true
+		}
 	}
 	return l
 }
@@ -110,6 +114,7 @@ func (l *List) AsOptOuts(everywhere func(source string) bool) (set subject.Set, 
 	var b subject.SetBuilder
 	for _, e := range l.entries {
 		switch {
+		case e.ResultOf != 0:
 		case everywhere(e.Source):
 			b.Add("", hex.EncodeToString(e.MAC))
 		case e.Source != "" || !e.Confined && !e.Widened:

@@ -179,10 +179,11 @@ clients: ## mysql-drivers with a real Superset and Ibis, and the snippets of doc
 	[ -x $(SUPERSET)/bin/superset ] || $(CONDA) -p $(SUPERSET) \
 		superset=4.1.2 mysqlclient 'flask-limiter<3.12' 'marshmallow<4' 'setuptools<80'
 	[ -x $(SNIPPETS)/bin/duckdb ] || $(CONDA) -p $(SNIPPETS) python=3.12 polars r-base nodejs duckdb-cli
-	[ -x $(IBIS)/bin/python ] || $(CONDA) -p $(IBIS) \
-		python=3.13 ibis-framework-core=12 mysqlclient=2.2 pyarrow-core pyarrow-hotfix pandas rich
+	$(IBIS)/bin/python -c 'import matplotlib' 2> /dev/null || $(CONDA) -p $(IBIS) \
+		python=3.13 ibis-framework-core=12 mysqlclient=2.2 pyarrow pyarrow-hotfix pandas rich matplotlib-base
 	ASSAY_SUPERSET=$(SUPERSET) ASSAY_IBIS=$(IBIS) $(SUBMAKE) mysql-drivers
-	PATH="$(SNIPPETS)/bin:$$PATH" $(FULLTEST) -run TestDocsClients ./cmd/assay
+	ASSAY_R=$(MYSQLTOOLS)/conda ASSAY_IBIS=$(IBIS) PATH="$(SNIPPETS)/bin:$$PATH" \
+		$(FULLTEST) -run TestDocsClients ./cmd/assay
 
 CONSOLE := http/ui/node_modules/.installed
 

@@ -9,7 +9,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/assaydb/assay/node/dictionary"
+	"github.com/assaydb/assay/node/study"
 	"github.com/assaydb/assay/planner/cohort"
+	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/testtier"
 )
 
@@ -19,6 +22,7 @@ type happening struct {
 	at                  time.Time
 	sign                string
 	value               int
+	born                time.Time
 }
 
 func (h happening) day() int {
@@ -30,17 +34,19 @@ func (h happening) day() int {
 func (s site) withHistories(r *rand.Rand) (all []happening) {
 	const kept = " SUBJECT (patient) PER SOURCE PROTECTED"
 	s.sql("CREATE TABLE labs (patient TEXT, taken TIMESTAMP, test TEXT, value DECIMAL(9,1), value__comparator TEXT, "+
-		"value__text TEXT, unit TEXT)"+kept, "CREATE TABLE diagnoses (patient TEXT, day DATE, icd TEXT)"+kept)
+		"value__text TEXT, unit TEXT, born DATE)"+kept, "CREATE TABLE diagnoses (patient TEXT, day DATE, icd TEXT)"+kept)
 	declared := usualColumns
 	declared.TimeZone = "Asia/Tokyo"
 	s.standardize(declared)
 	s.deliver("labs_mapping", "", "", mappingColumns+",A,u,,,a,u,,\n,A,du,,,a,u,0.1,\n,B,u,,,b,u,,\n,B,du,,,b,u,0.1,\n")
 
 	for _, source := range []string{"H1", "H2", "H3"} {
-		files := map[string]string{"labs": "patient,taken,test,value,unit\n", "diagnoses": "patient,day,icd\n"}
+		files := map[string]string{"labs": "patient,taken,test,value,unit,born\n", "diagnoses": "patient,day,icd\n"}
 		for i := range 300 {
-			patient := fmt.Sprint("P", r.IntN(25))
+			number := r.IntN(25)
+			patient := fmt.Sprint("P", number)
 			h := happening{person: source + "/" + patient, at: time.Date(2025, 1, 1+r.IntN(28), 0, 0, 0, 0, time.UTC)}
+			h.born = time.Date(1959+number%3, 1, 1+number, 0, 0, 0, 0, time.UTC) // all have a birthday in this month
 			if source == "H2" && i%2 == 0 {
 				patient += " "
 			}
@@ -57,6 +63,7 @@ func (s site) withHistories(r *rand.Rand) (all []happening) {
 			if h.sign == "word" {
 				result = "Clotted,u"
 			}
+			result += "," + h.born.Format(time.DateOnly)
 			files[h.table] += fmt.Sprintf("%q,%s,%s,%s\n", patient, h.at.Format(time.DateTime), strings.ToUpper(h.code), result)
 			all = append(all, h)
 		}
@@ -69,15 +76,19 @@ func (s site) withHistories(r *rand.Rand) (all []happening) {
 
 func drawCriterion(r *rand.Rand, earlier []cohort.Criterion) cohort.Criterion {
 	c := cohort.Criterion{Table: "labs", Standard: true, Tests: []string{"a", "b"}[r.IntN(2):], Unit: new("u")}
-	switch kind := r.IntN(7); kind {
+	switch kind := r.IntN(8); kind {
 	case 4:
 		c.Words = []string{"clotted"}
 	case 5:
 		c = cohort.Criterion{Table: "diagnoses", Where: []cohort.Condition{{Column: "icd", Values: []string{"E11*"}}}}
+	case 6:
+		old := cohort.Condition{Column: "born", AgeAt: "taken", Op: "min", Value: "65"}
+		c.Where = []cohort.Condition{{Column: "value", Op: "between", Value: "2", To: "4", Or: []cohort.Condition{old}}}
 	case 0, 1, 2, 3:
 		*[]*json.Number{&c.Above, &c.AtLeast, &c.Below, &c.AtMost}[kind] = json.Number(fmt.Sprint(2 + r.IntN(4)))
 	}
 	c.Without, c.Times, c.DaysApart = r.IntN(4) == 0, r.IntN(3), max(0, r.IntN(20)-13)
+	c.Or = len(earlier) > 0 && r.IntN(3) == 0
 	if r.IntN(4) == 0 {
 		c.From, c.To = "2025-01-05", "2025-01-20"
 	}
@@ -102,33 +113,82 @@ func (h happening) meets(c cohort.Criterion, chosen [][]happening) bool {
 				(tie.WithinDays == nil || direction*(h.day()-o.day()) <= *tie.WithinDays)
 		})
 	}
+	isBetween, isOld := span[0] >= 2 && span[1] <= 4, !h.at.Before(h.born.AddDate(65, 0, 0))
+	if c.Table == "labs" && c.Where != nil && !isBetween && !isOld {
+		return false
+	}
 	return h.table == c.Table && (slices.Contains(c.Tests, h.code) || strings.HasPrefix(h.code, "E11")) &&
 		(c.Words == nil || h.sign == "word") && (c.From == "" || h.at.Day() >= 5 && h.at.Day() <= 20) &&
 		(c.Above == "" || span[0] > limit) && (c.AtLeast == "" || span[0] >= limit) &&
 		(c.Below == "" || span[1] < limit) && (c.AtMost == "" || span[1] <= limit) && tied(c.After, 1) && tied(c.Before, -1)
 }
 
-func modelCohort(all []happening, criteria []cohort.Criterion) (people []string, remaining []int64) {
-	for _, h := range all {
-		if h.table == criteria[0].Table && !slices.Contains(people, h.person) {
-			people = append(people, h.person)
-		}
+// stepOf returns the positions of a criterion and its alternatives.
+func stepOf(criteria []cohort.Criterion, at int) []int {
+	for criteria[at].Or {
+		at--
 	}
+	step := []int{at}
+	for at++; at < len(criteria) && criteria[at].Or; at++ {
+		step = append(step, at)
+	}
+	return step
+}
+
+// modelCohort returns the patients, their number after each criterion, and the day and hour of their index events.
+func modelCohort(all []happening, of cohort.Cohort) (people []string, remaining []int64, events []string) {
+	criteria := of.Criteria
 	var chosen [][]happening
 	for _, c := range criteria {
-		rows := slices.DeleteFunc(slices.Clone(all), func(h happening) bool { return !h.meets(c, chosen) })
-		days := map[string][]int{}
-		for _, h := range rows {
-			days[h.person] = append(days[h.person], h.day())
-		}
-		people = slices.DeleteFunc(people, func(person string) bool {
-			own := days[person]
-			return c.Without == (len(own) >= max(1, c.Times) && slices.Max(own)-slices.Min(own) >= c.DaysApart)
-		})
-		chosen, remaining = append(chosen, rows), append(remaining, int64(len(people)))
+		chosen = append(chosen, slices.DeleteFunc(slices.Clone(all), func(h happening) bool { return !h.meets(c, chosen) }))
 	}
-	slices.Sort(people)
-	return people, remaining
+	qualifying := func(person string, i int) []happening {
+		own := slices.DeleteFunc(slices.Clone(chosen[i]), func(h happening) bool { return h.person != person })
+		slices.SortFunc(own, func(a, b happening) int { return a.at.Compare(b.at) })
+		if len(own) < max(1, criteria[i].Times) || own[len(own)-1].day()-own[0].day() < criteria[i].DaysApart {
+			return nil
+		}
+		return own
+	}
+
+	var everybody []string
+	for _, h := range all {
+		if slices.ContainsFunc(stepOf(criteria, 0), func(i int) bool { return criteria[i].Table == h.table }) {
+			everybody = append(everybody, h.person)
+		}
+	}
+	for n := range criteria {
+		people = slices.Compact(slices.Sorted(slices.Values(everybody)))
+		for at := range n + 1 {
+			people = slices.DeleteFunc(people, func(person string) bool {
+				meets := func(i int) bool { return criteria[i].Without == (qualifying(person, i) == nil) }
+				return !slices.ContainsFunc(stepOf(criteria[:n+1], at), meets)
+			})
+		}
+		remaining = append(remaining, int64(len(people)))
+	}
+	if of.Index == nil {
+		return people, remaining, nil
+	}
+
+	step, layout := stepOf(criteria, of.Index.Criterion-1), "02 15"
+	if slices.ContainsFunc(step, func(i int) bool { return criteria[i].Table == "diagnoses" }) {
+		layout = "02 00"
+	}
+	for _, person := range people {
+		var times []string
+		for _, i := range step {
+			for _, h := range qualifying(person, i) {
+				times = append(times, h.at.Format(layout))
+			}
+		}
+		event := slices.Min(times)
+		if of.Index.Last {
+			event = slices.Max(times)
+		}
+		events = append(events, person+","+event)
+	}
+	return people, remaining, events
 }
 
 func TestCohortsEqualTheModel(t *testing.T) {
@@ -136,20 +196,26 @@ func TestCohortsEqualTheModel(t *testing.T) {
 	all := s.withHistories(r)
 	s.sql("GRANT SELECT ON labs TO ana", "GRANT SELECT ON diagnoses TO ana")
 
-	for i := range max(40, testtier.Scaled(300)) {
+	for i := range max(80, testtier.Scaled(300)) {
 		var c cohort.Cohort
 		for range 1 + r.IntN(4) {
 			c.Criteria = append(c.Criteria, drawCriterion(r, c.Criteria))
 		}
-		people, remaining := modelCohort(all, c.Criteria)
+		if at := r.IntN(len(c.Criteria)); !slices.ContainsFunc(stepOf(c.Criteria, at), func(i int) bool { return c.Criteria[i].Without }) {
+			c.Index = &cohort.Index{Criterion: at + 1, Last: r.IntN(2) == 0}
+		}
+		people, remaining, events := modelCohort(all, c)
 		got, err := s.studies().CountCohort(s.as([]string{"ana", "sam"}[i%2]).ctx, c)
 		s.must(err)
 		if !slices.Equal(got.Remaining, remaining) || len(got.Warnings) > 0 {
 			t.Fatalf("%s\n got %v %v\nwant %v", got.SQL, got.Remaining, got.Warnings, remaining)
 		}
 		s.expect(got.SQL, strings.Join(people, " | "), "")
+		if c.Index != nil {
+			s.expect("SELECT _person, DATE_FORMAT(_index, '%d %H') FROM ("+got.IndexSQL+") AS c", strings.Join(events, " | "), "")
+		}
 
-		if i%8 == 0 {
+		if i%8 == 0 || len(c.Criteria) > 1 && c.Criteria[1].Or {
 			released, err := s.studies().ReleaseCohort(s.as("sam").ctx, c, fmt.Sprint("count", i))
 			s.must(err)
 			if n := released.Patients; n == nil && len(people) > 14 || n != nil && max(int(*n)-len(people), len(people)-int(*n)) > 4 {
@@ -165,5 +231,89 @@ func TestCohortsEqualTheModel(t *testing.T) {
 	got, err := s.studies().CountCohort(s.ctx, cohort.Cohort{Criteria: []cohort.Criterion{local}})
 	if !strings.Contains(fmt.Sprint(got.Warnings), `results in "du"`) {
 		t.Errorf("another unit goes unheard: %v, %v", got.Warnings, err)
+	}
+}
+
+func TestStudyOfAlternativesInTwoTables(t *testing.T) {
+	s, spec := openSite(t, nil).withStudy("(patient) PER SOURCE")
+	s.sql("CREATE TABLE stays (patient TEXT, day DATE, born DATE) SUBJECT (patient) PER SOURCE PROTECTED")
+	s.putDocument("stays", "dictionary", `{"open":true}`)
+	s.deliver("stays", "H1", "2025-01", "patient,day,born\nP8,2025-01-02,1960-01-02\nP1,2025-01-02,1990-01-01\n")
+	s.deliver("stays", "H2", "2025-01", "patient,day,born\nP8,2025-01-02,1960-01-03\n")
+	if spec.Cohort.Capability() != catalog.CapBase {
+		t.Error("a plain cohort would raise the format level")
+	}
+
+	old := cohort.Criterion{Table: "stays", Or: true, Where: []cohort.Condition{{Column: "born", AgeAt: "day", Op: "min", Value: "65"}}}
+	spec.Cohort.Criteria = append(spec.Cohort.Criteria, old)
+	spec.Tables = []study.Table{{Name: "stays", Columns: []string{"day"}}}
+	s.as("dana").apply(spec)
+	if spec.Cohort.Capability() != catalog.CapCohortConditions {
+		t.Error("release 0.4 could not read this study")
+	}
+	s.must(s.as("sam").approve())
+	s.as("dana").expect("SELECT _source, COUNT(*) FROM stays GROUP BY 1", "H1,2", "")
+	s.expect("SHOW TABLES FROM study_g", "", "")
+
+	list := s.node.Catalog().Snapshot().DefinitionsIn("study_g")[0]
+	s.erase("P8@H1")
+	s.expect("SELECT patient, source FROM "+list.SQLName(), "P1,H1 | P3,H2", "")
+}
+
+func TestBadConditionsOfCohorts(t *testing.T) {
+	s := openQuietSite(t, nil).withUsers()
+	s.withHistories(rand.New(rand.NewPCG(1, 1)))
+	s.sql("GRANT SELECT ON labs TO ana", "CREATE MASK ON labs (born) TO ana USING NULL")
+	for condition, code := range map[string]string{
+		`"column":"test","op":"filled","or":[{"column":"patient","op":"is","value":"P1"}]`:      "bad-cohort",
+		`"column":"value","op":"min","value":"3"`:                                               "bad-cohort", // in which unit?
+		`"column":"value","op":"outside"`:                                                       "bad-cohort",
+		`"column":"born","age_at":"taken","op":"min","value":"1 OR 1"`:                          "bad-cohort",
+		`"column":"born","age_at":"_index","op":"min","value":"65"`:                             "bad-cohort",
+		`"column":"taken","op":"between","value":"2025-01-01"`:                                  "bad-cohort",
+		`"column":"test","op":"like","value":"A"`:                                               "bad-cohort",
+		`"column":"test","op":"filled","or":[{"column":"taken","age_at":"born","op":"filled"}]`: "access-denied",
+	} {
+		var c cohort.Cohort
+		s.must(json.Unmarshal([]byte(`{"criteria":[{"table":"labs","where":[{`+condition+`}]}]}`), &c))
+		_, err := s.studies().CountCohort(s.as("ana").ctx, c)
+		s.expectCode(err, code)
+	}
+}
+
+func TestCohortWarnsOnlyOfCodesThatMayBeItsTest(t *testing.T) {
+	s := openQuietSite(t, nil)
+	s.withHistories(rand.New(rand.NewPCG(1, 1)))
+	expect := func(warns bool) {
+		t.Helper()
+		c := cohort.Criterion{Table: "labs", Standard: true, Tests: []string{"a"}}
+		got, err := s.studies().CountCohort(s.ctx, cohort.Cohort{Criteria: []cohort.Criterion{c}})
+		if err != nil || strings.Contains(fmt.Sprint(got.Warnings), "unmapped-results") != warns {
+			t.Errorf("got %v, %v", got.Warnings, err)
+		}
+	}
+	const header = "patient,taken,test,value,unit,born\n"
+	s.deliver("labs", "H4", "2025-01", header+"P1,,A,1,u,\nP1,,OTHER,1,u,\n")
+	expect(false)
+	s.deliver("labs", "H4", "2025-02", header+"P1,,RENAMED,1,u,\nP1,,OTHER,1,u,\n")
+	expect(true)
+}
+
+func TestDictionaryFindsNamesInAList(t *testing.T) {
+	s, _ := openQuietSite(t, nil).withStudy("(patient) PER SOURCE")
+	s.sql("CREATE REFERENCE TABLE codes AS SELECT 'GLU' AS code, 'Glucose' AS name", "GRANT SELECT ON labs TO mo")
+	s.sql("DELETE FROM labs_mapping")
+	finds := func(user string) bool {
+		ctx := s.as(user).ctx
+		reader := cohort.Reader{Snap: s.node.Catalog().Snapshot(), Rights: s.node.NewAccessStore().Rights(ctx)}
+		found := dictionary.Dictionary{Reader: reader, Run: s.node.Engine().Query}.Search(ctx, "labs", "glucose")
+		return len(found) == 1 && len(found[0].Tests) == 1
+	}
+	if !finds("sam") || finds("mo") {
+		t.Error("only those who read the list get its names")
+	}
+	s.putDocument("codes", "dictionary", `{"open":true}`)
+	if !finds("mo") {
+		t.Error("an open list names the tests for everybody")
 	}
 }

@@ -1,6 +1,7 @@
 package planner
 
 import (
+	"cmp"
 	"slices"
 	"sync/atomic"
 
@@ -139,7 +140,7 @@ func (s *execution) replay(entry *cacheEntry, check *cacheCheck) (*Result, error
 	s.raise(cached.early)
 
 	// A limit refuses a query whether or not somebody has run it before.
-	if err := s.checkEstimate(cached.estimate); err != nil {
+	if err := cmp.Or(s.checkEstimate(cached.estimate), s.refuseDoubtful()); err != nil {
 		return nil, err
 	}
 	s.meter.hit = true

@@ -286,6 +286,9 @@ func (s *execution) executePrepared(n *sqlparse.Execute) (*Result, error) {
 }
 
 func (s *execution) runShow(n *sqlparse.Show) (*Result, error) {
+	if n.Table != "" && n.Database == "" { // in a study, a bare name may mean a table of the platform
+		n.Database = s.newBinder().DatabaseOf(n.Table)
+	}
 	if n.Table != "" || n.Kind == sqlparse.ShowTables || n.Kind == sqlparse.ShowTableStatus {
 		n.Database = cmp.Or(n.Database, s.req.CurrentDatabase())
 	}
@@ -302,6 +305,7 @@ func (s *execution) runShow(n *sqlparse.Show) (*Result, error) {
 		settings:  s.effectiveSettings(),
 		processes: s.processList,
 		previous:  s.req.Conditions,
+		recent:    s.req.RecentWarnings,
 		registry:  s.queries,
 		newBinder: s.newBinder,
 		temporary: s.findTemporary,

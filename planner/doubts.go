@@ -61,7 +61,11 @@ func (s *execution) resolveDoubts(b *bind.Binder, plan *physical.Plan) error {
 			}
 		}
 	}
-	return nil
+	if !affordable { // the budget refuses the statement, and no doubt has been examined
+		return nil
+	}
+	s.footprint.empty = returnsNoRows(plan.Logical)
+	return s.refuseDoubtful()
 }
 
 func (s *execution) releasePermit() {

@@ -28,6 +28,7 @@ type Footprint struct {
 	Subjects      []string // the users, roles and tables of a statement that changes access
 
 	restricted  bool // it reads a table of which the principal sees only a part
+	empty       bool // the query has no rows whatever its tables hold, so no doubt concerns it
 	hidesRows   bool
 	reads       []store.TableRead
 	shown       []shownRows

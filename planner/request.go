@@ -36,6 +36,10 @@ type Request struct {
 	DespiteRules bool
 	// CompleteOnly keeps just the sources that delivered throughout the periods that a query covers.
 	CompleteOnly bool
+	// HidesWarnings says that the client shows no warnings. If the caller's warnings are strict, an answer that is
+	// doubtful is then refused, unless Accept or the session names the code of its warning.
+	HidesWarnings bool
+	Accept        string // codes, separated by commas
 	// Deferred postpones the queue, the budget's reservation and the run until the first Next, for a caller that may
 	// have the rows of this Result.Version already.
 	Deferred bool
@@ -73,9 +77,10 @@ type Request struct {
 	Caller *access.Principal
 
 	// Describe only checks the statement, whose parameters need no values, and reports its Fields and Params.
-	Describe   bool
-	Connection *Connection // nil if the client has none
-	Conditions []Condition // of the connection's previous statement
+	Describe       bool
+	Connection     *Connection     // nil if the client has none
+	Conditions     []Condition     // of the connection's previous statement
+	RecentWarnings []RecentWarning // of the connection, oldest first
 }
 
 // AnyIndex is the Request.MinIndex of a principal that may not learn indexes. It waits for all acknowledged changes.

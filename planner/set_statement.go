@@ -27,7 +27,7 @@ func (s *execution) applyOverrides() error {
 	}
 	allowed := []string{
 		"max_statement_time", "max_execution_time", "sql_select_limit", "div_precision_increment", disableVariable,
-		bind.CollationSetting, completeOnlyVariable, store.RevealVariable, protection.MixUpVariable,
+		bind.CollationSetting, completeOnlyVariable, store.RevealVariable, protection.MixUpVariable, acceptVariable,
 	}
 	setter := variableSetter{sql: s.req.SQL, onWarning: s.addWarning}
 	s.overridden = cmp.Or(s.overridden, s.session).Clone()

@@ -24,6 +24,7 @@ type showHandler struct {
 	settings  map[string]schema.Value // session overrides
 	processes func() *logical.Values
 	previous  []Condition
+	recent    []RecentWarning
 	registry  *registry
 	newBinder func() *bind.Binder
 	temporary func(database, name string) *temporaryTable
@@ -62,6 +63,8 @@ func (h *showHandler) showFixed(what string) *logical.Values {
 		return none("Server_Id", "Host", "Port", "Source_Id", "Replica_UUID")
 	case "profiles":
 		return none("Query_ID", "Duration", "Query")
+	case "recent":
+		return showRecentWarnings(h.recent)
 	case "errors":
 		return showConditions(h.previous, true)
 	case "plugins":

@@ -26,7 +26,7 @@ func (h *showHandler) showTables(n *sqlparse.Show) *logical.Values {
 	}
 
 	add := func(t *schema.Table, kind string) {
-		if t.DatabaseName() == n.Database {
+		if t.DatabaseName() == n.Database && !h.guard.Rights().Policy().IsCohortList(t) {
 			v.Rows = append(v.Rows, textValues(t.LocalName(), kind)[:len(v.Columns)])
 		}
 	}

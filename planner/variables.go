@@ -61,6 +61,8 @@ func (s *variableSetter) checkFor(name string) variableCheck {
 		return s.sqlMode
 	case "max_execution_time", "sql_select_limit", "wait_timeout", "net_read_timeout", "net_write_timeout":
 		return s.nonNegativeInt
+	case acceptVariable:
+		return s.acceptedWarnings
 	case disableVariable:
 		return s.optimizationList
 	case bind.CollationSetting:

@@ -186,6 +186,9 @@ type Limits struct {
 	ScanBytesPerQuery int64 `json:"scan_bytes_per_query,omitempty"`
 	ScanBytesPerDay   int64 `json:"scan_bytes_per_day,omitempty"`
 	ScanBytesPerMonth int64 `json:"scan_bytes_per_month,omitempty"`
+
+	// StrictWarnings turns the warnings about units, limits and words into errors for clients that show no warnings.
+	StrictWarnings bool `json:"strict_warnings,omitempty"`
 }
 
 // LimitRule assigns limits either to a user or role, or to a network.

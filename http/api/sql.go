@@ -9,9 +9,10 @@ const (
 	EstimateHeader     = "Assay-Estimate"
 	CacheHeader        = "Assay-Cache"
 	SessionHeader      = "Assay-Session"
-	StudyHeader        = "Assay-Study"   // the request has only the role of this study
-	DialectHeader      = "Assay-Dialect" // replaces the user's, for a program that writes its own SQL
-	WarningHeader      = "Assay-Warning" // also a trailer
+	StudyHeader        = "Assay-Study"    // the request has only the role of this study
+	WarningsHeader     = "Assay-Warnings" // "shown" if the client shows warnings, which are then never errors
+	DialectHeader      = "Assay-Dialect"  // replaces the user's, for a program that writes its own SQL
+	WarningHeader      = "Assay-Warning"  // also a trailer
 )
 
 // Trailers of a statement's response. Only a complete result has them.

@@ -35,6 +35,8 @@ type Client struct {
 	Dialect string
 	// Study, if set, names the study in which a member works.
 	Study string
+	// ShowsWarnings tells the server that the program shows the warnings of answers, which are then never errors.
+	ShowsWarnings bool
 }
 
 // New returns a client for the server at base, such as http://127.0.0.1:8080. Given several comma-separated addresses,
@@ -123,6 +125,9 @@ func (c *Client) do(req *http.Request) (*http.Response, error) {
 	}
 	if c.Study != "" {
 		req.Header.Set(api.StudyHeader, c.Study)
+	}
+	if c.ShowsWarnings {
+		req.Header.Set(api.WarningsHeader, "shown")
 	}
 	if c.Dialect != "" {
 		req.Header.Set(api.DialectHeader, c.Dialect)

@@ -42,12 +42,13 @@ type connection struct {
 	process    *planner.Connection
 	disconnect func()
 
-	userDialect sqlparse.Dialect // as at sign-in: the client must know how its next statement will be read
-	session     *sessions.State
-	written     uint64              // catalog index of the last change, until a statement has seen it
-	conditions  []planner.Condition // of the last statement
-	prepared    statementCache
-	moreResults bool // another statement of this command follows
+	userDialect    sqlparse.Dialect // as at sign-in: the client must know how its next statement will be read
+	session        *sessions.State
+	written        uint64              // catalog index of the last change, until a statement has seen it
+	conditions     []planner.Condition // of the last statement
+	recentWarnings []planner.RecentWarning
+	prepared       statementCache
+	moreResults    bool // another statement of this command follows
 }
 
 func newConnection(s *Server, socket net.Conn) *connection {
@@ -233,6 +234,7 @@ func (c *connection) resetSession() {
 	c.setSession(newSession(c.login))
 	c.process.DropTemporaryTables()
 	c.prepared.release()
+	c.recentWarnings = nil
 	c.conditions, c.prepared = nil, statementCache{reservation: c.newReservation(), lastID: c.prepared.lastID}
 }
 

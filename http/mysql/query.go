@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 	"time"
 	"unicode/utf8"
@@ -24,6 +25,7 @@ import (
 const (
 	longStatementBytes = 256 << 10              // longer ones wait for Server.planning
 	flushEvery         = 500 * time.Millisecond // how long the rows of a slow query stay buffered
+	maxRecentWarnings  = 20
 )
 
 var beginsWithKill = regexp.MustCompile(`(?i)^\s*kill\s`)
@@ -87,6 +89,7 @@ func (c *connection) query(
 	req.Session, req.MinIndex, req.Footprint = c.session, c.written, &planner.Footprint{}
 	req.DefaultDialect = c.userDialect
 	req.Connection, req.Conditions = c.process, c.conditions
+	req.HidesWarnings, req.RecentWarnings = true, c.recentWarnings
 
 	start := time.Now()
 	res, account, err := c.start(ctx, req)
@@ -212,10 +215,20 @@ func (c *connection) finalStatus(res *planner.Result) protocol.Status {
 		level := "Warning"
 		if w.Code == planner.CodeNoEffect {
 			level = "Note"
+		} else {
+			c.rememberWarning(w)
 		}
 		c.addCondition(level, w.MySQL, w.Message)
 	}
 	return c.status()
+}
+
+// rememberWarning keeps a warning for SHOW RECENT WARNINGS. One that repeats does not push the others out.
+func (c *connection) rememberWarning(w planner.Warning) {
+	isSame := func(old planner.RecentWarning) bool { return old.Message == w.Message }
+	list := slices.DeleteFunc(c.recentWarnings, isSame)
+	list = append(list, planner.RecentWarning{At: time.Now(), Code: w.Code, Message: w.Message})
+	c.recentWarnings = list[max(0, len(list)-maxRecentWarnings):]
 }
 
 func (c *connection) addCondition(level string, errno int, message string) {

@@ -28,10 +28,10 @@ type cohortHandlers struct {
 type cohortResponse struct {
 	Name string `json:"name,omitempty"`
 	cohort.Cohort
-	Owner    string `json:"owner,omitempty"`
-	Version  uint64 `json:"version,omitempty"`
-	Editable bool   `json:"editable,omitempty"`
-	SQL      string `json:"sql,omitempty"` // for a query in UTC on the table that the request names
+	Owner          string `json:"owner,omitempty"`
+	Version        uint64 `json:"version,omitempty"`
+	Editable       bool   `json:"editable,omitempty"`
+	cohort.Queries        // for the table that the request names
 }
 
 // patientRequest is a body, so that no identifier is in a URL.
@@ -89,6 +89,15 @@ func (h cohortHandlers) routes() []route {
 			responses: okJSON[study.CohortCount]("the counts, and the SQL"),
 		},
 		{
+			method: "POST", path: "/v1/cohort-queries", handle: h.queries,
+			id: "getCohortQueries", tag: "studies",
+			summary: "Get the SQL for the patients of a cohort and their index events, for use with a table",
+			rule:    gate.SignedIn, audit: trail.Refusals,
+			params:    []string{"table"},
+			request:   jsonBody[cohortResponse](),
+			responses: okJSON[cohort.Queries]("the SQL"),
+		},
+		{
 			method: "POST", path: "/v1/cohorts/{name}/release", handle: h.release,
 			id: "releaseCohort", tag: "studies",
 			summary: "Count a cohort as a release",
@@ -110,7 +119,7 @@ func (h cohortHandlers) routes() []route {
 }
 
 func showCohort(r *http.Request, d saved.Definition[cohort.Cohort]) cohortResponse {
-	return cohortResponse{d.Name, d.Body, d.Owner.Name, d.Version, d.ManagedBy(callerOf(r).Rights), ""}
+	return cohortResponse{d.Name, d.Body, d.Owner.Name, d.Version, d.ManagedBy(callerOf(r).Rights), cohort.Queries{}}
 }
 
 func (h cohortHandlers) list(w http.ResponseWriter, r *http.Request) error {
@@ -130,7 +139,7 @@ func (h cohortHandlers) get(w http.ResponseWriter, r *http.Request) error {
 	}
 	shown := showCohort(r, d)
 	if table := paramsOf(r).text("table"); table != "" {
-		if shown.SQL, err = readerOf(r, h.catalog).SQLFor(d.Body, table); err != nil {
+		if shown.Queries, err = readerOf(r, h.catalog).QueriesFor(d.Body, table); err != nil {
 			return err
 		}
 	}
@@ -149,6 +158,15 @@ func (h cohortHandlers) put(w http.ResponseWriter, r *http.Request) error {
 	name, pre := r.PathValue("name"), preconditionOf(r)
 	if strings.EqualFold(cmp.Or(body.Name, name), name) { // otherwise it is a copy
 		pre.Version = body.Version
+	}
+	if _, err := cohort.Definitions(h.access).NextHeader(r.Context(), name); err != nil {
+		return err // only a caller who may save the cohort raises the format level
+	}
+	if err := saved.CheckName(name); err != nil {
+		return err
+	}
+	if err := h.access.Require(r.Context(), body.Capability()); err != nil {
+		return err
 	}
 	d, created, err := cohort.Definitions(h.access).Put(r.Context(), name, body.Cohort, pre)
 	if err != nil {
@@ -172,6 +190,18 @@ func (h cohortHandlers) count(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	return writeJSON(w, http.StatusOK, count)
+}
+
+func (h cohortHandlers) queries(w http.ResponseWriter, r *http.Request) error {
+	var body cohortResponse
+	if err := readJSON(r, &body); err != nil {
+		return err
+	}
+	queries, err := readerOf(r, h.catalog).QueriesFor(body.Cohort, paramsOf(r).text("table"))
+	if err != nil {
+		return err
+	}
+	return writeJSON(w, http.StatusOK, queries)
 }
 
 func (h cohortHandlers) release(w http.ResponseWriter, r *http.Request) error {

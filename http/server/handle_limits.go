@@ -66,6 +66,7 @@ func (h accountHandlers) setLimits(w http.ResponseWriter, r *http.Request) error
 		l.ScanBytesPerQuery = req.Limits.ScanBytesPerQuery
 		l.ScanBytesPerDay, l.ScanBytesPerMonth = req.Limits.ScanBytesPerDay, req.Limits.ScanBytesPerMonth
 		l.Networks = allowed
+		l.StrictWarnings = req.Limits.StrictWarnings
 	}
 	if req.Grantee != "" {
 		err = h.edit(r, func(e *access.Edit) error { return e.AlterLimits(req.Grantee, replace) })
@@ -96,5 +97,6 @@ func showLimits(l access.Limits) api.Limits {
 		ScanBytesPerQuery: l.ScanBytesPerQuery,
 		ScanBytesPerDay:   l.ScanBytesPerDay,
 		ScanBytesPerMonth: l.ScanBytesPerMonth,
+		StrictWarnings:    l.StrictWarnings,
 	}
 }

@@ -69,7 +69,7 @@ func (h queryHandlers) routes() []route {
 			id: "getResults", tag: "queries", nodeLocal: relay.Queries,
 			summary: "Get the result of a background query; supports Range and If-None-Match",
 			rule:    gate.SignedIn, audit: trail.Download,
-			params:    []string{"format", "download", "offset", "limit", "tz"},
+			params:    []string{"format", "download", "offset", "limit", "tz", "doubles"},
 			headers:   []string{"Range", "If-Range", "If-None-Match"},
 			request:   noBody(),
 			responses: rangedResponses(),
@@ -191,7 +191,11 @@ func (h queryHandlers) results(w http.ResponseWriter, r *http.Request) error {
 	}
 
 	defuse := q.text("download") != ""
-	f, err := h.queries.OpenResult(r.Context(), v, format, defuse, q.text("tz"))
+	options := encode.Options{Defuse: defuse, Doubles: q.flag("doubles")}
+	if q.err != nil {
+		return q.err
+	}
+	f, err := h.queries.OpenResult(r.Context(), v, format, options, q.text("tz"))
 	if err != nil {
 		return err
 	}
@@ -216,11 +220,11 @@ func (h queryHandlers) window(w http.ResponseWriter, r *http.Request, v backgrou
 	if q.err != nil {
 		return q.err
 	}
-	if format != encode.Arrow {
-		return errs.New(errs.Invalid, "bad-parameter", "offset and limit need format=arrow")
+	if format != encode.Arrow || q.flag("doubles") {
+		return errs.New(errs.Invalid, "bad-parameter", "offset and limit need format=arrow, without doubles")
 	}
 
-	f, err := h.queries.OpenResult(r.Context(), v, format, false, "")
+	f, err := h.queries.OpenResult(r.Context(), v, format, encode.Options{}, "")
 	if err != nil {
 		return err
 	}

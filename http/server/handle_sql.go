@@ -36,9 +36,10 @@ func (h sqlHandlers) routes() []route {
 			summary: "Run a read-only statement",
 			rule:    gate.SignedIn, audit: trail.Statement,
 			session: true,
-			params:  sqlParams(),
+			params:  append(sqlParams(), "doubles"),
 			headers: []string{
 				"Range", "If-Range", "If-None-Match", api.FooterHeader, api.DialectHeader, api.StudyHeader,
+				api.WarningsHeader,
 			},
 			request:   noBody(),
 			responses: append(rangedResponses(), estimate),
@@ -49,8 +50,8 @@ func (h sqlHandlers) routes() []route {
 			summary: "Run a statement",
 			rule:    gate.SignedIn, audit: trail.Statement,
 			session:   true,
-			params:    append(sqlParams(), "owner"),
-			headers:   []string{"If-Match", api.FooterHeader, api.DialectHeader, api.StudyHeader},
+			params:    append(sqlParams(), "owner", "doubles"),
+			headers:   []string{"If-Match", api.FooterHeader, api.DialectHeader, api.StudyHeader, api.WarningsHeader},
 			request:   statementRequest(),
 			responses: []response{{200, rowsBody(), "the rows, in the requested format"}, estimate},
 		},
@@ -177,7 +178,8 @@ func streamResult(w http.ResponseWriter, r *http.Request, res *planner.Result, f
 	}
 
 	body := &warningWriter{flushCloser: compressed, header: h, res: res}
-	rows, err := encode.CopyRows(r.Context(), body, res, first, f, encode.Options{Defuse: defuse}, flusher(w, body))
+	options := encode.Options{Defuse: defuse, Doubles: paramsOf(r).flag("doubles")}
+	rows, err := encode.CopyRows(r.Context(), body, res, first, f, options, flusher(w, body))
 	if err == nil {
 		err = body.Close()
 	}

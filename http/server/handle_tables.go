@@ -118,7 +118,8 @@ func (h tableHandlers) routes() []route {
 func (h tableHandlers) list(w http.ResponseWriter, r *http.Request) error {
 	snap := h.catalog.Snapshot()
 	visible := slices.DeleteFunc(visibleTables(callerOf(r), snap), func(t *schema.Table) bool {
-		return !matchesName(r.URL.Query().Get("database"), t.DatabaseName())
+		return !matchesName(r.URL.Query().Get("database"), t.DatabaseName()) ||
+			callerOf(r).Rights.Policy().IsCohortList(t)
 	})
 
 	key := func(t *schema.Table) string { return t.Name }

@@ -23,6 +23,7 @@ type resultFile struct {
 func newResultFile(r *http.Request, req *planner.Request, f encode.Format, tempDir string) resultFile {
 	file := resultFile{format: f, options: encode.Options{
 		Zone: encode.Zone(req), TempDir: tempDir, Defuse: paramsOf(r).text("download") != "",
+		Doubles: paramsOf(r).flag("doubles"),
 	}}
 	// Whoever asks for the length or a range means the plain bytes.
 	if !f.ServedAsFile(r.Method) && r.Method == http.MethodGet && r.Header.Get("Range") == "" {

@@ -21,7 +21,7 @@ import (
 func sqlParams() []string {
 	return []string{
 		"q", "format", "dry_run", "timeout", "max_bytes", "max_rows", "at", "min_index", "cache", "tz", "ansi_quotes",
-		"download", "database", "filters", "complete_only", "dialect", "param_",
+		"download", "database", "filters", "complete_only", "dialect", "accept", "param_",
 	}
 }
 
@@ -62,6 +62,7 @@ func parseOptions(r *http.Request, q *urlParams) (*planner.Request, error) {
 		Session:        stateOf(r).session,
 	}
 	req.At, req.AtTime = parseAt(q)
+	q.flag("doubles") // the encoder reads it, too late to refuse a bad value
 	if q.values.Has("min_index") && !callerOf(r).SeesIndex() {
 		req.MinIndex = planner.AnyIndex // its receipts say 0
 	}
@@ -87,6 +88,10 @@ func parseStatement(r *http.Request, q *urlParams) (*planner.Request, error) {
 		return nil, err
 	}
 	if req.Dialect, req.DefaultDialect, err = parseDialects(r, q); err != nil {
+		return nil, err
+	}
+	req.HidesWarnings, req.Accept = r.Header.Get(api.WarningsHeader) != "shown", q.text("accept")
+	if err := planner.CheckAccepted(req.Accept); err != nil {
 		return nil, err
 	}
 	req.Owner, req.IfMatch = q.text("owner"), preconditionOf(r).IfMatch

@@ -31,9 +31,13 @@ const (
 type Cell struct {
 	Key
 	Quartiles [3]float64 `json:"quartiles"`
+	// Signs has "<=", ">=" or "?" for a quartile that is only a bound, because some medians are limits.
+	Signs [3]string `json:"signs,omitzero"`
 
-	Name string   `json:"name,omitempty"` // as the hospital itself calls the test
-	Own  *float64 `json:"own,omitempty"`
+	Name     string   `json:"name,omitempty"` // as the hospital itself calls the test
+	Own      *float64 `json:"own,omitempty"`
+	OwnSign  string   `json:"own_sign,omitempty"`
+	Patients int64    `json:"patients,omitempty"` // on whom Own rests
 }
 
 // Report is one period's comparison.
@@ -118,21 +122,15 @@ func (c Comparer) Compute(ctx context.Context, period calendar.Period) (Report, 
 
 // pool keeps the cells with most hospitals.
 func pool(figures []figure) (cells []Cell) {
-	values := map[Key][]float64{}
+	values := map[Key][]figure{}
 	for _, f := range figures {
-		values[f.Key] = append(values[f.Key], f.value)
+		values[f.Key] = append(values[f.Key], f)
 	}
 	for key, all := range values {
 		if len(all) < minHospitals {
 			continue
 		}
-		slices.Sort(all)
-		cell := Cell{Key: key}
-		for i := range cell.Quartiles {
-			at, between := math.Modf(float64((i+1)*(len(all)-1)) / 4)
-			cell.Quartiles[i] = key.round(all[int(at)] + between*(all[int(at)+1]-all[int(at)]))
-		}
-		cells = append(cells, cell)
+		cells = append(cells, newCell(key, all))
 	}
 
 	byKey := func(a, b Cell) int {
@@ -140,6 +138,46 @@ func pool(figures []figure) (cells []Cell) {
 	}
 	slices.SortFunc(cells, func(a, b Cell) int { return cmp.Or(len(values[b.Key])-len(values[a.Key]), byKey(a, b)) })
 	return slices.SortedFunc(slices.Values(cells[:min(len(cells), maxCells)]), byKey)
+}
+
+// newCell computes the quartiles. One is a bound if it changes when the limits are moved as far as they allow.
+func newCell(key Key, all []figure) Cell {
+	const far = 1e300
+	moved := func(sign string, to float64) (values []float64) {
+		for _, f := range all {
+			if sign != "" && (f.sign == sign || f.sign == "?") {
+				f.value = to
+			}
+			values = append(values, f.value)
+		}
+		return values
+	}
+	reported := quartiles(moved("", 0))
+	least, most := quartiles(moved("<=", -far)), quartiles(moved(">=", far))
+
+	cell := Cell{Key: key}
+	for i, q := range reported {
+		cell.Quartiles[i] = key.round(q)
+		switch falls, rises := least[i] < q, most[i] > q; {
+		case falls && rises:
+			cell.Signs[i] = "?"
+		case falls:
+			cell.Signs[i] = "<="
+		case rises:
+			cell.Signs[i] = ">="
+		}
+	}
+	return cell
+}
+
+// quartiles sorts the values, of which there are at least two.
+func quartiles(values []float64) (q [3]float64) {
+	slices.Sort(values)
+	for i := range q {
+		at, between := math.Modf(float64((i+1)*(len(values)-1)) / 4)
+		q[i] = values[int(at)] + between*(values[int(at)+1]-values[int(at)])
+	}
+	return q
 }
 
 // round keeps whole percents, and three digits of a median: with two, every sodium would be 140.
@@ -186,6 +224,7 @@ func (c Comparer) Report(ctx context.Context, period, source string) (Report, er
 	for _, f := range figures {
 		if at := slices.IndexFunc(r.Cells, func(cell Cell) bool { return cell.Key == f.Key }); at >= 0 {
 			r.Cells[at].Name, r.Cells[at].Own = f.name, new(f.round(f.value))
+			r.Cells[at].OwnSign, r.Cells[at].Patients = f.sign, f.patients
 		}
 	}
 	return r, err

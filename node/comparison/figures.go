@@ -32,8 +32,10 @@ type Key struct {
 // figure is one hospital's value in a cell.
 type figure struct {
 	Key
-	name  string // of the test
-	value float64
+	name     string // of the test
+	value    float64
+	sign     string // "<=", ">=" or "?" if results such as <5 make a median a mere bound
+	patients int64
 }
 
 // figures returns those of one source, or of all if that is empty. It leaves out what rests on too few patients.
@@ -54,7 +56,8 @@ func (c Comparer) figures(ctx context.Context, period calendar.Period, source st
 	low, high := results.OutOfRange()
 	rows, _, err := c.Run.Rows(ctx, &planner.Request{ReadOnly: true, SQL: fmt.Sprintf(`
 SELECT test, unit, MAX(name), CAST(MEDIAN(value) AS DOUBLE), COUNT(DISTINCT person),
-  CAST(AVG(abnormal) AS DOUBLE), COUNT(DISTINCT IF(abnormal IS NULL, NULL, person))
+  CAST(AVG(abnormal) AS DOUBLE), COUNT(DISTINCT IF(abnormal IS NULL, NULL, person)),
+  NULLIF(PERCENTILE_SIGN(value, 0.5), '=')
 FROM (
   SELECT _source AS source, _subject AS person, %s AS test, %s AS unit, %s AS name, %s AS value,
     CASE WHEN %s OR %s THEN 100 WHEN NOT %[5]s OR NOT %[6]s THEN 0 END AS abnormal
@@ -65,8 +68,12 @@ FROM (
 
 	for _, row := range rows {
 		for name, at := range map[string]int{Median: 3, Abnormal: 5} {
-			if patients := row[at+1].I; patients >= minPatients {
-				all = append(all, figure{Key{name, row[0].S, row[1].S}, row[2].S, row[at].F})
+			f := figure{Key: Key{name, row[0].S, row[1].S}, name: row[2].S, value: row[at].F, patients: row[at+1].I}
+			if name == Median {
+				f.sign = row[7].S
+			}
+			if f.patients >= minPatients {
+				all = append(all, f)
 			}
 		}
 	}

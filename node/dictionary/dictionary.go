@@ -80,7 +80,7 @@ func (d Dictionary) Search(ctx context.Context, table, text string) []Table {
 		return slices.ContainsFunc(words, func(word string) bool { return !strings.Contains(all, word) })
 	}
 	for _, t := range d.Snap.Tables() {
-		if table != "" && !strings.EqualFold(table, t.Name) {
+		if table != "" && !strings.EqualFold(table, t.Name) || d.Rights.Policy().IsCohortList(t) {
 			continue
 		}
 		entry, err := d.Entry(ctx, t.Name)
@@ -113,14 +113,17 @@ func (d Dictionary) Entry(ctx context.Context, name string) (Table, error) {
 	readsAll := slices.ContainsFunc(view.Parts, func(p access.Part) bool {
 		return len(p.Sources) == 0 && !p.Filtered && p.Study == ""
 	})
+	caller := d // an open entry is read with other rights
 	if readsAll || !d.FindsOpen(t) {
 		err = d.addTests(ctx, &entry, t, "")
 	} else if t.HasSubject() { // without one, nothing says what is rare
-		platform := access.Unrestricted("dictionary")
-		platform.Delegate = true
+		platform := platformPrincipal()
 		d.Rights = d.Rights.Policy().For(platform)
 		enough := fmt.Sprintf("HAVING COUNT(DISTINCT _subject) >= %d", minPatients)
 		err = d.addTests(access.WithPrincipal(ctx, platform), &entry, t, enough)
+	}
+	if err == nil {
+		err = caller.addListedNames(ctx, &entry)
 	}
 	if err != nil { // its text may be about rows that the caller cannot read
 		entry.Problem = "its tests could not be listed: " + cmp.Or(errs.As(err), &errs.Error{Code: "failed"}).Code

@@ -86,6 +86,22 @@ func (t trigger) isSettled(slot *coverage.Slot) bool {
 	return t.spec.Compare != "" && slot.Due != nil && slot.Due.Before(since) && slot.Loaded.Before(since)
 }
 
+// trendPeriods is how many periods the first run compares.
+const trendPeriods = 12
+
+func computeEarlier(ctx context.Context, c comparison.Comparer, periods []string) error {
+	for _, name := range periods {
+		period, ok := calendar.Parse(name)
+		if !ok {
+			continue
+		}
+		if _, err := c.Compute(ctx, period); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // compare computes the run's period, by default the latest that has closed, and tells the hospitals.
 func (a *attempt) compare(ctx context.Context) error {
 	c, t, err := a.comparer(ctx, &a.def.Body)
@@ -105,6 +121,12 @@ func (a *attempt) compare(ctx context.Context) error {
 		return nil
 	}
 
+	if a.run.Number == 1 { // so that hospitals see a trend from the start
+		at := slices.Index(closed, a.run.Period)
+		if err := computeEarlier(ctx, c, closed[max(0, at+1-trendPeriods):at]); err != nil {
+			return err
+		}
+	}
 	report, err := c.Compute(ctx, period)
 	if err != nil {
 		return err

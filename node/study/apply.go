@@ -47,6 +47,9 @@ func (o opened) checkVersion(version uint64) error {
 
 // Put applies for a study, or changes one. What only narrows an approved study holds at once.
 func (s Studies) Put(ctx context.Context, name string, spec Spec, pre Precondition) (created bool, _ error) {
+	if spec.capability() == catalog.CapBase && !s.Access.Catalog().Snapshot().Has(catalog.CapCohortConditions) {
+		spec.Title = "" // an ordinary application must not raise the format level, so it goes by its name
+	}
 	edit := s.edit(name, func(c *change) error {
 		if created = c.ID == ""; created {
 			if err := c.begin(ctx); err != nil {
@@ -71,11 +74,12 @@ func (s Studies) Put(ctx context.Context, name string, spec Spec, pre Preconditi
 		return c.revise(next)
 	})
 
-	if spec.namesTests() { // only an application that will be stored may raise the format level
+	// Only an application that will be stored may raise the format level.
+	if needed := spec.capability(); !s.Access.Catalog().Snapshot().Has(needed) {
 		if _, err := s.Access.Rehearse(ctx, edit); err != nil {
 			return false, err
 		}
-		if err := s.Access.Require(ctx, catalog.CapStudyContext); err != nil {
+		if err := s.Access.Require(ctx, needed); err != nil {
 			return false, err
 		}
 	}

@@ -206,14 +206,20 @@ func (s Studies) listCohort(ctx context.Context, p *proposal) (access.Ref, error
 	if p.cohort == nil {
 		return access.Ref{}, nil
 	}
-	t, name := p.cohort.Tables[0], p.database()+".cohort_"+suffix()
-	columns := schema.QuoteName(logical.ColumnField(t, t.Subject.Column).Name) + " AS " + access.CohortColumn
-	if t.Subject.PerSource {
-		columns += ", " + schema.QuoteName(logical.ColumnField(t, t.Subject.SourceID()).Name) + " AS source"
+	if p.cohort.Tables[0].Subject.PerSource {
 		p.cohort.Scope = nil // the study's rules choose the hospitals, so one that consents later has its patients
 	}
-	sql := fmt.Sprintf("CREATE REFERENCE TABLE %s AS SELECT DISTINCT %s FROM %s WHERE _subject IN (%s)", name, columns,
-		t.SQLName(), p.cohort.SQL())
+	var queries []string
+	for _, t := range p.cohort.BaseTables() {
+		columns := schema.QuoteName(logical.ColumnField(t, t.Subject.Column).Name) + " AS " + access.CohortColumn
+		if t.Subject.PerSource {
+			columns += ", " + schema.QuoteName(logical.ColumnField(t, t.Subject.SourceID()).Name) + " AS source"
+		}
+		queries = append(queries,
+			fmt.Sprintf("SELECT DISTINCT %s FROM %s WHERE _subject IN (%s)", columns, t.SQLName(), p.cohort.SQL()))
+	}
+	name := p.database() + ".cohort_" + suffix()
+	sql := "CREATE REFERENCE TABLE " + name + " AS " + strings.Join(queries, " UNION ")
 	err := s.execute(asPlatform(ctx), &planner.Request{SQL: sql})
 	list, ok := s.Access.Catalog().Snapshot().Table(name)
 	if err != nil || !ok || !list.Private {

@@ -15,9 +15,9 @@ import (
 
 // CohortCount says how many patients remain after each criterion, of those whom the caller reads.
 type CohortCount struct {
-	Remaining []int64           `json:"remaining"`
-	SQL       string            `json:"sql"`
-	Warnings  []planner.Warning `json:"warnings"`
+	Remaining []int64 `json:"remaining"`
+	cohort.Queries
+	Warnings []planner.Warning `json:"warnings"`
 }
 
 // CountCohort counts a cohort exactly.
@@ -34,7 +34,7 @@ func (s Studies) CountCohort(ctx context.Context, c cohort.Cohort) (CohortCount,
 }
 
 func (s Studies) count(ctx context.Context, c cohort.Cohort, plan *cohort.Plan) (CohortCount, error) {
-	count := CohortCount{SQL: plan.SQL(), Warnings: []planner.Warning{}}
+	count := CohortCount{Queries: plan.Queries(), Warnings: []planner.Warning{}}
 	rows, warnings, err := s.Run.Rows(ctx, &planner.Request{SQL: plan.CountSQL(), ReadOnly: true})
 	if err != nil {
 		return count, withoutSQL(err)
@@ -75,8 +75,8 @@ func (s Studies) doubtMapping(ctx context.Context, count *CohortCount, plan *coh
 	if slices.ContainsFunc(count.Warnings, isUnmapped) {
 		return nil
 	}
-	mapped, warnings, err := s.Run.Rows(ctx, &planner.Request{SQL: plan.MappedSQL(criterion), ReadOnly: true})
-	if err == nil && mapped[0][0].I > 0 && slices.ContainsFunc(warnings, isUnmapped) {
+	suspects, _, err := s.Run.Rows(ctx, &planner.Request{SQL: plan.UnmappedSQL(criterion), ReadOnly: true})
+	if len(suspects) > 0 {
 		count.Warnings = append(count.Warnings, planner.Warning{Code: code, Message: fmt.Sprintf(
 			"criterion %d does not look at results whose codes are not mapped yet; a steward can map them",
 			criterion+1)})

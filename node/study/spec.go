@@ -8,6 +8,7 @@ import (
 
 	"github.com/assaydb/assay/planner/cohort"
 	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/measure"
 	"github.com/assaydb/assay/raft/sources"
 	"github.com/assaydb/assay/storage/calendar"
@@ -17,6 +18,7 @@ import (
 
 // Spec is the definition of a study.
 type Spec struct {
+	Title     string         `json:"title,omitempty"` // default: its name
 	Purpose   string         `json:"purpose"`
 	Cohort    *cohort.Cohort `json:"cohort,omitempty"`    // default: all patients
 	Hospitals []string       `json:"hospitals,omitempty"` // default: all
@@ -25,6 +27,9 @@ type Spec struct {
 	Tables    []Table        `json:"tables"`
 	Members   []string       `json:"members"` // default: those so far, or the applicant
 	End       string         `json:"end"`     // a day or a time, as after VALID UNTIL
+
+	// StrictWarnings refuses a doubtful answer about the study's rows to a client that shows no warnings.
+	StrictWarnings bool `json:"strict_warnings,omitempty"`
 }
 
 // Table names the columns that a study reads. Each row also has its patient's pseudonym, its hospital and its period.
@@ -208,8 +213,16 @@ func (s *Spec) table(name string) (Table, bool) {
 	return Table{}, false
 }
 
-func (s *Spec) namesTests() bool {
-	return slices.ContainsFunc(s.Tables, func(t Table) bool { return len(t.Tests) > 0 })
+// capability returns what a cluster needs to store the study.
+func (s *Spec) capability() catalog.Capability {
+	needed := cmp.Or(s.Cohort, &cohort.Cohort{}).Capability()
+	if slices.ContainsFunc(s.Tables, func(t Table) bool { return len(t.Tests) > 0 }) {
+		needed = max(needed, catalog.CapStudyContext)
+	}
+	if s.StrictWarnings {
+		needed = max(needed, catalog.CapStrictWarnings)
+	}
+	return needed
 }
 
 // covers reports whether other is nowhere wider, members apart.
@@ -218,7 +231,11 @@ func (s *Spec) covers(other *Spec) bool {
 		(len(s.Hospitals) == 0 || len(other.Hospitals) > 0 && containsAll(s.Hospitals, other.Hospitals))
 }
 
-func (s *Spec) criteria() string { return marshal(cmp.Or(s.Cohort, &cohort.Cohort{}).Criteria) }
+// criteria is equal for specs that choose the same patients. An age can depend on the index event.
+func (s *Spec) criteria() string {
+	c := cmp.Or(s.Cohort, &cohort.Cohort{})
+	return marshal([]any{c.Criteria, c.Index})
+}
 
 func containsAll(all, some []string) bool {
 	return !slices.ContainsFunc(some, func(text string) bool { return !slices.Contains(all, text) })

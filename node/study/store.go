@@ -196,6 +196,7 @@ func changeIn(e *access.Edit, actor *access.Rights, name string, fn func(*change
 func (r *record) termsOf(v *revision, t access.StudyTerms) access.StudyTerms {
 	t.Database, t.Label = r.database(), "study "+r.ID
 	t.Members, t.End = v.MemberIDs, v.end()
+	t.StrictWarnings = v.StrictWarnings
 	if t.From, t.To = v.From, ""; v.To != "" {
 		t.To = v.To + access.PeriodEnd
 	}

@@ -164,6 +164,9 @@ func limitsText(l access.Limits) string {
 	count("MAX_SCAN_BYTES_PER_QUERY", l.ScanBytesPerQuery)
 	count("MAX_SCAN_BYTES_PER_DAY", l.ScanBytesPerDay)
 	count("MAX_SCAN_BYTES_PER_MONTH", l.ScanBytesPerMonth)
+	if l.StrictWarnings {
+		parts = append(parts, "STRICT_WARNINGS ON")
+	}
 
 	for _, n := range l.Networks {
 		networks = append(networks, "'"+n.String()+"'")

@@ -1,6 +1,7 @@
 package bind
 
 import (
+	"cmp"
 	"strings"
 
 	"github.com/assaydb/assay/planner/sqlparse"
@@ -45,6 +46,12 @@ func (b *Binder) UnrestrictedTables() []*schema.Table {
 	return out
 }
 
+// DatabaseOf returns the database in which a query finds a table that it names without one.
+func (b *Binder) DatabaseOf(table string) string {
+	tables, name := b.newTableBinder(), &sqlparse.TableName{Name: table}
+	return tables.databaseOf(cmp.Or(tables.withoutAllSuffix(name), name))
+}
+
 // IsSystem reports whether a name refers to a system table.
 func (b *Binder) IsSystem(name string) bool { return b.newCatalog().isSystemTable(name) }
 
@@ -60,6 +67,9 @@ func (b *Binder) TableSize(t *schema.Table) (rows, bytes int64, ok bool) {
 // Describe returns the definition of a table that the principal may see. For a system table it has only the name and
 // columns.
 func (b *Binder) Describe(t *sqlparse.TableName) (*schema.Table, error) {
+	if tables := b.newTableBinder(); tables.withoutAllSuffix(t) != nil {
+		return tables.describeAll(t)
+	}
 	name, err := b.newTableBinder().catalogName(t)
 	if err != nil {
 		return nil, err

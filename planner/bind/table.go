@@ -24,6 +24,13 @@ type tableBinder struct {
 // bindTableName resolves a table name to a plan and its columns. Every Scan originates here, so the access policy
 // cannot be bypassed.
 func (b *tableBinder) bindTableName(t *sqlparse.TableName) (logical.Node, *scope, error) {
+	if base := b.withoutAllSuffix(t); base != nil {
+		n, s, err := b.bindTableName(base)
+		if err == nil {
+			showVirtualColumns(s)
+		}
+		return n, s, err
+	}
 	if t.Sample != nil {
 		all := *t
 		all.Sample = nil

@@ -26,23 +26,28 @@ func (b *tableBinder) databaseOf(t *sqlparse.TableName) string {
 // isOnlyInAssay reports whether a database lacks a name that the reader sees in assay. Members connect to their study's
 // database, and find the platform's tables there under their usual names.
 func (b *tableBinder) isOnlyInAssay(database, name string) bool {
-	tables, local := b.catalog.snapshot, raftcatalog.TableName(database, name)
-	_, isTable := tables.Table(local)
-	_, isView := tables.View(local)
-	if isTable || isView {
+	if b.exists(database, name) {
 		return false
 	}
-	if b.temporary != nil {
-		if rows, err := b.temporary(database, local); rows != nil || err != nil {
-			return false
-		}
-	}
 
+	tables := b.catalog.snapshot
 	if t, ok := tables.Table(name); ok {
 		return b.catalog.policy.Access(t).Visible
 	}
 	v, ok := tables.View(name)
 	return ok && b.catalog.policy.View(v).Visible
+}
+
+// exists reports whether a database has a table, view or temporary table of a name.
+func (b *tableBinder) exists(database, name string) bool {
+	local := raftcatalog.TableName(database, name)
+	_, isTable := b.catalog.snapshot.Table(local)
+	_, isView := b.catalog.snapshot.View(local)
+	if isTable || isView || b.temporary == nil {
+		return isTable || isView
+	}
+	rows, err := b.temporary(database, local)
+	return rows != nil || err != nil
 }
 
 // catalogName returns the name under which Tables would have a table. The table `a.b` of assay and the table b of a

@@ -17,7 +17,8 @@ func (b *tableBinder) namesSubject(t *schema.Table, a Access) bool {
 	if !t.HasSubject() && a.Subject == nil || t.Column(schema.VirtualSubject) >= 0 || a.AsList {
 		return false
 	}
-	return strings.Contains(strings.ToLower(b.report.SQL), schema.VirtualSubject) ||
+	sql := strings.ToLower(b.report.SQL)
+	return strings.Contains(sql, schema.VirtualSubject) || strings.Contains(sql, allSuffix) ||
 		slices.ContainsFunc(b.catalog.filters, (*Filter).choosesPeople)
 }
 

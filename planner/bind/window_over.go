@@ -121,7 +121,8 @@ func (b *overBinder) namedWindow(w *sqlparse.Window, depth int) (*boundWindow, e
 func (b *overBinder) bindWindowKey(where string, e sqlparse.Expr) (expr.Expr, error) {
 	if l, ok := e.(*sqlparse.Literal); ok && l.Kind == sqlparse.IntegerLiteral {
 		return nil, b.report.Errorf(l.Pos, errs.Meaning, "window-ordinal", 3592,
-			"%s of a window cannot name a column by its number", where).WithHint("write the expression")
+			"%s of a window cannot name a column by its number", where).
+			WithHint("write the expression, or leave the clause out if you mean a constant")
 	}
 	out, err := b.bindExpr(b.keyClause(where), e)
 	if err != nil {

@@ -2,7 +2,9 @@ package cohort
 
 import (
 	"encoding/json"
+	"slices"
 
+	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
 )
 
@@ -15,16 +17,34 @@ const (
 	maxValues   = 1000
 )
 
-// Cohort is the patients who meet all its criteria.
+// Cohort is the patients who pass all its steps. A step is a criterion with the alternatives that follow it.
 type Cohort struct {
 	Title    string      `json:"title,omitempty"`
 	Criteria []Criterion `json:"criteria"`
+	Index    *Index      `json:"index,omitempty"`
+}
+
+// Index names each patient's index event: the first row that a criterion or one of its alternatives has chosen.
+type Index struct {
+	Criterion int  `json:"criterion"`      // from 1
+	Last      bool `json:"last,omitempty"` // the last row instead
+}
+
+// Capability returns what a cluster needs to store the cohort.
+func (c *Cohort) Capability() catalog.Capability {
+	hasOperator := func(w Condition) bool { return w.Op != "" || len(w.Or) > 0 }
+	isNew := func(k Criterion) bool { return k.Or || slices.ContainsFunc(k.Where, hasOperator) }
+	if c.Index != nil || slices.ContainsFunc(c.Criteria, isNew) {
+		return catalog.CapCohortConditions
+	}
+	return catalog.CapBase
 }
 
 // Criterion chooses rows of a table, and keeps the patients who have enough of them.
 type Criterion struct {
 	Table   string `json:"table"`
 	Without bool   `json:"without,omitempty"` // keep the others instead
+	Or      bool   `json:"or,omitempty"`      // it is an alternative to the criterion before it
 
 	Tests    []string `json:"tests,omitempty"`
 	Standard bool     `json:"standard,omitempty"` // tests, unit and bounds are those of the table's standard view
@@ -50,11 +70,24 @@ type Bounds struct {
 	AtMost  json.Number `json:"at_most,omitempty"`
 }
 
-// Condition chooses the rows in which a column has one of some values. A final * stands for any rest.
+// Condition chooses rows by one column. It has the members of a filter of the console's questions, so that one editor
+// serves both. Without Op, the column has one of Values, in which a final * stands for any rest.
 type Condition struct {
 	Column string   `json:"column"`
-	Values []string `json:"values"`
+	Op     string   `json:"op,omitempty"`
+	Value  string   `json:"value,omitempty"`
+	To     string   `json:"to,omitempty"` // the upper end of "between"
+	Values []string `json:"values,omitempty"`
+
+	// AgeAt says that Column is a date of birth, and that the condition is about the age in whole years. It is a column
+	// of times, a day, or IndexColumn.
+	AgeAt string `json:"age_at,omitempty"`
+
+	Or []Condition `json:"or,omitempty"` // a row may meet one of these instead
 }
+
+// IndexColumn stands for the time of the index event.
+const IndexColumn = "_index"
 
 // Relation ties a row to any row of the same patient that an earlier criterion has chosen.
 type Relation struct {

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -14,14 +13,16 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// step is a criterion with its names resolved.
-type step struct {
+// selection is a criterion with its names resolved.
+type selection struct {
 	Criterion
-	number   int
-	table    *schema.Table
-	hidden   map[uint32]bool
-	onlyDays bool // its times are dates
+	number    int
+	table     *schema.Table
+	hidden    map[uint32]bool
+	onlyDays  bool // its times are dates
+	usesIndex bool // a condition reads the time of the index event
 
+	declared   measure.Columns
 	results    Results
 	reads      []string // columns
 	conditions []string
@@ -29,8 +30,8 @@ type step struct {
 	zones      [2]string // the statement's and the table's
 }
 
-func (r Reader) resolve(c Criterion, number int) (_ *step, err error) {
-	s := &step{Criterion: c, number: number}
+func (r Reader) resolve(c Criterion, number int) (_ *selection, err error) {
+	s := &selection{Criterion: c, number: number}
 	if s.table, s.hidden, err = r.Table(c.Table); err != nil {
 		return nil, err
 	}
@@ -51,6 +52,7 @@ func (r Reader) resolve(c Criterion, number int) (_ *step, err error) {
 	}
 	s.zones = [2]string{cmp.Or(r.Zone, "UTC"), cmp.Or(zone, "UTC")}
 	declared, _ := measure.Of(r.Snap, t)
+	s.declared = declared
 	s.Time, s.results.From = cmp.Or(c.Time, declared.Time, onlyTime(t, s.hidden)), t.SQLName()
 	if c.comparesResults() {
 		s.reads = []string{declared.Test, declared.Value, declared.Unit}
@@ -58,24 +60,29 @@ func (r Reader) resolve(c Criterion, number int) (_ *step, err error) {
 			return nil, err
 		}
 	}
-	return s, cmp.Or(s.addResults(), s.addColumns(), s.addDays())
+	return s, cmp.Or(s.addResults(), s.addConditions(), s.addDays())
 }
 
-func (s *step) require(format string, args ...any) {
+func (s *selection) require(format string, args ...any) {
 	s.conditions = append(s.conditions, fmt.Sprintf(format, args...))
 }
 
-var plainNumber = regexp.MustCompile(`^-?\d{1,18}(\.\d{1,18})?$`)
+// checkComparable refuses to compare results with a number unless they are of chosen tests, and in one unit.
+func (s *selection) checkComparable() error {
+	switch {
+	case len(s.Tests) == 0 || len(s.Words) > 0:
+		return errBad("a bound needs tests, and cannot be combined with words")
+	case s.Unit == nil && s.results.Unit != "":
+		return errBad("a bound needs its unit").WithHint(`the dictionary lists each test's units; "" stands for none`)
+	}
+	return nil
+}
 
-func (s *step) addResults() error {
+func (s *selection) addResults() error {
 	if len(s.Tests) > 0 {
 		s.require("%s IN %s", schema.QuoteName(s.results.Test), List(s.Tests))
 	}
-	switch bounded := s.Bounds != (Bounds{}); {
-	case bounded && (len(s.Tests) == 0 || len(s.Words) > 0):
-		return errBad("a bound needs tests, and cannot be combined with words")
-	case bounded && s.Unit == nil && s.results.Unit != "":
-		return errBad("a bound needs its unit").WithHint(`the dictionary lists each test's units; "" stands for none`)
+	switch {
 	case s.Unit == nil:
 	case *s.Unit == "" || s.results.Unit == "":
 		s.require("%s = %s", Text(s.results.Unit), schema.QuoteText(*s.Unit))
@@ -84,22 +91,19 @@ func (s *step) addResults() error {
 	}
 
 	value, sign := schema.QuoteName(s.results.Value), schema.QuoteName(schema.ComparatorRole.Name(s.results.Value))
+	result := operand{value, schema.TypeDouble, sign}
 	for _, bound := range []struct {
-		limit  json.Number
-		format string
-	}{
-		{s.Above, "CERTAINLY_ABOVE(%[1]s, %[2]s)"},
-		{s.AtLeast, "%[1]s >= %[2]s AND COALESCE(%[3]s, '=') NOT IN ('<', '<=')"},
-		{s.Below, "CERTAINLY_BELOW(%[1]s, %[2]s)"},
-		{s.AtMost, "%[1]s <= %[2]s AND COALESCE(%[3]s, '=') NOT IN ('>', '>=')"},
-	} {
+		op    string
+		limit json.Number
+	}{{"above", s.Above}, {"min", s.AtLeast}, {"below", s.Below}, {"max", s.AtMost}} {
 		if bound.limit == "" {
 			continue
 		}
-		if !plainNumber.MatchString(bound.limit.String()) {
-			return errBad("%.40q is not a number such as 6.5", bound.limit)
+		condition, err := result.compare(bound.op, bound.limit.String())
+		if err := cmp.Or(s.checkComparable(), err); err != nil {
+			return err
 		}
-		s.require(bound.format, value, bound.limit, sign)
+		s.require("%s", condition)
 	}
 	if len(s.Words) > 0 {
 		s.require("LOWER(TRIM(AS_REPORTED(%s))) IN %s", value, strings.ToLower(List(s.Words)))
@@ -107,7 +111,7 @@ func (s *step) addResults() error {
 	return nil
 }
 
-func (s *step) column(name string) (schema.Column, error) {
+func (s *selection) column(name string) (schema.Column, error) {
 	for _, c := range slices.Concat(s.table.WithoutCarried().Columns, schema.VirtualColumns()) {
 		if strings.EqualFold(c.Name, name) && !s.hidden[c.ID] {
 			s.reads = append(s.reads, c.Name)
@@ -117,53 +121,34 @@ func (s *step) column(name string) (schema.Column, error) {
 	return schema.Column{}, errBad("table %q has no column %.130q", s.table.Name, name)
 }
 
-func (s *step) addColumns() error {
-	for _, condition := range s.Where {
-		c, err := s.column(condition.Column)
-		switch {
-		case err != nil:
-			return err
-		case s.table.Identifies(c.ID):
-			return errBad("a cohort cannot name patients, since others read it and no erasure reaches it").
-				WithHint("load them as a table with a subject, and ask for any row of that")
-		case len(condition.Values) == 0 || len(condition.Values) > maxValues:
-			return errBad("the condition on %q needs 1 to %d values", c.Name, maxValues)
-		}
-
-		var terms, exact []string
-		for _, v := range condition.Values {
-			if prefix, ok := strings.CutSuffix(v, "*"); ok {
-				terms = append(terms, "STARTS_WITH("+schema.QuoteName(c.Name)+", "+schema.QuoteText(prefix)+")")
-			} else {
-				exact = append(exact, v)
-			}
-		}
-		if len(exact) > 0 {
-			terms = append(terms, schema.QuoteName(c.Name)+" IN "+List(exact))
-		}
-		s.require("(%s)", strings.Join(terms, " OR "))
+func (s *selection) timeColumn(name string) (schema.Column, error) {
+	c, err := s.column(name)
+	if err == nil && !c.Type.IsTemporal() {
+		return c, errBad("column %q has no dates or times", c.Name)
 	}
-	return nil
+	return c, err
 }
 
-func (s *step) needTime() error {
+// localTime returns the SQL of a column of dates or times. Days are those of the table's zone.
+func (s *selection) localTime(c schema.Column) string {
+	sql := "r." + schema.QuoteName(c.Name)
+	if c.Type.Kind != schema.Timestamp || s.zones[0] == s.zones[1] {
+		return sql
+	}
+	return fmt.Sprintf("CONVERT_TZ(%s, %s, %s)", sql, schema.QuoteText(s.zones[0]), schema.QuoteText(s.zones[1]))
+}
+
+func (s *selection) needTime() error {
 	if s.Time == "" {
 		return errBad("table %q does not say which column has the time of a row", s.table.Name).
 			WithHint(`name it as "time"`)
 	}
-	c, err := s.column(s.Time)
-	if err == nil && !c.Type.IsTemporal() {
-		return errBad("column %q has no dates or times", c.Name)
-	}
-	s.time, s.onlyDays = "r."+schema.QuoteName(c.Name), c.Type.Kind == schema.Date
-	if c.Type.Kind == schema.Timestamp && s.zones[0] != s.zones[1] { // days are those of the table's zone
-		s.time = fmt.Sprintf("CONVERT_TZ(%s, %s, %s)",
-			s.time, schema.QuoteText(s.zones[0]), schema.QuoteText(s.zones[1]))
-	}
+	c, err := s.timeColumn(s.Time)
+	s.time, s.onlyDays = s.localTime(c), c.Type.Kind == schema.Date
 	return err
 }
 
-func (s *step) addDays() error {
+func (s *selection) addDays() error {
 	if s.From+s.To == "" && s.DaysApart == 0 {
 		return nil
 	}
@@ -183,8 +168,8 @@ func (s *step) addDays() error {
 	return nil
 }
 
-// relate adds a relation, which may be nil, to one of the earlier steps.
-func (s *step) relate(to *Relation, after bool, earlier []*step) error {
+// relate adds a relation, which may be nil, to one of the earlier criteria.
+func (s *selection) relate(to *Relation, after bool, earlier []*selection) error {
 	if to == nil {
 		return nil
 	}
@@ -214,8 +199,8 @@ func (s *step) relate(to *Relation, after bool, earlier []*step) error {
 	return nil
 }
 
-// definitions returns the step's rows and its patients, for a WITH.
-func (s *step) definitions(scope []string) string {
+// definitions returns the selection's rows and its patients, for a WITH.
+func (s *selection) definitions(scope []string) string {
 	columns := "_subject AS person"
 	if s.time != "" {
 		columns += ", " + s.time + " AS taken"
@@ -227,11 +212,15 @@ func (s *step) definitions(scope []string) string {
 	if s.DaysApart > 0 {
 		having = append(having, fmt.Sprintf("DATEDIFF(MAX(taken), MIN(taken)) >= %d", s.DaysApart))
 	}
+	from := s.results.From + " AS r"
+	if s.usesIndex {
+		from += " JOIN index_events AS events ON events._person = r._subject"
+	}
 	enough := ""
 	if len(having) > 0 {
 		enough = "\n  HAVING " + strings.Join(having, " AND ")
 	}
-	return fmt.Sprintf("rows_%d AS (\n  SELECT %s FROM %s AS r\n  WHERE %s\n), patients_%[1]d AS (\n"+
-		"  SELECT person FROM rows_%[1]d GROUP BY person%[5]s\n)", s.number, columns, s.results.From,
+	return fmt.Sprintf("rows_%d AS (\n  SELECT %s FROM %s\n  WHERE %s\n), patients_%[1]d AS (\n"+
+		"  SELECT person FROM rows_%[1]d GROUP BY person%[5]s\n)", s.number, columns, from,
 		strings.Join(slices.Concat(s.conditions, scope, []string{"_subject IS NOT NULL"}), "\n    AND "), enough)
 }

@@ -48,9 +48,13 @@ func (r Reader) results(t *schema.Table, hidden map[uint32]bool, standard bool) 
 	return Results{c.InStandardView(), view.SQLName(), true}, nil
 }
 
-// onlyTime returns the one column of a table that has times, or "" if there is a choice.
+// onlyTime returns the one column of a table that has times, beside any day of birth or death, or ""
+// if there is a choice.
 func onlyTime(t *schema.Table, hidden map[uint32]bool) string {
 	times := slices.DeleteFunc(slices.Clone(t.Columns), func(c schema.Column) bool { return !c.Type.IsTemporal() })
+	if len(times) > 1 {
+		times = slices.DeleteFunc(times, func(c schema.Column) bool { return measure.IsPersonalDate(c.Name) })
+	}
 	if len(times) != 1 || hidden[times[0].ID] {
 		return ""
 	}

@@ -16,6 +16,9 @@ import (
 // typeKey is the field metadata key for the SQL type, which the Arrow type does not always determine (JSON, TIME).
 const typeKey = "assay.type"
 
+// warningsKey is the metadata key of a Parquet file or an Arrow schema for the warnings, as a JSON array.
+const warningsKey = "assay.warnings"
+
 // arrowWriter writes an IPC stream or file. Buffers are uncompressed, which every reader supports.
 type arrowWriter struct {
 	w interface {
@@ -25,27 +28,30 @@ type arrowWriter struct {
 	schema *arrow.Schema
 }
 
-func arrowSchema(fields []batch.Field) *arrow.Schema {
+func arrowSchema(fields []batch.Field, warnings []byte) *arrow.Schema {
 	list := batch.ArrowSchema(fields).Fields()
 	for i, f := range fields {
 		list[i].Metadata = arrow.NewMetadata([]string{typeKey}, []string{f.Type.String()})
 	}
-	return arrow.NewSchema(list, nil)
+	if warnings == nil {
+		return arrow.NewSchema(list, nil)
+	}
+	return arrow.NewSchema(list, new(arrow.NewMetadata([]string{warningsKey}, []string{string(warnings)})))
 }
 
-func newArrow(w io.Writer, fields []batch.Field) *arrowWriter {
-	s := arrowSchema(fields)
+func newArrow(w io.Writer, fields []batch.Field, warnings []byte) *arrowWriter {
+	s := arrowSchema(fields, warnings)
 	return &arrowWriter{w: ipc.NewWriter(w, ipc.WithSchema(s)), schema: s}
 }
 
 // newFeather writes Feather V2, the IPC file format. Duplicate names are numbered, because data frames refuse them.
-func newFeather(w io.Writer, fields []batch.Field) (Writer, error) {
+func newFeather(w io.Writer, fields []batch.Field, warnings []byte) (Writer, error) {
 	fields = slices.Clone(fields)
 	for i, name := range distinctNames(fields) {
 		fields[i].Name = name
 	}
 
-	s := arrowSchema(fields)
+	s := arrowSchema(fields, warnings)
 	file, err := ipc.NewFileWriter(&offsetWriter{w: w}, ipc.WithSchema(s))
 	return &arrowWriter{w: file, schema: s}, err
 }

@@ -12,8 +12,9 @@ import (
 // parquetWriter writes a zstd-compressed Parquet file. Duplicate column names are numbered, since readers look columns
 // up by name. Types that a table cannot store become text.
 type parquetWriter struct {
-	w       *segment.Writer
-	columns []schema.Column
+	w        *segment.Writer
+	columns  []schema.Column
+	warnings []byte
 }
 
 func newParquet(w io.Writer, fields []batch.Field) *parquetWriter {
@@ -22,10 +23,16 @@ func newParquet(w io.Writer, fields []batch.Field) *parquetWriter {
 	for i, f := range fields {
 		t.Columns = append(t.Columns, schema.Column{ID: uint32(i + 1), Name: names[i], Type: storable(f.Type)})
 	}
-	return &parquetWriter{
-		w:       segment.NewWriter(w, segment.Options{Table: t, Bare: true}),
-		columns: t.Columns,
+	p := &parquetWriter{columns: t.Columns}
+	p.w = segment.NewWriter(w, segment.Options{Table: t, Bare: true, Metadata: p.metadata})
+	return p
+}
+
+func (p *parquetWriter) metadata() [][2]string {
+	if p.warnings == nil {
+		return nil
 	}
+	return [][2]string{{warningsKey, string(p.warnings)}}
 }
 
 // distinctNames numbers duplicate column names: a, a_2, a_3.
@@ -76,7 +83,8 @@ func asText(v *batch.Vector) *batch.Vector {
 	return b.Finish()
 }
 
-func (p *parquetWriter) Finish(Footer) error {
+func (p *parquetWriter) Finish(f Footer) error {
+	p.warnings = f.Warnings
 	_, err := p.w.Close()
 	return err
 }

@@ -16,6 +16,7 @@ import (
 func CopyRows(
 	ctx context.Context, w io.Writer, res *planner.Result, b *batch.Batch, f Format, opts Options, flush func() error,
 ) (int64, error) {
+	opts.Warnings = WarningsJSON(res.Warnings)
 	enc, err := New(f, w, res.Fields, opts)
 	if err != nil {
 		return 0, err

@@ -90,10 +90,17 @@ type Options struct {
 	TempDir string         // where a large workbook is spooled
 
 	NoElapsed bool // the statistics give 0 for the time
+	Doubles   bool // decimals become doubles
+
+	// Warnings is Footer.Warnings as far as it is known before the rows, where Arrow has its metadata.
+	Warnings []byte
 }
 
 // Release frees what a Writer holds, whether or not it has finished.
 func Release(w Writer) {
+	if d, ok := w.(doublesWriter); ok {
+		w = d.Writer
+	}
 	if x, ok := w.(xlsxWriter); ok {
 		x.w.Discard()
 	}
@@ -101,6 +108,9 @@ func Release(w Writer) {
 
 // New returns a Writer that encodes to w in format f. The caller calls Release, and closes w.
 func New(f Format, w io.Writer, fields []batch.Field, opts Options) (Writer, error) {
+	if opts.Doubles {
+		return newDoubles(f, w, fields, opts)
+	}
 	switch f {
 	case JSON:
 		return newJSON(w, fields), nil
@@ -113,9 +123,9 @@ func New(f Format, w io.Writer, fields []batch.Field, opts Options) (Writer, err
 	case Table:
 		return newTable(w, fields), nil
 	case Arrow:
-		return newArrow(w, fields), nil
+		return newArrow(w, fields, opts.Warnings), nil
 	case Feather:
-		return newFeather(w, fields)
+		return newFeather(w, fields, opts.Warnings)
 	case XLSX:
 		return newXLSX(w, fields, opts)
 	case Parquet:

@@ -55,18 +55,19 @@ type Variable struct {
 // false", "between" (value, low, high), "collate" (value, name). Negated forms are wrapped in Not.
 type Call struct {
 	Pos
-	Name      string // lower case
-	Database  string // of a stored function, if written
-	Args      []Expr
-	Distinct  bool
-	Star      bool // COUNT(*)
-	OrderBy   []OrderItem
-	Separator *string // GROUP_CONCAT
-	Limit     *Limit  // GROUP_CONCAT
-	Unit      string  // interval functions: "month", "day_hour", ...
-	Filter    Expr    // FILTER (WHERE ...) of an aggregate
-	Operator  bool
-	Athena    bool // it was written in that dialect
+	Name       string // lower case
+	Database   string // of a stored function, if written
+	Args       []Expr
+	Distinct   bool
+	Star       bool // COUNT(*)
+	OrderBy    []OrderItem
+	Separator  *string // GROUP_CONCAT
+	Limit      *Limit  // GROUP_CONCAT
+	Unit       string  // interval functions: "month", "day_hour", ...
+	Filter     Expr    // FILTER (WHERE ...) of an aggregate
+	Operator   bool
+	Athena     bool // it was written in that dialect
+	Truncating bool // a division, in a statement with words of an engine in which 47 / 10 is 4
 
 	IgnoreNulls bool // LAG and the like: only rows whose value is not NULL
 	FromLast    bool // NTH_VALUE

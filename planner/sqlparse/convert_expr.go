@@ -30,6 +30,9 @@ func (c *exprConverter) optional(list ...vt.Expr) []Expr {
 
 func (c *exprConverter) expr(e vt.Expr) Expr {
 	out := c.operand(e)
+	if call, ok := out.(*Call); ok && call.Name == "/" {
+		call.Truncating = c.loc.src.Truncating
+	}
 	if c.loc.src.IsAthena() {
 		markAthena(out)
 	}

@@ -33,6 +33,7 @@ func warnOfOtherMeanings(s *lex.Source) {
 	foreign := false
 	for i := range s.Tokens {
 		foreign = foreign || isForeign(s, i)
+		s.Truncating = s.Truncating || isOfTruncatingEngine(s, i)
 	}
 
 	for i, t := range s.Tokens {
@@ -64,6 +65,26 @@ func isForeign(s *lex.Source, i int) bool {
 		return !strings.EqualFold(written, t.Value) // FETCH, OFFSET or APPLY
 	}
 	return false
+}
+
+// truncatingFunctions are those of SQL Server and Postgres, where a division of integers drops the remainder.
+var truncatingFunctions = strings.Fields(`age charindex date_part dateadd datename datepart getdate iif len split_part
+	string_agg strpos`)
+
+// isOfTruncatingEngine reports whether token i suggests that the statement was written for such an engine.
+func isOfTruncatingEngine(s *lex.Source, i int) bool {
+	t := s.Tokens[i]
+	if t.Type == vt.STRING {
+		return false
+	}
+	written := strings.ToLower(s.Raw(t))
+	if written == "::" || t.Type == vt.ID && (markerName(t.Value) == "top" || strings.HasPrefix(written, "[")) {
+		return true
+	}
+	if s.TypeAt(i+1) != '(' {
+		return false
+	}
+	return slices.Contains(truncatingFunctions, written) || written == "isnull" && !hasOneArgument(s, i+1)
 }
 
 // otherMeaning returns the warning for the call at token i, or "".

@@ -132,7 +132,7 @@ func (p *clientParser) show() Statement {
 	switch {
 	case p.accept("CREATE DATABASE IF NOT EXISTS", "CREATE SCHEMA IF NOT EXISTS"):
 		return &Show{Pos: p.pos(), Kind: ShowCreateDatabase, Database: p.name(), IfNotExists: true}
-	case p.accept("PROCESSLIST", "EVENTS", "ERRORS", "PROFILES"):
+	case p.accept("PROCESSLIST", "EVENTS", "ERRORS", "PROFILES", "RECENT WARNINGS"):
 	case strings.EqualFold(p.src.RawAt(1), "full") && p.accept("TRIGGERS"):
 	case p.accept("STORAGE ENGINES"):
 		topic = "engines"

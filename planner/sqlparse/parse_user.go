@@ -243,7 +243,8 @@ func (p *accessParser) limits() (changes LimitChanges) {
 	}
 	if changes == nil {
 		p.fail("MAX_REQUESTS_PER_SECOND, MAX_CONCURRENT_QUERIES, MAX_ROWS_PER_HOUR, MAX_BYTES_PER_HOUR, " +
-			"MAX_SCAN_BYTES_PER_QUERY, MAX_SCAN_BYTES_PER_DAY, MAX_SCAN_BYTES_PER_MONTH or NETWORKS")
+			"MAX_SCAN_BYTES_PER_QUERY, MAX_SCAN_BYTES_PER_DAY, MAX_SCAN_BYTES_PER_MONTH, " +
+			"STRICT_WARNINGS ON or NETWORKS")
 	}
 	return changes
 }
@@ -281,6 +282,10 @@ func (p *accessParser) limit() func(*access.Limits) {
 		return func(l *access.Limits) { l.ScanBytesPerDay = n }
 	case sized("MAX_SCAN_BYTES_PER_MONTH"):
 		return func(l *access.Limits) { l.ScanBytesPerMonth = n }
+	case p.accept("STRICT_WARNINGS ON"):
+		return func(l *access.Limits) { l.StrictWarnings = true }
+	case p.accept("STRICT_WARNINGS OFF"):
+		return func(l *access.Limits) { l.StrictWarnings = false }
 	case p.accept("NETWORKS ANY"):
 		return func(l *access.Limits) { l.Networks = nil }
 	case p.accept("NETWORKS"):

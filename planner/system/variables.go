@@ -67,6 +67,7 @@ func Variables() map[string]schema.Value {
 		"assay_collation":          text(""), // the user's, or else bytes
 		"assay_reveal_hidden":      number(0),
 		"assay_mix_up":             number(0),
+		"assay_accept":             text(""),
 		"assay_complete_only":      number(0),
 		"assay_disable":            text(""),
 		"div_precision_increment":  number(4),

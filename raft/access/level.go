@@ -49,6 +49,12 @@ func exceedsLevel2(r catalog.Record) bool {
 		slices.ContainsFunc(old.Grants, isNew)
 }
 
+// hasStrictWarnings reports whether a record is that of a user or role with Limits.StrictWarnings.
+func hasStrictWarnings(r catalog.Record) bool {
+	// Inside a JSON string the quotes would be escaped, and the value of an attribute is a list.
+	return r.Kind == recordKind && strings.Contains(r.Body, `"strict_warnings":true`)
+}
+
 // Require calls catalog.Require on the store's catalog.
 func (s *Store) Require(ctx context.Context, c catalog.Capability) error {
 	return catalog.Require(ctx, s.catalog.Snapshot(), s.catalog.Propose, c)

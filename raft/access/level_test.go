@@ -44,3 +44,17 @@ func TestRecordsThatRaiseTheLevel(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyStrictWarningsNeedTheirCapability(t *testing.T) {
+	for record, want := range map[any]bool{
+		&User{Holdings: Holdings{Limits: Limits{StrictWarnings: true}}}:                       true,
+		&Role{Study: &StudyTerms{StrictWarnings: true}}:                                       true,
+		&Role{Study: &StudyTerms{}, Holdings: Holdings{Limits: Limits{RowsPerHour: 1}}}:       false,
+		&User{Attributes: map[string][]string{"strict_warnings": {`"strict_warnings":true`}}}: false,
+	} {
+		body, err := json.Marshal(record)
+		if err != nil || hasStrictWarnings(catalog.Record{Kind: recordKind, Body: string(body)}) != want {
+			t.Errorf("%s: want %t; error %v", body, want, err)
+		}
+	}
+}

@@ -20,6 +20,9 @@ type Limits struct {
 	ScanBytesPerQuery int64 `json:"scan_bytes_per_query,omitempty"`
 	ScanBytesPerDay   int64 `json:"scan_bytes_per_day,omitempty"`
 	ScanBytesPerMonth int64 `json:"scan_bytes_per_month,omitempty"`
+
+	// StrictWarnings refuses a doubtful answer to a client that shows no warnings. It needs catalog.CapStrictWarnings.
+	StrictWarnings bool `json:"strict_warnings,omitempty"`
 }
 
 // NetworkLimit bounds the callers from one network.
@@ -31,7 +34,7 @@ type NetworkLimit struct {
 // IsZero reports whether no limit is set.
 func (l Limits) IsZero() bool {
 	return l.RequestsPerSecond|l.ConcurrentQueries|l.RowsPerHour|l.BytesPerHour == 0 && len(l.Networks) == 0 &&
-		!l.HasBudget()
+		!l.HasBudget() && !l.StrictWarnings
 }
 
 // HasBudget reports whether a limit on scanned bytes is set.
@@ -58,9 +61,11 @@ func (l *Limits) combine(other Limits, pick func(a, b int64) int64) {
 	l.ScanBytesPerQuery = pick(l.ScanBytesPerQuery, other.ScanBytesPerQuery)
 	l.ScanBytesPerDay = pick(l.ScanBytesPerDay, other.ScanBytesPerDay)
 	l.ScanBytesPerMonth = pick(l.ScanBytesPerMonth, other.ScanBytesPerMonth)
+	l.StrictWarnings = l.StrictWarnings || other.StrictWarnings
 }
 
 // Limits returns the principal's limits. Each is the user's own if set, otherwise the most generous that a role sets.
+// Warnings are strict if the user or any role says so.
 func (r *Rights) Limits() (l Limits) {
 	if r.user == nil {
 		return l
@@ -113,8 +118,9 @@ func (e *Edit) AlterNetworkLimits(network netip.Prefix, change func(*Limits)) er
 	if !network.IsValid() || len(n.Limits.Networks) > 0 {
 		return errs.New(errs.Invalid, "bad-limit", "network limits need a valid network and cannot list other networks")
 	}
-	if n.Limits.HasBudget() {
-		return errs.New(errs.Invalid, "bad-limit", "a network cannot have a limit on scanned bytes").
+	if n.Limits.HasBudget() || n.Limits.StrictWarnings {
+		return errs.New(errs.Invalid, "bad-limit",
+			"a network cannot have a limit on scanned bytes, or strict warnings").
 			WithHint("set it on a user or a role")
 	}
 

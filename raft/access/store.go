@@ -88,6 +88,11 @@ func (s *Store) tryUpdate(ctx context.Context, fn func(*Edit) error) error {
 		return err
 	}
 
+	if slices.ContainsFunc(cmd.Put, hasStrictWarnings) {
+		if err := s.Require(ctx, catalog.CapStrictWarnings); err != nil {
+			return err
+		}
+	}
 	if slices.ContainsFunc(cmd.Put, exceedsLevel3) {
 		if err := s.Require(ctx, catalog.CapPersonRules); err != nil {
 			return err

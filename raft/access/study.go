@@ -31,6 +31,9 @@ type StudyTerms struct {
 
 	Tests []StudyTests `json:"tests,omitempty"` // needs catalog.CapStudyContext
 
+	// StrictWarnings is Limits.StrictWarnings for the statements that read through the study.
+	StrictWarnings bool `json:"strict_warnings,omitempty"`
+
 	// Closed lists the study's tables that may have rows of a source which has declined, and cannot tell which.
 	Closed []uint32 `json:"closed,omitempty"`
 	// Extracts has the number of rows with which each table of an extract was kept, by its ID.
@@ -241,6 +244,12 @@ func CopiedSource(t *schema.Table) (schema.Column, bool) {
 
 // IsKeptByStudy reports whether a table in a study's database is its cohort or in an extract, and no member's.
 func IsKeptByStudy(t *schema.Table) bool { return t.Private && t.Owner == "" }
+
+// IsCohortList reports whether a table lists the patients of a study. Lists of tables leave it out.
+func (p *Policy) IsCohortList(t *schema.Table) bool {
+	role := p.StudyOf(t.Database)
+	return role != nil && role.Study.Cohort.ID == t.ID
+}
 
 // errStudyRole refuses to go around the approval.
 func errStudyRole(role *Role) error {

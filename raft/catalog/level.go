@@ -139,6 +139,10 @@ const (
 	CapMergedFields = Capability(LevelFive)
 	// CapStudyContext allows saved objects that record their study, and studies that name their tests.
 	CapStudyContext = Capability(LevelFive)
+	// CapStrictWarnings allows users, roles and studies for whom a doubtful answer is an error.
+	CapStrictWarnings = Capability(LevelFive)
+	// CapCohortConditions allows cohorts with comparisons, alternatives or an index event, and studies with a title.
+	CapCohortConditions = Capability(LevelFive)
 )
 
 // Level returns the lowest level that has the capability.

@@ -61,7 +61,8 @@ func tests(from *schema.Table, test, unit string, s Scope) Query {
 		test, unit, quoteTable(from), whereMark), test, test+" IS NOT NULL")
 }
 
-// Distribution gives the quartiles of each test by source and unit, and the 5th and 95th percentile.
+// Distribution gives the quartiles of each test by source and unit, and the 5th and 95th percentile. A column
+// such as median__sign says whether results such as <5 make one a mere bound.
 func Distribution(t *schema.Table, c Columns, s Scope) Query {
 	return distribution(t, asText(t, "r.", c.Test), unitSQL(c, t), "r."+quote(c.Value), s)
 }
@@ -72,14 +73,16 @@ func StandardDistribution(view *schema.Table, s Scope) Query {
 }
 
 func distribution(from *schema.Table, test, unit, value string, s Scope) Query {
-	var quantiles []string
+	var quantiles, signs []string
 	for _, q := range [][2]string{{"0.05", "p5"}, {"0.25", "q1"}, {"0.5", "median"}, {"0.75", "q3"}, {"0.95", "p95"}} {
 		quantiles = append(quantiles,
 			fmt.Sprintf("CAST(PERCENTILE_CONT(%s, %s) AS DOUBLE) AS %s", value, q[0], quote(q[1])))
+		signs = append(signs, fmt.Sprintf("PERCENTILE_SIGN(%s, %s) AS %s__sign", value, q[0], q[1]))
 	}
 	return s.query(fmt.Sprintf("SELECT %s AS test, r._source AS source, %s AS unit, COUNT(*) AS results, %s "+
 		"FROM %s AS r %s GROUP BY 1, 2, 3 ORDER BY 1, 2, 3",
-		test, unit, strings.Join(quantiles, ", "), quoteTable(from), whereMark), test, value+" IS NOT NULL")
+		test, unit, strings.Join(append(quantiles, signs...), ", "), quoteTable(from), whereMark),
+		test, value+" IS NOT NULL")
 }
 
 // Unmapped lists the pairs of test and unit that a table's standard view cannot convert, the most frequent first.

@@ -37,6 +37,8 @@ type Options struct {
 	Parallel int // columns encoded at once; 0 means one
 
 	Bare bool // omit _delivery, for writing a query result as Parquet
+	// Metadata has further keys and values for the footer. It is called when the file is closed.
+	Metadata func() [][2]string
 
 	PositiveFieldIDs bool           // see DeliveryFieldID
 	FieldIDs         map[uint32]int // the Parquet field IDs that differ from the IDs of their columns

@@ -28,6 +28,7 @@ type footerBuilder struct {
 
 	positiveFieldIDs bool
 	fieldIDs         map[uint32]int
+	metadata         [][2]string
 }
 
 // writePageIndexes writes the column index and offset index of every chunk and records their locations.
@@ -87,13 +88,13 @@ func (b *footerBuilder) footer() ([]byte, error) {
 		meta.ColumnOrders = append(meta.ColumnOrders, format.ColumnOrder{Value: &format.TypeDefinedOrder{}})
 	}
 
-	for _, kv := range [...][2]string{
+	for _, kv := range append([][2]string{
 		{"assay.format", strconv.Itoa(FormatVersion)},
 		{"assay.table", strconv.FormatUint(uint64(b.index.table), 10)},
 		{"assay.table_version", strconv.FormatUint(uint64(b.index.version), 10)},
 		{"assay.segment", b.index.segment.String()},
 		{"assay.delivery", b.index.delivery.String()},
-	} {
+	}, b.metadata...) {
 		meta.KeyValueMetadata = append(meta.KeyValueMetadata, format.KeyValue{Key: kv[0], Value: kv[1]})
 	}
 

@@ -258,6 +258,9 @@ func (s *Writer) writeFooter() error {
 	}
 
 	b := &footerBuilder{index: s.index, positiveFieldIDs: s.opt.PositiveFieldIDs, fieldIDs: s.opt.FieldIDs}
+	if s.opt.Metadata != nil {
+		b.metadata = s.opt.Metadata()
+	}
 	if err := b.writePageIndexes(s.out); err != nil {
 		return err
 	}

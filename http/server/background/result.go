@@ -50,7 +50,7 @@ func (c *limitedWriter) Write(p []byte) (int, error) {
 // OpenResult opens a result in the given format. Each format is encoded to a file on first use, so that Range and ETag
 // refer to stable bytes. A format that has local times gets those of tz, or else of the query.
 func (r *Runner) OpenResult(
-	ctx context.Context, status Status, format encode.Format, defuse bool, tz string,
+	ctx context.Context, status Status, format encode.Format, opts encode.Options, tz string,
 ) (*os.File, error) {
 	zone, err := expr.Location(cmp.Or(tz, status.Zone))
 	if err != nil {
@@ -60,11 +60,14 @@ func (r *Runner) OpenResult(
 	if tz != "" {
 		stem = fmt.Sprintf("zoned-%x", tz)
 	}
+	if opts.Doubles {
+		stem += ".doubles"
+	}
 
 	name := r.path(status.ID, stem+format.Extension())
-	if format == encode.Arrow {
+	if format == encode.Arrow && !opts.Doubles {
 		name = r.path(status.ID, resultFile)
-	} else if defuse {
+	} else if opts.Defuse {
 		name = r.path(status.ID, stem+".defused"+format.Extension())
 	}
 	if f, err := os.Open(name); err == nil {
@@ -86,7 +89,8 @@ func (r *Runner) OpenResult(
 			_ = os.Remove(other) // it expires with the result anyway
 		}
 	}
-	opts := encode.Options{Defuse: defuse, Zone: zone, TempDir: filepath.Dir(name)}
+	opts.Zone, opts.TempDir = zone, filepath.Dir(name)
+	opts.Warnings = encode.WarningsJSON(status.Warnings)
 	tmp := name + "." + schema.NewID().String() + ".tmp"
 	defer os.Remove(tmp)
 	if err := r.convert(ctx, status, tmp, format, opts); err != nil {
@@ -147,7 +151,7 @@ func (r *Runner) convert(
 	if err := enc.Finish(encode.Footer{
 		Rows:     status.Rows,
 		Stats:    api.MustMarshal(status.Stats),
-		Warnings: encode.WarningsJSON(status.Warnings),
+		Warnings: opts.Warnings,
 	}); err != nil {
 		return err
 	}

@@ -46,6 +46,9 @@ func (b *Binder) numericCall(e *sqlparse.Call, args []expr.Expr) (expr.Expr, err
 	switch {
 	case e.Name == "least" || e.Name == "greatest":
 		b.checkLeastGreatest(e, args)
+	case e.Truncating && args[0].Type().IsInteger() && args[1].Type().IsInteger():
+		b.report.WarnOnce(e.Pos, "other-dialect", "47 / 10 is 4.7, as in MySQL, and 4 in SQL Server and Postgres; "+
+			"write a DIV b for a whole number, or 1.0 * a / b")
 	case e.Name == "^":
 		b.report.WarnOnce(e.Pos, "caret-is-xor",
 			"^ is the exclusive OR of bits, as in MySQL; write POWER(a, b) for a power")

@@ -46,8 +46,8 @@ func storedDigits(n logical.Node) (most uint8) {
 	return most
 }
 
-// WarnOfZeros makes a query warn if it shows a division as 0 that is not. A plain AVG is left alone, since its exact
-// value would take two more aggregates.
+// WarnOfZeros makes a query warn if it shows a division as 0 that is not. That includes a share, such as
+// AVG(value > 5). Any other AVG is left alone, since its exact value would take two more aggregates.
 func WarnOfZeros(n logical.Node) (_ logical.Node, err error) {
 	if union, ok := n.(*logical.Union); ok { // it must remain the root, where its branches keep their order
 		out := &logical.Union{Branches: slices.Clone(union.Branches)}
@@ -57,7 +57,7 @@ func WarnOfZeros(n logical.Node) (_ logical.Node, err error) {
 		return out, err
 	}
 
-	columns := slices.DeleteFunc(UnroundedColumns(n), func(c int) bool { return !isDivided(n, c) })
+	columns := slices.DeleteFunc(UnroundedColumns(n), func(c int) bool { return !isDivided(n, c) && !isShare(n, c) })
 	if len(columns) == 0 {
 		return n, nil
 	}
@@ -90,6 +90,32 @@ func topProjection(n logical.Node) *logical.Project {
 		out.Input, out.Exprs = top.Input, slices.Clone(top.Exprs)
 	}
 	return out
+}
+
+// isShare reports whether a column of n is the plain mean of a condition.
+func isShare(n logical.Node, column int) bool {
+	switch n := n.(type) {
+	case *logical.Project:
+		passed, ok := n.Exprs[column].(*expr.Column)
+		return ok && isShare(n.Input, passed.Index)
+	case *logical.Aggregate:
+		call := column - n.FirstCallColumn()
+		return call >= 0 && n.Calls[call].Spec.Name == "avg" && isIndicator(n.Calls[call].Args[0])
+	case *logical.Filter, *logical.Sort, *logical.Limit:
+		return isShare(n.Inputs()[0], column)
+	}
+	return false
+}
+
+// isIndicator recognizes a condition, also as a number or as in CASE WHEN c THEN 1 ELSE 0 END.
+func isIndicator(e expr.Expr) bool {
+	switch e := e.(type) {
+	case *expr.Cast:
+		return isIndicator(e.Operand)
+	case *expr.Case:
+		return len(e.Thens) == 1 && len(expr.Columns(e.Thens[0])) == 0
+	}
+	return e.Type().Kind == schema.Boolean
 }
 
 // isDivided reports whether a column of n may come from a division.

@@ -35,10 +35,12 @@ func (f finding) advice() string {
 	case f.use == grouped:
 		return fmt.Sprintf("%s; group by AS_REPORTED(%s), or by %s as well", effect, value, companion)
 	case f.use == compared && f.role == schema.ComparatorRole:
-		return fmt.Sprintf("%s; write CERTAINLY_ABOVE(%s, x) or CERTAINLY_BELOW(%[2]s, x), or add the condition "+
-			"%s IS NULL to leave them out", effect, value, companion)
+		return fmt.Sprintf("%s; write CERTAINLY_ABOVE(%s, x) or CERTAINLY_BELOW(%[2]s, x)", effect, value)
+	case f.role == schema.ComparatorRole: // limits are the extreme results, so leaving them out would bias the rest
+		return fmt.Sprintf("%s; put PERCENTILE_SIGN(%s, 0.5) beside a median, or give the bounds of a mean as in "+
+			"/docs/cookbook#results-below-a-limit-of-detection", effect, value)
 	}
-	return fmt.Sprintf("%s; AS_REPORTED(%s) shows them, and the condition %s IS NULL leaves them out",
+	return fmt.Sprintf("%s; AS_REPORTED(%s) shows them, and COUNT(%s) says how many there are",
 		effect, value, companion)
 }
 

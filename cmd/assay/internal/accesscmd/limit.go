@@ -16,6 +16,8 @@ import (
 	"github.com/assaydb/assay/storage/bytesize"
 )
 
+const strictFlag = "strict-warnings"
+
 // limitField is one member of api.Limits, under the name of its flag.
 type limitField struct {
 	name, usage string
@@ -68,6 +70,9 @@ func (c commands) printLimits(format string, rules ...api.LimitRule) error {
 				set = append(set, f.name+"="+strconv.FormatInt(*f.value, 10))
 			}
 		}
+		if r.Limits.StrictWarnings {
+			set = append(set, strictFlag)
+		}
 		return []any{cmp.Or(r.Grantee, r.Network), cell(set), cell(r.Limits.Networks)}
 	})
 }
@@ -82,6 +87,7 @@ func (c commands) setLimits() *cobra.Command {
 	for _, f := range limitFields(&api.Limits{}) {
 		cmd.Flags().String(f.name, "", f.usage)
 	}
+	strict := cmd.Flags().Bool(strictFlag, false, "refuse doubtful answers to clients that show no warnings")
 
 	cmd.RunE = c.remote.Run(func(ctx context.Context, server *client.Client, args []string) error {
 		rules, err := client.List[api.LimitRule](ctx, server, "/v1/limits")
@@ -100,6 +106,9 @@ func (c commands) setLimits() *cobra.Command {
 					return err
 				}
 			}
+		}
+		if cmd.Flags().Changed(strictFlag) {
+			rule.Limits.StrictWarnings = *strict
 		}
 		if err := server.Call(ctx, http.MethodPut, "/v1/limits", rule, nil); err != nil {
 			return err

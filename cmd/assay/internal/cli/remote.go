@@ -31,6 +31,7 @@ func (r *Remote) ClientWith(token string) (*client.Client, error) {
 	if err != nil {
 		return nil, err
 	}
+	c.ShowsWarnings = true
 	c.Dialect = "mysql" // of the SQL that commands write themselves
 	c.Study = r.Env("ASSAY_STUDY")
 

@@ -14,10 +14,14 @@ func (t *Tour) share(ctx context.Context) error {
 		{"table": "labs", "standard": true, "tests": []string{"HBA1C"}, "at_least": 5.7, "unit": "%"},
 		{"table": "labs", "standard": true, "tests": []string{"HGB"}, "below": 13, "unit": "g/dL"},
 	}}
+	cohort["index"] = object{"criterion": 1}
 	study := object{
+		"title": "Anemia and HbA1c", "strict_warnings": true,
 		"purpose": "Does anemia change how well HbA1c follows glucose?", "cohort": cohort,
-		"tables": []object{{"table": "labs", "columns": []string{"sex", "collected_at", "test", "value", "unit"}}},
-		"end":    time.Now().AddDate(2, 0, 0).Format(time.DateOnly),
+		"tables": []object{
+			{"table": "labs", "columns": []string{"sex", "age", "collected_at", "test", "value", "unit"}},
+		},
+		"end": time.Now().AddDate(2, 0, 0).Format(time.DateOnly),
 	}
 	entry := object{"comment": "One row for each laboratory result. All are made up.", "open": true, "columns": object{
 		"patient_id": "The patient's number at the hospital", "collected_at": "When the sample was taken",
@@ -29,6 +33,7 @@ func (t *Tour) share(ctx context.Context) error {
 		body         any
 	}{
 		{http.MethodPut, labsPath + "/dictionary", entry},
+		{http.MethodPut, "/v1/tables/tests/dictionary", object{"comment": "The names of the tests.", "open": true}},
 		{http.MethodPut, "/v1/cohorts/anemia", cohort},
 		{http.MethodPut, path, study},
 		{http.MethodPost, path + "/approve", object{"version": 1}},

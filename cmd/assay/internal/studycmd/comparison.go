@@ -46,9 +46,20 @@ func (r run) showComparison(query url.Values) error {
 	return cli.PrintList(r.Terminal, r.format, report.Cells, header, func(c comparison.Cell) []any {
 		var own any = ""
 		if c.Own != nil {
-			own = *c.Own
+			own = signed(c.OwnSign, *c.Own)
 		}
-		q := c.Quartiles
-		return []any{report.Period, plain(c.Test), plain(c.Unit), c.Figure, own, q[0], q[1], q[2]}
+		row := []any{report.Period, plain(c.Test), plain(c.Unit), c.Figure, own}
+		for i, q := range c.Quartiles {
+			row = append(row, signed(c.Signs[i], q))
+		}
+		return row
 	})
+}
+
+// signed spells a figure that is only a bound as in <=5.
+func signed(sign string, figure float64) any {
+	if sign == "" {
+		return figure
+	}
+	return fmt.Sprint(sign, figure)
 }

@@ -1,0 +1,10 @@
+
+# This follows the manual's steps, in the same session.
+stopifnot(nrow(counts) == 3, all(counts$patients == 10), nrow(first) == 20, median(first$value) == 94.5)
+stopifnot(format(first$taken[1], "%H:%M", tz = "UTC") == "05:16")
+
+mixed <- glucose |> summarise(mean = mean(value, na.rm = TRUE))
+refusal <- tryCatch(collect(mixed), error = conditionMessage)
+stopifnot(grepl("assay_accept", refusal), grepl("mixed-units", refusal))
+DBI::dbExecute(con, "SET assay_accept = 'mixed-units, limits-as-values'")
+stopifnot(nrow(collect(mixed)) == 1, "mixed-units" %in% DBI::dbGetQuery(con, "SHOW RECENT WARNINGS")$Code)

@@ -13,8 +13,8 @@ const FLOORS = [
   "names",
   "charts deliveries",
   "cluster results send",
-  "access ask endpoints erasures research saved schedules tables",
-  "hospitals measure setup sql",
+  "access ask endpoints erasures saved schedules tables",
+  "hospitals measure research setup sql",
   "shell",
   ".",
 ];

@@ -34,7 +34,7 @@ QUALIFY ROW_NUMBER() OVER (PARTITION BY rule_name ORDER BY policy_version DESC, 
 AND rule_after IS NOT NULL ORDER BY rule_name`;
 
 export function AuditScreen() {
-  const { question = "all", user, source, since = daysAgo(1), day = daysAgo(0) } = route.value.params;
+  const { question = "all", user, source, table, since = daysAgo(1), day = daysAgo(0) } = route.value.params;
   const outcome = question === "all" ? route.value.params.outcome : "";
   const [columns, condition, qualify = ""] = LISTS.get(question) ?? [];
   const conditions = [
@@ -42,11 +42,18 @@ export function AuditScreen() {
     condition,
     user && "user_name = :who",
     source && "FIND_IN_SET(:source, sources) > 0",
+    table && "FIND_IN_SET(:name, table_names) > 0",
     outcome && "outcome = :outcome",
   ];
   const where = conditions.filter(Boolean).join(" AND ");
   const params: Record<string, string> = columns
-    ? { since, ...(user && { who: user }), ...(source && { source }), ...(outcome && { outcome }) }
+    ? {
+        since,
+        ...(user && { who: user }),
+        ...(source && { source }),
+        ...(table && { name: table }),
+        ...(outcome && { outcome }),
+      }
     : { day };
   const list = `SELECT logged_at, user_name, ${columns} FROM assay.audit WHERE ${where} ${qualify} ORDER BY 1 DESC`;
   const statement = { sql: columns ? list : RULES, params };
@@ -64,6 +71,7 @@ export function AuditScreen() {
           <>
             <Input type="date" label={t.access.sinceUtc} value={since} onChange={(since) => setParams({ since })} />
             <Input label={t.access.user} value={user} onChange={(user) => setParams({ user })} />
+            <Input label={t.deliveries.table} value={table} onChange={(table) => setParams({ table })} />
             <HospitalInput label={t.deliveries.hospital} value={source} onChange={(source) => setParams({ source })} />
           </>
         ) : (
@@ -78,7 +86,7 @@ export function AuditScreen() {
           />
         )}
       </div>
-      <LiveResult key={JSON.stringify(statement)} statement={statement} />
+      <LiveResult key={JSON.stringify(statement)} statement={statement} labels={t.access.auditColumns} />
     </Page>
   );
 }

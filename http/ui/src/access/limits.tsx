@@ -4,7 +4,7 @@ import type { Version } from "../api/version";
 import { formatBytes, formatCount, sentence } from "../lib/format";
 import { useList } from "../state/load";
 import { t } from "../text/en";
-import { Edit, Input, Select, type Values } from "../widgets/form";
+import { Checkbox, Edit, Input, Select, type Values } from "../widgets/form";
 import { ListCard } from "../widgets/list";
 
 interface Rule {
@@ -12,13 +12,14 @@ interface Rule {
   limits: Limits;
 }
 
-const FIELDS = Object.entries(t.usage.fields) as [keyof Limits, string][];
+const FIELDS = Object.entries(t.usage.fields) as [Exclude<keyof Limits, "strict_warnings">, string][];
 const GB = 1e9;
 const unitOf = (field: string) => (field.includes("bytes") ? GB : 1);
 
 export function describeLimits(limits: Limits): string {
   return FIELDS.filter(([field]) => limits[field])
     .map(([field, words]) => `${(unitOf(field) === GB ? formatBytes : formatCount)(limits[field]!)} ${words}`)
+    .concat(limits.strict_warnings ? [t.usage.strictInShort] : [])
     .join(", ");
 }
 
@@ -34,6 +35,7 @@ function Fields({ limits = {} }: { limits?: Limits }) {
           value={limits[field] ? String(limits[field] / unitOf(field)) : ""}
         />
       ))}
+      <Checkbox name="strict" label={t.usage.strict} on={limits.strict_warnings} />
     </>
   );
 }
@@ -60,7 +62,7 @@ export function LimitRules() {
 
   async function save({ grantee, ...values }: Values, { stored, write }: Version<Rule[]>) {
     const entered = Object.fromEntries(FIELDS.map(([field]) => [field, parseLimit(field, values[field])]));
-    await write({ grantee, limits: { ...limitsOf(stored, grantee), ...entered } });
+    await write({ grantee, limits: { ...limitsOf(stored, grantee), ...entered, strict_warnings: !!values.strict } });
     all.reload();
   }
 

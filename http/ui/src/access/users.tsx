@@ -1,7 +1,8 @@
 import { hospitalLabel } from "../api/hospitals";
-import { call, v1 } from "../api/http";
+import { call, problemOf, v1 } from "../api/http";
 import { me, setUpUsers } from "../api/me";
 import type { Version } from "../api/version";
+import { announce } from "../api/warnings";
 import { sentence } from "../lib/format";
 import { splitList } from "../lib/lists";
 import { useList } from "../state/load";
@@ -96,6 +97,7 @@ function UserFields({ user, roles }: { user?: User; roles: Role[] }) {
           />
         ))}
       </fieldset>
+      {!user && <Checkbox name="strict" label={t.usage.strictForAnalyst} on />}
       <HospitalInput several name="sources" label={t.access.sources} value={user?.attributes?.source?.join(", ")} />
       <Input name="valid_until" type="date" label={t.rights.endsOn} value={endDayOf(user)} />
       {user && <Checkbox name="disabled" label={t.access.lockedOut} on={user.disabled} />}
@@ -125,6 +127,13 @@ function People() {
     };
     await (old ? old.write(body, { method: "PATCH" }) : call("POST", v1`/users`, { body }));
     users.reload();
+    if (values.strict && roles.includes("analyst")) {
+      // The user exists by now, so a refusal must not keep the form open.
+      const rule = { grantee: values.name, limits: { strict_warnings: true } };
+      await call("PUT", v1`/limits`, { body: rule }).catch((error) =>
+        announce([{ code: "", message: t.usage.notStrict(problemOf(error).detail) }]),
+      );
+    }
     if (values.invite) await openInvitation(values.name);
   }
 

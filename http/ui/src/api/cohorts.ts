@@ -1,3 +1,16 @@
+import { call, v1 } from "./http";
+
+/** It has the members of a question's filter. Without an op, the column has one of the values, which may end in *. */
+export interface Condition {
+  column: string;
+  op?: string;
+  value?: string;
+  to?: string;
+  values?: string[];
+  age_at?: string;
+  or?: Condition[];
+}
+
 export interface Tie {
   criterion: number;
   within_days?: number;
@@ -9,11 +22,13 @@ export type Bound = (typeof BOUNDS)[number];
 export interface Criterion extends Partial<Record<Bound, number>> {
   table: string;
   without?: boolean;
+  /** It is an alternative to the criterion before it. */
+  or?: boolean;
   tests?: string[];
   standard?: boolean;
   unit?: string;
   words?: string[];
-  where?: { column: string; values: string[] }[];
+  where?: Condition[];
   time?: string;
   from?: string;
   to?: string;
@@ -26,14 +41,26 @@ export interface Criterion extends Partial<Record<Bound, number>> {
 export interface Cohort {
   title?: string;
   criteria: Criterion[];
+  index?: { criterion: number; last?: boolean };
 }
+
+/** The SQL for a cohort's patients, for the number of those among whom it chooses, and for its index events. */
+export interface CohortQueries {
+  sql: string;
+  all_sql?: string;
+  index_sql?: string;
+  index_type?: string;
+}
+
+/** Fails unless the user reads all that the cohort does, and finds its patients in the table. */
+export const queriesOf = ({ criteria, index }: Cohort, table: string) =>
+  call<CohortQueries>("POST", v1`/cohort-queries`, { params: { table }, body: { criteria, index } });
 
 export interface SavedCohort extends Cohort {
   name: string;
   owner?: string;
   version: number;
   editable?: boolean;
-  sql?: string;
 }
 
 /** A filter on this column chooses the patients of saved cohorts. */

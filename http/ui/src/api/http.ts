@@ -56,6 +56,7 @@ export async function request(method: string, path: string, options: Options = {
     headers: {
       "Content-Type": "application/json",
       "Assay-Dialect": "mysql",
+      "Assay-Warnings": "shown",
       ...(working.study && { "Assay-Study": working.study }),
       ...activityHeader(),
       ...options.headers,

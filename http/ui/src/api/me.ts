@@ -11,6 +11,7 @@ export interface Limits {
   concurrent_queries?: number;
   rows_per_hour?: number;
   bytes_per_hour?: number;
+  strict_warnings?: boolean;
 }
 
 export interface Identity {

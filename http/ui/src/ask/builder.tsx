@@ -3,13 +3,15 @@ import { words } from "../text/ask";
 import { t } from "../text/en";
 import { Checkbox, type Choice, Input, Select } from "../widgets/form";
 import { Clause } from "./clause";
-import { FilterFields, nextFilter } from "./filter";
+import { ComputedColumns } from "./computed";
+import { Conditions, filterOn, nextFilter } from "./filter";
 import { GroupFields, nextGroup } from "./group";
 import { MeasureFields } from "./measure";
 import { Names } from "./names";
+import { PerPatientFields } from "./patients";
 import { unitsAsked } from "./probes";
 import { outputsOf, rowFields, usesResults } from "./query";
-import { countRows, type Filter, type Group, isComplete, type Measure, type Question, type Scope } from "./question";
+import { countRows, type Group, isComplete, type Measure, type Question, type Scope } from "./question";
 import { columnLabel, outputLabel, picksTests } from "./words";
 
 /** The limit that the builder sets by itself when it shows rows. */
@@ -30,16 +32,28 @@ export function Builder(props: { scope: Scope; question: Question; onChange(ques
 
   return (
     <>
-      <Clause<Filter>
+      <Conditions
+        scope={scope}
         title={words.onlyRowsWhere}
         add={words.addFilter}
-        items={question.filters}
+        filters={question.filters}
         fresh={() => nextFilter(scope, question.filters)}
         onChange={(filters) => change({ filters })}
-      >
-        {(filter, set) => <FilterFields scope={scope} filter={filter} onChange={set} />}
-      </Clause>
+      />
       {tests.length > 0 && scope.table.measure?.unit && <small class="muted">{words.unitsAre(units)}</small>}
+      {scope.table.subject && (
+        <PerPatientFields scope={scope} each={question.each} onChange={(each) => change({ each })} />
+      )}
+      {question.each?.take && (
+        <Conditions
+          scope={scope}
+          title={words.afterwards}
+          add={words.addAfterwards}
+          filters={question.afterwards ?? []}
+          fresh={() => filterOn(scope, scope.table.measure?.value ?? scope.table.columns[0].name)}
+          onChange={(afterwards) => change({ afterwards })}
+        />
+      )}
       <Clause<Measure>
         title={words.summarize}
         add={words.addCalculation}
@@ -67,6 +81,7 @@ export function Builder(props: { scope: Scope; question: Question; onChange(ques
           onChange={(on) => change({ mixUnits: !on || undefined })}
         />
       )}
+      <ComputedColumns {...props} />
       <Names {...props} />
       <Select
         label={words.sortBy}

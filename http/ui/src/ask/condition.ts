@@ -1,10 +1,12 @@
-// The SQL of a question's groups and conditions.
+// The SQL of a question's groups and conditions. The server translates those of a cohort, in planner/cohort.
 
 import { isNumeric } from "../lib/values";
 import {
+  alternativesOf,
   fieldOf,
   type Filter,
   type Group,
+  isDay,
   isOneOf,
   quoteName,
   quoteText,
@@ -40,10 +42,22 @@ export function columnSQL(scope: Scope, column: string): string {
 }
 
 const toLocal = (time: string, zone?: string) => (zone ? `CONVERT_TZ(${time}, 'UTC', ${quoteText(zone)})` : time);
-const fromLocal = (time: string, zone?: string) => (zone ? `CONVERT_TZ(${time}, ${quoteText(zone)}, 'UTC')` : time);
+export const fromLocal = (time: string, zone?: string) =>
+  zone ? `CONVERT_TZ(${time}, ${quoteText(zone)}, 'UTC')` : time;
 
 /** Only a timestamp is an instant. A date or a period is the same everywhere. */
 const zoneFor = (scope: Scope, column: string) => (typeOf(scope, column) === "TIMESTAMP" ? zoneOf(scope) : undefined);
+
+/** A date, or a time as the clocks of the table's zone show it. */
+export const localSQL = (scope: Scope, column: string) => toLocal(columnSQL(scope, column), zoneFor(scope, column));
+
+/** The whole years from a date of birth to the time in a column, or to a day. */
+export const ageSQL = (scope: Scope, born: string, at: string) =>
+  `TIMESTAMPDIFF(YEAR, DATE(${localSQL(scope, born)}), DATE(${isDay(at) ? quoteText(at) : localSQL(scope, at)}))`;
+
+/** The type of what a filter tests. */
+export const testedType = (scope: Scope, { column, by, age_at }: Filter) =>
+  age_at ? "BIGINT" : by ? "VARCHAR" : typeOf(scope, column);
 
 /** A period counts as its first day. One that is only a name has no date. */
 function timeSQL(scope: Scope, column: string): string {
@@ -135,14 +149,26 @@ export function literalSQL(value: string, type: string): string {
  */
 export function conditionSQL(scope: Scope, filter: Filter, use: "filter" | "share" = "filter"): string {
   const { column, op, other, value = "", values = [] } = filter;
+  const all = (parts: Filter[], word: string) => `(${parts.map((part) => conditionSQL(scope, part, use)).join(word)})`;
+  if (filter.or?.length) return all(alternativesOf(filter), " OR ");
+  if (op === "between")
+    return all(
+      [
+        { ...filter, op: "min" },
+        { ...filter, op: "max", value: filter.to },
+      ],
+      " AND ",
+    );
+
   const isCode = standardOf(scope) && [scope.table.measure?.test, scope.table.measure?.unit].includes(column);
-  const type = filter.by || isCode ? "VARCHAR" : typeOf(scope, column);
-  const left = groupSQL(scope, filter);
+  const type = isCode ? "VARCHAR" : testedType(scope, filter);
+  const left = filter.age_at ? ageSQL(scope, column, filter.age_at) : groupSQL(scope, filter);
 
   if (isOneOf(RANGE_TESTS, op)) return rangeSQL(scope.table, op);
   if (op === "last") return recentSQL(scope, filter, use === "share" ? " " : "\n  ");
   if (op === "empty") return `${left} IS NULL`;
   if (op === "filled") return `${left} IS NOT NULL`;
+  if (op === "starts") return `STARTS_WITH(${asText(left, type)}, ${quoteText(value)})`;
   if (op === "contains") return containsSQL(asText(left, type), value);
 
   if (op === "oneOf" || op === "noneOf") {

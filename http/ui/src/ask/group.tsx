@@ -12,6 +12,7 @@ import {
   isTime,
   isWidth,
   namesOf,
+  plainNumber,
   type Scope,
   type Step,
   timeColumn,
@@ -75,7 +76,7 @@ export function GroupFields({ scope, group, onChange }: { scope: Scope; group: G
           type="number"
           value={width}
           onChange={(text) => {
-            const plain = Number(text).toLocaleString("en", { useGrouping: false, maximumFractionDigits: 12 });
+            const plain = plainNumber(text);
             onChange({ column, width: isWidth(plain) ? plain : "auto" });
           }}
         />

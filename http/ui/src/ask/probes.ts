@@ -4,6 +4,7 @@ import { selectRows } from "../api/sql";
 import { probe } from "../api/turns";
 import { toSQL } from "./query";
 import {
+  conditionsOf,
   type Filter,
   type Group,
   isQuantity,
@@ -20,14 +21,14 @@ const MAX_UNITS = 10;
 const rowsOf = async (sql: string, abort?: AbortSignal) => (await selectRows({ sql }, abort)).rows;
 
 /** Fits the bins to the middle 98% of the rows that are asked about, since results have far outliers. */
-async function fitBins({ filters }: Question, scope: Scope, column: string, abort: AbortSignal): Promise<string> {
+async function fitBins(question: Question, scope: Scope, column: string, abort: AbortSignal): Promise<string> {
   const measures = [1, 99].map((percent) => ({ fn: "percentile" as const, column, percent }));
-  const [[low, high]] = await rowsOf(toSQL({ filters, measures, groups: [], mixUnits: true }, scope), abort);
+  const [[low, high]] = await rowsOf(toSQL({ ...question, measures, groups: [], mixUnits: true }, scope), abort);
   return roundWidth((Number(high) - Number(low)) / BINS, !isQuantity(typeOf(scope, column)));
 }
 
-function datesPeriods({ filters, measures, groups }: Question): boolean {
-  const parts = [...filters, ...groups, ...measures.flatMap(({ where = [] }) => where)];
+function datesPeriods(question: Question): boolean {
+  const parts = [...conditionsOf(question), ...question.groups];
   return parts.some((part) => part.column === "_period" && (part.by || "last" in part));
 }
 
@@ -55,6 +56,9 @@ export async function fit(question: Question, asked: Scope, abort: AbortSignal):
 export async function unitsAsked(tests: Filter[], scope: Scope, abort: AbortSignal): Promise<string[]> {
   const column = scope.table.measure?.unit;
   if (!column || !tests.length) return [];
-  const sql = toSQL({ filters: tests, measures: [], groups: [{ column }], limit: MAX_UNITS }, scope);
+  const sql = toSQL(
+    { filters: tests, measures: [], groups: [{ column }], limit: MAX_UNITS },
+    { ...scope, cohort: undefined, computed: [] },
+  );
   return (await probe({ sql }, abort)).flatMap(([unit]) => unit ?? []);
 }

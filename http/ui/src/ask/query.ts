@@ -3,18 +3,23 @@
 //   SELECT DATE_FORMAT(`taken`, '%Y-%m') AS `taken_month`, AVG(`value`) AS `avg_value`
 //   FROM `labs` WHERE `test` = 'GLU' GROUP BY 1 ORDER BY 1
 
+import { unique } from "../lib/lists";
 import { SIGN_SUFFIX } from "../lib/signs";
 import { asText, columnSQL, conditionSQL, groupSQL } from "./condition";
+import { dependsOnUnit, formulaSQL } from "./formula";
 import {
+  alternativesOf,
   codeOf,
   COMPARISONS,
   completed,
+  conditionsOf,
   fieldOf,
   fieldsOf,
   type Filter,
   freeName,
   type Group,
   hasCondition,
+  INDEX,
   isOneOf,
   localName,
   type Measure,
@@ -28,6 +33,7 @@ import {
   storedName,
   typeOf,
 } from "./question";
+import { candidatesSQL, indexEventsSQL, needsIndex, takesExtreme, takeSQL } from "./take";
 
 /** The percentiles of a spread: the whiskers, the box and the median. */
 export const SPREAD = [5, 25, 50, 75, 95];
@@ -75,23 +81,24 @@ function measureOutput(scope: Scope, measure: Measure): Output {
   if (fn !== "share" && fn !== "matching") return output(`${fn}_${column}`, `${aggregates[fn]}(${argument})`);
 
   const { op } = where[0];
-  const what = where.length === 1 && isOneOf(RANGE_TESTS, op) ? rangeNames[op] : "matching";
+  const what = where.length === 1 && !where[0].or && isOneOf(RANGE_TESTS, op) ? rangeNames[op] : "matching";
   const condition = whereSQL(scope, measure);
   if (fn === "matching") return output(`rows_${what}`, `COUNT_IF(${condition})`);
   return output(`percent_${what}`, `100 * AVG(${measure.unknownAsNo ? `(${condition}) IS TRUE` : condition})`);
 }
 
-/** Reports whether the unit of a column is that of each row's result. */
-export const isInUnit = ({ table: { measure } }: Scope, column: string) =>
-  [measure?.value, measure?.ref_low, measure?.ref_high].includes(column);
-
 /** Reports whether a question calculates with results, which only makes sense within one test and one unit. */
-export function usesResults({ measures, groups }: Question, scope: Scope): boolean {
-  const inUnit = ({ column }: { column: string }) => isInUnit(scope, column);
-  const againstNumber = (f: Filter) => inUnit(f) && isOneOf(COMPARISONS, f.op) && f.other === undefined;
+export function usesResults({ measures, groups, each }: Question, scope: Scope): boolean {
+  const inUnit = ({ column }: { column: string }) => dependsOnUnit(scope, column);
+  const againstNumber = (f: Filter) => inUnit(f) && isOneOf([...COMPARISONS, "between"], f.op) && f.other === undefined;
   return (
+    (takesExtreme(each) && measures.length > 0) ||
     groups.some(inUnit) ||
-    measures.some((m) => (hasCondition(m) ? m.where?.some(againstNumber) : !/count|distinct/.test(m.fn) && inUnit(m)))
+    measures.some((m) =>
+      hasCondition(m)
+        ? m.where?.flatMap(alternativesOf).some(againstNumber)
+        : !/count|distinct/.test(m.fn) && inUnit(m),
+    )
   );
 }
 
@@ -177,7 +184,7 @@ export function outputsOf(asked: Question, scope: Scope): Output[] {
  * Joins the names of the columns that are used. The join is LEFT, so a code without a name keeps its rows, and its
  * right side has one row a code, so a code that is listed twice does not double them.
  */
-export function fromSQL(scope: Scope, used: (column: string) => boolean): string {
+function joinedSQL(scope: Scope, used: (column: string) => boolean): string {
   const fields = fieldsOf(scope);
   const taken = [localName(scope.table), ...fields.map(({ name }) => name)];
   const claim = (name: string) => quoteName(taken[taken.push(freeName(name, taken)) - 1]);
@@ -206,22 +213,62 @@ export function fromSQL(scope: Scope, used: (column: string) => boolean): string
       `) AS ${claim(`${lookup.column}_names`)} ON ${keyName} = ${code}`,
     ];
   });
+  if (scope.cohort?.index_sql && used(INDEX)) {
+    joins.push(`JOIN (\n${indexEventsSQL(scope)}) AS ${claim("index_events")} ON _person = _subject`);
+  }
   const alias = standardOf(scope) && joins.length ? ` AS ${quoteName(localName(scope.table))}` : "";
   return [relationSQL(scope) + alias, ...joins].join("\n");
 }
 
-function usedColumns({ filters, measures, groups }: Question): (string | undefined)[] {
-  const conditions = [...filters, ...measures.flatMap((measure) => measure.where ?? [])];
-  return [...[...conditions, ...measures, ...groups].map(({ column }) => column), ...conditions.map((f) => f.other)];
+/**
+ * Returns the table with the columns that some SQL reads of it. Calculated columns need subqueries, and so does `choice`,
+ * which is the clauses that take one row of each patient.
+ */
+export function fromSQL(scope: Scope, used: (column: string) => boolean, reader: string, choice = ""): string {
+  const { computed = [], table } = scope;
+  const isOperand = (name: string) => computed.some(({ column, other }) => name === column || name === other);
+  const joined = joinedSQL(scope, (name) => used(name) || isOperand(name));
+  if (!computed.length && !choice) return joined;
+
+  // SELECT * would lack the virtual and the standard columns, and the user may not have the right to all of those.
+  const formulas = computed.map((each) => formulaSQL(scope, each));
+  const sql = [reader, choice, ...formulas].join("\n");
+  const stored = fieldsOf(scope).flatMap(({ name, computed }) => (computed ? [] : [name, storedName(scope, name)]));
+  const columns = unique(["_subject", ...stored])
+    .map(quoteName)
+    .filter((name) => sql.includes(name));
+
+  let [from, list] = [joined, columns.join(", ")];
+  for (const formula of formulas) {
+    from = `(\nSELECT ${list},\n  ${formula}\nFROM ${from}\n) AS ${quoteName(localName(table))}`;
+    list = "*";
+  }
+  return choice ? `(\nSELECT ${list}\nFROM ${from}\n${choice}\n) AS one_for_each_patient` : from;
 }
+
+function usedColumns(question: Question): (string | undefined)[] {
+  const { measures, groups, computed = [] } = question;
+  return [
+    ...conditionsOf(question).flatMap(({ column, other, age_at }) => [column, other, age_at]),
+    ...computed.flatMap(({ column, other }) => [column, other]),
+    ...[...measures, ...groups].map(({ column }) => column),
+  ];
+}
+
+export const usesIndex = (question: Question) => needsIndex(question.each) || usedColumns(question).includes(INDEX);
 
 /** The columns of a question that shows the rows themselves. */
 export const rowFields = (scope: Scope) =>
-  fieldsOf(scope).filter((field) => field.lookup || scope.table.columns.includes(field));
+  fieldsOf(scope).filter((field) => field.lookup || field.computed || scope.table.columns.includes(field));
 
-function selectSQL(outputs: Output[], scope: Scope): string {
+function selectSQL(outputs: Output[], scope: Scope, question: Question): string {
   const named = (sql: string, name: string) => (sql === quoteName(name) ? sql : `${sql} AS ${quoteName(name)}`);
   const items = outputs.map(({ sql, name }) => named(sql, name));
+  if (!items.length && (question.each?.take || scope.computed?.length || usesIndex(question))) {
+    const about = [...(question.each?.take ? ["_subject"] : []), ...(usesIndex(question) ? [INDEX] : [])];
+    const names = [...about, ...rowFields(scope).map(({ name }) => name)];
+    items.push(...names.map((name) => named(columnSQL(scope, name), name)));
+  }
   if (!items.length) {
     const names = rowFields(scope).filter(({ lookup }) => lookup);
     items.push(names.length ? `${quoteName(localName(scope.table))}.*` : "*");
@@ -233,20 +280,29 @@ function selectSQL(outputs: Output[], scope: Scope): string {
 
 export function toSQL(asked: Question, scope: Scope): string {
   const question = completed(asked, scope.table);
-  const { filters, sort = "", descending, limit } = question;
+  const { filters, each = {}, afterwards = [], sort = "", descending, limit } = question;
   const outputs = outputsOf(question, scope);
   const used = usedColumns(question);
   const positions = outputs.flatMap((output, i) => ("group" in output ? [i + 1] : [])).join(", ");
   const sorted = (outputs.length ? outputs : rowFields(scope)).some(({ name }) => name === sort);
-  const among = scope.cohort ? [`_subject IN (\n${scope.cohort.sql})`] : [];
+  const joinsIndex = usesIndex(question); // that join keeps only the cohort's patients
+  const among = scope.cohort && !joinsIndex ? [`\`_subject\` IN (\n${scope.cohort.sql})`] : [];
+
+  const allOf = (filters: Filter[], ...more: string[]) =>
+    [...filters.map((filter) => conditionSQL(scope, filter)), ...more].join("\n  AND ");
+  const candidates = allOf(filters, ...candidatesSQL(scope, each), ...among);
+  const choice = each.take && `WHERE ${candidates}\n${takeSQL(scope, each)}`;
+  const where = choice ? allOf(afterwards) : candidates;
+  const select = selectSQL(outputs, scope, question);
+  const isUsed = (column: string) => (column === INDEX ? joinsIndex : !outputs.length || used.includes(column));
 
   const clauses = {
-    FROM: fromSQL(scope, (column) => !outputs.length || used.includes(column)),
-    WHERE: [...filters.map((filter) => conditionSQL(scope, filter)), ...among].join("\n  AND "),
+    FROM: fromSQL(scope, isUsed, select + where, choice),
+    WHERE: where,
     "GROUP BY": positions,
     "ORDER BY": sorted ? quoteName(sort) + (descending ? " DESC" : "") : positions,
     LIMIT: Math.min(Number.MAX_SAFE_INTEGER, Math.max(0, Math.floor(Number(limit)))),
   };
   const rest = Object.entries(clauses).filter(([, text]) => text);
-  return [selectSQL(outputs, scope), ...rest.map((clause) => clause.join(" "))].join("\n");
+  return [select, ...rest.map((clause) => clause.join(" "))].join("\n");
 }

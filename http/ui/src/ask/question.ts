@@ -2,6 +2,7 @@
 //
 // Questions arrive in URLs, so every part is quoted or looked up. Links outlive releases, so members are only added.
 
+import type { CohortQueries } from "../api/cohorts";
 import { quoteTable, tableSQL } from "../api/names";
 import type { Column, Table } from "../api/types";
 import { type Cell, isNumeric, isTemporal } from "../lib/values";
@@ -11,11 +12,29 @@ import type { Lookup } from "../names/lookup";
 export const STEPS = ["hour", "day", "week", "month", "quarter", "year"] as const;
 export const COMPARISONS = ["is", "not", "min", "max", "above", "below"] as const;
 export const RANGE_TESTS = ["outside", "inside", "high", "low"] as const;
-const OPERATORS = [...COMPARISONS, ...RANGE_TESTS, "oneOf", "noneOf", "last", "contains", "empty", "filled"] as const;
+const OPERATORS = [
+  ...COMPARISONS,
+  ...RANGE_TESTS,
+  "between",
+  "oneOf",
+  "noneOf",
+  "last",
+  "starts",
+  "contains",
+  "empty",
+  "filled",
+] as const;
 
 /** The calculations that need a column of numbers. */
 export const ARITHMETIC = ["avg", "median", "percentile", "spread", "stddev", "sum"] as const;
 const CALCULATIONS = ["count", "patients", "share", "matching", "distinct", ...ARITHMETIC, "min", "max"] as const;
+
+export const TAKES = ["first", "last", "highest", "lowest", "nearest"] as const;
+export const SYMBOLS = ["+", "-", "*", "/"] as const;
+export const SPANS = ["minute", "hour", "day", "week", "month", "year"] as const;
+
+/** The column with the time of each patient's index event, if the question's cohort names one. */
+export const INDEX = "_index";
 
 export type Step = (typeof STEPS)[number];
 
@@ -29,6 +48,12 @@ export interface Group {
 export interface Filter extends Group {
   op: (typeof OPERATORS)[number];
   value?: string;
+  /** The upper end of "between". */
+  to?: string;
+  /** The column is a date of birth, and the filter is about the age at this column's time, or on this day. */
+  age_at?: string;
+  /** A row may meet one of these instead. They have no alternatives of their own. */
+  or?: Filter[];
   /** A column to compare with, in place of the value. */
   other?: string;
   values?: string[];
@@ -50,7 +75,34 @@ export interface Measure {
   unknownAsNo?: boolean;
 }
 
+/** A column that is calculated from another, or from two. */
+export interface Computed {
+  name: string;
+  kind: "arithmetic" | "age" | "bands" | "elapsed";
+  column: string;
+  other?: string;
+  symbol?: (typeof SYMBOLS)[number];
+  /** The number with which to calculate, in place of the other column. */
+  value?: string;
+  /** Where each band but the first begins, in ascending order. */
+  cuts?: string[];
+  span?: (typeof SPANS)[number];
+}
+
+/** Which rows of each patient count. */
+export interface PerPatient {
+  /** Keeps one result of each patient and test. */
+  take?: (typeof TAKES)[number];
+  /** The first and last calendar day, counted from that of the index event. */
+  from?: number;
+  to?: number;
+}
+
 export interface Question {
+  computed?: Computed[];
+  each?: PerPatient;
+  /** These apply to the result that was taken of each patient, whereas the filters apply before. */
+  afterwards?: Filter[];
   filters: Filter[];
   measures: Measure[];
   groups: Group[];
@@ -92,7 +144,12 @@ export interface Scope {
   /** Whether some deliveries cover a quarter or a week. The SQL for periods is much shorter if none does. */
   oddPeriods?: boolean;
   /** The question's cohort. Its SQL goes into the statement, and so into whatever is saved from that. */
-  cohort?: { title: string; sql: string };
+  cohort?: CohortQueries & { title?: string };
+  computed?: Computed[];
+  /** The conditions are those of a cohort, which compare with fixed values only. */
+  ofCohort?: boolean;
+  /** The user knows the table from the dictionary alone, so its values cannot be offered. */
+  unreadable?: boolean;
 }
 
 export { localName, quoteName, quoteTable, quoteText } from "../api/names";
@@ -123,17 +180,29 @@ export function freeName(name: string, taken: string[]): string {
   return free;
 }
 
-/** A column that a question can use: stored, virtual, or the names that a lookup adds. */
+/** A column that a question can use: stored, virtual, calculated, or the names that a lookup adds. */
 export interface Field extends Column {
   lookup?: Lookup;
+  computed?: Computed;
 }
 
-export function fieldsOf({ table, names }: Pick<Scope, "table" | "names">): Field[] {
+export const signOf = (column: string) => `${column}__comparator`;
+
+const COMPUTED_TYPES = { arithmetic: "DOUBLE", age: "BIGINT", bands: "VARCHAR", elapsed: "BIGINT" };
+
+export function fieldsOf({ table, names, cohort, computed: all = [] }: Omit<Scope, "others">): Field[] {
   const virtual = table.view || table.reference ? [] : ["_source", "_period"];
   const fields: Field[] = [...table.columns, ...virtual.map((name) => ({ name, type: "VARCHAR" }))];
   for (const lookup of names) {
     const taken = fields.map(({ name }) => name);
     fields.push({ name: freeName(`${lookup.column}_name`, taken), type: "VARCHAR", lookup });
+  }
+  if (cohort?.index_type) fields.push({ name: INDEX, type: cohort.index_type });
+  for (const computed of all) {
+    const { name, kind, column, other = column } = computed;
+    const readsLimits = fields.some((field) => field.name === signOf(column) || field.name === signOf(other));
+    fields.push({ name, type: COMPUTED_TYPES[kind], computed });
+    if (kind === "arithmetic" && readsLimits) fields.push({ name: signOf(name), type: "VARCHAR", computed });
   }
   return fields;
 }
@@ -149,8 +218,38 @@ export const namesOf = (scope: Scope, column: string) =>
 export const codeOf = (scope: Scope, name: string) => fieldOf(scope, name)?.lookup?.column ?? name;
 
 export const isTime = (scope: Scope, column: string) => column === "_period" || isTemporal(typeOf(scope, column));
+
+export const isBirth = ({ name, type }: Column) =>
+  isTemporal(type) && /birth|born|dob|(^|[^r])geb|naiss|nacim/i.test(name);
+export const isAge = ({ name, type }: Column) =>
+  isNumeric(type) && /^(pat(ient)?_?)?(age|alter)(_?(in_)?(years|yrs|y))?$/i.test(name);
+export const isDay = (text = "") => /^\d{4}-\d\d-\d\d$/.test(text);
+export const isNumber = (text: string) => /^-?\d{1,18}(\.\d{1,12})?$/.test(text);
+
+/** Spells what a field for numbers allows, such as .5 or 1e3, in plain digits. */
+export const plainNumber = (text: string) =>
+  isNumber(text) ? text : Number(text).toLocaleString("en", { useGrouping: false, maximumFractionDigits: 12 });
+
+/** The column that says when a row's event took place, if the table has one. */
+export const eventTime = ({ measure, columns }: Relation) =>
+  measure?.time ?? columns.find((c) => isTemporal(c.type) && !isBirth(c) && !/death|died/i.test(c.name))?.name;
+
 export const timeColumn = (scope: Scope) =>
-  scope.table.measure?.time ?? fieldsOf(scope).find(({ name }) => isTime(scope, name))?.name;
+  eventTime(scope.table) ?? fieldsOf(scope).find(({ name }) => isTime(scope, name))?.name;
+
+/** Lists a filter and its alternatives. anyOf puts such a list together again. */
+export const alternativesOf = ({ or = [], ...first }: Filter): Filter[] => [first, ...or];
+export const anyOf = ([first, ...or]: Filter[]): Filter => (or.length ? { ...first, or } : first);
+
+/** Changes each alternative of some filters, and drops those for which there is no replacement. */
+const mapFilters = (filters: Filter[], change: (filter: Filter) => Filter[]) =>
+  filters
+    .map((filter) => alternativesOf(filter).flatMap(change))
+    .filter((all) => all.length)
+    .map(anyOf);
+
+export const conditionsOf = ({ filters, afterwards = [], measures }: Question) =>
+  [...filters, ...afterwards, ...measures.flatMap(({ where = [] }) => where)].flatMap(alternativesOf);
 
 /** Whole numbers tend to be IDs or codes, whose average means nothing. */
 export const isQuantity = (type: string) => isNumeric(type) && !type.includes("INT");
@@ -163,18 +262,27 @@ export function isComplete(filter: Filter, table: Relation): boolean {
   const { op } = filter;
   if (op === "oneOf" || op === "noneOf") return !!filter.values?.length;
   if (op === "last") return !!filter.last;
+  if (op === "between") return filter.value !== undefined && filter.to !== undefined;
   if (isOneOf(RANGE_TESTS, op)) return hasRange(table);
   return op === "empty" || op === "filled" || filter.value !== undefined || filter.other !== undefined;
 }
 
+export const completeFilters = (filters: Filter[], table: Relation) =>
+  mapFilters(filters, (filter) => (isComplete(filter, table) ? [filter] : []));
+
 /** Returns the question without the parts that are not complete. */
 export function completed(question: Question, table: Relation): Question {
-  const only = (filters: Filter[] = []) => filters.filter((filter) => isComplete(filter, table));
+  const only = (filters: Filter[] = []) => completeFilters(filters, table);
   const measures = question.measures
     .map((measure) => (hasCondition(measure) ? { ...measure, where: only(measure.where) } : measure))
     .filter((measure) => !hasCondition(measure) || measure.where?.length);
   if (question.measures.length && !measures.length) measures.push(countRows);
-  return { ...question, filters: only(question.filters), measures };
+  return {
+    ...question,
+    filters: only(question.filters),
+    measures,
+    afterwards: question.each?.take && only(question.afterwards),
+  };
 }
 
 export const countRows: Measure = { fn: "count", column: "" };
@@ -195,10 +303,11 @@ export function renameColumns(question: Question, rename: (column: string) => st
       const column = rename(part.column);
       return column === undefined ? [] : [{ ...part, column }];
     });
-  const filters = (all: Filter[]) => each(all).map((f) => ({ ...f, other: f.other && rename(f.other) }));
+  const filters = (all: Filter[]) => mapFilters(all, (f) => each([{ ...f, other: f.other && rename(f.other) }]));
   return {
     ...question,
     filters: filters(question.filters),
+    afterwards: question.afterwards && filters(question.afterwards),
     groups: each(question.groups),
     measures: each(question.measures).map((m) => ({ ...m, where: m.where && filters(m.where) })),
   };
@@ -229,14 +338,33 @@ const groupChecks = {
   by: optional((by) => isOneOf(STEPS, by)),
   width: optional((width) => isText(width) && (width === "auto" || isWidth(width))),
 };
-const isFilter = shaped({
+const filterChecks = {
   ...groupChecks,
-  op: (op) => isOneOf(OPERATORS, op),
+  op: (op: unknown) => isOneOf(OPERATORS, op),
   value: optional(isText),
   other: optional(isText),
+  to: optional(isText),
+  age_at: optional(isText),
   values: optional(listOf(isText)),
   labels: optional(listOf(isText)),
   last: optional(shaped({ count: (n) => Number.isSafeInteger(n) && n > 0, step: (step) => isOneOf(STEPS, step) })),
+};
+const isFilter = shaped({ ...filterChecks, or: optional(listOf(shaped({ ...filterChecks, or: (or) => !or }))) });
+const isNumberText: Check = (value) => isText(value) && isNumber(value);
+const isComputed = shaped({
+  name: isText,
+  kind: (kind) => isOneOf(Object.keys(COMPUTED_TYPES), kind),
+  column: isText,
+  other: optional(isText),
+  symbol: optional((symbol) => isOneOf(SYMBOLS, symbol)),
+  value: optional(isNumberText),
+  cuts: optional(listOf(isNumberText)),
+  span: optional((span) => isOneOf(SPANS, span)),
+});
+export const isPerPatient = shaped({
+  take: optional((take) => isOneOf(TAKES, take)),
+  from: optional(Number.isSafeInteger),
+  to: optional(Number.isSafeInteger),
 });
 const isMeasure = shaped({
   fn: (fn) => isOneOf(CALCULATIONS, fn),
@@ -250,6 +378,9 @@ const isQuestion = shaped({
   groups: listOf(shaped(groupChecks)),
   names: optional(listOf(shaped({ column: isText, table: isText, key: isText, name: isText }))),
   sort: optional(isText),
+  computed: optional(listOf(isComputed)),
+  each: optional(isPerPatient),
+  afterwards: optional(listOf(isFilter)),
 });
 
 /** Reads the question of a link. One that is damaged gives null, because the rest of it would ask something else. */

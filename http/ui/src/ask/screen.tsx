@@ -1,27 +1,29 @@
 import { useLayoutEffect } from "preact/hooks";
-import type { SavedCohort } from "../api/cohorts";
+import type { CohortQueries, SavedCohort } from "../api/cohorts";
 import { hospitalLabel } from "../api/hospitals";
 import { read, v1 } from "../api/http";
 import { cellLabel } from "../charts/labels";
 import type { Picked } from "../charts/spec";
 import { CohortSelect } from "../names/cohort";
 import { LiveResult } from "../results/result";
+import { ShownSQL } from "../results/shown";
 import { useLoad } from "../state/load";
 import { linkTo, linkWith, navigate, redirect, route } from "../state/route";
 import { words } from "../text/ask";
 import { t } from "../text/en";
 import { cohortText } from "../text/research";
 import { Checkbox, openForm, Select, type Values } from "../widgets/form";
-import { NoTables, Page } from "../widgets/layout";
+import { Empty, NoTables, Page } from "../widgets/layout";
 import { Await, Notice } from "../widgets/notice";
 import { Builder, ROW_LIMIT } from "./builder";
 import { columnChoices } from "./clause";
 import { fit, needsFitting } from "./probes";
-import { outputsOf, toSQL } from "./query";
+import { outputsOf, toSQL, usesIndex } from "./query";
 import { filterFor, groupBy, HOSPITALS, type Question, readQuestion, type Relation, type Scope } from "./question";
 import { useRelations } from "./relations";
-import { MixedTests, remediesFor, Starters } from "./starters";
+import { MixedTests, remediesFor, Starters, unchosenTest } from "./starters";
 import { suggestChart, windowOf } from "./suggest";
+import { hasIndex, needsIndex, possibleTakes } from "./take";
 import { outputLabel, titleOf } from "./words";
 
 export function AskScreen() {
@@ -56,6 +58,7 @@ export function AskScreen() {
       standard,
       others: [...all.filter((each) => each !== table), HOSPITALS],
       names: question.names ?? [],
+      computed: question.computed,
     };
     return <Workspace all={all} scope={scope} question={{ ...question, standard }} />;
   }
@@ -67,44 +70,27 @@ export function AskScreen() {
   );
 }
 
-function Workspace({ all, scope, question }: { all: Relation[]; scope: Scope; question: Question }) {
-  const { name, view } = scope.table;
+function Workspace({ all, scope: whole, question }: { all: Relation[]; scope: Scope; question: Question }) {
+  const { name, view } = whole.table;
   const { complete_only } = route.value.params; // it outlasts a change of the question, as the chart's settings do not
   const ask = (next: Question) => navigate(linkTo("ask", { table: name, q: JSON.stringify(next), complete_only }));
   const units = useLoad(async () => (view ? {} : read<Values>(v1`/tables/${name}/units`)), [name]).data ?? {};
   useLayoutEffect(() => redirect(linkWith({ table: name })), [name]); // a shared link must name its table
 
-  const waits = needsFitting(question);
-  const fitted = useLoad(
-    async (abort) => (waits ? fit(question, scope, abort) : undefined),
-    [name, waits && toSQL(question, scope), waits && question],
-  );
   const cohort = useLoad(async () => {
-    const saved = question.cohort && (await read<SavedCohort>(v1`/cohorts/${question.cohort}`, { table: name }));
-    return saved ? { title: saved.title || saved.name, sql: saved.sql! } : undefined;
+    const saved =
+      question.cohort && (await read<SavedCohort & CohortQueries>(v1`/cohorts/${question.cohort}`, { table: name }));
+    return saved ? { ...saved, title: saved.title || saved.name } : undefined;
   }, [name, question.cohort]);
-  function answer(shown: Question, oddPeriods?: boolean) {
-    const among = (cohort: Scope["cohort"]) => (
-      <Answer
-        scope={{ ...scope, oddPeriods, cohort }}
-        question={question}
-        fitted={shown}
-        units={units}
-        onChange={ask}
-      />
-    );
-    return question.cohort ? <Await value={cohort}>{among}</Await> : among(undefined);
-  }
+  const scope = { ...whole, cohort: cohort.data };
   const editing = { scope, question, onChange: ask };
+  const outcome = <Outcome {...editing} units={units} />;
 
   return (
     <>
-      <Starters {...editing} onChange={(next) => ask({ ...next, cohort: question.cohort })} />
+      <Starters {...editing} />
       <div class="split asking">
-        <div class="stack">
-          <MixedTests {...editing} />
-          {waits ? <Await value={fitted}>{(data) => answer(data![0], data![1].oddPeriods)}</Await> : answer(question)}
-        </div>
+        <div class="stack">{question.cohort ? <Await value={cohort}>{() => outcome}</Await> : outcome}</div>
         <div class="card stack">
           <Select
             label={t.deliveries.table}
@@ -139,28 +125,78 @@ function Workspace({ all, scope, question }: { all: Relation[]; scope: Scope; qu
   );
 }
 
-interface AnswerProps {
+interface Editing {
   scope: Scope;
   question: Question;
-  /** The question with the widths of its automatic bins. */
-  fitted: Question;
   units: Values;
   onChange(question: Question): void;
+}
+
+/** Shows the answer, or what the question still lacks. */
+function Outcome(props: Editing) {
+  const { scope, question, onChange } = props;
+  const take = question.each?.take;
+  const lacksIndex =
+    (usesIndex(question) && !scope.cohort?.index_sql) || (needsIndex(question.each) && !hasIndex(scope));
+  if (lacksIndex || (take && !possibleTakes(scope).includes(take))) {
+    return (
+      <Notice tone="info">
+        {lacksIndex ? words.needsIndex : words.cannotTake}
+        {question.each && (
+          <button onClick={() => onChange({ ...question, each: undefined })}>{words.takeAllRows}</button>
+        )}
+      </Notice>
+    );
+  }
+
+  const test = unchosenTest(question, scope);
+  if (!test) return <Fitted {...props} />;
+  const useAll = () => onChange({ ...question, filters: question.filters.filter((filter) => filter !== test) });
+  return (
+    <Empty title={words.whichTest} actions={<button onClick={useAll}>{words.useAllTests}</button>}>
+      {words.whichTestNote}
+    </Empty>
+  );
+}
+
+function Fitted(props: Editing) {
+  const { scope, question } = props;
+  const waits = needsFitting(question);
+  const fitted = useLoad(
+    async (abort) => (waits ? fit(question, scope, abort) : undefined),
+    [waits && toSQL(question, scope), waits && question],
+  );
+  const answer = (shown: Question, oddPeriods?: boolean) => (
+    <Answer {...props} scope={{ ...scope, oddPeriods }} fitted={shown} />
+  );
+  return (
+    <>
+      <MixedTests {...props} />
+      {waits ? <Await value={fitted}>{(data) => answer(data![0], data![1].oddPeriods)}</Await> : answer(question)}
+    </>
+  );
+}
+
+interface AnswerProps extends Editing {
+  /** The question with the widths of its automatic bins. */
+  fitted: Question;
 }
 
 function Answer({ scope, question, fitted, units, onChange }: AnswerProps) {
   const sql = toSQL(fitted, scope);
   const outputs = outputsOf(fitted, scope);
   const asked = titleOf(fitted, scope);
-  const title = scope.cohort ? cohortText.within(asked, scope.cohort.title) : asked;
+  const title = scope.cohort ? cohortText.within(asked, scope.cohort.title!) : asked;
 
   function drill(picked: Picked[]) {
     const keys = picked.flatMap(({ index, value, label }) => {
       const output = outputs[index];
       return "group" in output ? [{ group: output.group, value, label }] : [];
     });
+    // A group is made of the rows that were taken. Filtering before that would take others.
+    const stage = question.each?.take ? "afterwards" : "filters";
     const filters = [
-      ...question.filters,
+      ...(question[stage] ?? []),
       ...keys.map(({ group, value, label }) => ({ ...filterFor(group, value), labels: label ? [label] : undefined })),
     ];
     openForm(
@@ -171,7 +207,8 @@ function Answer({ scope, question, fitted, units, onChange }: AnswerProps) {
         label={words.breakItDownBy}
         choices={[["", words.nothingJustFilter], ...columnChoices(scope)]}
       />,
-      ({ column }) => onChange({ ...question, filters, groups: column ? [groupBy(scope, column)] : question.groups }),
+      ({ column }) =>
+        onChange({ ...question, [stage]: filters, groups: column ? [groupBy(scope, column)] : question.groups }),
     );
   }
 
@@ -181,6 +218,7 @@ function Answer({ scope, question, fitted, units, onChange }: AnswerProps) {
       <LiveResult
         key={sql}
         statement={{ sql }}
+        unlimited={question.limit === ROW_LIMIT ? toSQL({ ...fitted, limit: undefined }, scope) : undefined}
         initial={question.measures.length ? "chart" : "table"}
         title={title}
         labels={Object.fromEntries(outputs.map((output) => [output.name, outputLabel(scope, output, outputs)]))}
@@ -200,15 +238,7 @@ function Answer({ scope, question, fitted, units, onChange }: AnswerProps) {
         onUnlimit={question.limit === ROW_LIMIT ? () => onChange({ ...question, limit: undefined }) : undefined}
         onRank={question.sort ? undefined : (sort) => onChange({ ...question, sort, descending: true })}
       />
-      <details class="no-print">
-        <summary>{words.showSQL}</summary>
-        <div class="card stack">
-          <pre class="generated">{sql}</pre>
-          <a class="button" href={linkTo("sql", { q: sql })}>
-            {words.openInTheEditor}
-          </a>
-        </div>
-      </details>
+      <ShownSQL sql={sql} />
     </>
   );
 }

@@ -11,6 +11,7 @@ import {
   fieldOf,
   type Filter,
   hasRange,
+  isComplete,
   namesOf,
   type Question,
   type Scope,
@@ -38,6 +39,10 @@ export function Starters({ scope, question, onChange }: Props) {
   const base = {
     names: question.names,
     standard: question.standard,
+    cohort: question.cohort,
+    computed: question.computed,
+    each: question.each,
+    afterwards: question.afterwards,
     filters: [...test, ...question.filters, ...recent],
   };
 
@@ -68,6 +73,13 @@ export function Starters({ scope, question, onChange }: Props) {
       )}
     </div>
   );
+}
+
+/** Returns the filter on tests that is still empty, if the answer would say little about all tests together. */
+export function unchosenTest(question: Question, scope: Scope): Filter | undefined {
+  const tests = question.filters.filter((filter) => picksTests(scope, filter));
+  const needsOne = usesResults(question, scope) || question.measures.some(({ fn }) => fn === "share");
+  return needsOne && !tests.some((filter) => isComplete(filter, scope.table)) ? tests[0] : undefined;
 }
 
 /** An average of glucose and cholesterol is a number, and means nothing. */
@@ -105,12 +117,7 @@ export function remediesFor({ scope, question, onChange }: Props): Remedies {
   const odd = (suffix: string) => {
     const used = [...question.measures, ...question.groups, ...question.filters].map(({ column }) => column);
     const column = [...used, measure?.value].map((name) => name + suffix).find((name) => fieldOf(scope, name));
-    return column
-      ? [
-          apart(warningText.showApart, column),
-          offer(warningText.leaveOut, { filters: [...question.filters, { column, op: "empty" }] }),
-        ]
-      : [];
+    return [apart(warningText.showApart, column)]; // leaving them out would bias the rest
   };
   return {
     "mixed-units": [

@@ -6,7 +6,8 @@ import { type ChartSpec, type Kind, MAX_LINES } from "../charts/spec";
 import { unique } from "../lib/lists";
 import { type Cell, isNumeric } from "../lib/values";
 import { words } from "../text/ask";
-import { isInUnit, type Output, SPREAD } from "./query";
+import { dependsOnUnit, isInUnit } from "./formula";
+import { type Output, SPREAD } from "./query";
 import { codeOf, type Group, isTime, type Measure, type Question, type Scope } from "./question";
 
 /** More bars than this side by side read better as a heat map. */
@@ -50,8 +51,8 @@ export function suggestChart(outputs: Output[], scope: Scope, units: Record<stri
   const unit = groups.find(({ group }) => group.column === roles?.unit);
   const mixed = unit && unit.distinct > 1 ? unit : undefined;
   const keys = groups.filter((key) => key === mixed || outputs[key.at].role !== "unit");
-  const results = figures.filter(({ measure }) => measure.fn !== "distinct" && isInUnit(scope, measure.column));
-  const measured = results.length > 0 || keys.some(({ group }) => isInUnit(scope, group.column));
+  const results = figures.filter(({ measure }) => measure.fn !== "distinct" && dependsOnUnit(scope, measure.column));
+  const measured = results.length > 0 || keys.some(({ group }) => dependsOnUnit(scope, group.column));
   const test = keys.find(({ group, distinct }) => codeOf(scope, group.column) === roles?.test && distinct > 1);
   const apart = measured ? (mixed ?? (keys.length > 1 ? test : undefined)) : undefined;
 
@@ -85,9 +86,14 @@ export function suggestChart(outputs: Output[], scope: Scope, units: Record<stri
 
 /** The time that a question's filters leave of the column that it is grouped by. See ChartSpec. */
 export function windowOf({ filters, groups }: Question): string | undefined {
-  const own = filters.filter((f) => !f.by && groups.some(({ column, by }) => by && column === f.column));
+  const own = filters.filter(
+    (f) => !f.by && !f.or && !f.age_at && groups.some(({ column, by }) => by && column === f.column),
+  );
   const { count, step, complete } = own.find(({ last }) => last)?.last ?? {};
   if (step === "month") return complete ? `${-count!}..-1` : `${1 - count!}..0`;
+
+  const range = own.find(({ op, value, to }) => op === "between" && value && to);
+  if (range) return `${range.value}..${range.to}`;
 
   const bound = (inclusive: string, exclusive: string, days: number) => {
     const { op, value = "" } = own.find(({ op }) => op === inclusive || op === exclusive) ?? {};

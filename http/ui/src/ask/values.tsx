@@ -5,7 +5,7 @@ import type { Found, ValueSource } from "../names/values";
 import { words } from "../text/ask";
 import { groupSQL } from "./condition";
 import { fromSQL } from "./query";
-import { type Filter, HOSPITALS, relationSQL, type Scope, storedName } from "./question";
+import { fieldOf, type Filter, HOSPITALS, relationSQL, type Scope, storedName } from "./question";
 import { valuesInWords } from "./words";
 
 export interface FilterProps {
@@ -15,11 +15,12 @@ export interface FilterProps {
 }
 
 function sourceOf(scope: Scope, filter: Filter): ValueSource {
+  if (!fieldOf(scope, filter.column)?.computed) scope = { ...scope, computed: [] };
   const column = storedName(scope, filter.column);
   const lookup = scope.names.find((each) => each.column === filter.column);
   const all = [scope.table, ...scope.others.filter((each) => each !== HOSPITALS)];
   return {
-    from: fromSQL(scope, (used) => used === filter.column),
+    from: fromSQL(scope, (used) => used === filter.column, groupSQL(scope, filter)),
     value: groupSQL(scope, filter),
     names: () =>
       lookup
@@ -59,7 +60,7 @@ export function FilterValues({ scope, filter, onChange, one }: FilterProps & { o
         <ValuePicker
           label={words.values}
           one={one}
-          source={sourceOf(scope, filter)}
+          source={scope.unreadable ? undefined : sourceOf(scope, filter)}
           chosen={values.map((value, i) => ({ value, name: labels?.[i] }))}
           onChange={choose}
         />

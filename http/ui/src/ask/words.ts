@@ -6,15 +6,18 @@ import { words } from "../text/ask";
 import { t } from "../text/en";
 import { DEFAULT_PERCENTILE, type Output } from "./query";
 import {
+  alternativesOf,
   codeOf,
   completed,
   fieldOf,
   type Filter,
   type Group,
   hasCondition,
+  INDEX,
   isOneOf,
   isTime,
   type Measure,
+  type PerPatient,
   type Question,
   RANGE_TESTS,
   type Scope,
@@ -27,6 +30,7 @@ const MAX_TITLE = 150;
 export function columnLabel(scope: Scope, column: string): string {
   const code = fieldOf(scope, column)?.lookup?.column;
   if (code !== undefined) return words.nameOf(columnLabel(scope, code));
+  if (column === INDEX) return words.indexEvent;
   return column === "_source" ? t.ask.sendingHospital : column === "_period" ? t.ask.deliveryMonth : column;
 }
 
@@ -38,27 +42,30 @@ export function groupLabel(scope: Scope, { column, by, width }: Group): string {
   return width ? words.binOf(label, width) : label;
 }
 
-export function operatorLabel(scope: Scope, { column, op }: Pick<Filter, "column" | "op">): string {
-  return { ...words.operators, ...(isTime(scope, column) && words.timeOperators) }[op];
+export function operatorLabel(scope: Scope, { column, op, age_at }: Filter): string {
+  return { ...words.operators, ...(isTime(scope, column) && !age_at && words.timeOperators) }[op];
 }
 
 /** Lists the first few values of a filter, by name if they have one. */
-export function valuesInWords({ value, values = [value ?? ""], labels }: Filter): string {
+export function valuesInWords({ value, values = [value ?? ""], labels }: Filter, listed = LISTED_VALUES): string {
   const all = values.map((each, i) => (labels?.[i] ?? each) || words.emptyText);
-  const more = all.length - LISTED_VALUES;
-  return (more > 1 ? [...all.slice(0, LISTED_VALUES), words.andMore(more)] : all).join(", ");
+  const more = all.length - listed;
+  return (more > 1 ? [...all.slice(0, listed), words.andMore(more)] : all).join(", ");
 }
 
 const recent = ({ last }: Filter) => words.recent(last!.count, last!.step, last!.complete);
 
-function filterInWords(scope: Scope, filter: Filter): string {
+export function filterInWords(scope: Scope, filter: Filter): string {
   const { op, other } = filter;
-  const subject = groupLabel(scope, filter);
+  if (filter.or?.length) return words.either(alternativesOf(filter).map((each) => filterInWords(scope, each)));
+  const subject = filter.age_at ? words.ageAt(columnLabel(scope, filter.age_at)) : groupLabel(scope, filter);
   if (op === "last") return `${subject}: ${recent(filter)}`;
 
   const start = `${subject} ${operatorLabel(scope, filter)}`;
   if (op === "empty" || op === "filled" || isOneOf(RANGE_TESTS, op)) return start;
-  return `${start} ${other === undefined ? valuesInWords(filter) : columnLabel(scope, other)}`;
+  if (op === "between") return `${start} ${words.list([filter.value!, filter.to!])}`;
+  const listed = scope.ofCohort ? Infinity : undefined; // a steward approves a cohort by its words
+  return `${start} ${other === undefined ? valuesInWords(filter, listed) : columnLabel(scope, other)}`;
 }
 
 export const calculationsInWords = (type: string) => ({ ...words.calculations, ...extremesInWords(type) });
@@ -72,7 +79,7 @@ export function measureLabel(scope: Scope, measure: Measure): string {
   if (!hasCondition(measure)) return `${calculation} ${columnLabel(scope, column)}`;
 
   const { op } = where[0];
-  if (where.length === 1 && isOneOf(RANGE_TESTS, op)) {
+  if (where.length === 1 && !where[0].or && isOneOf(RANGE_TESTS, op)) {
     return (fn === "share" ? words.shareIn : words.rowsIn)(words.ranges[op]);
   }
   const conditions = where.map((filter) => filterInWords(scope, filter));
@@ -92,11 +99,16 @@ export function outputLabel(scope: Scope, output: Output, all: Output[]): string
   return several ? words.about(words[output.role], label) : words[output.role];
 }
 
+export const perPatientInWords = ({ take, from, to }: PerPatient = {}) => [
+  ...(take ? [words.takes[take]] : []),
+  ...(from !== undefined || to !== undefined ? [words.daysAround(from, to)] : []),
+];
+
 const midSentence = (text: string) => text.charAt(0).toLowerCase() + text.slice(1);
 
 /** Such as "HbA1c: share outside the reference range by hospital and quarter, last 24 months". */
 export function titleOf(asked: Question, scope: Scope): string {
-  const { filters, measures, groups } = completed(asked, scope.table);
+  const { filters, measures, groups, each, afterwards = [] } = completed(asked, scope.table);
   const keys = groups.map(({ column, by }) => {
     const code = codeOf(scope, column);
     if (by) return words.steps[by];
@@ -108,17 +120,19 @@ export function titleOf(asked: Question, scope: Scope): string {
   const main = keys.length ? grouped : what || midSentence(words.rowsOf(scope.table.name));
 
   const test = filters.find((filter) => picksTests(scope, filter));
-  const period = filters.find(({ op }) => op === "last");
+  const period = filters.find(({ op, or }) => op === "last" && !or);
   const others = filters.filter((f) => f !== test && f !== period).map((filter) => filterInWords(scope, filter));
   const title = [
     test ? words.about(valuesInWords(test), main) : sentence(main),
     ...(period ? [recent(period)] : []),
+    ...perPatientInWords(each),
     ...(others.length ? [words.where(words.list(others))] : []),
+    ...afterwards.map((filter) => words.ifThen(filterInWords(scope, filter))),
   ].join(", ");
 
   const letters = [...title];
   return letters.length > MAX_TITLE ? `${letters.slice(0, MAX_TITLE - 1).join("")}…` : title;
 }
 
-export const picksTests = (scope: Scope, { column, op, other }: Filter) =>
-  codeOf(scope, column) === scope.table.measure?.test && (op === "oneOf" || op === "is") && other === undefined;
+export const picksTests = (scope: Scope, { column, op, other, or }: Filter) =>
+  !or && codeOf(scope, column) === scope.table.measure?.test && (op === "oneOf" || op === "is") && other === undefined;

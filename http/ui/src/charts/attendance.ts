@@ -99,6 +99,7 @@ export async function withUnfinished(data: Data, { query, statement }: Origin, t
   return {
     ...data,
     columns: data.columns.with(at, { ...column, unfinished, absent }),
+    unfinishedCaption: caption(unfinished, charts.unfinishedPeriods)[0],
     captions: [
       ...data.captions,
       ...caption(unfinished, charts.unfinishedPeriods),

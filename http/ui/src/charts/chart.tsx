@@ -76,10 +76,11 @@ export function Chart(props: Props) {
   if (value.data !== undefined || value.error || last.current?.look !== look) last.current = { look, data: value.data };
 
   const derived = last.current.data?.warnings;
+  const lifted = props.compact && last.current.data?.unfinishedCaption;
   useEffect(() => {
-    props.onWarnings(derived ?? []);
+    props.onWarnings([...(derived ?? []), ...(lifted ? [{ code: "unfinished", message: lifted }] : [])]);
     return () => props.onWarnings([]);
-  }, [derived]);
+  }, [derived, lifted]);
   const warnings = unique(withDerived(query.warnings, derived).map((each) => inReadersWords(each)));
   return (
     <div class={props.compact ? "chart compact stack" : "chart stack"}>
@@ -109,6 +110,7 @@ function Loaded(props: Props & { data: Data; warnings: string[] }) {
 
   const height = props.height ?? (compact ? COMPACT_HEIGHT : HEIGHT);
   const title = props.title || (scene?.title ?? charts.kinds[kind]);
+  const captions = (scene ?? data).captions.filter((text) => !compact || text !== data.unfinishedCaption);
   const ranks = onRank && kind === "bar" && !data.computed;
   return (
     <>
@@ -125,11 +127,11 @@ function Loaded(props: Props & { data: Data; warnings: string[] }) {
         {kind === "pivot" && <Pivot data={data} title={title} onPick={onPick} />}
         {scene && <Picture scene={scene} title={title} height={height} onPick={onPick} />}
       </div>
-      {kind === "pivot" && data.captions.length > 0 && <small class="muted">{data.captions.join(" ")}</small>}
+      {kind === "pivot" && captions.length > 0 && <small class="muted">{captions.join(" ")}</small>}
       {scene && (
         <div class="row spread chart-foot">
           <small class="muted">
-            {[...scene.captions, ...(onPick && !compact && data.groups.length ? [charts.clickAMark] : [])].join(" ")}
+            {[...captions, ...(onPick && !compact && data.groups.length ? [charts.clickAMark] : [])].join(" ")}
           </small>
           <Exports {...props} scene={scene} title={title} />
         </div>

@@ -29,6 +29,8 @@ export interface Data extends Rows {
   totals?: (Cell | undefined)[][];
   /** How to read the chart, and what it leaves out. */
   captions: string[];
+  /** The caption about unfinished periods. A dashboard shows it once, above all its cards. */
+  unfinishedCaption?: string;
   caveats: string[];
 }
 

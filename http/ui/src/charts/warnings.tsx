@@ -64,8 +64,9 @@ interface Props {
 
 /** Shows each kind of warning once, with what can be done about it, and folds the notes away. */
 export function Warnings({ warnings, remedies = {}, notes = [], cardsWith, filterLabel }: Props) {
+  const captions = warnings.filter(({ code }) => code === "unfinished");
   const kinds = groupBy(
-    warnings.filter((each) => !isNote(each)),
+    warnings.filter((each) => !isNote(each) && !captions.includes(each)),
     ({ code }) => code,
   );
   const writesSQL = route.value.screen === "sql";
@@ -109,6 +110,9 @@ export function Warnings({ warnings, remedies = {}, notes = [], cardsWith, filte
           </Notice>
         );
       })}
+      {unique(captions.map(({ message }) => message)).map((text) => (
+        <small class="muted">{text}</small>
+      ))}
       <Notes notes={[...warnings.filter(isNote).map((note) => inReadersWords(note)), ...notes]} />
     </>
   );

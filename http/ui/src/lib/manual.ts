@@ -18,6 +18,7 @@ export const SCREEN_PAGES: Record<string, string> = {
   schedules: "/docs/schedules",
   dictionary: "/docs/research#search-the-dictionary",
   cohorts: "/docs/research#count-a-cohort",
+  describe: "/docs/research#describe-a-cohort",
   studies: "/docs/research#apply-for-a-study",
   peers: "/docs/quality#give-each-hospital-a-comparison",
   cluster: "/docs/operations",

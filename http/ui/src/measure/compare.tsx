@@ -8,6 +8,7 @@ import { layoutOf } from "../charts/spec";
 import { Warnings } from "../charts/warnings";
 import { formatCount, formatFigure } from "../lib/format";
 import { unique } from "../lib/lists";
+import { SIGN_SUFFIX, signAt } from "../lib/signs";
 import { useTestLabel } from "../names/lookup";
 import { useLoad } from "../state/load";
 import { linkTo, navigate, route, setParams } from "../state/route";
@@ -130,7 +131,7 @@ function Distribution({ test, found, scale }: { test: string; found: Rows; scale
           [measure.results, ({ results }) => formatCount(Number(results))],
           ...Object.entries(measure.quartiles).map(([name, heading]): ListColumn<Line> => [
             heading,
-            (line) => formatFigure(line[name] ?? ""),
+            (line) => signAt([line[name + SIGN_SUFFIX]], 0) + formatFigure(line[name] ?? ""),
           ]),
         ]}
       />

@@ -2,7 +2,7 @@
 
 import type { Rows } from "../api/arrow";
 import { hospitalNames } from "../api/hospitals";
-import { readAll, v1 } from "../api/http";
+import { read, readAll, v1 } from "../api/http";
 import { quoteName, quoteTable, quoteText, same, tableSQL } from "../api/names";
 import { probe, shared } from "../api/turns";
 import type { Names, Query, Table } from "../api/types";
@@ -73,13 +73,22 @@ export async function namesBeside(from: string, code: string, name: string, only
 export const lookUpNames = (from: string, { column, table, key, name }: Lookup, lists: Listed[]) =>
   namesBeside(tableSQL(table, lists), key, name, `${textOf(key)} IN (SELECT DISTINCT ${textOf(column)} FROM ${from})`);
 
-type Results = Listed & Partial<Pick<Table, "measure" | "standard" | "deliveries">>;
+type Results = Listed & Partial<Pick<Table, "measure" | "standard" | "deliveries" | "protected">>;
 
 /** Finds the table of results behind a name, which may be that of its standard view. */
 export const resultsNamed = <T extends Results>(name: string, tables: T[]) =>
   tables.find(
     (table) => table.measure && (same(table.name, name) || (table.standard && same(table.standard.view, name))),
   );
+
+/** A clerk or a study's member may read no list of tests, but gets its names from the dictionary if it is open. */
+async function namesInDictionary(table: string): Promise<Names | undefined> {
+  const { tables } = await read<{ tables: { tests: { test: string; names: string[] }[] }[] }>(v1`/dictionary`, {
+    table,
+  });
+  const named = tables.flatMap(({ tests }) => tests).filter(({ names }) => names.length);
+  return named.length ? new Map(named.map(({ test, names }) => [test, names[0]])) : undefined;
+}
 
 /** Returns the names for a column of hospitals or tests. Codes serve too, so a failure gives none. */
 export async function namesFor(table: string, column: string, tables: Results[]): Promise<Names | undefined> {
@@ -98,7 +107,8 @@ export async function namesFor(table: string, column: string, tables: Results[])
   return shared([from, column, beside, [results, ...lists].map(({ deliveries }) => deliveries)], async () => {
     if (beside) return namesBeside(from, column, beside);
     const lookup = await guessLookup(from, column, lists);
-    return lookup && NAME_LIKE.test(lookup.name) ? lookUpNames(from, lookup, lists) : undefined;
+    if (lookup && NAME_LIKE.test(lookup.name)) return lookUpNames(from, lookup, lists);
+    return results.protected ? namesInDictionary(results.name) : undefined;
   }).catch(() => undefined);
 }
 

@@ -1,4 +1,4 @@
-import type { Cohort } from "../api/cohorts";
+import type { Cohort, CohortQueries } from "../api/cohorts";
 import { read, v1 } from "../api/http";
 import type { Table, Warning } from "../api/types";
 import { withName } from "../lib/format";
@@ -39,9 +39,8 @@ export const mostTestsFirst = (a: Entry, b: Entry) => b.tests.length - a.tests.l
 export const testLabel = (code: string, entry?: Entry) =>
   withName(code, entry?.tests.find(({ test }) => test === code)?.names[0]);
 
-export interface CohortCount {
+export interface CohortCount extends CohortQueries {
   remaining: number[];
-  sql: string;
   warnings: Warning[];
 }
 
@@ -51,6 +50,8 @@ export interface Count {
 }
 
 export interface Spec {
+  title?: string;
+  strict_warnings?: boolean;
   purpose: string;
   cohort?: Cohort;
   hospitals?: string[];

@@ -6,13 +6,14 @@ import { cohortChoice, useCohorts } from "../names/cohort";
 import { useLoad } from "../state/load";
 import { linkTo, navigate, route } from "../state/route";
 import { recall, remember } from "../state/storage";
+import { t } from "../text/en";
 import { cohortText, dictionaryText, studyText as text } from "../text/research";
 import { Checkbox, type Choice, Form, Input, Select, TextArea, type Values } from "../widgets/form";
 import { Page } from "../widgets/layout";
 import { Await } from "../widgets/notice";
 import { type Entry, ONLY_NEW, plainName, type Study, usePatientTables } from "./api";
-import { criteriaInURL } from "./cohort";
-import { criterionInWords } from "./words";
+import { cohortInURL } from "./draft";
+import { cohortInWords } from "./words";
 
 /** No saved cohort has this name. */
 const GIVEN = "*";
@@ -26,7 +27,7 @@ export function ApplyScreen() {
     <Application key={old?.version} old={old} entries={entries} reload={study.reload} />
   );
   return (
-    <Page title={name ?? text.apply}>
+    <Page title={study.data?.title ?? name ?? text.apply}>
       <Await value={tables}>{() => (entries.length ? <Await value={study}>{form}</Await> : text.noTables)}</Await>
     </Page>
   );
@@ -47,13 +48,15 @@ function initialValues(old: Study | null, [{ table, measure }]: Entry[]): Values
     to: old?.to ?? "",
     members: old?.members?.join(", ") ?? me.value.name,
     end: old?.end.slice(0, 10) ?? "",
+    name: old?.title ?? old?.name ?? "",
+    strict: !old || old.strict_warnings ? "on" : "",
   };
 }
 
 function Application({ old, entries, reload }: { old: Study | null; entries: Entry[]; reload(): void }) {
   const draft = `application.${old?.name}.${old?.version}`;
   const [start] = useState(() => recall<Values | null>(draft, null) ?? initialValues(old, entries));
-  const given = old?.cohort ?? (criteriaInURL() && { criteria: criteriaInURL()! });
+  const given = old?.cohort ?? cohortInURL();
   const [chosen, setChosen] = useState(start.cohort ?? (given ? GIVEN : ""));
   const saved = useCohorts().data ?? [];
   const cohort = chosen === GIVEN ? given : saved.find(({ name }) => name === chosen);
@@ -72,11 +75,13 @@ function Application({ old, entries, reload }: { old: Study | null; entries: Ent
       from,
       to,
       end,
-      cohort: cohort && { title: cohort.title, criteria: cohort.criteria },
+      cohort: cohort && { title: cohort.title, criteria: cohort.criteria, index: cohort.index },
       hospitals: splitList(values.hospitals),
       tables: tables.filter(({ columns }) => columns.length),
       members: splitList(values.members),
       version: old?.version,
+      title: values.name === name ? undefined : values.name,
+      strict_warnings: !!values.strict || undefined,
     };
     await call("PUT", v1`/studies/${name}`, { body, headers: old ? {} : ONLY_NEW });
     remember(draft, null, sessionStorage);
@@ -90,7 +95,8 @@ function Application({ old, entries, reload }: { old: Study | null; entries: Ent
   return (
     <div class="card" onInput={keepDraft}>
       <Form verb={old ? cohortText.save : text.send} action={send} reload={reload}>
-        {old ? <p>{text.changeNote}</p> : <Input {...field("name", text.name)} required />}
+        {old && <p>{text.changeNote}</p>}
+        <Input {...field("name", text.name)} required />
         <TextArea {...field("purpose", text.purpose)} />
         <Select
           name="cohort"
@@ -100,11 +106,11 @@ function Application({ old, entries, reload }: { old: Study | null; entries: Ent
           onChange={setChosen}
         />
         {cohort && (
-          <ol>
-            {cohort.criteria.map((c) => (
-              <li>{criterionInWords(c, entries)}</li>
+          <div>
+            {cohortInWords(cohort, entries).map((line) => (
+              <div>{line}</div>
             ))}
-          </ol>
+          </div>
         )}
         {entries.map(({ table, columns, subject, measure }) => (
           <div class="stack" role="group" aria-label={dictionaryText.columnsOf(table)}>
@@ -129,6 +135,7 @@ function Application({ old, entries, reload }: { old: Study | null; entries: Ent
           <Input {...field("members", text.membersField)} />
           <Input {...field("end", text.end)} type="date" required />
         </div>
+        <Checkbox name="strict" label={t.usage.strict} on={!!start.strict} />
       </Form>
     </div>
   );

@@ -1,26 +1,28 @@
 // The criteria that are being edited live in the URL, as c=[...]. Without them, the page shows the saved ones.
 
-import type { Criterion, SavedCohort, Tie } from "../api/cohorts";
+import { type Cohort, queriesOf, type SavedCohort } from "../api/cohorts";
 import { call, read, v1 } from "../api/http";
 import { createsIn } from "../api/me";
 import { selectRows } from "../api/sql";
+import { unique } from "../lib/lists";
+import { ShownSQL } from "../results/shown";
 import { useLoad } from "../state/load";
 import { linkTo, navigate, route, setParams } from "../state/route";
 import { parseJSON } from "../state/storage";
 import { cohortText as text, patientText, studyText } from "../text/research";
 import { openDialog } from "../widgets/dialog";
-import { Action, Confirm, Input } from "../widgets/form";
+import { Action, type Choice, Confirm, Input, Select } from "../widgets/form";
 import { Card, Page } from "../widgets/layout";
 import { List } from "../widgets/list";
-import { Await, Failure, Notice, Verbatim } from "../widgets/notice";
+import { Await, Failure, Notice } from "../widgets/notice";
 import { type CohortCount, type Count, type Entry, ONLY_NEW, plainName, usePatientTables } from "./api";
+import { Attrition } from "./attrition";
 import { CriterionFields, startWith } from "./criterion";
+import { cohortInURL, cohortParams, entryOf, rearranged, stepsOf, toCriterion, toDraft } from "./draft";
 import { openPatient } from "./patient";
-import { criterionInWords } from "./words";
+import { ResearchWarnings } from "./warnings";
 
 const MAX_LISTED = 200;
-
-export const criteriaInURL = () => parseJSON<Criterion[] | undefined>(route.value.params.c, undefined);
 
 export function CohortScreen() {
   const { name } = route.value.params;
@@ -41,13 +43,12 @@ export function CohortScreen() {
   );
 }
 
-/** Later criteria keep their ties to the others, whose numbers move up. */
-function removing(criteria: Criterion[], index: number): Criterion[] {
-  const moved = (tie?: Tie) =>
-    !tie || tie.criterion === index + 1
-      ? undefined
-      : { ...tie, criterion: tie.criterion - Number(tie.criterion > index) };
-  return criteria.toSpliced(index, 1).map((c) => ({ ...c, after: moved(c.after), before: moved(c.before) }));
+/** If the first criterion of a step goes, its next alternative takes its place, also as that of the index event. */
+function removing({ criteria, index }: Cohort, at: number): Cohort {
+  const heir = !criteria[at].or && criteria[at + 1]?.or;
+  const before = heir ? criteria.with(at + 1, { ...criteria[at + 1], or: undefined }) : criteria;
+  const event = heir && index?.criterion === at + 1 ? { ...index, criterion: at + 2 } : index;
+  return rearranged({ criteria: before, index: event }, before.toSpliced(at, 1));
 }
 
 interface Props {
@@ -58,68 +59,98 @@ interface Props {
 
 function Editor(props: Props) {
   const { entries, saved } = props;
-  const criteria = criteriaInURL() ?? saved?.criteria ?? [startWith(entries[0])];
-  const change = (next: Criterion[]) => setParams({ c: JSON.stringify(next) });
-  const readable = criteria.every((c) => entries.find(({ table }) => table === c.table)?.readable !== false);
-  const count = useLoad(
-    async (abort) => (readable ? call<CohortCount>("POST", v1`/cohort-counts`, { body: { criteria }, abort }) : null),
-    [criteria],
-  );
-  const remaining = (i: number) => (count.data ? text.remain(count.data.remaining[i]) : "");
+  const { criteria: given, index }: Cohort = cohortInURL() ?? saved ?? { criteria: [startWith(entries[0])] };
+  const drafts = given.map((criterion) => toDraft(criterion, entries));
+  const edited = { criteria: drafts, index };
+  const change = (next: Cohort) => setParams(cohortParams(next));
+  const insert = (at: number, or?: true) =>
+    change(rearranged(edited, drafts.toSpliced(at, 0, { ...startWith(entries[0]), or })));
 
+  const cohort = { criteria: drafts.map((draft) => toCriterion(draft, entries)), index };
+  const readable = drafts.every((draft) => entryOf(draft, entries)?.readable !== false);
+  const count = useLoad(
+    async (abort) => (readable ? call<CohortCount>("POST", v1`/cohort-counts`, { body: cohort, abort }) : null),
+    [cohort],
+  );
+
+  // Whatever the count brings stands beside the editor, so that nothing moves under the pointer.
   return (
-    <>
-      {!readable && <Notice tone="info">{text.uncounted}</Notice>}
-      <Failure error={count.error} />
-      <Verbatim warnings={count.data?.warnings} />
-      {criteria.map((criterion, i) => (
-        <Card
-          key={`${i} of ${criteria.length}`}
-          title={`${i + 1}. ${criterionInWords(criterion, entries)}`}
-          actions={criteria.length > 1 && <button onClick={() => change(removing(criteria, i))}>{text.remove}</button>}
-        >
-          {readable && (
-            <strong role="status" aria-busy={(!count.data && !count.error) || undefined}>
-              {remaining(i) || "…"}
-            </strong>
-          )}
-          <CriterionFields
-            criterion={criterion}
-            earlier={criteria.slice(0, i)}
-            entries={entries}
-            onChange={(next) => change(criteria.with(i, next))}
-          />
-        </Card>
-      ))}
-      <div class="row">
-        <button onClick={() => change([...criteria, startWith(entries[0])])}>{text.add}</button>
-        <Saving {...props} criteria={criteria} />
-        {saved && readable && !criteriaInURL() && <Uses {...saved} />}
-        {count.data && <Action run={() => listPatients(criteria[0].table, count.data!.sql)}>{text.list}</Action>}
-        <a class="button" href={linkTo("apply", { c: JSON.stringify(criteria) })}>
-          {studyText.apply}
-        </a>
+    <div class="split cohort">
+      <div class="stack">
+        {stepsOf(drafts).map((step) => (
+          <div class="card stack">
+            {step.map((i) => (
+              <section class="stack criterion" key={`${i} of ${drafts.length}`}>
+                <div class="row spread">
+                  <h2>{text.heading(i + 1, drafts[i].or)}</h2>
+                  {drafts.length > 1 && (
+                    <button class="quiet" onClick={() => change(removing(edited, i))}>
+                      {text.remove}
+                    </button>
+                  )}
+                </div>
+                <CriterionFields
+                  criterion={drafts[i]}
+                  earlier={drafts.slice(0, i)}
+                  entries={entries}
+                  followsIndex={!!index && index.criterion <= step[0]}
+                  onChange={(next) => change({ index, criteria: drafts.with(i, next) })}
+                />
+              </section>
+            ))}
+            <button class="quiet" onClick={() => insert(step.at(-1)! + 1, true)}>
+              {text.addAlternative}
+            </button>
+          </div>
+        ))}
+        <button onClick={() => insert(drafts.length)}>{text.add}</button>
+        <IndexChoice cohort={edited} onChange={change} />
+        {count.data && <ShownSQL sql={count.data.index_sql ?? count.data.sql} />}
       </div>
-      {count.data && (
-        <details>
-          <summary>{text.showSQL}</summary>
-          <pre class="card generated">{count.data.sql}</pre>
-        </details>
-      )}
-    </>
+      <div class="stack">
+        <Card title={studyText.patients} actions={<Saving {...props} cohort={cohort} />}>
+          <Attrition criteria={cohort.criteria} entries={entries} count={count} />
+          {!readable && <Notice tone="info">{text.uncounted}</Notice>}
+          <Uses saved={cohortInURL() ? null : saved} cohort={cohort} readable={readable} />
+        </Card>
+        <Failure error={count.error} />
+        <ResearchWarnings warnings={count.data?.warnings} tables={drafts.map(({ table }) => table)} />
+      </div>
+    </div>
   );
 }
 
-function Saving({ saved, criteria, reload }: Props & { criteria: Criterion[] }) {
+function IndexChoice({ cohort, onChange }: { cohort: Cohort; onChange(next: Cohort): void }) {
+  const { criteria, index } = cohort;
+  const keyOf = (criterion: number, last?: boolean) => JSON.stringify({ criterion, last: last || undefined });
+  const numbers = stepsOf(criteria)
+    .filter((step) => !step.some((i) => criteria[i].without))
+    .map(([first]) => first + 1);
+  const choices = unique([...numbers, ...(index ? [index.criterion] : [])]).flatMap((n) =>
+    [false, true].map((last): Choice => [keyOf(n, last), text.indexChoice(n, last)]),
+  );
+  return (
+    <div class="card stack">
+      <Select
+        label={text.index}
+        value={index ? keyOf(index.criterion, index.last) : ""}
+        choices={[["", text.none], ...choices]}
+        onChange={(key) => onChange({ criteria, index: parseJSON(key, undefined) })}
+      />
+      <small class="muted">{text.indexNote}</small>
+    </div>
+  );
+}
+
+function Saving({ saved, cohort, reload }: Props & { cohort: Cohort }) {
   async function save(name: string, title?: string, version?: number) {
-    await call("PUT", v1`/cohorts/${name}`, { body: { title, criteria, version }, headers: version ? {} : ONLY_NEW });
+    await call("PUT", v1`/cohorts/${name}`, { body: { title, ...cohort, version }, headers: version ? {} : ONLY_NEW });
     navigate(linkTo("cohort", { name }));
     reload();
   }
-  const remove = () => call("DELETE", v1`/cohorts/${saved!.name}`).then(() => navigate(linkTo("cohorts")));
   return (
     <>
-      {saved?.editable && criteriaInURL() && (
+      {saved?.editable && cohortInURL() && (
         <Action primary run={() => save(saved.name, saved.title, saved.version)}>
           {text.save}
         </Action>
@@ -127,36 +158,59 @@ function Saving({ saved, criteria, reload }: Props & { criteria: Criterion[] }) 
       <Confirm verb={saved ? text.saveAs : text.save} run={({ title }) => save(plainName(title), title)}>
         <Input name="title" label={text.name} required />
       </Confirm>
-      {saved?.editable && (
-        <Confirm verb={text.delete} run={remove}>
-          {text.deleteNote}
-        </Confirm>
-      )}
     </>
   );
 }
 
-function Uses({ name, criteria: [{ table, standard }] }: SavedCohort) {
+/** `saved` is null unless the page shows a saved cohort as it is. */
+function Uses({ saved, cohort, readable }: { saved: SavedCohort | null; cohort: Cohort; readable: boolean }) {
+  const [{ table, standard }] = cohort.criteria;
+  const name = saved?.name ?? "";
+  const remove = () => call("DELETE", v1`/cohorts/${name}`).then(() => navigate(linkTo("cohorts")));
   async function release(table: string) {
     const count = await call<Count>("POST", v1`/cohorts/${name}/release`, { params: { table } });
     openDialog(count.release, <p>{text.about(count.patients)}</p>);
   }
   return (
     <>
-      <a class="button" href={linkTo("ask", { table, q: JSON.stringify({ cohort: name, standard }) })}>
-        {text.ask}
-      </a>
-      {createsIn("assay") && (
-        <Confirm verb={text.release} run={({ table }) => release(table)}>
-          <p>{text.releaseNote}</p>
-          <Input name="table" label={text.name} value={`${name}_count`} required />
-        </Confirm>
-      )}
+      <div class="row">
+        {readable && (
+          <a class="button primary" href={linkTo("describe", saved ? { name } : cohortParams(cohort))}>
+            {text.describe}
+          </a>
+        )}
+        {readable && saved && (
+          <a class="button" href={linkTo("ask", { table, q: JSON.stringify({ cohort: name, standard }) })}>
+            {text.ask}
+          </a>
+        )}
+        <a class={readable ? "button" : "button primary"} href={linkTo("apply", cohortParams(cohort))}>
+          {studyText.apply}
+        </a>
+      </div>
+      <div class="row lesser">
+        {readable && <Action run={() => listPatients(table, cohort)}>{text.list}</Action>}
+        {readable && saved && createsIn("assay") && (
+          <Confirm verb={text.release} run={({ table }) => release(table)}>
+            <p>{text.releaseNote}</p>
+            <Input name="table" label={text.name} value={`${name}_count`} required />
+          </Confirm>
+        )}
+        {saved?.editable && (
+          <Confirm verb={text.delete} run={remove}>
+            {text.deleteNote}
+          </Confirm>
+        )}
+      </div>
     </>
   );
 }
 
-async function listPatients(table: string, sql: string) {
+/** The start of a pseudonym is enough to tell the listed patients apart. */
+const shortSubject = (subject: string) => subject.replace(/([0-9a-f]{8})[0-9a-f]{16,}$/, "$1…");
+
+async function listPatients(table: string, cohort: Cohort) {
+  const { sql } = await queriesOf(cohort, table);
   const { rows } = await selectRows({ sql: `${sql} ORDER BY 1 LIMIT ${MAX_LISTED}` });
   openDialog(
     text.firstPatients,
@@ -164,7 +218,7 @@ async function listPatients(table: string, sql: string) {
       label={text.firstPatients}
       items={rows.map(([subject]) => subject!)}
       step={10}
-      columns={[[patientText.patient, (subject) => subject]]}
+      columns={[[patientText.patient, (subject) => shortSubject(subject)]]}
       actions={(subject) => <button onClick={() => openPatient(table, subject)}>{patientText.open}</button>}
     />,
   );

@@ -4,9 +4,11 @@ import { t } from "../text/en";
 import { cohortText as text, patientText } from "../text/research";
 import { Page } from "../widgets/layout";
 import { ListCard } from "../widgets/list";
-import { criterionInWords } from "./words";
+import { usePatientTables } from "./api";
+import { cohortInWords } from "./words";
 
 export function CohortsScreen() {
+  const entries = usePatientTables().data;
   const actions = (
     <>
       <a class="button" href={linkTo("patient")}>
@@ -25,7 +27,7 @@ export function CohortsScreen() {
         value={useCohorts()}
         columns={[
           [text.cohort, ({ name, title }) => <a href={linkTo("cohort", { name })}>{title || name}</a>],
-          [text.criteria, ({ criteria }) => criteria.map((c) => <div>{criterionInWords(c)}</div>)],
+          [text.criteria, (cohort) => cohortInWords(cohort, entries).map((line) => <div>{line}</div>)],
           [text.owner, ({ owner }) => owner],
         ]}
       />

@@ -1,32 +1,45 @@
 import { useState } from "preact/hooks";
-import { type Bound, BOUNDS, type Criterion } from "../api/cohorts";
-import { splitList, unique } from "../lib/lists";
+import type { Criterion } from "../api/cohorts";
+import { ageFilter, Conditions, filterOn } from "../ask/filter";
+import { fieldsOf, type Filter, isAge, isBirth, type Scope } from "../ask/question";
+import { splitList } from "../lib/lists";
 import { isTemporal } from "../lib/values";
 import { ValuePicker } from "../names/picker";
+import { words } from "../text/ask";
 import { cohortText as text, dictionaryText } from "../text/research";
 import { type Choice, Input, Select } from "../widgets/form";
 import { type Entry, testLabel } from "./api";
+import { comparesResults, type Draft, entryOf, scopeOf, unitsOf } from "./draft";
 
 interface Props {
-  criterion: Criterion;
+  criterion: Draft;
   earlier: Criterion[];
   entries: Entry[];
-  onChange(next: Criterion): void;
+  /** An earlier step has the index event. */
+  followsIndex: boolean;
+  onChange(next: Draft): void;
 }
 
-type PartProps = Props & { entry: Entry; set(changes: Partial<Criterion>): void };
+type PartProps = Props & { entry: Entry; set(changes: Partial<Draft>): void };
 
 const numberOf = (typed: string) => (typed === "" ? undefined : Number(typed));
-const boundsOf = (c: Criterion) => BOUNDS.filter((bound) => c[bound] !== undefined);
-const unitsOf = (c: Criterion, { tests }: Entry) =>
-  unique(tests.filter(({ test }) => c.tests?.includes(test)).flatMap(({ units }) => units));
 
-export const startWith = ({ table, standard }: Entry): Criterion => ({ table, standard });
+export const startWith = ({ table, standard }: Entry): Draft => ({ table, standard, where: [] });
+
+/** Most criteria are about the result of a test, or about age. */
+function nextCondition(scope: Scope, { tests, where }: Draft): Filter {
+  const unused = fieldsOf(scope).filter(({ name }) => !where.some(({ column }) => column === name));
+  const value = unused.find(({ name }) => tests?.length && name === scope.table.measure?.value);
+  const field = value ?? unused.find((each) => isAge(each) || isBirth(each)) ?? unused[0] ?? fieldsOf(scope)[0];
+  return isBirth(field) ? ageFilter(scope, field.name) : filterOn(scope, field.name);
+}
 
 export function CriterionFields(props: Props) {
   const { criterion, entries, onChange } = props;
-  const entry = entries.find(({ table }) => table === criterion.table);
-  const set = (changes: Partial<Criterion>) => onChange({ ...criterion, ...changes });
+  const entry = entryOf(criterion, entries);
+  const scope = scopeOf(criterion, entries);
+  if (props.followsIndex) scope.cohort = { sql: "", index_type: "DATE" };
+  const set = (changes: Partial<Draft>) => onChange({ ...criterion, ...changes });
   return (
     <>
       <div class="row">
@@ -41,17 +54,57 @@ export function CriterionFields(props: Props) {
           value={criterion.table}
           choices={entries.map(({ table }) => table)}
           onChange={(name) =>
-            onChange({ ...startWith(entries.find(({ table }) => table === name)!), without: criterion.without })
+            onChange({
+              ...startWith(entries.find(({ table }) => table === name)!),
+              without: criterion.without,
+              or: criterion.or,
+            })
           }
         />
+        {entry?.measure?.unit && (criterion.unit !== undefined || comparesResults(scope, criterion.where)) && (
+          <Select
+            label={text.unit}
+            value={criterion.unit}
+            choices={unitsOf(criterion, entry).map((unit) => [unit, unit || dictionaryText.noUnit])}
+            onChange={(unit) => set({ unit })}
+          />
+        )}
       </div>
-      {entry?.measure && <Results {...props} entry={entry} set={set} />}
+      {entry?.measure && (
+        <TestPicker
+          entry={entry}
+          tests={criterion.tests}
+          none={text.anyTest}
+          onChange={(tests) => {
+            const unit = unitsOf({ ...criterion, tests }, entry).find((unit) => unit === criterion.unit);
+            set({ tests, unit, standard: entry.standard });
+          }}
+          startsOpen={!criterion.where.length}
+        />
+      )}
+      <Conditions
+        scope={scope}
+        title={words.conditions}
+        add={words.addCondition}
+        filters={criterion.where}
+        fresh={() => nextCondition(scope, criterion)}
+        onChange={(where) => {
+          const losesBound = comparesResults(scope, criterion.where) && !comparesResults(scope, where);
+          set({ where, unit: losesBound ? undefined : criterion.unit });
+        }}
+      />
       {entry && (
-        <details open={!entry.measure}>
+        <details>
           <summary>{text.more}</summary>
           <div class="stack">
             <Timing {...props} entry={entry} set={set} />
-            <OtherColumn {...props} entry={entry} set={set} />
+            {entry.measure && (
+              <Input
+                label={text.words}
+                value={criterion.words?.join(", ")}
+                onChange={(typed) => set({ words: splitList(typed) })}
+              />
+            )}
           </div>
         </details>
       )}
@@ -59,75 +112,45 @@ export function CriterionFields(props: Props) {
   );
 }
 
-function Results({ criterion: c, entry, set }: PartProps) {
-  const { tests = [] } = c;
-  const [startsOpen] = useState(!tests.length);
-  const known = entry.tests.map(({ test, names }) => ({ value: test, name: names[0] }));
-
-  /** A bound goes with a unit. Without one, results in all units count. */
-  function setValues(changes: Partial<Criterion>) {
-    const next = { ...c, ...changes };
-    const units = unitsOf(next, entry);
-    const unit = c.unit !== undefined && !changes.tests ? c.unit : (units.find((u) => u === c.unit) ?? units[0]);
-    set({ ...changes, unit: boundsOf(next).length ? unit : undefined });
-  }
-
-  return (
-    <>
-      <details open={startsOpen}>
-        <summary>
-          {text.tests}: {tests.map((code) => testLabel(code, entry)).join(", ") || text.anyTest}
-        </summary>
-        <ValuePicker
-          label={text.tests}
-          known={known}
-          chosen={tests.map((code) => known.find(({ value }) => value === code) ?? { value: code })}
-          onChange={(chosen) => setValues({ tests: chosen.map(({ value }) => value!), standard: entry.standard })}
-        />
-      </details>
-      {tests.length > 0 && (
-        <div class="row">
-          <Limit c={c} kinds={["at_least", "above"]} label={text.lower} set={setValues} />
-          <Limit c={c} kinds={["below", "at_most"]} label={text.upper} set={setValues} />
-          {boundsOf(c).length > 0 && !c.words?.length ? (
-            <Select
-              label={text.unit}
-              value={c.unit}
-              choices={unitsOf(c, entry).map((unit) => [unit, unit || dictionaryText.noUnit])}
-              onChange={(unit) => set({ unit })}
-            />
-          ) : (
-            <Input label={text.words} value={c.words?.join(", ")} onChange={(v) => set({ words: splitList(v) })} />
-          )}
-        </div>
-      )}
-    </>
-  );
+interface PickerProps {
+  entry: Entry;
+  tests?: string[];
+  /** What it means to choose none. */
+  none: string;
+  /** It is unfolded at first, unless it has tests. */
+  startsOpen?: boolean;
+  onChange(tests: string[]): void;
 }
 
-function Limit({ c, kinds, label, set }: { c: Criterion; kinds: Bound[]; label: string; set: PartProps["set"] }) {
-  const [preferred, setPreferred] = useState(kinds[0]);
-  const kind = kinds.find((each) => c[each] !== undefined) ?? preferred;
+/** The tests of the dictionary, which are known also to those who read no rows. */
+export function TestPicker({ entry, tests = [], none, startsOpen, onChange }: PickerProps) {
+  const [open] = useState(startsOpen && !tests.length);
+  const known = entry.tests.map(({ test, names }) => ({ value: test, name: names[0] }));
   return (
-    <>
-      <Select
-        label={text.kindOf(label)}
-        hideLabel
-        value={kind}
-        choices={kinds.map((each) => [each, text.bounds[each]])}
-        onChange={(next) => {
-          setPreferred(next as Bound);
-          set({ [kind]: undefined, [next]: c[kind] });
-        }}
+    <details open={open}>
+      <summary>
+        {text.tests}: {tests.map((code) => testLabel(code, entry)).join(", ") || none}
+      </summary>
+      <ValuePicker
+        label={text.tests}
+        known={known}
+        chosen={tests.map((code) => known.find(({ value }) => value === code) ?? { value: code })}
+        onChange={(chosen) => onChange(chosen.map(({ value }) => value!))}
       />
-      <Input type="number" label={label} value={`${c[kind] ?? ""}`} onChange={(v) => set({ [kind]: numberOf(v) })} />
-    </>
+    </details>
   );
 }
 
 function Timing({ criterion: c, earlier, entry, set }: PartProps) {
-  const count = (label: string, value: number | undefined, change: (n?: number) => Partial<Criterion>) => (
-    <Input type="number" min={0} label={label} value={`${value ?? ""}`} onChange={(v) => set(change(numberOf(v)))} />
+  const count = (label: string, value: number | undefined, change: (n?: number) => Partial<Draft>) => (
+    <Input
+      live
+      type="number"
+      min={0}
+      label={label}
+      value={`${value ?? ""}`}
+      onChange={(v) => set(change(numberOf(v)))}
+    />
   );
   const anchors = earlier.flatMap((each, i): Choice[] => (each.without ? [] : [[`${i + 1}`, text.criterion(i + 1)]]));
   const times = entry.columns.filter(({ type }) => isTemporal(type)).map(({ name }) => name);
@@ -168,25 +191,4 @@ function Timing({ criterion: c, earlier, entry, set }: PartProps) {
       )}
     </>
   );
-}
-
-function OtherColumn({ criterion: { where = [] }, entry, set }: PartProps) {
-  const names = entry.columns.map(({ name }) => name).filter((name) => name !== entry.subject);
-  return [...where, { column: "", values: [] }].map(({ column, values }, i) => (
-    <div class="row" key={`${i} ${column}`}>
-      <Select
-        label={text.column}
-        value={column}
-        choices={[["", text.none], ...names]}
-        onChange={(next) => set({ where: where.toSpliced(i, 1, ...(next ? [{ column: next, values }] : [])) })}
-      />
-      {column && (
-        <Input
-          label={text.values}
-          value={values.join(", ")}
-          onChange={(typed) => set({ where: where.with(i, { column, values: splitList(typed) }) })}
-        />
-      )}
-    </div>
-  ));
 }

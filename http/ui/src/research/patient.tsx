@@ -1,7 +1,7 @@
 import { signal } from "@preact/signals";
 import { call, v1 } from "../api/http";
 import type { Warning } from "../api/types";
-import { withName } from "../lib/format";
+import { formatFigure, withName } from "../lib/format";
 import { extent, groupBy } from "../lib/lists";
 import { zoneOfTable } from "../lib/zone";
 import { useLoad } from "../state/load";
@@ -12,8 +12,10 @@ import { closeDialog } from "../widgets/dialog";
 import { Input, Select } from "../widgets/form";
 import { Card, Page } from "../widgets/layout";
 import { List } from "../widgets/list";
-import { Await, Verbatim } from "../widgets/notice";
-import { type Entry, usePatientTables } from "./api";
+import { Await } from "../widgets/notice";
+import { type Entry, testLabel, usePatientTables } from "./api";
+import { scale } from "./marks";
+import { ResearchWarnings } from "./warnings";
 
 /** The patient stays out of the URL, and so out of the browser's history. */
 const subject = signal("");
@@ -36,7 +38,8 @@ interface Result {
   flag: string;
 }
 
-async function readResults({ table, measure }: Entry, who: string) {
+async function readResults(entry: Entry, who: string) {
+  const { table, measure } = entry;
   const { rows, warnings = [] } = await call<{ rows: (string | number | null)[][]; warnings?: Warning[] }>(
     "POST",
     v1`/tables/${table}/patient-results`,
@@ -47,7 +50,7 @@ async function readResults({ table, measure }: Entry, who: string) {
     const [test, name, unit, time, result, low, high, flag] = row.map((cell) => `${cell ?? ""}`);
     const at = Date.parse(time);
     return {
-      title: [withName(test, name), unit].filter(Boolean).join(", "),
+      title: [name ? withName(test, name) : testLabel(test, entry), unit].filter(Boolean).join(", "),
       taken: time.includes("T")
         ? new Date(at).toLocaleString(t.locale, { dateStyle: "medium", timeStyle: "short", timeZone })
         : time,
@@ -87,7 +90,7 @@ export function PatientScreen() {
       <Await value={results}>
         {(data) => (
           <>
-            <Verbatim warnings={data?.warnings} />
+            <ResearchWarnings tables={entry ? [entry.table] : []} warnings={data?.warnings} />
             {!data?.series.length && <p class="muted">{data ? `${text.none} ${text.hint}` : text.hint}</p>}
             <div class="courses">
               {data?.series.map(([title, all]) => (
@@ -100,6 +103,9 @@ export function PatientScreen() {
     </Page>
   );
 }
+
+/** A converted result has more digits than were measured. */
+const shortResult = (text: string) => text.replace(/\d+\.\d{5,}/g, formatFigure);
 
 const rangeOf = ({ low, high }: Result) =>
   isNaN(low) ? (isNaN(high) ? "" : `≤ ${high}`) : isNaN(high) ? `≥ ${low}` : `${low} – ${high}`;
@@ -115,8 +121,11 @@ function Series({ title, all }: { title: string; all: Result[] }) {
         step={4}
         columns={[
           [text.taken, ({ taken }) => taken],
-          [text.result, ({ result, flag }) => (flag ? <strong>{`${result} (${flag})`}</strong> : result)],
-          [text.range, rangeOf],
+          [
+            text.result,
+            ({ result, flag }) => (flag ? <strong>{`${shortResult(result)} (${flag})`}</strong> : shortResult(result)),
+          ],
+          [text.range, (result) => shortResult(rangeOf(result))],
         ]}
       />
     </Card>
@@ -127,10 +136,6 @@ const [LEFT, RIGHT, TOP, BOTTOM] = [56, 390, 10, 110];
 
 /** Each result has its own piece of the band, since a reference range can change. A limit is a hollow point. */
 function Course({ title, results }: { title: string; results: Result[] }) {
-  const scale = (values: number[], from: number, to: number) => {
-    const [least, most] = extent(values);
-    return (v: number) => from + (to - from) * (most > least ? (v - least) / (most - least) : 0.5);
-  };
   const values = results.flatMap(({ value, low, high }) => [value, low, high]).filter((v) => !isNaN(v));
   const y = scale(values, BOTTOM, TOP);
   const times = results.map(({ at }) => at);

@@ -7,8 +7,9 @@ import { studyText as text } from "../text/research";
 import { Action, Confirm, Input } from "../widgets/form";
 import { Card, Facts } from "../widgets/layout";
 import { List } from "../widgets/list";
-import { Await, Notice, Verbatim } from "../widgets/notice";
-import type { CohortCount, Study } from "./api";
+import { Await, Notice } from "../widgets/notice";
+import { type CohortCount, type Study, testLabel, usePatientTables } from "./api";
+import { ResearchWarnings } from "./warnings";
 
 interface Exposure {
   version: number;
@@ -30,6 +31,12 @@ export function Review({ study, changed }: { study: Study; changed(): void }) {
   const { name, version, state, members, end } = study;
   const review = useLoad(() => read<Exposure>(v1`/studies/${name}/review`), [name, version]);
   useEffect(() => void (review.data && review.data.version !== version && changed()), [review.data]);
+  const entries = usePatientTables().data;
+  const labelOf = (table: string, test: string) =>
+    testLabel(
+      test,
+      entries?.find((entry) => entry.table === table),
+    );
   const decide = (step: string, reason?: string) =>
     call("POST", v1`/studies/${name}/${step}`, { body: { version, reason } }).then(changed);
 
@@ -56,7 +63,7 @@ export function Review({ study, changed }: { study: Study; changed(): void }) {
   );
   return (
     <Card title={text.exposes} actions={actions}>
-      <Verbatim warnings={review.data?.cohort?.warnings} />
+      <ResearchWarnings tables={study.tables.map(({ table }) => table)} warnings={review.data?.cohort?.warnings} />
       <Await value={review}>
         {({ tables }) =>
           tables.map(({ table, columns, hospitals, at_most, total, tests, key }) => (
@@ -71,7 +78,11 @@ export function Review({ study, changed }: { study: Study; changed(): void }) {
                   [text.allRows, formatCount(total.rows)],
                 ]}
               />
-              {tests && <Facts items={tests.map(({ test, rows }) => [text.rowsOfTest(test), formatCount(rows)])} />}
+              {tests && (
+                <Facts
+                  items={tests.map(({ test, rows }) => [text.rowsOfTest(labelOf(table, test)), formatCount(rows)])}
+                />
+              )}
               <List
                 label={table}
                 items={hospitals}

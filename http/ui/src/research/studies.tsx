@@ -1,3 +1,4 @@
+import { hospitalLabel } from "../api/hospitals";
 import { call, read, v1 } from "../api/http";
 import { createsIn } from "../api/me";
 import { useList, useLoad } from "../state/load";
@@ -12,7 +13,7 @@ import type { Study } from "./api";
 
 const ownAnswers = ({ answers = [] }: Study) =>
   answers.flatMap(({ own, source, answer }) =>
-    own ? <div class="muted">{`${source}: ${text.answerWords[answer]}`}</div> : [],
+    own ? <div class="muted">{`${hospitalLabel(source)}: ${text.answerWords[answer]}`}</div> : [],
   );
 
 export function StudiesScreen() {
@@ -39,7 +40,7 @@ export function StudiesScreen() {
         label={text.all}
         value={useList<Study>(v1`/studies`)}
         columns={[
-          [text.study, ({ name }) => <a href={linkTo("study", { name })}>{name}</a>],
+          [text.study, ({ name, title }) => <a href={linkTo("study", { name })}>{title ?? name}</a>],
           [text.purpose, ({ purpose }) => purpose],
           [text.applicant, ({ applicant }) => applicant],
           [

@@ -10,10 +10,10 @@ import { Action, Confirm, Input, Select } from "../widgets/form";
 import { Card, Facts, Page } from "../widgets/layout";
 import { List } from "../widgets/list";
 import { Await, Badge, Notice } from "../widgets/notice";
-import { type Spec, type Study, usePatientTables } from "./api";
+import { type Spec, type Study, testLabel, usePatientTables } from "./api";
 import { Extracts } from "./extracts";
 import { Review } from "./review";
-import { criterionInWords } from "./words";
+import { cohortInWords } from "./words";
 
 interface Props {
   study: Study;
@@ -33,7 +33,7 @@ export function StudyScreen() {
     [study.data?.state],
   );
   return (
-    <Page title={name} actions={study.data && <Steps study={study.data} changed={study.reload} />}>
+    <Page title={study.data?.title ?? name} actions={study.data && <Steps study={study.data} changed={study.reload} />}>
       <Await value={study}>{(data) => <Details study={data} changed={study.reload} />}</Await>
     </Page>
   );
@@ -98,13 +98,22 @@ function Definition({ title, spec }: { title: string; spec: Spec }) {
   const { purpose, cohort, hospitals, from, to, tables, members, end } = spec;
   const entries = usePatientTables().data;
   const month = (period?: string) => (period ? formatPeriod(period) : "…");
-  const criteria = cohort?.criteria.map((c, i) => <div>{`${i + 1}. ${criterionInWords(c, entries)}`}</div>);
+  const criteria = cohort && cohortInWords(cohort, entries).map((line) => <div>{line}</div>);
+  const named = (table: string, tests: string[]) =>
+    tests.map((code) =>
+      testLabel(
+        code,
+        entries?.find((entry) => entry.table === table),
+      ),
+    );
   return (
     <Card title={title}>
       <p>{purpose}</p>
       <Facts items={[[text.patients, criteria ?? cohortText.allPatients]]} />
       <Facts items={tables.map(({ table, columns }) => [dictionaryText.columnsOf(table), columns.join(", ")])} />
-      {tables.map(({ table, tests }) => tests && <Facts items={[[text.testsOf(table), tests.join(", ")]]} />)}
+      {tables.map(
+        ({ table, tests }) => tests && <Facts items={[[text.testsOf(table), named(table, tests).join(", ")]]} />,
+      )}
       <small class="muted">{text.always}</small>
       <Facts
         items={[
@@ -112,6 +121,7 @@ function Definition({ title, spec }: { title: string; spec: Spec }) {
           [text.periods, from || to ? dictionaryText.span(month(from), month(to)) : text.allOfThem],
           [text.members, members?.join(", ")],
           [text.end, end.slice(0, 10)],
+          !!spec.strict_warnings && [text.doubtful, text.refused],
         ]}
       />
     </Card>

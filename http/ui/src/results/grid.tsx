@@ -6,11 +6,13 @@ import type { Rows } from "../api/arrow";
 import { sleep } from "../api/http";
 import { readRows } from "../api/sql";
 import type { Column, Query } from "../api/types";
+import { formatFigure } from "../lib/format";
 import { range, unique } from "../lib/lists";
 import { isSign, signColumn, signAt } from "../lib/signs";
 import { type Cell, isNumeric } from "../lib/values";
 import { localTime } from "../lib/zone";
 import { useLoad } from "../state/load";
+import { route } from "../state/route";
 import { charts } from "../text/charts";
 import { t } from "../text/en";
 import { Failure, Progress } from "../widgets/notice";
@@ -63,16 +65,28 @@ interface Props {
   labels?: Record<string, string>;
 }
 
+/** Whoever writes SQL gets every digit, and the types. */
+const isExact = () => route.value.screen === "sql";
+
+/** Shortens a long fraction. Whole numbers stay as they are, since they may be years or codes. */
+function shortened(cell: Cell, type: string): Cell {
+  if (!cell || isExact() || !isNumeric(type) || !/\.\d{3,}$/.test(cell)) return cell;
+  return formatFigure(cell.replace(/\.?0+$/, ""));
+}
+
 function Heading({ sorting: { head, order, toggle }, labels = {}, index }: Props & { index: number }) {
   const { name: column, type, zone = "UTC" } = head.columns[index];
   const name = Object.hasOwn(labels, column) ? labels[column] : column;
-  const width = useMemo(() => Math.min(40, Math.max(4, ...head.rows.map((row) => row[index]?.length ?? 0))), [head]);
+  const width = useMemo(
+    () => Math.min(40, Math.max(4, ...head.rows.map((row) => shortened(row[index], type)?.length ?? 0))),
+    [head],
+  );
   const direction = order?.column === index ? (order.descending ? "descending" : "ascending") : undefined;
   const label = (
     <>
       {name}
       {direction && <span aria-hidden="true">{order!.descending ? " ▼" : " ▲"}</span>}
-      <small>{type === "TIMESTAMP" ? `${type} · ${zone}` : type}</small>
+      <small>{[isExact() && type, type === "TIMESTAMP" && zone].filter(Boolean).join(" · ")}</small>
     </>
   );
   return (
@@ -170,7 +184,9 @@ function GridRow({ index, cells, columns }: { index: number; cells?: Cell[]; col
           !isSign(columns, i) && (
             <td class={isNumeric(type) ? "number" : ""}>
               {cells && signAt(cells, signColumn(columns, i))}
-              {cells ? (localTime(cells[i], zone)?.replace(/\r\n?|\n/g, "↵") ?? <i class="muted">NULL</i>) : "…"}
+              {cells
+                ? (localTime(shortened(cells[i], type), zone)?.replace(/\r\n?|\n/g, "↵") ?? <i class="muted">NULL</i>)
+                : "…"}
               {cells && (names?.get(cells[i]) ?? cells[i]) !== cells[i] && (
                 <span class="muted"> {names!.get(cells[i])}</span>
               )}

@@ -37,6 +37,8 @@ interface Props extends ChartOptions {
   initial?: string;
   /** Runs the statement without its LIMIT. */
   onUnlimit?(): void;
+  /** The statement without that LIMIT. */
+  unlimited?: string;
   remedies?: Remedies;
   onKeep?(hospitals: string[]): void;
 }

@@ -3,12 +3,13 @@ import { createEndpoint } from "../api/endpoint";
 import { call, readAll, v1 } from "../api/http";
 import type { Query, SavedQuery, Statement } from "../api/types";
 import { type ChartSpec, hasNumbers } from "../charts/spec";
-import { linkTo, linkWith, navigate, route } from "../state/route";
+import { linkTo, navigate, route, stateOf } from "../state/route";
 import { notify } from "../state/toast";
 import { words } from "../text/dashboards";
 import { t } from "../text/en";
 import { Action, Checkbox, Confirm, Input, openCopyDialog, type Values } from "../widgets/form";
 import { AddToDashboard } from "./dashboard";
+import { ScheduleButton } from "./schedule";
 
 /** Sharing the same thing again must not push an older link out. */
 const links = new Map<string, string>();
@@ -22,12 +23,16 @@ interface Props {
   labels?: Record<string, string>;
   /** The tab that shows unless the URL names another. */
   initial?: string;
+  unlimited?: string;
 }
 
-export function Sharing({ statement: { sql, params, session }, query, head, spec, title, labels, initial }: Props) {
+export function Sharing(props: Props) {
+  const { statement, query, head, spec, title, labels, initial } = props;
+  const { sql, params, session } = statement;
   // The editor may have moved on since the statement ran, and a result belongs to the user who ran it.
   const editor = route.value.screen === "sql" && { q: "", params: "", run: "" };
-  const viewOf = (tab?: string) => linkWith({ ...editor, ...spec, ...(tab && { tab }) });
+  const viewOf = (tab?: string) =>
+    stateOf(route.value.screen, { ...route.value.params, ...editor, ...spec, ...(tab && { tab }) });
   const save = (title?: string) =>
     call<SavedQuery>("POST", v1`/saved`, { body: { title, sql, params, view: viewOf(title && "chart") } });
 
@@ -65,6 +70,9 @@ export function Sharing({ statement: { sql, params, session }, query, head, spec
         tables={query.tables}
         withSession={!!session}
       />
+      {route.value.screen === "ask" && (
+        <ScheduleButton {...props} statement={{ ...statement, sql: props.unlimited ?? sql }} />
+      )}
       <Confirm
         verb={t.endpoints.create}
         run={({ name }) => createEndpoint(name, { sql, params }).then(() => navigate(linkTo("endpoints", { name })))}

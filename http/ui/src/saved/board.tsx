@@ -3,14 +3,14 @@
 import type { ComponentChildren } from "preact";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { type DashboardBody, type DashboardCard, type DashboardFilter, fixes } from "../api/dashboard";
-import { v1 } from "../api/http";
 import { same } from "../api/names";
 import type { Table, Warning } from "../api/types";
 import { withDerived } from "../charts/warnings";
 import { formatTime } from "../lib/format";
 import { unique } from "../lib/lists";
-import { useList } from "../state/load";
+import { readTables, useLoad } from "../state/load";
 import { route } from "../state/route";
+import { learnPatientFilters } from "../state/concealed";
 import { adoptStyles } from "../state/style";
 import { words } from "../text/dashboards";
 import { Await, Failure } from "../widgets/notice";
@@ -36,7 +36,7 @@ interface Props extends Content {
 }
 
 export function Board(props: Props) {
-  const tables = useList<Table>(v1`/tables`, {}, WATCH_MS);
+  const tables = useLoad(readTables, [], WATCH_MS);
   return <Await value={tables}>{(all) => <Cards {...props} tables={all} />}</Await>;
 }
 
@@ -55,6 +55,7 @@ function viewColumns({ query, head }: Outcome, tables: Table[]): Filterable[] {
 }
 
 function Cards({ filters, cards, tables, onEdit, moreActions }: Props & { tables: Table[] }) {
+  learnPatientFilters(filters);
   const asked = chosenIn(filters, route.value.params).map((filter) => inZone(filter, tables));
   const { data: chosen, error, reload } = useSettled(asked, tables);
   const keys = keysOf(cards);

@@ -3,7 +3,7 @@ import { call, read, v1 } from "../api/http";
 import type { SavedQuery } from "../api/types";
 import { pickSpec } from "../charts/spec";
 import { AddToDashboard } from "../results/dashboard";
-import { useList, useLoad } from "../state/load";
+import { readTables, useList, useLoad } from "../state/load";
 import { linkTo, parseRoute, redirect, route } from "../state/route";
 import { words } from "../text/dashboards";
 import { t } from "../text/en";
@@ -15,7 +15,10 @@ import { linkOf } from "./card";
 
 export function ShortLinkScreen() {
   const { id = "" } = route.value.params;
-  const opening = useLoad(async () => redirect(linkOf(await read(v1`/saved/${id}`))), [id]);
+  const opening = useLoad(async () => {
+    await readTables(); // they say whether the link may name a patient
+    redirect(linkOf(await read(v1`/saved/${id}`)));
+  }, [id]);
   return (
     <Page title={t.saved.sharedLink}>
       <Await value={opening}>{() => null}</Await>

@@ -6,6 +6,7 @@ import { linkTo, navigate } from "../state/route";
 import { t } from "../text/en";
 import { reminderText } from "../text/hospitals";
 import { Input, openEditForm, openForm, Select, TextArea, type Values } from "../widgets/form";
+import { TimingFields } from "../widgets/timing";
 import { type Schedule, type Spec, type Trigger, triggerOf, TRIGGERS } from "./schedule";
 
 /** Opens the form for an existing schedule, or for a new one that starts as a draft. */
@@ -54,14 +55,18 @@ function Fields({ old, draft }: { old?: Schedule; draft?: Spec }) {
         choices={TRIGGERS.map((key) => [key, t.schedules.triggers[key]])}
         onChange={(key) => setTrigger(key as Trigger)}
       />
-      <Input
-        key={trigger}
-        name={trigger}
-        label={trigger === "cron" ? t.schedules.cron : t.schedules.table}
-        value={(old ?? draft)?.[trigger]}
-        suggestions={trigger === "cron" ? ["0 6 * * *", "0 6 * * MON", "0 6 1 * *", "@hourly"] : tables}
-        required
-      />
+      {trigger === "cron" ? (
+        <TimingFields cron={old?.cron} />
+      ) : (
+        <Input
+          key={trigger}
+          name={trigger}
+          label={t.schedules.table}
+          value={(old ?? draft)?.[trigger]}
+          suggestions={tables}
+          required
+        />
+      )}
       <Input name="time_zone" label={t.schedules.zone} value={zone} />
       {trigger === "remind" ? (
         <>

@@ -1,8 +1,9 @@
 import { useEffect } from "preact/hooks";
 import { hospitalLabel } from "../api/hospitals";
 import { call, read, v1 } from "../api/http";
+import { cronInWords } from "../lib/cron";
 import { formatTime } from "../lib/format";
-import { useList, useLoad } from "../state/load";
+import { useList, useLoad, useTables } from "../state/load";
 import { linkTo, navigate, route } from "../state/route";
 import { t } from "../text/en";
 import { reminderText } from "../text/hospitals";
@@ -20,7 +21,9 @@ const REFRESH_MS = 2000;
 function whenText(s: Schedule) {
   if (s.compare) return peersText.when(s.compare);
   if (s.remind) return reminderText.when(s.remind, s.remind_days ?? []);
-  return s.cron ? `${s.cron} (${s.time_zone ?? "UTC"})` : `${t.schedules.triggers[triggerOf(s)]}: ${s[triggerOf(s)]}`;
+  return s.cron
+    ? `${cronInWords(s.cron)} (${s.time_zone ?? "UTC"})`
+    : `${t.schedules.triggers[triggerOf(s)]}: ${s[triggerOf(s)]}`;
 }
 
 export function SchedulesScreen() {
@@ -70,6 +73,7 @@ function AllSchedules() {
 function OneSchedule({ name }: { name: string }) {
   const schedule = useLoad(() => read<Schedule>(v1`/schedules/${name}`), [name], REFRESH_MS);
   const runs = useList<Run>(v1`/schedules/${name}/runs`, {}, REFRESH_MS);
+  useTables(); // they say whether the links to the SQL may name a patient
   const reload = () => [schedule, runs].forEach((loading) => loading.reload());
 
   return (

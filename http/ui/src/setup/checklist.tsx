@@ -1,8 +1,12 @@
-import { can, createsIn, setUpUsers } from "../api/me";
+import { v1 } from "../api/http";
+import { can, createsIn, me, setUpUsers } from "../api/me";
+import type { Grant } from "../api/types";
 import { type SetupStep, useChecklist } from "../cluster/checklist";
 import { sentence } from "../lib/format";
 import { SETUP_PAGES } from "../lib/manual";
+import { useList, useTables } from "../state/load";
 import { linkTo } from "../state/route";
+import { LetAnalystsIn } from "../tables/patients";
 import { t } from "../text/en";
 import { setupText } from "../text/setup";
 import { Action } from "../widgets/form";
@@ -32,6 +36,24 @@ function NextStep({ step }: SetupStep) {
       {label}
     </a>
   ) : null;
+}
+
+/** It is no step of the list, because a platform may give rows to studies alone. */
+function ClosedTables() {
+  const roles = useList<{ name: string; grants?: Grant[] }>(v1`/roles`);
+  const granted = roles.data?.find(({ name }) => name === "analyst")?.grants?.map(({ table }) => table);
+  const closed = useTables().data?.filter((table) => table.protected && granted?.includes(table.name) === false);
+  if (!closed?.length) return null;
+  return (
+    <Card title={setupText.closedTables}>
+      <List
+        label={setupText.closedTables}
+        items={closed}
+        columns={[[t.deliveries.table, ({ name }) => name]]}
+        actions={(table) => <LetAnalystsIn table={table} done={roles.reload} />}
+      />
+    </Card>
+  );
 }
 
 export function ChecklistScreen() {
@@ -66,6 +88,7 @@ export function ChecklistScreen() {
           </Card>
         )}
       </Await>
+      {can("administer") && me.value.method !== "open" && <ClosedTables />}
       {createsIn("assay") && <PlatformZone />}
     </Page>
   );

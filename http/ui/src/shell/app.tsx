@@ -6,7 +6,7 @@ import { readPlatform } from "../api/platform";
 import { pendingWarnings } from "../api/warnings";
 import { CONTENTS_PAGE, SCREEN_PAGES } from "../lib/manual";
 import { useLoad } from "../state/load";
-import { linkTo, redirect, route } from "../state/route";
+import { linkTo, parseRoute, redirect, route } from "../state/route";
 import { forgetSealed } from "../state/sealed";
 import { openStorage } from "../state/storage";
 import { t } from "../text/en";
@@ -15,7 +15,7 @@ import { Action } from "../widgets/form";
 import { Page } from "../widgets/layout";
 import { Await, Failure, Verbatim } from "../widgets/notice";
 import { announceSignOut, claimBrowser } from "./owner";
-import { mayOpen, menuSections, screens } from "./screens";
+import { mayOpen, menuSections, screens, sectionName } from "./screens";
 import { readIdentity, StudyChoice } from "./study";
 
 export function App() {
@@ -23,6 +23,7 @@ export function App() {
     me.value = await readIdentity();
     claimBrowser(me.value.name);
     await Promise.all([learnNames(), readPlatform(), openStorage()]);
+    route.value = parseRoute(location.hash); // its state may be in that storage
     return me.value;
   }, []);
   if (identity.data) return <Shell />;
@@ -78,7 +79,7 @@ function Shell() {
           Assay
         </a>
         <nav aria-label={t.shell.mainMenu}>
-          {menu.map((names) => link(names[0], names === section, screens.get(names[0])!.section))}
+          {menu.map((names) => link(names[0], names === section, sectionName(names)))}
         </nav>
         <div class="row">
           <StudyChoice />
@@ -118,10 +119,11 @@ function CurrentScreen({ name }: { name: string }) {
   const [crash, recover] = useErrorBoundary();
   useEffect(recover, [route.value]);
 
-  if (!screen || !mayOpen(screen)) {
+  const isOfOtherTab = !!route.value.params.kept;
+  if (!screen || !mayOpen(screen) || isOfOtherTab) {
     return (
       <Page title={t.shell.notAvailable}>
-        <p>{t.shell.noSuchPage}</p>
+        <p>{isOfOtherTab ? t.shell.keptElsewhere : t.shell.noSuchPage}</p>
       </Page>
     );
   }

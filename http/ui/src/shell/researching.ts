@@ -6,3 +6,4 @@ export { StudiesScreen } from "../research/studies";
 export { StudyScreen } from "../research/study";
 export { ApplyScreen } from "../research/apply";
 export { PeersScreen } from "../research/peers";
+export { DescribeScreen } from "../research/describe";

@@ -70,6 +70,7 @@ export const screens = new Map<string, Screen>(
     dictionary: research("DictionaryScreen", { label: t.shell.dictionary, section: t.shell.research }),
     cohorts: research("CohortsScreen", { label: t.shell.cohorts }),
     cohort: research("CohortScreen", { parent: "cohorts" }),
+    describe: research("DescribeScreen", { parent: "cohorts", rights: ["select"] }),
     patient: research("PatientScreen", { parent: "cohorts", rights: ["select"] }),
     studies: research("StudiesScreen", { label: t.shell.studies }),
     study: research("StudyScreen", { parent: "studies" }),
@@ -136,4 +137,10 @@ export function menuSections(): string[][] {
   );
   // An administrator has them all, and finds the tables beside the hospitals.
   return sections.length > MAX_ENTRIES ? [sections.slice(0, 2).flat(), ...sections.slice(2)] : sections;
+}
+
+/** Names a section of the menu whose first screen does not speak for the others. */
+export function sectionName(names: string[]): string | undefined {
+  if (names.indexOf("tables") > 0) return t.shell.data;
+  return names.indexOf("erasures") > 0 ? t.shell.privacy : screens.get(names[0])!.section;
 }

@@ -1,6 +1,8 @@
 import { useEffect, useState } from "preact/hooks";
 import { type Params, readAll, sleep, v1 } from "../api/http";
 import type { Table } from "../api/types";
+import { learnPatientColumns } from "./concealed";
+import { concealRoute } from "./route";
 
 export interface Loading<T> {
   data?: T;
@@ -39,4 +41,11 @@ export function useLoad<T>(load: (abort: AbortSignal) => Promise<T>, inputs: unk
 export const useList = <T>(path: string, params?: Params, refreshMs = 0) =>
   useLoad(() => readAll<T>(path, params), [path, params], refreshMs);
 
-export const useTables = () => useList<Table>(v1`/tables`);
+export async function readTables() {
+  const tables = await readAll<Table>(v1`/tables`);
+  learnPatientColumns(tables);
+  concealRoute();
+  return tables;
+}
+
+export const useTables = () => useLoad(readTables, []);

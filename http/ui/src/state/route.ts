@@ -2,10 +2,14 @@
 
 import { signal } from "@preact/signals";
 import { type Params, queryString } from "../api/http";
+import { conceal, reveal } from "./concealed";
 
 export function parseRoute(hash: string) {
   const [, screen, search] = /^#?\/?([^?]*)(.*)/s.exec(hash)!;
-  return { screen, params: Object.fromEntries(new URLSearchParams(search)) as Record<string, string | undefined> };
+  return {
+    screen,
+    params: reveal(Object.fromEntries(new URLSearchParams(search))) as Record<string, string | undefined>,
+  };
 }
 
 export const route = signal(parseRoute(location.hash));
@@ -15,7 +19,10 @@ const isBehind = () => JSON.stringify(parseRoute(location.hash)) !== JSON.string
 addEventListener("popstate", () => (route.value = parseRoute(location.hash)));
 addEventListener("hashchange", () => isBehind() && (route.value = parseRoute(location.hash)));
 
-export const linkTo = (screen: string, params?: Params) => `#/${screen}${queryString(params)}`;
+/** Spells a screen's whole state, for the server to store. It is not for the address bar. */
+export const stateOf = (screen: string, params?: Params) => `#/${screen}${queryString(params)}`;
+
+export const linkTo = (screen: string, params?: Params) => stateOf(screen, conceal(params));
 
 /** Links to the current screen with some parameters changed. */
 export const linkWith = (changes: Params) => linkTo(route.value.screen, { ...route.value.params, ...changes });
@@ -35,3 +42,11 @@ export function redirect(hash: string) {
 }
 
 export const setParams = (changes: Params) => navigate(linkWith(changes));
+
+/** Reports whether the page may name a patient, and so may its title. */
+export const isConcealed = () => !!conceal(route.value.params).kept;
+
+/** Takes a patient out of a URL that came from elsewhere, such as an old bookmark. */
+export function concealRoute() {
+  if (isConcealed() && linkWith({}) !== location.hash) redirect(linkWith({}));
+}

@@ -71,7 +71,7 @@ export function Patients({ table, reload }: { table: Table; reload(): void }) {
   );
 }
 
-function LetAnalystsIn({ table }: { table: Table }) {
+export function LetAnalystsIn({ table, done }: { table: Table; done?(): void }) {
   const patient = table.subject?.column;
   const others = withoutCompanions(table.columns)
     .map(({ name }) => name)
@@ -82,6 +82,7 @@ function LetAnalystsIn({ table }: { table: Table }) {
     const columns = ticked.length < others.length ? [patient, ...ticked, "_source", "_period"] : undefined;
     await call("POST", v1`/grants`, { body: { grantee: "analyst", right: "select", table: table.name, columns } });
     notify(setupText.granted);
+    done?.();
   }
   return (
     <Confirm primary verb={setupText.letIn} run={grant}>

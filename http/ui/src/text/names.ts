@@ -45,7 +45,6 @@ export const warningText = {
   otherUnits: (unit: string) =>
     `This test also has results in another unit than ${unit}. The charts of values leave them out.`,
   showApart: "Show them apart",
-  leaveOut: "Leave them out",
   countPatients: "Tell the patients apart",
   clearFilter: (label: string) => `Clear the filter ${label}`,
 

@@ -21,6 +21,7 @@ export const setupText = {
   readers: "Who may read it",
   readersNote: "Hospitals read their own rows, and stewards all. An administrator must let anybody else in.",
   unprotected: "This table is not protected. Whoever may read its database reads it, unless a rule says otherwise.",
+  closedTables: "Tables that analysts cannot read yet",
   letIn: "Let analysts read it",
   letInNote:
     "They get pseudonyms for the patients, and these columns as they are. Tick nothing that can identify a person, such as a case number or a comment.",

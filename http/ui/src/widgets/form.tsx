@@ -1,5 +1,5 @@
 import { type ComponentChildren, Fragment } from "preact";
-import { useId, useLayoutEffect, useState } from "preact/hooks";
+import { useId, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { problemOf } from "../api/http";
 import { readVersion, type Source, type Version } from "../api/version";
 import { useLoad } from "../state/load";
@@ -167,6 +167,19 @@ function useDraft(value: string) {
   return state;
 }
 
+const TYPING_PAUSE_MS = 350;
+
+/** Reports a text once its typing pauses. Calling it without one cancels that. */
+function usePause(report?: (text: string) => void) {
+  const state = useRef({ report, timer: 0 }).current;
+  state.report = report;
+  useLayoutEffect(() => () => clearTimeout(state.timer), []);
+  return (text?: string) => {
+    clearTimeout(state.timer);
+    if (text !== undefined) state.timer = window.setTimeout(() => state.report?.(text), TYPING_PAUSE_MS);
+  };
+}
+
 /** A text field. onChange fires when the user has finished, onInput at every key. min asks for a whole number. */
 export function Input(
   props: Labeled & {
@@ -175,8 +188,11 @@ export function Input(
     required?: boolean;
     suggestions?: Choice[];
     onInput?: (value: string) => void;
+    /** onChange also fires whenever the typing pauses. */
+    live?: boolean;
   },
 ) {
+  const afterPause = usePause(props.onChange);
   const [draft, setDraft] = useDraft(props.value ?? "");
   return (
     <Field {...props}>
@@ -195,8 +211,12 @@ export function Input(
             onInput={({ currentTarget }) => {
               setDraft(currentTarget.value);
               props.onInput?.(currentTarget.value);
+              if (props.live) afterPause(currentTarget.value);
             }}
-            onChange={(event) => props.onChange?.(event.currentTarget.value)}
+            onChange={(event) => {
+              afterPause();
+              props.onChange?.(event.currentTarget.value);
+            }}
           />
           {props.suggestions && (
             <datalist id={`${id}-list`}>

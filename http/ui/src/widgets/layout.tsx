@@ -49,7 +49,7 @@ export function NoTables() {
   const steward = can("manage");
   return (
     <Empty
-      title={t.widgets.noTables}
+      title={steward || can("load") ? t.widgets.noTables : t.widgets.noneReadable}
       actions={
         steward && (
           <>
@@ -61,7 +61,7 @@ export function NoTables() {
         )
       }
     >
-      {steward ? t.widgets.startHere : t.widgets.askSteward}
+      {steward ? t.widgets.startHere : can("load") ? t.widgets.askSteward : t.widgets.askForAccess}
     </Empty>
   );
 }

@@ -35,6 +35,7 @@ import "./manual";
 import "./platform";
 import "./advice";
 import "./studies";
+import "./model";
 import "./demo";
 import "./operator";
 import "./coverage";

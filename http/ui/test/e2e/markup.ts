@@ -160,6 +160,9 @@ story("markup in users, roles and tokens stays text", "root", async (p) => {
   await p.fill({ User: user });
   await p.page.keyboard.press("Enter");
   await p.page.locator(".grid td").getByText(user).first().waitFor();
+  await p.fill({ Table: MARKUP });
+  await p.page.keyboard.press("Enter");
+  await p.see(/^0 rows/);
 
   await p.click(user);
   await p.click("Create token");

@@ -176,7 +176,7 @@ platformStory("the analyst gets the counts of the files, and no patient number",
   await p.click("Show the rows themselves");
   await p.page.locator(".grid td").first().waitFor();
   doesNotMatch(await p.page.innerText("main"), /\b771\d{3}\b|Doe|1950-06/);
-  await p.see("TIMESTAMP · America/New_York");
+  await p.page.locator(".cells th").getByText("America/New_York").waitFor();
   await p.see(/ 08:30:00$/);
   await p.photograph("ask-rows");
   const [asked, workbook] = await Promise.all([p.page.waitForRequest(/format=xlsx/), p.download("Download Excel")]);

@@ -8,6 +8,7 @@ story("a steward schedules a statement, runs it, pauses it and sees it fail", "s
   await p.go("Schedules");
   await p.click("New schedule");
   await p.page.locator("dialog textarea").waitFor();
+  await p.choose("How often", "By a cron expression");
   const fields = await p.page.locator("dialog input:not([type=number])").all();
   for (const field of fields) await field.fill(MARKUP);
   await p.choose("When", "When a delivery changes");

@@ -1,11 +1,14 @@
 // A study from its first question to its end, on a node of its own.
 
 import { doesNotMatch, equal, match, ok } from "node:assert/strict";
+import { mkdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
 import { range } from "../../src/lib/lists";
-import { eventually, PASSWORD, startAlone } from "./cluster";
+import { eventually, PASSWORD, scratch, startAlone } from "./cluster";
 import { type Person, story } from "./person";
 import { MARKUP } from "./watch";
 
+const exported = join(scratch, "exported");
 let node: Awaited<ReturnType<typeof startAlone>>;
 let credentials = {};
 
@@ -24,7 +27,8 @@ const sql = (statement: string) => send("POST", "/sql?format=csv", statement);
 
 /** Ten hospitals each have P0 to P19. The even ones have a high HbA1c, and every fourth a high creatinine too. */
 async function setUp() {
-  node = await startAlone("serve", "--data=studies", "--min-free-disk=64MiB");
+  mkdirSync(exported);
+  node = await startAlone("serve", "--data=studies", `--export-roots=${exported}`, "--min-free-disk=64MiB");
   await sql(`CREATE TABLE labs (patient TEXT, taken DATE, test TEXT, name TEXT, value DECIMAL(9,2), unit TEXT,
     low DECIMAL(9,2), high DECIMAL(9,2), ward TEXT) SUBJECT (patient) PER SOURCE PROTECTED`);
   const roles = { test: "test", name: "name", value: "value", unit: "unit", ref_low: "low", ref_high: "high" };
@@ -66,6 +70,8 @@ async function enter(p: Person, label: string, value: string) {
   await p.page.keyboard.press("Tab");
 }
 
+const addCondition = (p: Person) => p.page.getByRole("button", { name: "+ Add condition" }).last().click();
+
 story("a study goes from a question to its end", null, async (p) => {
   await setUp();
   await become(p, "sam");
@@ -83,11 +89,14 @@ story("a study goes from a question to its end", null, async (p) => {
   await p.see("Nothing was found");
   await p.fill({ "Find a table, column or test": "hba" });
   await p.click("Find patients", "HbA1c");
-  await enter(p, "Lower bound", "6.5");
+  await addCondition(p);
+  await enter(p, "Value", "6.5");
   await p.click("Add a criterion");
   await p.pick("creat", "Creatinine (CREA)");
-  await enter(p, "Lower bound", "1.3");
-  await p.see("2. Have Creatinine (CREA) at least 1.3 mg/dL");
+  await addCondition(p);
+  await enter(p, "Value", "1.3");
+  await p.choose("Index event", "the first row that meets criterion 1");
+  await p.see("2. Creatinine (CREA) result of 1.3 mg/dL or more");
   await p.click("Save");
   await p.confirm({ Name: `Kidneys ${MARKUP}` });
   await p.control("Save as").waitFor();
@@ -103,7 +112,7 @@ story("a study goes from a question to its end", null, async (p) => {
   await p.fill({ "Short name": "Kidney", Purpose: `Diabetes ${MARKUP}`, "Access ends on": "2040-01-01" });
   await p.fill({ [texts[3]]: "mo", [texts[4]]: "A1C\nCREA\n" });
   await p.page.reload(); // the draft survives
-  await p.see("Have HbA1c (A1C) at least 6.5 %");
+  await p.see("HbA1c (A1C) result of 6.5 % or more");
   await p.inspect("application");
   await p.click("Send the application");
   await p.see("A steward who has no part");
@@ -112,7 +121,7 @@ story("a study goes from a question to its end", null, async (p) => {
   await p.go("Studies");
   await p.see("H1: No answer");
   await p.inspect("studies");
-  await p.click("kidney");
+  await p.click("Kidney");
   await p.click("Decline");
   await p.confirm({ Reason: MARKUP });
   await p.see(/^Declines$/);
@@ -122,11 +131,13 @@ story("a study goes from a question to its end", null, async (p) => {
   await p.click("Return a count");
   await p.see("About 45 patients");
   await p.see("labs: patient (hash), taken, test, name, value, unit, low, high, with");
-  await p.see("Rows of CREA");
+  await p.see("Rows of Creatinine (CREA)");
   await p.inspect("study-review");
   await p.click("Approve");
   await p.confirm();
   await p.see("Approved by sam");
+  await p.see("Refused until they are accepted");
+  doesNotMatch(await (await fetch(`${node.url}/v1/tables`, { headers: credentials })).text(), /cohort_/);
 
   await become(p, "dana");
   const inStudy = p.page.waitForResponse((r) => r.ok() && r.request().headers()["assay-study"] === "kidney");
@@ -184,7 +195,7 @@ story("a cohort is counted, asked about and opened", null, async (p) => {
   await p.choose("After", "Criterion 1");
   await enter(p, "At most so many days after", "16");
   await p.see(/^0 patients remain/);
-  await enter(p, "At most so many days after", "17");
+  await p.fill({ "At most so many days after": "17" }); // the count follows without leaving the field
   await p.see("49 patients remain");
   await p.inspect("cohort");
   await p.click("List patients");
@@ -198,11 +209,149 @@ story("a cohort is counted, asked about and opened", null, async (p) => {
   await p.open("cohort");
   await p.fill({ "Search values": MARKUP });
   await p.pick("hba", "HbA1c (A1C)");
-  await enter(p, "Or a word, such as positive", MARKUP);
   await p.page.getByText("How often, when").click();
-  await p.choose("Other column", "ward");
-  await enter(p, "Its values, such as E11*", MARKUP);
+  await enter(p, "The result is a word, such as positive", MARKUP);
+  await addCondition(p);
+  await p.choose("Filter column", "ward");
+  await p.choose("Condition", "starts with");
+  await enter(p, "Value", MARKUP);
   await p.see(/^0 patients remain/);
+});
+
+story("a cohort with ages and alternatives is described beside another", null, async (p) => {
+  // P0 turns 65 on the day of the HbA1c, and each further patient a year earlier.
+  await sql("CREATE TABLE people (patient TEXT, sex TEXT, born DATE) SUBJECT (patient) PER SOURCE PROTECTED");
+  const people = range(20).map((i) => `P${i},${"FM"[i % 2]},${1960 - i}-01-03\n`);
+  await send("PUT", "/tables/people/load?source=H0&period=2025-01", `patient,sex,born\n${people.join("")}`);
+
+  await become(p, "root");
+  await p.open("cohort");
+  await p.pick("hba", "HbA1c (A1C)");
+  await p.choose("Index event", "the first row that meets criterion 1");
+  await p.click("Add a criterion");
+  await p.choose("In table", "people");
+  await addCondition(p);
+  await p.choose("Condition", "is between");
+  await p.fill({ Value: "65", "Value: upper end": "68" });
+  await p.see(/^4 patients remain/);
+  await p.click("+ Or");
+  await p.choose("Filter column", "sex");
+  await p.pick("f", "F");
+  await p.see("where either age at the index event is between 65 and 68 or sex is one of F");
+  await p.see(/^12 patients remain/);
+  await p.page.getByText("+ Add an alternative").last().click();
+  await p.pick("hiv", "HIV");
+  await p.see(/^21 patients remain/);
+  await p.inspect("cohort-alternatives");
+
+  await p.click("Describe them");
+  await p.choose("Beside", `Kidneys ${MARKUP}`);
+  await p.see("73 [69, 77]");
+  await p.see("44 (89.8%)"); // only H0 has sent its people
+  await p.choose("Take", "Each patient's highest result");
+  await p.see("1.8 [1.8, 1.8]");
+  await p.page.getByText(/^Tests:/).click();
+  await p.fill({ "Search values": MARKUP });
+  await p.inspect("describe");
+  for (const [button, content] of Object.entries({
+    "Download this table": /Patients,21,49/,
+    "Download the rows": /H0\/P2,2025-01-03,67,F,7.00,/,
+    "Download their dictionary": /CREA,.*Creatinine.*highest result.*mg\/dL/,
+  })) {
+    await p.click(button);
+    match(String(await p.download("CSV")), content);
+    await p.closed();
+  }
+});
+
+story("a question takes one result of each patient, and becomes a schedule", null, async (p) => {
+  await become(p, "root");
+  await p.open("ask?table=labs");
+  await p.click("Distribution");
+  await p.see("Which test?");
+
+  const filters = [{ column: "test", op: "oneOf", values: ["CREA"] }];
+  const q = JSON.stringify({ filters, measures: [{ fn: "median", column: "value" }], cohort: "kidneys_img_src_x" });
+  await p.open(`ask?${new URLSearchParams({ table: "labs", q })}`);
+  await p.choose("Take", "The result nearest the index");
+  await p.see(/^0.95/);
+  await p.fill({ "From day": "8" });
+  await p.see(/^1.8/);
+  await p.click("+ Add column");
+  await p.choose("Kind", "Bands");
+  await enter(p, "A new band begins at", MARKUP);
+  await p.choose("Kind", "Arithmetic");
+  await enter(p, "Number", "88.4");
+  await p.choose("Calculated column", "calculated");
+  await enter(p, "Name of the column", MARKUP);
+  await p.click("Table");
+  await p.see(/^159.12$/);
+  await p.inspect("per-patient");
+
+  await p.page.goto(`${p.page.url()}&complete_only=true`);
+  await p.page.getByLabel(/^Keep only the hospitals/).waitFor();
+  await p.click("Schedule");
+  await p.choose("How often", "Every week");
+  await p.choose("Look for", "Median of img_src_x");
+  for (const value of [MARKUP, ""])
+    for (const name of ["notify", "file"]) await p.page.locator(`[name=${name}]`).fill(value);
+  await p.page.locator("[name=file]").fill(`file://${exported}/high.csv`);
+  await p.inspect("alert");
+  await p.confirm({ Title: `High ${MARKUP}`, Threshold: "150" });
+  await p.see("Every Monday at 06:00 (UTC)");
+  await p.click("Run now");
+  await p.confirm();
+  await p.see(/^1 row/);
+  match(readFileSync(join(exported, "high.csv"), "utf8"), /159.12/);
+});
+
+story("a new analyst gets doubtful answers only where their warnings show", null, async (p) => {
+  await become(p, "root");
+  await p.open("setup");
+  await p.click("Let analysts read it", "labs");
+  await p.confirm();
+  await p.open("users");
+  await p.click("Add user");
+  await p.page.getByLabel(/^analyst:/).check();
+  await p.page.getByLabel(/^Password/).fill(PASSWORD);
+  await p.confirm({ "User name": "ana" });
+
+  await become(p, "ana");
+  const q = "SELECT AVG(value) FROM labs";
+  await p.open(`sql?${new URLSearchParams({ q, run: "now" })}`);
+  await p.see("This mixes results in different units");
+  const headers = { Authorization: `Basic ${btoa(`ana:${PASSWORD}`)}` };
+  match(await (await fetch(`${node.url}/v1/sql`, { method: "POST", body: q, headers })).text(), /doubtful-answer/);
+});
+
+story("a patient's number stays out of every URL", null, async (p) => {
+  await become(p, "root");
+  const visited: string[] = [];
+  const record = () => visited.push(p.page.url());
+  p.page.on("framenavigated", record);
+  await p.open("ask?table=labs");
+  await p.click("+ Add filter");
+  await p.choose("Filter column", "patient");
+  await p.pick("P17");
+  await p.seeFigure(30);
+  await p.page.reload();
+  await p.seeFigure(30);
+  const address = p.page.url();
+  const [download] = await Promise.all([p.page.waitForEvent("download"), p.click("Download Excel")]);
+  visited.push(download.url());
+
+  await p.click("Share link");
+  const link = await p.page.locator("dialog input").inputValue();
+  await p.page.evaluate(() => sessionStorage.clear()); // as in another tab
+  await p.openAfresh(address.split("#/")[1]);
+  await p.see("works only in the tab");
+  await p.page.goto(link);
+  await p.seeFigure(30);
+  await p.page.getByText("Show the SQL").click();
+  await p.click("Open in the editor");
+  await p.page.locator(".cm-content").getByText("'P17'").waitFor();
+  p.page.off("framenavigated", record);
+  doesNotMatch(visited.join().replace(/(kept|id)=\w+/g, ""), /P17/i);
 });
 
 story("a steward is asked before a result leaves an opt-out", null, async (p) => {
@@ -231,5 +380,8 @@ story("a hospital sees its figures beside those of all", null, async (p) => {
   await p.see("6.1 %");
   doesNotMatch(await p.page.innerText("main"), /HIV|H2/);
   await p.inspect("peers");
+  await p.see("This hospital stands apart in none of its");
+  await p.click("Download");
+  match(String(await p.download("CSV")), /HbA1c \(A1C\),Median,%,20,,,6.1/);
   node.child.kill();
 });

@@ -1,0 +1,224 @@
+// The first table of a paper, and the rows behind it.
+
+import type { Cohort, CohortQueries } from "../api/cohorts";
+import { selectRows } from "../api/sql";
+import { inTurn } from "../api/turns";
+import { eventTime, freeName } from "../ask/question";
+import { perPatientInWords } from "../ask/words";
+import { formatCount } from "../lib/format";
+import { unique } from "../lib/lists";
+import { signAt } from "../lib/signs";
+import { zoneOfTable } from "../lib/zone";
+import { constantSQL, DownloadQuery } from "../results/download";
+import { ShownSQL } from "../results/shown";
+import { useLoad } from "../state/load";
+import { t } from "../text/en";
+import { describeText as text } from "../text/research";
+import { Card } from "../widgets/layout";
+import { Await } from "../widgets/notice";
+import { type Entry, testLabel } from "./api";
+import {
+  companionsOf,
+  type Description,
+  type Figures,
+  figuresSQL,
+  patientsSQL,
+  readFigures,
+  type Source,
+  type Spread,
+  testColumns,
+} from "./description";
+import { ResearchWarnings } from "./warnings";
+import { cohortInWords } from "./words";
+
+export type Described = Cohort & CohortQueries & { title: string };
+
+interface Props {
+  description: Description;
+  cohorts: Described[];
+  entries: Entry[];
+}
+
+/** The table itself counts the limits, words and other units. */
+const SHOWN_IN_TABLE = ["limits-as-values", "words-as-null", "mixed-units"];
+
+const ROUNDED: Intl.NumberFormatOptions = {
+  maximumSignificantDigits: 3,
+  maximumFractionDigits: 0,
+  roundingPriority: "morePrecision",
+};
+const EXACT: Intl.NumberFormatOptions = { maximumSignificantDigits: 21 };
+
+function spreadInWords({ quartiles }: Spread, digits: Intl.NumberFormatOptions): string {
+  if (quartiles[1].value === null) return "–";
+  const [lower, median, upper] = quartiles.map(({ value, sign }) =>
+    sign === "?"
+      ? text.undetermined
+      : signAt([sign], 0) + new Intl.NumberFormat(t.locale, digits).format(value as `${number}`),
+  );
+  return `${median} [${lower}, ${upper}]`;
+}
+
+const withShare = (n: number, { patients }: Figures) =>
+  n ? `${formatCount(n)} (${((100 * n) / patients).toFixed(1)}%)` : "0";
+
+const labelOf = ({ description, entries }: Props, test: string) =>
+  testLabel(
+    test,
+    entries.find(({ table }) => table === description.table.name),
+  );
+
+/** A line is about a characteristic, or about a part of the one above it. It has a cell for each cohort. */
+function linesOf(props: Props, all: Figures[], digits: Intl.NumberFormatOptions) {
+  const { description } = props;
+  const lines: { label: string; isPart?: boolean; cells: string[] }[] = [];
+  const add = (label: string, cell: (figures: Figures) => string) => lines.push({ label, cells: all.map(cell) });
+  const addPart = (label: string, count: (figures: Figures) => number) =>
+    lines.push({ label, isPart: true, cells: all.map((figures) => withShare(count(figures), figures)) });
+
+  function addSpread(label: string, column: string) {
+    add(label, (figures) => spreadInWords(figures.spreadOf(column), digits));
+    for (const part of ["limits", "missing", "words", "otherUnit"] as const) {
+      const count = (figures: Figures) => figures.spreadOf(column)[part];
+      if (part === "missing" || all.some(count)) addPart(text[part], count);
+    }
+  }
+
+  add(text.patients, ({ patients }) => formatCount(patients));
+  if (description.age) addSpread(text.age, "age");
+  if (description.sex) {
+    add(text.sex, () => "");
+    const known = unique(all.flatMap(({ sexes }) => [...sexes.keys()])).filter((sex) => sex !== null);
+    for (const sex of [...known.sort(), null]) addPart(sex ?? text.missing, ({ sexes }) => sexes.get(sex) ?? 0);
+  }
+  testColumns(description).forEach((column, i) => {
+    const { test, unit } = description.tests[i];
+    addSpread([labelOf(props, test), unit].filter(Boolean).join(", "), column);
+  });
+  return lines;
+}
+
+/** Says when age or sex is taken. */
+function timeOfTrait({ table }: Source, { index_sql }: Described): string {
+  if (index_sql) return text.atIndex;
+  return eventTime(table) ? text.atLast : text.atPresent;
+}
+
+function dictionaryOf(props: Props, cohort: Described) {
+  const { description, entries } = props;
+  const { age, sex, table, tests, each, standard } = description;
+  const words = text.dictionary;
+  const sourceOf = ({ table, column }: Source) => `${table.name}.${column}`;
+
+  const rows = [["patient", words.patient(cohortInWords(cohort, entries).join("; ")), null, null]];
+  if (cohort.index_sql) rows.push(["index_time", words.index, null, null]);
+  if (age) rows.push(["age", `${words.age} ${timeOfTrait(age, cohort)}`, words.years, sourceOf(age)]);
+  if (sex) rows.push(["sex", `${text.sex} ${timeOfTrait(sex, cohort)}`, null, sourceOf(sex)]);
+
+  const meanings = { __comparator: words.sign, __text: words.word, __time: words.time, __other_unit: words.otherUnit };
+  const from = (standard && table.standard?.view) || table.name;
+  testColumns(description).forEach((name, i) => {
+    rows.push([
+      name,
+      words.result(labelOf(props, tests[i].test), perPatientInWords(each).join(", ")),
+      tests[i].unit,
+      from,
+    ]);
+    for (const [suffix, column] of Object.entries(companionsOf(description))) {
+      if (column) rows.push([name + suffix, meanings[suffix as keyof typeof meanings](name), null, from]);
+    }
+  });
+  return rows;
+}
+
+export function Characteristics(props: Props) {
+  const { description, cohorts } = props;
+  const statements = cohorts.map((cohort) => figuresSQL(description, cohort));
+  const answers = useLoad(
+    (abort) => Promise.all(statements.map((sql) => inTurn(abort, () => selectRows({ sql }, abort)))),
+    statements,
+  );
+  const warnings = answers.data
+    ?.flatMap(({ warnings = [] }) => warnings)
+    .filter(({ code }) => !SHOWN_IN_TABLE.includes(code));
+
+  return (
+    <>
+      <Await value={answers}>{(all) => <FigureTable {...props} figures={all.map(readFigures)} />}</Await>
+      <ResearchWarnings warnings={warnings} tables={[description.table.name]} />
+      {cohorts.map((cohort, i) => {
+        const rows = `${patientsSQL(description, cohort)}\nORDER BY 1`;
+        return (
+          <Card title={text.rowsOf(cohort.title)}>
+            <div class="row">
+              <DownloadQuery
+                label={text.downloadRows}
+                sql={rows}
+                name={cohort.title}
+                zone={zoneOfTable(description.table)}
+              />
+              <DownloadQuery
+                label={text.downloadDictionary}
+                name={`${cohort.title} ${t.shell.dictionary}`}
+                sql={constantSQL(text.dictionary.headings, dictionaryOf(props, cohort))}
+              />
+            </div>
+            <ShownSQL label={text.rowsSQL} sql={rows} />
+            <ShownSQL label={text.figuresSQL} sql={statements[i]} />
+          </Card>
+        );
+      })}
+    </>
+  );
+}
+
+function FigureTable(props: Props & { figures: Figures[] }) {
+  const {
+    description: { age, tests, each },
+    cohorts,
+    figures,
+  } = props;
+  const lines = linesOf(props, figures, ROUNDED);
+  const headings = [text.characteristic];
+  for (const { title } of cohorts) headings.push(freeName(title, headings));
+  const exact = linesOf(props, figures, EXACT).map(({ label, isPart, cells }) => [
+    isPart ? `  ${label}` : label,
+    ...cells,
+  ]);
+  const notes = [
+    text.figures,
+    lines.some(({ cells }) => /[≤≥]/.test(cells.join())) && text.bounds,
+    tests.length > 0 && text.taken(perPatientInWords(each).join(", ")),
+    age && text.ageIs(timeOfTrait(age, cohorts[0])),
+  ];
+
+  return (
+    <Card
+      title={text.heading}
+      actions={<DownloadQuery label={text.downloadTable} name={text.heading} sql={constantSQL(headings, exact)} />}
+    >
+      <div class="scroll" tabIndex={0} role="group" aria-label={text.heading}>
+        <table class="characteristics">
+          <thead>
+            <tr>
+              {headings.map((heading) => (
+                <th scope="col">{heading}</th>
+              ))}
+            </tr>
+          </thead>
+          <tbody>
+            {lines.map(({ label, isPart, cells }) => (
+              <tr class={isPart ? "part" : ""}>
+                <th scope="row">{label}</th>
+                {cells.map((cell) => (
+                  <td>{cell}</td>
+                ))}
+              </tr>
+            ))}
+          </tbody>
+        </table>
+      </div>
+      <small class="muted">{notes.filter(Boolean).join(" ")}</small>
+    </Card>
+  );
+}

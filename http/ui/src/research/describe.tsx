@@ -1,0 +1,193 @@
+// What to describe lives in the URL. Whatever it leaves out follows from the cohort, so one click gives a table.
+
+import { type Cohort, queriesOf, type SavedCohort } from "../api/cohorts";
+import type { Column, Table } from "../api/types";
+import { PerPatientFields } from "../ask/patients";
+import { isAge, isBirth, isPerPatient, type PerPatient, type Scope } from "../ask/question";
+import { hasIndex, possibleTakes } from "../ask/take";
+import { unique } from "../lib/lists";
+import { isNumeric } from "../lib/values";
+import { cohortChoice, useCohorts } from "../names/cohort";
+import { useLoad, useTables } from "../state/load";
+import { route, setParams } from "../state/route";
+import { parseJSON } from "../state/storage";
+import { cohortText, describeText as text, dictionaryText } from "../text/research";
+import { type Choice, Select } from "../widgets/form";
+import { Page } from "../widgets/layout";
+import { Await, Notice } from "../widgets/notice";
+import { type Entry, testLabel, usePatientTables } from "./api";
+import { Characteristics } from "./characteristics";
+import { TestPicker } from "./criterion";
+import type { Description, Source } from "./description";
+import { cohortInURL } from "./draft";
+
+const NONE = "-";
+
+const isSex = ({ name }: Column) => /^(pat(ient)?_?)?(sex|gender|geschlecht|sexe|sexo)$/i.test(name);
+
+export function DescribeScreen() {
+  const [dictionary, tables, saved] = [usePatientTables(), useTables(), useCohorts()];
+  function content(entries: Entry[], all: Table[], saved: SavedCohort[]) {
+    const tables = entries.flatMap(({ table, readable }) => all.filter(({ name }) => readable && name === table));
+    return tables.length ? <Workspace {...{ entries, tables, saved }} /> : <p>{cohortText.uncounted}</p>;
+  }
+  return (
+    <Page title={text.title}>
+      <Await value={dictionary}>
+        {(entries) => (
+          <Await value={tables}>{(all) => <Await value={saved}>{(list) => content(entries, all, list)}</Await>}</Await>
+        )}
+      </Await>
+    </Page>
+  );
+}
+
+/** Lists the columns that may hold a trait, and finds the one that the URL names or else the first likely one. */
+function chooseSource(
+  tables: Table[],
+  chosen: string | undefined,
+  fits: (c: Column) => boolean,
+  likely: (c: Column) => boolean,
+) {
+  const all = tables.flatMap((table) => {
+    const taken = [table.subject?.column, ...Object.values(table.measure ?? {})];
+    return table.columns
+      .filter((c) => fits(c) && !taken.includes(c.name) && !c.name.includes("__"))
+      .map((c) => ({
+        key: `${table.name}.${c.name}`,
+        isLikely: likely(c) && table.database === tables[0].database,
+        table,
+        column: c.name,
+      }));
+  });
+  const found = all.find(({ key, isLikely }) => (chosen ? key === chosen : isLikely));
+  const choices: Choice[] = [[NONE, text.leftOut], ...all.map(({ key }) => key)];
+  return { source: found as Source | undefined, value: found?.key ?? NONE, choices };
+}
+
+/** Keeps of a choice what the table and the cohorts allow. */
+function chooseResult(scope: Scope, chosen: PerPatient): PerPatient {
+  const { take, from, to }: PerPatient = isPerPatient(chosen) ? chosen : {};
+  const possible = possibleTakes(scope);
+  const best = ([take, "nearest", "last", "highest"] as const).find((each) => each && possible.includes(each));
+  return hasIndex(scope) ? { take: best, from, to } : { take: best };
+}
+
+function Workspace({ entries, tables, saved }: { entries: Entry[]; tables: Table[]; saved: SavedCohort[] }) {
+  const { params } = route.value;
+  const unsaved = cohortInURL();
+  const named = (name?: string) =>
+    saved.filter((each) => each.name === name).map((each) => ({ ...each, title: each.title || each.name }));
+  const chosen: (Cohort & { title: string })[] = [
+    ...(unsaved && !params.name ? [{ ...unsaved, title: text.unsaved }] : named(params.name)),
+    ...named(params.beside),
+  ];
+  const criteria = chosen.flatMap((cohort) => cohort.criteria);
+
+  const measured = tables.filter(({ measure }) => measure);
+  const wanted = [params.table, ...criteria.map(({ table }) => table)];
+  const table = wanted.flatMap((name) => measured.filter((each) => each.name === name))[0] ?? measured[0] ?? tables[0];
+  const entry = entries.find((each) => each.table === table.name)!;
+  const ownFirst = unique([table, ...tables]);
+  const age = chooseSource(
+    ownFirst,
+    params.age,
+    (c) => isNumeric(c.type) || isBirth(c),
+    (c) => isAge(c) || isBirth(c),
+  );
+  const sex = chooseSource(ownFirst, params.sex, (c) => /VARCHAR|INT/.test(c.type), isSex);
+
+  const unitsOf = (code: string) => entry.tests.find(({ test }) => test === code)?.units ?? [];
+  const withUnit = (test: string) => ({ test, unit: unitsOf(test)[0] ?? "" });
+  const usual = unique(criteria.flatMap(({ tests = [] }) => tests)).filter((test) => unitsOf(test).length);
+  const tests = table.measure ? parseJSON(params.tests, usual.map(withUnit)) : [];
+  const setTests = (next: Description["tests"]) => setParams({ tests: JSON.stringify(next) });
+
+  // The server checks for each table that the reader finds the cohort's patients in it under the same key.
+  const used = unique([table, age.source?.table, sex.source?.table].flatMap((each) => each?.name ?? []));
+  const allHaveIndex = chosen.every(({ index }) => index);
+  const cohorts = useLoad(
+    () =>
+      Promise.all(
+        chosen.map(async (cohort) => {
+          const [queries] = await Promise.all(used.map((name) => queriesOf(cohort, name)));
+          return { ...cohort, ...(allHaveIndex ? queries : { sql: queries.sql }) };
+        }),
+      ),
+    [chosen, used],
+  );
+  const scope: Scope = { table, others: [], names: [], cohort: cohorts.data?.[0] };
+  const each = chooseResult(scope, parseJSON(params.each, {}));
+  const description = { table, standard: entry.standard, tests, each, age: age.source, sex: sex.source };
+
+  return (
+    <div class="split asking">
+      <div class="stack">
+        {!allHaveIndex && chosen.some(({ index }) => index) && <Notice tone="info">{text.noCommonIndex}</Notice>}
+        <Await value={cohorts}>
+          {(all) =>
+            all.length ? (
+              <Characteristics description={description} cohorts={all} entries={entries} />
+            ) : (
+              <p>{text.chooseCohort}</p>
+            )
+          }
+        </Await>
+      </div>
+      <div class="card stack no-print">
+        <Select
+          label={cohortText.cohort}
+          value={params.name ?? ""}
+          choices={[...(unsaved ? [["", text.unsaved] as Choice] : []), ...saved.map(cohortChoice)]}
+          onChange={(name) => setParams({ name })}
+        />
+        <Select
+          label={text.beside}
+          value={params.beside ?? ""}
+          choices={[["", text.nothing], ...saved.map(cohortChoice)]}
+          onChange={(beside) => setParams({ beside })}
+        />
+        {measured.length > 1 && (
+          <Select
+            label={text.resultsIn}
+            value={table.name}
+            choices={measured.map(({ name }) => name)}
+            onChange={(table) => setParams({ table, tests: "" })}
+          />
+        )}
+        {table.measure && (
+          <TestPicker
+            startsOpen
+            entry={entry}
+            none={text.noTests}
+            tests={tests.map(({ test }) => test)}
+            onChange={(codes) =>
+              setTests(codes.map((code) => tests.find(({ test }) => test === code) ?? withUnit(code)))
+            }
+          />
+        )}
+        {tests.map(
+          ({ test, unit }, i) =>
+            unitsOf(test).length > 1 && (
+              <Select
+                label={text.unitOf(testLabel(test, entry))}
+                value={unit}
+                choices={unitsOf(test).map((each) => [each, each || dictionaryText.noUnit])}
+                onChange={(unit) => setTests(tests.with(i, { test, unit }))}
+              />
+            ),
+        )}
+        {tests.length > 0 && (
+          <PerPatientFields
+            one
+            scope={scope}
+            each={each}
+            onChange={(next) => setParams({ each: JSON.stringify(next) })}
+          />
+        )}
+        <Select label={text.ageFrom} value={age.value} choices={age.choices} onChange={(age) => setParams({ age })} />
+        <Select label={text.sexFrom} value={sex.value} choices={sex.choices} onChange={(sex) => setParams({ sex })} />
+      </div>
+    </div>
+  );
+}

@@ -1,0 +1,17 @@
+import { linkTo } from "../state/route";
+import { words } from "../text/ask";
+
+/** The SQL that a page has written, folded away. */
+export function ShownSQL({ sql, label = words.showSQL }: { sql: string; label?: string }) {
+  return (
+    <details class="no-print">
+      <summary>{label}</summary>
+      <div class="card stack">
+        <pre class="generated">{sql}</pre>
+        <a class="button" href={linkTo("sql", { q: sql })}>
+          {words.openInTheEditor}
+        </a>
+      </div>
+    </details>
+  );
+}

@@ -8,6 +8,7 @@ import { formatDuration, formatFigure } from "../src/lib/format";
 import { cellText } from "../src/lib/values";
 import { localTime, startOfDay } from "../src/lib/zone";
 import "./ask";
+import "./research";
 import "./editor";
 import "./charts";
 import "./erasures";

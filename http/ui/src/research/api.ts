@@ -31,8 +31,11 @@ export interface Entry extends Span {
 export const searchDictionary = async (q = "") => (await read<{ tables: Entry[] }>(v1`/dictionary`, { q })).tables;
 
 /** The entries of the tables that are about patients, those of results first. */
-export const usePatientTables = () =>
-  useLoad(async () => (await searchDictionary()).filter(({ subject }) => subject).sort(mostTestsFirst), []);
+export const usePatientTables = (adapt?: (entries: Entry[]) => Promise<Entry[]>) =>
+  useLoad(async () => {
+    const entries = (await searchDictionary()).filter(({ subject }) => subject).sort(mostTestsFirst);
+    return adapt?.(entries) ?? entries;
+  }, [!!adapt]);
 
 export const mostTestsFirst = (a: Entry, b: Entry) => b.tests.length - a.tests.length;
 

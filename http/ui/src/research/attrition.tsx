@@ -27,12 +27,13 @@ export function Attrition({
   const remaining = count.data?.remaining ?? [];
   const most = Math.max(all ?? 1, ...remaining, 1);
   const isCounting = count.data === undefined && !count.error;
+  const hasCounts = isCounting || !!count.data;
   const step = (labels: string[], n: number | undefined, say: (n: number) => string) => (
     <li>
       {labels.map((label) => (
         <div>{label}</div>
       ))}
-      {count.data !== null && (
+      {hasCounts && (
         <>
           <div class="bar">
             <div style={{ width: `${(100 * (n ?? 0)) / most}%` }} />
@@ -44,7 +45,7 @@ export function Attrition({
   );
   return (
     <ul class="attrition" aria-live="polite" aria-busy={isCounting || undefined}>
-      {count.data !== null && step([text.allPatients], all, formatCount)}
+      {hasCounts && step([text.allPatients], all, formatCount)}
       {stepsOf(criteria).map((members) =>
         step(
           members.map((i) => lines[i]),

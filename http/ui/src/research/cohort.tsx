@@ -6,7 +6,7 @@ import { createsIn } from "../api/me";
 import { selectRows } from "../api/sql";
 import { unique } from "../lib/lists";
 import { ShownSQL } from "../results/shown";
-import { useLoad } from "../state/load";
+import { useLoad, useTables } from "../state/load";
 import { linkTo, navigate, route, setParams } from "../state/route";
 import { parseJSON } from "../state/storage";
 import { cohortText as text, patientText, studyText } from "../text/research";
@@ -18,6 +18,7 @@ import { Await, Failure, Notice } from "../widgets/notice";
 import { type CohortCount, type Count, type Entry, ONLY_NEW, plainName, usePatientTables } from "./api";
 import { Attrition } from "./attrition";
 import { CriterionFields, startWith } from "./criterion";
+import { lacksStandard, withDeliveredTests } from "./delivered";
 import { cohortInURL, cohortParams, entryOf, rearranged, stepsOf, toCriterion, toDraft } from "./draft";
 import { openPatient } from "./patient";
 import { ResearchWarnings } from "./warnings";
@@ -25,8 +26,8 @@ import { ResearchWarnings } from "./warnings";
 const MAX_LISTED = 200;
 
 export function CohortScreen() {
-  const { name } = route.value.params;
-  const tables = usePatientTables();
+  const { name, delivered } = route.value.params;
+  const tables = usePatientTables(delivered ? withDeliveredTests : undefined);
   const saved = useLoad(async () => (name ? read<SavedCohort>(v1`/cohorts/${name}`) : null), [name]);
   return (
     <Page title={saved.data?.title || name || text.create}>
@@ -67,10 +68,19 @@ function Editor(props: Props) {
     change(rearranged(edited, drafts.toSpliced(at, 0, { ...startWith(entries[0]), or })));
 
   const cohort = { criteria: drafts.map((draft) => toCriterion(draft, entries)), index };
-  const readable = drafts.every((draft) => entryOf(draft, entries)?.readable !== false);
+  const tables = useTables().data ?? [];
+  const needsMapping = entries.some(
+    (entry) => lacksStandard(entry, tables) && drafts.some(({ table, standard }) => standard && table === entry.table),
+  );
+  const useDelivered = () =>
+    setParams({
+      delivered: "1",
+      ...cohortParams({ index, criteria: drafts.map((draft) => ({ ...draft, standard: undefined })) }),
+    });
+  const readable = !needsMapping && drafts.every((draft) => entryOf(draft, entries)?.readable !== false);
   const count = useLoad(
     async (abort) => (readable ? call<CohortCount>("POST", v1`/cohort-counts`, { body: cohort, abort }) : null),
-    [cohort],
+    [cohort, readable],
   );
 
   // Whatever the count brings stands beside the editor, so that nothing moves under the pointer.
@@ -110,7 +120,12 @@ function Editor(props: Props) {
       <div class="stack">
         <Card title={studyText.patients} actions={<Saving {...props} cohort={cohort} />}>
           <Attrition criteria={cohort.criteria} entries={entries} count={count} />
-          {!readable && <Notice tone="info">{text.uncounted}</Notice>}
+          {!readable && (
+            <Notice tone="info">
+              {needsMapping ? text.needsMapping : text.uncounted}
+              {needsMapping && <button onClick={useDelivered}>{text.useDelivered}</button>}
+            </Notice>
+          )}
           <Uses saved={cohortInURL() ? null : saved} cohort={cohort} readable={readable} />
         </Card>
         <Failure error={count.error} />
@@ -145,7 +160,7 @@ function IndexChoice({ cohort, onChange }: { cohort: Cohort; onChange(next: Coho
 function Saving({ saved, cohort, reload }: Props & { cohort: Cohort }) {
   async function save(name: string, title?: string, version?: number) {
     await call("PUT", v1`/cohorts/${name}`, { body: { title, ...cohort, version }, headers: version ? {} : ONLY_NEW });
-    navigate(linkTo("cohort", { name }));
+    navigate(linkTo("cohort", { name, delivered: route.value.params.delivered }));
     reload();
   }
   return (

@@ -18,6 +18,7 @@ import { Await, Notice } from "../widgets/notice";
 import { type Entry, testLabel, usePatientTables } from "./api";
 import { Characteristics } from "./characteristics";
 import { TestPicker } from "./criterion";
+import { withDeliveredTests } from "./delivered";
 import type { Description, Source } from "./description";
 import { cohortInURL } from "./draft";
 
@@ -26,7 +27,7 @@ const NONE = "-";
 const isSex = ({ name }: Column) => /^(pat(ient)?_?)?(sex|gender|geschlecht|sexe|sexo)$/i.test(name);
 
 export function DescribeScreen() {
-  const [dictionary, tables, saved] = [usePatientTables(), useTables(), useCohorts()];
+  const [dictionary, tables, saved] = [usePatientTables(withDeliveredTests), useTables(), useCohorts()];
   function content(entries: Entry[], all: Table[], saved: SavedCohort[]) {
     const tables = entries.flatMap(({ table, readable }) => all.filter(({ name }) => readable && name === table));
     return tables.length ? <Workspace {...{ entries, tables, saved }} /> : <p>{cohortText.uncounted}</p>;

@@ -11,7 +11,7 @@ import { cohortText, patientText as text } from "../text/research";
 import { closeDialog } from "../widgets/dialog";
 import { Input, Select } from "../widgets/form";
 import { Card, Page } from "../widgets/layout";
-import { List } from "../widgets/list";
+import { List, type ListColumn } from "../widgets/list";
 import { Await } from "../widgets/notice";
 import { type Entry, testLabel, usePatientTables } from "./api";
 import { scale } from "./marks";
@@ -111,6 +111,7 @@ const rangeOf = ({ low, high }: Result) =>
   isNaN(low) ? (isNaN(high) ? "" : `≤ ${high}`) : isNaN(high) ? `≥ ${low}` : `${low} – ${high}`;
 
 function Series({ title, all }: { title: string; all: Result[] }) {
+  const ranges: ListColumn<Result> = [text.range, (result) => shortResult(rangeOf(result))];
   const drawn = all.filter(({ at, value }) => !isNaN(at + value));
   return (
     <Card title={title}>
@@ -125,7 +126,7 @@ function Series({ title, all }: { title: string; all: Result[] }) {
             text.result,
             ({ result, flag }) => (flag ? <strong>{`${shortResult(result)} (${flag})`}</strong> : shortResult(result)),
           ],
-          [text.range, (result) => shortResult(rangeOf(result))],
+          ...(all.some(rangeOf) ? [ranges] : []),
         ]}
       />
     </Card>

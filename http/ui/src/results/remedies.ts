@@ -1,4 +1,4 @@
-import { can, manages } from "../api/me";
+import { can, manages, onlyInStudies } from "../api/me";
 import type { Table, Warning } from "../api/types";
 import { attendanceOf, takesDeliveries } from "../charts/attendance";
 import type { Remedies, Remedy } from "../charts/warnings";
@@ -22,8 +22,8 @@ export function usualRemedies(
   const named = warnings.some(({ code, message }) => code === "incomplete" && /^\d/.test(message));
   const someComplete = named && !warnings.some(({ message }) => message.startsWith("0 of"));
   const alone = warnings.some(({ message }) => message.startsWith("0 of 1 "));
-  const steward = can("manage", "approve");
-  const clerk = !steward && can("load") && !!table?.partial;
+  const steward = can("manage", "approve") && !onlyInStudies("manage", "approve");
+  const clerk = !steward && can("load") && !onlyInStudies("load") && !!table?.partial;
 
   async function keepComplete() {
     const { months, sources } = await attendanceOf(table!);

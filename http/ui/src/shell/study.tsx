@@ -1,9 +1,10 @@
 // Each study has its own pseudonyms, so a member who has other roles too works in one at a time.
 
-import { read, v1, working } from "../api/http";
+import { read, readAll, v1, working } from "../api/http";
 import { type Identity, me } from "../api/me";
+import { useLoad } from "../state/load";
 import { t } from "../text/en";
-import { Select } from "../widgets/form";
+import { type Choice, Select } from "../widgets/form";
 
 const keyOf = ({ name }: Identity) => `assay.study.${name}`;
 
@@ -17,6 +18,11 @@ export async function readIdentity(): Promise<Identity> {
 
 export function StudyChoice() {
   const { studies = [] } = me.value;
+  const known = useLoad(
+    async () => (studies.length ? readAll<{ name: string; title?: string }>(v1`/studies`) : []),
+    [studies],
+  ).data;
+  const titled = studies.map((name): Choice => [name, known?.find((study) => study.name === name)?.title ?? name]);
   if (!studies.length) return null;
   function choose(name: string) {
     sessionStorage.setItem(keyOf(me.value), name);
@@ -27,7 +33,7 @@ export function StudyChoice() {
       hideLabel
       label={t.shell.workIn}
       value={working.study}
-      choices={[["", t.shell.noStudy], ...studies]}
+      choices={[["", t.shell.noStudy], ...titled]}
       onChange={choose}
     />
   );

@@ -138,9 +138,8 @@ story("one click makes a dashboard that filters, drills and refreshes", "curator
   await p.settled();
   match(String(await p.warnings()), /^2 of 3 hospitals.*Alder/);
   equal((await p.warnings()).length, 1);
-  await card(p, "Volume")
-    .getByText(/^Unfinished/)
-    .waitFor();
+  await p.see(/^Unfinished/);
+  equal(await p.page.getByText(/^Unfinished, with/).count(), 1, "once for all cards");
   await p.inspect("dashboard");
 
   await p.click("Keep only the hospitals that delivered throughout");

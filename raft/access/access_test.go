@@ -137,7 +137,7 @@ func TestLimitsCombine(t *testing.T) {
 		set(access.Auditor, access.Limits{RowsPerHour: 9, BytesPerHour: 7}), set("ana", access.Limits{BytesPerHour: 1}))
 
 	ana, loopback := s.Policy().For(principal(s, "ana")), netip.IPv6Loopback()
-	if got := fmt.Sprint(ana.Limits()); got != "{0 0 9 1 [10.0.0.0/8] 0 0 0}" {
+	if got := fmt.Sprint(ana.Limits()); got != "{0 0 9 1 [10.0.0.0/8] 0 0 0 false}" {
 		t.Error(got)
 	}
 	wantCode(t, ana.AllowsAddress(loopback), "access-denied")

@@ -113,7 +113,7 @@ integration: ## every test at full size, with outside servers, drivers, rivals a
 tools: downloads releases $(VERSITYGW)
 
 downloads: mariadb chromium drivers $(RIVALS) $(GARAGE) .tools/servers
-	.ci/apt-install curl e2fsprogs iproute2 openssh-client python3
+	.ci/apt-install curl e2fsprogs iproute2 oathtool openssh-client python3 python3-aiosmtpd zbar-tools
 
 .tools/servers:
 	.ci/apt-unpack $@ haproxy nginx openssh-server

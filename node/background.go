@@ -22,6 +22,7 @@ func (n *Node) startBackground() {
 	n.wg.Go(func() { n.eraser.Run(ctx) })
 	n.wg.Go(func() { n.compareStaleKeys(ctx) })
 	n.wg.Go(func() { n.reconcileStudies(ctx) })
+	n.wg.Go(func() { n.mailAwaiting(ctx) })
 	if n.drill.Load() {
 		n.wg.Go(func() { n.watchOrigin(ctx) })
 	}

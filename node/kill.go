@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"io"
 	"net/http"
 	"sync/atomic"
 	"time"
@@ -45,7 +46,8 @@ func (p *peers) Kill(ctx context.Context, req planner.KillRequest) (int, error) 
 	var calls errgroup.Group
 	for _, node := range p.live() {
 		calls.Go(func() error {
-			matches, err := p.killOn(ctx, node, req)
+			var matches int64
+			err := p.postJSON(ctx, node, killPath, req, &matches)
 			total.Add(matches)
 			return err
 		})
@@ -54,21 +56,25 @@ func (p *peers) Kill(ctx context.Context, req planner.KillRequest) (int, error) 
 	return int(total.Load()), err
 }
 
-func (p *peers) killOn(ctx context.Context, node string, req planner.KillRequest) (matches int64, err error) {
-	body, err := json.Marshal(req)
+// postJSON sends a request to a member, and decodes its answer.
+func (p *peers) postJSON(ctx context.Context, node, path string, request, answer any) error {
+	body, err := json.Marshal(request)
 	if err != nil {
-		return 0, err
+		return err
 	}
-	r, err := http.NewRequestWithContext(ctx, http.MethodPost, killPath, bytes.NewReader(body))
+	r, err := http.NewRequestWithContext(ctx, http.MethodPost, path, bytes.NewReader(body))
 	if err != nil {
-		return 0, err
+		return err
 	}
 
 	resp, err := p.port.Call(ctx, node, r)
 	if err != nil {
-		return 0, err
+		return err
 	}
 	defer resp.Body.Close()
-	err = json.NewDecoder(resp.Body).Decode(&matches)
-	return matches, err
+	text, err := io.ReadAll(resp.Body) // to its end, so that the connection can be used again
+	if err != nil {
+		return err
+	}
+	return json.Unmarshal(text, answer)
 }

@@ -27,6 +27,7 @@ import (
 	"github.com/assaydb/assay/node/config"
 	"github.com/assaydb/assay/node/erase"
 	"github.com/assaydb/assay/node/mirror"
+	"github.com/assaydb/assay/node/notice"
 	"github.com/assaydb/assay/node/repair"
 	"github.com/assaydb/assay/node/schedule"
 	"github.com/assaydb/assay/node/share"
@@ -38,6 +39,7 @@ import (
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/access/fair"
+	"github.com/assaydb/assay/raft/access/throttle"
 	"github.com/assaydb/assay/raft/audit"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/consensus"
@@ -99,6 +101,8 @@ type Node struct {
 	upkeep        *upkeep.Upkeep
 	clock         *upkeep.Clock
 	scheduler     *schedule.Scheduler
+	notices       *notice.Sender
+	guesses       throttle.Limiter
 	eraser        *erase.Eraser
 	backups       *backup.Backups // nil without a mirror
 	peers         *peers          // nil on a standalone node
@@ -354,6 +358,7 @@ func (n *Node) openEngine(context.Context) error {
 		},
 	})
 	n.peers.serveKill(n.engine)
+	n.peers.shareGuesses(&n.guesses)
 	return nil
 }
 
@@ -418,6 +423,7 @@ func (n *Node) Store() *storage.Store { return n.store }
 // NewAccessStore returns a store for the cluster's users and their rights.
 func (n *Node) NewAccessStore() *access.Store {
 	store := access.NewStore(n.audit.Watch(n.Catalog()))
+	store.Guesses = &n.guesses
 	store.Passwords = access.PasswordRules{
 		MinCharacters: n.settings.PasswordMinLength, RevokeTokens: n.settings.PasswordResetTokens == "revoke",
 	}

@@ -161,7 +161,8 @@ func (o *RestoreOptions) keepNewest(
 	case err == nil, errs.Is(err, errs.Unavailable), ctx.Err() != nil:
 		return newest, notes, err
 	case o.OldAccess:
-		log.Warn("the audit log ends with the backup, because the newest state cannot be read", "error", err)
+		log.Warn("the audit log ends with the backup, because the newest state cannot be read; "+
+			"second factors are those of the backup too, so check them with assay user list", "error", err)
 		return m.Snapshot(), nil, nil
 	}
 	return nil, nil, errs.New(errs.KindOf(err), "no-newest-rules", "the newest access rules cannot be kept: %w", err).

@@ -1,9 +1,7 @@
 package node
 
 import (
-	"cmp"
 	"context"
-	"strings"
 
 	"github.com/assaydb/assay/node/notice"
 	"github.com/assaydb/assay/node/schedule"
@@ -22,10 +20,7 @@ func (n *Node) openScheduler(context.Context) error {
 		return err
 	}
 
-	address := "http://" + s.HTTP
-	if s.TLSCert != "" {
-		address = "https://" + s.HTTP
-	}
+	n.notices = notices
 	n.drill.Store(n.restored.mayBeDrill())
 	n.scheduler = schedule.New(schedule.Config{
 		Node:        s.NodeID,
@@ -33,7 +28,7 @@ func (n *Node) openScheduler(context.Context) error {
 		Engine:      n.engine,
 		Audit:       n.audit,
 		Notices:     notices,
-		PublicURL:   cmp.Or(strings.TrimRight(s.PublicURL, "/"), address),
+		PublicURL:   n.consoleURL(),
 		ExportRoots: s.ExportRoots,
 		TempDir:     n.path(spillDir),
 		Now:         n.catalog.SafeNow,

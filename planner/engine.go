@@ -14,7 +14,6 @@ import (
 	"github.com/assaydb/assay/planner/statistics"
 	"github.com/assaydb/assay/planner/temporary"
 	"github.com/assaydb/assay/raft/access"
-	"github.com/assaydb/assay/raft/access/throttle"
 	"github.com/assaydb/assay/raft/audit"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/erasure"
@@ -81,7 +80,6 @@ type Engine struct {
 	catalog    Catalog
 	scatter    Scatter
 	accounts   *access.Store
-	guesses    throttle.Lanes
 	policies   access.Cache
 	audit      *audit.Log
 	usage      *usage.Ledger

@@ -98,7 +98,7 @@ func startScratch(ctx context.Context) (_ definitions.Server, stop func(), err e
 		var settings *config.Settings
 		if settings, failure = scratchSettings(dir, token); failure == nil {
 			silent := cli.Terminal{Out: io.Discard, Err: io.Discard, LookupEnv: noEnvironment}
-			failure = serveNode(ctx, silent, settings, func(n *node.Node, address string) {
+			failure = serveNode(ctx, silent, settings, nil, func(n *node.Node, address string) {
 				server.Catalog = n.Catalog().Snapshot
 				ready <- address
 			})

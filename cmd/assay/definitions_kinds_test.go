@@ -33,7 +33,8 @@ func TestEveryFieldOfADefinitionIsExported(t *testing.T) {
 		new(schema.Table): "ID Name Version Columns PartitionBy SortBy Codec NextColumn Inferred Policy Attached View " +
 			"Traits Database Owner Private Reference Definer Summary Held Subject Untraced Release Study " +
 			"Protection Protected ProtectedAt Retyped Revealing WasNumeric CopyOf FromProtected Patients OptOutList Key",
-		new(access.User):      "ID Name PasswordHash External Certificate Disabled Attributes ValidUntil" + holdings,
+		new(access.User): "ID Name PasswordHash External Certificate Disabled Attributes ValidUntil " +
+			"Email SecondFactor" + holdings,
 		new(access.Role):      "Name Builtin RequireSSO Study" + holdings,
 		new(access.Grant):     "Right Table Columns Sources OwnSources Database Below",
 		new(access.RowPolicy): "Name Table Conditions Audience To Except Restrictive Using Reads",

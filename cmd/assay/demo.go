@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"net"
@@ -9,12 +10,13 @@ import (
 	"path/filepath"
 	"time"
 
+	"github.com/spf13/cobra"
+
 	"github.com/assaydb/assay/cmd/assay/internal/cli"
 	"github.com/assaydb/assay/cmd/assay/internal/demo"
 	"github.com/assaydb/assay/http/client"
 	"github.com/assaydb/assay/node"
 	"github.com/assaydb/assay/node/config"
-	"github.com/spf13/cobra"
 )
 
 // demoCmd implements "assay demo".
@@ -50,6 +52,9 @@ const demoMarker = "ASSAY-DEMO"
 // demoNode is the subdirectory for the node's data.
 const demoNode = "node"
 
+// demoPassword is the file with the password of the user admin, which assay serve on the demo's data asks for.
+const demoPassword = "admin-password"
+
 // run starts a node in this process and uses it over HTTP, like any client.
 func (dc demoCmd) run(ctx context.Context, f *demoFlags) error {
 	if f.rows < 1 {
@@ -67,7 +72,8 @@ func (dc demoCmd) run(ctx context.Context, f *demoFlags) error {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	ready, ended := make(chan string, 1), make(chan error, 1)
-	go func() { ended <- runNode(ctx, dc.term, settings, func(address string) { ready <- address }) }()
+	onReady := func(_ *node.Node, address string) { ready <- address }
+	go func() { ended <- serveNode(ctx, dc.term, settings, demo.Users(), onReady) }()
 
 	select {
 	case address := <-ready:
@@ -135,6 +141,11 @@ func (dc demoCmd) tour(ctx context.Context, f *demoFlags, address string) error 
 
 	fmt.Fprintf(dc.term.Out, "A node is running at %s with its data in %s.\n\n", address, f.data)
 	tour := demo.Tour{Platform: demo.New(max(f.rows, demo.MinRows), time.Now()), Client: c, Out: dc.term.Out}
+	tour.Address = address
+	tour.Password = rand.Text()
+	if err := os.WriteFile(filepath.Join(f.data, demoPassword), []byte(tour.Password+"\n"), 0o600); err != nil {
+		return fmt.Errorf("save the administrator's password: %w", err)
+	}
 	dashboard, err := tour.Run(ctx)
 	if err != nil {
 		return err
@@ -157,6 +168,7 @@ func (dc demoCmd) printNextSteps(f *demoFlags, address, dashboard string, overdu
 	_, err = fmt.Fprintf(dc.term.Out, `Open the console in a browser:
   %[1]s/#/dashboard?name=%[2]s
   %[1]s/#/hospitals
+One click there shows it as a clerk, steward, analyst or researcher sees it.
 
 Try next, in another terminal:
   curl '%[1]s/v1/sql?format=csv' -d "SELECT sex, COUNT(*) FROM labs GROUP BY sex"

@@ -64,12 +64,14 @@ func TestDocsSessions(t *testing.T) {
 
 // followGuides follows the guides one after the other, each as its own reader.
 func followGuides(t *testing.T) {
-	// The shell stands in for systemd, and for the people who accept invitations and type passwords.
+	// The shell stands in for systemd, and for the people who accept invitations and type passwords. It has no
+	// authenticator app, so it turns strict sign-in off again; TestLastAdministratorLosesTheSecondFactor enrolls.
 	session := "```console\n" + `$ MIRROR=file://$PWD/mirror
 $ assay serve --data data --mirror $MIRROR > assay.log 2>&1 &
 $ typing() { command assay "$@" <<< 'correct horse'; }
 $ assay() { case "$*" in \
     *--invite) command assay "$@"; typing user passwd $3 2> /dev/null;; \
+    'user strict on') command assay "$@"; command assay user strict off 2> /dev/null;; \
     login* | 'user add'*) typing "$@";; \
     *) command assay "$@";; esac; }
 ` + "```\n"

@@ -197,6 +197,9 @@ func kindCases() map[string]kindCase {
 		"platform": {
 			change: `PUT /v1/platform {"time_zone":"Asia/Tokyo"}`, show: "GET /v1/platform", listed: "platform settings",
 		},
+		"sign-in-rules": {
+			change: `PUT /v1/sign-in {"strict":true,"force":true}`, show: "GET /v1/sign-in", listed: "sign-in-rules platform",
+		},
 		"study-rules": {
 			change: `PUT /v1/study-rules {"require_consent":true}`, show: "GET /v1/study-rules", listed: "study-rules platform",
 		},

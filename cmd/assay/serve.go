@@ -71,12 +71,13 @@ func (sc serveCmd) settings(cmd *cobra.Command, file string) (*config.Settings, 
 func runNode(
 	ctx context.Context, term cli.Terminal, settings *config.Settings, ready func(address string),
 ) error {
-	return serveNode(ctx, term, settings, func(_ *node.Node, address string) { ready(address) })
+	return serveNode(ctx, term, settings, nil, func(_ *node.Node, address string) { ready(address) })
 }
 
-// serveNode is runNode for a caller that also looks into the node.
+// serveNode is runNode for a caller that also looks into the node, or that sets auth.Config.DemoUsers.
 func serveNode(
-	ctx context.Context, term cli.Terminal, settings *config.Settings, ready func(n *node.Node, address string),
+	ctx context.Context, term cli.Terminal, settings *config.Settings, demoUsers []string,
+	ready func(n *node.Node, address string),
 ) (err error) {
 	log := newLogger(term, settings)
 
@@ -108,7 +109,7 @@ func serveNode(
 	// Close the node last, once no request can reach it.
 	defer func() { err = errors.Join(err, n.Close()) }()
 
-	identities, err := newAuth(n, settings, log)
+	identities, err := newAuth(n, settings, demoUsers, log)
 	if err != nil {
 		started()
 		return err
@@ -193,6 +194,7 @@ func newServer(n *node.Node, identities *auth.Service, s *config.Settings, log *
 		Rewriter:  n.Rewriter(),
 		Schedules: n.Scheduler(),
 		Erasures:  n.Erasures(),
+		Mail:      n.Notices(),
 	}
 	if s.Certs != "" {
 		deps.Members = admin

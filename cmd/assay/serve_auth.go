@@ -24,7 +24,7 @@ import (
 )
 
 // newAuth returns the service that authenticates the clients of every protocol.
-func newAuth(n *node.Node, s *config.Settings, log *slog.Logger) (*auth.Service, error) {
+func newAuth(n *node.Node, s *config.Settings, demoUsers []string, log *slog.Logger) (*auth.Service, error) {
 	proxies, err := auth.ParseNetworks(s.TrustedProxies)
 	if err != nil {
 		return nil, cli.Usagef("trusted-proxies: %w", err)
@@ -44,6 +44,7 @@ func newAuth(n *node.Node, s *config.Settings, log *slog.Logger) (*auth.Service,
 		TokenMax:       s.TokenMax,
 
 		RefuseUnmatched: s.OIDCUnmatched == "refuse",
+		DemoUsers:       demoUsers,
 	}
 	if s.Certs != "" {
 		cfg.Grace, cfg.UsersMarker = s.AuthGrace, filepath.Join(s.Data, "has-users")
@@ -102,7 +103,7 @@ func publicURL(s *config.Settings) string { return strings.TrimRight(s.PublicURL
 func printSetupLink(
 	ctx context.Context, term cli.Terminal, identities *auth.Service, s *config.Settings, scheme string,
 ) {
-	if s.TokenFile != "" || identities.HasUsers(ctx) {
+	if s.TokenFile != "" || len(identities.DemoUsers()) > 0 || identities.HasUsers(ctx) {
 		return
 	}
 

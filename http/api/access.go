@@ -8,7 +8,7 @@ import (
 // Me describes the caller. Rights and Grants are narrowed by the scope of its token.
 type Me struct {
 	Name       string              `json:"name"`
-	Method     string              `json:"method"` // open, token-file, token, password, oidc or certificate
+	Method     string              `json:"method"` // open, token-file, token, password, oidc, certificate or demo
 	Session    string              `json:"session,omitempty"`
 	ExpiresAt  time.Time           `json:"expires_at,omitzero"`
 	Address    string              `json:"address"`
@@ -18,6 +18,9 @@ type Me struct {
 	Attributes map[string][]string `json:"attributes,omitempty"`
 	Limits     Limits              `json:"limits"`
 
+	SignInDetails
+	DemoUsers []string `json:"demo_users,omitempty"` // those as whom the demo can be seen
+
 	Notice string `json:"notice,omitempty"` // why single sign-on gave this browser no role
 
 	// Erasures is set if the caller may erase people, and a table has a subject or somebody was erased.
@@ -26,6 +29,14 @@ type Me struct {
 	Exposure bool     `json:"exposure,omitempty"`
 	Research bool     `json:"research,omitempty"` // the caller finds a table about patients
 	Studies  []string `json:"studies,omitempty"`  // the running ones of which it is a member
+}
+
+// SignInDetails describe how and when a user signs in.
+type SignInDetails struct {
+	Email             string    `json:"email,omitempty"`
+	HasSecondFactor   bool      `json:"has_second_factor,omitempty"`
+	RecoveryCodesLeft int       `json:"recovery_codes_left,omitempty"`
+	LastSignIn        time.Time `json:"last_sign_in,omitzero"` // with any credential; it can lag by an hour
 }
 
 // User is a person or program with an account.
@@ -39,6 +50,8 @@ type User struct {
 	MappedRoles []string            `json:"mapped_roles,omitempty"` // those of Roles that single sign-on replaces
 	Certificate string              `json:"certificate,omitempty"`  // common name
 	Limits      Limits              `json:"limits"`
+
+	SignInDetails
 
 	ValidUntil time.Time            `json:"valid_until,omitzero"`
 	RolesUntil map[string]time.Time `json:"roles_until,omitempty"` // the memberships that end
@@ -63,6 +76,9 @@ type UserChange struct {
 	External     *string `json:"external,omitempty"`      // "ISSUER SUBJECT" links the user to the provider; "" unlinks
 	RevokeTokens bool    `json:"revoke_tokens,omitempty"` // end all of the user's API tokens
 	ValidUntil   *string `json:"valid_until,omitempty"`   // a date or time, in UTC unless it has an offset
+
+	Email             *string `json:"email,omitempty"`
+	ResetSecondFactor bool    `json:"reset_second_factor,omitempty"` // remove it, so that the user can enroll again
 }
 
 // Attributes lists values by name. In a request, "H1" is short for ["H1"], and a number stands for its digits.

@@ -7,6 +7,8 @@ type AuthStatus struct {
 	Open     bool `json:"open"` // requests need no credentials
 	HasUsers bool `json:"has_users"`
 	OIDC     bool `json:"oidc"`
+
+	PasswordReset bool `json:"password_reset,omitempty"` // a link for a forgotten password can be mailed
 }
 
 // Login starts a session with a user and password, with a token, or with the code of a one-time link.
@@ -16,6 +18,74 @@ type Login struct {
 	Token    string `json:"token,omitempty"`
 	Link     string `json:"link,omitempty"`
 	Bearer   bool   `json:"bearer,omitempty"` // return the session as a bearer token instead of a cookie
+
+	Code        string     `json:"code,omitempty"`         // of the user's authenticator app, or a recovery code
+	NewPassword string     `json:"new_password,omitempty"` // replaces the password
+	NewFactor   *NewFactor `json:"new_factor,omitempty"`   // sets up or replaces the second factor
+}
+
+// The problem codes of a Login with the right password that must be repeated with a further field.
+const (
+	CodeSecondFactorRequired = "second-factor-required" // Code
+	CodeNewPasswordRequired  = "new-password-required"  // NewPassword
+	CodeEnrollmentRequired   = "enrollment-required"    // NewFactor
+)
+
+// EnrollmentRequest asks for an Enrollment.
+type EnrollmentRequest struct {
+	User     string `json:"user"`
+	Password string `json:"password"`
+}
+
+// Enrollment is a key for an authenticator app. It counts once a Login has confirmed it.
+type Enrollment struct {
+	Secret string   `json:"secret"` // in base32
+	URI    string   `json:"uri"`
+	QR     []string `json:"qr"` // the rows of the URI's QR code with its margin; 1 is dark and 0 is light
+}
+
+// NewFactor confirms an Enrollment with the app's first code.
+type NewFactor struct {
+	Secret string `json:"secret"`
+	Code   string `json:"code"`
+}
+
+// ResetRequest asks for a link that replaces a forgotten password.
+type ResetRequest struct {
+	User string `json:"user"` // a name or mail address
+}
+
+// EmailChange replaces the caller's own mail address. An empty one removes it.
+type EmailChange struct {
+	Email    string `json:"email"`
+	Password string `json:"password"`
+	Code     string `json:"code,omitempty"` // if the caller has a second factor
+}
+
+// SignInRules say what the cluster demands of people who sign in.
+type SignInRules struct {
+	Strict          bool `json:"strict"`                      // demands second factors, refuses common passwords
+	SSOSecondFactor bool `json:"sso_second_factor,omitempty"` // the identity provider must report a second factor
+}
+
+// SignInChange replaces the SignInRules.
+type SignInChange struct {
+	SignInRules
+	Force bool `json:"force,omitempty"` // turn strict sign-in on although programs use passwords
+}
+
+// SignInStatus is the rules, and the programs that strict sign-in would stop.
+type SignInStatus struct {
+	SignInRules
+	Programs []PasswordProgram `json:"password_programs"`
+}
+
+// PasswordProgram is a program that has recently signed in with a password alone.
+type PasswordProgram struct {
+	User     string    `json:"user"`
+	Protocol string    `json:"protocol"` // http, mysql, or login for a session outside a browser
+	Address  string    `json:"address"`
+	LastUsed time.Time `json:"last_used"`
 }
 
 // Setup creates the first administrator.
@@ -37,6 +107,9 @@ type PasswordChange struct {
 type Link struct {
 	URL       string    `json:"url"`
 	ExpiresAt time.Time `json:"expires_at,omitzero"`
+
+	MailedTo  string `json:"mailed_to,omitempty"`  // the address to which an invitation has gone
+	MailError string `json:"mail_error,omitempty"` // why it has not, although the user has one
 }
 
 // TokenRequest creates an API token.
@@ -66,6 +139,8 @@ type Credential struct {
 	ExpiresAt time.Time `json:"expires_at"`
 	Current   bool      `json:"current,omitempty"` // it authenticated this request
 	Token     string    `json:"token,omitempty"`   // the secret; only in the response that creates it
+
+	RecoveryCodes []string `json:"recovery_codes,omitempty"` // only for a Login with a NewFactor
 }
 
 // DeviceAuthorization is a sign-in that waits for approval in a browser. The names are those of RFC 8628, 3.2.

@@ -147,7 +147,11 @@ func (s *Service) live(c *Credential) bool {
 		return true
 	}
 	user, ok := s.cfg.Store.Policy().UserByID(c.Identity.UserID)
-	return ok && (c.Identity.Method != Password || c.Identity.Proof == fingerprint(user.PasswordHash))
+	wasMailed := c.kind == invitations && c.Label != ""
+	if ok && wasMailed && c.Label != user.Email {
+		return false
+	}
+	return ok && (c.Identity.Method != Password || c.Identity.Proof == passwordProof(user))
 }
 
 // scan returns the live credentials whose IDs have a prefix, oldest first.

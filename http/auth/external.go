@@ -10,6 +10,7 @@ import (
 	"github.com/assaydb/assay/http/auth/sso"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/audit"
+	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
 )
 
@@ -33,6 +34,12 @@ func (s *Service) stemsFromSSO(id Identity) bool {
 func (s *Service) AdmitExternal(ctx context.Context, person *sso.Person, from Origin) (_ Identity, err error) {
 	id := Identity{Method: OIDC, Origin: from}
 	defer func() { s.recordExternal(ctx, person, id, err) }()
+
+	if s.cfg.Store.SignInRules().SSOSecondFactor && !person.SecondFactor {
+		return Identity{}, errs.New(errs.Denied, "oidc-no-second-factor",
+			"the identity provider has not reported a second factor in the claim amr").
+			WithHint("sign in there with a second factor; if you did, ask the operator to have the provider send amr")
+	}
 
 	err = s.cfg.Store.Update(access.WithPrincipal(ctx, access.Unrestricted("oidc")), func(e *access.Edit) error {
 		return s.mapPerson(e, person)
@@ -72,7 +79,14 @@ func (s *Service) mapPerson(e *access.Edit, person *sso.Person) (err error) {
 	if err := e.MapRoles(user.Name, roles); err != nil {
 		return err
 	}
+
+	// A sign-in must not raise the format level, nor redirect the reset of a local password.
+	isUsable := person.Email != "" && access.CheckEmail(person.Email) == nil
+	takesEmail := isUsable && user.PasswordHash == "" && e.Snapshot().Has(catalog.CapSignInDetails)
 	return e.AlterUser(user.Name, func(u *access.User) {
+		if takesEmail {
+			u.Email = person.Email
+		}
 		u.External = person.Subject
 		for name, values := range person.Attributes {
 			u.Attributes[strings.ToLower(name)] = values

@@ -20,6 +20,7 @@ const (
 	Password    Method = "password"
 	OIDC        Method = "oidc"
 	Certificate Method = "certificate"
+	Demo        Method = "demo" // see Config.DemoUsers
 )
 
 // Identity is an authenticated client. It holds no secret. The zero value is nobody.

@@ -14,6 +14,9 @@ type Origin struct {
 	Address netip.Addr `json:"address"`          // invalid if unknown, and then inside no network
 	Local   bool       `json:"local,omitempty"`  // from this machine, and not through a proxy
 	Secure  bool       `json:"secure,omitempty"` // the client uses TLS
+
+	Protocol string `json:"-"` // empty for HTTP
+	Browser  string `json:"-"` // a hash of its BrowserCookie, if it has one
 }
 
 // DirectOrigin returns the origin of a connection from HOST:PORT.
@@ -27,6 +30,20 @@ func DirectOrigin(remote string) Origin {
 // Each proxy appends the address that it saw. If 10.0.0.0/8 is trusted and 10.0.0.1 sends "X-Forwarded-For: 127.0.0.1,
 // 203.0.113.9, 10.0.0.2", the client is 203.0.113.9, and it made up the first entry.
 func (s *Service) Origin(r *http.Request) Origin {
+	from := s.networkOrigin(r)
+	if cookie, err := r.Cookie(CookieName(BrowserCookie, from)); err == nil {
+		return from.WithBrowser(cookie.Value)
+	}
+	return from
+}
+
+// WithBrowser returns the origin of a browser whose BrowserCookie has a value.
+func (o Origin) WithBrowser(cookie string) Origin {
+	o.Browser = fingerprint(cookie)
+	return o
+}
+
+func (s *Service) networkOrigin(r *http.Request) Origin {
 	from := DirectOrigin(r.RemoteAddr)
 	from.Secure = r.TLS != nil
 

@@ -13,6 +13,9 @@ import (
 // SessionCookie is the name of the cookie with a browser's session; see CookieName.
 const SessionCookie = "assay_login"
 
+// BrowserCookie holds a random value by which a browser that has signed in is recognized. It opens no account.
+const BrowserCookie = "assay_browser"
+
 // AutomaticHeader marks a request that a page sent by itself, such as a refresh. It does not keep the session alive.
 const AutomaticHeader = "Assay-Automatic"
 
@@ -36,6 +39,14 @@ func BearerToken(r *http.Request) string {
 // Identify authenticates a request by the first that it has of an Authorization header, a session cookie and a client
 // certificate. A wrong credential does not fall back to the next.
 func (s *Service) Identify(r *http.Request) (Identity, error) {
+	id, err := s.identify(r)
+	if len(s.cfg.DemoUsers) > 0 {
+		return s.identifyInDemo(r, id, err)
+	}
+	return id, err
+}
+
+func (s *Service) identify(r *http.Request) (Identity, error) {
 	ctx, from := r.Context(), s.Origin(r)
 	open := s.IsOpen(ctx)
 	if token := BearerToken(r); token != "" && !open {

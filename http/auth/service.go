@@ -41,6 +41,10 @@ type Config struct {
 
 	RefuseUnmatched bool // single sign-on turns away those who would have neither a role nor a grant
 
+	// DemoUsers are the users as whom a client on this machine may act without credentials, by default the first.
+	// Only assay demo sets it. It must never follow from a setting or from stored state.
+	DemoUsers []string
+
 	// For cluster members, whose catalog can be out of date.
 	Leaderless  func() time.Duration // time since the last contact with a leader; 0 while there is one
 	Grace       time.Duration        // how long users are accepted without a leader; default 10 s
@@ -55,6 +59,7 @@ type Service struct {
 	passwords passwordChecker
 	setup     setupCode
 	decoded   credentialCache
+	tracked   recentUses
 	renewing  sync.Map // IDs of the sessions whose renewal is being written
 
 	deviceStarts throttle.Lanes // by client, so that parallel requests cannot exceed its limit

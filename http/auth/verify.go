@@ -17,12 +17,16 @@ func (s *Service) Verify(ctx context.Context, name, secret string, from Origin) 
 		return Identity{Method: Open, Origin: from}, nil
 	}
 
-	token := strings.TrimSpace(secret)
-	kind, _ := parseSecret(token)
-	if _, inFile := s.file.find(digestsOf(token).Hash); inFile || kind == Tokens || kind == Sessions {
+	if token := strings.TrimSpace(secret); s.isToken(token) {
 		return s.VerifyToken(ctx, token, from)
 	}
 	return s.VerifyPassword(ctx, name, secret, from)
+}
+
+func (s *Service) isToken(secret string) bool {
+	kind, _ := parseSecret(secret)
+	_, inFile := s.file.find(digestsOf(secret).Hash)
+	return inFile || kind == Tokens || kind == Sessions
 }
 
 // VerifyToken accepts an API token, a token from the token file or the secret of a session.
@@ -117,6 +121,7 @@ func (s *Service) admit(ctx context.Context, id Identity) (Identity, error) {
 	if err := s.Recheck(ctx, id); err != nil {
 		return Identity{}, err
 	}
+	s.trackUse(ctx, id)
 	return id, nil
 }
 
@@ -145,6 +150,10 @@ func (s *Service) Recheck(ctx context.Context, id Identity) error {
 			return errBadToken()
 		}
 		return nil
+	case Demo:
+		if len(s.cfg.DemoUsers) == 0 || !id.Origin.Local {
+			return errSessionEnded()
+		}
 	case APIToken:
 		if err := s.checkToken(id); err != nil {
 			return err
@@ -174,7 +183,7 @@ func (s *Service) checkUser(id Identity) error {
 	case !user.EnabledAt(time.Now()):
 		return errs.New(errs.Unauthed, "user-disabled", "the account of user %q expired at %s",
 			id.Name, user.ValidUntil.Format(time.RFC3339))
-	case id.Method == Password && id.Proof != fingerprint(user.PasswordHash),
+	case id.Method == Password && id.Proof != passwordProof(user),
 		id.Method == Certificate && id.Proof != user.Certificate:
 		return errSessionEnded()
 	}
@@ -217,7 +226,9 @@ func errBadToken() error {
 		"invalid bearer token").WithHint("it may have expired or been revoked")
 }
 
+const codeSessionEnded = "session-ended"
+
 func errSessionEnded() error {
-	return errs.New(errs.Unauthed, "session-ended", "the session has ended").
+	return errs.New(errs.Unauthed, codeSessionEnded, "the session has ended").
 		WithHint("sign in again; on the command line, run assay login")
 }

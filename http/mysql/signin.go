@@ -146,6 +146,7 @@ func (c *connection) contextFor(id auth.Identity) context.Context {
 
 func (c *connection) origin() auth.Origin {
 	from := auth.DirectOrigin(c.socket.RemoteAddr().String())
+	from.Protocol = "mysql"
 	from.Secure = c.login != nil && c.login.TLS != nil
 	return from
 }

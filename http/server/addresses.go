@@ -41,6 +41,7 @@ func definitionAddresses() map[string]locator {
 		"/v1/quotas":                  fixedAt(catalog.Address{Kind: catalog.QuotaKind, List: true}),
 		"/v1/sources":                 fixedAt(catalog.Address{Kind: catalog.SourceKind, List: true}),
 	}
+	all["/v1/sign-in"] = fixedAt(catalog.Address{Kind: catalog.SignInRulesKind, Name: access.SignInRulesName})
 	for _, kind := range catalog.Kinds(catalog.TableScope, catalog.Rule) {
 		all["/v1/tables/{t}/"+kind.Name] = documentOf(kind.Name)
 	}

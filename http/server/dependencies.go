@@ -21,6 +21,7 @@ import (
 	"github.com/assaydb/assay/node/admin"
 	"github.com/assaydb/assay/node/compact"
 	"github.com/assaydb/assay/node/mirror/lakeview"
+	"github.com/assaydb/assay/node/notice"
 	"github.com/assaydb/assay/node/schedule"
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/raft/access"
@@ -251,4 +252,11 @@ type Dependencies struct {
 	Rewriter  Rewriter
 	Schedules Schedules
 	Erasures  Erasures
+	Mail      Mailer // optional
+}
+
+// Mailer sends invitations, and links for forgotten passwords; see notice.Sender.
+type Mailer interface {
+	SendsMail() bool
+	Send(ctx context.Context, to string, n notice.Notice) error
 }

@@ -30,12 +30,14 @@ type accountHandlers struct {
 	erasures  Erasures
 	inboxes   Inboxes
 	engine    Engine
+	links     *linkMailer
 }
 
 func (h accountHandlers) routes() []route {
 	all := slices.Concat(
 		h.signInRoutes(), h.oidcRoutes(), h.deviceRoutes(), h.meRoutes(), h.credentialRoutes(), h.invitationRoutes(),
 		h.userRoutes(), h.roleRoutes(), h.grantRoutes(), h.policyRoutes(), h.limitRoutes(), h.auditRoutes(),
+		h.signInRuleRoutes(),
 	)
 	for i, rt := range all {
 		all[i].privatePath = true // it may have a device code, or a token in place of its ID

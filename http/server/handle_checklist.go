@@ -58,6 +58,7 @@ func (h checklistHandlers) platform(r *http.Request) checklist.Platform {
 	p := checklist.Platform{
 		Snap: snap, Tables: visibleTables(callerOf(r), snap), Now: time.Now(),
 		HasUsers: h.access.Policy().HasUsers(),
+		Strict:   h.access.SignInRules().Strict,
 		TLS:      auth.IdentityFrom(r.Context()).Origin.Secure || strings.HasPrefix(h.cfg.PublicURL, "https:"),
 		Mail:     settings["smtp"] != "" && settings["mail-to"] != "",
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/assaydb/assay/http/auth"
 	"github.com/assaydb/assay/http/server/gate"
 	"github.com/assaydb/assay/http/server/trail"
+	"github.com/assaydb/assay/node/awaiting"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -42,6 +43,23 @@ func (h accountHandlers) meRoutes() []route {
 			request:   jsonBody[api.PasswordChange](),
 			responses: []response{{204, noBody(), "done"}},
 		},
+		{
+			method: "PUT", path: "/v1/me/email", handle: h.changeEmail,
+			id: "changeEmail", tag: "access",
+			summary: "Change the caller's mail address, with the password and second factor",
+			rule:    gate.Anybody, audit: trail.Urgent,
+			secret:    true,
+			request:   jsonBody[api.EmailChange](),
+			responses: []response{{204, noBody(), "done"}},
+		},
+		{
+			method: "GET", path: "/v1/me/awaiting", handle: h.listAwaiting,
+			id: "listAwaiting", tag: "access",
+			summary: "List the held files and studies that await the caller",
+			rule:    gate.SignedIn, audit: trail.Refusals,
+			request:   noBody(),
+			responses: okJSON[awaitingResponse]("the items"),
+		},
 	}
 }
 
@@ -69,6 +87,12 @@ func (h accountHandlers) me(w http.ResponseWriter, r *http.Request) error {
 	}
 	if user, ok := rights.Policy().UserByID(id.UserID); ok {
 		me.Attributes = user.Attributes
+		if !id.Scoped() {
+			me.SignInDetails = h.showSignInDetails(user)
+		}
+	}
+	if id.Method == auth.Demo {
+		me.DemoUsers = h.auth.DemoUsers()
 	}
 	if id.Method == auth.OIDC && len(me.Rights) == 0 {
 		me.Notice = h.signInNotice(r)
@@ -112,4 +136,21 @@ func (h accountHandlers) changePassword(w http.ResponseWriter, r *http.Request) 
 		return err
 	}
 	return writeDone(w, h.auth.ChangePassword(r.Context(), req.Current, req.New, req.RevokeTokens))
+}
+
+func (h accountHandlers) changeEmail(w http.ResponseWriter, r *http.Request) error {
+	var req api.EmailChange
+	if err := readAccountJSON(r, &req); err != nil {
+		return err
+	}
+	return writeDone(w, h.auth.ChangeEmail(r.Context(), req))
+}
+
+type awaitingResponse struct {
+	Items []awaiting.Item `json:"items"`
+}
+
+func (h accountHandlers) listAwaiting(w http.ResponseWriter, r *http.Request) error {
+	items := awaiting.NewSurvey(h.catalog.Snapshot()).For(callerOf(r).Rights)
+	return writeJSON(w, http.StatusOK, awaitingResponse{orEmpty(items)})
 }

@@ -2,6 +2,8 @@ package server
 
 import (
 	"bytes"
+	"crypto/rand"
+	"fmt"
 	"io"
 	"net/http"
 	"net/url"
@@ -15,7 +17,10 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 )
 
-const signInPath = "/signin"
+const (
+	signInPath     = "/signin"
+	browserSeconds = 365 * 24 * 60 * 60 // the lifetime of auth.BrowserCookie
+)
 
 // SetupURL returns the link that creates the first administrator.
 func SetupURL(base, code string) string { return base + signInPath + "#setup=" + url.QueryEscape(code) }
@@ -59,6 +64,15 @@ func (h accountHandlers) signInRoutes() []route {
 			responses: []response{{201, jsonBody[api.Credential](), "the session"}},
 		},
 		{
+			method: "POST", path: "/v1/auth/enrollment", handle: h.proposeSecondFactor,
+			id: "proposeSecondFactor", tag: "access",
+			summary: "Draw the key of a second factor, which a login then confirms",
+			rule:    gate.Anybody, audit: trail.SignIn,
+			anonymous: true, secret: true,
+			request:   jsonBody[api.EnrollmentRequest](),
+			responses: okJSON[api.Enrollment]("the key"),
+		},
+		{
 			method: "POST", path: "/v1/auth/logout", handle: h.logout,
 			id: "logout", tag: "access",
 			summary: "End the session of this request",
@@ -82,6 +96,7 @@ func (h accountHandlers) signInRoutes() []route {
 func (h accountHandlers) status(w http.ResponseWriter, r *http.Request) error {
 	ctx := r.Context()
 	status := api.AuthStatus{Open: h.auth.IsOpen(ctx), HasUsers: h.auth.HasUsers(ctx), OIDC: h.oidc != nil}
+	status.PasswordReset = h.links.check() == nil
 	return writeJSON(w, http.StatusOK, status)
 }
 
@@ -108,40 +123,80 @@ func (h accountHandlers) login(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 
-	session, secret, err := h.startSession(r, req)
+	if req.Bearer {
+		session, err := h.startSession(r, req, h.auth.Origin(r), auth.Program)
+		if err != nil {
+			return err
+		}
+		return writeJSON(w, http.StatusCreated, session)
+	}
+
+	browser := h.browserCookie(r)
+	session, err := h.startSession(r, req, h.auth.Origin(r).WithBrowser(browser), auth.Browser)
 	if err != nil {
 		return err
 	}
-	stateOf(r).identity = session.Identity
-
-	if req.Bearer {
-		return writeJSON(w, http.StatusCreated, showCredential(session, secret))
-	}
-	h.setCookie(w, r, auth.SessionCookie, secret, 0)
-	return writeJSON(w, http.StatusCreated, showCredential(session, ""))
+	h.setCookie(w, r, auth.SessionCookie, session.Token, 0)
+	h.setCookie(w, r, auth.BrowserCookie, browser, browserSeconds)
+	session.Token = "" // scripts must not read it
+	return writeJSON(w, http.StatusCreated, session)
 }
 
-func (h accountHandlers) startSession(r *http.Request, req api.Login) (_ *auth.Credential, secret string, err error) {
-	ctx, from, holder := r.Context(), h.auth.Origin(r), auth.Browser
-	if req.Bearer {
-		holder = auth.Program
-	}
-
-	var id auth.Identity
+func (h accountHandlers) startSession(
+	r *http.Request, req api.Login, from auth.Origin, holder auth.Holder,
+) (_ api.Credential, err error) {
+	var (
+		ctx      = r.Context()
+		id       auth.Identity
+		session  *auth.Credential
+		secret   string
+		recovery []string
+	)
 	switch {
 	case req.Link != "":
-		return h.auth.RedeemLink(ctx, req.Link, from, holder)
+		session, secret, err = h.auth.RedeemLink(ctx, req.Link, from, holder)
 	case req.Token != "":
 		id, err = h.auth.VerifyToken(ctx, strings.TrimSpace(req.Token), from)
 	case req.Password != "":
-		id, err = h.auth.Verify(ctx, strings.TrimSpace(req.User), req.Password, from)
+		id, recovery, err = h.auth.SignIn(ctx, req, from)
 	default:
 		err = errs.New(errs.Invalid, "no-credentials", "signing in needs a user and password, a token or a link")
 	}
-	if err != nil {
-		return nil, "", err
+	if err == nil && session == nil {
+		session, secret, err = h.auth.StartSession(ctx, id, holder)
 	}
-	return h.auth.StartSession(ctx, id, holder)
+	if err != nil {
+		return api.Credential{}, err
+	}
+
+	stateOf(r).identity = session.Identity
+	shown := showCredential(session, secret)
+	shown.RecoveryCodes = recovery
+	return shown, nil
+}
+
+// browserCookie returns the value of auth.BrowserCookie, or a new one. People who share a browser share it too.
+func (h accountHandlers) browserCookie(r *http.Request) string {
+	if cookie, err := r.Cookie(auth.CookieName(auth.BrowserCookie, h.auth.Origin(r))); err == nil {
+		return cookie.Value
+	}
+	return rand.Text()
+}
+
+func (h accountHandlers) proposeSecondFactor(w http.ResponseWriter, r *http.Request) error {
+	var req api.EnrollmentRequest
+	if err := readAccountJSON(r, &req); err != nil {
+		return err
+	}
+
+	_, host, _ := strings.Cut(h.baseURL(r), "://")
+	site := fmt.Sprintf("%.100s", (&url.URL{Host: host}).Hostname())
+	name := strings.TrimSpace(req.User)
+	key, err := h.auth.ProposeSecondFactor(r.Context(), name, req.Password, site, h.auth.Origin(r))
+	if err != nil {
+		return err
+	}
+	return writeJSON(w, http.StatusOK, api.Enrollment(key))
 }
 
 // logout is open to anybody, so that it also clears the cookie of a session that has already ended.

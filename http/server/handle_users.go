@@ -3,6 +3,7 @@ package server
 import (
 	"context"
 	"net/http"
+	"slices"
 	"strings"
 	"time"
 
@@ -18,11 +19,11 @@ import (
 func (h accountHandlers) userRoutes() []route {
 	return []route{
 		{
-			method: "GET", path: "/v1/users", handle: paginated(h.listUsers),
+			method: "GET", path: "/v1/users", handle: h.listUsers,
 			id: "listUsers", tag: "access",
 			summary: "List users",
 			rule:    gate.Needs(access.Administer), audit: trail.Refusals,
-			params:    pageParams(),
+			params:    pageParams("dormant"),
 			request:   noBody(),
 			responses: okJSON[api.Page[api.User]]("a page of users"),
 		},
@@ -46,7 +47,7 @@ func (h accountHandlers) userRoutes() []route {
 		{
 			method: "PATCH", path: "/v1/users/{name}", handle: h.changeUser,
 			id: "changeUser", tag: "access",
-			summary: "Change a user's password, roles, attributes, certificate or state",
+			summary: "Change a user's password, second factor, address, roles, attributes, certificate or state",
 			rule:    gate.Needs(access.Administer), audit: trail.Urgent,
 			secret:    true,
 			request:   jsonBody[api.UserChange](),
@@ -63,11 +64,19 @@ func (h accountHandlers) userRoutes() []route {
 	}
 }
 
-func (h accountHandlers) listUsers(*http.Request) (items []keyedItem) {
-	for _, user := range h.policy().Users() {
-		items = append(items, keyedItem{user.Name, h.showUser(user)})
+func (h accountHandlers) listUsers(w http.ResponseWriter, r *http.Request) error {
+	users := h.policy().Users()
+	if text := paramsOf(r).text("dormant"); text != "" {
+		idle, err := parseLifetime(text)
+		if err != nil {
+			return err
+		}
+		users = slices.DeleteFunc(users, func(u *access.User) bool {
+			return !u.EnabledAt(time.Now()) || time.Since(h.showSignInDetails(u).LastSignIn) < idle
+		})
 	}
-	return items
+	return writePage(w, r, slices.Values(users),
+		func(u *access.User) string { return u.Name }, func(u *access.User) any { return h.showUser(u) })
 }
 
 func (h accountHandlers) getUser(w http.ResponseWriter, r *http.Request) error {
@@ -105,6 +114,11 @@ func (h accountHandlers) changeUser(w http.ResponseWriter, r *http.Request) erro
 	var req api.UserChange
 	if err := readAccountJSON(r, &req); err != nil {
 		return err
+	}
+	if req.Email != nil {
+		if err := h.auth.CheckEmailChange(r.Context(), r.PathValue("name"), *req.Email); err != nil {
+			return err
+		}
 	}
 	apply, err := h.prepareChange(r.Context(), req)
 	if err != nil {
@@ -144,7 +158,7 @@ func (h accountHandlers) prepareChange(ctx context.Context, change api.UserChang
 
 	hash := change.Password
 	if hash != nil && *hash != "" {
-		hashed, err := h.auth.Store().Passwords.Hash(ctx, *change.Password)
+		hashed, err := h.auth.Store().HashPassword(ctx, *change.Password)
 		if err != nil {
 			return nil, err
 		}
@@ -158,6 +172,10 @@ func (h accountHandlers) prepareChange(ctx context.Context, change api.UserChang
 		setIfGiven(&u.Disabled, change.Disabled)
 		setIfGiven(&u.Certificate, change.Certificate)
 		setIfGiven(&u.External, change.External)
+		setIfGiven(&u.Email, change.Email)
+		if change.ResetSecondFactor {
+			u.SetSecondFactor("", nil)
+		}
 		for name, values := range change.Attributes {
 			u.Attributes[strings.ToLower(name)] = values
 		}
@@ -189,5 +207,16 @@ func (h accountHandlers) showUser(u *access.User) api.User {
 		RolesUntil:  u.RolesUntil,
 		Grants:      h.showHoldings(u.Name, u.Holdings),
 		Revoked:     showRevoked(u.Holdings),
+
+		SignInDetails: h.showSignInDetails(u),
+	}
+}
+
+func (h accountHandlers) showSignInDetails(u *access.User) api.SignInDetails {
+	return api.SignInDetails{
+		Email:             u.Email,
+		HasSecondFactor:   u.HasSecondFactor(),
+		RecoveryCodesLeft: len(u.SecondFactor.Recovery),
+		LastSignIn:        access.SignInsOf(h.catalog.Snapshot(), u.ID).Last,
 	}
 }

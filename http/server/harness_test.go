@@ -68,6 +68,7 @@ type setup struct {
 	tokens singleToken
 	auth   auth.Config
 	oidc   *sso.Provider
+	mail   server.Mailer
 	level  slog.Level
 	peers  relay.Members
 	admin  server.ClusterAdmin // default stubAdmin
@@ -131,6 +132,7 @@ func start(t *testing.T, with setup) *testServer {
 	r := &testServer{log: &logBuffer{}, served: make(chan error, 1)}
 	parts := openParts(t, &with, slog.New(slog.NewTextHandler(r.log, &slog.HandlerOptions{Level: with.level})))
 	parts.Auth, parts.OIDC, parts.Members = openAuth(t, parts, with), with.oidc, with.peers
+	parts.Mail = with.mail
 	if with.admin != nil {
 		parts.Cluster = with.admin
 	}

@@ -162,3 +162,17 @@ func TestRoleRequiresSSO(t *testing.T) {
 	root.expect(`PATCH /v1/users/m {"password":"another secret","revoke_tokens":true}`, 200, "")
 	p.as("given").expect("GET /v1/me", 401, "bad-token")
 }
+
+func TestOIDCMustReportASecondFactor(t *testing.T) {
+	p := newScriptedProvider(t, auth.Config{})
+	p.administer(`PUT /v1/sign-in {"strict":true}`)
+	p.signIn(`"sub":"a","email":"a@example.org"`, 200, `"email":"a@example.org"`)
+
+	p.administer(`PUT /v1/sign-in {"strict":true,"sso_second_factor":true}`)
+	for _, methods := range []string{`null`, `["pwd"]`, `["otp","sms"]`} {
+		p.signIn(`"sub":"a","amr":`+methods, 403, "has not reported a second factor")
+	}
+	for _, methods := range []string{`["mfa"]`, `["pwd","otp"]`} {
+		p.signIn(`"sub":"a","amr":`+methods, 200, `"method":"oidc"`)
+	}
+}

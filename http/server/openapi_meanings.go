@@ -116,7 +116,8 @@ var queryMeanings = map[string]parameterMeaning{
 	"getResults tz": {
 		text: "the time zone for a format that has local times; the default is that of the query",
 	},
-	"user": {text: "only those of this user"},
+	"user":    {text: "only those of this user"},
+	"dormant": {text: "only enabled users who have not signed in for this long, such as 90d"},
 
 	"beginOIDC next":               {text: "the path on this server to open after signing in"},
 	"dropMask name":                {text: "the name of the mask, if it has one"},

@@ -72,6 +72,7 @@ func (s *Server) routes() []route {
 		accountHandlers{
 			auth: d.Auth, oidc: d.OIDC, catalog: d.Catalog, lists: d.Loader, publicURL: s.cfg.PublicURL,
 			relay: s.relay, members: d.Members, erasures: d.Erasures, inboxes: d.Inboxes, engine: d.Engine,
+			links: s.links,
 		}.routes(),
 		healthHandlers{node: d.Node, metrics: s.metrics, leaving: &s.leaving}.routes(),
 	)

@@ -36,6 +36,7 @@ type Server struct {
 	queries  *background.Runner
 	files    *download.Cache
 	spools   *download.Spools
+	links    *linkMailer
 	relay    *relay.Relay // nil on a standalone node
 	http     *http.Server
 	leaving  atomic.Bool // /readyz fails
@@ -58,6 +59,7 @@ func New(cfg Config, deps Dependencies) (*Server, error) {
 	}
 	s.metrics = newMetrics(cfg.Version, deps, s.loads)
 	s.drained, s.drain = context.WithCancel(context.Background())
+	s.links = newLinkMailer(deps, cfg.PublicURL, s.log)
 	if deps.Members != nil {
 		s.relay = relay.New(s.drained, deps.Members)
 	}
@@ -159,6 +161,7 @@ func (s *Server) Shutdown(ctx context.Context) error {
 	s.waitIdle(ctx)
 	s.queries.Close()
 	defer s.files.Close()
+	defer s.links.close()
 	err := s.http.Shutdown(ctx)
 	if errors.Is(err, context.DeadlineExceeded) {
 		s.log.Warn("aborting requests that are still running")

@@ -16,7 +16,7 @@ import (
 
 // Step is one line of the checklist.
 type Step struct {
-	Name string `json:"step"` // users, hospitals, table, expectations, tls, mail, mirror or restore
+	Name string `json:"step"` // users, sign-in, hospitals, table, expectations, tls, mail, mirror or restore
 	Done bool   `json:"done"`
 	What string `json:"what"`
 	Do   string `json:"do,omitempty"`
@@ -27,6 +27,7 @@ type Platform struct {
 	Snap     *catalog.Snapshot
 	Tables   []*schema.Table // those that the caller may know of
 	HasUsers bool
+	Strict   bool // sign-in is strict
 	TLS      bool
 	Mail     bool
 	Mirror   string // its URL, or ""
@@ -49,6 +50,8 @@ func (p Platform) Steps() []Step {
 	return []Step{
 		step("users", p.HasUsers, "everybody signs in",
 			"there are no users, so whoever gets in has full access", "run assay user add NAME"),
+		step("sign-in", p.Strict, "a password needs a second factor",
+			"a password alone opens an account, even a common one", "run assay user strict on"),
 		step("hospitals", len(sources.Codes(p.Snap)) > 0, "the hospitals are listed",
 			"no hospital is listed, so there are no names and no contacts", "run assay source import FILE"),
 		p.table(),

@@ -41,7 +41,7 @@ func scheduleFields() []field {
 			"sender address of notices",
 			func(s *Settings) *string { return &s.MailFrom }),
 		list("mail-to",
-			"comma-separated addresses and @DOMAINs to which schedules may send notices",
+			"comma-separated addresses and @DOMAINs to which notices, invitations and reset links may go",
 			func(s *Settings) *[]string { return &s.MailTo }),
 	}
 }

@@ -26,7 +26,7 @@ type plan struct {
 
 // Options describes the restore.
 type Options struct {
-	OldAccess bool // take only what has happened: the logs, the erasures and the released counts
+	OldAccess bool // take only what has happened: the logs, the erasures, the released counts and second factors
 	SetAside  bool // the backup is the state that an earlier restore has replaced
 }
 
@@ -35,6 +35,9 @@ func Newest(m *catalog.Machine, newest *catalog.Snapshot, o Options) ([]Note, er
 	p := &plan{options: o, backup: m.Snapshot(), newest: newest, names: map[string]uint32{}}
 	if o.OldAccess {
 		p.takeReleasedCounts()
+		if err := p.takeSecondFactors(); err != nil {
+			return nil, err
+		}
 	} else if err := p.takeRules(); err != nil {
 		return nil, err
 	}

@@ -41,6 +41,19 @@ func (p *plan) takeRecords() {
 	}
 }
 
+// takeSecondFactors is for a backup that keeps its own users. A lost phone must not work again, and a password that
+// has since got a second factor must not work alone.
+func (p *plan) takeSecondFactors() error {
+	records, err := access.NewestSecondFactors(p.backup, p.newest)
+	for _, r := range records {
+		p.graft.Put = append(p.graft.Put, r)
+		p.needLevel(catalog.CapSignInDetails.Level())
+		_, user := access.DescribeRecord(r.Name)
+		p.note(Note{Kind: "second factor of", Name: user, Outcome: Taken})
+	}
+	return err
+}
+
 func recordsOf(snap *catalog.Snapshot, k catalog.Kind) map[string]string {
 	return maps.Collect(snap.Records(k.Name).Prefix(""))
 }

@@ -129,7 +129,8 @@ func (c *change) revise(spec *Spec) error {
 		return old != nil && old.covers(spec) && containsAll(old.MemberIDs, next.MemberIDs)
 	}
 
-	if isWithin(c.Approved) {
+	// The steward has relied on the ethics approval, so another one needs a new decision.
+	if isWithin(c.Approved) && c.Approved.EthicsApproval == spec.EthicsApproval {
 		c.closeOutgrown(spec)
 		c.Approved.Spec, c.Approved.MemberIDs, c.Applied = next.Spec, next.MemberIDs, nil
 		return c.narrow()

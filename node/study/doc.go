@@ -11,6 +11,7 @@
 //	review.go    what a steward sees; approve.go puts it in force
 //	narrow.go    what becomes of its tables when it gets less
 //	rules.go     the demand for consent; reconcile.go applies decisions that release 0.4 has left undone
+//	agenda.go    what awaits stewards, members and hospitals
 //	cohort.go    counting a cohort, also as a release
 //	extract.go   keeping an extract; download.go sends it
 //

@@ -28,6 +28,8 @@ type Spec struct {
 	Members   []string       `json:"members"` // default: those so far, or the applicant
 	End       string         `json:"end"`     // a day or a time, as after VALID UNTIL
 
+	EthicsApproval string `json:"ethics_approval,omitempty"` // the committee and its reference
+
 	// StrictWarnings refuses a doubtful answer about the study's rows to a client that shows no warnings.
 	StrictWarnings bool `json:"strict_warnings,omitempty"`
 }
@@ -67,6 +69,7 @@ func (s *Spec) asks(source string) bool {
 func (s Spec) normalized(r cohort.Reader) (*Spec, error) {
 	s.Purpose, s.From, s.To = strings.TrimSpace(s.Purpose), calendar.Canonical(s.From), calendar.Canonical(s.To)
 	s.Hospitals = distinct(s.Hospitals)
+	s.EthicsApproval = strings.TrimSpace(s.EthicsApproval)
 	_, isSpan := calendar.ParseSpan(s.From, s.To)
 	switch end, err := access.ParseEnd(s.End); {
 	case s.Purpose == "":
@@ -221,6 +224,9 @@ func (s *Spec) capability() catalog.Capability {
 	}
 	if s.StrictWarnings {
 		needed = max(needed, catalog.CapStrictWarnings)
+	}
+	if strings.TrimSpace(s.EthicsApproval) != "" {
+		needed = max(needed, catalog.CapEthicsApprovals)
 	}
 	return needed
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/assaydb/assay/planner/cohort"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
 )
@@ -74,14 +75,19 @@ func (o opened) isInsider() bool {
 	return takesPart || o.isSteward() || o.Rights.Can(access.Audit) == nil
 }
 
-// ownSources lists the hospitals for which the caller delivers, as far as the study asks or has asked for their rows.
-func (o opened) ownSources() (own []string) {
-	for _, g := range o.Rights.Grants(o.Snap.Tables()) {
+// deliveredSources lists the hospitals for which a caller delivers.
+func deliveredSources(r cohort.Reader) (own []string) {
+	for _, g := range r.Rights.Grants(r.Snap.Tables()) {
 		if g.Right == access.Load {
 			own = append(own, g.Sources...)
 		}
 	}
-	return slices.DeleteFunc(distinct(own), func(source string) bool {
+	return distinct(own)
+}
+
+// ownSources lists the hospitals for which the caller delivers, as far as the study asks or has asked for their rows.
+func (o opened) ownSources() []string {
+	return slices.DeleteFunc(deliveredSources(o.Reader), func(source string) bool {
 		return !o.latest().asks(source) && !slices.Contains(o.Used, source) && !slices.Contains(o.Used, allSources)
 	})
 }

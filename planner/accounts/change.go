@@ -6,7 +6,6 @@ import (
 
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/raft/access"
-	"github.com/assaydb/assay/raft/access/throttle"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/saved"
 	"github.com/assaydb/assay/storage/errs"
@@ -18,10 +17,9 @@ type Change struct {
 	Rights   *access.Rights
 	Snapshot *catalog.Snapshot
 	Params   map[string]any
-	Guesses  *throttle.Lanes // of current passwords, by caller
 
-	Passwords access.PasswordRules
-	Lists     ListReviewer // optional
+	Store *access.Store // for statements with a password
+	Lists ListReviewer  // optional
 
 	Warnings []sqlparse.Warning // of the last run of the edit
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/access/password"
+	"github.com/assaydb/assay/raft/access/throttle"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
@@ -93,7 +94,7 @@ func (c *Change) verify(ctx context.Context, name string, old *sqlparse.Secret) 
 	if err != nil {
 		return err
 	}
-	return c.Guesses.Do(ctx, c.Rights.Principal().Owner(), func() error {
+	return c.Store.Guesses.Try(ctx, throttle.SignedIn(u.ID), func(ctx context.Context) error {
 		if ok, err := password.Verify(ctx, u.PasswordHash, plain); ok || err != nil {
 			return err
 		}
@@ -110,7 +111,7 @@ func (c *Change) hash(ctx context.Context, s *sqlparse.Secret) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	return c.Passwords.Hash(ctx, plain)
+	return c.Store.HashPassword(ctx, plain)
 }
 
 func (c *Change) reveal(s *sqlparse.Secret) (string, error) {

@@ -16,6 +16,8 @@ type User struct {
 	Disabled     bool                `json:"disabled,omitempty"`
 	Attributes   map[string][]string `json:"attributes,omitempty"` // by lower-case name
 	ValidUntil   time.Time           `json:"valid_until,omitzero"`
+	Email        string              `json:"email,omitempty"`
+	SecondFactor SecondFactor        `json:"second_factor,omitzero"`
 	Holdings
 }
 

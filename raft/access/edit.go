@@ -139,6 +139,10 @@ func (e *Edit) storeUser(u User, mapped []string) error {
 		return errs.New(errs.Meaning, "bad-attribute", "the attribute %q is reserved for the name", NameAttribute)
 	}
 
+	if err := CheckEmail(u.Email); err != nil {
+		return err
+	}
+
 	var roles []string
 	for _, name := range u.Roles {
 		role, err := e.role(name)

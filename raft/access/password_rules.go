@@ -20,10 +20,14 @@ type PasswordRules struct {
 	RevokeTokens  bool // a new password ends its user's API tokens
 }
 
-// Hash checks and hashes a new password.
-func (r PasswordRules) Hash(ctx context.Context, plain string) (string, error) {
-	if utf8.RuneCountInString(plain) < r.MinCharacters {
-		return "", errs.New(errs.Invalid, "bad-password", "a password needs at least %d characters", r.MinCharacters)
+// HashPassword checks and hashes a new password.
+func (s *Store) HashPassword(ctx context.Context, plain string) (string, error) {
+	if least := s.Passwords.MinCharacters; utf8.RuneCountInString(plain) < least {
+		return "", errs.New(errs.Invalid, "bad-password", "a password needs at least %d characters", least)
+	}
+	if s.SignInRules().Strict && password.IsCommon(plain) {
+		return "", errs.New(errs.Invalid, "bad-password", "this password is too common").
+			WithHint("choose another, such as a few unrelated words")
 	}
 	return password.Hash(ctx, plain)
 }

@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/assaydb/assay/raft/access/throttle"
 	"github.com/assaydb/assay/raft/catalog"
 )
 
@@ -35,7 +36,8 @@ func (c *Cache) Policy(snap *catalog.Snapshot) *Policy {
 
 // Store reads and changes the policy. It is safe for concurrent use, and several may share a catalog.
 type Store struct {
-	Passwords PasswordRules // must not change once the store is in use
+	Passwords PasswordRules     // must not change once the store is in use
+	Guesses   *throttle.Limiter // of passwords and codes; likewise
 
 	catalog Catalog
 	cache   Cache
@@ -44,7 +46,7 @@ type Store struct {
 
 // NewStore returns a store.
 func NewStore(cat Catalog) *Store {
-	return &Store{catalog: cat, editing: make(chan struct{}, 1)}
+	return &Store{Guesses: new(throttle.Limiter), catalog: cat, editing: make(chan struct{}, 1)}
 }
 
 // Catalog returns the catalog that holds the policy.
@@ -90,6 +92,11 @@ func (s *Store) tryUpdate(ctx context.Context, fn func(*Edit) error) error {
 
 	if slices.ContainsFunc(cmd.Put, hasStrictWarnings) {
 		if err := s.Require(ctx, catalog.CapStrictWarnings); err != nil {
+			return err
+		}
+	}
+	if slices.ContainsFunc(cmd.Put, hasSignInDetails) {
+		if err := s.Require(ctx, catalog.CapSignInDetails); err != nil {
 			return err
 		}
 	}

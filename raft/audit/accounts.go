@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -16,6 +17,7 @@ import (
 const (
 	accessKind    = catalog.AccessKind
 	passwordField = "password_hash"
+	factorField   = "second_factor"
 )
 
 // Watched returns the catalog for an access.Store. It logs every change to rules, definitions and credentials,
@@ -105,10 +107,23 @@ func describeCredential(body string) string {
 		" expires=" + string(credential["expires"])
 }
 
+// fieldsOf splits a record into its members. A second factor loses its secrets here, so no entry can hold them.
 func fieldsOf(body string) map[string]json.RawMessage {
 	fields := map[string]json.RawMessage{}
 	if storedjson.Decode(body, &fields, "a rule") != nil { // the text may hold a secret, so only the damage is logged
 		return map[string]json.RawMessage{"damaged": json.RawMessage("true")}
 	}
+	if factor := fields[factorField]; factor != nil {
+		fields[factorField] = describeFactor(factor)
+	}
 	return fields
+}
+
+func describeFactor(stored json.RawMessage) json.RawMessage {
+	var factor access.SecondFactor
+	if access.DecodeRecord(string(stored), &factor) != nil {
+		return json.RawMessage(`"damaged"`)
+	}
+	return fmt.Appendf(nil, `{"enrolled":%t,"generation":%d,"recovery_codes":%d}`,
+		factor.Secret != "", factor.Generation, len(factor.Recovery))
 }

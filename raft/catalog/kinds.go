@@ -99,6 +99,9 @@ const (
 	PlatformKind        = "platform"
 	ExtractKind         = "extract"
 	ComparisonKind      = "comparison"
+	SignInKind          = "sign-in"
+	SignInRulesKind     = "sign-in-rules"
+	NotifiedKind        = "notified"
 	// DefinitionPrefix starts the name of each kind of the class Definition.
 	DefinitionPrefix = "definition/"
 )
@@ -112,6 +115,7 @@ var kinds = []Kind{
 	{Name: StudyKind, Level: LevelKinds, Export: "study"},
 	{Name: StudyRulesKind, Level: LevelKinds, Export: "study_rules"},
 	{Name: PlatformKind, Level: LevelKinds, Export: "platform"},
+	{Name: SignInRulesKind, Level: LevelFive, Export: "sign_in"},
 
 	{Name: ChecksKind, Scope: TableScope, Level: LevelBase, Export: "checks"},
 	{Name: ExpectationsKind, Scope: TableScope, Level: LevelBase, Export: "expectations"},
@@ -149,6 +153,8 @@ var kinds = []Kind{
 	{Name: VacatedKind, Class: Log, Level: LevelFailClosed},
 	{Name: ComparisonKind, Class: Log, Level: LevelKinds},
 	{Name: UsageKind, Class: Log, Level: LevelUsers},
+	{Name: SignInKind, Class: Log, Level: LevelUsers},
+	{Name: NotifiedKind, Class: Log, Level: LevelUsers},
 
 	{Name: ErasedKind, Class: Erasure, Level: LevelFailClosed},
 	{Name: ErasureKind, Class: Erasure, Level: LevelFailClosed},

@@ -133,6 +133,10 @@ const (
 	CapPatientColumns = Capability(LevelFive)
 	// CapSortedRewrites allows the job that sorts stored segments, and plans that read the lines of sorted rows.
 	CapSortedRewrites = Capability(LevelFive)
+	// CapSignInDetails allows users with a second factor or a mail address.
+	CapSignInDetails = Capability(LevelFive)
+	// CapEthicsApprovals allows studies that name their ethics approval.
+	CapEthicsApprovals = Capability(LevelFive)
 	// CapAuditSourceLists allows audit entries that refer to an earlier entry's list of sources.
 	CapAuditSourceLists = Capability(LevelFive)
 	// CapMergedFields allows mappings in which several headings fill one column, or which name a preset.

@@ -26,6 +26,7 @@ const (
 	Keys         Work = "keys"
 	Mirror       Work = "mirror"
 	MirrorUpkeep Work = "mirror-upkeep"
+	Notices      Work = "notices"
 	Origin       Work = "origin"
 	Peers        Work = "peers"
 	Purge        Work = "purge"
@@ -116,6 +117,11 @@ var descriptions = map[Work]description{
 	MirrorUpkeep: {
 		task:   "maintain the mirror",
 		advice: "check that the node may list, read, write and delete objects in the mirror",
+	},
+	Notices: {
+		task:       "tell people by mail what awaits them",
+		advice:     "check the mail server, and the settings smtp and smtp-password-file",
+		leaderOnly: true,
 	},
 	Origin: {
 		task:   "tell whether the cluster that it was restored from has stopped, so it holds the schedules",

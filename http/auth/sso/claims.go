@@ -74,6 +74,19 @@ func (c claims) verified() claims {
 	return out
 }
 
+// reportsSecondFactor reads the methods of RFC 8176. Some providers say mfa, and others only list the factors, which
+// must then be of two kinds: something known, something owned, or a trait of the body.
+func (c claims) reportsSecondFactor() bool {
+	reported := func(method string) bool { return slices.Contains(c.at("amr"), method) }
+	kinds := 0
+	for _, methods := range []string{"pwd pin", "otp totp sms tel hwk swk sc", "fpt face iris retina vbm"} {
+		if slices.ContainsFunc(strings.Fields(methods), reported) {
+			kinds++
+		}
+	}
+	return reported("mfa") || kinds >= 2
+}
+
 // isElsewhere reports whether the provider has only said where a claim can be fetched, as Entra ID does for more than
 // 200 groups.
 func (c claims) isElsewhere(path string) bool {

@@ -83,7 +83,10 @@ func (m mapping) satisfiedBy(c claims) bool {
 
 func (m mapping) person(subject string, sent claims) (*Person, error) {
 	c := sent.verified()
-	p := &Person{Subject: subject, Attributes: map[string][]string{}}
+	p := &Person{Subject: subject, Attributes: map[string][]string{}, SecondFactor: c.reportsSecondFactor()}
+	if addresses := c.at("email"); len(addresses) == 1 {
+		p.Email = addresses[0]
+	}
 	for _, path := range m.namePaths {
 		if values := c.at(path); p.Name == "" && len(values) == 1 {
 			p.Name = values[0]

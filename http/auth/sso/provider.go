@@ -50,6 +50,9 @@ type Person struct {
 	Roles      []string
 	Attributes map[string][]string // has every mapped attribute, empty if the claim is missing
 
+	Email        string // unless it is marked as unverified
+	SecondFactor bool   // the provider reports one for this sign-in
+
 	FormerSubjects []string // Subject under Config.PreviousIssuers
 	Unmatched      string   // why no rule gave a role, if there are rules; it names claims, but not their values
 	Undecided      []string // roles whose rules need a claim that was too large for the token

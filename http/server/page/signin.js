@@ -10,7 +10,7 @@ async function call(method, path, body) {
   if (response.ok) return answer;
 
   const error = new Error(answer.hint ? `${answer.detail} (${answer.hint})` : answer.detail);
-  throw Object.assign(error, { status: response.status });
+  throw Object.assign(error, { status: response.status, code: answer.code });
 }
 
 function report(error) {
@@ -20,14 +20,23 @@ function report(error) {
 function show(id, status = "") {
   for (const form of document.forms) form.hidden = form.id !== id;
   element("status").textContent = status;
+  element("back").hidden = !given.has("forgot") && !given.has("enroll") && !["code", "enroll", "renew"].includes(id);
+  if (id === "recovery") element("back").hidden = true;
   element(id)?.querySelector("input:not([readonly])")?.focus();
 }
+
+// A double click must not send a one-time code twice.
+let busy = false;
 
 function onSubmit(id, action) {
   element(id).addEventListener("submit", (event) => {
     event.preventDefault();
+    if (busy) return;
+    busy = true;
     element("error").textContent = "";
-    action(Object.fromEntries(new FormData(event.target)), event.submitter).catch(report);
+    action(Object.fromEntries(new FormData(event.target)), event.submitter)
+      .catch(report)
+      .finally(() => (busy = false));
   });
 }
 
@@ -63,6 +72,10 @@ async function refresh() {
   element("skip").hidden = !status.open;
   if (given.has("setup") && !status.has_users) return show("setup");
   if (status.open) return openConsole();
+  if (given.has("forgot") && status.password_reset) return show("forgot");
+  if (given.has("forgot")) return show("", "This server sends no mail. Ask an administrator for a new invitation.");
+  element("why").hidden = !given.has("enroll");
+  if (given.has("enroll")) return show("login");
 
   const next = given.has("device") ? "/signin#device=" + encodeURIComponent(given.get("device")) : "/signin";
   element("oidc").search = new URLSearchParams({ next });
@@ -75,13 +88,66 @@ async function refresh() {
   show("logout", `You are signed in as ${me.name}.`);
 }
 
-async function login(credentials) {
-  await call("POST", "/v1/auth/login", credentials);
+// The server names what a sign-in still lacks. The page asks for that, and sends all of it again.
+let attempt = {};
+let secret = "";
+
+function login(credentials) {
+  attempt = credentials;
+  return given.has("enroll") ? showEnrollment() : proceed({});
+}
+
+async function proceed(more) {
+  let session;
+  try {
+    session = await call("POST", "/v1/auth/login", Object.assign(attempt, more));
+  } catch (error) {
+    element("replacing").hidden = !attempt.new_factor;
+    if (error.code === "second-factor-required") return show("code");
+    if (error.code === "new-password-required") return show("renew");
+    if (error.code === "enrollment-required") return showEnrollment();
+    if (error.code === "bad-enrollment") show("enroll"); // its code can expire during a later step
+    throw error;
+  }
+
+  attempt = {};
   for (const form of document.forms) form.reset();
-  await refresh();
+  if (!session.recovery_codes) return refresh();
+  given.delete("enroll");
+  element("codes").textContent = session.recovery_codes.join("\n");
+  show("recovery");
+}
+
+async function showEnrollment() {
+  const key = await call("POST", "/v1/auth/enrollment", { user: attempt.user, password: attempt.password });
+  secret = key.secret;
+  element("key").textContent = secret.match(/.{4}/g).join(" ");
+
+  const canvas = Object.assign(element("qr"), { width: key.qr.length, height: key.qr.length }).getContext("2d");
+  for (const [y, row] of key.qr.entries()) {
+    for (const [x, cell] of [...row].entries()) {
+      canvas.fillStyle = cell === "1" ? "black" : "white";
+      canvas.fillRect(x, y, 1, 1);
+    }
+  }
+  show("enroll");
 }
 
 onSubmit("login", login);
+onSubmit("code", proceed);
+onSubmit("enroll", ({ code }) => proceed({ new_factor: { secret, code } }));
+onSubmit("recovery", refresh);
+
+onSubmit("renew", async ({ password, again }) => {
+  if (password !== again) throw new Error("The passwords differ.");
+  await proceed({ new_password: password });
+});
+
+onSubmit("forgot", async ({ user }) => {
+  await call("POST", "/v1/auth/reset", { user });
+  show("", "If that account has a mail address, a link is on its way. If none arrives, ask an administrator.");
+});
+
 onSubmit("logout", () => call("POST", "/v1/auth/logout").then(refresh));
 
 onSubmit("setup", async ({ user, password, again }) => {

@@ -1,4 +1,5 @@
-// Package throttle slows down the guessing of passwords. It runs no goroutines.
+// Package throttle slows down the guessing of passwords and codes. A [Limiter] bounds the wrong guesses for an account
+// in the whole cluster, and [Lanes] queue the attempts of one client on one node. It runs no goroutines.
 package throttle
 
 import (

@@ -16,7 +16,7 @@ func (c commands) inviteUser() *cobra.Command {
 		Short: "Print a link with which a user sets a password once",
 		Args:  cobra.ExactArgs(1),
 		Long: `Print a link with which a user sets a password once. It ends the user's earlier invitations. A present
-password keeps working until the link is used.`,
+password keeps working until the link is used. If the user has a mail address, the link also goes there.`,
 	}
 	lifetime := cmd.Flags().Duration("valid-for", 0, "how long the link works, at most 720h (default 7 days)")
 
@@ -33,8 +33,13 @@ func (c commands) printInvitation(
 	if err != nil {
 		return err
 	}
-	fmt.Fprintf(c.term.Err, "send this link to %s; it works once, until %s\n",
-		name, link.ExpiresAt.Format(time.RFC3339))
+	advice := "send this link to " + name
+	if link.MailedTo != "" {
+		advice = "mailed this link to " + link.MailedTo
+	} else if link.MailError != "" {
+		fmt.Fprintln(c.term.Err, "warning: the link was not mailed:", link.MailError)
+	}
+	fmt.Fprintf(c.term.Err, "%s; it works once, until %s\n", advice, link.ExpiresAt.Format(time.RFC3339))
 	_, err = fmt.Fprintln(c.term.Out, link.URL)
 	return err
 }

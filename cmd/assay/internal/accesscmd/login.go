@@ -20,12 +20,15 @@ func (c commands) login() *cobra.Command {
 		Args:  cobra.MaximumNArgs(1),
 		Long: `Sign in, and save the credentials under ~/.config/assay for later commands. Without a user, you
 approve the sign-in in a browser on any machine. Passwords and tokens are asked for, or read from
-standard input.`,
+standard input. So is the code of your second factor, if you have one.`,
 		Example: `  assay login
   assay login ada
+  assay login ada --enroll
   assay login --with-token < token.txt`,
 	}
 	withToken := cmd.Flags().Bool("with-token", false, "save an API token instead of starting a session")
+	enroll := cmd.Flags().Bool("enroll", false, "set up or replace the second factor of USER")
+	cmd.MarkFlagsMutuallyExclusive("with-token", "enroll")
 
 	cmd.RunE = c.remote.Run(func(ctx context.Context, server *client.Client, args []string) error {
 		switch {
@@ -36,11 +39,20 @@ standard input.`,
 			}
 			return c.save(ctx, strings.TrimSpace(token))
 		case len(args) == 1:
-			password, err := c.secrets().read(ctx, "Password")
+			secrets := c.secrets()
+			password, err := secrets.read(ctx, "Password")
 			if err != nil {
 				return err
 			}
-			return c.loginAs(ctx, server, args[0], password)
+			req := api.Login{User: args[0], Password: password}
+			if *enroll {
+				if req.NewFactor, err = c.enroll(ctx, server, secrets, req); err != nil {
+					return err
+				}
+			}
+			return c.completeLogin(ctx, server, secrets, req)
+		case *enroll:
+			return cli.Usagef("--enroll needs your user name")
 		}
 		return c.loginInBrowser(ctx, server)
 	})
@@ -48,11 +60,7 @@ standard input.`,
 }
 
 func (c commands) loginAs(ctx context.Context, server *client.Client, user, password string) error {
-	session, err := server.Login(ctx, user, password)
-	if err != nil {
-		return err
-	}
-	return c.save(ctx, session.Token)
+	return c.completeLogin(ctx, server, c.secrets(), api.Login{User: user, Password: password})
 }
 
 func (c commands) loginInBrowser(ctx context.Context, server *client.Client) error {

@@ -1,6 +1,7 @@
 package accesscmd
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -30,6 +31,7 @@ func userFlags(cmd *cobra.Command) func() (api.UserChange, error) {
 	external := f.String("external", "", "'ISSUER SUBJECT': the user's identity for single sign-on; empty unlinks it")
 	disabled := f.Bool("disabled", false, "refuse all of the user's credentials; --disabled=false undoes it")
 	validUntil := f.String("valid-until", "", "date or time in UTC at which the account ends; empty removes the end")
+	email := f.String("email", "", "mail address for invitations, forgotten passwords and notices; empty removes it")
 	noPassword := f.Bool("no-password", false, "allow only tokens and certificates")
 
 	return func() (api.UserChange, error) {
@@ -51,6 +53,9 @@ func userFlags(cmd *cobra.Command) func() (api.UserChange, error) {
 		}
 		if f.Changed("valid-until") {
 			change.ValidUntil = validUntil
+		}
+		if f.Changed("email") {
+			change.Email = email
 		}
 		if *noPassword {
 			change.Password = new("")
@@ -75,14 +80,14 @@ func (c commands) addUser() *cobra.Command {
 		Long: `Create a user. The password is asked for, or read from standard input. On an open node the first
 user becomes the administrator, you are signed in as that user, and anonymous access ends.`,
 		Example: `  assay user add ada --role analyst
-  assay user add st-mary --role hospital --source H0042 --invite
+  assay user add st-mary --role hospital --source H0042 --email lab@st-mary.example --invite
   assay user add st-mary-lis --role hospital --source H0042 --no-password`,
 	}
 	flags := userFlags(cmd)
 	link := cmd.Flags().String("setup-link", "", "the link that assay serve printed, if the node is not open")
 	invite := cmd.Flags().Bool("invite", false, "ask for no password, and print a link with which the user sets one")
 	for _, other := range []string{
-		"role", "source", "attribute", "certificate", "external", "disabled", "no-password", "invite",
+		"role", "source", "attribute", "certificate", "external", "disabled", "no-password", "invite", "email",
 	} {
 		cmd.MarkFlagsMutuallyExclusive("setup-link", other)
 	}
@@ -158,9 +163,14 @@ func (c commands) listUsers() *cobra.Command {
 	var format string
 	cmd := &cobra.Command{Use: "list", Short: "List users", Args: cobra.NoArgs}
 	cli.FormatFlag(cmd, &format)
+	dormant := cmd.Flags().String("dormant", "", "only enabled users who have not signed in for this long, such as 90d")
 
 	cmd.RunE = c.remote.Run(func(ctx context.Context, server *client.Client, _ []string) error {
-		users, err := client.List[api.User](ctx, server, "/v1/users")
+		filter := url.Values{}
+		if *dormant != "" {
+			filter.Set("dormant", *dormant)
+		}
+		users, err := client.ListWhere[api.User](ctx, server, "/v1/users", filter)
 		if err != nil {
 			return err
 		}
@@ -170,13 +180,17 @@ func (c commands) listUsers() *cobra.Command {
 }
 
 func (c commands) printUsers(format string, users ...api.User) error {
-	header := []string{"user", "roles", "sign-in", "attributes"}
+	header := []string{"user", "roles", "sign-in", "attributes", "email", "last sign-in"}
 	return cli.PrintList(c.term, format, users, header, func(u api.User) []any {
 		var attributes []string
 		for _, name := range slices.Sorted(maps.Keys(u.Attributes)) {
 			attributes = append(attributes, name+"="+strings.Join(u.Attributes[name], "|"))
 		}
-		return []any{u.Name, cell(u.Roles), cell(signInMethods(u)), cell(attributes)}
+		last := "-"
+		if !u.LastSignIn.IsZero() {
+			last = u.LastSignIn.Format(time.RFC3339)
+		}
+		return []any{u.Name, cell(u.Roles), cell(signInMethods(u)), cell(attributes), cmp.Or(u.Email, "-"), last}
 	})
 }
 
@@ -187,7 +201,9 @@ func signInMethods(u api.User) (methods []string) {
 	if !u.ValidUntil.IsZero() && time.Now().After(u.ValidUntil) {
 		return []string{"expired"}
 	}
-	if u.HasPassword {
+	if u.HasPassword && u.HasSecondFactor {
+		methods = append(methods, "password+code")
+	} else if u.HasPassword {
 		methods = append(methods, "password")
 	}
 	if u.External != "" {
@@ -206,12 +222,14 @@ func (c commands) setUser() *cobra.Command {
 		Args:  cobra.ExactArgs(1),
 	}
 	flags := userFlags(cmd)
+	reset := cmd.Flags().Bool("reset-second-factor", false, "remove the second factor, as after a lost phone")
 
 	cmd.RunE = c.remote.Run(func(ctx context.Context, server *client.Client, args []string) error {
 		change, err := flags()
 		if err != nil {
 			return err
 		}
+		change.ResetSecondFactor = *reset
 
 		var user api.User
 		if err := server.Call(ctx, http.MethodPatch, userPath(args[0]), change, &user); err != nil {

@@ -53,7 +53,7 @@ func readAccounts(ctx context.Context, c *cluster, into set) error {
 	for _, u := range users {
 		d := &user{
 			Name: u.Name, Attributes: u.Attributes, External: u.External, Certificate: u.Certificate,
-			Disabled: u.Disabled, ValidUntil: endText(u.ValidUntil), Limits: u.Limits,
+			Disabled: u.Disabled, ValidUntil: endText(u.ValidUntil), Limits: u.Limits, Email: u.Email,
 		}
 		// Single sign-on creates its users, and gives them their attributes and mapped roles at every sign-in.
 		into.add(d).implied = u.External != "" && !u.Disabled && d.ValidUntil+u.Certificate == "" && isZero(u.Limits)
@@ -124,12 +124,13 @@ func (r *role) drop(ctx context.Context, c *cluster) error {
 	return c.delete(ctx, route("roles", r.Name))
 }
 
-// user has no password or token. Applying it keeps those that the user has.
+// user has no password, second factor or token. Applying it keeps those that the user has.
 type user struct {
 	Name        string              `json:"name"`
 	Attributes  map[string][]string `json:"attributes,omitempty"`
 	External    string              `json:"external,omitempty"`
 	Certificate string              `json:"certificate,omitempty"`
+	Email       string              `json:"email,omitempty"`
 	Disabled    bool                `json:"disabled,omitempty"`
 	ValidUntil  string              `json:"valid_until,omitempty"`
 	Limits      api.Limits          `json:"limits,omitzero"`
@@ -159,6 +160,9 @@ func (u *user) put(ctx context.Context, c *cluster, old definition) (err error) 
 	change := api.UserChange{
 		Attributes: api.Attributes{}, Disabled: &u.Disabled, Certificate: &u.Certificate, External: &u.External,
 		ValidUntil: &u.ValidUntil,
+	}
+	if u.Email != was.Email { // a node of release 0.4 refuses the field
+		change.Email = &u.Email
 	}
 	for name := range was.Attributes {
 		change.Attributes[name] = []string{}

@@ -201,7 +201,7 @@ func (c *cluster) read(ctx context.Context) (set, error) {
 		readDashboards,
 		readHospitals,
 		readAccounts, readRules, // these look up the tables
-		readPlatform, readCohorts, readStudies,
+		readPlatform, readSignInRules, readCohorts, readStudies,
 	} {
 		if err := read(ctx, c, found); err != nil {
 			return nil, err

@@ -59,6 +59,7 @@ func kinds() []kind {
 		{name: "cluster", required: "replicas", blank: blank[clusterSettings]},
 		{name: "source", required: "name max_storage_bytes", blank: blank[source]},
 		{name: "platform", required: "time_zone", blank: blank[platformSettings]},
+		{name: "sign_in", required: "strict", blank: blank[signInRules], stage: work},
 		{name: "hospital", required: "source", blank: blank[hospital]},
 		{name: "role", required: "name", blank: blank[role]},
 		{name: "user", required: "name", blank: blank[user]},

@@ -8,6 +8,7 @@ import (
 )
 
 // share describes the table, saves a cohort, has a study of it approved, and lets the hospitals compare themselves.
+// It lets the analysts in, and leaves a second study for the steward to decide.
 func (t *Tour) share(ctx context.Context) error {
 	type object = map[string]any
 	cohort := object{"title": "Raised HbA1c and low hemoglobin", "criteria": []object{
@@ -23,23 +24,34 @@ func (t *Tour) share(ctx context.Context) error {
 		},
 		"end": time.Now().AddDate(2, 0, 0).Format(time.DateOnly),
 	}
+	study["ethics_approval"] = "Alder Valley Ethics Committee, no. 117"
+	application := object{
+		"purpose": "How does creatinine change with age?", "end": study["end"],
+		"tables": []object{{"table": "labs", "columns": []string{"sex", "age", "value"}}},
+	}
+	grant := object{"grantee": "analyst", "right": "select", "table": "labs"}
+	names := object{"grantee": researcher, "right": "select", "table": "tests"}
+	testsEntry := object{"comment": "The names of the tests.", "open": true}
 	entry := object{"comment": "One row for each laboratory result. All are made up.", "open": true, "columns": object{
 		"patient_id": "The patient's number at the hospital", "collected_at": "When the sample was taken",
 	}}
 
 	const path = "/v1/studies/anemia"
 	for _, step := range []struct {
-		method, path string
-		body         any
+		user, method, path string
+		body               any
 	}{
-		{http.MethodPut, labsPath + "/dictionary", entry},
-		{http.MethodPut, "/v1/tables/tests/dictionary", object{"comment": "The names of the tests.", "open": true}},
-		{http.MethodPut, "/v1/cohorts/anemia", cohort},
-		{http.MethodPut, path, study},
-		{http.MethodPost, path + "/approve", object{"version": 1}},
-		{http.MethodPut, labsPath + "/comparison", nil},
+		{administrator, http.MethodPost, "/v1/grants", grant},
+		{administrator, http.MethodPost, "/v1/grants", names},
+		{steward, http.MethodPut, labsPath + "/dictionary", entry},
+		{steward, http.MethodPut, "/v1/tables/tests/dictionary", testsEntry},
+		{researcher, http.MethodPut, "/v1/cohorts/anemia", cohort},
+		{researcher, http.MethodPut, path, study},
+		{researcher, http.MethodPut, "/v1/studies/kidneys", application},
+		{steward, http.MethodPost, path + "/approve", object{"version": 1}},
+		{steward, http.MethodPut, labsPath + "/comparison", nil},
 	} {
-		if err := t.Client.Call(ctx, step.method, step.path, step.body, nil); err != nil {
+		if err := t.callAs(ctx, step.user, step.method, step.path, step.body); err != nil {
 			return fmt.Errorf("%s %s: %w", step.method, step.path, err)
 		}
 	}

@@ -17,10 +17,15 @@ type Tour struct {
 	Platform *Platform
 	Client   *client.Client
 	Out      io.Writer
+	Address  string // of the node
+	Password string // for the administrator
 }
 
 // Run loads the platform, queries it, and returns the name of its dashboard.
 func (t *Tour) Run(ctx context.Context) (dashboard string, err error) {
+	if err := t.addUsers(ctx); err != nil {
+		return "", err
+	}
 	if err := t.define(ctx); err != nil {
 		return "", err
 	}
@@ -44,6 +49,11 @@ func (t *Tour) Run(ctx context.Context) (dashboard string, err error) {
 	first, err := t.Client.FirstDashboard(ctx, "labs")
 	if err != nil {
 		return "", fmt.Errorf("make the dashboard: %w", err)
+	}
+	for _, role := range []string{"steward", "analyst"} {
+		if err := t.Client.ShareDashboard(ctx, first.Name, role); err != nil {
+			return "", fmt.Errorf("share the dashboard: %w", err)
+		}
 	}
 	return first.Name, nil
 }

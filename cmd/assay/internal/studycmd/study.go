@@ -124,6 +124,9 @@ func (r run) review() error {
 	}
 	fmt.Fprintf(r.Err, "version %d, for %s until %s: %s\n",
 		review.Version, plain(v.Members...), v.End, plain(v.Purpose))
+	if v.EthicsApproval != "" {
+		fmt.Fprintln(r.Err, "ethics approval:", plain(v.EthicsApproval))
+	}
 	r.warnOf(cmp.Or(review.Cohort, &study.CohortCount{}).Warnings)
 	for _, t := range review.Kept {
 		fmt.Fprintf(r.Err, "%s, which it has already: %s\n", plain(t.Table), plain(t.Columns))

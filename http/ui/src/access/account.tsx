@@ -1,8 +1,9 @@
-import { call, signIn, v1 } from "../api/http";
-import { me } from "../api/me";
+import { call, read, signIn, v1 } from "../api/http";
+import { type Identity, me } from "../api/me";
 import { remember } from "../state/storage";
 import { applyTheme, currentTheme } from "../state/theme";
 import { t } from "../text/en";
+import { signInText } from "../text/signin";
 import { Confirm, Input, Select, type Values } from "../widgets/form";
 import { Card, Facts, Page } from "../widgets/layout";
 import { Notice } from "../widgets/notice";
@@ -12,6 +13,41 @@ async function changePassword({ again, ...body }: Values) {
   if (again !== body.new) throw new Error(t.access.thePasswordsDiffer);
   await call("PUT", v1`/me/password`, { body });
   signIn();
+}
+
+async function changeEmail(body: Values) {
+  await call("PUT", v1`/me/email`, { body });
+  me.value = await read<Identity>(v1`/me`);
+}
+
+function SignInCard() {
+  const { method, email, has_second_factor, recovery_codes_left = 0 } = me.value;
+  return (
+    <Card title={signInText.title}>
+      <Facts
+        items={[
+          [signInText.email, email || signInText.none],
+          method === "password" && [
+            signInText.factor,
+            has_second_factor ? signInText.enrolled(recovery_codes_left) : signInText.none,
+          ],
+        ]}
+      />
+      {method === "password" && (
+        <div class="row">
+          <Confirm verb={signInText.changeEmail} run={changeEmail}>
+            <p>{signInText.emailNote}</p>
+            <Input name="email" type="email" label={signInText.email} value={email} />
+            <Input name="password" type="password" label={t.access.currentPassword} required />
+            {has_second_factor && <Input name="code" label={signInText.code} required />}
+          </Confirm>
+          <a class="button" href="/signin#enroll">
+            {has_second_factor ? signInText.replace : signInText.enroll}
+          </a>
+        </div>
+      )}
+    </Card>
+  );
 }
 
 function forgetQueries() {
@@ -58,6 +94,7 @@ export function AccountScreen() {
       </Card>
       {method !== "open" && (
         <>
+          <SignInCard />
           <Tokens user={name} />
           <Sessions user={name} />
         </>

@@ -1,14 +1,16 @@
 import { hospitalLabel } from "../api/hospitals";
 import { call, problemOf, v1 } from "../api/http";
-import { me, setUpUsers } from "../api/me";
+import { me, setUpUsers, type SignInDetails } from "../api/me";
 import type { Version } from "../api/version";
 import { announce } from "../api/warnings";
-import { sentence } from "../lib/format";
+import { formatTime, sentence } from "../lib/format";
 import { splitList } from "../lib/lists";
 import { useList } from "../state/load";
+import { route, setParams } from "../state/route";
 import { t } from "../text/en";
 import { invitationText } from "../text/hospitals";
 import { ownerText } from "../text/owners";
+import { signInText } from "../text/signin";
 import { Action, Checkbox, Confirm, Edit, Input, type Values } from "../widgets/form";
 import { HospitalInput, openInvitation } from "../widgets/hospital";
 import { Empty, Page, Tabs } from "../widgets/layout";
@@ -21,8 +23,9 @@ import { Owners, WillStop } from "./owners";
 import { type Role, Roles } from "./roles";
 import { Rules } from "./rules";
 import { Sight } from "./sight";
+import { StrictSignIn } from "./strict";
 
-interface User extends Grantee {
+interface User extends Grantee, SignInDetails {
   mapped_roles?: string[];
   valid_until?: string;
   attributes?: Record<string, string[]>;
@@ -54,6 +57,7 @@ export function UsersScreen() {
             ["owners", ownerText.title, <Owners />],
             ["tokens", t.access.tokens, <Tokens />],
             ["sessions", t.access.sessions, <Sessions />],
+            ["sign-in", signInText.title, <StrictSignIn />],
           ]}
         />
       )}
@@ -81,10 +85,20 @@ function Hospitals({ user }: { user: User }) {
   );
 }
 
+function LastSignIn({ user }: { user: User }) {
+  return (
+    <div>
+      {user.last_sign_in ? formatTime(user.last_sign_in) : signInText.noneRecorded}
+      {user.has_second_factor && <p class="muted">{signInText.withFactor}</p>}
+    </div>
+  );
+}
+
 function UserFields({ user, roles }: { user?: User; roles: Role[] }) {
   return (
     <>
       {!user && <Input name="name" label={t.access.userName} required />}
+      <Input name="email" type="email" label={signInText.emailField} value={user?.email} />
       <Input name="password" type="password" label={user ? t.access.keepPassword : t.access.firstPassword} />
       {!user && <Checkbox name="invite" label={invitationText.withLink} />}
       <fieldset>
@@ -101,12 +115,14 @@ function UserFields({ user, roles }: { user?: User; roles: Role[] }) {
       <HospitalInput several name="sources" label={t.access.sources} value={user?.attributes?.source?.join(", ")} />
       <Input name="valid_until" type="date" label={t.rights.endsOn} value={endDayOf(user)} />
       {user && <Checkbox name="disabled" label={t.access.lockedOut} on={user.disabled} />}
+      {user?.has_second_factor && <Checkbox name="reset" label={signInText.reset} />}
     </>
   );
 }
 
 function People() {
-  const users = useList<User>(v1`/users`);
+  const { dormant } = route.value.params;
+  const users = useList<User>(v1`/users`, { dormant });
   const known = useList<Role>(v1`/roles`);
 
   async function save(values: Values, old?: Version<User>) {
@@ -121,6 +137,8 @@ function People() {
       name: values.name,
       password: values.password || undefined,
       roles,
+      email: values.email === (old?.stored.email ?? "") ? undefined : values.email,
+      reset_second_factor: !!values.reset || undefined,
       attributes: { source },
       disabled: !!values.disabled,
       valid_until: values.valid_until === endDayOf(old?.stored) ? undefined : values.valid_until, // keeps a time of day
@@ -143,13 +161,29 @@ function People() {
         <ListCard
           label={t.access.people}
           value={users}
+          empty={dormant && signInText.noneDormant}
           tools={
-            <Confirm primary verb={t.access.addUser} run={save}>
-              <UserFields roles={roles} />
-            </Confirm>
+            <>
+              <Checkbox
+                label={signInText.dormant}
+                on={!!dormant}
+                onChange={(on) => setParams({ dormant: on ? "90d" : "" })}
+              />
+              <Confirm primary verb={t.access.addUser} run={save}>
+                <UserFields roles={roles} />
+              </Confirm>
+            </>
           }
           columns={[
-            [t.tables.name, (u) => <b>{u.name}</b>],
+            [
+              t.tables.name,
+              (u) => (
+                <div>
+                  <b>{u.name}</b>
+                  {u.email && <p class="muted">{u.email}</p>}
+                </div>
+              ),
+            ],
             [
               t.access.roles,
               (u) => [...describeRoles(u), ...(u.mapped_roles ?? []).map(t.rights.fromProvider)].join(", "),
@@ -157,6 +191,7 @@ function People() {
             [t.rights.ownRights, (u) => <Holdings of={u} />],
             [t.deliveries.hospital, (u) => <Hospitals user={u} />],
             [t.deliveries.status, statusOf],
+            [signInText.last, (u) => <LastSignIn user={u} />],
           ]}
           actions={(user) => (
             <>

@@ -14,9 +14,18 @@ export interface Limits {
   strict_warnings?: boolean;
 }
 
-export interface Identity {
+export interface SignInDetails {
+  email?: string;
+  has_second_factor?: boolean;
+  recovery_codes_left?: number;
+  last_sign_in?: string;
+}
+
+export interface Identity extends SignInDetails {
   name: string;
   method: string;
+  /** Those as whom the demo can be seen, beginning with its administrator. */
+  demo_users?: string[];
   /** Why single sign-on gave no role. */
   notice?: string;
   /** The user may erase people, and a table has a subject or somebody was erased. */

@@ -8,6 +8,7 @@ import { useLoad } from "../state/load";
 import { notify } from "../state/toast";
 import { t } from "../text/en";
 import { hospitalText as words } from "../text/hospitals";
+import { signInText } from "../text/signin";
 import { closeDialog, openDialog } from "../widgets/dialog";
 import { Action, Confirm, Edit, Input, TextArea, type Values } from "../widgets/form";
 import { foldCode, openInvitation, useHospitals } from "../widgets/hospital";
@@ -76,8 +77,10 @@ export function HospitalList() {
 function RowActions(props: { hospital: Hospital; changed(): void }) {
   const { source, name } = props.hospital;
 
-  async function invite({ user }: Values) {
-    await call("POST", v1`/users`, { body: { name: user, roles: ["hospital"], attributes: { source: [source] } } });
+  async function invite({ user, email }: Values) {
+    await call("POST", v1`/users`, {
+      body: { name: user, email: email || undefined, roles: ["hospital"], attributes: { source: [source] } },
+    });
     await openInvitation(user);
   }
 
@@ -95,6 +98,7 @@ function RowActions(props: { hospital: Hospital; changed(): void }) {
         <Confirm verb={words.inviteClerk} run={invite}>
           <p>{words.clerkNote(name ?? source)}</p>
           <Input name="user" label={t.access.userName} required />
+          <Input name="email" type="email" label={signInText.emailField} />
         </Confirm>
       )}
       <Confirm

@@ -56,6 +56,7 @@ export interface Spec {
   title?: string;
   strict_warnings?: boolean;
   purpose: string;
+  ethics_approval?: string;
   cohort?: Cohort;
   hospitals?: string[];
   from?: string;

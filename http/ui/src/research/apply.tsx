@@ -43,6 +43,7 @@ function initialValues(old: Study | null, [{ table, measure }]: Entry[]): Values
     ...Object.fromEntries(tables.flatMap((t) => t.columns.map((column) => [boxOf(t.table, column), "on"]))),
     ...Object.fromEntries(old?.tables.map((t) => [testsOf(t.table), t.tests?.join("\n") ?? ""]) ?? []),
     purpose: old?.purpose ?? "",
+    ethics: old?.ethics_approval ?? "",
     hospitals: old?.hospitals?.join(", ") ?? "",
     from: old?.from ?? "",
     to: old?.to ?? "",
@@ -78,6 +79,7 @@ function Application({ old, entries, reload }: { old: Study | null; entries: Ent
       cohort: cohort && { title: cohort.title, criteria: cohort.criteria, index: cohort.index },
       hospitals: splitList(values.hospitals),
       tables: tables.filter(({ columns }) => columns.length),
+      ethics_approval: values.ethics || undefined,
       members: splitList(values.members),
       version: old?.version,
       title: values.name === name ? undefined : values.name,
@@ -98,6 +100,7 @@ function Application({ old, entries, reload }: { old: Study | null; entries: Ent
         {old && <p>{text.changeNote}</p>}
         <Input {...field("name", text.name)} required />
         <TextArea {...field("purpose", text.purpose)} />
+        <Input {...field("ethics", text.ethicsField)} />
         <Select
           name="cohort"
           label={text.patients}

@@ -122,6 +122,7 @@ function Definition({ title, spec }: { title: string; spec: Spec }) {
           [text.members, members?.join(", ")],
           [text.end, end.slice(0, 10)],
           !!spec.strict_warnings && [text.doubtful, text.refused],
+          [text.ethics, spec.ethics_approval ?? text.noEthics],
         ]}
       />
     </Card>

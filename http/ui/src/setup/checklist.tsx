@@ -25,6 +25,12 @@ const SCREENS: Record<string, string> = {
 function NextStep({ step }: SetupStep) {
   const label = setupText.steps[step]?.[1];
   if (step === "users") return <Action run={setUpUsers}>{label}</Action>;
+  if (step === "sign-in" && can("administer"))
+    return (
+      <a class="button" href={linkTo("users", { tab: step })}>
+        {label}
+      </a>
+    );
   if (SETUP_PAGES[step])
     return (
       <a class="button" href={SETUP_PAGES[step]} target="_blank" rel="noreferrer">

@@ -14,6 +14,8 @@ import { Overlays } from "../widgets/dialog";
 import { Action } from "../widgets/form";
 import { Page } from "../widgets/layout";
 import { Await, Failure, Verbatim } from "../widgets/notice";
+import { Awaiting } from "./awaiting";
+import { DemoRoles } from "./demo";
 import { announceSignOut, claimBrowser } from "./owner";
 import { mayOpen, menuSections, screens, sectionName } from "./screens";
 import { readIdentity, StudyChoice } from "./study";
@@ -45,9 +47,10 @@ async function signOut() {
   location.assign("/signin");
 }
 
-/** Without users nobody has a role to start from, so a dashboard comes first, as in the demo. */
+/** Without users nobody has a role to start from, so a dashboard comes first. The demo starts there too. */
 async function startPage(screen: string): Promise<string> {
-  if (me.value.method !== "open") return linkTo(screen);
+  const { method, name, demo_users } = me.value;
+  if (method !== "open" && name !== demo_users?.[0]) return linkTo(screen);
   const found = await read<{ items: { name: string }[] }>(v1`/dashboards`).catch(() => undefined);
   return found?.items.length ? linkTo("dashboard", { name: found.items[0].name }) : linkTo(screen);
 }
@@ -74,6 +77,7 @@ function Shell() {
 
   return (
     <>
+      <DemoRoles />
       <header class="no-print">
         <a class="brand" href="#/">
           Assay
@@ -90,7 +94,7 @@ function Shell() {
           {me.value.method === "open" ? (
             <Action run={setUpUsers}>{t.shell.setUpUsers}</Action>
           ) : (
-            <Action run={signOut}>{t.shell.signOut}</Action>
+            me.value.method !== "demo" && <Action run={signOut}>{t.shell.signOut}</Action>
           )}
         </div>
       </header>
@@ -106,6 +110,7 @@ function Shell() {
             <button onClick={() => (pendingWarnings.value = [])}>{t.widgets.dismiss}</button>
           </div>
         )}
+        {name === (menu[0]?.[0] ?? "account") && <Awaiting />}
         {name && <CurrentScreen key={name} name={name} />}
       </main>
       <Overlays />

@@ -18,6 +18,7 @@ import { Checks } from "./checks";
 import { Expectations } from "./expectations";
 import { Key } from "./key";
 import { Mappings } from "./mappings";
+import { RecordOptOut } from "./optout";
 import { Patients } from "./patients";
 import { Storage } from "./storage";
 import { Template } from "./template";
@@ -36,6 +37,7 @@ function AllTables() {
       actions={
         can("manage") && (
           <div class="row">
+            {all.data?.some((table) => table.opt_out_list) && <RecordOptOut done={all.reload} />}
             <a class="button" href={linkTo("databases")}>
               {t.databases.title}
             </a>
@@ -99,6 +101,7 @@ function TableDetails({ name }: { name: string }) {
       title={name}
       actions={
         <>
+          {value.data?.opt_out_list && <RecordOptOut done={value.reload} />}
           {can("select") && value.data?.measure && (
             <Action run={() => firstDashboard(name).then(({ name }) => navigate(linkTo("dashboard", { name })))}>
               {t.tables.makeDashboard}

@@ -13,6 +13,8 @@ export const invitationText = {
   withLink: "Create a link with which they choose their own password",
   title: (user: string) => `Invitation for ${user}`,
   note: (until: string) => `Send them this link. It sets their password once, and works until ${until}.`,
+  mailed: (to: string, until: string) => `This link was mailed to ${to}. It works once, until ${until}.`,
+  notMailed: (reason: string) => `No mail went out: ${reason}. `,
   replaces: "This creates a link with which they choose a new password. Earlier links stop working.",
 };
 

@@ -45,6 +45,7 @@ export const setupText = {
   open: "To\u00a0do",
   steps: {
     users: ["Users", "Set up users"],
+    "sign-in": ["Strict sign-in", "Make sign-in strict"],
     hospitals: ["Hospitals", "List the hospitals"],
     table: ["A protected table", "Open the tables"],
     expectations: ["Expected files", "Say who must deliver"],

@@ -121,6 +121,10 @@ export function HospitalInput(props: {
 
 /** Creates a link with which a user sets a password, and shows it. */
 export async function openInvitation(user: string) {
-  const link = await call<{ url: string; expires_at: string }>("POST", v1`/users/${user}/invitation`, { body: {} });
-  openCopyDialog(invitationText.title(user), invitationText.note(formatTime(link.expires_at)), link.url);
+  type Link = { url: string; expires_at: string; mailed_to?: string; mail_error?: string };
+  const link = await call<Link>("POST", v1`/users/${user}/invitation`, { body: {} });
+  const until = formatTime(link.expires_at);
+  const note = link.mailed_to ? invitationText.mailed(link.mailed_to, until) : invitationText.note(until);
+  const failure = link.mail_error ? invitationText.notMailed(link.mail_error) : "";
+  openCopyDialog(invitationText.title(user), failure + note, link.url);
 }

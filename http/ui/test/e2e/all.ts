@@ -36,6 +36,7 @@ import "./platform";
 import "./advice";
 import "./studies";
 import "./model";
+import "./signin";
 import "./demo";
 import "./operator";
 import "./coverage";

@@ -28,7 +28,7 @@ export async function eventually(what: string, holds: () => Promise<unknown>) {
 let nextPort = randomInt(10_000, 20_000);
 
 /** These ports lie below the ephemeral range, so no outgoing connection takes one before its node listens. */
-async function freeAddress(): Promise<string> {
+export async function freeAddress(): Promise<string> {
   const port = nextPort++;
   const server = createServer().listen(port, "127.0.0.1");
   if (!(await once(server, "listening").catch(() => false))) return freeAddress();
@@ -74,10 +74,10 @@ export async function startCluster() {
 /** Nodes that are no part of the cluster. */
 export const loners: { url: string; child: ChildProcess }[] = [];
 
-/** Runs "assay serve" or "assay demo" in an empty directory. */
+/** Runs "assay serve" or "assay demo" in an empty directory. $HTTP in a flag stands for its address. */
 export async function startAlone(command: string, ...flags: string[]) {
   const [http, log] = [await freeAddress(), openSync(join(scratch, `${command}.log`), "w")];
-  const args = [command, `--data=${command}`, `--http=${http}`, ...flags];
+  const args = [command, `--data=${command}`, `--http=${http}`, ...flags.map((flag) => flag.replace("$HTTP", http))];
   const node = {
     url: `http://${http}`,
     child: spawn(binary, args, { cwd: scratch, env: {}, stdio: ["ignore", log, log] }),

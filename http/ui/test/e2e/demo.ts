@@ -64,5 +64,18 @@ story("the demo marks exactly its planted faults, and its dashboard prints whole
   await p.page.emulateMedia({ media: null });
   deepEqual(cut, []);
   if (process.env.ASSAY_E2E_SHOTS) await photographForReadme(p);
+
+  for (const [role, screen, text] of [
+    ["Clerk", "deliveries", "The study kidneys would use the rows of H02"],
+    ["Steward", "hospitals", "A held file of H03 for labs awaits your decision"],
+    ["Researcher", "", "The study anemia has been approved"],
+    ["Analyst", "ask", "demo-analyst"],
+  ]) {
+    await p.click(role);
+    await p.see(text);
+    if (screen) await p.page.locator(`main[data-screen=${screen}]`).waitFor();
+    await p.settled();
+    await p.photograph(`demo-${role}`);
+  }
   node.child.kill("SIGKILL");
 });

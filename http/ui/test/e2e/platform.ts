@@ -56,7 +56,7 @@ story("an empty node gets its people, its hospitals and a safe table", null, asy
   node = await startAlone("serve", "--min-free-disk=64MiB");
   await p.page.goto(node.url);
   await p.click("See what else remains to be set up");
-  await p.see("0 of 8 steps");
+  await p.see("0 of 9 steps");
   await p.inspect("checklist");
   await p.click("Set up users");
   await p.fill({ "User name": "root", Password: PASSWORD, "Password again": PASSWORD });
@@ -114,7 +114,7 @@ story("an empty node gets its people, its hospitals and a safe table", null, asy
   await p.inspect("patients");
   await p.click("Dismiss");
   await p.go("Set-up");
-  await p.see("4 of 8 steps");
+  await p.see("4 of 9 steps");
   equal(await p.field("Time zone").inputValue(), "America/New_York");
   await p.click("Save");
   await p.notified("The time zone is saved");

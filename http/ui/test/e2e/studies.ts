@@ -107,6 +107,7 @@ story("a study goes from a question to its end", null, async (p) => {
     "Last month",
     "Members, by user name",
     "Codes of tests, one on each line (empty for all)",
+    "Ethics approval (committee and reference)",
   ];
   for (const value of [MARKUP, ""]) for (const label of [...texts, "Short name"]) await p.fill({ [label]: value });
   await p.fill({ "Short name": "Kidney", Purpose: `Diabetes ${MARKUP}`, "Access ends on": "2040-01-01" });

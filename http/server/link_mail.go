@@ -1,0 +1,126 @@
+package server
+
+import (
+	"context"
+	"crypto/rand"
+	"fmt"
+	"log/slog"
+	"sync"
+	"time"
+
+	"github.com/assaydb/assay/http/auth"
+	"github.com/assaydb/assay/node/notice"
+	"github.com/assaydb/assay/raft/audit"
+	"github.com/assaydb/assay/storage/errs"
+)
+
+const (
+	resetWorkers   = 4
+	resetQueueSize = 1024
+)
+
+// linkMailer mails the links with which users set a password. They always begin with the public URL: a request's Host
+// header is its sender's choice, and would let a stranger lead the user and the code to another site.
+type linkMailer struct {
+	auth      *auth.Service
+	mail      Mailer
+	publicURL string
+	log       *slog.Logger
+
+	resets  chan resetRequest
+	queued  sync.Map // IDs of the users in resets, so that a flood for one of them takes one place
+	stop    context.CancelFunc
+	workers sync.WaitGroup
+}
+
+type resetRequest struct {
+	userID string
+	from   auth.Origin
+}
+
+// newLinkMailer starts the workers, if links can be mailed. The caller must call close.
+func newLinkMailer(deps Dependencies, publicURL string, log *slog.Logger) *linkMailer {
+	ctx, stop := context.WithCancel(context.Background())
+	m := &linkMailer{auth: deps.Auth, mail: deps.Mail, publicURL: publicURL, log: log, stop: stop}
+	if m.check() == nil {
+		m.resets = make(chan resetRequest, resetQueueSize)
+		for range resetWorkers {
+			m.workers.Go(func() { m.work(ctx) })
+		}
+	}
+	return m
+}
+
+func (m *linkMailer) close() {
+	m.stop()
+	m.workers.Wait()
+}
+
+// check returns why no link can be mailed, or nil.
+func (m *linkMailer) check() error {
+	if m.mail == nil || !m.mail.SendsMail() || m.publicURL == "" {
+		return errs.New(errs.Conflict, "no-mail", "this server mails no links").
+			WithHint("the operator can set public-url, smtp, mail-from and mail-to")
+	}
+	return nil
+}
+
+func (m *linkMailer) sendInvitation(ctx context.Context, link auth.PasswordLink) error {
+	if err := m.check(); err != nil {
+		return err
+	}
+	return m.send(ctx, link, "your invitation", "You are invited to Assay.")
+}
+
+// queueReset returns at once, so that the time of the answer does not tell whether an account exists.
+func (m *linkMailer) queueReset(nameOrEmail string, from auth.Origin) {
+	for _, user := range m.auth.ResettableUsers(nameOrEmail) {
+		if _, isQueued := m.queued.LoadOrStore(user.ID, true); isQueued {
+			continue
+		}
+		select {
+		case m.resets <- resetRequest{user.ID, from}:
+		default:
+			m.queued.Delete(user.ID)
+			m.log.Warn("too many links for forgotten passwords await the mail server", "dropped", user.Name)
+		}
+	}
+}
+
+func (m *linkMailer) work(ctx context.Context) {
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case req := <-m.resets:
+			if err := m.sendReset(ctx, req); err != nil {
+				m.log.Warn("could not mail a link for a forgotten password", "error", err)
+			}
+		}
+	}
+}
+
+func (m *linkMailer) sendReset(ctx context.Context, req resetRequest) error {
+	ctx = auth.WithIdentity(ctx, auth.Identity{Origin: req.from})
+	link, err := m.auth.StartReset(ctx, req.userID)
+	m.queued.Delete(req.userID)
+	if err != nil || link.Code == "" {
+		return err
+	}
+	return m.send(ctx, link, "choose a new password",
+		"Somebody has asked to reset your password. If that was not you, ignore this mail.")
+}
+
+func (m *linkMailer) send(ctx context.Context, link auth.PasswordLink, subject, reason string) error {
+	text := fmt.Sprintf(
+		"%s\n\nYour user name is %s. Choose your password here:\n%s\n\nThe link works once, until %s.\n",
+		reason, link.User.Name, invitationURL(m.publicURL, link), link.Expires.Format("2 January 2006, 15:04 MST"))
+	err := m.mail.Send(ctx, link.User.Email,
+		notice.Notice{ID: rand.Text(), Time: time.Now(), Subject: "Assay: " + subject, Text: text})
+	m.auth.AuditLog().Record(ctx, audit.Entry{Action: "notice", Object: "user " + link.User.Name, Detail: subject}, err)
+	return err
+}
+
+func invitationURL(base string, link auth.PasswordLink) string {
+	return base + signInPath + "#invitation=" + link.Code
+}

@@ -1,0 +1,100 @@
+package awaiting
+
+import (
+	"fmt"
+
+	"github.com/assaydb/assay/node/study"
+	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// heldFile is the only kind of item that is not about a study.
+const heldFile = "held-file"
+
+// Item is one thing that awaits a person.
+type Item struct {
+	// Kind is held-file, application, study-asks, study-uses, study-approved, study-rejected or study-ends.
+	Kind string `json:"kind"`
+	Text string `json:"text"`
+	Link string `json:"link"` // the page of the console, such as #/study?name=anemia
+
+	key string
+}
+
+// Survey holds the open matters of one snapshot.
+type Survey struct {
+	studies study.Agenda
+	held    []heldDelivery
+}
+
+type heldDelivery struct {
+	id     schema.ID
+	table  *schema.Table
+	source string
+}
+
+// NewSurvey reads the studies and the held files.
+func NewSurvey(snap *catalog.Snapshot) *Survey {
+	s := &Survey{studies: study.NewAgenda(snap)}
+	for _, t := range snap.Tables() {
+		for _, h := range snap.HeldOf(t.ID) {
+			if !h.Rejected {
+				s.held = append(s.held, heldDelivery{h.Delivery.ID, t, h.Delivery.Source})
+			}
+		}
+	}
+	return s
+}
+
+// For returns what awaits a user. A held file concerns those who can approve it, and those who can send another.
+func (s *Survey) For(rights *access.Rights) []Item {
+	items := studyItems(s.studies.For(rights))
+	for _, h := range s.held {
+		switch {
+		case !rights.SeesDelivery(h.table, h.source):
+		case rights.CanSource(access.Approve, h.table, h.source) == nil:
+			items = append(items, h.item("awaits your decision"))
+		case rights.CanSource(access.Load, h.table, h.source) == nil:
+			items = append(items, h.item("awaits a steward's decision"))
+		}
+	}
+	return items
+}
+
+func (h heldDelivery) item(state string) Item {
+	file := "A held file"
+	if h.source != "" {
+		file += " of " + h.source
+	}
+	return Item{
+		Kind: heldFile,
+		Text: fmt.Sprintf("%s for %s %s.", file, h.table.Name, state),
+		Link: "#/receipt?id=" + h.id.String(),
+		key:  h.id.String(),
+	}
+}
+
+func studyItems(matters []study.Matter) (items []Item) {
+	for _, m := range matters {
+		text := "The study " + m.Study + " " + describe(m) + "."
+		items = append(items, Item{Kind: m.Kind, Text: text, Link: "#/study?name=" + m.Study, key: m.Key})
+	}
+	return items
+}
+
+func describe(m study.Matter) string {
+	switch m.Kind {
+	case study.AwaitsDecision:
+		return "awaits your decision"
+	case study.AsksHospital:
+		return "would use the rows of " + m.Source + ". You can consent or decline"
+	case study.UsesHospital:
+		return "uses the rows of " + m.Source + " unless you decline"
+	case study.WasApproved:
+		return "has been approved"
+	case study.WasRejected:
+		return "has had its application rejected"
+	}
+	return "ends on " + m.End.Format("2 January 2006")
+}

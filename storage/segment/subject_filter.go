@@ -86,6 +86,9 @@ func (s *Writer) collectSubjects() {
 	if s.opt.SubjectFilter == 0 {
 		return
 	}
+	if s.subjects == nil {
+		s.subjects = map[uint64]struct{}{}
+	}
 	c := s.columns[s.index.columnByID(s.opt.SubjectFilter)]
 	if c.dictEncoded {
 		s.addSubjects(c, *c.dict.Entries)
@@ -97,9 +100,9 @@ func (s *Writer) addSubjects(c *columnBuffer, values batch.Vector) {
 	values.Type = c.Type
 	for i := range values.Len {
 		if c.Type.Class() == schema.ClassBytes {
-			s.subjects = append(s.subjects, subject.Probe(subject.Canonical(encoding.PayloadBytes(&values, i))))
+			s.subjects[subject.Probe(subject.Canonical(encoding.PayloadBytes(&values, i)))] = struct{}{}
 		} else {
-			s.subjects = append(s.subjects, ProbeOf(values.Value(i)))
+			s.subjects[ProbeOf(values.Value(i))] = struct{}{}
 		}
 	}
 }
@@ -108,16 +111,14 @@ func (s *Writer) writeSubjectFilter() error {
 	if s.opt.SubjectFilter == 0 {
 		return nil
 	}
-	slices.Sort(s.subjects)
-	probes := slices.Compact(s.subjects)
 
-	size := int64(len(probes))*subjectBits/8 + minSubjectBytes
+	size := int64(len(s.subjects))*subjectBits/8 + minSubjectBytes
 	r := subjectsRef{column: s.opt.SubjectFilter, offset: s.out.n}
 	r.blocks = (size + subjectBlockBytes - 1) / subjectBlockBytes
 	r.blockBytes = size / r.blocks
 
 	filter := make([]byte, r.blocks*r.stride())
-	for _, probe := range probes {
+	for probe := range s.subjects {
 		block := filter[r.blockOf(probe)*r.stride():]
 		for at, mask := range r.bitsOf(probe) {
 			block[at] |= mask

@@ -17,10 +17,11 @@ import (
 //	dict    "Hb" "Na"
 type columnBuffer struct {
 	schema.Column
-	optional     bool
-	wideTable    bool // see wideTableColumns
-	sorted       bool // leads the sort key, so its bounds make a bloom filter redundant
-	readInSlices bool // see Writer.markSlices
+	optional        bool
+	wideTable       bool // see wideTableColumns
+	sorted          bool // leads the sort key, so its bounds make a bloom filter redundant
+	ofSortedResults bool // the table has a subject and a sort key
+	readInSlices    bool // see Writer.markSlices
 
 	rows        int
 	valid       []byte // per row; nil while no row is NULL

@@ -103,10 +103,13 @@ func (s *Writer) markSlices() {
 	}
 }
 
+// shortTextBytes is the mean length up to which texts are taken for identifiers.
+const shortTextBytes = 40
+
 // dictBurdensSlices reports whether a query for a rare value of the sort key would spend most of its bytes on this
 // dictionary. Long texts keep theirs, since they would take far more space without it.
 func (c *columnBuffer) dictBurdensSlices() bool {
-	const maxEntries, shortTextBytes = SortedPageRows / 2, 40
+	const maxEntries = SortedPageRows / 2
 	entries := c.dict.Len()
 	isLarge := c.dictEncoded && entries > maxEntries
 	return c.readInSlices && isLarge && len(c.dict.Entries.Data) <= shortTextBytes*entries && c.canExpand()

@@ -275,6 +275,9 @@ func (e *chunkEncoder) compress(k compression.Codec, dst, src []byte, p *encoded
 		}
 		dst = out
 	}
+	if e.form.onlyLiterals && len(src) > 0 {
+		return e.records.CompressLiterals(dst[:0], src), nil
+	}
 	return k.Compress(dst, src)
 }
 

@@ -26,8 +26,8 @@ type Writer struct {
 	index    *index
 	encoders []*chunkEncoder // at least one
 	dense    encoding.Compactor
-	subjects []uint64 // probes for the filter of subjects
-	err      error    // sticky; the file is unusable after a failure
+	subjects map[uint64]struct{} // probes for the filter of subjects
+	err      error               // sticky; the file is unusable after a failure
 }
 
 // hashingWriter counts and hashes the bytes written to the file.
@@ -55,6 +55,7 @@ func NewWriter(w io.Writer, opt Options) *Writer {
 	for _, c := range t.Columns {
 		s.addColumn(c, true)
 		s.columns[len(s.columns)-1].sorted = len(t.SortBy) > 0 && t.SortBy[0] == c.ID
+		s.columns[len(s.columns)-1].ofSortedResults = len(t.SortBy) > 0 && t.HasSubject()
 	}
 
 	if !opt.Bare {
@@ -85,7 +86,7 @@ func (s *Writer) Checksum() xxh3.Uint128 { return s.out.quick.Sum128() }
 // Reset prepares a closed or failed writer for another segment of the same table and delivery, reusing its buffers.
 func (s *Writer) Reset(w io.Writer, id schema.ID) {
 	s.opt.ID, s.err = id, nil
-	s.subjects = s.subjects[:0]
+	s.subjects = nil
 	s.out = &hashingWriter{w: w, sum: sha256.New()}
 	s.index = &index{
 		segment:  id,

@@ -158,18 +158,25 @@ func (p *RecordCompressor) appendBlock(dst, src []byte, n int, f RecordLayout, l
 		p.literals = append(p.literals, src[at:at+literals]...)
 	}
 
+	var sequences [8]byte
+	return p.appendHuffmanBlock(dst, p.literals, appendSequences(sequences[:0], n, f), last)
+}
+
+// appendHuffmanBlock appends a compressed block, given its literals and its encoded sequences section. It appends
+// nothing and returns false if the literals are too short or incompressible.
+func (p *RecordCompressor) appendHuffmanBlock(dst, literals, sequences []byte, last bool) ([]byte, bool) {
 	p.huffman.Reuse = huff0.ReusePolicyNone
-	packed, _, err := huff0.Compress4X(p.literals, &p.huffman)
-	if err != nil { // too short or incompressible
+	packed, _, err := huff0.Compress4X(literals, &p.huffman)
+	if err != nil {
 		return dst, false
 	}
 
 	at := len(dst)
 	dst = append(dst, 0, 0, 0) // block header, filled in below
 	// Literals section header: type, size format, and two 18-bit sizes.
-	sizes := uint64(literalsHuff|3<<2) | uint64(len(p.literals))<<4 | uint64(len(packed))<<22
+	sizes := uint64(literalsHuff|3<<2) | uint64(len(literals))<<4 | uint64(len(packed))<<22
 	dst = append(dst, byte(sizes), byte(sizes>>8), byte(sizes>>16), byte(sizes>>24), byte(sizes>>32))
-	dst = appendSequences(append(dst, packed...), n, f)
+	dst = append(append(dst, packed...), sequences...)
 	appendBlockHeader(dst[:at], blockCompressed, len(dst)-at-3, last)
 	return dst, true
 }

@@ -34,9 +34,7 @@ func (r *runner) runSize(ctx context.Context) error {
 		switch e := e.(type) {
 		case *engine.Assay:
 			own = r.newSizedPlatform(e, labs)
-			if err = r.runTenth(ctx, e); err == nil {
-				err = r.loadFullSize(ctx, own)
-			}
+			err = r.loadFullSize(ctx, own)
 		case embeddedEngine:
 			err = r.loadSortedRival(ctx, e, labs)
 		}
@@ -45,11 +43,15 @@ func (r *runner) runSize(ctx context.Context) error {
 		}
 	}
 
-	// The first activities must meet empty caches, and the comparison must come before the rows change.
 	if own == nil {
 		return r.runQueries(ctx)
 	}
-	if err := own.measureAll(ctx, firstTime); err != nil {
+	if err := r.runTenth(ctx, own.Assay); err != nil {
+		return err
+	}
+
+	// The comparison would warm the caches for the first activities, and must come before the rows change.
+	if err := own.measureFirst(ctx); err != nil {
 		return err
 	}
 	if len(r.engines) > 1 {
@@ -71,7 +73,7 @@ func (r *runner) runTenth(ctx context.Context, like *engine.Assay) (err error) {
 	if err := p.setUp(ctx); err != nil {
 		return err
 	}
-	if err := p.measureAll(ctx, firstTime); err != nil {
+	if err := p.measureFirst(ctx); err != nil {
 		return err
 	}
 	return p.measureAfterChanges(ctx)
@@ -129,6 +131,9 @@ func (p *sizedPlatform) setUp(ctx context.Context) error {
 		for _, d := range p.labs.Year() {
 			if err := p.deliver(ctx, d); err != nil {
 				return err
+			}
+			if d.Hospital == p.labs.Hospitals()-1 {
+				p.run.cfg.Logf("%d rows: %s is loaded", p.labs.Results, d.Period())
 			}
 		}
 		return nil

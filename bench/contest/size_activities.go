@@ -20,7 +20,16 @@ import (
 	"github.com/assaydb/assay/raft/saved"
 )
 
-const firstTime = "first"
+// measureFirst restarts the node, so that the activities meet neither the caches nor the memory of the loads.
+func (p *sizedPlatform) measureFirst(ctx context.Context) error {
+	if err := p.Stop(); err != nil {
+		return err
+	}
+	if err := p.Start(ctx); err != nil {
+		return err
+	}
+	return p.measureAll(ctx, "first")
+}
 
 // measureAfterChanges repeats the activities after one more delivery, and after one more opt-out.
 func (p *sizedPlatform) measureAfterChanges(ctx context.Context) error {
@@ -67,20 +76,20 @@ func (p *sizedPlatform) measureAll(ctx context.Context, when string) error {
 	}
 
 	for _, a := range activities {
-		if err := p.measure(a.name, when, a.do); err != nil {
+		// The report shows a failure. One timeout must not cost the figures of a load that took hours.
+		if err := p.measure(a.name, when, a.do); err != nil && ctx.Err() != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// choicesOf returns a query like that with which the console fills a filter.
+// choicesOf returns the query with which the console fills a filter; see http/ui/src/names/values.ts.
 func choicesOf(column, table string) string {
-	return fmt.Sprintf("SELECT %s, COUNT(*) FROM %s WHERE %[1]s IS NOT NULL GROUP BY 1 ORDER BY 2 DESC, 1 LIMIT 100",
-		column, table)
+	return fmt.Sprintf("SELECT %s, COUNT(*) FROM %s WHERE TRUE GROUP BY 1 ORDER BY 2 DESC, 1 LIMIT 5000", column, table)
 }
 
-// showDashboard fills the other filters and all cards of the first dashboard for one test.
+// showDashboard sends what the console does once a test is chosen: it finds the commonest unit, and fills all cards.
 func (p *sizedPlatform) showDashboard(ctx context.Context, test string) error {
 	return p.as(p.member, func(c *client.Client) error {
 		var dashboard saved.Dashboard
@@ -95,7 +104,7 @@ func (p *sizedPlatform) showDashboard(ctx context.Context, test string) error {
 		var filters []api.Filter
 		var statements []client.Statement
 		for i, f := range dashboard.Filters {
-			if i > 0 {
+			if i > 0 && f.Kind == saved.FilterOne {
 				statements = append(statements, client.Statement{SQL: choicesOf(f.Column, f.Table), Filters: filters})
 			}
 			filters = append(filters,
@@ -123,9 +132,7 @@ func (p *sizedPlatform) measure(name, when string, do func() error) error {
 	readBefore := engine.BytesRead(p.PID())
 	engine.ResetPeak(p.PID())
 	cpu, start := engine.ProcessCPU(p.PID()), time.Now()
-	if err := do(); err != nil {
-		return fmt.Errorf("%s, %s: %w", name, when, err)
-	}
+	err := do()
 
 	a := report.Activity{
 		Name: name, When: when, Rows: p.labs.Results,
@@ -133,7 +140,11 @@ func (p *sizedPlatform) measure(name, when string, do func() error) error {
 	}
 	_, a.PeakBytes = engine.Memory(p.PID())
 	a.BytesRead = engine.BytesRead(p.PID()) - readBefore
+	if err != nil {
+		a.Failure = err.Error()
+		err = fmt.Errorf("%s, %s: %w", name, when, err)
+	}
 	p.run.result.Activities = append(p.run.result.Activities, a)
-	p.run.cfg.Logf("%d rows: %s, %s: CPU %.2f s", a.Rows, name, when, a.CPUSeconds)
-	return nil
+	p.run.cfg.Logf("%s", a)
+	return err
 }

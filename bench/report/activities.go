@@ -1,6 +1,7 @@
 package report
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 
@@ -16,6 +17,27 @@ type Activity struct {
 	CPUSeconds float64 `json:"cpu_seconds"`
 	BytesRead  int64   `json:"bytes_read"` // by the process, so without what its own caches hold
 	PeakBytes  int64   `json:"peak_bytes"` // RSS
+	Failure    string  `json:"failure,omitempty"`
+}
+
+// String has all figures, so that the log of an interrupted run keeps them.
+func (a Activity) String() string {
+	text := fmt.Sprintf("%d rows: %s, %s: %.2f s, CPU %.2f s, read %s, memory %s",
+		a.Rows, a.Name, a.When, a.Seconds, a.CPUSeconds, bytesize.Format(a.BytesRead), bytesize.Format(a.PeakBytes))
+	if a.Failure != "" {
+		text += ", failed: " + a.Failure
+	}
+	return text
+}
+
+// ActivityFailures returns an error that lists the activities that failed, or nil.
+func (r *Result) ActivityFailures() (all error) {
+	for _, a := range r.Activities {
+		if a.Failure != "" {
+			all = errors.Join(all, errors.New(a.String()))
+		}
+	}
+	return all
 }
 
 // activityRows shows each activity at the full size, and how its CPU time has grown from the smaller one.
@@ -26,6 +48,10 @@ func (r *Result) activityRows() [][]string {
 			return o.Name == a.Name && o.When == a.When && o.Rows < a.Rows
 		})
 		if at < 0 {
+			continue
+		}
+		if a.Failure != "" || r.Activities[at].Failure != "" {
+			rows = append(rows, []string{a.Name, a.When, "failed", "-", "-", "-", "-", "-"})
 			continue
 		}
 		smaller, growth := r.Activities[at].CPUSeconds, "-"

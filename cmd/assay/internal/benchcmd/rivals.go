@@ -155,6 +155,9 @@ func (bc benchCmd) runTracks(ctx context.Context, f *rivalFlags) error {
 		if err := bc.writeTrack(f, r); err != nil {
 			return err
 		}
+		if err := r.ActivityFailures(); err != nil {
+			return fmt.Errorf("track %s: %w", track, err)
+		}
 
 		for _, q := range r.Queries {
 			if q.State == report.StateDiffers {

@@ -48,6 +48,7 @@ type steps struct {
 	refresh   *pieces.Step[refreshTask, refreshed]
 	patch     *pieces.Step[patchTask, []swapped]
 	patchRows *pieces.Step[patchTask, []swapped]
+	sortRoom  *pieces.Step[catalog.TableText, struct{}]
 	sideFiles *pieces.Step[sideFilesTask, catalog.Patch]
 }
 
@@ -72,6 +73,7 @@ func New(cfg Config) *Rewriter {
 		refresh:   pieces.NewStep(cfg.Pieces, "refresh-period", rw.refreshPiece),
 		patch:     pieces.NewStep(cfg.Pieces, "patch-segments", rw.patchPiece),
 		patchRows: pieces.NewStep(cfg.Pieces, "patch-rows", rw.patchPiece),
+		sortRoom:  pieces.NewStep(cfg.Pieces, "check-room-to-sort", rw.sortRoomPiece),
 		sideFiles: pieces.NewStep(cfg.Pieces, "settle-entry", rw.sideFilesPiece),
 	}
 	cfg.Pieces.Define(RetypeJob, rw.driveRetype)

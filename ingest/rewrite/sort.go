@@ -48,8 +48,8 @@ func (rw *Rewriter) CheckSort(t *schema.Table) error {
 // maxReplacedBytes allows for the old files that a node keeps for a few minutes after they were replaced.
 const maxReplacedBytes = 16 << 30
 
-// checkRoomToSort judges by this node, since placement fills all nodes alike. Sorting by test parts the rows of a
-// sample, which repeat their patient and time, so a segment may double in size.
+// checkRoomToSort checks this node's disk. Sorting by test parts the rows of a sample, which repeat their patient and
+// time, so a segment may double in size.
 func (rw *Rewriter) checkRoomToSort(t *schema.Table) error {
 	if rw.cfg.Disk == nil {
 		return nil
@@ -63,11 +63,31 @@ func (rw *Rewriter) checkRoomToSort(t *schema.Table) error {
 
 	needed := unsorted + min(unsorted, maxReplacedBytes)
 	if spare, known := rw.cfg.Disk.SpareBytes(); known && needed > max(spare, 0) {
-		return errs.New(errs.DiskFull, "disk-full", "sorting table %q may need %s on this node, which has %s to spare",
-			t.Name, bytesize.Format(needed), bytesize.Format(max(spare, 0))).
+		return errs.New(errs.DiskFull, "disk-full", "sorting table %q may need %s on node %s, which has %s to spare",
+			t.Name, bytesize.Format(needed), rw.cfg.Pieces.Self(), bytesize.Format(max(spare, 0))).
 			WithHint("free space, enlarge the disks or let old periods go cold")
 	}
 	return nil
+}
+
+// checkRoomOnAllNodes has each live node that stores segments check its own disk.
+func (rw *Rewriter) checkRoomOnAllNodes(ctx context.Context, t *schema.Table) error {
+	var checks []pieces.Piece[catalog.TableText]
+	for _, node := range rw.cfg.Pieces.Workers() {
+		checks = append(checks, pieces.Piece[catalog.TableText]{
+			Input: catalog.TableText{Def: t}, Key: node, Node: node, Fresh: true,
+		})
+	}
+	return rw.steps.sortRoom.Each(ctx, "checking free space", checks, func(_ int, _ struct{}, err error) error {
+		if errs.Is(err, errs.Unavailable) { // a node that has just failed gets no new segments
+			return nil
+		}
+		return err
+	})
+}
+
+func (rw *Rewriter) sortRoomPiece(_ context.Context, t catalog.TableText) (struct{}, error) {
+	return struct{}{}, rw.checkRoomToSort(t.Def)
 }
 
 // SortSpec returns the job that sorts a table's segments, whose input is the table's ID. The caller must manage t.
@@ -129,6 +149,9 @@ const maxSortPasses = 32
 
 func (rw *Rewriter) sortSegments(ctx context.Context, t *schema.Table, segments []schema.Segment) (int, error) {
 	if err := rw.CheckSort(t); err != nil {
+		return 0, err
+	}
+	if err := rw.checkRoomOnAllNodes(ctx, t); err != nil {
 		return 0, err
 	}
 	purpose := NewPatching(nil, "", t)

@@ -80,6 +80,26 @@ func TestCases(t *testing.T) {
 	}
 }
 
+func TestMeanOfLargeSumsIsStored(t *testing.T) {
+	c := testChecker(t)
+	for _, sql := range []string{
+		"SELECT AVG(x1) AS approx_x2 FROM (SELECT SUM(id) AS x1 FROM t) q",
+		"SELECT AVG(x1 + 1) AS approx_x2 FROM (SELECT SUM(id) OVER () AS x1 FROM t) q",
+		"SELECT AVG(x1) OVER () AS approx_x2 FROM (SELECT SUM(id) AS x1 FROM t UNION ALL SELECT 1) q",
+	} {
+		v, err := c.replay(t.Context(), Case{
+			Difference: storingRefused, Variant: defaultVariant(), SQL: sql,
+			Tables: []Table{{
+				Name: "t", Columns: []Column{{Name: "id", Type: "BIGINT"}},
+				Deliveries: [][]string{slices.Repeat([]string{"9000000000000000000"}, 50)},
+			}},
+		})
+		if err != nil || v.fault != "" || v.exemption != "" {
+			t.Errorf("%s: %+v, %v", sql, v, err)
+		}
+	}
+}
+
 // The oracle is made wrong for one value among 10,000; the case that is written must hold just that row.
 func TestDifferenceIsShrunkAndWritten(t *testing.T) {
 	testtier.Integration(t, "takes long")

@@ -33,10 +33,17 @@ func (s Source) keepsLimits() bool {
 
 // typeOf returns the type for a column of the query.
 func (s Source) typeOf(c schema.Column) schema.Type {
-	if s.Earlier != nil && c.Type.Scale == quotient.StoredScale {
-		if at := s.Earlier.Column(c.Name); at >= 0 && s.Earlier.Columns[at].Type.Kind == schema.Decimal {
-			return s.Earlier.Columns[at].Type
-		}
+	if s.Earlier == nil || s.Earlier.Column(c.Name) < 0 {
+		return c.Type
+	}
+
+	// Releases differ in the decimals that they keep of a quotient: once fewer of all, and then more of a mean of sums.
+	earlier := s.Earlier.Columns[s.Earlier.Column(c.Name)].Type
+	areDecimals := earlier.Kind == schema.Decimal && c.Type.Kind == schema.Decimal
+	keptMore := earlier.Scale == quotient.StoredScale && c.Type.Scale < earlier.Scale
+	keptFewer := c.Type.Scale == quotient.StoredScale
+	if areDecimals && (keptMore || keptFewer) {
+		return earlier
 	}
 	return c.Type
 }

@@ -25,8 +25,13 @@ func KeepDigits(n logical.Node) logical.Node {
 		shown := expr.DisplayType(out.Exprs[c].Type())
 		stored := expr.WidenScale(shown, StoredScale)
 		room := stored.Precision - stored.Scale
-		if shown.Precision-shown.Scale > room && !isDivided(n, c) && storedDigits(n) > room {
-			stored = shown // a mean needs as many digits before the point as its column has
+		if shown.Precision-shown.Scale > room && !isDivided(n, c) {
+			switch needed := wholeDigits(n, c); {
+			case storedDigits(n) > room:
+				stored = shown // a mean needs as many digits before the point as its column has
+			case needed > int(room): // a mean of sums
+				stored.Scale = uint8(max(int(stored.Precision)-needed, int(shown.Scale)))
+			}
 		}
 		out.Exprs[c] = &expr.Cast{Operand: out.Exprs[c], To: stored}
 	}

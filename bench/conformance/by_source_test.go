@@ -254,7 +254,7 @@ func TestWholeSourcesSpill(t *testing.T) {
 	h := newHospitals(t, 5000, 0)
 	small := h.engineOn(2, 2<<20)
 
-	const sql = "SELECT COUNT(DISTINCT _subject, REPEAT(patient, 30)) + SUM(v) FROM labs"
+	const sql = "SELECT COUNT(DISTINCT _subject, REPEAT(patient, 120)) + SUM(v) FROM labs"
 	spills := wayNamed("aggregation spill: large group by value")
 	before := spills.Hits()
 	res, err := small.Query(t.Context(), &planner.Request{SQL: sql, Debug: planner.Debug{AnySources: true}})
@@ -268,5 +268,45 @@ func TestWholeSourcesSpill(t *testing.T) {
 	}
 	if got, want := b.Cols[0].Value(0).String(), askRows(t, h.one, sql)[0]; got != want || spills.Hits() == before {
 		t.Errorf("got %s after %d spills, want %s", got, spills.Hits()-before, want)
+	}
+}
+
+func TestOneNodeGivesTheSameRowsBySource(t *testing.T) {
+	h := newHospitals(t, 300, 0)
+	forced := new(*h.one)
+	forced.Debug = planner.Debug{AnySources: true, Exchange: 1}
+	for _, sql := range aboutPatients {
+		if plan := fmt.Sprint(h.ask(t.Context(), h.one, "EXPLAIN "+sql)); strings.Contains(plan, bySource) {
+			t.Errorf("so few rows fit in memory at once: %s", sql)
+		}
+		if plan := fmt.Sprint(h.ask(t.Context(), forced, "EXPLAIN "+sql)); !strings.Contains(plan, bySource) {
+			t.Errorf("%s does not run by source: %s", sql, plan)
+		}
+		got, want := h.ask(t.Context(), forced, sql), h.ask(t.Context(), h.one, sql)
+		if !slices.Equal(slices.Sorted(slices.Values(got)), slices.Sorted(slices.Values(want))) {
+			t.Errorf("%s\n  got  %.300q\n  want %.300q", sql, got, want)
+		}
+	}
+}
+
+// The state of all sources together is too large for the query's memory, but that of two fits.
+func TestOneNodeReleasesTheMemoryOfEachSource(t *testing.T) {
+	h := newHospitals(t, 1, 0)
+	h.load("large", "PER SOURCE", slices.Repeat([]int{10_000}, 24)...)
+	small := h.one.WithEngine(h.engineOn(1, 16<<20))
+	for _, sql := range []string{
+		"SELECT COUNT(*), SUM(s) FROM (SELECT SUM(n) s, MAX(n) m FROM large GROUP BY _subject, v) x WHERE m > 9",
+		"SELECT SUM(d) FROM (SELECT v * LAG(v) OVER (PARTITION BY _subject ORDER BY n) d FROM large) x",
+	} {
+		if got, want := h.ask(t.Context(), small, sql), h.ask(t.Context(), h.one, sql); !slices.Equal(got, want) {
+			t.Errorf("%s: got %q, want %q", sql, got, want)
+		}
+		for settings, want := range map[string]bool{"": false, "whole_sources": true} {
+			explain := "SET STATEMENT assay_disable = '" + settings + "' FOR EXPLAIN ANALYZE "
+			run := strings.Join(h.ask(t.Context(), small, explain+sql), "\n")
+			if strings.Contains(run, "spilled") != want {
+				t.Errorf("without %q, spilling should be %t:\n%s", settings, want, run)
+			}
+		}
 	}
 }

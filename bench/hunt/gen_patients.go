@@ -42,9 +42,12 @@ func newPatientTable(r random, name string) Table {
 	return t
 }
 
-// patientVariant moves a variant to several nodes, mostly without regard to where the segments are.
+// patientVariant moves a variant to the plans by source, mostly without regard to where the segments are.
 func patientVariant(r random, v Variant) Variant {
-	v.Nodes = r.between(2, 5)
+	v.Nodes = r.between(1, 5)
+	if v.Nodes == 1 {
+		v.Debug["Planner.Exchange"] = 1 // or it would take so few rows at once
+	}
 	if r.percent(80) {
 		v.Debug["Planner.AnySources"] = 1
 	}

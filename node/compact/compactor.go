@@ -210,7 +210,7 @@ func (r *pass) compactTable(ctx context.Context, table uint32) error {
 	var work [][]schema.Value
 	snap := r.cfg.Catalog.Snapshot()
 	for partition, groups := range snap.SegmentGroups(table, r.after) {
-		if chosen := r.choose(snap, table, groups); len(chosen) > 0 && r.owns(snap, table, partition, chosen) {
+		if len(r.nextJob(snap, table, partition, groups)) > 0 {
 			work = append(work, partition)
 		}
 	}
@@ -230,7 +230,23 @@ func (r *pass) compactTable(ctx context.Context, table uint32) error {
 	return all
 }
 
-// choose returns the groups of a partition's next job.
+// nextJob returns the groups of a partition that this node should merge next, if any.
+func (r *pass) nextJob(
+	snap *catalog.Snapshot, table uint32, partition []schema.Value, groups []catalog.SegmentGroup,
+) []catalog.SegmentGroup {
+	sets := [][]catalog.SegmentGroup{groups}
+	if t, ok := snap.TableByID(table); ok && t.Subject.PerSource {
+		sets = splitBySource(groups)
+	}
+	for _, set := range sets {
+		if chosen := r.choose(snap, table, set); len(chosen) > 0 && r.owns(snap, table, partition, chosen) {
+			return chosen
+		}
+	}
+	return nil
+}
+
+// choose applies the policy to groups that may be merged with each other.
 func (r *pass) choose(snap *catalog.Snapshot, table uint32, groups []catalog.SegmentGroup) []catalog.SegmentGroup {
 	if keepsPeriodsApart(snap, table) {
 		return r.cfg.Policy.ChooseByPeriod(groups, !r.background)
@@ -298,8 +314,8 @@ func (r *pass) runNextJob(ctx context.Context, table uint32, partition []schema.
 		return false, nil
 	}
 
-	chosen := r.choose(snap, table, snap.SegmentGroupsOf(table, partition))
-	if len(chosen) == 0 || !r.owns(snap, table, partition, chosen) {
+	chosen := r.nextJob(snap, table, partition, snap.SegmentGroupsOf(table, partition))
+	if len(chosen) == 0 {
 		return false, nil
 	}
 

@@ -18,10 +18,29 @@ const (
 	// maxHeldRows is the probe side from which a small build side is still broadcast. That join streams in small tasks,
 	// whereas the rows of a whole source are held back until its task ends.
 	maxHeldRows = 1 << 26
+
+	// One node has no exchange to save. It works by source once the state of all rows, at about stateRowBytes each,
+	// would outgrow the query's memory, or from maxRowsAtOnce the processor's caches by far.
+	stateRowBytes = 128
+	maxRowsAtOnce = 1 << 24
 )
 
 func (b *builder) mayRunBySource(p subplan) bool {
-	return p.distributed && b.opts.Nodes > 1 && b.opts.Upgraded && b.opts.WholeSources != nil
+	if !p.distributed || !b.opts.Upgraded || b.opts.WholeSources == nil {
+		return false
+	}
+	return b.opts.Nodes > 1 || p.rows >= b.rowsAtOnce() || b.runsBySource(p.node)
+}
+
+// rowsAtOnce returns the rows from which one node takes a few sources at a time.
+func (b *builder) rowsAtOnce() int64 {
+	switch {
+	case b.opts.Exchange > 0:
+		return b.opts.Exchange
+	case b.opts.Memory > 0:
+		return min(b.opts.Memory/stateRowBytes, maxRowsAtOnce)
+	}
+	return maxRowsAtOnce
 }
 
 // claimSources decides that the rows of some subplans are computed by source, or returns false.

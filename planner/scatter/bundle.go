@@ -19,6 +19,8 @@ const (
 	maxHomeSkew = 1.1
 	// bundleRows is the size up to which a task takes further sources.
 	bundleRows = 1 << 19
+	// With little memory, a bundle gets one row for so many bytes of it. Several run at once, and none should spill.
+	memoryPerBundleRow = 1 << 10
 	// A stage by source lists all its segments before it starts, and a source's must fit in one fragment. A larger
 	// query is shuffled instead. Of 7 million segments, one of 2,000 sources has 3,500 on average, and one month of ten
 	// years has 58,000.
@@ -38,13 +40,16 @@ type sourceSet struct {
 
 // sourceMap divides the sources of some scans into bundles, each of which is one task of every stage by source.
 type sourceMap struct {
-	view    View
-	sets    map[string]*sourceSet // by each of its sources
-	holders []int                 // scratch
-	nodes   []int                 // by bundle
+	view     View
+	sets     map[string]*sourceSet // by each of its sources
+	holders  []int                 // scratch
+	fullRows int64                 // at which a bundle takes no further source
+	nodes    []int                 // by bundle
 }
 
-func newSourceMap(v View) *sourceMap { return &sourceMap{view: v, sets: map[string]*sourceSet{}} }
+func newSourceMap(v View) *sourceMap {
+	return &sourceMap{view: v, sets: map[string]*sourceSet{}, fullRows: bundleRows}
+}
 
 // ReadsWholeSources reports whether each source of some scans has a node that needs no other to read all of it, and
 // whether that spreads the work well enough.
@@ -64,12 +69,27 @@ func (s *Scatter) ReadsWholeSources(scans []*fragment.Scan) bool {
 			}
 		}
 	}
+	if len(nodes) == 1 {
+		return m.hasSeveralSets() // one alone would need all the memory anyway
+	}
 	return m.assign(nodes) <= maxSkew
+}
+
+func (m *sourceMap) hasSeveralSets() bool {
+	for _, set := range m.sets {
+		if len(set.sources) < len(m.sets) {
+			return true
+		}
+	}
+	return false
 }
 
 // mapSources divides the sources anew when a plan starts, since nodes may have come or gone.
 func (q *queryRun) mapSources() *sourceMap {
 	m := newSourceMap(q.view)
+	if limit := q.plan.Stages[0].MemoryLimit; limit >= memoryPerBundleRow {
+		m.fullRows = min(bundleRows, limit/memoryPerBundleRow)
+	}
 	for k, f := range q.plan.Stages {
 		if !f.BySource || q.plan.Origin(k) != k {
 			continue
@@ -199,7 +219,7 @@ func (m *sourceMap) bundle(queues [][]*sourceSet) {
 		}
 
 		rows, segments := int64(0), 0
-		for len(queues[next]) > 0 && rows < bundleRows && segments < maxTaskSegments {
+		for len(queues[next]) > 0 && rows < m.fullRows && segments < maxTaskSegments {
 			set := queues[next][0]
 			queues[next] = queues[next][1:]
 			set.bundle = len(m.nodes)

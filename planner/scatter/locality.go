@@ -1,6 +1,7 @@
 package scatter
 
 import (
+	"slices"
 	"time"
 
 	"github.com/assaydb/assay/planner/fragment"
@@ -25,8 +26,15 @@ func (q *queryRun) shouldRunLocally() bool {
 	if q.fusionDisabled() || len(q.nodes) == 0 || q.nodes[0] != Transport(q.local) {
 		return false
 	}
-	return len(q.nodes) == 1 || q.smallAndLocal()
+	if len(q.nodes) == 1 {
+		return !slices.ContainsFunc(q.plan.Stages, needsSourceTasks)
+	}
+	return q.smallAndLocal()
 }
+
+// needsSourceTasks reports whether fusing a stage would keep the state of all its sources in memory at once. A reusable
+// stage keeps its tasks even in a fused plan.
+func needsSourceTasks(f fragment.Fragment) bool { return f.BySource && !f.Reusable }
 
 func (q *queryRun) fusionDisabled() bool {
 	return ways.Disable(q.local.env.Debug, q.plan.Stages[0].Disabled).NoFusion

@@ -20,6 +20,7 @@ type SegmentGroup struct {
 
 	Deliveries   int      // with live rows
 	Periods      []string // of those deliveries, in order
+	Sources      []string // likewise
 	MixesPeriods bool     // a segment has live rows of several periods
 }
 
@@ -95,6 +96,7 @@ func (s *Snapshot) describeGroup(e *entry, offset uint32) SegmentGroup {
 	if !group.Mixed {
 		out.Live = GroupSize{group.Segments, group.Rows, group.Bytes}
 		out.Deliveries, out.Periods = 1, []string{owner.Period}
+		out.Sources = []string{owner.Source}
 		return out
 	}
 
@@ -106,6 +108,7 @@ func (s *Snapshot) describeGroup(e *entry, offset uint32) SegmentGroup {
 			if p.Live {
 				deliveries[p.Delivery] = true
 				out.Periods = append(out.Periods, p.Period)
+				out.Sources = append(out.Sources, p.Source)
 			}
 		}
 
@@ -120,6 +123,8 @@ func (s *Snapshot) describeGroup(e *entry, offset uint32) SegmentGroup {
 	})
 	slices.Sort(out.Periods)
 	out.Deliveries, out.Periods = len(deliveries), slices.Compact(out.Periods)
+	slices.Sort(out.Sources)
+	out.Sources = slices.Compact(out.Sources)
 	return out
 }
 

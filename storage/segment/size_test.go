@@ -3,10 +3,13 @@ package segment_test
 import (
 	"bytes"
 	"fmt"
+	"math/rand/v2"
 	"os"
 	"path/filepath"
 	"testing"
 
+	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/segment"
 	"github.com/assaydb/assay/storage/storagetest"
 	"github.com/google/go-cmp/cmp"
@@ -32,11 +35,24 @@ func pageBytes(t *testing.T, file []byte) (byColumn map[string]float64, total fl
 	return byColumn, total
 }
 
+// bareNumbers returns patient numbers that share no prefix.
+func bareNumbers(results []storagetest.LabResult) *batch.Vector {
+	random := rand.New(rand.NewPCG(1, 2))
+	numbers := batch.NewBuilder(schema.TypeVarchar, len(results))
+	for range results {
+		numbers.Text(fmt.Sprintf("%08d", random.IntN(100_000_000)))
+	}
+	return numbers.Finish()
+}
+
 // labSegments writes a month of results in several forms.
 func labSegments(t *testing.T) map[string][]byte {
 	files := map[string][]byte{}
 	add := func(name string, results []storagetest.LabResult, sorted bool) {
 		table, rows := storagetest.LabTable(results, sorted)
+		if name == "bare numbers" {
+			rows.Cols[1] = bareNumbers(results)
+		}
 		file, info := write(t, table, segment.Options{}, rows)
 		for i, column := range rows.Cols {
 			if info.Columns[i].Hash != storagetest.Hash(column) {
@@ -49,6 +65,7 @@ func labSegments(t *testing.T) map[string][]byte {
 	results := storagetest.LabMonth(labRows)
 	add("panels", results, false)
 	add("sorted", results, true)
+	add("bare numbers", results, true)
 	for i := 0; i+6 < len(results); i++ { // the results of a sample spread over the time until the next one
 		results[i].Second += (results[i+6].Second - results[i].Second) * (i % 6) / 6
 	}
@@ -66,6 +83,7 @@ func TestAscendingAndRepeatedValuesAreSmall(t *testing.T) {
 		{"panels", "patient", 1.3},
 		{"panels", "taken", 0.6},
 		{"single times", "taken", 1},
+		{"bare numbers", "patient", 3.6},
 	} {
 		if sizes, _ := pageBytes(t, files[c.file]); sizes[c.column]/labRows > c.rowBytes {
 			t.Errorf("%+v: a row takes %.2f bytes", c, sizes[c.column]/labRows)

@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -19,6 +20,7 @@ import (
 	"github.com/assaydb/assay/planner/operator"
 	"github.com/assaydb/assay/planner/scatter"
 	"github.com/assaydb/assay/raft/measure"
+	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/scan"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -77,10 +79,14 @@ func (l busyLabs) dashboard() (all []planner.Request) {
 		Table: t, Columns: t.Columns, Measure: l.columns(), Standard: view, Patients: true, Periods: 2,
 	})
 	for _, card := range first.Cards {
-		all = append(all, planner.Request{SQL: card.SQL, Filters: []planner.Filter{
+		filters := []planner.Filter{
 			{Name: "test", Filter: bind.Filter{Column: "code_best", Values: []string{"glucose"}}},
 			{Name: "hospital", Filter: bind.Filter{Column: "_source"}},
-		}})
+			{Name: "period", Filter: bind.Filter{Column: "_period"}},
+			{Name: "unit", Filter: bind.Filter{Column: "unit_best", Values: []string{"mmol/L"}}},
+		}
+		isIgnored := func(f planner.Filter) bool { return slices.Contains(card.Ignores, f.Name) }
+		all = append(all, planner.Request{SQL: card.SQL, Filters: slices.DeleteFunc(filters, isIgnored)})
 	}
 	for _, sql := range []string{
 		"SELECT code_best, COUNT(*) FROM labs_standard GROUP BY 1",
@@ -97,15 +103,40 @@ func (l busyLabs) dashboard() (all []planner.Request) {
 type sourcesRead struct {
 	operator.Scanner
 	sources sync.Map
+	rows    atomic.Int64 // that the scans of results have returned
 }
 
 func (s *sourcesRead) Scan(ctx context.Context, req *scan.Request) (scan.Scan, error) {
+	opened, err := s.Scanner.Scan(ctx, req)
+	if err != nil || req.Table.Name != "labs" {
+		return opened, err
+	}
 	for _, seg := range req.Segments {
-		if req.Table.Name == "labs" {
-			s.sources.Store(seg.Parts[0].Source, true)
+		for _, part := range seg.Parts {
+			s.sources.Store(part.Source, true)
 		}
 	}
-	return s.Scanner.Scan(ctx, req)
+	return countedScan{opened, &s.rows}, nil
+}
+
+type countedScan struct {
+	scan.Scan
+	rows *atomic.Int64
+}
+
+func (s countedScan) Reader() scan.Reader { return countedReader{s.Scan.Reader(), s.rows} }
+
+type countedReader struct {
+	scan.Reader
+	rows *atomic.Int64
+}
+
+func (r countedReader) Next(ctx context.Context) (*batch.Batch, error) {
+	b, err := r.Reader.Next(ctx)
+	if b != nil {
+		r.rows.Add(int64(b.NumSelected()))
+	}
+	return b, err
 }
 
 // take returns the sources since the last call.
@@ -167,11 +198,35 @@ func TestRepeatedDashboardReadsOnlyTheSourceThatChanged(t *testing.T) {
 	}
 }
 
+func TestCompactionKeepsLargeSourcesApart(t *testing.T) {
+	s, read := openWatchedSite(t, "a")
+	l := newBusyLabs(s, 1)
+	l.send(0, 3, 2000)
+	l.send(1, 3, 2000)
+	done, err := l.node.Compact(l.ctx, l.table("labs").ID, nil)
+	l.must(err)
+	if done.SegmentsAfter != 3 {
+		t.Errorf("%d segments are left of two large sources and two small ones", done.SegmentsAfter)
+	}
+
+	const patients = "SELECT COUNT(DISTINCT _subject) FROM labs"
+	l.as("ana").sql(patients)
+	for source, want := range map[string]string{"'H0'": "H0", "'H2'": "H2 H3"} {
+		l.optOut(source)
+		read.take()
+		l.as("ana").sql(patients)
+		if got := read.take(); got != want {
+			t.Errorf("after an opt-out at %s, a count of patients reads %q, want %q", source, got, want)
+		}
+	}
+}
+
 func (l busyLabs) randomAggregation() planner.Request {
 	call := func() string {
 		return l.oneOf("COUNT(*)", "COUNT(DISTINCT _subject)", "COUNT(DISTINCT unit)", "AVG(value_best)", "MAX(taken)",
 			"MEDIAN(value)", "PERCENTILE_CONT(value_best, 0.9)", "PERCENTILE_DISC(value_best * 30000, 0.4)",
-			"PERCENTILE_SIGN(value_best, 0.1)", "STDDEV(value)", "SUM(1 / (value - 7))", "MEDIAN(value * 1e0)")
+			"PERCENTILE_SIGN(value_best, 0.1)", "STDDEV(value)", "SUM(1 / (value - 7))", "MEDIAN(value * 1e0)",
+			"MEDIAN(IF(value > high, high, value))", "COUNT(IF(unit = 'mg/dL', 1, NULL))")
 	}
 	key := l.oneOf("test", "_period", "_source", "_delivery", "DATE(taken)", "unit_best", "value > high")
 	where := l.oneOf("TRUE", "test = 'K'", "code_best = 'glucose'", "test IN ('K', 'TSH') AND _period > '2025-01'",

@@ -11,6 +11,7 @@ import (
 	"github.com/assaydb/assay/planner/physical"
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/measure"
 	"github.com/assaydb/assay/raft/pieces"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -109,6 +110,7 @@ func (s *execution) optimize(b *bind.Binder, tree logical.Node) (_ *physical.Pla
 	opts := physical.Options{
 		Query:            s.planID(),
 		Past:             s.snapshotAt,
+		Measure:          func(t *schema.Table) (measure.Columns, bool) { return measure.Of(s.snap, t) },
 		Zone:             s.req.Zone,
 		Memory:           s.limits.MemoryBytes,
 		Disabled:         s.settings()[disableVariable].S,

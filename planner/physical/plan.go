@@ -7,6 +7,7 @@ import (
 	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/raft/measure"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -27,6 +28,10 @@ type Options struct {
 	Zone   string
 	Memory int64                         // granted to the query on each node
 	Past   func(version uint64) Snapshot // for scans that read as of a catalog index
+
+	// Measure returns the roles of the columns of a table of results. It may be nil.
+	Measure func(*schema.Table) (measure.Columns, bool)
+
 	// SegmentBytes returns the exact compressed size of some columns of a segment, or false if its statistics are
 	// unavailable. It may be nil.
 	SegmentBytes func(seg *schema.Segment, columns []uint32) (int64, bool)

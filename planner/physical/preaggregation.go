@@ -32,6 +32,10 @@ func (b *builder) allowPreAggregation(agg *fragment.Aggregate) {
 	}
 
 	s := scan.PreAggregation{ByValue: byValue(leaf, uncounted)}
+	if !s.ByValue && b.readsRunsOfTests(leaf) {
+		s.ByValue = true
+		uncounted = false // a scan folds runs only into weights
+	}
 	if len(chain) <= 1 && !b.opts.NoMetadata && !b.opts.NoPrune {
 		s.Totals = neededTotals(agg, leaf)
 	}
@@ -63,6 +67,17 @@ func byValue(scan *fragment.Scan, uncounted bool) bool {
 		}
 	}
 	return varied <= 1 && len(scan.Columns) > 0
+}
+
+// readsRunsOfTests reports whether the scan's output is likely to change only where the next test begins.
+func (b *builder) readsRunsOfTests(scan *fragment.Scan) bool {
+	t := scan.Table
+	if len(t.SortBy) == 0 || scan.Output == 0 {
+		return false
+	}
+	tests := b.testColumnsOf(t)
+	varies := func(id uint32) bool { return !oftenConstant(t, id) && !tests.followsTest(id) }
+	return t.SortBy[0] == tests.test && !slices.ContainsFunc(scan.Columns[:scan.Output], varies)
 }
 
 // scanBelow returns the scan under a chain of projections and filters, and that chain bottom-up. It returns nil if any

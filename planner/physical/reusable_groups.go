@@ -26,6 +26,15 @@ func (b *builder) hasFewValues(in fragment.Node, columns []int, limit float64) b
 			varying = append(varying, id)
 		}
 	}
+
+	tests := b.testColumnsOf(t)
+	isTest := func(ordinal int) bool { return scan.Columns[ordinal] == tests.test }
+	if slices.Contains(varying, tests.test) || slices.ContainsFunc(chosen, isTest) {
+		varying = slices.DeleteFunc(varying, tests.followsTest)
+	}
+	if limit >= maxReusedGroups && slices.Equal(varying, []uint32{tests.test}) {
+		return true // no hospital has that many tests, although the local codes of all may add up to more
+	}
 	return float64(b.snap.Totals(t.ID).Rows) <= limit*b.rowsPerCombination(t, varying, dependentColumns)
 }
 

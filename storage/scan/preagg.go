@@ -16,12 +16,13 @@ import (
 //	value    2   9     5   6
 //	weight   1   1   989   9
 //
-// which has the same COUNT, MIN, MAX, SUM and AVG. Where no cheap replacement exists, and in segments with dead rows,
-// the scan returns ordinary rows of weight 1. Row filters and masks are unaffected: they are conjuncts of the predicate
-// and projections above the scan.
+// which has the same COUNT, MIN, MAX, SUM and AVG. Where no cheap replacement exists, the scan returns ordinary rows
+// of weight 1. Row filters and masks are unaffected: they are conjuncts of the predicate and projections above the
+// scan.
 type PreAggregation struct {
 	// ByValue applies to row groups in which only one stored column of the filter and output varies. Each of its
-	// distinct values is filtered once and returned with its row count.
+	// distinct values is filtered once and returned with its row count. Elsewhere it lets runs of equal rows become
+	// one; see preagg_runs.go.
 	ByValue bool
 	// Uncounted, with ByValue and a single column, means that the consumer ignores weights, as MIN and DISTINCT do.
 	Uncounted bool

@@ -34,6 +34,7 @@ type reader struct {
 	ctx context.Context // context of the current Next call
 
 	preAgg preAggCursor
+	folder runFolder
 	demand demand
 
 	retried *workUnit // the row group that has used its one retry
@@ -207,7 +208,7 @@ func (r *reader) nextFromPage() (*batch.Batch, error) {
 			return nil, err
 		}
 		if b != nil {
-			return b, nil
+			return r.foldRuns(b), nil
 		}
 	}
 	return nil, nil

@@ -11,6 +11,7 @@ var (
 	wayWeighted     = ways.Taken("scan: weighted values")
 	wayWeightedLate = ways.EnteredLate("scan: weighted values")
 	wayWeightedLeft = ways.LeftEarly("scan: weighted values")
+	wayFoldedRuns   = ways.Taken("scan: runs as weighted rows")
 	wayGroupPruned  = ways.Taken("scan: row group pruned")
 	wayBloom        = ways.Taken("scan: bloom filter")
 	wayPagePruned   = ways.Taken("scan: page pruned")

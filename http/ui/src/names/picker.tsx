@@ -28,7 +28,7 @@ interface Props {
 const shown = ({ value, name }: Found) => valueLabel(value, name);
 const byLabel = (a: Found, b: Found) => shown(a).localeCompare(shown(b), t.locale, { numeric: true });
 
-/** Values of a column, ticked in a list that is searched on the server by code and by name. */
+/** Values of a column, ticked in a list that is searched by code and by name. */
 export function ValuePicker({ label, source, known: all = [], chosen, one, onChange }: Props) {
   const id = useId();
   const [part, setPart] = useState("");

@@ -49,7 +49,7 @@ func (rw *Rewriter) CheckSort(t *schema.Table) error {
 const maxReplacedBytes = 16 << 30
 
 // checkRoomToSort checks this node's disk. Sorting by test parts the rows of a sample, which repeat their patient and
-// time, so a segment may double in size.
+// time, so a segment may grow to two and a half times its size.
 func (rw *Rewriter) checkRoomToSort(t *schema.Table) error {
 	if rw.cfg.Disk == nil {
 		return nil
@@ -61,7 +61,8 @@ func (rw *Rewriter) checkRoomToSort(t *schema.Table) error {
 		}
 	}
 
-	needed := unsorted + min(unsorted, maxReplacedBytes)
+	growth := unsorted * 3 / 2
+	needed := growth + min(unsorted, maxReplacedBytes)
 	if spare, known := rw.cfg.Disk.SpareBytes(); known && needed > max(spare, 0) {
 		return errs.New(errs.DiskFull, "disk-full", "sorting table %q may need %s on node %s, which has %s to spare",
 			t.Name, bytesize.Format(needed), rw.cfg.Pieces.Self(), bytesize.Format(max(spare, 0))).

@@ -33,7 +33,7 @@ func TestSortNeedsFreeSpace(t *testing.T) {
 	sorted.SortBy = []uint32{sorted.Columns[2].ID}
 
 	size := diskWithSpare(writer.Snapshot().Totals(sorted.ID).Bytes)
-	for disk, want := range map[diskWithSpare]string{size: "disk-full", 2 * size: ""} {
+	for disk, want := range map[diskWithSpare]string{2 * size: "disk-full", 3 * size: ""} {
 		rw := rewrite.New(rewrite.Config{Writer: writer, Pieces: pieces.New(pieces.Config{}), Disk: disk})
 		if got := ingesttest.Code(rw.CheckSort(&sorted)); got != want {
 			t.Errorf("with %d bytes free for %d: %q, want %q", disk, size, got, want)

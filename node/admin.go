@@ -66,7 +66,9 @@ func (n *Node) fillReport(r *admin.Report) {
 	r.Lost = n.losses.deliveries(n.catalog.Snapshot())
 	if r.Disk = admin.DiskOf(n.settings.Data); r.Disk != nil {
 		r.Disk.MinFree, r.Disk.Full = n.settings.MinFreeDisk, n.reserve.Check(0) != nil
+		n.forecastDisk(r.Disk)
 	}
+	r.Workload = n.workloadReport()
 	if r.Cold = n.coldReport(); n.peers == nil && r.Cold != nil {
 		if files, err := n.store.Inventory(); err == nil {
 			r.Held = &admin.DiskUsage{Files: int64(files.Len())}

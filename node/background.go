@@ -14,6 +14,7 @@ func (n *Node) startBackground() {
 	n.wg.Go(func() { n.pieces.Run(ctx) })
 	n.wg.Go(func() { n.uploads.Run(ctx) })
 	n.wg.Go(func() { n.newGCTuner().run(ctx) })
+	n.wg.Go(func() { n.recordWorkload(ctx) })
 	n.wg.Go(func() { n.watchDisk(ctx) })
 	n.wg.Go(func() { n.runExaminer(ctx) })
 	n.wg.Go(func() { n.tiering.Run(ctx) })

@@ -65,6 +65,9 @@ const (
 	inboxDir  = "inboxes"
 	lockFile  = "LOCK"
 	clockFile = "CLOCK"
+
+	historyDir = "query-history"
+	growthFile = "GROWTH"
 )
 
 const (
@@ -89,6 +92,7 @@ type Node struct {
 	loader        *ingest.Loader
 	grant         *operator.Grant // shared by all queries
 	engine        *planner.Engine
+	workload      workload
 	jobs          *job.Registry
 	pieces        *pieces.Runner
 	checks        verifySteps
@@ -141,7 +145,7 @@ func (n *Node) open(ctx context.Context) (*Node, error) {
 		n.openDataDir, n.prepareTakeover, n.openPeers, n.openStore, n.openCatalog, n.openUpkeep, n.openPieces,
 		n.openMirror, n.openMirrorReaders, n.takeOverMirror, n.openReplicas, n.startMirror,
 		n.openAudit, n.logRestore, n.openJobs, n.openLoader,
-		n.openTiering, n.openUploads, n.openEngine, n.openCompactor, n.openScheduler,
+		n.openTiering, n.openUploads, n.openWorkload, n.openEngine, n.openCompactor, n.openScheduler,
 		n.openInboxes, n.openEraser,
 	} {
 		if err := step(ctx); err != nil {
@@ -345,6 +349,9 @@ func (n *Node) openEngine(context.Context) error {
 		Writer:     n.Writer(),
 		Shares:     true,
 		Peers:      n.peers,
+		Scheduler:  n.workload.scheduler,
+		History:    n.workload.history,
+		Gate:       n.newGate(),
 		Scatter:    n.newScatter(env),
 		Logger:     log,
 		Limits: planner.Limits{
@@ -357,7 +364,7 @@ func (n *Node) openEngine(context.Context) error {
 			TemporaryBytes: n.memoryLimit() / 8,
 		},
 	})
-	n.peers.serveKill(n.engine)
+	n.peers.serveQueries(n.engine, n.workload.history)
 	n.peers.shareGuesses(&n.guesses)
 	return nil
 }

@@ -24,7 +24,10 @@ func (n *Node) newScatter(env operator.Env) *scatter.Scatter {
 
 	client := remote.NewClient(n.peers.liveness)
 	local := scatter.NewLocal(n.peers.self, env, client)
-	remote.NewServer(remote.ServerConfig{Local: local, From: peer.From, Logger: log}).Register(n.peers.port.Handle)
+	n.workload.fragments = remote.NewServer(remote.ServerConfig{
+		Local: local, From: peer.From, Logger: log, Scheduler: n.workload.scheduler,
+	})
+	n.workload.fragments.Register(n.peers.port.Handle)
 	return scatter.New(scatter.Config{Local: local, Logger: log, Prefetch: func(s []schema.Segment) {
 		n.replicas.Prefetch(s)
 	}, Cluster: &remote.Members{

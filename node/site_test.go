@@ -47,16 +47,20 @@ func openQuietSite(tb testing.TB, flags map[string]string) site {
 	return s
 }
 
-func openThreeSites(t *testing.T) (sites []site) {
+func openThreeSites(t *testing.T) []site { return openThreeSitesWith(t, nil) }
+
+func openThreeSitesWith(t *testing.T, shared map[string]string) (sites []site) {
 	dir, join := t.TempDir(), ""
 	authority, _, err := certs.NewAuthority(dir)
 	site{TB: t}.must(err)
 	for _, id := range []string{"n1", "n2", "n3"} {
 		site{TB: t}.must(authority.Add([]certs.Node{{ID: id}}))
 		gossip := unusedAddress(t)
-		sites = append(sites, openSite(t, map[string]string{
+		flags := map[string]string{
 			"node-id": id, "certs": filepath.Join(dir, id), "peer": unusedAddress(t), "gossip": gossip, "join": join,
-		}))
+		}
+		maps.Copy(flags, shared)
+		sites = append(sites, openSite(t, flags))
 		join = cmp.Or(join, gossip)
 	}
 	return sites

@@ -85,6 +85,7 @@ func (s *execution) runPlan(plan *physical.Plan) (operator.Stream, error) {
 		return nil, err
 	}
 	s.meter.charged += plan.Bytes
+	stream = s.tracker.Follow(stream, plan.Plan)
 	return &meteredStream{Stream: stream, meter: s.meter, estimate: plan.Bytes, remote: s.scatter.Nodes() > 1}, nil
 }
 

@@ -29,11 +29,11 @@ type Connection struct {
 	Interrupt func() // cancels the current command, if any
 	Close     func()
 
-	activity  atomic.Pointer[activity]
+	activity  atomic.Pointer[connectionActivity]
 	temporary *temporaryTables // only for the goroutine that runs the connection's statements
 }
 
-type activity struct {
+type connectionActivity struct {
 	command  string
 	database string
 	since    time.Time
@@ -41,7 +41,7 @@ type activity struct {
 
 // SetCommand records what the connection does from now on, such as "Query" or "Sleep", and in which database.
 func (c *Connection) SetCommand(command, database string) {
-	c.activity.Store(&activity{command, database, time.Now()})
+	c.activity.Store(&connectionActivity{command, database, time.Now()})
 }
 
 // Condition is an error, warning or note of a connection's previous statement.

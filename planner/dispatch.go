@@ -19,6 +19,21 @@ func (e *Engine) Query(ctx context.Context, req *Request) (*Result, error) {
 		return nil, err
 	}
 
+	res, err := s.accept(ctx, req)
+	s.describeActivity(err == nil)
+	if err != nil {
+		if req.Caller != nil { // the endpoint decides what its caller may learn of the error
+			s.tracker.FailWithoutCode()
+		}
+		s.tracker.Fail(err)
+		s.tracker.End(nil)
+		return nil, err
+	}
+	res.tracker = s.tracker
+	return res, nil
+}
+
+func (s *execution) accept(ctx context.Context, req *Request) (*Result, error) {
 	if !s.session.InTransaction() {
 		s.temporaryTables().Commit() // whatever has ended the transaction, it was no ROLLBACK
 	}
@@ -30,7 +45,7 @@ func (e *Engine) Query(ctx context.Context, req *Request) (*Result, error) {
 			e.SQL.Excerpt = ""
 		}
 		s.end()
-		e.log.Info("query refused", "query", s.id, "kind", errs.KindOf(err), "code", codeOf(err))
+		s.log.Info("query refused", "query", s.id, "kind", errs.KindOf(err), "code", codeOf(err))
 		return s.trail.follow(ctx, nil, err)
 	}
 
@@ -115,6 +130,7 @@ func (s *execution) dispatch(stmt sqlparse.Statement) (_ *Result, err error) {
 		return nil, err
 	}
 
+	s.tracker.SetKind(s.footprint.Kind)
 	if err := s.applyNamedOwner(stmt); err != nil {
 		return nil, err
 	}

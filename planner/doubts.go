@@ -157,6 +157,7 @@ func (s *execution) findsRow(plan *physical.Plan) (bool, error) {
 	if err != nil {
 		return false, err
 	}
+	stream = s.tracker.Follow(stream, plan.Plan)
 	defer stream.Close() //nolint:errcheck // the outcome is known
 	for {
 		if rows, err := stream.Next(ctx); rows == nil || rows.NumSelected() > 0 {

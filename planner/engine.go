@@ -3,8 +3,10 @@ package planner
 import (
 	"context"
 	"log/slog"
+	"runtime"
 	"time"
 
+	"github.com/assaydb/assay/planner/activity"
 	"github.com/assaydb/assay/planner/admission"
 	"github.com/assaydb/assay/planner/bind/doubt"
 	"github.com/assaydb/assay/planner/fragment"
@@ -20,6 +22,7 @@ import (
 	"github.com/assaydb/assay/raft/saved"
 	"github.com/assaydb/assay/raft/sources"
 	"github.com/assaydb/assay/raft/usage"
+	"github.com/assaydb/assay/storage/priority"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -62,6 +65,10 @@ type Config struct {
 	Limits     Limits
 	Now        func() time.Time // nil is time.Now
 
+	Scheduler *priority.Scheduler // the node's; nil creates one
+	Gate      admission.Gate      // nil: this engine admits its heavy queries alone
+	History   *activity.History   // nil keeps one in memory
+
 	// Stopped, if set, returns why this node runs no statements at all.
 	Stopped func() error
 
@@ -90,6 +97,10 @@ type Engine struct {
 	now        func() time.Time
 	log        *slog.Logger
 	queue      *admission.Queue
+	gate       admission.Gate
+	paused     pausedQueries
+	scheduler  *priority.Scheduler
+	history    *activity.History
 	queries    *registry
 	statistics *statistics.Cache // may be nil
 	rejects    Rejects
@@ -119,7 +130,17 @@ func New(c Config) *Engine {
 	}
 
 	c.Limits = c.Limits.withDefaults()
+	if c.Scheduler == nil {
+		c.Scheduler = priority.NewScheduler(runtime.GOMAXPROCS(0))
+	}
+	if c.Gate == nil {
+		c.Gate = admission.NewGate(c.Limits.MaxConcurrent)
+	}
+	if c.History == nil {
+		c.History = activity.NewHistory("")
+	}
 	return &Engine{
+		scheduler: c.Scheduler, gate: c.Gate, history: c.History,
 		shares:  c.Shares,
 		stopped: c.Stopped,
 		catalog: c.Catalog, scatter: c.Scatter, accounts: c.Access, limits: c.Limits, now: c.Now, log: c.Logger,

@@ -8,6 +8,7 @@ import (
 	"math/rand/v2"
 	"time"
 
+	"github.com/assaydb/assay/planner/activity"
 	"github.com/assaydb/assay/planner/bind"
 	"github.com/assaydb/assay/planner/bind/doubt"
 	"github.com/assaydb/assay/planner/bind/quotient"
@@ -24,6 +25,7 @@ import (
 	"github.com/assaydb/assay/raft/tables"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/expr"
+	"github.com/assaydb/assay/storage/priority"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -43,6 +45,11 @@ type execution struct {
 	release  func()   // releases the admission permit; nil before admission
 	plans    int      // number of plans built so far
 	cleanups []func() // run by end
+
+	cancel  context.CancelCauseFunc
+	ticket  *priority.Ticket
+	tracker *activity.Tracker
+	shape   string // see statementShape; empty until it is needed
 
 	principal access.Principal
 	guard     *guard.Resolver
@@ -124,7 +131,10 @@ func (e *Engine) newExecution(ctx context.Context, req *Request) (*execution, er
 		s.env.Now, s.seed = job.Started().UnixMicro(), pieces.Remember(ctx, "seed", s.seed)
 	}
 
-	ctx, cancel := context.WithCancelCause(ctx)
+	s.ticket = e.scheduler.NewTicket(s.caller().Name)
+	s.tracker = e.history.Begin(cmp.Or(req.KnownAs, s.id), s.caller().Owner(), s.ticket)
+	ctx, cancel := context.WithCancelCause(priority.With(ctx, s.ticket))
+	s.cancel = cancel
 	s.untimed = ctx
 	ctx, stop := withQueryTimeout(ctx, timeout)
 	s.env.Warnings = &expr.Warnings{}
@@ -145,6 +155,7 @@ func (e *Engine) newExecution(ctx context.Context, req *Request) (*execution, er
 		for _, cleanup := range s.cleanups {
 			cleanup()
 		}
+		s.ticket.Close()
 		s.settle()
 	}
 	return s, nil

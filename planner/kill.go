@@ -3,6 +3,7 @@ package planner
 import (
 	"context"
 
+	"github.com/assaydb/assay/planner/activity"
 	"github.com/assaydb/assay/planner/logical"
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/storage/errs"
@@ -21,6 +22,8 @@ type KillRequest struct {
 type Peers interface {
 	// Kill adds up Engine.Kill on the nodes that answer in time. The error is about the others.
 	Kill(ctx context.Context, req KillRequest) (matches int, err error)
+	// Activity returns the reports of activity.History.Search on the other members.
+	Activity(ctx context.Context, members []string, search activity.Search) []activity.Report
 }
 
 // Kill counts the connections and queries on this node that match. If there is exactly one, it stops it.

@@ -15,6 +15,7 @@ import (
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/expr"
+	"github.com/assaydb/assay/storage/priority"
 )
 
 // A statement that stores many rows is planned here, with its caller's rights, limits and budget. Its pieces are plans,
@@ -37,6 +38,10 @@ func (e *Engine) RunPlan(
 	warnings := &expr.Warnings{}
 	ctx, cancel := withQueryTimeout(expr.WithWarnings(ctx, warnings), p.Timeout)
 	defer cancel()
+	ticket := e.scheduler.NewTicket("") // all jobs together get the share of one user
+	defer ticket.Close()
+	ticket.MakeHeavy()
+	ctx = priority.With(ctx, ticket)
 	stream, err := e.scatter.Run(ctx, plan)
 	if err != nil {
 		return read, err

@@ -12,7 +12,6 @@ import (
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/measure"
-	"github.com/assaydb/assay/raft/pieces"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -100,6 +99,7 @@ func (s *execution) optimize(b *bind.Binder, tree logical.Node) (_ *physical.Pla
 		coverage:  s.coverage,
 		rejects:   s.rejects,
 		fillAudit: s.fillAudit,
+		history:   s.fillHistory,
 		fillUsage: s.fillUsage,
 		exposure:  s.exposureRows,
 	}
@@ -204,18 +204,6 @@ func (s *execution) replan(tree logical.Node, opts physical.Options, side physic
 		return nil, err
 	}
 	return plan.Plan, nil
-}
-
-// admit acquires the statement's permit. One permit covers all the plans it runs.
-func (s *execution) admit(plan *physical.Plan) error {
-	if s.release != nil || pieces.Of(s.ctx).IsDetached() { // a job would hold it for days
-		return nil
-	}
-	permit, err := s.queue.Acquire(s.ctx, s.caller().Name, plan.Bytes <= shortQueryBytes)
-	if err == nil {
-		s.release = permit.Release
-	}
-	return err
 }
 
 // executingBinder returns a binder that can run recursive CTEs. If the statement only plans, it estimates them.

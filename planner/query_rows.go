@@ -104,6 +104,9 @@ func (r *queryRows) close() error {
 		return nil
 	}
 	r.closed = true
+	if !r.exhausted && r.failed == nil {
+		r.tracker.Abandon()
+	}
 	r.freezeStats()
 	err := r.stream.Close()
 	s := r.stats()

@@ -12,6 +12,7 @@ import (
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/expr"
+	"github.com/assaydb/assay/storage/schema"
 )
 
 // Request is one statement to run and the limits it runs under. Zero values mean the engine's defaults.
@@ -81,6 +82,11 @@ type Request struct {
 	Connection     *Connection     // nil if the client has none
 	Conditions     []Condition     // of the connection's previous statement
 	RecentWarnings []RecentWarning // of the connection, oldest first
+
+	// KnownAs is the query's ID in the history, if its caller has given it one of its own.
+	KnownAs schema.ID
+	// OnHeavy, if set, is called from any goroutine when the query turns out to be heavy.
+	OnHeavy func()
 }
 
 // AnyIndex is the Request.MinIndex of a principal that may not learn indexes. It waits for all acknowledged changes.

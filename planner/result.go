@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/assaydb/assay/planner/activity"
 	"github.com/assaydb/assay/planner/bind"
 	"github.com/assaydb/assay/planner/physical"
 	"github.com/assaydb/assay/planner/sessions"
@@ -41,7 +42,8 @@ type Result struct {
 	collected int // how many of raised are in Warnings
 	concealed bool
 
-	revocation *revocationCheck // may be nil
+	revocation *revocationCheck  // may be nil
+	tracker    *activity.Tracker // may be nil
 }
 
 // rowSource produces the rows of a Result.
@@ -77,9 +79,11 @@ func (r *Result) Next(ctx context.Context) (*batch.Batch, error) {
 	if b != nil || err != nil { // a message can quote a value
 		if refusal := r.Revoked(); refusal != nil {
 			r.audited.fail(refusal)
+			r.tracker.Fail(refusal)
 			return nil, refusal
 		}
 	}
+	r.tracker.Fail(err)
 	r.collectWarnings()
 	return b, err
 }
@@ -93,7 +97,19 @@ func (r *Result) Stats() Stats {
 }
 
 // Close stops the query if it still runs and frees what it holds. It may be called twice.
-func (r *Result) Close() error { return r.source.close() }
+func (r *Result) Close() error {
+	err := r.source.close()
+	var codes []string
+	for _, w := range r.Warnings {
+		codes = append(codes, w.Code)
+	}
+	r.tracker.End(codes)
+	return err
+}
+
+// Progress says what the query waits for, if anything, and which share of its input it has read. That is 0 if it is
+// unknown or withheld. It may be called at any time.
+func (r *Result) Progress() (waitsFor string, share float64) { return r.tracker.Progress() }
 
 // Warning reports something legal that is probably not what was meant.
 type Warning struct {

@@ -84,7 +84,7 @@ func (c *revocationCheck) systemRowsHold(name string, now *guard.Resolver) bool 
 			return !filters[d.Table](d)
 		})
 	case system.Deliveries, system.Changes, system.Segments, system.Partitions, system.Attachments,
-		system.Sources, system.Coverage, system.Undoable:
+		system.Sources, system.Coverage, system.Undoable, system.QueryHistory:
 		var all []string
 		for _, t := range s.snap.Tables() {
 			all = append(all, t.Name)

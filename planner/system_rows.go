@@ -26,6 +26,7 @@ type systemTables struct {
 	coverage  Coverage                                        // may be nil
 	retired   func(*catalog.Snapshot, *catalog.Delivery) bool // may be nil
 	fillAudit func(*logical.Values) error
+	history   func(*logical.Values) error
 	fillUsage func(*logical.Values) error
 	exposure  func() [][]schema.Value
 }

@@ -45,6 +45,9 @@ func (s *systemTables) systemRows(b *bind.Binder, v *logical.Values) error {
 	if v.Source == system.Audit {
 		return s.fillAudit(v)
 	}
+	if v.Source == system.QueryHistory {
+		return s.history(v)
+	}
 	if v.Source == system.Usage {
 		return s.fillUsage(v)
 	}

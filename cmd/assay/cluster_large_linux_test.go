@@ -2,8 +2,10 @@ package main
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
+	"net/http"
 	"net/netip"
 	"os"
 	"path/filepath"
@@ -11,9 +13,12 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"time"
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/assaydb/assay/http/api"
+	"github.com/assaydb/assay/planner/activity"
 	"github.com/assaydb/assay/storage/testtier"
 )
 
@@ -27,6 +32,7 @@ func TestLargeCluster(t *testing.T) {
 	}{
 		{"a shuffle needs few connections", f.checkConnections},
 		{"a join builds once on each node", f.checkJoinBuilds},
+		{"heavy queries leave room for a small one", f.checkSmallBesideHeavy},
 		{"a throttled store fails no query", f.checkThrottledQueries},
 		{"a query outlives the leader's zone", f.checkZoneFailure},
 		{"a load waits for no listing", f.checkLoadAfterElection},
@@ -112,6 +118,47 @@ func (f *largeFleet) checkJoinBuilds(t *testing.T) {
 	if builds := received / labsPatients; builds == 0 || builds > 2*largeNodes {
 		t.Errorf("%d nodes have built the table %d times:\n%s", len(nodes), builds, plan)
 	}
+}
+
+func (f *largeFleet) checkSmallBesideHeavy(t *testing.T) {
+	const endless = "SELECT l.patient, MAX(l.n * p.n - q.n) FROM labs l, patients p, patients q GROUP BY 1"
+	defer f.healthy()
+	var clients errgroup.Group
+	defer func() { _ = clients.Wait() }() // all are canceled
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	for i := range 12 {
+		r, err := http.NewRequestWithContext(ctx, http.MethodPost, f.members[i%3].url+"/v1/sql",
+			strings.NewReader(distributed+endless))
+		noError(t, err)
+		clients.Go(func() error {
+			resp, err := http.DefaultClient.Do(r)
+			if err != nil {
+				return err
+			}
+			<-ctx.Done()
+			return resp.Body.Close()
+		})
+	}
+
+	for deadline, heavy := time.Now().Add(healthyFor), 0; heavy < 12; time.Sleep(time.Second) {
+		var active api.Page[activity.Query]
+		resp, err := http.Get(f.members[0].url + "/v1/activity/queries?state=active")
+		noError(t, err)
+		noError(t, errors.Join(json.NewDecoder(resp.Body).Decode(&active), resp.Body.Close()))
+		heavy = 0
+		for _, q := range active.Items {
+			if q.Work != nil && q.Work.Heavy {
+				heavy++
+				t.Log(q.WaitsFor, len(q.Work.Nodes))
+			}
+		}
+		if time.Now().After(deadline) {
+			t.Fatalf("the heavy queries do not fill the cluster: %+v", active)
+		}
+	}
+	plan := queryCSV(t, f.members[0].url, distributed+"EXPLAIN ANALYZE SELECT n FROM labs WHERE n % 1000 = 7")
+	t.Log(plan)
 }
 
 func (f *largeFleet) checkThrottledQueries(t *testing.T) {

@@ -23,8 +23,8 @@ var floors = map[string]int{
 // lower floors. "." is the directory's own package.
 var innerFloors = map[string][]string{
 	"storage": {
-		"conversion decimal errs failpoint plural prefetch remedy segment/parquetmeta subject testtier vfs ways wire",
-		"calendar errcode storedjson",
+		"conversion decimal errs failpoint plural priority remedy segment/parquetmeta subject testtier vfs ways wire",
+		"calendar errcode prefetch storedjson",
 		"bytesize durable expr/dfa expr/jsondoc expr/like iceberg loop object schema",
 		"batch diskspace rangecache object/objecttest segment/compression",
 		"kernel kernel/intern kernel/sortkey segment/encoding storagetest",
@@ -48,7 +48,7 @@ var innerFloors = map[string][]string{
 		"cohort person tablefunc",
 		"admission fragment logical operator/spill resultcache sessions sqlparse/internal/lex sqlparse/script temporary",
 		"bind/doubt bind/quotient completeness lineage lookup operator physical portion sqlparse/internal/bridge system",
-		"bind/units operator/groupkey operator/join sqlparse statistics",
+		"activity bind/units operator/groupkey operator/join sqlparse statistics",
 		"bind/diag operator/grouping operator/sorting",
 		"bind/literal operator/pipeline",
 		"bind/function bind/reported decorrelate scatter",
@@ -76,7 +76,7 @@ var innerFloors = map[string][]string{
 		"blueprint inbox ingesttest upload",
 	},
 	"node": {
-		"checklist comparison dictionary mirror/lakeview notice",
+		"checklist comparison dictionary mirror/lakeview notice vitals",
 		"backup bootstrap certs compact config liveness mirror rejoin remote repair schedule share tiering upkeep",
 		"admin erase gossip graft peer remote/remotetest study",
 		"awaiting",

@@ -259,8 +259,9 @@ func sqlRows(t *testing.T, c *client.Client, sql string) [][]string {
 
 // systemTableNotes says what the code cannot. A new table is listed without a note.
 var systemTableNotes = map[string]string{
-	"exposure": "Each way in which a role or user [reaches patients' rows](patients.md#see-what-is-exposed). It is for stewards and auditors.",
-	"undoable": "The destructive steps that you may [undo](statements.md#drop-and-undo), newest first.",
+	"exposure":      "Each way in which a role or user [reaches patients' rows](patients.md#see-what-is-exposed). It is for stewards and auditors.",
+	"query_history": "The [recent queries](monitoring.md#find-out-why-it-is-slow) of all nodes: your own or, with OPERATE, all. A figure that is withheld is NULL.",
+	"undoable":      "The destructive steps that you may [undo](statements.md#drop-and-undo), newest first.",
 	"attachments": "What each [attached table](engines.md#attach-files) holds: its version, since when, " +
 		"and its options.",
 

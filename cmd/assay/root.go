@@ -50,6 +50,7 @@ ASSAY_CLIENT_CERT and ASSAY_CLIENT_KEY. ASSAY_STUDY chooses one of your studies.
 		studycmd.Study(term, remote),
 		studycmd.Comparison(term, remote),
 		deliveryCmd{term, remote}.command(),
+		queryCmd{term, remote}.command(),
 		jobCmd{term, remote}.command(),
 		coverageCmd{term, remote}.command(),
 		sourceCmd{term, remote}.command(),

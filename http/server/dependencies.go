@@ -24,6 +24,7 @@ import (
 	"github.com/assaydb/assay/node/notice"
 	"github.com/assaydb/assay/node/schedule"
 	"github.com/assaydb/assay/planner"
+	"github.com/assaydb/assay/planner/activity"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/access/permit"
 	"github.com/assaydb/assay/raft/catalog"
@@ -38,6 +39,7 @@ type Engine interface {
 	Query(ctx context.Context, req *planner.Request) (*planner.Result, error)
 	Running() []planner.Running
 	Waiting() int
+	Activity(ctx context.Context, rights *access.Rights, search activity.Search) activity.Report
 	Cancel(id schema.ID) bool
 	ExposureAdded(ctx context.Context, before *catalog.Snapshot, accounts []string) []planner.Warning
 	ObstacleFor(ctx context.Context, asker, reader *access.Rights, sql string) *planner.Obstacle

@@ -20,6 +20,13 @@ var queryMeanings = map[string]parameterMeaning{
 		"go on although keys then name another patient; it answers the error reused-keys",
 		switchValues,
 	},
+	"listActivity state":   {"only the queries in this state", activityStates},
+	"listStatements state": {"only the queries in this state", activityStates},
+	"listActivity limit":   {text: "the most queries, up to 1,000; the default is 100"},
+	"listStatements limit": {text: "the most statements, up to 1,000; the default is 100"},
+	"shape":                {text: "only the queries with this shape"},
+	"slowest":              {"list the slowest queries first, and not the newest", switchValues},
+	"within":               {text: "only the queries that have run within this time before now, such as 1h"},
 	"mix_up": {
 		"rows that leave a patient who has opted out were another patient's; it answers the error opt-out-unclear",
 		switchValues,

@@ -18,6 +18,7 @@ func (s *Server) routes() []route {
 	all := slices.Concat(
 		sql.routes(),
 		endpoints.routes(),
+		activityHandlers{engine: d.Engine}.routes(),
 		queryHandlers{engine: d.Engine, queries: s.queries, lister: lister}.routes(),
 		tableHandlers{
 			catalog: d.Catalog, loader: d.Loader, node: d.Node, jobs: d.Jobs, roots: s.cfg.Locations,

@@ -12,7 +12,7 @@ const FLOORS = [
   "widgets",
   "names",
   "charts deliveries",
-  "cluster results send",
+  "activity cluster results send",
   "access ask endpoints erasures saved schedules tables",
   "hospitals measure research setup sql",
   "shell",

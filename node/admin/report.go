@@ -42,6 +42,10 @@ type Disk struct {
 
 	MinFree int64 `json:"min_free,omitempty"` // the node's setting; 0: a tenth of Total
 	Full    bool  `json:"full,omitempty"`     // only the reserve is left, so the node takes no loads
+
+	GrowthPerDay int64  `json:"growth_per_day,omitempty"`
+	GrowthDays   int64  `json:"growth_days,omitempty"` // over which that was measured; 0 on the first day
+	DaysLeft     *int64 `json:"days_left,omitempty"`   // until it is Full, if it grows
 }
 
 // DiskOf returns the usage of the file system that contains a directory, or nil if it is unknown.
@@ -100,6 +104,20 @@ func (m *Mirror) Covers(index uint64) bool {
 	return m.Index >= index && m.Objects+m.Log+m.Unreachable+len(m.Damaged) == 0 && m.Error == "" && !m.Differs
 }
 
+// Workload is how busy a node is.
+type Workload struct {
+	Processors     int     `json:"processors"`
+	BusyProcessors float64 `json:"busy_processors"` // in the last second
+	Memory         int64   `json:"memory_bytes"`
+	MemoryLimit    int64   `json:"memory_limit_bytes"`
+
+	Queries          int `json:"queries"` // that it coordinates, including those that wait
+	WaitingQueries   int `json:"waiting_queries"`
+	Fragments        int `json:"fragments"` // that it runs for other nodes
+	HeavyFragments   int `json:"heavy_fragments"`
+	WaitingFragments int `json:"waiting_fragments"`
+}
+
 // Report is a node's own status.
 type Report struct {
 	Version      string     `json:"version"`
@@ -119,6 +137,7 @@ type Report struct {
 	Files        Files      `json:"copies"`
 	Cold         *Cold      `json:"cold,omitempty"`
 	Disk         *Disk      `json:"disk,omitempty"`
+	Workload     *Workload  `json:"workload,omitempty"`
 	Certificate  *time.Time `json:"certificate_until,omitempty"`
 	Mirror       *Mirror    `json:"mirror,omitempty"`
 	LastBackup   *time.Time `json:"last_backup_at,omitempty"`

@@ -8,7 +8,9 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"net/url"
 	"strconv"
+	"sync/atomic"
 	"time"
 
 	"github.com/assaydb/assay/planner/fragment"
@@ -18,6 +20,7 @@ import (
 	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/expr"
+	"github.com/assaydb/assay/storage/priority"
 )
 
 // Caller sends requests to members; *peer.Network implements it. A non-2xx response is returned as the remote error.
@@ -64,7 +67,11 @@ func (t transport) Run(ctx context.Context, f *fragment.Fragment) (operator.Stre
 	}
 
 	s := &stream{node: t.node, fields: f.Root.Fields(), idleTimeout: t.client.idleTimeout}
-	path := "/fragments?warnings"
+	ticket := priority.Of(ctx)
+	path := "/fragments?warnings&progress&user=" + url.QueryEscape(ticket.User())
+	if ticket.IsHeavy() {
+		path += "&heavy"
+	}
 	if !f.Lease.IsZero() {
 		s.leased = true
 		path += "&lease=" + f.Lease.String()
@@ -135,6 +142,7 @@ type stream struct {
 	frames  *batch.FrameReader
 	eof     bool
 	summary summary
+	stats   atomic.Pointer[operator.Stats] // the latest that the node has sent
 }
 
 func (s *stream) Fields() []batch.Field { return s.fields }
@@ -184,6 +192,13 @@ func (s *stream) readBatch(idle *time.Timer) (*batch.Batch, error) {
 		switch kind {
 		case sectionHeartbeat:
 			continue
+		case sectionProgress:
+			stats := &operator.Stats{}
+			if err := readSection(s.in, stats); err != nil {
+				return nil, err
+			}
+			s.stats.Store(stats)
+			continue
 		case sectionWarnings:
 			var list []expr.Warning
 			if err := readSection(s.in, &list); err != nil {
@@ -196,7 +211,9 @@ func (s *stream) readBatch(idle *time.Timer) (*batch.Batch, error) {
 		case sectionRows:
 			return s.frames.Next()
 		case sectionDone:
-			return nil, readSection(s.in, &s.summary)
+			err := readSection(s.in, &s.summary)
+			s.stats.Store(s.summary.Stats)
+			return nil, err
 		case sectionFailed:
 			var f failure
 			if err := readSection(s.in, &f); err != nil {
@@ -225,8 +242,8 @@ func classify(ctx context.Context, node string, err error) error {
 // Buffered returns the size of the exchange buffer left on the node.
 func (s *stream) Buffered() scatter.BufferSize { return s.summary.Left }
 
-// Stats returns the statistics from the final section.
-func (s *stream) Stats() *operator.Stats { return s.summary.Stats }
+// Stats returns the statistics of the latest heartbeat, or the final ones.
+func (s *stream) Stats() *operator.Stats { return s.stats.Load() }
 
 // Close aborts the connection, unless the response was fully read and pins no exchange buffer.
 func (s *stream) Close() error {

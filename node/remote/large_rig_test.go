@@ -15,6 +15,7 @@ import (
 	"github.com/assaydb/assay/planner/scatter"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/kernel"
+	"github.com/assaydb/assay/storage/priority"
 	"github.com/assaydb/assay/storage/scan"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -26,9 +27,10 @@ type twelve struct {
 	scatter *scatter.Scatter
 	envs    []operator.Env
 
-	scanned   atomic.Int64 // segments
-	downloads atomic.Int64 // segments scanned by a node that does not store them
-	stalled   atomic.Int64 // a node other than 0 whose scans never start
+	scanned   atomic.Int64     // segments
+	downloads atomic.Int64     // segments scanned by a node that does not store them
+	stalled   atomic.Int64     // a node other than 0 whose scans never start
+	heavy     [12]atomic.Int64 // by node: scans of heavy queries, which never start either
 }
 
 // holdersOf puts a segment on one node of each zone. Any two nodes have at most a quarter of their segments in common.
@@ -45,6 +47,11 @@ type nodeStorage struct {
 
 func (s nodeStorage) Scan(ctx context.Context, req *scan.Request) (scan.Scan, error) {
 	if s.node > 0 && s.cluster.stalled.Load() == int64(s.node) {
+		<-ctx.Done()
+		return nil, ctx.Err()
+	}
+	if priority.Of(ctx).User() == "heavy" && priority.Of(ctx).IsHeavy() {
+		s.cluster.heavy[s.node].Add(1)
 		<-ctx.Done()
 		return nil, ctx.Err()
 	}

@@ -1,16 +1,20 @@
 package remote_test
 
 import (
+	"context"
 	"fmt"
 	"slices"
+	"sync"
 	"testing"
 	"time"
 
 	"github.com/assaydb/assay/node/remote/remotetest"
 	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/planner/operator"
+	"github.com/assaydb/assay/planner/scatter"
 	"github.com/assaydb/assay/storage/diskspace"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/priority"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -223,4 +227,41 @@ func TestSpillsRespectTheDiskReserve(t *testing.T) {
 		}
 	})
 	oneFull.check(withMemory(shuffled(48, 0), 32<<10), nil)
+}
+
+func TestSmallQueryPassesWorkersThatHeavyOnesFill(t *testing.T) {
+	c := newTwelve(t)
+	ticket := priority.NewScheduler(1).NewTicket("heavy")
+	defer ticket.Close()
+	ticket.MakeHeavy()
+
+	var clients sync.WaitGroup
+	defer clients.Wait()
+	ctx, cancel := context.WithCancel(priority.With(t.Context(), ticket))
+	defer cancel()
+	for i := range 45 {
+		from := 1 + i%3
+		coordinator := scatter.New(scatter.Config{Local: c.Local(from), Cluster: c.Members(from), HedgeDelay: time.Hour})
+		rows, err := coordinator.Run(ctx, shuffled(144))
+		if err != nil {
+			t.Fatal(err)
+		}
+		clients.Go(func() {
+			defer rows.Close()
+			if _, err := rows.Next(ctx); ctx.Err() == nil {
+				t.Errorf("a heavy query has ended: %v", err)
+			}
+		})
+	}
+	for i := range 12 {
+		c.eventually("heavy fragments queue on every node", func() bool {
+			return c.heavy[i].Load() >= 24 && c.OpenRequests(i) > 24
+		})
+	}
+
+	nodes := map[string]bool{}
+	c.check(shuffled(144), nil).Walk("", func(node string, _ *operator.Stats) { nodes[node] = true })
+	if running := c.heavy[11].Load(); len(nodes) != 12 || running != 24 {
+		t.Errorf("the small query has run on %d nodes, beside %d heavy fragments on one", len(nodes), running)
+	}
 }

@@ -1,20 +1,24 @@
 package remote
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io"
 	"log/slog"
 	"net/http"
+	"runtime"
 	"strconv"
 	"sync"
 	"time"
 
 	"github.com/assaydb/assay/planner/admission"
 	"github.com/assaydb/assay/planner/fragment"
+	"github.com/assaydb/assay/planner/operator"
 	"github.com/assaydb/assay/planner/scatter"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/expr"
+	"github.com/assaydb/assay/storage/priority"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -52,6 +56,8 @@ type ServerConfig struct {
 	From   func(r *http.Request) string // identifies the caller by its certificate
 	Limits Limits
 	Logger *slog.Logger // nil discards
+
+	Scheduler *priority.Scheduler // the node's; nil creates one
 }
 
 // Server runs fragments for other nodes.
@@ -62,6 +68,8 @@ type Server struct {
 	queue  *admission.Queue
 	log    *slog.Logger
 	leases sync.Map // *heldLease by the text of its ID
+
+	scheduler *priority.Scheduler
 }
 
 // NewServer returns a Server.
@@ -70,14 +78,24 @@ func NewServer(c ServerConfig) *Server {
 	if c.Logger == nil {
 		c.Logger = slog.New(slog.DiscardHandler)
 	}
-	return &Server{local: c.Local, from: c.From, limits: l, log: c.Logger, queue: admission.New(admission.Limits{
+	if c.Scheduler == nil {
+		c.Scheduler = priority.NewScheduler(runtime.GOMAXPROCS(0))
+	}
+	queue := admission.New(admission.Limits{
 		Running: l.MaxFragments, Waiting: l.MaxQueue, Wait: l.QueueWait,
 		Busy: func() error {
 			return admission.Refused("too-many-fragments",
 				"the limit of concurrent query fragments (%d) is reached on node %s",
 				l.MaxFragments, c.Local.Node())
 		},
-	})}
+	})
+	return &Server{local: c.Local, from: c.From, limits: l, log: c.Logger, queue: queue, scheduler: c.Scheduler}
+}
+
+// Fragments counts the fragments of other nodes that run, the heavy ones among them, and those that wait.
+func (s *Server) Fragments() (running, heavy, waiting int) {
+	running, heavy = s.queue.InUse()
+	return running, heavy, s.queue.Waiting()
 }
 
 // Register adds the handlers to the peer port. A response may last as long as its query.
@@ -88,9 +106,6 @@ func (s *Server) Register(handle func(pattern string, h func(w http.ResponseWrit
 	handle("DELETE /leases/{id}", s.handleEndLease)
 	handle("DELETE /leases/{id}/{resource}/{stage}", s.handleRelease)
 }
-
-// shortFragmentBytes is the largest scan that the admission queue treats as short.
-const shortFragmentBytes = 64 << 20
 
 // handleFragment runs a fragment and streams its result. It releases its permit while writing a batch, so that a slow
 // reader does not block other fragments.
@@ -114,8 +129,13 @@ func (s *Server) handleFragment(w http.ResponseWriter, r *http.Request) error {
 		warnings = &expr.Warnings{}
 	}
 
-	ctx := expr.WithWarnings(r.Context(), warnings)
-	permit, err := s.queue.Acquire(ctx, s.from(r), scanBytes(f.Root) <= shortFragmentBytes)
+	ticket := s.scheduler.NewTicket(cmp.Or(r.URL.Query().Get("user"), s.from(r)))
+	defer ticket.Close()
+	if r.URL.Query().Has("heavy") {
+		ticket.MakeHeavy()
+	}
+	ctx := priority.With(expr.WithWarnings(r.Context(), warnings), ticket)
+	permit, err := s.admit(ctx, ticket)
 	if err != nil {
 		return err
 	}
@@ -131,7 +151,19 @@ func (s *Server) handleFragment(w http.ResponseWriter, r *http.Request) error {
 		}
 	}()
 
-	out := newSectionWriter(w, f.Root.Fields())
+	defer admission.Watch(func() bool {
+		if rows.Stats().MostWork() > s.scheduler.SmallWork() {
+			ticket.MakeHeavy()
+			permit.MakeLong()
+		}
+		return !ticket.IsHeavy()
+	})()
+
+	var progress func() *operator.Stats
+	if r.URL.Query().Has("progress") {
+		progress = rows.Stats
+	}
+	out := newSectionWriter(w, f.Root.Fields(), progress)
 	defer out.close()
 	for {
 		b, err := rows.Next(ctx)
@@ -176,17 +208,13 @@ func (s *Server) abortOnError(ctx context.Context, err error) error {
 	panic(http.ErrAbortHandler)
 }
 
-func scanBytes(n fragment.Node) int64 {
-	total := int64(0)
-	if s, ok := n.(*fragment.Scan); ok {
-		for i := range s.Segments {
-			total += s.Segments[i].Bytes
-		}
+// admit never refuses a heavy fragment. The cluster has admitted its query, which bounds how many wait here.
+func (s *Server) admit(ctx context.Context, ticket *priority.Ticket) (*admission.Permit, error) {
+	if !ticket.IsHeavy() {
+		return s.queue.Acquire(ctx, ticket.User(), true)
 	}
-	for _, in := range n.Inputs() {
-		total += scanBytes(in)
-	}
-	return total
+	permit := s.queue.Pending(ticket.User())
+	return permit, permit.Reacquire(ctx)
 }
 
 // handleFetch streams one or more exchange buffers in sequence.

@@ -16,9 +16,9 @@ import (
 
 // The response to a fragment is the byte wireVersion followed by sections, each a tag and a payload:
 //
-//	R        a storage/batch frame
-//	D, F, W  a length (u32, little-endian) and that many bytes of JSON
-//	A        no payload
+//	R           a storage/batch frame
+//	D, F, P, W  a length (u32, little-endian) and that many bytes of JSON
+//	A           no payload
 //
 // The last section is D or F. A response without either is truncated, and its rows must be discarded.
 const (
@@ -32,6 +32,8 @@ const (
 	// sectionWarnings precedes the rows it concerns, since a reader may stop early. Older nodes do not support it, so
 	// it is only sent if the request has the "warnings" parameter.
 	sectionWarnings = 'W'
+	// sectionProgress is a heartbeat with the statistics so far. It needs the parameter "progress".
+	sectionProgress = 'P'
 )
 
 // maxSection bounds the JSON of a section. Statistics grow with the operators of a fragment, not with its segments.

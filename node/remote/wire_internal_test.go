@@ -39,7 +39,7 @@ func sample(t testing.TB) (whole, failed []byte) {
 		func(a *sectionWriter) error { return a.writeFailure(lost()) },
 	} {
 		w := httptest.NewRecorder()
-		a := newSectionWriter(w, fields)
+		a := newSectionWriter(w, fields, nil)
 		if err := errors.Join(a.writeBatch(rows), end(a)); err != nil {
 			t.Fatal(err)
 		}

@@ -5,6 +5,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/assaydb/assay/planner/operator"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/expr"
 )
@@ -16,12 +17,13 @@ type sectionWriter struct {
 	flush     *http.ResponseController
 	frames    *batch.FrameWriter
 	heartbeat *time.Timer
+	progress  func() *operator.Stats // sent as the heartbeat; may be nil
 	closed    bool
 	warned    int // warnings sent so far
 }
 
-func newSectionWriter(w http.ResponseWriter, fields []batch.Field) *sectionWriter {
-	a := &sectionWriter{w: w, flush: http.NewResponseController(w)}
+func newSectionWriter(w http.ResponseWriter, fields []batch.Field, progress func() *operator.Stats) *sectionWriter {
+	a := &sectionWriter{w: w, flush: http.NewResponseController(w), progress: progress}
 	a.frames = batch.NewFrameWriter(rowsSections{w}, fields)
 	w.Header().Set("Content-Type", "application/octet-stream")
 	a.mu.Lock()
@@ -51,10 +53,19 @@ func (a *sectionWriter) write(b []byte) error {
 func (a *sectionWriter) sendHeartbeat() {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if a.closed || a.write([]byte{sectionHeartbeat}) != nil {
+	if a.closed || a.write(a.heartbeatSection()) != nil {
 		return
 	}
 	a.heartbeat.Reset(heartbeatInterval)
+}
+
+func (a *sectionWriter) heartbeatSection() []byte {
+	if a.progress != nil {
+		if section, err := appendSection(nil, sectionProgress, a.progress()); err == nil {
+			return section
+		}
+	}
+	return []byte{sectionHeartbeat}
 }
 
 func (a *sectionWriter) writeBatch(b *batch.Batch) error {

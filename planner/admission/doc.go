@@ -1,7 +1,9 @@
 // Package admission implements admission control: it bounds how many queries or fragments run at once and makes the
 // rest wait fairly.
 //
-// [Queue.Acquire] returns a [Permit], which the caller releases when its work is done. Each tenant (a principal, or a
-// coordinating node) waits in its own FIFO, and the FIFOs are served round-robin. A quarter of the permits is reserved
-// for short work, so long scans cannot starve a dashboard. The package starts no goroutines.
+// [Queue.Acquire] returns a [Permit], which the caller releases when its work is done. Each tenant, usually a user,
+// waits in its own FIFO, and the FIFOs are served round-robin. A quarter of the permits is reserved for short work, so
+// long scans cannot starve a dashboard.
+//
+// All work begins as short, and [Watch] notices when it no longer is. A query must then pass the cluster's [Gate].
 package admission

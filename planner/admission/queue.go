@@ -9,12 +9,15 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 )
 
-// Limits configures a Queue. All fields are required.
+// Limits configures a Queue. All fields but ForNewcomers are required.
 type Limits struct {
 	Running int           // maximum number of permits in use
 	Waiting int           // maximum queue length; beyond it, the tenant with the most waiters is refused
 	Wait    time.Duration // how long Acquire waits before it refuses
 	Busy    func() error  // builds the error for a refusal
+
+	// ForNewcomers reserves the last quarter of the permits for tenants that hold none, and not for short work.
+	ForNewcomers bool
 }
 
 // Queue is a fair admission queue. It is safe for concurrent use.
@@ -23,7 +26,8 @@ type Queue struct {
 
 	mu      sync.Mutex
 	running int
-	long    int // permits in use for long work
+	long    int            // permits in use for long work
+	held    map[string]int // permits in use, by tenant
 	waiting int
 	tenants []*tenantQueue // tenants with waiters, in round-robin order
 }
@@ -35,14 +39,14 @@ type tenantQueue struct {
 }
 
 type waiter struct {
-	short   bool
+	*Permit
 	resumes bool          // the work was admitted before, so it is never refused
 	refused bool          // it gave way to another tenant; set before ready is closed
 	ready   chan struct{} // closed when the permit is granted or refused
 }
 
 // New returns an empty Queue.
-func New(l Limits) *Queue { return &Queue{limits: l} }
+func New(l Limits) *Queue { return &Queue{limits: l, held: map[string]int{}} }
 
 // Waiting returns the length of the queue.
 func (q *Queue) Waiting() int {
@@ -51,10 +55,19 @@ func (q *Queue) Waiting() int {
 	return q.waiting
 }
 
-// Permit is the right to run. It is not safe for concurrent use.
+// InUse returns the number of permits in use, and how many of them are for long work.
+func (q *Queue) InUse() (all, long int) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	return q.running, q.long
+}
+
+// Permit is the right to run. Only MakeLong may be called concurrently with its other methods.
 type Permit struct {
-	queue   *Queue
-	tenant  string
+	queue  *Queue
+	tenant string
+
+	// These are guarded by queue.mu.
 	short   bool
 	granted bool
 }
@@ -67,18 +80,37 @@ func (q *Queue) Acquire(ctx context.Context, tenant string, short bool) (*Permit
 	return p, p.wait(ctx, timer.C, q.limits.Waiting)
 }
 
+// Pending returns a permit for long work that has been admitted elsewhere. Reacquire waits for it.
+func (q *Queue) Pending(tenant string) *Permit { return &Permit{queue: q, tenant: tenant} }
+
+// MakeLong is for work that has turned out to be long. It keeps its permit even if long work has used up its part, and
+// the reserve for short work is then made whole again.
+func (p *Permit) MakeLong() {
+	q := p.queue
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if p.short && p.granted {
+		q.long++
+	}
+	p.short = false
+	q.dispatch()
+}
+
 // Release returns the permit to the queue. It is idempotent.
 func (p *Permit) Release() {
+	q := p.queue
+	q.mu.Lock()
+	defer q.mu.Unlock()
 	if !p.granted {
 		return
 	}
 	p.granted = false
-	q := p.queue
-	q.mu.Lock()
-	defer q.mu.Unlock()
 	q.running--
 	if !p.short {
 		q.long--
+	}
+	if q.held[p.tenant]--; q.held[p.tenant] == 0 {
+		delete(q.held, p.tenant)
 	}
 	q.dispatch()
 }
@@ -90,11 +122,10 @@ func (p *Permit) Reacquire(ctx context.Context) error { return p.wait(ctx, nil, 
 func (p *Permit) wait(ctx context.Context, timeout <-chan time.Time, maxWaiting int) error {
 	q := p.queue
 	q.mu.Lock()
-	w := &waiter{short: p.short, resumes: timeout == nil, ready: make(chan struct{})}
-	if q.waiting == 0 && q.admits(w) || q.canOvertake(w) {
+	w := &waiter{Permit: p, resumes: timeout == nil, ready: make(chan struct{})}
+	if q.admits(w) { // dispatch has left only waiters that may not use this permit
 		q.grant(w)
 		q.mu.Unlock()
-		p.granted = true
 		return nil
 	}
 	if timeout != nil && q.waiting >= maxWaiting && !q.makeRoom(p.tenant) {
@@ -110,7 +141,6 @@ func (p *Permit) wait(ctx context.Context, timeout <-chan time.Time, maxWaiting 
 		if w.refused {
 			return q.limits.Busy()
 		}
-		p.granted = true
 		return nil
 	case <-timeout:
 		err = q.limits.Busy()
@@ -118,7 +148,7 @@ func (p *Permit) wait(ctx context.Context, timeout <-chan time.Time, maxWaiting 
 		err = context.Cause(ctx)
 	}
 
-	if p.granted = !q.cancel(p.tenant, w) && !w.refused; p.granted { // granted while we were giving up
+	if !q.cancel(p.tenant, w) { // granted while we were giving up
 		p.Release()
 	}
 	return err
@@ -148,24 +178,21 @@ func (q *Queue) makeRoom(tenant string) bool {
 	return true
 }
 
-// canOvertake reports whether w can use a reserved permit that no earlier waiter is eligible for.
-func (q *Queue) canOvertake(w *waiter) bool {
-	if !w.short || !q.admits(w) {
-		return false
-	}
-	for _, tq := range q.tenants {
-		if slices.ContainsFunc(tq.waiters, func(o *waiter) bool { return o.short }) {
-			return false
-		}
-	}
-	return true
-}
+// LongPermits returns how many of a queue's permits long work may use.
+func LongPermits(running int) int { return max(1, running-running/4) }
 
 func (q *Queue) admits(w *waiter) bool {
-	return q.running < q.limits.Running && (w.short || q.long < max(1, q.limits.Running-q.limits.Running/4))
+	maxLong := LongPermits(q.limits.Running)
+	if q.limits.ForNewcomers {
+		return q.running < maxLong || q.running < q.limits.Running && q.held[w.tenant] == 0
+	}
+	excess := max(q.long-maxLong, 0) // see MakeLong
+	return q.running-excess < q.limits.Running && (w.short || q.long < maxLong)
 }
 
 func (q *Queue) grant(w *waiter) {
+	w.granted = true
+	q.held[w.tenant]++
 	q.running++
 	if !w.short {
 		q.long++

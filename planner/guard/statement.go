@@ -139,7 +139,7 @@ func (r *Resolver) CanReadSystem(name string) error {
 	switch name {
 	case system.Deliveries, system.Rejects, system.Changes, system.Segments, system.Partitions, system.Queries:
 		return nil // their rows are filtered
-	case system.Quotas, system.Usage, system.Sources, system.Coverage:
+	case system.Quotas, system.Usage, system.Sources, system.Coverage, system.QueryHistory:
 		return nil // likewise
 	case system.Attachments, system.Undoable:
 		return nil // it lists only tables that the principal reads whole

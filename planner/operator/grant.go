@@ -78,14 +78,32 @@ func (g *Grant) Limit() (least int64) {
 
 // isCrowded reports whether others hold so much of the root grant that g cannot reach its limit.
 func (g *Grant) isCrowded() bool {
-	own := g
-	for own.parent != nil && own.parent.parent != nil {
-		own = own.parent
-	}
+	own := g.ofQuery()
 	root := own.parent
 	if root == nil || root.limit <= 0 {
 		return false
 	}
 	others := root.Used() - own.Used()
 	return others > 0 && root.limit-others < g.Limit()
+}
+
+// ofQuery returns the grant of the whole query, which is a child of the node's.
+func (g *Grant) ofQuery() *Grant {
+	for g.parent != nil && g.parent.parent != nil {
+		g = g.parent
+	}
+	return g
+}
+
+// smallShareDivisor says which part of a node's memory heavy queries leave to small ones, by spilling.
+const smallShareDivisor = 8
+
+// takesLastShare reports whether n more bytes would reach into that part, while other queries hold memory too.
+func (g *Grant) takesLastShare(n int64) bool {
+	own := g.ofQuery()
+	root := own.parent
+	if root == nil || root.limit <= 0 {
+		return false
+	}
+	return root.Used() > own.Used() && root.Used()+n > root.limit-root.limit/smallShareDivisor
 }

@@ -3,6 +3,7 @@ package operator
 import (
 	"context"
 	"sync"
+	"time"
 
 	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/storage/batch"
@@ -73,4 +74,11 @@ func (s *fragmentStream) Close() error {
 }
 
 // Stats returns the counters of the tree.
-func (s *fragmentStream) Stats() *Stats { return s.root.Stats.snapshot() }
+func (s *fragmentStream) Stats() *Stats {
+	stats := s.root.Stats.snapshot()
+	if stats != nil {
+		stats.StoreWait = time.Duration(s.rt.storeWait.Load())
+		stats.QueryPeakBytes = s.rt.Grant.ofQuery().Peak()
+	}
+	return stats
+}

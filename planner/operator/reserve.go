@@ -16,6 +16,9 @@ const (
 
 // Reserve reserves n more bytes for an operator. If it returns false, the operator should spill.
 func (r *Runtime) Reserve(op *Counters, n int64) bool {
+	if n > 0 && r.Ticket.IsHeavy() && op.Reserved.Load()+n > guaranteedBytes && r.Grant.takesLastShare(n) {
+		return false
+	}
 	return r.reserveEntitled(op, n, op.Reserved.Load(), r.Grant.Limit()/spillableDivisor)
 }
 

@@ -6,6 +6,7 @@ import (
 	"runtime/debug"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/assaydb/assay/planner/fragment"
@@ -13,6 +14,8 @@ import (
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/expr"
+	"github.com/assaydb/assay/storage/prefetch"
+	"github.com/assaydb/assay/storage/priority"
 	"github.com/assaydb/assay/storage/ways"
 )
 
@@ -22,8 +25,9 @@ type Runtime struct {
 	ExprEnv     expr.Env
 	Grant       *Grant
 	Spill       *spill.Dir
-	Distributed bool          // the fragment is one task of a stage that runs on several nodes
-	Regrouped   fragment.Node // the root, if its rows go straight to an aggregation on other nodes
+	Ticket      *priority.Ticket // may be nil
+	Distributed bool             // the fragment is one task of a stage that runs on several nodes
+	Regrouped   fragment.Node    // the root, if its rows go straight to an aggregation on other nodes
 
 	ctx      context.Context
 	cancel   context.CancelCauseFunc
@@ -32,6 +36,8 @@ type Runtime struct {
 	disabled string
 	closers  []func() error
 	asides   [][]Operator // the workers of each SetAside, from the leaves up
+
+	storeWait atomic.Int64 // in nanoseconds
 }
 
 // NewRuntime prepares to run f. It takes ownership of the inputs, even if it fails.
@@ -61,7 +67,8 @@ func NewRuntime(ctx context.Context, env Env, f *fragment.Fragment, inputs Input
 	if f.Output.Grouped {
 		r.Regrouped = f.Root
 	}
-	r.ctx, r.cancel = context.WithCancelCause(ctx)
+	r.Ticket = priority.Of(ctx)
+	r.ctx, r.cancel = context.WithCancelCause(prefetch.CountingWaits(ctx, &r.storeWait))
 	r.ExprEnv.Stop, r.ExprEnv.Warnings = r.Err, expr.WarningsOf(ctx)
 	r.Spill = spill.NewDir(env.TempDir, f.Query, env.DiskReserve)
 	return r, nil
@@ -95,8 +102,10 @@ func closeAll(inputs Inputs) error {
 	return err
 }
 
-// Err returns the reason the fragment was canceled, or nil while it is running.
+// Err returns the reason the fragment was canceled, or nil while it is running. Every long loop asks, so a heavy query
+// gives way here.
 func (r *Runtime) Err() error {
+	r.Ticket.Yield()
 	if r.ctx.Err() == nil {
 		return nil
 	}

@@ -7,12 +7,14 @@ import (
 	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/expr"
+	"github.com/assaydb/assay/storage/priority"
 	"github.com/assaydb/assay/storage/scan"
 )
 
 // scanOp wraps one storage reader.
 type scanOp struct {
 	reader scan.Reader
+	worker priority.Worker
 	stats  *Counters
 	output int
 	out    batch.Batch
@@ -61,7 +63,8 @@ func NewScan(r *Runtime, n *fragment.Scan, hints ScanHints) (*Pipe, error) {
 	c.scan = func() *scan.Stats { s := sc.Stats(); return &s }
 	p := &Pipe{Fields: n.Fields(), Stats: c}
 	for range r.scanReaders(n) {
-		p.Workers = append(p.Workers, &scanOp{reader: sc.Reader(), stats: c, output: n.Output})
+		worker := priority.Worker{Ticket: r.Ticket}
+		p.Workers = append(p.Workers, &scanOp{reader: sc.Reader(), worker: worker, stats: c, output: n.Output})
 	}
 	return p, nil
 }
@@ -84,10 +87,14 @@ func (r *Runtime) scanReaders(n *fragment.Scan) int {
 
 func (s *scanOp) Next(ctx context.Context) (*batch.Batch, error) {
 	for {
+		if err := s.worker.AwaitTurn(ctx); err != nil {
+			return nil, err
+		}
 		begin := time.Now()
 		b, err := s.reader.Next(ctx)
 		s.stats.Nanos.Add(int64(time.Since(begin)))
 		if b == nil || err != nil {
+			s.worker.Finish()
 			return nil, err
 		}
 		if b.NumSelected() == 0 {

@@ -1,6 +1,7 @@
 package operator
 
 import (
+	"cmp"
 	"sync/atomic"
 	"time"
 
@@ -21,6 +22,10 @@ type Stats struct {
 	Scan         *scan.Stats   `json:"scan,omitempty"`
 	Node         string        `json:"node,omitempty"` // set on the root of a stage that ran elsewhere
 	Inputs       []*Stats      `json:"inputs,omitempty"`
+
+	// These are set on the root of a fragment.
+	StoreWait      time.Duration `json:"store_wait_ns,omitempty"`    // included in its scans' Elapsed
+	QueryPeakBytes int64         `json:"query_peak_bytes,omitempty"` // of the whole query on that node
 }
 
 // Counters is the live form of Stats, shared by the workers of a node. Nanos is summed over the workers.
@@ -117,4 +122,56 @@ func (c *Counters) addReserved(n int64) {
 			return
 		}
 	}
+}
+
+// SumStats adds two trees of the same fragment. Extra inputs of b are appended.
+func SumStats(a, b *Stats) *Stats {
+	out := *a
+	out.Rows = a.Rows + b.Rows
+	out.Batches = a.Batches + b.Batches
+	out.Elapsed = a.Elapsed + b.Elapsed
+	out.PeakBytes = max(a.PeakBytes, b.PeakBytes)
+	out.SpilledBytes = a.SpilledBytes + b.SpilledBytes
+	out.SpilledFiles = a.SpilledFiles + b.SpilledFiles
+	out.StoreWait = a.StoreWait + b.StoreWait
+	out.QueryPeakBytes = max(a.QueryPeakBytes, b.QueryPeakBytes)
+	out.Inputs = nil
+	for i, in := range a.Inputs {
+		if i < len(b.Inputs) {
+			in = SumStats(in, b.Inputs[i])
+		}
+		out.Inputs = append(out.Inputs, in)
+	}
+
+	if len(b.Inputs) > len(a.Inputs) {
+		out.Inputs = append(out.Inputs, b.Inputs[len(a.Inputs):]...)
+	}
+	if a.Scan != nil || b.Scan != nil {
+		scans := Stats{Inputs: []*Stats{{Scan: a.Scan}, {Scan: b.Scan}}}
+		total := scans.Total()
+		out.Scan = &total
+	}
+	return &out
+}
+
+// Walk visits the operators of the tree, each with the node on which it ran. s may be nil.
+func (s *Stats) Walk(node string, visit func(node string, op *Stats)) {
+	if s == nil {
+		return
+	}
+	node = cmp.Or(s.Node, node)
+	visit(node, s)
+	for _, in := range s.Inputs {
+		in.Walk(node, visit)
+	}
+}
+
+// MostWork returns the time of all operators on the node that has worked the longest.
+func (s *Stats) MostWork() (most time.Duration) {
+	byNode := map[string]time.Duration{}
+	s.Walk("", func(node string, op *Stats) {
+		byNode[node] += op.Elapsed
+		most = max(most, byNode[node])
+	})
+	return most
 }

@@ -10,12 +10,10 @@ import (
 // tasksStats returns the per-node trees.
 func (r *stageRun) tasksStats(name string) *operator.Stats {
 	out := &operator.Stats{Name: name}
-	r.stats.mu.Lock()
-	for _, s := range r.stats.nodes {
+	for _, s := range r.stats.byNode() {
 		out.Rows, out.Batches = out.Rows+s.Rows, out.Batches+s.Batches
 		out.Inputs = append(out.Inputs, s)
 	}
-	r.stats.mu.Unlock()
 	return out
 }
 

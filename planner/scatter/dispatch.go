@@ -5,6 +5,8 @@ import (
 	"iter"
 
 	"golang.org/x/sync/errgroup"
+
+	"github.com/assaydb/assay/storage/priority"
 )
 
 // taskFunc runs a task. It must call release once the node is free for another task.
@@ -37,6 +39,9 @@ func (r *stageRun) dispatch(caller context.Context, tasks iter.Seq[*task], do ta
 			case semaphores[t.node] <- struct{}{}:
 			case <-ctx.Done():
 				return context.Cause(ctx)
+			}
+			if err := priority.Of(ctx).AwaitResume(ctx); err != nil {
+				return err
 			}
 			return do(ctx, t, func() {
 				r.q.sched.release(t.node, t.bytes)

@@ -120,6 +120,7 @@ func (ex *exchangeStage) tryTask(ctx context.Context, t *task, node int) (result
 		cancel()
 	})
 
+	defer ex.run.stats.follow(s)()
 	if result.rows, err = readAll(ctx, s); err != nil {
 		closeStream()
 		return result, cmp.Or(context.Cause(ctx), err)

@@ -72,6 +72,7 @@ func (r *stageRun) tryHeldBack(ctx context.Context, t *task, node int) (heldRows
 		return heldRows{}, err
 	}
 	defer func() { _ = s.Close() }() // the outcome is already known
+	defer r.stats.follow(s)()
 	buffer, err := r.q.holdBack(ctx, s)
 	return heldRows{buffer, s.Stats()}, err
 }

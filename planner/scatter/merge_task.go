@@ -30,6 +30,7 @@ func (s *mergeStream) tryTask(ctx context.Context, t *task, node int) (*peekedSt
 	if err != nil {
 		return nil, err
 	}
+	defer s.stats.follow(rows)() // a sort has done most of its work when its first batch arrives
 	return peek(ctx, rows)
 }
 

@@ -10,8 +10,9 @@ import (
 
 // stageStats sums the statistics of a stage's tasks by node.
 type stageStats struct {
-	mu    sync.Mutex
-	nodes []*operator.Stats
+	mu      sync.Mutex
+	nodes   []*operator.Stats
+	running map[operator.Stream]bool
 }
 
 func (t *stageStats) add(s *operator.Stats) {
@@ -21,37 +22,35 @@ func (t *stageStats) add(s *operator.Stats) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if i := slices.IndexFunc(t.nodes, func(x *operator.Stats) bool { return x.Node == s.Node }); i >= 0 {
-		t.nodes[i] = sumStats(t.nodes[i], s)
+		t.nodes[i] = operator.SumStats(t.nodes[i], s)
 		return
 	}
 	t.nodes = append(t.nodes, s)
 	slices.SortFunc(t.nodes, func(a, b *operator.Stats) int { return strings.Compare(a.Node, b.Node) })
 }
 
-// sumStats adds two trees of the same fragment. Extra inputs of b are appended.
-func sumStats(a, b *operator.Stats) *operator.Stats {
-	out := *a
-	out.Rows = a.Rows + b.Rows
-	out.Batches = a.Batches + b.Batches
-	out.Elapsed = a.Elapsed + b.Elapsed
-	out.PeakBytes = max(a.PeakBytes, b.PeakBytes)
-	out.SpilledBytes = a.SpilledBytes + b.SpilledBytes
-	out.SpilledFiles = a.SpilledFiles + b.SpilledFiles
-	out.Inputs = nil
-	for i, in := range a.Inputs {
-		if i < len(b.Inputs) {
-			in = sumStats(in, b.Inputs[i])
-		}
-		out.Inputs = append(out.Inputs, in)
+// follow counts what a running task has done so far, until stop is called.
+func (t *stageStats) follow(task operator.Stream) (stop func()) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.running == nil {
+		t.running = map[operator.Stream]bool{}
 	}
+	t.running[task] = true
+	return func() {
+		t.mu.Lock()
+		defer t.mu.Unlock()
+		delete(t.running, task)
+	}
+}
 
-	if len(b.Inputs) > len(a.Inputs) {
-		out.Inputs = append(out.Inputs, b.Inputs[len(a.Inputs):]...)
+// byNode returns the sums of the finished and the running tasks.
+func (t *stageStats) byNode() []*operator.Stats {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	all := stageStats{nodes: slices.Clone(t.nodes)}
+	for task := range t.running {
+		all.add(task.Stats())
 	}
-	if a.Scan != nil || b.Scan != nil {
-		scans := operator.Stats{Inputs: []*operator.Stats{{Scan: a.Scan}, {Scan: b.Scan}}}
-		total := scans.Total()
-		out.Scan = &total
-	}
-	return &out
+	return all.nodes
 }

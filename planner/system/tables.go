@@ -28,6 +28,8 @@ const (
 	Attachments = "attachments" // what each attached table holds
 	Undoable    = "undoable"    // destructive steps that can be taken back
 	Exposure    = "exposure"    // who reaches the rows of a subject, and how
+
+	QueryHistory = "query_history"
 )
 
 // Columns returns the columns of a system table, or nil if there is no such table.
@@ -87,6 +89,13 @@ func Columns(name string) []batch.Field {
 			intFields("seq", "policy_version", "row_count", "bytes", "occurrences"),
 			textFields("sources", "column_names", "masked_columns", "table_reads", "as_of",
 				"rule_name", "rule_before", "rule_after"),
+		)
+	case QueryHistory:
+		return slices.Concat(
+			timeFields("started_at"),
+			textFields("query_id", "user_name", "study", "statement", "shape", "outcome", "error_code", "warning_codes",
+				"cause", "coordinator", "nodes"),
+			intFields("queued_ms", "running_ms", "cpu_ms", "peak_memory", "rows_read", "bytes_read", "bytes_spilled"),
 		)
 	case Usage:
 		return slices.Concat(

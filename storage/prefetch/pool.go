@@ -7,13 +7,14 @@ import (
 	"golang.org/x/sync/semaphore"
 )
 
-// maxRequests is the number of reads in flight per Pool, to buckets and again to disks.
+// maxRequests is the number of reads that heavy queries have in flight per Pool, to buckets and again to disks.
 const maxRequests = 64
 
 // Pool limits the memory and the requests of all files that share it.
 type Pool struct {
 	memory              *semaphore.Weighted
-	requests, diskReads *semaphore.Weighted // apart, so that a silent bucket holds up no disk
+	smallMemory         int64        // what heavy queries leave free
+	requests, diskReads requestLimit // apart, so that a silent bucket holds up no disk
 
 	seed   maphash.Seed
 	recent [1 << 16]atomic.Uint32 // hashes of ranges; a new one replaces the one in its place
@@ -22,10 +23,11 @@ type Pool struct {
 // NewPool returns a Pool whose fetched ranges take at most that many bytes.
 func NewPool(bytes int64) *Pool {
 	return &Pool{
-		memory:    semaphore.NewWeighted(bytes),
-		requests:  semaphore.NewWeighted(maxRequests),
-		diskReads: semaphore.NewWeighted(maxRequests),
-		seed:      maphash.MakeSeed(),
+		memory:      semaphore.NewWeighted(bytes),
+		smallMemory: bytes / 8,
+		requests:    newRequestLimit(),
+		diskReads:   newRequestLimit(),
+		seed:        maphash.MakeSeed(),
 	}
 }
 

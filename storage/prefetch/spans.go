@@ -4,8 +4,7 @@ import (
 	"context"
 	"slices"
 	"sync"
-
-	"golang.org/x/sync/semaphore"
+	"time"
 )
 
 const (
@@ -29,7 +28,7 @@ type source interface {
 type spanReader struct {
 	source   source
 	pool     *Pool
-	requests *semaphore.Weighted // of the pool
+	requests requestLimit // of the pool
 	parent   context.Context
 
 	mu      sync.Mutex
@@ -83,7 +82,7 @@ func (r *spanReader) advance(s *span) {
 		s.previous.previous = nil
 	}
 	for n := 0; s != nil && n <= spansAhead; s, n = s.next, n+1 {
-		if s.fetched == nil && r.pool.memory.TryAcquire(s.Bytes) {
+		if s.fetched == nil && r.pool.tryReserve(r.ctx, s.Bytes) {
 			s.fetched = make(chan struct{})
 			go r.fetch(s)
 		}
@@ -92,13 +91,10 @@ func (r *spanReader) advance(s *span) {
 
 func (r *spanReader) fetch(s *span) {
 	defer close(s.fetched)
-	if r.requests.Acquire(r.ctx, 1) != nil {
-		return
-	}
-	defer r.requests.Release(1)
-
-	data := newBuffer(s.Bytes)
-	s.data = data[:r.source.fetch(r.ctx, data, s.Offset)]
+	r.requests.do(r.ctx, func() {
+		data := newBuffer(s.Bytes)
+		s.data = data[:r.source.fetch(r.ctx, data, s.Offset)]
+	})
 }
 
 // drop forgets a span. mu is held.
@@ -154,6 +150,9 @@ func (r *spanReader) copyFetched(p []byte, offset int64) int {
 }
 
 func (r *spanReader) ReadAt(p []byte, offset int64) (n int, err error) {
+	if _, isRemote := r.source.(*Object); isRemote {
+		defer countWait(r.parent, time.Now())
+	}
 	for n < len(p) {
 		copied := r.copyFetched(p[n:], offset+int64(n))
 		if copied == 0 {

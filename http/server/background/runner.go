@@ -18,12 +18,14 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/http/auth"
 	"github.com/assaydb/assay/http/server/problem"
 	"github.com/assaydb/assay/planner"
+	"github.com/assaydb/assay/planner/activity"
 	"github.com/assaydb/assay/planner/encode"
 	"github.com/assaydb/assay/planner/quota"
 	"github.com/assaydb/assay/raft/access"
@@ -68,6 +70,8 @@ type Runner struct {
 
 	mu   sync.Mutex
 	byID map[schema.ID]*trackedQuery
+
+	heavy atomic.Int64 // see maxHeavy
 }
 
 // trackedQuery is one background query. It is guarded by Runner.mu.
@@ -209,13 +213,26 @@ func (r *Runner) save(q *trackedQuery) error {
 	return os.Rename(name+".tmp", name)
 }
 
+// maxHeavy is how many queries give their slot to the next when they turn out to be heavy, so that the console's small
+// ones do not wait for them. The engine has room for that many, and would refuse many more.
+const maxHeavy = 48
+
 func (r *Runner) run(ctx context.Context, q *trackedQuery, req *planner.Request) {
 	defer q.cancel()
 	if err := r.running.Acquire(ctx, q.Principal); err != nil {
 		r.finish(q, err)
 		return
 	}
-	defer r.running.Release(q.Principal)
+	leaveSlot := sync.OnceFunc(func() { r.running.Release(q.Principal) })
+	defer leaveSlot()
+
+	req.KnownAs = q.ID
+	req.OnHeavy = sync.OnceFunc(func() {
+		context.AfterFunc(ctx, func() { r.heavy.Add(-1) })
+		if r.heavy.Add(1) <= maxHeavy {
+			leaveSlot()
+		}
+	})
 	r.finish(q, r.execute(ctx, q, req))
 }
 
@@ -333,7 +350,11 @@ func (r *Runner) Get(id schema.ID, c permit.Caller) (Status, error) {
 // current returns the status with up-to-date statistics.
 func (q *trackedQuery) current() Status {
 	status := q.Status
+	if q.State == StateQueued {
+		status.WaitsFor = activity.ForNode
+	}
 	if q.res != nil {
+		status.WaitsFor, status.Progress = q.res.Progress()
 		st := encode.StatsOf(q.res.Stats())
 		status.Stats = &st
 	}

@@ -36,6 +36,9 @@ type Status struct {
 	Expired      bool          `json:"expired,omitempty"`
 	Zone         string        `json:"tz,omitempty"`
 
+	WaitsFor string  `json:"waits_for,omitempty"`
+	Progress float64 `json:"progress,omitempty"` // the share of its estimate that it has read, unless that is withheld
+
 	Warnings []planner.Warning `json:"warnings,omitempty"`
 
 	Tables  []string     `json:"tables,omitempty"`  // and views that it read; system tables as assay.NAME

@@ -2,7 +2,9 @@ package join
 
 import (
 	"bytes"
+	"context"
 	"math"
+	"time"
 
 	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/storage/batch"
@@ -171,9 +173,14 @@ func (p *prober) lookup(b *batch.Batch) {
 }
 
 // next returns the next output for the current probe batch, or nil when it is done.
-func (p *prober) next() (*batch.Batch, error) {
-	for p.stage == probePairs {
+func (p *prober) next(ctx context.Context) (*batch.Batch, error) {
+	for p.stage == probePairs { // this can take hours, so each step is counted as it ends
+		if err := p.join.rt.Ticket.AwaitResume(ctx); err != nil {
+			return nil, err
+		}
+		begin := time.Now()
 		out, err := p.nextPairs()
+		p.join.stats.Nanos.Add(int64(time.Since(begin)))
 		if err != nil {
 			return nil, err
 		}
@@ -186,6 +193,8 @@ func (p *prober) next() (*batch.Batch, error) {
 		return nil, nil
 	}
 
+	begin := time.Now()
+	defer func() { p.join.stats.Nanos.Add(int64(time.Since(begin))) }()
 	p.stage = probeDone
 	if p.entries != nil {
 		return p.finishByCodes(), nil

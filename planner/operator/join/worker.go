@@ -36,9 +36,7 @@ func (w *joinOp) Next(ctx context.Context) (*batch.Batch, error) {
 // pull returns the next output batch, reading from in as needed.
 func (w *joinOp) pull(ctx context.Context, in operator.Operator) (*batch.Batch, error) {
 	for {
-		begin := time.Now()
-		out, err := w.probe.next()
-		w.join.stats.Nanos.Add(int64(time.Since(begin)))
+		out, err := w.probe.next(ctx)
 		if err != nil {
 			return nil, err
 		}
@@ -56,7 +54,7 @@ func (w *joinOp) pull(ctx context.Context, in operator.Operator) (*batch.Batch, 
 			return nil, err
 		}
 
-		begin = time.Now()
+		begin := time.Now()
 		err = w.probe.startBatch(b)
 		w.join.stats.Nanos.Add(int64(time.Since(begin)))
 		if err != nil {

@@ -10,6 +10,7 @@ import (
 	"github.com/assaydb/assay/planner/operator/sorting"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/priority"
 )
 
 // receiveOp reads the output of another stage.
@@ -57,7 +58,7 @@ func newReceive(r *operator.Runtime, n *fragment.Receive, inputs operator.Inputs
 
 	op := &sharedReceiveOp{in: &receiveOp{in: in, stats: c}}
 	for range r.Env.Parallelism {
-		p.Workers = append(p.Workers, op)
+		p.Workers = append(p.Workers, &turnTakingOp{in: op, worker: priority.Worker{Ticket: r.Ticket}})
 	}
 	return p, nil
 }
@@ -76,4 +77,22 @@ func (s *sharedReceiveOp) Next(ctx context.Context) (*batch.Batch, error) {
 		return nil, err
 	}
 	return operator.Retain(s.in.in, b), nil
+}
+
+// turnTakingOp is the source of a pipeline that has no scan.
+type turnTakingOp struct {
+	in     operator.Operator
+	worker priority.Worker
+}
+
+func (s *turnTakingOp) Next(ctx context.Context) (*batch.Batch, error) {
+	b, err := s.in.Next(ctx) // first, since it may wait for a whole stage
+	if b == nil || err != nil {
+		s.worker.Finish()
+		return nil, err
+	}
+	if err := s.worker.AwaitTurn(ctx); err != nil {
+		return nil, err
+	}
+	return b, nil
 }

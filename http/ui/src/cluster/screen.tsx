@@ -11,7 +11,7 @@ import { useChecklist } from "./checklist";
 import { type Mirror, MirrorAndBackups } from "./mirror";
 import { type Member, Nodes } from "./nodes";
 import { Publications } from "./publications";
-import { CLUSTER_REFRESH_MS, Jobs, RunningQueries } from "./work";
+import { CLUSTER_REFRESH_MS, Jobs } from "./work";
 
 interface Health {
   health: string;
@@ -86,7 +86,6 @@ export function ClusterScreen() {
                   t.cluster.nodes,
                   <Nodes members={cluster.members} leader={cluster.leader} reload={value.reload} />,
                 ],
-                ["queries", t.cluster.runningQueries, <RunningQueries />],
                 ["jobs", t.cluster.jobs, <Jobs />],
                 ["backups", t.cluster.mirrorAndBackups, <MirrorAndBackups mirror={cluster.mirror} />],
                 !!cluster.mirror && ["engines", publicationText.title, <Publications />],

@@ -1,8 +1,8 @@
-import { ApiError, call, orMissing, read, readAll, v1 } from "../api/http";
-import type { Job, Query } from "../api/types";
+import { ApiError, call, read, readAll, v1 } from "../api/http";
+import type { Job } from "../api/types";
 import { isCheck } from "../deliveries/screen";
 import { formatCount, formatDuration, formatTime, sentence } from "../lib/format";
-import { useList, useLoad } from "../state/load";
+import { useLoad } from "../state/load";
 import { notify } from "../state/toast";
 import { t } from "../text/en";
 import { openDialog } from "../widgets/dialog";
@@ -14,37 +14,6 @@ import { Badge, Failure, Notes, Progress } from "../widgets/notice";
 export const CLUSTER_REFRESH_MS = 3000;
 
 export const startJob = (path: string) => call("POST", path).then(() => notify(t.cluster.jobStarted));
-
-export function RunningQueries() {
-  const queries = useList<Query>(v1`/queries`, { running: 1 }, CLUSTER_REFRESH_MS);
-  return (
-    <ListCard
-      label={t.cluster.runningQueries}
-      value={queries}
-      empty={t.cluster.noQueryIsRunning}
-      columns={[
-        [t.tables.who, (q) => q.who],
-        [t.cluster.started, (q) => formatTime(q.created_at)],
-        [t.cluster.query, (q) => <code>{q.id}</code>],
-      ]}
-      actions={({ id, who }) => (
-        <Confirm
-          verb={t.cluster.kill}
-          run={() =>
-            call("DELETE", v1`/queries/${id}`)
-              .catch(orMissing)
-              .then(queries.reload)
-          }
-        >
-          <p>
-            {who} · <code>{id}</code>
-          </p>
-          <p>{t.cluster.killEffect}</p>
-        </Confirm>
-      )}
-    />
-  );
-}
 
 /** Shows the counts in a job's result. Each kind of job has its own. */
 function Outcome({ result }: { result: object }) {

@@ -57,6 +57,7 @@ async function startPage(screen: string): Promise<string> {
 
 function Shell() {
   const menu = menuSections();
+  const home = can("operate") && !can("manage") ? "activity" : (menu[0]?.[0] ?? "account");
   const name = route.value.screen;
   const current = screens.get(name)?.parent ?? name;
   const section = menu.find((names) => names.includes(current)) ?? [];
@@ -68,7 +69,7 @@ function Shell() {
   const main = useRef<HTMLElement>(null);
 
   useLayoutEffect(() => {
-    if (!name) void startPage(menu[0]?.[0] ?? "account").then((link) => route.value.screen || redirect(link));
+    if (!name) void startPage(home).then((link) => route.value.screen || redirect(link));
     void learnNames();
     void readPlatform();
     main.current?.focus();
@@ -110,7 +111,7 @@ function Shell() {
             <button onClick={() => (pendingWarnings.value = [])}>{t.widgets.dismiss}</button>
           </div>
         )}
-        {name === (menu[0]?.[0] ?? "account") && <Awaiting />}
+        {name === home && <Awaiting />}
         {name && <CurrentScreen key={name} name={name} />}
       </main>
       <Overlays />

@@ -76,6 +76,11 @@ export const screens = new Map<string, Screen>(
     study: research("StudyScreen", { parent: "studies" }),
     apply: research("ApplyScreen", { parent: "studies" }),
     peers: research("PeersScreen", { label: t.shell.peers, rights: ["load"] }),
+    activity: {
+      label: t.shell.activity,
+      rights: ["select", "operate"],
+      load: async () => (await import("../activity/screen")).ActivityScreen,
+    },
     cluster: { label: t.shell.cluster, rights: ["operate"], load: async () => (await managing()).ClusterScreen },
     setup: {
       label: t.shell.setUp,
@@ -130,11 +135,11 @@ export function menuSections(): string[][] {
       mayOpen(screen) && !screen.unused?.() && !(OF_THE_PLATFORM.includes(name) && onlyInStudies(...screen.rights))
     );
   }
-  // Usage is one's own for a reader, and everybody's for those who watch over the platform.
+  // Activity and usage are one's own for a reader, and everybody's for those who watch over the platform.
   const home = can("operate") ? "cluster" : can("audit") ? "users" : "ask";
-  const sections = SECTIONS.map((names) => (names[0] === home ? [...names, "usage"] : names).filter(offered)).filter(
-    (names) => names.length,
-  );
+  const sections = SECTIONS.map((names) =>
+    (names[0] === home ? [...names, "activity", "usage"] : names).filter(offered),
+  ).filter((names) => names.length);
   // An administrator has them all, and finds the tables beside the hospitals.
   return sections.length > MAX_ENTRIES ? [sections.slice(0, 2).flat(), ...sections.slice(2)] : sections;
 }

@@ -38,5 +38,6 @@ import "./studies";
 import "./model";
 import "./signin";
 import "./demo";
+import "./activity";
 import "./operator";
 import "./coverage";

@@ -1,6 +1,5 @@
-import { equal, rejects } from "node:assert/strict";
+import { equal } from "node:assert/strict";
 import { api, eventually, nodes, scalar } from "./cluster";
-import { ENDLESS } from "./data";
 import { story } from "./person";
 
 story("an auditor finds the clerk's work", "auditor1", async (p) => {
@@ -13,7 +12,8 @@ story("an auditor finds the clerk's work", "auditor1", async (p) => {
 
 story("a page that refreshes itself does not count as activity", "operator1", async (p) => {
   const nextRequest = async () => (await p.page.waitForRequest("**/v1/**")).headers()["assay-automatic"];
-  await p.see("Free disk");
+  await p.go("Cluster");
+  await p.see(/^Healthy/);
   equal(await nextRequest(), "1");
 
   await Promise.all([p.page.waitForRequest((r) => !r.headers()["assay-automatic"]), p.click("Jobs")]);
@@ -23,16 +23,10 @@ story("a page that refreshes itself does not count as activity", "operator1", as
   await p.see("Verify all data");
 });
 
-story("an operator kills a query on another node, backs up and drains", "operator1", async (p) => {
+story("an operator backs up and drains", "operator1", async (p) => {
+  await p.go("Cluster");
   await p.see(/^Healthy/);
   await p.inspect("cluster");
-
-  const killed = rejects(scalar(ENDLESS));
-  await p.click("Running queries");
-  await p.click("Kill", "root");
-  await p.confirm();
-  await killed;
-  await p.inspect("queries");
 
   await p.click("Mirror and backups");
   await p.click("Back up now");

@@ -22,6 +22,7 @@ story("a steward sees what a table's Iceberg copy takes, and removes it", "stewa
 });
 
 story("an operator publishes a table again", "operator1", async (p) => {
+  await p.go("Cluster");
   await p.click("Other engines");
   await p.see("Size of all copies");
   await p.inspect("publications");

@@ -67,6 +67,7 @@ async function setAside(): Promise<string> {
 
 story("an operator sees what is cold, and discards a state that was set aside", "operator1", async (p) => {
   const name = await setAside();
+  await p.go("Cluster");
   await p.see("Cold, history included");
   await p.click("Mirror and backups");
   await p.see("Oldest unmirrored change");

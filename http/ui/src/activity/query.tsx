@@ -1,0 +1,111 @@
+import { read, v1 } from "../api/http";
+import { formatBytes, formatCount, formatTime } from "../lib/format";
+import { useLoad } from "../state/load";
+import { linkWith } from "../state/route";
+import { activityText as text } from "../text/activity";
+import { Card, Facts, Page } from "../widgets/layout";
+import { List, type ListColumn } from "../widgets/list";
+import { Await, Badge, Notice } from "../widgets/notice";
+import { type Amounts, formatSeconds, isActive, LIVE_MS, type PlanStep, type TrackedQuery } from "./api";
+import { CancelQuery, Queries } from "./lists";
+
+function Plan({ query: { plan = [], amounts, work } }: { query: TrackedQuery }) {
+  const total = plan.reduce((sum, step) => sum + step.seconds, 0) || 1;
+  const bytes = (name: keyof Amounts) => (step: PlanStep) => !!step.amounts?.[name] && formatBytes(step.amounts[name]);
+  const times: ListColumn<PlanStep>[] = [
+    [
+      text.step,
+      (step) => (
+        <span class="plan-step">
+          {"  ".repeat(step.depth)}
+          <b>{step.name}</b> {step.table}
+        </span>
+      ),
+    ],
+    [text.time, (step) => formatSeconds(step.seconds)],
+    [
+      text.share,
+      (step) => (
+        <span class="plan-step">
+          <progress aria-label={text.share} value={step.seconds} max={total} />{" "}
+          {Math.round((100 * step.seconds) / total)} %
+        </span>
+      ),
+    ],
+  ];
+  const sizes: ListColumn<PlanStep>[] = [
+    [text.rows, (step) => formatCount(step.rows ?? 0)],
+    [text.read, bytes("bytes_read")],
+    [text.memory, bytes("peak_memory_bytes")],
+    [text.spilled, bytes("bytes_spilled")],
+  ];
+  return (
+    <Card title={text.plan}>
+      <List
+        label={text.plan}
+        items={plan}
+        step={100}
+        empty={work ? text.noPlan : text.planWithheld}
+        columns={amounts ? [...times, ...sizes] : times}
+      />
+      {work && !amounts && <small class="muted">{text.amountsWithheld}</small>}
+    </Card>
+  );
+}
+
+function Figures({ query: q }: { query: TrackedQuery }) {
+  return (
+    <Facts
+      items={[
+        [text.status, <Badge state={q.state} />],
+        !!q.error_code && [text.error, q.error_code],
+        !!q.warning_codes && [text.warnings, q.warning_codes.join(", ")],
+        !!q.user && [text.user, q.user],
+        !!q.study && [text.study, q.study],
+        [text.started, formatTime(q.started_at)],
+        [text.queued, formatSeconds(q.queued_seconds)],
+        [text.running, formatSeconds(q.running_seconds)],
+        !!q.work && [text.cpu, formatSeconds(q.work.cpu_seconds)],
+        !!q.work?.store_wait_seconds && [text.storeWait, formatSeconds(q.work.store_wait_seconds)],
+        !!q.amounts && [text.read, formatBytes(q.amounts.bytes_read)],
+        !!q.amounts && [text.memory, formatBytes(q.amounts.peak_memory_bytes)],
+        !!q.amounts?.bytes_spilled && [text.spilled, formatBytes(q.amounts.bytes_spilled)],
+        !!q.work?.nodes && [text.nodes, q.work.nodes.length > 6 ? q.work.nodes.length : q.work.nodes.join(", ")],
+      ]}
+    />
+  );
+}
+
+export function QueryPage({ id }: { id: string }) {
+  const value = useLoad(() => read<TrackedQuery>(v1`/activity/queries/${id}`), [id], LIVE_MS);
+  return (
+    <Page title={text.query} actions={<a href={linkWith({ query: undefined })}>{text.back}</a>}>
+      <Await value={value}>
+        {(q) => (
+          <>
+            {q.waits_for && <Notice tone="info">{text.waitsFor(q.waits_for)}</Notice>}
+            {q.cause && (
+              <Notice tone="warn">
+                <b>{q.cause.what}</b>
+                <p>{q.cause.remedy}</p>
+              </Notice>
+            )}
+            <Card title={text.statement} actions={isActive(q) && <CancelQuery query={q} reload={value.reload} />}>
+              <code>{q.statement}</code>
+              <Figures query={q} />
+            </Card>
+            <Plan query={q} />
+            {q.shape && (
+              <Queries
+                key={q.state}
+                label={text.runsOf}
+                empty={text.none}
+                filter={{ shape: q.shape, slowest: 1, limit: 40 }}
+              />
+            )}
+          </>
+        )}
+      </Await>
+    </Page>
+  );
+}

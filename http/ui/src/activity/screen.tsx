@@ -1,0 +1,49 @@
+import { read, v1 } from "../api/http";
+import { can } from "../api/me";
+import { sentence } from "../lib/format";
+import { useLoad } from "../state/load";
+import { linkTo, route, setParams } from "../state/route";
+import { activityText as text } from "../text/activity";
+import { t } from "../text/en";
+import { Input, Select } from "../widgets/form";
+import { Page } from "../widgets/layout";
+import { Await, Notice, toneOf } from "../widgets/notice";
+import { LIVE_MS } from "./api";
+import { Queries, Statements } from "./lists";
+import { type BusyNode, BusyNodes } from "./nodes";
+import { QueryPage } from "./query";
+
+interface Cluster {
+  state: string;
+  health: string;
+  members: BusyNode[];
+}
+
+function Overview() {
+  const operates = can("operate");
+  const cluster = useLoad(async () => (operates ? read<Cluster>(v1`/cluster`) : undefined), [], 2 * LIVE_MS);
+  const { within = "1h", user } = route.value.params;
+  const filter = { within: within === "all" ? undefined : within, user, limit: 40 };
+  return (
+    <Page title={t.shell.activity}>
+      {cluster.data && cluster.data.state !== "healthy" && (
+        <Notice tone={toneOf(cluster.data.state) ?? "info"}>
+          <a href={linkTo("cluster")}>{sentence(cluster.data.health)}</a>
+        </Notice>
+      )}
+      <Queries label={text.now} empty={text.idle} filter={{ state: "active", slowest: 1, limit: 200 }} />
+      {operates && <Await value={cluster}>{(data) => data && <BusyNodes nodes={data.members} />}</Await>}
+      <div class="row">
+        <Select label={text.within} value={within} choices={text.spans} onChange={(within) => setParams({ within })} />
+        {operates && <Input label={text.user} value={user} onChange={(user) => setParams({ user })} />}
+      </div>
+      <Statements filter={filter} />
+      <Queries label={text.recent} empty={text.none} filter={{ ...filter, state: "ended" }} />
+    </Page>
+  );
+}
+
+export function ActivityScreen() {
+  const id = route.value.params.query;
+  return id ? <QueryPage id={id} /> : <Overview />;
+}

@@ -1,0 +1,2 @@
+// Package vitals measures how busy a node's process is, and how fast its disk fills. It starts no goroutines.
+package vitals

@@ -1,0 +1,81 @@
+package activity
+
+import (
+	"os"
+	"testing"
+	"time"
+
+	"github.com/assaydb/assay/planner/fragment"
+	"github.com/assaydb/assay/planner/operator"
+	"github.com/assaydb/assay/storage/expr"
+	"github.com/assaydb/assay/storage/priority"
+	"github.com/assaydb/assay/storage/scan"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+func begin(h *History, statement string, ago time.Duration) *Tracker {
+	t := h.Begin(schema.NewID(), "", priority.NewScheduler(1).NewTicket("a"))
+	t.record.Started = t.record.Started.Add(-ago)
+	t.Describe(statement, "", Sight{})
+	return t
+}
+
+func TestHistoryIsBoundedAndOutlastsACrash(t *testing.T) {
+	dir, h := t.TempDir(), NewHistory("n1")
+	h.quick.limit = 10
+	begin(h, "slow", time.Minute).End(nil)
+	if err := os.WriteFile(h.slow.path(dir), []byte(`{"id":"cut off`), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	for i := range 95 {
+		begin(h, []string{"x IN (?, ?)", "X in(?,?,?)"}[i%2], -time.Minute).End(nil)
+		if err := h.Save(dir); err != nil {
+			t.Fatal(err)
+		}
+	}
+
+	restarted := NewHistory("n1")
+	if err := restarted.Load(dir); err != nil {
+		t.Fatal(err)
+	}
+	for history, want := range map[*History]int{h: 1 + 10, restarted: 1 + 15} {
+		if found := history.Search(Search{ByShape: true}); found.Matches != want || len(found.Statements) != 2 {
+			t.Errorf("want %d queries of two shapes: %+v", want, found)
+		}
+	}
+}
+
+// measuredPlan is a plan that has done its work.
+type measuredPlan struct {
+	operator.Stream
+	stats *operator.Stats
+}
+
+func (p measuredPlan) Stats() *operator.Stats { return p.stats }
+
+func TestCauses(t *testing.T) {
+	type ops = operator.Stats
+	for want, change := range map[string]func(q *Query, top, read *ops){
+		"":           func(*Query, *ops, *ops) {},
+		"queue":      func(q *Query, _, _ *ops) { q.Queued = 3000 },
+		"spill":      func(_ *Query, top, _ *ops) { top.SpilledBytes = 1 },
+		"join":       func(_ *Query, top, _ *ops) { top.Name, top.Rows = "Hash join", 1e9 },
+		"scan":       func(_ *Query, _, read *ops) { read.Elapsed = time.Hour },
+		"unsorted":   func(_ *Query, _, read *ops) { read.Elapsed, read.Rows = time.Hour, 5 },
+		"cold-reads": func(_ *Query, top, read *ops) { read.Elapsed, top.StoreWait = time.Hour, time.Hour },
+	} {
+		read := &ops{Name: "Scan", Detail: "labs", Rows: 1e6, Elapsed: time.Second, Scan: &scan.Stats{RowsScanned: 1e6}}
+		top := &ops{Name: "Sort", Elapsed: 2 * time.Second, Inputs: []*ops{read}}
+		plan := &fragment.Plan{Stages: []fragment.Fragment{{Root: &fragment.Scan{
+			Table:   &schema.Table{Name: "labs", Columns: []schema.Column{{ID: 1, Name: "test"}}},
+			Columns: []uint32{1}, Filter: &expr.In{Operand: &expr.Column{}},
+		}}}}
+
+		tracker := begin(NewHistory("n1"), "SELECT ?", time.Hour)
+		change(&tracker.record.Query, top, read)
+		tracker.Follow(measuredPlan{stats: top}, plan)
+		if got := tracker.current().Cause; got.Code != want {
+			t.Errorf("the cause is %+v, want %q", got, want)
+		}
+	}
+}

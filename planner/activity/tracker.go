@@ -1,0 +1,184 @@
+package activity
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/priority"
+)
+
+// Tracker follows one statement. It is safe for concurrent use. Fail, End and Progress accept a nil Tracker.
+type Tracker struct {
+	history *History
+	ticket  *priority.Ticket
+	owner   string
+
+	mu           sync.Mutex
+	record       record
+	kind         string
+	waitingSince time.Time
+	plans        []*followedPlan // that are open
+	finished     tally           // of the others
+	omitted      bool
+	ended        bool
+}
+
+// SetKind names the statement, as "delete", until it is described.
+func (t *Tracker) SetKind(kind string) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.kind = kind
+}
+
+// Describe takes the statement without its literals.
+func (t *Tracker) Describe(statement, study string, sight Sight) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.record.Statement == "" {
+		t.record.Statement, t.record.Shape = shapeOf(statement)
+	}
+	t.record.Study = cmp.Or(study, t.record.Study)
+	t.record.Sight = sight
+}
+
+// Omit keeps a statement that does no work, such as SET, out of the history.
+func (t *Tracker) Omit() {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.omitted = true
+}
+
+// Wait counts the time until done is called as time in a queue.
+func (t *Tracker) Wait(reason string) (done func()) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.record.WaitsFor = reason
+	t.waitingSince = time.Now()
+	return func() {
+		t.mu.Lock()
+		defer t.mu.Unlock()
+		t.record.WaitsFor = ""
+		t.record.Queued += time.Since(t.waitingSince).Seconds()
+	}
+}
+
+// Fail records the code of the statement's first error. err may be nil.
+func (t *Tracker) Fail(err error) {
+	if t == nil || err == nil {
+		return
+	}
+	state, code := Failed, "internal"
+	if e := errs.As(err); e != nil {
+		code = e.Code
+	}
+	if errs.Is(err, errs.Canceled) {
+		state = Canceled
+	}
+	t.setOutcome(state, code)
+}
+
+// FailWithoutCode records a failure whose reason is withheld.
+func (t *Tracker) FailWithoutCode() { t.setOutcome(Failed, "") }
+
+// Abandon records that the client has left before the last row.
+func (t *Tracker) Abandon() { t.setOutcome(Canceled, "") }
+
+func (t *Tracker) setOutcome(state, code string) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.record.State == "" {
+		t.record.State, t.record.Error = state, code
+	}
+}
+
+// End moves the statement to the history, with the codes of its warnings. It is idempotent.
+func (t *Tracker) End(warnings []string) {
+	if t == nil {
+		return
+	}
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.ended {
+		return
+	}
+	t.ended = true
+	if t.omitted && t.record.Statement == "" {
+		t.history.end(t, nil)
+		return
+	}
+	slices.Sort(warnings)
+	t.record.Warnings = slices.Compact(warnings)
+	t.record.State = cmp.Or(t.record.State, Succeeded)
+	t.history.end(t, t.recordLocked())
+}
+
+// MostWork returns the time that the statement's plans have taken, each on its busiest node.
+func (t *Tracker) MostWork() time.Duration {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	work := t.finished.mostWork
+	for _, p := range t.plans {
+		p.refresh()
+		work += p.mostWork
+	}
+	return work
+}
+
+// Progress returns what the statement waits for, and the share of its estimate that it has read. That share is 0 if its
+// caller sees a table only in part.
+func (t *Tracker) Progress() (waitsFor string, share float64) {
+	if t == nil {
+		return "", 0
+	}
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	for _, p := range t.plans {
+		if p.plan.Bytes > 0 && !t.record.Restricted {
+			share = min(float64(p.stats.Total().BytesScanned)/float64(p.plan.Bytes), 1)
+		}
+	}
+	return t.record.WaitsFor, share
+}
+
+// current returns the statement as it is now.
+func (t *Tracker) current() *record {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.recordLocked()
+}
+
+func (t *Tracker) recordLocked() *record {
+	r, sum := t.record, t.finished
+	if r.WaitsFor != "" {
+		r.Queued += time.Since(t.waitingSince).Seconds()
+	}
+	r.Running = time.Since(r.Started).Seconds() - r.Queued
+	r.Started = r.Started.UTC()
+	if r.Statement == "" {
+		r.Statement = strings.ToUpper(t.kind) + " ..."
+	}
+
+	sum.work.Nodes = slices.Clone(sum.work.Nodes)
+	for _, p := range t.plans {
+		sum.add(p)
+		if p.idleNow() > time.Second {
+			r.WaitsFor = cmp.Or(r.WaitsFor, ForClient)
+		}
+	}
+	if r.WaitsFor != "" {
+		r.State = cmp.Or(r.State, Waiting)
+	}
+	r.State = cmp.Or(r.State, Running)
+
+	sum.work.Heavy = t.ticket.IsHeavy()
+	r.Work, r.Amounts = new(sum.work), new(sum.amounts) // copies, so that the history does not keep the plans alive
+	if sum.largest != nil && r.Seconds() >= minPlanSeconds {
+		r.Plan = stepsOf(sum.largest.stats)
+	}
+	r.Cause = causeOf(&r.Query, &sum)
+	return &r
+}

@@ -1,0 +1,62 @@
+package activity
+
+import "slices"
+
+// Sight says what a statement has read, and so who may learn its figures.
+type Sight struct {
+	Restricted bool     `json:"restricted,omitempty"` // its caller saw a table only in part
+	System     bool     `json:"system,omitempty"`     // it read a system table
+	Tables     []uint32 `json:"tables,omitempty"`
+}
+
+// record is a Query as it is stored. It is immutable.
+type record struct {
+	Query
+	Sight
+	Owner string `json:"owner"` // see access.Principal.Owner
+}
+
+// Viewer is the rights of whoever searches.
+type Viewer struct {
+	Owner       string          `json:"owner"`
+	SeesOthers  bool            `json:"sees_others"`
+	Administers bool            `json:"administers"`
+	ReadsWhole  map[uint32]bool `json:"reads_whole"` // has every table that exists
+}
+
+func (v *Viewer) seesQueriesOf(owner string) bool { return v.SeesOthers || owner == v.Owner }
+
+// view returns a record without what the viewer may not learn.
+//
+// Whoever chose a statement's literals could probe hidden rows with any figure that depends on them, even with the
+// shape of the plan. An operator does not know another user's literals, and so may see where the time went.
+func (v *Viewer) view(r *record, withPlan bool) Query {
+	q, isOwn := r.Query, r.Owner == v.Owner
+	if !withPlan {
+		q.Plan = nil
+	}
+	switch {
+	case isOwn && r.Restricted:
+		q.Work, q.Amounts, q.Plan = nil, nil, nil
+		if q.Cause.Code != causeQueue && q.Cause.Code != causeClient {
+			q.Cause = Cause{}
+		}
+	case !v.readsWhole(r, isOwn):
+		q.Amounts = nil
+		q.Plan = slices.Clone(q.Plan)
+		for i := range q.Plan {
+			q.Plan[i].Rows, q.Plan[i].Amounts = nil, nil
+		}
+	}
+	return q
+}
+
+func (v *Viewer) readsWhole(r *record, isOwn bool) bool {
+	trusted := isOwn || v.Administers // for what has no rules: system tables, and dropped or temporary ones
+	for _, table := range r.Tables {
+		if whole, exists := v.ReadsWhole[table]; !whole && (exists || !trusted) {
+			return false
+		}
+	}
+	return trusted || !r.System && len(r.Tables) > 0
+}

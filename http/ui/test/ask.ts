@@ -1,5 +1,6 @@
 import { deepEqual, doesNotMatch, equal, match, ok } from "node:assert/strict";
 import { test } from "node:test";
+import { parseCuts } from "../src/ask/formula";
 import { outputsOf, toSQL } from "../src/ask/query";
 import {
   COMPARISONS,
@@ -16,6 +17,7 @@ import {
 import { suggestChart } from "../src/ask/suggest";
 import { outputLabel, titleOf } from "../src/ask/words";
 import { range } from "../src/lib/lists";
+import { convertsTwice, leadingCount, scheduledSQL } from "../src/results/alert";
 import { tokenize } from "../src/sql/script";
 import { AWKWARD, randomFrom } from "./random";
 
@@ -219,4 +221,43 @@ test("automatic bins have round widths", () => {
     ["0.02", "0.1", "0.2", "1", "5", "100", "1", "1"],
   );
   equal(roundWidth(0.2, true), "1");
+});
+
+test("bands can be typed with decimal commas", () => {
+  for (const text of ["5,7; 6,5", "6,5 5,7", "5,7, 6,5", "5.7,6.5"]) deepEqual(parseCuts(text), ["5.7", "6.5"]);
+  for (const text of ["18,65", "65, 18, 18", "18,65, "]) deepEqual(parseCuts(text), ["18", "65"]);
+});
+
+test("a calculated figure does not claim the unit of its operand", () => {
+  const computed: Question["computed"] = [{ name: "x", kind: "arithmetic", column: "value", symbol: "/", value: "18" }];
+  const scope = { ...scopeOf(measured), computed };
+  for (const [column, label] of Object.entries({ x: "Unit before the calculation", value: "unit" })) {
+    const outputs = outputsOf(question({ computed, measures: [{ fn: "median", column }] }), scope);
+    equal(outputLabel(scope, outputs[1], outputs), label);
+  }
+});
+
+test("an alert recognizes a count that always has a row", () => {
+  const countOf = (parts: Partial<Question>) =>
+    leadingCount(outputsOf(question(parts), scopeOf(plain)).map(({ name }) => ({ name, type: "BIGINT" })));
+  equal(countOf({}), "row_count");
+  equal(countOf({ measures: [{ fn: "distinct", column: "test" }] }), "distinct_test");
+  equal(countOf({ groups: [{ column: "test" }] }), undefined);
+});
+
+test("the unit of a threshold holds for limits too", () => {
+  const wanted = { column: "m", comparison: ">", threshold: "7", unit: { column: "unit", value: "mmol/L" } };
+  const sql = scheduledSQL({ sql: "TABLE t" }, columnsOf({ m: "DOUBLE", m__sign: "VARCHAR" }), wanted);
+  match(flat(sql), /WHERE \(`m` > 7 .* OR `m` >= 7 .*\) AND `unit` = 'mmol\/L'$/);
+});
+
+test("a scheduled question converts its times only once", () => {
+  const local = { ...measured, measure: { ...measured.measure, time_zone: "Asia/Tokyo" } };
+  const byDay = question({ groups: [{ column: "taken", by: "day" }] });
+  const sqlOf = (table: Relation) => scheduledSQL({ sql: toSQL(byDay, scopeOf(table)) }, []);
+  deepEqual(
+    ["", "UTC", "Asia/Tokyo"].map((zone) => convertsTwice(sqlOf(local), zone)),
+    [false, false, true],
+  );
+  ok(!convertsTwice(sqlOf(measured), "Asia/Tokyo"));
 });

@@ -1,9 +1,8 @@
-import { unique } from "../lib/lists";
 import { isNumeric, isTemporal } from "../lib/values";
 import { words } from "../text/ask";
 import { Input, Select } from "../widgets/form";
 import { Clause, columnChoices } from "./clause";
-import { scopeBefore } from "./formula";
+import { parseCuts, scopeBefore } from "./formula";
 import {
   type Computed,
   eventTime,
@@ -12,7 +11,6 @@ import {
   INDEX,
   isAge,
   isBirth,
-  isNumber,
   plainNumber,
   type Question,
   renameColumns,
@@ -96,9 +94,6 @@ export function ComputedColumns(props: { scope: Scope; question: Question; onCha
     </Clause>
   );
 }
-
-const parseCuts = (text: string) =>
-  unique(text.split(/[\s,;]+/).filter(isNumber)).sort((a, b) => Number(a) - Number(b));
 
 function Fields({ scope, computed, onChange }: { scope: Scope; computed: Computed; onChange(next: Computed): void }) {
   const { name, kind, column, other } = computed;

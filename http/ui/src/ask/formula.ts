@@ -1,8 +1,9 @@
 // The SQL of calculated columns.
 
+import { unique } from "../lib/lists";
 import { words } from "../text/ask";
 import { ageSQL, columnSQL, conditionSQL, localSQL } from "./condition";
-import { type Computed, fieldOf, quoteName, quoteText, type Scope, signOf, typeOf } from "./question";
+import { type Computed, fieldOf, isNumber, quoteName, quoteText, type Scope, signOf, typeOf } from "./question";
 
 /** Reports whether the unit of a column is that of each row's result. */
 export const isInUnit = ({ table: { measure } }: Scope, column: string) =>
@@ -39,6 +40,14 @@ function signSQL(scope: Scope, { column, other = "", symbol = "*" }: Computed, l
   if (signs.length === 1) return signs[0];
   // Two signs together are none of the known ones.
   return `ELT(1 + FIELD(CONCAT_WS('', ${signs.join(", ")}), '', '<', '<=', '>', '>='), '?', NULL, '<', '<=', '>', '>=')`;
+}
+
+/** Reads where bands begin. In a list with spaces or semicolons, such as "5,7; 6,5", a comma can be a decimal one. */
+export function parseCuts(text: string): string[] {
+  const parts = text.split(/,?[\s;]+/).filter(Boolean);
+  const hasDecimalComma = (part: string) => parts.length > 1 && /^-?\d+,\d+$/.test(part);
+  const cuts = parts.flatMap((part) => (hasDecimalComma(part) ? part.replace(",", ".") : part.split(",")));
+  return unique(cuts.filter(isNumber)).sort((a, b) => Number(a) - Number(b));
 }
 
 /** The bands are numbered, so that they sort in order. A limit that may lie in several has a band of its own. */

@@ -87,7 +87,13 @@ export function measureLabel(scope: Scope, measure: Measure): string {
 }
 
 export function outputLabel(scope: Scope, output: Output, all: Output[]): string {
-  if ("group" in output) return groupLabel(scope, output.group);
+  if ("group" in output) {
+    // Glucose in mg/dL divided by 18 is no longer in mg/dL.
+    const isCalculated = (each: Output) =>
+      "measure" in each && fieldOf(scope, each.measure.column)?.computed?.kind === "arithmetic";
+    const isUnit = output.group.column === scope.table.measure?.unit;
+    return isUnit && all.some(isCalculated) ? words.unitBefore : groupLabel(scope, output.group);
+  }
 
   const { fn, percent } = output.measure;
   const spreadAlone = all.every((each) => !("measure" in each) || each.measure.column === output.measure.column);

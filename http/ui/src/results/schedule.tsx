@@ -2,12 +2,10 @@ import { useState } from "preact/hooks";
 import type { Rows } from "../api/arrow";
 import { slugOf } from "../api/dashboard";
 import { v1 } from "../api/http";
-import { quoteName } from "../api/names";
-import { asSubquery } from "../api/statement";
-import type { Column, Query, Statement } from "../api/types";
+import type { Query, Statement } from "../api/types";
 import { createNew } from "../api/version";
 import { tablesOf, takesDeliveries } from "../charts/attendance";
-import { SIGN_SUFFIX } from "../lib/signs";
+import { unique } from "../lib/lists";
 import { isNumeric } from "../lib/values";
 import { useTables } from "../state/load";
 import { linkTo, navigate } from "../state/route";
@@ -15,6 +13,8 @@ import { t } from "../text/en";
 import { alertText as text } from "../text/schedules";
 import { type Choice, Confirm, Input, Select, type Values } from "../widgets/form";
 import { TimingFields } from "../widgets/timing";
+import { leadingCount, scheduledSQL } from "./alert";
+import { PatientNotice } from "./identifiers";
 
 interface Props {
   statement: Statement;
@@ -23,27 +23,19 @@ interface Props {
   labels?: Record<string, string>;
 }
 
-/** A limit counts where it is certainly beyond the threshold: >60 is above 60, and <90 is not. */
-function thresholdSQL(columns: Column[], { column, comparison, threshold }: Values): string {
-  const compare = (symbol: string) => `${quoteName(column)} ${symbol} ${Number(threshold)}`;
-  const signs = columns.find(({ name }) => name === column + SIGN_SUFFIX || name === `${column}__comparator`);
-  if (!signs) return compare(comparison);
-  const [sign, direction] = [`COALESCE(${quoteName(signs.name)}, '=')`, comparison[0]];
-  return `${compare(comparison)} AND ${sign} IN ('=', '${direction}=')\n  OR ${compare(`${direction}=`)} AND ${sign} = '${direction}'`;
-}
+const ANY_UNIT = "*";
 
 /** Turns a question into a schedule. Its SQL converts times by itself, so the schedule has to run in UTC. */
 export function ScheduleButton(props: Props) {
   const { statement, head } = props;
-  async function create({ title, notify, column, comparison, threshold, ...rest }: Values) {
+  async function create({ title, notify, column, comparison, threshold, unit, unitColumn, ...rest }: Values) {
     const addresses = notify.split(/[\s,]+/).filter(Boolean);
     if (!addresses.length && !rest.file) throw new Error(text.needsEffect);
+    if (unitColumn && !unit) throw new Error(text.needsUnit);
 
-    let { sql } = statement;
-    if (column) {
-      sql = `SELECT * FROM ${asSubquery(sql)} AS answer\nWHERE ${thresholdSQL(head.columns, { column, comparison, threshold })}`;
-    }
-    if (statement.completeOnly) sql = `SET STATEMENT assay_complete_only = 1 FOR\n${sql}`;
+    const inUnit = unitColumn && unit !== ANY_UNIT ? { column: unitColumn, value: unit } : undefined;
+    const wanted = column ? { column, comparison, threshold, unit: inUnit } : undefined;
+    const sql = scheduledSQL(statement, head.columns, wanted);
 
     const name = slugOf(title, "-") || "question";
     await createNew(v1`/schedules/${name}`, { ...rest, description: title, sql, notify: addresses });
@@ -56,9 +48,24 @@ export function ScheduleButton(props: Props) {
   );
 }
 
+/** Asks for the unit of the threshold if the answer has several, since 7 is high in mmol/L and low in mg/dL. */
+function UnitField({ head }: { head: Rows }) {
+  const tables = useTables().data ?? [];
+  const at = head.columns.findIndex(({ name }) => tables.some(({ measure }) => measure?.unit === name));
+  const units = unique(head.rows.flatMap((row) => row[at] || []));
+  if (units.length < 2) return null;
+  return (
+    <>
+      <Select name="unit" label={text.unit} value="" choices={[...units, [ANY_UNIT, text.anyUnit]]} />
+      <input type="hidden" name="unitColumn" value={head.columns[at].name} />
+    </>
+  );
+}
+
 function Fields({ query, head, labels = {} }: Props) {
   const [trigger, setTrigger] = useState("cron");
-  const [column, setColumn] = useState("");
+  const count = leadingCount(head.columns);
+  const [column, setColumn] = useState(count ?? "");
   const delivered = tablesOf(query, useTables().data ?? [])
     .filter(takesDeliveries)
     .map(({ name }) => name);
@@ -88,11 +95,15 @@ function Fields({ query, head, labels = {} }: Props) {
           onChange={setColumn}
         />
         {column && <Select name="comparison" label={text.comparison} choices={Object.entries(text.comparisons)} />}
-        {column && <Input name="threshold" type="number" label={text.threshold} required />}
+        {column && (
+          <Input name="threshold" type="number" label={text.threshold} value={column === count ? "0" : ""} required />
+        )}
+        {column && <UnitField head={head} />}
       </div>
       <Input name="notify" label={text.notify} />
       <Input name="file" label={text.file} />
       <small class="muted">{text.note}</small>
+      <PatientNotice />
     </>
   );
 }

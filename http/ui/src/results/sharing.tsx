@@ -9,6 +9,7 @@ import { words } from "../text/dashboards";
 import { t } from "../text/en";
 import { Action, Checkbox, Confirm, Input, openCopyDialog, type Values } from "../widgets/form";
 import { AddToDashboard } from "./dashboard";
+import { PatientNotice } from "./identifiers";
 import { ScheduleButton } from "./schedule";
 
 /** Sharing the same thing again must not push an older link out. */
@@ -63,6 +64,7 @@ export function Sharing(props: Props) {
       <Confirm verb={t.results.saveChart} run={saveChart}>
         <Input name="title" label={t.results.title} required />
         <Checkbox name="replace" label={words.replaceChart} on />
+        <PatientNotice />
         {session && <p>{t.results.withoutSession}</p>}
       </Confirm>
       <AddToDashboard
@@ -79,6 +81,7 @@ export function Sharing(props: Props) {
       >
         <p>{t.endpoints.createNote}</p>
         <Input name="name" label={t.endpoints.name} required />
+        <PatientNotice />
         {session && <p>{t.results.withoutSession}</p>}
       </Confirm>
     </>

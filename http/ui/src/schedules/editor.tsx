@@ -1,10 +1,12 @@
 import { useState } from "preact/hooks";
 import { v1 } from "../api/http";
 import { createNew, type Version } from "../api/version";
+import { convertsTwice } from "../results/alert";
 import { useTables } from "../state/load";
 import { linkTo, navigate } from "../state/route";
 import { t } from "../text/en";
 import { reminderText } from "../text/hospitals";
+import { alertText } from "../text/schedules";
 import { Input, openEditForm, openForm, Select, TextArea, type Values } from "../widgets/form";
 import { TimingFields } from "../widgets/timing";
 import { type Schedule, type Spec, type Trigger, triggerOf, TRIGGERS } from "./schedule";
@@ -18,6 +20,7 @@ export function openEditor(saved: () => void, old?: Schedule, draft?: Spec) {
       .filter(Boolean)
       .map(Number);
     if (remind_days?.some((day) => !Number.isInteger(day))) throw new Error(reminderText.badDays);
+    if (convertsTwice(rest.sql, rest.time_zone)) throw new Error(alertText.needsUTC);
     const body = {
       ...rest,
       remind_days,

@@ -91,6 +91,7 @@ export const words = {
     if (!to) return from ? `${n}: ${from} or more` : "all";
     return from ? `${n}: ${from} to under ${to}` : `${n}: under ${to}`;
   },
+  unitBefore: "Unit before the calculation",
   uncertainBand: "uncertain (a limit)",
 
   hospital: "hospital",

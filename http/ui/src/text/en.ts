@@ -559,6 +559,9 @@ export const t = {
     otherFormats: "Other formats",
     linkForColleagues: "Link for colleagues",
     withoutSession: "Values from SET, such as the time zone, are not saved. The result may differ.",
+    keepsPatient:
+      "If this question names a patient, their number is stored with it. Others may see it there, " +
+      "and no erasure removes it.",
     linkNote:
       "The link holds the question, not the result. Colleagues see what their own access allows. " +
       "Your last 100 links are kept.",

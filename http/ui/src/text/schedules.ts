@@ -24,5 +24,9 @@ export const alertText = {
   threshold: "Threshold",
   notify: "If there is any, notify these mail addresses or webhooks",
   file: "Write those rows to a file, such as s3://exports/labs-{date}.xlsx",
+  unit: "In the unit",
+  anyUnit: "Any unit",
+  needsUnit: "The answer has several units. Choose that of the threshold, or ask with standard codes and units.",
+  needsUTC: "This question converts times by itself. Leave the time zone at UTC, or its days and hours would be wrong.",
   needsEffect: "Name somebody to notify, or a file to write.",
 };

@@ -122,7 +122,7 @@ func (b *accessBatch) changeUser(ctx context.Context, u *api.NewUser) error {
 	if u.Password != nil || u.Roles != nil || u.RevokeTokens {
 		return errBadChange("a user's password, roles and tokens cannot be changed here")
 	}
-	apply, err := b.prepareChange(ctx, u.UserChange)
+	apply, err := b.prepareChange(ctx, u.Name, u.UserChange)
 	if err != nil {
 		return err
 	}

@@ -96,7 +96,7 @@ func (h accountHandlers) createUser(w http.ResponseWriter, r *http.Request) erro
 	if err := readAccountJSON(r, &req); err != nil {
 		return err
 	}
-	apply, err := h.prepareChange(r.Context(), req.UserChange)
+	apply, err := h.prepareChange(r.Context(), req.Name, req.UserChange)
 	if err != nil {
 		return err
 	}
@@ -115,12 +115,7 @@ func (h accountHandlers) changeUser(w http.ResponseWriter, r *http.Request) erro
 	if err := readAccountJSON(r, &req); err != nil {
 		return err
 	}
-	if req.Email != nil {
-		if err := h.auth.CheckEmailChange(r.Context(), r.PathValue("name"), *req.Email); err != nil {
-			return err
-		}
-	}
-	apply, err := h.prepareChange(r.Context(), req)
+	apply, err := h.prepareChange(r.Context(), r.PathValue("name"), req)
 	if err != nil {
 		return err
 	}
@@ -141,8 +136,15 @@ func (h accountHandlers) changeUser(w http.ResponseWriter, r *http.Request) erro
 	return h.writeUser(w, http.StatusOK, r.PathValue("name"))
 }
 
-// prepareChange hashes the password ahead of the edit, which may run several times.
-func (h accountHandlers) prepareChange(ctx context.Context, change api.UserChange) (func(*access.User), error) {
+// prepareChange checks a change of a user, and hashes the password ahead of the edit, which may run several times.
+func (h accountHandlers) prepareChange(
+	ctx context.Context, userName string, change api.UserChange,
+) (func(*access.User), error) {
+	if change.Email != nil {
+		if err := h.auth.CheckEmailChange(ctx, userName, *change.Email); err != nil {
+			return nil, err
+		}
+	}
 	if id := change.External; id != nil && *id != "" && len(strings.Fields(*id)) < 2 {
 		return nil, errs.New(errs.Meaning, "bad-identity", "an external identity is an issuer, a space and a subject")
 	}

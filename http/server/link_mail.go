@@ -3,6 +3,7 @@ package server
 import (
 	"context"
 	"crypto/rand"
+	"errors"
 	"fmt"
 	"log/slog"
 	"sync"
@@ -68,6 +69,9 @@ func (m *linkMailer) check() error {
 func (m *linkMailer) sendInvitation(ctx context.Context, link auth.PasswordLink) error {
 	if err := m.check(); err != nil {
 		return err
+	}
+	if !link.User.EnabledAt(time.Now()) {
+		return errors.New("the account is disabled or has expired, so the link does not work now")
 	}
 	return m.send(ctx, link, "your invitation", "You are invited to Assay.")
 }

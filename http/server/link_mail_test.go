@@ -5,6 +5,7 @@ import (
 	"regexp"
 	"testing"
 
+	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/http/server"
 	"github.com/assaydb/assay/node/notice"
 )
@@ -43,4 +44,31 @@ func TestMailedLinksUseOnlyThePublicURL(t *testing.T) {
 			t.Error(text)
 		}
 	}
+}
+
+func TestDisabledUserIsMailedNoInvitation(t *testing.T) {
+	mails := make(outbox, 1)
+	r := start(t, setup{tokens: fileToken, mail: mails, cfg: server.Config{PublicURL: "https://assay.example.org"}})
+	root := r.visit(t, "Authorization", "Bearer "+fileToken)
+	root.expect(`POST /v1/users {"name":"ada","disabled":true,"email":"ada@example.org"}`, 201, "")
+	root.expect("POST /v1/users/ada/invitation {}", 201, `"mail_error":"the account is disabled`)
+	if len(mails) > 0 {
+		t.Error(<-mails)
+	}
+}
+
+func TestTokenCannotRedirectItsOwnersLinks(t *testing.T) {
+	r := start(t, setup{tokens: fileToken})
+	root := r.visit(t, "Authorization", "Bearer "+fileToken)
+	root.expect(`POST /v1/users {"name":"ada","password":"long enough","roles":["administrator"]}`, 201, "")
+	root.expect(`POST /v1/users {"name":"bob"}`, 201, "")
+	token := bodyAs[api.Credential](t, root.expect(`POST /v1/tokens {"user":"ada"}`, 201, ""))
+
+	ada := r.visit(t, "Authorization", "Bearer "+token.Token)
+	batch := func(name string) string {
+		return `POST /v1/access/changes {"changes":[{"user":{"name":"` + name + `","email":"new@example.org"}}]}`
+	}
+	ada.expect(`PATCH /v1/users/ada {"email":"new@example.org"}`, 403, "fresh-sign-in-required")
+	ada.expect(batch("ada"), 403, "fresh-sign-in-required")
+	ada.expect(batch("bob"), 204, "")
 }

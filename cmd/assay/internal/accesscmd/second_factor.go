@@ -12,6 +12,11 @@ import (
 	"github.com/assaydb/assay/http/client"
 )
 
+const (
+	presentCodePrompt = "Code of your present second factor"
+	newCodePrompt     = "Code from the app"
+)
+
 // completeLogin signs in, and asks for whatever the server needs beyond the password.
 func (c commands) completeLogin(ctx context.Context, server *client.Client, secrets secretReader, req api.Login) error {
 	req.Bearer = true
@@ -29,7 +34,7 @@ func (c commands) completeLogin(ctx context.Context, server *client.Client, secr
 
 		switch refusal.Code {
 		case api.CodeSecondFactorRequired:
-			req.Code, err = secrets.read(ctx, "Code of your present second factor")
+			req.Code, err = secrets.read(ctx, presentCodePrompt)
 		case api.CodeNewPasswordRequired:
 			fmt.Fprintln(c.term.Err, refusal.Detail)
 			req.NewPassword, err = secrets.newPassword(ctx)
@@ -38,11 +43,32 @@ func (c commands) completeLogin(ctx context.Context, server *client.Client, secr
 				return fmt.Errorf("%w; without a terminal, add --enroll", refusal)
 			}
 			req.NewFactor, err = c.enroll(ctx, server, secrets, req)
+		case "bad-enrollment":
+			if req.NewFactor != nil {
+				req.NewFactor.Code, err = c.askAgain(ctx, secrets, newCodePrompt, refusal)
+			}
+		case "wrong-code":
+			if req.NewFactor != nil {
+				req.Code, err = c.askAgain(ctx, secrets, presentCodePrompt, refusal)
+			}
 		}
 		if err != nil {
 			return err
 		}
 	}
+}
+
+// askAgain reads another code during an enrollment, because starting over would draw a new key and leave a useless one
+// in the app. Without an answer, it returns the refusal.
+func (c commands) askAgain(
+	ctx context.Context, secrets secretReader, prompt string, refusal *client.Problem,
+) (string, error) {
+	fmt.Fprintf(c.term.Err, "%s; try again, or give an empty line to stop\n", refusal.Detail)
+	code, err := secrets.read(ctx, prompt)
+	if err != nil {
+		return "", refusal
+	}
+	return code, nil
 }
 
 // enroll shows a new key, and asks for its first code.
@@ -59,7 +85,7 @@ func (c commands) enroll(
 		fmt.Fprint(c.term.Err, drawQR(key.QR))
 	}
 	fmt.Fprintln(c.term.Err, "add this key to your authenticator app:", key.Secret)
-	code, err := secrets.read(ctx, "Code from the app")
+	code, err := secrets.read(ctx, newCodePrompt)
 	return &api.NewFactor{Secret: key.Secret, Code: code}, err
 }
 

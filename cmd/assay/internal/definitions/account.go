@@ -141,6 +141,20 @@ func (*user) kind() string             { return "user" }
 func (u *user) label() string          { return u.Name }
 func (u *user) file() (string, string) { return "users", u.Name }
 
+// keepEmails gives each declared user without a mail address the one in the cluster. Users set their own addresses, and
+// files of release 0.4 have none, so a missing address is no request to remove it.
+func keepEmails(declared, live set) {
+	for _, o := range declared {
+		wanted, isUser := o.definition.(*user)
+		if !isUser || wanted.Email != "" {
+			continue
+		}
+		if present, exists := live.counterpart(o).(*user); exists {
+			wanted.Email = present.Email
+		}
+	}
+}
+
 func (u *user) check(_ context.Context, c *cluster, _ definition) error {
 	switch {
 	case c.me.Method == "open":

@@ -61,6 +61,7 @@ func NewPlan(ctx context.Context, server Server, dir string, options Options) (*
 	if err := revealWebhooks(declared, live, options.Webhooks); err != nil {
 		return nil, err
 	}
+	keepEmails(declared, live)
 
 	p.live, p.fences = live, takeFences(live, declared)
 	differing := slices.DeleteFunc(declared.sorted(), func(o *object) bool {
@@ -111,6 +112,8 @@ func extras(live, declared set, caller string) (list []*object) {
 	for _, o := range live.sorted() {
 		switch d := o.definition.(type) {
 		case *clusterSettings:
+			continue
+		case *signInRules: // files from before strict sign-in must not turn it off
 			continue
 		case *user:
 			if strings.EqualFold(d.Name, caller) {

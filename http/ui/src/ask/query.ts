@@ -56,12 +56,14 @@ function whereSQL(scope: Scope, { where = [], any }: Measure): string {
   return where.map((filter) => conditionSQL(scope, filter, "share")).join(any ? " OR " : " AND ");
 }
 
-const fractionOf = ({ fn, percent = DEFAULT_PERCENTILE }: Measure) =>
-  fn === "median" ? "0.5" : (percent / 100).toFixed(12).replace(/\.?0+$/, "");
+const FRACTIONS: Partial<Record<Measure["fn"], string>> = { min: "0", median: "0.5", max: "1" };
 
-/** Reports whether a measure is a percentile that results such as "<5" can turn into a bound. */
+const fractionOf = ({ fn, percent = DEFAULT_PERCENTILE }: Measure) =>
+  FRACTIONS[fn] ?? (percent / 100).toFixed(12).replace(/\.?0+$/, "");
+
+/** Reports whether a measure is a percentile or an extreme that results such as "<5" can turn into a bound. */
 const needsSign = (scope: Scope, { fn, column }: Measure) =>
-  ["median", "percentile", "spread"].includes(fn) && !!fieldOf(scope, `${column}__comparator`);
+  ["median", "percentile", "spread", "min", "max"].includes(fn) && !!fieldOf(scope, `${column}__comparator`);
 
 function measureOutput(scope: Scope, measure: Measure): Output {
   const { fn, column, where = [], percent = DEFAULT_PERCENTILE } = measure;

@@ -5,7 +5,6 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/assaydb/assay/node"
 	"github.com/assaydb/assay/planner"
@@ -38,16 +37,13 @@ func TestGuessingTheCurrentPasswordIsSlowedDown(t *testing.T) {
 		return err
 	}
 
-	var lastGuess time.Time
-	for range 6 {
-		lastGuess = time.Now()
+	for range 10 {
 		if err := replace("'wrong horse'"); !errs.Is(err, errs.Denied) {
 			t.Fatal(err)
 		}
 	}
-	// A lower bound holds on any machine.
-	if err := replace("'correct horse'"); err != nil || time.Since(lastGuess) < time.Second {
-		t.Errorf("after %s: %v", time.Since(lastGuess), err)
+	if err := replace("'correct horse'"); !errs.Is(err, errs.Busy) {
+		t.Errorf("the eleventh guess has ended with %v", err)
 	}
 }
 

@@ -60,7 +60,7 @@ func printActivity[T any](
 		params.Set("slowest", "1")
 	}
 	var page api.Page[T]
-	if err := c.Call(ctx, http.MethodGet, path, params, &page); err != nil {
+	if err := c.Call(ctx, http.MethodGet, path+"?"+params.Encode(), nil, &page); err != nil {
 		return err
 	}
 	if len(page.Unreachable) > 0 {
@@ -165,8 +165,16 @@ func amountsText(a *activity.Amounts) string {
 	if a == nil {
 		return ""
 	}
-	return fmt.Sprintf("%s read, %s in memory, %s spilled", bytesize.Format(a.BytesRead), bytesize.Format(a.PeakMemory),
-		bytesize.Format(a.BytesSpilled))
+	var parts []string
+	add := func(bytes int64, what string) {
+		if bytes > 0 {
+			parts = append(parts, bytesize.Format(bytes)+" "+what)
+		}
+	}
+	add(a.BytesRead, "read")
+	add(a.PeakMemory, "in memory")
+	add(a.BytesSpilled, "spilled")
+	return strings.Join(parts, ", ")
 }
 
 func secondsText(seconds float64) string {

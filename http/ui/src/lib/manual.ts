@@ -21,6 +21,7 @@ export const SCREEN_PAGES: Record<string, string> = {
   describe: "/docs/research#describe-a-cohort",
   studies: "/docs/research#apply-for-a-study",
   peers: "/docs/quality#give-each-hospital-a-comparison",
+  activity: "/docs/monitoring#find-out-why-it-is-slow",
   cluster: "/docs/operations",
   setup: "/docs/operator",
   users: "/docs/access",

@@ -1,4 +1,4 @@
-import { doesNotMatch, rejects } from "node:assert/strict";
+import { doesNotMatch, match, rejects } from "node:assert/strict";
 import { range } from "../../src/lib/lists";
 import { api, scalar } from "./cluster";
 import { ENDLESS } from "./data";
@@ -31,6 +31,9 @@ story("an operator finds the expensive statement, sees why, and cancels it", "op
   await p.inspect("activity-query");
 
   const id = new URLSearchParams(p.page.url().split("?")[1]).get("query");
-  const kept = [await api("GET", "/activity/queries?limit=1000"), await api("GET", `/activity/queries/${id}`)];
-  doesNotMatch(JSON.stringify(kept), /planted/);
+  for (const path of ["/activity/queries?limit=1000", `/activity/queries/${id}`]) {
+    const kept = await (await api("GET", path)).text();
+    match(kept, /SELECT MAX/);
+    doesNotMatch(kept, /planted/);
+  }
 });

@@ -366,6 +366,9 @@ test("steps per patient and descriptions equal a model, and cohorts have the con
   const mean = sqlOf({ computed, each: { take: "highest" }, measures: [{ fn: "avg", column: "x" }] });
   ok(JSON.stringify((await send("POST", "/sql", mean)).warnings).includes("limits-as-values"), mean);
 
+  const lowest = await select(sqlOf({ mixUnits: true, measures: [{ fn: "min", column: "value" }] }));
+  ok(Object.values(lowest[0]).includes("<="), JSON.stringify(lowest));
+
   computed.push({ name: "y", kind: "arithmetic", column: "x", symbol: "*", other: "value" });
   computed.push({ name: "z", kind: "arithmetic", column: "high", symbol: "/", value: "0" });
   const groups = ["value__comparator", "x__comparator", "y__comparator", "z"].map((column) => ({ column }));

@@ -26,7 +26,10 @@ story("an administrator sets a budget, and sees who has used what", "root", asyn
   await p.confirm({ "GB read per day": "0.000000001" });
   await p.see(/1\sB read per day, 1.5\sGB read per month/);
   const { items: rules } = await (await api("GET", "/limits", undefined, 1)).json();
-  deepEqual(rules.at(-1), { grantee: "thrifty", limits: { scan_bytes_per_day: 1, scan_bytes_per_month: 1.5e9 } });
+  deepEqual(
+    rules.find((rule: { grantee: string }) => rule.grantee === "thrifty"),
+    { grantee: "thrifty", limits: { scan_bytes_per_day: 1, scan_bytes_per_month: 1.5e9 } },
+  );
 });
 
 story("an analyst meets a budget", "thrifty", async (p) => {

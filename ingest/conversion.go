@@ -18,6 +18,7 @@ import (
 	"github.com/assaydb/assay/ingest/rows"
 	"github.com/assaydb/assay/ingest/sink"
 	"github.com/assaydb/assay/ingest/slots"
+	"github.com/assaydb/assay/ingest/spread"
 	"github.com/assaydb/assay/ingest/supersede"
 	"github.com/assaydb/assay/ingest/write"
 	"github.com/assaydb/assay/raft/catalog"
@@ -286,13 +287,7 @@ func (c *conversion) nextBatch(ctx context.Context) (*batch.Batch, error) {
 		if err := c.screen(chunk.Result); err != nil {
 			return nil, err
 		}
-		c.repeats.Add(chunk.Result.Batch, c.totals.Dates.CellsOutside() > outside)
-		c.list.Add(chunk.Result.Batch)
-		c.roles.Add(&chunk.Chunk, chunk.Result)
-		c.months.Add(chunk.Result.Batch)
-		if c.target.Version != 0 || c.ld.req.Source != "" { // otherwise nothing is ever compared with it
-			c.sample.Add(chunk.Result.Batch)
-		}
+		c.describeChunk(chunk, c.totals.Dates.CellsOutside() > outside)
 		if c.corrections != nil {
 			c.corrections.Observe(chunk.AsSent())
 		}
@@ -307,6 +302,19 @@ func (c *conversion) nextBatch(ctx context.Context) (*batch.Batch, error) {
 		}
 	}
 	return nil, ctx.Err()
+}
+
+// describeChunk shows the accepted rows to the checks, each of which needs them in their order.
+func (c *conversion) describeChunk(chunk *rows.Chunk, hasOutside bool) {
+	b := chunk.Result.Batch
+	spread.All(b.Len, func() { c.roles.Add(&chunk.Chunk, chunk.Result) }, func() {
+		c.repeats.Add(b, hasOutside)
+		c.list.Add(b)
+		c.months.Add(b)
+		if c.target.Version != 0 || c.ld.req.Source != "" { // otherwise nothing is ever compared with it
+			c.sample.Add(b)
+		}
+	})
 }
 
 func (c *conversion) endInput(ctx context.Context) error {

@@ -48,6 +48,9 @@ func patientVariant(r random, v Variant) Variant {
 	if v.Nodes == 1 {
 		v.Debug["Planner.Exchange"] = 1 // or it would take so few rows at once
 	}
+	if r.percent(20) {
+		v.Debug["Operator.SpillAlways"] = 1 // so few rows fit in any memory
+	}
 	if r.percent(80) {
 		v.Debug["Planner.AnySources"] = 1
 	}

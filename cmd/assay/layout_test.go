@@ -27,7 +27,7 @@ var innerFloors = map[string][]string{
 		"calendar errcode prefetch storedjson",
 		"bytesize durable expr/dfa expr/jsondoc expr/like iceberg loop object schema",
 		"batch diskspace rangecache object/objecttest segment/compression",
-		"kernel kernel/intern kernel/sortkey segment/encoding storagetest",
+		"kernel kernel/intern kernel/narrow kernel/sortkey segment/encoding storagetest",
 		"timefmt",
 		"kernel/aggregate/accum segment/foreign spreadsheet",
 		"expr kernel/aggregate/distinct kernel/aggregate/quantile segment",
@@ -60,6 +60,7 @@ var innerFloors = map[string][]string{
 		"dashboard encode endpoint quota",
 	},
 	"ingest": {
+		"spread",
 		"csvscan extsort job loadoption meaning pollute source stored",
 		"convert drift jsonscan lake lifecycle naming parquetscan slots",
 		"coverage dialect retype sink",

@@ -7,11 +7,12 @@ import (
 
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/decimal"
+	"github.com/assaydb/assay/storage/kernel/narrow"
 	"github.com/assaydb/assay/storage/schema"
 )
 
 // A block is a row count followed, per column, by a flag byte, the validity bytes if flagged, and the payload. Codes
-// and integers are narrowed (narrow.go), doubles take 8 bytes, wide decimals 16, and text is end offsets plus bytes.
+// and integers are narrowed, doubles take 8 bytes, wide decimals 16, and text is end offsets plus bytes.
 // Everything is little-endian.
 
 // appendBlock encodes rows [lo, hi). It also returns the number of text bytes.
@@ -26,9 +27,9 @@ func appendBlock(dst []byte, b *batch.Batch, lo, hi int) (out []byte, texts int)
 		}
 		switch {
 		case v.Enc == batch.Dict:
-			dst = appendNarrow(dst, v.Codes[lo:hi])
+			dst = narrow.Append(dst, v.Codes[lo:hi])
 		case v.Type.Class() == schema.ClassInt64:
-			dst = appendNarrow(dst, v.I[lo:hi])
+			dst = narrow.Append(dst, v.I[lo:hi])
 		case v.Type.Class() == schema.ClassFloat64:
 			for _, x := range v.F[lo:hi] {
 				dst = le.AppendUint64(dst, math.Float64bits(x))
@@ -77,10 +78,10 @@ func readPayload(src []byte, v *batch.Vector) []byte {
 	switch {
 	case v.Enc == batch.Dict:
 		v.Codes = make([]int32, n)
-		return readNarrow(src, v.Codes)
+		return narrow.Read(src, v.Codes)
 	case v.Type.Class() == schema.ClassInt64:
 		v.I = make([]int64, n)
-		return readNarrow(src, v.I)
+		return narrow.Read(src, v.I)
 	case v.Type.Class() == schema.ClassFloat64:
 		v.F = make([]float64, n)
 		for i := range v.F {

@@ -5,7 +5,9 @@ import (
 	"math"
 	"slices"
 
+	"github.com/assaydb/assay/ingest/spread"
 	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/kernel/narrow"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -28,29 +30,32 @@ type column struct {
 	values  *batch.Vector // any other type
 }
 
-// newMemoryRun sorts the batches. It consumes one column at a time, so at most one is in memory twice.
+// newMemoryRun sorts the batches. It consumes them column by column, so at most a quarter is in memory twice.
 func newMemoryRun(cfg Config, batches []*batch.Batch) *memoryRun {
 	o := &memoryRun{
 		types: cfg.Types,
 		dicts: make([]*batch.Dictionary, len(cfg.Types)),
 		cols:  make([]column, len(cfg.Types)),
 	}
-	parts, joined := make([]*batch.Vector, len(batches)), make([]*batch.Vector, len(cfg.Types))
-	for j, t := range cfg.Types {
-		for i, b := range batches {
-			parts[i], b.Cols[j] = b.Cols[j], nil
-		}
-		v := concat(t, parts)
-		o.dicts[j] = v.Dict
-		if joined[j] = v; !slices.Contains(cfg.Keys, j) {
-			o.cols[j], joined[j] = narrowed(v), nil
-		}
-	}
-
 	n := 0
 	for _, b := range batches {
 		n += b.Len
 	}
+
+	joined, lanes := make([]*batch.Vector, len(cfg.Types)), max(len(cfg.Types)/4, 1)
+	spread.Each(lanes, n, func(lane int) {
+		parts := make([]*batch.Vector, len(batches))
+		for j := lane; j < len(cfg.Types); j += lanes {
+			for i, b := range batches {
+				parts[i], b.Cols[j] = b.Cols[j], nil
+			}
+			v := concat(cfg.Types[j], parts)
+			o.dicts[j] = v.Dict
+			if joined[j] = v; !slices.Contains(cfg.Keys, j) {
+				o.cols[j], joined[j] = narrowed(v), nil
+			}
+		}
+	})
 
 	o.perm = make([]uint32, n)
 	for i := range o.perm {
@@ -76,9 +81,9 @@ func narrowed(v *batch.Vector) column {
 	c := column{valid: v.Valid}
 	switch {
 	case v.Enc == batch.Dict:
-		c.numbers = appendNarrow(nil, v.Codes)
+		c.numbers = narrow.Append(nil, v.Codes)
 	case v.Type.Class() == schema.ClassInt64:
-		c.numbers = appendNarrow(nil, v.I)
+		c.numbers = narrow.Append(nil, v.I)
 	default:
 		c.values = v
 	}
@@ -96,8 +101,8 @@ func (o *memoryRun) interleave() {
 			c.valid = []byte{}
 		}
 		if c.numbers != nil {
-			o.store.add(c.numbers[narrowHead:], int(c.numbers[narrowHead-2]))
-			c.numbers = slices.Clone(c.numbers[:narrowHead])
+			o.store.add(c.numbers[narrow.HeaderBytes:], narrow.Width(c.numbers))
+			c.numbers = slices.Clone(c.numbers[:narrow.HeaderBytes])
 		}
 	}
 	o.store.interleave(len(o.perm))

@@ -8,6 +8,7 @@ import (
 	"math/bits"
 	"slices"
 
+	"github.com/assaydb/assay/ingest/spread"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -15,14 +16,15 @@ import (
 // radix is an LSD radix sort of a permutation. Keys are applied least significant first.
 type radix struct {
 	perm, spare []uint32
-	count       [1 << digitBits]uint32
+	digits      []uint16 // of one pass, in the order of perm
 }
 
 const digitBits = 11
 
 // sortBy stably sorts by one unsigned key per row.
 func (r *radix) sortBy(key []uint64) {
-	if len(key) == 0 {
+	// Files tend to be in the order of time, which is the last key of most tables and has the most digits.
+	if slices.IsSortedFunc(r.perm, func(a, b uint32) int { return cmp.Compare(key[a], key[b]) }) {
 		return
 	}
 	lo, hi := slices.Min(key), slices.Max(key)
@@ -31,24 +33,38 @@ func (r *radix) sortBy(key []uint64) {
 	}
 }
 
+// pass sorts by one digit. Each goroutine takes a range of perm, and within a digit the ranges keep their order.
 func (r *radix) pass(key []uint64, lo uint64, shift uint) {
 	const mask = 1<<digitBits - 1
-	clear(r.count[:])
-	for _, k := range key {
-		r.count[(k-lo)>>shift&mask]++
+	n, parts := len(key), spread.Parts(len(key))
+	r.digits = slices.Grow(r.digits[:0], n)[:n]
+	counts := make([][1 << digitBits]uint32, parts)
+	rangeOf := func(part int) ([]uint32, []uint16, *[1 << digitBits]uint32) {
+		from, to := n*part/parts, n*(part+1)/parts
+		return r.perm[from:to], r.digits[from:to], &counts[part]
 	}
 
+	spread.Each(parts, n, func(part int) {
+		perm, digits, count := rangeOf(part)
+		for i, p := range perm {
+			d := (key[p] - lo) >> shift & mask
+			digits[i] = uint16(d)
+			count[d]++
+		}
+	})
 	sum := uint32(0)
-	for i, n := range r.count {
-		r.count[i] = sum
-		sum += n
+	for d := range 1 << digitBits {
+		for part := range counts {
+			counts[part][d], sum = sum, sum+counts[part][d]
+		}
 	}
-
-	for _, p := range r.perm {
-		d := (key[p] - lo) >> shift & mask
-		r.spare[r.count[d]] = p
-		r.count[d]++
-	}
+	spread.Each(parts, n, func(part int) {
+		perm, digits, next := rangeOf(part)
+		for i, d := range digits {
+			r.spare[next[d]] = perm[i]
+			next[d]++
+		}
+	})
 	r.perm, r.spare = r.spare, r.perm
 }
 

@@ -3,6 +3,8 @@ package extsort
 import (
 	"encoding/binary"
 	"slices"
+
+	"github.com/assaydb/assay/ingest/spread"
 )
 
 // rowStore holds narrowed integers, codes and validity in row-major order. Reading rows in sorted order is random
@@ -40,15 +42,15 @@ func (s *rowStore) add(values []byte, width int) {
 func (s *rowStore) interleave(n int) {
 	s.rows = make([]byte, n*s.stride)
 	strip := s.stripRows()
-	for from := 0; from < n; from += strip {
-		to := min(from+strip, n)
+	spread.Each((n+strip-1)/strip, n, func(k int) {
+		from, to := k*strip, min((k+1)*strip, n)
 		for i := range s.lanes {
 			l := &s.lanes[i]
 			if l.width > 0 {
 				stridedCopy(s.rows[from*s.stride+l.at:], s.stride, l.values[from*l.width:], l.width, l.width, to-from)
 			}
 		}
-	}
+	})
 
 	for i := range s.lanes {
 		s.lanes[i].values = nil

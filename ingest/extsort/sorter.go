@@ -14,7 +14,7 @@ type Config struct {
 	Keys        []int         // columns, most significant first
 	MemoryBytes int64         // budget for buffered batches
 	Dir         string        // for runs
-	Serial      bool          // start no goroutines; for tests
+	Serial      bool          // work only during calls; for tests
 }
 
 // Limits.

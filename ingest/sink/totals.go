@@ -8,6 +8,7 @@ import (
 	"github.com/assaydb/assay/ingest/drift"
 	"github.com/assaydb/assay/ingest/extsort"
 	"github.com/assaydb/assay/ingest/slots"
+	"github.com/assaydb/assay/ingest/spread"
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/errs"
@@ -52,9 +53,8 @@ func (t *Totals) Add(rows int64, hashes []schema.ColumnHash, nulls []int64) {
 // AddConverted adds a converted chunk, which is already hashed.
 func (t *Totals) AddConverted(r *convert.Result) {
 	t.Add(int64(r.Batch.Len), r.Hashes, r.Nulls)
-	t.Profile.add(r.Batch)
-	t.Dates.Observe(r.Batch)
-	t.Tests.Add(r.Batch)
+	b := r.Batch
+	spread.All(b.Len, func() { t.Tests.Add(b) }, func() { t.Profile.add(b) }, func() { t.Dates.Observe(b) })
 }
 
 // Track returns a stream that copies and adds the batches of a query, which reuses their memory.
@@ -89,11 +89,11 @@ func (t *Totals) Sum(next storage.Stream) storage.Stream {
 
 func (t *Totals) addHashes(b *batch.Batch) {
 	t.Rows += int64(b.Len)
-	for i, column := range b.Cols[:len(t.Hashes)] { // _delivery may follow
-		hash, nulls := convert.Hash(column)
+	spread.Each(len(t.Hashes), b.Len, func(i int) { // the batch may have _delivery as a further column
+		hash, nulls := convert.Hash(b.Cols[i])
 		t.Hashes[i].Add(hash)
 		t.Nulls[i] += nulls
-	}
+	})
 }
 
 // Verify finishes a draft and checks the rows read back from disk against the totals. It returns the segments.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/zeebo/xxh3"
 
+	"github.com/assaydb/assay/ingest/spread"
 	"github.com/assaydb/assay/raft/tables"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/schema"
@@ -54,14 +55,22 @@ func newKeyHasher(t *schema.Table) *keyHasher {
 	return h
 }
 
+// clone returns a hasher for another goroutine.
+func (h *keyHasher) clone() keyHasher {
+	return keyHasher{ordinals: h.ordinals, isText: h.isText, folds: h.folds}
+}
+
 func ignoresCase(c schema.Column) bool { return strings.HasSuffix(c.Collation, "_ci") }
 
 // all hashes a batch. Filters are probed in a loop of their own, in which the cache misses overlap.
 func (h *keyHasher) all(b *cursor) []xxh3.Uint128 {
-	h.hashes = h.hashes[:0]
-	for row := range b.positions {
-		h.hashes = append(h.hashes, h.hash(b.columns, row))
-	}
+	h.hashes = slices.Grow(h.hashes[:0], len(b.positions))[:len(b.positions)]
+	spread.Ranges(len(h.hashes), func(lo, hi int) {
+		own := h.clone()
+		for row := lo; row < hi; row++ {
+			h.hashes[row] = own.hash(b.columns, row)
+		}
+	})
 	return h.hashes
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"github.com/zeebo/xxh3"
 
+	"github.com/assaydb/assay/ingest/spread"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/subject"
@@ -69,26 +70,40 @@ func (c *Comparison) comparedColumns() []int {
 }
 
 func (c *Comparison) hashContents(ctx context.Context, in *input, values []int, wanted *marks, out *tupleSorter) error {
-	keys, patients := newKeyHasher(c.req.Table), patientHasher{ordinals: identifyingColumns(c.req.Table)}
-	var cells []byte
+	keys, identifying := newKeyHasher(c.req.Table), identifyingColumns(c.req.Table)
 	stubColumns := c.req.stubColumns(in, c.req.Table)
-	ordinals := withLineOrdinal(c.req.Table, slices.Concat(keys.ordinals, patients.ordinals, values, stubColumns))
-	return c.req.eachBatch(ctx, in, ordinals, func(b *cursor) error {
-		marks, err := wanted.of(b.positions)
-		for row, m := range marks {
-			if m == 0 {
-				continue
-			}
+	ordinals := withLineOrdinal(c.req.Table, slices.Concat(keys.ordinals, identifying, values, stubColumns))
+	hashRows := func(b *cursor, marks []mark, rows []int, into []tuple) {
+		keys, patients := keys.clone(), patientHasher{ordinals: identifying}
+		var cells []byte
+		for i, row := range rows {
 			cells = cells[:0]
 			for _, at := range values {
 				cells = appendCell(cells, b.columns[at], row)
 			}
-			key, position := keys.hash(b.columns, row), 2*b.positions[row]+int64(m/withdrawsResult)
+			key, position := keys.hash(b.columns, row), 2*b.positions[row]+int64(marks[row]/withdrawsResult)
 			hash := nonzeroHash(cells)
 			if b.isStub(stubColumns, row) {
 				hash &^= 1 // see versionOf
 			}
-			out.add(tuple{int64(key.Hi), int64(key.Lo), position, hash, patients.hash(b.columns, row), b.line(row)})
+			into[i] = tuple{int64(key.Hi), int64(key.Lo), position, hash, patients.hash(b.columns, row), b.line(row)}
+		}
+	}
+
+	var rows []int
+	var tuples []tuple
+	return c.req.eachBatch(ctx, in, ordinals, func(b *cursor) error {
+		marks, err := wanted.of(b.positions)
+		rows = rows[:0]
+		for row, m := range marks {
+			if m != 0 {
+				rows = append(rows, row)
+			}
+		}
+		tuples = slices.Grow(tuples[:0], len(rows))[:len(rows)]
+		spread.Ranges(len(rows), func(lo, hi int) { hashRows(b, marks, rows[lo:hi], tuples[lo:hi]) })
+		for _, t := range tuples {
+			out.add(t)
 		}
 		return cmp.Or(err, out.err)
 	})

@@ -13,5 +13,5 @@
 // For a table without a key, a [Sample] tells whether it needs one.
 //
 // The Comparison then fills drafts with the rows in their new places. The package commits nothing, and checks no
-// rights. Its only goroutines are those of its sorts and scans. Nothing in it is safe for concurrent use.
+// rights. It hashes, sorts and copies on several goroutines, but nothing in it is safe for concurrent use.
 package supersede

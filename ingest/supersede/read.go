@@ -9,6 +9,7 @@ import (
 	"github.com/zeebo/xxh3"
 
 	"github.com/assaydb/assay/ingest/slots"
+	"github.com/assaydb/assay/ingest/spread"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/loss"
 	"github.com/assaydb/assay/storage/errs"
@@ -63,12 +64,13 @@ func (r *keyReader) survey(ctx context.Context) (readable []*input, _ error) {
 
 	for _, in := range r.inputs {
 		footprint := r.footprints.of(in.delivery)
-		err := r.req.eachBatch(ctx, in, slices.Concat(dates, r.hasher.ordinals), func(b *cursor) error {
-			for _, at := range dates {
-				footprint.addDates(b.columns[at])
-			}
-			r.bounds.add(b.columns)
-			return r.surveyKeys(b)
+		err := r.req.eachBatch(ctx, in, slices.Concat(dates, r.hasher.ordinals), func(b *cursor) (err error) {
+			spread.All(len(b.positions), func() { err = r.surveyKeys(b) }, func() { r.bounds.add(b.columns) }, func() {
+				for _, at := range dates {
+					footprint.addDates(b.columns[at])
+				}
+			})
+			return err
 		})
 		in.outlasts = in.outlasts && err == nil
 		switch mayBeLost := r.req.Cause == Load || r.req.Cause == Exchange; {

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/assaydb/assay/ingest/sink"
+	"github.com/assaydb/assay/ingest/spread"
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/schema"
@@ -31,9 +32,10 @@ func (s *shelver) divide(b *batch.Batch, shelfOf func(row int) schema.Shelf) (*b
 	on := func(shelf schema.Shelf) *batch.Batch {
 		part := &batch.Batch{Len: b.Len, Cols: slices.Clone(b.Cols)}
 		if len(rows[shelf]) < b.Len {
-			part.Sel = rows[shelf]
+			part.Len = len(rows[shelf])
+			spread.Each(len(part.Cols), part.Len, func(i int) { part.Cols[i] = b.Cols[i].Gather(rows[shelf]) })
 		}
-		return part.Compact()
+		return part
 	}
 
 	for shelf := schema.Current + 1; shelf < schema.NumShelves; shelf++ {

@@ -5,10 +5,12 @@ import (
 	"cmp"
 	"context"
 	"encoding/binary"
+	"errors"
 	"fmt"
 	"io"
 	"os"
 
+	"github.com/assaydb/assay/ingest/spread"
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/schema"
@@ -85,29 +87,33 @@ func (s *Spool) read(columns []int, retained bool) storage.Stream {
 			return nil, fmt.Errorf("read spool: %w", err)
 		}
 
-		out := &batch.Batch{}
-		for _, i := range columns {
+		cols, failures := make([]*batch.Vector, len(columns)), make([]error, len(columns))
+		spread.Each(len(columns), int(s.rows)/len(s.batches), func(k int) {
+			i := columns[k]
 			size := int(offset(i+1) - offset(i))
 			if retained || cap(buffers[i]) < size {
 				buffers[i] = make([]byte, size, size+size/8)
 			}
-			b, err := s.readFrame(buffers[i][:size], start+offset(i), i)
-			if err != nil {
-				return nil, fmt.Errorf("read spool: %w", err)
-			}
-			out.Len, out.Cols = b.Len, append(out.Cols, b.Cols[0])
+			cols[k], failures[k] = s.readFrame(buffers[i][:size], start+offset(i), i)
+		})
+		if err := errors.Join(failures...); err != nil {
+			return nil, fmt.Errorf("read spool: %w", err)
+		}
+		out := &batch.Batch{Cols: cols}
+		if len(cols) > 0 {
+			out.Len = cols[0].Len
 		}
 		return out, nil
 	}
 }
 
-func (s *Spool) readFrame(buf []byte, at int64, column int) (*batch.Batch, error) {
+func (s *Spool) readFrame(buf []byte, at int64, column int) (*batch.Vector, error) {
 	frames := batch.NewFrameReader(io.NewSectionReader(s.file, at, int64(len(buf))), s.fields(column))
 	b, err := frames.NextInto(buf)
-	if b == nil && err == nil {
-		err = io.ErrUnexpectedEOF
+	if b == nil || err != nil {
+		return nil, cmp.Or(err, io.ErrUnexpectedEOF)
 	}
-	return b, err
+	return b.Cols[0], nil
 }
 
 // Close removes the file. s may be nil.

@@ -174,13 +174,12 @@ func (a *aggregation) finalizesInParallel(groups int) bool {
 }
 
 func (a *aggregation) spillAll() error {
-	for _, s := range a.sinks {
-		if err := s.flushAndSpill(); err != nil {
-			return err
-		}
+	return a.agg.rt.Parallel(len(a.sinks), func(i int) error {
+		s := a.sinks[i]
+		err := s.flushAndSpill()
 		s.log, s.dense = nil, nil
-	}
-	return nil
+		return err
+	})
 }
 
 func (a *aggregation) mergeIntoOne() error {

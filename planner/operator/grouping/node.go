@@ -174,11 +174,11 @@ func maxScanRows(n fragment.Node) int64 {
 }
 
 // rootSpill returns the top-level spill partitions, creating them on first use.
-func (a *aggNode) rootSpill() (_ *aggSpill, err error) {
+func (a *aggNode) rootSpill(first *aggTable) (_ *aggSpill, err error) {
 	a.spillMu.Lock()
 	defer a.spillMu.Unlock()
 	if a.spilled == nil {
-		a.spilled, err = newAggSpill(a.rt.Spill, a.stats, 0)
+		a.spilled, err = newAggSpill(a.rt.Spill, a.stats, nil, first.spillBits())
 	}
 	return a.spilled, err
 }

@@ -36,6 +36,8 @@ const (
 	logBits = 8
 	// smallScanRows is the scan size up to which a log has only spill.Fanout partitions.
 	smallScanRows = 1 << 19
+	// smallGrant is the same for the memory, which the first reservations of more tables would fill.
+	smallGrant = 64 << 20
 	// logBytes is the log size that triggers a flush, unless the grant is small.
 	logBytes = 192 << 20
 	// logDivisor limits the logs of all workers to this fraction of the grant, deferredDivisor if they are deferred.

@@ -128,7 +128,7 @@ func (s *sink) startLog(b *batch.Batch) {
 
 	if s.shared.hashed == nil {
 		bits := logBits
-		if scanRows > 0 && scanRows <= smallScanRows {
+		if grant := a.rt.Grant.Limit(); scanRows > 0 && scanRows <= smallScanRows || grant > 0 && grant <= smallGrant {
 			bits = spill.FanoutBits
 		}
 		s.shared.hashed = a.newLogTables(a.keys.RowLayout(nil, t.keys, argTypes, args), bits)

@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/assaydb/assay/planner/operator/groupkey"
 	"github.com/assaydb/assay/planner/operator/spill"
 )
 
@@ -13,6 +14,7 @@ type spillCursor struct {
 	agg     *aggNode
 	nested  []*aggSpill // repartitioned spills, innermost last
 	loading *partitionLoad
+	spare   groupkey.Table // of the previous partition, which has been emitted
 }
 
 // nextTable returns the table of the next nonempty partition, or nil when none is left.
@@ -66,6 +68,10 @@ func (c *spillCursor) loadTable() (*aggTable, error) {
 	if err != nil {
 		return nil, err
 	}
+	if len(l.from.keys[l.part]) > fewGroups { // hashing them has chosen their layout
+		t.keys = a.keys.ReusedTable(c.spare, nil)
+	}
+	c.spare = nil
 	full, err := l.fill(t)
 	if err != nil {
 		return nil, err
@@ -82,6 +88,9 @@ func (c *spillCursor) loadTable() (*aggTable, error) {
 	defer file.Discard()
 	switch {
 	case !full:
+		if t.memBytes() <= a.workerBytes()/4 { // or its memory alone might make the next table full
+			c.spare = t.keys
+		}
 		return t, nil
 	case large:
 		t.release()
@@ -94,7 +103,7 @@ func (c *spillCursor) loadTable() (*aggTable, error) {
 
 // repartition moves a full table and the rest of the partition into a nested spill.
 func (l *partitionLoad) repartition(t *aggTable) (*aggSpill, error) {
-	deeper, err := newAggSpill(t.agg.rt.Spill, t.agg.stats, l.from.level+1)
+	deeper, err := newAggSpill(t.agg.rt.Spill, t.agg.stats, l.from, spill.FanoutBits)
 	for err == nil && t.numGroups() > 0 {
 		if err = t.spillTo(deeper); err == nil {
 			_, err = l.fill(t)
@@ -109,7 +118,7 @@ func (l *partitionLoad) fill(t *aggTable) (full bool, err error) {
 		if err := t.agg.rt.Err(); err != nil {
 			return false, err
 		}
-		b, err := l.frames.Next()
+		b, err := l.frames.NextEncoded()
 		if b == nil || err != nil {
 			return false, err
 		}

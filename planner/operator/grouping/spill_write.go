@@ -13,7 +13,7 @@ import (
 
 // spillGroups moves the table into the aggregation's spill partitions and leaves it empty.
 func (t *aggTable) spillGroups() error {
-	s, err := t.agg.rootSpill()
+	s, err := t.agg.rootSpill(t)
 	if err != nil {
 		return err
 	}
@@ -46,6 +46,9 @@ func (t *aggTable) spillTo(s *aggSpill) error {
 func stateParts(bytes int64) int { return min(1<<bits.Len64(uint64(bytes/(2*frameBytes))), 32) }
 
 func (t *aggTable) spillPart(s *aggSpill, p int, groups []int32) error {
+	if len(groups) == 0 {
+		return nil
+	}
 	parts := stateParts(t.memBytes() / int64(t.groups))
 	if t.agg.rt.Env.Debug.SpillAlways && len(groups) == 1 { // as if the group were large
 		parts = max(parts, 2)

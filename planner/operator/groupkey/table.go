@@ -69,6 +69,17 @@ func (k *Keys) NewRowTable(layout *RowLayout, partition int) RowTable {
 	return newHashedTable(k)
 }
 
+// ReusedTable returns an empty table for keys like those of sample, in the memory of an earlier one unless that is
+// nil. It suits one partition after another, whose values hardly repeat, so that coding each column would not pay.
+func (k *Keys) ReusedTable(earlier Table, sample []*batch.Vector) Table {
+	if t, ok := earlier.(*hashedTable); ok && t.keys == k {
+		t.tuples.Reset()
+		return t
+	}
+	k.fitLayout(func() []*batch.Vector { return sample })
+	return newHashedTable(k)
+}
+
 // fitLayout chooses the layout of packed keys from a sample, unless it has been chosen.
 func (k *Keys) fitLayout(sample func() []*batch.Vector) {
 	k.once.Do(func() {

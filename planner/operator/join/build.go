@@ -436,9 +436,9 @@ func (j *hashJoin) spillAll(ctx context.Context, parts []*collector) error {
 	wayJoinSpill.Hit()
 	for _, b := range parts {
 		j.spilled.hadNullKey = j.spilled.hadNullKey || b.hadNullKey
-		if err := b.spillTo(j.spilled); err != nil {
-			return err
-		}
+	}
+	if err := j.rt.Parallel(len(parts), func(i int) error { return parts[i].spillTo(j.spilled) }); err != nil {
+		return err
 	}
 
 	return j.rt.Parallel(len(j.probe.Workers), func(i int) error {

@@ -19,13 +19,14 @@ import (
 // sorted runs; merging all runs gives the output. With a limit (top-N), a sorter retains only the rows that can still
 // be among the first Offset+Limit.
 type sortOp struct {
-	rt     *operator.Runtime
-	in     *operator.Pipe
-	fields []batch.Field
-	labels []bool // of a window
-	order  rowOrder
-	policy func() sortPolicy // called once per worker
-	stats  *operator.Counters
+	rt      *operator.Runtime
+	in      *operator.Pipe
+	fields  []batch.Field
+	labels  []bool       // of a window
+	buckets *windowSpill // of a window, in place of sorted runs
+	order   rowOrder
+	policy  func() sortPolicy // called once per worker
+	stats   *operator.Counters
 
 	once    sync.Once
 	err     error
@@ -110,6 +111,15 @@ func (s *sortOp) prepare(ctx context.Context) error {
 	var err error
 	s.merged, err = s.mergeRuns(s.stats)
 	return err
+}
+
+func (s *sortOp) reservedBytes() (n int64) {
+	for _, t := range s.sorters {
+		if t != nil {
+			n += t.reserved
+		}
+	}
+	return n
 }
 
 // mergeRuns sorts the rows still in memory and returns a merge of all runs.

@@ -86,37 +86,42 @@ func (t *sorter) reserve() bool {
 	return true
 }
 
-// spill writes the rows as a sorted run.
+// spill writes the rows as a sorted run, or to the buckets of a window.
 func (t *sorter) spill() error {
 	waySortSpill.Hit()
 	if t.buf.rows == 0 {
 		return nil
+	}
+	defer func() {
+		t.op.rt.Release(t.op.stats, t.reserved)
+		t.reserved, t.pruned = 0, 0
+	}()
+	if t.op.buckets != nil {
+		return t.op.buckets.write(&t.buf, &t.frameBuf)
 	}
 
 	f, err := t.op.rt.Spill.Create("sort")
 	if err != nil {
 		return err
 	}
+	t.op.stats.SpilledFiles.Add(1)
+	t.runs = append(t.runs, f)
+	return writeFrames(t.op.rt, t.op.stats, f, t.sorted(), &t.frameBuf)
+}
 
-	b := t.sorted()
-	t.pruned = 0
-	size := frameRows(b, t.op.rt.Env.Debug.BatchRows)
+// writeFrames appends a batch of any length to a file.
+func writeFrames(rt *operator.Runtime, op *operator.Counters, f *spill.File, b *batch.Batch, buf *spill.Buffer) error {
+	size := frameRows(b, rt.Env.Debug.BatchRows)
 	for lo := 0; lo < b.Len; lo += size {
-		if err := t.op.rt.Err(); err != nil {
+		if err := rt.Err(); err != nil {
 			return err
 		}
-
-		n, err := f.Write(b.Slice(lo, min(b.Len, lo+size)), &t.frameBuf)
+		n, err := f.Write(b.Slice(lo, min(b.Len, lo+size)), buf)
 		if err != nil {
 			return err
 		}
-		t.op.stats.SpilledBytes.Add(n)
+		op.SpilledBytes.Add(n)
 	}
-
-	t.op.stats.SpilledFiles.Add(1)
-	t.runs = append(t.runs, f)
-	t.op.rt.Release(t.op.stats, t.reserved)
-	t.reserved = 0
 	return nil
 }
 

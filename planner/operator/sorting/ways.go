@@ -9,6 +9,7 @@ var (
 	wayTopSample     = ways.Taken("sort: top-N bound from a sample")
 	wayWindowLabels  = ways.Taken("window: texts as dictionary codes")
 	wayWindowParts   = ways.Taken("window: hash parts in memory")
+	wayWindowSpill   = ways.Taken("spill: window by hash")
 	wayWindowRuns    = ways.Taken("window: merged runs")
 	wayWindowSorted  = ways.Taken("window: sorted input")
 	wayWindowLarge   = ways.Taken("window: partition longer than a stretch")

@@ -19,8 +19,9 @@ import (
 // windowNode is the state shared by the workers of one Window node.
 //
 // Each input worker is drained into its own sorter. If the rows fit in memory, they are split by the hash of the
-// PARTITION BY columns, and workers sort and evaluate one part at a time. After a spill, or if the input is already
-// sorted, one worker evaluates the ordered rows in chunks of whole partitions. A single partition must fit in memory.
+// PARTITION BY columns, and workers sort and evaluate one part at a time. Otherwise they spill by that hash; see
+// windowSpill. If a hash cannot divide the rows, or they are already sorted, one worker evaluates the ordered rows in
+// chunks of whole partitions. A single partition must fit in memory.
 type windowNode struct {
 	rt     *operator.Runtime
 	node   *fragment.Window
@@ -31,11 +32,17 @@ type windowNode struct {
 	used   []bool         // the output columns that are read; nil means all
 	stats  *operator.Counters
 
-	once   sync.Once
-	err    error
-	parts  *windowParts
-	chunks *windowChunker
-	ended  atomic.Int64 // workers that have finished
+	usedBits  int         // of the hash, which all its rows share because they come from one file of a spill
+	sortsRuns bool        // it spills sorted runs
+	large     *largeParts // shared with all files of its spill
+
+	once     sync.Once
+	spilled  *windowSpill
+	reserved int64 // for the rows of its sorters
+	err      error
+	parts    *windowParts
+	chunks   *windowChunker
+	ended    atomic.Int64 // workers that have finished
 }
 
 // validate checks the ordinals and types, which may come from another node.
@@ -102,6 +109,10 @@ func (w *windowNode) drain(ctx context.Context) error {
 		stats:   w.stats,
 		sorters: make([]*sorter, len(w.in.Workers)),
 	}
+	if !w.sortsRuns {
+		s.buckets = &windowSpill{window: w}
+	}
+	defer func() { w.reserved = s.reservedBytes() }()
 	if err := w.rt.Parallel(len(w.in.Workers), func(i int) error { return s.drain(ctx, i) }); err != nil {
 		return err
 	}
@@ -116,17 +127,17 @@ func (w *windowNode) drain(ctx context.Context) error {
 		textBytes += t.buf.textBytes
 		spilled = spilled || len(t.runs) > 0
 	}
+	if s.buckets != nil && (s.buckets.files != nil || textBytes > maxTextBytes) {
+		w.spilled = s.buckets
+		return w.rt.Parallel(len(s.sorters), func(i int) error { return s.sorters[i].spill() })
+	}
 	if spilled || textBytes > maxTextBytes {
 		return w.spillAndMerge(s)
 	}
 
 	wayWindowParts.Hit()
-	for column, isLabel := range s.labels {
-		if isLabel {
-			if err := w.shareDictionary(chunks, column); err != nil {
-				return err
-			}
-		}
+	if err := w.shareDictionaries(chunks, s.labels); err != nil {
+		return err
 	}
 	w.parts = newWindowParts(w, chunks)
 	return nil

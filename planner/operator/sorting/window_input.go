@@ -83,9 +83,9 @@ func (in *windowInput) arrange(b *batch.Batch, rows []int32) (arranged, starts [
 	}
 
 	var next [1 << bucketBits]int32
-	hashes := in.hashes
+	hashes, used := in.hashes, uint(in.window.usedBits)%64
 	for _, row := range rows {
-		next[bucketOf(hashes[row])]++
+		next[bucketOf(hashes[row]<<used)]++
 	}
 	starts = make([]int32, len(next)+1)
 	for k, n := range next {
@@ -95,7 +95,7 @@ func (in *windowInput) arrange(b *batch.Batch, rows []int32) (arranged, starts [
 	in.arranged = accum.Resize(in.arranged, len(rows))
 	arranged = in.arranged
 	for _, row := range rows {
-		k := bucketOf(hashes[row])
+		k := bucketOf(hashes[row] << used)
 		arranged[next[k]] = row
 		next[k]++
 	}

@@ -53,6 +53,18 @@ func (r *rowBuffer) flatBytes(column int, v *batch.Vector) (n int64) {
 	return n
 }
 
+// shareDictionaries prepares the labels of some chunks for concatChunks.
+func (w *windowNode) shareDictionaries(chunks []chunk, labels []bool) error {
+	for column, isLabel := range labels {
+		if isLabel {
+			if err := w.shareDictionary(chunks, column); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
 // shareDictionary recodes a column of all chunks to one dictionary. One worker has to build that, so it flattens them
 // all if the others would wait longer than they gain.
 func (w *windowNode) shareDictionary(chunks []chunk, column int) error {

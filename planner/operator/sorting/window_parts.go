@@ -48,6 +48,7 @@ type partBuffers struct {
 	ids, rows, ends []int32
 	numbers         [][]int64 // by column
 	entries         []entry
+	partitions      groupkey.Table
 	sorter          radixSorter
 	ordered         orderedRows
 }
@@ -90,7 +91,14 @@ func (p *windowParts) load(buf *partBuffers, k int) (b *batch.Batch, partitions 
 		return int(c.starts[p.starts[k-1]]), int(c.starts[p.starts[k]])
 	})
 	buf.ids = accum.Resize(buf.ids, b.Len)
-	return b, max(w.identify(p.keys.NewTable(), buf.ids, buf.codesAsNumbers(b, w.node.Partition), nil).Len(), 1)
+	coded := buf.codesAsNumbers(b, w.node.Partition)
+	keys := &batch.Batch{Cols: columnsAt(coded, w.node.Partition)}
+	if len(keys.Cols) > 1 && slices.ContainsFunc(keys.Cols, func(v *batch.Vector) bool { return v.TextBytes() > 0 }) {
+		buf.partitions = p.keys.ReusedTable(buf.partitions, keys.Slice(0, min(b.Len, minChunkRows)).Cols)
+	} else {
+		buf.partitions = p.keys.NewTable()
+	}
+	return b, max(w.identify(buf.partitions, buf.ids, coded, nil).Len(), 1)
 }
 
 // sort sets buf.rows and buf.ends to the partitions of a loaded part, each in order. It may drop rows beyond a limit.

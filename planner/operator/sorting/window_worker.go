@@ -23,6 +23,7 @@ func NewWindow(r *operator.Runtime, n *fragment.Window, in *operator.Pipe, used 
 		node:   n,
 		in:     in,
 		used:   used,
+		large:  &largeParts{},
 		fields: n.Fields(),
 		stats:  &operator.Counters{Name: "Window", Inputs: []*operator.Counters{in.Stats}},
 	}
@@ -30,6 +31,7 @@ func NewWindow(r *operator.Runtime, n *fragment.Window, in *operator.Pipe, used 
 		return nil, err
 	}
 
+	w.sortsRuns = len(n.Partition) == 0 || r.Env.Debug.NoWindowParts || r.Env.TempDir == ""
 	w.order = newOrder(n.Keys(), len(in.Fields))
 	w.keys = w.newKeys(func(int) bool { return false })
 	w.stats.Detail = fmt.Sprintf("%d partition columns, %d functions", len(n.Partition), len(n.Calls))
@@ -48,6 +50,7 @@ type windowOp struct {
 	rows  *batch.Batch
 	at    int
 	buf   partBuffers
+	part  *windowOp // evaluates the spilled file that this worker has claimed
 }
 
 func (p *windowOp) Next(ctx context.Context) (*batch.Batch, error) {
@@ -81,8 +84,11 @@ func (p *windowOp) finish() {
 	p.rows, p.buf = nil, partBuffers{}
 	p.done = true
 	if w := p.node; w.ended.Add(1) == int64(len(w.in.Workers)) {
+		if w.chunks != nil {
+			w.reserved += w.chunks.reserved
+		}
 		w.parts, w.chunks = nil, nil
-		w.rt.Release(w.stats, w.stats.Reserved.Load())
+		w.rt.Release(w.stats, w.reserved)
 	}
 }
 
@@ -91,6 +97,9 @@ func (p *windowOp) nextChunk(ctx context.Context) (*batch.Batch, error) {
 	w := p.node
 	if w.parts != nil {
 		return w.parts.next(&p.buf)
+	}
+	if w.spilled != nil {
+		return p.nextSpilled(ctx)
 	}
 	if !p.first {
 		return nil, nil

@@ -1,15 +1,13 @@
 package spill
 
 import (
-	"encoding/binary"
 	"errors"
 	"io"
-	"math"
-	"slices"
 	"unsafe"
 
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/decimal"
+	"github.com/assaydb/assay/storage/kernel/narrow"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/wire"
 )
@@ -17,9 +15,13 @@ import (
 // maxColumns allows for computed keys and partial states beside a table's columns.
 const maxColumns = 4 * schema.MaxColumns
 
-var errTextLengths = errors.New("invalid text lengths")
+// maxFrameRows keeps a damaged frame from asking for much memory, since a column of equal numbers takes no bytes.
+const maxFrameRows = 1 << 22
 
-// appendBatch appends the selected rows of b, flattened.
+var errColumn = errors.New("invalid column")
+
+// appendBatch appends the selected rows of b. Integers are narrowed and texts stay codes or numbers, which saves about
+// as much as a general compressor does, in a fraction of its time.
 func appendBatch(dst []byte, b *batch.Batch) []byte {
 	w := wire.NewWriter(dst)
 	wireBatch(w, b.Compact())
@@ -35,16 +37,24 @@ func decodeBatch(src []byte) (*batch.Batch, error) {
 }
 
 func wireBatch(w *wire.Codec, b *batch.Batch) {
-	wire.Bounded(w, &b.Len, math.MaxInt32)
+	wire.Bounded(w, &b.Len, maxFrameRows)
 	for i, v := range wire.Slice(w, &b.Cols, 4, maxColumns) {
 		if w.Reading() {
 			v = &batch.Vector{Len: b.Len}
 			b.Cols[i] = v
-		} else {
+		} else if !keepsEncoding(v) {
 			v = v.Flatten()
 		}
 		wireVector(w, v, b.Len)
 	}
+}
+
+// keepsEncoding allows only a dictionary that is smaller than its column, since every frame carries it.
+func keepsEncoding(v *batch.Vector) bool {
+	if v.Enc != batch.Dict || v.Type.Class() != schema.ClassBytes {
+		return v.Enc == batch.Numbered
+	}
+	return 2*v.Dict.Values.Len <= v.Len && v.Dict.Values.TextBytes() <= longTextBytes*v.Len
 }
 
 func wireVector(w *wire.Codec, v *batch.Vector, rows int) {
@@ -60,22 +70,49 @@ func wireVector(w *wire.Codec, v *batch.Vector, rows int) {
 
 	switch v.Type.Class() {
 	case schema.ClassInt64:
-		wireValues(w, &v.I, rows)
+		wireIntegers(w, &v.I, rows)
 	case schema.ClassInt128:
-		wireValues(w, &v.W, rows)
+		wireWide(w, v, rows)
 	case schema.ClassFloat64:
 		wireValues(w, &v.F, rows)
 	case schema.ClassBytes:
-		if w.Reading() {
-			readTexts(w, v, rows)
-		} else {
-			writeTexts(w, v, rows)
+		wireTextColumn(w, v, rows)
+	}
+}
+
+func wireIntegers[T narrow.Integer](w *wire.Codec, values *[]T, n int) {
+	switch {
+	case !w.Reading():
+		*w = *wire.NewWriter(narrow.Append(w.Output(), (*values)[:n]))
+	case !narrow.Holds(w.Rest(), n):
+		w.Fail(errColumn)
+	default:
+		*values = make([]T, n)
+		w.Next(w.Remaining() - len(narrow.Read(w.Rest(), *values)))
+	}
+}
+
+// wireWide codes the halves as integers of their own. Sums have 128 bits, and seldom use the upper half.
+func wireWide(w *wire.Codec, v *batch.Vector, rows int) {
+	var low, high []int64
+	if !w.Reading() {
+		low, high = make([]int64, rows), make([]int64, rows)
+		for i, x := range v.W[:rows] {
+			low[i], high[i] = int64(x.Lo), x.Hi
+		}
+	}
+	wireIntegers(w, &low, rows)
+	wireIntegers(w, &high, rows)
+	if w.Reading() && w.Err() == nil {
+		v.W = make([]decimal.Int128, rows)
+		for i := range v.W {
+			v.W[i] = decimal.Int128{Lo: uint64(low[i]), Hi: high[i]}
 		}
 	}
 }
 
 // wireValues codes n values in native byte order: the process that writes them also reads them.
-func wireValues[T byte | int64 | float64 | decimal.Int128](w *wire.Codec, values *[]T, n int) {
+func wireValues[T byte | float64](w *wire.Codec, values *[]T, n int) {
 	var zero T
 	size := n * int(unsafe.Sizeof(zero))
 	if w.Reading() {
@@ -86,48 +123,4 @@ func wireValues[T byte | int64 | float64 | decimal.Int128](w *wire.Codec, values
 		*values = make([]T, n)
 	}
 	w.Raw(unsafe.Slice((*byte)(unsafe.Pointer(unsafe.SliceData((*values)[:n]))), size))
-}
-
-// writeTexts writes the total size and each length as uvarints, then the bytes. Like readTexts, it works on the buffer
-// directly to avoid a call per row.
-func writeTexts(w *wire.Codec, v *batch.Vector, rows int) {
-	var data []byte
-	if rows > 0 {
-		data = v.Data[v.Off[0]:v.Off[rows]]
-	}
-
-	buf := binary.AppendUvarint(w.Output(), uint64(len(data)))
-	for i := range rows {
-		buf = binary.AppendUvarint(buf, uint64(v.Off[i+1]-v.Off[i]))
-	}
-	*w = *wire.NewWriter(append(buf, data...))
-}
-
-func readTexts(w *wire.Codec, v *batch.Vector, rows int) {
-	var total int
-	wire.Bounded(w, &total, math.MaxInt32)
-	if rows > w.Remaining() {
-		w.Fail(io.ErrUnexpectedEOF)
-		return
-	}
-
-	v.Off = make([]uint32, rows+1)
-	rest, end := w.Rest(), 0
-	for i := range rows {
-		length, n := binary.Uvarint(rest)
-		if n <= 0 || length > uint64(total-end) {
-			w.Fail(errTextLengths)
-			return
-		}
-		rest = rest[n:]
-		end += int(length)
-		v.Off[i+1] = uint32(end)
-	}
-	if end != total {
-		w.Fail(errTextLengths)
-		return
-	}
-
-	w.Next(w.Remaining() - len(rest))
-	v.Data = slices.Clone(w.Next(total))
 }

@@ -1,7 +1,6 @@
 package spill
 
 import (
-	"encoding/hex"
 	"testing"
 
 	"github.com/assaydb/assay/storage/batch"
@@ -15,11 +14,18 @@ func spillSample() *batch.Batch {
 		schema.TypeInt64, schema.TypeVarchar, schema.TypeDouble, schema.DecimalType(30, 2), schema.TypeBoolean,
 	} {
 		b := batch.NewBuilder(typ, 3)
-		b.Value(schema.Value{Type: typ, I: 1, F: 0.5, S: "text", W: decimal.FromInt64(7)})
+		b.Value(schema.Value{Type: typ, I: 1, F: 0.5, S: "text", W: decimal.FromInt64(-7)})
 		b.Value(schema.NullValue(typ))
 		b.Value(schema.Value{Type: typ})
 		out.Cols = append(out.Cols, b.Finish())
 	}
+	entries := &batch.Vector{Type: schema.TypeVarchar, Len: 1, Off: []uint32{0, 2}, Data: []byte("HB")}
+	coded := batch.Vector{Type: schema.TypeVarchar, Len: 3, Valid: []byte{1, 0, 1}}
+	numbered := coded
+	coded.Enc, coded.Dict, coded.Codes = batch.Dict, &batch.Dictionary{Values: entries}, make([]int32, 3)
+	numbered.Enc, numbered.Digits = batch.Numbered, &batch.Digits{Prefix: "P", Width: 4}
+	numbered.N = []uint32{7, 0, 999}
+	out.Cols = append(out.Cols, &coded, &numbered)
 	return out
 }
 
@@ -40,13 +46,17 @@ func FuzzSpill(f *testing.F) {
 	})
 }
 
-func TestBatchEncodingGolden(t *testing.T) {
-	const want = "" +
-		"0305050000010100010100000000000000000000000000000000000000000000000e00000101000104040000746578740b00" +
-		"0001010001000000000000e03f000000000000000000000000000000000a1e02010100010000000000000000070000000000" +
-		"0000000000000000000000000000000000000000000000000000000000000000000001000001010001010000000000000000" +
-		"000000000000000000000000000000"
-	if got := hex.EncodeToString(appendBatch(nil, spillSample())); got != want {
-		t.Errorf("got %s", got)
+func TestBatchKeepsValuesAndEncodings(t *testing.T) {
+	want := spillSample()
+	got, err := decodeBatch(appendBatch(nil, want))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for c, v := range want.Cols {
+		for row := range want.Len {
+			if back := got.Cols[c]; back.Enc != v.Enc || back.Value(row) != v.Value(row) {
+				t.Errorf("column %d has %v in encoding %d, want %v", c, back.Value(row), back.Enc, v.Value(row))
+			}
+		}
 	}
 }

@@ -15,7 +15,7 @@ import (
 // dirPrefix starts the name of every spill directory. A node removes leftovers from a crash at startup.
 const dirPrefix = "spill-"
 
-// Hash joins and aggregations spill into Fanout files per level, selected by FanoutBits bits of the key hash.
+// Hash joins and aggregations spill into at least Fanout files per level, selected by bits of the key hash.
 const (
 	FanoutBits = 5
 	Fanout     = 1 << FanoutBits
@@ -28,7 +28,7 @@ type Dir struct {
 	reserve *diskspace.Reserve
 	mu      sync.Mutex
 	path    string
-	files   []*File
+	files   []*os.File
 }
 
 // NewDir returns the spill directory of a query below root. If root is empty, Create fails with errs.Limit.
@@ -60,17 +60,31 @@ func (d *Dir) Create(name string) (*File, error) {
 		return nil, DiskError("create spill file", err)
 	}
 
-	s := &File{f: f, w: bufio.NewWriterSize(Guard(f, d.reserve), bufferBytes)}
-	d.files = append(d.files, s)
-	return s, nil
+	d.files = append(d.files, f)
+	return &File{diskFile: &diskFile{f: f, w: bufio.NewWriterSize(Guard(f, d.reserve), bufferBytes), users: 1}}, nil
+}
+
+// CreatePartitions creates 1<<bits Files. Neighbours share a file on disk, of which there are at most Fanout.
+func (d *Dir) CreatePartitions(name string, bits int) (files []*File, _ error) {
+	for len(files) < 1<<bits {
+		first, err := d.Create(name)
+		if err != nil {
+			return nil, err
+		}
+		first.users = max(1<<bits/Fanout, 1)
+		for range first.users {
+			files = append(files, &File{diskFile: first.diskFile})
+		}
+	}
+	return files, nil
 }
 
 // Remove closes all files and deletes the directory.
 func (d *Dir) Remove() error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	for _, s := range d.files {
-		s.f.Close()
+	for _, f := range d.files {
+		f.Close()
 	}
 	if d.path == "" {
 		return nil

@@ -4,13 +4,11 @@ import (
 	"bufio"
 	"encoding/binary"
 	"errors"
-	"fmt"
 	"io"
 	"os"
 	"path/filepath"
 	"sync"
 
-	"github.com/pierrec/lz4/v4"
 	"github.com/zeebo/xxh3"
 
 	"github.com/assaydb/assay/storage/batch"
@@ -19,57 +17,65 @@ import (
 
 // File is a sequence of frames, one per batch:
 //
-//	block length (u32) | encoded batch length (u32) | XXH3 of the block (u64) | LZ4 block
+//	length of the encoded batch (u32) | its XXH3 (u64) | the encoded batch
 //
-// Integers are little-endian. If the lengths are equal, the block is uncompressed. A file never outlives its query, so
-// the format has no version.
+// Integers are little-endian. A file never outlives its query, so the format has no version.
 type File struct {
-	mu sync.Mutex
-	f  *os.File
-	w  *bufio.Writer
+	*diskFile
+	extents   []extent
+	discarded bool
 }
+
+// diskFile holds the frames of one File or of several, so that thousands of partitions need few descriptors.
+type diskFile struct {
+	mu    sync.Mutex // also guards its Files
+	f     *os.File
+	w     *bufio.Writer
+	size  int64
+	users int // the Files that are not discarded
+}
+
+// extent is the range of some adjacent frames.
+type extent struct{ start, end int64 }
 
 // Buffer is scratch space for File.Write. It belongs to the writer, so that many open files cost little memory. The
 // zero value is ready to use.
-type Buffer struct{ raw, block []byte }
+type Buffer struct{ frame []byte }
 
 // Bytes returns the memory that the buffer occupies.
-func (b *Buffer) Bytes() int64 { return int64(cap(b.raw) + cap(b.block)) }
+func (b *Buffer) Bytes() int64 { return int64(cap(b.frame)) }
 
 const (
 	bufferBytes   = 8 << 10
-	headerBytes   = 16
+	headerBytes   = 12
 	maxFrameBytes = 1 << 30
 )
 
 // Write appends the selected rows of b and returns the bytes written. It is safe for concurrent use.
 func (s *File) Write(b *batch.Batch, buf *Buffer) (int64, error) {
-	buf.raw = appendBatch(buf.raw[:0], b)
-	if len(buf.raw) > maxFrameBytes {
+	buf.frame = appendBatch(sized(buf.frame, headerBytes), b)
+	encoded := buf.frame[headerBytes:]
+	if len(encoded) > maxFrameBytes {
 		return 0, errs.New(errs.Limit, "memory-limit-exceeded", "a spilled batch of %d bytes is too large",
-			len(buf.raw))
+			len(encoded))
 	}
+	binary.LittleEndian.PutUint32(buf.frame, uint32(len(encoded)))
+	binary.LittleEndian.PutUint64(buf.frame[4:], xxh3.Hash(encoded))
+	return int64(len(buf.frame)), s.appendFrame(buf.frame)
+}
 
-	buf.block = sized(buf.block, lz4.CompressBlockBound(len(buf.raw)))
-	n, err := lz4.CompressBlock(buf.raw, buf.block, nil)
-	block := buf.block[:n]
-	if err != nil || n == 0 || n >= len(buf.raw) {
-		block = buf.raw
-	}
-
+func (s *File) appendFrame(frame []byte) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	var head [headerBytes]byte
-	binary.LittleEndian.PutUint32(head[0:], uint32(len(block)))
-	binary.LittleEndian.PutUint32(head[4:], uint32(len(buf.raw)))
-	binary.LittleEndian.PutUint64(head[8:], xxh3.Hash(block))
-	if _, err := s.w.Write(head[:]); err != nil {
-		return 0, writeError(err)
+	if _, err := s.w.Write(frame); err != nil {
+		return writeError(err)
 	}
-	if _, err := s.w.Write(block); err != nil {
-		return 0, writeError(err)
+	if n := len(s.extents); n == 0 || s.extents[n-1].end != s.size {
+		s.extents = append(s.extents, extent{start: s.size})
 	}
-	return int64(headerBytes + len(block)), nil
+	s.size += int64(len(frame))
+	s.extents[len(s.extents)-1].end = s.size
+	return nil
 }
 
 func writeError(err error) error {
@@ -78,57 +84,76 @@ func writeError(err error) error {
 
 // Rewind ends writing and returns a reader positioned at the first frame.
 func (s *File) Rewind() (*Reader, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
 	if err := s.w.Flush(); err != nil {
 		return nil, writeError(err)
 	}
-	if _, err := s.f.Seek(0, io.SeekStart); err != nil {
-		return nil, fmt.Errorf("read spill file: %w", err)
+	r, sections := &Reader{name: s.f.Name()}, make([]io.Reader, len(s.extents))
+	for i, x := range s.extents {
+		sections[i] = io.NewSectionReader(s.f, x.start, x.end-x.start)
+		r.unread += x.end - x.start
 	}
-	return &Reader{r: bufio.NewReaderSize(s.f, bufferBytes), name: s.f.Name()}, nil
+	r.r = bufio.NewReaderSize(io.MultiReader(sections...), bufferBytes)
+	return r, nil
 }
 
-// Discard deletes the file without waiting for the query to end.
+// Discard frees the file's space without waiting for the query to end, once those that share it are discarded too.
 func (s *File) Discard() {
-	s.f.Close()
-	os.Remove(s.f.Name())
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.discarded {
+		return
+	}
+	s.discarded, s.extents = true, nil
+	if s.users--; s.users == 0 {
+		s.f.Close()
+		os.Remove(s.f.Name())
+	}
 }
 
 // Reader reads the batches of a File in order.
 type Reader struct {
-	r     *bufio.Reader
-	name  string
-	block []byte
-	raw   []byte
+	r       *bufio.Reader
+	name    string
+	unread  int64
+	encoded []byte
 }
 
-// Next returns the next batch, or nil at the end. Damage is reported as errs.Corrupt.
+// Next returns the next batch in flat columns, or nil at the end. Damage is reported as errs.Corrupt.
 func (s *Reader) Next() (*batch.Batch, error) {
-	var head [headerBytes]byte
-	if _, err := io.ReadFull(s.r, head[:]); err == io.EOF {
+	b, err := s.NextEncoded()
+	if b != nil {
+		for i, v := range b.Cols {
+			b.Cols[i] = v.Flatten()
+		}
+	}
+	return b, err
+}
+
+// NextEncoded is like Next, but texts that were written as codes or numbers may come back that way.
+func (s *Reader) NextEncoded() (*batch.Batch, error) {
+	if s.unread == 0 {
 		return nil, nil
-	} else if err != nil {
+	}
+	var head [headerBytes]byte
+	if _, err := io.ReadFull(s.r, head[:]); err != nil {
 		return nil, s.corrupt(err)
 	}
 
-	n, m := int(binary.LittleEndian.Uint32(head[0:])), int(binary.LittleEndian.Uint32(head[4:]))
-	if n > m || m > maxFrameBytes {
+	n := int(binary.LittleEndian.Uint32(head[:]))
+	if s.unread -= int64(headerBytes + n); s.unread < 0 || n > maxFrameBytes {
 		return nil, s.corrupt(errors.New("bad frame length"))
 	}
-
-	s.block, s.raw = sized(s.block, n), sized(s.raw, m)
-	if _, err := io.ReadFull(s.r, s.block); err != nil {
+	s.encoded = sized(s.encoded, n)
+	if _, err := io.ReadFull(s.r, s.encoded); err != nil {
 		return nil, s.corrupt(err)
 	}
-	if xxh3.Hash(s.block) != binary.LittleEndian.Uint64(head[8:]) {
+	if xxh3.Hash(s.encoded) != binary.LittleEndian.Uint64(head[4:]) {
 		return nil, s.corrupt(errors.New("checksum mismatch"))
 	}
-	if n == m {
-		copy(s.raw, s.block)
-	} else if k, err := lz4.UncompressBlock(s.block, s.raw); err != nil || k != m {
-		return nil, s.corrupt(errors.New("bad LZ4 block"))
-	}
 
-	b, err := decodeBatch(s.raw)
+	b, err := decodeBatch(s.encoded)
 	if err != nil {
 		return nil, s.corrupt(err)
 	}

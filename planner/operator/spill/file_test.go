@@ -15,7 +15,7 @@ import (
 func TestSpillDamage(t *testing.T) {
 	b := batch.NewBuilder(schema.TypeVarchar, 100)
 	for range 100 {
-		b.Bytes([]byte("the same text again"))
+		b.Bytes([]byte("the same text again, which is long enough to be compressed"))
 	}
 
 	written := []*batch.Batch{{Len: 100, Cols: []*batch.Vector{b.Finish()}}, spillSample()}
@@ -37,8 +37,8 @@ func TestSpillDamage(t *testing.T) {
 		}
 	}
 
-	if first > int64(len(frames[0]))/4 {
-		t.Errorf("a frame of repeated texts takes %d bytes of %d", first, len(frames[0]))
+	if first > 1000 {
+		t.Errorf("a frame of repeated texts takes %d bytes", first)
 	}
 	if _, err := file.Rewind(); err != nil {
 		t.Fatal(err)
@@ -84,7 +84,7 @@ func readSpill(t *testing.T, content []byte, frames [][]byte) (n int, err error)
 		}
 	}()
 
-	if _, err := file.f.Write(content); err != nil {
+	if err := file.appendFrame(content); err != nil {
 		t.Fatal(err)
 	}
 
@@ -94,12 +94,43 @@ func readSpill(t *testing.T, content []byte, frames [][]byte) (n int, err error)
 	}
 
 	for ; ; n++ {
-		b, err := r.Next()
+		b, err := r.NextEncoded()
 		if b == nil || err != nil {
 			return n, err
 		}
 		if n >= len(frames) || !bytes.Equal(appendBatch(nil, b), frames[n]) {
 			t.Errorf("frame %d is not what was written", n)
 		}
+	}
+}
+
+func TestPartitionsShareFiles(t *testing.T) {
+	d := &Dir{root: t.TempDir()}
+	files, err := d.CreatePartitions("test", 8)
+	if err != nil || len(d.files) != Fanout {
+		t.Fatalf("%d files on disk: %v", len(d.files), err)
+	}
+	for rows := range 3 * len(files) {
+		if _, err := files[rows%len(files)].Write(&batch.Batch{Len: rows}, &Buffer{}); err != nil {
+			t.Fatal(err)
+		}
+	}
+
+	for p, file := range files {
+		r, err := file.Rewind()
+		if err != nil {
+			t.Fatal(err)
+		}
+		for frame := range 4 {
+			b, err := r.Next()
+			if err != nil || (b == nil) != (frame == 3) || b != nil && b.Len != p+frame*len(files) {
+				t.Fatalf("frame %d of partition %d is %v: %v", frame, p, b, err)
+			}
+		}
+		file.Discard()
+		file.Discard() // must not count for its neighbour
+	}
+	if left, err := os.ReadDir(d.path); err != nil || len(left) > 0 {
+		t.Errorf("left on disk: %v %v", left, err)
 	}
 }

@@ -1,21 +1,24 @@
-package extsort
+package narrow
 
 import (
 	"encoding/binary"
 	"slices"
 )
 
-// Integers are narrowed by frame-of-reference encoding: the minimum (8 bytes), the width of a delta (0, 1, 2, 4 or 8),
-// a flag for deltas in millions (timestamps in whole seconds), then the deltas. 1000, 1003, 1200 become minimum 1000,
-// width 1 and the bytes 0, 3, 200.
+// Integer is a value, a code or the number of an identifier.
+type Integer interface{ int32 | uint32 | int64 }
 
-// narrowHead is the size of the header; second is the unit of flagged deltas.
+// HeaderBytes is the size of the header; second is the unit of flagged deltas.
 const (
-	narrowHead = 10
-	second     = 1_000_000
+	HeaderBytes = 10
+	second      = 1_000_000
 )
 
-func appendNarrow[T int32 | int64](dst []byte, xs []T) []byte {
+// Width returns the bytes of each delta, given the header.
+func Width(header []byte) int { return int(header[8]) }
+
+// Append encodes xs.
+func Append[T Integer](dst []byte, xs []T) []byte {
 	lo, hi := int64(0), int64(0)
 	for i, x := range xs {
 		if i == 0 {
@@ -26,15 +29,15 @@ func appendNarrow[T int32 | int64](dst []byte, xs []T) []byte {
 
 	le, span := binary.LittleEndian, uint64(hi)-uint64(lo)
 	if span >= 1<<32 && span/second < 1<<32 && inSeconds(xs, lo) {
-		dst = append(le.AppendUint64(slices.Grow(dst, narrowHead+4*len(xs)), uint64(lo)), 4, 1)
+		dst = append(le.AppendUint64(slices.Grow(dst, HeaderBytes+4*len(xs)), uint64(lo)), 4, 1)
 		for _, x := range xs {
 			dst = le.AppendUint32(dst, uint32(uint64(int64(x)-lo)/second))
 		}
 		return dst
 	}
 
-	width := narrowWidth(span)
-	dst = append(le.AppendUint64(slices.Grow(dst, narrowHead+int(width)*len(xs)), uint64(lo)), width, 0)
+	width := widthOf(span)
+	dst = append(le.AppendUint64(slices.Grow(dst, HeaderBytes+int(width)*len(xs)), uint64(lo)), width, 0)
 	switch width {
 	case 1:
 		for _, x := range xs {
@@ -57,7 +60,7 @@ func appendNarrow[T int32 | int64](dst []byte, xs []T) []byte {
 }
 
 // inSeconds reports whether all deltas from lo are whole seconds.
-func inSeconds[T int32 | int64](xs []T, lo int64) bool {
+func inSeconds[T Integer](xs []T, lo int64) bool {
 	for _, x := range xs {
 		if uint64(int64(x)-lo)%second != 0 {
 			return false
@@ -66,7 +69,7 @@ func inSeconds[T int32 | int64](xs []T, lo int64) bool {
 	return true
 }
 
-func narrowWidth(span uint64) byte {
+func widthOf(span uint64) byte {
 	switch {
 	case span == 0:
 		return 0
@@ -80,11 +83,20 @@ func narrowWidth(span uint64) byte {
 	return 8
 }
 
-// readNarrow decodes into xs and returns the rest of src.
-func readNarrow[T int32 | int64](src []byte, xs []T) []byte {
+// Holds reports whether src begins with n integers that Read can decode.
+func Holds(src []byte, n int) bool {
+	if len(src) < HeaderBytes {
+		return false
+	}
+	width := Width(src)
+	return width <= 8 && width&(width-1) == 0 && (src[9] == 0 || width == 4) && width*n <= len(src)-HeaderBytes
+}
+
+// Read decodes into xs and returns the rest of src, which must hold them.
+func Read[T Integer](src []byte, xs []T) []byte {
 	le := binary.LittleEndian
 	lo, width, seconds := int64(le.Uint64(src)), int(src[8]), src[9] == 1
-	src = src[narrowHead:]
+	src = src[HeaderBytes:]
 	body, rest := src[:width*len(xs)], src[width*len(xs):]
 	switch {
 	case seconds:

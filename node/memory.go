@@ -5,6 +5,7 @@ import (
 	"os"
 
 	"github.com/assaydb/assay/node/config"
+	"github.com/assaydb/assay/storage"
 )
 
 // fallbackMemory is assumed when the machine's memory cannot be determined.
@@ -54,6 +55,11 @@ func (n *Node) queryMemory() int64 {
 
 // pageCacheBytes returns the page cache's budget. Queries get half of the memory; the remainder is for loads.
 func (n *Node) pageCacheBytes() int64 { return n.memoryLimit() / 5 }
+
+// indexCacheBytes returns the budget for the footers and indexes of segments, which comes out of the share of loads.
+func (n *Node) indexCacheBytes() int64 {
+	return max(storage.DefaultIndexCacheBytes, n.memoryLimit()/32)
+}
 
 // resultCacheBytes returns the result cache's budget, which comes out of the share of loads.
 func (n *Node) resultCacheBytes() int64 {

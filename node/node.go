@@ -160,12 +160,17 @@ func (n *Node) open(ctx context.Context) (*Node, error) {
 
 func (n *Node) path(name string) string { return filepath.Join(n.settings.Data, name) }
 
+// segmentWorkers returns the goroutines that encode or verify one segment. A large node uses half its cores.
+func segmentWorkers(cores int) int { return max(min(cores, 4), cores/2) }
+
 func (n *Node) openStore(context.Context) (err error) {
 	n.store, err = storage.Open(storage.Config{
-		Dir:            n.settings.Data,
-		Logger:         n.log.With("part", "store"),
-		PageCacheBytes: n.pageCacheBytes(),
-		Attach:         n.attachPolicy(),
+		Dir:             n.settings.Data,
+		Logger:          n.log.With("part", "store"),
+		PageCacheBytes:  n.pageCacheBytes(),
+		IndexCacheBytes: n.indexCacheBytes(),
+		Parallel:        segmentWorkers(runtime.GOMAXPROCS(0)),
+		Attach:          n.attachPolicy(),
 
 		Reserve:         n.reserve,
 		RangeCacheBytes: n.cacheLimit,

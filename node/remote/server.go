@@ -28,7 +28,7 @@ import (
 // queries on 100 coordinators. A fragment that is refused goes to the other nodes that store its segments. The largest
 // fragment is a sort of a node's 70,000 segments, for each of which FragmentBytes leaves 7 KB.
 type Limits struct {
-	MaxFragments  int           // running at once; default 32
+	MaxFragments  int           // running at once; default 4 for each core, and at least 32
 	MaxQueue      int           // fragments awaiting admission; default 4096
 	QueueWait     time.Duration // timeout for initial admission; default 10 s
 	FragmentBytes int64         // encoded size, including constant rows; default 512 MiB
@@ -36,7 +36,7 @@ type Limits struct {
 
 func (l Limits) withDefaults() Limits {
 	if l.MaxFragments <= 0 {
-		l.MaxFragments = 32
+		l.MaxFragments = max(32, 4*runtime.GOMAXPROCS(0))
 	}
 	if l.MaxQueue <= 0 {
 		l.MaxQueue = 4096

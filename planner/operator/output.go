@@ -1,6 +1,7 @@
 package operator
 
 import (
+	"cmp"
 	"context"
 	"sync"
 	"time"
@@ -14,6 +15,7 @@ import (
 type fragmentStream struct {
 	rt       *Runtime
 	root     *Pipe
+	workers  []Operator // that root gathers
 	fields   []batch.Field
 	stable   bool
 	err      error
@@ -24,7 +26,7 @@ type fragmentStream struct {
 // NewStream returns the output of root, the pipe of n. Closing the stream shuts r down.
 func NewStream(r *Runtime, n fragment.Node, root *Pipe) Stream {
 	_, stable := n.(*fragment.Aggregate) // it builds new vectors for every batch
-	return &fragmentStream{rt: r, root: r.Gather(root), fields: n.Fields(), stable: stable}
+	return &fragmentStream{rt: r, root: r.Gather(root), workers: root.Workers, fields: n.Fields(), stable: stable}
 }
 
 // Fields returns the output columns.
@@ -34,7 +36,24 @@ func (s *fragmentStream) Fields() []batch.Field { return s.fields }
 func (s *fragmentStream) Stable() bool { return s.stable }
 
 // Next returns the next batch.
-func (s *fragmentStream) Next(ctx context.Context) (b *batch.Batch, err error) {
+func (s *fragmentStream) Next(ctx context.Context) (*batch.Batch, error) {
+	return s.advance(ctx, s.root.Workers[0].Next)
+}
+
+// Drain implements Drainable.
+func (s *fragmentStream) Drain(ctx context.Context, consume func(*batch.Batch) error) error {
+	_, err := s.advance(ctx, func(ctx context.Context) (*batch.Batch, error) {
+		return nil, s.rt.Parallel(len(s.workers), func(i int) error {
+			return drainOne(ctx, s.workers[i], func(b *batch.Batch) error { return cmp.Or(consume(b), ctx.Err()) })
+		})
+	})
+	return err
+}
+
+// advance calls next, and ends the fragment if that fails or ctx ends.
+func (s *fragmentStream) advance(
+	ctx context.Context, next func(context.Context) (*batch.Batch, error),
+) (b *batch.Batch, err error) {
 	if s.err != nil {
 		return nil, s.err
 	}
@@ -52,7 +71,7 @@ func (s *fragmentStream) Next(ctx context.Context) (b *batch.Batch, err error) {
 		return nil, err
 	}
 
-	b, err = s.root.Workers[0].Next(s.rt.ctx)
+	b, err = next(s.rt.ctx)
 	if b == nil && err == nil {
 		err = s.rt.finishAsides()
 	}

@@ -29,6 +29,39 @@ type Merger interface {
 	Parts() []Stream
 }
 
+// Divisible is a Stream of unordered rows that several goroutines can read at once.
+type Divisible interface {
+	// Divide returns at most n streams, but at least one. The caller reads them instead of the whole, and does not
+	// close them.
+	Divide(n int) []Stream
+}
+
+// Drainable is a Stream whose workers can each consume their own batches, so that no single goroutine has to.
+type Drainable interface {
+	// Drain takes the place of all calls of Next. A batch is valid until consume returns.
+	Drain(ctx context.Context, consume func(*batch.Batch) error) error
+}
+
+// Drain passes all batches of a stream to consume, which must be safe for concurrent use.
+func Drain(ctx context.Context, s Stream, consume func(*batch.Batch) error) error {
+	if d, ok := s.(Drainable); ok {
+		return d.Drain(ctx, consume)
+	}
+	return drainOne(ctx, s, consume)
+}
+
+func drainOne(ctx context.Context, in Operator, consume func(*batch.Batch) error) error {
+	for {
+		b, err := in.Next(ctx)
+		if b == nil || err != nil {
+			return err
+		}
+		if err := consume(b); err != nil {
+			return err
+		}
+	}
+}
+
 // Stopper is a remote Stream whose senders can be stopped before it is closed.
 type Stopper interface{ Stop() }
 

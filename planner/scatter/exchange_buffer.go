@@ -9,6 +9,8 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"golang.org/x/sync/errgroup"
+
 	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/planner/operator"
 	"github.com/assaydb/assay/planner/operator/spill"
@@ -28,6 +30,8 @@ const (
 	// holdbackBytes bounds a query's memory for the rows of incomplete tasks. The excess spills, so the 200 tasks of
 	// 100 nodes need disk but no more memory.
 	holdbackBytes = 64 << 20
+	// maxWriters bounds the workers that encode frames for one buffer at once.
+	maxWriters = 64
 )
 
 // exchangeBuffer holds the output of one fragment. A small output stays in its original batches. A larger one is
@@ -46,9 +50,12 @@ type exchangeBuffer struct {
 	// asides have the rows of each SetAside of the fragment. They are addressed as further partitions.
 	asides []*exchangeBuffer
 
+	mu          sync.Mutex // guards the rest during fill
+	storeMu     sync.Mutex // guards what shuffleWriter.Write changes
 	batches     []*batch.Batch
-	frames      [][]extent     // by partition; nil while the output is small
-	writer      *shuffleWriter // of frames, until finish
+	frames      [][]extent          // by partition; nil while the output is small
+	idleWriters chan *shuffleWriter // of frames, until finish
+	writers     int64
 	rows        int64
 	inlineBytes int // of the texts in batches
 	bytes       int64
@@ -67,64 +74,92 @@ type extent struct {
 	at, size int64
 }
 
-// fill reads a stream to its end.
+// fill reads a stream to its end. The workers of a fragment partition and encode their own rows.
 func (buf *exchangeBuffer) fill(ctx context.Context, in operator.Stream) error {
-	for {
-		b, err := in.Next(ctx)
-		if err != nil {
-			return err
-		}
-		if b == nil {
-			return buf.finish()
-		}
-
-		if buf.frames == nil {
-			b = operator.Retain(in, b)
-		}
-		if err := buf.add(b); err != nil {
-			return err
-		}
+	retain := func(b *batch.Batch) *batch.Batch { return operator.Retain(in, b) }
+	if err := operator.Drain(ctx, in, func(b *batch.Batch) error { return buf.addShared(b, retain) }); err != nil {
+		return err
 	}
+	return buf.finish()
 }
 
-// add stores a batch, which it may keep unless there are frames already.
+// add stores a batch, which it may keep.
 func (buf *exchangeBuffer) add(b *batch.Batch) error {
-	buf.rows += int64(b.NumSelected())
-	if buf.frames != nil {
-		return buf.writer.writeBatch(b)
+	return buf.addShared(b, func(b *batch.Batch) *batch.Batch { return b })
+}
+
+// addShared stores a batch, of which it keeps at most what retain returns. It is safe for concurrent use.
+func (buf *exchangeBuffer) addShared(b *batch.Batch, retain func(*batch.Batch) *batch.Batch) error {
+	if stored, err := buf.addSmall(b, retain); stored {
+		return err
 	}
+	w := <-buf.idleWriters
+	defer func() { buf.idleWriters <- w }()
+	return w.writeBatch(b)
+}
+
+// addSmall counts a batch, and stores it unless there are frames already.
+func (buf *exchangeBuffer) addSmall(b *batch.Batch, retain func(*batch.Batch) *batch.Batch) (stored bool, _ error) {
+	buf.mu.Lock()
+	defer buf.mu.Unlock()
+	if buf.rows += int64(b.NumSelected()); buf.frames != nil {
+		buf.offerWriter()
+		return false, nil
+	}
+	b = retain(b)
 	if buf.batches = append(buf.batches, b); buf.tryRetain(b) {
-		return nil
+		return true, nil
 	}
 
-	buf.writer = buf.newWriter()
-	retained := buf.reserved
+	buf.frames, buf.idleWriters = make([][]extent, buf.partitions), make(chan *shuffleWriter, maxWriters)
+	w, retained := buf.newWriter(), buf.reserved
+	buf.idleWriters <- w // the lock keeps the others from it
 	for _, x := range buf.batches {
-		if err := buf.writer.writeBatch(x); err != nil {
-			return err
+		if err := w.writeBatch(x); err != nil {
+			return true, err
 		}
 	}
 	buf.batches = nil
 	buf.grant.Release(retained)
 	buf.reserved -= retained
-	return nil
+	return true, nil
+}
+
+// offerWriter adds a writer if all are busy. Each fills a frame for every partition, so it needs memory, and so many
+// rows that its frames do not stay small.
+func (buf *exchangeBuffer) offerWriter() {
+	if len(buf.idleWriters) == 0 && buf.writers < maxWriters &&
+		buf.rows >= buf.writers*int64(buf.partitions)*frameRows/4 && buf.grant.Reserve(buf.writerBytes()) {
+		buf.idleWriters <- buf.newWriter()
+	}
+}
+
+// writerBytes estimates the memory of a writer's unfinished frames.
+func (buf *exchangeBuffer) writerBytes() int64 {
+	const cellBytes = 12
+	return int64(buf.partitions * frameRows * len(buf.fields) * cellBytes)
+}
+
+// releaseWriters returns the memory of all writers but the first, which needs no reservation.
+func (buf *exchangeBuffer) releaseWriters() {
+	buf.grant.Release(max(buf.writers-1, 0) * buf.writerBytes())
+	buf.writers, buf.idleWriters = 0, nil
 }
 
 // setAside returns the operator.Env.SetAside of a fragment with those nodes.
 func (buf *exchangeBuffer) setAside(nodes []*fragment.SetAside) func(*fragment.SetAside, *batch.Batch) error {
-	var mu sync.Mutex
 	return func(n *fragment.SetAside, b *batch.Batch) error {
-		mu.Lock()
-		defer mu.Unlock()
 		return buf.asides[slices.Index(nodes, n)].add(b)
 	}
 }
 
 func (buf *exchangeBuffer) finish() (err error) {
-	if buf.writer != nil {
-		err = buf.writer.finish()
-		buf.writer = nil
+	var writers errgroup.Group
+	for range buf.writers {
+		writers.Go((<-buf.idleWriters).finish)
 	}
+	err = writers.Wait()
+	buf.releaseWriters()
 	for _, aside := range buf.asides {
 		err = errors.Join(err, aside.finish())
 	}
@@ -189,6 +224,7 @@ func (buf *exchangeBuffer) release() error {
 	}
 	buf.closed = true
 	buf.grant.Release(buf.reserved)
+	buf.releaseWriters()
 	var err error
 	for _, aside := range buf.asides {
 		err = errors.Join(err, aside.release())

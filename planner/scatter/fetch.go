@@ -2,6 +2,7 @@ package scatter
 
 import (
 	"context"
+	"errors"
 	"slices"
 
 	"github.com/assaydb/assay/planner/fragment"
@@ -21,6 +22,8 @@ type fetchStream struct {
 	current   operator.Stream
 	delivered int // batches returned from the current buffer
 	retries   int // consecutive failures since the last batch
+
+	lanes []*fetchStream // that Divide has given the buffers to
 }
 
 // maxFetchAttempts is the number of consecutive failures after which a buffer counts as lost. Recomputing costs far
@@ -37,6 +40,17 @@ func (s *fetchStream) Stats() *operator.Stats { return nil }
 
 // Stable implements operator.Lasting: buffers are immutable and frames own their memory.
 func (s *fetchStream) Stable() bool { return true }
+
+// Divide implements operator.Divisible. The buffers are sorted by node, so the lanes mostly ask different ones.
+func (s *fetchStream) Divide(n int) (lanes []operator.Stream) {
+	n = max(min(n, len(s.from)), 1)
+	for i := range n {
+		lane := &fetchStream{node: s.node, buffers: s.buffers, peers: s.peers, fields: s.fields}
+		lane.from = s.from[i*len(s.from)/n : (i+1)*len(s.from)/n]
+		s.lanes, lanes = append(s.lanes, lane), append(lanes, lane)
+	}
+	return lanes
+}
 
 func (s *fetchStream) Next(ctx context.Context) (*batch.Batch, error) {
 	for len(s.from) > 0 {
@@ -109,11 +123,13 @@ func (s *fetchStream) readCurrent(ctx context.Context) (b *batch.Batch, err erro
 	return s.current.Next(ctx)
 }
 
-func (s *fetchStream) Close() error {
-	if s.current == nil {
-		return nil
+func (s *fetchStream) Close() (err error) {
+	if s.current != nil {
+		err = s.current.Close()
+		s.current = nil
 	}
-	err := s.current.Close()
-	s.current = nil
+	for _, lane := range s.lanes {
+		err = errors.Join(err, lane.Close())
+	}
 	return err
 }

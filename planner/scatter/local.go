@@ -155,7 +155,7 @@ type bufferingStream struct {
 func (k *bufferingStream) Next(ctx context.Context) (*batch.Batch, error) {
 	if !k.filled {
 		k.filled = true
-		k.err = k.out.fill(ctx, k.taskStream)
+		k.err = k.out.fill(ctx, k.StableStream)
 		if k.err == nil && k.Buffered().Rows > 0 {
 			k.published = true
 			k.workspace.publishBuffer(k.stage, k.id, k.out)

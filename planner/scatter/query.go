@@ -170,5 +170,6 @@ type stageRun struct {
 }
 
 func (q *queryRun) newStageRun(f *fragment.Fragment) *stageRun {
-	return &stageRun{q: q, f: f, perNode: tasksPerNode, latency: latencyTracker{initialDelay: q.hedgeDelay}}
+	perNode := tasksPerNode(q.local.env.Parallelism, q.plan.Stages[0].MemoryLimit)
+	return &stageRun{q: q, f: f, perNode: perNode, latency: latencyTracker{initialDelay: q.hedgeDelay}}
 }

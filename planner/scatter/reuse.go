@@ -79,7 +79,7 @@ func (s *reuseStream) forwardUnits(ctx context.Context) (err error) {
 		return err
 	}
 	run := s.q.newStageRun(&f)
-	run.perNode = min(max(s.q.local.env.Parallelism, tasksPerNode), maxUnitsPerNode)
+	run.perNode = min(max(s.q.local.env.Parallelism, minTasksPerNode), maxUnitsPerNode)
 	units, err := run.divideIntoUnits(ctx)
 	if err != nil {
 		return err

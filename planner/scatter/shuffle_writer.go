@@ -19,7 +19,7 @@ type shuffleWriter struct {
 
 func (buf *exchangeBuffer) newWriter() *shuffleWriter {
 	wayExchange.Hit()
-	buf.frames = make([][]extent, buf.partitions)
+	buf.writers++
 	pending := *builderPool.Get().(*[]batchBuilder)
 	pending = slices.Grow(pending[:0], buf.partitions)[:buf.partitions]
 	l := &shuffleWriter{
@@ -127,6 +127,8 @@ func (w *shuffleWriter) finish() error {
 // Write stores one frame and takes ownership of its bytes.
 func (w *shuffleWriter) Write(frame []byte) (int, error) {
 	o, n := w.buf, int64(len(frame))
+	o.storeMu.Lock()
+	defer o.storeMu.Unlock()
 	x := extent{size: n}
 	if o.grant.Reserve(n) {
 		o.reserved += n

@@ -12,10 +12,18 @@ const (
 	// queueBatches is how many batches a stage may queue for the coordinator before backpressure applies. A merge has a
 	// queue for each node, so 100 nodes queue 400 batches.
 	queueBatches = 4
-	// tasksPerNode is a node's concurrency within a stage: one task computes while another is sent. The operators of a
-	// task use all the node's cores, and more nodes run more tasks.
-	tasksPerNode = 2
+	// minTasksPerNode lets one task compute while another is sent.
+	minTasksPerNode = 2
+	// The operators of a task use all the node's cores, but not while it begins or ends, nor for few row groups. So a
+	// larger node runs a task for every coresPerTask, if the query has taskMemoryBytes for each.
+	coresPerTask    = 4
+	taskMemoryBytes = 1 << 30
 )
+
+// tasksPerNode returns a node's concurrency within a stage. The coordinator takes its own size for that of its peers.
+func tasksPerNode(cores int, queryMemory int64) int {
+	return max(minTasksPerNode, min(cores/coresPerTask, int(queryMemory/taskMemoryBytes)))
+}
 
 type batchOrError struct {
 	b   *batch.Batch
@@ -57,6 +65,11 @@ type labeledStream struct {
 func (n *labeledStream) Stable() bool {
 	l, ok := n.Stream.(operator.StableStream)
 	return ok && l.Stable()
+}
+
+// Drain implements operator.Drainable.
+func (n *labeledStream) Drain(ctx context.Context, consume func(*batch.Batch) error) error {
+	return operator.Drain(ctx, n.Stream, consume)
 }
 
 func (n *labeledStream) Stats() *operator.Stats {

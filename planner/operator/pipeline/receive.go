@@ -3,7 +3,7 @@ package pipeline
 import (
 	"context"
 	"fmt"
-	"sync"
+	"sync/atomic"
 
 	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/planner/operator"
@@ -56,27 +56,51 @@ func newReceive(r *operator.Runtime, n *fragment.Receive, inputs operator.Inputs
 		return p, nil
 	}
 
-	op := &sharedReceiveOp{in: &receiveOp{in: in, stats: c}}
+	lanes := []operator.Stream{in}
+	if d, ok := in.(operator.Divisible); ok {
+		lanes = d.Divide(max(r.Env.Parallelism/2, 2)) // the other workers meanwhile compute what they have fetched
+	}
+	op := &sharedReceiveOp{idle: make(chan *receiveOp, len(lanes))}
+	for _, lane := range lanes {
+		op.idle <- &receiveOp{in: lane, stats: c}
+	}
 	for range r.Env.Parallelism {
 		p.Workers = append(p.Workers, &turnTakingOp{in: op, worker: priority.Worker{Ticket: r.Ticket}})
 	}
 	return p, nil
 }
 
-// sharedReceiveOp lets several goroutines take turns at one stream. Each owns the batches it gets.
+// sharedReceiveOp lets several goroutines take turns at some streams. Each owns the batches it gets, and none sees the
+// end before all streams have ended.
 type sharedReceiveOp struct {
-	mu sync.Mutex
-	in *receiveOp
+	idle  chan *receiveOp // has room for all, and is closed after the last has ended
+	ended atomic.Int64
 }
 
 func (s *sharedReceiveOp) Next(ctx context.Context) (*batch.Batch, error) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	b, err := s.in.Next(ctx)
-	if b == nil || err != nil {
-		return nil, err
+	for {
+		var lane *receiveOp
+		select {
+		case lane = <-s.idle:
+		case <-ctx.Done():
+			return nil, ctx.Err()
+		}
+		if lane == nil {
+			return nil, nil
+		}
+
+		b, err := lane.Next(ctx)
+		if b != nil {
+			b = operator.Retain(lane.in, b)
+		}
+		if b != nil || err != nil {
+			s.idle <- lane
+			return b, err
+		}
+		if s.ended.Add(1) == int64(cap(s.idle)) {
+			close(s.idle)
+		}
 	}
-	return operator.Retain(s.in.in, b), nil
 }
 
 // turnTakingOp is the source of a pipeline that has no scan.

@@ -94,7 +94,7 @@ func (u *unnester) joinDomain(in *unnested, needs ...expr.Expr) (*unnested, erro
 	right := logical.ColumnRefs(d)
 	var on []expr.Expr
 	for i, id := range ids {
-		out.params[id] = paramColumn{width + i, true}
+		out.params[id] = paramColumn{width + i, !comparesParam(in.residual, id)}
 		if b, ok := in.params[id]; ok {
 			same, err := equality(logical.ColumnRefs(in.node)[b.column], logical.ShiftColumns(right[i], width),
 				b.nullSafe)
@@ -112,6 +112,19 @@ func (u *unnester) joinDomain(in *unnested, needs ...expr.Expr) (*unnested, erro
 	}
 	out.node = &logical.Join{Left: in.node, Right: d, On: logical.And(on...)}
 	return out, nil
+}
+
+// comparesParam reports whether a condition is an inequality with the parameter itself. No row passes that for NULL,
+// so the outer query can match the parameter by a plain equality, which makes a shorter key.
+func comparesParam(conds []expr.Expr, id int) bool {
+	isParam := func(e expr.Expr) bool {
+		c, ok := e.(*expr.Column)
+		return ok && c.Index == id
+	}
+	return slices.ContainsFunc(conds, func(e expr.Expr) bool {
+		c, ok := e.(*expr.Call)
+		return ok && slices.Contains([]string{"<", "<=", ">", ">="}, c.Name) && slices.ContainsFunc(c.Operands, isParam)
+	})
 }
 
 // domainOf returns the parameters referenced by in and needs, and a plan for their distinct values.

@@ -11,9 +11,11 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 
 	"github.com/assaydb/assay/bench/datagen"
 	"github.com/assaydb/assay/bench/engine"
+	"github.com/assaydb/assay/bench/report"
 	"github.com/assaydb/assay/bench/workload"
 	"github.com/assaydb/assay/http/client"
 )
@@ -21,37 +23,30 @@ import (
 // sizeTrack is the track patients for one table of results of any size.
 const sizeTrack = "patients-size"
 
-// runSize measures Assay with a tenth of the rows and then with all. The rivals join in at the full size.
+// runSize measures with a tenth of the rows and then with all. The rivals are timed only at the full size.
 func (r *runner) runSize(ctx context.Context) error {
 	r.result.About = "An analyst reads a protected table that was set up from a sample. The rivals have the same " +
 		"rows and sort key. Queries bypass the caches of results, while activities use them."
 	r.result.Cold = "not measured"
-	labs := datagen.Laboratories{Results: r.cfg.Rows, Seed: r.cfg.Seed}
-
-	var own *sizedPlatform
-	for _, e := range r.engines {
-		var err error
-		switch e := e.(type) {
-		case *engine.Assay:
-			own = r.newSizedPlatform(e, labs)
-			err = r.loadFullSize(ctx, own)
-		case embeddedEngine:
-			err = r.loadSortedRival(ctx, e, labs)
-		}
-		if err != nil {
-			return fmt.Errorf("%s: %w", e.Name(), err)
+	if slices.Contains(r.cfg.Engines, workload.Assay) {
+		if err := r.runTenth(ctx); err != nil {
+			return err
 		}
 	}
 
+	own, err := r.loadSize(ctx)
+	if err != nil {
+		return err
+	}
 	if own == nil {
 		return r.runQueries(ctx)
 	}
-	if err := r.runTenth(ctx, own.Assay); err != nil {
+
+	// The queries would warm the caches for the first activities, and must come before the rows change.
+	if err := own.measureFirst(ctx); err != nil {
 		return err
 	}
-
-	// The comparison would warm the caches for the first activities, and must come before the rows change.
-	if err := own.measureFirst(ctx); err != nil {
+	if err := own.askAboutHistories(ctx, false); err != nil {
 		return err
 	}
 	if len(r.engines) > 1 {
@@ -62,15 +57,44 @@ func (r *runner) runSize(ctx context.Context) error {
 	return own.measureAfterChanges(ctx)
 }
 
-func (r *runner) runTenth(ctx context.Context, like *engine.Assay) (err error) {
-	node := &engine.Assay{Binary: like.Binary, Dir: like.Dir + "-tenth", Threads: like.Threads, Flags: like.Flags}
-	if err := node.Start(ctx); err != nil {
+// loadSize loads all engines. It returns nil if Assay is not among them.
+func (r *runner) loadSize(ctx context.Context) (own *sizedPlatform, err error) {
+	labs := datagen.Laboratories{Results: r.cfg.Rows, Seed: r.cfg.Seed}
+	for _, e := range r.engines {
+		switch e := e.(type) {
+		case *engine.Assay:
+			own = &sizedPlatform{platform: platform{Assay: e}, run: r, labs: labs}
+			err = r.loadPlatform(ctx, own)
+		case embeddedEngine:
+			err = r.loadSortedRival(ctx, e, labs)
+		}
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w", e.Name(), err)
+		}
+	}
+	return own, nil
+}
+
+// runTenth has engines of its own. DuckDB only checks the answers.
+func (r *runner) runTenth(ctx context.Context) (err error) {
+	cfg := *r.cfg
+	cfg.Rows, cfg.Work = cfg.Rows/10, filepath.Join(cfg.Work, "engines", "tenth")
+	cfg.Engines = slices.DeleteFunc(slices.Clone(cfg.Engines), func(e string) bool { return e == workload.ClickHouse })
+	tenth := &runner{cfg: &cfg, result: &report.Result{Engines: slices.Clone(r.result.Engines)}}
+	tenth.engines, _ = cfg.newEngines() // the result already says which are missing
+	defer func() {
+		r.result.Activities, r.result.Questions = tenth.result.Activities, tenth.result.Questions
+		err = errors.Join(err, tenth.stop(), os.RemoveAll(cfg.Work))
+	}()
+	if err := tenth.start(ctx); err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, node.Stop(), os.RemoveAll(node.Dir)) }()
 
-	p := r.newSizedPlatform(node, datagen.Laboratories{Results: r.cfg.Rows / 10, Seed: r.cfg.Seed})
-	if err := p.setUp(ctx); err != nil {
+	p, err := tenth.loadSize(ctx)
+	if err != nil {
+		return err
+	}
+	if err := p.askAboutHistories(ctx, true); err != nil { // first, since its restarts empty the caches
 		return err
 	}
 	if err := p.measureFirst(ctx); err != nil {
@@ -79,8 +103,8 @@ func (r *runner) runTenth(ctx context.Context, like *engine.Assay) (err error) {
 	return p.measureAfterChanges(ctx)
 }
 
-// loadFullSize asks for no compaction, since nobody would on a platform.
-func (r *runner) loadFullSize(ctx context.Context, p *sizedPlatform) (err error) {
+// loadPlatform asks for no compaction, since nobody would on a platform.
+func (r *runner) loadPlatform(ctx context.Context, p *sizedPlatform) (err error) {
 	if err := r.recordLoad(ctx, p.Assay, nil, func() error { return p.setUp(ctx) }); err != nil {
 		return err
 	}
@@ -99,10 +123,6 @@ type sizedPlatform struct {
 	run       *runner
 	labs      datagen.Laboratories
 	sentBytes int64
-}
-
-func (r *runner) newSizedPlatform(node *engine.Assay, labs datagen.Laboratories) *sizedPlatform {
-	return &sizedPlatform{platform: platform{Assay: node}, run: r, labs: labs}
 }
 
 // setUp follows the steward's guide, and loads the year.

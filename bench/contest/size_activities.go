@@ -22,13 +22,17 @@ import (
 
 // measureFirst restarts the node, so that the activities meet neither the caches nor the memory of the loads.
 func (p *sizedPlatform) measureFirst(ctx context.Context) error {
-	if err := p.Stop(); err != nil {
-		return err
-	}
-	if err := p.Start(ctx); err != nil {
+	if err := p.restart(ctx); err != nil {
 		return err
 	}
 	return p.measureAll(ctx, "first")
+}
+
+func (p *sizedPlatform) restart(ctx context.Context) error {
+	if err := p.Stop(); err != nil {
+		return err
+	}
+	return p.Start(ctx)
 }
 
 // measureAfterChanges repeats the activities after one more delivery, and after one more opt-out.

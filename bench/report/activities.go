@@ -30,11 +30,16 @@ func (a Activity) String() string {
 	return text
 }
 
-// ActivityFailures returns an error that lists the activities that failed, or nil.
+// ActivityFailures returns an error that lists the activities and questions that failed, or nil.
 func (r *Result) ActivityFailures() (all error) {
 	for _, a := range r.Activities {
 		if a.Failure != "" {
 			all = errors.Join(all, errors.New(a.String()))
+		}
+	}
+	for _, q := range r.Questions {
+		if q.Failure != "" {
+			all = errors.Join(all, errors.New(q.String()))
 		}
 	}
 	return all

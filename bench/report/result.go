@@ -30,6 +30,7 @@ type Result struct {
 	Notes    []string  `json:"notes,omitempty"`
 
 	Activities []Activity `json:"activities,omitempty"`
+	Questions  []Question `json:"questions,omitempty"`
 }
 
 // Readers is a run of concurrent clients against Assay.

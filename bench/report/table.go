@@ -26,6 +26,10 @@ func (r *Result) Table(w io.Writer) error {
 		fmt.Fprintln(t)
 		writeRows(t, r.activityRows())
 	}
+	if len(r.Questions) > 0 {
+		fmt.Fprintln(t)
+		writeRows(t, r.questionRows())
+	}
 	if err := t.Flush(); err != nil {
 		return err
 	}

@@ -10,17 +10,24 @@ import (
 //go:embed patients.sql
 var patients string
 
+//go:embed histories.sql
+var histories string
+
 // outerNulls has ClickHouse pad an outer join with NULL, and not with zeros.
 const outerNulls = " SETTINGS join_use_nulls = 1"
 
-// Patients asks what the member of a study asks. Its tables have the columns of the hospitals' files.
-func Patients() Suite {
-	all := queries(patients, "", "")
+func respelled(text string) []Query {
+	all := queries(text, "", "")
 	for i, q := range all {
 		all[i].DuckDB = respell(q.DuckDB, DuckDB)
 		all[i].ClickHouse = respell(q.ClickHouse, ClickHouse) + outerNulls
 	}
-	return Suite{Queries: all, Tables: []Table{
+	return all
+}
+
+// Patients asks what the member of a study asks. Its tables have the columns of the hospitals' files.
+func Patients() Suite {
+	return Suite{Queries: respelled(patients), Tables: []Table{
 		unsorted("labs", `patient VARCHAR, result_id VARCHAR, sample VARCHAR, sex few, born DATE, taken TIMESTAMP,
 			reported TIMESTAMP, test few, value DECIMAL(18;4), value__comparator few null, unit few,
 			ref_low DECIMAL(18;4), ref_high DECIMAL(18;4)`),
@@ -77,10 +84,15 @@ func SortedResults() Suite {
 	s.Tables[0].OrderBy = []string{"test", "taken"}
 	s.Tables[0].SortsDuckDB = true
 	s.Queries = slices.DeleteFunc(s.Queries, func(q Query) bool {
-		return q.Name[0] == 'P' || strings.Contains(q.SQL, "stays") || strings.Contains(q.SQL, "drugs")
+		return q.Name[0] == 'P' && !q.IsAboutHistories() ||
+			strings.Contains(q.SQL, "stays") || strings.Contains(q.SQL, "drugs")
 	})
+	s.Queries = append(s.Queries, respelled(histories)...)
 	return s
 }
+
+// IsAboutHistories reports whether a query of SortedResults is also measured at a tenth of the rows and of its memory.
+func (q Query) IsAboutHistories() bool { return q.Name[0] == 'H' || q.Name == "P05" || q.Name == "P06" }
 
 // AnalystViews is StudyViews for SortedResults, whose reader sees all who have not opted out.
 func AnalystViews(engine string) []string {

@@ -29,6 +29,7 @@ func respell(sql, engine string) string {
 		{"TIMESTAMPDIFF(YEAR, ?, ?)", "date_part('year', age($2, $1))", "age('year', $1, $2)"},
 		{"UNIX_TIMESTAMP(?)", "CAST(epoch($1) AS BIGINT)", "toUnixTimestamp($1)"},
 		{"REGR_SLOPE(?, ?)", "$0", "covarPop($1, $2) / varPop($2)"},
+		{"LAG(?)", "$0", "lag(toNullable($1))"},
 		{"RANGE INTERVAL 48 HOUR", "$0", "RANGE 172800"},
 		{" DIV ", " // ", "$0"},
 	} {

@@ -59,7 +59,7 @@ func TestBenchRivals(t *testing.T) {
 
 	for track, queries := range map[string]int{
 		"same": 24, "own": 24, "wide": 28, "cardinality": 12, "tpch": 22, "ssb": 13, "load": 6,
-		"groupby": 10, "join": 5, "untuned": 15, "untuned-same": 15, "patients": 25, "patients-size": 12,
+		"groupby": 10, "join": 5, "untuned": 15, "untuned-same": 15, "patients": 25, "patients-size": 23,
 	} {
 		checkResult(t, results, track, queries)
 	}
@@ -95,6 +95,14 @@ func checkResult(t *testing.T, dir, track string, queries int) {
 	const activities = 2 * (2 + 3*12) // two sizes, each with two loads and three rounds
 	if track == "patients-size" && len(r.Activities) != activities {
 		t.Errorf("%d activities, want %d", len(r.Activities), activities)
+	}
+	if track == "patients-size" && len(r.Questions) != 3*11 {
+		t.Errorf("%d runs of questions about histories", len(r.Questions))
+	}
+	for _, q := range r.Questions {
+		if q.ComparedWith != "duckdb" {
+			t.Error(q)
+		}
 	}
 	if track == "patients" && (len(r.Readers) != 2 || r.Readers[1].PerSecond <= 0) {
 		t.Errorf("the dashboard's readers: %+v", r.Readers)

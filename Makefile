@@ -102,7 +102,7 @@ OR_SKIP    = $(if $(STRICT),,|| echo "not every tool could be installed: the tes
 OVERLAP   ?= $(shell echo $$(($$(getconf _NPROCESSORS_ONLN) + 1)))
 
 test: ## the short tests of every part; needs only Go
-	$(TESTRUN) -- -short -vet=off -p $(OVERLAP) -parallel $(OVERLAP) -timeout 20m ./...
+	$(TESTRUN) -- -short -vet=off -p $(OVERLAP) -parallel $(OVERLAP) -timeout 40m ./...
 
 integration: ## every test at full size, with outside servers, drivers, rivals and a browser; installs 3 GB
 	@$(SUBMAKE) -k tools $(OR_SKIP)

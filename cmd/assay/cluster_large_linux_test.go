@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -122,12 +123,13 @@ func (f *largeFleet) checkJoinBuilds(t *testing.T) {
 
 func (f *largeFleet) checkSmallBesideHeavy(t *testing.T) {
 	const endless = "SELECT l.patient, MAX(l.n * p.n - q.n) FROM labs l, patients p, patients q GROUP BY 1"
+	const places = 12 // for heavy queries, by default
 	defer f.healthy()
 	var clients errgroup.Group
 	defer func() { _ = clients.Wait() }() // all are canceled
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	for i := range 12 {
+	for i := range places + 3 {
 		r, err := http.NewRequestWithContext(ctx, http.MethodPost, f.members[i%3].url+"/v1/sql",
 			strings.NewReader(distributed+endless))
 		noError(t, err)
@@ -141,24 +143,35 @@ func (f *largeFleet) checkSmallBesideHeavy(t *testing.T) {
 		})
 	}
 
-	for deadline, heavy := time.Now().Add(healthyFor), 0; heavy < 12; time.Sleep(time.Second) {
-		var active api.Page[activity.Query]
-		resp, err := http.Get(f.members[0].url + "/v1/activity/queries?state=active")
-		noError(t, err)
-		noError(t, errors.Join(json.NewDecoder(resp.Body).Decode(&active), resp.Body.Close()))
-		heavy = 0
-		for _, q := range active.Items {
-			if q.Work != nil && q.Work.Heavy {
-				heavy++
-				t.Log(q.WaitsFor, len(q.Work.Nodes))
-			}
+	// The heavy queries never end, so a small one that waited for them would fail.
+	eventually(t, func() error {
+		time.Sleep(time.Second) // every node answers each search
+		active := f.findQueries(t, "state=active")
+		admitted := slices.DeleteFunc(slices.Clone(active), func(q activity.Query) bool {
+			return q.Work == nil || !q.Work.Heavy || q.State != activity.Running || len(q.Work.Nodes) < largeNodes
+		})
+		waits := slices.ContainsFunc(active, func(q activity.Query) bool { return q.WaitsFor == activity.ForHeavy })
+		if len(admitted) != places || !waits {
+			return fmt.Errorf("%d heavy queries run on all nodes, want %d: %+v", len(admitted), places, active)
 		}
-		if time.Now().After(deadline) {
-			t.Fatalf("the heavy queries do not fill the cluster: %+v", active)
-		}
+		return nil
+	})
+
+	rows := queryCSV(t, f.members[0].url, distributed+"SELECT n FROM labs WHERE n % 1000 = 7")
+	if got := len(strings.Fields(rows)) - 1; got != labsSegments*labsSegmentRows/1000 {
+		t.Errorf("the small query has %d rows", got)
 	}
-	plan := queryCSV(t, f.members[0].url, distributed+"EXPLAIN ANALYZE SELECT n FROM labs WHERE n % 1000 = 7")
-	t.Log(plan)
+	if small := f.findQueries(t, "state=succeeded&limit=1")[0]; len(small.Work.Nodes) != largeNodes {
+		t.Errorf("%s has run only on %v", small.Statement, small.Work.Nodes)
+	}
+}
+
+func (f *largeFleet) findQueries(t *testing.T, filter string) []activity.Query {
+	var found api.Page[activity.Query]
+	resp, err := http.Get(f.members[0].url + "/v1/activity/queries?" + filter)
+	noError(t, err)
+	noError(t, errors.Join(json.NewDecoder(resp.Body).Decode(&found), resp.Body.Close()))
+	return found.Items
 }
 
 func (f *largeFleet) checkThrottledQueries(t *testing.T) {

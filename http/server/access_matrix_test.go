@@ -124,13 +124,16 @@ func TestAccessMatrixCoversEveryRoute(t *testing.T) {
 // varying matches what differs between any two runs: IDs, secrets, times, and the size and checksum of a delivery's
 // own files, which contain IDs.
 var varying = regexp.MustCompile(`\b[0-9a-f]{8}-[0-9a-f-]{27}|\d{4}-\d\d-\d\dT[\d:.]+Z|\w{3}, \d\d \w{3} [\d :]+GMT|` +
-	`"(elapsed\w*|event)":[\d.e-]+|id: \d+|Etag:\["\w{26}-|` +
+	`"(elapsed\w*|event|(queued|running|cpu|store_wait)_seconds)":[\d.e-]+|id: \d+|Etag:\["\w{26}-|` +
 	`"bytes":\d+,("sha256":"\w+"[},]|"loaded_at")|Content-Length:\[\d+\] |127\.0\.0\.1:\d+|` +
 	`"(id|token|draft_key|url|\w+_code|verification_uri_complete)":"[^"]+"`)
 
 // codesBytes matches the size of the table codes, which has no hidden rows. Equal loads differ by a byte now and then:
 // each file stores its delivery's random ID, and Parquet writes the checksum of that page with a variable length.
 var codesBytes = regexp.MustCompile(`("name":"codes",.*?"rows":\d+,)"bytes":\d+,`)
+
+// statementCounts matches what does not depend on times in a list of the costliest statements. Their order does.
+var statementCounts = regexp.MustCompile(`"shape":"\w+","runs":\d+,"failed":\d+|"(rows|bytes)_read":[1-9]\d*`)
 
 // Two databases differ only in the rows of H2: in their number, values and rejects, in whether they equal H1's, and in
 // how many deliveries brought them.
@@ -178,6 +181,9 @@ func TestHiddenRowsLeaveNoTrace(t *testing.T) {
 				a, _, object := c.play(caller, request, objects)
 				if strings.Contains(request, "$token") || strings.Contains(request, "$session") {
 					a.body = strings.ReplaceAll(a.body, object, "")
+				}
+				if strings.Contains(request, "/activity/statements") {
+					a.body = fmt.Sprint(slices.Sorted(slices.Values(statementCounts.FindAllString(a.body, -1))))
 				}
 				a.body = codesBytes.ReplaceAllString(a.body, "$1")
 				lines = append(lines, varying.ReplaceAllString(fmt.Sprintln(caller, request, a), ""))

@@ -48,11 +48,13 @@ build: ## build the binary into bin/assay; PGO=off compiles sooner, and runs a l
 
 DIST       ?= dist
 PLATFORMS  ?=
+SIGNING_KEY =
 DEPLOYTOOLS ?= $(CURDIR)/.tools/deploy
 
 .PHONY: release deploy-test deploy-tools
-release: $(NFPM) ## archives, deb, rpm, image, chart, SBOM and checksums of VERSION in DIST; all PLATFORMS, or such as linux/amd64
-	$(GO) run ./cmd/release -version '$(VERSION)' -platforms '$(PLATFORMS)' -dist '$(DIST)' -pgo '$(PGO)' -go '$(GO)' -nfpm '$(NFPM)'
+release: $(NFPM) ## archives, deb, rpm, image, chart, SBOM and checksums of VERSION in DIST; all PLATFORMS, or such as linux/amd64; SIGNING_KEY signs
+	$(GO) run ./cmd/release -version '$(VERSION)' -platforms '$(PLATFORMS)' -dist '$(DIST)' -pgo '$(PGO)' -go '$(GO)' -nfpm '$(NFPM)' \
+		-signing-key '$(SIGNING_KEY)'
 
 deploy-test: $(NFPM) deploy-tools ## build a release, and try its packages, image, chart, module and alerts (root; 3 GB)
 	$(SUBMAKE) release VERSION=0.0.1-test DIST=$(DEPLOYTOOLS)/dist

@@ -1,5 +1,5 @@
 // Command release builds what `make release` publishes: archives, packages, images, the Helm chart, bills of materials
-// and checksums. Run it from the root of the repository.
+// and checksums, which it can sign. Run it from the root of the repository.
 //
 //	go run ./cmd/release -version 1.2.3 -platforms linux/amd64 -dist dist -nfpm .tools/bin/nfpm
 //
@@ -34,6 +34,7 @@ type release struct {
 
 	dist, work        string // directories
 	goTool, nfpm, pgo string
+	signingKey        string // the path of an SSH key, or empty
 
 	written []string // names in dist
 }
@@ -47,6 +48,7 @@ func main() {
 	flag.StringVar(&r.goTool, "go", "go", "the go command")
 	flag.StringVar(&r.nfpm, "nfpm", "nfpm", "the nfpm command, which builds the packages")
 	flag.StringVar(&r.pgo, "pgo", "auto", "the CPU profile, or off")
+	flag.StringVar(&r.signingKey, "signing-key", "", "the SSH key that signs the checksums; default: no signature")
 	platforms := flag.String("platforms", "", "OS/ARCH, separated by commas or spaces; default: "+allPlatforms)
 	flag.Parse()
 
@@ -67,6 +69,9 @@ func (r *release) run(list string) error {
 	if r.time, err = sourceTime(); err != nil {
 		return err
 	}
+	if err := r.checkSigningKey(); err != nil {
+		return err
+	}
 
 	if err := os.MkdirAll(r.dist, 0o755); err != nil {
 		return err
@@ -84,7 +89,10 @@ func (r *release) run(list string) error {
 	if err := r.writeChart(); err != nil {
 		return fmt.Errorf("pack the chart: %w", err)
 	}
-	return r.writeChecksums()
+	if err := r.writeChecksums(); err != nil {
+		return err
+	}
+	return r.signChecksums()
 }
 
 func parsePlatforms(list string) (platforms []platform, _ error) {
@@ -171,5 +179,5 @@ func (r *release) writeChecksums() error {
 		}
 		list = fmt.Appendf(list, "%x  %s\n", sha256.Sum256(data), name)
 	}
-	return r.write("SHA256SUMS", list)
+	return r.write(checksumsFile, list)
 }

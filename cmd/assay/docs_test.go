@@ -31,7 +31,9 @@ func repoFiles(t *testing.T, extension string) map[string]string {
 		if err != nil || name == "." {
 			return err
 		}
-		if base := entry.Name(); entry.IsDir() && (base[0] == '.' || base == "node_modules" || base == "testdata") {
+		base := entry.Name()
+		hidden := base[0] == '.' && base != ".github"
+		if entry.IsDir() && (hidden || base == "node_modules" || base == "testdata") {
 			return fs.SkipDir
 		}
 		if path.Ext(name) == extension {

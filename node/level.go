@@ -27,8 +27,8 @@ func checkSenderLevel(snap *catalog.Snapshot, node, header string) error {
 		return nil
 	}
 	return errs.New(errs.Conflict, "release-too-old",
-		"upgrade node %s: its release supports format level %d and is too old for this cluster, which is at level %d",
-		node, supported, snap.Level()).WithHint("install the release that the other nodes run")
+		"upgrade node %s: its version supports format level %d and is too old for this cluster, which is at level %d",
+		node, supported, snap.Level()).WithHint("install the version that the other nodes run")
 }
 
 // supportedLevel asks a member for the highest level that it supports.

@@ -17,12 +17,12 @@ func (cc clusterCmd) upgradeCommand() *cobra.Command {
 	var format string
 	cmd := &cobra.Command{
 		Use:   "upgrade",
-		Short: "Raise the format level once every node runs the new release",
+		Short: "Raise the format level once every node runs the new version",
 		Args:  cobra.NoArgs,
-		Long: `Raise the cluster's format level to the highest one that this release supports. Every node must be up and
-run a release that supports it; 'assay cluster status' shows both.
+		Long: `Raise the cluster's format level to the highest one that this version supports. Every node must be up and
+run a version that supports it; 'assay cluster status' shows both.
 
-This cannot be undone: earlier releases can then neither join the cluster nor open its data.`,
+This cannot be undone: earlier versions can then neither join the cluster nor open its data.`,
 	}
 	cli.FormatFlag(cmd, &format)
 
@@ -31,7 +31,7 @@ This cannot be undone: earlier releases can then neither join the cluster nor op
 		err := c.Call(ctx, http.MethodPost, "/v1/cluster/upgrade", nil, &v)
 		if e, ok := errors.AsType[*client.Problem](err); ok && e.Code == errcode.NoRoute {
 			e.Status, e.Code = http.StatusConflict, "upgrade-incomplete"
-			e.Detail, e.Hint = "the node that answered runs an older release", "upgrade every node, then try again"
+			e.Detail, e.Hint = "the node that answered runs an older version", "upgrade every node, then try again"
 		}
 
 		for _, warning := range v.Warnings {
@@ -54,7 +54,7 @@ This cannot be undone: earlier releases can then neither join the cluster nor op
 // levelText describes the format level, and the next step of an upgrade.
 func levelText(c *admin.Cluster) string {
 	if c.Level == 0 {
-		return "format level: not reported by the release of the node that answered"
+		return "format level: not reported by the version of the node that answered"
 	}
 	text := fmt.Sprintf("format level %d", c.Level)
 	if supported := c.SupportedLevel(); !c.Level.Covers(supported) {

@@ -30,7 +30,7 @@ func (dc deliveryCmd) command() *cobra.Command {
 		dc.showCommand(),
 		dc.revertCommand(),
 		dc.decideCommand("approve", "Approve a held delivery", "live"),
-		dc.decideCommand("reject", "Reject a held delivery", "rejected"),
+		dc.decideCommand("reject", "Decline a held delivery, so that its rows never count", "declined"),
 		dc.decideCommand("seen", "Mark the breaches of a live delivery as seen", "marked as seen"),
 		dc.rejectsCommand(),
 		dc.correctCommand(),
@@ -217,6 +217,9 @@ func (dc deliveryCmd) decideCommand(verb, short, done string) *cobra.Command {
 		reused.addTo(cmd)
 	}
 	if verb == "reject" {
+		// A reject is a faulty line, so the command has the console's word. The route and the old name stay.
+		cmd.Use = "decline ID"
+		cmd.Aliases = []string{verb}
 		cmd.Flags().StringVar(&reason, "reason", "", "reason to record with the decision")
 	}
 

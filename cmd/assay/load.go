@@ -59,7 +59,7 @@ later file for the same slot replaces the earlier one. Loading the same file aga
 --split month loads one delivery per month instead: from each file, each member of an archive and
 each sheet of a workbook. The month comes from the name, or from the dates in the rows, so a file
 may hold a whole year. A month that has a delivery is kept unless --replace or --mode replace says
-otherwise. Add --rehearse to see the months first.
+otherwise. Add --dry-run to see the months first.
 
 Files are loaded in parallel. One failure does not stop the rest, and the exit code reflects the
 first failure. --resume uploads in checksummed chunks and continues an interrupted attempt.
@@ -83,6 +83,7 @@ or seems to hold an identifier elsewhere, none of that file is sent. See 'assay 
 	fl := cmd.Flags()
 	fl.StringVarP(&f.table, "table", "t", "", "table to load into (required)")
 	f.optionFlags().add(cmd)
+	addRehearseFlag(cmd, &f.rehearse)
 	addSetFlag(cmd, &f.options, ingest.RequestParameters())
 	fl.StringVar(&f.pattern, "pattern", "", loadoption.Named("pattern").Help())
 	fl.BoolVar(&f.resume, "resume", false, "upload in chunks and continue an interrupted attempt")

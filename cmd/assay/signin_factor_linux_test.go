@@ -222,9 +222,9 @@ func TestUpgradeBeforeTheFirstSecondFactor(t *testing.T) {
 	f.signInAs(session.Token)
 
 	_, _, err = enrollAt(t, "http://"+n1.http, "root")
-	expectListed(t, fmt.Sprint(err), "older release")
+	expectListed(t, fmt.Sprint(err), "runs an older")
 	refusal, _ := f.try("user", "strict", "on", "--url", n1.url)
-	expectListed(t, refusal, "older release")
+	expectListed(t, refusal, "runs an older")
 	expectListed(t, f.run("user", "list", "-o", "json", "--url", n1.url), "last_sign_in")
 	noError(t, loginAt(t, "http://"+n3.http, "root", ""))
 

@@ -40,7 +40,7 @@ func (sc sniffCmd) command() *cobra.Command {
 		Long: `Read a whole file and report its dialect, columns and problems, with the confidence and evidence for
 each decision.
 
-With --against, rehearse a load into a table and exit with the code that the load would. The table
+With --against, check the file against a table and exit with the code that a load would. The table
 file is the output of 'assay table show T -o json' or GET /v1/tables/T.`,
 		Example: `  assay sniff labs.csv
   assay sniff labs.csv -o json --set delimiter=';'
@@ -52,7 +52,7 @@ file is the output of 'assay table show T -o json' or GET /v1/tables/T.`,
 	addSetFlag(cmd, &f.options, ingest.DialectParameters())
 
 	fl := cmd.Flags()
-	fl.StringVar(&f.against, "against", "", "JSON table definition to rehearse a load against")
+	fl.StringVar(&f.against, "against", "", "JSON table definition to check the file against")
 	fl.StringVar(&f.mapping, "mapping", "", "with --against: the source's mapping as JSON")
 	fl.StringVar(&f.source, "source", "", "with --against: "+loadoption.Named("source").Help())
 	fl.StringVar(&f.onBadRow, "on-bad-row", "", "with --against: "+loadoption.Named("on_bad_row").Help())

@@ -27,13 +27,14 @@ atomic, and deleted or updated rows stay that way. Comparison signs and cells th
 to companion columns; nothing is rounded.
 
 Deliveries that were replaced before the change can no longer be restored by a revert.`,
-		Example: `  assay table retype labs result 'DECIMAL(12,3)' --rehearse
+		Example: `  assay table retype labs result 'DECIMAL(12,3)' --dry-run
   assay table retype labs taken DATE --set date_format=%d/%m/%Y`,
 	}
 	fl := cmd.Flags()
 	addSetFlag(cmd, &options, rewrite.RetypeOptions())
 	fl.BoolVar(&force, "force", false, "drop leading zeros, and proceed even if most cells do not fit")
-	fl.BoolVar(&rehearse, "rehearse", false, "count the cells without changing anything")
+	fl.BoolVar(&rehearse, "dry-run", false, "count the cells without changing anything")
+	addRehearseFlag(cmd, &rehearse)
 	fl.BoolVar(&asJob, "job", false, "run as a job, which shows its progress and outlasts this command and any node")
 	cli.FormatFlag(cmd, &format)
 

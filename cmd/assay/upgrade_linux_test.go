@@ -103,7 +103,7 @@ func TestUpgradeUnderLoad(t *testing.T) {
 	restart(n2, f.bin)
 	step(n3)
 	for _, m := range []*member{n1, n2} {
-		if out, err := f.try("cluster", "upgrade", "--url", m.url); err == nil || !strings.Contains(out, "older release") {
+		if out, err := f.try("cluster", "upgrade", "--url", m.url); err == nil || !strings.Contains(out, "runs an older") {
 			f.fail("upgrade through %s while n3 is old: %v: %s", m.id, err, out)
 		}
 	}

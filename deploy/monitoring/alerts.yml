@@ -171,7 +171,7 @@ groups:
         for: 6h
         labels: {severity: warning}
         annotations:
-          summary: "The nodes run different releases."
+          summary: "The nodes run different versions."
           runbook_url: https://github.com/assaydb/assay/blob/main/docs/monitoring.md#assayversionsmixed
 
       - alert: AssayDeliveriesMissing

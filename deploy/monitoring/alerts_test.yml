@@ -307,7 +307,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: assay, cluster: b}
             exp_annotations:
-              summary: "The nodes run different releases."
+              summary: "The nodes run different versions."
               runbook_url: https://github.com/assaydb/assay/blob/main/docs/monitoring.md#assayversionsmixed
 
   - interval: 1m

@@ -37,7 +37,7 @@ func (h clusterHandlers) routes() []route {
 		{
 			method: "POST", path: "/v1/cluster/upgrade", handle: h.upgrade,
 			id: "upgradeCluster", tag: "cluster",
-			summary: "Raise the format level, which shuts out earlier releases for good",
+			summary: "Raise the format level, which shuts out earlier versions for good",
 			rule:    gate.Needs(access.Operate), audit: trail.Urgent,
 			request:   noBody(),
 			responses: okJSON[admin.Upgraded]("the level before and after"),

@@ -87,7 +87,7 @@ func (h deliveryHandlers) routes() []route {
 		{
 			method: "POST", path: "/v1/deliveries/{id}/reject", handle: h.reject,
 			id: "rejectDelivery", tag: "slots",
-			summary: "Reject a held delivery",
+			summary: "Decline a held delivery",
 			rule:    gate.Needs(access.Approve), audit: trail.Ahead,
 			params:    []string{"reason"},
 			request:   noBody(),

@@ -101,7 +101,7 @@ func (m *metrics) registerNodeGauges(deps Dependencies, loads *limit.Semaphore) 
 
 func (m *metrics) registerBuildInfo(version string) {
 	m.registry.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{
-		Name: "assay_build_info", Help: "Always 1; the labels name this node's release.",
+		Name: "assay_build_info", Help: "Always 1; the labels name this node's version.",
 		ConstLabels: prometheus.Labels{"version": version, "go_version": runtime.Version()},
 	}, func() float64 { return 1 }))
 }

@@ -75,7 +75,7 @@ func entriesIn(snap *catalog.Snapshot) (all []entry) {
 		}
 		if err != nil {
 			e.damage = errs.New(errs.Corrupt, "corrupt-definition", "inbox %q cannot be read: %w", name, err).
-				WithHint("if a newer release wrote it, upgrade this node; otherwise delete it")
+				WithHint("if a newer version wrote it, upgrade this node; otherwise delete it")
 		}
 		all = append(all, e)
 	}

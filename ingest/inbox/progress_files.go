@@ -87,7 +87,7 @@ func readObject(path string) (o Object, _ error) {
 		return o, err
 	}
 	if version != recordVersion {
-		return o, errs.New(errs.Corrupt, "inbox-version", "the record has version %d, this release reads %d",
+		return o, errs.New(errs.Corrupt, "inbox-version", "the record has version %d, this node reads %d",
 			version, recordVersion)
 	}
 	err = json.Unmarshal(text, &o)

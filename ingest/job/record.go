@@ -38,7 +38,7 @@ func (reg *Registry) readRecord(name string) (j Job, err error) {
 		return j, err
 	}
 	if version != recordVersion {
-		return j, errs.New(errs.Corrupt, "job-version", "job %s has record version %d, this release reads %d",
+		return j, errs.New(errs.Corrupt, "job-version", "job %s has record version %d, this node reads %d",
 			name, version, recordVersion)
 	}
 	if err := json.Unmarshal(body, &j); err != nil {

@@ -173,7 +173,7 @@ func (s *Store) readRecord(name string) (*upload, error) {
 
 	u := &upload{store: s, busy: make(chan struct{}, 1)}
 	if version != recordVersion {
-		return nil, errs.New(errs.Corrupt, "upload-version", "it has record version %d, this release reads %d",
+		return nil, errs.New(errs.Corrupt, "upload-version", "it has record version %d, this node reads %d",
 			version, recordVersion)
 	}
 	if err := json.Unmarshal(body, &u.record); err != nil || u.ID.String() != name {

@@ -144,7 +144,7 @@ func (m *Mirror) awaitPredecessor(ctx context.Context, term uint64, seen Sightin
 		if !m.stillLeads(ctx, term) {
 			return false, errLapsed()
 		} else if lives {
-			return false, m.giveUp(fmt.Sprintf(reasonInUse, cmp.Or(last.Site.Place, "an earlier release")))
+			return false, m.giveUp(fmt.Sprintf(reasonInUse, cmp.Or(last.Site.Place, "an earlier version")))
 		}
 	}
 	if time.Since(o.watched.At) >= patience {

@@ -67,7 +67,7 @@ func Parse(token string) (*State, error) {
 	case len(all) < headerBytes:
 		return nil, invalidToken("is cut short")
 	case all[0] > tokenVersion:
-		return nil, invalidToken("was made by a newer release (version %d, this node supports up to %d)",
+		return nil, invalidToken("was made by a newer version (format %d, this node supports up to %d)",
 			all[0], tokenVersion)
 	case all[0] != tokenVersion || all[1] > deflated:
 		return nil, invalidToken("is damaged")

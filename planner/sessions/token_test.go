@@ -127,7 +127,7 @@ func TestRefusals(t *testing.T) {
 	for name, c := range map[string]struct{ token, want string }{
 		"no base64":         {"a+/=", "invalid characters"},
 		"short":             {"AQAB", "is cut short"},
-		"newer":             {base64.RawURLEncoding.EncodeToString(newer), "a newer release"},
+		"newer":             {base64.RawURLEncoding.EncodeToString(newer), "a newer version"},
 		"too long":          {strings.Repeat("A", sessions.MaxTokenBytes+1), "at most 3900"},
 		"bomb":              {pack(make([]byte, 2_000_000), true), "unpacks to more than 16384 bytes"},
 		"endless count":     {pack([]byte{0xff, 0xff, 0xff, 0xff, 0x0f}, false), "is damaged"},

@@ -50,7 +50,7 @@ func loadPolicy(snap *catalog.Snapshot, earlier *Policy) *Policy {
 	)
 	if err = cmp.Or(err, p.checkKinds(records)); err != nil {
 		p.damage = errs.New(errs.Corrupt, "corrupt-policy", "the access policy cannot be read: %w", err).
-			WithHint("if a newer release wrote that record, upgrade this node")
+			WithHint("if a newer version wrote that record, upgrade this node")
 	}
 
 	for name, grants := range builtinGrants() {

@@ -154,7 +154,7 @@ func Decode(b []byte) (Command, error) {
 
 	c := newCommand(commandKind(body[1]))
 	if c == nil {
-		return nil, errTooOld("this release does not know catalog command %d", body[1])
+		return nil, errTooOld("this version does not know catalog command %d", body[1])
 	}
 
 	r := wire.NewStringReader(string(body))

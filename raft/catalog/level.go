@@ -260,19 +260,19 @@ func (s *Snapshot) hasRetypes() bool {
 }
 
 // ErrOlderMember is wrapped by a refusal to raise the level if a member has answered that it supports too low a one.
-var ErrOlderMember = errors.New("runs an older release")
+var ErrOlderMember = errors.New("runs an older version")
 
 const codeTooOld = "release-too-old"
 
 // ErrLevelUnsupported reports that something, such as "the cluster", is at a level above MaxLevel.
 func ErrLevelUnsupported(what string, level Level) error {
-	return errTooOld("%s needs format level %d, and this release supports up to %d", what, level, MaxLevel)
+	return errTooOld("%s needs format level %d, and this version supports up to %d", what, level, MaxLevel)
 }
 
 // errTooOld is not of kind Corrupt, because what is corrupt gets set aside and replaced.
 func errTooOld(format string, args ...any) error {
 	return errs.New(errs.Conflict, codeTooOld, "upgrade this node: "+format, args...).
-		WithHint("install the newest release that has run in this cluster; the data is intact")
+		WithHint("install the newest version that has run in this cluster; the data is intact")
 }
 
 // NeedsUpgrade reports whether err means that only a later release can go on.

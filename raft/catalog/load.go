@@ -60,7 +60,7 @@ func (l *loader) readHeader() error {
 	}
 	if l.version = head[len(snapshotMagic)]; l.version < snapshotVersionOldest || l.version > snapshotVersion {
 		return errs.New(errs.Corrupt, "snapshot-version",
-			"catalog snapshot has format version %d, this release reads %d to %d",
+			"catalog snapshot has format version %d, this node reads %d to %d",
 			l.version, snapshotVersionOldest, snapshotVersion).
 			WithHint("upgrade this node, or use another copy of the snapshot")
 	}

@@ -35,7 +35,7 @@ func readJoin(b []byte) (*joinRequest, error) {
 	j.wireHeader(r)
 	if r.Err() != nil {
 		return nil, errs.New(errs.Invalid, "bad-request", "unsupported join request format").
-			WithHint("run the same release on all nodes, then join again")
+			WithHint("run the same version on all nodes, then join again")
 	}
 
 	c, err := catalog.Decode(r.Rest())

@@ -66,11 +66,11 @@ func TestLevelRisesOnlyWithEveryMember(t *testing.T) {
 			refusal string
 			want    catalog.Level
 		}{
-			{catalog.LevelBase, write, "n2 runs an older release", catalog.LevelBase},
+			{catalog.LevelBase, write, "n2 runs an older version", catalog.LevelBase},
 			{0, write, "n2 is unreachable", catalog.LevelBase},
 			{catalog.MaxLevel, write, "", catalog.LevelUsers}, // no higher than the feature needs
 			{0, write, "", catalog.LevelUsers},                // revoking must not depend on every member
-			{catalog.LevelUsers, upgrade, "n2 runs an older release", catalog.LevelUsers},
+			{catalog.LevelUsers, upgrade, "n2 runs an older version", catalog.LevelUsers},
 			{0, upgrade, "n2 is unreachable", catalog.LevelUsers},
 			{catalog.MaxLevel, upgrade, "", catalog.MaxLevel},
 			{0, upgrade, "", catalog.MaxLevel},

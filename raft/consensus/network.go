@@ -204,7 +204,7 @@ func (s *streamLayer) checkHandshake(c net.Conn) error {
 	case cluster == nil:
 		reason = "this node has not joined yet"
 	case b[0] != handshakeVersion:
-		reason = fmt.Sprintf("its handshake has version %d, this release speaks %d", b[0], handshakeVersion)
+		reason = fmt.Sprintf("its handshake has version %d, this node speaks %d", b[0], handshakeVersion)
 	}
 
 	if now := time.Now().Unix(); now-s.lastRefusal.Swap(now) > 60 {

@@ -165,7 +165,7 @@ func (l *Log) servePropose(ctx context.Context, body []byte) error {
 	}
 	t, ok := readTag(body[:tagBytes])
 	if !ok {
-		return errs.New(errs.Invalid, "bad-request", "a proposal of version %d, this release reads %d",
+		return errs.New(errs.Invalid, "bad-request", "a proposal of version %d, this node reads %d",
 			body[0], tagVersion).WithHint("upgrade this node")
 	}
 	if !l.IsLeader() || l.raft.CurrentTerm() != t.term {

@@ -48,7 +48,7 @@ func readSnapshotHeader(r io.Reader) (h logPosition, err error) {
 	}
 	if v := b[len(snapshotMagic)]; v != snapshotVersion {
 		return h, errs.New(errs.Corrupt, "snapshot-version",
-			"raft snapshot has format version %d, this release reads %d", v, snapshotVersion)
+			"raft snapshot has format version %d, this node reads %d", v, snapshotVersion)
 	}
 
 	fields := wire.NewReader(body[len(snapshotMagic)+1:])

@@ -57,7 +57,7 @@ func (s *Store) decodeEntry(k, v []byte, l *raft.Log) error {
 		return corruptLog(s.path, "entry %d does not match its checksum", index)
 	}
 	if v[0] != entryVersion {
-		return corruptLog(s.path, "entry %d has format version %d, this release reads %d", index, v[0], entryVersion)
+		return corruptLog(s.path, "entry %d has format version %d, this node reads %d", index, v[0], entryVersion)
 	}
 	return parseEntry(v[entryHeaderBytes:], index, l)
 }

@@ -40,7 +40,7 @@ func (s Definitions[B]) decode(name, record string) (d Definition[B], _ error) {
 	if err := access.DecodeRecord(record, &d); err != nil {
 		return Definition[B]{Header: headerOf(record)},
 			errs.New(errs.Corrupt, "corrupt-definition", "%s %q cannot be read: %w", s.Kind, name, err).
-				WithHint("if a newer release wrote it, upgrade this node; otherwise delete it")
+				WithHint("if a newer version wrote it, upgrade this node; otherwise delete it")
 	}
 	return d, nil
 }

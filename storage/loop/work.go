@@ -181,5 +181,5 @@ func (w Work) Describe() (task, advice string) {
 	if d, ok := descriptions[w]; ok {
 		return d.task, d.advice
 	}
-	return "do the work " + string(w), "ask a node of its release about " + string(w)
+	return "do the work " + string(w), "ask a node of its version about " + string(w)
 }

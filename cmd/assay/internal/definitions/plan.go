@@ -236,7 +236,7 @@ func (p *Plan) checkRelease(ctx context.Context) error {
 	}
 	err := p.cluster.changeAccess(ctx)
 	if hasStatus(err, http.StatusNotFound) {
-		return errors.New("the node runs an earlier release; apply through an upgraded node, or use its own assay")
+		return errors.New("the node runs an earlier version; apply through an upgraded node, or use its own assay")
 	}
 	return err
 }

@@ -73,7 +73,7 @@ story("a query becomes an endpoint, which programs call", "root", async (p) => {
 story("the manual's page draws an endpoint from another origin", null, async () => {
   const manual = readFileSync("../../docs/http.md", "utf8").replaceAll("FROM labs", "FROM monthly");
   await api("PUT", "/tables/monthly/load?source=H1&period=2025-03", "patient,test\nP1,GLU\nP2,GLU\nP2,K\n");
-  await api("PUT", "/endpoints/counts", JSON.parse(/<<EOF\n(.*?)\nEOF/s.exec(manual)![1]));
+  await api("PUT", "/endpoints/counts", JSON.parse(/--file - <<EOF\n(.*?)\nEOF/s.exec(manual)![1]));
   assay("user", "add", "intranet", "--no-password");
   assay("endpoint", "grant", "counts", "intranet");
   const html = /```html\n(.*?)```/s

@@ -16,7 +16,7 @@ import (
 var helpSections = []struct{ title, commands string }{
 	{"Get started", "docs demo serve ui login logout whoami"},
 	{"Deliver files", "load sniff pseudonym delivery inbox job"},
-	{"Query", "sql dashboard endpoint schedule usage"},
+	{"Query", "sql query dashboard endpoint schedule usage"},
 	{"Share", "dictionary cohort study comparison"},
 	{"Look after tables and hospitals", "table source coverage measure erase erasure export apply"},
 	{"Control access", "user owner token session limit audit"},
@@ -26,7 +26,7 @@ var helpSections = []struct{ title, commands string }{
 
 // synonyms maps words that other programs use to the commands that do their job.
 var synonyms = map[string][]string{
-	"query": {"sql"}, "select": {"sql"}, "shell": {"sql"}, "exec": {"sql"},
+	"select": {"sql"}, "shell": {"sql"}, "exec": {"sql"},
 	"upload": {"load"}, "import": {"load"}, "ingest": {"load"}, "send": {"load"},
 	"start": {"serve"}, "run": {"serve"}, "console": {"ui"}, "web": {"ui"}, "health": {"status", "doctor"},
 	"hospital": {"source"}, "hospitals": {"source"}, "signin": {"login"}, "forget": {"erase"},

@@ -36,7 +36,7 @@ func TestNearMissesAreSuggested(t *testing.T) {
 		"deliveries":         "Did you mean 'assay delivery'?",
 		"laod x.csv":         "Did you mean 'assay load'?",
 		"status":             "'assay cluster status'",
-		"query -c x":         "unknown command \"query\" for \"assay\"\nDid you mean 'assay sql'?",
+		"select -c x":        "unknown command \"select\" for \"assay\"\nDid you mean 'assay sql'?",
 		"table ls":           "Did you mean 'assay table list'?\nRun 'assay table --help'",
 		"load --tabel t":     "unknown flag: --tabel\nDid you mean '--table'?\nRun 'assay load --help'",
 		"xylophone":          "\"xylophone\" for \"assay\"\nRun 'assay --help'",

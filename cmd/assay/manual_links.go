@@ -37,6 +37,7 @@ var commandPages = map[string]string{
 	"dashboard": "console#dashboards",
 	"endpoint":  "http#endpoints",
 	"schedule":  "schedules",
+	"query":     "monitoring#find-out-why-it-is-slow",
 	"usage":     "access#see-who-reads-what",
 
 	"dictionary": "research#search-the-dictionary",

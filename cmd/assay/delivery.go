@@ -30,7 +30,8 @@ func (dc deliveryCmd) command() *cobra.Command {
 		dc.showCommand(),
 		dc.revertCommand(),
 		dc.decideCommand("approve", "Approve a held delivery", "live"),
-		dc.decideCommand("reject", "Decline a held delivery, so that its rows never count", "declined"),
+		dc.decideCommand("decline", "Decline a held delivery, so that its rows never count", "declined"),
+		dc.decideCommand("reject", "An older name for decline", "rejected"),
 		dc.decideCommand("seen", "Mark the breaches of a live delivery as seen", "marked as seen"),
 		dc.rejectsCommand(),
 		dc.correctCommand(),
@@ -216,10 +217,8 @@ func (dc deliveryCmd) decideCommand(verb, short, done string) *cobra.Command {
 	if verb == "approve" {
 		reused.addTo(cmd)
 	}
-	if verb == "reject" {
-		// A reject is a faulty line, so the command has the console's word. The route and the old name stay.
-		cmd.Use = "decline ID"
-		cmd.Aliases = []string{verb}
+	if verb == "decline" || verb == "reject" {
+		verb = "reject" // the route has only this name
 		cmd.Flags().StringVar(&reason, "reason", "", "reason to record with the decision")
 	}
 

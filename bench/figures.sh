@@ -40,6 +40,7 @@ gobench losses bench/conformance KnownLosses 2x
 gobench switches bench/conformance Switches 3x
 gobench access bench/permissions 'LabBench|ListPolicy|Protected|Key' 10x
 gobench small cmd/assay 'TinyQuery' 8x
+gobench busy cmd/assay 'SmallBesideHeavy' 2x
 gobench cache cmd/assay 'CacheHit|History$' 300x
 gobench upkeep node 'StandardView|Erasure' 10x
 gobench summaries node SummaryRefresh 21x

@@ -1,0 +1,25 @@
+package pipeline_test
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/assaydb/assay/planner/operator"
+	"github.com/assaydb/assay/planner/operator/spill"
+)
+
+// The patients have so many rows that their files are divided again. One hour has most rows, and no hash divides it.
+func TestWindowSpillsByHash(t *testing.T) {
+	m, number := skewed(12), manyCalls(t)[0]
+	for key, memory := range map[int]int64{colPatient: 512 << 10, colHour: 6 << 20} {
+		plan := overRows(scanOf(key, colKey, colRatio, colValue, colRatio), []int{0}, nil, number)
+		want, _ := run(t, operator.Env{Storage: m, Parallelism: 1}, plan)
+		got, stats := run(t, limited(t, m, 3, memory), plan)
+		if !slices.Equal(sorted(got), sorted(want)) {
+			t.Errorf("by column %d: %s", key, firstDifference(got, want))
+		}
+		if stats.SpilledFiles == 0 || key == colPatient && stats.SpilledFiles <= spill.Fanout {
+			t.Errorf("by column %d: only %d files", key, stats.SpilledFiles)
+		}
+	}
+}

@@ -29,6 +29,9 @@ func fromCluster(j pieces.Job) Job {
 		Started: j.Started, CancelRequested: j.Canceled, Runs: max(j.Runs, 1),
 		Result: j.Result, Failure: j.Failure, Event: j.Event,
 	}
+	if stage := j.Stage; stage.Total > 0 {
+		out.Progress = Progress{Phase: stage.Name, Done: stage.Done, Total: stage.Total, Rows: stage.Rows}
+	}
 	switch {
 	case j.Ended.IsZero():
 		return out

@@ -8,6 +8,8 @@
 // [Runner.Start] leaves a job to the leader. [Runner.Do] runs one in the caller's goroutine, and records it only if it
 // takes a while. Without catalog.CapJobs nothing is recorded.
 //
+// A job that commits several statements reports each as a [Stage], and records its state with [Run.Checkpoint].
+//
 // The catalog's log is never rewritten, so whatever may name a person stays out of it; see private.go.
 //
 // [Runner.Run] has a goroutine for each job that it drives. Map has a few for each node.

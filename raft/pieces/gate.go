@@ -2,15 +2,14 @@ package pieces
 
 import (
 	"context"
-	"runtime"
 	"sync"
 	"time"
 
 	"github.com/assaydb/assay/storage/loop"
 )
 
-// gate makes a node's pieces yield. While queries or loads run, it admits one piece at a time, and rests after it for
-// as long as it took. Jobs thus slow down, but never starve.
+// gate makes a node's pieces yield. While queries or loads run, it admits half as many. If that is a single piece, it
+// also rests after each for as long as it took. Jobs thus slow down, but never starve.
 type gate struct {
 	mu         sync.Mutex
 	running    int
@@ -23,18 +22,24 @@ const (
 )
 
 // slots is how many pieces an idle node runs at once. Writing one segment keeps several cores busy.
-func slots() int { return max(2, runtime.GOMAXPROCS(0)/4) }
+func (r *Runner) slots() int { return max(2, r.cfg.Cores/4) }
 
 func (r *Runner) admit(urgent bool) bool {
 	g := &r.gate
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	rested := g.running == 0 && time.Now().After(g.restsUntil)
-	if urgent || rested || g.running < slots() && (r.cfg.Busy == nil || !r.started.Load() || !r.cfg.Busy(g.running)) {
+
+	busySlots := r.slots() / 2
+	fitsBusyNode := g.running < busySlots && (busySlots > 1 || time.Now().After(g.restsUntil))
+	if urgent || fitsBusyNode || g.running < r.slots() && !r.isBusy(g.running) {
 		g.running++
 		return true
 	}
 	return false
+}
+
+func (r *Runner) isBusy(running int) bool {
+	return r.cfg.Busy != nil && r.started.Load() && r.cfg.Busy(running)
 }
 
 func inTurn[T any](ctx context.Context, r *Runner, urgent bool, do func() (T, error)) (none T, _ error) {

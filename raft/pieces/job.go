@@ -21,6 +21,8 @@ type Spec struct {
 
 	// Key names the work. Start refuses a second job with the same key, and Do continues an interrupted one.
 	Key string `json:"key,omitempty"`
+	// Joins makes Start return the running job with the same key instead. The key must then name the owner too.
+	Joins bool `json:"-"`
 	// Private keeps the input of Start, and the outcome, out of the catalog.
 	Private bool `json:"private,omitempty"`
 	// Duty, for Do with a Key, marks work that its caller tries until it is done.
@@ -64,6 +66,8 @@ type Progress struct {
 	Remaining  float64          `json:"remaining,omitempty"` // seconds, for this phase
 	ByNode     map[string]int64 `json:"by_node,omitempty"`
 	Withheld   bool             `json:"withheld,omitempty"` // the counts include rows that the owner may not see
+
+	Stage Stage `json:"stage,omitzero"`
 }
 
 // Outcome is how a job or a piece has ended.

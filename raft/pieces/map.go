@@ -72,7 +72,7 @@ func (s *Step[In, Out]) Each(
 	group, ctx := errgroup.WithContext(ctx)
 	for node, queue := range m.assign(phase, all) {
 		var next atomic.Int64
-		for range min(slots(), len(queue)) {
+		for range min(s.runner.slots(), len(queue)) {
 			group.Go(func() error {
 				for n := next.Add(1); int(n) <= len(queue) && ctx.Err() == nil; n = next.Add(1) {
 					i := queue[n-1]

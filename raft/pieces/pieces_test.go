@@ -112,7 +112,7 @@ func TestFinishedPiecesSurviveARestart(t *testing.T) {
 
 func TestPiecesYield(t *testing.T) {
 	var running atomic.Int64
-	cfg := pieces.Config{Catalog: newLog(t), Busy: func(int) bool { return true }}
+	cfg := pieces.Config{Catalog: newLog(t), Cores: 2, Busy: func(int) bool { return true }}
 	r, _ := process(t, cfg, func(context.Context, int) (int, error) {
 		defer running.Add(-1)
 		defer time.Sleep(5 * time.Millisecond)
@@ -122,6 +122,23 @@ func TestPiecesYield(t *testing.T) {
 	if j = await(t, r, j.ID, ended); string(j.Result) != "10" {
 		t.Errorf("pieces overlap on a busy node: %+v", j)
 	}
+}
+
+func TestLargeBusyNodeRunsSeveralPieces(t *testing.T) {
+	var running, begun atomic.Int64
+	cfg := pieces.Config{Catalog: newLog(t), Cores: 24, Busy: func(int) bool { return true }}
+	r, _ := process(t, cfg, func(ctx context.Context, _ int) (int, error) {
+		defer running.Add(-1)
+		if n := running.Add(1); n > 3 {
+			t.Errorf("%d pieces run at once", n)
+		}
+		for begun.Add(1); begun.Load() < 3 && ctx.Err() == nil; { // the job ends only if three overlap
+			time.Sleep(time.Millisecond)
+		}
+		return 0, nil
+	})
+	j, _ := r.Start(t.Context(), pieces.Spec{Kind: "sum"}, nil)
+	await(t, r, j.ID, ended)
 }
 
 func TestLargeCommandIsAssembled(t *testing.T) {

@@ -215,7 +215,8 @@ func (run *Run) apply(j *Job, progress Progress, end *Outcome) error {
 		return errTakenOver
 	}
 	j.Runs, j.Node = run.job.Runs, run.job.Node
-	if progress.Done >= j.Done || end != nil { // a later attempt first has to count what is done
+	// A later attempt first has to count what is done, unless it skips whole stages.
+	if progress.Done >= j.Done || progress.Stage.Total > 0 || end != nil {
 		j.Progress = progress
 	}
 	if end != nil {

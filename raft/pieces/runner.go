@@ -1,10 +1,12 @@
 package pieces
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"log/slog"
 	"net/http"
+	"runtime"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -39,6 +41,7 @@ type Config struct {
 	Catalog Catalog
 	Peers   *Peers // nil on a standalone node
 	Dir     string // for private inputs
+	Cores   int    // default: all that the process may use
 	Logger  *slog.Logger
 
 	// Busy reports whether queries or loads are running, given how many pieces are.
@@ -68,6 +71,7 @@ func New(cfg Config) *Runner {
 	if cfg.Logger == nil {
 		cfg.Logger = slog.New(slog.DiscardHandler)
 	}
+	cfg.Cores = cmp.Or(cfg.Cores, runtime.GOMAXPROCS(0))
 	r := &Runner{
 		cfg:      cfg,
 		steps:    map[string]func(context.Context, json.RawMessage) (any, error){},
@@ -112,7 +116,10 @@ func (r *Runner) Start(ctx context.Context, spec Spec, input any) (j Job, err er
 
 	err = catalog.RetryOnConflict(func() error {
 		snap := r.cfg.Catalog.Snapshot()
-		if other, ok := runningWithKey(snap, spec.Key); ok {
+		if other, ok := runningWithKey(snap, spec.Key); ok && spec.Joins {
+			j = other
+			return nil
+		} else if ok {
 			return errs.New(errs.Conflict, "job-running", "a %s job is already running: %s", other.Kind, other.ID)
 		}
 		isIdle := func(j Job) bool { return !j.Detached || !j.Ended.IsZero() }

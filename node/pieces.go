@@ -8,6 +8,7 @@ import (
 
 	"github.com/assaydb/assay/ingest/rewrite"
 	"github.com/assaydb/assay/ingest/txn"
+	"github.com/assaydb/assay/node/study"
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/planner/store"
 	"github.com/assaydb/assay/raft/pieces"
@@ -33,6 +34,9 @@ func (n *Node) openPieces(context.Context) error {
 
 	n.pieces = pieces.New(cfg)
 	n.pieces.Define(txn.StatementJob, n.driveStatement)
+	for _, kind := range study.JobKinds() {
+		n.pieces.Define(kind, n.driveStudy)
+	}
 	n.defineVerify()
 	if n.peers != nil {
 		n.peers.port.Handle("POST "+pieces.Path, n.pieces.Serve)

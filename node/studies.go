@@ -2,6 +2,7 @@ package node
 
 import (
 	"context"
+	"encoding/json"
 	"time"
 
 	"github.com/assaydb/assay/node/study"
@@ -9,6 +10,12 @@ import (
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/loop"
 )
+
+func (n *Node) driveStudy(ctx context.Context, input json.RawMessage) (any, error) {
+	n.statementJobs.Add(1) // its pieces must not yield to its own statement
+	defer n.statementJobs.Add(-1)
+	return study.Studies{Access: n.NewAccessStore(), Run: n.engine.Query}.Drive(ctx, input)
+}
 
 // reconcileStudies runs study.Studies.Reconcile on the leader whenever the studies or their rules have changed. During
 // a rolling upgrade, a node of the earlier release may have changed them.

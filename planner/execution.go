@@ -126,6 +126,9 @@ func (e *Engine) newExecution(ctx context.Context, req *Request) (*execution, er
 	if req.Timeout > 0 {
 		timeout = min(timeout, req.Timeout)
 	}
+	if req.Untimed {
+		timeout = req.Timeout
+	}
 	if job := pieces.Of(ctx); job.IsDetached() { // every attempt computes the same rows
 		timeout = req.Timeout
 		s.env.Now, s.seed = job.Started().UnixMicro(), pieces.Remember(ctx, "seed", s.seed)

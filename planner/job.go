@@ -137,7 +137,9 @@ const newTableName = "new table"
 
 // keepTableID gives the table that a job creates the same ID in every attempt. Finished pieces have it in their files.
 func (s *execution) keepTableID(t *schema.Table) {
-	if pieces.Of(s.ctx).IsDetached() {
+	if s.req.TableID != 0 {
+		t.ID = s.req.TableID
+	} else if pieces.Of(s.ctx).IsDetached() {
 		t.ID = pieces.Remember(s.ctx, newTableName, t.ID)
 	}
 }

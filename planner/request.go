@@ -60,6 +60,11 @@ type Request struct {
 	Footprint *Footprint // if not nil, Query fills it in
 	Debug     Debug
 
+	// Only the node's own code sets these three.
+	Moment  uint64 // the catalog index whose rows are read; as in a transaction, rights and lists are today's
+	TableID uint32 // of the table that CREATE TABLE ... AS makes, so that its caller recognizes it after a crash
+	Untimed bool   // the engine's timeout does not apply
+
 	jobTables map[string]uint32 // see JobStatement.Tables
 	// TestNoise replaces the secret noise of a release. Only tests set it: who knows it can subtract it.
 	TestNoise rand.Source

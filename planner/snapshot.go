@@ -21,6 +21,9 @@ func (s *execution) pinSnapshot() (err error) {
 		s.guard = s.guard.InPast()
 	}
 	switch {
+	case s.req.Moment != 0:
+		s.snap, err = s.atStoredIndex(s.snap, s.req.Moment)
+		s.guard = s.guard.At(s.req.Moment)
 	case s.req.At != 0:
 		s.snap, err = s.atIndex(s.req.At)
 	case !s.req.AtTime.IsZero():

@@ -92,6 +92,3 @@ func (s *execution) doubtExtracts() {
 		}
 	}
 }
-
-// Index returns the catalog index at which the statement has read its rows.
-func (f *Footprint) Index() uint64 { return f.snap.Index() }

@@ -12,8 +12,6 @@ import (
 
 	"github.com/assaydb/assay/cmd/assay/internal/cli"
 	"github.com/assaydb/assay/http/client"
-	"github.com/assaydb/assay/storage/bytesize"
-	"github.com/assaydb/assay/storage/plural"
 	"github.com/spf13/cobra"
 )
 
@@ -46,8 +44,8 @@ func (jc jobCmd) listCommand() *cobra.Command {
 		header := []string{"job", "node", "kind", "state", "phase", "progress", "started", "about"}
 		return cli.PrintList(jc.term, format, all, header, func(j client.Job) []any {
 			return []any{
-				j.ID, orDash(j.Node), j.Kind, j.State, j.Phase, jobProgress(&j), j.Started.Format(time.DateTime),
-				subjectText(j.Subject),
+				j.ID, orDash(j.Node), j.Kind, j.State, j.Phase, cli.JobProgress(&j),
+				j.Started.Format(time.DateTime), subjectText(j.Subject),
 			}
 		})
 	})
@@ -61,45 +59,6 @@ func subjectText(subject map[string]string) string {
 		parts = append(parts, k+"="+subject[k])
 	}
 	return strings.Join(parts, " ")
-}
-
-// jobProgress formats a job's non-zero counters.
-func jobProgress(j *client.Job) string {
-	var parts []string
-	if j.Total > 0 {
-		parts = append(parts, fmt.Sprintf("%d of %d", j.Done, j.Total))
-	}
-	if j.Bytes > 0 {
-		parts = append(parts, bytesize.Format(j.Bytes))
-	}
-	if j.Rows > 0 {
-		parts = append(parts, plural.Count(j.Rows, "row"))
-	}
-
-	if j.Rejects > 0 {
-		parts = append(parts, fmt.Sprintf("%d rejected", j.Rejects))
-	}
-	if j.RemainingSeconds > 0 {
-		parts = append(parts, fmt.Sprintf("about %s left", time.Duration(j.RemainingSeconds)*time.Second))
-	}
-	return strings.Join(parts, ", ")
-}
-
-const progressEvery = 2 * time.Second
-
-// showProgress returns a function that reports each new phase of a job, and now and then how far it is. A job that
-// ends within the quiet time reports nothing.
-func showProgress(term cli.Terminal, quiet time.Duration) func(*client.Job) {
-	phase, began := "", time.Now()
-	shown := began
-	return func(j *client.Job) {
-		due := j.Phase != phase || j.RemainingSeconds > 0 &&
-			time.Since(shown) > max(progressEvery, time.Since(began)/20)
-		if due && time.Since(began) >= quiet {
-			phase, shown = j.Phase, time.Now()
-			fmt.Fprintf(term.Err, "%s: %s\n", phase, jobProgress(j))
-		}
-	}
 }
 
 func (jc jobCmd) showCommand() *cobra.Command {
@@ -142,7 +101,7 @@ func (jc jobCmd) watchCommand() *cobra.Command {
 		Long: `Wait for a job to end. Progress and the remaining time are reported on standard error, and the result
 is printed as JSON on standard output. The exit code reflects the job's error, if any.`,
 		RunE: jc.remote.Run(func(ctx context.Context, c *client.Client, args []string) error {
-			j, err := c.Follow(ctx, args[0], showProgress(jc.term, 0))
+			j, err := c.Follow(ctx, args[0], cli.ShowProgress(jc.term, 0))
 			if err != nil {
 				return err
 			}

@@ -52,7 +52,7 @@ func runJob(
 func awaitJob(
 	ctx context.Context, term cli.Terminal, c *client.Client, id string, result any,
 ) (json.RawMessage, error) {
-	end, err := c.Follow(ctx, id, showProgress(term, progressEvery))
+	end, err := c.Follow(ctx, id, cli.ShowProgress(term, cli.ProgressEvery))
 	if err != nil {
 		return nil, err
 	}

@@ -189,6 +189,11 @@ func proxyHint(status int) string {
 
 // Call sends in as JSON and decodes the response into out. Either may be nil.
 func (c *Client) Call(ctx context.Context, method, path string, in, out any) error {
+	return c.call(ctx, method, path, in, out, nil)
+}
+
+// call asks for a job if job is not nil, and fills that instead of out if the server has started one.
+func (c *Client) call(ctx context.Context, method, path string, in, out any, job *Job) error {
 	var body io.Reader
 	if in != nil {
 		text, err := json.Marshal(in)
@@ -205,6 +210,9 @@ func (c *Client) Call(ctx context.Context, method, path string, in, out any) err
 	if in != nil {
 		req.Header.Set("Content-Type", "application/json")
 	}
+	if job != nil {
+		req.Header.Set(api.PreferHeader, api.RespondAsync)
+	}
 
 	resp, err := c.do(req)
 	if err != nil {
@@ -216,6 +224,9 @@ func (c *Client) Call(ctx context.Context, method, path string, in, out any) err
 		if c.OnWarning != nil {
 			c.OnWarning(text)
 		}
+	}
+	if job != nil && resp.StatusCode == http.StatusAccepted {
+		out = job
 	}
 	if out == nil {
 		_, err = io.Copy(io.Discard, resp.Body)

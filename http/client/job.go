@@ -41,6 +41,13 @@ func (j *Job) Running() bool { return j.State == "RUNNING" }
 // JobPath returns the URL path of a job.
 func JobPath(id string) string { return "/v1/jobs/" + url.PathEscape(id) }
 
+// CallOrStart is Call that prefers a job. It returns the job's ID, or "" if the server has answered into out instead.
+func (c *Client) CallOrStart(ctx context.Context, method, path string, in, out any) (id string, _ error) {
+	var j Job
+	err := c.call(ctx, method, path, in, out, &j)
+	return j.ID, err
+}
+
 // Follow waits for a job to end and returns it with its result, calling seen for each event. It resumes an interrupted
 // event stream until ctx is done.
 func (c *Client) Follow(ctx context.Context, id string, seen func(*Job)) (*Job, error) {

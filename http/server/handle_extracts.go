@@ -32,8 +32,9 @@ func (h extractHandlers) routes() []route {
 			id: "keepExtract", tag: "studies",
 			summary: "Keep a study's rows as they are now",
 			rule:    gate.SignedIn, audit: trail.Ahead,
+			headers:   []string{api.PreferHeader},
 			request:   noBody(),
-			responses: []response{{201, jsonBody[study.Extract](), "the extract"}},
+			responses: orJob([]response{{201, jsonBody[study.Extract](), "the extract"}}),
 		},
 		{
 			method: "GET", path: "/v1/studies/{name}/extracts/{extract}", handle: h.download,
@@ -63,11 +64,7 @@ func (h extractHandlers) list(w http.ResponseWriter, r *http.Request) error {
 }
 
 func (h extractHandlers) keep(w http.ResponseWriter, r *http.Request) error {
-	e, err := h.studies(r).Keep(r.Context(), r.PathValue("name"), r.PathValue("extract"))
-	if err != nil {
-		return err
-	}
-	return writeJSON(w, http.StatusCreated, e)
+	return h.runTask(w, r, study.Task{Kind: study.ExtractJob, Extract: r.PathValue("extract")}, http.StatusCreated)
 }
 
 func (h extractHandlers) download(w http.ResponseWriter, r *http.Request) error {

@@ -18,6 +18,7 @@ import (
 type studyHandlers struct {
 	access *access.Store
 	engine Engine
+	jobs   Jobs
 }
 
 // studyDecision names the version that its sender has reviewed.
@@ -75,27 +76,30 @@ func (h studyHandlers) routes() []route {
 			id: "reviewStudy", tag: "studies",
 			summary: "Show what approving a study would expose",
 			rule:    gate.Needs(access.Manage), audit: trail.Delegated,
+			headers:   []string{api.PreferHeader},
 			request:   noBody(),
-			responses: okJSON[study.Review]("its columns, rows and patients"),
+			responses: orJob(okJSON[study.Review]("its columns, rows and patients")),
 		},
 		{
-			method: "POST", path: "/v1/studies/{name}/count", handle: h.thenGet(h.count),
+			method: "POST", path: "/v1/studies/{name}/count", handle: h.count,
 			id: "countStudy", tag: "studies",
 			summary: "Return the number of a study's patients to its applicant, as a release",
 			rule:    gate.Needs(access.Manage), audit: trail.Ahead,
+			headers:   []string{api.PreferHeader},
 			request:   noBody(),
-			responses: okJSON[study.View]("the study"),
+			responses: orJob(okJSON[study.View]("the study")),
 		},
 		{
-			method: "POST", path: "/v1/studies/{name}/approve", handle: h.thenGet(h.decide),
+			method: "POST", path: "/v1/studies/{name}/approve", handle: h.approve,
 			id: "approveStudy", tag: "studies",
 			summary: "Approve a study, or renew its cohort",
 			rule:    gate.Needs(access.Manage), audit: trail.Ahead,
+			headers:   []string{api.PreferHeader},
 			request:   jsonBody[studyDecision](),
-			responses: okJSON[study.View]("the study"),
+			responses: orJob(okJSON[study.View]("the study")),
 		},
 		{
-			method: "POST", path: "/v1/studies/{name}/reject", handle: h.thenGet(h.decide),
+			method: "POST", path: "/v1/studies/{name}/reject", handle: h.thenGet(h.reject),
 			id: "rejectStudy", tag: "studies",
 			summary: "Reject an application",
 			rule:    gate.Needs(access.Manage), audit: trail.Ahead,
@@ -193,12 +197,48 @@ func (h studyHandlers) remove(w http.ResponseWriter, r *http.Request) error {
 	return writeDone(w, h.studies(r).Remove(r.Context(), r.PathValue("name")))
 }
 
-func (h studyHandlers) review(w http.ResponseWriter, r *http.Request) error {
-	review, err := h.studies(r).Review(r.Context(), r.PathValue("name"))
+// orJob adds the response of a route that calls runTask.
+func orJob(direct []response) []response {
+	return append(direct, response{202, jsonBody[jobResponse](), "with Prefer: respond-async, the job that does it"})
+}
+
+// runTask answers with a task's result, or else with its study. It starts a job instead if the client prefers one and
+// the cluster can run it.
+func (h studyHandlers) runTask(w http.ResponseWriter, r *http.Request, task study.Task, status int) error {
+	studies := h.studies(r)
+	task.Study = r.PathValue("name")
+	if api.PrefersJob(r.Header) && studies.HasJobs() {
+		spec, err := studies.PrepareJob(r.Context(), &task)
+		if err != nil {
+			return err
+		}
+		return startInPieces(w, r, h.jobs, spec, task)
+	}
+
+	result, err := studies.Do(r.Context(), task)
 	if err != nil {
 		return err
 	}
-	return writeJSON(w, http.StatusOK, review)
+	if result == nil {
+		return h.show(w, r, status)
+	}
+	return writeJSON(w, status, result)
+}
+
+func (h studyHandlers) review(w http.ResponseWriter, r *http.Request) error {
+	return h.runTask(w, r, study.Task{Kind: study.ReviewJob}, http.StatusOK)
+}
+
+func (h studyHandlers) count(w http.ResponseWriter, r *http.Request) error {
+	return h.runTask(w, r, study.Task{Kind: study.CountJob}, http.StatusOK)
+}
+
+func (h studyHandlers) approve(w http.ResponseWriter, r *http.Request) error {
+	var d studyDecision
+	if err := readJSON(r, &d); err != nil {
+		return err
+	}
+	return h.runTask(w, r, study.Task{Kind: study.ApprovalJob, Version: d.Version}, http.StatusOK)
 }
 
 // thenGet answers with the study that a step has changed.
@@ -209,10 +249,6 @@ func (h studyHandlers) thenGet(step func(r *http.Request, name string) error) ha
 		}
 		return h.get(w, r)
 	}
-}
-
-func (h studyHandlers) count(r *http.Request, name string) error {
-	return h.studies(r).ReturnCount(r.Context(), name)
 }
 
 func (h studyHandlers) end(r *http.Request, name string) error {
@@ -227,13 +263,10 @@ func (h studyHandlers) handOver(r *http.Request, name string) error {
 	return h.studies(r).HandOver(r.Context(), name, next.Applicant)
 }
 
-func (h studyHandlers) decide(r *http.Request, name string) error {
+func (h studyHandlers) reject(r *http.Request, name string) error {
 	var d studyDecision
 	if err := readJSON(r, &d); err != nil {
 		return err
-	}
-	if strings.HasSuffix(r.URL.Path, "/approve") {
-		return h.studies(r).Approve(r.Context(), name, d.Version)
 	}
 	return h.studies(r).Reject(r.Context(), name, d.Version, d.Reason)
 }

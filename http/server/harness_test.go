@@ -33,6 +33,7 @@ import (
 	"github.com/assaydb/assay/node/compact"
 	"github.com/assaydb/assay/node/notice"
 	"github.com/assaydb/assay/node/schedule"
+	"github.com/assaydb/assay/node/study"
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/planner/operator"
 	"github.com/assaydb/assay/planner/scatter"
@@ -41,6 +42,7 @@ import (
 	"github.com/assaydb/assay/raft/access/fair"
 	"github.com/assaydb/assay/raft/audit"
 	"github.com/assaydb/assay/raft/consensus"
+	"github.com/assaydb/assay/raft/pieces"
 	"github.com/assaydb/assay/storage"
 )
 
@@ -76,6 +78,7 @@ type setup struct {
 	engine func(server.Engine) server.Engine
 	audit  func(access.Catalog) *audit.Log // default none
 
+	studyJobs    bool         // the node drives the jobs of studies
 	cacheBytes   int64        // of the result cache; default none
 	keepLiterals *atomic.Bool // while it is set, statements are stored as earlier releases stored them
 }
@@ -222,7 +225,11 @@ func openParts(t *testing.T, with *setup, log *slog.Logger) server.Dependencies 
 		t.Fatal(err)
 	}
 
-	jobs, err := job.Open(job.Config{Dir: filepath.Join(dir, "jobs"), Logger: log})
+	var runner *pieces.Runner
+	if with.studyJobs {
+		runner = pieces.New(pieces.Config{Node: "n1", Catalog: cat, Dir: filepath.Join(dir, "inputs")})
+	}
+	jobs, err := job.Open(job.Config{Cluster: runner, Dir: filepath.Join(dir, "jobs"), Logger: log})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -251,6 +258,9 @@ func openParts(t *testing.T, with *setup, log *slog.Logger) server.Dependencies 
 		Limits:   planner.Limits{CacheBytes: with.cacheBytes},
 		Coverage: coverage.NewTracker(cat.Snapshot),
 	})
+	if with.studyJobs {
+		driveStudyJobs(t, runner, study.Studies{Access: access.NewStore(cat), Run: engine.Query})
+	}
 	return server.Dependencies{
 		Engine: engine, Loader: loader, Catalog: cat, Node: stubNode{}, Cluster: stubAdmin{}, Jobs: jobs,
 		Uploads: uploads, Inboxes: inboxes, Erasures: &stubErasures{}, Rewriter: loader.Rewriter(), Logger: log,

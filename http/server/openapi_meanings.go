@@ -171,6 +171,7 @@ var headerMeanings = map[string]parameterMeaning{
 			"replace",
 	},
 	"If-Range":      {text: "the ETag of the bytes that you have; Range applies only if it is current"},
+	"Prefer":        {text: "respond-async asks for a job, which outlasts the query timeout and a restart"},
 	"Last-Event-ID": {text: "the ID of the last event that you received, to go on after it"},
 	"Range":         {text: "the part of the result to send, such as bytes=1048576-"},
 	"Tus-Resumable": {"the version of the tus protocol", []string{"1.0.0"}},

@@ -13,7 +13,7 @@ func (s *Server) routes() []route {
 	lister := clusterLister{node: s.cfg.Node, relay: s.relay}
 	sql := sqlHandlers{engine: d.Engine, files: s.files, metrics: s.metrics}
 	endpoints := endpointHandlers{auth: d.Auth, store: saved.Endpoints(d.Auth.Store()), sql: sql}
-	studies := studyHandlers{access: d.Auth.Store(), engine: d.Engine}
+	studies := studyHandlers{access: d.Auth.Store(), engine: d.Engine, jobs: d.Jobs}
 
 	all := slices.Concat(
 		sql.routes(),

@@ -107,13 +107,14 @@ func (p *proposal) hospitals() (conditions []string) {
 }
 
 // rowsOf returns the FROM and WHERE of what the study would read of a table, if all hospitals that are asked consent.
-func (p *proposal) rowsOf(t *schema.Table) string {
+// patients is the query for its cohort, or "" if it has none.
+func (p *proposal) rowsOf(t *schema.Table, patients string) string {
 	conditions := append(p.hospitals(), "TRUE")
 	terms := p.termsOf(&p.revision, access.StudyTerms{Tests: p.testsOf(&p.revision.Spec, nil)})
 	periodsAndTests, _ := terms.Conditions(t) // the column of the tests has just been found
 	conditions = append(conditions, periodsAndTests...)
-	if p.cohort != nil {
-		conditions = append(conditions, "_subject IN ("+p.cohort.SQL()+")")
+	if patients != "" {
+		conditions = append(conditions, "_subject IN ("+patients+")")
 	}
 	return " FROM " + t.SQLName() + " WHERE " + strings.Join(conditions, " AND ")
 }
@@ -129,49 +130,93 @@ func (s Studies) propose(ctx context.Context, name string) (*proposal, error) {
 // ReturnCount tells the applicant how many patients the study would have in its first table. Each definition is counted
 // once, since several draws of the noise would average out.
 func (s Studies) ReturnCount(ctx context.Context, name string) error {
-	p, err := s.propose(ctx, name)
+	_, err := s.Do(ctx, Task{Kind: CountJob, Study: name})
+	return err
+}
+
+func (w *worker) returnCount(ctx context.Context) error {
+	p, err := w.proposeTask(ctx)
 	if err != nil || p.revision.Count != nil {
 		return err
 	}
-	release := p.database() + "_count_" + suffix()
-	count, err := s.release(ctx, release, "SELECT _subject AS person"+p.rowsOf(p.tables[0]))
+	patients := ""
+	if p.cohort != nil {
+		patients = p.cohort.SQL()
+	}
+
+	w.beginStage("counting patients", 1)
+	var count *Count
+	release := p.database() + "_count_" + w.task.Tag
+	if t, made := p.Snap.Table(release); made && t.Release { // by an earlier attempt
+		count, err = w.readRelease(ctx, release)
+	} else {
+		count, err = w.release(ctx, release, "SELECT _subject AS person"+p.rowsOf(p.tables[0], patients))
+	}
 	if err != nil {
 		return err
 	}
-	return s.update(ctx, name, func(c *change) error {
+	return w.commit(ctx, func(c *change) error {
 		c.latest().Count = cmp.Or(c.latest().Count, count)
-		return c.checkVersion(p.Version)
+		return nil
 	})
+}
+
+func (w *worker) proposeTask(ctx context.Context) (*proposal, error) {
+	p, err := w.propose(ctx, w.task.Study)
+	if err != nil {
+		return nil, err
+	}
+	return p, w.task.checkUnchanged(p.opened)
 }
 
 // suffix makes a name that nobody can have taken.
 func suffix() string { return strings.ToLower(rand.Text()[:6]) }
 
 // Approve puts in force the version of a study that the caller has reviewed. Approving it again renews its cohort.
-// The database and the cohort's list come first, and nobody reaches them until the last command.
 func (s Studies) Approve(ctx context.Context, name string, version uint64) error {
-	p, err := s.propose(ctx, name)
+	_, err := s.Do(ctx, Task{Kind: ApprovalJob, Study: name, Version: version})
+	return err
+}
+
+func (p *proposal) checkApproval(version uint64) error {
 	switch {
-	case err != nil:
-		return err
 	case version == 0:
 		return errBad("an approval must name the version that you have reviewed; this is version %d", p.Version)
 	case !time.Now().Before(p.revision.end()):
 		return errBad("the end of study %q has passed", p.Name).WithHint("its applicant can ask for a later one")
 	}
-	err = s.update(ctx, name, func(c *change) error { return cmp.Or(c.checkVersion(version), c.createDatabase()) })
+	return p.checkVersion(version)
+}
+
+// approve makes the database and the cohort's list first. Nobody reaches them until the last command.
+func (w *worker) approve(ctx context.Context) error {
+	if w.isCommitted() {
+		return nil
+	}
+	p, err := w.proposeTask(ctx)
 	if err != nil {
 		return err
 	}
-	list, err := s.listCohort(ctx, p)
+	if err := w.commit(ctx, (*change).createDatabase); err != nil {
+		return err
+	}
+	if role := p.Rights.Policy().StudyOf(p.database()); role != nil {
+		w.state.Former = role.Study.Cohort
+	}
+
+	w.beginStage("finding the study's patients", 2)
+	list, err := w.listCohort(ctx, p)
 	if err != nil {
 		return err
 	}
 
-	var former access.Ref
-	err = s.update(ctx, name, func(c *change) error {
+	w.beginStage("granting the rights", 2)
+	return w.commit(ctx, func(c *change) error {
 		again, err := c.propose()
-		if err := cmp.Or(err, c.checkVersion(version)); err != nil {
+		if err != nil {
+			return err
+		}
+		if err := again.checkApproval(w.task.Version); err != nil {
 			return err
 		}
 		c.closeOutgrown(&again.revision.Spec)
@@ -180,13 +225,10 @@ func (s Studies) Approve(ctx context.Context, name string, version uint64) error
 		if c.Used = distinct(append(c.Used, c.Approved.Hospitals...)); len(c.Approved.Hospitals) == 0 {
 			c.Used = []string{allSources}
 		}
-		former, c.terms.Cohort = c.terms.Cohort, list
+		w.state.Former = c.terms.Cohort // another approval may have come first
+		c.terms.Cohort = list
 		return cmp.Or(c.grant(), c.grantDatabase())
 	})
-	if err == nil {
-		s.dropTables(ctx, former.Name)
-	}
-	return err
 }
 
 func (c *change) createDatabase() error {
@@ -202,7 +244,7 @@ func (c *change) createDatabase() error {
 }
 
 // listCohort stores the cohort's patients in a private table that has no owner.
-func (s Studies) listCohort(ctx context.Context, p *proposal) (access.Ref, error) {
+func (w *worker) listCohort(ctx context.Context, p *proposal) (access.Ref, error) {
 	if p.cohort == nil {
 		return access.Ref{}, nil
 	}
@@ -218,13 +260,14 @@ func (s Studies) listCohort(ctx context.Context, p *proposal) (access.Ref, error
 		queries = append(queries,
 			fmt.Sprintf("SELECT DISTINCT %s FROM %s WHERE _subject IN (%s)", columns, t.SQLName(), p.cohort.SQL()))
 	}
-	name := p.database() + ".cohort_" + suffix()
-	sql := "CREATE REFERENCE TABLE " + name + " AS " + strings.Join(queries, " UNION ")
-	err := s.execute(asPlatform(ctx), &planner.Request{SQL: sql})
-	list, ok := s.Access.Catalog().Snapshot().Table(name)
-	if err != nil || !ok || !list.Private {
-		s.dropTables(ctx, name)
-		return access.Ref{}, cmp.Or(withoutSQL(err), error(errBad("its tables have changed; approve it again")))
+
+	list, err := w.createTable(asPlatform(ctx), "REFERENCE TABLE", p.database()+".cohort_"+w.task.Tag,
+		planner.Request{SQL: strings.Join(queries, " UNION ")})
+	if err != nil {
+		return list, err
 	}
-	return access.Ref{ID: list.ID, Name: list.Name}, nil
+	if t, ok := w.liveTable(list); !ok || !t.Private {
+		return list, errBad("its tables have changed; approve it again")
+	}
+	return list, nil
 }

@@ -30,22 +30,24 @@ func (s Studies) CountCohort(ctx context.Context, c cohort.Cohort) (CohortCount,
 	if err := reader.CheckReadable(plan); err != nil {
 		return CohortCount{}, err
 	}
-	return s.count(ctx, c, plan)
+
+	tally := plan.Tally()
+	remaining := &countQuery{counts: tally.Counts, from: " FROM " + cohort.TallyTable}
+	if err := s.countTogether(ctx, tally.With, remaining); err != nil {
+		return CohortCount{}, err
+	}
+	return s.describeCount(ctx, c, plan, remaining)
 }
 
-func (s Studies) count(ctx context.Context, c cohort.Cohort, plan *cohort.Plan) (CohortCount, error) {
-	count := CohortCount{Queries: plan.Queries(), Warnings: []planner.Warning{}}
-	rows, warnings, err := s.Run.Rows(ctx, &planner.Request{SQL: plan.CountSQL(), ReadOnly: true})
-	if err != nil {
-		return count, withoutSQL(err)
-	}
-	for _, n := range rows[0] {
-		count.Remaining = append(count.Remaining, n.I)
-	}
+// describeCount adds the cohort's SQL and warnings to its counts.
+func (s Studies) describeCount(
+	ctx context.Context, c cohort.Cohort, plan *cohort.Plan, remaining *countQuery,
+) (CohortCount, error) {
+	count := CohortCount{Remaining: remaining.total, Queries: plan.Queries(), Warnings: []planner.Warning{}}
 
 	// The criteria have settled these, or doubtTests says it more exactly.
 	settled := []string{"masked-column", "words-as-null", "limits-as-values", "mixed-units", "unmapped-results"}
-	for _, w := range warnings {
+	for _, w := range remaining.warnings {
 		if !slices.Contains(settled, w.Code) {
 			count.Warnings = append(count.Warnings, planner.Warning{Code: w.Code, Message: w.Message})
 		}
@@ -146,7 +148,12 @@ func (s Studies) release(ctx context.Context, name, people string) (*Count, erro
 	if err := s.execute(ctx, &planner.Request{SQL: sql}); err != nil {
 		return nil, withoutSQL(err)
 	}
-	rows, _, err := s.Run.Rows(ctx, &planner.Request{SQL: "SELECT patients FROM " + quoted, ReadOnly: true})
+	return s.readRelease(ctx, name)
+}
+
+func (s Studies) readRelease(ctx context.Context, name string) (*Count, error) {
+	sql := "SELECT patients FROM " + schema.QuoteName(name)
+	rows, _, err := s.Run.Rows(ctx, &planner.Request{SQL: sql, ReadOnly: true})
 	count := &Count{Release: name}
 	if len(rows) > 0 {
 		count.Patients = &rows[0][0].I

@@ -12,11 +12,16 @@
 //	narrow.go    what becomes of its tables when it gets less
 //	rules.go     the demand for consent; reconcile.go applies decisions that release 0.4 has left undone
 //	agenda.go    what awaits stewards, members and hospitals
-//	cohort.go    counting a cohort, also as a release
-//	extract.go   keeping an extract; download.go sends it
+//	cohort.go    counting a cohort, also as a release; count.go takes many counts with one statement
+//	extract.go   the extracts of a study; keep.go makes one, and download.go sends it
+//	task.go      reviews, counts, approvals and extracts, in a request or as jobs; worker.go retries and clears up
 //
 // A cohort is fixed at the approval, as a private list in the study's database. An extract is a set of private tables
 // there, which members can only read. Opt-outs and erasures reach both as they reach any copy.
+//
+// A [Task] is a few statements, and then one change of the study that checks the caller's rights again. As a job, it
+// runs on the leader without the query timeout. The planner cuts its copies into pieces, and its counts and sorts are
+// distributed queries. A checkpoint names each table before it is made, so the next leader can go on or clear up.
 //
 // The package has no state and no goroutines.
 package study

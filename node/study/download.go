@@ -16,12 +16,20 @@ import (
 )
 
 // writePart writes a table as CSV. Its rows are sorted, so the same rows give the same checksum.
-func (s Studies) writePart(ctx context.Context, w io.Writer, part *Part) (rows int64, sum string, _ error) {
-	res, err := s.Run(ctx, &planner.Request{SQL: "SELECT * FROM " + part.Table + " ORDER BY ALL", ReadOnly: true})
+// The query timeout does not apply, or a large extract could be kept but not downloaded. progress may be nil.
+func (s Studies) writePart(
+	ctx context.Context, w io.Writer, part *Part, progress func(rows int) error,
+) (rows int64, sum string, _ error) {
+	sql := "SELECT * FROM " + part.Table + " ORDER BY ALL"
+	res, err := s.Run(ctx, &planner.Request{SQL: sql, ReadOnly: true, Untimed: true})
 	if err != nil {
 		return 0, "", withoutSQL(err)
 	}
 	defer res.Close()
+	if progress != nil {
+		res.Observe(progress, func() {})
+	}
+
 	hash := sha256.New()
 	rows, err = encode.WriteAll(ctx, io.MultiWriter(w, hash), res, encode.CSV, encode.Options{Defuse: true})
 	return rows, hex.EncodeToString(hash.Sum(nil)), err
@@ -56,7 +64,7 @@ func (s Studies) writeArchive(ctx context.Context, archive *zip.Writer, e Extrac
 			return err
 		}
 		part.RowsNow = new(int64)
-		if *part.RowsNow, part.SHA256Now, err = s.writePart(ctx, w, part); err != nil {
+		if *part.RowsNow, part.SHA256Now, err = s.writePart(ctx, w, part, nil); err != nil {
 			return err
 		}
 		sums = fmt.Appendf(sums, "%s  %s\n", part.SHA256, part.File)

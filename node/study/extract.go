@@ -4,20 +4,14 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"io"
-	"maps"
-	"slices"
 	"strings"
 	"time"
 
 	"github.com/assaydb/assay/node/dictionary"
 	"github.com/assaydb/assay/planner"
-	"github.com/assaydb/assay/planner/cohort"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
-	"github.com/assaydb/assay/raft/measure"
 	"github.com/assaydb/assay/storage/errs"
-	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/storedjson"
 )
 
@@ -161,130 +155,6 @@ func (o opened) checkOpen(e Extract) error {
 		}
 	}
 	return nil
-}
-
-// Keep makes an extract of all that a study reads.
-func (s Studies) Keep(ctx context.Context, study, name string) (Extract, error) {
-	o, role, err := s.asMember(ctx, study)
-	if name = strings.ToLower(name); err == nil {
-		err = cmp.Or(o.checkNewExtract(name), o.checkNotBegun(name), o.checkWhole())
-	}
-	if err != nil {
-		return Extract{}, err
-	}
-
-	now := decisionOf(o.Rights, "")
-	k := &keeper{Studies: s, study: o, role: s.reader(role), tag: suffix()}
-	k.extract = Extract{Name: name, KeptAt: now.At, By: now.By, Definition: o.Approved.Spec}
-	if err = k.copyTables(role); err == nil {
-		err = s.update(ctx, study, k.grant)
-	}
-	for i := 0; err == nil && i < len(k.extract.Parts); i++ {
-		part := &k.extract.Parts[i]
-		part.Rows, part.SHA256, err = s.writePart(role, io.Discard, part)
-	}
-	if err != nil {
-		s.dropParts(ctx, k.extract)
-		return Extract{}, withoutSQL(err)
-	}
-	return k.extract, s.update(ctx, study, k.record)
-}
-
-// keeper makes one extract.
-type keeper struct {
-	Studies
-	study   opened
-	role    cohort.Reader
-	extract Extract
-	tag     string // tells its tables from those that members have made
-}
-
-func (k *keeper) copyTables(ctx context.Context) error {
-	var deliveries []string
-	for _, t := range k.role.Snap.Tables() {
-		view := k.role.Rights.Table(t)
-		if !view.Readable || view.Parts[0].Study == "" {
-			continue
-		}
-		read := &planner.Footprint{}
-		if err := k.add(ctx, t.Name, k.rowsOf(t, view.Hidden), read); err != nil {
-			return err
-		}
-		k.extract.Dictionary = append(k.extract.Dictionary, dictionary.Describe(k.role.Snap, t, view.Hidden))
-
-		copied := k.extract.Parts[len(k.extract.Parts)-1].Table
-		deliveries = append(deliveries, fmt.Sprintf(
-			"SELECT table_name, source, period, delivery_id, loaded_at, sha256 "+
-				"FROM assay.deliveries AS d WHERE table_name = %s AND added_index <= %d AND "+
-				"(removed_index IS NULL OR removed_index > %[2]d) AND EXISTS (SELECT 1 FROM %s AS e WHERE "+
-				"COALESCE(e._source_, '') = COALESCE(d.source, '') AND COALESCE(e._period_, '') = COALESCE(d.period, ''))",
-			schema.QuoteText(t.Name), read.Index(), copied))
-	}
-	return k.add(asPlatform(ctx), "_deliveries", strings.Join(deliveries, " UNION ALL "), nil)
-}
-
-// rowsOf returns the query for a table's rows. It has their standard values too, since a mapping can change.
-func (k *keeper) rowsOf(t *schema.Table, hidden map[uint32]bool) string {
-	var columns []string
-	for _, c := range t.WithoutCarried().Columns {
-		if !hidden[c.ID] && (!t.Identifies(c.ID) || c.ID == t.Subject.Column) {
-			columns = append(columns, schema.QuoteName(c.Name))
-		}
-	}
-	from := t.SQLName()
-	clashes := func(c schema.Column) bool { return measure.IsStandardColumn(c.Name) }
-	if results, _ := k.role.Results(t); results.Standard && !slices.ContainsFunc(t.Columns, clashes) {
-		from, columns = results.From, append(columns, measure.CodeColumn, measure.ValueColumn, "unit_std")
-	}
-	return fmt.Sprintf("SELECT %s, _source AS %s, _period AS %s FROM %s", strings.Join(columns, ", "),
-		access.CopiedSourceColumn, access.CopiedPeriodColumn, from)
-}
-
-// add stores a query's rows. The table is private and has no owner, since the context's principal is no user.
-func (k *keeper) add(ctx context.Context, name, query string, read *planner.Footprint) error {
-	plain := strings.Map(func(r rune) rune {
-		if plainName.MatchString(string(r)) {
-			return r
-		}
-		return '_'
-	}, strings.ToLower(name))
-	if slices.ContainsFunc(k.extract.Parts, func(p Part) bool { return p.File == plain+".csv" }) {
-		plain += "_" + suffix()
-	}
-	part := Part{File: plain + ".csv"}
-	part.Table = fmt.Sprintf("%s.extract_%s_%.60s", k.study.database(), k.extract.Name, strings.TrimPrefix(plain, "_"))
-	if _, taken := k.Access.Catalog().Snapshot().Table(part.Table); taken {
-		part.Table += "_" + k.tag
-	}
-
-	err := k.execute(ctx, &planner.Request{SQL: "CREATE TABLE " + part.Table + " AS " + query, Footprint: read})
-	if err == nil {
-		k.extract.Parts = append(k.extract.Parts, part)
-	}
-	return err
-}
-
-func (k *keeper) grant(c *change) error {
-	err := cmp.Or(c.checkMember(), c.checkVersion(k.study.Version), c.checkWhole())
-	for _, part := range k.extract.Parts {
-		err = cmp.Or(err, c.edit.Grant(access.Privilege{Right: access.Select, Table: part.Table}, c.database()))
-	}
-	return err
-}
-
-func (k *keeper) record(c *change) error {
-	rows := map[uint32]int64{}
-	maps.Copy(rows, c.terms.Extracts)
-	for _, part := range k.extract.Parts {
-		if t, ok := c.Snap.Table(part.Table); ok {
-			rows[t.ID] = part.Rows
-		}
-	}
-	c.terms.Extracts = rows
-	c.records = []catalog.Record{
-		{Kind: catalog.ExtractKind, Name: c.Name + "/" + k.extract.Name, Body: marshal(k.extract)},
-	}
-	return c.checkNewExtract(k.extract.Name)
 }
 
 func (s Studies) dropParts(ctx context.Context, e Extract) {

@@ -6,10 +6,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/assaydb/assay/planner"
+	"github.com/assaydb/assay/planner/cohort"
 	"github.com/assaydb/assay/planner/exposure"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/measure"
+	"github.com/assaydb/assay/raft/pieces"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -20,6 +21,9 @@ type Review struct {
 	Cohort  *CohortCount `json:"cohort,omitempty"`
 	Kept    []Kept       `json:"kept,omitempty"`
 }
+
+// Public implements pieces.Confidential. Exact counts of a few patients must not stay in the catalog's log.
+func (*Review) Public() any { return nil }
 
 // Kept is a table or extract from an earlier approval, which all members would read too.
 type Kept struct {
@@ -83,23 +87,25 @@ func (s Studies) Review(ctx context.Context, name string) (*Review, error) {
 	judge := p.Rights.Principal()
 	judge.Delegate = true // so that opt-outs hold
 	ctx, review := access.WithPrincipal(ctx, judge), &Review{Version: p.Version}
-	for _, t := range p.tables {
+	counted, err := s.countExposed(ctx, p, review)
+	if err != nil {
+		return nil, err
+	}
+	for i, t := range p.tables {
 		way := survey.Of(p.database(), t)
 		exposed := Exposed{
 			Table: t.Name, Columns: way.Columns, Identifier: way.Identifier, OptOuts: way.OptOuts, Rules: way.Rows,
 			Hospitals: []Share{}, AtMost: hasPolicies(member, t), Key: p.grantedKey(t),
 		}
-		if exposed.Total, exposed.Tests, err = s.countTotals(ctx, p, t); err != nil {
-			return nil, withoutSQL(err)
+		total := counted[i].total
+		exposed.Total = Share{Patients: total[0], Rows: total[1]}
+		asked, _ := p.revision.table(t.Name)
+		for j, code := range asked.Tests {
+			exposed.Tests = append(exposed.Tests, TestShare{code, total[2+j]})
 		}
-		sql := "SELECT _source, COUNT(DISTINCT _subject), COUNT(*)" + p.rowsOf(t) + " GROUP BY 1 ORDER BY 1"
-		rows, _, err := s.Run.Rows(ctx, &planner.Request{SQL: sql, ReadOnly: true})
-		if err != nil {
-			return nil, withoutSQL(err)
-		}
-		for _, row := range rows {
-			awaited := !terms.AllSources && !slices.Contains(terms.Sources, row[0].S)
-			exposed.Hospitals = append(exposed.Hospitals, Share{row[0].S, row[1].I, row[2].I, awaited})
+		for _, h := range counted[i].sources {
+			awaited := !terms.AllSources && !slices.Contains(terms.Sources, h.source)
+			exposed.Hospitals = append(exposed.Hospitals, Share{h.source, h.counts[0], h.counts[1], awaited})
 		}
 		review.Tables = append(review.Tables, exposed)
 	}
@@ -108,15 +114,37 @@ func (s Studies) Review(ctx context.Context, name string) (*Review, error) {
 			review.Kept = append(review.Kept, Kept{t.Name, columnList(t)})
 		}
 	}
-	if p.cohort != nil {
-		review.Cohort = new(CohortCount)
-		*review.Cohort, err = s.count(ctx, *p.revision.Cohort, p.cohort)
-	}
-	return review, err
+	return review, nil
 }
 
-// countTotals counts the patients of all hospitals, who may share some, and the results of each named test.
-func (s Studies) countTotals(ctx context.Context, p *proposal, t *schema.Table) (Share, []TestShare, error) {
+// countExposed returns the counts of each table, and sets those of the review's cohort.
+func (s Studies) countExposed(ctx context.Context, p *proposal, review *Review) (tables []*countQuery, _ error) {
+	stage := pieces.Stage{Name: "counting patients and rows", Total: 1}
+	var tally cohort.Tally
+	if p.cohort != nil {
+		tally = p.cohort.Tally()
+		stage.Total++
+	}
+	pieces.Of(ctx).SetStage(stage)
+	for _, t := range p.tables {
+		tables = append(tables, &countQuery{counts: p.countsOf(t), from: p.rowsOf(t, tally.Patients), bySource: true})
+	}
+	if p.cohort == nil {
+		return tables, s.countTogether(ctx, "", tables...)
+	}
+
+	remaining := &countQuery{counts: tally.Counts, from: " FROM " + cohort.TallyTable}
+	if err := s.countTogether(ctx, tally.With, append(tables, remaining)...); err != nil {
+		return nil, err
+	}
+	pieces.Of(ctx).SetStage(pieces.Stage{Name: "checking tests and units", Done: 1, Total: stage.Total})
+	count, err := s.describeCount(ctx, *p.revision.Cohort, p.cohort, remaining)
+	review.Cohort = &count
+	return tables, err
+}
+
+// countsOf returns the aggregates for a table's patients, its rows, and the results of each named test.
+func (p *proposal) countsOf(t *schema.Table) []string {
 	asked, _ := p.revision.table(t.Name)
 	m, _ := measure.Of(p.Snap, t)
 	counts := []string{"COUNT(DISTINCT _subject)", "COUNT(*)"}
@@ -124,17 +152,7 @@ func (s Studies) countTotals(ctx context.Context, p *proposal, t *schema.Table) 
 		isTest := access.TestCondition(t.Columns[t.Column(m.Test)], code)
 		counts = append(counts, "COUNT(IF("+isTest+", 1, NULL))")
 	}
-	sql := "SELECT " + strings.Join(counts, ", ") + p.rowsOf(t)
-	rows, _, err := s.Run.Rows(ctx, &planner.Request{SQL: sql, ReadOnly: true})
-	if err != nil {
-		return Share{}, nil, err
-	}
-
-	var tests []TestShare
-	for i, code := range asked.Tests {
-		tests = append(tests, TestShare{code, rows[0][2+i].I})
-	}
-	return Share{Patients: rows[0][0].I, Rows: rows[0][1].I}, tests, nil
+	return counts
 }
 
 // grantedKey returns the columns of a table's key, unless the study lacks one or reads it only as a pseudonym.

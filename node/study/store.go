@@ -20,7 +20,7 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// Studies serves one request. Its methods act as the principal of their context.
+// Studies serves one request or job. Its methods act as the principal of their context.
 type Studies struct {
 	Access *access.Store
 	Run    planner.Runner

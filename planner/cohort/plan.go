@@ -171,16 +171,6 @@ func (p *Plan) remaining(n int) string {
 // SQL returns the query whose column "person" has the _subject of each of the cohort's patients.
 func (p *Plan) SQL() string { return p.with() + "SELECT person " + p.remaining(len(p.criteria)) }
 
-// CountSQL returns the query whose one row says how many patients remain after each criterion. An alternative can
-// raise that number.
-func (p *Plan) CountSQL() string {
-	var counts []string
-	for _, s := range p.criteria {
-		counts = append(counts, fmt.Sprintf("(SELECT COUNT(*) %s) AS after_%d", p.remaining(s.number), s.number))
-	}
-	return p.with() + "SELECT " + strings.Join(counts, ",\n")
-}
-
 // UnitsSQL returns the query for the tests and units that occur among the tests of a criterion, which counts from 0.
 func (p *Plan) UnitsSQL(criterion int) string {
 	s := p.criteria[criterion]

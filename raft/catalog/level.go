@@ -147,6 +147,8 @@ const (
 	CapStrictWarnings = Capability(LevelFive)
 	// CapCohortConditions allows cohorts with comparisons, alternatives or an index event, and studies with a title.
 	CapCohortConditions = Capability(LevelFive)
+	// CapStudyJobs allows reviews, counts, approvals and extracts of studies as jobs.
+	CapStudyJobs = Capability(LevelFive)
 )
 
 // Level returns the lowest level that has the capability.

@@ -11,6 +11,7 @@ import (
 	"github.com/assaydb/assay/ingest/rewrite"
 	"github.com/assaydb/assay/ingest/txn"
 	"github.com/assaydb/assay/ingest/upload"
+	"github.com/assaydb/assay/node/study"
 	"github.com/assaydb/assay/planner/guard"
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/raft/access"
@@ -85,6 +86,9 @@ func Job(c permit.Caller, j job.Job) (_ job.Job, visible bool) {
 	}
 	if j.Kind == txn.StatementJob || j.Kind == rewrite.RefreshJob || j.Kind == rewrite.RetypeJob {
 		return statementJob(c, j, operates)
+	}
+	if slices.Contains(study.JobKinds(), j.Kind) {
+		return studyJob(c, j, operates)
 	}
 	if j.Kind == "verify" || j.Kind == "repair" { // its table does not make it a steward's
 		return j, operates

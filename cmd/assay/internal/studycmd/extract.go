@@ -29,7 +29,7 @@ func (r run) extractPath() string { return r.path("studies", "extracts", r.args[
 
 func (r run) keep() error {
 	var e study.Extract
-	if err := r.call(http.MethodPut, r.extractPath(), nil, &e); err != nil {
+	if err := r.callAsJob(http.MethodPut, r.extractPath(), nil, &e); err != nil {
 		return err
 	}
 	return cli.PrintList(r.Terminal, r.format, e.Parts, []string{"table", "rows", "sha256"},

@@ -2,6 +2,7 @@ package studycmd
 
 import (
 	"cmp"
+	"encoding/json"
 	"fmt"
 	"net/http"
 	"strconv"
@@ -81,6 +82,10 @@ func (r run) change(method, path string, body any) error {
 	if err := r.call(method, path, body, &v); err != nil {
 		return err
 	}
+	return r.sayState(v)
+}
+
+func (r run) sayState(v study.View) error {
 	state := map[string]string{
 		study.Applied: "awaits a steward's decision", study.Rejected: "is rejected", study.Ended: "has ended",
 		study.Approved: "is approved until " + v.End + "; its database and role are " + v.Database,
@@ -112,13 +117,17 @@ func (r run) putStudy() error {
 }
 
 func (r run) review() error {
-	if r.format == "json" {
-		return r.show(r.path("studies", "review"))
+	var answer json.RawMessage
+	if err := r.callAsJob(http.MethodGet, r.path("studies", "review"), nil, &answer); err != nil {
+		return err
 	}
+	if r.format == "json" {
+		return r.PrintJSON(answer)
+	}
+
 	var review study.Review
 	var v study.View
-	err := cmp.Or(r.call(http.MethodGet, r.path("studies", "review"), nil, &review),
-		r.call(http.MethodGet, r.path("studies"), nil, &v))
+	err := cmp.Or(json.Unmarshal(answer, &review), r.call(http.MethodGet, r.path("studies"), nil, &v))
 	if err != nil {
 		return err
 	}
@@ -156,8 +165,8 @@ func (r run) review() error {
 }
 
 func (r run) countStudy() error {
-	var v study.View
-	if err := r.call(http.MethodPost, r.path("studies", "count"), nil, &v); err != nil || v.Count == nil {
+	v, err := r.changeAsJob("count", nil)
+	if err != nil || v.Count == nil {
 		return err
 	}
 	return r.sayCount(v.Count)
@@ -168,7 +177,11 @@ func (r run) approve() error {
 	if err != nil {
 		return cli.Usagef("%q is no version; assay study review prints it", r.args[1])
 	}
-	return r.change(http.MethodPost, r.path("studies", "approve"), map[string]uint64{"version": version})
+	v, err := r.changeAsJob("approve", map[string]uint64{"version": version})
+	if err != nil {
+		return err
+	}
+	return r.sayState(v)
 }
 
 func (r run) consent() error {

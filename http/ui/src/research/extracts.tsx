@@ -6,6 +6,7 @@ import { Confirm, Input } from "../widgets/form";
 import { ListCard } from "../widgets/list";
 import { Notice } from "../widgets/notice";
 import { plainName, type Study } from "./api";
+import { useStudyJobs } from "./job";
 
 interface Extract {
   name: string;
@@ -19,14 +20,16 @@ interface Extract {
 export function Extracts({ name: study, database = "", may }: Study) {
   const extracts = useList<Extract>(v1`/studies/${study}/extracts`);
   const path = (name: string) => v1`/studies/${study}/extracts/${name}`;
+  const jobs = useStudyJobs(study, ["study-extract"], extracts.reload);
   return (
     <>
       <p>{text.work(database)}</p>
+      {jobs.progress}
       <ListCard
         label={text.extracts}
         value={extracts}
         tools={
-          <Confirm verb={text.keep} run={({ name }) => call("PUT", path(plainName(name))).then(extracts.reload)}>
+          <Confirm verb={text.keep} run={({ name }) => jobs.start("PUT", path(plainName(name)))}>
             <p>{text.keepNote}</p>
             <Input name="name" label={cohortText.name} required />
           </Confirm>

@@ -1,6 +1,6 @@
-import { useEffect } from "preact/hooks";
+import { useEffect, useState } from "preact/hooks";
 import { hospitalLabel } from "../api/hospitals";
-import { call, read, v1 } from "../api/http";
+import { call, follow, v1 } from "../api/http";
 import { formatCount } from "../lib/format";
 import { useLoad } from "../state/load";
 import { studyText as text } from "../text/research";
@@ -9,6 +9,7 @@ import { Card, Facts } from "../widgets/layout";
 import { List } from "../widgets/list";
 import { Await, Notice } from "../widgets/notice";
 import { type CohortCount, type Study, testLabel, usePatientTables } from "./api";
+import { callOrStart, JobProgress, type StudyJob, useStudyJobs } from "./job";
 import { ResearchWarnings } from "./warnings";
 
 interface Exposure {
@@ -26,10 +27,20 @@ interface Exposure {
   cohort?: CohortCount;
 }
 
+async function readReview(study: string, abort: AbortSignal, report: (job?: StudyJob) => void) {
+  const { job, answer } = await callOrStart<Exposure>("GET", v1`/studies/${study}/review`);
+  if (!job) return answer;
+  const { result } = await follow<StudyJob<Exposure>>(v1`/jobs/${job.id}`, abort, report).finally(report);
+  if (!result) throw new Error(text.reviewGone);
+  return result;
+}
+
 /** A steward approves only the version whose exposure is on the page. */
 export function Review({ study, changed }: { study: Study; changed(): void }) {
   const { name, version, state, members, end } = study;
-  const review = useLoad(() => read<Exposure>(v1`/studies/${name}/review`), [name, version]);
+  const [counting, setCounting] = useState<StudyJob>();
+  const review = useLoad((abort) => readReview(name, abort, setCounting), [name, version]);
+  const jobs = useStudyJobs(name, ["study-approval", "study-count"], changed);
   useEffect(() => void (review.data && review.data.version !== version && changed()), [review.data]);
   const entries = usePatientTables().data;
   const labelOf = (table: string, test: string) =>
@@ -37,16 +48,16 @@ export function Review({ study, changed }: { study: Study; changed(): void }) {
       test,
       entries?.find((entry) => entry.table === table),
     );
-  const decide = (step: string, reason?: string) =>
-    call("POST", v1`/studies/${name}/${step}`, { body: { version, reason } }).then(changed);
+  const reject = (reason: string) =>
+    call("POST", v1`/studies/${name}/reject`, { body: { version, reason } }).then(changed);
 
   const actions = (
     <>
       {!study.count && state === "applied" && (
-        <Action run={() => call("POST", v1`/studies/${name}/count`).then(changed)}>{text.returnCount}</Action>
+        <Action run={() => jobs.start("POST", v1`/studies/${name}/count`)}>{text.returnCount}</Action>
       )}
       {state === "applied" && (
-        <Confirm verb={text.reject} run={({ reason }) => decide("reject", reason)}>
+        <Confirm verb={text.reject} run={({ reason }) => reject(reason)}>
           <Input name="reason" label={text.reason} required />
         </Confirm>
       )}
@@ -54,7 +65,7 @@ export function Review({ study, changed }: { study: Study; changed(): void }) {
         <Confirm
           primary={state === "applied"}
           verb={state === "approved" ? text.renew : text.approve}
-          run={() => decide("approve")}
+          run={() => jobs.start("POST", v1`/studies/${name}/approve`, { version })}
         >
           {text.approveNote(members?.join(", ") ?? text.members, end)}
         </Confirm>
@@ -63,6 +74,8 @@ export function Review({ study, changed }: { study: Study; changed(): void }) {
   );
   return (
     <Card title={text.exposes} actions={actions}>
+      {jobs.progress}
+      {counting && <JobProgress job={counting} />}
       <ResearchWarnings tables={study.tables.map(({ table }) => table)} warnings={review.data?.cohort?.warnings} />
       <Await value={review}>
         {({ tables }) =>

@@ -36,3 +36,8 @@ type InvitationAnswer struct {
 type Invitee struct {
 	User string `json:"user"`
 }
+
+// Sender is a source that a table expects, or that has sent it a file.
+type Sender struct {
+	Source string `json:"source"`
+}

@@ -62,7 +62,32 @@ func (h coverageHandlers) routes() []route {
 			request:   noBody(),
 			responses: okJSON[api.Page[coverage.Slot]]("a page of slots"),
 		},
+		{
+			method: "GET", path: "/v1/tables/{t}/senders", handle: h.senders,
+			id: "listSenders", tag: "slots",
+			summary: "List the sources that a table expects, or that have sent it a file",
+			rule:    gate.SeesTable, audit: trail.Refusals,
+			params:    pageParams(),
+			request:   noBody(),
+			responses: okJSON[api.Page[api.Sender]]("a page of sources"),
+		},
 	}
+}
+
+func (h coverageHandlers) senders(w http.ResponseWriter, r *http.Request) error {
+	snap, t, err := tableOf(h.catalog, r)
+	if err != nil {
+		return err
+	}
+	e, err := coverage.Of(snap, t)
+	if err != nil {
+		return err
+	}
+
+	sees := callerOf(r).CoverageFilter(t)
+	visible := slices.DeleteFunc(coverage.Senders(snap, t.ID, e), func(source string) bool { return !sees(source) })
+	return writePage(w, r, slices.Values(visible),
+		func(source string) string { return source }, func(source string) any { return api.Sender{Source: source} })
 }
 
 func (h coverageHandlers) getExpectations(w http.ResponseWriter, r *http.Request) error {
@@ -122,14 +147,14 @@ func (h coverageHandlers) report(w http.ResponseWriter, r *http.Request) error {
 		return errs.New(errs.Invalid, "bad-parameter", "state=%q is not supported", state).
 			WithHint("use one of %s", strings.Join(coverage.States(), ", "))
 	}
-	slots, partial, err := h.slots(callerOf(r), q.text("table"))
+	slots, partial, err := h.slots(callerOf(r), q.text("table"), source)
 	if err != nil {
 		return err
 	}
 
 	wanted := func(yield func(*coverage.Slot) bool) {
 		for slot := range slots {
-			selected := (state == "" || slot.Is(state)) && matches(source, slot.Source) && matches(period, slot.Period)
+			selected := (state == "" || slot.Is(state)) && matches(period, slot.Period)
 			if selected && !yield(slot) {
 				return
 			}
@@ -150,7 +175,9 @@ const unnamedSource = "\x00"
 
 // slots yields the visible slots of the named table or, if name is empty, of every table that has expectations.
 // partial follows from the rights alone, so that it does not tell whether there are other sources.
-func (h coverageHandlers) slots(c permit.Caller, name string) (_ iter.Seq[*coverage.Slot], partial bool, _ error) {
+func (h coverageHandlers) slots(
+	c permit.Caller, name, source string,
+) (_ iter.Seq[*coverage.Slot], partial bool, _ error) {
 	snap, now := h.catalog.Snapshot(), time.Now()
 	var selected []*schema.Table
 	if name != "" {
@@ -174,7 +201,7 @@ func (h coverageHandlers) slots(c permit.Caller, name string) (_ iter.Seq[*cover
 			continue
 		}
 		partial = partial || !sees(unnamedSource)
-		report, err := coverage.Report(snap, t, e, now)
+		report, err := coverage.ReportOf(snap, t, e, source, now)
 		if err != nil {
 			return nil, false, err
 		}

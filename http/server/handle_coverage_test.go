@@ -211,6 +211,13 @@ func TestCoverage(t *testing.T) {
 	if got := strings.Join(list("&table=labs&state=missing&source=H2"), "; "); got != "2024-01 H2 missing []" {
 		t.Errorf("missing: %s", got)
 	}
+	if got := strings.Join(list("&source=H9"), "; "); got != "2024-02 H9 loaded [unexpected]" {
+		t.Errorf("one source: %s", got)
+	}
+	const senders = `[{"source":"H1"},{"source":"H2"},{"source":"H9"}]`
+	if a := r.send(t, "GET", "/v1/tables/labs/senders", ""); !strings.Contains(a.body, senders) {
+		t.Errorf("senders: %s", a.body)
+	}
 	if a := r.send(t, "GET", "/v1/coverage?state=lost", ""); a.status != 400 {
 		t.Errorf("a wrong state: %d %s", a.status, a.body)
 	}

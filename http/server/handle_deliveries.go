@@ -107,9 +107,8 @@ func (h deliveryHandlers) list(w http.ResponseWriter, r *http.Request) error {
 	caller := callerOf(r)
 	sees := caller.DeliveryFilter(t)
 	wanted := func(yield func(api.Delivery) bool) {
-		for v := range allDeliveries(snap, t) {
-			selected := sees(v.Source) && matches(source, v.Source) && matches(state, v.State) &&
-				(period == "" || calendar.Same(period, v.Period))
+		for v := range allDeliveries(snap, t, source) {
+			selected := sees(v.Source) && matches(state, v.State) && (period == "" || calendar.Same(period, v.Period))
 			if selected && !yield(v) {
 				return
 			}
@@ -124,9 +123,13 @@ func (h deliveryHandlers) list(w http.ResponseWriter, r *http.Request) error {
 }
 
 // allDeliveries yields the held and rejected deliveries, newest first, followed by the committed ones.
-func allDeliveries(snap *catalog.Snapshot, t *schema.Table) iter.Seq[api.Delivery] {
+// An empty source selects all.
+func allDeliveries(snap *catalog.Snapshot, t *schema.Table, source string) iter.Seq[api.Delivery] {
 	return func(yield func(api.Delivery) bool) {
 		for _, h := range slices.Backward(snap.HeldOf(t.ID)) {
+			if !matches(source, h.Delivery.Source) {
+				continue
+			}
 			v := describeDelivery(t.Name, snap, &h.Delivery)
 			v.State, v.Open = receipt.StateHeld, h.Delivery.Rejected
 			if h.Rejected {
@@ -137,6 +140,9 @@ func allDeliveries(snap *catalog.Snapshot, t *schema.Table) iter.Seq[api.Deliver
 			}
 		}
 		for d := range snap.Deliveries(t.ID) {
+			if !matches(source, d.Source) {
+				continue
+			}
 			if next, ok := snap.Delivery(d.Superseded); ok && next.Moved {
 				continue
 			}

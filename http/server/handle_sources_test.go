@@ -119,6 +119,7 @@ func TestGrid(t *testing.T) {
 			t.Errorf("want one hospital: %s", a.body)
 		}
 	}
+	c.as("h1").expect("GET /v1/tables/labs/senders", 200, `[{"source":"H1"}]`)
 	c.as("steward").expect("GET /v1/tables/labs/grid?state=odd", 400, "bad-parameter")
 }
 

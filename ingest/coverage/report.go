@@ -72,6 +72,13 @@ type slotTotals struct {
 
 // Report returns, in order, every slot of a table that is expected or has a delivery. e may be nil.
 func Report(snap *catalog.Snapshot, t *schema.Table, e *Expectation, now time.Time) (iter.Seq[*Slot], error) {
+	return ReportOf(snap, t, e, "", now)
+}
+
+// ReportOf is Report for one source, at a fraction of the cost. An empty name selects all.
+func ReportOf(
+	snap *catalog.Snapshot, t *schema.Table, e *Expectation, only string, now time.Time,
+) (iter.Seq[*Slot], error) {
 	var periods []calendar.Period
 	if e != nil {
 		var err error
@@ -85,7 +92,7 @@ func Report(snap *catalog.Snapshot, t *schema.Table, e *Expectation, now time.Ti
 		return nil, err
 	}
 
-	have := totalsBySlot(snap, t.ID)
+	have := totalsBySlot(snap, t.ID, only)
 	if !rule.KeptFrom.IsZero() { // a retired period is not missing
 		periods = slices.DeleteFunc(periods, func(p calendar.Period) bool { return rule.HasRetired(p.String()) })
 		maps.DeleteFunc(have, func(n slotName, _ *slotTotals) bool { return rule.HasRetired(n.period) })
@@ -96,7 +103,7 @@ func Report(snap *catalog.Snapshot, t *schema.Table, e *Expectation, now time.Ti
 		period, first, end := p.String(), p.First(), p.End()
 		due[period] = e.Due(p)
 		for _, source := range e.Sources {
-			if spans[source].overlaps(first, end) {
+			if selects(only, source) && spans[source].overlaps(first, end) {
 				names = append(names, slotName{source, period})
 			}
 		}
@@ -139,6 +146,30 @@ func Report(snap *catalog.Snapshot, t *schema.Table, e *Expectation, now time.Ti
 	}, nil
 }
 
+func selects(only, source string) bool { return only == "" || only == source }
+
+// Senders lists, in order, the sources that a table expects or that have sent it a file. e may be nil.
+func Senders(snap *catalog.Snapshot, table uint32, e *Expectation) []string {
+	found := map[string]bool{}
+	if e != nil {
+		for _, source := range e.Sources {
+			found[source] = true
+		}
+	}
+	for d := range snap.Deliveries(table) {
+		if d.Named {
+			found[d.Source] = true
+		}
+	}
+	for _, h := range snap.HeldOf(table) {
+		if h.Delivery.Named && !h.Rejected {
+			found[h.Delivery.Source] = true
+		}
+	}
+	delete(found, "")
+	return slices.Sorted(maps.Keys(found))
+}
+
 func contains(sorted []string, s string) bool {
 	_, ok := slices.BinarySearch(sorted, s)
 	return ok
@@ -153,8 +184,8 @@ func (e *Expectation) willExpect(p calendar.Period) bool {
 	return e.Periods.To == "" && p.Unit() == from.Unit() && !p.First().Before(from.First())
 }
 
-// totalsBySlot makes one pass over a table's deliveries.
-func totalsBySlot(snap *catalog.Snapshot, table uint32) map[slotName]*slotTotals {
+// totalsBySlot makes one pass over a table's deliveries, and adds up those of one source or, if only is empty, of all.
+func totalsBySlot(snap *catalog.Snapshot, table uint32, only string) map[slotName]*slotTotals {
 	have := map[slotName]*slotTotals{}
 	canonical := map[string]string{} // earlier releases stored periods as they were spelled
 	at := func(d *catalog.Delivery) *slotTotals {
@@ -168,7 +199,7 @@ func totalsBySlot(snap *catalog.Snapshot, table uint32) map[slotName]*slotTotals
 		return have[n]
 	}
 	for d := range snap.Deliveries(table) {
-		if !d.Named {
+		if !d.Named || !selects(only, d.Source) {
 			continue
 		}
 
@@ -189,7 +220,7 @@ func totalsBySlot(snap *catalog.Snapshot, table uint32) map[slotName]*slotTotals
 	}
 
 	for _, h := range snap.HeldOf(table) {
-		if h.Delivery.Named && !h.Rejected {
+		if h.Delivery.Named && !h.Rejected && selects(only, h.Delivery.Source) {
 			at(&h.Delivery).held = true
 		}
 	}

@@ -12,6 +12,7 @@ import "./research";
 import "./editor";
 import "./charts";
 import "./erasures";
+import "./search";
 
 test("values keep every digit", () => {
   equal(cellText(-50n, "DECIMAL(9,3)"), "-0.050");

@@ -1,92 +1,126 @@
+import { v1 } from "../api/http";
+import { withName } from "../lib/format";
+import { UserInput } from "../names/user";
 import { LiveResult } from "../results/result";
+import { useList, useTables } from "../state/load";
 import { route, setParams } from "../state/route";
+import { auditText as text } from "../text/audit";
 import { t } from "../text/en";
-import { Input, Select } from "../widgets/form";
+import { Checkbox, Input, Select } from "../widgets/form";
 import { HospitalInput } from "../widgets/hospital";
 import { Page } from "../widgets/layout";
+import { Notice } from "../widgets/notice";
+import { entriesFor, listsEntries, rulesOn } from "./entries";
 
 const DAY_MS = 86_400_000;
 const daysAgo = (days: number) => new Date(Date.now() - days * DAY_MS).toISOString().slice(0, 10);
 
-/** The columns after the time and the user, and the entries that answer each question. */
-const LISTS = new Map([
-  ["all", ["action, outcome, error_code, table_names, sources, column_names, row_count, address, object, detail"]],
-  [
-    "reads",
-    [
-      "sources, column_names, masked_columns, table_names, as_of, outcome, row_count, detail",
-      "table_reads IS NOT NULL",
-      // The last entry of each request. A refused one counts only if it was cut off after some data.
-      "QUALIFY ROW_NUMBER() OVER (PARTITION BY request_id ORDER BY seq DESC) = 1" +
-        " AND (outcome <> 'refused' OR bytes > 0)",
-    ],
-  ],
-  ["changes", ["action, rule_name, rule_before, rule_after", "rule_name IS NOT NULL"]],
-  [
-    "refusals",
-    ["action, error_code, table_names, sources, address, occurrences, object, detail", "outcome = 'refused'"],
-  ],
-]);
+function timestampOf(moment: string, usualTime: string): string {
+  const [day, time = usualTime] = moment.split("T");
+  return day && `${day} ${time.slice(0, 5)}:00`;
+}
 
-const RULES = `SELECT rule_name, logged_at, user_name, rule_after FROM assay.audit
-WHERE rule_name IS NOT NULL AND DATE(logged_at) <= :day
-QUALIFY ROW_NUMBER() OVER (PARTITION BY rule_name ORDER BY policy_version DESC, logged_at DESC) = 1
-AND rule_after IS NOT NULL ORDER BY rule_name`;
+/** A day, and a time that may stay empty. The browser's field for both has no value until each part is filled in. */
+function Moment(props: { label: string; time: string; value: string; onChange(moment: string): void }) {
+  const [day, time] = props.value.split("T");
+  const change = (day: string, time?: string) => props.onChange(day && (time ? `${day}T${time}` : day));
+  return (
+    <>
+      {/* While a year is typed, it passes through 0002, and the whole log would be searched. */}
+      <Input type="date" label={props.label} value={day} onChange={(day) => day[0] === "0" || change(day, time)} />
+      {day && <Input type="time" hideLabel label={props.time} value={time} onChange={(time) => change(day, time)} />}
+    </>
+  );
+}
+
+function Filters() {
+  const { user, table, study, source } = route.value.params;
+  const tables = useTables().data ?? [];
+  const studies = useList<{ name: string; title?: string }>(v1`/studies`).data ?? [];
+  return (
+    <div class="row">
+      <UserInput value={user} onChange={(user) => setParams({ user })} />
+      <Input
+        label={t.deliveries.table}
+        value={table}
+        suggestions={tables.map(({ name }) => name)}
+        onChange={(table) => setParams({ table })}
+      />
+      <Input
+        label={text.study}
+        value={study}
+        suggestions={studies.map(({ name, title }) => [name, withName(name, title)])}
+        onChange={(study) => setParams({ study })}
+      />
+      <HospitalInput label={t.deliveries.hospital} value={source} onChange={(source) => setParams({ source })} />
+    </div>
+  );
+}
 
 export function AuditScreen() {
-  const { question = "all", user, source, table, since = daysAgo(1), day = daysAgo(0) } = route.value.params;
-  const outcome = question === "all" ? route.value.params.outcome : "";
-  const [columns, condition, qualify = ""] = LISTS.get(question) ?? [];
-  const conditions = [
-    "logged_at >= :since",
-    condition,
-    user && "user_name = :who",
-    source && "FIND_IN_SET(:source, sources) > 0",
-    table && "FIND_IN_SET(:name, table_names) > 0",
-    outcome && "outcome = :outcome",
-  ];
-  const where = conditions.filter(Boolean).join(" AND ");
-  const params: Record<string, string> = columns
-    ? {
-        since,
-        ...(user && { who: user }),
-        ...(source && { source }),
-        ...(table && { name: table }),
-        ...(outcome && { outcome }),
-      }
-    : { day };
-  const list = `SELECT logged_at, user_name, ${columns} FROM assay.audit WHERE ${where} ${qualify} ORDER BY 1 DESC`;
-  const statement = { sql: columns ? list : RULES, params };
+  const { params } = route.value;
+  const { question = "all", since = daysAgo(1), until = "", day = daysAgo(0) } = params;
+  const filters = {
+    since: timestampOf(since, "00:00"),
+    until: timestampOf(until, "23:59"),
+    who: params.user?.trim(),
+    name: params.table?.trim(),
+    study: params.study?.trim().toLowerCase(),
+    source: params.source,
+    outcome: question === "all" ? params.outcome : "",
+  };
+  const isList = listsEntries(question);
+  const statement = isList ? entriesFor(question, filters, !!params.all_sources) : rulesOn(day);
 
   return (
     <Page title={t.shell.auditLog}>
       <div class="row">
         <Select
-          label={t.access.question}
+          label={text.question}
           value={question}
-          choices={Object.entries(t.access.questions)}
+          choices={Object.entries(text.questions)}
           onChange={(question) => setParams({ question })}
         />
-        {columns ? (
+        {isList ? (
           <>
-            <Input type="date" label={t.access.sinceUtc} value={since} onChange={(since) => setParams({ since })} />
-            <Input label={t.access.user} value={user} onChange={(user) => setParams({ user })} />
-            <Input label={t.deliveries.table} value={table} onChange={(table) => setParams({ table })} />
-            <HospitalInput label={t.deliveries.hospital} value={source} onChange={(source) => setParams({ source })} />
+            <Moment
+              label={t.access.sinceUtc}
+              time={text.sinceTime}
+              value={since}
+              onChange={(since) => setParams({ since })}
+            />
+            <Moment
+              label={text.untilUtc}
+              time={text.untilTime}
+              value={until}
+              onChange={(until) => setParams({ until })}
+            />
           </>
         ) : (
-          <Input type="date" label={t.access.atEndOfUtc} value={day} onChange={(day) => setParams({ day })} />
+          <Input type="date" label={text.atEndOfUtc} value={day} onChange={(day) => setParams({ day })} />
         )}
         {question === "all" && (
           <Select
             label={t.access.outcome}
-            value={outcome}
+            value={filters.outcome}
             choices={[["", t.access.any], "started", "ok", "refused", "failed"]}
             onChange={(outcome) => setParams({ outcome })}
           />
         )}
       </div>
-      <LiveResult key={JSON.stringify(statement)} statement={statement} labels={t.access.auditColumns} />
+      {isList && <Filters />}
+      {isList && until && filters.until < filters.since ? (
+        <Notice tone="warn">{text.backwards}</Notice>
+      ) : (
+        <LiveResult key={JSON.stringify(statement)} statement={statement} labels={text.columns} />
+      )}
+      {isList && (
+        <Checkbox
+          label={text.allSources}
+          on={!!params.all_sources}
+          onChange={(on) => setParams({ all_sources: on ? 1 : "" })}
+        />
+      )}
     </Page>
   );
 }

@@ -1,14 +1,14 @@
 import { call, type Params, request, v1 } from "../api/http";
 import { warningsOf } from "../api/warnings";
 import { useLoad } from "../state/load";
-import { t } from "../text/en";
+import { rightsText } from "../text/rights";
 import { openDialog } from "../widgets/dialog";
 import { Verbatim } from "../widgets/notice";
 
 /** Changes a grant or rule. The server's warnings stay on the screen, since they say what else is open now. */
 export async function changeAccess(method: string, path: string, body?: object, params?: Params, headers = {}) {
   const warnings = warningsOf(await request(method, path, { body, params, headers, showsWarnings: true }));
-  if (warnings.length) openDialog(t.rights.savedWithWarning, <Verbatim warnings={warnings} />);
+  if (warnings.length) openDialog(rightsText.savedWithWarning, <Verbatim warnings={warnings} />);
 }
 
 const OTHER_OBJECTS = `

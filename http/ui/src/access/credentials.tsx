@@ -1,6 +1,8 @@
 import { call, v1 } from "../api/http";
 import { formatTime } from "../lib/format";
+import { UserInput } from "../names/user";
 import { useList } from "../state/load";
+import { clusterText } from "../text/cluster";
 import { t } from "../text/en";
 import { Confirm, Input, openCopyDialog, type Values } from "../widgets/form";
 import { ListCard, type ListColumn } from "../widgets/list";
@@ -30,11 +32,6 @@ function Revoke({ path, title, reload }: { path: string; title: string; reload()
   );
 }
 
-function UserField() {
-  const users = useList<{ name: string }>(v1`/users`).data ?? [];
-  return <Input name="user" label={t.access.user} suggestions={users.map(({ name }) => name)} required />;
-}
-
 /** The tokens of one user, or of all. */
 export function Tokens({ user }: { user?: string }) {
   const tokens = useList<Credential>(v1`/tokens`, { user });
@@ -53,7 +50,7 @@ export function Tokens({ user }: { user?: string }) {
       tools={
         <Confirm verb={t.access.createToken} run={create}>
           <Input name="name" label={t.access.purpose} required />
-          {!user && <UserField />}
+          {!user && <UserInput name="user" required />}
           <Input name="days" type="number" label={t.access.daysValid} value="30" required />
         </Confirm>
       }
@@ -68,7 +65,7 @@ export function Sessions({ user }: { user?: string }) {
     <ListCard
       label={t.access.sessions}
       value={sessions}
-      columns={[...common, [t.cluster.address, (c) => c.address]]}
+      columns={[...common, [clusterText.address, (c) => c.address]]}
       actions={(c) =>
         c.current ? (
           t.access.thisBrowser

@@ -6,6 +6,7 @@ import { formatTime } from "../lib/format";
 import { splitList } from "../lib/lists";
 import { useTables } from "../state/load";
 import { t } from "../text/en";
+import { rightsText } from "../text/rights";
 import { Checkbox, Confirm, Input, Select, type Values } from "../widgets/form";
 import { changeAccess, useOtherObjects } from "./change";
 
@@ -22,7 +23,7 @@ const TABLE_RIGHTS = ["select", "history", "load", "update", "delete", "approve"
 
 export const hasEnded = (end?: string) => !!end && Date.parse(end) <= Date.now();
 
-export const describeEnd = (end: string) => (hasEnded(end) ? t.rights.ended : t.rights.until)(formatTime(end));
+export const describeEnd = (end: string) => (hasEnded(end) ? rightsText.ended : rightsText.until)(formatTime(end));
 
 export function describeRoles({ roles, roles_until: ends = {} }: Grantee): string[] {
   return roles.map((role) => (Object.hasOwn(ends, role) ? `${role} (${describeEnd(ends[role])})` : role));
@@ -30,8 +31,8 @@ export function describeRoles({ roles, roles_until: ends = {} }: Grantee): strin
 
 function describe(grant: Grant): string {
   const { right, role, table, endpoint = grant.function, columns, sources, own_sources } = grant;
-  const limits = [columns?.join(", "), sources?.map(hospitalLabel).join(", "), own_sources && t.rights.ownSource];
-  return [right ?? t.rights.role(role!), table === "*" ? t.rights.allTables : table, endpoint, ...limits]
+  const limits = [columns?.join(", "), sources?.map(hospitalLabel).join(", "), own_sources && rightsText.ownSource];
+  return [right ?? rightsText.role(role!), table === "*" ? rightsText.allTables : table, endpoint, ...limits]
     .filter(Boolean)
     .join(" · ");
 }
@@ -51,7 +52,7 @@ export function Holdings({ of: { grants = [], revoked = [] } }: { of: Grantee })
       ))}
       {revoked.map((grant) => (
         <p>
-          <b>{t.rights.revoked}</b> {describe(grant)}
+          <b>{rightsText.revoked}</b> {describe(grant)}
         </p>
       ))}
     </>
@@ -63,7 +64,7 @@ function RightFields() {
   return (
     <>
       <Select name="right" label={t.access.right} choices={TABLE_RIGHTS} />
-      <Select name="table" label={t.deliveries.table} value="" choices={[...objects, ["*", t.rights.allTables]]} />
+      <Select name="table" label={t.deliveries.table} value="" choices={[...objects, ["*", rightsText.allTables]]} />
     </>
   );
 }
@@ -75,18 +76,18 @@ function GrantFields({ roles }: { roles: string[] }) {
       {roles.length > 0 && (
         <Select
           name="role"
-          label={t.rights.what}
+          label={rightsText.what}
           onChange={setRole}
-          choices={[["", t.rights.aRight], ...roles.map((name): [string, string] => [name, t.rights.role(name)])]}
+          choices={[["", rightsText.aRight], ...roles.map((name): [string, string] => [name, rightsText.role(name)])]}
         />
       )}
       {role ? (
-        <Input name="valid_until" type="date" label={t.rights.endsOn} />
+        <Input name="valid_until" type="date" label={rightsText.endsOn} />
       ) : (
         <>
           <RightFields />
           <Input name="columns" label={t.access.onlyColumns} />
-          <Checkbox name="own_sources" label={t.rights.onlyOwnSource} />
+          <Checkbox name="own_sources" label={rightsText.onlyOwnSource} />
         </>
       )}
     </>
@@ -98,7 +99,12 @@ function RevokeFields({ held }: { held: Grant[] }) {
   const choices = held.map((grant, i): [string, string] => [String(i), describe(grant)]);
   return (
     <>
-      <Select name="index" label={t.rights.what} onChange={setIndex} choices={[...choices, ["", t.rights.aRight]]} />
+      <Select
+        name="index"
+        label={rightsText.what}
+        onChange={setIndex}
+        choices={[...choices, ["", rightsText.aRight]]}
+      />
       {!index && <RightFields />}
     </>
   );
@@ -113,7 +119,7 @@ export function GrantActions(props: { to: Grantee; roles: string[]; builtin?: bo
   const held: Grant[] = [...removable, ...roles.map((role) => ({ role }))];
 
   async function send(path: string, grant: Grant) {
-    if (!grant.role && grant.table === "") throw new Error(t.rights.chooseTable);
+    if (!grant.role && grant.table === "") throw new Error(rightsText.chooseTable);
     await changeAccess("POST", path, { ...grant, grantee });
     props.done();
   }

@@ -1,8 +1,9 @@
 import { call, v1 } from "../api/http";
 import { useList } from "../state/load";
 import { t } from "../text/en";
+import { rightsText } from "../text/rights";
 import { Checkbox, Confirm, Edit, Input } from "../widgets/form";
-import { ListCard } from "../widgets/list";
+import { ListCard, Several } from "../widgets/list";
 import { describeRoles, GrantActions, type Grantee, Holdings } from "./grants";
 
 export interface Role extends Grantee {
@@ -16,9 +17,9 @@ function Rights({ role }: { role: Role }) {
     <>
       <Holdings of={role} />
       {describeRoles(role).map((held) => (
-        <p>{t.rights.role(held)}</p>
+        <p>{rightsText.role(held)}</p>
       ))}
-      {role.require_sso && <p class="muted">{t.rights.requiresSso}</p>}
+      {role.require_sso && <p class="muted">{rightsText.requiresSso}</p>}
     </>
   );
 }
@@ -39,7 +40,7 @@ export function Roles() {
       columns={[
         [t.tables.name, (r) => <b>{r.name}</b>],
         [t.access.rights, (r) => (r.name === "administrator" ? t.roles[r.name] : <Rights role={r} />)],
-        [t.access.members, (r) => r.members.join(", ")],
+        [t.access.members, (r) => <Several>{r.members}</Several>],
       ]}
       actions={(role) =>
         role.name !== "administrator" && (
@@ -51,7 +52,7 @@ export function Roles() {
               path={v1`/roles/${role.name}`}
               save={({ sso }, { write }) => write({ require_sso: !!sso }, { method: "PATCH" }).then(roles.reload)}
             >
-              {(stored) => <Checkbox name="sso" label={t.rights.requiresSso} on={stored.require_sso} />}
+              {(stored) => <Checkbox name="sso" label={rightsText.requiresSso} on={stored.require_sso} />}
             </Edit>
             {!role.builtin && (
               <Confirm verb={t.tables.delete} title={role.name} run={() => send("DELETE", v1`/roles/${role.name}`)}>

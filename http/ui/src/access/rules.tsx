@@ -4,6 +4,7 @@ import type { Table } from "../api/types";
 import { splitList } from "../lib/lists";
 import { useList, useTables } from "../state/load";
 import { t } from "../text/en";
+import { rightsText } from "../text/rights";
 import { Checkbox, Confirm, Input, Select, type Values } from "../widgets/form";
 import { ListCard } from "../widgets/list";
 import { Await, Notice } from "../widgets/notice";
@@ -41,8 +42,8 @@ function describeCondition({ using, conditions }: Policy): string {
 }
 
 function describeAudience({ to, except }: Rule): string {
-  const named = to?.map((name) => (name === "public" ? t.rights.everybody : name)).join(", ") || t.rights.nobody;
-  return except ? t.rights.except(named, except.join(", ")) : named;
+  const named = to?.map((name) => (name === "public" ? rightsText.everybody : name)).join(", ") || rightsText.nobody;
+  return except ? rightsText.except(named, except.join(", ")) : named;
 }
 
 const audienceOf = ({ to, except }: Values) => ({ to: splitList(to.trim() || "public"), except: splitList(except) });
@@ -50,8 +51,8 @@ const audienceOf = ({ to, except }: Values) => ({ to: splitList(to.trim() || "pu
 function AudienceFields() {
   return (
     <>
-      <Input name="to" label={t.rights.toField} />
-      <Input name="except" label={t.rights.exceptField} />
+      <Input name="to" label={rightsText.toField} />
+      <Input name="except" label={rightsText.exceptField} />
     </>
   );
 }
@@ -81,24 +82,24 @@ function Policies({ tables }: { tables: Table[] }) {
 
   return (
     <ListCard
-      label={t.rights.policies}
+      label={rightsText.policies}
       value={policies}
       tools={
-        <Confirm primary verb={t.rights.addPolicy} run={add}>
-          <p>{t.rights.aboutPolicies}</p>
+        <Confirm primary verb={rightsText.addPolicy} run={add}>
+          <p>{rightsText.aboutPolicies}</p>
           <Select name="table" label={t.deliveries.table} choices={tables.map(({ name }) => name)} />
           <Input name="name" label={t.tables.name} required />
-          <Input name="using" label={t.rights.conditionField} required />
+          <Input name="using" label={rightsText.conditionField} required />
           <AudienceFields />
-          <Checkbox name="restrictive" label={t.rights.restrictiveField} />
+          <Checkbox name="restrictive" label={rightsText.restrictiveField} />
         </Confirm>
       }
       columns={[
         [t.deliveries.table, (p) => <b>{p.table}</b>],
         [t.tables.name, (p) => p.name],
-        [t.rights.appliesTo, describeAudience],
-        [t.rights.effect, (p) => (p.restrictive ? t.rights.restrictive : t.rights.permissive)],
-        [t.rights.rows, (p) => <code>{describeCondition(p)}</code>],
+        [rightsText.appliesTo, describeAudience],
+        [rightsText.effect, (p) => (p.restrictive ? rightsText.restrictive : rightsText.permissive)],
+        [rightsText.rows, (p) => <code>{describeCondition(p)}</code>],
       ]}
       actions={(p) => (
         <Confirm
@@ -106,7 +107,7 @@ function Policies({ tables }: { tables: Table[] }) {
           title={p.name}
           run={() => changeAccess("DELETE", v1`/policies/${p.table}/${p.name}`).then(policies.reload)}
         >
-          {isLast(p) ? <Notice tone="warn">{t.rights.lastPolicy(p.table)}</Notice> : <p>{t.rights.deleteRule}</p>}
+          {isLast(p) ? <Notice tone="warn">{rightsText.lastPolicy(p.table)}</Notice> : <p>{rightsText.deleteRule}</p>}
         </Confirm>
       )}
     />
@@ -120,12 +121,17 @@ function MaskFields({ tables }: { tables: Table[] }) {
   return (
     <>
       <Select name="table" label={t.deliveries.table} choices={tables.map(({ name }) => name)} onChange={setTable} />
-      <Select key={table} name="column" label={t.rights.column} choices={[...columns, "_source", "_period"]} />
-      <Select name="method" label={t.rights.shownAs} choices={Object.entries(t.rights.methods)} onChange={setMethod} />
-      {method === "hash" && <Input name="label" label={t.rights.labelField} />}
-      {method === "first" && <Input name="length" type="number" label={t.rights.lengthField} required />}
+      <Select key={table} name="column" label={rightsText.column} choices={[...columns, "_source", "_period"]} />
+      <Select
+        name="method"
+        label={rightsText.shownAs}
+        choices={Object.entries(rightsText.methods)}
+        onChange={setMethod}
+      />
+      {method === "hash" && <Input name="label" label={rightsText.labelField} />}
+      {method === "first" && <Input name="length" type="number" label={rightsText.lengthField} required />}
       <AudienceFields />
-      <Input name="name" label={t.rights.maskNameField} />
+      <Input name="name" label={rightsText.maskNameField} />
     </>
   );
 }
@@ -140,18 +146,18 @@ function Masks({ tables }: { tables: Table[] }) {
 
   return (
     <ListCard
-      label={t.rights.masks}
+      label={rightsText.masks}
       value={masks}
       tools={
-        <Confirm primary verb={t.rights.addMask} run={add}>
+        <Confirm primary verb={rightsText.addMask} run={add}>
           <MaskFields tables={tables} />
         </Confirm>
       }
       columns={[
         [t.deliveries.table, (m) => <b>{m.table}</b>],
-        [t.rights.column, (m) => m.column],
-        [t.rights.appliesTo, describeAudience],
-        [t.rights.shownAs, (m) => [t.rights.methods[m.method], m.label, m.length].filter(Boolean).join(" · ")],
+        [rightsText.column, (m) => m.column],
+        [rightsText.appliesTo, describeAudience],
+        [rightsText.shownAs, (m) => [rightsText.methods[m.method], m.label, m.length].filter(Boolean).join(" · ")],
       ]}
       actions={({ table, column, name }) => (
         <Confirm
@@ -159,7 +165,7 @@ function Masks({ tables }: { tables: Table[] }) {
           title={name ?? column}
           run={() => changeAccess("DELETE", v1`/masks/${table}/${column}`, undefined, { name }).then(masks.reload)}
         >
-          <p>{t.rights.deleteRule}</p>
+          <p>{rightsText.deleteRule}</p>
         </Confirm>
       )}
     />

@@ -2,6 +2,7 @@ import { useState } from "preact/hooks";
 import { read, v1 } from "../api/http";
 import { useList, useLoad, useTables } from "../state/load";
 import { t } from "../text/en";
+import { rightsText } from "../text/rights";
 import { Select } from "../widgets/form";
 import { Card } from "../widgets/layout";
 import { List } from "../widgets/list";
@@ -25,7 +26,7 @@ export function Sight() {
   return (
     <>
       <div class="row">
-        <Select label={t.rights.userOrRole} value={name} choices={grantees} onChange={setName} />
+        <Select label={rightsText.userOrRole} value={name} choices={grantees} onChange={setName} />
         <Select label={t.deliveries.table} value={table} choices={tables} onChange={setTable} />
       </div>
       {name && table && <Answer name={name} table={table} />}
@@ -34,7 +35,7 @@ export function Sight() {
 }
 
 function Answer({ name, table }: { name: string; table: string }) {
-  const title = t.rights.sees(name, table);
+  const title = rightsText.sees(name, table);
   return (
     <Await value={useLoad(() => read<TableAccess>(v1`/access/${name}/${table}`), [name, table])}>
       {({ parts, reasons }) => (
@@ -43,24 +44,24 @@ function Answer({ name, table }: { name: string; table: string }) {
             <List
               label={title}
               items={parts}
-              empty={t.rights.nothing}
+              empty={rightsText.nothing}
               columns={[
-                [t.rights.through, (p) => <b>{p.through}</b>],
-                [t.rights.rows, (p) => (p.rows ? <code>{p.rows}</code> : t.rights.allRows)],
-                [t.rights.inClear, (p) => p.clear.join(", ")],
-                [t.rights.masked, (p) => Object.entries(p.masked).map((entry) => <p>{entry.join(": ")}</p>)],
-                [t.rights.hidden, (p) => p.hidden?.join(", ")],
+                [rightsText.through, (p) => <b>{p.through}</b>],
+                [rightsText.rows, (p) => (p.rows ? <code>{p.rows}</code> : rightsText.allRows)],
+                [rightsText.inClear, (p) => p.clear.join(", ")],
+                [rightsText.masked, (p) => Object.entries(p.masked).map((entry) => <p>{entry.join(": ")}</p>)],
+                [rightsText.hidden, (p) => p.hidden?.join(", ")],
               ]}
             />
           </Card>
-          <Card title={t.rights.why}>
+          <Card title={rightsText.why}>
             <List
-              label={t.rights.why}
+              label={rightsText.why}
               items={reasons}
               columns={[
-                [t.rights.what, (r) => r.subject],
-                [t.rights.effect, (r) => r.effect],
-                [t.rights.decidedBy, (r) => r.decided_by],
+                [rightsText.what, (r) => r.subject],
+                [rightsText.effect, (r) => r.effect],
+                [rightsText.decidedBy, (r) => r.decided_by],
               ]}
             />
           </Card>

@@ -10,11 +10,12 @@ import { route, setParams } from "../state/route";
 import { t } from "../text/en";
 import { invitationText } from "../text/hospitals";
 import { ownerText } from "../text/owners";
+import { rightsText } from "../text/rights";
 import { signInText } from "../text/signin";
 import { Action, Checkbox, Confirm, Edit, Input, type Values } from "../widgets/form";
 import { HospitalInput, openInvitation } from "../widgets/hospital";
 import { Empty, Page, Tabs } from "../widgets/layout";
-import { ListCard } from "../widgets/list";
+import { ListCard, Several } from "../widgets/list";
 import { Await } from "../widgets/notice";
 import { changeAccess } from "./change";
 import { Sessions, Tokens } from "./credentials";
@@ -52,8 +53,8 @@ export function UsersScreen() {
           tabs={[
             ["people", t.access.people, <People />],
             ["roles", t.access.roles, <Roles />],
-            ["rules", t.rights.rules, <Rules />],
-            ["sight", t.rights.sight, <Sight />],
+            ["rules", rightsText.rules, <Rules />],
+            ["sight", rightsText.sight, <Sight />],
             ["owners", ownerText.title, <Owners />],
             ["tokens", t.access.tokens, <Tokens />],
             ["sessions", t.access.sessions, <Sessions />],
@@ -79,8 +80,8 @@ function Hospitals({ user }: { user: User }) {
   const confined = [...user.roles, ...(user.mapped_roles ?? [])].every((role) => role === "hospital") && !user.grants;
   return (
     <>
-      {sources?.map(hospitalLabel).join(", ")}
-      {sources && !confined && <p class="muted">{t.rights.codeOnly}</p>}
+      <Several>{sources?.map(hospitalLabel)}</Several>
+      {sources && !confined && <p class="muted">{rightsText.codeOnly}</p>}
     </>
   );
 }
@@ -113,7 +114,7 @@ function UserFields({ user, roles }: { user?: User; roles: Role[] }) {
       </fieldset>
       {!user && <Checkbox name="strict" label={t.usage.strictForAnalyst} on />}
       <HospitalInput several name="sources" label={t.access.sources} value={user?.attributes?.source?.join(", ")} />
-      <Input name="valid_until" type="date" label={t.rights.endsOn} value={endDayOf(user)} />
+      <Input name="valid_until" type="date" label={rightsText.endsOn} value={endDayOf(user)} />
       {user && <Checkbox name="disabled" label={t.access.lockedOut} on={user.disabled} />}
       {user?.has_second_factor && <Checkbox name="reset" label={signInText.reset} />}
     </>
@@ -161,6 +162,7 @@ function People() {
         <ListCard
           label={t.access.people}
           value={users}
+          keywords={(u) => u.attributes?.source?.map(hospitalLabel).join(" ") ?? ""}
           empty={dormant && signInText.noneDormant}
           tools={
             <>
@@ -186,9 +188,9 @@ function People() {
             ],
             [
               t.access.roles,
-              (u) => [...describeRoles(u), ...(u.mapped_roles ?? []).map(t.rights.fromProvider)].join(", "),
+              (u) => [...describeRoles(u), ...(u.mapped_roles ?? []).map(rightsText.fromProvider)].join(", "),
             ],
-            [t.rights.ownRights, (u) => <Holdings of={u} />],
+            [rightsText.ownRights, (u) => <Holdings of={u} />],
             [t.deliveries.hospital, (u) => <Hospitals user={u} />],
             [t.deliveries.status, statusOf],
             [signInText.last, (u) => <LastSignIn user={u} />],

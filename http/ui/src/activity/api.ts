@@ -20,6 +20,7 @@ export interface PlanStep {
 
 export interface TrackedQuery {
   id: string;
+  node: string;
   user: string;
   study?: string;
   statement: string;

@@ -1,8 +1,10 @@
-import { call, orMissing, type Params, v1 } from "../api/http";
+import type { ComponentChildren } from "preact";
+import { call, orMissing, type Params, read, v1 } from "../api/http";
 import { formatCount, formatTime } from "../lib/format";
 import { linkWith } from "../state/route";
+import { notify } from "../state/toast";
 import { activityText as text } from "../text/activity";
-import { t } from "../text/en";
+import { clusterText } from "../text/cluster";
 import { Confirm } from "../widgets/form";
 import { ListCard, type ListColumn } from "../widgets/list";
 import { Badge } from "../widgets/notice";
@@ -10,33 +12,45 @@ import { formatSeconds, isActive, type Statement, type TrackedQuery, useActivity
 
 const statementLink = (q: TrackedQuery) => (
   <a class="statement" href={linkWith({ query: q.id })}>
-    <code>{q.statement}</code>
+    {q.statement === "?" ? text.unreadable : <code>{q.statement}</code>}
   </a>
 );
 const duration = (q: TrackedQuery) => formatSeconds(q.queued_seconds + q.running_seconds);
 const reason = (q: TrackedQuery) => (q.waits_for ? text.waitsFor(q.waits_for) : q.cause && text.causes[q.cause.code]);
 
 export function CancelQuery({ query, reload }: { query: TrackedQuery; reload(): void }) {
-  const cancel = () =>
-    call("DELETE", v1`/queries/${query.id}`)
-      .catch(orMissing)
-      .then(reload);
+  async function cancel() {
+    // It may have ended while the dialog was open, and DELETE would then discard its user's result.
+    const now = await read<TrackedQuery>(v1`/activity/queries/${query.id}`);
+    if (isActive(now)) await call("DELETE", v1`/queries/${query.id}`).catch(orMissing);
+    notify(isActive(now) ? text.canceled : text.alreadyEnded);
+    reload();
+  }
   return (
     <Confirm verb={text.cancel} run={cancel}>
+      {query.user && <p>{text.startedBy(query.user, duration(query))}</p>}
       <p class="statement">
-        {query.user} <code>{query.statement}</code>
+        <code>{query.statement}</code>
       </p>
-      <p>{t.cluster.killEffect}</p>
+      <p>{clusterText.killEffect}</p>
     </Confirm>
   );
 }
 
-export function Queries({ label, empty, filter }: { label: string; empty: string; filter: Params }) {
+export function Queries(props: { label: string; empty: string; filter: Params; children?: ComponentChildren }) {
+  const { label, empty, filter } = props;
   const queries = useActivity<TrackedQuery>("queries", filter);
   const columns: ListColumn<TrackedQuery>[] = [
     [text.statement, statementLink],
     [text.user, (q) => q.user],
-    [text.status, (q) => <Badge state={q.state} />],
+    [
+      text.status,
+      (q) => (
+        <>
+          <Badge state={q.state} /> {q.state === "failed" && <small>{q.error_code}</small>}
+        </>
+      ),
+    ],
     [text.time, duration],
     [text.cpu, (q) => q.work && formatSeconds(q.work.cpu_seconds)],
     [text.why, reason],
@@ -46,8 +60,10 @@ export function Queries({ label, empty, filter }: { label: string; empty: string
     <ListCard
       label={label}
       value={queries}
+      tools={props.children}
       empty={empty}
       step={10}
+      searched={!live}
       columns={live ? columns : [...columns, [text.started, (q) => formatTime(q.started_at)]]}
       actions={live ? (q) => isActive(q) && <CancelQuery query={q} reload={queries.reload} /> : undefined}
     />
@@ -61,11 +77,13 @@ export function Statements({ filter }: { filter: Params }) {
       value={useActivity<Statement>("statements", filter)}
       empty={text.none}
       step={10}
+      searched
       columns={[
         [text.statement, (s) => statementLink(s.slowest)],
         [text.runs, (s) => formatCount(s.runs)],
         [text.cpu, (s) => s.slowest.work && formatSeconds(s.cpu_seconds)],
         [text.slowest, (s) => duration(s.slowest)],
+        [text.slowestBy, (s) => s.slowest.user],
         [text.why, (s) => reason(s.slowest)],
       ]}
     />

@@ -1,5 +1,7 @@
+import { useRef } from "preact/hooks";
 import { read, v1 } from "../api/http";
 import { formatBytes, formatCount, formatTime } from "../lib/format";
+import { errorPage } from "../lib/manual";
 import { useLoad } from "../state/load";
 import { linkWith } from "../state/route";
 import { activityText as text } from "../text/activity";
@@ -22,7 +24,7 @@ function Plan({ query: { plan = [], amounts, work } }: { query: TrackedQuery }) 
         </span>
       ),
     ],
-    [text.time, (step) => formatSeconds(step.seconds)],
+    [text.stepTime, (step) => formatSeconds(step.seconds)],
     [
       text.share,
       (step) => (
@@ -44,7 +46,7 @@ function Plan({ query: { plan = [], amounts, work } }: { query: TrackedQuery }) 
       <List
         label={text.plan}
         items={plan}
-        step={100}
+        step={Infinity}
         empty={work ? text.noPlan : text.planWithheld}
         columns={amounts ? [...times, ...sizes] : times}
       />
@@ -58,7 +60,7 @@ function Figures({ query: q }: { query: TrackedQuery }) {
     <Facts
       items={[
         [text.status, <Badge state={q.state} />],
-        !!q.error_code && [text.error, q.error_code],
+        !!q.error_code && [text.error, <a href={errorPage(q.error_code)}>{q.error_code}</a>],
         !!q.warning_codes && [text.warnings, q.warning_codes.join(", ")],
         !!q.user && [text.user, q.user],
         !!q.study && [text.study, q.study],
@@ -77,7 +79,14 @@ function Figures({ query: q }: { query: TrackedQuery }) {
 }
 
 export function QueryPage({ id }: { id: string }) {
-  const value = useLoad(() => read<TrackedQuery>(v1`/activity/queries/${id}`), [id], LIVE_MS);
+  // Each request goes to all nodes, and a query that has ended does not change.
+  const ended = useRef<TrackedQuery | null>(null);
+  async function load() {
+    const query = ended.current ?? (await read<TrackedQuery>(v1`/activity/queries/${id}`));
+    if (!isActive(query)) ended.current = query;
+    return query;
+  }
+  const value = useLoad(load, [id], LIVE_MS);
   return (
     <Page title={text.query} actions={<a href={linkWith({ query: undefined })}>{text.back}</a>}>
       <Await value={value}>
@@ -91,7 +100,10 @@ export function QueryPage({ id }: { id: string }) {
               </Notice>
             )}
             <Card title={text.statement} actions={isActive(q) && <CancelQuery query={q} reload={value.reload} />}>
-              <code>{q.statement}</code>
+              {q.statement === "?" ? <p>{text.unreadable}</p> : <code>{q.statement}</code>}
+              <small class="muted">
+                {text.stripped} {text.idOn(q.id, q.node)}
+              </small>
               <Figures query={q} />
             </Card>
             <Plan query={q} />

@@ -14,7 +14,21 @@ export interface Hospital {
 /** The list as it was last read, as far as the user may see it. */
 export const knownHospitals = signal<Hospital[]>([]);
 
-export const readHospitals = async () => (knownHospitals.value = await readAll<Hospital>(v1`/sources`));
+const LONG_LIST = 500;
+const LONG_LIST_KEPT_MS = 300_000;
+let readAt = 0;
+
+export async function readHospitals() {
+  knownHospitals.value = await readAll<Hospital>(v1`/sources`);
+  readAt = Date.now();
+  return knownHospitals.value;
+}
+
+/** Every page needs the names, but a long list would cost more than most pages do, so it is kept for a while. */
+export async function refreshHospitals() {
+  const kept = knownHospitals.value.length > LONG_LIST && Date.now() - readAt < LONG_LIST_KEPT_MS;
+  return kept ? knownHospitals.value : readHospitals();
+}
 
 export const hospitalNames = computed(
   (): Names => new Map(knownHospitals.value.flatMap(({ source, name }) => (name ? [[source, name]] : []))),

@@ -44,6 +44,8 @@ interface Options {
   body?: unknown;
   headers?: Record<string, string>;
   abort?: AbortSignal;
+  /** The request outlives the page. */
+  keepalive?: boolean;
   /** The caller shows the warnings itself. */
   showsWarnings?: boolean;
 }
@@ -62,6 +64,7 @@ export async function request(method: string, path: string, options: Options = {
       ...options.headers,
     },
     signal: options.abort,
+    keepalive: options.keepalive,
   }).catch(() => {
     throw new ApiError({ code: "offline", status: 503, detail: t.api.offline });
   });

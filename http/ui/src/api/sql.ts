@@ -1,5 +1,6 @@
 import { decodeRows, type Rows } from "./arrow";
-import { call, follow, type Params, request, v1 } from "./http";
+import { attended } from "./attended";
+import { call, follow, type Params, read, request, v1 } from "./http";
 import type { Query, Statement } from "./types";
 
 export function postStatement(
@@ -33,6 +34,18 @@ export const dropQuery = (id: string) => call("DELETE", v1`/queries/${id}`);
 /** Like dropQuery, for cleaning up: a result that is missed expires by itself. */
 export const releaseQuery = (id: string) => void dropQuery(id).catch(() => {});
 
+/** Follows a query to its end. Closing the tab meanwhile stops it. */
+export function attend(id: string, abort: AbortSignal, report?: (query: Query) => void) {
+  attended.add(id);
+  return follow(v1`/queries/${id}`, abort, report).finally(() => attended.delete(id));
+}
+
+/** DELETE alone would discard the result of a query that has just ended. */
+export async function stopIfRunning(id: string) {
+  const query = await read<Query>(v1`/queries/${id}`).catch(() => null);
+  if (query && !query.ended_at) releaseQuery(id);
+}
+
 /** Runs a query whose result lasts until abort. */
 export async function runQuery(
   statement: Statement,
@@ -44,7 +57,7 @@ export async function runQuery(
   const id = await startQuery(statement, options);
   if (abort.aborted) releaseQuery(id);
   abort.addEventListener("abort", () => releaseQuery(id));
-  return follow(v1`/queries/${id}`, abort, report);
+  return attend(id, abort, report);
 }
 
 export async function readRows(id: string, offset: number, limit: number): Promise<Rows> {

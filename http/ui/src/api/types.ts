@@ -193,6 +193,9 @@ export interface Query extends Work {
   catalog_index: number;
   rows: number;
   expired?: boolean;
+  waits_for?: string;
+  /** The share of its input that it has read, unless that is unknown or withheld. */
+  progress?: number;
   stats?: { bytes_scanned: number; elapsed_ms: number; cache: string; withheld?: boolean };
   warnings?: Warning[];
   /** The tables and views that it read, and the column of one that each column of its result shows. */

@@ -1,6 +1,7 @@
 import { call, orMissing, v1 } from "../api/http";
 import { formatDuration, formatTime, sentence } from "../lib/format";
 import { useList } from "../state/load";
+import { clusterText } from "../text/cluster";
 import { t } from "../text/en";
 import { Action, Confirm } from "../widgets/form";
 import { Card, Facts } from "../widgets/layout";
@@ -32,26 +33,26 @@ interface Backup {
 function statusOf(mirror: Mirror): string {
   const { objects_behind: files, commands_behind: changes } = mirror;
   if (mirror.error) return sentence(mirror.error);
-  if (mirror.damaged_segments?.length) return t.cluster.lacksDamaged(mirror.damaged_segments.length);
-  if (mirror.unreachable_deliveries) return t.cluster.lacksUnreachable(mirror.unreachable_deliveries);
-  if (files + changes) return t.cluster.behind(files, changes);
-  return mirror.seconds_behind ? t.cluster.catchingUp : t.cluster.upToDate;
+  if (mirror.damaged_segments?.length) return clusterText.lacksDamaged(mirror.damaged_segments.length);
+  if (mirror.unreachable_deliveries) return clusterText.lacksUnreachable(mirror.unreachable_deliveries);
+  if (files + changes) return clusterText.behind(files, changes);
+  return mirror.seconds_behind ? clusterText.catchingUp : clusterText.upToDate;
 }
 
 export function MirrorAndBackups({ mirror }: { mirror?: Mirror }) {
-  if (!mirror) return <p>{t.cluster.noMirror}</p>;
+  if (!mirror) return <p>{clusterText.noMirror}</p>;
 
   const age = mirror.seconds_behind;
   return (
     <>
-      <Card title={t.cluster.mirror}>
+      <Card title={clusterText.mirror}>
         <Facts
           items={[
             [t.deliveries.status, statusOf(mirror)],
-            [t.cluster.oldestUnmirrored, age ? t.cluster.ago(formatDuration(age)) : t.cluster.none],
-            [t.cluster.lastListed, mirror.listed_at ? formatTime(mirror.listed_at) : t.cluster.notYet],
-            [t.cluster.lastVerified, mirror.verified_at ? formatTime(mirror.verified_at) : t.cluster.notYet],
-            [t.cluster.location, <code>{mirror.location}</code>],
+            [clusterText.oldestUnmirrored, age ? clusterText.ago(formatDuration(age)) : clusterText.none],
+            [clusterText.lastListed, mirror.listed_at ? formatTime(mirror.listed_at) : clusterText.notYet],
+            [clusterText.lastVerified, mirror.verified_at ? formatTime(mirror.verified_at) : clusterText.notYet],
+            [clusterText.location, <code>{mirror.location}</code>],
           ]}
         />
       </Card>
@@ -69,19 +70,19 @@ function Backups() {
 
   const actions = ({ name, set_aside }: Backup) =>
     set_aside && (
-      <Confirm verb={t.cluster.discard} run={() => discard(name)}>
+      <Confirm verb={clusterText.discard} run={() => discard(name)}>
         <p>
           <code>{name}</code>
         </p>
-        <p>{t.cluster.discardEffect}</p>
+        <p>{clusterText.discardEffect}</p>
       </Confirm>
     );
 
   return (
     <ListCard
-      label={t.cluster.backups}
+      label={clusterText.backups}
       value={backups}
-      tools={<Action run={() => startJob(v1`/backups`)}>{t.cluster.backUpNow}</Action>}
+      tools={<Action run={() => startJob(v1`/backups`)}>{clusterText.backUpNow}</Action>}
       columns={[
         [
           t.tables.name,
@@ -91,8 +92,8 @@ function Backups() {
             </span>
           ),
         ],
-        [t.cluster.made, (b) => formatTime(b.made_at)],
-        [t.cluster.verified, (b) => b.verified_at && formatTime(b.verified_at)],
+        [clusterText.made, (b) => formatTime(b.made_at)],
+        [clusterText.verified, (b) => b.verified_at && formatTime(b.verified_at)],
       ]}
       actions={backups.data?.some((b) => b.set_aside) ? actions : undefined}
     />

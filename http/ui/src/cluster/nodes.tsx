@@ -1,6 +1,7 @@
 import { call, v1 } from "../api/http";
 import { formatBytes, formatCount, sentence } from "../lib/format";
 import { useLoad } from "../state/load";
+import { clusterText } from "../text/cluster";
 import { t } from "../text/en";
 import { Action, Confirm } from "../widgets/form";
 import { Facts } from "../widgets/layout";
@@ -37,13 +38,13 @@ function Consequences({ id, removing }: { id: string; removing?: boolean }) {
         <>
           <Facts
             items={[
-              [t.cluster.dataToMove, formatBytes(plan.copies.bytes)],
-              [t.cluster.copiesAfterwards, `${plan.replicas} / ${plan.wanted}`],
-              !!removing && [t.cluster.votersAfterwards, plan.voters_left?.join(", ")],
+              [clusterText.dataToMove, formatBytes(plan.copies.bytes)],
+              [clusterText.copiesAfterwards, `${plan.replicas} / ${plan.wanted}`],
+              !!removing && [clusterText.votersAfterwards, plan.voters_left?.join(", ")],
             ]}
           />
           <Notice tone={plan.possible ? "good" : "warn"}>
-            {plan.possible ? t.cluster.possible : sentence(plan.why ?? "")}
+            {plan.possible ? clusterText.possible : sentence(plan.why ?? "")}
           </Notice>
         </>
       )}
@@ -57,20 +58,20 @@ function NodeActions({ node: { id, state }, reload }: { node: Member; reload(): 
   return (
     <>
       {state.startsWith("drain") && (
-        <Action run={() => call("DELETE", path + "/drain").then(reload)}>{t.cluster.returnToService}</Action>
+        <Action run={() => call("DELETE", path + "/drain").then(reload)}>{clusterText.returnToService}</Action>
       )}
       {state === "ready" && (
         <Confirm
-          verb={t.cluster.drain}
-          title={`${t.cluster.drain} ${id}`}
+          verb={clusterText.drain}
+          title={`${clusterText.drain} ${id}`}
           run={() => startJob(path + "/drain").then(reload)}
         >
-          <p>{t.cluster.drainEffect}</p>
+          <p>{clusterText.drainEffect}</p>
           <Consequences id={id} />
         </Confirm>
       )}
-      <Confirm verb={t.cluster.remove} title={`${t.cluster.remove} ${id}`} run={() => remove().then(reload)}>
-        <p>{t.cluster.removeEffect}</p>
+      <Confirm verb={clusterText.remove} title={`${clusterText.remove} ${id}`} run={() => remove().then(reload)}>
+        <p>{clusterText.removeEffect}</p>
         <Consequences id={id} removing />
       </Confirm>
     </>
@@ -81,10 +82,10 @@ export function Nodes({ members, leader, reload }: { members: Member[]; leader: 
   return (
     <div class="card">
       <List
-        label={t.cluster.nodes}
+        label={clusterText.nodes}
         items={members}
         columns={[
-          [t.cluster.node, (n) => <b>{n.id}</b>],
+          [clusterText.node, (n) => <b>{n.id}</b>],
           [
             t.deliveries.status,
             (n) => (
@@ -93,11 +94,14 @@ export function Nodes({ members, leader, reload }: { members: Member[]; leader: 
               </>
             ),
           ],
-          [t.cluster.role, (n) => (n.id === leader ? t.cluster.leader : n.voter ? t.cluster.voter : t.cluster.member)],
-          [t.cluster.address, (n) => n.address],
-          [t.cluster.files, (n) => n.held && formatCount(n.held.files)],
-          [t.cluster.freeDisk, (n) => n.disk && formatBytes(n.disk.free)],
-          [t.cluster.version, (n) => n.version],
+          [
+            clusterText.role,
+            (n) => (n.id === leader ? clusterText.leader : n.voter ? clusterText.voter : clusterText.member),
+          ],
+          [clusterText.address, (n) => n.address],
+          [clusterText.files, (n) => n.held && formatCount(n.held.files)],
+          [clusterText.freeDisk, (n) => n.disk && formatBytes(n.disk.free)],
+          [clusterText.version, (n) => n.version],
         ]}
         actions={members.length > 1 ? (node) => <NodeActions node={node} reload={reload} /> : undefined}
       />

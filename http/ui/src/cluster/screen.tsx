@@ -2,6 +2,7 @@ import { read, v1 } from "../api/http";
 import { formatBytes, formatCount, sentence } from "../lib/format";
 import { useLoad } from "../state/load";
 import { linkTo } from "../state/route";
+import { clusterText } from "../text/cluster";
 import { t } from "../text/en";
 import { publicationText } from "../text/publications";
 import { setupText } from "../text/setup";
@@ -31,8 +32,8 @@ interface Health {
 function forThisPage(advice: string): string {
   return sentence(advice)
     .replace(/ \((connect to|and \d+ more)[^)]*\)/g, "")
-    .replace(/assay node remove [^\s,;]+/, t.cluster.useRemove)
-    .replace(/assay node drain --undo [^\s,;]+/, t.cluster.useReturn);
+    .replace(/assay node remove [^\s,;]+/, clusterText.useRemove)
+    .replace(/assay node drain --undo [^\s,;]+/, clusterText.useReturn);
 }
 
 export function ClusterScreen() {
@@ -70,12 +71,12 @@ export function ClusterScreen() {
                   [t.shell.tables, formatCount(cluster.tables)],
                   [t.deliveries.rows, formatCount(cluster.rows)],
                   [t.tables.size, formatBytes(cluster.bytes)],
-                  !!cluster.cold_bytes && [t.cluster.cold, formatBytes(cluster.cold_bytes)],
-                  [t.cluster.copiesWanted, cluster.replicas],
+                  !!cluster.cold_bytes && [clusterText.cold, formatBytes(cluster.cold_bytes)],
+                  [clusterText.copiesWanted, cluster.replicas],
                 ]}
               />
               {cluster.members.length < cluster.replicas && (
-                <small class="muted">{t.cluster.fewNodes(cluster.members.length)}</small>
+                <small class="muted">{clusterText.fewNodes(cluster.members.length)}</small>
               )}
             </div>
             <Tabs
@@ -83,11 +84,11 @@ export function ClusterScreen() {
               tabs={[
                 [
                   "nodes",
-                  t.cluster.nodes,
+                  clusterText.nodes,
                   <Nodes members={cluster.members} leader={cluster.leader} reload={value.reload} />,
                 ],
-                ["jobs", t.cluster.jobs, <Jobs />],
-                ["backups", t.cluster.mirrorAndBackups, <MirrorAndBackups mirror={cluster.mirror} />],
+                ["jobs", clusterText.jobs, <Jobs />],
+                ["backups", clusterText.mirrorAndBackups, <MirrorAndBackups mirror={cluster.mirror} />],
                 !!cluster.mirror && ["engines", publicationText.title, <Publications />],
               ]}
             />

@@ -4,6 +4,7 @@ import { isCheck } from "../deliveries/screen";
 import { formatCount, formatDuration, formatTime, sentence } from "../lib/format";
 import { useLoad } from "../state/load";
 import { notify } from "../state/toast";
+import { clusterText } from "../text/cluster";
 import { t } from "../text/en";
 import { openDialog } from "../widgets/dialog";
 import { Action, Confirm } from "../widgets/form";
@@ -13,7 +14,7 @@ import { Badge, Failure, Notes, Progress } from "../widgets/notice";
 
 export const CLUSTER_REFRESH_MS = 3000;
 
-export const startJob = (path: string) => call("POST", path).then(() => notify(t.cluster.jobStarted));
+export const startJob = (path: string) => call("POST", path).then(() => notify(clusterText.jobStarted));
 
 /** Shows the counts in a job's result. Each kind of job has its own. */
 function Outcome({ result }: { result: object }) {
@@ -21,7 +22,7 @@ function Outcome({ result }: { result: object }) {
     typeof value === "number"
       ? formatCount(value)
       : Array.isArray(value)
-        ? value.length || t.cluster.none
+        ? value.length || clusterText.none
         : typeof value === "string" && value;
   return (
     <>
@@ -45,7 +46,7 @@ async function showOutcome({ id, kind }: Job) {
     ) : result ? (
       <Outcome result={result} />
     ) : (
-      <p>{t.cluster.noOutcome}</p>
+      <p>{clusterText.noOutcome}</p>
     ),
   );
 }
@@ -64,14 +65,14 @@ export function Jobs() {
     CLUSTER_REFRESH_MS,
   );
   const tasks = [
-    ["verify", t.cluster.verifyAllData, t.cluster.verifyEffect],
-    ["repair", t.cluster.repair, t.cluster.repairEffect],
-    ["rebalance", t.cluster.rebalance, t.cluster.rebalanceEffect],
+    ["verify", clusterText.verifyAllData, clusterText.verifyEffect],
+    ["repair", clusterText.repair, clusterText.repairEffect],
+    ["rebalance", clusterText.rebalance, clusterText.rebalanceEffect],
   ];
 
   return (
     <ListCard
-      label={t.cluster.jobs}
+      label={clusterText.jobs}
       value={jobs}
       tools={tasks.map(([task, label, effect]) => (
         <Confirm verb={label} run={() => startJob(v1`/${task}`).then(jobs.reload)}>
@@ -79,8 +80,11 @@ export function Jobs() {
         </Confirm>
       ))}
       columns={[
-        [t.cluster.job, (job) => (isCheck(job) ? t.cluster.fileCheck : sentence(job.kind))],
-        [t.cluster.subject, ({ subject: s = {} }) => [s.node, s.table, s.source, s.period].filter(Boolean).join(" · ")],
+        [clusterText.job, (job) => (isCheck(job) ? clusterText.fileCheck : sentence(job.kind))],
+        [
+          clusterText.subject,
+          ({ subject: s = {} }) => [s.node, s.table, s.source, s.period].filter(Boolean).join(" · "),
+        ],
         [
           t.deliveries.status,
           (job) =>
@@ -90,8 +94,8 @@ export function Jobs() {
               <Progress label={t.results.running} done={job.done || job.bytes} total={job.total || job.bytes_total} />
             ),
         ],
-        [t.cluster.remaining, (job) => (job.remaining_seconds ? formatDuration(job.remaining_seconds) : "")],
-        [t.cluster.started, (job) => formatTime(job.started_at)],
+        [clusterText.remaining, (job) => (job.remaining_seconds ? formatDuration(job.remaining_seconds) : "")],
+        [clusterText.started, (job) => formatTime(job.started_at)],
       ]}
       actions={(job) =>
         job.ended_at ? (

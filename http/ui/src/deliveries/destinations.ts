@@ -13,11 +13,10 @@ function isLoadable({ name, database, reference, materialized }: Table) {
 /** Lists the tables that the user can load, the likeliest first: one that expects files, then those that have most. */
 export const useDestinations = () =>
   useLoad(async () => {
-    const [tables, expected] = await Promise.all([
-      readAll<Table>(v1`/tables`),
-      read<{ items: { table: string }[] }>(v1`/coverage?limit=1`),
-    ]);
+    const tables = (await readAll<Table>(v1`/tables`)).filter(isLoadable);
+    const hasChoice = tables.filter(({ reference }) => !reference).length > 1;
+    const expected = hasChoice ? await read<{ items: { table: string }[] }>(v1`/coverage?limit=1`) : undefined;
     const rank = ({ name, reference, deliveries }: Table) =>
-      reference ? -1 : name === expected.items[0]?.table ? Number.MAX_SAFE_INTEGER : deliveries;
-    return tables.filter(isLoadable).sort((a, b) => rank(b) - rank(a));
+      reference ? -1 : name === expected?.items[0]?.table ? Number.MAX_SAFE_INTEGER : deliveries;
+    return tables.sort((a, b) => rank(b) - rank(a));
   }, []);

@@ -1,5 +1,5 @@
 import { hospitalLabel } from "../api/hospitals";
-import { readAll, v1 } from "../api/http";
+import { read, readAll, v1 } from "../api/http";
 import type { Delivery } from "../api/types";
 import { formatCount, formatPeriod, formatTime } from "../lib/format";
 import { useLoad } from "../state/load";
@@ -24,14 +24,22 @@ export const deliveryColumns: ListColumn<Delivery>[] = [
   [t.deliveries.received, (d) => formatTime(d.loaded_at)],
 ];
 
+/** Five years of 2,000 hospitals are 120,000 files. */
+const MAX_OF_ALL_HOSPITALS = 500;
+
 export function DeliveryHistory({ table, source, refreshMs }: { table: string; source?: string; refreshMs?: number }) {
   const newestFirst = useLoad(
     async () => {
-      const all = await readAll<Delivery>(v1`/tables/${table}/deliveries`, { source });
+      const path = v1`/tables/${table}/deliveries`;
+      const all = source
+        ? await readAll<Delivery>(path, { source })
+        : (await read<{ items: Delivery[] }>(path, { limit: MAX_OF_ALL_HOSPITALS })).items;
       return all.sort((a, b) => Date.parse(b.loaded_at) - Date.parse(a.loaded_at));
     },
     [table, source],
     refreshMs,
   );
-  return <ListCard label={t.deliveries.filesReceived} value={newestFirst} columns={deliveryColumns} />;
+  const isCut = !source && newestFirst.data?.length === MAX_OF_ALL_HOSPITALS;
+  const note = isCut && <span class="muted">{t.deliveries.newestFiles(MAX_OF_ALL_HOSPITALS)}</span>;
+  return <ListCard label={t.deliveries.filesReceived} value={newestFirst} columns={deliveryColumns} tools={note} />;
 }

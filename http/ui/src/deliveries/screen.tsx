@@ -1,15 +1,14 @@
-import { hospitalChoice } from "../api/hospitals";
-import { v1 } from "../api/http";
+import { hospitalChoice, knownHospitals } from "../api/hospitals";
+import { orMissing, readAll, v1 } from "../api/http";
 import { loadableSources } from "../api/me";
 import type { Delivery, Job, Table } from "../api/types";
-import { unique } from "../lib/lists";
-import { useList } from "../state/load";
+import { useList, useLoad } from "../state/load";
 import { linkTo, navigate, route, setParams } from "../state/route";
 import { recall } from "../state/storage";
 import { t } from "../text/en";
 import { Select } from "../widgets/form";
 import { NoTables, Page } from "../widgets/layout";
-import { Await, Notice } from "../widgets/notice";
+import { Await, Failure, Notice } from "../widgets/notice";
 import { Calendar, type Slot } from "./calendar";
 import { useDestinations } from "./destinations";
 import { Expected } from "./expected";
@@ -64,13 +63,23 @@ interface OverviewProps {
   definition?: Table;
 }
 
-function Overview({ tables, table, own, definition }: OverviewProps) {
-  const { params } = route.value;
-  const all = useList<Slot>(v1`/coverage`, { table }, own ? REFRESH_MS : 6 * REFRESH_MS);
-  const jobs = useList<Job>(v1`/jobs`, { state: "RUNNING" }, REFRESH_MS);
+/** A node of an earlier release cannot tell who sends to a table, so all hospitals are offered. */
+async function readSenders(table: string): Promise<string[]> {
+  const senders = await readAll<{ source: string }>(v1`/tables/${table}/senders`).catch(orMissing);
+  return (senders ?? knownHospitals.value).map(({ source }) => source);
+}
 
-  const sources = own ?? unique(all.data?.map((slot) => slot.source).filter(Boolean) ?? []);
-  const source = params.source ?? sources[0] ?? "";
+function Overview({ tables, table, own, definition }: OverviewProps) {
+  const senders = useLoad(async () => own ?? readSenders(table), [table, own], 12 * REFRESH_MS);
+  const sources = own ?? senders.data;
+  const source = route.value.params.source ?? sources?.[0] ?? "";
+  const known = !!(source || sources); // without a source, the request is for all hospitals
+  const all = useLoad(
+    async () => (known ? readAll<Slot>(v1`/coverage`, { table, source }) : undefined),
+    [table, source, known],
+    own ? REFRESH_MS : 6 * REFRESH_MS,
+  );
+  const jobs = useList<Job>(v1`/jobs`, { state: "RUNNING" }, REFRESH_MS);
   const loading =
     jobs.data?.filter((job) => job.subject?.table === table && job.subject.source === source && !isCheck(job)) ?? [];
   const held = useList<Delivery>(v1`/tables/${table}/deliveries`, { source, state: "held" }, 6 * REFRESH_MS);
@@ -102,13 +111,14 @@ function Overview({ tables, table, own, definition }: OverviewProps) {
           <Select
             label={t.deliveries.hospital}
             value={source}
-            choices={sources.map(hospitalChoice)}
+            choices={(sources ?? [source]).map(hospitalChoice)}
             onChange={(source) => setParams({ source })}
           />
         )}
       </div>
+      <Failure error={senders.error} retry={senders.reload} />
       <Await value={all}>
-        {(slots) => (
+        {(slots = []) => (
           <>
             <Calendar
               table={table}

@@ -15,13 +15,11 @@ import { foldCode, openInvitation, useHospitals } from "../widgets/hospital";
 import { Card } from "../widgets/layout";
 import { List } from "../widgets/list";
 import { Await, Notice } from "../widgets/notice";
-import { matches } from "./cells";
 
 const entryOf = ({ contacts, ...rest }: Values) => ({ ...rest, contacts: contacts.split("\n") });
 
 export function HospitalList() {
   const hospitals = useHospitals();
-  const [search, setSearch] = useState("");
   const all = hospitals.data ?? [];
   const edits = createsIn("assay");
 
@@ -52,13 +50,12 @@ export function HospitalList() {
 
   return (
     <Card title={words.listTab} actions={tools}>
-      {all.length > 0 && <Input label={words.search} value={search} onInput={setSearch} />}
       <Await value={hospitals}>
         {() => (
           <List
             label={words.title}
-            items={all.filter((h) => matches(h, search))}
-            empty={all.length ? words.noMatch : words.none}
+            items={all}
+            empty={words.none}
             columns={[
               [words.code, (h) => <b>{h.source}</b>],
               [words.name, (h) => h.name],

@@ -20,8 +20,10 @@ import { Card } from "../widgets/layout";
 import { List, type ListColumn } from "../widgets/list";
 import { Await, Notice } from "../widgets/notice";
 import { type Line, linesOf, readReport } from "./api";
+import { extremesOf } from "./extremes";
 
 const HEIGHT = 380;
+const MAX_DRAWN = 40;
 
 /** Shows the distribution of one test in each hospital. The choices are parameters of the URL. */
 export function Compare({ table, hasView }: { table: string; hasView: boolean }) {
@@ -94,8 +96,12 @@ function Distribution({ test, found, scale }: { test: string; found: Rows; scale
       scale,
     };
     const columns = found.columns.map((c) => (c.name === "source" ? { ...c, names: hospitalNames.value } : c));
+    const rows = lines.length > MAX_DRAWN ? extremesOf(lines, MAX_DRAWN).map((i) => found.rows[i]) : found.rows;
     return sceneOf(
-      dataOf({ ...found, columns }, layoutOf(found, spec), { source: measure.hospital, unit: measure.roles.unit }),
+      dataOf({ ...found, columns, rows }, layoutOf(found, spec), {
+        source: measure.hospital,
+        unit: measure.roles.unit,
+      }),
     );
   }, [found, scale, test]);
 
@@ -118,6 +124,7 @@ function Distribution({ test, found, scale }: { test: string; found: Rows; scale
           {scene.caveats.map((text) => (
             <Notice tone="warn">{text}</Notice>
           ))}
+          {lines.length > MAX_DRAWN && <p>{measure.extremes(MAX_DRAWN, formatCount(lines.length))}</p>}
           <Picture scene={scene} title={measure.compareTitle(test)} height={HEIGHT} />
           <small class="muted">{scene.captions.join(" ")}</small>
         </div>

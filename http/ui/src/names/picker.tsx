@@ -8,7 +8,7 @@ import { t } from "../text/en";
 import { picking } from "../text/names";
 import { Input } from "../widgets/form";
 import { Failure } from "../widgets/notice";
-import { findValues, type Found, valueLabel, type ValueSource } from "./values";
+import { findValues, type Found, searchIn, valueLabel, type ValueSource } from "./values";
 
 const MAX_LISTED = 50;
 const TYPING_PAUSE_MS = 250;
@@ -35,9 +35,7 @@ export function ValuePicker({ label, source, known: all = [], chosen, one, onCha
   const { data, error, reload } = useLoad(
     async (abort) => {
       if (part) await sleep(TYPING_PAUSE_MS);
-      return source
-        ? findValues(source, part, MAX_LISTED + 1, abort)
-        : all.filter((each) => shown(each).toLowerCase().includes(part.toLowerCase()));
+      return source ? findValues(source, part, MAX_LISTED + 1, abort) : searchIn(all, part);
     },
     [source, all, part],
   );

@@ -1,8 +1,9 @@
-import { quoteText } from "../api/names";
+import { quoteText, same } from "../api/names";
 import { probe } from "../api/turns";
 import type { Names, QueryFilter } from "../api/types";
 import { withName } from "../lib/format";
 import type { Cell } from "../lib/values";
+import { matcher } from "../lib/search";
 import { picking } from "../text/names";
 
 /** Where the values of a picker come from. */
@@ -27,6 +28,15 @@ const MAX_NAMED = 2000;
 /** A column with fewer values, such as the tests, is searched here. */
 const MAX_SEARCHED_HERE = 5000;
 
+/** The code that was typed comes first, since a short one is part of many names. */
+export function searchIn(all: Found[], part: string): Found[] {
+  const holdsPart = matcher(part);
+  const isTyped = ({ value }: Found) => Number(!!value && same(value, part));
+  return all
+    .filter(({ value, name }) => holdsPart(withName(value ?? "", name)))
+    .sort((a, b) => isTyped(b) - isTyped(a));
+}
+
 /** Finds the most frequent values that hold some text, or whose names do. */
 export async function findValues(
   source: ValueSource,
@@ -36,7 +46,7 @@ export async function findValues(
 ): Promise<Found[]> {
   const { from, value, filters, withNull } = source;
   const names: Names = (await source.names?.()) ?? new Map();
-  const holdsPart = (text?: Cell) => !!text?.toLowerCase().includes(part.toLowerCase());
+  const holdsPart = matcher(part);
   const count = async (where: string, most: number): Promise<Found[]> => {
     const sql = `SELECT ${value}, COUNT(*) FROM ${from} WHERE ${where} GROUP BY 1 ORDER BY 2 DESC, 1 LIMIT ${most}`;
     const found = await probe({ sql, filters }, abort);
@@ -45,7 +55,7 @@ export async function findValues(
 
   // This statement is the same whatever is typed, so the server has its answer, or its partial aggregates.
   const commonest = await count(withNull ? "TRUE" : `${value} IS NOT NULL`, Math.max(limit, MAX_SEARCHED_HERE));
-  const matches = commonest.filter(({ value, name }) => !part || holdsPart(value) || holdsPart(name));
+  const matches = searchIn(commonest, part);
   if (commonest.length < MAX_SEARCHED_HERE || matches.length >= limit) return matches.slice(0, limit);
 
   const text = `CAST(${value} AS CHAR)`;

@@ -68,6 +68,7 @@ function EntryCard({ entry, found, changed }: { entry: Entry; found: boolean; ch
           label={text.testsOf(table)}
           items={tests}
           step={10}
+          searched
           columns={[
             [text.test, ({ test, names }) => withName(test, names.join(", "))],
             [text.units, ({ units }) => units.map((unit) => unit || text.noUnit).join(", ")],
@@ -82,6 +83,7 @@ function EntryCard({ entry, found, changed }: { entry: Entry; found: boolean; ch
           <List
             label={text.columnsOf(table)}
             items={columns}
+            searched
             columns={[
               [text.column, ({ name }) => name],
               [text.kind, ({ type }) => typeInWords(type)],

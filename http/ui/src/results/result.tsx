@@ -1,8 +1,10 @@
-import { useState } from "preact/hooks";
+import type { ComponentChildren } from "preact";
+import { useRef, useState } from "preact/hooks";
 import type { Rows } from "../api/arrow";
+import { attended } from "../api/attended";
 import { follow, readAll, v1 } from "../api/http";
 import { can } from "../api/me";
-import { dropQuery, readRows, runQuery } from "../api/sql";
+import { readRows, runQuery, stopIfRunning } from "../api/sql";
 import { reachesLimit } from "../api/statement";
 import type { Query, Statement, Table, Warning } from "../api/types";
 import { tablesOf } from "../charts/attendance";
@@ -21,10 +23,11 @@ import { completeText } from "../text/hospitals";
 import { Action, Checkbox } from "../widgets/form";
 import { Card, Tabs } from "../widgets/layout";
 import { List, type ListColumn } from "../widgets/list";
-import { Failure, Notice, Progress, Verbatim } from "../widgets/notice";
+import { Failure, Notice, Verbatim } from "../widgets/notice";
 import { Download, nameOf } from "./download";
 import { PAGE_ROWS, SortedGrid } from "./grid";
 import { PlanTree } from "./plan";
+import { QueryProgress } from "./progress";
 import { usualRemedies } from "./remedies";
 import { Sharing } from "./sharing";
 import { useSorting } from "./sorting";
@@ -58,19 +61,57 @@ export function LiveResult(props: Props) {
   );
 }
 
-/** Shows a query that was started earlier. Leaving does not stop it. For complete hospitals it runs once more. */
-export function StoredResult(props: Props & { id: string }) {
+/**
+ * Shows a query that was started earlier, and whose result outlasts the page. Leaving stops it, unless it has been sent
+ * to the background. For complete hospitals it runs once more.
+ */
+export function StoredResult({ id, ...props }: Props & { id: string; background?: boolean; onBackground(): void }) {
+  const [background, setBackground] = useState(props.background);
+  const goesOn = useRef(background);
   if (route.value.params.complete_only) return <LiveResult {...props} />;
-  return <Pending {...props} wait={(abort, report) => follow(v1`/queries/${props.id}`, abort, report)} />;
+
+  function detach() {
+    goesOn.current = true;
+    attended.delete(id);
+    setBackground(true);
+    props.onBackground();
+  }
+
+  async function wait(abort: AbortSignal, report: (query: Query) => void) {
+    const leave = () => goesOn.current || stopIfRunning(id);
+    abort.addEventListener("abort", leave);
+    try {
+      return await follow<Query>(v1`/queries/${id}`, abort, (query) => {
+        if (!query.ended_at && !goesOn.current) attended.add(id);
+        report(query);
+      });
+    } finally {
+      attended.delete(id);
+      abort.removeEventListener("abort", leave);
+    }
+  }
+
+  return (
+    <Pending {...props} wait={wait}>
+      <div class="row spread">
+        <small class="muted" role="status">
+          {background ? t.results.inBackground : t.results.stopsOnLeaving}
+        </small>
+        {!background && <Action run={detach}>{t.results.toBackground}</Action>}
+      </div>
+    </Pending>
+  );
 }
 
 interface PendingProps extends Props {
   wait(abort: AbortSignal, report: (q: Query) => void): Promise<Query>;
   retry?(): void;
+  /** They stand below the progress. */
+  children?: ComponentChildren;
 }
 
-function Pending({ wait, retry, ...props }: PendingProps) {
-  const [running, setRunning] = useState<Query | null>(null);
+function Pending({ wait, retry, children, ...props }: PendingProps) {
+  const [running, setRunning] = useState<Query>();
   const { data, error } = useLoad(async (abort) => {
     const query = await wait(abort, setRunning);
     const [head, tables] = await Promise.all([readRows(query.id, 0, PAGE_ROWS), readAll<Table>(v1`/tables`)]);
@@ -80,18 +121,16 @@ function Pending({ wait, retry, ...props }: PendingProps) {
   if (error) return <Failure error={error} retry={retry} />;
   if (data) return <Finished {...props} {...data} />;
 
-  const label = running?.state === "QUEUED" ? t.results.queued : `${t.results.running} ${effort(running)}`;
   return (
-    <div class="card" aria-busy="true">
-      <Progress label={label}>
-        {running && <Action run={() => dropQuery(running.id)}>{t.results.stop}</Action>}
-      </Progress>
+    <div class="card stack" aria-busy="true">
+      <QueryProgress query={running} />
+      {children}
     </div>
   );
 }
 
-function effort(query: Query | null): string {
-  if (!query?.stats || query.stats.withheld) return "";
+function effort(query: Query): string {
+  if (!query.stats || query.stats.withheld) return "";
   if (query.stats.cache === "hit") return t.results.fromCache;
   return t.results.effort(formatBytes(query.stats.bytes_scanned), query.stats.elapsed_ms);
 }

@@ -15,6 +15,7 @@ import { isNumeric } from "../lib/values";
 import { localTime } from "../lib/zone";
 import { valueLabel } from "../names/values";
 import { Download } from "../results/download";
+import { QueryProgress } from "../results/progress";
 import { useSorting } from "../results/sorting";
 import { linkTo, parseRoute, route } from "../state/route";
 import { words } from "../text/dashboards";
@@ -83,7 +84,7 @@ export function QueryCard(props: CardProps) {
     filters: filtersFor(card, chosen),
     completeOnly: isCompleteOnly(),
   };
-  const { outcome, error, outdated, busy, retry } = useOutcome(statement, props);
+  const { outcome, error, outdated, busy, running, retry } = useOutcome(statement, props);
   useEffect(() => props.onOutcome(outcome), [outcome]);
 
   const [flipped, setFlipped] = useState(false);
@@ -118,8 +119,9 @@ export function QueryCard(props: CardProps) {
         style={{ "--height": `${height}px` }}
         aria-busy={busy || undefined}
       >
+        {running && <QueryProgress query={running} />}
         {!outcome ? (
-          !error && <p class="muted">{t.widgets.loading}</p>
+          !error && !running && <p class="muted">{t.widgets.loading}</p>
         ) : lacksCoverage(outcome, tables) ? (
           <p class="muted">{words.noCoverage}</p>
         ) : asTable ? (

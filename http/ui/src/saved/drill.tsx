@@ -1,16 +1,18 @@
 // What a click on a mark offers: to filter the page by its values, or to see the rows behind it.
 
 import type { DashboardFilter } from "../api/dashboard";
+import { useState } from "preact/hooks";
 import { readAll, v1 } from "../api/http";
 import { same } from "../api/names";
 import { readRows, runQuery } from "../api/sql";
-import type { Statement, Table } from "../api/types";
+import type { Query, Statement, Table } from "../api/types";
 import type { Picked } from "../charts/spec";
 import { Warnings } from "../charts/warnings";
 import { withNames } from "../names/lookup";
 import { valueLabel } from "../names/values";
 import { Download } from "../results/download";
 import { Grid, PAGE_ROWS } from "../results/grid";
+import { QueryProgress } from "../results/progress";
 import { useLoad } from "../state/load";
 import { setParams } from "../state/route";
 import { words } from "../text/dashboards";
@@ -75,14 +77,21 @@ export function openRows(title: string, picked: Picked[], statement: Statement) 
 }
 
 function RowsBehind({ title, statement }: { title: string; statement: Statement }) {
+  const [running, setRunning] = useState<Query>();
   const value = useLoad(async (abort) => {
-    const query = await runQuery(statement, abort);
+    const query = await runQuery(statement, abort, setRunning);
     return {
       query,
       head: await withNames(await readRows(query.id, 0, PAGE_ROWS), query, await readAll<Table>(v1`/tables`)),
     };
   }, []);
 
+  if (!value.data && !value.error)
+    return (
+      <div class="wide" aria-busy="true">
+        <QueryProgress query={running} />
+      </div>
+    );
   return (
     <div class="stack wide">
       <Await value={value}>

@@ -2,8 +2,8 @@
 
 import { useEffect, useRef, useState } from "preact/hooks";
 import type { Rows } from "../api/arrow";
-import { follow, sleep, v1 } from "../api/http";
-import { readRows, releaseQuery, startQuery } from "../api/sql";
+import { problemOf, sleep } from "../api/http";
+import { attend, readRows, releaseQuery, startQuery } from "../api/sql";
 import { inTurn } from "../api/turns";
 import type { Query, Statement, Table } from "../api/types";
 import { withNames } from "../names/lookup";
@@ -12,6 +12,8 @@ import { PAGE_ROWS } from "../results/grid";
 /** Totals do not reveal every change, least of all to a reader who sees part of a table. */
 const RERUN_MS = 120_000;
 const LOOK_MS = 250;
+/** The progress of a quicker query would only flicker. */
+const QUICK_MS = 700;
 
 export interface Outcome {
   statement: Statement;
@@ -20,16 +22,19 @@ export interface Outcome {
 }
 
 /** Background queries cannot write, whatever a card's author has put into it. */
-async function run(statement: Statement, abort: AbortSignal): Promise<Outcome> {
+async function run(statement: Statement, abort: AbortSignal, report: (query?: Query) => void): Promise<Outcome> {
+  const slowFrom = Date.now() + QUICK_MS;
   const id = await startQuery(statement);
   try {
-    const query = await follow<Query>(v1`/queries/${id}`, abort);
+    const query = await attend(id, abort, (query) => Date.now() > slowFrom && report(query));
     const head = await readRows(id, 0, PAGE_ROWS);
     abort.throwIfAborted();
     return { statement, query, head };
   } catch (error) {
     releaseQuery(id);
     throw error;
+  } finally {
+    report();
   }
 }
 
@@ -56,6 +61,7 @@ export function useOutcome(statement: Statement | undefined, watched: Watched) {
   const key = JSON.stringify(statement);
   const [state, setState] = useState<{ key?: string; outcome?: Outcome; error?: unknown; refreshing?: boolean }>({});
   const [round, setRound] = useState(0);
+  const [running, setRunning] = useState<Query>();
   const latest = useRef(watched);
   latest.current = watched;
 
@@ -67,7 +73,7 @@ export function useOutcome(statement: Statement | undefined, watched: Watched) {
       for (let own: string[] = []; !abort.aborted; setState((old) => ({ ...old, refreshing: true }))) {
         const before = latest.current.tables;
         try {
-          const outcome = await inTurn(abort, () => run(statement, abort));
+          const outcome = await inTurn(abort, () => run(statement, abort, setRunning));
           outcome.head = await withNames(outcome.head, outcome.query, before);
           if (abort.aborted) return releaseQuery(outcome.query.id);
           own = outcome.query.tables ?? [];
@@ -75,6 +81,7 @@ export function useOutcome(statement: Statement | undefined, watched: Watched) {
         } catch (error) {
           // A picture for other filters would pass for the answer.
           if (!abort.aborted) setState((old) => ({ key, error, outcome: old.key === key ? old.outcome : undefined }));
+          if (problemOf(error).code === "canceled") return; // whoever stopped it does not want it to start again
         }
 
         const changed = () => {
@@ -102,6 +109,11 @@ export function useOutcome(statement: Statement | undefined, watched: Watched) {
     /** The outcome is for other filters. */
     outdated,
     busy: outdated || !!state.refreshing,
-    retry: () => setRound(round + 1),
+    /** The query under way, once it has proved slow. */
+    running,
+    retry() {
+      setState((old) => ({ ...old, error: undefined, refreshing: true }));
+      setRound(round + 1);
+    },
   };
 }

@@ -1,5 +1,6 @@
 import { useEffect, useErrorBoundary, useLayoutEffect, useRef } from "preact/hooks";
-import { readHospitals } from "../api/hospitals";
+import { stopAttended } from "../api/attended";
+import { refreshHospitals } from "../api/hospitals";
 import { call, read, v1 } from "../api/http";
 import { can, me, setUpUsers } from "../api/me";
 import { readPlatform } from "../api/platform";
@@ -38,9 +39,10 @@ export function App() {
 }
 
 /** Without the list, hospitals go by their codes. */
-const learnNames = () => can("select", "load", "manage", "approve") && readHospitals().catch(() => {});
+const learnNames = () => can("select", "load", "manage", "approve") && refreshHospitals().catch(() => {});
 
 async function signOut() {
+  await stopAttended();
   await call("POST", v1`/auth/logout`);
   await forgetSealed();
   announceSignOut();

@@ -4,9 +4,11 @@ import { releaseQuery } from "../api/sql";
 import { holdsPassword } from "../api/statement";
 import type { Query, Statement } from "../api/types";
 import { formatTime } from "../lib/format";
+import { matcher } from "../lib/search";
 import { linkTo } from "../state/route";
 import { recall, remember } from "../state/storage";
 import { t } from "../text/en";
+import { words } from "../text/sql";
 import { Input } from "../widgets/form";
 import { Card } from "../widgets/layout";
 
@@ -14,6 +16,8 @@ import { Card } from "../widgets/layout";
 export interface Entry extends Statement {
   at: string;
   id?: string;
+  /** The user has let it run on, and will come back for its result. */
+  background?: boolean;
 }
 
 const MAX_ENTRIES = 200;
@@ -21,6 +25,13 @@ const MAX_CHARACTERS = 1_000_000;
 const KEPT_RESULTS = 20;
 
 export const readHistory = () => recall<Entry[]>("history", []);
+
+export const isInBackground = (id: string) => readHistory().some((entry) => entry.id === id && entry.background);
+
+export function markAsBackground(id: string) {
+  const entries = readHistory().map((entry) => (entry.id === id ? { ...entry, background: true } : entry));
+  remember("history", entries);
+}
 
 export function addToHistory(statement: Statement, id?: string) {
   if (holdsPassword(statement.sql)) return;
@@ -33,7 +44,7 @@ export function addToHistory(statement: Statement, id?: string) {
 
   // Free the server's disk, but let a query that is still running finish.
   const old = entries[KEPT_RESULTS]?.id;
-  if (old)
+  if (old && !entries[KEPT_RESULTS].background)
     read<Query>(v1`/queries/${old}`).then(
       (query) => query.ended_at && releaseQuery(old),
       () => {},
@@ -49,17 +60,20 @@ export function QueryHistory({
 }) {
   const [search, setSearch] = useState("");
   const found = entries.filter(
-    ({ sql }, i, all) => sql !== all[i - 1]?.sql && sql.toLowerCase().includes(search.toLowerCase()),
+    ({ sql, background }, i, all) => (background || sql !== all[i - 1]?.sql) && matcher(search)(sql),
   );
 
   return (
     <Card title={t.tables.history}>
       <Input type="search" label={t.sql.searchHistory} onInput={setSearch} />
       <div class="history">
-        {found.map(({ sql, params, at }) => (
-          <a href={linkTo("sql")} onClick={() => onOpen(sql, params)}>
+        {found.map(({ sql, params, at, id, background }) => (
+          <a href={linkTo("sql", background ? { run: id } : {})} onClick={() => onOpen(sql, params)}>
             <code>{sql}</code>
-            <small class="muted">{formatTime(at)}</small>
+            <small class="muted">
+              {formatTime(at)}
+              {background && ` · ${words.background}`}
+            </small>
           </a>
         ))}
       </div>

@@ -1,10 +1,10 @@
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import { decodeRows } from "../api/arrow";
-import { problemOf, read, sleep, v1 } from "../api/http";
+import { problemOf, sleep, v1 } from "../api/http";
 import { me } from "../api/me";
-import { postStatement, releaseQuery, startQuery } from "../api/sql";
+import { postStatement, startQuery, stopIfRunning } from "../api/sql";
 import { indexAtByte, isQuery, parameterNames } from "../api/statement";
-import type { Query, Statement } from "../api/types";
+import type { Statement } from "../api/types";
 import { quoteTable, type Relation } from "../ask/question";
 import { useRelations } from "../ask/relations";
 import { formatBytes, sentence } from "../lib/format";
@@ -21,7 +21,7 @@ import { Await, Failure } from "../widgets/notice";
 import { Catalog } from "./catalog";
 import { useSqlDraft } from "./draft";
 import { Editor } from "./editor";
-import { addToHistory, QueryHistory, readHistory } from "./history";
+import { addToHistory, isInBackground, markAsBackground, QueryHistory, readHistory } from "./history";
 import { type Span, splitStatements, statementAt } from "./script";
 import { readVocabulary } from "./vocabulary";
 
@@ -46,12 +46,6 @@ async function estimateOf(statement: Statement, abort: AbortSignal): Promise<str
   return estimate?.segments_total
     ? t.sql.estimate(formatBytes(estimate.bytes), estimate.segments, estimate.segments_total)
     : "";
-}
-
-/** A query that is replaced on the screen would otherwise run on without a Stop button. */
-async function stopIfRunning(id?: string) {
-  const query = id && (await read<Query>(v1`/queries/${id}`).catch(() => null));
-  if (query && !query.ended_at) releaseQuery(query.id);
 }
 
 /** Names the user's dialect in the text, so that it stays with a statement that is saved or shared. */
@@ -130,7 +124,9 @@ function Workbench({ tables, onWrite }: { tables: Relation[]; onWrite(): void })
     if (!isQuery(written)) return confirmWrite(sent, afterWrite);
 
     try {
-      await stopIfRunning(route.value.params.run);
+      // The query on the screen ends first, in case the user may run only one at a time.
+      const replaced = route.value.params.run;
+      if (replaced && !isInBackground(replaced)) await stopIfRunning(replaced);
       const id = await startQuery(sent);
       addToHistory(sent, id);
       setLatest({ ...sent, id });
@@ -204,7 +200,15 @@ function Workbench({ tables, onWrite }: { tables: Relation[]; onWrite(): void })
         </div>
         {outdated && <small class="muted">{t.sql.stale}</small>}
         <Failure error={failure} />
-        {!failure && ran?.id && <StoredResult key={ran.id} id={ran.id} statement={ran} />}
+        {!failure && ran?.id && (
+          <StoredResult
+            key={ran.id}
+            id={ran.id}
+            statement={ran}
+            background={entries.some((entry) => entry.id === ran.id && entry.background)}
+            onBackground={() => markAsBackground(ran.id!)}
+          />
+        )}
       </div>
       <div class="stack">
         <Catalog tables={tables} />

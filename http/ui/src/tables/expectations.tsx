@@ -1,5 +1,5 @@
 import { useState } from "preact/hooks";
-import { readHospitals } from "../api/hospitals";
+import { refreshHospitals } from "../api/hospitals";
 import { orMissing, read, v1 } from "../api/http";
 import type { Version } from "../api/version";
 import { isMonth } from "../lib/format";
@@ -31,7 +31,7 @@ export function Expectations({ table }: { table: string }) {
     >
       <Await
         value={useLoad(
-          () => Promise.all([readHospitals(), read<{ periods: string[] }>(v1`/tables/${table}/grid`)]),
+          () => Promise.all([refreshHospitals(), read<{ periods: string[] }>(v1`/tables/${table}/grid`)]),
           [table],
         )}
       >

@@ -6,10 +6,12 @@ import { takesDeliveries } from "../charts/attendance";
 import { deliveryColumns, DeliveryHistory } from "../deliveries/history";
 import { formatBytes, formatCount, formatTime } from "../lib/format";
 import { useList, useLoad, useTables } from "../state/load";
-import { linkTo, navigate, route } from "../state/route";
+import { linkTo, navigate, route, setParams } from "../state/route";
 import { attachedText } from "../text/attached";
 import { t } from "../text/en";
+import { storageText } from "../text/storage";
 import { Action } from "../widgets/form";
+import { HospitalInput } from "../widgets/hospital";
 import { Card, NoTables, Page, Tabs } from "../widgets/layout";
 import { List, ListCard } from "../widgets/list";
 import { Await, Badge } from "../widgets/notice";
@@ -143,11 +145,20 @@ function TableDetails({ name }: { name: string }) {
                 "history",
                 t.tables.history,
                 <>
-                  <DeliveryHistory table={name} />
+                  {!table.reference && (
+                    <div class="row">
+                      <HospitalInput
+                        label={t.deliveries.hospital}
+                        value={route.value.params.source}
+                        onChange={(source) => setParams({ source })}
+                      />
+                    </div>
+                  )}
+                  <DeliveryHistory table={name} source={route.value.params.source} />
                   {!table.partial && <Changes table={name} />}
                 </>,
               ],
-              !table.partial && !table.attached && ["storage", t.storage.title, <Storage table={table} />],
+              !table.partial && !table.attached && ["storage", storageText.title, <Storage table={table} />],
             ]}
           />
         )}

@@ -8,6 +8,7 @@ import { formatBytes, formatCount, formatPeriod } from "../lib/format";
 import { useLoad } from "../state/load";
 import { notify } from "../state/toast";
 import { t } from "../text/en";
+import { storageText } from "../text/storage";
 import { Edit, Input, openForm, type Values } from "../widgets/form";
 import { Card, Facts } from "../widgets/layout";
 import { List, type ListColumn } from "../widgets/list";
@@ -49,14 +50,14 @@ function stateOf({ place, local_bytes, cold_bytes }: Period): string {
 }
 
 const periodColumns: ListColumn<Period>[] = [
-  [t.storage.period, (p) => formatPeriod(p.period)],
+  [storageText.period, (p) => formatPeriod(p.period)],
   [t.deliveries.rows, (p) => formatCount(p.rows)],
 ];
 const sizeColumn: ListColumn<Period> = [t.tables.size, (p) => formatBytes(p.local_bytes + p.cold_bytes)];
 const tierColumns: ListColumn<Period>[] = [
   [t.deliveries.status, (p) => <Badge state={stateOf(p)} />],
-  [t.storage.onDisk, (p) => p.local_bytes > 0 && formatBytes(p.local_bytes)],
-  [t.storage.cold, (p) => p.cold_bytes > 0 && formatBytes(p.cold_bytes)],
+  [storageText.onDisk, (p) => p.local_bytes > 0 && formatBytes(p.local_bytes)],
+  [storageText.cold, (p) => p.cold_bytes > 0 && formatBytes(p.cold_bytes)],
 ];
 
 export function Storage({ table }: { table: Table }) {
@@ -81,14 +82,14 @@ function Periods({ table }: { table: Table }) {
         const tiered = limited || total(periods, "cold_bytes") > 0;
         return (
           <Card
-            title={t.storage.title}
+            title={storageText.title}
             actions={manages(table) && <SetLimits table={table} path={path} reload={value.reload} />}
           >
-            {tiered ? <Summary report={report} /> : <p class="muted">{t.storage.noLimits}</p>}
+            {tiered ? <Summary report={report} /> : <p class="muted">{storageText.noLimits}</p>}
             <List
-              label={t.storage.periods}
+              label={storageText.periods}
               items={periods}
-              empty={t.storage.noPeriods}
+              empty={storageText.noPeriods}
               columns={[...periodColumns, ...(tiered ? tierColumns : [sizeColumn])]}
             />
           </Card>
@@ -103,13 +104,13 @@ function Summary({ report: { periods, local_periods, keep_periods, unit } }: { r
     <>
       <Facts
         items={[
-          [t.storage.staysOnDisk, t.storage.limit(local_periods, unit)],
-          [t.storage.kept, t.storage.limit(keep_periods, unit)],
-          [t.storage.onDisk, formatBytes(total(periods, "local_bytes"))],
-          [t.storage.cold, formatBytes(total(periods, "cold_bytes"))],
+          [storageText.staysOnDisk, storageText.limit(local_periods, unit)],
+          [storageText.kept, storageText.limit(keep_periods, unit)],
+          [storageText.onDisk, formatBytes(total(periods, "local_bytes"))],
+          [storageText.cold, formatBytes(total(periods, "cold_bytes"))],
         ]}
       />
-      <small class="muted">{t.storage.coldMeans}</small>
+      <small class="muted">{storageText.coldMeans}</small>
     </>
   );
 }
@@ -125,8 +126,8 @@ function SetLimits({ table, path, reload }: { table: Table; path: string; reload
 
   /** If a load changes what would go while the dialog is open, the server refuses, and the user is asked again. */
   function askToRetire(version: Version<Report>, plan: Report, again = false) {
-    const verb = plan.confirm ? t.storage.deletePeriods(expiredOf(plan).length) : t.tables.save;
-    openForm(t.storage.retentionOf(table.name), verb, <Retention plan={plan} again={again} />, () =>
+    const verb = plan.confirm ? storageText.deletePeriods(expiredOf(plan).length) : t.tables.save;
+    openForm(storageText.retentionOf(table.name), verb, <Retention plan={plan} again={again} />, () =>
       store(version, plan).catch(async (error) => {
         if (problemOf(error).code !== "retention-unconfirmed") throw error;
         askToRetire(
@@ -149,28 +150,28 @@ function SetLimits({ table, path, reload }: { table: Table; path: string; reload
   }
 
   return (
-    <Edit<Report> verb={t.storage.setLimits} path={path} save={submit}>
+    <Edit<Report> verb={storageText.setLimits} path={path} save={submit}>
       {(now) => (
         <>
-          <p>{t.storage.limitsCount(now.unit)}</p>
+          <p>{storageText.limitsCount(now.unit)}</p>
           <Input
             name="local"
             type="number"
             min={0}
-            label={t.storage.localPeriods}
+            label={storageText.localPeriods}
             value={`${now.local_periods ?? ""}`}
           />
-          <small class="muted">{t.storage.localEffect}</small>
+          <small class="muted">{storageText.localEffect}</small>
           {!table.reference && !table.materialized && (
             <>
               <Input
                 name="keep"
                 type="number"
                 min={1}
-                label={t.storage.keepPeriods}
+                label={storageText.keepPeriods}
                 value={`${now.keep_periods ?? ""}`}
               />
-              <small class="muted">{t.storage.keepEffect}</small>
+              <small class="muted">{storageText.keepEffect}</small>
             </>
           )}
         </>
@@ -191,21 +192,21 @@ function Retention({ plan, again }: { plan: Report; again: boolean }) {
 
   return (
     <div class="stack" ref={outcome} tabIndex={-1}>
-      {again && <Notice tone="info">{t.storage.changedMeanwhile}</Notice>}
+      {again && <Notice tone="info">{storageText.changedMeanwhile}</Notice>}
       {expired.length ? (
         <>
-          <Notice tone="warn">{t.storage.willDelete(expired.length, total(expired, "rows"))}</Notice>
+          <Notice tone="warn">{storageText.willDelete(expired.length, total(expired, "rows"))}</Notice>
           <List
-            label={t.storage.periodsToDelete}
+            label={storageText.periodsToDelete}
             items={expired}
             step={12}
-            columns={[...periodColumns, [t.storage.rejects, (p) => formatCount(p.rejects)], sizeColumn]}
+            columns={[...periodColumns, [storageText.rejects, (p) => formatCount(p.rejects)], sizeColumn]}
           />
         </>
       ) : (
-        <p>{t.storage.nothingGoesNow}</p>
+        <p>{storageText.nothingGoesNow}</p>
       )}
-      <p>{t.storage.fromNowOn(t.storage.limit(plan.keep_periods, plan.unit))}</p>
+      <p>{storageText.fromNowOn(storageText.limit(plan.keep_periods, plan.unit))}</p>
     </div>
   );
 }

@@ -5,6 +5,7 @@ import { useLoad } from "../state/load";
 import { linkTo } from "../state/route";
 import { notify } from "../state/toast";
 import { t } from "../text/en";
+import { storageText } from "../text/storage";
 import { Confirm } from "../widgets/form";
 import { Card } from "../widgets/layout";
 import { List } from "../widgets/list";
@@ -52,7 +53,7 @@ export function Undoable({ reload }: { reload(): void }) {
             </Confirm>
           ) : (
             <a class="button" href={linkTo("tables", { table, tab: "storage" })}>
-              {t.storage.setLimits}
+              {storageText.setLimits}
             </a>
           )
         }

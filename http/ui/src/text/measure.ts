@@ -45,6 +45,7 @@ export const measure = {
   noHospital: "No hospital",
   noUnit: "no unit",
   results: "Results",
+  extremes: (n: number, all: string) => `The chart shows the ${n} lowest and highest medians. The list has all ${all}.`,
   quartiles: {
     p5: "5th percentile",
     q1: "Lower quartile",

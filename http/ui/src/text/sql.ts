@@ -8,5 +8,6 @@ export const words = {
   virtual: "virtual",
   runSelection: "Run selection",
   runStatement: (n: number, all: number) => `Run statement ${n} of ${all}`,
+  background: "in the background",
   shortcut: "Ctrl+Enter runs, Tab completes",
 };

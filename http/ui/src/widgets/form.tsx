@@ -2,9 +2,11 @@ import { type ComponentChildren, Fragment } from "preact";
 import { useId, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { problemOf } from "../api/http";
 import { readVersion, type Source, type Version } from "../api/version";
+import type { Option } from "../lib/search";
 import { useLoad } from "../state/load";
 import { notify } from "../state/toast";
 import { t } from "../text/en";
+import { Combobox } from "./combobox";
 import { closeDialog, focusFirstField, openDialog, shownDialog } from "./dialog";
 import { Await, Failure, Notice } from "./notice";
 export type Values = Record<string, string>;
@@ -194,10 +196,36 @@ export function Input(
 ) {
   const afterPause = usePause(props.onChange);
   const [draft, setDraft] = useDraft(props.value ?? "");
+
+  function type(text: string) {
+    setDraft(text);
+    props.onInput?.(text);
+    if (props.live) afterPause(text);
+  }
+
+  function finish(text: string) {
+    afterPause();
+    props.onChange?.(text);
+  }
+
   return (
     <Field {...props}>
-      {(id) => (
-        <>
+      {(id) =>
+        props.suggestions ? (
+          <Combobox
+            id={id}
+            name={props.name}
+            required={props.required}
+            options={props.suggestions.map(optionOf)}
+            text={draft}
+            onInput={type}
+            onChange={finish}
+            onPick={(value) => {
+              type(value);
+              finish(value);
+            }}
+          />
+        ) : (
           <input
             id={id}
             name={props.name}
@@ -206,27 +234,12 @@ export function Input(
             step={props.min === undefined ? "any" : 1}
             required={props.required}
             autocomplete={props.type === "password" ? "new-password" : "off"}
-            list={props.suggestions && `${id}-list`}
             value={draft}
-            onInput={({ currentTarget }) => {
-              setDraft(currentTarget.value);
-              props.onInput?.(currentTarget.value);
-              if (props.live) afterPause(currentTarget.value);
-            }}
-            onChange={(event) => {
-              afterPause();
-              props.onChange?.(event.currentTarget.value);
-            }}
+            onInput={(event) => type(event.currentTarget.value)}
+            onChange={(event) => finish(event.currentTarget.value)}
           />
-          {props.suggestions && (
-            <datalist id={`${id}-list`}>
-              {props.suggestions.map((choice) =>
-                typeof choice === "string" ? <option value={choice} /> : <option value={choice[0]} label={choice[1]} />,
-              )}
-            </datalist>
-          )}
-        </>
-      )}
+        )
+      }
     </Field>
   );
 }
@@ -251,32 +264,41 @@ export function TextArea(props: Labeled) {
   );
 }
 
-export type Choice = string | [value: string, label: string];
+export type Choice = string | Option;
 
+const optionOf = (choice: Choice): Option => (typeof choice === "string" ? [choice, choice] : choice);
+
+/** The years on offer still fit a plain list. */
+const MAX_UNSEARCHED = 40;
+
+/** One of some choices. Many can be searched. */
 export function Select(props: Labeled & { choices: Choice[] }) {
-  const choices = props.choices.map((choice) => (typeof choice === "string" ? [choice, choice] : choice));
+  const choices = props.choices.map(optionOf);
   const [draft, setDraft] = useDraft(props.value ?? choices[0]?.[0] ?? "");
   if (!choices.some(([value]) => value === draft)) choices.unshift([draft, draft || t.widgets.choose]);
 
+  const [, text] = choices.find(([value]) => value === draft)!;
+
+  function pick(value: string) {
+    setDraft(value);
+    props.onChange?.(value);
+  }
+
   return (
     <Field {...props}>
-      {(id) => (
-        <select
-          id={id}
-          name={props.name}
-          value={draft}
-          onChange={({ currentTarget }) => {
-            setDraft(currentTarget.value);
-            props.onChange?.(currentTarget.value);
-          }}
-        >
-          {choices.map(([value, label]) => (
-            <option key={value} value={value}>
-              {label}
-            </option>
-          ))}
-        </select>
-      )}
+      {(id) =>
+        props.choices.length > MAX_UNSEARCHED ? (
+          <Combobox id={id} name={props.name} options={choices} chosen={draft} text={text} onPick={pick} />
+        ) : (
+          <select id={id} name={props.name} value={draft} onChange={(event) => pick(event.currentTarget.value)}>
+            {choices.map(([value, label]) => (
+              <option key={value} value={value}>
+                {label}
+              </option>
+            ))}
+          </select>
+        )
+      }
     </Field>
   );
 }

@@ -1,9 +1,17 @@
 import { useLayoutEffect, useState } from "preact/hooks";
-import { type Hospital, hospitalNames, knownHospitals, readHospitals } from "../api/hospitals";
+import {
+  type Hospital,
+  hospitalChoice,
+  hospitalNames,
+  knownHospitals,
+  readHospitals,
+  refreshHospitals,
+} from "../api/hospitals";
 import { call, v1 } from "../api/http";
 import { same } from "../api/names";
 import { formatTime } from "../lib/format";
 import { splitList, unique } from "../lib/lists";
+import { findOptions } from "../lib/search";
 import { useLoad } from "../state/load";
 import { invitationText, pickerText } from "../text/hospitals";
 import { Input, openCopyDialog } from "./form";
@@ -39,7 +47,7 @@ export function HospitalInput(props: {
   several?: boolean;
   onChange?: (value: string) => void;
 }) {
-  const list = useHospitals().data ?? knownHospitals.value;
+  const list = useLoad(refreshHospitals, []).data ?? knownHospitals.value;
   const [text, setText] = useState(props.value ?? "");
   const [typing, setTyping] = useState(false);
   const [sought, setSought] = useState({ text: "", added: false });
@@ -47,7 +55,7 @@ export function HospitalInput(props: {
   useLayoutEffect(() => setText(props.value ?? ""), [props.value]);
 
   const known = new Set(list.map((h) => h.source));
-  const choices = list.map((h): [string, string] => [h.source, h.name ?? ""]);
+  const choices = list.map((h) => hospitalChoice(h.source));
   // A field of one line turns the line ends of a pasted column into blanks.
   const unpack = (item: string) => (!known.has(item) && known.has(item.split(/\s+/)[0]) ? item.split(/\s+/) : [item]);
   const codesIn = (typed: string) =>
@@ -71,7 +79,7 @@ export function HospitalInput(props: {
     .filter((code) => list.length && !known.has(code))
     .slice(0, MAX_QUESTIONS)
     .map((code) => ({ code, near: nearHospital(list, code)?.source }))
-    .filter(({ code, near }) => near || !typing || !list.some((h) => h.source.startsWith(code)));
+    .filter(({ code, near }) => near || !typing || !findOptions(choices, code).length);
 
   return (
     <>
@@ -80,7 +88,7 @@ export function HospitalInput(props: {
         name={props.name}
         required={props.required}
         value={text}
-        suggestions={props.several || !list.length ? undefined : choices}
+        suggestions={props.several ? undefined : choices}
         onInput={(typed) => (setText(typed), setTyping(true))}
         onChange={(typed) => finish(codesIn(typed))}
       />

@@ -1,10 +1,11 @@
-import type { ComponentChildren } from "preact";
-import { useState } from "preact/hooks";
+import { type ComponentChildren, isValidElement } from "preact";
+import { useMemo, useState } from "preact/hooks";
 import type { Listing } from "../api/http";
 import type { Loading } from "../state/load";
+import { matcher } from "../lib/search";
 import { t } from "../text/en";
 import { Card } from "./layout";
-import { Await, Notice } from "./notice";
+import { Await, Badge, Notice, stateInWords } from "./notice";
 
 export type ListColumn<T> = [heading: string, cell: (item: T, index: number) => ComponentChildren];
 
@@ -14,17 +15,55 @@ interface Props<T> {
   columns: ListColumn<T>[];
   actions?: (item: T) => ComponentChildren;
   empty?: string;
+  /** Infinity shows all rows and offers no search, as a form or a tree needs. */
   step?: number;
+  /** More text to find an item by. The search cannot see what a component in a cell draws from its properties. */
+  keywords?: (item: T) => string;
+  /** The page has a search of its own. */
+  searched?: boolean;
 }
 
-/** A table of objects that grows in steps. On a phone, each row becomes a block. */
-export function List<T>({ label, items, columns, actions, empty, step = 50 }: Props<T>) {
+const MAX_UNSEARCHED = 20;
+
+function textOf(cell: unknown): string {
+  if (Array.isArray(cell)) return cell.map(textOf).join(" ");
+  if (!isValidElement(cell)) return ["string", "number"].includes(typeof cell) ? String(cell) : "";
+  const { children, state } = cell.props as { children: unknown; state: string };
+  return cell.type === Badge ? stateInWords(state) : textOf(children);
+}
+
+/** A table of objects that grows in steps, and can be searched if it is long. On a phone, each row becomes a block. */
+export function List<T>({ label, items, columns, actions, empty, step = 50, keywords, searched }: Props<T>) {
   const [shown, setShown] = useState(step);
+  const [search, setSearch] = useState("");
+  const isLong = step < Infinity && items.length > Math.min(step, MAX_UNSEARCHED);
+  const texts = useMemo(
+    () => (search ? items.map((item, i) => textOf([columns.map(([, cell]) => cell(item, i)), keywords?.(item)])) : []),
+    [items, columns, !search],
+  );
+  const matches = matcher(search);
+  const found = [...items.entries()].filter(([i]) => !search || matches(texts[i]));
+
   return (
     <>
       {items.unreachable && <Notice tone="warn">{t.widgets.incomplete(items.unreachable)}</Notice>}
-      {items.length === 0 ? (
-        <p class="muted">{empty ?? t.widgets.noneYet}</p>
+      {!searched && (isLong || search) && (
+        <div class="row middle list-search">
+          <input
+            type="search"
+            aria-label={t.widgets.searchIn(label)}
+            placeholder={t.widgets.search}
+            value={search}
+            onInput={(event) => setSearch(event.currentTarget.value)}
+            onKeyDown={(event) => event.key === "Enter" && event.preventDefault()} // it may stand in a form
+          />
+          <small class="muted" role="status">
+            {search && t.widgets.found(found.length, items.length)}
+          </small>
+        </div>
+      )}
+      {found.length === 0 ? (
+        <p class="muted">{items.length ? t.widgets.noMatch : (empty ?? t.widgets.noneYet)}</p>
       ) : (
         <div class="scroll" tabIndex={0} role="group" aria-label={label}>
           <table class="list">
@@ -41,8 +80,8 @@ export function List<T>({ label, items, columns, actions, empty, step = 50 }: Pr
               </tr>
             </thead>
             <tbody>
-              {items.slice(0, shown).map((item, i) => (
-                <tr>
+              {found.slice(0, shown).map(([i, item]) => (
+                <tr key={i}>
                   {columns.map(([heading, cell]) => (
                     <td data-label={heading}>{cell(item, i)}</td>
                   ))}
@@ -57,9 +96,9 @@ export function List<T>({ label, items, columns, actions, empty, step = 50 }: Pr
           </table>
         </div>
       )}
-      {items.length > shown && (
+      {found.length > shown && (
         <button type="button" onClick={() => setShown(2 * shown)}>
-          {t.widgets.showMore(shown, items.length)}
+          {t.widgets.showMore(shown, found.length)}
         </button>
       )}
     </>
@@ -76,5 +115,22 @@ export function ListCard<T>({
     <Card title={list.label} actions={tools}>
       <Await value={value}>{(items) => <List {...list} items={items} />}</Await>
     </Card>
+  );
+}
+
+const MAX_NAMED = 6;
+
+/** Names in one cell. Of many, it shows the first few and a button for the rest. */
+export function Several({ children: names = [] }: { children?: string[] }) {
+  const [all, setAll] = useState(false);
+  return (
+    <span>
+      {(all ? names : names.slice(0, MAX_NAMED)).join(", ")}
+      {names.length > MAX_NAMED && (
+        <button type="button" class="quiet" onClick={() => setAll(!all)}>
+          {all ? t.widgets.fewer : t.widgets.andMore(names.length - MAX_NAMED)}
+        </button>
+      )}
+    </span>
   );
 }

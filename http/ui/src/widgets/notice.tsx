@@ -72,9 +72,10 @@ const tones: Record<Tone, string[]> = {
 
 export const toneOf = (state: string) => (Object.keys(tones) as Tone[]).find((tone) => tones[tone].includes(state));
 
+export const stateInWords = (state: string) => t.states[state.toLowerCase()] ?? sentence(state.toLowerCase());
+
 export function Badge({ state }: { state: string }) {
-  const key = state.toLowerCase();
-  return <span class={`badge ${toneOf(key) ?? ""}`}>{t.states[key] ?? sentence(key)}</span>;
+  return <span class={`badge ${toneOf(state.toLowerCase()) ?? ""}`}>{stateInWords(state)}</span>;
 }
 
 export function Progress(props: { label: string; done?: number; total?: number; children?: ComponentChildren }) {

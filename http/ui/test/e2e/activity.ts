@@ -13,9 +13,13 @@ story("an operator finds the expensive statement, sees why, and cancels it", "op
   const canceled = rejects(scalar(`${ENDLESS} WHERE a.patient <> 'planted' /* planted */`));
   await p.fill({ User: MARKUP });
   await p.page.keyboard.press("Enter");
-  await p.see("No query has run in this time");
+  await p.see("No such query has run in this time");
   await p.fill({ User: "root" });
   await p.page.keyboard.press("Enter");
+  await p.fill({ "Table or word in the statement": MARKUP });
+  await p.page.getByRole("group", { name: "Recent queries" }).waitFor({ state: "detached" });
+  await p.fill({ "Table or word in the statement": "LABS count" });
+  await p.page.getByRole("group", { name: "Recent queries" }).waitFor();
   const running = p.page.getByRole("group", { name: "Running and waiting" });
   await running.getByText("Large join").waitFor();
   await p.inspect("activity");

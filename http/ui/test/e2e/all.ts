@@ -5,6 +5,7 @@ import "./setup";
 import "./reference";
 import "./hospital";
 import "./analyst";
+import "./leaving";
 import "./scale";
 import "./keyboard";
 import "./edges";

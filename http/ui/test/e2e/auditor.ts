@@ -29,6 +29,17 @@ story("an auditor asks who read, who could see, and who was turned away", "audit
   }
   await p.see("visits.days,visits.ward");
   await p.inspect("audit-reads");
+
+  await p.fill({ "Until (UTC)": "2020-01-02" });
+  await p.see("The end lies before the start");
+  await p.fill({ "Since (UTC)": "2020-01-01" });
+  await p.see(/^0 rows/);
+  await p.fill({ "Until (UTC)": new Date().toISOString().slice(0, 10) });
+  await p.choose("User", "analyst1");
+  await p.see("visits.days,visits.ward");
+  await p.fill({ Study: MARKUP });
+  await p.page.keyboard.press("Enter");
+  await p.see(/^0 rows/);
   await api("POST", "/sql", "DROP MASK ON visits (ward)");
   await api("POST", "/sql", "DROP TABLE visits");
 });

@@ -51,10 +51,10 @@ story("a steward imports the hospitals, and expects them all", "steward1", async
   await p.page.keyboard.press("Enter");
   await p.see("is not an unambiguous period");
   await p.confirm({ "First month, such as 2026-01": month(0), "Last month (empty while it takes part)": "" });
-  await p.fill({ "Search by code or name": MARKUP });
+  await p.fill({ "Search: Hospitals": MARKUP });
   await p.click("Remove", MARKUP);
   await p.confirm();
-  await p.see("No hospital matches");
+  await p.see("Nothing matches");
 
   await p.open("tables?table=panel&tab=expected");
   await p.page.getByLabel(/^Every hospital on the list/).waitFor();
@@ -85,6 +85,8 @@ story(
     await p.inspect("silent");
 
     await p.click("All 200");
+    await p.fill({ "Search by code or name": MARKUP });
+    await p.see("No hospital matches");
     await p.fill({ "Search by code or name": "clinic 00" });
     await p.see("9 of 200 hospitals");
     await p.choose("Sort by", "Longest silent");
@@ -117,6 +119,34 @@ story(
     await p.see("Reminders need mail");
   },
 );
+
+story("a steward picks one hospital of many, and only its coverage is fetched", "steward1", async (p) => {
+  await p.openAfresh("deliveries?table=panel");
+  const hospital = p.field("Hospital");
+  await hospital.fill(MARKUP);
+  await p.see("Nothing matches");
+  await hospital.press("Escape");
+  equal(await hospital.inputValue(), "Clinic 001 (H001)");
+
+  await p.page.keyboard.type("19 clin");
+  await p.inspect("picker");
+  await hospital.press("ArrowDown");
+  await hospital.press("Enter");
+  await p.page.getByRole("cell", { name: "Clinic 119 (H119)" }).waitFor();
+  const fetched = await p.page.evaluate(() => performance.getEntriesByType("resource").map(({ name }) => name));
+  ok(fetched.some((url) => url.includes("/coverage?table=panel&source=H119")));
+  deepEqual(
+    fetched.filter((url) => /\/(coverage|grid)/.test(url) && !/source=|limit=1$/.test(url)),
+    [],
+  );
+
+  await p.open("tables?table=panel&tab=history");
+  await p.fill({ "Search: Files received": "clinic 001" });
+  await p.see("3 of 202");
+  await p.fill({ Hospital: MARKUP });
+  await p.choose("Hospital", "Clinic 088 (H088)");
+  await p.page.getByRole("cell", { name: "Clinic 088 (H088)" }).waitFor();
+});
 
 story("an analyst is told what an answer lacks, and keeps the complete hospitals", "analyst1", async (p) => {
   await p.open("sql");

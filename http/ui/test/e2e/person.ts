@@ -79,7 +79,6 @@ export class Person {
   see = (text: string | RegExp) => this.page.getByText(text).filter({ visible: true }).first().waitFor();
   seeFigure = (n: number) => this.see(new RegExp(`^${n.toLocaleString("en")}$`));
   field = (label: string) => this.front.getByLabel(label, { exact: true }).filter({ visible: true }).last();
-  choose = (label: string, option: string) => this.field(label).selectOption({ label: option });
   click = (name: string | RegExp, row?: string) => this.control(name, row).click();
   settled = () => this.page.locator("[aria-busy]").first().waitFor({ state: "detached" });
   closed = () => this.page.locator("dialog").waitFor({ state: "detached" });
@@ -107,6 +106,15 @@ export class Person {
     await link.click();
   }
 
+  /** Chooses from a plain list, or from a long one by its search. */
+  async choose(label: string, option: string) {
+    const field = this.field(label);
+    if (await field.evaluate(({ tagName }) => tagName === "SELECT"))
+      return void (await field.selectOption({ label: option }));
+    await field.fill(option);
+    await this.page.getByRole("listbox").getByRole("option", { name: option, exact: true }).click();
+  }
+
   /** Searches the open value picker, and chooses a value. */
   async pick(part: string, name: string | RegExp = part) {
     await this.fill({ "Search values": part });
@@ -129,6 +137,8 @@ export class Person {
 
   async fill(fields: Record<string, string>) {
     for (const [label, value] of Object.entries(fields)) await this.field(label).fill(value);
+    // Suggestions may cover what is clicked next.
+    if (await this.page.locator(".options").count()) await this.page.keyboard.press("Escape");
   }
 
   /** Submits the open dialog, and waits for it to close. */

@@ -384,5 +384,15 @@ story("a hospital sees its figures beside those of all", null, async (p) => {
   await p.see("This hospital stands apart in none of its");
   await p.click("Download");
   match(String(await p.download("CSV")), /HbA1c \(A1C\),Median,%,20,,,6.1/);
+});
+
+story("the audit log tells one study from another", null, async (p) => {
+  await become(p, "root");
+  await p.open("audit?question=reads&study=kidney&table=labs&user=dana");
+  await p.page.locator(".grid td").getByText("dana").first().waitFor();
+  await p.open("audit?study=kid");
+  await p.see(/^0 rows/);
+  await p.open("audit?study=kidney&user=sam");
+  await p.see("approve study");
   node.child.kill();
 });

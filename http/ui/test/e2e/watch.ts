@@ -16,7 +16,10 @@ function observe(markup: string) {
   const isText = (input: HTMLInputElement) => ["text", "search"].includes(input.type) && !input.readOnly;
   // The URL changes before the screen does, and the old screen can still draw a field in between.
   const screen = () => document.querySelector("main")?.dataset.screen ?? "signin";
-  const nameOf = (input: HTMLInputElement) => `${screen()}: ${input.labels![0].textContent.split(":")[0].trim()}`;
+  // The search of a list or a picker is the same code on every screen, and its text goes nowhere else.
+  const widgetOf = (input: Element) => [".list-search input", "input.choice"].find((widget) => input.matches(widget));
+  const nameOf = (input: HTMLInputElement) =>
+    widgetOf(input) ?? `${screen()}: ${input.labels![0].textContent.split(":")[0].trim()}`;
 
   let toast = "";
   new MutationObserver(() => {

@@ -9,8 +9,10 @@ import (
 	"github.com/assaydb/assay/planner/activity"
 	"github.com/assaydb/assay/planner/sqlparse"
 	"github.com/assaydb/assay/planner/store"
+	"github.com/assaydb/assay/planner/system"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/batch"
 )
 
 // describeActivity tells the history what is known of the statement. It is repeated before each plan, since a later one
@@ -56,12 +58,18 @@ func (s *execution) statementShape(isBound bool) string {
 			database, local, _ := strings.Cut(table, ".")
 			return strings.EqualFold(database, name) || strings.EqualFold(local, name)
 		}
+		isSystemColumn := func(table string) bool {
+			isNamed := func(f batch.Field) bool { return strings.EqualFold(f.Name, name) }
+			return slices.ContainsFunc(system.Columns(strings.TrimPrefix(table, system.Database+".")), isNamed)
+		}
 		switch {
 		case !isBound: // a name may be a value that lacks its quotes
 			return false
 		case slices.ContainsFunc(s.footprint.reads, isColumn), slices.ContainsFunc(s.footprint.Tables, isTable):
 			return true
 		case name == "_source", name == "_period", name == "_delivery":
+			return true
+		case slices.ContainsFunc(s.footprint.Tables, isSystemColumn):
 			return true
 		}
 		return shortAlias.MatchString(name) || functionName.MatchString(name) && strings.Contains(text, name+"(")

@@ -26,7 +26,7 @@ var helpSections = []struct{ title, commands string }{
 
 // synonyms maps words that other programs use to the commands that do their job.
 var synonyms = map[string][]string{
-	"select": {"sql"}, "shell": {"sql"}, "exec": {"sql"},
+	"select": {"sql"}, "shell": {"sql"}, "exec": {"sql"}, "kill": {"cancel"},
 	"upload": {"load"}, "import": {"load"}, "ingest": {"load"}, "send": {"load"},
 	"start": {"serve"}, "run": {"serve"}, "console": {"ui"}, "web": {"ui"}, "health": {"status", "doctor"},
 	"hospital": {"source"}, "hospitals": {"source"}, "signin": {"login"}, "forget": {"erase"},
@@ -61,11 +61,14 @@ func explainUsage(cmd *cobra.Command, err error) string {
 	var unknownFlag *pflag.NotExistError
 	switch words := cmd.Flags().Args(); {
 	case cmd.HasSubCommands() && len(words) > 0:
-		// In "assay query -c ...", the parser stops at the flag, but the command is at fault.
+		// In "assay shell -c ...", the parser stops at the flag, but the command is at fault.
 		err = fmt.Errorf("unknown command %q for %q", words[0], cmd.CommandPath())
 		meant = nearCommands(cmd, strings.ToLower(words[0]))
 	case errors.As(err, &unknownFlag):
 		meant = nearFlags(cmd, unknownFlag.GetSpecifiedName())
+	}
+	if len(meant) == 0 && cmd.CommandPath() == "assay query" { // other programs run a statement with this word
+		meant = []string{"assay sql"}
 	}
 
 	text := fmt.Sprintf("assay: %s\n", err)

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net/http"
@@ -31,17 +32,18 @@ func (qc queryCmd) command() *cobra.Command {
 
 // activityFlags select queries.
 type activityFlags struct {
-	format, state, user, shape, within string
-	slowest                            bool
-	limit                              int
+	format, state, user, shape, search, within string
+	slowest                                    bool
+	limit                                      int
 }
 
 func newActivityFlags(cmd *cobra.Command) *activityFlags {
 	f := &activityFlags{}
 	cli.FormatFlag(cmd, &f.format)
 	cmd.Flags().StringVar(&f.state, "state", "", "active, ended, waiting, running, succeeded, failed or canceled")
-	cmd.Flags().StringVar(&f.user, "of", "", "only the queries of this user")
+	cmd.Flags().StringVar(&f.user, "user", "", "only the queries of this user")
 	cmd.Flags().StringVar(&f.within, "within", "", "only those that have run within this time before now, such as 1h")
+	cmd.Flags().StringVar(&f.search, "search", "", "only statements that have these words, such as a table's name")
 	cmd.Flags().IntVar(&f.limit, "limit", 20, "the most lines, up to 1000")
 	return f
 }
@@ -51,7 +53,9 @@ func printActivity[T any](
 	header []string, row func(T) []any,
 ) error {
 	params := url.Values{"limit": {strconv.Itoa(f.limit)}}
-	for name, value := range map[string]string{"state": f.state, "user": f.user, "shape": f.shape, "within": f.within} {
+	for name, value := range map[string]string{
+		"state": strings.ToLower(f.state), "user": f.user, "shape": f.shape, "search": f.search, "within": f.within,
+	} {
 		if value != "" {
 			params.Set(name, value)
 		}
@@ -76,11 +80,12 @@ func (qc queryCmd) listCommand() *cobra.Command {
 	cmd.Flags().StringVar(&flags.shape, "shape", "", "only the queries with this shape, from assay query top")
 
 	cmd.RunE = qc.remote.Run(func(ctx context.Context, c *client.Client, _ []string) error {
-		header := []string{"query", "user", "state", "queued", "running", "cpu", "cause", "statement"}
+		header := []string{"query", "started", "user", "state", "queued", "running", "cpu", "cause", "statement"}
 		return printActivity(ctx, c, qc.term, "/v1/activity/queries", flags, header, func(q activity.Query) []any {
 			return []any{
-				q.ID, orDash(q.User), q.State, secondsText(q.Queued), secondsText(q.Running), secondsText(q.CPU()),
-				orDash(q.Cause.Code), fmt.Sprintf("%.60s", q.Statement),
+				q.ID, q.Started.Format(time.RFC3339), orDash(q.User), q.State,
+				secondsText(q.Queued), secondsText(q.Running), secondsText(q.CPU()),
+				orDash(cmp.Or(q.Cause.Code, q.Error)), statementStart(q.Statement),
 			}
 		})
 	})
@@ -96,7 +101,7 @@ func (qc queryCmd) topCommand() *cobra.Command {
 		row := func(s activity.Statement) []any {
 			return []any{
 				s.Shape, s.Runs, secondsText(s.CPU), secondsText(s.Seconds), orDash(s.Slowest.Cause.Code),
-				s.Slowest.ID, fmt.Sprintf("%.60s", s.Slowest.Statement),
+				s.Slowest.ID, statementStart(s.Slowest.Statement),
 			}
 		}
 		return printActivity(ctx, c, qc.term, "/v1/activity/statements", flags, header, row)
@@ -150,6 +155,14 @@ func (qc queryCmd) printFacts(q *activity.Query) {
 			fmt.Fprintf(qc.term.Out, "%-10s %s\n", fact[0], fact[1])
 		}
 	}
+}
+
+// statementStart marks where it cuts, or a statement would seem to lack its conditions.
+func statementStart(statement string) string {
+	if start := fmt.Sprintf("%.60s", statement); start != statement {
+		return start + "..."
+	}
+	return statement
 }
 
 func planStepRow(s activity.PlanStep) []any {

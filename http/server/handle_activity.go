@@ -12,7 +12,10 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 )
 
-const maxActivityItems = 1000
+const (
+	maxActivityItems = 1000
+	maxActivityWords = 16
+)
 
 var activityStates = []string{
 	activity.Active, activity.Ended,
@@ -23,7 +26,7 @@ var activityStates = []string{
 type activityHandlers struct{ engine Engine }
 
 func (h activityHandlers) routes() []route {
-	filters := []string{"state", "user", "shape", "within", "limit"}
+	filters := []string{"state", "user", "shape", "search", "within", "limit"}
 	return []route{
 		{
 			method: "GET", path: "/v1/activity/queries", handle: h.queries,
@@ -57,7 +60,16 @@ func (h activityHandlers) routes() []route {
 func (h activityHandlers) search(r *http.Request, s activity.Search) (activity.Report, error) {
 	q := paramsOf(r)
 	s.State, s.User, s.Shape = q.text("state"), q.text("user"), q.text("shape")
-	s.Within, s.Slowest = q.duration("within"), q.flag("slowest")
+	s.Words, s.Slowest = strings.Fields(q.text("search")), q.flag("slowest")
+	if len(s.Words) > maxActivityWords {
+		s.Words = []string{strings.Join(s.Words, " ")} // a pasted statement is sought as a whole
+	}
+	if within := q.text("within"); within != "" {
+		var err error
+		if s.Within, err = parseLifetime(within); err != nil {
+			q.fail("within", within, "a duration like 15m, 12h or 7d")
+		}
+	}
 	s.Limit = int(q.count("limit", api.DefaultPageSize, maxActivityItems))
 	if s.State != "" && !slices.Contains(activityStates, s.State) {
 		q.fail("state", s.State, "one of "+strings.Join(activityStates, ", "))

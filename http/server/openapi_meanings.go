@@ -126,6 +126,9 @@ var queryMeanings = map[string]parameterMeaning{
 	"user":    {text: "only those of this user"},
 	"dormant": {text: "only enabled users who have not signed in for this long, such as 90d"},
 
+	"listActivity search":   {text: "only the queries whose statement has all these words"},
+	"listStatements search": {text: "only the statements that have all these words"},
+
 	"beginOIDC next":               {text: "the path on this server to open after signing in"},
 	"dropMask name":                {text: "the name of the mask, if it has one"},
 	"finishOIDC code":              {text: "the authorization code from the identity provider"},

@@ -45,6 +45,17 @@ func TestHistoryIsBoundedAndOutlastsACrash(t *testing.T) {
 	}
 }
 
+func TestSearchByWords(t *testing.T) {
+	h := NewHistory("n1")
+	for _, statement := range []string{"SELECT SUM(value) FROM labs", "SELECT ? FROM labs", "SELECT SUM(n) FROM beds"} {
+		begin(h, statement, 0).End(nil)
+	}
+	found := h.Search(Search{Words: []string{"LABS", "sum"}, User: "A", Limit: 10}).Queries
+	if len(found) != 1 || found[0].Statement != "SELECT SUM(value) FROM labs" {
+		t.Errorf("found %+v", found)
+	}
+}
+
 // measuredPlan is a plan that has done its work.
 type measuredPlan struct {
 	operator.Stream

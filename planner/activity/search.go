@@ -3,6 +3,7 @@ package activity
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/assaydb/assay/storage/schema"
@@ -21,6 +22,7 @@ type Search struct {
 	State  string        `json:"state,omitempty"`
 	User   string        `json:"user,omitempty"`
 	Shape  string        `json:"shape,omitempty"`
+	Words  []string      `json:"words,omitempty"`     // its statement has them all, in any case
 	Within time.Duration `json:"within_ns,omitempty"` // it has run in this much of the recent past
 
 	Slowest bool `json:"slowest,omitempty"`  // list those first, and not the newest
@@ -83,11 +85,20 @@ func (h *History) Search(s Search) (report Report) {
 }
 
 func (s *Search) selects(r *record) bool {
-	matches := func(wanted, value string) bool { return wanted == "" || wanted == value }
+	matches := func(wanted, value string) bool { return wanted == "" || strings.EqualFold(wanted, value) }
 	isRecent := s.Within == 0 || time.Since(r.Started).Seconds()-r.Seconds() <= s.Within.Seconds()
 	hasState := s.State == Active || s.State == Ended || matches(s.State, r.State)
 	return s.Viewer.seesQueriesOf(r.Owner) && (s.ID.IsZero() || s.ID == r.ID) && isRecent && hasState &&
-		matches(s.User, r.User) && matches(s.Shape, r.Shape)
+		matches(s.User, r.User) && matches(s.Shape, r.Shape) && hasWords(r.Statement, s.Words)
+}
+
+func hasWords(statement string, words []string) bool {
+	if len(words) == 0 {
+		return true
+	}
+	statement = strings.ToLower(statement)
+	isMissing := func(word string) bool { return !strings.Contains(statement, strings.ToLower(word)) }
+	return !slices.ContainsFunc(words, isMissing)
 }
 
 func statementOf(q Query) Statement {

@@ -56,6 +56,21 @@ func TestSearchByWords(t *testing.T) {
 	}
 }
 
+func TestHiddenTableLooksLikeNone(t *testing.T) {
+	for _, tables := range [][]uint32{nil, {7}} {
+		h := NewHistory("n1")
+		refused := begin(h, "SELECT ? FROM ?", 0)
+		refused.Describe("", "", Sight{Tables: tables})
+		refused.FailWithoutCode()
+		refused.End(nil)
+
+		found := h.Search(Search{Viewer: Viewer{ReadsWhole: map[uint32]bool{7: false}}, Limit: 1})
+		if q := found.Queries[0]; q.Amounts != nil || q.Work == nil {
+			t.Errorf("with the tables %v, the refusal is shown as %+v", tables, q)
+		}
+	}
+}
+
 // measuredPlan is a plan that has done its work.
 type measuredPlan struct {
 	operator.Stream

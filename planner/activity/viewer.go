@@ -41,7 +41,7 @@ func (v *Viewer) view(r *record, withPlan bool) Query {
 		if q.Cause.Code != causeQueue && q.Cause.Code != causeClient {
 			q.Cause = Cause{}
 		}
-	case !v.readsWhole(r, isOwn):
+	case r.wasRefused() || !v.readsWhole(r, isOwn):
 		q.Amounts = nil
 		q.Plan = slices.Clone(q.Plan)
 		for i := range q.Plan {
@@ -49,6 +49,12 @@ func (v *Viewer) view(r *record, withPlan bool) Query {
 		}
 	}
 	return q
+}
+
+// wasRefused reports whether a statement has failed before it read anything. If its amounts were withheld only for a
+// table that the viewer may not read, their absence would tell a hidden table from one that does not exist.
+func (r *record) wasRefused() bool {
+	return r.State == Failed && (r.Amounts == nil || *r.Amounts == Amounts{})
 }
 
 func (v *Viewer) readsWhole(r *record, isOwn bool) bool {

@@ -150,7 +150,7 @@ func code(ts *testscript.TestScript, neg bool, args []string) {
 	}
 }
 
-func noError(t *testing.T, err error) {
+func noError(t testing.TB, err error) {
 	t.Helper()
 	if err != nil {
 		t.Fatal(err)

@@ -35,7 +35,8 @@ story("an auditor asks who read, who could see, and who was turned away", "audit
   await p.fill({ "Since (UTC)": "2020-01-01" });
   await p.see(/^0 rows/);
   await p.fill({ "Until (UTC)": new Date().toISOString().slice(0, 10) });
-  await p.choose("User", "analyst1");
+  await p.field("User").fill("analy");
+  await p.page.getByRole("option", { name: "analyst1", exact: true }).click();
   await p.see("visits.days,visits.ward");
   await p.fill({ Study: MARKUP });
   await p.page.keyboard.press("Enter");

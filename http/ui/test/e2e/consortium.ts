@@ -19,10 +19,13 @@ const deliver = (source: string, ago: number, rows = 1) =>
     "sample,n\n" + `${source}${ago},1\n`.repeat(rows),
   );
 
+/** A node with two cores admits this many uploads. On a busy machine, further ones wait too long and are refused. */
+const MAX_LOADS = 4;
+
 async function forAll(work: (code: string) => Promise<unknown>) {
   const queue = [...codes];
   await Promise.all(
-    Array.from({ length: 8 }, async () => {
+    Array.from({ length: MAX_LOADS }, async () => {
       for (let code; (code = queue.pop());) await work(code);
     }),
   );

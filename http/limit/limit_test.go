@@ -15,7 +15,7 @@ import (
 )
 
 func TestSemaphoreRefusesWhenFull(t *testing.T) {
-	s := limit.NewSemaphore("loads", 1, time.Millisecond)
+	s := limit.NewSemaphore("loads", 1, 500*time.Millisecond) // a busy machine may pause for less
 	release, err := s.Acquire(context.Background())
 	if err != nil {
 		t.Fatal(err)

@@ -8,10 +8,11 @@ import (
 	"github.com/assaydb/assay/planner/operator/spill"
 )
 
-// The patients have so many rows that their files are divided again. One hour has most rows, and no hash divides it.
+// The patients have so many rows that their files are divided again. No hash divides the rows of hour 0.
 func TestWindowSpillsByHash(t *testing.T) {
 	m, number := skewed(12), manyCalls(t)[0]
-	for key, memory := range map[int]int64{colPatient: 512 << 10, colHour: 6 << 20} {
+	m.batches = m.batches[6:] // of which hour 0 has a third
+	for key, memory := range map[int]int64{colPatient: 384 << 10, colHour: 2 << 20} {
 		plan := overRows(scanOf(key, colKey, colRatio, colValue, colRatio), []int{0}, nil, number)
 		want, _ := run(t, operator.Env{Storage: m, Parallelism: 1}, plan)
 		got, stats := run(t, limited(t, m, 3, memory), plan)

@@ -123,7 +123,7 @@ func (f *largeFleet) checkJoinBuilds(t *testing.T) {
 
 func (f *largeFleet) checkSmallBesideHeavy(t *testing.T) {
 	const endless = "SELECT l.patient, MAX(l.n * p.n - q.n) FROM labs l, patients p, patients q GROUP BY 1"
-	const places = 12 // for heavy queries, by default
+	const places = 9 // for one user's heavy queries, by default
 	defer f.healthy()
 	var clients errgroup.Group
 	defer func() { _ = clients.Wait() }() // all are canceled

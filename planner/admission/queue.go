@@ -187,7 +187,9 @@ func (q *Queue) admits(w *waiter) bool {
 		return q.running < maxLong || q.running < q.limits.Running && q.held[w.tenant] == 0
 	}
 	excess := max(q.long-maxLong, 0) // see MakeLong
-	return q.running-excess < q.limits.Running && (w.short || q.long < maxLong)
+	// Long work may keep its permits for hours, so admitted work of a tenant that has none must not wait for them.
+	starves := w.resumes && q.held[w.tenant] == 0
+	return q.running-excess < q.limits.Running && (w.short || q.long < maxLong || starves)
 }
 
 func (q *Queue) grant(w *waiter) {

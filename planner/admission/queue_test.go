@@ -170,3 +170,14 @@ func TestFullQueueRefusesFromTheLongest(t *testing.T) {
 		}
 	})
 }
+
+func TestLongWorkDoesNotStarveBehindAnotherTenant(t *testing.T) {
+	q := admission.New(admission.Limits{Running: 4})
+	impatient, cancel := context.WithCancel(t.Context())
+	cancel()
+	for i, tenant := range []string{"a", "a", "a", "a", "b", "b"} {
+		if admitted := q.Pending(tenant).Reacquire(impatient) == nil; admitted != (i < 3 || i == 4) {
+			t.Errorf("permit %d, for %s: admitted is %t", i, tenant, admitted)
+		}
+	}
+}

@@ -34,6 +34,7 @@ story("a steward sees what an attached table holds, and refreshes it", "steward1
   await p.page.locator("dialog textarea").waitFor();
   equal(await p.page.locator("dialog textarea").inputValue(), "REFRESH TABLE `archive`");
   await p.page.locator("dialog [name=name]").fill("archive");
+  await p.choose("How often", "By a cron expression");
   await p.page.locator("dialog [name=cron]").fill("@every 1h");
   await p.confirm();
 

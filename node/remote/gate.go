@@ -66,7 +66,7 @@ func (g *Gate) enterAt(ctx context.Context, leader, user string) (leave func(), 
 		return nil, err
 	}
 	ctx, abort := context.WithCancel(ctx)
-	res, err := g.Caller.Call(ctx, leader, r.WithContext(ctx))
+	res, err := g.Caller.Call(ctx, leader, r.WithContext(ctx)) //nolint:bodyclose // leave closes it
 	if err != nil {
 		abort()
 		return nil, err

@@ -122,7 +122,8 @@ func (f *largeFleet) checkJoinBuilds(t *testing.T) {
 }
 
 func (f *largeFleet) checkSmallBesideHeavy(t *testing.T) {
-	const endless = "SELECT l.patient, MAX(l.n * p.n - q.n) FROM labs l, patients p, patients q GROUP BY 1"
+	// The window's shuffle takes the join to all nodes. A scan of so few bytes would use only some.
+	const endless = "SELECT l.n FROM " + rankedLabs + " l JOIN patients p ON (l.r * p.n + l.n) % 7 = 9"
 	const places = 9 // for one user's heavy queries, by default
 	defer f.healthy()
 	var clients errgroup.Group
@@ -157,12 +158,21 @@ func (f *largeFleet) checkSmallBesideHeavy(t *testing.T) {
 		return nil
 	})
 
-	rows := queryCSV(t, f.members[0].url, distributed+"SELECT n FROM labs WHERE n % 1000 = 7")
-	if got := len(strings.Fields(rows)) - 1; got != labsSegments*labsSegmentRows/1000 {
-		t.Errorf("the small query has %d rows", got)
+	for _, m := range f.members {
+		noError(t, knownQuery{"SELECT n % 1000 FROM labs WHERE n % 1000 = 1", labsRows / 1000, labsRows / 1000}.
+			check(m, nil))
 	}
-	if small := f.findQueries(t, "state=succeeded&limit=1")[0]; len(small.Work.Nodes) != largeNodes {
-		t.Errorf("%s has run only on %v", small.Statement, small.Work.Nodes)
+	workers := map[string]bool{}
+	for _, small := range f.findQueries(t, fmt.Sprint("state=succeeded&limit=", largeNodes)) {
+		for _, node := range small.Work.Nodes {
+			workers[node] = true
+		}
+		if len(small.Work.Nodes) < 2 {
+			t.Errorf("%s has run only on its coordinator", small.Statement)
+		}
+	}
+	if len(workers) != largeNodes {
+		t.Errorf("the small queries have run only on %v", workers)
 	}
 }
 

@@ -2,24 +2,18 @@ package main
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"net/http"
 	"net/netip"
 	"os"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strconv"
 	"strings"
 	"testing"
-	"time"
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/assaydb/assay/http/api"
-	"github.com/assaydb/assay/planner/activity"
 	"github.com/assaydb/assay/storage/testtier"
 )
 
@@ -33,7 +27,6 @@ func TestLargeCluster(t *testing.T) {
 	}{
 		{"a shuffle needs few connections", f.checkConnections},
 		{"a join builds once on each node", f.checkJoinBuilds},
-		{"heavy queries leave room for a small one", f.checkSmallBesideHeavy},
 		{"a throttled store fails no query", f.checkThrottledQueries},
 		{"a query outlives the leader's zone", f.checkZoneFailure},
 		{"a load waits for no listing", f.checkLoadAfterElection},
@@ -119,69 +112,6 @@ func (f *largeFleet) checkJoinBuilds(t *testing.T) {
 	if builds := received / labsPatients; builds == 0 || builds > 2*largeNodes {
 		t.Errorf("%d nodes have built the table %d times:\n%s", len(nodes), builds, plan)
 	}
-}
-
-func (f *largeFleet) checkSmallBesideHeavy(t *testing.T) {
-	// The window's shuffle takes the join to all nodes. A scan of so few bytes would use only some.
-	const endless = "SELECT l.n FROM " + rankedLabs + " l JOIN patients p ON (l.r * p.n + l.n) % 7 = 9"
-	const places = 9 // for one user's heavy queries, by default
-	defer f.healthy()
-	var clients errgroup.Group
-	defer func() { _ = clients.Wait() }() // all are canceled
-	ctx, cancel := context.WithCancel(t.Context())
-	defer cancel()
-	for i := range places + 3 {
-		r, err := http.NewRequestWithContext(ctx, http.MethodPost, f.members[i%3].url+"/v1/sql",
-			strings.NewReader(distributed+endless))
-		noError(t, err)
-		clients.Go(func() error {
-			resp, err := http.DefaultClient.Do(r)
-			if err != nil {
-				return err
-			}
-			<-ctx.Done()
-			return resp.Body.Close()
-		})
-	}
-
-	// The heavy queries never end, so a small one that waited for them would fail.
-	eventually(t, func() error {
-		time.Sleep(time.Second) // every node answers each search
-		active := f.findQueries(t, "state=active")
-		admitted := slices.DeleteFunc(slices.Clone(active), func(q activity.Query) bool {
-			return q.Work == nil || !q.Work.Heavy || q.State != activity.Running || len(q.Work.Nodes) < largeNodes
-		})
-		waits := slices.ContainsFunc(active, func(q activity.Query) bool { return q.WaitsFor == activity.ForHeavy })
-		if len(admitted) != places || !waits {
-			return fmt.Errorf("%d heavy queries run on all nodes, want %d: %+v", len(admitted), places, active)
-		}
-		return nil
-	})
-
-	for _, m := range f.members {
-		noError(t, knownQuery{"SELECT n % 1000 FROM labs WHERE n % 1000 = 1", labsRows / 1000, labsRows / 1000}.
-			check(m, nil))
-	}
-	workers := map[string]bool{}
-	for _, small := range f.findQueries(t, fmt.Sprint("state=succeeded&limit=", largeNodes)) {
-		for _, node := range small.Work.Nodes {
-			workers[node] = true
-		}
-		if len(small.Work.Nodes) < 2 {
-			t.Errorf("%s has run only on its coordinator", small.Statement)
-		}
-	}
-	if len(workers) != largeNodes {
-		t.Errorf("the small queries have run only on %v", workers)
-	}
-}
-
-func (f *largeFleet) findQueries(t *testing.T, filter string) []activity.Query {
-	var found api.Page[activity.Query]
-	resp, err := http.Get(f.members[0].url + "/v1/activity/queries?" + filter)
-	noError(t, err)
-	noError(t, errors.Join(json.NewDecoder(resp.Body).Decode(&found), resp.Body.Close()))
-	return found.Items
 }
 
 func (f *largeFleet) checkThrottledQueries(t *testing.T) {

@@ -109,6 +109,7 @@ story("a clerk is invited, enrolls, forgets the password, hears of a study and d
 
   await p.openAfresh("hospitals?tab=list");
   await p.click(/^Invite/, "St Mary");
+  await p.fill({ "User name": MARKUP });
   await p.fill({ "User name": "cleo", "Mail address, for invitations and notices": ADDRESS });
   await p.page.keyboard.press("Enter");
   await p.see(`mailed to ${ADDRESS}`);

@@ -63,6 +63,7 @@ type attachResolver struct {
 
 	mu      sync.Mutex
 	buckets map[object.S3Config]object.Store // cached clients
+	links   sync.Map                         // the *prefetch.Link of each
 }
 
 // resolve returns the file at a location. It checks the policy every time, since the policy may have become stricter
@@ -81,7 +82,11 @@ func (r *attachResolver) resolve(ctx context.Context, location string) (external
 		return localFile{root: root, name: name}, err
 	}
 	store, key, err := r.bucket(ctx, u)
-	return objectFile{store: store, key: key, pool: r.pool}, err
+	if err != nil {
+		return nil, err
+	}
+	link, _ := r.links.LoadOrStore(store, prefetch.NewLink(prefetch.MaxRequests))
+	return objectFile{store: store, key: key, pool: r.pool, link: link.(*prefetch.Link)}, nil
 }
 
 func errAttachDenied(location string) error {
@@ -197,6 +202,7 @@ type objectFile struct {
 	store object.Store
 	key   string
 	pool  *prefetch.Pool
+	link  *prefetch.Link
 }
 
 func (o objectFile) stat(ctx context.Context) (fileVersion, error) {
@@ -208,7 +214,10 @@ func (o objectFile) stat(ctx context.Context) (fileVersion, error) {
 }
 
 func (o objectFile) open(context.Context) (readerAtCloser, error) {
-	return &prefetch.Object{Pool: o.pool, Fetch: o.readAt}, nil
+	fetch := func(ctx context.Context, p []byte, off int64) (int, error) {
+		return o.link.Read(ctx, p, func(ctx context.Context, p []byte) (int, error) { return o.readAt(ctx, p, off) })
+	}
+	return &prefetch.Object{Pool: o.pool, Fetch: fetch}, nil
 }
 
 // objectReadTimeout limits one range request, so that a hung server cannot hang a scan.

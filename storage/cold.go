@@ -14,6 +14,16 @@ import (
 // RangeReader fills p from an offset of one segment. It is safe for concurrent use.
 type RangeReader func(ctx context.Context, p []byte, offset int64) error
 
+// over returns a RangeReader whose requests a link paces.
+func (read RangeReader) over(link *prefetch.Link) RangeReader {
+	return func(ctx context.Context, p []byte, offset int64) error {
+		_, err := link.Read(ctx, p, func(ctx context.Context, p []byte) (int, error) {
+			return len(p), read(ctx, p, offset)
+		})
+		return err
+	}
+}
+
 // ColdStore has the segments that are on no disk.
 type ColdStore interface {
 	IsCold(seg *schema.Segment) bool
@@ -34,15 +44,21 @@ func (s *Store) coldStore() ColdStore {
 	return s.cold
 }
 
+// IsCold implements scan.ColdOpener.
+func (s *Store) IsCold(seg *schema.Segment) bool {
+	cold := s.coldStore()
+	return cold != nil && cold.IsCold(seg)
+}
+
 // isOnlyCold reports whether a local failure means no more than that a segment has gone cold.
 func (s *Store) isOnlyCold(seg *schema.Segment, local error) bool {
-	cold := s.coldStore()
-	return cold != nil && errors.Is(local, fs.ErrNotExist) && cold.IsCold(seg)
+	return errors.Is(local, fs.ErrNotExist) && s.IsCold(seg)
 }
 
 // openByRanges opens a segment in the cold store. There is no handle to share or release.
 func (s *Store) openByRanges(ctx context.Context, seg *schema.Segment) (*segment.File, func(), error) {
-	read, key := s.coldStore().Ranges(seg), rangecache.Key{Delivery: seg.Delivery, Segment: seg.ID}
+	read := s.coldStore().Ranges(seg).over(s.mirrorLink)
+	key := rangecache.Key{Delivery: seg.Delivery, Segment: seg.ID}
 	file, err := s.openRanges(ctx, seg, "in the mirror", func(ctx context.Context, p []byte, offset int64) error {
 		return s.ranges.ReadAt(key, p, offset, func(p []byte, offset int64) error {
 			err := read(ctx, p, offset)

@@ -34,6 +34,8 @@ func newDraftSegment(d *Draft, id schema.ID, out *fileWriter) *draftSegment {
 		RowGroupRows: d.store.cfg.RowGroupRows,
 		PageRows:     d.store.cfg.PageRows,
 		Parallel:     d.store.parallelism(),
+		NewSpool:     d.newSpool,
+		NoDigest:     true, // readBack computes it beside the next segment
 
 		PositiveFieldIDs: true,
 		Lines:            d.table.KeepsLines(),
@@ -54,7 +56,7 @@ func newDraftSegment(d *Draft, id schema.ID, out *fileWriter) *draftSegment {
 }
 
 func (s *draftSegment) full(c Config) bool {
-	return s.writer.Rows() >= c.RollRows || s.out.n >= c.RollBytes || s.writer.IndexFull()
+	return s.writer.Rows() >= c.RollRows || s.writer.EncodedBytes() >= c.RollBytes || s.writer.IndexFull()
 }
 
 func (s *draftSegment) write(b *batch.Batch) error {
@@ -127,7 +129,10 @@ func (s *draftSegment) readBack(ctx context.Context) error {
 	}
 
 	group, ctx := errgroup.WithContext(ctx)
-	group.Go(func() error { return segment.VerifyChecksum(ctx, f, st.Size(), s.id.String(), s.sum) })
+	group.Go(func() (err error) {
+		s.info.SHA256, err = segment.VerifyChecksum(ctx, f, st.Size(), s.id.String(), s.sum)
+		return err
+	})
 	group.Go(func() error {
 		file, err := segment.Open(ctx, f, st.Size(), s.id.String())
 		if err != nil {

@@ -135,6 +135,9 @@ func (d *Draft) closeSegment(p *draftPartition) error {
 
 // abandon closes any open segment files.
 func (d *Draft) abandon() {
+	if d.writer != nil {
+		_ = d.writer.Discard() // the whole directory is removed next
+	}
 	for _, p := range d.partitions {
 		if p.open != nil {
 			p.open.out.abandon()

@@ -16,7 +16,7 @@ type fileWriter struct {
 	name string
 	file vfs.File
 	buf  *bufio.Writer
-	sum  hash.Hash // nil for segments, which segment.Writer hashes
+	sum  hash.Hash // nil for segments, which are hashed when they are read back
 	n    int64
 
 	reserve *diskspace.Reserve // set for drafts

@@ -39,7 +39,7 @@ func (s *Store) openRemote(ctx context.Context, seg *schema.Segment, local error
 		return nil
 	}
 
-	file, err := s.openRanges(ctx, seg, "on another node", read)
+	file, err := s.openRanges(ctx, seg, "on another node", read.over(s.peerLink))
 	if err != nil {
 		s.log.Debug("cannot read a segment by ranges", "segment", seg.ID, "error", err)
 		return nil

@@ -140,7 +140,7 @@ func TestScanHealsWhileReading(t *testing.T) {
 		}
 
 		if n == 0 {
-			corrupt(t, s.SegmentPath(&got.Segments[0]))
+			corruptLastChunk(t, s, &got.Segments[0], 2)
 		}
 	}
 
@@ -152,16 +152,21 @@ func TestScanHealsWhileReading(t *testing.T) {
 	}
 }
 
-// corrupt overwrites the middle of a file in place, as a failing disk does under an open reader.
-func corrupt(t *testing.T, path string) {
-	f, err := os.OpenFile(path, os.O_RDWR, 0)
+// corruptLastChunk overwrites the last pages of a column in place, as a failing disk does under an open reader.
+func corruptLastChunk(t *testing.T, s *storage.Store, seg *schema.Segment, column uint32) {
+	file, release, err := s.OpenSegment(t.Context(), seg)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer release()
+	chunk := file.Stats(file.RowGroups()-1, file.Column(column))
+
+	f, err := os.OpenFile(s.SegmentPath(seg), os.O_RDWR, 0)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer f.Close()
-	st, _ := f.Stat()
-	junk := make([]byte, st.Size()*8/10)
-	if _, err := f.WriteAt(junk, st.Size()/10); err != nil {
+	if _, err := f.WriteAt(make([]byte, chunk.Bytes/2), chunk.Offset+chunk.Bytes/2); err != nil {
 		t.Fatal(err)
 	}
 }

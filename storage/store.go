@@ -31,7 +31,7 @@ const (
 )
 
 // The memory for ranges that are read ahead is a quarter of the page cache's, within these limits.
-const minPrefetchBytes, maxPrefetchBytes = 8 << 20, 512 << 20
+const minPrefetchBytes, maxPrefetchBytes = 8 << 20, 4 << 30
 
 // Config configures a Store. Only Dir is required.
 type Config struct {
@@ -86,6 +86,8 @@ type Store struct {
 	ahead   *prefetch.Pool
 	ranges  *rangecache.Cache
 
+	mirrorLink, peerLink *prefetch.Link
+
 	fetchedBytes atomic.Int64
 
 	mu      sync.Mutex
@@ -112,6 +114,9 @@ func Open(cfg Config) (*Store, error) {
 		pages:    segment.NewPageCache(cfg.PageCacheBytes),
 		fetcher:  cfg.Fetcher,
 		drafts:   map[schema.ID]bool{},
+
+		mirrorLink: prefetch.NewLink(prefetch.MaxRequests),
+		peerLink:   prefetch.NewLink(prefetch.InitialRequests), // peers limit their connections
 	}
 	var err error
 	if s.ranges, err = rangecache.Open(s.dir.path(cacheDir), cfg.RangeCacheBytes); err == nil {

@@ -180,11 +180,11 @@ func (rw *Rewriter) patchSegment(
 		return out, err
 	}
 	t := tableAsStored(file, purpose.Definitions)
-	filtered := file.FiltersSubjects(t.Subject.Column)
+	filtered, byColumn := file.FiltersSubjects(t.Subject.Column), file.IsByColumn()
 	release()
 	if current := purpose.Definitions[0].Def; purpose.Sorts {
 		t = withSortKeyOf(current, t)
-		if !catalog.PredatesSortKey(current, &seg) {
+		if byColumn && !catalog.PredatesSortKey(current, &seg) {
 			if sorted, err := rw.isSorted(ctx, t, seg); sorted || err != nil {
 				return out, err
 			}

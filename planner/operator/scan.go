@@ -23,6 +23,7 @@ type scanOp struct {
 // ScanHints is what the operators above a scan have pushed down into it.
 type ScanHints struct {
 	Top        *scan.TopN        // only the first rows in this order are needed
+	Limited    bool              // a LIMIT may end the scan early
 	Order      []expr.OrderKey   // all rows are needed, but preferably in this order
 	Numbered   []int             // text columns that may be returned as batch.Numbered
 	Keys       []*scan.KeyFilter // runtime join filters
@@ -41,6 +42,7 @@ func NewScan(r *Runtime, n *fragment.Scan, hints ScanHints) (*Pipe, error) {
 		Zone:           r.ExprEnv.Zone.String(),
 		Projection:     hints.Projection,
 		Top:            hints.Top,
+		Limited:        hints.Limited,
 		Order:          hints.Order,
 		Numbered:       hints.Numbered,
 		PreAggregation: n.PreAggregation,

@@ -96,7 +96,7 @@ func (c S3Config) withDefaults() S3Config {
 // that AWS_CA_BUNDLE works.
 func newClient(idle time.Duration) *awshttp.BuildableClient {
 	return awshttp.NewBuildableClient().WithTransportOptions(func(t *http.Transport) {
-		t.MaxIdleConnsPerHost = 64 // as many as scans use to read ahead
+		t.MaxIdleConns, t.MaxIdleConnsPerHost = 1024, 1024 // as many as scans use to read ahead
 		t.ResponseHeaderTimeout = idle
 		t.TLSHandshakeTimeout = 10 * time.Second
 	})

@@ -40,7 +40,7 @@ func (p *Pool) Local(r io.ReaderAt) io.ReaderAt {
 func (f *localFile) plan(ranges []Range) (direct []Range) {
 	f.control(func(fd uintptr) {
 		needed := int64(0)
-		for _, r := range coalesce(ranges, func(gap, _, _ int64) bool { return gap <= localGapBytes }) {
+		for _, r := range coalesce(ranges, spanBytes, func(gap, _, _ int64) bool { return gap <= localGapBytes }) {
 			memory := min(r.Bytes, spanBytes)
 			if r.Bytes < minDirectBytes || f.noDirect.Load() || !isUncached(fd, r) ||
 				f.pool.isRepeated(f.Name(), r.Offset) || !f.pool.hasRoom(needed+memory) {
@@ -56,6 +56,8 @@ func (f *localFile) plan(ranges []Range) (direct []Range) {
 }
 
 func (*localFile) window() int64 { return localWindowBytes }
+
+func (*localFile) largest() int64 { return spanBytes }
 
 func (f *localFile) fetch(_ context.Context, p []byte, offset int64) (n int) {
 	f.control(func(fd uintptr) { n = readDirect(fd, p, offset) })

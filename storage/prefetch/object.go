@@ -6,9 +6,11 @@ import (
 )
 
 const (
-	objectGapBytes    = 128 << 10 // costs about as much CPU time as a request
-	objectSlackBytes  = 8 << 10   // may be wasted in any request
-	objectWindowBytes = 64 << 20
+	objectGapBytes   = 128 << 10 // costs about as much CPU time as a request
+	objectSlackBytes = 8 << 10   // may be wasted in any request
+
+	// MaxRequestBytes bounds the ranges that are joined into one request. One connection carries it in about 200 ms.
+	MaxRequestBytes = 16 << 20
 )
 
 // Object is a file for which each read is a request with a long wait.
@@ -29,12 +31,14 @@ func (*Object) Close() error { return nil }
 
 // plan lets gaps add at most half to a request. Otherwise one page of each narrow column would fetch the row group.
 func (o *Object) plan(ranges []Range) []Range {
-	return coalesce(ranges, func(gap, wanted, wasted int64) bool {
+	return coalesce(ranges, o.largest(), func(gap, wanted, wasted int64) bool {
 		return gap <= objectGapBytes && wasted <= wanted/2+objectSlackBytes
 	})
 }
 
-func (*Object) window() int64 { return objectWindowBytes }
+func (o *Object) window() int64 { return o.Pool.window() }
+
+func (o *Object) largest() int64 { return min(max(o.Pool.bytes/8, spanBytes), MaxRequestBytes) }
 
 func (o *Object) fetch(ctx context.Context, p []byte, offset int64) int {
 	n, _ := o.Fetch(ctx, p, offset) // the read on demand reports the error, if it lasts

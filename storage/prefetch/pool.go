@@ -7,14 +7,17 @@ import (
 	"golang.org/x/sync/semaphore"
 )
 
-// maxRequests is the number of reads that heavy queries have in flight per Pool, to buckets and again to disks.
-const maxRequests = 64
+// The reads that heavy queries have in flight per Pool. A Link paces those that reach a store; this limit bounds the
+// threads of those that a cache on disk answers.
+const maxDiskReads, maxObjectReads = 64, 2 * MaxRequests
 
 // Pool limits the memory and the requests of all files that share it.
 type Pool struct {
+	bytes               int64
+	scans               atomic.Int64 // that read Objects
 	memory              *semaphore.Weighted
-	smallMemory         int64        // what heavy queries leave free
-	requests, diskReads requestLimit // apart, so that a silent bucket holds up no disk
+	smallMemory         int64 // what heavy queries leave free
+	requests, diskReads *gate // apart, so that a silent bucket holds up no disk
 
 	seed   maphash.Seed
 	recent [1 << 16]atomic.Uint32 // hashes of ranges; a new one replaces the one in its place
@@ -23,10 +26,11 @@ type Pool struct {
 // NewPool returns a Pool whose fetched ranges take at most that many bytes.
 func NewPool(bytes int64) *Pool {
 	return &Pool{
+		bytes:       bytes,
 		memory:      semaphore.NewWeighted(bytes),
 		smallMemory: bytes / 8,
-		requests:    newRequestLimit(),
-		diskReads:   newRequestLimit(),
+		requests:    newGate(maxObjectReads),
+		diskReads:   newGate(maxDiskReads),
 		seed:        maphash.MakeSeed(),
 	}
 }

@@ -29,6 +29,7 @@ func New(ctx context.Context, r io.ReaderAt) Reader {
 	case *localFile:
 		return &spanReader{source: r, pool: r.pool, requests: r.pool.diskReads, parent: ctx}
 	case *Object:
+		r.Pool.join(ctx)
 		return &spanReader{source: r, pool: r.Pool, requests: r.Pool.requests, parent: ctx}
 	}
 	return plainReader{r}
@@ -40,9 +41,9 @@ func (plainReader) Start([]Range) {}
 func (plainReader) Window() int64 { return localWindowBytes }
 func (plainReader) Stop()         {}
 
-// coalesce sorts ranges and joins neighbors, as long as the result fits a span. worth decides by the gap between them,
+// coalesce sorts ranges and joins neighbors, up to the largest size of a span. worth decides by the gap between them,
 // and by the bytes that the result would have wanted and would waste.
-func coalesce(ranges []Range, worth func(gap, wanted, wasted int64) bool) []Range {
+func coalesce(ranges []Range, largest int64, worth func(gap, wanted, wasted int64) bool) []Range {
 	slices.SortFunc(ranges, func(a, b Range) int { return cmp.Compare(a.Offset, b.Offset) })
 	out := ranges[:0]
 	var wasted int64 // in the last of out
@@ -53,7 +54,7 @@ func coalesce(ranges []Range, worth func(gap, wanted, wasted int64) bool) []Rang
 		if len(out) > 0 {
 			last := &out[len(out)-1]
 			gap, joined := max(0, r.Offset-last.end()), max(last.end(), r.end())-last.Offset
-			if r.end()-last.Offset <= spanBytes && (gap == 0 || worth(gap, joined-wasted-gap, wasted+gap)) {
+			if r.end()-last.Offset <= largest && (gap == 0 || worth(gap, joined-wasted-gap, wasted+gap)) {
 				last.Bytes, wasted = joined, wasted+gap
 				continue
 			}

@@ -2,37 +2,37 @@ package prefetch
 
 import (
 	"context"
+	"sync"
 	"sync/atomic"
 	"time"
-
-	"golang.org/x/sync/semaphore"
 
 	"github.com/assaydb/assay/storage/priority"
 )
 
-// smallRequests is how many reads small queries may have in flight beyond those of heavy ones.
-const smallRequests = maxRequests / 4
+type scanKey struct{}
 
-// requestLimit bounds the reads in flight. Heavy queries queue apart, so that a small one never waits behind them.
-type requestLimit struct{ all, heavy *semaphore.Weighted }
-
-func newRequestLimit() requestLimit {
-	return requestLimit{semaphore.NewWeighted(maxRequests + smallRequests), semaphore.NewWeighted(maxRequests)}
+type scanShare struct {
+	ctx    context.Context
+	joined sync.Once
 }
 
-// do runs a read when its turn has come, unless ctx ends first.
-func (l requestLimit) do(ctx context.Context, read func()) {
-	if priority.Of(ctx).IsHeavy() {
-		if l.heavy.Acquire(ctx, 1) != nil {
-			return
-		}
-		defer l.heavy.Release(1)
-	}
-	if l.all.Acquire(ctx, 1) == nil {
-		defer l.all.Release(1)
-		read()
+// ForScan returns a context whose Readers of Objects together get one share of a Pool's memory.
+func ForScan(ctx context.Context) context.Context {
+	return context.WithValue(ctx, scanKey{}, &scanShare{ctx: ctx})
+}
+
+// join counts the scan of a context from its first Reader until it ends.
+func (p *Pool) join(ctx context.Context) {
+	if s, ok := ctx.Value(scanKey{}).(*scanShare); ok {
+		s.joined.Do(func() {
+			p.scans.Add(1)
+			context.AfterFunc(s.ctx, func() { p.scans.Add(-1) })
+		})
 	}
 }
+
+// window returns what one scan may request ahead. The other half of its share is for the bytes that it decodes.
+func (p *Pool) window() int64 { return max(p.bytes/2/max(p.scans.Load(), 1), spanBytes) }
 
 // tryReserve takes memory for a read of the query in ctx.
 func (p *Pool) tryReserve(ctx context.Context, bytes int64) bool {

@@ -8,7 +8,7 @@ import (
 )
 
 const (
-	spanBytes  = 4 << 20 // per request; a longer range becomes a chain of spans
+	spanBytes  = 4 << 20 // in the chain that a range becomes if it is too long for one request
 	spansAhead = 2       // of the one being read, in a chain
 )
 
@@ -18,6 +18,8 @@ type source interface {
 	plan(ranges []Range) []Range
 	// window is Reader.Window.
 	window() int64
+	// largest returns the size up to which a range is one span.
+	largest() int64
 	// fetch reads a part of what plan returned, and returns how many bytes it got.
 	fetch(ctx context.Context, p []byte, offset int64) int
 	// read is ReadAt, for whatever was not fetched.
@@ -28,7 +30,7 @@ type source interface {
 type spanReader struct {
 	source   source
 	pool     *Pool
-	requests requestLimit // of the pool
+	requests *gate // of the pool
 	parent   context.Context
 
 	mu      sync.Mutex
@@ -62,10 +64,13 @@ func (r *spanReader) Start(ranges []Range) {
 
 	known := func(c Range) bool { return r.find(c.Offset) != nil && r.find(c.end()-1) != nil }
 	for _, whole := range r.source.plan(slices.DeleteFunc(ranges, known)) {
-		first := len(r.spans)
+		first, size := len(r.spans), whole.Bytes
+		if size > r.source.largest() {
+			size = spanBytes
+		}
 		var last *span
-		for at := whole.Offset; at < whole.end(); at += spanBytes {
-			s := &span{Range: Range{at, min(spanBytes, whole.end()-at)}, previous: last}
+		for at := whole.Offset; at < whole.end(); at += size {
+			s := &span{Range: Range{at, min(size, whole.end()-at)}, previous: last}
 			if last != nil {
 				last.next = s
 			}
@@ -91,7 +96,7 @@ func (r *spanReader) advance(s *span) {
 
 func (r *spanReader) fetch(s *span) {
 	defer close(s.fetched)
-	r.requests.do(r.ctx, func() {
+	_ = r.requests.do(r.ctx, func() { // the read on demand reports a cancellation
 		data := newBuffer(s.Bytes)
 		s.data = data[:r.source.fetch(r.ctx, data, s.Offset)]
 	})

@@ -69,53 +69,75 @@ func commonLookups(alternatives []expr.Expr) (common []lookup) {
 func (s *tableScan) pruneByBlooms(
 	ctx context.Context, f *segmentFile, units []*workUnit, counts *counters,
 ) (_ []*workUnit, err error) {
-	if s.opt.NoPruning {
+	if s.opt.NoPruning || len(units) == 0 {
 		return units, nil
 	}
-	for i := 0; i < len(s.lookups) && err == nil; i++ {
-		units, err = s.pruneByBloom(ctx, f, s.lookups[i], units, counts)
-	}
-	mayFail := func(u *workUnit) bool { return !s.hidesNoError(s.unitBounds(u)) }
-	for _, k := range s.req.Keys {
-		if values := k.values.Load(); values != nil && err == nil && !slices.ContainsFunc(units, mayFail) {
-			units, err = s.pruneByBloom(ctx, f, lookup{column: k.Column, values: *values, ofJoin: true}, units, counts)
+	lookups := s.lookupsFor(f, units)
+	for _, l := range lookups {
+		if may, err := s.mayHoldSubjects(ctx, f, l); !may || err != nil {
+			return nil, err
 		}
+	}
+	lookups = slices.DeleteFunc(lookups, func(l lookup) bool { return l.ofJoin && len(l.values) > maxBloomKeys })
+	if len(lookups) == 0 {
+		return units, nil
+	}
+
+	view := f.ReadAhead(ctx)
+	defer view.Stop()
+	if f.IsRemote() { // one round trip for all costs less than the bytes that the first may spare the others
+		for _, l := range lookups {
+			s.startBlooms(view, l, units)
+		}
+	}
+	for i := 0; i < len(lookups) && err == nil; i++ {
+		s.startBlooms(view, lookups[i], units)
+		units, err = s.pruneByBloom(view, lookups[i], units, counts)
 	}
 	return units, err
 }
 
-func (s *tableScan) pruneByBloom(
-	ctx context.Context, f *segmentFile, l lookup, units []*workUnit, counts *counters,
-) ([]*workUnit, error) {
-	spec := s.columns[l.column]
-	column := f.Column(spec.id)
-	if column < 0 || f.Columns()[column].Type != spec.typ || spec.id == schema.VirtualDeliveryID {
-		return units, nil
-	}
-
-	if f.FiltersSubjects(spec.id) && len(units) > 0 && len(l.values) <= segment.MaxSubjectProbes {
-		probes := make([]uint64, len(l.values))
-		for i, v := range l.values {
-			probes[i] = segment.ProbeOf(v)
-		}
-		if may, err := f.MayHoldSubjects(ctx, probes); !may || err != nil {
-			return nil, err
+// lookupsFor returns the lookups that the filters of some row groups of a segment can answer.
+func (s *tableScan) lookupsFor(f *segmentFile, units []*workUnit) []lookup {
+	lookups := slices.Clone(s.lookups)
+	mayFail := func(u *workUnit) bool { return !s.hidesNoError(s.unitBounds(u)) }
+	for _, k := range s.req.Keys {
+		if values := k.values.Load(); values != nil && !slices.ContainsFunc(units, mayFail) {
+			lookups = append(lookups, lookup{column: k.Column, values: *values, ofJoin: true})
 		}
 	}
-	if l.ofJoin && len(l.values) > maxBloomKeys {
-		return units, nil
-	}
+	return slices.DeleteFunc(lookups, func(l lookup) bool {
+		spec := s.columns[l.column]
+		column := f.Column(spec.id)
+		return column < 0 || f.Columns()[column].Type != spec.typ || spec.id == schema.VirtualDeliveryID
+	})
+}
 
+func (s *tableScan) mayHoldSubjects(ctx context.Context, f *segmentFile, l lookup) (bool, error) {
+	if !f.FiltersSubjects(s.columns[l.column].id) || len(l.values) > segment.MaxSubjectProbes {
+		return true, nil
+	}
+	probes := make([]uint64, len(l.values))
+	for i, v := range l.values {
+		probes[i] = segment.ProbeOf(v)
+	}
+	return f.MayHoldSubjects(ctx, probes)
+}
+
+func (s *tableScan) startBlooms(view *segment.ReadAhead, l lookup, units []*workUnit) {
 	var groups []int
 	for _, u := range units {
 		if (l.ofJoin || !u.allMatch) && !s.opt.NoReadAhead {
 			groups = append(groups, u.group)
 		}
 	}
-	view := f.ReadAhead(ctx)
-	defer view.Stop()
-	view.StartBloomFilters(groups, column)
+	view.StartBloomFilters(groups, view.Column(s.columns[l.column].id))
+}
 
+func (s *tableScan) pruneByBloom(
+	view *segment.ReadAhead, l lookup, units []*workUnit, counts *counters,
+) ([]*workUnit, error) {
+	column := view.Column(s.columns[l.column].id)
 	var r segment.ChunkReader
 	kept := units[:0]
 	for _, u := range units {

@@ -2,6 +2,7 @@ package scan
 
 import (
 	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/prefetch"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/segment"
 )
@@ -74,6 +75,23 @@ func isVirtual(id uint32) bool {
 	return id >= schema.VirtualSourceID && id <= schema.VirtualSegmentID
 }
 
+func (c *columnSource) readsNumbers() bool {
+	return c.allowNumbered && c.parts == nil && c.storedType == c.typ
+}
+
+// holds reports whether decodePage can do without the file.
+func (c *columnSource) holds(page int) bool {
+	return !c.stored || c.chunk.Holds(page, c.readsNumbers())
+}
+
+// appendRanges appends what decodePage would read of a segment.
+func (c *columnSource) appendRanges(ranges []prefetch.Range, page int) []prefetch.Range {
+	if !c.stored {
+		return ranges
+	}
+	return c.chunk.AppendPageRanges(ranges, page, c.readsNumbers())
+}
+
 // decodePage decodes a page into vec unless it is already there.
 func (c *columnSource) decodePage(page int) error {
 	if c.page == page || !c.stored {
@@ -81,7 +99,7 @@ func (c *columnSource) decodePage(page int) error {
 	}
 
 	read := c.chunk.Page
-	if c.allowNumbered && c.parts == nil && c.storedType == c.typ {
+	if c.readsNumbers() {
 		read = c.chunk.Numbered
 	}
 

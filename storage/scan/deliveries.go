@@ -118,6 +118,9 @@ func (r *reader) selectLive(lo, hi int) ([]int32, error) {
 	if !f.anyRetired {
 		return nil, nil
 	}
+	if r.unit.stretch != nil {
+		r.expectRemotePage(r.delivery)
+	}
 	if err := r.delivery.decodePage(r.page); err != nil {
 		return nil, err
 	}

@@ -3,7 +3,7 @@
 // [New] turns a [Request] into a [Scan]. Each goroutine takes its own [Reader]; the readers of a scan share a queue of
 // row groups, and split the last ones (split.go). Files are opened through a [SegmentOpener]: by the readers or, where
 // that is slow, by goroutines that end with Close (open_ahead.go). Pages are requested before they are needed
-// (read_ahead.go).
+// (read_ahead.go), and those of a cold segment in at most two rounds (remote.go).
 //
 // A predicate is applied at four levels, and each level sees only what the previous one could not rule out:
 //

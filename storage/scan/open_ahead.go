@@ -2,11 +2,10 @@ package scan
 
 import (
 	"context"
-	"runtime/debug"
 	"time"
 
-	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/segment"
 )
 
 const (
@@ -16,6 +15,10 @@ const (
 	maxAheadSegments = 16
 	// maxAheadSegmentBytes limits their size, because opening a segment that this node lacks downloads it.
 	maxAheadSegmentBytes = 256 << 20
+
+	// MaxColdAhead and MaxColdIndexBytes replace those limits for cold segments, of which only the index is read.
+	MaxColdAhead      = 64
+	MaxColdIndexBytes = 16 << 20
 )
 
 // opening is a segment that is being opened. Its outcome counts only once a reader gets to it, so that neither the
@@ -23,6 +26,7 @@ const (
 type opening struct {
 	segment *schema.Segment
 	ordinal int64
+	isCold  bool
 
 	finished bool // guarded by the queue's mutex, as is units
 	units    []*workUnit
@@ -65,20 +69,34 @@ func (q *queue) openAhead() {
 		if o == nil {
 			return
 		}
+		q.noteCold(o)
 		q.ahead = append(q.ahead, o)
 		q.openers.Go(func() { q.openInBackground(o) })
 	}
 }
 
+// noteCold looks up whether a segment is cold. The next ones probably are if it is. mu is held.
+func (q *queue) noteCold(o *opening) {
+	opener, knows := q.opener.(ColdOpener)
+	o.isCold = knows && opener.IsCold(o.segment)
+	q.cold = o.isCold
+}
+
 func (q *queue) hasRoomAhead() bool {
-	groups, bytes := len(q.units), int64(0)
+	groups, bytes, indexBytes := len(q.units), int64(0), int64(0)
 	for _, o := range q.ahead {
-		if groups += len(o.units); o.segment.Location == "" {
+		if groups += len(o.units); o.isCold {
+			indexBytes += segment.RemoteTailBytes(o.segment.Bytes)
+		} else if o.segment.Location == "" {
 			bytes += o.segment.Bytes
 		}
 	}
-	return groups < maxAheadGroups && bytes < maxAheadSegmentBytes &&
-		len(q.ahead) < min(maxAheadSegments, 4*(q.opened-1))
+
+	isEarned := len(q.ahead) < 4*(q.opened-1)
+	if q.cold {
+		return len(q.ahead) < MaxColdAhead && indexBytes < MaxColdIndexBytes && (isEarned || !q.scan.mayStopEarly())
+	}
+	return groups < maxAheadGroups && bytes < maxAheadSegmentBytes && len(q.ahead) < maxAheadSegments && isEarned
 }
 
 func (q *queue) openInBackground(o *opening) {
@@ -87,7 +105,7 @@ func (q *queue) openInBackground(o *opening) {
 			q.mu.Lock()
 			defer q.mu.Unlock()
 			o.finished = true
-			o.err = errs.New(errs.Internal, "bug", "BUG: panic in a scan: %v\n%s", cause, debug.Stack())
+			o.err = errPanic(cause)
 			q.notify()
 		}
 	}()

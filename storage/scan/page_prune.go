@@ -12,7 +12,7 @@ import (
 // be read.
 func (r *reader) beginPage(rows int) (bool, error) {
 	s := r.scan
-	s.counts.pages.Add(1)
+	r.counts.pages.Add(1)
 	r.demand.pages++
 	verdict := matchAll
 	clear(r.passed)
@@ -36,16 +36,13 @@ func (r *reader) beginPage(rows int) (bool, error) {
 	}
 	if verdict == matchNone || miss {
 		wayPagePruned.Hit()
-		s.counts.pagesPruned.Add(1)
+		r.counts.pagesPruned.Add(1)
 		return false, nil
 	}
 
-	s.counts.rows.Add(int64(rows))
+	r.counts.rows.Add(int64(rows))
 	wayPagePasses.HitIf(verdict == matchAll && !r.unit.allMatch)
 	r.lo, r.pageMatches = 0, verdict == matchAll
-	if s.opt.NoLateColumns {
-		return true, r.decodeColumns(len(r.sources))
-	}
 	return true, nil
 }
 

@@ -22,7 +22,7 @@ import (
 // without.
 func skewedFixture(t *rapid.T) *fixture {
 	hot := segment.NewPageCache(rapid.SampledFrom([]int64{-1, 20_000, 1 << 20}).Draw(t, "hot"))
-	w := &fixture{opener: &memoryOpener{files: map[schema.ID][]byte{}, hot: hot}}
+	w := &fixture{opener: &memoryOpener{files: map[schema.ID][]byte{}, hot: hot, pool: drawPool(t)}}
 	rng := rand.New(rand.NewPCG(rapid.Uint64().Draw(t, "seed"), 1))
 	for s := range 1 + rng.IntN(3) {
 		var pools [8][]schema.Value

@@ -77,19 +77,11 @@ func (r *reader) chooseEmitMode() (*batch.Batch, error) {
 		return &r.out, nil
 	}
 
-	if !p.byValue || r.unit.file.anyRetired {
+	rows, byValue := r.planValues()
+	if !byValue {
 		return nil, nil
 	}
-
-	h := &segment.Histogram{Nulls: r.unit.file.RowGroupRows(r.unit.group)}
-	switch visible, counts := r.countsWithoutHidden(); {
-	case counts && visible < 0:
-		return nil, nil // reading the rows marks them for the next scan
-	case counts:
-		h.Nulls = visible
-	case !r.findVaryingColumn():
-		return nil, nil
-	}
+	h := &segment.Histogram{Nulls: rows}
 	if r.preAgg.varying >= 0 {
 		var err error
 		r.expectHistogram(r.preAgg.varying)
@@ -115,6 +107,17 @@ func (r *reader) chooseEmitMode() (*batch.Batch, error) {
 		r.scan.counts.rows.Add(int64(h.Values.Len))
 	}
 	return nil, nil
+}
+
+// planValues reports whether the visible rows of the row group differ in one column at most, and counts them.
+func (r *reader) planValues() (rows int64, byValue bool) {
+	if !r.scan.preAgg.byValue || r.unit.file.anyRetired {
+		return 0, false
+	}
+	if visible, counts := r.countsWithoutHidden(); counts {
+		return visible, visible >= 0 // otherwise reading the rows marks them for the next scan
+	}
+	return r.unit.file.RowGroupRows(r.unit.group), r.findVaryingColumn()
 }
 
 // findVaryingColumn uses statistics to find the one column in which the rows of the row group differ. It returns false

@@ -5,6 +5,7 @@ import (
 	"sync"
 
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/prefetch"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/segment"
 )
@@ -32,6 +33,7 @@ type queue struct {
 	openers sync.WaitGroup
 	ahead   []*opening // opened in the background, in order
 	slow    bool       // opening a segment has waited
+	cold    bool       // the latest segment to be opened is
 	opened  int        // segments accepted, apart from pruned ones
 	taken   int        // units
 	readers int
@@ -65,6 +67,7 @@ type workUnit struct {
 
 	pieces         *int               // the unfinished units that share the view; guarded by the queue's mutex
 	view           *segment.ReadAhead // through which its pages are read
+	stretch        *stretch           // set in a remote segment
 	requested      []int              // the columns that the queue has started to read
 	requestedBytes int64
 }
@@ -94,6 +97,7 @@ func (q *queue) take(ctx context.Context) (*workUnit, error) {
 	q.mu.Lock()
 	if q.ctx == nil && !q.closed {
 		q.ctx, q.cancel = context.WithCancel(context.WithoutCancel(ctx))
+		q.ctx = prefetch.ForScan(q.ctx)
 	}
 	for {
 		if err := q.checkUsable(ctx); err != nil {
@@ -133,6 +137,10 @@ func (q *queue) openNext(ctx context.Context) bool {
 	}
 
 	q.opening++
+	if q.noteCold(o); o.isCold && !q.scan.mayStopEarly() {
+		q.slow = true
+		q.openAhead()
+	}
 	q.mu.Unlock()
 	q.open(ctx, o)
 	q.mu.Lock()
@@ -211,9 +219,10 @@ func (q *queue) expand(ctx context.Context, o *opening) ([]*workUnit, error) {
 		return nil, err
 	}
 	for _, u := range units {
-		u.view, u.pieces, u.pages = f.ReadAhead(q.ctx), new(1), pageRange{0, f.Pages(u.group)}
+		u.pages = pageRange{0, f.Pages(u.group)}
 		u.asRows = !s.preAgg.byValue && (s.preAgg.totals == nil || !u.allMatch)
 	}
+	q.openViews(f, units)
 
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -258,6 +267,9 @@ func (q *queue) done(u *workUnit) {
 	q.mu.Unlock()
 	if lastPiece {
 		u.view.Stop()
+	}
+	if lastPiece && u.stretch != nil {
+		u.stretch.cancel()
 	}
 	if last {
 		u.file.release()

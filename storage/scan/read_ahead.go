@@ -13,7 +13,7 @@ import (
 // be decoded. So each reader counts the pages that it decodes per column. The first page missing from the page cache
 // is requested together with the same page of its companions: the other tested columns, or the other output columns.
 // Once a column has proved to be needed often, the rest of its chunk is requested, and so are its chunks in the row
-// groups that wait in the queue.
+// groups that wait in the queue. That suits disks and attached files; remote.go plans the reads of remote segments.
 
 const (
 	// oftenDivisor is the inverse of the share of pages from which whole chunks are read.
@@ -50,7 +50,11 @@ func (r *reader) expectPage(k int) {
 		return
 	}
 	c.expected = r.page
-	if d.decoded[k]++; c.requested.contains(r.page) || r.scan.opt.NoReadAhead || c.chunk.Holds(r.page) {
+	if r.unit.stretch != nil {
+		r.expectRemotePage(c)
+		return
+	}
+	if d.decoded[k]++; c.requested.contains(r.page) || r.scan.opt.NoReadAhead || c.holds(r.page) {
 		return
 	}
 
@@ -78,8 +82,14 @@ func (r *reader) expectPage(k int) {
 
 // expectHistogram precedes the counting of the values of column k.
 func (r *reader) expectHistogram(k int) {
-	c := r.sources[k]
-	if !c.stored || c.requested.contains(0) || r.scan.opt.NoReadAhead || c.chunk.HoldsHistogram() {
+	c, counted := r.sources[k], r.scan.preAgg.counted
+	if c.stored && r.unit.stretch != nil {
+		if missing, _ := c.chunk.HistogramRanges(counted); len(missing) > 0 {
+			r.requestStretch(false)
+		}
+		return
+	}
+	if !c.stored || c.requested.contains(0) || r.scan.opt.NoReadAhead || c.chunk.HoldsHistogram(counted) {
 		return
 	}
 	if r.request([]int{k}, pageRange{0, r.unit.file.Pages(r.unit.group)}) {
@@ -164,13 +174,14 @@ func (q *queue) want(columns []int) {
 // far, so that a scan which stops early wastes little.
 func (q *queue) readAhead() {
 	q.mu.Lock()
+	q.requestStretchesAhead()
 	var start []*workUnit
 	wanted, groups, bytes := q.wanted, min(maxAheadGroups, 4*q.taken), int64(0)
 	for u := range q.upcoming() {
 		if groups--; wanted == nil || groups < 0 || bytes >= u.view.Window() {
 			break
 		}
-		if u.requested == nil && !q.scan.mayBeSkipped(u) {
+		if u.requested == nil && u.stretch == nil && !q.scan.mayBeSkipped(u) {
 			u.requested, start = wanted, append(start, u)
 			for _, column := range q.scan.storedColumns(u.file, wanted) {
 				u.requestedBytes += u.file.Stats(u.group, column).Bytes

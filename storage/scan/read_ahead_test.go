@@ -108,6 +108,7 @@ func (d *distantTable) scan(t *testing.T, filter expr.Expr, limit int, opt scan.
 		d.fetched.Store(0)
 		sc, err := scan.New(d, &scan.Request{
 			Table: d.table, Columns: []uint32{1, 2, 3}, Output: 3, Filter: filter, Segments: d.segments,
+			Limited: limit < distantRows,
 		}, opt)
 		if err != nil {
 			t.Fatal(err)

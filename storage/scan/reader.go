@@ -13,6 +13,7 @@ import (
 // if rows remain.
 type reader struct {
 	scan     *tableScan
+	counts   *counters
 	programs []*expr.Program
 	rest     []*expr.Program // rest[k] is the AND of step k and all later steps; compiled on demand
 	order    filterOrder
@@ -37,6 +38,13 @@ type reader struct {
 	folder runFolder
 	demand demand
 
+	// These concern remote segments (remote.go).
+	isScout     bool
+	isEmitting  bool        // rows of the current window have passed
+	remotePages int         // that it has begun to read
+	lastPassed  int         // the latest of those that had output
+	unwatch     func() bool // see cancelReadsWithCall
+
 	retried *workUnit // the row group that has used its one retry
 
 	cols     []*batch.Vector
@@ -54,8 +62,11 @@ func (s *tableScan) Reader() Reader {
 	s.queue.mu.Lock()
 	s.queue.readers++
 	s.queue.mu.Unlock()
+	return s.newReader(&s.counts, s.req.Warnings)
+}
 
-	r := &reader{scan: s, cols: make([]*batch.Vector, len(s.columns)), live: []int32{}}
+func (s *tableScan) newReader(counts *counters, warnings *expr.Warnings) *reader {
+	r := &reader{scan: s, counts: counts, cols: make([]*batch.Vector, len(s.columns)), live: []int32{}}
 	r.demand.decoded, r.undecided = make([]int, len(s.columns)), make([]int, len(s.filter))
 	for k, c := range s.columns {
 		r.sources = append(r.sources, &columnSource{columnSpec: c, tested: s.isTested(k)})
@@ -72,7 +83,7 @@ func (s *tableScan) Reader() Reader {
 	}
 
 	r.env = &expr.Env{
-		Zone: s.zone, Stop: r.contextErr, Warnings: s.req.Warnings,
+		Zone: s.zone, Stop: r.contextErr, Warnings: warnings,
 		NoDictionary: s.opt.NoDictionary, NoKernels: s.opt.NoKernels, NoCommon: s.opt.NoCommon,
 	}
 	for i := range s.steps {
@@ -106,6 +117,12 @@ func (r *reader) Next(ctx context.Context) (*batch.Batch, error) {
 	r.ctx = ctx
 	b, err := r.next(ctx)
 	r.flushBytesRead()
+	if r.unwatch != nil {
+		if !r.unwatch() {
+			err = ctx.Err() // the reads only know that they were canceled
+		}
+		r.unwatch = nil
+	}
 	if err != nil {
 		r.err = err
 		return nil, err
@@ -166,14 +183,17 @@ func (r *reader) beginRowGroup(ctx context.Context) (bool, error) {
 	if u == nil || err != nil {
 		return false, err
 	}
+	r.enterRowGroup(u)
+	return true, nil
+}
 
+func (r *reader) enterRowGroup(u *workUnit) {
 	r.unit, r.lo, r.topUndecided = u, -1, 0
 	clear(r.undecided)
 	r.preAgg.state = emitUndecided
 	r.resetSources()
 	r.page, r.step = r.firstPage()
 	r.order.beginRowGroup()
-	return true, nil
 }
 
 func (r *reader) resetSources() {
@@ -197,6 +217,15 @@ func (r *reader) nextFromPage() (*batch.Batch, error) {
 		if err != nil || !read {
 			return nil, err
 		}
+		if r.unit.stretch != nil {
+			r.remotePages++
+			r.scan.remote.pages.Add(1)
+		}
+		if r.scan.opt.NoLateColumns {
+			if err := r.decodeColumns(); err != nil {
+				return nil, err
+			}
+		}
 	}
 
 	for r.lo < rows {
@@ -219,9 +248,10 @@ func (r *reader) pageRows() int {
 	return int(min(int64(f.PageRows()), f.RowGroupRows(r.unit.group)-int64(r.page)*int64(f.PageRows())))
 }
 
-// decodeColumns decodes the first n columns of the page.
-func (r *reader) decodeColumns(n int) error {
-	for _, c := range r.sources[:n] {
+// decodeColumns decodes all columns of the page.
+func (r *reader) decodeColumns() error {
+	for k, c := range r.sources {
+		r.expectPage(k)
 		if err := c.decodePage(r.page); err != nil {
 			return err
 		}
@@ -231,6 +261,21 @@ func (r *reader) decodeColumns(n int) error {
 
 // readWindow returns the qualifying rows among [lo, hi) of the page, or nil if there are none.
 func (r *reader) readWindow(lo, hi int) (*batch.Batch, error) {
+	r.isEmitting = false
+	sel, err := r.selectRows(lo, hi)
+	if err != nil || sel != nil && len(sel) == 0 {
+		return nil, err
+	}
+	r.isEmitting = true
+	if r.lastPassed != r.remotePages {
+		r.lastPassed = r.remotePages
+		r.scan.remote.passed.Add(1)
+	}
+	return r.emit(lo, hi, sel)
+}
+
+// selectRows applies all tests to rows [lo, hi) of the page. nil selects them all.
+func (r *reader) selectRows(lo, hi int) ([]int32, error) {
 	clear(r.cols)
 	sel, err := r.selectLive(lo, hi)
 	if err != nil {
@@ -250,10 +295,7 @@ func (r *reader) readWindow(lo, hi int) (*batch.Batch, error) {
 	if sel, err = r.applyJoinFilters(lo, hi, sel); err != nil {
 		return nil, err
 	}
-	if sel, err = r.applyHints(r.top.late, lo, hi, sel); err != nil {
-		return nil, err
-	}
-	return r.emit(lo, hi, sel)
+	return r.applyHints(r.top.late, lo, hi, sel)
 }
 
 func (r *reader) materialize(k, lo, hi int) error {
@@ -276,10 +318,6 @@ func (r *reader) firstRow() int64 {
 // emit builds the output batch. If fewer than half of the rows remain, they are copied so that operators see dense
 // batches; otherwise they stay in place under a selection vector.
 func (r *reader) emit(lo, hi int, sel []int32) (*batch.Batch, error) {
-	if sel != nil && len(sel) == 0 {
-		return nil, nil
-	}
-
 	if sel != nil && 2*len(sel) < hi-lo {
 		cols, err := r.gather(lo, hi, sel)
 		if err != nil {

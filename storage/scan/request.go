@@ -24,6 +24,7 @@ type Request struct {
 	Zone           string          // time zone for expressions in Filter
 	Projection     []expr.Expr     // if not nil, all that the consumer computes from the output columns
 	Top            *TopN           // optional
+	Limited        bool            // the consumer may stop after the first rows
 	Order          []expr.OrderKey // the consumer reads all rows, but does less work if they come in this order
 	Numbered       []int           // ordinals of text columns that may be returned as batch.Numbered
 	PreAggregation PreAggregation  // which pre-aggregated rows the consumer accepts
@@ -60,4 +61,9 @@ type Stats struct {
 // SegmentOpener opens segments for a scan. The scan calls release exactly once, when it is done with the file.
 type SegmentOpener interface {
 	OpenSegment(ctx context.Context, s *schema.Segment) (f *segment.File, release func(), err error)
+}
+
+// ColdOpener is a SegmentOpener that knows which segments it reads from a store by ranges.
+type ColdOpener interface {
+	IsCold(s *schema.Segment) bool
 }

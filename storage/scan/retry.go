@@ -61,7 +61,8 @@ func (q *queue) reopen(ctx context.Context, old *workUnit) (*workUnit, error) {
 	q.files[&f] = true
 	q.mu.Unlock()
 	u := *old
-	u.file, u.view, u.pieces, u.requested = &f, f.ReadAhead(q.ctx), new(1), nil
+	u.file, u.requested = &f, nil
+	q.openViews(&f, []*workUnit{&u})
 	q.done(old)
 	return &u, nil
 }

@@ -25,6 +25,7 @@ type tableScan struct {
 	preAgg  preAggPlan
 	queue   *queue
 	counts  counters
+	remote  remoteDemand
 
 	infallible bool // the predicate can raise no error or warning
 }

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"fmt"
+	"io"
 	"slices"
 	"sort"
 	"strings"
@@ -12,6 +13,7 @@ import (
 
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/expr"
+	"github.com/assaydb/assay/storage/prefetch"
 	"github.com/assaydb/assay/storage/scan"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/segment"
@@ -25,19 +27,28 @@ type memoryOpener struct {
 	files map[schema.ID][]byte
 	open  int
 	hot   *segment.PageCache
+	pool  *prefetch.Pool // if set, the segments are cold
 }
 
 func (o *memoryOpener) OpenSegment(ctx context.Context, s *schema.Segment) (*segment.File, func(), error) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	b := o.files[s.ID]
-	f, err := segment.Open(ctx, bytes.NewReader(b), int64(len(b)), s.ID.String())
+	var file io.ReaderAt = bytes.NewReader(b)
+	if o.pool != nil {
+		file = &prefetch.Object{Pool: o.pool, Fetch: func(_ context.Context, p []byte, offset int64) (int, error) {
+			return bytes.NewReader(b).ReadAt(p, offset)
+		}}
+	}
+	f, err := segment.Open(ctx, file, int64(len(b)), s.ID.String())
 	if err != nil {
 		return nil, nil, err
 	}
 	o.open++
 	return f.WithPageCache(o.hot), func() { o.mu.Lock(); o.open--; o.mu.Unlock() }, nil
 }
+
+func (o *memoryOpener) IsCold(*schema.Segment) bool { return o.pool != nil }
 
 var scanTable = &schema.Table{
 	ID: 3, Name: "labs", Version: 1, Codec: schema.CodecZstd, SortBy: []uint32{1},
@@ -138,9 +149,17 @@ type fixture struct {
 	rows     []row // alive, with _source, _delivery, _segment and position appended
 }
 
+// drawPool returns nil for local segments.
+func drawPool(t *rapid.T) *prefetch.Pool {
+	if !rapid.Bool().Draw(t, "cold") {
+		return nil
+	}
+	return prefetch.NewPool(1 << rapid.IntRange(8, 24).Draw(t, "bits of memory"))
+}
+
 func drawFixture(t *rapid.T) *fixture {
 	hot := segment.NewPageCache(rapid.SampledFrom([]int64{-1, 5_000, 1 << 20}).Draw(t, "hot"))
-	w := &fixture{opener: &memoryOpener{files: map[schema.ID][]byte{}, hot: hot}}
+	w := &fixture{opener: &memoryOpener{files: map[schema.ID][]byte{}, hot: hot, pool: drawPool(t)}}
 	for s := range rapid.IntRange(1, 3).Draw(t, "segments") {
 		w.addSegment(t, s)
 	}

@@ -166,6 +166,13 @@ func (s *tableScan) leadsTopN(column int) bool {
 	return s.top != nil && slices.Contains(expr.Columns(s.top.Keys[0].Expr), column)
 }
 
+// ordersTopN reports whether any key of a TopN reads a column.
+func (s *tableScan) ordersTopN(column int) bool {
+	return s.top != nil && slices.ContainsFunc(s.top.Keys, func(k expr.OrderKey) bool {
+		return slices.Contains(expr.Columns(k.Expr), column)
+	})
+}
+
 // keysFit reports whether keys read only the first n columns.
 func keysFit(keys []expr.OrderKey, n int) bool {
 	return !slices.ContainsFunc(keys, func(k expr.OrderKey) bool {

@@ -16,7 +16,7 @@ import (
 )
 
 // Two aggregates are stored per chunk so that queries can skip its pages. A chunk with a small dictionary has the row
-// count of each entry, as uvarints after the row group's bloom filters. A chunk of exact numbers has its sum in the
+// count of each entry, as uvarints after the bloom filters. A chunk of exact numbers has its sum in the
 // index. The Parquet footer refers to neither.
 
 // countsRef locates the entry counts in the file. size is 0 if there are none.

@@ -87,19 +87,23 @@ func (f *File) open(size int64) error {
 	return f.load(tail[int64(len(tail))-need:], body, size-need)
 }
 
-// isRemote reports whether each read is a request whose bytes are paid for.
-func (f *File) isRemote() bool {
+// IsRemote reports whether each read is a request whose bytes are paid for.
+func (f *File) IsRemote() bool {
 	_, remote := f.r.(*prefetch.Object)
 	return remote
 }
 
 // firstRead returns how much to read in the hope of getting the footer and the index.
 func (f *File) firstRead() int64 {
-	if f.isRemote() {
-		return min(max(f.size/128, 8<<10), tailBytes)
+	if f.IsRemote() {
+		return RemoteTailBytes(f.size)
 	}
 	return tailBytes
 }
+
+// RemoteTailBytes returns the size of the request that opens a remote segment. The index grows with the pages, and so
+// with the file.
+func RemoteTailBytes(size int64) int64 { return min(max(size/128, 8<<10), 1<<20) }
 
 // readTail reads the last n bytes of the file, or all of a smaller one.
 func (f *File) readTail(size, n int64) ([]byte, error) {
@@ -152,7 +156,7 @@ func (f *File) load(tail []byte, body, dataEnd int64) error {
 	}
 
 	head := []byte(parquetmeta.Magic)
-	if !f.isRemote() { // no query depends on these bytes, so they are not worth a request
+	if !f.IsRemote() { // no query depends on these bytes, so they are not worth a request
 		if err := readAt(f.r, head, 0); err != nil {
 			return err
 		}

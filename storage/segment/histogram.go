@@ -138,11 +138,16 @@ func (r *ChunkReader) knownDictionary() *batch.Dictionary {
 	return nil
 }
 
+// isWorthCounting reports whether a segment's chunk has a dictionary with many rows for each entry.
+func (r *ChunkReader) isWorthCounting() bool {
+	return r.chunk.encoding == encoding.Dictionary &&
+		int64(r.chunk.Entries)*histogramMinRows <= r.file.index.groups[r.group].rows
+}
+
 // countPages decodes the chunk and counts its codes. It returns nil if some page is not dictionary-encoded or the
 // dictionary is too large to be worthwhile.
 func (r *ChunkReader) countPages() (*entryCounts, error) {
-	if r.chunk.foreign == nil && (r.chunk.encoding != encoding.Dictionary ||
-		int64(r.chunk.Entries)*histogramMinRows > r.file.index.groups[r.group].rows) {
+	if r.chunk.foreign == nil && !r.isWorthCounting() {
 		return nil, nil
 	}
 	if _, err := r.Dictionary(); err != nil { // its bytes are counted separately

@@ -10,17 +10,17 @@ import (
 // page headers or page index, so a segment stores this index too, where other readers ignore it:
 //
 //	"PAR1"
-//	for each row group:
-//		chunks: [dictionary page], data pages (V2)
-//		the chunk of lines                  Assay only, in sorted tables
-//		bloom filters
-//		entry counts                        Assay only
+//	chunks: [dictionary page], data pages (V2)
+//	chunks of lines                        Assay only, in sorted tables
+//	bloom filters
+//	entry counts                           Assay only
 //	filter of subjects                     Assay only, optional
 //	column indexes, offset indexes
 //	index body, length:4, XXH3:8, "ASYX"    Assay only
 //	Parquet footer, length:4, "PAR1"
 //
-// index_wire.go defines the body.
+// Chunks, bloom filters and counts are each ordered by column (write_by_column.go). In query results, and in segments
+// from before release 0.5, they repeat for each row group instead. index_wire.go defines the body.
 type index struct {
 	segment, delivery schema.ID
 	table, version    uint32

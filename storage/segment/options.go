@@ -36,6 +36,10 @@ type Options struct {
 
 	Parallel int // columns encoded at once; 0 means one
 
+	// NewSpool, if set, lets the writer put each column's chunks together. It then writes to the file only in Close.
+	NewSpool func() (Spool, error)
+	NoDigest bool // leave Info.SHA256 to VerifyChecksum
+
 	Bare bool // omit _delivery, for writing a query result as Parquet
 	// Metadata has further keys and values for the footer. It is called when the file is closed.
 	Metadata func() [][2]string

@@ -5,6 +5,7 @@ import (
 	"sync"
 
 	"github.com/assaydb/assay/storage/prefetch"
+	"github.com/assaydb/assay/storage/segment/encoding"
 )
 
 const (
@@ -17,12 +18,13 @@ const (
 // ReadAhead is a view of a File whose reads can be started early. It is safe for concurrent use.
 type ReadAhead struct {
 	File
-	reader prefetch.Reader
+	reader   prefetch.Reader
+	isRemote bool
 }
 
 // ReadAhead returns a view for one piece of work, which ends with Stop or with ctx.
 func (f *File) ReadAhead(ctx context.Context) *ReadAhead {
-	a := &ReadAhead{File: *f, reader: prefetch.New(ctx, f.r)}
+	a := &ReadAhead{File: *f, reader: prefetch.New(ctx, f.r), isRemote: f.IsRemote()}
 	a.r, a.counted = a.reader, new(sync.Map)
 	return a
 }
@@ -89,17 +91,69 @@ func (a *ReadAhead) StartBloomFilters(groups []int, column int) {
 			}
 		}
 	}
-	if len(ranges) > 1 {
+	if len(ranges) > 1 || a.isRemote {
 		a.reader.Start(ranges)
 	}
 }
 
-// Holds reports whether a page of the current chunk is known without reading the file.
-func (r *ChunkReader) Holds(page int) bool {
-	return r.cached.holds(page) || r.chunk.isConstant(r.file.index.groups[r.group].rows)
+// Holds reports whether Page, or else Numbered, knows a page of the current chunk without reading the file.
+func (r *ChunkReader) Holds(page int, numbered bool) bool {
+	if r.cached != nil && (r.cached.pages[page].Load() != nil || numbered && r.cached.holds(page)) {
+		return true
+	}
+	return !r.FlatCodes && r.chunk.isConstant(r.file.index.groups[r.group].rows)
 }
 
 // HoldsHistogram reports whether Histogram can do without the chunk's pages.
-func (r *ChunkReader) HoldsHistogram() bool {
-	return r.chunk.foreign == nil || r.cached != nil && r.cached.counts.Load() != nil
+func (r *ChunkReader) HoldsHistogram(counted bool) bool {
+	if r.cached != nil && r.cached.counts.Load() != nil {
+		return true
+	}
+	return r.chunk.foreign == nil && (!counted || r.chunk.counts.size > 0 || !r.isWorthCounting())
+}
+
+// Start starts to read ranges that ChunkReaders of a segment have listed.
+func (a *ReadAhead) Start(ranges []prefetch.Range) { a.reader.Start(ranges) }
+
+// Uncounted returns a view of the same bytes whose readers leave the statistics of the others alone.
+func (a *ReadAhead) Uncounted() *ReadAhead {
+	view := *a
+	view.counted = nil
+	return &view
+}
+
+// AppendPageRanges appends what decoding a page would read. The file must not be foreign.
+func (r *ChunkReader) AppendPageRanges(ranges []prefetch.Range, page int, numbered bool) []prefetch.Range {
+	if r.Holds(page, numbered) || r.guard(r.loadDirectory) != nil { // the read itself reports a damaged directory
+		return ranges
+	}
+	p := &r.pages[page]
+	return append(r.appendDictionaryRange(ranges), prefetch.Range{Offset: p.offset, Bytes: int64(p.size)})
+}
+
+func (r *ChunkReader) appendDictionaryRange(ranges []prefetch.Range) []prefetch.Range {
+	if r.chunk.dict.size == 0 || r.knownDictionary() != nil {
+		return ranges
+	}
+	return append(ranges, prefetch.Range{Offset: r.chunk.dict.offset, Bytes: int64(r.chunk.dict.size)})
+}
+
+// HistogramRanges returns what Histogram would read, or false if it would decline. The file must not be foreign.
+func (r *ChunkReader) HistogramRanges(counted bool) ([]prefetch.Range, bool) {
+	switch c := r.chunk; {
+	case c.isConstant(r.file.index.groups[r.group].rows), r.cached != nil && r.cached.counts.Load() != nil:
+		return nil, true
+	case c.counts.size > 0:
+		return r.appendDictionaryRange([]prefetch.Range{{Offset: c.counts.offset, Bytes: int64(c.counts.size)}}), true
+	case c.encoding == encoding.Dictionary && !counted:
+		return r.appendDictionaryRange(nil), true
+	case !r.isWorthCounting():
+		return nil, false
+	}
+
+	var ranges []prefetch.Range
+	for page := range r.file.Pages(r.group) {
+		ranges = r.AppendPageRanges(ranges, page, false)
+	}
+	return ranges, true
 }

@@ -81,15 +81,14 @@ func ProbeOf(v schema.Value) uint64 {
 	return subject.Probe(v.AppendText(text[:0]))
 }
 
-// collectSubjects notes the subjects of the buffered row group.
-func (s *Writer) collectSubjects() {
-	if s.opt.SubjectFilter == 0 {
+// collectSubjects notes the subjects of the buffered row group, if c is their column.
+func (s *Writer) collectSubjects(c *columnBuffer) {
+	if s.opt.SubjectFilter == 0 || c.ID != s.opt.SubjectFilter {
 		return
 	}
 	if s.subjects == nil {
 		s.subjects = map[uint64]struct{}{}
 	}
-	c := s.columns[s.index.columnByID(s.opt.SubjectFilter)]
 	if c.dictEncoded {
 		s.addSubjects(c, *c.dict.Entries)
 	}

@@ -3,7 +3,6 @@ package segment
 import (
 	"context"
 	"crypto/sha256"
-	"hash"
 	"io"
 	"sync"
 	"sync/atomic"
@@ -129,6 +128,11 @@ func (h *chunkHasher) hash(f *File, group, column int) error {
 	if dict != nil {
 		h.addValues(dict.Values, counts)
 	}
+	if r.chunk.bloom.size > 0 { // it has passed through the spool, which the file's checksum does not cover
+		if _, err := r.MayContain(nil); err != nil {
+			return err
+		}
+	}
 	return r.checkTotals(total, counts)
 }
 
@@ -181,7 +185,7 @@ func (r *ChunkReader) storedPage(i int) (*batch.Vector, error) {
 }
 
 // hashFile writes a whole file to h.
-func hashFile(ctx context.Context, h hash.Hash, r io.ReaderAt, size int64, name string) error {
+func hashFile(ctx context.Context, h io.Writer, r io.ReaderAt, size int64, name string) error {
 	buf := make([]byte, min(size, 256<<10))
 	for at := int64(0); at < size; {
 		if err := ctx.Err(); err != nil {
@@ -191,19 +195,22 @@ func hashFile(ctx context.Context, h hash.Hash, r io.ReaderAt, size int64, name 
 		if err := readAt(r, buf[:n], at); err != nil {
 			return location{file: name, group: -1}.classify(err)
 		}
-		h.Write(buf[:n])
+		_, _ = h.Write(buf[:n]) // a hash cannot fail
 		at += n
 	}
 	return nil
 }
 
-// VerifyChecksum checks that a file holds what its Writer wrote. That takes a tenth of the time of Verify, or less.
-func VerifyChecksum(ctx context.Context, r io.ReaderAt, size int64, name string, want xxh3.Uint128) error {
-	h := xxh3.New()
-	if err := hashFile(ctx, h, r, size, name); err != nil || h.Sum128() == want {
-		return err
+// VerifyChecksum checks that a file holds what its Writer wrote, and returns the SHA-256 of the bytes that it checked.
+func VerifyChecksum(
+	ctx context.Context, r io.ReaderAt, size int64, name string, want xxh3.Uint128,
+) (schema.Digest, error) {
+	quick, digest := xxh3.New(), sha256.New()
+	err := hashFile(ctx, io.MultiWriter(quick, digest), r, size, name)
+	if err == nil && quick.Sum128() != want {
+		err = errs.New(errs.Corrupt, "corrupt-segment", "segment %s is damaged: it differs from what was written", name)
 	}
-	return errs.New(errs.Corrupt, "corrupt-segment", "segment %s is damaged: it differs from what was written", name)
+	return schema.Digest(digest.Sum(nil)), err
 }
 
 // Verify reads the whole file and checks its SHA-256.

@@ -30,7 +30,6 @@ func (s *Writer) flush() error {
 		return err
 	}
 
-	s.collectSubjects()
 	s.markSlices()
 	g := rowGroup{rows: int64(s.columns[0].rows), chunks: make([]*chunk, 0, len(s.columns))}
 	done := make([]encodedColumn, len(s.columns))
@@ -89,6 +88,7 @@ func (s *Writer) writeColumns(columns []*columnBuffer, done []encodedColumn) err
 	encode := func(e *chunkEncoder) {
 		for n := next.Add(1) - 1; int(n) < len(columns); n = next.Add(1) - 1 {
 			i := order[n]
+			s.collectSubjects(columns[i])
 			done[i] = e.encodeColumn(columns[i])
 			encoded[i].Done()
 		}

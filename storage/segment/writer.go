@@ -20,7 +20,9 @@ import (
 // Writer writes one segment. It buffers at most one row group.
 type Writer struct {
 	opt      Options
-	out      *hashingWriter
+	file     *hashingWriter
+	spool    Spool           // see write_by_column.go
+	out      *hashingWriter  // file, or one for the spool
 	columns  []*columnBuffer // the table's, then _delivery, the labels and the lines
 	labels   labeler
 	index    *index
@@ -34,14 +36,16 @@ type Writer struct {
 type hashingWriter struct {
 	w     io.Writer
 	n     int64
-	sum   hash.Hash
+	sum   hash.Hash // optional
 	quick xxh3.Hasher
 }
 
 func (o *hashingWriter) Write(b []byte) (int, error) {
 	n, err := o.w.Write(b)
 	o.n += int64(n)
-	o.sum.Write(b[:n])
+	if o.sum != nil {
+		o.sum.Write(b[:n])
+	}
 	_, _ = o.quick.Write(b[:n])
 	return n, err
 }
@@ -50,7 +54,8 @@ func (o *hashingWriter) Write(b []byte) (int, error) {
 func NewWriter(w io.Writer, opt Options) *Writer {
 	opt = opt.withDefaults()
 	t := opt.Table
-	s := &Writer{opt: opt, out: &hashingWriter{w: w, sum: sha256.New()}}
+	s := &Writer{opt: opt}
+	s.setFile(w)
 	s.index = &index{segment: opt.ID, delivery: opt.Delivery, table: t.ID, version: t.Version, pageRows: opt.PageRows}
 	for _, c := range t.Columns {
 		s.addColumn(c, true)
@@ -80,6 +85,14 @@ func NewWriter(w io.Writer, opt Options) *Writer {
 	return s
 }
 
+func (s *Writer) setFile(w io.Writer) {
+	s.file = &hashingWriter{w: w}
+	if !s.opt.NoDigest {
+		s.file.sum = sha256.New()
+	}
+	s.out = s.file
+}
+
 // Checksum returns the XXH3 of the bytes written, for VerifyChecksum.
 func (s *Writer) Checksum() xxh3.Uint128 { return s.out.quick.Sum128() }
 
@@ -87,7 +100,7 @@ func (s *Writer) Checksum() xxh3.Uint128 { return s.out.quick.Sum128() }
 func (s *Writer) Reset(w io.Writer, id schema.ID) {
 	s.opt.ID, s.err = id, nil
 	s.subjects = nil
-	s.out = &hashingWriter{w: w, sum: sha256.New()}
+	s.setFile(w)
 	s.index = &index{
 		segment:  id,
 		delivery: s.index.delivery,
@@ -128,6 +141,9 @@ func (s *Writer) Write(b *batch.Batch) error {
 		}
 		lo = hi
 		if s.columns[0].rows >= s.opt.RowGroupRows || s.outOfMemory() {
+			if s.err = s.beginSpool(); s.err != nil {
+				return s.err
+			}
 			if s.err = s.flush(); s.err != nil {
 				return s.err
 			}
@@ -215,6 +231,9 @@ func (s *Writer) IndexFull() bool {
 	return len(s.opt.Table.Columns) > wideTableColumns && len(s.index.groups)*len(s.columns) >= maxChunks
 }
 
+// EncodedBytes returns the size of the row groups that are complete.
+func (s *Writer) EncodedBytes() int64 { return s.out.n }
+
 // Bytes estimates the current file size as the bytes written plus the uncompressed bytes buffered.
 func (s *Writer) Bytes() int64 { return s.out.n + s.memBytes() }
 
@@ -242,6 +261,9 @@ func (s *Writer) Close() (Info, error) {
 		if err := s.flush(); err != nil {
 			return Info{}, err
 		}
+	}
+	if err := s.writeByColumn(); err != nil {
+		return Info{}, fmt.Errorf("write segment %s: %w", s.opt.ID, err)
 	}
 	if err := s.writeFooter(); err != nil {
 		return Info{}, fmt.Errorf("write segment %s: %w", s.opt.ID, err)
@@ -281,7 +303,9 @@ func (s *Writer) writeFooter() error {
 
 func (s *Writer) info() Info {
 	in := Info{Rows: s.index.rows, Bytes: s.out.n}
-	s.out.sum.Sum(in.SHA256[:0])
+	if !s.opt.NoDigest {
+		s.out.sum.Sum(in.SHA256[:0])
+	}
 	n := len(s.opt.Table.Columns)
 	for _, c := range s.columns[:n] {
 		st := c.summary.ColumnStats

@@ -19,12 +19,15 @@ type builder struct {
 	used    usedColumns
 	needed  neededBranches
 	tables  *join.SharedTables
+	limited bool // the node being built streams a scan into a LIMIT
 }
 
 func (b *builder) build(n fragment.Node) (*operator.Pipe, error) {
 	switch n := n.(type) {
 	case *fragment.Scan:
-		return operator.NewScan(b.rt, n, b.scans.hintsFor(n))
+		hints := b.scans.hintsFor(n)
+		hints.Limited = b.limited
+		return operator.NewScan(b.rt, n, hints)
 	case *fragment.Values:
 		return operator.NewValues(b.rt, n)
 	case *fragment.Receive:
@@ -158,10 +161,10 @@ func (b *builder) buildUnion(n *fragment.Union) (*operator.Pipe, error) {
 func (b *builder) buildLimit(n *fragment.Limit) (*operator.Pipe, error) {
 	parallelism := b.rt.Env.Parallelism
 	if isScanChain(n.Input) {
-		b.rt.Env.Parallelism = 1
+		b.rt.Env.Parallelism, b.limited = 1, true
 	}
 	in, err := b.build(n.Input)
-	b.rt.Env.Parallelism = parallelism
+	b.rt.Env.Parallelism, b.limited = parallelism, false
 	if err != nil {
 		return nil, err
 	}

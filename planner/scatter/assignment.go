@@ -27,7 +27,7 @@ func (s *Scatter) Assign(ctx context.Context, p *fragment.Plan) (iter.Seq[Assign
 			if p.Origin(k) != k || !q.isDistributed(f) || len(fragment.Find[*fragment.Receive](f.Root)) > 0 {
 				continue
 			}
-			for t := range q.splitStage(ctx, f, false) {
+			for t := range q.newStageRun(f).splitStage(ctx, false) {
 				a := Assignment{Node: t.node, Bytes: t.bytes}
 				for _, part := range t.scans {
 					a.Segments += len(part.segments)

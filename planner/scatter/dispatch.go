@@ -18,7 +18,7 @@ func (r *stageRun) forEachTask(ctx context.Context, do taskFunc) error {
 		return err
 	}
 	r.onePerNode = r.q.needsOneTaskPerNode(r.f)
-	return r.dispatch(ctx, r.q.splitStage(ctx, r.f, r.onePerNode), do)
+	return r.dispatch(ctx, r.splitStage(ctx, r.onePerNode), do)
 }
 
 // dispatch calls do for each task, with bounded concurrency. The first error cancels the rest.

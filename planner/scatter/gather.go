@@ -66,14 +66,21 @@ func (q *queryRun) holdBack(ctx context.Context, in operator.Stream) (*exchangeB
 	return nil, errors.Join(err, out.release())
 }
 
-func (r *stageRun) tryHeldBack(ctx context.Context, t *task, node int) (heldRows, error) {
+func (r *stageRun) tryHeldBack(ctx context.Context, t *task, node int, bounded bool) (heldRows, error) {
 	s, _, err := r.q.startFragment(ctx, node, r.q.taskFragment(r.f, t))
 	if err != nil {
 		return heldRows{}, err
 	}
 	defer func() { _ = s.Close() }() // the outcome is already known
 	defer r.stats.follow(s)()
-	buffer, err := r.q.holdBack(ctx, s)
+	rows := s
+	if bounded {
+		rows = &boundedStream{Stream: s}
+	}
+	buffer, err := r.q.holdBack(ctx, rows)
+	if err == nil {
+		r.sizer.observe(t.rows(), buffer.rows)
+	}
 	return heldRows{buffer, s.Stats()}, err
 }
 
@@ -89,10 +96,16 @@ func (g *gatherStream) forwardTasks(ctx context.Context) error {
 func (g *gatherStream) runHeldBack(
 	ctx context.Context, stage *stageRun, t *task, release func(), forward func(*batch.Batch) error,
 ) error {
-	runner := hedgedRunner[heldRows]{stageRun: stage, try: stage.tryHeldBack, discard: func(h heldRows) {
+	try := func(ctx context.Context, part *task, node int) (heldRows, error) {
+		return stage.tryHeldBack(ctx, part, node, t.isEnlarged)
+	}
+	runner := hedgedRunner[heldRows]{stageRun: stage, try: try, discard: func(h heldRows) {
 		_ = h.buffer.release() // a leftover file goes at the next start
 	}}
 	results, err := runner.run(ctx, t)
+	if errors.Is(err, errTooManyRows) {
+		err = g.runInSmallParts(ctx, t, forward)
+	}
 	release()
 	defer runner.discardAll(results)
 

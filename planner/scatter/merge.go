@@ -49,7 +49,7 @@ func (s *mergeStream) startTasks() {
 	begun := make([]bool, len(s.inputs))
 	var running sync.WaitGroup
 	if err == nil {
-		for t := range s.q.splitStage(s.ctx, s.f, true) {
+		for t := range s.splitStage(s.ctx, true) {
 			begun[t.node] = true
 			p := s.inputs[t.node]
 			running.Go(func() { p.finish(p.streamTask(t, nil)) })

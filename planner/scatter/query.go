@@ -164,12 +164,15 @@ type stageRun struct {
 	f       *fragment.Fragment
 	stats   stageStats
 	latency latencyTracker
-	perNode int // tasks that a node runs at once
+	sizer   *taskSizer // may be nil
+	perNode int        // tasks that a node runs at once
 
 	onePerNode bool // see needsOneTaskPerNode; set before the first task starts
 }
 
 func (q *queryRun) newStageRun(f *fragment.Fragment) *stageRun {
 	perNode := tasksPerNode(q.local.env.Parallelism, q.plan.Stages[0].MemoryLimit)
-	return &stageRun{q: q, f: f, perNode: perNode, latency: latencyTracker{initialDelay: q.hedgeDelay}}
+	return &stageRun{
+		q: q, f: f, perNode: perNode, sizer: newTaskSizer(f), latency: latencyTracker{initialDelay: q.hedgeDelay},
+	}
 }

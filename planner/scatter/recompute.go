@@ -172,7 +172,7 @@ func (ex *exchangeStage) restorePhase(ctx context.Context, p phase) error {
 // tasksToRecompute returns new tasks for the rows of some lost buffers, on nodes that store their segments.
 func (ex *exchangeStage) tasksToRecompute(ctx context.Context, lost []*taskOutput) (tasks []*task) {
 	q := ex.q
-	scan, scans := drivingLeaf(ex.f.Root).(*fragment.Scan)
+	_, scans := drivingLeaf(ex.f.Root).(*fragment.Scan)
 	var segments []taskSegment
 	for _, o := range lost {
 		for _, old := range o.tasks {
@@ -206,7 +206,7 @@ func (ex *exchangeStage) tasksToRecompute(ctx context.Context, lost []*taskOutpu
 			}
 		}
 	}
-	return slices.Collect(q.scanTasks(ctx, ex.f, scan, inOrder, ex.run.onePerNode))
+	return slices.Collect(q.scanTasks(ctx, ex.f, inOrder, ex.run.sizer, ex.run.onePerNode))
 }
 
 // replaceOutputs exchanges each group for the outputs of its collector. It does so in one step, so that every reader

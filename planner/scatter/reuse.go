@@ -84,6 +84,9 @@ func (s *reuseStream) forwardUnits(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
+	if units.anyCold && !f.BySource { // such units mostly wait, and hold no patients
+		run.perNode = maxUnitsPerNode
+	}
 
 	var missing []*unit
 	for _, u := range units.all {

@@ -36,11 +36,12 @@ type unitName struct {
 
 // unitMap divides the scan of a reusable stage. It lists only the segments that must be read.
 type unitMap struct {
-	run    *stageRun
-	scan   *fragment.Scan
-	isHuge bool
-	all    []*unit
-	byName map[unitName]*unit
+	run     *stageRun
+	scan    *fragment.Scan
+	isHuge  bool
+	anyCold bool // judged by the first segment of each unit
+	all     []*unit
+	byName  map[unitName]*unit
 }
 
 func (r *stageRun) divideIntoUnits(ctx context.Context) (*unitMap, error) {
@@ -61,6 +62,7 @@ func (r *stageRun) divideIntoUnits(ctx context.Context) (*unitMap, error) {
 		u := m.byName[name]
 		if u == nil {
 			u = &unit{}
+			m.anyCold = m.anyCold || r.q.isCold(seg)
 			copy(u.key[:], computation[:])
 			m.byName[name] = u
 			m.all = append(m.all, u)

@@ -25,7 +25,7 @@ func scanFraction(scan *fragment.Scan) readFraction {
 func (p readFraction) scale(bytes int64) int64 { return int64(p * readFraction(bytes)) }
 
 // Task sizes. They bound the work lost with a node. Tasks that do not aggregate are small, because their rows are held
-// back until they complete.
+// back until they complete, unless they drop most rows (task_size.go).
 //
 // With 7 million segments on 100 nodes, a node scans 70,000. Doubling reaches maxTaskSegments after about 500 tasks, so
 // a shuffle leaves about 50,000 buffers, of the million that a fragment can name. The other sizes describe one task or
@@ -46,13 +46,14 @@ const (
 
 // splitStage divides a stage into tasks, lazily. With onePerNode, each node gets at most one, apart from the
 // last task of a stage by source.
-func (q *queryRun) splitStage(ctx context.Context, f *fragment.Fragment, onePerNode bool) iter.Seq[*task] {
+func (r *stageRun) splitStage(ctx context.Context, onePerNode bool) iter.Seq[*task] {
+	q, f := r.q, r.f
 	if f.BySource {
 		return q.sourceTasks(f, onePerNode)
 	}
 	switch n := drivingLeaf(f.Root).(type) {
 	case *fragment.Scan:
-		return q.scanTasks(ctx, f, n, scanSegments(n), onePerNode)
+		return q.scanTasks(ctx, f, scanSegments(n), r.sizer, onePerNode)
 	case *fragment.Receive:
 		return q.shuffleTasks(f, n, onePerNode)
 	}
@@ -61,13 +62,10 @@ func (q *queryRun) splitStage(ctx context.Context, f *fragment.Fragment, onePerN
 
 // scanTasks divides some segments of a stage's driving scan.
 func (q *queryRun) scanTasks(
-	ctx context.Context, f *fragment.Fragment, scan *fragment.Scan, segments iter.Seq2[*schema.Segment, int32],
+	ctx context.Context, f *fragment.Fragment, segments iter.Seq2[*schema.Segment, int32], sizer *taskSizer,
 	onePerNode bool,
 ) iter.Seq[*task] {
-	maxRows := int64(taskRows)
-	if isBlocking(f.Root) {
-		maxRows = blockingTaskRows
-	}
+	scan, aggregates := drivingLeaf(f.Root).(*fragment.Scan), isBlocking(f.Root)
 	leavesBuffers := f.Output.Kind != fragment.Single || q.plan.SharedNumber(f.Stage) > 0
 
 	return func(yield func(*task) bool) {
@@ -81,6 +79,11 @@ func (q *queryRun) scanTasks(
 				maxSegments[n] = min(max(initialSegments/len(q.nodes), 16, 2*maxSegments[n]), maxTaskSegments)
 			}
 
+			maxRows := int64(blockingTaskRows)
+			if !aggregates {
+				maxRows = sizer.rowsFor(sizer != nil && q.isCold(seg))
+				open[n].isEnlarged = sizer != nil && !onePerNode && open[n].rows() >= taskRows
+			}
 			part := open[n].addSegment(scan, seg, ordinal)
 			open[n].bytes += bytes
 			hasRoom := len(part.segments) < maxSegments[n] && part.rows < maxRows<<(emitted[n]/tasksPerDoubling)

@@ -16,6 +16,7 @@ type task struct {
 	allBundles bool                         // it also has the other bundles of that bundle's node
 	unit       *unit                        // in a reusable stage
 
+	isEnlarged  bool // see task_size.go
 	indivisible bool // it must not be split among nodes
 	retries     retryState
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/expr"
+	"github.com/assaydb/assay/storage/prefetch"
 	"github.com/assaydb/assay/storage/scan"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/segment"
@@ -117,13 +118,15 @@ func (f *farSegment) scan(t *testing.T, req scan.Request, times int) (cost coldC
 		}
 
 		began := time.Now()
-		var rows atomic.Int64
+		var rows, waited, elapsed atomic.Int64
+		ctx := prefetch.CountingWaits(t.Context(), &waited)
 		var readers sync.WaitGroup
 		for range 4 {
 			readers.Go(func() {
+				defer func() { elapsed.Add(int64(time.Since(began))) }()
 				r := sc.Reader()
-				b, err := r.Next(t.Context())
-				for ; b != nil; b, err = r.Next(t.Context()) {
+				b, err := r.Next(ctx)
+				for ; b != nil; b, err = r.Next(ctx) {
 					rows.Add(int64(b.NumSelected()))
 				}
 				if err != nil {
@@ -132,6 +135,9 @@ func (f *farSegment) scan(t *testing.T, req scan.Request, times int) (cost coldC
 			})
 		}
 		readers.Wait()
+		if waited.Load() != elapsed.Load() { // on this clock, work takes no time
+			t.Errorf("%d ns of %d count as waiting for the store", waited.Load(), elapsed.Load())
+		}
 		cost = coldCost{
 			rows.Load(), int64(time.Since(began) / storeLatency), f.requests.Swap(0), f.bytes.Swap(0),
 			sc.Stats().BytesScanned,

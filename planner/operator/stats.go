@@ -170,8 +170,10 @@ func (s *Stats) Walk(node string, visit func(node string, op *Stats)) {
 func (s *Stats) MostWork() (most time.Duration) {
 	byNode := map[string]time.Duration{}
 	s.Walk("", func(node string, op *Stats) {
-		byNode[node] += op.Elapsed
-		most = max(most, byNode[node])
+		byNode[node] += op.Elapsed - op.StoreWait // or a few round trips would make a query heavy
 	})
+	for _, work := range byNode {
+		most = max(most, work)
+	}
 	return most
 }

@@ -2,6 +2,7 @@ package prefetch
 
 import (
 	"context"
+	"io"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -45,12 +46,26 @@ func (p *Pool) tryReserve(ctx context.Context, bytes int64) bool {
 type waitKey struct{}
 
 // CountingWaits returns a context whose Readers add to nanos the time that they wait for an Object.
+// With nil they count nothing.
 func CountingWaits(ctx context.Context, nanos *atomic.Int64) context.Context {
 	return context.WithValue(ctx, waitKey{}, nanos)
 }
 
-func countWait(ctx context.Context, since time.Time) {
-	if nanos, ok := ctx.Value(waitKey{}).(*atomic.Int64); ok {
+// CountWait adds a wait for an Object that has happened outside a Reader.
+func CountWait(ctx context.Context, since time.Time) {
+	if nanos, _ := ctx.Value(waitKey{}).(*atomic.Int64); nanos != nil {
 		nanos.Add(int64(time.Since(since)))
 	}
 }
+
+// Uncounted returns a view of a Reader whose waits do not count, for work in the background.
+func Uncounted(r Reader) io.ReaderAt {
+	if spans, ok := r.(*spanReader); ok {
+		return uncounted{spans}
+	}
+	return r
+}
+
+type uncounted struct{ spans *spanReader }
+
+func (u uncounted) ReadAt(p []byte, offset int64) (int, error) { return u.spans.read(p, offset) }

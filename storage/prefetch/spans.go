@@ -156,8 +156,12 @@ func (r *spanReader) copyFetched(p []byte, offset int64) int {
 
 func (r *spanReader) ReadAt(p []byte, offset int64) (n int, err error) {
 	if _, isRemote := r.source.(*Object); isRemote {
-		defer countWait(r.parent, time.Now())
+		defer CountWait(r.parent, time.Now())
 	}
+	return r.read(p, offset)
+}
+
+func (r *spanReader) read(p []byte, offset int64) (n int, _ error) {
 	for n < len(p) {
 		copied := r.copyFetched(p[n:], offset+int64(n))
 		if copied == 0 {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/assaydb/assay/storage/prefetch"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/segment"
 )
@@ -36,6 +37,9 @@ type opening struct {
 
 // open opens a segment and prunes its row groups. mu is not held.
 func (q *queue) open(ctx context.Context, o *opening) {
+	if o.isCold {
+		ctx = prefetch.CountingWaits(ctx, nil) // only the time that readers wait for it counts
+	}
 	begin := time.Now()
 	units, err := q.expandWithRetry(ctx, o)
 

@@ -3,6 +3,7 @@ package scan
 import (
 	"context"
 	"sync"
+	"time"
 
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/prefetch"
@@ -141,6 +142,9 @@ func (q *queue) openNext(ctx context.Context) bool {
 		q.slow = true
 		q.openAhead()
 	}
+	if o.isCold {
+		defer prefetch.CountWait(ctx, time.Now())
+	}
 	q.mu.Unlock()
 	q.open(ctx, o)
 	q.mu.Lock()
@@ -168,6 +172,9 @@ func (q *queue) checkUsable(ctx context.Context) error {
 
 // wait releases mu until a segment has been opened or ctx is done.
 func (q *queue) wait(ctx context.Context) {
+	if q.cold {
+		defer prefetch.CountWait(ctx, time.Now())
+	}
 	changed := q.changed
 	q.mu.Unlock()
 	select {

@@ -6,8 +6,10 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/prefetch"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/segment"
 )
@@ -30,8 +32,10 @@ type stretch struct {
 	ctx    context.Context // ends with its last row group
 	cancel context.CancelFunc
 
-	tested, output sync.Once
-	untested       [][]int // by unit: the pages that await the second round
+	tested        sync.Once
+	outputBegun   atomic.Bool
+	outputStarted chan struct{} // closed once the requests of the second round are on their way
+	untested      [][]int       // by unit: the pages that await the second round
 
 	isAhead, outputAhead bool // the queue has begun these rounds; guarded by the queue's mutex
 }
@@ -65,7 +69,7 @@ func (q *queue) openViews(f *segmentFile, units []*workUnit) {
 	for _, u := range units {
 		bytes := q.scan.chunkBytes(u)
 		if st == nil || st.bytes+bytes > st.view.Window()/2 {
-			st, pieces = &stretch{}, new(int)
+			st, pieces = &stretch{outputStarted: make(chan struct{})}, new(int)
 			st.ctx, st.cancel = context.WithCancel(q.ctx)
 			st.view = f.ReadAhead(st.ctx)
 		}
@@ -107,6 +111,7 @@ func (r *reader) requestStretch(withOutput bool) {
 	if !r.scan.remote.hasMissed.Swap(true) {
 		r.scan.queue.readAhead()
 	}
+	defer prefetch.CountWait(r.ctx, time.Now()) // a scout mostly waits for the first round
 	r.unit.stretch.request(r.scan, withOutput)
 }
 
@@ -122,12 +127,16 @@ func (st *stretch) request(s *tableScan, withOutput bool) {
 		wayReadAhead.Hit()
 		st.view.Start(s.newScout(st).firstRound())
 	})
-	if withOutput {
-		st.output.Do(func() {
-			if slices.ContainsFunc(st.untested, func(pages []int) bool { return len(pages) > 0 }) {
-				st.view.Start(s.newScout(st).secondRound())
-			}
-		})
+	if !withOutput {
+		return
+	}
+	if st.outputBegun.Swap(true) {
+		<-st.outputStarted
+		return
+	}
+	defer close(st.outputStarted)
+	if slices.ContainsFunc(st.untested, func(pages []int) bool { return len(pages) > 0 }) {
+		st.view.Start(s.newScout(st).secondRound())
 	}
 }
 

@@ -118,7 +118,7 @@ func (a *ReadAhead) Start(ranges []prefetch.Range) { a.reader.Start(ranges) }
 // Uncounted returns a view of the same bytes whose readers leave the statistics of the others alone.
 func (a *ReadAhead) Uncounted() *ReadAhead {
 	view := *a
-	view.counted = nil
+	view.r, view.counted = prefetch.Uncounted(a.reader), nil
 	return &view
 }
 

@@ -223,13 +223,18 @@ func TestUpgradeKeepsShufflesWorking(t *testing.T) {
 		f.healthy()
 	}
 
-	for _, pair := range [][2]*member{{old[0], upgraded[1]}, {upgraded[0], old[1]}} {
-		coordinator, victim := pair[0], pair[1]
-		for _, q := range []knownQuery{joinQuery(), windowQuery(), sortedQuery()} {
-			noError(t, q.check(coordinator, nil))
+	// Release 0.4 recomputes at most eight lost buffers for a task, and two shuffles leave about sixteen on a node.
+	for _, c := range []struct {
+		coordinator, victim *member
+		interrupted         knownQuery
+	}{{old[0], upgraded[1], wideWindowQuery()}, {upgraded[0], old[1], twoShufflesQuery()}} {
+		for _, q := range []knownQuery{joinQuery(), twoShufflesQuery(), sortedQuery()} {
+			noError(t, q.check(c.coordinator, nil))
 		}
-		noError(t, twoShufflesQuery().check(coordinator, victim.p.kill))
-		victim.start()
+		if err := c.interrupted.check(c.coordinator, c.victim.p.kill); err != nil {
+			f.fail("%v", err)
+		}
+		c.victim.start()
 		f.healthy()
 	}
 }

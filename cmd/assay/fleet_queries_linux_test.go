@@ -39,6 +39,13 @@ func windowQuery() knownQuery {
 	return knownQuery{"SELECT n * r FROM " + rankedLabs + " l", labsRows, sum}
 }
 
+// wideWindowQuery is windowQuery with rows that do not fit into the socket of a client that pauses.
+func wideWindowQuery() knownQuery {
+	q := windowQuery()
+	q.sql = "SELECT n * r, REPEAT('x', 100) FROM " + rankedLabs + " l"
+	return q
+}
+
 // joinQuery probes a broadcast table in many tasks.
 func joinQuery() knownQuery {
 	sum := sumOver(labsRows, func(n int64) int64 { return n % labsPatients * rankOfLab(n) })

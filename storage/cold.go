@@ -68,6 +68,9 @@ func (s *Store) openByRanges(ctx context.Context, seg *schema.Segment) (*segment
 			return err
 		})
 	})
+	if healable(err) { // or the cache would keep a damaged footer after the mirror is healed
+		s.ranges.Drop(seg.Delivery)
+	}
 	return file, func() {}, err
 }
 

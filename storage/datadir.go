@@ -23,7 +23,7 @@ import (
 //	tmp/<delivery>/                            a draft
 //	tmp/heal-<delivery>-<name>                 a file being fetched or received
 //	quarantine/<time>-<name>                   a damaged file that has been replaced
-//	cache/<number>                             a range of a cold segment
+//	cache/<delivery>_<segment>.ranges          the fetched ranges of a cold segment
 type dataDir struct {
 	fs   vfs.FS
 	root string

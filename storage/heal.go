@@ -185,7 +185,6 @@ func (s *Store) Report(ctx context.Context, seg *schema.Segment, cause error) er
 	err := s.dir.verify(s.SegmentPath(seg), seg.Bytes, seg.SHA256)
 	if s.isOnlyCold(seg, err) {
 		s.reportUnreadable(ctx, seg)
-		s.ranges.Drop(seg.Delivery) // the damage may be the cache's
 		err = nil
 	} else if err != nil && healable(err) {
 		err = s.healSegment(ctx, seg, cause)
@@ -193,7 +192,8 @@ func (s *Store) Report(ctx context.Context, seg *schema.Segment, cause error) er
 			err = s.healSegment(ctx, seg, cause)
 		}
 	}
-	s.invalidate(seg.ID) // the cached handle refers to the old file
+	s.ranges.Drop(seg.Delivery) // they may have been fetched from a damaged object
+	s.invalidate(seg.ID)        // the cached handle refers to the old file
 	return err
 }
 

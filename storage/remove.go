@@ -44,6 +44,11 @@ func (s *Store) RemoveSegment(seg *schema.Segment) error {
 	return nil
 }
 
+// RetainCached deletes the cached ranges of all segments but those that known returns for their delivery.
+func (s *Store) RetainCached(known func(delivery schema.ID) map[schema.ID]bool) error {
+	return diskError("clear", s.dir.path(cacheDir), s.ranges.Retain(known))
+}
+
 // RemoveParts deletes some of a delivery's files: segments that a compaction replaced, past retention, and side files
 // by name.
 func (s *Store) RemoveParts(table uint32, delivery schema.ID, segments []schema.ID, files []string) error {

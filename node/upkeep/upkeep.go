@@ -31,6 +31,7 @@ type Files interface {
 	RemoveDelivery(table uint32, delivery schema.ID) error
 	RemoveParts(table uint32, delivery schema.ID, segments []schema.ID, files []string) error
 	RemoveSegment(s *schema.Segment) error
+	RetainCached(known func(delivery schema.ID) map[schema.ID]bool) error
 	SideFiles(table uint32, delivery schema.ID) ([]string, error)
 	Orphans(known func(schema.ID) bool, olderThan time.Time) ([]storage.Orphan, error)
 	Leftovers(known func(delivery schema.ID) (segments map[schema.ID]bool, ok bool)) ([]schema.Segment, error)

@@ -16,6 +16,7 @@ import (
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/catalog/catalogtest"
 	"github.com/assaydb/assay/storage"
+	"github.com/assaydb/assay/storage/rangecache"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/storagetest"
 	"github.com/google/uuid"
@@ -51,8 +52,9 @@ func newRig(t *testing.T) *rig {
 	time.Sleep(time.Until(time.Unix(uuid.UUID(schema.NewID()).Time().UnixTime())) + time.Second)
 	for i := range r.stores {
 		r.dirs[i] = t.TempDir()
+		cfg := storage.Config{Dir: r.dirs[i], RangeCacheBytes: func(int64) int64 { return 1 << 20 }}
 		var err error
-		if r.stores[i], err = storage.Open(storage.Config{Dir: r.dirs[i]}); err != nil {
+		if r.stores[i], err = storage.Open(cfg); err != nil {
 			t.Fatal(err)
 		}
 		r.asked[i] = &counting{Store: r.stores[i]}
@@ -218,6 +220,35 @@ func TestRejected(t *testing.T) {
 		r.propose(&catalog.DecideDelivery{Delivery: d.ID, Reason: "wrong month", At: time.Now().UnixMicro()})
 		if files := filesLater(); len(files) != 1 || files[0].Name() != catalog.ReceiptFile {
 			t.Errorf("a rejected delivery has the files %v", files)
+		}
+	})
+}
+
+// A node may have nothing of a cold delivery but cached ranges.
+func TestWalkClearsTheCache(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := newRig(t)
+		live := rangecache.Key{Delivery: r.load(0)}
+		for seg := range r.log.Snapshot().SegmentsOf(live.Delivery) {
+			live.Segment = seg.ID
+		}
+		replaced := rangecache.Key{Delivery: live.Delivery, Segment: schema.NewID()}
+		purged := rangecache.Key{Delivery: schema.NewID(), Segment: schema.NewID()}
+		read := func() (fetched [3]bool) {
+			for i, key := range []rangecache.Key{live, replaced, purged} {
+				r.stores[1].RangeCache().ReadAt(key, []byte{0}, 0, func([]byte, int64) error {
+					fetched[i] = true
+					return nil
+				})
+			}
+			return fetched
+		}
+
+		read()
+		defer r.run()()
+		time.Sleep(time.Second)
+		if got := read(); got != [3]bool{false, true, true} {
+			t.Errorf("fetched again: %v", got)
 		}
 	})
 }

@@ -37,7 +37,17 @@ func (u *Upkeep) walk(ctx context.Context, now *catalog.Snapshot) (removed int, 
 		removed++
 	}
 
-	return removed, u.removeLeftovers(ctx, now, rejected)
+	return removed, errors.Join(u.removeLeftovers(ctx, now, rejected), u.removeCached(now))
+}
+
+// removeCached deletes the cached ranges of purged segments. A cold segment has no directory that would lead to them.
+func (u *Upkeep) removeCached(now *catalog.Snapshot) error {
+	return u.cfg.Files.RetainCached(func(id schema.ID) map[schema.ID]bool {
+		if recordOf(now, id) == nil {
+			return nil
+		}
+		return segmentsOf(now, id)
+	})
 }
 
 // recordOf returns a committed entry that has files, or a delivery that awaits approval, or nil.

@@ -1,198 +1,199 @@
 package rangecache
 
 import (
+	"cmp"
 	"container/list"
+	"errors"
 	"fmt"
-	"os"
-	"path/filepath"
+	"io/fs"
+	"maps"
 	"slices"
-	"sort"
-	"strconv"
 	"sync"
-	"sync/atomic"
 
+	"github.com/assaydb/assay/storage/durable"
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// blockBytes is the least that a file occupies.
-const blockBytes = 4096
+// These bound the memory and the time to start, whatever the size of the cache. One of 100 nodes is the home of 70,000
+// of 7 million segments. A file takes about 300 bytes of memory, and a loaded record 24.
+const (
+	maxFiles         = 1 << 18
+	maxLoadedRecords = 1 << 20
+)
 
 // Key names a segment.
 type Key struct{ Delivery, Segment schema.ID }
 
-// Cache evicts the least recently used ranges.
+// Cache evicts the least recently used segments.
 type Cache struct {
-	dir    string
-	limit  func(used int64) int64
-	serial atomic.Int64
+	dir                  string
+	limit                func(used int64) int64
+	maxFiles, maxRecords int
 
-	mu      sync.Mutex
-	extents map[schema.ID]map[schema.ID][]*extent // by delivery and segment; in order, and never overlapping
-	lru     list.List                             // *extent, least recently used first
-	used    int64
+	mu       sync.Mutex
+	files    map[schema.ID][]*file // by delivery, and sorted by segment
+	lru      list.List             // all files, least recently used first
+	indexed  list.List             // the files whose index is in memory, in the same order
+	records  int                   // in those indexes
+	used     int64
+	reserved int64 // for writes under way
 }
 
-// extent is the cached range [from, to) of a segment.
-type extent struct {
-	key      Key
-	from, to int64
-	path     string
-	place    *list.Element
-}
-
-func (e *extent) diskBytes() int64 { return (e.to - e.from + blockBytes - 1) / blockBytes * blockBytes }
-
-// Open empties dir and returns a cache in it. limit returns how many bytes it may use, given how many it does.
+// Open returns the cache in dir. limit returns how many bytes it may use, given how many it does.
 func Open(dir string, limit func(used int64) int64) (*Cache, error) {
-	if err := os.RemoveAll(dir); err != nil {
-		return nil, fmt.Errorf("empty the cache: %w", err)
+	c := &Cache{dir: dir, limit: limit, maxFiles: maxFiles, maxRecords: maxLoadedRecords}
+	c.files = map[schema.ID][]*file{}
+	if err := c.adoptFiles(); err != nil {
+		return nil, fmt.Errorf("open the cache: %w", err)
 	}
-	return &Cache{dir: dir, limit: limit, extents: map[schema.ID]map[schema.ID][]*extent{}}, nil
+	return c, nil
 }
 
 // ReadAt fills p from an offset of a segment. It calls fetch at most once, for what lies between the cached beginning
-// and the cached end. A failure of the cache's own disk only costs a fetch.
+// and the cached end. A failure of the cache's own disk only costs a fetch. No read waits for another's fetch, so a
+// hedged request can overtake a slow one.
 func (c *Cache) ReadAt(key Key, p []byte, offset int64, fetch func(p []byte, offset int64) error) error {
-	from, to := offset, offset+int64(len(p))
-	for from < to {
-		e := c.find(key, from)
-		if e == nil || !c.read(e, p[from-offset:min(to, e.to)-offset], from) {
-			break
-		}
-		from = e.to
+	f := c.acquire(key)
+	missing, err := c.read(f, p, offset)
+	if err != nil {
+		_ = c.remove(f) // eviction tries again
+		c.release(f)
+		f = c.acquire(key)
 	}
-	for from < to {
-		e := c.find(key, to-1)
-		if e == nil || e.from <= from || !c.read(e, p[e.from-offset:to-offset], e.from) {
-			break
-		}
-		to = e.from
-	}
-	if from >= to {
+	defer c.release(f)
+	if missing.length() == 0 {
 		return nil
 	}
 
-	missing := p[from-offset : to-offset]
-	if err := fetch(missing, from); err != nil {
+	data := p[missing.from-offset : missing.to-offset]
+	if err := fetch(data, missing.from); err != nil {
 		return err
 	}
-	c.store(&extent{key: key, from: from, to: to}, missing)
+	c.store(f, missing, data)
 	return nil
 }
 
-// find returns the extent that contains an offset, or nil.
-func (c *Cache) find(key Key, offset int64) *extent {
+// acquire returns a segment's file, which need not be on the disk yet.
+func (c *Cache) acquire(key Key) *file {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	all := c.extents[key.Delivery][key.Segment]
-	i := firstEndingAfter(all, offset)
-	if i == len(all) || all[i].from > offset {
-		return nil
+	i, found := c.searchLocked(key)
+	if !found {
+		f := &file{key: key}
+		f.inLRU = c.lru.PushBack(f)
+		c.files[key.Delivery] = slices.Insert(c.files[key.Delivery], i, f)
 	}
-	c.lru.MoveToBack(all[i].place)
-	return all[i]
+
+	f := c.files[key.Delivery][i]
+	f.readers++
+	c.lru.MoveToBack(f.inLRU)
+	return f
 }
 
-func firstEndingAfter(all []*extent, offset int64) int {
-	return sort.Search(len(all), func(i int) bool { return all[i].to > offset })
-}
-
-func (c *Cache) read(e *extent, p []byte, offset int64) bool {
-	f, err := os.Open(e.path)
-	if err == nil {
-		_, err = f.ReadAt(p, offset-e.from)
-		f.Close()
-	}
-	if err != nil { // usually evicted meanwhile
-		c.change(func() []*extent { return c.unlink(e) })
-	}
-	return err == nil
-}
-
-// store adds an extent in place of those that it overlaps.
-func (c *Cache) store(e *extent, data []byte) {
-	limit := c.limit(c.Bytes())
-	if e.diskBytes() > limit {
-		return
-	}
-
-	e.path = filepath.Join(c.dir, strconv.FormatInt(c.serial.Add(1), 10))
-	if os.MkdirAll(c.dir, 0o750) != nil || os.WriteFile(e.path, data, 0o640) != nil {
-		os.Remove(e.path)
-		return
-	}
-	c.change(func() (removed []*extent) {
-		all := c.extents[e.key.Delivery][e.key.Segment]
-		at := firstEndingAfter(all, e.from)
-		end := at + sort.Search(len(all)-at, func(i int) bool { return all[at+i].from >= e.to })
-		removed = c.unlink(slices.Clone(all[at:end])...)
-
-		if c.extents[e.key.Delivery] == nil {
-			c.extents[e.key.Delivery] = map[schema.ID][]*extent{}
-		}
-		segments := c.extents[e.key.Delivery]
-		segments[e.key.Segment] = slices.Insert(segments[e.key.Segment], at, e)
-		e.place = c.lru.PushBack(e)
-		c.used += e.diskBytes()
-		return append(removed, c.evict(limit)...)
+func (c *Cache) searchLocked(key Key) (int, bool) {
+	return slices.BinarySearchFunc(c.files[key.Delivery], key.Segment, func(f *file, id schema.ID) int {
+		return slices.Compare(f.key.Segment[:], id[:])
 	})
 }
 
-// change runs edit under the lock, and then deletes the files of the extents that it has unlinked.
-func (c *Cache) change(edit func() (removed []*extent)) {
+func (c *Cache) release(f *file) {
 	c.mu.Lock()
-	removed := edit()
-	c.mu.Unlock()
-	for _, e := range removed {
-		os.Remove(e.path)
+	defer c.mu.Unlock()
+	if f.readers--; f.readers == 0 && f.bytes == 0 {
+		c.unlistLocked(f)
 	}
 }
 
-// unlink returns those of the extents that were still in the cache. mu is held.
-func (c *Cache) unlink(extents ...*extent) (removed []*extent) {
-	for _, e := range extents {
-		segments := c.extents[e.key.Delivery]
-		all := segments[e.key.Segment]
-		i := firstEndingAfter(all, e.from)
-		if i == len(all) || all[i] != e {
-			continue
-		}
-
-		if segments[e.key.Segment] = slices.Delete(all, i, i+1); len(all) == 1 {
-			delete(segments, e.key.Segment)
-		}
-		if len(segments) == 0 {
-			delete(c.extents, e.key.Delivery)
-		}
-		c.lru.Remove(e.place)
-		c.used -= e.diskBytes()
-		removed = append(removed, e)
+func (c *Cache) unlistLocked(f *file) {
+	if f.inLRU == nil {
+		return
 	}
-	return removed
+	c.unloadIndexLocked(f)
+	c.lru.Remove(f.inLRU)
+	f.inLRU = nil
+	c.used -= diskBytes(f.bytes)
+
+	i, _ := c.searchLocked(f.key)
+	if rest := slices.Delete(c.files[f.key.Delivery], i, i+1); len(rest) > 0 {
+		c.files[f.key.Delivery] = rest
+	} else {
+		delete(c.files, f.key.Delivery)
+	}
 }
 
-func (c *Cache) evict(limit int64) (removed []*extent) {
-	for c.used > max(limit, 0) {
-		removed = append(removed, c.unlink(c.lru.Front().Value.(*extent))...)
+func (c *Cache) store(f *file, s span, data []byte) {
+	room := diskBytes(s.recordBytes())
+	if !c.reserve(room) {
+		return
 	}
-	return removed
+	if c.write(f, s, data) != nil {
+		_ = c.remove(f) // eviction tries again
+	}
+
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.reserved -= room
+}
+
+// reserve evicts files until some more bytes fit, and reports whether they do.
+func (c *Cache) reserve(bytes int64) bool {
+	limit := max(c.limit(c.Bytes()), 0)
+	for {
+		c.mu.Lock()
+		room := limit - c.reserved - bytes
+		if room < 0 { // no eviction would help
+			c.mu.Unlock()
+			return false
+		}
+		if c.used <= room && c.lru.Len() <= c.maxFiles {
+			c.reserved += bytes
+			c.mu.Unlock()
+			return true
+		}
+		oldest := c.lru.Front().Value.(*file)
+		c.mu.Unlock()
+
+		if c.remove(oldest) != nil {
+			return false
+		}
+	}
 }
 
 // Trim evicts what exceeds the limit, which may have fallen.
-func (c *Cache) Trim() {
-	limit := c.limit(c.Bytes())
-	c.change(func() []*extent { return c.evict(limit) })
-}
+func (c *Cache) Trim() { c.reserve(0) }
 
 // Drop removes the ranges of all segments of a delivery or compaction.
 func (c *Cache) Drop(delivery schema.ID) {
-	c.change(func() []*extent {
-		var all []*extent
-		for _, extents := range c.extents[delivery] {
-			all = append(all, extents...)
+	_ = c.dropExcept(delivery, nil) // Retain tries again, and reports it
+}
+
+// Retain durably removes all segments but those that known returns for their delivery. It finds what was purged or
+// erased while the node was down.
+func (c *Cache) Retain(known func(delivery schema.ID) map[schema.ID]bool) (failed error) {
+	c.mu.Lock()
+	deliveries := slices.Collect(maps.Keys(c.files))
+	c.mu.Unlock()
+
+	for _, delivery := range deliveries {
+		failed = cmp.Or(failed, c.dropExcept(delivery, known(delivery)))
+	}
+	if err := durable.SyncDir(c.dir); !errors.Is(err, fs.ErrNotExist) {
+		failed = cmp.Or(failed, err)
+	}
+	return failed
+}
+
+func (c *Cache) dropExcept(delivery schema.ID, segments map[schema.ID]bool) (failed error) {
+	c.mu.Lock()
+	files := slices.Clone(c.files[delivery])
+	c.mu.Unlock()
+
+	for _, f := range files {
+		if !segments[f.key.Segment] {
+			failed = cmp.Or(failed, c.remove(f))
 		}
-		return c.unlink(all...)
-	})
+	}
+	return failed
 }
 
 // Bytes returns the disk space in use.

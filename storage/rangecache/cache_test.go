@@ -14,7 +14,7 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-const segmentBytes = 40_000
+const segmentBytes = 150_000
 
 // fixture is a cache in front of four segments of two deliveries.
 type fixture struct {
@@ -30,12 +30,16 @@ func newFixture(t *testing.T, limit int64) *fixture {
 	for i := range f.segments {
 		rand.NewChaCha8([32]byte{byte(i)}).Read(f.segments[i][:])
 	}
+	f.restart()
+	return f
+}
 
+// restart abandons the cache, as a killed process does.
+func (f *fixture) restart() {
 	var err error
 	if f.Cache, err = rangecache.Open(f.dir, func(int64) int64 { return f.limit }); err != nil {
-		t.Fatal(err)
+		f.t.Fatal(err)
 	}
-	return f
 }
 
 func keyOf(segment int) rangecache.Key {
@@ -77,13 +81,16 @@ func TestFetchesOnlyWhatIsMissing(t *testing.T) {
 		{0, 100, 200, 100},
 		{0, 120, 180, 0},
 		{0, 300, 400, 100},
-		{0, 150, 350, 100}, // between two extents
+		{0, 150, 350, 100}, // between two records
 		{0, 100, 400, 0},
-		{1, 100, 200, 100}, // evicts the least recently used
-		{0, 200, 400, 0},
-		{0, 100, 400, 100},
+		{0, 50, 450, 400}, // one request, though the middle is cached
+		{1, 100, 200, 100},
+		{2, 100, 200, 100},
+		{0, 50, 450, 0},
+		{3, 100, 200, 100},     // evicts the least recently used
 		{2, 0, 20_000, 20_000}, // too large to be cached, so it evicts nothing
 		{0, 100, 400, 0},
+		{1, 100, 200, 100},
 	} {
 		if got := f.read(c.segment, c.from, c.to); got != c.fetched {
 			t.Errorf("read %d fetched %d bytes, want %d", i, got, c.fetched)
@@ -93,14 +100,15 @@ func TestFetchesOnlyWhatIsMissing(t *testing.T) {
 
 func TestRandomReads(t *testing.T) {
 	for _, readers := range []uint64{1, 4} {
-		f := newFixture(t, 64<<10)
+		f := newFixture(t, 400<<10)
+		f.SetBounds(4, 8)
 		var running sync.WaitGroup
 		for seed := range readers {
 			running.Go(func() {
 				r := rand.New(rand.NewPCG(seed, readers))
 				for range 600 / readers {
 					segment, from := r.IntN(len(f.segments)), r.IntN(segmentBytes)
-					f.read(segment, from, min(segmentBytes, from+r.IntN(9000)))
+					f.read(segment, from, min(segmentBytes, from+r.IntN(90_000)))
 					if r.IntN(50) == 0 {
 						f.Drop(keyOf(segment).Delivery)
 					}
@@ -133,4 +141,42 @@ func TestFailuresAreNotCached(t *testing.T) {
 		t.Error("the cache does not recover from the loss of its directory")
 	}
 	f.checkSize()
+}
+
+func TestOverlappingFetchesAreStoredOnce(t *testing.T) {
+	f := newFixture(t, 1<<20)
+	f.ReadAt(keyOf(0), make([]byte, 100_000), 0, func(p []byte, _ int64) error {
+		f.read(0, 10_000, 50_000)
+		f.read(0, 60_000, 120_000)
+		copy(p, f.segments[0][:])
+		return nil
+	})
+	if f.read(0, 0, 120_000) > 0 || f.Bytes() > 125_000 {
+		t.Errorf("a part is missing, or stored twice in %d bytes", f.Bytes())
+	}
+}
+
+func TestDropOvertakesFetch(t *testing.T) {
+	f := newFixture(t, 1<<20)
+	f.ReadAt(keyOf(0), make([]byte, 100), 0, func([]byte, int64) error {
+		f.Drop(keyOf(0).Delivery)
+		return nil
+	})
+	if len(f.files()) > 0 {
+		t.Error("the dropped delivery is back")
+	}
+}
+
+func TestMemoryIsBounded(t *testing.T) {
+	f := newFixture(t, 1<<20)
+	f.SetBounds(3, 15)
+	for segment := range f.segments {
+		for from := range 10 {
+			f.read(segment, from, from+1)
+		}
+	}
+	fetched := f.read(1, 0, 10) + f.read(2, 0, 10) + f.read(3, 0, 10)
+	if files, records := f.InMemory(); files != 3 || records > 15 || fetched > 0 {
+		t.Errorf("%d files and %d records in memory, %d bytes fetched again", files, records, fetched)
+	}
 }

@@ -22,8 +22,9 @@ type prefetchQueue struct {
 }
 
 // Prefetch copies segments to this node in the background on their second request, so that repeated queries run
-// locally. Config.Cache bounds the space they use.
+// locally. Config.Cache bounds the space they use. A cold segment is cached only on its home node.
 func (r *Repair) Prefetch(segments []schema.Segment) {
+	snap := r.cfg.Catalog.Snapshot()
 	b := &r.prefetch
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -32,7 +33,7 @@ func (r *Repair) Prefetch(segments []schema.Segment) {
 		id := segments[i].ID
 		queued, seen := b.requested[id]
 		switch {
-		case queued:
+		case queued, snap.IsCold(segments[i].Delivery, id):
 			continue
 		case !seen:
 			if len(b.requested) >= maxPrefetchTracked {

@@ -92,7 +92,7 @@ func (q *queryRun) rankNodes(tried map[int]bool) (ranked []int) {
 }
 
 // bestHolder returns the first candidate among those that store most of some segments. Cold segments do not count,
-// since every node reads them by ranges.
+// since every node reads them by ranges. If all are cold, it returns the home of the first.
 func (q *queryRun) bestHolder(segments []*schema.Segment, candidates []int) (best int, storesAll bool) {
 	stored := make([]int, len(q.nodes))
 	hot := 0
@@ -106,6 +106,9 @@ func (q *queryRun) bestHolder(segments []*schema.Segment, candidates []int) (bes
 		for _, n := range slices.Compact(holders) {
 			stored[n]++
 		}
+	}
+	if hot == 0 {
+		return q.sched.home(segments[0], candidates), true
 	}
 	best = slices.MaxFunc(candidates, func(a, b int) int { return cmp.Compare(stored[a], stored[b]) })
 	return best, stored[best] == hot

@@ -1,9 +1,11 @@
 package scatter
 
 import (
-	"encoding/binary"
+	"math/bits"
 	"sync"
 	"time"
+
+	"github.com/zeebo/xxh3"
 
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -18,7 +20,7 @@ const (
 	avoidedCostBytes = 1 << 60
 )
 
-// scheduler assigns each segment to the least loaded node that stores it.
+// scheduler assigns each segment to the least loaded node that stores it, and a cold segment to its home.
 //
 // Suppose that the coordinator and one peer both store a table of 1 MiB segments. The peer starts with a handicap of
 // startupCostBytes, so the first four or five segments stay local. After that the peer catches up and the two
@@ -31,6 +33,10 @@ type scheduler struct {
 	used    []bool
 	holders []int
 	avoided map[int]time.Time // until when
+
+	// These are set at the first cold segment.
+	all        []int
+	nameHashes []uint64
 }
 
 func (s *scheduler) storesSegment(seg *schema.Segment, node int) bool {
@@ -50,10 +56,7 @@ func (s *scheduler) assignSegment(seg *schema.Segment, bytes int64) int {
 	defer s.mu.Unlock()
 	s.holders = s.view.Holders(seg, s.holders[:0])
 	if len(s.holders) == 0 {
-		// No node has it. Choose by segment ID, so that the next query finds it cached.
-		h := binary.LittleEndian.Uint64(seg.ID[8:])
-		n := uint64(len(s.load))
-		s.holders = append(s.holders, int(h%n), int(h/n%n))
+		s.holders = append(s.holders, s.homeLocked(seg, nil))
 	}
 
 	best := s.holders[0]
@@ -65,6 +68,39 @@ func (s *scheduler) assignSegment(seg *schema.Segment, bytes int64) int {
 
 	s.used[best] = true
 	s.load[best] += bytes
+	return best
+}
+
+// home returns the node that caches a segment which no node stores, among some candidates or, with nil, among all.
+//
+// It ranks their names by rendezvous hashing. All coordinators thus agree, and a node's absence moves only its own
+// share. The load has no say, since any other node would have to fetch the segment again.
+func (s *scheduler) home(seg *schema.Segment, candidates []int) int {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.homeLocked(seg, candidates)
+}
+
+func (s *scheduler) homeLocked(seg *schema.Segment, candidates []int) int {
+	if s.all == nil {
+		for n, node := range s.view.Nodes() {
+			s.all = append(s.all, n)
+			s.nameHashes = append(s.nameHashes, xxh3.HashString(node.Node()))
+		}
+	}
+	if candidates == nil {
+		candidates = s.all
+	}
+
+	id := xxh3.Hash128(seg.ID[:])
+	best, bestRank := candidates[0], uint64(0)
+	for _, n := range candidates {
+		// One multiplication mixes the hashes, since a full scan ranks 100 nodes for each of 7 million segments.
+		high, low := bits.Mul64(s.nameHashes[n]^id.Lo, id.Hi|1)
+		if rank := high ^ low; rank > bestRank && s.penalty(n) == 0 {
+			best, bestRank = n, rank
+		}
+	}
 	return best
 }
 

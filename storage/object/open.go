@@ -14,8 +14,8 @@ import (
 //	file:///DIR
 //	s3://BUCKET/PREFIX?endpoint=http://127.0.0.1:9000&region=us-east-1
 //
-// An s3 URL also accepts addressing=path|virtual, checksums=supported|required, sse=AES256|aws:kms|aws:kms:dsse and
-// sse-key=KEY. It never contains credentials; see S3Config for their sources.
+// An s3 URL also accepts addressing=path|virtual, checksums=supported|required, sse=AES256|aws:kms|aws:kms:dsse,
+// sse-key=KEY and sse-bucket-key=on|off. It never contains credentials; see S3Config for their sources.
 func Open(ctx context.Context, location string) (Store, error) {
 	u, err := url.Parse(location)
 	if err != nil {
@@ -117,6 +117,11 @@ func (c *S3Config) set(u *url.URL, name, value string) error {
 		c.Encryption = value
 	case "sse-key":
 		c.EncryptionKey = value
+	case "sse-bucket-key":
+		if value != "on" && value != "off" {
+			return badURL(u.String(), "has an sse-bucket-key other than on or off")
+		}
+		c.NoBucketKey = value == "off"
 	default:
 		return badURL(u.String(), "has an unknown parameter "+name)
 	}

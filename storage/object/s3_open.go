@@ -32,6 +32,7 @@ type S3Config struct {
 	ChecksumsSupported   bool   // send checksums wherever possible
 	Encryption           string // server-side: AES256, aws:kms or aws:kms:dsse; empty leaves it to the bucket
 	EncryptionKey        string // in KMS; optional
+	NoBucketKey          bool   // with aws:kms, leave it to the bucket whether a bucket key is used
 	Attempts             int    // per request, with exponential backoff and jitter; default 8
 	MaxBackoff           time.Duration
 	IdleTimeout          time.Duration     // maximum wait for data from the server; default 30 s
@@ -152,7 +153,7 @@ func (c S3Config) apply(o *s3.Options) {
 		o.APIOptions = append(o.APIOptions, sendContentMD5)
 	}
 	if c.Encryption != "" {
-		o.APIOptions = append(o.APIOptions, c.requestEncryption)
+		o.APIOptions = append(o.APIOptions, newEncryption(c).register)
 	}
 	o.DisableLogOutputChecksumValidationSkipped = true
 }

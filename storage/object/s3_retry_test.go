@@ -107,7 +107,7 @@ func TestS3RequestsEncryption(t *testing.T) {
 		}
 	}
 
-	for _, query := range []string{"sse=rot13", "sse-key=k", "sse=AES256&sse-key=k"} {
+	for _, query := range []string{"sse=rot13", "sse-bucket-key=no", "sse-key=k", "sse=AES256&sse-key=k"} {
 		if _, err := object.ParseS3(&url.URL{Scheme: "s3", Host: "b", RawQuery: query}); !errs.Is(err, errs.Invalid) {
 			t.Errorf("%s: %v", query, err)
 		}

@@ -33,6 +33,8 @@ type fleet struct {
 	term   uint64
 	down   map[int]bool
 	legacy atomic.Bool // members answer like a release without Hive paths
+
+	noDigests atomic.Bool // members answer like release 0.4
 }
 
 // member is one node. While partitioned, it has a stale view of the catalog and of who leads.
@@ -188,9 +190,10 @@ func (n *member) Call(ctx context.Context, node string, r *http.Request) (*http.
 	}
 
 	path, _, _ := strings.Cut(r.URL.Path, "?")
-	if path == "/mirror/hive-paths" && n.f.legacy.Load() {
+	if path == "/mirror/hive-paths" && n.f.legacy.Load() || path == "/mirror/digest" && n.f.noDigests.Load() {
 		return nil, errs.New(errs.NotFound, "no-route", "no such route")
 	}
+	ctx = context.WithValue(ctx, calledNode{}, to)
 	w := httptest.NewRecorder()
 	if err := n.f.nodes[to].mirror.Handlers()[r.Method+" "+path](w, r.WithContext(ctx)); err != nil {
 		return nil, err

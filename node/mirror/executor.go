@@ -237,6 +237,10 @@ func (e *executor) deleteCopy(ctx context.Context, s *schema.Segment, key, keepe
 
 // checkKeeper fails if the object at key could be a better copy than the keeper, which is then written again.
 func (e *executor) checkKeeper(ctx context.Context, s *schema.Segment, key, keeper string) error {
+	if e.peers != nil && e.peers.confirmCopy(ctx, s, keeper) {
+		return nil
+	}
+
 	kept, _, err := digestOf(ctx, e.objects, keeper)
 	if err == nil && kept == s.SHA256 || err != nil && !errs.Is(err, errs.NotFound) {
 		return err

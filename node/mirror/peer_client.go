@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/assaydb/assay/storage/errs"
@@ -19,6 +20,9 @@ type peerClient struct {
 	cluster  *Cluster
 	catalog  Catalog
 	failures failureCache
+
+	readBacks     atomic.Uint64
+	failedReaders failureCache // apart from failures, since a member of release 0.4 still uploads
 }
 
 // members lists all nodes that may hold files, preferred nodes first.

@@ -21,6 +21,7 @@ import (
 //
 //	POST /mirror/stage        takes a JSON stageRequest; 204 once the file is uploaded and verified
 //	GET  /mirror/hive-paths   204; releases that know only legacy keys respond with 404
+//	GET  /mirror/digest?key=K reads an object and returns a digestResponse; release 0.4 responds with 404
 //	POST /mirror/check         takes a JSON Inquiry and returns its Findings
 //	GET  /mirror/status       returns the Status
 //	GET  /mirror/wait?index=N 204 once index N is mirrored, 202 after longPollTimeout; scope= narrows it (wait.go)
@@ -44,6 +45,7 @@ func (m *Mirror) Handlers() map[string]func(http.ResponseWriter, *http.Request) 
 	return map[string]func(http.ResponseWriter, *http.Request) error{
 		"POST " + stagePath: m.handleStage,
 		"GET " + layoutPath: handleLayout,
+		"GET " + digestPath: m.handleDigest,
 		"GET " + statusPath: m.handleStatus,
 		"GET " + waitPath:   m.handleWait,
 		"POST " + checkPath: m.handleCheck,

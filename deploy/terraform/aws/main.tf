@@ -17,6 +17,7 @@ data "aws_region" "current" {}
 
 data "aws_partition" "current" {}
 
+# Direct reads need Linux 6.5. Machines that exist keep their image: see ignore_changes in machines.tf.
 data "aws_ami" "amazon_linux" {
   count       = var.ami == null ? 1 : 0
   most_recent = true
@@ -24,7 +25,7 @@ data "aws_ami" "amazon_linux" {
 
   filter {
     name   = "name"
-    values = ["al2023-ami-2023.*-kernel-6.1-${var.architecture == "arm64" ? "arm64" : "x86_64"}"]
+    values = ["al2023-ami-2023.*-kernel-6.12-${var.architecture == "arm64" ? "arm64" : "x86_64"}"]
   }
 }
 

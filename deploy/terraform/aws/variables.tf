@@ -88,7 +88,7 @@ variable "architecture" {
 }
 
 variable "ami" {
-  description = "An image that is based on Amazon Linux 2023 and has the AWS CLI. Default: Amazon's newest."
+  description = "An image that is based on Amazon Linux 2023 and has the AWS CLI. Default: Amazon's newest with Linux 6.12."
   type        = string
   default     = null
 }

@@ -39,6 +39,10 @@ variables {
 
 run "defaults" {
   assert {
+    condition     = strcontains(one(one(data.aws_ami.amazon_linux[0].filter).values), "-kernel-6.12-")
+    error_message = "The image's kernel may lack direct reads."
+  }
+  assert {
     condition     = [for disk in aws_ebs_volume.data : disk.availability_zone] == [for zone, _ in var.subnets : zone]
     error_message = "The nodes are not in three zones."
   }

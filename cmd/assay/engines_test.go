@@ -76,6 +76,17 @@ func (f *engineFixture) fillAwkward(t *testing.T) {
 	f.ask(t, awkwardTable, "n, _source, _period", "_source = 'H1' AND n < 3", time.Time{})
 }
 
+// fillLarge adds a segment of three row groups, whose chunks lie by column, and asks for rows of each.
+func (f *engineFixture) fillLarge(t *testing.T) {
+	csv := []byte("Hospital,n,Taken,ends,small,big\n")
+	for i := range 600_000 {
+		csv = fmt.Appendf(csv, "Large,%d,2025-03-02 00:00:00,,%d,%d\n", -(i * 7919 % 2_000_003), min(i%50_000, 9), i*i)
+	}
+	f.send(t, url.PathEscape(awkwardTable), "source=H2&period=2025-03&ack=mirror", string(csv))
+	f.ask(t, awkwardTable, "n, small, _source", "small = 7", time.Time{})
+	f.ask(t, awkwardTable, "n, small", fmt.Sprint("n = -", 400_000*7919%2_000_003), time.Time{}) // by its bloom filter
+}
+
 // fillChanged changes a table in every way, and records its rows after each change.
 func (f *engineFixture) fillChanged(t *testing.T) {
 	record := func(columns string) {
@@ -189,6 +200,7 @@ func (r *engineRun) check(t *testing.T, cmd *exec.Cmd) {
 const awkwardHiveTable = "lab_results_ue4"
 
 func (f *engineFixture) spark(t *testing.T, r *engineRun) {
+	r.Setup = append(r.Setup, "SET spark.sql.files.maxPartitionBytes = 300000") // splits the large segment
 	f.addLive(t, r, "spark", awkwardTable, awkwardHiveTable)
 }
 
@@ -248,6 +260,7 @@ func TestEnginesReadTheMirror(t *testing.T) {
 	dir := t.TempDir()
 	f := &engineFixture{bucket: &bucket{p: serve(t, binary(t), filepath.Join(dir, "data"), "--compact", "off")}}
 	f.fillAwkward(t)
+	f.fillLarge(t)
 	f.fillChanged(t)
 	if c := drained(t, f.p.url); c.Mirror.IcebergError != "" {
 		t.Fatal(c.Mirror.IcebergError)

@@ -40,7 +40,9 @@ func TestColdCacheOutlivesRestartsButNotErasures(t *testing.T) {
 	// Only the home of a segment would read it in a query.
 	read := func(q site) (fetched int64) {
 		for _, seg := range cold {
-			q.eventually("a cold segment", func() bool { return q.node.Catalog().Snapshot().IsCold(seg.Delivery, seg.ID) })
+			q.eventually("a cold segment", func() bool {
+				return q.node.Catalog().Snapshot().IsCold(seg.Delivery, seg.ID)
+			})
 			_, release, err := q.node.Store().OpenSegment(q.ctx, &seg)
 			q.must(err)
 			release()

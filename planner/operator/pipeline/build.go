@@ -19,15 +19,12 @@ type builder struct {
 	used    usedColumns
 	needed  neededBranches
 	tables  *join.SharedTables
-	limited bool // the node being built streams a scan into a LIMIT
 }
 
 func (b *builder) build(n fragment.Node) (*operator.Pipe, error) {
 	switch n := n.(type) {
 	case *fragment.Scan:
-		hints := b.scans.hintsFor(n)
-		hints.Limited = b.limited
-		return operator.NewScan(b.rt, n, hints)
+		return operator.NewScan(b.rt, n, b.scans.hintsFor(n))
 	case *fragment.Values:
 		return operator.NewValues(b.rt, n)
 	case *fragment.Receive:
@@ -159,12 +156,15 @@ func (b *builder) buildUnion(n *fragment.Union) (*operator.Pipe, error) {
 // buildLimit reads a plain scan with a single worker, in segment and row order, so that every run returns the same
 // rows. Any other limit is deterministic only if its input is ordered.
 func (b *builder) buildLimit(n *fragment.Limit) (*operator.Pipe, error) {
+	if n.Count >= 0 {
+		b.scans.pushLimit(n.Input)
+	}
 	parallelism := b.rt.Env.Parallelism
 	if isScanChain(n.Input) {
-		b.rt.Env.Parallelism, b.limited = 1, true
+		b.rt.Env.Parallelism = 1
 	}
 	in, err := b.build(n.Input)
-	b.rt.Env.Parallelism, b.limited = parallelism, false
+	b.rt.Env.Parallelism = parallelism
 	if err != nil {
 		return nil, err
 	}

@@ -85,6 +85,8 @@ func (p *sizedPlatform) ask(ctx context.Context, q workload.Query, limit int64, 
 	switch {
 	case err != nil:
 		out.Failure = err.Error()
+	case limit > 0 && out.PeakBytes > limit:
+		out.Failure = "needs more than --query-memory"
 	case want.rows != nil:
 		out.ComparedWith, out.Failure = want.engine, Difference(got, want.rows)
 	default:

@@ -1,6 +1,9 @@
 package operator
 
-import "sync/atomic"
+import (
+	"cmp"
+	"sync/atomic"
+)
 
 // Grant is a memory budget. Grants form a tree (node, query, fragment), and a reservation counts against all ancestors.
 // A Grant is safe for concurrent use.
@@ -74,6 +77,21 @@ func (g *Grant) Limit() (least int64) {
 		}
 	}
 	return least
+}
+
+// heldPerFreeByte is how many bytes a holder that can spill may keep for each byte that its query has left.
+const heldPerFreeByte = 3
+
+// LeavesHeadroom reports whether a holder that can spill may add n bytes to those it holds. Of 64 MiB, the first holder
+// gets up to 48, the next 12 and the third 3, while two that grow together get 27 each. So nobody has to know how many
+// will follow (Choudhury and Hahne, "Dynamic Queue Length Thresholds for Shared-Memory Packet Switches", 1998).
+func (g *Grant) LeavesHeadroom(n, held int64) bool {
+	if n <= 0 || g.Limit() == 0 {
+		return true
+	}
+	query := g.ofQuery()
+	limit := cmp.Or(query.Limit(), g.Limit())
+	return (held+n)/heldPerFreeByte <= limit-query.Used()-n
 }
 
 // isCrowded reports whether others hold so much of the root grant that g cannot reach its limit.

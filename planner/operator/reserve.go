@@ -6,20 +6,37 @@ import (
 )
 
 // A blocking operator keeps its memory while the operators above it consume its rows, and cannot be made to spill then.
-// So that one which just fits does not starve the others, each operator is entitled to a share of the query's limit
-// whatever the others hold. Whether a query is refused thus depends on what one operator needs, not on how nearly
-// another one filled the grant.
+// So that it does not starve them, it spills before the query's memory is full; see Grant.LeavesHeadroom. Where
+// spilling cannot help, an operator is entitled to a share of the query's limit whatever the others hold. Whether a
+// query is refused thus depends on what one operator needs, not on how nearly another one filled the grant.
 const (
-	spillableDivisor = 4       // an operator that can spill is entitled to this fraction of the limit
-	guaranteedBytes  = 4 << 20 // this much of it is granted even when the node's grant is exhausted
+	entitledDivisor = 4       // an operator is entitled to this fraction of the limit
+	guaranteedBytes = 4 << 20 // this much of it is granted even when the node's grant is exhausted
+
+	// An operator with less than this fraction of the limit, or these bytes, would spill after nearly every batch.
+	workingDivisor = 32
+	workingBytes   = 1 << 20
 )
 
 // Reserve reserves n more bytes for an operator. If it returns false, the operator should spill.
 func (r *Runtime) Reserve(op *Counters, n int64) bool {
+	held, limit := op.Reserved.Load(), r.Grant.Limit()
+	working := max(limit/workingDivisor, min(limit/entitledDivisor, workingBytes))
+	maySpill := r.Env.TempDir != "" && held+n > working
+	if maySpill && !r.Grant.LeavesHeadroom(n, held) {
+		wayHeadroom.Hit()
+		return false
+	}
+	return r.ReserveHeadroom(op, n)
+}
+
+// ReserveHeadroom is Reserve for memory whose lack costs more than a spill, such as the index that keeps a join from
+// comparing all pairs. It may use the memory that Reserve leaves free.
+func (r *Runtime) ReserveHeadroom(op *Counters, n int64) bool {
 	if n > 0 && r.Ticket.IsHeavy() && op.Reserved.Load()+n > guaranteedBytes && r.Grant.takesLastShare(n) {
 		return false
 	}
-	return r.reserveEntitled(op, n, op.Reserved.Load(), r.Grant.Limit()/spillableDivisor)
+	return r.reserveEntitled(op, n, op.Reserved.Load(), r.Grant.Limit()/entitledDivisor)
 }
 
 // Require reserves n more bytes for unspillable data that already occupies current bytes.
@@ -32,7 +49,7 @@ func (r *Runtime) reserveEntitled(op *Counters, n, current, entitled int64) bool
 	case r.Grant.Reserve(n):
 	case current+n <= entitled && r.Grant.overdraw(n):
 		wayOverdraft.Hit()
-	case current+n <= min(r.Grant.Limit()/spillableDivisor, guaranteedBytes):
+	case current+n <= min(r.Grant.Limit()/entitledDivisor, guaranteedBytes):
 		r.Grant.Force(n)
 	default:
 		return false

@@ -129,7 +129,7 @@ func (buf *exchangeBuffer) addSmall(b *batch.Batch, retain func(*batch.Batch) *b
 // rows that its frames do not stay small.
 func (buf *exchangeBuffer) offerWriter() {
 	if len(buf.idleWriters) == 0 && buf.writers < maxWriters &&
-		buf.rows >= buf.writers*int64(buf.partitions)*frameRows/4 && buf.grant.Reserve(buf.writerBytes()) {
+		buf.rows >= buf.writers*int64(buf.partitions)*frameRows/4 && buf.tryReserve(buf.writerBytes()) {
 		buf.idleWriters <- buf.newWriter()
 	}
 }
@@ -187,11 +187,20 @@ func (buf *exchangeBuffer) tryRetain(b *batch.Batch) bool {
 		return buf.rows <= maxInlineRows && buf.inlineBytes <= maxInlineBytes
 	}
 	n := b.MemBytes()
-	if !buf.grant.Reserve(n) {
+	if !buf.tryReserve(n) {
 		return false
 	}
 	buf.reserved += n
 	return true
+}
+
+// tryReserve reserves n bytes. A buffer that can spill leaves headroom for the operators that will read it.
+func (buf *exchangeBuffer) tryReserve(n int64) bool {
+	maySpill := buf.dir != "" && buf.grant != nil
+	if maySpill && !buf.grant.LeavesHeadroom(n, buf.grant.Used()) {
+		return false
+	}
+	return buf.grant.Reserve(n)
 }
 
 func (buf *exchangeBuffer) spill(frame []byte) (err error) {

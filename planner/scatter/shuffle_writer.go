@@ -130,7 +130,7 @@ func (w *shuffleWriter) Write(frame []byte) (int, error) {
 	o.storeMu.Lock()
 	defer o.storeMu.Unlock()
 	x := extent{size: n}
-	if o.grant.Reserve(n) {
+	if o.tryReserve(n) {
 		o.reserved += n
 		x.b = frame
 	} else {

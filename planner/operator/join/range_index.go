@@ -74,7 +74,8 @@ func (j *hashJoin) indexRanges(t *hashTable, order []int32) error {
 	if t.rows <= maxBands && x.start.build != nil && x.end.build != nil {
 		least = minBandRows
 	}
-	if first == nil || !t.hasGroupsOf(least) || !j.rt.Reserve(j.stats, int64(t.rows)*(bytesPerRow+bytesWhileSorting)) {
+	need := int64(t.rows) * (bytesPerRow + bytesWhileSorting)
+	if first == nil || !t.hasGroupsOf(least) || !j.rt.ReserveHeadroom(j.stats, need) {
 		return nil
 	}
 	defer j.rt.Release(j.stats, int64(t.rows)*bytesWhileSorting)

@@ -6,5 +6,5 @@
 //
 // One goroutine spills while the caller keeps adding, and one merges ahead of the Iterator, unless Config.Serial is
 // set. Close stops both and removes the files. Neither type is safe for concurrent use.
-// The sort of each run is itself shared among the processors; see package spread.
+// Sorting a run and copying its columns are shared among the processors; see package spread.
 package extsort

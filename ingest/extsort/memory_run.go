@@ -28,6 +28,9 @@ type column struct {
 	valid   []byte        // nil without NULLs; emptied by interleave
 	numbers []byte        // narrowed integers or codes; interleave leaves only the header
 	values  *batch.Vector // any other type
+
+	block     []byte // the values of the current block
+	textBytes int    // among them
 }
 
 // newMemoryRun sorts the batches. It consumes them column by column, so at most a quarter is in memory twice.
@@ -146,6 +149,12 @@ func (o *memoryRun) pack(dst []byte) (out []byte, rows, texts int, err error) {
 // appendRows encodes a block. It reserves space for the lanes first, because they are all filled together, strip by
 // strip.
 func (o *memoryRun) appendRows(dst []byte, perm []uint32) (out []byte, texts int) {
+	spread.Each(len(o.cols), len(perm), func(j int) { // nearly every value is a cache miss
+		if c := &o.cols[j]; c.values != nil {
+			c.block, c.textBytes = appendValues(c.block[:0], c.values, perm)
+		}
+	})
+
 	dst = binary.LittleEndian.AppendUint32(dst, uint32(len(perm)))
 	lane := 0
 	place := func() { // reserves space for the next lane
@@ -167,9 +176,8 @@ func (o *memoryRun) appendRows(dst []byte, perm []uint32) (out []byte, texts int
 			continue
 		}
 
-		var text int
-		dst, text = appendValues(dst, c.values, perm)
-		texts += text
+		dst = append(dst, c.block...)
+		texts += c.textBytes
 	}
 	o.store.deinterleave(dst, perm)
 	return dst, texts

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"sort"
 
+	"github.com/assaydb/assay/ingest/spread"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -274,13 +275,13 @@ func (m *merge) next() (*batch.Batch, error) {
 	}
 
 	out := &batch.Batch{Len: found.rows, Cols: make([]*batch.Vector, len(m.cfg.Types))}
-	column := make([]*batch.Vector, len(parts))
-	for j, t := range m.cfg.Types {
+	spread.Each(len(out.Cols), out.Len, func(j int) {
+		column := make([]*batch.Vector, len(parts))
 		for i, p := range parts {
 			column[i] = p[j]
 		}
-		out.Cols[j] = found.gather(t, m.dicts[j], column)
-	}
+		out.Cols[j] = found.gather(m.cfg.Types[j], m.dicts[j], column)
+	})
 	return out, nil
 }
 

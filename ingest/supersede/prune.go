@@ -10,6 +10,7 @@ import (
 
 	"github.com/zeebo/xxh3"
 
+	"github.com/assaydb/assay/ingest/spread"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/segment"
@@ -39,6 +40,17 @@ func (f keyFilter) add(h xxh3.Uint128) bool {
 func (f keyFilter) mayHave(h xxh3.Uint128) bool {
 	word, mask := f.place(h)
 	return *word&mask == mask
+}
+
+// mayHaveEach is mayHave for many keys, on all processors.
+func (f keyFilter) mayHaveEach(hashes []xxh3.Uint128) []bool {
+	found := make([]bool, len(hashes))
+	spread.Ranges(len(hashes), func(lo, hi int) {
+		for i := lo; i < hi; i++ {
+			found[i] = f.mayHave(hashes[i])
+		}
+	})
+	return found
 }
 
 // keyRange holds the extremes of each column of some keys, and finds the segments whose statistics rule them out.

@@ -191,8 +191,10 @@ func (r *keyReader) collectMatches(ctx context.Context, in *input) error {
 		if readsStatus {
 			withdraws = r.status.withdraws(b.columns, len(b.positions))
 		}
-		for row, h := range r.hasher.all(b) {
-			if !isMissing(h) && (r.touched.mayHave(h) || r.lost != nil) {
+		hashes := r.hasher.all(b)
+		touched := r.touched.mayHaveEach(hashes)
+		for row, h := range hashes {
+			if !isMissing(h) && (touched[row] || r.lost != nil) {
 				r.several.add(h)
 				r.collect(h, b.positions[row], in.shelf == schema.Withdrawn || readsStatus && withdraws[row])
 			}
@@ -215,7 +217,9 @@ func (r *keyReader) collectChanging(ctx context.Context, in *input) error {
 			return err
 		}
 		withdraws := r.status.withdraws(b.columns, len(b.positions))
-		for row, h := range r.hasher.all(b) {
+		hashes := r.hasher.all(b)
+		several := r.several.mayHaveEach(hashes)
+		for row, h := range hashes {
 			if settled[row] != 0 {
 				continue
 			}
@@ -226,7 +230,7 @@ func (r *keyReader) collectChanging(ctx context.Context, in *input) error {
 					continue
 				}
 			}
-			if ordinary && !withdraws[row] && !r.several.mayHave(h) {
+			if ordinary && !withdraws[row] && !several[row] {
 				r.New++
 			} else if !isMissing(h) {
 				r.collect(h, b.positions[row], withdraws[row])

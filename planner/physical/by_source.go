@@ -20,9 +20,10 @@ const (
 	maxHeldRows = 1 << 26
 
 	// One node has no exchange to save. It works by source once the state of all rows, at about stateRowBytes each,
-	// would outgrow the query's memory, or from maxRowsAtOnce the processor's caches by far.
+	// would outgrow the query's memory, or from maxRowsAtOnce the processor's caches. A source's keys also have one
+	// format, so they are grouped as numbers.
 	stateRowBytes = 128
-	maxRowsAtOnce = 1 << 24
+	maxRowsAtOnce = 1 << 19
 )
 
 func (b *builder) mayRunBySource(p subplan) bool {

@@ -3,6 +3,7 @@ package expr
 import (
 	"encoding/binary"
 	"math"
+	"slices"
 
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/conversion"
@@ -52,6 +53,13 @@ func (n *mappedNode) eval(b *batch.Batch, rows []int32) (_ *batch.Vector, err er
 	}
 	if n.byText == nil || n.spans > maxMappedSpans {
 		n.results, n.byText, n.spans = newCodebook(n.typ), map[string]*mappedSpan{}, 0
+		clear(n.byCodes)
+	}
+	varies := func(v *batch.Vector) bool { return v.Enc != batch.Const }
+	if b.Len > 0 && !slices.ContainsFunc(n.vecs[:mappedKeys], varies) { // as in most pages of a table sorted by test
+		return n.constantOf(n.resultOf(0), b.Len), nil
+	}
+	if n.byCodes == nil {
 		n.byCodes = make([]mappedSlot, 1<<mappedSlotBits)
 	}
 	if rows == nil {
@@ -146,16 +154,20 @@ func (n *mappedNode) resultOf(row int32) int32 {
 	return code
 }
 
+func (n *mappedNode) constantOf(result int32, length int) *batch.Vector {
+	if result < 0 {
+		return constant(schema.NullValue(n.typ), length)
+	}
+	return constant(n.results.values.Value(int(result)), length)
+}
+
 func (n *mappedNode) output(rows []int32) *batch.Vector {
 	lowest, highest := int32(math.MaxInt32), int32(-1)
 	for _, row := range rows {
 		lowest, highest = min(lowest, n.codes[row]), max(highest, n.codes[row])
 	}
-	switch highest {
-	case -1:
-		return constant(schema.NullValue(n.typ), len(n.codes))
-	case lowest:
-		return constant(n.results.values.Value(int(lowest)), len(n.codes))
+	if highest == -1 || highest == lowest {
+		return n.constantOf(highest, len(n.codes))
 	}
 
 	out := n.buf.reset(n.typ, len(n.codes))

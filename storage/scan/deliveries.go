@@ -54,6 +54,9 @@ func (m *partMapper) translate(v *batch.Vector) (*batch.Vector, error) {
 		if err := m.mapDictionary(v.Dict); err != nil {
 			return nil, err
 		}
+		if m.to.Values.Len == 1 { // as for the source of merged months; the keys of its patients then stay numbers
+			return batch.NewConst(m.to.Values.Value(0), v.Len), nil
+		}
 		m.out = slices.Grow(m.out[:0], v.Len)[:v.Len]
 		kernel.Recode(m.out, m.codes, v)
 		return &batch.Vector{

@@ -1,6 +1,7 @@
 package grouping
 
 import (
+	"cmp"
 	"slices"
 	"sync"
 
@@ -152,8 +153,31 @@ func (a *aggNode) newState(spec aggregate.Spec) (accum.State, error) {
 }
 
 // maxScanRows returns an upper bound on the rows of the scan below n, or 0 if unknown.
-func maxScanRows(n fragment.Node) int64 {
-	rows := int64(0)
+func maxScanRows(n fragment.Node) (rows int64) {
+	segments := scannedSegments(n)
+	for i := range segments {
+		rows += segments[i].Rows
+	}
+	return rows
+}
+
+// readsOneSource reports whether all deliveries in the scan below n have the same source.
+func readsOneSource(n fragment.Node) bool {
+	var first *schema.Part
+	segments := scannedSegments(n)
+	for i := range segments {
+		for k := range segments[i].Parts {
+			part := &segments[i].Parts[k]
+			if first = cmp.Or(first, part); part.Source != first.Source {
+				return false
+			}
+		}
+	}
+	return first != nil
+}
+
+// scannedSegments returns the segments of the scan below n, or nil if its rows come from another operator.
+func scannedSegments(n fragment.Node) []schema.Segment {
 	for {
 		switch x := n.(type) {
 		case *fragment.Filter:
@@ -163,12 +187,9 @@ func maxScanRows(n fragment.Node) int64 {
 		case *fragment.Project:
 			n = x.Input
 		case *fragment.Scan:
-			for i := range x.Segments {
-				rows += x.Segments[i].Rows
-			}
-			return rows
+			return x.Segments
 		default:
-			return 0
+			return nil
 		}
 	}
 }

@@ -30,6 +30,7 @@ func New(
 	}
 
 	a.keys = groupkey.New(a.keyTypes, a.workerBytes(), r.Env.Debug)
+	a.keys.OneSource = readsOneSource(n.Input)
 	a.demand = a.usableDemand(demand)
 	a.findRareGroups()
 	a.firstKeys, a.newLimit = a.limitKeys(), newLimit

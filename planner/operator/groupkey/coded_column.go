@@ -18,6 +18,8 @@ type codedColumn struct {
 	digits *batch.Digits // set if the numbers stand for identifiers
 	values *valueCodes   // set if the column is interned
 
+	oneSource bool // see Keys
+
 	input   *batch.Vector     // the current batch
 	numbers []int64           // its numbers or interned codes, indexed like its payload
 	dict    *batch.Dictionary // the last dictionary that lo and hi cover
@@ -44,7 +46,7 @@ func (c *codedColumn) load(v *batch.Vector, sel []int32, n int) bool {
 		return true
 	}
 	if c.values == nil && c.digits == nil && c.typ.Class() != schema.ClassInt64 {
-		if hasCommonFormat(v) {
+		if hasCommonFormat(v, c.oneSource) {
 			wayIdentifierCodes.Hit()
 			c.digits = v.Digits
 		} else {

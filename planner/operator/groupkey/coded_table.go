@@ -29,7 +29,7 @@ type codedTable struct {
 func newCodedTable(k *Keys) *codedTable {
 	t := &codedTable{keys: k, cols: make([]codedColumn, len(k.types)), index: wordIndex{directBits: k.directBits}}
 	for i, typ := range k.types {
-		t.cols[i] = codedColumn{typ: typ, lo: math.MaxInt64, hi: math.MinInt64}
+		t.cols[i] = codedColumn{typ: typ, lo: math.MaxInt64, hi: math.MinInt64, oneSource: k.OneSource}
 	}
 	return t
 }

@@ -40,7 +40,7 @@ func (k *Keys) FindDenseRange(v *batch.Vector, b *batch.Batch, groups int, scanR
 	switch {
 	case k.debug.NoNumbers || len(k.types) != 1:
 		return nil
-	case hasCommonFormat(v):
+	case hasCommonFormat(v, k.OneSource):
 		f.digits, f.base = v.Digits, 0
 	case v.Type.Class() != schema.ClassInt64:
 		return nil

@@ -96,7 +96,7 @@ func (k *Keys) fitSpan(v *batch.Vector) intern.Span {
 	switch {
 	case v.Type.Class() != schema.ClassBytes || k.debug.NoTextSpans:
 		return intern.Span{Words: 2}
-	case hasCommonFormat(v):
+	case hasCommonFormat(v, k.OneSource):
 		wayIdentifierKeys.Hit()
 		return intern.Span{Words: 1, Digits: v.Digits}
 	}
@@ -122,6 +122,6 @@ func (k *Keys) fitSpan(v *batch.Vector) intern.Span {
 
 // hasCommonFormat reports whether v holds identifiers whose format later batches are likely to share. The key of a
 // person, such as H1/P7, has another for each source.
-func hasCommonFormat(v *batch.Vector) bool {
-	return v.Enc == batch.Numbered && !strings.Contains(v.Digits.Prefix, "/")
+func hasCommonFormat(v *batch.Vector, oneSource bool) bool {
+	return v.Enc == batch.Numbered && (oneSource || !strings.Contains(v.Digits.Prefix, "/"))
 }

@@ -91,6 +91,11 @@ func (p *RowPacker) packColumn(tile []uint64, i int, rows []int32) (long bool) {
 	case v.AllNull():
 	case class == schema.ClassInt64:
 		gather(out, width, view[uint64](payload.I), at)
+	case class == schema.ClassBytes && v.Enc == batch.Const: // as the first column of a sort key mostly is
+		long = c.Put(tile, width, payload, at[:1])
+		for w := range c.Words {
+			gather(out[w:], width, out[w:], at)
+		}
 	case class == schema.ClassBytes:
 		if v.Enc == batch.Dict && p.dicts[i].prepare(v.Dict, c.Span, len(at)) {
 			long = p.dicts[i].put(tile[c.At:], width, c.Words, at)

@@ -38,6 +38,10 @@ type RowTable interface {
 
 // Keys describes the key columns of one aggregation and creates its tables. It is safe for concurrent use.
 type Keys struct {
+	// OneSource says that all rows are expected from one source, whose patients' keys share a prefix. It affects only
+	// speed, and must be set before the first table is created.
+	OneSource bool
+
 	types       []schema.Type
 	debug       operator.Debug
 	directBits  uint  // of the widest key that indexes an array

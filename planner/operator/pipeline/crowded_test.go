@@ -32,3 +32,28 @@ func TestMemoryHeldByOthers(t *testing.T) {
 		t.Errorf("beyond its own limit: kind %d", kind)
 	}
 }
+
+// Each operator takes all that it can get, and keeps it while the next one starts.
+func TestOperatorsStayWithinTheLimit(t *testing.T) {
+	const limit = 64 << 20
+	query := operator.NewGrant(1 << 30).Child(limit)
+	env := operator.Env{Memory: query, TempDir: t.TempDir()}
+	rt, err := operator.NewRuntime(t.Context(), env, &fragment.Fragment{}, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer rt.Shutdown(nil)
+
+	for _, want := range []int{48, 12, 3} {
+		op, got := &operator.Counters{}, 0
+		for rt.Reserve(op, 1<<20) {
+			got++
+		}
+		if got != want || query.Peak() > limit {
+			t.Errorf("got %d MiB, want %d; the peak is %d", got, want, query.Peak())
+		}
+	}
+	if !rt.Require(&operator.Counters{}, limit, 0) {
+		t.Error("data that cannot spill was refused because of the others")
+	}
+}

@@ -24,3 +24,18 @@ func TestWindowSpillsByHash(t *testing.T) {
 		}
 	}
 }
+
+// No hash divides the file of such a key, so it must not be written again at every level.
+func TestWindowSpillsKeyWithMostRows(t *testing.T) {
+	m, number := skewed(12), manyCalls(t)[0] // hour 0 has two thirds of the rows
+	plan := overRows(scanOf(colHour, colKey), []int{0}, nil, number)
+	want, _ := run(t, operator.Env{Storage: m, Parallelism: 1}, plan)
+	got, stats := run(t, limited(t, m, 3, 3<<20), plan)
+	if !slices.Equal(sorted(got), sorted(want)) {
+		t.Error(firstDifference(got, want))
+	}
+	const rowBytes = 16
+	if stats.SpilledBytes == 0 || stats.SpilledBytes > int64(2*rowBytes*len(want)) {
+		t.Errorf("%d bytes spilled for %d rows", stats.SpilledBytes, len(want))
+	}
+}

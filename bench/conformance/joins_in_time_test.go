@@ -119,6 +119,36 @@ func TestSpellingsOfTheNearestRow(t *testing.T) {
 	}
 }
 
+func TestNearestTimeNeedsNoDomain(t *testing.T) {
+	r := rand.New(rand.NewPCG(91, 1))
+	p, direct := newPlans(t, historyTable(r, "a", 150), historyTable(r, "b", 100)), wayNamed("without a domain")
+	byHand := func(filter, inner, outer string) string {
+		return "SELECT a.id, x.* FROM a LEFT JOIN (SELECT d.k, d.t0, MAX(b.t0) m FROM (SELECT DISTINCT k, t0 FROM a" +
+			filter + ") d JOIN b ON b.t0 < d.t0 AND b.k " + inner + " d.k GROUP BY 1, 2) x ON x.t0 = a.t0" + outer
+	}
+	const earlier = "(SELECT MAX(b.t0) FROM b WHERE b.k = a.k AND b.t0 < a.t0)"
+	const later = "(SELECT MIN(b.d) FROM b WHERE b.k <=> a.k AND b.d >= a.d)"
+	for _, c := range []struct {
+		direct bool
+		sql    string
+	}{
+		{true, "SELECT id, " + earlier + " FROM a"},
+		{true, "SELECT id, " + earlier + ", " + later + " FROM a"},
+		{true, byHand("", "=", " AND x.k = a.k")},
+		{true, byHand("", "<=>", " AND x.k <=> a.k")},
+		{false, byHand("", "<=>", " AND x.k = a.k")},
+		{false, byHand("", "=", " AND x.k = a.n")},
+		{false, byHand("", "=", "")},
+		{false, byHand(" WHERE n > 3", "=", " AND x.k = a.k")},
+	} {
+		before := direct.Hits()
+		p.ask(c.sql)
+		if got := direct.Hits() > before; got != c.direct {
+			t.Errorf("%s\nwithout its domain: %v", c.sql, got)
+		}
+	}
+}
+
 func TestExistsAsAValue(t *testing.T) {
 	r := rand.New(rand.NewPCG(59, 3))
 	p := newPlans(t, historyTable(r, "a", 60), historyTable(r, "b", 20))

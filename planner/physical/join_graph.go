@@ -57,6 +57,9 @@ type predicate struct {
 func (g *joinGraph) addTree(n logical.Node) []expr.Expr {
 	switch n := n.(type) {
 	case *logical.Join:
+		if direct := g.b.directLookup(n); direct != nil {
+			return g.addTree(direct)
+		}
 		if g.joins++; g.joins < maxRelations {
 			return g.addJoin(n)
 		}

@@ -52,6 +52,29 @@ func (b *builder) aggregateInput(n *logical.Aggregate) (in logical.Node, whole b
 	return in, whole
 }
 
+// directLookup returns a plan for n without the domain of its subquery, or nil.
+func (b *builder) directLookup(n *logical.Join) logical.Node {
+	if b.opts.NoEager {
+		return nil
+	}
+	direct := n.WithoutDomain()
+	if direct == nil {
+		return nil
+	}
+
+	// Many outer rows may have a small domain, past which the other side streams whatever its size. But patients are
+	// many, and the rows of one fit in memory.
+	outer := direct.Domain
+	if direct.ByPatient {
+		outer = n.Left
+	}
+	if isLopsided(b.estimateAlone(outer, 0).rows, b.estimateAlone(direct.Rows, 0).rows, 0) {
+		return nil
+	}
+	wayDirectLookup.Hit()
+	return direct.Plan
+}
+
 // lookupRewrite returns its input unless a lookup fits and pays.
 type lookupRewrite func(input logical.Node, pays func(*logical.History) bool) logical.Node
 

@@ -15,6 +15,7 @@ var (
 	wayExpandedRows  = ways.Taken("plan: grouping sets over repeated rows")
 	wayWindowJoin    = ways.Taken("plan: window totals as a join")
 	wayNearest       = ways.Taken("plan: first matches by an ASOF join")
+	wayDirectLookup  = ways.Taken("plan: the nearest time without a domain")
 	wayHistory       = ways.Taken("plan: a window in place of all earlier matches")
 	wayReduction     = ways.Taken("plan: a join's input reduced by the other's keys")
 	wayLeftTopN      = ways.Taken("plan: top-N below a left join")

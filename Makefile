@@ -252,7 +252,7 @@ bench: build rivals ## a small benchmark against DuckDB and ClickHouse (BENCHROW
 profile: build rivals ## record the CPU profile that guides the compiler in make build; takes about 7 minutes
 	bench/profile.sh bin/assay cmd/assay/default.pgo
 
-scale: build $(VERSITYGW) ## forecast 500 TB on 100 nodes (SCALEFLAGS); takes minutes and rewrites bench/SCALE.md
+scale: build $(VERSITYGW) ## forecast 500 TB on 100 nodes (SCALEFLAGS); takes up to an hour and rewrites bench/SCALE.md
 	bin/assay bench scale --out bench/results/scale.json --page bench/SCALE.md --s3server $(VERSITYGW) $(SCALEFLAGS)
 
 bench-go: ## Go benchmarks of every kernel and path (BENCHTIME, BENCHPKG)

@@ -65,7 +65,7 @@ func (p *sizedPlatform) measureAll(ctx context.Context, when string) error {
 	}
 	send := func(r request) func() error { return func() error { return p.send(ctx, p.member, r) } }
 	activities := []activity{
-		{"picker of tests", send(statement(choicesOf("code_best", "labs_standard")))},
+		{"picker of tests", send(statement(ChoicesOf("code_best", "labs_standard")))},
 		{"dashboard, common test", func() error { return p.showDashboard(ctx, datagen.CommonTest) }},
 		{"dashboard, rare test", func() error { return p.showDashboard(ctx, datagen.RareTest) }},
 		{"search", send(request{http.MethodGet, "/v1/dictionary?q=crea", nil})},
@@ -88,47 +88,49 @@ func (p *sizedPlatform) measureAll(ctx context.Context, when string) error {
 	return nil
 }
 
-// choicesOf returns the query with which the console fills a filter; see http/ui/src/names/values.ts.
-func choicesOf(column, table string) string {
+// ChoicesOf returns the query with which the console fills a filter; see http/ui/src/names/values.ts.
+func ChoicesOf(column, table string) string {
 	return fmt.Sprintf("SELECT %s, COUNT(*) FROM %s WHERE TRUE GROUP BY 1 ORDER BY 2 DESC, 1 LIMIT 5000", column, table)
 }
 
-// showDashboard sends what the console does once a test is chosen: it finds the commonest unit, and fills all cards.
 func (p *sizedPlatform) showDashboard(ctx context.Context, test string) error {
-	return p.as(p.member, func(c *client.Client) error {
-		var dashboard saved.Dashboard
-		if err := c.Call(ctx, http.MethodPost, "/v1/tables/labs/dashboard", nil, &dashboard); err != nil {
-			return err
-		}
-		if len(dashboard.Cards) == 0 {
-			return errors.New("the first dashboard has no cards")
-		}
+	return p.as(p.member, func(c *client.Client) error { return ShowDashboard(ctx, c, "labs", test) })
+}
 
-		chosen := map[string][]any{"test": {test}, "unit": {"mg/dL"}}
-		var filters []api.Filter
-		var statements []client.Statement
-		for i, f := range dashboard.Filters {
-			if i > 0 && f.Kind == saved.FilterOne {
-				statements = append(statements, client.Statement{SQL: choicesOf(f.Column, f.Table), Filters: filters})
-			}
-			filters = append(filters,
-				api.Filter{Name: f.Name, Column: f.Column, Table: f.Table, Values: chosen[f.Name]})
-		}
-		for _, card := range dashboard.Cards {
-			obeyed := slices.DeleteFunc(slices.Clone(filters), func(f api.Filter) bool {
-				return slices.Contains(card.Ignores, f.Name)
-			})
-			statements = append(statements, client.Statement{SQL: card.SQL, Filters: obeyed})
-		}
+// ShowDashboard sends what the console does once a test is chosen: it finds the commonest unit, and fills all cards.
+func ShowDashboard(ctx context.Context, c *client.Client, table, test string) error {
+	var dashboard saved.Dashboard
+	if err := c.Call(ctx, http.MethodPost, "/v1/tables/"+table+"/dashboard", nil, &dashboard); err != nil {
+		return err
+	}
+	if len(dashboard.Cards) == 0 {
+		return errors.New("the first dashboard has no cards")
+	}
 
-		for _, s := range statements {
-			s.Format = "json"
-			if _, err := c.Run(ctx, s, io.Discard); err != nil {
-				return fmt.Errorf("%s: %w", s.SQL, err)
-			}
+	chosen := map[string][]any{"test": {test}, "unit": {"mg/dL"}}
+	var filters []api.Filter
+	var statements []client.Statement
+	for i, f := range dashboard.Filters {
+		if i > 0 && f.Kind == saved.FilterOne {
+			statements = append(statements, client.Statement{SQL: ChoicesOf(f.Column, f.Table), Filters: filters})
 		}
-		return nil
-	})
+		filters = append(filters,
+			api.Filter{Name: f.Name, Column: f.Column, Table: f.Table, Values: chosen[f.Name]})
+	}
+	for _, card := range dashboard.Cards {
+		obeyed := slices.DeleteFunc(slices.Clone(filters), func(f api.Filter) bool {
+			return slices.Contains(card.Ignores, f.Name)
+		})
+		statements = append(statements, client.Statement{SQL: card.SQL, Filters: obeyed})
+	}
+
+	for _, s := range statements {
+		s.Format = "json"
+		if _, err := c.Run(ctx, s, io.Discard); err != nil {
+			return fmt.Errorf("%s: %w", s.SQL, err)
+		}
+	}
+	return nil
 }
 
 // measure records what an activity costs the node.

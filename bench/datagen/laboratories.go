@@ -2,6 +2,7 @@ package datagen
 
 import (
 	"bufio"
+	"cmp"
 	"fmt"
 	"io"
 	"iter"
@@ -15,6 +16,7 @@ import (
 type Laboratories struct {
 	Results int64 // about so many in the year
 	Seed    uint64
+	Sources int // the number of hospitals; 0 derives it from Results
 }
 
 // The standard codes of the commonest test, with 7% of the results, and of one with about 0.05%.
@@ -35,7 +37,7 @@ const (
 
 // Hospitals returns their number, which grows once each delivers maxDeliveryResults a month.
 func (l Laboratories) Hospitals() int {
-	return max(4, int((l.Results-1)/(HistoryMonths*maxDeliveryResults))+1)
+	return cmp.Or(l.Sources, max(4, int((l.Results-1)/(HistoryMonths*maxDeliveryResults))+1))
 }
 
 // Year lists the deliveries in the order in which they arrive.

@@ -30,6 +30,8 @@ type LoadConfig struct {
 	Ack      string // local, quorum or mirror; empty for the server's default
 	Logf     func(format string, args ...any)
 	Sent     func(bytes int64) // progress callback; may be nil
+
+	Skip func(datagen.Cell) bool // leaves files out; may be nil
 }
 
 // LoadResult holds the measurements of a Load.
@@ -83,14 +85,16 @@ func Load(ctx context.Context, c *Cluster, cfg LoadConfig) (*LoadResult, error) 
 	g, loading := errgroup.WithContext(ctx)
 	g.SetLimit(max(cfg.Parallel, 1))
 	for _, cell := range set.Cells() {
-		g.Go(func() error { return l.loadCell(loading, set, cell) })
+		if cfg.Skip == nil || !cfg.Skip(cell) {
+			g.Go(func() error { return l.loadCell(loading, set, cell) })
+		}
 	}
 
 	if err := g.Wait(); err != nil {
 		return nil, err
 	}
 	l.out.Seconds = time.Since(began).Seconds()
-	return l.result(), l.verifyRowCount(ctx, set.Rows())
+	return l.result(), l.verifyRowCount(ctx, l.out.Rows)
 }
 
 func (c *Cluster) createMissingTables(ctx context.Context) error {

@@ -111,7 +111,7 @@ func (b *calibrator) start(
 
 // open starts the processes on their existing data.
 func (s *liveCluster) open(ctx context.Context, binary string) (err error) {
-	if s.demoProcess, err = startDemo(ctx, binary, s.dir, s.processes, nil); err != nil {
+	if s.demoProcess, err = startDemo(ctx, binary, s.dir, s.processes); err != nil {
 		return err
 	}
 	s.client, err = drive.Dial(s.url, "", false)

@@ -5,7 +5,6 @@ import (
 	"math"
 
 	"github.com/assaydb/assay/bench/scale"
-	"github.com/assaydb/assay/storage/segment"
 )
 
 // cluster turns the size of a scan into a time. A node's processors, disk and link work at once, because a scan reads
@@ -15,25 +14,28 @@ type cluster struct {
 	hardware   Hardware
 	store      ObjectStore
 	measured   *Measurement
+	probes     map[string]probe // nil without a trial
 }
 
 // These follow the scheduler.
 const (
 	taskRows     = 1 << 28 // scanned by one task that aggregates
-	tasksPerNode = 2       // at once
 	workerRows   = 1 << 19 // that justify one more core
 	receiverRows = 1 << 17 // partial results that justify one more merging node
 )
 
 const (
-	openedBytes = 200 << 10 // read on opening a segment: footer, index and statistics
+	openedBytes = 200 << 10 // read on opening a local segment: footer, index and statistics
 	maxPatients = 500e6     // caps the groups of per-patient aggregates
 )
 
 // demand is the seconds that a query keeps each resource of the busiest node fully occupied.
-type demand struct{ processors, disks, network float64 }
+type demand struct {
+	processors, disks, network float64
+	chains, store              float64 // waiting for one request after another, and for the rate that the store admits
+}
 
-func (d demand) seconds() float64 { return max(d.processors, d.disks, d.network) }
+func (d demand) seconds() float64 { return max(d.processors, d.disks, d.network, d.chains, d.store) }
 
 // forecast returns the time and price of one query.
 func (c cluster) forecast(s scanSize, cond Conditions) Outcome {
@@ -45,7 +47,10 @@ func (c cluster) forecast(s scanSize, cond Conditions) Outcome {
 	}
 	x.Segments, x.Bytes, x.Athena = int64(s.segments), s.columnBytes, AthenaPrice(s.columnBytes)
 
-	service, _ := m.service(s.query)
+	service, isLabBench := m.service(s.query)
+	if !isLabBench && s.rows > 0 {
+		service = c.probes[s.query].service()
+	}
 	planning := m.AnswerMS + m.PlanMS*float64(max(e.Hospitals*e.Months-measuredHospitals*measuredMonths, 0))/1e3
 	if planning += service.OverheadMS; s.listed {
 		planning += service.SegmentMS * max(s.segments-float64(service.Segments), 0)
@@ -63,6 +68,7 @@ func (c cluster) forecast(s scanSize, cond Conditions) Outcome {
 		dealing = m.AssignNS * s.segments / 1e9
 	}
 
+	x.cpuSeconds += planning / 1000
 	copies := float64(max(cond.Concurrent, 1))
 	x.Seconds = planning/1000 + max(copies*scan.seconds(), dealing) + copies*merge.seconds()
 	x.Price += x.Seconds / 3600 * h.HourPrice * float64(e.Nodes)
@@ -74,6 +80,8 @@ func (c cluster) forecast(s scanSize, cond Conditions) Outcome {
 		{"processors", copies * (scan.processors + merge.processors)},
 		{"disks", copies * scan.disks},
 		{"network", copies * (scan.network + merge.network)},
+		{"round trips", copies * scan.chains},
+		{"store's rate", copies * scan.store},
 		{"coordinator", planning / 1000},
 		{"dealing", dealing},
 	} {
@@ -100,6 +108,9 @@ func (c cluster) distribute(s scanSize, service Service, cond Conditions, x *Out
 	e, h, m := c.deployment, c.hardware, c.measured
 	nodes := min(float64(e.Nodes), s.segments)
 	segments := math.Ceil(s.segments / nodes)
+	if cond.Cold {
+		segments = busiestHome(s.segments, float64(e.Nodes))
+	}
 	rows := s.rows * segments / s.segments
 	tasks := math.Ceil(rows / taskRows)
 	x.Tasks = int(tasks * nodes)
@@ -115,9 +126,13 @@ func (c cluster) distribute(s scanSize, service Service, cond Conditions, x *Out
 	work += m.RequestMS/1000 + sending
 
 	scan = c.readDemand(s, service, cond, segments/s.segments, x)
-	scan.processors = tasks * max(work/min(h.Cores, math.Ceil(rows/workerRows)), sending/min(tasks, tasksPerNode))
+	scan.processors = tasks * max(work/min(h.Cores, math.Ceil(rows/workerRows)), sending/min(tasks, h.tasksPerNode()))
 
 	received := sent * tasks * nodes
+	x.cpuSeconds = tasks*work*s.segments/segments + received*cmp.Or(service.MergeNS, m.MergeNS)/1e9
+	if h.SharedCores {
+		scan.processors = max(scan.processors, tasks*work*s.segments/segments/h.Cores)
+	}
 	received /= min(float64(e.Nodes), math.Ceil(max(received, 1)/receiverRows), max(output, 1))
 	merge.processors = received * cmp.Or(service.MergeNS, m.MergeNS) / 1e9 / min(h.Cores, 1+received/workerRows)
 	merge.network = received*service.GroupLen/h.Net + 2*h.RoundTripMS/1000
@@ -132,14 +147,10 @@ func (c cluster) readDemand(s scanSize, service Service, cond Conditions, share 
 		return demand{disks: missing * bytes * share / c.hardware.Disk}
 	}
 
-	// Each column chunk is a request, or several if it is long. All nodes share the store's rate limit.
-	st := c.store
-	chunks := s.columns * s.rows / segment.DefaultRowGroupRows * min(service.Part, 1)
-	requests := openRequests*s.segments + max(chunks, bytes/st.PartBytes)
-	perSecond := min(rangesInFlight/(st.FirstByteMS/1000), st.PerPrefix*float64(max(st.Prefixes, 1))*share)
-	x.Requests = requests
-	x.Fetched, x.Price = bytes, requests/1000*st.GetPrice
-	return demand{network: share * max(bytes/c.hardware.Net, requests/perSecond)}
+	each := c.readsOf(s, service)
+	x.Requests, x.Fetched = each.requests*s.segments, each.bytes*s.segments
+	x.Price = x.Requests / 1000 * c.store.GetPrice
+	return c.coldDemand(s, each, math.Round(s.segments*share))
 }
 
 // cachedFraction returns how much of a node's bytes a repeated query finds in a part of the memory.

@@ -29,14 +29,11 @@ type demoProcess struct {
 // startTimeout limits how long the cluster may take to form.
 const startTimeout = 2 * time.Minute
 
-func startDemo(
-	ctx context.Context, binary, dir string, nodes int, env []string, flags ...string,
-) (*demoProcess, error) {
+func startDemo(ctx context.Context, binary, dir string, nodes int) (*demoProcess, error) {
 	f := &demoProcess{
 		nodes: nodes,
 		cmd:   exec.Command(binary, "cluster", "demo", "--data", dir, "--nodes", strconv.Itoa(nodes)),
 	}
-	f.cmd.Args, f.cmd.Env = append(f.cmd.Args, flags...), append(os.Environ(), env...)
 	var stderr strings.Builder
 	f.cmd.Stderr = &stderr
 	var err error
@@ -84,18 +81,9 @@ func (f *demoProcess) stop() error {
 
 // cpu returns the nodes' total CPU time.
 func (f *demoProcess) cpu() (sum time.Duration) {
-	for _, used := range f.cpuByNode() {
-		sum += used
-	}
-	return sum
-}
-
-// cpuByNode goes by process ID.
-func (f *demoProcess) cpuByNode() map[int]time.Duration {
-	used := map[int]time.Duration{}
 	threads, err := filepath.Glob("/proc/" + strconv.Itoa(f.cmd.Process.Pid) + "/task/*/children")
 	if err != nil {
-		return nil
+		return 0
 	}
 
 	for _, name := range threads {
@@ -105,11 +93,11 @@ func (f *demoProcess) cpuByNode() map[int]time.Duration {
 		}
 		for child := range strings.FieldsSeq(string(children)) {
 			if n, err := strconv.Atoi(child); err == nil {
-				used[n] = engine.ProcessCPU(n)
+				sum += engine.ProcessCPU(n)
 			}
 		}
 	}
-	return used
+	return sum
 }
 
 // idleCPU is the CPU time per second that an idle node may spend on heartbeats.

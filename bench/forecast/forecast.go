@@ -27,9 +27,10 @@ type Config struct {
 	Runs        int
 	Threads     int
 	Calibrate   bool
-	Work        string // scratch directory
-	Binary      string // the assay command
-	S3Server    string // versitygw, for a Trial
+	Work        string   // scratch directory
+	Binary      string   // the assay command
+	S3Server    string   // versitygw, for a Trial
+	Questions   []string // that a Trial checks on 3, 6 and 12 nodes; empty for all
 	Say         func(format string, args ...any)
 }
 
@@ -76,6 +77,8 @@ type Outcome struct {
 	Limit    string             `json:"limit"` // the bottleneck
 	Price    float64            `json:"price"` // cluster time plus object store requests
 	Athena   float64            `json:"athena_price"`
+
+	cpuSeconds float64 // of all nodes, if the query is distributed
 }
 
 // Run measures service times, surveys the catalog, calibrates and forecasts.
@@ -116,7 +119,7 @@ func Run(ctx context.Context, cfg Config) (*Result, error) {
 		}
 	}
 
-	if r.Model, err = newModel(ctx, &cfg, r.Measurement, machine); err != nil {
+	if r.Model, err = newModel(ctx, &cfg, r.Measurement, nil, machine); err != nil {
 		return nil, fmt.Errorf("forecast: %w", err)
 	}
 

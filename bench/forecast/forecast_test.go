@@ -119,6 +119,8 @@ func TestForecast(t *testing.T) {
 	narrow := scanSize{query: "Q01", rows: 1e12, segments: 80_000, columns: 1, columnBytes: 1e11}
 	broad := narrow
 	broad.columnBytes = 8e12
+	scattered := narrow
+	scattered.columns = 9
 
 	const processors = 1e11 / 1e6 * 0.010 / 24
 	for _, want := range []struct {
@@ -131,7 +133,7 @@ func TestForecast(t *testing.T) {
 		{narrow, Conditions{Concurrent: 8}, 8 * processors, "processors"},
 		{broad, Conditions{}, 8e11 / 4e9, "disks"},
 		{broad, Conditions{Warm: true}, (8e11 - 0.4*(192<<30)) / 4e9, "disks"},
-		{narrow, Conditions{Cold: true}, (2*80_000 + 1e12/(256<<10)) / 5500, "network"}, // one prefix's requests
+		{scattered, Conditions{Cold: true}, (1 + 9) * 80_000 / 5500.0, "store's rate"}, // of one prefix
 		{scanSize{query: "Q01"}, Conditions{}, 0.001, "coordinator"},
 	} {
 		if x := c.forecast(want.scan, want.cond); math.Abs(x.Seconds/want.seconds-1) > 0.01 || x.Limit != want.limit {

@@ -1,5 +1,11 @@
 package forecast
 
+import (
+	"math"
+
+	"github.com/assaydb/assay/storage/prefetch"
+)
+
 // Hardware describes a node. Its tasks share the bandwidths.
 type Hardware struct {
 	Name         string  `json:"name"`
@@ -11,7 +17,19 @@ type Hardware struct {
 	DiskCapacity int64   `json:"disk_bytes"`
 	HourPrice    float64 `json:"hour_price"` // in dollars
 	Shared       bool    `json:"shared"`     // the nodes are processes of one machine with these cores
+
+	// SharedCores is like Shared, but each query is spread over the processes.
+	SharedCores bool `json:"-"`
 }
+
+// tasksPerNode follows the scheduler: one for every four cores, if the query has 1 GiB for each. By default a query has
+// an eighth of the machine's memory.
+func (h Hardware) tasksPerNode() float64 {
+	return max(2, math.Floor(min(h.Cores/4, float64(h.Memory)/8/(1<<30))))
+}
+
+// prefetchBytes follows the store: a twentieth of --memory, which is half of the machine's by default.
+func (h Hardware) prefetchBytes() float64 { return min(max(float64(h.Memory)/2/20, 8<<20), 4<<30) }
 
 // StorageNode returns a typical storage-optimized server.
 func StorageNode() Hardware {
@@ -31,14 +49,20 @@ func StorageNode() Hardware {
 type ObjectStore struct {
 	FirstByteMS float64 `json:"first_byte_ms"` // median of the time to the first byte
 	PerPrefix   float64 `json:"requests_per_prefix_and_second"`
-	Prefixes    int     `json:"prefixes"`   // one per hospital
+	Prefixes    int     `json:"prefixes"`   // of LabBench's table: one for each partition
 	PartBytes   float64 `json:"part_bytes"` // the most that a scan requests at once
 	GetPrice    float64 `json:"price_per_1000_gets"`
 }
 
+// Further figures of S3.
+const (
+	connectionBytesPerSecond = 85e6
+	writesPerPrefix          = 3500 // a second
+)
+
 // PublicStore returns the published figures for S3.
 func PublicStore() ObjectStore {
-	return ObjectStore{FirstByteMS: 100, PerPrefix: 5500, PartBytes: 4 << 20, GetPrice: 0.0004}
+	return ObjectStore{FirstByteMS: 100, PerPrefix: 5500, PartBytes: prefetch.MaxRequestBytes, GetPrice: 0.0004}
 }
 
 // Athena charges per TB scanned, rounded up to whole MB, with a 10 MB minimum.

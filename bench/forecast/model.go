@@ -33,12 +33,14 @@ func scenarios() []Conditions {
 func shownQueries() []string { return []string{"Q05", "Q08", "Q10", "Q13", "Q20"} }
 
 // newModel forecasts LabBench on clusters of several sizes, and a few queries in each scenario.
-func newModel(ctx context.Context, cfg *Config, m *Measurement, machine *catalog.Machine) (*Model, error) {
+func newModel(
+	ctx context.Context, cfg *Config, m *Measurement, probes map[string]probe, machine *catalog.Machine,
+) (*Model, error) {
 	model := &Model{Hardware: cfg.Hardware, Store: cfg.Store}
-	model.Store.Prefixes = cfg.Deployment.Hospitals
+	model.Store.Prefixes = cfg.Deployment.Hospitals * cfg.Deployment.Months
 	for _, tb := range sizes(cfg.Deployment.TB) {
 		cfg.Say("forecasting %g TB", tb)
-		c := cluster{deployment: cfg.Deployment, hardware: cfg.Hardware, store: model.Store, measured: m}
+		c := cluster{cfg.Deployment, cfg.Hardware, model.Store, m, probes}
 		if tb != c.deployment.TB {
 			c.deployment = c.deployment.ScaledTo(tb)
 			var err error
@@ -91,6 +93,8 @@ type scanSize struct {
 	query                   string
 	rows, segments, columns float64 // all 0 if the catalog alone gives the result
 	columnBytes             float64 // of the columns that are read
+	prefixes                float64 // the directories of the mirror that hold the segments
+	segmentBytes            float64 // of one, with all its columns
 	listed                  bool    // the plan lists each segment, as that of a large scan does not
 }
 
@@ -119,6 +123,10 @@ func planScans(ctx context.Context, machine *catalog.Machine, noPrune bool) (out
 			if s.rows, s.listed = float64(all.Rows), scan.Source == nil; est.Segments < all.Segments {
 				s.rows = rowsOf(scan.Listed().Segments)
 			}
+			// Each delivery is a partition, and so a directory.
+			s.prefixes = float64(all.Deliveries) * s.segments / float64(all.Segments)
+			s.segments = segmentsFor(s.segments, s.rows)
+			s.segmentBytes = scale.RowBytes() * s.rows / max(s.segments, 1)
 		}
 		out = append(out, s)
 	}

@@ -13,7 +13,7 @@ import (
 
 func (r *Result) about() section {
 	m := r.Measurement.Machine
-	return section{name: "about", rows: [][]string{
+	s := section{name: "about", rows: [][]string{
 		{"what", "where and when"},
 		{
 			"scenario", fmt.Sprintf("%g TB on %s, seed %d", r.Survey.Deployment.TB,
@@ -30,6 +30,11 @@ func (r *Result) about() section {
 				r.Measurement.Taken.Format("2006-01-02"), m.LoadBefore, m.LoadAfter),
 		},
 	}}
+	if t := r.Trial; r.hasProbes() {
+		s.rows = append(s.rows, []string{"trial", fmt.Sprintf("%s, %s, load average up to %.1f",
+			t.Taken.Format("2006-01-02"), plural.Count(t.Cores, "core"), t.Load)})
+	}
+	return s
 }
 
 func (r *Result) catalogSection() section {

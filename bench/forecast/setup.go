@@ -6,15 +6,13 @@ import (
 
 	"github.com/assaydb/assay/bench/scale"
 	"github.com/assaydb/assay/storage/plural"
-	"github.com/assaydb/assay/storage/segment"
 )
 
 // These follow the defaults and limits of a node.
 const (
 	defaultCacheBytes = 4 << 30
 	usableDisk        = 0.9      // beyond it a node reports a problem
-	openRequests      = 2        // for a segment's footer and index
-	rangesInFlight    = 64       // per node
+	openRequests      = 1        // for a segment's footer and index
 	uploadPartBytes   = 16 << 20 // of a multipart upload
 	multipartBytes    = 64 << 20 // above which an upload has parts
 )
@@ -57,18 +55,19 @@ func (u tierSetup) footprint(s *scale.Survey) (f footprint) {
 	f.segmentBytes = float64(s.Bytes) * onDisk * float64(min(e.Replicas, e.Nodes)) / float64(e.Nodes)
 	f.diskBytes = max((f.segmentBytes+u.cacheBytes)/usableDisk, f.segmentBytes+2*u.cacheBytes)
 
-	monthly := float64(s.Segments) / months
-	f.monthPuts = monthly * uploadRequests(float64(s.Bytes)/float64(s.Segments))
+	segments := segmentsFor(float64(s.Segments), float64(s.Rows))
+	monthly := segments / months
+	f.monthPuts = monthly * uploadRequests(float64(s.Bytes)/segments)
 	f.monthGets = monthly // each upload is read back
 	if cold == 0 {
 		return f
 	}
 	f.monthGets += monthly // and again before it goes cold
 
-	perSegment := openRequests + math.Ceil(float64(s.Rows)/float64(s.Segments)/segment.DefaultRowGroupRows)
-	f.hospitalGets = perSegment * float64(s.Planned(scale.OneMonth).Segments)
+	perSegment := columnReads(1, float64(s.Bytes)/segments/labColumns, 0).requests
+	f.hospitalGets = perSegment * float64(s.Planned(scale.OneMonth).Segments) * segments / float64(s.Segments)
 	f.periodGets = perSegment * monthly
-	f.tableGets = perSegment * float64(s.Segments) * cold
+	f.tableGets = perSegment * segments * cold
 	return f
 }
 

@@ -1,242 +1,223 @@
 package forecast
 
 import (
-	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
-	"os/exec"
 	"path/filepath"
-	"strings"
+	"runtime"
+	"slices"
 	"time"
 
 	"github.com/assaydb/assay/bench/contest"
 	"github.com/assaydb/assay/bench/datagen"
-	"github.com/assaydb/assay/bench/drive"
 	"github.com/assaydb/assay/bench/scale"
-	"github.com/assaydb/assay/bench/workload"
-	"github.com/assaydb/assay/http/client"
-	"github.com/assaydb/assay/storage/loop"
+	"github.com/assaydb/assay/storage"
 )
 
-// Trial is a run of three processes with a real S3 server. Every query is spread over them, first from their disks and
-// then from the bucket. The jobs follow, on the cold table.
+// Trial is what real processes did with a real S3 server. The model takes its costs from the probes and from some of
+// the jobs. All other runs only check it.
 type Trial struct {
-	Rows     int64   `json:"rows"`
-	Segments int64   `json:"segments"`
-	Bytes    int64   `json:"bytes"`
-	Load     float64 `json:"load_average"`
+	Taken  time.Time `json:"taken,omitzero"`
+	Cores  int       `json:"cores,omitempty"`
+	Memory int64     `json:"memory_bytes,omitempty"`
+	Load   float64   `json:"load_average"`
 
-	Local []Comparison `json:"local"`
-	Cold  []Comparison `json:"cold"`
-	Work  []Comparison `json:"work"`
+	Sample Dataset      `json:"sample,omitzero"`
+	Probes []Comparison `json:"probes,omitempty"` // of the sample, on one node and without forecasts
+
+	// The CPU seconds of the questions about the recommended table, from disk: on the sample, and on one of a few rows.
+	SampleCPU map[string]float64 `json:"sample_cpu_seconds,omitempty"`
+	FixedCPU  map[string]float64 `json:"fixed_cpu_seconds,omitempty"`
+
+	Checked   Dataset      `json:"checked,omitzero"` // has other rows than the sample
+	Local     []Comparison `json:"local"`
+	Cold      []Comparison `json:"cold"`
+	Throttled []Comparison `json:"throttled,omitempty"`
+
+	// The jobs have a table of their own.
+	Rows     int64        `json:"rows"`
+	Segments int64        `json:"segments"`
+	Bytes    int64        `json:"bytes"`
+	Work     []Comparison `json:"work"`
+}
+
+// Dataset is the tables of one cluster.
+type Dataset struct {
+	Tables map[string]TableSize `json:"tables"`
+	Month  Spent                `json:"month"` // to load the recommended table's second month, which amends the first
 }
 
 // Comparison is one run beside its forecast.
 type Comparison struct {
 	Name     string `json:"name"`
+	Nodes    int    `json:"nodes,omitempty"`
 	Measured Spent  `json:"measured"`
 	Forecast Spent  `json:"forecast"`
+	Unprobed Spent  `json:"unprobed,omitzero"` // the forecast without the query's probe
 }
 
-// Spent is what all nodes have used.
-type Spent struct {
-	Seconds    float64 `json:"seconds,omitempty"`
-	CPUSeconds float64 `json:"cpu_seconds,omitempty"`
-	Requests   float64 `json:"requests,omitempty"`
-	Bytes      float64 `json:"bytes,omitempty"`   // to and from the store
-	Busiest    float64 `json:"busiest,omitempty"` // one node's share of the CPU time
-}
+const (
+	// fullSegmentRows leaves room for the amendments and the chance in a generated file.
+	fullSegmentRows = storage.DefaultRollRows * 95 / 100
+	fewRows         = 16_000
 
-const trialNodes, trialHospitals, trialMonths = 3, 3, 4
+	// LabBench's queries name the second and the fourth hospital, and the third month.
+	labHospitals, labMonths             = 4, 3
+	checkedHospitals, recommendedMonths = 3, 2
 
-func (t *Trial) secondsPerRow() map[string]float64 {
-	costs := map[string]float64{}
-	for _, w := range t.Work {
-		costs[w.Name] = w.Measured.CPUSeconds / float64(t.Rows)
-	}
-	return costs
-}
+	// probeLatency tells the rounds of requests apart. trialLatency outweighs the CPU time of most queries, but stays
+	// below the second after which a node gives a request up.
+	probeLatency = 300 * time.Millisecond
+	trialLatency = 700 * time.Millisecond
+	// throttledRate is low enough to decide the time of a few dozen segments.
+	throttledRate = 15
+)
 
-// trialRun is a Trial in progress. After its first error, its steps do nothing.
+// trialRun is a Trial in progress. It is saved after each step, so that a run in the same directory can continue it.
 type trialRun struct {
-	Trial
-	cfg     *Config
-	bucket  *bucket
-	cluster *demoProcess
-	client  *client.Client
-	session string
-	idle    float64 // CPU seconds a second
-	err     error
+	Trial           Trial
+	Finished        []string
+	Sample, Cluster testbedState
+
+	cfg *Config
 }
 
-// RunTrial adds a trial to a result. It also forecasts anew, for a saved result that lacks some figures.
-func (r *Result) RunTrial(ctx context.Context, cfg Config) (err error) {
-	cfg.Deployment = r.Survey.Deployment
-	if r.Model.Cold == nil {
-		if err := r.forecastCold(ctx); err != nil {
-			return err
+type trialStep struct {
+	name, testbed string
+	state         *testbedState
+	run           func(context.Context, *testbed)
+}
+
+func clusterSizes() []int { return []int{storageNodes, 6, maxNodes} }
+
+func trialDir(cfg *Config) string { return filepath.Join(cfg.Work, "trial") }
+
+// RunTrial adds a trial to a result, and forecasts anew with its probes. It skips the steps that an earlier trial in
+// cfg.Work has finished.
+func (r *Result) RunTrial(ctx context.Context, cfg Config) error {
+	for _, name := range cfg.Questions {
+		if !slices.ContainsFunc(allQuestions(), func(q question) bool { return q.name == name }) {
+			return fmt.Errorf("the trial has no question %q", name)
 		}
 	}
 
-	t, dir := &trialRun{cfg: &cfg}, filepath.Join(cfg.Work, "trial")
-	defer os.RemoveAll(dir)
-	if t.bucket, err = startBucket(ctx, cfg.S3Server, dir); err != nil {
-		return err
+	cfg.Deployment, cfg.Hardware, cfg.Store = r.Survey.Deployment, r.Model.Hardware, PublicStore()
+	t := &trialRun{cfg: &cfg, Trial: Trial{Taken: time.Now().UTC().Truncate(time.Second), Cores: runtime.NumCPU()}}
+	t.Trial.Memory = contest.Machine().MemoryBytes
+	if err := t.runSteps(ctx); err != nil {
+		return fmt.Errorf("trial: %w", err)
 	}
-	defer t.bucket.close()
-	env := append(t.bucket.env, "ASSAY_CACHE_SIZE=1", "ASSAY_COMPACT=off")
-	t.cluster, err = startDemo(ctx, cfg.Binary, filepath.Join(dir, "nodes"), trialNodes, env, "--mirror",
-		t.bucket.location())
-	if err != nil {
-		return err
-	}
-	defer func() { err = errors.Join(err, t.cluster.stop()) }()
-	if t.client, err = client.New(t.cluster.url, ""); err != nil {
+	r.Trial = &t.Trial
+	if err := r.forecastTrial(ctx); err != nil {
 		return err
 	}
 
-	spec := measured(cfg.Rows, cfg.Deployment.Seed)
-	spec.Hospitals, spec.Months = trialHospitals, trialMonths
-	t.load(ctx, spec)
-	t.query(ctx, r.Model.Store)
-	t.maintain(ctx)
-	if t.err != nil {
-		return fmt.Errorf("trial: %w", t.err)
-	}
-	r.Trial, t.Load = &t.Trial, contest.Machine().LoadBefore
-	return t.forecast(ctx, r, spec)
-}
-
-func (r *Result) forecastCold(ctx context.Context) error {
-	machine, err := scale.Build(ctx, r.Survey.Deployment)
+	machine, err := scale.Build(ctx, cfg.Deployment)
 	if err != nil {
 		return err
 	}
-	scans, err := planScans(ctx, machine, false)
-	r.Model.addCold(cluster{r.Survey.Deployment, r.Model.Hardware, r.Model.Store, r.Measurement}, machine, scans)
+	r.Model, err = newModel(ctx, &cfg, r.Measurement, r.Trial.probes(), machine)
 	return err
 }
 
-// sql returns the rows of a statement as CSV, without the header.
-func (t *trialRun) sql(ctx context.Context, text string) string {
-	var out strings.Builder
-	if t.err != nil {
-		return ""
+func (t *trialRun) runSteps(ctx context.Context) error {
+	path := filepath.Join(trialDir(t.cfg), "progress.json")
+	saved, err := os.ReadFile(path)
+	if err == nil {
+		err = json.Unmarshal(saved, t)
 	}
-	summary, err := t.client.Run(ctx, client.Statement{SQL: text, Format: "csv", Cache: "bypass", Session: t.session},
-		&out)
-	if t.err = err; err == nil {
-		t.session = cmp.Or(summary.Session, t.session)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return fmt.Errorf("read %s: %w", path, err)
 	}
-	_, rows, _ := strings.Cut(out.String(), "\n")
-	return strings.TrimSpace(rows)
-}
 
-func (t *trialRun) command(ctx context.Context, args ...string) {
-	if t.err != nil {
-		return
-	}
-	out, err := exec.CommandContext(ctx, t.cfg.Binary, append(args, "--url", t.cluster.url)...).CombinedOutput()
-	if err != nil {
-		t.err = fmt.Errorf("assay %s: %w: %s", args[0], err, out)
-	}
-}
-
-// settle waits until the nodes have left the bucket alone for a while.
-func (t *trialRun) settle(ctx context.Context) {
-	for seen := int64(-1); t.err == nil && seen != t.bucket.requests.Load(); loop.Sleep(ctx, 2500*time.Millisecond) {
-		seen = t.bucket.requests.Load()
-	}
-}
-
-func (t *trialRun) measure(name string, run func()) Comparison {
-	began, before := time.Now(), t.cluster.cpuByNode()
-	requests, bytes := t.bucket.requests.Load(), t.bucket.bytes.Load()
-	run()
-
-	s := Spent{
-		Seconds:  time.Since(began).Seconds(),
-		Requests: float64(t.bucket.requests.Load() - requests), Bytes: float64(t.bucket.bytes.Load() - bytes),
-	}
-	for node, after := range t.cluster.cpuByNode() {
-		used := max((after-before[node]).Seconds()-t.idle/trialNodes*s.Seconds, 0)
-		s.CPUSeconds, s.Busiest = s.CPUSeconds+used, max(s.Busiest, used)
-	}
-	s.Busiest /= max(s.CPUSeconds, 1e-9)
-	return Comparison{Name: name, Measured: s}
-}
-
-// work includes what the mirror does afterwards.
-func (t *trialRun) work(ctx context.Context, name string, run func()) {
-	t.cfg.Say("trial: %s", name)
-	t.Work = append(t.Work, t.measure(name, func() { run(); t.settle(ctx) }))
-}
-
-func (t *trialRun) load(ctx context.Context, spec datagen.Spec) {
-	t.settle(ctx)
-	rest := t.measure("", func() { t.settle(ctx) }).Measured
-	t.idle = rest.CPUSeconds / rest.Seconds
-
-	t.work(ctx, loadWork, func() {
-		var target *drive.Cluster
-		if target, t.err = drive.Dial(t.cluster.url, "", false); t.err == nil {
-			_, t.err = drive.Load(ctx, target, drive.LoadConfig{Spec: spec, Parallel: 2, Logf: t.cfg.Say})
+	for _, s := range t.steps() {
+		if slices.Contains(t.Finished, s.name) {
+			t.cfg.Say("trial: taking the step %q from %s", s.name, path)
+			continue
 		}
-	})
-	sizes := t.sql(ctx, "SELECT TABLE_ROWS, DATA_LENGTH FROM information_schema.tables WHERE TABLE_NAME = 'labs'")
-	sizes += "," + t.sql(ctx, "SELECT COUNT(DISTINCT _segment) FROM labs")
-	if t.err == nil {
-		_, t.err = fmt.Sscanf(sizes, "%d,%d,%d", &t.Rows, &t.Bytes, &t.Segments)
-	}
-}
-
-func (t *trialRun) query(ctx context.Context, st ObjectStore) {
-	runAll := func() (all []Comparison) {
-		t.sql(ctx, "SELECT MAX(LENGTH(patient_id)) FROM labs") // the forecast leaves the opening of segments out
-		for _, q := range workload.LabBench() {
-			all = append(all, t.measure(q.Name, func() { t.sql(ctx, q.SQL) }))
+		if err := withTestbed(ctx, t.cfg, s.testbed, s.state, func(b *testbed) { s.run(ctx, b) }); err != nil {
+			return fmt.Errorf("%s: %w", s.name, err)
 		}
-		return all
+		t.Finished = append(t.Finished, s.name)
+		t.Trial.Load = max(t.Trial.Load, contest.Machine().LoadBefore)
+		if saved, err = json.Marshal(t); err != nil {
+			return err
+		}
+		if err := os.WriteFile(path, saved, 0o600); err != nil {
+			return err
+		}
 	}
-	t.cfg.Say("trial: queries")
-	t.sql(ctx, "SET assay_disable = 'fusion,page_cache'") // at this size, one node would answer
-	t.Local = runAll()
-
-	t.command(ctx, "table", "lifecycle", "labs", "--local-periods", "0")
-	t.settle(ctx)
-	t.bucket.delay.Store(int64(st.FirstByteMS * 1e6))
-	t.Cold = runAll()
-	t.bucket.delay.Store(0)
-	t.sql(ctx, "SET assay_disable = 'page_cache'")
+	return nil
 }
 
-func (t *trialRun) maintain(ctx context.Context) {
-	statement := func(name, text string) { t.work(ctx, name, func() { t.sql(ctx, text) }) }
-	command := func(name string, args ...string) { t.work(ctx, name, func() { t.command(ctx, args...) }) }
-
-	patients := strings.Fields(t.sql(ctx, fmt.Sprint("SELECT patient_id FROM labs WHERE hospital_id = 'H0001' ",
-		"GROUP BY 1 ORDER BY COUNT(*) DESC, 1 LIMIT ", cohortSize)))
-	if len(patients) == 0 {
-		t.err = cmp.Or(t.err, errors.New("the table has no patients"))
-		return
+func (t *trialRun) steps() []trialStep {
+	steps := []trialStep{
+		{"fixed costs", "small", &testbedState{}, t.measureFixedCosts},
+		{"sample", "sample", &t.Sample, t.measureSample},
+		{"probes", "sample", &t.Sample, t.probe},
+		{"load", "cluster", &t.Cluster, t.loadCluster},
+		{"local", "cluster", &t.Cluster, t.askLocally},
+		{"throttled", "cluster", &t.Cluster, t.askThrottled},
 	}
-	one := " WHERE patient_id = '" + patients[0] + "'"
-	command(verifyWork, "verify", "--wait")
-	t.sql(ctx, "ALTER TABLE labs SET SUBJECT (patient_id)")
-	command(filterWork, "table", "filter-subjects", "labs", "--wait")
-	statement(patientWork, "SELECT collected_at, test_code, value, unit FROM labs"+one)
-	statement(cohortWork, "SELECT AVG(value) FROM labs WHERE patient_id IN ('"+strings.Join(patients, "','")+"')")
-	first := t.sql(ctx, "SELECT MIN(_segment) FROM labs"+one)
-	statement(updateWork, "UPDATE labs SET value = 1"+one+" AND _segment = '"+first+"'")
-	command(eraseWork, "erase", patients[0], "--yes")
-	statement(refreshWork, "CREATE MATERIALIZED VIEW monthly AS "+
-		"SELECT _period, test_code, AVG(value) AS mean FROM labs GROUP BY 1, 2")
-	t.sql(ctx, "DROP MATERIALIZED VIEW monthly")
-	t.settle(ctx)
-	statement(copyWork, "CREATE TABLE copied AS SELECT * FROM labs")
-	command(retypeWork, "table", "retype", "labs", "value", "DECIMAL(18,6)", "--job")
-	statement(renameWork, "RENAME TABLE labs TO results")
-	statement(icebergWork, "ALTER TABLE results DROP COLUMN unit")
+	for k, nodes := range clusterSizes() {
+		ask := func(ctx context.Context, b *testbed) {
+			b.bucket.slowDown(trialLatency, 0)
+			questions := slices.DeleteFunc(coldQuestions(k, len(clusterSizes())), t.skips)
+			t.Trial.Cold = append(t.Trial.Cold, b.askAll(ctx, nodes, questions)...)
+		}
+		steps = append(steps, trialStep{fmt.Sprint("cold on ", nodes), "cluster", &t.Cluster, ask})
+	}
+	jobs := func(ctx context.Context, b *testbed) { (&jobRun{b, &t.Trial}).run(ctx) }
+	return append(steps, trialStep{"jobs", "jobs", &testbedState{}, jobs})
+}
+
+func (t *trialRun) skips(q question) bool {
+	return len(t.cfg.Questions) > 0 && !slices.Contains(t.cfg.Questions, q.name)
+}
+
+// segmentRows is less than full only if the user asks for few rows.
+func (t *trialRun) segmentRows() int64 { return min(t.cfg.Rows, fullSegmentRows) }
+
+func labBenchSpec(segmentRows int64, seed uint64) datagen.Spec {
+	spec := measured(labHospitals*labMonths*segmentRows, seed)
+	spec.Hospitals, spec.Months = labHospitals, labMonths
+	return spec
+}
+
+func (t *trialRun) measureFixedCosts(ctx context.Context, b *testbed) {
+	b.loadSample(ctx, fewRows)
+	t.Trial.FixedCPU = b.leastCPU(ctx, platformQuestions())
+}
+
+func (t *trialRun) measureSample(ctx context.Context, b *testbed) {
+	t.Trial.Sample = b.loadSample(ctx, t.segmentRows())
+	t.Trial.SampleCPU = b.leastCPU(ctx, platformQuestions())
+	b.makeCold(ctx, labBenchTable, recommendedTable)
+}
+
+func (t *trialRun) probe(ctx context.Context, b *testbed) {
+	b.bucket.slowDown(probeLatency, 0)
+	t.Trial.Probes = b.askAll(ctx, 1, allQuestions())
+}
+
+func (t *trialRun) loadCluster(ctx context.Context, b *testbed) {
+	seed := t.cfg.Deployment.Seed
+	b.restart(ctx, storageNodes)
+	b.loadLabBench(ctx, labBenchSpec(t.segmentRows(), seed), nil)
+	t.Trial.Checked = b.loadRecommended(ctx, checkedHospitals, t.segmentRows(), seed)
+}
+
+// askLocally leaves the tables cold.
+func (t *trialRun) askLocally(ctx context.Context, b *testbed) {
+	t.Trial.Local = b.askAll(ctx, storageNodes, allQuestions())
+	b.makeCold(ctx, labBenchTable, recommendedTable)
+}
+
+func (t *trialRun) askThrottled(ctx context.Context, b *testbed) {
+	b.bucket.slowDown(time.Duration(t.cfg.Store.FirstByteMS*float64(time.Millisecond)), throttledRate)
+	t.Trial.Throttled = b.askAll(ctx, storageNodes, throttledQuestions())
 }

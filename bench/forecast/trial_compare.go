@@ -2,106 +2,95 @@ package forecast
 
 import (
 	"context"
-	"fmt"
 	"math"
-	"runtime"
-	"slices"
-	"strconv"
 
-	"github.com/assaydb/assay/bench/datagen"
 	"github.com/assaydb/assay/bench/scale"
 )
 
-// forecast applies the models of large clusters to the trial's, with the service times of the result.
-func (t *trialRun) forecast(ctx context.Context, r *Result, spec datagen.Spec) error {
-	e := smallDeployment(spec, trialNodes, t.cfg.Deployment.Seed)
+// forecastTrial applies the models of large clusters to the trial's. Of the checked tables it knows only the sizes.
+func (r *Result) forecastTrial(ctx context.Context) error {
+	t := r.Trial
+	size, seed := t.Checked.Tables[labBenchTable], r.Survey.Deployment.Seed
+	e := smallDeployment(labBenchSpec(int64(size.Rows/(labHospitals*labMonths)), seed), storageNodes, seed)
+	e.Newest = "2025-03"
+	scans, err := t.scans(ctx, e)
+	if err != nil {
+		return err
+	}
+
+	c := cluster{e, r.Model.Hardware, PublicStore(), r.Measurement, t.probes()}
+	c.hardware.Cores, c.hardware.SharedCores = float64(t.Cores), true
+	c.hardware.Memory = t.Memory
+	for i, run := range t.Local {
+		t.Local[i].Forecast = c.spends(scans[run.Name], run.Nodes, Conditions{})
+	}
+
+	cold := Conditions{Cold: true}
+	c.store.PerPrefix = throttledRate
+	for i, run := range t.Throttled {
+		t.Throttled[i].Forecast = c.spends(scans[run.Name], run.Nodes, cold)
+	}
+
+	c.store.PerPrefix, c.store.FirstByteMS = math.Inf(1), 1000*trialLatency.Seconds()
+	unprobed := c
+	unprobed.probes = nil
+	for i, run := range t.Cold {
+		t.Cold[i].Forecast = c.spends(scans[run.Name], run.Nodes, cold)
+		if _, isLabBench := r.Measurement.service(run.Name); isLabBench {
+			t.Cold[i].Unprobed = unprobed.spends(scans[run.Name], run.Nodes, cold)
+		}
+	}
+	t.forecastWork()
+	return nil
+}
+
+// scans returns the size of each question. e describes LabBench's table.
+func (t *Trial) scans(ctx context.Context, e scale.Deployment) (map[string]scanSize, error) {
 	machine, err := scale.Build(ctx, e)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	scans, err := planScans(ctx, machine, false)
+	planned, err := planScans(ctx, machine, false)
 	if err != nil {
-		return err
+		return nil, err
 	}
 
-	c := cluster{e, r.Model.Hardware, r.Model.Store, r.Measurement}
-	c.hardware.Cores = float64(runtime.NumCPU()) / trialNodes
-	for i, s := range scans {
-		local, cold := c.forecast(s, Conditions{}), c.forecast(s, Conditions{Cold: true})
-		busy := min(c.hardware.Cores, 1) * min(trialNodes, s.segments)
-		t.Local[i].Forecast = Spent{
-			Seconds:    local.Seconds,
-			CPUSeconds: local.Seconds * (local.Busy["processors"]*busy + local.Busy["coordinator"]),
-		}
-		t.Cold[i].Forecast = Spent{
-			Seconds:  cold.Seconds,
-			Requests: cold.Requests - openRequests*s.segments, Bytes: cold.Fetched - openedBytes*s.segments,
-		}
+	scans, probes := map[string]scanSize{}, t.probes()
+	// The nodes share the conversion of a large file without a key, and each writes its own segment.
+	perDelivery := t.Checked.Tables[labBenchTable].Segments / (labHospitals * labMonths)
+	for _, s := range planned {
+		s.segments *= perDelivery
+		s.segmentBytes /= perDelivery
+		s.prefixes = 1 // the proxy has one rate for all
+		scans[s.query] = s
 	}
+	for _, q := range platformQuestions() {
+		scans[q.name] = probes[q.name].scan(q.name, t.Checked.Tables[q.table].Segments)
+	}
+	return scans, nil
+}
 
+func (c cluster) spends(s scanSize, nodes int, cond Conditions) Spent {
+	c.deployment.Nodes = nodes
+	x := c.forecast(s, cond)
+	return Spent{Seconds: x.Seconds, CPUSeconds: x.cpuSeconds, Requests: x.Requests, Bytes: x.Fetched}
+}
+
+func (t *Trial) secondsPerRow() map[string]float64 {
+	costs := map[string]float64{}
+	for _, w := range t.Work {
+		costs[w.Name] = w.Measured.CPUSeconds / float64(t.Rows)
+	}
+	return costs
+}
+
+func (t *Trial) forecastWork() {
 	for i, w := range t.Work {
-		table := extent{
-			float64(t.Segments), trialHospitals * trialMonths, float64(t.Rows), float64(t.Bytes),
-			trialMonths,
-		}
+		table := extent{float64(t.Segments), jobHospitals * jobMonths, float64(t.Rows), float64(t.Bytes), jobMonths}
 		if w.Name == loadWork {
 			table.months = 1
 		}
 		sum := sumOf(upkeepModel{table, w.Name != loadWork, t.secondsPerRow()}.phases(w.Name)...)
 		t.Work[i].Forecast = Spent{CPUSeconds: sum.cpuSeconds, Requests: sum.reads + sum.writes, Bytes: sum.storeBytes}
 	}
-	return nil
-}
-
-// ratioRow compares one figure of the runs that have it.
-func ratioRow(name string, runs []Comparison, figure func(Spent) float64) []string {
-	var ratios []float64
-	var measured, forecast float64
-	for _, c := range runs {
-		if is, should := figure(c.Measured), figure(c.Forecast); is > 0 && should > 0 {
-			ratios = append(ratios, is/should)
-			measured, forecast = measured+is, forecast+should
-		}
-	}
-	if slices.Sort(ratios); len(ratios) == 0 {
-		return []string{name, "0", "-", "-", "-"}
-	}
-	return []string{
-		name, strconv.Itoa(len(ratios)), number(measured / forecast), number(ratios[len(ratios)/2]),
-		number(ratios[0]) + " to " + number(ratios[len(ratios)-1]),
-	}
-}
-
-func (r *Result) trialSections() []section {
-	t := r.Trial
-	if t == nil {
-		return nil
-	}
-	seconds := func(s Spent) float64 { return s.Seconds }
-	queries := section{name: "trial-queries", rows: [][]string{
-		{"measured / forecast", "queries", "in sum", "median", "range"},
-		ratioRow("local: CPU time", t.Local, func(s Spent) float64 { return s.CPUSeconds }),
-		ratioRow("local: time", t.Local, seconds),
-		ratioRow("cold: time", t.Cold, seconds),
-		ratioRow("cold: requests", t.Cold, func(s Spent) float64 { return s.Requests }),
-		ratioRow("cold: bytes", t.Cold, func(s Spent) float64 { return s.Bytes }),
-	}}
-	queries.notes = []string{fmt.Sprintf("%s rows in %d segments (%s) on %d processes; load average %.1f.",
-		count(float64(t.Rows)), t.Segments, decimalBytes(float64(t.Bytes)), trialNodes, t.Load)}
-
-	work := section{name: "trial-work", rows: [][]string{
-		{"work", "CPU time", "forecast", "busiest node", "requests", "forecast", "MB", "forecast"},
-	}}
-	for _, w := range t.Work {
-		is, should := w.Measured, w.Forecast
-		cpu := duration(should.CPUSeconds)
-		if should.CPUSeconds == 0 || math.Abs(should.CPUSeconds-is.CPUSeconds) < 1e-6 { // the model takes it from here
-			cpu = "-"
-		}
-		work.rows = append(work.rows, []string{
-			w.Name, duration(is.CPUSeconds), cpu, fmt.Sprintf("%.0f %%", 100*is.Busiest),
-			count(is.Requests), count(should.Requests), number(is.Bytes / 1e6), number(should.Bytes / 1e6),
-		})
-	}
-	return []section{queries, work}
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/assaydb/assay/storage/plural"
+	"github.com/assaydb/assay/storage/prefetch"
 	"github.com/assaydb/assay/storage/segment"
 )
 
@@ -39,7 +40,6 @@ func sumOf(all ...chore) (c chore) {
 // The names of the work that is forecast, and measured in a Trial.
 const (
 	loadWork    = "a month's loads"
-	patientWork = "one patient"
 	cohortWork  = "a cohort of 1,000"
 	verifyWork  = "verify or repair"
 	updateWork  = "UPDATE of one row"
@@ -82,8 +82,11 @@ func (m upkeepModel) fetch(requests, bytes float64) chore {
 }
 
 func (m upkeepModel) scan(e extent, columns float64) chore {
-	groups := max(e.rows/segment.DefaultRowGroupRows, e.segments)
-	return m.fetch(openRequests*e.segments+columns*groups, e.bytes*columns/labColumns)
+	bytes := e.bytes * columns / labColumns
+	if columns == labColumns { // neighbours share their requests
+		columns = 1
+	}
+	return m.fetch(columnReads(columns, bytes/e.segments, 0).requests*e.segments, bytes)
 }
 
 // publish uploads new segments and three side files for each delivery, reads them back, and has them copied to live/
@@ -120,7 +123,11 @@ func (m upkeepModel) find(patients, columns float64) chore {
 		filterBytes = min(filterBytes, filterBlock*t.segments)
 	}
 	hit := t.times(min(patients*(m.held()/t.segments+segment.SubjectFalseHits), 1))
-	asking := m.fetch((openRequests+1)*t.segments, min(openedBytes*t.segments, t.bytes)+filterBytes)
+	index := min(openedBytes, t.bytes/t.segments)
+	if m.cold {
+		index = tailBytes(t.bytes / t.segments)
+	}
+	asking := m.fetch((openRequests+1)*t.segments, index*t.segments+filterBytes)
 	return sumOf(asking, chore{cpuSeconds: openSeconds * t.segments}, m.scan(hit, columns), m.compute(refreshWork, hit))
 }
 
@@ -138,8 +145,6 @@ func (m upkeepModel) phases(name string) []chore {
 			c = sumOf(c, m.fetch(2*month.segments, month.bytes))
 		}
 		return []chore{c}
-	case patientWork:
-		return []chore{m.find(1, 5)}
 	case cohortWork:
 		return []chore{m.find(cohortSize, 2)}
 	case verifyWork:
@@ -182,14 +187,15 @@ func (m upkeepModel) phases(name string) []chore {
 }
 
 // cost returns the time of the nodes' scarcest resource, that of the store's copies, and the price of the first and of
-// the requests.
+// the requests. The table has one prefix, as the recommended one does.
 func (c chore) cost(h Hardware, st ObjectStore, nodes float64) (seconds, copying, price float64) {
 	busy, cores := nodes, nodes*h.Cores
 	if c.pieces > 0 {
 		busy, cores = min(nodes, c.pieces), min(cores, c.pieces*coresPerPiece)
 	}
-	waiting := (c.reads + c.writes) * st.FirstByteMS / 1000 / rangesInFlight
+	waiting := (c.reads + c.writes) * st.FirstByteMS / 1000 / prefetch.InitialRequests
 	seconds = max(c.cpuSeconds/cores, max(c.diskBytes/h.Disk, c.storeBytes/h.Net, waiting)/busy)
+	seconds = max(seconds, c.reads/st.PerPrefix, c.writes/writesPerPrefix)
 	price = seconds/3600*h.HourPrice*busy + (c.reads*st.GetPrice+c.writes*putPrice)/1000
 	return seconds, c.copiedBytes / copyPerSecond / movesAtOnce, price
 }
@@ -199,7 +205,7 @@ func (r *Result) upkeepSection() section {
 		{"work", "local", "requests", "price", "cold", "requests", "price", "store's copies"},
 	}}
 	if r.Trial == nil {
-		s.notes = []string{"This needs the costs of a trial; pass --s3server."}
+		s.notes = []string{needsTrial}
 		return s
 	}
 
@@ -208,8 +214,9 @@ func (r *Result) upkeepSection() section {
 		float64(r.Model.Table.Segments), float64(r.Model.Table.Deliveries), float64(r.Model.Table.Rows),
 		float64(r.Model.Table.Bytes), float64(e.Months),
 	}
+	table.segments = segmentsFor(table.segments, table.rows)
 	for _, name := range []string{
-		loadWork, patientWork, cohortWork, verifyWork, updateWork, eraseWork, copyWork, refreshWork, retypeWork,
+		loadWork, cohortWork, verifyWork, updateWork, eraseWork, copyWork, refreshWork, retypeWork,
 		filterWork, icebergWork, renameWork,
 	} {
 		row, copies := []string{name}, "-"
@@ -232,12 +239,12 @@ func (r *Result) upkeepSection() section {
 
 func (r *Result) querySection() section {
 	e := r.Survey.Deployment
-	s := section{name: "queries", rows: [][]string{{"query", "local", "price", "cold", "requests", "price"}}}
+	s := section{name: "queries", rows: [][]string{{"query", "local", "price", "cold", "requests", "price", "limit"}}}
 	for _, cold := range r.Model.Cold {
 		local := r.Model.find(cold.Query, e.TB, e.Nodes)
 		row := []string{
 			cold.Query, duration(local.Seconds), dollars(local.Price),
-			duration(cold.Seconds), count(cold.Requests), dollars(cold.Price),
+			duration(cold.Seconds), count(cold.Requests), dollars(cold.Price), cold.Limit,
 		}
 		if local.TooSmall {
 			row[1], row[2] = "does not fit", "-"

@@ -31,6 +31,9 @@ func (bc benchCmd) scaleCommand() *cobra.Command {
 Measure scan and aggregation costs on this machine, calibrate against one and three real processes,
 and forecast LabBench on the hardware that the flags describe.
 
+With --s3server, also forecast the platform's pages and jobs, and check the model against a real
+bucket. That takes about half an hour. A trial in the same --work skips the steps that have finished.
+
 The forecast is deterministic for a given seed and --measurement, and needs only this machine. To
 measure an existing cluster, use 'assay bench run'.`,
 		Example: `  assay bench scale --tb 500 --nodes 100 --seed 7 -o json
@@ -61,7 +64,8 @@ measure an existing cluster, use 'assay bench run'.`,
 	fl.StringVar(&f.cfg.Work, "work", "", "scratch directory to keep (default a temporary one)")
 	fl.StringVar(&f.cfg.Binary, "binary", "", "assay binary to calibrate with (default this one)")
 	fl.StringVar(&f.out, "out", "", "write the result as JSON to this file")
-	fl.StringVar(&f.cfg.S3Server, "s3server", "", "path of versitygw: add a trial of three nodes with a bucket")
+	fl.StringVar(&f.cfg.S3Server, "s3server", "", "path of versitygw: add a trial of 3, 6 and 12 nodes with a bucket")
+	fl.StringArrayVar(&f.cfg.Questions, "question", nil, "check only this cold question in the trial; may be repeated")
 	fl.StringVar(&f.from, "from", "", "print this earlier result instead of running")
 	fl.StringVar(&f.page,
 		"page", "", "Markdown file to update between <!-- scale: NAME --> and <!-- end: NAME -->; plots go to results/")

@@ -85,6 +85,8 @@ type Table struct {
 
 	Measure  *measure.Columns `json:"measure,omitempty"`  // set by PUT /v1/tables/{t}/measure
 	Standard *Standard        `json:"standard,omitempty"` // set if anything is mapped, and the caller can read it
+	// MappingEmpty is set in place of Standard if the caller can read the standard view, but nothing is mapped yet.
+	MappingEmpty bool `json:"mapping_empty,omitempty"`
 
 	Materialized bool `json:"materialized,omitempty"` // it is a materialized view, and takes no loads
 	Release      bool `json:"release,omitempty"`      // it holds protected counts, and takes no loads

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/http/server/gate"
 	"github.com/assaydb/assay/http/server/trail"
 	"github.com/assaydb/assay/ingest/coverage"
@@ -16,7 +17,7 @@ import (
 )
 
 func (h coverageHandlers) gridRoutes() []route {
-	filters := []string{"search", "state", "silent_months"}
+	filters := []string{"source", "search", "state", "silent_months"}
 	return []route{
 		{
 			method: "GET", path: "/v1/tables/{t}/grid", handle: h.getGrid,
@@ -36,7 +37,33 @@ func (h coverageHandlers) gridRoutes() []route {
 			request:   noBody(),
 			responses: []response{{200, rawBody(csvMedia), "a line for each hospital, and a column for each period"}},
 		},
+		{
+			method: "GET", path: "/v1/tables/{t}/periods", handle: h.listPeriods,
+			id: "listPeriods", tag: "slots",
+			summary: "List the periods for which a table has a file",
+			rule:    gate.SeesTable, audit: trail.Refusals,
+			params:    pageParams(),
+			request:   noBody(),
+			responses: okJSON[api.Page[loadedPeriod]]("a page of periods, oldest first"),
+		},
 	}
+}
+
+type loadedPeriod struct {
+	Period string `json:"period"`
+}
+
+func (h coverageHandlers) listPeriods(w http.ResponseWriter, r *http.Request) error {
+	snap, t, err := tableOf(h.catalog, r)
+	if err != nil {
+		return err
+	}
+	periods, err := coverage.LoadedPeriods(snap, t, callerOf(r).CoverageFilter(t))
+	if err != nil {
+		return err
+	}
+	return writePage(w, r, slices.Values(periods),
+		func(period string) string { return period }, func(period string) any { return loadedPeriod{period} })
 }
 
 func (h coverageHandlers) grid(r *http.Request) (*coverage.Grid, error) {
@@ -54,7 +81,7 @@ func (h coverageHandlers) grid(r *http.Request) (*coverage.Grid, error) {
 		return nil, err
 	}
 
-	grid, err := coverage.NewGrid(snap, t, callerOf(r).CoverageFilter(t), time.Now())
+	grid, err := coverage.NewGrid(snap, t, callerOf(r).CoverageFilter(t), q.text("source"), time.Now())
 	if err != nil {
 		return nil, err
 	}

@@ -114,11 +114,16 @@ func TestGrid(t *testing.T) {
 		fmt.Sprintf(`"H2","Two","'@SUM(A1)",%q,"13","13","1","0","0","0","loaded late","missing"`, month(15)))
 	own := c.as("h1").expect("GET /v1/tables/labs/grid.csv", 200, "loaded late with_rejects unusual")
 	read := c.as("analyst").expect("GET /v1/tables/labs/grid.csv?search=ONE&state=unusual", 200, `"H1","One",""`)
-	for _, a := range []response{silent, own, read} {
+	one := c.as("steward").expect("GET /v1/tables/labs/grid.csv?source=H2", 200, `"H2","Two"`)
+	for _, a := range []response{silent, own, read, one} {
 		if strings.Count(a.body, "\n") != 2 {
 			t.Errorf("want one hospital: %s", a.body)
 		}
 	}
+	c.as("h1").expect("GET /v1/tables/labs/grid?source=H2", 200, `"periods":[],"sources":[]`)
+	ownPeriods := fmt.Sprintf(`{"period":%q},{"period":%q}]`, month(5), month(4))
+	c.as("h1").expect("GET /v1/tables/labs/periods", 200, "["+ownPeriods)
+	c.as("steward").expect("GET /v1/tables/labs/periods", 200, fmt.Sprintf(`[{"period":%q},%s`, month(15), ownPeriods))
 	c.as("h1").expect("GET /v1/tables/labs/senders", 200, `[{"source":"H1"}]`)
 	c.as("steward").expect("GET /v1/tables/labs/grid?state=odd", 400, "bad-parameter")
 }

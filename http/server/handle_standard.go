@@ -76,26 +76,31 @@ func visibleStandard(r *http.Request, snap *catalog.Snapshot, t *schema.Table) (
 }
 
 // standardInUse returns the standard view of a table if the caller can read it, and anything is mapped.
-func standardInUse(r *http.Request, snap *catalog.Snapshot, t *schema.Table, seen *measure.Columns) *api.Standard {
+func standardInUse(
+	r *http.Request, snap *catalog.Snapshot, t *schema.Table, seen *measure.Columns,
+) (_ *api.Standard, mappingEmpty bool) {
 	if seen == nil {
-		return nil
+		return nil, false
 	}
 	s, err := visibleStandard(r, snap, t)
 	all, _ := measure.Of(snap, t)
 	hidden := callerOf(r).HiddenColumns(t)
 	lacksKeys := all.Unit != seen.Unit || hidden[schema.VirtualSourceID] || hidden[schema.VirtualPeriodID]
 	if err != nil || s.View == "" || lacksKeys {
-		return nil
+		return nil, false
 	}
 	mapping, _ := snap.Table(s.Mapping)
-	if callerOf(r).Whole(mapping) != nil || snap.Totals(mapping.ID).Rows == 0 {
-		return nil
+	if callerOf(r).Whole(mapping) != nil {
+		return nil, false
 	}
 	best := seen.InStandardView()
 	if max(t.Column(best.Test), t.Column(best.Value), t.Column(best.Unit)) >= 0 { // a stored column keeps its name
-		return nil
+		return nil, false
 	}
-	return &api.Standard{View: s.View, Measure: best}
+	if snap.Totals(mapping.ID).Rows == 0 {
+		return nil, true
+	}
+	return &api.Standard{View: s.View, Measure: best}, false
 }
 
 func (h standardHandlers) get(w http.ResponseWriter, r *http.Request) error {

@@ -302,7 +302,7 @@ func describeTable(r *http.Request, snap *catalog.Snapshot, t *schema.Table) api
 	v.Subject, v.Untraced = (*api.Subject)(tables.SubjectOf(t)), t.Untraced
 	v.Database = t.Database
 	v.Measure = visibleMeasure(r, snap, t)
-	v.Standard = standardInUse(r, snap, t, v.Measure)
+	v.Standard, v.MappingEmpty = standardInUse(r, snap, t, v.Measure)
 	policy := t.EffectivePolicy()
 	v.Policy = &api.Policy{Columns: policy.Columns.String(), Widen: policy.Widen.String()}
 	v.OptOutList = t.OptOutList

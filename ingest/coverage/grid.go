@@ -57,14 +57,17 @@ func (r *GridRow) Matches(text string) bool {
 	return strings.Contains(strings.ToLower(r.Source+" "+r.Name), strings.ToLower(strings.TrimSpace(text)))
 }
 
-// NewGrid returns the grid of the sources that pass sees. If the table has expectations, deliveries for other kinds of
-// period are left out.
-func NewGrid(snap *catalog.Snapshot, t *schema.Table, sees func(string) bool, now time.Time) (*Grid, error) {
+// NewGrid returns the grid of the sources that are visible, or only of the one that is named. If the table has
+// expectations, deliveries for other kinds of period are left out.
+func NewGrid(
+	snap *catalog.Snapshot, t *schema.Table, visible func(string) bool, only string, now time.Time,
+) (*Grid, error) {
+	sees := func(source string) bool { return selects(only, source) && visible(source) }
 	e, err := Of(snap, t)
 	if err != nil {
 		return nil, err
 	}
-	report, err := Report(snap, t, e.Only(sees), now)
+	report, err := ReportOf(snap, t, e.Only(sees), only, now)
 	if err != nil {
 		return nil, err
 	}

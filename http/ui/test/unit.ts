@@ -1,7 +1,15 @@
 import { deepEqual, doesNotMatch, equal, ok } from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
-import { fixesColumn, holdsPassword, indexAtByte, isQuery, parameterNames, reachesLimit } from "../src/api/statement";
+import {
+  fixesColumn,
+  holdsPassword,
+  indexAtByte,
+  isQuery,
+  parameterNames,
+  reachesLimit,
+  sourcesNamedIn,
+} from "../src/api/statement";
 import { absentFrom, monthsBetween, unfinishedIn } from "../src/charts/unfinished";
 import { reasonInWords, remarksOf } from "../src/deliveries/words";
 import { formatDuration, formatFigure } from "../src/lib/format";
@@ -109,6 +117,15 @@ test("a month without any row is marked, unless its files are there", () => {
 test("a time is shown by the clocks of its zone", () => {
   equal(localTime("2025-02-28 15:00:00.000001", "Asia/Tokyo"), "2025-03-01 00:00:00.000001");
   equal(localTime("2025-03-30 01:00:00", "Europe/Vienna"), "2025-03-30 03:00:00");
+});
+
+test("the hospitals that a statement names are found, and no other text", () => {
+  deepEqual(sourcesNamedIn("l.`_source` = 'H1' AND patient = 'P1' OR _source in ('H2', 'Guy''s')"), [
+    "H1",
+    "H2",
+    "Guy's",
+  ]);
+  deepEqual(sourcesNamedIn("_source NOT IN ('H1') AND _source != 'H2' AND my_source = 'x' -- _source = 'H3'"), []);
 });
 
 test("a card's own choice of a column is noticed", () => {

@@ -1,5 +1,5 @@
 import { computed, signal } from "@preact/signals";
-import { withName } from "../lib/format";
+import { isMonth, withName } from "../lib/format";
 import { readAll, v1 } from "./http";
 import type { Names } from "./types";
 
@@ -29,6 +29,10 @@ export async function refreshHospitals() {
   const kept = knownHospitals.value.length > LONG_LIST && Date.now() - readAt < LONG_LIST_KEPT_MS;
   return kept ? knownHospitals.value : readHospitals();
 }
+
+/** The months for which any hospital that the user sees has sent a file, oldest first. */
+export const readLoadedMonths = async (table: string) =>
+  (await readAll<{ period: string }>(v1`/tables/${table}/periods`)).map(({ period }) => period).filter(isMonth);
 
 export const hospitalNames = computed(
   (): Names => new Map(knownHospitals.value.flatMap(({ source, name }) => (name ? [[source, name]] : []))),

@@ -53,3 +53,19 @@ export function fixesColumn(sql: string, column: string): boolean {
     "i",
   ).test(bare);
 }
+
+/** Returns the texts in a statement's `_source = 'H1'` and `_source IN ('H1', 'H2')`. */
+export function sourcesNamedIn(sql: string): string[] {
+  const texts: string[] = [];
+  const bare = sql.replace(quotedOrComment, (text) =>
+    text[0] === "`" ? text.slice(1, -1) : text[0] === "'" ? `'${texts.push(text.slice(1, -1)) - 1}'` : " ",
+  );
+  const comparisons = bare.match(/(?<![\w:])_source\s*(=\s*('\d+')+|IN\s*\([\s,'\d]+\))/gi) ?? [];
+  // A doubled quote has split its text in two.
+  const unquote = (literal: string) =>
+    literal
+      .match(/\d+/g)!
+      .map((i) => texts[Number(i)])
+      .join("'");
+  return unique(comparisons.flatMap((each) => each.match(/('\d+')+/g) ?? []).map(unquote));
+}

@@ -67,6 +67,8 @@ export interface Table {
   measure?: Measure;
   /** The view with standard values, and the columns that have the same roles there. */
   standard?: { view: string; measure: Measure };
+  /** The user can read that view, but nothing is mapped yet. */
+  mapping_empty?: boolean;
   subject?: { column?: string; per_source?: boolean };
   protected?: boolean;
   opt_out_list?: boolean;

@@ -1,10 +1,10 @@
 // Learns which months a chart's table has, with the reader's rights.
 
 import type { Origin } from "../api/derived";
-import { knownHospitals } from "../api/hospitals";
+import { knownHospitals, readLoadedMonths } from "../api/hospitals";
 import { read, v1 } from "../api/http";
 import { quoteTable, quoteText, same } from "../api/names";
-import { fixesColumn } from "../api/statement";
+import { fixesColumn, sourcesNamedIn } from "../api/statement";
 import { probe, shared } from "../api/turns";
 import type { Query, Statement, Table } from "../api/types";
 import { isMonth } from "../lib/format";
@@ -19,25 +19,44 @@ export const takesDeliveries = (table: Table) => !table.reference && !table.mate
 export const tablesOf = (query: Query, tables: Table[]) =>
   tables.filter(({ name }) => query.tables?.some((used) => same(used, name)));
 
-export const attendanceOf = (table: Table) =>
-  shared(["attendance", table.name, table.rows, table.deliveries], () => readAttendance(table));
+/** Each hospital takes a request. For more, the whole grid is cheaper. */
+const MAX_SINGLE_HOSPITALS = 8;
 
-async function readAttendance(table: Table): Promise<Attendance> {
+/** It has at least the hospitals that are given, or else all. The months are always those of the whole table. */
+export function attendanceOf(table: Table, hospitals?: string[]): Promise<Attendance> {
+  const only = hospitals && hospitals.length <= MAX_SINGLE_HOSPITALS ? hospitals : undefined;
+  return shared(["attendance", table.name, table.rows, table.deliveries, only], () => readAttendance(table, only));
+}
+
+async function readSlots(table: Table, source?: string) {
   type Grid = { periods: string[]; sources: { source: string; cells: string }[] };
-  const grid = await read<Grid>(v1`/tables/${table.name}/grid`);
-  let slots = grid.sources.flatMap(({ source, cells }) => grid.periods.map((period, i) => [source, period, cells[i]]));
-  if (!slots.length && table.partial) {
+  const grid = await read<Grid>(v1`/tables/${table.name}/grid`, { source });
+  return grid.sources.flatMap(({ source, cells }) => grid.periods.map((period, i) => [source, period, cells[i]]));
+}
+
+async function readAttendance(table: Table, only?: string[]): Promise<Attendance> {
+  const [tableMonths, ...grids] = await Promise.all([
+    only ? readLoadedMonths(table.name) : [],
+    ...(only ?? [undefined]).map((source) => readSlots(table, source)),
+  ]);
+  let slots = grids.flat();
+  const isUnknown = only?.length && tableMonths.length && !slots.length;
+  if (isUnknown) return attendanceOf(table); // the statement may spell the codes in another way
+  if (!slots.length && !tableMonths.length && table.partial) {
     // Under opt-outs a reader gets no grid, but sees the rows and what is owed.
-    const sql = `SELECT _source, _period, '0' FROM ${quoteTable(table)} GROUP BY 1, 2
+    // The other hospitals count only for the months, so they are folded into one without a code.
+    const isAsked = (column: string) => (only ? `${column} IN (${["", ...only].map(quoteText)})` : "TRUE");
+    const sql = `SELECT IF(${isAsked("_source")}, _source, ''), _period, '0' FROM ${quoteTable(table)} GROUP BY 1, 2
       UNION ALL SELECT source, period, 'm' FROM assay.coverage
-      WHERE table_name = ${quoteText(table.name)} AND state IN ('missing', 'held')`;
+      WHERE table_name = ${quoteText(table.name)} AND state IN ('missing', 'held') AND ${isAsked("source")}`;
     slots = (await probe({ sql })) as string[][];
   }
 
   const monthsWith = (some: string[][], state: RegExp) =>
     unique(some.filter(([, period, cell]) => isMonth(period) && state.test(cell)).map(([, period]) => period)).sort();
-  const months = monthsWith(slots, /[\da-f]/);
-  const sources = [...groupBy(slots, ([source]) => source)].map(([source, own]) => {
+  const months = tableMonths.length ? tableMonths : monthsWith(slots, /[\da-f]/);
+  const asked = slots.filter(([source]) => !only || only.includes(source));
+  const sources = [...groupBy(asked, ([source]) => source)].map(([source, own]) => {
     const loaded = monthsWith(own, /[\da-f]/);
     const left = knownHospitals.value.find((each) => each.source === source)?.last_period;
     const skipped = monthsBetween(loaded[0], left ? loaded.at(-1) : months.at(-1)).filter(
@@ -48,9 +67,20 @@ async function readAttendance(table: Table): Promise<Attendance> {
   return { months, sources };
 }
 
+const chosenIn = ({ sql, filters = [] }: Statement) =>
+  filters.find(({ column, name }) => column === "_source" && !sql.includes(`:${name}`))?.values;
+
+/** The hospitals to which a statement is plainly limited, if it is. */
+function hospitalsOf(statement: Statement): string[] | undefined {
+  if (statement.completeOnly) return [];
+  const chosen = chosenIn(statement)?.filter((source) => source !== null);
+  return [chosen, sourcesNamedIn(statement.sql)].find((sources) => sources?.length);
+}
+
 /** Keeps the hospitals that a statement is about, as far as its filters and its text tell. */
-function narrowed({ months, sources }: Attendance, { sql, filters = [], completeOnly }: Statement): Attendance {
-  const chosen = filters.find(({ column, name }) => column === "_source" && !sql.includes(`:${name}`))?.values;
+function narrowed({ months, sources }: Attendance, statement: Statement): Attendance {
+  const { sql, completeOnly } = statement;
+  const chosen = chosenIn(statement);
   const written = fixesColumn(sql, "_source") ? sources.filter(({ source }) => sql.includes(quoteText(source))) : [];
   const asked = (written.length ? written : sources).filter(({ source }) => !chosen?.length || chosen.includes(source));
   return { months, sources: completeOnly ? [] : asked };
@@ -76,7 +106,8 @@ export async function withUnfinished(data: Data, { query, statement }: Origin, t
 
   const none = { months: [], sources: [] };
   const table = used.find(takesDeliveries);
-  const attendance = table ? await attendanceOf(table).catch(() => none) : none; // _period may be hidden
+  // The request fails if _period is hidden.
+  const attendance = table ? await attendanceOf(table, hospitalsOf(statement)).catch(() => none) : none;
   const periods = (statement.filters ?? []).filter(({ column }) => column === "_period");
   const windows = [spec.window ?? "", ...periods.map(({ from, to }) => `${from ?? ""}..${to ?? ""}`)];
   const column = data.columns[at];

@@ -7,7 +7,7 @@ import { t } from "../text/en";
 import { Input } from "../widgets/form";
 
 /** Operators and auditors may not list the accounts, but they see who has run queries. */
-async function readUserNames(abort: AbortSignal): Promise<string[]> {
+export async function readUserNames(abort: AbortSignal): Promise<string[]> {
   if (can("administer")) return (await readAll<{ name: string }>(v1`/users`)).map(({ name }) => name);
   const rows = await probe({ sql: "SELECT DISTINCT user_name FROM assay.usage ORDER BY 1" }, abort);
   return rows.flatMap(([name]) => name || []);

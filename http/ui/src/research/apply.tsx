@@ -9,10 +9,12 @@ import { recall, remember } from "../state/storage";
 import { t } from "../text/en";
 import { cohortText, dictionaryText, studyText as text } from "../text/research";
 import { Checkbox, type Choice, Form, Input, Select, TextArea, type Values } from "../widgets/form";
+import { HospitalInput } from "../widgets/hospital";
 import { Page } from "../widgets/layout";
 import { Await } from "../widgets/notice";
 import { type Entry, ONLY_NEW, plainName, type Study, usePatientTables } from "./api";
 import { cohortInURL } from "./draft";
+import { MembersInput, testsIn, TestsInput } from "./scope";
 import { cohortInWords } from "./words";
 
 /** No saved cohort has this name. */
@@ -57,6 +59,7 @@ function initialValues(old: Study | null, [{ table, measure }]: Entry[]): Values
 function Application({ old, entries, reload }: { old: Study | null; entries: Entry[]; reload(): void }) {
   const draft = `application.${old?.name}.${old?.version}`;
   const [start] = useState(() => recall<Values | null>(draft, null) ?? initialValues(old, entries));
+  const [lists, setLists] = useState(start);
   const given = old?.cohort ?? cohortInURL();
   const [chosen, setChosen] = useState(start.cohort ?? (given ? GIVEN : ""));
   const saved = useCohorts().data ?? [];
@@ -68,7 +71,7 @@ function Application({ old, entries, reload }: { old: Study | null; entries: Ent
     const tables = entries.map(({ table, columns }) => ({
       table,
       columns: columns.map((column) => column.name).filter((column) => values[boxOf(table, column)]),
-      tests: values[testsOf(table)]?.split("\n").filter((code) => code.trim()),
+      tests: testsIn(values[testsOf(table)]),
     }));
     const { purpose, from, to, end } = values;
     const body = {
@@ -92,6 +95,16 @@ function Application({ old, entries, reload }: { old: Study | null; entries: Ent
   const keepDraft = ({ target }: Event) =>
     remember(draft, Object.fromEntries(new FormData((target as HTMLInputElement).form!)), sessionStorage);
   const field = (name: string, label: string) => ({ name, label, value: start[name] });
+  const list = (name: string, label: string) => ({
+    name,
+    label,
+    value: lists[name],
+    onChange(value: string) {
+      setLists((others) => ({ ...others, [name]: value }));
+      // A pick fires no input event.
+      remember(draft, { ...(recall<Values | null>(draft, null) ?? start), [name]: value }, sessionStorage);
+    },
+  });
   const own: Choice[] = given ? [[GIVEN, text.theseCriteria]] : [];
 
   return (
@@ -115,7 +128,7 @@ function Application({ old, entries, reload }: { old: Study | null; entries: Ent
             ))}
           </div>
         )}
-        {entries.map(({ table, columns, subject, measure }) => (
+        {entries.map(({ table, columns, subject, measure }, i) => (
           <div class="stack" role="group" aria-label={dictionaryText.columnsOf(table)}>
             <h2>{dictionaryText.columnsOf(table)}</h2>
             <div class="row">
@@ -125,17 +138,17 @@ function Application({ old, entries, reload }: { old: Study | null; entries: Ent
                   <Checkbox name={boxOf(table, name)} label={name} on={!!start[boxOf(table, name)]} />
                 ))}
             </div>
-            {measure && <TextArea {...field(testsOf(table), text.testsField)} />}
+            {measure && <TestsInput {...list(testsOf(table), text.testsField)} entry={entries[i]} />}
           </div>
         ))}
         <small class="muted">{text.always}</small>
+        <HospitalInput several {...list("hospitals", text.hospitalsField)} />
         <div class="row">
-          <Input {...field("hospitals", text.hospitalsField)} />
           <Input {...field("from", text.from)} />
           <Input {...field("to", text.to)} />
         </div>
         <div class="row">
-          <Input {...field("members", text.membersField)} />
+          <MembersInput {...list("members", text.membersField)} />
           <Input {...field("end", text.end)} type="date" required />
         </div>
         <Checkbox name="strict" label={t.usage.strict} on={!!start.strict} />

@@ -11,7 +11,9 @@ const MAX_KINDS = 20_000;
 export const lacksStandard = (entry: Entry, tables: Table[]) =>
   entry.readable &&
   entry.standard &&
-  tables.some(({ name, measure, standard }) => name === entry.table && measure && !standard);
+  tables.some(
+    ({ name, measure, standard, mapping_empty }) => name === entry.table && measure && !standard && !mapping_empty,
+  );
 
 /** Gives such entries the codes and units of the rows that the user reads. */
 export async function withDeliveredTests(entries: Entry[]): Promise<Entry[]> {
@@ -20,16 +22,20 @@ export async function withDeliveredTests(entries: Entry[]): Promise<Entry[]> {
     entries.map(async (entry) => {
       if (!lacksStandard(entry, tables)) return entry;
       const table = tables.find(({ name }) => name === entry.table)!;
-      const { test, unit } = table.measure!;
-      const sql = `SELECT ${quoteName(test)}, ${unit ? quoteName(unit) : "NULL"} FROM ${quoteTable(table)}
-      WHERE ${quoteName(test)} IS NOT NULL GROUP BY 1, 2 ORDER BY COUNT(*) DESC, 1, 2 LIMIT ${MAX_KINDS}`;
-      const names = new Map(entry.tests.map(({ test, names }) => [test, names]));
-      const tests = [...groupBy(await probe({ sql }), ([code]) => code!)].map(([test, rows]) => ({
-        test,
-        names: names.get(test) ?? [],
-        units: rows.map(([, unit]) => unit ?? ""),
-      }));
-      return { ...entry, standard: undefined, tests };
+      return { ...entry, standard: undefined, tests: await readDeliveredTests(entry, table) };
     }),
   );
+}
+
+export async function readDeliveredTests(entry: Entry, table: Table) {
+  const { test, unit, name } = table.measure!;
+  const anyName = name ? `MIN(${quoteName(name)})` : "NULL";
+  const sql = `SELECT ${quoteName(test)}, ${unit ? quoteName(unit) : "NULL"}, ${anyName} FROM ${quoteTable(table)}
+      WHERE ${quoteName(test)} IS NOT NULL GROUP BY 1, 2 ORDER BY COUNT(*) DESC, 1, 2 LIMIT ${MAX_KINDS}`;
+  const names = new Map(entry.tests.map(({ test, names }) => [test, names]));
+  return [...groupBy(await probe({ sql }), ([code]) => code!)].map(([test, rows]) => ({
+    test,
+    names: names.get(test) ?? rows.flatMap(([, , name]) => name || []).slice(0, 1),
+    units: rows.map(([, unit]) => unit ?? ""),
+  }));
 }

@@ -1,8 +1,7 @@
 import { useState } from "preact/hooks";
-import { refreshHospitals } from "../api/hospitals";
-import { orMissing, read, v1 } from "../api/http";
+import { readLoadedMonths, refreshHospitals } from "../api/hospitals";
+import { orMissing, v1 } from "../api/http";
 import type { Version } from "../api/version";
-import { isMonth } from "../lib/format";
 import { splitList } from "../lib/lists";
 import { MonthPicker } from "../send/screen";
 import { useLoad } from "../state/load";
@@ -29,21 +28,11 @@ export function Expectations({ table }: { table: string }) {
       title={t.tables.expectedTitle}
       actions={<a href={linkTo("hospitals", { table })}>{expectationText.openGrid}</a>}
     >
-      <Await
-        value={useLoad(
-          () => Promise.all([refreshHospitals(), read<{ periods: string[] }>(v1`/tables/${table}/grid`)]),
-          [table],
-        )}
-      >
-        {([hospitals, { periods }]) => (
+      <Await value={useLoad(() => Promise.all([refreshHospitals(), readLoadedMonths(table)]), [table])}>
+        {([hospitals, months]) => (
           <Editing<Expectation | null> optional path={v1`/tables/${table}/expectations`}>
             {(version, reload) => (
-              <ExpectationForm
-                version={version}
-                reload={reload}
-                listed={hospitals.length > 0}
-                earliest={periods.find(isMonth)}
-              />
+              <ExpectationForm version={version} reload={reload} listed={hospitals.length > 0} earliest={months[0]} />
             )}
           </Editing>
         )}

@@ -14,6 +14,7 @@ import { splitList, unique } from "../lib/lists";
 import { findOptions } from "../lib/search";
 import { useLoad } from "../state/load";
 import { invitationText, pickerText } from "../text/hospitals";
+import { Adder } from "./adder";
 import { Input, openCopyDialog } from "./form";
 import { Notice } from "./notice";
 
@@ -50,8 +51,6 @@ export function HospitalInput(props: {
   const list = useLoad(refreshHospitals, []).data ?? knownHospitals.value;
   const [text, setText] = useState(props.value ?? "");
   const [typing, setTyping] = useState(false);
-  const [sought, setSought] = useState({ text: "", added: false });
-  useLayoutEffect(() => void (sought.added && setSought({ text: "", added: false })), [sought]);
   useLayoutEffect(() => setText(props.value ?? ""), [props.value]);
 
   const known = new Set(list.map((h) => h.source));
@@ -67,11 +66,6 @@ export function HospitalInput(props: {
     setText(value);
     setTyping(false);
     props.onChange?.(value);
-  }
-
-  function add(code: string) {
-    finish([...codesIn(text), code]);
-    setSought({ text: code, added: true }); // the field empties only when its value changes
   }
 
   // While the user types, only a near miss is worth a question.
@@ -94,19 +88,11 @@ export function HospitalInput(props: {
       />
       {!props.several && known.has(text) && <span class="muted check">{hospitalNames.value.get(text)}</span>}
       {props.several && list.length > 0 && (
-        <Input
+        <Adder
           label={pickerText.add}
-          value={sought.text}
-          suggestions={choices}
-          onInput={(typed) => {
-            const ambiguous = list.some((h) => h.source !== typed && h.source.startsWith(typed));
-            if (known.has(typed) && !ambiguous) add(typed);
-            else setSought({ text: typed, added: false });
-          }}
-          onChange={(typed) => {
-            const code = known.has(typed) ? typed : typed && nearHospital(list, typed)?.source;
-            if (code) add(code);
-          }}
+          choices={choices}
+          resolve={(typed) => nearHospital(list, typed)?.source}
+          onAdd={(code) => finish([...codesIn(text), code])}
         />
       )}
       {doubts.map(({ code, near }) => (

@@ -136,8 +136,17 @@ story("a steward picks one hospital of many, and only its coverage is fetched", 
   await hospital.press("ArrowDown");
   await hospital.press("Enter");
   await p.page.getByRole("cell", { name: "Clinic 119 (H119)" }).waitFor();
+
+  await p.open("tables?table=panel&tab=expected");
+  await p.page.getByLabel(/^Every hospital on the list/).waitFor();
+  const q = "SELECT _period, COUNT(*) AS n FROM panel WHERE _source = 'H001' GROUP BY 1";
+  await p.open(`sql?${new URLSearchParams({ q, run: "now", tab: "chart" })}`);
+  await p.see("No data at all");
+  await p.photograph("one-hospital");
+
   const fetched = await p.page.evaluate(() => performance.getEntriesByType("resource").map(({ name }) => name));
   ok(fetched.some((url) => url.includes("/coverage?table=panel&source=H119")));
+  ok(fetched.some((url) => url.endsWith("/grid?source=H001")));
   deepEqual(
     fetched.filter((url) => /\/(coverage|grid)/.test(url) && !/source=|limit=1$/.test(url)),
     [],

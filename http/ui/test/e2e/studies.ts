@@ -1,6 +1,6 @@
 // A study from its first question to its end, on a node of its own.
 
-import { doesNotMatch, equal, match, ok } from "node:assert/strict";
+import { deepEqual, doesNotMatch, equal, match, ok } from "node:assert/strict";
 import { mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { range } from "../../src/lib/lists";
@@ -70,6 +70,8 @@ async function enter(p: Person, label: string, value: string) {
   await p.page.keyboard.press("Tab");
 }
 
+const ADD_TEST = "Add a test, by code or name";
+
 const addCondition = (p: Person) => p.page.getByRole("button", { name: "+ Add condition" }).last().click();
 
 story("a study goes from a question to its end", null, async (p) => {
@@ -111,7 +113,8 @@ story("a study goes from a question to its end", null, async (p) => {
   ];
   for (const value of [MARKUP, ""]) for (const label of [...texts, "Short name"]) await p.fill({ [label]: value });
   await p.fill({ "Short name": "Kidney", Purpose: `Diabetes ${MARKUP}`, "Access ends on": "2040-01-01" });
-  await p.fill({ [texts[3]]: "mo", [texts[4]]: "A1C\nCREA\n" });
+  await p.fill({ [texts[3]]: "mo", [texts[4]]: "A1C\n", [ADD_TEST]: MARKUP });
+  await p.choose(ADD_TEST, "Creatinine (CREA)");
   await p.page.reload(); // the draft survives
   await p.see("HbA1c (A1C) result of 6.5 % or more");
   await p.inspect("application");
@@ -304,6 +307,37 @@ story("a question takes one result of each patient, and becomes a schedule", nul
   await p.confirm();
   await p.see(/^1 row/);
   match(readFileSync(join(exported, "high.csv"), "utf8"), /159.12/);
+});
+
+story("a table gets a mapping, and an application is filled in from lists", null, async (p) => {
+  const { mapping } = JSON.parse(await send("PUT", "/tables/labs/standard", {}));
+  await send("PUT", "/sources/H1", { name: "Riverside" });
+  await become(p, "root");
+  await p.open("cohort");
+  await p.pick("hiv", "HIV");
+  await p.see(/^10 patients remain/); // an empty mapping is no unreadable one
+
+  await sql(`INSERT INTO ${mapping} (test, unit, code, standard_unit) VALUES ('A1C', '%', '4548-4', '%')`);
+  await p.openAfresh("apply");
+  const picks = {
+    [ADD_TEST]: "HbA1c (A1C)",
+    "Add from the list, by code or name": "Riverside (H1)",
+    "Add a member": "dana",
+  };
+  for (const [label, option] of Object.entries(picks)) {
+    await p.fill({ [label]: MARKUP });
+    await p.field(label).fill(option.slice(0, 2));
+    await p.page.getByRole("option", { name: option, exact: true }).click();
+  }
+  await p.page.reload();
+  await p.fill({ "Short name": "picked", Purpose: "Lists", "Access ends on": "2040-01-01" });
+  await p.inspect("application-pickers");
+  const sent = p.page.waitForRequest((request) => request.method() === "PUT");
+  await p.click("Send the application");
+  const { tables, hospitals, members } = (await sent).postDataJSON();
+  deepEqual([tables[0].tests, hospitals, members], [["A1C"], ["H1"], ["root", "dana"]]);
+  await p.see("A steward who has no part");
+  for (const path of ["/tables/labs/standard", "/sources/H1"]) await send("DELETE", path, "");
 });
 
 story("a new analyst gets doubtful answers only where their warnings show", null, async (p) => {

@@ -1,0 +1,35 @@
+package coverage
+
+import (
+	"slices"
+
+	"github.com/assaydb/assay/ingest/lifecycle"
+	"github.com/assaydb/assay/raft/catalog"
+	"github.com/assaydb/assay/storage/calendar"
+	"github.com/assaydb/assay/storage/schema"
+)
+
+// LoadedPeriods lists, in order, the periods in which a Grid would have a loaded slot, without building one.
+func LoadedPeriods(snap *catalog.Snapshot, t *schema.Table, sees func(source string) bool) ([]string, error) {
+	e, err := Of(snap, t)
+	if err != nil {
+		return nil, err
+	}
+	rule, err := lifecycle.Of(snap, t.ID)
+	if err != nil {
+		return nil, err
+	}
+
+	var periods []string
+	found := map[string]bool{}
+	for d := range snap.Deliveries(t.ID) {
+		if isLoaded := d.Named && d.Removed == 0; isLoaded && !found[d.Period] && sees(d.Source) {
+			found[d.Period] = true
+			periods = append(periods, calendar.Canonical(d.Period))
+		}
+	}
+	slices.Sort(periods)
+	return slices.DeleteFunc(slices.Compact(periods), func(period string) bool {
+		return period == "" || !e.hasUnitOf(period) || rule.HasRetired(period)
+	}), nil
+}

@@ -59,8 +59,8 @@ func fastest(runs []coldCost) coldCost {
 	return slices.MinFunc(runs, func(a, b coldCost) int { return cmp.Compare(a.wall, b.wall) })
 }
 
-// TestSoakColdQueries reports what first queries fetch of cold segments in a bucket that is 25 ms away, and their
-// times beside ClickHouse on the same objects.
+// TestSoakColdQueries reports what first queries fetch of cold segments in a bucket that is 100 ms away, and their
+// times beside those from the disk and those of ClickHouse on the same objects.
 func TestSoakColdQueries(t *testing.T) {
 	if os.Getenv("ASSAY_SOAK") == "" {
 		t.Skip("set ASSAY_SOAK")
@@ -78,7 +78,7 @@ func TestSoakColdQueries(t *testing.T) {
 	t.Cleanup(pooled.CloseIdleConnections)
 	distant := newFlaky(t, endpoint, objecttest.Faults{})
 	distant.via = roundTrip(func(r *http.Request) (*http.Response, error) {
-		time.Sleep(25 * time.Millisecond)
+		time.Sleep(100 * time.Millisecond)
 		resp, err := pooled.RoundTrip(r)
 		if err == nil && strings.HasSuffix(r.URL.Path, ".parquet") {
 			traffic.requests.Add(1)
@@ -93,20 +93,12 @@ func TestSoakColdQueries(t *testing.T) {
 		"--cache-size", "0",
 	}
 	p := serve(t, bin, data, flags...)
-	for _, args := range []string{
-		"bench load --rows 4000000 --hospitals 2 --months 12", "table lifecycle labs --local-periods 0",
-	} {
+	command := func(args string) {
 		if out, err := exec.Command(bin, append(strings.Fields(args), "--url", p.url)...).CombinedOutput(); err != nil {
 			t.Fatalf("%v: %s", err, out)
 		}
 	}
-	eventually(t, func() error {
-		// Only the two small reference tables stay.
-		if n := parquetBytes(filepath.Join(data, "segments")); n > 1<<20 {
-			return fmt.Errorf("%d bytes are not cold", n)
-		}
-		return nil
-	})
+	command("bench load --rows 24000000 --hospitals 1 --months 6")
 	drained(t, p.url)
 	view := fmt.Sprintf("s3('%s/assay/cold/live/labs/**.parquet', '%s', '%s')",
 		distant.address, objecttest.AccessKey, objecttest.SecretKey)
@@ -137,13 +129,28 @@ func TestSoakColdQueries(t *testing.T) {
 		return traffic.cost(time.Duration(r.WallMS*1e6), time.Duration(r.CPUMS*1e6))
 	}
 
-	for _, sql := range []string{
+	queries := []string{
 		"SELECT test_code, AVG(value) FROM labs GROUP BY 1",
 		"SELECT unit, sex, status, SUM(value), MIN(collected_at) FROM labs GROUP BY 1, 2, 3",
 		"SELECT COUNT(DISTINCT patient_id) FROM labs WHERE test_code = '10000-0'",
 		"SELECT * FROM labs WHERE patient_id = 'P000012345'",
 		"SELECT * FROM labs ORDER BY value DESC LIMIT 10",
-	} {
+	}
+	var local []coldCost
+	for _, sql := range queries {
+		local = append(local, fastest([]coldCost{inAssay(sql), inAssay(sql), inAssay(sql)}))
+	}
+	command("table lifecycle labs --local-periods 0")
+	eventually(t, func() error {
+		// Only the two small reference tables stay.
+		if n := parquetBytes(filepath.Join(data, "segments")); n > 1<<20 {
+			return fmt.Errorf("%d bytes are not cold", n)
+		}
+		return nil
+	})
+	drained(t, p.url)
+
+	for i, sql := range queries {
 		var ours, theirs []coldCost
 		for range 3 { // in turns, so that background noise affects both
 			ours, theirs = append(ours, inAssay(sql)), append(theirs, inClickHouse(sql))
@@ -152,6 +159,7 @@ func TestSoakColdQueries(t *testing.T) {
 		t.Logf("%s\nAssay:      %v for %d scanned\nClickHouse: %v\nfetched/scanned %.2f; ClickHouse/Assay: time %.2f, "+
 			"CPU %.2f, bytes %.2f", sql, a, a.scanned, c, float64(a.bytes)/float64(a.scanned),
 			c.wall.Seconds()/a.wall.Seconds(), c.cpu.Seconds()/a.cpu.Seconds(), float64(c.bytes)/float64(a.bytes))
+		t.Logf("local: %v; cold/local %.2f", local[i], a.wall.Seconds()/local[i].wall.Seconds())
 	}
 }
 

@@ -1,0 +1,97 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"net/http"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/assaydb/assay/http/api"
+	"github.com/assaydb/assay/node/admin"
+	"github.com/assaydb/assay/planner/activity"
+	"github.com/assaydb/assay/storage/testtier"
+)
+
+// It has a cluster of its own, because twelve overloaded nodes on one machine would disturb later steps.
+func TestLargeClusterAdmitsSmallBesideHeavy(t *testing.T) {
+	testtier.Integration(t, "runs twelve nodes")
+	f := newLargeFleet(t)
+
+	// Cold segments are dealt to all nodes. A scan of so few local bytes would use only some.
+	const endless = "SELECT a.n FROM archive a JOIN archive p ON (a.n + p.n) % 7 < 9 " +
+		"JOIN archive q ON (a.n * p.n + q.n) % 7 = 9"
+	const places, tooMany = 9, 3 // for one user's heavy queries, by default
+	var clients sync.WaitGroup
+	defer clients.Wait()
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	for i := range places + tooMany {
+		r, err := http.NewRequestWithContext(ctx, http.MethodPost, f.members[i%3].url+"/v1/sql",
+			strings.NewReader(distributed+endless))
+		noError(t, err)
+		clients.Go(func() {
+			var answer []byte
+			resp, err := http.DefaultClient.Do(r)
+			if err == nil {
+				answer, err = io.ReadAll(resp.Body)
+				resp.Body.Close()
+			}
+			if ctx.Err() == nil {
+				t.Errorf("a heavy query has ended: %s, %v", answer, err)
+			}
+		})
+	}
+	eventually(t, func() error {
+		time.Sleep(time.Second) // every node answers each search
+		return f.checkFull(tooMany)
+	})
+
+	// The heavy queries never end, so a small one that waited for them would fail.
+	coordinators := f.members[3:5]
+	for _, m := range coordinators {
+		noError(t, coldQuery().check(m, nil))
+	}
+	eventually(t, func() error {
+		var small api.Page[activity.Query]
+		err := f.members[3].get(fmt.Sprint("/v1/activity/queries?state=succeeded&limit=", len(coordinators)), &small)
+		for _, q := range small.Items {
+			if q.Work.Heavy || len(q.Work.Nodes) != largeNodes {
+				return fmt.Errorf("%s: %+v", q.Statement, *q.Work)
+			}
+		}
+		if err == nil && len(small.Items) != len(coordinators) {
+			return fmt.Errorf("the history has %+v", small.Items)
+		}
+		return err
+	})
+}
+
+// checkFull returns nil if so many heavy queries wait, and each node has more heavy fragments than processors.
+func (f *largeFleet) checkFull(waiting int) error {
+	var active api.Page[activity.Query]
+	if err := f.members[3].get("/v1/activity/queries?state=active", &active); err != nil {
+		return err
+	}
+	all := len(active.Items)
+	runs := func(q activity.Query) bool { return q.WaitsFor != activity.ForHeavy }
+	if got := len(slices.DeleteFunc(active.Items, runs)); got != waiting {
+		return fmt.Errorf("%d of %d queries wait, want %d", got, all, waiting)
+	}
+
+	var c admin.Cluster
+	err := f.members[3].get("/v1/cluster", &c)
+	for _, m := range c.Members {
+		if m.Report == nil {
+			return fmt.Errorf("node %s is %s", m.ID, m.State)
+		}
+		if w := m.Workload; w.HeavyFragments <= min(w.Processors, 4) {
+			return fmt.Errorf("node %s is not full: %+v", m.ID, w)
+		}
+	}
+	return err
+}

@@ -16,7 +16,7 @@ story("an operator finds the expensive statement, sees why, and cancels it", "op
   await p.see("No such query has run in this time");
   await p.fill({ User: "root" });
   await p.page.keyboard.press("Enter");
-  await p.fill({ "Table or word in the statement": MARKUP });
+  await p.fill({ "Table or word in the statement": `${MARKUP} unheard` }); // other stories name a table with the markup
   await p.page.getByRole("group", { name: "Recent queries" }).waitFor({ state: "detached" });
   await p.fill({ "Table or word in the statement": "LABS count" });
   await p.page.getByRole("group", { name: "Recent queries" }).waitFor();

@@ -134,7 +134,7 @@ func (t *testbed) startNode(ctx context.Context, i, replicas int) error {
 
 	cmd := exec.CommandContext(ctx, t.cfg.Binary, "serve", "--node-id", name, "--data", filepath.Join(t.dir, name),
 		"--certs", filepath.Join(t.dir, "certs", name), "--http", own[0], "--peer", own[1], "--gossip", own[2],
-		"--mirror", t.bucket.location(), "--replicas", strconv.Itoa(replicas), "--cache-size", "1", "--compact", "off")
+		"--mirror", t.bucket.location(), "--replicas", strconv.Itoa(replicas), "--cache-size", "0", "--compact", "off")
 	if !t.hasIceberg {
 		cmd.Args = append(cmd.Args, "--mirror-iceberg", "off")
 	}

@@ -70,9 +70,9 @@ const (
 	checkedHospitals, recommendedMonths = 3, 2
 
 	// probeLatency tells the rounds of requests apart. trialLatency outweighs the CPU time of most queries, but stays
-	// below the second after which a node gives a request up.
+	// below the time after which a node gives a request up.
 	probeLatency = 300 * time.Millisecond
-	trialLatency = 700 * time.Millisecond
+	trialLatency = 2 * time.Second
 	// throttledRate is low enough to decide the time of a few dozen segments.
 	throttledRate = 15
 )

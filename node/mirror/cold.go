@@ -20,13 +20,19 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// A query gives a range 1, 2, 4 and then 8 seconds to begin. The store's own retries would take minutes to give up.
-// These waits do not run out while the store asks to slow down.
+// The store is down once it has been silent through all attempts at a range, which takes about 16 seconds. Its own
+// retries would take minutes to give up. A request that is merely slow is sent again by prefetch.Link, within a budget.
 const (
-	firstRangeWait = time.Second
-	rangeAttempts  = 4
-	outageMemory   = time.Second // for which other reads fail at once
-	listingMemory  = time.Minute // from the end of a listing, so it also serves one of millions of keys
+	rangeAttempts = 4
+	rangeWait     = 2500 * time.Millisecond
+	lastRangeWait = 8 * time.Second
+
+	// While the store answers other reads, a request probably stands in its queue. A repetition would only join the end
+	// of that queue, and lengthen it.
+	maxQueuedWait = 30 * time.Second
+
+	outageMemory  = time.Second // for which other reads fail at once
+	listingMemory = time.Minute // from the end of a listing, so it also serves one of millions of keys
 )
 
 // outage is a recent failure of the store as a whole.
@@ -71,7 +77,11 @@ func (r *Reader) readRange(ctx context.Context, key string, p []byte, offset int
 	}
 
 	for attempt := range rangeAttempts {
-		err = r.tryRange(ctx, key, p, offset, firstRangeWait<<attempt)
+		wait := rangeWait
+		if attempt == rangeAttempts-1 {
+			wait = lastRangeWait
+		}
+		err = r.tryRange(ctx, key, p, offset, wait)
 		if !errs.Is(err, errs.Unavailable) || !loop.Sleep(ctx, jitter(50*time.Millisecond<<attempt)) {
 			break
 		}
@@ -103,6 +113,7 @@ func (r *Reader) tryRange(ctx context.Context, key string, p []byte, offset int6
 
 	if err == nil {
 		defer body.Close()
+		r.answeredAt.Store(new(time.Now()))
 		_, err = io.ReadFull(body, p)
 	}
 	ended := errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF)
@@ -114,11 +125,19 @@ func (r *Reader) tryRange(ctx context.Context, key string, p []byte, offset int6
 }
 
 // afterSilence calls giveUp once wait has passed since this call, and also since the store last showed that it is only
-// throttling. stop ends the watch, and reports whether that was in time.
+// busy. stop ends the watch, and reports whether that was in time.
 func (r *Reader) afterSilence(wait time.Duration, giveUp func()) (stop func() bool) {
 	stopped, inTime := make(chan struct{}), make(chan bool)
+	began := time.Now()
+	silentFor := func() time.Duration {
+		silence := time.Since(object.ThrottledAt(r.Objects))
+		if at := r.answeredAt.Load(); at != nil && time.Since(began) < maxQueuedWait {
+			return min(silence, time.Since(*at))
+		}
+		return silence
+	}
 	go func() {
-		for silence := time.Duration(0); silence < wait; silence = time.Since(object.ThrottledAt(r.Objects)) {
+		for silence := time.Duration(0); silence < wait; silence = silentFor() {
 			select {
 			case <-time.After(wait - silence):
 			case <-stopped:

@@ -65,6 +65,28 @@ func TestThrottledStoreFailsNoRead(t *testing.T) {
 	}
 }
 
+// Not every store asks to slow down. This one works through its queue, even if a request's sender has left.
+func TestQueueingStoreFailsNoRead(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var ranges atomic.Int64
+		disk := make(chan struct{}, 1)
+		queue := func(w http.ResponseWriter, r *http.Request, next http.Handler) {
+			if r.Header.Get("Range") != "" {
+				ranges.Add(1)
+				disk <- struct{}{}
+				time.Sleep(200 * time.Millisecond)
+				<-disk
+			}
+			next.ServeHTTP(w, r)
+		}
+		read := coldReader(t, objecttest.NewBucket(t, objecttest.Limits{}, queue))
+		ranges.Store(0)
+		if err := readLikeScans(t.Context(), read); err != nil || ranges.Load() != 640 {
+			t.Errorf("%d requests: %v", ranges.Load(), err)
+		}
+	})
+}
+
 // The store throttles at first, so that most reads are queued when it changes.
 func TestThrottlingIsToldFromOutage(t *testing.T) {
 	refuse := func(code string) http.HandlerFunc {

@@ -19,8 +19,9 @@ type Reader struct {
 	Objects object.Store
 	View    func() *catalog.Snapshot
 
-	outage  atomic.Pointer[outage]
-	listing liveListing
+	outage     atomic.Pointer[outage]
+	answeredAt atomic.Pointer[time.Time] // when the store last began to send a range
+	listing    liveListing
 }
 
 var _ storage.Fetcher = (*Reader)(nil)

@@ -63,6 +63,10 @@ func patientQuery(r random) query {
 		return deviationQuery(r)
 	}
 
+	if r.percent(10) {
+		return nearestQuery(r)
+	}
+
 	var steps []string
 	add := func(sql string) { steps = append(steps, fmt.Sprintf("r%d (s, p, n, v) AS (%s)", len(steps), sql)) }
 	for _, table := range []string{"stays", "draws"} {
@@ -98,6 +102,8 @@ func patientStep(r random, a, b string) string {
 		"SELECT *"+from+" WHERE "+not+"EXISTS (SELECT 1"+others+oneOf(r, ")", " AND b.n < a.n)", ") OR v = 1"),
 		"SELECT *"+from+" WHERE p "+not+"IN (SELECT p FROM "+b+" WHERE v = 3)",
 		"SELECT s, p, n, (SELECT "+oneOf(r, "COUNT(*)", "MAX(b.v)")+others+oneOf(r, ")", " AND b.n < a.n)")+from,
+		"SELECT s, p, n, (SELECT "+oneOf(r, "MAX(b.n)"+others+" AND b.n <", "MIN(b.n)"+others+" AND b.n >")+
+			oneOf(r, " a.n)", "= a.n)")+from,
 		"SELECT a.s, "+side("p")+"a.n, b.n"+from+" ASOF "+oneOf(r, "", "LEFT ")+
 			"JOIN (SELECT * FROM "+b+" WHERE n IS NOT NULL) b ON a.p = b.p AND a.n > b.n WHERE a.n IS NOT NULL")
 }
@@ -111,4 +117,17 @@ func deviationQuery(r random) query {
 		"(" + term + ") AS " + approxPrefix + "2" +
 		optional(", COUNT("+oneOf(r, "*", "m", "DISTINCT a.v")+") AS x3") +
 		" FROM draws a" + oneOf(r, mean, means, " LEFT"+means) + " GROUP BY 1")
+}
+
+// nearestQuery looks up the next value above or below, from a table itself, where the subquery needs no domain.
+func nearestQuery(r random) query {
+	nearest := func() string {
+		column, side := oneOf(r, "id", "v"), oneOf(r, [2]string{"MAX", " <"}, [2]string{"MIN", " >"})
+		key := oneOf(r, "_subject", "_subject", "region")
+		return "(SELECT " + side[0] + "(b." + column + ") FROM " + oneOf(r, "draws", "stays") + " b WHERE b." + key +
+			oneOf(r, " = a.", " = a.", " IS NOT DISTINCT FROM a.") + key + " /* " + subjectColumn + " */ AND b." +
+			column + side[1] + oneOf(r, " a.", "= a.") + column + oneOf(r, ")", " AND b.v <> 4)")
+	}
+	return query("SELECT a.id AS x1, " + nearest() + " AS x2" + oneOf(r, "", ", "+nearest()+" AS x3") +
+		" FROM draws a" + oneOf(r, "", " WHERE a.v > 2"))
 }

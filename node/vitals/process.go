@@ -4,6 +4,8 @@ import (
 	"runtime/metrics"
 	"sync"
 	"time"
+
+	"github.com/assaydb/assay/storage/priority"
 )
 
 // CPU measures the processors that this process keeps busy. The zero value is ready for concurrent use.
@@ -18,7 +20,7 @@ type CPU struct {
 func (c *CPU) Sample() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	now, used := time.Now(), processCPU()
+	now, used := time.Now(), priority.ProcessCPU()
 	if !c.sampled.IsZero() && now.After(c.sampled) {
 		c.busy = float64(used-c.used) / float64(now.Sub(c.sampled))
 	}

@@ -89,6 +89,9 @@ func TestCauses(t *testing.T) {
 		"scan":       func(_ *Query, _, read *ops) { read.Elapsed = time.Hour },
 		"unsorted":   func(_ *Query, _, read *ops) { read.Elapsed, read.Rows = time.Hour, 5 },
 		"cold-reads": func(_ *Query, top, read *ops) { read.Elapsed, top.StoreWait = time.Hour, time.Hour },
+		"crowded": func(_ *Query, top, _ *ops) { // a sound join, which has hardly had a processor
+			top.Name, top.Elapsed, top.Stalled, top.CrowdedCPU = "Hash join", time.Hour, time.Hour, time.Hour
+		},
 	} {
 		read := &ops{Name: "Scan", Detail: "labs", Rows: 1e6, Elapsed: time.Second, Scan: &scan.Stats{RowsScanned: 1e6}}
 		top := &ops{Name: "Sort", Elapsed: 2 * time.Second, Inputs: []*ops{read}}

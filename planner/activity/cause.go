@@ -6,6 +6,7 @@ import (
 
 	"github.com/assaydb/assay/planner/fragment"
 	"github.com/assaydb/assay/storage/expr"
+	"github.com/assaydb/assay/storage/scan"
 )
 
 const (
@@ -20,7 +21,7 @@ const (
 // their reader may not be allowed to learn any.
 func causeOf(q *Query, sum *tally) Cause {
 	switch {
-	case q.Seconds() < slowSeconds:
+	case q.Seconds() < slowSeconds, q.Error == scan.CodeColdUnavailable: // that error has its own remedy
 		return Cause{}
 	case q.Queued > q.Running:
 		return Cause{
@@ -32,7 +33,7 @@ func causeOf(q *Query, sum *tally) Cause {
 			causeClient, "It computed its rows faster than they were read or stored.",
 			"Return fewer rows, or run it in the background and download the result.",
 		}
-	case sum.work.StoreWait > sum.work.CPU:
+	case sum.work.StoreWait > sum.work.CPU+sum.stalled.Seconds():
 		return Cause{
 			"cold-reads", "It spent most of its time waiting for segments that are not on its nodes' disks.",
 			"Ask for fewer periods, keep more of them on disk, or raise --cache-size.",
@@ -59,13 +60,19 @@ func causeInPlan(steps []PlanStep, sum *tally) Cause {
 
 	// A join that meets each row a few times is a hundred times faster than this.
 	const slowJoinSecondsPerRow = 1e-5
+	joiningCPU := joining * (1 - sum.stalled.Seconds()/all)
 	rows := max(sum.amounts.RowsRead, 1)
 	slowest := slices.MinFunc(steps, longestFirst)
 	switch {
-	case mostPairs > 20*rows, 2*joining > all && joining > slowJoinSecondsPerRow*float64(rows):
+	case mostPairs > 20*rows, 2*joining > all && joiningCPU > slowJoinSecondsPerRow*float64(rows):
 		return Cause{
 			"join", "A join pairs each row with very many others.",
 			"Join on the patient or another key with =, bound the time on both sides, or use a window function.",
+		}
+	case sum.crowdedCPU.Seconds() > 3*sum.work.CPU/float64(max(len(sum.work.Nodes), 1)):
+		return Cause{
+			"crowded", "Other queries, loads or jobs took most of the processors while it ran.",
+			"Cancel the heavy queries that nobody needs, run them at another time, or add nodes.",
 		}
 	case 3*spilling > all:
 		return Cause{
@@ -93,19 +100,19 @@ func causeInPlan(steps []PlanStep, sum *tally) Cause {
 // soughtColumn returns a column in which a plan looks for given values, if its table is not sorted.
 func soughtColumn(plan *fragment.Plan, table string) string {
 	for _, stage := range plan.Stages {
-		for _, scan := range fragment.Find[*fragment.Scan](stage.Root) {
-			if scan.Table.Name != table || len(scan.Table.SortBy) > 0 || scan.Filter == nil {
+		for _, leaf := range fragment.Find[*fragment.Scan](stage.Root) {
+			if leaf.Table.Name != table || len(leaf.Table.SortBy) > 0 || leaf.Filter == nil {
 				continue
 			}
-			for _, condition := range expr.Conjuncts(scan.Filter) {
+			for _, condition := range expr.Conjuncts(leaf.Filter) {
 				columns := expr.Columns(condition)
 				if !isEquality(condition) || len(columns) != 1 {
 					continue
 				}
 				// An order by patient would show a reader of pseudonyms the order of the numbers.
-				id := scan.Columns[columns[0]]
-				if at := scan.Table.ColumnByID(id); at >= 0 && !scan.Table.Identifies(id) {
-					return scan.Table.Columns[at].Name
+				id := leaf.Columns[columns[0]]
+				if at := leaf.Table.ColumnByID(id); at >= 0 && !leaf.Table.Identifies(id) {
+					return leaf.Table.Columns[at].Name
 				}
 			}
 		}

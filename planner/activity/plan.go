@@ -86,6 +86,8 @@ type tally struct {
 	mostWork time.Duration
 	idle     time.Duration
 	largest  *followedPlan
+
+	stalled, crowdedCPU time.Duration // see operator.Stats
 }
 
 func (t *tally) add(p *followedPlan) {
@@ -97,7 +99,9 @@ func (t *tally) add(p *followedPlan) {
 	}
 
 	p.stats.Walk("", func(_ string, op *operator.Stats) {
-		t.work.CPU += (op.Elapsed - op.StoreWait).Seconds()
+		t.work.CPU += (op.Elapsed - op.StoreWait - op.Stalled).Seconds()
+		t.stalled += op.Stalled
+		t.crowdedCPU = max(t.crowdedCPU, op.CrowdedCPU)
 		t.work.StoreWait += op.StoreWait.Seconds()
 		if at, known := slices.BinarySearch(t.work.Nodes, op.Node); !known && op.Node != "" {
 			t.work.Nodes = slices.Insert(t.work.Nodes, at, op.Node)

@@ -48,7 +48,7 @@ type Query struct {
 // Work is the time that a query's workers have spent, on all nodes together.
 type Work struct {
 	Heavy     bool     `json:"heavy,omitempty"`
-	CPU       float64  `json:"cpu_seconds"` // in operators, including their waits for a local disk or a processor
+	CPU       float64  `json:"cpu_seconds"` // its operators' share of the nodes' CPU time
 	StoreWait float64  `json:"store_wait_seconds,omitempty"`
 	Nodes     []string `json:"nodes,omitempty"`
 }

@@ -40,7 +40,7 @@ func (f *filterOp) Next(ctx context.Context) (*batch.Batch, error) {
 
 		begin := time.Now()
 		sel, err := f.cond.Filter(b)
-		f.stats.Nanos.Add(int64(time.Since(begin)))
+		f.stats.CountTime(begin)
 		if err != nil {
 			return nil, err
 		}

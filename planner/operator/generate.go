@@ -88,7 +88,7 @@ func (g *generateOp) Next(ctx context.Context) (*batch.Batch, error) {
 
 		begin := time.Now()
 		out, err := g.nextBatch()
-		g.stats.Nanos.Add(int64(time.Since(begin)))
+		g.stats.CountTime(begin)
 		if err != nil {
 			return nil, err
 		}

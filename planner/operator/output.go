@@ -98,6 +98,7 @@ func (s *fragmentStream) Stats() *Stats {
 	if stats != nil {
 		stats.StoreWait = time.Duration(s.rt.storeWait.Load())
 		stats.QueryPeakBytes = s.rt.Grant.ofQuery().Peak()
+		s.rt.shareCPU(s.root.Stats, stats)
 	}
 	return stats
 }

@@ -113,7 +113,7 @@ func (p *projectOp) Next(ctx context.Context) (*batch.Batch, error) {
 
 		p.pending = p.pending[:last]
 		p.out = batch.Batch{Cols: cols, Len: b.Len, Sel: b.Sel}
-		p.stats.Nanos.Add(int64(time.Since(begin)))
+		p.stats.CountTime(begin)
 		p.stats.CountOutput(&p.out)
 		return &p.out, nil
 	}

@@ -37,7 +37,8 @@ type Runtime struct {
 	closers  []func() error
 	asides   [][]Operator // the workers of each SetAside, from the leaves up
 
-	storeWait atomic.Int64 // in nanoseconds
+	began                     processClocks
+	storeWait, discountedWait atomic.Int64 // in nanoseconds
 }
 
 // NewRuntime prepares to run f. It takes ownership of the inputs, even if it fails.
@@ -59,6 +60,7 @@ func NewRuntime(ctx context.Context, env Env, f *fragment.Fragment, inputs Input
 			Zone: zone, Now: env.Now, NoDictionary: env.Debug.NoDictionary, NoKernels: env.Debug.NoKernels,
 			NoCheapTests: env.Debug.NoCheapTests, NoCommon: env.Debug.NoCommon,
 		},
+		began:    readProcessClocks(),
 		inputs:   inputs,
 		disabled: f.Disabled,
 		Grant:    env.Memory.Child(f.MemoryLimit),

@@ -13,6 +13,7 @@ import (
 
 // scanOp wraps one storage reader.
 type scanOp struct {
+	rt     *Runtime
 	reader scan.Reader
 	worker priority.Worker
 	stats  *Counters
@@ -66,7 +67,7 @@ func NewScan(r *Runtime, n *fragment.Scan, hints ScanHints) (*Pipe, error) {
 	p := &Pipe{Fields: n.Fields(), Stats: c}
 	for range r.scanReaders(n) {
 		worker := priority.Worker{Ticket: r.Ticket}
-		p.Workers = append(p.Workers, &scanOp{reader: sc.Reader(), worker: worker, stats: c, output: n.Output})
+		p.Workers = append(p.Workers, &scanOp{rt: r, reader: sc.Reader(), worker: worker, stats: c, output: n.Output})
 	}
 	return p, nil
 }
@@ -94,7 +95,8 @@ func (s *scanOp) Next(ctx context.Context) (*batch.Batch, error) {
 		}
 		begin := time.Now()
 		b, err := s.reader.Next(ctx)
-		s.stats.Nanos.Add(int64(time.Since(begin)))
+		s.stats.CountTime(begin)
+		s.rt.discountStoreWait()
 		if b == nil || err != nil {
 			s.worker.Finish()
 			return nil, err

@@ -26,13 +26,15 @@ type Stats struct {
 	// These are set on the root of a fragment.
 	StoreWait      time.Duration `json:"store_wait_ns,omitempty"`    // included in its scans' Elapsed
 	QueryPeakBytes int64         `json:"query_peak_bytes,omitempty"` // of the whole query on that node
+	Stalled        time.Duration `json:"stalled_ns,omitempty"`       // other waits within its operators' Elapsed
+	CrowdedCPU     time.Duration `json:"crowded_cpu_ns,omitempty"`   // of the whole node meanwhile, if that was full
 }
 
-// Counters is the live form of Stats, shared by the workers of a node. Nanos is summed over the workers.
+// Counters is the live form of Stats, shared by the workers of a node. nanos is summed over the workers.
 type Counters struct {
 	Name, Detail               string
 	rows, batches              atomic.Int64
-	Nanos                      atomic.Int64
+	nanos                      atomic.Int64
 	peak, Reserved             atomic.Int64
 	SpilledBytes, SpilledFiles atomic.Int64
 	scan                       func() *scan.Stats
@@ -66,7 +68,7 @@ func (c *Counters) snapshot() *Stats {
 		Detail:       c.Detail,
 		Rows:         c.rows.Load(),
 		Batches:      c.batches.Load(),
-		Elapsed:      time.Duration(c.Nanos.Load()),
+		Elapsed:      time.Duration(c.nanos.Load()),
 		PeakBytes:    c.peak.Load(),
 		SpilledBytes: c.SpilledBytes.Load(),
 		SpilledFiles: c.SpilledFiles.Load(),
@@ -134,6 +136,8 @@ func SumStats(a, b *Stats) *Stats {
 	out.SpilledBytes = a.SpilledBytes + b.SpilledBytes
 	out.SpilledFiles = a.SpilledFiles + b.SpilledFiles
 	out.StoreWait = a.StoreWait + b.StoreWait
+	out.Stalled = a.Stalled + b.Stalled
+	out.CrowdedCPU = max(a.CrowdedCPU, b.CrowdedCPU)
 	out.QueryPeakBytes = max(a.QueryPeakBytes, b.QueryPeakBytes)
 	out.Inputs = nil
 	for i, in := range a.Inputs {

@@ -47,7 +47,7 @@ func (a *aggregation) prepare(ctx context.Context) error {
 			}
 			begin := time.Now()
 			a.err = a.combine()
-			a.agg.stats.Nanos.Add(int64(time.Since(begin)))
+			a.agg.stats.CountTime(begin)
 		}
 	})
 	return a.err
@@ -122,7 +122,7 @@ func (a *aggregation) drain(ctx context.Context, i, maxRows int) error {
 		if err := s.reserveOrSpill(a.agg.rt.Env.Debug.SpillAlways && n%4 == 0); err != nil {
 			return err
 		}
-		a.agg.stats.Nanos.Add(int64(time.Since(begin)))
+		a.agg.stats.CountTime(begin)
 	}
 	return nil
 }

@@ -64,7 +64,7 @@ func (p *aggregateOp) Next(ctx context.Context) (*batch.Batch, error) {
 		begin := time.Now()
 		b, err := p.nextBatch()
 		if b != nil || err != nil {
-			a.stats.Nanos.Add(int64(time.Since(begin)))
+			a.stats.CountTime(begin)
 			if b != nil {
 				a.stats.CountOutput(b)
 			}
@@ -72,7 +72,7 @@ func (p *aggregateOp) Next(ctx context.Context) (*batch.Batch, error) {
 		}
 
 		ok, err := p.advance(ctx)
-		a.stats.Nanos.Add(int64(time.Since(begin)))
+		a.stats.CountTime(begin)
 		if !ok || err != nil {
 			return nil, err
 		}

@@ -239,7 +239,7 @@ func (j *hashJoin) buildOrSpill(ctx context.Context) error {
 	}
 
 	begin := time.Now()
-	defer func() { j.stats.Nanos.Add(int64(time.Since(begin))) }()
+	defer func() { j.stats.CountTime(begin) }()
 	return j.spillAll(ctx, parts)
 }
 
@@ -259,7 +259,7 @@ func (j *hashJoin) buildTable(ctx context.Context) ([]*collector, error) {
 	}
 
 	begin := time.Now()
-	defer func() { j.stats.Nanos.Add(int64(time.Since(begin))) }()
+	defer func() { j.stats.CountTime(begin) }()
 	if j.table, err = j.newTable(parts); err != nil {
 		return nil, err
 	}

@@ -180,7 +180,7 @@ func (p *prober) next(ctx context.Context) (*batch.Batch, error) {
 		}
 		begin := time.Now()
 		out, err := p.nextPairs()
-		p.join.stats.Nanos.Add(int64(time.Since(begin)))
+		p.join.stats.CountTime(begin)
 		if err != nil {
 			return nil, err
 		}
@@ -194,7 +194,7 @@ func (p *prober) next(ctx context.Context) (*batch.Batch, error) {
 	}
 
 	begin := time.Now()
-	defer func() { p.join.stats.Nanos.Add(int64(time.Since(begin))) }()
+	defer func() { p.join.stats.CountTime(begin) }()
 	p.stage = probeDone
 	if p.entries != nil {
 		return p.finishByCodes(), nil

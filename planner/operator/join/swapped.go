@@ -177,7 +177,7 @@ func (t *swappedJoin) markFrom(ctx context.Context, p *prober, in operator.Opera
 			err = p.markPairs(b)
 		}
 
-		t.join.stats.Nanos.Add(int64(time.Since(begin)))
+		t.join.stats.CountTime(begin)
 		if err != nil {
 			return err
 		}

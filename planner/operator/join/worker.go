@@ -56,7 +56,7 @@ func (w *joinOp) pull(ctx context.Context, in operator.Operator) (*batch.Batch, 
 
 		begin := time.Now()
 		err = w.probe.startBatch(b)
-		w.join.stats.Nanos.Add(int64(time.Since(begin)))
+		w.join.stats.CountTime(begin)
 		if err != nil {
 			return nil, err
 		}

@@ -153,6 +153,6 @@ func (s *sortOp) drain(ctx context.Context, i int) error {
 				return err
 			}
 		}
-		s.stats.Nanos.Add(int64(time.Since(begin)))
+		s.stats.CountTime(begin)
 	}
 }

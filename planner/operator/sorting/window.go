@@ -118,7 +118,7 @@ func (w *windowNode) drain(ctx context.Context) error {
 	}
 
 	begin := time.Now()
-	defer func() { w.stats.Nanos.Add(int64(time.Since(begin))) }()
+	defer func() { w.stats.CountTime(begin) }()
 	var chunks []chunk
 	spilled, textBytes := w.rt.Env.Debug.NoWindowParts, int64(0)
 	for _, t := range s.sorters {

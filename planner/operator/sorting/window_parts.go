@@ -61,7 +61,7 @@ func (p *windowParts) next(buf *partBuffers) (*batch.Batch, error) {
 	}
 
 	w, begin := p.window, time.Now()
-	defer func() { w.stats.Nanos.Add(int64(time.Since(begin))) }()
+	defer func() { w.stats.CountTime(begin) }()
 	b, partitions := p.load(buf, k)
 	if err := w.rt.Err(); err != nil {
 		return nil, err

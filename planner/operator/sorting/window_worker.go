@@ -110,7 +110,7 @@ func (p *windowOp) nextChunk(ctx context.Context) (*batch.Batch, error) {
 		return nil, err
 	}
 	begin := time.Now()
-	defer func() { w.stats.Nanos.Add(int64(time.Since(begin))) }()
+	defer func() { w.stats.CountTime(begin) }()
 	p.buf.ordered.reset(b, nil)
 	return w.evaluate(&p.buf.ordered, window.PartitionEnds(b.Len, columnsAt(b, w.node.Partition)))
 }

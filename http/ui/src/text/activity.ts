@@ -44,6 +44,7 @@ export const activityText = {
   why: "Why it is slow",
   causes: {
     queue: "Other queries",
+    crowded: "Busy node",
     "slow-client": "Slow client",
     "cold-reads": "Cold reads",
     join: "Large join",

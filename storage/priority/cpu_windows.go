@@ -1,4 +1,4 @@
-package vitals
+package priority
 
 import (
 	"time"
@@ -6,7 +6,8 @@ import (
 	"golang.org/x/sys/windows"
 )
 
-func processCPU() (total time.Duration) {
+// ProcessCPU returns the CPU time that this process has used, or 0 if that is unknown.
+func ProcessCPU() (total time.Duration) {
 	var created, exited, kernel, user windows.Filetime
 	if windows.GetProcessTimes(windows.CurrentProcess(), &created, &exited, &kernel, &user) != nil {
 		return 0

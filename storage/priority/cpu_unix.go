@@ -1,13 +1,14 @@
 //go:build unix
 
-package vitals
+package priority
 
 import (
 	"syscall"
 	"time"
 )
 
-func processCPU() time.Duration {
+// ProcessCPU returns the CPU time that this process has used, or 0 if that is unknown.
+func ProcessCPU() time.Duration {
 	var usage syscall.Rusage
 	if syscall.Getrusage(syscall.RUSAGE_SELF, &usage) != nil {
 		return 0

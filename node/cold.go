@@ -63,7 +63,8 @@ func (m *mirrorReaders) Ranges(s *schema.Segment) storage.RangeReader {
 		} else if errs.Is(err, errs.NotFound) {
 			return errs.New(errs.Corrupt, "segment-lost",
 				"a segment is neither on this disk nor in the mirror: %w", err).
-				WithHint("assay repair heals it if any copy is left, and lists the files to send again")
+				WithHint("assay repair heals it if any copy is left, and lists the files to send again; " +
+					"an object that failed its checksum has been moved to kept/damaged/ in the mirror")
 		}
 		return err
 	}

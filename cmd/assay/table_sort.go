@@ -14,7 +14,9 @@ func (tc tableCmd) sortCommand() *cobra.Command {
 		Short: "Sort a table's earlier segments by its sort key",
 		Args:  cobra.ExactArgs(1),
 		Long: `Rewrite the live segments that were loaded before the table had its sort key. Rows, receipts and history
-stay as they are. ALTER TABLE ... ORDER BY sets the key, and starts this job by itself.`,
+stay as they are. ALTER TABLE ... ORDER BY sets the key, and starts this job by itself.
+
+The job also rewrites the large segments of versions before 0.5, so that cold scans need fewer requests.`,
 	}
 	f.add(cmd)
 	cmd.RunE = tc.remote.Run(func(ctx context.Context, c *client.Client, args []string) error {

@@ -135,7 +135,8 @@ func (reg *Registry) admit(spec Spec) error {
 		}
 		running++
 		if spec.Exclusive && e.Kind == spec.Kind {
-			return errs.New(errs.Conflict, "job-running", "a %s job is already running: %s", spec.Kind, e.ID)
+			return errs.New(errs.Conflict, "job-running", "a %s job is already running: %s", spec.Kind, e.ID).
+				WithHint("follow it with assay job watch %s", e.ID)
 		}
 	}
 

@@ -120,7 +120,8 @@ func (r *Runner) Start(ctx context.Context, spec Spec, input any) (j Job, err er
 			j = other
 			return nil
 		} else if ok {
-			return errs.New(errs.Conflict, "job-running", "a %s job is already running: %s", other.Kind, other.ID)
+			return errs.New(errs.Conflict, "job-running", "a %s job is already running: %s", other.Kind, other.ID).
+				WithHint("follow it with assay job watch %s", other.ID)
 		}
 		isIdle := func(j Job) bool { return !j.Detached || !j.Ended.IsZero() }
 		if len(slices.DeleteFunc(jobsIn(snap), isIdle)) >= maxDetached {

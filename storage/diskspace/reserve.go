@@ -57,7 +57,8 @@ func (r *Reserve) Check(n int64) error {
 	return errs.New(errs.DiskFull, "disk-full", "the last %s of the data disk are reserved for the catalog: %w",
 		bytesize.Format(r.size(u)), syscall.ENOSPC).
 		WithHint("free space, enlarge the disk or let old periods go cold; DROP and DELETE free space only after " +
-			"--retain-history. Send large queries to another node meanwhile; no acknowledged data is lost")
+			"--retain-history. A load can need three times its CSV while it runs. " +
+			"Send large loads and queries to another node meanwhile; no acknowledged data is lost")
 }
 
 // Reader returns a reader that fails once the reserve is reached, for input that is on its way to the disk.

@@ -18,12 +18,12 @@ func TestFragmentsShareTheCPUTimeOfTheProcess(t *testing.T) {
 	small.discountStoreWait()
 	ofLarge.CountTime(time.Now().Add(-3 * time.Hour))
 
-	for quarters, fragment := range map[time.Duration]*fragmentStream{
+	for quarters, fragment := range map[int]*fragmentStream{
 		1: {rt: small, root: &Pipe{Stats: &ofSmall}}, 3: {rt: large, root: &Pipe{Stats: &ofLarge}},
 	} {
 		fragment.rt.Grant = NewGrant(1)
 		s := fragment.Stats()
-		got, want := s.Elapsed-s.StoreWait-s.Stalled, (priority.ProcessCPU()-began.cpu)*quarters/4
+		got, want := s.Elapsed-s.StoreWait-s.Stalled, (priority.ProcessCPU()-began.cpu)*time.Duration(quarters)/4
 		if (got - want).Abs() > time.Minute {
 			t.Errorf("a fragment has %v of CPU time, want %v", got, want)
 		}

@@ -10,7 +10,8 @@ import (
 // Decorrelation turns (SELECT MAX(b.taken) FROM labs b WHERE b.patient = a.patient AND b.taken < a.taken) into
 //
 //	a LEFT JOIN (SELECT d.patient, d.taken, MAX(b.taken)
-//	             FROM (SELECT DISTINCT patient, taken FROM a) d JOIN labs b ON ... GROUP BY 1, 2) USING (patient, taken)
+//	             FROM (SELECT DISTINCT patient, taken FROM a) d JOIN labs b ON ... GROUP BY 1, 2)
+//	USING (patient, taken)
 //
 // The domain d and the grouping exist only to give each row of a one match. An ASOF join does that by itself, and saves
 // a scan, two groupings and a join.

@@ -44,17 +44,6 @@ func (f *file) segment() *schema.Segment {
 	return &schema.Segment{ID: f.Segment, Table: f.Table, Delivery: f.Delivery, Bytes: f.Bytes, SHA256: f.SHA256}
 }
 
-// lacksOne finds a segment that a node does not hold.
-func (w *world) lacksOne(n *node) *file {
-	for i := range w.files {
-		if f := &w.files[i]; !f.Segment.IsZero() && !n.store.HasReplica(f.Replica) {
-			return f
-		}
-	}
-	w.t.Fatalf("%s has everything", n.id)
-	return nil
-}
-
 // damage turns a bit of a node's copy. Its size stays.
 func (w *world) damage(n *node, f *file) {
 	path := fmt.Sprintf("/data/segments/%d/%s/%s", f.Table, f.Delivery, f.Name())
@@ -79,12 +68,13 @@ func (w *world) damage(n *node, f *file) {
 // TestDamagedCopyIsRefusedAndMended gives a reader the choice between a damaged copy and a sound one.
 func TestDamagedCopyIsRefusedAndMended(t *testing.T) {
 	inWorld(t, 4, 3, nil, func(t *testing.T, w *world) {
-		reader := w.nodes["n1"]
-		f := w.lacksOne(reader)
-		var bad *node
+		f := &w.files[0]
+		var bad, reader *node
 		for _, n := range w.nodes {
 			if n.store.HasReplica(f.Replica) {
 				bad = n
+			} else {
+				reader = n
 			}
 		}
 
@@ -102,6 +92,7 @@ func TestDamagedCopyIsRefusedAndMended(t *testing.T) {
 			if err := reader.store.Ensure(t.Context(), f.segment()); err != nil {
 				t.Fatal(err)
 			}
+			synctest.Wait() // until the damaged copy is replaced, the reader has one of the two sound ones
 			if err := reader.store.DropReplica(t.Context(), f.Replica); err != nil {
 				t.Fatal(err)
 			}

@@ -186,6 +186,7 @@ func TestLastAdministratorLosesTheSecondFactor(t *testing.T) {
 	run("", "user add root", samplePassword, "signed in")
 	run("", "user strict on", "", "strict sign-in is on")
 	run("", "sql", "CREATE USER a IDENTIFIED BY 'password';", "too common")
+	run("", "sql", "CREATE USER wardseven IDENTIFIED BY 'WardSeven1';", "too like the user's name")
 	run("", "login root", samplePassword, "add --enroll")
 	recovery := enroll()
 	run("", "login root", samplePassword, "expected the code")

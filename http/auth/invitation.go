@@ -73,7 +73,7 @@ func (s *Service) AcceptInvitation(ctx context.Context, code, plain string, from
 		return id, err
 	}
 
-	hash, err := s.cfg.Store.HashPassword(ctx, plain)
+	hash, err := s.cfg.Store.HashPassword(ctx, id.Name, plain)
 	if err != nil {
 		return Identity{}, err
 	}

@@ -120,7 +120,7 @@ func (s *Service) ChangePassword(ctx context.Context, current, next string, revo
 		return err
 	}
 
-	hash, err := s.cfg.Store.HashPassword(ctx, next)
+	hash, err := s.cfg.Store.HashPassword(ctx, user.Name, next)
 	if err != nil {
 		return err
 	}

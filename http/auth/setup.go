@@ -55,7 +55,7 @@ func (s *Service) Setup(ctx context.Context, code, name, plain string) error {
 			WithHint("assay serve prints a new one at each start")
 	}
 
-	hash, err := s.cfg.Store.HashPassword(ctx, plain)
+	hash, err := s.cfg.Store.HashPassword(ctx, name, plain)
 	if err != nil {
 		return err
 	}

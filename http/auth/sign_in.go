@@ -66,11 +66,12 @@ func (s *Service) prepareUpdate(
 ) (update credentialUpdate, err error) {
 	strict := s.cfg.Store.SignInRules().Strict
 	if req.NewPassword != "" {
-		if update.passwordHash, err = s.cfg.Store.HashPassword(ctx, req.NewPassword); err != nil {
+		if update.passwordHash, err = s.cfg.Store.HashPassword(ctx, user.Name, req.NewPassword); err != nil {
 			return update, err
 		}
-	} else if strict && password.IsCommon(req.Password) {
-		return update, errs.New(errs.Unauthed, api.CodeNewPasswordRequired, "your password is too common").
+	} else if strict && password.IsCommon(req.Password, user.Name) {
+		return update, errs.New(errs.Unauthed, api.CodeNewPasswordRequired,
+			"your password is too common, or too like your name").
 			WithHint("choose a new one on the sign-in page, or with assay login NAME")
 	}
 

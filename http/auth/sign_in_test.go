@@ -36,7 +36,7 @@ func (r rig) alterAda(change func(*access.User)) {
 }
 
 func (r rig) setPassword(plain string) {
-	hash, err := r.Store().HashPassword(r.t.Context(), plain)
+	hash, err := r.Store().HashPassword(r.t.Context(), "ada", plain)
 	must(r.t, err)
 	r.alterAda(func(u *access.User) { u.PasswordHash = hash })
 }
@@ -120,6 +120,8 @@ func TestStrictSignIn(t *testing.T) {
 		req := api.Login{Password: "password", NewFactor: r.newFactor()}
 		r.signIn(req, remote, api.CodeNewPasswordRequired)
 		req.NewPassword = "Password1"
+		r.signIn(req, remote, "bad-password")
+		req.NewPassword = "Ada-2027!"
 		r.signIn(req, remote, "bad-password")
 		req.NewPassword = goodPassword
 		id, _ = r.signIn(req, remote, "")

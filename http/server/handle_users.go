@@ -160,7 +160,7 @@ func (h accountHandlers) prepareChange(
 
 	hash := change.Password
 	if hash != nil && *hash != "" {
-		hashed, err := h.auth.Store().HashPassword(ctx, *change.Password)
+		hashed, err := h.auth.Store().HashPassword(ctx, userName, *change.Password)
 		if err != nil {
 			return nil, err
 		}

@@ -27,7 +27,7 @@ func (c *Change) putUsers(ctx context.Context, n *sqlparse.PutUser) (steps []ste
 	}
 
 	for _, a := range n.Accounts {
-		hash, err := c.hash(ctx, a.Password)
+		hash, err := c.hash(ctx, c.nameOf(a), a.Password)
 		if err != nil {
 			return nil, err
 		}
@@ -77,7 +77,7 @@ func (c *Change) setPassword(ctx context.Context, n *sqlparse.SetPassword) ([]st
 		}
 	}
 
-	hash, err := c.hash(ctx, n.Password)
+	hash, err := c.hash(ctx, name, n.Password)
 	return []step{func(e *access.Edit) error { return e.SetPassword(name, hash) }}, err
 }
 
@@ -103,7 +103,7 @@ func (c *Change) verify(ctx context.Context, name string, old *sqlparse.Secret) 
 }
 
 // hash returns "" if there is no password.
-func (c *Change) hash(ctx context.Context, s *sqlparse.Secret) (string, error) {
+func (c *Change) hash(ctx context.Context, userName string, s *sqlparse.Secret) (string, error) {
 	if s == nil {
 		return "", nil
 	}
@@ -111,7 +111,7 @@ func (c *Change) hash(ctx context.Context, s *sqlparse.Secret) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	return c.Store.HashPassword(ctx, plain)
+	return c.Store.HashPassword(ctx, userName, plain)
 }
 
 func (c *Change) reveal(s *sqlparse.Secret) (string, error) {

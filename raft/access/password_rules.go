@@ -20,13 +20,13 @@ type PasswordRules struct {
 	RevokeTokens  bool // a new password ends its user's API tokens
 }
 
-// HashPassword checks and hashes a new password.
-func (s *Store) HashPassword(ctx context.Context, plain string) (string, error) {
+// HashPassword checks and hashes a user's new password.
+func (s *Store) HashPassword(ctx context.Context, userName, plain string) (string, error) {
 	if least := s.Passwords.MinCharacters; utf8.RuneCountInString(plain) < least {
 		return "", errs.New(errs.Invalid, "bad-password", "a password needs at least %d characters", least)
 	}
-	if s.SignInRules().Strict && password.IsCommon(plain) {
-		return "", errs.New(errs.Invalid, "bad-password", "this password is too common").
+	if s.SignInRules().Strict && password.IsCommon(plain, userName) {
+		return "", errs.New(errs.Invalid, "bad-password", "this password is too common, or too like the user's name").
 			WithHint("choose another, such as a few unrelated words")
 	}
 	return password.Hash(ctx, plain)

@@ -31,15 +31,28 @@ var commonWords = sync.OnceValue(func() map[string]bool {
 	return words
 })
 
-// IsCommon reports whether a password is a well-known one, or a usual disguise of one, such as "P@ssw0rd2027!".
-// Passwords without a letter count as common, because most are dates or phone numbers.
-func IsCommon(plain string) bool {
+// IsCommon reports whether a password is a well-known one or its user's name, or a usual disguise of either, such as
+// "P@ssw0rd2027!". Passwords without a letter count as common, because most are dates or phone numbers.
+func IsCommon(plain, userName string) bool {
+	mailbox, _, _ := strings.Cut(userName, "@") // a name can be a mail address
+	names := []string{lettersOf(userName), lettersOf(mailbox)}
+
 	whole := repeatedUnit(strings.ToLower(plain))
 	stem := repeatedUnit(strings.TrimFunc(whole, func(r rune) bool { return !unicode.IsLetter(r) }))
 	spelled := strings.NewReplacer("@", "a", "4", "a", "3", "e", "1", "i", "0", "o", "$", "s", "5", "s").Replace(stem)
 	return slices.ContainsFunc([]string{whole, stem, spelled}, func(form string) bool {
-		return commonWords()[form] || strings.Contains(sequences, form)
+		return commonWords()[form] || strings.Contains(sequences, form) || slices.Contains(names, lettersOf(form))
 	})
+}
+
+// lettersOf turns "Lab.Clerk2" into "labclerk".
+func lettersOf(text string) string {
+	return strings.Map(func(r rune) rune {
+		if !unicode.IsLetter(r) {
+			return -1
+		}
+		return unicode.ToLower(r)
+	}, text)
 }
 
 // repeatedUnit turns "abcabc" into "abc". A text first recurs in its own double after the length of its unit.

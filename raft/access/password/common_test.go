@@ -12,9 +12,30 @@ func TestCommonPasswords(t *testing.T) {
 		false: {"correct horse", "staple battery", "x7Gq-2mLp", "зелёная лошадь", "password for my otter"},
 	} {
 		for _, plain := range list {
-			if password.IsCommon(plain) != want {
+			if password.IsCommon(plain, "ada") != want {
 				t.Errorf("%q is common: %t", plain, !want)
 			}
+		}
+	}
+}
+
+func TestUserNameIsCommon(t *testing.T) {
+	for _, c := range []struct {
+		plain, name string
+		want        bool
+	}{
+		{"ward.seven", "ward.seven", true},
+		{"WardSeven2027!", "ward.seven", true},
+		{"w@rds3ven", "Ward_Seven", true},
+		{"ward.seven", "ward.seven@example.org", true},
+		{"ward.seven@example.org", "ward.seven@example.org", true},
+		{"H0042H0042", "H0042", true},
+		{"ward.seven", "ada", false},
+		{"ward seven has an otter", "ward.seven", false},
+		{"x7Gq-2mLp", "0042", false},
+	} {
+		if got := password.IsCommon(c.plain, c.name); got != c.want {
+			t.Errorf("%q of the user %q is common: %t", c.plain, c.name, got)
 		}
 	}
 }

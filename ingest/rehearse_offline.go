@@ -125,7 +125,7 @@ func (noStore) EnsureFile(context.Context, uint32, schema.ID, storage.FileRef) e
 func (noStore) Scan(context.Context, *scan.Request) (scan.Scan, error) { return nil, noFile() }
 
 func noFile() error {
-	return errs.New(errs.NotFound, "no-file", "a rehearsal without a server has no files")
+	return errs.New(errs.NotFound, "no-file", "a dry run without a server has no files")
 }
 
 func (noStore) RemoveDelivery(uint32, schema.ID) error { return nil }

@@ -144,8 +144,9 @@ func (s *execution) runRefresh(r *materialize.Refresh, text string) (*Result, er
 	}
 
 	if r.Defines && !done.Automatic {
-		s.addWarning(Warning{Code: "refreshed-on-request", Message: fmt.Sprintf("%s does not follow new deliveries, "+
-			"as a query does that groups one table by _period; run REFRESH MATERIALIZED VIEW %[1]s on a schedule",
+		s.addWarning(Warning{Code: "refreshed-on-request", Message: fmt.Sprintf("%s does not follow new deliveries; "+
+			"run REFRESH MATERIALIZED VIEW %[1]s on a schedule, or group one table by _period, without a join, "+
+			"a subquery or a study's cohort",
 			r.Table.Name)})
 	}
 	counts := &logical.Values{}

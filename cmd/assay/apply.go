@@ -35,7 +35,7 @@ func (ac applyCmd) command() *cobra.Command {
 		Short: "Make the cluster's definitions match the YAML files in a directory",
 		Args:  cobra.ExactArgs(1),
 		Long: `Show how the cluster differs from the YAML files below DIR, then create and change what differs. The
-changes are first rehearsed on a temporary node on this machine, so a wrong file changes nothing.
+changes are first tried on a temporary node on this machine, so a wrong file changes nothing.
 It needs an administrator.
 
 Lines begin with + for a new definition, ~ for a changed one, - for one that --prune drops, and ? for

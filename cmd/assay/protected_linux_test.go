@@ -31,7 +31,7 @@ func TestApplyKeepsLabelsAndNamesExposure(t *testing.T) {
 }
 
 func TestOptOutHoldsOnEveryNode(t *testing.T) {
-	testtier.Integration(t, "three nodes")
+	testtier.Integration(t, "starts three nodes")
 	t.Parallel()
 	c, _ := tenantsOfCluster(t)
 	c.addUsers("ada", "sam DEFAULT ROLE steward")
@@ -56,7 +56,7 @@ func TestOptOutHoldsOnEveryNode(t *testing.T) {
 }
 
 func TestCopiesObeyALongListOnEveryNode(t *testing.T) {
-	testtier.Integration(t, "three nodes")
+	testtier.Integration(t, "starts three nodes")
 	t.Parallel()
 	c, _ := tenantsOfCluster(t)
 	c.addUsers("ada", "sam DEFAULT ROLE steward")

@@ -36,7 +36,7 @@ func (h loadHandlers) routes() []route {
 	}
 	receipts := []response{
 		{201, jsonBody[ingest.Receipt](), "the receipt"},
-		{200, jsonBody[ingest.Receipt](), "the receipt of a duplicate or a rehearsal"},
+		{200, jsonBody[ingest.Receipt](), "the receipt of a duplicate or a dry run"},
 		{202, jsonBody[ingest.Receipt](), "the receipt of a delivery that is held for approval"},
 		{201, jsonBody[api.FormResult](), "the outcomes of a form with several files, or of split="},
 		{200, jsonBody[api.FormResult](), "the outcomes of a form or a split that loaded nothing new"},

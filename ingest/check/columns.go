@@ -13,6 +13,7 @@ import (
 	"github.com/assaydb/assay/ingest/receipt"
 	"github.com/assaydb/assay/ingest/stored"
 	"github.com/assaydb/assay/raft/measure"
+	"github.com/assaydb/assay/storage/plural"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -109,7 +110,7 @@ func (c *comparer) rows(was, is int64) {
 	if change := float64(is-was) / float64(was); math.Abs(change) > c.checks.RowsChange && !c.usualRows(is) {
 		c.add(receipt.Difference{
 			Check: "rows", Before: strconv.FormatInt(was, 10), Now: strconv.FormatInt(is, 10),
-			Text: fmt.Sprintf("%d rows, %d before (%+.0f %%)", is, was, 100*change),
+			Text: fmt.Sprintf("%s, %d before (%+.0f %%)", plural.Count(is, "row"), was, 100*change),
 		})
 	}
 }

@@ -189,7 +189,8 @@ var table = []Option{
 		Meaning: "the thousands separator of every column",
 	},
 	{
-		Name: "places", Group: Cells, Values: []string{"exact", "round"}, Default: "exact",
+		Name: "places", Group: Cells, Values: []string{"exact", "round"},
+		Default: "round in a table that was inferred or created from a sample, otherwise exact",
 		Meaning: "whether a number with more than ten decimal places may be rounded, by at most 0.01%",
 	},
 	{
@@ -259,7 +260,7 @@ var table = []Option{
 	},
 	{
 		Name: "after_uploads", Group: Route, Example: "ID,ID",
-		Meaning: "in the rehearsal of a resumable upload with split: uploads that you have rehearsed on the same " +
+		Meaning: "in the dry run of a resumable upload with split: uploads that have had a dry run on the same " +
 			"node, with whose earlier periods it is compared too",
 	},
 }

@@ -77,7 +77,7 @@ func NewPlan(ctx context.Context, server Server, dir string, options Options) (*
 	rehearse := func(find func(rehearsal) error) error {
 		scratch, stop, err := options.Scratch(ctx)
 		if err != nil {
-			return fmt.Errorf("start a scratch node for the rehearsal: %w", err)
+			return fmt.Errorf("start a temporary node to try the files: %w", err)
 		}
 		defer stop()
 		return find(rehearsal{&cluster{Server: scratch, outside: set{}}, live, declared})

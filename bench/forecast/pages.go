@@ -99,9 +99,9 @@ const needsTrial = "This needs the costs of a trial; pass --s3server."
 func (r *Result) headlineSection() section {
 	e := r.Survey.Deployment
 	s := section{name: "headline", notes: []string{needsTrial}, rows: [][]string{{
-		"work", fmt.Sprintf("%g TB stored: on disk", e.TB), "in S3",
-		fmt.Sprintf("%g TB of CSV: on disk", e.TB), "in S3",
-		"measured / forecast: time", "requests",
+		"work", fmt.Sprintf("%g TB stored, on disk", e.TB), fmt.Sprintf("%g TB stored, in S3", e.TB),
+		fmt.Sprintf("%g TB of CSV, on disk", e.TB), fmt.Sprintf("%g TB of CSV, in S3", e.TB),
+		"time, measured / forecast", "requests, measured / forecast",
 	}}}
 	if !r.hasProbes() {
 		return s

@@ -105,13 +105,15 @@ func runWalks(t *testing.T) {
 	runSessions(t, pages, "tutorial.md")
 }
 
-// runSessions runs each page that has examples. One that starts no node continues the page named first.
+// runSessions runs each page that has examples. One that does not start its own first node continues the page named
+// first. It may still start a further node, on another directory.
 func runSessions(t *testing.T, pages map[string]string, first string) {
+	startsFirstNode := regexp.MustCompile(`\$ assay serve --data (data|d1) `)
 	for name, page := range pages {
 		if len(examplesOf(page)) == 0 {
 			continue
 		}
-		if !strings.Contains(page, "$ assay serve") {
+		if !startsFirstNode.MatchString(page) {
 			page = pages[first] + page
 		}
 		t.Run(name, func(t *testing.T) { runSession(t, page) })

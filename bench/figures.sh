@@ -6,6 +6,7 @@ set -euo pipefail
 mkdir -p "$1"
 out=$(realpath "$1") wanted=" ${*:2} " failed=0
 cd "$(dirname "$0")/.."
+export CGO_ENABLED=0 # as in the product and in make test, whose compiled packages the Go benchmarks then share
 
 build="$(git rev-parse --short HEAD) $(cksum < bin/assay)"
 [ -e "$out/build" ] || echo "$build" > "$out/build"

@@ -249,7 +249,7 @@ bench: build rivals ## a small benchmark against DuckDB and ClickHouse (BENCHROW
 	bin/assay bench rivals --track own --cold --runs 1 --rows $(BENCHROWS)
 	bin/assay bench hunt --only speed --seed $(SEED) --tables 4 --shrink 0
 
-profile: build rivals ## record the CPU profile that guides the compiler in make build; takes about 7 minutes
+profile: build rivals ## record the CPU profile that guides the compiler in make build; takes 7 to 15 minutes
 	bench/profile.sh bin/assay cmd/assay/default.pgo
 
 scale: build $(VERSITYGW) ## forecast 500 TB on 100 nodes (SCALEFLAGS); takes up to an hour and rewrites bench/SCALE.md

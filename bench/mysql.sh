@@ -7,7 +7,7 @@ for program in curl mariadb mariadb-dump mariadbd; do
 	command -v $program > /dev/null || { echo "$program is missing; make mysql-drivers installs MariaDB" >&2; exit 2; }
 done
 assay=$1 rows=${2:-10000000} work=$(mktemp -d) query='SELECT * FROM labs'
-trap 'kill $(jobs -p); wait; rm -rf "$work"' EXIT
+trap 'kill $(jobs -p) 2> /dev/null || true; wait; rm -rf "$work"' EXIT
 
 ticks() { awk '{print $14 + $15}' "/proc/$1/stat"; }
 

@@ -3,7 +3,7 @@
 # queries on random tables. It runs no track of "bench rivals". Usage: bench/profile.sh bin/assay OUT
 set -euo pipefail
 out=$2 admin=127.0.0.1:${ADMIN_PORT:-18481} work=$(mktemp -d)
-trap 'kill $(jobs -p) 2> /dev/null; wait; rm -rf "$work"' EXIT
+trap 'kill $(jobs -p) 2> /dev/null || true; wait; rm -rf "$work"' EXIT
 assay=$work/assay # a profile names its binary, and should not name your directories
 cp "$1" "$assay"
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Measures the figures of bench/README.md, which takes about 45 minutes and needs an idle machine. Each step writes
+# Measures the figures of bench/README.md, which takes one to two hours and needs an idle machine. Each step writes
 # DIR/STEP.txt and is left out if that exists, so the script can be interrupted and run again.
 # Usage, after make build rivals s3server mariadb: bench/figures.sh DIR [STEP...]
 set -euo pipefail
@@ -51,5 +51,4 @@ ASSAY_SOAK=1m step buckets go test -pgo=off -vet=off -count=1 -v -run 'TestSoak(
 step mysql bench/mysql.sh bin/assay 2000000
 ASSAY_SOAK=2m step faults go test -pgo=off -vet=off -count=1 -v -parallel 1 -run 'TestSoak(Gaps|Cluster)$' ./cmd/assay
 step hunt bin/assay bench hunt --only speed --seed 7712 --tables 4 --rows 1000000 --runs 2 --shrink 0
-step cliffs bin/assay bench hunt --only cliffs --seed 7721 --tables 1 --runs 2
 exit $failed

@@ -16,7 +16,7 @@ func (ld *load) inheritFromAmended(ctx context.Context, snap *catalog.Snapshot, 
 	r := ld.req
 	d, ok := snap.Delivery(r.Amends)
 	if !ok || t == nil || d.Table != t.ID {
-		return errs.New(errs.NotFound, "unknown-delivery", "there is no delivery %s in table %q to amend",
+		return errs.New(errs.NotFound, "unknown-delivery", "there is no delivery %s in table %q to correct",
 			r.Amends, r.Table)
 	}
 	if !r.named() || r.Source == d.Source && calendar.Same(r.Period, d.Period) {

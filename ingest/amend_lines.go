@@ -125,7 +125,7 @@ func (c *conversion) withdrawIfOvertaken(ctx context.Context, checkedAt uint64) 
 	undo := &catalog.RevertDelivery{Delivery: ld.id, At: time.Now().UnixMicro()}
 	if _, err := ld.begin().Commit(ctx, undo); err != nil {
 		return errs.New(errs.Unavailable, "amends-repeated",
-			"delivery %s may repeat a simultaneous correction, and could not be withdrawn: %w", ld.id, err).
+			"delivery %s may repeat a simultaneous correction, and could not be reverted: %w", ld.id, err).
 			WithHint("run: assay delivery revert %s", ld.id)
 	}
 	return refusal
@@ -139,7 +139,7 @@ func (c *conversion) checkOverlap(ctx context.Context, others []*catalog.Deliver
 	for _, other := range earlier {
 		if line := other.Lines.FirstCommon(c.corrected); line != 0 {
 			return errs.New(errs.Meaning, "amends-repeated",
-				"delivery %s corrected rejected line %d at the same time, so this file was withdrawn", other.ID, line).
+				"delivery %s corrected rejected line %d at the same time, so this file was reverted", other.ID, line).
 				WithHint(reject.RepeatedHint)
 		}
 	}

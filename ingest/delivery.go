@@ -58,7 +58,7 @@ func (l *Loader) MarkSeen(ctx context.Context, delivery schema.ID, by string) (*
 		return nil, err
 	case held != nil || d.Removed != 0:
 		return nil, errs.New(errs.Conflict, "not-live", "delivery %s is not live", delivery).
-			WithHint("mark the delivery that is live for its source and period; approve or reject a held one")
+			WithHint("mark the delivery that is live for its source and period; approve or decline a held one")
 	}
 	if seen, err := receipt.SeenOf(l.writer.Snapshot(), d); err == nil && seen != nil { // a damaged mark is replaced
 		return l.Receipt(ctx, delivery)

@@ -88,7 +88,7 @@ func (l *Loader) verifyHeld(ctx context.Context, h *catalog.Held) (err error) {
 	fail := func(e error) {
 		if e != nil && err == nil {
 			err = errs.New(errs.Corrupt, "held-damaged", "the files of delivery %s are damaged: %w", h.Delivery.ID, e).
-				WithHint("reject it and load the file again")
+				WithHint("decline it and load the file again")
 		}
 	}
 	for i := range h.Segments {

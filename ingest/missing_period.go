@@ -43,7 +43,7 @@ func (c *conversion) warnOfMissingPeriod(r *Receipt) {
 		return
 	}
 	const effect = "the file names no period, so it counts as no month's delivery"
-	const remedy = "withdraw or revert it, and send it with"
+	const remedy = "revert it, and send it with"
 	switch first, last := c.months.Span(); {
 	case first == "":
 		r.Warn("%s; %s period=", effect, remedy)

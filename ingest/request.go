@@ -113,7 +113,7 @@ func (r *Request) validate() error {
 	}
 	if !r.Amends.IsZero() && r.Mode == ModeReplace {
 		return errs.New(errs.Invalid, "amend-appends",
-			"a delivery that amends another is added to its slot and replaces nothing").WithHint("use mode=append")
+			"a delivery that corrects another is added to its slot and replaces nothing").WithHint("use mode=append")
 	}
 	return r.Options.Validate()
 }

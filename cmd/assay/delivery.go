@@ -113,7 +113,7 @@ func (dc deliveryCmd) revertCommand() *cobra.Command {
 	var reused reusedFlag
 	cmd := &cobra.Command{
 		Use:   "revert ID",
-		Short: "Revert a delivery and restore the one it replaced, or withdraw a held one",
+		Short: "Revert a live or held delivery, and restore the one it replaced",
 		Args:  cobra.ExactArgs(1),
 		RunE: dc.remote.Run(func(ctx context.Context, c *client.Client, args []string) error {
 			var r struct {

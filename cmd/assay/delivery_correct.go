@@ -30,7 +30,7 @@ func (dc deliveryCmd) correctCommand() *cobra.Command {
 		Long: `Without corrections, list the open lines with their faulty cells.
 
 LINE=VALUE sets the faulty cell of a line, and LINE:COLUMN=VALUE any cell. Write the value as the
-file would. The lines that then fit are loaded as one amendment; the others stay open.`,
+file would. The lines that then fit are loaded as one correction; the others stay open.`,
 		Example: `  assay delivery correct ID
   assay delivery correct ID 17=4,20 23:taken=31.01.2025 --text '40=P7;12.01.2025;CRP;3,1'`,
 	}

@@ -28,7 +28,7 @@ func TestKeyedDeletionOutlastsItsFile(t *testing.T) {
 		n.must(n.change("DELETE FROM labs WHERE id = 'B'"))
 		n.sql("UPDATE labs SET value = 7 WHERE id = 'A'")
 		n.sql("DELETE FROM labs WHERE id <> 'B'")
-		n.says(fmt.Sprintf("POST /v1/deliveries/%s/revert", january.DeliveryID), "DELETE of 3 rows still holds")
+		n.says(fmt.Sprintf("POST /v1/deliveries/%s/revert", january.DeliveryID), "DELETE of 3 rows also applies")
 
 		n.must("POST /v1/tables/labs/retype?column=value&type=VARCHAR")
 		eraseAndSettle(t, n.url, "P739104621")

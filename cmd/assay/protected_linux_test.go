@@ -22,7 +22,7 @@ func TestApplyKeepsLabelsAndNamesExposure(t *testing.T) {
 	dryRun := exec.Command(to.bin, "apply", dir, "--dry-run")
 	dryRun.Env = append(dryRun.Environ(), "ASSAY_URL="+to.p.url, "ASSAY_TOKEN="+to.tokens["root"])
 	plan, _ := dryRun.CombinedOutput() // it fails, since the cluster differs
-	expectListed(t, string(plan), "! exposure: ada reaches labs by grant (identifier: pseudonym; opt-outs hold: yes")
+	expectListed(t, string(plan), "! exposure: ada reaches labs by grant (identifier: pseudonym; opt-outs apply: yes")
 
 	to.do("assay apply "+dir, "assay apply --dry-run --prune "+dir)
 	const exposed = "SELECT * FROM assay.exposure"

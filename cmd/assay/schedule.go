@@ -64,7 +64,7 @@ func triggerText(s *client.Schedule) string {
 	case s.OnDelivery != "":
 		return "when a delivery to " + s.OnDelivery + " changes"
 	case s.Compare != "":
-		return "a period of " + s.Compare + " closes"
+		return "a period of " + s.Compare + " is complete"
 	case s.Remind != "":
 		return reminderText(s)
 	case s.OnPeriodComplete != "":

@@ -16,7 +16,7 @@ type ScheduleSpec struct {
 	OnPeriodComplete string `json:"on_period_complete,omitempty"` // a table with expectations
 	TimeZone         string `json:"time_zone,omitempty"`          // of Cron, the statement and file names; default UTC
 
-	// Compare names a table with expectations, whose hospitals are compared whenever a period closes.
+	// Compare names a table with expectations, whose hospitals are compared whenever a period is complete.
 	Compare string `json:"compare,omitempty"`
 
 	// Remind names a table with expectations. Instead of running SQL, the schedule then mails the contacts of the

@@ -32,7 +32,7 @@ func (h comparisonHandlers) routes() []route {
 		{
 			method: "PUT", path: "/v1/tables/{t}/comparison", handle: h.toggle,
 			id: "startComparison", tag: "studies",
-			summary: "Compare the hospitals whenever a period closes",
+			summary: "Compare the hospitals whenever a period is complete",
 			rule:    gate.Manages, audit: trail.Ahead,
 			request:   noBody(),
 			responses: []response{{204, noBody(), "switched on"}},

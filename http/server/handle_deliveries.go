@@ -52,7 +52,7 @@ func (h deliveryHandlers) routes() []route {
 		{
 			method: "POST", path: "/v1/deliveries/{id}/revert", handle: approvingReused(h.revert),
 			id: "revertDelivery", tag: "deliveries",
-			summary: "Revert a delivery and restore the one it replaced, or withdraw a held one",
+			summary: "Revert a live or held delivery, and restore the one it replaced",
 			rule:    gate.Needs(access.Load), audit: trail.Ahead,
 			params:    []string{"approve_reused", "mix_up"},
 			request:   noBody(),

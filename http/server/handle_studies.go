@@ -101,7 +101,7 @@ func (h studyHandlers) routes() []route {
 		{
 			method: "POST", path: "/v1/studies/{name}/reject", handle: h.thenGet(h.reject),
 			id: "rejectStudy", tag: "studies",
-			summary: "Reject an application",
+			summary: "Turn an application down",
 			rule:    gate.Needs(access.Manage), audit: trail.Ahead,
 			request:   jsonBody[studyDecision](),
 			responses: okJSON[study.View]("the study"),

@@ -147,7 +147,7 @@ func DescribeRevert(r *receipt.Receipt, before, after *catalog.Snapshot, file *c
 		updated += rowsOn(schema.Updated, before.RowsOf(d.ID))
 
 		if kept, ok := after.KeptDeletionsOf(d); ok {
-			r.Aftermath = append(r.Aftermath, fmt.Sprintf("the DELETE of %s still holds if a file repeats %s; to end "+
+			r.Aftermath = append(r.Aftermath, fmt.Sprintf("the DELETE of %s also applies if a file repeats %s; to end "+
 				"it for this file, have a steward revert delivery %s",
 				plural.Count(kept.Deleted, "row"), plural.Pick(kept.Deleted, "it", "them"), kept.ID))
 		}

@@ -53,7 +53,7 @@ func (c *FileComparison) ReasonToHold() string {
 		return reason
 	}
 	erased := fmt.Sprintf("this file gives %s of another patient to a patient who was erased; approve the delivery to "+
-		"withdraw what it corrects, and reject it if the laboratory reuses its numbers",
+		"withdraw what it corrects, and decline it if the laboratory reuses its numbers",
 		plural.Count(c.disowned, "result"))
 	return strings.TrimSuffix(erased+"; "+reason, "; ")
 }
@@ -67,7 +67,7 @@ func (c *FileComparison) describeReused() string {
 			"key; approve the delivery if that is right", plural.Count(c.Revived, "result"))
 	}
 	return fmt.Sprintf("the key (%s) of %s names another patient than before; approve the delivery if it corrects "+
-		"the patient, and reject it and add a column to the key if the laboratory reuses its numbers",
+		"the patient, and decline it and add a column to the key if the laboratory reuses its numbers",
 		strings.Join(c.File.Table.KeyNames(), ", "), plural.Count(c.Reused, "result"))
 }
 

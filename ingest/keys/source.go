@@ -61,7 +61,7 @@ func (k *Comparer) compareAndMove(ctx context.Context, task *sourceTask, req sup
 	if task.staleReceipt && unapproved > 0 {
 		return Outcome{}, errs.New(errs.Conflict, "stale-receipt", "the file would undo a DELETE or UPDATE of %s "+
 			"that ran while it was held; nothing was changed", plural.Count(unapproved, "result")).
-			WithHint("reject the delivery and send the file again, so that its receipt tells what it does now")
+			WithHint("decline the delivery and send the file again, so that its receipt tells what it does now")
 	}
 	if c.AlsoInserted > 0 {
 		return Outcome{}, errAlsoInserted(c.AlsoInserted)

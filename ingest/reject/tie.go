@@ -136,7 +136,7 @@ func (m *matching) repeated(c *correction, r *rejectedLine) error {
 
 // RepeatedHint is the advice for a line that another delivery has corrected.
 const RepeatedHint = "download the rejected lines again, to get only the open ones; to change a correction, revert " +
-	"it first; if it was rejected in turn, amend that delivery"
+	"it first; if it was rejected in turn, correct that delivery"
 
 func (m *matching) byLabel(c *correction) int {
 	i, found := slices.BinarySearchFunc(m.lines, c.label, func(r rejectedLine, line int64) int {

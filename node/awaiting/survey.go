@@ -94,7 +94,7 @@ func describe(m study.Matter) string {
 	case study.WasApproved:
 		return "has been approved"
 	case study.WasRejected:
-		return "has had its application rejected"
+		return "has had its application turned down"
 	}
 	return "ends on " + m.End.Format("2 January 2006")
 }

@@ -31,7 +31,7 @@ type Spec struct {
 	Remind     string `json:"remind,omitempty"`
 	RemindDays []int  `json:"remind_days,omitempty"`
 
-	// Compare names a table with expectations, whose hospitals are compared whenever a period closes; see package
+	// Compare names a table with expectations, whose hospitals are compared whenever a period is complete; see package
 	// comparison. Their contacts then get a mail.
 	Compare string `json:"compare,omitempty"`
 

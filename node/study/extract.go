@@ -150,7 +150,7 @@ func (o opened) checkOpen(e Extract) error {
 	for _, part := range e.Parts {
 		if t, ok := o.Snap.Table(part.Table); ok && o.Rights.Policy().IsOutgrown(t) {
 			return errs.New(errs.Denied, "study-narrowed",
-				"extract %q is closed, because it holds more than its study has been narrowed to", e.Name).
+				"extract %q is closed, because it contains more than its study has been narrowed to", e.Name).
 				WithHint("keep a new extract, or have the wider study approved again")
 		}
 	}

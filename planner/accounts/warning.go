@@ -24,7 +24,7 @@ func (c *Change) warnOfWiderGrant(p access.Privilege, name string) step {
 			return at >= 0 && (t.Columns[at].ID >= max(g.Below, t.ProtectedAt) || t.Reveals(t.Columns[at].ID))
 		}
 		if ok && (!exists || !t.Protected || !slices.ContainsFunc(p.Columns, isLater)) {
-			c.warn("wider-grant", fmt.Sprintf("%s still holds %s, granted to %s", name, g.Grant, g.Grantee))
+			c.warn("wider-grant", fmt.Sprintf("%s still has %s, granted to %s", name, g.Grant, g.Grantee))
 		}
 		return nil
 	}

@@ -67,7 +67,7 @@ func (r Row) String() string {
 	if r.RightsOf != r.Grantee && r.RightsOf != "" {
 		text += " with the rights of " + r.RightsOf
 	}
-	text += fmt.Sprintf(" (identifier: %s; opt-outs hold: %s; columns: %s; rows: %s)", r.Identifier, r.OptOuts,
+	text += fmt.Sprintf(" (identifier: %s; opt-outs apply: %s; columns: %s; rows: %s)", r.Identifier, r.OptOuts,
 		r.Columns, r.Rows)
 	return strings.TrimSuffix(text+"; "+r.Note, "; ")
 }

@@ -202,7 +202,7 @@ func (b *partBuilder) applyNarrowing() error {
 		return ErrStudyEnded(fmt.Sprintf("table %q", today.Name), role.Study.Ref())
 	case b.policy.IsOutgrown(today):
 		return errs.New(errs.Denied, "study-narrowed",
-			"table %q is closed, because it may hold more than its study has been narrowed to", today.Name).
+			"table %q is closed, because it may contain more than its study has been narrowed to", today.Name).
 			WithHint("drop it and make it again, or have the wider study approved again")
 	case IsKeptByStudy(today) && b.table.Column(CopiedPeriodColumn) >= 0:
 		periods := role.Study.periodCondition(CopiedPeriodColumn)

@@ -15,17 +15,17 @@ func (s *state) checkAmends(c *CommitDelivery, d *Delivery) error {
 	k, e, old, ok := s.find(d.Amends)
 	switch {
 	case !ok || k.table != d.Table || e.compaction:
-		return errs.New(errs.NotFound, "unknown-delivery", "there is no delivery %s in this table to amend", d.Amends)
+		return errs.New(errs.NotFound, "unknown-delivery", "there is no delivery %s in this table to correct", d.Amends)
 	case e.removed != 0:
-		return errs.New(errs.Conflict, "not-in-force", "delivery %s is not live and cannot be amended", d.Amends).
-			WithHint("amend the slot's live delivery instead")
+		return errs.New(errs.Conflict, "not-in-force", "delivery %s is not live and cannot be corrected", d.Amends).
+			WithHint("correct the slot's live delivery instead")
 	case c.Replace:
-		return errs.New(errs.Invalid, "amend-appends", "an amendment is appended to its slot and cannot replace it").
+		return errs.New(errs.Invalid, "amend-appends", "a correction is appended to its slot and cannot replace it").
 			WithHint("use mode=append")
 	case old.Slot() != d.Slot():
 		return errs.New(errs.Conflict, "other-slot", "delivery %s has source %q and period %q, not %q and %q",
 			d.Amends, old.Source, old.Period, d.Source, d.Period).
-			WithHint("use the source and period of the delivery being amended")
+			WithHint("use the source and period of the delivery being corrected")
 	}
 	return nil
 }

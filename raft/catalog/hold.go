@@ -157,7 +157,7 @@ func (c *HoldDelivery) apply(s *state) (Result, error) {
 	if waiting >= MaxHeld {
 		return Result{}, errs.New(errs.Limit, "too-many-held",
 			"%d deliveries of table %q are awaiting approval, which is the limit", waiting, current.Name).
-			WithHint("approve or reject some of them")
+			WithHint("approve or decline some of them")
 	}
 	if err := c.Commit.checkQuotas(s, def); err != nil {
 		return Result{}, err
@@ -269,7 +269,7 @@ func (s *state) approve(h *Held, at int64) (Result, error) {
 // added, but existing types and the partitioning must be unchanged.
 func (h *Held) checkCompatible(now *schema.Table) error {
 	changed := errs.New(errs.Conflict, errcode.TableChanged, "table %q was altered since delivery %s was held",
-		now.Name, h.id()).WithHint("reject it and load the file again")
+		now.Name, h.id()).WithHint("decline it and load the file again")
 	if !slices.Equal(h.table.PartitionBy, now.PartitionBy) {
 		return changed
 	}

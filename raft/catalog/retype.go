@@ -83,7 +83,7 @@ func (c *RetypeColumn) checkComplete(s *state, def *schema.Table) error {
 	for _, h := range s.documents.heldOf(def.ID) {
 		if !h.Rejected {
 			return errs.New(errs.Conflict, "delivery-held", "delivery %s is held and has the old type", h.Delivery.ID).
-				WithHint("approve or reject it first")
+				WithHint("approve or decline it first")
 		}
 	}
 	return nil

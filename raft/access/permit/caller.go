@@ -76,7 +76,7 @@ func (c Caller) Load(table, source string, amends schema.ID) error {
 	if !amends.IsZero() {
 		d, ok := c.snap.Delivery(amends)
 		if !ok || t == nil || d.Table != t.ID || !c.SeesDelivery(t, d.Source) {
-			return errs.New(errs.NotFound, "unknown-delivery", "there is no delivery %s in table %q to amend",
+			return errs.New(errs.NotFound, "unknown-delivery", "there is no delivery %s in table %q to correct",
 				amends, table)
 		}
 		if err := c.CanSource(access.Load, t, d.Source); err != nil || source == "" {

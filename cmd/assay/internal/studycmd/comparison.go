@@ -26,7 +26,7 @@ func Comparison(term cli.Terminal, remote *cli.Remote) *cobra.Command {
 		return func(r run) error { return r.call(method, r.path("tables", "comparison"), nil, nil) }
 	}
 	return cli.Group("comparison", "Compare each hospital with all, without naming the others", show,
-		c.leaf("on TABLE", "Compare the hospitals whenever a period closes, and mail them", toggle(http.MethodPut)),
+		c.leaf("on TABLE", "Compare the hospitals whenever a period is complete, and mail them", toggle(http.MethodPut)),
 		c.leaf("off TABLE", "Stop comparing the hospitals", toggle(http.MethodDelete)),
 	)
 }
@@ -40,7 +40,7 @@ func (r run) showComparison(query url.Values) error {
 		return r.PrintJSON(report)
 	}
 	if len(report.Cells) == 0 {
-		fmt.Fprintln(r.Err, "there are no figures yet: they need a period that has closed, and ten hospitals")
+		fmt.Fprintln(r.Err, "there are no figures yet: they need a complete period, and ten hospitals")
 	}
 	header := strings.Fields("period test unit figure own q1 median q3")
 	return cli.PrintList(r.Terminal, r.format, report.Cells, header, func(c comparison.Cell) []any {

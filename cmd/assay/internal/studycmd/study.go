@@ -26,7 +26,7 @@ func Study(term cli.Terminal, remote *cli.Remote) *cobra.Command {
 		c.listing("review NAME", "Show what approving a study would expose", run.review),
 		c.leaf("count NAME", "Return the number of patients to the applicant, as a release", run.countStudy),
 		c.leaf("approve NAME VERSION", "Approve the version that you have reviewed", run.approve),
-		c.leaf("reject NAME REASON", "Reject an application", func(r run) error {
+		c.leaf("reject NAME REASON", "Turn an application down", func(r run) error {
 			return r.change(http.MethodPost, r.path("studies", "reject"), map[string]string{"reason": r.args[1]})
 		}),
 		c.leaf("consent NAME SOURCE VERSION", "Let the version that you have read use your hospital's rows",
@@ -87,7 +87,7 @@ func (r run) change(method, path string, body any) error {
 
 func (r run) sayState(v study.View) error {
 	state := map[string]string{
-		study.Applied: "awaits a steward's decision", study.Rejected: "is rejected", study.Ended: "has ended",
+		study.Applied: "awaits a steward's decision", study.Rejected: "was turned down", study.Ended: "has ended",
 		study.Approved: "is approved until " + v.End + "; its database and role are " + v.Database,
 	}[v.State]
 	if v.InForce != nil {

@@ -136,7 +136,7 @@ export const t = {
     noneReadable: "You cannot read any table yet",
     askSteward: "Ask your data steward to create one, or to give you access.",
     askForAccess:
-      "Patients' results are closed until an administrator lets analysts in, or a steward approves your study.",
+      "You can read patients' results once an administrator lets analysts in, or a steward approves your study.",
     incomplete: (nodes: string[]) => `This list may be incomplete: ${nodes.join(", ")} did not answer.`,
     choices: "Choices",
     search: "Search",
@@ -310,9 +310,9 @@ export const t = {
     backToTheCalendar: "Back to the calendar",
     replace: "Send a new file for this month",
     undoDelivery: "Undo delivery",
-    withdrawEffect: "This withdraws the file, so that no steward can approve it.",
+    withdrawEffect: "This takes the file back, so that no steward can approve it.",
     undoEffect: (n: number) =>
-      `This withdraws ${count(n, "row")}. If the file replaced another, that one counts again.`,
+      `This removes ${count(n, "row")}. If the file replaced another, that one counts again.`,
     correctTheRejectedRows: "Correct the rejected rows",
     howToCorrect:
       'Download them, fix what the column "error" describes, and send that file with that column kept. The accepted rows stay.',

@@ -10,7 +10,7 @@ export const exposureText = {
   way: "Through",
   rights: "With the rights of",
   identifier: "Identifier",
-  optOuts: "Opt-outs hold",
+  optOuts: "Opt-outs apply",
   shows: "Shows",
   as: (role: string) => `as ${role}`,
   rows: (rows: string) => `Rows: ${rows}`,

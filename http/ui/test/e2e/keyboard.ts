@@ -43,13 +43,13 @@ keyboardStory("a clerk sends and undoes a file by keyboard", "clerk", async (p) 
   await p.see("stored safely");
 
   await press(p, "Undo delivery");
-  await p.see("This withdraws");
+  await p.see("This removes");
   await p.page.keyboard.press("Escape");
   await p.closed();
   ok(await isFocused(p.control("Undo delivery")), "a dialog gives the focus back");
 
   await p.page.keyboard.press("Enter");
-  await p.see("This withdraws");
+  await p.see("This removes");
   await press(p, "Undo delivery");
   await p.see("Undone.");
   await expectRows("2025-08", 0);

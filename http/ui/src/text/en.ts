@@ -311,8 +311,7 @@ export const t = {
     replace: "Send a new file for this month",
     undoDelivery: "Undo delivery",
     withdrawEffect: "This takes the file back, so that no steward can approve it.",
-    undoEffect: (n: number) =>
-      `This removes ${count(n, "row")}. If the file replaced another, that one counts again.`,
+    undoEffect: (n: number) => `This removes ${count(n, "row")}. If the file replaced another, that one counts again.`,
     correctTheRejectedRows: "Correct the rejected rows",
     howToCorrect:
       'Download them, fix what the column "error" describes, and send that file with that column kept. The accepted rows stay.',

@@ -101,9 +101,8 @@ func (c *conversion) addWarnings(r *Receipt) {
 	c.adviseWiderTypes(r)
 	if r.Excluded > 0 {
 		r.Warn("%s", receipt.DescribeExcluded(r.Excluded, "record"))
-		if req.isRolling() { // each export repeats them, and would be held for it
-			c.target.Weigh(convert.Routine, r.Warnings[len(r.Warnings)-1])
-		}
+		// The hospital need not change its export, so a warning would hold each file that has such a patient.
+		c.target.Weigh(convert.Routine, r.Warnings[len(r.Warnings)-1])
 	}
 	if req.Options.MaxRejects.tolerates(r.RejectLines, r.RecordsIn) {
 		r.Warn("%d of %d records %s rejected and not loaded: more than 1%%, but a small file may have up to %d "+

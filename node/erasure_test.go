@@ -110,6 +110,20 @@ func TestErasureSparesEverybodyElse(t *testing.T) {
 	s.expect("SELECT _source, patient, value FROM labs", "H1,P10,2 | H2,P1,1", "")
 }
 
+func TestErasureCountsTheRowsOfADroppedTable(t *testing.T) {
+	s := openSite(t, nil)
+	s.sql("CREATE TABLE t (patient TEXT, value INT)", "ALTER TABLE t SET SUBJECT (patient)")
+	s.deliver("t", "H1", "2025-01", "patient,value\nP1,1\nP2,2\n")
+	s.deliver("t", "H1", "2025-01", "patient,value\nP1,3\nP1,4\nP2,5\n")
+	s.sql("DROP TABLE t")
+
+	want := erasure.Table{Name: "t (dropped)", Rows: 2, Versions: 2}
+	plan, err := s.node.Erasures().Plan(s.ctx, people("P1"))
+	s.must(err)
+	s.expectTables(plan, want)
+	s.expectTables(s.erase("P1"), want)
+}
+
 func TestErasureOfNumbersAndRejects(t *testing.T) {
 	s := openSite(t, nil)
 	s.sql("CREATE TABLE t (age INT, patient INT, value INT)", "ALTER TABLE t SET SUBJECT (patient)",
@@ -124,6 +138,9 @@ func TestErasureOfNumbersAndRejects(t *testing.T) {
 	next := s.deliver("t", "H1", "2025-02", file+"5;5;5\n")
 	if next.Excluded != 1 || next.Rejected != 3 || next.Columns[1].Max != "" {
 		t.Errorf("the next month: %+v", next)
+	}
+	if !slices.Contains(next.Notes, "1 record of erased people is left out") {
+		t.Errorf("a warning would hold each file that has the patient: %q", next.Warnings)
 	}
 	s.expect("SELECT line, LENGTH(raw), COUNT(*) FROM assay.rejects GROUP BY 1, 2", "3,0,2 | 4,6,2 | 5,0,2", "")
 

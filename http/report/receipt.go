@@ -45,7 +45,7 @@ func LeftOut(rejected, excluded int64) string {
 	if excluded == 0 {
 		return fmt.Sprintf("%d rejected", rejected)
 	}
-	return fmt.Sprintf("%d rejected, %d excluded", rejected, excluded)
+	return fmt.Sprintf("%d rejected, %d excluded (erased people)", rejected, excluded)
 }
 
 // Remembered says with which remembered columns a file was read.

@@ -28,3 +28,25 @@ func (c *clearing) purgeDropped(ctx context.Context, snap *catalog.Snapshot, f *
 	_, err := c.cfg.Catalog.Propose(ctx, cmd)
 	return err
 }
+
+// rowsAtDrop counts the people's rows that undoing the drop of a table would bring back.
+func (s *survey) rowsAtDrop(snap *catalog.Snapshot, table uint32) (rows int64) {
+	steps := snap.Steps(table)
+	if len(steps) == 0 {
+		return 0
+	}
+	before, err := snap.At(steps[len(steps)-1].Index - 1)
+	if err != nil { // past retention, so the table cannot return
+		return 0
+	}
+
+	for seg := range storedSegments(before, table) {
+		o := s.segments[seg.ID]
+		for _, p := range seg.Parts {
+			if o != nil && p.Live && seg.Removed == 0 {
+				rows += o.Rows[p.StoredID()]
+			}
+		}
+	}
+	return rows
+}

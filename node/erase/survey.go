@@ -174,6 +174,7 @@ func (s *survey) look(ctx context.Context, snap *catalog.Snapshot, t *schema.Tab
 	f.hits, f.unsettled = map[schema.ID]bool{}, rewrite.Unsettled(snap, t.ID)
 	if _, exists := snap.TableByID(t.ID); !exists {
 		f.counts.Name += " (dropped)"
+		f.counts.Rows = s.rowsAtDrop(snap, t.ID)
 	}
 	tainted := s.lookAtSegments(snap, f)
 	if err := s.lookForEarlier(ctx, snap, f, tainted); err != nil {

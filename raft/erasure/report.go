@@ -51,7 +51,7 @@ type Report struct {
 // Table counts what an erasure removes from one table.
 type Table struct {
 	Name       string `json:"table"`
-	Rows       int64  `json:"rows"`       // of live and held deliveries
+	Rows       int64  `json:"rows"`       // of live and held deliveries, or those live at a drop
 	Rejects    int64  `json:"rejects"`    // rejected records that are blanked
 	Deliveries int64  `json:"deliveries"` // live ones that are rewritten
 	Held       int64  `json:"held"`       // held ones that are rewritten

@@ -2,6 +2,7 @@ package ingest
 
 import (
 	"context"
+	"slices"
 
 	"github.com/assaydb/assay/ingest/dialect"
 	"github.com/assaydb/assay/ingest/profile"
@@ -14,6 +15,10 @@ import (
 // inheritFromAmended copies the slot and dialect of the delivery being corrected.
 func (ld *load) inheritFromAmended(ctx context.Context, snap *catalog.Snapshot, t *schema.Table) error {
 	r := ld.req
+	if h, ok := snap.Held(r.Amends); ok && !h.Rejected && t != nil && h.Delivery.Table == t.ID {
+		return errs.New(errs.Conflict, "not-live", "delivery %s is held, so it cannot be corrected yet", r.Amends).
+			WithHint("send the corrections after a steward has approved it, or mend the whole file and send that again")
+	}
 	d, ok := snap.Delivery(r.Amends)
 	if !ok || t == nil || d.Table != t.ID {
 		return errs.New(errs.NotFound, "unknown-delivery", "there is no delivery %s in table %q to correct",
@@ -71,6 +76,32 @@ func (ld *load) inheritFromAmended(ctx context.Context, snap *catalog.Snapshot, 
 	r.Options.FillFrom(&declared)
 	r.Options.InheritLayout(&was)
 	return r.Options.Validate()
+}
+
+// refuseStrayCorrections recognizes a download of rejects that is sent without amends=. Its few lines would otherwise
+// replace the delivery that they are meant to complete.
+func (ld *load) refuseStrayCorrections(snap *catalog.Snapshot, t *schema.Table, file *dialect.File) error {
+	r := ld.req
+	if file.Corrections || !r.named() || !file.Named() || len(file.Names) < 2 || file.Names[0] != dialect.ErrorColumn ||
+		file.Ignores(0) || t.Column(dialect.ErrorColumn) >= 0 {
+		return nil
+	}
+
+	earlier := snap.Slot(t.ID, r.Source, r.Period)
+	for _, h := range snap.HeldOf(t.ID) {
+		if d := &h.Delivery; !h.Rejected && d.Source == r.Source && calendar.Same(d.Period, r.Period) {
+			earlier = append(slices.Clip(earlier), d)
+		}
+	}
+	for _, d := range slices.Backward(earlier) {
+		if d.Rejected > snap.Amended(d) {
+			return errs.New(errs.Meaning, "unknown-column", "the file begins with the column error, like the rejected "+
+				"lines of delivery %s; nothing was loaded", d.ID).
+				WithHint("to correct those lines, send the file with amends=%s (--amends on the command line); if it "+
+					"has all rows of its period instead, remove that column", d.ID)
+		}
+	}
+	return nil
 }
 
 // inheritCellOptions copies only the cell formats, since rejects of JSON Lines and Parquet come back as JSON Lines.

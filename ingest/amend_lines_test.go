@@ -152,6 +152,25 @@ func TestErrorColumnIsNeverLoaded(t *testing.T) {
 	r.mustSend("t", "id,n\nd,4\n", amending(first))
 }
 
+func TestCorrectionsWithoutAmendsReplaceNothing(t *testing.T) {
+	const slot = "source=A&period=2025-01"
+	for _, columns := range []string{"refuse", "ignore", "add"} {
+		r, first := rigWithRejects(t, doseHeader+"010,1,1\n020,x,2\n030,3,3\n", "period=2025-01")
+		r.policy("t", columns, "no")
+		before, corrected := r.table("t"), strings.Replace(r.openLines(first), ",x,", ",2,", 1)
+
+		_, err := r.send("t", corrected, slot)
+		if e := wantRefusal(t, err, "unknown-column"); !strings.Contains(e.Hint, "amends="+first.DeliveryID.String()) {
+			t.Errorf("with columns=%s the hint is %q", columns, e.Hint)
+		}
+		r.wantRows("t", before)
+		r.mustSend("t", corrected, amending(first))
+		if columns != "refuse" { // nothing is left to correct, so it is a column like any other
+			r.mustSend("t", "error,"+doseHeader+"none,010,1,1\n", slot)
+		}
+	}
+}
+
 func TestSimultaneousCorrections(t *testing.T) {
 	r, first := rigWithRejects(t, threeRejects, "")
 	var group sync.WaitGroup

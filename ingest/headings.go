@@ -33,6 +33,9 @@ func (ld *load) matchTable(
 	ctx context.Context, snap *catalog.Snapshot, table *schema.Table, file *dialect.File, evidence *infer.Evidence,
 ) (*infer.Target, error) {
 	ld.evidence, ld.matched = evidence, table
+	if err := ld.refuseStrayCorrections(snap, table, file); err != nil {
+		return nil, err
+	}
 	t, err := ld.evolve(ctx, snap, table, file, evidence)
 	if cause := errs.As(err); cause != nil && (cause.Code == errcode.NoColumn || cause.Code == "unknown-column") {
 		if fields, _ := infer.Unmatched(table, file); len(fields) > 0 {

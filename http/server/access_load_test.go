@@ -269,6 +269,9 @@ func TestSenderCannotAvoidAHold(t *testing.T) {
 
 	load("h1", appending, 1, 201)
 	held := c.locationID(load("h1", appending, 4, 202)) // the parts add up
+	correction := "PUT /v1/tables/labs/load?amends=" + held + " k\na\n"
+	c.as("h1").expect(correction, 409, "is held, so it cannot be corrected yet")
+	c.as("h2").expect(correction, 404, "unknown-delivery")
 	c.as("steward").expect("POST /v1/deliveries/"+held+"/approve", 200, "")
 	c.as("h1").expect("POST /v1/sql?format=csv SELECT COUNT(*) FROM labs WHERE _period = '2025-02'", 200, "\n9")
 

@@ -75,6 +75,9 @@ func (c Caller) Load(table, source string, amends schema.ID) error {
 
 	if !amends.IsZero() {
 		d, ok := c.snap.Delivery(amends)
+		if h, held := c.snap.Held(amends); held && !ok { // the load explains that to whoever may see the delivery
+			d, ok = &h.Delivery, true
+		}
 		if !ok || t == nil || d.Table != t.ID || !c.SeesDelivery(t, d.Source) {
 			return errs.New(errs.NotFound, "unknown-delivery", "there is no delivery %s in table %q to correct",
 				amends, table)

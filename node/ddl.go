@@ -6,6 +6,7 @@ import (
 
 	"github.com/assaydb/assay/node/mirror"
 	"github.com/assaydb/assay/node/mirror/lakeview"
+	"github.com/assaydb/assay/raft/settings"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -20,7 +21,8 @@ func (n *Node) DDL(table, engine string) (string, error) {
 	if n.mirror == nil {
 		return "", errNoMirrorToRead()
 	}
-	t, ok := n.catalog.Snapshot().Table(table)
+	snap := n.catalog.Snapshot()
+	t, ok := snap.Table(table)
 	if !ok {
 		return "", errs.New(errs.NotFound, "unknown-table", "there is no table %q", table)
 	}
@@ -31,12 +33,16 @@ func (n *Node) DDL(table, engine string) (string, error) {
 		if err := n.CheckIceberg(context.Background()); err != nil {
 			return "", err
 		}
-		if !lakeview.IsPublished(n.catalog.Snapshot(), t) {
+		if settings.IsWithheld(t) {
+			return "", errs.New(errs.NotFound, "not-published", "table %q is protected, and never published", table).
+				WithHint("publish a release, or export a query on a schedule")
+		}
+		if !lakeview.IsPublished(snap, t) {
 			return "", errs.New(errs.NotFound, "not-published", "table %q is not published as an Iceberg table", table).
 				WithHint("an operator can run assay table publish")
 		}
 	}
-	return mirror.DDL(t, n.mirror.location, engine)
+	return mirror.DDL(snap.Definitions(t.ID), n.mirror.location, engine)
 }
 
 func errNoMirrorToRead() error {

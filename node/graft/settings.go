@@ -50,7 +50,10 @@ func (p *plan) takeSettings(t *restoredTable) {
 		}
 		if k.Name == catalog.PublicationKind && is[""] == "" && p.mustUnpublish(t) {
 			p.graft.Documents = append(p.graft.Documents, settings.Unpublished(t.def.ID))
-			p.noteTable(t.def, Closed, "unpublished, so other engines do not see it", "assay table publish "+t.def.Name)
+			if !settings.IsWithheld(t.def) { // otherwise it cannot be published at all
+				p.noteTable(t.def, Closed, "unpublished, so other engines do not see it",
+					"assay table publish "+t.def.Name)
+			}
 			continue
 		}
 

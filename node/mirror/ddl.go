@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/assaydb/assay/node/mirror/lakeview"
+	"github.com/assaydb/assay/raft/settings"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/object"
 	"github.com/assaydb/assay/storage/schema"
@@ -24,7 +25,10 @@ const Iceberg = "iceberg"
 // An identity partition column appears in both the files and the path. Athena, Trino and Spark read it from the path,
 // so it is declared only as a partition column. DuckDB and ClickHouse read it from the files, because paths are
 // untyped.
-func DDL(t *schema.Table, location, engine string) (string, error) {
+//
+// versions has the table's retained definitions, newest first.
+func DDL(versions []*schema.Table, location, engine string) (string, error) {
+	t := versions[0]
 	u, err := url.Parse(location)
 	if err != nil || u.Scheme != "file" && u.Scheme != "s3" {
 		return "", errs.New(errs.Invalid, "bad-object-url", "mirror location %q is not a file or s3 URL", location)
@@ -50,14 +54,44 @@ func DDL(t *schema.Table, location, engine string) (string, error) {
 		return "", errs.New(errs.Invalid, "bad-engine", "no DDL for engine %q", engine).
 			WithHint("use one of %s, %s", strings.Join(Engines(), ", "), Iceberg)
 	}
-	if t.Version > 1 && engine != "duckdb" {
-		return alteredNote + write(), nil
+
+	var notes string
+	if settings.IsWithheld(t) {
+		notes += protectedNote
 	}
-	return write(), nil
+	if engine != "duckdb" && columnsMayHaveChanged(versions) {
+		notes += alteredNote
+		if !settings.IsWithheld(t) {
+			notes += icebergNote
+		}
+	}
+	return notes + write(), nil
 }
 
-const alteredNote = "-- this table was altered: older files read as NULL in a renamed column and can fail in a\n" +
-	"-- widened one. The Iceberg view (--for iceberg) has neither problem.\n"
+const (
+	protectedNote = "-- This table is protected, but its files are in clear: whoever reads them sees identifiers,\n" +
+		"-- and the patients who have opted out.\n"
+	alteredNote = "-- This table was altered: older files read as NULL in a renamed column, and can fail in a\n" +
+		"-- widened one.\n"
+	icebergNote = "-- The Iceberg view (--for iceberg) has neither problem.\n"
+)
+
+// columnsMayHaveChanged reports whether older files can have a column under another name or type. Files outlast the
+// history, so that cannot be ruled out once the first definition has left it.
+func columnsMayHaveChanged(versions []*schema.Table) bool {
+	for _, earlier := range versions[1:] {
+		for _, c := range versions[0].Columns {
+			at := earlier.ColumnByID(c.ID)
+			if at < 0 {
+				at = earlier.Column(c.Name) // a retyped column has a new ID
+			}
+			if at >= 0 && (earlier.Columns[at].Name != c.Name || earlier.Columns[at].Type != c.Type) {
+				return true
+			}
+		}
+	}
+	return versions[len(versions)-1].Version > 1
+}
 
 type ddl struct {
 	table *schema.Table

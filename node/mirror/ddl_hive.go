@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/assaydb/assay/raft/settings"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -125,7 +126,9 @@ func (d *ddl) trinoColumns(b *strings.Builder) []schema.Column {
 	return slices.DeleteFunc(d.dataColumns(), func(c schema.Column) bool {
 		omit := c.Type.Kind == schema.Uint32 || c.Type.Kind == schema.Uint64 ||
 			strings.Contains(c.Name, ",") || c.Name != strings.TrimSpace(c.Name)
-		if omit {
+		if omit && settings.IsWithheld(d.table) {
+			fmt.Fprintf(b, "-- omitted for its name or type: %q %s\n", c.Name, c.Type)
+		} else if omit {
 			fmt.Fprintf(b, "-- omitted for its name or type, but readable in the Iceberg view: %q %s\n", c.Name, c.Type)
 		}
 		return omit

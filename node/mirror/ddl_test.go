@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -63,7 +64,7 @@ func TestDDLGolden(t *testing.T) {
 		"s3":   "s3://bucket/some/prefix?endpoint=http://127.0.0.1:9000&region=eu-west-1",
 	} {
 		for _, engine := range mirror.Engines() {
-			got, err := mirror.DDL(everyType(), location, engine)
+			got, err := mirror.DDL([]*schema.Table{everyType()}, location, engine)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -84,9 +85,44 @@ func TestDDLGolden(t *testing.T) {
 	}
 }
 
+func TestDDLNotesOnlyWhatApplies(t *testing.T) {
+	version := func(n uint32, change func(*schema.Table)) *schema.Table {
+		def := everyType()
+		def.Version = n
+		change(def)
+		return def
+	}
+	first := version(1, func(*schema.Table) {})
+	added := version(2, func(def *schema.Table) {
+		def.Columns = append(def.Columns, schema.Column{ID: 99, Name: "new", Type: schema.TypeVarchar})
+	})
+	renamed := version(2, func(def *schema.Table) { def.Columns[1].Name = "fine" })
+	protected := version(2, func(def *schema.Table) { def.Protected = true })
+	for name, c := range map[string]struct {
+		versions []*schema.Table
+		want     []string
+	}{
+		"a new column":        {[]*schema.Table{added, first}, nil},
+		"a renamed column":    {[]*schema.Table{renamed, first}, []string{"altered", "neither problem"}},
+		"an expired history":  {[]*schema.Table{added}, []string{"altered", "neither problem"}},
+		"protected":           {[]*schema.Table{protected, first}, []string{"in clear"}},
+		"protected and older": {[]*schema.Table{protected}, []string{"altered", "in clear"}},
+	} {
+		got, err := mirror.DDL(c.versions, "file:///srv/mirror", "athena")
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, note := range []string{"altered", "neither problem", "in clear"} {
+			if strings.Contains(got, note) != slices.Contains(c.want, note) {
+				t.Errorf("%s: want the notes %q, got\n%s", name, c.want, got)
+			}
+		}
+	}
+}
+
 func TestDDLRefuses(t *testing.T) {
 	for _, c := range [][2]string{{"file:///d", "oracle"}, {"ftp://x", "duckdb"}, {"s3://", "spark"}} {
-		if _, err := mirror.DDL(everyType(), c[0], c[1]); !errs.Is(err, errs.Invalid) {
+		if _, err := mirror.DDL([]*schema.Table{everyType()}, c[0], c[1]); !errs.Is(err, errs.Invalid) {
 			t.Errorf("%v: %v, want Invalid", c, err)
 		}
 	}
@@ -127,7 +163,7 @@ const rivalQuery = `SELECT count(*), sum(n), sum(value), count(comment), min(hos
 // checkRival reads the mirror through the printed statements: each live row once, with the right types.
 func checkRival(t *testing.T, c *cluster, engine, location string, change func(string) string) {
 	t.Helper()
-	text, err := mirror.DDL(c.table, location, engine)
+	text, err := mirror.DDL([]*schema.Table{c.table}, location, engine)
 	if err != nil {
 		t.Fatal(err)
 	}

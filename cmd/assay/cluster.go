@@ -14,6 +14,7 @@ import (
 	"github.com/assaydb/assay/http/client"
 	"github.com/assaydb/assay/node/admin"
 	"github.com/assaydb/assay/storage/bytesize"
+	"github.com/assaydb/assay/storage/errcode"
 	"github.com/assaydb/assay/storage/plural"
 	"github.com/spf13/cobra"
 )
@@ -69,7 +70,8 @@ func waitHealthy(ctx context.Context, c *client.Client, wait time.Duration) (*ad
 	for deadline := time.Now().Add(wait); ; {
 		v := &admin.Cluster{}
 		err := c.Call(ctx, http.MethodGet, "/v1/cluster", nil, v)
-		if wait == 0 && err != nil {
+		problem, _ := errors.AsType[*client.Problem](err)
+		if wait == 0 && err != nil || problem != nil && problem.Code == errcode.NoToken { // waiting brings no token
 			return nil, err
 		}
 		if wait == 0 || err == nil && v.State == "healthy" {

@@ -131,7 +131,8 @@ func (r *reconciliation) report() []Note {
 	notes := []Note{{Inbox: name, Detail: "it goes on once the old cluster has stopped"}}
 	if r.inbox.waits() {
 		notes[0].Detail = "it lists new files and loads none"
-		notes[0].Do = fmt.Sprintf("see them with assay inbox waiting %s, then run assay inbox resume %[1]s", name)
+		notes[0].Do = fmt.Sprintf("see them with assay inbox waiting %s; a steward then runs assay inbox resume %[1]s",
+			name)
 	}
 	if len(r.missing) > 0 {
 		notes[0].Detail += "; it has to load again " + abridge(r.missing)

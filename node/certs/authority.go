@@ -147,7 +147,8 @@ func (a *Authority) Add(nodes []Node) error {
 		}
 		if slices.Contains(have, n.ID) {
 			return errs.New(errs.Conflict, "node-exists", "node %s has a certificate already, in %s",
-				n.ID, a.path(n.ID)).WithHint("assay cert renew %s %s makes a new one", a.dir, n.ID)
+				n.ID, a.path(n.ID)).
+				WithHint("add --if-missing to keep it, or make a new one with assay cert renew %s %s", a.dir, n.ID)
 		}
 		have = append(have, n.ID)
 	}

@@ -26,7 +26,7 @@ func Comparison(term cli.Terminal, remote *cli.Remote) *cobra.Command {
 		return func(r run) error { return r.call(method, r.path("tables", "comparison"), nil, nil) }
 	}
 	return cli.Group("comparison", "Compare each hospital with all, without naming the others", show,
-		c.leaf("on TABLE", "Compare the hospitals whenever a period is complete, and mail them", toggle(http.MethodPut)),
+		c.leaf("on TABLE", "Compare the hospitals when a period is complete, and mail them", toggle(http.MethodPut)),
 		c.leaf("off TABLE", "Stop comparing the hospitals", toggle(http.MethodDelete)),
 	)
 }

@@ -157,13 +157,13 @@ func TestCorrectionsWithoutAmendsReplaceNothing(t *testing.T) {
 	for _, columns := range []string{"refuse", "ignore", "add"} {
 		r, first := rigWithRejects(t, doseHeader+"010,1,1\n020,x,2\n030,3,3\n", "period=2025-01")
 		r.policy("t", columns, "no")
-		before, corrected := r.table("t"), strings.Replace(r.openLines(first), ",x,", ",2,", 1)
+		corrected := strings.Replace(r.openLines(first), ",x,", ",2,", 1)
 
 		_, err := r.send("t", corrected, slot)
 		if e := wantRefusal(t, err, "unknown-column"); !strings.Contains(e.Hint, "amends="+first.DeliveryID.String()) {
 			t.Errorf("with columns=%s the hint is %q", columns, e.Hint)
 		}
-		r.wantRows("t", before)
+		r.wantRows("t", "010,1,1.00|030,3,3.00")
 		r.mustSend("t", corrected, amending(first))
 		if columns != "refuse" { // nothing is left to correct, so it is a column like any other
 			r.mustSend("t", "error,"+doseHeader+"none,010,1,1\n", slot)

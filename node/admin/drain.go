@@ -15,6 +15,9 @@ import (
 // drainPoll is the minimum interval between checks of a drain. Slow checks lengthen the interval.
 const drainPoll = time.Second
 
+// drainStall is how long a drain may make no progress before the log says what it waits for.
+const drainStall = time.Minute
+
 // DrainResult is the result of Drain and Decommission.
 type DrainResult struct {
 	Node  string        `json:"node"`
@@ -84,6 +87,7 @@ func (a *Admin) Drain(ctx context.Context, id string, report func(done, total in
 	}
 
 	var peak repair.Amount
+	previous, changed := int64(-1), time.Now()
 	for {
 		began := time.Now()
 		left, err := a.remaining(ctx, id, index)
@@ -97,6 +101,13 @@ func (a *Admin) Drain(ctx context.Context, id string, report func(done, total in
 		report(peak.Files-left.Files, peak.Files)
 		if left.None() {
 			break
+		}
+		if left.Files != previous {
+			previous, changed = left.Files, began
+		} else if began.Sub(changed) > drainStall {
+			changed = began
+			a.cfg.Logger.Warn("the drain makes no progress", "draining", id, "files", left.Files, "loads", left.Loads,
+				"example", left.Example)
 		}
 		if !loop.Sleep(ctx, max(drainPoll, 5*time.Since(began))) {
 			return nil, ctx.Err()

@@ -16,6 +16,8 @@ type Remaining struct {
 	Amount
 	Loads int    `json:"loads"`         // loads writing on the node
 	Index uint64 `json:"catalog_index"` // reconciled up to this index
+
+	Example string `json:"example,omitempty"` // one of the files, for the log
 }
 
 // None reports whether the node can leave.
@@ -85,6 +87,9 @@ func (r *Repair) remaining(ctx context.Context, index uint64) (*Remaining, error
 }
 
 func (m *Remaining) add(c *storage.Replica) {
+	if m.Files == 0 {
+		m.Example = c.String()
+	}
 	m.Files++
 	m.Bytes += c.Bytes
 }

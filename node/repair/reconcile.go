@@ -55,8 +55,8 @@ func (r *Repair) requestFullReconcile() {
 	r.reconciled.lastFull = time.Time{}
 }
 
-// trackHealed indexes a file that a reader has fetched. A reader does not know the size of a statistics file, and no
-// holder would confirm it without, so side files are described by the catalog.
+// trackHealed indexes a file that a reader has fetched. A reader does not know the size of a statistics file, so side
+// files are described by the catalog: at once, or by a later reconciliation if their delivery is held or unknown.
 func (r *Repair) trackHealed(c *storage.Replica) {
 	if d, ok := r.cfg.Catalog.Snapshot().Delivery(c.Delivery); ok && c.Segment.IsZero() {
 		r.replicas.updateFiles(d, nil)

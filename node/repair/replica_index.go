@@ -145,6 +145,13 @@ func (b *replicaIndex) set(key schema.ID, c *storage.Replica, s state) {
 	}
 
 	e.round = b.round
+	if !c.SHA256.IsZero() && e.Replica != *c {
+		// A reader does not know the size of a statistics file that it fetches, and no holder confirms a file without.
+		if e.state != inSync {
+			b.totals[e.state].bytes += c.Bytes - e.Bytes
+		}
+		e.Replica = *c
+	}
 	if e.state == s {
 		return
 	}

@@ -1,6 +1,8 @@
 package repair
 
 import (
+	"bytes"
+	"crypto/sha256"
 	"testing"
 
 	"github.com/assaydb/assay/raft/catalog"
@@ -43,5 +45,35 @@ func TestNoDropAfterTheRuleChanged(t *testing.T) {
 	}
 	if b.retains(c) {
 		t.Error("a file that is being dropped is promised to others")
+	}
+}
+
+func TestCatalogCompletesAFetchedStatisticsFile(t *testing.T) {
+	store, err := storage.Open(storage.Config{Dir: "/data", FS: storagetest.NewDisk("/data")})
+	if err != nil {
+		t.Fatal(err)
+	}
+	inventory, err := store.Inventory()
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	body := []byte("statistics")
+	fetched := storage.Replica{Table: 1, Delivery: schema.NewID(), File: "stats"}
+	described := fetched
+	described.Bytes, described.SHA256 = int64(len(body)), sha256.Sum256(body)
+	if err := store.Receive(t.Context(), described, bytes.NewReader(body)); err != nil {
+		t.Fatal(err)
+	}
+
+	b := newReplicaIndex("n1", inventory)
+	b.isCold = func(*storage.Replica) bool { return false }
+	b.setRule(rule{Rule: placement.New([]catalog.Member{{ID: "n2"}}, 1), fingerprint: 1}, 1)
+	for _, c := range []storage.Replica{fetched, described, fetched} {
+		b.update(&c)
+	}
+	files, _, _ := b.listSurplus(-1)
+	if len(files) != 1 || files[0] != described || b.total(surplus) != (amount{1, described.Bytes}) {
+		t.Errorf("a drain would ask the holders for %+v, of %+v in all", files, b.total(surplus))
 	}
 }

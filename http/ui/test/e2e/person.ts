@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { type Browser, type BrowserContext, chromium, type Page } from "playwright-core";
 import { serveFromDisk } from "./assets";
-import { eventually, loners, nodes, PASSWORD, PATIENCE_MS, scratch } from "./cluster";
+import { eventually, logOf, loners, nodes, PASSWORD, PATIENCE_MS, scratch } from "./cluster";
 import { fields, type Sighting, watch } from "./watch";
 
 const SHOTS = "../../.tools/e2e";
@@ -236,6 +236,10 @@ export function story(title: string, user: string | null, steps: (person: Person
     } catch (error) {
       failed = true;
       t.diagnostic([...person.faults, await person.page.innerText("body")].join("\n").replace(/\n+/g, " | "));
+      for (const node of ["n1", "n2", "n3"].slice(0, nodes.length)) {
+        const warnings = logOf(node).match(/.* level=(WARN|ERROR) .*/g) ?? [];
+        for (const line of warnings.slice(-5)) t.diagnostic(`${node}: ${line}`);
+      }
       await person.photograph("failure", true);
       throw error;
     }

@@ -212,6 +212,9 @@ $(CONSOLE): http/ui/package-lock.json
 
 # Packages that share memory between goroutines. This excludes packages whose tests start no goroutines.
 RACEPKG = $$($(GO) list -f '{{$$p := .ImportPath}}{{range .Imports}}{{if or (eq . "sync") (eq . "sync/atomic") (eq . "golang.org/x/sync/errgroup")}}{{$$p}}{{"\n"}}{{end}}{{end}}' ./... | sort -u | grep -v -e /cmd/ -e /bench/datagen -e /bench/engine -e /kernel/aggregate -e /ingest/convert -e /storage/expr) ./planner/operator/pipeline
+# With BRIEF=1, only those whose subject is concurrency. The clusters of race-servers reach most of the others.
+BRIEFRACE = ingest/inbox node/gossip node/mirror node/peer node/repair planner/admission planner/operator/pipeline \
+	planner/resultcache planner/scatter raft/catalog raft/consensus raft/groupcommit storage storage/rangecache
 
 # Servers that the tests start are the test binary itself. Their reports go to files, because a test of faults would
 # take a server that stops on a race for one more fault.
@@ -228,7 +231,7 @@ race-servers:
 	$(FULLTEST) -race -parallel $(OVERLAP) -timeout 20m -run '$(RACECLUSTERS)' ./cmd/assay
 
 race-packages:
-	$(TESTRUN) -- -race -short -vet=off -count=1 $(call LEAVEOUT,race) -timeout 20m $(RACEPKG)
+	$(TESTRUN) -- -race -short -vet=off -count=1 $(call LEAVEOUT,race) -timeout 20m $(if $(BRIEF),$(BRIEFRACE:%=./%),$(RACEPKG))
 
 lint: $(GOFUMPT) $(GOLANGCI) console-test ## gofumpt, golangci-lint (with vet and staticcheck) and the console's checks
 	@bad=$$(git ls-files '*.go' | xargs $(GOFUMPT) -l); if [ -n "$$bad" ]; then echo "gofumpt would change:"; echo "$$bad"; exit 1; fi

@@ -14,10 +14,25 @@ import (
 	"github.com/assaydb/assay/storage/prefetch"
 )
 
+// diskDir returns a temporary directory outside tmpfs, whose files never leave the kernel's cache.
+func diskDir(t *testing.T) string {
+	t.Helper()
+	var fs unix.Statfs_t
+	if err := unix.Statfs(os.TempDir(), &fs); err != nil || fs.Type != unix.TMPFS_MAGIC {
+		return t.TempDir()
+	}
+	dir, err := os.MkdirTemp("/var/tmp", "assay-")
+	if err != nil {
+		return t.TempDir()
+	}
+	t.Cleanup(func() { os.RemoveAll(dir) })
+	return dir
+}
+
 // coldFile returns a file with the bucket's data, none of which the kernel has cached.
 func coldFile(t *testing.T, b *bucket) *os.File {
 	t.Helper()
-	file, err := os.Create(filepath.Join(t.TempDir(), "file"))
+	file, err := os.Create(filepath.Join(diskDir(t), "file"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -286,7 +286,8 @@ func writeCatalogID(data, id string) error {
 // drainTimeout bounds how long a slow mirror delays a stop.
 const drainTimeout = 10 * time.Second
 
-// drain lets a working mirror reach an index before it is closed. The audit log adds its last entries during the stop.
+// drain lets a working mirror reach an index before it is closed, since a restore or a move may follow the stop. The
+// audit log adds its last entries during the stop.
 func (m *runningMirror) drain(index uint64) {
 	if !m.started || !m.IsActive() || m.Status().Error != "" {
 		return

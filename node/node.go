@@ -389,9 +389,7 @@ func (n *Node) Close() error {
 	n.audit.Close()
 	n.commits.Close()
 	if n.mirror != nil {
-		if n.audit.Active() {
-			n.mirror.drain(n.catalog.Snapshot().Index())
-		}
+		n.mirror.drain(n.catalog.Snapshot().Index())
 		all = append(all, n.mirror.close())
 		if n.peers == nil {
 			all = append(all, n.updateCompleteMarker())

@@ -74,12 +74,12 @@ story("the manual's page draws an endpoint from another origin", null, async () 
   const manual = readFileSync("../../docs/http.md", "utf8").replaceAll("FROM labs", "FROM monthly");
   await api("PUT", "/tables/monthly/load?source=H1&period=2025-03", "patient,test\nP1,GLU\nP2,GLU\nP2,K\n");
   await api("PUT", "/endpoints/counts", JSON.parse(/--file - <<EOF\n(.*?)\nEOF/s.exec(manual)![1]));
-  assay("user", "add", "intranet", "--no-password");
-  assay("endpoint", "grant", "counts", "intranet");
+  const commands = /```sh\n(.*?)\n```/s.exec(manual)![1].split("\n");
+  const outputs = commands.map((command) => assay(...command.split(" ").slice(1)));
   const html = /```html\n(.*?)```/s
     .exec(manual)![1]
     .replace("http://localhost:8080", nodes[2].url)
-    .replace("YOUR_TOKEN", assay("token", "create", "--user", "intranet", "--endpoint", "counts"));
+    .replace("YOUR_TOKEN", outputs.at(-1)!);
 
   const site = createServer((_, response) => response.setHeader("Content-Type", "text/html").end(html));
   await once(site.listen(Number(new URL(otherSite.url).port), "127.0.0.1"), "listening");

@@ -338,7 +338,8 @@ func TestRequestsOfAnExchange(t *testing.T) {
 
 	const segments = 4000
 	c := cluster(t)
-	s := scatter.New(scatter.Config{Local: c.Local(0), Cluster: c.Members(0)})
+	// On a busy machine, a hedged request would fetch its rows a second time.
+	s := scatter.New(scatter.Config{Local: c.Local(0), Cluster: c.Members(0), HedgeDelay: time.Hour})
 	few, err := expr.NewCall("<", &expr.Column{Index: 0, Typ: schema.TypeInt64},
 		&expr.Literal{Value: schema.Value{Type: schema.TypeInt64, I: 100}})
 	if err != nil {

@@ -62,7 +62,8 @@ func (l *Log) leaderBarrier(ctx context.Context) (uint64, error) {
 	case err == nil:
 		index, _, _ := l.fsm.progress()
 		return index, context.Cause(l.ctx) // Raft does not know whether the catalog has halted
-	case errors.Is(err, raft.ErrNotLeader), errors.Is(err, raft.ErrLeadershipLost):
+	case errors.Is(err, raft.ErrNotLeader), errors.Is(err, raft.ErrLeadershipLost),
+		errors.Is(err, raft.ErrLeadershipTransferInProgress):
 		return 0, l.errNoLeader()
 	}
 	return 0, errNoBarrier(err)

@@ -33,3 +33,9 @@ func MarkedLevel(l *Log) catalog.Level { return l.identity.markedLevel() }
 
 // Append logs bytes on the leader without any check, and returns the catalog's error.
 func Append(ctx context.Context, l *Log, cmd []byte) error { return l.appendLocal(ctx, nil, cmd).err }
+
+// StallApplying makes a node stop after the next entry that it applies, until resume is called.
+func StallApplying(l *Log) (resume func()) {
+	l.fsm.mu.Lock()
+	return l.fsm.mu.Unlock
+}

@@ -70,8 +70,8 @@ func TestVotesFollowTheMembers(t *testing.T) {
 		w.kill("n1")
 		w.votes("n0", "n2", "n3") // a lost voter is replaced
 		w.start("n1")
-		w.change(w.leader(), func(m *catalog.Member) { m.State = catalog.MemberDraining })
 		drained := w.leader()
+		w.change(drained, func(m *catalog.Member) { m.State = catalog.MemberDraining })
 		w.until("the draining node still leads", func() bool { return w.leader() != "" && w.leader() != drained })
 		w.votes(slices.DeleteFunc([]string{"n0", "n1", "n2", "n3"}, func(id string) bool { return id == drained })...)
 
@@ -97,6 +97,36 @@ func TestVotesFollowTheMembers(t *testing.T) {
 		w.put(w.up()[0], "m3")
 		w.agree()
 	})
+}
+
+// A follower's command returns once the follower has applied it, which can be before the leader has. The test runs in
+// real time, because simulated time stands still while a goroutine waits for a mutex.
+func TestRemovalSeesWhatAFollowerHasApplied(t *testing.T) {
+	w := newWorld(t, nil)
+	for _, id := range []string{"n0", "n1", "n2"} {
+		w.start(id)
+	}
+	w.voters(3)
+	leader := w.leader()
+	others := slices.DeleteFunc(w.up(), func(id string) bool { return id == leader })
+	follower, target := w.log(others[0]), others[1]
+	setState := func(state string) {
+		member, _ := follower.Snapshot().Member(target)
+		member.State = state
+		if _, err := follower.Propose(seconds(60), &catalog.PutMember{Member: member}); err != nil {
+			t.Error(err)
+		}
+	}
+	w.agree()
+
+	// The leader applies the first change, but not the second.
+	resume := consensus.StallApplying(w.log(leader))
+	setState(catalog.MemberDrained)
+	setState(catalog.MemberActive)
+	time.AfterFunc(100*time.Millisecond, resume)
+	if err := follower.Remove(seconds(60), target, false); errs.As(err) == nil || errs.As(err).Code != "not-drained" {
+		t.Errorf("removing a node that is active again: %v", err)
+	}
 }
 
 // A standalone directory can start a cluster, but cannot be opened standalone afterwards.

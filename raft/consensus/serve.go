@@ -50,6 +50,14 @@ func (l *Log) serveLeader(ctx context.Context, kind string, body []byte) ([]byte
 	if !l.IsLeader() {
 		return nil, l.errNoLeader()
 	}
+	if kind == kindAdmit || kind == kindRemove {
+		// Both decide by a member's state. The leader's catalog can lag behind a command that its proposer has
+		// already seen applied: after an election, and whenever the proposer's node applies it sooner.
+		if _, err := l.leaderBarrier(ctx); err != nil {
+			return nil, err
+		}
+	}
+
 	switch kind {
 	case kindAdmit:
 		return l.membership.admit(ctx, l.streams.cluster.Load(), body)

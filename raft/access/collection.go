@@ -15,27 +15,61 @@ import (
 // recordKind is the kind of the catalog records that hold the policy. Their bodies are JSON.
 const recordKind = catalog.AccessKind
 
-// collection is the decoded records whose names share a prefix, such as "user/". Keys are case-insensitive.
-type collection[T any] struct {
+// collection is the decoded records of type T whose names share a prefix, such as "user/". Keys are case-insensitive.
+//
+// Its methods only convert values for the untyped core, because the compiler builds them again for each T in every
+// package that can reach a Policy.
+type collection[T any] struct{ untypedCollection }
+
+func (c *collection[T]) load(records catalog.Records, prefix string, earlier *collection[T]) (damage error) {
+	return c.decode(records, prefix, earlier.items, func() any { return new(T) })
+}
+
+func (c *collection[T]) get(key string) (*T, bool) {
+	value, ok := c.items[fold(key)].value.(*T)
+	return value, ok
+}
+
+// all yields the values in no order.
+func (c *collection[T]) all(yield func(*T) bool) {
+	for _, it := range c.items {
+		if !yield(it.value.(*T)) {
+			return
+		}
+	}
+}
+
+func (c *collection[T]) sorted() (all []*T) {
+	for _, key := range c.sortedKeys() {
+		all = append(all, c.items[key].value.(*T))
+	}
+	return all
+}
+
+func (c *collection[T]) set(key string, value *T) { c.put(key, value) }
+
+type untypedCollection struct {
 	prefix string
-	items  map[string]item[T]
+	items  map[string]item
 	dirty  []string // keys that an Edit changed
 }
 
-type item[T any] struct {
-	value *T
+type item struct {
+	value any // a *T
 	body  string
 }
 
-// load decodes the records, reusing the values of an earlier version where they are unchanged. It keeps what it can
+// decode reads the records, reusing the values of an earlier version where they are unchanged. It keeps what it can
 // read of a damaged one: users who seemed to be gone would lose their tokens and saved queries.
-func (c *collection[T]) load(records catalog.Records, prefix string, earlier *collection[T]) (damage error) {
-	c.prefix, c.items = prefix, make(map[string]item[T], len(earlier.items))
+func (c *untypedCollection) decode(
+	records catalog.Records, prefix string, earlier map[string]item, newValue func() any,
+) (damage error) {
+	c.prefix, c.items = prefix, make(map[string]item, len(earlier))
 	for name, body := range records.Prefix(prefix) {
 		key := strings.TrimPrefix(name, prefix)
-		it := earlier.items[key]
+		it := earlier[key]
 		if it.body != body {
-			it = item[T]{new(T), body}
+			it = item{newValue(), body}
 			if err := DecodeRecord(body, it.value); err != nil {
 				damage = fmt.Errorf("decode record %q: %w", name, err)
 				it.body = "" // so that the next version does not reuse it
@@ -60,30 +94,20 @@ func DecodeRecord(body string, into any) error {
 	return nil
 }
 
-func (c *collection[T]) get(key string) (*T, bool) {
-	it, ok := c.items[fold(key)]
-	return it.value, ok
-}
+func (c *untypedCollection) sortedKeys() []string { return slices.Sorted(maps.Keys(c.items)) }
 
-func (c *collection[T]) sorted() (all []*T) {
-	for _, key := range slices.Sorted(maps.Keys(c.items)) {
-		all = append(all, c.items[key].value)
-	}
-	return all
-}
-
-func (c *collection[T]) set(key string, value *T) {
+func (c *untypedCollection) put(key string, value any) {
 	c.touch(key)
-	c.items[fold(key)] = item[T]{value: value}
+	c.items[fold(key)] = item{value: value}
 }
 
-func (c *collection[T]) remove(key string) {
+func (c *untypedCollection) remove(key string) {
 	c.touch(key)
 	delete(c.items, fold(key))
 }
 
 // touch copies the map before the first change, because published policies share it.
-func (c *collection[T]) touch(key string) {
+func (c *untypedCollection) touch(key string) {
 	if len(c.dirty) == 0 {
 		c.items = maps.Clone(c.items)
 	}
@@ -91,7 +115,7 @@ func (c *collection[T]) touch(key string) {
 }
 
 // appendChanges adds the changed records to a command.
-func (c *collection[T]) appendChanges(cmd *catalog.WriteRecords) (err error) {
+func (c *untypedCollection) appendChanges(cmd *catalog.WriteRecords) (err error) {
 	for _, key := range union(c.dirty) {
 		var body []byte
 		if it, ok := c.items[key]; ok {

@@ -143,14 +143,14 @@ func (e *Edit) Actor() *Rights { return e.actor }
 
 // DefinitionGrantees lists the users and roles to which a definition was granted.
 func (p *Policy) DefinitionGrantees(ref DefinitionRef) (names []string) {
-	for _, it := range p.users.items {
-		if slices.Contains(it.value.Definitions, ref) {
-			names = append(names, it.value.Name)
+	for user := range p.users.all {
+		if slices.Contains(user.Definitions, ref) {
+			names = append(names, user.Name)
 		}
 	}
-	for _, it := range p.roles.items {
-		if slices.Contains(it.value.Definitions, ref) {
-			names = append(names, it.value.Name)
+	for role := range p.roles.all {
+		if slices.Contains(role.Definitions, ref) {
+			names = append(names, role.Name)
 		}
 	}
 	return union(names)

@@ -224,14 +224,14 @@ func (e *Edit) DropRole(name string) error {
 
 // Members lists the users and roles that hold a role directly.
 func (p *Policy) Members(role *Role) (names []string) {
-	for _, it := range p.users.items {
-		if slices.Contains(it.value.Roles, role.Name) {
-			names = append(names, it.value.Name)
+	for user := range p.users.all {
+		if slices.Contains(user.Roles, role.Name) {
+			names = append(names, user.Name)
 		}
 	}
-	for _, it := range p.roles.items {
-		if slices.Contains(it.value.Roles, role.Name) {
-			names = append(names, it.value.Name)
+	for other := range p.roles.all {
+		if slices.Contains(other.Roles, role.Name) {
+			names = append(names, other.Name)
 		}
 	}
 	return union(names)

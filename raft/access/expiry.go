@@ -62,11 +62,11 @@ func (p *Policy) stampAt(now time.Time) Stamp {
 }
 
 func (p *Policy) sortedEnds() (ends []time.Time) {
-	for _, it := range p.users.items {
-		ends = slices.AppendSeq(append(ends, it.value.ValidUntil), maps.Values(it.value.RolesUntil))
+	for user := range p.users.all {
+		ends = slices.AppendSeq(append(ends, user.ValidUntil), maps.Values(user.RolesUntil))
 	}
-	for _, it := range p.roles.items {
-		ends = slices.AppendSeq(ends, maps.Values(it.value.RolesUntil))
+	for role := range p.roles.all {
+		ends = slices.AppendSeq(ends, maps.Values(role.RolesUntil))
 	}
 	for _, role := range p.studies {
 		ends = append(ends, role.Study.End)

@@ -60,7 +60,7 @@ func loadPolicy(snap *catalog.Snapshot, earlier *Policy) *Policy {
 			role.Name, role.Builtin, role.Roles = name, true, nil
 			role.Grants = append(grants, slices.DeleteFunc(slices.Clone(stored.Grants), isFixedIn(name))...)
 		}
-		p.roles.items[name] = item[Role]{value: role}
+		p.roles.items[name] = item{value: role}
 	}
 	p.buildIndexes()
 	return p
@@ -83,8 +83,8 @@ func (p *Policy) buildIndexes() {
 	p.studies = slices.DeleteFunc(p.Roles(), func(r *Role) bool { return r.Study == nil })
 	p.ends = p.sortedEnds()
 	p.usersByID = make(map[string]*User, len(p.users.items))
-	for _, it := range p.users.items {
-		p.usersByID[it.value.ID] = it.value
+	for user := range p.users.all {
+		p.usersByID[user.ID] = user
 	}
 
 	p.policiesByTable, p.masksByTable = map[string][]*RowPolicy{}, map[string][]*Mask{}
@@ -128,8 +128,8 @@ func (p *Policy) HasUsers() bool { return len(p.users.items) > 0 || p.damage != 
 
 // HasAdministrator reports whether an administrator can sign in with a password, now and without an end.
 func (p *Policy) HasAdministrator() bool {
-	for _, it := range p.users.items {
-		u, at := it.value, forever()
+	for u := range p.users.all {
+		at := forever()
 		if u.EnabledAt(at) && u.PasswordHash != "" && p.inherits(u.RolesAt(at), Administrator, at) &&
 			p.RoleRequiringSSO(u) == "" {
 			return true
@@ -161,9 +161,9 @@ func (p *Policy) userBy(field func(*User) string, value string) (*User, bool) {
 	if value == "" {
 		return nil, false
 	}
-	for _, it := range p.users.items {
-		if field(it.value) == value {
-			return it.value, true
+	for user := range p.users.all {
+		if field(user) == value {
+			return user, true
 		}
 	}
 	return nil, false

@@ -94,10 +94,10 @@ func (p *Policy) ReadsColumn(table, column string) bool {
 
 // CountRowPolicies counts the policies on a table.
 func (p *Policy) CountRowPolicies(table string) (permissive, restrictive int) {
-	for _, it := range p.rowPolicies.items {
+	for rp := range p.rowPolicies.all {
 		switch {
-		case fold(it.value.Table.Name) != fold(table):
-		case it.value.Restrictive:
+		case fold(rp.Table.Name) != fold(table):
+		case rp.Restrictive:
 			restrictive++
 		default:
 			permissive++

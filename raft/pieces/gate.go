@@ -42,10 +42,10 @@ func (r *Runner) isBusy(running int) bool {
 	return r.cfg.Busy != nil && r.started.Load() && r.cfg.Busy(running)
 }
 
-func inTurn[T any](ctx context.Context, r *Runner, urgent bool, do func() (T, error)) (none T, _ error) {
+func inTurn(ctx context.Context, r *Runner, urgent bool, do func() (any, error)) (any, error) {
 	for !r.admit(urgent) {
 		if !loop.Sleep(ctx, gateInterval) {
-			return none, ctx.Err()
+			return nil, ctx.Err()
 		}
 	}
 	defer func(began time.Time) {

@@ -18,19 +18,15 @@ import (
 	"golang.org/x/sync/errgroup"
 )
 
-// Piece is one call of a step.
-type Piece[In any] struct {
-	Input In
-	// Prepare, if set, completes the input when its turn has come. Calls never overlap, and have no effect on Input.
-	Prepare func(*In) error
-	// Key identifies the work within its step and job. If it is empty, the whole input does.
-	Key string
-	// Fresh keeps the result from being recorded or recalled.
-	Fresh bool
-
-	Bytes int64     // that it reads, for sharing and for the remaining time
-	Near  schema.ID // a segment or delivery whose holders should run it; zero for any node
-	Node  string    // the only node that can run it
+// piece is a [Piece] without its type.
+type piece struct {
+	input   any
+	prepare func() (input any, _ error) // optional
+	key     string
+	fresh   bool
+	bytes   int64
+	near    schema.ID
+	node    string
 }
 
 const (
@@ -44,8 +40,8 @@ const (
 )
 
 // mapping is one call of Map.
-type mapping[In, Out any] struct {
-	*Step[In, Out]
+type mapping struct {
+	*step
 	job       *Run
 	began     time.Time
 	preparing sync.Mutex
@@ -53,22 +49,9 @@ type mapping[In, Out any] struct {
 	left, worked int64 // weights; guarded by job.mu
 }
 
-// Map runs the pieces of the context's job, and returns their results in order. It stops at the first failure that
-// neither another node nor waiting cures.
-func (s *Step[In, Out]) Map(ctx context.Context, phase string, all []Piece[In]) ([]Out, error) {
-	results := make([]Out, len(all))
-	return results, s.Each(ctx, phase, all, func(i int, out Out, err error) error {
-		results[i] = out
-		return err
-	})
-}
-
-// Each is Map that passes each outcome to done, and stops if that fails. Calls of done never overlap, with each other
-// or with Prepare.
-func (s *Step[In, Out]) Each(
-	ctx context.Context, phase string, all []Piece[In], done func(int, Out, error) error,
-) error {
-	m := &mapping[In, Out]{Step: s, job: Of(ctx), began: time.Now()}
+// each implements [Step.Each].
+func (s *step) each(ctx context.Context, phase string, all []piece, done func(int, any, error) error) error {
+	m := &mapping{step: s, job: Of(ctx), began: time.Now()}
 	group, ctx := errgroup.WithContext(ctx)
 	for node, queue := range m.assign(phase, all) {
 		var next atomic.Int64
@@ -116,12 +99,12 @@ func (r *Runner) nearest(nodes []string, id schema.ID) []string {
 }
 
 // assign gives each piece, the largest first, to the one of its nodes that has had the least of the job.
-func (m *mapping[In, Out]) assign(phase string, all []Piece[In]) map[string][]int {
+func (m *mapping) assign(phase string, all []piece) map[string][]int {
 	order := make([]int, len(all))
 	for i := range order {
 		order[i] = i
 	}
-	slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(all[b].Bytes, all[a].Bytes) })
+	slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(all[b].bytes, all[a].bytes) })
 
 	run, workers := m.job, m.runner.Workers()
 	run.mu.Lock()
@@ -130,62 +113,67 @@ func (m *mapping[In, Out]) assign(phase string, all []Piece[In]) map[string][]in
 	queues := map[string][]int{}
 	for _, i := range order {
 		p := &all[i]
-		node := p.Node
+		node := p.node
 		if node == "" {
-			node = slices.MinFunc(m.runner.nearest(workers, p.Near), byLoad)
+			node = slices.MinFunc(m.runner.nearest(workers, p.near), byLoad)
 		}
 		queues[node] = append(queues[node], i)
-		run.assigned[node] += p.Bytes + overheadBytes
-		m.left += p.Bytes + overheadBytes
+		run.assigned[node] += p.bytes + overheadBytes
+		m.left += p.bytes + overheadBytes
 
 		run.progress.Phase, run.dirty = phase, true
 		run.progress.Total++
-		run.progress.BytesTotal += p.Bytes
+		run.progress.BytesTotal += p.bytes
 	}
 	return queues
 }
 
-func (m *mapping[In, Out]) runPiece(ctx context.Context, node string, p Piece[In]) (out Out, err error) {
-	if p.Prepare != nil {
+func (m *mapping) runPiece(ctx context.Context, node string, p piece) (out any, err error) {
+	if p.prepare != nil {
 		m.preparing.Lock()
-		_, err = guarded(m.runner, func() (any, error) { return nil, p.Prepare(&p.Input) })
+		p.input, err = guarded(m.runner, p.prepare)
 		m.preparing.Unlock()
 	}
-	key := []byte(p.Key)
-	if p.Key == "" && !p.Fresh && err == nil {
-		key, err = json.Marshal(p.Input)
+	key := []byte(p.key)
+	if p.key == "" && !p.fresh && err == nil {
+		key, err = json.Marshal(p.input)
 	}
 	if err != nil {
 		return out, err
 	}
 
 	name := m.job.pieceName(m.name, key)
-	if !p.Fresh {
-		if found, err := m.job.recall(name, &out); found {
-			m.count(p.Bytes, "", false)
+	if !p.fresh {
+		found := false
+		out, err = m.decodeResult(func(into any) (err error) {
+			found, err = m.job.recall(name, into)
+			return err
+		})
+		if found {
+			m.count(p.bytes, "", false)
 			return out, err
 		}
 	}
 	if out, node, err = m.runSomewhere(ctx, node, p); err != nil {
 		return out, err
 	}
-	if !p.Fresh {
+	if !p.fresh {
 		m.job.store(name, out, publicForm(out))
 	}
-	m.count(p.Bytes, node, true)
+	m.count(p.bytes, node, true)
 	return out, nil
 }
 
 // runSomewhere tries the other nodes if one fails, and all of them again while there is hope.
-func (m *mapping[In, Out]) runSomewhere(ctx context.Context, node string, p Piece[In]) (Out, string, error) {
+func (m *mapping) runSomewhere(ctx context.Context, node string, p piece) (any, string, error) {
 	r := m.runner
 	var tried []string
 	var failedAt time.Time
 	for {
-		var out Out
+		var out any
 		err := errNoWorker(node, errors.New("it is down"))
 		if node == r.cfg.Node || r.cfg.Peers.Alive(node) {
-			out, err = m.runOn(ctx, node, p.Input, m.job.job.Urgent)
+			out, err = m.runOn(ctx, node, p.input, m.job.job.Urgent)
 		}
 		passing := errs.Is(err, errs.Unavailable) || errs.Is(err, errs.Busy)
 		if !passing && !errs.Is(err, errs.DiskFull) || ctx.Err() != nil {
@@ -196,8 +184,8 @@ func (m *mapping[In, Out]) runSomewhere(ctx context.Context, node string, p Piec
 		others := slices.DeleteFunc(append(r.Workers(), r.cfg.Node), func(n string) bool {
 			return slices.Contains(tried, n)
 		})
-		if len(others) > 0 && p.Node == "" {
-			others = r.nearest(others, p.Near)
+		if len(others) > 0 && p.node == "" {
+			others = r.nearest(others, p.near)
 			node = others[rand.IntN(len(others))]
 			continue
 		}
@@ -209,8 +197,8 @@ func (m *mapping[In, Out]) runSomewhere(ctx context.Context, node string, p Piec
 }
 
 // patience grows with the work that a failure would waste.
-func (m *mapping[In, Out]) patience(p Piece[In], failedAt time.Time) (d time.Duration) {
-	if p.Node != "" && p.Node != m.runner.cfg.Node {
+func (m *mapping) patience(p piece, failedAt time.Time) (d time.Duration) {
+	if p.node != "" && p.node != m.runner.cfg.Node {
 		return restartTime
 	} else if m.runner.cfg.Peers != nil {
 		d = failoverTime
@@ -221,7 +209,7 @@ func (m *mapping[In, Out]) patience(p Piece[In], failedAt time.Time) (d time.Dur
 	return d
 }
 
-func (m *mapping[In, Out]) count(bytes int64, node string, ran bool) {
+func (m *mapping) count(bytes int64, node string, ran bool) {
 	m.job.mu.Lock()
 	defer m.job.mu.Unlock()
 	p := &m.job.progress

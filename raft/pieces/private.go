@@ -86,7 +86,10 @@ func (r *Runner) broadcast(ctx context.Context, m privateMessage) ([]byte, error
 	var calls sync.WaitGroup
 	for i, member := range members {
 		if member.ID != r.cfg.Node && r.cfg.Peers != nil && r.cfg.Peers.Alive(member.ID) {
-			calls.Go(func() { answers[i], _ = r.private.runOn(ctx, member.ID, m, true) }) // one copy is enough
+			calls.Go(func() {
+				answer, _ := r.private.core.runOn(ctx, member.ID, m, true) // one copy is enough
+				answers[i], _ = answer.([]byte)
+			})
 		}
 	}
 	own, err := r.servePrivate(ctx, m)

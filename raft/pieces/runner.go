@@ -60,7 +60,7 @@ type Runner struct {
 	started atomic.Bool
 
 	mu       sync.Mutex
-	steps    map[string]func(context.Context, json.RawMessage) (any, error)
+	steps    map[string]*step
 	drivers  map[string]Driver
 	driving  map[schema.ID]bool
 	outcomes map[schema.ID]Outcome // of private jobs
@@ -74,7 +74,7 @@ func New(cfg Config) *Runner {
 	cfg.Cores = cmp.Or(cfg.Cores, runtime.GOMAXPROCS(0))
 	r := &Runner{
 		cfg:      cfg,
-		steps:    map[string]func(context.Context, json.RawMessage) (any, error){},
+		steps:    map[string]*step{},
 		drivers:  map[string]Driver{},
 		driving:  map[schema.ID]bool{},
 		outcomes: map[schema.ID]Outcome{},

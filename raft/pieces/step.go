@@ -14,26 +14,26 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 )
 
-// Step is a function that any node can run for a piece. In and Out travel as JSON.
-type Step[In, Out any] struct {
+// step is the untyped core of a [Step]. Its inputs and results are values of the types In and Out.
+type step struct {
 	runner *Runner
 	name   string
-	run    func(context.Context, In) (Out, error)
+	run    func(ctx context.Context, in any) (any, error)
+
+	decodeInput, decodeResult decoder
 }
 
-// NewStep registers a step. Its name is part of the peer protocol. When it runs, the node's catalog has all that the
-// driver's had.
-func NewStep[In, Out any](r *Runner, name string, run func(context.Context, In) (Out, error)) *Step[In, Out] {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.steps[name] = func(ctx context.Context, input json.RawMessage) (any, error) {
-		var in In
-		if err := json.Unmarshal(input, &in); err != nil {
-			return nil, err
-		}
-		return run(ctx, in)
-	}
-	return &Step[In, Out]{runner: r, name: name, run: run}
+// decoder calls fill with a pointer to a new value of one type, and returns that value.
+type decoder func(fill func(into any) error) (any, error)
+
+func (d decoder) fromJSON(text []byte) (any, error) {
+	return d(func(into any) error { return json.Unmarshal(text, into) })
+}
+
+func (s *step) register() {
+	s.runner.mu.Lock()
+	defer s.runner.mu.Unlock()
+	s.runner.steps[s.name] = s
 }
 
 // Path is where the peer port serves [Runner.Serve].
@@ -48,24 +48,24 @@ func errNoWorker(node string, err error) error {
 	return errs.New(errs.Unavailable, codeNoWorker, "node %s did not finish a piece of the job: %v", node, err)
 }
 
-func (s *Step[In, Out]) runOn(ctx context.Context, node string, in In, urgent bool) (out Out, _ error) {
+func (s *step) runOn(ctx context.Context, node string, in any, urgent bool) (any, error) {
 	r := s.runner
 	if node == r.cfg.Node {
-		return inTurn(ctx, r, urgent, func() (Out, error) { return s.run(ctx, in) })
+		return inTurn(ctx, r, urgent, func() (any, error) { return s.run(ctx, in) })
 	}
 
 	body, err := json.Marshal(in)
 	if err != nil {
-		return out, err
+		return nil, err
 	}
 	target := fmt.Sprintf("%s%s?index=%d&urgent=%t", Path, s.name, r.cfg.Catalog.Snapshot().Index(), urgent)
 	req, err := http.NewRequestWithContext(ctx, http.MethodPost, target, bytes.NewReader(body))
 	if err != nil {
-		return out, err
+		return nil, err
 	}
 	resp, err := r.cfg.Peers.Call(ctx, node, req)
 	if err != nil { // which includes a node of an earlier release
-		return out, errNoWorker(node, err)
+		return nil, errNoWorker(node, err)
 	}
 	defer resp.Body.Close()
 
@@ -74,21 +74,20 @@ func (s *Step[In, Out]) runOn(ctx context.Context, node string, in In, urgent bo
 		err = json.Unmarshal(body, &answer)
 	}
 	if err != nil {
-		return out, errNoWorker(node, err)
+		return nil, errNoWorker(node, err)
 	} else if answer.Failure != nil {
-		return out, answer.Failure.Err()
+		return nil, answer.Failure.Err()
 	}
-	err = json.Unmarshal(answer.Result, &out)
-	return out, err
+	return s.decodeResult.fromJSON(answer.Result)
 }
 
 // Serve runs a piece for another node. The piece is canceled if that node hangs up.
 func (r *Runner) Serve(w http.ResponseWriter, req *http.Request) error {
 	ctx, name := req.Context(), strings.TrimPrefix(req.URL.Path, Path)
 	r.mu.Lock()
-	step := r.steps[name]
+	s := r.steps[name]
 	r.mu.Unlock()
-	if step == nil || !r.started.Load() {
+	if s == nil || !r.started.Load() {
 		return errs.New(errs.Unavailable, codeNoWorker, "this node cannot run the step %q now", name)
 	}
 
@@ -104,7 +103,11 @@ func (r *Runner) Serve(w http.ResponseWriter, req *http.Request) error {
 	}
 
 	result, err := inTurn(ctx, r, req.URL.Query().Get("urgent") == "true", func() (any, error) {
-		return step(ctx, input)
+		in, err := s.decodeInput.fromJSON(input)
+		if err != nil {
+			return nil, err
+		}
+		return s.run(ctx, in)
 	})
 	if ctx.Err() != nil || err != nil && errs.As(err) == nil { // this node is at fault, not the piece
 		return cmp.Or(ctx.Err(), err)

@@ -107,7 +107,7 @@ func (r *Runner) drive(ctx context.Context, j Job) {
 
 // guarded turns a panic into an error. It would otherwise end every node that takes the work up. The panic's value may
 // contain data, so only the stack is logged.
-func guarded[T any](r *Runner, do func() (T, error)) (_ T, err error) {
+func guarded(r *Runner, do func() (any, error)) (_ any, err error) {
 	defer func() {
 		if p := recover(); p != nil {
 			r.cfg.Logger.Error("panic in a job", "type", fmt.Sprintf("%T", p), "stack", string(debug.Stack()))

@@ -21,8 +21,8 @@ func DashboardsIn(store *access.Store) Dashboards {
 // changes nothing.
 func (s Dashboards) Share(ctx context.Context, name, with string, shared bool) error {
 	return s.Access.Update(ctx, func(e *access.Edit) error {
-		stored, _ := s.records().Get(strings.ToLower(name))
-		if err := cmp.Or(s.checkManaged(e.Actor(), name, stored), CanDescribe(e.Actor())); err != nil {
+		stored, _ := s.core().records().Get(strings.ToLower(name))
+		if err := cmp.Or(s.core().checkManaged(e.Actor(), name, stored), CanDescribe(e.Actor())); err != nil {
 			return err
 		}
 		return e.ShareDashboard(headerOf(stored).DefinitionRef, with, shared)

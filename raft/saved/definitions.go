@@ -6,79 +6,99 @@ import (
 
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
-	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/storedjson"
 )
 
 // Definitions stores the definitions of one kind, whose body B is encoded as JSON. Names are case-insensitive. Methods
 // with a context act as its principal; the others check no rights. The caller validates bodies.
+//
+// The methods only convert values for an untyped core, because the compiler builds them again for each B in every
+// package that can reach them.
 type Definitions[B any] struct {
 	Kind   access.DefinitionKind
 	Access *access.Store
 }
 
-func (s Definitions[B]) records() catalog.Records {
-	return s.Access.Catalog().Snapshot().Records(s.Kind.RecordKind())
+func (s Definitions[B]) core() definitionStore {
+	return definitionStore{kind: s.Kind, access: s.Access, newBody: func() any { return new(B) }}
+}
+
+func typed[B any](d untypedDefinition) Definition[B] {
+	if body, ok := d.Body.(*B); ok {
+		return Definition[B]{d.Header, *body}
+	}
+	return Definition[B]{Header: d.Header}
+}
+
+func typedList[B any](untyped []untypedDefinition) (list []Definition[B]) {
+	for _, d := range untyped {
+		list = append(list, typed[B](d))
+	}
+	return list
 }
 
 // Version changes whenever a definition of this kind does.
-func (s Definitions[B]) Version() uint64 { return s.records().Version() }
-
-// headerOf reads what it can, so that rights are known even if the body is not understood.
-func headerOf(record string) (h Header) {
-	if storedjson.Decode(record, &h, "a definition") != nil {
-		h.Owner = Owner{} // which leaves it to administrators
-	}
-	return h
-}
-
-// decode refuses unknown members, which may be restrictions of a later release. It returns the header in any case.
-func (s Definitions[B]) decode(name, record string) (d Definition[B], _ error) {
-	if record == "" {
-		return d, s.Kind.ErrUnknown(name)
-	}
-	if err := access.DecodeRecord(record, &d); err != nil {
-		return Definition[B]{Header: headerOf(record)},
-			errs.New(errs.Corrupt, "corrupt-definition", "%s %q cannot be read: %w", s.Kind, name, err).
-				WithHint("if a newer version wrote it, upgrade this node; otherwise delete it")
-	}
-	return d, nil
-}
+func (s Definitions[B]) Version() uint64 { return s.core().records().Version() }
 
 // Lookup returns anybody's definition.
 func (s Definitions[B]) Lookup(name string) (Definition[B], error) {
-	record, _ := s.records().Get(s.Kind.RecordName(name))
-	return s.decode(name, record)
+	d, err := s.core().lookup(name)
+	return typed[B](d), err
 }
 
 // All lists everybody's definitions by name, without those that cannot be read.
-func (s Definitions[B]) All() (list []Definition[B]) {
-	for name, record := range s.records().Prefix("") {
-		if d, err := s.decode(name, record); err == nil {
-			list = append(list, d)
-		}
-	}
-	return list
-}
+func (s Definitions[B]) All() []Definition[B] { return typedList[B](s.core().all()) }
 
 // Get returns a definition that the caller may use.
 func (s Definitions[B]) Get(ctx context.Context, name string) (Definition[B], error) {
-	d, err := s.Lookup(name)
-	if !d.UsableBy(s.Access.Rights(ctx)) {
-		return Definition[B]{}, access.ConcealIf(err == nil, s.Kind.ErrUnknown(name))
-	}
-	return d, err
+	d, err := s.core().get(ctx, name)
+	return typed[B](d), err
 }
 
 // List lists the definitions that the caller may use, by name.
-func (s Definitions[B]) List(ctx context.Context) (list []Definition[B]) {
-	rights := s.Access.Rights(ctx)
-	for _, d := range s.All() {
-		if d.UsableBy(rights) {
-			list = append(list, d)
-		}
-	}
-	return list
+func (s Definitions[B]) List(ctx context.Context) []Definition[B] {
+	return typedList[B](s.core().list(ctx))
+}
+
+// Put creates or replaces a definition; [NextOwner] says whose it is then. Repeating a Put changes nothing.
+func (s Definitions[B]) Put(
+	ctx context.Context, name string, body B, pre Precondition,
+) (_ Definition[B], created bool, _ error) {
+	return s.PutInStudy(ctx, name, body, "", pre)
+}
+
+// PutInStudy is Put for a definition that runs with its owner's rights, in the study that TryAsOwner has returned. An
+// empty study leaves the definition the one that it has.
+func (s Definitions[B]) PutInStudy(
+	ctx context.Context, name string, body B, study access.StudyRef, pre Precondition,
+) (_ Definition[B], created bool, _ error) {
+	d, created, err := s.core().put(ctx, name, &body, study, pre)
+	return typed[B](d), created, err
+}
+
+// TryAsOwner runs the check of a body that the caller is about to Put, with the rights that it will run with. It
+// returns the study for PutInStudy.
+func (s Definitions[B]) TryAsOwner(
+	ctx context.Context, name string, check func(context.Context) error,
+) (access.StudyRef, error) {
+	return s.core().tryAsOwner(ctx, name, check)
+}
+
+// NextHeader checks that the caller may Put a definition, and returns its header with the owner that it would have.
+func (s Definitions[B]) NextHeader(ctx context.Context, name string) (Header, error) {
+	return s.core().nextHeader(ctx, name)
+}
+
+// Amend lets the owner or an administrator change a body even if it is granted. It is for switches such as a pause,
+// never for what runs or where its result goes. change may run more than once.
+func (s Definitions[B]) Amend(ctx context.Context, name string, change func(*B) error) (Definition[B], error) {
+	d, err := s.core().amend(ctx, name, func(body any) error { return change(body.(*B)) })
+	return typed[B](d), err
+}
+
+// Delete removes a definition and its grants, for its owner or an administrator.
+func (s Definitions[B]) Delete(ctx context.Context, name string, pre Precondition) error {
+	return s.core().delete(ctx, name, pre)
 }
 
 // Intact yields the definitions in the records of a kind, whoever owns them. B may be a part of their body.

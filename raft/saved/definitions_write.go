@@ -33,20 +33,11 @@ func CheckName(name string) error {
 	return nil
 }
 
-// Put creates or replaces a definition; [NextOwner] says whose it is then. Repeating a Put changes nothing.
-func (s Definitions[B]) Put(
-	ctx context.Context, name string, body B, pre Precondition,
-) (_ Definition[B], created bool, _ error) {
-	return s.PutInStudy(ctx, name, body, "", pre)
-}
-
-// PutInStudy is Put for a definition that runs with its owner's rights, in the study that TryAsOwner has returned. An
-// empty study leaves the definition the one that it has.
-func (s Definitions[B]) PutInStudy(
-	ctx context.Context, name string, body B, study access.StudyRef, pre Precondition,
-) (d Definition[B], created bool, err error) {
+func (s definitionStore) put(
+	ctx context.Context, name string, body any, study access.StudyRef, pre Precondition,
+) (d untypedDefinition, created bool, err error) {
 	checkName := CheckName
-	if s.Kind == access.Function {
+	if s.kind == access.Function {
 		checkName = CheckFunctionName
 	}
 	if err := checkName(name); err != nil {
@@ -54,7 +45,7 @@ func (s Definitions[B]) PutInStudy(
 	}
 
 	if study != "" {
-		if err := s.Access.Require(ctx, catalog.CapStudyContext); err != nil {
+		if err := s.access.Require(ctx, catalog.CapStudyContext); err != nil {
 			return d, false, err
 		}
 	}
@@ -81,41 +72,38 @@ func sameJSON(a, b any) bool {
 	return errA == nil && errB == nil && string(textA) == string(textB)
 }
 
-// TryAsOwner runs the check of a body that the caller is about to Put, with the rights that it will run with. It
-// returns the study for PutInStudy.
-func (s Definitions[B]) TryAsOwner(
+func (s definitionStore) tryAsOwner(
 	ctx context.Context, name string, check func(context.Context) error,
 ) (access.StudyRef, error) {
-	h, err := s.NextHeader(ctx, name)
+	h, err := s.nextHeader(ctx, name)
 	if err != nil {
 		return "", err
 	}
-	return h.Object().TryAsOwner(ctx, s.Access.Rights(ctx), h.Version > 0, check)
+	return h.Object().TryAsOwner(ctx, s.access.Rights(ctx), h.Version > 0, check)
 }
 
-// NextHeader checks that the caller may Put a definition, and returns its header with the owner that it would have.
-func (s Definitions[B]) NextHeader(ctx context.Context, name string) (Header, error) {
-	if err := s.Access.Catalog().Barrier(ctx); err != nil {
+func (s definitionStore) nextHeader(ctx context.Context, name string) (Header, error) {
+	if err := s.access.Catalog().Barrier(ctx); err != nil {
 		return Header{}, err
 	}
-	stored, _ := s.records().Get(s.Kind.RecordName(name))
-	d, err := s.openForPut(ctx, s.Access.Rights(ctx), name, stored, Precondition{})
+	stored, _ := s.records().Get(s.kind.RecordName(name))
+	d, err := s.openForPut(ctx, s.access.Rights(ctx), name, stored, Precondition{})
 	return d.Header, err
 }
 
 // openForPut returns the definition that a Put replaces, or a new one of version 0, with its next owner.
-func (s Definitions[B]) openForPut(
+func (s definitionStore) openForPut(
 	ctx context.Context, r *access.Rights, name, stored string, pre Precondition,
-) (d Definition[B], err error) {
+) (d untypedDefinition, err error) {
 	check := CanDefine
-	if s.Kind == access.Cohort || s.Kind == access.Dashboard {
+	if s.kind == access.Cohort || s.kind == access.Dashboard {
 		check = CanDescribe
 	}
 	if err := check(r); err != nil {
 		return d, err
 	}
 	if stored == "" {
-		d.DefinitionRef = access.DefinitionRef{Kind: s.Kind, ID: rand.Text(), Name: name}
+		d.DefinitionRef = access.DefinitionRef{Kind: s.kind, ID: rand.Text(), Name: name}
 		d.Owner, err = NextOwner(ctx, r, nil)
 		return d, cmp.Or(err, pre.CheckHeader(Header{}, s.describe(name)), s.checkCount(r))
 	}
@@ -132,15 +120,15 @@ func (s Definitions[B]) openForPut(
 	return d, err
 }
 
-// Amend lets the owner or an administrator change a body even if it is granted. It is for switches such as a pause,
-// never for what runs or where its result goes. change may run more than once.
-func (s Definitions[B]) Amend(ctx context.Context, name string, change func(*B) error) (d Definition[B], err error) {
+func (s definitionStore) amend(
+	ctx context.Context, name string, change func(body any) error,
+) (d untypedDefinition, err error) {
 	err = s.write(ctx, name, func(e *access.Edit, stored string) (_ string, err error) {
 		d, err = s.decode(name, stored)
 		if err := cmp.Or(s.checkManaged(e.Actor(), name, stored), err); err != nil {
 			return "", err
 		}
-		if err := change(&d.Body); err != nil {
+		if err := change(d.Body); err != nil {
 			return "", err
 		}
 		return s.encodeNext(&d, stored)
@@ -148,8 +136,7 @@ func (s Definitions[B]) Amend(ctx context.Context, name string, change func(*B) 
 	return d, err
 }
 
-// Delete removes a definition and its grants, for its owner or an administrator.
-func (s Definitions[B]) Delete(ctx context.Context, name string, pre Precondition) error {
+func (s definitionStore) delete(ctx context.Context, name string, pre Precondition) error {
 	return s.write(ctx, name, func(e *access.Edit, stored string) (string, error) {
 		h := headerOf(stored)
 		e.ForgetDefinition(h.DefinitionRef)
@@ -157,18 +144,18 @@ func (s Definitions[B]) Delete(ctx context.Context, name string, pre Preconditio
 	})
 }
 
-func (s Definitions[B]) describe(name string) string { return fmt.Sprintf("%s %q", s.Kind, name) }
+func (s definitionStore) describe(name string) string { return fmt.Sprintf("%s %q", s.kind, name) }
 
-func (s Definitions[B]) checkManaged(r *access.Rights, name, stored string) error {
+func (s definitionStore) checkManaged(r *access.Rights, name, stored string) error {
 	h := headerOf(stored)
 	if stored == "" || !h.UsableBy(r) {
-		return access.ConcealIf(stored != "", s.Kind.ErrUnknown(name))
+		return access.ConcealIf(stored != "", s.kind.ErrUnknown(name))
 	}
 	return h.CheckManager(r)
 }
 
 // encodeNext returns the record of d, whose version it advances if d differs from what is stored.
-func (s Definitions[B]) encodeNext(d *Definition[B], stored string) (string, error) {
+func (s definitionStore) encodeNext(d *untypedDefinition, stored string) (string, error) {
 	if same, err := json.Marshal(d); err != nil || string(same) == stored {
 		return stored, err
 	}
@@ -182,10 +169,10 @@ func (s Definitions[B]) encodeNext(d *Definition[B], stored string) (string, err
 	return string(record), cmp.Or(err, s.checkSize(len(record), len(stored)))
 }
 
-func (s Definitions[B]) checkSize(size, replaced int) error {
+func (s definitionStore) checkSize(size, replaced int) error {
 	if size > MaxDefinitionBytes {
 		return errs.New(errs.TooLarge, "definition-too-large", "this %s has %d bytes; the limit is %d",
-			s.Kind, size, MaxDefinitionBytes).WithHint("move part of it into a view")
+			s.kind, size, MaxDefinitionBytes).WithHint("move part of it into a view")
 	}
 
 	total := size - replaced
@@ -193,12 +180,12 @@ func (s Definitions[B]) checkSize(size, replaced int) error {
 		total += len(record)
 	}
 	if total > maxKindBytes {
-		return errTooMany("the cluster's %d MiB for %ss are full", maxKindBytes>>20, s.Kind)
+		return errTooMany("the cluster's %d MiB for %ss are full", maxKindBytes>>20, s.kind)
 	}
 	return nil
 }
 
-func (s Definitions[B]) checkCount(r *access.Rights) error {
+func (s definitionStore) checkCount(r *access.Rights) error {
 	all, own := 0, 0
 	limited := !administers(r)
 	for _, record := range s.records().Prefix("") {
@@ -210,9 +197,9 @@ func (s Definitions[B]) checkCount(r *access.Rights) error {
 
 	switch {
 	case own >= MaxDefinitionsPerOwner:
-		return errTooMany("you already have %d %ss", own, s.Kind)
+		return errTooMany("you already have %d %ss", own, s.kind)
 	case all >= MaxDefinitions:
-		return errTooMany("the cluster already has %d %ss", all, s.Kind)
+		return errTooMany("the cluster already has %d %ss", all, s.kind)
 	}
 	return nil
 }
@@ -225,19 +212,19 @@ func errTooMany(format string, args ...any) error {
 type rewrite func(e *access.Edit, stored string) (string, error)
 
 // write runs fn again if the policy or the definitions change concurrently, so its checks hold for what is stored.
-func (s Definitions[B]) write(ctx context.Context, name string, fn rewrite) error {
-	return catalog.RetryOnConflict(func() error { return s.tryWrite(ctx, s.Kind.RecordName(name), fn) })
+func (s definitionStore) write(ctx context.Context, name string, fn rewrite) error {
+	return catalog.RetryOnConflict(func() error { return s.tryWrite(ctx, s.kind.RecordName(name), fn) })
 }
 
-func (s Definitions[B]) tryWrite(ctx context.Context, key string, fn rewrite) error {
-	if err := s.Access.Catalog().Barrier(ctx); err != nil {
+func (s definitionStore) tryWrite(ctx context.Context, key string, fn rewrite) error {
+	if err := s.access.Catalog().Barrier(ctx); err != nil {
 		return err
 	}
 
 	records := s.records()
 	stored, _ := records.Get(key)
-	next := catalog.Record{Kind: s.Kind.RecordKind(), Name: key}
-	cmd, err := s.Access.Rehearse(ctx, func(e *access.Edit) (err error) {
+	next := catalog.Record{Kind: s.kind.RecordKind(), Name: key}
+	cmd, err := s.access.Rehearse(ctx, func(e *access.Edit) (err error) {
 		next.Body, err = fn(e, stored)
 		return err
 	})
@@ -247,5 +234,5 @@ func (s Definitions[B]) tryWrite(ctx context.Context, key string, fn rewrite) er
 
 	cmd.Put = append(cmd.Put, next)
 	cmd.Versions = append(cmd.Versions, catalog.KindVersion{Kind: next.Kind, Version: records.Version()})
-	return s.Access.Write(ctx, cmd)
+	return s.access.Write(ctx, cmd)
 }

@@ -20,8 +20,8 @@ func FunctionIn(snap *catalog.Snapshot, name string) (*Definition[Function], err
 	if !ok {
 		return nil, nil
 	}
-	d, err := Functions(nil).decode(name, record)
-	return &d, err
+	d, err := Functions(nil).core().decode(name, record)
+	return new(typed[Function](d)), err
 }
 
 var functionName = regexp.MustCompile(`^[A-Za-z_][A-Za-z0-9_]{0,63}$`)

@@ -18,6 +18,7 @@ import (
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/object"
+	"github.com/assaydb/assay/storage/object/s3"
 )
 
 const (
@@ -77,7 +78,7 @@ func (p *peers) createOrJoin(ctx context.Context) error {
 func (p *peers) checkUnused(ctx context.Context) error {
 	tolerated := 0
 	if location := p.settings.Mirror; location != "" && location != noMirror {
-		objects, err := object.Open(ctx, location)
+		objects, err := object.Open(ctx, location, s3.Open)
 		if err != nil {
 			return fmt.Errorf("open the mirror: %w", err)
 		}

@@ -17,6 +17,7 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/loop"
 	"github.com/assaydb/assay/storage/object"
+	"github.com/assaydb/assay/storage/object/s3"
 	"github.com/assaydb/assay/storage/scan"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -85,7 +86,7 @@ func (n *Node) openMirrorReaders(ctx context.Context) error {
 		m.readers = append(m.readers, n.mirror.Reader())
 	}
 	if origin := n.originWithColdData(); origin != "" {
-		objects, err := object.OpenReadOnly(ctx, origin)
+		objects, err := object.OpenReadOnly(ctx, origin, s3.Open)
 		if err != nil {
 			return fmt.Errorf("open the mirror that this node was restored from: %w", err)
 		}

@@ -9,6 +9,7 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/loop"
 	"github.com/assaydb/assay/storage/object"
+	"github.com/assaydb/assay/storage/object/s3"
 )
 
 // A restored node has the schedules of its original. While that runs, both would write the same files and send the same
@@ -42,7 +43,7 @@ func (n *Node) watchOrigin(ctx context.Context) {
 	defer n.failures.Report(ctx, loop.Origin, nil)
 	r := n.restored
 	for ; ctx.Err() == nil; loop.Sleep(ctx, originRetry) {
-		objects, err := object.OpenReadOnly(ctx, r.From)
+		objects, err := object.OpenReadOnly(ctx, r.From, s3.Open)
 		if err == nil {
 			err = mirror.AwaitSilence(ctx, objects, r.Seen, func(time.Duration) {})
 		}

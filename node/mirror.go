@@ -20,6 +20,7 @@ import (
 	"github.com/assaydb/assay/node/mirror"
 	"github.com/assaydb/assay/storage/loop"
 	"github.com/assaydb/assay/storage/object"
+	"github.com/assaydb/assay/storage/object/s3"
 	"github.com/assaydb/assay/storage/schema"
 )
 
@@ -62,7 +63,7 @@ func (n *Node) openMirror(ctx context.Context) error {
 	var objects object.Store
 	answers := true
 	if location != "" {
-		if objects, err = object.Open(ctx, location); err != nil {
+		if objects, err = object.Open(ctx, location, s3.Open); err != nil {
 			return fmt.Errorf("open the mirror: %w", err)
 		}
 		n.protectReserve(objects)
@@ -118,7 +119,7 @@ func (n *Node) openMirror(ctx context.Context) error {
 	}
 
 	if origin := n.origin(); origin != "" {
-		cfg.Origin, _ = object.OpenReadOnly(ctx, origin) // it is only one more place to look
+		cfg.Origin, _ = object.OpenReadOnly(ctx, origin, s3.Open) // it is only one more place to look
 	}
 	if offsite {
 		cfg.Directory = n.directory

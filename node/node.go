@@ -50,6 +50,7 @@ import (
 	"github.com/assaydb/assay/storage/diskspace"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/loop"
+	"github.com/assaydb/assay/storage/object/s3"
 )
 
 // Entries of the data directory. The store adds segments, tmp and quarantine.
@@ -171,6 +172,7 @@ func (n *Node) openStore(context.Context) (err error) {
 		IndexCacheBytes: n.indexCacheBytes(),
 		Parallel:        segmentWorkers(runtime.GOMAXPROCS(0)),
 		Attach:          n.attachPolicy(),
+		OpenS3:          s3.Open,
 
 		Reserve:         n.reserve,
 		RangeCacheBytes: n.cacheLimit,

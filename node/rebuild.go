@@ -15,6 +15,7 @@ import (
 	"github.com/assaydb/assay/raft/consensus"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/object"
+	"github.com/assaydb/assay/storage/object/s3"
 	"github.com/assaydb/assay/storage/plural"
 	"github.com/assaydb/assay/storage/schema"
 )
@@ -103,7 +104,7 @@ func (n *Node) rebuildCatalog(ctx context.Context, cause error) error {
 		return n.manualRestoreError(cause, location, "the mirror may lack this node's latest commits")
 	}
 
-	objects, err := object.Open(ctx, location)
+	objects, err := object.Open(ctx, location, s3.Open)
 	if err != nil {
 		return fmt.Errorf("open the mirror: %w", err)
 	}

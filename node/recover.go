@@ -20,6 +20,7 @@ import (
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/object"
+	"github.com/assaydb/assay/storage/object/s3"
 	"github.com/assaydb/assay/storage/plural"
 )
 
@@ -198,7 +199,7 @@ func (r *recovery) compareMirror(ctx context.Context) (err error) {
 			location).
 			WithHint("pass its full URL with --mirror, or skip the check: --mirror none")
 	}
-	if r.objects, err = object.OpenReadOnly(ctx, location); err == nil {
+	if r.objects, err = object.OpenReadOnly(ctx, location, s3.Open); err == nil {
 		var newest mirror.Position
 		newest, err = mirror.Newest(ctx, r.objects)
 		r.out.Behind = newest.Index - min(newest.Index, r.out.Index)

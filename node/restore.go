@@ -19,6 +19,7 @@ import (
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/object"
+	"github.com/assaydb/assay/storage/object/s3"
 )
 
 // RestoreOptions configures Restore. Progress receives byte counts.
@@ -40,7 +41,7 @@ type Restored struct {
 
 // Restore rebuilds a data directory from a mirror, which it only reads. The directory must not be in use.
 func Restore(ctx context.Context, o RestoreOptions) (_ *Restored, err error) {
-	objects, err := object.OpenReadOnly(ctx, o.From)
+	objects, err := object.OpenReadOnly(ctx, o.From, s3.Open)
 	if err != nil {
 		return nil, fmt.Errorf("open the mirror: %w", err)
 	}

@@ -16,12 +16,13 @@ import (
 	"github.com/assaydb/assay/node/config"
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/storage/object"
+	"github.com/assaydb/assay/storage/object/s3"
 )
 
 // TestRestoreBackup restores a backup, keeps writing to the same mirror, then restores a later backup.
 func TestRestoreBackup(t *testing.T) {
 	place := "file://" + filepath.Join(t.TempDir(), "mirror")
-	objects, err := object.Open(t.Context(), place)
+	objects, err := object.Open(t.Context(), place, s3.Open)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -21,6 +21,7 @@ import (
 	"github.com/assaydb/assay/raft/consensus"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/object"
+	"github.com/assaydb/assay/storage/object/s3"
 )
 
 // restoredFile marks a data directory whose catalog started a new cluster: by a restore, a recovery or a rebuild. Only
@@ -96,7 +97,7 @@ func (n *Node) prepareTakeover(ctx context.Context) (err error) {
 		return err
 	}
 
-	objects, err := object.OpenReadOnly(ctx, location)
+	objects, err := object.OpenReadOnly(ctx, location, s3.Open)
 	if err != nil {
 		return fmt.Errorf("open the mirror: %w", err)
 	}

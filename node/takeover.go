@@ -17,6 +17,7 @@ import (
 	"github.com/assaydb/assay/raft/consensus"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/object"
+	"github.com/assaydb/assay/storage/object/s3"
 )
 
 // TakeOverOptions configures TakeOver.
@@ -78,7 +79,7 @@ func openSilentMirror(
 		return nil, errs.New(errs.Invalid, "mirror-unknown", "the data directory does not name its mirror").
 			WithHint("pass its URL with --mirror")
 	}
-	objects, err := object.OpenReadOnly(ctx, r.From)
+	objects, err := object.OpenReadOnly(ctx, r.From, s3.Open)
 	if err != nil {
 		return nil, fmt.Errorf("open the mirror: %w", err)
 	}
@@ -104,7 +105,7 @@ func ResetMirror(ctx context.Context, data, location string) error {
 	if err != nil {
 		return fmt.Errorf("read the catalog's identity: %w", err)
 	}
-	objects, err := object.Open(ctx, location)
+	objects, err := object.Open(ctx, location, s3.Open)
 	if err != nil {
 		return fmt.Errorf("open the mirror: %w", err)
 	}

@@ -59,6 +59,7 @@ func parseLocation(location string) (*url.URL, error) {
 // attachResolver turns the locations of attached files into readable files, subject to an AttachPolicy.
 type attachResolver struct {
 	policy AttachPolicy
+	openS3 object.S3Opener // nil allows no bucket
 	pool   *prefetch.Pool
 
 	mu      sync.Mutex
@@ -181,7 +182,7 @@ func (r *attachResolver) bucket(ctx context.Context, u *url.URL) (object.Store, 
 	if err != nil {
 		return nil, "", err
 	}
-	if !allowed && !r.policy.Anywhere {
+	if !allowed && !r.policy.Anywhere || r.openS3 == nil {
 		return nil, "", errAttachDenied(u.Redacted())
 	}
 
@@ -191,7 +192,7 @@ func (r *attachResolver) bucket(ctx context.Context, u *url.URL) (object.Store, 
 		return b, key, nil
 	}
 
-	b, err := object.OpenS3(ctx, conf)
+	b, err := r.openS3(ctx, conf)
 	if err == nil {
 		r.buckets[conf] = b
 	}

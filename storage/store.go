@@ -43,8 +43,9 @@ type Config struct {
 	RollBytes              int64        // approximate maximum bytes per segment
 	RowGroupRows, PageRows int          // for new segments; 0 means the default of package segment
 
-	Parallel int          // goroutines that encode or verify one segment; 0 means one per CPU, up to 4
-	Attach   AttachPolicy // which external files may be read
+	Parallel int             // goroutines that encode or verify one segment; 0 means one per CPU, up to 4
+	Attach   AttachPolicy    // which external files may be read
+	OpenS3   object.S3Opener // for attached files; nil allows none in a bucket
 
 	Reserve *diskspace.Reserve // free space that drafts and replicas leave alone; optional
 	// RangeCacheBytes returns the limit of the disk cache for cold segments, given its size. nil disables it.
@@ -103,17 +104,19 @@ func Open(cfg Config) (*Store, error) {
 	cfg = cfg.withDefaults()
 	ahead := prefetch.NewPool(min(max(cfg.PageCacheBytes/4, minPrefetchBytes), maxPrefetchBytes))
 	s := &Store{
-		cfg:      cfg,
-		log:      cfg.Logger,
-		fs:       cfg.FS,
-		dir:      newDataDir(cfg.FS, cfg.Dir),
-		attached: &attachResolver{policy: cfg.Attach, pool: ahead, buckets: map[object.S3Config]object.Store{}},
-		ahead:    ahead,
-		files:    newFileCache(cfg.MaxOpen),
-		indexes:  segment.NewIndexCache(cfg.IndexCacheBytes),
-		pages:    segment.NewPageCache(cfg.PageCacheBytes),
-		fetcher:  cfg.Fetcher,
-		drafts:   map[schema.ID]bool{},
+		cfg: cfg,
+		log: cfg.Logger,
+		fs:  cfg.FS,
+		dir: newDataDir(cfg.FS, cfg.Dir),
+		attached: &attachResolver{
+			policy: cfg.Attach, openS3: cfg.OpenS3, pool: ahead, buckets: map[object.S3Config]object.Store{},
+		},
+		ahead:   ahead,
+		files:   newFileCache(cfg.MaxOpen),
+		indexes: segment.NewIndexCache(cfg.IndexCacheBytes),
+		pages:   segment.NewPageCache(cfg.PageCacheBytes),
+		fetcher: cfg.Fetcher,
+		drafts:  map[schema.ID]bool{},
 
 		mirrorLink: prefetch.NewLink(prefetch.MaxRequests),
 		peerLink:   prefetch.NewLink(prefetch.InitialRequests), // peers limit their connections

@@ -8,6 +8,7 @@ import (
 	"github.com/assaydb/assay/node/mirror"
 	"github.com/assaydb/assay/storage/bytesize"
 	"github.com/assaydb/assay/storage/object"
+	"github.com/assaydb/assay/storage/object/s3"
 	"github.com/assaydb/assay/storage/plural"
 	"github.com/spf13/cobra"
 )
@@ -37,10 +38,10 @@ func (mc mirrorCmd) move(ctx context.Context, from, to string, parallel int) (er
 	r := &mirror.Relocation{
 		FromURL: config.MaskURL(from), ToURL: config.MaskURL(to), Parallel: max(1, parallel), Logger: mc.logger(),
 	}
-	if r.From, err = object.Open(ctx, from); err != nil {
+	if r.From, err = object.Open(ctx, from, s3.Open); err != nil {
 		return err
 	}
-	if r.To, err = object.Open(ctx, to); err != nil {
+	if r.To, err = object.Open(ctx, to, s3.Open); err != nil {
 		return err
 	}
 	finished, err := r.Run(ctx)

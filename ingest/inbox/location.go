@@ -11,6 +11,7 @@ import (
 	"github.com/assaydb/assay/ingest/lake"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/object"
+	"github.com/assaydb/assay/storage/object/s3"
 )
 
 // location is an open directory or prefix.
@@ -50,7 +51,7 @@ func (s *parsedSpec) openBucket(ctx context.Context) (object.Store, error) {
 
 	whole := s.s3
 	whole.Prefix = ""
-	return object.OpenS3(ctx, whole)
+	return s3.Open(ctx, whole)
 }
 
 func (s *parsedSpec) open(ctx context.Context) (l location, err error) {
@@ -61,7 +62,7 @@ func (s *parsedSpec) open(ctx context.Context) (l location, err error) {
 	if l.bucket == nil {
 		l.store, err = object.OpenLocal(s.dir)
 	} else {
-		l.store, err = object.OpenS3(ctx, s.s3)
+		l.store, err = s3.Open(ctx, s.s3)
 	}
 	return l, err
 }

@@ -76,7 +76,7 @@ func (m *Mirror) verifyOwner(ctx context.Context) error {
 		return err
 	}
 
-	if bucket, ok := m.cfg.Objects.(*object.S3); ok && m.ownership.notes.CompareAndSwap(nil, new([]string)) {
+	if bucket, ok := m.cfg.Objects.(object.Bucket); ok && m.ownership.notes.CompareAndSwap(nil, new([]string)) {
 		notes := describeTraits(bucket.Traits(ctx, ownerKey, m.cfg.Owner))
 		m.ownership.notes.Store(&notes)
 		for _, note := range notes {

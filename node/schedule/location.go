@@ -18,6 +18,7 @@ import (
 	"github.com/assaydb/assay/planner/encode"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/object"
+	"github.com/assaydb/assay/storage/object/s3"
 )
 
 // location is where one run writes its file: a key in a bucket, or in one of the operator's directories.
@@ -123,5 +124,5 @@ func (l *location) open(ctx context.Context) (object.Store, error) {
 	if l.dir != "" {
 		return object.OpenLocal(l.dir)
 	}
-	return object.OpenS3(ctx, l.bucket)
+	return s3.Open(ctx, l.bucket)
 }

@@ -29,7 +29,7 @@ type arrowWriter struct {
 }
 
 func arrowSchema(fields []batch.Field, warnings []byte) *arrow.Schema {
-	list := batch.ArrowSchema(fields).Fields()
+	list := arrowSchemaOf(fields).Fields()
 	for i, f := range fields {
 		list[i].Metadata = arrow.NewMetadata([]string{typeKey}, []string{f.Type.String()})
 	}
@@ -76,7 +76,7 @@ func (o *offsetWriter) Seek(offset int64, whence int) (int64, error) {
 }
 
 func (a *arrowWriter) Batch(b *batch.Batch) error {
-	rec, err := batch.ToArrow(a.schema, b)
+	rec, err := toArrow(a.schema, b)
 	if err != nil {
 		return err
 	}
@@ -137,7 +137,7 @@ func (a *ArrowRows) Next(ctx context.Context) (*batch.Batch, error) {
 		}
 		return nil, nil
 	}
-	return batch.FromArrow(a.r.Record(), a.Fields)
+	return fromArrow(a.r.Record(), a.Fields)
 }
 
 // Close frees the reader.

@@ -4,21 +4,25 @@ import (
 	"bytes"
 	"encoding/binary"
 	"encoding/hex"
+	"flag"
 	"os"
 	"path/filepath"
 	"testing"
 
 	"github.com/assaydb/assay/storage/batch"
+	"github.com/assaydb/assay/storage/batch/batchtest"
 	"github.com/assaydb/assay/storage/decimal"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 	"pgregory.net/rapid"
 )
 
+var rewriteGolden = flag.Bool("rewrite", false, "write the golden files anew")
+
 // TestFramesRoundTrip sends batches of every type, with and without selections, and reads them back.
 func TestFramesRoundTrip(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		b, fields, want := drawBatch(t)
+		b, fields, want := batchtest.Draw(t)
 		var buf bytes.Buffer
 		w := batch.NewFrameWriter(&buf, fields)
 		if err := w.Write(b); err != nil {
@@ -34,7 +38,7 @@ func TestFramesRoundTrip(t *testing.T) {
 			t.Fatal(err)
 		}
 
-		sameRows(t, got, b, fields, want)
+		batchtest.SameRows(t, got, b, fields, want)
 		for range 2 {
 			if end, err := r.Next(); end != nil || err != nil {
 				t.Fatalf("after the end: %v %v", end, err)

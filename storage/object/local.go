@@ -76,7 +76,7 @@ func (f *Local) Dir() string { return f.dir }
 
 // path validates a key and returns its file path. Top-level names that start with a dot are reserved.
 func (f *Local) path(ctx context.Context, key string) (string, error) {
-	if err := checkCall(ctx, key); err != nil {
+	if err := CheckCall(ctx, key); err != nil {
 		return "", err
 	}
 	if key[0] == '.' {
@@ -99,7 +99,7 @@ func (f *Local) PutIfAbsent(ctx context.Context, key string, body io.ReadSeeker)
 		return os.Remove(tmp)
 	})
 	if errors.Is(err, fs.ErrExist) {
-		return errExists(f, key)
+		return ErrExists(f, key)
 	}
 	return err
 }
@@ -114,7 +114,7 @@ func (f *Local) put(ctx context.Context, key string, body io.Reader, move func(t
 	if err != nil {
 		return err
 	}
-	if err := rewind(body); err != nil {
+	if err := Rewind(body); err != nil {
 		return err
 	}
 
@@ -210,14 +210,14 @@ func (f *Local) open(ctx context.Context, key string) (*os.File, error) {
 
 	file, err := os.Open(path)
 	if errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ENOTDIR) {
-		return nil, errNotFound(f, key)
+		return nil, ErrNotFound(f, key)
 	}
 	if err != nil {
 		return nil, fileError("open", path, err)
 	}
 	if info, err := file.Stat(); err != nil || info.IsDir() {
 		file.Close()
-		return nil, errNotFound(f, key)
+		return nil, ErrNotFound(f, key)
 	}
 	return file, nil
 }
@@ -240,7 +240,7 @@ func (f *Local) GetRange(ctx context.Context, key string, off, n int64) (io.Read
 
 	info, err := file.Stat()
 	if err == nil {
-		off, n, err = clampRange(key, off, n, info.Size())
+		off, n, err = ClampRange(key, off, n, info.Size())
 	}
 	if err != nil {
 		file.Close()

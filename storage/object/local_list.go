@@ -82,7 +82,7 @@ func (w *dirWalk) visit(base string, e fs.DirEntry) error {
 	}
 
 	w.found = append(w.found, Info{Key: key, Bytes: info.Size(), Modified: info.ModTime().UTC()})
-	if len(w.found) > pageKeys {
+	if len(w.found) > PageKeys {
 		return fs.SkipAll
 	}
 	return nil

@@ -45,10 +45,10 @@ func (m *Memory) Upload(ctx context.Context, key string, body io.Reader) error {
 }
 
 func (m *Memory) put(ctx context.Context, key string, body io.Reader, absent bool) error {
-	if err := checkCall(ctx, key); err != nil {
+	if err := CheckCall(ctx, key); err != nil {
 		return err
 	}
-	if err := rewind(body); err != nil {
+	if err := Rewind(body); err != nil {
 		return err
 	}
 
@@ -60,21 +60,21 @@ func (m *Memory) put(ctx context.Context, key string, body io.Reader, absent boo
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if _, ok := m.objects[key]; ok && absent {
-		return errExists(m, key)
+		return ErrExists(m, key)
 	}
 	m.objects[key] = memoryObject{data, time.Now().UTC()}
 	return nil
 }
 
 func (m *Memory) find(ctx context.Context, key string) (memoryObject, error) {
-	if err := checkCall(ctx, key); err != nil {
+	if err := CheckCall(ctx, key); err != nil {
 		return memoryObject{}, err
 	}
 	m.mu.RLock()
 	defer m.mu.RUnlock()
 	o, ok := m.objects[key]
 	if !ok {
-		return o, errNotFound(m, key)
+		return o, ErrNotFound(m, key)
 	}
 	return o, nil
 }
@@ -94,7 +94,7 @@ func (m *Memory) GetRange(ctx context.Context, key string, off, n int64) (io.Rea
 	if err != nil {
 		return nil, err
 	}
-	if off, n, err = clampRange(key, off, n, int64(len(o.data))); err != nil {
+	if off, n, err = ClampRange(key, off, n, int64(len(o.data))); err != nil {
 		return nil, err
 	}
 	return io.NopCloser(bytes.NewReader(o.data[off : off+n])), nil
@@ -135,7 +135,7 @@ func (m *Memory) Copy(ctx context.Context, from, to string) error {
 
 // Delete implements Store.
 func (m *Memory) Delete(ctx context.Context, key string) error {
-	if err := checkCall(ctx, key); err != nil {
+	if err := CheckCall(ctx, key); err != nil {
 		return err
 	}
 	m.mu.Lock()

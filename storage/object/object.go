@@ -119,45 +119,10 @@ func checkParts(key string, bad func(string) error) error {
 	return nil
 }
 
-func errNotFound(s Store, key string) error {
-	return errs.New(errs.NotFound, "object-not-found", "no object %q in %s", key, s)
-}
-
-func errExists(s Store, key string) error {
-	return errs.New(errs.Conflict, "object-exists", "object %q already exists in %s", key, s)
-}
-
-// clampRange truncates a range to the object's size. A range that starts past the end is an error.
-func clampRange(key string, off, n, size int64) (int64, int64, error) {
-	if off < 0 || n < 0 || off > size {
-		return 0, 0, errs.New(errs.Invalid, "bad-range", "object %q has size %d; offset %d is out of range",
-			key, size, off)
-	}
-	return off, min(n, size-off), nil
-}
-
-func checkCall(ctx context.Context, key string) error {
-	if err := ctx.Err(); err != nil {
-		return err
-	}
-	return CheckKey(key)
-}
-
-func rewind(body io.Reader) error {
-	if s, ok := body.(io.Seeker); ok {
-		_, err := s.Seek(0, io.SeekStart)
-		return err
-	}
-	return nil
-}
-
-// pageKeys is how many objects one page of a listing holds.
-const pageKeys = 1000
-
 // firstPage returns the first page of a sorted listing. The cursor is its last key.
 func firstPage(all []Info) Page {
-	if len(all) <= pageKeys {
+	if len(all) <= PageKeys {
 		return Page{Items: all}
 	}
-	return Page{Items: all[:pageKeys], Next: all[pageKeys-1].Key}
+	return Page{Items: all[:PageKeys], Next: all[PageKeys-1].Key}
 }

@@ -41,7 +41,7 @@ func TestOpenRefuses(t *testing.T) {
 		"s3://b?endpoint=nonsense", "s3://b?endpoint=http://u:secret@h", "s3://b?wrong=1", "s3://b/a/../b",
 		"s3://b?addressing=x", "s3://b?region=%zz",
 	} {
-		_, err := object.Open(t.Context(), text)
+		_, err := object.Open(t.Context(), text, nil)
 		if !errs.Is(err, errs.Invalid) {
 			t.Errorf("%q: got %v, want Invalid", text, err)
 		}

@@ -10,7 +10,7 @@ import (
 )
 
 // OpenReadOnly is Open for a store that must not change. It creates no directory, and refuses every write.
-func OpenReadOnly(ctx context.Context, location string) (Store, error) {
+func OpenReadOnly(ctx context.Context, location string, openS3 S3Opener) (Store, error) {
 	if u, err := url.Parse(location); err == nil && u.Scheme == "file" {
 		dir, err := LocalPath(u)
 		if err != nil {
@@ -19,7 +19,7 @@ func OpenReadOnly(ctx context.Context, location string) (Store, error) {
 		return readOnly{&Local{dir: filepath.Clean(dir)}}, nil
 	}
 
-	s, err := Open(ctx, location)
+	s, err := Open(ctx, location, openS3)
 	if err != nil {
 		return nil, err
 	}

@@ -12,7 +12,7 @@ import (
 
 func TestReadOnlyChangesNothing(t *testing.T) {
 	ctx, dir := t.Context(), filepath.Join(t.TempDir(), "mirror")
-	s, err := object.OpenReadOnly(ctx, "file://"+filepath.ToSlash(dir))
+	s, err := object.OpenReadOnly(ctx, "file://"+filepath.ToSlash(dir), nil)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -11,7 +11,7 @@ import (
 func ResolveS3(u *url.URL, roots []string) (bucket S3Config, key string, allowed bool, err error) {
 	bare := *u
 	bare.Path, key = "", strings.TrimPrefix(u.Path, "/")
-	if bucket, err = ParseS3(&bare); err != nil || hasDotComponent(key) {
+	if bucket, err = ParseS3(&bare); err != nil || HasDotComponent(key) {
 		return bucket, key, false, err
 	}
 
@@ -34,8 +34,8 @@ func ResolveS3(u *url.URL, roots []string) (bucket S3Config, key string, allowed
 
 func sameServer(a, b S3Config) bool { return a.Endpoint == b.Endpoint && a.Region == b.Region }
 
-// hasDotComponent reports whether a server or proxy might resolve a key to one outside its prefix.
-func hasDotComponent(key string) bool {
+// HasDotComponent reports whether a server or proxy might resolve a key to one outside its prefix.
+func HasDotComponent(key string) bool {
 	for part := range strings.FieldsFuncSeq(key, func(r rune) bool { return r == '/' || r == '\\' }) {
 		if part == "." || part == ".." {
 			return true

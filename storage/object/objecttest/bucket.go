@@ -12,6 +12,7 @@ import (
 	"golang.org/x/time/rate"
 
 	"github.com/assaydb/assay/storage/object"
+	"github.com/assaydb/assay/storage/object/s3"
 )
 
 // Limits make a Bucket as slow as a real one. The zero value limits nothing.
@@ -83,7 +84,7 @@ func (b *Bucket) Serve(t *testing.T, prefix string) string {
 // Store returns a client of a prefix in the bucket. It opens no connection, so it also works under testing/synctest.
 func (b *Bucket) Store(t *testing.T, prefix string) object.Store {
 	t.Helper()
-	s, err := object.OpenS3(t.Context(), object.S3Config{
+	s, err := s3.Open(t.Context(), object.S3Config{
 		Bucket: testBucket, Prefix: prefix, Endpoint: "http://localhost", Transport: b,
 		AccessKey: AccessKey, SecretKey: SecretKey, Region: "us-east-1",
 	})

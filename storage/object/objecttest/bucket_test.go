@@ -10,13 +10,14 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/storage/object"
+	"github.com/assaydb/assay/storage/object/s3"
 )
 
 func TestBucketCountsTraffic(t *testing.T) {
 	t.Setenv("AWS_ACCESS_KEY_ID", AccessKey)
 	t.Setenv("AWS_SECRET_ACCESS_KEY", SecretKey)
 	ctx, b := t.Context(), NewBucket(t, Limits{PageKeys: 2})
-	served, err := object.Open(ctx, b.Serve(t, "p"))
+	served, err := object.Open(ctx, b.Serve(t, "p"), s3.Open)
 	must(t, err)
 
 	for _, s := range []object.Store{served, b.Store(t, "q")} {

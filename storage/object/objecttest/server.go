@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/storage/object"
+	"github.com/assaydb/assay/storage/object/s3"
 	"github.com/assaydb/assay/storage/testtier"
 )
 
@@ -79,7 +80,7 @@ func (g *Gateway) Stop() {
 // ServerStore opens a store in the server's bucket.
 func ServerStore(t *testing.T, endpoint, bucket, prefix string) object.Store {
 	t.Helper()
-	s, err := object.OpenS3(t.Context(), object.S3Config{
+	s, err := s3.Open(t.Context(), object.S3Config{
 		Bucket: bucket, Prefix: prefix, Endpoint: endpoint, AccessKey: AccessKey, SecretKey: SecretKey,
 		Region: "us-east-1",
 	})

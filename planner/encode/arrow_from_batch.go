@@ -1,4 +1,4 @@
-package batch
+package encode
 
 import (
 	"encoding/binary"
@@ -7,14 +7,15 @@ import (
 	"github.com/apache/arrow/go/v17/arrow"
 	"github.com/apache/arrow/go/v17/arrow/array"
 	"github.com/apache/arrow/go/v17/arrow/memory"
+	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/decimal"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// ArrowType maps a SQL type: integers by their width, DECIMAL to decimal128, DATE to date32, TIMESTAMP to microseconds
+// arrowType maps a SQL type: integers by their width, DECIMAL to decimal128, DATE to date32, TIMESTAMP to microseconds
 // UTC, TIME to a duration in microseconds, text and JSON to utf8.
-func ArrowType(t schema.Type) arrow.DataType {
+func arrowType(t schema.Type) arrow.DataType {
 	switch t.Kind {
 	case schema.Null:
 		return arrow.Null
@@ -52,18 +53,18 @@ func ArrowType(t schema.Type) arrow.DataType {
 	return arrow.PrimitiveTypes.Int64
 }
 
-// ArrowSchema maps the columns of a stream. Every column is nullable.
-func ArrowSchema(fields []Field) *arrow.Schema {
+// arrowSchemaOf maps the columns of a stream. Every column is nullable.
+func arrowSchemaOf(fields []batch.Field) *arrow.Schema {
 	out := make([]arrow.Field, len(fields))
 	for i, f := range fields {
-		out[i] = arrow.Field{Name: f.Name, Type: ArrowType(f.Type), Nullable: true}
+		out[i] = arrow.Field{Name: f.Name, Type: arrowType(f.Type), Nullable: true}
 	}
 	return arrow.NewSchema(out, nil)
 }
 
-// ToArrow returns the selected rows as an Arrow record, which the caller must release. The record may share memory with
+// toArrow returns the selected rows as an Arrow record, which the caller must release. The record may share memory with
 // b and is valid only as long as b is.
-func ToArrow(s *arrow.Schema, b *Batch) (arrow.Record, error) {
+func toArrow(s *arrow.Schema, b *batch.Batch) (arrow.Record, error) {
 	if len(b.Cols) != s.NumFields() {
 		return nil, errs.New(errs.Internal, "bug", "BUG: a batch of %d columns for a schema of %d",
 			len(b.Cols), s.NumFields())
@@ -84,7 +85,7 @@ func ToArrow(s *arrow.Schema, b *Batch) (arrow.Record, error) {
 	return rec, nil
 }
 
-func arrowData(t arrow.DataType, v *Vector, n int) arrow.ArrayData {
+func arrowData(t arrow.DataType, v *batch.Vector, n int) arrow.ArrayData {
 	if t.ID() == arrow.NULL {
 		return array.NewData(t, n, []*memory.Buffer{nil}, nil, n, 0)
 	}

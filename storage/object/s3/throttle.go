@@ -1,4 +1,4 @@
-package object
+package s3
 
 import (
 	"context"
@@ -35,16 +35,10 @@ type throttle struct {
 	throttledAt atomic.Pointer[time.Time] // see ThrottledAt
 }
 
-// ThrottledAt returns when a store last showed that it is slow but alive: it asked to slow down, or it served a read
-// behind which others were queued. It returns zero if that has never happened.
-func ThrottledAt(s Store) time.Time {
-	switch s := s.(type) {
-	case readOnly:
-		return ThrottledAt(s.Store)
-	case *S3:
-		if at := s.throttle.throttledAt.Load(); at != nil {
-			return *at
-		}
+// ThrottledAt implements object.Bucket.
+func (s *Store) ThrottledAt() time.Time {
+	if at := s.throttle.throttledAt.Load(); at != nil {
+		return *at
 	}
 	return time.Time{}
 }
@@ -122,7 +116,7 @@ const (
 
 // observe classifies the result of a request, and records the signs of life.
 func (t *throttle) observe(err error) outcome {
-	now, status, code := time.Now(), statusOf(err), s3Code(err)
+	now, status, code := time.Now(), statusOf(err), codeOf(err)
 	switch {
 	case err == nil, status == http.StatusNotFound:
 		t.aliveAt.Store(&now)

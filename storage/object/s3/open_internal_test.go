@@ -1,15 +1,15 @@
-package object
+package s3
 
 import (
 	"testing"
 
 	"github.com/aws/aws-sdk-go-v2/aws"
-	"github.com/aws/aws-sdk-go-v2/service/s3"
+	awss3 "github.com/aws/aws-sdk-go-v2/service/s3"
 )
 
 func TestGoogleGetsNoChecksums(t *testing.T) {
-	var o s3.Options
-	S3Config{Endpoint: "https://storage.googleapis.com"}.apply(&o)
+	var o awss3.Options
+	settings{Endpoint: "https://storage.googleapis.com"}.apply(&o)
 	if o.RequestChecksumCalculation != aws.RequestChecksumCalculationWhenRequired {
 		t.Errorf("checksum mode %d", o.RequestChecksumCalculation)
 	}

@@ -1,4 +1,4 @@
-package object_test
+package s3_test
 
 import (
 	"errors"
@@ -15,6 +15,7 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/object"
 	"github.com/assaydb/assay/storage/object/objecttest"
+	"github.com/assaydb/assay/storage/object/s3"
 )
 
 func TestS3ListsAndReadsForeignKeys(t *testing.T) {
@@ -54,7 +55,7 @@ func (f responder) RoundTrip(r *http.Request) (*http.Response, error) {
 	return w.Result(), nil
 }
 
-func scripted(t *testing.T, query string, f responder) *object.S3 {
+func scripted(t *testing.T, query string, f responder) *s3.Store {
 	t.Helper()
 	c, err := object.ParseS3(&url.URL{Scheme: "s3", Host: "bucket", RawQuery: query})
 	if err != nil {
@@ -62,11 +63,11 @@ func scripted(t *testing.T, query string, f responder) *object.S3 {
 	}
 
 	c.AccessKey, c.SecretKey, c.Transport, c.Attempts = "k", "s", f, 1
-	s, err := object.OpenS3(t.Context(), c)
+	s, err := s3.Open(t.Context(), c)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return s
+	return s.(*s3.Store)
 }
 
 const loopback = "endpoint=http://localhost"
@@ -175,7 +176,7 @@ func TestS3Traits(t *testing.T) {
 		{versionIDs, object.Traits{Versioned: true}},
 	} {
 		endpoint, bucket := objecttest.Mock(t, c.quirk)
-		s := objecttest.ServerStore(t, endpoint, bucket, "p").(*object.S3)
+		s := objecttest.ServerStore(t, endpoint, bucket, "p").(*s3.Store)
 		if err := s.PutIfAbsent(t.Context(), "k", strings.NewReader("x")); err != nil {
 			t.Fatal(err)
 		}

@@ -1,4 +1,4 @@
-package object
+package s3
 
 import (
 	"context"
@@ -9,14 +9,14 @@ import (
 
 	"github.com/aws/aws-sdk-go-v2/aws"
 	v4 "github.com/aws/aws-sdk-go-v2/aws/signer/v4"
-	"github.com/aws/aws-sdk-go-v2/service/s3"
+	awss3 "github.com/aws/aws-sdk-go-v2/service/s3"
 )
 
 // portableSigner leaves Accept-Encoding out of the signature, as the AWS command line does. Google Cloud Storage and
 // many proxies rewrite that header before the signature is checked.
-type portableSigner struct{ s3.HTTPSignerV4 }
+type portableSigner struct{ awss3.HTTPSignerV4 }
 
-// SignHTTP implements s3.HTTPSignerV4.
+// SignHTTP implements awss3.HTTPSignerV4.
 func (s portableSigner) SignHTTP(
 	ctx context.Context, keys aws.Credentials, r *http.Request, hash, service, region string, at time.Time,
 	options ...func(*v4.SignerOptions),

@@ -1,9 +1,10 @@
-package batch_test
+// Package batchtest draws batches for the property tests of the formats that carry them.
+//
+// Test it with: make test PKG='./storage/batch ./planner/encode'
+package batchtest
 
 import (
-	"flag"
 	"math"
-	"testing"
 
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/decimal"
@@ -11,9 +12,7 @@ import (
 	"pgregory.net/rapid"
 )
 
-var rewriteGolden = flag.Bool("rewrite", false, "write the golden files anew")
-
-var arrowTypes = []schema.Type{
+var types = []schema.Type{
 	schema.TypeBoolean,
 	{Kind: schema.Int8},
 	{Kind: schema.Int16},
@@ -62,8 +61,8 @@ func drawCell(t *rapid.T, typ schema.Type) schema.Value {
 	return schema.IntValue(typ, x)
 }
 
-// drawBatch draws rows of every type, with and without a selection, and the values of each column.
-func drawBatch(t *rapid.T) (*batch.Batch, []batch.Field, [][]schema.Value) {
+// Draw draws rows of every type, with and without a selection, and the values of each column.
+func Draw(t *rapid.T) (*batch.Batch, []batch.Field, [][]schema.Value) {
 	n := rapid.IntRange(0, 20).Draw(t, "rows")
 	b := &batch.Batch{Len: n}
 	var fields []batch.Field
@@ -80,7 +79,7 @@ func drawBatch(t *rapid.T) (*batch.Batch, []batch.Field, [][]schema.Value) {
 		b.Sel = []int32{}
 	}
 
-	for _, typ := range arrowTypes {
+	for _, typ := range types {
 		fields = append(fields, batch.Field{Name: typ.String(), Type: typ})
 		col := batch.NewBuilder(typ, n)
 		var vals []schema.Value
@@ -95,8 +94,8 @@ func drawBatch(t *rapid.T) (*batch.Batch, []batch.Field, [][]schema.Value) {
 	return b, fields, want
 }
 
-// sameRows compares the selected rows of b with the decoded ones.
-func sameRows(t *rapid.T, got, b *batch.Batch, fields []batch.Field, want [][]schema.Value) {
+// SameRows compares the selected rows of b with the decoded ones.
+func SameRows(t *rapid.T, got, b *batch.Batch, fields []batch.Field, want [][]schema.Value) {
 	if got.Len != b.NumSelected() {
 		t.Fatalf("%d rows, want %d", got.Len, b.NumSelected())
 	}
@@ -111,21 +110,4 @@ func sameRows(t *rapid.T, got, b *batch.Batch, fields []batch.Field, want [][]sc
 			}
 		}
 	}
-}
-
-// TestArrowRoundTrip turns batches into Arrow's records and back.
-func TestArrowRoundTrip(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
-		b, fields, want := drawBatch(t)
-		rec, err := batch.ToArrow(batch.ArrowSchema(fields), b)
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer rec.Release()
-		got, err := batch.FromArrow(rec, fields)
-		if err != nil {
-			t.Fatal(err)
-		}
-		sameRows(t, got, b, fields, want)
-	})
 }

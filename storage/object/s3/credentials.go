@@ -1,4 +1,4 @@
-package object
+package s3
 
 import (
 	"context"
@@ -37,7 +37,7 @@ func (r *renewable) IsErrorRetryable(err error) aws.Ternary {
 	refusals := []string{
 		"ExpiredToken", "TokenRefreshRequired", "InvalidToken", "InvalidAccessKeyId", "SignatureDoesNotMatch",
 	}
-	if slices.Contains(refusals, s3Code(err)) && r.reload() {
+	if slices.Contains(refusals, codeOf(err)) && r.reload() {
 		return aws.TrueTernary
 	}
 	return aws.UnknownTernary

@@ -1,4 +1,4 @@
-package object_test
+package s3_test
 
 import (
 	"errors"
@@ -11,11 +11,12 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/object"
 	"github.com/assaydb/assay/storage/object/objecttest"
+	"github.com/assaydb/assay/storage/object/s3"
 )
 
 func TestS3DeletesBatch(t *testing.T) {
 	objecttest.EachServer(t, func(t *testing.T, endpoint, bucket string) {
-		s := objecttest.ServerStore(t, endpoint, bucket, "batch").(*object.S3)
+		s := objecttest.ServerStore(t, endpoint, bucket, "batch").(*s3.Store)
 		keys := []string{"a", "h=Köln & <Süd>/b+%2F", "stays"}
 		for _, key := range keys {
 			if err := s.Put(t.Context(), key, strings.NewReader("x")); err != nil {

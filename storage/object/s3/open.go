@@ -1,4 +1,4 @@
-package object
+package s3
 
 import (
 	"context"
@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/object"
 	"github.com/aws/aws-sdk-go-v2/aws"
 	"github.com/aws/aws-sdk-go-v2/aws/ratelimit"
 	"github.com/aws/aws-sdk-go-v2/aws/retry"
@@ -14,39 +15,18 @@ import (
 	"github.com/aws/aws-sdk-go-v2/config"
 	"github.com/aws/aws-sdk-go-v2/credentials"
 	"github.com/aws/aws-sdk-go-v2/feature/s3/transfermanager"
-	"github.com/aws/aws-sdk-go-v2/service/s3"
+	awss3 "github.com/aws/aws-sdk-go-v2/service/s3"
 	"github.com/aws/smithy-go/logging"
 )
 
-// S3Config locates a bucket. Only Bucket is required. Without AccessKey, credentials come from the SDK's default chain:
-// AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, shared files, web identity, instance role. Endpoint, region and
-// checksums likewise default to the SDK's environment variables and shared files.
-type S3Config struct {
-	Bucket, Prefix       string
-	Endpoint             string // http(s)://host[:port]
-	Region               string // us-east-1 if the SDK finds none either
-	VirtualHost          bool   // use virtual-hosted instead of path-style addressing with an endpoint
-	PathStyle            bool   // use path-style addressing even on AWS
-	AccessKey, SecretKey string
-	ChecksumsRequired    bool   // send checksums only where required, for older servers
-	ChecksumsSupported   bool   // send checksums wherever possible
-	Encryption           string // server-side: AES256, aws:kms or aws:kms:dsse; empty leaves it to the bucket
-	EncryptionKey        string // in KMS; optional
-	NoBucketKey          bool   // with aws:kms, leave it to the bucket whether a bucket key is used
-	Attempts             int    // per request, with exponential backoff and jitter; default 8
-	MaxBackoff           time.Duration
-	IdleTimeout          time.Duration     // maximum wait for data from the server; default 30 s
-	Transport            http.RoundTripper // optional
-}
-
-// OpenS3 returns a store for a bucket without contacting it.
-func OpenS3(ctx context.Context, c S3Config) (*S3, error) {
-	if c.Bucket == "" {
+// Open returns a store for a bucket without contacting it.
+func Open(ctx context.Context, given object.S3Config) (object.Store, error) {
+	if given.Bucket == "" {
 		return nil, errs.New(errs.Invalid, "bad-object-url", "an S3 store needs a bucket").
 			WithHint("write s3://BUCKET/PREFIX")
 	}
 
-	c = c.withDefaults()
+	c := settings(given).withDefaults()
 	base, err := config.LoadDefaultConfig(ctx, c.options()...)
 	if err != nil {
 		return nil, errs.New(errs.Invalid, "bad-object-store", "S3 configuration: %w", err)
@@ -54,7 +34,7 @@ func OpenS3(ctx context.Context, c S3Config) (*S3, error) {
 
 	keys := &renewable{options: c.options(), provider: base.Credentials}
 	throttle := &throttle{patience: c.MaxBackoff}
-	client := s3.NewFromConfig(base, c.apply, func(o *s3.Options) {
+	client := awss3.NewFromConfig(base, c.apply, func(o *awss3.Options) {
 		o.Retryer = c.retryer(keys)
 		o.APIOptions = append(o.APIOptions, throttle.register)
 		if o.Credentials != nil {
@@ -66,7 +46,7 @@ func OpenS3(ctx context.Context, c S3Config) (*S3, error) {
 			2, c.IdleTimeout
 		o.RequestChecksumCalculation = client.Options().RequestChecksumCalculation
 	})
-	return &S3{
+	return &Store{
 		client:   client,
 		transfer: transfer,
 		bucket:   c.Bucket,
@@ -76,7 +56,10 @@ func OpenS3(ctx context.Context, c S3Config) (*S3, error) {
 	}, nil
 }
 
-func (c S3Config) withDefaults() S3Config {
+// settings translates a configuration into the options of the SDK.
+type settings object.S3Config
+
+func (c settings) withDefaults() settings {
 	if c.Attempts == 0 {
 		c.Attempts = 8
 	}
@@ -103,7 +86,7 @@ func newClient(idle time.Duration) *awshttp.BuildableClient {
 	})
 }
 
-func (c S3Config) options() []func(*config.LoadOptions) error {
+func (c settings) options() []func(*config.LoadOptions) error {
 	opts := []func(*config.LoadOptions) error{
 		config.WithLogger(logging.Nop{}), // it would write to standard error
 		config.WithRegion(c.Region),
@@ -119,7 +102,7 @@ func (c S3Config) options() []func(*config.LoadOptions) error {
 
 // retryer retries transient errors. The SDK's retry quota is disabled, because it stops retrying after a burst of
 // failures and the mirror should slow down rather than fail.
-func (c S3Config) retryer(keys *renewable) aws.Retryer {
+func (c settings) retryer(keys *renewable) aws.Retryer {
 	return retry.NewStandard(func(o *retry.StandardOptions) {
 		o.MaxAttempts = c.Attempts
 		o.MaxBackoff = c.MaxBackoff
@@ -131,7 +114,7 @@ func (c S3Config) retryer(keys *renewable) aws.Retryer {
 	})
 }
 
-func (c S3Config) apply(o *s3.Options) {
+func (c settings) apply(o *awss3.Options) {
 	if c.Endpoint != "" {
 		o.BaseEndpoint = aws.String(c.Endpoint)
 	}

@@ -1,4 +1,4 @@
-package object
+package s3
 
 import (
 	"context"
@@ -6,28 +6,26 @@ import (
 
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/aws/aws-sdk-go-v2/aws"
-	"github.com/aws/aws-sdk-go-v2/service/s3"
+	awss3 "github.com/aws/aws-sdk-go-v2/service/s3"
 	"github.com/aws/aws-sdk-go-v2/service/s3/types"
 )
 
-// CopySum is Copy that also returns the SHA-256 which the store has computed of the copy, or nil if it tells none.
-func CopySum(ctx context.Context, s Store, from, to string) ([]byte, error) {
-	if bucket, ok := s.(*S3); ok {
-		sum, err := bucket.copy(ctx, from, to, types.ChecksumAlgorithmSha256)
-		if err == nil || errs.Is(err, errs.NotFound) { // any other error may be a refusal of the header
-			return sum, err
-		}
+// CopySum implements object.Bucket.
+func (s *Store) CopySum(ctx context.Context, from, to string) ([]byte, error) {
+	sum, err := s.copy(ctx, from, to, types.ChecksumAlgorithmSha256)
+	if err == nil || errs.Is(err, errs.NotFound) { // any other error may be a refusal of the header
+		return sum, err
 	}
 	return nil, s.Copy(ctx, from, to)
 }
 
-// Copy implements Store.
-func (s *S3) Copy(ctx context.Context, from, to string) error {
+// Copy implements object.Store.
+func (s *Store) Copy(ctx context.Context, from, to string) error {
 	_, err := s.copy(ctx, from, to, "")
 	return err
 }
 
-func (s *S3) copy(ctx context.Context, from, to string, checksum types.ChecksumAlgorithm) ([]byte, error) {
+func (s *Store) copy(ctx context.Context, from, to string, checksum types.ChecksumAlgorithm) ([]byte, error) {
 	source, err := s.existingKey(ctx, from)
 	if err != nil {
 		return nil, err
@@ -37,7 +35,7 @@ func (s *S3) copy(ctx context.Context, from, to string, checksum types.ChecksumA
 		return nil, err
 	}
 
-	out, err := s.client.CopyObject(ctx, &s3.CopyObjectInput{
+	out, err := s.client.CopyObject(ctx, &awss3.CopyObjectInput{
 		Bucket: &s.bucket, Key: target, CopySource: aws.String(escapeSource(s.bucket + "/" + *source)),
 		ChecksumAlgorithm: checksum,
 	})

@@ -1,4 +1,4 @@
-package object
+package s3
 
 import (
 	"io"
@@ -8,17 +8,17 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/storage/errs"
-	"github.com/aws/aws-sdk-go-v2/service/s3"
+	awss3 "github.com/aws/aws-sdk-go-v2/service/s3"
 )
 
-// s3Body is an object being read. It classifies read errors as transient.
-type s3Body struct {
-	s   *S3
+// objectBody is an object being read. It classifies read errors as transient.
+type objectBody struct {
+	s   *Store
 	key string
 	r   io.ReadCloser
 }
 
-func (b *s3Body) Read(p []byte) (int, error) {
+func (b *objectBody) Read(p []byte) (int, error) {
 	n, err := b.r.Read(p)
 	if err != nil && err != io.EOF {
 		err = errs.New(errs.Unavailable, "object-read", "read object %q from %s: %w", b.key, b.s, err)
@@ -26,7 +26,7 @@ func (b *s3Body) Read(p []byte) (int, error) {
 	return n, err
 }
 
-func (b *s3Body) Close() error { return b.r.Close() }
+func (b *objectBody) Close() error { return b.r.Close() }
 
 // idleLimit is the longest wait for the next bytes of a body. Without it a stalled server would block the reader
 // forever, and an overall deadline would abort transfers that are merely slow.
@@ -61,9 +61,9 @@ func (w *idleReader) Close() error {
 // checksumFilter removes response checksums that do not cover the body, so that the SDK does not reject intact data.
 // Garage returns the checksum of a multipart object's checksums without the "-N" that marks it as such, and some
 // servers return a whole object's checksum with a range.
-type checksumFilter struct{ s3.HTTPClient }
+type checksumFilter struct{ awss3.HTTPClient }
 
-// Do implements s3.HTTPClient.
+// Do implements awss3.HTTPClient.
 func (c checksumFilter) Do(r *http.Request) (*http.Response, error) {
 	resp, err := c.HTTPClient.Do(r)
 	if err != nil || r.Method != http.MethodGet {

@@ -1,4 +1,4 @@
-package object
+package s3
 
 import (
 	"context"
@@ -9,14 +9,15 @@ import (
 	"strings"
 
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/object"
 	"github.com/aws/aws-sdk-go-v2/aws"
 	"github.com/aws/aws-sdk-go-v2/feature/s3/transfermanager"
-	"github.com/aws/aws-sdk-go-v2/service/s3"
+	awss3 "github.com/aws/aws-sdk-go-v2/service/s3"
 )
 
-// S3 is a Store under a prefix of an S3-compatible bucket.
-type S3 struct {
-	client   *s3.Client
+// Store is an object.Store under a prefix of an S3-compatible bucket.
+type Store struct {
+	client   *awss3.Client
 	transfer *transfermanager.Client
 	bucket   string
 	prefix   string // with a slash at the end, or empty
@@ -24,7 +25,10 @@ type S3 struct {
 	throttle *throttle
 }
 
-var _ Store = (*S3)(nil)
+var (
+	_ object.Bucket       = (*Store)(nil)
+	_ object.BatchDeleter = (*Store)(nil)
+)
 
 // Sizes of multipart uploads: bodies up to the threshold go in one request.
 const (
@@ -32,28 +36,28 @@ const (
 	multipartThreshold = 64 << 20
 )
 
-// String implements Store.
-func (s *S3) String() string {
+// String implements object.Store.
+func (s *Store) String() string {
 	return strings.TrimSuffix("s3://"+s.bucket+"/"+s.prefix, "/")
 }
 
-func (s *S3) key(ctx context.Context, key string) (*string, error) {
-	if err := checkCall(ctx, key); err != nil {
+func (s *Store) key(ctx context.Context, key string) (*string, error) {
+	if err := object.CheckCall(ctx, key); err != nil {
 		return nil, err
 	}
 	return aws.String(s.prefix + key), nil
 }
 
 // existingKey is key for objects that another program may have named, such as "a//b".
-func (s *S3) existingKey(ctx context.Context, key string) (*string, error) {
-	if strings.Trim(key, "/") == "" || hasDotComponent(key) {
+func (s *Store) existingKey(ctx context.Context, key string) (*string, error) {
+	if strings.Trim(key, "/") == "" || object.HasDotComponent(key) {
 		return s.key(ctx, key)
 	}
 	return aws.String(s.prefix + key), ctx.Err()
 }
 
-// Put implements Store. Large bodies use multipart upload, so that only a failed part is retried.
-func (s *S3) Put(ctx context.Context, key string, body io.ReadSeeker) error {
+// Put implements object.Store. Large bodies use multipart upload, so that only a failed part is retried.
+func (s *Store) Put(ctx context.Context, key string, body io.ReadSeeker) error {
 	size, err := sizeOf(body)
 	if err != nil {
 		return err
@@ -70,10 +74,10 @@ func sizeOf(body io.ReadSeeker) (int64, error) {
 	if err != nil {
 		return 0, err
 	}
-	return size, rewind(body)
+	return size, object.Rewind(body)
 }
 
-func (s *S3) put(ctx context.Context, key string, body io.ReadSeeker, ifNoneMatch *string) error {
+func (s *Store) put(ctx context.Context, key string, body io.ReadSeeker, ifNoneMatch *string) error {
 	k, err := s.key(ctx, key)
 	if err != nil {
 		return err
@@ -84,14 +88,14 @@ func (s *S3) put(ctx context.Context, key string, body io.ReadSeeker, ifNoneMatc
 		return err
 	}
 
-	_, err = s.client.PutObject(ctx, &s3.PutObjectInput{
+	_, err = s.client.PutObject(ctx, &awss3.PutObjectInput{
 		Bucket: &s.bucket, Key: k, Body: body, ContentLength: &size, IfNoneMatch: ifNoneMatch,
 	})
 	return s.wrapError("write", key, err)
 }
 
-// Upload implements Store.
-func (s *S3) Upload(ctx context.Context, key string, body io.Reader) error {
+// Upload implements object.Store.
+func (s *Store) Upload(ctx context.Context, key string, body io.Reader) error {
 	k, err := s.key(ctx, key)
 	if err != nil {
 		return err
@@ -100,13 +104,13 @@ func (s *S3) Upload(ctx context.Context, key string, body io.Reader) error {
 	return s.wrapError("write", key, err)
 }
 
-// Get implements Store.
-func (s *S3) Get(ctx context.Context, key string) (io.ReadCloser, error) {
+// Get implements object.Store.
+func (s *Store) Get(ctx context.Context, key string) (io.ReadCloser, error) {
 	return s.get(ctx, key, nil)
 }
 
-// GetRange implements Store.
-func (s *S3) GetRange(ctx context.Context, key string, off, n int64) (io.ReadCloser, error) {
+// GetRange implements object.Store.
+func (s *Store) GetRange(ctx context.Context, key string, off, n int64) (io.ReadCloser, error) {
 	if off < 0 || n < 0 {
 		return nil, errs.New(errs.Invalid, "bad-range", "object %q: a range cannot be negative", key)
 	}
@@ -123,7 +127,7 @@ func (s *S3) GetRange(ctx context.Context, key string, off, n int64) (io.ReadClo
 
 	info, err := s.Head(ctx, key) // S3 refuses a range at the very end, which is merely empty
 	if err == nil {
-		_, _, err = clampRange(key, off, n, info.Bytes)
+		_, _, err = object.ClampRange(key, off, n, info.Bytes)
 	}
 	if err != nil {
 		return nil, err
@@ -131,25 +135,25 @@ func (s *S3) GetRange(ctx context.Context, key string, off, n int64) (io.ReadClo
 	return io.NopCloser(strings.NewReader("")), nil
 }
 
-func (s *S3) get(ctx context.Context, key string, span *string) (io.ReadCloser, error) {
+func (s *Store) get(ctx context.Context, key string, span *string) (io.ReadCloser, error) {
 	k, err := s.existingKey(ctx, key)
 	if err != nil {
 		return nil, err
 	}
-	out, err := s.client.GetObject(ctx, &s3.GetObjectInput{Bucket: &s.bucket, Key: k, Range: span})
+	out, err := s.client.GetObject(ctx, &awss3.GetObjectInput{Bucket: &s.bucket, Key: k, Range: span})
 	if err != nil {
 		return nil, s.wrapError("read", key, err)
 	}
-	return &s3Body{s: s, key: key, r: s.idle.watch(out.Body)}, nil
+	return &objectBody{s: s, key: key, r: s.idle.watch(out.Body)}, nil
 }
 
-// Head implements Store.
-func (s *S3) Head(ctx context.Context, key string) (Info, error) {
+// Head implements object.Store.
+func (s *Store) Head(ctx context.Context, key string) (object.Info, error) {
 	k, err := s.existingKey(ctx, key)
 	if err != nil {
-		return Info{}, err
+		return object.Info{}, err
 	}
-	in := &s3.HeadObjectInput{Bucket: &s.bucket, Key: k}
+	in := &awss3.HeadObjectInput{Bucket: &s.bucket, Key: k}
 	out, err := s.client.HeadObject(ctx, in)
 	if status := statusOf(err); status == http.StatusBadRequest || status == http.StatusForbidden {
 		out, err = s.headAfterRefusal(ctx, key, in)
@@ -157,18 +161,21 @@ func (s *S3) Head(ctx context.Context, key string) (Info, error) {
 		err = s.wrapError("look up", key, err)
 	}
 	if err != nil {
-		return Info{}, err
+		return object.Info{}, err
 	}
-	return Info{key, aws.ToInt64(out.ContentLength), aws.ToTime(out.LastModified), aws.ToString(out.ETag)}, nil
+	return object.Info{
+		Key: key, Bytes: aws.ToInt64(out.ContentLength), Modified: aws.ToTime(out.LastModified),
+		ETag: aws.ToString(out.ETag),
+	}, nil
 }
 
-// Delete implements Store.
-func (s *S3) Delete(ctx context.Context, key string) error {
+// Delete implements object.Store.
+func (s *Store) Delete(ctx context.Context, key string) error {
 	k, err := s.existingKey(ctx, key)
 	if err != nil {
 		return err
 	}
-	_, err = s.client.DeleteObject(ctx, &s3.DeleteObjectInput{Bucket: &s.bucket, Key: k})
+	_, err = s.client.DeleteObject(ctx, &awss3.DeleteObjectInput{Bucket: &s.bucket, Key: k})
 	if err = s.wrapError("delete", key, err); errs.Is(err, errs.NotFound) {
 		return nil
 	}

@@ -1,4 +1,4 @@
-package object
+package s3
 
 import (
 	"context"
@@ -8,11 +8,12 @@ import (
 	"time"
 
 	"github.com/aws/aws-sdk-go-v2/aws"
-	"github.com/aws/aws-sdk-go-v2/service/s3"
+	awss3 "github.com/aws/aws-sdk-go-v2/service/s3"
 	"github.com/aws/aws-sdk-go-v2/service/s3/types"
 	"github.com/aws/smithy-go/middleware"
 
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/object"
 )
 
 // bucketKeyPause is how long writes go without a bucket key once it has been refused.
@@ -30,7 +31,7 @@ type encryption struct {
 	refusedAt atomic.Int64 // in Unix seconds
 }
 
-func newEncryption(c S3Config) *encryption {
+func newEncryption(c settings) *encryption {
 	e := &encryption{method: types.ServerSideEncryption(c.Encryption)}
 	e.bucketKey = e.method == types.ServerSideEncryptionAwsKms && !c.NoBucketKey // aws:kms:dsse has none
 	if c.EncryptionKey != "" {
@@ -49,13 +50,13 @@ func (e *encryption) handle(
 	var bucketKey **bool
 	var body io.Reader
 	switch p := in.Parameters.(type) {
-	case *s3.PutObjectInput:
+	case *awss3.PutObjectInput:
 		p.ServerSideEncryption, p.SSEKMSKeyId = e.method, e.key
 		bucketKey, body = &p.BucketKeyEnabled, p.Body
-	case *s3.CreateMultipartUploadInput:
+	case *awss3.CreateMultipartUploadInput:
 		p.ServerSideEncryption, p.SSEKMSKeyId = e.method, e.key
 		bucketKey = &p.BucketKeyEnabled
-	case *s3.CopyObjectInput:
+	case *awss3.CopyObjectInput:
 		p.ServerSideEncryption, p.SSEKMSKeyId = e.method, e.key
 		bucketKey = &p.BucketKeyEnabled
 	}
@@ -65,7 +66,7 @@ func (e *encryption) handle(
 
 	*bucketKey = aws.Bool(true)
 	out, metadata, err := next.HandleInitialize(ctx, in)
-	if !mayRefuseHeader(err) || rewind(body) != nil {
+	if !mayRefuseHeader(err) || object.Rewind(body) != nil {
 		return out, metadata, err
 	}
 
@@ -82,6 +83,6 @@ func (e *encryption) asksForBucketKey() bool {
 }
 
 func mayRefuseHeader(err error) bool {
-	kind, _ := s3Kind(err)
+	kind, _ := kindOf(err)
 	return kind == errs.Denied || kind == errs.Invalid || statusOf(err) == http.StatusNotImplemented
 }

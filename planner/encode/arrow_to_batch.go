@@ -1,4 +1,4 @@
-package batch
+package encode
 
 import (
 	"encoding/binary"
@@ -6,13 +6,14 @@ import (
 
 	"github.com/apache/arrow/go/v17/arrow"
 	"github.com/apache/arrow/go/v17/arrow/array"
+	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/decimal"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
 )
 
-// FromArrow copies a record whose columns have the types that ArrowType gives for fields.
-func FromArrow(rec arrow.Record, fields []Field) (*Batch, error) {
+// fromArrow copies a record whose columns have the types that arrowType gives for fields.
+func fromArrow(rec arrow.Record, fields []batch.Field) (*batch.Batch, error) {
 	if int(rec.NumCols()) != len(fields) {
 		return nil, errs.New(errs.Corrupt, "bad-arrow", "an Arrow record has %d columns, %d were expected",
 			rec.NumCols(), len(fields))
@@ -21,12 +22,12 @@ func FromArrow(rec arrow.Record, fields []Field) (*Batch, error) {
 		return nil, errs.New(errs.Corrupt, "bad-arrow", "an Arrow record has %d rows", rec.NumRows())
 	}
 
-	b := &Batch{Len: int(rec.NumRows()), Cols: make([]*Vector, len(fields))}
+	b := &batch.Batch{Len: int(rec.NumRows()), Cols: make([]*batch.Vector, len(fields))}
 	for i, f := range fields {
 		col := rec.Column(i)
-		if !arrow.TypeEqual(col.DataType(), ArrowType(f.Type)) || col.Len() != b.Len {
+		if !arrow.TypeEqual(col.DataType(), arrowType(f.Type)) || col.Len() != b.Len {
 			return nil, errs.New(errs.Corrupt, "bad-arrow", "column %q is %s in Arrow, expected %s",
-				f.Name, col.DataType(), ArrowType(f.Type))
+				f.Name, col.DataType(), arrowType(f.Type))
 		}
 		v, ok := fromArray(f.Type, col)
 		if !ok {
@@ -38,11 +39,11 @@ func FromArrow(rec arrow.Record, fields []Field) (*Batch, error) {
 	return b, nil
 }
 
-func fromArray(t schema.Type, col arrow.Array) (*Vector, bool) {
+func fromArray(t schema.Type, col arrow.Array) (*batch.Vector, bool) {
 	n := col.Len()
-	v := &Vector{Type: t, Len: n, Valid: validBytes(col, n)}
+	v := &batch.Vector{Type: t, Len: n, Valid: validBytes(col, n)}
 	if t.Kind == schema.Null {
-		return NewConst(schema.NullValue(t), n), true
+		return batch.NewConst(schema.NullValue(t), n), true
 	}
 
 	data := col.Data()
@@ -127,7 +128,7 @@ func fromInts(dst []int64, t schema.Type, col arrow.Array, b []byte, off int) bo
 	return eachElement(b, off, n, 8, func(i int, b []byte) { dst[i] = int64(binary.LittleEndian.Uint64(b)) })
 }
 
-func fromTexts(v *Vector, offsets, data []byte, off int) (*Vector, bool) {
+func fromTexts(v *batch.Vector, offsets, data []byte, off int) (*batch.Vector, bool) {
 	if v.Len == 0 {
 		v.Off = []uint32{0}
 		return v, true

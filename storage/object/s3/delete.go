@@ -1,4 +1,4 @@
-package object
+package s3
 
 import (
 	"context"
@@ -7,30 +7,18 @@ import (
 	"strings"
 
 	"github.com/aws/aws-sdk-go-v2/aws"
-	"github.com/aws/aws-sdk-go-v2/service/s3"
+	awss3 "github.com/aws/aws-sdk-go-v2/service/s3"
 	"github.com/aws/aws-sdk-go-v2/service/s3/types"
 	"github.com/aws/smithy-go"
 	"github.com/aws/smithy-go/middleware"
 	smithyhttp "github.com/aws/smithy-go/transport/http"
 
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/object"
 )
 
-// MaxBatchKeys is the most objects that S3 deletes in one request.
-const MaxBatchKeys = 1000
-
-// BatchDeleter is a Store that may be able to delete many objects in one request.
-type BatchDeleter interface {
-	// DeleteBatch removes up to MaxBatchKeys objects, and returns the error of each key that the store refused. If the
-	// request fails as a whole, any of the objects may be gone. errors.ErrUnsupported means that the caller must delete
-	// them one by one.
-	DeleteBatch(ctx context.Context, keys []string) (refused map[string]error, err error)
-}
-
-var _ BatchDeleter = (*S3)(nil)
-
-// DeleteBatch implements BatchDeleter.
-func (s *S3) DeleteBatch(ctx context.Context, keys []string) (map[string]error, error) {
+// DeleteBatch implements object.BatchDeleter.
+func (s *Store) DeleteBatch(ctx context.Context, keys []string) (map[string]error, error) {
 	refused := map[string]error{}
 	if len(keys) == 0 {
 		return refused, nil
@@ -39,14 +27,14 @@ func (s *S3) DeleteBatch(ctx context.Context, keys []string) (map[string]error, 
 	batch := &types.Delete{Quiet: aws.Bool(true)}
 	for _, key := range keys {
 		// XML would turn these characters into others, and so name another object.
-		if CheckKey(key) != nil || strings.ContainsAny(key, "\ufffd\ufffe\uffff") {
+		if object.CheckKey(key) != nil || strings.ContainsAny(key, "\ufffd\ufffe\uffff") {
 			return nil, errors.ErrUnsupported
 		}
 		batch.Objects = append(batch.Objects, types.ObjectIdentifier{Key: aws.String(s.prefix + key)})
 	}
 
-	in := &s3.DeleteObjectsInput{Bucket: &s.bucket, Delete: batch}
-	out, err := s.client.DeleteObjects(ctx, in, s3.WithAPIOptions(replaceChecksumWithMD5))
+	in := &awss3.DeleteObjectsInput{Bucket: &s.bucket, Delete: batch}
+	out, err := s.client.DeleteObjects(ctx, in, awss3.WithAPIOptions(replaceChecksumWithMD5))
 	switch statusOf(err) {
 	case http.StatusNotImplemented, http.StatusMethodNotAllowed, http.StatusBadRequest, http.StatusNotFound,
 		http.StatusForbidden: // the request names only the bucket, so a policy for a prefix may not cover it

@@ -1,4 +1,4 @@
-package object
+package s3
 
 import (
 	"context"
@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/object"
 	"github.com/aws/aws-sdk-go-v2/aws"
 )
 
@@ -30,9 +31,10 @@ const (
 
 var errContended = errors.New("another writer is creating it")
 
-// PutIfAbsent implements Store. It takes seven requests. Concurrent writers of identical contents may all succeed.
-func (s *S3) PutIfAbsent(ctx context.Context, key string, body io.ReadSeeker) error {
-	if err := checkCall(ctx, key); err != nil {
+// PutIfAbsent implements object.Store. It takes seven requests. Concurrent writers of identical contents may all
+// succeed.
+func (s *Store) PutIfAbsent(ctx context.Context, key string, body io.ReadSeeker) error {
+	if err := object.CheckCall(ctx, key); err != nil {
 		return err
 	}
 
@@ -54,7 +56,7 @@ func (s *S3) PutIfAbsent(ctx context.Context, key string, body io.ReadSeeker) er
 	return s.wrapError("create", key, errContended)
 }
 
-func (s *S3) tryCreate(ctx context.Context, key, digest string, body io.ReadSeeker) error {
+func (s *Store) tryCreate(ctx context.Context, key, digest string, body io.ReadSeeker) error {
 	ctx, cancel := context.WithTimeout(ctx, intentLifetime/2)
 	defer cancel()
 	if err := s.checkAbsent(ctx, key); err != nil {
@@ -83,11 +85,11 @@ func (s *S3) tryCreate(ctx context.Context, key, digest string, body io.ReadSeek
 	return s.checkContents(ctx, key, digest)
 }
 
-func (s *S3) checkAbsent(ctx context.Context, key string) error {
+func (s *Store) checkAbsent(ctx context.Context, key string) error {
 	_, err := s.Head(ctx, key)
 	switch {
 	case err == nil:
-		return errExists(s, key)
+		return object.ErrExists(s, key)
 	case errs.Is(err, errs.NotFound):
 		return nil
 	}
@@ -96,9 +98,9 @@ func (s *S3) checkAbsent(ctx context.Context, key string) error {
 
 // checkUncontended looks for recent intents with other contents, so a restarted writer never waits for itself. Ages are
 // measured by the server's clock.
-func (s *S3) checkUncontended(ctx context.Context, key, digest, intent string) error {
+func (s *Store) checkUncontended(ctx context.Context, key, digest, intent string) error {
 	var own, rival time.Time
-	err := Each(ctx, s, key+intentInfix, func(i Info) error {
+	err := object.Each(ctx, s, key+intentInfix, func(i object.Info) error {
 		if i.Key == intent {
 			own = i.Modified
 		} else if !strings.HasPrefix(i.Key, key+intentInfix+digest) && i.Modified.After(rival) {
@@ -113,20 +115,20 @@ func (s *S3) checkUncontended(ctx context.Context, key, digest, intent string) e
 }
 
 // putConditionally writes with If-None-Match. It returns errors.ErrUnsupported if the server rejects the header.
-func (s *S3) putConditionally(ctx context.Context, key string, body io.ReadSeeker) error {
+func (s *Store) putConditionally(ctx context.Context, key string, body io.ReadSeeker) error {
 	if isGoogle(s.client.Options().BaseEndpoint) {
 		return errors.ErrUnsupported
 	}
 
 	err := s.put(ctx, key, body, aws.String("*"))
-	if s3Code(err) == "NotImplemented" || statusOf(err) == http.StatusNotImplemented {
+	if codeOf(err) == "NotImplemented" || statusOf(err) == http.StatusNotImplemented {
 		return errors.ErrUnsupported
 	}
 	return err
 }
 
 // checkContents detects a concurrent writer that stored no intent.
-func (s *S3) checkContents(ctx context.Context, key, digest string) error {
+func (s *Store) checkContents(ctx context.Context, key, digest string) error {
 	r, err := s.Get(ctx, key)
 	if err != nil {
 		return err
@@ -135,13 +137,13 @@ func (s *S3) checkContents(ctx context.Context, key, digest string) error {
 
 	stored, err := digestOf(r)
 	if err == nil && stored != digest {
-		return errExists(s, key)
+		return object.ErrExists(s, key)
 	}
 	return err
 }
 
 func digestOf(r io.Reader) (string, error) {
-	if err := rewind(r); err != nil {
+	if err := object.Rewind(r); err != nil {
 		return "", err
 	}
 

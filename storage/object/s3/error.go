@@ -1,4 +1,4 @@
-package object
+package s3
 
 import (
 	"cmp"
@@ -6,29 +6,30 @@ import (
 	"errors"
 
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/object"
 	"github.com/aws/aws-sdk-go-v2/aws/transport/http"
-	"github.com/aws/aws-sdk-go-v2/service/s3"
+	awss3 "github.com/aws/aws-sdk-go-v2/service/s3"
 	"github.com/aws/smithy-go"
 )
 
 // wrapError classifies an error of the S3 client. Unrecognized errors count as transient.
-func (s *S3) wrapError(op, key string, err error) error {
+func (s *Store) wrapError(op, key string, err error) error {
 	if err == nil || errors.Is(err, context.Canceled) {
 		return err
 	}
 
-	kind, code := s3Kind(err)
+	kind, code := kindOf(err)
 	switch kind {
 	case errs.NotFound:
-		if s3Code(err) != "NoSuchBucket" {
-			return errNotFound(s, key)
+		if codeOf(err) != "NoSuchBucket" {
+			return object.ErrNotFound(s, key)
 		}
 	case errs.Conflict:
 		if code != codeArchived {
-			return errExists(s, key)
+			return object.ErrExists(s, key)
 		}
 	}
-	return errs.New(kind, code, "%s object %q in %s: %w", op, key, s, err).WithHint("%s", s3Hint(code, err))
+	return errs.New(kind, code, "%s object %q in %s: %w", op, key, s, err).WithHint("%s", hintOf(code, err))
 }
 
 const (
@@ -38,7 +39,9 @@ const (
 
 // headAfterRefusal repeats a refused HEAD request. Its response has no error code, so a GET has to distinguish an
 // expired token or a skewed clock from a permanent refusal. That also makes the client read renewed credentials.
-func (s *S3) headAfterRefusal(ctx context.Context, key string, in *s3.HeadObjectInput) (*s3.HeadObjectOutput, error) {
+func (s *Store) headAfterRefusal(
+	ctx context.Context, key string, in *awss3.HeadObjectInput,
+) (*awss3.HeadObjectOutput, error) {
 	body, err := s.get(ctx, key, nil)
 	if err != nil {
 		return nil, err
@@ -52,14 +55,14 @@ func (s *S3) headAfterRefusal(ctx context.Context, key string, in *s3.HeadObject
 	return out, nil
 }
 
-func s3Hint(code string, err error) string {
+func hintOf(code string, err error) string {
 	var r *http.ResponseError
 	if code == codeRegion && errors.As(err, &r) {
 		region := cmp.Or(r.Response.Header.Get("X-Amz-Bucket-Region"), "REGION")
 		return "the bucket is in another region: put region=" + region + " in the URL, or set AWS_REGION"
 	}
 
-	switch s3Code(err) {
+	switch codeOf(err) {
 	case "InvalidObjectState":
 		return "the object is archived: restore it, and exclude this prefix from lifecycle transitions"
 	case "RequestTimeTooSkewed":
@@ -72,9 +75,9 @@ func s3Hint(code string, err error) string {
 	return ""
 }
 
-// s3Kind goes by the error code first, because several transient errors have the status 400 or 403.
-func s3Kind(err error) (errs.Kind, string) {
-	switch s3Code(err) {
+// kindOf goes by the error code first, because several transient errors have the status 400 or 403.
+func kindOf(err error) (errs.Kind, string) {
+	switch codeOf(err) {
 	case "NoSuchKey", "NotFound", "NoSuchBucket":
 		return errs.NotFound, "object-not-found"
 	case "PreconditionFailed":
@@ -108,7 +111,7 @@ func s3Kind(err error) (errs.Kind, string) {
 	return errs.Unavailable, "object-store"
 }
 
-func s3Code(err error) string {
+func codeOf(err error) string {
 	var api smithy.APIError
 	if errors.As(err, &api) {
 		return api.ErrorCode()

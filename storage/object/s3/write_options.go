@@ -1,4 +1,4 @@
-package object
+package s3
 
 import (
 	"github.com/aws/smithy-go/middleware"

@@ -1,4 +1,4 @@
-package object_test
+package s3_test
 
 import (
 	"fmt"
@@ -7,15 +7,15 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/assaydb/assay/storage/object"
+	"github.com/assaydb/assay/storage/object/s3"
 )
 
 func TestS3BucketKey(t *testing.T) {
 	const text = "the whole body"
-	writes := map[string]func(*object.S3) error{
-		"put":    func(s *object.S3) error { return s.Put(t.Context(), "k", strings.NewReader(text)) },
-		"upload": func(s *object.S3) error { return s.Upload(t.Context(), "k", strings.NewReader(text)) },
-		"copy":   func(s *object.S3) error { return s.Copy(t.Context(), "from", "k") },
+	writes := map[string]func(*s3.Store) error{
+		"put":    func(s *s3.Store) error { return s.Put(t.Context(), "k", strings.NewReader(text)) },
+		"upload": func(s *s3.Store) error { return s.Upload(t.Context(), "k", strings.NewReader(text)) },
+		"copy":   func(s *s3.Store) error { return s.Copy(t.Context(), "from", "k") },
 	}
 	for _, c := range []struct {
 		sse           string

@@ -1,4 +1,4 @@
-package object_test
+package s3_test
 
 import (
 	"errors"
@@ -14,10 +14,11 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/object"
 	"github.com/assaydb/assay/storage/object/objecttest"
+	"github.com/assaydb/assay/storage/object/s3"
 )
 
 // retrying returns a store that retries at once, and takes its credentials from the file that setKey writes.
-func retrying(t *testing.T, f responder) (s *object.S3, setKey func(string)) {
+func retrying(t *testing.T, f responder) (s *s3.Store, setKey func(string)) {
 	t.Helper()
 	file := filepath.Join(t.TempDir(), "credentials")
 	setKey = func(key string) {
@@ -37,13 +38,13 @@ func retrying(t *testing.T, f responder) (s *object.S3, setKey func(string)) {
 	t.Setenv("AWS_CONFIG_FILE", os.DevNull)
 	t.Setenv("AWS_SHARED_CREDENTIALS_FILE", file)
 
-	s, err := object.OpenS3(t.Context(), object.S3Config{
+	opened, err := s3.Open(t.Context(), object.S3Config{
 		Bucket: "bucket", Endpoint: "http://localhost", Transport: f, Attempts: 3, MaxBackoff: time.Millisecond,
 	})
 	if err != nil {
 		t.Fatal(err)
 	}
-	return s, setKey
+	return opened.(*s3.Store), setKey
 }
 
 func TestS3RetriesThrottling(t *testing.T) {
@@ -62,9 +63,9 @@ func TestS3RetriesThrottling(t *testing.T) {
 }
 
 func TestS3ReadsRenewedCredentials(t *testing.T) {
-	for name, request := range map[string]func(*object.S3) error{
-		"put":  func(s *object.S3) error { return s.Put(t.Context(), "k", strings.NewReader("x")) },
-		"head": func(s *object.S3) error { _, err := s.Head(t.Context(), "k"); return err }, // its refusal has no code
+	for name, request := range map[string]func(*s3.Store) error{
+		"put":  func(s *s3.Store) error { return s.Put(t.Context(), "k", strings.NewReader("x")) },
+		"head": func(s *s3.Store) error { _, err := s.Head(t.Context(), "k"); return err }, // its refusal has no code
 	} {
 		valid := "old"
 		s, setKey := retrying(t, func(w http.ResponseWriter, r *http.Request) {

@@ -4,7 +4,9 @@
 // The folders, from the ground up: storage (types, batches, expressions, Parquet segments, object stores), raft (the
 // replicated catalog), planner (SQL in, batches out) and ingest (CSV in, receipts out), node (one peer's parts), http
 // (its servers), bench (data and harness), cmd (the binary). A folder imports only from floors below its own; a test in
-// cmd/assay holds that. Only the package http/client is a stable API.
+// cmd/repocheck holds that. Only the package http/client is a stable API.
+//
+// Test it with: make test PKG=./http/manual
 package assay
 
 import (
@@ -14,7 +16,7 @@ import (
 )
 
 // Release is the number of the release that this source is, or leads up to. The Makefile reads it.
-const Release = "0.5"
+const Release = "0.6"
 
 // Numbered returns a node's version for a message. The first three releases know only their commits.
 func Numbered(version string) string {

@@ -209,11 +209,15 @@ func (f *largeFleet) checkAuditedSources(t *testing.T) {
 	})
 }
 
-// Nodes of the last release and of this source coordinate shuffles and joins for each other, also while one dies.
+// Nodes of an earlier release and of this source coordinate shuffles and joins for each other, also while one dies.
 func TestUpgradeKeepsShufflesWorking(t *testing.T) {
 	notShort(t)
+	fromRecentReleases(t, shuffleAcrossVersions)
+}
+
+func shuffleAcrossVersions(t *testing.T, r release) {
 	flags := []string{"--replicas", "2", "--compact", "off", "--mirror", "none", "--result-cache", "off"}
-	f := newFleet(t, 4, site{release: lastRelease().binary(t), flags: flags})
+	f := newFleet(t, 4, site{release: r.binary(t), flags: flags})
 	f.loadSources("labs", 24, labsRows/24)
 	f.loadSources("patients", 1, labsPatients)
 	old, upgraded := f.members[:2], f.members[2:]

@@ -30,11 +30,15 @@ func releases() []release {
 		{"4f39800", catalog.LevelUsers},
 		{"c01a61c", catalog.LevelFailClosed},
 		{"e1ae121c", catalog.LevelKinds},
+		{"4329467d", catalog.LevelFive},
 	}
 }
 
 // level3Release is release 0.3, for the tests of what changes at format level 4.
 func level3Release() release { return releases()[2] }
+
+// level4Release is release 0.4, for the tests of what changes at format level 5.
+func level4Release() release { return releases()[3] }
 
 func (r release) path(extension string) string { return "testdata/releases/" + r.commit + extension }
 
@@ -265,6 +269,9 @@ func (r release) work(n *sampleNode, data string) []exchange {
 	}
 	if r.level >= catalog.LevelKinds {
 		changed = append(changed, n.workAtLevel4()...)
+	}
+	if r.level >= catalog.LevelFive {
+		changed = append(changed, n.workAtLevel5()...)
 	}
 	return changed
 }

@@ -64,6 +64,10 @@ func (r release) record(t *testing.T) {
 				n.ask(user, askCSV+"SELECT COUNT(*), SUM(value) FROM study_sugar.extract_paper_keyed"))
 		}
 	}
+	if r.level >= catalog.LevelFive {
+		questions = append(questions, n.fillLevel5()...)
+		answers = append(answers, n.askAtLevel5()...)
+	}
 	for _, request := range questions {
 		answers = append(answers, exchange{n.admin, request, http.StatusOK, n.must(request)})
 	}

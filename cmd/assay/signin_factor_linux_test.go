@@ -206,7 +206,7 @@ func TestLastAdministratorLosesTheSecondFactor(t *testing.T) {
 
 // A node of release 0.4 would accept the password alone, so it never runs beside a second factor.
 func TestUpgradeBeforeTheFirstSecondFactor(t *testing.T) {
-	old := lastRelease().binary(t)
+	old := level4Release().binary(t)
 	t.Parallel()
 	f := newFleet(t, 3, site{release: old, flags: []string{"--mirror", "none", "--auth-grace", "2m"}})
 	upgrade := func(m *member) {
@@ -231,10 +231,10 @@ func TestUpgradeBeforeTheFirstSecondFactor(t *testing.T) {
 
 	upgrade(f.members[1])
 	upgrade(n3)
-	f.wantLevel(lastRelease().level)
+	f.wantLevel(level4Release().level)
 	_, _, err = enrollAt(t, "http://"+n3.http, "root")
 	noError(t, err)
 	n3.p.stop()
 	n3.bin = old
-	wantShutOut(t, n3.launch(), lastRelease().refusal())
+	wantShutOut(t, n3.launch(), level4Release().refusal())
 }

@@ -5,10 +5,10 @@ import (
 	"testing"
 )
 
-// The last release reads segments that lie by column, and the job that sorts a table rewrites only the others.
+// Release 0.4 reads segments that lie by column, and the job that sorts a table rewrites only the others.
 func TestUpgradeLaysSegmentsOutByColumn(t *testing.T) {
 	notShort(t)
-	old := lastRelease().binary(t)
+	old := level4Release().binary(t)
 	flags := []string{"--replicas", "1", "--compact", "off", "--result-cache", "off"}
 	f := newFleet(t, 1, site{release: old, flags: flags})
 	m := f.members[0]

@@ -17,6 +17,14 @@ import (
 
 func lastRelease() release { return releases()[len(releases())-1] }
 
+// fromRecentReleases runs a test of an upgrade from the last release, and from the one before, for those who skip one.
+func fromRecentReleases(t *testing.T, test func(*testing.T, release)) {
+	all := releases()
+	for _, r := range all[len(all)-2:] {
+		t.Run(r.commit, func(t *testing.T) { test(t, r) })
+	}
+}
+
 // wantLevel checks the format level on the nodes that run this build.
 func (f *fleet) wantLevel(want catalog.Level) {
 	f.t.Helper()
@@ -52,9 +60,14 @@ func wantShutOut(t *testing.T, err error, message string) {
 	}
 }
 
-// TestUpgradeUnderLoad upgrades three nodes of the last release one by one, while signed-in clients load and query.
+// TestUpgradeUnderLoad upgrades three nodes of a release one by one, while signed-in clients load and query.
 func TestUpgradeUnderLoad(t *testing.T) {
-	old := lastRelease().binary(t)
+	t.Parallel()
+	fromRecentReleases(t, upgradeUnderLoad)
+}
+
+func upgradeUnderLoad(t *testing.T, r release) {
+	old := r.binary(t)
 	t.Parallel()
 	f := newFleet(t, 3, site{release: old, flags: []string{"--mirror", "file://" + t.TempDir()}})
 	n1, n2, n3 := f.members[0], f.members[1], f.members[2]
@@ -109,7 +122,7 @@ func TestUpgradeUnderLoad(t *testing.T) {
 	}
 	restart(n3, f.bin)
 	step(n3)
-	f.wantLevel(lastRelease().level)
+	f.wantLevel(r.level)
 
 	restart(n1, old) // the way back is still open
 	step(n1)
@@ -126,7 +139,7 @@ func TestUpgradeUnderLoad(t *testing.T) {
 
 	n1.p.stop()
 	n1.bin = old
-	wantShutOut(t, n1.launch(), lastRelease().refusal())
+	wantShutOut(t, n1.launch(), r.refusal())
 	marked := n1.data
 	for _, n1.data = range []string{unmarked, t.TempDir()} { // it missed the raise; it is a new node
 		wantShutOut(t, n1.launch(), "format level") // the cluster refuses it, or it stops at the raise in the log
@@ -137,13 +150,18 @@ func TestUpgradeUnderLoad(t *testing.T) {
 }
 
 func TestUpgradeOfMixedFounders(t *testing.T) {
-	old := lastRelease().binary(t)
+	t.Parallel()
+	fromRecentReleases(t, foundWithMixedVersions)
+}
+
+func foundWithMixedVersions(t *testing.T, r release) {
+	old := r.binary(t)
 	t.Parallel()
 	f := newEmptyFleet(t, "none")
 	f.members = f.members[:3]
 	f.members[2].bin = old
 	f.spawn(f.members...)
-	f.wantLevel(lastRelease().level)
+	f.wantLevel(r.level)
 }
 
 // Most segments are only on nodes of release 4f39800, which cannot run a table function. The new node must do it.
@@ -206,10 +224,14 @@ func TestUpgradeCanBeUndone(t *testing.T) {
 	}
 }
 
-// After the raise, the last release must refuse the mirror rather than restore the part that it can read. A backup from
+// After the raise, an earlier release must refuse the mirror rather than restore the part that it can read. A backup from
 // before the raise is the way back.
 func TestUpgradeIsUndoneByABackup(t *testing.T) {
-	r := lastRelease()
+	t.Parallel()
+	fromRecentReleases(t, undoByBackup)
+}
+
+func undoByBackup(t *testing.T, r release) {
 	old, bin := r.binary(t), binary(t)
 	t.Parallel()
 	data, answers := r.unpack(t)

@@ -25,11 +25,13 @@ const (
 	LevelFailClosed
 	// LevelKinds adds keys, jobs, protected tables and many kinds of records: release e1ae121c.
 	LevelKinds
-	// LevelFive adds whatever release e1ae121c would misread or ignore.
+	// LevelFive adds second factors, sorted rewrites and the context of studies: release 4329467d.
 	LevelFive
+	// LevelSix adds whatever release 4329467d would misread or ignore.
+	LevelSix
 
 	// MaxLevel is the highest level that this release supports.
-	MaxLevel = LevelFive
+	MaxLevel = LevelSix
 )
 
 // Capability is a feature that a cluster may use from some format level on. Other packages ask for a capability by its

@@ -183,13 +183,14 @@ func (l *loader) readItems(head [frameHeaderBytes]byte, n int) error {
 
 // newestFrame is the highest frame kind of each file version.
 var newestFrame = [snapshotVersion + 1]frameKind{
-	3: frameDocuments,
-	4: frameCompacted,
-	5: frameReplicas,
-	6: frameReplicas,
-	7: frameReplicas,
-	8: frameReplicas,
-	9: frameReplicas,
+	3:  frameDocuments,
+	4:  frameCompacted,
+	5:  frameReplicas,
+	6:  frameReplicas,
+	7:  frameReplicas,
+	8:  frameReplicas,
+	9:  frameReplicas,
+	10: frameReplicas,
 }
 
 // kindOf maps a stored frame kind to the current numbering, or to 0 if the file's version does not have it.

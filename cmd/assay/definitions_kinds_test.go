@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/assaydb/assay/cmd/repocheck"
 	"github.com/assaydb/assay/raft/access"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/schema"
@@ -13,7 +14,7 @@ import (
 
 // Whatever somebody decides must be in an export, and the round trip of testdata/definitions must hold an example.
 func TestEveryKindOfDefinitionIsExported(t *testing.T) {
-	roundTrip := readText(t, "testdata/definitions/round_trip.txtar")
+	roundTrip := repocheck.ReadText(t, "testdata/definitions/round_trip.txtar")
 	for k := range catalog.AllKinds() {
 		if decided := k.Class == catalog.Rule || k.Class == catalog.Definition; decided && k.Export == "" {
 			t.Errorf("export the kind %q in internal/definitions, and say so in its row of the table of kinds", k.Name)

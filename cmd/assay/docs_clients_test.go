@@ -7,13 +7,14 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/assaydb/assay/cmd/repocheck"
 	"github.com/assaydb/assay/storage/testtier"
 )
 
 // TestDocsClients runs each snippet of the clients page on the practice node. A snippet's last word is its output.
 func TestDocsClients(t *testing.T) {
 	testtier.Integration(t, "needs outside clients")
-	pages := docPages(t)
+	pages := repocheck.Pages(t)
 	for _, client := range []struct{ language, probe, run string }{
 		{"python", "python3 -c 'import polars'", "python3 -"},
 		{"r", "Rscript --version", "Rscript -"},
@@ -28,7 +29,7 @@ func TestDocsClients(t *testing.T) {
 			}
 
 			_, byURL, _ := strings.Cut(pages["docs/clients.md"], "## Query by URL")
-			snippets := codeBlocks(byURL, client.language)
+			snippets := repocheck.CodeBlocks(byURL, client.language)
 			if len(snippets) == 0 {
 				t.Fatal("the page has no snippet")
 			}

@@ -4,17 +4,20 @@ package main_test
 
 import (
 	"context"
+	"maps"
 	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"syscall"
 	"testing"
 	"time"
 
+	"github.com/assaydb/assay/cmd/repocheck"
 	"github.com/assaydb/assay/storage/testtier"
 )
 
@@ -28,7 +31,7 @@ type example struct {
 // the end of its here-document.
 func examplesOf(page string) []example {
 	var examples []example
-	for _, block := range codeBlocks(page, "console") {
+	for _, block := range repocheck.CodeBlocks(page, "console") {
 		continued, inHereDoc := false, false
 		for line := range strings.Lines(block) {
 			if command, ok := strings.CutPrefix(line, "$ "); ok || len(examples) == 0 {
@@ -76,16 +79,20 @@ $ assay() { case "$*" in \
     *) command assay "$@";; esac; }
 ` + "```\n"
 	for _, name := range guides() {
-		session += readText(t, repoRoot+name)
+		session += repocheck.ReadText(t, repocheck.Root+name)
 	}
 	runSession(t, session)
 }
 
 // runPages runs the examples of the other pages, on the practice node unless they start their own.
 func runPages(t *testing.T) {
-	pages := docPages(t)
+	pages := repocheck.Pages(t)
 	for _, name := range guides() {
 		delete(pages, name)
+	}
+	if testtier.Small(t) {
+		small := []string{"docs/concepts.md", "docs/backups.md", "docs/engines.md", "docs/http.md", "docs/mirror.md"}
+		maps.DeleteFunc(pages, func(name, _ string) bool { return !slices.Contains(small, name) })
 	}
 	runSessions(t, pages, "docs/concepts.md")
 }
@@ -100,7 +107,7 @@ func runWalks(t *testing.T) {
 
 	pages := map[string]string{}
 	for _, name := range names {
-		pages[filepath.Base(name)] = readText(t, name)
+		pages[filepath.Base(name)] = repocheck.ReadText(t, name)
 	}
 	runSessions(t, pages, "tutorial.md")
 }
@@ -183,6 +190,6 @@ func unusedPorts(t *testing.T) *strings.Replacer {
 func logNodeOutput(t *testing.T, dir string) {
 	logs, _ := filepath.Glob(filepath.Join(dir, "*.log"))
 	for _, name := range logs {
-		t.Logf("%s:\n%s", filepath.Base(name), readText(t, name))
+		t.Logf("%s:\n%s", filepath.Base(name), repocheck.ReadText(t, name))
 	}
 }

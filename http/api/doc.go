@@ -5,4 +5,6 @@
 // uploads, inboxes and coverage under ingest, and cluster status in node/admin.
 //
 // JSON names are a public contract (docs/http.md). Add fields, but never rename or remove one.
+//
+// Test it with: make test PKG=./http/server
 package api

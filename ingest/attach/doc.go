@@ -7,4 +7,6 @@
 //
 // [Attach] is the only entry point; a refresh is an attachment with the request from [RefreshOf]. It starts no
 // goroutines.
+//
+// Test it with: make test PKG=./cmd/assay RUN=Attach
 package attach

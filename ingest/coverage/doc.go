@@ -5,4 +5,6 @@
 // and NewGrid condenses that to a character for each slot. These functions are pure, and walk all deliveries.
 //
 // A Tracker serves the planner, which asks with every query. It follows the catalog instead.
+//
+// Test it with: make test PKG=./http/server
 package coverage

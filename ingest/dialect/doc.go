@@ -6,4 +6,6 @@
 //
 // A CSV file is examined twice. The detector reads the first MiB under each candidate dialect and derives a layout.
 // The Normalizer then holds every record against that layout while the file streams by.
+//
+// Test it with: make test PKG=./ingest
 package dialect

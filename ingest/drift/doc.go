@@ -5,4 +5,6 @@
 // periods, the nearest first. docs/quality.md has the rules and their measured rates.
 //
 // The package runs no goroutines, and its types are for one goroutine at a time.
+//
+// Test it with: make test PKG=./ingest
 package drift

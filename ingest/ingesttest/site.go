@@ -1,4 +1,6 @@
 // Package ingesttest sets up tables and deliveries for the tests of ingest's packages, without a node.
+//
+// Test it with: make test PKG=./ingest/rewrite
 package ingesttest
 
 import (

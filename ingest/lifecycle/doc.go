@@ -4,4 +4,6 @@
 // or expired; [Survey] lists the periods so, and [Set] stores a rule. node/tiering does the moving and retiring.
 //
 // The package has no state and runs no goroutines.
+//
+// Test it with: make test PKG=./http/server
 package lifecycle

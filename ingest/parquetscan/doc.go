@@ -6,4 +6,6 @@
 // record's line is its row number, from 1.
 //
 // A Scanner starts no goroutines and is not safe for concurrent use.
+//
+// Test it with: make test PKG=./ingest
 package parquetscan

@@ -5,4 +5,6 @@
 // Corpus returns the deterministic CSV cases: each kind of pollution alone, then seeded combinations. Objects does the
 // same for JSON Lines. Mutate corrupts a file at random, after which only the load's accounting can be checked. The
 // package starts no goroutines.
+//
+// Test it with: make test PKG=./ingest
 package pollute

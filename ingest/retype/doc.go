@@ -11,4 +11,6 @@
 //
 // A Plan examines or rewrites one delivery, or defines the new table from the counts of all. It is not safe for
 // concurrent use. Package ingest shares that work among the nodes, and commits the result.
+//
+// Test it with: make test PKG='./ingest/rewrite ./ingest'
 package retype

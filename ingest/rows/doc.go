@@ -3,4 +3,6 @@
 // A Reader runs one scanning goroutine and up to four converting ones, and returns the Chunks in file order, without
 // the header and trailer. Its Counts account for every record and byte. A fixed pool of chunks bounds its memory: six
 // per converter, of at most 256 KiB each unless a single record is longer.
+//
+// Test it with: make test PKG=./ingest
 package rows

@@ -12,4 +12,6 @@
 //	restore.go             repeat the erasures that a restored state has missed
 //
 // [Eraser.Run] uses two goroutines, and a third while this node leads an erasure. The other methods work on any node.
+//
+// Test it with: make test PKG=./node
 package erase

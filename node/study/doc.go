@@ -24,4 +24,6 @@
 // distributed queries. A checkpoint names each table before it is made, so the next leader can go on or clear up.
 //
 // The package has no state and no goroutines.
+//
+// Test it with: make test PKG=./node
 package study

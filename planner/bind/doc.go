@@ -23,4 +23,6 @@
 // Collations (collation*.go) and RAND (random.go) become ordinary expressions here, which later stages need not know.
 //
 // The package starts no goroutines. It executes queries in one case only: recursive CTEs, through Binder.Run.
+//
+// Test it with: make test PKG='./bench/conformance ./bench/permissions'
 package bind

@@ -5,4 +5,6 @@
 //
 // A [Reader] compiles it to a [Plan], whose statements run like any other, with the rights of whoever asks. A saved
 // cohort holds its criteria and no patient. The package has no state and no goroutines.
+//
+// Test it with: make test PKG=./node
 package cohort

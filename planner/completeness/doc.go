@@ -4,4 +4,6 @@
 // delivered. A filter counts as far as it concerns _source, _period, or a column that repeats or follows them. Whatever
 // else narrows a query, such as a join, is ignored, so a cover errs on the wide side. The package decides no rights and
 // starts no goroutines. Its tests need a whole node and are in package node.
+//
+// Test it with: make test PKG=./node
 package completeness

@@ -2,4 +2,6 @@
 //
 // It runs nothing. The console sends each card as a read-only query of its reader, with the state of the filter bar as
 // planner.Request.Filters. The package has no state and no goroutines.
+//
+// Test it with: make test PKG=./http/server
 package dashboard

@@ -24,4 +24,6 @@
 // of a scalar subquery, however, is an error only if an outer row matches it.
 //
 // Decorrelator also handles LATERAL and subqueries in ON. Nothing here is safe for concurrent use.
+//
+// Test it with: make test PKG=./bench/conformance
 package decorrelate

@@ -4,4 +4,6 @@
 // policy, the Resolver turns grants, row policies and masks into expressions over each table. Rights are always
 // today's, whichever snapshot the statement reads. The package starts no goroutines. Its tests need a whole node and
 // are in bench/permissions.
+//
+// Test it with: make test PKG=./bench/permissions
 package guard

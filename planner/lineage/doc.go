@@ -9,4 +9,6 @@
 // read the rows: conditions carry nothing, so a long CASE can still spell out an identifier.
 //
 // The package has no state and no goroutines.
+//
+// Test it with: make test PKG=./bench/permissions
 package lineage

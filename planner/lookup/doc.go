@@ -6,4 +6,6 @@
 // cohort. Whatever does not have the expected shape keeps its joins, which define the meaning.
 //
 // The package runs no goroutines.
+//
+// Test it with: make test PKG=./node
 package lookup

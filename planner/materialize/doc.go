@@ -5,4 +5,6 @@
 // "behind" means is in raft/summary.
 //
 // Only package planner calls it, with the rights of the view's owner. It has no state and starts no goroutines.
+//
+// Test it with: make test PKG=./bench/permissions
 package materialize

@@ -2,6 +2,8 @@
 //
 // Those of a table refer to its columns by ordinal, with the virtual columns after the stored ones. None fails or warns
 // for any row. The package has no state and no goroutines.
+//
+// Test it with: make test PKG=./bench/permissions
 package person
 
 import (

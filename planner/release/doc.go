@@ -8,4 +8,6 @@
 // chosen and protected once, and the read path knows nothing of them.
 //
 // Only package planner calls it. It has no state and no goroutines.
+//
+// Test it with: make test PKG=./bench/permissions
 package release

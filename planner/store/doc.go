@@ -11,4 +11,6 @@
 //	parts.go       cut the rows into deliveries, if the table is computed
 //
 // Planning, admission and running are the [Statement]'s. The package has no state and starts no goroutines.
+//
+// Test it with: make test PKG=./bench/permissions
 package store

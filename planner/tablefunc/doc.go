@@ -6,4 +6,6 @@
 //
 // Errors never quote a value, because a call may run on rows that the query's author cannot see. The package starts no
 // goroutines, and a Generator belongs to one.
+//
+// Test it with: make test PKG=./bench/conformance
 package tablefunc

@@ -5,4 +5,6 @@
 // A restore takes the newest list and jobs but not that number, so it knows which erasures it must repeat.
 //
 // node/erase runs the jobs, and ingest/exclude applies a List to rows and rejected lines.
+//
+// Test it with: make test PKG=./node
 package erasure

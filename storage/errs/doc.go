@@ -3,4 +3,6 @@
 //
 // The kind is set where the cause is known and survives wrapping with %w. Details and hints may quote the caller's own
 // input but must never contain values from tables.
+//
+// Test it with: make test PKG=./storage/errcode
 package errs

@@ -1,5 +1,7 @@
 // Package remedy says what to do about an error that has no hint of its own. An error that knows more about its case
 // than its code tells should use WithHint instead. A test in cmd/assay requires one or the other of every error.
+//
+// Test it with: make test PKG=./http/server/download
 package remedy
 
 import (

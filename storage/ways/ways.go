@@ -6,6 +6,8 @@
 // and never affect results. They are safe for concurrent use. Count once per batch or decision, never per row.
 //
 // Switches and Disable give names to the options that turn such paths off.
+//
+// Test it with: make test PKG=./bench/hunt
 package ways
 
 import (

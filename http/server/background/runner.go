@@ -6,6 +6,8 @@
 //
 // Both survive a restart; a query that was running at the time fails. A Runner uses one goroutine per unfinished query
 // and one to expire results. Close stops them all.
+//
+// Test it with: make test PKG=./http/server
 package background
 
 import (

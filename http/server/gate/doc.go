@@ -4,4 +4,6 @@
 // the route at all. Which deliveries a request may touch is decided by raft/access/permit, and SQL by the planner. The
 // functions in view.go reduce the remaining resources to the caller's share. [Writer] limits the bytes of results,
 // and [Revocable] ends them with the rights behind them.
+//
+// Test it with: make test PKG=./http/server
 package gate

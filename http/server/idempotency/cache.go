@@ -4,6 +4,8 @@
 // A repeated request must have the same parameters and, if the first body was fully read, the same SHA-256. Replaying
 // the response to a different request would be worse than running one twice. The Cache is in memory, bounded and local
 // to one node. [Bind] keeps the parameters of a key in the catalog, where every node finds them.
+//
+// Test it with: make test PKG=./http/server
 package idempotency
 
 import (

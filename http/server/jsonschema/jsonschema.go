@@ -1,4 +1,6 @@
 // Package jsonschema derives the schemas of an OpenAPI 3.1 document from Go types, so that they cannot drift apart.
+//
+// Test it with: make test PKG=./http/server
 package jsonschema
 
 import (

@@ -1,5 +1,7 @@
 // Package problem converts errors to RFC 9457 problem responses. It has the only mapping from error kinds to HTTP
 // statuses and MySQL codes. Start with From and Write.
+//
+// Test it with: make test PKG=./http/server
 package problem
 
 import (

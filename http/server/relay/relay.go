@@ -8,6 +8,8 @@
 //
 // A forwarded request is never forwarded again. Gather builds cluster-wide lists. Goroutines last no longer than the
 // call that starts them.
+//
+// Test it with: make test PKG=./http/server
 package relay
 
 import (

@@ -15,4 +15,6 @@
 // including those of _source and _period.
 //
 // [SetPublished] chooses the tables. [View.Current] and [View.Measure] only read the store, and work on every node.
+//
+// Test it with: make test PKG=./node/mirror
 package lakeview

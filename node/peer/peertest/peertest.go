@@ -1,4 +1,6 @@
 // Package peertest connects in-process nodes over real peer ports.
+//
+// Test it with: make test PKG=./node/share
 package peertest
 
 import (

@@ -1,5 +1,7 @@
 // Package remotetest provides an in-process cluster. Fragments and rows cross real loopback connections, and responses
 // can be made to fail, hang or stall.
+//
+// Test it with: make test PKG=./node/remote
 package remotetest
 
 import (

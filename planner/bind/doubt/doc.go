@@ -11,4 +11,6 @@
 // too little. Package planner runs it.
 //
 // A [Memory] keeps the outcomes of probes until their rows change. The package has no other state, and no goroutines.
+//
+// Test it with: make test PKG='./bench/conformance ./node'
 package doubt

@@ -11,4 +11,6 @@
 // calls whose meaning differs between engines. All lists every function with its example from examples.txt.
 //
 // A Binder serves one goroutine.
+//
+// Test it with: make test PKG=./bench/conformance
 package function

@@ -9,4 +9,6 @@
 //	  Project q, "exact q"    0.3333, 1/3
 //
 // Fractions are requested top-down, so a query that only displays quotients pays nothing.
+//
+// Test it with: make test PKG=./bench/conformance
 package quotient

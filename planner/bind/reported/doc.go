@@ -16,4 +16,6 @@
 //	dropped.go    probes for the signs and words that a write would lose
 //
 // Only package bind calls it. It has no state and no goroutines.
+//
+// Test it with: make test PKG=./node
 package reported

@@ -6,4 +6,6 @@
 // whose probe counts the units of the rows. [Unmapped] is about the standard view.
 //
 // Only package bind calls it. It has no state and no goroutines.
+//
+// Test it with: make test PKG=./node
 package units

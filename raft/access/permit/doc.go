@@ -3,4 +3,6 @@
 //
 // What the principal may not see is reported exactly like something that does not exist. What it sees but may not
 // change is refused with the reason.
+//
+// Test it with: make test PKG=./http/server
 package permit

@@ -1,4 +1,6 @@
 // Package catalogtest provides an unreplicated catalog for tests.
+//
+// Test it with: make test PKG=./raft/saved
 package catalogtest
 
 import (

@@ -6,4 +6,6 @@
 // wherever 0 has a meaning. And this reader never allocates for a count that the input could not contain.
 //
 // Source: https://github.com/apache/parquet-format/blob/master/src/main/thrift/parquet.thrift
+//
+// Test it with: make test PKG=./storage/segment
 package parquetmeta

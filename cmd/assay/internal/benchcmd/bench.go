@@ -1,5 +1,7 @@
 // Package benchcmd implements "assay bench", with one file per subcommand. It handles flags and output; the benchmarks
 // themselves are under bench/.
+//
+// Test it with: make test PKG=./cmd/assay RUN=TestBench
 package benchcmd
 
 import (

@@ -13,4 +13,6 @@
 // show, so a run may stop anywhere.
 //
 // To add a kind, implement definition, list it in kinds, and call its reader from read.
+//
+// Test it with: make test PKG=./cmd/assay RUN='TestDefinitions|TestApply'
 package definitions

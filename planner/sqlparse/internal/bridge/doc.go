@@ -22,4 +22,6 @@
 //
 // The rules (rewriter for clauses, exprRewriter for expressions) read tokens through a lookahead, track nesting in a
 // cursor and write to an editor. Dispatch starts in bridge.go for punctuation and in keyword.go for words.
+//
+// Test it with: make test PKG=./planner/sqlparse
 package bridge

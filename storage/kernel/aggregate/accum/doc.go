@@ -6,4 +6,6 @@
 // Loader turns a vector of any encoding into a plain slice.
 //
 // A State belongs to one goroutine at a time, except where a method says otherwise, and starts none.
+//
+// Test it with: make test PKG=./storage/kernel/aggregate
 package accum

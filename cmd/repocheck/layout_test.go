@@ -1,4 +1,4 @@
-package main_test
+package repocheck
 
 import (
 	"go/parser"
@@ -26,8 +26,8 @@ var innerFloors = map[string][]string{
 		"conversion decimal errs failpoint plural priority remedy segment/parquetmeta subject testtier vfs ways wire",
 		"calendar errcode prefetch storedjson",
 		"bytesize durable expr/dfa expr/jsondoc expr/like iceberg loop object schema",
-		"batch diskspace rangecache object/objecttest segment/compression",
-		"kernel kernel/intern kernel/narrow kernel/sortkey segment/encoding storagetest",
+		"batch diskspace rangecache object/s3 segment/compression",
+		"batch/batchtest kernel kernel/intern kernel/narrow kernel/sortkey object/objecttest segment/encoding storagetest",
 		"timefmt",
 		"kernel/aggregate/accum segment/foreign spreadsheet",
 		"expr kernel/aggregate/distinct kernel/aggregate/quantile segment",
@@ -100,7 +100,7 @@ var innerFloors = map[string][]string{
 	"cmd": {
 		"assay/internal/cli assay/internal/demo",
 		"assay/internal/accesscmd assay/internal/benchcmd assay/internal/definitions assay/internal/studycmd",
-		"assay release testrun",
+		"assay release repocheck testrun",
 	},
 }
 
@@ -113,8 +113,9 @@ var owners = map[string][]string{
 	"github.com/hashicorp/memberlist":  {"node/gossip"},
 	"github.com/parquet-go/parquet-go": {"storage/segment", "ingest/lake"},
 	"vitess.io/vitess":                 {"planner/sqlparse"},
-	"github.com/aws/aws-sdk-go-v2":     {"storage/object"},
-	"github.com/apache/arrow":          {"storage/batch", "storage/kernel", "planner/encode"},
+	"github.com/aws/aws-sdk-go-v2":     {"storage/object/s3"},
+	"github.com/aws/smithy-go":         {"storage/object/s3"},
+	"github.com/apache/arrow":          {"planner/encode"},
 	"github.com/twmb/avro":             {"storage/iceberg"},
 	"github.com/coreos/go-oidc":        {"http/auth/sso"},
 	"github.com/pquerna/otp":           {"http/auth/onetime"},
@@ -142,7 +143,7 @@ type source struct {
 func sources(t *testing.T) []source {
 	t.Helper()
 	var out []source
-	for name, text := range repoFiles(t, ".go") {
+	for name, text := range Files(t, ".go") {
 		file, err := parser.ParseFile(token.NewFileSet(), name, text, parser.ImportsOnly)
 		if err != nil {
 			t.Fatal(err)
@@ -241,7 +242,7 @@ func TestLayoutTopLevel(t *testing.T) {
 		"Makefile", "README.md",
 		"LICENSE", "doc.go", "deploy", "docs", "bin", "dist", "demo-data",
 	}
-	entries, err := os.ReadDir("../..")
+	entries, err := os.ReadDir(Root)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,0 +1,36 @@
+package repocheck
+
+import (
+	"path"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+// TestDocsLinks checks links, their anchors, and the source paths that the pages name.
+func TestDocsLinks(t *testing.T) {
+	const sourcePath = "`((?:cmd|node|raft|planner|storage|ingest|http|bench|deploy|docs)/[a-z0-9_/*-]+(?:\\.[a-z]+)?)`"
+	pages := Pages(t)
+	for name, page := range pages {
+		targets := Captures(sourcePath, page)
+		for _, link := range Captures(`\]\(([\w./#-]+)\)`, page) {
+			file, anchor, _ := strings.Cut(link, "#")
+			target := name
+			if file != "" {
+				target = path.Join(path.Dir(name), file)
+			}
+			targets = append(targets, target)
+
+			heading := "# " + strings.ReplaceAll(anchor, "-", " ") + "\n"
+			if anchor != "" && !strings.Contains(strings.ToLower(strings.ReplaceAll(pages[target], "-", " ")), heading) {
+				t.Errorf("%s links to %s, but there is no such heading", name, link)
+			}
+		}
+
+		for _, target := range targets {
+			if found, _ := filepath.Glob(Root + target); len(found) == 0 {
+				t.Errorf("%s names %s, which does not exist", name, target)
+			}
+		}
+	}
+}

@@ -27,6 +27,7 @@ import (
 	"github.com/assaydb/assay/raft/measure"
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 // fakeWorkers simulates other nodes, each with its own store.
@@ -170,7 +171,7 @@ func (c *fakeWorkers) leavesNothing(t *testing.T) {
 func TestDistributedLoadEqualsLocal(t *testing.T) {
 	rows := 60_000
 	if testing.Short() {
-		rows = 20_000
+		rows = testtier.Size(t, 8000, 20_000)
 	}
 
 	for _, c := range []struct {
@@ -223,7 +224,7 @@ func TestTypesOfDistributedLoad(t *testing.T) {
 	clean := strings.ReplaceAll(strings.ReplaceAll(wards(rows, "\n"), "n/a ", ""), "\xff", "")
 	at := strings.Index(clean[len(clean)*3/4:], "\nW") + len(clean)*3/4 + 1
 	late := func(line string) string { return clean[:at] + line + clean[at:] }
-	for name, text := range map[string]string{
+	for name, text := range testtier.OneNameIn(t, 3, map[string]string{
 		"as forecast":  clean,
 		"decimals":     late("W1,2025-01-01,12.5,x\n"),
 		"text":         late("W1,2025-01-01,unknown,x\nW1,2025-01-01,other,x\n"),
@@ -232,7 +233,7 @@ func TestTypesOfDistributedLoad(t *testing.T) {
 		"Windows-1252": strings.ReplaceAll(late("W1,2025-01-01,1,Z\xfcrich\n"), "zwölf", "zw\xf6lf"),
 		"not quite":    late("W1,2025-01-01,1,Z\xfcrich\n"),
 		"a preamble":   "Report of all wards\n\n" + late("W1,2025-01-01,12.25,x\n"),
-	} {
+	}) {
 		for _, broken := range []bool{false, true} {
 			t.Run(fmt.Sprint(name, ", broken ", broken), func(t *testing.T) {
 				alone, r, others := newRig(t, 0), newRig(t, 0), newCrew(t, "b", "c")

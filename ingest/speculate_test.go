@@ -18,6 +18,7 @@ import (
 	"github.com/assaydb/assay/ingest/reject"
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 // refutations counts the speculative loads that were abandoned.
@@ -176,7 +177,7 @@ func driftingText(r *rand.Rand, rows int) string {
 func TestSpeculationOfDriftingFiles(t *testing.T) {
 	n, long := 30, 60_000
 	if testing.Short() {
-		n, long = 3, 40_000
+		n, long = testtier.Size(t, 1, 3), 40_000
 	}
 
 	one, two, s := twoWays(t)

@@ -196,7 +196,7 @@ func TestCohortsEqualTheModel(t *testing.T) {
 	all := s.withHistories(r)
 	s.sql("GRANT SELECT ON labs TO ana", "GRANT SELECT ON diagnoses TO ana")
 
-	for i := range max(80, testtier.Scaled(300)) {
+	for i := range testtier.Size(t, 9, max(80, testtier.Scaled(300))) {
 		var c cohort.Cohort
 		for range 1 + r.IntN(4) {
 			c.Criteria = append(c.Criteria, drawCriterion(r, c.Criteria))

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/assaydb/assay/planner"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 // The mapping in a plan converts as the joins of the view do, while it changes. Codes are also local tests here.
@@ -28,7 +29,7 @@ func TestLookupsAgreeWithTheViewsJoins(t *testing.T) {
 		}
 		s.standardize(usualColumns)
 
-		for round := range 5 {
+		for round := range testtier.Size(t, 2, 5) {
 			for _, sql := range []string{
 				"SELECT _period, patient, " + added + " FROM labs_standard",
 				"SELECT patient, " + added + " FROM labs_standard WHERE code_std = " + one("'3'", "'4'", "'5'"),
@@ -47,7 +48,7 @@ func TestLookupsAgreeWithTheViewsJoins(t *testing.T) {
 					}
 				}
 			}
-			for range 6 { // those that overlap are refused
+			for range testtier.Size(t, 15, 6) { // those that overlap are refused
 				_, _ = s.try(planner.Request{SQL: addMapping + "(" + strings.Join([]string{
 					one("NULL", "''", "'H1'", "'H2'"), one("'1'", "'2'", "'3'", "'4'"), one("NULL", "'g'", "'mg'"),
 					one("NULL", "NULL", "'2025-01'"), one("NULL", "''", "'2024'", "'2025-01'"),

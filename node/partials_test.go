@@ -23,6 +23,7 @@ import (
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/scan"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 // busyLabs is a protected table that is large enough for its partial aggregates to be kept.
@@ -167,7 +168,7 @@ func openWatchedSite(t *testing.T, nodes ...string) (site, *sourcesRead) {
 }
 
 func TestRepeatedDashboardReadsOnlyTheSourceThatChanged(t *testing.T) {
-	for _, nodes := range [][]string{{"a"}, {"a", "b"}} {
+	for _, nodes := range [][]string{{"a"}, {"a", "b"}}[testtier.Size(t, 1, 0):] {
 		s, read := openWatchedSite(t, nodes...)
 		l := newBusyLabs(s, 1)
 		l.send(0, 3, 1000) // it stays the largest, with which one card compares the others
@@ -241,17 +242,18 @@ func (l busyLabs) randomAggregation() planner.Request {
 // warnings with those that bypass the cache. With ASSAY_SOAK, it tries further seeds for that long.
 func TestHuntWithWarmPartials(t *testing.T) {
 	span, _ := time.ParseDuration(os.Getenv("ASSAY_SOAK"))
-	for seed, began := uint64(0), time.Now(); seed < 2 || time.Since(began) < span; seed++ {
+	seeds := uint64(testtier.Size(t, 1, 2))
+	for seed, began := uint64(0), time.Now(); seed < seeds || time.Since(began) < span; seed++ {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			s, _ := openWatchedSite(t, []string{"a", "b"}[:1+seed%2]...)
-			newBusyLabs(s, seed).hunt()
+			newBusyLabs(s, seed).hunt(testtier.Size(t, 2, 16))
 		})
 	}
 }
 
-func (l busyLabs) hunt() {
+func (l busyLabs) hunt(randomQuestions int) {
 	questions := l.dashboard()
-	for range 16 {
+	for range randomQuestions {
 		questions = append(questions, l.randomAggregation())
 	}
 	compare := func(after string) {

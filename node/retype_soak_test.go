@@ -14,11 +14,12 @@ import (
 	"github.com/assaydb/assay/ingest"
 	"github.com/assaydb/assay/ingest/rewrite"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 // Two hundred hospitals pass 24,000 deliveries in their tenth year. Without ASSAY_SOAK the table is small.
 func TestSoakRetypeWhileLoadsArrive(t *testing.T) {
-	deliveries := int64(100)
+	deliveries := int64(testtier.Size(t, 16, 100))
 	if os.Getenv("ASSAY_SOAK") != "" {
 		deliveries = 24_000
 	}

@@ -18,6 +18,7 @@ import (
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/segment"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 // segmentWalk changes a table of many small segments at random, beside a model of all its versions.
@@ -181,7 +182,7 @@ func (w *segmentWalk) checkFiles(steps []string) {
 
 // The versions of a delivery share segments through changes, reverts, compactions, erasures and purges.
 func TestSharedSegmentsFollowTheModel(t *testing.T) {
-	seeds := uint64(2)
+	seeds := uint64(testtier.Size(t, 1, 2))
 	if os.Getenv("ASSAY_SOAK") != "" {
 		seeds = 20
 	}
@@ -199,7 +200,7 @@ func TestSharedSegmentsFollowTheModel(t *testing.T) {
 			w.load()
 
 			var steps []string
-			for i := range 50 {
+			for i := range testtier.Size(t, 20, 50) {
 				steps = append(steps, w.step())
 				w.checkRows(steps)
 				w.checkCatalog(steps)

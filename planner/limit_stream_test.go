@@ -8,6 +8,7 @@ import (
 
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/storage"
+	"github.com/assaydb/assay/storage/testtier"
 	"github.com/assaydb/assay/storage/ways"
 )
 
@@ -22,7 +23,7 @@ func TestLargeLimitStreams(t *testing.T) {
 		}
 		return n
 	}
-	for _, loopback := range []bool{false, true} {
+	for _, loopback := range testtier.OneIn(t, 2, []bool{false, true}) {
 		n := newNodeWith(t, loopback, storage.Config{RowGroupRows: 20_000, PageRows: 2_000})
 		(&conversation{T: t, engine: n.engine}).must("CREATE TABLE t (a INT, b INT)")
 		for part := range 4 {
@@ -33,10 +34,10 @@ func TestLargeLimitStreams(t *testing.T) {
 			n.load(t, "t", "H1", fmt.Sprint("p", part), cells)
 		}
 
-		for _, tail := range []string{
+		for _, tail := range testtier.OneIn(t, 6, []string{
 			"LIMIT 3000", "LIMIT 3000 OFFSET 119000", "WHERE b > 1 LIMIT 5000", "WHERE b < 100 LIMIT 2000 OFFSET 11000",
 			"WHERE b = 7 LIMIT 2000", "WHERE b = 7 OR a < -400000 LIMIT 2000 OFFSET 5", // sparse
-		} {
+		}) {
 			sql, before := "SELECT a, b FROM t "+tail, hits()
 			got, _, err := texts(t.Context(), n.engine, &planner.Request{SQL: sql})
 			if err != nil || hits() == before {

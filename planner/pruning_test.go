@@ -14,6 +14,7 @@ import (
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage"
 	"github.com/assaydb/assay/storage/scan"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 // unpruned returns an engine over the node's data that looks at every row group and page, whatever the statistics say.
@@ -152,7 +153,7 @@ var everyAnswer = []string{
 func TestPruningPreservesResults(t *testing.T) {
 	histories, conditions := 4, 60
 	if testing.Short() {
-		histories, conditions = 2, 30
+		histories, conditions = testtier.Size(t, 1, 2), 30
 	}
 
 	for seed := range histories {

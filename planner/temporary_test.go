@@ -4,11 +4,12 @@ import (
 	"testing"
 
 	"github.com/assaydb/assay/planner"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 // The larger list has more rows than a fragment could carry to another node.
 func TestTemporaryTableJoinsOnAllNodes(t *testing.T) {
-	for _, loopback := range []bool{false, true} {
+	for _, loopback := range []bool{false, true}[testtier.Size(t, 1, 0):] {
 		n, connection := newNode(t, loopback), &planner.Connection{}
 		disconnect := n.engine.Connect(connection)
 		run := func(sql string) string {

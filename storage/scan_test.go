@@ -12,6 +12,7 @@ import (
 	"github.com/assaydb/assay/storage/scan"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/storagetest"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 // total scans everything and returns rows and hashes.
@@ -51,7 +52,7 @@ func TestScanHealsAnyFlip(t *testing.T) {
 	got := seal(t, s, 20_000)
 	shelf := newMemoryFetcher(t, s, got)
 	rnd := rand.New(rand.NewPCG(1, 2))
-	rounds := 60
+	rounds := testtier.Size(t, 20, 60)
 	if os.Getenv("ASSAY_SOAK") != "" {
 		rounds = 3000
 	}

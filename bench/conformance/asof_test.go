@@ -9,6 +9,7 @@ import (
 
 	"github.com/assaydb/assay/bench/conformance"
 	"github.com/assaydb/assay/planner"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 // plans runs a statement in every way that must not change its rows: with and without rewrites and
@@ -67,7 +68,7 @@ func TestAsofJoinAgainstLateral(t *testing.T) {
 	searches := wayNamed("nearest time")
 	before := searches.Hits()
 
-	for range 60 {
+	for range testtier.Size(t, 12, 60) {
 		time, op := one("%s.lo", "%s.lo", "%s.code", "%s.x", "%s.w", "%s.hi DIV 10", "%s.lo / 7"), one("<", "<=", ">", ">=")
 		left, right := fmt.Sprintf(time, "a"), fmt.Sprintf(time, "b")
 		on := left + " " + op + " " + right + one("", " AND a.k = b.k", " AND a.k = b.k", " AND b.k <=> a.k", " AND a.id = b.id") +

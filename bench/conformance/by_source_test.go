@@ -14,6 +14,7 @@ import (
 	"github.com/assaydb/assay/node/remote/remotetest"
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/raft/access"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 const bySource = "each source on one node"
@@ -236,7 +237,7 @@ func TestWholeSourcesSurviveFaults(t *testing.T) {
 	}
 
 	for _, fault := range faults {
-		for _, sql := range aboutPatients {
+		for _, sql := range testtier.OneIn(t, 4, aboutPatients) {
 			calls := 0
 			h.three.Cluster().Inject(func(node, _ string) *remotetest.Fault {
 				calls++
@@ -294,10 +295,10 @@ func TestOneNodeReleasesTheMemoryOfEachSource(t *testing.T) {
 	h := newHospitals(t, 1, 0)
 	h.load("large", "PER SOURCE", slices.Repeat([]int{10_000}, 24)...)
 	small := h.one.WithEngine(h.engineOn(1, 16<<20))
-	for _, sql := range []string{
+	for _, sql := range testtier.OneIn(t, 2, []string{
 		"SELECT COUNT(*), SUM(s) FROM (SELECT SUM(n) s, MAX(n) m FROM large GROUP BY _subject, v) x WHERE m > 9",
 		"SELECT SUM(d) FROM (SELECT v * LAG(v) OVER (PARTITION BY _subject ORDER BY n) d FROM large) x",
-	} {
+	}) {
 		if got, want := h.ask(t.Context(), small, sql), h.ask(t.Context(), h.one, sql); !slices.Equal(got, want) {
 			t.Errorf("%s: got %q, want %q", sql, got, want)
 		}

@@ -52,19 +52,19 @@ func TestOracles(t *testing.T) {
 			t.Fatal(err)
 		}
 		defer m.Close()
-		runScripts(t, m, "mariadb")
+		runScripts(t, m, "mariadb", scripts(t))
 	})
 	t.Run("duckdb", func(t *testing.T) {
 		d, err := conformance.StartDuckDB("../rival")
 		if err != nil {
 			t.Skip("DuckDB is not installed (make rivals)")
 		}
-		runScripts(t, d, "duckdb")
+		runScripts(t, d, "duckdb", scripts(t))
 	})
 }
 
-func runScripts(t *testing.T, e conformance.Engine, name string) {
-	for _, s := range scripts(t) {
+func runScripts(t *testing.T, e conformance.Engine, name string, scripts []*conformance.Script) {
+	for _, s := range scripts {
 		t.Run(filepath.Base(s.Path), func(t *testing.T) {
 			if d, ok := e.(*conformance.DuckDB); ok {
 				prefetch(t, d, s)
@@ -235,7 +235,11 @@ func TestAssay(t *testing.T) {
 			defer a.Close()
 
 			set(t, a)
-			runScripts(t, a, "assay")
+			if name == "optimised" {
+				runScripts(t, a, "assay", scripts(t))
+			} else {
+				runScripts(t, a, "assay", testtier.OneIn(t, 6, scripts(t)))
+			}
 		})
 	}
 }

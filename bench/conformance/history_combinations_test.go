@@ -7,6 +7,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 // historyQuery fills in the parts of a query about rows of a and their history in b.
@@ -53,7 +55,7 @@ func TestCombinedQuestionsBuildFewPairs(t *testing.T) {
 		"SELECT a.id, COUNT(*) FROM a JOIN b ON $on WHERE $side.n IN (SELECT id FROM c) GROUP BY 1",
 		"SELECT a.id, COUNT(*) FROM a JOIN b ON $on WHERE $side.n NOT IN (SELECT n FROM c WHERE n > 20) GROUP BY 1",
 	} {
-		for range 8 {
+		for range testtier.Size(t, 1, 8) {
 			sql := historyQuery(r, sql)
 			p.ask(sql)
 			plan := strings.Join(askRows(t, p.one, "EXPLAIN ANALYZE "+sql), "\n")
@@ -74,7 +76,7 @@ func TestLaterJoinsKeepTheirResults(t *testing.T) {
 	r := rand.New(rand.NewPCG(59, 11))
 	one := func(list ...string) string { return list[r.IntN(len(list))] }
 	p := newPlans(t, historyTable(r, "a", 80), historyTable(r, "b", 100), historyTable(r, "c", 30))
-	for range 150 {
+	for range testtier.Size(t, 15, 150) {
 		from := " FROM " + one("a $join b", "a $join b", "b $join a") + " ON $on $join c ON " +
 			one("c.n = $side.n", "c.n <=> $side.n", "c.id = COALESCE($side.n, 1)", "c.id = a.n AND c.k = b.k", "c.id = 3") +
 			one("", " $join c e ON e.n = c.id", " $join c e ON e.id = $side.n") +

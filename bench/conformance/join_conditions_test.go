@@ -10,6 +10,7 @@ import (
 
 	"github.com/assaydb/assay/bench/conformance"
 	"github.com/assaydb/assay/planner"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 // staysTable has NULLs, ties, texts that differ only after eight bytes, and decimals beyond 64 bits.
@@ -51,7 +52,7 @@ func TestJoinConditionsAgainstAllPairs(t *testing.T) {
 	}
 	ranges, rounds := wayNamed("sorted for inequalities"), wayNamed("further matches")
 	before := [2]int64{ranges.Hits(), rounds.Hits()}
-	for range 400 {
+	for range testtier.Size(t, 40, 400) {
 		on := one(unequal(), unequal()+" AND "+unequal(), "a.lo BETWEEN b.lo AND b.hi", "b.lo BETWEEN a.lo AND a.hi + 1",
 			"a.lo <= b.hi AND b.lo <= a.hi", "("+compare("=", "<=>")+" OR "+compare("=")+")",
 			"(a.lo = b.hi OR "+one("a.lo IS NULL AND b.hi IS NULL", "b.hi IS NULL AND a.lo IS NULL", "a.hi IS NULL AND b.hi IS NULL")+")",

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/assaydb/assay/bench/conformance"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 // The range of a small side filters the scan of the large one, and one row of constants needs no join at all. Neither
@@ -27,7 +28,7 @@ func TestRangesAndConstantsKeepAllMatches(t *testing.T) {
 
 	ranges := wayNamed("the range of a join")
 	before := ranges.Hits()
-	for range 250 {
+	for range testtier.Size(t, 25, 250) {
 		large := one("v", "v", "(SELECT lo, x, w, MIN(id) AS id FROM v GROUP BY lo, x, w)",
 			"(SELECT v.id, u.lo, u.x, u.w FROM v LEFT JOIN v u ON u.id = v.id + 9000)")
 		small := one("s", "(SELECT * FROM s WHERE id = 3)", "(SELECT * FROM s WHERE id < 0)",

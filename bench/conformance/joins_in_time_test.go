@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/bench/conformance"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 // historyTable has intervals of three keys, with ties, gaps and open ends. Most lie around a change of the clocks in
@@ -53,7 +54,7 @@ func TestRangesOfDifferencesAndOpenEnds(t *testing.T) {
 		"x.v > y.v AND x.t0 <= y.t1 AND x.t1 >= y.t0", "x.n > y.n AND ABS(x.v - y.v) > 1",
 		"(x.t0 BETWEEN y.t0 AND y.t1 OR y.t1 IS NULL)",
 	}
-	for i := range 25 * len(conditions) {
+	for i := range testtier.Size(t, 3, 25) * len(conditions) {
 		tables := one("ab", "ba")
 		on := strings.NewReplacer("x.", tables[:1]+".", "y.", tables[1:]+".", "$op", one("<", "<=", "=", ">=", ">"),
 			"$unit", one("SECOND", "HOUR", "HOUR", "DAY", "WEEK", "MONTH", "MONTH", "QUARTER", "YEAR"),
@@ -102,7 +103,7 @@ func TestSpellingsOfTheNearestRow(t *testing.T) {
 		{false, fmt.Sprintf(ranked, "ROW_NUMBER", "a.id", "$order", "b LEFT JOIN a")},
 		{false, "SELECT a.n, $extreme FROM (SELECT * FROM a ORDER BY id LIMIT 3) a $join b ON $on GROUP BY a.n"},
 	} {
-		for range 6 {
+		for range testtier.Size(t, 1, 6) {
 			time, op := one("t0", "d"), one("<", "<=", ">", ">=")
 			order, extreme := "b."+time, "MIN(b."+time+")"
 			if op[0] == '<' {
@@ -196,14 +197,14 @@ func TestHistoriesAreLookedUp(t *testing.T) {
 		{false, "SELECT a.n, COUNT(*) FROM a $join b ON $on AND b.v > a.v GROUP BY 1"},
 		{false, "SELECT a.n, COUNT(*) FROM (SELECT * FROM a ORDER BY id LIMIT 3) a $join b ON $on GROUP BY 1"},
 	} {
-		for _, bound := range [][2]string{
+		for _, bound := range testtier.OneIn(t, 3, [][2]string{
 			{"b.t0", "b.t0 $op a.t0"},
 			{"b.d", "b.d $op a.d"},
 			{"b.t0", "DATE(b.t0) $op DATE(a.t0)"},
 			{"b.t0", "DATEDIFF(b.t0, a.d) $op -1"},
 			{"b.d", "(b.d, b.n) $op (a.d, a.n)"},
 			{"b.t0 + INTERVAL 1 HOUR", "b.t0 + INTERVAL 1 HOUR $op a.t0 AND a.k = b.k"},
-		} {
+		}) {
 			time, op := bound[0], one("<", "<=", ">", ">=")
 			on := strings.Replace(bound[1], "$op", op, 1) + one("", " AND a.k = b.k", " AND a.k <=> b.k")
 			if op[0] == '<' {
@@ -240,7 +241,7 @@ func TestDistancesAreLookedUp(t *testing.T) {
 			"TIMESTAMPDIFF(MONTH, x.t0, y.t1)", "TIMESTAMPDIFF(YEAR, x.t0, y.d)", "DATEDIFF(x.t0, y.d)",
 			"EPOCH(x.t0 - y.t0)", "UNIX_TIMESTAMP(x.t0) - UNIX_TIMESTAMP(y.t0)", "x.v - y.v", "x.n - y.n",
 		} {
-			for _, zone := range []string{"UTC", "Europe/Berlin", "Europe/Berlin"} {
+			for _, zone := range []string{"UTC", "Europe/Berlin", "Europe/Berlin"}[testtier.Size(t, 2, 0):] {
 				tables, op := one("ab", "ba"), one("<", "<=", ">", ">=")
 				sql := strings.NewReplacer("$op", op, "$near", map[byte]string{'<': "DESC"}[op[0]],
 					"$d", strings.NewReplacer("x.", tables[:1]+".", "y.", tables[1:]+".").Replace(distance),

@@ -10,6 +10,7 @@ import (
 
 	"github.com/assaydb/assay/bench/conformance"
 	"github.com/assaydb/assay/planner"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 // monthlyLabs has a partition per site and month from September 2025 to April 2026, with rows in the first and last
@@ -72,7 +73,7 @@ func TestStatisticsOfPartitionsChangeNoResult(t *testing.T) {
 	one := func(list ...string) string { return list[r.IntN(len(list))] }
 	a := monthlyLabs(t, r)
 	defer a.Close()
-	for range 300 {
+	for range testtier.Size(t, 60, 300) {
 		key, test := periodNames[r.IntN(len(periodNames))][0], periodNames[r.IntN(len(periodNames))]
 		where := one("TRUE", "TRUE", "code > 0", "at IS NOT NULL", "(DAY(at) > 9 OR code = 1)",
 			fmt.Sprintf("(%s) %s %s", test[0], one("=", "<", ">=", "<>", "<=>"), test[1]))
@@ -107,7 +108,7 @@ func TestSitesWithAndWithoutResults(t *testing.T) {
 
 	outer, distinct := wayNamed("below a left join"), wayNamed("distinct rows for a semi")
 	before := [2]int64{outer.Hits(), distinct.Hits()}
-	for range 200 {
+	for range testtier.Size(t, 30, 200) {
 		labs := one("labs", "labs", "(SELECT site, at, value, COALESCE(code, 7) AS code FROM labs WHERE value > 3)")
 		on := "l.site = s.id" + one("", "", " AND l.code >= s.least")
 		query := one(

@@ -12,6 +12,7 @@ import (
 	"github.com/assaydb/assay/bench/conformance"
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/planner/bind/function"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 // formula is an expression with its exact value in each row; nil is NULL.
@@ -187,7 +188,7 @@ func TestEveryFunctionTakesQuotients(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	for _, f := range function.All() {
+	for _, f := range testtier.OneIn(t, 4, function.All()) {
 		for _, shape := range []string{"(@)", "(@, @)", "(@, 1) * 3", "(DISTINCT @) * 3", "(@) OVER (ORDER BY @) * 3"} {
 			sql := "SELECT " + f.Name + shape + " FROM q ORDER BY 1"
 			want, err := a.Query(t.Context(), strings.ReplaceAll(sql, "@", "v"))

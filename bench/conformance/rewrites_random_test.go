@@ -9,6 +9,7 @@ import (
 
 	"github.com/assaydb/assay/bench/conformance"
 	"github.com/assaydb/assay/planner"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 // joinedStatement draws a grouping over joins of the tables in eager.slt, by itself or read twice.
@@ -90,7 +91,7 @@ func TestRandomRewrites(t *testing.T) {
 	}
 	statements := 1000
 	if testing.Short() {
-		statements = 150
+		statements = testtier.Size(t, 40, 150)
 	}
 
 	r := rand.New(rand.NewPCG(3, 7))

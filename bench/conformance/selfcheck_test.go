@@ -8,6 +8,7 @@ import (
 
 	"github.com/assaydb/assay/bench/conformance"
 	"github.com/assaydb/assay/planner"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 // node opens a node on a directory with the given number of threads.
@@ -69,7 +70,7 @@ func TestRandomSelfChecks(t *testing.T) {
 	g := &grammar{Rand: r}
 	asked := map[string][]string{}
 	statements := map[string]statement{}
-	for range iterations(t, 1500) {
+	for range iterations(t, testtier.Size(t, 300, 1500)) {
 		s := g.next()
 		if g.IntN(5) == 0 {
 			s = g.windowed(dialect{intervals: true})

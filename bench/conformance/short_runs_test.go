@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/assaydb/assay/bench/conformance"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 // panels returns results in which an order's number and patient fill a few adjacent rows, except in one stretch. One
@@ -56,7 +57,7 @@ func TestResultsOfPanels(t *testing.T) {
 
 	logged := wayNamed("keys once per run")
 	before := logged.Hits()
-	for range 12 { // hashing a key once per run changes nothing
+	for range testtier.Size(t, 4, 12) { // hashing a key once per run changes nothing
 		keys := one("ord", "mrn", "visit", "mrn, ord", "ward, visit, mrn", "ward")
 		calls := one("", ", COUNT(*)", ", SUM(price * qty), AVG(x), MAX(note)", ", MEDIAN(price), COUNT(DISTINCT ord)",
 			", ARG_MAX(note, id), ARG_MIN(mrn, price)", ", COUNT(DISTINCT mrn, visit), COUNT(DISTINCT mrn)")

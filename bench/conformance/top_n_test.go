@@ -9,6 +9,7 @@ import (
 
 	"github.com/assaydb/assay/bench/conformance"
 	"github.com/assaydb/assay/planner"
+	"github.com/assaydb/assay/storage/testtier"
 	"github.com/assaydb/assay/storage/ways"
 )
 
@@ -59,7 +60,7 @@ func TestTopNBoundKeepsTheFirstRows(t *testing.T) {
 	}
 	pruned := wayNamed("top-N prunes a page")
 	before := pruned.Hits()
-	for range 80 {
+	for range testtier.Size(t, 8, 80) {
 		keys := []string{
 			one("few", "code", "few > 0", "CONCAT(code, few)", "x", "MD5(rising)", "rising - few", "rising / 7"),
 			one("id", "rising", "x", "rising + few", "-id"), "id",
@@ -79,7 +80,7 @@ func TestTopNBoundKeepsTheFirstRows(t *testing.T) {
 
 	early := wayNamed("top-N below a left join")
 	before = early.Hits()
-	for range 30 {
+	for range testtier.Size(t, 4, 30) {
 		sql := "SELECT " + one("t.id, d.n", "d.n, t.id", "d.*, t.*", "t.code, n, t.x") + " FROM t LEFT JOIN (SELECT " +
 			one("id AS k, x AS n FROM t WHERE id % 3 = 0", "id DIV 3 AS k, code AS n FROM t",
 				"id AS k, COUNT(*) AS n FROM t GROUP BY id", "rising AS k, COUNT(*) AS n FROM t GROUP BY rising") +
@@ -95,7 +96,7 @@ func TestTopNBoundKeepsTheFirstRows(t *testing.T) {
 		t.Error("no top N went below a join")
 	}
 
-	for range 12 { // a preview of a window shows its first rows
+	for range testtier.Size(t, 1, 12) { // a preview of a window shows its first rows
 		partition, order := one("", "code", "rising"), one("x", "few DESC", "id")
 		over := "ORDER BY " + order
 		if partition != "" {
@@ -109,7 +110,7 @@ func TestTopNBoundKeepsTheFirstRows(t *testing.T) {
 		}
 	}
 
-	for range 12 { // a top N by rank cuts the window short, unless ABS hides the rank
+	for range testtier.Size(t, 1, 12) { // a top N by rank cuts the window short, unless ABS hides the rank
 		rank := one("ROW_NUMBER", "RANK", "DENSE_RANK") + "() OVER (" + one("", "PARTITION BY code ") + "ORDER BY " +
 			one("rising", "x DESC", "few, rising DESC") + ")"
 		sql := "SELECT id, " + rank + " AS n FROM t ORDER BY %s, id DESC LIMIT " + one("1", "10", "30 OFFSET 2000")
@@ -118,7 +119,7 @@ func TestTopNBoundKeepsTheFirstRows(t *testing.T) {
 		}
 	}
 
-	for range 12 { // a page by row number is a top N too, unless ABS hides its bound
+	for range testtier.Size(t, 1, 12) { // a page by row number is a top N too, unless ABS hides its bound
 		order := one("few", "code DESC", "rising NULLS LAST") + one(", rising", ", x DESC", ", rising DESC, few")
 		sql := "SELECT id, n FROM (SELECT *, " + one("ROW_NUMBER", "RANK") + "() OVER (ORDER BY " + order +
 			") AS n FROM t) q WHERE %s " + one("BETWEEN 1 AND 1", "BETWEEN 101 AND 1500", "> 100", ">= 3") +

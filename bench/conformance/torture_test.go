@@ -12,6 +12,7 @@ import (
 	"github.com/assaydb/assay/bench/conformance"
 	"github.com/assaydb/assay/planner"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 // nest repeats an opening and a closing around a core.
@@ -147,13 +148,13 @@ func TestTorture(t *testing.T) {
 	defer a.Close()
 
 	tables(t, newRand(t), a)
-	for sql, answered := range hostile() {
+	for sql, answered := range testtier.OneNameIn(t, 8, hostile()) {
 		if err := torture(t, a, sql); answered && err != nil {
 			t.Errorf("%s: %v", abridged(sql), err)
 		}
 	}
 
-	for _, sql := range costly() {
+	for _, sql := range testtier.OneIn(t, 4, costly()) {
 		torture(t, a, sql)
 	}
 

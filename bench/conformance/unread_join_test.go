@@ -9,6 +9,7 @@ import (
 
 	"github.com/assaydb/assay/bench/conformance"
 	"github.com/assaydb/assay/planner"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 // A left join whose right side nobody reads is left out only if it repeats no row.
@@ -26,7 +27,8 @@ func TestUnreadLeftJoins(t *testing.T) {
 	}
 
 	dropped := 0
-	for range 400 {
+	queries := testtier.Size(t, 60, 400)
+	for range queries {
 		lookup := one(
 			"SELECT DISTINCT a, b FROM t", "SELECT a, MAX(b) AS b FROM t GROUP BY a", "SELECT a, b FROM t GROUP BY a, b, x",
 			"SELECT a DIV 2 AS a, b FROM t GROUP BY t.a, b", "SELECT a, b FROM t GROUP BY a, b WITH ROLLUP",
@@ -50,7 +52,7 @@ func TestUnreadLeftJoins(t *testing.T) {
 			t.Errorf("%s\n  got  %.200q\n  want %.200q", sql, got, want)
 		}
 	}
-	if dropped < 40 || dropped > 300 {
-		t.Errorf("%d of 400 joins were left out", dropped)
+	if dropped < queries/10 || dropped > queries*3/4 {
+		t.Errorf("%d of %d joins were left out", dropped, queries)
 	}
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/assaydb/assay/bench/conformance"
 	"github.com/assaydb/assay/planner"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 // totalsStatement draws up to three windows over the visits of eager.slt, most of them totals.
@@ -45,7 +46,7 @@ func TestWindowTotalsAsJoins(t *testing.T) {
 		}
 		return conformance.Render(rows, true, false)
 	}
-	const statements = 400
+	statements := testtier.Size(t, 60, 400)
 	r, joined := rand.New(rand.NewPCG(6, 2)), 0
 	for range statements {
 		sql := totalsStatement(r)

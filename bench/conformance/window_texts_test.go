@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/assaydb/assay/bench/conformance"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 // The results of an order share their time, so texts that a window only passes on decide their ties. Codes, early
@@ -30,7 +31,7 @@ func TestWindowTiesByTexts(t *testing.T) {
 
 	codes := wayNamed("texts as dictionary codes")
 	before := codes.Hits()
-	for range 16 {
+	for range testtier.Size(t, 3, 16) {
 		over := " OVER (" + one("", "PARTITION BY patient", "PARTITION BY patient, flag", "PARTITION BY flag") +
 			" ORDER BY hour" + one("", " DESC") + ")"
 		sql := "SELECT patient, test, flag, COUNT(*), SUM(n * x) FROM (SELECT *, " + one(

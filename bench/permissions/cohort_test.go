@@ -7,13 +7,14 @@ import (
 	"testing"
 
 	"github.com/assaydb/assay/planner"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 // A reader gets the same answers with the cohort in the scan, and with joins and windows by the texts behind
 // pseudonyms, as with neither. Cached results follow the cohort too.
 func TestShortcutsKeepACohortsAnswers(t *testing.T) {
 	const plainly = "SET STATEMENT assay_disable = 'page_cache,kernels,join_filters,runs' FOR "
-	for _, perSource := range [][2]string{{"PER SOURCE", "PER SOURCE (source)"}, {"", ""}} {
+	for _, perSource := range [][2]string{{"PER SOURCE", "PER SOURCE (source)"}, {"", ""}}[:testtier.Size(t, 1, 2)] {
 		db, rng := open(t), rand.New(rand.NewPCG(3, 4))
 		db.must("CREATE TABLE r (patient TEXT, n INT, k INT) SUBJECT (patient) "+perSource[0]+" PROTECTED",
 			"CREATE TABLE chosen (source TEXT, patient TEXT) SUBJECT (patient) "+perSource[1],

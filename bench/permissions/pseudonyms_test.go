@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/assaydb/assay/planner"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 // A reader gets the same answers with late hashing and the page cache's marks as without, while the list changes.
@@ -41,7 +42,7 @@ func TestShortcutsKeepProtectedAnswers(t *testing.T) {
 			return text
 		}
 
-		for round := range 2 {
+		for round := range testtier.Size(t, 1, 2) {
 			db.must(fmt.Sprint("INSERT INTO opt_outs SELECT _source, patient FROM r WHERE n % 50 = ", round+1))
 			some := strings.Fields(ask("SELECT patient FROM r WHERE n > 9000 ORDER BY n LIMIT 2", planner.Debug{}))
 			for _, sql := range []string{

@@ -112,7 +112,9 @@ func (db *database) observe(user string, req planner.Request) string {
 	return fmt.Sprint(res.Fields, timings.ReplaceAllString(text, ""), res.Estimate, stats, res.CatalogIndex)
 }
 
-func TestHiddenRowsChangeNothing(t *testing.T) { compareTwins(t, max(200, testtier.Scaled(300))) }
+func TestHiddenRowsChangeNothing(t *testing.T) {
+	compareTwins(t, testtier.Size(t, 10, max(200, testtier.Scaled(300))))
+}
 
 // The twins have different numbers of deliveries, so an index that one has reached is ahead of the other.
 func TestGuessingAnIndexRevealsNothing(t *testing.T) {
@@ -197,7 +199,7 @@ func compareTwins(t *testing.T, random int) {
 	}
 
 	without, with := openTwin(t, 0), openTwin(t, 3000)
-	answered, revealing := 0, 0
+	answered, revealing, probed := 0, 0, min(100, len(statements))
 	for i, sql := range statements {
 		req := planner.Request{SQL: sql}
 		if i >= fixed {
@@ -216,11 +218,11 @@ func compareTwins(t *testing.T, random int) {
 				answered++
 			}
 		}
-		if i < 100 && without.observe("token", req) != with.observe("token", req) {
+		if i < probed && without.observe("token", req) != with.observe("token", req) {
 			revealing++
 		}
 	}
-	if answered < len(statements)*3 || revealing < 80 {
-		t.Errorf("the statements are too weak: %d answers; %d of 100 tell the twins apart", answered, revealing)
+	if answered < len(statements)*3 || revealing*100 < probed*80 {
+		t.Errorf("the statements are too weak: %d answers; %d of %d tell the twins apart", answered, revealing, probed)
 	}
 }

@@ -25,12 +25,13 @@ func month(n int) string { return fmt.Sprintf("%d-%02d", 2001+n/12, 1+n%12) }
 // eventually waits until check returns nil.
 func eventually(t testing.TB, check func() error) {
 	t.Helper()
-	deadline := time.Now().Add(healthyFor)
+	began := time.Now()
 	for err := check(); err != nil; err = check() {
-		if time.Now().After(deadline) {
+		if time.Since(began) > healthyFor {
 			t.Fatal(err)
 		}
-		time.Sleep(50 * time.Millisecond)
+		// Many checks start a process, so a long wait asks less often.
+		time.Sleep(min(50*time.Millisecond+time.Since(began)/8, time.Second))
 	}
 }
 

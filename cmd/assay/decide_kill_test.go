@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/http/api"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 // decisionRun takes one source through a live period, a held period, a decision and, for every other approval, a
@@ -113,7 +114,7 @@ func (d *decisionRun) post(url, body string, want ...int) bool {
 // retried until acknowledged, and each must take effect exactly once.
 func TestDecideKill(t *testing.T) {
 	t.Parallel()
-	kills := 6
+	kills := testtier.Size(t, 2, 6)
 	if os.Getenv("ASSAY_SOAK") != "" {
 		kills = 150
 	}

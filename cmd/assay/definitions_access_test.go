@@ -21,6 +21,7 @@ import (
 	"github.com/assaydb/assay/cmd/assay/internal/definitions"
 	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/http/client"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 var applySeeds = flag.Int("apply-seeds", 1, "how many seeds TestApplyNeverOpensData runs")
@@ -31,7 +32,7 @@ func TestApplyNeverOpensData(t *testing.T) {
 	t.Parallel()
 	rounds := 16
 	if testing.Short() {
-		rounds = 6
+		rounds = testtier.Size(t, 2, 6)
 	}
 	for seed := range *applySeeds {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {

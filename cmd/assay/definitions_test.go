@@ -18,7 +18,7 @@ import (
 func TestDefinitions(t *testing.T) {
 	t.Parallel()
 	testscript.Run(t, testscript.Params{
-		Dir: "testdata/definitions",
+		Files: scriptFiles(t, "testdata/definitions", "owners", "round_trip", "webhooks"),
 		Setup: func(env *testscript.Env) error {
 			key := filepath.Join(env.WorkDir, ".key")
 			if err := os.WriteFile(key, []byte(strings.Repeat("a", 32)), 0o600); err != nil {

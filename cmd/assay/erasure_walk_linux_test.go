@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/assaydb/assay/raft/erasure"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 // TestErasureAfterRandomHistories erases between loads, reverts, statements, compactions, retypes and moves to the cold
@@ -44,7 +45,7 @@ func walkAndErase(t *testing.T, rng *rand.Rand, layout string) {
 	}
 
 	const firstPatient, patients = 7_391_046_280, 8
-	for round := range 5 {
+	for round := range testtier.Size(t, 2, 5) {
 		for range 12 {
 			changeAtRandom(t, base, rng, func() int { return firstPatient + rng.IntN(patients) })
 		}

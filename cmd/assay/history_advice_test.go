@@ -26,7 +26,7 @@ import (
 func TestHistoriesOfAdvice(t *testing.T) {
 	t.Parallel()
 	p := serve(t, cmp.Or(*historyBinary, binary(t)), t.TempDir())
-	first, count := *historySeed, uint64(max(3, testtier.Scaled(8)))
+	first, count := *historySeed, uint64(testtier.Size(t, 1, max(3, testtier.Scaled(8))))
 	soak, _ := time.ParseDuration(os.Getenv("ASSAY_SOAK"))
 	if soak > 0 {
 		first = uint64(time.Now().Unix())

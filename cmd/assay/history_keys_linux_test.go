@@ -80,9 +80,10 @@ func (h *keyedHistory) run(layout string, cold bool) {
 		h.must(`PUT /v1/tables/labs/lifecycle {"local_periods":1}`)
 	}
 
+	deliveries, corrections := testtier.Size(h.t, 1, max(3, testtier.Scaled(8))), testtier.Size(h.t, 1, 2)
 	steps := slices.Concat(
-		slices.Repeat([]func(){h.send, h.send, h.sendTwo, h.revert, h.replace}, max(3, testtier.Scaled(8))),
-		slices.Repeat([]func(){h.correct, h.compact, h.delete, h.deleteAndUndo, h.update}, 2),
+		slices.Repeat([]func(){h.send, h.send, h.sendTwo, h.revert, h.replace}, deliveries),
+		slices.Repeat([]func(){h.correct, h.compact, h.delete, h.deleteAndUndo, h.update}, corrections),
 		[]func(){h.erase, h.erase, h.retype, h.dropAndAddKey, h.reuse, h.reuseAndErase, h.insert, h.reinstate})
 	h.rand.Shuffle(len(steps), func(i, j int) { steps[i], steps[j] = steps[j], steps[i] })
 	for i, step := range append([]func(){h.sendTwo, h.sendTwo}, steps...) {

@@ -71,7 +71,7 @@ func TestHistoriesOfPrograms(t *testing.T) {
 	t.Parallel()
 	n := &sampleNode{process: serve(t, cmp.Or(*historyBinary, binary(t)), t.TempDir()), t: t}
 	var sound, warned int
-	for seed := range max(5, testtier.Scaled(20)) {
+	for seed := range testtier.Size(t, 2, max(5, testtier.Scaled(20))) {
 		r, want := rand.New(rand.NewPCG(*historySeed, uint64(seed))), "id,ph,taken,ratio\n"
 		for month := 1; month <= 12; month++ {
 			p := labPrograms[(seed+month/(1+seed%2))%len(labPrograms)]

@@ -8,6 +8,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 // TestKill sends SIGKILL at random moments while clients create tables, replace, append, revert, compact and wait for
@@ -16,7 +18,7 @@ import (
 // produce the same data. ASSAY_SOAK raises the number of kills to 200.
 func TestKill(t *testing.T) {
 	t.Parallel()
-	kills := 4
+	kills := testtier.Size(t, 1, 4)
 	if os.Getenv("ASSAY_SOAK") != "" {
 		kills = 200
 	}

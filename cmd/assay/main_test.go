@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/cmd/assay/internal/cli"
+	"github.com/assaydb/assay/storage/testtier"
 	"github.com/rogpeppe/go-internal/testscript"
 )
 
@@ -89,11 +90,25 @@ func (n *testNode) close() {
 	}
 }
 
+// scriptFiles returns the scripts of a directory. At the small size it returns only the named ones.
+func scriptFiles(t *testing.T, dir string, small ...string) (files []string) {
+	if testtier.Small(t) {
+		for _, name := range small {
+			files = append(files, filepath.Join(dir, name+".txtar"))
+		}
+		return files
+	}
+	files, err := filepath.Glob(filepath.Join(dir, "*.txtar"))
+	noError(t, err)
+	return files
+}
+
 // TestScripts runs each script in testdata/script against a fresh node.
 func TestScripts(t *testing.T) {
 	t.Parallel()
 	testscript.Run(t, testscript.Params{
-		Dir: "testdata/script",
+		Files: scriptFiles(t, "testdata/script",
+			"cluster", "demo", "erase", "load", "offline", "refresh", "restore", "setup", "split", "sql"),
 		Setup: func(env *testscript.Env) error {
 			n := start(env.T().(testing.TB), filepath.Join(env.WorkDir, ".node"), "--inbox-roots", env.WorkDir)
 			env.Defer(n.close)

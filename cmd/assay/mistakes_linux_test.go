@@ -22,6 +22,7 @@ import (
 
 	"github.com/assaydb/assay/storage/loop"
 	"github.com/assaydb/assay/storage/object/objecttest"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 // mistakeRig is a cluster with cold months, and a model of its table. Each mistake follows the way back that
@@ -374,6 +375,7 @@ func TestWalkOfMistakes(t *testing.T) {
 				"replace":  func() { r.destroyAndUndo("CREATE OR REPLACE TABLE labs AS SELECT 1 AS a") },
 			}
 			steps := strings.Fields(cmp.Or(os.Getenv("ASSAY_MISTAKES"), c.steps))
+			steps = testtier.OneIn(t, 4, steps)
 			for _, i := range r.random.Perm(len(steps)) {
 				if t.Log(steps[i]); steps[i] == "clock" && !fakeClocks {
 					continue

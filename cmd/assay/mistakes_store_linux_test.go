@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/assaydb/assay/storage/object/objecttest"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 // loseMonth deletes every copy of a cold month.
@@ -125,6 +126,7 @@ func TestMoveTakesTheAuditLog(t *testing.T) {
 }
 
 func TestMemberWithACopyOfTheMirror(t *testing.T) {
+	testtier.Integration(t, "waits for a check of the mirror")
 	t.Parallel()
 	r := newMistakeRig(t, 3, false, 0)
 	r.restart((*process).stop, func() {
@@ -146,6 +148,7 @@ func TestMemberWithACopyOfTheMirror(t *testing.T) {
 }
 
 func TestUnmountedMirror(t *testing.T) {
+	testtier.Integration(t, "waits for a check of the mirror")
 	t.Parallel()
 	r := newMistakeRig(t, 1, false, 0)
 	r.awaitCold(0)
@@ -160,7 +163,7 @@ func TestUnmountedMirror(t *testing.T) {
 
 func TestStartWhileTheStoreIsDown(t *testing.T) {
 	t.Parallel()
-	for _, nodes := range []int{1, 3} {
+	for _, nodes := range []int{1, 3}[:testtier.Size(t, 1, 2)] {
 		t.Run(fmt.Sprint(nodes), func(t *testing.T) {
 			t.Parallel()
 			var down atomic.Bool

@@ -10,11 +10,12 @@ import (
 	"time"
 
 	"github.com/assaydb/assay/http/api"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 // testLikeHTTP sends random statements over HTTP, as text and prepared, and expects the same values or errors.
 func (n *mysqlNode) testLikeHTTP(t *testing.T) {
-	const statements = 200
+	statements := testtier.Size(t, 40, 200)
 	c, random := n.connect(t, "root", ""), rand.New(rand.NewPCG(22, 1))
 	failures := 0
 

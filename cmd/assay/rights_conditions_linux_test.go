@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 // drawListCondition returns a random condition on labs that reads the table listed.
@@ -28,7 +30,7 @@ func drawListCondition(r *rand.Rand, depth int) string {
 // guarded like an opt-out list. If any change of it shows a row, the reader's history must begin there.
 func TestRightsUnderRandomConditions(t *testing.T) {
 	t.Parallel()
-	w, rounds := newBareWalk(t, 0), 20
+	w, rounds := newBareWalk(t, 0), testtier.Size(t, 4, 20)
 	if os.Getenv("ASSAY_SOAK") != "" {
 		rounds = 200
 	}

@@ -10,6 +10,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 // studyWalk is the model of rights for a user in two studies, who gains and loses other roles and saves objects.
@@ -61,7 +63,7 @@ type modelObject struct {
 
 // TestWorkStaysInItsStudy draws such histories. No object ever shows what its study does not have at that moment.
 func TestWorkStaysInItsStudy(t *testing.T) {
-	seeds := 3
+	seeds := testtier.Size(t, 1, 3)
 	if os.Getenv("ASSAY_SOAK") != "" {
 		seeds = 40
 	}
@@ -69,8 +71,9 @@ func TestWorkStaysInItsStudy(t *testing.T) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()
 			w := newStudyWalk(t, seed)
-			for step := range 30 {
-				w.step(step > 15)
+			steps := testtier.Size(t, 12, 30)
+			for step := range steps {
+				w.step(step > steps/2)
 				if w.check(t); t.Failed() && *rightsBinary == "" {
 					t.Fatal("after\n" + strings.Join(w.trail, "\n"))
 				}

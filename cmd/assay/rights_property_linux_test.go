@@ -46,7 +46,7 @@ func TestRightsCombine(t *testing.T) {
 		w.addUser(t, modelUser{name: fmt.Sprint("u", i), source: fmt.Sprint("H", 1+i%3), roles: roles[:1+(i+1)%4]})
 	}
 
-	seeds := max(6, testtier.Scaled(30))
+	seeds := testtier.Size(t, 2, max(6, testtier.Scaled(30)))
 	if os.Getenv("ASSAY_SOAK") != "" {
 		seeds = 600
 	}

@@ -15,6 +15,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 var rightsBinary = flag.String("rights-binary", "", "another assay for TestRightsOutlastUpkeep, such as a release")
@@ -47,7 +49,7 @@ var walkCohort = []string{"H1/P1", "H1/P2", "H2/P2", "H2/P3"}
 func TestRightsOutlastUpkeep(t *testing.T) {
 	seeds, steps := 4, 40
 	if testing.Short() {
-		seeds, steps = 2, 20
+		seeds, steps = testtier.Size(t, 1, 2), testtier.Size(t, 12, 20)
 	} else if os.Getenv("ASSAY_SOAK") != "" {
 		seeds = 60
 	}

@@ -13,6 +13,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 // wishWalk is the model of rights for patients whose numbers change, and who appear in each other's rows. A result
@@ -38,7 +40,7 @@ func TestRightsFollowThePatient(t *testing.T) {
 			w.do("CREATE TABLE labs (id INT"+map[bool]string{true: " PRIMARY KEY"}[w.keyed]+", patient TEXT, note TEXT) "+
 				"SUBJECT (patient) PER SOURCE PROTECTED", "CREATE DATABASE s", "GRANT ALL ON s.* TO dana", "GRANT SELECT ON labs TO dana")
 			w.loadResults()
-			for range 30 {
+			for range testtier.Size(t, 10, 30) {
 				w.moments = append(w.moments, time.Now().UTC().Format(time.RFC3339Nano))
 				w.stepOfWishes()
 				w.checkWishes(t)

@@ -18,13 +18,14 @@ import (
 
 	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/http/client"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 // TestUploadKill kills the server repeatedly during resumable uploads. Whichever phase is interrupted, senders resume
 // and each file is loaded exactly once.
 func TestUploadKill(t *testing.T) {
 	t.Parallel()
-	kills := 6
+	kills := testtier.Size(t, 2, 6)
 	if os.Getenv("ASSAY_SOAK") != "" {
 		kills = 200
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/assaydb/assay/http/api"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 // matrixRow is a line of testdata/access_matrix.txt.
@@ -171,7 +172,7 @@ func TestHiddenRowsLeaveNoTrace(t *testing.T) {
 		for index := 1; index < 200; index += 4 {
 			requests = append(requests, fmt.Sprintf("POST /v1/sql?at=%d SELECT 1", index))
 		}
-		for _, row := range readMatrix(t) {
+		for _, row := range testtier.OneIn(t, 5, readMatrix(t)) {
 			requests = append(requests, strings.Replace(row.request, "FROM+$labs", "FROM+labs+ORDER+BY+1", 1))
 		}
 

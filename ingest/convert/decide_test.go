@@ -12,6 +12,7 @@ import (
 	"github.com/assaydb/assay/ingest/convert"
 	"github.com/assaydb/assay/ingest/csvscan"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/testtier"
 	"github.com/assaydb/assay/storage/timefmt"
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
@@ -241,7 +242,7 @@ func TestArbitraryMixtures(t *testing.T) {
 			"|'01|2025-01-02|2025-01-02 03:04|"+
 			"2025-02-30|13/01/2025|01/13/2025|01/02/2025 1:02|1.2.2025|2025-1-2|1_000", "|")
 	r := rand.New(rand.NewPCG(4, 19))
-	for i := range 10_000 {
+	for i := range testtier.Size(t, 1000, 10_000) {
 		columns := make([][]string, 2)
 		for j := range columns {
 			columns[j] = slices.Repeat([]string{pick(r, pool...)}, 12)

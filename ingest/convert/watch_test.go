@@ -9,6 +9,7 @@ import (
 	"github.com/assaydb/assay/ingest/convert"
 	"github.com/assaydb/assay/ingest/csvscan"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/testtier"
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
 )
@@ -27,7 +28,7 @@ func TestWatchMatchesFullScan(t *testing.T) {
 		schema.TypeDate, schema.TypeTimestamp, schema.TypeBoolean,
 	}
 	r := rand.New(rand.NewPCG(9, 10))
-	for n := range 5000 {
+	for n := range testtier.Size(t, 500, 5000) {
 		rules := convert.Rules{Null: []string{"NULL"}, Escape: []byte{'"', '\\'}[n%2]}
 		p := &convert.Plan{Rules: rules, Width: 3, Fields: []int{2, 0, -1}}
 		for range p.Fields {

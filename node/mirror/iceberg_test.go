@@ -22,6 +22,7 @@ import (
 	"github.com/assaydb/assay/storage/object/objecttest"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/segment"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 const lakeURL = "s3://lake"
@@ -179,7 +180,7 @@ func TestIcebergFollowsRandomChanges(t *testing.T) {
 			faulty := objecttest.NewFaulty(r.objects, 1,
 				objecttest.Faults{Refuse: rate, LoseReply: rate, Truncate: rate, Shorten: rate})
 			m, stop := r.run(mirror.Config{Objects: faulty, Location: lakeURL, Source: warmSource{r.store, r.cluster}})
-			for step := range 25 {
+			for step := range testtier.Size(t, 8, 25) {
 				for range 1 + rnd.IntN(3) {
 					r.changeAtRandom(rnd)
 				}

@@ -16,6 +16,7 @@ import (
 	"github.com/assaydb/assay/storage/errs"
 	"github.com/assaydb/assay/storage/priority"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 // manySegments leaves about twelve buffers on each node.
@@ -40,12 +41,12 @@ func TestQueryOutlivesAZone(t *testing.T) {
 	shared.Shared = map[int]int{2: 1, 3: 1}
 	shared.Stages[0].Root = &fragment.Union{Branches: []fragment.Node{direct, shared.Stages[0].Root}}
 
-	for name, p := range map[string]*fragment.Plan{
+	for name, p := range testtier.OneNameIn(t, 3, map[string]*fragment.Plan{
 		"shuffle":                     shuffled(manySegments, 0),
 		"shuffle of a released stage": shuffled(manySegments/2, 0, 1),
 		"common subplan":              shared,
 		"broadcast join":              broadcastJoin(manySegments / 2),
-	} {
+	}) {
 		t.Run(name, func(t *testing.T) {
 			c := newTwelve(t)
 			c.check(p, func() { c.kill(1, 4, 7, 10) })
@@ -71,10 +72,10 @@ func TestMovedTasksDownloadNothing(t *testing.T) {
 		segments[i].Parts = []schema.Part{{Source: fmt.Sprint("h", i%48), Live: true}}
 	}
 
-	for name, p := range map[string]*fragment.Plan{
+	for name, p := range testtier.OneNameIn(t, 2, map[string]*fragment.Plan{
 		"groups": groups, "shuffle": shuffled(96, 0), "by source": bySource,
 		"sorted": new(stages).plan(sortedBy(scanOf(96), -1)),
-	} {
+	}) {
 		t.Run(name+" retried", func(t *testing.T) {
 			c := newTwelve(t)
 			c.kill(4, 5)
@@ -93,9 +94,9 @@ func TestMovedTasksDownloadNothing(t *testing.T) {
 func TestSortedStreamResumesInParts(t *testing.T) {
 	firstRows := new(stages).plan(sortedBy(sortedBy(scanOf(192), 30_000), -1))
 	firstRows.Stages[0].Root = &fragment.Limit{Input: firstRows.Stages[0].Root, Count: 30_000}
-	for name, p := range map[string]*fragment.Plan{
+	for name, p := range testtier.OneNameIn(t, 2, map[string]*fragment.Plan{
 		"all rows": new(stages).plan(sortedBy(scanOf(192), -1)), "first rows": firstRows,
-	} {
+	}) {
 		t.Run(name, func(t *testing.T) {
 			c := newTwelve(t)
 			c.Inject(func(node, _ string) *remotetest.Fault {
@@ -148,12 +149,12 @@ func TestBroadcastSideIsBuiltOnceOnEachNode(t *testing.T) {
 
 	const tooLittle = 1 << 20
 	c := newTwelve(t)
-	for name, p := range map[string]*fragment.Plan{
+	for name, p := range testtier.OneNameIn(t, 3, map[string]*fragment.Plan{
 		"in memory":                    broadcastJoin(144),
 		"spilled":                      withMemory(broadcastJoin(144), tooLittle),
 		"spilled, by source":           withMemory(bySource, tooLittle),
 		"spilled, in a common subplan": withMemory(shared, tooLittle),
-	} {
+	}) {
 		if builds := received(c.check(p, nil)) / (6 * segmentRows); builds == 0 || builds > 12 {
 			t.Errorf("%s: twelve nodes have built the table %d times", name, builds)
 		}
@@ -211,10 +212,10 @@ func TestCoordinatorsBuffersGoWithTheirReaders(t *testing.T) {
 
 func TestSpillsRespectTheDiskReserve(t *testing.T) {
 	fill := func(_ int, env *operator.Env) { env.DiskReserve = diskspace.NewReserve(env.TempDir, 1<<60) }
-	for name, p := range map[string]*fragment.Plan{
+	for name, p := range testtier.OneNameIn(t, 3, map[string]*fragment.Plan{
 		"exchange buffer": shuffled(48, 0), "held-back rows": shuffled(48),
 		"sort": new(stages).plan(sortedBy(scanOf(48), -1)),
-	} {
+	}) {
 		_, err := run(t.Context(), newTwelve(t, fill).scatter, withMemory(p, 32<<10))
 		if e := errs.As(err); e == nil || e.Kind != errs.DiskFull || e.Code != "disk-full" {
 			t.Errorf("%s: %v, want disk-full", name, err)

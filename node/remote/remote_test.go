@@ -168,7 +168,7 @@ func TestFaults(t *testing.T) {
 		places = []int64{50_000}
 	}
 
-	for name, p := range plans(t) {
+	for name, p := range testtier.OneNameIn(t, 3, plans(t)) {
 		t.Run(name, func(t *testing.T) {
 			want, err := run(t.Context(), alone, p)
 			if err != nil || len(want) < 10_000 {

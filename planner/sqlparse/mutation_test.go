@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 // TestMutations mutates statements from other dialects token by token. Each must parse or fail with a classified error,
@@ -23,7 +24,7 @@ func TestMutations(t *testing.T) {
 	}
 
 	r := rand.New(rand.NewPCG(17, 1))
-	for range 10_000 {
+	for range testtier.Size(t, 2000, 10_000) {
 		words, other := slices.Clone(seeds[r.IntN(len(seeds))]), seeds[r.IntN(len(seeds))]
 		at, from := r.IntN(len(words)), r.IntN(len(other))
 		switch r.IntN(4) {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/testtier"
 	"github.com/zeebo/xxh3"
 )
 
@@ -120,7 +121,8 @@ func TestEveryFlippedBitOfASnapshotIsFound(t *testing.T) {
 	b := save(t, history(t))
 	m := catalog.New()
 	empty := m.Snapshot().StateHash()
-	for i := range len(b) * 8 {
+	stride := testtier.Size(t, 9, 1) // which reaches each bit of a byte in turn
+	for i := 0; i < len(b)*8; i += stride {
 		b[i/8] ^= 1 << (i % 8)
 		err := m.Load(bytes.NewReader(b))
 		if !errs.Is(err, errs.Corrupt) || !strings.Contains(err.Error(), "catalog snapshot") {

@@ -18,6 +18,7 @@ import (
 	"github.com/assaydb/assay/raft/catalog"
 	"github.com/assaydb/assay/raft/consensus"
 	"github.com/assaydb/assay/storage/errs"
+	"github.com/assaydb/assay/storage/testtier"
 	"github.com/hashicorp/raft"
 )
 
@@ -149,7 +150,7 @@ func (h *history) linearizable() (porcupine.CheckResult, int) {
 func TestFaults(t *testing.T) {
 	seeds := 6
 	if testing.Short() {
-		seeds = 2
+		seeds = testtier.Size(t, 1, 2)
 	}
 	for seed := range seeds {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {

@@ -9,6 +9,7 @@ import (
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/testtier"
 	"pgregory.net/rapid"
 )
 
@@ -71,7 +72,7 @@ func TestTextsByColumn(t *testing.T) {
 	}
 
 	r := rand.New(rand.NewPCG(9, 1))
-	for round := range 100 {
+	for round := range testtier.Size(t, 25, 100) {
 		in, values := &batch.Batch{Len: 1 + r.IntN(80)}, make([][]schema.Value, 2)
 		for c := range values {
 			for range in.Len {

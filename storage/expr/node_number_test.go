@@ -14,6 +14,7 @@ import (
 	"github.com/assaydb/assay/storage/decimal"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 func drawNumberType(t *rapid.T) schema.Type {
@@ -130,7 +131,7 @@ func TestExpressionsOfTheDay(t *testing.T) {
 		t.Fatal(err)
 	}
 	var rows [][]schema.Value
-	for i := range 2000 {
+	for i := range testtier.Size(t, 200, 2000) {
 		at := time.Date(2017, 12, 20, i, 30, 0, 0, time.UTC).UnixMicro()
 		rows = append(rows, []schema.Value{{Type: schema.TypeTimestamp, I: at, Null: i%97 == 0}})
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/expr"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 // TestRangeConjunctsSelectTheSameRows takes times around midnights at which clocks changed, and at the calendar's ends.
@@ -20,7 +21,8 @@ func TestRangeConjunctsSelectTheSameRows(t *testing.T) {
 	}
 	units := []string{"hour", "day", "week", "month", "quarter", "year"}
 	r, column, rewritten := rand.New(rand.NewPCG(7, 8)), &expr.Column{Typ: schema.TypeTimestamp}, 0
-	for range 6000 {
+	conditions := testtier.Size(t, 1500, 6000)
+	for range conditions {
 		zone, err := expr.Location(zones[r.IntN(len(zones))])
 		midnight, failed := time.Parse(time.DateOnly, days[r.IntN(len(days))])
 		if err != nil || failed != nil {
@@ -54,7 +56,7 @@ func TestRangeConjunctsSelectTheSameRows(t *testing.T) {
 			t.Fatalf("in %s, %s selects %d rows, but %s %d", zone, expr.Format(cond), len(want), expr.Format(ranges), len(got))
 		}
 	}
-	if rewritten < 2000 {
+	if rewritten < conditions/3 {
 		t.Errorf("only %d conditions became bounds", rewritten)
 	}
 }
@@ -62,7 +64,7 @@ func TestRangeConjunctsSelectTheSameRows(t *testing.T) {
 // TestIntervalsSelectTheSameRows joins random bounds of a few columns, in every encoding.
 func TestIntervalsSelectTheSameRows(t *testing.T) {
 	r := rand.New(rand.NewPCG(9, 10))
-	for range 10_000 {
+	for range testtier.Size(t, 2000, 10_000) {
 		b, values := randomBatch(r)
 		columns, all := []int{r.IntN(len(values)), r.IntN(len(values))}, &expr.Logic{Op: expr.And}
 		for range 2 + r.IntN(3) {

@@ -10,6 +10,7 @@ import (
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/segment"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 var hotTable = &schema.Table{
@@ -96,13 +97,14 @@ func cells(t *testing.T, f *segment.File, noHot bool) (out []string, read int64)
 func TestCachedPagesMatch(t *testing.T) {
 	file := cacheTestSegment(t, schema.ID{1})
 	want, bytes := cells(t, openHot(t, file, nil), false)
+	reads := testtier.Size(t, 3, 10)
 	for _, limit := range []int64{-1, 0, 1, 3000, 20_000, 1 << 30} {
 		hot := segment.NewPageCache(limit)
 		var group sync.WaitGroup
 		for range 4 {
 			group.Go(func() {
-				for i := range 10 {
-					got, n := cells(t, openHot(t, file, hot), i == 5)
+				for i := range reads {
+					got, n := cells(t, openHot(t, file, hot), i == reads/2)
 					if fmt.Sprint(got) != fmt.Sprint(want) || n != bytes {
 						t.Errorf("limit %d: %d rows and %d bytes, without a cache %d and %d",
 							limit, len(got), n, len(want), bytes)

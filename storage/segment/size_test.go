@@ -12,6 +12,7 @@ import (
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/segment"
 	"github.com/assaydb/assay/storage/storagetest"
+	"github.com/assaydb/assay/storage/testtier"
 	"github.com/google/go-cmp/cmp"
 	"github.com/parquet-go/parquet-go"
 )
@@ -46,9 +47,12 @@ func bareNumbers(results []storagetest.LabResult) *batch.Vector {
 }
 
 // labSegments writes a month of results in several forms.
-func labSegments(t *testing.T) map[string][]byte {
+func labSegments(t *testing.T, isWanted func(name string) bool) map[string][]byte {
 	files := map[string][]byte{}
 	add := func(name string, results []storagetest.LabResult, sorted bool) {
+		if !isWanted(name) {
+			return
+		}
 		table, rows := storagetest.LabTable(results, sorted)
 		if name == "bare numbers" {
 			rows.Cols[1] = bareNumbers(results)
@@ -74,7 +78,8 @@ func labSegments(t *testing.T) map[string][]byte {
 }
 
 func TestAscendingAndRepeatedValuesAreSmall(t *testing.T) {
-	files := labSegments(t)
+	isWanted := func(name string) bool { return name == "panels" || !testtier.Small(t) }
+	files := labSegments(t, isWanted)
 	for _, c := range []struct {
 		file, column string
 		rowBytes     float64
@@ -85,6 +90,9 @@ func TestAscendingAndRepeatedValuesAreSmall(t *testing.T) {
 		{"single times", "taken", 1},
 		{"bare numbers", "patient", 3.6},
 	} {
+		if !isWanted(c.file) {
+			continue
+		}
 		if sizes, _ := pageBytes(t, files[c.file]); sizes[c.column]/labRows > c.rowBytes {
 			t.Errorf("%+v: a row takes %.2f bytes", c, sizes[c.column]/labRows)
 		}
@@ -93,7 +101,7 @@ func TestAscendingAndRepeatedValuesAreSmall(t *testing.T) {
 
 func TestRivalsReadAndWriteLabResultsAlike(t *testing.T) {
 	rivals := rivalDir(t)
-	for name, file := range labSegments(t) {
+	for name, file := range labSegments(t, func(string) bool { return true }) {
 		ours, theirs := filepath.Join(t.TempDir(), "a.parquet"), filepath.Join(t.TempDir(), "b.parquet")
 		if err := os.WriteFile(ours, file, 0o600); err != nil {
 			t.Fatal(err)

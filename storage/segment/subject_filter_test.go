@@ -12,10 +12,12 @@ import (
 	"github.com/assaydb/assay/storage/prefetch"
 	"github.com/assaydb/assay/storage/schema"
 	"github.com/assaydb/assay/storage/segment"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 func TestSubjectFilter(t *testing.T) {
 	money, _ := schema.ParseType("DECIMAL(12,2)")
+	many := testtier.Size(t, 6000, 30_000)
 	for _, typ := range []schema.Type{schema.TypeVarchar, schema.TypeInt64, money} {
 		person := func(n int) schema.Value {
 			if typ == schema.TypeVarchar {
@@ -23,7 +25,7 @@ func TestSubjectFilter(t *testing.T) {
 			}
 			return schema.IntValue(typ, int64(n))
 		}
-		for _, size := range []struct{ rows, people, group int }{{2, 2, 0}, {9000, 40, 0}, {30_000, 30_000, 100}} {
+		for _, size := range []struct{ rows, people, group int }{{2, 2, 0}, {9000, 40, 0}, {many, many, 100}} {
 			var file bytes.Buffer
 			table := &schema.Table{ID: 1, Columns: []schema.Column{{ID: 1, Name: "patient", Type: typ}}}
 			w := segment.NewWriter(&file, segment.Options{Table: table, SubjectFilter: 1, RowGroupRows: size.group})

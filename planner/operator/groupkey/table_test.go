@@ -14,6 +14,7 @@ import (
 	"github.com/assaydb/assay/storage/decimal"
 	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 var keyTypes = []schema.Type{
@@ -140,7 +141,7 @@ func emitAll(table groupkey.Table, columns int) (cols []*batch.Vector) {
 
 // TestTables compares interning, emitting and absorbing with a map, and checks that all tables hash a key alike.
 func TestTables(t *testing.T) {
-	for seed := range 300 {
+	for seed := range testtier.Size(t, 60, 300) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			r := rand.New(rand.NewPCG(uint64(seed), 1))
 			types := make([]schema.Type, []int{1, 1, 1, 1, 2, 2, 2, 2, 3, 3, 4, 6, 35}[seed%13])

@@ -203,7 +203,7 @@ func TestSameResultEverywhere(t *testing.T) {
 				sorted(want)
 			}
 
-			for setting, env := range settings(dir) {
+			for setting, env := range testtier.OneNameIn(t, 4, settings(dir)) {
 				env.Storage = other
 				if strings.HasPrefix(setting, "keyRuns") {
 					env.Storage = keyRuns
@@ -345,7 +345,7 @@ func TestPanicIsAnError(t *testing.T) {
 // TestCancel ends a stream in the middle, by its context and by Close.
 func TestCancel(t *testing.T) {
 	m := newMemory(5, 50_000, 100, false)
-	for _, plan := range plans(t) {
+	for _, plan := range testtier.OneNameIn(t, 4, plans(t)) {
 		ctx, cancel := context.WithCancel(context.Background())
 		s, err := pipeline.Run(ctx, operator.Env{Storage: m, Parallelism: 4}, &fragment.Fragment{Root: plan}, nil)
 		if err != nil {

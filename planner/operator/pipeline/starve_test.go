@@ -11,6 +11,7 @@ import (
 	"github.com/assaydb/assay/planner/operator"
 	"github.com/assaydb/assay/storage/batch"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 // limited returns a query with a memory limit on a node that has plenty.
@@ -49,7 +50,7 @@ func TestNoOperatorStarves(t *testing.T) {
 		slacks = slacks[:1]
 	}
 
-	for below, in := range lower {
+	for below, in := range testtier.OneNameIn(t, 4, lower) {
 		alone := operator.NewGrant(0)
 		run(t, operator.Env{Storage: m, Parallelism: 1, Memory: alone}, in)
 		for above, plan := range map[string]fragment.Node{
@@ -111,7 +112,7 @@ func TestLargeGroupsSpill(t *testing.T) {
 		callOf(t, "count", true, colPatient), callOf(t, "sum", true, colRatio), callOf(t, "mode", false, colValue),
 		callOf(t, "avg", false, colValue),
 	}
-	for _, keys := range [][]int{nil, {colHospital}, {colHour}} {
+	for _, keys := range testtier.OneIn(t, 3, [][]int{nil, {colHospital}, {colHour}}) {
 		whole := grouped(scanOf(everyColumn...), keys, calls...)
 		partial := grouped(whole.Input, keys, calls...)
 		final := grouped(partial, make([]int, len(keys)), calls...)

@@ -163,7 +163,7 @@ func TestWindowsEverywhere(t *testing.T) {
 	for name, plan := range windowPlans(t) {
 		t.Run(name, func(t *testing.T) {
 			want, _ := run(t, operator.Env{Storage: base, Parallelism: 1}, plan)
-			for setting, env := range windowSettings(dir) {
+			for setting, env := range testtier.OneNameIn(t, 4, windowSettings(dir)) {
 				env.Storage = other
 				got, stats := run(t, env, plan)
 				if !slices.Equal(sorted(got), sorted(want)) {
@@ -327,7 +327,7 @@ func TestWindowMemory(t *testing.T) {
 func TestWindowStops(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 1))
 	m := newMemory(5, 20_000, 1000, false)
-	for range 20 {
+	for range testtier.Size(t, 5, 20) {
 		ctx, cancel := context.WithCancel(context.Background())
 		s, err := pipeline.Run(ctx, operator.Env{Storage: m, Parallelism: 2}, &fragment.Fragment{
 			Query: schema.NewID(), Root: overRows(scanOf(everyColumn...), []int{colTest}, nil, manyCalls(t)...),

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/assaydb/assay/storage/expr/dfa"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 func drawPattern(r *rand.Rand, depth int) string {
@@ -42,7 +43,8 @@ func TestMatchesAsRegexp(t *testing.T) {
 	r := rand.New(rand.NewPCG(12, 26))
 	chars := []string{"a", "a", "b", "A", "k", "\u212a", "ü", "Ü", "1", "-", " ", "\n", "\xff", "\xc3", "\x00"}
 	matches := 0
-	for range 4000 {
+	patterns := testtier.Size(t, 600, 4000)
+	for range patterns {
 		re := regexp.MustCompile(drawPattern(r, 1+r.IntN(4)))
 		m := dfa.New(re)
 		for range 40 {
@@ -59,7 +61,7 @@ func TestMatchesAsRegexp(t *testing.T) {
 			}
 		}
 	}
-	if matches < 20_000 {
+	if matches < 5*patterns {
 		t.Errorf("only %d texts match", matches)
 	}
 }

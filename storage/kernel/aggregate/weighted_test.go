@@ -13,11 +13,12 @@ import (
 	"github.com/assaydb/assay/storage/kernel/aggregate"
 	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 // TestWeights checks that pre-aggregated rows give bit-identical results to their expansion.
 func TestWeights(t *testing.T) {
-	for _, s := range cases() {
+	for _, s := range testtier.OneIn(t, 4, cases()) {
 		if aggregate.WeightOf(s) == aggregate.WeightRefused {
 			continue
 		}

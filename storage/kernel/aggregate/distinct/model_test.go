@@ -11,6 +11,7 @@ import (
 	"github.com/assaydb/assay/storage/kernel/aggregate"
 	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 // phaseValue maps k to a value of one of several distributions, which overlap.
@@ -81,7 +82,7 @@ func newModeledState(t *testing.T, typ schema.Type) *modeledState {
 func TestDistinctModel(t *testing.T) {
 	seeds := uint64(8)
 	if testing.Short() {
-		seeds = 2
+		seeds = uint64(testtier.Size(t, 1, 2))
 	}
 
 	for seed := range seeds {

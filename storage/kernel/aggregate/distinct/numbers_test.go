@@ -9,6 +9,7 @@ import (
 	"github.com/assaydb/assay/storage/kernel/aggregate"
 	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 // modeledState is a state and its expected contents.
@@ -176,7 +177,7 @@ func (k *modeledState) check(t *testing.T) {
 func TestCountDistinctOfNumbers(t *testing.T) {
 	seeds := uint64(150)
 	if testing.Short() {
-		seeds = 30
+		seeds = uint64(testtier.Size(t, 8, 30))
 	}
 
 	for seed := range seeds {

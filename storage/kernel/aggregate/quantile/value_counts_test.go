@@ -14,6 +14,7 @@ import (
 	"github.com/assaydb/assay/storage/decimal"
 	"github.com/assaydb/assay/storage/kernel/aggregate/accum"
 	"github.com/assaydb/assay/storage/schema"
+	"github.com/assaydb/assay/storage/testtier"
 )
 
 func selectCounted(t *groupCounts, uncounted []int64, k int) (at, after int64) {
@@ -121,9 +122,9 @@ func BenchmarkValueCounts(b *testing.B) {
 
 // TestShrink checks that shrinking between batches saves memory and does not change results.
 func TestShrink(t *testing.T) {
-	for name, span := range map[string]int64{
+	for name, span := range testtier.OneNameIn(t, 4, map[string]int64{
 		"few values": 300, "many": 50_000, "hardly any twice": 1 << 31, "in 64 bits": 1 << 60,
-	} {
+	}) {
 		for _, groups := range []int{1, 5, 20_000} {
 			rng := rand.New(rand.NewPCG(uint64(span), uint64(groups)))
 			median := Config{

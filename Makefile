@@ -16,8 +16,14 @@ BENCHOUT  ?= .tools/bench
 BENCH     ?= .
 PGO       ?= cmd/assay/default.pgo
 
-# The go command would compile every package again with that profile for each test of cmd/assay. Only builds name it.
-export GOFLAGS := $(filter-out -pgo=%,$(shell $(GO) env GOFLAGS)) -pgo=off
+# The demo, the tests and the tools are compiled with the same flags, so that they share their compiled packages:
+#   - The go command would compile every package again with the profile for each test of cmd/assay.
+#   - Without paths in the objects, a clone finds what another has left in the build cache.
+#   - Debug information slows the compiler. Stack traces are whole without it.
+#   - Arrow imports go-json, which we never call and which is slow to optimize.
+FASTFLAGS := -pgo=off -trimpath -gcflags=all=-dwarf=false -gcflags=github.com/goccy/go-json/...=-N
+USERFLAGS := $(filter-out -pgo=% $(FASTFLAGS),$(shell $(GO) env GOFLAGS))
+export GOFLAGS := $(USERFLAGS) $(FASTFLAGS)
 
 # The product is a static binary, so it is tested as one. Only the race detector needs cgo.
 export CGO_ENABLED ?= 0
@@ -44,7 +50,7 @@ help: ## print this list
 
 build: ## build the binary into bin/assay; PGO=off compiles sooner, and runs a little slower
 	@mkdir -p bin
-	CGO_ENABLED=0 $(GO) build -pgo=$(PGO) -trimpath -ldflags "-X main.version=$(VERSION)" -o bin/assay ./cmd/assay
+	CGO_ENABLED=0 GOFLAGS='$(USERFLAGS)' $(GO) build -pgo=$(PGO) -trimpath -ldflags "-X main.version=$(VERSION)" -o bin/assay ./cmd/assay
 
 DIST       ?= dist
 PLATFORMS  ?=
@@ -74,7 +80,7 @@ deploy-tools: $(DEPLOYTOOLS)/conda/.installed
 		PATH="$$PATH:/usr/sbin" debootstrap --variant=minbase bookworm debian.new > debootstrap.log && mv debian.new debian; }; }
 
 # Without the profile and the flags of make build, so that the tests and the demo share their compiled packages.
-BUILD_LIKE_TESTS = $(GO) build -ldflags '-s -w -X main.version=$(VERSION)' -o $(1) ./cmd/assay
+BUILD_LIKE_TESTS = GOGC=400 $(GO) build -ldflags '-s -w -X main.version=$(VERSION)' -o $(1) ./cmd/assay
 
 .PHONY: demo-build
 demo-build:
@@ -87,8 +93,8 @@ demo: demo-build ## start a node with made-up hospitals and a dashboard, stay up
 cluster: demo-build s3server ## start three nodes and an S3 server on this machine, stay up until ^C; data in .cluster
 	@bin/assay cluster demo --data .cluster $$([ -x $(VERSITYGW) ] && echo --s3server $(VERSITYGW))
 
-# Runs go test, lists the skipped tests, and keeps its events in .tools/test. STRICT=1, as in CI, fails if a tool cannot
-# be installed or an integration test is skipped.
+# Runs go test, shows its progress and its failures, and keeps its events in .tools/test. STRICT=1, as in CI, fails if a
+# tool cannot be installed or an integration test is skipped.
 TESTRUN    = $(GO) run ./cmd/testrun -log .tools/test/$@.json
 SKIPS     ?= .ci/allowed-skips
 FULLTEST   = $(TESTRUN) $(if $(STRICT),-allow-skips $(SKIPS)) $(1) -- -vet=off -count=1
@@ -103,8 +109,42 @@ OR_SKIP    = $(if $(STRICT),,|| echo "not every tool could be installed: the tes
 # Many tests wait for timers, disks and child processes, so more run at once than there are cores.
 OVERLAP   ?= $(shell echo $$(($$(getconf _NPROCESSORS_ONLN) + 1)))
 
-test: ## the short tests of every part; needs only Go
-	$(TESTRUN) -- -short -vet=off -p $(OVERLAP) -parallel $(OVERLAP) -timeout 40m ./...
+# RUN is a pattern of go test -run. It reaches the shell as a variable, so that make leaves its dollar signs alone.
+override RUN := $(value RUN)
+export RUN
+# The small size leaves cases out, and RUN may name one of those.
+SIZE      ?= $(if $(RUN),medium,small)
+export ASSAY_TEST_SIZE = $(SIZE)
+SHORT      = -short -vet=off -p $(OVERLAP) -parallel $(OVERLAP) -timeout 40m $(if $(RUN),-run "$$RUN")
+AS_GIVEN   = SIZE=$(SIZE)$(if $(filter-out 1,$(SEED)), SEED=$(SEED))
+
+test: ## the short tests of every part, or of PKG=./raft/... and RUN=TestName; needs only Go
+	@$(TESTRUN) -make 'make test $(AS_GIVEN)' -- $(SHORT) $(TESTFLAGS) $(or $(PKG),./...)
+
+# The short tests create and sync many small files, which costs much less in memory. Those about disks bring their own.
+ROOMY_SHM = $(shell df -Pk /dev/shm 2> /dev/null | awk '$$4 > 4000000 {print $$6}')
+NOEXEC    = $(shell grep -s ' /dev/shm .*noexec' /proc/mounts)
+test test-medium stress: export TMPDIR := $(or $(TMPDIR),$(if $(NOEXEC),,$(filter /dev/shm,$(ROOMY_SHM))),/tmp)
+
+# The compiler, the linker and the small tests spend about a tenth less time if they collect garbage less often. A node
+# obeys GOGC instead of pacing the collector itself, so the other sizes do not set it.
+ifeq ($(SIZE),small)
+test stress: export GOGC ?= 400
+endif
+
+.PHONY: test-medium stress
+test-medium race-packages: SIZE = medium
+test-medium: ## the tests that the last make test ran at their small size, at their medium one
+	@$(TESTRUN) -small-in .tools/test/test.json -make 'make test $(AS_GIVEN)' -- $(SHORT)
+
+COUNT ?= 5
+BUSY  ?= $(shell getconf _NPROCESSORS_ONLN)
+# Packages whose code or tests wait for a clock, a goroutine or a process.
+TIMEDPKG = $$(git grep -lE 'time\.(Sleep|After|NewTi|Tick)|With(Timeout|Deadline)|synctest|exec\.Command|go func|\.Go\(' '*.go' | \
+	sed 's|\(.*\)/.*|./\1|' | grep -v /testdata/ | sort -u)
+
+stress: ## repeat the short tests with clocks or processes (or PKG, RUN) COUNT times beside BUSY processes, and list failures
+	@$(TESTRUN) -busy $(BUSY) -make 'make stress COUNT=$(COUNT) $(AS_GIVEN)' -- $(SHORT) -timeout 0 -count=$(COUNT) $(or $(PKG),$(TIMEDPKG))
 
 integration: ## every test at full size, with outside servers, drivers, rivals and a browser; installs 3 GB
 	@$(SUBMAKE) -k tools $(OR_SKIP)
@@ -123,8 +163,8 @@ downloads: mariadb chromium drivers $(RIVALS) $(GARAGE) .tools/servers
 mariadb:
 	.ci/apt-install mariadb-server-core mariadb-client
 
-# By commit: 0.1 is dd5cbab, 0.2 is 4f39800, 0.3 is c01a61c, and 0.4 is e1ae121c.
-RELEASES ?= c01a61c e1ae121c
+# By commit: 0.1 is dd5cbab, 0.2 is 4f39800, 0.3 is c01a61c, 0.4 is e1ae121c, and 0.5 is 4329467d.
+RELEASES ?= c01a61c e1ae121c 4329467d
 releases: $(RELEASES:%=.tools/releases/%/assay)
 
 # Built like the tests, so that the Go cache has most dependencies.
@@ -154,7 +194,7 @@ full-commands: tools
 	mkdir -p .tools && sed '/\[release-check]/,/^$$/d' $< > $@
 
 quick: ## the short tests of packages changed since BASE (default HEAD), plus the layout and docs checks
-	GO="$(GO)" .ci/quick $(BASE)
+	@.ci/quick $(BASE)
 
 MYSQLTOOLS ?= $(CURDIR)/.tools/mysql
 SUPERSET   ?= $(CURDIR)/.tools/superset
@@ -290,7 +330,7 @@ $(ENGINES)/.installed:
 	$(CONDA) -p $(@D) pyspark=4.1 pyiceberg=0.11 pyarrow trino-server=434
 	touch $@
 
-check: ## what CI runs: test, lint, race and integration, with STRICT=1 and BRIEF=1
+check: ## what CI runs: test, test-medium, lint, race and integration, with STRICT=1 and BRIEF=1
 	.ci/run
 
 rivals: ## DuckDB and ClickHouse from npm for the comparison tests (skipped without npm)
@@ -308,19 +348,19 @@ $(GARAGE):
 	mkdir -p $(TOOLS) && ln -sf ../garage/bin/garage $@
 
 $(VERSITYGW):
-	GOBIN=$(TOOLS) GOFLAGS="$(TOOLFLAGS)" GOGC=400 $(GO) install github.com/versity/versitygw/cmd/versitygw@v1.8.0
+	GOBIN=$(TOOLS) GOGC=400 $(GO) install github.com/versity/versitygw/cmd/versitygw@v1.8.0
 
 $(BENCHSTAT):
-	GOBIN=$(TOOLS) GOFLAGS="$(TOOLFLAGS)" GOGC=400 $(GO) install golang.org/x/perf/cmd/benchstat@v0.0.0-20260908200009-22c9c6c9d4da
+	GOBIN=$(TOOLS) GOGC=400 $(GO) install golang.org/x/perf/cmd/benchstat@v0.0.0-20260908200009-22c9c6c9d4da
 
 $(NFPM):
-	GOBIN=$(TOOLS) GOFLAGS="$(TOOLFLAGS)" GOGC=400 $(GO) install github.com/goreleaser/nfpm/v2/cmd/nfpm@v2.48.0 && mv $(TOOLS)/nfpm $@
+	GOBIN=$(TOOLS) GOGC=400 $(GO) install github.com/goreleaser/nfpm/v2/cmd/nfpm@v2.48.0 && mv $(TOOLS)/nfpm $@
 
 $(GOFUMPT):
-	GOBIN=$(TOOLS) GOFLAGS="$(TOOLFLAGS)" GOGC=400 $(GO) install mvdan.cc/gofumpt@v0.12.0 && mv $(TOOLS)/gofumpt $@
+	GOBIN=$(TOOLS) GOGC=400 $(GO) install mvdan.cc/gofumpt@v0.12.0 && mv $(TOOLS)/gofumpt $@
 
 $(GOLANGCI):
-	GOBIN=$(TOOLS) GOFLAGS="$(TOOLFLAGS)" GOGC=400 $(GO) install github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0 && mv $(TOOLS)/golangci-lint $@
+	GOBIN=$(TOOLS) GOGC=400 $(GO) install github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0 && mv $(TOOLS)/golangci-lint $@
 
 clean: ## remove build output and demo data
 	rm -rf bin dist demo-data .cluster .tools/base .tools/compare

@@ -1,7 +1,10 @@
-// Command testrun runs go test for the Makefile, and shows what go test hides: which tests were skipped and why, and
-// where the time went. It uses only the standard library, because `make test` installs nothing.
+// Command testrun runs go test for the Makefile, and shows what go test hides: how far the run has come, which tests
+// were skipped and why, and where the time went. It ends with each failure and the command that repeats it. It uses
+// only the standard library, because `make test` installs nothing.
 //
-//	go run ./cmd/testrun [-log FILE] [-allow-skips FILE] [-skipped-in LOG] -- GO-TEST-ARGUMENTS
+//	go run ./cmd/testrun [FLAGS] -- GO-TEST-ARGUMENTS
+//
+// Name packages by their relative paths, such as ./storage/..., or by their import paths.
 package main
 
 import (
@@ -12,32 +15,75 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strings"
 )
 
+// options are the flags of this command.
+type options struct {
+	log, allowSkips    string
+	skippedIn, smallIn string
+	make               string
+	busy               int
+}
+
 func main() {
-	log := flag.String("log", os.DevNull, "keep the output of go test -json in this file")
-	allowSkips := flag.String("allow-skips", "", "fail if a test is skipped that this file does not name")
-	skippedIn := flag.String("skipped-in", "", "run the tests that this earlier log shows as wholly or partly skipped")
+	var o options
+	flag.StringVar(&o.log, "log", os.DevNull, "keep the output of go test -json in this file")
+	flag.StringVar(&o.allowSkips, "allow-skips", "", "fail if a test is skipped that this file does not name")
+	flag.StringVar(&o.skippedIn, "skipped-in", "", "run the tests that were wholly or partly skipped in this log")
+	flag.StringVar(&o.smallIn, "small-in", "", "run the tests that had their small size in this log")
+	flag.StringVar(&o.make, "make", "", "the make command that repeats a test, given PKG and RUN")
+	flag.IntVar(&o.busy, "busy", 0, "keep this many processes busy meanwhile")
+	isBusyProcess := flag.Bool(spinFlag, false, "be one of the busy processes")
 	flag.Parse()
 
-	args, err := flag.Args(), error(nil)
-	if *skippedIn != "" {
-		args, err = withSkipped(args, *skippedIn)
+	if *isBusyProcess {
+		spinUntilEOF(os.Stdin)
+		return
 	}
-	if err == nil {
-		err = run(*log, *allowSkips, args)
-	}
-	if err != nil {
+	if err := o.run(flag.Args()); err != nil {
 		fmt.Fprintln(os.Stderr, "FAIL:", err)
 		os.Exit(1)
 	}
 }
 
-// withSkipped adds the arguments that select the tests skipped in an earlier run, and their packages.
-func withSkipped(args []string, logPath string) ([]string, error) {
-	log, err := os.Open(logPath)
+func (o options) run(args []string) error {
+	args, err := o.withSelection(args)
 	if err != nil {
-		return nil, err
+		return err
+	}
+	packages, err := countTested(args)
+	if err != nil {
+		return err
+	}
+	stopBusy, err := startBusy(o.busy)
+	if err != nil {
+		return err
+	}
+	defer stopBusy()
+
+	r := newReport(os.Stdout)
+	r.progress.packages = packages
+	runErr := o.goTest(args, r)
+	if err := r.summarize(repeater{make: o.make, args: args, environ: os.Environ()}); err != nil {
+		return err
+	}
+	if runErr != nil || o.allowSkips == "" {
+		return runErr
+	}
+
+	allowed, err := os.ReadFile(o.allowSkips)
+	return errors.Join(err, r.checkSkips(string(allowed)))
+}
+
+// withSelection adds the arguments that select tests from an earlier run, and their packages.
+func (o options) withSelection(args []string) ([]string, error) {
+	if o.skippedIn == "" && o.smallIn == "" {
+		return args, nil
+	}
+	log, err := os.Open(o.skippedIn + o.smallIn)
+	if err != nil {
+		return nil, fmt.Errorf("run make test first: %w", err)
 	}
 	defer log.Close()
 
@@ -45,14 +91,35 @@ func withSkipped(args []string, logPath string) ([]string, error) {
 	if err := earlier.read(log); err != nil {
 		return nil, err
 	}
-	return append(args, earlier.selectSkipped()...), nil
+	if o.smallIn != "" {
+		return append(args, selectTests(earlier.small)...), nil
+	}
+	return append(args, selectTests(earlier.skipped)...), nil
 }
 
-func run(logPath, allowSkips string, args []string) error {
-	if err := os.MkdirAll(filepath.Dir(logPath), 0o755); err != nil {
+// countTested returns how many of the packages among the arguments have tests.
+func countTested(args []string) (int, error) {
+	list := exec.Command("go", "list", "-e", "-find", "-f", "{{if or .TestGoFiles .XTestGoFiles}}tested{{end}}")
+	for _, arg := range args {
+		if isPackage(arg) {
+			list.Args = append(list.Args, arg)
+		}
+	}
+	list.Stderr = os.Stderr
+	out, err := list.Output()
+	return len(strings.Fields(string(out))), err
+}
+
+func isPackage(arg string) bool {
+	return strings.HasPrefix(arg, "./") || strings.HasPrefix(arg, module)
+}
+
+// goTest runs go test, and passes its events to the log and to r.
+func (o options) goTest(args []string, r *report) error {
+	if err := os.MkdirAll(filepath.Dir(o.log), 0o755); err != nil {
 		return err
 	}
-	log, err := os.Create(logPath)
+	log, err := os.Create(o.log)
 	if err != nil {
 		return err
 	}
@@ -68,14 +135,9 @@ func run(logPath, allowSkips string, args []string) error {
 		return err
 	}
 
-	r := newReport(os.Stdout)
+	defer r.progress.watch()()
 	if err := r.read(io.TeeReader(events, log)); err != nil {
 		return errors.Join(err, cmd.Process.Kill())
 	}
-	err = errors.Join(r.summarize(), cmd.Wait())
-	if allowSkips == "" {
-		return err
-	}
-	allowed, readErr := os.ReadFile(allowSkips)
-	return errors.Join(err, readErr, r.checkSkips(string(allowed)))
+	return cmd.Wait()
 }

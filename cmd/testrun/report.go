@@ -16,28 +16,42 @@ import (
 const (
 	module       = "github.com/assaydb/assay/"
 	slowestShown = 10
+	slowSeconds  = 1
+
+	integrationReason = "make integration runs it" // see testtier.Integration
 )
 
 // event is a line of go test -json; see `go doc test2json` and `go help buildjson`.
 type event struct {
 	Action, Package, Test, Output string
 	Elapsed                       float64 // seconds
+	Key, Value                    string  // of an attribute
+	ImportPath, FailedBuild       string  // both name a compilation
 }
 
 // name is "PACKAGE TEST". For the package itself it is the prefix of all its tests' names.
 func (e event) name() string { return strings.TrimPrefix(e.Package, module) + " " + e.Test }
 
-// report follows one run.
+// report follows one run. Its maps are by the names of events.
 type report struct {
-	out     io.Writer
-	output  map[string][]string // of the tests and packages that have not ended, by name
-	passed  []event             // without subtests
-	failed  []string
-	skipped map[string]string // reasons by name
+	out      io.Writer
+	progress *progress
+
+	output   map[string][]string // of the tests and packages that have not ended
+	compiler map[string][]string // by compilation
+	runs     map[string]int
+	passed   []event // without subtests
+	failed   []*failure
+	skipped  map[string]string // reasons
+	small    map[string]bool   // tests that have called testtier.Small
+	untested []string          // packages without tests
 }
 
 func newReport(out io.Writer) *report {
-	return &report{out: out, output: map[string][]string{}, skipped: map[string]string{}}
+	return &report{
+		out: out, progress: newProgress(out), output: map[string][]string{}, compiler: map[string][]string{},
+		runs: map[string]int{}, skipped: map[string]string{}, small: map[string]bool{},
+	}
 }
 
 // read prints the result of each package, and the output of each failure, as they come.
@@ -50,33 +64,37 @@ func (r *report) read(events io.Reader) error {
 			return fmt.Errorf("read the output of go test: %w", err)
 		}
 
+		r.progress.follow(e)
 		switch e.Action {
 		case "build-output":
-			fmt.Fprint(r.out, e.Output)
+			r.compiler[e.ImportPath] = append(r.compiler[e.ImportPath], e.Output)
+		case "run":
+			r.runs[e.name()]++
+			r.output[e.name()] = nil // which marks it as unfinished
+		case "attr":
+			if e.Key == "size" && e.Value == "small" {
+				r.small[e.name()] = true
+			}
 		case "output":
 			if !strings.HasPrefix(e.Output, "=== ") {
 				r.output[e.name()] = append(r.output[e.name()], e.Output)
 			}
 		case "pass", "fail", "skip":
-			r.end(e)
+			lines := r.output[e.name()]
+			delete(r.output, e.name())
+			if e.Test == "" {
+				r.endPackage(e, lines)
+			} else {
+				r.endTest(e, lines)
+			}
 		}
 	}
 }
 
-func (r *report) end(e event) {
-	lines := r.output[e.name()]
-	delete(r.output, e.name())
+func (r *report) endTest(e event, lines []string) {
 	switch {
 	case e.Action == "fail":
-		if e.Test == "" {
-			r.printUnfinished(e.name())
-		}
-		fmt.Fprint(r.out, strings.Join(lines, ""))
-		r.failed = append(r.failed, e.name())
-	case e.Test == "":
-		if e.Action == "pass" && len(lines) > 0 {
-			fmt.Fprint(r.out, lines[len(lines)-1])
-		}
+		r.fail(e.name(), e.name()+"/", lines)
 	case e.Action == "skip":
 		r.skipped[e.name()] = skipReason(lines)
 	case !strings.Contains(e.Test, "/"):
@@ -84,12 +102,66 @@ func (r *report) end(e event) {
 	}
 }
 
-// printUnfinished prints the output of a package's tests that a timeout or a crash has cut off.
-func (r *report) printUnfinished(prefix string) {
-	for _, name := range slices.Sorted(maps.Keys(r.output)) {
-		if strings.HasPrefix(name, prefix) {
-			fmt.Fprintf(r.out, "--- UNFINISHED: %s\n%s", name, strings.Join(r.output[name], ""))
+func (r *report) endPackage(e event, lines []string) {
+	pkg := strings.TrimSpace(e.name())
+	switch {
+	case e.Action == "skip":
+		r.untested = append(r.untested, pkg)
+	case e.Action == "fail":
+		r.failUnfinished(e.name())
+		// Many packages fail for one error of the compiler. The first of them shows it.
+		compiler, isNew := r.compiler[e.FailedBuild]
+		delete(r.compiler, e.FailedBuild)
+		if e.FailedBuild == "" || isNew {
+			r.fail(e.name(), e.name(), slices.Concat(compiler, lines))
 		}
+		r.progress.endPackage(e, "FAIL  "+pkg)
+	case len(lines) > 0 && strings.Contains(lines[len(lines)-1], "(cached)"):
+		r.progress.endPackage(e, "ok    "+pkg+" (cached)")
+	default:
+		r.progress.endPackage(e, fmt.Sprintf("ok    %s %.1fs", pkg, e.Elapsed))
+	}
+}
+
+// failUnfinished fails the tests of a package that a timeout or a crash has cut off. The output shows which of them is
+// at fault, so the silent ones are left out unless nothing has failed.
+func (r *report) failUnfinished(prefix string) {
+	var silent []string
+	for _, name := range slices.Sorted(maps.Keys(r.output)) {
+		if !strings.HasPrefix(name, prefix) {
+			continue
+		}
+		if lines := r.output[name]; len(lines) > 0 {
+			r.fail(name, name+"/", append([]string{"    (it did not finish)\n"}, lines...))
+		} else {
+			silent = append(silent, name)
+		}
+		delete(r.output, name)
+	}
+
+	if !r.hasFailed(prefix) {
+		for _, name := range silent {
+			r.fail(name, name+"/", []string{"    (it did not finish)\n"})
+		}
+	}
+}
+
+func (r *report) hasFailed(prefix string) bool {
+	return slices.ContainsFunc(r.failed, func(f *failure) bool { return strings.HasPrefix(f.name, prefix) })
+}
+
+// fail records and prints a failure, unless it only follows from that of a part, whose name begins with parts.
+func (r *report) fail(name, parts string, lines []string) {
+	message := withoutVerdicts(lines)
+	if len(message) == 0 && r.hasFailed(parts) {
+		return
+	}
+
+	r.progress.print("FAIL  " + name + "\n" + strings.TrimSuffix(strings.Join(message, ""), "\n"))
+	if i := slices.IndexFunc(r.failed, func(f *failure) bool { return f.name == name }); i >= 0 {
+		r.failed[i].times++
+	} else {
+		r.failed = append(r.failed, &failure{name: name, times: 1, message: message})
 	}
 }
 
@@ -105,30 +177,73 @@ func skipReason(lines []string) string {
 	return "no reason given"
 }
 
-// summarize prints the slowest tests, the skipped ones and the totals. It fails unless some passed and none failed.
-func (r *report) summarize() error {
-	slices.SortStableFunc(r.passed, func(a, b event) int { return cmp.Compare(b.Elapsed, a.Elapsed) })
-	fmt.Fprintln(r.out, "\nSlowest:")
-	for _, e := range r.passed[:min(slowestShown, len(r.passed))] {
-		fmt.Fprintf(r.out, "%6.1f s  %s\n", e.Elapsed, e.name())
+// summarize prints the slowest tests, the skipped ones, the failures and the totals. It fails unless some tests passed
+// and none failed.
+func (r *report) summarize(repeat repeater) error {
+	if len(r.passed)+len(r.failed)+len(r.skipped) == 0 {
+		return r.errNoTests()
+	}
+	r.printSlowest()
+	r.printSkipped()
+	for _, f := range r.failed {
+		f.print(r.out, r.runs[f.name], repeat)
 	}
 
+	fmt.Fprintf(r.out, "\n%d passed, %d failed, %d skipped\n", len(r.passed), len(r.failed), len(r.skipped))
+	var names []string
+	for _, f := range r.failed {
+		names = append(names, strings.TrimSpace(f.name))
+	}
+	switch {
+	case len(names) > 0:
+		return errors.New(strings.Join(names, "\n      "))
+	case len(r.passed) == 0:
+		return r.errNoTests()
+	}
+	return nil
+}
+
+func (r *report) errNoTests() error {
+	message := "no test ran"
+	for _, pkg := range r.untested {
+		if command := commandThatTests(pkg); command != "" {
+			message += fmt.Sprintf("\n%s has no tests of its own. Test it with: %s", pkg, command)
+		}
+	}
+	return errors.New(message)
+}
+
+func (r *report) printSlowest() {
+	slices.SortStableFunc(r.passed, func(a, b event) int { return cmp.Compare(b.Elapsed, a.Elapsed) })
+	if len(r.passed) == 0 || r.passed[0].Elapsed < slowSeconds {
+		return
+	}
+	fmt.Fprintln(r.out, "\nSlowest:")
+	for _, e := range r.passed[:min(slowestShown, len(r.passed))] {
+		if e.Elapsed >= slowSeconds {
+			fmt.Fprintf(r.out, "%6.1f s  %s\n", e.Elapsed, e.name())
+		}
+	}
+}
+
+func (r *report) printSkipped() {
 	byReason := map[string][]string{}
 	for _, name := range slices.Sorted(maps.Keys(r.skipped)) {
 		byReason[r.skipped[name]] = append(byReason[r.skipped[name]], name)
 	}
-	for _, reason := range slices.Sorted(maps.Keys(byReason)) {
-		fmt.Fprintf(r.out, "\nSkipped: %s\n    %s\n", reason, strings.Join(byReason[reason], "\n    "))
-	}
 
-	fmt.Fprintf(r.out, "\n%d passed, %d failed, %d skipped\n", len(r.passed), len(r.failed), len(r.skipped))
-	switch {
-	case len(r.failed) > 0:
-		return errors.New(strings.Join(r.failed, "\n      "))
-	case len(r.passed) == 0:
-		return errors.New("no test ran")
+	// The tests of the other tier are skipped on purpose, and their long list would bury the others.
+	integration := 0
+	for _, reason := range slices.Sorted(maps.Keys(byReason)) {
+		if strings.HasPrefix(reason, integrationReason) {
+			integration += len(byReason[reason])
+		} else {
+			fmt.Fprintf(r.out, "\nSkipped: %s\n    %s\n", reason, strings.Join(byReason[reason], "\n    "))
+		}
 	}
-	return nil
+	if integration > 0 {
+		fmt.Fprintf(r.out, "\nSkipped: %d that make integration runs\n", integration)
+	}
 }
 
 // checkSkips fails for each skipped test whose name matches no line of a list. The lines are patterns of path.Match.
@@ -145,16 +260,4 @@ func (r *report) checkSkips(allowed string) error {
 		}
 	}
 	return errors.Join(all...)
-}
-
-// selectSkipped returns arguments of go test that run each skipped test, or the test that a skipped subtest belongs to.
-func (r *report) selectSkipped() []string {
-	packages, tests := map[string]bool{}, map[string]bool{}
-	for name := range r.skipped {
-		pkg, test, _ := strings.Cut(name, " ")
-		test, _, _ = strings.Cut(test, "/")
-		packages["./"+pkg], tests[test] = true, true
-	}
-	pattern := "^(" + strings.Join(slices.Sorted(maps.Keys(tests)), "|") + ")$"
-	return append([]string{"-run", pattern}, slices.Sorted(maps.Keys(packages))...)
 }

@@ -115,11 +115,15 @@ export RUN
 # The small size leaves cases out, and RUN may name one of those.
 SIZE      ?= $(if $(RUN),medium,small)
 export ASSAY_TEST_SIZE = $(SIZE)
-SHORT      = -short -vet=off -p $(OVERLAP) -parallel $(OVERLAP) -timeout 40m $(if $(RUN),-run "$$RUN")
+CHECKSIZE  = $(if $(filter small medium full,$(SIZE)),,$(error SIZE must be small, medium or full))
+PACKAGES   = $(foreach p,$(PKG),$(if $(filter . ./%,$(p)),,./)$(p))
+SELECTED   = $(CHECKSIZE)$(if $(filter full,$(SIZE)),,-short) -vet=off -p $(OVERLAP) -parallel $(OVERLAP) -timeout 40m $(if $(RUN),-run "$$RUN")
+# Other targets select their tests from the log of a whole run, which a partial one must not replace.
+PARTIAL    = $(if $(PKG)$(RUN)$(filter-out small,$(SIZE)),-log .tools/test/partial.json)
 AS_GIVEN   = SIZE=$(SIZE)$(if $(filter-out 1,$(SEED)), SEED=$(SEED))
 
 test: ## the short tests of every part, or of PKG=./raft/... and RUN=TestName; needs only Go
-	@$(TESTRUN) -make 'make test $(AS_GIVEN)' -- $(SHORT) $(TESTFLAGS) $(or $(PKG),./...)
+	@$(TESTRUN) $(PARTIAL) -make 'make test $(AS_GIVEN)' -- $(SELECTED) $(or $(PACKAGES),./...) $(TESTFLAGS)
 
 # The short tests create and sync many small files, which costs much less in memory. Those about disks bring their own.
 ROOMY_SHM = $(shell df -Pk /dev/shm 2> /dev/null | awk '$$4 > 4000000 {print $$6}')
@@ -134,8 +138,8 @@ endif
 
 .PHONY: test-medium stress
 test-medium race-packages: SIZE = medium
-test-medium: ## the tests that the last make test ran at their small size, at their medium one
-	@$(TESTRUN) -small-in .tools/test/test.json -make 'make test $(AS_GIVEN)' -- $(SHORT)
+test-medium: ## the tests that the last whole make test ran at their small size, at their medium one
+	@$(TESTRUN) -small-in .tools/test/test.json -make 'make test $(AS_GIVEN)' -- $(SELECTED)
 
 COUNT ?= 5
 BUSY  ?= $(shell getconf _NPROCESSORS_ONLN)
@@ -144,7 +148,7 @@ TIMEDPKG = $$(git grep -lE 'time\.(Sleep|After|NewTi|Tick)|With(Timeout|Deadline
 	sed 's|\(.*\)/.*|./\1|' | grep -v /testdata/ | sort -u)
 
 stress: ## repeat the short tests with clocks or processes (or PKG, RUN) COUNT times beside BUSY processes, and list failures
-	@$(TESTRUN) -busy $(BUSY) -make 'make stress COUNT=$(COUNT) $(AS_GIVEN)' -- $(SHORT) -timeout 0 -count=$(COUNT) $(or $(PKG),$(TIMEDPKG))
+	@$(TESTRUN) -busy $(BUSY) -make 'make stress COUNT=$(COUNT) $(AS_GIVEN)' -- $(SELECTED) -timeout 0 -count=$(COUNT) $(or $(PACKAGES),$(TIMEDPKG))
 
 integration: ## every test at full size, with outside servers, drivers, rivals and a browser; installs 3 GB
 	@$(SUBMAKE) -k tools $(OR_SKIP)
@@ -173,7 +177,7 @@ releases: $(RELEASES:%=.tools/releases/%/assay)
 	cd $(@D)/source && $(GO) build -ldflags '-s -w -X main.version=$*' -o ../assay ./cmd/assay
 	rm -r $(@D)/source $(@D)/source.tar
 
-upgrade-test: releases ## build RELEASES from git, and upgrade three nodes of the last one under load, with users
+upgrade-test: releases ## build RELEASES from git, and upgrade three nodes of the last two under load, with users
 	$(FULLTEST) -timeout 20m -run '^TestUpgrade' ./cmd/assay
 
 release-check: ## the steps of .ci/release-steps that have not passed at this commit; STEP=name runs just that one

@@ -169,11 +169,20 @@ func innerFloor(dir string) int {
 func top(dir string) string { first, _, _ := strings.Cut(dir, "/"); return first }
 
 func TestLayoutImportFloors(t *testing.T) {
-	for _, s := range sources(t) {
+	all, exists := sources(t), map[string]bool{}
+	for _, s := range all {
+		exists[s.dir] = true
+	}
+
+	for _, s := range all {
 		for _, im := range s.imports {
 			dir, ok := strings.CutPrefix(im, module+"/")
 			if !ok || dir == s.dir {
 				continue
+			}
+
+			if !exists[dir] {
+				t.Errorf("%s imports %s, which does not exist", s.path, dir)
 			}
 
 			from, to := top(s.dir), top(dir)

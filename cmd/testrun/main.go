@@ -14,6 +14,7 @@ import (
 	"io"
 	"os"
 	"os/exec"
+	"os/signal"
 	"path/filepath"
 	"strings"
 )
@@ -65,6 +66,7 @@ func (o options) run(args []string) error {
 	r := newReport(os.Stdout)
 	r.progress.packages = packages
 	runErr := o.goTest(args, r)
+	r.failUnfinished("") // after an interrupt
 	if err := r.summarize(repeater{make: o.make, args: args, environ: os.Environ()}); err != nil {
 		return err
 	}
@@ -99,7 +101,7 @@ func (o options) withSelection(args []string) ([]string, error) {
 
 // countTested returns how many of the packages among the arguments have tests.
 func countTested(args []string) (int, error) {
-	list := exec.Command("go", "list", "-e", "-find", "-f", "{{if or .TestGoFiles .XTestGoFiles}}tested{{end}}")
+	list := exec.Command("go", "list", "-find", "-f", "{{if or .TestGoFiles .XTestGoFiles}}tested{{end}}")
 	for _, arg := range args {
 		if isPackage(arg) {
 			list.Args = append(list.Args, arg)
@@ -134,6 +136,11 @@ func (o options) goTest(args []string, r *report) error {
 	if err := cmd.Start(); err != nil {
 		return err
 	}
+
+	// The terminal interrupts go test too. This process outlasts it, to say what has failed or hung so far.
+	interrupts := make(chan os.Signal, 1)
+	signal.Notify(interrupts, os.Interrupt)
+	defer signal.Stop(interrupts)
 
 	defer r.progress.watch()()
 	if err := r.read(io.TeeReader(events, log)); err != nil {

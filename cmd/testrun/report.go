@@ -116,10 +116,13 @@ func (r *report) endPackage(e event, lines []string) {
 			r.fail(e.name(), e.name(), slices.Concat(compiler, lines))
 		}
 		r.progress.endPackage(e, "FAIL  "+pkg)
-	case len(lines) > 0 && strings.Contains(lines[len(lines)-1], "(cached)"):
-		r.progress.endPackage(e, "ok    "+pkg+" (cached)")
 	default:
-		r.progress.endPackage(e, fmt.Sprintf("ok    %s %.1fs", pkg, e.Elapsed))
+		// go test ends with "ok", the package, and the time or "(cached)", which a remark or the coverage may follow.
+		_, result, _ := strings.Cut(strings.Join(lines[max(0, len(lines)-1):], ""), e.Package)
+		if strings.Contains(result, "[no tests to run]") { // a test passes if -run matches none of its subtests
+			r.passed = slices.DeleteFunc(r.passed, func(test event) bool { return test.Package == e.Package })
+		}
+		r.progress.endPackage(e, "ok    "+pkg+" "+strings.Join(strings.Fields(result), " "))
 	}
 }
 
@@ -205,6 +208,9 @@ func (r *report) summarize(repeat repeater) error {
 
 func (r *report) errNoTests() error {
 	message := "no test ran"
+	if len(r.skipped) > 0 {
+		message += "; SIZE=full runs those of make integration, if their tools are installed"
+	}
 	for _, pkg := range r.untested {
 		if command := commandThatTests(pkg); command != "" {
 			message += fmt.Sprintf("\n%s has no tests of its own. Test it with: %s", pkg, command)

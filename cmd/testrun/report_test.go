@@ -50,6 +50,14 @@ func TestRunWithoutTestsFails(t *testing.T) {
 	}
 }
 
+func TestMistypedSubtestFails(t *testing.T) {
+	_, _, err := reportOf(t, `{"Action":"pass","Test":"TestA"}
+		{"Action":"output","Output":"ok  \t`+module+`p\t0.1s [no tests to run]\n"} {"Action":"pass"}`)
+	if err == nil {
+		t.Error("it passed")
+	}
+}
+
 func TestSkippedTestsAreSelected(t *testing.T) {
 	r, _, _ := reportOf(t, `{"Action":"skip","Test":"TestA/db"} {"Action":"pass","Test":"TestA"}
 		{"Action":"pass","Test":"TestB"} {"Action":"skip","Test":"TestC"} {"Action":"pass"}`)
@@ -126,7 +134,8 @@ func TestOtherRunsAreRepeatedByGoTest(t *testing.T) {
 }
 
 func TestProgressCountsPackagesAndNamesRunningTests(t *testing.T) {
-	r, printed, _ := reportOf(t, `{"Action":"pass","Test":"TestA"} {"Action":"pass","Elapsed":1.5} {"Action":"skip"}
+	r, printed, _ := reportOf(t, `{"Action":"pass","Test":"TestA"}
+		{"Action":"output","Output":"ok  \t`+module+`p\t1.5s\n"} {"Action":"pass"} {"Action":"skip"}
 		{"Action":"run","Test":"TestB"} {"Action":"run","Test":"TestB/x"}
 		{"Action":"run","Test":"TestC"} {"Action":"pause","Test":"TestC"}`)
 	if !strings.HasPrefix(printed, "[  1/") || !strings.Contains(printed, "] ok    p 1.5s\n") || r.progress.ended != 1 {

@@ -141,6 +141,7 @@ func watchHeap(t *testing.T, limit int64) func() int64 {
 	t.Helper()
 	var most atomic.Int64
 	before := debug.SetMemoryLimit(limit * 3 / 4)
+	runtime.GC() // the first sample would otherwise count the garbage of earlier tests
 	stop, ended := make(chan struct{}), make(chan struct{})
 	go func() {
 		defer close(ended)

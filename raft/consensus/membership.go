@@ -185,6 +185,10 @@ func (ms *membership) execute(ctx context.Context, s step) error {
 	case promote:
 		ms.conf.Logger.Info("promoting node to voter", "node", s.id)
 		f = ms.raft.AddVoter(server.ID, server.Address, conf.Index(), remaining(ctx))
+		// Raft sends the promotion before it counts the new voter, and drops an acknowledgement that comes in between.
+		// If a lost voter is being replaced, the quorum needs that one, so the promotion would not commit until the
+		// next entry. The barrier is that entry, and nothing needs its outcome.
+		ms.raft.Barrier(remaining(ctx))
 	case demote:
 		ms.conf.Logger.Info("demoting voter", "node", s.id)
 		f = ms.raft.DemoteVoter(server.ID, conf.Index(), remaining(ctx))

@@ -90,7 +90,12 @@ func (s *Sorter) spill() error {
 	if err != nil {
 		return fmt.Errorf("create sort run: %w", err)
 	}
+	s.startRun(f)
+	return nil
+}
 
+// startRun begins to write the buffer to a file. wait returns the outcome.
+func (s *Sorter) startRun(f *os.File) {
 	r, buffer := &run{file: f}, s.buffer
 	s.runs = append(s.runs, r)
 	s.resetBuffer()
@@ -107,7 +112,6 @@ func (s *Sorter) spill() error {
 	} else {
 		go write()
 	}
-	return nil
 }
 
 // wait returns once no run is being written.

@@ -175,6 +175,9 @@ func keepsMembers(then, now any) bool {
 	case map[string]any:
 		members, ok := now.(map[string]any)
 		for name, value := range then {
+			if name == "last_sign_in" && members[name] != nil { // the questions themselves sign the users in
+				continue
+			}
 			ok = ok && keepsMembers(value, members[name])
 		}
 		return ok

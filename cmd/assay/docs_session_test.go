@@ -5,19 +5,17 @@ package main_test
 import (
 	"context"
 	"maps"
-	"net"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"syscall"
 	"testing"
 	"time"
 
 	"github.com/assaydb/assay/cmd/repocheck"
+	"github.com/assaydb/assay/storage/object/objecttest"
 	"github.com/assaydb/assay/storage/testtier"
 )
 
@@ -57,7 +55,7 @@ func guides() []string {
 	return []string{"docs/operator.md", "docs/steward.md", "docs/clerk.md", "docs/analyst.md"}
 }
 
-// TestDocsSessions runs its sessions one after the other, because they take the same ports.
+// TestDocsSessions types the examples of the manual into a shell.
 func TestDocsSessions(t *testing.T) {
 	t.Parallel()
 	t.Run("guides", followGuides)
@@ -169,20 +167,12 @@ func runSession(t *testing.T, page string) {
 	}
 }
 
-// unusedPorts maps the ports that the docs use to free ones, so that the test never talks to a real node. They are
-// below the ephemeral range, from which concurrent tests get theirs.
+// unusedPorts maps the ports that the docs use to free ones, so that the test never talks to a real node.
 func unusedPorts(t *testing.T) *strings.Replacer {
 	var pairs []string
-	documented := []string{"8080", "8082", "8083", "7946", "7948", "7949", "7950", "7952", "7953"}
-	for port := 11000 + os.Getpid()%5000; len(documented) > 0; port++ {
-		if port > 20000 {
-			t.Fatal("no free ports")
-		}
-		if listener, err := net.Listen("tcp", "127.0.0.1:"+strconv.Itoa(port)); err == nil {
-			listener.Close()
-			pairs = append(pairs, documented[0], strconv.Itoa(port))
-			documented = documented[1:]
-		}
+	for _, documented := range []string{"8080", "8082", "8083", "7946", "7948", "7949", "7950", "7952", "7953"} {
+		_, free, _ := strings.Cut(objecttest.FreeAddress(t), ":")
+		pairs = append(pairs, documented, free)
 	}
 	return strings.NewReplacer(pairs...)
 }

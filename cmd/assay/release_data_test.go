@@ -159,6 +159,9 @@ func (n *sampleNode) wantAnswers(answers []exchange) {
 	for _, want := range answers {
 		got := n.ask(want.User, want.Request)
 		same := got.Body == want.Body || want.Status >= http.StatusBadRequest
+		if !same && isUnordered(want.Request) {
+			same = slices.Equal(slices.Sorted(strings.Lines(got.Body)), slices.Sorted(strings.Lines(want.Body)))
+		}
 		var then, now any
 		if !same && json.Unmarshal([]byte(want.Body), &then) == nil && json.Unmarshal([]byte(got.Body), &now) == nil {
 			same = keepsMembers(then, now)
@@ -168,6 +171,11 @@ func (n *sampleNode) wantAnswers(answers []exchange) {
 				want.User, want.Request, got.Status, got.Body, want.Status, want.Body)
 		}
 	}
+}
+
+// isUnordered reports whether a request is a query whose rows may come in any order.
+func isUnordered(request string) bool {
+	return strings.HasPrefix(request, askCSV+"SELECT ") && !strings.Contains(request, "ORDER BY")
 }
 
 func keepsMembers(then, now any) bool {
